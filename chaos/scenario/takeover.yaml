@@ -6,8 +6,8 @@ nodes: 3
 controllers: 1
 election_interval: 2s
 session_timeout: 3s
-intervals: 58
-steady: 5
+intervals: 62
+steady: 11   # errors-quiet leaves out the first 10 s, and then needs 100 writes of each producer
 topics:
   - {name: orders, partitions: 6}
   - {name: payments, partitions: 6}
@@ -16,10 +16,10 @@ workloads:
   metadata: {rate: 1, clients: 2, names: 10}
   consume: {readers: 2}
 faults:
-  - {kind: kill, target: "leader(orders-0)", at: 5, for: 8s}
-  - {kind: pause, target: "leader(payments-0)", at: 15, for: 8s}
-  - {kind: partition, target: "leader(orders-1)", at: 24, for: 8s, clients: true}
+  - {kind: kill, target: "leader(orders-0)", at: 11, for: 8s}
+  - {kind: pause, target: "leader(payments-0)", at: 21, for: 8s}
+  - {kind: partition, target: "leader(orders-1)", at: 30, for: 8s, clients: true}
   # n1 goes on alone if min.insync.replicas lets it. It dies, too, and the others come back first.
-  - {kind: kill, target: n2+n3, at: 34, for: 4 intervals}
-  - {kind: kill, target: n1, at: 37.5, for: 7 intervals, overlap: true}
+  - {kind: kill, target: n2+n3, at: 40, for: 4 intervals}
+  - {kind: kill, target: n1, at: 43.5, for: 7 intervals, overlap: true}
 minimums: {faults: 4, acked_records: 5000}
