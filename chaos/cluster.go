@@ -47,9 +47,9 @@ type Sink interface {
 // error of a Probe says that it could not be looked at.
 var ErrLapsed = errors.New("the fault is not in effect any more")
 
-// ErrElsewhere is wrapped by an Inject's error that says: the fault has hit something else than its
-// target. Nothing more may be broken then.
-var ErrElsewhere = errors.New("the fault has hit somebody else")
+// ErrElsewhere is wrapped by an Inject's error that says: the fault was carried out, and its target
+// is unharmed. Nothing more may be broken then.
+var ErrElsewhere = errors.New("the fault may have hit somebody else")
 
 // Spec is a fault as the run loop asks for it, with its targets resolved.
 type Spec struct {

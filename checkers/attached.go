@@ -108,6 +108,12 @@ func (c *attachedCoverage) Finish() Verdict {
 	}
 	// Those that somebody else caused are proven by their being seen.
 	missing = append(missing, unproven(slices.DeleteFunc(slices.Clone(c.faults), func(f *history.Fault) bool { return f.Observed || spared(f) }))...)
+	for _, f := range c.faults {
+		// No other checker sees the topics of others, which may be what never got well.
+		if c.run.Attached != nil && !f.Observed && f.Proven() && f.Healed == 0 && f.Error != "" {
+			missing = append(missing, fmt.Sprintf("the cluster did not recover from fault %d, %s: %s", f.ID, f.Plain(), f.Error))
+		}
+	}
 	missing = append(missing, c.drains.shortfalls()...)
 	v := c.verdict(3, "minimums", "the run saw enough", missing)
 	read, wanted := c.drains.counts()

@@ -52,6 +52,12 @@ func TestJudgeAnAttachedCluster(t *testing.T) {
 			s.run.Attached.BrokenBy = "containers of shop"
 			s.faults = append(s.faults, &history.Fault{ID: 2, Kind: "kill", Nodes: []int32{1001}, Asked: s.run.Phases[0].Start + 10e9})
 		}, Inconclusive, "was not confirmed"},
+		{"a topic of somebody else that never gets its replica back", func(s *story) {
+			s.run.Attached.BrokenBy = "containers of shop"
+			f := s.faults[0]
+			f.Kind, f.Observed, f.Healed, f.Error = "kill", false, 0, "audit-0 lacks a replica in sync"
+			f.Evidence = []history.Evidence{{Phase: "during"}}
+		}, Inconclusive, "did not recover from fault 1"},
 		{"ended before the records were read", func(s *story) { s.run.Interrupted = "SIGINT" }, Inconclusive, "before all records were read back: SIGINT"},
 		{"a replica that was not read", func(s *story) { s.ops = s.ops[:len(s.ops)-1] }, Inconclusive, "orders-0 on n1002 was never read"},
 		{"records that are gone", func(s *story) {

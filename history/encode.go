@@ -100,6 +100,9 @@ func Message(b Body) (level, msg string) {
 	case *PartitionSeen:
 		msg = fmt.Sprintf("partition %s-%d: leader %d in epoch %d", b.Topic, b.Partition, b.Leader, b.LeaderEpoch)
 	case *TopicsSeen:
+		if b.Unknown {
+			return "WARN", "no broker lists the topics"
+		}
 		if b.Endangered != "" {
 			return "WARN", b.Endangered + " takes no writes"
 		}

@@ -263,6 +263,7 @@ type TopicsSeen struct {
 	Lagging    int    `json:"lagging"`              // partitions of which not all replicas are in sync
 	First      string `json:"first,omitempty"`      // one of them
 	Endangered string `json:"endangered,omitempty"` // a partition of somebody else that takes no writes, though nobody was told that it might
+	Unknown    bool   `json:"unknown,omitempty"`    // no broker has answered
 }
 
 // Stall is the runner's or a node's observation that its 10 ms ticker was late by more than 200 ms, or the runner's that the disk was.

@@ -99,13 +99,17 @@ func (g *guarded) Inject(ctx context.Context, f chaos.Spec) ([]history.Evidence,
 	g.mu.Lock()
 	g.faults[f.ID] = slices.Clone(f.Nodes)
 	g.mu.Unlock()
-	if err := g.book.Break(f.Nodes, chaos.Does(f.Kind, chaos.Ending)); err != nil {
+	if err := g.book.Break(f.Nodes, f.Kind); err != nil {
 		g.mu.Lock()
 		delete(g.faults, f.ID)
 		g.mu.Unlock()
 		return nil, err
 	}
-	return g.Hand.Inject(ctx, f)
+	evidence, err := g.Hand.Inject(ctx, f)
+	if err == nil {
+		_ = g.book.Struck() // without it, the guard only waits longer
+	}
+	return evidence, err
 }
 
 func (g *guarded) Heal(ctx context.Context, id int) ([]history.Evidence, error) {

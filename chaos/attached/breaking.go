@@ -150,8 +150,8 @@ func (l *Loop) unwell() string {
 	switch lacks := l.view.lacks(); {
 	case lacks != "":
 		return lacks
-	case seen == nil:
-		return "no broker has listed the topics yet"
+	case seen == nil || seen.Unknown:
+		return "no broker lists the topics"
 	case seen.Lagging > 0:
 		return fmt.Sprintf("%s lacks a replica in sync, and so do %d partitions in all", seen.First, seen.Lagging)
 	}
@@ -170,8 +170,10 @@ func (l *Loop) advanceBreaking(more bool) {
 			l.inject()
 		}
 	case injecting, broken:
+		// A shutdown cannot be taken back, and after a kill the broker would take longer to return.
+		stopping := b.stage == injecting && chaos.KindOf(b.fault.Kind).Asked
 		switch {
-		case b.topics != nil && b.topics.Endangered != "":
+		case b.topics != nil && b.topics.Endangered != "" && !stopping:
 			l.spare(b.topics.Endangered)
 			l.heal()
 		case l.now >= b.until && b.stage == injecting:

@@ -72,6 +72,11 @@ func TestBrokersAreBrokenOneAtATimeWhileAllIsWell(t *testing.T) {
 	if len(b.injects) != 0 {
 		t.Fatalf("broken before anybody has listed the topics: %+v", b.injects)
 	}
+	b.see(&history.TopicsSeen{Unknown: true})
+	b.pass(20 * time.Second)
+	if len(b.injects) != 0 {
+		t.Fatalf("broken while nobody lists the topics: %+v", b.injects)
+	}
 	b.see(&history.TopicsSeen{Lagging: 1, First: "other-0"})
 	b.pass(20 * time.Second)
 	if len(b.injects) != 0 {
@@ -121,6 +126,21 @@ func TestAFaultThatHarmsAnUnnamedTopicIsHealedAtOnce(t *testing.T) {
 	}
 	if notes := strings.Join(b.l.Notes(), "\n"); !strings.Contains(notes, "audit-0") || !strings.Contains(notes, "nothing else was broken") {
 		t.Errorf("notes: %s", notes)
+	}
+}
+
+func TestAShutdownThatHarmsATopicEndsBeforeItIsHealed(t *testing.T) {
+	b := newBreaker(t, 5*time.Minute, map[int32][]string{0: {chaos.Stop}})
+	b.run.inject = func(chaos.Spec) { b.see(&history.TopicsSeen{Lagging: 1, Endangered: "audit-0"}) }
+	b.see(&history.TopicsSeen{})
+	b.pass(15 * time.Second)
+	if b.heals != 0 {
+		t.Fatal("healed while the broker shuts down")
+	}
+	b.l.Step(b.now, runloop.FaultInjected{ID: 1, Evidence: []history.Evidence{{Phase: "during"}}})
+	b.pass(time.Second)
+	if len(b.faults) != 1 || !b.faults[0].Proven() || b.faults[0].Healed == 0 {
+		t.Errorf("a second after its end: %+v", b.faults)
 	}
 }
 

@@ -46,7 +46,10 @@ func Look(ctx context.Context, to *connect.Cluster) (*State, error) {
 	for i := range s.Topics {
 		names = append(names, s.Topics[i].Name)
 	}
-	least, _ := minISRs(ctx, client, names) // without it, topics count as content with one replica
+	least, err := minISRs(ctx, client, names)
+	if err != nil {
+		return nil, fmt.Errorf("reading the topics' settings: %w", err)
+	}
 	for i := range s.Topics {
 		s.Topics[i].MinISR = least[s.Topics[i].Name]
 	}

@@ -41,13 +41,14 @@ type topicsWatch struct {
 // run tells the sink of each change, until ctx ends.
 func (w *topicsWatch) run(ctx context.Context) {
 	for {
+		now := history.TopicsSeen{Unknown: true} // an old answer is no reason to begin a fault
 		if s, err := w.look(ctx); err == nil {
-			now := history.TopicsSeen{Endangered: s.endangered(w.expected)}
+			now = history.TopicsSeen{Endangered: s.endangered(w.expected)}
 			now.Lagging, now.First = s.Lagging()
-			if !w.spoken || now != w.said {
-				w.said, w.spoken = now, true
-				w.sink.Event(history.Event{Body: &now})
-			}
+		}
+		if ctx.Err() == nil && (!w.spoken || now != w.said) {
+			w.said, w.spoken = now, true
+			w.sink.Event(history.Event{Body: &now})
 		}
 		select {
 		case <-ctx.Done():

@@ -118,7 +118,7 @@ func TestFaultsThatAreRefused(t *testing.T) {
 			{chaos.Pause, 2, "there is no command to pause broker 2"},
 			{chaos.Partition, 1, "there is no command to partition broker 1"},
 			{chaos.Kill, 1, "the command kill of broker 1: exit status 5: no such unit"},
-			{chaos.Stop, 1, "broker 1 still answers after its command stop: context deadline exceeded"},
+			{chaos.Stop, 1, chaos.ErrElsewhere.Error() + ": broker 1 still answers after its command stop: context deadline exceeded"},
 		} {
 			if _, err := c.Inject(minute(t), chaos.Spec{ID: i, Kind: f.kind, Nodes: []int32{f.node}}); err == nil || !strings.Contains(err.Error(), f.want) {
 				t.Errorf("%s of broker %d: %v, want %s", f.kind, f.node, err, f.want)
@@ -291,7 +291,7 @@ func TestUndo(t *testing.T) {
 				t.Fatal(err)
 			}
 			b := Broker{ID: 1, Resume: c.resume, Start: c.start}
-			if err := b.Undo(minute(t), c.ended, ""); fmt.Sprint(err) != c.want {
+			if err := b.Undo(minute(t), c.ended, 10*time.Second, ""); fmt.Sprint(err) != c.want {
 				t.Errorf("%s: %v, want %s", name, err, c.want)
 			}
 			if err := dir.answers(t.Context(), 1); (err != nil) != c.down {
@@ -310,7 +310,7 @@ func TestUndoOfAPauseThatComesLate(t *testing.T) {
 		b := dir.broker(1)
 		late := time.AfterFunc(3*time.Second, func() { _ = Run(context.Background(), b.Pause) })
 		defer late.Stop()
-		if err := b.Undo(minute(t), false, ""); err != nil {
+		if err := b.Undo(minute(t), false, 5*time.Second, ""); err != nil {
 			t.Error(err)
 		}
 		if err := dir.answers(t.Context(), 1); err != nil {
@@ -352,8 +352,26 @@ func TestUndoThatIsGivenUp(t *testing.T) {
 	bubble(t, func(t *testing.T, dir files) {
 		ctx, cancel := context.WithTimeout(t.Context(), repeatEvery/2)
 		defer cancel()
-		if err := dir.broker(1).Undo(ctx, true, ""); !errors.Is(err, context.DeadlineExceeded) {
+		if err := dir.broker(1).Undo(ctx, true, 40*time.Second, ""); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("got %v", err)
 		}
 	})
+}
+
+// systemctl start works for a broker that then crashes.
+func TestUndoOfABrokerThatDoesNotComeUp(t *testing.T) {
+	l, err := net.Listen("tcp4", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := Broker{ID: 1, Start: "true"}
+	if err := b.Undo(t.Context(), true, 0, l.Addr().String()); err != nil {
+		t.Error(err)
+	}
+	l.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	if err := b.Undo(ctx, true, 0, l.Addr().String()); err == nil {
+		t.Error("nobody listens, and the broker counts as healed")
+	}
 }

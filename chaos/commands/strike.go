@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/history"
 )
@@ -49,7 +50,11 @@ func (c *Cluster) strike(ctx context.Context, h *hit, kind string) ([]history.Ev
 			h.coming = false
 			return nil, failed.error
 		}
-		return nil, fmt.Errorf("broker %d still answers after its command %s: %w", h.ID, kind, err)
+		err = fmt.Errorf("broker %d still answers after its command %s: %w", h.ID, kind, err)
+		if errors.Is(err, context.DeadlineExceeded) { // as with kubectl in the context of another cluster
+			err = fmt.Errorf("%w: %w", chaos.ErrElsewhere, err)
+		}
+		return nil, err
 	}
 	h.coming = false
 	gone := faults.Seen("during", 0, "broker %d does not answer: %v", h.ID, why)

@@ -4,30 +4,22 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"time"
 
 	"soak/chaos/ping"
 )
 
-// Times of Undo. Whatever a killed run was doing to the broker may still have its effect after
-// these were seen to work, and so they are repeated for a while.
-const (
-	// EndingWithin is how long a broker may take to end that was told to.
-	EndingWithin = 40 * time.Second
-	// PausingWithin is how long the command that pauses one may take to arrive.
-	PausingWithin = 5 * time.Second
-
-	repeatEvery = 2 * time.Second
-)
+const repeatEvery = 2 * time.Second
 
 // Undo has a broker run again for somebody who has no client for it, such as the guard of a killed
-// run. ended says whether the fault was to end the broker, or to pause it. addr is where it serves
-// clients, "" if that is not known: a command that fails is none the less done if the broker answers
-// there.
-func (b Broker) Undo(ctx context.Context, ended bool, addr string) error {
-	command, within := b.Resume, PausingWithin
+// run. ended says whether the fault was to end the broker, or to pause it. The fault may still take
+// effect within the time late, so the command is repeated for that long, and until the broker
+// listens at addr. That is where it serves clients, "" if it is not known.
+func (b Broker) Undo(ctx context.Context, ended bool, late time.Duration, addr string) error {
+	command := b.Resume
 	if ended {
-		command, within = b.Start, EndingWithin
+		command = b.Start
 	}
 	if command == "" { // it comes back by itself
 		return nil
@@ -35,17 +27,33 @@ func (b Broker) Undo(ctx context.Context, ended bool, addr string) error {
 	if err := b.insist(ctx, command, ended, addr); err != nil {
 		return err
 	}
-	for end := time.Now().Add(within); time.Now().Before(end); {
+	for end := time.Now().Add(late); ; {
+		why := "may still go away"
+		if !time.Now().Before(end) {
+			if addr == "" || listens(ctx, addr) {
+				return nil
+			}
+			why = "does not listen at " + addr
+		}
 		if err := pause(ctx, repeatEvery); err != nil {
-			return fmt.Errorf("broker %d may still go away: %w", b.ID, err)
+			return fmt.Errorf("broker %d %s: %w", b.ID, why, err)
 		}
 		_ = once(ctx, command) // it may fail for a broker that runs
 	}
-	return nil
 }
 
-// insist runs a command until it works, or ctx ends. A paused broker may have been killed by a
-// watchdog: then it has to be started.
+// listens asks no question: the broker may want encryption.
+func listens(ctx context.Context, addr string) bool {
+	d := net.Dialer{Timeout: repeatEvery}
+	conn, err := d.DialContext(ctx, "tcp", addr)
+	if err == nil {
+		conn.Close()
+	}
+	return err == nil
+}
+
+// insist runs a command until it works or the broker answers. A paused broker may have been killed
+// by a watchdog: then it has to be started.
 func (b Broker) insist(ctx context.Context, command string, ended bool, addr string) error {
 	var failed error
 	for {

@@ -81,27 +81,34 @@ func (n *lentNode) Life() (faults.Life, bool) {
 	return n.begin(), true
 }
 
-// Start implements faults.Node.
+// Start implements faults.Node. A broker may end again at once, and is started once more then:
+// ZooKeeper refuses it until its old session is over.
 func (n *lentNode) Start(ctx context.Context) error {
-	if _, up := n.Life(); !up {
-		call, cancel := bounded(ctx)
-		defer cancel()
-		if _, err := n.of.engine.ContainerStart(call, n.container().ID, client.ContainerStartOptions{}); err != nil {
-			return fmt.Errorf("starting %s: %w", n.name(), explain(call, err))
-		}
-		n.begin()
-	}
 	for {
+		if _, up := n.Life(); !up {
+			if err := n.of.engine.start(ctx, n.container().ID); err != nil {
+				return fmt.Errorf("starting %s: %w", n.name(), err)
+			}
+			n.begin()
+		}
 		err := n.answers(ctx)
 		if err == nil {
 			return nil
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%s runs, and its broker does not answer: %w", n.name(), err)
-		case <-time.After(lookEvery):
+			return fmt.Errorf("%s was started, and its broker does not answer: %w", n.name(), err)
+		case <-time.After(retryAfter):
 		}
 	}
+}
+
+// start has a container run. It is no error if it does already.
+func (e *engine) start(ctx context.Context, id string) error {
+	call, cancel := bounded(ctx)
+	defer cancel()
+	_, err := e.ContainerStart(call, id, client.ContainerStartOptions{})
+	return explain(call, err)
 }
 
 // WaitBoot implements faults.Node.

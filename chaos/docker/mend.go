@@ -9,7 +9,6 @@ import (
 	"time"
 
 	cerrdefs "github.com/containerd/errdefs"
-	"github.com/moby/moby/client"
 
 	"soak/chaos/owner"
 )
@@ -72,11 +71,7 @@ func (e *engine) mend(ctx context.Context, id string, late time.Duration) error 
 		if err := e.thaw(id); err != nil {
 			return err
 		}
-		call, cancel := bounded(ctx)
-		// It is no error if the container runs.
-		_, err := e.ContainerStart(call, id, client.ContainerStartOptions{})
-		err = explain(call, err)
-		cancel()
+		err := e.start(ctx, id)
 		if cerrdefs.IsNotFound(err) {
 			return nil
 		}

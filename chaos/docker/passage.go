@@ -102,7 +102,7 @@ func (p *Project) shared() map[string]bool {
 	names := map[string]bool{}
 	for _, c := range p.Containers {
 		for name := range c.networks {
-			if len(c.listeners) > 0 {
+			if (p.named || len(c.listeners) > 0) && name != network.NetworkBridge { // which every new container is on
 				names[name] = true
 			}
 		}

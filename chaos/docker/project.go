@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"net/netip"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -41,11 +39,12 @@ type Container struct {
 	ID, Name, Image string
 
 	names     []string              // by which others on its networks know it
-	published map[string]string     // ports inside, by the port of this machine that leads there
+	published []binding             // ports of this machine that lead inside
 	networks  map[string]netip.Addr // its addresses, by network
 	loose     []netip.Addr          // those that it may lose when it ends
 	host      bool                  // it has none: it uses the machine's network
 	listeners []string              // ports inside at which a broker may answer
+	stated    []string              // those of them that its own settings name: an image exposes its port in every role
 	fragile   string                // why it would not come back as it was, "" if it would
 	shared    string                // why its links cannot be cut, "" if they can
 }
@@ -160,7 +159,7 @@ func (e *engine) lent(ctx context.Context, id string) (*Container, error) {
 func lentFrom(r *container.InspectResponse) *Container {
 	c := &Container{
 		ID: r.ID, Name: strings.TrimPrefix(r.Name, "/"), Image: r.Config.Image,
-		published: map[string]string{}, networks: map[string]netip.Addr{}, fragile: fragile(r), shared: shared(r),
+		networks: map[string]netip.Addr{}, fragile: fragile(r), shared: shared(r),
 	}
 	c.names = []string{c.Name, r.Config.Labels[composeService]}
 	if c.host = r.HostConfig.NetworkMode.IsHost(); !c.host { // else the name is the machine's
@@ -181,11 +180,11 @@ func lentFrom(r *container.InspectResponse) *Container {
 	for inside, bindings := range r.NetworkSettings.Ports {
 		for _, b := range bindings {
 			if inside.Proto() == network.TCP && b.HostPort != "" {
-				c.published[b.HostPort] = fmt.Sprint(inside.Num())
+				c.published = append(c.published, binding{b.HostIP, b.HostPort, fmt.Sprint(inside.Num())})
 			}
 		}
 	}
-	c.listeners = listenersOf(r.Config)
+	c.stated, c.listeners = listenersOf(r.Config)
 	return c
 }
 
@@ -229,102 +228,9 @@ func shared(r *container.InspectResponse) string {
 	return ""
 }
 
-// listenerPort finds the port in an address such as PLAINTEXT://kafka-1:9092.
-var listenerPort = regexp.MustCompile(`://[^,:/\s]*:([0-9]{1,5})`)
-
-// usualListener is where Kafka listens if nobody says otherwise.
-const usualListener = "9092"
-
-// listenersOf are the ports at which a broker may answer, as the container's settings say. No other
-// port is ever asked: what listens there may be anything.
-func listenersOf(c *container.Config) []string {
-	var ports []string
-	for _, word := range slices.Concat(c.Env, c.Entrypoint, c.Cmd) {
-		name, _, _ := strings.Cut(word, "=")
-		if !strings.Contains(strings.ToLower(name), "listener") && !strings.Contains(strings.ToLower(name), "kafka") {
-			continue
-		}
-		for _, m := range listenerPort.FindAllStringSubmatch(word, -1) {
-			ports = append(ports, m[1])
-		}
-	}
-	for p := range c.ExposedPorts {
-		if fmt.Sprint(p.Num()) == usualListener {
-			ports = append(ports, usualListener)
-		}
-	}
-	slices.Sort(ports)
-	return slices.Compact(ports)
-}
-
-// Published are addresses of this machine at which a broker of the project may answer.
-func (p *Project) Published() []string {
-	var out []string
-	for _, c := range p.Containers {
-		for _, outside := range slices.Sorted(maps.Keys(c.published)) {
-			if slices.Contains(c.listeners, c.published[outside]) {
-				out = append(out, net.JoinHostPort("localhost", outside))
-			}
-		}
-	}
-	return out
-}
-
-// Inside are addresses at which one may answer to others on the project's networks.
-func (p *Project) Inside() []string {
-	var out []string
-	for _, c := range p.Containers {
-		for _, port := range c.listeners {
-			if len(c.networks) > 0 {
-				out = append(out, net.JoinHostPort(c.Name, port))
-			}
-		}
-	}
-	return out
-}
-
-// Lookup says which addresses a host has for this machine, and whether one is its own.
-type Lookup func(host string) (found []netip.Addr, own bool)
-
-// At finds the container that an address of a broker leads to, nil if there is none. Its settings
-// must say that a broker listens there, unless somebody has named the container: a proxy publishes
-// ports of brokers, too. Without lookup, the address is one of the project's networks: on this
-// machine, the name of a container may belong to somebody else.
-func (p *Project) At(address string, lookup Lookup) *Container {
-	host, port, err := net.SplitHostPort(address)
-	if err != nil {
-		return nil
-	}
-	var found []netip.Addr
-	var own bool
-	if lookup != nil {
-		found, own = lookup(host)
-	} else if ip, err := netip.ParseAddr(host); err == nil {
-		found = append(found, ip)
-	}
-	for _, c := range p.Containers {
-		inside, leads := c.published[port]
-		leads = leads && own
-		if own && c.host && slices.Contains(c.listeners, port) {
-			return c
-		}
-		if lookup == nil && slices.Contains(c.names, host) || slices.ContainsFunc(found, c.has) {
-			inside, leads = port, true
-		}
-		if leads && (p.named || slices.Contains(c.listeners, inside)) {
-			return c
-		}
-	}
-	return nil
-}
-
-func (c *Container) has(ip netip.Addr) bool {
-	return slices.Contains(slices.Collect(maps.Values(c.networks)), ip)
-}
-
 // Kinds are the faults that the container can have whose broker advertises an address, in the order
-// of chaos.Kinds; why says what it cannot have, and why.
-func (c *Container) Kinds(advertised string) (kinds []string, why string) {
+// of chaos.Kinds; why says what it cannot have, and why. uncut is why no container can be cut off.
+func (c *Container) Kinds(advertised, uncut string) (kinds []string, why string) {
 	fragile := c.fragile
 	if at, err := netip.ParseAddrPort(advertised); err == nil && slices.Contains(c.loose, at.Addr()) {
 		fragile = cmp.Or(fragile, "its broker advertises an address that it might lose")
@@ -336,10 +242,10 @@ func (c *Container) Kinds(advertised string) (kinds []string, why string) {
 		not = append(not, "never killed, as "+fragile)
 	}
 	kinds = append(kinds, freezing...)
-	if c.shared == "" && len(c.networks) > 0 {
+	if uncut = cmp.Or(c.shared, uncut); uncut == "" && len(c.networks) > 0 {
 		kinds = append(kinds, cutting...)
 	} else {
-		not = append(not, "never cut off, as "+cmp.Or(c.shared, "it has no network"))
+		not = append(not, "never cut off, as "+cmp.Or(uncut, "it has no network"))
 	}
 	return kinds, strings.Join(not, "; ")
 }

@@ -116,7 +116,7 @@ func (l *looker) report() *Report {
 		r.Partitions += len(t.partitions)
 	}
 	if c.quorum != nil {
-		r.Controller, r.Voters = c.quorum.leader, c.quorum.voters
+		r.Controller, r.Voters, r.late = c.quorum.leader, c.quorum.voters, c.quorum.late
 		l.separateControllers()
 	}
 	r.Findings, r.Moves = c.judge(), c.moves()

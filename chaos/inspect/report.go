@@ -22,6 +22,8 @@ type Report struct {
 
 	// Moves gives each partition three replicas, in more than one rack if there are several.
 	Moves Reassignment `json:"-"`
+
+	late []int32 // voters that are away
 }
 
 // Broker is a broker that is up.
@@ -78,6 +80,9 @@ type Gap struct {
 func (r *Report) Unseen() []Gap {
 	return slices.DeleteFunc(slices.Clone(r.Gaps), func(g Gap) bool { return g.Needs != seeTopics && g.Needs != readTopics })
 }
+
+// SpareControllers is how many KRaft controllers can go away before elections stop.
+func (r *Report) SpareControllers() int { return (len(r.Voters)-1)/2 - len(r.late) }
 
 // Risks are the titles of the findings by which acknowledged records can be lost.
 func (r *Report) Risks() []string {

@@ -17,6 +17,7 @@ import (
 	"sync"
 	"time"
 
+	"soak/chaos"
 	"soak/chaos/commands"
 	"soak/chaos/docker"
 	"soak/chaos/guard"
@@ -29,11 +30,14 @@ const File = "undo.json"
 
 // List is what a run may break, and has broken now.
 type List struct {
-	Run     string            `json:"run"`
-	Engine  map[string]string `json:"engine,omitempty"` // which one runs the containers: docker.Project.Choice
-	Brokers []Broker          `json:"brokers"`
-	Broken  []int32           `json:"broken"`           // ids of brokers that a fault has hit and that were not seen to be healed
-	Ending  bool              `json:"ending,omitempty"` // the fault has them end: they may do so after it was healed
+	Run      string            `json:"run"`
+	Engine   map[string]string `json:"engine,omitempty"` // which one runs the containers: docker.Project.Choice
+	Dir      string            `json:"dir,omitempty"`    // in which the brokers' commands run
+	Clean    string            `json:"clean,omitempty"`  // the command that removes the run's topic
+	Brokers  []Broker          `json:"brokers"`
+	Broken   []int32           `json:"broken"`            // ids of brokers that a fault has hit and that were not seen to be healed
+	Ending   bool              `json:"ending,omitempty"`  // the fault has them end: they may do so after it was healed
+	Stopping time.Time         `json:"stopping,omitzero"` // when they were told to end in order, until they are seen to have
 }
 
 // Broker is one that may be broken.
@@ -60,16 +64,27 @@ func Open(folder string, l List) (*Book, error) {
 	return b, b.write()
 }
 
-// Break notes brokers before they are broken. ending says whether they are to end.
-func (b *Book) Break(ids []int32, ending bool) error {
+// Break notes brokers before they are broken by a kind of fault.
+func (b *Book) Break(ids []int32, kind string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.list.Ending = ending
+	b.list.Ending, b.list.Stopping = chaos.Does(kind, chaos.Ending), time.Time{}
+	if chaos.KindOf(kind).Asked {
+		b.list.Stopping = time.Now()
+	}
 	for _, id := range ids {
 		if !slices.Contains(b.list.Broken, id) {
 			b.list.Broken = append(b.list.Broken, id)
 		}
 	}
+	return b.write()
+}
+
+// Struck notes that the fault has taken effect.
+func (b *Book) Struck() error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.list.Stopping = time.Time{}
 	return b.write()
 }
 
@@ -129,6 +144,16 @@ func (b Broker) commands() commands.Broker {
 	return commands.Broker{ID: b.ID, Resume: b.Resume, Start: b.Start}
 }
 
+// in has the commands run in a folder: elsewhere, `docker compose start` means another project.
+func (b Broker) in(dir string) Broker {
+	for _, command := range []*string{&b.Resume, &b.Start} {
+		if dir != "" && *command != "" {
+			*command = shell.Command("cd", dir) + " || exit\n" + *command
+		}
+	}
+	return b
+}
+
 // Commands are all that a person would type to undo everything.
 func (l List) Commands() []string {
 	var all, names []string
@@ -137,6 +162,9 @@ func (l List) Commands() []string {
 		if b.Container != "" {
 			names = append(names, b.Name)
 		}
+	}
+	if len(all) > 0 && l.Dir != "" {
+		all = slices.Insert(all, 0, shell.Command("cd", l.Dir))
 	}
 	if len(names) > 0 {
 		all = append(all, shell.Command(append([]string{"docker", "unpause"}, names...)...), shell.Command(append([]string{"docker", "start"}, names...)...))
@@ -147,14 +175,27 @@ func (l List) Commands() []string {
 // Alive reports whether the run is under way, and heals its faults itself.
 func (l List) Alive() bool { return owner.Alive(l.Run) }
 
-// mendWithin bounds the healing: a broker's own command may hang.
-const mendWithin = 2 * time.Minute
+const (
+	mendWithin     = 2 * time.Minute  // beside the time of late: a broker's own command may hang
+	pausingWithin  = 5 * time.Second  // for the command to arrive
+	endingWithin   = 40 * time.Second // for a broker that no longer answers to be gone
+	stoppingWithin = 5 * time.Minute  // Kafka tries for so long to hand its partitions over
+)
+
+// late is how long the fault may still take effect. Until then, a broker that runs proves nothing.
+func (l List) late() time.Duration {
+	if !l.Ending {
+		return pausingWithin
+	}
+	return endingWithin + max(0, time.Until(l.Stopping.Add(stoppingWithin)))
+}
 
 // Heal has the brokers run again that are broken, and says which.
 func (b *Book) Heal(ctx context.Context) ([]int32, error) {
-	ctx, cancel := context.WithTimeout(ctx, mendWithin)
-	defer cancel()
 	l := b.List()
+	late := l.late()
+	ctx, cancel := context.WithTimeout(ctx, late+mendWithin)
+	defer cancel()
 	var containers []string
 	errs := make([]error, len(l.Brokers))
 	var all sync.WaitGroup
@@ -164,15 +205,11 @@ func (b *Book) Heal(ctx context.Context) ([]int32, error) {
 		case broker.Container != "":
 			containers = append(containers, broker.Container)
 		default:
-			all.Go(func() { errs[i] = broker.commands().Undo(ctx, l.Ending, broker.Address) })
+			all.Go(func() { errs[i] = broker.in(l.Dir).commands().Undo(ctx, l.Ending, late, broker.Address) })
 		}
 	}
 	err := error(nil)
 	if slices.ContainsFunc(l.Brokers, func(b Broker) bool { return b.Container != "" }) {
-		late := commands.PausingWithin
-		if l.Ending {
-			late = commands.EndingWithin
-		}
 		err = docker.Mend(ctx, l.Engine, l.Run, containers, late)
 	}
 	all.Wait()

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"soak/chaos"
 )
 
 func TestABookIsReadByWhoeverHeals(t *testing.T) {
@@ -17,15 +19,15 @@ func TestABookIsReadByWhoeverHeals(t *testing.T) {
 	}
 	ran := filepath.Join(dir, "ran")
 	say := func(word string) string { return "echo " + word + " >>" + ran }
-	b, err := Open(dir, List{Run: "0123456789abcdef", Brokers: []Broker{
+	b, err := Open(dir, List{Run: "0123456789abcdef", Dir: dir, Brokers: []Broker{
 		{ID: 1, Resume: say("resume1"), Start: say("start1")},
-		{ID: 2, Resume: "test -e " + dir + "/ssh && " + say("resume2")},
+		{ID: 2, Resume: "test -e ssh && " + say("resume2")},
 		{ID: 3, Start: say("start3")},
 	}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, step := range []error{b.Break([]int32{3}, true), b.Mended([]int32{3}), b.Break([]int32{2}, false), b.Break([]int32{2}, false)} {
+	for _, step := range []error{b.Break([]int32{3}, chaos.Kill), b.Mended([]int32{3}), b.Break([]int32{2}, chaos.Pause), b.Break([]int32{2}, chaos.Pause)} {
 		if step != nil {
 			t.Fatal(step)
 		}
@@ -61,5 +63,27 @@ func TestTheGuardOfARemovedRunEnds(t *testing.T) {
 	var out, errs strings.Builder
 	if code := Main([]string{t.TempDir()}, strings.NewReader(""), &out, &errs); code != 1 || !strings.Contains(errs.String(), ErrNothing.Error()) {
 		t.Errorf("exit code %d: %s", code, errs.String())
+	}
+}
+
+// A broker that hands its partitions over still runs, and is gone for good if nobody waits for that.
+func TestAStopIsWaitedForUntilItHasStruck(t *testing.T) {
+	dir := t.TempDir()
+	b, err := Open(dir, List{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored := func(err error) List {
+		read, unread := Read(dir)
+		if err != nil || unread != nil {
+			t.Fatal(err, unread)
+		}
+		return read.List()
+	}
+	if late := stored(b.Break([]int32{1}, chaos.Stop)).late(); late <= endingWithin {
+		t.Errorf("while it stops, the guard waits for %v", late)
+	}
+	if late := stored(b.Struck()).late(); late != endingWithin {
+		t.Errorf("after that, for %v", late)
 	}
 }

@@ -62,7 +62,7 @@ var rules = []rule{
 	{"chaos/inspect", []string{"workloads/connect"}},
 	{"chaos/outside", []string{"chaos", "workloads/connect", "history"}},
 	{"chaos/attached", []string{"chaos", "chaos/outside", "chaos/owner", "chaos/runloop", "workloads/connect", "workloads/gen", "history"}},
-	{"chaos/undo", []string{"chaos/commands", "chaos/docker", "chaos/guard", "chaos/owner", "internal/shell"}},
+	{"chaos/undo", []string{"chaos", "chaos/commands", "chaos/docker", "chaos/guard", "chaos/owner", "internal/shell"}},
 	{"chaos/…", []string{"chaos/…", "chaos", "workloads", "workloads/connect", "workloads/gen", "history", "internal/version", "internal/usage", "internal/faultshim"}},
 	{"run/control", []string{"chaos", "chaos/…", "history", "run"}},
 	{"run", []string{"chaos", "chaos/…", "workloads", "workloads/connect", "results", "history", "broker/bugs", "internal/version"}},

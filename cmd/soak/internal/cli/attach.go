@@ -12,13 +12,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/chaos/attached"
-	"soak/chaos/docker"
 	"soak/chaos/runloop"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/shell"
 	"soak/results/gate"
 	"soak/run"
-	"soak/workloads/connect"
 )
 
 // attachFlags are what `soak run --bootstrap` is asked for beside what other runs are.
@@ -74,34 +72,6 @@ func (e *env) attach(f *runFlags) (int, error) {
 	return o.exit, err
 }
 
-// reach connects to the cluster that runs already. Of one in containers it finds the addresses, and
-// project is not nil.
-func (t *task) reach() (to *connect.Cluster, project *docker.Project, err error) {
-	a := &t.flags.attach
-	if a.project == "" {
-		to, err = a.open(t.stop.ctx, t.say)
-		return to, nil, err
-	}
-	if project, err = t.findProject(); err != nil {
-		return nil, nil, err
-	}
-	away := error(errors.New("no container publishes a port at which a broker listens"))
-	if len(a.addrs) > 0 {
-		if !a.named {
-			if err := t.chooseCluster(); err != nil {
-				return nil, nil, err
-			}
-		}
-		to, err = a.open(t.stop.ctx, t.say)
-		if problem, is := errors.AsType[*connect.Problem](err); err == nil || !is || !problem.Away {
-			return to, project, err
-		}
-		away = err
-	}
-	to, err = t.openInside(project, away)
-	return to, project, err
-}
-
 // planAttached looks at the cluster, and changes nothing in it.
 func (t *task) planAttached() (*run.Run, attached.Topic, error) {
 	f := t.flags
@@ -110,15 +80,15 @@ func (t *task) planAttached() (*run.Run, attached.Topic, error) {
 		return nil, attached.Topic{}, err
 	}
 	g := f.attach.Guest
-	risks, unseen := t.risks(to)
-	if len(unseen) > 0 && f.attach.breakingFlags.given() {
-		return nil, attached.Topic{}, usage("soak cannot see who would suffer: "+unseen[0].What+": "+unseen[0].Why, "allow "+unseen[0].Needs+"; docs/your-cluster.md lists the permissions")
+	found, err := t.inspected(to)
+	if err != nil {
+		return nil, attached.Topic{}, err
 	}
-	g.To, g.Duration, g.Seed, g.Risks, g.Command, g.Packed = to, f.shape.Duration, f.seed, risks, t.args, t.packed()
+	g.To, g.Duration, g.Seed, g.Risks, g.Command, g.Packed = to, f.shape.Duration, f.seed, found.Risks(), t.args, t.packed()
 	if !f.seedSet {
 		g.Seed = newSeed()
 	}
-	if g.Breaking, err = t.breaking(project, to); err != nil {
+	if g.Breaking, err = t.breaking(project, to, found); err != nil {
 		return nil, attached.Topic{}, err
 	}
 	r, topic, err := run.Attach(t.stop.ctx, g)

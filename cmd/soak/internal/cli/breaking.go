@@ -2,16 +2,14 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"net"
 	"net/netip"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/spf13/pflag"
 
@@ -19,8 +17,9 @@ import (
 	"soak/chaos/attached"
 	"soak/chaos/commands"
 	"soak/chaos/docker"
+	"soak/chaos/inspect"
 	"soak/chaos/undo"
-	"soak/results"
+	"soak/internal/shell"
 	"soak/run"
 	"soak/workloads/connect"
 )
@@ -62,7 +61,7 @@ func noProject() error {
 }
 
 // breaking plans how to break the cluster, and asks whether that is meant. nil: nothing is broken.
-func (t *task) breaking(project *docker.Project, to *connect.Cluster) (b *run.Breaking, err error) {
+func (t *task) breaking(project *docker.Project, to *connect.Cluster, found *inspect.Report) (b *run.Breaking, err error) {
 	switch file := t.flags.attach.nodes; {
 	case project != nil:
 		b, err = t.containers(project, to)
@@ -74,6 +73,11 @@ func (t *task) breaking(project *docker.Project, to *connect.Cluster) (b *run.Br
 	if err != nil {
 		return nil, err
 	}
+	b.Undo.Clean = shell.Command(slices.Concat(t.program(), []string{"clean"}, t.flags.attach.where())...)
+	b.AtOnce = t.flags.attach.atOnce(len(to.Brokers()))
+	if err := keepQuorum(&b.Breaks, found, t.say); err != nil {
+		return nil, err
+	}
 	return b, t.agree(b, to)
 }
 
@@ -83,79 +87,6 @@ func (b *breakingFlags) atOnce(brokers int) int {
 		return brokers/2 + 1
 	}
 	return 1
-}
-
-// findProject finds the containers, and where a broker may answer unless the user has said so.
-func (t *task) findProject() (*docker.Project, error) {
-	a := &t.flags.attach
-	ctx, cancel := context.WithTimeout(t.stop.ctx, time.Minute)
-	defer cancel()
-	p, err := docker.FindProject(ctx, a.project)
-	if errors.Is(err, docker.ErrNoProject) {
-		return nil, usage(err.Error(), "docker ps shows what runs; the engine is the one that the docker command uses")
-	}
-	if err != nil {
-		return nil, &failure{code: exitUsage, msg: "looking for the containers of " + a.project, err: err, hint: "soak doctor shows what this machine can do"}
-	}
-	t.say("engine: %s", p.Engine)
-	if a.named = len(a.addrs) > 0; !a.named {
-		a.addrs = p.Published()
-	}
-	if len(a.addrs)+len(p.Inside()) == 0 {
-		return nil, usage("no container of "+a.project+" has a port at which a broker listens, as far as its settings say", "add --bootstrap HOST:PORT, as the containers reach it")
-	}
-	return p, nil
-}
-
-// chooseCluster keeps the addresses of one cluster, where a project has several: the one that --yes
-// names.
-func (t *task) chooseCluster() error {
-	a := &t.flags.attach
-	ids := make([]string, len(a.addrs))
-	var asked sync.WaitGroup
-	for i, addr := range a.addrs {
-		asked.Go(func() {
-			if c, err := connect.Open(t.stop.ctx, connect.Options{Bootstrap: []string{addr}, Config: a.config, Partial: true}); err == nil {
-				ids[i] = c.ID()
-			}
-		})
-	}
-	asked.Wait()
-	of := map[string][]string{}
-	for i, id := range ids {
-		if id != "" {
-			of[id] = append(of[id], a.addrs[i])
-		}
-	}
-	switch chosen := of[a.yes]; {
-	case len(of) < 2:
-		return nil
-	case chosen != nil:
-		a.addrs = chosen
-		return nil
-	}
-	var each []string
-	for _, id := range slices.Sorted(maps.Keys(of)) {
-		each = append(each, id+" at "+strings.Join(of[id], ", "))
-	}
-	return usage(fmt.Sprintf("%s holds %d clusters: %s", a.project, len(of), strings.Join(each, "; ")), "say which one: --bootstrap "+a.addrs[0])
-}
-
-// openInside connects to the cluster from a container on the project's networks, where this machine
-// cannot.
-func (t *task) openInside(p *docker.Project, why error) (*connect.Cluster, error) {
-	a := &t.flags.attach
-	t.say("%v", why)
-	t.say("so the load comes from a container on the networks of %s", p.Name)
-	var err error
-	if t.passage, err = docker.NewPassage(t.stop.ctx, p, results.NewID(), t.say); err != nil {
-		return nil, &failure{code: exitUsage, msg: "starting a container on the networks of " + p.Name, err: err, hint: "soak doctor shows what this machine can do"}
-	}
-	a.reach = t.passage.Dial
-	if !a.named {
-		a.addrs = p.Inside()
-	}
-	return a.open(t.stop.ctx, t.say)
 }
 
 // containers says how to break brokers by their containers. Those in which no broker answers are
@@ -170,7 +101,7 @@ func (t *task) containers(p *docker.Project, to *connect.Cluster) (*run.Breaking
 	for _, broker := range to.Brokers() {
 		c := p.At(broker.Address, lookup)
 		if c == nil {
-			t.say("broker %d answers at %s, where no container of %s is: it is left alone", broker.ID, broker.Address, p.Name)
+			t.say("broker %d answers at %s, which does not lead to one container of %s: it is left alone", broker.ID, broker.Address, p.Name)
 			continue
 		}
 		for id, other := range of {
@@ -179,20 +110,20 @@ func (t *task) containers(p *docker.Project, to *connect.Cluster) (*run.Breaking
 			}
 		}
 		of[broker.ID] = c
-		kinds, why := c.Kinds(broker.Advertised)
-		b.Can[broker.ID] = kinds
-		if why != "" {
-			why = " (" + why + ")"
-		}
-		t.say("broker %d runs in the container %s: %s%s", broker.ID, c.Name, strings.Join(kinds, ", "), why)
 		b.Undo.Brokers = append(b.Undo.Brokers, undo.Broker{ID: broker.ID, Container: c.ID, Name: c.Name})
 	}
 	if len(of) == 0 {
 		return nil, usage("no broker of the cluster answers in a container of "+p.Name+", as far as their settings say", "name the brokers' containers: --attach kafka-1,kafka-2,kafka-3; docker ps shows what runs")
 	}
-	if len(of) <= t.flags.attach.atOnce(len(to.Brokers())) { // there is nobody to be cut off from
-		for id, kinds := range b.Can {
-			b.Can[id] = slices.DeleteFunc(kinds, func(kind string) bool { return kind == chaos.Partition })
+	uncut := t.uncut(len(of), len(to.Brokers()))
+	for _, broker := range to.Brokers() {
+		if c := of[broker.ID]; c != nil {
+			kinds, why := c.Kinds(broker.Advertised, uncut)
+			b.Can[broker.ID] = kinds
+			if why != "" {
+				why = " (" + why + ")"
+			}
+			t.say("broker %d runs in the container %s: %s%s", broker.ID, c.Name, strings.Join(kinds, ", "), why)
 		}
 	}
 	var alone []string
@@ -211,6 +142,18 @@ func (t *task) containers(p *docker.Project, to *connect.Cluster) (*run.Breaking
 	return b, nil
 }
 
+// uncut says why no broker can be cut off, "" if nothing speaks against it.
+func (t *task) uncut(containers, brokers int) string {
+	if containers <= t.flags.attach.atOnce(brokers) {
+		return "no broker would be on the other side"
+	}
+	can, err := docker.Try(t.stop.ctx, t.say)
+	if err != nil {
+		return "packet filters could not be tried: " + err.Error()
+	}
+	return can[chaos.Partition]
+}
+
 // commands says how to break brokers by the user's own commands.
 func (t *task) commands(file string, to *connect.Cluster) (*run.Breaking, error) {
 	f, err := commands.Read(file)
@@ -227,6 +170,9 @@ func (t *task) commands(file string, to *connect.Cluster) (*run.Breaking, error)
 		return nil, err
 	}
 	b := &run.Breaking{By: "commands of " + filepath.Base(file), Breaks: attached.Breaks{Can: map[int32][]string{}}}
+	if b.Undo.Dir, err = os.Getwd(); err != nil {
+		return nil, fmt.Errorf("finding the folder in which the commands run: %w", err)
+	}
 	for _, broker := range brokers {
 		b.Can[broker.ID] = broker.Kinds()
 		t.say("broker %d has commands of %s: %s", broker.ID, file, strings.Join(broker.Kinds(), ", "))

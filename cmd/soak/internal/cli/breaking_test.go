@@ -1,8 +1,15 @@
 package cli
 
 import (
+	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
+
+	"soak/chaos"
+	"soak/chaos/attached"
+	"soak/chaos/inspect"
 )
 
 func TestFlagsForBreakingAClusterThatRuns(t *testing.T) {
@@ -43,6 +50,35 @@ func TestHowManyBrokersAFaultHits(t *testing.T) {
 		}
 		if got := (&breakingFlags{}).atOnce(brokers); got != 1 {
 			t.Errorf("of %d brokers, %d at once", brokers, got)
+		}
+	}
+}
+
+func TestControllersKeepTheirMajority(t *testing.T) {
+	for name, c := range map[string]struct {
+		brokers, atOnce int
+		voters, broken  []int32
+		said            string
+	}{
+		"three combined nodes":         {3, 1, []int32{1, 2, 3}, []int32{1, 2, 3}, ""},
+		"a controller of its own":      {3, 1, []int32{9}, []int32{1, 2, 3}, ""},
+		"ZooKeeper":                    {3, 1, nil, []int32{1, 2, 3}, ""},
+		"one broker is the controller": {3, 1, []int32{1}, []int32{2, 3}, "broker 1 is left alone"},
+		"two combined nodes":           {2, 1, []int32{1, 2}, nil, "broker 2 is left alone"},
+		"a single node":                {1, 1, []int32{1}, []int32{1}, "every topic can stop"},
+		"--majority":                   {3, 2, []int32{1, 2, 3}, []int32{1, 2, 3}, "every topic can stop"},
+	} {
+		b := attached.Breaks{AtOnce: c.atOnce, Can: map[int32][]string{}}
+		for id := range int32(c.brokers) {
+			b.Can[id+1] = []string{chaos.Kill}
+		}
+		said := ""
+		err := keepQuorum(&b, &inspect.Report{Brokers: make([]inspect.Broker, c.brokers), Voters: c.voters}, func(format string, args ...any) { said += fmt.Sprintf(format, args...) })
+		if got := slices.Sorted(maps.Keys(b.Can)); !slices.Equal(got, c.broken) || (err != nil) != (c.broken == nil) {
+			t.Errorf("%s: %v are broken, error %v", name, got, err)
+		}
+		if !strings.Contains(said, c.said) || (said == "") != (c.said == "") {
+			t.Errorf("%s: said %q", name, said)
 		}
 	}
 }

@@ -6,19 +6,43 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
 	"golang.org/x/term"
 
 	"soak/chaos/attached"
+	"soak/chaos/inspect"
 	"soak/cmd/soak/internal/show"
 	"soak/run"
 	"soak/workloads/connect"
 )
 
-// mostNamed bounds the topics that are named before a cluster is broken.
-const mostNamed = 20
+// mostLines is how many of the topics that suffer get a line of their own.
+const mostLines = 20
+
+// keepQuorum spares brokers without which the KRaft controllers have no majority. No leader would be
+// elected, and the brokers could not even tell which topics suffer. Who asks for most brokers at once
+// is warned instead.
+func keepQuorum(b *attached.Breaks, found *inspect.Report, say func(string, ...any)) error {
+	voters := slices.DeleteFunc(slices.Clone(found.Voters), func(id int32) bool { return len(b.Can[id]) == 0 })
+	if len(voters) == 0 || min(b.AtOnce, len(voters)) <= found.SpareControllers() {
+		return nil
+	}
+	if 2*b.AtOnce > len(found.Brokers) {
+		say("the controllers can lose their majority: then no leader is elected, and every topic can stop")
+		return nil
+	}
+	for _, id := range voters {
+		say("broker %d is left alone: without it, the controllers have no majority", id)
+		delete(b.Can, id)
+	}
+	if b.MostAtOnce() == 0 {
+		return usage("no broker can be broken without stopping all elections", "run three controllers; --majority accepts that the cluster stops")
+	}
+	return nil
+}
 
 // agree shows who will suffer, and asks whether that is meant.
 func (t *task) agree(b *run.Breaking, to *connect.Cluster) error {
@@ -29,7 +53,6 @@ func (t *task) agree(b *run.Breaking, to *connect.Cluster) error {
 	if b.Before, err = attached.Look(ctx, to); err != nil {
 		return &failure{code: exitUsage, msg: "looking at the cluster's topics", err: err, hint: "soak inspect shows what is wrong with the cluster"}
 	}
-	b.AtOnce = f.atOnce(len(to.Brokers()))
 	if b.Session, b.SessionKnown = t.flags.shape.SessionTimeout, true; b.Session == 0 {
 		b.Session, b.SessionKnown = attached.Session(ctx, to)
 	}
@@ -49,8 +72,12 @@ func (t *task) agree(b *run.Breaking, to *connect.Cluster) error {
 		t.say("while %s, these topics suffer:", away)
 	}
 	for i, topic := range all {
-		if i == mostNamed {
-			t.say("  and %d more", len(all)-i)
+		if i == mostLines { // no fault is healed for their sake, so all are named
+			var names []string
+			for _, more := range all[i:] {
+				names = append(names, more.Name)
+			}
+			t.say("  and %d more: %s", len(names), strings.Join(names, ", "))
 			break
 		}
 		t.say("  %s, %s: %s", topic.Name, show.Plural(int64(topic.Replicas()), "replica"), topic.Suffers(b.AtOnce))

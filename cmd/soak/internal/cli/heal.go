@@ -36,13 +36,20 @@ func (e *env) heal(folder string) (int, error) {
 		return 0, usage("the run is under way, and heals its faults itself", "end it with Ctrl-C")
 	}
 	e.stoppable("stopping: what is broken may stay so")
+	list := book.List()
+	if len(list.Broken) > 0 {
+		e.say("having the brokers %v run again, and watching that they stay up", list.Broken)
+	}
 	healed, err := book.Heal(e.stop.ctx)
+	if err == nil && list.Clean != "" {
+		e.note("a killed run leaves its topic; this removes it: %s", list.Clean)
+	}
 	switch {
 	case e.stop.asked():
 		return e.stop.code(), nil
 	case err != nil:
 		e.say("by hand:")
-		e.sayCommands(book.List().Commands())
+		e.sayCommands(list.Commands())
 		return 0, harness("healing the cluster", err, "try again, or type the commands above")
 	case len(healed) == 0:
 		return exitHolds, e.print("nothing was broken any more\n")

@@ -79,30 +79,32 @@ func (e *env) inspect(b *bootstrapFlags, moves string) (int, error) {
 	return code, e.printInspection(report)
 }
 
-// risks says by what a cluster can lose records, before a run loads it. unseen are topics that the
-// user may not see whole.
-func (t *task) risks(to *connect.Cluster) (risks []string, unseen []inspect.Gap) {
+// inspected says by what a cluster can lose records, before a run loads it. A run that breaks brokers
+// must see all topics. Another one goes on without, and gets an empty report.
+func (t *task) inspected(to *connect.Cluster) (*inspect.Report, error) {
 	ctx, cancel := context.WithTimeout(t.stop.ctx, inspectWithin)
 	defer cancel()
 	report, err := inspect.Look(ctx, to)
-	if err != nil {
-		if !t.stop.asked() {
-			t.say("the cluster could not be inspected: %v", err)
-		}
-		return nil, nil
-	}
-	if len(report.Findings) == 0 {
-		return nil, report.Unseen()
+	switch breaks := t.flags.attach.breakingFlags.given(); {
+	case err != nil && (breaks || t.stop.asked()):
+		return nil, &failure{code: exitUsage, msg: "soak cannot see who would suffer", err: err, hint: "try again once soak inspect works"}
+	case err != nil:
+		t.say("the cluster could not be inspected: %v", err)
+		return &inspect.Report{}, nil
+	case breaks && len(report.Unseen()) > 0:
+		gap := report.Unseen()[0]
+		return nil, usage("soak cannot see who would suffer: "+gap.What+": "+gap.Why, "allow "+gap.Needs+"; docs/your-cluster.md lists the permissions")
+	case len(report.Findings) == 0:
+		return report, nil
 	}
 	t.say("%s", report.Verdict())
-	risks = report.Risks()
-	for _, r := range risks {
+	for _, r := range report.Risks() {
 		t.say("- %s", r)
 	}
 	if t.passage == nil { // else this machine does not reach the addresses
 		t.say("see: %s", t.flags.attach.commands([]string{inspect.Self}, "")[0])
 	}
-	return risks, report.Unseen()
+	return report, nil
 }
 
 // writeMoves writes a new file.
