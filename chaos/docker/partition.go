@@ -199,6 +199,10 @@ func (c *cluster) missing(ctx context.Context, k *cut, r sidecar.Report) string 
 		if peer.bystander || peer.passed(r, way) > 0 {
 			continue
 		}
+		// A controller of Kafka only answers: once the questions are dropped, it sends nothing.
+		if c.profile.Silent && k.way() == "" && peer.passed(r, sidecar.Out) > 0 {
+			continue
+		}
 		if _, other := c.cutBetween(k, peer); !other && c.responsive(ctx, sender) { // the engine may be slow, and is asked last
 			return "packets " + link
 		}
