@@ -167,6 +167,9 @@ func (c *errorsQuiet) Finish() Verdict {
 // count adds up the seconds that lie in a window with all their failures, but for the excused ones.
 func (c *errorsQuiet) count(seconds map[int64]*tally, windows []window) (all, failed int64, first *history.Operation) {
 	var moved int64
+	// A producer that gives a batch up gives up all behind it. Other servers are slow enough for a
+	// batch of the warm-up or of a fault to take those of quiet time with it, until this time.
+	var dragged int64
 	for _, at := range slices.Sorted(maps.Keys(seconds)) {
 		s := seconds[at]
 		from := at * nanosOfSecond
@@ -177,6 +180,10 @@ func (c *errorsQuiet) count(seconds map[int64]*tally, windows []window) (all, fa
 			break
 		}
 		if from < windows[0].from || max(from+nanosOfSecond, s.until) > windows[0].to {
+			dragged = max(dragged, s.until)
+			continue
+		}
+		if from <= dragged && c.run.Outside() {
 			continue
 		}
 		all, failed, moved = all+s.all, failed+s.failed, moved+s.moved

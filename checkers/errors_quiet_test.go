@@ -21,6 +21,17 @@ func (s *story) refuse(n int, from, to time.Duration) {
 	}
 }
 
+// givenUp makes all writes to another server in a part of the run fail at its end.
+func (s *story) givenUp(from, to time.Duration) {
+	s.run.Server = &history.Server{}
+	s.refuse(1, from, to)
+	for _, op := range s.ops {
+		if op.Outcome == history.Failed {
+			op.Complete = s.run.Phases[0].Start + int64(to)
+		}
+	}
+}
+
 // answer makes the first write after an instant of the run fail.
 func (s *story) answer(after time.Duration, code string) {
 	for _, op := range s.ops {
@@ -70,6 +81,8 @@ func TestErrorsQuiet(t *testing.T) {
 				}
 			}
 		}, Holds, ""},
+		{"a batch of the warm-up is given up, and those behind it", func(s *story) { s.givenUp(9*time.Second, 15*time.Second) }, Holds, "at most 0 %"},
+		{"the same after the warm-up", func(s *story) { s.givenUp(12*time.Second, 18*time.Second) }, Violated, "writes of producer 1 failed"},
 		{"a server errs once, during a fault", func(s *story) { broken(s); s.answer(11*time.Second, "UNKNOWN_SERVER_ERROR (-1)") }, Violated,
 			"n1 met an error that it did not expect: it answered a write to orders-0 with UNKNOWN_SERVER_ERROR (-1)"},
 		{"another server errs during a fault", func(s *story) {
