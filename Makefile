@@ -6,7 +6,7 @@ comma := ,
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 LINT := go tool -modfile=tools/go.mod staticcheck
 
-.PHONY: help build release test browser kafka known attached clients pictures check lint vet accept kills campaign bench fuzz clean
+.PHONY: help build release test browser kafka known fresh broken attached clients pictures check lint vet accept kills campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -29,8 +29,14 @@ browser: ## the tests of reports and gates' pages in chromium (a module of its o
 kafka: ## the tests with a real Apache Kafka (a module of its own; needs Java and Maven)
 	cd e2e/kafka && go test -timeout 40m ./...
 
-known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control (12 minutes)
-	cd e2e/kafka && go test -v -timeout 1h -run FixedBugs . -known
+known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control (15 minutes)
+	cd e2e/kafka && go test -v -timeout 1h -run 'FixedBugs|ControllerFreezes' . -known
+
+fresh: ## the default run on Apache Kafka, N times each: processes, containers, unsafe settings and their controls (two hours; N=10, VERSION=3.9.2, OUT=DIR)
+	cd e2e/kafka && go test -v -timeout 0 -run TheDefaultRun . -fresh -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/fresh))
+
+broken: ## break a running Apache Kafka N times by containers and by commands, and kill the runner in each kind of fault (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
+	cd e2e/kafka && go test -v -timeout 0 -run SoakBreaks . -kills kill,pause,partition -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/broken))
 
 attached: ## watch a real Apache Kafka: N rolling restarts must hold, N losses of records be found (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
 	cd e2e/kafka && go test -v -timeout 0 -run 'RollingRestart|KafkaLoses' . -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/attached))

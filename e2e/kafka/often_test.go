@@ -10,7 +10,7 @@ import (
 	"soakkafka/cluster"
 )
 
-// `make attached` sets them, to see how reliable a verdict is.
+// `make attached`, `fresh` and `broken` set them, to see how reliable a verdict is.
 var (
 	runs    = flag.Int("runs", 1, "how often soak watches each story")
 	version = flag.String("kafka", cluster.DefaultVersion, "version of Apache Kafka")

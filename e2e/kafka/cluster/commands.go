@@ -41,7 +41,7 @@ func (c *Cluster) Commands() (file string, err error) {
 // uses numbers again.
 const nodeScript = `
 dir=%s/n$1 owner=%d
-runs() { ps -o args= -p "$(cat "$dir/pid")" | grep -qF "$dir/server.properties"; }
+runs() { ps -ww -o args= -p "$(cat "$dir/pid")" | grep -qF "$dir/server.properties"; }
 signal() { runs && kill -s "$1" "$(cat "$dir/pid")"; }
 case $2 in
 kill) signal KILL ;;
@@ -52,11 +52,22 @@ start)
 	runs && exit
 	sh "$dir/start.sh" >>"$dir/log" 2>&1 &
 	echo $! >"$dir/pid"
-	(while kill -0 $owner && kill -0 $!; do sleep 1; done; signal KILL) >/dev/null 2>&1 &
+	(while kill -0 $owner && kill -0 $!; do sleep 1; done; kill -0 $owner || signal KILL) >/dev/null 2>&1 &
 	;;
+goes) runs && ! ps -o stat= -p "$(cat "$dir/pid")" | grep -q T ;;
 end) while signal KILL; do sleep 0.1; done ;;
 esac
 `
+
+// Halted names the nodes that the commands have ended or paused.
+func (c *Cluster) Halted() (ids []string) {
+	for _, n := range c.nodes {
+		if id := strconv.Itoa(n.id); exec.Command("sh", filepath.Join(c.dir, "node.sh"), id, "goes").Run() != nil {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
 
 // endCommanded ends a node that the commands have started.
 func (c *Cluster) endCommanded(n *node) {
