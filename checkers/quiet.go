@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/chaos"
 	"soak/history"
 )
 
@@ -111,6 +112,25 @@ func (s *shared) stalled(from, to int64) *history.Event {
 		})
 		if !ours {
 			return e
+		}
+	}
+	return nil
+}
+
+// slowStart is the start of a node that gets too little processor time. With a core of its own,
+// Kafka takes 5 to 10 s.
+const slowStart = 45 * time.Second
+
+// starved finds such a start during a window, or just before it. Other servers report no stalls, and
+// their containers can starve while the runner does not: they share one part of the processors.
+func (s *shared) starved(from, to int64) *history.Fault {
+	if s.run.Server == nil {
+		return nil
+	}
+	for _, f := range s.faults {
+		slow := chaos.Does(f.Kind, chaos.Ending) && f.HealAsked != 0 && f.Healed-f.HealAsked > int64(slowStart)
+		if slow && f.HealAsked <= to && from <= f.Healed+int64(s.isrBound()) {
+			return f
 		}
 	}
 	return nil

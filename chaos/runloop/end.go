@@ -129,14 +129,14 @@ func (l *Loop) Unrecovered() string { return l.unrecovered }
 // advanceDrain lets operations under way end, then reads every replica.
 func (l *Loop) advanceDrain() {
 	if l.drain == nil {
-		limit := l.entered + settleLimit
+		limit := l.entered + l.within(settleLimit) // what is acknowledged later would not be read back
 		left := l.load.inFlight() + l.core.inFlight()
 		if left > 0 && l.now < limit {
 			l.wakeAt(limit)
 			return
 		}
 		if left > 0 {
-			l.note("%d operations had not ended %s after the load stopped", left, time.Duration(settleLimit))
+			l.note("%d operations had not ended %s after the load stopped", left, time.Duration(limit-l.entered))
 		}
 		topics := recordTopics(l.c)
 		for i := range topics {
