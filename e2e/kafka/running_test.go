@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
 
@@ -36,6 +38,7 @@ type running struct {
 	around    func(*testing.T) string                 // what must stay as it is beside the topics
 	unhealed  func(t *testing.T, run string) []string // what is still broken
 
+	client *kgo.Client
 	admin  *kadm.Client
 	before string
 }
@@ -46,7 +49,7 @@ func (p *running) try(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer client.Close()
-	p.admin = kadm.NewClient(client)
+	p.client, p.admin = client, kadm.NewClient(client)
 	p.create(t, "orders", 3, 3, 2)
 	p.create(t, "audit", 1, 1, 1)
 	fill(t, p.Cluster, "orders")
@@ -163,9 +166,7 @@ func (p *running) isHealed(t *testing.T, kind string) {
 		t.Errorf("15 s after the runner was killed, these are not healed: %v", p.unhealed(t, about.ID))
 	}
 	t.Logf("everything ran %v after the runner was killed", time.Since(killed))
-	if !within(2*time.Minute, func() bool {
-		return strings.Count(p.described(t), "in sync [1 2 3]") == strings.Count(p.described(t), ": leader ")-1
-	}) {
+	if !within(2*time.Minute, func() bool { return p.inSync(t.Context()) }) {
 		t.Errorf("replicas stay out of sync:\n%s", p.described(t))
 	}
 	t.Logf("all replicas were in sync %v after the runner was killed", time.Since(killed))
@@ -179,6 +180,24 @@ func (p *running) isHealed(t *testing.T, kind string) {
 	if code := clean.end(t); code != 0 || !strings.Contains(clean.out.String(), "removed topic soak-"+about.ID) {
 		t.Errorf("soak clean has not removed the run's topic: exit code %d", code)
 	}
+}
+
+// inSync asks every broker: one that was away tells old news at first, or does not answer.
+func (p *running) inSync(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	for i := range p.Addrs() {
+		resp, err := kmsg.NewPtrMetadataRequest().RequestWith(ctx, p.client.Broker(i+1))
+		if err != nil || len(resp.Brokers) < len(p.Addrs()) {
+			return false
+		}
+		for _, topic := range resp.Topics {
+			if slices.ContainsFunc(topic.Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return len(p.ISR) < len(p.Replicas) }) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // within reports whether a condition is met in time.
