@@ -98,7 +98,11 @@ func TestABoundThatIsMissedAfterASlowStart(t *testing.T) {
 		s.faults = []*history.Fault{{ID: 1, Kind: "kill", Nodes: []int32{1}, Asked: at(-70), Effective: at(-70), HealAsked: at(5 - took), Healed: at(5)}}
 		s.isr(at(5), "new", createTopicCommand, 2, 2, 3)
 		if v := feed(newRecovery(alone(&s.run)), s); v.Outcome != want {
-			t.Errorf("after a start of %d s: %s, %s", took, v.Outcome, v.Reason)
+			t.Errorf("after a restart of %d s: %s, %s", took, v.Outcome, v.Reason)
+		}
+		s.faults, s.run.Phases = nil, append(s.run.Phases, history.Phase{Name: "start", Start: at(-took), End: at(0)})
+		if v := feed(newRecovery(alone(&s.run)), s); v.Outcome != want {
+			t.Errorf("after a first start of %d s: %s, %s", took, v.Outcome, v.Reason)
 		}
 	}
 }

@@ -121,19 +121,26 @@ func (s *shared) stalled(from, to int64) *history.Event {
 // Kafka takes 5 to 10 s.
 const slowStart = 45 * time.Second
 
-// starved finds such a start during a window, or just before it. Other servers report no stalls, and
-// their containers can starve while the runner does not: they share one part of the processors.
-func (s *shared) starved(from, to int64) *history.Fault {
+// starved is the length of such a start during a window, or at most that long before it; 0 if there
+// was none. Other servers report no stalls, and can starve while the runner does not: all containers
+// share one part of the processors.
+func (s *shared) starved(from, to int64) time.Duration {
 	if s.run.Server == nil {
-		return nil
+		return 0
 	}
+	first := s.run.Phase("start")
+	starts := []window{{first.Start, first.End}}
 	for _, f := range s.faults {
-		slow := chaos.Does(f.Kind, chaos.Ending) && f.HealAsked != 0 && f.Healed-f.HealAsked > int64(slowStart)
-		if slow && f.HealAsked <= to && from <= f.Healed+int64(s.isrBound()) {
-			return f
+		if chaos.Does(f.Kind, chaos.Ending) && f.HealAsked != 0 {
+			starts = append(starts, window{f.HealAsked, f.Healed})
 		}
 	}
-	return nil
+	for _, w := range starts {
+		if took := w.to - w.from; took > int64(slowStart) && w.from <= to && from <= w.to+took {
+			return time.Duration(took)
+		}
+	}
+	return 0
 }
 
 // mayTrustClocks reports whether times of different nodes can be compared: no fault changed their
