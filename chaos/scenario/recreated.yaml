@@ -6,7 +6,7 @@ description: topics are deleted and created again while a node is down; it must 
 nodes: 3
 election_interval: 2s
 session_timeout: 3s
-intervals: 45
+intervals: 55           # after a slow start of the node, its replicas still have their 15 s
 steady: 22              # each topic of the metadata load is there by then
 topics: [{name: orders, partitions: 3}]
 workloads:

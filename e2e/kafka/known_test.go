@@ -20,10 +20,11 @@ var known = flag.Bool("known", false, "find all known bugs of Kafka again, and h
 func TestFixedBugsOfKafka(t *testing.T) {
 	for _, bug := range []struct {
 		name, scenario, checker, last, fixed string
+		still                                string // the checker that finds another bug in the fixed release
 	}{
-		{"KAFKA-14392", "frozen-leader", "progress", "3.3.1", "3.3.2"},
-		{"KAFKA-14616", "recreated", "recovery", "3.6.2", "3.7.0"},
-		{"KAFKA-14337", "recreated", "errors-quiet", "3.3.1", "3.3.2"},
+		{"KAFKA-14392", "frozen-leader", "progress", "3.3.1", "3.3.2", ""},
+		{"KAFKA-14616", "recreated", "recovery", "3.6.2", "3.7.0", ""},
+		{"KAFKA-14337", "recreated", "errors-quiet", "3.3.1", "3.3.2", "recovery"},
 	} {
 		t.Run(bug.name, func(t *testing.T) {
 			if outcome, of := ofRelease(t, bug.last, bug.scenario); outcome != "violated" || of[bug.checker] != "violated" {
@@ -32,7 +33,7 @@ func TestFixedBugsOfKafka(t *testing.T) {
 			if !*known {
 				return // the control is for -known
 			}
-			if outcome, of := ofRelease(t, bug.fixed, bug.scenario); outcome != "holds" {
+			if outcome, of := ofRelease(t, bug.fixed, bug.scenario); of[bug.checker] != "holds" || outcome != "holds" && of[bug.still] != "violated" {
 				t.Errorf("%s: %s %v", bug.fixed, outcome, of)
 			}
 		})

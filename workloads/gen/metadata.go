@@ -108,7 +108,7 @@ func (m *Metadata) pair(now int64) []*history.Operation {
 	if m.c.Changes {
 		turns = 2
 	}
-	at := m.turn / turns
+	at, second := m.turn/turns, m.turn%turns == 1
 	m.turn = (m.turn + 1) % (len(m.names) * turns)
 	var ops []*history.Operation
 	for client := range m.clients {
@@ -119,7 +119,7 @@ func (m *Metadata) pair(now int64) []*history.Operation {
 			continue
 		}
 		m.retire(at)
-		ops = append(ops, m.one(now, client, at))
+		ops = append(ops, m.one(now, client, at, m.choose(m.names[at].exists, second)))
 	}
 	return ops
 }
@@ -131,12 +131,11 @@ func (m *Metadata) retire(at int) {
 	}
 }
 
-func (m *Metadata) one(now int64, client, at int) *history.Operation {
+func (m *Metadata) one(now int64, client, at int, kind string) *history.Operation {
 	name := &m.names[at]
 	name.ops++
 	m.clients[client].busy = true
-	meta := &history.MetaOp{Name: name.name, Owner: "metadata"}
-	meta.Kind = m.choose(name.exists)
+	meta := &history.MetaOp{Name: name.name, Owner: "metadata", Kind: kind}
 	switch meta.Kind {
 	case history.MetaCreate:
 		meta.Partitions, meta.Replication = 1, m.c.Replication
@@ -168,8 +167,9 @@ var (
 	mixExists = []share{{history.MetaDescribe, 28}, {history.MetaWrite, 26}, {history.MetaRead, 26}, {history.MetaDelete, 12}, {history.MetaCreate, 8}}
 	mixAbsent = []share{{history.MetaCreate, 55}, {history.MetaDescribe, 20}, {history.MetaRead, 10}, {history.MetaWrite, 10}, {history.MetaDelete, 5}}
 
-	changesExists = []share{{history.MetaDelete, 70}, {history.MetaCreate, 30}}
-	changesAbsent = []share{{history.MetaCreate, 70}, {history.MetaDelete, 30}}
+	// With Changes, a name's first turn deletes it, at times in a race with its creation. The second
+	// always creates it: only a topic that stays shows whether its replicas get in sync.
+	changesFirst = []share{{history.MetaDelete, 80}, {history.MetaCreate, 20}}
 )
 
 type share struct {
@@ -177,13 +177,13 @@ type share struct {
 	parts int
 }
 
-func (m *Metadata) choose(exists bool) string {
+func (m *Metadata) choose(exists, second bool) string {
 	mix := mixAbsent
 	switch {
-	case m.c.Changes && exists:
-		mix = changesExists
+	case second:
+		return history.MetaCreate
 	case m.c.Changes:
-		mix = changesAbsent
+		mix = changesFirst
 	case exists:
 		mix = mixExists
 	}
