@@ -123,10 +123,16 @@ func (c *epochMonotonic) leader(p partition, old changed, known bool, next chang
 		return
 	}
 	elected := known && next.LeaderEpoch > old.LeaderEpoch && next.PartitionEpoch == old.PartitionEpoch+1
-	if elected && !c.run.Contract.Unclean && !slices.Contains(old.ISR, next.Leader) && !slices.Contains(old.Eligible, next.Leader) {
+	if elected && !c.mayElectAny(p.topic) && !slices.Contains(old.ISR, next.Leader) && !slices.Contains(old.Eligible, next.Leader) {
 		c.once(KindLeaderOutside, index, []int32{next.Leader},
 			fmt.Sprintf("entry %d elected n%d leader of %s, whose ISR was %s", index, next.Leader, p, nodes(old.ISR)), old.by, next.by)
 	}
+}
+
+// mayElectAny reports whether unclean elections are allowed for a topic.
+func (c *epochMonotonic) mayElectAny(topic string) bool {
+	s := c.run.Server
+	return c.run.Contract.Unclean || s != nil && (slices.Contains(s.Unclean, topic) || slices.Contains(s.Unclean, history.AllTopics))
 }
 
 func (c *epochMonotonic) rises(p partition, old, next changed) {

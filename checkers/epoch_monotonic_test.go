@@ -149,6 +149,16 @@ func TestEpochMonotonic(t *testing.T) {
 			s.enter(1, 1, isr(1, 0, 1, 1), 1, 2, 3)
 			s.enter(1, 1, elect(2, 1, 2, 2), 1, 2, 3)
 		}, Holds, "", nil},
+		{"an unclean election that the user allows everywhere", func(s *story) {
+			s.run.Server = &history.Server{MetadataLog: true, Unclean: []string{history.AllTopics}}
+			s.enter(1, 1, isr(1, 0, 1, 1), 1, 2, 3)
+			s.enter(1, 1, elect(2, 1, 2, 2), 1, 2, 3)
+		}, Holds, "", nil},
+		{"an unclean election that the user allows for another topic", func(s *story) {
+			s.run.Server = &history.Server{MetadataLog: true, Unclean: []string{"other"}}
+			s.enter(1, 1, isr(1, 0, 1, 1), 1, 2, 3)
+			s.enter(1, 1, elect(2, 1, 2, 2), 1, 2, 3)
+		}, Violated, "whose ISR was n1", []string{KindLeaderOutside}},
 		{"an election after a change that nobody told", func(s *story) {
 			s.enter(1, 1, isr(1, 0, 1, 1), 1, 2, 3)
 			s.enter(1, 1, elect(2, 1, 3, 1, 2), 1, 2, 3)

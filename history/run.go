@@ -67,6 +67,10 @@ type Server struct {
 	Config   string            `json:"config,omitempty"`
 	Settings map[string]string `json:"settings,omitempty"`
 
+	// Unclean are the topics for which the user has switched unclean elections on, or AllTopics. Such an
+	// election is no violation then. Unlike with Contract.Unclean, the loss of a record still is.
+	Unclean []string `json:"unclean,omitempty"`
+
 	// MetadataLog: the cluster's own record of leaders and ISRs was read, as entries of its raft log.
 	MetadataLog bool `json:"metadata_log,omitempty"`
 	// What the server promises, in ns: how soon another node leads what a dead one led, and how soon a
@@ -74,6 +78,9 @@ type Server struct {
 	Failover int64 `json:"failover,omitempty"`
 	InSync   int64 `json:"in_sync,omitempty"`
 }
+
+// AllTopics is no name that a topic can have.
+const AllTopics = "*"
 
 // Name is the server with its version: "Kafka 4.3.1".
 func (s *Server) Name() string {

@@ -153,7 +153,7 @@ faults:
 func TestAcknowledgedRecordsThatAFreshClusterLoses(t *testing.T) {
 	run := onFreshNodes(t, aloneAtLast(`, min_insync_replicas: 1, configs: {unclean.leader.election.enable: "true"}`))
 	run.end(t)
-	if outcome, of := run.verdict(t); outcome != "violated" || of["acked-records"] != "violated" {
+	if outcome, of := run.verdict(t); outcome != "violated" || of["acked-records"] != "violated" || of["epoch-monotonic"] != "holds" {
 		t.Errorf("%s: %v", outcome, of)
 	}
 }
@@ -172,7 +172,7 @@ func TestSettingsThatLoseAcknowledgedRecords(t *testing.T) {
 			}
 			run := onFreshNodes(t, aloneAtLast(""), "--config", file)
 			run.end(t)
-			if outcome, of := run.verdict(t); outcome != c.want || of["acked-records"] != c.want {
+			if outcome, of := run.verdict(t); outcome != c.want || of["acked-records"] != c.want || of["epoch-monotonic"] != "holds" {
 				t.Errorf("%s: %v", outcome, of)
 			}
 			for _, want := range []string{"default.replication.factor 5 to 3", "addresses (listeners)", "min.insync.replicas=1"} {

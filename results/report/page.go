@@ -199,7 +199,7 @@ func (c *collected) Settings() string {
 		{k.Acks == 1, "acks=1"},
 		{k.MinISR > 0, fmt.Sprintf("min.insync.replicas %d", k.MinISR)},
 		{k.Idempotent, "idempotent producers"},
-		{k.Flush != "", "flush " + k.Flush},
+		{k.Flush != "" && !c.Run.Outside(), "flush " + k.Flush}, // a setting of the reference broker
 		{k.Unclean, "unclean election allowed"},
 	} {
 		if x.is {

@@ -73,6 +73,11 @@ func (t *task) foreign(ctx context.Context) error {
 			called.To[name] = cmp.Or(p.Next.Set[name], t.flags.to[name])
 		}
 	}
+	for _, topic := range t.asked.Topics {
+		if strings.EqualFold(topic.Configs()["unclean.leader.election.enable"], "true") {
+			called.Unclean = append(called.Unclean, topic.Name)
+		}
+	}
 	t.server, t.called = &p, called
 	t.asked, t.notes = t.asked.Outside(p.Session, can)
 	if least := leastRounds * p.Interval; t.asked.Lengthen(least) {

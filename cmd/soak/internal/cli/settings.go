@@ -8,6 +8,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
+	"soak/history"
 )
 
 // plan reads the scenario that was asked for. With --config, its topics are made as the user's settings
@@ -55,7 +56,7 @@ func (t *task) lay(p *chaos.Profile) error {
 		t.say("%s", line)
 	}
 	if risk := t.own.Risk(); risk != "" {
-		t.notes = append(t.notes, risk)
+		t.notes, t.called.Unclean = append(t.notes, risk), []string{history.AllTopics}
 	}
 	t.called.Config, t.called.Settings = t.flags.config, t.own.Taken
 	return nil
