@@ -299,9 +299,9 @@ func TestMovesSpreadReplicas(t *testing.T) {
 	}
 }
 
-// docs/your-cluster.md has a row for each kind, in the order of the report.
+// docs/inspect.md has a row for each kind, in the order of the report.
 func TestPageHasAllKinds(t *testing.T) {
-	page, err := os.ReadFile("../../docs/your-cluster.md")
+	page, err := os.ReadFile("../../docs/inspect.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -67,7 +67,7 @@ func TestWhatIsWrongWithAProfile(t *testing.T) {
 
 // Each built-in profile can be read, and so can that of the manual. Their texts name nothing that a node does not have.
 func TestProfilesCanBeFilled(t *testing.T) {
-	manual, err := os.ReadFile("../../docs/your-cluster.md")
+	manual, err := os.ReadFile("../../docs/profiles.md")
 	if err != nil {
 		t.Fatal(err)
 	}

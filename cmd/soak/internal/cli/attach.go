@@ -142,7 +142,7 @@ func (e *env) sayCommands(commands []string) {
 func refusedHint(err error) string {
 	switch {
 	case errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.ClusterAuthorizationFailed):
-		return "docs/your-cluster.md lists the permissions that Soak needs"
+		return "docs/connecting.md lists the permissions that Soak needs"
 	case errors.Is(err, kerr.TopicDeletionDisabled):
 		return "set delete.topic.enable=true on the brokers while soak runs"
 	}

@@ -93,7 +93,7 @@ func (t *task) inspected(to *connect.Cluster) (*inspect.Report, error) {
 		return &inspect.Report{}, nil
 	case breaks && len(report.Unseen()) > 0:
 		gap := report.Unseen()[0]
-		return nil, usage("soak cannot see who would suffer: "+gap.What+": "+gap.Why, "allow "+gap.Needs+"; docs/your-cluster.md lists the permissions")
+		return nil, usage("soak cannot see who would suffer: "+gap.What+": "+gap.Why, "allow "+gap.Needs+"; docs/connecting.md lists the permissions")
 	case len(report.Findings) == 0:
 		return report, nil
 	}
