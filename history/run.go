@@ -1,12 +1,7 @@
 package history
 
 import (
-	"cmp"
-	"fmt"
-	"maps"
-	"path/filepath"
 	"slices"
-	"strings"
 )
 
 // FormatVersion of a run folder. Readers accept this and older ones. Version 2 has lines that stand for many operations; a folder without them, which
@@ -50,87 +45,11 @@ type Run struct {
 	Server           *Server      `json:"server,omitempty"`          // what its nodes run; nil: the reference broker
 }
 
-// Server is a server of somebody else, of which Soak started a cluster. Its nodes report no events.
-type Server struct {
-	Profile string            `json:"profile"`       // name, or path of a file
-	Set     map[string]string `json:"set,omitempty"` // what the user set in it
-	To      map[string]string `json:"to,omitempty"`  // what an upgrade sets instead
-
-	// Logged is what the nodes' logs tell of: "leader", "check", "cannot_propose", ….
-	Logged []string `json:"logged,omitempty"`
-
-	Software string `json:"software,omitempty"` // "Kafka"
-	Version  string `json:"version,omitempty"`  // as its log says, "4.2.0 to 4.3.1" after an upgrade; "" if it did not
-
-	// Config is the user's file of settings, and Settings those of it that the nodes had. None is a
-	// secret. References such as ${env:X} stand as they were written.
-	Config   string            `json:"config,omitempty"`
-	Settings map[string]string `json:"settings,omitempty"`
-
-	// Unclean are the topics for which the user has switched unclean elections on, or AllTopics. Such an
-	// election is no violation then. Unlike with Contract.Unclean, the loss of a record still is.
-	Unclean []string `json:"unclean,omitempty"`
-
-	// MetadataLog: the cluster's own record of leaders and ISRs was read, as entries of its raft log.
-	MetadataLog bool `json:"metadata_log,omitempty"`
-	// What the server promises, in ns: how soon another node leads what a dead one led, and how soon a
-	// replica that is back has caught up. 0: it promises nothing.
-	Failover int64 `json:"failover,omitempty"`
-	InSync   int64 `json:"in_sync,omitempty"`
-}
-
-// AllTopics is no name that a topic can have.
-const AllTopics = "*"
-
-// Name is the server with its version: "Kafka 4.3.1".
-func (s *Server) Name() string {
-	return strings.TrimSpace(cmp.Or(s.Software, s.Profile) + " " + s.Version)
-}
-
-// Words say also by whose settings it ran: "Kafka 4.3.1, 12 settings of server.properties".
-func (s *Server) Words() string {
-	switch n := len(s.Settings); {
-	case s.Config == "":
-		return s.Name()
-	case n == 1:
-		return s.Name() + ", 1 setting of " + filepath.Base(s.Config)
-	default:
-		return fmt.Sprintf("%s, %d settings of %s", s.Name(), n, filepath.Base(s.Config))
-	}
-}
-
-// Lines are the settings of the user's file that the nodes had, sorted.
-func (s *Server) Lines() []string {
-	var out []string
-	for _, name := range slices.Sorted(maps.Keys(s.Settings)) {
-		out = append(out, name+"="+s.Settings[name])
-	}
-	return out
-}
-
 // Outside reports whether the cluster is only seen from outside.
 func (r *Run) Outside() bool { return r.Attached != nil || r.Server != nil }
 
 // LogRead reports whether the log of a foreign cluster's metadata was read.
 func (r *Run) LogRead() bool { return r.Server != nil && r.Server.MetadataLog }
-
-// Attached is a cluster that ran already. Soak loads and watches it from outside, and breaks
-// nothing unless it is asked to.
-type Attached struct {
-	Software string   `json:"software,omitempty"`  // as its answers suggest: "Kafka 4.1"
-	Brokers  []Broker `json:"brokers"`             // by id, at the start of the run
-	Metadata bool     `json:"metadata,omitempty"`  // topics were created and deleted under load
-	Risks    []string `json:"risks,omitempty"`     // by what the cluster can lose acknowledged records, as soak inspect found before the run
-	BrokenBy string   `json:"broken_by,omitempty"` // what Soak breaks brokers by: "containers of shop", "commands of nodes.yaml"; "": it breaks none
-	Compared bool     `json:"compared,omitempty"`  // with BrokenBy: the run has looked whether the cluster is as before
-	Differs  []string `json:"differs,omitempty"`   // with BrokenBy: in what the cluster was not as before, when the run left it
-}
-
-// Broker is a broker of an attached cluster.
-type Broker struct {
-	ID      int32  `json:"id"`
-	Address string `json:"address"` // as it is advertised
-}
 
 // NodeIDs are the ids of all nodes, ascending.
 func (r *Run) NodeIDs() []int32 {

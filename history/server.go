@@ -1,0 +1,68 @@
+package history
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Server is a server of somebody else, of which Soak started a cluster. Its nodes report no events.
+type Server struct {
+	Profile string            `json:"profile"`       // name, or path of a file
+	Set     map[string]string `json:"set,omitempty"` // what the user set in it
+	To      map[string]string `json:"to,omitempty"`  // what an upgrade sets instead
+
+	// Logged is what the nodes' logs tell of: "leader", "check", "cannot_propose", ….
+	Logged []string `json:"logged,omitempty"`
+
+	Software string `json:"software,omitempty"` // "Kafka"
+	Version  string `json:"version,omitempty"`  // as its log says, "4.2.0 to 4.3.1" after an upgrade; "" if it did not
+
+	// Config is the user's file of settings, and Settings those of it that the nodes had. None is a
+	// secret. References such as ${env:X} stand as they were written.
+	Config   string            `json:"config,omitempty"`
+	Settings map[string]string `json:"settings,omitempty"`
+
+	// Unclean are the topics for which the user has switched unclean elections on, or AllTopics. Such an
+	// election is no violation then. Unlike with Contract.Unclean, the loss of a record still is.
+	Unclean []string `json:"unclean,omitempty"`
+
+	// MetadataLog: the cluster's own record of leaders and ISRs was read, as entries of its raft log.
+	MetadataLog bool `json:"metadata_log,omitempty"`
+	// What the server promises, in ns: how soon another node leads what a dead one led, and how soon a
+	// replica that is back has caught up. 0: it promises nothing.
+	Failover int64 `json:"failover,omitempty"`
+	InSync   int64 `json:"in_sync,omitempty"`
+}
+
+// AllTopics is no name that a topic can have.
+const AllTopics = "*"
+
+// Name is the server with its version: "Kafka 4.3.1".
+func (s *Server) Name() string {
+	return strings.TrimSpace(cmp.Or(s.Software, s.Profile) + " " + s.Version)
+}
+
+// Words say also by whose settings it ran: "Kafka 4.3.1, 12 settings of server.properties".
+func (s *Server) Words() string {
+	switch n := len(s.Settings); {
+	case s.Config == "":
+		return s.Name()
+	case n == 1:
+		return s.Name() + ", 1 setting of " + filepath.Base(s.Config)
+	default:
+		return fmt.Sprintf("%s, %d settings of %s", s.Name(), n, filepath.Base(s.Config))
+	}
+}
+
+// Lines are the settings of the user's file that the nodes had, sorted.
+func (s *Server) Lines() []string {
+	var out []string
+	for _, name := range slices.Sorted(maps.Keys(s.Settings)) {
+		out = append(out, name+"="+s.Settings[name])
+	}
+	return out
+}
