@@ -23,6 +23,8 @@ type Settings struct {
 	// Names of settings that a run must know: they say how record topics are made, and for how long
 	// a node may be silent.
 	MinISR, Replication, Unclean, Session string
+	// ReplicaLag names the setting for how long a follower may lag and stay in the ISR, in ms.
+	ReplicaLag string
 }
 
 // Kept are settings that are not taken from the user.

@@ -36,6 +36,8 @@ type Server struct {
 	// replica that is back has caught up. 0: it promises nothing.
 	Failover int64 `json:"failover,omitempty"`
 	InSync   int64 `json:"in_sync,omitempty"`
+	// ReplicaLag is how long a follower may lag before it leaves the ISR, in ns. 0: unknown.
+	ReplicaLag int64 `json:"replica_lag,omitempty"`
 }
 
 // AllTopics is no name that a topic can have.

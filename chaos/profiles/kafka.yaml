@@ -77,6 +77,7 @@ config:
   replication: default.replication.factor
   unclean: unclean.leader.election.enable
   session: broker.session.timeout.ms
+  replica_lag: replica.lag.time.max.ms
   # Counts of replicas.
   copies:
     - min.insync.replicas

@@ -16,6 +16,7 @@ func settings(o *yamlfile.Object, s *chaos.Settings) {
 	o.Text("replication", &s.Replication, "")
 	o.Text("unclean", &s.Unclean, "")
 	o.Text("session", &s.Session, "")
+	o.Text("replica_lag", &s.ReplicaLag, "replica.lag.time.max.ms")
 	yamlfile.Values(o, "copies", &s.Copies, word)
 	o.Texts("unsaid", &s.Unsaid)
 	yamlfile.List(o, "kept", "kept", &s.Kept, func(o *yamlfile.Object, k *chaos.Kept) {

@@ -86,7 +86,11 @@ func (t *task) foreign(ctx context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(called.To)) {
 		t.notes = append(t.notes, fmt.Sprintf("the upgrade is from %s=%s to %s", name, cmp.Or(p.Set[name], t.flags.image), called.To[name]))
 	}
-	return t.lay(&p)
+	if err := t.lay(&p); err != nil {
+		return err
+	}
+	called.ReplicaLag = int64(profiles.ReplicaLag(p))
+	return nil
 }
 
 // toImage is the name that --to has for the image of containers.
