@@ -150,9 +150,15 @@ func (l *Loop) advanceDrain() {
 	}
 	l.wakeAt(wake)
 	if l.drain.Finished() {
-		if l.drain.GaveUp() {
+		if l.drain.GaveUp() && !l.leadersOnly() {
 			l.note("the drain stopped with %d replicas not read to their end", l.drain.Left())
 		}
 		l.finish()
 	}
+}
+
+// leadersOnly reports whether the final read has shown that the server lets nobody read followers,
+// as Redpanda does. The reference broker's followers must answer.
+func (l *Loop) leadersOnly() bool {
+	return l.c.Outside && l.drain != nil && l.drain.GaveUp() && l.drain.LeadersOnly()
 }

@@ -190,6 +190,9 @@ func (l *Loop) Topics() []history.TopicInfo {
 	for _, t := range l.s.Topics {
 		info := t.Info(l.nodes())
 		info.Assigned = l.assigned(t)
+		if l.leadersOnly() {
+			info.LeadersOnly, info.Assigned = true, l.drain.Completed(t.Name, t.Partitions)
+		}
 		out = append(out, info)
 	}
 	return out

@@ -159,19 +159,31 @@ func (d *Drain) Finished() bool { return d.gaveUp || d.Left() == 0 }
 // GaveUp reports whether the drain ended with something unread.
 func (d *Drain) GaveUp() bool { return d.gaveUp && d.Left() > 0 }
 
-// LeadersOnly reports whether all that is left are replicas that refuse to be read because they do not lead,
-// though their leader was read to its end. Many servers let nobody read followers.
+// LeadersOnly reports whether the server lets nobody read followers: one replica of each partition
+// was read to its end, and all others refused because they do not lead. Kafka gives the same error
+// when a broker lacks its replica, so a single readable follower means that none is excused.
 func (d *Drain) LeadersOnly() bool {
-	read := make([]bool, len(d.high))
+	read := make([]int, len(d.high))
 	for i := range d.cells {
 		c := &d.cells[i]
 		if d.complete(c) {
-			read[c.part] = true
-		} else if !c.refused {
+			read[c.part]++
+		} else if !c.refused || c.furthest > 0 {
 			return false
 		}
 	}
-	return !slices.Contains(read, false)
+	return !slices.ContainsFunc(read, func(n int) bool { return n != 1 })
+}
+
+// Completed lists the replicas that were read to their end, for each partition of a topic.
+func (d *Drain) Completed(topic string, partitions int32) [][]int32 {
+	out := make([][]int32, partitions)
+	for i := range d.cells {
+		if c := &d.cells[i]; c.topic == topic && c.partition < partitions && d.complete(c) {
+			out[c.partition] = append(out[c.partition], c.replica)
+		}
+	}
+	return out
 }
 
 // Left is how many replicas are still to be read to their end.
