@@ -102,14 +102,15 @@ func (c *Cluster) prepare(ctx context.Context) error {
 	if err := c.writeClientConfigs(); err != nil {
 		return err
 	}
-	for id := 1; id <= o.Brokers+o.Controllers; id++ {
+	for i := range o.Brokers + o.Controllers {
+		id := o.firstID() + i
 		dir := filepath.Join(c.dir, "n"+strconv.Itoa(id))
 		chosen, err := ports.Choose(3)
 		if err != nil {
 			return err
 		}
 		c.nodes = append(c.nodes, &node{
-			id: id, broker: id <= o.Brokers, controller: o.Controllers == 0 || id > o.Brokers,
+			id: id, broker: i < o.Brokers, controller: o.Controllers == 0 || i >= o.Brokers,
 			client: chosen[0], peer: chosen[1], quorum: chosen[2], dir: dir, data: filepath.Join(dir, "data"),
 		})
 	}
@@ -162,10 +163,11 @@ func (c *Cluster) LogFile(id int) (string, error) {
 }
 
 func (c *Cluster) node(id int) (*node, error) {
-	if id < 1 || id > len(c.nodes) {
-		return nil, fmt.Errorf("no node %d: the nodes are 1 to %d", id, len(c.nodes))
+	first := c.options.firstID()
+	if id < first || id >= first+len(c.nodes) {
+		return nil, fmt.Errorf("no node %d: the nodes are %d to %d", id, first, first+len(c.nodes)-1)
 	}
-	return c.nodes[id-1], nil
+	return c.nodes[id-first], nil
 }
 
 // Kill ends a node with SIGKILL.

@@ -7,6 +7,7 @@ type Options struct {
 	Version     string // of Apache Kafka; DefaultVersion if empty
 	Brokers     int    // 3 if zero; their ids are 1, 2, …
 	Controllers int    // of their own, with the ids after the brokers'; if zero, brokers are controllers too
+	FromZero    bool   // ids begin at 0, as with Strimzi
 
 	Config     map[string]string         // settings of all nodes, over the package's own
 	NodeConfig map[int]map[string]string // settings of one node, over Config
@@ -38,8 +39,8 @@ func (o *Options) fill() error {
 		return fmt.Errorf("a cluster of %d brokers and %d controllers", o.Brokers, o.Controllers)
 	}
 	for id := range o.NodeConfig {
-		if id < 1 || id > o.Brokers+o.Controllers {
-			return fmt.Errorf("settings for node %d, but the nodes are 1 to %d", id, o.Brokers+o.Controllers)
+		if last := o.firstID() + o.Brokers + o.Controllers - 1; id < o.firstID() || id > last {
+			return fmt.Errorf("settings for node %d, but the nodes are %d to %d", id, o.firstID(), last)
 		}
 	}
 	if err := o.Security.fill(); err != nil {
@@ -49,4 +50,11 @@ func (o *Options) fill() error {
 		o.Logf = func(string, ...any) {}
 	}
 	return nil
+}
+
+func (o *Options) firstID() int {
+	if o.FromZero {
+		return 0
+	}
+	return 1
 }
