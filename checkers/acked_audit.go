@@ -314,7 +314,7 @@ func (a *audit) reportConflicts() {
 			continue
 		}
 		first, n := run[0], len(run)
-		v := Violation{Kind: KindInconsistent, Sentence: a.conflictSentence(first, n), Time: first.at(), Nodes: first.blame()}
+		v := Violation{Kind: KindInconsistent, Sentence: a.conflictSentence(first, n), Time: first.at(), Nodes: first.blame(a.checker.run)}
 		for _, s := range []source{first.first.from, first.second.from} {
 			cite(&v, s, first.offset)
 		}

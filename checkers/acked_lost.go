@@ -197,7 +197,7 @@ func (a *audit) lost(run []loss) {
 		held = append(held, r.node)
 	}
 	v := Violation{Kind: lostPrefix + first.class, Time: first.op.Complete, Nodes: held, Sentence: a.lostSentence(run, held)}
-	if first.op.Node != 0 {
+	if a.checker.run.IsNode(first.op.Node) {
 		v.Nodes = []int32{first.op.Node}
 	}
 	for _, l := range run {

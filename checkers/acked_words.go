@@ -77,7 +77,7 @@ func (a *audit) acknowledgement(op *history.Operation) acknowledgement {
 		out.epoch, out.known = led.epoch, true
 		out.who = fmt.Sprintf("the leader of %s (n%d, by its own events)", a.partition, led.node)
 	}
-	if op.Node != 0 {
+	if a.checker.run.IsNode(op.Node) {
 		out.who = node(op.Node)
 	}
 	return out
@@ -215,10 +215,10 @@ func (c conflict) at() int64 {
 
 // blame lists the nodes of a conflict: those that acknowledged the records, and those that hold
 // them.
-func (c conflict) blame() []int32 {
+func (c conflict) blame(run *history.Run) []int32 {
 	var out []int32
 	for _, s := range []source{c.first.from, c.second.from} {
-		if n := s.node; n != 0 && !slices.Contains(out, n) {
+		if n := s.node; run.IsNode(n) && !slices.Contains(out, n) {
 			out = append(out, n)
 		}
 	}

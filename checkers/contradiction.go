@@ -56,7 +56,7 @@ func contradicts(calls []metaCall, final metaCall, clock func(int64) string) con
 	}
 	// acknowledged says who acknowledged what and when, for the reader to compare with the answer.
 	acknowledged := func(c metaCall, what string) string {
-		return fmt.Sprintf("Before this was asked, %s had acknowledged %s, at %s%s", by(c), what, clock(c.ret), atIndex(c.op.Meta.Index))
+		return fmt.Sprintf("Before this was asked, %s had acknowledged %s, at %s%s", node(c.op.Node), what, clock(c.ret), atIndex(c.op.Meta.Index))
 	}
 	switch {
 	case claimsAbsent(m):
@@ -114,14 +114,6 @@ func claimsAbsent(m *history.MetaOp) bool {
 	return absent(m) || m.Kind == history.MetaCreate && m.Code == codeNone
 }
 
-// by names the node that answered, if known.
-func by(c metaCall) string {
-	if c.op.Node == 0 {
-		return "a node"
-	}
-	return fmt.Sprintf("n%d", c.op.Node)
-}
-
 func atIndex(index uint64) string {
 	if index == 0 {
 		return ""
@@ -158,7 +150,7 @@ func claim(c metaCall) string {
 	if m.TopicID != "" && !absent(m) {
 		says += fmt.Sprintf(" (topic id %s)", m.TopicID)
 	}
-	return by(c) + " " + says
+	return node(c.op.Node) + " " + says
 }
 
 // refuted describes an answer that no order explains: who gave it, and which acknowledged write it

@@ -60,9 +60,15 @@ func attempt(op *history.Operation) string {
 		return "first uses of topics"
 	case op.Meta != nil:
 		return "topic operations (" + op.Meta.Kind + ")"
+	case op.Consume != nil && !op.Consume.StaleEpoch && !strings.HasPrefix(op.Error, "OFFSET_OUT_OF_RANGE"):
+		return consumerFetches // retention and truncation put an offset out of range by design
 	}
-	return "" // reads are recorded only if they brought something
+	return ""
 }
+
+// consumerFetches can violate, but do not count as judged: a fetch without an answer leaves no
+// record, so a low share of failures proves nothing.
+const consumerFetches = "fetches of consumers"
 
 // Operation implements Checker.
 func (c *errorsQuiet) Operation(op *history.Operation) {
@@ -119,11 +125,13 @@ func (c *errorsQuiet) unexpected(op *history.Operation) {
 	switch {
 	case op.Produce != nil:
 		asked = fmt.Sprintf("a write to %s-%d", op.Produce.Topic, op.Produce.Partition)
+	case op.Consume != nil:
+		asked = fmt.Sprintf("a fetch of %s-%d", op.Consume.Topic, op.Consume.Partition)
 	case op.Meta != nil:
 		asked = fmt.Sprintf("a topic operation (%s) on %s", op.Meta.Kind, op.Meta.Name)
 	}
 	who, by := "a node", []int32(nil)
-	if op.Node != 0 {
+	if c.run.IsNode(op.Node) {
 		who, by = node(op.Node), []int32{op.Node}
 	}
 	c.report(KindUnexpected, by, fmt.Sprintf("%s met an error that it did not expect: it answered %s with %s", who, asked, op.Error), op)
@@ -148,8 +156,10 @@ func (c *errorsQuiet) Finish() Verdict {
 		if all < quietAttempts {
 			continue
 		}
-		judged += all
-		worst = max(worst, failed*100/all)
+		if kind != consumerFetches {
+			judged += all
+			worst = max(worst, failed*100/all)
+		}
 		if failed*100 <= all*quietErrors {
 			continue
 		}

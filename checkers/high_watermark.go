@@ -54,7 +54,7 @@ func (c *highWatermark) Operation(op *history.Operation) {
 
 // shown reports whether a fetch shows a high watermark of a known leader.
 func shown(op *history.Operation) bool {
-	return op.Outcome == history.OK && op.Node != 0 && op.Consume.LeaderEpoch >= 0 && op.Consume.High >= 0
+	return op.Outcome == history.OK && op.Consume.LeaderEpoch >= 0 && op.Consume.High >= 0
 }
 
 // fetched is a fetch that shows a high watermark, with its number in the operation log.

@@ -177,7 +177,7 @@ func (c *linearizable) report(ops []metaCall) {
 		Kind: KindNotLinearizable, Time: last.ret,
 		Sentence: refuted(part, last, c.clock),
 	}
-	if last.op.Node != 0 {
+	if c.run.IsNode(last.op.Node) {
 		v.Nodes = []int32{last.op.Node}
 	}
 	for _, op := range part {

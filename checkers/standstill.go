@@ -93,8 +93,8 @@ func (c *progress) lull(w window) (lull, bool) {
 	}
 	// A node that is down for another reason is away as well.
 	up := map[int32]bool{}
-	for n := range int32(c.run.Nodes) {
-		up[n+1] = true
+	for _, n := range c.run.NodeIDs() {
+		up[n] = true
 	}
 	for _, e := range c.lives {
 		if e.Time > w.from {

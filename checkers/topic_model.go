@@ -40,9 +40,7 @@ func (m metaCall) words() string {
 	case history.MetaRead:
 		what = "config_get " + meta.Config
 	}
-	if m.op.Node != 0 {
-		what += fmt.Sprintf(" at n%d", m.op.Node)
-	}
+	what += " at " + node(m.op.Node)
 	switch {
 	case m.open && m.op.Outcome == history.OK && m.op.Complete != 0 && tells(meta):
 		return what + " had not been answered yet" // the history was cut off at the wrong answer, before this one came

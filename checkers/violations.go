@@ -152,7 +152,7 @@ func opLine(op *history.Operation) string {
 
 // node is a node's name in sentences.
 func node(id int32) string {
-	if id == 0 {
+	if id < 0 {
 		return "no node"
 	}
 	return fmt.Sprintf("n%d", id)

@@ -39,6 +39,7 @@ type Run struct {
 	Interrupted      string       `json:"interrupted,omitempty"`   // signal that ended it early, "" if none
 	HarnessError     string       `json:"harness_error,omitempty"` // why the harness failed, "" if it did not
 	RecordTopics     []TopicInfo  `json:"record_topics,omitempty"`
+	Readers          int          `json:"readers,omitempty"`         // consumers that read the record topics under load
 	RunHash          uint64       `json:"run_hash,string"`           // run id carried in record headers
 	SimHash          uint64       `json:"sim_hash,string,omitempty"` // of all that a simulation observed: equal for equal runs; 0 on other drivers
 	Attached         *Attached    `json:"attached,omitempty"`        // the cluster, where Soak did not start it
@@ -64,6 +65,12 @@ func (r *Run) NodeIDs() []int32 {
 		ids = append(ids, b.ID)
 	}
 	return ids
+}
+
+// IsNode reports whether the id in an operation names a node. 0 stands for an unknown node, except
+// in an attached cluster with a broker 0.
+func (r *Run) IsNode(id int32) bool {
+	return id > 0 || r.Attached != nil && slices.Contains(r.NodeIDs(), id)
 }
 
 // Liveness is what came of a core of nodes that had to serve while the others stayed broken. Times are Unix ns.

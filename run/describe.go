@@ -18,6 +18,7 @@ func Describe(o Options) *history.Run {
 		Scenario: s.Name, ScenarioYAML: string(s.YAML()), Driver: o.Driver, DriverWhy: o.Why, Seed: o.Seed, RunHash: o.Seed,
 		Nodes: s.Nodes, ElectionInterval: int64(s.ElectionInterval), SessionTimeout: int64(s.SessionTimeout),
 		Bugs: o.Bugs, Needs: bugs.Needs(o.Bugs), Minimums: s.Minimums, Contract: s.Contract(),
+		Readers: s.Workloads.Consume.Readers,
 	}
 	if o.Called != nil { // one description serves several runs, and each finds the version
 		called := *o.Called
@@ -29,6 +30,7 @@ func Describe(o Options) *history.Run {
 	switch {
 	case o.Driver == Simulated:
 		d.Noise, d.Contract.LossPPM = noise(s.Sim), s.Sim.DropPPM
+		d.Readers = s.Machine().Readers
 		for _, t := range s.Topics {
 			d.RecordTopics = append(d.RecordTopics, t.Info(d.NodeIDs()))
 		}

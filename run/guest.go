@@ -39,7 +39,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	v := version.Get()
 	r := &Run{Desc: &history.Run{
 		Format: history.PlainFormat, Version: v.Version, Commit: v.Commit, Command: g.Command, Machine: Machine(), Seed: g.Seed,
-		Scenario: attached.Driver, Driver: attached.Driver, DriverWhy: "--bootstrap",
+		Scenario: attached.Driver, Driver: attached.Driver, DriverWhy: "--bootstrap", Readers: guestReaders,
 		Contract: history.Contract{Acks: -1, Idempotent: true, ValueBytes: guestValue},
 		Attached: &history.Attached{Software: attached.Software(g.To), Metadata: g.Metadata, Risks: g.Risks},
 	}}

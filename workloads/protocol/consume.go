@@ -92,7 +92,7 @@ func (r *Reading) thin(op *history.Operation) *history.Operation {
 
 // NewReading reads a partition from its start.
 func NewReading(topic string, partition int32) Reading {
-	return Reading{Topic: topic, Partition: partition, high: -1, old: -1}
+	return Reading{Topic: topic, Partition: partition, node: -1, epoch: -1, high: -1, old: -1}
 }
 
 // Given takes what a node answered to a fetch that was sent in a leader epoch, when acked was the highest offset known acknowledged in
@@ -122,7 +122,7 @@ func (r *Reading) Given(node, epoch int32, acked int64, resp *kmsg.FetchResponse
 		}
 		return r.thin(op), reset
 	}
-	if r.node != 0 && r.epoch >= 0 && epoch > r.epoch {
+	if r.epoch >= 0 && epoch > r.epoch {
 		r.old = r.epoch
 	}
 	r.node, r.epoch, r.high = node, epoch, resp.HighWatermark
