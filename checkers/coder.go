@@ -138,6 +138,8 @@ func (p partition) sentOrRead(c *coder, op *history.Operation) *history.Operatio
 	name(c, &op.Client)
 	name(c, &op.Outcome)
 	c.text(&op.Error)
+	name(c, &op.Library)
+	number(c, &op.Throttle)
 	number(c, &op.Node)
 	c.after(c.time, &op.Invoke)
 	c.time = op.Invoke
@@ -197,6 +199,7 @@ func (c *coder) read(f *history.ConsumeOp) {
 	c.after(f.From, &f.To)
 	c.after(f.To, &f.High)
 	number(c, &f.Repeats)
+	c.flag(&f.StaleEpoch)
 	c.spans(f.From, &f.Spans)
 	elements(c, &f.Bad, func(b *history.BadRecord) {
 		number(c, &b.Offset)

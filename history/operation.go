@@ -22,6 +22,13 @@ type Operation struct {
 	Outcome  Outcome `json:"outcome"`
 	Error    string  `json:"error,omitempty"` // error text or Kafka error name, "" if ok
 
+	// Library sent a write or an auto-creation. It is "" for other operations, in simulated runs,
+	// and for a Go test's own clients.
+	Library Library `json:"library,omitempty"`
+	// Throttle is the wait in ns that a broker's quota imposed on the operation, or asked for in its
+	// answer. 0: it was not throttled.
+	Throttle int64 `json:"throttle,omitempty"`
+
 	Produce *ProduceOp    `json:"produce,omitempty"`
 	Meta    *MetaOp       `json:"meta,omitempty"`
 	Create  *AutoCreateOp `json:"create,omitempty"`

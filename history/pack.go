@@ -48,6 +48,8 @@ type packSender struct {
 	Incarnation uint32 `json:"incarnation,omitempty"`
 	Acks        int16  `json:"acks,omitempty"`
 	Idempotent  bool   `json:"idempotent,omitempty"`
+
+	Library Library `json:"library,omitempty"`
 }
 
 type packPartition struct {
@@ -140,7 +142,7 @@ func SplitID(id string) (prefix string, number int64, ok bool) {
 
 // plain reports whether an operation may go into a pack.
 func plain(op *Operation) bool {
-	if op.Outcome != OK || op.Error != "" || op.Meta != nil || op.Create != nil || op.Drain != nil {
+	if op.Outcome != OK || op.Error != "" || op.Throttle != 0 || op.Meta != nil || op.Create != nil || op.Drain != nil {
 		return false
 	}
 	switch p, c := op.Produce, op.Consume; {
@@ -177,7 +179,7 @@ func (k *packer) add(op *Operation) bool {
 
 // operation writes an operation, or reads the next one of its kind.
 func (k *packer) operation(op *Operation) {
-	s, number := packSender{Client: op.Client}, int64(0)
+	s, number := packSender{Client: op.Client, Library: op.Library}, int64(0)
 	if !k.reads {
 		s.Prefix, number, _ = SplitID(op.ID)
 	}
@@ -193,6 +195,7 @@ func (k *packer) operation(op *Operation) {
 	column(k, &k.Took, op.Invoke, &op.Complete)
 	if k.reads {
 		op.ID, op.Client, op.Outcome = s.Prefix+strconv.FormatInt(number, 10), s.Client, OK
+		op.Library = s.Library
 	}
 	if p := op.Produce; p != nil {
 		p.Producer, p.Incarnation, p.Acks, p.Idempotent = s.Producer, s.Incarnation, s.Acks, s.Idempotent

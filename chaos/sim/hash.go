@@ -68,11 +68,9 @@ var (
 var later = map[string]fold{
 	"Repeats":  named("repeats"),
 	"LogStart": named("log_start"),
-	"Checked": func(h *hasher, at unsafe.Pointer) {
-		if s := *(*string)(at); s != "" {
-			h.text(s)
-		}
-	},
+	"Throttle": named("throttle"),
+	"Checked":  optionalText,
+	"Library":  optionalText,
 	"StaleEpoch": func(h *hasher, at unsafe.Pointer) {
 		if *(*bool)(at) {
 			h.text("stale_epoch")
@@ -96,6 +94,13 @@ var later = map[string]fold{
 			h.word(uint64(uint32(g.Missing)))
 		}
 	},
+}
+
+// optionalText folds a string, and leaves out an empty one.
+func optionalText(h *hasher, at unsafe.Pointer) {
+	if s := *(*string)(at); s != "" {
+		h.text(s)
+	}
 }
 
 // named folds a number of 64 bits behind a name, and leaves out 0.

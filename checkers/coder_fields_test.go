@@ -1,0 +1,29 @@
+package checkers
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"soak/history"
+	"soak/internal/eachfield"
+)
+
+func TestEveryFieldSurvivesTheCoder(t *testing.T) {
+	for _, op := range []*history.Operation{{Produce: &history.ProduceOp{}}, {Consume: &history.ConsumeOp{}}} {
+		eachfield.Vary(op, func(path string) {
+			var p partition
+			if op.Produce != nil {
+				p = partition{op.Produce.Topic, op.Produce.Partition}
+			} else {
+				p = partition{op.Consume.Topic, op.Consume.Partition}
+			}
+			w := &coder{names: &interner{}}
+			p.sentOrRead(w, op)
+			got := p.sentOrRead(&coder{data: w.data, names: w.names, reads: true, ids: true}, nil)
+			if diff := cmp.Diff(op, got); diff != "" {
+				t.Errorf("%s is lost in the checkers' store:\n%s", path, diff)
+			}
+		})
+	}
+}
