@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/workloads/connect"
 	"soak/workloads/protocol"
 )
 
@@ -34,7 +35,12 @@ var errClosed = fmt.Errorf("%w: the workload clients are closed", errNotSent)
 type Config struct {
 	// Addrs is where each node's Kafka port is reached, HOST:PORT by node id. Required.
 	Addrs map[int32]string
-	// Options are how the cluster is reached, with encryption and login; nil: in plain text.
+	// Access is how both libraries reach the cluster, with encryption and login.
+	Access connect.Access
+	// Library sends the writes of plain producers and auto-creating writers. "" means kafka-go, but
+	// franz-go if there are Options: they may hold a login that kafka-go would lack.
+	Library history.Library
+	// Options are further settings for franz-go.
 	Options []kgo.Opt
 	// Seed makes the padding of the values written.
 	Seed uint64
@@ -59,6 +65,7 @@ type Clients struct {
 	end       context.CancelFunc
 	shared    *kgo.Client // for requests that nobody waits behind
 	leaders   *leaders
+	library   library
 	producers *producers
 	acked     ackedOffsets // what the consumers go by
 }
@@ -73,10 +80,14 @@ func New(cfg Config) (*Clients, error) {
 	}
 	cfg.ValueBytes = cmp.Or(cfg.ValueBytes, DefaultValueBytes)
 	cfg.Timeout = cmp.Or(cfg.Timeout, DefaultTimeout)
+	cfg.Library = cfg.chosenLibrary()
 	c := &Clients{cfg: cfg, nodes: slices.Sorted(maps.Keys(cfg.Addrs))}
 	c.life, c.end = context.WithCancel(context.Background())
 	c.producers = newProducers(c)
 	var err error
+	if c.library, err = c.newLibrary(); err != nil {
+		return nil, err
+	}
 	if c.shared, err = c.client(); err != nil {
 		return nil, err
 	}

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"soak/history"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
@@ -20,15 +18,17 @@ const writerPause = 100 * time.Millisecond
 func (c *Clients) doCreate(ctx context.Context, op *history.Operation) {
 	switch op.Create.How {
 	case gen.HowMetadata:
+		op.Library = history.FranzGo // kafka-go cannot tag a request with the operation's id
 		c.single(ctx, op, protocol.CreateRequest(op), protocol.CreateAnswer)
 	case gen.HowWriter:
+		op.Library = c.cfg.Library
 		c.createByWriter(ctx, op)
 	default:
 		protocol.Settle(op, history.Failed, fmt.Errorf("no way to auto-create is called %q", op.Create.How))
 	}
 }
 
-// createByWriter does what kafka-go's Writer does when it is bound to the node. It asks that node for
+// createByWriter uses a writer that is bound to the node. It asks that node for
 // the topic's Metadata, which creates it, and writes a record to the leader that is named. It tries
 // again until the record is written or the time-out has passed.
 func (c *Clients) createByWriter(ctx context.Context, op *history.Operation) {
@@ -36,33 +36,17 @@ func (c *Clients) createByWriter(ctx context.Context, op *history.Operation) {
 	defer cancel()
 	outcome := history.Failed
 	for {
-		resp, err := c.askOnce(ctx, op.Node, protocol.CreateByMetadataRequest(op))
+		err := c.library.autoCreate(ctx, op)
+		if err == nil {
+			protocol.Settle(op, history.OK, nil)
+			return
+		}
 		if lostOutcome(err) == history.Unknown {
 			outcome = history.Unknown // the Metadata may have reached the node
-		}
-		if err == nil {
-			err = c.writeFirst(ctx, op, resp)
-		}
-		if err == nil {
-			return
 		}
 		if !pause(ctx, writerPause) {
 			protocol.Settle(op, outcome, fmt.Errorf("writing to %s at n%d: %w", op.Create.Topic, op.Node, err))
 			return
 		}
 	}
-}
-
-// writeFirst writes a new topic's first record to the leader that an answer names, and settles the
-// operation.
-func (c *Clients) writeFirst(ctx context.Context, op *history.Operation, metadata kmsg.Response) error {
-	leader, err := protocol.CreatedLeader(op, metadata)
-	if err != nil {
-		return err
-	}
-	resp, err := c.askOnce(ctx, leader, protocol.CreateByWriterRequest(op, time.Now().UnixNano(), c.cfg.Timeout))
-	if err != nil {
-		return err
-	}
-	return protocol.CreateByWriterAnswer(op, resp)
 }

@@ -1,6 +1,7 @@
-// Package workloads carries out client operations against a real cluster. All its requests go through
-// franz-go. Some idempotent producers are franz-go's own (idempotent.go). Everything else is single
-// requests, which package protocol makes and judges, as for the simulator's clients.
+// Package workloads carries out client operations against a real cluster. Plain producers and
+// auto-creating writers use segmentio/kafka-go, unless Config.Library says otherwise (library.go).
+// franz-go sends what kafka-go cannot: idempotent writes, tagged admin requests, and fetches whose
+// raw batches are checked. Package protocol classifies the answers, as for the simulator's clients.
 //
 // The package takes history.Operation values with their question filled in, and gives them back with
 // their answer. It decides nothing about what is asked or when: that is workloads/gen, under the run

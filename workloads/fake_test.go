@@ -86,6 +86,18 @@ func (b *fakeBroker) hangUp(times int) {
 	}
 }
 
+// alter has every later answer changed before it is sent.
+func (b *fakeBroker) alter(change func(kmsg.Response)) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	handle := b.handle
+	b.handle = func(req kmsg.Request) kmsg.Response {
+		resp := handle(req)
+		change(resp)
+		return resp
+	}
+}
+
 func (b *fakeBroker) addr() string { return b.ln.Addr().String() }
 
 func (b *fakeBroker) serve(nc net.Conn) {
@@ -125,8 +137,9 @@ func (b *fakeBroker) serve(nc net.Conn) {
 		if req.Key() != int16(kmsg.ApiVersions) {
 			b.mu.Lock()
 			b.asked = append(b.asked, req)
+			handle := b.handle
 			b.mu.Unlock()
-			resp = b.handle(req)
+			resp = handle(req)
 		}
 		if resp == nil {
 			return

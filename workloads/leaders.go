@@ -3,7 +3,9 @@ package workloads
 import (
 	"context"
 	"fmt"
+	"net"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -40,6 +42,7 @@ type leaders struct {
 	mu      sync.Mutex
 	topics  []string // those that were asked for
 	known   map[place]leading
+	brokers []kmsg.MetadataResponseBroker
 	changed chan struct{} // closed when there is another answer
 }
 
@@ -87,6 +90,18 @@ func (l *leaders) of(at place) (leading, bool) {
 	defer l.mu.Unlock()
 	led, ok := l.known[at]
 	return led, ok
+}
+
+// advertised is a node's address in the last metadata.
+func (l *leaders) advertised(node int32) (string, bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, b := range l.brokers {
+		if b.NodeID == node {
+			return net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))), true
+		}
+	}
+	return "", false
 }
 
 // distrust forgets a leader that was not the one that it was taken for.
@@ -147,6 +162,7 @@ func (l *leaders) refresh(ctx context.Context, node int32) (lacking bool, err er
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	clear(l.known)
+	l.brokers = resp.(*kmsg.MetadataResponse).Brokers
 	for _, t := range resp.(*kmsg.MetadataResponse).Topics {
 		lacking = lacking || t.ErrorCode != protocol.CodeNone
 		for _, p := range t.Partitions {

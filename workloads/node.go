@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/workloads/internal/kafkago"
 	"soak/workloads/protocol"
 )
 
@@ -33,7 +34,7 @@ func (c *Clients) client(more ...kgo.Opt) (*kgo.Client, error) {
 		kgo.RetryBackoffFn(func(int) time.Duration { return sendBackoff }),
 		kgo.DisableClientMetrics(),
 	}
-	client, err := kgo.NewClient(slices.Concat(options, c.cfg.Options, more)...)
+	client, err := kgo.NewClient(slices.Concat(options, c.cfg.Access.FranzOptions(), c.cfg.Options, more)...)
 	if err != nil {
 		return nil, fmt.Errorf("making a Kafka client: %w", err)
 	}
@@ -101,7 +102,8 @@ func (r *request) SetVersion(version int16) {
 	}
 }
 
-var errNotSent = errors.New("nothing was sent")
+// errNotSent is the same for both libraries.
+var errNotSent = kafkago.ErrNotSent
 
 // lostOutcome judges the error of a request that was sent once: failed if it surely was not, else
 // unknown.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -129,12 +128,11 @@ func (l *lane) run() {
 
 // send sends operations as one batch to the partition's leader, and settles them.
 func (l *lane) send(ops []*history.Operation) {
-	clients, cfg := l.of.clients, l.of.cfg
+	clients := l.of.clients
 	var resp kmsg.Response
 	led, err := clients.leaders.find(clients.life, l.at)
 	if err == nil {
-		values := cfg.values()
-		resp, err = l.of.askAlone(led.node, protocol.ProduceTogether(ops, &values, time.Now().UnixNano(), cfg.Timeout))
+		resp, err = clients.library.produce(led.node, ops)
 	}
 	for _, op := range ops {
 		op.Node = led.node

@@ -107,169 +107,181 @@ func newLeader(t *testing.T, refuse func(n int) int16) (*fakeBroker, *fakeLog) {
 func always(code int16) func(int) int16 { return func(int) int16 { return code } }
 
 func TestProduceOffsetsAreThoseOfTheRecords(t *testing.T) {
-	b, l := newLeader(t, always(0))
-	c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}, RunHash: testRun, ValueBytes: 100})
-	// Several producers, and several operations of one producer to one partition.
-	var ops []*history.Operation
-	var wg sync.WaitGroup
-	for i := range 24 {
-		op := produceOp(fmt.Sprint("p", i), uint32(1+i%2), int32(i%3), uint64(i/6*7), 7)
-		ops = append(ops, op)
-		wg.Go(func() { c.Do(t.Context(), op) })
-	}
-	wg.Wait()
-	for _, op := range ops {
-		p := op.Produce
-		if op.Outcome != history.OK || len(p.Offsets) != 7 {
-			t.Fatalf("%s: %q (%s) with %d offsets, want ok with 7", op.ID, op.Outcome, op.Error, len(p.Offsets))
+	eachLibrary(t, func(t *testing.T, library history.Library) {
+		b, l := newLeader(t, always(0))
+		c := newClients(t, Config{Library: library, Addrs: map[int32]string{1: b.addr()}, RunHash: testRun, ValueBytes: 100})
+		// Several producers, and several operations of one producer to one partition.
+		var ops []*history.Operation
+		var wg sync.WaitGroup
+		for i := range 24 {
+			op := produceOp(fmt.Sprint("p", i), uint32(1+i%2), int32(i%3), uint64(i/6*7), 7)
+			ops = append(ops, op)
+			wg.Go(func() { c.Do(t.Context(), op) })
 		}
-		if op.Node != 1 {
-			t.Errorf("%s was answered by node %d, want 1, which leads all partitions", op.ID, op.Node)
-		}
-		for i, off := range p.Offsets {
-			want := gen.Header{
-				Run: testRun, Producer: p.Producer, Incarnation: 1, TopicPartition: gen.PartitionHash("orders", p.Partition),
-				Seq: p.FirstSeq + uint64(i), Time: op.Invoke, Acked: 5, Body: 100 - gen.HeaderSize,
+		wg.Wait()
+		for _, op := range ops {
+			p := op.Produce
+			if op.Outcome != history.OK || len(p.Offsets) != 7 {
+				t.Fatalf("%s: %q (%s) with %d offsets, want ok with 7", op.ID, op.Outcome, op.Error, len(p.Offsets))
 			}
-			if got := l.at(p.Partition, off); got != want {
-				t.Errorf("%s: at offset %d of partition %d stands %+v, want %+v", op.ID, off, p.Partition, got, want)
+			if op.Node != 1 {
+				t.Errorf("%s was answered by node %d, want 1, which leads all partitions", op.ID, op.Node)
+			}
+			for i, off := range p.Offsets {
+				want := gen.Header{
+					Run: testRun, Producer: p.Producer, Incarnation: 1, TopicPartition: gen.PartitionHash("orders", p.Partition),
+					Seq: p.FirstSeq + uint64(i), Time: op.Invoke, Acked: 5, Body: 100 - gen.HeaderSize,
+				}
+				if got := l.at(p.Partition, off); got != want {
+					t.Errorf("%s: at offset %d of partition %d stands %+v, want %+v", op.ID, off, p.Partition, got, want)
+				}
 			}
 		}
-	}
-	for _, r := range askedFor[*kmsg.ProduceRequest](b) {
-		if r.Acks != -1 {
-			t.Errorf("a produce asked for acks %d, want all", r.Acks)
+		for _, r := range askedFor[*kmsg.ProduceRequest](b) {
+			if r.Acks != -1 {
+				t.Errorf("a produce asked for acks %d, want all", r.Acks)
+			}
 		}
-	}
+	})
 }
 
 func TestProduceOutcomeOfEachCode(t *testing.T) {
-	for code, want := range map[int16]history.Outcome{
-		3: history.Failed, 10: history.Failed, 17: history.Failed, 19: history.Failed,
-		5: history.Unknown, 6: history.Unknown, 7: history.Unknown, 20: history.Unknown, -1: history.Unknown, 56: history.Unknown, 45: history.Unknown,
-	} {
-		t.Run(fmt.Sprint(code), func(t *testing.T) {
-			b, l := newLeader(t, always(code))
-			c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}})
-			op := produceOp("p1", 1, 2, 0, 3)
-			c.Do(t.Context(), op)
-			if op.Outcome != want || op.Produce.Offsets != nil {
-				t.Errorf("%q (%s), offsets %v; want %q and none", op.Outcome, op.Error, op.Produce.Offsets, want)
-			}
-			if op.Error != protocol.CodeName(code) {
-				t.Errorf("error %q, want %q", op.Error, protocol.CodeName(code))
-			}
-			if l.attempts() != 1 {
-				t.Errorf("%d attempts, want one", l.attempts())
-			}
-		})
-	}
+	eachLibrary(t, func(t *testing.T, library history.Library) {
+		for code, want := range map[int16]history.Outcome{
+			3: history.Failed, 10: history.Failed, 17: history.Failed, 19: history.Failed,
+			5: history.Unknown, 6: history.Unknown, 7: history.Unknown, 20: history.Unknown, -1: history.Unknown, 56: history.Unknown, 45: history.Unknown,
+		} {
+			t.Run(fmt.Sprint(code), func(t *testing.T) {
+				b, l := newLeader(t, always(code))
+				c := newClients(t, Config{Library: library, Addrs: map[int32]string{1: b.addr()}})
+				op := produceOp("p1", 1, 2, 0, 3)
+				c.Do(t.Context(), op)
+				if op.Outcome != want || op.Produce.Offsets != nil {
+					t.Errorf("%q (%s), offsets %v; want %q and none", op.Outcome, op.Error, op.Produce.Offsets, want)
+				}
+				if op.Error != protocol.CodeName(code) {
+					t.Errorf("error %q, want %q", op.Error, protocol.CodeName(code))
+				}
+				if l.attempts() != 1 {
+					t.Errorf("%d attempts, want one", l.attempts())
+				}
+			})
+		}
+	})
 }
 
 func TestProduceDroppedWithTheRequestInHandIsUnknown(t *testing.T) {
-	b, l := newLeader(t, always(dropIt))
-	c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}})
-	op := produceOp("p1", 1, 0, 0, 2)
-	c.Do(t.Context(), op)
-	if op.Outcome != history.Unknown || l.attempts() != 1 {
-		t.Errorf("%q (%s) after %d attempts, want unknown after one", op.Outcome, op.Error, l.attempts())
-	}
+	eachLibrary(t, func(t *testing.T, library history.Library) {
+		b, l := newLeader(t, always(dropIt))
+		c := newClients(t, Config{Library: library, Addrs: map[int32]string{1: b.addr()}})
+		op := produceOp("p1", 1, 0, 0, 2)
+		c.Do(t.Context(), op)
+		if op.Outcome != history.Unknown || l.attempts() != 1 {
+			t.Errorf("%q (%s) after %d attempts, want unknown after one", op.Outcome, op.Error, l.attempts())
+		}
+	})
 }
 
 func TestProduceSurelyNotSentFails(t *testing.T) {
-	t.Run("no node can be reached", func(t *testing.T) {
-		c := newClients(t, Config{Addrs: map[int32]string{1: closedPort(t)}})
-		op := produceOp("p1", 1, 0, 0, 2)
-		c.Do(t.Context(), op)
-		if op.Outcome != history.Failed {
-			t.Errorf("%q (%s), want failed", op.Outcome, op.Error)
-		}
-	})
-	t.Run("topic not in the metadata", func(t *testing.T) {
-		b, l := newLeader(t, always(0))
-		c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}})
-		op := produceOp("p1", 1, 0, 0, 2)
-		op.Produce.Topic = "payments"
-		c.Do(t.Context(), op)
-		if op.Outcome != history.Failed || l.attempts() != 0 {
-			t.Errorf("%q (%s) after %d produces, want failed after none", op.Outcome, op.Error, l.attempts())
-		}
-	})
-	t.Run("partition not in the metadata", func(t *testing.T) {
-		b, l := newLeader(t, always(0))
-		c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}})
-		op := produceOp("p1", 1, 9, 0, 2)
-		c.Do(t.Context(), op)
-		if op.Outcome != history.Failed || l.attempts() != 0 {
-			t.Errorf("%q (%s) after %d produces, want failed after none", op.Outcome, op.Error, l.attempts())
-		}
-	})
-	t.Run("the leader takes connections and drops them", func(t *testing.T) {
-		// As a proxy does that stands before a node which is down.
-		dead := newFakeBroker(t, nil)
-		dead.down = true
-		b := newFakeBroker(t, func(kmsg.Request) kmsg.Response { return dead.metadata(4, "orders") })
-		c := newClients(t, Config{Addrs: map[int32]string{1: dead.addr(), 2: b.addr()}})
-		op := produceOp("p1", 1, 0, 0, 2)
-		c.Do(t.Context(), op)
-		if op.Outcome != history.Failed {
-			t.Errorf("%q (%s), want failed", op.Outcome, op.Error)
-		}
-	})
-	t.Run("the clients are closed", func(t *testing.T) {
-		b, _ := newLeader(t, always(0))
-		c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}})
-		c.Close()
-		op := produceOp("p1", 1, 0, 0, 2)
-		c.Do(t.Context(), op)
-		if op.Outcome != history.Failed {
-			t.Errorf("%q (%s), want failed", op.Outcome, op.Error)
-		}
+	eachLibrary(t, func(t *testing.T, library history.Library) {
+		t.Run("no node can be reached", func(t *testing.T) {
+			c := newClients(t, Config{Library: library, Addrs: map[int32]string{1: closedPort(t)}})
+			op := produceOp("p1", 1, 0, 0, 2)
+			c.Do(t.Context(), op)
+			if op.Outcome != history.Failed {
+				t.Errorf("%q (%s), want failed", op.Outcome, op.Error)
+			}
+		})
+		t.Run("topic not in the metadata", func(t *testing.T) {
+			b, l := newLeader(t, always(0))
+			c := newClients(t, Config{Library: library, Addrs: map[int32]string{1: b.addr()}})
+			op := produceOp("p1", 1, 0, 0, 2)
+			op.Produce.Topic = "payments"
+			c.Do(t.Context(), op)
+			if op.Outcome != history.Failed || l.attempts() != 0 {
+				t.Errorf("%q (%s) after %d produces, want failed after none", op.Outcome, op.Error, l.attempts())
+			}
+		})
+		t.Run("partition not in the metadata", func(t *testing.T) {
+			b, l := newLeader(t, always(0))
+			c := newClients(t, Config{Library: library, Addrs: map[int32]string{1: b.addr()}})
+			op := produceOp("p1", 1, 9, 0, 2)
+			c.Do(t.Context(), op)
+			if op.Outcome != history.Failed || l.attempts() != 0 {
+				t.Errorf("%q (%s) after %d produces, want failed after none", op.Outcome, op.Error, l.attempts())
+			}
+		})
+		t.Run("the leader takes connections and drops them", func(t *testing.T) {
+			// As a proxy does that stands before a node which is down.
+			dead := newFakeBroker(t, nil)
+			dead.down = true
+			b := newFakeBroker(t, func(kmsg.Request) kmsg.Response { return dead.metadata(4, "orders") })
+			c := newClients(t, Config{Library: library, Addrs: map[int32]string{1: dead.addr(), 2: b.addr()}})
+			op := produceOp("p1", 1, 0, 0, 2)
+			c.Do(t.Context(), op)
+			if op.Outcome != history.Failed {
+				t.Errorf("%q (%s), want failed", op.Outcome, op.Error)
+			}
+		})
+		t.Run("the clients are closed", func(t *testing.T) {
+			b, _ := newLeader(t, always(0))
+			c := newClients(t, Config{Library: library, Addrs: map[int32]string{1: b.addr()}})
+			c.Close()
+			op := produceOp("p1", 1, 0, 0, 2)
+			c.Do(t.Context(), op)
+			if op.Outcome != history.Failed {
+				t.Errorf("%q (%s), want failed", op.Outcome, op.Error)
+			}
+		})
 	})
 }
 
 // More records than a batch takes go in several requests. That the first was acknowledged must not
 // be lost in "failed".
 func TestProducePartlyAcknowledgedIsUnknown(t *testing.T) {
-	b, l := newLeader(t, func(n int) int16 {
-		if n == 2 {
-			return protocol.CodeNotEnoughReplicas
+	eachLibrary(t, func(t *testing.T, library history.Library) {
+		b, l := newLeader(t, func(n int) int16 {
+			if n == 2 {
+				return protocol.CodeNotEnoughReplicas
+			}
+			return 0
+		})
+		c := newClients(t, Config{Library: library, Addrs: map[int32]string{1: b.addr()}, ValueBytes: gen.MaxBatch / 3})
+		op := produceOp("p1", 1, 0, 0, 5)
+		c.Do(t.Context(), op)
+		if l.attempts() != 2 {
+			t.Fatalf("%d requests, want 2", l.attempts())
 		}
-		return 0
+		if op.Outcome != history.Unknown || !strings.Contains(op.Error, "2 of 5 records were acknowledged") {
+			t.Errorf("%q (%s), want unknown, naming how many were acknowledged", op.Outcome, op.Error)
+		}
 	})
-	c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}, ValueBytes: gen.MaxBatch / 3})
-	op := produceOp("p1", 1, 0, 0, 5)
-	c.Do(t.Context(), op)
-	if l.attempts() != 2 {
-		t.Fatalf("%d requests, want 2", l.attempts())
-	}
-	if op.Outcome != history.Unknown || !strings.Contains(op.Error, "2 of 5 records were acknowledged") {
-		t.Errorf("%q (%s), want unknown, naming how many were acknowledged", op.Outcome, op.Error)
-	}
 }
 
 func TestCloseCutsAProduceShort(t *testing.T) {
-	var b *fakeBroker
-	arrived := make(chan struct{}, 1)
-	b = newFakeBroker(t, func(r kmsg.Request) kmsg.Response {
-		switch r.(type) {
-		case *kmsg.MetadataRequest:
-			return b.metadata(4, "orders")
+	eachLibrary(t, func(t *testing.T, library history.Library) {
+		var b *fakeBroker
+		arrived := make(chan struct{}, 1)
+		b = newFakeBroker(t, func(r kmsg.Request) kmsg.Response {
+			switch r.(type) {
+			case *kmsg.MetadataRequest:
+				return b.metadata(4, "orders")
+			}
+			arrived <- struct{}{}
+			<-b.hang
+			return nil
+		})
+		c := newClients(t, Config{Library: library, Addrs: map[int32]string{1: b.addr()}})
+		op := produceOp("p1", 1, 0, 0, 2)
+		done := make(chan struct{})
+		go func() { c.Do(t.Context(), op); close(done) }()
+		<-arrived
+		c.Close()
+		<-done
+		if op.Outcome != history.Unknown {
+			t.Errorf("%q (%s), want unknown: the node has the request", op.Outcome, op.Error)
 		}
-		arrived <- struct{}{}
-		<-b.hang
-		return nil
 	})
-	c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}})
-	op := produceOp("p1", 1, 0, 0, 2)
-	done := make(chan struct{})
-	go func() { c.Do(t.Context(), op); close(done) }()
-	<-arrived
-	c.Close()
-	<-done
-	if op.Outcome != history.Unknown {
-		t.Errorf("%q (%s), want unknown: the node has the request", op.Outcome, op.Error)
-	}
 }
 
 func TestAutoCreateByMetadata(t *testing.T) {
@@ -292,46 +304,50 @@ func TestAutoCreateByMetadata(t *testing.T) {
 }
 
 func TestAutoCreateByWriterAsksTheNodeToCreate(t *testing.T) {
-	var b *fakeBroker
-	var mu sync.Mutex
-	created := false
-	b = newFakeBroker(t, func(r kmsg.Request) kmsg.Response {
-		mu.Lock()
-		defer mu.Unlock()
-		switch r := r.(type) {
-		case *kmsg.MetadataRequest:
-			if r.AllowAutoTopicCreation {
-				created = true
+	eachLibrary(t, func(t *testing.T, library history.Library) {
+		var b *fakeBroker
+		var mu sync.Mutex
+		created := false
+		b = newFakeBroker(t, func(r kmsg.Request) kmsg.Response {
+			mu.Lock()
+			defer mu.Unlock()
+			switch r := r.(type) {
+			case *kmsg.MetadataRequest:
+				if r.AllowAutoTopicCreation {
+					created = true
+				}
+				if created {
+					return b.metadata(1, "auto-2")
+				}
+				resp := b.metadata(0, "auto-2").(*kmsg.MetadataResponse)
+				resp.Topics[0].ErrorCode = protocol.CodeUnknownTopic
+				return resp
+			case *kmsg.ProduceRequest:
+				return (&fakeLog{values: map[int32][]gen.Header{}}).append(t, &kmsg.ProduceRequest{Topics: []kmsg.ProduceRequestTopic{{
+					Topic: "auto-2", Partitions: []kmsg.ProduceRequestTopicPartition{{}},
+				}}}, always(0))
 			}
-			if created {
-				return b.metadata(1, "auto-2")
-			}
-			resp := b.metadata(0, "auto-2").(*kmsg.MetadataResponse)
-			resp.Topics[0].ErrorCode = protocol.CodeUnknownTopic
-			return resp
-		case *kmsg.ProduceRequest:
-			return (&fakeLog{values: map[int32][]gen.Header{}}).append(t, &kmsg.ProduceRequest{Topics: []kmsg.ProduceRequestTopic{{
-				Topic: "auto-2", Partitions: []kmsg.ProduceRequestTopicPartition{{}},
-			}}}, always(0))
+			return nil
+		})
+		c := newClients(t, Config{Library: library, Addrs: map[int32]string{1: b.addr(), 2: closedPort(t)}})
+		op := &history.Operation{ID: "a2", Node: 1, Create: &history.AutoCreateOp{Topic: "auto-2", How: gen.HowWriter}}
+		c.Do(t.Context(), op)
+		if op.Outcome != history.OK {
+			t.Errorf("%q (%s), want ok", op.Outcome, op.Error)
 		}
-		return nil
+		if !created {
+			t.Error("no Metadata asked for the topic's creation")
+		}
 	})
-	c := newClients(t, Config{Addrs: map[int32]string{1: b.addr(), 2: closedPort(t)}})
-	op := &history.Operation{ID: "a2", Node: 1, Create: &history.AutoCreateOp{Topic: "auto-2", How: gen.HowWriter}}
-	c.Do(t.Context(), op)
-	if op.Outcome != history.OK {
-		t.Errorf("%q (%s), want ok", op.Outcome, op.Error)
-	}
-	if !created {
-		t.Error("no Metadata asked for the topic's creation")
-	}
 }
 
 func TestAutoCreateByWriterAtADeadNodeFails(t *testing.T) {
-	c := newClients(t, Config{Addrs: map[int32]string{2: closedPort(t)}, Timeout: 2e9})
-	op := &history.Operation{ID: "a3", Node: 2, Create: &history.AutoCreateOp{Topic: "auto-3", How: gen.HowWriter}}
-	c.Do(t.Context(), op)
-	if op.Outcome != history.Failed {
-		t.Errorf("%q (%s), want failed: nothing was ever sent", op.Outcome, op.Error)
-	}
+	eachLibrary(t, func(t *testing.T, library history.Library) {
+		c := newClients(t, Config{Library: library, Addrs: map[int32]string{2: closedPort(t)}, Timeout: 2e9})
+		op := &history.Operation{ID: "a3", Node: 2, Create: &history.AutoCreateOp{Topic: "auto-3", How: gen.HowWriter}}
+		c.Do(t.Context(), op)
+		if op.Outcome != history.Failed {
+			t.Errorf("%q (%s), want failed: nothing was ever sent", op.Outcome, op.Error)
+		}
+	})
 }

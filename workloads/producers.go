@@ -44,7 +44,7 @@ func newProducers(c *Clients) *producers {
 // do sends an operation's records in the way of its producer.
 func (p *producers) do(ctx context.Context, op *history.Operation) {
 	q := op.Produce
-	q.Offsets, op.Node = nil, 0
+	q.Offsets, op.Node, op.Library = nil, 0, p.cfg.Library
 	if q.Count <= 0 {
 		protocol.Settle(op, history.Failed, fmt.Errorf("a produce of %d records", q.Count))
 		return
@@ -54,6 +54,7 @@ func (p *producers) do(ctx context.Context, op *history.Operation) {
 	tries := time.Duration(1)
 	if q.Idempotent {
 		tries = deliveryTimeouts
+		op.Library = history.FranzGo // kafka-go has no idempotence
 	}
 	ctx, cancel := context.WithTimeout(ctx, tries*p.cfg.Timeout+dialTimeout)
 	defer cancel()

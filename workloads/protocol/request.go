@@ -37,6 +37,9 @@ func requestMillis(timeout time.Duration) int32 {
 	return int32((timeout - timeout/6) / time.Millisecond)
 }
 
+// TimeoutMillis is the time-out to write into a request for which the client waits this long.
+func TimeoutMillis(timeout time.Duration) int32 { return requestMillis(timeout) }
+
 // ChooseNode picks one of nodes for an operation that leaves it open. It is a function of the operation's id, so that the same
 // history asks the same nodes.
 func ChooseNode(op *history.Operation, nodes []int32) int32 {
