@@ -6,11 +6,13 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
+	"soak/history"
 )
 
 // Options say what to start. The zero value is a good choice.
@@ -29,6 +31,9 @@ type Options struct {
 	Seed uint64
 	// Bugs are historical bugs to inject into the nodes (soak bugs lists them), to see the test fail.
 	Bugs []string
+	// Client is the library of Soak's own plain producers and auto-creating writers: "kafka-go" or
+	// "franz-go". "": the scenario's, else kafka-go.
+	Client string
 	// Dir is where run folders go, and stay. "": $SOAKTEST_DIR, or the test's artifact directory (go test -artifacts); without any of them
 	// a temporary folder that stays only where the test fails.
 	Dir string
@@ -67,7 +72,7 @@ func (o Options) plan(name string) (*scenario.Scenario, error) {
 	}
 	s := &scenario.Scenario{
 		Name: name, Description: "a Go test", Nodes: cmp.Or(o.Nodes, 3), ElectionInterval: cmp.Or(o.ElectionInterval, defaultInterval),
-		Intervals: cmp.Or(o.Intervals, 10),
+		Intervals: cmp.Or(o.Intervals, 10), Client: history.Library(o.Client),
 	}
 	s.SessionTimeout = cmp.Or(o.SessionTimeout, max(s.ElectionInterval/2, 500*time.Millisecond))
 	s.Minimums.Intervals = s.Intervals
@@ -108,13 +113,16 @@ func (o Options) resolved(text string) (s *scenario.Scenario, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.Resolve(scenario.Flags{Nodes: o.Nodes, ElectionInterval: o.ElectionInterval, SessionTimeout: o.SessionTimeout, Intervals: o.Intervals})
+	return s.Resolve(scenario.Flags{Nodes: o.Nodes, ElectionInterval: o.ElectionInterval, SessionTimeout: o.SessionTimeout, Intervals: o.Intervals, Client: history.Library(o.Client)})
 }
 
 // check refuses what no scenario says.
 func (o Options) check() error {
 	if o.Driver != "" && o.Driver != "process" && o.Driver != "docker" {
 		return fmt.Errorf("unknown driver %q: want process or docker", o.Driver)
+	}
+	if known := history.LibraryNames(); o.Client != "" && !slices.Contains(known, o.Client) {
+		return fmt.Errorf("unknown client %q: want %s", o.Client, strings.Join(known, " or "))
 	}
 	if !hooked.Load() {
 		return errors.New("the cluster's nodes are processes of this test binary, which needs a TestMain for that: " +

@@ -85,6 +85,9 @@ func (s *Scenario) loadWords() []string {
 		}
 		out = append(out, line)
 	}
+	if s.Client != "" && out != nil {
+		out = append(out, fmt.Sprintf("client: %s for plain producers and auto-creating writers", s.Client))
+	}
 	if out == nil {
 		out = append(out, "none")
 	}

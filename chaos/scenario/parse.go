@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/history"
 	"soak/internal/nearest"
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
@@ -63,6 +64,7 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	yamlfile.Number(o, "controllers", &s.Controllers, 0, 0, 5)
 	o.Duration("election_interval", &s.ElectionInterval, 12*time.Second, minInterval, maxInterval)
 	o.Duration("session_timeout", &s.SessionTimeout, defaultSession(s.ElectionInterval), minSession, maxInterval)
+	o.Word("client", (*string)(&s.Client), history.LibraryNames()...)
 	o.Word("flush", &s.Flush, flushSync, FlushNone)
 	o.Duration("retention_check", &s.RetentionCheck, 0, minRetentionCheck, maxInterval)
 	yamlfile.Number(o, "intervals", &s.Intervals, fullSchedule, 0, maxIntervals)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/history"
 )
 
 // Flags are what the command line changes. A zero value means not given.
@@ -15,6 +16,7 @@ type Flags struct {
 	ElectionInterval time.Duration
 	SessionTimeout   time.Duration
 	Nodes            int
+	Client           history.Library
 }
 
 // Limits by which flags change the minimums and the schedule. See Resolve.
@@ -38,6 +40,9 @@ const (
 // *Error.
 func (s *Scenario) Resolve(f Flags) (*Scenario, error) {
 	c := s.clone()
+	if f.Client != "" {
+		c.Client = f.Client
+	}
 	if err := c.shape(f); err != nil {
 		return nil, err
 	}

@@ -39,6 +39,10 @@ type Scenario struct {
 	Mix              Mix      // faults that the seed draws; see Drawn
 	Liveness         Liveness // after the faults
 	Minimums         history.Minimums
+
+	// Client is the library of plain producers and auto-creating writers; "": kafka-go. The simulator
+	// has its own clients and ignores it.
+	Client history.Library
 }
 
 // FlushNone is the flush policy that leaves records to the kernel: they count once they are

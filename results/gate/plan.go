@@ -33,6 +33,7 @@ type Entry struct {
 	Seeds       []uint64 // one a repetition; none: a new one each
 	Bugs        []string // to plant
 	Server      Server
+	Client      history.Library // "": the scenario's
 	Intervals   int
 	Duration    time.Duration
 	Minimums    history.Minimums // that each run must have seen, where they are above the scenario's own
@@ -44,6 +45,14 @@ type Entry struct {
 
 // Runs is how many repetitions the entry asks for, over its drivers.
 func (e *Entry) Runs() int { return e.Repetitions * len(e.Drivers) }
+
+// clientOn is the client that the file chose for the runs on a driver. The simulator has its own.
+func (e *Entry) clientOn(driver string) history.Library {
+	if driver == "sim" {
+		return ""
+	}
+	return e.Client
+}
 
 // Threshold is a condition on a measure of every run: "<250ms".
 type Threshold struct {

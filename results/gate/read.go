@@ -90,6 +90,7 @@ func (e *Entry) shared(o *yamlfile.Object) {
 	yamlfile.Number(o, "repetitions", &e.Repetitions, 0, 1, maxRepetitions)
 	yamlfile.Values(o, "seeds", &e.Seeds, yamlfile.Seed)
 	e.Server.read(o)
+	o.Word("client", (*string)(&e.Client), history.LibraryNames()...)
 	o.Object("thresholds", false, e.thresholds)
 }
 
@@ -104,6 +105,7 @@ func (e *Entry) read(o *yamlfile.Object, common Entry) {
 	o.Object("minimums", false, func(o *yamlfile.Object) { minimums(o, &e.Minimums) })
 	e.Running.read(o)
 	e.Server.or(common.Server)
+	e.Client = cmp.Or(e.Client, common.Client)
 	if !o.Has("drivers") {
 		e.Drivers = common.Drivers
 	}

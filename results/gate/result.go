@@ -67,14 +67,20 @@ type Repetition struct {
 	Outcome  string    `json:"outcome"`
 	Why      string    `json:"why"`
 	Attempts []Attempt `json:"attempts,omitempty"`
+
+	Client history.Library `json:"client,omitempty"` // "": the gate file chose none
 }
 
-// Name is the scenario, and the server if it is not the reference broker.
+// Name is the scenario, with the server and the client that the gate file chose.
 func (r *Repetition) Name() string {
-	if r.Server == "" {
-		return r.Scenario
+	name := r.Scenario
+	if r.Server != "" {
+		name += " of " + r.Server
 	}
-	return r.Scenario + " of " + r.Server
+	if r.Client != "" {
+		name += " (" + string(r.Client) + ")"
+	}
+	return name
 }
 
 // Words name a repetition.

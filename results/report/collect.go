@@ -31,6 +31,7 @@ type collected struct {
 	Input
 	From, To int64   // of the time axis
 	Nodes    []int32 // of the cluster
+	Writers  Writers
 
 	faults   []history.Fault
 	cells    cells
@@ -72,7 +73,7 @@ func collect(in Input) *collected {
 
 // begin reads the faults, which all else is told by.
 func begin(in Input) *collected {
-	c := &collected{Input: in, lost: map[string]int{}, statesOf: map[int32][]stretch{}}
+	c := &collected{Input: in, Writers: Writers{}, lost: map[string]int{}, statesOf: map[int32][]stretch{}}
 	if in.Run == nil {
 		c.Run = &history.Run{}
 	}
@@ -217,6 +218,7 @@ func (c *collected) operationLine(line []byte) error {
 // operation takes an operation by its head; whole reads all of it, for those few that need it.
 func (c *collected) operation(h opHead, whole func() (*history.Operation, error)) {
 	c.seenLast = max(c.seenLast, h.invoke, h.complete)
+	c.Writers.take(h)
 	done := string(h.outcome) == string(history.OK)
 	if !done {
 		if x := c.cells.at(cmp.Or(h.complete, h.invoke)); x != nil {
@@ -269,7 +271,7 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 }
 
 func headOf(op *history.Operation) opHead {
-	h := opHead{id: []byte(op.ID), invoke: op.Invoke, complete: op.Complete, outcome: []byte(op.Outcome), err: []byte(op.Error)}
+	h := opHead{id: []byte(op.ID), invoke: op.Invoke, complete: op.Complete, outcome: []byte(op.Outcome), err: []byte(op.Error), library: []byte(op.Library)}
 	switch {
 	case op.Produce != nil:
 		h.kind, h.topic, h.partition, h.count = "produce", []byte(op.Produce.Topic), op.Produce.Partition, op.Produce.Count

@@ -21,6 +21,8 @@ type Facts struct {
 	ReadOutage Gap
 
 	Notes []string // what could not be read: a truncated last line, a file that is missing
+
+	Writers Writers
 }
 
 // ReadFacts reads the folder's records. With an error it gives the facts up to there.
@@ -31,7 +33,7 @@ func ReadFacts(dir string, run *history.Run) (*Facts, error) {
 	if err != nil {
 		err = fmt.Errorf("reading what happened in the run: %w", err)
 	}
-	return &Facts{c.faults, c.acked, c.outages.longest(), c.reads.longest(), notes.Lines()}, err
+	return &Facts{c.faults, c.acked, c.outages.longest(), c.reads.longest(), notes.Lines(), c.Writers}, err
 }
 
 // ReadFaults reads the folder's faults, as far as they can be read.

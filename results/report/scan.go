@@ -11,6 +11,7 @@ type opHead struct {
 	invoke, complete int64
 	outcome          []byte
 	err              []byte
+	library          []byte
 	kind             string // produce, meta, create, drain, consume
 	topic            []byte // or the name that a meta operation is about
 	partition        int32
@@ -39,6 +40,12 @@ func scanOp(line []byte) (h opHead, ok bool) {
 	h.outcome = s.text()
 	if s.has(`,"error":`) {
 		h.err = s.text()
+	}
+	if s.has(`,"library":`) {
+		h.library = s.text()
+	}
+	if s.has(`,"throttle":`) {
+		s.number()
 	}
 	switch {
 	case s.has(`,"produce":{"topic":`):

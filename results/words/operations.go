@@ -45,6 +45,9 @@ func Operation(op *history.Operation) (asked, answered string) {
 	case op.Meta != nil:
 		asked, answered = metaWords(op.Meta)
 	}
+	if op.Library != "" {
+		asked += ", with " + string(op.Library)
+	}
 	switch op.Outcome {
 	case history.Failed:
 		answered = "failed: " + cmp.Or(op.Error, "no reason given")

@@ -15,7 +15,7 @@ import (
 
 // valueWords are what help texts call the values of flags; those of other flags are called by their type.
 var valueWords = map[string]string{
-	"out": "DIR", "to": "FILE", "bug": "NAME", "driver": "DRIVER", "scenario": "NAME", "verdict": "VERDICT", "image": "IMAGE", "records": "FORM", "flush": "POLICY",
+	"out": "DIR", "to": "FILE", "bug": "NAME", "client": "NAME", "driver": "DRIVER", "scenario": "NAME", "verdict": "VERDICT", "image": "IMAGE", "records": "FORM", "flush": "POLICY",
 	"metrics-addr": "HOST:PORT", "class": "CHECKER/KIND", "trace": "KIND,...", "threshold": "SHARE", "cluster": "ID", "seed": "SEED", "from": "SEED",
 	"for": "DURATION", "every": "DURATION", "by": "DURATION", "jitter": "DURATION", "way": "in|out", "factor": "N", "ppm": "N", "bytes-per-second": "N",
 	"bootstrap": "HOST:PORT,...", "command-config": "FILE", "map": "ID=HOST:PORT", "like": "TOPIC", "attach": "PROJECT", "yes": "ID", "reassignment": "FILE", "profile": "NAME", "config": "FILE", "set": "NAME=VALUE",

@@ -133,7 +133,7 @@ func (g *gateTask) flags(entry *gate.Entry) *runFlags {
 		}
 	}
 	return &runFlags{
-		scenario: g.besideFile(entry.Scenario), shape: scenario.Flags{Intervals: entry.Intervals, Duration: entry.Duration},
+		scenario: g.besideFile(entry.Scenario), shape: scenario.Flags{Intervals: entry.Intervals, Duration: entry.Duration, Client: entry.Client},
 		bugs: entry.Bugs, profile: s.Profile, image: s.Image, set: s.Set, config: s.Config,
 	}
 }

@@ -52,5 +52,9 @@ func (g *gateTask) runs(entry *gate.Entry) error {
 
 // runningFlags are the flags of the entry's runs, without a seed.
 func runningFlags(entry *gate.Entry) []string {
-	return append(entry.Running.Flags(), "--duration", entry.Duration.String())
+	words := append(entry.Running.Flags(), "--duration", entry.Duration.String())
+	if entry.Client != "" {
+		words = append(words, "--client", string(entry.Client))
+	}
+	return words
 }

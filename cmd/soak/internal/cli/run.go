@@ -18,6 +18,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
+	"soak/history"
 )
 
 // runFlags are what `soak run` was asked for.
@@ -71,6 +72,8 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	fs.DurationVar(&f.shape.ElectionInterval, "election-interval", 0, "period of the leader-election service (default: the scenario's)")
 	fs.DurationVar(&f.shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's)")
 	fs.Var(&nodesFlag{&f.shape.Nodes, &f.attach.nodes}, "nodes", "number of nodes, 3 to 9 (default: the scenario's); or, with --bootstrap, a FILE of commands that kill and start the brokers")
+	fs.StringVar((*string)(&f.shape.Client), "client", "", "library of plain producers and auto-creating writers: kafka-go or franz-go; idempotent producers always use franz-go (default: the scenario's, else kafka-go)")
+	choice(c, "client", "client", history.LibraryNames())
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed (default: a new one, printed)")
 	bugFlag(c, &f.bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
 	fs.BoolVar(&f.failFast, "fail-fast", false, "end at the first violation")
@@ -112,7 +115,18 @@ func (f *runFlags) check(fs *pflag.FlagSet) error {
 	if f.driver == "sim" && f.metrics != "" {
 		return usage("--metrics-addr is for real clusters: a simulated run is over in seconds", "leave it out; soak campaign has the flag too")
 	}
-	return cmp.Or(f.attach.check(fs), f.checkServer(), exclusive(fs, "json", "quiet"))
+	return cmp.Or(f.attach.check(fs), f.checkServer(), f.checkClient(), exclusive(fs, "json", "quiet"))
+}
+
+// checkClient refuses a list of clients, and a client that the run would not use.
+func (f *runFlags) checkClient() error {
+	switch name := string(f.shape.Client); {
+	case strings.Contains(name, ","):
+		return usage("--client takes one name", "make one run for each client")
+	case name != "" && f.driver == "sim":
+		return usage("--client is for real clusters: the simulator has its own clients", "leave it out, or use --driver process")
+	}
+	return nil
 }
 
 // checkUpgrade refuses an upgrade to nothing, and a release that no fault starts.

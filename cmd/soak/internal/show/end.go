@@ -271,6 +271,9 @@ func tailLines(s Style, e Ending) []string {
 	if e.Run.Server != nil {
 		lines = append(lines, "server       "+s.Text(e.Run.Server.Words()))
 	}
+	if e.Facts != nil && len(e.Facts.Writers) > 0 {
+		lines = append(lines, "clients      "+s.Text(e.Facts.Writers.String()))
+	}
 	if l := retentionLine(e); l != "" {
 		lines = append(lines, l)
 	}
