@@ -9,6 +9,13 @@ import (
 
 const saveAsUTF8 = "save the file as UTF-8"
 
+// Decode returns the text of a file in UTF-8 or marked UTF-16.
+func Decode(src []byte) (string, error) {
+	var f file
+	text := f.decode(src)
+	return string(text), f.err
+}
+
 // decode gives a file's text in UTF-8, without a byte order mark. Windows' own tools also write
 // UTF-16, marked as such.
 func (f *file) decode(src []byte) []byte {

@@ -18,17 +18,18 @@ func Documents(name string, src []byte) ([]Node, error) {
 	if f.err != nil {
 		return nil, f.err
 	}
-	tree, err := parser.ParseBytes(text, 0)
+	f.text = text
+	tree, err := parser.ParseBytes(withoutEmptyDocuments(text), 0)
 	if err != nil {
 		f.syntax(text, err)
 		return nil, f.err
 	}
 	var out []Node
 	for _, d := range tree.Docs {
-		if d.Body == nil {
+		if _, directive := d.Body.(*ast.DirectiveNode); directive || (Node{d.Body}).Null() {
 			continue
 		}
-		r := resolver{file: f, anchors: map[string]ast.Node{}}
+		r := resolver{file: f, anchors: map[string]ast.Node{}, untag: true}
 		out = append(out, Node{r.node(d.Body)})
 	}
 	return out, f.err
@@ -37,7 +38,7 @@ func Documents(name string, src []byte) ([]Node, error) {
 // At is the node at a path of names with dots between them.
 func (n Node) At(path string) Node {
 	for _, name := range strings.Split(path, ".") {
-		n = n.fields()[name]
+		n = n.Fields()[name]
 	}
 	return n
 }
@@ -62,7 +63,7 @@ func (n Node) Text() string {
 // Texts are the fields of a mapping that are single values. There is another one if odd names it.
 func (n Node) Texts() (texts map[string]string, odd string) {
 	texts = map[string]string{}
-	for name, field := range n.fields() {
+	for name, field := range n.Fields() {
 		text, ok := word(field.n)
 		if _, empty := field.n.(*ast.NullNode); empty {
 			continue
@@ -75,7 +76,17 @@ func (n Node) Texts() (texts map[string]string, odd string) {
 	return texts, odd
 }
 
-func (n Node) fields() map[string]Node {
+// Null reports whether the node is missing or has no value.
+func (n Node) Null() bool {
+	_, null := n.n.(*ast.NullNode)
+	return null || n.n == nil
+}
+
+// Has reports whether there is a value at a path.
+func (n Node) Has(path string) bool { return !n.At(path).Null() }
+
+// Fields are those of a mapping.
+func (n Node) Fields() map[string]Node {
 	out := map[string]Node{}
 	if m, ok := n.n.(*ast.MappingNode); ok {
 		for _, field := range m.Values {

@@ -15,6 +15,7 @@ type resolver struct {
 	*file
 	anchors map[string]ast.Node // in the order of the file: an alias names an earlier anchor
 	merged  int
+	untag   bool // drop tags, such as !!str and !override, which files of other tools have
 }
 
 func (r *resolver) node(n ast.Node) ast.Node {
@@ -31,6 +32,10 @@ func (r *resolver) node(n ast.Node) ast.Node {
 			return n
 		}
 		return value
+	case *ast.TagNode:
+		if r.untag {
+			return r.node(n.Value)
+		}
 	case *ast.SequenceNode:
 		for i := range n.Values {
 			n.Values[i] = r.node(n.Values[i])
@@ -46,6 +51,10 @@ func (r *resolver) mapping(m *ast.MappingNode) {
 	var own []*ast.MappingValueNode
 	var bases []ast.Node
 	for _, field := range m.Values {
+		if key := field.Key.GetToken().Value; oddKey.MatchString(key) {
+			// Else a line that is indented with them would silently leave its mapping.
+			r.failAt(field.Key, "", "a key has an invisible character")
+		}
 		field.Value = r.node(field.Value)
 		if _, merge := field.Key.(*ast.MergeKeyNode); !merge {
 			own = append(own, field)

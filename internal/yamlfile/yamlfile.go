@@ -39,12 +39,18 @@ func (e *Error) Error() string {
 // as if the file lacked them.
 type file struct {
 	name string
+	text []byte // decoded
 	err  error
 }
 
 func (f *file) fail(line, col int, hint, msg string) {
-	if f.err == nil {
-		f.err = &Error{File: f.name, Line: line, Col: col, Msg: msg, Hint: hint}
+	if f.err != nil {
+		return
+	}
+	f.err = &Error{File: f.name, Line: line, Col: col, Msg: msg, Hint: hint}
+	if cause := f.invisibleIn(line, line); cause != nil {
+		cause.Msg += ": " + msg
+		f.err = cause
 	}
 }
 
@@ -55,7 +61,8 @@ func (f *file) parse(src []byte) ast.Node {
 	if f.err != nil {
 		return nil
 	}
-	tree, err := parser.ParseBytes(text, 0)
+	f.text = text
+	tree, err := parser.ParseBytes(withoutEmptyDocuments(text), 0)
 	if err != nil {
 		f.syntax(text, err)
 		return nil
@@ -83,6 +90,10 @@ func (f *file) syntax(src []byte, err error) {
 		if strings.Contains(text[:len(text)-len(strings.TrimLeft(text, " \t"))], "\t") {
 			hint = "the line is indented with a tab, and YAML takes spaces alone"
 		}
+	}
+	// The library may notice a key without its space only at the next one.
+	if cause := f.invisibleIn(line-1, line+1); cause != nil {
+		line = cause.Line
 	}
 	f.fail(line, col, hint, msg)
 }

@@ -1,0 +1,31 @@
+package yamlfile
+
+import (
+	"bytes"
+	"regexp"
+)
+
+var (
+	// A marker at the start of a line separates documents wherever it stands, even in a block scalar.
+	bareMarker = regexp.MustCompile(`^(---|\.\.\.)([ \t]+(#.*)?)?\r?$`)
+	noContent  = regexp.MustCompile(`^\s*(#.*)?$`)
+)
+
+// withoutEmptyDocuments blanks the markers of empty documents, because the YAML library drops all
+// that follows such a document. Line numbers stay the same.
+func withoutEmptyDocuments(text []byte) []byte {
+	lines := bytes.Split(text, []byte("\n"))
+	empty := true // nothing stands between this line and the next marker
+	for i := len(lines) - 1; i >= 0; i-- {
+		switch line := lines[i]; {
+		case bareMarker.Match(line):
+			if empty {
+				lines[i] = nil
+			}
+			empty = true
+		case !noContent.Match(line):
+			empty = bytes.HasPrefix(line, []byte("--- "))
+		}
+	}
+	return bytes.Join(lines, []byte("\n"))
+}
