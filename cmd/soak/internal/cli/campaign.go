@@ -312,7 +312,7 @@ func (e *env) coverageTable(t *campaign.Tally) {
 func (e *env) campaignJSON(t *campaign.Tally, kept []keptFailure, took time.Duration) {
 	failures := []map[string]any{}
 	for _, k := range kept {
-		failures = append(failures, map[string]any{"checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "seed": k.Seed, "count": k.Count,
+		failures = append(failures, map[string]any{"checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "seed": k.Seed, "seed_text": seedText(k.Seed), "count": k.Count,
 			"folder": k.folder, "nondeterminism": k.differs})
 	}
 	e.printJSON(map[string]any{"type": "campaign", "seeds": t.Seeds, "failed": t.Failed, "simulated_seconds": t.Virtual.Seconds(),

@@ -129,14 +129,14 @@ func (t *detectionTable) entries(code int) []entry {
 		}
 		entries = append(entries, entry{
 			map[string]any{"type": "bug", "name": x.Bug.Name, "found": found, "missed": missed, "lacking": lacking, "other": other,
-				"median_seconds": x.Median().Seconds(), "runs": x.Runs},
+				"median_seconds": x.Median().Seconds(), "runs": bugRunsJSON(x.Runs)},
 			[]string{x.Bug.Name, countOrDash(found), countOrDash(missed), countOrDash(lacking), countOrDash(other), after, why(x)},
 		})
 	}
 	u := &t.d.Unmodified
 	return append(entries, entry{
 		map[string]any{"type": "verdict", "exit": code, "scenario": t.name, "driver": t.driver, "seeds": t.seeds, "took_seconds": t.took.Seconds(),
-			"stopped": t.d.Stopped, "held": u.Count(campaign.ResultHeld), "unmodified": u.Runs},
+			"stopped": t.d.Stopped, "held": u.Count(campaign.ResultHeld), "unmodified": bugRunsJSON(u.Runs)},
 		[]string{"unmodified broker", "-", "-", "-", countOrDash(u.Count(campaign.ResultOther)), "-", t.held()},
 	})
 }

@@ -182,7 +182,7 @@ func (e *env) listJSON(f *listFlags, runs []results.Entry, strips []results.Stri
 			break
 		}
 		e.printJSON(map[string]any{"type": "run", "id": r.ID, "time": r.Time.Format(time.RFC3339), "scenario": r.Scenario, "driver": r.Driver,
-			"seed": r.Seed, "bugs": r.Bugs, "server": r.Server, "verdict": strings.ToLower(r.Verdict), "harness_failed": r.HarnessFailed, "problem": r.Problem, "folder": r.Folder.Path()})
+			"seed": r.Seed, "seed_text": seedText(r.Seed), "bugs": r.Bugs, "server": r.Server, "verdict": strings.ToLower(r.Verdict), "harness_failed": r.HarnessFailed, "problem": r.Problem, "folder": r.Folder.Path()})
 	}
 	for i := range strips {
 		s := &strips[i]

@@ -191,7 +191,7 @@ func selftestEntries(t *campaign.Selftest, ids []string, code int) []entry {
 		}
 		entries = append(entries, entry{
 			map[string]any{"type": "bug", "name": x.Bug.Name, "found": x.Right, "reached": x.Reached, "by": x.By, "unlisted": x.Unlisted(),
-				"seconds": x.Took.Seconds(), "runs": x.Tries, "scenario": x.Scenario, "seed": x.Seed, "sentence": x.Sentence},
+				"seconds": x.Took.Seconds(), "runs": x.Tries, "scenario": x.Scenario, "seed": x.Seed, "seed_text": seedText(x.Seed), "sentence": x.Sentence},
 			append(row, x.Took.Round(10*time.Millisecond).String(), fmt.Sprint(x.Tries), at, by),
 		})
 	}

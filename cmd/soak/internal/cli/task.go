@@ -189,6 +189,7 @@ func (t *task) watch(desc *history.Run, end func(reason string)) *watch.Watch {
 			start["brokers"], start["software"] = desc.Attached.Brokers, desc.Attached.Software
 		} else {
 			start["scenario"], start["why"], start["seed"], start["bugs"] = desc.Scenario, desc.DriverWhy, desc.Seed, desc.Bugs
+			start["seed_text"] = seedText(desc.Seed)
 			start["expected_seconds"] = t.plan.Expected().Seconds()
 		}
 		_ = c.JSON.Write(start) // a reader that has gone is told of at the verdict
