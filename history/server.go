@@ -25,6 +25,12 @@ type Server struct {
 	// secret. References such as ${env:X} stand as they were written.
 	Config   string            `json:"config,omitempty"`
 	Settings map[string]string `json:"settings,omitempty"`
+	// NotTaken are the other keys of the file, by the reason.
+	NotTaken map[string][]string `json:"not_taken,omitempty"`
+	// Effective is what the first broker reported after its start, for Settings and for the settings
+	// that the run depends on. Differences are the ways in which the run did not test the file.
+	Effective   map[string]string  `json:"effective,omitempty"`
+	Differences SettingDifferences `json:"differences,omitempty"`
 
 	// Unclean are the topics for which the user has switched unclean elections on, or AllTopics. Such an
 	// election is no violation then. Unlike with Contract.Unclean, the loss of a record still is.
@@ -54,10 +60,19 @@ func (s *Server) Words() string {
 	case s.Config == "":
 		return s.Name()
 	case n == 1:
-		return s.Name() + ", 1 setting of " + filepath.Base(s.Config)
+		return s.Name() + ", 1 setting of " + s.files()
 	default:
-		return fmt.Sprintf("%s, %d settings of %s", s.Name(), n, filepath.Base(s.Config))
+		return fmt.Sprintf("%s, %d settings of %s", s.Name(), n, s.files())
 	}
+}
+
+// files names the user's files without their folders.
+func (s *Server) files() string {
+	names := strings.Split(s.Config, ",")
+	for i, path := range names {
+		names[i] = filepath.Base(path)
+	}
+	return strings.Join(names, ",")
 }
 
 // Lines are the settings of the user's file that the nodes had, sorted.

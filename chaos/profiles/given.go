@@ -8,10 +8,10 @@ import (
 	"soak/workloads/connect/properties"
 )
 
-// given returns the settings in the file that a broker of the profile starts with. Addresses and
+// Given returns the settings in the file that a broker of the profile starts with. Addresses and
 // folders are placeholders. It returns nil if the profile has no such file, or a faulty one, which
 // the driver reports when it starts a node.
-func given(p chaos.Profile, session time.Duration) map[string]string {
+func Given(p chaos.Profile, session time.Duration) map[string]string {
 	addresses := map[string]string{}
 	for name, port := range p.Ports {
 		addresses[name] = "localhost:" + strconv.Itoa(port)
@@ -34,7 +34,7 @@ func given(p chaos.Profile, session time.Duration) map[string]string {
 // ReplicaLag is how long a follower may lag before the profile's nodes drop it from the ISR, or 0
 // if their settings do not say. After [Laid.On], the user's value counts.
 func ReplicaLag(p chaos.Profile) time.Duration {
-	ms, err := strconv.ParseInt(given(p, p.Session)[p.Settings.ReplicaLag], 10, 32)
+	ms, err := strconv.ParseInt(Given(p, p.Session)[p.Settings.ReplicaLag], 10, 32)
 	if err != nil || ms < 0 {
 		return 0
 	}

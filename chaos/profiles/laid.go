@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/history"
+	"soak/internal/configfile"
 	"soak/internal/yamlfile"
 	"soak/workloads/connect/properties"
 )
@@ -23,6 +25,8 @@ type Laid struct {
 	Unsaid map[string]string
 	// Changed says which settings cannot be as they are written with so few nodes.
 	Changed []string
+	// Differences from the user's cluster that are known before a node starts.
+	Differences history.SettingDifferences
 
 	spec      chaos.Settings
 	providers map[string]string // who resolves references, without their own settings: these may be secret
@@ -38,21 +42,31 @@ type Left struct {
 // secret finds the names of settings whose values nobody may see, and secretValue values that hold
 // some. A fresh cluster on one machine has no use for them.
 var (
-	secret      = regexp.MustCompile(`(?i)passw|passphrase|secret|jaas|credential|(private|api|access|master)[._-]?key|auth[._-]?token|keystore|truststore|license`)
+	secret      = regexp.MustCompile(`(?i)passw|passphrase|secret|jaas|credential|(private|api|access|master)[._-]?key|auth[._-]?token|keystore|truststore|license|user[._-]info|(^|[._-])(token|key|pass|pwd)$`)
 	secretValue = regexp.MustCompile(`(?i)passw(or)?d\W*=|://[^/\s]*:[^/\s]*@`)
 )
 
 // Lay reads a user's settings of the server, and sorts out which the profile takes. lookup finds
-// variables of the environment. Each error is a *yamlfile.Error, and quotes no secret.
+// variables of the environment. path may name several files, with commas between them.
+// Each error is a *yamlfile.Error, and quotes no secret.
 func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Laid, error) {
 	if p.Settings.File == "" {
 		return nil, &yamlfile.Error{Msg: fmt.Sprintf("the profile %s takes no file of settings", p.Name), Hint: "its section config says which of its files has them: soak profiles kafka shows one"}
 	}
-	all, err := readSettings(p.Settings, path)
+	s := p.Settings
+	nodes, err := configfile.Reader{Kind: s.Kind, At: s.At, Always: []string{s.MinISR, s.Unclean, s.Session, s.ReplicaLag}, Lookup: lookup}.Read(path)
 	if err != nil {
 		return nil, err
 	}
 	l := &Laid{File: path, Taken: map[string]string{}, Unsaid: map[string]string{}, spec: p.Settings, providers: map[string]string{}}
+	all, err := l.merge(nodes)
+	if err != nil {
+		return nil, err
+	}
+	l.noteGaps(nodes)
+	for _, n := range nodes {
+		l.noteVariables(n)
+	}
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		if strings.HasPrefix(key, "config.providers") {
 			if key == "config.providers" || strings.HasSuffix(key, ".class") {
@@ -90,7 +104,9 @@ func (l *Laid) refuses(key, value string) string {
 func (l *Laid) leave(why, key string) {
 	for i := range l.Left {
 		if l.Left[i].Why == why {
-			l.Left[i].Keys = append(l.Left[i].Keys, key)
+			if !slices.Contains(l.Left[i].Keys, key) {
+				l.Left[i].Keys = append(l.Left[i].Keys, key)
+			}
 			return
 		}
 	}
@@ -142,6 +158,7 @@ func (l *Laid) On(p *chaos.Profile, nodes int) error {
 	for _, key := range l.spec.Copies {
 		if n := l.number(key); n > nodes {
 			l.Changed = append(l.Changed, fmt.Sprintf("%s %d to %d", key, n, nodes))
+			l.differ(history.SettingDifference{Kind: history.SettingReplaced, Key: key, Wanted: strconv.Itoa(n), Tested: strconv.Itoa(nodes)})
 			l.values[key], l.Taken[key] = strconv.Itoa(nodes), strconv.Itoa(nodes)
 		}
 	}

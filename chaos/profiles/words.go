@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"soak/history"
 )
 
 // Most of a list that a line names.
@@ -31,6 +33,13 @@ func (l *Laid) Words() []string {
 	}
 	for _, key := range slices.Sorted(maps.Keys(l.Unsaid)) {
 		out = append(out, fmt.Sprintf("settings: %s=%s, the server's default, as the file does not name it", key, l.Unsaid[key]))
+	}
+	if l.spec.Replication != "" && l.Replication() == 0 {
+		out = append(out, fmt.Sprintf("settings: topics get a replica on every broker, as the file does not name %s", l.spec.Replication))
+	}
+	changed := func(d history.SettingDifference) bool { return d.Kind == history.SettingReplaced }
+	for _, line := range slices.DeleteFunc(slices.Clone(l.Differences), changed).Lines() {
+		out = append(out, "settings: "+line)
 	}
 	if l.Changed != nil {
 		out = append(out, "settings: changed, as the run has no more nodes: "+strings.Join(l.Changed, ", "))

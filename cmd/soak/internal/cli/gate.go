@@ -17,6 +17,7 @@ import (
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/configfile"
 	"soak/internal/version"
 	"soak/results/again"
 	"soak/results/gate"
@@ -124,7 +125,13 @@ func (g *gateTask) flags(entry *gate.Entry) *runFlags {
 		s.Profile = g.besideFile(s.Profile)
 	}
 	if s.Config != "" {
-		s.Config = g.besideFile(s.Config)
+		paths := configfile.Paths(g.besideFile(s.Config))
+		if len(paths) > 1 {
+			for i := range paths {
+				paths[i] = g.besideFile(paths[i])
+			}
+		}
+		s.Config = strings.Join(paths, ",")
 	}
 	for name, value := range s.Set {
 		beside := g.besideFile(value)

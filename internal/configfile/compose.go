@@ -1,0 +1,169 @@
+package configfile
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"soak/internal/yamlfile"
+	"soak/workloads/connect/properties"
+)
+
+const flattenHint = "docker compose config > whole.yaml writes one file with everything"
+
+var (
+	brokerImage     = regexp.MustCompile(`(^|/)(kafka|kafka-native|cp-kafka|cp-server|cp-enterprise-kafka|confluent-local)([:@]|$)`)
+	mountedSettings = regexp.MustCompile(`(server|broker|controller|kafka)\.properties(:|$)|/mnt/shared/config|/kafka/config(/kraft)?/?(:|$)`)
+	override        = regexp.MustCompile(`--override[\s=]+["']?([\w.-]+)=["']?([^\s"';]*)`)
+)
+
+// compose is a Compose file that is being read.
+type compose struct {
+	path   string
+	lookup lookupFunc
+}
+
+// compose returns the services that are brokers or controllers.
+func (r Reader) compose(path string, doc yamlfile.Node) ([]Node, error) {
+	services := doc.At("services").Fields()
+	if doc.Has("include") {
+		return nil, problem(path, flattenHint, "this Compose file includes others")
+	}
+	if len(services) > mostNodes {
+		return nil, problem(path, "", "it has more than %d services", mostNodes)
+	}
+	c := compose{path, r.Lookup}
+	if info, err := os.Stat(c.beside(".env")); err == nil && !info.IsDir() {
+		defaults, err := c.envFile(".env", true)
+		if err != nil {
+			return nil, err
+		}
+		c.lookup = either(r.Lookup, defaults.lookup)
+	}
+	var nodes []Node
+	for _, name := range slices.Sorted(maps.Keys(services)) {
+		n, is, err := c.service(name, services[name])
+		if err != nil {
+			return nil, err
+		}
+		if is {
+			nodes = append(nodes, n)
+		}
+	}
+	if nodes == nil {
+		return nil, problem(path, "give the brokers' file of properties; or "+describeHint, "no service of this Compose file is a broker with KAFKA_* variables")
+	}
+	return nodes, nil
+}
+
+// service reads one service, and reports whether it is a node of Kafka.
+func (c compose) service(name string, s yamlfile.Node) (Node, bool, error) {
+	if s.Has("extends") {
+		return Node{}, false, problem(c.path, flattenHint, "the service %s extends another one", name)
+	}
+	image := cmp.Or(interpolate(s.At("image").Text(), c.lookup).text, s.At("image").Text())
+	vars, unread := c.envFiles(s.At("env_file"))
+	maps.Copy(vars, c.environment(s.At("environment")))
+	n := vars.node(name, image)
+	command := strings.Join(append(texts(s.At("entrypoint"), ""), texts(s.At("command"), "")...), " ")
+	for _, m := range override.FindAllStringSubmatch(command, -1) {
+		// The container's shell resolves what Compose leaves.
+		v := interpolate(m[2], c.lookup)
+		if v.err == nil {
+			v = interpolate(v.text, vars.lookup)
+		}
+		n.Settings[m[1]], n.Unresolved[m[1]] = v.text, v.err
+	}
+	// The missing env file of an application is no obstacle, but that of a possible broker is.
+	if !isNode(n, image, command) && (unread == nil || !strings.Contains(name+image, "kafka")) {
+		return n, false, nil
+	}
+	if slices.ContainsFunc(append(texts(s.At("volumes"), "target"), texts(s.At("configs"), "target")...), mountedSettings.MatchString) {
+		return n, false, problem(c.path, "give that file; or "+describeHint, "the service %s takes settings from a mounted file", name)
+	}
+	return n, true, unread
+}
+
+// isNode tells brokers and controllers from user interfaces, clients and setup jobs, which also
+// have KAFKA_* variables or a broker's image.
+func isNode(n Node, image, command string) bool {
+	has := func(keys ...string) bool {
+		return slices.ContainsFunc(keys, func(key string) bool { _, is := n.Settings[key]; return is })
+	}
+	return has(roles, "listeners", "advertised.listeners", "advertised.host.name", "min.insync.replicas", "unclean.leader.election.enable") ||
+		strings.Contains(command, "kafka-server-start") ||
+		command == "" && (brokerImage.MatchString(image) || has("node.id", "broker.id"))
+}
+
+// environment reads the map form and the list form. A name alone passes on this machine's variable.
+func (c compose) environment(env yamlfile.Node) variables {
+	vars := variables{}
+	set := func(name, text string, given bool) {
+		if !given {
+			text = "$" + name
+		}
+		vars[strings.TrimSpace(name)] = interpolate(text, c.lookup)
+	}
+	for name, field := range env.Fields() {
+		set(name, field.Text(), !field.Null())
+	}
+	for _, item := range env.Items() {
+		set(strings.Cut(item.Text(), "="))
+		for name := range item.Fields() {
+			vars[name] = value{err: errors.New("in a list, Compose wants NAME=value")}
+		}
+	}
+	return vars
+}
+
+// envFiles reads a service's env files. Later ones override earlier ones.
+func (c compose) envFiles(list yamlfile.Node) (variables, error) {
+	all := variables{}
+	for _, entry := range append(list.Items(), list) {
+		name := interpolate(cmp.Or(entry.Text(), entry.At("path").Text()), c.lookup)
+		if name.err != nil {
+			return all, problem(c.path, "", "env_file: %v", name.err)
+		}
+		if name.text == "" {
+			continue
+		}
+		vars, err := c.envFile(name.text, entry.At("required").Text() != "false")
+		if err != nil {
+			return all, err
+		}
+		maps.Copy(all, vars)
+	}
+	return all, nil
+}
+
+func (c compose) envFile(name string, required bool) (variables, error) {
+	raw, err := properties.ReadFile(c.beside(name))
+	if err != nil && (required || !errors.Is(err, fs.ErrNotExist)) {
+		return nil, problem(c.path, flattenHint, "env_file: %v", err)
+	}
+	return parseEnv(c.beside(name), decode(raw), c.lookup)
+}
+
+func (c compose) beside(name string) string {
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(filepath.Dir(c.path), name)
+}
+
+// texts returns a single value or the items of a list. Of items in the long syntax it returns a field.
+func texts(n yamlfile.Node, field string) []string {
+	var out []string
+	for _, item := range append(n.Items(), n) {
+		if text := cmp.Or(item.Text(), item.At(field).Text()); text != "" {
+			out = append(out, text)
+		}
+	}
+	return out
+}

@@ -1,0 +1,165 @@
+// Package configfile reads a broker's settings in the forms in which people keep them: properties,
+// KAFKA_* variables, Compose files, the output of kafka-configs, and Kubernetes resources. It only
+// translates. Package profiles decides which settings a run takes.
+//
+//	nodes, err := configfile.Reader{Lookup: os.LookupEnv}.Read("compose.yaml")
+//
+// The files hold passwords, so no error quotes a value. Each error is a *yamlfile.Error.
+package configfile
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"soak/internal/yamlfile"
+	"soak/workloads/connect/properties"
+)
+
+// Node is the settings of one broker or controller.
+type Node struct {
+	Name     string
+	Settings map[string]string
+	// Unresolved says why some of Settings have no value here. That matters only for those that a
+	// run takes: passwords and addresses often come from variables that this machine lacks.
+	Unresolved map[string]error
+	// Others are KAFKA_* variables that are no settings, such as KAFKA_HEAP_OPTS.
+	Others []string
+	// Strays are variables that are spelt for another image than the node's, which ignores them.
+	Strays []Stray
+	// Live settings were reported by a running broker, so they include the cluster's dynamic ones.
+	// With DynamicOnly, they lack those of the broker's file.
+	Live, DynamicOnly bool
+}
+
+// Broker reports whether the node serves clients.
+func (n Node) Broker() bool { return n.Settings[roles] != "controller" }
+
+// Controller reports whether the node may become controller. With ZooKeeper, every broker may.
+func (n Node) Controller() bool { return n.Settings[roles] != "broker" }
+
+const roles = "process.roles"
+
+// These bounds are far above any real cluster.
+const (
+	mostSettings = 2000
+	mostNodes    = 500
+)
+
+// describeHint names the form that every running cluster can be converted to.
+const describeHint = "kafka-configs.sh --bootstrap-server HOST:PORT --entity-type brokers --describe --all > settings.txt"
+
+// Reader reads files of settings.
+type Reader struct {
+	// A Kubernetes resource of this Kind has its settings At this path.
+	Kind, At string
+	// Always are settings that count even where a broker reports them as its defaults.
+	Always []string
+	// Lookup finds variables of the environment.
+	Lookup func(name string) (string, bool)
+}
+
+// Paths splits a list of files at its commas, unless a file has that very name.
+func Paths(list string) []string {
+	if _, err := os.Stat(list); err == nil {
+		return []string{list}
+	}
+	return strings.Split(list, ",")
+}
+
+// Read returns the nodes that a file describes, or several files with commas between them.
+func (r Reader) Read(list string) ([]Node, error) {
+	var all []Node
+	paths := Paths(list)
+	for _, path := range paths {
+		raw, err := properties.ReadFile(path)
+		if err != nil {
+			return nil, problem("", "--config FILE takes properties, KAFKA_* variables, a Compose file, or the output of kafka-configs", "reading the settings: %v", err)
+		}
+		nodes, err := r.parse(path, raw)
+		if err != nil {
+			return nil, err
+		}
+		if err := plausible(path, nodes); err != nil {
+			return nil, err
+		}
+		if nodes[0].DynamicOnly && len(paths) > 1 {
+			return nil, problem(path, describeHint, "it lists only dynamic settings, which cannot be combined with other files")
+		}
+		all = append(all, nodes...)
+	}
+	return all, nil
+}
+
+var (
+	settingName   = regexp.MustCompile(`^[a-z][a-z0-9_-]*(\.[\w-]+)+$`)
+	hasVariable   = regexp.MustCompile(`(?m)^([^#\n]*[\s"'=])?KAFKA_\w+\s*[=: ]`)
+	buried        = regexp.MustCompile(`[a-z]+(\.[a-z]+){2,}["']?\s*[=:]`)
+	looksLikeYAML = regexp.MustCompile(`(?m)\A\s*(\{|\[\s*[{"])|^(apiVersion|kind|services):`)
+)
+
+// parse tells the forms apart by their content, as files are named in all ways.
+func (r Reader) parse(path string, raw []byte) ([]Node, error) {
+	text := decode(raw)
+	switch ext := strings.ToLower(filepath.Ext(path)); {
+	case isDescribed(text):
+		return r.described(path, text)
+	case ext == ".yaml", ext == ".yml", ext == ".json", looksLikeYAML.MatchString(text):
+		return r.yaml(path, raw)
+	}
+	all, err := properties.Parse(raw)
+	named := slices.ContainsFunc(slices.Collect(maps.Keys(all)), settingName.MatchString)
+	switch {
+	case !named && hasVariable.MatchString(text):
+		vars, err := parseEnv(path, text, r.Lookup)
+		return []Node{vars.node(path, "")}, err
+	case err != nil:
+		return nil, problem(path, "", "%v", err)
+	case !named && all["listeners"] == "" && slices.ContainsFunc(slices.Collect(maps.Values(all)), buried.MatchString):
+		return nil, problem(path, "write one on each line, as min.insync.replicas=2; or "+describeHint, "its settings stand inside other text, such as a command")
+	}
+	return []Node{{Name: path, Settings: all}}, nil
+}
+
+// decode returns the text of a file in any of the usual encodings, with Unix line ends.
+func decode(raw []byte) string {
+	text, err := yamlfile.Decode(raw)
+	if err != nil {
+		// Names are ASCII, which one-byte encodings and unmarked UTF-16 keep readable.
+		text = strings.ToValidUTF8(strings.ReplaceAll(string(raw), "\x00", ""), "?")
+	}
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n", "\u00a0", " ", "\ufeff", "").Replace(text)
+}
+
+// plausible refuses what was parsed without an error but is no file of settings.
+func plausible(path string, nodes []Node) error {
+	control := func(r rune) bool { return r < ' ' && !strings.ContainsRune("\t\n\r\f", r) }
+	count := 0
+	for _, n := range nodes {
+		for key, value := range n.Settings {
+			if strings.ContainsFunc(key+value, control) {
+				return problem(path, "give the server's file of properties", "this is no file of settings: it holds control characters")
+			}
+		}
+		count = max(count, len(n.Settings)+len(n.Strays))
+	}
+	switch {
+	case count == 0:
+		return problem(path, "write them as min.insync.replicas=2", "it holds no settings")
+	case count > mostSettings:
+		return problem(path, "", "this is no file of settings: it has %d of them", count)
+	}
+	return nil
+}
+
+func problem(path, hint, format string, args ...any) error {
+	return &yamlfile.Error{File: path, Msg: fmt.Sprintf(format, args...), Hint: hint}
+}
+
+func problemAt(path string, line int, hint, msg string) error {
+	return &yamlfile.Error{File: path, Line: line, Col: 1, Msg: msg, Hint: hint}
+}
