@@ -184,7 +184,7 @@ func (f *Feeder) report(notes history.Notes) (*Report, Pictures) {
 	}
 	r.conclude()
 	if r.Outcome == Holds && run.Outside() {
-		r.Sentence = attachedSentence(run, r.Verdicts)
+		r.Sentence = attachedSentence(run, r.Verdicts) + settingsCaveat(run)
 	}
 	pictures := Pictures{}
 	f.each(func(c Checker) {

@@ -19,7 +19,7 @@ import (
 )
 
 // own is a cluster of the reference broker, with the clients of its scenario.
-func (r *Run) own(h Hooks) parts {
+func (r *Run) own(h Hooks, settings *settingsReader) parts {
 	p, d := r.o.Plan, r.Desc
 	cfg := chaos.Config{
 		RunID: d.ID, Nodes: p.Nodes, Controllers: p.Controllers, Dir: r.dir(), Work: Work(d.ID), Image: r.o.Image,
@@ -35,11 +35,11 @@ func (r *Run) own(h Hooks) parts {
 		cluster: func(sink chaos.Sink) (chaos.Cluster, error) {
 			cfg.Sink = sink
 			if r.o.Server != nil {
-				cfg.Sink = versions{sink, r}
+				cfg.Sink = versions{sink, r, settings}
 			}
 			c, err := NewCluster(r.o.Driver, cfg)
 			if err == nil && r.o.Server != nil {
-				c = &watched{Cluster: c, run: r, sink: sink, logf: h.Logf}
+				c = &watched{Cluster: c, run: r, sink: sink, logf: h.Logf, settings: settings}
 			}
 			return c, err
 		},
@@ -91,11 +91,12 @@ func (r *Run) dir() string {
 func (r *Run) drive(ctx context.Context, h Hooks) error {
 	of := r.parts
 	r.logf = h.Logf
+	settings := newSettingsReader(r.o, h.Logf)
 	if of.loop == nil {
 		if err := r.newLoop(); err != nil { // whose time begins now
 			return err
 		}
-		of = r.own(h)
+		of = r.own(h, settings)
 	}
 	if r.home != "" {
 		return r.tend(ctx, h, of)
@@ -111,6 +112,9 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 		Save: func() {
 			if v := r.version.Load(); v != nil && r.Desc.Server != nil {
 				r.Desc.Server.Version = *v
+			}
+			if settings != nil {
+				settings.describe(r.Desc.Server)
 			}
 			if err := history.WriteRun(dir, r.Desc); err != nil {
 				h.Logf("%v", err) // the records tell how far the run got all the same

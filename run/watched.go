@@ -24,6 +24,8 @@ type watched struct {
 	sink chaos.Sink
 	logf func(string, ...any)
 
+	settings *settingsReader // may be nil
+
 	mu    sync.Mutex // held by Start and Close: nothing is watched after the end
 	over  bool
 	stop  context.CancelFunc
@@ -33,12 +35,16 @@ type watched struct {
 // versions takes note of the version that nodes report.
 type versions struct {
 	chaos.Sink
-	run *Run
+	run      *Run
+	settings *settingsReader // may be nil
 }
 
 func (v versions) Event(e history.Event) {
 	if b, is := e.Body.(*history.Started); is && b.Version != "" {
 		v.run.runs(b.Version)
+		if v.settings != nil {
+			v.settings.started(e.Node, b.Version)
+		}
 	}
 	v.Sink.Event(e)
 }
@@ -80,12 +86,18 @@ func (c *watched) Start(ctx context.Context) error {
 	if err := outside.Meet(ctx, open, brokers); err != nil {
 		return err
 	}
+	if c.settings != nil {
+		c.settings.readAll(ctx, open, brokers)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.over {
 		return nil
 	}
 	ctx, c.stop = context.WithCancel(context.Background())
+	if c.settings != nil {
+		c.polls.Go(func() { c.settings.followUpgrades(ctx, open, brokers) })
+	}
 	if controllers := c.controllers(); len(controllers) > 0 {
 		c.polls.Go(func() {
 			kraft.Follow(ctx, kraft.Config{Controllers: controllers, Logf: c.logf, Committed: func(a *history.Apply) {

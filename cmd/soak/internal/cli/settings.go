@@ -59,6 +59,10 @@ func (t *task) lay(p *chaos.Profile) error {
 		t.notes, t.called.Unclean = append(t.notes, risk), []string{history.AllTopics}
 	}
 	t.called.Config, t.called.Settings = t.flags.config, t.own.Taken
+	t.called.Differences, t.called.NotTaken = t.own.Differences, map[string][]string{}
+	for _, left := range t.own.Left {
+		t.called.NotTaken[left.Why] = left.Keys
+	}
 	return nil
 }
 

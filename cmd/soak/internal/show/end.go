@@ -270,6 +270,7 @@ func tailLines(s Style, e Ending) []string {
 	}
 	if e.Run.Server != nil {
 		lines = append(lines, "server       "+s.Text(e.Run.Server.Words()))
+		lines = append(lines, settingsLines(s, e.Run.Server)...)
 	}
 	if e.Facts != nil && len(e.Facts.Writers) > 0 {
 		lines = append(lines, "clients      "+s.Text(e.Facts.Writers.String()))

@@ -1,0 +1,69 @@
+// Package readback asks the brokers that a run has started for their effective settings, and finds
+// where these differ from what the user wrote. Package run calls it. It changes nothing in a cluster.
+//
+//	settings, err := readback.Ask(ctx, client.SeedBrokers()[0], 1)
+//	found := expected.Compare([]readback.Answer{{Release: "4.3.1", Settings: settings, Err: err}})
+package readback
+
+import (
+	"context"
+	"errors"
+	"strconv"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// Setting is what a broker says of a setting that it knows.
+type Setting struct {
+	Value   string
+	Hidden  bool   // a password, or a setting without a value
+	Default string // "" if it has none
+}
+
+// Answer is what one broker said.
+type Answer struct {
+	Release  string // "" if its log did not say
+	Settings map[string]Setting
+	Err      error
+}
+
+// Ask returns the settings that a broker knows.
+func Ask(ctx context.Context, broker kmsg.Requestor, id int32) (map[string]Setting, error) {
+	req := kmsg.NewPtrDescribeConfigsRequest()
+	req.IncludeSynonyms = true
+	req.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(id))}}
+	resp, err := req.RequestWith(ctx, broker)
+	if err != nil {
+		return nil, err
+	}
+	known := map[string]Setting{}
+	for _, resource := range resp.Resources {
+		if err := kerr.ErrorForCode(resource.ErrorCode); err != nil {
+			return nil, err
+		}
+		for _, c := range resource.Configs {
+			// Kafka also lists the unknown keys of its file. They have no type, and it hides their values.
+			if !c.IsSensitive || c.ConfigType == kmsg.ConfigTypePassword {
+				known[c.Name] = settingOf(c)
+			}
+		}
+	}
+	if len(known) == 0 {
+		return nil, errors.New("the answer lists no settings")
+	}
+	return known, nil
+}
+
+func settingOf(c kmsg.DescribeConfigsResponseResourceConfig) Setting {
+	if c.Value == nil || c.IsSensitive {
+		return Setting{Hidden: true}
+	}
+	s := Setting{Value: *c.Value}
+	for _, synonym := range c.ConfigSynonyms {
+		if synonym.Source == kmsg.ConfigSourceDefaultConfig && synonym.Name == c.Name && synonym.Value != nil {
+			s.Default = *synonym.Value
+		}
+	}
+	return s
+}
