@@ -47,6 +47,8 @@ type Profile struct {
 	StopWithin, StartWithin time.Duration
 	// Log says what lines of the node's log mean that hold no event.
 	Log []LogPattern
+	// Hints say what helps when the first start fails.
+	Hints []StartHint
 	// Silent servers report no events: what Soak knows of them it sees from outside.
 	Silent bool
 	// Software is how people call the server: "Kafka".
@@ -184,10 +186,13 @@ func (n NodeView) Peer() map[string]string {
 	return nil
 }
 
-// parts are for servers that want the host and the port of an address apart.
+// parts are for servers that want the host and the port of an address apart, or a class path.
 var parts = template.FuncMap{
 	"host": func(address string) (string, error) { host, _, err := net.SplitHostPort(address); return host, err },
 	"port": func(address string) (string, error) { _, port, err := net.SplitHostPort(address); return port, err },
+
+	"paths":     classPathEntries,
+	"classpath": classPath,
 }
 
 // Fill puts a node into a text of the profile.

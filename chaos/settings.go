@@ -74,3 +74,19 @@ func group(r *regexp.Regexp, name string, line []byte) []byte {
 	}
 	return line
 }
+
+// StartHint is advice for a start that failed with an error of the server or the engine.
+type StartHint struct {
+	Match *regexp.Regexp
+	Hint  string
+}
+
+// HintFor returns the profile's advice for a failed start, or "".
+func (p Profile) HintFor(err error) string {
+	for _, h := range p.Hints {
+		if h.Match.MatchString(err.Error()) {
+			return h.Hint
+		}
+	}
+	return ""
+}

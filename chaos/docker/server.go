@@ -73,6 +73,11 @@ func (c *cluster) equip(ctx context.Context, n *node) error {
 	if err != nil {
 		return err
 	}
+	if !n.prepared && c.profile.Silent && c.profile.Data != "" {
+		if err := c.openVolume(ctx, n.container().ID); err != nil {
+			return err
+		}
+	}
 	for _, words := range c.profile.Prepare {
 		if n.prepared {
 			break

@@ -5,13 +5,16 @@ name: kafka
 software: Kafka
 description: Apache Kafka 3.3 to 4.x, from an image or an unpacked release with Java 17 or newer
 image: apache/kafka:4.3.1
-data: /var/lib/kafka/data   # of a container: its user may write there
+data: "{{.Set.data}}"
 set:
   home: ""       # an unpacked release, or a folder whose libs/ has Kafka's jars
+  classpath: libs   # folders of jars, with colons between them; relative ones are under home
+  data: /var/lib/kafka/data   # where a container has its volume
   java: java
   heap: 512m
-image_set: {home: /opt/kafka, java: java}   # in the image
-needs: ["{{.Set.home}}/libs"]
+# In an image. The jars are where Apache and Strimzi, Confluent, or Bitnami keep them.
+image_set: {home: /opt/kafka, java: java, classpath: "libs:/usr/share/java/kafka:/opt/bitnami/kafka/libs"}
+needs: ["{{index (paths .Set.home .Set.classpath) 0}}"]
 ports: {client: 9092, peer: 9093, controller: 9094}
 files:
   server.properties: |
@@ -55,7 +58,7 @@ files:
     log4j.appender.out.layout=org.apache.log4j.PatternLayout
     log4j.appender.out.layout.ConversionPattern=[%d] %p %m (%c)%n
 prepare:
-  - ["{{.Set.java}}", -Xmx128m, -cp, "{{.Set.home}}/libs/*", kafka.tools.StorageTool, format, --ignore-formatted, -t, "{{.Cluster}}", -c, "{{.Files}}/server.properties"]
+  - ["{{.Set.java}}", -Xmx128m, -cp, "{{classpath .Set.home .Set.classpath}}", kafka.tools.StorageTool, format, --ignore-formatted, -t, "{{.Cluster}}", -c, "{{.Files}}/server.properties"]
 command:
   - "{{.Set.java}}"
   - "-Xmx{{.Set.heap}}"
@@ -64,7 +67,7 @@ command:
   - "-Dlog4j2.configurationFile={{.Files}}/log4j2.properties"
   - "-Dlog4j.configuration=file:{{.Files}}/log4j.properties"
   - -cp
-  - "{{.Set.home}}/libs/*"
+  - "{{classpath .Set.home .Set.classpath}}"
   - kafka.Kafka
   - "{{.Files}}/server.properties"
 stop: {exit: [0, 143], within: 30s}   # a broker waits for a controller, if need be for minutes
@@ -111,4 +114,9 @@ log:
   - {is: leader, match: 'Becoming the active controller at epoch (?P<term>\d+)'}
   - {is: resigned, match: 'Renouncing the leadership'}
   - {is: fatal, match: 'Encountered fatal fault:|Exiting Kafka due to fatal exception|Shutdown broker because all log dirs|java\.lang\.OutOfMemoryError'}
+# What helps when the first start fails with such an error.
+hints:
+  - {match: 'Could not find or load main class', hint: "--set classpath=FOLDER names the folder with Kafka's jars"}
+  - {match: 'executable file not found|exec: .*no such file', hint: "--set java=FILE names the Java program; apache/kafka-native has none, so take apache/kafka of the same release"}
+  - {match: 'AccessDeniedException|Permission denied', hint: "in containers, --set data=/soak-data names a folder that the image's user can reach"}
 times: {session: 3s, failover: 10s, in_sync: 15s}

@@ -61,6 +61,9 @@ func Load(name string, set map[string]string) (chaos.Profile, error) {
 	if err != nil {
 		return p, err
 	}
+	if plain, err := Read(name, nil); err == nil && plain.Data != p.Data {
+		return p, &yamlfile.Error{Msg: "the data folder can be set only for containers", Hint: "child processes keep their data under $TMPDIR"}
+	}
 	for name, value := range set {
 		p.Set[name] = absolute(value)
 	}
@@ -118,7 +121,23 @@ func Read(name string, set map[string]string) (chaos.Profile, error) {
 			return p, &yamlfile.Error{Msg: fmt.Sprintf("the profile %s has nothing to set that is called %q", p.Name, name), Hint: "it has " + strings.Join(slices.Sorted(maps.Keys(p.Set)), ", ")}
 		}
 	}
-	return p, nil
+	p.Data, err = dataFolder(p, set)
+	return p, err
+}
+
+// dataFolder is where containers have their volume, with the values that a user sets.
+func dataFolder(p chaos.Profile, set map[string]string) (string, error) {
+	p.Set = maps.Clone(p.Set)
+	maps.Copy(p.Set, p.ImageSet)
+	maps.Copy(p.Set, set)
+	folder, err := p.Fill(p.Data, chaos.NodeView{})
+	switch {
+	case err != nil:
+		return "", &yamlfile.Error{Msg: "data: " + err.Error()}
+	case folder != p.Data && (!strings.HasPrefix(folder, "/") || strings.Trim(folder, "/.") == ""):
+		return "", &yamlfile.Error{Msg: fmt.Sprintf("%q cannot be the data folder of a container", folder), Hint: "give an absolute path, such as /soak-data"}
+	}
+	return folder, nil
 }
 
 // read takes a profile from its file.
@@ -146,6 +165,7 @@ func read(name string, text []byte) (chaos.Profile, error) {
 		o.Word("observe", &observed, "metadata", "metadata-log")
 		p.MetadataLog = observed == "metadata-log"
 		yamlfile.List(o, "log", "pattern", &p.Log, pattern)
+		yamlfile.List(o, "hints", "hint", &p.Hints, hint)
 		o.Object("config", false, func(o *yamlfile.Object) { settings(o, &p.Settings) })
 		o.Text("client", &p.Client, "")
 		if p.Client != "" && kversion.FromString(p.Client) == nil {
@@ -214,6 +234,19 @@ func pattern(o *yamlfile.Object, l *chaos.LogPattern) {
 	}
 	if l.Is == "refused" {
 		l.Is = "cannot_propose"
+	}
+}
+
+func hint(o *yamlfile.Object, h *chaos.StartHint) {
+	var match string
+	o.Text("match", &match, "")
+	o.Text("hint", &h.Hint, "")
+	var err error
+	if h.Match, err = regexp.Compile(match); err != nil {
+		o.Fail("match", "", "match: %v", err)
+	}
+	if match == "" || h.Hint == "" {
+		o.Fail("", "{match: 'no licence', hint: '--set licence=FILE'}", "match and hint are needed")
 	}
 }
 

@@ -79,3 +79,11 @@ func refusal(err error, file string) error {
 	}
 	return usage(refused.Error(), hint)
 }
+
+// failedStart is the error with the profile's advice for it, or nil if there is none.
+func failedStart(err error, p *chaos.Profile) error {
+	if p == nil || p.HintFor(err) == "" {
+		return nil
+	}
+	return &failure{code: exitUsage, msg: "the nodes cannot start", err: err, hint: p.HintFor(err)}
+}

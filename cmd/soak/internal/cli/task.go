@@ -162,7 +162,7 @@ func (t *task) refused(err error) error {
 	if f := noImage(err, t.flags.image); f != nil {
 		return f
 	}
-	return refusal(err, t.flags.config)
+	return cmp.Or(refusal(err, t.flags.config), failedStart(err, t.server))
 }
 
 // afterTrouble says what to do when a run did not go as planned.
