@@ -91,7 +91,7 @@ func (s *shrinker) first(changes []change) (bool, error) {
 		for _, f := range group {
 			// A shrunk run need not cover anything else: it has no minimums.
 			c := s.best.WithFaults(s.best.Faults)
-			c.Minimums = history.Minimums{}
+			c.Minimums, c.Situations = history.Minimums{}, nil
 			f(c)
 			if !c.HasRetention() {
 				c.RetentionCheck = 0 // or the scenario would be refused

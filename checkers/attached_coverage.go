@@ -1,6 +1,7 @@
 package checkers
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -14,30 +15,27 @@ const (
 	RowAcked        = "acknowledged records"
 )
 
-// Needed of every run on an attached cluster.
+// Needed of every run on a cluster that is seen from outside, whatever its scenario asks for.
 const (
 	fewestAcked        = 1000
 	fewestDisturbances = 1
 )
 
-// attachedCoverage is the coverage of runs on attached clusters: the run must have seen the cluster disturbed, or it has shown nothing that a
-// quiet look does not show.
+// attachedCoverage is the coverage of runs on profiles and attached clusters. Their nodes report no
+// leader checks, so intervals are counted by time.
 type attachedCoverage struct {
-	violations
+	*coverage
 }
 
-func newAttachedCoverage(s *shared) *attachedCoverage {
-	return &attachedCoverage{violations{shared: s, id: Coverage}}
-}
+func newAttachedCoverage(s *shared) *attachedCoverage { return &attachedCoverage{newCoverage(s)} }
 
-// spared reports whether a run can do without a fault: it never began, as a slow server was still busy with
-// the one before. An upgrade must be whole.
+// spared reports whether a fault is left to the minimums: it never began, as a slow server was
+// still busy with the one before. An upgrade must be complete.
 func spared(f *history.Fault) bool {
 	return f.Asked == 0 && chaos.KindOf(f.Kind).Release == chaos.SameRelease
 }
 
 func (c *attachedCoverage) Finish() Verdict {
-	acked := c.ops.records[history.OK]
 	var missing []string
 	switch {
 	case c.run.HarnessError != "":
@@ -46,37 +44,88 @@ func (c *attachedCoverage) Finish() Verdict {
 		missing = append(missing, "the run was interrupted before all records were read back: "+c.run.Interrupted)
 	case unfinished(c.run):
 		missing = append(missing, "the run did not come to its end")
+	default:
+		missing = c.undisturbed()
 	}
-	disturbed := int64(0)
+	found, rows := c.situations.search(), c.minimums()
+	missing = append(missing, found.missing...)
+	for _, m := range rows {
+		if m.Seen < m.Needed && (m.Name != RowDisturbances || m.Seen > 0) { // that there was none is said above
+			missing = append(missing, fmt.Sprintf("%s %d of %d", m.Name, m.Seen, m.Needed))
+		}
+	}
+	missing = append(missing, c.failedFaults()...)
+	missing = append(missing, c.drains.shortfalls()...)
+	read, wanted := c.drains.counts()
+	rows = slices.Concat(rows, []Measure{{Name: rowReplicas, Seen: read, Needed: wanted}}, found.rows)
+	v := c.verdict(int64(len(rows)), "minimums", found.holds(), missing)
+	v.Measures = rows
+	return v
+}
+
+// disturbances counts the faults that began: all, and Soak's own.
+func (c *attachedCoverage) disturbances() (all, own int64) {
 	for _, f := range c.faults {
-		if f.Asked != 0 { // else it never began
-			disturbed++
+		if f.Asked != 0 {
+			all, own = all+1, own+int64(btoi(!f.Observed))
 		}
 	}
-	if disturbed == 0 && len(missing) == 0 {
-		missing = append(missing, "nothing was disturbed")
-		if c.run.Attached != nil && c.run.Attached.BrokenBy == "" {
-			missing[0] += ": restart a broker while Soak watches"
+	return all, own
+}
+
+// undisturbed says why the run has shown nothing that a look at a quiet cluster does not.
+func (c *attachedCoverage) undisturbed() []string {
+	all, own := c.disturbances()
+	a := c.run.Attached
+	switch {
+	case all == 0 && a != nil && a.BrokenBy == "":
+		return []string{"nothing was disturbed: restart a broker while Soak watches"}
+	case all == 0:
+		return []string{"nothing was disturbed"}
+	case own == 0 && a != nil && a.BrokenBy != "":
+		return []string{"Soak broke no broker, as it waits until all replicas are in sync: run for longer, while nobody else disturbs the cluster"}
+	}
+	return nil
+}
+
+// minimums are the two rows that every run has, and those that its scenario asks for.
+func (c *attachedCoverage) minimums() []Measure {
+	m := c.run.Minimums
+	disturbed, _ := c.disturbances()
+	rows := []Measure{
+		{Name: RowDisturbances, Seen: disturbed, Needed: int64(max(fewestDisturbances, m.Faults))},
+		{Name: RowAcked, Seen: c.ops.records[history.OK], Needed: int64(max(fewestAcked, m.AckedRecords))},
+	}
+	if c.run.Version == firstOutside { // it left the other minimums as they are for the reference broker's load
+		return rows
+	}
+	steady := c.run.Phase("steady")
+	for _, row := range c.measures(steady.Start, steady.Start != 0) {
+		switch row.Name {
+		case rowFaults, RowAcked, rowReplicas:
+			continue
+		case rowIntervals:
+			load := max(0, cmp.Or(c.run.Phase("faults").End, steady.End)-steady.Start)
+			row.Seen, row.Needed = load/max(1, c.run.ElectionInterval), int64(m.Intervals)
+		}
+		if row.Needed > 0 {
+			rows = append(rows, row)
 		}
 	}
-	if acked < fewestAcked {
-		missing = append(missing, fmt.Sprintf("acknowledged records %d of %d", acked, fewestAcked))
-	}
+	return rows
+}
+
+// firstOutside is the first version of Soak that judged other servers.
+const firstOutside = "0.2.0"
+
+func (c *attachedCoverage) failedFaults() []string {
 	// Those that somebody else caused are proven by their being seen.
-	missing = append(missing, unproven(slices.DeleteFunc(slices.Clone(c.faults), func(f *history.Fault) bool { return f.Observed || spared(f) }))...)
+	missing := unproven(slices.DeleteFunc(slices.Clone(c.faults), func(f *history.Fault) bool { return f.Observed || spared(f) }))
 	for _, f := range c.faults {
 		// No other checker sees the topics of others, which may be what never got well.
 		if c.run.Attached != nil && !f.Observed && f.Proven() && f.Healed == 0 && f.Error != "" {
 			missing = append(missing, fmt.Sprintf("the cluster did not recover from fault %d, %s: %s", f.ID, f.Plain(), f.Error))
 		}
 	}
-	missing = append(missing, c.drains.shortfalls()...)
-	v := c.verdict(3, "minimums", "the run saw enough", missing)
-	read, wanted := c.drains.counts()
-	v.Measures = []Measure{
-		{Name: RowDisturbances, Seen: disturbed, Needed: fewestDisturbances},
-		{Name: RowAcked, Seen: acked, Needed: fewestAcked},
-		{Name: "replicas read to their end", Seen: read, Needed: wanted},
-	}
-	return v
+	return missing
 }

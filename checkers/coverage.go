@@ -14,6 +14,13 @@ import (
 // (docs/story.md) passed a test that had seen a single interval.
 const fewestIntervals = 10
 
+// Rows that other servers count in their own way.
+const (
+	rowIntervals = "intervals"
+	rowFaults    = "faults"
+	rowReplicas  = "replicas read to their end"
+)
+
 // coverage checks whether the run saw enough to judge it. It never reports a violation: what is
 // missing makes the run inconclusive.
 type coverage struct {
@@ -23,17 +30,19 @@ type coverage struct {
 	reached map[string]bool // injected bugs that changed a decision
 	meta    map[string][]*history.Operation
 
-	answered int64
+	answered   int64
+	situations situations
 }
 
 func newCoverage(s *shared) *coverage {
 	return &coverage{
-		violations: violations{shared: s, id: Coverage},
-		reached:    map[string]bool{}, meta: map[string][]*history.Operation{},
+		violations: violations{shared: s, id: Coverage}, situations: situations{of: s},
+		reached: map[string]bool{}, meta: map[string][]*history.Operation{},
 	}
 }
 
 func (c *coverage) Event(e *history.Event) {
+	c.situations.see(e)
 	c.term = max(c.term, e.Term())
 	switch b := e.Body.(type) {
 	case *history.LeaderCheck:
@@ -68,7 +77,8 @@ func (c *coverage) Finish() Verdict {
 	if !ok {
 		missing = append(missing, "the cluster was never ready: the run did not get past its start")
 	}
-	measures := c.measures(started, ok)
+	found, measures := c.situations.search(), c.measures(started, ok)
+	missing = append(missing, found.missing...)
 	for _, m := range measures {
 		if m.Seen < m.Needed {
 			missing = append(missing, fmt.Sprintf("%s %d of %d", m.Name, m.Seen, m.Needed))
@@ -81,7 +91,8 @@ func (c *coverage) Finish() Verdict {
 		missing = append(missing, "the run names no topic to read back")
 	}
 	missing = append(missing, c.drains.shortfalls()...)
-	v := c.verdict(int64(len(measures)), "minimums", "the run saw enough", missing)
+	measures = append(measures, found.rows...)
+	v := c.verdict(int64(len(measures)), "minimums", found.holds(), missing)
 	v.Measures, v.Lacks = measures, lacks
 	return v
 }
@@ -127,16 +138,16 @@ func (c *coverage) measures(started int64, ready bool) []Measure {
 	}
 	drained, replicas := c.drains.counts()
 	return []Measure{
-		{Name: "intervals", Seen: intervals, Needed: int64(max(fewestIntervals, m.Intervals))},
-		{Name: "faults", Seen: proven, Needed: int64(m.Faults)},
+		{Name: rowIntervals, Seen: intervals, Needed: int64(max(fewestIntervals, m.Intervals))},
+		{Name: rowFaults, Seen: proven, Needed: int64(m.Faults)},
 		{Name: "long faults", Seen: long, Needed: int64(m.LongFaults)},
 		{Name: "faults on the raft leader", Seen: onLeader, Needed: int64(m.LeaderFaults)},
 		{Name: "raft leader changes", Seen: c.leaderChanges(started, ready), Needed: int64(m.LeaderChanges)},
-		{Name: "acknowledged records", Seen: c.ops.records[history.OK], Needed: int64(m.AckedRecords)},
+		{Name: RowAcked, Seen: c.ops.records[history.OK], Needed: int64(m.AckedRecords)},
 		{Name: "metadata operations", Seen: c.answered, Needed: int64(m.MetaOps)},
 		{Name: "overlapping metadata operations", Seen: c.overlapping(), Needed: int64(m.MetaOverlaps)},
 		{Name: "topics auto-created through followers", Seen: c.throughFollowers(), Needed: int64(m.AutoCreated)},
-		{Name: "replicas read to their end", Seen: drained, Needed: replicas},
+		{Name: rowReplicas, Seen: drained, Needed: replicas},
 	}
 }
 

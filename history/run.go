@@ -34,6 +34,8 @@ type Run struct {
 	Liveness         *Liveness    `json:"liveness,omitempty"` // of runs with such a phase that came to it
 	Contract         Contract     `json:"contract"`
 	Minimums         Minimums     `json:"minimums"`
+	Situations       []Situation  `json:"situations,omitempty"`    // that the history must show
+	Duration         int64        `json:"duration,omitempty"`      // ns after which the load was to end; 0: with its schedule
 	Unrecovered      *Unrecovered `json:"unrecovered,omitempty"`   // nil: the cluster was healthy at the end, or the run never got there
 	Notes            []string     `json:"notes,omitempty"`         // what the harness could not do or had to work around
 	Interrupted      string       `json:"interrupted,omitempty"`   // signal that ended it early, "" if none

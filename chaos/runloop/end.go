@@ -48,6 +48,7 @@ func (l *Loop) latestEnd() (int64, string) {
 		longest = max(longest, l.s.ScheduleLength()+10*time.Second+time.Duration(len(l.s.Faults))*time.Duration(l.within(lateBy)))
 		why = "the faults of the schedule were not over"
 	}
+	longest += l.waitingTime()
 	return max(l.loadFrom, l.concluded) + int64(longest), why + " after " + longest.String()
 }
 

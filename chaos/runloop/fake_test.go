@@ -26,6 +26,7 @@ type fake struct {
 	order int
 
 	term, boot uint64
+	index      uint64 // of the newest raft entry
 	leader     int32
 	hit        map[int32]bool // killed, paused or partitioned
 	epochs     map[partition]*history.PartitionChange
@@ -208,8 +209,9 @@ func (f *fake) reassign() {
 
 func (f *fake) change(c history.PartitionChange) {
 	f.epochs[partition{c.Topic, c.Partition}] = &c
+	f.index++
 	for _, id := range f.alive() {
-		f.event(id, &history.Apply{Outcome: history.Applied, Command: "set_partition_leader", Changes: []history.PartitionChange{c}})
+		f.event(id, &history.Apply{Index: f.index, Outcome: history.Applied, Command: "set_partition_leader", Changes: []history.PartitionChange{c}})
 	}
 }
 

@@ -40,6 +40,8 @@ type step struct {
 	state    stepState
 	armed    bool  // due, nothing in its way: waits for its event
 	fired    bool  // its event came
+	released bool  // active: it waits for its situation no more
+	nextLook int64 // when to look for its situation again
 	waiting  int64 // since when it waits for its event or target, 0 if it does not
 	deadline int64 // injecting, healing: for the answer; active: the window's end
 	retryAt  int64 // healing: when to ask again, 0 if asked
@@ -178,7 +180,7 @@ func (l *Loop) dueAt(st *step) int64 {
 
 func (l *Loop) advancePending(st *step) {
 	due := l.dueAt(st)
-	if l.c.Outside && st.plan.Overlap {
+	if (l.c.Outside || l.situations != nil) && st.plan.Overlap {
 		late, begun := l.lateness(st)
 		if !begun {
 			return // it is looked at again with each input
@@ -194,6 +196,11 @@ func (l *Loop) advancePending(st *step) {
 	}
 	if st.waiting == 0 {
 		st.waiting = l.now
+	}
+	if l.situations != nil && st.plan.Awaited() != "" && !st.fired {
+		if l.awaitStart(st); !st.fired {
+			return
+		}
 	}
 	limit := st.waiting + max(l.within(targetLimit), 5*int64(l.s.ElectionInterval))
 	if st.plan.When != "" && !st.fired && !l.c.Exact {
@@ -245,7 +252,7 @@ func (l *Loop) lateness(st *step) (late int64, begun bool) {
 // quiet reports whether a fault that is due may come: the last one ended half an interval ago, and
 // the cluster is healthy. After wholeLimit it need not be healthy.
 func (l *Loop) quiet(st *step, due int64) bool {
-	gap := l.faults.lastOver + int64(l.s.ElectionInterval/2)
+	gap := l.faults.lastOver + int64(l.rest(st))
 	if l.faults.lastOver != 0 && l.now < gap {
 		l.wakeAt(gap)
 		return false
@@ -319,6 +326,7 @@ func (l *Loop) advanceActive() {
 	open := l.faults.open()
 	for i := range open {
 		st := &open[i]
+		l.awaitEnd(st)
 		switch {
 		case st.state == injecting && l.now >= st.deadline:
 			st.fault.Error = fmt.Sprintf("no answer to the injection in %s", time.Duration(l.within(answerLimit)))

@@ -38,6 +38,9 @@ type Config struct {
 	// Outside is a cluster whose nodes report nothing. What brokers answer says who leads a partition,
 	// and election intervals are counted by time.
 	Outside bool
+
+	// Server has the time-outs of such a cluster, by which faults wait for situations. May be nil.
+	Server *history.Server
 }
 
 // Phases, in order. PhaseDone is a Status only: it is never entered.
@@ -100,6 +103,8 @@ type Loop struct {
 	core     core
 	drain    *gen.Drain
 
+	situations *situations
+
 	status Status
 }
 
@@ -122,6 +127,7 @@ func New(c Config) (*Loop, error) {
 	if err := l.planFaults(); err != nil {
 		return nil, fmt.Errorf("run loop: %w", err)
 	}
+	l.situations = l.newSituations()
 	// Checks the workloads' configuration now; the times are set when the load begins.
 	if _, err := newLoad(c, c.Start); err != nil {
 		return nil, fmt.Errorf("run loop: %w", err)
@@ -287,6 +293,9 @@ func (l *Loop) eventSeen(e *history.Event) {
 	if b, ok := e.Body.(*history.LogLine); ok {
 		l.logLine(b)
 	}
+	if l.situations != nil {
+		l.situations.Event(e)
+	}
 	seen := l.view.event(e)
 	// A line may be read after its phase has ended, so its own time decides. Coverage counts in the
 	// same way.
@@ -323,6 +332,7 @@ func (l *Loop) opDone(op *history.Operation) {
 	default:
 		l.load.done(l.now, op)
 		l.status.count(op)
+		l.keepWrite(op)
 	}
 }
 

@@ -139,7 +139,7 @@ func (s *Scenario) FaultLines() []string {
 func (s *Scenario) faultLine(f Fault) string {
 	when := "at " + f.At.In(s.ElectionInterval).Round(time.Millisecond).String()
 	if f.When != "" {
-		when = fmt.Sprintf("when %s is seen (%s), from %s on", f.When, whenWords[f.When], f.At.In(s.ElectionInterval).Round(time.Millisecond))
+		when = fmt.Sprintf("when %s is seen (%s), from %s on", f.When, means(f.When), f.At.In(s.ElectionInterval).Round(time.Millisecond))
 	}
 	named := history.Fault{Kind: f.Kind, Target: f.Target, Nodes: f.Nodes, Clients: f.Clients}
 	line := when + ": " + named.Words()
@@ -148,6 +148,9 @@ func (s *Scenario) faultLine(f Fault) string {
 		line += ", " + strings.ReplaceAll(fields, "\n", ", ")
 	}
 	line += ", for " + s.Window(f, f.Target == TargetRaftLeader || f.Role == TargetRaftLeader).Round(time.Millisecond).String()
+	if f.Until != "" {
+		line += " and until " + string(f.Until)
+	}
 	if f.Overlap {
 		line += ", even during other faults"
 	}
@@ -179,6 +182,9 @@ func purpose(f Fault) string {
 func (s *Scenario) minimumWords() []string {
 	m := s.Minimums
 	var out []string
+	for _, name := range s.Situations {
+		out = append(out, fmt.Sprintf("the situation %s: %s", name, means(string(name))))
+	}
 	for _, x := range []struct {
 		n    int
 		what string

@@ -12,5 +12,6 @@ workloads:
   produce: {rate: 100, producers: 2, batch: 5}
   consume: {readers: 1}
 faults:
-  - {kind: pause, target: raft-leader, at: 3, for: 40s}
+  - {kind: pause, target: raft-leader, at: 3, for: 40s, until: long_outage}
+situations: [raft_failover, long_outage]
 minimums: {faults: 1}

@@ -32,6 +32,7 @@ faults:
   # The new controller dies as soon as it has acted.
   - {kind: kill, target: raft-leader, at: 22, for: 3 intervals}
   - {kind: kill, target: raft-leader, at: 22.2, when: leader_changed, for: 100ms, brief: true, overlap: true}
+situations: [raft_failover]
 minimums:
   intervals: 30
   faults: 10

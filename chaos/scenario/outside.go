@@ -60,14 +60,18 @@ func (s *Scenario) Outside(session time.Duration, can chaos.Capabilities) (*Scen
 		c.Mix.Lasting, c.Mix.Aimed = outsideLasting, 0 // the moments that are aimed at need a node's events
 	}
 	for i := range c.Faults {
-		if f := &c.Faults[i]; f.When != WhenISRShrunk && f.When != WhenLeaderChanged {
+		if f := &c.Faults[i]; f.When != WhenISRShrunk && f.When != WhenLeaderChanged && f.Awaited() == "" {
 			f.When = ""
 		}
 	}
-	if left == nil {
-		return c, nil
+	var notes []string
+	if left != nil {
+		notes = append(notes, fmt.Sprintf("left out, as this server and driver cannot have them: %s", strings.Join(left, ", ")))
 	}
-	return c, []string{fmt.Sprintf("left out, as this server and driver cannot have them: %s", strings.Join(left, ", "))}
+	if note := c.fitMinimums(s); note != "" {
+		notes = append(notes, note)
+	}
+	return c, notes
 }
 
 // Lengthen has the load last so long at least, and reports whether it did not already.

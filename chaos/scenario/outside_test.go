@@ -16,7 +16,7 @@ func TestAScenarioForAServerFromOutside(t *testing.T) {
 		t.Fatal(err)
 	}
 	s, notes := quick.Outside(3*time.Second, chaos.Capabilities{chaos.Kill: "", chaos.Pause: "", chaos.Stop: "", chaos.Partition: "not here"})
-	if len(notes) != 1 || !strings.HasSuffix(notes[0], ": link-delay, partition") {
+	if len(notes) != 2 || !strings.HasSuffix(notes[0], ": link-delay, partition") {
 		t.Errorf("it notes %q", notes)
 	}
 	if len(s.Faults) != 7 || s.SessionTimeout != 3*time.Second || s.Workloads.Metadata != outsideMetadata || s.Workloads.Consume.StaleEpochs {

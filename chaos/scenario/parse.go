@@ -85,6 +85,7 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	if o.Reading() {
 		s.Minimums.Intervals = s.Intervals
 	}
+	s.situations(o)
 	o.Object("minimums", true, s.minimums)
 }
 
@@ -180,8 +181,11 @@ func (s *Scenario) fault(o *yamlfile.Object, f *Fault, byHand bool) {
 	o.Word("target", &f.Target)
 	yamlfile.Value(o, "at", &f.At, Span{}, parseSpan)
 	o.Whole = false
-	o.Word("when", &f.When, whens...)
+	o.Word("when", &f.When, slices.Concat(whens, situationNames(false))...)
 	yamlfile.Value(o, "for", &f.For, Span{}, parseSpan)
+	if !byHand {
+		o.Word("until", (*string)(&f.Until), situationNames(false)...)
+	}
 	o.Flag("brief", &f.Brief)
 	o.Flag("clients", &f.Clients)
 	f.parameters(o)
@@ -247,6 +251,7 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 	if why, hint := s.whenProblem(*f); why != "" {
 		o.Fail("when", hint, "when: %s never comes: %s", f.When, why)
 	}
+	f.checkWaiting(o)
 	f.checkParameters(o)
 }
 

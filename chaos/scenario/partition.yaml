@@ -32,6 +32,7 @@ faults:
   # The controller is alone, with no one to hear it.
   - {kind: partition, target: raft-leader, clients: true, at: 26, for: 1.6 intervals}
   - {kind: flapping-partition, target: follower, every: 300ms, at: 28, for: 1.6 intervals}
+situations: [raft_failover]
 minimums:
   intervals: 30
   faults: 9

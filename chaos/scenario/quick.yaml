@@ -37,6 +37,7 @@ faults:
   - {kind: link-delay, target: raft-leader, by: 400ms, at: 22.8, for: 2 intervals, brief: true}
   - {kind: kill, target: follower, at: 22.9, for: 1.6 intervals, overlap: true}
   - {kind: stop, target: raft-leader, at: 23.4, for: 1 intervals, brief: true, overlap: true}
+situations: [failover, raft_failover]
 minimums:
   intervals: 30
   faults: 11

@@ -14,5 +14,6 @@ workloads:
   metadata: {rate: 1, clients: 2, names: 10}
   consume: {readers: 1}
 faults:
-  - {kind: stop, target: n1, at: 22, for: 16s}
+  - {kind: stop, target: n1, at: 22, for: 16s, until: topic_recreated}
+situations: [topic_recreated, recreated_rejoin]
 minimums: {faults: 1, acked_records: 3000}

@@ -123,8 +123,10 @@ func (c *Scenario) shape(f Flags) *Error {
 		c.SessionTimeout = f.SessionTimeout
 	}
 	if f.Nodes > 0 {
+		own := c.Nodes
 		c.Nodes = f.Nodes
 		for i := range c.Faults {
+			c.Faults[i].widen(own, f.Nodes)
 			// Of an executed schedule: nodes that a smaller cluster does not have are chosen anew.
 			if slices.ContainsFunc(c.Faults[i].Nodes, func(id int32) bool { return int(id) > f.Nodes }) {
 				c.Faults[i].Nodes, c.Faults[i].Role = nil, ""
@@ -239,6 +241,6 @@ func (c *Scenario) cutFaults(intervals int) {
 // node does not count: it would wait in vain if the fault that restarts the node were cut.
 func (c *Scenario) first(kind, target string) int {
 	return slices.IndexFunc(c.Faults, func(f Fault) bool {
-		return f.Kind == kind && (target == "" || f.Target == target) && f.When != WhenCatchingUp
+		return f.Kind == kind && (target == "" || f.Target == target) && f.When != WhenCatchingUp && f.Awaited() == ""
 	})
 }

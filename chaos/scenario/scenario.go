@@ -43,6 +43,9 @@ type Scenario struct {
 	// Client is the library of plain producers and auto-creating writers; "": kafka-go. The simulator
 	// has its own clients and ignores it.
 	Client history.Library
+
+	// Situations are what the scenario exists for: the history must show each of them.
+	Situations []history.Situation
 }
 
 // FlushNone is the flush policy that leaves records to the kernel: they count once they are
@@ -97,12 +100,15 @@ type Fault struct {
 	Kind    string
 	Target  string // see ParseTarget
 	At      Span
-	When    string // "", or one of the events below
+	When    string // "", one of the events below, or a situation
 	For     Span   // lower bounds apply: see Window
 	Brief   bool   // lasts For exactly, without the lower bounds
 	Clients bool   // faults of links: those of clients as well
 	chaos.Parameters
 	Overlap bool // may begin while another fault is active or the cluster is not healthy
+
+	// Until keeps the fault beyond For, until it or a later fault has brought this situation about.
+	Until history.Situation
 
 	// In an executed schedule: what was chosen.
 	Nodes []int32
@@ -191,6 +197,7 @@ func (s *Scenario) clone() *Scenario {
 	c.Topics = slices.Clone(s.Topics)
 	c.Liveness.Core = slices.Clone(s.Liveness.Core)
 	c.Faults = slices.Clone(s.Faults)
+	c.Situations = slices.Clone(s.Situations)
 	c.Mix.Kinds = slices.Clone(s.Mix.Kinds)
 	for i := range c.Faults {
 		c.Faults[i].Nodes = slices.Clone(c.Faults[i].Nodes)

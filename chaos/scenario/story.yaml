@@ -17,6 +17,7 @@ workloads:
 faults:
   - {kind: kill, target: raft-leader, at: 3.3, for: 1.6 intervals}
   - {kind: partition, target: follower, at: 6.3, for: 1.6 intervals}
+situations: [raft_failover]
 minimums:
   intervals: 10
   faults: 2

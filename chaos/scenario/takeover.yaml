@@ -15,11 +15,13 @@ workloads:
   produce: {rate: 300, producers: 4, batch: 5, value_bytes: 256, idempotent: true}
   metadata: {rate: 1, clients: 2, names: 10}
   consume: {readers: 2}
+# Each fault lasts until its situation has come about, however long the server's time-outs are.
 faults:
-  - {kind: kill, target: "leader(orders-0)", at: 11, for: 8s}
-  - {kind: pause, target: "leader(payments-0)", at: 21, for: 8s}
-  - {kind: partition, target: "leader(orders-1)", at: 30, for: 8s, clients: true}
+  - {kind: pause, target: "leader(payments-0)", at: 11, until: long_outage}
+  - {kind: kill, target: "leader(orders-0)", at: 33, until: failover}
+  - {kind: partition, target: "leader(orders-1)", at: 44, until: failover, clients: true}
   # n1 goes on alone if min.insync.replicas lets it. It dies, too, and the others come back first.
-  - {kind: kill, target: n2+n3, at: 40, for: 4 intervals}
-  - {kind: kill, target: n1, at: 43.5, for: 7 intervals, overlap: true}
-minimums: {faults: 4, acked_records: 5000}
+  - {kind: kill, target: n2+n3, at: 50, until: last_replica_down}
+  - {kind: kill, target: n1, at: 50, when: last_replica, until: stale_replica_first, overlap: true}
+situations: [failover, long_outage, last_replica, last_replica_down, stale_replica_first]
+minimums: {faults: 5, acked_records: 5000}

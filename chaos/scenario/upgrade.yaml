@@ -15,6 +15,7 @@ workloads:
   consume: {readers: 2}
 faults:
   - {kind: upgrade, at: 3.3, for: 100ms, brief: true}
+situations: [failover]
 minimums:
   intervals: 25
   faults: 1

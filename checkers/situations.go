@@ -1,0 +1,96 @@
+package checkers
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/history"
+	"soak/internal/situation"
+)
+
+// situations is the part of coverage that looks for the situations which the scenario exists for.
+// It does not trust the run loop, which waited for them: only the history counts.
+type situations struct {
+	of       *shared
+	timeline situation.Timeline
+}
+
+func (s *situations) see(e *history.Event) {
+	if len(s.of.run.Situations) > 0 {
+		s.timeline.Topics = s.of.run.RecordTopics
+		s.timeline.Event(e)
+	}
+}
+
+// sightings is the result of the search.
+type sightings struct {
+	rows    []Measure
+	shown   []string // what happened
+	missing []string // what did not, and what to do
+}
+
+// holds is the reason of a coverage that holds.
+func (s sightings) holds() string {
+	return strings.TrimSuffix("the run saw enough: "+strings.Join(s.shown, "; "), ": ")
+}
+
+func (s *situations) search() (found sightings) {
+	run, t := s.of.run, &s.timeline
+	t.Bounds = situation.BoundsOf(s.of.session(), time.Duration(run.ElectionInterval), run.Server)
+	t.Nodes, t.Faults, t.Now, t.Writes = run.Nodes, s.of.faults, s.of.loadEnd(), s.writes
+	var absent []history.Situation
+	for i, name := range run.Situations {
+		d, known := situation.Of(name)
+		if !known {
+			found.missing = append(found.missing, fmt.Sprintf("this version of Soak does not know the situation %q", name))
+			continue
+		}
+		sentence, ok := s.first(d)
+		found.rows = append(found.rows, Measure{Name: string(name), Seen: int64(btoi(ok)), Needed: 1})
+		follows := i > 0 && run.Situations[i-1] == d.After
+		switch {
+		case ok && follows && len(found.shown) > 0: // its sentence tells both
+			found.shown[len(found.shown)-1] = sentence
+		case ok:
+			found.shown = append(found.shown, sentence)
+		case !slices.Contains(absent, d.After):
+			found.missing = append(found.missing, fmt.Sprintf("the situation %s never came about (%s): %s", name, d.Means, s.advice(d)))
+			fallthrough
+		default:
+			absent = append(absent, name)
+		}
+	}
+	return found
+}
+
+func (s *situations) first(d situation.Definition) (string, bool) {
+	for _, f := range s.of.faults {
+		if !f.Proven() {
+			continue
+		}
+		if sentence, ok := d.Shown(&s.timeline, f); ok {
+			return sentence, true
+		}
+	}
+	return "", false
+}
+
+func (s *situations) advice(d situation.Definition) string {
+	if limit := time.Duration(s.of.run.Duration); limit > 0 {
+		return fmt.Sprintf("run for longer than %s, or without --duration", limit)
+	}
+	return "run the whole scenario; it takes " + d.Needs
+}
+
+func (s *situations) writes(p situation.Partition) iter.Seq[*history.Operation] {
+	return func(yield func(*history.Operation) bool) {
+		for _, op := range s.of.ops.sends(partition{p.Topic, p.Number}).all() {
+			if !yield(op) {
+				return
+			}
+		}
+	}
+}

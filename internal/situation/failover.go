@@ -1,0 +1,62 @@
+package situation
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+func (t *Timeline) failover(f *history.Fault) (string, bool) {
+	w, ok := t.away(f)
+	if !ok {
+		return "", false
+	}
+	w.from = f.Asked // a node that stops in order hands over before it is gone
+	for _, topic := range t.Topics {
+		for n := range topic.Partitions {
+			p := Partition{topic.Name, n}
+			old := t.stateAt(p, f.Asked).leader
+			if !slices.Contains(f.Nodes, old) {
+				continue
+			}
+			for _, s := range t.states[p] {
+				if w.has(s.since) && s.leader >= 0 && !slices.Contains(f.Nodes, s.leader) {
+					return fmt.Sprintf("n%d took over %s from n%d", s.leader, p, old), true
+				}
+			}
+		}
+	}
+	return "", false
+}
+
+func (t *Timeline) raftFailover(f *history.Fault) (string, bool) {
+	w, ok := t.away(f)
+	if !ok || !f.OnRaftLeader {
+		return "", false
+	}
+	w.from = f.Asked
+	for _, e := range t.elections {
+		if w.has(e.time) && !slices.Contains(f.Nodes, e.node) {
+			return fmt.Sprintf("n%d became raft leader without %s", e.node, names(f.Nodes)), true
+		}
+	}
+	return "", false
+}
+
+// longOutage is a fault by which the checker progress can judge.
+func (t *Timeline) longOutage(f *history.Fault) (string, bool) {
+	w, ok := t.away(f)
+	if !ok || !slices.Contains(chaos.Simple(), f.Kind) || 2*len(f.Nodes) >= t.Nodes {
+		return "", false
+	}
+	for _, other := range t.Faults {
+		if other != f && other.Asked != 0 && (other.Healed == 0 || other.Healed > f.Asked) {
+			w.to = min(w.to, other.Asked)
+		}
+	}
+	lasted := time.Duration(w.length())
+	return fmt.Sprintf("%s stayed away for %s", names(f.Nodes), lasted.Round(time.Second)), lasted >= t.Bounds.Outage
+}

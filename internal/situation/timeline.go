@@ -1,0 +1,125 @@
+package situation
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// Timeline is what situations are recognised by. All times are Unix ns.
+type Timeline struct {
+	Bounds Bounds
+	Nodes  int
+	Topics []history.TopicInfo // the record topics
+	Faults []*history.Fault
+	Now    int64 // faults without an end have lasted until then
+
+	// Writes are the completed writes to a partition, in any order.
+	Writes func(Partition) iter.Seq[*history.Operation]
+
+	states    map[Partition][]state
+	elections []election
+	topics    topics
+	applied   uint64 // raft index of the newest entry
+}
+
+// Partition is one of a record topic.
+type Partition struct {
+	Topic  string
+	Number int32
+}
+
+func (p Partition) String() string { return fmt.Sprintf("%s-%d", p.Topic, p.Number) }
+
+// state is a partition's leader from a time on.
+type state struct {
+	since    int64
+	leader   int32 // negative: none
+	replicas []int32
+}
+
+// election is a node that became raft leader.
+type election struct {
+	time int64
+	node int32
+}
+
+// Event takes the next event. Of a raft entry, which every node reports, the first report counts.
+func (t *Timeline) Event(e *history.Event) {
+	switch b := e.Body.(type) {
+	case *history.RoleChange:
+		if b.Role == history.RoleLeader {
+			t.elections = append(t.elections, election{e.Time, e.Node})
+		}
+	case *history.PartitionSeen:
+		t.change(Partition{b.Topic, b.Partition}, state{e.Time, b.Leader, b.Replicas})
+	case *history.Apply:
+		if b.Outcome != history.Applied || b.Index <= t.applied {
+			return
+		}
+		t.applied = b.Index
+		for i := range b.Changes {
+			c := &b.Changes[i]
+			t.change(Partition{c.Topic, c.Partition}, state{e.Time, c.Leader, c.Replicas})
+			t.topics.change(e.Time, c)
+		}
+	}
+}
+
+func (t *Timeline) change(p Partition, s state) {
+	if !slices.ContainsFunc(t.Topics, func(topic history.TopicInfo) bool { return topic.Name == p.Topic }) {
+		return
+	}
+	if t.states == nil {
+		t.states = map[Partition][]state{}
+	}
+	old := t.states[p]
+	if n := len(old); n == 0 || old[n-1].leader != s.leader || !slices.Equal(old[n-1].replicas, s.replicas) {
+		t.states[p] = append(old, s)
+	}
+}
+
+// stateAt has no leader and no replicas before the partition was created.
+func (t *Timeline) stateAt(p Partition, at int64) state {
+	for _, s := range slices.Backward(t.states[p]) {
+		if s.since <= at {
+			return s
+		}
+	}
+	return state{leader: -1}
+}
+
+// window is a period of time, both ends included.
+type window struct{ from, to int64 }
+
+func (w window) has(at int64) bool { return w.from <= at && at <= w.to }
+
+func (w window) length() int64 { return w.to - w.from }
+
+// away is the time in which a fault surely kept its nodes from all others.
+func (t *Timeline) away(f *history.Fault) (window, bool) {
+	return window{f.Effective, cmp.Or(f.Lapsed, f.HealAsked, t.Now)}, f.Proven() && chaos.KindOf(f.Kind).Away() && len(f.Nodes) > 0
+}
+
+// keptAway finds the fault that keeps a node away at an instant.
+func (t *Timeline) keptAway(node int32, at int64) *history.Fault {
+	for _, f := range t.Faults {
+		if w, ok := t.away(f); ok && w.has(at) && slices.Contains(f.Nodes, node) {
+			return f
+		}
+	}
+	return nil
+}
+
+func names(nodes []int32) string {
+	var out []string
+	for _, id := range nodes {
+		out = append(out, fmt.Sprintf("n%d", id))
+	}
+	return strings.Join(out, ", ")
+}
