@@ -6,7 +6,7 @@ comma := ,
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 LINT := go tool -modfile=tools/go.mod staticcheck
 
-.PHONY: help build release test browser kafka known fresh broken attached clients pictures check lint vet accept kills campaign bench fuzz clean
+.PHONY: help build release test browser kafka known fresh broken attached clients pictures check lint vet apidiff accept kills campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -47,7 +47,7 @@ clients: ## Java's client, librdkafka, franz-go and kafka-go, on Soak's broker a
 pictures: build ## draw docs/pictures anew, on an idle machine (2 minutes; Linux with chromium)
 	cd e2e/browser && PICTURES=$(abspath docs/pictures) SOAK=$(abspath $(SOAK)) go test -count=1 -run Pictures .
 
-check: lint vet test browser kafka clients ## what CI runs: format, vet, lint, all tests
+check: lint vet apidiff test browser kafka clients ## what CI runs: format, vet, lint, all tests
 
 lint: ## gofmt and staticcheck
 	@test -z "$$(gofmt -l .)" || { gofmt -l .; echo 'error: not formatted; run gofmt -w .'; exit 1; }
@@ -57,6 +57,9 @@ vet: ## go vet, here and for linux/arm64 and darwin/arm64
 	go vet ./...
 	GOOS=linux GOARCH=arm64 go vet ./...
 	GOOS=darwin GOARCH=arm64 go vet ./...
+
+apidiff: ## no exported name of the last release is gone or changed
+	tools/apidiff.sh
 
 accept: ## the acceptance runs: every bug and the clean broker, N times on both drivers (over an hour; N=10)
 	go test -v -timeout 0 -parallel 1 -count $(or $(N),10) -run '(ACleanRunHolds|TheStorysBugsAreFound)/($(subst $(comma),|,$(DRIVERS)))' ./e2e -args -whole

@@ -29,10 +29,15 @@ import (
 
 var update = flag.Bool("update", false, "renew the simulator's hashes")
 
-const release = "testdata/0.1.0"
+// The folders of the releases.
+const (
+	first  = "testdata/0.1.0" // 54da534
+	second = "testdata/0.2.0" // acf2643
+)
 
 // stored is a run as the release left it.
 type stored struct {
+	release, scenario                   string
 	name, driver                        string
 	format                              int
 	outcome                             checkers.Outcome
@@ -41,13 +46,16 @@ type stored struct {
 }
 
 var runs = []stored{
-	{name: "plain", driver: "docker", format: 1, outcome: checkers.Holds, events: 1014, operations: 386, faults: 3, metrics: 20},
-	{name: "packed", driver: "process", format: 2, outcome: checkers.Holds, events: 988, operations: 335, faults: 3, metrics: 15},
-	{name: "violated", driver: "sim", format: 1, outcome: checkers.Violated, events: 978, operations: 364, faults: 3, findings: []string{
+	{release: first, scenario: "small", name: "plain", driver: "docker", format: 1, outcome: checkers.Holds, events: 1014, operations: 386, faults: 3, metrics: 20},
+	{release: first, scenario: "small", name: "packed", driver: "process", format: 2, outcome: checkers.Holds, events: 988, operations: 335, faults: 3, metrics: 15},
+	{release: first, scenario: "small", name: "violated", driver: "sim", format: 1, outcome: checkers.Violated, events: 978, operations: 364, faults: 3, findings: []string{
 		"acked-records/lost-overwritten @ faults", "acked-records/inconsistent-offset @ faults", "high-watermark/high-watermark-back @ faults"}},
+	{release: second, scenario: "small", name: "profile", driver: "process", format: 1, outcome: checkers.Holds, events: 32, operations: 647, faults: 1, metrics: 46},
+	{release: second, scenario: "attached", name: "attached", driver: "attached", format: 1, outcome: checkers.Holds, events: 28, operations: 4119, faults: 1, metrics: 54},
+	{release: second, scenario: "attached", name: "commands", driver: "attached", format: 1, outcome: checkers.Holds, events: 26, operations: 7067, faults: 1, metrics: 73},
 }
 
-func open(t *testing.T, name string) *results.Folder {
+func open(t *testing.T, release, name string) *results.Folder {
 	t.Helper()
 	r, err := os.Open(filepath.Join(release, "runs", name+".tar.zst"))
 	if err != nil {
@@ -69,8 +77,8 @@ func open(t *testing.T, name string) *results.Folder {
 func TestStoredRunsOpenWholeAndAreJudgedAlike(t *testing.T) {
 	for _, want := range runs {
 		t.Run(want.name, func(t *testing.T) {
-			f := open(t, want.name)
-			got := stored{name: want.name}
+			f := open(t, want.release, want.name)
+			got := stored{release: want.release, scenario: want.scenario, name: want.name}
 			count := func(n *int) func() error { return func() error { *n++; return nil } }
 			event, operation, fault, metric := count(&got.events), count(&got.operations), count(&got.faults), count(&got.metrics)
 			notes, err := history.ReadFolder(f.Path(), history.Handler{
@@ -99,7 +107,7 @@ func TestStoredRunsOpenWholeAndAreJudgedAlike(t *testing.T) {
 				t.Error(d)
 			}
 			list, err := results.List(filepath.Dir(f.Path()))
-			if err != nil || len(list) != 1 || list[0].Problem != "" || list[0].Scenario != "small" {
+			if err != nil || len(list) != 1 || list[0].Problem != "" || list[0].Scenario != want.scenario {
 				t.Errorf("it is listed as %+v, %v", list, err)
 			}
 		})
@@ -109,14 +117,14 @@ func TestStoredRunsOpenWholeAndAreJudgedAlike(t *testing.T) {
 // A gate file that was written for the release asks for the same runs, and its known failure is still the one that the release found.
 func TestTheGateFileKnowsItsFailure(t *testing.T) {
 	now := time.Date(2026, 12, 18, 0, 0, 0, 0, time.UTC)
-	p, err := gate.Load(filepath.Join(release, "gate.yaml"), now)
+	p, err := gate.Load(filepath.Join(first, "gate.yaml"), now)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if len(p.Entries) != 2 || p.Entries[0].Runs() != 2 || len(p.Entries[1].Bugs) != 1 || p.Retry != 1 || len(p.Entries[0].Thresholds) != 1 {
 		t.Errorf("it asks for other runs: %+v", p)
 	}
-	c, err := results.Check(open(t, "violated"))
+	c, err := results.Check(open(t, first, "violated"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +141,7 @@ func TestTheGateFileKnowsItsFailure(t *testing.T) {
 
 // A stored simulation finds again what it found, and a schedule that ran on a real cluster can be simulated.
 func TestSchedulesRunAgain(t *testing.T) {
-	f := open(t, "violated")
+	f := open(t, first, "violated")
 	run, err := history.ReadRun(f.Path())
 	if err != nil {
 		t.Fatal(err)
@@ -148,7 +156,7 @@ func TestSchedulesRunAgain(t *testing.T) {
 			t.Errorf("%s was found, and is not found again: %+v", x.Signature, a)
 		}
 	}
-	schedule, err := os.ReadFile(filepath.Join(release, "schedule.yaml"))
+	schedule, err := os.ReadFile(filepath.Join(first, "schedule.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -159,7 +167,7 @@ func TestSchedulesRunAgain(t *testing.T) {
 
 // Every file under scenarios/ is simulated with the seeds that hashes.txt names.
 func TestTheSimulatorBehavesAsItDid(t *testing.T) {
-	path := filepath.Join(release, "scenarios", "hashes.txt")
+	path := filepath.Join(first, "scenarios", "hashes.txt")
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -175,7 +183,7 @@ func TestTheSimulatorBehavesAsItDid(t *testing.T) {
 		if _, err := fmt.Sscanf(line, "%s %d %x", &file, &seed, &hash); err != nil {
 			t.Fatalf("line %d: %v", i+1, err)
 		}
-		got, err := simulate(filepath.Join(release, "scenarios", file), seed)
+		got, err := simulate(filepath.Join(first, "scenarios", file), seed)
 		if err != nil {
 			t.Fatalf("%s, seed %d: %v", file, seed, err)
 		}
@@ -226,6 +234,12 @@ type record struct {
 // A broker of today serves from the data directory of the release's: topics and their settings, from a raft snapshot, and every record, of
 // every codec.
 func TestANodesDataIsServed(t *testing.T) {
+	for _, release := range []string{first, second} {
+		t.Run(filepath.Base(release), func(t *testing.T) { served(t, release) })
+	}
+}
+
+func served(t *testing.T, release string) {
 	var want []record
 	text, err := os.ReadFile(filepath.Join(release, "records.jsonl"))
 	if err != nil {

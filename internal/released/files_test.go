@@ -1,0 +1,99 @@
+package released
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"soak/chaos"
+	"soak/chaos/commands"
+	"soak/chaos/profiles"
+	"soak/chaos/scenario"
+	"soak/chaos/undo"
+	"soak/results/gate"
+)
+
+func TestUndoFilesNameTheWayBack(t *testing.T) {
+	for _, c := range []struct {
+		folder, command string
+		broken          []int32
+	}{
+		{open(t, second, "attached").Path(), "docker start shop-kafka-1 shop-kafka-2 shop-kafka-3", nil},
+		{filepath.Join(second, "killed"), "docker start shop-kafka-3", []int32{3}},
+	} {
+		book, err := undo.Read(c.folder)
+		if err != nil {
+			t.Fatal(err)
+		}
+		l := book.List()
+		stopping := l.Ending && !l.Stopping.IsZero()
+		if len(l.Brokers) != 3 || !slices.Equal(l.Broken, c.broken) || stopping != (c.broken != nil) || !slices.Contains(l.Commands(), c.command) {
+			t.Errorf("%+v: %q", l, l.Commands())
+		}
+	}
+}
+
+func TestTheProfileStartsItsServerWithTheUsersSettings(t *testing.T) {
+	p, err := profiles.Read(filepath.Join(second, "profile.yaml"), map[string]string{"home": "/opt/kafka"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	laid, err := profiles.Lay(p, filepath.Join(second, "server.properties"), func(string) (string, bool) { return "", false })
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := laid.On(&p, 3); err != nil {
+		t.Fatal(err)
+	}
+	command, err := p.FillAll(p.Command, chaos.NodeView{ID: 1})
+	if err != nil || !strings.Contains(strings.Join(command, " "), "-cp /opt/kafka/libs/* kafka.Kafka") {
+		t.Errorf("its command is %q, %v", command, err)
+	}
+	if !p.MetadataLog || p.Failover != 10*time.Second || laid.MinISR() != 2 || laid.Taken["num.io.threads"] != "4" {
+		t.Errorf("%+v\n%+v", p, laid)
+	}
+}
+
+func TestTheNodesFileGivesEachBrokerItsCommands(t *testing.T) {
+	file, err := commands.Read(filepath.Join(second, "nodes.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := file.For([]int32{3})
+	want := []commands.Broker{{
+		ID: 3, Kill: "docker kill shop-kafka-3", Stop: "docker stop shop-kafka-3", Start: "docker start shop-kafka-3",
+		Pause: "docker pause shop-kafka-3", Resume: "docker unpause shop-kafka-3",
+	}}
+	if d := cmp.Diff(want, got); err != nil || d != "" {
+		t.Error(err, d)
+	}
+}
+
+func TestTheGateFileNamesItsClusters(t *testing.T) {
+	p, err := gate.Load(filepath.Join(second, "gate.yaml"), time.Date(2026, 12, 25, 0, 0, 0, 0, time.UTC))
+	if err != nil || len(p.Entries) != 3 {
+		t.Fatalf("%+v, %v", p, err)
+	}
+	if e := p.Entries[0]; filepath.Base(e.Server.Profile) != "profile.yaml" || filepath.Base(e.Server.Config) != "server.properties" || e.Minimums.Faults != 1 {
+		t.Errorf("the profile's entry is %+v", e)
+	}
+	if e := p.Entries[1]; e.Running.Attach != "shop" || e.Running.Like != "orders" || e.Runs() != 3 {
+		t.Errorf("the project's entry is %+v", e)
+	}
+	if e := p.Entries[2]; filepath.Base(e.Running.Nodes) != "nodes.yaml" || e.Running.Rate != 50 || e.Duration != 10*time.Minute {
+		t.Errorf("the commands' entry is %+v", e)
+	}
+}
+
+func TestScenariosForProfilesKeepTheirFaults(t *testing.T) {
+	for file, faults := range map[string]int{"scenario.yaml": 1, "schedule.yaml": 1, "takeover.yaml": 5} {
+		s, err := scenario.Load(filepath.Join(second, file))
+		if err != nil || len(s.Faults) != faults || s.Controllers != 1 || s.Situations != nil {
+			t.Errorf("%s: %+v, %v", file, s, err)
+		}
+	}
+}

@@ -1,0 +1,113 @@
+# Apache Kafka 3.3 to 4.x (KRaft). Each node is a broker and a controller, unless the scenario has
+# controllers of their own.
+# Texts are Go templates; soak profiles says what they may name.
+name: kafka
+software: Kafka
+description: Apache Kafka 3.3 to 4.x, from an image or an unpacked release with Java 17 or newer
+image: apache/kafka:4.3.1
+data: /var/lib/kafka/data   # of a container: its user may write there
+set:
+  home: ""       # an unpacked release, or a folder whose libs/ has Kafka's jars
+  java: java
+  heap: 512m
+image_set: {home: /opt/kafka, java: java}   # in the image
+needs: ["{{.Set.home}}/libs"]
+ports: {client: 9092, peer: 9093, controller: 9094}
+files:
+  server.properties: |
+    process.roles={{if .Broker}}broker{{end}}{{if and .Broker .Controller}},{{end}}{{if .Controller}}controller{{end}}
+    node.id={{.ID}}
+    controller.quorum.voters={{range $i, $n := .Controllers}}{{if $i}},{{end}}{{$n.ID}}@{{$n.Peer.controller}}{{end}}
+    {{- if .Broker}}
+    listeners=CLIENT://{{.Listen.client}},BROKER://{{.Listen.peer}}{{if .Controller}},CONTROLLER://{{.Listen.controller}}{{end}}
+    advertised.listeners=CLIENT://{{.Clients}},BROKER://{{.Peer.peer}}
+    inter.broker.listener.name=BROKER
+    {{- else}}
+    listeners=CONTROLLER://{{.Listen.controller}}
+    {{- end}}
+    listener.security.protocol.map=CLIENT:PLAINTEXT,BROKER:PLAINTEXT,CONTROLLER:PLAINTEXT
+    controller.listener.names=CONTROLLER
+    log.dirs={{.Data}}/log
+    broker.session.timeout.ms={{.Session.Milliseconds}}
+    broker.heartbeat.interval.ms=500
+    replica.lag.time.max.ms=5000
+    default.replication.factor=3
+    min.insync.replicas=2
+    offsets.topic.replication.factor=3
+    offsets.topic.num.partitions=5
+    transaction.state.log.replication.factor=3
+    transaction.state.log.min.isr=2
+    auto.create.topics.enable=false
+    group.initial.rebalance.delay.ms=0
+    log.cleaner.dedupe.buffer.size=2097152
+  # Everything goes to the node's output. Kafka's own file sends the controller's lines elsewhere.
+  log4j2.properties: |
+    appender.out.type=Console
+    appender.out.name=out
+    appender.out.layout.type=PatternLayout
+    appender.out.layout.pattern=[%d] %p %m (%c)%n
+    rootLogger.level=INFO
+    rootLogger.appenderRef.out.ref=out
+  # Kafka up to 3.9 reads this one.
+  log4j.properties: |
+    log4j.rootLogger=INFO, out
+    log4j.appender.out=org.apache.log4j.ConsoleAppender
+    log4j.appender.out.layout=org.apache.log4j.PatternLayout
+    log4j.appender.out.layout.ConversionPattern=[%d] %p %m (%c)%n
+prepare:
+  - ["{{.Set.java}}", -Xmx128m, -cp, "{{.Set.home}}/libs/*", kafka.tools.StorageTool, format, --ignore-formatted, -t, "{{.Cluster}}", -c, "{{.Files}}/server.properties"]
+command:
+  - "{{.Set.java}}"
+  - "-Xmx{{.Set.heap}}"
+  - -XX:+UseSerialGC
+  - -XX:TieredStopAtLevel=1
+  - "-Dlog4j2.configurationFile={{.Files}}/log4j2.properties"
+  - "-Dlog4j.configuration=file:{{.Files}}/log4j.properties"
+  - -cp
+  - "{{.Set.home}}/libs/*"
+  - kafka.Kafka
+  - "{{.Files}}/server.properties"
+stop: {exit: [0, 143], within: 30s}   # a broker waits for a controller, if need be for minutes
+# What --config FILE may change.
+config:
+  file: server.properties
+  kind: Kafka              # a resource of Strimzi
+  at: spec.kafka.config
+  min_isr: min.insync.replicas
+  replication: default.replication.factor
+  unclean: unclean.leader.election.enable
+  session: broker.session.timeout.ms
+  # Counts of replicas.
+  copies:
+    - min.insync.replicas
+    - default.replication.factor
+    - offsets.topic.replication.factor
+    - transaction.state.log.replication.factor
+    - transaction.state.log.min.isr
+    - share.coordinator.state.topic.replication.factor
+    - share.coordinator.state.topic.min.isr
+  # Kafka's own defaults, where the files above say otherwise.
+  unsaid: {min.insync.replicas: "1"}
+  # Settings that a run has of its own, or that make no sense on one machine. The first match counts.
+  kept:
+    - {why: addresses, keys: [listeners, "advertised.*", "listener.*", host.name, port, controller.listener.names, inter.broker.listener.name, control.plane.listener.name, early.start.listeners]}
+    - {why: ids and roles, keys: [node.id, "broker.id*", broker.rack, reserved.broker.max.id, process.roles, controller.quorum.voters, "controller.quorum.bootstrap*", controller.quorum.auto.join.enable]}
+    - {why: folders, keys: [log.dir, log.dirs, metadata.log.dir]}
+    - {why: encryption and login, keys: ["ssl.*", "sasl.*", "security.*", "authorizer.*", super.users, allow.everyone.if.no.acl.found, principal.builder.class, "password.*", "delegation.token.*", connections.max.reauth.ms]}
+    - {why: "retention, as all records are read back", keys: ["log.retention.*", log.cleanup.policy]}
+    - {why: memory, keys: [log.cleaner.dedupe.buffer.size]}
+    - {why: versions, keys: [inter.broker.protocol.version, log.message.format.version]}
+    - {why: ZooKeeper, keys: ["zookeeper.*"]}
+    - {why: tiered storage, keys: ["remote.log.*", "rsm.*", "rlmm.*", "log.local.*"]}
+    - {why: classes that Kafka does not bring, keys: ["*.class", "*.class.name", "*.reporters"], unless: "org.apache.kafka.*"}
+    - {why: "plugins' settings", keys: ["confluent.*", "cruise.control.*", "client.quota.callback.*", "prometheus.*", "strimzi.*"]}
+observe: metadata-log
+log:
+  - {is: started, match: 'Kafka Server started'}
+  - {is: version, match: 'Kafka version: (?P<version>\S+)'}
+  - {is: rejected, match: 'ConfigException: (?P<why>.*)'}
+  - {is: rejected, match: 'IllegalArgumentException: requirement failed: (?P<why>.*)'}
+  - {is: leader, match: 'Becoming the active controller at epoch (?P<term>\d+)'}
+  - {is: resigned, match: 'Renouncing the leadership'}
+  - {is: fatal, match: 'Encountered fatal fault:|Exiting Kafka due to fatal exception|Shutdown broker because all log dirs|java\.lang\.OutOfMemoryError'}
+times: {session: 3s, failover: 10s, in_sync: 15s}
