@@ -48,6 +48,7 @@ func (c *attachedCoverage) Finish() Verdict {
 		missing = c.undisturbed()
 	}
 	found, rows := c.situations.search(), c.minimums()
+	missing = append(missing, untestedSettings(c.run)...)
 	missing = append(missing, found.missing...)
 	for _, m := range rows {
 		if m.Seen < m.Needed && (m.Name != RowDisturbances || m.Seen > 0) { // that there was none is said above
