@@ -99,7 +99,7 @@ config:
     - {why: folders, keys: [log.dir, log.dirs, metadata.log.dir]}
     - {why: encryption and login, keys: ["ssl.*", "sasl.*", "security.*", "authorizer.*", super.users, allow.everyone.if.no.acl.found, principal.builder.class, "password.*", "delegation.token.*", connections.max.reauth.ms]}
     - {why: "retention, as all records are read back", keys: ["log.retention.*", log.cleanup.policy]}
-    - {why: memory, keys: [log.cleaner.dedupe.buffer.size]}
+    - {why: memory, keys: [log.cleaner.dedupe.buffer.size, log.cleaner.threads]}   # the small buffer suffices for one thread
     - {why: versions, keys: [inter.broker.protocol.version, log.message.format.version]}
     - {why: ZooKeeper, keys: ["zookeeper.*"]}
     - {why: tiered storage, keys: ["remote.log.*", "rsm.*", "rlmm.*", "log.local.*"]}

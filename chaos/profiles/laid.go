@@ -46,6 +46,12 @@ var (
 	secretValue = regexp.MustCompile(`(?i)passw(or)?d\W*=|://[^/\s]*:[^/\s]*@`)
 )
 
+const (
+	kafkaHeartbeat      = "broker.heartbeat.interval.ms"
+	kafkaSession        = "broker.session.timeout.ms"
+	kafkaDefaultSession = "9000"
+)
+
 // Lay reads a user's settings of the server, and sorts out which the profile takes. lookup finds
 // variables of the environment. path may name several files, with commas between them.
 // Each error is a *yamlfile.Error, and quotes no secret.
@@ -84,6 +90,10 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 		if _, said := all[key]; !said {
 			l.Unsaid[key] = value
 		}
+	}
+	// The profile's short session fits only its own heartbeats: with the user's, brokers would be fenced.
+	if l.spec.Session == kafkaSession && all[kafkaSession] == "" && l.Taken[kafkaHeartbeat] != "" {
+		l.Unsaid[kafkaSession] = kafkaDefaultSession
 	}
 	return l, l.resolve(all, lookup)
 }
