@@ -30,7 +30,7 @@ const (
 )
 
 // errorsQuiet finds operations that keep failing though nothing is wrong: a codec that a broker
-// lacks, a request that it does not know, a quota. Clients try again, so every other checker may
+// lacks, a request that it does not know. Clients try again, so every other checker may
 // hold. It also finds each answer by which a server admits a bug of its own.
 type errorsQuiet struct {
 	violations
@@ -73,7 +73,7 @@ const consumerFetches = "fetches of consumers"
 // Operation implements Checker.
 func (c *errorsQuiet) Operation(op *history.Operation) {
 	kind := attempt(op)
-	if kind == "" || op.Complete == 0 {
+	if kind == "" || op.Complete == 0 || failedByQuota(op) {
 		return
 	}
 	seconds := c.of[kind]

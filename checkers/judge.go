@@ -186,6 +186,7 @@ func (f *Feeder) report(notes history.Notes) (*Report, Pictures) {
 	if r.Outcome == Holds && run.Outside() {
 		r.Sentence = attachedSentence(run, r.Verdicts) + settingsCaveat(run)
 	}
+	f.shared.nameQuotas(r)
 	pictures := Pictures{}
 	f.each(func(c Checker) {
 		if c, ok := c.(interface{ Pictures() Pictures }); ok {

@@ -124,7 +124,7 @@ func (c *progress) gap(f *history.Fault, p partition, g window, bound time.Durat
 	if i := slices.IndexFunc(ops, func(op write) bool { return op.refused }); i >= 0 {
 		g.to = min(g.to, ops[i].invoke)
 	}
-	if len(ops) == 0 || ops[0].invoke > limit || g.to-g.from <= int64(bound) {
+	if len(ops) == 0 || ops[0].invoke > limit || g.to <= c.waits.deadline(g.from, bound) {
 		return false
 	}
 	c.told = append(c.told, g)

@@ -58,6 +58,8 @@ const (
 // short is not judged.
 type recovery struct {
 	violations
+	waits waits // of the partition that is being judged
+
 	leading map[partition][]leading // replicas that reported to lead, record topics only
 	writes  []write                 // of the partition that is judged, sorted by their start
 	sent    *operationLog           // holds them
@@ -173,7 +175,9 @@ func (c *recovery) sortLives() {
 // load reads the writes of a partition, and replaces those of the last one.
 func (c *recovery) load(p partition) {
 	c.sent, c.writes = c.ops.sends(p), c.writes[:0]
+	c.waits = nil
 	for i, op := range c.sent.all() {
+		c.waits.add(op)
 		c.writes = append(c.writes, write{op.Invoke, op.Complete, int32(i), op.Outcome == history.OK, strings.HasPrefix(op.Error, "NOT_ENOUGH_REPLICAS")})
 	}
 	by := func(a, b write) int { return cmp.Compare(a.invoke, b.invoke) }
@@ -357,7 +361,7 @@ func (c *recovery) firstWrite(f *history.Fault, p partition) {
 	if until <= f.Healed {
 		return
 	}
-	limit := f.Healed + int64(bound)
+	limit := c.waits.deadline(f.Healed, bound)
 	var first, tried *write
 	inVain := false // a client still tried when the cluster had been due for a while
 	// Writes are sorted by their start. Those that began long before the end of the fault are over.

@@ -22,6 +22,7 @@ type shared struct {
 	stalls  []*history.Event
 	ops     operations
 	drains  *drains
+	quotas  quotas
 	lastAt  int64 // time of the last event
 	lastOp  int64 // time of the last answer to a client
 	notes   history.Notes
@@ -68,6 +69,7 @@ func (s *shared) operation(op *history.Operation) {
 		return
 	}
 	s.ops.add(op)
+	s.quotas.add(op)
 	s.drains.add(op)
 }
 

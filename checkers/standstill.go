@@ -187,7 +187,7 @@ func (c *progress) triedIn(w window) (rest window, first *write) {
 		}
 	}
 	ops, early := within(rest), rest.from+int64(c.standstillBound())-int64(progressSlack)
-	if rest.to-rest.from <= int64(c.standstillBound()) || len(ops) < standstillTries || ops[0].invoke > early {
+	if rest.to <= c.waits.deadline(rest.from, c.standstillBound()) || len(ops) < standstillTries || ops[0].invoke > early {
 		return rest, nil
 	}
 	if rest != w && !slices.ContainsFunc(ops, func(op write) bool { return !op.refused }) {

@@ -68,6 +68,8 @@ type Clients struct {
 	library   library
 	producers *producers
 	acked     ackedOffsets // what the consumers go by
+
+	fetchSizes fetchSizes
 }
 
 // New makes clients; it connects to nothing yet.

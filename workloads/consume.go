@@ -87,6 +87,9 @@ type fetchLane struct {
 	client *kgo.Client
 	asks   []fetchAsk
 	stale  []protocol.StaleFetch // what fetchStale asks
+
+	throttled bool // the node has throttled a fetch
+	turn      int  // fetches since then
 }
 
 // fetchAsk is what a fetch under way asks of one partition.
@@ -129,6 +132,11 @@ func (l *fetchLane) take() bool {
 			l.asks = append(l.asks, fetchAsk{of: p, epoch: led.epoch})
 		}
 	}
+	if l.throttled && len(l.asks) > 0 { // a small fetch serves only its first partitions
+		l.turn++
+		first := l.turn % len(l.asks)
+		l.asks = slices.Concat(l.asks[first:], l.asks[:first])
+	}
 	return len(l.asks) > 0
 }
 
@@ -150,14 +158,20 @@ func (l *fetchLane) fetch(ctx context.Context) bool {
 		l.landed(func(fetchAsk) bool { return false })
 		return false
 	}
+	wait, empty := throttleOf(resp), withheld(resp)
 	l.stale = l.stale[:0]
 	l.landed(func(a fetchAsk) bool {
+		if empty {
+			l.of.give(a.throttled(l.node, wait), invoke, complete)
+			return true
+		}
 		rp := protocol.AnswerOf(resp, a.of.topic, a.of.partition)
 		if rp == nil {
 			return false
 		}
 		op, trust := a.of.read.Given(l.node, a.epoch, a.acked, rp, l.of.c.cfg.RunHash)
 		if op != nil {
+			op.Throttle = int64(wait)
 			l.of.give(op, invoke, complete)
 		}
 		if f, ok := a.of.read.TakeStale(); ok {
@@ -165,7 +179,25 @@ func (l *fetchLane) fetch(ctx context.Context) bool {
 		}
 		return trust
 	})
-	return true
+	return l.obey(ctx, wait)
+}
+
+// throttled records a fetch that got only a wait. It shows no epoch and no high watermark.
+func (a fetchAsk) throttled(node int32, wait time.Duration) *history.Operation {
+	at := a.of.read.Offset
+	return &history.Operation{
+		Node: node, Outcome: history.OK, Throttle: int64(wait),
+		Consume: &history.ConsumeOp{Topic: a.of.topic, Partition: a.of.partition, LeaderEpoch: -1, From: at, To: at, High: -1},
+	}
+}
+
+// obey waits as a quota asks. The lower bound keeps short waits from flooding the history.
+func (l *fetchLane) obey(ctx context.Context, wait time.Duration) bool {
+	if wait == 0 {
+		return true
+	}
+	l.throttled = true
+	return pause(ctx, max(wait, fetchPause))
 }
 
 // fetchStale asks the node for the old epochs of the partitions that it has just answered in a new
@@ -185,14 +217,16 @@ func (l *fetchLane) fetchStale(ctx context.Context) bool {
 			l.of.give(op, invoke, complete)
 		}
 	}
-	return true
+	return l.obey(ctx, throttleOf(resp))
 }
 
 func (l *fetchLane) ask(ctx context.Context, req *kmsg.FetchRequest) (*kmsg.FetchResponse, error) {
+	l.of.c.fetchSizes.limit(l.node, req)
 	answer, err := l.of.c.ask(ctx, l.client, l.node, req, readWait+l.of.c.cfg.Timeout)
 	if err != nil {
 		return nil, err
 	}
+	l.of.c.fetchSizes.adapt(l.node, answer)
 	return answer.(*kmsg.FetchResponse), nil
 }
 

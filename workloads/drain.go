@@ -17,12 +17,20 @@ func (c *Clients) doDrain(ctx context.Context, op *history.Operation) {
 	}
 	defer client.Close()
 	for {
-		resp, err := c.ask(ctx, client, op.Node, piece.Request(), c.cfg.Timeout)
+		req := piece.Request()
+		c.fetchSizes.limit(op.Node, req)
+		resp, err := c.ask(ctx, client, op.Node, req, c.cfg.Timeout)
 		if err != nil {
 			piece.Broken(err)
 			return
 		}
-		if piece.Answer(resp) {
+		c.fetchSizes.adapt(op.Node, resp)
+		op.Throttle = int64(throttleOf(resp))
+		if !withheld(resp) && piece.Answer(resp) {
+			return
+		}
+		if op.Throttle > 0 { // the generator waits before it asks for the next piece
+			piece.Broken(errThrottled)
 			return
 		}
 	}

@@ -46,6 +46,7 @@ func (p *producers) client(k producerKey) (*kgo.Client, error) {
 		kgo.ClientID(fmt.Sprintf("soak-produce-%d", k.producer)),
 		kgo.ProducerBatchCompression(codecs[int(k.producer)%len(codecs)]),
 		kgo.ProducerLinger(0),
+		kgo.WithHooks(p.waitsOf(k.producer)),
 		kgo.ProducerBatchMaxBytes(gen.MaxBatch+4), // franz-go also counts the four bytes before a batch
 		kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ProduceRequestTimeout(p.cfg.Timeout),
@@ -64,6 +65,14 @@ func (p *producers) client(k producerKey) (*kgo.Client, error) {
 	}
 	p.idempotent[k] = c
 	return c, nil
+}
+
+// waitsOf is what brokers have asked of a producer. The lock is held.
+func (p *producers) waitsOf(producer uint32) *throttles {
+	if p.idempotentWaits[producer] == nil {
+		p.idempotentWaits[producer] = &throttles{}
+	}
+	return p.idempotentWaits[producer]
 }
 
 // leave has a client end when what it has under way is over, or its time is. The lock is held.
@@ -117,11 +126,19 @@ func (d *delivery) took(i int, r *kgo.Record, led leading, err error) {
 // acknowledged, failed if none was given to the client, and otherwise unknown: what a client gave
 // up may have been appended by an earlier attempt.
 func (p *producers) deliver(ctx context.Context, k producerKey, op *history.Operation) {
+	p.mu.Lock()
+	waited := p.waitsOf(k.producer).meter()
+	p.mu.Unlock()
 	c, d, err := p.send(ctx, k, op)
 	if err != nil {
 		protocol.Settle(op, history.Failed, err)
 		return
 	}
+	defer func() {
+		if leader, _, err := c.PartitionLeader(op.Produce.Topic, op.Produce.Partition); err == nil {
+			op.Throttle = int64(waited(leader))
+		}
+	}()
 	select {
 	case <-d.over:
 	case <-ctx.Done():

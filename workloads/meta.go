@@ -25,5 +25,6 @@ func (c *Clients) single(ctx context.Context, op *history.Operation, req kmsg.Re
 		protocol.Settle(op, lostOutcome(err), err)
 		return
 	}
+	op.Throttle = int64(throttleOf(resp))
 	take(op, resp)
 }

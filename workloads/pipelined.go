@@ -164,7 +164,11 @@ func (p *producers) pipe(ctx context.Context, k producerKey, op *history.Operati
 		protocol.Settle(op, history.Failed, err)
 		return
 	}
+	waited := p.pipelinedWaits.meter()
 	b.do(ctx)
+	if led, known := p.clients.leaders.of(b.at); known {
+		op.Throttle = int64(waited(led.node))
+	}
 }
 
 // pipelinedBatch is the batch of one operation.
@@ -213,6 +217,10 @@ func (b *pipelinedBatch) attempt(ctx context.Context) (last bool) {
 	if cfg.FirstAlone && !first && !known {
 		return false
 	}
+	waits := &b.clients.producers.pipelinedWaits
+	if led, known := b.clients.leaders.of(b.at); known && !pause(ctx, waits.of(led.node).remaining()) {
+		return false
+	}
 	ctx, cancel := context.WithTimeout(ctx, cfg.Timeout)
 	defer cancel()
 	id, err := b.producerID(ctx, b.clients.shared)
@@ -231,6 +239,7 @@ func (b *pipelinedBatch) attempt(ctx context.Context) (last bool) {
 		protocol.Settle(b.op, history.Unknown, err)
 		return false
 	}
+	waits.add(led.node, throttleOf(resp))
 	again, sequence := protocol.RetryProduce(protocol.ProduceAnswer(b.op, resp))
 	return !again && (first || !sequence)
 }

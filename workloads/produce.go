@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -25,9 +26,10 @@ func (p *producers) plain(ctx context.Context, op *history.Operation) {
 		some := rest
 		some.Count = min(rest.Count, p.cfg.recordsInBatch())
 		part := *op
-		part.Produce = &some
+		part.Produce, part.Throttle = &some, 0
 		part = l.do(ctx, part)
 		op.Node, op.Outcome, op.Error = part.Node, part.Outcome, part.Error
+		op.Throttle += part.Throttle
 		if op.Outcome != history.OK {
 			if len(offsets) > 0 {
 				protocol.Settle(op, history.Unknown, fmt.Errorf("%d of %d records were acknowledged: %s", len(offsets), all.Count, part.Error))
@@ -49,7 +51,8 @@ type lane struct {
 
 	mu      sync.Mutex
 	waiting []*waiter
-	busy    bool // run is under way
+	busy    bool      // run is under way
+	held    time.Time // end of the last wait for a quota
 }
 
 type laneKey struct {
@@ -61,6 +64,7 @@ type laneKey struct {
 type waiter struct {
 	op   history.Operation
 	over chan struct{}
+	came time.Time
 }
 
 func (p *producers) lane(k laneKey) *lane {
@@ -76,7 +80,7 @@ func (p *producers) lane(k laneKey) *lane {
 
 // do carries an operation out, or as much of it as ctx allows.
 func (l *lane) do(ctx context.Context, op history.Operation) history.Operation {
-	w := &waiter{op: op, over: make(chan struct{})}
+	w := &waiter{op: op, over: make(chan struct{}), came: time.Now()}
 	l.mu.Lock()
 	l.waiting = append(l.waiting, w)
 	if !l.busy {
@@ -91,18 +95,50 @@ func (l *lane) do(ctx context.Context, op history.Operation) history.Operation {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	op.Throttle = l.heldFor(w)
 	if at := slices.Index(l.waiting, w); at >= 0 {
 		l.waiting = slices.Delete(l.waiting, at, at+1)
-		protocol.Settle(&op, history.Failed, fmt.Errorf("%w: the requests before it were not answered", errNotSent))
+		why := errors.New("the requests before it were not answered")
+		if time.Now().Before(l.held) {
+			why = errThrottled
+		}
+		protocol.Settle(&op, history.Failed, fmt.Errorf("%w: %w", errNotSent, why))
 	} else {
 		protocol.Settle(&op, history.Unknown, errors.New("not acknowledged in time"))
 	}
 	return op
 }
 
+// heldFor is how long a quota keeps an operation waiting, in ns. The lock is held.
+func (l *lane) heldFor(w *waiter) int64 { return int64(max(l.held.Sub(w.came), 0)) }
+
+// obey waits as the partition's leader has asked. It stops early if another node takes over.
+func (l *lane) obey() {
+	clients := l.of.clients
+	led, known := clients.leaders.of(l.at)
+	wait := l.of.plainWaits.of(led.node)
+	if !known || wait.remaining() == 0 {
+		return
+	}
+	l.holdUntil(wait.until)
+	for wait.remaining() > 0 && pause(clients.life, min(wait.remaining(), metadataAge)) {
+		if now, known := clients.leaders.of(l.at); known && now.node != led.node {
+			l.holdUntil(time.Now())
+			return
+		}
+	}
+}
+
+func (l *lane) holdUntil(end time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.held = end
+}
+
 // run sends what waits until nothing does.
 func (l *lane) run() {
 	for {
+		l.obey()
 		l.mu.Lock()
 		var ops []*history.Operation
 		records := int32(0)
@@ -110,6 +146,7 @@ func (l *lane) run() {
 			if records += w.op.Produce.Count; records > l.of.cfg.recordsInBatch() {
 				break
 			}
+			w.op.Throttle = l.heldFor(w)
 			ops = append(ops, &w.op)
 		}
 		sent := l.waiting[:len(ops)]
@@ -134,7 +171,10 @@ func (l *lane) send(ops []*history.Operation) {
 	if err == nil {
 		resp, err = clients.library.produce(led.node, ops)
 	}
+	wait := throttleOf(resp)
+	l.of.plainWaits.add(led.node, wait)
 	for _, op := range ops {
+		op.Throttle += int64(wait)
 		op.Node = led.node
 		protocol.Settle(op, lostOutcome(err), err)
 	}
@@ -150,8 +190,13 @@ func (p *producers) askAlone(node int32, req kmsg.Request) (kmsg.Response, error
 	if err != nil {
 		return nil, err
 	}
-	defer p.giveBack(node, client)
-	return p.clients.ask(p.clients.life, client, node, req, p.cfg.Timeout)
+	resp, err := p.clients.ask(p.clients.life, client, node, req, p.cfg.Timeout)
+	if wait := throttleOf(resp); wait > 0 { // the broker reads nothing from it meanwhile
+		time.AfterFunc(wait, func() { p.giveBack(node, client) })
+	} else {
+		p.giveBack(node, client)
+	}
+	return resp, err
 }
 
 func (p *producers) borrow(node int32) (*kgo.Client, error) {

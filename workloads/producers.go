@@ -29,6 +29,10 @@ type producers struct {
 	newest     map[uint32]uint32           // incarnation, by producer
 	turns      map[turnKey]*sequencer
 	leaving    sync.WaitGroup // clients that finish what they have under way
+
+	// The kinds of producer share no connections, so the waits of one excuse nothing of another.
+	plainWaits, pipelinedWaits throttles
+	idempotentWaits            map[uint32]*throttles // by producer
 }
 
 type producerKey struct{ producer, incarnation uint32 }
@@ -37,7 +41,7 @@ func newProducers(c *Clients) *producers {
 	return &producers{
 		clients: c, cfg: &c.cfg, lanes: map[laneKey]*lane{}, spare: map[int32][]*kgo.Client{},
 		idempotent: map[producerKey]*kgo.Client{}, pipelines: map[producerKey]*pipeline{},
-		newest: map[uint32]uint32{}, turns: map[turnKey]*sequencer{},
+		newest: map[uint32]uint32{}, turns: map[turnKey]*sequencer{}, idempotentWaits: map[uint32]*throttles{},
 	}
 }
 

@@ -131,7 +131,7 @@ func (r *soakRun) awaitWrites(t *testing.T, more int, brokers ...int) {
 	t.Helper()
 	writes := func() (n int) {
 		for line := range strings.Lines(r.read("history.jsonl")) {
-			if strings.Contains(line, `"outcome":"ok","produce":`) && slices.ContainsFunc(brokers, func(id int) bool { return strings.Contains(line, fmt.Sprintf(`"node":%d,`, id)) }) {
+			if strings.Contains(line, `"outcome":"ok"`) && strings.Contains(line, `"produce":`) && slices.ContainsFunc(brokers, func(id int) bool { return strings.Contains(line, fmt.Sprintf(`"node":%d,`, id)) }) {
 				n++
 			}
 		}

@@ -54,6 +54,9 @@ func Operation(op *history.Operation) (asked, answered string) {
 	case history.Unknown:
 		answered = "outcome unknown: " + cmp.Or(op.Error, "no answer")
 	}
+	if op.Throttle > 0 {
+		answered += "; throttled for " + Length(op.Throttle)
+	}
 	return asked, answered
 }
 

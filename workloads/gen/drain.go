@@ -28,13 +28,15 @@ const (
 // Drain plans the final read: every partition of every topic on every replica, piece after piece from offset 0 without a gap,
 // until each replica was read to its log end and as far as the highest high watermark that any replica of that
 // partition has named. A replica that ended before that is read on from its own high watermark: what it held above may have been
-// cut. It gives up only when nothing has progressed for 5 s.
+// cut. It gives up only when nothing has progressed for 5 s, not counting waits for a quota.
 type Drain struct {
 	c          DrainConfig
 	cells      []drainCell
 	high       []int64 // highest high watermark seen, by partition
 	busy       []int   // pieces under way, by position in c.Replicas
 	progressed int64   // when something last did
+	notBefore  []int64 // end of the wait that a node's quota asks for, by position in c.Replicas
+	waitsUntil int64   // the latest of them
 	ops        uint64
 	underWay   map[string]int
 	gaveUp     bool
@@ -58,7 +60,7 @@ type drainCell struct {
 
 // NewDrain plans the read. Partitions come before replicas, so that all nodes are read from at once.
 func NewDrain(c DrainConfig) *Drain {
-	d := &Drain{c: c, busy: make([]int, len(c.Replicas)), progressed: c.Start, underWay: map[string]int{}}
+	d := &Drain{c: c, busy: make([]int, len(c.Replicas)), notBefore: make([]int64, len(c.Replicas)), progressed: c.Start, underWay: map[string]int{}}
 	for _, t := range c.Topics {
 		for p := range t.Partitions {
 			for i, node := range c.Replicas {
@@ -78,7 +80,7 @@ func (d *Drain) complete(c *drainCell) bool { return c.ended && c.to >= d.high[c
 
 // Next is what is to be read now, and when to ask again. It answers nothing once Finished.
 func (d *Drain) Next(now int64) (ops []*history.Operation, wake int64) {
-	wake = min(d.progressed+drainQuiet, d.c.Start+drainLongest)
+	wake = min(d.idleSince()+drainQuiet, d.c.Start+drainLongest)
 	if now >= wake {
 		d.gaveUp = true
 	}
@@ -91,6 +93,8 @@ func (d *Drain) Next(now int64) (ops []*history.Operation, wake int64) {
 		case c.inFlight || d.complete(c):
 		case c.notBefore > now:
 			wake = min(wake, c.notBefore)
+		case d.notBefore[c.node] > now:
+			wake = min(wake, d.notBefore[c.node])
 		case d.busy[c.node] < drainPerNode:
 			ops = append(ops, d.piece(now, i))
 		}
@@ -131,6 +135,9 @@ func (d *Drain) Done(now int64, op *history.Operation) {
 	c := &d.cells[at]
 	c.inFlight = false
 	d.busy[c.node]--
+	if op.Throttle > 0 {
+		d.throttled(c.node, now+op.Throttle)
+	}
 	piece := op.Drain
 	c.refused = op.Outcome == history.Failed && strings.Contains(op.Error, "NOT_LEADER")
 	if piece == nil || op.Outcome != history.OK || piece.To < piece.From {

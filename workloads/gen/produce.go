@@ -60,6 +60,7 @@ type producePartition struct {
 	topic     string
 	partition int32
 	acked     int64
+	backoff   backoff
 }
 
 // idleTopic has its partitions written to in turn, each once in a topic's time of rest.
@@ -173,7 +174,7 @@ func (p *Produce) one(now int64) *history.Operation {
 // send has a producer write to a partition, or answers nil when a bound is reached.
 func (p *Produce) send(id, at int, now int64) *history.Operation {
 	who := &p.producers[id]
-	if who.down || who.total >= inFlightPerProducer || who.inFlight[at] >= inFlightPerPartition {
+	if who.down || who.total >= inFlightPerProducer || who.inFlight[at] >= inFlightPerPartition || p.partitions[at].backoff.holds(now) {
 		return nil
 	}
 	if who.idempotent && p.c.Lifetime > 0 && now-who.born >= p.c.Lifetime {
@@ -197,6 +198,7 @@ func (p *Produce) send(id, at int, now int64) *history.Operation {
 	who.seq[at] += uint64(p.c.Batch)
 	who.inFlight[at]++
 	who.total++
+	part.backoff.inFlight++
 	p.underWay[op.ID] = produceSlot{producer: id, partition: at}
 	return op
 }
@@ -234,6 +236,7 @@ func (p *Produce) Done(_ int64, op *history.Operation) {
 	who := &p.producers[slot.producer]
 	who.inFlight[slot.partition]--
 	who.total--
+	p.partitions[slot.partition].backoff.done(op)
 	if op.Produce == nil || op.Outcome != history.OK {
 		return
 	}

@@ -46,9 +46,13 @@ func (c *Client) Produce(ctx context.Context, addr string, b Batch) (Answer, err
 		c.discard(addr, cn)
 		return Answer{}, fmt.Errorf("awaiting the answer to Produce: %w", c.describe(err))
 	}
-	c.giveBack(addr, cn)
 	if resp == nil { // acks=0
-		return Answer{BaseOffset: -1}, nil
+		resp = &kafka.ProduceResponse{BaseOffset: -1}
+	}
+	if resp.Throttle > 0 { // the broker reads nothing from the connection meanwhile
+		time.AfterFunc(resp.Throttle, func() { c.giveBack(addr, cn) })
+	} else {
+		c.giveBack(addr, cn)
 	}
 	code, isCode := errors.AsType[kafka.Error](resp.Error)
 	if resp.Error != nil && !isCode {
