@@ -7,14 +7,15 @@ import (
 
 var (
 	// A marker at the start of a line separates documents wherever it stands, even in a block scalar.
-	bareMarker = regexp.MustCompile(`^(---|\.\.\.)([ \t]+(#.*)?)?\r?$`)
+	bareMarker = regexp.MustCompile(`^(---|\.\.\.)([ \t]+(#.*)?)?$`)
+	lineEnd    = regexp.MustCompile(`\r\n?`)
 	noContent  = regexp.MustCompile(`^\s*(#.*)?$`)
 )
 
 // withoutEmptyDocuments blanks the markers of empty documents, because the YAML library drops all
 // that follows such a document. Line numbers stay the same.
 func withoutEmptyDocuments(text []byte) []byte {
-	lines := bytes.Split(text, []byte("\n"))
+	lines := bytes.Split(lineEnd.ReplaceAll(text, []byte("\n")), []byte("\n"))
 	empty := true // nothing stands between this line and the next marker
 	for i := len(lines) - 1; i >= 0; i-- {
 		switch line := lines[i]; {

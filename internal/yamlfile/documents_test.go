@@ -7,7 +7,7 @@ import (
 
 func TestEmptyDocumentsHideNothing(t *testing.T) {
 	for _, between := range []string{"---\n", "---\n---\n", "---\n# nothing\n---\n", "--- # a\n\n---\n---\n", "...\n---\n...\n---\n", "...\n", "---\nnull\n---\n"} {
-		for _, end := range []string{"\n", "\r\n"} {
+		for _, end := range []string{"\n", "\r\n", "\r"} {
 			text := strings.ReplaceAll("---\n---\nkind: a\n"+between+"kind: !!str b\n---\n", "\n", end)
 			docs, err := Documents("f", []byte(text))
 			if err != nil || len(docs) != 2 || docs[0].At("kind").Text() != "a" || docs[1].At("kind").Text() != "b" {
