@@ -9,11 +9,9 @@ package configfile
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"soak/internal/yamlfile"
@@ -40,7 +38,9 @@ type Node struct {
 func (n Node) Broker() bool { return n.Settings[roles] != "controller" }
 
 // Controller reports whether the node may become controller. With ZooKeeper, every broker may.
-func (n Node) Controller() bool { return n.Settings[roles] != "broker" }
+func (n Node) Controller() bool {
+	return n.Settings[roles] == "" || strings.Contains(n.Settings[roles], "controller")
+}
 
 const roles = "process.roles"
 
@@ -102,6 +102,14 @@ var (
 	looksLikeYAML = regexp.MustCompile(`(?m)\A\s*(\{|\[\s*[{"])|^(apiVersion|kind|services):`)
 )
 
+// Any text parses as properties. These find the files whose settings would be lost that way.
+var (
+	settingLine = regexp.MustCompile(`(?m)^[ \t]*[a-z][\w-]*(\.[\w-]+)+[ \t]*[=:]`)
+	inCommand   = regexp.MustCompile(`(?m)^[^#!\n]*--override[ =]`)
+	exported    = regexp.MustCompile(`(?m)^[ \t]*(export|ENV|-e|--env|-)[ \t]+["']?KAFKA_\w+`)
+	inText      = regexp.MustCompile(`(?m)^[^#!\n]*[ \t,"'](min\.insync|unclean\.leader|default\.replication)[a-z.]+["']?[ \t]*[=:]`)
+)
+
 // parse tells the forms apart by their content, as files are named in all ways.
 func (r Reader) parse(path string, raw []byte) ([]Node, error) {
 	text := decode(raw)
@@ -111,16 +119,17 @@ func (r Reader) parse(path string, raw []byte) ([]Node, error) {
 	case ext == ".yaml", ext == ".yml", ext == ".json", looksLikeYAML.MatchString(text):
 		return r.yaml(path, raw)
 	}
-	all, err := properties.Parse(raw)
-	named := slices.ContainsFunc(slices.Collect(maps.Keys(all)), settingName.MatchString)
+	named := settingLine.MatchString(text)
 	switch {
+	case inCommand.MatchString(text), named && exported.MatchString(text), !named && inText.MatchString(text):
+		return nil, problem(path, "write one on each line, as min.insync.replicas=2; or "+describeHint, "its settings stand inside other text, such as a command")
 	case !named && hasVariable.MatchString(text):
 		vars, err := parseEnv(path, text, r.Lookup)
 		return []Node{vars.node(path, "")}, err
-	case err != nil:
+	}
+	all, err := properties.Parse(raw)
+	if err != nil {
 		return nil, problem(path, "", "%v", err)
-	case !named && all["listeners"] == "" && slices.ContainsFunc(slices.Collect(maps.Values(all)), buried.MatchString):
-		return nil, problem(path, "write one on each line, as min.insync.replicas=2; or "+describeHint, "its settings stand inside other text, such as a command")
 	}
 	return []Node{{Name: path, Settings: all}}, nil
 }
@@ -132,7 +141,7 @@ func decode(raw []byte) string {
 		// Names are ASCII, which one-byte encodings and unmarked UTF-16 keep readable.
 		text = strings.ToValidUTF8(strings.ReplaceAll(string(raw), "\x00", ""), "?")
 	}
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n", "\u00a0", " ", "\ufeff", "").Replace(text)
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n", "\u00a0", " ", "\ufeff", "", "\u200b", "").Replace(text)
 }
 
 // plausible refuses what was parsed without an error but is no file of settings.

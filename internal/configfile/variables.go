@@ -31,6 +31,13 @@ type variables map[string]value
 // noSetting matches variables for start scripts and the JVM, and those that Kubernetes adds for services.
 var noSetting = regexp.MustCompile(`^KAFKA_((\w+_)?OPTS|(TOOLS_)?LOG4J\w*|JMX_\w+|VERSION|HOME|DEBUG|(KRAFT_)?CLUSTER_ID|ENABLE_KRAFT|CREATE_TOPICS\w*|(\w+_)?SERVICE_(HOST|PORT\w*)|(\w+_)?PORT_\d\w*)$`)
 
+// bitnamiAlias matches the few settings that Bitnami's image also reads with the plain prefix,
+// which then wins. Neither the minimum ISR nor unclean elections are among them.
+var bitnamiAlias = regexp.MustCompile(`^(PROCESS_ROLES|(BROKER|NODE)_ID|(ADVERTISED_)?LISTENERS|` +
+	`(DEFAULT|OFFSETS_TOPIC)_REPLICATION_FACTOR|TRANSACTION_STATE_LOG_(MIN_ISR|REPLICATION_FACTOR)|` +
+	`(DELETE_TOPIC|AUTO_CREATE_TOPICS)_ENABLE|LOG_FLUSH_INTERVAL_(MESSAGES|MS)|(LOG_SEGMENT|MESSAGE_MAX|SOCKET_\w+)_BYTES|` +
+	`NUM_(PARTITIONS|(IO|NETWORK)_THREADS|RECOVERY_THREADS_PER_DATA_DIR))$`)
+
 var separators = strings.NewReplacer("___", "-", "__", "_", "_", ".")
 
 // prefix returns the prefix that an image reads. For an unknown image, the variables show it.
@@ -57,11 +64,13 @@ func (v variables) node(name, image string) Node {
 		rest, ours := strings.CutPrefix(variable, plainPrefix)
 		rest = strings.TrimPrefix(rest, "CFG_")
 		key, text := separators.Replace(strings.ToLower(rest)), strings.TrimSpace(v[variable].text)
+		_, plain := v[plainPrefix+rest]
+		aliased := plain && prefix == bitnamiPrefix && bitnamiAlias.MatchString(rest)
 		switch err := v[variable].err; {
-		case !ours, key == "", text == "" && err == nil:
+		case !ours, key == "", text == "" && err == nil, aliased && variable == prefix+rest:
 		case noSetting.MatchString(variable):
 			n.Others = append(n.Others, variable)
-		case variable != prefix+rest:
+		case variable != prefix+rest && !aliased:
 			n.Strays = append(n.Strays, Stray{Variable: variable, Right: prefix + rest, Key: key, Value: text})
 		case err != nil:
 			n.Settings[key], n.Unresolved[key] = "", err
