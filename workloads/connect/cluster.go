@@ -68,6 +68,7 @@ type Cluster struct {
 // Open asks the bootstrap addresses for the cluster's brokers, and checks that each of them can be
 // reached at the address that it advertises. Its errors are of type *Problem.
 func Open(ctx context.Context, o Options) (*Cluster, error) {
+	o.Bootstrap = Addresses(o.Bootstrap)
 	if err := o.check(); err != nil {
 		return nil, err
 	}

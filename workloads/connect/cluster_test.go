@@ -129,7 +129,7 @@ func TestUnreachableBrokerIsNamedWithAWayOut(t *testing.T) {
 }
 
 func TestWrongAddressesAreRefused(t *testing.T) {
-	for _, addr := range []string{"", "kafka-1", "kafka-1:", ":9092", "kafka-1:0", "kafka-1:99999", "PLAINTEXT://kafka-1:9092", "kafka-1:9092:1"} {
+	for _, addr := range []string{"kafka-1", "kafka-1:", ":9092", "kafka-1:0", "kafka-1:99999", "PLAINTEXT://kafka-1", "kafka-1:9092:1"} {
 		_, err := Open(t.Context(), Options{Bootstrap: []string{addr}})
 		wantProblem(t, err, "is not HOST:PORT", "kafka-1:9092")
 	}

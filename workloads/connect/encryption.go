@@ -24,7 +24,7 @@ type encryption struct {
 func newEncryption(p map[string]string) (*encryption, error) {
 	e := &encryption{checkName: true, own: func() *tls.Certificate { return nil }}
 	if algorithm, set := p["ssl.endpoint.identification.algorithm"]; set {
-		e.checkName = algorithm != ""
+		e.checkName = algorithm != "" && algorithm != "none" // Java's way to say no, and librdkafka's
 	}
 	if err := refuse(p, "name the certificates with ssl.truststore.location and ssl.keystore.location", "ssl.engine.factory.class"); err != nil {
 		return nil, err
@@ -33,7 +33,7 @@ func newEncryption(p map[string]string) (*encryption, error) {
 		return nil, err
 	}
 
-	data, from, err := storeOf(p, "ssl.truststore.location", "ssl.truststore.certificates")
+	data, from, err := trustStore(p)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func newEncryption(p map[string]string) (*encryption, error) {
 		}
 	}
 
-	if data, from, err = storeOf(p, "ssl.keystore.location", "ssl.keystore.key"); err != nil {
+	if data, from, err = keyStore(p); err != nil {
 		return nil, err
 	}
 	if data != nil {

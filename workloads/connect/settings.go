@@ -60,14 +60,12 @@ func refuse(p map[string]string, way string, keys ...string) error {
 	return nil
 }
 
-// foreignSettings are names that other clients have, for what Kafka's own tools call differently.
-var foreignSettings = map[string]string{
-	"sasl.mechanisms":          "sasl.mechanism",
-	"sasl.username":            "sasl.jaas.config",
-	"sasl.password":            "sasl.jaas.config",
-	"ssl.ca.location":          "ssl.truststore.location",
-	"ssl.certificate.location": "ssl.keystore.location",
-	"ssl.key.location":         "ssl.keystore.location",
+func readSettings(path string) (map[string]string, error) {
+	p, err := properties.Read(path, os.LookupEnv)
+	if err != nil {
+		return nil, &Problem{Msg: "reading the connection's settings", Err: err, Hint: "it is the file that Kafka's own tools take with --command-config"}
+	}
+	return p, nil
 }
 
 // readSecurity reads a client.properties.
@@ -75,9 +73,9 @@ func readSecurity(path string) (*security, error) {
 	if path == "" {
 		return &security{hide: func(s string) string { return s }}, nil
 	}
-	p, err := properties.Read(path, os.LookupEnv)
+	p, err := readSettings(path)
 	if err != nil {
-		return nil, &Problem{Msg: "reading the connection's settings", Err: err, Hint: "it is the file that Kafka's own tools take with --command-config"}
+		return nil, err
 	}
 	s, err := newSecurity(p)
 	if err != nil {
@@ -96,7 +94,7 @@ func newSecurity(p map[string]string) (*security, error) {
 	if err := checkNames(p); err != nil {
 		return nil, err
 	}
-	s := &security{hide: hiding(p), letters: beyondASCII(p["sasl.jaas.config"])}
+	s := &security{hide: hiding(p), letters: beyondASCII(p["sasl.jaas.config"] + p["sasl.username"] + p["sasl.password"])}
 	protocol := strings.ToUpper(cmp.Or(p["security.protocol"], "PLAINTEXT"))
 	if !slices.Contains([]string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, protocol) {
 		return nil, &Problem{Msg: fmt.Sprintf("security.protocol is %q", p["security.protocol"]), Hint: "Kafka knows PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL"}
@@ -115,15 +113,10 @@ func newSecurity(p map[string]string) (*security, error) {
 	return s, nil
 }
 
-// checkNames refuses settings that would be ignored although they were meant: slips, and names of other
-// clients.
+// checkNames refuses mistyped settings, which would be ignored.
 func checkNames(p map[string]string) error {
 	for _, key := range slices.Sorted(maps.Keys(p)) {
-		meant, foreign := foreignSettings[key]
-		if foreign && p[meant] == "" {
-			return &Problem{Msg: key + " is no setting of Kafka's own tools", Hint: "they call it " + meant}
-		}
-		if meant = slip(key); !foreign && meant != "" && p[meant] == "" {
+		if meant := slip(key); meant != "" && p[meant] == "" && !slices.Contains(librdkafkaSettings, key) {
 			return &Problem{Msg: key + " is no setting of Kafka's clients", Hint: "did you mean " + meant + "?"}
 		}
 	}
@@ -154,44 +147,55 @@ func slip(key string) string {
 // newLogin finds the SASL mechanism and its user.
 func newLogin(p map[string]string) (sasl.Mechanism, error) {
 	const offered = "Soak logs in with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512, or with a TLS client certificate: use a listener that takes one of them"
-	name := strings.ToUpper(p["sasl.mechanism"])
+	written := cmp.Or(p["sasl.mechanism"], p["sasl.mechanisms"])
+	name := strings.ToUpper(written)
 	switch name {
 	case "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512":
 	case "":
 		return nil, &Problem{Msg: "sasl.mechanism is missing, and Kafka's default, GSSAPI (Kerberos), is not supported", Hint: offered}
 	default:
-		return nil, &Problem{Msg: fmt.Sprintf("the sasl.mechanism %s is not supported", p["sasl.mechanism"]), Hint: offered}
+		return nil, &Problem{Msg: fmt.Sprintf("the sasl.mechanism %s is not supported", written), Hint: offered}
 	}
 	if err := refuse(p, "write the user name and the password into sasl.jaas.config, or refer to them with ${env:NAME}",
 		"sasl.login.class", "sasl.login.callback.handler.class", "sasl.client.callback.handler.class"); err != nil {
 		return nil, err
 	}
+	auth, err := credentials(p)
+	if err != nil {
+		return nil, err
+	}
+	switch name {
+	case "PLAIN":
+		return plain.Auth{User: auth.User, Pass: auth.Pass}.AsMechanism(), nil
+	case "SCRAM-SHA-256":
+		return auth.AsSha256Mechanism(), nil
+	}
+	return auth.AsSha512Mechanism(), nil
+}
+
+// credentials finds the user and the password. Either login module serves every mechanism: in Java,
+// too, they only hand these two over.
+func credentials(p map[string]string) (scram.Auth, error) {
 	if p["sasl.jaas.config"] == "" {
-		return nil, &Problem{Msg: "sasl.jaas.config is missing", Hint: "it names the user; a JAAS file that KAFKA_OPTS names is not read"}
+		auth := scram.Auth{User: p["sasl.username"], Pass: p["sasl.password"]}
+		if auth.User == "" || auth.Pass == "" {
+			return scram.Auth{}, &Problem{Msg: "sasl.jaas.config is missing", Hint: "set it, or both sasl.username and sasl.password; a JAAS file that KAFKA_OPTS names is not read"}
+		}
+		return auth, nil
 	}
 	module, err := parseJAAS(p["sasl.jaas.config"])
 	if err != nil {
-		return nil, &Problem{Msg: "sasl.jaas.config cannot be read", Err: err, Hint: "each line of it but the last ends in a backslash"}
+		return scram.Auth{}, &Problem{Msg: "sasl.jaas.config cannot be read", Err: err, Hint: "each line of it but the last ends in a backslash"}
 	}
-	wanted := "ScramLoginModule"
-	if name == "PLAIN" {
-		wanted = "PlainLoginModule"
+	if name := module.name(); name != "PlainLoginModule" && name != "ScramLoginModule" {
+		// The name is not quoted: it may be a misplaced password.
+		return scram.Auth{}, &Problem{Msg: "sasl.jaas.config names another login module than PlainLoginModule or ScramLoginModule", Hint: "use one of these two"}
 	}
-	if module.name() != wanted { // it is not quoted: it may be a misplaced password
-		return nil, &Problem{Msg: "sasl.jaas.config names another login module than " + wanted, Hint: fmt.Sprintf("sasl.mechanism is %s, which needs %s", name, wanted)}
+	o := module.options
+	if o["username"] == "" || o["password"] == "" {
+		return scram.Auth{}, &Problem{Msg: "sasl.jaas.config lacks a username or a password", Hint: errJAAS.Error()}
 	}
-	user, pass := module.options["username"], module.options["password"]
-	if user == "" || pass == "" {
-		return nil, &Problem{Msg: "sasl.jaas.config lacks a username or a password", Hint: errJAAS.Error()}
-	}
-	token := strings.EqualFold(module.options["tokenauth"], "true")
-	switch name {
-	case "PLAIN":
-		return plain.Auth{User: user, Pass: pass}.AsMechanism(), nil
-	case "SCRAM-SHA-256":
-		return scram.Auth{User: user, Pass: pass, IsToken: token}.AsSha256Mechanism(), nil
-	}
-	return scram.Auth{User: user, Pass: pass, IsToken: token}.AsSha512Mechanism(), nil
+	return scram.Auth{User: o["username"], Pass: o["password"], IsToken: strings.EqualFold(o["tokenauth"], "true")}, nil
 }
 
 // hiding returns a function that removes the passwords from a text that somebody else wrote: a broker's
@@ -200,6 +204,9 @@ func hiding(p map[string]string) func(string) string {
 	var secrets []string
 	if module, err := parseJAAS(p["sasl.jaas.config"]); err == nil && module.options["password"] != "" {
 		secrets = append(secrets, module.options["password"], "[password]")
+	}
+	if password := p["sasl.password"]; password != "" {
+		secrets = append(secrets, password, "[password]")
 	}
 	return strings.NewReplacer(secrets...).Replace
 }

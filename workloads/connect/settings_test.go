@@ -12,7 +12,10 @@ func TestSettingsThatSoakCannotFollowAreRefusedByName(t *testing.T) {
 	for text, want := range map[string][2]string{
 		"security.protocol=SASL":                                              {`security.protocol is "SASL"`, "SASL_SSL"},
 		"security.protocl=SSL":                                                {"security.protocl is no setting", "did you mean security.protocol?"},
-		"ssl.ca.location=ca.pem":                                              {"ssl.ca.location is no setting of Kafka's own tools", "ssl.truststore.location"},
+		ssl + "ssl.ca.location=none.pem":                                      {"ssl.ca.location cannot be read", "working directory"},
+		ssl + "ssl.key.pem=secret":                                            {"ssl.key.pem comes without its certificate", "ssl.certificate.location"},
+		ssl + "ssl.certificate.pem=secret":                                    {"ssl.certificate.pem comes without its key", "ssl.key.location"},
+		login + "sasl.mechanisms=PLAIN\nsasl.password=secret":                 {"sasl.jaas.config is missing", "sasl.username"},
 		ssl + "ssl.engine.factory.class=com.example.X":                        {"ssl.engine.factory.class is not supported", "ssl.keystore.location"},
 		ssl + "ssl.enabled.protocols=TLSv1.3, SSLv3":                          {`ssl.enabled.protocols names "SSLv3"`, "TLSv1.3"},
 		ssl + "ssl.truststore.location=none.jks":                              {"ssl.truststore.location cannot be read", "working directory"},
@@ -44,6 +47,41 @@ func TestOtherSettingsAreAccepted(t *testing.T) {
 		"ssl.engine.factory.class=", "sasl.mechanism=GSSAPI", "my.own=1")
 	if _, err := readSecurity(path); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestLoginsThatOtherClientsAccept(t *testing.T) {
+	for _, text := range []string{
+		strings.Replace(asAlice, "plain.PlainLoginModule", "scram.ScramLoginModule", 1),
+		"sasl.mechanisms=PLAIN\nsasl.username=alice\nsasl.password=" + password,
+	} {
+		s, err := readSecurity(config(t, "security.protocol=sasl_plaintext", text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, sent, err := (&Cluster{security: s}).Access().Login.Begin(t.Context(), "")
+		if err != nil || string(sent) != "\x00alice\x00"+password || s.hide(password) == password {
+			t.Errorf("%q: sends %q (%v), shows %q", text, sent, err, s.hide(password))
+		}
+	}
+}
+
+func TestTheCertificatesOfKcat(t *testing.T) {
+	ca := newAuthority(t, "test CA")
+	both := ca.client(ca.cert)
+	text, err := os.ReadFile(both)
+	if err != nil {
+		t.Fatal(err)
+	}
+	at := strings.Index(string(text), "-----BEGIN CERTIFICATE")
+	for key, cert := range map[string]string{config(t, string(text[:at])): config(t, string(text[at:])), both: both} {
+		s, err := readSecurity(config(t, "security.protocol=ssl", "ssl.ca.location="+ca.file, "ssl.key.location="+key, "ssl.certificate.location="+cert))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if own := s.encrypt.own(); own == nil || len(own.Certificate) != 1 || s.encrypt.trusted == nil {
+			t.Error("certificates are missing")
+		}
 	}
 }
 

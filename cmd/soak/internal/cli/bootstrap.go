@@ -24,8 +24,14 @@ type bootstrapFlags struct {
 
 // add defines the flags. what says what the command does with the cluster: "inspect".
 func (b *bootstrapFlags) add(fs *pflag.FlagSet, what string) {
-	fs.StringSliceVar(&b.addrs, "bootstrap", nil, what+" the Kafka cluster that runs at this address; one broker is enough")
-	fs.StringVar(&b.config, "command-config", "", "with --bootstrap: client.properties, as Kafka's own tools take it, for TLS and SASL")
+	fs.StringSliceVar(&b.addrs, "bootstrap", nil, what+" the Kafka cluster that runs at this address; one broker is enough; also --bootstrap-server (default: bootstrap.servers of --command-config)")
+	fs.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		if name == "bootstrap-server" || name == "bootstrap-servers" { // as in Kafka's own tools
+			name = "bootstrap"
+		}
+		return pflag.NormalizedName(name)
+	})
+	fs.StringVar(&b.config, "command-config", "", "client.properties, as Kafka's own tools or kcat take it, for TLS and SASL")
 	fs.StringArrayVar(&b.maps, "map", nil, "with --bootstrap: dial this address for a broker id, instead of the one that it advertises")
 }
 
@@ -35,18 +41,29 @@ func (b *bootstrapFlags) given() bool { return len(b.addrs) > 0 }
 // check refuses flags that have no effect without --bootstrap, and one without an address: the command would work on
 // something else than the user's cluster.
 func (b *bootstrapFlags) check(fs *pflag.FlagSet) error {
-	if b.given() {
+	if b.addrs = connect.Addresses(b.addrs); b.given() {
 		return nil
 	}
 	if fs.Changed("bootstrap") {
 		return usage("--bootstrap names no address", "add HOST:PORT; a variable that is not set gives nothing")
 	}
-	for _, n := range []string{"command-config", "map", "rate", "like", "metadata"} {
+	if b.config != "" {
+		return b.fromFile()
+	}
+	for _, n := range []string{"map", "rate", "like", "metadata"} {
 		if fs.Changed(n) && fs.Lookup(n).Value.String() != "" {
 			return usage("--"+n+" is for a cluster that runs already", "add --bootstrap HOST:PORT, or leave it out")
 		}
 	}
 	return nil
+}
+
+// fromFile takes the addresses from the file of --command-config.
+func (b *bootstrapFlags) fromFile() (err error) {
+	if b.addrs, err = connect.BootstrapServers(b.config); err != nil || b.given() {
+		return err
+	}
+	return usage("--command-config is for a cluster that runs already, and "+b.config+" has no bootstrap.servers", "add --bootstrap HOST:PORT, or leave it out")
 }
 
 // open connects to the cluster. say prints the brokers' addresses before Soak follows them.

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"maps"
+	"os"
 	"strings"
 	"testing"
 
@@ -36,7 +37,7 @@ func TestBootstrapFlags(t *testing.T) {
 	}{
 		{"", ""},
 		{"--bootstrap a:1,b:2 --command-config f --map 1=c:3", ""},
-		{"--command-config f", "--command-config is for a cluster that runs already"},
+		{"--command-config f", "reading the connection's settings"},
 		{"--map 1=c:3", "--map is for a cluster that runs already"},
 		{"--bootstrap=", "--bootstrap names no address"}, // of a variable that is not set
 	} {
@@ -49,6 +50,36 @@ func TestBootstrapFlags(t *testing.T) {
 		err := b.check(fs)
 		if code, msg, _ := explain(cmp.Or(err, error(usage("", "")))); (err != nil) != (tc.wrong != "") || err != nil && (code != exitUsage || !strings.Contains(msg, tc.wrong)) {
 			t.Errorf("%q: %v, want %q", tc.args, err, tc.wrong)
+		}
+	}
+}
+
+func TestAddressesAsKafkasToolsTakeThem(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for name, text := range map[string]string{"with": "\ufeffbootstrap.servers=SSL://f:1, g:2,\r\n", "without": "acks=all\n"} {
+		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for args, want := range map[string]string{
+		"--bootstrap SASL_SSL://a:1,PLAINTEXT://[::1]:2": "a:1 [::1]:2",
+		"--bootstrap-server a:1":                         "a:1",
+		"--command-config with":                          "f:1 g:2",
+		"--command-config with --nodes nodes.yaml":       "f:1 g:2",
+		"--command-config with --bootstrap a:1":          "a:1",
+		"--command-config with --attach project":         "",
+	} {
+		if f, err := runFlagsOf(args); err != nil || strings.Join(f.attach.addrs, " ") != want {
+			t.Errorf("%s: %+v, %v; want %q", args, f, err, want)
+		}
+	}
+	for args, want := range map[string]string{
+		"--command-config without": "has no bootstrap.servers",
+		// An unset variable must not send the load to the file's cluster.
+		"--command-config with --bootstrap=": "names no address",
+	} {
+		if _, err := runFlagsOf(args); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", args, err, want)
 		}
 	}
 }
