@@ -20,6 +20,7 @@ func TestRefusals(t *testing.T) {
 		want string
 	}{
 		{"driver", func(t testing.TB) { soaktest.Start(t, soaktest.Options{Driver: "podman"}) }, `unknown driver "podman": want process or docker`},
+		{"client", func(t testing.TB) { soaktest.Start(t, soaktest.Options{Client: "sarama"}) }, `unknown client "sarama"`},
 		{"bug", func(t testing.TB) { soaktest.Start(t, soaktest.Options{Bugs: []string{"nosuch"}}) }, "nosuch"},
 		{"nodes", func(t testing.TB) { soaktest.Start(t, soaktest.Options{Nodes: 2}) }, "nodes: 2"},
 		{"interval", func(t testing.TB) { soaktest.Start(t, soaktest.Options{ElectionInterval: time.Millisecond}) }, "election_interval"},

@@ -36,6 +36,7 @@ func TestWords(t *testing.T) {
 	}{
 		{name: "asked for, no schedule", command: "soak run my.yaml -q", want: "run my.yaml" + tail},
 		{name: "to its end", command: "soak run --intervals 12 --bug forward-hides-error", schedule: true, violated: true, want: "run SCHEDULE" + tail + " --fail-fast"},
+		{name: "a client", command: "soak run --client franz-go", want: "run quick --client franz-go" + tail},
 		{name: "an image", command: "soak run --image=mine:1", schedule: true, want: "run SCHEDULE --image mine:1" + tail},
 		{name: "on another machine", command: "/usr/bin/soak run my.yaml --out x --repeat=3 --seed 9 --json", schedule: true, elsewhere: true, want: "run my.yaml" + tail},
 		{name: "behind the flags", command: "soak run --nodes 5 -- my.yaml", want: "run my.yaml --nodes 5" + tail},

@@ -1,0 +1,27 @@
+package gate
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestAnEntryChoosesItsClient(t *testing.T) {
+	const file = "drivers: [process]\nclient: franz-go\nscenarios: [quick, {scenario: quick, client: kafka-go}]\n"
+	p, err := Parse("g.yaml", []byte(file), time.Time{})
+	if err != nil || p.Entries[0].Client != "franz-go" || p.Entries[1].Client != "kafka-go" {
+		t.Errorf("%+v, %v", p, err)
+	}
+	_, err = Parse("g.yaml", []byte(strings.Replace(file, "franz-go", "sarama", 1)), time.Time{})
+	if err == nil || !strings.Contains(err.Error(), "unknown client") {
+		t.Errorf("sarama: %v", err)
+	}
+}
+
+func TestAnEntryMayLeaveTheAddressesToItsClientSettings(t *testing.T) {
+	p, err := Parse("g.yaml", []byte("scenarios: [{command_config: staging.properties, duration: 1m}]\n"), time.Time{})
+	if err != nil || !slices.Equal(p.Entries[0].Running.Flags(), []string{"--command-config", "staging.properties"}) {
+		t.Errorf("%+v, %v", p, err)
+	}
+}
