@@ -30,7 +30,7 @@ func setQuotas(t *testing.T, c *cluster.Cluster, user string, quotas map[string]
 func TestQuotasAreNamedAndAccuseNobody(t *testing.T) {
 	c := start(t, cluster.Options{
 		Brokers: 1, Security: cluster.Security{TLS: true, SASL: true},
-		Settings: map[string]string{"connections.max.reauth.ms": "10000"},
+		Config: map[string]string{"connections.max.reauth.ms": "10000"},
 	})
 	setQuotas(t, c, "admin", map[string]float64{"producer_byte_rate": 10240, "consumer_byte_rate": 10240})
 	run := soakIn(t, t.TempDir(), "run", "--bootstrap-server", "SASL_SSL://"+c.Addrs()[0],
