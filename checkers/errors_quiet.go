@@ -168,6 +168,10 @@ func (c *errorsQuiet) Finish() Verdict {
 			c.excused = append(c.excused, sentence+"; the harness failed: "+c.run.HarnessError)
 			continue
 		}
+		if _, unexplained, _ := c.count(c.unstarved(c.of[kind]), windows); unexplained*100 <= all*quietErrors {
+			c.excused = append(c.excused, sentence+"; the machine was starved meanwhile: "+starvedAdvice)
+			continue
+		}
 		c.report(KindFailingInQuiet, nil, sentence, first)
 	}
 	return c.quietVerdict(judged, fmt.Sprintf("of %s in fault-free time, at most %d %% of a kind failed", plural(judged, "operation"), worst),

@@ -135,6 +135,7 @@ func (f *Feeder) Fault(x *history.Fault) {
 
 // Metric shows a second's measurements to those checkers that are Metered. They may keep the pointer.
 func (f *Feeder) Metric(m *history.Metric) {
+	f.shared.metric(m)
 	f.each(func(c Checker) {
 		if c, ok := c.(Metered); ok {
 			c.Metric(m)

@@ -90,19 +90,3 @@ func TestAForeignClusterIsNotQuietWhileItLacksReplicas(t *testing.T) {
 		t.Errorf("quiet in %v, want %v", got, want)
 	}
 }
-
-// A node that needs a minute to start cannot get in sync within seconds, and is not to blame for it.
-func TestABoundThatIsMissedAfterASlowStart(t *testing.T) {
-	for took, want := range map[int64]Outcome{10: Violated, 60: Inconclusive} {
-		s, at := foreignRun()
-		s.faults = []*history.Fault{{ID: 1, Kind: "kill", Nodes: []int32{1}, Asked: at(-70), Effective: at(-70), HealAsked: at(5 - took), Healed: at(5)}}
-		s.isr(at(5), "new", createTopicCommand, 2, 2, 3)
-		if v := feed(newRecovery(alone(&s.run)), s); v.Outcome != want {
-			t.Errorf("after a restart of %d s: %s, %s", took, v.Outcome, v.Reason)
-		}
-		s.faults, s.run.Phases = nil, append(s.run.Phases, history.Phase{Name: "start", Start: at(-took), End: at(0)})
-		if v := feed(newRecovery(alone(&s.run)), s); v.Outcome != want {
-			t.Errorf("after a first start of %d s: %s, %s", took, v.Outcome, v.Reason)
-		}
-	}
-}

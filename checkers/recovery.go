@@ -241,8 +241,8 @@ func (c *recovery) late(kind string, from int64, bound time.Duration, nodes []in
 		c.excused = append(c.excused, whileStalled(sentence, stall, c.clock))
 		return
 	}
-	if took := c.starved(from, from+int64(bound)); took > 0 {
-		c.excused = append(c.excused, fmt.Sprintf("%s; the machine may be too busy: nodes took %s to start", sentence, took.Round(time.Second)))
+	if why := c.starved(from, from+int64(bound)); why != "" {
+		c.excused = append(c.excused, sentence+"; "+why)
 		return
 	}
 	c.violate(Violation{Kind: kind, Time: from + int64(bound), Nodes: nodes, Sentence: sentence, Evidence: evidence})

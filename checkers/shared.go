@@ -27,6 +27,8 @@ type shared struct {
 	lastOp  int64 // time of the last answer to a client
 	notes   history.Notes
 
+	pressures []pressure // ascending
+
 	kept   *retained
 	exempt func() map[partition]exemption // partitions whose records are not guaranteed
 	states func() map[partition][]isrAt

@@ -215,6 +215,8 @@ func (c *progress) standstills(p partition, states []isrAt, calm, all []lull) {
 			}
 			if sentence := c.stillness(p, l, gap); c.run.HarnessError != "" {
 				c.excused = append(c.excused, sentence+"; the harness failed: "+c.run.HarnessError)
+			} else if why := c.starved(gap.from, gap.to); why != "" {
+				c.excused = append(c.excused, sentence+"; "+why)
 			} else {
 				c.violate(Violation{Kind: KindStandstill, Time: gap.from + int64(c.standstillBound()), Nodes: l.broken, Sentence: sentence, Evidence: []string{c.line(*tried)}})
 			}

@@ -1,21 +1,75 @@
 package checkers
 
 import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"soak/chaos"
+	"soak/history"
 )
 
-// slowStart is the start of a node that gets too little processor time. With a core of its own,
-// Kafka takes 5 to 10 s.
-const slowStart = 45 * time.Second
+// starvedPressure is the mean CPU pressure, in percent, from which a missed bound is put down to
+// the machine. On two cores a JVM that starts gets there for seconds, but not for a bound's length.
+const starvedPressure = 80
 
-// starved is the length of such a start during a window, or at most that long before it; 0 if there
-// was none. Other servers report no stalls, and can starve while the runner does not: all containers
-// share one part of the processors.
-func (s *shared) starved(from, to int64) time.Duration {
+// pressure is the machine's CPU pressure in a time.
+type pressure struct {
+	window
+	percent int64
+}
+
+// metric keeps the pressure for other servers. The reference broker reports its own stalls.
+func (s *shared) metric(m *history.Metric) {
+	if m.CPUPressure > 0 && s.run.Outside() {
+		s.pressures = append(s.pressures, pressure{window{m.Time - m.Interval, m.Time}, int64(m.CPUPressure)})
+	}
+}
+
+// meanPressure counts time without a measurement as idle.
+func (s *shared) meanPressure(w window) int64 {
+	first, _ := slices.BinarySearchFunc(s.pressures, w.from, func(p pressure, at int64) int { return cmp.Compare(p.to, at) })
+	var sum int64
+	for _, p := range s.pressures[first:] {
+		if p.from >= w.to {
+			break
+		}
+		sum += p.percent * (min(p.to, w.to) - max(p.from, w.from))
+	}
+	return sum / max(1, w.to-w.from)
+}
+
+// starved says how the machine lacked processors during a time, "" if it did not.
+func (s *shared) starved(from, to int64) string {
+	if s.run.Version == firstOutside {
+		return s.slowStart(from, to)
+	}
+	if mean := s.meanPressure(window{from, to}); mean >= starvedPressure {
+		return fmt.Sprintf("the machine was starved meanwhile (CPU pressure %d %%): %s", mean, starvedAdvice)
+	}
+	return ""
+}
+
+const starvedAdvice = "stop other work on it, or use more cores"
+
+// unstarved leaves out the seconds whose operations failed on a starved machine.
+func (s *shared) unstarved(seconds map[int64]*tally) map[int64]*tally {
+	const before = 5 // seconds: a short peak is no excuse
+	out := maps.Clone(seconds)
+	maps.DeleteFunc(out, func(at int64, t *tally) bool {
+		return t.failed > 0 && s.meanPressure(window{(at - before) * nanosOfSecond, t.until}) >= starvedPressure
+	})
+	return out
+}
+
+// slowStart stands in for the pressure in runs that were stored without it. It looks for a start of
+// nodes that took very long, during a time or at most that long before it.
+func (s *shared) slowStart(from, to int64) string {
+	const slow = 45 * time.Second // with a core of its own, Kafka takes 5 to 10 s
 	if s.run.Server == nil {
-		return 0
+		return ""
 	}
 	first := s.run.Phase("start")
 	starts := []window{{first.Start, first.End}}
@@ -25,9 +79,9 @@ func (s *shared) starved(from, to int64) time.Duration {
 		}
 	}
 	for _, w := range starts {
-		if took := w.to - w.from; took > int64(slowStart) && w.from <= to && from <= w.to+took {
-			return time.Duration(took)
+		if took := w.to - w.from; took > int64(slow) && w.from <= to && from <= w.to+took {
+			return fmt.Sprintf("the machine may be too busy: nodes took %s to start", time.Duration(took).Round(time.Second))
 		}
 	}
-	return 0
+	return ""
 }

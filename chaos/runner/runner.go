@@ -117,6 +117,7 @@ type shell struct {
 	faults  faults
 	win     window
 	reading reading
+	cpu     pressure
 	disk    *diskProbe // nil where the disk is not probed
 
 	work       context.Context // of what an early end cuts short: the start, injections, probes
@@ -150,7 +151,7 @@ func newShell(o Options) *shell {
 	// Times are Unix time at the run's start plus the monotonic time since: a clock that is set during the run moves nothing.
 	base := time.Now()
 	s := &shell{o: o, in: newInbox(), now: func() int64 { return base.UnixNano() + int64(time.Since(base)) }}
-	s.win.start = s.now()
+	s.win.start, s.cpu.files = s.now(), pressureFiles
 	s.faults.byID = make(map[int]*activeFault)
 	return s
 }
@@ -395,6 +396,7 @@ func (s *shell) eachSecond() {
 func (s *shell) metric() {
 	now := s.now()
 	m := s.win.metric(now, s.stats.all(now, s.o.Run.Nodes))
+	m.CPUPressure = s.cpu.percent(time.Duration(m.Interval))
 	own := usage.Read()
 	m.Runner = &history.Usage{Memory: max(0, own.Memory), HeapLive: own.HeapLive, Goroutines: own.Goroutines, Descriptors: max(0, own.Descriptors)}
 	s.o.Recorder.Metric(m)
