@@ -122,6 +122,7 @@ func New(c Config) (*Loop, error) {
 	l := &Loop{c: c, s: c.Scenario, rand: gen.NewRand(c.Seed), now: c.Start}
 	l.view = newView(c.Scenario)
 	l.view.anyTopic = c.Endless
+	l.view.raftUnseen = c.Server != nil && !slices.Contains(c.Server.Logged, "leader")
 	l.polls = newPolls(c.Scenario.Nodes)
 	l.setup = newSetup(c.Scenario, c.Outside)
 	if err := l.planFaults(); err != nil {

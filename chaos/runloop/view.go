@@ -19,6 +19,8 @@ type view struct {
 	order       []partition // of the record topics, fixed
 	topics      uint64      // raft index of the newest creation or deletion of a topic
 
+	raftUnseen bool // the server does not log who leads raft
+
 	anyTopic bool   // partitions and order are those of all topics, which come and go
 	applied  uint64 // then: raft index of the last entry that was counted
 }
@@ -244,7 +246,7 @@ func (v *view) led() bool {
 // whole reports whether the cluster is healthy: all nodes up, a raft leader, and every record
 // partition led, with all its replicas in the ISR.
 func (v *view) whole() bool {
-	if v.leader == 0 || slices.Contains(v.down, true) || !v.led() {
+	if v.leader == 0 && !v.raftUnseen || slices.Contains(v.down, true) || !v.led() {
 		return false
 	}
 	for _, p := range v.order {

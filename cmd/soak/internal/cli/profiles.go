@@ -80,6 +80,9 @@ func (t *task) foreign(ctx context.Context) error {
 	}
 	t.server, t.called = &p, called
 	t.asked, t.notes = t.asked.Outside(p.Session, can)
+	if !p.HasRoles() {
+		t.asked.Controllers = 0 // each would be one more broker, which holds replicas that nobody reads
+	}
 	if least := leastRounds * p.Interval; t.asked.Lengthen(least) {
 		t.notes = append(t.notes, fmt.Sprintf("made longer: %s are %d intervals of this server", least, leastRounds))
 	}
