@@ -67,8 +67,8 @@ steady: 1
 topics: [{name: orders, partitions: 6` + topic + `}]
 workloads: {produce: {rate: 300, producers: 4, batch: 5}, consume: {readers: 2}}
 faults:
-  - {kind: kill, target: n2+n3, at: 1.5, for: 4 intervals}
-  - {kind: kill, target: n1, at: 5, for: 6 intervals, overlap: true}
+  - {kind: kill, target: n2+n3, at: 3, until: last_replica_down}
+  - {kind: kill, target: n1, at: 3, when: last_replica, until: stale_replica_first, overlap: true}
 `
 }
 
@@ -162,7 +162,7 @@ func TestAcknowledgedRecordsThatAFreshClusterLoses(t *testing.T) {
 func TestSettingsThatLoseAcknowledgedRecords(t *testing.T) {
 	const common = "node.id=7\nlisteners=SSL://:9092\nssl.keystore.password=hunter2\ndefault.replication.factor=5\n"
 	for name, c := range map[string]struct{ settings, want string }{
-		"that allow unclean elections": {"unclean.leader.election.enable=true\nmin.insync.replicas=1\n", "violated"},
+		"that allow unclean elections": {unsafeSettings + timeouts(9), "violated"},
 		"that do not":                  {"", "holds"},
 	} {
 		t.Run(name, func(t *testing.T) {
