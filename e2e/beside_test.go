@@ -11,6 +11,7 @@ import (
 // A module that is not ours can use soaktest: its test passes, with what a stranger writes and no more. It is copied, because the go command
 // fills in its go.mod and go.sum.
 func TestAModuleBesideThisOne(t *testing.T) {
+	t.Parallel()
 	soak, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
@@ -40,7 +41,7 @@ func TestAModuleBesideThisOne(t *testing.T) {
 		if err == nil {
 			return
 		}
-		if try == 3 || !strings.Contains(out, "INCONCLUSIVE") || strings.Contains(out, "VIOLATED") { // else the machine stalled
+		if try == 3 || !strings.Contains(out, "INCONCLUSIVE") || !strings.Contains(out, "stalled") || strings.Contains(out, "VIOLATED") {
 			t.Fatal(err)
 		}
 	}

@@ -76,6 +76,7 @@ func (l *chronikLog) Write(lines []byte) (int, error) {
 
 // The release with the story's bug is told from the one without by what its nodes log, through the built-in profile.
 func TestTheStorysServerIsJudgedByItsLog(t *testing.T) {
+	t.Parallel()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

@@ -51,6 +51,7 @@ func cluster(t *testing.T) (chaos.Cluster, []string) {
 // The clients that people use produce and consume against the reference broker as it is advertised: franz-go in every compression,
 // idempotent as it is by itself, and kafka-go's Writer, Reader and admin client.
 func TestRealClientsWork(t *testing.T) {
+	t.Parallel()
 	_, addrs := cluster(t)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
@@ -148,6 +149,7 @@ func TestRealClientsWork(t *testing.T) {
 
 // Admin requests as franz-go sends them, each in the newest version that both sides know.
 func TestAdminRequestsOfRealClients(t *testing.T) {
+	t.Parallel()
 	_, addrs := cluster(t)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()

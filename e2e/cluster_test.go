@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -136,7 +137,8 @@ func (b *byHand) nothingOf(i handInfo, driver string) {
 }
 
 // A cluster by hand is produced to, has its raft leader killed, shows it, heals, and leaves nothing when it is down.
-func TestAClusterByHand(t *testing.T) {
+func TestAClusterByHandOnEachDriver(t *testing.T) {
+	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
 		b := newByHand(t)
 		i := b.up(driver)
@@ -204,15 +206,11 @@ func TestAClusterByHand(t *testing.T) {
 }
 
 // An application that is set up for one address finds a cluster of one node there at each start, with the broker's flags that it wants.
-func TestAClusterOnANamedPort(t *testing.T) {
+func TestAClusterOnANamedPortOnEachDriver(t *testing.T) {
+	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
 		b := newByHand(t)
-		free, err := ports.Choose(1)
-		if err != nil {
-			t.Fatal(err)
-		}
-		free[0].Release()
-		port := strconv.Itoa(free[0].Number)
+		port := unchosenPort(t)
 		up := []string{"cluster", "up", "-d", "-q", "--driver", driver, "--nodes", "1", "--port", port, "--", "--no-auto-create"}
 		for range 2 {
 			if list := strings.TrimSpace(string(b.soak(up...))); list != "127.0.0.1:"+port {
@@ -237,8 +235,22 @@ func TestAClusterOnANamedPort(t *testing.T) {
 	})
 }
 
+// unchosenPort is free and stays so: neither ports.Choose nor the system hands out one so low.
+func unchosenPort(t *testing.T) string {
+	t.Helper()
+	for range 100 {
+		if free, err := ports.From(2000+rand.IntN(2000), 1); err == nil {
+			free[0].Release()
+			return strconv.Itoa(free[0].Number)
+		}
+	}
+	t.Fatal("no free port")
+	return ""
+}
+
 // An owner that is killed takes its nodes with it, and soak clean removes the rest; until then nobody touches it.
 func TestAKilledOwnerLeavesNothingBehind(t *testing.T) {
+	t.Parallel()
 	b := newByHand(t)
 	victim, other := b.up("process"), b.up("process")
 	if _, problem := b.try("cluster", "status"); !strings.Contains(problem, victim.ID) || !strings.Contains(problem, other.ID) {

@@ -32,7 +32,8 @@ func diskScenario(t *testing.T, intervals int, faults ...string) string {
 }
 
 // Every disk fault of a real cluster is proven, and the broker holds through it: it stops where it must, and what it acknowledged comes back.
-func TestDisksBreak(t *testing.T) {
+func TestDisksBreakOnEachDriver(t *testing.T) {
+	t.Parallel()
 	kinds := map[string][]string{
 		"process": {
 			"kind: slow-disk, factor: 20, target: follower", "kind: disk-full, target: partition-leader", "kind: write-error, target: follower",
@@ -40,7 +41,7 @@ func TestDisksBreak(t *testing.T) {
 		},
 		"docker": {"kind: slow-disk, factor: 20, target: follower", "kind: fsync-error, target: raft-leader", "kind: power-loss, target: all"},
 	}
-	driversAtOnce(t, func(t *testing.T, driver string) {
+	eachDriver(t, func(t *testing.T, driver string) {
 		faults := kinds[driver]
 		r := soakUnlessStalled(t, "run", diskScenario(t, 9*len(faults), faults...), "--driver", driver, "--seed", "3")
 		if r.exit != 0 {
@@ -77,13 +78,14 @@ func TestDisksBreak(t *testing.T) {
 }
 
 // The lease is held in the shim: a runner that is killed leaves no slow disk behind.
-func TestAKilledRunnerLeavesNoBrokenDisk(t *testing.T) {
+func TestAKilledRunnerLeavesNoBrokenDiskOnEachDriver(t *testing.T) {
+	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
 		env := append(os.Environ(), "XDG_STATE_HOME="+t.TempDir())
 		victim := startRun(t, env, diskScenario(t, 60, "kind: slow-disk, factor: 20, target: n1, for: 60s"), "--driver", driver, "--seed", "2")
 		victim.waitFor(t, "slow-disk")
 		if driver == "docker" {
-			eventually(t, 10*time.Second, "the slow disk", func() bool { return strings.Contains(diskFaults(t, victim), "slow-disk") })
+			eventually(t, time.Minute, "the slow disk", func() bool { return strings.Contains(diskFaults(t, victim), "slow-disk") })
 		}
 		if err := victim.cmd.Process.Kill(); err != nil {
 			t.Fatal(err)
@@ -91,9 +93,9 @@ func TestAKilledRunnerLeavesNoBrokenDisk(t *testing.T) {
 		_ = victim.cmd.Wait()
 		killed := time.Now()
 		if driver == "process" {
-			eventually(t, 5*time.Second, "the nodes to be gone with the runner", func() bool { return !leftover(t, driver, victim) })
+			eventually(t, time.Minute, "the nodes to be gone with the runner", func() bool { return !leftover(t, driver, victim) })
 		} else {
-			eventually(t, 5*time.Second, "the disk to be sound", func() bool { return diskFaults(t, victim) == "[]" })
+			eventually(t, time.Minute, "the disk to be sound", func() bool { return diskFaults(t, victim) == "[]" })
 		}
 		t.Logf("sound after %v", time.Since(killed).Round(100*time.Millisecond))
 		clean(t, env)

@@ -27,6 +27,8 @@ var binary string
 // whole is what `make accept` sets.
 var whole = flag.Bool("whole", false, "make the runs of the clean broker and of the story's bugs in full length")
 
+var race = flag.Bool("race-binary", false, "build soak with the race detector; such a binary does not run in containers")
+
 func TestMain(m *testing.M) {
 	soaktest.Node() // those that package soaktest starts
 	if release, is := strings.CutPrefix(filepath.Base(os.Args[0]), "chronik-"); is {
@@ -49,6 +51,9 @@ func run(m *testing.M) int {
 	binary = filepath.Join(dir, "soak")
 	build := exec.Command("go", "build", "-o", binary, "../cmd/soak")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if *race {
+		build = exec.Command("go", "build", "-race", "-o", binary, "../cmd/soak")
+	}
 	if out, err := build.CombinedOutput(); err != nil {
 		fmt.Fprintf(os.Stderr, "building cmd/soak: %v\n%s", err, out)
 		return 1
@@ -64,8 +69,8 @@ func TestTheCacheKnowsTheSources(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		if name := d.Name(); d.IsDir() && (name == ".git" || name == "results" || name == "bin") {
-			return filepath.SkipDir
+		if name := d.Name(); d.IsDir() && (name == ".git" || name == "bin" || name[0] >= '0' && name[0] <= '9') {
+			return filepath.SkipDir // run folders begin with a digit
 		}
 		if !d.IsDir() && (strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go") || strings.HasSuffix(path, ".yaml") || d.Name() == "go.mod") {
 			seen++
@@ -75,37 +80,6 @@ func TestTheCacheKnowsTheSources(t *testing.T) {
 	})
 	if err != nil || seen < 100 {
 		t.Fatalf("looked at %d sources: %v", seen, err)
-	}
-}
-
-// eachDriver runs f on every driver of this machine.
-func eachDriver(t *testing.T, f func(t *testing.T, driver string)) {
-	for _, d := range []string{"process", "docker"} {
-		t.Run(d, func(t *testing.T) {
-			if d == "docker" {
-				needDocker(t)
-			}
-			f(t, d)
-		})
-	}
-}
-
-// driversAtOnce does so side by side, for tests that mostly wait.
-func driversAtOnce(t *testing.T, f func(t *testing.T, driver string)) {
-	eachDriver(t, func(t *testing.T, driver string) {
-		t.Parallel()
-		f(t, driver)
-	})
-}
-
-func needDocker(t *testing.T) {
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
-	defer cancel()
-	if out, err := exec.CommandContext(ctx, "docker", "version").CombinedOutput(); err != nil {
-		if os.Getenv("CI") == "true" {
-			t.Fatalf("no Docker engine answers, and CI=true needs one: %v\n%s", err, out)
-		}
-		t.Skipf("no Docker engine answers: %v", err)
 	}
 }
 
@@ -245,23 +219,34 @@ func tail(s string, n int) string {
 	return strings.Join(lines[max(0, len(lines)-n):], "\n")
 }
 
-func TestACleanRunHolds(t *testing.T) {
-	eachDriver(t, func(t *testing.T, driver string) {
-		r := soakUnlessStalled(t, append([]string{"run", "--driver", driver, "--seed", nextSeed(t)}, small...)...)
-		if r.exit != 0 {
-			r.fail(t, "the clean broker does not hold")
-		}
-		for _, c := range []string{"phantom-read", "high-watermark"} { // of what consumers were given
-			if got := r.outcomeOf(c); got != "holds" {
-				r.fail(t, c+" says "+got)
-			}
-		}
-	})
+func TestACleanRunHoldsOnEachDriver(t *testing.T) {
+	t.Parallel()
+	eachDriver(t, cleanRunHolds)
 }
 
-func TestTheStorysBugsAreFound(t *testing.T) {
+// The default run is on containers, so one such run is always made.
+func TestTheDefaultDriverHolds(t *testing.T) {
+	t.Parallel()
+	needDocker(t)
+	cleanRunHolds(t, "docker")
+}
+
+func cleanRunHolds(t *testing.T, driver string) {
+	r := soakUnlessStalled(t, append([]string{"run", "--driver", driver, "--seed", nextSeed(t)}, small...)...)
+	if r.exit != 0 {
+		r.fail(t, "the clean broker does not hold")
+	}
+	for _, c := range []string{"phantom-read", "high-watermark"} { // of what consumers were given
+		if got := r.outcomeOf(c); got != "holds" {
+			r.fail(t, c+" says "+got)
+		}
+	}
+}
+
+func TestTheStorysBugsAreFoundOnEachDriver(t *testing.T) {
+	t.Parallel()
 	const spp, zpe = "single-leader-proposing", "zero-proposal-errors"
-	driversAtOnce(t, func(t *testing.T, driver string) {
+	eachDriver(t, func(t *testing.T, driver string) {
 		for _, tc := range []struct {
 			bug  string
 			by   []string
@@ -305,12 +290,12 @@ faults:
   - {kind: pause, target: partition-leader, at: 5, for: 4 intervals}
 `
 
-func TestANodeThatIsBusyForNothingIsFound(t *testing.T) {
+func TestANodeThatIsBusyForNothingIsFoundOnEachDriver(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "busy.yaml")
 	if err := os.WriteFile(file, []byte(busyScenario), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	driversAtOnce(t, func(t *testing.T, driver string) {
+	eachDriver(t, func(t *testing.T, driver string) {
 		if r := soak(t, "run", file, "--driver", driver, "--seed", "1", "--bug", "eof-busy-loop"); !r.has("resources", "busy") {
 			r.fail(t, "not found")
 		}
@@ -319,10 +304,10 @@ func TestANodeThatIsBusyForNothingIsFound(t *testing.T) {
 
 // The run that passed three broken releases: 15 s against an interval of 12 s, and against 2 s.
 func TestFifteenSecondsProveNothing(t *testing.T) {
+	t.Parallel()
 	for _, interval := range []string{"12s", "2s"} {
 		t.Run(interval, func(t *testing.T) {
-			t.Parallel()
-			r := soak(t, "run", "--driver", "process", "--seed", "1", "--duration", "15s", "--election-interval", interval)
+			r := soak(t, "run", "--driver", "sim", "--seed", "1", "--duration", "15s", "--election-interval", interval)
 			if r.exit != 3 || r.outcomeOf("coverage") != "inconclusive" {
 				r.fail(t, "want INCONCLUSIVE, exit 3, by coverage")
 			}

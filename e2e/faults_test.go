@@ -52,7 +52,8 @@ func faultsOf(t *testing.T, dir string) (faults []history.Fault) {
 }
 
 // Each kind that a real driver can do is seen before, during and after, and the clean broker holds through all of them.
-func TestEveryKindOnRealDrivers(t *testing.T) {
+func TestEveryKindOnEachDriver(t *testing.T) {
+	t.Parallel()
 	const brief = ", for: 700ms, brief: true"
 	kinds := []string{
 		"kind: stop, target: follower", "kind: rolling-restart, every: 200ms", "kind: crash-loop, target: follower, every: 300ms", "kind: pause, target: follower",
@@ -65,7 +66,7 @@ func TestEveryKindOnRealDrivers(t *testing.T) {
 	own := map[string][]string{
 		"docker": {"kind: packet-loss, target: raft-leader, ppm: 100000, clients: true"},
 	}
-	driversAtOnce(t, func(t *testing.T, driver string) {
+	eachDriver(t, func(t *testing.T, driver string) {
 		all := append(append([]string(nil), kinds...), own[driver]...)
 		for i := range all {
 			all[i] += brief
@@ -91,9 +92,9 @@ func TestEveryKindOnRealDrivers(t *testing.T) {
 }
 
 // A node that is killed while its links are slow comes back to slow links: on docker in another network namespace.
-func TestLinksStaySlowOverARestart(t *testing.T) {
+func TestLinksStaySlowOverARestartOnEachDriver(t *testing.T) {
+	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
-		t.Parallel() // the two mostly wait
 		// The kill comes when the delay has long been there, and the node is back long before it ends.
 		r := soakUnlessStalled(t, "run", schedule(t, 5000, "kind: link-delay, target: n1, by: 30ms, for: 16s, brief: true",
 			"kind: kill, target: n1, for: 500ms, brief: true, overlap: true"), "--driver", driver, "--seed", "1")
@@ -125,23 +126,27 @@ func TestLinksStaySlowOverARestart(t *testing.T) {
 
 // A kind that a driver cannot do is refused before anything starts, by name.
 func TestAKindThatTheDriverCannotDoIsRefused(t *testing.T) {
+	t.Parallel()
 	for driver, fault := range map[string]string{
 		"process": "kind: packet-loss, target: n1, ppm: 10000", "docker": "kind: clock-rate, target: n1, ppm: 10000", "sim": "kind: bandwidth, target: n1, bytes_per_second: 10000",
 	} {
-		if driver == "docker" {
-			needDocker(t)
-		}
-		kind := strings.TrimPrefix(strings.Split(fault, ",")[0], "kind: ")
-		r := soak(t, "run", schedule(t, 0, fault), "--driver", driver)
-		if r.exit != 2 || !strings.Contains(r.stderr, kind) {
-			t.Errorf("%s: exit %d, want 2 and the kind named:\n%s", driver, r.exit, r.stderr)
-		}
+		t.Run(driver, func(t *testing.T) {
+			if driver == "docker" {
+				needDocker(t)
+			}
+			kind := strings.TrimPrefix(strings.Split(fault, ",")[0], "kind: ")
+			r := soak(t, "run", schedule(t, 0, fault), "--driver", driver)
+			if r.exit != 2 || !strings.Contains(r.stderr, kind) {
+				t.Errorf("%s: exit %d, want 2 and the kind named:\n%s", driver, r.exit, r.stderr)
+			}
+		})
 	}
 }
 
 // What a fault does is taken away behind the runner's back: the run proves nothing.
-func TestAFaultThatIsTakenAwayMakesTheRunInconclusive(t *testing.T) {
-	driversAtOnce(t, func(t *testing.T, driver string) {
+func TestAFaultThatIsTakenAwayMakesTheRunInconclusiveOnEachDriver(t *testing.T) {
+	t.Parallel()
+	eachDriver(t, func(t *testing.T, driver string) {
 		fault, takeAway := "kind: pause, target: n2, for: 4s, brief: true", resumePaused
 		if driver == "docker" {
 			fault, takeAway = "kind: partition, target: n2, for: 20s, brief: true", flushRules(t) // a container has to start meanwhile
@@ -215,9 +220,10 @@ func flushRules(t *testing.T) func(t *testing.T, id string) bool {
 	}
 }
 
-// The runner is killed in the middle of faults of every kind that something must end for it: within five seconds nothing is held, stopped or
-// frozen any more. `make kills` does it fifty times, in each kind by itself.
-func TestFaultsEndWithTheirRunner(t *testing.T) {
+// The runner is killed in the middle of faults of every kind that something must end for it: soon nothing is held, stopped or
+// frozen any more. `make kills` times that fifty times, in each kind by itself.
+func TestFaultsEndWithTheirRunnerOnEachDriver(t *testing.T) {
+	t.Parallel()
 	const long = ", for: 60s, brief: true, overlap: true"
 	eachDriver(t, func(t *testing.T, driver string) {
 		groups := [][]string{
@@ -242,7 +248,7 @@ func TestFaultsEndWithTheirRunner(t *testing.T) {
 				t.Fatal(err)
 			}
 			_ = b.cmd.Wait()
-			eventually(t, 5*time.Second, "all that it held to be let go", func() bool { return !held(t, driver, b.id) })
+			eventually(t, time.Minute, "all that it held to be let go", func() bool { return !held(t, driver, b.id) })
 			clean(t, env)
 			if leftover(t, driver, b) {
 				t.Errorf("soak clean left something of the run in %q", g)

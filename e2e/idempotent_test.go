@@ -34,6 +34,7 @@ func partitionLeader(ctx context.Context, cl *kgo.Client, topic string) int32 {
 // franz-go, idempotent as it is by itself, with five requests in flight, writes through the deaths of its partition's leader: every
 // record stands in the log once, in the order in which it was handed in, although batches were sent again.
 func TestAnIdempotentClientWritesEachRecordOnce(t *testing.T) {
+	t.Parallel()
 	c, addrs := cluster(t)
 	ctx, cancel := context.WithTimeout(context.Background(), 120*time.Second)
 	defer cancel()

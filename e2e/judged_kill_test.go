@@ -12,6 +12,7 @@ import (
 // A run whose runner is killed is judged as far as it got, plain or packed: what was found before stays found, and without that it is inconclusive
 // and says where the run ended.
 func TestAKilledRunIsJudgedAsFarAsItGot(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		records, bug string
 		exit         int

@@ -16,7 +16,8 @@ import (
 
 // A runner that is killed in the middle of a fault leaves nothing behind that `soak clean` does not remove, and a
 // second run at the same time is not touched.
-func TestAKilledRunnerLeavesNothingBehind(t *testing.T) {
+func TestAKilledRunnerLeavesNothingBehindOnEachDriver(t *testing.T) {
+	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
 		// State of its own, so that only this test's runs are looked at.
 		env := append(os.Environ(), "XDG_STATE_HOME="+t.TempDir())

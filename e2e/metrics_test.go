@@ -14,6 +14,7 @@ import (
 
 // A run serves what it knows while it goes on, and no longer.
 func TestARunServesItsMetrics(t *testing.T) {
+	t.Parallel()
 	cmd := exec.Command(binary, append([]string{"run", "healthy", "--driver", "process", "--metrics-addr", ":0", "--out", t.TempDir()}, small...)...)
 	stderr, err := cmd.StderrPipe()
 	if err != nil {

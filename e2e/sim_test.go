@@ -13,6 +13,7 @@ import (
 // A signal ends a simulation in order, and nothing of it outlives the process that a person started,
 // however that ends.
 func TestASimulationEndsWithItsProcess(t *testing.T) {
+	t.Parallel()
 	begin := func(t *testing.T) (*exec.Cmd, string) {
 		out := t.TempDir()
 		cmd := exec.Command(binary, "run", "--driver", "sim", "--intervals", "3000", "--seed", "1", "--out", out)
@@ -49,6 +50,7 @@ func TestASimulationEndsWithItsProcess(t *testing.T) {
 
 // What is printed is for the person who called the program, by the name that they called it by.
 func TestASimulationIsReproducedAsItWasCalled(t *testing.T) {
+	t.Parallel()
 	cmd := exec.Command("./"+filepath.Base(binary), "run", "--driver", "sim", "--intervals", "1", "--seed", "1", "--out", t.TempDir())
 	cmd.Dir = filepath.Dir(binary)
 	cmd.Env = append(os.Environ(), "XDG_STATE_HOME="+t.TempDir())

@@ -3,6 +3,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,10 +16,10 @@ import (
 	"soak/soaktest"
 )
 
-// folders are the run folders below a place.
-func folders(t *testing.T, dir string) []string {
+// folders are the descriptions of the runs that a test has left in the temporary folder.
+func folders(t *testing.T, mark string) []string {
 	t.Helper()
-	found, err := filepath.Glob(filepath.Join(dir, "soaktest-*", "2*", "run.json"))
+	found, err := filepath.Glob(filepath.Join(os.TempDir(), "soaktest-*", "2*"+mark+"*", "run.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,31 +43,38 @@ func send(t testing.TB, bootstrap []string, s *soaktest.Sent, topic string) {
 	s.Acked(record.Offset)
 }
 
-// unlessInconclusive does somebody's test. One that ends inconclusive on a machine that stalls says nothing of the product: it is done again, at most
-// twice, but not where it has failed with what makes its failure final. It returns where run folders went, too.
-func unlessInconclusive(t *testing.T, name, final string, f func(t testing.TB)) (w *standin.T, place string) {
+// unlessStalled does somebody's test. If it ends inconclusive and the machine stalled, it is done
+// again, at most twice; but not if its failure holds the text final. mark is in the name of its run
+// folder.
+func unlessStalled(t *testing.T, name, final string, f func(t testing.TB)) (w *standin.T, mark string) {
 	t.Helper()
 	for try := 1; ; try++ {
-		place = t.TempDir()
-		t.Setenv("TMPDIR", place)
-		w = standin.New(name)
+		mark = fmt.Sprint(1e9 + rand.IntN(1e9))
+		w = standin.New(strings.Replace(name, "Test", "Test"+mark, 1))
 		w.Test(f)
 		failed := w.Failures()
-		if !strings.Contains(failed, "INCONCLUSIVE") || strings.Contains(failed, final) || try == 3 {
-			return w, place
+		stall := strings.Contains(failed, "stalled")
+		for _, kept := range folders(t, mark) {
+			parent := filepath.Dir(filepath.Dir(kept))
+			t.Cleanup(func() { os.RemoveAll(parent) })
+			stall = stall || stalled(t, parent)
 		}
-		t.Logf("inconclusive, try %d:\n%s", try, failed)
+		if !stall || !strings.Contains(failed, "INCONCLUSIVE") || strings.Contains(failed, final) || try == 3 {
+			return w, mark
+		}
+		t.Logf("inconclusive with a stall of the machine, try %d:\n%s", try, failed)
 	}
 }
 
 // A test that holds passes, and leaves nothing behind.
-func TestASoundClusterHolds(t *testing.T) {
+func TestASoundClusterHoldsOnEachDriver(t *testing.T) {
+	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
-		w, place := unlessInconclusive(t, "TestOrders/with a_hostile\nname", "VIOLATED", func(t testing.TB) { holds(t, driver) })
+		w, mark := unlessStalled(t, "TestOrders/with a_hostile\nname", "VIOLATED", func(t testing.TB) { holds(t, driver) })
 		if w.Failed() {
 			t.Fatalf("failed:\n%s\nlogs:\n%s", w.Failures(), w.Logs())
 		}
-		for _, left := range folders(t, place) {
+		for _, left := range folders(t, mark) {
 			t.Errorf("left behind: %s", left)
 		}
 	})
@@ -100,7 +108,8 @@ func holds(t testing.TB, driver string) {
 
 // A bug is told in words, with the folder that proves it and the command that shows it again; so is a record that a client of the test's own was told is safe.
 func TestABrokenClusterFailsTheTest(t *testing.T) {
-	w, place := unlessInconclusive(t, "TestBroken", "VIOLATED  acked-records", func(t testing.TB) {
+	t.Parallel()
+	w, mark := unlessStalled(t, "TestBroken", "VIOLATED  acked-records", func(t testing.TB) {
 		c := soaktest.Start(t, soaktest.Options{ElectionInterval: 500 * time.Millisecond, Bugs: []string{"elector-gate-has-leader"}, Seed: 7})
 		c.Producer("records").Send(0, 100).Acked(3) // it was never sent
 		c.Check()
@@ -114,7 +123,7 @@ func TestABrokenClusterFailsTheTest(t *testing.T) {
 			t.Errorf("nothing of %q in:\n%s", want, failed)
 		}
 	}
-	kept := folders(t, place)
+	kept := folders(t, mark)
 	if len(kept) != 1 {
 		t.Fatalf("kept: %v", kept)
 	}
@@ -133,6 +142,7 @@ func TestABrokenClusterFailsTheTest(t *testing.T) {
 
 // A test that never asks still hears of what was violated; one that asks too early is told what is missing.
 func TestWhatIsNotAskedForIsToldAllTheSame(t *testing.T) {
+	t.Parallel()
 	w := standin.New("TestForgetful")
 	dir := t.TempDir()
 	w.Test(func(t testing.TB) {
@@ -149,7 +159,8 @@ func TestWhatIsNotAskedForIsToldAllTheSame(t *testing.T) {
 
 // A whole scenario in a Go test.
 func TestAScenarioInAGoTest(t *testing.T) {
-	w, _ := unlessInconclusive(t, "TestKill", "VIOLATED", func(t testing.TB) {
+	t.Parallel()
+	w, _ := unlessStalled(t, "TestKill", "VIOLATED", func(t testing.TB) {
 		r := soaktest.Run(t, `
 name: kill-a-leader
 election_interval: 500ms

@@ -461,9 +461,19 @@ func TestConsumersOfNothingEnd(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	now := func() int64 { return 1 }
-	c.Read(ctx, nil, 2, now, nil)
-	c.Read(ctx, []history.TopicInfo{{Name: "orders", Partitions: 1}}, 0, now, nil)
-	c.Read(ctx, []history.TopicInfo{{Name: "orders", Partitions: 1}}, 1, now, nil)
+	sink := func(op *history.Operation) { t.Errorf("recorded %+v", op) }
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		c.Read(ctx, nil, 2, now, sink)
+		c.Read(ctx, []history.TopicInfo{{Name: "orders", Partitions: 1}}, 0, now, sink)
+		c.Read(ctx, []history.TopicInfo{{Name: "orders", Partitions: 1}}, 1, now, sink)
+	}()
+	select {
+	case <-ended:
+	case <-time.After(time.Minute):
+		t.Fatal("the consumers did not end with their context")
+	}
 }
 
 // What producers were acknowledged is what consumers are told of.

@@ -3,6 +3,7 @@ package workloads
 import (
 	"encoding/binary"
 	"fmt"
+	"runtime"
 	"slices"
 	"sync"
 	"testing"
@@ -144,7 +145,11 @@ func TestAnIdempotentProducerKeepsTheOrderOfItsOperations(t *testing.T) {
 	first, second := idempotentOp("p1", 1, 1, 0, 0, 2), idempotentOp("p2", 1, 1, 0, 2, 2)
 	var under sync.WaitGroup
 	under.Go(func() { c.Do(t.Context(), second) })
-	time.Sleep(50 * time.Millisecond) // no more than a busy machine may take from a goroutine
+	for arrived := false; !arrived; runtime.Gosched() { // the first to arrive makes the sequencer
+		c.producers.mu.Lock()
+		arrived = len(c.producers.turns) > 0
+		c.producers.mu.Unlock()
+	}
 	c.Do(t.Context(), first)
 	under.Wait()
 	for i, op := range []*history.Operation{first, second} {

@@ -43,7 +43,13 @@ func clients(t *testing.T) []client {
 	}}, {name: "franz-go", program: []string{goclient, "franz-go"}}, {name: "kafka-go", program: []string{goclient, "kafka-go"}, repeats: true}}
 	python := cmp.Or(os.Getenv("PYTHON"), "python3")
 	if out, err := exec.Command(python, "-c", "import confluent_kafka").CombinedOutput(); err != nil {
-		t.Logf("librdkafka is left out; pip install confluent-kafka brings it, and PYTHON names another interpreter: %s", lastLine(string(out)))
+		t.Run("librdkafka", func(t *testing.T) {
+			leave := t.Skipf
+			if os.Getenv("CI") == "true" {
+				leave = t.Fatalf
+			}
+			leave("pip install confluent-kafka brings it, and PYTHON names another interpreter: %s", lastLine(string(out)))
+		})
 		return all
 	}
 	return append(all, client{name: "librdkafka", program: []string{python, "testdata/client.py"}})
