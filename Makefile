@@ -4,9 +4,8 @@ SOAK := bin/soak
 comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
-LINT := go tool -modfile=tools/go.mod staticcheck
 
-.PHONY: help build release test browser kafka known fresh broken attached clients pictures check lint vet apidiff accept kills campaign bench fuzz clean
+.PHONY: help build release test browser kafka known fresh broken attached clients pictures containers race check lint vet apidiff accept kills campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -18,51 +17,53 @@ build: ## bin/soak, the one to use in scripts and CI, and bin/broker for the Doc
 release: ## archives for linux and darwin, amd64 and arm64, in dist/
 	tools/release.sh
 
-test: ## all tests, with the skipped ones and why
-	@GOFLAGS="$(GOFLAGS) -v -timeout=30m" go test ./... > test.out 2>&1; code=$$?; \
-	 grep -E '^(ok|FAIL|---|panic:|\?)' test.out | grep -v '^--- PASS' ; \
-	 echo 'skipped:'; grep -A1 -E '^ *--- SKIP' test.out || echo '  none'; exit $$code
+test: ## go test ./..., with the skipped and the slowest tests
+	tools/check.sh $@
 
 browser: ## the tests of reports and gates' pages in chromium (a module of its own; SHOTS=DIR keeps pictures)
-	cd e2e/browser && SHOTS=$(abspath $(SHOTS)) go test ./...
+	cd e2e/browser && SHOTS=$(abspath $(SHOTS)) go test -count=1 ./...
 
 kafka: ## the tests with a real Apache Kafka (a module of its own; needs Java and Maven)
-	cd e2e/kafka && go test -timeout 40m ./...
+	tools/check.sh $@
 
 known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control (15 minutes)
-	cd e2e/kafka && go test -v -timeout 1h -run 'FixedBugs|ControllerFreezes' . -known
+	cd e2e/kafka && go test -count=1 -v -timeout 1h -run 'FixedBugs|ControllerFreezes' . -known
 
-fresh: ## the default run on Apache Kafka, N times each: processes, containers, unsafe settings and their controls (two hours; N=10, VERSION=3.9.2, OUT=DIR)
-	cd e2e/kafka && go test -v -timeout 0 -run TheDefaultRun . -fresh -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/fresh))
+fresh: ## the default run on Apache Kafka, N times each: processes, containers, unsafe settings and their controls with three sessions (45 minutes for each N; N=3, VERSION=3.9.2, OUT=DIR)
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TheDefaultRun . -fresh -runs $(or $(N),3) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/fresh))
 
 broken: ## break a running Apache Kafka N times by containers and by commands, and kill the runner in each kind of fault (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
-	cd e2e/kafka && go test -v -timeout 0 -run SoakBreaks . -kills kill,pause,partition -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/broken))
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -run SoakBreaks . -kills kill,pause,partition -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/broken))
 
 attached: ## watch a real Apache Kafka: N rolling restarts must hold, N losses of records be found (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
-	cd e2e/kafka && go test -v -timeout 0 -run 'RollingRestart|KafkaLoses' . -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/attached))
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -run 'RollingRestart|KafkaLoses' . -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/attached))
 
 clients: ## Java's client, librdkafka, franz-go and kafka-go, on Soak's broker and on Apache Kafka (a module of its own; needs Java and Maven)
-	cd e2e/clients && go test ./...
+	tools/check.sh $@
 
 pictures: build ## draw docs/pictures anew, on an idle machine (2 minutes; Linux with chromium)
 	cd e2e/browser && PICTURES=$(abspath docs/pictures) SOAK=$(abspath $(SOAK)) go test -count=1 -run Pictures .
 
-check: lint vet apidiff test browser kafka clients ## what CI runs: format, vet, lint, all tests
+containers: ## the tests of package e2e again, on containers
+	tools/check.sh $@
+
+race: ## the race detector on the concurrent packages and on one real run
+	tools/check.sh $@
+
+check: ## all that CI runs
+	tools/check.sh
 
 lint: ## gofmt and staticcheck
-	@test -z "$$(gofmt -l .)" || { gofmt -l .; echo 'error: not formatted; run gofmt -w .'; exit 1; }
-	$(LINT) ./...
+	tools/check.sh $@
 
 vet: ## go vet, here and for linux/arm64 and darwin/arm64
-	go vet ./...
-	GOOS=linux GOARCH=arm64 go vet ./...
-	GOOS=darwin GOARCH=arm64 go vet ./...
+	tools/check.sh $@
 
 apidiff: ## no exported name of the last release is gone or changed
-	tools/apidiff.sh
+	tools/check.sh $@
 
 accept: ## the acceptance runs: every bug and the clean broker, N times on both drivers (over an hour; N=10)
-	go test -v -timeout 0 -parallel 1 -count $(or $(N),10) -run '(ACleanRunHolds|TheStorysBugsAreFound)/($(subst $(comma),|,$(DRIVERS)))' ./e2e -args -whole
+	go test -v -timeout 0 -parallel 1 -count $(or $(N),10) -run 'ACleanRunHolds|TheStorysBugsAreFound' ./e2e -whole -drivers $(or $(DRIVERS),process$(comma)docker)
 
 kills: build ## the runner killed with SIGKILL in each kind of fault: nothing may stay broken or left (about 15 minutes; N=50)
 	go run ./e2e/kills -soak $(SOAK) -n $(or $(N),50) -drivers $(if $(DRIVERS),$(DRIVERS),process$(comma)docker)
