@@ -8,21 +8,26 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos/internal/admin"
 )
 
 // The permissions that questions need, as kafka-acls names them.
 const (
-	seeTopics      = "Describe on all topics"
-	seeCluster     = "Describe on the cluster"
-	readTopics     = "DescribeConfigs on all topics"
-	readCluster    = "DescribeConfigs on the cluster"
-	topicsAtOnce   = 1000             // in one question about settings: an answer of some 200 kB
-	lateAfter      = 10 * time.Second // controllers ask their leader for news several times a second
-	firstNewsAfter = 2 * time.Second  // that long a new leader has heard of no other controller
+	seeTopics    = admin.DescribeTopics
+	seeCluster   = admin.DescribeCluster
+	readTopics   = admin.DescribeTopicConfigs
+	readCluster  = "DescribeConfigs on the cluster"
+	topicsAtOnce = 1000 // in one question about settings: an answer of some 200 kB
+)
+
+// The gaps that topics can be in.
+const (
+	hiddenTopics  = "topics that you may not see"
+	topicSettings = "the settings of topics"
 )
 
 // askTopics learns all topics that the user may see.
@@ -33,7 +38,13 @@ func (l *looker) askTopics(ctx context.Context) error {
 		return fmt.Errorf("asking the cluster for its topics: %w", err)
 	}
 	resp := answer.(*kmsg.MetadataResponse)
-	l.controller = resp.ControllerID
+	l.controller, l.c.redpanda = resp.ControllerID, admin.FromRedpanda(resp)
+	if l.c.kraft = l.known(kmsg.DescribeQuorum); l.c.kraft {
+		l.controller = -1
+	}
+	if resp.ClusterID != nil {
+		l.c.id = *resp.ClusterID
+	}
 	gone := func(id int32) bool { // since the connection was made
 		return !slices.ContainsFunc(resp.Brokers, func(r kmsg.MetadataResponseBroker) bool { return r.NodeID == id })
 	}
@@ -45,7 +56,8 @@ func (l *looker) askTopics(ctx context.Context) error {
 		}
 		seen := topic{name: *t.Topic, internal: t.IsInternal}
 		for _, p := range t.Partitions {
-			seen.partitions = append(seen.partitions, partition{id: p.Partition, leader: p.Leader, replicas: p.Replicas, isr: p.ISR, offline: p.OfflineReplicas})
+			leader, isr := admin.Leadership(resp, &p)
+			seen.partitions = append(seen.partitions, partition{id: p.Partition, leader: leader, replicas: p.Replicas, isr: isr, offline: p.OfflineReplicas})
 		}
 		slices.SortFunc(seen.partitions, func(a, b partition) int { return cmp.Compare(a.id, b.id) })
 		l.c.topics = append(l.c.topics, seen)
@@ -54,111 +66,65 @@ func (l *looker) askTopics(ctx context.Context) error {
 	return nil
 }
 
-// askHidden finds out whether there may be topics that the user does not see: brokers leave them out
-// silently. But a name that does not exist is refused to whoever may not see all names.
+// askHidden finds out whether there may be topics that the user does not see.
 func (l *looker) askHidden(ctx context.Context) {
-	const creationCanBeSwitchedOff = 4 // before this version the question itself could create the topic
 	for _, b := range l.c.brokers {
-		if newest, ok := l.Version(b.ID, kmsg.Metadata); !ok || newest < creationCanBeSwitchedOff {
+		if newest, ok := l.Version(b.ID, kmsg.Metadata); !ok || newest < admin.HiddenSince {
 			return
 		}
 	}
-	req := kmsg.NewPtrMetadataRequest()
-	name := kmsg.NewMetadataRequestTopic()
-	name.Topic = kmsg.StringPtr("soak-inspect-no-such-topic")
-	req.Topics, req.AllowAutoTopicCreation = append(req.Topics, name), false
-	answer, err := l.anyBroker(ctx, req)
-	if err != nil {
-		return // the other questions say more
-	}
-	for _, t := range answer.(*kmsg.MetadataResponse).Topics {
-		if t.ErrorCode == kerr.TopicAuthorizationFailed.Code {
-			l.gap("topics that you may not see", "brokers list only those that you may", seeTopics)
-		}
+	switch hidden, err := admin.TopicsHidden(ctx, requestFunc(l.anyBroker)); {
+	case err != nil:
+		l.gapOf(hiddenTopics, err, seeTopics)
+	case hidden:
+		l.gap(hiddenTopics, "brokers list only those that you may", seeTopics)
 	}
 }
 
 // askQuorum learns the KRaft controllers. The controller that Metadata names is any live broker there.
 func (l *looker) askQuorum(ctx context.Context) {
-	if !slices.ContainsFunc(l.c.brokers, func(b Broker) bool { _, ok := l.Version(b.ID, kmsg.DescribeQuorum); return ok }) {
+	if !l.c.kraft {
 		return // ZooKeeper, or another server: then Metadata names the controller
 	}
-	q, silent, err := l.quorumNow(ctx)
-	if err == nil && silent {
-		select { // a controller that has just become the leader
-		case <-time.After(firstNewsAfter):
-		case <-ctx.Done():
-		}
-		q, _, err = l.quorumNow(ctx)
-	}
-	if err != nil {
-		l.controller = -1
-		if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, kerr.RequestTimedOut) {
-			l.c.headless = true
-			return
-		}
+	var err error
+	switch l.c.quorum, err = admin.DescribeQuorum(ctx, requestFunc(l.anyBroker)); {
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, kerr.RequestTimedOut):
+		l.c.headless = true
+	case err != nil:
 		l.gapOf("the controllers", err, seeCluster)
-		return
 	}
-	l.c.quorum = q
-}
-
-// quorumNow asks once. silent: the leader has never heard of one of the voters.
-func (l *looker) quorumNow(ctx context.Context) (q *quorum, silent bool, err error) {
-	req := kmsg.NewPtrDescribeQuorumRequest()
-	t := kmsg.NewDescribeQuorumRequestTopic()
-	t.Topic, t.Partitions = "__cluster_metadata", []kmsg.DescribeQuorumRequestTopicPartition{kmsg.NewDescribeQuorumRequestTopicPartition()}
-	req.Topics = append(req.Topics, t)
-	answer, err := l.anyBroker(ctx, req)
-	if err != nil {
-		return nil, false, err
-	}
-	resp := answer.(*kmsg.DescribeQuorumResponse)
-	if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
-		return nil, false, err
-	}
-	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
-		return nil, false, fmt.Errorf("the answer names no controllers")
-	}
-	p := resp.Topics[0].Partitions[0]
-	if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
-		return nil, false, err
-	}
-	q = &quorum{leader: p.LeaderID}
-	newest := int64(-1) // the leader's own clock
-	for _, v := range p.CurrentVoters {
-		q.voters, newest = append(q.voters, v.ReplicaID), max(newest, v.LastFetchTimestamp)
-	}
-	for _, v := range p.CurrentVoters {
-		if newest >= 0 && v.ReplicaID != p.LeaderID && newest-v.LastFetchTimestamp > lateAfter.Milliseconds() {
-			q.late, silent = append(q.late, v.ReplicaID), silent || v.LastFetchTimestamp < 0
-		}
-	}
-	slices.Sort(q.voters)
-	slices.Sort(q.late)
-	return q, silent, nil
 }
 
 // askMoving learns which partitions are being reassigned.
 func (l *looker) askMoving(ctx context.Context) {
-	if !slices.ContainsFunc(l.c.brokers, func(b Broker) bool { _, ok := l.Version(b.ID, kmsg.ListPartitionReassignments); return ok }) {
+	if !l.known(kmsg.ListPartitionReassignments) {
 		return
 	}
-	req := kmsg.NewPtrListPartitionReassignmentsRequest() // without topics: all of them
-	answer, err := l.anyBroker(ctx, req)
+	resp, err := l.listReassignments(ctx)
 	if err == nil {
-		err = kerr.ErrorForCode(answer.(*kmsg.ListPartitionReassignmentsResponse).ErrorCode)
+		err = kerr.ErrorForCode(resp.ErrorCode)
 	}
 	if err != nil {
 		l.gapOf("reassignments that are under way", err, seeCluster)
 		return
 	}
-	l.c.moving = map[place]int{}
-	for _, t := range answer.(*kmsg.ListPartitionReassignmentsResponse).Topics {
+	l.c.moving = map[place]move{}
+	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
-			l.c.moving[place{t.Topic, p.Partition}] = len(p.AddingReplicas)
+			l.c.moving[place{t.Topic, p.Partition}] = move{adding: len(p.AddingReplicas), target: len(p.Replicas) - len(p.RemovingReplicas)}
 		}
 	}
+}
+
+// listReassignments asks the controller: only KRaft brokers forward this request.
+func (l *looker) listReassignments(ctx context.Context) (*kmsg.ListPartitionReassignmentsResponse, error) {
+	req := kmsg.NewPtrListPartitionReassignmentsRequest() // without topics: all of them
+	if l.controller < 0 {
+		return req.RequestWith(ctx, requestFunc(l.anyBroker))
+	}
+	return req.RequestWith(ctx, requestFunc(func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+		return l.ask(ctx, l.controller, req)
+	}))
 }
 
 // askDefaults learns the settings of each broker.
@@ -219,7 +185,7 @@ func (l *looker) askTopicSettings(ctx context.Context) {
 		}
 	}
 	if len(able) == 0 {
-		l.gap("the settings of topics", "the cluster does not know DescribeConfigs", "")
+		l.gap(topicSettings, "the cluster does not know DescribeConfigs", "")
 		return
 	}
 	shares := make([][][]topic, len(able)) // per broker, in questions
@@ -237,7 +203,6 @@ func (l *looker) askTopicSettings(ctx context.Context) {
 
 // askSettingsOf fills in the settings of some topics.
 func (l *looker) askSettingsOf(ctx context.Context, broker int32, some []topic) {
-	const what = "the settings of topics"
 	questions := make([]kmsg.DescribeConfigsRequestResource, len(some))
 	at := map[string]*topic{}
 	for i := range some {
@@ -248,14 +213,14 @@ func (l *looker) askSettingsOf(ctx context.Context, broker int32, some []topic) 
 	}
 	answers, err := l.settingsOf(ctx, broker, questions...)
 	if err != nil {
-		l.gapOf(what, err, readTopics)
+		l.gapOf(topicSettings, err, readTopics)
 		return
 	}
 	for _, a := range answers {
 		t := at[a.ResourceName]
 		if err := kerr.ErrorForCode(a.ErrorCode); err != nil || t == nil {
 			if err != nil && a.ErrorCode != kerr.UnknownTopicOrPartition.Code { // deleted in the meantime
-				l.gapOf(what, err, readTopics)
+				l.gapOf(topicSettings, err, readTopics)
 			}
 			continue
 		}

@@ -5,20 +5,25 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+
+	"soak/chaos/internal/admin"
 )
 
 // cluster is what the brokers answered, before anything is judged.
 type cluster struct {
+	id       string
+	kraft    bool
+	redpanda bool
 	brokers  []Broker
 	silent   []silent
 	release  release
 	topics   []topic                   // by name
 	defaults map[int32]settings        // the settings of each broker that could be read
 	pinned   map[int32]map[string]bool // those that were set for this broker alone while it ran
-	quorum   *quorum                   // nil: ZooKeeper, another server, or not readable
+	quorum   *admin.Quorum             // nil: ZooKeeper, another server, or not readable
 	disks    []disk
-	headless bool          // the brokers reach no controller
-	moving   map[place]int // partitions under reassignment, and how many replicas each is getting; nil: not readable
+	headless bool           // the brokers reach no controller
+	moving   map[place]move // partitions under reassignment; nil: not readable
 }
 
 // silent is a broker that the others take for one that is up, and that does not answer.
@@ -39,6 +44,7 @@ type partition struct {
 	id            int32
 	leader        int32 // -1: none
 	replicas, isr []int32
+	target        int     // how many replicas it has once a reassignment is over
 	offline       []int32 // replicas whose broker or disk is away
 }
 
@@ -53,11 +59,19 @@ func (p place) String() string { return p.topic + "-" + strconv.Itoa(int(p.parti
 // settings are values by name.
 type settings map[string]string
 
-// quorum is the state of the KRaft controllers.
-type quorum struct {
-	leader int32
-	voters []int32
-	late   []int32 // voters that have not asked the leader for news for some time
+// move is the reassignment of a partition. Until it ends, Metadata lists old and new replicas.
+type move struct {
+	adding int // replicas that are being copied
+	target int // replicas at the end
+}
+
+// noteTargets keeps replicas in transit from making a topic look safer than it is.
+func (c *cluster) noteTargets() {
+	for _, t := range c.topics {
+		for i, p := range t.partitions {
+			t.partitions[i].target = cmp.Or(c.moving[place{t.name, p.id}].target, len(p.replicas))
+		}
+	}
 }
 
 // disk is one log directory of a broker.
@@ -88,7 +102,7 @@ func (t *topic) replicas() int {
 	if len(t.partitions) == 0 {
 		return 0
 	}
-	return len(slices.MinFunc(t.partitions, func(a, b partition) int { return len(a.replicas) - len(b.replicas) }).replicas)
+	return slices.MinFunc(t.partitions, func(a, b partition) int { return a.target - b.target }).target
 }
 
 // brokerValues is what the brokers have as the value of a setting, and who has it.
@@ -105,6 +119,9 @@ func (c *cluster) brokerValues(name string) map[string][]int32 {
 // minISR is how many in-sync replicas a write to a topic needs. Where brokers differ, the lowest
 // counts, because any of them may lead.
 func (c *cluster) minISR(t *topic) (n int, known bool) {
+	if c.redpanda {
+		return admin.Majority(t.replicas()), true
+	}
 	if !t.own[minISR] {
 		if n, known := c.defaultMinISR(); known && t.settings != nil {
 			return n, true

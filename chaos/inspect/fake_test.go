@@ -15,6 +15,8 @@ import (
 
 // fake is a cluster that answers as Kafka does. Tests change what they are about.
 type fake struct {
+	id       string
+	active   int32 // the controller that Metadata names
 	brokers  []Broker
 	silent   []silent // brokers that are taken for up
 	topics   []kmsg.MetadataResponseTopic
@@ -36,7 +38,7 @@ type fake struct {
 // healthy is a cluster of three brokers, which are controllers too, in which there is nothing to fix.
 func healthy() *fake {
 	f := &fake{
-		defaults: map[int32]settings{}, own: map[string]settings{}, voters: map[int32]int64{}, leader: 2,
+		defaults: map[int32]settings{}, own: map[string]settings{}, voters: map[int32]int64{}, leader: 2, active: 1,
 		refused: map[kmsg.Key]*kerr.Error{}, unknown: map[kmsg.Key]bool{}, asked: map[kmsg.Key]int{},
 	}
 	for id := int32(1); id <= 3; id++ {
@@ -130,6 +132,9 @@ func (f *fake) ask(_ context.Context, broker int32, req kmsg.Request) (kmsg.Resp
 	case *kmsg.ListPartitionReassignmentsRequest:
 		resp := req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
 		resp.ErrorCode, resp.Topics = code, f.moving
+		if f.unknown[kmsg.DescribeQuorum] && broker != f.active { // ZooKeeper
+			resp.ErrorCode, resp.Topics = kerr.NotController.Code, nil
+		}
 		return resp, nil
 	case *kmsg.DescribeLogDirsRequest:
 		resp := req.ResponseKind().(*kmsg.DescribeLogDirsResponse)
@@ -146,7 +151,7 @@ func (f *fake) ask(_ context.Context, broker int32, req kmsg.Request) (kmsg.Resp
 
 func (f *fake) metadata(req *kmsg.MetadataRequest, code int16) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.MetadataResponse)
-	resp.ControllerID = 1 // any broker, as with KRaft
+	resp.ControllerID, resp.ClusterID = f.active, &f.id
 	for _, b := range f.brokers {
 		resp.Brokers = append(resp.Brokers, kmsg.MetadataResponseBroker{NodeID: b.ID})
 	}
@@ -160,7 +165,7 @@ func (f *fake) metadata(req *kmsg.MetadataRequest, code int16) kmsg.Response {
 	for _, t := range req.Topics {
 		answer := kmsg.NewMetadataResponseTopic()
 		answer.Topic, answer.ErrorCode = t.Topic, kerr.UnknownTopicOrPartition.Code
-		if code != 0 {
+		if code != 0 && !strings.HasPrefix(*t.Topic, "soak-") { // the manual grants that prefix
 			answer.ErrorCode = code
 		}
 		resp.Topics = append(resp.Topics, answer)

@@ -82,7 +82,7 @@ func (k *kafka) ask(ctx context.Context, broker int32, req kmsg.Request) (kmsg.R
 // looker collects the answers. Its parts run at the same time.
 type looker struct {
 	asker
-	controller int32 // as Metadata names it
+	controller int32 // as Metadata names it; -1 with KRaft
 	mu         sync.Mutex
 	c          cluster
 	gaps       []Gap
@@ -100,6 +100,10 @@ func (l *looker) look(ctx context.Context) (*Report, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("inspecting the cluster: %w", err)
 	}
+	l.c.noteTargets()
+	if l.c.redpanda {
+		l.adaptToRedpanda()
+	}
 	return l.report(), nil
 }
 
@@ -111,12 +115,12 @@ func (l *looker) report() *Report {
 			c.release = r
 		}
 	}
-	r := &Report{Release: c.release.String(), Brokers: c.brokers, Away: append([]int32{}, c.away()...), Controller: l.controller, Topics: len(c.topics), Voters: []int32{}}
+	r := &Report{Redpanda: c.redpanda, Release: c.release.String(), Brokers: c.brokers, Away: append([]int32{}, c.away()...), Controller: l.controller, Topics: len(c.topics), Voters: []int32{}}
 	for _, t := range c.topics {
 		r.Partitions += len(t.partitions)
 	}
 	if c.quorum != nil {
-		r.Controller, r.Voters, r.late = c.quorum.leader, c.quorum.voters, c.quorum.late
+		r.Controller, r.Voters, r.late = c.quorum.Leader, c.quorum.Voters, c.quorum.Late
 		l.separateControllers()
 	}
 	r.Findings, r.Moves = c.judge(), c.moves()
@@ -129,7 +133,7 @@ func (l *looker) report() *Report {
 // which clients cannot read.
 func (l *looker) separateControllers() {
 	var apart []int32
-	for _, v := range l.c.quorum.voters {
+	for _, v := range l.c.quorum.Voters {
 		if !slices.ContainsFunc(l.c.brokers, func(b Broker) bool { return b.ID == v }) && !slices.Contains(l.c.away(), v) {
 			apart = append(apart, v)
 		}
@@ -158,6 +162,18 @@ func (l *looker) gapOf(what string, err error, needs string) {
 	default:
 		l.gap(what, err.Error(), "")
 	}
+}
+
+// known reports whether any broker knows a request.
+func (l *looker) known(key kmsg.Key) bool {
+	return slices.ContainsFunc(l.c.brokers, func(b Broker) bool { _, ok := l.Version(b.ID, key); return ok })
+}
+
+// requestFunc makes a function a kmsg.Requestor.
+type requestFunc func(context.Context, kmsg.Request) (kmsg.Response, error)
+
+func (f requestFunc) Request(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+	return f(ctx, req)
 }
 
 // anyBroker asks one broker after the other, until one answers.

@@ -31,7 +31,7 @@ func uncleanDefault(c *cluster) *Finding {
 	return &Finding{
 		Title:    "unclean elections are on by default" + c.scope(on, topics),
 		Why:      uncleanWhy,
-		Fix:      "Switch them off for all brokers.",
+		Fix:      "Switch them off for all brokers." + strimziBrokers,
 		Commands: c.setDefault(unclean, "false"),
 		Brokers:  on, Topics: topics,
 	}
@@ -47,7 +47,7 @@ func uncleanTopics(c *cluster) *Finding {
 	return &Finding{
 		Title:    "unclean elections are on for " + count(len(topics), "topic"),
 		Why:      uncleanWhy,
-		Fix:      "Switch them off.",
+		Fix:      "Switch them off." + strimziTopic,
 		Commands: alterTopic(topics[0], "--add-config "+unclean+"=false"),
 		Topics:   topics,
 	}
@@ -87,11 +87,12 @@ func minISRDefault(c *cluster) *Finding {
 	}
 	topics := c.where(func(t *topic) bool { return t.replicas() > 1 && c.inherits(t, minISR) })
 	on := c.brokerValues(minISR)["1"]
+	fix, commands := c.raiseMinISR(c.where(func(t *topic) bool { return !t.own[minISR] }), strimziBrokers, c.setDefault(minISR, "2"))
 	return &Finding{
 		Title:    minISR + " is 1 by default" + c.scope(on, topics),
 		Why:      minISRWhy,
-		Fix:      "Set it to 2." + c.spareFirst(c.where(func(t *topic) bool { return c.inherits(t, minISR) })),
-		Commands: c.setDefault(minISR, "2"),
+		Fix:      fix,
+		Commands: commands,
 		Brokers:  on, Topics: topics,
 	}
 }
@@ -104,11 +105,12 @@ func minISRTopics(c *cluster) *Finding {
 	if len(topics) == 0 {
 		return nil
 	}
+	fix, commands := c.raiseMinISR(topics, strimziTopic, alterTopic(topics[0], "--add-config "+minISR+"=2"))
 	return &Finding{
 		Title:    minISR + " is 1 for " + count(len(topics), "topic"),
 		Why:      minISRWhy,
-		Fix:      "Set it to 2." + c.spareFirst(topics),
-		Commands: alterTopic(topics[0], "--add-config "+minISR+"=2"),
+		Fix:      fix,
+		Commands: commands,
 		Topics:   topics,
 	}
 }
@@ -137,11 +139,12 @@ func oneRack(c *cluster) *Finding {
 	if len(places) == 0 {
 		return nil
 	}
+	fix, commands := c.reassign("Move one replica of each to another rack.")
 	return &Finding{
 		Title:      have(len(places), "partition", "has all replicas in one rack", "have all replicas in one rack"),
 		Why:        "If that rack fails, all copies fail together.",
-		Fix:        "Move one replica of each to another rack. " + moveFile,
-		Commands:   reassign,
+		Fix:        fix,
+		Commands:   commands,
 		Partitions: places,
 	}
 }
@@ -157,7 +160,7 @@ func offsetsDeleted(c *cluster) *Finding {
 	return &Finding{
 		Title:    have(len(topics), "internal topic", "deletes old records", "delete old records") + ": " + strings.Join(topics, ", "),
 		Why:      "Committed offsets and open transactions vanish with them. Consumers then skip records or read them again.",
-		Fix:      "Compact it instead.",
+		Fix:      "Compact it instead." + strimziTopic,
 		Commands: alterTopic(topics[0], "--add-config "+cleanup+"=compact"),
 		Topics:   topics,
 	}
@@ -182,6 +185,9 @@ func newTopics(c *cluster) *Finding {
 		return nil
 	}
 	f.Brokers = sorted(f.Brokers)
+	if c.redpanda {
+		f.Fix = "Set the default to 3 with rpk cluster config."
+	}
 	if len(c.brokers)+len(c.away()) < enoughReplicas { // nobody could create a topic then
 		f.Fix = "First run three brokers. " + f.Fix
 	}

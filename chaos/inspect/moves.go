@@ -19,22 +19,14 @@ type Move struct {
 	Replicas  []int32 `json:"replicas"`
 }
 
-const (
-	enoughReplicas = 3
-	moveFile       = "Soak writes the file for it."
-)
-
-var reassign = []string{
-	Self + " --reassignment " + File,
-	"kafka-reassign-partitions.sh " + Server + " --execute --reassignment-json-file " + File,
-}
+const enoughReplicas = 3
 
 // moreReplicas says how topics get three replicas.
 func (c *cluster) moreReplicas() (fix string, commands []string) {
 	up, away := len(c.brokers), c.away()
 	switch {
 	case up >= enoughReplicas:
-		return "Give each partition three replicas. " + moveFile, reassign
+		return c.reassign("Give each partition three replicas.")
 	case up+len(away) >= enoughReplicas:
 		return "Start " + brokers(away) + " first. Then Soak can write a file that gives each partition three replicas.", nil
 	}
@@ -58,7 +50,8 @@ func (c *cluster) moves() Reassignment {
 	}
 	for _, t := range c.topics {
 		for _, p := range t.partitions {
-			if _, moving := c.moving[place{t.name, p.id}]; moving {
+			// If reassignments could not be listed, any replica out of sync may belong to one.
+			if _, moving := c.moving[place{t.name, p.id}]; moving || c.moving == nil && len(p.isr) < len(p.replicas) {
 				continue
 			}
 			replicas := slices.Clone(p.replicas)

@@ -114,7 +114,7 @@ func writesRefused(c *cluster) *Finding {
 func underReplicated(c *cluster) *Finding {
 	last := 0
 	places, missing := c.partitionsWhere(func(t *topic, p *partition) bool {
-		wanted := len(p.replicas) - c.moving[place{t.name, p.id}]
+		wanted := len(p.replicas) - c.moving[place{t.name, p.id}].adding
 		if p.leader < 0 || c.tooFew(t, p) || len(p.isr) >= wanted {
 			return false
 		}
@@ -130,10 +130,14 @@ func underReplicated(c *cluster) *Finding {
 	if last > 0 {
 		title += fmt.Sprintf(", %s with one copy left", number(last))
 	}
+	fix := c.bringBack(missing)
+	if c.moving == nil && len(c.away()) == 0 {
+		fix += " A reassignment looks the same, and those could not be listed."
+	}
 	return &Finding{
 		Title:      title,
 		Why:        "If the brokers that are still in sync fail too, acknowledged records are lost or cannot be read.",
-		Fix:        c.bringBack(missing),
+		Fix:        fix,
 		Partitions: places, Brokers: missing,
 	}
 }
@@ -141,7 +145,6 @@ func underReplicated(c *cluster) *Finding {
 func diskFailed(c *cluster) *Finding {
 	f := &Finding{
 		Why: "Its replicas are gone until it works again. Their records have fewer copies meanwhile.",
-		Fix: "Replace the disk and restart the broker. It copies the records from the other replicas.",
 	}
 	for _, d := range c.disks {
 		if d.failed {
@@ -152,6 +155,7 @@ func diskFailed(c *cluster) *Finding {
 	if len(f.Details) == 0 {
 		return nil
 	}
+	f.Fix, f.Commands = c.replaceDisk()
 	f.Title, f.Brokers = have(len(f.Details), "disk", "has failed", "have failed"), sorted(f.Brokers)
 	return f
 }
@@ -168,16 +172,16 @@ func noController(c *cluster) *Finding {
 }
 
 func controllerAway(c *cluster) *Finding {
-	if c.quorum == nil || len(c.quorum.late) == 0 {
+	if c.quorum == nil || len(c.quorum.Late) == 0 {
 		return nil
 	}
-	all := len(c.quorum.voters)
+	all := len(c.quorum.Voters)
 	return &Finding{
-		Title:    have(len(c.quorum.late), "controller", "is away", "are away") + ": " + ids(c.quorum.late),
-		Why:      fmt.Sprintf("%d of %d take part. With fewer than %d, no partition gets a new leader.", all-len(c.quorum.late), all, all/2+1),
-		Fix:      fmt.Sprintf("Start %s, or check log and connection to controller %d.", ids(c.quorum.late), c.quorum.leader),
+		Title:    have(len(c.quorum.Late), "controller", "is away", "are away") + ": " + ids(c.quorum.Late),
+		Why:      fmt.Sprintf("%d of %d take part. With fewer than %d, no partition gets a new leader.", all-len(c.quorum.Late), all, all/2+1),
+		Fix:      fmt.Sprintf("Start %s, or check log and connection to controller %d.", ids(c.quorum.Late), c.quorum.Leader),
 		Commands: []string{"kafka-metadata-quorum.sh " + Server + " describe --replication"},
-		Brokers:  c.quorum.late,
+		Brokers:  c.quorum.Late,
 	}
 }
 

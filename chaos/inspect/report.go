@@ -20,6 +20,8 @@ type Report struct {
 	Findings   []Finding `json:"findings"` // the most dangerous first
 	Gaps       []Gap     `json:"gaps"`
 
+	Redpanda bool `json:"redpanda,omitempty"` // the server is Redpanda
+
 	// Moves gives each partition three replicas, in more than one rack if there are several.
 	Moves Reassignment `json:"-"`
 
@@ -76,9 +78,11 @@ type Gap struct {
 }
 
 // Unseen are the gaps that topics may be in: those that the user may not see, or whose settings
-// they may not read.
+// could not be read.
 func (r *Report) Unseen() []Gap {
-	return slices.DeleteFunc(slices.Clone(r.Gaps), func(g Gap) bool { return g.Needs != seeTopics && g.Needs != readTopics })
+	return slices.DeleteFunc(slices.Clone(r.Gaps), func(g Gap) bool {
+		return g.Needs != seeTopics && g.Needs != readTopics && g.What != hiddenTopics && g.What != topicSettings
+	})
 }
 
 // SpareControllers is how many KRaft controllers can go away before elections stop.
@@ -98,7 +102,9 @@ func (r *Report) Risks() []string {
 // Size says what cluster it is, and how large.
 func (r *Report) Size() string {
 	kafka := "Kafka"
-	if r.Release != "" {
+	if r.Redpanda {
+		kafka = "Redpanda"
+	} else if r.Release != "" {
 		kafka += " " + r.Release
 	}
 	size := fmt.Sprintf("%s, %s", kafka, count(len(r.Brokers), "broker"))

@@ -22,7 +22,7 @@ func noneToSpare(c *cluster) *Finding {
 	return &Finding{
 		Title:    have(len(topics), "topic", "needs", "need") + " all replicas for each write",
 		Why:      sparelessWhy,
-		Fix:      "Set " + minISR + " to 2.",
+		Fix:      "Set " + minISR + " to 2." + strimziTopic,
 		Commands: alterTopic(topics[0], "--add-config "+minISR+"=2"),
 		Topics:   topics,
 	}
@@ -38,21 +38,24 @@ func twoReplicas(c *cluster) *Finding {
 		Why:    sparelessWhy,
 		Topics: topics,
 	}
+	if c.redpanda {
+		f.Why = "If one broker is away, even for a restart, the other is no majority."
+	}
 	f.Fix, f.Commands = c.moreReplicas()
 	return f
 }
 
 func fewControllers(c *cluster) *Finding {
-	if c.quorum == nil || len(c.quorum.voters) > 2 {
+	if c.quorum == nil || len(c.quorum.Voters) > 2 {
 		return nil
 	}
 	f := &Finding{
 		Title:   "there is only 1 controller",
 		Why:     "While it is away, no partition gets a new leader. Its disk has the only copy of the cluster's metadata.",
 		Fix:     "Run three controllers.",
-		Brokers: c.quorum.voters,
+		Brokers: c.quorum.Voters,
 	}
-	if len(c.quorum.voters) == 2 {
+	if len(c.quorum.Voters) == 2 {
 		f.Title, f.Why = "there are only 2 controllers", "While one of them is away, no partition gets a new leader."
 	}
 	return f
@@ -64,7 +67,7 @@ const leastFree = 10
 func diskFull(c *cluster) *Finding {
 	f := &Finding{
 		Why: "A broker whose disk is full stops, with all its partitions.",
-		Fix: "Add space, shorten the retention of large topics, or move partitions to other brokers.",
+		Fix: "Add space, or move partitions to other brokers. A shorter retention helps too, but deletes records for good.",
 	}
 	for _, d := range c.disks {
 		if !d.failed && d.total > 0 && d.usable >= 0 && d.usable*100/d.total < leastFree {
@@ -90,7 +93,7 @@ func throttled(c *cluster) *Finding {
 	return &Finding{
 		Title:    have(len(topics), "topic", "has", "have") + " a throttle left from a reassignment",
 		Why:      "Replicas that fell behind may never catch up.",
-		Fix:      "Remove it.",
+		Fix:      "Remove it." + strimziTopic,
 		Commands: alterTopic(topics[0], "--delete-config "+throttledFrom+","+throttledTo),
 		Topics:   topics,
 	}
