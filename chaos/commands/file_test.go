@@ -135,7 +135,7 @@ func TestTheManualsFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if brokers, err := f.For([]int32{3}); err != nil || !strings.Contains(brokers[0].Kill, "-3 ") {
+		if brokers, err := f.For([]int32{3}); err != nil || !strings.Contains(brokers[0].Kill, "-3 ") || len(Warnings(brokers)) > 0 {
 			t.Errorf("%+v, %v", brokers, err)
 		}
 	}
