@@ -26,8 +26,8 @@ var (
 	cutting  = []string{chaos.Partition}
 )
 
-// stopWithin is how long such a container has to end in order: a broker hands over its partitions
-// first.
+// stopWithin is how long such a container has to end in order, unless it has a grace period of its
+// own: a broker hands over its partitions first.
 const stopWithin = 30 * time.Second
 
 // Loan says which containers may be broken.

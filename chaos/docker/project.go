@@ -14,6 +14,8 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/api/types/network"
 	"github.com/moby/moby/client"
+
+	"soak/chaos"
 )
 
 // This file looks at containers that somebody else runs. It changes nothing.
@@ -46,7 +48,8 @@ type Container struct {
 	listeners []string              // ports inside at which a broker may answer
 	stated    []string              // those of them that its own settings name: an image exposes its port in every role
 	fragile   string                // why it would not come back as it was, "" if it would
-	shared    string                // why its links cannot be cut, "" if they can
+	stop      stopRule
+	shared    string // why its links cannot be cut, "" if they can
 }
 
 // ErrNoProject is wrapped by errors that say that nothing runs under a name.
@@ -159,7 +162,7 @@ func (e *engine) lent(ctx context.Context, id string) (*Container, error) {
 func lentFrom(r *container.InspectResponse) *Container {
 	c := &Container{
 		ID: r.ID, Name: strings.TrimPrefix(r.Name, "/"), Image: r.Config.Image,
-		networks: map[string]netip.Addr{}, fragile: fragile(r), shared: shared(r),
+		networks: map[string]netip.Addr{}, fragile: fragile(r), shared: shared(r), stop: stopRuleOf(r.Config),
 	}
 	c.names = []string{c.Name, r.Config.Labels[composeService]}
 	if c.host = r.HostConfig.NetworkMode.IsHost(); !c.host { // else the name is the machine's
@@ -236,9 +239,12 @@ func (c *Container) Kinds(advertised, uncut string) (kinds []string, why string)
 		fragile = cmp.Or(fragile, "its broker advertises an address that it might lose")
 	}
 	var not []string
-	if fragile == "" {
+	switch {
+	case fragile == "" && c.stop.kills():
+		kinds, not = append(kinds, chaos.Kill), append(not, "never stopped, as its stop signal or grace period makes that a kill")
+	case fragile == "":
 		kinds = append(kinds, killing...)
-	} else {
+	default:
 		not = append(not, "never killed, as "+fragile)
 	}
 	kinds = append(kinds, freezing...)

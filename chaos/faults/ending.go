@@ -32,11 +32,11 @@ func (f *ending) Inject(ctx context.Context) ([]history.Evidence, error) {
 		if err != nil {
 			return nil, err
 		}
-		what := "n%d ended: %s"
+		what := "ended"
 		if chaos.KindOf(f.kind).Asked && !h.life.Killed() {
-			what = "n%d ended by itself after SIGTERM: %s"
+			what = "ended by itself after " + stopSignal(h.life)
 		}
-		return []history.Evidence{Seen("during", 0, what, h.ID(), how)}, nil
+		return []history.Evidence{Seen("during", 0, "n%d %s: %s", h.ID(), what, how)}, nil
 	})
 	return append(evidence, during...), err
 }
@@ -67,7 +67,7 @@ func end(ctx context.Context, n Node, l Life, kind string) (how string, err erro
 	signal, name := syscall.SIGKILL, "SIGKILL"
 	asked := chaos.KindOf(kind).Asked
 	if asked {
-		signal, name = syscall.SIGTERM, "SIGTERM"
+		signal, name = syscall.SIGTERM, stopSignal(l)
 	}
 	l.Expect()
 	if err := l.Signal(ctx, signal); err != nil {
@@ -88,6 +88,14 @@ func end(ctx context.Context, n Node, l Life, kind string) (how string, err erro
 		return "", fmt.Errorf("n%d was to end by %s and ended of something else: %s", n.ID(), name, l.Status())
 	}
 	return l.Status(), nil
+}
+
+// stopSignal names the signal of an orderly stop. A user's container may have its own.
+func stopSignal(l Life) string {
+	if own, has := l.(interface{ StopSignal() string }); has {
+		return own.StopSignal()
+	}
+	return "SIGTERM"
 }
 
 // Impatient is a life of a server that may take for ever to end in order: Kafka's nodes wait for the

@@ -46,6 +46,7 @@ type FaultInjected struct {
 	ID       int
 	Evidence []history.Evidence
 	Err      error
+	Forced   bool // of a stop: a target had to be killed (chaos.Stopper)
 }
 
 // FaultHealed answers Heal.

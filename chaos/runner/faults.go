@@ -95,13 +95,18 @@ func (f *faults) looks() map[int]runloop.Look {
 func (s *shell) inject(spec chaos.Spec) {
 	s.faults.byID[spec.ID] = &activeFault{kind: spec.Kind}
 	go func() {
-		ctx, cancel := context.WithTimeout(s.work, s.patience(faultTimeout))
+		within := s.patience(faultTimeout)
+		stopper, stops := s.cluster.(chaos.Stopper)
+		if stops {
+			within += stopper.GracePeriod(spec)
+		}
+		ctx, cancel := context.WithTimeout(s.work, within)
 		defer cancel()
 		ev, err := s.cluster.Inject(ctx, spec)
 		if err != nil {
 			err = fmt.Errorf("injecting %s on %v: %w", spec.Kind, spec.Nodes, err)
 		}
-		s.in.put(runloop.FaultInjected{ID: spec.ID, Evidence: ev, Err: err})
+		s.in.put(runloop.FaultInjected{ID: spec.ID, Evidence: ev, Err: err, Forced: stops && err == nil && stopper.Forced(spec)})
 	}()
 }
 

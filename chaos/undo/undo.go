@@ -38,6 +38,7 @@ type List struct {
 	Broken   []int32           `json:"broken"`            // ids of brokers that a fault has hit and that were not seen to be healed
 	Ending   bool              `json:"ending,omitempty"`  // the fault has them end: they may do so after it was healed
 	Stopping time.Time         `json:"stopping,omitzero"` // when they were told to end in order, until they are seen to have
+	Grace    time.Duration     `json:"grace,omitempty"`   // how long they may take for that, if they say so
 }
 
 // Broker is one that may be broken.
@@ -78,6 +79,13 @@ func (b *Book) Break(ids []int32, kind string) error {
 		}
 	}
 	return b.write()
+}
+
+// SetGrace has the next Break note the grace period of its brokers.
+func (b *Book) SetGrace(grace time.Duration) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.list.Grace = grace
 }
 
 // Struck notes that the fault has taken effect.
@@ -167,9 +175,18 @@ func (l List) Commands() []string {
 		all = slices.Insert(all, 0, shell.Command("cd", l.Dir))
 	}
 	if len(names) > 0 {
-		all = append(all, shell.Command(append([]string{"docker", "unpause"}, names...)...), shell.Command(append([]string{"docker", "start"}, names...)...))
+		all = append(all, l.docker("unpause", names), l.docker("start", names))
 	}
 	return all
+}
+
+// docker names the run's engine: in another shell, the same names may be other containers.
+func (l List) docker(verb string, names []string) string {
+	words := []string{"docker"}
+	if host := l.Engine["DOCKER_HOST"]; host != "" {
+		words = append(words, "--host", host)
+	}
+	return shell.Command(slices.Concat(words, []string{verb}, names)...)
 }
 
 // Alive reports whether the run is under way, and heals its faults itself.
@@ -187,7 +204,7 @@ func (l List) late() time.Duration {
 	if !l.Ending {
 		return pausingWithin
 	}
-	return endingWithin + max(0, time.Until(l.Stopping.Add(stoppingWithin)))
+	return endingWithin + max(0, time.Until(l.Stopping.Add(max(stoppingWithin, l.Grace))))
 }
 
 // Heal has the brokers run again that are broken, and says which.

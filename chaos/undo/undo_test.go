@@ -87,3 +87,26 @@ func TestAStopIsWaitedForUntilItHasStruck(t *testing.T) {
 		t.Errorf("after that, for %v", late)
 	}
 }
+
+// A guard that left sooner would leave the broker down once it has stopped.
+func TestTheGuardOutwaitsAGracePeriod(t *testing.T) {
+	b := &Book{file: filepath.Join(t.TempDir(), File)}
+	b.SetGrace(chaos.LongestStop)
+	if err := b.Break([]int32{0}, chaos.Stop); err != nil {
+		t.Fatal(err)
+	}
+	read, err := Read(filepath.Dir(b.file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if late := read.List().late(); late < chaos.LongestStop/2 {
+		t.Errorf("it waits for %s", late)
+	}
+}
+
+func TestCommandsToPasteNameTheEngine(t *testing.T) {
+	l := List{Engine: map[string]string{"DOCKER_HOST": "unix:///test.sock"}, Brokers: []Broker{{Container: "1f", Name: "kafka"}}}
+	if got := l.Commands(); !slices.Contains(got, "docker --host unix:///test.sock start kafka") {
+		t.Errorf("%q", got)
+	}
+}
