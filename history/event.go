@@ -264,6 +264,8 @@ type TopicsSeen struct {
 	First      string `json:"first,omitempty"`      // one of them
 	Endangered string `json:"endangered,omitempty"` // a partition of somebody else that takes no writes, though nobody was told that it might
 	Unknown    bool   `json:"unknown,omitempty"`    // no broker has answered
+	Blind      string `json:"blind,omitempty"`      // why some topics or their settings cannot be seen
+	Quorum     string `json:"quorum,omitempty"`     // why the controllers allow no fault now
 }
 
 // Stall is the runner's or a node's observation that its 10 ms ticker was late by more than 200 ms, or the runner's that the disk was.

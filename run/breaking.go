@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,8 +22,9 @@ import (
 
 // Breaking says how to break a cluster that runs already.
 type Breaking struct {
-	By     string // in words: "containers of shop"
-	Before *attached.State
+	By       string          // in words: "containers of shop"
+	Before   *attached.State // what the user was shown; nil: as Attach finds it
+	Warnings []string        // about the means of breaking; they become notes of the run
 	attached.Breaks
 	SessionKnown bool      // and not assumed: the cluster can be judged by it
 	Undo         undo.List // without the run
@@ -32,6 +34,22 @@ type Breaking struct {
 
 // WayBack are the commands that undo whatever the run may do to a cluster of somebody else.
 func (r *Run) WayBack() []string { return r.wayBack }
+
+// assessWithin bounds the guards' requests. They take seconds, even with thousands of topics.
+const assessWithin = time.Minute
+
+// assess narrows b to what the guards allow now: a user may have agreed long ago.
+func (r *Run) assess(ctx context.Context, b *Breaking, to *connect.Cluster) error {
+	ctx, cancel := context.WithTimeout(ctx, assessWithin)
+	defer cancel()
+	a, err := attached.Assess(ctx, to, b.Breaks)
+	if err != nil {
+		return err
+	}
+	b.Breaks, b.Before = a.Breaks, cmp.Or(b.Before, a.State)
+	r.Desc.Notes = slices.Concat(r.Desc.Notes, b.Warnings, a.Warnings)
+	return nil
+}
 
 // permit gives the run leave to break the cluster. Before that, the way back is written down, and a
 // guard waits.
@@ -56,7 +74,7 @@ func (r *Run) permit(ctx context.Context, b *Breaking, to *connect.Cluster, logf
 		ask.client.Close()
 		return nil, err
 	}
-	return &attached.Permit{Hand: h, Before: b.Before, AtOnce: b.AtOnce}, nil
+	return &attached.Permit{Hand: h, Before: b.Before, AtOnce: b.AtOnce, Breaks: &b.Breaks}, nil
 }
 
 // ask asks single brokers whether they answer.
@@ -99,6 +117,7 @@ func (g *guarded) Inject(ctx context.Context, f chaos.Spec) ([]history.Evidence,
 	g.mu.Lock()
 	g.faults[f.ID] = slices.Clone(f.Nodes)
 	g.mu.Unlock()
+	g.book.SetGrace(g.GracePeriod(f))
 	if err := g.book.Break(f.Nodes, f.Kind); err != nil {
 		g.mu.Lock()
 		delete(g.faults, f.ID)
@@ -110,6 +129,20 @@ func (g *guarded) Inject(ctx context.Context, f chaos.Spec) ([]history.Evidence,
 		_ = g.book.Struck() // without it, the guard only waits longer
 	}
 	return evidence, err
+}
+
+// GracePeriod implements chaos.Stopper.
+func (g *guarded) GracePeriod(f chaos.Spec) time.Duration {
+	if s, is := g.Hand.(chaos.Stopper); is {
+		return s.GracePeriod(f)
+	}
+	return 0
+}
+
+// Forced implements chaos.Stopper.
+func (g *guarded) Forced(f chaos.Spec) bool {
+	s, is := g.Hand.(chaos.Stopper)
+	return is && s.Forced(f)
 }
 
 func (g *guarded) Heal(ctx context.Context, id int) ([]history.Evidence, error) {

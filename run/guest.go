@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"soak/chaos"
@@ -25,6 +26,8 @@ type Guest struct {
 	Command  []string
 	Packed   bool
 	Breaking *Breaking // nil: nothing is broken
+
+	KeepTopic bool // leave the run's topic in the cluster, which may be unable to delete it
 }
 
 // The load of a guest is small: enough to see each second of an outage, too little to be felt.
@@ -34,8 +37,12 @@ const (
 	guestReaders   = 2
 )
 
-// Attach prepares a run on a cluster that runs already, and changes nothing in it.
+// Attach prepares a run on a cluster that runs already, and changes nothing in it. If the guards
+// refuse g.Breaking, the error is an *attached.Refusal.
 func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
+	if g.KeepTopic && g.Metadata {
+		return nil, attached.Topic{}, errors.New("KeepTopic and Metadata exclude each other: that load deletes topics")
+	}
 	v := version.Get()
 	r := &Run{Desc: &history.Run{
 		Format: history.PlainFormat, Version: v.Version, Commit: v.Commit, Command: g.Command, Machine: Machine(), Seed: g.Seed,
@@ -57,12 +64,18 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	if err != nil {
 		return nil, topic, err
 	}
+	if topic.Keep = g.KeepTopic; topic.Keep {
+		r.Desc.Notes = append(r.Desc.Notes, "the topic "+topic.Name+" stays in the cluster; its records expire after a day")
+	}
 	others := ""
 	if g.Metadata {
 		others = attached.Others(r.Desc.ID)
 	}
 	var breaks *attached.Breaks
 	if g.Breaking != nil {
+		if err := r.assess(ctx, g.Breaking, g.To); err != nil {
+			return nil, topic, err
+		}
 		g.Breaking.Seed = g.Seed
 		if g.Breaking.SessionKnown {
 			r.Desc.SessionTimeout = int64(g.Breaking.Session)

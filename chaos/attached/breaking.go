@@ -20,6 +20,11 @@ type Breaks struct {
 	AtOnce  int                // brokers of one fault
 	Session time.Duration      // after which the cluster does without a silent broker
 	Seed    uint64
+
+	Majority  bool    // the user accepts that the controllers lose their majority
+	Unguarded []Guard // guards that the user accepts to be blind; they still act on what they see
+
+	unseenCatchUp bool // the server does not show lagging replicas; set by Assess
 }
 
 // MostAtOnce is how many brokers can have the same fault.
@@ -35,12 +40,14 @@ func (b *Breaks) MostAtOnce() int {
 
 // Times of a run's own faults, in ns.
 const (
-	loadAfter   = 3 * second  // the load goes on for so long after the last fault, or nobody would see it recover
-	quietBefore = 5 * second  // all replicas are in sync for so long before a fault begins
-	answerLimit = 90 * second // for the driver's answer: its own bound is a minute
-	healRetry   = 2 * second
-	healTries   = 5 // after that the run ends, and goes on trying
-	healLimit   = 600 * second
+	loadAfter    = 3 * second  // the load goes on for so long after the last fault, or nobody would see it recover
+	quietBefore  = 5 * second  // all replicas are in sync for so long before a fault begins
+	answerLimit  = 90 * second // for the driver's answer: its own bound is a minute
+	blindCatchUp = 30 * second // added to quietBefore after a fault, where lagging replicas do not show
+	blindLimit   = 10 * second // a fault is healed once the topics could not be watched for so long
+	healRetry    = 2 * second
+	healTries    = 5 // after that the run ends, and goes on trying
+	healLimit    = 600 * second
 )
 
 // How long a fault lasts, in tenths of a session: the cluster has to do without the broker, and
@@ -71,24 +78,27 @@ const (
 
 // breaking injects faults, one at a time, while the cluster is well.
 type breaking struct {
-	c        Breaks
-	rand     *gen.Rand
-	plan     []string // the kinds, each in its turn
-	order    []int32  // the brokers, each in its turn
-	turn     int
-	judged   int  // faults that progress judges
-	patient  bool // the present one lasts longer
-	stage    stage
-	fault    history.Fault
-	until    int64 // of the stage
-	tries    int
-	answered bool                // the driver has said what came of the injection
-	ended    int64               // when the last fault was over
-	ill      int64               // when the cluster was last not well
-	topics   *history.TopicsSeen // of everybody
-	spared   []int32             // brokers that hold a topic which suffers without them
-	over     string              // why nothing more is broken
-	proven   int
+	c          Breaks
+	rand       *gen.Rand
+	plan       []string // the kinds, each in its turn
+	order      []int32  // the brokers, each in its turn
+	turn       int
+	judged     int  // faults that progress judges
+	patient    bool // the present one lasts longer
+	stage      stage
+	fault      history.Fault
+	until      int64 // of the stage
+	tries      int
+	answered   bool                // the driver has said what came of the injection
+	ended      int64               // when the last fault was over
+	ill        int64               // when the cluster was last not well
+	topics     *history.TopicsSeen // of everybody
+	spared     []int32             // brokers that hold a topic which suffers without them
+	over       string              // why nothing more is broken
+	proven     int
+	sighted    int64  // when the topics could last be watched
+	waitsFor   string // why no fault may begin now
+	waitsSince int64
 }
 
 func newBreaking(c Breaks, now int64) *breaking {
@@ -161,12 +171,13 @@ func (l *Loop) unwell() string {
 // advanceBreaking begins and ends faults. Without more it ends the present one, and begins none.
 func (l *Loop) advanceBreaking(more bool) {
 	b := l.breaking
+	if l.blind() == "" {
+		b.sighted = l.now
+	}
 	switch b.stage {
 	case resting:
-		if l.unwell() != "" {
-			b.ill = l.now
-		}
-		if more && b.over == "" && l.now >= b.ill+quietBefore {
+		l.await(l.objection())
+		if more && b.over == "" && l.now >= b.earliest() {
 			l.inject()
 		}
 	case injecting, broken:
@@ -175,6 +186,9 @@ func (l *Loop) advanceBreaking(more bool) {
 		switch {
 		case b.topics != nil && b.topics.Endangered != "" && !stopping:
 			l.spare(b.topics.Endangered)
+			l.heal()
+		case l.now >= b.sighted+blindLimit && !stopping:
+			l.notes = append(l.notes, fmt.Sprintf("fault %d was healed early: %s", b.fault.ID, l.blind()))
 			l.heal()
 		case l.now >= b.until && b.stage == injecting:
 			b.say("no answer to the injection")
@@ -190,7 +204,7 @@ func (l *Loop) advanceBreaking(more bool) {
 		switch why := l.unwell(); {
 		case why == "" && b.answered:
 			b.fault.Healed = l.now
-			b.fault.Evidence = append(b.fault.Evidence, history.Evidence{Time: l.now, Phase: "after", What: "all replicas of the cluster are in sync"})
+			b.fault.Evidence = append(b.fault.Evidence, history.Evidence{Time: l.now, Phase: "after", What: b.recovered()})
 			l.settled()
 		case l.now >= b.until:
 			b.say(fmt.Sprintf("the cluster was not whole %s after it: %s", time.Duration(recoverLimit), why))
@@ -215,6 +229,9 @@ func (l *Loop) inject() {
 	}
 	b.fault = history.Fault{ID: l.view.told, Kind: kind, Nodes: nodes, Trigger: "all replicas in sync", Asked: l.now}
 	b.stage, b.until, b.tries, b.answered = injecting, l.now+answerLimit, 0, false
+	if chaos.KindOf(kind).Asked { // healing would kill a broker within its grace period
+		b.until += int64(chaos.LongestStop)
+	}
 	l.view.ours = nodes
 	l.emit(runloop.Inject{Spec: chaos.Spec{ID: b.fault.ID, Kind: kind, Nodes: slices.Clone(nodes)}})
 }
@@ -225,6 +242,11 @@ func (l *Loop) injected(in runloop.FaultInjected) {
 		return
 	}
 	b.fault.Evidence, b.answered = append(b.fault.Evidence, in.Evidence...), true
+	if in.Forced {
+		b.fault.Kind = chaos.Kill
+		l.notes = append(l.notes, fmt.Sprintf("fault %d was to be a stop, and counts as a kill: a broker still ran after its grace period. "+
+			"Raise stop_grace_period, or check that the stop signal reaches the broker: a shell as process 1 needs exec", in.ID))
+	}
 	if b.stage != injecting { // it was healed meanwhile
 		if in.Err == nil && b.fault.Effective == 0 {
 			b.fault.Effective, b.proven = b.fault.HealAsked, b.proven+1
@@ -299,8 +321,12 @@ func (l *Loop) settled() {
 
 // unbroken says why a run that was to break something has not.
 func (l *Loop) unbroken() {
-	if b := l.breaking; b != nil && b.fault.ID == 0 && b.over == "" {
-		l.endBreaking(cmp.Or(l.unwell(), "the run was over too soon"))
+	switch b := l.breaking; {
+	case b == nil || b.over != "":
+	case b.fault.ID == 0:
+		l.endBreaking(cmp.Or(l.objection(), "the run was over too soon"))
+	default:
+		l.await("")
 	}
 }
 

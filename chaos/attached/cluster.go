@@ -1,6 +1,7 @@
 package attached
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
 	"soak/chaos/outside"
@@ -38,6 +40,7 @@ type Topic struct {
 	Partitions int32
 	Replicas   int16             // -1: the cluster's default
 	Configs    map[string]string // of the topic; what is missing is the cluster's default
+	Keep       bool              // leave it in the cluster at the end
 }
 
 // Hand breaks brokers, and mends them. The methods are those of chaos.Cluster.
@@ -52,16 +55,18 @@ type Hand interface {
 // Permit is the leave to break the cluster.
 type Permit struct {
 	Hand
-	Before *State // of all topics, when it was given
-	AtOnce int    // brokers that may be away: the topics that suffer then are known
+	Before *State  // of all topics, when it was given
+	AtOnce int     // brokers that may be away: the topics that suffer then are known
+	Breaks *Breaks // as Assess allowed them; the guards check them again before each fault
 }
 
 // Cluster is the driver. It creates the topic at Start, watches every broker, and removes the topic at Close.
 type Cluster struct {
-	to     *connect.Cluster
-	topic  Topic
-	sink   chaos.Sink
-	permit *Permit // nil: nothing is broken
+	to      *connect.Cluster
+	topic   Topic
+	sink    chaos.Sink
+	permit  *Permit       // nil: nothing is broken
+	stopper chaos.Stopper // nil: the brokers have no grace periods
 
 	differs atomic.Pointer[[]string] // from the state before the run; nil: nobody could look. Set by Close
 
@@ -89,7 +94,11 @@ func New(to *connect.Cluster, topic Topic, permit *Permit, sink chaos.Sink) (*Cl
 	if err != nil {
 		return nil, fmt.Errorf("making an admin client: %w", err)
 	}
-	return &Cluster{to: to, topic: topic, permit: permit, sink: sink, admin: admin}, nil
+	c := &Cluster{to: to, topic: topic, permit: permit, sink: sink, admin: admin}
+	if permit != nil {
+		c.stopper, _ = permit.Hand.(chaos.Stopper)
+	}
+	return c, nil
 }
 
 // Driver implements chaos.Cluster.
@@ -112,8 +121,8 @@ func (c *Cluster) Start(ctx context.Context) error {
 	if slices.Contains(topics[c.topic.Run].names, c.topic.Name) {
 		return fmt.Errorf("%w: %s: %w", ErrRefused, c.topic.Name, kerr.TopicAlreadyExists)
 	}
-	if err := remove(ctx, c.admin, []string{c.topic.Name}); errors.Is(err, kerr.TopicDeletionDisabled) { // there is none yet
-		return fmt.Errorf("%w: %s could not be removed later: %w", ErrRefused, c.topic.Name, err)
+	if err := c.removable(ctx, deletionEnabled); err != nil {
+		return err
 	}
 	if err := owner.NoteTopic(c.topic.Run); err != nil {
 		return err
@@ -129,18 +138,44 @@ func (c *Cluster) Start(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("creating %s: %w", c.topic.Name, err)
 	}
-	if !mayRemove(whole, c.admin, c.topic.Name) {
-		return fmt.Errorf("%w: you may create %s, and not delete it: %w", ErrRefused, c.topic.Name, kerr.TopicAuthorizationFailed)
+	if err := c.removable(whole, mayRemove); err != nil {
+		return err
 	}
 	watch, stop := context.WithCancel(context.Background())
 	c.stop = stop
 	outside.Watch(watch, &c.polls, c.to.Client, c.to.Brokers(), c.topic.Name, c.sink)
-	if c.permit != nil {
-		c.polls.Go(func() {
-			w := topicsWatch{client: c.admin, brokers: c.to.Brokers(), expected: names(c.permit.Before.Sufferers(c.permit.AtOnce)), broken: &c.broken, sink: c.sink}
-			w.run(watch)
-		})
+	if c.permit == nil {
+		return nil
 	}
+	return c.guard(watch)
+}
+
+// removable refuses a topic that fails a check of its removal, unless it is to be kept.
+func (c *Cluster) removable(ctx context.Context, check func(context.Context, *kgo.Client, string) error) error {
+	if c.topic.Keep {
+		return nil
+	}
+	if err := check(ctx, c.admin, c.topic.Name); err != nil {
+		return fmt.Errorf("%w: %s: %w: %w", ErrRefused, c.topic.Name, ErrUndeletable, err)
+	}
+	return nil
+}
+
+// guard starts the watches by which the loop begins and ends faults.
+func (c *Cluster) guard(ctx context.Context) error {
+	w := &topicsWatch{
+		client: c.admin, brokers: c.to.Brokers(), broken: &c.broken, sink: c.sink, breaks: cmp.Or(c.permit.Breaks, &Breaks{}),
+		sight: newTopicsSight(c.to), harm: harmWatch{expected: names(c.permit.Before.Sufferers(c.permit.AtOnce))},
+	}
+	if knows(c.to, kmsg.DescribeQuorum) {
+		client, err := c.to.Client()
+		if err != nil {
+			return fmt.Errorf("making a client to watch the controllers: %w", err)
+		}
+		w.quorum = &quorumWatch{to: c.to, breaks: w.breaks, broken: &c.broken}
+		c.polls.Go(func() { w.quorum.run(ctx, client) })
+	}
+	c.polls.Go(func() { w.run(ctx) })
 	return nil
 }
 
@@ -189,6 +224,17 @@ func (c *Cluster) Inject(ctx context.Context, f chaos.Spec) ([]history.Evidence,
 	c.broken.Store(&f.Nodes)
 	return c.permit.Inject(ctx, f)
 }
+
+// GracePeriod implements chaos.Stopper.
+func (c *Cluster) GracePeriod(f chaos.Spec) time.Duration {
+	if c.stopper == nil {
+		return 0
+	}
+	return c.stopper.GracePeriod(f)
+}
+
+// Forced implements chaos.Stopper.
+func (c *Cluster) Forced(f chaos.Spec) bool { return c.stopper != nil && c.stopper.Forced(f) }
 
 // Probe implements chaos.Cluster.
 func (c *Cluster) Probe(ctx context.Context, id int) ([]history.Evidence, error) {
@@ -252,7 +298,7 @@ func (c *Cluster) Close(ctx context.Context) error {
 			}
 		}
 	}
-	if c.created {
+	if c.created && !c.topic.Keep { // of a kept topic the note stays, for soak clean
 		err := error(nil)
 		if removed != nil {
 			err = <-removed
@@ -273,6 +319,9 @@ func (c *Cluster) Close(ctx context.Context) error {
 
 // remove removes the run's topic, and what is left of those that its load created.
 func (c *Cluster) remove(ctx context.Context) error {
+	if c.topic.Keep {
+		return nil
+	}
 	topics, err := listTopics(ctx, c.admin)
 	if err != nil {
 		return fmt.Errorf("listing the topics: %w", err)

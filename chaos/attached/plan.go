@@ -1,6 +1,7 @@
 package attached
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/chaos/internal/admin"
 	"soak/workloads/connect"
 )
 
@@ -64,13 +66,17 @@ func (t *Topic) like(ctx context.Context, to *connect.Cluster, name string) erro
 	if err := found[name].Err; err != nil {
 		return err
 	}
-	t.Replicas = int16(found[name].Partitions.NumReplicas())
+	replicas, err := targetReplicas(ctx, kadm.NewClient(client), found[name])
+	if err != nil {
+		return err
+	}
+	t.Replicas = int16(replicas)
 	settings, err := kadm.NewClient(client).DescribeTopicConfigs(ctx, name)
 	if err != nil {
 		return err
 	}
 	own, err := settings.On(name, nil)
-	if err != nil {
+	if err = cmp.Or(err, own.Err); err != nil {
 		return fmt.Errorf("its settings: %w", err)
 	}
 	for _, c := range own.Configs {
@@ -81,8 +87,12 @@ func (t *Topic) like(ctx context.Context, to *connect.Cluster, name string) erro
 	return nil
 }
 
-// Software says what the cluster is: "Kafka 4.1". Other servers look like the Kafka that they imitate.
+// Software says what the cluster is: "Kafka 4.1" or "Redpanda". Other servers look like the Kafka
+// that they imitate.
 func Software(to *connect.Cluster) string {
+	if admin.IsRedpanda(to.ID()) {
+		return "Redpanda"
+	}
 	if r := to.Release(to.Brokers()[0].ID); r != "" {
 		return "Kafka " + r
 	}

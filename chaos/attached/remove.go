@@ -44,18 +44,36 @@ func remove(ctx context.Context, admin *kgo.Client, topics []string) error {
 	return left
 }
 
+// ErrUndeletable says that the run's topic could not be removed at the end, or that this is
+// unknown. Topic.Keep accepts that.
+var ErrUndeletable = errors.New("the topic may be impossible to remove")
+
+// deletionEnabled deletes a topic that does not exist yet, to see whether the cluster deletes any.
+func deletionEnabled(ctx context.Context, admin *kgo.Client, topic string) error {
+	err := remove(ctx, admin, []string{topic})
+	if _, answered := errors.AsType[*kerr.Error](err); answered && !errors.Is(err, kerr.TopicDeletionDisabled) {
+		return nil // creating the topic gives the better message
+	}
+	return err
+}
+
 // mayRemove asks whether the user has the permission to delete a topic that was just created. Who lacks it should know
 // before the load begins, and not after hours. Servers that do not say are taken to allow it.
-func mayRemove(ctx context.Context, admin *kgo.Client, topic string) bool {
+func mayRemove(ctx context.Context, admin *kgo.Client, topic string) error {
 	for {
 		found, err := kadm.NewClient(admin).ListTopics(kadm.WithAuthorizedOps(ctx), topic)
-		if err != nil || !errors.Is(found[topic].Err, kerr.UnknownTopicOrPartition) {
-			allowed := found[topic].AuthorizedOperations
-			return len(allowed) == 0 || slices.Contains(allowed, kmsg.ACLOperationDelete)
+		if errors.Is(err, kerr.TopicAuthorizationFailed) {
+			return err
+		}
+		if err == nil && !errors.Is(found[topic].Err, kerr.UnknownTopicOrPartition) {
+			if allowed := found[topic].AuthorizedOperations; len(allowed) > 0 && !slices.Contains(allowed, kmsg.ACLOperationDelete) {
+				return kerr.TopicAuthorizationFailed
+			}
+			return nil
 		}
 		select { // a broker may know of the topic later than the controller
 		case <-ctx.Done():
-			return true
+			return ctx.Err()
 		case <-time.After(removePause):
 		}
 	}

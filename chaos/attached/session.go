@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/workloads/connect"
 )
@@ -27,16 +28,7 @@ func Session(ctx context.Context, to *connect.Cluster) (session time.Duration, k
 		return usualSession, false
 	}
 	defer client.Close()
-	found, err := kadm.NewClient(client).DescribeBrokerConfigs(ctx, to.Brokers()[0].ID)
-	if err != nil {
-		return usualSession, false
-	}
-	values := map[string]string{}
-	for _, of := range found {
-		for _, c := range of.Configs {
-			values[c.Key] = c.MaybeValue()
-		}
-	}
+	values := brokerSettings(ctx, to, client)
 	name, roles := "zookeeper.session.timeout.ms", values["process.roles"]
 	if roles != "" {
 		name = "broker.session.timeout.ms"
@@ -47,4 +39,19 @@ func Session(ctx context.Context, to *connect.Cluster) (session time.Duration, k
 	}
 	known = roles == "" || strings.Contains(roles, "controller")
 	return min(max(time.Duration(ms)*time.Millisecond, shortestSession), longestSession), known
+}
+
+// brokerSettings are those of the first broker; none if they cannot be read.
+func brokerSettings(ctx context.Context, to *connect.Cluster, client *kgo.Client) map[string]string {
+	found, err := kadm.NewClient(client).DescribeBrokerConfigs(ctx, to.Brokers()[0].ID)
+	if err != nil {
+		return nil
+	}
+	values := map[string]string{}
+	for _, of := range found {
+		for _, c := range of.Configs {
+			values[c.Key] = c.MaybeValue()
+		}
+	}
+	return values
 }

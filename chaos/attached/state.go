@@ -7,14 +7,18 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/chaos/internal/admin"
 	"soak/workloads/connect"
 )
 
 // State is what the brokers say of all topics at one time.
 type State struct {
 	Topics []TopicState // by name
+
+	live []int32 // brokers that are up
 }
 
 // TopicState is one topic, whoever it belongs to.
@@ -22,6 +26,8 @@ type TopicState struct {
 	Name       string
 	MinISR     int // in-sync replicas that a write with acks=all needs; 0: not readable
 	Partitions []PartitionState
+
+	raft bool // as on Redpanda, a partition needs a majority of its replicas, whatever MinISR is
 }
 
 // PartitionState is one of its partitions.
@@ -46,7 +52,7 @@ func Look(ctx context.Context, to *connect.Cluster) (*State, error) {
 	for i := range s.Topics {
 		names = append(names, s.Topics[i].Name)
 	}
-	least, err := minISRs(ctx, client, names)
+	least, _, err := minISRs(ctx, client, names)
 	if err != nil {
 		return nil, fmt.Errorf("reading the topics' settings: %w", err)
 	}
@@ -58,18 +64,22 @@ func Look(ctx context.Context, to *connect.Cluster) (*State, error) {
 
 // listState asks a broker, or any, for all topics, without their settings.
 func listState(ctx context.Context, of asker) (*State, error) {
-	resp, err := of.Request(ctx, kmsg.NewPtrMetadataRequest())
+	resp, err := kmsg.NewPtrMetadataRequest().RequestWith(ctx, of)
 	if err != nil {
 		return nil, err
 	}
 	s := &State{}
-	for _, t := range resp.(*kmsg.MetadataResponse).Topics {
+	for _, b := range resp.Brokers {
+		s.live = append(s.live, b.NodeID)
+	}
+	for _, t := range resp.Topics {
 		if t.Topic == nil || t.ErrorCode != 0 { // one that is being created or deleted
 			continue
 		}
-		now := TopicState{Name: *t.Topic}
+		now := TopicState{Name: *t.Topic, raft: admin.FromRedpanda(resp)}
 		for _, p := range t.Partitions {
-			now.Partitions = append(now.Partitions, PartitionState{ID: p.Partition, Leader: p.Leader, Replicas: p.Replicas, ISR: p.ISR})
+			leader, isr := admin.Leadership(resp, &p)
+			now.Partitions = append(now.Partitions, PartitionState{ID: p.Partition, Leader: leader, Replicas: p.Replicas, ISR: isr})
 		}
 		slices.SortFunc(now.Partitions, func(a, b PartitionState) int { return cmp.Compare(a.ID, b.ID) })
 		s.Topics = append(s.Topics, now)
@@ -83,12 +93,13 @@ type asker interface {
 	Request(context.Context, kmsg.Request) (kmsg.Response, error)
 }
 
-// minISRs reads min.insync.replicas of topics. One that may not be read is missing.
-func minISRs(ctx context.Context, of asker, names []string) (map[string]int, error) {
+// minISRs reads min.insync.replicas of topics. It is 0 where the server has no such setting. A
+// topic that cannot be read is missing, and unread says why.
+func minISRs(ctx context.Context, of asker, names []string) (least map[string]int, unread, err error) {
 	const setting = "min.insync.replicas"
-	least := map[string]int{}
+	least = map[string]int{}
 	if len(names) == 0 {
-		return least, nil
+		return least, nil, nil
 	}
 	req := kmsg.NewPtrDescribeConfigsRequest()
 	for _, name := range names {
@@ -98,11 +109,18 @@ func minISRs(ctx context.Context, of asker, names []string) (map[string]int, err
 	}
 	resp, err := of.Request(ctx, req)
 	if err != nil {
-		return least, err
+		return least, nil, err
 	}
 	for _, topic := range resp.(*kmsg.DescribeConfigsResponse).Resources {
+		if topic.ErrorCode != 0 {
+			if topic.ErrorCode != kerr.UnknownTopicOrPartition.Code { // deleted since it was listed
+				unread = kerr.ErrorForCode(topic.ErrorCode)
+			}
+			continue
+		}
+		least[topic.ResourceName] = 0
 		for _, c := range topic.Configs {
-			if c.Name != setting || c.Value == nil || topic.ErrorCode != 0 {
+			if c.Name != setting || c.Value == nil {
 				continue
 			}
 			if n, err := strconv.Atoi(*c.Value); err == nil {
@@ -110,14 +128,19 @@ func minISRs(ctx context.Context, of asker, names []string) (map[string]int, err
 			}
 		}
 	}
-	return least, nil
+	return least, unread, nil
 }
 
 // Own reports whether a run of Soak made the topic.
 func (t *TopicState) Own() bool { return runTopic.MatchString(t.Name) }
 
 // needs is how many replicas of a partition must be in sync for a write with acks=all.
-func (t *TopicState) needs(p *PartitionState) int { return max(1, min(t.MinISR, len(p.Replicas))) }
+func (t *TopicState) needs(p *PartitionState) int {
+	if t.raft {
+		return admin.Majority(len(p.Replicas))
+	}
+	return max(1, min(t.MinISR, len(p.Replicas)))
+}
 
 // Replicas is how many the partition with the fewest has.
 func (t *TopicState) Replicas() int {
@@ -137,7 +160,7 @@ func (t *TopicState) Suffers(away int) string {
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
 		switch left := len(p.ISR) - away; {
-		case left <= 0:
+		case left <= 0, t.raft && left < t.needs(p):
 			return "can neither be written nor read"
 		case left < t.needs(p):
 			says = "takes no writes with acks=all"
@@ -160,23 +183,6 @@ func (s *State) Lagging() (n int, first string) {
 		}
 	}
 	return n, first
-}
-
-// endangered names a partition that takes no writes, of a topic that is neither Soak's nor expected
-// to suffer; "" if there is none.
-func (s *State) endangered(expected map[string]bool) string {
-	for i := range s.Topics {
-		t := &s.Topics[i]
-		if t.Own() || expected[t.Name] {
-			continue
-		}
-		for j := range t.Partitions {
-			if p := &t.Partitions[j]; p.Leader < 0 || len(p.ISR) < t.needs(p) {
-				return fmt.Sprintf("%s-%d", t.Name, p.ID)
-			}
-		}
-	}
-	return ""
 }
 
 // Sufferers are the topics of others for which Suffers says something, those with the fewest

@@ -117,7 +117,7 @@ scenarios:
   - {attach: shop, yes: 5L6g3nShT-eMCtK--X86sw, minimums: {faults: 3}}
   - {bootstrap: "kafka-1:9092", nodes: ops/nodes.yaml, yes: 5L6g3nShT-eMCtK--X86sw, command_config: tls.properties, repetitions: 1, seeds: [3]}
   - {bootstrap: ["kafka-1:9092", "kafka-2:9092"], duration: 10m}
-  - {attach: shop, yes: a, majority: true, map: ["1=a:1", "2=b:2"], like: orders, rate: 50, metadata: true}
+  - {attach: shop, yes: a, majority: true, map: ["1=a:1", "2=b:2"], like: orders, rate: 50, metadata: true, keep_topic: true, unguarded: [quorum, topics]}
 `
 
 func TestClustersThatRunAlready(t *testing.T) {
@@ -130,7 +130,7 @@ func TestClustersThatRunAlready(t *testing.T) {
 		{"shop", "--attach shop --yes 5L6g3nShT-eMCtK--X86sw", "[7 8]"},
 		{"kafka-1:9092 by nodes.yaml", "--bootstrap kafka-1:9092 --nodes ops/nodes.yaml --yes 5L6g3nShT-eMCtK--X86sw --command-config tls.properties", "[3]"},
 		{"kafka-1:9092,kafka-2:9092", "--bootstrap kafka-1:9092,kafka-2:9092", "[]"},
-		{"shop", "--attach shop --yes a --map 1=a:1,2=b:2 --like orders --rate 50 --metadata --majority", "[7 8]"},
+		{"shop", "--attach shop --yes a --map 1=a:1,2=b:2 --like orders --unguarded quorum,topics --rate 50 --metadata --keep-topic --majority", "[7 8]"},
 	} {
 		e := &p.Entries[i]
 		if flags := strings.Join(e.Running.Flags(), " "); e.Scenario != want.name || flags != want.flags || fmt.Sprint(e.Seeds) != want.seeds || len(e.Thresholds) != 1 {

@@ -30,6 +30,8 @@ type Running struct {
 	Like      string   // topic that the run's topic is made like
 	Rate      int      // records a second, 0: the default
 	Metadata  bool     // create and delete topics, too
+	KeepTopic bool     // leave the run's topic in the cluster
+	Unguarded []string // guards that may be blind
 }
 
 // Given reports whether there is such a cluster.
@@ -55,6 +57,7 @@ func (r *Running) Flags() []string {
 	for _, f := range [][2]string{
 		{"--attach", r.Attach}, {"--bootstrap", strings.Join(r.Bootstrap, ",")}, {"--nodes", r.Nodes}, {"--yes", r.Yes},
 		{"--command-config", r.Config}, {"--map", strings.Join(r.Map, ",")}, {"--like", r.Like},
+		{"--unguarded", strings.Join(r.Unguarded, ",")},
 	} {
 		if f[1] != "" {
 			words = append(words, f[:]...)
@@ -65,6 +68,9 @@ func (r *Running) Flags() []string {
 	}
 	if r.Metadata {
 		words = append(words, "--metadata")
+	}
+	if r.KeepTopic {
+		words = append(words, "--keep-topic")
 	}
 	if r.Majority {
 		words = append(words, "--majority")
@@ -84,7 +90,9 @@ func (r *Running) read(o *yamlfile.Object) {
 	o.Text("like", &r.Like, "")
 	yamlfile.Number(o, "rate", &r.Rate, 0, 1, math.MaxInt)
 	o.Flag("metadata", &r.Metadata)
-	for _, name := range []string{"nodes", "yes", "majority", "command_config", "map", "like", "rate", "metadata"} {
+	o.Flag("keep_topic", &r.KeepTopic)
+	yamlfile.Values(o, "unguarded", &r.Unguarded, text)
+	for _, name := range []string{"nodes", "yes", "majority", "command_config", "map", "like", "rate", "metadata", "keep_topic", "unguarded"} {
 		if o.Has(name) && !r.Given() {
 			o.Fail(name, "add bootstrap: HOST:PORT or attach: PROJECT, or leave it out", "%s is for a cluster that runs already, and the entry names none", name)
 		}

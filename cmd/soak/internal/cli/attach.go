@@ -88,12 +88,12 @@ func (t *task) planAttached() (*run.Run, attached.Topic, error) {
 	if !f.seedSet {
 		g.Seed = newSeed()
 	}
-	if g.Breaking, err = t.breaking(project, to, found); err != nil {
+	if g.Breaking, err = t.breaking(project, to); err != nil {
 		return nil, attached.Topic{}, err
 	}
 	r, topic, err := run.Attach(t.stop.ctx, g)
 	if err != nil {
-		err = &failure{code: exitUsage, msg: "planning the run's topic", err: err, hint: "see soak inspect for what the cluster has"}
+		err = unplanned("planning the run's topic", err)
 	}
 	return r, topic, err
 }
@@ -112,8 +112,15 @@ func (t *task) sayPlan(r *run.Run, topic attached.Topic) {
 	if t.flags.attach.Metadata {
 		t.say("topics with one partition are created and deleted, two a second: %s...", attached.Others(desc.ID))
 	}
-	t.say("each replica takes %s an hour, and at most %s in all; the topic is removed at the end, and nothing else is changed",
-		show.Bytes(most*3600), show.Bytes(most*int64(attached.LongestLoad(length)/time.Second)))
+	if like := t.flags.attach.Like; like != "" {
+		t.say("the topic is made like %s, with %s", like, show.Plural(int64(topic.Replicas), "replica"))
+	}
+	fate := "is removed at the end"
+	if topic.Keep {
+		fate = "stays in the cluster"
+	}
+	t.say("each replica takes %s an hour, and at most %s in all; the topic %s, and nothing else is changed",
+		show.Bytes(most*3600), show.Bytes(most*int64(attached.LongestLoad(length)/time.Second)), fate)
 	if way := r.WayBack(); len(way) > 0 {
 		t.say("faults are undone even if soak is killed, seed %d; by hand: %s; or", desc.Seed, t.heals(r))
 		t.sayCommands(way)
@@ -141,10 +148,12 @@ func (e *env) sayCommands(commands []string) {
 // refusedHint says what may help. Nothing was written to the cluster.
 func refusedHint(err error) string {
 	switch {
+	case errors.Is(err, attached.ErrUndeletable) && errors.Is(err, kerr.TopicAuthorizationFailed):
+		return "allow Delete on topics with the prefix soak- (docs/connecting.md); or --keep-topic accepts that the topic stays"
+	case errors.Is(err, attached.ErrUndeletable):
+		return "--keep-topic accepts that the topic stays; its records expire after a day"
 	case errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.ClusterAuthorizationFailed):
 		return "docs/connecting.md lists the permissions that Soak needs"
-	case errors.Is(err, kerr.TopicDeletionDisabled):
-		return "set delete.topic.enable=true on the brokers while soak runs"
 	}
 	return "soak inspect shows what is wrong with the cluster; try again once all brokers are up"
 }
@@ -163,6 +172,7 @@ func (a *attachFlags) add(fs *pflag.FlagSet) {
 	a.breakingFlags.add(fs)
 	fs.IntVar(&a.Rate, "rate", guestRate, "with --bootstrap: records a second")
 	fs.BoolVar(&a.Metadata, "metadata", false, "with --bootstrap: create and delete small topics all the time, too")
+	fs.BoolVar(&a.KeepTopic, "keep-topic", false, "with --bootstrap: leave the run's topic in the cluster, for clusters that delete none")
 	fs.StringVar(&a.Like, "like", "", "with --bootstrap: make the run's topic like this one, with its replicas and settings")
 }
 
@@ -172,6 +182,12 @@ var ownCluster = []string{"driver", "intervals", "election-interval", "session-t
 func (a *attachFlags) check(fs *pflag.FlagSet) error {
 	if err := a.breakingFlags.check(fs, a.bootstrapFlags.given()); err != nil {
 		return err
+	}
+	switch {
+	case a.KeepTopic && !a.given():
+		return usage("--keep-topic is for a cluster that runs already", "add --bootstrap HOST:PORT, or leave it out")
+	case a.KeepTopic && a.Metadata:
+		return usage("--keep-topic and --metadata exclude each other: that load deletes topics", "leave out one of them")
 	}
 	if a.project == "" || fs.Changed("bootstrap") {
 		if err := a.bootstrapFlags.check(fs); err != nil || !a.given() {

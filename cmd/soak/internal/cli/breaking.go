@@ -17,7 +17,6 @@ import (
 	"soak/chaos/attached"
 	"soak/chaos/commands"
 	"soak/chaos/docker"
-	"soak/chaos/inspect"
 	"soak/chaos/undo"
 	"soak/internal/shell"
 	"soak/run"
@@ -31,12 +30,27 @@ type breakingFlags struct {
 	yes      string // id of the cluster that may be broken
 	named    bool   // the user has said where the brokers are
 	majority bool
+
+	guardNames []string // of --unguarded
+	unguarded  []attached.Guard
 }
 
 func (b *breakingFlags) add(fs *pflag.FlagSet) {
 	fs.StringVar(&b.project, "attach", "", "break the Kafka cluster that runs in the containers of this Compose project; or name its containers, with commas between them")
 	fs.StringVar(&b.yes, "yes", "", "with --attach or --nodes FILE: the id of the cluster that may be broken; without it you are asked")
 	fs.BoolVar(&b.majority, "majority", false, "with --attach or --nodes FILE: break most of the brokers at once, and not one at a time")
+	fs.StringSliceVar(&b.guardNames, "unguarded", nil, "with --attach or --nodes FILE: break brokers even if these guards cannot see: quorum, topics, catch-up")
+}
+
+func (b *breakingFlags) parseGuards() error {
+	for _, name := range b.guardNames {
+		g, err := attached.ParseGuard(strings.TrimSpace(name))
+		if err != nil {
+			return usage("--unguarded: "+err.Error(), "docs/your-cluster.md says what each one protects")
+		}
+		b.unguarded = append(b.unguarded, g)
+	}
+	return nil
 }
 
 // given reports whether the run breaks something.
@@ -50,10 +64,12 @@ func (b *breakingFlags) check(fs *pflag.FlagSet, bootstrap bool) error {
 		return usage("--nodes FILE and --attach exclude each other: one says who kills brokers, and so does the other", "leave out one of them")
 	case b.nodes != "" && !bootstrap:
 		return usage(fmt.Sprintf("--nodes %q is no number", b.nodes), "--nodes 5; or, for commands that kill and start the brokers of a cluster that runs already, --bootstrap HOST:PORT --nodes FILE")
+	case !b.given() && len(b.guardNames) > 0:
+		return usage("--unguarded is for runs that break a cluster that runs already", "add --attach PROJECT, or --nodes FILE")
 	case !b.given() && (fs.Changed("yes") || b.majority):
 		return usage("--yes and --majority are for runs that break a cluster that runs already", "add --attach PROJECT, or --nodes FILE")
 	}
-	return nil
+	return b.parseGuards()
 }
 
 func noProject() error {
@@ -61,7 +77,7 @@ func noProject() error {
 }
 
 // breaking plans how to break the cluster, and asks whether that is meant. nil: nothing is broken.
-func (t *task) breaking(project *docker.Project, to *connect.Cluster, found *inspect.Report) (b *run.Breaking, err error) {
+func (t *task) breaking(project *docker.Project, to *connect.Cluster) (b *run.Breaking, err error) {
 	switch file := t.flags.attach.nodes; {
 	case project != nil:
 		b, err = t.containers(project, to)
@@ -75,9 +91,7 @@ func (t *task) breaking(project *docker.Project, to *connect.Cluster, found *ins
 	}
 	b.Undo.Clean = shell.Command(slices.Concat(t.program(), []string{"clean"}, t.flags.attach.where())...)
 	b.AtOnce = t.flags.attach.atOnce(len(to.Brokers()))
-	if err := keepQuorum(&b.Breaks, found, t.say); err != nil {
-		return nil, err
-	}
+	b.Majority, b.Unguarded = t.flags.attach.majority, t.flags.attach.unguarded
 	return b, t.agree(b, to)
 }
 
@@ -170,6 +184,7 @@ func (t *task) commands(file string, to *connect.Cluster) (*run.Breaking, error)
 		return nil, err
 	}
 	b := &run.Breaking{By: "commands of " + filepath.Base(file), Breaks: attached.Breaks{Can: map[int32][]string{}}}
+	b.Warnings = commands.Warnings(brokers)
 	if b.Undo.Dir, err = os.Getwd(); err != nil {
 		return nil, fmt.Errorf("finding the folder in which the commands run: %w", err)
 	}

@@ -1,14 +1,10 @@
 package cli
 
 import (
-	"fmt"
-	"maps"
-	"slices"
+	"os"
 	"strings"
 	"testing"
 
-	"soak/chaos"
-	"soak/chaos/attached"
 	"soak/chaos/inspect"
 )
 
@@ -23,6 +19,12 @@ func TestFlagsForBreakingAClusterThatRuns(t *testing.T) {
 		"--attach shop --session-timeout 18s":            "",
 		"--attach shop --session-timeout 18ms":           "--session-timeout 18ms: no Kafka",
 		"--bootstrap a:1 --session-timeout 18s":          "--session-timeout and --bootstrap exclude each other",
+		"--attach shop --unguarded quorum,catch-up":      "",
+		"--attach shop --unguarded all":                  `"all" is no guard`,
+		"--bootstrap a:1 --unguarded quorum":             "--unguarded is for runs that break",
+		"--bootstrap a:1 --keep-topic":                   "",
+		"--bootstrap a:1 --keep-topic --metadata":        "--keep-topic and --metadata exclude each other",
+		"--keep-topic":                                   "--keep-topic is for a cluster that runs already",
 		"--attach=":                                      "--attach names no project",
 		"--attach shop --bootstrap=":                     "--bootstrap names no address",
 		"--attach shop --bootstrap a:1 --nodes n.yaml":   "--nodes FILE and --attach exclude each other",
@@ -54,31 +56,12 @@ func TestHowManyBrokersAFaultHits(t *testing.T) {
 	}
 }
 
-func TestControllersKeepTheirMajority(t *testing.T) {
-	for name, c := range map[string]struct {
-		brokers, atOnce int
-		voters, broken  []int32
-		said            string
-	}{
-		"three combined nodes":         {3, 1, []int32{1, 2, 3}, []int32{1, 2, 3}, ""},
-		"a controller of its own":      {3, 1, []int32{9}, []int32{1, 2, 3}, ""},
-		"ZooKeeper":                    {3, 1, nil, []int32{1, 2, 3}, ""},
-		"one broker is the controller": {3, 1, []int32{1}, []int32{2, 3}, "broker 1 is left alone"},
-		"two combined nodes":           {2, 1, []int32{1, 2}, nil, "broker 2 is left alone"},
-		"a single node":                {1, 1, []int32{1}, []int32{1}, "every topic can stop"},
-		"--majority":                   {3, 2, []int32{1, 2, 3}, []int32{1, 2, 3}, "every topic can stop"},
-	} {
-		b := attached.Breaks{AtOnce: c.atOnce, Can: map[int32][]string{}}
-		for id := range int32(c.brokers) {
-			b.Can[id+1] = []string{chaos.Kill}
-		}
-		said := ""
-		err := keepQuorum(&b, &inspect.Report{Brokers: make([]inspect.Broker, c.brokers), Voters: c.voters}, func(format string, args ...any) { said += fmt.Sprintf(format, args...) })
-		if got := slices.Sorted(maps.Keys(b.Can)); !slices.Equal(got, c.broken) || (err != nil) != (c.broken == nil) {
-			t.Errorf("%s: %v are broken, error %v", name, got, err)
-		}
-		if !strings.Contains(said, c.said) || (said == "") != (c.said == "") {
-			t.Errorf("%s: said %q", name, said)
-		}
+func TestPrintedCommandsDoNotUseAnOldReassignment(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile(inspect.File, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if got := (&bootstrapFlags{}).commands([]string{"tool " + inspect.File}, ""); got[0] != "tool replicas-2.json" {
+		t.Errorf("printed %q", got)
 	}
 }

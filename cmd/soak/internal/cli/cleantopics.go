@@ -47,7 +47,7 @@ func (e *env) cleanTopics(of attachFlags) error {
 		}
 	}
 	if failed != nil {
-		return harness("removing topics of killed runs", failed, "the user needs the permission to delete them")
+		return harness("removing topics of killed runs", failed, "the user needs the permission to delete them, and the brokers need delete.topic.enable=true")
 	}
 	if len(found) == 0 {
 		e.print("nothing was left behind\n")

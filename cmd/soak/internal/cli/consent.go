@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -13,7 +14,6 @@ import (
 	"golang.org/x/term"
 
 	"soak/chaos/attached"
-	"soak/chaos/inspect"
 	"soak/cmd/soak/internal/show"
 	"soak/run"
 	"soak/workloads/connect"
@@ -22,26 +22,12 @@ import (
 // mostLines is how many of the topics that suffer get a line of their own.
 const mostLines = 20
 
-// keepQuorum spares brokers without which the KRaft controllers have no majority. No leader would be
-// elected, and the brokers could not even tell which topics suffer. Who asks for most brokers at once
-// is warned instead.
-func keepQuorum(b *attached.Breaks, found *inspect.Report, say func(string, ...any)) error {
-	voters := slices.DeleteFunc(slices.Clone(found.Voters), func(id int32) bool { return len(b.Can[id]) == 0 })
-	if len(voters) == 0 || min(b.AtOnce, len(voters)) <= found.SpareControllers() {
-		return nil
+// unplanned is the error of a run that could not be planned, with a guard's own hint if it has one.
+func unplanned(doing string, err error) error {
+	if refusal, is := errors.AsType[*attached.Refusal](err); is {
+		return usage(refusal.Why, refusal.Hint)
 	}
-	if 2*b.AtOnce > len(found.Brokers) {
-		say("the controllers can lose their majority: then no leader is elected, and every topic can stop")
-		return nil
-	}
-	for _, id := range voters {
-		say("broker %d is left alone: without it, the controllers have no majority", id)
-		delete(b.Can, id)
-	}
-	if b.MostAtOnce() == 0 {
-		return usage("no broker can be broken without stopping all elections", "run three controllers; --majority accepts that the cluster stops")
-	}
-	return nil
+	return &failure{code: exitUsage, msg: doing, err: err, hint: "soak inspect shows what the cluster has, and what is wrong with it"}
 }
 
 // agree shows who will suffer, and asks whether that is meant.
@@ -49,15 +35,13 @@ func (t *task) agree(b *run.Breaking, to *connect.Cluster) error {
 	f := &t.flags.attach
 	ctx, cancel := context.WithTimeout(t.stop.ctx, inspectWithin)
 	defer cancel()
-	var err error
-	if b.Before, err = attached.Look(ctx, to); err != nil {
-		return &failure{code: exitUsage, msg: "looking at the cluster's topics", err: err, hint: "soak inspect shows what is wrong with the cluster"}
+	allowed, err := attached.Assess(ctx, to, b.Breaks)
+	if err != nil {
+		return unplanned("looking at the cluster's topics", err)
 	}
+	b.Breaks, b.Before = allowed.Breaks, allowed.State
 	if b.Session, b.SessionKnown = t.flags.shape.SessionTimeout, true; b.Session == 0 {
 		b.Session, b.SessionKnown = attached.Session(ctx, to)
-	}
-	if most := b.MostAtOnce(); most < b.AtOnce {
-		return usage(fmt.Sprintf("--majority breaks %d brokers at once, and soak can break %d", b.AtOnce, most), "leave it out")
 	}
 	id := cmp.Or(to.ID(), "none")
 	at, away := "one", "one broker is away"
@@ -67,7 +51,7 @@ func (t *task) agree(b *run.Breaking, to *connect.Cluster) error {
 	t.say("cluster %s: %s, broken %s at a time", id, show.Plural(int64(len(to.Brokers())), "broker"), at)
 	all := b.Before.Sufferers(b.AtOnce)
 	if len(all) == 0 {
-		t.say("no topic loses more than its leaders while %s", away)
+		t.say("no topic that soak sees loses more than its leaders while %s", away)
 	} else {
 		t.say("while %s, these topics suffer:", away)
 	}
@@ -85,6 +69,9 @@ func (t *task) agree(b *run.Breaking, to *connect.Cluster) error {
 	t.say("producers with acks=1 or acks=0 can lose acknowledged records, in any topic")
 	if n, first := b.Before.Lagging(); n > 0 {
 		t.say("%s lacks a replica in sync (%s in all): nothing is broken before that is over", first, show.Plural(int64(n), "partition"))
+	}
+	for _, warning := range slices.Concat(allowed.Warnings, b.Warnings) {
+		t.say("warning: %s", warning)
 	}
 	switch {
 	case f.yes == id:

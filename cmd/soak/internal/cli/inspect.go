@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -80,7 +82,7 @@ func (e *env) inspect(b *bootstrapFlags, moves string) (int, error) {
 }
 
 // inspected says by what a cluster can lose records, before a run loads it. A run that breaks brokers
-// must see all topics. Another one goes on without, and gets an empty report.
+// needs the answer. Another one goes on without, and gets an empty report.
 func (t *task) inspected(to *connect.Cluster) (*inspect.Report, error) {
 	ctx, cancel := context.WithTimeout(t.stop.ctx, inspectWithin)
 	defer cancel()
@@ -91,9 +93,6 @@ func (t *task) inspected(to *connect.Cluster) (*inspect.Report, error) {
 	case err != nil:
 		t.say("the cluster could not be inspected: %v", err)
 		return &inspect.Report{}, nil
-	case breaks && len(report.Unseen()) > 0:
-		gap := report.Unseen()[0]
-		return nil, usage("soak cannot see who would suffer: "+gap.What+": "+gap.Why, "allow "+gap.Needs+"; docs/connecting.md lists the permissions")
 	case len(report.Findings) == 0:
 		return report, nil
 	}
@@ -138,9 +137,21 @@ func (b *bootstrapFlags) commands(commands []string, moves string) []string {
 			continue // done
 		}
 		out = append(out, strings.NewReplacer(inspect.Server, shell.Command(server...), inspect.Self, shell.Command(self...),
-			inspect.File, shell.Quote(cmp.Or(moves, inspect.File))).Replace(c))
+			inspect.File, shell.Quote(cmp.Or(moves, unusedName(inspect.File)))).Replace(c))
 	}
 	return out
+}
+
+// unusedName numbers a file name that is taken. Soak would not overwrite the file, and the next
+// pasted command would carry out the old reassignment in it.
+func unusedName(name string) string {
+	ext := filepath.Ext(name)
+	for n, try := 2, name; ; n++ {
+		if _, err := os.Lstat(try); err != nil {
+			return try
+		}
+		try = strings.TrimSuffix(name, ext) + "-" + strconv.Itoa(n) + ext
+	}
 }
 
 var effectTitles = map[inspect.Effect]string{
