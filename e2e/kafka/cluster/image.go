@@ -18,7 +18,19 @@ import (
 // Image makes a container image of a Kafka version, without a registry, and names it. One that the engine has is
 // taken as it is. Kafka, the user and the volume are where the official image has them; there is no shell.
 func Image(ctx context.Context, version string, logf func(string, ...any)) (string, error) {
-	name := "kafka-for-tests:" + version
+	return Layout{Name: "kafka", Jars: "/opt/kafka/libs", User: "appuser", Data: true}.Image(ctx, version, logf)
+}
+
+// Layout is where a vendor's image keeps Kafka, and who runs it.
+type Layout struct {
+	Name, Jars, User string
+	Data             bool // it has the official image's data folder, as a volume
+	NoJava           bool
+}
+
+// Image makes an image with the layout, as the function Image does.
+func (l Layout) Image(ctx context.Context, version string, logf func(string, ...any)) (string, error) {
+	name := l.Name + "-for-tests:" + version
 	if exec.CommandContext(ctx, "docker", "image", "inspect", name).Run() == nil {
 		return name, nil
 	}
@@ -27,8 +39,11 @@ func Image(ctx context.Context, version string, logf func(string, ...any)) (stri
 		return "", err
 	}
 	logf("making the image %s of this machine's Java and Kafka's jars", name)
-	cmd := exec.CommandContext(ctx, "docker", "import", "-c", "ENV PATH="+imageJava+"/bin", "-c", "USER appuser",
-		"-c", "VOLUME "+imageData, "-", name)
+	args := []string{"import", "-c", "ENV PATH=" + imageJava + "/bin", "-c", "USER " + l.User}
+	if l.Data {
+		args = append(args, "-c", "VOLUME "+imageData)
+	}
+	cmd := exec.CommandContext(ctx, "docker", append(args, "-", name)...)
 	var said bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &said, &said
 	in, err := cmd.StdinPipe()
@@ -38,7 +53,7 @@ func Image(ctx context.Context, version string, logf func(string, ...any)) (stri
 	if err != nil {
 		return "", fmt.Errorf("making the image %s: %w", name, err)
 	}
-	written := writeImage(ctx, in, jars)
+	written := l.writeImage(ctx, in, jars)
 	if err := errors.Join(written, in.Close(), cmd.Wait()); err != nil {
 		return "", fmt.Errorf("making the image %s: %w: %s", name, err, bytes.TrimSpace(said.Bytes()))
 	}
@@ -52,7 +67,7 @@ const (
 )
 
 // writeImage writes the image's files as a tar.
-func writeImage(ctx context.Context, to io.Writer, jars string) error {
+func (l Layout) writeImage(ctx context.Context, to io.Writer, jars string) error {
 	java, err := javaHome(ctx)
 	if err != nil {
 		return err
@@ -66,11 +81,16 @@ func writeImage(ctx context.Context, to io.Writer, jars string) error {
 		{"tmp/", "", 0o1777, 0}, // where codecs unpack their libraries
 		{"etc/passwd", fmt.Sprintf("root:x:0:0::/:\nappuser:x:%d:%[1]d::/tmp:\n", imageUser), 0o644, 0},
 		{"opt/kafka/", "", 0o755, imageUser},
-		{imageData[1:] + "/", "", 0o755, imageUser},
 	} {
 		err = errors.Join(err, w.add(&tar.Header{Name: f.name, Mode: f.mode, Size: int64(len(f.text)), Uid: f.owner, Gid: f.owner}, strings.NewReader(f.text)))
 	}
-	err = errors.Join(err, w.tree(jars, "opt/kafka/libs"))
+	if l.Data {
+		err = errors.Join(err, w.add(&tar.Header{Name: imageData[1:] + "/", Mode: 0o755, Uid: imageUser, Gid: imageUser}, strings.NewReader("")))
+	}
+	if l.NoJava {
+		return errors.Join(err, w.Close())
+	}
+	err = errors.Join(err, w.tree(jars, l.Jars[1:]))
 	for _, part := range []string{"bin/java", "conf", "lib"} {
 		err = errors.Join(err, w.tree(filepath.Join(java, part), imageJava[1:]+"/"+part))
 	}
