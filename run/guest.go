@@ -27,6 +27,8 @@ type Guest struct {
 	Packed   bool
 	Breaking *Breaking // nil: nothing is broken
 
+	Client history.Library // of the plain producers; "": kafka-go
+
 	KeepTopic bool // leave the run's topic in the cluster, which may be unable to delete it
 }
 
@@ -105,7 +107,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 		clients: func(func(int32) string) (runner.Clients, error) {
 			return workloads.New(workloads.Config{
 				Addrs: addrs, Seed: r.Desc.Seed, RunHash: r.Desc.RunHash, ValueBytes: guestValue, Batch: 1, FirstAlone: true,
-				Options: g.To.Options(),
+				Access: g.To.Access(), Library: g.Client,
 			})
 		},
 	}

@@ -35,7 +35,7 @@ type Running struct {
 }
 
 // Given reports whether there is such a cluster.
-func (r *Running) Given() bool { return r.Attach != "" || len(r.Bootstrap) > 0 }
+func (r *Running) Given() bool { return r.Attach != "" || len(r.Bootstrap) > 0 || r.Config != "" }
 
 // Breaks reports whether soak breaks the cluster, or only loads and watches it.
 func (r *Running) Breaks() bool { return r.Attach != "" || r.Nodes != "" }
@@ -45,6 +45,8 @@ func (r *Running) name() string {
 	switch {
 	case r.Attach != "":
 		return r.Attach
+	case len(r.Bootstrap) == 0: // the addresses are in this file
+		return filepath.Base(r.Config)
 	case r.Nodes != "":
 		return strings.Join(r.Bootstrap, ",") + " by " + filepath.Base(r.Nodes)
 	}
@@ -92,7 +94,7 @@ func (r *Running) read(o *yamlfile.Object) {
 	o.Flag("metadata", &r.Metadata)
 	o.Flag("keep_topic", &r.KeepTopic)
 	yamlfile.Values(o, "unguarded", &r.Unguarded, text)
-	for _, name := range []string{"nodes", "yes", "majority", "command_config", "map", "like", "rate", "metadata", "keep_topic", "unguarded"} {
+	for _, name := range []string{"nodes", "yes", "majority", "map", "like", "rate", "metadata", "keep_topic", "unguarded"} {
 		if o.Has(name) && !r.Given() {
 			o.Fail(name, "add bootstrap: HOST:PORT or attach: PROJECT, or leave it out", "%s is for a cluster that runs already, and the entry names none", name)
 		}

@@ -80,6 +80,7 @@ func (t *task) planAttached() (*run.Run, attached.Topic, error) {
 		return nil, attached.Topic{}, err
 	}
 	g := f.attach.Guest
+	g.Client = f.shape.Client
 	found, err := t.inspected(to)
 	if err != nil {
 		return nil, attached.Topic{}, err
@@ -180,7 +181,7 @@ func (a *attachFlags) add(fs *pflag.FlagSet) {
 var ownCluster = []string{"driver", "intervals", "election-interval", "session-timeout", "nodes", "seed", "bug", "fail-fast", "repeat", "image", "profile", "set", "config", "to", "back"}
 
 func (a *attachFlags) check(fs *pflag.FlagSet) error {
-	if err := a.breakingFlags.check(fs, a.bootstrapFlags.given()); err != nil {
+	if err := a.breakingFlags.check(fs, a.bootstrapFlags.given() || a.config != ""); err != nil {
 		return err
 	}
 	switch {
