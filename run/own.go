@@ -121,6 +121,9 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 			}
 		},
 	})
+	if settings != nil {
+		settings.describe(r.Desc.Server) // an upgraded broker may answer after the last phase began
+	}
 	if r.loop == nil {
 		if r.host != nil {
 			r.Desc.Attached.Differs, r.Desc.Attached.Compared = r.host.Differs()
