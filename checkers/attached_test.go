@@ -22,6 +22,7 @@ func attachedRun() *story {
 	}
 	s.now = begin + 12e9
 	s.seen(1002, 5)
+	s.op(history.Operation{Node: 1002, Consume: &history.ConsumeOp{Topic: "orders", To: 1000, High: 1000, Spans: []history.Span{{Producer: 1, Incarnation: 1, Count: 1000}}}})
 	s.faults = []*history.Fault{{ID: 1, Kind: history.BrokerAway, Observed: true, Nodes: []int32{1001}, Asked: begin + 5e9, Effective: begin + 5e9, HealAsked: begin + 8e9, Healed: begin + 9e9}}
 	for _, replica := range []int32{1001, 1002} {
 		s.op(history.Operation{Node: replica, Drain: &history.DrainOp{

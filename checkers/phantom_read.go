@@ -31,7 +31,12 @@ func newPhantomRead(s *shared) *phantomRead {
 }
 
 func (c *phantomRead) Operation(op *history.Operation) {
-	if f := op.Consume; f != nil && gave(op) {
+	f := op.Consume
+	if f == nil || f.StaleEpoch {
+		return
+	}
+	c.corrupt(op)
+	if gave(op) {
 		c.given[partition{f.Topic, f.Partition}] = true
 	}
 }
@@ -201,7 +206,7 @@ func (c *phantomRead) fetch(t *operationLog, i int, op *history.Operation, logs 
 }
 
 func (c *phantomRead) Finish() Verdict {
-	parts := slices.SortedFunc(maps.Keys(c.given), comparePartitions)
+	parts := slices.SortedFunc(maps.Keys(c.ops.given), comparePartitions)
 	c.kept.judge()
 	unclaimed := c.unclaimed(parts)
 	if !c.run.Contract.Unclean {
@@ -210,9 +215,11 @@ func (c *phantomRead) Finish() Verdict {
 				continue
 			}
 			c.partition(p)
+			c.skipped(p)
 		}
 	}
-	var missing []string
+	stuck := c.stuck()
+	missing := slices.Clone(stuck)
 	if c.unknown > 0 {
 		missing = append(missing, plural(c.unknown, "record")+" that consumers read, but not every replica was read back there")
 		missing = append(missing, c.drains.shortfalls()...)
@@ -228,10 +235,13 @@ func (c *phantomRead) Finish() Verdict {
 	}
 	v := c.verdict(c.records, "records read by consumers", holds, missing)
 	switch {
+	case v.Outcome == Violated, len(stuck) > 0:
 	case c.run.Contract.Unclean:
 		v.Outcome, v.Reason = NotApplicable, "unclean elections were allowed: records that were read may be lost"
 	case len(c.given) == 0:
 		v.Outcome, v.Reason = NotApplicable, "no consumer read a record during the run"
+	case v.Outcome == Holds && c.records == c.retired:
+		v.Outcome, v.Reason = NotApplicable, "all that consumers read was deleted by retention, or above the high watermark"
 	}
 	return v
 }

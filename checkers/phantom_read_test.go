@@ -95,7 +95,7 @@ func TestPhantomRead(t *testing.T) {
 				s.starts(n, "follower", 10, 10, 10, history.CauseFollowed)
 				drained(s, n, true, 10)
 			}
-		}, Holds, "except 10 records", nil},
+		}, NotApplicable, "deleted by retention", nil},
 		{"more has gone than retention let go", func(s *story) {
 			s.ages(100)
 			given(s, 10, span(0, 1, 0, 10))

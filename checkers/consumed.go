@@ -1,0 +1,105 @@
+package checkers
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sort"
+
+	"soak/history"
+)
+
+// Kinds of violation of phantom-read that only consumers see. The final read asks as a debugging
+// replica, so a broker may answer it correctly and consumers wrongly.
+const (
+	KindReadSkipped = "read-skipped" // a consumer was led past records that the final log holds
+	KindReadCorrupt = "read-corrupt" // a consumer got records or batches that nobody wrote
+)
+
+// corrupt reports a fetch with invalid contents. No fault and no election excuses that.
+func (c *phantomRead) corrupt(op *history.Operation) {
+	f := op.Consume
+	var what string
+	switch {
+	case len(f.Bad) > 0:
+		what = fmt.Sprintf("%s, the first at offset %d (%s)", plural(int64(len(f.Bad)), "invalid record"), f.Bad[0].Offset, f.Bad[0].Why)
+	case op.Outcome == history.Failed && f.High >= 0: // an error code would have left High unknown
+		what = "bytes that are no record batch: " + op.Error
+	default:
+		return
+	}
+	if !c.counted() {
+		c.report(KindReadCorrupt, []int32{op.Node},
+			fmt.Sprintf("%s fetched %s from %s, and got %s", op.Client, partition{f.Topic, f.Partition}, node(op.Node), what), op)
+	}
+}
+
+// skip is a range of offsets that a consumer passed without getting a record.
+type skip struct {
+	stretchOf
+	fetch int // number in the operation log
+}
+
+// skipsOf finds the skips in the fetches of one partition.
+func skipsOf(t *operationLog) []skip {
+	var out []skip
+	refused := map[string]int64{} // by consumer: a refusal may move it to an alleged log start
+	for i, op := range t.all() {
+		f := op.Consume
+		next := f.From
+		if at, was := refused[op.Client]; was {
+			next = min(next, at)
+		}
+		if op.Outcome != history.OK {
+			refused[op.Client] = next
+			continue
+		}
+		delete(refused, op.Client)
+		if len(f.Bad) > 0 {
+			continue // reported as corrupt
+		}
+		pass := func(to int64) {
+			if to = min(to, f.To); next < to {
+				out = append(out, skip{stretchOf{next, to}, i})
+			}
+		}
+		for _, s := range f.Spans {
+			pass(s.Offset)
+			next = s.Offset + int64(s.Count)
+		}
+		pass(f.To)
+	}
+	return out
+}
+
+// skipped reports skips over records of the final log. Other offsets may be empty by design:
+// retention, compaction and the markers of transactions leave such.
+func (c *phantomRead) skipped(p partition) {
+	var deleted int64
+	for _, r := range c.drains.replicas(p) {
+		deleted = max(deleted, c.kept.gone(r))
+	}
+	t := c.ops.given[p]
+	for skips := range slices.Chunk(skipsOf(t), fetchesAtATime) {
+		around := nothing
+		for _, s := range skips {
+			around.cover(s.from, s.to)
+		}
+		logs := c.finalLogs(p, around)
+		for _, s := range skips {
+			s.from = max(s.from, deleted)
+			if !slices.ContainsFunc(logs, func(l finalLog) bool { return l.holdsAny(s.stretchOf) }) || c.counted() {
+				continue
+			}
+			op := t.at(s.fetch)
+			c.report(KindReadSkipped, []int32{op.Node},
+				fmt.Sprintf("%s let %s skip the offsets %d to %d of %s, where the final log has records",
+					node(op.Node), cmp.Or(op.Client, "a consumer"), s.from, s.to-1, p), op)
+		}
+	}
+}
+
+func (l *finalLog) holdsAny(of stretchOf) bool {
+	i := sort.Search(len(l.spans), func(i int) bool { return l.spans[i].Offset+int64(l.spans[i].Count) > of.from })
+	return of.from < of.to && i < len(l.spans) && l.spans[i].Offset < of.to
+}
