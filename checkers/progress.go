@@ -40,6 +40,9 @@ func newProgress(s *shared) *progress {
 // bound is the longest allowed time without a write: another leader is elected, a lagging replica
 // is removed from the ISR, and clients find the new leader.
 func (c *progress) bound() time.Duration {
+	if c.run.Server != nil { // fencing a broker also removes it from all ISRs, whatever the lag time
+		return c.failoverBound() + progressSlack
+	}
 	return c.failoverBound() + max(c.session(), time.Second) + progressSlack
 }
 
@@ -144,7 +147,7 @@ func (c *progress) Finish() Verdict {
 			states := c.states()[p]
 			c.told = c.told[:0]
 			for _, f := range c.faults {
-				if f.Proven() && outage(f) && len(f.Nodes) > 0 && 2*len(f.Nodes) < c.run.Nodes && c.settled(f) {
+				if f.Proven() && c.leavesMajority(f) {
 					c.judge(f, p, states)
 				}
 			}

@@ -82,7 +82,8 @@ func (s *shared) lossSlack() time.Duration {
 // interval, and the replica has to catch up.
 func (s *shared) isrBound() time.Duration {
 	if s.run.Server != nil {
-		return time.Duration(s.run.Server.InSync)
+		// A killed broker cannot register again until its old session has expired.
+		return s.session() + time.Duration(s.run.Server.InSync)
 	}
 	lag := max(s.session(), time.Second)
 	bound := s.session() + lag + time.Duration(s.run.ElectionInterval) + isrSlack

@@ -73,7 +73,7 @@ type recovery struct {
 	lastVote uint64          // the highest term with a candidate
 	won      map[uint64]bool // raft terms with a leader
 
-	judged, cut                 int64
+	judged, cut, failovers      int64
 	slowFailover, slowW, slowIS time.Duration
 }
 
@@ -201,7 +201,7 @@ func (c *recovery) line(w write) string { return opLine(c.sent.at(int(w.i))) }
 func (c *recovery) failoverBound() time.Duration {
 	switch {
 	case c.run.Server != nil:
-		return time.Duration(c.run.Server.Failover)
+		return c.session() + time.Duration(c.run.Server.Failover) // a death shows when the session expires
 	case c.run.Attached != nil:
 		return c.session() + attachedSlack
 	}
@@ -254,10 +254,10 @@ func outage(f *history.Fault) bool { return slices.Contains(chaos.Simple(), f.Ki
 
 // settled reports whether no other fault was active within a failover's time before a fault. The
 // bound is for a cluster that works, not for one that is still recovering. On a cluster that Soak
-// did not start, a fault ends when all replicas are in sync.
+// did not start, a fault ends when all replicas are in sync. A metadata log shows when they are.
 func (c *recovery) settled(before *history.Fault) bool {
 	from := before.Asked - int64(c.failoverBound())
-	if c.run.Attached != nil {
+	if c.run.Attached != nil || c.run.LogRead() && c.allInSync(before.Asked) {
 		from = before.Asked
 	}
 	return !slices.ContainsFunc(c.faults, func(f *history.Fault) bool {
@@ -313,7 +313,7 @@ func (c *recovery) shrunkTo(f *history.Fault, p partition, view *history.Partiti
 // failover judges the partitions that lost their leader to a lasting fault.
 func (c *recovery) failover(f *history.Fault, p partition, replicas []int32) {
 	bound := c.failoverBound()
-	if !outage(f) || len(f.Nodes) == 0 || 2*len(f.Nodes) >= c.run.Nodes || f.Lasted() < int64(bound) || !c.settled(f) || c.undisturbed(f.Asked, f) < f.Effective+int64(bound) {
+	if f.Lasted() < int64(bound) || !c.leavesMajority(f) || c.undisturbed(f.Asked, f) < f.Effective+int64(bound) {
 		return
 	}
 	var last *leading
@@ -345,6 +345,7 @@ func (c *recovery) failover(f *history.Fault, p partition, replicas []int32) {
 		return
 	}
 	c.judged++
+	c.failovers++
 	if took >= 0 && took <= f.Effective+int64(bound) {
 		c.slowFailover = max(c.slowFailover, time.Duration(took-f.Effective))
 		return
@@ -357,7 +358,7 @@ func (c *recovery) failover(f *history.Fault, p partition, replicas []int32) {
 // in time, there is nothing to judge. Nor is there if all tried so early that the cluster still had
 // time to recover: to an idle partition nobody writes again for a while.
 func (c *recovery) firstWrite(f *history.Fault, p partition) {
-	bound, until := c.writeBound(), c.undisturbed(f.Healed, f)
+	bound, until := max(c.writeBound(), c.lagBound(f)+clientSlack), c.undisturbed(f.Healed, f)
 	if until <= f.Healed {
 		return
 	}
@@ -455,7 +456,11 @@ func (c *recovery) Finish() Verdict {
 				if !f.Proven() || c.explained(f, idle[p]) {
 					continue
 				}
-				c.failover(f, p, c.topic(p.topic).Replicas)
+				if c.run.LogRead() {
+					c.loggedFailover(f, p, states)
+				} else {
+					c.failover(f, p, c.topic(p.topic).Replicas)
+				}
 				if f.Healed != 0 {
 					c.firstWrite(f, p)
 					if len(states) > 0 {
@@ -485,8 +490,12 @@ func (c *recovery) Finish() Verdict {
 	case c.judged == 0:
 		v.Outcome, v.Reason = NotApplicable, "no recovery could be judged before the next fault or the end of the run"
 	}
+	if c.failovers > 0 {
+		v.Measures = append(v.Measures, Measure{Name: "slowest failover", Seen: c.slowFailover.Milliseconds(), Unit: "ms"})
+	} else if v.Outcome == Holds {
+		v.Reason += "; no failover was judged"
+	}
 	v.Measures = append(v.Measures,
-		Measure{Name: "slowest failover", Seen: c.slowFailover.Milliseconds(), Unit: "ms"},
 		Measure{Name: "slowest first write after a fault", Seen: c.slowW.Milliseconds(), Unit: "ms"},
 		Measure{Name: "slowest full ISR after a fault", Seen: c.slowIS.Milliseconds(), Unit: "ms"},
 		Measure{Name: "recoveries cut short", Seen: c.cut})

@@ -1,0 +1,100 @@
+package checkers
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"soak/history"
+)
+
+// loggedFailover judges a failover by a server's metadata log. A fault may end as soon as the
+// leader has moved, so only a late failover needs a fault that outlasts the bound.
+func (c *recovery) loggedFailover(f *history.Fault, p partition, states []isrAt) {
+	before, after := splitAt(states, f.Asked)
+	if !c.leavesMajority(f) || before == nil || !slices.Contains(f.Nodes, before.Leader) || !before.survives(f) {
+		return
+	}
+	bound := c.failoverBound()
+	limit, alone := f.Effective+int64(bound), c.undisturbed(f.Asked, f)
+	// A leader that is cut off from its followers may shrink the ISR to itself.
+	heirless := slices.ContainsFunc(after, func(s isrAt) bool {
+		return s.time <= limit && s.Leader == before.Leader && !s.survives(f)
+	})
+	switch took, found := c.takenOver(f, after, min(limit, alone, cmp.Or(f.Healed, limit))); {
+	case found:
+		c.slowFailover = max(c.slowFailover, time.Duration(took-f.Effective))
+	case heirless:
+		return
+	case f.Lasted() < int64(bound) || alone < limit:
+		c.cut++
+		return
+	default:
+		c.late(KindFailoverLate, f.Effective, bound, []int32{before.Leader},
+			fmt.Sprintf("%s: no healthy node of %s took over from %s within %s of %s", p, nodes(before.ISR), node(before.Leader), bound, theFault(f)),
+			[]string{eventLine(c.entries.first(before.index))})
+	}
+	c.judged++
+	c.failovers++
+}
+
+// takenOver finds when a healthy node led, up to a limit. An entry bears the time at which Soak
+// read it, which is seconds late if the fault hit the controller. So a write that a healthy node
+// acknowledged counts as well.
+func (c *recovery) takenOver(f *history.Fault, after []isrAt, limit int64) (at int64, found bool) {
+	healthy := func(id int32) bool { return c.run.IsNode(id) && !slices.Contains(f.Nodes, id) }
+	for _, s := range after {
+		if s.time <= limit && healthy(s.Leader) {
+			return s.time, true
+		}
+	}
+	for _, w := range c.from(f.Effective) {
+		if w.ok && w.complete <= limit && healthy(c.sent.at(int(w.i)).Node) {
+			return w.complete, true
+		}
+	}
+	return 0, false
+}
+
+// leavesMajority reports whether a fault takes a minority of brokers away from a settled cluster.
+// Dedicated controllers have the ids after the brokers'; without them nobody may be left to elect.
+func (c *recovery) leavesMajority(f *history.Fault) bool {
+	if !outage(f) || len(f.Nodes) == 0 || 2*len(f.Nodes) >= c.run.Nodes {
+		return false
+	}
+	withController := c.run.Server != nil && len(f.Nodes) > 1 && int(slices.Max(f.Nodes)) > c.run.Nodes
+	return !withController && c.settled(f)
+}
+
+// survives reports whether a fault spares a member of the ISR.
+func (s *isrAt) survives(f *history.Fault) bool {
+	return slices.ContainsFunc(s.ISR, func(id int32) bool { return !slices.Contains(f.Nodes, id) })
+}
+
+// splitAt returns a partition's state at an instant, nil if it had none, and its later states.
+func splitAt(states []isrAt, at int64) (now *isrAt, later []isrAt) {
+	for len(states) > 0 && states[0].time <= at {
+		now, states = &states[0], states[1:]
+	}
+	return now, states
+}
+
+// allInSync reports whether the ISRs of all record partitions were full at an instant.
+func (s *shared) allInSync(at int64) bool {
+	for _, states := range s.states() {
+		if now, _ := splitAt(states, at); now == nil || !now.full() {
+			return false
+		}
+	}
+	return true
+}
+
+// lagBound is how long a follower may hold up writes after a fault that it survived with its
+// session. Kafka looks for lagging followers twice in each lag time.
+func (c *recovery) lagBound(f *history.Fault) time.Duration {
+	if c.run.Server == nil || takesAway(f) {
+		return 0
+	}
+	return time.Duration(c.run.Server.ReplicaLag) * 3 / 2
+}
