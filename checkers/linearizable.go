@@ -40,6 +40,7 @@ type linearizable struct {
 	names    map[string]*nameHistory
 	created  map[string]bool // names that are also auto-created: not all of their operations are known
 	steps    int
+	resent   int64 // names whose answers only a request that was sent twice explains
 	since    time.Time
 	failed   [][]metaCall // the operations of names with a violation, for the picture
 }
@@ -89,6 +90,7 @@ func (c *linearizable) Finish() Verdict {
 	c.since = time.Now()
 	var checked, overlapping, open int64
 	var missing []string
+	couldFail := !resends(c.run)
 	for _, name := range names {
 		ops := explainable(c.names[name].ops)
 		if c.historyCut() {
@@ -100,6 +102,7 @@ func (c *linearizable) Finish() Verdict {
 			open += int64(btoi(op.open))
 		}
 		overlapping += overlaps(ops)
+		couldFail = couldFail || refutable(ops)
 		if why := c.name(name, ops); why != "" {
 			missing = append(missing, why)
 		}
@@ -117,6 +120,13 @@ func (c *linearizable) Finish() Verdict {
 	if checked == 0 && !c.required && v.Outcome == Inconclusive {
 		v.Outcome, v.Reason = NotApplicable, "the scenario has no metadata workload"
 	}
+	switch {
+	case v.Outcome != Holds:
+	case !couldFail:
+		v.Outcome, v.Reason = NotApplicable, "too few topic operations succeeded to contradict each other"
+	case c.resent > 0:
+		v.Reason += fmt.Sprintf("; on %d of them only if a broker sent a request to the controller twice, as Kafka does after a disconnect", c.resent)
+	}
 	v.Measures = append(v.Measures,
 		Measure{Name: "topic names", Seen: int64(len(names))}, Measure{Name: "overlapping pairs", Seen: overlapping},
 		Measure{Name: "operations of unknown outcome", Seen: open})
@@ -132,13 +142,26 @@ func (c *linearizable) name(name string, ops []metaCall) (why string) {
 	if open > maxOpen {
 		return fmt.Sprintf("%s has %d operations of unknown outcome, more than the %d that can be searched", name, open, maxOpen)
 	}
-	switch c.search(ops) {
+	result := c.search(ops)
+	if result == porcupine.Illegal && resends(c.run) {
+		result = c.search(c.attempts(ops))
+		c.resent += int64(btoi(result == porcupine.Ok))
+	}
+	switch result {
 	case porcupine.Unknown:
 		return fmt.Sprintf("the search for an order of the %s on %s ran out of its budget", plural(int64(len(ops)), "operation"), name)
 	case porcupine.Illegal:
 		c.report(ops)
 	}
 	return ""
+}
+
+// attempts are the operations with all that the cluster may have made of them.
+func (c *linearizable) attempts(ops []metaCall) []metaCall {
+	if resends(c.run) {
+		return withLostAttempts(ops)
+	}
+	return ops
 }
 
 // search runs porcupine on the operations of one name, within what is left of the budgets.
@@ -164,7 +187,7 @@ func (c *linearizable) report(ops []metaCall) {
 	low, high := 0, len(answers)-1 // answers[high] is the first answer that makes an order impossible
 	for low < high {
 		middle := (low + high) / 2
-		if c.search(upTo(ops, answers[middle].ret)) == porcupine.Illegal {
+		if c.search(upTo(c.attempts(ops), answers[middle].ret)) == porcupine.Illegal {
 			high = middle
 		} else {
 			low = middle + 1

@@ -24,6 +24,7 @@ type metaCall struct {
 	op        *history.Operation
 	call, ret int64 // Unix ns
 	open      bool  // the outcome is unknown: it takes effect at any time after its call, or never
+	lost      bool  // an open attempt that was over when the client got its answer (resent.go)
 }
 
 func (m metaCall) writes() bool {
@@ -195,7 +196,7 @@ func (m *topicModel) operations(ops []metaCall) []porcupine.Operation {
 			clients[name] = client
 		}
 		ret := op.ret
-		if op.open {
+		if op.open && !op.lost {
 			ret = end + 1
 		}
 		out = append(out, porcupine.Operation{ClientId: client, Input: op, Call: op.call, Return: ret, Metadata: op.op.ID})
