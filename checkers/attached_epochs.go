@@ -12,6 +12,8 @@ type attachedEpochs struct {
 	violations
 	leaders map[seenEpoch]*history.Event // the first answer that named the epoch's leader
 	highest int32
+	parts   map[partition]bool
+	stale   staleEpochs
 }
 
 type seenEpoch struct {
@@ -20,8 +22,13 @@ type seenEpoch struct {
 }
 
 func newAttachedEpochs(s *shared) *attachedEpochs {
-	return &attachedEpochs{violations: violations{shared: s, id: EpochMonotonic}, leaders: map[seenEpoch]*history.Event{}}
+	return &attachedEpochs{
+		violations: violations{shared: s, id: EpochMonotonic}, leaders: map[seenEpoch]*history.Event{},
+		parts: map[partition]bool{}, stale: staleEpochs{answered: map[replica][]*history.Operation{}},
+	}
 }
+
+func (c *attachedEpochs) Operation(op *history.Operation) { c.stale.take(op) }
 
 func (c *attachedEpochs) Event(e *history.Event) {
 	b, ok := e.Body.(*history.PartitionSeen)
@@ -30,6 +37,7 @@ func (c *attachedEpochs) Event(e *history.Event) {
 	}
 	c.highest = max(c.highest, b.LeaderEpoch)
 	key := seenEpoch{partition{b.Topic, b.Partition}, b.LeaderEpoch}
+	c.parts[key.partition] = true
 	first := c.leaders[key]
 	if first == nil {
 		c.leaders[key] = e
@@ -43,7 +51,8 @@ func (c *attachedEpochs) Event(e *history.Event) {
 
 // Finish implements Checker. Servers without leader epochs always answer with the same one.
 func (c *attachedEpochs) Finish() Verdict {
-	if c.highest <= 0 {
+	c.staleServed(&c.stale)
+	if c.highest <= 0 || c.total == 0 && len(c.leaders) == len(c.parts) {
 		return Verdict{Checker: c.id, Outcome: NotApplicable, Reason: "no leader epoch rose while Soak watched"}
 	}
 	return c.verdict(int64(len(c.leaders)), "leader epochs", "each leader epoch had one leader, as far as the brokers' answers show", nil)

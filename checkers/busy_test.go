@@ -55,7 +55,7 @@ func TestProcessorTimeThatTheLoadExplains(t *testing.T) {
 			for _, x := range m {
 				x.Acked = tt.load
 			}
-			wants(t, resourcesOf(s, m), Holds, "the load explains the processor time of all nodes; there was too little time")
+			wants(t, resourcesOf(s, m), NotApplicable, "the load explains the processor time of all nodes")
 		})
 	}
 	s, m := working(600, usual)
@@ -139,7 +139,7 @@ func TestWorkOfFaultsIsExplained(t *testing.T) {
 		}
 		return resourcesOf(s, m)
 	}
-	wants(t, run(func(at int64) bool { return at > 10 && at <= 29 }, 28), Holds, "the load explains")
+	wants(t, run(func(at int64) bool { return at > 10 && at <= 29 }, 28), NotApplicable, "the load explains")
 	wants(t, run(func(at int64) bool { return at > 10 && at <= 29 }, 21), Violated, "n2 in boot 1 has taken 1.00 cores since 29.000 s, in 6 s", KindBusy)
 	wants(t, run(func(at int64) bool { return at > 10 && at <= 50 }, 59), Violated, "n2 in boot 1 has taken 1.00 cores since 37.000 s, in 19 s", KindBusy) // it never catches up
 }

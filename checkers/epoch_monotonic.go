@@ -31,6 +31,7 @@ type epochMonotonic struct {
 	stale   staleEpochs
 
 	changes, views int64
+	clean          int64 // elections that had to choose from the ISR
 }
 
 // epochOf is one leader epoch of a partition.
@@ -123,6 +124,7 @@ func (c *epochMonotonic) leader(p partition, old changed, known bool, next chang
 		return
 	}
 	elected := known && next.LeaderEpoch > old.LeaderEpoch && next.PartitionEpoch == old.PartitionEpoch+1
+	c.clean += int64(btoi(elected && !c.mayElectAny(p.topic)))
 	if elected && !c.mayElectAny(p.topic) && !slices.Contains(old.ISR, next.Leader) && !slices.Contains(old.Eligible, next.Leader) {
 		c.once(KindLeaderOutside, index, []int32{next.Leader},
 			fmt.Sprintf("entry %d elected n%d leader of %s, whose ISR was %s", index, next.Leader, p, nodes(old.ISR)), old.by, next.by)
@@ -206,12 +208,19 @@ func (c *epochMonotonic) Finish() Verdict {
 	for _, b := range c.events.boots() {
 		c.asTheySay(b)
 	}
-	c.staleServed()
+	c.staleServed(&c.stale)
 	slices.SortStableFunc(c.found, func(a, b Violation) int { return cmp.Compare(a.Time, b.Time) })
 	holds := fmt.Sprintf("epochs rose along %s, each with one leader of the ISR", plural(c.changes, "change"))
 	v := c.verdict(c.changes+c.views, "partition states", holds, c.events.gaps())
 	if c.total == 0 && c.changes == 0 {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report changes of partitions"
+	}
+	// Kafka's log implies its epochs, so they rise by construction.
+	if v.Outcome == Holds && c.run.LogRead() {
+		v.Reason = fmt.Sprintf("%s chose an eligible replica, and leaders refused %s for older epochs", plural(c.clean, "election"), fetches(c.stale.refused))
+		if c.clean+c.stale.refused == 0 {
+			v.Outcome, v.Reason = NotApplicable, "there was no clean election, and no fetch for an older epoch"
+		}
 	}
 	v.Measures = append(v.Measures, Measure{Name: "partition changes", Seen: c.changes}, Measure{Name: "leader epochs", Seen: int64(len(c.elected))},
 		Measure{Name: MeasureStaleRefused, Seen: c.stale.refused})

@@ -153,7 +153,7 @@ func TestEpochMonotonic(t *testing.T) {
 			s.run.Server = &history.Server{MetadataLog: true, Unclean: []string{history.AllTopics}}
 			s.enter(1, 1, isr(1, 0, 1, 1), 1, 2, 3)
 			s.enter(1, 1, elect(2, 1, 2, 2), 1, 2, 3)
-		}, Holds, "", nil},
+		}, NotApplicable, "", nil},
 		{"an unclean election that the user allows for another topic", func(s *story) {
 			s.run.Server = &history.Server{MetadataLog: true, Unclean: []string{"other"}}
 			s.enter(1, 1, isr(1, 0, 1, 1), 1, 2, 3)

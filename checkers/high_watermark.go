@@ -27,6 +27,7 @@ type highWatermark struct {
 	parts map[lived]*epochHighs
 
 	views, fetches int64
+	compared       int64 // fetches after one that showed a high watermark above 0
 }
 
 // leaderOf is a node as leader of a partition in one leader epoch. No node leads in an epoch of an
@@ -94,6 +95,7 @@ func (c *highWatermark) staleOf(t *operationLog, reads []fetched) {
 			}
 			answered = answered[1:]
 		}
+		c.compared += int64(btoi(highest != nil && highest.high > 0))
 		if highest == nil || reads[i].high >= highest.high || c.counted() {
 			continue
 		}
@@ -233,8 +235,8 @@ func (c *highWatermark) Finish() Verdict {
 		holds += "; " + unclaimed
 	}
 	v := c.verdict(c.views+c.fetches, "states and fetches", holds, c.events.gaps())
-	if c.total == 0 && c.views+c.fetches == 0 {
-		v.Outcome, v.Reason = NotApplicable, "the nodes do not report the states of their replicas"
+	if c.total == 0 && c.views+c.compared == 0 {
+		v.Outcome, v.Reason = NotApplicable, "the nodes do not report the states of their replicas, and no leader showed consumers a high watermark twice"
 	}
 	v.Measures = append(v.Measures, Measure{Name: "partitions watched", Seen: int64(len(c.parts))}, Measure{Name: "fetches of consumers", Seen: c.fetches})
 	return v

@@ -133,14 +133,14 @@ func TestHighWatermark(t *testing.T) {
 			s.fetchedBy(1, 0, 8)
 			s.ops[0].Complete += second
 			s.fetchedBy(1, 0, 7)
-		}, Holds, "and 2 fetches", nil},
+		}, NotApplicable, "twice", nil},
 		{"reads of another leader, another epoch or none", func(s *story) {
 			s.fetchedBy(1, 0, 8)
 			s.fetchedBy(2, 1, 7)
 			s.fetchedBy(1, 2, 6)
 			s.fetchedBy(1, -1, 9)
 			s.fetchedBy(1, -1, 5)
-		}, Holds, "and 3 fetches", nil},
+		}, NotApplicable, "twice", nil},
 		{"a gap", func(s *story) {
 			s.seqs[boot{2, 1}]++
 			s.view(2, "follower", 1, 0, 0, 5, 9)

@@ -234,7 +234,7 @@ func (r *Report) conclude() {
 			r.Sentence = "1 checker holds"
 		}
 		if n := len(of[NotApplicable]); n > 0 {
-			r.Sentence += fmt.Sprintf(", %d not applicable", n)
+			r.Sentence += fmt.Sprintf(", %d not judged", n)
 		}
 	default:
 		r.Outcome, r.Sentence = Inconclusive, "no checker could judge the run"

@@ -2,6 +2,7 @@ package checkers
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"soak/history"
@@ -25,17 +26,26 @@ type repeat struct {
 type noDuplicates struct {
 	violations
 	records *ackedRecords
-	sent    int64 // records of idempotent producers
+	sent    int64              // records of idempotent producers
+	written map[partition]bool // where these may be
 }
 
 func newNoDuplicates(r *ackedRecords) *noDuplicates {
-	return &noDuplicates{violations: violations{shared: r.shared, id: NoDuplicates}, records: r}
+	return &noDuplicates{violations: violations{shared: r.shared, id: NoDuplicates}, records: r, written: map[partition]bool{}}
 }
 
 func (c *noDuplicates) Operation(op *history.Operation) {
 	if op.Produce != nil && op.Produce.Idempotent {
 		c.sent += int64(op.Produce.Count)
+		if op.Outcome != history.Failed {
+			c.written[partition{op.Produce.Topic, op.Produce.Partition}] = true
+		}
 	}
+}
+
+// readBack reports whether the final read could have shown a duplicate in a partition.
+func (c *noDuplicates) readBack(p partition) bool {
+	return c.drains.highs[p] > 0 && c.exempt()[p].why == ""
 }
 
 func (c *noDuplicates) Finish() Verdict {
@@ -77,6 +87,9 @@ func (c *noDuplicates) Finish() Verdict {
 	v := c.verdict(c.sent, "records of idempotent producers", holds, missing)
 	if v.Outcome != Violated && c.sent == 0 {
 		v.Outcome, v.Reason = NotApplicable, "no producer was idempotent: others may write a record twice"
+	}
+	if v.Outcome == Holds && !slices.ContainsFunc(slices.Collect(maps.Keys(c.written)), c.readBack) {
+		v.Outcome, v.Reason = NotApplicable, "the partitions that idempotent producers wrote to are empty or exempt"
 	}
 	v.Measures = append(v.Measures, Measure{Name: "duplicates of other producers", Seen: c.records.duplicates - int64(len(c.records.repeats))})
 	return v

@@ -279,7 +279,7 @@ func TestOrderOfUnsyncedReplicas(t *testing.T) {
 	s.drainAll()
 	wants(t, s.judgeDuplicates(), Violated, "twice", KindDuplicate)
 	s.lastLosesPower(2, "power-loss")
-	wants(t, s.judgeDuplicates(), Holds, "")
+	wants(t, s.judgeDuplicates(), NotApplicable, "")
 
 	s = newLedgerStory()
 	s.created()

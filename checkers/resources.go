@@ -370,6 +370,8 @@ func (c *resources) Finish() Verdict {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report what they use"
 	case c.judged == 0:
 		v.Outcome, v.Reason = NotApplicable, fmt.Sprintf("not enough data: no boot had %s of time without faults, its first minute left out", driftSpan)
+	case c.lives == 0 && v.Outcome == Holds:
+		v.Outcome = NotApplicable
 	}
 	v.Measures = append(v.Measures, Measure{Name: "boots with enough data", Seen: c.lives}, Measure{Name: "boots", Seen: int64(len(boots))})
 	for i := range resourcesOfNodes {
@@ -391,7 +393,7 @@ func (c *resources) held(busy *busyNodes) string {
 	case busy.judged() == 0:
 		return grew
 	case c.lives == 0:
-		return explained + "; there was too little time without faults to see anything grow"
+		return fmt.Sprintf("too little time without faults to see anything grow (a boot needs %s); %s", driftWarmUp+driftSpan, explained)
 	default:
 		return grew + ", and " + explained
 	}

@@ -67,12 +67,12 @@ func (s *staleEpochs) take(op *history.Operation) {
 func (c *epochMonotonic) Operation(op *history.Operation) { c.stale.take(op) }
 
 // staleServed reports what staleEpochs found.
-func (c *epochMonotonic) staleServed() {
-	for _, s := range c.stale.served {
+func (l *violations) staleServed(stale *staleEpochs) {
+	for _, s := range stale.served {
 		f := s.op.Consume
-		c.report(KindStaleEpochServed, []int32{s.op.Node},
+		l.report(KindStaleEpochServed, []int32{s.op.Node},
 			fmt.Sprintf("n%d, leader of %s in epoch %d, answered a fetch for epoch %d at %s instead of refusing it",
-				s.op.Node, partition{f.Topic, f.Partition}, s.newer.Consume.LeaderEpoch, f.LeaderEpoch, c.clock(s.op.Complete)), s.newer, s.op)
+				s.op.Node, partition{f.Topic, f.Partition}, s.newer.Consume.LeaderEpoch, f.LeaderEpoch, l.clock(s.op.Complete)), s.newer, s.op)
 	}
-	c.total += c.stale.more
+	l.total += stale.more
 }

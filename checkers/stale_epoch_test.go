@@ -105,7 +105,7 @@ func TestAStaleFetchIsNoRead(t *testing.T) {
 	s.fetchedBy(1, 0, 8)
 	s.fetchedStale(1, 0, "")
 	s.fetchedStale(1, 0, fencedError)
-	wants(t, feed(newHighWatermark(alone(&s.run)), s), Holds, "and 1 fetch")
+	wants(t, feed(newHighWatermark(alone(&s.run)), s), NotApplicable, "twice")
 	wants(t, feed(newPhantomRead(alone(&s.run)), s), NotApplicable, "")
 	shared := alone(&s.run)
 	feed(newLatencyQuiet(shared), s)

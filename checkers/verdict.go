@@ -16,19 +16,22 @@ const (
 	Inconclusive Outcome = iota
 	Holds
 	Violated
-	// NotApplicable: the run or its configuration cannot give the evidence.
+	// NotApplicable is shown as "not judged": the checker could not have failed in this run.
 	NotApplicable
 )
 
 // outcomes are their names in JSON.
 var outcomes = []string{Inconclusive: "inconclusive", Holds: "holds", Violated: "violated", NotApplicable: "not-applicable"}
 
-// String is the outcome as people see it: "HOLDS", "NOT APPLICABLE".
+// String is the outcome as people see it: "HOLDS", "NOT JUDGED".
 func (o Outcome) String() string {
 	if o < 0 || int(o) >= len(outcomes) {
 		o = Inconclusive
 	}
-	return strings.ToUpper(strings.ReplaceAll(outcomes[o], "-", " "))
+	if o == NotApplicable {
+		return "NOT JUDGED"
+	}
+	return strings.ToUpper(outcomes[o])
 }
 
 // MarshalText is the outcome in JSON.
@@ -110,52 +113,53 @@ type Info struct {
 
 type entry struct {
 	Info
-	make func(*shared) Checker
+	needs *evidence // nil: what clients saw is enough
+	make  func(*shared) Checker
 }
 
 // catalogue holds every checker of this version, in the order of the reports.
 func catalogue() []entry {
 	return []entry{
 		{Info{SingleLeaderProposing, "in each raft term, only the raft leader checks partition leaders and proposes, and each election is committed once", true},
-			func(s *shared) Checker { return newSingleLeader(s) }},
+			leaderChecks, func(s *shared) Checker { return newSingleLeader(s) }},
 		{Info{ZeroProposalErrors, "no node attempts a proposal while it is not the raft leader", true},
-			func(s *shared) Checker { return newProposalErrors(s) }},
+			refusedProposals, func(s *shared) Checker { return newProposalErrors(s) }},
 		{Info{LinearizableMetadata, "answers about topics are linearizable: some order of all operations explains every answer", false},
-			func(s *shared) Checker { return newLinearizable(s) }},
+			topicOperations, func(s *shared) Checker { return newLinearizable(s) }},
 		{Info{AckedRecords, "every acknowledged record is read back at its offset, unchanged, and nothing else is there", false},
-			func(s *shared) Checker { return s.records() }},
+			nil, func(s *shared) Checker { return s.records() }},
 		{Info{NoDuplicates, "a record of an idempotent producer is in the log once, however often it was sent", false},
-			func(s *shared) Checker { return newNoDuplicates(s.records()) }},
+			nil, func(s *shared) Checker { return newNoDuplicates(s.records()) }},
 		{Info{RecordOrder, "acknowledged records stand in the order in which they were sent, and answers come in the order of requests", false},
-			func(s *shared) Checker { return newRecordOrder(s) }},
+			nil, func(s *shared) Checker { return newRecordOrder(s) }},
 		{Info{ReplicaAgreement, "the replicas of a partition hold the same bytes below their high watermarks", false},
-			func(s *shared) Checker { return newReplicaAgreement(s) }},
-		{Info{PhantomRead, "a record that a consumer read below the high watermark is in the final log, at the same offset", false},
-			func(s *shared) Checker { return newPhantomRead(s) }},
+			nil, func(s *shared) Checker { return newReplicaAgreement(s) }},
+		{Info{PhantomRead, "consumers get the records of the final log, at the same offsets, with none skipped or corrupt", false},
+			nil, func(s *shared) Checker { return newPhantomRead(s) }},
 		{Info{HighWatermark, "no replica's high watermark goes back within one boot, and every later leader has all records below it", false},
-			func(s *shared) Checker { return newHighWatermark(s) }},
+			nil, func(s *shared) Checker { return newHighWatermark(s) }},
 		{Info{EpochMonotonic, "leader and partition epochs only rise, and each leader epoch has one leader, elected from the ISR", false},
-			func(s *shared) Checker { return newEpochMonotonic(s) }},
+			nil, func(s *shared) Checker { return newEpochMonotonic(s) }},
 		{Info{MetadataAgreement, "all nodes have the same metadata at the same raft index", true},
-			func(s *shared) Checker { return newMetadataAgreement(s) }},
+			auditEvents, func(s *shared) Checker { return newMetadataAgreement(s) }},
 		{Info{Claims, "every change that nodes report or confirm to clients is in the committed raft log", false},
-			func(s *shared) Checker { return newClaims(s) }},
+			auditEvents, func(s *shared) Checker { return newClaims(s) }},
 		{Info{Balance, "in quiet time every partition is led by its preferred replica, and leaders move only for a reason", false},
-			func(s *shared) Checker { return newBalance(s) }},
+			leaderPolicy, func(s *shared) Checker { return newBalance(s) }},
 		{Info{Recovery, "leaders, writes and full ISRs are back within their bounds after each fault", false},
-			func(s *shared) Checker { return newRecovery(s) }},
+			recoveryBounds, func(s *shared) Checker { return newRecovery(s) }},
 		{Info{Progress, "while a fault leaves a healthy majority, every partition keeps acknowledging writes", false},
-			func(s *shared) Checker { return newProgress(s) }},
+			outageBounds, func(s *shared) Checker { return newProgress(s) }},
 		{Info{LatencyQuiet, "without faults, the p99 of writes and of reads stays within a bound", false},
-			func(s *shared) Checker { return newLatencyQuiet(s) }},
+			latencyBound, func(s *shared) Checker { return newLatencyQuiet(s) }},
 		{Info{ErrorsQuiet, "without faults, operations succeed, and no server ever answers that it met an unexpected error", false},
-			func(s *shared) Checker { return newErrorsQuiet(s) }},
+			nil, func(s *shared) Checker { return newErrorsQuiet(s) }},
 		{Info{Resources, "no node uses more and more memory, goroutines, descriptors or disk, forgets waiting requests, or is busy for nothing", false},
-			func(s *shared) Checker { return newResources(s) }},
+			nodeMetrics, func(s *shared) Checker { return newResources(s) }},
 		{Info{NoCrash, "no node panics, exits unexpectedly, or logs a fatal error or a data race", true},
-			func(s *shared) Checker { return newNoCrash(s) }},
+			processExits, func(s *shared) Checker { return newNoCrash(s) }},
 		{Info{Coverage, "the run saw enough intervals, faults and work to judge it", false},
-			func(s *shared) Checker { return newCoverage(s) }},
+			nil, func(s *shared) Checker { return newCoverage(s) }},
 	}
 }
 
@@ -204,10 +208,10 @@ func newOn(s *shared) []Checker {
 
 // of makes the checker for a run.
 func (e *entry) of(s *shared) Checker {
+	if !e.needs.in(s.run) {
+		return &unseen{violations{shared: s, id: e.ID}, e.needs.lack}
+	}
 	if s.run.Outside() {
-		if why := unjudged(s.run, e.ID); why != "" {
-			return &unseen{violations{shared: s, id: e.ID}, why}
-		}
 		switch {
 		case e.ID == Coverage:
 			return newAttachedCoverage(s)
@@ -222,7 +226,7 @@ func (e *entry) of(s *shared) Checker {
 func NewLive(run *history.Run) []Checker {
 	var out []Checker
 	for _, e := range catalogue() {
-		if e.Live && (!run.Outside() || unjudged(run, e.ID) == "") {
+		if e.Live && e.needs.in(run) {
 			s := newShared(run, nil)
 			s.live = true
 			out = append(out, judgedAlone{e.of(s), s})
