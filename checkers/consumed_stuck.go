@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"soak/chaos"
 	"soak/history"
@@ -70,7 +71,8 @@ func (c *phantomRead) patience(at position) int64 {
 	case at.moved == 0:
 		return unreadAfter
 	}
-	return stuckAfter
+	// The clock stops while a quota holds the consumer back.
+	return (c.throttled[at.client].deadline(at.moved, stuckAfter*time.Second) - at.moved) / nanosOfSecond
 }
 
 // waited counts the seconds in which a consumer could have read on: those in which the partition

@@ -20,14 +20,15 @@ const (
 // acked-records cannot report, because no client had an acknowledgement for them.
 type phantomRead struct {
 	violations
-	given map[partition]bool // partitions that consumers read records of
-	buf   spanBuffer
+	given     map[partition]bool // partitions that consumers read records of
+	throttled map[string]waits   // by consumer
+	buf       spanBuffer
 
 	records, unknown, retired int64
 }
 
 func newPhantomRead(s *shared) *phantomRead {
-	return &phantomRead{violations: violations{shared: s, id: PhantomRead}, given: map[partition]bool{}}
+	return &phantomRead{violations: violations{shared: s, id: PhantomRead}, given: map[partition]bool{}, throttled: map[string]waits{}}
 }
 
 func (c *phantomRead) Operation(op *history.Operation) {
@@ -36,6 +37,9 @@ func (c *phantomRead) Operation(op *history.Operation) {
 		return
 	}
 	c.corrupt(op)
+	if op.Throttle > 0 {
+		c.throttled[op.Client] = append(c.throttled[op.Client], window{op.Invoke, op.Complete + op.Throttle})
+	}
 	if gave(op) {
 		c.given[partition{f.Topic, f.Partition}] = true
 	}
