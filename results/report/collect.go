@@ -372,12 +372,10 @@ func (c *collected) finish() {
 		c.To = max(c.To, c.seenLast)
 	}
 	c.To = max(c.To, c.From+1)
-	for n := range c.Run.Nodes {
-		c.Nodes = append(c.Nodes, int32(n+1))
-	}
+	c.Nodes = append(c.Nodes, c.Run.NodeIDs()...)
 	c.Nodes = slices.AppendSeq(slices.AppendSeq(c.Nodes, maps.Keys(c.states.up)), maps.Keys(c.states.leads))
 	slices.Sort(c.Nodes)
-	c.Nodes = slices.DeleteFunc(slices.Compact(c.Nodes), func(n int32) bool { return n <= 0 })
+	c.Nodes = slices.DeleteFunc(slices.Compact(c.Nodes), func(n int32) bool { return !c.Run.IsNode(n) })
 	for _, n := range c.Nodes {
 		c.statesOf[n] = c.nodeStates(n)
 	}

@@ -62,7 +62,7 @@ func (s *story) findWindow() {
 		s.from = max(min(s.from, m.broken.Invoke-second), s.V.Time-maxBack)
 	}
 	for _, op := range ops {
-		if m.answer == nil && op.Complete == s.V.Time && op.Node != 0 && slices.Contains(s.V.Nodes, op.Node) {
+		if m.answer == nil && op.Complete == s.V.Time && slices.Contains(s.V.Nodes, op.Node) {
 			m.answer = op // no window was found: the search is too long, or operations are missing
 		}
 	}

@@ -29,7 +29,7 @@ type step struct {
 // Places beside the nodes.
 const (
 	nowhere    = int32(-1)
-	clientLane = int32(0)
+	clientLane = int32(-2)
 )
 
 // maxSteps bounds the rows of a story.
@@ -122,6 +122,9 @@ func distance(t, at int64) int64 { return max(at-t, 2*(t-at)) }
 // eventStep is an event at its place, with what it means to the story.
 func (s *story) eventStep(e *history.Event) step {
 	st := step{at: e.Time, from: e.Node, to: e.Node, Text: words.Event(e), rank: 2, Evidence: s.told[string(history.AppendEvent(nil, e))]}
+	if e.Node == 0 { // the runner, not a broker 0
+		st.from, st.to = clientLane, clientLane
+	}
 	switch b := e.Body.(type) {
 	case *history.Started, *history.Bug:
 		st.rank = 1
@@ -180,7 +183,7 @@ func (s *story) operationSteps(op *history.Operation) []step {
 	asked, answered := words.Operation(op)
 	who, took := cmp.Or(op.Client, "a client"), words.Length(op.Complete-op.Invoke)
 	asks, says := who+": ", who+", after "+took+": "
-	if op.Node != 0 && op.Produce == nil && op.Drain == nil {
+	if s.c.Run.IsNode(op.Node) && op.Produce == nil && op.Drain == nil {
 		asks, says = fmt.Sprintf("%s to n%d: ", who, op.Node), fmt.Sprintf("n%d to %s, after %s: ", op.Node, who, took)
 	}
 	// Where the client library chose the node, it is not recorded: then from and to are the clients.
