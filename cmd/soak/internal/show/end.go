@@ -35,7 +35,7 @@ func End(w io.Writer, s Style, e Ending) error {
 	tail := tailLines(s, e)
 	open := inconclusiveLines(s, e.Report)
 	holds := outcomeLines(s, e.Report, checkers.Holds, "holds")
-	apart := outcomeLines(s, e.Report, checkers.NotApplicable, "not applicable")
+	apart := outcomeLines(s, e.Report, checkers.NotApplicable, "not judged")
 	cover := coverageLines(s, e.Report)
 	notes := noteLines(s, e.Report)
 
