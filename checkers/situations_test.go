@@ -57,7 +57,7 @@ func TestSituationsLastAsLongAsCheckersNeed(t *testing.T) {
 		} {
 			c := newProgress(newShared(&history.Run{SessionTimeout: int64(session), ElectionInterval: int64(interval), Server: server}, nil))
 			b := situation.BoundsOf(session, interval, server)
-			if b.Failover < c.failoverBound() || b.Outage < c.bound() || b.InSync < c.isrBound() {
+			if server == nil && b.Rest < c.failoverBound() || b.Outage < c.bound() || b.InSync < c.isrBound() {
 				t.Errorf("session %s, %+v: %+v; checkers need %s, %s, %s", session, server, b, c.failoverBound(), c.bound(), c.isrBound())
 			}
 		}

@@ -74,7 +74,7 @@ func (l *Loop) hopeless(since int64) bool {
 		}
 		since = max(since, other.fault.Effective)
 	}
-	return l.now-since >= int64(l.situations.Bounds.Patience())
+	return l.now-since >= int64(l.situations.Bounds.Patience)
 }
 
 // awaitStart fires a due fault when its situation has come, or gives it up.
@@ -108,7 +108,7 @@ func (l *Loop) rest(st *step) time.Duration {
 		return least
 	}
 	if d, _ := situation.Of(st.plan.Until); d.Timed {
-		return max(least, l.situations.Bounds.Failover)
+		return max(least, l.situations.Bounds.Rest)
 	}
 	return least
 }
@@ -120,7 +120,7 @@ func (l *Loop) waitingTime() (all time.Duration) {
 	}
 	for _, f := range l.s.Faults {
 		if waits(f) {
-			all += 2 * l.situations.Bounds.Patience()
+			all += 2 * l.situations.Bounds.Patience
 		}
 	}
 	return all

@@ -52,7 +52,7 @@ func TestSituationsThatCannotBe(t *testing.T) {
 func TestMinimumsOnAnotherServer(t *testing.T) {
 	can := chaos.Capabilities{chaos.Kill: "", chaos.Pause: "", chaos.Stop: "", chaos.Partition: "", chaos.Upgrade: ""}
 	for name, want := range map[string]history.Minimums{
-		"takeover": {Intervals: 62, Faults: 5, AckedRecords: 5000},
+		"takeover": {Intervals: 54, Faults: 5, AckedRecords: 5000},
 		"upgrade":  {Intervals: 25, Faults: 3, AckedRecords: 10000}, // half an upgrade is none
 		"story":    {Intervals: 10, Faults: 2, LongFaults: 2, LeaderFaults: 1, LeaderChanges: 1, AckedRecords: 5000, MetaOps: 20},
 		"quick":    {Intervals: 30, Faults: 8, AckedRecords: 10000, MetaOps: 17}, // without its three slow links

@@ -6,7 +6,7 @@ nodes: 3
 controllers: 1
 election_interval: 2s
 session_timeout: 3s
-intervals: 62
+intervals: 54
 steady: 11   # errors-quiet leaves out the first 10 s, and then needs 100 writes of each producer
 topics:
   - {name: orders, partitions: 6}
@@ -18,10 +18,10 @@ workloads:
 # Each fault lasts until its situation has come about, however long the server's time-outs are.
 faults:
   - {kind: pause, target: "leader(payments-0)", at: 11, until: long_outage}
-  - {kind: kill, target: "leader(orders-0)", at: 33, until: failover}
-  - {kind: partition, target: "leader(orders-1)", at: 44, until: failover, clients: true}
+  - {kind: kill, target: "leader(orders-0)", at: 28, until: failover}
+  - {kind: partition, target: "leader(orders-1)", at: 37, until: failover, clients: true}
   # n1 goes on alone if min.insync.replicas lets it. It dies, too, and the others come back first.
-  - {kind: kill, target: n2+n3, at: 50, until: last_replica_down}
-  - {kind: kill, target: n1, at: 50, when: last_replica, until: stale_replica_first, overlap: true}
+  - {kind: kill, target: n2+n3, at: 43, until: last_replica_down}
+  - {kind: kill, target: n1, at: 43, when: last_replica, until: stale_replica_first, overlap: true}
 situations: [failover, long_outage, last_replica, last_replica_down, stale_replica_first]
 minimums: {faults: 5, acked_records: 5000}

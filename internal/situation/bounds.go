@@ -9,9 +9,12 @@ import (
 // Bounds are the times that situations depend on. They follow from the cluster's own time-outs.
 // A test in package checkers keeps each at least as long as the checkers' bound for the same thing.
 type Bounds struct {
-	Failover time.Duration // until another node must lead
-	Outage   time.Duration // until writes must have resumed during a fault
-	InSync   time.Duration // until a replica that is back must be in sync
+	Rest   time.Duration // without faults, before checkers time a failover; 0: full ISRs suffice
+	Outage time.Duration // until writes must have resumed during a fault
+	InSync time.Duration // until a replica that is back must be in sync
+
+	// Patience is how long a fault waits for a situation while no other fault begins or ends.
+	Patience time.Duration
 
 	// Silence is how long a last replica must leave writes unanswered for that to count as a
 	// refusal. Servers that need a majority never say more. 0: only an answer counts.
@@ -22,28 +25,23 @@ const (
 	electionSlack = 3 * time.Second  // of the reference broker: raft's election, then the partition's
 	clientSlack   = 13 * time.Second // for the clients' own time-outs
 	catchUpSlack  = 6 * time.Second
-	// Kafka's default lag time is 30 s, and leaders look for lagging replicas every half of it.
-	longestLag = 45 * time.Second
+	defaultLag    = 30 * time.Second // Kafka's replica.lag.time.max.ms
 )
 
 // BoundsOf are those of a cluster. server is nil for the reference broker.
 func BoundsOf(session, interval time.Duration, server *history.Server) Bounds {
-	b := Bounds{Failover: session + electionSlack, InSync: 2*session + interval + catchUpSlack}
-	lag := session
-	if server != nil {
-		b.Failover = session + max(electionSlack, time.Duration(server.Failover))
-		b.InSync = session + time.Duration(server.InSync)
-		lag = max(lag, time.Duration(server.ReplicaLag))
+	if server == nil {
+		failover := session + electionSlack
+		outage := failover + session + clientSlack
+		return Bounds{Rest: failover, Outage: outage, InSync: 2*session + interval + catchUpSlack, Silence: outage, Patience: outage + failover}
 	}
-	b.Outage = b.Failover + lag + clientSlack
-	switch {
-	case server == nil:
-		b.Silence = b.Outage
-	case !server.MetadataLog:
-		b.Silence = max(b.Outage, longestLag)
+	failover, lag := session+max(electionSlack, time.Duration(server.Failover)), time.Duration(server.ReplicaLag)
+	b := Bounds{Outage: failover + clientSlack, InSync: session + time.Duration(server.InSync)}
+	shrunk := max(b.Outage, lag*3/2) // leaders look for lagging replicas twice in each lag time
+	if !server.MetadataLog {
+		shrunk = max(shrunk, defaultLag*3/2)
+		b.Silence = shrunk
 	}
+	b.Patience = shrunk + failover
 	return b
 }
-
-// Patience is how long a fault waits for a situation while no other fault begins or ends.
-func (b Bounds) Patience() time.Duration { return max(b.Outage, b.Silence) + b.Failover }
