@@ -8,6 +8,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/attached"
 	"soak/chaos/runner"
+	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/version"
 	"soak/workloads"
@@ -28,6 +29,11 @@ type Guest struct {
 	Breaking *Breaking // nil: nothing is broken
 
 	Client history.Library // of the plain producers; "": kafka-go
+
+	// Scenario gives the workloads, the client and the minimums; nil: a small load of Soak's own.
+	// Rate, Duration, Client and Metadata override it where they are not zero. The run's notes name
+	// what is left out, such as its faults and topics.
+	Scenario *scenario.Scenario
 
 	KeepTopic bool // leave the run's topic in the cluster, which may be unable to delete it
 }
