@@ -50,25 +50,17 @@ func newErrorsQuiet(s *shared) *errorsQuiet {
 	return &errorsQuiet{violations: violations{shared: s, id: ErrorsQuiet}, of: map[string]map[int64]*tally{}}
 }
 
-// attempt names an operation's kind, in the plural. Each producer is a kind of its own, because each has its
-// own compression.
+// attempt names the class in which an operation's failure counts, "" if in none.
 func attempt(op *history.Operation) string {
-	switch {
-	case op.Produce != nil:
-		return fmt.Sprintf("writes of producer %d", op.Produce.Producer)
-	case op.Create != nil:
-		return "first uses of topics"
-	case op.Meta != nil:
-		return "topic operations (" + op.Meta.Kind + ")"
-	case op.Consume != nil && !op.Consume.StaleEpoch && !strings.HasPrefix(op.Error, "OFFSET_OUT_OF_RANGE"):
-		return consumerFetches // retention and truncation put an offset out of range by design
+	if p := op.Payload(); p != nil {
+		return p.Class(op)
 	}
 	return ""
 }
 
 // consumerFetches can violate, but do not count as judged: a fetch without an answer leaves no
 // record, so a low share of failures proves nothing.
-const consumerFetches = "fetches of consumers"
+const consumerFetches = history.ClassFetches
 
 // Operation implements Checker.
 func (c *errorsQuiet) Operation(op *history.Operation) {
@@ -129,6 +121,8 @@ func (c *errorsQuiet) unexpected(op *history.Operation) {
 		asked = fmt.Sprintf("a fetch of %s-%d", op.Consume.Topic, op.Consume.Partition)
 	case op.Meta != nil:
 		asked = fmt.Sprintf("a topic operation (%s) on %s", op.Meta.Kind, op.Meta.Name)
+	case op.Tagged != nil:
+		asked = "one of the " + attempt(op)
 	}
 	who, by := "a node", []int32(nil)
 	if c.run.IsNode(op.Node) {

@@ -29,6 +29,9 @@ func (r *Run) check() error {
 	return nil
 }
 
+// Validate returns the error that a reader would give for the operation.
+func (op *Operation) Validate() error { return op.check() }
+
 // check refuses an operation that no recorder wrote: it is the reader's guard, not a judgement of the cluster.
 func (op *Operation) check() error {
 	switch op.Outcome {
@@ -36,31 +39,18 @@ func (op *Operation) check() error {
 	default:
 		return fmt.Errorf("operation %q has the outcome %q", op.ID, op.Outcome)
 	}
-	set := 0
-	for _, is := range []bool{op.Produce != nil, op.Meta != nil, op.Create != nil, op.Drain != nil, op.Consume != nil} {
-		if is {
-			set++
-		}
-	}
+	p, set := op.payload()
 	if set != 1 {
 		return fmt.Errorf("operation %q is of %d kinds", op.ID, set)
 	}
-	var err error
-	switch {
-	case op.Produce != nil:
-		err = op.Produce.check()
-	case op.Drain != nil:
-		err = op.Drain.check()
-	case op.Consume != nil:
-		err = op.Consume.check()
-	}
-	if err != nil {
+	if err := p.Validate(); err != nil {
 		return fmt.Errorf("operation %q: %w", op.ID, err)
 	}
 	return nil
 }
 
-func (p *ProduceOp) check() error {
+// Validate implements Payload.
+func (p *ProduceOp) Validate() error {
 	switch {
 	case p.Partition < 0 || p.Partition > maxPartition:
 		return fmt.Errorf("partition %d", p.Partition)
@@ -74,7 +64,8 @@ func (p *ProduceOp) check() error {
 	return nil
 }
 
-func (d *DrainOp) check() error {
+// Validate implements Payload.
+func (d *DrainOp) Validate() error {
 	if d.Partition < 0 || d.Partition > maxPartition {
 		return fmt.Errorf("partition %d", d.Partition)
 	}
@@ -94,7 +85,8 @@ func (d *DrainOp) check() error {
 	return checkSpans(d.Spans)
 }
 
-func (c *ConsumeOp) check() error {
+// Validate implements Payload.
+func (c *ConsumeOp) Validate() error {
 	if c.Partition < 0 || c.Partition > maxPartition {
 		return fmt.Errorf("partition %d", c.Partition)
 	}
@@ -103,6 +95,12 @@ func (c *ConsumeOp) check() error {
 	}
 	return checkSpans(c.Spans)
 }
+
+// Validate implements Payload.
+func (*MetaOp) Validate() error { return nil }
+
+// Validate implements Payload.
+func (*AutoCreateOp) Validate() error { return nil }
 
 func checkSpans(spans []Span) error {
 	for _, s := range spans {

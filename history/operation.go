@@ -11,8 +11,9 @@ const (
 )
 
 // Operation is one client operation: one line of history.jsonl. Exactly one of Produce, Meta, Create,
-// Drain and Consume is set. Generator, client and checker share this one record: the generator fills in the request, the client the
-// response. In between it is the client's alone.
+// Drain, Consume and Tagged is set; Payload returns it. Generator, client and checker share this
+// one record: the generator fills in the request, the client the response.
+// In between it is the client's alone.
 type Operation struct {
 	ID       string  `json:"id"`                 // unique in the run
 	Client   string  `json:"client,omitempty"`   // who asked, e.g. "produce-1"; a client has one operation of a kind at a time only where stated
@@ -34,6 +35,7 @@ type Operation struct {
 	Create  *AutoCreateOp `json:"create,omitempty"`
 	Drain   *DrainOp      `json:"drain,omitempty"`
 	Consume *ConsumeOp    `json:"consume,omitempty"`
+	Tagged  *Tagged       `json:"payload,omitempty"` // every other kind
 }
 
 // ProduceOp is a batch of records of one producer to one partition, with dense sequences from FirstSeq.

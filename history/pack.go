@@ -142,11 +142,11 @@ func SplitID(id string) (prefix string, number int64, ok bool) {
 
 // plain reports whether an operation may go into a pack.
 func plain(op *Operation) bool {
-	if op.Outcome != OK || op.Error != "" || op.Throttle != 0 || op.Meta != nil || op.Create != nil || op.Drain != nil {
+	if _, set := op.payload(); set != 1 || op.Outcome != OK || op.Error != "" || op.Throttle != 0 {
 		return false
 	}
 	switch p, c := op.Produce, op.Consume; {
-	case p != nil && c == nil:
+	case p != nil:
 		if p.Disordered || p.Count < 1 || len(p.Offsets) != int(p.Count) || p.FirstSeq > 1<<62 {
 			return false
 		}
@@ -156,7 +156,7 @@ func plain(op *Operation) bool {
 			}
 		}
 		return true
-	case c != nil && p == nil:
+	case c != nil:
 		return len(c.Bad) == 0 && !c.StaleEpoch && c.Repeats == 0 && !slices.ContainsFunc(c.Spans, func(s Span) bool { return s.Seq > 1<<62 })
 	}
 	return false

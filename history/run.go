@@ -4,11 +4,11 @@ import (
 	"slices"
 )
 
-// FormatVersion of a run folder. Readers accept this and older ones. Version 2 has lines that stand for many operations; a folder without them, which
-// NewRecorder writes, is one of PlainFormat, so that versions of Soak which know nothing of them read it.
+// Formats of a run folder. Each run gets the lowest that fits, so that older versions can read it.
 const (
-	FormatVersion = 2
-	PlainFormat   = 1
+	PlainFormat   = 1 // one line for each operation
+	FormatVersion = 2 // packed: a line may stand for many operations
+	PayloadFormat = 3 // plain or packed, with the kinds of operation that Run.Payloads lists
 )
 
 // Run describes a run: run.json.
@@ -46,6 +46,7 @@ type Run struct {
 	SimHash          uint64       `json:"sim_hash,string,omitempty"` // of all that a simulation observed: equal for equal runs; 0 on other drivers
 	Attached         *Attached    `json:"attached,omitempty"`        // the cluster, where Soak did not start it
 	Server           *Server      `json:"server,omitempty"`          // what its nodes run; nil: the reference broker
+	Payloads         []PayloadUse `json:"payloads,omitempty"`        // the kinds in Operation.Tagged
 }
 
 // Outside reports whether the cluster is only seen from outside.

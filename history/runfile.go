@@ -15,11 +15,14 @@ var ErrNewerFormat = errors.New("the run folder has a newer format than this ver
 var ErrNotARun = errors.New("run.json does not describe a run")
 
 // WriteRun writes run.json into dir, whole or not at all: a reader sees the old one or the new one. A Format of 0
-// is written as FormatVersion.
+// is written as FormatVersion. A run with Payloads is written as PayloadFormat.
 func WriteRun(dir string, run *Run) error {
 	out := *run
 	if out.Format == 0 {
 		out.Format = FormatVersion
+	}
+	if len(out.Payloads) > 0 {
+		out.Format = max(out.Format, PayloadFormat)
 	}
 	data, err := json.MarshalIndent(&out, "", "  ")
 	if err != nil {
@@ -70,10 +73,15 @@ func ReadRun(dir string) (*Run, error) {
 		return nil, fmt.Errorf("reading %s: %w: %w", filepath.Join(dir, RunFile), ErrNotARun, err)
 	}
 	switch {
-	case run.Format > FormatVersion:
-		return nil, fmt.Errorf("reading %s: %w (%d, known up to %d)", filepath.Join(dir, RunFile), ErrNewerFormat, run.Format, FormatVersion)
+	case run.Format > PayloadFormat:
+		return nil, fmt.Errorf("reading %s: %w (%d, known up to %d)", filepath.Join(dir, RunFile), ErrNewerFormat, run.Format, PayloadFormat)
 	case run.Format < 1:
 		return nil, fmt.Errorf("reading %s: %w: it has no format", filepath.Join(dir, RunFile), ErrNotARun)
+	}
+	for _, u := range run.Payloads {
+		if !u.Kind.Known() {
+			return nil, fmt.Errorf("reading %s: %w: it has operations of the kind %q", filepath.Join(dir, RunFile), ErrNewerFormat, u.Kind)
+		}
 	}
 	if err := run.check(); err != nil {
 		return nil, fmt.Errorf("reading %s: %w: %w", filepath.Join(dir, RunFile), ErrNotARun, err)

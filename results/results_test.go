@@ -303,7 +303,7 @@ func TestHalfWrittenFolders(t *testing.T) {
 	t.Run("newer format", func(t *testing.T) {
 		f := makeRun(t, t.TempDir(), "0a00000000000000", noon)
 		run := exampleRun("0a00000000000000")
-		run.Format = history.FormatVersion + 1
+		run.Format = history.PayloadFormat + 1
 		if err := history.WriteRun(f.Path(), run); err != nil {
 			t.Fatal(err)
 		}

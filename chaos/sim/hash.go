@@ -71,6 +71,7 @@ var later = map[string]fold{
 	"Throttle": named("throttle"),
 	"Checked":  optionalText,
 	"Library":  optionalText,
+	"Tagged":   taggedPayload,
 	"StaleEpoch": func(h *hasher, at unsafe.Pointer) {
 		if *(*bool)(at) {
 			h.text("stale_epoch")
@@ -94,6 +95,17 @@ var later = map[string]fold{
 			h.word(uint64(uint32(g.Missing)))
 		}
 	},
+}
+
+// taggedPayload folds a payload as it is recorded, so a new kind needs no line here.
+func taggedPayload(h *hasher, at unsafe.Pointer) {
+	if t := *(**history.Tagged)(at); t != nil {
+		line, err := t.MarshalJSON()
+		if err != nil {
+			panic(fmt.Sprintf("sim: a payload that cannot be hashed: %v", err))
+		}
+		h.text(string(line))
+	}
 }
 
 // optionalText folds a string, and leaves out an empty one.

@@ -24,6 +24,9 @@ func TestEveryFieldIsHashed(t *testing.T) {
 	} {
 		fields(t, "operation", reflect.ValueOf(op).Elem(), func() uint64 { h := hasher{}; h.operation(op); return h.sum })
 	}
+	payload := &history.AutoCreateOp{}
+	tagged := &history.Operation{Tagged: history.Tag(payload)}
+	fields(t, "tagged payload", reflect.ValueOf(payload).Elem(), func() uint64 { h := hasher{}; h.operation(tagged); return h.sum })
 	f := &history.Fault{}
 	fields(t, "fault", reflect.ValueOf(f).Elem(), func() uint64 { h := hasher{}; h.fault(f); return h.sum })
 }

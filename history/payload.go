@@ -1,0 +1,117 @@
+package history
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// PayloadKind names a kind of operation in run folders. It never changes once it is released.
+type PayloadKind string
+
+// Payload is the request and the answer of one kind of operation. It is a pointer to a struct that
+// encoding/json can write and read.
+type Payload interface {
+	PayloadKind() PayloadKind
+	// Validate refuses what no client can have recorded. It guards readers against damaged files,
+	// and must accept every answer of a cluster, however wrong.
+	Validate() error
+	// Describe words the request, and the answer if the outcome is ok.
+	Describe(op *Operation) (asked, answered string)
+	// Class names the operations whose failures count together, in the plural: "offset commits".
+	// It is "" for an operation that may fail in a healthy cluster.
+	Class(op *Operation) string
+}
+
+// payloads is the table of the kinds that have no field of their own in Operation.
+var payloads = []func() Payload{}
+
+// RegisterPayload adds a kind to the table, for a test. Call it before any run begins or is read.
+func RegisterPayload(empty func() Payload) {
+	if kind := empty().PayloadKind(); kind == "" || kind.Known() {
+		panic(fmt.Sprintf("history: the kind of operation %q is empty or taken", kind))
+	}
+	payloads = append(payloads, empty)
+}
+
+// Known reports whether the kind is in this program's table.
+func (k PayloadKind) Known() bool { return k.empty() != nil }
+
+func (k PayloadKind) empty() Payload {
+	for _, empty := range payloads {
+		if p := empty(); p.PayloadKind() == k {
+			return p
+		}
+	}
+	return nil
+}
+
+// PayloadUse says that a run records operations of a kind from the table.
+type PayloadUse struct {
+	Kind    PayloadKind `json:"kind"`
+	Minimum int64       `json:"minimum,omitempty"` // with fewer that are ok, the run is inconclusive
+}
+
+// Records reports whether the run's workloads record a kind from the table.
+func (r *Run) Records(kind PayloadKind) bool {
+	return slices.ContainsFunc(r.Payloads, func(u PayloadUse) bool { return u.Kind == kind })
+}
+
+// Tagged holds a payload from the table. In JSON it is {"KIND": {…}}.
+type Tagged struct{ Payload Payload }
+
+// Tag prepares a payload for Operation.Tagged.
+func Tag(p Payload) *Tagged { return &Tagged{p} }
+
+// MarshalJSON implements json.Marshaler.
+func (t *Tagged) MarshalJSON() ([]byte, error) {
+	if t.Payload == nil {
+		return nil, errors.New("the payload is missing")
+	}
+	return json.Marshal(map[PayloadKind]Payload{t.Payload.PayloadKind(): t.Payload})
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (t *Tagged) UnmarshalJSON(data []byte) error {
+	var byKind map[PayloadKind]json.RawMessage
+	if err := json.Unmarshal(data, &byKind); err != nil {
+		return err
+	}
+	if len(byKind) != 1 {
+		return fmt.Errorf("a payload is of %d kinds", len(byKind))
+	}
+	for kind, fields := range byKind {
+		if t.Payload = kind.empty(); t.Payload == nil {
+			return fmt.Errorf("this version of soak does not know operations of the kind %q", kind)
+		}
+		if err := json.Unmarshal(fields, t.Payload); err != nil {
+			return fmt.Errorf("a payload of the kind %q: %w", kind, err)
+		}
+	}
+	return nil
+}
+
+// Payload returns what the operation asks, nil if nothing.
+func (op *Operation) Payload() Payload {
+	p, _ := op.payload()
+	return p
+}
+
+// payload also counts how many are set: a valid operation has one.
+func (op *Operation) payload() (p Payload, set int) {
+	take := func(is bool, field Payload) {
+		if is {
+			p, set = field, set+1
+		}
+	}
+	take(op.Produce != nil, op.Produce)
+	take(op.Meta != nil, op.Meta)
+	take(op.Create != nil, op.Create)
+	take(op.Drain != nil, op.Drain)
+	take(op.Consume != nil, op.Consume)
+	if op.Tagged != nil {
+		take(op.Tagged.Payload != nil, op.Tagged.Payload)
+	}
+	return p, set
+}
