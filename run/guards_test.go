@@ -198,3 +198,14 @@ func TestKeepTopicRunsWhereNothingCanBeDeleted(t *testing.T) {
 		}
 	}
 }
+
+// Brokers without DescribeQuorum may run ZooKeeper, or KRaft behind a proxy: their settings tell.
+func TestBrokersThatShowNoSettingsAreNotTakenForZooKeepers(t *testing.T) {
+	cluster := failing(kmsg.DescribeConfigs, kerr.ClusterAuthorizationFailed)
+	cluster.voters = nil
+	_, to := serveFake(t, cluster)
+	_, _, err := attachKilling(t, to, attached.Breaks{Unguarded: []attached.Guard{attached.GuardTopics}})
+	if refusal, is := errors.AsType[*attached.Refusal](err); !is || refusal.Guard != attached.GuardQuorum {
+		t.Error(err)
+	}
+}

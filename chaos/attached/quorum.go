@@ -37,7 +37,11 @@ func askQuorum(ctx context.Context, to *connect.Cluster, client *kgo.Client) (*a
 			return nil, GuardQuorum.failed(what, err, admin.DescribeCluster)
 		}
 		return q, nil
-	case brokerSettings(ctx, to, client)["process.roles"] != "": // as behind a proxy
+	}
+	switch settings := brokerSettings(ctx, to, client); {
+	case len(settings) == 0:
+		return nil, GuardQuorum.blind(what+": the brokers offer neither DescribeQuorum nor their settings", "allow DescribeConfigs on the cluster")
+	case settings["process.roles"] != "": // as behind a proxy
 		return nil, GuardQuorum.blind(what+": the brokers run KRaft, but do not offer DescribeQuorum", "connect to them directly")
 	}
 	return nil, nil
