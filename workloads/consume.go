@@ -154,8 +154,18 @@ func (l *fetchLane) fetch(ctx context.Context) bool {
 	if ctx.Err() != nil {
 		return false
 	}
-	if err != nil || resp.ErrorCode != protocol.CodeNone {
+	if err != nil {
 		l.landed(func(fetchAsk) bool { return false })
+		return false
+	}
+	if resp.ErrorCode != protocol.CodeNone { // it stands for every partition of the fetch
+		refusal := &kmsg.FetchResponseTopicPartition{ErrorCode: resp.ErrorCode, HighWatermark: -1}
+		l.landed(func(a fetchAsk) bool {
+			if op, _ := a.of.read.Given(l.node, a.epoch, a.acked, refusal, l.of.c.cfg.RunHash); op != nil {
+				l.of.give(op, invoke, complete)
+			}
+			return false
+		})
 		return false
 	}
 	wait, empty := throttleOf(resp), withheld(resp)

@@ -3,6 +3,7 @@ package workloads
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -488,5 +489,26 @@ func TestConsumersKnowWhatWasAcknowledged(t *testing.T) {
 	a.see(op(1, history.OK))
 	if a.of(place{"orders", 0}) != 8 || a.of(place{"orders", 1}) != -1 || a.of(place{"payments", 0}) != -1 {
 		t.Errorf("acknowledged %v", a.above)
+	}
+}
+
+func TestAnErrorForAWholeFetchIsRecorded(t *testing.T) {
+	f := newFakeCluster(t, 1, 1)
+	b := newFakeBroker(t, func(req kmsg.Request) kmsg.Response {
+		if req, is := req.(*kmsg.MetadataRequest); is {
+			return f.metadata(req)
+		}
+		return &kmsg.FetchResponse{ErrorCode: -1}
+	})
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	var got history.Operation
+	c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}})
+	c.Read(ctx, []history.TopicInfo{{Name: "orders", Partitions: 1}}, 1, func() int64 { return 1 }, func(op *history.Operation) {
+		got = *op
+		cancel()
+	})
+	if got.Outcome != history.Failed || !strings.HasPrefix(got.Error, "UNKNOWN_SERVER_ERROR") {
+		t.Errorf("recorded %+v", got)
 	}
 }
