@@ -54,7 +54,7 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 			produce := p.Workloads.Produce
 			return workloads.New(workloads.Config{
 				Addrs: of, Seed: d.Seed, RunHash: d.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: r.o.Server != nil,
-				Options: r.options(), Library: cmp.Or(p.Client, history.KafkaGo),
+				Options: r.options(), Library: p.Client,
 			})
 		},
 	}
