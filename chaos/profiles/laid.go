@@ -42,7 +42,7 @@ type Left struct {
 // secret finds the names of settings whose values nobody may see, and secretValue values that hold
 // some. A fresh cluster on one machine has no use for them.
 var (
-	secret      = regexp.MustCompile(`(?i)passw|passphrase|secret|jaas|credential|(private|api|access|master)[._-]?key|auth[._-]?token|keystore|truststore|license|user[._-]info|(^|[._-])(token|key|pass|pwd)$`)
+	secret      = regexp.MustCompile(`(?i)passw|passphrase|secret|jaas|credential|(private|api|access|master)[._-]?key|auth[._-]?token|keystore|truststore|license|user[._-]info|(^|[._-])(token|key|pass|pwd|auth)$`)
 	secretValue = regexp.MustCompile(`(?i)passw(or)?d\W*=|://[^/\s]*:[^/\s]*@`)
 )
 
@@ -82,6 +82,10 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 		}
 		if why := l.refuses(key, all[key]); why != "" {
 			l.leave(why, key)
+			continue
+		}
+		if slices.ContainsFunc(nodes, func(n configfile.Node) bool { return slices.ContainsFunc(n.From[key], secret.MatchString) }) {
+			l.leave("secrets", key)
 			continue
 		}
 		l.Taken[key] = all[key]

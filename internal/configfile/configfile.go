@@ -25,6 +25,8 @@ type Node struct {
 	// Unresolved says why some of Settings have no value here. That matters only for those that a
 	// run takes: passwords and addresses often come from variables that this machine lacks.
 	Unresolved map[string]error
+	// From are the variables that were put into values. Their names can give away a secret.
+	From map[string][]string
 	// Others are KAFKA_* variables that are no settings, such as KAFKA_HEAP_OPTS.
 	Others []string
 	// Strays are variables that are spelt for another image than the node's, which ignores them.

@@ -20,17 +20,18 @@ var (
 // Kafka's own references, such as ${env:NAME}, stay.
 func interpolate(text string, lookup lookupFunc) value {
 	var out strings.Builder
+	var from []string
 	for out.Len()+len(text) <= longestValue {
 		at := strings.IndexByte(text, '$')
 		if at < 0 {
-			return value{text: out.String() + text}
+			return value{text: out.String() + text, from: from}
 		}
 		v, length := reference(text[at:], lookup)
 		if v.err != nil {
 			return v
 		}
 		out.WriteString(text[:at] + v.text)
-		text = text[at+length:]
+		text, from = text[at+length:], append(from, v.from...)
 	}
 	return value{err: fmt.Errorf("its value is longer than %d bytes", longestValue)}
 }
@@ -66,7 +67,7 @@ func substitute(name, operator, word string, lookup lookupFunc) value {
 	case !set:
 		return value{err: fmt.Errorf("the environment variable %s is not set", name)}
 	}
-	return value{text: text}
+	return value{text: text, from: []string{name}}
 }
 
 func closingBrace(text string) int {

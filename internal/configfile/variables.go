@@ -23,6 +23,7 @@ type Stray struct {
 type value struct {
 	text string
 	err  error
+	from []string // the variables that were put into it
 }
 
 // variables are a container's environment.
@@ -58,7 +59,7 @@ func (v variables) prefix(image string) string {
 
 // node translates the variables as an image does. image is "" if it is not known.
 func (v variables) node(name, image string) Node {
-	n := Node{Name: name, Settings: map[string]string{}, Unresolved: map[string]error{}}
+	n := Node{Name: name, Settings: map[string]string{}, Unresolved: map[string]error{}, From: map[string][]string{}}
 	prefix := v.prefix(image)
 	for _, variable := range slices.Sorted(maps.Keys(v)) {
 		rest, ours := strings.CutPrefix(variable, plainPrefix)
@@ -75,7 +76,7 @@ func (v variables) node(name, image string) Node {
 		case err != nil:
 			n.Settings[key], n.Unresolved[key] = "", err
 		default:
-			n.Settings[key] = text
+			n.Settings[key], n.From[key] = text, v[variable].from
 		}
 	}
 	return n
