@@ -230,6 +230,9 @@ func (c *Scenario) cutFaults(intervals int) {
 		faults[i+1].At = Intervals(int64(at * 1000 / c.ElectionInterval))
 	}
 	c.Faults = faults
+	if c.Controllers > 0 && len(c.Situations) == 0 {
+		return // written for a real server, and nothing says that the lost faults were not the decisive ones
+	}
 	m := &c.Minimums
 	m.Faults = min(m.Faults, len(faults))
 	m.LongFaults = min(m.LongFaults, 2, len(faults))

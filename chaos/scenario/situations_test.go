@@ -69,3 +69,13 @@ func TestMinimumsOnAnotherServer(t *testing.T) {
 		}
 	}
 }
+
+func TestAServersScenarioWithoutSituationsKeepsItsMinimumsWhenCut(t *testing.T) {
+	s, err := Load("../../internal/released/testdata/0.2.0/takeover.yaml")
+	if err == nil {
+		s, err = s.Resolve(Flags{Intervals: 29})
+	}
+	if err != nil || len(s.Faults) != 3 || s.Minimums.Faults != 4 {
+		t.Errorf("%+v, %v", s, err)
+	}
+}

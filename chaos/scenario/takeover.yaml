@@ -1,7 +1,7 @@
 # The default for servers with a profile (--profile). Each death hands partitions to other replicas. The
 # last one shows unclean elections: the only replica in sync dies, and the others come back first.
 name: takeover
-description: leaders are killed, paused and cut off; at last the only replica in sync dies, and the others come back first
+description: leaders are paused, killed and cut off; at last the only replica in sync dies, and the others come back first
 nodes: 3
 controllers: 1
 election_interval: 2s
@@ -16,10 +16,11 @@ workloads:
   metadata: {rate: 1, clients: 2, names: 10}
   consume: {readers: 2}
 # Each fault lasts until its situation has come about, however long the server's time-outs are.
+# n1 is hit first, so that it leads partitions again when it is to go on alone.
 faults:
-  - {kind: pause, target: "leader(payments-0)", at: 11, until: long_outage}
-  - {kind: kill, target: "leader(orders-0)", at: 28, until: failover}
-  - {kind: partition, target: "leader(orders-1)", at: 37, until: failover, clients: true}
+  - {kind: pause, target: n1, at: 11, until: long_outage}
+  - {kind: kill, target: n2, at: 28, until: failover}
+  - {kind: partition, target: n3, at: 37, until: failover, clients: true}
   # n1 goes on alone if min.insync.replicas lets it. It dies, too, and the others come back first.
   - {kind: kill, target: n2+n3, at: 43, until: last_replica_down}
   - {kind: kill, target: n1, at: 43, when: last_replica, until: stale_replica_first, overlap: true}

@@ -51,23 +51,25 @@ func (t *Timeline) survivorAt(p Partition, at int64) (survivor, bool) {
 		}
 	}
 	var refused bool
-	s.acked, refused = t.answers(p, alone)
+	s.acked, refused = t.answers(s, alone)
 	return s, s.acked || refused
 }
 
 // answers says what became of the writes that began and ended in a window.
-func (t *Timeline) answers(p Partition, w window) (acked, refused bool) {
-	for op := range t.Writes(p) {
+func (t *Timeline) answers(s survivor, w window) (acked, refused bool) {
+	var asked, silent bool
+	for op := range t.Writes(s.partition) {
 		if !w.has(op.Invoke) || !w.has(op.Complete) {
 			continue
 		}
 		if op.Outcome == history.OK {
 			return true, false
 		}
-		silent := t.Bounds.Silence > 0 && op.Complete-w.from >= int64(t.Bounds.Silence)
-		refused = refused || silent || strings.HasPrefix(op.Error, "NOT_ENOUGH_REPLICAS")
+		asked = asked || op.Node == s.node // a write to a dead leader shows nothing of this replica
+		silent = silent || t.Bounds.Silence > 0 && op.Complete-w.from >= int64(t.Bounds.Silence)
+		refused = refused || strings.HasPrefix(op.Error, "NOT_ENOUGH_REPLICAS")
 	}
-	return false, refused
+	return false, refused || asked && silent
 }
 
 // inEveryTopic asks for one partition of each replicated topic under steady load, because topics

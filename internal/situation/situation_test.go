@@ -52,7 +52,7 @@ func (s *script) kill(from, to int64, nodes ...int32) *history.Fault {
 }
 
 func (s *script) write(from, to int64, failure string) {
-	op := &history.Operation{Invoke: at(from), Complete: at(to), Outcome: history.OK}
+	op := &history.Operation{Node: 1, Invoke: at(from), Complete: at(to), Outcome: history.OK}
 	if failure != "" {
 		op.Outcome, op.Error = history.Unknown, failure
 	}
@@ -106,6 +106,11 @@ func TestSituationsAndTheirNearestMisses(t *testing.T) {
 		{history.LastReplica, "needs a majority", "n1 refused", func(s *script) {
 			s.Bounds.Silence = time.Minute
 			s.kill(10, 99, 2, 3)
+			s.write(90, 93, "timed out")
+		}},
+		{history.LastReplica, "was never asked", "", func(s *script) {
+			s.Bounds.Silence = time.Minute
+			s.kill(10, 99, 1, 2)
 			s.write(90, 93, "timed out")
 		}},
 		{history.LastReplica, "the others may have the record", "", func(s *script) { s.kill(10, 30, 2, 3); s.write(9, 11, ""); s.write(29, 31, "") }},
