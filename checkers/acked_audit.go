@@ -230,7 +230,7 @@ func (a *audit) reportStrangers() {
 	})
 	senders := a.failedSenders(groups)
 	for _, g := range groups {
-		if a.checker.counted() {
+		if a.checker.counted(g[0].kind) {
 			continue
 		}
 		first, n := g[0], len(g)
@@ -238,10 +238,12 @@ func (a *audit) reportStrangers() {
 		if n > 1 {
 			sentence = fmt.Sprintf("%s at each of the offsets %d to %d on n%d %s", a.partition, first.offset, first.offset+int64(n)-1, first.from.node, first.what)
 		}
+		facts := about(a.partition).by(first.from.node).span(first.offset, int64(n))
 		if first.kind == KindPhantom || first.kind == KindFailedVisible {
 			sentence += ": " + named(first.producer, first.seq)
+			facts = facts.sentBy(first.producer, first.seq, first.seq)
 		}
-		v := Violation{Kind: first.kind, Sentence: sentence, Time: first.from.op().Complete, Nodes: []int32{first.from.node}}
+		v := Violation{Kind: first.kind, Sentence: sentence, Time: first.from.op().Complete, Nodes: []int32{first.from.node}, Facts: facts}
 		cite(&v, first.from, first.offset)
 		if first.kind == KindFailedVisible {
 			for _, op := range senders[first.recordID] {
@@ -310,11 +312,12 @@ func (a *audit) reportConflicts() {
 		return next.offset == first.offset+int64(n) && next.first.from.alike(first.first.from) && next.second.from.alike(first.second.from)
 	}
 	for _, run := range runs(a.conflicts, alike) {
-		if a.checker.counted() {
+		if a.checker.counted(KindInconsistent) {
 			continue
 		}
 		first, n := run[0], len(run)
 		v := Violation{Kind: KindInconsistent, Sentence: a.conflictSentence(first, n), Time: first.at(), Nodes: first.blame(a.checker.run)}
+		v.Facts = a.conflictFacts(first, n)
 		for _, s := range []source{first.first.from, first.second.from} {
 			cite(&v, s, first.offset)
 		}

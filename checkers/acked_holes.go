@@ -50,7 +50,7 @@ func (a *audit) holes(r replica) {
 
 // hole reports the missing offsets from `from` up to `to`, excluding `to`.
 func (a *audit) hole(r replica, from, to int64, x *piece) {
-	if a.checker.counted() {
+	if a.checker.counted(KindHole) {
 		return
 	}
 	where := fmt.Sprintf("offset %d", from)
@@ -59,6 +59,7 @@ func (a *audit) hole(r replica, from, to int64, x *piece) {
 	}
 	v := Violation{
 		Kind: KindHole, Time: x.operation().Complete, Nodes: []int32{r.node},
+		Facts:    about(a.partition).by(r.node).span(from, to-from),
 		Sentence: fmt.Sprintf("%s on n%d holds no record at %s, below its own high watermark", a.partition, r.node, where),
 	}
 	cite(&v, source{piece: x, node: r.node}, from)

@@ -157,7 +157,7 @@ func (a *audit) class(r reading, p producer, seq uint64, at int64, by acknowledg
 	}
 	if at >= r.end {
 		for _, t := range a.sends.truncated {
-			if t.logEnd <= at && by.before(t.epoch, t.at) {
+			if t.LogEnd <= at && by.before(t.LeaderEpoch, t.Time) {
 				return "truncated"
 			}
 		}
@@ -179,6 +179,7 @@ func (a *audit) groupLosses(losses []loss) {
 		px, py := x.op.Produce, y.op.Produce
 		return cmp.Or(cmp.Compare(px.Producer, py.Producer), cmp.Compare(px.Incarnation, py.Incarnation), cmp.Compare(x.seq, y.seq))
 	})
+	a.sumLosses(losses)
 	alike := func(first, next *loss, n int) bool {
 		return next.class == first.class && next.by == first.by && next.seq == first.seq+uint64(n) && producerOf(next.op.Produce) == producerOf(first.op.Produce)
 	}
@@ -188,7 +189,7 @@ func (a *audit) groupLosses(losses []loss) {
 }
 
 func (a *audit) lost(run []loss) {
-	if a.checker.counted() {
+	if a.checker.counted(lostPrefix + run[0].class) {
 		return
 	}
 	first := run[0]
@@ -196,7 +197,7 @@ func (a *audit) lost(run []loss) {
 	for _, r := range a.replicas {
 		held = append(held, r.node)
 	}
-	v := Violation{Kind: lostPrefix + first.class, Time: first.op.Complete, Nodes: held, Sentence: a.lostSentence(run, held)}
+	v := Violation{Kind: lostPrefix + first.class, Time: first.op.Complete, Nodes: held, Sentence: a.lostSentence(run, held), Facts: a.lostFacts(run)}
 	if a.checker.run.IsNode(first.op.Node) {
 		v.Nodes = []int32{first.op.Node}
 	}

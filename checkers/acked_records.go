@@ -38,7 +38,7 @@ const allReplicas = -1
 type ackedRecords struct {
 	violations
 	sends   map[partition]*sends
-	tenures map[partition][]tenure // who led each partition, as the nodes reported it
+	tenures map[partition][]LogChange // who led each partition, as the nodes reported it
 
 	unknownVisible, duplicates, read int64
 	retired                          int64 // acknowledged, and deleted by retention
@@ -51,7 +51,7 @@ type ackedRecords struct {
 }
 
 func newAckedRecords(s *shared) *ackedRecords {
-	return &ackedRecords{violations: violations{shared: s, id: AckedRecords}, sends: map[partition]*sends{}, tenures: map[partition][]tenure{}}
+	return &ackedRecords{violations: violations{shared: s, id: AckedRecords}, sends: map[partition]*sends{}, tenures: map[partition][]LogChange{}}
 }
 
 func (c *ackedRecords) partition(p partition) *sends {

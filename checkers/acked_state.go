@@ -142,7 +142,7 @@ func (o *offsets) put(at int64, v value) value {
 // sends is what is known of the records that clients sent to one partition.
 type sends struct {
 	producers map[producer]*records // exists only while the partition is audited, to save memory
-	truncated []truncation          // truncations that brokers reported
+	truncated []LogChange           // truncations that brokers reported
 	spare     *[]*recordsPage
 }
 

@@ -7,45 +7,33 @@ import (
 	"soak/history"
 )
 
-// tenure is the time of a node as a partition's leader in one leader epoch, as the node reported
-// its beginning.
-type tenure struct {
-	node, epoch int32
-	at, logEnd  int64
-}
-
-// truncation is a replica's report that it truncated its own log.
-type truncation struct {
-	node, epoch int32
-	at, logEnd  int64
-}
-
 // partitionEvent keeps who led a partition and who truncated its log. This explains how a record
 // was lost.
 func (c *ackedRecords) partitionEvent(e *history.Event, b *history.Partition) {
 	p := partition{b.Topic, b.Partition}
 	if b.Cause == "truncation" {
 		s := c.partition(p)
-		s.truncated = append(s.truncated, truncation{e.Node, b.LeaderEpoch, e.Time, b.LogEnd})
+		s.truncated = append(s.truncated, LogChange{e.Node, e.Time, b.LeaderEpoch, b.LogEnd})
 	}
 	if b.Role != "leader" {
 		return
 	}
 	list := c.tenures[p]
 	for i := len(list) - 1; i >= 0; i-- {
-		if t := &list[i]; t.epoch == b.LeaderEpoch && t.node == e.Node {
-			if e.Time < t.at {
-				t.at, t.logEnd = e.Time, b.LogEnd
+		if t := &list[i]; t.LeaderEpoch == b.LeaderEpoch && t.Node == e.Node {
+			if e.Time < t.Time {
+				t.Time, t.LogEnd = e.Time, b.LogEnd
 			}
 			return
 		}
 	}
-	c.tenures[p] = append(list, tenure{e.Node, b.LeaderEpoch, e.Time, b.LogEnd})
+	c.tenures[p] = append(list, LogChange{e.Node, e.Time, b.LeaderEpoch, b.LogEnd})
 }
 
 // acknowledgement is who acknowledged a send, and in which leader epoch, as far as that is known.
 type acknowledgement struct {
 	who   string
+	node  int32 // -1 if unknown
 	at    int64 // when the client got it
 	epoch int32 // the leader epoch
 	known bool  // epoch is known
@@ -65,20 +53,20 @@ func (k acknowledgement) before(epoch int32, at int64) bool {
 // acknowledgement finds who acknowledged a send. If the operation does not name the node, it is the
 // node that last reported to lead the partition.
 func (a *audit) acknowledgement(op *history.Operation) acknowledgement {
-	out := acknowledgement{who: "a node", at: op.Complete}
-	var led *tenure
+	out := acknowledgement{who: "a node", node: -1, at: op.Complete}
+	var led *LogChange
 	tenures := a.checker.tenures[a.partition]
 	for i := range tenures {
-		if t := &tenures[i]; t.at <= op.Complete && (op.Node == 0 || t.node == op.Node) && (led == nil || t.epoch > led.epoch) {
+		if t := &tenures[i]; t.Time <= op.Complete && (op.Node == 0 || t.Node == op.Node) && (led == nil || t.LeaderEpoch > led.LeaderEpoch) {
 			led = t
 		}
 	}
 	if led != nil {
-		out.epoch, out.known = led.epoch, true
-		out.who = fmt.Sprintf("the leader of %s (n%d, by its own events)", a.partition, led.node)
+		out.node, out.epoch, out.known = led.Node, led.LeaderEpoch, true
+		out.who = fmt.Sprintf("the leader of %s (n%d, by its own events)", a.partition, led.Node)
 	}
 	if a.checker.run.IsNode(op.Node) {
-		out.who = node(op.Node)
+		out.node, out.who = op.Node, node(op.Node)
 	}
 	return out
 }
@@ -86,29 +74,13 @@ func (a *audit) acknowledgement(op *history.Operation) acknowledgement {
 // aftermath explains from the nodes' events what happened to a lost record: who took over as leader
 // with a log that ends below it, and who truncated it.
 func (a *audit) aftermath(op *history.Operation, offset int64) string {
-	if offset < 0 {
-		return ""
-	}
 	text := ""
-	by := a.acknowledgement(op)
-	var took *tenure
-	tenures := a.checker.tenures[a.partition]
-	for i := range tenures {
-		if t := &tenures[i]; by.before(t.epoch, t.at) && t.logEnd <= offset && (took == nil || t.at < took.at) {
-			took = t
-		}
-	}
+	took, cut := a.fate(a.acknowledgement(op), offset)
 	if took != nil {
-		text += fmt.Sprintf(". n%d took over as the partition's leader at %s (leader epoch %d) with a log that ended at offset %d", took.node, a.checker.clock(took.at), took.epoch, took.logEnd)
-	}
-	var cut *truncation
-	for i := range a.sends.truncated {
-		if t := &a.sends.truncated[i]; by.before(t.epoch, t.at) && t.logEnd <= offset && (cut == nil || t.at < cut.at) {
-			cut = t
-		}
+		text += fmt.Sprintf(". n%d took over as the partition's leader at %s (leader epoch %d) with a log that ended at offset %d", took.Node, a.checker.clock(took.Time), took.LeaderEpoch, took.LogEnd)
 	}
 	if cut != nil {
-		text += fmt.Sprintf(". n%d cut its log back to offset %d at %s", cut.node, cut.logEnd, a.checker.clock(cut.at))
+		text += fmt.Sprintf(". n%d cut its log back to offset %d at %s", cut.Node, cut.LogEnd, a.checker.clock(cut.Time))
 	}
 	return text
 }
@@ -173,10 +145,7 @@ func (a *audit) conflictSentence(c conflict, n int) string {
 		}
 		return each + record
 	}
-	first, second := c.first, c.second
-	if !first.from.acknowledged() && second.from.acknowledged() || first.from.acknowledged() && second.from.acknowledged() && second.from.op().Complete < first.from.op().Complete {
-		first, second = second, first
-	}
+	first, second := c.inOrder()
 	what := "a record"
 	if n > 1 {
 		what = "records"
@@ -197,6 +166,15 @@ func (a *audit) conflictSentence(c conflict, n int) string {
 		text += a.aftermath(first.from.op(), c.offset)
 	}
 	return text
+}
+
+// inOrder puts an acknowledged record first, and of two the earlier one.
+func (c conflict) inOrder() (first, second value) {
+	first, second = c.first, c.second
+	if !first.from.acknowledged() && second.from.acknowledged() || first.from.acknowledged() && second.from.acknowledged() && second.from.op().Complete < first.from.op().Complete {
+		first, second = second, first
+	}
+	return first, second
 }
 
 // at is when a conflict came up: with the second of two acknowledgements, or with the only one.

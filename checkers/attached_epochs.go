@@ -52,7 +52,7 @@ func (c *attachedEpochs) Event(e *history.Event) {
 // Finish implements Checker. Servers without leader epochs always answer with the same one.
 func (c *attachedEpochs) Finish() Verdict {
 	c.staleServed(&c.stale)
-	if c.highest <= 0 || c.total == 0 && len(c.leaders) == len(c.parts) {
+	if c.highest <= 0 || c.totals.Violations == 0 && len(c.leaders) == len(c.parts) {
 		return Verdict{Checker: c.id, Outcome: NotApplicable, Reason: "no leader epoch rose while Soak watched"}
 	}
 	return c.verdict(int64(len(c.leaders)), "leader epochs", "each leader epoch had one leader, as far as the brokers' answers show", nil)

@@ -288,7 +288,7 @@ func (c *balance) Finish() Verdict {
 	slices.SortStableFunc(c.found, func(a, b Violation) int { return cmp.Compare(a.Time, b.Time) })
 	v := c.verdict(c.checks+c.placed, "interval checks and topics created", "leaders were where they should be, and moved no more than disturbances explain",
 		slices.Concat(c.excused, c.events.gaps()))
-	if c.total == 0 && c.checks+c.placed == 0 {
+	if c.totals.Violations == 0 && c.checks+c.placed == 0 {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report leader checks and new topics"
 	}
 	v.Measures = append(v.Measures, Measure{Name: "quiet interval checks", Seen: c.quiet}, Measure{Name: "topics placed", Seen: c.placed},

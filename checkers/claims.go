@@ -111,7 +111,7 @@ func (c *claims) Finish() Verdict {
 	}
 	slices.SortStableFunc(c.found, func(a, b Violation) int { return cmp.Compare(a.Time, b.Time) })
 	v := c.verdict(c.checked, "claims", fmt.Sprintf("all of %s rest on a committed entry", plural(c.checked, "claim")), c.unproven)
-	if c.total == 0 && c.checked == 0 {
+	if c.totals.Violations == 0 && c.checked == 0 {
 		v.Outcome, v.Reason = NotApplicable, "the nodes claim nothing that names a raft index"
 	}
 	v.Measures = append(v.Measures, Measure{Name: "claims of nodes", Seen: c.checked - int64(len(c.answers))}, Measure{Name: "answers to clients", Seen: int64(len(c.answers))})

@@ -28,7 +28,7 @@ func (c *phantomRead) corrupt(op *history.Operation) {
 	default:
 		return
 	}
-	if !c.counted() {
+	if !c.counted(KindReadCorrupt) {
 		c.report(KindReadCorrupt, []int32{op.Node},
 			fmt.Sprintf("%s fetched %s from %s, and got %s", op.Client, partition{f.Topic, f.Partition}, node(op.Node), what), op)
 	}
@@ -88,7 +88,7 @@ func (c *phantomRead) skipped(p partition) {
 		logs := c.finalLogs(p, around)
 		for _, s := range skips {
 			s.from = max(s.from, deleted)
-			if !slices.ContainsFunc(logs, func(l finalLog) bool { return l.holdsAny(s.stretchOf) }) || c.counted() {
+			if !slices.ContainsFunc(logs, func(l finalLog) bool { return l.holdsAny(s.stretchOf) }) || c.counted(KindReadSkipped) {
 				continue
 			}
 			op := t.at(s.fetch)

@@ -45,8 +45,8 @@ func TestElectionsOfDeletedTopicsRetire(t *testing.T) {
 	if len(c.elections.topics["stays"].of) != 1 {
 		t.Error("the election of a topic that is there has retired")
 	}
-	if c.total != 0 {
-		t.Errorf("%d violations: %+v", c.total, c.found)
+	if c.totals.Violations != 0 {
+		t.Errorf("%d violations: %+v", c.totals.Violations, c.found)
 	}
 }
 

@@ -212,7 +212,7 @@ func (c *epochMonotonic) Finish() Verdict {
 	slices.SortStableFunc(c.found, func(a, b Violation) int { return cmp.Compare(a.Time, b.Time) })
 	holds := fmt.Sprintf("epochs rose along %s, each with one leader of the ISR", plural(c.changes, "change"))
 	v := c.verdict(c.changes+c.views, "partition states", holds, c.events.gaps())
-	if c.total == 0 && c.changes == 0 {
+	if c.totals.Violations == 0 && c.changes == 0 {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report changes of partitions"
 	}
 	// Kafka's log implies its epochs, so they rise by construction.

@@ -110,7 +110,7 @@ func unexpected(text string) bool {
 }
 
 func (c *errorsQuiet) unexpected(op *history.Operation) {
-	if c.counted() {
+	if c.counted(KindUnexpected) {
 		return
 	}
 	asked := "a request"

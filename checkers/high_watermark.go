@@ -96,7 +96,7 @@ func (c *highWatermark) staleOf(t *operationLog, reads []fetched) {
 			answered = answered[1:]
 		}
 		c.compared += int64(btoi(highest != nil && highest.high > 0))
-		if highest == nil || reads[i].high >= highest.high || c.counted() {
+		if highest == nil || reads[i].high >= highest.high || c.counted(KindStaleRead) {
 			continue
 		}
 		before, op := t.at(int(highest.i)), t.at(int(reads[i].i))
@@ -235,7 +235,7 @@ func (c *highWatermark) Finish() Verdict {
 		holds += "; " + unclaimed
 	}
 	v := c.verdict(c.views+c.fetches, "states and fetches", holds, c.events.gaps())
-	if c.total == 0 && c.views+c.compared == 0 {
+	if c.totals.Violations == 0 && c.views+c.compared == 0 {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report the states of their replicas, and no leader showed consumers a high watermark twice"
 	}
 	v.Measures = append(v.Measures, Measure{Name: "partitions watched", Seen: int64(len(c.parts))}, Measure{Name: "fetches of consumers", Seen: c.fetches})

@@ -154,7 +154,7 @@ func (c *metadataAgreement) Finish() Verdict {
 		missing = append(missing, "no raft index was seen to be applied twice")
 	}
 	v := c.verdict(c.compared, "comparisons", fmt.Sprintf("all of %s at equal raft indexes agree", plural(c.compared, "comparison")), missing)
-	if c.total == 0 && len(c.prints)+len(c.states) == 0 {
+	if c.totals.Violations == 0 && len(c.prints)+len(c.states) == 0 {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report what they apply"
 	}
 	v.Measures = append(v.Measures, Measure{Name: "raft indexes applied", Seen: int64(len(c.prints))}, Measure{Name: "whole states hashed", Seen: int64(len(c.states))})

@@ -38,15 +38,15 @@ func (c *noCrash) Event(e *history.Event) {
 			c.crashed(e, KindFatal, b.Of, fmt.Sprintf("n%d logged a fatal error: %s", b.Of, b.Line))
 		case "data_race":
 			c.crashed(e, KindDataRace, b.Of, fmt.Sprintf("n%d reported a data race: %s", b.Of, b.Line))
-		default:
-			return
 		}
-		c.total += int64(b.Repeats)
 	}
 }
 
 func (c *noCrash) crashed(e *history.Event, kind string, of int32, sentence string) {
 	c.report(kind, []int32{of}, sentence, e)
+	if line, ok := e.Body.(*history.LogLine); ok {
+		c.tally(kind, int64(line.Repeats))
+	}
 }
 
 func (c *noCrash) Finish() Verdict {

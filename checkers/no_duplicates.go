@@ -103,7 +103,7 @@ func (r repeat) follows(first *repeat, n int) bool {
 
 // duplicate reports n duplicates in a row, which begin with r.
 func (c *noDuplicates) duplicate(r *repeat, n int, senders []*history.Operation) {
-	if c.counted() {
+	if c.counted(KindDuplicate) {
 		return
 	}
 	what, first, again := fmt.Sprintf("sequence %d", r.seq), fmt.Sprint(r.first), fmt.Sprint(r.again)

@@ -116,8 +116,8 @@ func (c *phantomRead) audit(t *operationLog, i int, op *history.Operation, s his
 	var begin, count int64 // the wrong records found in a row
 	var isAbove bool
 	tell := func() {
-		if count > 0 && !c.counted() {
-			c.gone(t.at(i), s, begin, count, isAbove)
+		if count > 0 {
+			c.gone(t, i, s, begin, count, isAbove)
 		}
 		count = 0
 	}
@@ -154,12 +154,16 @@ func (c *phantomRead) audit(t *operationLog, i int, op *history.Operation, s his
 	tell()
 }
 
-func (c *phantomRead) gone(op *history.Operation, s history.Span, offset, count int64, above bool) {
-	p := partition{op.Consume.Topic, op.Consume.Partition}
+func (c *phantomRead) gone(t *operationLog, i int, s history.Span, offset, count int64, above bool) {
 	kind, what := KindReadChanged, "the final log has something else there"
 	if above {
 		kind, what = KindReadGone, "every replica ends below it"
 	}
+	if c.counted(kind) {
+		return
+	}
+	op := t.at(i)
+	p := partition{op.Consume.Topic, op.Consume.Partition}
 	c.report(kind, []int32{op.Node},
 		fmt.Sprintf("%s read %s of %s from offset %d on (producer %d, sequence %d) below the high watermark %d, and %s",
 			op.Client, plural(count, "record"), p, offset, s.Producer, s.Seq+uint64(offset-s.Offset), op.Consume.High, what), op)

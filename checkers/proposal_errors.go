@@ -41,7 +41,7 @@ func (c *proposalErrors) Event(e *history.Event) {
 	case *history.LogLine:
 		if b.What == "cannot_propose" {
 			c.report(KindCannotLog, []int32{b.Of}, fmt.Sprintf("the log of n%d holds %q", b.Of, b.Line), e)
-			c.total += int64(b.Repeats)
+			c.tally(KindCannotLog, int64(b.Repeats))
 		}
 	}
 }

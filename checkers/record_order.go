@@ -186,7 +186,7 @@ func (o *partitionOrder) within(n int, op *history.Operation) {
 		if at < 0 || before < at {
 			continue
 		}
-		if o.counted() {
+		if o.counted(KindWithinBatch) {
 			return
 		}
 		op := o.sent.at(n)
@@ -273,7 +273,7 @@ func together(earlier, later placed) bool {
 }
 
 func (o *partitionOrder) disordered(first, second placed) {
-	if o.counted() {
+	if o.counted(KindSendOrder) {
 		return
 	}
 	before, at := o.sent.at(int(first.i)), o.sent.at(int(second.i))
@@ -325,7 +325,7 @@ func (o *partitionOrder) overtaken(n int, begun func(int) *placed, told map[int3
 
 // behind reports a record with a lower offset than one that was acknowledged before its send began.
 func (o *partitionOrder) behind(high, late *placed) {
-	if o.counted() {
+	if o.counted(KindRealTime) {
 		return
 	}
 	highest, op := o.sent.at(int(high.i)), o.sent.at(int(late.i))

@@ -110,7 +110,7 @@ func (o *partitionOrder) skip(r replica, g gap, sent []unlocated) {
 		}
 		end = sent[i].seq + uint64(sent[i].count)
 	}
-	if l.first < 0 || o.counted() {
+	if l.first < 0 || o.counted(KindSequenceGap) {
 		return
 	}
 	o.lacks(r, g, l, sent[l.first], sent[next])

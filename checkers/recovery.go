@@ -482,7 +482,7 @@ func (c *recovery) Finish() Verdict {
 	})
 	v := c.verdict(c.judged, "recoveries", fmt.Sprintf("every partition recovered in time, %s", plural(c.judged, "time")), c.excused)
 	switch {
-	case c.total > 0 || len(c.excused) > 0:
+	case c.totals.Violations > 0 || len(c.excused) > 0:
 	case !c.mayTrustClocks():
 		v.Outcome, v.Reason = NotApplicable, "a fault changed clocks: the nodes' times cannot be compared"
 	case healed == 0:

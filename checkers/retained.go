@@ -351,6 +351,7 @@ func (c *partitionRetention) index() {
 // violate reports a move that went further than allowed, from the given offset on.
 func (c *partitionRetention) violate(m move, from int64) {
 	v := Violation{Kind: KindRetainedTooShort, Time: m.at, Nodes: []int32{m.node}}
+	v.Facts = about(c.partition).by(m.node).span(from, m.to-from)
 	v.Sentence = fmt.Sprintf("%s deleted the offsets %d to %d of %s by %s", node(m.node), m.from, m.to-1, c.partition, c.clock(m.at))
 	at, t := m.at, c.topic
 	if m.decided != nil {

@@ -74,5 +74,5 @@ func (l *violations) staleServed(stale *staleEpochs) {
 			fmt.Sprintf("n%d, leader of %s in epoch %d, answered a fetch for epoch %d at %s instead of refusing it",
 				s.op.Node, partition{f.Topic, f.Partition}, s.newer.Consume.LeaderEpoch, f.LeaderEpoch, l.clock(s.op.Complete)), s.newer, s.op)
 	}
-	l.total += stale.more
+	l.tally(KindStaleEpochServed, stale.more)
 }

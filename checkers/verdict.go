@@ -62,6 +62,7 @@ type Violation struct {
 	Place      string   `json:"place,omitempty"`      // the kind of the last active fault, or the phase; set in a report
 	Operations []string `json:"operations,omitempty"` // ids of the client operations concerned
 	Evidence   []string `json:"evidence,omitempty"`   // events and operations as JSON lines, as few as needed
+	Facts      Facts    `json:"facts,omitzero"`
 }
 
 // Measure is a count. Reports show it as seen/needed. Needed is 0 if there is no minimum.
@@ -80,6 +81,7 @@ type Verdict struct {
 	Checked     int64       `json:"checked"`      // how many things were checked
 	CheckedWhat string      `json:"checked_what"` // what they are: "proposals"
 	Violations  []Violation `json:"violations,omitempty"`
+	Totals      Totals      `json:"totals,omitzero"`
 	Measures    []Measure   `json:"measures,omitempty"`
 	Lacks       []string    `json:"lacks,omitempty"` // of coverage: why an injected bug could not show, in a few words
 }
@@ -109,7 +111,17 @@ type Info struct {
 	ID   string
 	What string // its guarantee, in one sentence
 	Live bool   // can judge during a run
+	// Short is the guarantee as a label. It has at most 42 characters, to fit on a phone.
+	Short string
+	// Family is the same for checkers that see one defect from several sides: "records",
+	// "leadership". For all others it is the ID.
+	Family string
 }
+
+const (
+	familyRecords    = "records"
+	familyLeadership = "leadership"
+)
 
 type entry struct {
 	Info
@@ -120,45 +132,65 @@ type entry struct {
 // catalogue holds every checker of this version, in the order of the reports.
 func catalogue() []entry {
 	return []entry{
-		{Info{SingleLeaderProposing, "in each raft term, only the raft leader checks partition leaders and proposes, and each election is committed once", true},
+		{Info{ID: SingleLeaderProposing, Family: familyLeadership, Short: "only the raft leader checks and proposes", Live: true,
+			What: "in each raft term, only the raft leader checks partition leaders and proposes, and each election is committed once"},
 			leaderChecks, func(s *shared) Checker { return newSingleLeader(s) }},
-		{Info{ZeroProposalErrors, "no node attempts a proposal while it is not the raft leader", true},
+		{Info{ID: ZeroProposalErrors, Family: familyLeadership, Short: "only the raft leader attempts proposals", Live: true,
+			What: "no node attempts a proposal while it is not the raft leader"},
 			refusedProposals, func(s *shared) Checker { return newProposalErrors(s) }},
-		{Info{LinearizableMetadata, "answers about topics are linearizable: some order of all operations explains every answer", false},
+		{Info{ID: LinearizableMetadata, Family: LinearizableMetadata, Short: "topic metadata is linearizable",
+			What: "answers about topics are linearizable: some order of all operations explains every answer"},
 			topicOperations, func(s *shared) Checker { return newLinearizable(s) }},
-		{Info{AckedRecords, "every acknowledged record is read back at its offset, unchanged, and nothing else is there", false},
+		{Info{ID: AckedRecords, Family: familyRecords, Short: "no acknowledged record is lost or changed",
+			What: "every acknowledged record is read back at its offset, unchanged, and nothing else is there"},
 			nil, func(s *shared) Checker { return s.records() }},
-		{Info{NoDuplicates, "a record of an idempotent producer is in the log once, however often it was sent", false},
+		{Info{ID: NoDuplicates, Family: familyRecords, Short: "idempotent writes are stored once",
+			What: "a record of an idempotent producer is in the log once, however often it was sent"},
 			nil, func(s *shared) Checker { return newNoDuplicates(s.records()) }},
-		{Info{RecordOrder, "acknowledged records stand in the order in which they were sent, and answers come in the order of requests", false},
+		{Info{ID: RecordOrder, Family: familyRecords, Short: "records and answers keep their order",
+			What: "acknowledged records stand in the order in which they were sent, and answers come in the order of requests"},
 			nil, func(s *shared) Checker { return newRecordOrder(s) }},
-		{Info{ReplicaAgreement, "the replicas of a partition hold the same bytes below their high watermarks", false},
+		{Info{ID: ReplicaAgreement, Family: familyRecords, Short: "all replicas hold the same records",
+			What: "the replicas of a partition hold the same bytes below their high watermarks"},
 			nil, func(s *shared) Checker { return newReplicaAgreement(s) }},
-		{Info{PhantomRead, "consumers get the records of the final log, at the same offsets, with none skipped or corrupt", false},
+		{Info{ID: PhantomRead, Family: familyRecords, Short: "records that were read do not vanish",
+			What: "consumers get the records of the final log, at the same offsets, with none skipped or corrupt"},
 			nil, func(s *shared) Checker { return newPhantomRead(s) }},
-		{Info{HighWatermark, "no replica's high watermark goes back within one boot, and every later leader has all records below it", false},
+		{Info{ID: HighWatermark, Family: familyRecords, Short: "the high watermark never goes back",
+			What: "no replica's high watermark goes back within one boot, and every later leader has all records below it"},
 			nil, func(s *shared) Checker { return newHighWatermark(s) }},
-		{Info{EpochMonotonic, "leader and partition epochs only rise, and each leader epoch has one leader, elected from the ISR", false},
+		{Info{ID: EpochMonotonic, Family: EpochMonotonic, Short: "epochs never go back",
+			What: "leader and partition epochs only rise, and each leader epoch has one leader, elected from the ISR"},
 			nil, func(s *shared) Checker { return newEpochMonotonic(s) }},
-		{Info{MetadataAgreement, "all nodes have the same metadata at the same raft index", true},
+		{Info{ID: MetadataAgreement, Family: MetadataAgreement, Short: "all nodes have the same metadata", Live: true,
+			What: "all nodes have the same metadata at the same raft index"},
 			auditEvents, func(s *shared) Checker { return newMetadataAgreement(s) }},
-		{Info{Claims, "every change that nodes report or confirm to clients is in the committed raft log", false},
+		{Info{ID: Claims, Family: Claims, Short: "nodes report only what was committed",
+			What: "every change that nodes report or confirm to clients is in the committed raft log"},
 			auditEvents, func(s *shared) Checker { return newClaims(s) }},
-		{Info{Balance, "in quiet time every partition is led by its preferred replica, and leaders move only for a reason", false},
+		{Info{ID: Balance, Family: Balance, Short: "leaders are balanced and rarely move",
+			What: "in quiet time every partition is led by its preferred replica, and leaders move only for a reason"},
 			leaderPolicy, func(s *shared) Checker { return newBalance(s) }},
-		{Info{Recovery, "leaders, writes and full ISRs are back within their bounds after each fault", false},
+		{Info{ID: Recovery, Family: Recovery, Short: "the cluster recovers in time",
+			What: "leaders, writes and full ISRs are back within their bounds after each fault"},
 			recoveryBounds, func(s *shared) Checker { return newRecovery(s) }},
-		{Info{Progress, "while a fault leaves a healthy majority, every partition keeps acknowledging writes", false},
+		{Info{ID: Progress, Family: Progress, Short: "a healthy majority accepts writes",
+			What: "while a fault leaves a healthy majority, every partition keeps acknowledging writes"},
 			outageBounds, func(s *shared) Checker { return newProgress(s) }},
-		{Info{LatencyQuiet, "without faults, the p99 of writes and of reads stays within a bound", false},
+		{Info{ID: LatencyQuiet, Family: LatencyQuiet, Short: "writes are fast while no fault is active",
+			What: "without faults, the p99 of writes and of reads stays within a bound"},
 			latencyBound, func(s *shared) Checker { return newLatencyQuiet(s) }},
-		{Info{ErrorsQuiet, "without faults, operations succeed, and no server ever answers that it met an unexpected error", false},
+		{Info{ID: ErrorsQuiet, Family: ErrorsQuiet, Short: "operations fail only for a reason",
+			What: "without faults, operations succeed, and no server ever answers that it met an unexpected error"},
 			nil, func(s *shared) Checker { return newErrorsQuiet(s) }},
-		{Info{Resources, "no node uses more and more memory, goroutines, descriptors or disk, forgets waiting requests, or is busy for nothing", false},
+		{Info{ID: Resources, Family: Resources, Short: "the nodes' use of resources is bounded",
+			What: "no node uses more and more memory, goroutines, descriptors or disk, forgets waiting requests, or is busy for nothing"},
 			nodeMetrics, func(s *shared) Checker { return newResources(s) }},
-		{Info{NoCrash, "no node panics, exits unexpectedly, or logs a fatal error or a data race", true},
+		{Info{ID: NoCrash, Family: NoCrash, Short: "no node crashes", Live: true,
+			What: "no node panics, exits unexpectedly, or logs a fatal error or a data race"},
 			processExits, func(s *shared) Checker { return newNoCrash(s) }},
-		{Info{Coverage, "the run saw enough intervals, faults and work to judge it", false},
+		{Info{ID: Coverage, Family: Coverage, Short: "the run covers enough",
+			What: "the run saw enough intervals, faults and work to judge it"},
 			nil, func(s *shared) Checker { return newCoverage(s) }},
 	}
 }

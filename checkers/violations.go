@@ -21,7 +21,7 @@ type violations struct {
 	*shared
 	id       string
 	found    []Violation
-	total    int64    // number of violations, including those that are not kept
+	totals   Totals
 	excused  []string // what would be violations, but for a reason that is named
 	attached int      // how many violations of found have their faults set
 	among    int      // of how many faults
@@ -36,10 +36,21 @@ func (l *violations) Operation(*history.Operation) {}
 func (l *violations) Fault(*history.Fault) {}
 
 func (l *violations) violate(v Violation) {
-	l.total++
+	l.tally(v.Kind, 1)
 	if len(l.found) < maxViolations {
 		l.found = append(l.found, v)
 	}
+}
+
+func (l *violations) tally(kind string, n int64) {
+	if n <= 0 {
+		return
+	}
+	if l.totals.Kinds == nil {
+		l.totals.Kinds = map[string]int64{}
+	}
+	l.totals.Violations += n
+	l.totals.Kinds[kind] += n
 }
 
 // report reports a violation by the events and operations that show it.
@@ -64,11 +75,11 @@ func shownBy(kind string, nodes []int32, sentence string, by ...any) Violation {
 
 // counted reports whether a further violation is only counted, and counts it. The caller need not
 // fetch its evidence then.
-func (l *violations) counted() bool {
+func (l *violations) counted(kind string) bool {
 	if len(l.found) < maxViolations {
 		return false
 	}
-	l.total++
+	l.tally(kind, 1)
 	return true
 }
 
@@ -98,14 +109,14 @@ func touches(f *history.Fault, at int64) bool {
 // verdict is Violated, with the first violation as its reason, else Inconclusive with the reasons given,
 // else Holds.
 func (l *violations) verdict(checked int64, what, holds string, missing []string) Verdict {
-	v := Verdict{Checker: l.id, Checked: checked, CheckedWhat: what, Violations: l.Violations()}
+	v := Verdict{Checker: l.id, Checked: checked, CheckedWhat: what, Violations: l.Violations(), Totals: l.totals}
 	switch {
-	case l.total > 0:
+	case l.totals.Violations > 0:
 		v.Outcome, v.Reason = Violated, l.found[0].Sentence
-		if l.total > 1 {
-			v.Reason += fmt.Sprintf(" (and %d more)", l.total-1)
+		if l.totals.Violations > 1 {
+			v.Reason += fmt.Sprintf(" (and %d more)", l.totals.Violations-1)
 		}
-		v.Measures = append(v.Measures, Measure{Name: measureViolations, Seen: l.total})
+		v.Measures = append(v.Measures, Measure{Name: measureViolations, Seen: l.totals.Violations})
 	case len(missing) > 0:
 		v.Outcome, v.Reason = Inconclusive, list(missing)
 	default:

@@ -1,0 +1,109 @@
+package checkers
+
+import (
+	"fmt"
+	"time"
+)
+
+// Facts are what a violation's sentence says, as data. A fact is absent if it does not apply to the
+// kind, or if the evidence does not show it. Verdicts of older versions have none.
+type Facts struct {
+	// AtFault are the nodes whose own action or answer broke the guarantee. Violation.Nodes also has
+	// those that only saw it. For a lost record it is the node that acknowledged it.
+	AtFault []int32 `json:"at_fault,omitempty"`
+	// Cause is the id of the fault that led to the violation. It need not be among Violation.Faults:
+	// a record is often lost by a kill that follows its acknowledgement.
+	Cause *int `json:"cause,omitempty"`
+
+	Topic     string    `json:"topic,omitempty"`
+	Partition *int32    `json:"partition,omitempty"`
+	Offsets   *Range    `json:"offsets,omitempty"`
+	Records   int64     `json:"records,omitempty"` // may be fewer than Offsets spans
+	Producer  *Producer `json:"producer,omitempty"`
+
+	Term        uint64 `json:"term,omitempty"`  // of raft
+	Index       uint64 `json:"index,omitempty"` // in the raft log
+	LeaderEpoch *int32 `json:"leader_epoch,omitempty"`
+
+	Bound time.Duration `json:"bound,omitempty"` // the time that was allowed
+	Took  time.Duration `json:"took,omitempty"`  // the time that was taken
+	// Unfinished says that the end was not seen, so Took is a lower bound.
+	Unfinished bool `json:"unfinished,omitempty"`
+
+	// Takeover is the first later leader whose log lacked the records.
+	Takeover *LogChange `json:"takeover,omitempty"`
+	// Truncation is the first replica that truncated the records.
+	Truncation *LogChange `json:"truncation,omitempty"`
+}
+
+// Range is the offsets from First to Last, both included.
+type Range struct {
+	First int64 `json:"first"`
+	Last  int64 `json:"last"`
+}
+
+// Producer names records by their sender and their sequences, both ends included.
+type Producer struct {
+	ID          uint32 `json:"id"`
+	Incarnation uint32 `json:"incarnation"`
+	FirstSeq    uint64 `json:"first_seq"`
+	LastSeq     uint64 `json:"last_seq"`
+}
+
+// LogChange is a replica's state when it became the leader, or after it truncated its log.
+type LogChange struct {
+	Node        int32 `json:"node"`
+	Time        int64 `json:"time"` // Unix ns
+	LeaderEpoch int32 `json:"leader_epoch"`
+	LogEnd      int64 `json:"log_end"`
+}
+
+// Totals sum up all violations of a verdict, including those that it does not keep.
+type Totals struct {
+	Violations int64            `json:"violations"`
+	Kinds      map[string]int64 `json:"kinds"` // violations of each kind
+	Lost       Lost             `json:"lost,omitzero"`
+}
+
+// Lost sums up the acknowledged records that were lost.
+type Lost struct {
+	Records    int64    `json:"records"`
+	Partitions []string `json:"partitions"` // "orders-0", by topic and number
+	From       int64    `json:"from"`       // Unix ns: the first acknowledgement of a lost record
+	To         int64    `json:"to"`         // the last one
+}
+
+// Subject is the partition ("orders-0") or else the topic concerned; "" if there is none.
+func (f Facts) Subject() string {
+	if f.Partition == nil {
+		return f.Topic
+	}
+	return fmt.Sprintf("%s-%d", f.Topic, *f.Partition)
+}
+
+// about begins the facts of a violation in a partition.
+func about(p partition) Facts { return Facts{Topic: p.topic, Partition: new(p.number)} }
+
+func (f Facts) by(nodes ...int32) Facts {
+	f.AtFault = nodes
+	return f
+}
+
+// at sets the offsets, unless one is unknown.
+func (f Facts) at(first, last int64) Facts {
+	if first >= 0 && last >= 0 {
+		f.Offsets = &Range{min(first, last), max(first, last)}
+	}
+	return f
+}
+
+// span sets n records at consecutive offsets.
+func (f Facts) span(first, n int64) Facts {
+	f.Records = n
+	return f.at(first, first+n-1)
+}
+
+func (f Facts) sentBy(p producer, firstSeq, lastSeq uint64) Facts {
+	f.Producer = &Producer{p.id, p.incarnation, firstSeq, lastSeq}
+	return f
+}
