@@ -30,6 +30,7 @@ type coverage struct {
 	reached map[string]bool // injected bugs that changed a decision
 	meta    map[string][]*history.Operation
 
+	payloads   payloadCounts
 	answered   int64
 	situations situations
 }
@@ -37,7 +38,7 @@ type coverage struct {
 func newCoverage(s *shared) *coverage {
 	return &coverage{
 		violations: violations{shared: s, id: Coverage}, situations: situations{of: s},
-		reached: map[string]bool{}, meta: map[string][]*history.Operation{},
+		reached: map[string]bool{}, meta: map[string][]*history.Operation{}, payloads: payloadCounts{},
 	}
 }
 
@@ -56,6 +57,7 @@ func (c *coverage) Event(e *history.Event) {
 }
 
 func (c *coverage) Operation(op *history.Operation) {
+	c.payloads.add(op)
 	if ofMetadataWorkload(op) && op.Outcome == history.OK {
 		c.answered++
 		c.meta[op.Meta.Name] = append(c.meta[op.Meta.Name], op)
@@ -137,7 +139,7 @@ func (c *coverage) measures(started int64, ready bool) []Measure {
 		onLeader += int64(btoi(f.OnRaftLeader))
 	}
 	drained, replicas := c.drains.counts()
-	return []Measure{
+	return append([]Measure{
 		{Name: rowIntervals, Seen: intervals, Needed: int64(max(fewestIntervals, m.Intervals))},
 		{Name: rowFaults, Seen: proven, Needed: int64(m.Faults)},
 		{Name: "long faults", Seen: long, Needed: int64(m.LongFaults)},
@@ -148,7 +150,7 @@ func (c *coverage) measures(started int64, ready bool) []Measure {
 		{Name: "overlapping metadata operations", Seen: c.overlapping(), Needed: int64(m.MetaOverlaps)},
 		{Name: "topics auto-created through followers", Seen: c.throughFollowers(), Needed: int64(m.AutoCreated)},
 		{Name: rowReplicas, Seen: drained, Needed: replicas},
-	}
+	}, c.payloads.rows(c.run)...)
 }
 
 // unproven names each fault that was not confirmed, or that ended early.

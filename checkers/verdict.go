@@ -225,7 +225,7 @@ func List() []Info {
 	for _, e := range catalogue() {
 		out = append(out, e.Info)
 	}
-	return out
+	return append(out, ruleInfos()...)
 }
 
 // newOn makes every checker of this version. The run's description must be complete when Finish is
@@ -235,7 +235,7 @@ func newOn(s *shared) []Checker {
 	for _, e := range catalogue() {
 		out = append(out, e.of(s))
 	}
-	return out
+	return append(out, rulesOn(s)...)
 }
 
 // of makes the checker for a run.
