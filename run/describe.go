@@ -18,7 +18,7 @@ func Describe(o Options) *history.Run {
 		Scenario: s.Name, ScenarioYAML: string(s.YAML()), Driver: o.Driver, DriverWhy: o.Why, Seed: o.Seed, RunHash: o.Seed,
 		Nodes: s.Nodes, ElectionInterval: int64(s.ElectionInterval), SessionTimeout: int64(s.SessionTimeout),
 		Bugs: o.Bugs, Needs: bugs.Needs(o.Bugs), Minimums: s.Minimums, Contract: s.Contract(),
-		Readers:    s.Workloads.Consume.Readers,
+		Readers: s.Workloads.Consume.Readers, Payloads: s.Workloads.Payloads(),
 		Situations: s.Situations, Duration: int64(s.Duration),
 	}
 	if o.Called != nil { // one description serves several runs, and each finds the version

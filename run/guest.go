@@ -2,7 +2,7 @@ package run
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"time"
 
 	"soak/chaos"
@@ -38,25 +38,41 @@ type Guest struct {
 	KeepTopic bool // leave the run's topic in the cluster, which may be unable to delete it
 }
 
-// The load of a guest is small: enough to see each second of an outage, too little to be felt.
-const (
-	guestValue     = 256 // bytes
-	guestProducers = 4
-	guestReaders   = 2
-)
+// plan is the scenario that the run follows, with notes on what it takes of g.Scenario.
+func (g *Guest) plan() (s *scenario.Scenario, notes []string, err error) {
+	s = &scenario.Scenario{Workloads: scenario.AttachedLoad(g.Rate, g.Metadata), Client: g.Client, Duration: g.Duration}
+	if g.Scenario != nil {
+		s, notes, err = g.Scenario.Attached(scenario.AttachedFlags{Rate: g.Rate, Duration: g.Duration, Client: g.Client, Metadata: g.Metadata})
+	}
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case g.KeepTopic && s.Workloads.Metadata.Rate > 0:
+		return nil, nil, &scenario.Error{Msg: "keeping the topic and the workload metadata exclude each other: that load deletes topics", Hint: "leave one of them out"}
+	case s.Duration > attached.LongestRun:
+		return nil, nil, &scenario.Error{Msg: fmt.Sprintf("a run on an attached cluster lasts %s at most, not %s", attached.LongestRun, s.Duration), Hint: "give a shorter --duration"}
+	}
+	return s, notes, nil
+}
+
+// Load is what a run on an attached cluster will send, and for how long; 0: until it is ended.
+func (r *Run) Load() (scenario.Workloads, time.Duration) { return r.parts.load, r.parts.length }
 
 // Attach prepares a run on a cluster that runs already, and changes nothing in it. If the guards
 // refuse g.Breaking, the error is an *attached.Refusal.
 func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
-	if g.KeepTopic && g.Metadata {
-		return nil, attached.Topic{}, errors.New("KeepTopic and Metadata exclude each other: that load deletes topics")
+	plan, notes, err := g.plan()
+	if err != nil {
+		return nil, attached.Topic{}, err
 	}
+	load, produce := plan.Workloads, plan.Workloads.Produce
 	v := version.Get()
 	r := &Run{Desc: &history.Run{
 		Format: history.PlainFormat, Version: v.Version, Commit: v.Commit, Command: g.Command, Machine: Machine(), Seed: g.Seed,
-		Scenario: attached.Driver, Driver: attached.Driver, DriverWhy: "--bootstrap", Readers: guestReaders,
-		Contract: history.Contract{Acks: -1, Idempotent: true, ValueBytes: guestValue},
-		Attached: &history.Attached{Software: attached.Software(g.To), Metadata: g.Metadata, Risks: g.Risks},
+		Scenario: attached.Driver, Driver: attached.Driver, DriverWhy: "--bootstrap", Notes: notes,
+		Readers: load.Consume.Readers, Minimums: plan.Minimums, Payloads: load.Payloads(),
+		Contract: history.Contract{Acks: -1, Idempotent: produce.Idempotent, ValueBytes: produce.ValueBytes},
+		Attached: &history.Attached{Software: attached.Software(g.To), Metadata: load.Metadata.Rate > 0, Risks: g.Risks},
 	}}
 	r.identify()
 	if g.Packed {
@@ -76,7 +92,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 		r.Desc.Notes = append(r.Desc.Notes, "the topic "+topic.Name+" stays in the cluster; its records expire after a day")
 	}
 	others := ""
-	if g.Metadata {
+	if r.Desc.Attached.Metadata {
 		others = attached.Others(r.Desc.ID)
 	}
 	var breaks *attached.Breaks
@@ -92,14 +108,14 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 		r.wayBack = g.Breaking.Undo.Commands()
 	}
 	loop, err := attached.NewLoop(attached.Config{
-		Topic: topic.Name, Partitions: topic.Partitions, Brokers: r.Desc.NodeIDs(), Rate: g.Rate, Producers: guestProducers, Batch: 1,
-		Duration: g.Duration, Metadata: others, Start: time.Now().UnixNano(), Breaks: breaks,
+		Topic: topic.Name, Partitions: topic.Partitions, Brokers: r.Desc.NodeIDs(), Workloads: load, Seed: g.Seed,
+		Duration: plan.Duration, Metadata: others, Start: time.Now().UnixNano(), Breaks: breaks,
 	})
 	if err != nil {
 		return nil, topic, err
 	}
 	r.parts = parts{
-		loop: loop, readers: guestReaders,
+		loop: loop, load: load, length: plan.Duration,
 		cluster: func(sink chaos.Sink) (chaos.Cluster, error) {
 			if g.Breaking == nil {
 				return attached.New(g.To, topic, nil, sink)
@@ -112,8 +128,8 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 		},
 		clients: func(func(int32) string) (runner.Clients, error) {
 			return workloads.New(workloads.Config{
-				Addrs: addrs, Seed: r.Desc.Seed, RunHash: r.Desc.RunHash, ValueBytes: guestValue, Batch: 1, FirstAlone: true,
-				Access: g.To.Access(), Library: g.Client,
+				Addrs: addrs, Seed: r.Desc.Seed, RunHash: r.Desc.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: true,
+				Access: g.To.Access(), Library: plan.Client,
 			})
 		},
 	}

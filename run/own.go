@@ -31,7 +31,7 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 		r.o.Configure(&cfg)
 	}
 	return parts{
-		loop: r.loop, readers: p.Workloads.Consume.Readers,
+		loop: r.loop, load: p.Workloads,
 		cluster: func(sink chaos.Sink) (chaos.Cluster, error) {
 			cfg.Sink = sink
 			if r.o.Server != nil {
@@ -103,7 +103,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 	}
 	dir := r.dir()
 	err := runner.Run(ctx, runner.Options{
-		Loop: of.loop, NewCluster: of.cluster, Readers: of.readers,
+		Loop: of.loop, NewCluster: of.cluster, Workloads: of.load,
 		NewClients: func(addr func(int32) string) (runner.Clients, error) {
 			r.began.Store(true)
 			return of.clients(addr)

@@ -17,6 +17,7 @@ import (
 	"soak/chaos/owner"
 	"soak/chaos/runloop"
 	"soak/chaos/runner"
+	"soak/chaos/scenario"
 	"soak/history"
 	"soak/results"
 )
@@ -46,13 +47,17 @@ type parts struct {
 	loop    runner.Loop
 	cluster func(chaos.Sink) (chaos.Cluster, error)
 	clients func(addr func(int32) string) (runner.Clients, error)
-	readers int
+	load    scenario.Workloads
+	length  time.Duration // of the load on an attached cluster
 }
 
 // New prepares a run, and leaves no trace of it. An error says what is wrong with the scenario.
 func New(o Options) (*Run, error) {
 	if o.Plan.Controllers > 0 && o.Server == nil {
 		return nil, errors.New("controllers: each node of the reference broker is one, and it has none of their own")
+	}
+	if err := o.Plan.Workloads.Simulable(); err != nil && o.Driver == Simulated {
+		return nil, err
 	}
 	r := &Run{Desc: Describe(o), o: o}
 	r.identify()

@@ -2,12 +2,16 @@ package attached
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"soak/chaos/internal/loop"
 	"soak/chaos/runloop"
+	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/workload"
 	"soak/workloads/gen"
 )
 
@@ -23,12 +27,16 @@ type Config struct {
 	Metadata   string        // prefix of topics to create and delete all the time; "": none
 	Start      int64         // Unix ns
 	Breaks     *Breaks       // nil: nothing
+
+	// Workloads replace Rate, Producers and Batch, unless they are zero.
+	Workloads scenario.Workloads
+	Seed      uint64 // of their choices; 0: Start
 }
 
 // LongestRun is how long a run goes on at most. The topic keeps its records for a day, and all must be there when they are read back.
 const LongestRun = 23 * time.Hour
 
-// LongestLoad is for how long a run writes at most: until the cluster is whole again after its end.
+// LongestLoad is for how long a run writes at most: until the cluster is healthy again after its end.
 func LongestLoad(duration time.Duration) time.Duration {
 	return cmp.Or(duration, LongestRun) + time.Duration(recoverLimit)
 }
@@ -43,14 +51,12 @@ const (
 	settleLimit  = 35 * second // for operations under way when the load stops; an idempotent producer tries for 30 s
 )
 
-// Loop is one run on an attached cluster: start → steady → recover → drain. The load goes on until the cluster is whole again, so that what
+// Loop is one run on an attached cluster: start → steady → recover → drain. The load goes on until the cluster is healthy again, so that what
 // the last disturbance did is seen. It is not safe for concurrent use.
 type Loop struct {
 	c         Config
 	now, wake int64
-	phase     string
-	phases    []history.Phase
-	entered   int64
+	phase     loop.Phases
 	loadFrom  int64
 	actions   []runloop.Action
 	concluded bool
@@ -62,13 +68,8 @@ type Loop struct {
 	lacked   int64 // when the cluster was last seen not to be ready
 	view     *view
 	breaking *breaking // nil: nothing is broken
-	produce  *gen.Produce
-	meta     *gen.Metadata // nil: no topics are created and deleted
-	stopped  bool          // the load
-	drain    *gen.Drain
-
-	leadersOnly bool // followers refuse to be read
-	status      runloop.Status
+	load     loop.Load
+	final    loop.FinalRead
 }
 
 // NewLoop begins a run: its first actions are there at once.
@@ -80,6 +81,10 @@ func NewLoop(c Config) (*Loop, error) {
 	if c.Breaks != nil {
 		l.breaking = newBreaking(*c.Breaks, l.now)
 	}
+	l.final = loop.FinalRead{
+		Brokers: c.Brokers, Topics: l.topics, Settle: settleLimit, FollowersMayRefuse: true,
+		FinishActors: func() { l.emit(runloop.FinishActors{}) }, Note: l.note,
+	}
 	l.enter(runloop.PhaseStart)
 	l.emit(runloop.StartCluster{})
 	return l, nil
@@ -89,40 +94,32 @@ func (l *Loop) topics() []gen.Topic {
 	return []gen.Topic{{Name: l.c.Topic, Partitions: l.c.Partitions, Assigned: l.view.assigned()}}
 }
 
-func (l *Loop) newLoad() (*gen.Produce, error) {
-	return gen.NewProduce(gen.ProduceConfig{
-		Topics: l.topics(), Rate: l.c.Rate, Producers: l.c.Producers, Batch: l.c.Batch, Start: l.now, Idempotent: true,
+// newLoad makes a load that begins now.
+func (l *Loop) newLoad() (loop.Load, error) {
+	w := l.c.Workloads
+	if w == (scenario.Workloads{}) {
+		w = scenario.AttachedLoad(l.c.Rate, l.c.Metadata != "")
+		w.Produce.Producers, w.Produce.Batch = l.c.Producers, l.c.Batch
+	}
+	if w.Produce.Rate < 1 {
+		return loop.Load{}, fmt.Errorf("%d records a second: want at least 1", w.Produce.Rate)
+	}
+	if w.Metadata.Rate > 0 && l.c.Metadata == "" {
+		return loop.Load{}, errors.New("the workload metadata needs a prefix for its topics")
+	}
+	if err := w.Attachable(); err != nil {
+		return loop.Load{}, err
+	}
+	return loop.NewLoad(w.Active(), workload.Site{
+		Seed: cmp.Or(l.c.Seed, uint64(l.c.Start)), Start: l.now, Brokers: l.c.Brokers, Topics: l.topics(),
+		ScratchPrefix: l.c.Metadata, ScratchReplicas: -1, LaggingReads: true,
 	})
-}
-
-// newMetadata is two clients that create and delete topics with a few names, so that their requests overlap.
-func (l *Loop) newMetadata() *gen.Metadata {
-	if l.c.Metadata == "" {
-		return nil
-	}
-	m, err := gen.NewMetadata(gen.MetadataConfig{
-		Seed: uint64(l.c.Start), Nodes: len(l.c.Brokers), Rate: 2, Clients: 2, Names: 3, Replication: -1, Start: l.now,
-		Prefix: l.c.Metadata, Brokers: l.c.Brokers, Changes: true,
-	})
-	if err != nil { // nothing in it depends on what people ask for
-		panic(err)
-	}
-	return m
-}
-
-// inFlight is how many operations of the load are under way.
-func (l *Loop) inFlight() int {
-	n := l.produce.InFlight()
-	if l.meta != nil {
-		n += l.meta.InFlight()
-	}
-	return n
 }
 
 // Step takes one input and its time.
 func (l *Loop) Step(now int64, in runloop.Input) {
 	l.now = max(l.now, now)
-	if l.phase == runloop.PhaseDone {
+	if l.phase.Name == runloop.PhaseDone {
 		return
 	}
 	switch in := in.(type) {
@@ -145,6 +142,10 @@ func (l *Loop) Step(now int64, in runloop.Input) {
 		l.injected(in)
 	case runloop.FaultHealed:
 		l.healed(in)
+	case runloop.ActorsStarted:
+		l.final.Acting = true
+	case runloop.ActorsFinished:
+		l.final.Acting = false
 	case runloop.OpDone:
 		l.opDone(in.Op)
 	case runloop.Conclude:
@@ -160,49 +161,38 @@ func (l *Loop) Step(now int64, in runloop.Input) {
 func (l *Loop) opDone(op *history.Operation) {
 	switch {
 	case op == nil:
-	case op.Drain != nil && l.drain != nil:
-		l.drain.Done(l.now, op)
-	case op.Meta != nil && l.meta != nil:
-		l.meta.Done(l.now, op)
-	case op.Produce != nil && l.produce != nil:
-		l.produce.Done(l.now, op)
-		n := int64(op.Produce.Count)
-		switch op.Outcome {
-		case history.OK:
-			l.status.Acked += n
-		case history.Failed:
-			l.status.Failed += n
-		default:
-			l.status.Unknown += n
-		}
+	case op.Drain != nil:
+		l.final.Done(l.now, op)
+	default:
+		l.load.Done(l.now, op)
 	}
 }
 
 func (l *Loop) advance() {
-	for l.phase != runloop.PhaseDone {
-		phase := l.phase
+	for l.phase.Name != runloop.PhaseDone {
+		phase := l.phase.Name
 		l.wake = l.now + second/4
 		switch phase {
 		case runloop.PhaseStart:
 			l.advanceStart()
 		case runloop.PhaseSteady:
-			l.load()
+			l.invoke(l.load.Next(l.now))
 			if l.concluded || l.now >= l.loadFrom+int64(cmp.Or(l.c.Duration, LongestRun)) {
 				l.enter(runloop.PhaseRecover)
 			}
 		case runloop.PhaseRecover:
-			l.load()
+			l.invoke(l.load.Next(l.now))
 			l.advanceRecover()
 		case runloop.PhaseDrain:
 			l.advanceDrain()
 		}
 		if l.breaking != nil && (phase == runloop.PhaseSteady || phase == runloop.PhaseRecover) {
-			l.advanceBreaking(phase == runloop.PhaseSteady && l.phase == phase)
+			l.advanceBreaking(phase == runloop.PhaseSteady && l.phase.Name == phase)
 		}
 		if phase != runloop.PhaseStart {
 			l.record(l.view.disturbances(l.now))
 		}
-		if l.phase == phase {
+		if l.phase.Name == phase {
 			return
 		}
 	}
@@ -222,66 +212,36 @@ func (l *Loop) advanceStart() {
 		if len(l.c.Brokers) > 1 && len(l.view.partitions[0].Replicas) == 1 {
 			l.notes = append(l.notes, "the run's topic has one replica, and stops with its broker; --like TOPIC makes it like one of yours")
 		}
-		l.produce, _ = l.newLoad() // the configuration has been checked
-		l.meta = l.newMetadata()
-		l.load()
-	case l.launched && l.now >= l.entered+startLimit:
+		l.load, _ = l.newLoad() // the configuration has been checked
+		l.invoke(l.load.Next(l.now))
+	case l.launched && l.now >= l.phase.Since+startLimit:
 		l.giveUp(fmt.Sprintf("%s was not ready within %s: %s", l.c.Topic, time.Duration(startLimit), l.view.lacks()))
 	}
 }
 
-func (l *Loop) load() {
-	ops, wake := l.produce.Next(l.now)
-	l.wake = min(l.wake, wake)
-	if l.meta != nil {
-		more, wake := l.meta.Next(l.now)
-		ops, l.wake = append(ops, more...), min(l.wake, wake)
-	}
-	for _, op := range ops {
-		l.emit(runloop.Invoke{Op: op})
-	}
-}
-
-// advanceRecover goes on with the load until the cluster is whole: every acknowledged record can then be read from every replica.
+// advanceRecover goes on with the load until the cluster is healthy: every acknowledged record can then be read from every replica.
 func (l *Loop) advanceRecover() {
 	if l.breaks() { // whose end has a bound of its own
-		l.entered = l.now
+		l.phase.Since = l.now
 		return
 	}
 	if l.breaking != nil && l.now < l.breaking.ended+loadAfter {
 		return
 	}
 	if why := l.view.lacks(); why != "" {
-		if l.now < l.entered+recoverLimit {
+		if l.now < l.phase.Since+recoverLimit {
 			return
 		}
-		l.notes = append(l.notes, fmt.Sprintf("the cluster was not whole %s after the load was to end: %s", time.Duration(recoverLimit), why))
+		l.notes = append(l.notes, fmt.Sprintf("the cluster was not healthy %s after the load was to end: %s", time.Duration(recoverLimit), why))
 	}
 	l.unbroken()
-	l.stopped = true
+	l.load.Stop()
 	l.enter(runloop.PhaseDrain)
 }
 
 func (l *Loop) advanceDrain() {
-	if l.drain == nil {
-		if l.inFlight() > 0 && l.now < l.entered+settleLimit {
-			return
-		}
-		l.drain = gen.NewDrain(gen.DrainConfig{Topics: l.topics(), Replicas: l.c.Brokers, Start: l.now})
-	}
-	ops, wake := l.drain.Next(l.now)
-	for _, op := range ops {
-		l.emit(runloop.Invoke{Op: op})
-	}
-	l.wake = min(l.wake, wake)
-	if l.drain.Finished() {
-		switch {
-		case !l.drain.GaveUp():
-		case l.drain.LeadersOnly():
-			l.leadersOnly = true
-		default:
-			l.notes = append(l.notes, fmt.Sprintf("%d replicas could not be read to their end", l.drain.Left()))
-		}
+	l.invoke(l.final.Next(l.now, l.phase.Since, l.load.InFlight()))
+	if l.final.Finished() {
 		l.record(l.view.closeAll(l.now))
 		l.finish()
 	}
@@ -293,22 +253,26 @@ func (l *Loop) giveUp(why string) {
 }
 
 func (l *Loop) finish() {
-	l.closePhase()
-	l.phase = runloop.PhaseDone
+	l.phase.End(l.now)
+	l.phase.Name = runloop.PhaseDone
 	l.emit(runloop.Finished{})
 }
 
+// invoke has operations sent, and asks for a tick at wake.
+func (l *Loop) invoke(ops []*history.Operation, wake int64) {
+	for _, op := range ops {
+		l.emit(runloop.Invoke{Op: op})
+	}
+	l.wake = min(l.wake, wake)
+}
+
 func (l *Loop) enter(phase string) {
-	l.closePhase()
-	l.phase, l.entered = phase, l.now
-	l.phases = append(l.phases, history.Phase{Name: phase, Start: l.now})
+	l.phase.Enter(phase, l.now)
 	l.emit(runloop.EnterPhase{Name: phase})
 }
 
-func (l *Loop) closePhase() {
-	if n := len(l.phases); n > 0 {
-		l.phases[n-1].End = l.now
-	}
+func (l *Loop) note(format string, args ...any) {
+	l.notes = append(l.notes, fmt.Sprintf(format, args...))
 }
 
 func (l *Loop) emit(a runloop.Action) { l.actions = append(l.actions, a) }
@@ -336,21 +300,20 @@ func (l *Loop) Problem() string { return l.problem }
 func (l *Loop) Notes() []string { return append([]string(nil), l.notes...) }
 
 // Phases is the phases so far.
-func (l *Loop) Phases() []history.Phase { return append([]history.Phase(nil), l.phases...) }
+func (l *Loop) Phases() []history.Phase { return l.phase.All() }
 
 // Topics is the run's topic, with the replicas that the cluster chose, or the leaders if nobody may read followers.
 func (l *Loop) Topics() []history.TopicInfo {
 	t := history.TopicInfo{Name: l.c.Topic, Partitions: l.c.Partitions, Replicas: l.c.Brokers, Assigned: l.view.assigned()}
-	if l.leadersOnly {
-		t.LeadersOnly, t.Assigned = true, l.view.leaders()
-	}
+	l.final.Amend(&t)
 	return []history.TopicInfo{t}
 }
 
 // Status is the state of the run, for display.
 func (l *Loop) Status() runloop.Status {
-	s := l.status
-	s.Phase, s.Now, s.Since = l.phase, l.now, time.Duration(l.now-l.c.Start)
+	var s runloop.Status
+	s.Acked, s.Failed, s.Unknown, s.MetaOps = l.load.Acked, l.load.Failed, l.load.Unknown, l.load.MetaOps
+	s.Phase, s.Now, s.Since = l.phase.Name, l.now, time.Duration(l.now-l.c.Start)
 	s.Active = l.view.active()
 	if l.breaks() {
 		own := l.breaking.fault
@@ -361,7 +324,7 @@ func (l *Loop) Status() runloop.Status {
 		s.FaultsProven = l.breaking.proven
 	}
 	s.FaultsAsked, s.CutShort = l.view.told, l.ended
-	if l.phase == runloop.PhaseSteady && l.c.Duration > 0 {
+	if l.phase.Name == runloop.PhaseSteady && l.c.Duration > 0 {
 		s.Left = max(0, l.c.Duration-time.Duration(l.now-l.loadFrom))
 	}
 	return s

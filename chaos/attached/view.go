@@ -224,12 +224,3 @@ func (v *view) assigned() [][]int32 {
 	}
 	return out
 }
-
-// leaders is the leader of each partition, as its only replica.
-func (v *view) leaders() [][]int32 {
-	var out [][]int32
-	for _, p := range v.partitions {
-		out = append(out, []int32{p.Leader})
-	}
-	return out
-}

@@ -55,8 +55,8 @@ func (l *Loop) breakNow(in Break) {
 		l.giveUp(st, err.Error())
 	case !l.held():
 		l.giveUp(st, "never injected: the run goes its own way")
-	case l.phase != PhaseSteady && l.phase != PhaseFaults:
-		l.giveUp(st, fmt.Sprintf("never injected: the run is in its phase %s", l.phase))
+	case l.phase.Name != PhaseSteady && l.phase.Name != PhaseFaults:
+		l.giveUp(st, fmt.Sprintf("never injected: the run is in its phase %s", l.phase.Name))
 	}
 }
 

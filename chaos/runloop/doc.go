@@ -60,6 +60,14 @@ type FaultHealed struct {
 // drain is left out.
 type EndNow struct{ Reason string }
 
+// ActorsStarted says that workloads run clients of their own. The final read then waits for them.
+type ActorsStarted struct{}
+
+// ActorsFinished answers FinishActors.
+type ActorsFinished struct{}
+
+func (ActorsStarted) isInput()  {}
+func (ActorsFinished) isInput() {}
 func (Tick) isInput()           {}
 func (ClusterStarted) isInput() {}
 func (EventSeen) isInput()      {}
@@ -89,6 +97,10 @@ type Record struct{ Fault history.Fault }
 // EnterPhase announces a phase.
 type EnterPhase struct{ Name string }
 
+// FinishActors asks the workloads' own clients for their last operations. It comes once, and only
+// after ActorsStarted.
+type FinishActors struct{}
+
 // Finished ends the run. The shell closes the cluster.
 type Finished struct{}
 
@@ -98,4 +110,5 @@ func (Inject) isAction()       {}
 func (Heal) isAction()         {}
 func (Record) isAction()       {}
 func (EnterPhase) isAction()   {}
+func (FinishActors) isAction() {}
 func (Finished) isAction()     {}

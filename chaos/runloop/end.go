@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/workloads/gen"
+	"soak/chaos/internal/loop"
 )
 
 // lateBy is how much each fault may delay the next one: the cluster must become healthy in between,
@@ -23,7 +23,7 @@ func (l *Loop) checkEnd() {
 	}
 	end, why := l.loadFrom+int64(l.s.Duration), "the duration was over"
 	if l.s.Duration == 0 {
-		if l.phase == PhaseFaults && l.counted >= l.s.Intervals && l.faults.finished() {
+		if l.phase.Name == PhaseFaults && l.counted >= l.s.Intervals && l.faults.finished() {
 			l.endFaults()
 			return
 		}
@@ -54,9 +54,9 @@ func (l *Loop) latestEnd() (int64, string) {
 
 // advanceHeal asks for every fault under way to be healed, and waits for the answers.
 func (l *Loop) advanceHeal() {
-	limit := l.entered + l.within(healLimit)
+	limit := l.phase.Since + l.within(healLimit)
 	if l.ended != "" {
-		limit = l.entered + endNowLimit
+		limit = l.phase.Since + endNowLimit
 	}
 	for i := range l.faults.steps {
 		st := &l.faults.steps[i]
@@ -65,7 +65,7 @@ func (l *Loop) advanceHeal() {
 			st.deadline = l.now
 		}
 		if l.now >= limit && st.state != over {
-			l.over(st, fmt.Sprintf("not healed within %s", time.Duration(limit-l.entered)))
+			l.over(st, fmt.Sprintf("not healed within %s", time.Duration(limit-l.phase.Since)))
 		}
 	}
 	l.advanceActive()
@@ -81,7 +81,7 @@ func (l *Loop) advanceHeal() {
 
 // advanceRecover waits, under load, until every node answers and every ISR is complete.
 func (l *Loop) advanceRecover() {
-	since := l.entered - 1 // a poll made in the instant of entering counts
+	since := l.phase.Since - 1 // a poll made in the instant of entering counts
 	ops, wake := l.polls.ask(l.now, since, l.nodes())
 	for _, op := range ops {
 		l.emit(Invoke{Op: op})
@@ -89,7 +89,7 @@ func (l *Loop) advanceRecover() {
 	silent := l.polls.silent(since)
 	whole := l.view.whole()
 	bound := l.recoverBound()
-	limit := l.entered + bound
+	limit := l.phase.Since + bound
 	switch {
 	case len(silent) == 0 && whole:
 	case l.now >= limit:
@@ -103,7 +103,7 @@ func (l *Loop) advanceRecover() {
 		l.wakeAt(limit)
 		return
 	}
-	l.load.stopped = true
+	l.load.Stop()
 	l.enter(PhaseDrain)
 }
 
@@ -127,39 +127,16 @@ func (l *Loop) recoverBound() int64 {
 // run never got there.
 func (l *Loop) Unrecovered() string { return l.unrecovered }
 
-// advanceDrain lets operations under way end, then reads every replica.
-func (l *Loop) advanceDrain() {
-	if l.drain == nil {
-		limit := l.entered + l.within(settleLimit) // what is acknowledged later would not be read back
-		left := l.load.inFlight() + l.core.inFlight()
-		if left > 0 && l.now < limit {
-			l.wakeAt(limit)
-			return
-		}
-		if left > 0 {
-			l.note("%d operations had not ended %s after the load stopped", left, time.Duration(limit-l.entered))
-		}
-		topics := recordTopics(l.c)
-		for i := range topics {
-			topics[i].Assigned = l.assigned(l.s.Topics[i])
-		}
-		l.drain = gen.NewDrain(gen.DrainConfig{Topics: topics, Replicas: l.nodes(), Start: l.now})
-	}
-	ops, wake := l.drain.Next(l.now)
-	for _, op := range ops {
-		l.emit(Invoke{Op: op})
-	}
-	l.wakeAt(wake)
-	if l.drain.Finished() {
-		if l.drain.GaveUp() && !l.leadersOnly() {
-			l.note("the drain stopped with %d replicas not read to their end", l.drain.Left())
-		}
-		l.finish()
+func (l *Loop) newFinalRead() loop.FinalRead {
+	return loop.FinalRead{
+		Brokers: l.nodes(), Topics: l.recordTopics, Settle: l.within(settleLimit), FollowersMayRefuse: l.c.Outside,
+		FinishActors: func() { l.emit(FinishActors{}) }, Note: l.note,
 	}
 }
 
-// leadersOnly reports whether the final read has shown that the server lets nobody read followers,
-// as Redpanda does. The reference broker's followers must answer.
-func (l *Loop) leadersOnly() bool {
-	return l.c.Outside && l.drain != nil && l.drain.GaveUp() && l.drain.LeadersOnly()
+func (l *Loop) advanceDrain() {
+	l.invoke(l.final.Next(l.now, l.phase.Since, l.load.InFlight()+l.core.inFlight()))
+	if l.final.Finished() {
+		l.finish()
+	}
 }

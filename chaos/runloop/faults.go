@@ -138,7 +138,7 @@ func (s *schedule) finished() bool {
 // advanceFaults begins the faults phase when it is time, advances active faults, and injects those
 // that are due.
 func (l *Loop) advanceFaults() {
-	if l.phase == PhaseSteady {
+	if l.phase.Name == PhaseSteady {
 		if l.counted < l.s.Steady {
 			return
 		}
@@ -371,7 +371,7 @@ func (l *Loop) over(st *step, why string) {
 	st.state = over
 	l.faults.lastOver = l.now
 	if st.fault.Kind == chaos.ClientCrash {
-		l.load.restart(st.target.Client)
+		l.load.Restart(st.target.Client)
 	}
 	addError(&st.fault, why)
 	l.emit(Record{Fault: st.fault})
@@ -438,7 +438,7 @@ func (l *Loop) faultInjected(in FaultInjected) {
 		st.deadline = l.now + int64(l.s.Window(st.plan, st.fault.OnRaftLeader))
 		l.status.FaultsProven++
 		if st.fault.Kind == chaos.ClientCrash {
-			l.load.crash(st.target.Client)
+			l.load.Crash(st.target.Client)
 		}
 	}
 }
@@ -466,7 +466,7 @@ func (l *Loop) faultHealed(in FaultHealed) {
 
 // eventTriggers fires the faults that wait for what has just been seen.
 func (l *Loop) eventTriggers(s seen) {
-	if l.phase != PhaseFaults {
+	if l.phase.Name != PhaseFaults {
 		return
 	}
 	open := l.faults.open()

@@ -119,7 +119,7 @@ func (l *Loop) advanceLiveness() {
 
 // healAllBut heals every fault but one, and reports whether that is over.
 func (l *Loop) healAllBut(keep *step) bool {
-	limit := l.entered + answerLimit + healLimit
+	limit := l.phase.Since + answerLimit + healLimit
 	busy := false
 	for i := range l.faults.steps {
 		st := &l.faults.steps[i]
@@ -130,7 +130,7 @@ func (l *Loop) healAllBut(keep *step) bool {
 			st.deadline = l.now
 		}
 		if l.now >= limit && st.state != over {
-			l.over(st, fmt.Sprintf("not healed within %s", time.Duration(limit-l.entered)))
+			l.over(st, fmt.Sprintf("not healed within %s", time.Duration(limit-l.phase.Since)))
 		}
 	}
 	l.advanceActive()

@@ -4,41 +4,17 @@ import (
 	"fmt"
 	"slices"
 
-	"soak/history"
+	"soak/chaos/internal/loop"
+	"soak/internal/workload"
 	"soak/workloads/gen"
 )
 
-// load is the three workloads. A nil one is switched off.
-type load struct {
-	produce    *gen.Produce
-	metadata   *gen.Metadata
-	autocreate *gen.Autocreate
-	stopped    bool
-}
-
-func newLoad(c Config, start int64) (load, error) {
-	var l load
-	var err error
-	s, w := c.Scenario, c.Scenario.Workloads
-	if w.Produce.Rate > 0 {
-		l.produce, err = gen.NewProduce(gen.ProduceConfig{
-			Topics: recordTopics(c), Rate: w.Produce.Rate, Producers: w.Produce.Producers, Batch: w.Produce.Batch, Start: start,
-			Idempotent: w.Produce.Idempotent, Lifetime: int64(w.Produce.Lifetime),
-		})
-	}
-	if w.Metadata.Rate > 0 && err == nil {
-		l.metadata, err = gen.NewMetadata(gen.MetadataConfig{
-			Seed: c.Seed, Nodes: s.Nodes, Rate: w.Metadata.Rate, Clients: w.Metadata.Clients, Names: w.Metadata.Names,
-			Replication: int16(min(3, s.Nodes)), Start: start, Changes: c.Outside, Prefix: metadataPrefix(c),
-		})
-	}
-	if w.Autocreate.PerMinute > 0 && err == nil {
-		l.autocreate, err = gen.NewAutocreate(gen.AutocreateConfig{Seed: c.Seed, PerMinute: w.Autocreate.PerMinute, Start: start})
-	}
-	if err != nil {
-		return load{}, fmt.Errorf("setting up the load: %w", err)
-	}
-	return l, nil
+// newLoad makes a load that begins now.
+func (l *Loop) newLoad() (loop.Load, error) {
+	return loop.NewLoad(l.s.Workloads.Active(), workload.Site{
+		Seed: l.c.Seed, Start: l.now, Brokers: l.nodes(), Topics: l.recordTopics(), Followers: l.reachableFollowers,
+		ScratchPrefix: metadataPrefix(l.c), ScratchReplicas: int16(min(3, l.s.Nodes)), LaggingReads: l.c.Outside,
+	})
 }
 
 // metadataPrefix begins the names of the metadata workload's topics, "" for its own choice. Servers
@@ -50,103 +26,26 @@ func metadataPrefix(c Config) string {
 	return ""
 }
 
-func recordTopics(c Config) []gen.Topic {
+func (l *Loop) recordTopics() []gen.Topic {
 	var out []gen.Topic
-	for _, t := range c.Scenario.Topics {
-		out = append(out, gen.Topic{Name: t.Name, Partitions: t.Partitions, Idle: int64(t.Idle)})
+	for _, t := range l.s.Topics {
+		out = append(out, gen.Topic{Name: t.Name, Partitions: t.Partitions, Idle: int64(t.Idle), Assigned: l.assigned(t)})
 	}
 	return out
-}
-
-func (w *load) done(now int64, op *history.Operation) {
-	switch {
-	case op.Produce != nil && w.produce != nil:
-		w.produce.Done(now, op)
-	case op.Meta != nil && op.Meta.Owner == gen.OwnerAutocreate:
-		if w.autocreate != nil {
-			w.autocreate.Done(now, op)
-		}
-	case op.Meta != nil && w.metadata != nil:
-		w.metadata.Done(now, op)
-	case op.Create != nil && w.autocreate != nil:
-		w.autocreate.Done(now, op)
-	}
-}
-
-// crash stops the clients that a fault has crashed.
-func (w *load) crash(who string) {
-	if w.produce != nil {
-		w.produce.Crash(who)
-	}
-	if w.metadata != nil {
-		w.metadata.Crash(who)
-	}
-	if w.autocreate != nil {
-		w.autocreate.Crash(who)
-	}
-}
-
-// restart starts them again, as new incarnations.
-func (w *load) restart(who string) {
-	if w.produce != nil {
-		w.produce.Restart(who)
-	}
-	if w.metadata != nil {
-		w.metadata.Restart(who)
-	}
-	if w.autocreate != nil {
-		w.autocreate.Restart(who)
-	}
-}
-
-func (w *load) inFlight() int {
-	n := 0
-	if w.produce != nil {
-		n += w.produce.InFlight()
-	}
-	if w.metadata != nil {
-		n += w.metadata.InFlight()
-	}
-	if w.autocreate != nil {
-		n += w.autocreate.InFlight()
-	}
-	return n
 }
 
 // beginLoad ends the start phase: the clock of intervals, schedule and duration runs from here.
 func (l *Loop) beginLoad() {
 	l.enter(PhaseSteady)
 	l.loadFrom = l.now
-	w, err := newLoad(l.c, l.now)
+	w, err := l.newLoad()
 	if err != nil {
 		panic(fmt.Sprintf("runloop: a load that New accepted was refused: %v", err))
 	}
 	l.load = w
 }
 
-func (l *Loop) advanceLoad() {
-	if l.load.stopped {
-		return
-	}
-	var ops []*history.Operation
-	add := func(due []*history.Operation, wake int64) {
-		ops = append(ops, due...)
-		l.wakeAt(wake)
-	}
-	if l.load.produce != nil {
-		add(l.load.produce.Next(l.now))
-	}
-	if l.load.metadata != nil {
-		add(l.load.metadata.Next(l.now))
-	}
-	if l.load.autocreate != nil {
-		l.load.autocreate.SetFollowers(l.reachableFollowers())
-		add(l.load.autocreate.Next(l.now))
-	}
-	for _, op := range ops {
-		l.emit(Invoke{Op: op})
-	}
-}
+func (l *Loop) advanceLoad() { l.invoke(l.load.Next(l.now)) }
 
 // reachableFollowers is the followers through which a topic can be created now. There are none
 // while the raft leader is unknown or has a fault.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/chaos/internal/loop"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/workloads/gen"
@@ -79,9 +80,7 @@ type Loop struct {
 	now  int64
 	wake int64
 
-	phase     string
-	phases    []history.Phase
-	entered   int64 // when the phase began
+	phase     loop.Phases
 	loadFrom  int64 // end of start: intervals, schedule and duration count from here; 0 before
 	loadTo    int64 // end of the faults phase: checks up to here count; 0 before
 	concluded int64 // when Conclude came; 0 before
@@ -99,9 +98,9 @@ type Loop struct {
 	polls    polls
 	setup    setup
 	faults   schedule
-	load     load
+	load     loop.Load
 	core     core
-	drain    *gen.Drain
+	final    loop.FinalRead
 
 	situations *situations
 
@@ -119,6 +118,9 @@ func New(c Config) (*Loop, error) {
 	if c.Steered && (len(c.Scenario.Faults) > 0 || c.Scenario.Liveness.On()) {
 		return nil, fmt.Errorf("run loop: a run that is steered from outside has no schedule, and this scenario has one")
 	}
+	if err := c.Scenario.Workloads.Simulable(); c.Simulated && err != nil {
+		return nil, err
+	}
 	l := &Loop{c: c, s: c.Scenario, rand: gen.NewRand(c.Seed), now: c.Start}
 	l.view = newView(c.Scenario)
 	l.view.anyTopic = c.Endless
@@ -130,9 +132,10 @@ func New(c Config) (*Loop, error) {
 	}
 	l.situations = l.newSituations()
 	// Checks the workloads' configuration now; the times are set when the load begins.
-	if _, err := newLoad(c, c.Start); err != nil {
+	if _, err := l.newLoad(); err != nil {
 		return nil, fmt.Errorf("run loop: %w", err)
 	}
+	l.final = l.newFinalRead()
 	l.enter(PhaseStart)
 	l.emit(StartCluster{})
 	l.wake = l.now
@@ -143,7 +146,7 @@ func New(c Config) (*Loop, error) {
 // one counts.
 func (l *Loop) Step(now int64, in Input) {
 	l.now = max(l.now, now)
-	if l.phase == PhaseDone {
+	if l.phase.Name == PhaseDone {
 		return
 	}
 	switch in := in.(type) {
@@ -151,6 +154,10 @@ func (l *Loop) Step(now int64, in Input) {
 		l.clusterStarted(in)
 	case EventSeen:
 		l.eventSeen(&in.Event)
+	case ActorsStarted:
+		l.final.Acting = true
+	case ActorsFinished:
+		l.final.Acting = false
 	case OpDone:
 		l.opDone(in.Op)
 	case FaultInjected:
@@ -189,7 +196,7 @@ func (l *Loop) Problem() string { return l.problem }
 func (l *Loop) Notes() []string { return slices.Concat(l.setup.notes, l.notes) }
 
 // Phases is the phases so far; End is 0 in the one that runs.
-func (l *Loop) Phases() []history.Phase { return append([]history.Phase(nil), l.phases...) }
+func (l *Loop) Phases() []history.Phase { return l.phase.All() }
 
 // Topics is the record topics, for the run's description: what the drain reads.
 func (l *Loop) Topics() []history.TopicInfo {
@@ -197,9 +204,7 @@ func (l *Loop) Topics() []history.TopicInfo {
 	for _, t := range l.s.Topics {
 		info := t.Info(l.nodes())
 		info.Assigned = l.assigned(t)
-		if l.leadersOnly() {
-			info.LeadersOnly, info.Assigned = true, l.drain.Completed(t.Name, t.Partitions)
-		}
+		l.final.Amend(&info)
 		out = append(out, info)
 	}
 	return out
@@ -231,38 +236,41 @@ func (l *Loop) note(format string, args ...any) {
 
 func (l *Loop) wakeAt(t int64) { l.wake = min(l.wake, t) }
 
+// invoke has operations sent, and asks for a tick at wake.
+func (l *Loop) invoke(ops []*history.Operation, wake int64) {
+	for _, op := range ops {
+		l.emit(Invoke{Op: op})
+	}
+	l.wake = min(l.wake, wake)
+}
+
 func (l *Loop) enter(phase string) {
 	l.closePhase(phase)
-	l.phase, l.entered = phase, l.now
-	l.phases = append(l.phases, history.Phase{Name: phase, Start: l.now})
+	l.phase.Enter(phase, l.now)
 	l.emit(EnterPhase{Name: phase})
 }
 
 func (l *Loop) closePhase(next string) {
-	n := len(l.phases)
-	if n == 0 {
-		return
-	}
-	l.phases[n-1].End = l.now
-	if next != PhaseFaults && (l.phase == PhaseSteady || l.phase == PhaseFaults) {
+	if next != PhaseFaults && (l.phase.Name == PhaseSteady || l.phase.Name == PhaseFaults) {
 		// A node's clock may be ahead of the runner's. Every check that has counted must lie within
 		// the phase, or coverage would miss it.
 		l.loadTo = max(l.now, l.lastHit)
-		l.phases[n-1].End = l.loadTo
+		l.phase.End(l.loadTo)
 	}
+	l.phase.End(l.now)
 }
 
 // finish ends the run. Nothing follows Finished.
 func (l *Loop) finish() {
 	l.closePhase(PhaseDone)
-	l.phase = PhaseDone
+	l.phase.Name = PhaseDone
 	l.emit(Finished{})
 }
 
 // advance does all that is due now, through as many phases as that takes, and sets the next wake-up.
 func (l *Loop) advance() {
 	for {
-		phase := l.phase
+		phase := l.phase.Name
 		l.wake = math.MaxInt64
 		switch phase {
 		case PhaseStart:
@@ -284,7 +292,7 @@ func (l *Loop) advance() {
 		case PhaseDrain:
 			l.advanceDrain()
 		}
-		if l.phase == phase || l.phase == PhaseDone {
+		if l.phase.Name == phase || l.phase.Name == PhaseDone {
 			return
 		}
 	}
@@ -327,12 +335,9 @@ func (l *Loop) opDone(op *history.Operation) {
 	case op.Client == coreClient:
 		l.core.opDone(l.now, op)
 	case op.Drain != nil:
-		if l.drain != nil {
-			l.drain.Done(l.now, op)
-		}
+		l.final.Done(l.now, op)
 	default:
-		l.load.done(l.now, op)
-		l.status.count(op)
+		l.load.Done(l.now, op)
 		l.keepWrite(op)
 	}
 }
@@ -346,10 +351,10 @@ func (l *Loop) endNow(reason string) {
 	if reason == "" {
 		l.ended = "asked to end"
 	}
-	l.load.stopped = true
-	if l.phase != PhaseHeal {
+	l.load.Stop()
+	if l.phase.Name != PhaseHeal {
 		l.enter(PhaseHeal)
 	}
-	l.entered = l.now // the heal phase's short bound counts from here
+	l.phase.Since = l.now // the heal phase's short bound counts from here
 	l.giveUpPending("the run was ended: " + l.ended)
 }

@@ -90,7 +90,7 @@ func (l *Loop) awaitStart(st *step) {
 // awaitEnd keeps an active fault until one interval after its situation, so that clients meet it.
 func (l *Loop) awaitEnd(st *step) {
 	switch {
-	case l.situations == nil || st.plan.Until == "" || st.released || st.state != active || l.phase != PhaseFaults:
+	case l.situations == nil || st.plan.Until == "" || st.released || st.state != active || l.phase.Name != PhaseFaults:
 		return
 	case l.shown(st, st.plan.Until, st.fault.Asked):
 		st.released = true

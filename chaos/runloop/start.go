@@ -159,7 +159,7 @@ func (u *setup) done(now int64, op *history.Operation) {
 }
 
 func (l *Loop) clusterStarted(in ClusterStarted) {
-	if l.phase != PhaseStart || l.launched != 0 {
+	if l.phase.Name != PhaseStart || l.launched != 0 {
 		return
 	}
 	if in.Err != nil {
@@ -172,11 +172,11 @@ func (l *Loop) clusterStarted(in ClusterStarted) {
 
 func (l *Loop) advanceStart() {
 	if l.launched == 0 {
-		if l.now >= l.entered+launchLimit {
+		if l.now >= l.phase.Since+launchLimit {
 			l.problem = fmt.Sprintf("the cluster had not been started after %s", time.Duration(launchLimit))
 			l.finish()
 		}
-		l.wakeAt(l.entered + launchLimit)
+		l.wakeAt(l.phase.Since + launchLimit)
 		return
 	}
 	ops, wake := l.polls.ask(l.now, 0, l.nodes())

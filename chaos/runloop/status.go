@@ -41,28 +41,11 @@ type Look struct {
 	Lapsed   bool   // it was seen not to be
 }
 
-// count adds a completed operation of the workloads.
-func (s *Status) count(op *history.Operation) {
-	switch {
-	case op.Produce != nil:
-		n := int64(op.Produce.Count)
-		switch op.Outcome {
-		case history.OK:
-			s.Acked += n
-		case history.Failed:
-			s.Failed += n
-		default:
-			s.Unknown += n
-		}
-	case op.Meta != nil && op.Outcome == history.OK:
-		s.MetaOps++
-	}
-}
-
 // Status returns the present state of the run. The value is the caller's.
 func (l *Loop) Status() Status {
 	s := l.status
-	s.Phase, s.Now, s.Since = l.phase, l.now, time.Duration(l.now-l.c.Start)
+	s.Acked, s.Failed, s.Unknown, s.MetaOps = l.load.Acked, l.load.Failed, l.load.Unknown, l.load.MetaOps
+	s.Phase, s.Now, s.Since = l.phase.Name, l.now, time.Duration(l.now-l.c.Start)
 	s.Intervals, s.Wanted = l.counted, max(l.s.Intervals, l.s.Minimums.Intervals)
 	s.RaftLeader, s.Term = l.view.leader, l.view.leaderTerm
 	s.Ends = map[int]int64{}
@@ -86,7 +69,7 @@ func (l *Loop) Status() Status {
 // left estimates what is still to come, as scenario.Expected does for a whole run.
 func (l *Loop) left() time.Duration {
 	const toRecover, toDrain = 3 * time.Second, 3 * time.Second
-	switch l.phase {
+	switch l.phase.Name {
 	case PhaseStart:
 		return l.s.Expected()
 	case PhaseSteady, PhaseFaults:

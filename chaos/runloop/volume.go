@@ -53,7 +53,7 @@ func (l *Loop) cutShort(why string) {
 		return
 	}
 	l.status.CutShort = why
-	switch l.phase {
+	switch l.phase.Name {
 	case PhaseStart:
 		l.endNow(why)
 	case PhaseSteady, PhaseFaults:

@@ -23,7 +23,9 @@ func (s *shell) finish(interrupted bool) {
 		if err := bounded(healBudget, s.cluster.HealAll); err != nil {
 			errs = append(errs, fmt.Errorf("healing all faults at the end: %w", err))
 		}
-		if err := bounded(closeBudget, s.cluster.Close); err != nil {
+		began := time.Now()
+		waitFor(&s.actors.open, closeBudget/4) // they need the cluster to clean up in it
+		if err := bounded(closeBudget-time.Since(began), s.cluster.Close); err != nil {
 			errs = append(errs, fmt.Errorf("closing the cluster: %w", err))
 		}
 		done <- errs
@@ -33,7 +35,7 @@ func (s *shell) finish(interrupted bool) {
 		defer close(closed)
 		// The operations' context has ended, so they come back at once.
 		s.pool.wait(closeBudget)
-		s.reading.wait()
+		s.actors.open.Wait()
 		if s.clients != nil {
 			s.clients.Close()
 		}

@@ -93,10 +93,13 @@ func (p *pool) launch(l *lane, w opDone) {
 }
 
 // wait waits for the operations in flight, at most for d; false means that some are still out.
-func (p *pool) wait(d time.Duration) bool {
+func (p *pool) wait(d time.Duration) bool { return waitFor(&p.flying, d) }
+
+// waitFor reports whether a group was done within d.
+func waitFor(group *sync.WaitGroup, d time.Duration) bool {
 	landed := make(chan struct{})
 	go func() {
-		p.flying.Wait()
+		group.Wait()
 		close(landed)
 	}()
 	t := time.NewTimer(d)

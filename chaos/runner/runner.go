@@ -8,6 +8,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/runloop"
+	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/usage"
 )
@@ -51,7 +52,9 @@ type Options struct {
 	// NewClients is called once the cluster has started; addr answers HOST:PORT of a node.
 	NewClients func(addr func(node int32) string) (Clients, error)
 	Recorder   Recorder
-	// Readers is how many consumers read along, from the phase steady to the drain.
+	// Workloads are the loop's. The runner runs their actors, from the phase steady to the drain.
+	Workloads scenario.Workloads
+	// Readers overrides the number of consumers in Workloads, unless it is 0.
 	Readers int
 	// Run has Nodes set. Phases, RecordTopics, Notes, Interrupted and HarnessError are filled in; nobody else may touch it while Run runs.
 	Run *history.Run
@@ -116,7 +119,7 @@ type shell struct {
 	pool    *pool
 	faults  faults
 	win     window
-	reading reading
+	actors  *actors
 	cpu     pressure
 	disk    *diskProbe // nil where the disk is not probed
 
@@ -126,6 +129,8 @@ type shell struct {
 	events     int64  // so far, of nodes and its own
 	held       []history.Event
 	ending     bool // an early end was asked for
+	announce   bool // actors have started, and the loop does not know yet
+	broken     bool // a workload has failed
 	finished   bool
 	deadline   int64            // of an early end: when to stop waiting for the loop to finish
 	giveUp     <-chan time.Time // fires then
@@ -150,7 +155,7 @@ func newShell(o Options) *shell {
 	}
 	// Times are Unix time at the run's start plus the monotonic time since: a clock that is set during the run moves nothing.
 	base := time.Now()
-	s := &shell{o: o, in: newInbox(), now: func() int64 { return base.UnixNano() + int64(time.Since(base)) }}
+	s := &shell{o: o, in: newInbox(), actors: newActors(), now: func() int64 { return base.UnixNano() + int64(time.Since(base)) }}
 	s.win.start, s.cpu.files = s.now(), pressureFiles
 	s.faults.byID = make(map[int]*activeFault)
 	return s
@@ -176,13 +181,17 @@ func (s *shell) run(ctx context.Context) error {
 	interrupted := ctx.Err() != nil
 	s.cancelWork()
 	cancelOps()
-	s.reading.stop()
+	s.actors.end()
 	s.finish(interrupted)
 	return errors.Join(s.errs...)
 }
 
 // do is what the pool's goroutines call. The loop asks for operations only after the start, which made the clients.
 func (s *shell) do(ctx context.Context, op *history.Operation) {
+	if op.Tagged != nil {
+		s.send(ctx, op)
+		return
+	}
 	s.clients.Do(ctx, op)
 }
 
@@ -260,7 +269,13 @@ func (s *shell) take(x any) {
 		s.o.Recorder.Operation(x.op)
 		s.o.Observe(x.op)
 		s.step(runloop.OpDone{Op: x.op})
-	case consumed: // nobody asked for it
+	case workloadFailed:
+		if !s.broken { // it may fail with each operation
+			s.broken, s.errs = true, append(s.errs, x.err)
+			s.endNow("a workload failed", endGrace)
+		}
+	case acted: // the loop did not ask for it
+		s.win.add(opDone{x.op, x.op.Invoke})
 		s.o.Recorder.Operation(x.op)
 		s.o.Observe(x.op)
 	case started:
@@ -326,6 +341,10 @@ func (s *shell) actAll() {
 	for _, a := range s.o.Loop.Actions() {
 		s.act(a)
 	}
+	if s.announce {
+		s.announce = false
+		s.step(runloop.ActorsStarted{})
+	}
 }
 
 func (s *shell) act(a runloop.Action) {
@@ -345,10 +364,12 @@ func (s *shell) act(a runloop.Action) {
 		s.o.Save()
 		switch a.Name {
 		case runloop.PhaseSteady:
-			s.read()
+			s.announce = s.startWorkloads()
 		case runloop.PhaseDrain:
-			s.reading.stop()
+			s.actors.stopLoad()
 		}
+	case runloop.FinishActors:
+		s.finishActors()
 	case runloop.Finished:
 		s.finished = true
 	default:

@@ -62,28 +62,8 @@ func (s *Scenario) Explain() []string {
 
 func (s *Scenario) loadWords() []string {
 	var out []string
-	if w := s.Workloads.Produce; w.Rate > 0 {
-		line := fmt.Sprintf("produce: %d records a second of %d bytes by %d producers, acks=all", w.Rate, w.ValueBytes, w.Producers)
-		if w.Idempotent {
-			line += "; all but every fourth are idempotent"
-			if w.Lifetime > 0 {
-				line += fmt.Sprintf("; each is replaced by a new one after %s", w.Lifetime)
-			}
-		}
-		out = append(out, line)
-	}
-	if w := s.Workloads.Metadata; w.Rate > 0 {
-		out = append(out, fmt.Sprintf("metadata: %d admin operations a second by %d clients, on %d topic names at a time", w.Rate, w.Clients, w.Names))
-	}
-	if w := s.Workloads.Autocreate; w.PerMinute > 0 {
-		out = append(out, fmt.Sprintf("autocreate: %d topics a minute, auto-created through followers", w.PerMinute))
-	}
-	if w := s.Workloads.Consume; w.Readers > 0 {
-		line := fmt.Sprintf("consume: %d consumers that read while the others write", w.Readers)
-		if w.StaleEpochs {
-			line += "; they also ask each new leader for the old epoch"
-		}
-		out = append(out, line)
+	for _, w := range s.Workloads.Active() {
+		out = append(out, w.Name+": "+w.Settings.Explain())
 	}
 	if s.Client != "" && out != nil {
 		out = append(out, fmt.Sprintf("client: %s for plain producers and auto-creating writers", s.Client))
@@ -201,6 +181,11 @@ func (s *Scenario) minimumWords() []string {
 	} {
 		if x.n > 0 {
 			out = append(out, fmt.Sprintf("%s: %d", x.what, x.n))
+		}
+	}
+	for _, u := range s.Workloads.Payloads() {
+		if u.Minimum > 0 {
+			out = append(out, fmt.Sprintf("%s operations: %d", u.Kind, u.Minimum))
 		}
 	}
 	return append(out, "every injected fault confirmed, and every replica read to its end")

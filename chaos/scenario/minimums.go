@@ -10,9 +10,7 @@ import (
 func (s *Scenario) fitMinimums(own *Scenario) string {
 	m := &s.Minimums
 	m.AutoCreated, m.MetaOverlaps = 0, 0
-	if was, is := own.Workloads.Metadata.Rate, s.Workloads.Metadata.Rate; is < was {
-		m.MetaOps = (m.MetaOps*is + was - 1) / was
-	}
+	m.MetaOps = atRate(m.MetaOps, own.Workloads.Metadata.Rate, s.Workloads.Metadata.Rate)
 	lost, onLeader := len(own.Faults)-len(s.Faults), own.leaderFaults()-s.leaderFaults()
 	m.Faults, m.LongFaults = max(0, m.Faults-lost), max(0, m.LongFaults-lost)
 	m.LeaderFaults, m.LeaderChanges = max(0, m.LeaderFaults-onLeader), max(0, m.LeaderChanges-onLeader)
@@ -62,7 +60,7 @@ func (s *Scenario) lowered(own *Scenario) string {
 		{"faults", was.Faults, is.Faults}, {"long_faults", was.LongFaults, is.LongFaults},
 		{"leader_faults", was.LeaderFaults, is.LeaderFaults}, {"leader_changes", was.LeaderChanges, is.LeaderChanges},
 		{"metadata_operations", was.MetaOps, is.MetaOps}, {"metadata_overlaps", was.MetaOverlaps, is.MetaOverlaps},
-		{"auto_created", was.AutoCreated, is.AutoCreated},
+		{"auto_created", was.AutoCreated, is.AutoCreated}, {"acked_records", was.AckedRecords, is.AckedRecords},
 	} {
 		if m.is < m.was {
 			out = append(out, fmt.Sprintf("%s %d", m.name, m.is))

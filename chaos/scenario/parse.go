@@ -13,6 +13,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/nearest"
+	"soak/internal/workload"
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
 )
@@ -27,8 +28,7 @@ const (
 	maxDuration        = 90 * 24 * time.Hour
 	maxIntervals       = 1_000_000
 	maxMinimum         = 1 << 40
-	minLifetime        = 100 * time.Millisecond // of a producer
-	maxReaders         = 64
+	maxReaders         = workload.MaxReaders
 	maxTopics          = 64
 )
 
@@ -135,42 +135,6 @@ func plainName(name string) bool {
 		ok = ok && (c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || strings.ContainsRune("._-", c))
 	}
 	return ok
-}
-
-func (w *Workloads) fields(o *yamlfile.Object) {
-	o.Object("produce", w.Produce != Produce{}, w.Produce.fields)
-	o.Object("metadata", w.Metadata != Metadata{}, func(o *yamlfile.Object) {
-		o.Flow = true
-		yamlfile.Number(o, "rate", &w.Metadata.Rate, 12, 0, 10_000)
-		yamlfile.Number(o, "clients", &w.Metadata.Clients, 6, 2, 64)
-		yamlfile.Number(o, "names", &w.Metadata.Names, 4, 1, 64)
-	})
-	o.Object("autocreate", w.Autocreate != Autocreate{}, func(o *yamlfile.Object) {
-		o.Flow = true
-		yamlfile.Number(o, "per_minute", &w.Autocreate.PerMinute, 60, 0, 6000)
-	})
-	o.Object("consume", w.Consume != Consume{}, func(o *yamlfile.Object) {
-		o.Flow = true
-		yamlfile.Number(o, "readers", &w.Consume.Readers, DefaultSim.Readers, 1, maxReaders)
-		o.Flag("stale_epochs", &w.Consume.StaleEpochs)
-	})
-}
-
-func (p *Produce) fields(o *yamlfile.Object) {
-	o.Flow = true
-	yamlfile.Number(o, "rate", &p.Rate, 500, 0, 1_000_000)
-	yamlfile.Number(o, "producers", &p.Producers, 4, 1, 256)
-	yamlfile.Number(o, "batch", &p.Batch, 5, 1, 1000)
-	yamlfile.Number(o, "value_bytes", &p.ValueBytes, 256, gen.HeaderSize, gen.MaxValue)
-	o.Flag("idempotent", &p.Idempotent)
-	o.Duration("lifetime", &p.Lifetime, 0, minLifetime, maxDuration)
-	if p.Rate > 0 && p.ValueBytes > gen.MaxSent {
-		o.Fail("value_bytes", fmt.Sprintf("value_bytes: %d is the most", gen.MaxSent),
-			"value_bytes: %d: a client's batch holds %d bytes, its headers included", p.ValueBytes, gen.MaxBatch)
-	}
-	if p.Lifetime > 0 && !p.Idempotent {
-		o.Fail("lifetime", "idempotent: true", "lifetime: only idempotent producers come and go")
-	}
 }
 
 // fault names the fields of a fault. One that is made by hand on a real cluster has hints that name

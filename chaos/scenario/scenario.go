@@ -54,46 +54,6 @@ const FlushNone = "none"
 
 const flushSync = "sync" // the default, as a file may name it
 
-// Workloads says what clients do. A zero rate switches one off.
-type Workloads struct {
-	Produce    Produce
-	Metadata   Metadata
-	Autocreate Autocreate
-	Consume    Consume
-}
-
-// Produce is the open-loop producers' load over all record topics.
-type Produce struct {
-	Rate       int // records a second, over all producers
-	Producers  int
-	Batch      int // records of one operation
-	ValueBytes int
-
-	Idempotent bool          // all producers but every fourth
-	Lifetime   time.Duration // of an idempotent producer; then a new one replaces it. 0: as long as the run
-}
-
-// Metadata is the load of admin operations.
-type Metadata struct {
-	Rate    int // operations a second
-	Clients int // each has one operation at a time
-	Names   int // topic names in use at one time
-}
-
-// Autocreate is the load of topics that are created by their first use.
-type Autocreate struct {
-	PerMinute int // new topics a minute
-}
-
-// Consume is the consumers that read the record topics during the load.
-type Consume struct {
-	Readers int // 0: none; a simulated run then has Sim.Readers
-
-	// StaleEpochs: simulated consumers also ask each new leader of a partition for the old leader
-	// epoch, which it must refuse. Consumers on real clusters always do.
-	StaleEpochs bool
-}
-
 // Fault is one step of the schedule. It becomes due at At (from the end of start); with When, it fires at the first such event
 // from then on. The run loop keeps faults apart unless Overlap is set.
 type Fault struct {

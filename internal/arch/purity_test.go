@@ -19,7 +19,7 @@ import (
 // purePackages run in virtual time as well as in real time, and must do the same in both.
 var purePackages = []string{
 	"soak/broker/core", "soak/broker/meta", "soak/broker/bugs", "soak/broker/api", "soak/broker/partlog/batch", "soak/broker/partlog/producers", "soak/chaos/runloop", "soak/workloads/gen",
-	"soak/workloads/protocol", "soak/chaos/sim/simclient", "soak/internal/situation",
+	"soak/workloads/protocol", "soak/chaos/sim/simclient", "soak/internal/situation", "soak/chaos/internal/loop",
 }
 
 // noFloats are those whose results must be bit for bit the same on every machine.

@@ -1,0 +1,156 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"soak/chaos/runloop"
+	"soak/history"
+	"soak/internal/workload"
+)
+
+// Bounds of an actor's last steps. A consumer group may need a session time-out of 45 s and a
+// rebalance before it catches up.
+const (
+	actorFinish = 2 * time.Minute
+	actorClose  = 30 * time.Second
+)
+
+// acted is an operation that an actor has recorded.
+type acted struct{ op *history.Operation }
+
+// workloadFailed says that a workload itself is broken.
+type workloadFailed struct{ err error }
+
+// actors are the workloads' own clients.
+type actors struct {
+	load, life    context.Context // of Run, and of Finish
+	stopLoad, end context.CancelFunc
+	mayFinish     chan struct{}
+	working       sync.WaitGroup // until Finish has returned
+	open          sync.WaitGroup // until Close has returned
+
+	senders map[history.PayloadKind]func(context.Context, *history.Operation)
+}
+
+func newActors() *actors {
+	a := &actors{mayFinish: make(chan struct{}), senders: map[history.PayloadKind]func(context.Context, *history.Operation){}}
+	a.life, a.end = context.WithCancel(context.Background())
+	a.load, a.stopLoad = context.WithCancel(a.life)
+	return a
+}
+
+// startWorkloads is called once, when the load begins. It reports whether there are actors.
+func (s *shell) startWorkloads() (acting bool) {
+	w := s.o.Workloads
+	w.Consume.Readers = cmp.Or(s.o.Readers, w.Consume.Readers)
+	for _, c := range w.Active() {
+		env := s.env(c)
+		if sending, ok := c.Settings.(workload.Sending); ok {
+			for _, u := range c.Payloads() {
+				s.actors.senders[u.Kind] = func(ctx context.Context, op *history.Operation) { sending.Send(ctx, env, op) }
+			}
+		}
+		if settings, ok := c.Settings.(workload.Acting); ok {
+			acting = true
+			s.actors.working.Add(1)
+			s.actors.open.Go(func() { s.actors.run(settings, env, func(err error) { s.workloadError(c.Name, err) }) })
+		}
+	}
+	return acting
+}
+
+func (s *shell) env(c workload.Configured) *workload.Env {
+	env := &workload.Env{Seed: s.o.Run.Seed, Topics: s.o.Loop.Topics(), Prefix: "soak-" + s.o.Run.ID + "-", Clients: s.clients, Now: s.now}
+	env.Connector, _ = s.clients.(workload.Connector)
+	var count atomic.Int64
+	declared := c.Payloads()
+	env.Record = func(op *history.Operation) {
+		if op.ID == "" {
+			op.ID = fmt.Sprintf("%s.%d", c.Name, count.Add(1))
+		}
+		if err := recordable(op, declared); err != nil {
+			s.workloadError(c.Name, err)
+			return
+		}
+		s.in.put(acted{op})
+	}
+	return env
+}
+
+// recordable refuses an operation that would make the run unreadable, or that no checker would see.
+func recordable(op *history.Operation, declared []history.PayloadUse) error {
+	if err := op.Validate(); err != nil || op.Tagged == nil {
+		return err
+	}
+	kind := op.Payload().PayloadKind()
+	if !slices.ContainsFunc(declared, func(u history.PayloadUse) bool { return u.Kind == kind }) {
+		return fmt.Errorf("its Payloads do not list the kind %q", kind)
+	}
+	return nil
+}
+
+// workloadError may be called from any goroutine. It ignores nil.
+func (s *shell) workloadError(name string, err error) {
+	if err != nil {
+		s.in.put(workloadFailed{fmt.Errorf("the workload %s: %w", name, err)})
+	}
+}
+
+// run takes one actor through all its steps.
+func (a *actors) run(settings workload.Acting, env *workload.Env, report func(error)) {
+	actor, err := settings.Actor(env)
+	if err != nil {
+		report(err)
+		a.working.Done()
+		return
+	}
+	report(a.work(actor))
+	a.working.Done()
+	<-a.life.Done() // cleaning up must not change what the final read finds
+	report(bounded(actorClose, actor.Close))
+}
+
+func (a *actors) work(actor workload.Actor) error {
+	if err := actor.Run(a.load); err != nil && !errors.Is(err, a.load.Err()) {
+		return err
+	}
+	select {
+	case <-a.mayFinish:
+	case <-a.life.Done():
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(a.life, actorFinish)
+	defer cancel()
+	if err := actor.Finish(ctx); err != nil && a.life.Err() == nil {
+		return fmt.Errorf("finishing: %w", err)
+	}
+	return nil
+}
+
+// finishActors answers runloop.FinishActors.
+func (s *shell) finishActors() {
+	close(s.actors.mayFinish)
+	go func() {
+		if limit := actorFinish + actorClose; !waitFor(&s.actors.working, limit) {
+			s.in.put(workloadFailed{fmt.Errorf("the workloads had not finished after %v", limit)})
+		}
+		s.in.put(runloop.ActorsFinished{})
+	}()
+}
+
+// send carries out a generated operation that has a payload of its workload's own.
+func (s *shell) send(ctx context.Context, op *history.Operation) {
+	kind := op.Payload().PayloadKind()
+	if send := s.actors.senders[kind]; send != nil {
+		send(ctx, op)
+		return
+	}
+	s.in.put(workloadFailed{fmt.Errorf("no workload sends operations of the kind %q", kind)})
+}

@@ -1,0 +1,141 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"soak/history"
+)
+
+// AttachedFlags override a scenario on an attached cluster. A zero value means not given.
+type AttachedFlags struct {
+	Rate     int
+	Duration time.Duration
+	Client   history.Library
+	Metadata bool
+}
+
+// A scenario may write as much in a second as the highest --rate does: the disks are not Soak's.
+const (
+	attachedRate  = 10_000
+	attachedBytes = attachedRate * 256
+)
+
+// attachedMetadata is the most that an attached cluster's controller is given to do.
+var attachedMetadata = Metadata{Rate: 2, Clients: 2, Names: 3}
+
+// AttachedLoad is the load on an attached cluster without a scenario. It is enough to see each
+// second of an outage, and too little to be felt.
+func AttachedLoad(rate int, metadata bool) Workloads {
+	w := Workloads{
+		Produce: Produce{Rate: rate, Producers: 4, Batch: 1, ValueBytes: 256, Idempotent: true},
+		Consume: Consume{Readers: 2},
+	}
+	if metadata {
+		w.Metadata = attachedMetadata
+	}
+	return w
+}
+
+// Attached returns what a run on an attached cluster takes of the scenario: workloads, client,
+// duration and minimums. The notes name what it leaves out or lowers. Errors are of type *Error.
+func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
+	c := s.clone()
+	c.Faults, c.Mix, c.Liveness, c.Situations, c.Sim = nil, Mix{}, Liveness{}, nil, Sim{}
+	c.Client, c.Duration = cmp.Or(f.Client, s.Client), cmp.Or(f.Duration, s.Duration)
+	if err := c.Workloads.attach(f); err != nil {
+		return nil, nil, err
+	}
+	c.attachMinimums(s)
+	notes := []string{
+		fmt.Sprintf("load of the scenario %s: %s", s.Name, strings.Join(c.loadWords(), "; ")),
+		"left out of the scenario on an attached cluster: " + strings.Join(s.notAttached(), ", "),
+	}
+	if was, is := s.Workloads.Metadata.Rate, c.Workloads.Metadata.Rate; is < was {
+		notes = append(notes, fmt.Sprintf("the workload metadata is lowered from %d to %d operations a second, to spare the controller", was, is))
+	}
+	if note := c.lowered(s); note != "" {
+		notes = append(notes, note)
+	}
+	return c, notes, nil
+}
+
+func (w *Workloads) attach(f AttachedFlags) error {
+	w.Autocreate = Autocreate{} // most scenarios have it, and only checkers of audit events need it
+	if w.Metadata.Rate > attachedMetadata.Rate || f.Metadata && w.Metadata.Rate == 0 {
+		w.Metadata = attachedMetadata
+	}
+	usual := AttachedLoad(0, false) // outages of reads are measured on every attached cluster
+	w.Produce, w.Consume = cmp.Or(w.Produce, usual.Produce), cmp.Or(w.Consume, usual.Consume)
+	if w.Produce.Rate = cmp.Or(f.Rate, w.Produce.Rate); w.Produce.Rate == 0 {
+		return &Error{
+			Msg:  "the scenario writes no records, and an attached cluster is judged by them",
+			Hint: "add produce: {} to its workloads, or give --rate",
+		}
+	}
+	if p := w.Produce; p.Rate > attachedRate || p.Rate*p.ValueBytes > attachedBytes {
+		return &Error{
+			Msg:  fmt.Sprintf("%d records a second of %d bytes: an attached cluster is given %d records and %d bytes a second at most", p.Rate, p.ValueBytes, attachedRate, attachedBytes),
+			Hint: "give a lower --rate",
+		}
+	}
+	return w.Attachable()
+}
+
+// Attachable returns an *Error if a workload must not run on an attached cluster.
+func (w Workloads) Attachable() error {
+	for _, c := range w.Active() {
+		if !c.Attached {
+			return &Error{
+				Msg:  fmt.Sprintf("the workload %s cannot run on an attached cluster: it does not keep to the run's own topics", c.Name),
+				Hint: "leave it out, or have Soak start the cluster",
+			}
+		}
+	}
+	return nil
+}
+
+// attachMinimums keeps those that clients can count. They fall only as the load does.
+func (s *Scenario) attachMinimums(own *Scenario) {
+	m, was, is := own.Minimums, own.Workloads, s.Workloads
+	s.Minimums = history.Minimums{
+		AckedRecords: atRate(m.AckedRecords, was.Produce.Rate, is.Produce.Rate),
+		MetaOps:      atRate(m.MetaOps, was.Metadata.Rate, is.Metadata.Rate),
+	}
+	if len(own.FaultKinds()) == 0 { // otherwise it counts the faults that are left out
+		s.Minimums.Faults = m.Faults
+	}
+	if s.Duration != own.Duration {
+		s.scaleWork(s.Duration)
+	}
+}
+
+// atRate lowers a count of work with its rate, rounded up.
+func atRate(n, was, is int) int {
+	if is >= was || is < 0 {
+		return n
+	}
+	return (n*is + was - 1) / was
+}
+
+// notAttached names the parts of the scenario that have no effect on an attached cluster.
+func (s *Scenario) notAttached() []string {
+	var out []string
+	for _, part := range []struct {
+		has  bool
+		name string
+	}{
+		{len(s.FaultKinds()) > 0, "faults"},
+		{len(s.Situations) > 0, "situations"},
+		{s.Liveness.On(), "liveness"},
+		{s.Workloads.Autocreate.PerMinute > 0, "the workload autocreate"},
+		{s.Sim != Sim{}, "sim"},
+	} {
+		if part.has {
+			out = append(out, part.name)
+		}
+	}
+	return append(out, "topics", "intervals", "settings of nodes")
+}

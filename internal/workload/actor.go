@@ -1,0 +1,58 @@
+package workload
+
+import (
+	"context"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"soak/history"
+	"soak/workloads/connect"
+)
+
+// Acting is implemented by Settings whose clients run a loop of their own.
+type Acting interface {
+	Actor(*Env) (Actor, error)
+}
+
+// Actor is such a client. Its methods are called one after the other, and return soon after their
+// context ends.
+//
+// What the cluster does wrong is recorded as an operation, for a checker to judge. An error means
+// that the workload itself is broken: the run ends as a failure of the harness.
+type Actor interface {
+	// Run makes load until ctx ends, which is after the cluster has recovered from the last fault.
+	Run(ctx context.Context) error
+	// Finish comes after the last write of the generators, and before the final read: consumers
+	// catch up, transactions end. A run that ends early leaves it out.
+	Finish(ctx context.Context) error
+	// Close removes what the actor has left in the cluster, however the run ends.
+	Close(ctx context.Context) error
+}
+
+// Env is what a workload's clients have of their run. Many goroutines may use it.
+type Env struct {
+	Seed   uint64
+	Topics []history.TopicInfo // the record topics: the only ones to use on an attached cluster
+	Prefix string              // "soak-RUN-": begins the names of groups and transactional ids
+
+	Clients Clients
+	Connector
+
+	// Now is the clock of Operation.Invoke and Operation.Complete.
+	Now func() int64
+	// Record adds an actor's completed operation to the history, and gives it an id if it has none.
+	// The actor must not touch it afterwards.
+	Record func(*history.Operation)
+}
+
+// Clients are the run's own producers and consumers: *workloads.Clients.
+type Clients interface {
+	Do(ctx context.Context, op *history.Operation)
+	Read(ctx context.Context, topics []history.TopicInfo, n int, now func() int64, sink func(*history.Operation))
+}
+
+// Connector opens further connections, with the run's addresses, encryption and login.
+type Connector interface {
+	NewClient(options ...kgo.Opt) (*kgo.Client, error)
+	Access() (addrs map[int32]string, access connect.Access)
+}

@@ -1,0 +1,101 @@
+// Package workload says what a workload is, and holds produce, metadata, autocreate and consume.
+//
+// A workload is a type of Settings, with one line in package table. It makes its load in one of
+// two ways, or in both:
+//
+//   - Generating: a state machine says which operations are due, and the run loop has them sent.
+//     It has no clock and no connection, so the simulator can repeat it.
+//   - Acting: a client runs a loop of its own, and records what it did.
+//
+// Scenarios, the run loops and the runner use workloads through these interfaces. A workload must
+// not judge: it records, and its checker reads the records. CONTRIBUTING.md has the recipe.
+package workload
+
+import (
+	"context"
+
+	"soak/history"
+	"soak/internal/yamlfile"
+	"soak/workloads/gen"
+)
+
+// Kind is a line of the table of workloads.
+type Kind struct {
+	Name string          // below workloads: in a scenario
+	New  func() Settings // empty ones, for a scenario to fill
+
+	Simulated bool // chaos/sim/simclient can send its operations
+	Attached  bool // it touches only the run's own topics, so it may run on an attached cluster
+}
+
+// Settings are a workload's part of a scenario. They never change once they are read.
+type Settings interface {
+	// Fields names each setting with its default and bounds, for reading and for writing.
+	Fields(o *yamlfile.Object)
+	// On is false if the settings switch the workload off.
+	On() bool
+	// Explain describes the load in one line.
+	Explain() string
+}
+
+// Configured is a workload of a scenario.
+type Configured struct {
+	Kind
+	Settings Settings
+}
+
+// Recording is implemented by Settings whose operations have payloads from history's table.
+type Recording interface {
+	// Payloads lists their kinds, each with the minimum that a run must reach.
+	Payloads() []history.PayloadUse
+}
+
+// Payloads lists the workload's own kinds of operation.
+func (c Configured) Payloads() []history.PayloadUse {
+	if r, ok := c.Settings.(Recording); ok {
+		return r.Payloads()
+	}
+	return nil
+}
+
+// Generating is implemented by Settings whose operations the run loop schedules.
+type Generating interface {
+	// Generator has no effects: it is also called to check the settings.
+	Generator(Site) (Generator, error)
+}
+
+// Sending is implemented by Generating settings with payloads of their own.
+type Sending interface {
+	// Send carries out op, and sets its outcome and answer. It is called from many goroutines, and
+	// returns soon after ctx ends.
+	Send(ctx context.Context, env *Env, op *history.Operation)
+}
+
+// Generator decides which operations are due. Their ids are unique in the run. Times are Unix ns.
+type Generator interface {
+	Next(now int64) (due []*history.Operation, wake int64)
+	// Done gets the completed operations of all generators, and ignores those of others.
+	Done(now int64, op *history.Operation)
+	InFlight() int
+}
+
+// Crashing is a Generator whose clients the fault client-crash can stop.
+type Crashing interface {
+	Crash(who string)
+	Restart(who string)
+}
+
+// Site is what a generator knows of its run.
+type Site struct {
+	Seed    uint64
+	Start   int64       // of the load, Unix ns
+	Brokers []int32     // ids, ascending
+	Topics  []gen.Topic // the record topics
+
+	ScratchPrefix   string // of topics that are created and deleted under load; "": any
+	ScratchReplicas int16  // of these topics; -1: the cluster's default
+	LaggingReads    bool   // a broker may answer with old metadata
+
+	// Followers lists the reachable followers of the raft leader. It is nil on attached clusters.
+	Followers func() []int32
+}
