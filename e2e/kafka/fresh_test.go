@@ -89,6 +89,7 @@ faults:
   - {kind: link-delay, target: raft-leader, by: 100ms, at: 14}
 `)
 	run.holds(t)
+	run.prove(t)
 	for _, want := range []string{"kill 1", "pause 1", "partition 1", "partition-one-way 1", "link-delay 1", "--profile kafka --set home=" + filepath.Join(run.dir, "kafka")} {
 		if !strings.Contains(run.out.String(), want) {
 			t.Errorf("the end does not say %s", want)
