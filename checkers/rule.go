@@ -69,7 +69,7 @@ type ruleChecker struct {
 }
 
 func (c *ruleChecker) accuse(v Violation, by ...*history.Operation) {
-	if c.counted() {
+	if c.counted(v.Kind) {
 		return
 	}
 	for _, op := range by {
