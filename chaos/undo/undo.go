@@ -18,11 +18,8 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/commands"
-	"soak/chaos/docker"
 	"soak/chaos/guard"
 	"soak/chaos/owner"
-	"soak/internal/shell"
 )
 
 // File is the list's name in a run folder.
@@ -44,6 +41,7 @@ type List struct {
 // Broker is one that may be broken.
 type Broker struct {
 	ID        int32  `json:"id"`
+	Target    Target `json:"target,omitempty"`    // says which of the fields below count; older files lack it
 	Container string `json:"container,omitempty"` // its id
 	Name      string `json:"name,omitempty"`      // the container's
 	Resume    string `json:"resume,omitempty"`    // without a container: the commands that have it run again
@@ -148,52 +146,20 @@ func (b *Book) List() List {
 	return l
 }
 
-func (b Broker) commands() commands.Broker {
-	return commands.Broker{ID: b.ID, Resume: b.Resume, Start: b.Start}
-}
-
-// in has the commands run in a folder: elsewhere, `docker compose start` means another project.
-func (b Broker) in(dir string) Broker {
-	for _, command := range []*string{&b.Resume, &b.Start} {
-		if dir != "" && *command != "" {
-			*command = shell.Command("cd", dir) + " || exit\n" + *command
-		}
-	}
-	return b
-}
-
 // Commands are all that a person would type to undo everything.
 func (l List) Commands() []string {
-	var all, names []string
-	for _, b := range l.Brokers {
-		all = append(all, b.commands().WayBack()...)
-		if b.Container != "" {
-			names = append(names, b.Name)
-		}
-	}
-	if len(all) > 0 && l.Dir != "" {
-		all = slices.Insert(all, 0, shell.Command("cd", l.Dir))
-	}
-	if len(names) > 0 {
-		all = append(all, l.docker("unpause", names), l.docker("start", names))
+	var all []string
+	for target, part := range l.byTarget() {
+		all = append(all, undoerOf(target).commands(part)...)
 	}
 	return all
-}
-
-// docker names the run's engine: in another shell, the same names may be other containers.
-func (l List) docker(verb string, names []string) string {
-	words := []string{"docker"}
-	if host := l.Engine["DOCKER_HOST"]; host != "" {
-		words = append(words, "--host", host)
-	}
-	return shell.Command(slices.Concat(words, []string{verb}, names)...)
 }
 
 // Alive reports whether the run is under way, and heals its faults itself.
 func (l List) Alive() bool { return owner.Alive(l.Run) }
 
 const (
-	mendWithin     = 2 * time.Minute  // beside the time of late: a broker's own command may hang
+	healWithin     = 2 * time.Minute  // beside the time of late: a broker's own command may hang
 	pausingWithin  = 5 * time.Second  // for the command to arrive
 	endingWithin   = 40 * time.Second // for a broker that no longer answers to be gone
 	stoppingWithin = 5 * time.Minute  // Kafka tries for so long to hand its partitions over
@@ -210,27 +176,13 @@ func (l List) late() time.Duration {
 // Heal has the brokers run again that are broken, and says which.
 func (b *Book) Heal(ctx context.Context) ([]int32, error) {
 	l := b.List()
-	late := l.late()
-	ctx, cancel := context.WithTimeout(ctx, late+mendWithin)
+	ctx, cancel := context.WithTimeout(ctx, l.late()+healWithin)
 	defer cancel()
-	var containers []string
-	errs := make([]error, len(l.Brokers))
-	var all sync.WaitGroup
-	for i, broker := range l.Brokers {
-		switch {
-		case !slices.Contains(l.Broken, broker.ID):
-		case broker.Container != "":
-			containers = append(containers, broker.Container)
-		default:
-			all.Go(func() { errs[i] = broker.in(l.Dir).commands().Undo(ctx, l.Ending, late, broker.Address) })
-		}
+	var heals []func() error
+	for target, part := range l.byTarget() {
+		heals = append(heals, func() error { return undoerOf(target).heal(ctx, part) })
 	}
-	err := error(nil)
-	if slices.ContainsFunc(l.Brokers, func(b Broker) bool { return b.Container != "" }) {
-		err = docker.Mend(ctx, l.Engine, l.Run, containers, late)
-	}
-	all.Wait()
-	if err = errors.Join(append(errs, err)...); err != nil {
+	if err := together(heals); err != nil {
 		return nil, err
 	}
 	return l.Broken, b.Mended(l.Broken)
