@@ -8,7 +8,10 @@
 //	err = r.Do(ctx, run.Hooks{})    // the cluster, from its start to its end
 //	judged, err := r.Judge()
 //
-// Files: options.go (what a run is made of), describe.go (what is known before it begins), run.go
-// (folder, record, verdict), own.go (clusters that Soak starts), simulate.go (the same in virtual
-// time), guest.go (a cluster that runs already).
+// For a cluster that runs already, a Target takes the place of Options:
+//
+//	run.ServeGuard() // first in main
+//	plan, err := run.Prepare(ctx, run.Target{Compose: "shop", Consent: "5L6g3nShT-eMCtK--X86sw"})
+//	defer plan.Close()
+//	r, topic, err := plan.Attach(ctx) // then Create, Do and Judge
 package run

@@ -8,6 +8,7 @@ import (
 	broker "soak/broker/cli"
 	"soak/chaos/docker"
 	"soak/chaos/guard"
+	soak "soak/run"
 )
 
 // hooked is set once Node has seen that this process is a test, and no node.
@@ -34,5 +35,6 @@ func Node() {
 	case guard.Is(os.Args, docker.ThawCommand):
 		os.Exit(docker.Thaw(os.Args[3:], os.Stdin, os.Stdout, os.Stderr))
 	}
+	soak.ServeGuard()
 	hooked.Store(true)
 }

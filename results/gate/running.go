@@ -105,7 +105,7 @@ func (r *Running) read(o *yamlfile.Object) {
 var ofOwnNodes = []string{"scenario", "drivers", "profile", "image", "set", "config", "bugs", "intervals"}
 
 // runs makes an entry one for a cluster that runs already. What the file says of soak's own nodes
-// is not for it.
+// is not for it. Only what a gate needs is checked here: run.Target says which options go together.
 func (e *Entry) runs(o *yamlfile.Object) {
 	r := &e.Running
 	e.Scenario, e.Drivers, e.Server = r.name(), []string{attached}, Server{}
@@ -115,12 +115,8 @@ func (e *Entry) runs(o *yamlfile.Object) {
 		}
 	}
 	switch {
-	case r.Attach != "" && r.Nodes != "":
-		o.Fail("nodes", "leave out one of them", "attach and nodes exclude each other: one says who breaks brokers, and so does the other")
 	case r.Breaks() && r.Yes == "":
 		o.Fail("", "yes: the cluster's id, which soak inspect --json prints as cluster", "yes is missing: a gate has nobody to ask whether the cluster may be broken")
-	case !r.Breaks() && r.Yes != "":
-		o.Fail("yes", "add attach or nodes, or leave it out", "yes is for clusters that are broken, and nothing says how to break this one")
 	case !r.Breaks() && e.Duration == 0:
 		o.Fail("", "duration: 10m, in which somebody restarts a broker", "duration is missing: where nothing is broken, a run would not end by itself")
 	case !r.Breaks() && o.Has("seeds"):

@@ -2,33 +2,14 @@ package cli
 
 import (
 	"cmp"
-	"maps"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
 
-	"soak/workloads/connect"
+	"soak/run"
 )
-
-func TestMappedAddresses(t *testing.T) {
-	got, err := parseMaps([]string{"1=localhost:19092,2=localhost:19093", "0=[::1]:9092"})
-	if want := map[int32]string{0: "[::1]:9092", 1: "localhost:19092", 2: "localhost:19093"}; err != nil || !maps.Equal(got, want) {
-		t.Errorf("%v, %v; want %v", got, err, want)
-	}
-	for value, want := range map[string]string{
-		"localhost:19092":   "is not ID=HOST:PORT",
-		"kafka-1=h:1":       "is not ID=HOST:PORT",
-		"-1=h:1":            "is not ID=HOST:PORT",
-		"1=h:1,":            "is not ID=HOST:PORT",
-		"1=h:1,2=h:2,1=g:1": "names broker 1 twice: h:1 and g:1",
-	} {
-		if _, err := parseMaps([]string{value}); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, want %q", value, err, want)
-		}
-	}
-}
 
 func TestBootstrapFlags(t *testing.T) {
 	for _, tc := range []struct {
@@ -69,7 +50,7 @@ func TestAddressesAsKafkasToolsTakeThem(t *testing.T) {
 		"--command-config with --bootstrap a:1":          "a:1",
 		"--command-config with --attach project":         "",
 	} {
-		if f, err := runFlagsOf(args); err != nil || strings.Join(f.attach.addrs, " ") != want {
+		if f, err := runFlagsOf(args); err != nil || strings.Join(f.attach.Bootstrap, " ") != want {
 			t.Errorf("%s: %+v, %v; want %q", args, f, err, want)
 		}
 	}
@@ -100,19 +81,9 @@ func TestTheLengthOfARunOnAnAttachedCluster(t *testing.T) {
 
 // A cluster that cannot be reached is the user's to set right: exit code 2, with a hint.
 func TestUnreachableClusterIsAUsageError(t *testing.T) {
-	b := bootstrapFlags{addrs: []string{"kafka-1"}}
+	b := bootstrapFlags{Target: run.Target{Bootstrap: []string{"kafka-1"}}}
 	_, err := b.open(t.Context(), silent)
 	if code, msg, hint := explain(err); code != exitUsage || !strings.Contains(msg, `"kafka-1" is not HOST:PORT`) || hint == "" {
 		t.Errorf("exit code %d, %q, hint %q", code, msg, hint)
-	}
-}
-
-func TestBrokersAreShownWithBothAddresses(t *testing.T) {
-	got := brokerLines([]connect.Broker{
-		{ID: 0, Advertised: "kafka-0:9092", Address: "kafka-0:9092"},
-		{ID: 1, Advertised: "kafka-1:9092", Address: "localhost:19092"},
-	})
-	if want := "broker 0 at kafka-0:9092\nbroker 1 at kafka-1:9092, dialled at localhost:19092"; strings.Join(got, "\n") != want {
-		t.Errorf("%q", got)
 	}
 }

@@ -45,17 +45,6 @@ func TestFlagsForBreakingAClusterThatRuns(t *testing.T) {
 	}
 }
 
-func TestHowManyBrokersAFaultHits(t *testing.T) {
-	for brokers, want := range map[int]int{1: 1, 2: 2, 3: 2, 4: 3, 5: 3} {
-		if got := (&breakingFlags{majority: true}).atOnce(brokers); got != want {
-			t.Errorf("a majority of %d is %d, want %d", brokers, got, want)
-		}
-		if got := (&breakingFlags{}).atOnce(brokers); got != 1 {
-			t.Errorf("of %d brokers, %d at once", brokers, got)
-		}
-	}
-}
-
 func TestPrintedCommandsDoNotUseAnOldReassignment(t *testing.T) {
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile(inspect.File, nil, 0o600); err != nil {

@@ -18,25 +18,20 @@ import (
 const cleanWithin = 20 * time.Second
 
 func cleanCommand(e *env) *cobra.Command {
-	var to attachFlags
+	var to bootstrapFlags
 	c := e.command("clean [FLAGS]", "remove what killed runs left behind", "Remove what killed runs left behind: processes, containers, networks, data folders.\n"+
 		"With --bootstrap or --attach: their topics in a Kafka cluster that runs already, and nothing else.\n"+
 		"Runs that are still alive, and whatever Soak did not create, are not touched.", 0, 0, func(fs *pflag.FlagSet) (int, error) {
-		if fs.Changed("attach") && to.project == "" {
-			return 0, noProject()
+		if err := to.check(fs); err != nil {
+			return 0, err
 		}
-		if to.project == "" {
-			if err := to.bootstrapFlags.check(fs); err != nil {
-				return 0, err
-			}
-		}
-		if to.given() {
-			return exitHolds, e.cleanTopics(to)
+		if to.Given() {
+			return exitHolds, e.cleanTopics(to.Target)
 		}
 		return exitHolds, e.clean()
 	})
-	to.bootstrapFlags.add(c.Flags(), "remove the topics of killed runs from")
-	c.Flags().StringVar(&to.project, "attach", "", "the same for the cluster in the containers of this Compose project")
+	to.add(c.Flags(), "remove the topics of killed runs from")
+	c.Flags().StringVar(&to.Compose, "attach", "", "the same for the cluster in the containers of this Compose project")
 	return c
 }
 

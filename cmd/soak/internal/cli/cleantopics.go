@@ -8,25 +8,26 @@ import (
 
 	"soak/chaos/attached"
 	"soak/chaos/owner"
+	"soak/run"
 )
 
 // cleanTopics removes the topics that killed runs left in a cluster that runs already, and says why
 // others stay.
-func (e *env) cleanTopics(of attachFlags) error {
+func (e *env) cleanTopics(of run.Target) error {
 	e.stoppable("stopping")
-	t := &task{env: e, flags: &runFlags{attach: of}}
-	defer func() { t.passage.Close() }()
-	to, _, err := t.reach()
+	of.Logf = e.say
+	c, err := run.Connect(e.stop.ctx, of)
 	if err != nil {
 		return err
 	}
+	defer c.Close()
 	ctx, cancel := context.WithTimeout(e.stop.ctx, time.Minute)
 	defer cancel()
-	found, err := attached.Leftovers(ctx, to)
+	found, err := attached.Leftovers(ctx, c.Cluster)
 	if err != nil {
 		return harness("looking for topics of killed runs", err, "try again")
 	}
-	admin, err := to.Client()
+	admin, err := c.Cluster.Client()
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"soak/chaos/attached"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/results"
@@ -51,14 +52,17 @@ func explain(err error) (code int, msg, hint string) {
 	var f *failure
 	var sc *scenario.Error
 	var p *results.Problem
+	var refusal *attached.Refusal
 	var cn *connect.Problem
 	switch {
 	case errors.As(err, &f):
 		code, hint = f.code, f.hint
-	case errors.As(err, &sc):
-		code, hint = exitUsage, sc.Hint
 	case errors.As(err, &p):
 		code, hint = exitUsage, p.Hint
+	case errors.As(err, &sc):
+		code, hint = exitUsage, sc.Hint
+	case errors.As(err, &refusal):
+		code, msg, hint = exitUsage, refusal.Why, refusal.Hint
 	case errors.As(err, &cn):
 		code, hint = exitUsage, cn.Hint
 	}

@@ -1,12 +1,11 @@
 package cli
 
 import (
-	"cmp"
+	"strings"
 	"time"
 
-	"soak/chaos/attached"
-	"soak/chaos/commands"
 	"soak/results/gate"
+	"soak/run"
 )
 
 // Times of a gate's runs on a cluster that runs already.
@@ -25,29 +24,33 @@ func (g *gateTask) runs(entry *gate.Entry) error {
 	if r.Config != "" {
 		r.Config = g.besideFile(r.Config)
 	}
-	if r.Breaks() {
-		entry.Duration = cmp.Or(entry.Duration, breakingLasts)
-	}
-	entry.Expected = entry.Duration + runningEnds
-	f := &runFlags{}
-	c := f.command(&env{})
-	if err := c.ParseFlags(runningFlags(entry)); err != nil {
-		return flagFailure(c, err)
-	}
-	if err := f.check(c.Flags()); err != nil {
+	target, err := targetOf(entry).Resolve()
+	if err != nil {
 		return err
 	}
-	if r.Nodes != "" { // a slip in the file is found even if the cluster does not answer
-		if _, err := commands.Read(r.Nodes); err != nil {
-			return err
-		}
+	entry.Duration, entry.Expected = target.Duration, target.Duration+runningEnds
+	plan, err := run.Prepare(g.stop.ctx, target)
+	if err != nil {
+		return err
 	}
+	defer plan.Close()
 	silent := *g.env
 	silent.quiet = true // each run says the same again
-	t := &task{env: &silent, flags: f, driver: attached.Driver}
-	defer func() { t.passage.Close() }() // whatever is left of it ends with this process
-	_, _, err := t.planAttached()
+	_, _, err = silent.agree(plan)
 	return err
+}
+
+func targetOf(entry *gate.Entry) run.Target {
+	r := entry.Running
+	// Its runs get these lists as flags, where commas separate values.
+	split := func(list []string) []string {
+		return strings.FieldsFunc(strings.Join(list, ","), func(c rune) bool { return c == ',' })
+	}
+	return run.Target{
+		Bootstrap: split(r.Bootstrap), CommandConfig: r.Config, Map: r.Map, Compose: r.Attach, NodesFile: r.Nodes,
+		Consent: r.Yes, Majority: r.Majority, Unguarded: guards(split(r.Unguarded)),
+		Duration: entry.Duration, Rate: r.Rate, Like: r.Like, Metadata: r.Metadata, KeepTopic: r.KeepTopic, Client: entry.Client,
+	}
 }
 
 // runningFlags are the flags of the entry's runs, without a seed.

@@ -20,7 +20,6 @@ import (
 	"soak/chaos/inspect"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/shell"
-	"soak/workloads/connect"
 )
 
 // inspectWithin bounds an inspection. It takes seconds, even of thousands of topics.
@@ -35,7 +34,7 @@ func inspectCommand(e *env) *cobra.Command {
 			if err := b.check(fs); err != nil {
 				return 0, err
 			}
-			if !b.given() {
+			if !b.Given() {
 				return 0, usage("soak inspect needs to know which cluster", "add --bootstrap HOST:PORT, the address of one broker")
 			}
 			return e.inspect(&b, moves)
@@ -81,31 +80,6 @@ func (e *env) inspect(b *bootstrapFlags, moves string) (int, error) {
 	return code, e.printInspection(report)
 }
 
-// inspected says by what a cluster can lose records, before a run loads it. A run that breaks brokers
-// needs the answer. Another one goes on without, and gets an empty report.
-func (t *task) inspected(to *connect.Cluster) (*inspect.Report, error) {
-	ctx, cancel := context.WithTimeout(t.stop.ctx, inspectWithin)
-	defer cancel()
-	report, err := inspect.Look(ctx, to)
-	switch breaks := t.flags.attach.breakingFlags.given(); {
-	case err != nil && (breaks || t.stop.asked()):
-		return nil, &failure{code: exitUsage, msg: "soak cannot see who would suffer", err: err, hint: "try again once soak inspect works"}
-	case err != nil:
-		t.say("the cluster could not be inspected: %v", err)
-		return &inspect.Report{}, nil
-	case len(report.Findings) == 0:
-		return report, nil
-	}
-	t.say("%s", report.Verdict())
-	for _, r := range report.Risks() {
-		t.say("- %s", r)
-	}
-	if t.passage == nil { // else this machine does not reach the addresses
-		t.say("see: %s", t.flags.attach.commands([]string{inspect.Self}, "")[0])
-	}
-	return report, nil
-}
-
 // writeMoves writes a new file.
 func writeMoves(name string, moves inspect.Reassignment, say func(string, ...any)) error {
 	if len(moves.Partitions) == 0 {
@@ -124,19 +98,16 @@ func writeMoves(name string, moves inspect.Reassignment, say func(string, ...any
 
 // commands fills in how Kafka's tools and Soak reach this cluster. moves is the file of the reassignment, if it was written.
 func (b *bootstrapFlags) commands(commands []string, moves string) []string {
-	server, self := []string{"--bootstrap-server", strings.Join(b.addrs, ",")}, []string{"soak", "inspect", "--bootstrap", strings.Join(b.addrs, ",")}
-	if b.config != "" {
-		server, self = append(server, "--command-config", b.config), append(self, "--command-config", b.config)
-	}
-	for _, m := range b.maps {
-		self = append(self, "--map", m)
+	server := []string{"--bootstrap-server", strings.Join(b.Bootstrap, ",")}
+	if b.CommandConfig != "" {
+		server = append(server, "--command-config", b.CommandConfig)
 	}
 	var out []string
 	for _, c := range commands {
 		if moves != "" && strings.HasPrefix(c, inspect.Self) {
 			continue // done
 		}
-		out = append(out, strings.NewReplacer(inspect.Server, shell.Command(server...), inspect.Self, shell.Command(self...),
+		out = append(out, strings.NewReplacer(inspect.Server, shell.Command(server...), inspect.Self, b.endpoint().InspectCommand(),
 			inspect.File, shell.Quote(cmp.Or(moves, unusedName(inspect.File)))).Replace(c))
 	}
 	return out

@@ -51,10 +51,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 			if err := f.check(fs); err != nil {
 				return 0, err
 			}
-			if f.attach.given() {
-				if f.attach.breakingFlags.given() && f.shape.Duration == 0 {
-					f.shape.Duration = breakingLasts
-				}
+			if f.attach.Given() {
 				return e.attach(f)
 			}
 			return e.run(f)
@@ -71,7 +68,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	fs.DurationVar(&f.shape.Duration, "duration", 0, "end after this long, counted from the end of the start phase (default: the scenario's)")
 	fs.DurationVar(&f.shape.ElectionInterval, "election-interval", 0, "period of the leader-election service (default: the scenario's)")
 	fs.DurationVar(&f.shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's)")
-	fs.Var(&nodesFlag{&f.shape.Nodes, &f.attach.nodes}, "nodes", "number of nodes, 3 to 9 (default: the scenario's); or, with --bootstrap, a FILE of commands that kill and start the brokers")
+	fs.Var(&nodesFlag{&f.shape.Nodes, &f.attach.NodesFile}, "nodes", "number of nodes, 3 to 9 (default: the scenario's); or, with --bootstrap, a FILE of commands that kill and start the brokers")
 	fs.StringVar((*string)(&f.shape.Client), "client", "", "library of plain producers and auto-creating writers: kafka-go or franz-go; idempotent producers always use franz-go (default: the scenario's, else kafka-go)")
 	choice(c, "client", "client", history.LibraryNames())
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed (default: a new one, printed)")
@@ -115,7 +112,7 @@ func (f *runFlags) check(fs *pflag.FlagSet) error {
 	if f.driver == "sim" && f.metrics != "" {
 		return usage("--metrics-addr is for real clusters: a simulated run is over in seconds", "leave it out; soak campaign has the flag too")
 	}
-	return cmp.Or(f.attach.check(fs), f.checkServer(), f.checkClient(), exclusive(fs, "json", "quiet"))
+	return cmp.Or(f.checkClient(), f.attach.check(fs, f.shape), f.checkServer(), exclusive(fs, "json", "quiet"))
 }
 
 // checkClient refuses a list of clients, and a client that the run would not use.

@@ -21,7 +21,6 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/cmd/soak/internal/watch"
 	"soak/history"
-	"soak/internal/shell"
 	"soak/results"
 	"soak/run"
 )
@@ -40,7 +39,6 @@ type task struct {
 	notes  []string
 
 	metrics metrics.Server
-	passage *docker.Passage // to a cluster that only containers reach; nil: none is needed
 }
 
 // packed reports whether the run's records are compressed, and its logs without what these hold.
@@ -53,18 +51,23 @@ func (t *task) expected() time.Duration {
 	if t.driver != attached.Driver {
 		return t.plan.Expected()
 	}
-	return cmp.Or(t.flags.shape.Duration, attached.LongestRun)
+	return cmp.Or(t.flags.attach.Duration, attached.LongestRun)
+}
+
+// seed is the user's, or else a new one.
+func (t *task) seed() uint64 {
+	if t.flags.seedSet {
+		return t.flags.seed
+	}
+	return newSeed()
 }
 
 // once does the run and judges it. An error means that there is nothing to judge: the run never began, or its folder
 // could not be written.
 func (t *task) once(nth int) (outcome, error) {
-	o := run.Options{Driver: t.driver, Why: t.why, Seed: t.flags.seed, Bugs: t.flags.bugs, Image: t.flags.image, Command: t.args, Server: t.server, Called: t.called, Notes: slices.Clone(t.notes)}
+	o := run.Options{Driver: t.driver, Why: t.why, Seed: t.seed(), Bugs: t.flags.bugs, Image: t.flags.image, Command: t.args, Server: t.server, Called: t.called, Notes: slices.Clone(t.notes)}
 	if t.own != nil {
 		o.Laid = t.own.Text()
-	}
-	if !t.flags.seedSet {
-		o.Seed = newSeed()
 	}
 	t.plan = t.asked.Drawn(o.Seed)
 	o.Plan, o.Packed = t.plan, t.packed()
@@ -168,7 +171,7 @@ func (t *task) refused(err error) error {
 // afterTrouble says what to do when a run did not go as planned.
 func (t *task) afterTrouble(f *results.Folder) string {
 	if t.driver == attached.Driver {
-		return shell.Command(slices.Concat(t.program(), []string{"clean"}, t.flags.attach.where())...) + " removes what is left in the cluster"
+		return t.target().CleanCommand() + " removes what is left in the cluster"
 	}
 	return "the nodes' logs are in " + f.Logs() + "; soak doctor shows what this machine can do"
 }

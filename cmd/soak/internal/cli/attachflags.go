@@ -1,0 +1,76 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"soak/chaos/attached"
+	"soak/chaos/scenario"
+	"soak/run"
+)
+
+// attachFlags fill the target of `soak run` on an attached cluster.
+type attachFlags struct {
+	bootstrapFlags
+	unguarded []string
+}
+
+func (a *attachFlags) add(fs *pflag.FlagSet) {
+	a.bootstrapFlags.add(fs, "load and watch")
+	fs.StringVar(&a.Compose, "attach", "", "break the Kafka cluster that runs in the containers of this Compose project; or name its containers, with commas between them")
+	fs.StringVar(&a.Consent, "yes", "", "with --attach or --nodes FILE: the id of the cluster that may be broken; without it you are asked")
+	fs.BoolVar(&a.Majority, "majority", false, "with --attach or --nodes FILE: break most of the brokers at once, and not one at a time")
+	fs.StringSliceVar(&a.unguarded, "unguarded", nil, "with --attach or --nodes FILE: break brokers even if these guards cannot see: quorum, topics, catch-up")
+	fs.IntVar(&a.Rate, "rate", run.DefaultRate, "with --bootstrap: records a second")
+	fs.BoolVar(&a.Metadata, "metadata", false, "with --bootstrap: create and delete small topics all the time, too")
+	fs.BoolVar(&a.KeepTopic, "keep-topic", false, "with --bootstrap: leave the run's topic in the cluster, for clusters that delete none")
+	fs.StringVar(&a.Like, "like", "", "with --bootstrap: make the run's topic like this one, with its replicas and settings")
+}
+
+// ownCluster are the flags that say something of a cluster that Soak starts.
+var ownCluster = []string{"driver", "intervals", "election-interval", "nodes", "seed", "bug", "fail-fast", "repeat", "image", "profile", "set", "config", "to", "back"}
+
+// check completes the target from the flags that all runs have, and resolves it.
+func (a *attachFlags) check(fs *pflag.FlagSet, shape scenario.Flags) error {
+	if !fs.Changed("rate") {
+		a.Rate = 0
+	} else if err := run.CheckRate(a.Rate); err != nil { // in a target, 0 means the default
+		return err
+	}
+	a.Unguarded = guards(a.unguarded)
+	if a.Given() {
+		a.Duration, a.SessionTimeout, a.Client = shape.Duration, shape.SessionTimeout, shape.Client
+	}
+	if err := a.bootstrapFlags.check(fs); err != nil || !a.Given() {
+		return err
+	}
+	with := "--bootstrap"
+	if a.Compose != "" {
+		with = "--attach"
+	}
+	for _, n := range ownCluster {
+		shared := n == "nodes" && a.NodesFile != "" || n == "seed" && a.Breaks()
+		if fs.Changed(n) && !shared {
+			return usage("--"+n+" and "+with+" exclude each other: it is for clusters that soak starts itself", "leave out one of them")
+		}
+	}
+	if fs.NArg() > 0 {
+		hint := "leave it out"
+		if !a.Breaks() {
+			hint += ", and restart a broker yourself while soak watches; --attach PROJECT or --nodes FILE has soak break brokers"
+		}
+		return usage(fmt.Sprintf("%q and %s exclude each other: scenarios are for clusters that soak starts", fs.Arg(0), with), hint)
+	}
+	return nil
+}
+
+// guards converts names, which the target checks.
+func guards(names []string) []attached.Guard {
+	var all []attached.Guard
+	for _, name := range names {
+		all = append(all, attached.Guard(strings.TrimSpace(name)))
+	}
+	return all
+}
