@@ -57,6 +57,23 @@ const maxFile = 1 << 20
 // Load reads a profile for processes, by its name or as a file, with the values that a user sets. Each
 // error is a *yamlfile.Error.
 func Load(name string, set map[string]string) (chaos.Profile, error) {
+	return forProcesses(name, set, "--set")
+}
+
+// ForUpgrade reads the profile of the release that an upgrade starts: in containers of an image, or
+// without one as processes.
+func ForUpgrade(name string, set map[string]string, image string) (chaos.Profile, error) {
+	read := forProcesses
+	if image != "" {
+		read = forImage
+	}
+	p, err := read(name, set, "--to")
+	p.Image = image
+	return p, err
+}
+
+// forProcesses names in its hints the flag that the values came from.
+func forProcesses(name string, set map[string]string, flag string) (chaos.Profile, error) {
 	p, err := Read(name, set)
 	if err != nil {
 		return p, err
@@ -67,7 +84,7 @@ func Load(name string, set map[string]string) (chaos.Profile, error) {
 	for name, value := range set {
 		p.Set[name] = absolute(value)
 	}
-	if err := complete(p); err != nil {
+	if err := complete(p, flag); err != nil {
 		return p, err
 	}
 	for _, text := range p.Needs {
@@ -76,7 +93,7 @@ func Load(name string, set map[string]string) (chaos.Profile, error) {
 			return p, &yamlfile.Error{File: name, Msg: "needs: " + err.Error()}
 		}
 		if _, err := os.Stat(path); err != nil {
-			return p, &yamlfile.Error{Msg: fmt.Sprintf("the profile %s needs %s, which is not there", p.Name, path), Hint: "give another value with --set"}
+			return p, &yamlfile.Error{Msg: fmt.Sprintf("the profile %s needs %s, which is not there", p.Name, path), Hint: "give another value with " + flag}
 		}
 	}
 	return p, nil
@@ -84,13 +101,17 @@ func Load(name string, set map[string]string) (chaos.Profile, error) {
 
 // ForImage is Load for containers: paths are those in the image.
 func ForImage(name string, set map[string]string) (chaos.Profile, error) {
+	return forImage(name, set, "--set")
+}
+
+func forImage(name string, set map[string]string, flag string) (chaos.Profile, error) {
 	p, err := Read(name, set)
 	if err != nil {
 		return p, err
 	}
 	maps.Copy(p.Set, p.ImageSet)
 	maps.Copy(p.Set, set)
-	return p, complete(p)
+	return p, complete(p, flag)
 }
 
 // Read reads a profile as it stands, and refuses names to set that it does not have.
@@ -251,10 +272,10 @@ func hint(o *yamlfile.Object, h *chaos.StartHint) {
 }
 
 // complete refuses a name without a value.
-func complete(p chaos.Profile) error {
+func complete(p chaos.Profile, flag string) error {
 	for _, name := range slices.Sorted(maps.Keys(p.Set)) {
 		if p.Set[name] == "" {
-			return &yamlfile.Error{Msg: fmt.Sprintf("the profile %s needs a value for %s", p.Name, name), Hint: "--set " + name + "=VALUE"}
+			return &yamlfile.Error{Msg: fmt.Sprintf("the profile %s needs a value for %s", p.Name, name), Hint: flag + " " + name + "=VALUE"}
 		}
 	}
 	return nil

@@ -18,6 +18,7 @@ import (
 	"soak/cmd/soak/internal/metrics"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/internal/launch"
 	"soak/internal/shell"
 	"soak/internal/version"
 	"soak/results"
@@ -45,7 +46,7 @@ func campaignCommand(e *env) *cobra.Command {
 				if f.plan, err = load(f.named, scenario.Flags{}); err != nil {
 					return 0, err
 				}
-				if err := carries(run.Simulated, f.plan); err != nil {
+				if err := launch.Carries(run.Simulated, f.plan); err != nil {
 					return 0, err
 				}
 				f.Scenario, f.Kinds = string(f.plan.YAML()), f.plan.FaultKinds()

@@ -11,6 +11,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/launch"
 	"soak/internal/version"
 )
 
@@ -97,7 +98,7 @@ func (e *env) explainScenario(plan *scenario.Scenario) error {
 	var rows [][]string
 	for _, d := range drivers {
 		can := "yes"
-		if err := carries(d, plan); err != nil {
+		if err := launch.Carries(d, plan); err != nil {
 			can = "no: " + err.Error()
 		}
 		rows = append(rows, []string{"  " + d, can})

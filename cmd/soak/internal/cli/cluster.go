@@ -14,6 +14,7 @@ import (
 	"soak/chaos/docker"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/launch"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/run"
@@ -89,7 +90,7 @@ func (f *upFlags) check(fs *pflag.FlagSet) error {
 	if fs.Changed("port") && (f.port < 1 || f.port+f.nodes-1 > 65535) {
 		return usage(fmt.Sprintf("--port %d: want a port from 1 to %d", f.port, 65536-f.nodes), "--port 9092, as Kafka has it")
 	}
-	return cmp.Or(f.checkServer(), exclusive(fs, "json", "quiet"))
+	return cmp.Or(f.request().Check(), exclusive(fs, "json", "quiet"))
 }
 
 func (e *env) clusterUp(f *upFlags) (int, error) {
@@ -133,7 +134,7 @@ func (e *env) clusterUp(f *upFlags) (int, error) {
 // raise starts the cluster that this process owns: a run that is steered from outside, without a
 // load and without a record.
 func (e *env) raise(ctx context.Context, f *upFlags, shape *scenario.Scenario, id string, say func(line string)) (*control.Owned, error) {
-	driver, why, err := chooseDriver(ctx, f.driver, f.image, e.getenv, docker.Available)
+	driver, why, err := launch.ChooseDriver(ctx, f.driver, f.image, e.getenv, docker.Available)
 	if err != nil {
 		return nil, err
 	}

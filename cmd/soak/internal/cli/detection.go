@@ -13,6 +13,7 @@ import (
 	"soak/campaign"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/launch"
 	"soak/run"
 )
 
@@ -35,7 +36,7 @@ func (e *env) detection(f *selftestFlags, entries []bugs.Entry) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := runnable(context.Background(), f.driver, plan, silent); err != nil {
+	if err := launch.Runnable(context.Background(), f.driver, plan, silent); err != nil {
 		return 0, err
 	}
 	e.quiet = e.quiet || e.json

@@ -11,6 +11,7 @@ import (
 	"soak/campaign"
 	"soak/chaos/docker"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/launch"
 	"soak/results"
 	"soak/results/again"
 )
@@ -18,7 +19,7 @@ import (
 // detectForReal does the runs on real clusters, one after the other: two at a time would disturb
 // each other.
 func (e *env) detectForReal(f *selftestFlags, o campaign.DetectionOptions) (*campaign.Detection, error) {
-	if _, _, err := chooseDriver(e.stop.ctx, f.driver, "", e.getenv, docker.Available); err != nil {
+	if _, _, err := launch.ChooseDriver(e.stop.ctx, f.driver, "", e.getenv, docker.Available); err != nil {
 		return nil, err
 	}
 	e.stop.calm("stopping: the current run is healed and judged (a second signal stops at once)")

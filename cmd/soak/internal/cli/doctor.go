@@ -12,9 +12,8 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/docker"
-	"soak/chaos/process"
-	"soak/chaos/sim"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/launch"
 	"soak/run"
 )
 
@@ -55,7 +54,7 @@ func diagnose(ctx context.Context) []finding {
 		openFilesFinding(openFiles()),
 		dataFinding(os.TempDir()),
 	}
-	found = append(found, driverFinding("process", capabilities("process")))
+	found = append(found, driverFinding("process", launch.Capabilities("process")))
 	found = append(found, engineFindings(ctx)...)
 	for _, k := range []struct{ option, module, what, use string }{
 		{"CONFIG_NF_TABLES", "nf_tables", "nftables", "network partitions of containers, where the engine uses this kernel"},
@@ -76,7 +75,7 @@ func openFilesFinding(n uint64) finding {
 
 // driverFinding says what faults a driver can bring about here.
 func driverFinding(driver string, can chaos.Capabilities) finding {
-	able, unable := abilities(can)
+	able, unable := launch.Abilities(can)
 	f := finding{What: "driver " + driver, State: "ok", Value: "faults: " + strings.Join(able, ", ")}
 	if len(unable) > 0 {
 		f.Value += "; not here: " + strings.Join(unable, ", ")
@@ -91,7 +90,7 @@ func engineFindings(ctx context.Context) []finding {
 	}
 	can, err := docker.Try(ctx, silent)
 	if err != nil {
-		can = capabilities("docker")
+		can = launch.Capabilities("docker")
 	}
 	driver := driverFinding("docker", can)
 	if err != nil {
@@ -106,7 +105,7 @@ func faultsCommand(e *env) *cobra.Command {
 	c := e.command("faults [FLAGS]", "list the faults and which driver can do them here", about, 0, 0, func(*pflag.FlagSet) (int, error) {
 		byDriver := map[string]chaos.Capabilities{}
 		for _, d := range drivers {
-			byDriver[d] = tried(context.Background(), d, chaos.KindNames(), e.say)
+			byDriver[d] = launch.Tried(context.Background(), d, chaos.KindNames(), e.say)
 		}
 		if docker.Available(context.Background()) != nil {
 			byDriver["docker"] = nil
@@ -133,15 +132,4 @@ func faultsCommand(e *env) *cobra.Command {
 	})
 	e.jsonFlag(c, "print one JSON object a line")
 	return c
-}
-
-// capabilities is what a driver can do on this machine.
-func capabilities(driver string) chaos.Capabilities {
-	switch driver {
-	case "docker":
-		return docker.Capabilities()
-	case "sim":
-		return sim.Capabilities()
-	}
-	return process.Capabilities()
 }

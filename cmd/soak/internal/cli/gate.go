@@ -13,11 +13,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/chaos/docker"
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/configfile"
+	"soak/internal/launch"
 	"soak/internal/version"
 	"soak/results/again"
 	"soak/results/gate"
@@ -73,53 +73,25 @@ func gateCommand(e *env) *cobra.Command {
 // already.
 func (g *gateTask) prepare() ([]*scenario.Scenario, error) {
 	var scenarios []*scenario.Scenario
-	checked := map[string]bool{}
 	for i := range g.plan.Entries {
 		entry := &g.plan.Entries[i]
+		var s *scenario.Scenario
+		var err error
 		if entry.Running.Given() {
-			if err := g.runs(entry); err != nil {
-				return nil, g.at(entry, err)
-			}
-			scenarios = append(scenarios, nil)
-			continue
-		}
-		f := g.flags(entry)
-		s, own, err := f.plan()
-		if err = cmp.Or(err, checkBugs(entry.Bugs)); err == nil {
-			err = f.checkUpgrade(s)
+			err = g.runs(entry)
+		} else {
+			s, err = g.starts(entry)
 		}
 		if err != nil {
 			return nil, g.at(entry, err)
 		}
-		s.Minimums = gate.Raise(s.Minimums, entry.Minimums)
 		scenarios = append(scenarios, s)
-		entry.Expected = s.Expected()
-		for _, d := range entry.Drivers {
-			if err := g.serves(*f, d, s, own, entry); err != nil {
-				return nil, g.at(entry, err)
-			}
-			if f.profile != "" {
-				continue // what its nodes cannot have is left out
-			}
-			if err := carries(d, s); err != nil {
-				return nil, g.at(entry, err)
-			}
-			if d == "sim" && len(entry.Drivers) == 1 {
-				entry.Expected = s.Expected() / simulatedFaster
-			}
-			if !checked[d] {
-				checked[d] = true
-				if _, _, err := chooseDriver(g.stop.ctx, d, "", g.getenv, docker.Available); err != nil {
-					return nil, g.at(entry, err)
-				}
-			}
-		}
 	}
 	return scenarios, g.plan.CheckBudget()
 }
 
-// flags are what the entry's runs are asked for, with paths from here. The entry has them from then on.
-func (g *gateTask) flags(entry *gate.Entry) *runFlags {
+// request is what the entry asks for, with paths from here. The entry has them from then on.
+func (g *gateTask) request(entry *gate.Entry) launch.Request {
 	s := &entry.Server
 	if s.Profile != "" && !slices.Contains(profiles.Names(), s.Profile) {
 		s.Profile = g.besideFile(s.Profile)
@@ -139,31 +111,32 @@ func (g *gateTask) flags(entry *gate.Entry) *runFlags {
 			s.Set[name] = beside // else it is a word, as 512m
 		}
 	}
-	return &runFlags{
-		scenario: g.besideFile(entry.Scenario), shape: scenario.Flags{Intervals: entry.Intervals, Duration: entry.Duration, Client: entry.Client},
-		bugs: entry.Bugs, profile: s.Profile, image: s.Image, set: s.Set, config: s.Config,
+	return launch.Request{
+		Shape: scenario.Flags{Intervals: entry.Intervals, Duration: entry.Duration, Client: entry.Client},
+		Bugs:  entry.Bugs, Profile: s.Profile, Image: s.Image, Set: s.Set, Config: s.Config,
 	}
 }
 
-// serves checks that the entry's server can be started on a driver.
-func (g *gateTask) serves(f runFlags, driver string, s *scenario.Scenario, own *profiles.Laid, entry *gate.Entry) error {
-	f.driver = driver
-	if err := f.checkServer(); err != nil || f.profile == "" {
-		return err
-	}
-	t := &task{env: g.env, flags: &f}
-	p, err := t.place(g.stop.ctx, docker.HasImage)
-	if err != nil {
-		return err
-	}
-	if own != nil {
-		if err := own.On(&p, s.Nodes); err != nil {
-			return err
+// starts checks that the entry's cluster can be started on each of its drivers. It returns the
+// scenario as it is before a driver adapts it.
+func (g *gateTask) starts(entry *gate.Entry) (s *scenario.Scenario, err error) {
+	request := g.request(entry)
+	for _, request.Driver = range entry.Drivers {
+		setup, err := request.Load(launch.Named(g.besideFile(entry.Scenario)))
+		if err = cmp.Or(err, checkBugs(entry.Bugs)); err != nil {
+			return nil, err
 		}
+		s, setup.Getenv = setup.Scenario, g.getenv
+		s.Minimums = gate.Raise(s.Minimums, entry.Minimums)
+		if err := setup.Place(g.stop.ctx); err != nil {
+			return nil, err
+		}
+		entry.Expected = max(entry.Expected, s.Expected(), setup.Scenario.Expected())
 	}
-	s, _ = s.Outside(p.Session, capabilities(driver))
-	entry.Expected = max(entry.Expected, s.Expected())
-	return carries(driver, s)
+	if slices.Equal(entry.Drivers, []string{"sim"}) {
+		entry.Expected /= simulatedFaster
+	}
+	return s, nil
 }
 
 // besideFile finds a scenario's file as the gate file's author wrote it: from where the gate file is.

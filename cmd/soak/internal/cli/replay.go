@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign"
+	"soak/internal/launch"
 	"soak/results/again"
 	"soak/run"
 )
@@ -77,7 +78,7 @@ func (e *env) replay(f *replayFlags, s *source) (int, error) {
 		return 0, usage(fmt.Sprintf("--node %d: the run has %d nodes", f.node, s.plan.Nodes), fmt.Sprintf("nodes are 1 to %d", s.plan.Nodes))
 	}
 	f.trace.Node = int32(f.node)
-	if err := carries(run.Simulated, s.plan); err != nil {
+	if err := launch.Carries(run.Simulated, s.plan); err != nil {
 		return 0, s.other(err)
 	}
 	if s.older() {

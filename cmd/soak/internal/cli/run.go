@@ -13,13 +13,16 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/broker/bugs"
-	"soak/chaos/docker"
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/internal/launch"
 )
+
+// drivers start clusters. What auto takes depends on the machine.
+var drivers = []string{"docker", "process", "sim"}
 
 // runFlags are what `soak run` was asked for.
 type runFlags struct {
@@ -112,7 +115,7 @@ func (f *runFlags) check(fs *pflag.FlagSet) error {
 	if f.driver == "sim" && f.metrics != "" {
 		return usage("--metrics-addr is for real clusters: a simulated run is over in seconds", "leave it out; soak campaign has the flag too")
 	}
-	return cmp.Or(f.checkClient(), f.attach.check(fs, f.shape), f.checkServer(), exclusive(fs, "json", "quiet"))
+	return cmp.Or(f.checkClient(), f.attach.check(fs, f.shape), f.request().Check(), exclusive(fs, "json", "quiet"))
 }
 
 // checkClient refuses a list of clients, and a client that the run would not use.
@@ -126,34 +129,12 @@ func (f *runFlags) checkClient() error {
 	return nil
 }
 
-// checkUpgrade refuses an upgrade to nothing, and a release that no fault starts.
-func (f *runFlags) checkUpgrade(plan *scenario.Scenario) error {
-	switch to := len(f.to) > 0; {
-	case plan.Upgrades() && f.profile == "":
-		return usage("the scenario "+plan.Name+" starts nodes with another release, and the reference broker has one", "soak run upgrade --profile kafka --set home=OLD --to home=NEW")
-	case plan.Upgrades() && !to:
-		return usage("the scenario "+plan.Name+" starts nodes with another release, and none is named", "--to home=DIR; in containers --to image=IMAGE")
-	case to && !plan.Upgrades():
-		return usage("--to: the scenario "+plan.Name+" upgrades nothing", "soak run upgrade; or add a fault of the kind upgrade")
+// request is what the flags say of a cluster that Soak starts.
+func (f *runFlags) request() launch.Request {
+	return launch.Request{
+		Shape: f.shape, Driver: f.driver, Image: f.image, Bugs: f.bugs,
+		Profile: f.profile, Set: f.set, Config: f.config, To: f.to, Back: f.back,
 	}
-	return nil
-}
-
-// checkServer refuses flags for the nodes' program that do not go together, or have no effect.
-func (f *runFlags) checkServer() error {
-	switch {
-	case f.profile != "" && (len(f.bugs) > 0 || f.driver == "sim"):
-		return usage("--profile starts a real server, which has no bugs to inject and cannot be simulated", "leave out --bug, and --driver sim")
-	case len(f.set) > 0 && f.profile == "":
-		return usage("--set belongs to --profile", "name one: "+strings.Join(profiles.Names(), ", "))
-	case f.config != "" && f.profile == "":
-		return usage("--config FILE belongs to --profile: it holds your settings of that server", "soak run --profile kafka --config server.properties")
-	case f.image != "" && (f.driver == "process" || f.driver == "sim"):
-		return usage("--image is for containers, and --driver "+f.driver+" starts none", "leave out --image, or use --driver docker")
-	case f.image != "" && len(f.bugs) > 0:
-		return usage("--bug and --image exclude each other: bugs are injected into the image that soak makes itself", "leave out one of them")
-	}
-	return nil
 }
 
 // Forms of a run's records.
@@ -177,7 +158,7 @@ func load(nameOrPath string, asked scenario.Flags) (*scenario.Scenario, error) {
 }
 
 func (e *env) run(f *runFlags) (int, error) {
-	plan, own, err := f.plan()
+	setup, err := f.request().Load(launch.Named(f.scenario))
 	if err != nil {
 		return 0, err
 	}
@@ -185,20 +166,11 @@ func (e *env) run(f *runFlags) (int, error) {
 		endInOrder(os.Stdin)
 	}
 	e.stoppable("")
-	if err := f.checkUpgrade(plan); err != nil {
+	setup.Getenv, setup.Logf = e.getenv, e.say
+	if err := setup.Place(e.stop.ctx); err != nil {
 		return 0, err
 	}
-	t := &task{env: e, flags: f, asked: plan.OneByOne(f.back), own: own}
-	if f.profile != "" {
-		if err = t.foreign(e.stop.ctx); err == nil {
-			err = carries(t.driver, t.asked)
-		}
-	} else if t.driver, t.why, err = chooseDriver(e.stop.ctx, f.driver, f.image, e.getenv, docker.Available); err == nil {
-		err = runnable(e.stop.ctx, t.driver, plan, e.say)
-	}
-	if err != nil {
-		return 0, err
-	}
+	t := &task{env: e, flags: f, setup: setup, driver: setup.Driver}
 	if err := e.serve(&t.metrics, f.metrics); err != nil {
 		return 0, err
 	}

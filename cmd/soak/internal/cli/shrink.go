@@ -14,6 +14,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/internal/launch"
 	"soak/internal/shell"
 	"soak/run"
 )
@@ -79,7 +80,7 @@ func (e *env) shrink(o campaign.ShrinkOptions, s *source) error {
 			e.note("%v", err)
 		}
 	}
-	if err := carries(run.Simulated, s.plan); err != nil {
+	if err := launch.Carries(run.Simulated, s.plan); err != nil {
 		return s.other(err)
 	}
 	pool := e.newPool(o.Width)

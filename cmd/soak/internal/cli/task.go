@@ -6,14 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
-	"soak/chaos"
 	"soak/chaos/attached"
 	"soak/chaos/docker"
-	"soak/chaos/profiles"
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/checkers"
@@ -21,6 +18,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/cmd/soak/internal/watch"
 	"soak/history"
+	"soak/internal/launch"
 	"soak/results"
 	"soak/run"
 )
@@ -29,14 +27,9 @@ import (
 type task struct {
 	*env
 	flags  *runFlags
-	asked  *scenario.Scenario // resolved
-	plan   *scenario.Scenario // asked, with its mix drawn from the run's seed
+	setup  *launch.Setup      // nil for an attached cluster
+	plan   *scenario.Scenario // the setup's, with its mix drawn from the run's seed
 	driver string
-	why    string
-	server *chaos.Profile  // what the nodes run; nil: the reference broker
-	called *history.Server // the same in the run's description
-	own    *profiles.Laid  // the user's settings of the server; nil: none
-	notes  []string
 
 	metrics metrics.Server
 }
@@ -65,12 +58,9 @@ func (t *task) seed() uint64 {
 // once does the run and judges it. An error means that there is nothing to judge: the run never began, or its folder
 // could not be written.
 func (t *task) once(nth int) (outcome, error) {
-	o := run.Options{Driver: t.driver, Why: t.why, Seed: t.seed(), Bugs: t.flags.bugs, Image: t.flags.image, Command: t.args, Server: t.server, Called: t.called, Notes: slices.Clone(t.notes)}
-	if t.own != nil {
-		o.Laid = t.own.Text()
-	}
-	t.plan = t.asked.Drawn(o.Seed)
-	o.Plan, o.Packed = t.plan, t.packed()
+	o := t.setup.Options(t.seed())
+	t.plan = o.Plan
+	o.Command, o.Packed = t.args, t.packed()
 	if t.flags.repeat > 1 {
 		o.Notes = append(o.Notes, fmt.Sprintf("run %d of %d of one command", nth, t.flags.repeat))
 	}
@@ -78,8 +68,8 @@ func (t *task) once(nth int) (outcome, error) {
 	if err != nil {
 		return outcome{}, usage(err.Error(), "change the scenario")
 	}
-	t.say("%s", firstLine(t.plan, t.driver, t.why, o.Seed, t.flags.bugs))
-	for _, n := range t.notes {
+	t.say("%s", firstLine(t.plan, t.driver, o.Why, o.Seed, t.flags.bugs))
+	for _, n := range t.setup.Notes {
 		t.note("%s", n)
 	}
 	if some, least := t.plan.ExpectedIntervals(), t.plan.Minimums.Intervals; some < least && !t.quiet {
@@ -162,10 +152,14 @@ func (t *task) refused(err error) error {
 	case errors.Is(err, attached.ErrRefused):
 		return &failure{code: exitUsage, msg: "the cluster refused the run's topic", err: err, hint: refusedHint(err)}
 	}
-	if f := noImage(err, t.flags.image); f != nil {
+	var setup launch.Setup
+	if t.setup != nil {
+		setup = *t.setup
+	}
+	if f := noImage(err, setup.Image); f != nil {
 		return f
 	}
-	return cmp.Or(refusal(err, t.flags.config), failedStart(err, t.server))
+	return setup.Refused(err)
 }
 
 // afterTrouble says what to do when a run did not go as planned.

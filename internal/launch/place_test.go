@@ -1,4 +1,4 @@
-package cli
+package launch
 
 import (
 	"context"
@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"soak/chaos/docker"
+	"soak/internal/yamlfile"
+	"soak/results"
 )
 
 // What an upgrade starts is an image or something on this machine, as the nodes are.
@@ -21,20 +23,21 @@ func TestWhatAnUpgradeStarts(t *testing.T) {
 	}{
 		"another image":        {to: map[string]string{"image": "kafka:2"}, image: "kafka:2"},
 		"another setting":      {to: map[string]string{"heap": "1g"}, image: "kafka:1"},
+		"an empty value":       {to: map[string]string{"heap": ""}, problem: "needs a value for heap", hint: "--to heap=VALUE"},
 		"an image not there":   {to: map[string]string{"image": "kafka:3"}, problem: "does not have the image kafka:3", hint: "docker pull kafka:3"},
 		"a folder on the host": {to: map[string]string{"home": "/opt/new"}, problem: "--to home=/opt/new is on this machine, and the nodes are containers of kafka:1", hint: "--to image=IMAGE"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			task := &task{flags: &runFlags{profile: "kafka", driver: "auto", image: "kafka:1", to: c.to}}
+			setup := &Setup{Request: Request{Profile: "kafka", Driver: "auto", Image: "kafka:1", To: c.to}}
 			has := func(_ context.Context, image string) error {
 				if image == "kafka:3" {
 					return fmt.Errorf("%w %s", docker.ErrNotThere, image)
 				}
 				return nil
 			}
-			p, err := task.place(t.Context(), has)
+			p, err := setup.placeProfile(t.Context(), has)
 			if err == nil {
-				err = task.upgrade(t.Context(), &p, has)
+				err = setup.upgrade(t.Context(), &p, has)
 			}
 			if c.problem == "" {
 				if err != nil || p.Next == nil || p.Next.Image != c.image || p.Next.Set["home"] != "/opt/kafka" {
@@ -42,7 +45,7 @@ func TestWhatAnUpgradeStarts(t *testing.T) {
 				}
 				return
 			}
-			if _, msg, hint := explain(err); !strings.Contains(msg, c.problem) || !strings.Contains(hint, c.hint) {
+			if msg, hint := explain(err); !strings.Contains(msg, c.problem) || !strings.Contains(hint, c.hint) {
 				t.Errorf("%q, hint %q", msg, hint)
 			}
 		})
@@ -78,25 +81,36 @@ func TestWhereTheNodesOfAProfileRun(t *testing.T) {
 			if c.driver == "" {
 				c.driver = "auto"
 			}
-			task := &task{flags: &runFlags{profile: "kafka", driver: c.driver, image: c.image, set: c.set}}
-			p, err := task.place(t.Context(), func(_ context.Context, image string) error {
+			setup := &Setup{Request: Request{Profile: "kafka", Driver: c.driver, Image: c.image, Set: c.set}}
+			p, err := setup.placeProfile(t.Context(), func(_ context.Context, image string) error {
 				if c.engine == nil && image != "apache/kafka:4.3.1" {
 					return fmt.Errorf("%w %s", docker.ErrNotThere, image)
 				}
 				return c.engine
 			})
 			if c.problem == "" {
-				if err != nil || task.driver != c.want || !strings.Contains(task.why, c.why) || p.Set["home"] != c.home {
-					t.Errorf("%s because %q from %s, %v", task.driver, task.why, p.Set["home"], err)
+				if err != nil || setup.Driver != c.want || !strings.Contains(setup.Why, c.why) || p.Set["home"] != c.home {
+					t.Errorf("%s because %q from %s, %v", setup.Driver, setup.Why, p.Set["home"], err)
 				}
 				return
 			}
 			if err == nil {
-				t.Fatalf("%s because %q", task.driver, task.why)
+				t.Fatalf("%s because %q", setup.Driver, setup.Why)
 			}
-			if code, msg, hint := explain(err); code != exitUsage || !strings.Contains(msg, c.problem) || !strings.Contains(hint, c.hint) {
-				t.Errorf("code %d, %q, hint %q", code, msg, hint)
+			if msg, hint := explain(err); !strings.Contains(msg, c.problem) || !strings.Contains(hint, c.hint) {
+				t.Errorf("%q, hint %q", msg, hint)
 			}
 		})
 	}
+}
+
+// explain returns an error's text, and its hint if it is the user's to fix.
+func explain(err error) (msg, hint string) {
+	if p, is := errors.AsType[*results.Problem](err); is {
+		return err.Error(), p.Hint
+	}
+	if e, is := errors.AsType[*yamlfile.Error](err); is {
+		return err.Error(), e.Hint
+	}
+	return err.Error(), ""
 }

@@ -1,0 +1,129 @@
+package launch
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/chaos"
+	"soak/chaos/docker"
+	"soak/chaos/process"
+	"soak/chaos/scenario"
+	"soak/chaos/sim"
+	"soak/results"
+	"soak/workloads/gen"
+)
+
+// engineTime is how long an engine that is asked for by name may take to answer.
+const engineTime = 15 * time.Second
+
+// ChooseDriver settles on a driver and says why. available answers nil if an engine can be used.
+func ChooseDriver(ctx context.Context, asked, image string, getenv func(string) string, available func(context.Context) error) (driver, why string, err error) {
+	if asked == "process" || asked == "sim" {
+		return asked, "as asked", nil
+	}
+	if asked == "docker" || image != "" || ciSet(getenv) {
+		// Nothing else will do, so a slow engine is waited for.
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, engineTime)
+		defer cancel()
+	}
+	err = available(ctx)
+	switch {
+	case asked == "docker" && err == nil:
+		return asked, "as asked", nil
+	case err == nil:
+		return "docker", "an engine answers", nil
+	case asked == "docker":
+		return "", "", &results.Problem{Msg: "--driver docker", Err: err, Hint: "start the engine, or use --driver process, which needs none"}
+	case image != "":
+		return "", "", &results.Problem{Msg: "--image needs a Docker engine", Err: err, Hint: "start the engine, or leave out --image"}
+	case ciSet(getenv):
+		// A build that lost its engine must not go on testing less than it did before.
+		return "", "", &results.Problem{Msg: "CI is set, so --driver auto needs a Docker engine", Err: err, Hint: "start the engine, or use --driver process"}
+	}
+	return "process", err.Error(), nil
+}
+
+func ciSet(getenv func(string) string) bool {
+	return !slices.Contains([]string{"", "0", "false", "no"}, strings.ToLower(getenv("CI")))
+}
+
+// Tried is what a driver can do here for faults of these kinds. Where some need what not every engine's kernel has, that is tried. Where trying
+// fails, the run will say why.
+func Tried(ctx context.Context, driver string, kinds []string, say func(string, ...any)) chaos.Capabilities {
+	if driver == "docker" && slices.ContainsFunc(kinds, docker.NeedsKernel) {
+		ctx, cancel := context.WithTimeout(ctx, tryTime)
+		defer cancel()
+		if can, err := docker.Try(ctx, say); err == nil {
+			return can
+		}
+	}
+	return Capabilities(driver)
+}
+
+// tryTime bounds that. The node image may have to be made first.
+const tryTime = time.Minute
+
+// Runnable refuses a driver that cannot run the scenario here. Where only a try tells, it is tried.
+func Runnable(ctx context.Context, driver string, plan *scenario.Scenario, say func(string, ...any)) error {
+	if err := Carries(driver, plan); err != nil {
+		return err
+	}
+	return capable(driver, Tried(ctx, driver, plan.FaultKinds(), say), plan.FaultKinds())
+}
+
+// Carries refuses a driver that cannot run the scenario, as far as that is known without trying.
+func Carries(driver string, plan *scenario.Scenario) error {
+	if err := capable(driver, Capabilities(driver), plan.FaultKinds()); err != nil {
+		return err
+	}
+	if p := plan.Workloads.Produce; driver == "sim" && p.Rate > 0 && gen.BatchBytes(p.Batch, p.ValueBytes) > gen.MaxBatch {
+		return problem(fmt.Sprintf("%d records of %d bytes: simulated clients send them as one batch, and it holds %d bytes", p.Batch, p.ValueBytes, gen.MaxBatch),
+			"lower the scenario's value_bytes or batch; the clients of real clusters split what is larger")
+	}
+	if plan.Liveness.On() && driver != "sim" {
+		return problem(fmt.Sprintf("the driver %s cannot run the scenario's liveness phase: it cannot leave nodes broken while it heals others", driver),
+			"the driver sim can; or leave the scenario's liveness out")
+	}
+	return nil
+}
+
+// Abilities are the faults that a driver can bring about here, and those that it knows but cannot,
+// with the reason.
+func Abilities(can chaos.Capabilities) (able, unable []string) {
+	for _, k := range chaos.KindNames() {
+		if why, known := can[k]; known && why == "" {
+			able = append(able, k)
+		} else if known {
+			unable = append(unable, k+" ("+why+")")
+		}
+	}
+	return able, unable
+}
+
+// capable refuses a driver that cannot do what is asked: a fault is never silently left out.
+func capable(driver string, can chaos.Capabilities, kinds []string) error {
+	able, _ := Abilities(can)
+	for _, k := range kinds {
+		if !slices.Contains(able, k) {
+			return problem(fmt.Sprintf("the driver %s cannot do the fault %s here: %s", driver, k, cmp.Or(can[k], "it does not know this fault")),
+				"it can do "+strings.Join(able, ", ")+"; soak faults shows what each driver can do")
+		}
+	}
+	return nil
+}
+
+// Capabilities is what a driver can do on this machine.
+func Capabilities(driver string) chaos.Capabilities {
+	switch driver {
+	case "docker":
+		return docker.Capabilities()
+	case "sim":
+		return sim.Capabilities()
+	}
+	return process.Capabilities()
+}

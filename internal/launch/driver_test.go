@@ -1,0 +1,65 @@
+package launch
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+
+	"soak/chaos"
+)
+
+func TestChooseDriver(t *testing.T) {
+	gone := errors.New("the engine does not answer")
+	ci := func(k string) string { return map[string]string{"CI": "true"}[k] }
+	notCI := func(k string) string { return map[string]string{"CI": "false"}[k] }
+	for _, c := range []struct {
+		name, asked, image string
+		env                func(string) string
+		engine             error
+		driver, why        string
+		problem, hint      string
+	}{
+		{name: "auto with an engine", asked: "auto", driver: "docker", why: "an engine answers"},
+		{name: "auto without", asked: "auto", engine: gone, driver: "process", why: "the engine does not answer"},
+		{name: "auto with an engine in CI", asked: "auto", env: ci, driver: "docker", why: "an engine answers"},
+		{name: "auto without in CI", asked: "auto", env: ci, engine: gone, problem: "CI is set", hint: "--driver process"},
+		{name: "CI=false is no CI", asked: "auto", env: notCI, engine: gone, driver: "process", why: "does not answer"},
+		{name: "docker without", asked: "docker", engine: gone, problem: "does not answer", hint: "--driver process"},
+		{name: "docker", asked: "docker", driver: "docker", why: "as asked"},
+		{name: "process in CI", asked: "process", env: ci, engine: gone, driver: "process", why: "as asked"},
+		{name: "an image without an engine", asked: "auto", image: "x", engine: gone, problem: "--image needs", hint: "engine"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if c.env == nil {
+				c.env = func(string) string { return "" }
+			}
+			driver, why, err := ChooseDriver(context.Background(), c.asked, c.image, c.env, func(context.Context) error { return c.engine })
+			if c.problem == "" {
+				if err != nil || driver != c.driver || !strings.Contains(why, c.why) {
+					t.Errorf("got %q because %q, %v", driver, why, err)
+				}
+				return
+			}
+			if err == nil {
+				t.Fatalf("got %q because %q, want an error", driver, why)
+			}
+			if msg, hint := explain(err); !strings.Contains(msg, c.problem) || !strings.Contains(hint, c.hint) {
+				t.Errorf("got %q, hint %q", msg, hint)
+			}
+		})
+	}
+}
+
+func TestCapable(t *testing.T) {
+	can := chaos.Capabilities{chaos.Kill: "", chaos.Pause: "no freezer here"}
+	if err := capable("docker", can, []string{chaos.Kill}); err != nil {
+		t.Errorf("a driver that can kill was refused: %v", err)
+	}
+	for kind, want := range map[string]string{chaos.Pause: "no freezer here", chaos.Partition: "does not know this fault"} {
+		err := capable("docker", can, []string{chaos.Kill, kind})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", kind, err, want)
+		}
+	}
+}

@@ -1,0 +1,80 @@
+package launch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"soak/chaos"
+	"soak/chaos/docker"
+	"soak/chaos/profiles"
+	"soak/internal/yamlfile"
+	"soak/results"
+)
+
+// placeProfile chooses the driver, and reads the profile for it. What the user says decides: an
+// image, a driver, or a value that names something on this machine. Else it is containers if the
+// engine has the image, and processes if this machine has what the server needs.
+func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, image string) error) (chaos.Profile, error) {
+	p, err := profiles.Read(s.Profile, s.Set)
+	if err != nil {
+		return p, err
+	}
+	image := cmp.Or(s.Image, p.Image)
+	here := slices.DeleteFunc(slices.Sorted(maps.Keys(s.Set)), func(name string) bool { return p.ImageSet[name] == "" })
+	switch {
+	case s.Driver == "process":
+		s.Driver, s.Why = "process", "as asked"
+	case s.Driver == "docker" || s.Image != "":
+		s.Driver, s.Why = "docker", image+", as asked"
+	case len(here) > 0:
+		s.Driver, s.Why = "process", "--set "+here[0]+" is on this machine"
+	case s.To[toImage] != "":
+		s.Driver, s.Why = "docker", image+", as --to names an image"
+	}
+	if s.Driver == "process" {
+		return profiles.Load(s.Profile, s.Set)
+	}
+	if s.Driver == "docker" {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, engineTime) // nothing else will do, so a slow engine is waited for
+		defer cancel()
+	}
+	missing := errNoImage
+	if image != "" {
+		missing = has(ctx, image)
+	}
+	if missing == nil {
+		s.Image = image
+		s.Driver, s.Why = "docker", cmp.Or(s.Why, "the engine has "+image)
+		return profiles.ForImage(s.Profile, s.Set)
+	}
+	if s.Driver == "docker" {
+		return p, &results.Problem{Msg: "no image for the nodes", Err: missing, Hint: imageHint(missing, image)}
+	}
+	p, err = profiles.Load(s.Profile, s.Set)
+	if err != nil {
+		hint := imageHint(missing, image)
+		if wrong := (*yamlfile.Error)(nil); errors.As(err, &wrong) {
+			hint += "; or " + wrong.Hint
+		}
+		return p, &results.Problem{Msg: "nothing to start the nodes from", Err: errors.Join(missing, err), Hint: hint}
+	}
+	s.Driver, s.Why = "process", missing.Error()
+	return p, nil
+}
+
+var errNoImage = errors.New("the profile names no image")
+
+// imageHint says how an image can be had that is missing.
+func imageHint(missing error, image string) string {
+	switch {
+	case missing == errNoImage:
+		return "name one with --image"
+	case errors.Is(missing, docker.ErrNotThere):
+		return "docker pull " + image
+	}
+	return "start the Docker engine"
+}

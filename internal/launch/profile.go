@@ -1,0 +1,111 @@
+package launch
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"soak/chaos"
+	"soak/chaos/docker"
+	"soak/chaos/process"
+	"soak/chaos/profiles"
+	"soak/history"
+	"soak/results"
+)
+
+// leastRounds is how often a run must see what the server does from time to time.
+const leastRounds = 10
+
+// useProfile reads the profile, chooses the driver, and adapts the scenario to both.
+func (s *Setup) useProfile(ctx context.Context) error {
+	p, err := s.placeProfile(ctx, docker.HasImage)
+	if err != nil {
+		return err
+	}
+	if len(s.To) > 0 {
+		if err := s.upgrade(ctx, &p, docker.HasImage); err != nil {
+			return err
+		}
+	}
+	can := process.CapabilitiesOf(p)
+	if s.Driver == "docker" {
+		can = p.Bears(Tried(ctx, s.Driver, s.Scenario.FaultKinds(), s.Logf))
+	}
+	called := s.describe(p)
+	s.server, s.called = &p, called
+	s.Scenario, s.Notes = s.Scenario.Outside(p.Session, can)
+	if !p.HasRoles() {
+		s.Scenario.Controllers = 0 // each would be one more broker, which holds replicas that nobody reads
+	}
+	if least := leastRounds * p.Interval; s.Scenario.Lengthen(least) {
+		s.Notes = append(s.Notes, fmt.Sprintf("made longer: %s are %d intervals of this server", least, leastRounds))
+	}
+	for _, name := range slices.Sorted(maps.Keys(called.To)) {
+		s.Notes = append(s.Notes, fmt.Sprintf("the upgrade is from %s=%s to %s", name, cmp.Or(p.Set[name], s.Image), called.To[name]))
+	}
+	if err := s.lay(&p); err != nil {
+		return err
+	}
+	called.ReplicaLag = int64(profiles.ReplicaLag(p))
+	return nil
+}
+
+// describe is the server as the run's description has it.
+func (s *Setup) describe(p chaos.Profile) *history.Server {
+	called := &history.Server{
+		Profile: s.Profile, Set: map[string]string{}, Logged: p.Logged(), Software: p.Software, MetadataLog: p.MetadataLog, Failover: int64(p.Failover), InSync: int64(p.InSync),
+	}
+	for name := range s.Set {
+		called.Set[name] = p.Set[name]
+	}
+	if p.Next != nil {
+		called.To = map[string]string{}
+		for name := range s.To {
+			called.To[name] = cmp.Or(p.Next.Set[name], s.To[name])
+		}
+	}
+	for _, topic := range s.Scenario.Topics {
+		if strings.EqualFold(topic.Configs()["unclean.leader.election.enable"], "true") {
+			called.Unclean = append(called.Unclean, topic.Name)
+		}
+	}
+	return called
+}
+
+// toImage is the name that --to has for the image of containers.
+const toImage = "image"
+
+// upgrade takes the release that an upgrade starts: the same profile with other values, in
+// containers of another image.
+func (s *Setup) upgrade(ctx context.Context, p *chaos.Profile, has func(ctx context.Context, image string) error) error {
+	set := maps.Clone(s.Set)
+	if set == nil {
+		set = map[string]string{}
+	}
+	maps.Copy(set, s.To)
+	image := ""
+	if s.Driver == "process" && s.To[toImage] != "" {
+		return problem("--to image is for containers, and the nodes are child processes", "--to home=NEW; or containers: --image OLD --to image=NEW")
+	}
+	if s.Driver == "docker" {
+		for _, name := range slices.Sorted(maps.Keys(s.To)) {
+			if p.ImageSet[name] != "" {
+				return problem(fmt.Sprintf("--to %s=%s is on this machine, and the nodes are containers of %s", name, s.To[name], s.Image),
+					fmt.Sprintf("--to image=IMAGE; or child processes: --set %s=OLD --to %s=NEW", name, name))
+			}
+		}
+		image = cmp.Or(s.To[toImage], s.Image)
+		if err := has(ctx, image); err != nil {
+			return &results.Problem{Msg: "no image to upgrade to", Err: err, Hint: imageHint(err, image)}
+		}
+		delete(set, toImage)
+	}
+	next, err := profiles.ForUpgrade(s.Profile, set, image)
+	if err == nil {
+		p.Next = &next
+	}
+	return err
+}

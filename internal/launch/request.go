@@ -1,0 +1,98 @@
+// Package launch decides what a cluster that Soak starts is made of: its server's profile, the
+// user's settings, the driver, and the scenario that fits them. The command line, gates and
+// soaktest call it. It starts no cluster.
+//
+//	setup, err := launch.Request{Profile: "kafka"}.Load(launch.Named("takeover"))
+//	err = setup.Place(ctx)
+//	r, err := run.New(setup.Options(seed))
+package launch
+
+import (
+	"cmp"
+	"os"
+	"strings"
+
+	"soak/chaos/profiles"
+	"soak/chaos/scenario"
+	"soak/results"
+)
+
+// Request is what a user asks for. Errors call its fields by the flags of `soak run`.
+type Request struct {
+	Shape  scenario.Flags
+	Driver string // "" or "auto": Place chooses
+	Image  string
+	Bugs   []string
+
+	Profile string            // name or file; "": the reference broker
+	Set     map[string]string // values of the profile
+	Config  string            // files with the user's settings of the server
+	To      map[string]string // values that an upgrade changes
+	Back    bool              // the upgrade is undone
+}
+
+// Source reads a scenario. Topics that do not say otherwise are made as the defaults say.
+type Source func(scenario.Defaults) (*scenario.Scenario, error)
+
+// Named is a built-in scenario, or a file.
+func Named(nameOrPath string) Source {
+	return func(d scenario.Defaults) (*scenario.Scenario, error) { return scenario.LoadBy(nameOrPath, d) }
+}
+
+// Load checks the request and reads its files. Shape counts more than the user's settings, and
+// these more than the scenario.
+func (r Request) Load(source Source) (*Setup, error) {
+	if err := r.Check(); err != nil {
+		return nil, err
+	}
+	s := &Setup{Request: r, Getenv: os.Getenv, Logf: func(string, ...any) {}}
+	defaults, err := s.readSettings()
+	if err != nil {
+		return nil, err
+	}
+	if s.Scenario, err = source(defaults); err != nil {
+		return nil, err
+	}
+	if s.Scenario, err = s.Scenario.Resolve(r.Shape); err != nil {
+		return nil, err
+	}
+	if s.settings != nil {
+		if r.Shape.Nodes > 0 {
+			s.Scenario = s.Scenario.CopiesBy(defaults)
+		}
+		s.Scenario.SessionTimeout = cmp.Or(r.Shape.SessionTimeout, s.settings.Session(), s.Scenario.SessionTimeout)
+	}
+	return s, r.checkUpgrade(s.Scenario)
+}
+
+// Check refuses options for the nodes' program that do not go together, or have no effect.
+func (r Request) Check() error {
+	switch {
+	case r.Profile != "" && (len(r.Bugs) > 0 || r.Driver == "sim"):
+		return problem("--profile starts a real server, which has no bugs to inject and cannot be simulated", "leave out --bug, and --driver sim")
+	case len(r.Set) > 0 && r.Profile == "":
+		return problem("--set belongs to --profile", "name one: "+strings.Join(profiles.Names(), ", "))
+	case r.Config != "" && r.Profile == "":
+		return problem("--config FILE belongs to --profile: it holds your settings of that server", "soak run --profile kafka --config server.properties")
+	case r.Image != "" && (r.Driver == "process" || r.Driver == "sim"):
+		return problem("--image is for containers, and --driver "+r.Driver+" starts none", "leave out --image, or use --driver docker")
+	case r.Image != "" && len(r.Bugs) > 0:
+		return problem("--bug and --image exclude each other: bugs are injected into the image that soak makes itself", "leave out one of them")
+	}
+	return nil
+}
+
+// checkUpgrade refuses an upgrade to nothing, and a release that no fault starts.
+func (r Request) checkUpgrade(plan *scenario.Scenario) error {
+	switch to := len(r.To) > 0; {
+	case plan.Upgrades() && r.Profile == "":
+		return problem("the scenario "+plan.Name+" starts nodes with another release, and the reference broker has one", "soak run upgrade --profile kafka --set home=OLD --to home=NEW")
+	case plan.Upgrades() && !to:
+		return problem("the scenario "+plan.Name+" starts nodes with another release, and none is named", "--to home=DIR; in containers --to image=IMAGE")
+	case to && !plan.Upgrades():
+		return problem("--to: the scenario "+plan.Name+" upgrades nothing", "soak run upgrade; or add a fault of the kind upgrade")
+	}
+	return nil
+}
+
+func problem(msg, hint string) error { return &results.Problem{Msg: msg, Hint: hint} }
