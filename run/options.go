@@ -79,7 +79,13 @@ func Capabilities(driver string) chaos.Capabilities {
 
 // cannot says why a kind of fault cannot be injected into the run's cluster, "" if it can.
 func (r *Run) cannot(kind string) string {
-	why, known := Capabilities(r.o.Driver)[kind]
+	can := Capabilities(r.o.Driver)
+	if p := r.o.Server; p != nil && r.o.Driver == "docker" {
+		can = p.Bears(can)
+	} else if p != nil {
+		can = process.CapabilitiesOf(*p)
+	}
+	why, known := can[kind]
 	switch {
 	case !known:
 		return "it does not know this fault"

@@ -1,11 +1,12 @@
 package soaktest
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"soak/chaos/runloop"
-	soak "soak/run"
+	"soak/chaos/scenario"
 )
 
 // Cluster runs, under load and recorded, until it is judged or the test ends. Its methods are for the test's goroutine,
@@ -19,15 +20,17 @@ type Cluster struct {
 // it created.
 func Start(t testing.TB, o Options) *Cluster {
 	t.Helper()
-	if err := o.check(); err != nil {
-		t.Fatalf("soaktest: %v", err)
+	source := func(d scenario.Defaults) (*scenario.Scenario, error) {
+		s, err := o.plan(plainName(t.Name()), d)
+		if err != nil {
+			return nil, fmt.Errorf("the options: %w", err)
+		}
+		return s, nil
 	}
-	plan, err := o.plan(plainName(t.Name()))
-	if err != nil {
-		t.Fatalf("soaktest: the options: %s", words(err))
-	}
-	c := &Cluster{r: begin(t, o, plan, true)}
+	// The session is named again, so that it counts more than that of Options.Config.
+	c := &Cluster{r: begin(t, o, source, scenario.Flags{SessionTimeout: o.SessionTimeout}, true)}
 	if !c.r.session.Wait(func(s runloop.Status) bool { return s.Phase == runloop.PhaseFaults }) {
+		c.r.failIfRefused()
 		t.Fatalf("soaktest: the cluster did not start: %s", c.r.session.Why())
 	}
 	c.r.serve()
@@ -91,24 +94,9 @@ func (c *Cluster) Check(checkers ...string) {
 // and returns when that is gone and the run is judged. Options that are for Start alone are ignored. Check the result: Run itself fails the test only where there is none.
 func Run(t testing.TB, scenario string, o Options) *Result {
 	t.Helper()
-	if err := o.check(); err != nil {
-		t.Fatalf("soaktest: %v", err)
-	}
-	plan, err := o.resolved(scenario)
-	if err != nil {
-		t.Fatalf("soaktest: %s", words(err))
-	}
-	can := soak.Capabilities(o.driver())
-	for _, kind := range plan.FaultKinds() {
-		if why := can[kind]; why != "" {
-			t.Fatalf("soaktest: the driver %s cannot do the fault %s: %s", o.driver(), kind, why)
-		}
-	}
-	if plan.Liveness.On() {
-		t.Fatalf("soaktest: the driver %s cannot run the scenario's liveness phase, and only the simulator can: soak run --driver sim", o.driver())
-	}
-	r := begin(t, o, plan, false)
+	r := begin(t, o, written(scenario), o.shape(), false)
 	r.end()
+	r.failIfRefused()
 	res, err := r.judge()
 	if err != nil {
 		t.Fatalf("soaktest: %v", err)

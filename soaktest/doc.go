@@ -1,5 +1,6 @@
 // Package soaktest runs a Kafka-protocol cluster in a Go test. The test connects its own clients, injects faults, and lets all of Soak's checkers judge
-// what was recorded. The cluster is Soak's reference broker.
+// what was recorded. The cluster is Soak's reference broker, or what Options.Profile names, such as
+// Apache Kafka.
 //
 //	func TestMain(m *testing.M) { soaktest.Main(m) }
 //

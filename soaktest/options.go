@@ -2,6 +2,7 @@ package soaktest
 
 import (
 	"cmp"
+	"context"
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/launch"
 )
 
 // Options say what to start. The zero value is a good choice.
@@ -38,6 +40,19 @@ type Options struct {
 	// a temporary folder that stays only where the test fails.
 	Dir string
 
+	// Profile is what the nodes run instead of the reference broker: "kafka", another name of soak
+	// profiles, or a file. Without Driver, they are containers if the engine has the profile's image
+	// and Set names nothing on this machine, else processes.
+	Profile string
+	// Set holds values of the profile: {"home": "/opt/kafka"} is an unpacked release.
+	Set map[string]string
+	// Config is a file with your own settings of that server, such as Kafka's server.properties.
+	Config string
+	// Image is what containers run; "": the profile's, or the reference broker.
+	Image string
+	// To holds what Set becomes in a scenario that upgrades the nodes, of Run alone.
+	To map[string]string
+
 	// Topics are what records are written to and read back from, of Start alone; nil: one of 6 partitions, called records.
 	Topics []Topic
 	// Load is what Soak's own clients do, of Start alone; nil: DefaultLoad; &Load{}: nothing.
@@ -45,6 +60,7 @@ type Options struct {
 }
 
 // Topic is a topic whose records are judged. It has a replica on every node, and acknowledges with all of its ISR, of at least two.
+// Options.Config can change both numbers.
 type Topic struct {
 	Name       string // letters, digits, dots, dashes and underscores
 	Partitions int    // 1 to 256
@@ -65,7 +81,7 @@ func DefaultLoad() *Load { return &Load{Records: 200, Metadata: 10, AutoCreated:
 const defaultInterval = time.Second
 
 // plan is the scenario of a cluster that a test breaks. It passes through the parser: bounds and words are those of `soak run`.
-func (o Options) plan(name string) (*scenario.Scenario, error) {
+func (o Options) plan(name string, d scenario.Defaults) (*scenario.Scenario, error) {
 	load := o.Load
 	if load == nil {
 		load = DefaultLoad()
@@ -80,8 +96,10 @@ func (o Options) plan(name string) (*scenario.Scenario, error) {
 	if topics == nil {
 		topics = []Topic{{Name: "records", Partitions: 6}}
 	}
+	replicas := min(cmp.Or(d.Replication, s.Nodes), s.Nodes)
+	minISR := min(cmp.Or(d.MinISR, 2), replicas)
 	for _, t := range topics {
-		s.Topics = append(s.Topics, scenario.Topic{Name: t.Name, Partitions: int32(t.Partitions), Replication: int16(s.Nodes), MinInsyncReplicas: 2})
+		s.Topics = append(s.Topics, scenario.Topic{Name: t.Name, Partitions: int32(t.Partitions), Replication: int16(replicas), MinInsyncReplicas: int16(minISR)})
 	}
 	w := &s.Workloads
 	if load.Records != 0 {
@@ -96,24 +114,43 @@ func (o Options) plan(name string) (*scenario.Scenario, error) {
 	if load.Readers != 0 {
 		w.Consume.Readers = load.Readers
 	}
-	s, err := scenario.Parse("", s.YAML())
+	s, err := scenario.ParseBy("", s.YAML(), d)
 	if e := (*scenario.Error)(nil); errors.As(err, &e) {
 		e.Line, e.Col = 0, 0 // of a text that nobody wrote
 	}
 	return s, err
 }
 
-// resolved is a written scenario, changed as the options say.
-func (o Options) resolved(text string) (s *scenario.Scenario, err error) {
-	if strings.Contains(text, "\n") {
-		s, err = scenario.Parse("scenario.yaml", []byte(text))
-	} else {
-		s, err = scenario.Load(text)
+// written is a scenario's name, its file, or its YAML.
+func written(text string) launch.Source {
+	if !strings.Contains(text, "\n") {
+		return launch.Named(text)
 	}
+	return func(d scenario.Defaults) (*scenario.Scenario, error) {
+		return scenario.ParseBy("scenario.yaml", []byte(text), d)
+	}
+}
+
+// shape is what the options change in a written scenario.
+func (o Options) shape() scenario.Flags {
+	return scenario.Flags{Nodes: o.Nodes, ElectionInterval: o.ElectionInterval, SessionTimeout: o.SessionTimeout, Intervals: o.Intervals, Client: history.Library(o.Client)}
+}
+
+// setup decides what to start, as `soak run` does.
+func (o Options) setup(source launch.Source, shape scenario.Flags, logf func(string, ...any)) (*launch.Setup, error) {
+	if err := o.check(); err != nil {
+		return nil, err
+	}
+	r := launch.Request{Shape: shape, Driver: o.Driver, Image: o.Image, Bugs: o.Bugs, Profile: o.Profile, Set: o.Set, Config: o.Config, To: o.To}
+	if o.Profile == "" && o.Image == "" {
+		r.Driver = cmp.Or(r.Driver, "process")
+	}
+	s, err := r.Load(source)
 	if err != nil {
 		return nil, err
 	}
-	return s.Resolve(scenario.Flags{Nodes: o.Nodes, ElectionInterval: o.ElectionInterval, SessionTimeout: o.SessionTimeout, Intervals: o.Intervals, Client: history.Library(o.Client)})
+	s.Logf = logf
+	return s, s.Place(context.Background())
 }
 
 // check refuses what no scenario says.
@@ -133,8 +170,6 @@ func (o Options) check() error {
 	}
 	return nil
 }
-
-func (o Options) driver() string { return cmp.Or(o.Driver, "process") }
 
 func (o Options) seed() uint64 {
 	if o.Seed != 0 {

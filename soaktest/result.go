@@ -13,7 +13,9 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/shell"
+	"soak/results"
 	"soak/results/again"
+	soak "soak/run"
 )
 
 // Result is the verdict on a run.
@@ -108,6 +110,9 @@ func (r *Result) around(x checkers.Violation) string {
 
 // words is an error with its hint.
 func words(err error) string {
+	if p, is := errors.AsType[*results.Problem](err); is && p.Hint != "" {
+		return soak.OneLine(err) + " (" + p.Hint + ")"
+	}
 	if e := (*scenario.Error)(nil); errors.As(err, &e) && e.Hint != "" {
 		return err.Error() + " (" + e.Hint + ")"
 	}

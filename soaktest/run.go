@@ -13,15 +13,17 @@ import (
 	"soak/chaos/docker"
 	"soak/chaos/process"
 	"soak/chaos/scenario"
+	"soak/internal/launch"
 	soak "soak/run"
 	"soak/run/control"
 )
 
 // run is one run under way: what Start and Run have in common.
 type run struct {
-	t    testing.TB
-	o    Options
-	plan *scenario.Scenario
+	t     testing.TB
+	o     Options
+	setup *launch.Setup
+	plan  *scenario.Scenario
 
 	run     *soak.Run
 	session *soak.Session
@@ -32,15 +34,19 @@ type run struct {
 }
 
 // begin starts a run, and has it ended and its folder removed with the test. Errors end the test.
-func begin(t testing.TB, o Options, plan *scenario.Scenario, steered bool) *run {
+func begin(t testing.TB, o Options, source launch.Source, shape scenario.Flags, steered bool) *run {
 	t.Helper()
-	r := &run{t: t, o: o, plan: plan}
+	r := &run{t: t, o: o}
+	var err error
+	if r.setup, err = o.setup(source, shape, r.logf); err != nil {
+		t.Fatalf("soaktest: %s", words(err))
+	}
 	if err := r.prepare(steered); err != nil {
 		t.Fatalf("soaktest: %v", err)
 	}
 	var stopped atomic.Bool
 	r.session = r.run.Begin(soak.Hooks{
-		Logf: func(format string, args ...any) { r.t.Logf("soaktest: "+format, args...) },
+		Logf: r.logf,
 		Signal: func() string {
 			if stopped.Load() {
 				return "the test's end"
@@ -55,14 +61,25 @@ func begin(t testing.TB, o Options, plan *scenario.Scenario, steered bool) *run 
 	return r
 }
 
+func (r *run) logf(format string, args ...any) { r.t.Logf("soaktest: "+format, args...) }
+
+// failIfRefused ends the test if the run is over because its server did not accept its settings.
+func (r *run) failIfRefused() {
+	r.t.Helper()
+	if err := r.setup.Refused(r.session.Err()); err != nil && !r.run.Began() {
+		r.t.Fatalf("soaktest: %s", words(err))
+	}
+}
+
 // prepare makes the run's description and its folder.
 func (r *run) prepare(steered bool) (err error) {
 	r.cleanLeftovers()
-	seed := r.o.seed()
-	r.plan = r.plan.Drawn(seed)
-	if r.run, err = soak.New(soak.Options{
-		Plan: r.plan, Driver: r.o.driver(), Why: "as the test asks", Seed: seed, Bugs: r.o.Bugs, Command: os.Args, Steered: steered,
-	}); err != nil {
+	o := r.setup.Options(r.o.seed())
+	r.plan, o.Command, o.Steered = o.Plan, os.Args, steered
+	for _, note := range o.Notes {
+		r.logf("note: %s", note)
+	}
+	if r.run, err = soak.New(o); err != nil {
 		return err
 	}
 	parent, err := r.parent()
@@ -97,7 +114,7 @@ func (r *run) cleanLeftovers() {
 	ctx, cancel := context.WithTimeout(context.Background(), leftoversWithin)
 	defer cancel()
 	clean := process.Clean
-	if r.o.driver() == "docker" {
+	if r.setup.Driver == "docker" {
 		clean = docker.Clean
 	}
 	if _, err := clean(ctx, func(string, ...any) {}); err != nil {
@@ -112,7 +129,7 @@ func (r *run) serve() {
 	home, err := control.Home(id)
 	if err == nil {
 		r.server, err = control.Serve(control.Info{
-			ID: id, Driver: r.o.driver(), Nodes: r.plan.Nodes, Bugs: r.o.Bugs, Home: home, Test: r.t.Name(),
+			ID: id, Driver: r.setup.Driver, Nodes: r.plan.Nodes, Bugs: r.o.Bugs, Home: home, Test: r.t.Name(),
 		}, r.session)
 	}
 	if err != nil {

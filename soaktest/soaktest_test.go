@@ -22,6 +22,8 @@ func TestRefusals(t *testing.T) {
 		{"driver", func(t testing.TB) { soaktest.Start(t, soaktest.Options{Driver: "podman"}) }, `unknown driver "podman": want process or docker`},
 		{"client", func(t testing.TB) { soaktest.Start(t, soaktest.Options{Client: "sarama"}) }, `unknown client "sarama"`},
 		{"bug", func(t testing.TB) { soaktest.Start(t, soaktest.Options{Bugs: []string{"nosuch"}}) }, "nosuch"},
+		{"profile", func(t testing.TB) { soaktest.Start(t, soaktest.Options{Profile: "kafka", Driver: "process"}) }, "needs a value for home"},
+		{"config", func(t testing.TB) { soaktest.Run(t, "quick", soaktest.Options{Config: "server.properties"}) }, "belongs to --profile"},
 		{"nodes", func(t testing.TB) { soaktest.Start(t, soaktest.Options{Nodes: 2}) }, "nodes: 2"},
 		{"interval", func(t testing.TB) { soaktest.Start(t, soaktest.Options{ElectionInterval: time.Millisecond}) }, "election_interval"},
 		{"topic", func(t testing.TB) {

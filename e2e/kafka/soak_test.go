@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"soak/soaktest"
 	"soakkafka/cluster"
 )
 
@@ -54,6 +55,7 @@ var binary = sync.OnceValues(func() (string, error) {
 })
 
 func TestMain(m *testing.M) {
+	soaktest.Node()
 	if os.Getenv(asDatabase) != "" {
 		database()
 	}
