@@ -72,6 +72,9 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 	l.noteGaps(nodes)
 	for _, n := range nodes {
 		l.noteVariables(n)
+		if err := l.readDifferences(n); err != nil {
+			return nil, err
+		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		if strings.HasPrefix(key, "config.providers") {
@@ -200,5 +203,5 @@ func (l *Laid) Text() []byte {
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		b.WriteString(properties.Line(key, all[key]))
 	}
-	return []byte(b.String())
+	return []byte(b.String() + l.differencesText())
 }

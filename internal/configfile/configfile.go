@@ -34,6 +34,21 @@ type Node struct {
 	// Live settings were reported by a running broker, so they include the cluster's dynamic ones.
 	// With DynamicOnly, they lack those of the broker's file.
 	Live, DynamicOnly bool
+	// Remarks are the comments that follow RemarkPrefix in a file of properties.
+	Remarks []string
+}
+
+// RemarkPrefix begins the comments that Soak writes into a file of properties for itself.
+const RemarkPrefix = "#soak-difference:"
+
+func remarks(text string) []string {
+	var all []string
+	for line := range strings.Lines(text) {
+		if remark, is := strings.CutPrefix(strings.TrimSpace(line), RemarkPrefix); is {
+			all = append(all, remark)
+		}
+	}
+	return all
 }
 
 // Broker reports whether the node serves clients.
@@ -133,7 +148,7 @@ func (r Reader) parse(path string, raw []byte) ([]Node, error) {
 	if err != nil {
 		return nil, problem(path, "", "%v", err)
 	}
-	return []Node{{Name: path, Settings: all}}, nil
+	return []Node{{Name: path, Settings: all, Remarks: remarks(text)}}, nil
 }
 
 // decode returns the text of a file in any of the usual encodings, with Unix line ends.
