@@ -80,7 +80,7 @@ func (r *Result) Page(dir string, exists func(string) bool) (out []byte, err err
 		lines = append(lines, l)
 	}
 	var b bytes.Buffer
-	counts, first, _ := strings.Cut(r.Sentence, firstWords)
+	counts, first := r.counts(), r.firstFailure()
 	err = page.Execute(&b, map[string]any{"R": r, "Rows": lines, "Counts": counts, "First": first, "Heads": shownMeasures, "Measured": measured, "Found": r.Found(),
 		"Took": r.Ended.Sub(r.Started).Round(time.Second).String()})
 	if err != nil {

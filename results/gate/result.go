@@ -369,30 +369,39 @@ func (r *Result) Count(outcome string) int {
 // outcomes in the order in which they are told: the strongest first.
 var outcomes = []string{Violated, Crossed, Harness, Inconclusive, NoData, NotRun, KnownFailure, Holds}
 
-// firstWords come before the first repetition that did not pass, in a gate's sentence.
-const firstWords = "; first: "
-
 // sum gives the gate its exit code and its sentence.
 func (r *Result) sum() {
 	r.Exit = exitHolds
 	rank := []int{exitHolds, exitInconclusive, exitHarness, exitViolated}
-	var parts []string
 	for _, o := range outcomes {
-		n := r.Count(o)
-		if n == 0 {
-			continue
-		}
-		parts = append(parts, fmt.Sprintf("%s %d of %d", o, n, len(r.Repetitions)))
-		if code := exitOf(o); slices.Index(rank, code) > slices.Index(rank, r.Exit) {
+		if code := exitOf(o); r.Count(o) > 0 && slices.Index(rank, code) > slices.Index(rank, r.Exit) {
 			r.Exit = code
 		}
 	}
-	r.Sentence = strings.Join(parts, ", ")
 	r.Outcome = map[int]string{exitHolds: "passed", exitViolated: "failed", exitHarness: "harness-failed", exitInconclusive: "inconclusive"}[r.Exit]
-	for i := range r.Repetitions {
-		if x := &r.Repetitions[i]; exitOf(x.Outcome) == r.Exit && r.Exit != exitHolds {
-			r.Sentence += fmt.Sprintf("%s%s: %s", firstWords, x.Words(), x.Why)
-			break
+	r.Sentence = r.counts()
+	if first := r.firstFailure(); first != "" {
+		r.Sentence += "; first: " + first
+	}
+}
+
+// counts says how many repetitions had each outcome.
+func (r *Result) counts() string {
+	var parts []string
+	for _, o := range outcomes {
+		if n := r.Count(o); n > 0 {
+			parts = append(parts, fmt.Sprintf("%s %d of %d", o, n, len(r.Repetitions)))
 		}
 	}
+	return strings.Join(parts, ", ")
+}
+
+// firstFailure describes the first repetition with the gate's exit code, "" if the gate passed.
+func (r *Result) firstFailure() string {
+	for i := range r.Repetitions {
+		if x := &r.Repetitions[i]; exitOf(x.Outcome) == r.Exit && r.Exit != exitHolds {
+			return x.Words() + ": " + x.Why
+		}
+	}
+	return ""
 }
