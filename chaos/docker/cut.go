@@ -165,6 +165,10 @@ func (k *cut) failed() error {
 // holds is fresh evidence that packets are dropped. A report that was on its way while the runner stood still is not fresh: after a pause of
 // the time between two reports all such have been read.
 func (k *cut) holds(ctx context.Context) ([]history.Evidence, error) {
+	// The sidecar keeps the old namespace alive, and goes on reporting rules that no packet meets.
+	if now, _ := k.node.running(); k.begun() && now != k.life {
+		return nil, fmt.Errorf("n%d has restarted without the packet filter: %w", k.node.id, chaos.ErrLapsed)
+	}
 	if _, err := k.fresh(ctx); err != nil {
 		return nil, err
 	}
