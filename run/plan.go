@@ -22,6 +22,7 @@ type Plan struct {
 	*Connection
 	ClusterID string   // "none" if the cluster reports none
 	Risks     []string // by what the cluster can lose acknowledged records
+	Notes     []string // what is taken of Target.Scenario, and what is left out
 
 	// These are zero where nothing is broken.
 	Faults   map[int32][]string // kinds by broker
@@ -44,7 +45,10 @@ func Prepare(ctx context.Context, t Target) (*Plan, error) {
 		return nil, err
 	}
 	p := &Plan{Connection: c, ClusterID: cmp.Or(c.Cluster.ID(), "none"), consent: t.Consent}
-	if err = p.inspect(ctx); err == nil && t.Breaks() {
+	if _, p.Notes, err = c.target.load().plan(); err == nil {
+		err = p.inspect(ctx)
+	}
+	if err == nil && t.Breaks() {
 		err = p.planFaults(ctx)
 	}
 	if err != nil {
@@ -140,14 +144,13 @@ func (p *Plan) Attach(ctx context.Context) (*Run, attached.Topic, error) {
 	if p.breaking != nil && p.consent != p.ClusterID {
 		return nil, attached.Topic{}, &ConsentError{ClusterID: p.ClusterID, Given: p.consent}
 	}
-	t := p.target
-	r, topic, err := Attach(ctx, Guest{
-		To: p.Cluster, Risks: p.Risks, Breaking: p.breaking, Seed: t.Seed, Command: t.Command, Packed: t.Packed,
-		Duration: t.Duration, Rate: cmp.Or(t.Rate, DefaultRate), Like: t.Like, Metadata: t.Metadata, KeepTopic: t.KeepTopic, Client: t.Client,
-	})
+	g := p.target.load()
+	g.To, g.Risks, g.Breaking = p.Cluster, p.Risks, p.breaking
+	r, topic, err := Attach(ctx, *g)
 	if err != nil {
 		return nil, topic, unplanned("planning the run's topic", err)
 	}
+	r.loadFrom = g.Scenario
 	return r, topic, nil
 }
 

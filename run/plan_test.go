@@ -1,6 +1,7 @@
 package run
 
 import (
+	"bytes"
 	"errors"
 	"os"
 	"path/filepath"
@@ -10,6 +11,8 @@ import (
 	"time"
 
 	"soak/chaos/attached"
+	"soak/chaos/scenario"
+	"soak/results/again"
 )
 
 // commandsTarget breaks a fake cluster by commands, which no test here runs.
@@ -77,5 +80,35 @@ func TestHowManyBrokersAFaultHits(t *testing.T) {
 		if got := (Target{}).atOnce(brokers); got != 1 {
 			t.Errorf("of %d brokers, %d at once", brokers, got)
 		}
+	}
+}
+
+func TestAScenarioGivesTheLoadAndIsKeptToReproduceIt(t *testing.T) {
+	s, err := scenario.Parse("mine.yaml", []byte("duration: 2m\ntopics: [{name: a}]\nworkloads: {produce: {rate: 70}}\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	target := commandsTarget(t, answers{id: "staging", voters: combined})
+	target.Scenario, target.Consent = s, "staging"
+	target.Command = strings.Fields("soak run --yes staging --keep-topic mine.yaml --nodes n.yaml")
+	plan, err := Prepare(t.Context(), target)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, _, err := plan.Attach(t.Context())
+	if err == nil {
+		err = r.Create(t.TempDir())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Release()
+	defer r.rec.Close()
+	if load, length := r.Load(); load.Produce.Rate != 70 || length != 2*time.Minute || len(plan.Notes) == 0 {
+		t.Errorf("%+v for %s, notes %q", load, length, plan.Notes)
+	}
+	words := again.Words([]string{"soak"}, r.Desc, r.Folder.Path(), false)
+	if kept, err := scenario.Load(words[5]); err != nil || !bytes.Equal(kept.YAML(), s.YAML()) {
+		t.Errorf("%q: %v", words, err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,6 +21,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/results"
+	"soak/results/again"
 )
 
 // Run is one run: New or Attach, Create, Do, Judge, Release.
@@ -38,6 +40,8 @@ type Run struct {
 	wayBack []string                         // commands that undo what is broken in a guest's cluster
 	logf    func(format string, args ...any) // Hooks.Logf, while Do runs
 	host    *attached.Cluster                // which the run breaks; nil: none
+
+	loadFrom *scenario.Scenario // that the user gave an attached run; nil: none
 
 	version atomic.Pointer[string] // of a server with a profile, as its log says
 }
@@ -93,6 +97,11 @@ func (r *Run) Create(parent string) (err error) {
 	}
 	if r.o.Laid != nil {
 		if err := r.Folder.WriteSettings(r.o.Laid); err != nil {
+			return errors.Join(err, r.Folder.Discard(), r.Release())
+		}
+	}
+	if r.loadFrom != nil {
+		if err := os.WriteFile(filepath.Join(r.Folder.Path(), again.Scenario), r.loadFrom.YAML(), 0o644); err != nil {
 			return errors.Join(err, r.Folder.Discard(), r.Release())
 		}
 	}

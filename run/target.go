@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"soak/chaos/attached"
+	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/platform"
 	"soak/internal/shell"
@@ -32,6 +33,9 @@ type Target struct {
 	SessionTimeout time.Duration    // of the brokers; 0: the cluster is asked
 	Seed           uint64
 
+	// Scenario gives the workloads, client, duration and minimums; nil: a small default load. The
+	// fields below override it where they are not zero. Its faults and topics are left out.
+	Scenario  *scenario.Scenario
 	Duration  time.Duration   // 0: five minutes with faults, else until Hooks.Inputs end the run
 	Rate      int             // records a second; 0: DefaultRate
 	Like      string          // topic whose replicas and settings the run's topic takes
@@ -66,7 +70,11 @@ func (t Target) Resolve() (_ Target, err error) {
 	if err := cmp.Or(t.checkBreaking(), t.checkGiven(), t.checkLoad()); err != nil {
 		return t, err
 	}
-	if t.Breaks() {
+	load, _, err := t.load().plan()
+	if err != nil {
+		return t, err
+	}
+	if t.Duration = load.Duration; t.Breaks() {
 		t.Duration = cmp.Or(t.Duration, breakingLasts)
 	}
 	if len(t.Bootstrap) > 0 || t.Compose != "" || t.CommandConfig == "" {
@@ -152,6 +160,17 @@ func (t Target) CleanCommand() string {
 		words = append(words, "--attach", t.Compose)
 	}
 	return shell.Command(append(words, t.endpoint().Flags()...)...)
+}
+
+// load is the part of the run that does not depend on the cluster.
+func (t Target) load() *Guest {
+	if t.Scenario == nil {
+		t.Rate = cmp.Or(t.Rate, DefaultRate)
+	}
+	return &Guest{
+		Scenario: t.Scenario, Duration: t.Duration, Rate: t.Rate, Metadata: t.Metadata, Client: t.Client,
+		Like: t.Like, KeepTopic: t.KeepTopic, Seed: t.Seed, Command: t.Command, Packed: t.Packed,
+	}
 }
 
 func (t Target) endpoint() platform.Endpoint {

@@ -15,6 +15,9 @@ import (
 // Schedule is the file of a run folder that holds the executed schedule.
 const Schedule = "schedule.yaml"
 
+// Scenario is the file of a run folder that holds the scenario which an attached run was given.
+const Scenario = "scenario.yaml"
+
 // Settings is the file of a run folder that holds the user's settings of the server, as the nodes had
 // them. The user's own file may have changed since.
 const Settings = "server.properties"
@@ -26,7 +29,7 @@ const Settings = "server.properties"
 // schedule holds times that the end cut off, so it is asked for as it was the first time.
 func Words(program []string, r *history.Run, folder string, violated bool) []string {
 	if r.Attached != nil {
-		return attached(program, r)
+		return attached(program, r, folder)
 	}
 	if folder != "" && r.SimHash != 0 && Whole(r) {
 		return append(slices.Clone(program), "replay", folder) // the very same run, not only its schedule
@@ -63,13 +66,17 @@ func Words(program []string, r *history.Run, folder string, violated bool) []str
 
 // attached is the command as it was asked for, with the seed that chose the faults. Where Soak
 // broke nothing, what disturbed the cluster was somebody else's doing.
-func attached(program []string, r *history.Run) []string {
+func attached(program []string, r *history.Run, folder string) []string {
 	if r.Attached.BrokenBy == "" || len(r.Command) < 2 {
 		return nil
 	}
 	words := slices.Clone(program)
+	stored := filepath.Join(folder, Scenario)
+	_, missing := os.Stat(stored)
 	for i := 1; i < len(r.Command); i++ {
 		switch word := r.Command[i]; {
+		case folder != "" && missing == nil && i == scenarioAt(r.Command):
+			words = append(words, stored) // the user's file may have changed
 		case word == "--seed":
 			i++
 		case strings.HasPrefix(word, "--seed="), slices.Contains([]string{"--json", "--quiet", "-q"}, word):
@@ -78,6 +85,20 @@ func attached(program []string, r *history.Run) []string {
 		}
 	}
 	return append(words, "--seed", fmt.Sprint(r.Seed))
+}
+
+// scenarioAt is the index of the scenario in a command line of `soak run`, -1 without one.
+func scenarioAt(command []string) int {
+	for i := slices.Index(command, "run") + 1; i > 0 && i < len(command); i++ {
+		name, long := strings.CutPrefix(command[i], "--")
+		switch {
+		case !strings.HasPrefix(command[i], "-"):
+			return i
+		case long && name != "" && !strings.Contains(name, "=") && !slices.Contains(plain, name):
+			i++ // its value
+		}
+	}
+	return -1
 }
 
 // server are the flags that say what the nodes run.
@@ -124,7 +145,7 @@ func Whole(r *history.Run) bool {
 // without a value.
 var (
 	shaping = []string{"intervals", "duration", "election-interval", "session-timeout", "nodes", "image", "client"}
-	plain   = []string{"fail-fast", "json", "quiet", "metadata", "back"}
+	plain   = []string{"fail-fast", "json", "quiet", "metadata", "back", "majority", "keep-topic"}
 )
 
 // askedFor takes scenario and shaping flags from a recorded command line: the scenario first, each flag

@@ -141,7 +141,6 @@ func TestClustersThatRunAlready(t *testing.T) {
 		}
 	}
 	for _, c := range []struct{ name, from, to, problem string }{
-		{"a scenario, too", "{attach: shop", "{scenario: quick, attach: shop", "g.yaml:8:16: scenario 2: scenario is for clusters that soak starts"},
 		{"a driver", "{attach: shop", "{drivers: [sim], attach: shop", "drivers is for clusters that soak starts"},
 		{"a profile", "{attach: shop", "{profile: kafka, attach: shop", "profile is for clusters that soak starts"},
 		{"a bug", "{attach: shop", "{bugs: [x], attach: shop", "bugs is for clusters that soak starts"},

@@ -32,6 +32,7 @@ type Running struct {
 	Metadata  bool     // create and delete topics, too
 	KeepTopic bool     // leave the run's topic in the cluster
 	Unguarded []string // guards that may be blind
+	Scenario  string   // name or file of the scenario that gives the load; "": the default load
 }
 
 // Given reports whether there is such a cluster.
@@ -102,13 +103,17 @@ func (r *Running) read(o *yamlfile.Object) {
 }
 
 // ofOwnNodes are the fields that say something of nodes that soak starts.
-var ofOwnNodes = []string{"scenario", "drivers", "profile", "image", "set", "config", "bugs", "intervals"}
+var ofOwnNodes = []string{"drivers", "profile", "image", "set", "config", "bugs", "intervals"}
 
 // runs makes an entry one for a cluster that runs already. What the file says of soak's own nodes
 // is not for it. Only what a gate needs is checked here: run.Target says which options go together.
 func (e *Entry) runs(o *yamlfile.Object) {
 	r := &e.Running
+	r.Scenario = e.Scenario
 	e.Scenario, e.Drivers, e.Server = r.name(), []string{attached}, Server{}
+	if r.Scenario != "" {
+		e.Scenario += " with " + r.Scenario
+	}
 	for _, name := range ofOwnNodes {
 		if o.Has(name) {
 			o.Fail(name, "leave it out, or make two entries", "%s is for clusters that soak starts, and this one runs already", name)
@@ -117,7 +122,7 @@ func (e *Entry) runs(o *yamlfile.Object) {
 	switch {
 	case r.Breaks() && r.Yes == "":
 		o.Fail("", "yes: the cluster's id, which soak inspect --json prints as cluster", "yes is missing: a gate has nobody to ask whether the cluster may be broken")
-	case !r.Breaks() && e.Duration == 0:
+	case !r.Breaks() && e.Duration == 0 && r.Scenario == "":
 		o.Fail("", "duration: 10m, in which somebody restarts a broker", "duration is missing: where nothing is broken, a run would not end by itself")
 	case !r.Breaks() && o.Has("seeds"):
 		o.Fail("seeds", "leave them out, or add attach or nodes", "seeds choose faults, and nothing is broken here")

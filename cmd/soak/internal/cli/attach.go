@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -17,8 +16,8 @@ import (
 	"soak/run"
 )
 
-// recordBytes is what a record of the default load takes in a log, as one of a batch.
-const recordBytes = 330
+// recordOverhead is how many bytes a record takes in a log beside its value.
+const recordOverhead = 74
 
 // attach loads and watches a cluster that runs already, until Ctrl-C or --duration, and judges what its clients saw.
 // The first signal ends its load, the second its reading, the third the program.
@@ -37,6 +36,9 @@ func (e *env) attach(f *runFlags) (int, error) {
 	plan, err := run.Prepare(e.stop.ctx, t.target())
 	if err == nil {
 		defer plan.Close()
+		for _, note := range plan.Notes {
+			e.note("%s", note)
+		}
 		r, topic, err = e.agree(plan)
 	}
 	if e.stop.asked() { // then err only says that questions were cut off
@@ -68,15 +70,15 @@ func (t *task) target() run.Target {
 // sayPlan says what the run will do to the cluster before it does anything.
 func (t *task) sayPlan(r *run.Run, topic attached.Topic) {
 	desc := r.Desc
-	rate := cmp.Or(t.flags.attach.Rate, run.DefaultRate)
+	load, length := r.Load()
+	rate := load.Produce.Rate
 	until := "until Ctrl-C, for " + show.Seconds(attached.LongestRun) + " at most"
-	length := t.flags.attach.Duration
 	if length > 0 {
 		until = "for " + show.Seconds(length)
 	}
-	most := int64(rate) * recordBytes
+	most := int64(rate) * int64(load.Produce.ValueBytes+recordOverhead)
 	t.say("%s, %s: %s records a second to the topic %s, %s", desc.Attached.Software, show.Plural(int64(desc.Nodes), "broker"), show.Count(int64(rate)), topic.Name, until)
-	if t.flags.attach.Metadata {
+	if desc.Attached.Metadata {
 		t.say("topics with one partition are created and deleted, two a second: %s...", attached.Others(desc.ID))
 	}
 	if like := t.flags.attach.Like; like != "" {

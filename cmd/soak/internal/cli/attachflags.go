@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -33,7 +32,7 @@ func (a *attachFlags) add(fs *pflag.FlagSet) {
 var ownCluster = []string{"driver", "intervals", "election-interval", "nodes", "seed", "bug", "fail-fast", "repeat", "image", "profile", "set", "config", "to", "back"}
 
 // check completes the target from the flags that all runs have, and resolves it.
-func (a *attachFlags) check(fs *pflag.FlagSet, shape scenario.Flags) error {
+func (a *attachFlags) check(fs *pflag.FlagSet, shape scenario.Flags) (err error) {
 	if !fs.Changed("rate") {
 		a.Rate = 0
 	} else if err := run.CheckRate(a.Rate); err != nil { // in a target, 0 means the default
@@ -42,6 +41,11 @@ func (a *attachFlags) check(fs *pflag.FlagSet, shape scenario.Flags) error {
 	a.Unguarded = guards(a.unguarded)
 	if a.Given() {
 		a.Duration, a.SessionTimeout, a.Client = shape.Duration, shape.SessionTimeout, shape.Client
+	}
+	if a.Given() && fs.NArg() > 0 {
+		if a.Scenario, err = scenario.Load(fs.Arg(0)); err != nil {
+			return err
+		}
 	}
 	if err := a.bootstrapFlags.check(fs); err != nil || !a.Given() {
 		return err
@@ -55,13 +59,6 @@ func (a *attachFlags) check(fs *pflag.FlagSet, shape scenario.Flags) error {
 		if fs.Changed(n) && !shared {
 			return usage("--"+n+" and "+with+" exclude each other: it is for clusters that soak starts itself", "leave out one of them")
 		}
-	}
-	if fs.NArg() > 0 {
-		hint := "leave it out"
-		if !a.Breaks() {
-			hint += ", and restart a broker yourself while soak watches; --attach PROJECT or --nodes FILE has soak break brokers"
-		}
-		return usage(fmt.Sprintf("%q and %s exclude each other: scenarios are for clusters that soak starts", fs.Arg(0), with), hint)
 	}
 	return nil
 }

@@ -34,7 +34,9 @@ func TestFlagsForBreakingAClusterThatRuns(t *testing.T) {
 		"--bootstrap a:1 --seed 3":                       "--seed and --bootstrap exclude each other",
 		"--attach shop --driver sim":                     "--driver and --attach exclude each other",
 		"--attach shop --nodes 5":                        "--nodes and --attach exclude each other",
-		"quick --attach shop":                            `"quick" and --attach exclude each other`,
+		"quick --attach shop":                            "",
+		"quik --attach shop":                             `unknown scenario "quik"`,
+		"quick --attach shop --keep-topic":               "that load deletes topics",
 		"--attach shop --rate 0":                         "--rate 0: want 1 to",
 		"--bootstrap a:1 --nodes nodes.yaml --image x:1": "--image and --bootstrap exclude each other",
 	} {

@@ -69,8 +69,8 @@ func gateCommand(e *env) *cobra.Command {
 }
 
 // prepare checks all that can be checked before the first run: a gate must not stop in its middle
-// for a slip. It gives the entries' scenarios as the gate wants them, nil for clusters that run
-// already.
+// for a slip. It gives the entries' scenarios as the gate wants them, nil for an attached
+// cluster with the default load.
 func (g *gateTask) prepare() ([]*scenario.Scenario, error) {
 	var scenarios []*scenario.Scenario
 	for i := range g.plan.Entries {
@@ -78,7 +78,7 @@ func (g *gateTask) prepare() ([]*scenario.Scenario, error) {
 		var s *scenario.Scenario
 		var err error
 		if entry.Running.Given() {
-			err = g.runs(entry)
+			s, err = g.runs(entry)
 		} else {
 			s, err = g.starts(entry)
 		}
@@ -211,6 +211,9 @@ func (g *gateTask) command(j gate.Job) ([]string, time.Duration) {
 		return append(again.Run(nil, []string{g.files[e]}, j.Driver, j.Seed, e.Bugs), e.Server.Flags()...), killAfter
 	}
 	words := append([]string{"run"}, runningFlags(e)...)
+	if file := g.files[e]; file != "" {
+		words = slices.Insert(words, 1, file)
+	}
 	if e.Running.Breaks() {
 		words = append(words, "--seed", fmt.Sprint(j.Seed))
 	}

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/chaos/scenario"
 	"soak/results/gate"
 	"soak/run"
 )
@@ -15,8 +16,8 @@ const (
 )
 
 // runs checks an entry on a cluster that runs already as its runs will: it looks at the cluster,
-// and changes nothing there.
-func (g *gateTask) runs(entry *gate.Entry) error {
+// and changes nothing there. It returns the scenario of the load, if the entry names one.
+func (g *gateTask) runs(entry *gate.Entry) (_ *scenario.Scenario, err error) {
 	r := &entry.Running
 	if r.Nodes != "" {
 		r.Nodes = g.besideFile(r.Nodes)
@@ -24,20 +25,28 @@ func (g *gateTask) runs(entry *gate.Entry) error {
 	if r.Config != "" {
 		r.Config = g.besideFile(r.Config)
 	}
-	target, err := targetOf(entry).Resolve()
-	if err != nil {
-		return err
+	target := targetOf(entry)
+	if r.Scenario != "" {
+		if target.Scenario, err = scenario.Load(g.besideFile(r.Scenario)); err != nil {
+			return nil, err
+		}
+	}
+	if target, err = target.Resolve(); err != nil {
+		return nil, err
+	}
+	if target.Duration == 0 {
+		return nil, usage("duration is missing, in the scenario too: where nothing is broken, a run would not end by itself", "duration: 10m")
 	}
 	entry.Duration, entry.Expected = target.Duration, target.Duration+runningEnds
 	plan, err := run.Prepare(g.stop.ctx, target)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer plan.Close()
 	silent := *g.env
 	silent.quiet = true // each run says the same again
 	_, _, err = silent.agree(plan)
-	return err
+	return target.Scenario, err
 }
 
 func targetOf(entry *gate.Entry) run.Target {

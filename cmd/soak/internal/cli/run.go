@@ -50,7 +50,8 @@ func runCommand(e *env) *cobra.Command { return new(runFlags).command(e) }
 func (f *runFlags) command(e *env) *cobra.Command {
 	c := e.command("run [SCENARIO|FILE] [FLAGS]", "start a cluster, inject faults under load, and judge the result",
 		"Start a cluster, inject faults under load for a number of election intervals, and judge what the cluster did.\n"+
-			"The scenario is a name (soak scenarios lists them; default "+scenario.Names()[0]+", with --profile "+scenario.Foreign()[0]+") or a YAML file.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
+			"The scenario is a name (soak scenarios lists them; default "+scenario.Names()[0]+", with --profile "+scenario.Foreign()[0]+") or a YAML file.\n"+
+			"With --bootstrap or --attach, a scenario gives only the load.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
 			if err := f.check(fs); err != nil {
 				return 0, err
 			}
