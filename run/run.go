@@ -71,7 +71,7 @@ func New(o Options) (*Run, error) {
 func (r *Run) newLoop() (err error) {
 	r.loop, err = runloop.New(runloop.Config{
 		Scenario: r.o.Plan, Seed: r.o.Seed, RunHash: r.Desc.RunHash, Start: time.Now().UnixNano(), Steered: r.o.Steered, Endless: r.home != "", Outside: r.o.Server != nil,
-		Server: r.Desc.Server,
+		Server: r.Desc.Server, PacketFilters: r.o.Driver == "docker",
 	})
 	return err
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
 )
@@ -79,7 +78,7 @@ func (l *Loop) taken(st *step) string {
 	var by []string
 	for _, o := range l.faults.open() {
 		elsewhere := len(named) > 0 && !slices.ContainsFunc(o.fault.Nodes, func(id int32) bool { return slices.Contains(named, id) })
-		if o.underWay() && chaos.Clash(o.fault.Kind, st.fault.Kind) && !elsewhere {
+		if o.underWay() && l.clash(o.fault.Kind, st.fault.Kind) && !elsewhere {
 			by = append(by, fmt.Sprintf("fault %d (%s)", o.fault.ID, o.fault.Words()))
 		}
 	}

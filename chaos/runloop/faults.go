@@ -275,11 +275,7 @@ func (l *Loop) quiet(st *step, due int64) bool {
 // another fault that excludes this one.
 func (l *Loop) resolve(st *step) []int32 {
 	kind := st.plan.Kind
-	clash := chaos.Clash
-	if l.c.Simulated {
-		clash = chaos.HealEachOther
-	}
-	hit := l.faults.hitBy(func(other string) bool { return clash(other, kind) })
+	hit := l.faults.hitBy(func(other string) bool { return l.clash(other, kind) })
 	if l.c.Exact && len(st.plan.Nodes) > 0 {
 		return st.plan.Nodes
 	}

@@ -28,6 +28,9 @@ type Config struct {
 	// chaos.Clash).
 	Simulated bool
 
+	// PacketFilters says that a node's restart removes the faults of its links, as in containers.
+	PacketFilters bool
+
 	// Steered leaves the faults to the caller: the scenario has no schedule, Break injects, Mend
 	// heals, and the faults phase lasts until Conclude.
 	Steered bool
