@@ -75,13 +75,15 @@ var rules = []rule{
 	{"chaos/undo", []string{"chaos", "chaos/commands", "chaos/docker", "chaos/guard", "chaos/owner", "internal/shell"}},
 	{"chaos/…", []string{"chaos/…", "chaos", "workloads", "workloads/connect", "workloads/gen", "history", "internal/version", "internal/usage", "internal/faultshim"}},
 	{"run/control", []string{"chaos", "chaos/…", "history", "run"}},
-	{"run", []string{"chaos", "chaos/…", "internal/readback", "workloads", "workloads/connect", "results", "history", "broker/bugs", "internal/version"}},
+	{"internal/platform", []string{"chaos", "chaos/…", "internal/shell", "results", "workloads/connect"}},
+	{"internal/launch", []string{"chaos", "chaos/…", "history", "internal/yamlfile", "results", "run", "workloads/gen"}},
+	{"run", []string{"internal/platform", "internal/shell", "results/again", "chaos", "chaos/…", "internal/readback", "workloads", "workloads/connect", "results", "history", "broker/bugs", "internal/version"}},
 	{"campaign", []string{"chaos", "chaos/sim", "chaos/scenario", "checkers", "history", "results/words", "run", "broker/bugs", "internal/usage", "internal/version"}},
 	{"cmd/…", []string{"…"}},
 	{"e2e", []string{"…"}},
 	{"e2e/kafka/…", []string{"chaos/ports"}},
 	{"e2e/…", nil},
-	{"soaktest", []string{"chaos/…", "chaos", "workloads/gen", "results/again", "checkers", "history", "run", "run/control", "broker/cli", "broker/bugs", "internal/shell"}},
+	{"soaktest", []string{"internal/launch", "results", "chaos/…", "chaos", "workloads/gen", "results/again", "checkers", "history", "run", "run/control", "broker/cli", "broker/bugs", "internal/shell"}},
 }
 
 func matches(pattern, pkg string) bool {
