@@ -44,7 +44,7 @@ func (c *attachedEpochs) Event(e *history.Event) {
 		return
 	}
 	if was := first.Body.(*history.PartitionSeen).Leader; was != b.Leader {
-		c.report(KindEpochLeaders, []int32{was, b.Leader},
+		c.report(KindEpochLeaders, []int32{was, b.Leader}, about(key.partition).inEpoch(b.LeaderEpoch),
 			fmt.Sprintf("leader epoch %d of %s-%d has two leaders: %s and %s", b.LeaderEpoch, b.Topic, b.Partition, node(was), node(b.Leader)), first, e)
 	}
 }

@@ -171,7 +171,7 @@ func (l *controllerLife) placement(e *history.Event, a *history.Apply) {
 	if most == 0 || count[most]-count[least] <= 1 {
 		return
 	}
-	l.report(KindPlacement, []int32{a.Proposer},
+	l.report(KindPlacement, []int32{a.Proposer}, Facts{Topic: a.Key}.proposed(a),
 		fmt.Sprintf("of the %d partitions of %s n%d is the preferred replica of %d and n%d of %d", len(a.Changes), a.Key, most, count[most], least, count[least]), e)
 }
 
@@ -222,7 +222,7 @@ func (l *controllerLife) count(before int64, e *history.Event) {
 			l.excused = append(l.excused, whileStalled(sentence, stall, l.clock))
 			continue
 		}
-		l.report(KindNotPreferred, []int32{w.Leader}, sentence, e)
+		l.report(KindNotPreferred, []int32{w.Leader}, about(p).by(e.Node), sentence, e)
 	}
 }
 
@@ -269,7 +269,7 @@ func (c *balance) elections() {
 			}
 			c.mostElections = max(c.mostElections, rises[p])
 			if before <= allowed && rises[p] > allowed {
-				c.report(KindElectedTooMuch, []int32{a.Proposer},
+				c.report(KindElectedTooMuch, []int32{a.Proposer}, about(p).inEpoch(ch.LeaderEpoch).proposed(a),
 					fmt.Sprintf("%s was given a new leader epoch %d times by entry %d; faults, expired sessions, restarts, stalls and raft terms explain at most %d", p, rises[p], a.Index, allowed), e)
 			}
 		}

@@ -212,7 +212,7 @@ func (x *spell) violation(clock func(int64) string) Violation {
 		x.seconds = x.seconds[:len(x.seconds)-1]
 	}
 	first, last := x.seconds[0], x.seconds[len(x.seconds)-1]
-	v := Violation{Kind: KindBusy, Time: last.time, Nodes: []int32{x.of.node}}
+	v := Violation{Kind: KindBusy, Time: last.time, Nodes: []int32{x.of.node}, Facts: Facts{}.by(x.of.node)}
 	var others []string
 	for i := range first.nodes {
 		if id := first.nodes[i].Node; id != x.of.node {

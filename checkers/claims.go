@@ -51,11 +51,11 @@ func (c *claims) claimed(e *history.Event, claim *history.Claim, applied uint64,
 		if claim.Index == 0 {
 			sentence = fmt.Sprintf("n%d claimed %q of %s and named no committed entry that it rests on", e.Node, claim.What, claim.Key)
 		}
-		c.report(KindClaimEarly, []int32{e.Node}, sentence, e)
+		c.report(KindClaimEarly, []int32{e.Node}, doneBy(e), sentence, e)
 	case entry == nil:
-		c.report(KindClaimUnborn, []int32{e.Node}, what+", where no entry was applied", e)
+		c.report(KindClaimUnborn, []int32{e.Node}, doneBy(e), what+", where no entry was applied", e)
 	case !bears(entry.Body.(*history.Apply), claim):
-		c.report(KindClaimUnborn, []int32{e.Node}, what+", where the committed entry says otherwise", entry, e)
+		c.report(KindClaimUnborn, []int32{e.Node}, doneBy(e), what+", where the committed entry says otherwise", entry, e)
 	}
 }
 
@@ -91,7 +91,7 @@ func (c *claims) answered(op *history.Operation) {
 	if a.Command == command && a.Key == m.Name && a.Outcome == history.Applied {
 		return
 	}
-	c.report(KindAnswerUnfit, nil,
+	c.report(KindAnswerUnfit, nil, c.answerTo(op),
 		fmt.Sprintf("%s was told that its %s of %s succeeded at raft index %d, where the committed entry says otherwise",
 			op.Client, m.Kind, m.Name, m.Index), entry, op)
 }

@@ -29,7 +29,12 @@ func (c *phantomRead) corrupt(op *history.Operation) {
 		return
 	}
 	if !c.counted(KindReadCorrupt) {
-		c.report(KindReadCorrupt, []int32{op.Node},
+		facts := c.answerTo(op)
+		if n := len(f.Bad); n > 0 {
+			facts = facts.at(f.Bad[0].Offset, f.Bad[n-1].Offset)
+			facts.Records = int64(n)
+		}
+		c.report(KindReadCorrupt, []int32{op.Node}, facts,
 			fmt.Sprintf("%s fetched %s from %s, and got %s", op.Client, partition{f.Topic, f.Partition}, node(op.Node), what), op)
 	}
 }
@@ -92,7 +97,7 @@ func (c *phantomRead) skipped(p partition) {
 				continue
 			}
 			op := t.at(s.fetch)
-			c.report(KindReadSkipped, []int32{op.Node},
+			c.report(KindReadSkipped, []int32{op.Node}, c.answerTo(op).at(s.from, s.to-1),
 				fmt.Sprintf("%s let %s skip the offsets %d to %d of %s, where the final log has records",
 					node(op.Node), cmp.Or(op.Client, "a consumer"), s.from, s.to-1, p), op)
 		}

@@ -61,10 +61,10 @@ func newEpochMonotonic(s *shared) *epochMonotonic {
 }
 
 // once reports a violation, unless the same thing was reported with the same kind.
-func (c *epochMonotonic) once(kind string, about any, nodes []int32, sentence string, by ...any) {
+func (c *epochMonotonic) once(kind string, about any, nodes []int32, facts Facts, sentence string, by ...any) {
 	if key := fmt.Sprint(kind, about); !c.told[key] {
 		c.told[key] = true
-		c.report(kind, slices.Compact(nodes), sentence, by...)
+		c.report(kind, slices.Compact(nodes), facts, sentence, by...)
 	}
 }
 
@@ -72,6 +72,11 @@ func (c *epochMonotonic) once(kind string, about any, nodes []int32, sentence st
 type changed struct {
 	by *history.Event
 	*history.PartitionChange
+}
+
+// facts hold the entry's proposer responsible, not the leader that it names.
+func (c changed) facts() Facts {
+	return about(partition{c.Topic, c.Partition}).inEpoch(c.LeaderEpoch).proposed(c.by.Body.(*history.Apply))
 }
 
 // alongTheLog follows each partition from entry to entry.
@@ -90,7 +95,7 @@ func (c *epochMonotonic) alongTheLog() {
 			}
 			c.changes++
 			if a.ExpectedEpoch >= 0 && next.PartitionEpoch != a.ExpectedEpoch+1 {
-				c.once(KindStaleApplied, a.Index, []int32{a.Proposer}, fmt.Sprintf("entry %d (%s) was made for partition epoch %d of %s and took effect on %d",
+				c.once(KindStaleApplied, a.Index, []int32{a.Proposer}, next.facts(), fmt.Sprintf("entry %d (%s) was made for partition epoch %d of %s and took effect on %d",
 					a.Index, a.Command, a.ExpectedEpoch, p, next.PartitionEpoch-1), e)
 			}
 			old, known := now[p]
@@ -119,14 +124,14 @@ func (c *epochMonotonic) leader(p partition, old changed, known bool, next chang
 	}
 	index := next.by.Body.(*history.Apply).Index
 	if !slices.Contains(next.ISR, next.Leader) {
-		c.once(KindLeaderOutside, index, []int32{next.Leader},
+		c.once(KindLeaderOutside, index, []int32{next.Leader}, next.facts(),
 			fmt.Sprintf("entry %d made n%d leader of %s, whose ISR is %s", index, next.Leader, p, nodes(next.ISR)), next.by)
 		return
 	}
 	elected := known && next.LeaderEpoch > old.LeaderEpoch && next.PartitionEpoch == old.PartitionEpoch+1
 	c.clean += int64(btoi(elected && !c.mayElectAny(p.topic)))
 	if elected && !c.mayElectAny(p.topic) && !slices.Contains(old.ISR, next.Leader) && !slices.Contains(old.Eligible, next.Leader) {
-		c.once(KindLeaderOutside, index, []int32{next.Leader},
+		c.once(KindLeaderOutside, index, []int32{next.Leader}, next.facts(),
 			fmt.Sprintf("entry %d elected n%d leader of %s, whose ISR was %s", index, next.Leader, p, nodes(old.ISR)), old.by, next.by)
 	}
 }
@@ -141,13 +146,13 @@ func (c *epochMonotonic) rises(p partition, old, next changed) {
 	index := next.by.Body.(*history.Apply).Index
 	switch {
 	case next.LeaderEpoch < old.LeaderEpoch:
-		c.once(KindEpochBack, index, []int32{next.by.Node},
+		c.once(KindEpochBack, index, []int32{next.by.Node}, next.facts(),
 			fmt.Sprintf("the leader epoch of %s went back from %d to %d at entry %d", p, old.LeaderEpoch, next.LeaderEpoch, index), old.by, next.by)
 	case next.PartitionEpoch <= old.PartitionEpoch:
-		c.once(KindEpochBack, index, []int32{next.by.Node},
+		c.once(KindEpochBack, index, []int32{next.by.Node}, next.facts(),
 			fmt.Sprintf("the partition epoch of %s went from %d to %d at entry %d; it must rise", p, old.PartitionEpoch, next.PartitionEpoch, index), old.by, next.by)
 	case next.LeaderEpoch == old.LeaderEpoch && next.Leader != old.Leader:
-		c.once(KindEpochLeaders, epochOf{lived{p, index}, next.LeaderEpoch}, []int32{old.Leader, next.Leader},
+		c.once(KindEpochLeaders, epochOf{lived{p, index}, next.LeaderEpoch}, []int32{old.Leader, next.Leader}, next.facts(),
 			fmt.Sprintf("%s was led by %s and by %s in leader epoch %d", p, leaderName(old.Leader), leaderName(next.Leader), next.LeaderEpoch), old.by, next.by)
 	}
 }
@@ -173,7 +178,7 @@ func (c *epochMonotonic) asTheySay(b boot) {
 		if before := said[p]; before != nil {
 			was := before.Body.(*history.Partition)
 			if view.LeaderEpoch < was.LeaderEpoch || view.PartitionEpoch < was.PartitionEpoch {
-				c.once(KindEpochBack, []any{b, p}, []int32{b.node}, fmt.Sprintf("n%d saw the epochs of %s go back from %d (partition epoch %d) to %d (%d) within one boot",
+				c.once(KindEpochBack, []any{b, p}, []int32{b.node}, doneBy(e), fmt.Sprintf("n%d saw the epochs of %s go back from %d (partition epoch %d) to %d (%d) within one boot",
 					b.node, p.partition, was.LeaderEpoch, was.PartitionEpoch, view.LeaderEpoch, view.PartitionEpoch), before, e)
 			}
 		}
@@ -187,7 +192,7 @@ func (c *epochMonotonic) asTheySay(b boot) {
 // leading takes the report of a node that it leads a partition.
 func (c *epochMonotonic) leading(e *history.Event, at epochOf) {
 	if by, known := c.elected[at]; known && by.leader != e.Node {
-		c.once(KindEpochLeaders, at, []int32{by.leader, e.Node},
+		c.once(KindEpochLeaders, at, []int32{by.leader, e.Node}, doneBy(e),
 			fmt.Sprintf("n%d led %s in leader epoch %d, for which n%d was elected", e.Node, at.partition, at.epoch, by.leader), c.entries.first(by.index), e)
 	}
 	first, known := c.leads[at]
@@ -195,10 +200,10 @@ func (c *epochMonotonic) leading(e *history.Event, at epochOf) {
 	case !known:
 		c.leads[at] = teller{boot{e.Node, e.Boot}, e.Seq}
 	case first.node != e.Node:
-		c.once(KindEpochLeaders, at, []int32{first.node, e.Node},
+		c.once(KindEpochLeaders, at, []int32{first.node, e.Node}, about(at.partition).inEpoch(at.epoch),
 			fmt.Sprintf("n%d and n%d both led %s in leader epoch %d", first.node, e.Node, at.partition, at.epoch), c.events.event(first), e)
 	case first.boot.boot != e.Boot:
-		c.once(KindEpochOfOldBoot, at, []int32{e.Node},
+		c.once(KindEpochOfOldBoot, at, []int32{e.Node}, doneBy(e),
 			fmt.Sprintf("n%d led %s in leader epoch %d in its boot %d and again in boot %d", e.Node, at.partition, at.epoch, first.boot.boot, e.Boot), c.events.event(first), e)
 	}
 }

@@ -128,7 +128,7 @@ func (c *errorsQuiet) unexpected(op *history.Operation) {
 	if c.run.IsNode(op.Node) {
 		who, by = node(op.Node), []int32{op.Node}
 	}
-	c.report(KindUnexpected, by, fmt.Sprintf("%s met an error that it did not expect: it answered %s with %s", who, asked, op.Error), op)
+	c.report(KindUnexpected, by, c.answerTo(op), fmt.Sprintf("%s met an error that it did not expect: it answered %s with %s", who, asked, op.Error), op)
 }
 
 // Finish implements Checker.
@@ -166,7 +166,7 @@ func (c *errorsQuiet) Finish() Verdict {
 			c.excused = append(c.excused, sentence+"; the machine was starved meanwhile: "+starvedAdvice)
 			continue
 		}
-		c.report(KindFailingInQuiet, nil, sentence, first)
+		c.report(KindFailingInQuiet, nil, Facts{}, sentence, first)
 	}
 	return c.quietVerdict(judged, fmt.Sprintf("of %s in fault-free time, at most %d %% of a kind failed", plural(judged, "operation"), worst),
 		fmt.Sprintf("no kind of operation was seen %d times in fault-free time", quietAttempts))

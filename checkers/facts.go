@@ -80,30 +80,3 @@ func (f Facts) Subject() string {
 	}
 	return fmt.Sprintf("%s-%d", f.Topic, *f.Partition)
 }
-
-// about begins the facts of a violation in a partition.
-func about(p partition) Facts { return Facts{Topic: p.topic, Partition: new(p.number)} }
-
-func (f Facts) by(nodes ...int32) Facts {
-	f.AtFault = nodes
-	return f
-}
-
-// at sets the offsets, unless one is unknown.
-func (f Facts) at(first, last int64) Facts {
-	if first >= 0 && last >= 0 {
-		f.Offsets = &Range{min(first, last), max(first, last)}
-	}
-	return f
-}
-
-// span sets n records at consecutive offsets.
-func (f Facts) span(first, n int64) Facts {
-	f.Records = n
-	return f.at(first, first+n-1)
-}
-
-func (f Facts) sentBy(p producer, firstSeq, lastSeq uint64) Facts {
-	f.Producer = &Producer{p.id, p.incarnation, firstSeq, lastSeq}
-	return f
-}

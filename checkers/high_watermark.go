@@ -100,7 +100,7 @@ func (c *highWatermark) staleOf(t *operationLog, reads []fetched) {
 			continue
 		}
 		before, op := t.at(int(highest.i)), t.at(int(reads[i].i))
-		c.report(KindStaleRead, []int32{op.Node},
+		c.report(KindStaleRead, []int32{op.Node}, c.answerTo(op).at(op.Consume.High, before.Consume.High-1),
 			fmt.Sprintf("n%d, asked as leader of %s in epoch %d, showed a consumer the high watermark %d after it had shown %d",
 				op.Node, partition{op.Consume.Topic, op.Consume.Partition}, op.Consume.LeaderEpoch, op.Consume.High, before.Consume.High), before, op)
 	}
@@ -119,11 +119,11 @@ func (c *highWatermark) replay(b boot) {
 		c.views++
 		p := lived{partition{view.Topic, view.Partition}, c.events.topics.life(view.Topic, applied)}
 		if view.HighWatermark > view.LogEnd {
-			c.report(KindHighBeyondEnd, []int32{e.Node},
+			c.report(KindHighBeyondEnd, []int32{e.Node}, doneBy(e).at(view.LogEnd, view.HighWatermark-1),
 				fmt.Sprintf("n%d showed the high watermark %d of %s above its log end %d", e.Node, view.HighWatermark, p.partition, view.LogEnd), e)
 		}
 		if before := last[p]; before != nil && view.HighWatermark < before.Body.(*history.Partition).HighWatermark && !c.mayCut(view) {
-			c.report(KindHighBack, []int32{e.Node},
+			c.report(KindHighBack, []int32{e.Node}, doneBy(e).at(view.HighWatermark, before.Body.(*history.Partition).HighWatermark-1),
 				fmt.Sprintf("the high watermark of %s on n%d went back from %d to %d within one boot (%s)",
 					p.partition, e.Node, before.Body.(*history.Partition).HighWatermark, view.HighWatermark, view.Cause), before, e)
 		}
@@ -151,6 +151,7 @@ func (c *highWatermark) logStart(p lived, before, decided, e *history.Event) {
 	if view.LogStart > high {
 		v := Violation{
 			Kind: KindStartAbove, Time: e.Time, Nodes: []int32{e.Node}, Evidence: []string{eventLine(e)},
+			Facts:    doneBy(e).at(high, view.LogStart-1),
 			Sentence: fmt.Sprintf("n%d deleted the records of %s up to offset %d, above its high watermark %d", e.Node, p.partition, view.LogStart, high),
 		}
 		if by != e {
@@ -159,7 +160,7 @@ func (c *highWatermark) logStart(p lived, before, decided, e *history.Event) {
 		c.violate(v)
 	}
 	if before != nil && view.LogStart < before.Body.(*history.Partition).LogStart && !c.mayCut(view) {
-		c.report(KindStartBack, []int32{e.Node},
+		c.report(KindStartBack, []int32{e.Node}, doneBy(e).at(view.LogStart, before.Body.(*history.Partition).LogStart-1),
 			fmt.Sprintf("the log start of %s on n%d went back from %d to %d within one boot (%s)",
 				p.partition, e.Node, before.Body.(*history.Partition).LogStart, view.LogStart, view.Cause), before, e)
 	}
@@ -210,7 +211,7 @@ func (c *highWatermark) leadersHaveAll() {
 		for _, epoch := range slices.Sorted(maps.Keys(h.high)) {
 			if end := h.end[epoch]; end != nil && highest != nil && end.Body.(*history.Partition).LogEnd < highest.Body.(*history.Partition).HighWatermark {
 				high, short := highest.Body.(*history.Partition), end.Body.(*history.Partition)
-				c.report(KindLeaderShort, []int32{end.Node},
+				c.report(KindLeaderShort, []int32{end.Node}, doneBy(end).at(short.LogEnd, high.HighWatermark-1),
 					fmt.Sprintf("n%d led %s in epoch %d with the log end %d, below the high watermark %d that n%d had shown in epoch %d",
 						end.Node, p.partition, epoch, short.LogEnd, high.HighWatermark, highest.Node, high.LeaderEpoch), highest, end)
 			}

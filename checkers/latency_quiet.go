@@ -221,6 +221,7 @@ func (c *latencyQuiet) judge(what string, all timings, r ranked) {
 	}
 	at = rest.p99
 	v := Violation{Kind: KindSlowInQuiet, Time: at.complete, Sentence: sentence(rest.count, at.took)}
+	v.Facts = Facts{Bound: quietBound, Took: time.Duration(at.took)}
 	for _, x := range []timed{at, rest.slowest} {
 		op := x.op()
 		v.Operations, v.Evidence = append(v.Operations, op.ID), append(v.Evidence, opLine(op))

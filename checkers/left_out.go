@@ -81,7 +81,7 @@ func (c *recovery) outlasts(x absence, until int64, busy []window, limit time.Du
 			continue
 		}
 		c.judged++
-		c.late(KindLeftOut, w.from, time.Duration(bound), []int32{x.replica},
+		c.late(KindLeftOut, w.from, about(x.partition).overdue(limit, w.to-w.from), []int32{x.replica},
 			fmt.Sprintf("n%d was not in the ISR of %s for %s, above %s, though it and the leader n%d were healthy",
 				x.replica, x.partition, time.Duration(w.to-w.from).Round(time.Millisecond), time.Duration(bound), x.leader),
 			[]string{eventLine(x.by)})

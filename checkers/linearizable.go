@@ -199,6 +199,7 @@ func (c *linearizable) report(ops []metaCall) {
 	v := Violation{
 		Kind: KindNotLinearizable, Time: last.ret,
 		Sentence: refuted(part, last, c.clock),
+		Facts:    c.answerTo(last.op),
 	}
 	if c.run.IsNode(last.op.Node) {
 		v.Nodes = []int32{last.op.Node}

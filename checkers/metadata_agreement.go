@@ -123,14 +123,16 @@ func (c *metadataAgreement) differ(kind string, index uint64, by boot, first, se
 	c.told[pair] = true
 	who := fmt.Sprintf("n%d and n%d", by.node, second.Node)
 	nodes := []int32{by.node, second.Node}
+	facts := Facts{Index: index} // of two nodes, either may be the wrong one
 	if by.node == second.Node {
+		facts = facts.by(by.node)
 		who, nodes = fmt.Sprintf("n%d in its boots %d and %d", by.node, by.boot, second.Boot), nodes[:1]
 	}
 	evidence := []any{first, second}
 	if first == nil {
 		evidence = evidence[1:]
 	}
-	c.report(kind, nodes, fmt.Sprintf("%s %s at raft index %d", who, how, index), evidence...)
+	c.report(kind, nodes, facts, fmt.Sprintf("%s %s at raft index %d", who, how, index), evidence...)
 }
 
 // unproven names restored snapshots whose state was not compared with another node's. A node that

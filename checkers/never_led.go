@@ -178,7 +178,8 @@ func (c *recovery) reportIdle(idle []unheeded) {
 		c.excused = append(c.excused, sentence+"; the harness failed: "+c.run.HarnessError)
 		return
 	}
-	c.violate(Violation{Kind: kind, Time: first.from, Nodes: []int32{first.node}, Sentence: sentence, Evidence: []string{eventLine(first.event)}})
+	facts := about(first.p).inEpoch(first.epoch).by(first.node).overdue(c.failoverBound(), first.to-first.from)
+	c.violate(Violation{Kind: kind, Time: first.from, Nodes: []int32{first.node}, Facts: facts, Sentence: sentence, Evidence: []string{eventLine(first.event)}})
 }
 
 // explained reports whether a partition had an elected leader that did not lead, during a fault or

@@ -43,7 +43,7 @@ func (c *noCrash) Event(e *history.Event) {
 }
 
 func (c *noCrash) crashed(e *history.Event, kind string, of int32, sentence string) {
-	c.report(kind, []int32{of}, sentence, e)
+	c.report(kind, []int32{of}, Facts{}.by(of), sentence, e)
 	if line, ok := e.Body.(*history.LogLine); ok {
 		c.tally(kind, int64(line.Repeats))
 	}

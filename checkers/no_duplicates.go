@@ -114,11 +114,16 @@ func (c *noDuplicates) duplicate(r *repeat, n int, senders []*history.Operation)
 	}
 	v := Violation{
 		Kind: KindDuplicate, Time: r.from.op().Complete, Nodes: []int32{r.from.node},
+		// The replica that was read need not be the leader that appended the copy.
+		Facts: about(r.partition).span(r.again, int64(n)).sentBy(r.producer, r.seq, r.seq+uint64(n)-1),
 		Sentence: fmt.Sprintf("%s holds %s of the idempotent producer %d.%d twice: at %s, and again at %s on n%d",
 			r.partition, what, r.producer.id, r.producer.incarnation, first, again, r.from.node),
 	}
 	for _, op := range senders {
 		v.Time = op.Complete // when the client saw its end
+		if op.Outcome == history.OK && slices.Contains(op.Produce.Offsets, r.again) {
+			v.Facts.AtFault = c.answerTo(op).AtFault
+		}
 		v.Operations = append(v.Operations, op.ID)
 		v.Evidence = append(v.Evidence, opLine(op))
 	}

@@ -164,9 +164,11 @@ func (c *phantomRead) gone(t *operationLog, i int, s history.Span, offset, count
 	}
 	op := t.at(i)
 	p := partition{op.Consume.Topic, op.Consume.Partition}
-	c.report(kind, []int32{op.Node},
+	seq := s.Seq + uint64(offset-s.Offset)
+	facts := c.answerTo(op).span(offset, count).sentBy(producer{s.Producer, s.Incarnation}, seq, seq+uint64(count)-1)
+	c.report(kind, []int32{op.Node}, facts,
 		fmt.Sprintf("%s read %s of %s from offset %d on (producer %d, sequence %d) below the high watermark %d, and %s",
-			op.Client, plural(count, "record"), p, offset, s.Producer, s.Seq+uint64(offset-s.Offset), op.Consume.High, what), op)
+			op.Client, plural(count, "record"), p, offset, s.Producer, seq, op.Consume.High, what), op)
 }
 
 // fetchesAtATime is how many fetches are compared with the final logs together. Consumers read on

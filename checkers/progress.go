@@ -132,7 +132,9 @@ func (c *progress) gap(f *history.Fault, p partition, g window, bound time.Durat
 	}
 	c.told = append(c.told, g)
 	took := time.Duration(g.to - g.from).Round(time.Millisecond)
-	c.late(KindNoWrites, g.from, bound, f.Nodes,
+	facts := lateAfter(f, p, bound, g.from, g.to)
+	facts.Unfinished = !c.ackedAt(g.to)
+	c.late(KindNoWrites, g.from, facts, f.Nodes,
 		fmt.Sprintf("%s: no write was acknowledged for %s, above %s, while %s left a majority healthy", p, took, bound, theFault(f)), []string{c.line(ops[0])})
 	return true
 }

@@ -40,7 +40,7 @@ func (c *proposalErrors) Event(e *history.Event) {
 		}
 	case *history.LogLine:
 		if b.What == "cannot_propose" {
-			c.report(KindCannotLog, []int32{b.Of}, fmt.Sprintf("the log of n%d holds %q", b.Of, b.Line), e)
+			c.report(KindCannotLog, []int32{b.Of}, Facts{}.by(b.Of), fmt.Sprintf("the log of n%d holds %q", b.Of, b.Line), e)
 			c.tally(KindCannotLog, int64(b.Repeats))
 		}
 	}
@@ -63,7 +63,7 @@ func (c *proposalErrors) propose(e *history.Event, b *history.Propose) {
 	if b.Error != "" {
 		sentence += ": " + b.Error
 	}
-	c.report(KindCannotPropose, []int32{e.Node}, sentence, e)
+	c.report(KindCannotPropose, []int32{e.Node}, doneBy(e), sentence, e)
 }
 
 func (c *proposalErrors) Finish() Verdict {

@@ -44,7 +44,7 @@ func (c *recordOrder) Operation(op *history.Operation) {
 		return
 	}
 	if p.Disordered {
-		c.report(KindAnswerOrder, nil,
+		c.report(KindAnswerOrder, nil, c.answerTo(op),
 			fmt.Sprintf("%s got the answer to a produce to %s-%d after that to a later request on the same connection", op.Client, p.Topic, p.Partition), op)
 	}
 	if ordered(op) || open(op) {
@@ -190,7 +190,7 @@ func (o *partitionOrder) within(n int, op *history.Operation) {
 			return
 		}
 		op := o.sent.at(n)
-		o.report(KindWithinBatch, nil,
+		o.report(KindWithinBatch, nil, o.answerTo(op).at(at, before),
 			fmt.Sprintf("%s: %s was acknowledged at offset %d and the record sent before it at %d", o.partition, named(producerOf(op.Produce), op.Produce.FirstSeq+uint64(i)), at, before), op)
 		break
 	}
@@ -277,7 +277,7 @@ func (o *partitionOrder) disordered(first, second placed) {
 		return
 	}
 	before, at := o.sent.at(int(first.i)), o.sent.at(int(second.i))
-	o.report(KindSendOrder, nil, fmt.Sprintf("%s: %s %s at offset %d, and sequence %d, which was sent before it, at %d",
+	o.report(KindSendOrder, nil, o.tooEarly(at, &second), fmt.Sprintf("%s: %s %s at offset %d, and sequence %d, which was sent before it, at %d",
 		o.partition, named(producerOf(at.Produce), at.Produce.FirstSeq), second.verb(), second.first, before.Produce.FirstSeq+uint64(before.Produce.Count)-1, first.last), before, at)
 }
 
@@ -329,6 +329,20 @@ func (o *partitionOrder) behind(high, late *placed) {
 		return
 	}
 	highest, op := o.sent.at(int(high.i)), o.sent.at(int(late.i))
-	o.report(KindRealTime, nil, fmt.Sprintf("%s: %s %s at offset %d, though offset %d had been acknowledged before it was sent",
+	o.report(KindRealTime, nil, o.tooEarly(op, late), fmt.Sprintf("%s: %s %s at offset %d, though offset %d had been acknowledged before it was sent",
 		o.partition, named(producerOf(op.Produce), op.Produce.FirstSeq), late.verb(), late.first, high.last), highest, op)
+}
+
+// tooEarly are the facts of a send whose records stand too early.
+func (o *partitionOrder) tooEarly(op *history.Operation, at *placed) Facts {
+	return o.appended(op).at(at.first, at.last)
+}
+
+// appended are the facts of a send that is in the log. Only an acknowledgement shows who put it there.
+func (o *partitionOrder) appended(op *history.Operation) Facts {
+	f := o.answerTo(op)
+	if op.Outcome != history.OK {
+		f.AtFault = nil
+	}
+	return f
 }

@@ -141,7 +141,9 @@ func (o *partitionOrder) lacks(r replica, g gap, l lack, lost, kept unlocated) {
 	if lost.i != kept.i {
 		cited = slices.Insert(cited, 0, any(o.sent.at(int(lost.i))))
 	}
-	v := shownBy(KindSequenceGap, []int32{r.node},
+	facts := o.appended(op).at(g.Offset, g.Offset).sentBy(g.by, l.from, l.to)
+	facts.Records = int64(l.to - l.from + 1)
+	v := shownBy(KindSequenceGap, []int32{r.node}, facts,
 		fmt.Sprintf("%s: %s %s at offset %d, but the log lacks %s, which the producer had sent %s", o.partition, named(g.by, g.seq), verb, g.Offset, what, earlier), cited...)
 	v.Time = op.Complete
 	o.violate(v)

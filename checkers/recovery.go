@@ -232,7 +232,8 @@ func (c *recovery) undisturbed(from int64, than *history.Fault) int64 {
 func theFault(f *history.Fault) string { return fmt.Sprintf("fault %d (%s)", f.ID, f.Plain()) }
 
 // late reports a missed bound.
-func (c *recovery) late(kind string, from int64, bound time.Duration, nodes []int32, sentence string, evidence []string) {
+func (c *recovery) late(kind string, from int64, facts Facts, nodes []int32, sentence string, evidence []string) {
+	bound := facts.Bound
 	if c.run.HarnessError != "" {
 		c.excused = append(c.excused, sentence+"; the harness failed: "+c.run.HarnessError)
 		return
@@ -245,7 +246,7 @@ func (c *recovery) late(kind string, from int64, bound time.Duration, nodes []in
 		c.excused = append(c.excused, sentence+"; "+why)
 		return
 	}
-	c.violate(Violation{Kind: kind, Time: from + int64(bound), Nodes: nodes, Sentence: sentence, Evidence: evidence})
+	c.violate(Violation{Kind: kind, Time: from + int64(bound), Nodes: nodes, Facts: facts, Sentence: sentence, Evidence: evidence})
 }
 
 // outage reports whether a fault separates whole nodes from the others, in a way that failover can
@@ -350,7 +351,7 @@ func (c *recovery) failover(f *history.Fault, p partition, replicas []int32) {
 		c.slowFailover = max(c.slowFailover, time.Duration(took-f.Effective))
 		return
 	}
-	c.late(KindFailoverLate, f.Effective, bound, []int32{led.Node},
+	c.late(KindFailoverLate, f.Effective, lateAfter(f, p, bound, f.Effective, took), []int32{led.Node},
 		fmt.Sprintf("%s: no healthy node of %s took over from n%d within %s of %s", p, nodes(replicas), led.Node, bound, theFault(f)), []string{eventLine(led)})
 }
 
@@ -388,7 +389,7 @@ func (c *recovery) firstWrite(f *history.Fault, p partition) {
 		c.cut++
 	default:
 		c.judged++
-		c.late(KindWriteLate, f.Healed, bound, nil,
+		c.late(KindWriteLate, f.Healed, lateAfter(f, p, bound, f.Healed, c.nextAck(f.Healed)), nil,
 			fmt.Sprintf("%s: no write was acknowledged within %s after the end of %s", p, bound, theFault(f)), []string{c.line(*tried)})
 	}
 }
@@ -435,7 +436,7 @@ func (c *recovery) fullISR(f *history.Fault, p partition, states []isrAt) {
 		c.cut++
 	default:
 		c.judged++
-		c.late(KindISRLate, f.Healed, bound, nil,
+		c.late(KindISRLate, f.Healed, lateAfter(f, p, bound, f.Healed, full), nil,
 			fmt.Sprintf("%s: the ISR was not full within %s after the end of %s", p, bound, theFault(f)), []string{eventLine(c.entries.first(at.index))})
 	}
 }

@@ -21,7 +21,7 @@ func (c *recovery) liveness() {
 		c.judged++
 		sentence := fmt.Sprintf("the core %s did not serve within %s of its healing while the others were broken (%s): %s",
 			nodes(l.Core), time.Duration(l.Bound), l.Others, strings.Join(l.Missing, "; "))
-		c.late(KindCoreNotServing, l.From, time.Duration(l.Bound), l.Core, sentence, l.Missing)
+		c.late(KindCoreNotServing, l.From, Facts{}.overdue(time.Duration(l.Bound), l.Bound), l.Core, sentence, l.Missing)
 	}
 }
 
@@ -48,6 +48,6 @@ func (c *recovery) atTheEnd() {
 		f := c.faults[lasts]
 		c.excused = append(c.excused, strings.TrimSuffix(fmt.Sprintf("%s; %s was not healed: %s", u.What, theFault(f), f.Error), ": "))
 	default: // the phase's end belongs to the next one
-		c.late(KindUnrecovered, wait.Start, time.Duration(wait.End-wait.Start-1), nil, u.What, []string{u.What})
+		c.late(KindUnrecovered, wait.Start, Facts{}.overdue(time.Duration(wait.End-wait.Start-1), wait.End-wait.Start), nil, u.What, []string{u.What})
 	}
 }

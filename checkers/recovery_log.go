@@ -31,7 +31,8 @@ func (c *recovery) loggedFailover(f *history.Fault, p partition, states []isrAt)
 		c.cut++
 		return
 	default:
-		c.late(KindFailoverLate, f.Effective, bound, []int32{before.Leader},
+		took, _ = c.takenOver(f, after, alone)
+		c.late(KindFailoverLate, f.Effective, lateAfter(f, p, bound, f.Effective, took), []int32{before.Leader},
 			fmt.Sprintf("%s: no healthy node of %s took over from %s within %s of %s", p, nodes(before.ISR), node(before.Leader), bound, theFault(f)),
 			[]string{eventLine(c.entries.first(before.index))})
 	}

@@ -97,7 +97,7 @@ func (c *replicaAgreement) differ(a, b replica, from int64, x, y mark) {
 		d.Stretches = slices.DeleteFunc(slices.Clone(d.Stretches), func(s history.Stretch) bool { return s.To <= from || s.From >= x.at })
 	}
 	first, second := x.op.cited(between), y.op.cited(between)
-	v := shownBy(KindReplicasDiffer, []int32{a.node, b.node},
+	v := shownBy(KindReplicasDiffer, []int32{a.node, b.node}, about(a.partition).at(from, x.at-1),
 		fmt.Sprintf("n%d and n%d hold different bytes of %s at the offsets %d to %d, below both their high watermarks", a.node, b.node, a.partition, from, x.at-1), first, second)
 	v.Time = max(first.Complete, second.Complete)
 	c.violate(v)

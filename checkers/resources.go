@@ -286,7 +286,7 @@ func (c *resources) judge(b boot, of []sample, r *resource) bool {
 		why = fmt.Sprintf("of which at least %s an hour is unexplained; a night would add %s, above %s", r.amount(int64(rate*3600)), r.amount(night), r.amount(r.most))
 	}
 	v := Violation{
-		Kind: KindGrowth, Time: last.time, Nodes: []int32{b.node},
+		Kind: KindGrowth, Time: last.time, Nodes: []int32{b.node}, Facts: Facts{}.by(b.node),
 		Sentence: fmt.Sprintf("n%d in boot %d uses more and more %s: %s to %s in %s without faults, %s", b.node, b.boot, r.name,
 			r.amount(from), r.amount(to), time.Duration(span*float64(time.Second)).Round(time.Second), why),
 	}

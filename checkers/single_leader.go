@@ -96,7 +96,7 @@ func (c *singleLeader) Event(e *history.Event) {
 			if b.Checked != "" {
 				what = "checked the leader of " + b.Checked
 			}
-			c.report(KindCheckByOther, []int32{e.Node},
+			c.report(KindCheckByOther, []int32{e.Node}, doneBy(e),
 				fmt.Sprintf("n%d %s in term %d while its raft role was %s", e.Node, what, b.Term, b.Role), e)
 			return
 		}
@@ -104,7 +104,7 @@ func (c *singleLeader) Event(e *history.Event) {
 	case *history.Propose:
 		c.proposals++
 		if b.Role != history.RoleLeader {
-			c.report(KindProposalByOther, []int32{e.Node},
+			c.report(KindProposalByOther, []int32{e.Node}, doneBy(e),
 				fmt.Sprintf("n%d tried to propose %s %s in term %d while its raft role was %s (%s)", e.Node, b.Command, b.Key, b.Term, b.Role, b.Outcome), e)
 			return
 		}
@@ -124,7 +124,7 @@ func (c *singleLeader) role(e *history.Event, r *history.RoleChange) {
 	}
 	other := c.leaders.of[r.Term]
 	if other.Node != e.Node {
-		c.report(KindTwoLeaders, []int32{other.Node, e.Node},
+		c.report(KindTwoLeaders, []int32{other.Node, e.Node}, Facts{Term: r.Term},
 			fmt.Sprintf("n%d and n%d both led raft term %d", other.Node, e.Node, r.Term), other, e)
 	}
 	if other != e {
@@ -151,7 +151,7 @@ func (c *singleLeader) acts(e *history.Event, term uint64) {
 	}
 	if c.leaders.leader(term) == 0 && len(c.actors[term]) > 0 {
 		other := c.actors[term][0]
-		c.report(KindTwoLeaders, []int32{other.Node, e.Node},
+		c.report(KindTwoLeaders, []int32{other.Node, e.Node}, Facts{Term: term},
 			fmt.Sprintf("n%d and n%d both acted as raft leader of term %d", other.Node, e.Node, term), other, e)
 	}
 	c.actors[term] = append(c.actors[term], e)
@@ -168,7 +168,7 @@ func (c *singleLeader) compare(actor *history.Event, term uint64) {
 	if _, ok := actor.Body.(*history.Propose); ok {
 		kind, what = KindProposalByOther, "proposed"
 	}
-	c.report(kind, []int32{actor.Node},
+	c.report(kind, []int32{actor.Node}, doneBy(actor),
 		fmt.Sprintf("n%d %s as leader of term %d, whose raft leader is n%d", actor.Node, what, term, leader), c.leaders.of[term], actor)
 }
 
@@ -221,6 +221,7 @@ func (c *singleLeader) proposer(entry *commit) {
 	}
 	c.violate(Violation{
 		Kind: KindForeignProposer, Time: entry.time, Nodes: []int32{entry.proposer}, Evidence: []string{eventLine(leader), entry.line},
+		Facts:    Facts{Term: entry.term, Index: entry.index}.by(entry.proposer),
 		Sentence: fmt.Sprintf("the committed entry %d (%s %s) was proposed by n%d, but the raft leader of its term %d is n%d", entry.index, entry.command, entry.key, entry.proposer, entry.term, leader.Node),
 	})
 }
@@ -234,8 +235,12 @@ func twiceElected(first, second *commit) Violation {
 		Sentence: fmt.Sprintf("%s was elected a leader twice for partition epoch %d: entries %d by n%d (%s) and %d by n%d (%s)",
 			first.key, first.epoch, first.index, first.proposer, first.outcome, second.index, second.proposer, second.outcome),
 	}
+	v.Facts = aboutKey(second.key)
+	v.Facts.Term, v.Facts.Index = second.term, second.index
 	if second.proposer != first.proposer {
 		v.Nodes = append(v.Nodes, second.proposer)
+	} else if second.proposer != 0 {
+		v.Facts = v.Facts.by(second.proposer)
 	}
 	return v
 }

@@ -70,7 +70,7 @@ func (c *epochMonotonic) Operation(op *history.Operation) { c.stale.take(op) }
 func (l *violations) staleServed(stale *staleEpochs) {
 	for _, s := range stale.served {
 		f := s.op.Consume
-		l.report(KindStaleEpochServed, []int32{s.op.Node},
+		l.report(KindStaleEpochServed, []int32{s.op.Node}, l.answerTo(s.op),
 			fmt.Sprintf("n%d, leader of %s in epoch %d, answered a fetch for epoch %d at %s instead of refusing it",
 				s.op.Node, partition{f.Topic, f.Partition}, s.newer.Consume.LeaderEpoch, f.LeaderEpoch, l.clock(s.op.Complete)), s.newer, s.op)
 	}

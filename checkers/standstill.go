@@ -218,7 +218,9 @@ func (c *progress) standstills(p partition, states []isrAt, calm, all []lull) {
 			} else if why := c.starved(gap.from, gap.to); why != "" {
 				c.excused = append(c.excused, sentence+"; "+why)
 			} else {
-				c.violate(Violation{Kind: KindStandstill, Time: gap.from + int64(c.standstillBound()), Nodes: l.broken, Sentence: sentence, Evidence: []string{c.line(*tried)}})
+				facts := about(p).missed(c.standstillBound(), gap.to-gap.from)
+				facts.Unfinished = !c.ackedAt(gap.to)
+				c.violate(Violation{Kind: KindStandstill, Time: gap.from + int64(c.standstillBound()), Nodes: l.broken, Facts: facts, Sentence: sentence, Evidence: []string{c.line(*tried)}})
 			}
 			return
 		}

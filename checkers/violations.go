@@ -35,7 +35,11 @@ func (l *violations) Operation(*history.Operation) {}
 
 func (l *violations) Fault(*history.Fault) {}
 
+// inspect sees every violation that is reported. Tests set it once, to check the facts of all.
+var inspect = func(checker string, v Violation) {}
+
 func (l *violations) violate(v Violation) {
+	inspect(l.id, v)
 	l.tally(v.Kind, 1)
 	if len(l.found) < maxViolations {
 		l.found = append(l.found, v)
@@ -54,13 +58,13 @@ func (l *violations) tally(kind string, n int64) {
 }
 
 // report reports a violation by the events and operations that show it.
-func (l *violations) report(kind string, nodes []int32, sentence string, by ...any) {
-	l.violate(shownBy(kind, nodes, sentence, by...))
+func (l *violations) report(kind string, nodes []int32, facts Facts, sentence string, by ...any) {
+	l.violate(shownBy(kind, nodes, facts, sentence, by...))
 }
 
 // shownBy is a violation that events and operations show. The last one gives its time.
-func shownBy(kind string, nodes []int32, sentence string, by ...any) Violation {
-	v := Violation{Kind: kind, Nodes: nodes, Sentence: sentence}
+func shownBy(kind string, nodes []int32, facts Facts, sentence string, by ...any) Violation {
+	v := Violation{Kind: kind, Nodes: nodes, Sentence: sentence, Facts: facts}
 	for _, r := range by {
 		switch r := r.(type) {
 		case *history.Event:
