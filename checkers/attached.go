@@ -13,12 +13,6 @@ func judged(verdicts []Verdict) int {
 }
 
 // attachedSentence is the verdict on an attached cluster that holds: how much could be judged belongs to it.
-func attachedSentence(run *history.Run, verdicts []Verdict) string {
-	software := ""
-	if run.Attached != nil {
-		software = run.Attached.Software
-	} else {
-		software = run.Server.Words()
-	}
+func attachedSentence(run *history.Run, software string, verdicts []Verdict) string {
 	return fmt.Sprintf("%d of %d checkers could judge this cluster: %s, %s", judged(verdicts), len(verdicts), software, plural(int64(run.Nodes), "broker"))
 }

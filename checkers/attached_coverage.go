@@ -77,13 +77,13 @@ func (c *attachedCoverage) disturbances() (all, own int64) {
 // undisturbed says why the run has shown nothing that a look at a quiet cluster does not.
 func (c *attachedCoverage) undisturbed() []string {
 	all, own := c.disturbances()
-	a := c.run.Attached
+	t := c.traits()
 	switch {
-	case all == 0 && a != nil && a.BrokenBy == "":
+	case all == 0 && t.onlyWatched:
 		return []string{"nothing was disturbed: restart a broker while Soak watches"}
 	case all == 0:
 		return []string{"nothing was disturbed"}
-	case own == 0 && a != nil && a.BrokenBy != "":
+	case own == 0 && t.faultsAwaitSync && !t.onlyWatched:
 		return []string{"Soak broke no broker, as it waits until all replicas are in sync: run for longer, while nobody else disturbs the cluster"}
 	}
 	return nil
@@ -124,7 +124,7 @@ func (c *attachedCoverage) failedFaults() []string {
 	missing := unproven(slices.DeleteFunc(slices.Clone(c.faults), func(f *history.Fault) bool { return f.Observed || spared(f) }))
 	for _, f := range c.faults {
 		// No other checker sees the topics of others, which may be what never got well.
-		if c.run.Attached != nil && !f.Observed && f.Proven() && f.Healed == 0 && f.Error != "" {
+		if c.traits().faultsAwaitSync && !f.Observed && f.Proven() && f.Healed == 0 && f.Error != "" {
 			missing = append(missing, fmt.Sprintf("the cluster did not recover from fault %d, %s: %s", f.ID, f.Plain(), f.Error))
 		}
 	}

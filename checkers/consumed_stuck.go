@@ -48,8 +48,7 @@ func (c *phantomRead) positions(p partition) []position {
 // stuck names the partitions that consumers never read, or stopped reading for good. The history
 // cannot show whether broker or client is to blame, so this is missing evidence.
 func (c *phantomRead) stuck() []string {
-	// Older runs do not state their readers; attached ones always had some.
-	if c.run.Readers == 0 && c.run.Attached == nil && len(c.ops.given) == 0 {
+	if c.run.Readers == 0 && !c.traits().alwaysRead && len(c.ops.given) == 0 {
 		return nil
 	}
 	var out []string

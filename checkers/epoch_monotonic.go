@@ -138,8 +138,8 @@ func (c *epochMonotonic) leader(p partition, old changed, known bool, next chang
 
 // mayElectAny reports whether unclean elections are allowed for a topic.
 func (c *epochMonotonic) mayElectAny(topic string) bool {
-	s := c.run.Server
-	return c.run.Contract.Unclean || s != nil && (slices.Contains(s.Unclean, topic) || slices.Contains(s.Unclean, history.AllTopics))
+	unclean := c.traits().uncleanTopics
+	return c.run.Contract.Unclean || slices.Contains(unclean, topic) || slices.Contains(unclean, history.AllTopics)
 }
 
 func (c *epochMonotonic) rises(p partition, old, next changed) {
@@ -221,7 +221,7 @@ func (c *epochMonotonic) Finish() Verdict {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report changes of partitions"
 	}
 	// Kafka's log implies its epochs, so they rise by construction.
-	if v.Outcome == Holds && c.run.LogRead() {
+	if v.Outcome == Holds && c.traits().metadataLog {
 		v.Reason = fmt.Sprintf("%s chose an eligible replica, and leaders refused %s for older epochs", plural(c.clean, "election"), fetches(c.stale.refused))
 		if c.clean+c.stale.refused == 0 {
 			v.Outcome, v.Reason = NotApplicable, "there was no clean election, and no fetch for an older epoch"

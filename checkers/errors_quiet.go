@@ -87,7 +87,7 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 	case strings.HasPrefix(op.Error, "NOT_LEADER"):
 		s.moved++
 	case !unexpected(op.Error):
-	case !c.run.Outside() || c.run.LogRead():
+	case !c.traits().mayErrInFaults:
 		c.unexpected(op)
 	case s.doubtful == nil:
 		s.doubtful = op
@@ -135,7 +135,7 @@ func (c *errorsQuiet) unexpected(op *history.Operation) {
 func (c *errorsQuiet) Finish() Verdict {
 	var judged, worst int64
 	windows := without(c.quiet(), c.stallWindows())
-	if len(windows) > 0 && c.run.Outside() {
+	if len(windows) > 0 && c.traits().mayWarmUp {
 		begin := windows[0].from
 		windows = without(windows, []stallWindow{{window: window{begin, begin + warmUp}}})
 	}
@@ -191,7 +191,7 @@ func (c *errorsQuiet) count(seconds map[int64]*tally, windows []window) (all, fa
 			dragged = max(dragged, s.until)
 			continue
 		}
-		if from <= dragged && c.run.Outside() {
+		if from <= dragged && c.traits().mayWarmUp {
 			continue
 		}
 		all, failed, moved = all+s.all, failed+s.failed, moved+s.moved

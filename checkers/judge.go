@@ -184,8 +184,8 @@ func (f *Feeder) report(notes history.Notes) (*Report, Pictures) {
 		}
 	}
 	r.conclude()
-	if r.Outcome == Holds && run.Outside() {
-		r.Sentence = attachedSentence(run, r.Verdicts) + settingsCaveat(run)
+	if name, named := software(run); named && r.Outcome == Holds {
+		r.Sentence = attachedSentence(run, name, r.Verdicts) + settingsCaveat(run)
 	}
 	f.shared.nameQuotas(r)
 	pictures := Pictures{}

@@ -40,10 +40,8 @@ func newProgress(s *shared) *progress {
 // bound is the longest allowed time without a write: another leader is elected, a lagging replica
 // is removed from the ISR, and clients find the new leader.
 func (c *progress) bound() time.Duration {
-	if c.run.Server != nil { // fencing a broker also removes it from all ISRs, whatever the lag time
-		return c.failoverBound() + progressSlack
-	}
-	return c.failoverBound() + max(c.session(), time.Second) + progressSlack
+	b := c.traits().bounds
+	return b.failover + b.shrink + progressSlack
 }
 
 // boundOf is the bound for a fault. One that harms topics of others is healed early, and would always
@@ -65,7 +63,7 @@ func (c *progress) watched(f *history.Fault) window {
 // judge looks for a time without an acknowledged write to one partition while a fault lasted.
 func (c *progress) judge(f *history.Fault, p partition, states []isrAt) {
 	w, bound := c.watched(f), c.boundOf(f)
-	full := c.run.Attached != nil && c.survives(f, p) // such a run breaks nothing before all replicas are in sync
+	full := c.traits().faultsAwaitSync && c.survives(f, p)
 	for _, s := range states {
 		if s.time <= f.Asked {
 			full = s.full()

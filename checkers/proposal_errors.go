@@ -67,7 +67,7 @@ func (c *proposalErrors) propose(e *history.Event, b *history.Propose) {
 }
 
 func (c *proposalErrors) Finish() Verdict {
-	if c.run.Server != nil {
+	if !c.traits().nodeEvents {
 		return c.ofLogs()
 	}
 	var missing []string

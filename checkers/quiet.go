@@ -63,32 +63,7 @@ func covered(windows *[]window, at int64) bool {
 	return len(*windows) > 0 && (*windows)[0].from <= at
 }
 
-func (s *shared) session() time.Duration { return time.Duration(s.run.SessionTimeout) }
-
-// lossSlack is the cost of a network that always loses messages: one lost request between nodes, or
-// two in a row if the loss is high.
-func (s *shared) lossSlack() time.Duration {
-	switch ppm := s.run.Contract.LossPPM; {
-	case ppm == 0:
-		return 0
-	case ppm < seldomLost:
-		return requestLost
-	}
-	return 2 * requestLost
-}
-
-// isrBound is the longest allowed time from the end of a fault to the full ISR. A session may
-// expire late, a replica may lag for as long as it is allowed to, the service acts once an
-// interval, and the replica has to catch up.
-func (s *shared) isrBound() time.Duration {
-	if s.run.Server != nil {
-		// A killed broker cannot register again until its old session has expired.
-		return s.session() + time.Duration(s.run.Server.InSync)
-	}
-	lag := max(s.session(), time.Second)
-	bound := s.session() + lag + time.Duration(s.run.ElectionInterval) + isrSlack
-	return bound + s.lossSlack()
-}
+func (s *shared) isrBound() time.Duration { return s.traits().bounds.fullISR }
 
 // loadEnd is when the load stopped. From then on, nodes need not recover any more.
 func (s *shared) loadEnd() int64 {
@@ -127,17 +102,13 @@ func (s *shared) quiet() []window {
 	if len(s.run.Noise) > 0 {
 		return nil
 	}
-	after := s.isrBound()
-	if s.run.Attached != nil && s.run.Attached.BrokenBy != "" { // its faults end when all replicas are in sync
-		after = 2 * time.Second
-	}
-	return undisturbed(s.run, append(faultTimes(s.faults), s.shrunk()...), s.loadEnd(), int64(after))
+	return undisturbed(s.run, append(faultTimes(s.faults), s.shrunk()...), s.loadEnd(), int64(s.traits().bounds.quiet))
 }
 
 // shrunk are the times in which a foreign cluster lacked a replica in an ISR. How long it takes to be
 // itself again is its own affair, which recovery judges.
 func (s *shared) shrunk() (out []window) {
-	if !s.run.LogRead() {
+	if !s.traits().metadataLog {
 		return nil
 	}
 	for _, states := range s.states() {

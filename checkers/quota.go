@@ -100,7 +100,7 @@ func (q *quotas) describe() (names, counts []string) {
 func (s *shared) lighterLoad() string {
 	q := &s.quotas
 	switch seconds := time.Duration(q.load.to - q.load.from).Seconds(); {
-	case s.run.Attached == nil:
+	case !s.traits().loadByFlags:
 		return "lower the scenario's rates"
 	case q.writes > 0 && seconds >= 1:
 		// Half of what got through: that includes the burst that a quota allows at first.

@@ -35,7 +35,7 @@ type recordOrder struct {
 }
 
 func newRecordOrder(s *shared) *recordOrder {
-	return &recordOrder{violations: violations{shared: s, id: RecordOrder}, parts: map[partition]bool{}, anyFirst: s.run.Outside()}
+	return &recordOrder{violations: violations{shared: s, id: RecordOrder}, parts: map[partition]bool{}, anyFirst: s.traits().anyFirstSequence}
 }
 
 func (c *recordOrder) Operation(op *history.Operation) {

@@ -197,17 +197,7 @@ func (c *recovery) from(at int64) []write {
 
 func (c *recovery) line(w write) string { return opLine(c.sent.at(int(w.i))) }
 
-// failoverBound is the longest allowed time from the effect of a fault to another leader.
-func (c *recovery) failoverBound() time.Duration {
-	switch {
-	case c.run.Server != nil:
-		return c.session() + time.Duration(c.run.Server.Failover) // a death shows when the session expires
-	case c.run.Attached != nil:
-		return c.session() + attachedSlack
-	}
-	bound := max(c.session(), raftElections) + failoverSlack
-	return bound + c.lossSlack()
-}
+func (c *recovery) failoverBound() time.Duration { return c.traits().bounds.failover }
 
 // writeBound is the longest allowed time from the end of a fault to the first acknowledged write.
 func (c *recovery) writeBound() time.Duration { return c.failoverBound() + clientSlack }
@@ -258,7 +248,7 @@ func outage(f *history.Fault) bool { return slices.Contains(chaos.Simple(), f.Ki
 // did not start, a fault ends when all replicas are in sync. A metadata log shows when they are.
 func (c *recovery) settled(before *history.Fault) bool {
 	from := before.Asked - int64(c.failoverBound())
-	if c.run.Attached != nil || c.run.LogRead() && c.allInSync(before.Asked) {
+	if t := c.traits(); t.faultsAwaitSync || t.metadataLog && c.allInSync(before.Asked) {
 		from = before.Asked
 	}
 	return !slices.ContainsFunc(c.faults, func(f *history.Fault) bool {
@@ -457,7 +447,7 @@ func (c *recovery) Finish() Verdict {
 				if !f.Proven() || c.explained(f, idle[p]) {
 					continue
 				}
-				if c.run.LogRead() {
+				if c.traits().metadataLog {
 					c.loggedFailover(f, p, states)
 				} else {
 					c.failover(f, p, c.topic(p.topic).Replicas)
@@ -471,7 +461,7 @@ func (c *recovery) Finish() Verdict {
 			}
 		}
 	}
-	if c.run.LogRead() {
+	if c.traits().metadataLog {
 		c.sortLives()
 		c.leftOut()
 	}

@@ -64,7 +64,7 @@ func (c *recovery) leavesMajority(f *history.Fault) bool {
 	if !outage(f) || len(f.Nodes) == 0 || 2*len(f.Nodes) >= c.run.Nodes {
 		return false
 	}
-	withController := c.run.Server != nil && len(f.Nodes) > 1 && int(slices.Max(f.Nodes)) > c.run.Nodes
+	withController := c.traits().dedicatedControllers && len(f.Nodes) > 1 && int(slices.Max(f.Nodes)) > c.run.Nodes
 	return !withController && c.settled(f)
 }
 
@@ -92,10 +92,10 @@ func (s *shared) allInSync(at int64) bool {
 }
 
 // lagBound is how long a follower may hold up writes after a fault that it survived with its
-// session. Kafka looks for lagging followers twice in each lag time.
+// session.
 func (c *recovery) lagBound(f *history.Fault) time.Duration {
-	if c.run.Server == nil || takesAway(f) {
+	if takesAway(f) {
 		return 0
 	}
-	return time.Duration(c.run.Server.ReplicaLag) * 3 / 2
+	return c.traits().bounds.lag
 }

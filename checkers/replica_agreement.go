@@ -168,7 +168,7 @@ func (c *replicaAgreement) Finish() Verdict {
 		v.Outcome, v.Reason = NotApplicable, "unclean elections are allowed: replicas may differ"
 	case !replicated && slices.ContainsFunc(c.run.RecordTopics, func(t history.TopicInfo) bool { return t.LeadersOnly }):
 		v.Outcome, v.Reason = NotApplicable, "the brokers let clients read leaders only"
-		if c.run.LogRead() {
+		if !c.traits().mayRefuseFollowerReads {
 			v.Outcome, v.Reason = Inconclusive, "every follower refused the final read, which Kafka does only if it lacks the replica"
 		}
 	case !replicated:

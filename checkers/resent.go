@@ -2,7 +2,6 @@ package checkers
 
 import (
 	"slices"
-	"strings"
 
 	"soak/history"
 )
@@ -10,9 +9,7 @@ import (
 // resends reports whether a cluster may execute a topic operation twice. A Kafka broker forwards it
 // to the controller, and sends it again after a disconnect or NOT_CONTROLLER. The client gets only
 // the second answer, such as "exists already" for the topic that it has just created.
-func resends(run *history.Run) bool {
-	return run.Attached != nil || run.LogRead() || run.Server != nil && strings.EqualFold(run.Server.Software, "Kafka")
-}
+func resends(run *history.Run) bool { return traitsOf(run).mayResend }
 
 // withLostAttempts adds an attempt without an answer to each answered change. It takes effect
 // between call and answer. The search can always make it void, by placing it right after its twin.

@@ -10,10 +10,7 @@ import (
 
 // untestedSettings lists the safety settings that the run did not test, each with what to do.
 func untestedSettings(run *history.Run) []string {
-	if run.Server == nil {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(run.Server.Differences), func(d history.SettingDifference) bool { return !d.Decisive }).Lines()
+	return slices.DeleteFunc(slices.Clone(traitsOf(run).settings), func(d history.SettingDifference) bool { return !d.Decisive }).Lines()
 }
 
 // caveatsShown keeps the verdict to a line or two. The summary and the report have all.
@@ -22,11 +19,8 @@ const caveatsShown = 4
 // settingsCaveat ends the sentence of a run that holds with the settings that it may not hold for.
 // That sentence is all that -q and a gate's table show.
 func settingsCaveat(run *history.Run) string {
-	if run.Server == nil {
-		return ""
-	}
 	var safer, others []string
-	for _, d := range run.Server.Differences {
+	for _, d := range traitsOf(run).settings {
 		list := &others
 		if d.Safer {
 			list = &safer

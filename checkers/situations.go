@@ -39,7 +39,7 @@ func (s sightings) holds() string {
 
 func (s *situations) search() (found sightings) {
 	run, t := s.of.run, &s.timeline
-	t.Bounds = situation.BoundsOf(s.of.session(), time.Duration(run.ElectionInterval), run.Server)
+	t.Bounds = situationBounds(run)
 	t.Nodes, t.Faults, t.Now, t.Writes = run.Nodes, s.of.faults, s.of.loadEnd(), s.writes
 	var absent []history.Situation
 	for i, name := range run.Situations {

@@ -23,7 +23,7 @@ type pressure struct {
 
 // metric keeps the pressure for other servers. The reference broker reports its own stalls.
 func (s *shared) metric(m *history.Metric) {
-	if m.CPUPressure > 0 && s.run.Outside() {
+	if m.CPUPressure > 0 && !s.traits().nodeEvents {
 		s.pressures = append(s.pressures, pressure{window{m.Time - m.Interval, m.Time}, int64(m.CPUPressure)})
 	}
 }
@@ -68,7 +68,7 @@ func (s *shared) unstarved(seconds map[int64]*tally) map[int64]*tally {
 // nodes that took very long, during a time or at most that long before it.
 func (s *shared) slowStart(from, to int64) string {
 	const slow = 45 * time.Second // with a core of its own, Kafka takes 5 to 10 s
-	if s.run.Server == nil {
+	if !s.traits().startsTimed {
 		return ""
 	}
 	first := s.run.Phase("start")

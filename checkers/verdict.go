@@ -161,7 +161,7 @@ func catalogue() []entry {
 			nil, func(s *shared) Checker { return newHighWatermark(s) }},
 		{Info{ID: EpochMonotonic, Family: EpochMonotonic, Short: "epochs never go back",
 			What: "leader and partition epochs only rise, and each leader epoch has one leader, elected from the ISR"},
-			nil, func(s *shared) Checker { return newEpochMonotonic(s) }},
+			nil, epochChecker},
 		{Info{ID: MetadataAgreement, Family: MetadataAgreement, Short: "all nodes have the same metadata", Live: true,
 			What: "all nodes have the same metadata at the same raft index"},
 			auditEvents, func(s *shared) Checker { return newMetadataAgreement(s) }},
@@ -191,7 +191,7 @@ func catalogue() []entry {
 			processExits, func(s *shared) Checker { return newNoCrash(s) }},
 		{Info{ID: Coverage, Family: Coverage, Short: "the run covers enough",
 			What: "the run saw enough intervals, faults and work to judge it"},
-			nil, func(s *shared) Checker { return newCoverage(s) }},
+			nil, coverageChecker},
 	}
 }
 
@@ -243,15 +243,22 @@ func (e *entry) of(s *shared) Checker {
 	if !e.needs.in(s.run) {
 		return &unseen{violations{shared: s, id: e.ID}, e.needs.lack}
 	}
-	if s.run.Outside() {
-		switch {
-		case e.ID == Coverage:
-			return newAttachedCoverage(s)
-		case e.ID == EpochMonotonic && !s.run.LogRead():
-			return newAttachedEpochs(s)
-		}
-	}
 	return e.make(s)
+}
+
+// epochChecker judges by committed partition states if there are any, else by the brokers' answers.
+func epochChecker(s *shared) Checker {
+	if t := s.traits(); t.nodeEvents || t.metadataLog {
+		return newEpochMonotonic(s)
+	}
+	return newAttachedEpochs(s)
+}
+
+func coverageChecker(s *shared) Checker {
+	if s.traits().nodeEvents {
+		return newCoverage(s)
+	}
+	return newAttachedCoverage(s)
 }
 
 // NewLive makes the checkers that can judge during a run, from its first event on.
