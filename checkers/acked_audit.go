@@ -44,15 +44,15 @@ func (a *audit) run() {
 	a.judged = map[int64]bool{}
 	a.sends.index(a.sent)
 	defer a.sends.drop()
-	a.visible = a.checker.drains.highs[a.partition]
+	a.visible = a.checker.Drains().Highest(a.partition)
 	for _, a.stretch = range a.stretches() {
 		a.values = offsets{}
 		if a.checker.promised() {
 			a.acknowledged()
 		}
 		for _, r := range a.replicas {
-			for _, x := range a.checker.drains.pieces[r] {
-				if x.holds.from < a.stretch.to && x.holds.to > a.stretch.from {
+			for _, x := range a.checker.Drains().Pieces(r) {
+				if x.Holds.From < a.stretch.To && x.Holds.To > a.stretch.From {
 					a.compare(r, x)
 				}
 			}
@@ -60,7 +60,7 @@ func (a *audit) run() {
 	}
 	a.values = offsets{}
 	for _, r := range a.replicas {
-		for _, x := range a.checker.drains.pieces[r] {
+		for _, x := range a.checker.Drains().Pieces(r) {
 			a.piece(r, x)
 		}
 	}
@@ -87,36 +87,36 @@ const (
 // stretches splits a long partition whose records wait in the temporary file. Records in memory are
 // compared in one go.
 func (a *audit) stretches() []stretchOf {
-	high := a.sent.reach()
+	high := a.sent.Reach()
 	for _, r := range a.replicas {
-		for _, x := range a.checker.drains.pieces[r] {
-			high = max(high, x.holds.to)
+		for _, x := range a.checker.Drains().Pieces(r) {
+			high = max(high, x.Holds.To)
 		}
 	}
-	if a.checker.spill == nil {
+	if !a.checker.Spilled() {
 		return []stretchOf{everywhere}
 	}
-	long := a.checker.spill.stretch
+	long := a.checker.offsetsAtOnce
 	n := high / long
 	if n == 0 || n > mostStretches {
 		return []stretchOf{everywhere}
 	}
 	out := make([]stretchOf, 0, n+1)
 	for i := range n + 1 {
-		out = append(out, stretchOf{i * long, (i + 1) * long})
+		out = append(out, stretchOf{From: i * long, To: (i + 1) * long})
 	}
-	out[0].from, out[n].to = everywhere.from, everywhere.to
+	out[0].From, out[n].To = everywhere.From, everywhere.To
 	return out
 }
 
 // acknowledged enters the records that clients have an acknowledgement for, at their offsets.
 func (a *audit) acknowledged() {
-	for n, op := range a.sent.in(a.stretch) {
+	for n, op := range a.sent.In(a.stretch) {
 		if op.Outcome != history.OK || op.Produce.Acks != allReplicas || !a.checker.claimed(a.partition, op) {
 			continue
 		}
 		for i := range int(op.Produce.Count) {
-			if at := offsetOf(op.Produce, i); at >= 0 && a.stretch.holds(at) {
+			if at := offsetOf(op.Produce, i); at >= 0 && a.stretch.Holds(at) {
 				a.enter(at, value{producer: producerOf(op.Produce), seq: op.Produce.FirstSeq + uint64(i), from: source{sent: a.sent, i: int32(n), node: op.Node}})
 			}
 		}
@@ -134,11 +134,11 @@ func (a *audit) enter(at int64, v value) {
 // compare enters the records that one operation of the final read found on a replica. Records above
 // the replica's high watermark of that moment do not count: followers may truncate them.
 func (a *audit) compare(r replica, x *piece) {
-	from := source{piece: x, node: r.node}
-	for _, span := range x.read(&a.buf) {
+	from := source{piece: x, node: r.Node}
+	for _, span := range x.Spans(&a.buf) {
 		p := producer{span.Producer, span.Incarnation}
 		for i := range int64(span.Count) {
-			if at := span.Offset + i; at < x.High && a.stretch.holds(at) {
+			if at := span.Offset + i; at < x.High && a.stretch.Holds(at) {
 				a.enter(at, value{producer: p, seq: span.Seq + uint64(i), from: from})
 			}
 		}
@@ -148,8 +148,8 @@ func (a *audit) compare(r replica, x *piece) {
 // piece checks what one operation of the final read found on a replica, record by record.
 func (a *audit) piece(r replica, x *piece) {
 	high := x.High // of that moment: records above it may have been truncated since
-	from := source{piece: x, node: r.node}
-	for _, span := range x.read(&a.buf) {
+	from := source{piece: x, node: r.Node}
+	for _, span := range x.Spans(&a.buf) {
 		p := producer{span.Producer, span.Incarnation}
 		sent := a.sends.producers[p]
 		for i := range int64(span.Count) {
@@ -272,7 +272,7 @@ func findSenders(sent *operationLog, of map[recordID][]*history.Operation, wante
 	if len(of) == 0 {
 		return
 	}
-	for i, op := range sent.all() {
+	for i, op := range sent.All() {
 		if !wanted(op) {
 			continue
 		}
@@ -282,7 +282,7 @@ func findSenders(sent *operationLog, of map[recordID][]*history.Operation, wante
 			r := recordID{producerOf(p), p.FirstSeq + uint64(k)}
 			if list, found := of[r]; found {
 				if whole == nil {
-					whole = sent.at(i)
+					whole = sent.At(i)
 				}
 				of[r] = append(list, whole)
 			}
@@ -336,8 +336,8 @@ func cite(v *Violation, s source, offset int64) {
 	if s.acknowledged() {
 		op = s.op()
 	} else {
-		op = s.piece.cited(func(d *history.DrainOp) {
-			for _, span := range s.piece.read(new(spanBuffer)) {
+		op = s.piece.Cited(func(d *history.DrainOp) {
+			for _, span := range s.piece.Spans(new(spanBuffer)) {
 				if span.Offset <= offset+1 && offset-1 < span.Offset+int64(span.Count) {
 					d.Spans = append(d.Spans, span)
 				}

@@ -47,7 +47,7 @@ func (a *audit) brokenAck(op *history.Operation, offset int64) Facts {
 	}
 	// Where nodes report their takeovers and none lacked the record, no failover lost it.
 	if change := cmp.Or(f.Takeover, f.Truncation); change != nil || !ack.known || offset < 0 {
-		f.Cause = deposedBy(a.checker.faults, ack.node, op.Invoke, change)
+		f.Cause = deposedBy(a.checker.Faults(), ack.node, op.Invoke, change)
 	}
 	return f.by(ack.node)
 }

@@ -17,15 +17,15 @@ type stretch struct {
 // has no transactions and no compaction. So a log has a record at every offset, from 0 or from
 // where retention let it start, and a missing one is a lost one.
 func (a *audit) holes(r replica) {
-	d := a.checker.drains
-	limit := d.settled(r)
-	pieces := d.pieces[r]
+	d := a.checker.Drains()
+	limit := d.Settled(r)
+	pieces := d.Pieces(r)
 	if len(pieces) == 0 {
 		return
 	}
 	var held []stretch
 	for _, op := range pieces {
-		for _, s := range op.read(&a.buf) {
+		for _, s := range op.Spans(&a.buf) {
 			// A span that begins where the last one ended leaves no hole.
 			if n := len(held); n > 0 && held[n-1].to == s.Offset {
 				held[n-1].to += int64(s.Count)
@@ -58,10 +58,10 @@ func (a *audit) hole(r replica, from, to int64, x *piece) {
 		where = fmt.Sprintf("the offsets %d to %d", from, to-1)
 	}
 	v := Violation{
-		Kind: KindHole, Time: x.operation().Complete, Nodes: []int32{r.node},
-		Facts:    about(a.partition).by(r.node).span(from, to-from),
-		Sentence: fmt.Sprintf("%s on n%d holds no record at %s, below its own high watermark", a.partition, r.node, where),
+		Kind: KindHole, Time: x.Operation().Complete, Nodes: []int32{r.Node},
+		Facts:    about(a.partition).by(r.Node).span(from, to-from),
+		Sentence: fmt.Sprintf("%s on n%d holds no record at %s, below its own high watermark", a.partition, r.Node, where),
 	}
-	cite(&v, source{piece: x, node: r.node}, from)
+	cite(&v, source{piece: x, node: r.Node}, from)
 	a.checker.violate(v)
 }

@@ -20,24 +20,24 @@ type reading struct {
 }
 
 func (a *audit) reading() reading {
-	d := a.checker.drains
+	d := a.checker.Drains()
 	r := reading{whole: len(a.replicas) > 0, first: -1, common: math.MaxInt64}
 	for _, rep := range a.replicas {
-		next, end := d.read(rep)
+		next, end := d.Read(rep)
 		r.end = max(r.end, next)
 		if r.common = min(r.common, next); !end {
 			r.whole = false
 			continue
 		}
-		r.proven = max(r.proven, min(next, d.high(rep)))
-		pieces := d.pieces[rep]
-		if last := pieces[len(pieces)-1]; r.begun == 0 || last.invoke < r.begun {
-			r.begun = last.invoke
+		r.proven = max(r.proven, min(next, d.High(rep)))
+		pieces := d.Pieces(rep)
+		if last := pieces[len(pieces)-1]; r.begun == 0 || last.Invoke < r.begun {
+			r.begun = last.Invoke
 		}
 		for _, op := range pieces {
-			if op.first >= 0 {
-				if r.first < 0 || op.first < r.first {
-					r.first = op.first
+			if op.First >= 0 {
+				if r.first < 0 || op.First < r.first {
+					r.first = op.First
 				}
 				break
 			}
@@ -65,7 +65,7 @@ func (a *audit) reportLost() {
 		conflicting[c.offset] = true
 	}
 	var losses []loss
-	for n, op := range a.sent.all() {
+	for n, op := range a.sent.All() {
 		if op.Outcome != history.OK || op.Produce.Acks != allReplicas || !a.checker.claimed(a.partition, op) {
 			continue
 		}
@@ -99,7 +99,7 @@ func (a *audit) reportLost() {
 				continue
 			}
 			if whole == nil {
-				whole, by = a.sent.at(n), a.acknowledgement(op)
+				whole, by = a.sent.At(n), a.acknowledgement(op)
 			}
 			losses = append(losses, loss{a.class(r, p, seq, at, by, highest, conflicting), whole, seq, at, by.who})
 		}
@@ -113,7 +113,7 @@ type retirement []struct{ gone, settled int64 }
 
 func (a *audit) retirement() (out retirement) {
 	for _, rep := range a.replicas {
-		out = append(out, struct{ gone, settled int64 }{a.checker.kept.gone(rep), a.checker.drains.settled(rep)})
+		out = append(out, struct{ gone, settled int64 }{a.checker.kept.gone(rep), a.checker.Drains().Settled(rep)})
 	}
 	return out
 }
@@ -195,7 +195,7 @@ func (a *audit) lost(run []loss) {
 	first := run[0]
 	var held []int32
 	for _, r := range a.replicas {
-		held = append(held, r.node)
+		held = append(held, r.Node)
 	}
 	v := Violation{Kind: lostPrefix + first.class, Time: first.op.Complete, Nodes: held, Sentence: a.lostSentence(run, held), Facts: a.lostFacts(run)}
 	if a.checker.run.IsNode(first.op.Node) {
@@ -208,9 +208,9 @@ func (a *audit) lost(run []loss) {
 	}
 	v.Evidence = append(v.Evidence, opLine(first.op))
 	for _, r := range a.replicas {
-		if pieces := a.checker.drains.pieces[r]; len(pieces) > 0 {
+		if pieces := a.checker.Drains().Pieces(r); len(pieces) > 0 {
 			var shown Violation
-			cite(&shown, source{piece: holding(pieces, first.offset), node: r.node}, first.offset)
+			cite(&shown, source{piece: holding(pieces, first.offset), node: r.Node}, first.offset)
 			v.Evidence = append(v.Evidence, shown.Evidence...)
 		}
 	}

@@ -3,7 +3,6 @@ package checkers
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -81,19 +80,19 @@ func (c *ackedRecords) claimed(p partition, op *history.Operation) bool {
 }
 
 func (c *ackedRecords) Finish() Verdict {
-	parts := slices.Collect(maps.Keys(c.ops.sent))
-	for r := range c.drains.pieces {
-		if c.ops.sent[r.partition] == nil && !slices.Contains(parts, r.partition) {
-			parts = append(parts, r.partition)
+	parts := c.Operations().Written()
+	for r := range c.Drains().All() {
+		if c.Operations().Sends(r.Partition) == nil && !slices.Contains(parts, r.Partition) {
+			parts = append(parts, r.Partition)
 		}
 	}
-	slices.SortFunc(parts, comparePartitions)
+	slices.SortFunc(parts, partition.Compare)
 	c.kept.judge()
 	for i := range c.kept.early {
 		c.violate(c.kept.early[i])
 	}
 	for _, p := range parts {
-		a := audit{checker: c, partition: p, sends: c.partition(p), sent: c.ops.sends(p), replicas: c.drains.replicas(p)}
+		a := audit{checker: c, partition: p, sends: c.partition(p), sent: c.Operations().Sends(p), replicas: c.Drains().Replicas(p)}
 		a.run()
 	}
 	c.inOrder()
@@ -114,7 +113,7 @@ func (c *ackedRecords) inOrder() {
 // unclaimedRecords counts the acknowledged records that are not guaranteed to stay.
 func (c *ackedRecords) unclaimedRecords() (count int64) {
 	for p := range c.exempt() {
-		for _, op := range c.ops.sends(p).all() {
+		for _, op := range c.Operations().Sends(p).All() {
 			if op.Outcome == history.OK && op.Invoke <= c.exempt()[p].until {
 				count += int64(op.Produce.Count)
 			}
@@ -126,7 +125,7 @@ func (c *ackedRecords) unclaimedRecords() (count int64) {
 func (c *ackedRecords) judge(unclaimed string) Verdict {
 	var missing []string
 	exempt := c.unclaimedRecords()
-	acked := c.ops.records[history.OK]
+	acked := c.Operations().Records(history.OK)
 	claimed := acked - exempt
 	switch {
 	case acked == 0:
@@ -134,10 +133,10 @@ func (c *ackedRecords) judge(unclaimed string) Verdict {
 	case claimed == 0:
 		missing = append(missing, unclaimed)
 	}
-	if len(c.drains.want) == 0 {
+	if len(c.Drains().Wanted()) == 0 {
 		missing = append(missing, "the run names no topic to read back")
 	}
-	missing = append(missing, c.drains.shortfalls()...)
+	missing = append(missing, c.shortfalls()...)
 	for _, of := range c.kept.unsure {
 		missing = append(missing, "it is not known "+of)
 	}
@@ -163,8 +162,8 @@ func (c *ackedRecords) judge(unclaimed string) Verdict {
 		}
 	}
 	v.Measures = append(v.Measures,
-		Measure{Name: "records acknowledged", Seen: acked}, Measure{Name: "records failed", Seen: c.ops.records[history.Failed]},
-		Measure{Name: "records with unknown outcome", Seen: c.ops.records[history.Unknown]}, Measure{Name: "of these visible", Seen: c.unknownVisible},
+		Measure{Name: "records acknowledged", Seen: acked}, Measure{Name: "records failed", Seen: c.Operations().Records(history.Failed)},
+		Measure{Name: "records with unknown outcome", Seen: c.Operations().Records(history.Unknown)}, Measure{Name: "of these visible", Seen: c.unknownVisible},
 		Measure{Name: "records read, all replicas", Seen: c.read}, Measure{Name: "duplicates", Seen: c.duplicates})
 	if c.kept.moves > 0 {
 		v.Measures = append(v.Measures, Measure{Name: MeasureStartsMoved, Seen: c.kept.moves}, Measure{Name: MeasureGone, Seen: c.retired})

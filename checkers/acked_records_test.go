@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"soak/checkers/internal/index"
 	"soak/history"
 )
 
@@ -316,13 +317,13 @@ func TestManyFailedSendsThatAreVisibleAreFoundInTime(t *testing.T) {
 		}
 		s.drainAll()
 		dir := t.TempDir()
-		of := newShared(&s.run, newSpill(dir))
-		f := newFeeder(of, newOn(of))
+		of := newShared(&s.run, &index.Storage{Dirs: []string{dir}})
+		f := newFeeder(of.intake(), newOn(of))
 		for _, op := range s.ops {
 			f.Operation(op)
 		}
 		r := f.Report()
-		of.spill.close()
+		of.intake().builder.Close()
 		v := r.Verdicts[slices.IndexFunc(r.Verdicts, func(v Verdict) bool { return v.Checker == AckedRecords })]
 		if !visible {
 			wants(t, v, Holds, "")

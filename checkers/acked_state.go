@@ -115,9 +115,9 @@ func (s source) known() bool { return s.piece != nil || s.sent != nil }
 // op is the operation behind the source. Operations of the final read may lack their spans.
 func (s source) op() *history.Operation {
 	if s.piece != nil {
-		return s.piece.operation()
+		return s.piece.Operation()
 	}
-	return s.sent.at(int(s.i))
+	return s.sent.At(int(s.i))
 }
 
 // value is the record at an offset.
@@ -168,7 +168,7 @@ func (s *sends) drop() {
 // index notes the outcomes of all produce operations, record by record.
 func (s *sends) index(t *operationLog) {
 	s.producers = map[producer]*records{}
-	for _, op := range t.all() {
+	for _, op := range t.All() {
 		s.note(op)
 	}
 }

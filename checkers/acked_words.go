@@ -10,7 +10,7 @@ import (
 // partitionEvent keeps who led a partition and who truncated its log. This explains how a record
 // was lost.
 func (c *ackedRecords) partitionEvent(e *history.Event, b *history.Partition) {
-	p := partition{b.Topic, b.Partition}
+	p := partition{Topic: b.Topic, Number: b.Partition}
 	if b.Cause == "truncation" {
 		s := c.partition(p)
 		s.truncated = append(s.truncated, LogChange{e.Node, e.Time, b.LeaderEpoch, b.LogEnd})

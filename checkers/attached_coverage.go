@@ -56,8 +56,8 @@ func (c *attachedCoverage) Finish() Verdict {
 		}
 	}
 	missing = append(missing, c.failedFaults()...)
-	missing = append(missing, c.drains.shortfalls()...)
-	read, wanted := c.drains.counts()
+	missing = append(missing, c.shortfalls()...)
+	read, wanted := c.Drains().Counts()
 	rows = slices.Concat(rows, []Measure{{Name: rowReplicas, Seen: read, Needed: wanted}}, found.rows)
 	v := c.verdict(int64(len(rows)), "minimums", found.holds(), missing)
 	v.Measures = rows
@@ -66,7 +66,7 @@ func (c *attachedCoverage) Finish() Verdict {
 
 // disturbances counts the faults that began: all, and Soak's own.
 func (c *attachedCoverage) disturbances() (all, own int64) {
-	for _, f := range c.faults {
+	for _, f := range c.Faults() {
 		if f.Asked != 0 {
 			all, own = all+1, own+int64(btoi(!f.Observed))
 		}
@@ -95,7 +95,7 @@ func (c *attachedCoverage) minimums() []Measure {
 	disturbed, _ := c.disturbances()
 	rows := []Measure{
 		{Name: RowDisturbances, Seen: disturbed, Needed: int64(max(fewestDisturbances, m.Faults))},
-		{Name: RowAcked, Seen: c.ops.records[history.OK], Needed: int64(max(fewestAcked, m.AckedRecords))},
+		{Name: RowAcked, Seen: c.Operations().Records(history.OK), Needed: int64(max(fewestAcked, m.AckedRecords))},
 	}
 	if c.run.Version == firstOutside { // it left the other minimums as they are for the reference broker's load
 		return rows
@@ -121,8 +121,8 @@ const firstOutside = "0.2.0"
 
 func (c *attachedCoverage) failedFaults() []string {
 	// Those that somebody else caused are proven by their being seen.
-	missing := unproven(slices.DeleteFunc(slices.Clone(c.faults), func(f *history.Fault) bool { return f.Observed || spared(f) }))
-	for _, f := range c.faults {
+	missing := unproven(slices.DeleteFunc(slices.Clone(c.Faults()), func(f *history.Fault) bool { return f.Observed || spared(f) }))
+	for _, f := range c.Faults() {
 		// No other checker sees the topics of others, which may be what never got well.
 		if c.traits().faultsAwaitSync && !f.Observed && f.Proven() && f.Healed == 0 && f.Error != "" {
 			missing = append(missing, fmt.Sprintf("the cluster did not recover from fault %d, %s: %s", f.ID, f.Plain(), f.Error))

@@ -36,7 +36,7 @@ func (c *attachedEpochs) Event(e *history.Event) {
 		return
 	}
 	c.highest = max(c.highest, b.LeaderEpoch)
-	key := seenEpoch{partition{b.Topic, b.Partition}, b.LeaderEpoch}
+	key := seenEpoch{partition{Topic: b.Topic, Number: b.Partition}, b.LeaderEpoch}
 	c.parts[key.partition] = true
 	first := c.leaders[key]
 	if first == nil {

@@ -60,7 +60,7 @@ func (c *balance) Event(e *history.Event) {
 				c.members = append(c.members, id)
 			}
 		}
-		if life := (boot{e.Node, e.Boot}); !c.boots[life] {
+		if life := (boot{Node: e.Node, Number: e.Boot}); !c.boots[life] {
 			c.boots[life] = true
 			c.disturbances++
 		}
@@ -125,7 +125,7 @@ func (l *controllerLife) apply(e *history.Event, a *history.Apply) {
 		return
 	}
 	for _, ch := range a.Changes {
-		p := partition{ch.Topic, ch.Partition}
+		p := partition{Topic: ch.Topic, Number: ch.Partition}
 		if ch.Gone {
 			delete(l.parts, p)
 			continue
@@ -133,7 +133,7 @@ func (l *controllerLife) apply(e *history.Event, a *history.Apply) {
 		l.restless = l.restless || a.Command != createTopicCommand && a.Cause != "rebalance"
 		l.parts[p] = &watched{PartitionChange: ch}
 	}
-	if a.Command == createTopicCommand && a.Proposer == l.at.node && a.ProposerBoot == l.at.boot {
+	if a.Command == createTopicCommand && a.Proposer == l.at.Node && a.ProposerBoot == l.at.Number {
 		l.placement(e, a)
 	}
 }
@@ -205,7 +205,7 @@ func (l *controllerLife) check(e *history.Event, b *history.LeaderCheck) {
 }
 
 func (l *controllerLife) count(before int64, e *history.Event) {
-	for _, p := range slices.SortedFunc(maps.Keys(l.parts), comparePartitions) {
+	for _, p := range slices.SortedFunc(maps.Keys(l.parts), partition.Compare) {
 		w := l.parts[p]
 		if len(w.Replicas) == 0 || w.Leader == w.Replicas[0] {
 			w.checks = 0
@@ -228,13 +228,13 @@ func (l *controllerLife) count(before int64, e *history.Event) {
 
 // faulty reports whether a fault was active at any time in a window.
 func (c *balance) faulty(from, to int64) bool {
-	return slices.ContainsFunc(c.faults, func(f *history.Fault) bool {
+	return slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool {
 		return f.Asked != 0 && f.Asked <= to && (f.Healed == 0 || f.Healed >= from)
 	})
 }
 
 func (c *balance) stalled(from, to int64) *history.Event {
-	for _, e := range c.stalls {
+	for _, e := range c.Stalls() {
 		if s := e.Body.(*history.Stall); e.Time >= from && e.Time-s.Nanos <= to {
 			return e
 		}
@@ -245,14 +245,14 @@ func (c *balance) stalled(from, to int64) *history.Event {
 // elections bounds how often a partition's leader epoch rose. A correct cluster stays far below the
 // bound. It finds a broker that elects at every check.
 func (c *balance) elections() {
-	allowed := int64(electionsFree) + electionsEach*(c.disturbances+int64(len(c.faults))-int64(len(c.members)))
+	allowed := int64(electionsFree) + electionsEach*(c.disturbances+int64(len(c.Faults()))-int64(len(c.members)))
 	now, rises := map[partition]int32{}, map[partition]int64{}
-	c.entries.inOrder(func(e *history.Event, a *history.Apply) {
+	c.Entries().InOrder(func(e *history.Event, a *history.Apply) {
 		if a.Outcome != history.Applied {
 			return
 		}
 		for _, ch := range a.Changes {
-			p := partition{ch.Topic, ch.Partition}
+			p := partition{Topic: ch.Topic, Number: ch.Partition}
 			epoch, known := now[p]
 			now[p] = ch.LeaderEpoch
 			if ch.Gone || a.Command == createTopicCommand {
@@ -278,20 +278,20 @@ func (c *balance) elections() {
 
 func (c *balance) Finish() Verdict {
 	slices.Sort(c.members)
-	c.disturbances += int64(len(c.leaders.of) + len(c.stalls))
-	c.restored = c.entries.partitionsAt(c.snapshots)
-	for _, b := range c.events.boots() {
+	c.disturbances += int64(len(c.Leaders().Terms()) + len(c.Stalls()))
+	c.restored = c.Entries().PartitionsAt(c.snapshots)
+	for _, b := range c.Events().Boots() {
 		life := controllerLife{balance: c, at: b, parts: map[partition]*watched{}, expired: map[int32]bool{}}
-		c.events.walk(b, func(e *history.Event, _ uint64, gap bool) { life.event(e, gap) })
+		c.Events().Walk(b, func(e *history.Event, _ uint64, gap bool) { life.event(e, gap) })
 	}
 	c.elections()
 	slices.SortStableFunc(c.found, func(a, b Violation) int { return cmp.Compare(a.Time, b.Time) })
 	v := c.verdict(c.checks+c.placed, "interval checks and topics created", "leaders were where they should be, and moved no more than disturbances explain",
-		slices.Concat(c.excused, c.events.gaps()))
+		slices.Concat(c.excused, c.eventGaps()))
 	if c.totals.Violations == 0 && c.checks+c.placed == 0 {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report leader checks and new topics"
 	}
 	v.Measures = append(v.Measures, Measure{Name: "quiet interval checks", Seen: c.quiet}, Measure{Name: "topics placed", Seen: c.placed},
-		Measure{Name: "most elections of a partition", Seen: c.mostElections}, Measure{Name: "disturbances", Seen: c.disturbances + int64(len(c.faults)) - int64(len(c.members))})
+		Measure{Name: "most elections of a partition", Seen: c.mostElections}, Measure{Name: "disturbances", Seen: c.disturbances + int64(len(c.Faults())) - int64(len(c.members))})
 	return v
 }

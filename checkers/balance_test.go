@@ -123,7 +123,7 @@ func TestBalanceInQuiet(t *testing.T) {
 		{"events are missing", func(s *story) {
 			away(s)
 			checks(s, 4)
-			s.seqs[boot{1, 1}]++
+			s.seqs[boot{Node: 1, Number: 1}]++
 			checks(s, 20)
 		}, Inconclusive, "1 event of n1", nil},
 		{"a target without events", func(*story) {}, NotApplicable, "do not report", nil},

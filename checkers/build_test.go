@@ -3,8 +3,10 @@ package checkers
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 
+	"soak/checkers/internal/index"
 	"soak/history"
 )
 
@@ -35,9 +37,9 @@ func (s *story) event(node int32, b history.Body) *history.Event {
 	if s.boots[node] == 0 {
 		s.boots[node] = 1
 	}
-	life := boot{node, s.boots[node]}
+	life := boot{Node: node, Number: s.boots[node]}
 	s.seqs[life]++
-	e := &history.Event{Node: node, Boot: life.boot, Seq: s.seqs[life], Time: s.tick(), Body: b}
+	e := &history.Event{Node: node, Boot: life.Number, Seq: s.seqs[life], Time: s.tick(), Body: b}
 	s.events = append(s.events, e)
 	return e
 }
@@ -107,22 +109,40 @@ func (s *story) op(op history.Operation) *history.Operation {
 	return &op
 }
 
+// intakes lets tests feed a checker's index, which the checker itself cannot do.
+var intakes sync.Map // *shared → intake
+
+func sharedOn(run *history.Run, b *index.Builder) *shared {
+	in := newIntake(run, b)
+	intakes.Store(in.shared, in)
+	return in.shared
+}
+
+func newShared(run *history.Run, s *index.Storage) *shared {
+	return sharedOn(run, index.NewBuilder(run, s))
+}
+
+func (s *shared) intake() intake {
+	in, _ := intakes.Load(s)
+	return in.(intake)
+}
+
 // alone is the shared data for a checker that is tested by itself. Records wait in a spill, as
 // those of a folder do.
-func alone(run *history.Run) *shared { return newShared(run, newSpill()) }
+func alone(run *history.Run) *shared { return newShared(run, &index.Storage{}) }
 
 // feed gives a story to checkers that share their data, and returns the verdict of the last.
 func feed(c Checker, s *story, before ...Checker) Verdict {
 	of, all := sharedBy(c), everyChecker(append(before, c))
 	for _, f := range s.faults {
-		of.fault(f)
+		of.intake().fault(f)
 	}
 	for _, op := range s.ops {
-		of.operation(op)
+		of.intake().operation(op)
 		all.Operation(op)
 	}
 	for _, e := range s.events {
-		of.event(e)
+		of.intake().event(e)
 		all.Event(e)
 	}
 	for _, c := range before {

@@ -141,7 +141,7 @@ func (b *busyNodes) take(s *nodesAt) {
 		if !now.tooMuch {
 			within = append(within, n.Cores)
 		}
-		of := boot{n.Node, n.Boot}
+		of := boot{Node: n.Node, Number: n.Boot}
 		last := append(b.last[of], now)
 		b.last[of] = last[max(0, len(last)-busyLong):]
 		b.extend(of, now)
@@ -212,10 +212,10 @@ func (x *spell) violation(clock func(int64) string) Violation {
 		x.seconds = x.seconds[:len(x.seconds)-1]
 	}
 	first, last := x.seconds[0], x.seconds[len(x.seconds)-1]
-	v := Violation{Kind: KindBusy, Time: last.time, Nodes: []int32{x.of.node}, Facts: Facts{}.by(x.of.node)}
+	v := Violation{Kind: KindBusy, Time: last.time, Nodes: []int32{x.of.Node}, Facts: Facts{}.by(x.of.Node)}
 	var others []string
 	for i := range first.nodes {
-		if id := first.nodes[i].Node; id != x.of.node {
+		if id := first.nodes[i].Node; id != x.of.Node {
 			others = append(others, fmt.Sprintf("n%d took %.2f", id, mean(x.seconds, id)))
 		}
 	}
@@ -225,6 +225,6 @@ func (x *spell) violation(clock func(int64) string) Violation {
 		}
 	}
 	v.Sentence = fmt.Sprintf("n%d in boot %d has taken %.2f cores since %s, in %d s without faults; %s",
-		x.of.node, x.of.boot, mean(x.seconds, x.of.node), clock(first.time), len(x.seconds), strings.Join(others, ", "))
+		x.of.Node, x.of.Number, mean(x.seconds, x.of.Node), clock(first.time), len(x.seconds), strings.Join(others, ", "))
 	return v
 }

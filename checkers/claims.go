@@ -42,7 +42,7 @@ func (c *claims) Operation(op *history.Operation) {
 func (c *claims) claimed(e *history.Event, claim *history.Claim, applied uint64, gapped bool) {
 	c.checked++
 	what := fmt.Sprintf("n%d claimed %q of %s at raft index %d", e.Node, claim.What, claim.Key, claim.Index)
-	entry := c.entries.first(claim.Index)
+	entry := c.Entries().First(claim.Index)
 	switch {
 	case gapped && (entry == nil || applied < claim.Index):
 		c.unproven = append(c.unproven, what+", and events are missing before it")
@@ -69,7 +69,7 @@ func bears(a *history.Apply, claim *history.Claim) bool {
 	}
 	// "elected" and "isr_changed" name a partition, its leader and its leader epoch.
 	return slices.ContainsFunc(a.Changes, func(ch history.PartitionChange) bool {
-		return !ch.Gone && partition{ch.Topic, ch.Partition}.String() == claim.Key && ch.Leader == claim.Leader && ch.LeaderEpoch == claim.LeaderEpoch
+		return !ch.Gone && partition{Topic: ch.Topic, Number: ch.Partition}.String() == claim.Key && ch.Leader == claim.Leader && ch.LeaderEpoch == claim.LeaderEpoch
 	})
 }
 
@@ -78,7 +78,7 @@ func bears(a *history.Apply, claim *history.Claim) bool {
 func (c *claims) answered(op *history.Operation) {
 	c.checked++
 	m := op.Meta
-	entry := c.entries.first(m.Index)
+	entry := c.Entries().First(m.Index)
 	if entry == nil {
 		c.unproven = append(c.unproven, fmt.Sprintf("the answer to %s (%s %s) rests on raft index %d, and no event reports that entry", op.ID, m.Kind, m.Name, m.Index))
 		return
@@ -97,9 +97,9 @@ func (c *claims) answered(op *history.Operation) {
 }
 
 func (c *claims) Finish() Verdict {
-	for _, b := range c.events.boots() {
+	for _, b := range c.Events().Boots() {
 		gapped := false
-		c.events.walk(b, func(e *history.Event, applied uint64, gap bool) {
+		c.Events().Walk(b, func(e *history.Event, applied uint64, gap bool) {
 			gapped = gapped || gap
 			if claim, ok := e.Body.(*history.Claim); ok {
 				c.claimed(e, claim, applied, gapped)

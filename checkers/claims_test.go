@@ -61,12 +61,12 @@ func TestClaims(t *testing.T) {
 			s.event(1, &history.Claim{What: "created", Key: "payments", Index: 1})
 		}, Violated, `n1 claimed "created" of payments`, []string{KindClaimUnborn}},
 		{"after a gap", func(s *story) {
-			s.seqs[boot{1, 1}]++
+			s.seqs[boot{Node: 1, Number: 1}]++
 			s.event(1, &elected)
 		}, Inconclusive, "events are missing before it", nil},
 		{"after a gap, with the entry on another node", func(s *story) {
 			s.enter(1, 1, elect, 2, 3)
-			s.seqs[boot{1, 1}]++
+			s.seqs[boot{Node: 1, Number: 1}]++
 			s.event(1, &elected)
 		}, Inconclusive, "events are missing before it", nil},
 		{"a success without its entry", func(s *story) {

@@ -35,7 +35,7 @@ func (c *phantomRead) corrupt(op *history.Operation) {
 			facts.Records = int64(n)
 		}
 		c.report(KindReadCorrupt, []int32{op.Node}, facts,
-			fmt.Sprintf("%s fetched %s from %s, and got %s", op.Client, partition{f.Topic, f.Partition}, node(op.Node), what), op)
+			fmt.Sprintf("%s fetched %s from %s, and got %s", op.Client, partition{Topic: f.Topic, Number: f.Partition}, node(op.Node), what), op)
 	}
 }
 
@@ -49,7 +49,7 @@ type skip struct {
 func skipsOf(t *operationLog) []skip {
 	var out []skip
 	refused := map[string]int64{} // by consumer: a refusal may move it to an alleged log start
-	for i, op := range t.all() {
+	for i, op := range t.All() {
 		f := op.Consume
 		next := f.From
 		if at, was := refused[op.Client]; was {
@@ -65,7 +65,7 @@ func skipsOf(t *operationLog) []skip {
 		}
 		pass := func(to int64) {
 			if to = min(to, f.To); next < to {
-				out = append(out, skip{stretchOf{next, to}, i})
+				out = append(out, skip{stretchOf{From: next, To: to}, i})
 			}
 		}
 		for _, s := range f.Spans {
@@ -81,30 +81,30 @@ func skipsOf(t *operationLog) []skip {
 // retention, compaction and the markers of transactions leave such.
 func (c *phantomRead) skipped(p partition) {
 	var deleted int64
-	for _, r := range c.drains.replicas(p) {
+	for _, r := range c.Drains().Replicas(p) {
 		deleted = max(deleted, c.kept.gone(r))
 	}
-	t := c.ops.given[p]
+	t := c.Operations().Fetches(p)
 	for skips := range slices.Chunk(skipsOf(t), fetchesAtATime) {
 		around := nothing
 		for _, s := range skips {
-			around.cover(s.from, s.to)
+			around.Cover(s.From, s.To)
 		}
 		logs := c.finalLogs(p, around)
 		for _, s := range skips {
-			s.from = max(s.from, deleted)
+			s.From = max(s.From, deleted)
 			if !slices.ContainsFunc(logs, func(l finalLog) bool { return l.holdsAny(s.stretchOf) }) || c.counted(KindReadSkipped) {
 				continue
 			}
-			op := t.at(s.fetch)
-			c.report(KindReadSkipped, []int32{op.Node}, c.answerTo(op).at(s.from, s.to-1),
+			op := t.At(s.fetch)
+			c.report(KindReadSkipped, []int32{op.Node}, c.answerTo(op).at(s.From, s.To-1),
 				fmt.Sprintf("%s let %s skip the offsets %d to %d of %s, where the final log has records",
-					node(op.Node), cmp.Or(op.Client, "a consumer"), s.from, s.to-1, p), op)
+					node(op.Node), cmp.Or(op.Client, "a consumer"), s.From, s.To-1, p), op)
 		}
 	}
 }
 
 func (l *finalLog) holdsAny(of stretchOf) bool {
-	i := sort.Search(len(l.spans), func(i int) bool { return l.spans[i].Offset+int64(l.spans[i].Count) > of.from })
-	return of.from < of.to && i < len(l.spans) && l.spans[i].Offset < of.to
+	i := sort.Search(len(l.spans), func(i int) bool { return l.spans[i].Offset+int64(l.spans[i].Count) > of.From })
+	return of.From < of.To && i < len(l.spans) && l.spans[i].Offset < of.To
 }

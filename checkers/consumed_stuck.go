@@ -31,7 +31,7 @@ type position struct {
 // record, so a partition without any has one nameless consumer that never moved.
 func (c *phantomRead) positions(p partition) []position {
 	of := map[string]position{}
-	for _, op := range c.ops.given[p].all() {
+	for _, op := range c.Operations().Fetches(p).All() {
 		at := of[op.Client]
 		if gave(op) {
 			at = position{next: op.Consume.To, moved: op.Complete}
@@ -48,7 +48,7 @@ func (c *phantomRead) positions(p partition) []position {
 // stuck names the partitions that consumers never read, or stopped reading for good. The history
 // cannot show whether broker or client is to blame, so this is missing evidence.
 func (c *phantomRead) stuck() []string {
-	if c.run.Readers == 0 && !c.traits().alwaysRead && len(c.ops.given) == 0 {
+	if c.run.Readers == 0 && !c.traits().alwaysRead && len(c.Operations().Fetched()) == 0 {
 		return nil
 	}
 	var out []string
@@ -79,7 +79,7 @@ func (c *phantomRead) patience(at position) int64 {
 func (c *phantomRead) waited(p partition, at position, quiet []window) int64 {
 	end := c.loadEnd()
 	first, served := end, map[int64]bool{}
-	for _, op := range c.ops.sends(p).all() {
+	for _, op := range c.Operations().Sends(p).All() {
 		offsets := op.Produce.Offsets
 		if len(offsets) == 0 || offsets[len(offsets)-1] < at.next {
 			continue
@@ -90,21 +90,21 @@ func (c *phantomRead) waited(p partition, at position, quiet []window) int64 {
 		}
 	}
 	// If the log has lost these records, nothing was left to read.
-	if high, read := c.drains.highs[p]; read && high <= at.next {
+	if c.Drains().Reached(p) && c.Drains().Highest(p) <= at.next {
 		return 0
 	}
 	var calm int64
 	for _, w := range quiet {
 		calm += max(0, w.to-max(w.from, first, at.moved))
 	}
-	if !c.topic(p.topic).KeepsAll() {
+	if !c.topic(p.Topic).KeepsAll() {
 		calm = 0 // retention may have been faster than the consumer
 	}
 	return max(int64(len(served)), calm/nanosOfSecond)
 }
 
 func (c *phantomRead) clientCrashed(at int64) bool {
-	return slices.ContainsFunc(c.faults, func(f *history.Fault) bool { return f.Kind == chaos.ClientCrash && touches(f, at) })
+	return slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool { return f.Kind == chaos.ClientCrash && touches(f, at) })
 }
 
 func (c *phantomRead) stuckSentence(p partition, at position, waited int64) string {

@@ -3,7 +3,6 @@ package checkers
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -86,13 +85,13 @@ func (c *coverage) Finish() Verdict {
 			missing = append(missing, fmt.Sprintf("%s %d of %d", m.Name, m.Seen, m.Needed))
 		}
 	}
-	missing = append(missing, unproven(c.faults)...)
+	missing = append(missing, unproven(c.Faults())...)
 	unshown, lacks := c.unshown()
 	missing = append(missing, unshown...)
-	if c.run.Minimums.AckedRecords > 0 && len(c.drains.want) == 0 {
+	if c.run.Minimums.AckedRecords > 0 && len(c.Drains().Wanted()) == 0 {
 		missing = append(missing, "the run names no topic to read back")
 	}
-	missing = append(missing, c.drains.shortfalls()...)
+	missing = append(missing, c.shortfalls()...)
 	measures = append(measures, found.rows...)
 	v := c.verdict(int64(len(measures)), "minimums", found.holds(), missing)
 	v.Measures, v.Lacks = measures, lacks
@@ -108,7 +107,7 @@ func (c *coverage) unshown() (sentences, words []string) {
 		}
 	}
 	for _, kind := range c.run.Needs {
-		if !slices.ContainsFunc(c.faults, func(f *history.Fault) bool { return f.Kind == kind && f.Proven() }) {
+		if !slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool { return f.Kind == kind && f.Proven() }) {
 			sentences = append(sentences, fmt.Sprintf("an injected bug shows only after a fault of the kind %s, and there was none", kind))
 			words = append(words, "no "+kind)
 		}
@@ -130,7 +129,7 @@ func (c *coverage) measures(started int64, ready bool) []Measure {
 		}
 	}
 	var proven, long, onLeader int64
-	for _, f := range c.faults {
+	for _, f := range c.Faults() {
 		if !f.Proven() {
 			continue
 		}
@@ -138,14 +137,14 @@ func (c *coverage) measures(started int64, ready bool) []Measure {
 		long += int64(btoi(f.Lasted() > c.run.SessionTimeout+c.run.ElectionInterval))
 		onLeader += int64(btoi(f.OnRaftLeader))
 	}
-	drained, replicas := c.drains.counts()
+	drained, replicas := c.Drains().Counts()
 	return append([]Measure{
 		{Name: rowIntervals, Seen: intervals, Needed: int64(max(fewestIntervals, m.Intervals))},
 		{Name: rowFaults, Seen: proven, Needed: int64(m.Faults)},
 		{Name: "long faults", Seen: long, Needed: int64(m.LongFaults)},
 		{Name: "faults on the raft leader", Seen: onLeader, Needed: int64(m.LeaderFaults)},
 		{Name: "raft leader changes", Seen: c.leaderChanges(started, ready), Needed: int64(m.LeaderChanges)},
-		{Name: RowAcked, Seen: c.ops.records[history.OK], Needed: int64(m.AckedRecords)},
+		{Name: RowAcked, Seen: c.Operations().Records(history.OK), Needed: int64(m.AckedRecords)},
 		{Name: "metadata operations", Seen: c.answered, Needed: int64(m.MetaOps)},
 		{Name: "overlapping metadata operations", Seen: c.overlapping(), Needed: int64(m.MetaOverlaps)},
 		{Name: "topics auto-created through followers", Seen: c.throughFollowers(), Needed: int64(m.AutoCreated)},
@@ -178,11 +177,11 @@ func (c *coverage) leaderChanges(started int64, ready bool) int64 {
 	if !ready {
 		return 0
 	}
-	terms := slices.Sorted(maps.Keys(c.leaders.of))
+	terms := c.Leaders().Terms()
 	var changes int64
 	for i, term := range terms {
-		e := c.leaders.of[term]
-		if i > 0 && e.Time >= started && e.Node != c.leaders.of[terms[i-1]].Node {
+		e := c.Leaders().Elected(term)
+		if i > 0 && e.Time >= started && e.Node != c.Leaders().Elected(terms[i-1]).Node {
 			changes++
 		}
 	}
@@ -207,9 +206,9 @@ func (c *coverage) overlapping() int64 {
 // leader.
 func (c *coverage) throughFollowers() int64 {
 	topics := map[string]bool{}
-	c.entries.inOrder(func(_ *history.Event, a *history.Apply) {
+	c.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
 		created := a.Command == createTopicCommand && a.Outcome == history.Applied && strings.HasPrefix(a.Cause, "auto_create")
-		if leader := c.leaders.leader(a.Term); created && a.Via != 0 && leader != 0 && leader != a.Via {
+		if leader := c.Leaders().Leader(a.Term); created && a.Via != 0 && leader != 0 && leader != a.Via {
 			topics[a.Key] = true
 		}
 	})

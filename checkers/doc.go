@@ -12,19 +12,20 @@
 //     never passes.
 //   - A checker sees only the history. It cannot know which driver ran or which bug was injected.
 //
-// Checkers share what is known of the run (shared.go). It takes each record before they see it, and
-// finds it again: operations by partition (operations.go, drains.go), events by node and boot
-// (events.go), entries by raft index (entries.go). So a checker has a method for records only if it
-// needs something else of them. verdict.go lists the checkers, and judge.go makes the report. Each
-// checker has one or more files of its own. The package imports only soak/history, and soak/chaos for
-// what a kind of fault does. It starts nothing, and writes nothing but its temporary file. Package
-// results stores the report.
+// Checkers share the index of the run (internal/index), which they can only read. It takes each
+// record before they see it. So a checker has a method for records only if it needs something else
+// of them. verdict.go lists the checkers, and judge.go makes the report. Each checker has one or
+// more files of its own.
+//
+// Of Soak the package imports history, chaos for what a kind of fault does, and internal/situation
+// for coverage. It starts nothing, and writes nothing but its temporary file. Package results stores
+// the report.
 //
 // # Memory
 //
 // A night's run has over ten million records. Nothing of them is dropped before the end, because a
 // dropped record cannot be judged. Instead, operations and events wait in a temporary file
-// (tape.go, spill.go) and are judged partition by partition and node by node. The file is created
+// (internal/index) and are judged partition by partition and node by node. The file is created
 // once 8 MB have come together. If the disk is full, the rest stays in memory and the verdict is
 // the same. If the file cannot be read back, there is an error and no verdict. Feeder, which
 // campaigns use, keeps everything in memory.

@@ -34,7 +34,7 @@ func TestElectionsOfDeletedTopicsRetire(t *testing.T) {
 	s.commit(2, 3, topicCommand("create_topic", "stays"), 1, 2, 3)
 	s.commit(2, 3, election("stays-0", 0), 1, 2, 3)
 	for _, e := range s.events {
-		judgedAlone{c, c.shared}.Event(e)
+		judgedAlone{c, c.shared.intake()}.Event(e)
 	}
 	if n := len(c.elections.topics["short"].of); n != 0 {
 		t.Errorf("of a topic that was deleted twice %d elections are kept", n)

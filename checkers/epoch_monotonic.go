@@ -76,19 +76,19 @@ type changed struct {
 
 // facts hold the entry's proposer responsible, not the leader that it names.
 func (c changed) facts() Facts {
-	return about(partition{c.Topic, c.Partition}).inEpoch(c.LeaderEpoch).proposed(c.by.Body.(*history.Apply))
+	return about(partition{Topic: c.Topic, Number: c.Partition}).inEpoch(c.LeaderEpoch).proposed(c.by.Body.(*history.Apply))
 }
 
 // alongTheLog follows each partition from entry to entry.
 func (c *epochMonotonic) alongTheLog() {
 	now := map[partition]changed{}
-	c.entries.inOrder(func(e *history.Event, a *history.Apply) {
+	c.Entries().InOrder(func(e *history.Event, a *history.Apply) {
 		if a.Outcome != history.Applied {
 			return
 		}
 		for i := range a.Changes {
 			next := changed{e, &a.Changes[i]}
-			p := partition{next.Topic, next.Partition}
+			p := partition{Topic: next.Topic, Number: next.Partition}
 			if next.Gone {
 				delete(now, p)
 				continue
@@ -107,7 +107,7 @@ func (c *epochMonotonic) alongTheLog() {
 				c.rises(p, old, next)
 			}
 			now[p] = next
-			at := epochOf{lived{p, c.events.topics.life(p.topic, a.Index)}, next.LeaderEpoch}
+			at := epochOf{lived{p, c.Events().TopicLife(p.Topic, a.Index)}, next.LeaderEpoch}
 			if _, ok := c.elected[at]; !ok && next.Leader != noPartitionLeader {
 				c.elected[at] = chosen{a.Index, next.Leader}
 			}
@@ -129,8 +129,8 @@ func (c *epochMonotonic) leader(p partition, old changed, known bool, next chang
 		return
 	}
 	elected := known && next.LeaderEpoch > old.LeaderEpoch && next.PartitionEpoch == old.PartitionEpoch+1
-	c.clean += int64(btoi(elected && !c.mayElectAny(p.topic)))
-	if elected && !c.mayElectAny(p.topic) && !slices.Contains(old.ISR, next.Leader) && !slices.Contains(old.Eligible, next.Leader) {
+	c.clean += int64(btoi(elected && !c.mayElectAny(p.Topic)))
+	if elected && !c.mayElectAny(p.Topic) && !slices.Contains(old.ISR, next.Leader) && !slices.Contains(old.Eligible, next.Leader) {
 		c.once(KindLeaderOutside, index, []int32{next.Leader}, next.facts(),
 			fmt.Sprintf("entry %d elected n%d leader of %s, whose ISR was %s", index, next.Leader, p, nodes(old.ISR)), old.by, next.by)
 	}
@@ -168,18 +168,18 @@ func leaderName(id int32) string {
 // with its own earlier reports.
 func (c *epochMonotonic) asTheySay(b boot) {
 	said := map[lived]*history.Event{}
-	c.events.walk(b, func(e *history.Event, applied uint64, _ bool) {
+	c.Events().Walk(b, func(e *history.Event, applied uint64, _ bool) {
 		view, ok := e.Body.(*history.Partition)
 		if !ok || applied == 0 {
 			return
 		}
 		c.views++
-		p := lived{partition{view.Topic, view.Partition}, c.events.topics.life(view.Topic, applied)}
+		p := lived{partition{Topic: view.Topic, Number: view.Partition}, c.Events().TopicLife(view.Topic, applied)}
 		if before := said[p]; before != nil {
 			was := before.Body.(*history.Partition)
 			if view.LeaderEpoch < was.LeaderEpoch || view.PartitionEpoch < was.PartitionEpoch {
-				c.once(KindEpochBack, []any{b, p}, []int32{b.node}, doneBy(e), fmt.Sprintf("n%d saw the epochs of %s go back from %d (partition epoch %d) to %d (%d) within one boot",
-					b.node, p.partition, was.LeaderEpoch, was.PartitionEpoch, view.LeaderEpoch, view.PartitionEpoch), before, e)
+				c.once(KindEpochBack, []any{b, p}, []int32{b.Node}, doneBy(e), fmt.Sprintf("n%d saw the epochs of %s go back from %d (partition epoch %d) to %d (%d) within one boot",
+					b.Node, p.partition, was.LeaderEpoch, was.PartitionEpoch, view.LeaderEpoch, view.PartitionEpoch), before, e)
 			}
 		}
 		said[p] = e
@@ -193,30 +193,30 @@ func (c *epochMonotonic) asTheySay(b boot) {
 func (c *epochMonotonic) leading(e *history.Event, at epochOf) {
 	if by, known := c.elected[at]; known && by.leader != e.Node {
 		c.once(KindEpochLeaders, at, []int32{by.leader, e.Node}, doneBy(e),
-			fmt.Sprintf("n%d led %s in leader epoch %d, for which n%d was elected", e.Node, at.partition, at.epoch, by.leader), c.entries.first(by.index), e)
+			fmt.Sprintf("n%d led %s in leader epoch %d, for which n%d was elected", e.Node, at.partition, at.epoch, by.leader), c.Entries().First(by.index), e)
 	}
 	first, known := c.leads[at]
 	switch {
 	case !known:
-		c.leads[at] = teller{boot{e.Node, e.Boot}, e.Seq}
-	case first.node != e.Node:
-		c.once(KindEpochLeaders, at, []int32{first.node, e.Node}, about(at.partition).inEpoch(at.epoch),
-			fmt.Sprintf("n%d and n%d both led %s in leader epoch %d", first.node, e.Node, at.partition, at.epoch), c.events.event(first), e)
-	case first.boot.boot != e.Boot:
+		c.leads[at] = teller{boot{Node: e.Node, Number: e.Boot}, e.Seq}
+	case first.Node != e.Node:
+		c.once(KindEpochLeaders, at, []int32{first.Node, e.Node}, about(at.partition).inEpoch(at.epoch),
+			fmt.Sprintf("n%d and n%d both led %s in leader epoch %d", first.Node, e.Node, at.partition, at.epoch), c.Events().Find(first.boot, first.seq), e)
+	case first.boot.Number != e.Boot:
 		c.once(KindEpochOfOldBoot, at, []int32{e.Node}, doneBy(e),
-			fmt.Sprintf("n%d led %s in leader epoch %d in its boot %d and again in boot %d", e.Node, at.partition, at.epoch, first.boot.boot, e.Boot), c.events.event(first), e)
+			fmt.Sprintf("n%d led %s in leader epoch %d in its boot %d and again in boot %d", e.Node, at.partition, at.epoch, first.boot.Number, e.Boot), c.Events().Find(first.boot, first.seq), e)
 	}
 }
 
 func (c *epochMonotonic) Finish() Verdict {
 	c.alongTheLog()
-	for _, b := range c.events.boots() {
+	for _, b := range c.Events().Boots() {
 		c.asTheySay(b)
 	}
 	c.staleServed(&c.stale)
 	slices.SortStableFunc(c.found, func(a, b Violation) int { return cmp.Compare(a.Time, b.Time) })
 	holds := fmt.Sprintf("epochs rose along %s, each with one leader of the ISR", plural(c.changes, "change"))
-	v := c.verdict(c.changes+c.views, "partition states", holds, c.events.gaps())
+	v := c.verdict(c.changes+c.views, "partition states", holds, c.eventGaps())
 	if c.totals.Violations == 0 && c.changes == 0 {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report changes of partitions"
 	}

@@ -113,7 +113,7 @@ func TestEpochMonotonic(t *testing.T) {
 			s.view(2, "leader", 2, 1, 1, 0, 0)
 			s.deleted(1, 3)
 			s.enter(1, 1, changes(createTopicCommand, change(1, 0, 0, 1, 2, 3)), 1, 3)
-			s.seqs[boot{2, 1}] += 2
+			s.seqs[boot{Node: 2, Number: 1}] += 2
 			s.view(2, "follower", 1, 0, 0, 0, 0)
 		}, Inconclusive, "2 events of n2", nil},
 		{"the leader epoch goes back", func(s *story) {

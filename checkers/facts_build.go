@@ -9,7 +9,7 @@ import (
 )
 
 // about begins the facts of a violation in a partition.
-func about(p partition) Facts { return Facts{Topic: p.topic, Partition: new(p.number)} }
+func about(p partition) Facts { return Facts{Topic: p.Topic, Partition: new(p.Number)} }
 
 func (f Facts) by(nodes ...int32) Facts {
 	f.AtFault = nodes
@@ -69,14 +69,14 @@ func aboutKey(key string) Facts {
 	if i < 0 || err != nil {
 		return Facts{}
 	}
-	return about(partition{key[:i], int32(n)})
+	return about(partition{Topic: key[:i], Number: int32(n)})
 }
 
 // doneBy are the facts of an event in which a node reports its own wrong action or state.
 func doneBy(e *history.Event) (f Facts) {
 	switch b := e.Body.(type) {
 	case *history.Partition:
-		f = about(partition{b.Topic, b.Partition}).inEpoch(b.LeaderEpoch)
+		f = about(partition{Topic: b.Topic, Number: b.Partition}).inEpoch(b.LeaderEpoch)
 	case *history.LeaderCheck:
 		f = aboutKey(b.Checked)
 		f.Term = b.Term
@@ -96,10 +96,10 @@ func doneBy(e *history.Event) (f Facts) {
 func (s *shared) answerTo(op *history.Operation) (f Facts) {
 	switch p, c, m := op.Produce, op.Consume, op.Meta; {
 	case p != nil:
-		f = about(partition{p.Topic, p.Partition}).sentBy(producerOf(p), p.FirstSeq, p.FirstSeq+uint64(max(1, p.Count))-1)
+		f = about(partition{Topic: p.Topic, Number: p.Partition}).sentBy(producerOf(p), p.FirstSeq, p.FirstSeq+uint64(max(1, p.Count))-1)
 		f.Records = int64(p.Count)
 	case c != nil:
-		f = about(partition{c.Topic, c.Partition}).inEpoch(c.LeaderEpoch)
+		f = about(partition{Topic: c.Topic, Number: c.Partition}).inEpoch(c.LeaderEpoch)
 	case m != nil:
 		f = Facts{Topic: m.Name, Index: m.Index}
 	}

@@ -68,11 +68,11 @@ type fetched struct {
 // same leader answered in the same epoch before this one began. A new leader may start with a lower
 // one, so other epochs and nodes are not compared.
 func (c *highWatermark) staleReads() {
-	for p, t := range c.ops.given {
+	for p, t := range c.Operations().AllFetches() {
 		by := map[leaderOf][]fetched{}
-		for i, op := range t.all() {
+		for i, op := range t.All() {
 			if f := op.Consume; shown(op) {
-				l := leaderOf{replica{p, op.Node}, f.LeaderEpoch}
+				l := leaderOf{replica{Partition: p, Node: op.Node}, f.LeaderEpoch}
 				by[l] = append(by[l], fetched{op.Invoke, op.Complete, f.High, int32(i)})
 			}
 		}
@@ -99,16 +99,16 @@ func (c *highWatermark) staleOf(t *operationLog, reads []fetched) {
 		if highest == nil || reads[i].high >= highest.high || c.counted(KindStaleRead) {
 			continue
 		}
-		before, op := t.at(int(highest.i)), t.at(int(reads[i].i))
+		before, op := t.At(int(highest.i)), t.At(int(reads[i].i))
 		c.report(KindStaleRead, []int32{op.Node}, c.answerTo(op).at(op.Consume.High, before.Consume.High-1),
 			fmt.Sprintf("n%d, asked as leader of %s in epoch %d, showed a consumer the high watermark %d after it had shown %d",
-				op.Node, partition{op.Consume.Topic, op.Consume.Partition}, op.Consume.LeaderEpoch, op.Consume.High, before.Consume.High), before, op)
+				op.Node, partition{Topic: op.Consume.Topic, Number: op.Consume.Partition}, op.Consume.LeaderEpoch, op.Consume.High, before.Consume.High), before, op)
 	}
 }
 
 func (c *highWatermark) replay(b boot) {
 	last, decided := map[lived]*history.Event{}, map[lived]*history.Event{}
-	c.events.walk(b, func(e *history.Event, applied uint64, gap bool) {
+	c.Events().Walk(b, func(e *history.Event, applied uint64, gap bool) {
 		if gap {
 			clear(decided) // a later decision may be missing
 		}
@@ -117,7 +117,7 @@ func (c *highWatermark) replay(b boot) {
 			return
 		}
 		c.views++
-		p := lived{partition{view.Topic, view.Partition}, c.events.topics.life(view.Topic, applied)}
+		p := lived{partition{Topic: view.Topic, Number: view.Partition}, c.Events().TopicLife(view.Topic, applied)}
 		if view.HighWatermark > view.LogEnd {
 			c.report(KindHighBeyondEnd, []int32{e.Node}, doneBy(e).at(view.LogEnd, view.HighWatermark-1),
 				fmt.Sprintf("n%d showed the high watermark %d of %s above its log end %d", e.Node, view.HighWatermark, p.partition, view.LogEnd), e)
@@ -168,7 +168,7 @@ func (c *highWatermark) logStart(p lived, before, decided, e *history.Event) {
 
 // mayCut reports whether a replica may lose records below its high watermark.
 func (c *highWatermark) mayCut(view *history.Partition) bool {
-	return (c.run.Contract.Unclean || c.exempt()[partition{view.Topic, view.Partition}].why != "") && (view.Cause == "truncation" || view.Cause == history.CauseRestart)
+	return (c.run.Contract.Unclean || c.exempt()[partition{Topic: view.Topic, Number: view.Partition}].why != "") && (view.Cause == "truncation" || view.Cause == history.CauseRestart)
 }
 
 func (c *highWatermark) ofEpoch(p lived) *epochHighs {
@@ -200,7 +200,7 @@ func (c *highWatermark) leadersHaveAll() {
 		return
 	}
 	byPartition := func(a, b lived) int {
-		return cmp.Or(comparePartitions(a.partition, b.partition), cmp.Compare(a.life, b.life))
+		return cmp.Or(a.partition.Compare(b.partition), cmp.Compare(a.life, b.life))
 	}
 	for _, p := range slices.SortedFunc(maps.Keys(c.parts), byPartition) {
 		if c.exempt()[p.partition].why != "" {
@@ -223,7 +223,7 @@ func (c *highWatermark) leadersHaveAll() {
 }
 
 func (c *highWatermark) Finish() Verdict {
-	for _, b := range c.events.boots() {
+	for _, b := range c.Events().Boots() {
 		c.replay(b)
 	}
 	c.leadersHaveAll()
@@ -235,7 +235,7 @@ func (c *highWatermark) Finish() Verdict {
 	if unclaimed := c.unclaimed(slices.Collect(maps.Keys(c.exempt()))); unclaimed != "" {
 		holds += "; " + unclaimed
 	}
-	v := c.verdict(c.views+c.fetches, "states and fetches", holds, c.events.gaps())
+	v := c.verdict(c.views+c.fetches, "states and fetches", holds, c.eventGaps())
 	if c.totals.Violations == 0 && c.views+c.compared == 0 {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report the states of their replicas, and no leader showed consumers a high watermark twice"
 	}

@@ -142,7 +142,7 @@ func TestHighWatermark(t *testing.T) {
 			s.fetchedBy(1, -1, 5)
 		}, NotApplicable, "twice", nil},
 		{"a gap", func(s *story) {
-			s.seqs[boot{2, 1}]++
+			s.seqs[boot{Node: 2, Number: 1}]++
 			s.view(2, "follower", 1, 0, 0, 5, 9)
 			s.view(1, "leader", 1, 0, 0, 5, 9)
 		}, Inconclusive, "1 event of n2", nil},

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/checkers/internal/index"
 	"soak/history"
 )
 
@@ -59,20 +60,20 @@ type Pictures map[string][]byte
 // temporary folder if the run folder is read-only. The file has no name, and disappears with this
 // call or with the process.
 func Judge(dir string, run *history.Run) (*Report, Pictures, error) {
-	return judgeOn(dir, newShared(run, newSpill(dir, os.TempDir())))
+	return judgeOn(dir, newIntake(run, index.NewBuilder(run, &index.Storage{Dirs: []string{dir, os.TempDir()}})))
 }
 
-func judgeOn(dir string, s *shared) (*Report, Pictures, error) {
-	defer s.spill.close()
-	r, pictures, err := judge(dir, s, newOn(s))
-	if failed := s.spill.failed(); err == nil && failed != nil {
+func judgeOn(dir string, in intake) (*Report, Pictures, error) {
+	defer in.builder.Close()
+	r, pictures, err := judge(dir, in, newOn(in.shared))
+	if failed := in.builder.Err(); err == nil && failed != nil {
 		return nil, nil, fmt.Errorf("judging the run in %s: %w", dir, failed)
 	}
 	return r, pictures, err
 }
 
-func judge(dir string, s *shared, cs []Checker) (*Report, Pictures, error) {
-	f := newFeeder(s, cs)
+func judge(dir string, in intake, cs []Checker) (*Report, Pictures, error) {
+	f := newFeeder(in, cs)
 	notes, err := history.ReadFolder(dir, history.Handler{
 		Fault:     func(r *history.Fault) error { f.Fault(r); return nil },
 		Operation: func(r *history.Operation) error { f.Operation(r); return nil },
@@ -88,19 +89,19 @@ func judge(dir string, s *shared, cs []Checker) (*Report, Pictures, error) {
 
 // Feeder judges a run from records in memory, without a folder.
 type Feeder struct {
-	shared *shared
+	intake
 	guards []*guard
 	fed    int64 // number of events and operations
 }
 
 // NewFeeder makes every checker of this version for a run. The description must be complete when Report is called.
 func NewFeeder(run *history.Run) *Feeder {
-	s := newShared(run, nil)
-	return newFeeder(s, newOn(s))
+	in := newIntake(run, index.NewBuilder(run, nil))
+	return newFeeder(in, newOn(in.shared))
 }
 
-func newFeeder(s *shared, cs []Checker) *Feeder {
-	f := &Feeder{shared: s}
+func newFeeder(in intake, cs []Checker) *Feeder {
+	f := &Feeder{intake: in}
 	for _, c := range cs {
 		f.guards = append(f.guards, &guard{checker: c})
 	}
@@ -116,20 +117,20 @@ func (f *Feeder) each(do func(Checker)) {
 // Event shows every checker an event. They may keep the pointer.
 func (f *Feeder) Event(e *history.Event) {
 	f.fed++
-	f.shared.event(e)
+	f.event(e)
 	f.each(func(c Checker) { c.Event(e) })
 }
 
 // Operation shows every checker an operation. They may keep the pointer.
 func (f *Feeder) Operation(op *history.Operation) {
 	f.fed++
-	f.shared.operation(op)
+	f.operation(op)
 	f.each(func(c Checker) { c.Operation(op) })
 }
 
 // Fault shows every checker a fault. They may keep the pointer.
 func (f *Feeder) Fault(x *history.Fault) {
-	f.shared.fault(x)
+	f.fault(x)
 	f.each(func(c Checker) { c.Fault(x) })
 }
 
@@ -180,7 +181,7 @@ func (f *Feeder) report(notes history.Notes) (*Report, Pictures) {
 	for i := range r.Verdicts {
 		for k := range r.Verdicts[i].Violations {
 			v := &r.Verdicts[i].Violations[k]
-			v.Place = place(v, run, f.shared.faults)
+			v.Place = place(v, run, f.shared.Faults())
 		}
 	}
 	r.conclude()

@@ -214,7 +214,7 @@ func TestACheckerThatCrashesIsInconclusiveAndHidesNoOther(t *testing.T) {
 			of := newShared(&s.run, nil)
 			c.broken.shared = of
 			other := &faulty{violations: violations{shared: of, id: "other"}}
-			r, pictures, err := judge(dir, of, []Checker{&c.broken, other, newSingleLeader(of)})
+			r, pictures, err := judge(dir, of.intake(), []Checker{&c.broken, other, newSingleLeader(of)})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -341,7 +341,7 @@ func TestWhatJudgingTookIsGivenBack(t *testing.T) {
 	}
 	of := alone(&s.run)
 	for _, op := range s.ops {
-		of.operation(op)
+		of.intake().operation(op)
 	}
 	order, late := newRecordOrder(of), newRecovery(of)
 	for _, c := range []Checker{order, late} {

@@ -44,7 +44,7 @@ type timed struct {
 	i                      int32
 }
 
-func (x timed) op() *history.Operation { return x.on.at(int(x.i)) }
+func (x timed) op() *history.Operation { return x.on.At(int(x.i)) }
 
 // timings calls yield for the operations of one kind. Each call yields the same ones.
 type timings func(yield func(timed))
@@ -68,8 +68,8 @@ func written(op *history.Operation) bool {
 }
 
 func (c *latencyQuiet) timedWrites(yield func(timed)) {
-	for _, t := range c.ops.sent {
-		for i, op := range t.all() {
+	for _, t := range c.Operations().AllSends() {
+		for i, op := range t.All() {
 			if written(op) {
 				yield(timed{op.Invoke, op.Complete, op.Complete - op.Invoke, t, int32(i)})
 			}
@@ -88,9 +88,9 @@ type acknowledged struct {
 // there are no records.
 func (c *latencyQuiet) timedReads(yield func(timed)) {
 	var acked []acknowledged
-	for p, t := range c.ops.given {
+	for p, t := range c.Operations().AllFetches() {
 		acked = acked[:0]
-		for _, op := range c.ops.sends(p).all() {
+		for _, op := range c.Operations().Sends(p).All() {
 			if s := op.Produce; written(op) && op.Outcome == history.OK && s.Count > 0 && offsetOf(s, 0) >= 0 {
 				acked = append(acked, acknowledged{offsetOf(s, 0), op.Complete, s.Count})
 			}
@@ -99,7 +99,7 @@ func (c *latencyQuiet) timedReads(yield func(timed)) {
 		if !slices.IsSortedFunc(acked, by) {
 			slices.SortFunc(acked, by)
 		}
-		for i, op := range t.all() {
+		for i, op := range t.All() {
 			if op.Complete == 0 || !gave(op) {
 				continue
 			}
@@ -208,7 +208,7 @@ func (c *latencyQuiet) judge(what string, all timings, r ranked) {
 			stall, longest = e, x
 		}
 	})
-	rest := rank(c.ops.count, func(yield func(timed)) {
+	rest := rank(c.Operations().Count(), func(yield func(timed)) {
 		all(func(x timed) {
 			if slowedBy(x) == nil {
 				yield(x)
@@ -243,7 +243,7 @@ func (c *latencyQuiet) Finish() Verdict {
 		var r ranked
 		if len(windows) > 0 {
 			all = within(windows, kind.timed)
-			r = rank(c.ops.count, all)
+			r = rank(c.Operations().Count(), all)
 		}
 		if r.count < quietSamples {
 			if few == "" {

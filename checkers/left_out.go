@@ -24,14 +24,14 @@ type absence struct {
 // are deleted and created while nodes are down, and a node that comes back must follow the new ones.
 func (c *recovery) leftOut() {
 	away := map[partition][]absence{}
-	c.entries.inOrder(func(e *history.Event, a *history.Apply) {
+	c.Entries().InOrder(func(e *history.Event, a *history.Apply) {
 		if a.Outcome != history.Applied {
 			return
 		}
-		at := c.entries.at[a.Index].time
+		at := c.Entries().Time(a.Index)
 		for i := range a.Changes {
 			ch := &a.Changes[i]
-			p := partition{ch.Topic, ch.Partition}
+			p := partition{Topic: ch.Topic, Number: ch.Partition}
 			old := away[p]
 			delete(away, p)
 			for _, id := range ch.Replicas {
@@ -62,7 +62,7 @@ func (c *recovery) leftOut() {
 // absent judges an absence that ended at a time.
 func (c *recovery) absent(x absence, until int64) {
 	down := c.down(x.replica, x.leader)
-	if c.outlasts(x, until, slices.Concat(down, faultTimes(c.faults)), c.isrBound()) {
+	if c.outlasts(x, until, slices.Concat(down, faultTimes(c.Faults())), c.isrBound()) {
 		return
 	}
 	// A fault on others may cost the controllers an election in between.
@@ -93,7 +93,7 @@ func (c *recovery) outlasts(x absence, until int64, busy []window, limit time.Du
 // hits are the times in which a fault keeps nodes from working together. It has hit one of them, or
 // most of all nodes, or slows everything down.
 func (c *recovery) hits(nodes ...int32) (out []window) {
-	for _, f := range c.faults {
+	for _, f := range c.Faults() {
 		hit := slices.ContainsFunc(f.Nodes, func(id int32) bool { return slices.Contains(nodes, id) })
 		if f.Asked != 0 && (hit || !takesAway(f) || 2*len(f.Nodes) >= c.run.Nodes) {
 			out = append(out, window{f.Asked, f.Healed})

@@ -84,7 +84,7 @@ func TestAForeignClusterIsNotQuietWhileItLacksReplicas(t *testing.T) {
 	s.isr(at(20), "orders", "alter_partition", 1, 1, 2, 3)
 	x := alone(&s.run)
 	for _, e := range s.events {
-		x.event(e)
+		x.intake().event(e)
 	}
 	if got, want := x.quiet(), []window{{at(0), at(10)}, {at(35), at(60)}}; !reflect.DeepEqual(got, want) {
 		t.Errorf("quiet in %v, want %v", got, want)

@@ -95,7 +95,7 @@ func (c *linearizable) Finish() Verdict {
 		ops := explainable(c.names[name].ops)
 		if c.historyCut() {
 			// A missing operation may explain an answer that was given while it ran.
-			ops = upTo(ops, c.lastOp-cutTail)
+			ops = upTo(ops, c.LastAnswer()-cutTail)
 		}
 		for _, op := range ops {
 			checked += int64(btoi(!op.open))

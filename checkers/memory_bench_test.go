@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"testing"
 
+	"soak/checkers/internal/index"
 	"soak/history"
 )
 
@@ -17,7 +18,7 @@ func longRun(c Checker, batches int) (records int64) {
 	next := make([]int64, partitions)
 	seqs := map[boot]uint64{}
 	tell := func(node int32, at int64, b history.Body) {
-		life := boot{node, 1}
+		life := boot{Node: node, Number: 1}
 		seqs[life]++
 		c.Event(&history.Event{Node: node, Boot: 1, Seq: seqs[life], Time: at, Body: b})
 	}
@@ -81,27 +82,28 @@ func BenchmarkMemory(b *testing.B) {
 	for _, t := range []string{"orders0", "orders1"} {
 		run.RecordTopics = append(run.RecordTopics, history.TopicInfo{Name: t, Partitions: 12, Replicas: []int32{1, 2, 3}})
 	}
-	kept := func(b *testing.B, make func() Checker) {
+	kept := func(b *testing.B, make func(*shared) Checker) {
 		for range b.N {
 			before := heap()
-			c := make()
+			s := spilling(b, run)
+			c := everyChecker{judgedAlone{everyChecker{}, s.intake()}, make(s)}
 			records := longRun(c, 200_000)
 			b.ReportMetric(float64(heap()-before)/float64(records), "B/record")
 			runtime.KeepAlive(c)
 		}
 	}
 	for _, e := range catalogue() {
-		b.Run(e.ID, func(b *testing.B) { kept(b, func() Checker { return e.make(spilling(b, run)) }) })
+		b.Run(e.ID, func(b *testing.B) { kept(b, e.make) })
 	}
-	b.Run("all", func(b *testing.B) { kept(b, func() Checker { return everyChecker(newOn(spilling(b, run))) }) })
+	b.Run("all", func(b *testing.B) { kept(b, func(s *shared) Checker { return everyChecker(newOn(s)) }) })
 }
 
 // spilling is the shared data of checkers whose records wait in a spill.
 func spilling(b *testing.B, run *history.Run) *shared {
-	s := newSpill(b.TempDir())
-	s.limit = spillWrite // a low limit: what the spill holds in memory does not grow with the run
-	b.Cleanup(s.close)
-	return newShared(run, s)
+	// A low limit: what the spill holds in memory does not grow with the run.
+	s := newShared(run, &index.Storage{Dirs: []string{b.TempDir()}, Limit: 256 << 10})
+	b.Cleanup(s.intake().builder.Close)
+	return s
 }
 
 // everyChecker feeds all checkers as one.

@@ -59,7 +59,7 @@ func printOf(e *history.Event, a *history.Apply) print {
 	return print{
 		entry:  maphash.Comparable(hashSeed, entry{a.Term, a.Attempt, a.Proposer, a.Command, a.Key}),
 		result: maphash.Comparable(hashSeed, result{a.Hash, a.Outcome}),
-		by:     boot{e.Node, e.Boot},
+		by:     boot{Node: e.Node, Number: e.Boot},
 	}
 }
 
@@ -72,7 +72,7 @@ func newMetadataAgreement(s *shared) *metadataAgreement {
 }
 
 func (c *metadataAgreement) Event(e *history.Event) {
-	life := boot{e.Node, e.Boot}
+	life := boot{Node: e.Node, Number: e.Boot}
 	if _, ok := replaced(e); ok {
 		c.restored = append(c.restored, e)
 		if c.hashed[life] == nil {
@@ -90,9 +90,9 @@ func (c *metadataAgreement) Event(e *history.Event) {
 		c.compared++
 		switch {
 		case first.entry != this.entry:
-			c.differ(KindEntriesDiffer, b.Index, first.by, c.entries.first(b.Index), e, "applied different entries")
+			c.differ(KindEntriesDiffer, b.Index, first.by, c.Entries().First(b.Index), e, "applied different entries")
 		case first.result != this.result:
-			c.differ(KindChangesDiffer, b.Index, first.by, c.entries.first(b.Index), e, fmt.Sprintf("got different results from %s %s", b.Command, b.Key))
+			c.differ(KindChangesDiffer, b.Index, first.by, c.Entries().First(b.Index), e, fmt.Sprintf("got different results from %s %s", b.Command, b.Key))
 		}
 	case *history.StateHash:
 		if hashed := c.hashed[life]; hashed != nil {
@@ -108,7 +108,7 @@ func (c *metadataAgreement) Event(e *history.Event) {
 			c.common[b.Index] = true
 		}
 		if first.Body.(*history.StateHash).Hash != b.Hash {
-			c.differ(KindStatesDiffer, b.Index, boot{first.Node, first.Boot}, first, e, "hold different states")
+			c.differ(KindStatesDiffer, b.Index, boot{Node: first.Node, Number: first.Boot}, first, e, "hold different states")
 		}
 	}
 }
@@ -116,17 +116,17 @@ func (c *metadataAgreement) Event(e *history.Event) {
 // differ reports a difference between the first report of a thing and a later one. The first event
 // is nil while the run goes on, because entries are not kept then.
 func (c *metadataAgreement) differ(kind string, index uint64, by boot, first, second *history.Event, how string) {
-	pair := disagreement{kind, by, boot{second.Node, second.Boot}}
+	pair := disagreement{kind, by, boot{Node: second.Node, Number: second.Boot}}
 	if c.told[pair] {
 		return
 	}
 	c.told[pair] = true
-	who := fmt.Sprintf("n%d and n%d", by.node, second.Node)
-	nodes := []int32{by.node, second.Node}
+	who := fmt.Sprintf("n%d and n%d", by.Node, second.Node)
+	nodes := []int32{by.Node, second.Node}
 	facts := Facts{Index: index} // of two nodes, either may be the wrong one
-	if by.node == second.Node {
-		facts = facts.by(by.node)
-		who, nodes = fmt.Sprintf("n%d in its boots %d and %d", by.node, by.boot, second.Boot), nodes[:1]
+	if by.Node == second.Node {
+		facts = facts.by(by.Node)
+		who, nodes = fmt.Sprintf("n%d in its boots %d and %d", by.Node, by.Number, second.Boot), nodes[:1]
 	}
 	evidence := []any{first, second}
 	if first == nil {
@@ -139,9 +139,9 @@ func (c *metadataAgreement) differ(kind string, index uint64, by boot, first, se
 // was killed directly after the restore is not named.
 func (c *metadataAgreement) unproven() (missing []string) {
 	for _, e := range c.restored {
-		life, index := boot{e.Node, e.Boot}, e.Body.(*history.Snapshot).Index
+		life, index := boot{Node: e.Node, Number: e.Boot}, e.Body.(*history.Snapshot).Index
 		switch {
-		case !c.hashed[life][index] && c.events.next[life] > e.Seq+1:
+		case !c.hashed[life][index] && c.Events().NextSeq(life) > e.Seq+1:
 			missing = append(missing, fmt.Sprintf("n%d replaced its state by a snapshot of raft index %d in boot %d, and reported no hash of it", e.Node, index, e.Boot))
 		case c.hashed[life][index] && !c.common[index]:
 			missing = append(missing, fmt.Sprintf("n%d replaced its state by a snapshot of raft index %d in boot %d, and nobody else reported a hash of that index", e.Node, index, e.Boot))

@@ -3,6 +3,7 @@ package checkers
 import (
 	"testing"
 
+	"soak/checkers/internal/index"
 	"soak/history"
 )
 
@@ -116,15 +117,14 @@ func TestMetadataAgreement(t *testing.T) {
 // During a run, entries are not kept. A difference is found all the same.
 func TestMetadataAgreementWhileTheRunGoesOn(t *testing.T) {
 	s := newStory()
-	during := newShared(&s.run, nil)
-	during.live = true
+	during := sharedOn(&s.run, index.NewLiveBuilder(&s.run))
 	live := newMetadataAgreement(during)
 	a := s.enter(1, 1, topicCommand("create_topic", "a"), 1, 2)
 	other := *a
 	other.Hash++
 	s.event(3, &other)
 	wants(t, feed(live, s), Violated, "n1 and n3 got different results from create_topic a at raft index 1", KindChangesDiffer)
-	if n := len(live.entries.at) + live.entries.tape.count; n != 0 {
-		t.Errorf("%d entries are kept", n)
+	if live.Entries().First(a.Index) != nil {
+		t.Error("the entry is kept")
 	}
 }

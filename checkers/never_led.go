@@ -54,10 +54,10 @@ type unheeded struct {
 }
 
 func (x *elected) boot(e *history.Event) *electedBoot {
-	b := x.of[boot{e.Node, e.Boot}]
+	b := x.of[boot{Node: e.Node, Number: e.Boot}]
 	if b == nil {
 		b = &electedBoot{waiting: map[partition]unheeded{}}
-		x.of[boot{e.Node, e.Boot}] = b
+		x.of[boot{Node: e.Node, Number: e.Boot}] = b
 	}
 	b.last = max(b.last, e.Time)
 	return b
@@ -72,13 +72,13 @@ func (x *elected) see(e *history.Event, isRecord func(partition) bool) {
 	switch body := e.Body.(type) {
 	case *history.Apply:
 		for i := range body.Changes {
-			if p := (partition{body.Changes[i].Topic, body.Changes[i].Partition}); isRecord(p) {
+			if p := (partition{Topic: body.Changes[i].Topic, Number: body.Changes[i].Partition}); isRecord(p) {
 				x.changed(b, p, &body.Changes[i], e)
 			}
 		}
 	case *history.Partition:
 		b.works = cmp.Or(b.works, e.Time)
-		p := partition{body.Topic, body.Partition}
+		p := partition{Topic: body.Topic, Number: body.Partition}
 		if w, ok := b.waiting[p]; ok && body.LeaderEpoch >= w.epoch && (body.Role == partitionRoleLeader || w.leader != e.Node) {
 			delete(b.waiting, p)
 		}
@@ -100,7 +100,7 @@ func (x *elected) changed(b *electedBoot, p partition, ch *history.PartitionChan
 		delete(b.waiting, p)
 	}
 	if !ch.Gone && ch.Leader > 0 && slices.Contains(ch.Replicas, e.Node) {
-		b.waiting[p] = unheeded{boot: boot{e.Node, e.Boot}, p: p, leader: ch.Leader, epoch: ch.LeaderEpoch, from: e.Time, event: e}
+		b.waiting[p] = unheeded{boot: boot{Node: e.Node, Number: e.Boot}, p: p, leader: ch.Leader, epoch: ch.LeaderEpoch, from: e.Time, event: e}
 	}
 }
 
@@ -122,8 +122,8 @@ func (c *recovery) neverLed() map[partition][]window {
 		}
 	}
 	idle := slices.DeleteFunc(c.elected.idle, func(w unheeded) bool {
-		return w.to-w.from < int64(c.failoverBound()) || !c.events.whole(w.boot) || c.events.of[w.boot].unsorted ||
-			slices.ContainsFunc(c.leading[w.p], func(l leading) bool { return l.node == w.node && l.epoch == w.epoch })
+		return w.to-w.from < int64(c.failoverBound()) || !c.Events().Complete(w.boot) || c.Events().Unsorted(w.boot) ||
+			slices.ContainsFunc(c.leading[w.p], func(l leading) bool { return l.node == w.Node && l.epoch == w.epoch })
 	})
 	type election struct {
 		p     partition
@@ -137,11 +137,11 @@ func (c *recovery) neverLed() map[partition][]window {
 	}
 	idle = slices.DeleteFunc(idle, func(w unheeded) bool { return !w.leads() && ledByNone[election{w.p, w.epoch}] })
 	slices.SortFunc(idle, func(a, b unheeded) int {
-		return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(btoi(b.leads()), btoi(a.leads())), cmp.Compare(a.from, b.from), comparePartitions(a.p, b.p))
+		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(btoi(b.leads()), btoi(a.leads())), cmp.Compare(a.from, b.from), a.p.Compare(b.p))
 	})
 	out := map[partition][]window{}
 	atOneTime := func(first, next *unheeded, _ int) bool {
-		return next.leads() == first.leads() && next.node == first.node && next.from <= first.from+int64(atOnce)
+		return next.leads() == first.leads() && next.Node == first.Node && next.from <= first.from+int64(atOnce)
 	}
 	for _, run := range runs(idle, atOneTime) {
 		c.reportIdle(run)
@@ -152,16 +152,16 @@ func (c *recovery) neverLed() map[partition][]window {
 	return out
 }
 
-func (w *unheeded) leads() bool { return w.leader == w.node }
+func (w *unheeded) leads() bool { return w.leader == w.Node }
 
 // reportIdle reports the changes that passed by one node at about one time.
 func (c *recovery) reportIdle(idle []unheeded) {
 	first := idle[0]
 	kind, at := KindNeverLed, c.clock(first.from)
-	sentence := fmt.Sprintf("%s was elected leader of %s (leader epoch %d) at %s and never led", node(first.node), first.p, first.epoch, at)
+	sentence := fmt.Sprintf("%s was elected leader of %s (leader epoch %d) at %s and never led", node(first.Node), first.p, first.epoch, at)
 	if !first.leads() {
 		kind = KindNeverFollowed
-		sentence = fmt.Sprintf("%s was elected leader of %s (leader epoch %d), which %s knew at %s, and %s never followed it", node(first.leader), first.p, first.epoch, node(first.node), at, node(first.node))
+		sentence = fmt.Sprintf("%s was elected leader of %s (leader epoch %d), which %s knew at %s, and %s never followed it", node(first.leader), first.p, first.epoch, node(first.Node), at, node(first.Node))
 	}
 	if n := len(idle); n > 1 {
 		var names []string
@@ -178,8 +178,8 @@ func (c *recovery) reportIdle(idle []unheeded) {
 		c.excused = append(c.excused, sentence+"; the harness failed: "+c.run.HarnessError)
 		return
 	}
-	facts := about(first.p).inEpoch(first.epoch).by(first.node).overdue(c.failoverBound(), first.to-first.from)
-	c.violate(Violation{Kind: kind, Time: first.from, Nodes: []int32{first.node}, Facts: facts, Sentence: sentence, Evidence: []string{eventLine(first.event)}})
+	facts := about(first.p).inEpoch(first.epoch).by(first.Node).overdue(c.failoverBound(), first.to-first.from)
+	c.violate(Violation{Kind: kind, Time: first.from, Nodes: []int32{first.Node}, Facts: facts, Sentence: sentence, Evidence: []string{eventLine(first.event)}})
 }
 
 // explained reports whether a partition had an elected leader that did not lead, during a fault or

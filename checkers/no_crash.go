@@ -50,7 +50,7 @@ func (c *noCrash) crashed(e *history.Event, kind string, of int32, sentence stri
 }
 
 func (c *noCrash) Finish() Verdict {
-	n := int64(len(c.events.next))
+	n := int64(c.Events().BootsSeen())
 	var missing []string
 	if n == 0 {
 		missing = append(missing, "no node was seen to run")

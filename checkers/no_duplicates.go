@@ -38,14 +38,14 @@ func (c *noDuplicates) Operation(op *history.Operation) {
 	if op.Produce != nil && op.Produce.Idempotent {
 		c.sent += int64(op.Produce.Count)
 		if op.Outcome != history.Failed {
-			c.written[partition{op.Produce.Topic, op.Produce.Partition}] = true
+			c.written[partition{Topic: op.Produce.Topic, Number: op.Produce.Partition}] = true
 		}
 	}
 }
 
 // readBack reports whether the final read could have shown a duplicate in a partition.
 func (c *noDuplicates) readBack(p partition) bool {
-	return c.drains.highs[p] > 0 && c.exempt()[p].why == ""
+	return c.Drains().Highest(p) > 0 && c.exempt()[p].why == ""
 }
 
 func (c *noDuplicates) Finish() Verdict {
@@ -68,14 +68,14 @@ func (c *noDuplicates) Finish() Verdict {
 		senders[first.partition][recordID{first.producer, first.seq}] = nil
 	}
 	for p, of := range senders {
-		findSenders(c.ops.sends(p), of, func(*history.Operation) bool { return true })
+		findSenders(c.Operations().Sends(p), of, func(*history.Operation) bool { return true })
 	}
 	for _, run := range all {
 		c.duplicate(&run[0], len(run), senders[run[0].partition][recordID{run[0].producer, run[0].seq}])
 	}
 	var missing []string
 	if c.sent > 0 {
-		missing = c.drains.shortfalls()
+		missing = c.shortfalls()
 		if c.historyCut() { // only the sends say which producer was idempotent
 			missing = append(missing, "the history is cut")
 		}
@@ -127,7 +127,7 @@ func (c *noDuplicates) duplicate(r *repeat, n int, senders []*history.Operation)
 		v.Operations = append(v.Operations, op.ID)
 		v.Evidence = append(v.Evidence, opLine(op))
 	}
-	cite(&v, source{piece: holding(c.drains.pieces[replica{r.partition, r.from.node}], r.first), node: r.from.node}, r.first)
+	cite(&v, source{piece: holding(c.Drains().Pieces(replica{Partition: r.partition, Node: r.from.node}), r.first), node: r.from.node}, r.first)
 	cite(&v, r.from, r.again)
 	c.violate(v)
 }

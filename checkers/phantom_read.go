@@ -3,7 +3,6 @@ package checkers
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	"soak/history"
@@ -41,7 +40,7 @@ func (c *phantomRead) Operation(op *history.Operation) {
 		c.throttled[op.Client] = append(c.throttled[op.Client], window{op.Invoke, op.Complete + op.Throttle})
 	}
 	if gave(op) {
-		c.given[partition{f.Topic, f.Partition}] = true
+		c.given[partition{Topic: f.Topic, Number: f.Partition}] = true
 	}
 }
 
@@ -59,12 +58,12 @@ type finalLog struct {
 
 func (c *phantomRead) finalLogs(p partition, of stretchOf) []finalLog {
 	var out []finalLog
-	for _, r := range c.drains.replicas(p) {
+	for _, r := range c.Drains().Replicas(p) {
 		l := finalLog{gone: c.kept.gone(r)}
-		l.next, l.end = c.drains.read(r)
-		for _, x := range c.drains.pieces[r] {
-			if x.holds.from < of.to && x.holds.to > of.from {
-				l.spans = append(l.spans, x.read(&c.buf)...)
+		l.next, l.end = c.Drains().Read(r)
+		for _, x := range c.Drains().Pieces(r) {
+			if x.Holds.From < of.To && x.Holds.To > of.From {
+				l.spans = append(l.spans, x.Spans(&c.buf)...)
 			}
 		}
 		slices.SortStableFunc(l.spans, func(a, b history.Span) int { return cmp.Compare(a.Offset, b.Offset) })
@@ -162,8 +161,8 @@ func (c *phantomRead) gone(t *operationLog, i int, s history.Span, offset, count
 	if c.counted(kind) {
 		return
 	}
-	op := t.at(i)
-	p := partition{op.Consume.Topic, op.Consume.Partition}
+	op := t.At(i)
+	p := partition{Topic: op.Consume.Topic, Number: op.Consume.Partition}
 	seq := s.Seq + uint64(offset-s.Offset)
 	facts := c.answerTo(op).span(offset, count).sentBy(producer{s.Producer, s.Incarnation}, seq, seq+uint64(count)-1)
 	c.report(kind, []int32{op.Node}, facts,
@@ -178,28 +177,28 @@ const fetchesAtATime = 4096
 // partition compares what consumers read of one partition. If the final log waits in the temporary
 // file, it reads only what the next fetches need.
 func (c *phantomRead) partition(p partition) {
-	t := c.ops.given[p]
-	if c.spill == nil {
+	t := c.Operations().Fetches(p)
+	if !c.Spilled() {
 		logs := c.finalLogs(p, everywhere)
-		for i, op := range t.all() {
+		for i, op := range t.All() {
 			c.fetch(t, i, op, logs)
 		}
 		return
 	}
-	atATime := c.spill.fetches
+	atATime := c.fetchesAtOnce
 	var parts []stretchOf
-	for i, op := range t.all() {
+	for i, op := range t.All() {
 		if i%atATime == 0 {
 			parts = append(parts, nothing)
 		}
 		if gave(op) {
 			for _, s := range op.Consume.Spans {
-				parts[len(parts)-1].cover(s.Offset, s.Offset+int64(s.Count))
+				parts[len(parts)-1].Cover(s.Offset, s.Offset+int64(s.Count))
 			}
 		}
 	}
 	var logs []finalLog
-	for i, op := range t.all() {
+	for i, op := range t.All() {
 		if i%atATime == 0 {
 			logs = c.finalLogs(p, parts[i/atATime])
 		}
@@ -216,7 +215,7 @@ func (c *phantomRead) fetch(t *operationLog, i int, op *history.Operation, logs 
 }
 
 func (c *phantomRead) Finish() Verdict {
-	parts := slices.SortedFunc(maps.Keys(c.ops.given), comparePartitions)
+	parts := c.Operations().Fetched()
 	c.kept.judge()
 	unclaimed := c.unclaimed(parts)
 	if !c.run.Contract.Unclean {
@@ -232,7 +231,7 @@ func (c *phantomRead) Finish() Verdict {
 	missing := slices.Clone(stuck)
 	if c.unknown > 0 {
 		missing = append(missing, plural(c.unknown, "record")+" that consumers read, but not every replica was read back there")
-		missing = append(missing, c.drains.shortfalls()...)
+		missing = append(missing, c.shortfalls()...)
 	}
 	holds := fmt.Sprintf("all of %s are in the final log", givenRecords(c.records))
 	if c.retired > 0 {

@@ -97,7 +97,7 @@ func (c *progress) judge(f *history.Fault, p partition, states []isrAt) {
 
 // survives reports whether a replica of the partition is on a node that the fault leaves alone.
 func (c *progress) survives(f *history.Fault, p partition) bool {
-	return slices.ContainsFunc(c.topic(p.topic).ReplicasOf(p.number), func(id int32) bool { return !slices.Contains(f.Nodes, id) })
+	return slices.ContainsFunc(c.topic(p.Topic).ReplicasOf(p.Number), func(id int32) bool { return !slices.Contains(f.Nodes, id) })
 }
 
 // silences are the times between acknowledged writes in a window.
@@ -146,7 +146,7 @@ func (c *progress) Finish() Verdict {
 			c.load(p)
 			states := c.states()[p]
 			c.told = c.told[:0]
-			for _, f := range c.faults {
+			for _, f := range c.Faults() {
 				if f.Proven() && c.leavesMajority(f) {
 					c.judge(f, p, states)
 				}

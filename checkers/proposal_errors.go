@@ -74,7 +74,7 @@ func (c *proposalErrors) Finish() Verdict {
 	if c.attempts == 0 {
 		missing = append(missing, "no proposal was seen")
 	}
-	missing = append(missing, c.events.gaps()...)
+	missing = append(missing, c.eventGaps()...)
 	v := c.verdict(c.attempts, "proposals", fmt.Sprintf("all %s were attempted by the raft leader", plural(c.attempts, "proposal")), missing)
 	v.Measures = append(v.Measures,
 		Measure{Name: "proposals", Seen: c.attempts},

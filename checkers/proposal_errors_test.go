@@ -36,7 +36,7 @@ func TestProposalErrors(t *testing.T) {
 			s.event(0, &history.LogLine{Of: 3, What: "cannot_propose", Line: "Cannot propose: no"})
 		}, Violated, `the log of n3 holds "Cannot propose: no"`, []string{KindCannotLog}},
 		{"another line", func(s *story) { s.event(0, &history.LogLine{Of: 3, What: "panic"}) }, Holds, "", nil},
-		{"a gap", func(s *story) { s.seqs[boot{1, 1}]++; s.follows(1, 3, 2) }, Inconclusive, "1 event of n1", nil},
+		{"a gap", func(s *story) { s.seqs[boot{Node: 1, Number: 1}]++; s.follows(1, 3, 2) }, Inconclusive, "1 event of n1", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := calm()

@@ -69,20 +69,20 @@ func (s *shared) isrBound() time.Duration { return s.traits().bounds.fullISR }
 func (s *shared) loadEnd() int64 {
 	isCut := slices.ContainsFunc(s.notes.Truncated, func(f string) bool { return strings.HasPrefix(f, history.EventsFile) })
 	if isCut || s.historyCut() {
-		return min(s.lastAt, s.lastOp) - int64(cutMargin)
+		return min(s.LastEvent(), s.LastAnswer()) - int64(cutMargin)
 	}
-	return cmp.Or(s.run.Phase("drain").Start, s.lastAt)
+	return cmp.Or(s.run.Phase("drain").Start, s.LastEvent())
 }
 
 // stalled finds a stall in a window that no fault explains. A node that a fault paused does not
 // count. The runner's own stalls have the number 0, as some brokers of others do.
 func (s *shared) stalled(from, to int64) *history.Event {
-	for _, e := range s.stalls {
+	for _, e := range s.Stalls() {
 		begin := e.Time - e.Body.(*history.Stall).Nanos
 		if e.Time < from || begin > to {
 			continue
 		}
-		ours := slices.ContainsFunc(s.faults, func(f *history.Fault) bool {
+		ours := slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool {
 			return e.Node != 0 && slices.Contains(f.Nodes, e.Node) && f.Asked <= e.Time && (f.Healed == 0 || begin <= f.Healed)
 		})
 		if !ours {
@@ -94,7 +94,7 @@ func (s *shared) stalled(from, to int64) *history.Event {
 
 // mayTrustClocks reports whether times of different nodes can be compared: no fault changed their
 // clocks.
-func (s *shared) mayTrustClocks() bool { return trustedClocks(s.faults) }
+func (s *shared) mayTrustClocks() bool { return trustedClocks(s.Faults()) }
 
 // quiet is the time under load without faults. It leaves out the time after each fault until the
 // ISRs must be full, and the liveness phase. A noisy machine is never quiet.
@@ -102,7 +102,7 @@ func (s *shared) quiet() []window {
 	if len(s.run.Noise) > 0 {
 		return nil
 	}
-	return undisturbed(s.run, append(faultTimes(s.faults), s.shrunk()...), s.loadEnd(), int64(s.traits().bounds.quiet))
+	return undisturbed(s.run, append(faultTimes(s.Faults()), s.shrunk()...), s.loadEnd(), int64(s.traits().bounds.quiet))
 }
 
 // shrunk are the times in which a foreign cluster lacked a replica in an ISR. How long it takes to be
@@ -150,7 +150,7 @@ type stallWindow struct {
 // stallWindows are disjoint and ascending.
 func (s *shared) stallWindows() []stallWindow {
 	var all []stallWindow
-	for _, e := range s.stalls {
+	for _, e := range s.Stalls() {
 		from := e.Time - e.Body.(*history.Stall).Nanos
 		if s.stalled(from, e.Time) != nil {
 			all = append(all, stallWindow{window{from - int64(stallReach), e.Time + int64(stallReach)}, e})

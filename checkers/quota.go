@@ -104,7 +104,7 @@ func (s *shared) lighterLoad() string {
 		return "lower the scenario's rates"
 	case q.writes > 0 && seconds >= 1:
 		// Half of what got through: that includes the burst that a quota allows at first.
-		return fmt.Sprintf("try --rate %d", max(1, int(float64(s.ops.records[history.OK])/seconds/2)))
+		return fmt.Sprintf("try --rate %d", max(1, int(float64(s.Operations().Records(history.OK))/seconds/2)))
 	case q.writes+q.fetches == 0:
 		return "leave out --metadata"
 	}

@@ -48,7 +48,7 @@ func (c *recordOrder) Operation(op *history.Operation) {
 			fmt.Sprintf("%s got the answer to a produce to %s-%d after that to a later request on the same connection", op.Client, p.Topic, p.Partition), op)
 	}
 	if ordered(op) || open(op) {
-		c.parts[partition{p.Topic, p.Partition}] = true
+		c.parts[partition{Topic: p.Topic, Number: p.Partition}] = true
 	}
 }
 
@@ -72,7 +72,7 @@ func lastOffset(op *history.Operation) int64 { return offsetOf(op.Produce, int(o
 func (c *recordOrder) release() { c.acked, c.numbers = nil, [3][]uint32{} }
 
 func (c *recordOrder) Finish() Verdict {
-	parts := slices.SortedFunc(maps.Keys(c.parts), comparePartitions)
+	parts := slices.SortedFunc(maps.Keys(c.parts), partition.Compare)
 	c.kept.judge()
 	unclaimed := c.unclaimed(parts)
 	var records int64
@@ -151,9 +151,9 @@ type unlocated struct {
 }
 
 func newPartitionOrder(c *recordOrder, p partition) *partitionOrder {
-	o := &partitionOrder{recordOrder: c, partition: p, sent: c.ops.sends(p), index: map[producer]uint32{}, unknown: map[producer][]unlocated{}}
-	o.acked = slices.Grow(o.acked[:0], o.sent.len())
-	for i, op := range o.sent.all() {
+	o := &partitionOrder{recordOrder: c, partition: p, sent: c.Operations().Sends(p), index: map[producer]uint32{}, unknown: map[producer][]unlocated{}}
+	o.acked = slices.Grow(o.acked[:0], o.sent.Len())
+	for i, op := range o.sent.All() {
 		switch {
 		case ordered(op):
 			o.records += int64(op.Produce.Count)
@@ -189,7 +189,7 @@ func (o *partitionOrder) within(n int, op *history.Operation) {
 		if o.counted(KindWithinBatch) {
 			return
 		}
-		op := o.sent.at(n)
+		op := o.sent.At(n)
 		o.report(KindWithinBatch, nil, o.answerTo(op).at(at, before),
 			fmt.Sprintf("%s: %s was acknowledged at offset %d and the record sent before it at %d", o.partition, named(producerOf(op.Produce), op.Produce.FirstSeq+uint64(i)), at, before), op)
 		break
@@ -276,7 +276,7 @@ func (o *partitionOrder) disordered(first, second placed) {
 	if o.counted(KindSendOrder) {
 		return
 	}
-	before, at := o.sent.at(int(first.i)), o.sent.at(int(second.i))
+	before, at := o.sent.At(int(first.i)), o.sent.At(int(second.i))
 	o.report(KindSendOrder, nil, o.tooEarly(at, &second), fmt.Sprintf("%s: %s %s at offset %d, and sequence %d, which was sent before it, at %d",
 		o.partition, named(producerOf(at.Produce), at.Produce.FirstSeq), second.verb(), second.first, before.Produce.FirstSeq+uint64(before.Produce.Count)-1, first.last), before, at)
 }
@@ -328,7 +328,7 @@ func (o *partitionOrder) behind(high, late *placed) {
 	if o.counted(KindRealTime) {
 		return
 	}
-	highest, op := o.sent.at(int(high.i)), o.sent.at(int(late.i))
+	highest, op := o.sent.At(int(high.i)), o.sent.At(int(late.i))
 	o.report(KindRealTime, nil, o.tooEarly(op, late), fmt.Sprintf("%s: %s %s at offset %d, though offset %d had been acknowledged before it was sent",
 		o.partition, named(producerOf(op.Produce), op.Produce.FirstSeq), late.verb(), late.first, high.last), highest, op)
 }

@@ -20,7 +20,7 @@ type gap struct {
 // sent before it. The final read finds the gaps by the sequences that brokers see. Acknowledgements
 // do not suffice: franz-go drops the answer to a batch that came behind a failed one.
 func (o *partitionOrder) skipped(found []placed) {
-	if slices.ContainsFunc(o.run.RecordTopics, func(t history.TopicInfo) bool { return t.Name == o.topic && !t.KeepsAll() }) {
+	if slices.ContainsFunc(o.run.RecordTopics, func(t history.TopicInfo) bool { return t.Name == o.Topic && !t.KeepsAll() }) {
 		return // what is missing may have been deleted
 	}
 	best, _ := o.furthest()
@@ -33,7 +33,7 @@ func (o *partitionOrder) skipped(found []placed) {
 		stored[x.i] = x.last - x.first + 1
 	}
 	sent := map[producer][]unlocated{}
-	for i, op := range o.sent.all() {
+	for i, op := range o.sent.All() {
 		by := producerOf(op.Produce)
 		if op.Produce.Idempotent && slices.ContainsFunc(gaps, func(g gap) bool { return g.by == by }) && !neverSent(op) {
 			x := unlocated{o.place(i, op), op.Produce.Count}
@@ -55,8 +55,8 @@ func (o *partitionOrder) skipped(found []placed) {
 // earlier reports whether a replica has a record of the gap's producer before the gap.
 func (o *partitionOrder) earlier(r replica, g gap) bool {
 	var buf spanBuffer
-	return slices.ContainsFunc(o.drains.pieces[r], func(x *piece) bool {
-		return x.From < g.Offset && slices.ContainsFunc(x.read(&buf), func(s history.Span) bool {
+	return slices.ContainsFunc(o.Drains().Pieces(r), func(x *piece) bool {
+		return x.From < g.Offset && slices.ContainsFunc(x.Spans(&buf), func(s history.Span) bool {
 			return producer{s.Producer, s.Incarnation} == g.by && s.Offset < g.Offset
 		})
 	})
@@ -70,11 +70,11 @@ func neverSent(op *history.Operation) bool { return op.Outcome == history.Failed
 func (o *partitionOrder) gaps(r replica) []gap {
 	var out []gap
 	var buf spanBuffer
-	for _, x := range o.drains.pieces[r] {
+	for _, x := range o.Drains().Pieces(r) {
 		if len(x.Gaps) == 0 {
 			continue
 		}
-		spans := x.read(&buf)
+		spans := x.Spans(&buf)
 		for _, g := range x.Gaps {
 			i := slices.IndexFunc(spans, func(s history.Span) bool { return g.Offset >= s.Offset && g.Offset < s.Offset+int64(s.Count) })
 			if i >= 0 && !slices.ContainsFunc(out, func(old gap) bool { return old.Offset == g.Offset }) {
@@ -123,7 +123,7 @@ type lack struct {
 }
 
 func (o *partitionOrder) lacks(r replica, g gap, l lack, lost, kept unlocated) {
-	op, verb := o.sent.at(int(kept.i)), "stands"
+	op, verb := o.sent.At(int(kept.i)), "stands"
 	if op.Outcome == history.OK {
 		verb = "was acknowledged"
 	}
@@ -134,16 +134,16 @@ func (o *partitionOrder) lacks(r replica, g gap, l lack, lost, kept unlocated) {
 	if lost.invoke < kept.invoke {
 		earlier = fmt.Sprintf("%.3f s earlier", float64(kept.invoke-lost.invoke)/1e9)
 	}
-	read := g.read.cited(func(d *history.DrainOp) {
+	read := g.read.Cited(func(d *history.DrainOp) {
 		d.Bad, d.Stretches, d.Gaps = nil, nil, []history.SequenceGap{g.SequenceGap}
 	})
 	cited := []any{op, read}
 	if lost.i != kept.i {
-		cited = slices.Insert(cited, 0, any(o.sent.at(int(lost.i))))
+		cited = slices.Insert(cited, 0, any(o.sent.At(int(lost.i))))
 	}
 	facts := o.appended(op).at(g.Offset, g.Offset).sentBy(g.by, l.from, l.to)
 	facts.Records = int64(l.to - l.from + 1)
-	v := shownBy(KindSequenceGap, []int32{r.node}, facts,
+	v := shownBy(KindSequenceGap, []int32{r.Node}, facts,
 		fmt.Sprintf("%s: %s %s at offset %d, but the log lacks %s, which the producer had sent %s", o.partition, named(g.by, g.seq), verb, g.Offset, what, earlier), cited...)
 	v.Time = op.Complete
 	o.violate(v)

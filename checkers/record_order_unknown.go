@@ -7,8 +7,8 @@ import (
 
 // furthest is the replica that was read furthest below its high watermark, and up to which offset.
 func (o *partitionOrder) furthest() (best replica, limit int64) {
-	for i, r := range o.drains.replicas(o.partition) {
-		if settled := o.drains.settled(r); i == 0 || settled > limit {
+	for i, r := range o.Drains().Replicas(o.partition) {
+		if settled := o.Drains().Settled(r); i == 0 || settled > limit {
 			best, limit = r, settled
 		}
 	}
@@ -27,8 +27,8 @@ func (o *partitionOrder) inLog() []placed {
 	}
 	at := map[int32]map[uint64]int64{} // operation → sequence → offset
 	var buf spanBuffer
-	for _, piece := range o.drains.pieces[best] {
-		for _, s := range piece.read(&buf) {
+	for _, piece := range o.Drains().Pieces(best) {
+		for _, s := range piece.Spans(&buf) {
 			ops := o.unknown[producer{s.Producer, s.Incarnation}]
 			end := s.Seq + uint64(s.Count)
 			i, _ := slices.BinarySearchFunc(ops, s.Seq, func(op unlocated, seq uint64) int {
@@ -73,7 +73,7 @@ func (o *partitionOrder) inLog() []placed {
 		if c := cmp.Compare(a.invoke, b.invoke); c != 0 {
 			return c
 		}
-		return cmp.Compare(o.sent.at(int(a.i)).ID, o.sent.at(int(b.i)).ID)
+		return cmp.Compare(o.sent.At(int(a.i)).ID, o.sent.At(int(b.i)).ID)
 	})
 	return out
 }

@@ -95,14 +95,14 @@ func (s *isrAt) full() bool { return len(s.ISR) == len(s.Replicas) }
 // decrease.
 func (s *shared) isrs() map[partition][]isrAt {
 	out := map[partition][]isrAt{}
-	s.entries.inOrder(func(_ *history.Event, a *history.Apply) {
+	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
 		for i := range a.Changes {
 			ch := &a.Changes[i]
-			p := partition{ch.Topic, ch.Partition}
+			p := partition{Topic: ch.Topic, Number: ch.Partition}
 			if !s.isRecord(p) {
 				continue
 			}
-			next := isrAt{ch, a.Index, s.entries.at[a.Index].time, a.Cause == causeAlterPartition}
+			next := isrAt{ch, a.Index, s.Entries().Time(a.Index), a.Cause == causeAlterPartition}
 			if n := len(out[p]); n > 0 {
 				next.time = max(next.time, out[p][n-1].time)
 			}
@@ -114,8 +114,8 @@ func (s *shared) isrs() map[partition][]isrAt {
 
 // isRecord reports whether the run writes records to a partition.
 func (s *shared) isRecord(p partition) bool {
-	t := s.topic(p.topic)
-	return t != nil && p.number < t.Partitions
+	t := s.topic(p.Topic)
+	return t != nil && p.Number < t.Partitions
 }
 
 // leading is the report of a replica that it leads.
@@ -161,9 +161,9 @@ func (c *recovery) Event(e *history.Event) {
 			c.won[b.Term] = true
 		}
 	case *history.Partition:
-		p := partition{b.Topic, b.Partition}
+		p := partition{Topic: b.Topic, Number: b.Partition}
 		if c.leading != nil && b.Role == partitionRoleLeader && c.isRecord(p) {
-			c.leading[p] = append(c.leading[p], leading{e.Time, e.Node, b.LeaderEpoch, c.events.last})
+			c.leading[p] = append(c.leading[p], leading{e.Time, e.Node, b.LeaderEpoch, c.Events().Last()})
 		}
 	}
 }
@@ -174,9 +174,9 @@ func (c *recovery) sortLives() {
 
 // load reads the writes of a partition, and replaces those of the last one.
 func (c *recovery) load(p partition) {
-	c.sent, c.writes = c.ops.sends(p), c.writes[:0]
+	c.sent, c.writes = c.Operations().Sends(p), c.writes[:0]
 	c.waits = nil
-	for i, op := range c.sent.all() {
+	for i, op := range c.sent.All() {
 		c.waits.add(op)
 		c.writes = append(c.writes, write{op.Invoke, op.Complete, int32(i), op.Outcome == history.OK, strings.HasPrefix(op.Error, "NOT_ENOUGH_REPLICAS")})
 	}
@@ -195,7 +195,7 @@ func (c *recovery) from(at int64) []write {
 	return c.writes[i:]
 }
 
-func (c *recovery) line(w write) string { return opLine(c.sent.at(int(w.i))) }
+func (c *recovery) line(w write) string { return opLine(c.sent.At(int(w.i))) }
 
 func (c *recovery) failoverBound() time.Duration { return c.traits().bounds.failover }
 
@@ -206,7 +206,7 @@ func (c *recovery) writeBound() time.Duration { return c.failoverBound() + clien
 // the load. It is 0 if another fault was active at that instant.
 func (c *recovery) undisturbed(from int64, than *history.Fault) int64 {
 	until := c.loadEnd()
-	for _, f := range c.faults {
+	for _, f := range c.Faults() {
 		switch {
 		case f == than || f.Asked == 0:
 		case f.Asked <= from && (f.Healed == 0 || f.Healed > from):
@@ -251,7 +251,7 @@ func (c *recovery) settled(before *history.Fault) bool {
 	if t := c.traits(); t.faultsAwaitSync || t.metadataLog && c.allInSync(before.Asked) {
 		from = before.Asked
 	}
-	return !slices.ContainsFunc(c.faults, func(f *history.Fault) bool {
+	return !slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool {
 		return f != before && f.Asked != 0 && f.Asked <= before.Asked && (f.Healed == 0 || f.Healed > from)
 	})
 }
@@ -317,7 +317,7 @@ func (c *recovery) failover(f *history.Fault, p partition, replicas []int32) {
 	if last == nil || !slices.Contains(f.Nodes, last.node) {
 		return
 	}
-	led := last.told.event()
+	led := last.told.Event()
 	view := led.Body.(*history.Partition)
 	if !slices.ContainsFunc(view.ISR, func(id int32) bool { return !slices.Contains(f.Nodes, id) }) {
 		return // no other node may be elected
@@ -427,13 +427,13 @@ func (c *recovery) fullISR(f *history.Fault, p partition, states []isrAt) {
 	default:
 		c.judged++
 		c.late(KindISRLate, f.Healed, lateAfter(f, p, bound, f.Healed, full), nil,
-			fmt.Sprintf("%s: the ISR was not full within %s after the end of %s", p, bound, theFault(f)), []string{eventLine(c.entries.first(at.index))})
+			fmt.Sprintf("%s: the ISR was not full within %s after the end of %s", p, bound, theFault(f)), []string{eventLine(c.Entries().First(at.index))})
 	}
 }
 
 func (c *recovery) Finish() Verdict {
 	var healed int64
-	for _, f := range c.faults {
+	for _, f := range c.Faults() {
 		if f.Proven() && f.Healed != 0 {
 			healed++
 		}
@@ -443,14 +443,14 @@ func (c *recovery) Finish() Verdict {
 		for p := range c.partitions() {
 			c.load(p)
 			states := c.states()[p]
-			for _, f := range c.faults {
+			for _, f := range c.Faults() {
 				if !f.Proven() || c.explained(f, idle[p]) {
 					continue
 				}
 				if c.traits().metadataLog {
 					c.loggedFailover(f, p, states)
 				} else {
-					c.failover(f, p, c.topic(p.topic).Replicas)
+					c.failover(f, p, c.topic(p.Topic).Replicas)
 				}
 				if f.Healed != 0 {
 					c.firstWrite(f, p)

@@ -34,7 +34,7 @@ func (c *recovery) loggedFailover(f *history.Fault, p partition, states []isrAt)
 		took, _ = c.takenOver(f, after, alone)
 		c.late(KindFailoverLate, f.Effective, lateAfter(f, p, bound, f.Effective, took), []int32{before.Leader},
 			fmt.Sprintf("%s: no healthy node of %s took over from %s within %s of %s", p, nodes(before.ISR), node(before.Leader), bound, theFault(f)),
-			[]string{eventLine(c.entries.first(before.index))})
+			[]string{eventLine(c.Entries().First(before.index))})
 	}
 	c.judged++
 	c.failovers++
@@ -51,7 +51,7 @@ func (c *recovery) takenOver(f *history.Fault, after []isrAt, limit int64) (at i
 		}
 	}
 	for _, w := range c.from(f.Effective) {
-		if w.ok && w.complete <= limit && healthy(c.sent.at(int(w.i)).Node) {
+		if w.ok && w.complete <= limit && healthy(c.sent.At(int(w.i)).Node) {
 			return w.complete, true
 		}
 	}

@@ -45,7 +45,7 @@ type mark struct {
 func (c *replicaAgreement) marks(r replica) []mark {
 	var held []mark // marks at the ends of stretches
 	var from []int64
-	for _, op := range c.drains.pieces[r] { // the starts of these stretches
+	for _, op := range c.Drains().Pieces(r) { // the starts of these stretches
 		for _, s := range op.Stretches {
 			if s.To <= op.High && (len(held) == 0 || s.From >= held[len(held)-1].at) {
 				held, from = append(held, mark{at: s.To, sum: s.Hash, op: op}), append(from, s.From)
@@ -96,16 +96,16 @@ func (c *replicaAgreement) differ(a, b replica, from int64, x, y mark) {
 		d.Bad = nil
 		d.Stretches = slices.DeleteFunc(slices.Clone(d.Stretches), func(s history.Stretch) bool { return s.To <= from || s.From >= x.at })
 	}
-	first, second := x.op.cited(between), y.op.cited(between)
-	v := shownBy(KindReplicasDiffer, []int32{a.node, b.node}, about(a.partition).at(from, x.at-1),
-		fmt.Sprintf("n%d and n%d hold different bytes of %s at the offsets %d to %d, below both their high watermarks", a.node, b.node, a.partition, from, x.at-1), first, second)
+	first, second := x.op.Cited(between), y.op.Cited(between)
+	v := shownBy(KindReplicasDiffer, []int32{a.Node, b.Node}, about(a.Partition).at(from, x.at-1),
+		fmt.Sprintf("n%d and n%d hold different bytes of %s at the offsets %d to %d, below both their high watermarks", a.Node, b.Node, a.Partition, from, x.at-1), first, second)
 	v.Time = max(first.Complete, second.Complete)
 	c.violate(v)
 }
 
 // partition compares each replica with the one that was read furthest.
 func (c *replicaAgreement) partition(replicas []replica) {
-	best := slices.MaxFunc(replicas, func(a, b replica) int { return cmp.Compare(c.drains.settled(a), c.drains.settled(b)) })
+	best := slices.MaxFunc(replicas, func(a, b replica) int { return cmp.Compare(c.Drains().Settled(a), c.Drains().Settled(b)) })
 	of := c.marks(best)
 	for _, r := range replicas {
 		if r == best {
@@ -114,12 +114,12 @@ func (c *replicaAgreement) partition(replicas []replica) {
 		before := c.compared
 		c.compare(best, r, of, c.marks(r))
 		from := max(c.kept.gone(best), c.kept.gone(r)) // what retention deleted on either replica cannot be compared
-		c.uncompared += max(0, c.drains.settled(r)-from-(c.compared-before))
-		switch both := min(c.drains.settled(best), c.drains.settled(r)); {
+		c.uncompared += max(0, c.Drains().Settled(r)-from-(c.compared-before))
+		switch both := min(c.Drains().Settled(best), c.Drains().Settled(r)); {
 		case c.compared > before:
 			c.pairs++
 		case both-from > comparable:
-			c.never = append(c.never, fmt.Sprintf("%s was never compared between n%d and n%d, though both were read up to %d", r.partition, best.node, r.node, both))
+			c.never = append(c.never, fmt.Sprintf("%s was never compared between n%d and n%d, though both were read up to %d", r.Partition, best.Node, r.Node, both))
 		case both > 0:
 			c.few++
 		}
@@ -128,7 +128,7 @@ func (c *replicaAgreement) partition(replicas []replica) {
 
 // hashed reports whether any operation of the final read has hashes, and whether any has records.
 func (c *replicaAgreement) hashed() (hashes, records bool) {
-	for _, pieces := range c.drains.pieces {
+	for _, pieces := range c.Drains().All() {
 		for _, op := range pieces {
 			hashes = hashes || len(op.Stretches) > 0
 			records = records || op.To > op.From
@@ -144,7 +144,7 @@ func (c *replicaAgreement) Finish() Verdict {
 	replicated := false
 	for p := range c.partitions() {
 		all = append(all, p)
-		replicas := c.drains.replicas(p)
+		replicas := c.Drains().Replicas(p)
 		replicated = replicated || len(replicas) > 1
 		if len(replicas) > 1 && !c.run.Contract.Unclean && c.exempt()[p].why == "" {
 			c.partition(replicas)
@@ -155,7 +155,7 @@ func (c *replicaAgreement) Finish() Verdict {
 	})
 	var missing []string
 	if hashes || !records {
-		missing = append(c.drains.shortfalls(), c.never...)
+		missing = append(c.shortfalls(), c.never...)
 	}
 	holds := fmt.Sprintf("replicas hold the same bytes, %s compared", plural(c.compared, "record"))
 	if note := c.unclaimed(all); note != "" {

@@ -158,7 +158,7 @@ func (c *resources) Event(e *history.Event) {
 	}
 	for i := range a.Changes {
 		ch := &a.Changes[i]
-		p := partition{ch.Topic, ch.Partition}
+		p := partition{Topic: ch.Topic, Number: ch.Partition}
 		old, now := c.replicas[p], ch.Replicas
 		if ch.Gone {
 			now = nil
@@ -200,7 +200,7 @@ func (c *resources) Metric(m *history.Metric) {
 	}
 	for i := range m.Nodes {
 		if n := &m.Nodes[i]; n.Up && n.Boot > 0 {
-			b := boot{n.Node, n.Boot}
+			b := boot{Node: n.Node, Number: n.Boot}
 			c.samples[b] = append(c.samples[b], sample{m.Time, n, c.written})
 		}
 	}
@@ -213,7 +213,7 @@ func (c *resources) loadEnd() int64 { return cmp.Or(c.run.Phase("drain").Start, 
 // quiet is the time without faults, and without the time after each fault in which nodes settle.
 func (c *resources) quiet() []window {
 	lag := max(c.run.SessionTimeout, int64(time.Second))
-	return quietTime(c.run, c.faults, c.loadEnd(), c.run.SessionTimeout+lag+int64(clientSlack))
+	return quietTime(c.run, c.Faults(), c.loadEnd(), c.run.SessionTimeout+lag+int64(clientSlack))
 }
 
 // settled are a boot's samples in quiet time, without its first minute.
@@ -264,7 +264,7 @@ func (c *resources) judge(b boot, of []sample, r *resource) bool {
 			first = s
 		}
 		last = s
-		points = append(points, point{seconds(s.time), float64(n - r.explained(s.NodeMetric, kept{c.at(b.node, s.time), s.written}))})
+		points = append(points, point{seconds(s.time), float64(n - r.explained(s.NodeMetric, kept{c.at(b.Node, s.time), s.written}))})
 	}
 	f := floors(points, driftStretch.Seconds())
 	rate, enough := growth(f)
@@ -286,8 +286,8 @@ func (c *resources) judge(b boot, of []sample, r *resource) bool {
 		why = fmt.Sprintf("of which at least %s an hour is unexplained; a night would add %s, above %s", r.amount(int64(rate*3600)), r.amount(night), r.amount(r.most))
 	}
 	v := Violation{
-		Kind: KindGrowth, Time: last.time, Nodes: []int32{b.node}, Facts: Facts{}.by(b.node),
-		Sentence: fmt.Sprintf("n%d in boot %d uses more and more %s: %s to %s in %s without faults, %s", b.node, b.boot, r.name,
+		Kind: KindGrowth, Time: last.time, Nodes: []int32{b.Node}, Facts: Facts{}.by(b.Node),
+		Sentence: fmt.Sprintf("n%d in boot %d uses more and more %s: %s to %s in %s without faults, %s", b.Node, b.Number, r.name,
 			r.amount(from), r.amount(to), time.Duration(span*float64(time.Second)).Round(time.Second), why),
 	}
 	for _, s := range []*sample{first, last} {
@@ -340,7 +340,7 @@ func (c *resources) runnerGrows() (night int64, why string) {
 // Finish implements Checker.
 func (c *resources) Finish() Verdict {
 	quiet := c.quiet()
-	boots := slices.SortedFunc(maps.Keys(c.samples), compareBoots)
+	boots := slices.SortedFunc(maps.Keys(c.samples), boot.Compare)
 	for _, b := range boots {
 		of := settled(c.samples[b], quiet)
 		enough := false
@@ -353,7 +353,7 @@ func (c *resources) Finish() Verdict {
 		}
 		c.lives += int64(btoi(enough))
 	}
-	busy := c.processor.judge(c.run, c.faults, c.loadEnd())
+	busy := c.processor.judge(c.run, c.Faults(), c.loadEnd())
 	for _, x := range busy.found {
 		c.violate(x.violation(c.clock))
 	}

@@ -76,7 +76,7 @@ func (c *retained) see(e *history.Event) {
 	if !ok {
 		return
 	}
-	r := replica{partition{p.Topic, p.Partition}, e.Node}
+	r := replica{Partition: partition{Topic: p.Topic, Number: p.Partition}, Node: e.Node}
 	if c.lines[r] == nil {
 		c.lines[r] = map[uint64]*startLine{}
 	}
@@ -146,9 +146,9 @@ func (c *retained) movesOf(r replica) []move {
 			}
 		}
 	}
-	for _, x := range c.drains.pieces[r] {
+	for _, x := range c.Drains().Pieces(r) {
 		if x.LogStart > start {
-			out = append(out, move{replica: r, from: start, to: x.LogStart, at: x.complete, end: max(end, x.LogEnd, x.To), read: x})
+			out = append(out, move{replica: r, from: start, to: x.LogStart, at: x.Complete, end: max(end, x.LogEnd, x.To), read: x})
 			start = x.LogStart
 		}
 	}
@@ -158,7 +158,7 @@ func (c *retained) movesOf(r replica) []move {
 // followsUp reports whether a log start certainly comes from a decision: no event between the two
 // is missing.
 func (c *retained) followsUp(decided, done *history.Event) bool {
-	return decided.Boot == done.Boot && !c.events.missed(boot{done.Node, done.Boot}, decided.Seq, done.Seq)
+	return decided.Boot == done.Boot && !c.Events().Missed(boot{Node: done.Node, Number: done.Boot}, decided.Seq, done.Seq)
 }
 
 func (c *retained) judgeAll() {
@@ -166,27 +166,27 @@ func (c *retained) judgeAll() {
 	of := map[partition][]move{}
 	seen := map[replica]bool{}
 	take := func(r replica) {
-		if c.topic(r.topic) == nil || seen[r] {
+		if c.topic(r.Topic) == nil || seen[r] {
 			return
 		}
 		seen[r] = true
 		for _, m := range c.movesOf(r) {
 			c.moves++
-			of[r.partition] = append(of[r.partition], m)
+			of[r.Partition] = append(of[r.Partition], m)
 			c.starts[r] = max(c.starts[r], m.to)
 		}
 	}
 	for r := range c.lines {
 		take(r)
 	}
-	for r := range c.drains.pieces {
+	for r := range c.Drains().All() {
 		take(r)
 	}
-	for _, p := range slices.SortedFunc(maps.Keys(of), comparePartitions) {
+	for _, p := range slices.SortedFunc(maps.Keys(of), partition.Compare) {
 		slices.SortStableFunc(of[p], func(a, b move) int {
-			return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.node, b.node), cmp.Compare(a.to, b.to))
+			return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.Node, b.Node), cmp.Compare(a.to, b.to))
 		})
-		j := partitionRetention{retained: c, partition: p, topic: c.topic(p.topic), dropped: c.exempt()[p].why != "", trusted: trusted}
+		j := partitionRetention{retained: c, partition: p, topic: c.topic(p.Topic), dropped: c.exempt()[p].why != "", trusted: trusted}
 		j.judge(of[p])
 		c.moved[p] = of[p]
 	}
@@ -235,7 +235,7 @@ func (c *partitionRetention) judge(moves []move) {
 		return
 	}
 	lawful := make([]int64, len(moves)) // up to which offset each move was allowed by its own decision
-	gaps := c.events.gaps()
+	gaps := c.eventGaps()
 	unheard := len(gaps) > 0 || !slices.ContainsFunc(moves, func(m move) bool { return m.decided != nil })
 	for i, m := range moves {
 		if m.decided == nil {
@@ -262,7 +262,7 @@ func (c *partitionRetention) judge(moves []move) {
 			// The event of the decision may be missing, and nobody knows by which clock it was
 			// made.
 			c.floors[c.partition] = max(c.floors[c.partition], m.to)
-			c.unsure = append(c.unsure, fmt.Sprintf("whether %s was allowed to delete the offsets %d to %d of %s: a fault changed clocks, and %s", node(m.node), max(by, m.from), m.to-1, c.partition, gaps[0]))
+			c.unsure = append(c.unsure, fmt.Sprintf("whether %s was allowed to delete the offsets %d to %d of %s: a fault changed clocks, and %s", node(m.Node), max(by, m.from), m.to-1, c.partition, gaps[0]))
 		default:
 			c.violate(m, max(by, m.from))
 		}
@@ -340,7 +340,7 @@ func (c *partitionRetention) index() {
 	if c.run.Contract.Unclean || c.run.Contract.Acks != allReplicas {
 		return
 	}
-	for i, op := range c.ops.sends(c.partition).all() {
+	for i, op := range c.Operations().Sends(c.partition).All() {
 		if ordered(op) && !(c.dropped && op.Invoke <= c.exempt()[c.partition].until) {
 			c.acked = append(c.acked, ackedAt{firstOffset(op), lastOffset(op), op.Invoke / 1e6, i})
 		}
@@ -350,9 +350,9 @@ func (c *partitionRetention) index() {
 
 // violate reports a move that went further than allowed, from the given offset on.
 func (c *partitionRetention) violate(m move, from int64) {
-	v := Violation{Kind: KindRetainedTooShort, Time: m.at, Nodes: []int32{m.node}}
-	v.Facts = about(c.partition).by(m.node).span(from, m.to-from)
-	v.Sentence = fmt.Sprintf("%s deleted the offsets %d to %d of %s by %s", node(m.node), m.from, m.to-1, c.partition, c.clock(m.at))
+	v := Violation{Kind: KindRetainedTooShort, Time: m.at, Nodes: []int32{m.Node}}
+	v.Facts = about(c.partition).by(m.Node).span(from, m.to-from)
+	v.Sentence = fmt.Sprintf("%s deleted the offsets %d to %d of %s by %s", node(m.Node), m.from, m.to-1, c.partition, c.clock(m.at))
 	at, t := m.at, c.topic
 	if m.decided != nil {
 		d := m.decided.Body.(*history.Partition)
@@ -375,11 +375,11 @@ func (c *partitionRetention) violate(m move, from int64) {
 	if m.told != nil {
 		v.Evidence = append(v.Evidence, eventLine(m.told))
 	} else {
-		op := m.read.cited(func(d *history.DrainOp) { d.Stretches = nil })
+		op := m.read.Cited(func(d *history.DrainOp) { d.Stretches = nil })
 		v.Operations, v.Evidence = append(v.Operations, op.ID), append(v.Evidence, opLine(op))
 	}
 	if kept := c.between(from, m.to); len(kept) > 0 {
-		op := c.ops.sends(c.partition).at(kept[0].i)
+		op := c.Operations().Sends(c.partition).At(kept[0].i)
 		v.Sentence += fmt.Sprintf(": %s was acknowledged at offset %d", named(producerOf(op.Produce), op.Produce.FirstSeq), firstOffset(op))
 		if t.RetentionMillis > 0 {
 			v.Sentence += fmt.Sprintf(", and sent %d ms before", (at-op.Invoke)/1e6)
@@ -391,7 +391,7 @@ func (c *partitionRetention) violate(m move, from int64) {
 
 // gone is the offset below which retention may have deleted a replica's records: the replica
 // reported a log start there or later, and a leader was allowed to delete up to there.
-func (c *retained) gone(r replica) int64 { return min(c.floors[r.partition], c.starts[r]) }
+func (c *retained) gone(r replica) int64 { return min(c.floors[r.Partition], c.starts[r]) }
 
 // goneBefore reports whether retention had deleted the record at an offset on a replica before the
 // log reached a later offset. After a restart a broker does not remember producers without records.

@@ -324,10 +324,10 @@ func TestRetentionIsJudgedWhollyOrNotAtAll(t *testing.T) {
 	s.retires(1, 6, 10)
 	shared := alone(&s.run)
 	for _, e := range s.events {
-		shared.event(e)
+		shared.intake().event(e)
 	}
-	drains := shared.drains
-	shared.drains = nil // this makes it crash
+	indexed := shared.Index
+	shared.Index = nil // this makes it crash
 	for range 2 {
 		func() {
 			defer func() {
@@ -337,7 +337,7 @@ func TestRetentionIsJudgedWhollyOrNotAtAll(t *testing.T) {
 			}()
 			shared.kept.judge()
 		}()
-		shared.drains = drains
+		shared.Index = indexed
 	}
 }
 

@@ -4,75 +4,28 @@ import (
 	"iter"
 	"slices"
 	"strings"
-	"sync"
 
+	"soak/checkers/internal/index"
 	"soak/history"
 )
 
-// shared is what all checkers of a run know of it. It takes each record before any checker sees it.
+// shared is what all checkers of a run know of it. Its intake fills it.
 type shared struct {
-	run   *history.Run
-	spill *spill // nil: everything stays in memory
-	live  bool   // the run goes on: what only a verdict needs is not kept, because the folder is judged later
-
-	faults  []*history.Fault
-	events  events
-	entries *entries
-	leaders leaders
-	stalls  []*history.Event
-	ops     operations
-	drains  *drains
-	quotas  quotas
-	lastAt  int64 // time of the last event
-	lastOp  int64 // time of the last answer to a client
-	notes   history.Notes
+	*index.Index
+	run    *history.Run
+	quotas quotas
+	notes  history.Notes
 
 	pressures []pressure // ascending
+
+	// How much of a spilled partition is compared at a time. Tests lower them.
+	offsetsAtOnce int64
+	fetchesAtOnce int
 
 	kept   *retained
 	exempt func() map[partition]exemption // partitions whose records are not guaranteed
 	states func() map[partition][]isrAt
 	acked  *ackedRecords
-}
-
-func newShared(run *history.Run, s *spill) *shared {
-	x := &shared{
-		run: run, spill: s, events: newEvents(s), entries: newEntries(s), leaders: newLeaders(),
-		ops: newOperations(s), drains: newDrains(run, s),
-	}
-	x.exempt = sync.OnceValue(x.unsynced)
-	x.states = sync.OnceValue(x.isrs)
-	x.kept = newRetained(x)
-	return x
-}
-
-func (s *shared) fault(f *history.Fault) { s.faults = append(s.faults, f) }
-
-func (s *shared) event(e *history.Event) {
-	s.lastAt = max(s.lastAt, e.Time)
-	s.leaders.learn(e)
-	if s.live {
-		s.events.see(e)
-		return
-	}
-	s.events.add(e)
-	s.kept.see(e)
-	switch b := e.Body.(type) {
-	case *history.Apply:
-		s.entries.add(e, b)
-	case *history.Stall:
-		s.stalls = append(s.stalls, e)
-	}
-}
-
-func (s *shared) operation(op *history.Operation) {
-	s.lastOp = max(s.lastOp, op.Complete)
-	if s.live {
-		return
-	}
-	s.ops.add(op)
-	s.quotas.add(op)
-	s.drains.add(op)
 }
 
 // records is the checker that reads the final logs. no-duplicates judges by what it finds.
@@ -88,7 +41,7 @@ func (s *shared) partitions() iter.Seq[partition] {
 	return func(yield func(partition) bool) {
 		for _, t := range s.run.RecordTopics {
 			for n := range t.Partitions {
-				if !yield(partition{t.Name, n}) {
+				if !yield(partition{Topic: t.Name, Number: n}) {
 					return
 				}
 			}
@@ -116,26 +69,4 @@ func (s *shared) lacks(file string) bool {
 	return slices.ContainsFunc(slices.Concat(s.notes.Missing, s.notes.Truncated), func(f string) bool {
 		return strings.TrimSuffix(f, history.Compressed) == file
 	})
-}
-
-// judgedAlone is a checker whose caller feeds it alone, so it fills what it shares with others by
-// itself.
-type judgedAlone struct {
-	Checker
-	shared *shared
-}
-
-func (c judgedAlone) Event(e *history.Event) {
-	c.shared.event(e)
-	c.Checker.Event(e)
-}
-
-func (c judgedAlone) Operation(op *history.Operation) {
-	c.shared.operation(op)
-	c.Checker.Operation(op)
-}
-
-func (c judgedAlone) Fault(f *history.Fault) {
-	c.shared.fault(f)
-	c.Checker.Fault(f)
 }

@@ -113,7 +113,7 @@ func (c *singleLeader) Event(e *history.Event) {
 		c.apply(e, b)
 	case *history.Snapshot:
 		if _, ok := replaced(e); ok {
-			c.passages[boot{e.Node, e.Boot}]++
+			c.passages[boot{Node: e.Node, Number: e.Boot}]++
 		}
 	}
 }
@@ -122,7 +122,7 @@ func (c *singleLeader) role(e *history.Event, r *history.RoleChange) {
 	if r.Role != history.RoleLeader {
 		return
 	}
-	other := c.leaders.of[r.Term]
+	other := c.Leaders().Elected(r.Term)
 	if other.Node != e.Node {
 		c.report(KindTwoLeaders, []int32{other.Node, e.Node}, Facts{Term: r.Term},
 			fmt.Sprintf("n%d and n%d both led raft term %d", other.Node, e.Node, r.Term), other, e)
@@ -149,7 +149,7 @@ func (c *singleLeader) acts(e *history.Event, term uint64) {
 			return
 		}
 	}
-	if c.leaders.leader(term) == 0 && len(c.actors[term]) > 0 {
+	if c.Leaders().Leader(term) == 0 && len(c.actors[term]) > 0 {
 		other := c.actors[term][0]
 		c.report(KindTwoLeaders, []int32{other.Node, e.Node}, Facts{Term: term},
 			fmt.Sprintf("n%d and n%d both acted as raft leader of term %d", other.Node, e.Node, term), other, e)
@@ -160,7 +160,7 @@ func (c *singleLeader) acts(e *history.Event, term uint64) {
 
 // compare compares a node that acted as leader with the term's raft leader, if that is known.
 func (c *singleLeader) compare(actor *history.Event, term uint64) {
-	leader := c.leaders.leader(term)
+	leader := c.Leaders().Leader(term)
 	if leader == 0 || leader == actor.Node {
 		return
 	}
@@ -169,13 +169,13 @@ func (c *singleLeader) compare(actor *history.Event, term uint64) {
 		kind, what = KindProposalByOther, "proposed"
 	}
 	c.report(kind, []int32{actor.Node}, doneBy(actor),
-		fmt.Sprintf("n%d %s as leader of term %d, whose raft leader is n%d", actor.Node, what, term, leader), c.leaders.of[term], actor)
+		fmt.Sprintf("n%d %s as leader of term %d, whose raft leader is n%d", actor.Node, what, term, leader), c.Leaders().Elected(term), actor)
 }
 
 func (c *singleLeader) apply(e *history.Event, a *history.Apply) {
-	life := boot{e.Node, e.Boot}
+	life := boot{Node: e.Node, Number: e.Boot}
 	by := passage{life, c.passages[life]}
-	for _, done := range c.elections.boundary(a, by, c.events.whole(life)) {
+	for _, done := range c.elections.boundary(a, by, c.Events().Complete(life)) {
 		c.commits[done] = nil
 	}
 	if a.Command == "" || a.Command == "empty" {
@@ -184,7 +184,7 @@ func (c *singleLeader) apply(e *history.Event, a *history.Apply) {
 	key := keyOf(a)
 	entry, known := c.commits[key]
 	if !known {
-		leader := c.leaders.leader(a.Term)
+		leader := c.Leaders().Leader(a.Term)
 		waits := a.Proposer != 0 && leader == 0
 		if waits || ofElection(a) || a.Proposer != 0 && a.Proposer != leader {
 			entry = newCommit(key, e, a)
@@ -215,7 +215,7 @@ func (c *singleLeader) apply(e *history.Event, a *history.Apply) {
 
 // proposer compares a committed entry's proposer with the leader of its term, which must be known.
 func (c *singleLeader) proposer(entry *commit) {
-	leader := c.leaders.of[entry.term]
+	leader := c.Leaders().Elected(entry.term)
 	if entry.proposer == leader.Node {
 		return
 	}
@@ -246,7 +246,7 @@ func twiceElected(first, second *commit) Violation {
 }
 
 func (c *singleLeader) Finish() Verdict {
-	gaps := c.events.gaps()
+	gaps := c.eventGaps()
 	if len(gaps) == 0 {
 		for _, pair := range c.elections.unordered() {
 			c.violate(twiceElected(pair[0], pair[1]))
@@ -265,10 +265,10 @@ func (c *singleLeader) Finish() Verdict {
 	}
 	checked := c.checks + c.proposals + int64(len(c.commits))
 	v := c.verdict(checked, "checks, proposals and entries",
-		fmt.Sprintf("in each of %s only its leader checked and proposed", plural(int64(len(c.leaders.of)), "raft term")), missing)
+		fmt.Sprintf("in each of %s only its leader checked and proposed", plural(int64(len(c.Leaders().Terms())), "raft term")), missing)
 	v.Measures = append(v.Measures,
 		Measure{Name: "leader checks", Seen: c.checks}, Measure{Name: "proposals", Seen: c.proposals},
-		Measure{Name: "committed entries", Seen: int64(len(c.commits))}, Measure{Name: "terms", Seen: int64(len(c.leaders.of))},
+		Measure{Name: "committed entries", Seen: int64(len(c.commits))}, Measure{Name: "terms", Seen: int64(len(c.Leaders().Terms()))},
 		Measure{Name: "elections", Seen: c.elections.count})
 	return v
 }

@@ -134,7 +134,7 @@ func TestSingleLeaderRefuses(t *testing.T) {
 			s.commit(2, 3, election("orders-0", 0), 1)
 		}, "orders-0 was elected a leader twice for partition epoch 0", []string{KindTwiceElected}},
 		{"a violation outweighs a gap", func(s *story) {
-			s.seqs[boot{1, 1}] += 3
+			s.seqs[boot{Node: 1, Number: 1}] += 3
 			s.check(1, 3, history.RoleFollower)
 		}, "", []string{KindCheckByOther}},
 	} {
@@ -154,14 +154,14 @@ func TestSingleLeaderCannotTell(t *testing.T) {
 		{"nothing seen", "no partition leader check was seen", newStory},
 		{"a gap", "2 events of n2 in boot 1 missing from number", func() *story {
 			s := calm()
-			s.seqs[boot{2, 1}] += 2
+			s.seqs[boot{Node: 2, Number: 1}] += 2
 			s.check(2, 3, history.RoleLeader)
 			return s
 		}},
 		{"a boot whose begin is missing", "1 event of n1 in boot 2 missing from number 1", func() *story {
 			s := calm()
 			s.restart(1)
-			s.seqs[boot{1, 2}] = 1
+			s.seqs[boot{Node: 1, Number: 2}] = 1
 			s.follows(1, 3, 2)
 			return s
 		}},
@@ -199,7 +199,7 @@ func TestAnEventThatComesLateIsNoGap(t *testing.T) {
 func TestSingleLeaderJudgesLive(t *testing.T) {
 	s := calm()
 	of := alone(&s.run)
-	c := judgedAlone{newSingleLeader(of), of}
+	c := judgedAlone{newSingleLeader(of), of.intake()}
 	for _, e := range s.events {
 		c.Event(e)
 	}
@@ -313,11 +313,11 @@ func TestSingleLeaderRefusesEveryMutation(t *testing.T) {
 			change(i, &b)
 		case "node":
 			b := *s.events[rapid.SampledFrom(checks).Draw(t, "check")].Body.(*history.LeaderCheck)
-			l := newLeaders()
+			l := alone(&s.run)
 			for _, i := range roles {
-				l.learn(s.events[i])
+				l.intake().event(s.events[i])
 			}
-			s.event(l.leader(b.Term)%3+1, &b)
+			s.event(l.Leaders().Leader(b.Term)%3+1, &b)
 		case "proposer":
 			i := rapid.SampledFrom(entries).Draw(t, "entry")
 			b := *s.events[i].Body.(*history.Apply)

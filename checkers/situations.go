@@ -40,7 +40,7 @@ func (s sightings) holds() string {
 func (s *situations) search() (found sightings) {
 	run, t := s.of.run, &s.timeline
 	t.Bounds = situationBounds(run)
-	t.Nodes, t.Faults, t.Now, t.Writes = run.Nodes, s.of.faults, s.of.loadEnd(), s.writes
+	t.Nodes, t.Faults, t.Now, t.Writes = run.Nodes, s.of.Faults(), s.of.loadEnd(), s.writes
 	var absent []history.Situation
 	for i, name := range run.Situations {
 		d, known := situation.Of(name)
@@ -67,7 +67,7 @@ func (s *situations) search() (found sightings) {
 }
 
 func (s *situations) first(d situation.Definition) (string, bool) {
-	for _, f := range s.of.faults {
+	for _, f := range s.of.Faults() {
 		if !f.Proven() {
 			continue
 		}
@@ -87,7 +87,7 @@ func (s *situations) advice(d situation.Definition) string {
 
 func (s *situations) writes(p situation.Partition) iter.Seq[*history.Operation] {
 	return func(yield func(*history.Operation) bool) {
-		for _, op := range s.of.ops.sends(partition{p.Topic, p.Number}).all() {
+		for _, op := range s.of.Operations().Sends(partition{Topic: p.Topic, Number: p.Number}).All() {
 			if !yield(op) {
 				return
 			}

@@ -43,7 +43,7 @@ func (s *staleEpochs) take(op *history.Operation) {
 		}
 		return
 	}
-	by := replica{partition{f.Topic, f.Partition}, op.Node}
+	by := replica{Partition: partition{Topic: f.Topic, Number: f.Partition}, Node: op.Node}
 	answered := s.answered[by]
 	n := len(answered)
 	if n == 0 || f.LeaderEpoch > answered[n-1].Consume.LeaderEpoch {
@@ -72,7 +72,7 @@ func (l *violations) staleServed(stale *staleEpochs) {
 		f := s.op.Consume
 		l.report(KindStaleEpochServed, []int32{s.op.Node}, l.answerTo(s.op),
 			fmt.Sprintf("n%d, leader of %s in epoch %d, answered a fetch for epoch %d at %s instead of refusing it",
-				s.op.Node, partition{f.Topic, f.Partition}, s.newer.Consume.LeaderEpoch, f.LeaderEpoch, l.clock(s.op.Complete)), s.newer, s.op)
+				s.op.Node, partition{Topic: f.Topic, Number: f.Partition}, s.newer.Consume.LeaderEpoch, f.LeaderEpoch, l.clock(s.op.Complete)), s.newer, s.op)
 	}
 	l.tally(KindStaleEpochServed, stale.more)
 }

@@ -109,7 +109,7 @@ func TestAStaleFetchIsNoRead(t *testing.T) {
 	wants(t, feed(newPhantomRead(alone(&s.run)), s), NotApplicable, "")
 	shared := alone(&s.run)
 	feed(newLatencyQuiet(shared), s)
-	if n := shared.ops.given[partition{"orders", 0}].len(); n != 1 {
+	if n := shared.Operations().Fetches(partition{Topic: "orders", Number: 0}).Len(); n != 1 {
 		t.Errorf("%d fetches are kept, want the read alone", n)
 	}
 }

@@ -45,7 +45,7 @@ func (c *progress) lulls(stalls bool) []lull {
 		return nil
 	}
 	edges := []int64{all.from, all.to}
-	for _, f := range c.faults {
+	for _, f := range c.Faults() {
 		edges = append(edges, f.Asked, f.Effective, f.HealAsked, f.Healed, f.Lapsed)
 	}
 	for _, e := range c.lives {
@@ -54,7 +54,7 @@ func (c *progress) lulls(stalls bool) []lull {
 	for _, p := range c.run.Phases {
 		edges = append(edges, p.Start)
 	}
-	for _, e := range c.stalls {
+	for _, e := range c.Stalls() {
 		if from := e.Time - e.Body.(*history.Stall).Nanos; stalls && c.stalled(from, e.Time) != nil {
 			edges = append(edges, from, e.Time)
 		}
@@ -79,7 +79,7 @@ func (c *progress) lulls(stalls bool) []lull {
 func (c *progress) lull(w window) (lull, bool) {
 	l := lull{window: w}
 	broken := map[int32]bool{}
-	for _, f := range c.faults {
+	for _, f := range c.Faults() {
 		if f.Asked == 0 || f.Asked >= w.to || f.Healed != 0 && f.Healed <= w.from {
 			continue
 		}

@@ -73,7 +73,7 @@ func (s *shared) slowStart(from, to int64) string {
 	}
 	first := s.run.Phase("start")
 	starts := []window{{first.Start, first.End}}
-	for _, f := range s.faults {
+	for _, f := range s.Faults() {
 		if chaos.Does(f.Kind, chaos.Ending) && f.HealAsked != 0 {
 			starts = append(starts, window{f.HealAsked, f.Healed})
 		}

@@ -32,7 +32,7 @@ type exemption struct {
 func (s *shared) unsynced() map[partition]exemption {
 	out := map[partition]exemption{}
 	var losses []*history.Fault // faults that may have cost a node its unsynced records
-	for _, f := range s.faults {
+	for _, f := range s.Faults() {
 		if s.run.Contract.Flush == "none" && f.Asked != 0 && chaos.KindOf(f.Kind).LosesUnsynced {
 			losses = append(losses, f)
 		}
@@ -43,12 +43,12 @@ func (s *shared) unsynced() map[partition]exemption {
 	trusted := s.mayTrustClocks()
 	isr := map[partition][]int32{}
 	registered := map[int32]int64{} // when each node last registered
-	s.entries.inOrder(func(_ *history.Event, a *history.Apply) {
+	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
 		if a.Outcome != history.Applied {
 			return
 		}
 		for _, ch := range a.Changes {
-			isr[partition{ch.Topic, ch.Partition}] = ch.ISR
+			isr[partition{Topic: ch.Topic, Number: ch.Partition}] = ch.ISR
 		}
 		if a.Command != "register_broker" {
 			return
@@ -57,7 +57,7 @@ func (s *shared) unsynced() map[partition]exemption {
 		if _, err := fmt.Sscanf(a.Key, "broker-%d", &id); err != nil {
 			return
 		}
-		before, now := registered[id], s.entries.at[a.Index].time
+		before, now := registered[id], s.Entries().Time(a.Index)
 		registered[id] = now
 		i := slices.IndexFunc(losses, func(f *history.Fault) bool {
 			return slices.Contains(f.Nodes, id) && (!trusted || f.Asked <= now && (f.Healed == 0 || f.Healed >= before))
@@ -94,7 +94,7 @@ func (s *shared) unclaimed(among []partition) string {
 	if len(parts) == 0 {
 		return ""
 	}
-	slices.SortFunc(parts, comparePartitions)
+	slices.SortFunc(parts, partition.Compare)
 	names := make([]string, len(parts))
 	for i, p := range parts {
 		names[i] = p.String()

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"soak/checkers/internal/index"
 	"soak/history"
 )
 
@@ -266,9 +267,8 @@ func NewLive(run *history.Run) []Checker {
 	var out []Checker
 	for _, e := range catalogue() {
 		if e.Live && e.needs.in(run) {
-			s := newShared(run, nil)
-			s.live = true
-			out = append(out, judgedAlone{e.of(s), s})
+			in := newIntake(run, index.NewLiveBuilder(run))
+			out = append(out, judgedAlone{e.of(in.shared), in})
 		}
 	}
 	return out

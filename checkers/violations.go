@@ -1,10 +1,10 @@
 package checkers
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 
+	"soak/checkers/internal/index"
 	"soak/history"
 )
 
@@ -89,13 +89,13 @@ func (l *violations) counted(kind string) bool {
 
 // Violations implements Checker. Each violation names the faults that were active at its time.
 func (l *violations) Violations() []Violation {
-	if l.among != len(l.faults) {
-		l.attached, l.among = 0, len(l.faults)
+	if l.among != len(l.Faults()) {
+		l.attached, l.among = 0, len(l.Faults())
 	}
 	for ; l.attached < len(l.found); l.attached++ {
 		v := &l.found[l.attached]
 		v.Faults = nil
-		for _, f := range l.faults {
+		for _, f := range l.Faults() {
 			if touches(f, v.Time) {
 				v.Faults = append(v.Faults, f.ID)
 			}
@@ -157,13 +157,7 @@ func list(parts []string) string {
 
 func eventLine(e *history.Event) string { return string(history.AppendEvent(nil, e)) }
 
-func opLine(op *history.Operation) string {
-	data, err := json.Marshal(op)
-	if err != nil { // an operation has only fields that JSON can encode
-		panic(fmt.Sprintf("checkers: encoding operation %q: %v", op.ID, err))
-	}
-	return string(data)
-}
+func opLine(op *history.Operation) string { return index.OperationLine(op) }
 
 // node is a node's name in sentences.
 func node(id int32) string {

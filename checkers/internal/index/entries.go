@@ -1,4 +1,4 @@
-package checkers
+package index
 
 import (
 	"maps"
@@ -8,9 +8,9 @@ import (
 	"soak/history"
 )
 
-// entries are the committed entries of the raft log, each as the first node reported it.
-type entries struct {
-	tape   tape[history.Event]
+// Entries are the committed entries of the raft log, each as the first node reported it.
+type Entries struct {
+	tape   Tape[history.Event]
 	at     map[uint64]entryAt // by raft index
 	sorted bool               // they are in the order of the indexes
 	newest uint64             // raft index of the last on the tape
@@ -27,11 +27,11 @@ type entryAt struct {
 	time int64
 }
 
-func newEntries(s *spill) *entries {
-	return &entries{tape: tape[history.Event]{spill: s, code: boot{}.event}, at: map[uint64]entryAt{}, sorted: true}
+func newEntries(s *spill) *Entries {
+	return &Entries{tape: Tape[history.Event]{spill: s, code: Boot{}.event}, at: map[uint64]entryAt{}, sorted: true}
 }
 
-func (x *entries) add(e *history.Event, a *history.Apply) {
+func (x *Entries) add(e *history.Event, a *history.Apply) {
 	if first, known := x.at[a.Index]; known {
 		if e.Time < first.time {
 			x.at[a.Index] = entryAt{first.i, e.Time}
@@ -44,15 +44,15 @@ func (x *entries) add(e *history.Event, a *history.Apply) {
 	x.tape.add(e)
 }
 
-// first is the event that first reported the entry at an index, nil if there is none.
-func (x *entries) first(index uint64) *history.Event {
+// First is the event that first reported the entry at an index, nil if there is none.
+func (x *Entries) First(index uint64) *history.Event {
 	entry, known := x.at[index]
 	i := entry.i
 	switch {
 	case !known:
 		return nil
 	case x.tape.spill == nil:
-		return x.tape.at(i)
+		return x.tape.At(i)
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -62,43 +62,43 @@ func (x *entries) first(index uint64) *history.Event {
 	return x.near[i-x.from]
 }
 
-// inOrder visits the entries by raft index.
-func (x *entries) inOrder(visit func(e *history.Event, a *history.Apply)) {
+// InOrder visits the entries by raft index.
+func (x *Entries) InOrder(visit func(e *history.Event, a *history.Apply)) {
 	if x.sorted {
-		for _, e := range x.tape.all() {
+		for _, e := range x.tape.All() {
 			visit(e, e.Body.(*history.Apply))
 		}
 		return
 	}
 	for _, index := range slices.Sorted(maps.Keys(x.at)) { // nearly in order, so mostly in the part read last
-		e := x.first(index)
+		e := x.First(index)
 		visit(e, e.Body.(*history.Apply))
 	}
 }
 
-// partitionsAt replays the entries and returns the state of all partitions at each of the given
+// PartitionsAt replays the entries and returns the state of all partitions at each of the given
 // indexes.
-func (x *entries) partitionsAt(indexes []uint64) map[uint64]map[partition]history.PartitionChange {
+func (x *Entries) PartitionsAt(indexes []uint64) map[uint64]map[Partition]history.PartitionChange {
 	if len(indexes) == 0 {
 		return nil
 	}
 	slices.Sort(indexes)
 	indexes = slices.Compact(indexes)
-	out := make(map[uint64]map[partition]history.PartitionChange, len(indexes))
-	now := map[partition]history.PartitionChange{}
+	out := make(map[uint64]map[Partition]history.PartitionChange, len(indexes))
+	now := map[Partition]history.PartitionChange{}
 	upTo := func(index uint64) { // all entries below index have been applied
 		for len(indexes) > 0 && indexes[0] < index {
 			out[indexes[0]] = maps.Clone(now)
 			indexes = indexes[1:]
 		}
 	}
-	x.inOrder(func(_ *history.Event, a *history.Apply) {
+	x.InOrder(func(_ *history.Event, a *history.Apply) {
 		upTo(a.Index)
 		if a.Outcome != history.Applied || len(indexes) == 0 {
 			return
 		}
 		for _, ch := range a.Changes {
-			if p := (partition{ch.Topic, ch.Partition}); ch.Gone {
+			if p := (Partition{ch.Topic, ch.Partition}); ch.Gone {
 				delete(now, p)
 			} else {
 				now[p] = ch
@@ -110,3 +110,6 @@ func (x *entries) partitionsAt(indexes []uint64) map[uint64]map[partition]histor
 	}
 	return out
 }
+
+// Time is the earliest time at which a node reported the entry at an index.
+func (x *Entries) Time(index uint64) int64 { return x.at[index].time }

@@ -1,4 +1,4 @@
-package checkers
+package index
 
 import (
 	"testing"
@@ -12,11 +12,11 @@ import (
 func TestEveryFieldSurvivesTheCoder(t *testing.T) {
 	for _, op := range []*history.Operation{{Produce: &history.ProduceOp{}}, {Consume: &history.ConsumeOp{}}} {
 		eachfield.Vary(op, func(path string) {
-			var p partition
+			var p Partition
 			if op.Produce != nil {
-				p = partition{op.Produce.Topic, op.Produce.Partition}
+				p = Partition{op.Produce.Topic, op.Produce.Partition}
 			} else {
-				p = partition{op.Consume.Topic, op.Consume.Partition}
+				p = Partition{op.Consume.Topic, op.Consume.Partition}
 			}
 			w := &coder{names: &interner{}}
 			p.sentOrRead(w, op)

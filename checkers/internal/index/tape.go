@@ -1,4 +1,4 @@
-package checkers
+package index
 
 import (
 	"iter"
@@ -8,9 +8,9 @@ import (
 // tapeBlock is the size in bytes from which on a block is written.
 const tapeBlock = 16 << 10
 
-// tape holds records of one kind in the order in which they were recorded. For a run folder they
+// Tape holds records of one kind in the order in which they were recorded. For a run folder they
 // are encoded, and wait in blocks in the temporary file. For a run in memory they stay as they are.
-type tape[T any] struct {
+type Tape[T any] struct {
 	spill *spill              // nil: everything stays in memory
 	code  func(*coder, *T) *T // writes a record, or returns the next one that it reads
 	kept  []*T                // used if there is no spill
@@ -25,25 +25,25 @@ type tape[T any] struct {
 type block struct {
 	at    int64 // position in the spill
 	size  int
-	first int       // number of its first record
-	holds stretchOf // the range of their offsets
+	first int     // number of its first record
+	holds Offsets // the range of their offsets
 }
 
-func (t *tape[T]) len() int {
+func (t *Tape[T]) Len() int {
 	if t == nil {
 		return 0
 	}
 	return t.count
 }
 
-func (t *tape[T]) add(r *T) {
+func (t *Tape[T]) add(r *T) {
 	t.count++
 	if t.spill == nil {
 		t.kept = append(t.kept, r)
 		return
 	}
 	if len(t.open.data) == 0 {
-		t.open, t.first = coder{data: t.open.data, names: &t.spill.names, holds: nothing}, t.count-1
+		t.open, t.first = coder{data: t.open.data, names: &t.spill.names, holds: NoOffsets()}, t.count-1
 	}
 	t.code(&t.open, r)
 	if data := t.open.data; len(data) >= t.spill.block {
@@ -52,12 +52,12 @@ func (t *tape[T]) add(r *T) {
 	}
 }
 
-// all are the records in order, with their numbers. Use at for an operation to keep: from the spill
+// All are the records in order, with their numbers. Use At for an operation to keep: from the spill
 // it is valid until the next one, and lacks its ID.
-func (t *tape[T]) all() iter.Seq2[int, *T] { return t.in(everywhere) }
+func (t *Tape[T]) All() iter.Seq2[int, *T] { return t.In(AllOffsets()) }
 
-// in are the records that may have offsets in a range. There may be others among them.
-func (t *tape[T]) in(w stretchOf) iter.Seq2[int, *T] {
+// In are the records that may have offsets in a range. There may be others among them.
+func (t *Tape[T]) In(w Offsets) iter.Seq2[int, *T] {
 	return func(yield func(int, *T) bool) {
 		if t == nil {
 			return
@@ -82,7 +82,7 @@ func (t *tape[T]) in(w stretchOf) iter.Seq2[int, *T] {
 			return true
 		}
 		for _, b := range t.blocks {
-			if w == everywhere || b.holds.touches(w) {
+			if w == AllOffsets() || b.holds.Touches(w) {
 				if buf = t.spill.read(b.at, b.size, buf); !read(buf, b.first) {
 					return
 				}
@@ -92,24 +92,24 @@ func (t *tape[T]) in(w stretchOf) iter.Seq2[int, *T] {
 	}
 }
 
-func (t *tape[T]) reader(data []byte) *coder {
+func (t *Tape[T]) reader(data []byte) *coder {
 	return &coder{data: data, reads: true, names: &t.spill.names}
 }
 
-// reach is one above the highest offset in the blocks, 0 if there is none.
-func (t *tape[T]) reach() int64 {
+// Reach is one above the highest offset in the blocks, 0 if there is none.
+func (t *Tape[T]) Reach() int64 {
 	if t == nil || t.spill == nil {
 		return 0
 	}
-	high := max(0, t.open.holds.to)
+	high := max(0, t.open.holds.To)
 	for _, b := range t.blocks {
-		high = max(high, b.holds.to)
+		high = max(high, b.holds.To)
 	}
 	return high
 }
 
 // holding returns the encoded block with the i-th record, and the number of its first record.
-func (t *tape[T]) holding(i int) (c *coder, first int) {
+func (t *Tape[T]) holding(i int) (c *coder, first int) {
 	if len(t.open.data) > 0 && i >= t.first {
 		return t.reader(t.open.data), t.first
 	}
@@ -117,8 +117,8 @@ func (t *tape[T]) holding(i int) (c *coder, first int) {
 	return t.reader(t.spill.read(b.at, b.size, nil)), b.first
 }
 
-// at returns one complete record, which the caller may keep.
-func (t *tape[T]) at(i int) *T {
+// At returns one complete record, which the caller may keep.
+func (t *Tape[T]) At(i int) *T {
 	if t.spill == nil {
 		return t.kept[i]
 	}
@@ -131,7 +131,7 @@ func (t *tape[T]) at(i int) *T {
 }
 
 // around returns the i-th record and those that are read with it, and the number of the first.
-func (t *tape[T]) around(i int) (first int, near []*T) {
+func (t *Tape[T]) around(i int) (first int, near []*T) {
 	c, first := t.holding(i)
 	for len(c.data) > 0 {
 		near = append(near, t.code(c, nil))

@@ -1,4 +1,4 @@
-package checkers
+package index
 
 import (
 	"encoding/binary"
@@ -16,9 +16,9 @@ type coder struct {
 	data  []byte
 	reads bool
 	names *interner
-	time  int64     // of the record before; times are written as differences
-	holds stretchOf // the range of all offsets that were written
-	ids   bool      // read the IDs of operations as well
+	time  int64   // of the record before; times are written as differences
+	holds Offsets // the range of all offsets that were written
+	ids   bool    // read the IDs of operations as well
 
 	// What the last operation was read into. The next one uses the memory again.
 	operation history.Operation
@@ -34,7 +34,7 @@ func number[N ~int | ~int16 | ~int32 | ~int64 | ~uint32 | ~uint64](c *coder, v *
 	}
 	x, n := binary.Varint(c.data)
 	if n <= 0 {
-		panic("checkers: what was spilled cannot be decoded")
+		panic("index: what was spilled cannot be decoded")
 	}
 	*v, c.data = N(x), c.data[n:]
 }
@@ -47,7 +47,10 @@ func (c *coder) after(base int64, v *int64) {
 }
 
 func (c *coder) flag(v *bool) {
-	n := btoi(*v)
+	n := 0
+	if *v {
+		n = 1
+	}
 	number(c, &n)
 	*v = n != 0
 }
@@ -121,13 +124,13 @@ func (c *coder) spans(end int64, all *[]history.Span) {
 		number(c, &s.Seq)
 		number(c, &s.Count)
 		end = s.Offset + int64(s.Count)
-		c.holds.cover(s.Offset, end)
+		c.holds.Cover(s.Offset, end)
 	})
 }
 
 // sentOrRead codes a produce operation or a fetch of a partition. One that is read is valid until
 // the next one.
-func (p partition) sentOrRead(c *coder, op *history.Operation) *history.Operation {
+func (p Partition) sentOrRead(c *coder, op *history.Operation) *history.Operation {
 	if c.reads {
 		op = &c.operation
 		*op = history.Operation{}
@@ -146,10 +149,10 @@ func (p partition) sentOrRead(c *coder, op *history.Operation) *history.Operatio
 	c.after(op.Invoke, &op.Complete)
 	switch {
 	case sent && c.reads:
-		c.produce = history.ProduceOp{Topic: p.topic, Partition: p.number, Offsets: c.produce.Offsets}
+		c.produce = history.ProduceOp{Topic: p.Topic, Partition: p.Number, Offsets: c.produce.Offsets}
 		op.Produce = &c.produce
 	case c.reads:
-		c.consume = history.ConsumeOp{Topic: p.topic, Partition: p.number, Spans: c.consume.Spans}
+		c.consume = history.ConsumeOp{Topic: p.Topic, Partition: p.Number, Spans: c.consume.Spans}
 		op.Consume = &c.consume
 	}
 	if sent {
@@ -184,7 +187,7 @@ func (c *coder) offsets(before int64, all *[]int64) {
 		number(c, &n)
 		c.after(before, &rest[0])
 		if end := rest[0] + int64(n); end > 0 { // an unknown offset is -1
-			c.holds.cover(max(0, rest[0]), end)
+			c.holds.Cover(max(0, rest[0]), end)
 		}
 		for i := 1; i < n; i++ {
 			rest[i] = rest[i-1] + 1
@@ -209,13 +212,13 @@ func (c *coder) read(f *history.ConsumeOp) {
 
 // event codes an event of one boot: the state of a replica, which is what most are, field by field,
 // and any other as the JSON line that was recorded. One that is read may be kept.
-func (b boot) event(c *coder, e *history.Event) *history.Event {
+func (b Boot) event(c *coder, e *history.Event) *history.Event {
 	var state *history.Partition
 	var line string
 	if !c.reads {
 		var ok bool
 		if state, ok = e.Body.(*history.Partition); !ok {
-			line = eventLine(e)
+			line = string(history.AppendEvent(nil, e))
 		}
 	}
 	c.text(&line)
@@ -223,7 +226,7 @@ func (b boot) event(c *coder, e *history.Event) *history.Event {
 	case line != "" && c.reads:
 		read, ok, err := history.ParseEvent([]byte(line))
 		if err != nil || !ok {
-			panic(fmt.Sprintf("checkers: a spilled event cannot be read: %v", err))
+			panic(fmt.Sprintf("index: a spilled event cannot be read: %v", err))
 		}
 		return &read
 	case line != "":
@@ -234,7 +237,7 @@ func (b boot) event(c *coder, e *history.Event) *history.Event {
 			state history.Partition
 		}{}
 		e, state = &x.event, &x.state
-		e.Node, e.Boot, e.Body = b.node, b.boot, state
+		e.Node, e.Boot, e.Body = b.Node, b.Number, state
 	}
 	number(c, &e.Seq)
 	c.after(c.time, &e.Time)
@@ -253,17 +256,18 @@ func (b boot) event(c *coder, e *history.Event) *history.Event {
 	return e
 }
 
-// stretchOf is a range of offsets, from `from` up to `to`, excluding `to`.
-type stretchOf struct{ from, to int64 }
+// Offsets is a range of offsets, excluding To.
+type Offsets struct{ From, To int64 }
 
-var (
-	everywhere = stretchOf{math.MinInt64, math.MaxInt64}
-	nothing    = stretchOf{math.MaxInt64, math.MinInt64}
-)
+// AllOffsets holds every offset.
+func AllOffsets() Offsets { return Offsets{math.MinInt64, math.MaxInt64} }
 
-func (w stretchOf) holds(at int64) bool { return at >= w.from && at < w.to }
+// NoOffsets is the empty range, from which Cover starts.
+func NoOffsets() Offsets { return Offsets{math.MaxInt64, math.MinInt64} }
 
-func (w stretchOf) touches(x stretchOf) bool { return w.from < x.to && w.to > x.from }
+func (w Offsets) Holds(at int64) bool { return at >= w.From && at < w.To }
 
-// cover extends a range to the offsets from `from` up to `to`.
-func (w *stretchOf) cover(from, to int64) { w.from, w.to = min(w.from, from), max(w.to, to) }
+func (w Offsets) Touches(x Offsets) bool { return w.From < x.To && w.To > x.From }
+
+// Cover extends a range to the offsets from `from` up to `to`.
+func (w *Offsets) Cover(from, to int64) { w.From, w.To = min(w.From, from), max(w.To, to) }

@@ -1,6 +1,7 @@
-package checkers
+package index
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -22,9 +23,7 @@ type spill struct {
 	dirs    []string // folders for the file; the first writable one is used
 	limit   int      // spillAt
 	block   int      // tapeBlock
-	stretch int64    // auditStretch
-	fetches int      // fetchesAtATime
-	file    spillFile
+	file    File
 	pending []byte // not written to the file yet
 	written int64  // number of bytes in the file
 
@@ -34,15 +33,26 @@ type spill struct {
 	err error // the first error of a read
 }
 
-// spillFile is an *os.File, or a fake in tests.
-type spillFile interface {
+// File is an *os.File, or a fake in tests.
+type File interface {
 	io.Writer
 	io.ReaderAt
 	io.Closer
 }
 
-func newSpill(dirs ...string) *spill {
-	return &spill{dirs: dirs, limit: spillAt, block: tapeBlock, stretch: auditStretch, fetches: fetchesAtATime}
+// Storage says where encoded records wait. Only tests set more than Dirs.
+type Storage struct {
+	Dirs  []string // folders for the temporary file; the first writable one is used
+	Limit int      // bytes that stay in memory before the file is created
+	Block int      // bytes in a block of a tape
+	File  File     // is used instead of a temporary file
+}
+
+func newSpill(s *Storage) *spill {
+	if s == nil {
+		return nil
+	}
+	return &spill{dirs: s.Dirs, limit: cmp.Or(s.Limit, spillAt), block: cmp.Or(s.Block, tapeBlock), file: s.File}
 }
 
 // write adds data and returns the position for read.

@@ -1,4 +1,4 @@
-package checkers
+package index
 
 import (
 	"cmp"
@@ -8,41 +8,41 @@ import (
 	"soak/history"
 )
 
-// events holds what nodes report: the states of their replicas, applied entries, claims, sessions
+// Events holds what nodes report: the states of their replicas, applied entries, claims, sessions
 // and leader checks. These are nearly all events of a long run. They are kept boot by boot, in the
 // order in which the node emitted them. Only this order is certain. A checker that replays a boot
 // sees what that node knew.
-type events struct {
+type Events struct {
 	sequences
 	spill  *spill // nil: events stay in memory
-	of     map[boot]*eventTape
+	of     map[Boot]*eventTape
 	topics topicLives
-	last   eventRef // where the last event is kept
+	last   EventRef // where the last event is kept
 }
 
 // eventTape holds the events of one boot of a node.
 type eventTape struct {
-	tape[history.Event]
+	Tape[history.Event]
 	latest   uint64 // highest number of an event
 	unsorted bool   // a lower number came after a higher one
 }
 
-// eventRef is the place of a kept event.
-type eventRef struct {
+// EventRef is the place of a kept event.
+type EventRef struct {
 	on *eventTape
 	i  int
 }
 
-func (r eventRef) event() *history.Event { return r.on.at(r.i) }
+func (r EventRef) Event() *history.Event { return r.on.At(r.i) }
 
-func newEvents(s *spill) events {
-	return events{sequences: newSequences(), spill: s, of: map[boot]*eventTape{}, topics: topicLives{}}
+func newEvents(s *spill) Events {
+	return Events{sequences: newSequences(), spill: s, of: map[Boot]*eventTape{}, topics: topicLives{}}
 }
 
 // add takes every event to find gaps, and keeps it if it is one of these.
-func (x *events) add(e *history.Event) {
+func (x *Events) add(e *history.Event) {
 	x.see(e)
-	x.last = eventRef{}
+	x.last = EventRef{}
 	switch b := e.Body.(type) {
 	case *history.Apply:
 		x.topics.learn(b)
@@ -53,36 +53,36 @@ func (x *events) add(e *history.Event) {
 	if e.Node == 0 {
 		return
 	}
-	b := boot{e.Node, e.Boot}
+	b := Boot{e.Node, e.Boot}
 	t := x.of[b]
 	if t == nil {
-		t = &eventTape{tape: tape[history.Event]{spill: x.spill, code: b.event}}
+		t = &eventTape{Tape: Tape[history.Event]{spill: x.spill, code: b.event}}
 		x.of[b] = t
 	}
 	t.unsorted = t.unsorted || e.Seq < t.latest
 	t.latest = max(t.latest, e.Seq)
 	t.add(e)
-	x.last = eventRef{t, t.count - 1}
+	x.last = EventRef{t, t.count - 1}
 }
 
-// event finds a kept event, for evidence. It is slow.
-func (x *events) event(by teller) *history.Event {
-	for _, e := range x.of[by.boot].all() {
-		if e.Seq == by.seq {
+// Find finds a kept event, for evidence. It is slow.
+func (x *Events) Find(b Boot, seq uint64) *history.Event {
+	for _, e := range x.of[b].All() {
+		if e.Seq == seq {
 			return e
 		}
 	}
 	return nil
 }
 
-// boots lists the boots that emitted events, by node and boot.
-func (x *events) boots() []boot { return slices.SortedFunc(maps.Keys(x.of), compareBoots) }
+// Boots lists the boots that emitted events, by node and boot.
+func (x *Events) Boots() []Boot { return slices.SortedFunc(maps.Keys(x.of), Boot.Compare) }
 
-// walk replays a boot, in the order of the events' numbers. The visitor may keep them. applied is
+// Walk replays a boot, in the order of the events' numbers. The visitor may keep them. applied is
 // the raft index that the node had applied when it emitted the event, by its earlier events. It is
 // 0 if unknown: before the first entry, and after a gap until the next entry. gap says that events
 // are missing directly before this one.
-func (x *events) walk(b boot, visit func(e *history.Event, applied uint64, gap bool)) {
+func (x *Events) Walk(b Boot, visit func(e *history.Event, applied uint64, gap bool)) {
 	holes := slices.Sorted(maps.Keys(x.missing[b])) // the first missing number of each gap
 	var applied uint64
 	next := func(e *history.Event) {
@@ -100,13 +100,13 @@ func (x *events) walk(b boot, visit func(e *history.Event, applied uint64, gap b
 	}
 	t := x.of[b]
 	if !t.unsorted {
-		for _, e := range t.all() {
+		for _, e := range t.All() {
 			next(e)
 		}
 		return
 	}
 	all := make([]*history.Event, 0, t.count)
-	for _, e := range t.all() {
+	for _, e := range t.All() {
 		all = append(all, e)
 	}
 	slices.SortStableFunc(all, func(x, y *history.Event) int { return cmp.Compare(x.Seq, y.Seq) })
@@ -143,19 +143,12 @@ func (t topicLives) life(topic string, index uint64) uint64 {
 	return bounds[at-1]
 }
 
-// lived is a partition of one topic, told apart from later topics of the same name.
-type lived struct {
-	partition
-	life uint64
-}
+// TopicLife tells topics of one name apart: it is the raft index of the last creation or deletion up
+// to an index, 0 if none is known.
+func (x *Events) TopicLife(topic string, index uint64) uint64 { return x.topics.life(topic, index) }
 
-// replaced reports whether a snapshot replaced the node's state. The node emits no apply events for
-// the entries that it skips this way. That is no gap in the evidence, because other nodes report
-// these entries.
-func replaced(e *history.Event) (index uint64, ok bool) {
-	s, ok := e.Body.(*history.Snapshot)
-	if !ok || s.What == history.SnapshotTaken {
-		return 0, false
-	}
-	return s.Index, true
-}
+// Last is where the event that was added last is kept.
+func (x *Events) Last() EventRef { return x.last }
+
+// Unsorted reports whether events of a boot were recorded out of order.
+func (x *Events) Unsorted(b Boot) bool { return x.of[b].unsorted }

@@ -1,0 +1,69 @@
+package checkers
+
+import (
+	"fmt"
+
+	"soak/checkers/internal/index"
+	"soak/history"
+)
+
+// Short names for the index's types. In most checkers `index` is a raft index.
+type (
+	partition    = index.Partition
+	replica      = index.Replica
+	boot         = index.Boot
+	piece        = index.Piece
+	spanBuffer   = index.SpanBuffer
+	stretchOf    = index.Offsets
+	operationLog = index.OperationLog
+	eventRef     = index.EventRef
+)
+
+var everywhere, nothing = index.AllOffsets(), index.NoOffsets()
+
+// eventGaps names the events that are missing.
+func (s *shared) eventGaps() (out []string) {
+	for _, g := range s.Events().Gaps() {
+		out = append(out, fmt.Sprintf("%s of n%d in boot %d missing from number %d on", plural(int64(g.Count), "event"), g.Boot.Node, g.Boot.Number, g.First))
+	}
+	return out
+}
+
+// shortfalls names each wanted replica that was not read to its end.
+func (s *shared) shortfalls() []string {
+	d := s.Drains()
+	var out []string
+	for _, r := range d.Wanted() {
+		next, end := d.Read(r)
+		if end {
+			continue
+		}
+		if len(d.Pieces(r)) == 0 {
+			out = append(out, fmt.Sprintf("%s on n%d was never read", r.Partition, r.Node))
+			continue
+		}
+		of := "an unknown end"
+		if known := d.KnownEnd(r.Partition); known > next {
+			of = fmt.Sprint(known)
+		}
+		out = append(out, fmt.Sprintf("drain of %s on n%d stopped at %d of %s", r.Partition, r.Node, next, of))
+	}
+	return out
+}
+
+// lived is a partition of one topic, told apart from later topics of the same name.
+type lived struct {
+	partition
+	life uint64
+}
+
+// replaced reports whether a snapshot replaced the node's state. The node emits no apply events for
+// the entries that it skips this way. That is no gap in the evidence, because other nodes report
+// these entries.
+func replaced(e *history.Event) (index uint64, ok bool) {
+	s, ok := e.Body.(*history.Snapshot)
+	if !ok || s.What == history.SnapshotTaken {
+		return 0, false
+	}
+	return s.Index, true
+}

@@ -1,0 +1,84 @@
+package index
+
+import (
+	"encoding/json"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+
+	"soak/history"
+)
+
+// Operations is what clients did with records, by partition.
+type Operations struct {
+	spill   *spill // nil: everything stays in memory
+	sent    map[Partition]*OperationLog
+	given   map[Partition]*OperationLog // fetches of consumers
+	records map[history.Outcome]int64   // how many records were sent with each outcome
+	count   int                         // of operations
+}
+
+// OperationLog holds the produce operations, or the fetches, of one partition.
+type OperationLog = Tape[history.Operation]
+
+func newOperations(s *spill) Operations {
+	return Operations{spill: s, sent: map[Partition]*OperationLog{}, given: map[Partition]*OperationLog{}, records: map[history.Outcome]int64{}}
+}
+
+func (r *Operations) add(op *history.Operation) {
+	r.count++
+	switch p, f := op.Produce, op.Consume; {
+	case p != nil:
+		r.log(r.sent, Partition{p.Topic, p.Partition}).add(op)
+		r.records[op.Outcome] += int64(p.Count)
+	case f != nil && !f.StaleEpoch: // nothing is read by a fetch that is to be refused
+		r.log(r.given, Partition{f.Topic, f.Partition}).add(op)
+	}
+}
+
+func (r *Operations) log(of map[Partition]*OperationLog, p Partition) *OperationLog {
+	t := of[p]
+	if t == nil {
+		t = &OperationLog{spill: r.spill, code: p.sentOrRead}
+		of[p] = t
+	}
+	return t
+}
+
+// Sends holds the produce operations of a partition. nil is an empty one.
+func (r *Operations) Sends(p Partition) *OperationLog { return r.sent[p] }
+
+// Fetches holds the consumers' fetches of a partition. nil is an empty one.
+func (r *Operations) Fetches(p Partition) *OperationLog { return r.given[p] }
+
+// AllSends yields Sends of every partition, in any order.
+func (r *Operations) AllSends() iter.Seq2[Partition, *OperationLog] { return maps.All(r.sent) }
+
+// AllFetches yields Fetches of every partition, in any order.
+func (r *Operations) AllFetches() iter.Seq2[Partition, *OperationLog] { return maps.All(r.given) }
+
+// Written are the partitions with produce operations, ascending.
+func (r *Operations) Written() []Partition {
+	return slices.SortedFunc(maps.Keys(r.sent), Partition.Compare)
+}
+
+// Fetched are the partitions with fetches, ascending.
+func (r *Operations) Fetched() []Partition {
+	return slices.SortedFunc(maps.Keys(r.given), Partition.Compare)
+}
+
+// Records counts the records that were sent with an outcome.
+func (r *Operations) Records(o history.Outcome) int64 { return r.records[o] }
+
+// Count is the number of operations of all kinds.
+func (r *Operations) Count() int { return r.count }
+
+// OperationLine is an operation as a line of JSON.
+func OperationLine(op *history.Operation) string {
+	data, err := json.Marshal(op)
+	if err != nil { // an operation has only fields that JSON can encode
+		panic(fmt.Sprintf("index: encoding operation %q: %v", op.ID, err))
+	}
+	return string(data)
+}
