@@ -31,7 +31,11 @@ func TestTheReferenceRunGivesItsVerdict(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if string(got) != string(want) {
+	if *update {
+		if err := os.WriteFile(filepath.Join("reference", VerdictFile), got, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	} else if string(got) != string(want) {
 		t.Fatalf("the reference run's verdict has changed: it is now\n%s", got)
 	}
 	if j.Report.Outcome != checkers.Holds {
