@@ -1,17 +1,23 @@
-// Package chaos names what can be run and what can be done to it: Cluster (a driver's cluster of nodes),
-// Spec (a fault to inject) and Capabilities. It holds types, and what both real drivers share about reading a
-// node's log; it starts nothing itself.
+// Package chaos names what can be run and what can be done to it: Cluster (a driver's nodes),
+// Profile (a server), Spec (a fault to inject) and the table of all kinds of fault. It also holds
+// what the real drivers share about reading a node's log. It starts nothing itself.
 //
 // The data's way through a run:
 //
-//		scenario (YAML) ─▶ runloop.Loop ──Action──▶ runner (real clocks) ─▶ Cluster, workloads.Clients
-//		                        ▲                        │
-//		                        └────────Input───────────┘        every record also ─▶ history.Recorder
+//	scenario ─▶ run loop ──Action──▶ runner or sim ─▶ Cluster, workloads
+//	               ▲                       │
+//	               └────────Input──────────┴─▶ history.Recorder
 //
-//	  - chaos/scenario: strict YAML, times in election intervals, the embedded scenarios.
-//	  - chaos/runloop: phases, schedule, triggers, targets, generators and drain as one state machine without a clock.
-//	  - chaos/runner: the shell that drives a Loop with real time, a real Cluster and real clients.
-//	  - chaos/docker, chaos/process: drivers.
-//	  - chaos/owner: whose a thing is, and what a run that is gone has left behind.
-//	  - chaos/ports, chaos/ping: the ports of nodes before they start, and the shortest question to a node.
+// Its subpackages:
+//
+//   - scenario, profiles: what a run does, and how other servers are started.
+//   - runloop, attached: the run loops of started and of attached clusters. They differ in their
+//     fault policy, and share phases, load and final read (internal/loop).
+//   - runner: drives a run loop with a real clock, cluster and clients.
+//   - docker, process, sim: the drivers. The first two inject faults through package faults.
+//   - outside, kraft: leaders and replicas of servers that emit no audit events.
+//   - inspect: where a cluster can lose records or stop taking writes.
+//   - commands, undo, guard: faults by the user's shell commands, and how an attached cluster is
+//     healed even if the runner is killed.
+//   - owner, ports, ping: who owns what a run creates, port numbers, and the check of a link.
 package chaos
