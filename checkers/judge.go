@@ -203,7 +203,7 @@ func (f *Feeder) report(notes history.Notes) (*Report, Pictures) {
 // whole. A failed write may also end exactly between two lines.
 func unfinished(run *history.Run) bool {
 	n := len(run.Phases)
-	return n == 0 || run.Phases[n-1].End == 0 || strings.Contains(run.HarnessError, "recording to "+history.HistoryFile)
+	return n == 0 || run.Phases[n-1].End == 0 || run.HistoryCut
 }
 
 // conclude takes the worst outcome of all verdicts. NotApplicable does not count.

@@ -269,7 +269,7 @@ func TestAKilledRunnersHistoryAccusesNobody(t *testing.T) {
 		{"whole", func(*history.Run) {}, Violated, 1},
 		{"killed, with the begin's description", func(r *history.Run) { r.Phases = nil }, Inconclusive, 3},
 		{"killed in a phase", func(r *history.Run) { r.Phases[len(r.Phases)-1].End = 0 }, Inconclusive, 3},
-		{"a disk that was full at a line's end", func(r *history.Run) { r.HarnessError = "recording to history.jsonl: no space left on device" }, Inconclusive, 4},
+		{"a disk that was full at a line's end", func(r *history.Run) { r.HarnessError, r.HistoryCut = "disk full", true }, Inconclusive, 4},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := goodRun()

@@ -226,7 +226,7 @@ func (l *lines) drain() {
 // fail keeps the first error.
 func (l *lines) fail(err error) {
 	if err != nil && l.err == nil {
-		l.err = fmt.Errorf("recording to %s: %w", filepath.Base(l.file.Name()), err)
+		l.err = &writeError{filepath.Base(l.file.Name()), err}
 	}
 }
 

@@ -40,6 +40,7 @@ type Run struct {
 	Notes            []string     `json:"notes,omitempty"`         // what the harness could not do or had to work around
 	Interrupted      string       `json:"interrupted,omitempty"`   // signal that ended it early, "" if none
 	HarnessError     string       `json:"harness_error,omitempty"` // why the harness failed, "" if it did not
+	HistoryCut       bool         `json:"history_cut,omitempty"`   // it failed to write operations, so some are missing
 	RecordTopics     []TopicInfo  `json:"record_topics,omitempty"`
 	Readers          int          `json:"readers,omitempty"`         // consumers that read the record topics under load
 	RunHash          uint64       `json:"run_hash,string"`           // run id carried in record headers

@@ -86,5 +86,6 @@ func ReadRun(dir string) (*Run, error) {
 	if err := run.check(); err != nil {
 		return nil, fmt.Errorf("reading %s: %w: %w", filepath.Join(dir, RunFile), ErrNotARun, err)
 	}
+	run.upgradeHistoryCut()
 	return &run, nil
 }

@@ -145,7 +145,7 @@ func (r *Run) Do(ctx context.Context, h Hooks) error {
 		err = r.drive(ctx, h)
 	}
 	if err = errors.Join(err, r.rec.Close()); err != nil {
-		r.Desc.HarnessError = OneLine(err)
+		r.Desc.HarnessError, r.Desc.HistoryCut = OneLine(err), errors.Is(err, history.ErrHistoryCut)
 	}
 	if err := history.WriteRun(r.Folder.Path(), r.Desc); err != nil { // for the case that nobody comes to judge
 		h.Logf("%v", err)

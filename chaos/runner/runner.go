@@ -102,7 +102,7 @@ func Run(ctx context.Context, o Options) error {
 	s := newShell(o)
 	err := s.run(ctx)
 	if err != nil {
-		o.Run.HarnessError = err.Error()
+		o.Run.HarnessError, o.Run.HistoryCut = err.Error(), errors.Is(err, history.ErrHistoryCut)
 	}
 	return err
 }
