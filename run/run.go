@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -43,7 +44,9 @@ type Run struct {
 
 	loadFrom *scenario.Scenario // that the user gave an attached run; nil: none
 
-	version atomic.Pointer[string] // of a server with a profile, as its log says
+	version    atomic.Pointer[string] // of a server with a profile, as its log says
+	releasesMu sync.Mutex
+	releases   []string // that version names
 }
 
 // parts are what differs between a cluster that Soak starts and one that runs already.

@@ -51,18 +51,11 @@ func (v versions) Event(e history.Event) {
 
 // runs notes a version that a node has started with. After an upgrade it is "4.2.0 to 4.3.1".
 func (r *Run) runs(version string) {
-	const then = " to "
-	for {
-		old, now := r.version.Load(), version
-		if old != nil {
-			if slices.Contains(strings.Split(*old, then), version) {
-				return
-			}
-			now = *old + then + version
-		}
-		if r.version.CompareAndSwap(old, &now) {
-			return
-		}
+	r.releasesMu.Lock()
+	defer r.releasesMu.Unlock()
+	if !slices.Contains(r.releases, version) {
+		r.releases = append(r.releases, version)
+		r.version.Store(new(strings.Join(r.releases, " to ")))
 	}
 }
 
