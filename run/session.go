@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
@@ -236,12 +237,22 @@ const healTime = 50 * time.Second
 // Heal ends a fault and returns once that is confirmed. It does nothing if the fault has ended.
 func (s *Session) Heal(id int) (history.Fault, error) {
 	s.tell(runloop.Mend{ID: id})
-	over := time.NewTimer(healTime)
+	within := healTime
+	if s.r.o.Server != nil {
+		within *= chaos.Slower // as the driver's own tries are
+	}
+	over := time.NewTimer(within)
 	defer over.Stop()
 	s.wait(over.C, func() bool { return s.over[id].ID != 0 })
 	f := s.Fault(id)
 	if f.Healed == 0 {
-		return f, fmt.Errorf("fault %d, %s, was not healed: %s", id, f.Words(), cmp.Or(f.Error, "the run has ended"))
+		why := fmt.Sprintf("no answer within %s", within)
+		select {
+		case <-s.done:
+			why = "the run has ended"
+		default:
+		}
+		return f, fmt.Errorf("fault %d, %s, was not healed: %s", id, f.Words(), cmp.Or(f.Error, why))
 	}
 	return f, nil
 }
