@@ -60,6 +60,7 @@ func (c *attachedCoverage) Finish() Verdict {
 	read, wanted := c.Drains().Counts()
 	rows = slices.Concat(rows, []Measure{{Name: rowReplicas, Seen: read, Needed: wanted}}, found.rows)
 	v := c.verdict(int64(len(rows)), "minimums", found.holds(), missing)
+	v.Situations = found.shown
 	v.Measures = rows
 	return v
 }

@@ -94,6 +94,7 @@ func (c *coverage) Finish() Verdict {
 	missing = append(missing, c.shortfalls()...)
 	measures = append(measures, found.rows...)
 	v := c.verdict(int64(len(measures)), "minimums", found.holds(), missing)
+	v.Situations = found.shown
 	v.Measures, v.Lacks = measures, lacks
 	return v
 }

@@ -83,8 +83,13 @@ type Verdict struct {
 	CheckedWhat string      `json:"checked_what"` // what they are: "proposals"
 	Violations  []Violation `json:"violations,omitempty"`
 	Totals      Totals      `json:"totals,omitzero"`
-	Measures    []Measure   `json:"measures,omitempty"`
-	Lacks       []string    `json:"lacks,omitempty"` // of coverage: why an injected bug could not show, in a few words
+
+	// Missing lists what an inconclusive checker lacks, if that is more than one thing.
+	Missing []string `json:"missing,omitempty"`
+	// Situations, of coverage, tell how each situation of the scenario came about.
+	Situations []string  `json:"situations,omitempty"`
+	Measures   []Measure `json:"measures,omitempty"`
+	Lacks      []string  `json:"lacks,omitempty"` // of coverage: why an injected bug could not show, in a few words
 }
 
 // Checker judges one property. The feeding methods are called from one goroutine. Records of one

@@ -123,6 +123,9 @@ func (l *violations) verdict(checked int64, what, holds string, missing []string
 		v.Measures = append(v.Measures, Measure{Name: measureViolations, Seen: l.totals.Violations})
 	case len(missing) > 0:
 		v.Outcome, v.Reason = Inconclusive, list(missing)
+		if len(missing) > 1 {
+			v.Missing = abridged(missing, maxMissing)
+		}
 	default:
 		v.Outcome, v.Reason = Holds, holds
 	}
@@ -148,11 +151,17 @@ func (s *shared) clock(at int64) string {
 const maxListed = 5
 
 // list joins reasons to one sentence.
-func list(parts []string) string {
-	if n := len(parts); n > maxListed {
-		return strings.Join(parts[:maxListed], "; ") + fmt.Sprintf("; and %d more", n-maxListed)
+func list(parts []string) string { return strings.Join(abridged(parts, maxListed), "; ") }
+
+// maxMissing bounds Verdict.Missing: a dead node leaves hundreds of replicas unread.
+const maxMissing = 16
+
+// abridged keeps the first parts, and counts the others.
+func abridged(parts []string, most int) []string {
+	if len(parts) <= most {
+		return parts
 	}
-	return strings.Join(parts, "; ")
+	return append(parts[:most:most], fmt.Sprintf("and %d more", len(parts)-most))
 }
 
 func eventLine(e *history.Event) string { return string(history.AppendEvent(nil, e)) }
