@@ -28,11 +28,12 @@ type Tally struct {
 	Inconclusive             map[string]int // by checker: runs that it could not judge
 	Judged                   int            // runs that every checker could judge, but for coverage
 	groups                   map[string]*Group
+	broken                   map[string]*Broken // by checker
 }
 
 // NewTally is an empty one, of runs in which these kinds of faults can come.
 func NewTally(kinds []string) *Tally {
-	return &Tally{Kinds: kinds, Met: map[string]int{}, Snapshots: map[string]int{}, Inconclusive: map[string]int{}, groups: map[string]*Group{}}
+	return &Tally{Kinds: kinds, Met: map[string]int{}, Snapshots: map[string]int{}, Inconclusive: map[string]int{}, groups: map[string]*Group{}, broken: map[string]*Broken{}}
 }
 
 // Add counts an answer in.
@@ -62,6 +63,7 @@ func (t *Tally) Add(a *Answer) {
 	for _, f := range a.Failures {
 		t.group(f, a)
 	}
+	t.groupByFirst(a)
 }
 
 // Unjudged reports whether each run had a checker that could not judge it: they prove nothing together.

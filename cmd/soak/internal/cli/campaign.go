@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -99,8 +100,8 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 		if f.Seeds > 0 {
 			of = fmt.Sprintf(" of %d", f.Seeds)
 		}
-		e.say("%s  %d%s seeds, %.1f/s, %s simulated, %d faults, %d coverage holes, %s failed in %d kinds",
-			took.Round(time.Second), t.Seeds, of, float64(done)/took.Seconds(), long(t.Virtual), t.Faults, len(t.Holes()), show.Plural(int64(t.Failed), "seed"), len(t.Groups()))
+		e.say("%s  %d%s seeds, %.1f/s, %s simulated, %d faults, %d coverage holes, %s failed in %s",
+			took.Round(time.Second), t.Seeds, of, float64(done)/took.Seconds(), long(t.Virtual), t.Faults, len(t.Holes()), show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(t.Broken())), "group"))
 	}
 	began := time.Now()
 	t, err := campaign.Run(f.Options)
@@ -156,7 +157,7 @@ func long(d time.Duration) string {
 
 // keptFailure is a group of failures with the folder of its shortest run.
 type keptFailure struct {
-	*campaign.Group
+	*campaign.Broken
 	folder  string
 	differs string // where the run, done again, was another one
 	trouble error
@@ -165,11 +166,11 @@ type keptFailure struct {
 // mostKept bounds the run folders that one campaign writes.
 const mostKept = 12
 
-// keepFailures runs the shortest of each signature again, with a folder, and holds its hash against what the campaign saw.
+// keepFailures runs the shortest of each group again, with a folder, and holds its hash against what the campaign saw.
 func (e *env) keepFailures(f *campaignFlags, t *campaign.Tally) []keptFailure {
 	var out []keptFailure
-	for i, g := range t.Groups() {
-		k := keptFailure{Group: g}
+	for i, g := range t.Broken() {
+		k := keptFailure{Broken: g}
 		if i < mostKept && g.Checker != campaign.Simulation && !e.stop.asked() {
 			k.trouble = e.keep(f, &k)
 		}
@@ -244,8 +245,8 @@ func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []keptFailur
 	case early:
 		head = "ENDED EARLY, holds so far"
 	}
-	e.print("%s  %s: %s simulated in %s, %d faults, %s failed in %d kinds, %d simulated twice\n",
-		head, show.Plural(int64(t.Seeds), "seed"), long(t.Virtual), took.Round(time.Second), t.Faults, show.Plural(int64(t.Failed), "seed"), len(kept), t.Rechecked)
+	e.print("%s  %s: %s simulated in %s, %d faults, %s failed in %s, %d simulated twice\n",
+		head, show.Plural(int64(t.Seeds), "seed"), long(t.Virtual), took.Round(time.Second), t.Faults, show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(kept)), "group"), t.Rechecked)
 	if s := t.Snapshots; len(s) > 0 {
 		e.print("raft snapshots: %d taken, %d restored at a start, %d sent and installed\n", s[history.SnapshotTaken], s[history.SnapshotRestored], s[history.SnapshotInstalled])
 	}
@@ -253,14 +254,18 @@ func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []keptFailur
 		e.campaignFailure(f, k)
 	}
 	if len(t.Inconclusive) > 0 {
-		var parts []string
-		for c, n := range t.Inconclusive {
-			parts = append(parts, fmt.Sprintf("%s %d", c, n))
-		}
-		slices.Sort(parts)
-		e.print("\nruns that a checker could not judge: %s\n", strings.Join(parts, ", "))
+		e.print("\nruns that a checker could not judge: %s\n", byChecker(t.Inconclusive))
 	}
 	e.coverageTable(t)
+}
+
+// byChecker lists counts: "progress 2, recovery 1".
+func byChecker(counts map[string]int) string {
+	var parts []string
+	for _, c := range slices.Sorted(maps.Keys(counts)) {
+		parts = append(parts, fmt.Sprintf("%s %d", c, counts[c]))
+	}
+	return strings.Join(parts, ", ")
 }
 
 func (e *env) campaignFailure(f *campaignFlags, k keptFailure) {
@@ -268,7 +273,12 @@ func (e *env) campaignFailure(f *campaignFlags, k keptFailure) {
 	if k.At > 0 {
 		at = fmt.Sprintf(", %s after the start", show.Seconds(time.Duration(k.At)))
 	}
-	e.print("\n%s (%s)\n  %s\n  shortest: seed %d, %d faults%s\n", k.Signature(), show.Plural(int64(k.Count), "seed"), k.Sentence, k.Seed, k.Faults, at)
+	e.print("\n%s broke first in %s\n", k.Checker, show.Plural(int64(k.Count), "seed"))
+	if len(k.Also) > 0 {
+		e.printLine("  seeds that also broke: %s", byChecker(k.Also))
+	}
+	e.printLine("  shortest: seed %d, %s%s: %s", k.Seed, show.Plural(int64(k.Faults), "fault"), at, k.Signature())
+	e.printLine("  %s", k.Sentence)
 	line := shell.Command(again.Run(e.program(), []string{f.seedFile(k.Seed)}, run.Simulated, k.Seed, f.Bugs)...)
 	switch {
 	case k.trouble != nil:
@@ -314,7 +324,7 @@ func (e *env) campaignJSON(t *campaign.Tally, kept []keptFailure, took time.Dura
 	failures := []map[string]any{}
 	for _, k := range kept {
 		failures = append(failures, map[string]any{"checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "seed": k.Seed, "seed_text": seedText(k.Seed), "count": k.Count,
-			"folder": k.folder, "nondeterminism": k.differs})
+			"also": k.Also, "folder": k.folder, "nondeterminism": k.differs})
 	}
 	e.printJSON(map[string]any{"type": "campaign", "seeds": t.Seeds, "failed": t.Failed, "simulated_seconds": t.Virtual.Seconds(),
 		"took_seconds": took.Seconds(), "faults": t.Faults, "met": t.Met, "holes": t.Holes(), "snapshots": t.Snapshots, "inconclusive": t.Inconclusive, "failures": failures})
