@@ -20,7 +20,7 @@ func (f *Folder) Draw() (missing []string, err error) {
 		missing = append(missing, err.Error())
 		in.Run = nil
 	}
-	if in.Report, err = f.Report(); err != nil {
+	if in.Report, err = f.ReportWithFacts(in.Run); err != nil {
 		in.Report = nil
 		if errors.Is(err, fs.ErrNotExist) {
 			missing = append(missing, "there is no "+VerdictFile+": the run was not judged")

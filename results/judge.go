@@ -200,10 +200,11 @@ func (f *Folder) writeOutputs(run *history.Run, rep *checkers.Report, pictures c
 		}
 		errs = append(errs, f.write(name, pictures[name]))
 	}
-	junit, err := JUnit(run, rep)
+	faults := report.ReadFaults(f.path)
+	junit, err := EncodeSuites(suiteOf(run, rep, faults))
 	if err == nil {
 		err = f.write(JUnitFile, junit)
 	}
-	errs = append(errs, err, f.write(SummaryFile, Summary(run, rep, report.ReadFaults(f.path))), f.draw(report.Input{Dir: f.path, Run: run, Report: rep}))
+	errs = append(errs, err, f.write(SummaryFile, Summary(run, rep, faults)), f.draw(report.Input{Dir: f.path, Run: run, Report: rep}))
 	return errors.Join(errs...)
 }

@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/narrate"
 )
 
 type junitSuites struct {
@@ -55,7 +56,9 @@ func JUnit(run *history.Run, rep *checkers.Report) ([]byte, error) {
 }
 
 // SuiteOf is the test suite of one verdict.
-func SuiteOf(run *history.Run, rep *checkers.Report) Suite {
+func SuiteOf(run *history.Run, rep *checkers.Report) Suite { return suiteOf(run, rep, nil) }
+
+func suiteOf(run *history.Run, rep *checkers.Report, faults []history.Fault) Suite {
 	start, end := Span(run)
 	s := Suite{
 		Name: "soak " + run.Scenario + " on " + run.Driver,
@@ -69,7 +72,7 @@ func SuiteOf(run *history.Run, rep *checkers.Report) Suite {
 		c := Case{Name: v.Checker, Class: class}
 		switch v.Outcome {
 		case checkers.Violated:
-			c.Failure = &CaseProblem{Type: "violated", Message: v.Reason, Text: violationText(run, v.Violations)}
+			c.Failure = &CaseProblem{Type: "violated", Message: narrate.Total(&v), Text: violationText(narrate.Narrator{Run: run, Faults: faults}, v.Violations)}
 		case checkers.Inconclusive:
 			c.Failure = &CaseProblem{Type: "inconclusive", Message: v.Reason}
 		case checkers.NotApplicable:
@@ -113,25 +116,16 @@ func EncodeSuites(suites ...Suite) ([]byte, error) {
 	return buf.Bytes(), nil
 }
 
-func violationText(run *history.Run, vs []checkers.Violation) string {
+func violationText(n narrate.Narrator, vs []checkers.Violation) string {
 	var b strings.Builder
 	for i, v := range vs {
 		if i == junitShown {
 			fmt.Fprintf(&b, "and %d more, in %s\n", len(vs)-i, VerdictFile)
 			break
 		}
-		fmt.Fprintf(&b, "%s: %s%s\n", v.Kind, v.Sentence, when(run, v.Time))
+		fmt.Fprintf(&b, "%s: %s\n", v.Kind, n.Violation(&v))
 	}
 	return b.String()
-}
-
-// when is a violation's time in brackets, "" if it is not known.
-func when(run *history.Run, t int64) string {
-	at, ok := SinceStart(run, t)
-	if !ok {
-		return ""
-	}
-	return fmt.Sprintf(" (%.1f s after the start)", at.Seconds())
 }
 
 // Span gives the first and the last time of the run's phases, in Unix ns; 0, 0 if it had none.

@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/narrate"
 	"soak/internal/shell"
 	"soak/results/again"
 )
@@ -18,6 +19,7 @@ var summarySource string
 
 var summaryTemplate = template.Must(template.New("summary").Funcs(template.FuncMap{
 	"duration": func(ns int64) time.Duration { return time.Duration(ns) }, "md": MarkdownText,
+	"headline": narrate.Headline, "total": narrate.Total,
 }).Parse(summarySource))
 
 // summary is what a summary is made of.
@@ -30,10 +32,7 @@ type summary struct {
 	Coverage   []checkers.Measure
 }
 
-type violation struct {
-	checkers.Violation
-	Checker string
-}
+type violation struct{ Checker, Kind, Text string }
 
 // summaryShown bounds the violations in a summary. verdict.json has them all.
 const summaryShown = 10
@@ -42,9 +41,10 @@ const summaryShown = 10
 // holds, what was seen, and the faults.
 func Summary(run *history.Run, rep *checkers.Report, faults []history.Fault) []byte {
 	s := summary{Run: run, Report: rep, Faults: faults}
+	n := narrate.Narrator{Run: run, Faults: faults}
 	for _, v := range rep.Verdicts {
 		for _, x := range v.Violations {
-			s.Violations = append(s.Violations, violation{x, v.Checker})
+			s.Violations = append(s.Violations, violation{v.Checker, x.Kind, n.Violation(&x)})
 		}
 		for _, m := range v.Measures {
 			if m.Needed != 0 {
@@ -75,9 +75,7 @@ func (s summary) Time() string {
 	return fmt.Sprintf("from %s for %s", time.Unix(0, start).UTC().Format("2006-01-02 15:04:05 UTC"), time.Duration(end-start).Round(time.Second))
 }
 
-// When is a violation's time, and Since that of a fault.
-func (s summary) When(t int64) string { return when(s.Run, t) }
-
+// Since is the time of a fault.
 func (s summary) Since(t int64) string {
 	if at, ok := SinceStart(s.Run, t); ok {
 		return fmt.Sprintf("%.1f s", at.Seconds())

@@ -61,7 +61,7 @@ func TestBandsStandAtTheirFaults(t *testing.T) {
 	if n := js[int](b, `document.querySelectorAll(".band").length`); n < 3 {
 		t.Fatalf("%d bands", n)
 	}
-	off := js[float64](b, `Math.max(...[...document.querySelectorAll(".timeline .band")].map((r, i) => { const f = document.querySelectorAll(".faultblock")[i].getBoundingClientRect(), x = r.getBoundingClientRect();
+	off := js[float64](b, `Math.max(...[...document.querySelectorAll("#timeline .band")].map((r, i) => { const f = document.querySelectorAll(".faultblock")[i].getBoundingClientRect(), x = r.getBoundingClientRect();
 		return Math.max(Math.abs(f.right - x.right), x.left - f.left > 60 ? 99 : 0, x.height < 200 ? 99 : 0) }))`)
 	if off > 2 {
 		t.Errorf("a band and its fault differ by %.1f px", off)
@@ -70,7 +70,7 @@ func TestBandsStandAtTheirFaults(t *testing.T) {
 
 // overlaps are pairs of texts in the timeline that lie on each other.
 const overlaps = `(() => {
-	const texts = [...document.querySelectorAll(".timeline text")].filter(t => t.textContent.trim()).map(t => ({t: t.textContent, r: t.getBoundingClientRect()}));
+	const texts = [...document.querySelectorAll("#timeline text")].filter(t => t.textContent.trim()).map(t => ({t: t.textContent, r: t.getBoundingClientRect()}));
 	const bad = [];
 	texts.forEach((a, i) => texts.slice(i + 1).forEach(b => {
 		if (Math.min(a.r.right, b.r.right) - Math.max(a.r.left, b.r.left) > 1 && Math.min(a.r.bottom, b.r.bottom) - Math.max(a.r.top, b.r.top) > 4) bad.push(a.t + " | " + b.t);
@@ -187,7 +187,7 @@ func TestWithoutScript(t *testing.T) {
 	v := wide
 	v.noScript = true
 	b := open(t, report(t, "violated"), v)
-	if lanes := js[int](b, `[...document.querySelectorAll(".plot .s")].filter(e => e.getBoundingClientRect().width > 1).length`); lanes < 30 {
+	if lanes := js[int](b, `document.getElementById("folded").open = true; [...document.querySelectorAll(".plot .s")].filter(e => e.getBoundingClientRect().width > 1).length`); lanes < 30 {
 		t.Errorf("%d states are drawn without a script", lanes)
 	}
 	if hidden := js[bool](b, `document.querySelector(".tools").hidden`); !hidden {

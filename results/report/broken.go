@@ -6,32 +6,9 @@ import (
 	"slices"
 
 	"soak/checkers"
+	"soak/internal/narrate"
 	"soak/results/words"
 )
-
-// guarantees are the checkers' in a few words, for where a sentence has no room.
-var guarantees = map[string]string{
-	checkers.SingleLeaderProposing: "only the raft leader checks and proposes",
-	checkers.ZeroProposalErrors:    "only the raft leader attempts proposals",
-	checkers.LinearizableMetadata:  "topic metadata is linearizable",
-	checkers.AckedRecords:          "no acknowledged record is lost or changed",
-	checkers.NoDuplicates:          "idempotent writes are stored once",
-	checkers.RecordOrder:           "records and answers keep their order",
-	checkers.ReplicaAgreement:      "all replicas hold the same records",
-	checkers.PhantomRead:           "records that were read do not vanish",
-	checkers.HighWatermark:         "the high watermark never goes back",
-	checkers.EpochMonotonic:        "epochs never go back",
-	checkers.MetadataAgreement:     "all nodes have the same metadata",
-	checkers.Claims:                "nodes report only what was committed",
-	checkers.Balance:               "leaders are balanced and rarely move",
-	checkers.Recovery:              "the cluster recovers in time",
-	checkers.Progress:              "a healthy majority accepts writes",
-	checkers.LatencyQuiet:          "writes are fast while no fault is active",
-	checkers.ErrorsQuiet:           "operations fail only for a reason",
-	checkers.Resources:             "the nodes' use of resources is bounded",
-	checkers.NoCrash:               "no node crashes",
-	checkers.Coverage:              "the run covers enough",
-}
 
 // guarantees draws a lane for each guarantee that was broken: which one, on which nodes, and when.
 func (t *timeline) guarantees() {
@@ -45,15 +22,11 @@ func (t *timeline) guarantees() {
 }
 
 // broken are the verdicts that found violations, if the run was violated.
-func (c *collected) broken() (out []*checkers.Verdict) {
-	if c.Report != nil && c.Report.Outcome == checkers.Violated {
-		for i := range c.Report.Verdicts {
-			if v := &c.Report.Verdicts[i]; len(v.Violations) > 0 {
-				out = append(out, v)
-			}
-		}
+func (c *collected) broken() []*checkers.Verdict {
+	if c.Report == nil || c.Report.Outcome != checkers.Violated {
+		return nil
 	}
-	return out
+	return narrate.Broken(c.Report)
 }
 
 func (t *timeline) guarantee(v *checkers.Verdict) {
@@ -74,7 +47,7 @@ func (t *timeline) guarantee(v *checkers.Verdict) {
 	if list := nodesOf(v); len(list) > 0 {
 		nodes = ": broken on " + words.Nodes(list)
 	}
-	y := t.named(cmp.Or(guarantees[v.Checker], v.Checker), v.Checker+" makes sure that "+explains(v.Checker), height, nodes, " "+v.Checker)
+	y := t.named(narrate.Checker(v.Checker).Short, v.Checker+" makes sure that "+explains(v.Checker), height, nodes, " "+v.Checker)
 	for _, m := range t.apart(small) {
 		t.smallMark(m, y+foot-4)
 	}
@@ -97,7 +70,7 @@ func (t *timeline) markOf(v *checkers.Verdict, x *checkers.Violation) mark {
 	if m.story != nil {
 		m.at = m.story.at()
 	}
-	m.title = fmt.Sprintf("%s: %s (%s)", v.Checker, x.Sentence, t.c.Clock(m.at))
+	m.title = fmt.Sprintf("%s: %s (%s)", v.Checker, narrate.Deed(x), t.c.Clock(m.at))
 	return m
 }
 
@@ -105,7 +78,7 @@ func (t *timeline) markOf(v *checkers.Verdict, x *checkers.Violation) mark {
 func (t *timeline) mark(m mark, y int) {
 	x, s := t.x(m.at), m.story
 	t.plot.open("a", "href", fmt.Sprintf("#violation-%d", s.Number), "class", "mark", "data-t", (m.at-t.c.From)/1000,
-		"aria-label", fmt.Sprintf("violation %d, %s, at %s: %s", s.Number, s.Checker, t.c.Clock(m.at), s.V.Sentence))
+		"aria-label", fmt.Sprintf("violation %d, %s, at %s: %s", s.Number, s.Checker, t.c.Clock(m.at), narrate.Deed(s.V)))
 	t.plot.open("svg", "x", x, "y", y, "overflow", "visible")
 	t.plot.text("title", m.title)
 	t.plot.empty("path", "d", "M-9 0H9L0 22z")
@@ -136,6 +109,9 @@ func (t *timeline) smallMark(m mark, y int) {
 // several tells of a disagreement, in which some are right. They count where a checker has no other
 // violations.
 func culprits(v *checkers.Verdict, x *checkers.Violation) []int32 {
+	if len(x.Facts.AtFault) > 0 {
+		return x.Facts.AtFault
+	}
 	single := func(x checkers.Violation) bool { return len(x.Nodes) == 1 }
 	if !single(*x) && slices.ContainsFunc(v.Violations, single) {
 		return nil

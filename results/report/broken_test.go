@@ -4,16 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"soak/checkers"
+	"soak/internal/narrate"
 )
-
-func TestEveryCheckerHasAShortGuarantee(t *testing.T) {
-	for _, c := range checkers.List() {
-		if n := len(guarantees[c.ID]); n == 0 || n > 42 {
-			t.Errorf("%s: %q has %d letters, want 1 to 42, which fit on a telephone", c.ID, guarantees[c.ID], n)
-		}
-	}
-}
 
 // Without the name of an injected bug, the timeline tells which node broke which guarantee, and when.
 func TestTheTimelineNamesTheNodeThatBrokeAGuarantee(t *testing.T) {
@@ -23,7 +15,7 @@ func TestTheTimelineNamesTheNodeThatBrokeAGuarantee(t *testing.T) {
 	pair.Nodes = []int32{1, 3} // two that disagree: the other violation says who is wrong
 	v.Violations = append(v.Violations, pair)
 	page := draw(t, Input{Dir: dir, Run: run, Report: rep})
-	if want := guarantees[v.Checker] + `<tspan class="more">: broken on n2</tspan>`; !strings.Contains(page, want) {
+	if want := narrate.Checker(v.Checker).Short + `<tspan class="more">: broken on n2</tspan>`; !strings.Contains(page, want) {
 		t.Errorf("the timeline does not say %q", want)
 	}
 	marks := strings.Count(page, `class="nodemark"`)
@@ -40,14 +32,5 @@ func TestStatesThatOverlapHaveRowsOfTheirOwn(t *testing.T) {
 	got := rows([]stretch{{from: 5, to: 9}, {from: 0, to: 6}, {from: 6, to: 8}, {from: 7, to: 9}}, 2, stretch.span)
 	if len(got) != 2 || len(got[0]) != 2 || got[0][1].from != 6 || got[1][0].from != 5 || len(got[1]) != 2 {
 		t.Errorf("got %v: want 0-6 and 6-8 in the first row, and the others in the last that is allowed", got)
-	}
-}
-
-func TestHeadline(t *testing.T) {
-	if got := headline("One at 1.5 s (x). Two. Three. Four"); got != [2]string{"One at 1.5 s (x). Two.", "Three. Four."} {
-		t.Errorf("%q", got)
-	}
-	if got := brief("One at 1.5 s (x). Two. Three"); got != "One at 1.5 s. Two" {
-		t.Errorf("%q", got)
 	}
 }

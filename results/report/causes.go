@@ -6,16 +6,11 @@ import (
 	"slices"
 
 	"soak/checkers"
+	"soak/internal/narrate"
 )
 
 // near is how close in time violations of one family must lie to be told as one cause.
 const near = int64(10e9)
-
-// families are checkers that see the same wrong from several sides, and mostly find it together.
-var families = map[string]string{
-	checkers.AckedRecords: "records", checkers.RecordOrder: "records", checkers.NoDuplicates: "records", checkers.PhantomRead: "records", checkers.HighWatermark: "records",
-	checkers.ReplicaAgreement: "records", checkers.SingleLeaderProposing: "leadership", checkers.ZeroProposalErrors: "leadership",
-}
 
 // cause is violations that belong together, by time and partition. One is told, the others counted.
 type cause struct {
@@ -43,14 +38,12 @@ func (c *collected) causes() []*cause {
 	}
 	var out []*cause
 	for _, v := range c.verdicts() {
-		family := cmp.Or(families[v.Checker], v.Checker)
+		family := narrate.Checker(v.Checker).Family
 		var list []*checkers.Violation
 		for i := range v.Violations {
 			list = append(list, &v.Violations[i])
 		}
-		slices.SortStableFunc(list, func(a, b *checkers.Violation) int {
-			return cmp.Compare(cmp.Or(a.Time, math.MaxInt64), cmp.Or(b.Time, math.MaxInt64))
-		})
+		slices.SortStableFunc(list, narrate.ByTime)
 		for _, x := range list {
 			key, late := violationKey(x), x.Time == 0 || x.Time >= drain
 			i := slices.IndexFunc(out, func(k *cause) bool {
@@ -71,8 +64,11 @@ func (c *collected) causes() []*cause {
 	return out
 }
 
-// violationKey is the partition or topic that a violation is about, by its evidence.
+// violationKey is the partition or topic that a violation is about, by its facts or evidence.
 func violationKey(v *checkers.Violation) string {
+	if subject := v.Facts.Subject(); subject != "" {
+		return subject
+	}
 	for _, line := range v.Evidence {
 		if key := keyOfEvidence(line); key != "" {
 			return key

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"soak/history"
@@ -23,7 +22,7 @@ func (s *story) Closer() *command {
 		node := s.V.Nodes[0]
 		who, of, pattern = fmt.Sprintf("n%d", node), fmt.Sprintf(" --node %d", node), fmt.Sprintf(`/"node":%d,"boot"/ && `, node)
 	}
-	if strings.HasPrefix(c.reproduce(), "soak replay") {
+	if c.replays() {
 		what := "raft,isr,fault,violation"
 		if s.concern().without {
 			what = "raft,meta,fault,violation"

@@ -43,8 +43,7 @@ type collected struct {
 	squeeze  int // 1, 2, 4, …: the page shows only so small a part of what the bounds allow
 	sends    []*sends
 
-	lost     map[string]int // operations that lost records, with what became of them
-	lostSpan lostSpan       // when they were acknowledged
+	lost map[string]int // operations that lost records, with what became of them
 
 	acked, failed, unknown int64               // records
 	quiet, faulty          histogram.Histogram // latency of acknowledged sends outside and inside of the faults' time
@@ -223,11 +222,6 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 	if !done {
 		if x := c.cells.at(cmp.Or(h.complete, h.invoke)); x != nil {
 			x.errors[errorName(h.err)]++
-		}
-	}
-	if len(c.lost) > 0 {
-		if _, lost := c.lost[string(h.id)]; lost {
-			c.lostSpan.take(h.complete)
 		}
 	}
 	for _, s := range c.stories {

@@ -1,8 +1,6 @@
 package report
 
 import (
-	"strings"
-
 	"soak/checkers"
 	"soak/internal/shell"
 	"soak/results/again"
@@ -13,13 +11,13 @@ type command struct{ Line, What string }
 
 // Commands are those to type next: the run again, and the least that a failure takes.
 func (c *collected) Commands() []command {
-	line := c.reproduce()
+	line := shell.Command(c.reproduce()...)
 	if line == "" {
 		return nil
 	}
 	what := "repeats the run with the same faults; the timing varies"
 	switch {
-	case strings.HasPrefix(line, "soak replay"):
+	case c.replays():
 		what = "repeats the run exactly; add --trace all to see each event"
 	case c.Run.Driver == "sim":
 		what = "repeats the run"
@@ -35,11 +33,17 @@ func (c *collected) Commands() []command {
 	return out
 }
 
-// reproduce is the command that does the run again, "" if there is none.
-func (c *collected) reproduce() string {
+// reproduce is the command that does the run again, nil if there is none.
+func (c *collected) reproduce() []string {
 	if c.Run.ID == "" && c.Run.Scenario == "" {
-		return ""
+		return nil
 	}
 	violated := c.Report != nil && c.Report.Outcome == checkers.Violated
-	return shell.Command(again.Words([]string{"soak"}, c.Run, c.Dir, violated)...)
+	return again.Words([]string{"soak"}, c.Run, c.Dir, violated)
+}
+
+// replays reports whether the run can be repeated exactly.
+func (c *collected) replays() bool {
+	args := c.reproduce()
+	return len(args) > 1 && args[1] == "replay"
 }

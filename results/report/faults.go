@@ -8,6 +8,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/narrate"
 	"soak/results/words"
 )
 
@@ -79,9 +80,6 @@ func (c *collected) faultWords(ids []int, about concern) string {
 	return strings.Join(out, "; ")
 }
 
-// aftermath is how long after a fault's end it is still named beside what goes wrong.
-const aftermath = int64(10e9)
-
 // endedBetween are the faults that ended in a stretch of time, in the order in which they did.
 func (c *collected) endedBetween(from, to int64) []*history.Fault {
 	var out []*history.Fault
@@ -99,7 +97,7 @@ func (c *collected) noFaultWords(at int64, about concern) string {
 	if at == 0 {
 		return "not tied to a fault"
 	}
-	ended := c.endedBetween(at-aftermath, at)
+	ended := c.endedBetween(at-narrate.Aftermath, at)
 	if len(ended) == 0 {
 		return "no fault was active"
 	}
@@ -137,16 +135,20 @@ func (s *story) Faults() []shownFault {
 			begins = min(begins, op.Invoke)
 		}
 	}
-	active := func(f *history.Fault) bool { return slices.Contains(s.V.Faults, f.ID) }
 	var out []shownFault
-	ended := slices.DeleteFunc(s.c.endedBetween(begins-aftermath, s.V.Time), active)
+	ended := slices.DeleteFunc(s.c.endedBetween(begins-narrate.Aftermath, s.V.Time), s.names)
 	for _, f := range ended[max(0, len(ended)-maxEnded):] {
 		out = append(out, shownFault{f, s.c.says(f, s.concern()), words.Length(s.V.Time - f.Healed)})
 	}
 	for i := range s.c.faults {
-		if f := &s.c.faults[i]; active(f) {
+		if f := &s.c.faults[i]; s.names(f) {
 			out = append(out, shownFault{Fault: f, Says: s.c.says(f, s.concern())})
 		}
 	}
 	return out
+}
+
+// names reports whether a fault was active at the violation, or is its cause.
+func (s *story) names(f *history.Fault) bool {
+	return slices.Contains(s.V.Faults, f.ID) || s.V.Facts.Cause != nil && *s.V.Facts.Cause == f.ID
 }

@@ -3,11 +3,11 @@ package report
 import (
 	"fmt"
 	"html/template"
-	"regexp"
 	"slices"
 	"strings"
 
 	"soak/checkers"
+	"soak/internal/narrate"
 )
 
 // intervals is the drawing of operations that no order explains: overlapping bars, each with the
@@ -95,14 +95,9 @@ func (c *collected) intervalScale(from, to int64) template.HTML {
 
 // stateList are possible states, in words.
 func stateList(states []string) string {
-	text := shortIDs(strings.Join(states[:min(len(states), 6)], " or "))
+	text := narrate.ShortIDs(strings.Join(states[:min(len(states), 6)], " or "))
 	if len(states) > 6 {
 		text += fmt.Sprintf(" or %d others", len(states)-6)
 	}
 	return text
 }
-
-var topicID = regexp.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{24}\b`)
-
-// shortIDs cuts topic ids down to what tells them apart.
-func shortIDs(s string) string { return topicID.ReplaceAllString(s, "$1") }

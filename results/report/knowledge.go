@@ -121,7 +121,7 @@ func (k *knowledge) leader() string {
 	case b.Role == history.RoleLeader:
 		return fmt.Sprintf("believed that it was raft leader, in term %d", b.Term)
 	case b.Leader == 0:
-		return fmt.Sprintf("knew no raft leader: it was a raft %s in term %d", b.Role, b.Term)
+		return fmt.Sprintf("knew no raft leader, as a raft %s in term %d", b.Role, b.Term)
 	}
 	return fmt.Sprintf("followed n%d as raft leader, in term %d", b.Leader, b.Term)
 }
@@ -246,7 +246,7 @@ func (k *knowledge) rows() []*history.Event { return []*history.Event{k.role, k.
 func (k *knowledge) means(e *history.Event) (words string, matters bool) {
 	switch {
 	case sameEvent(e, k.read) && k.role != nil:
-		return ", and it " + strings.Replace(k.leader(), ": it was", ", as", 1), true
+		return ", and it " + k.leader(), true
 	case sameEvent(e, k.caught):
 		return fmt.Sprintf("; until then it lacked entry %d", k.index), true
 	}

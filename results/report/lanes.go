@@ -275,7 +275,10 @@ func (c *collected) placed(p partition) []stretch {
 		if s.size < s.full {
 			s.texts = []string{fmt.Sprintf("%s, ISR %d of %d", who, s.size, s.full), who}
 		}
-		s.title = fmt.Sprintf("%s: leader %s in epoch %d; %d of %d replicas in sync (ISR): %s",
+		if x.leader != noLeader {
+			who = "leader " + who
+		}
+		s.title = fmt.Sprintf("%s: %s in epoch %d; %d of %d replicas in sync (ISR): %s",
 			p, who, x.epoch, s.size, s.full, cmp.Or(words.Nodes(x.isr), "none"))
 		return s
 	})

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -23,6 +24,7 @@ type logLine struct {
 	Bad   bool   // a warning or worse
 	about string // the partition that it names
 	event string
+	rank  int // lower is kept longer
 }
 
 // Bounds of the excerpts.
@@ -40,21 +42,69 @@ func (c *collected) readLogs() {
 	if len(c.stories) == 0 {
 		return
 	}
-	for _, n := range c.Nodes {
-		_, _ = history.ReadLines(filepath.Join(c.Dir, "logs"), fmt.Sprintf("n%d.log", n), func(line []byte) error {
+	dir := filepath.Join(c.Dir, "logs")
+	for _, n := range loggers(dir) {
+		plain := textLog{began: c.From}
+		_, _ = history.ReadLines(dir, fmt.Sprintf("n%d.log", n), func(line []byte) error {
 			if at, ok := logTime(line); ok {
 				c.logLine(line, at, n)
+			} else if at, text, ok := plain.read(line); ok {
+				for _, s := range c.stories {
+					s.textLine(text, at, n)
+				}
 			}
 			return nil
 		})
 	}
 	for _, s := range c.stories {
-		lines := s.Log.Lines
-		slices.SortStableFunc(lines, func(a, b logLine) int { return cmp.Compare(distance(a.At, s.at()), distance(b.At, s.at())) })
-		s.Log.Lines = lines[:min(len(lines), maxLogLines)]
-		s.Log.Left += int64(len(lines) - len(s.Log.Lines))
-		slices.SortStableFunc(s.Log.Lines, func(a, b logLine) int { return cmp.Compare(a.At, b.At) })
+		s.logEvents()
+		all := len(s.Log.Lines)
+		s.Log.Lines = s.closest(s.Log.Lines, maxLogLines)
+		s.Log.Left += int64(all - len(s.Log.Lines))
 	}
+}
+
+// logEvents restores the lines that the logs of a packed run leave out, since they are its events.
+func (s *story) logEvents() {
+	if s.c.Run.Outside() || slices.ContainsFunc(s.Log.Lines, func(l logLine) bool { return l.event != "" }) {
+		return
+	}
+	for _, e := range s.events {
+		if e.Node != 0 && s.logs(e.Time) {
+			level, text := history.Message(e.Body)
+			s.Log.Lines = append(s.Log.Lines, logLine{At: e.Time, Node: e.Node, Text: fmt.Sprint(level, " ", text), event: e.Body.Kind()})
+		}
+	}
+}
+
+// loggers are the nodes that have a log, packed or not. A controller has one, but no lane.
+func loggers(dir string) (nodes []int32) {
+	files, _ := os.ReadDir(dir) // an attached cluster has none
+	for _, f := range files {
+		var n int32
+		if _, err := fmt.Sscanf(f.Name(), "n%d.log", &n); err == nil && !slices.Contains(nodes, n) {
+			nodes = append(nodes, n)
+		}
+	}
+	return nodes
+}
+
+// closest keeps the n lines that have most to do with the violation, in the order of time.
+func (s *story) closest(lines []logLine, n int) []logLine {
+	slices.SortStableFunc(lines, func(a, b logLine) int {
+		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(distance(a.At, s.at()), distance(b.At, s.at())))
+	})
+	// A line that a node repeats would crowd out all others.
+	said := map[logLine]bool{}
+	lines = slices.DeleteFunc(lines, func(l logLine) bool {
+		l.At = 0
+		again := said[l]
+		said[l] = true
+		return again
+	})
+	lines = lines[:min(len(lines), n)]
+	slices.SortStableFunc(lines, func(a, b logLine) int { return cmp.Compare(a.At, b.At) })
+	return lines
 }
 
 // logLine gives a line to the stories of its time.
@@ -139,6 +189,9 @@ func readLogLine(line []byte, at int64, node int32) (logLine, bool) {
 	} else if partitionKey.MatchString(text("key")) {
 		l.about = text("key")
 	}
+	if l.about == "" && !l.Bad {
+		l.rank = 1
+	}
 	parts := []string{text("level"), text("msg")}
 	if l.event == "" { // an event's message says it all
 		for _, k := range []string{"peer", "error", "address", "topic", "partition", "client"} {
@@ -149,6 +202,6 @@ func readLogLine(line []byte, at int64, node int32) (logLine, bool) {
 	} else if e := text("error"); e != "" && e != text("msg") {
 		parts = append(parts, "error="+e)
 	}
-	l.Text = words.Cut(strings.Join(parts, " "), 300)
+	l.Text = words.Shorten(strings.TrimSpace(strings.Join(parts, " ")), 300)
 	return l, true
 }

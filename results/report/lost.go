@@ -3,13 +3,12 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/narrate"
 	"soak/results/words"
 )
 
@@ -35,7 +34,7 @@ const (
 
 // newLostStory reads the first lost record off a violation; nil if it is of another kind.
 func newLostStory(v *checkers.Violation) *lostStory {
-	if !strings.HasPrefix(v.Kind, lostKind) || len(v.Evidence) == 0 {
+	if !narrate.IsLoss(v) || len(v.Evidence) == 0 {
 		return nil
 	}
 	_, op := evidence(v.Evidence[0])
@@ -43,26 +42,13 @@ func newLostStory(v *checkers.Violation) *lostStory {
 		return nil
 	}
 	l := &lostStory{partition: partition{op.Produce.Topic, op.Produce.Partition}, op: op, offset: -1, seq: op.Produce.FirstSeq}
-	if first, _, ok := lostSequences(v.Sentence); ok && first >= l.seq && first < l.seq+uint64(max(op.Produce.Count, 1)) {
-		l.seq = first
+	if p := v.Facts.Producer; p != nil && p.FirstSeq >= l.seq && p.FirstSeq < l.seq+uint64(max(op.Produce.Count, 1)) {
+		l.seq = p.FirstSeq
 	}
 	if i := int(l.seq - op.Produce.FirstSeq); i < len(op.Produce.Offsets) {
 		l.offset = op.Produce.Offsets[i]
 	}
 	return l
-}
-
-var lostSequence = regexp.MustCompile(`producer \d+\.\d+ sequences? (\d+)(?: to (\d+))?\)`)
-
-// lostSequences are the sequences that a violation's sentence calls lost.
-func lostSequences(sentence string) (first, last uint64, ok bool) {
-	m := lostSequence.FindStringSubmatch(sentence)
-	if m == nil {
-		return 0, 0, false
-	}
-	first, err := strconv.ParseUint(m[1], 10, 64)
-	last, errLast := strconv.ParseUint(cmp.Or(m[2], m[1]), 10, 64)
-	return first, last, err == nil && errLast == nil && last >= first
 }
 
 // wants reports whether states at an instant may still tell what became of the records.
@@ -207,41 +193,12 @@ func (s lostSpan) words(c *collected) string {
 
 // lostInAll tells how much was lost in the whole run; "" where nothing was.
 func (c *collected) lostInAll() string {
-	var records int64
-	partitions := map[string]bool{}
-	atLeast := ""
-	for _, v := range c.verdicts() {
-		if v.Checker != checkers.AckedRecords {
-			continue
-		}
-		for i := range v.Violations {
-			x := &v.Violations[i]
-			if !strings.HasPrefix(x.Kind, lostKind) {
-				continue
-			}
-			first, last, ok := lostSequences(x.Sentence)
-			if !ok {
-				first, last, atLeast = 1, 1, "at least "
-			}
-			records += int64(last - first + 1)
-			partitions[violationKey(x)] = true
-		}
-		if v.Unkept() > 0 {
-			atLeast = "at least "
+	for _, v := range c.broken() {
+		if lost := narrate.Lost(v); lost != "" {
+			return fmt.Sprintf("In all, %s, acknowledged %s.", lost, lostSpan{v.Totals.Lost.From, v.Totals.Lost.To}.words(c))
 		}
 	}
-	if records == 0 {
-		return ""
-	}
-	were := "were"
-	if records == 1 {
-		were = "was"
-	}
-	text := fmt.Sprintf("In all, %s%s of %s %s lost", atLeast, words.Plural(records, "acknowledged record"), words.Plural(int64(len(partitions)), "partition"), were)
-	if c.lostSpan.from != 0 {
-		text += ", acknowledged " + c.lostSpan.words(c)
-	}
-	return text + "."
+	return ""
 }
 
 // Lost tells how much was lost, in all and in this story, when, and how the offsets lie.
@@ -250,9 +207,7 @@ func (s *story) Lost() string {
 		return ""
 	}
 	all := s.c.lostInAll()
-	first, last, ok := lostSequences(s.V.Sentence)
 	var span lostSpan
-	var offsets []int64
 	sends := int64(0)
 	for _, op := range s.operations {
 		if op.Produce == nil || !slices.Contains(s.V.Operations, op.ID) {
@@ -260,28 +215,32 @@ func (s *story) Lost() string {
 		}
 		sends++
 		span.take(op.Complete)
-		for i, at := range op.Produce.Offsets {
-			if seq := op.Produce.FirstSeq + uint64(i); at >= 0 && seq >= first && seq <= last {
-				offsets = append(offsets, at)
-			}
-		}
 	}
-	if sends == 0 || !ok {
-		return all
+	n := s.V.Facts.Records
+	if sends == 0 || n == 0 {
+		return strings.TrimSpace(all + " " + s.inSync())
 	}
-	n := int64(last - first + 1)
 	text := fmt.Sprintf("%s This story is about %s, acknowledged in %s %s.", all,
 		words.Plural(n, "record"), words.Plural(sends, "write"), span.words(s.c))
-	if len(offsets) > 0 {
-		low, high := slices.Min(offsets), slices.Max(offsets)
-		if room := high - low + 1; room > n {
-			text += fmt.Sprintf(" They have %s of the %s offsets from %d to %d. Other offsets belong to other writes.",
-				words.Count(n), words.Count(room), low, high)
-		}
+	if o := s.V.Facts.Offsets; o != nil && o.Last-o.First+1 > n {
+		text += fmt.Sprintf(" They have %s of the %s offsets from %d to %d. Other offsets belong to other writes.",
+			words.Count(n), words.Count(o.Last-o.First+1), o.First, o.Last)
 	}
-	if isr := s.c.states.placings[s.lost.partition].at(s.lost.op.Complete).isr; len(isr) > 0 && s.lost.op.Produce.Acks == -1 {
-		text += fmt.Sprintf(" When the first was acknowledged, the in-sync replicas of %s were %s. With acks=all, each of them must hold a record before it is acknowledged.",
-			s.lost.partition, words.Nodes(isr))
+	return strings.TrimSpace(text + " " + s.inSync())
+}
+
+// inSync says which replicas had to hold the first lost record; "" if that is not known.
+func (s *story) inSync() string {
+	if s.lost == nil || s.lost.op.Produce.Acks != -1 {
+		return ""
 	}
-	return strings.TrimSpace(text)
+	isr := s.c.states.placings[s.lost.partition].at(s.lost.op.Complete).isr
+	if len(isr) == 0 {
+		return ""
+	}
+	if len(isr) == 1 {
+		return fmt.Sprintf("When the first record was acknowledged, n%d was the only in-sync replica of %s.", isr[0], s.lost.partition)
+	}
+	return fmt.Sprintf("When the first record was acknowledged, the in-sync replicas of %s were %s. With acks=all, each of them must hold a record before it is acknowledged.",
+		s.lost.partition, words.Nodes(isr))
 }

@@ -73,7 +73,10 @@ func lose(t *testing.T) Input {
 		Drain: &history.DrainOp{Topic: "orders", Replica: 1, To: 105, LogEnd: 105, High: 105, End: true, Spans: []history.Span{{Offset: 95, Producer: 1, Incarnation: 1, Seq: 5, Count: 5}, {Offset: 100, Producer: 4, Incarnation: 1, Seq: 20, Count: 5}}}}
 	r.Operation(&drain)
 	v.Evidence = append(v.Evidence, string(opLine(t, &drain)))
+	v.Facts = checkers.Facts{AtFault: []int32{3}, Topic: "orders", Partition: new(int32(0)), Records: 10, Offsets: &checkers.Range{First: 100, Last: 114}}
 	other := v
+	other.Facts.Records, other.Facts.Offsets = 5, &checkers.Range{First: 105, Last: 109}
+	totals := checkers.Totals{Violations: 2, Lost: checkers.Lost{Records: 15, Partitions: []string{"orders-0"}, From: v.Time, To: v.Time + second}}
 	other.Time += second / 2
 	other.Sentence = "n3 acknowledged 5 records of orders-0 at 20.510 s (offsets 105 to 109; producer 2.1 sequences 10 to 14), and they are gone"
 	other.Operations = []string{"q1"}
@@ -81,7 +84,7 @@ func lose(t *testing.T) Input {
 		t.Fatal(err)
 	}
 	return Input{Dir: dir, Run: run, Report: &checkers.Report{Format: 1, Run: run.ID, Outcome: checkers.Violated, Verdicts: []checkers.Verdict{
-		{Checker: checkers.AckedRecords, Outcome: checkers.Violated, Violations: []checkers.Violation{v, other}}}}}
+		{Checker: checkers.AckedRecords, Outcome: checkers.Violated, Totals: totals, Violations: []checkers.Violation{v, other}}}}}
 }
 
 func opLine(t *testing.T, op *history.Operation) []byte {
@@ -175,7 +178,7 @@ func TestAllThatWasLostIsTold(t *testing.T) {
 	if n := strings.Count(page, all); n != 2 {
 		t.Errorf("%q stands %d times, want at the top and in the story", all, n)
 	}
-	if want := "This story is about 10 records, acknowledged in 2 writes from 20.010 s to 21.010 s. They have 10 of the 15 offsets from 100 to 114. Other offsets belong to other writes. When the first was acknowledged, the in-sync replicas of orders-0 were n1, n2, n3. With acks=all, each of them must hold a record before it is acknowledged."; !strings.Contains(page, want) {
+	if want := "This story is about 10 records, acknowledged in 2 writes from 20.010 s to 21.010 s. They have 10 of the 15 offsets from 100 to 114. Other offsets belong to other writes. When the first record was acknowledged, the in-sync replicas of orders-0 were n1, n2, n3. With acks=all, each of them must hold a record before it is acknowledged."; !strings.Contains(page, want) {
 		t.Errorf("the page does not say %q", want)
 	}
 	if n := strings.Count(page, "<td>n3 acknowledged 5 records"); n != 1 {

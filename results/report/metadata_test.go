@@ -135,7 +135,7 @@ func wantLines(t *testing.T, lines []string, want ...string) {
 func TestAStoryTellsWhatTheAnsweringNodeKnew(t *testing.T) {
 	_, lines := theStory(t, draw(t, stale(t, nil)))
 	wantLines(t, lines,
-		"n2 knew no raft leader: it was a raft pre-candidate in term 3, since 20.700 s.",
+		"n2 knew no raft leader, as a raft pre-candidate in term 3, since 20.700 s.",
 		"At that time n2 itself was cut off.",
 		"The newest raft leader was n1: term 3, since 1.000 s.",
 		"The last raft entry that it had applied was 20, at 9.000 s.",

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"soak/checkers"
+	"soak/internal/narrate"
 	"soak/internal/version"
 	"soak/results/words"
 )
@@ -29,7 +30,7 @@ var pageScript string
 // pageTemplate asks the run for what the page shows, by its exported methods.
 var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 	"bytes": bytesWords, "count": words.Count, "length": words.Length, "names": words.Nodes, "nodeOr": words.NodeOr,
-	"cut": words.Cut, "explains": explains, "headline": headline, "lower": strings.ToLower, "outcome": outcomeOf, "short": shortIDs, "states": stateList,
+	"cut": words.Shorten, "explains": explains, "deed": narrate.Deed, "total": narrate.Total, "lower": strings.ToLower, "outcome": outcomeOf, "short": narrate.ShortIDs, "states": stateList,
 	"duration": func(ns int64) time.Duration { return time.Duration(ns) },
 	"plain":    func(kind string) string { return strings.ReplaceAll(kind, "-", " ") },
 	"plural":   func(n any, what string) string { return words.Plural(reflect.ValueOf(n).Int(), what) },
@@ -115,14 +116,7 @@ func (c *collected) Outcome() outcome {
 }
 
 // explains is what a checker makes sure of, in a sentence.
-func explains(id string) string {
-	for _, c := range checkers.List() {
-		if c.ID == id {
-			return c.What
-		}
-	}
-	return ""
-}
+func explains(id string) string { return narrate.Checker(id).What }
 
 // checkerRow is a checker's verdict on the page.
 type checkerRow struct {

@@ -2,7 +2,8 @@
 (() => {
   const data = JSON.parse(document.getElementById("data").textContent);
   const box = document.getElementById("timeline"), plot = box.querySelector(".plot"), zoom = box.querySelector(".zoom");
-  const axis = zoom.querySelector(".axis"), cursor = box.querySelector(".cursor"), readout = document.querySelector(".readout");
+  const zooms = [...document.querySelectorAll(".timeline .zoom")]; // the folded partitions zoom along
+  const cursor = box.querySelector(".cursor"), readout = document.querySelector(".readout");
   const tools = document.querySelector(".tools"), range = document.querySelector(".range");
   const marks = [...zoom.querySelectorAll(".mark")];
   const span = data.span || 1, deepest = Math.max(1, span / 20000); // no less than 20 ms fill the width
@@ -18,9 +19,11 @@
   function draw() {
     k = Math.min(Math.max(k, 1), deepest);
     o = Math.min(Math.max(o, 0), 1 - 1 / k);
-    zoom.setAttribute("width", 100 * k + "%");
-    zoom.setAttribute("x", -100 * k * o + "%");
-    drawAxis();
+    for (const z of zooms) {
+      z.setAttribute("width", 100 * k + "%");
+      z.setAttribute("x", -100 * k * o + "%");
+      drawAxis(z.querySelector(".axis"), z.getAttribute("height"));
+    }
     drawTexts();
     range.textContent = k === 1 ? "all of the run" : seconds(o * span) + " to " + seconds((o + 1 / k) * span);
     box.dataset.zoom = k.toFixed(3);
@@ -28,7 +31,7 @@
   }
 
   // Of a state's texts the first is shown that has room. A letter is about 6.4 pixels wide.
-  const texts = [...zoom.querySelectorAll("svg.s > text")].map(t => ({t, all: (t.dataset.texts || t.textContent).split("\n"), w: parseFloat(t.parentNode.getAttribute("width")), now: t.textContent}));
+  const texts = zooms.flatMap(z => [...z.querySelectorAll("svg.s > text")]).map(t => ({t, all: (t.dataset.texts || t.textContent).split("\n"), w: parseFloat(t.parentNode.getAttribute("width")), now: t.textContent}));
   function drawTexts() {
     const width = plot.clientWidth * k / 100;
     for (const x of texts) {
@@ -38,10 +41,9 @@
   }
 
   const steps = [1e3, 2e3, 5e3, 1e4, 2e4, 5e4, 1e5, 2e5, 5e5, 1e6, 2e6, 5e6, 1e7, 1.5e7, 3e7, 6e7, 1.2e8, 3e8, 6e8, 9e8, 1.8e9, 3.6e9, 7.2e9, 1.44e10];
-  function drawAxis() {
+  function drawAxis(axis, height) {
     const wanted = Math.max(2, Math.floor(plot.clientWidth / 110)), seen = span / k;
     const step = steps.find(s => seen / s <= wanted) || span;
-    const height = plot.getAttribute("height");
     axis.replaceChildren();
     for (let at = Math.ceil(o * span / step) * step; at <= (o + 1 / k) * span; at += step) {
       const x = 100 * at / span + "%";

@@ -150,7 +150,7 @@ func TestPageTells(t *testing.T) {
 	page := draw(t, Input{Dir: dir, Run: run, Report: rep})
 	for _, want := range []string{
 		"The cluster broke a guarantee: n2 checked orders.", // the verdict in a sentence
-		"It happened 9.000 s after the start during fault 1: orders of n3 (orders).",
+		"It happened 9.000 s after the start, on n2, during fault 1 (orders of n3).",
 		`href="#violation-1"`, `id="violation-1"`, // the mark and its story
 		"n2, raft follower in term 1, checks the partition leaders. Only the raft leader may do that", // the evidence in words
 		"3 of 3 replicas in sync (ISR): n1, n2, n3",                                                   // of a partition
@@ -172,7 +172,7 @@ func TestTheFaultThatHadJustEndedIsNamed(t *testing.T) {
 	dir, run, rep := record(t, "orders")
 	v := &rep.Verdicts[0].Violations[0]
 	v.Time, v.Faults = base+12*second+second/5, nil
-	if page := draw(t, Input{Dir: dir, Run: run, Report: rep}); strings.Count(page, "ault 1 had ended 100 ms before: orders of n3 (orders)") != 2 {
+	if page := draw(t, Input{Dir: dir, Run: run, Report: rep}); !strings.Contains(page, "100 ms after the end of fault 1") || !strings.Contains(page, "fault 1 had ended 100 ms before") {
 		t.Error("neither sentence nor story names the fault that had ended 100 ms before")
 	}
 }
@@ -308,12 +308,4 @@ func TestScanOpAgreesWithTheGeneralReader(t *testing.T) {
 
 func told(h opHead) string {
 	return fmt.Sprintf("%s %d %d %s %s %s %s %d %d", h.id, h.invoke, h.complete, h.outcome, h.err, h.kind, h.topic, h.partition, h.count)
-}
-
-func TestUpperBeginsASentence(t *testing.T) {
-	for in, want := range map[string]string{"": "", "no fault": "No fault", "über": "Über", "n1": "N1"} {
-		if got := upper(in); got != want {
-			t.Errorf("%q becomes %q, want %q", in, got, want)
-		}
-	}
 }

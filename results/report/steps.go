@@ -53,7 +53,7 @@ type row struct {
 
 // Steps are what happened.
 func (s *story) Steps() sequence {
-	steps, leftOut := s.steps()
+	steps, leftOut := s.steps(s.c.room(maxSteps, 12))
 	out := sequence{s: s, LeftOut: leftOut}
 	digits, led := digitsOf(steps, s.c.From), s.Partitions()
 	for i, st := range steps {
@@ -81,11 +81,12 @@ func digitsOf(steps []step, from int64) int {
 }
 
 // steps are as many as there is room for, and how many are left out.
-func (s *story) steps() (out []step, leftOut int) {
+func (s *story) steps(room int) (out []step, leftOut int) {
 	// In this order within an instant: a node that is let go on does so after the fault's end.
 	for i := range s.c.faults {
 		out = append(out, s.faultSteps(&s.c.faults[i])...)
 	}
+	out = append(out, s.leaderSteps()...)
 	leftOut = s.cut
 	for _, e := range s.events {
 		if s.dropsEvent(e) {
@@ -105,7 +106,7 @@ func (s *story) steps() (out []step, leftOut int) {
 	for i := range out {
 		out[i].nth = i
 	}
-	if over := len(out) - s.c.room(maxSteps, 12); over > 0 {
+	if over := len(out) - room; over > 0 {
 		// What the verdict rests on stays, then what is nearest to it.
 		slices.SortFunc(out, func(a, b step) int {
 			return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(distance(a.at, s.at()), distance(b.at, s.at())), cmp.Compare(a.nth, b.nth))
@@ -114,6 +115,23 @@ func (s *story) steps() (out []step, leftOut int) {
 		slices.SortFunc(out, func(a, b step) int { return cmp.Compare(a.nth, b.nth) })
 	}
 	return out, leftOut
+}
+
+// leaderSteps are the changes of leader and ISR on a server that emits no events of its own. They
+// begin with the state that held before.
+func (s *story) leaderSteps() (out []step) {
+	if !s.c.Run.Outside() {
+		return nil
+	}
+	from, to := s.reach()
+	for _, p := range s.Partitions() {
+		for _, x := range s.c.placed(p) {
+			if x.to >= from && x.from <= to {
+				out = append(out, step{at: x.from, from: nowhere, to: nowhere, rank: 1, Text: x.title})
+			}
+		}
+	}
+	return out
 }
 
 // distance weighs what comes after an instant double: causes come before.
@@ -216,13 +234,16 @@ func (s *story) operationSteps(op *history.Operation) []step {
 	answer := ask
 	answer.at, answer.from, answer.to, answer.Text = op.Complete, ask.to, ask.from, says+answered
 	answer.answer, answer.failed = true, failed
+	if op.Drain != nil && s.lost != nil { // only what the replica holds matters
+		return []step{answer}
+	}
 	return []step{ask, answer}
 }
 
 // faultSteps are the beginning and the end of a fault that is active in the story's time, however
 // long before that it began, or that the violation names.
 func (s *story) faultSteps(f *history.Fault) []step {
-	named := slices.Contains(s.V.Faults, f.ID)
+	named := s.names(f)
 	if !f.Proven() || !named && (f.Effective > s.to || f.Healed != 0 && f.Healed < s.from) {
 		return nil
 	}

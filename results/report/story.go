@@ -7,6 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/narrate"
 )
 
 // A story is one violation with all that the folder holds of it: the evidence, and what happened
@@ -82,6 +83,7 @@ func (c *collected) newStory(first finding) *story {
 			at = cmp.Or(at, op.Complete, op.Invoke)
 		}
 	}
+	s.keys[v.Facts.Subject()] = true
 	delete(s.keys, "")
 	s.from, s.to = at-before, at+after
 	return s
@@ -241,6 +243,21 @@ func sameEvent(a, b *history.Event) bool {
 
 // at is when the violation was, or near enough where that is not known.
 func (s *story) at() int64 { return cmp.Or(s.V.Time, s.to-after) }
+
+// reach is the time in which a server's own changes may explain the violation. Lost records are
+// truncated only when their node is back, which may be minutes later.
+func (s *story) reach() (from, to int64) {
+	from, to = s.from-int64(s.V.Facts.Took), s.to
+	if s.lost == nil {
+		return from, to
+	}
+	for i := range s.c.faults {
+		if f := &s.c.faults[i]; s.names(f) {
+			to = max(to, f.Healed+narrate.Aftermath)
+		}
+	}
+	return from, max(to, s.lost.until())
+}
 
 func (s *story) concern() concern { return concernOf(s.Checker, s.keys) }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"html/template"
-	"math"
 	"slices"
 	"strings"
 
@@ -26,12 +25,17 @@ type timeline struct {
 	Thinned int             // states that were merged for want of room
 	Left    int             // partitions that have no lane
 	Drawn   map[string]bool // classes of what is there, for the legend
+
+	Partitions int       // that have a lane here
+	Folded     *timeline // the other partitions; nil if there are none
 }
+
+const axisHeight = 20
 
 // Timeline is the run's timeline for the page.
 func (c *collected) Timeline() *timeline {
 	t := &timeline{c: c, Drawn: map[string]bool{}, lanes: 1 + 2*len(c.Nodes) + min(len(c.states.placings), maxPartitions),
-		stories: map[*checkers.Violation]*story{}, Height: 20} // the axis
+		stories: map[*checkers.Violation]*story{}, Height: axisHeight}
 	for _, s := range c.Stories() {
 		t.stories[s.V] = s
 	}
@@ -46,10 +50,15 @@ func (c *collected) Timeline() *timeline {
 	t.checks()
 	t.partitions()
 	t.measures()
-	t.Height += 8
-	c.bands(&t.ground, 20, t.Height-20)
-	t.ground.axis(c.From, c.From, c.To, 8, t.Height)
+	t.finish()
 	return t
+}
+
+// finish draws what reaches across all lanes.
+func (t *timeline) finish() {
+	t.Height += 8
+	t.c.bands(&t.ground, axisHeight, t.Height-axisHeight)
+	t.ground.axis(t.c.From, t.c.From, t.c.To, 8, t.Height)
 }
 
 func (t *timeline) Gutter() template.HTML { return t.gutter.html() }
@@ -377,36 +386,4 @@ func (t *timeline) some(list []check) []check {
 	}
 	t.Thinned += len(list) - len(out)
 	return out
-}
-
-// maxPartitions bounds the partitions that have a lane. Those that violations speak of come first.
-const maxPartitions = 24
-
-func (t *timeline) partitions() {
-	var hot, others []partition
-	for p := range t.c.states.placings {
-		if slices.ContainsFunc(t.c.stories, func(s *story) bool { return s.keys[p.String()] }) {
-			hot = append(hot, p)
-		} else {
-			others = append(others, p)
-		}
-	}
-	slices.SortFunc(hot, partition.compare)
-	slices.SortFunc(others, partition.compare)
-	list := append(hot, others...)
-	if len(list) == 0 {
-		return
-	}
-	t.Left = max(len(list)-maxPartitions, 0)
-	t.title("partitions")
-	for _, p := range list[:min(len(list), maxPartitions)] {
-		y := t.lane(p.label(), fmt.Sprintf("%s: its leader; the bar's height is the share of its replicas that are in sync (ISR)", p), 16)
-		for _, s := range t.thin(t.c.placed(p)) {
-			h := 16
-			if s.size < s.full {
-				h = max(3, int(math.Round(16*float64(s.size)/float64(s.full))))
-			}
-			t.box(s, y+16-h, h, "placed", s.texts)
-		}
-	}
 }

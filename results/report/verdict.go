@@ -1,13 +1,12 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
-	"regexp"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"soak/checkers"
+	"soak/internal/narrate"
 	"soak/results/words"
 )
 
@@ -20,13 +19,22 @@ func (c *collected) Sentence() string {
 	case checkers.Violated:
 		sentence := c.Report.Sentence
 		if first := c.first(); first != nil {
-			sentence = brief(shortIDs(first.V.Sentence))
+			sentence = narrate.Deed(first.V)
 		}
 		return "The cluster broke a guarantee: " + sentence + "."
 	case checkers.Holds:
 		return c.holdsSentence()
 	}
-	return "The run covered too little for a verdict: " + strings.TrimPrefix(c.Report.Sentence, checkers.Coverage+": ") + "."
+	var missing []string
+	for _, gap := range narrate.Gaps(c.Report) {
+		missing = append(missing, gap.What)
+	}
+	return "The run covered too little for a verdict: " + cmp.Or(words.Shorten(strings.Join(missing, "; "), 400), c.Report.Sentence) + "."
+}
+
+// Narrator words the run's findings.
+func (c *collected) Narrator() narrate.Narrator {
+	return narrate.Narrator{Run: c.Run, Faults: c.faults}
 }
 
 // Because is what else a stranger must know of the verdict.
@@ -44,20 +52,18 @@ func (c *collected) Because() []string {
 	case c.Report.Outcome == checkers.Violated:
 		return append(out, c.circumstances(), c.lostInAll())
 	case c.Report.Outcome == checkers.Holds:
+		if tested := narrate.Tested(c.Report); len(tested) > 0 {
+			out = append(out, "Tested: "+strings.Join(tested, "; ")+".")
+		}
 		return append(out, c.unacknowledged())
 	}
-	return append(out, "No violation was found.")
+	return append(out, "No violation was found.", "What to do: "+strings.Join(c.Narrator().Advice(c.Report), "; ")+".")
 }
 
 // first is the earliest violation of the first checker that found one.
 func (c *collected) first() *finding {
-	for _, v := range c.verdicts() {
-		if v.Outcome == checkers.Violated {
-			if len(v.Violations) == 0 {
-				return nil
-			}
-			return &finding{v.Checker, &v.Violations[0]}
-		}
+	if broken := c.broken(); len(broken) > 0 {
+		return &finding{broken[0].Checker, narrate.Earliest(broken[0])}
 	}
 	return nil
 }
@@ -68,58 +74,21 @@ func (c *collected) circumstances() string {
 	if first == nil {
 		return ""
 	}
-	broken, total := int64(0), int64(0)
-	for _, v := range c.verdicts() {
-		if v.Outcome == checkers.Violated {
-			broken++
-			total += int64(len(v.Violations)) + v.Unkept()
-		}
-	}
-	x := first.V
-	about := concernOf(first.Checker, map[string]bool{violationKey(x): true})
-	when, faults := "", c.faultWords(x.Faults, about)
-	if at := c.Clock(x.Time); x.Time != 0 && !strings.Contains(c.Sentence(), " at "+at) {
-		when = " " + at + " after the start"
-	}
-	if faults != "" {
-		when += " during " + faults
-	}
 	var parts []string
-	if when != "" {
-		parts = append(parts, "It happened"+when+".")
+	if when := c.Narrator().When(first.V); when != "" {
+		parts = append(parts, "It happened "+when+".")
 	}
-	if faults == "" && x.Time != 0 {
-		parts = append(parts, upper(c.noFaultWords(x.Time, about))+".")
+	if cause := c.Narrator().Cause(first.V); cause != "" {
+		parts = append(parts, "The cause was "+cause+".")
+	}
+	broken, total := c.broken(), int64(0)
+	for _, v := range broken {
+		total += narrate.Count(v)
 	}
 	if total > 1 {
-		parts = append(parts, fmt.Sprintf("%s found %s.", words.Plural(broken, "checker"), words.Plural(total, "violation")))
+		parts = append(parts, fmt.Sprintf("%s found %s.", words.Plural(int64(len(broken)), "checker"), words.Plural(total, "violation")))
 	}
 	return strings.Join(parts, " ")
-}
-
-var inBrackets = regexp.MustCompile(` \([^()]*\)`)
-
-// brief is a violation's sentence without details. The story has all of it.
-func brief(sentence string) string {
-	return strings.TrimSuffix(headline(inBrackets.ReplaceAllString(sentence, ""))[0], ".")
-}
-
-// headline divides a violation's sentence, which may be several, behind the second.
-func headline(sentence string) [2]string {
-	parts := strings.SplitN(sentence, ". ", 3)
-	if len(parts) < 3 {
-		return [2]string{sentence}
-	}
-	return [2]string{parts[0] + ". " + parts[1] + ".", strings.TrimSuffix(parts[2], ".") + "."}
-}
-
-// upper begins a sentence.
-func upper(s string) string {
-	r, n := utf8.DecodeRuneInString(s)
-	if n == 0 {
-		return ""
-	}
-	return string(unicode.ToUpper(r)) + s[n:]
 }
 
 // holdsSentence says what was seen of a run that holds.

@@ -2,7 +2,7 @@
 <testsuites>
   <testsuite name="soak quick on process" tests="5" failures="2" errors="1" skipped="1" time="30.000" timestamp="1970-01-01T00:16:40">
     <testcase name="single-leader-proposing" classname="soak.quick.process">
-      <failure type="violated" message="1 violation">follower-check: n2 ran a &lt;check&gt; in term 1 | n1 leads (3.5 s after the start)&#xA;</failure>
+      <failure type="violated" message="1 violation of &#34;only the raft leader checks and proposes&#34;">follower-check: n2 ran a &lt;check&gt; in term 1 | n1 leads (3.500 s after the start, on n2, during fault 1)&#xA;</failure>
     </testcase>
     <testcase name="acked-records" classname="soak.quick.process">
       <failure type="inconclusive" message="the drain of orders-3 on n2 stopped at 918 of 1204"></failure>

@@ -69,3 +69,15 @@ func Cut(text string, n int) string {
 	}
 	return string([]rune(text)[:max(0, n-3)]) + "..."
 }
+
+// Shorten is Cut at a space, so that no number or name is left half.
+func Shorten(text string, n int) string {
+	if utf8.RuneCountInString(text) <= n {
+		return text
+	}
+	head := string([]rune(text)[:max(0, n-3)])
+	if space := strings.LastIndexByte(head, ' '); space > 0 {
+		head = head[:space+1]
+	}
+	return head + "..."
+}

@@ -1,0 +1,97 @@
+package narrate
+
+import (
+	"slices"
+	"strings"
+
+	"soak/checkers"
+	"soak/history"
+)
+
+// Gap is something that a run lacks for a verdict.
+type Gap struct {
+	Checkers []string // that miss it
+	What     string
+}
+
+func (g Gap) String() string { return strings.Join(g.Checkers, ", ") + ": " + g.What }
+
+// Gaps lists each missing thing once. Those of coverage come first: they often explain the others.
+func Gaps(r *checkers.Report) []Gap {
+	open := With(r, checkers.Inconclusive)
+	if i := slices.IndexFunc(open, func(v *checkers.Verdict) bool { return v.Checker == checkers.Coverage }); i > 0 {
+		open = slices.Concat(open[i:i+1], open[:i], open[i+1:])
+	}
+	var gaps []Gap
+	for _, v := range open {
+		missing := v.Missing
+		if len(missing) == 0 {
+			missing = []string{v.Reason}
+		}
+		for _, what := range missing {
+			i := slices.IndexFunc(gaps, func(g Gap) bool { return g.What == what })
+			if i < 0 {
+				gaps = append(gaps, Gap{[]string{v.Checker}, what})
+			} else if !slices.Contains(gaps[i].Checkers, v.Checker) {
+				gaps[i].Checkers = append(gaps[i].Checkers, v.Checker)
+			}
+		}
+	}
+	return gaps
+}
+
+// remedies say what to do about a missed minimum, by the name of its measure, where a longer run
+// does not help.
+var remedies = map[string]string{
+	"raft leader changes":        "try another seed, or longer faults on the raft leader",
+	"replicas read to their end": "read the logs of the nodes whose replicas were not read",
+}
+
+// Advice says what to do about an inconclusive run. Missing situations and settings bring their own.
+func (n Narrator) Advice(r *checkers.Report) []string {
+	switch {
+	case n.Run.HarnessError != "":
+		return []string{"fix what made the harness fail (soak doctor checks this machine), and run again"}
+	case n.Run.Interrupted != "":
+		return []string{"run again, to the end"}
+	}
+	var out []string
+	add := func(text string) {
+		if !slices.Contains(out, text) {
+			out = append(out, text)
+		}
+	}
+	for _, v := range With(r, checkers.Inconclusive) {
+		for _, m := range v.Measures {
+			switch {
+			case m.Seen >= m.Needed || n.IsSituation(m) || m.Name == checkers.RowDisturbances && m.Seen == 0:
+			case remedies[m.Name] != "":
+				add(remedies[m.Name])
+			default:
+				add("run for longer (--duration)")
+			}
+		}
+		if len(v.Lacks) > 0 {
+			add("choose a scenario that reaches the injected bug: soak bugs NAME says what it needs")
+		}
+	}
+	if len(out) == 0 {
+		add(`see "INCONCLUSIVE: what next" in docs/results.md`)
+	}
+	return out
+}
+
+// IsSituation reports whether a measure counts a situation that the scenario asked for.
+func (n Narrator) IsSituation(m checkers.Measure) bool {
+	return slices.Contains(n.Run.Situations, history.Situation(m.Name))
+}
+
+// Tested are the situations that the run brought about.
+func Tested(r *checkers.Report) []string {
+	for _, v := range r.Verdicts {
+		if v.Checker == checkers.Coverage {
+			return v.Situations
+		}
+	}
+	return nil
+}

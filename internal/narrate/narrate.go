@@ -1,0 +1,198 @@
+// Package narrate words the findings of a run for the terminal, the report, summary.md and JUnit,
+// so that all of them say the same. It reads typed facts and never parses a sentence. Where facts
+// do not tell a violation, or an older verdict has none, it quotes the checker's sentence.
+//
+//	n := narrate.Narrator{Run: run, Faults: faults}
+//	for _, v := range narrate.Broken(report) {
+//		fmt.Println(narrate.Total(v), n.Violation(narrate.Earliest(v)))
+//	}
+package narrate
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"soak/checkers"
+	"soak/history"
+	"soak/results/words"
+)
+
+// Narrator words the violations of one run.
+type Narrator struct {
+	Run    *history.Run
+	Faults []history.Fault // in the order of their ids; without them, faults are only numbered
+}
+
+// Line is a statement with a label of a word or two.
+type Line struct{ Label, Text string }
+
+// Account tells a violation: what happened, when and where, and under which faults.
+func (n Narrator) Account(v *checkers.Violation) []Line {
+	lines := []Line{{"first", Deed(v)}, {"then", n.Sequel(v)}, {"when", n.When(v)}, {"cause", n.Cause(v)}}
+	return slices.DeleteFunc(lines, func(l Line) bool { return l.Text == "" })
+}
+
+// Violation is the account on one line, for lists.
+func (n Narrator) Violation(v *checkers.Violation) string {
+	text := join("; ", Deed(v), n.Sequel(v))
+	if when := n.When(v); when != "" {
+		text += " (" + when + ")"
+	}
+	return join(". Cause: ", text, n.Cause(v))
+}
+
+// IsLoss reports whether a violation is one of lost records.
+func IsLoss(v *checkers.Violation) bool { return strings.HasPrefix(v.Kind, "lost-") }
+
+// toldByFacts reports whether the facts replace the checker's sentence.
+func toldByFacts(v *checkers.Violation) bool {
+	return IsLoss(v) && v.Facts.Records > 0 && len(v.Facts.AtFault) > 0
+}
+
+// Deed says what was wrong.
+func Deed(v *checkers.Violation) string {
+	if !toldByFacts(v) {
+		return ShortIDs(v.Sentence)
+	}
+	f := v.Facts
+	where := ""
+	if o := f.Offsets; o != nil && o.First == o.Last {
+		where = fmt.Sprintf(" (offset %d)", o.First)
+	} else if o != nil {
+		where = fmt.Sprintf(" (offsets %d to %d)", o.First, o.Last)
+	}
+	return fmt.Sprintf("%s acknowledged %s of %s%s that %s lost",
+		words.Nodes(f.AtFault), words.Plural(f.Records, "record"), f.Subject(), where, byCount(f.Records, "was", "were"))
+}
+
+// Sequel says what became of lost records; "" if the nodes did not report it.
+func (n Narrator) Sequel(v *checkers.Violation) string {
+	if !toldByFacts(v) {
+		return ""
+	}
+	var parts []string
+	them := byCount(v.Facts.Records, "it", "them")
+	if c := v.Facts.Takeover; c != nil {
+		parts = append(parts, fmt.Sprintf("n%d became the leader without %s%s", c.Node, them, n.at(c.Time)))
+	}
+	if c := v.Facts.Truncation; c != nil {
+		parts = append(parts, fmt.Sprintf("n%d truncated %s%s", c.Node, them, n.at(c.Time)))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// When gives a violation's time, its nodes, and the faults around it other than its cause.
+func (n Narrator) When(v *checkers.Violation) string {
+	when, where := n.clock(v.Time), ""
+	if when != "" {
+		when += " after the start"
+	}
+	if len(v.Nodes) > 0 && !toldByFacts(v) {
+		where = "on " + words.Nodes(v.Nodes)
+	}
+	return join(", ", when, where, n.around(v))
+}
+
+// Cause names the fault that led to a violation; "" if the checker found none.
+func (n Narrator) Cause(v *checkers.Violation) string {
+	if v.Facts.Cause == nil {
+		return ""
+	}
+	text := n.faultName(*v.Facts.Cause)
+	if f := n.fault(*v.Facts.Cause); f != nil {
+		text += n.at(cmp.Or(f.Effective, f.Asked))
+	}
+	return text
+}
+
+// Aftermath is how long after its end a fault is still named: clusters often break as one heals.
+const Aftermath = int64(10e9)
+
+// faultsNamed keeps the faults of a violation to a line or two.
+const faultsNamed = 3
+
+func (n Narrator) around(v *checkers.Violation) string {
+	var active []string
+	for _, id := range v.Faults {
+		if v.Facts.Cause == nil || id != *v.Facts.Cause {
+			active = append(active, n.faultName(id))
+		}
+	}
+	if more := len(active) - faultsNamed; more > 0 {
+		active = append(active[:faultsNamed], words.Plural(int64(more), "other fault"))
+	}
+	switch {
+	case len(active) > 0:
+		return "during " + strings.Join(active, " and ")
+	case v.Time == 0 || v.Facts.Cause != nil:
+		return ""
+	}
+	if f := n.lastHealed(v.Time); f != nil {
+		return words.Length(v.Time-f.Healed) + " after the end of " + n.faultName(f.ID)
+	}
+	return "while no fault was active"
+}
+
+func (n Narrator) lastHealed(before int64) (last *history.Fault) {
+	for i := range n.Faults {
+		f := &n.Faults[i]
+		if f.Proven() && f.Healed != 0 && f.Healed <= before && before-f.Healed <= Aftermath && (last == nil || f.Healed > last.Healed) {
+			last = f
+		}
+	}
+	return last
+}
+
+func (n Narrator) fault(id int) *history.Fault {
+	if i := slices.IndexFunc(n.Faults, func(f history.Fault) bool { return f.ID == id }); i >= 0 {
+		return &n.Faults[i]
+	}
+	return nil
+}
+
+func (n Narrator) faultName(id int) string {
+	f := n.fault(id)
+	if f == nil {
+		return fmt.Sprintf("fault %d", id)
+	}
+	plain := *f
+	if len(plain.Nodes) > 0 {
+		plain.Target = "" // the role by which the nodes were chosen may have no part in this
+	}
+	return fmt.Sprintf("fault %d (%s)", id, words.Fault(&plain))
+}
+
+// clock is the time since the run's start; "" if either is unknown.
+func (n Narrator) clock(at int64) string {
+	if at == 0 || len(n.Run.Phases) == 0 || n.Run.Phases[0].Start == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%.3f s", float64(at-n.Run.Phases[0].Start)/1e9)
+}
+
+func (n Narrator) at(instant int64) string {
+	if clock := n.clock(instant); clock != "" {
+		return " at " + clock
+	}
+	return ""
+}
+
+var topicID = regexp.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{24}\b`)
+
+// ShortIDs abbreviates topic ids to what tells them apart.
+func ShortIDs(s string) string { return topicID.ReplaceAllString(s, "$1") }
+
+func byCount(n int64, one, several string) string {
+	if n == 1 {
+		return one
+	}
+	return several
+}
+
+// join leaves empty parts out.
+func join(between string, parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), between)
+}

@@ -1,0 +1,48 @@
+package narrate
+
+import (
+	"fmt"
+	"testing"
+
+	"soak/checkers"
+	"soak/history"
+)
+
+func TestViolation(t *testing.T) {
+	n := Narrator{Run: &history.Run{Phases: []history.Phase{{Start: 1e9}}}, Faults: []history.Fault{
+		{ID: 3, Kind: "link-delay", Nodes: []int32{1}, Asked: 2e9, Effective: 2e9, Healed: 5e9},
+		{ID: 4, Kind: "kill", Target: "raft-leader", Nodes: []int32{1}, Asked: 4e9, Effective: 4e9, Healed: 7e9},
+	}}
+	lost := checkers.Facts{AtFault: []int32{1}, Cause: new(4), Topic: "orders", Partition: new(int32(0)), Records: 1,
+		Offsets: &checkers.Range{First: 7, Last: 7}, Takeover: &checkers.LogChange{Node: 2, Time: 6e9}}
+	for want, v := range map[string]checkers.Violation{
+		"n1 acknowledged 1 record of orders-0 (offset 7) that was lost; n2 became the leader without it at 5.000 s " +
+			"(2.000 s after the start, during fault 3 (link-delay of n1)). Cause: fault 4 (kill of n1) at 3.000 s": {Time: 3e9, Faults: []int{3}, Facts: lost},
+		"as stored (7.000 s after the start, on n2, 1.00 s after the end of fault 4 (kill of n1))": {Time: 8e9, Nodes: []int32{2}},
+		"as stored (29.000 s after the start, while no fault was active)":                          {Time: 30e9},
+		"as stored (during fault 9)": {Faults: []int{9}},
+		"as stored":                  {},
+	} {
+		v.Kind, v.Sentence = "lost-tail", "as stored"
+		if got := n.Violation(&v); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestANodeThatOnlySawAViolationIsNotAccused(t *testing.T) {
+	v := &checkers.Verdict{Checker: checkers.NoCrash, Violations: []checkers.Violation{
+		{Nodes: []int32{1}}, {Nodes: []int32{2, 3}, Facts: checkers.Facts{AtFault: []int32{3}}}}}
+	if got, want := Total(v), `2 violations of "no node crashes", by n3`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestEachGapIsListedOnce(t *testing.T) {
+	r := &checkers.Report{Verdicts: []checkers.Verdict{
+		{Checker: "a", Reason: "unread"}, {Checker: "b", Outcome: checkers.Holds, Reason: "fine"},
+		{Checker: checkers.Coverage, Missing: []string{"short", "unread"}}}}
+	if got, want := fmt.Sprint(Gaps(r)), "[coverage: short coverage, a: unread]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -1,0 +1,97 @@
+package narrate
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"soak/checkers"
+	"soak/results/words"
+)
+
+// Checker describes a checker. One that this version lacks is described by its id.
+func Checker(id string) checkers.Info {
+	for _, c := range checkers.List() {
+		if c.ID == id {
+			c.Short, c.Family = cmp.Or(c.Short, id), cmp.Or(c.Family, id)
+			return c
+		}
+	}
+	return checkers.Info{ID: id, Short: id, Family: id}
+}
+
+// With are the verdicts of one outcome, in the report's order.
+func With(r *checkers.Report, o checkers.Outcome) []*checkers.Verdict {
+	var out []*checkers.Verdict
+	for i := range r.Verdicts {
+		if r.Verdicts[i].Outcome == o {
+			out = append(out, &r.Verdicts[i])
+		}
+	}
+	return out
+}
+
+// Broken are the verdicts that have violations.
+func Broken(r *checkers.Report) []*checkers.Verdict {
+	return slices.DeleteFunc(With(r, checkers.Violated), func(v *checkers.Verdict) bool { return len(v.Violations) == 0 })
+}
+
+// ByTime orders violations. Those without an instant come last.
+func ByTime(a, b *checkers.Violation) int {
+	return cmp.Compare(cmp.Or(a.Time, math.MaxInt64), cmp.Or(b.Time, math.MaxInt64))
+}
+
+// Earliest is the first violation of a broken verdict.
+func Earliest(v *checkers.Verdict) *checkers.Violation {
+	first := &v.Violations[0]
+	for i := range v.Violations {
+		if ByTime(&v.Violations[i], first) < 0 {
+			first = &v.Violations[i]
+		}
+	}
+	return first
+}
+
+// Count is the number of a verdict's violations, kept or not.
+func Count(v *checkers.Verdict) int64 { return int64(len(v.Violations)) + v.Unkept() }
+
+// Headline is what follows the outcome: the first broken guarantee, and how much broke.
+func Headline(r *checkers.Report) string {
+	if broken := Broken(r); len(broken) > 0 {
+		return broken[0].Checker + ": " + Total(broken[0])
+	}
+	return r.Sentence
+}
+
+// Total says how much a checker found in all.
+func Total(v *checkers.Verdict) string {
+	if len(v.Violations) == 0 {
+		return v.Reason
+	}
+	if lost := Lost(v); lost != "" {
+		return lost
+	}
+	text := fmt.Sprintf("%s of %q", words.Plural(Count(v), "violation"), Checker(v.Checker).Short)
+	return join(", by ", text, words.Nodes(atFault(v)))
+}
+
+// Lost says how many acknowledged records were lost; "" if none were, or the verdict has no totals.
+func Lost(v *checkers.Verdict) string {
+	lost := v.Totals.Lost
+	if lost.Records == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s of %s %s lost", words.Plural(lost.Records, "acknowledged record"),
+		words.Plural(int64(len(lost.Partitions)), "partition"), byCount(lost.Records, "was", "were"))
+}
+
+// atFault never falls back on Violation.Nodes, which also has nodes that only saw a violation.
+func atFault(v *checkers.Verdict) []int32 {
+	var nodes []int32
+	for i := range v.Violations {
+		nodes = append(nodes, v.Violations[i].Facts.AtFault...)
+	}
+	slices.Sort(nodes)
+	return slices.Compact(nodes)
+}

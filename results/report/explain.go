@@ -1,0 +1,69 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+
+	"soak/history"
+)
+
+// Explanation is the first story of the report, in text. It leaves out what an injected bug says
+// of itself: the violation must be understood from what the nodes did.
+type Explanation struct {
+	Faults     []history.Fault
+	Background []string // sentences: who was in sync, what the node knew
+	Steps      []Moment
+	Log        []Moment
+	Notes      []string // what could not be read
+}
+
+// Moment is a step of an explanation, or a line of a log.
+type Moment struct {
+	At       string // since the run's start
+	Text     string
+	Evidence bool // the verdict rests on it
+}
+
+// An explanation is shorter than a story on the page, which has lanes to guide the eye.
+const (
+	explainedSteps = 18
+	explainedLines = 10
+)
+
+// Explain tells the first violation of a run. A run without one has only its faults.
+func Explain(in Input) *Explanation {
+	if c := begin(in); len(c.broken()) == 0 {
+		return &Explanation{Faults: c.faults, Notes: c.Notes}
+	}
+	c := collect(in)
+	s := c.stories[0]
+	s.events = slices.DeleteFunc(s.events, func(e *history.Event) bool {
+		_, bug := e.Body.(*history.Bug)
+		return bug
+	})
+	if l := s.lost; l != nil { // the first lost write stands for all
+		s.operations = slices.DeleteFunc(s.operations, func(op *history.Operation) bool {
+			return op.Drain == nil && op.ID != l.op.ID && (l.took == nil || op.ID != l.took.ID)
+		})
+	}
+	out := &Explanation{Faults: c.faults, Notes: c.Notes, Background: s.background()}
+	steps, _ := s.steps(explainedSteps)
+	for _, st := range steps {
+		out.Steps = append(out.Steps, Moment{c.Clock(st.at), st.Text, st.Evidence})
+	}
+	lines := slices.DeleteFunc(s.Log.Lines, func(l logLine) bool { return l.event == "bug" })
+	for _, l := range s.closest(lines, explainedLines) {
+		out.Log = append(out.Log, Moment{At: c.Clock(l.At), Text: fmt.Sprintf("n%d %s", l.Node, l.Text)})
+	}
+	return out
+}
+
+func (s *story) background() []string {
+	if s.Knew != nil {
+		return s.Knew.Lines()
+	}
+	if text := s.inSync(); text != "" {
+		return []string{text}
+	}
+	return nil
+}

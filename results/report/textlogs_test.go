@@ -1,0 +1,50 @@
+package report
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"soak/history"
+)
+
+// The lines are Kafka's. Its controller n4 is no broker, and its clock shows the local time.
+func TestPlainLogsAreToldInAnyTimeZone(t *testing.T) {
+	for _, zone := range []time.Duration{0, -8 * time.Hour, 345 * time.Minute} {
+		in := lose(t)
+		in.Run.Server = &history.Server{Software: "Kafka"}
+		line := func(at int64, text string) string {
+			return fmt.Sprintf("[%s] %s (kafka.cluster.Partition)\n", time.Unix(0, base+at*second).UTC().Add(zone).Format("2006-01-02 15:04:05,000"), text)
+		}
+		log := "Formatting\n" + line(3, "INFO Loaded orders-0") + line(20, "WARN <b>slow</b>") + line(21, "INFO Truncating partition old-orders-0") +
+			line(22, "INFO Truncating partition orders-01") + line(33, "INFO [UnifiedLog partition=orders-0, dir=/d] Truncating to offset 100")
+		if err := os.MkdirAll(filepath.Join(in.Dir, "logs"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(in.Dir, "logs", "n4.log"), []byte(log), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		want := []Moment{{At: "20.000 s", Text: "n4 WARN <b>slow</b>"}, {At: "33.000 s", Text: "n4 INFO [UnifiedLog partition=orders-0, dir=/d] Truncating to offset 100"}}
+		if got := Explain(in).Log; !slices.Equal(got, want) {
+			t.Errorf("zone %s: got %v, want %v", zone, got, want)
+		}
+		if !strings.Contains(draw(t, in), "WARN &lt;b&gt;slow") {
+			t.Error("the page does not show the line as text")
+		}
+	}
+}
+
+func FuzzTextLog(f *testing.F) {
+	f.Add("[2026-03-14 15:09:26,057] INFO Leader orders-0 (kafka.Log)")
+	f.Add("\x1b[2m2026-03-14T15:09:26.057Z\x1b[0m WARN slow")
+	f.Fuzz(func(t *testing.T, line string) {
+		log := textLog{began: base}
+		if _, text, ok := log.read([]byte(line)); ok && len(text) > len(line)-len(time.DateTime) {
+			t.Errorf("%q still has the time of %q", text, line)
+		}
+	})
+}
