@@ -113,7 +113,8 @@ func (e *env) ending(f *results.Folder, run *history.Run, r *checkers.Report, co
 		e.note("%v", err)
 	}
 	again := again.Words(e.program(), run, f.Path(), r.Outcome == checkers.Violated)
-	e.wrote(show.End(e.stdout, st, show.Ending{Run: run, Report: r, Facts: facts, Folder: f.Path(), Reproduce: again}))
+	explain := append(e.program(), "explain", f.Path())
+	e.wrote(show.End(e.stdout, st, show.Ending{Run: run, Report: r, Facts: facts, Folder: f.Path(), Reproduce: again, Explain: explain}))
 }
 
 // verdictLine is the last line of --json.

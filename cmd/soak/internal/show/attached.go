@@ -8,6 +8,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/narrate"
 	"soak/results/report"
 )
 
@@ -16,17 +17,15 @@ func attachedLines(s Style, e Ending) (lines []string) {
 	own, others := apart(e.Facts.Faults)
 	by := disturbed(others)
 	if e.Run.Attached.BrokenBy != "" {
-		lines = append(lines, faultLine(s, own))
+		lines = append(lines, s.labelled("faults", faultCounts(own))...)
 		by += " by others"
 	}
-	lines = append(lines, s.Text("disturbed    "+by+outages(e.Facts)))
-	if l := recordsLine(e); l != "" {
-		lines = append(lines, s.Text(l))
-	}
+	lines = append(lines, s.labelled("disturbed", by+outages(e.Facts))...)
+	lines = append(lines, s.labelled("records", recordsLine(e))...)
 	if risks := e.Run.Attached.Risks; len(risks) > 0 && slices.ContainsFunc(e.Report.Verdicts, func(v checkers.Verdict) bool {
 		return v.Checker == checkers.AckedRecords && v.Outcome == checkers.Violated
 	}) {
-		lines = append(lines, s.Text("risks        "+listed(risks)+" (soak inspect)"))
+		lines = append(lines, s.labelled("risks", listed(risks)+" (soak inspect)")...)
 	}
 	if e.Run.Attached.BrokenBy != "" {
 		left := "as before: the same replicas in sync, and the same or the preferred leaders"
@@ -35,7 +34,7 @@ func attachedLines(s Style, e Ending) (lines []string) {
 		} else if !e.Run.Attached.Compared {
 			left = "it was not compared with before: the run ended too soon"
 		}
-		lines = append(lines, s.Text("cluster      "+left))
+		lines = append(lines, s.labelled("cluster", left)...)
 	}
 	return lines
 }
@@ -137,11 +136,11 @@ func recordsLine(e Ending) string {
 			if v.Outcome != checkers.Holds && v.Outcome != checkers.Violated {
 				return ""
 			}
-			counts[v.Checker] = int64(len(v.Violations))
+			counts[v.Checker] = narrate.Count(&v)
 		}
 	}
 	if counts[checkers.AckedRecords] > 0 {
 		return "" // the violation says how many
 	}
-	return fmt.Sprintf("records      %s acknowledged, 0 lost, %s twice, %s out of order", Count(e.Facts.Acked), Count(counts[checkers.NoDuplicates]), Count(counts[checkers.RecordOrder]))
+	return fmt.Sprintf("%s acknowledged, 0 lost, %s twice, %s out of order", Count(e.Facts.Acked), Count(counts[checkers.NoDuplicates]), Count(counts[checkers.RecordOrder]))
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -58,6 +59,11 @@ func coverage(o checkers.Outcome, reason string, intervals int64) checkers.Verdi
 	}}
 }
 
+func missing(v checkers.Verdict, what ...string) checkers.Verdict {
+	v.Missing = what
+	return v
+}
+
 func exampleReport(o checkers.Outcome, sentence string, vs ...checkers.Verdict) *checkers.Report {
 	return &checkers.Report{Format: 1, Run: "5eed0123456789ab", Outcome: o, Sentence: sentence, Verdicts: vs}
 }
@@ -94,9 +100,9 @@ func TestEnd(t *testing.T) {
 			checkers.Verdict{Checker: "no-duplicates", Outcome: checkers.NotApplicable, Reason: "the producers are not idempotent"},
 			coverage(checkers.Holds, "every minimum was seen", 31))}, 1},
 		{"inconclusive", show.Ending{Run: interrupted, Facts: exampleFacts(), Report: exampleReport(checkers.Inconclusive, "coverage: 7 of 30 intervals were seen",
-			holds("single-leader-proposing", 4312, "leader checks, proposals and entries"), coverage(checkers.Inconclusive, "7 of 30 intervals were seen", 7))}, 3},
+			holds("single-leader-proposing", 4312, "leader checks, proposals and entries"), missing(coverage(checkers.Inconclusive, "", 7), "the run was interrupted: SIGINT", "intervals 7 of 30"))}, 3},
 		{"harness", show.Ending{Run: failed, Report: exampleReport(checkers.Inconclusive, "the cluster did not start",
-			coverage(checkers.Inconclusive, "0 of 30 intervals were seen", 0))}, 3},
+			coverage(checkers.Inconclusive, "the harness failed: "+failed.HarnessError, 0))}, 3},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if got := c.e.Report.ExitCode(); got != c.exit {
@@ -178,62 +184,37 @@ func golden(t *testing.T, name string, got []byte) {
 	}
 }
 
-// The sentence of the verdict names the violation that was found first, and so does the list below it, though another happened before.
-func TestTheFirstViolationIsTheSentences(t *testing.T) {
-	bad := checkers.Verdict{Checker: "bad", Outcome: checkers.Violated, Reason: "n1 broke it (and 1 more)", Violations: []checkers.Violation{
-		{Kind: "k", Sentence: "n1 broke it", Time: at(9)}, {Kind: "k", Sentence: "n2 broke it", Time: at(8)}}}
+// With any number of checkers and violations, the end fits a small window and names the earliest.
+func TestEndFitsAScreen(t *testing.T) {
+	bad := checkers.Verdict{Checker: "bad", Outcome: checkers.Violated}
+	var vs []checkers.Verdict
+	for i := range 40 {
+		vs = append(vs, holds(fmt.Sprint("checker-", i), 5, "things"), checkers.Verdict{Checker: fmt.Sprint("open-", i), Reason: fmt.Sprint(i)})
+		bad.Violations = append(bad.Violations, checkers.Violation{Kind: fmt.Sprint("kind", i), Time: at(float64(50 - i)),
+			Sentence: fmt.Sprintf("n%d broke", i) + strings.Repeat(" 16.611", 200)})
+	}
+	rep := exampleReport(checkers.Violated, "broken", append(vs, bad)...)
+	rep.Notes = slices.Repeat([]string{"a note"}, 10)
 	var b bytes.Buffer
-	rep := exampleReport(checkers.Violated, "bad: "+bad.Reason, bad)
-	if err := show.End(&b, show.Style{ASCII: true}, show.Ending{Run: exampleRun(), Report: rep}); err != nil {
+	if err := show.End(&b, show.Style{Columns: 80}, show.Ending{Run: exampleRun(), Report: rep, Facts: exampleFacts(), Folder: "FOLDER", Reproduce: []string{"soak", "again"}}); err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(b.String(), "  bad  n1 broke it\n      9.0 s after the start") || strings.Contains(b.String(), "n2 broke it") {
-		t.Errorf("printed\n%s", b.String())
+	out := b.String()
+	if lines := strings.Split(out, "\n"); len(lines) > 24 || slices.ContainsFunc(lines, func(l string) bool { return len(l) > 80 }) {
+		t.Errorf("it does not fit 80x24:\n%s", out)
+	}
+	for _, want := range []string{"VIOLATED  bad: 40 violations", " broke", "n39 broke", "16.611 ...", "reproduce:   soak again", "folder:      FOLDER"} {
+		if strings.Count(out, want) != 1 {
+			t.Errorf("%q is not once in\n%s", want, out)
+		}
 	}
 }
 
-// However much there is to tell, the end of a run fits a screen, and keeps the verdict, the first violations, the
-// command that does it again and the folder.
-func TestEndFitsAScreen(t *testing.T) {
-	for checkersThere := 1; checkersThere <= 40; checkersThere += 3 {
-		for kinds := 0; kinds <= 40; kinds += 8 {
-			var vs []checkers.Verdict
-			for i := range checkersThere {
-				v := holds(fmt.Sprintf("checker-%d", i), 5, "things")
-				if i%3 == 2 {
-					v.Outcome = checkers.Inconclusive
-				}
-				vs = append(vs, v, checkers.Verdict{Checker: fmt.Sprintf("other-%d", i), Outcome: checkers.NotApplicable, Reason: "no evidence"})
-			}
-			bad := checkers.Verdict{Checker: "bad", Outcome: checkers.Violated}
-			for i := range kinds {
-				bad.Violations = append(bad.Violations, checkers.Violation{Kind: fmt.Sprint("kind", i), Sentence: "broken", Time: at(float64(i))})
-			}
-			rep := exampleReport(checkers.Holds, "all is well", append(vs, coverage(checkers.Holds, "seen", 30))...)
-			if kinds > 0 {
-				rep = exampleReport(checkers.Violated, "broken", append(vs, bad)...)
-			}
-			for range 10 {
-				rep.Notes = append(rep.Notes, "a note")
-			}
-			var b bytes.Buffer
-			if err := show.End(&b, show.Style{}, show.Ending{Run: exampleRun(), Report: rep, Facts: exampleFacts(), Folder: "FOLDER", Reproduce: []string{"soak", "again"}}); err != nil {
-				t.Fatal(err)
-			}
-			out := b.String()
-			if n := strings.Count(out, "\n"); n > show.EndLines {
-				t.Errorf("%d checkers and %d kinds of violation: %d lines", checkersThere, kinds, n)
-			}
-			want := []string{rep.Outcome.String(), "reproduce:   soak again", "folder:      FOLDER"}
-			if kinds > 0 && checkersThere < 20 {
-				want = append(want, "  bad  broken")
-			}
-			for _, w := range want {
-				if !strings.Contains(out, w) {
-					t.Errorf("%d checkers and %d kinds of violation: %q is not in\n%s", checkersThere, kinds, w, out)
-				}
-			}
-		}
+func TestALogLineStaysText(t *testing.T) {
+	rep := exampleReport(checkers.Violated, "", checkers.Verdict{Checker: "bad", Outcome: checkers.Violated, Violations: violations()})
+	lines := show.Explanation(show.Style{}, exampleRun(), rep, &report.Explanation{Log: []report.Moment{{At: "1.000 s", Text: "a\x1b[2J%s\nHOLDS"}}})
+	if got := lines[len(lines)-1]; got != "   1.000 s   a[2J%s HOLDS" {
+		t.Errorf("got %q", got)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"soak/history"
 	"soak/results"
+	"soak/results/words"
 )
 
 // settingsShown leaves room for violations. The most important lines come first.
@@ -18,7 +19,7 @@ func settingsLines(s Style, server *history.Server) []string {
 		if i == settingsShown {
 			return append(lines, fmt.Sprintf("settings     and %d more, in %s", len(all)-i, results.SummaryFile))
 		}
-		lines = append(lines, "settings     "+s.Text(Cut(line, 600)))
+		lines = append(lines, s.labelled("settings", words.Shorten(line, sentenceLength))...)
 	}
 	return lines
 }

@@ -1,0 +1,95 @@
+package show
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"soak/checkers"
+	"soak/history"
+	"soak/internal/narrate"
+	"soak/results"
+	"soak/results/report"
+	"soak/results/words"
+)
+
+// Explanation is what `soak explain` prints: the verdict, then its first violation step by step.
+// Of a run without one, it lists the faults and what each checker saw.
+func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explanation) []string {
+	n := narrate.Narrator{Run: run, Faults: x.Faults}
+	lines := verdictLines(s, n, r, math.MaxInt)
+	broken := narrate.Broken(r)
+	if len(broken) == 0 {
+		return slices.Concat(lines, coverageLines(s, n, r), s.labelled("note:", r.Notes...),
+			section(s, "Faults", faultTable(s, run, x.Faults)), section(s, "Checkers", checkerTable(s, r)))
+	}
+	log := momentLines(s, x.Log)
+	if run.Attached != nil {
+		log = s.hanging("  ", "Soak has no logs of an attached cluster.")
+	} else if len(log) == 0 {
+		log = s.hanging("  ", "The run's logs have nothing about it.")
+	}
+	return slices.Concat(lines,
+		s.labelled("at fault", words.Nodes(narrate.Earliest(broken[0]).Facts.AtFault)),
+		s.labelled("guarantee", narrate.Checker(broken[0].Checker).What),
+		s.labelled("background", x.Background...), s.labelled("note:", r.Notes...),
+		section(s, "Step by step (* marks the evidence)", momentLines(s, x.Steps)),
+		section(s, "What the nodes logged", log))
+}
+
+func section(s Style, title string, lines []string) []string {
+	if len(lines) == 0 {
+		return nil
+	}
+	return append([]string{"", s.Bold(title)}, lines...)
+}
+
+func momentLines(s Style, moments []report.Moment) (lines []string) {
+	for _, m := range moments {
+		mark := " "
+		if m.Evidence {
+			mark = s.Bad("*")
+		}
+		lines = append(lines, s.hanging(fmt.Sprintf("%10s %s ", s.Text(m.At), mark), m.Text)...)
+	}
+	return lines
+}
+
+// faultsListed bounds the list: a night has thousands.
+const faultsListed = 30
+
+func faultTable(s Style, run *history.Run, faults []history.Fault) []string {
+	var moments []report.Moment
+	for i := range faults[:min(len(faults), faultsListed)] {
+		f := &faults[i]
+		m := report.Moment{At: "never", Text: fmt.Sprintf("fault %d: %s", f.ID, words.Fault(f))}
+		if at, ok := results.SinceStart(run, f.Asked); ok {
+			m.At = fmt.Sprintf("%.1f s", at.Seconds())
+		}
+		if !f.Proven() {
+			m.Text += ", not confirmed"
+		} else if f.Length() > 0 {
+			m.Text += ", for " + Seconds(f.Length())
+		}
+		moments = append(moments, m)
+	}
+	if more := len(faults) - faultsListed; more > 0 {
+		moments = append(moments, report.Moment{Text: fmt.Sprintf("and %d more, in %s", more, results.SummaryFile)})
+	}
+	return momentLines(s, moments)
+}
+
+func checkerTable(s Style, r *checkers.Report) []string {
+	var rows [][]string
+	for _, o := range outcomes {
+		for _, v := range narrate.With(r, o) {
+			what := Count(v.Checked) + " " + v.CheckedWhat
+			if o == checkers.NotApplicable {
+				what = v.Reason
+			}
+			rows = append(rows, []string{"  " + v.Checker, strings.ToLower(o.String()), what})
+		}
+	}
+	return Table(s, rows)
+}
