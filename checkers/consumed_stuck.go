@@ -19,9 +19,15 @@ const (
 	nothingAfter = 2  // if no consumer read anything
 )
 
+// lane is a consumer's connection to a node. A quota holds each back by itself.
+type lane struct {
+	client string
+	node   int32
+}
+
 // position is how far a consumer has read a partition.
 type position struct {
-	client  string
+	lane           // of its last fetch
 	next    int64  // offset
 	moved   int64  // when it last got records; 0: never
 	refusal string // the last error since
@@ -36,7 +42,7 @@ func (c *phantomRead) positions(p partition) []position {
 		if gave(op) {
 			at = position{next: op.Consume.To, moved: op.Complete}
 		}
-		at.client, at.refusal = op.Client, cmp.Or(op.Error, at.refusal)
+		at.lane, at.refusal = lane{op.Client, op.Node}, cmp.Or(op.Error, at.refusal)
 		of[op.Client] = at
 	}
 	if len(of) == 0 {
@@ -71,7 +77,7 @@ func (c *phantomRead) patience(at position) int64 {
 		return unreadAfter
 	}
 	// The clock stops while a quota holds the consumer back.
-	return (c.throttled[at.client].deadline(at.moved, stuckAfter*time.Second) - at.moved) / nanosOfSecond
+	return (c.throttled[at.lane].deadline(at.moved, stuckAfter*time.Second) - at.moved) / nanosOfSecond
 }
 
 // waited counts the seconds in which a consumer could have read on: those in which the partition

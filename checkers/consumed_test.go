@@ -61,6 +61,7 @@ func TestWhatConsumersGet(t *testing.T) {
 		{"all but the last seconds", func(s *story, _ reads) { stop(s, 25) }, Holds, "", nil},
 		{"one of two consumers stops", func(_ *story, r reads) { r[0].Client = "consume-2" }, Inconclusive, "consume-2 read nothing of orders-0 after", nil},
 		{"a quota holds it back", func(s *story, r reads) { stop(s, 5); r[4].Throttle = 20 * second }, Holds, "", nil},
+		{"a quota of another node", func(s *story, r reads) { stop(s, 5); r[3].Node, r[3].Throttle = 3, 25*second }, Inconclusive, "waited for 25 s", nil},
 		{"it stays silent after the quota's wait", func(s *story, r reads) { stop(s, 5); r[4].Throttle = 5 * second }, Inconclusive, "waited for 25 s", nil},
 		{"a crashed consumer", func(s *story, _ reads) { fault(s, chaos.ClientCrash, 28) }, Holds, "", nil},
 		{"it does not read after its restart", func(s *story, _ reads) { fault(s, chaos.ClientCrash, 10) }, Inconclusive, "waited for 20 s", nil},

@@ -20,14 +20,14 @@ const (
 type phantomRead struct {
 	violations
 	given     map[partition]bool // partitions that consumers read records of
-	throttled map[string]waits   // by consumer
+	throttled map[lane]waits
 	buf       spanBuffer
 
 	records, unknown, retired int64
 }
 
 func newPhantomRead(s *shared) *phantomRead {
-	return &phantomRead{violations: violations{shared: s, id: PhantomRead}, given: map[partition]bool{}, throttled: map[string]waits{}}
+	return &phantomRead{violations: violations{shared: s, id: PhantomRead}, given: map[partition]bool{}, throttled: map[lane]waits{}}
 }
 
 func (c *phantomRead) Operation(op *history.Operation) {
@@ -37,7 +37,8 @@ func (c *phantomRead) Operation(op *history.Operation) {
 	}
 	c.corrupt(op)
 	if op.Throttle > 0 {
-		c.throttled[op.Client] = append(c.throttled[op.Client], window{op.Invoke, op.Complete + op.Throttle})
+		l := lane{op.Client, op.Node}
+		c.throttled[l] = append(c.throttled[l], window{op.Invoke, op.Complete + op.Throttle})
 	}
 	if gave(op) {
 		c.given[partition{Topic: f.Topic, Number: f.Partition}] = true

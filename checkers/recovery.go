@@ -396,6 +396,9 @@ func (w *write) inVain(from, to int64) bool {
 // fullISR judges how soon every replica is in the ISR again.
 func (c *recovery) fullISR(f *history.Fault, p partition, states []isrAt) {
 	bound, until := c.isrBound(), c.undisturbed(f.Healed, f)
+	if chaos.Does(f.Kind, chaos.Ending) { // its old session ran out while it was down
+		bound -= min(c.traits().bounds.register, time.Duration(f.Healed-f.Effective).Truncate(time.Second))
+	}
 	if until <= f.Healed {
 		return
 	}

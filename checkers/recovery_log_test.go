@@ -58,8 +58,9 @@ func TestBoundsAfterAFaultFollowTheServersTimeouts(t *testing.T) {
 		writes, inSync int64
 		kinds          []string
 	}{
-		{chaos.Kill, 36, 36, nil},
-		{chaos.Kill, 38, 36, []string{KindWriteLate}},
+		{chaos.Kill, 36, 34, nil},
+		{chaos.Kill, 36, 35, []string{KindISRLate}},
+		{chaos.Kill, 38, 34, []string{KindWriteLate}},
 		{chaos.Kill, 36, 37, []string{KindISRLate, KindLeftOut}},
 		{"partition-one-way", 53, 36, nil},
 		{"partition-one-way", 55, 36, []string{KindWriteLate}},

@@ -40,3 +40,15 @@ func TestKafkaMayExecuteATopicOperationTwice(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAttachedRedpandaHasNoExcuseOfKafkas(t *testing.T) {
+	for software, want := range map[string]Outcome{"Kafka 4.3": Holds, "Redpanda": Violated} {
+		s := newStory()
+		s.run.Attached = &history.Attached{Software: software, Metadata: true}
+		s.op(create(1, 2, "a"))
+		s.op(coded(remove(3, 4), codeUnknownTopic))
+		if v := feed(newLinearizable(alone(&s.run)), s); v.Outcome != want {
+			t.Errorf("%s: %s: %s", software, v.Outcome, v.Reason)
+		}
+	}
+}

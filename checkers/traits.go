@@ -40,6 +40,7 @@ type bounds struct {
 	failover time.Duration // from the effect of a fault to another leader
 	shrink   time.Duration // after that, until the ISR is rid of the faulty replica
 	fullISR  time.Duration // from the end of a fault to the full ISR
+	register time.Duration // the part of it for which a dead node's old session may keep it out
 	quiet    time.Duration // from the end of a fault to quiet time
 	lag      time.Duration // for which a follower that kept its session may hold up writes
 }
@@ -92,7 +93,8 @@ func lossSlack(run *history.Run) time.Duration {
 }
 
 func (t *traits) ofAttached(a *history.Attached, session time.Duration) {
-	t.alwaysRead, t.mayResend, t.faultsAwaitSync, t.loadByFlags = true, true, true, true
+	t.alwaysRead, t.faultsAwaitSync, t.loadByFlags = true, true, true
+	t.mayResend = a.Software != "Redpanda" // any other server may be Kafka
 	t.onlyWatched = a.BrokenBy == ""
 	t.bounds.failover = session + attachedSlack
 }
@@ -108,6 +110,7 @@ func (t *traits) ofProfile(s *history.Server, session time.Duration) {
 		failover: session + time.Duration(s.Failover), // a death shows when the session expires
 		shrink:   0,                                   // fencing a broker removes it from all ISRs
 		fullISR:  session + time.Duration(s.InSync),   // it registers once its old session expired
+		register: session,
 		lag:      time.Duration(s.ReplicaLag) * 3 / 2, // Kafka checks twice in each lag time
 	}
 }
