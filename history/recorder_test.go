@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"sync"
 	"testing"
@@ -135,8 +136,12 @@ func TestJSONRoundTrips(t *testing.T) {
 }
 
 func roundTrip[T any](t *testing.T) {
+	// rapid cannot draw an interface. payload_test.go covers tagged payloads.
+	untagged := rapid.MakeConfig{Types: map[reflect.Type]*rapid.Generator[any]{
+		reflect.TypeFor[*Tagged](): rapid.Just[*Tagged](nil).AsAny(),
+	}}
 	rapid.Check(t, func(t *rapid.T) {
-		want := rapid.Make[T]().Draw(t, "value")
+		want := rapid.MakeCustom[T](untagged).Draw(t, "value")
 		data, err := json.Marshal(want)
 		if err != nil {
 			t.Fatal(err)
