@@ -25,7 +25,7 @@ var factsOfKinds = map[string][]string{
 	"at_fault partition offsets records": {KindHole, KindCorrupt, KindMisrouted, KindForeign, KindRetainedTooShort},
 	"at_fault partition offsets records producer": {KindPhantom, KindFailedVisible},
 	"at_fault partition leader_epoch":             {KindEpochOfOldBoot, KindStaleEpochServed},
-	"at_fault partition leader_epoch offsets":     {KindHighBack, KindHighBeyondEnd, KindLeaderShort, KindStartAbove, KindStartBack},
+	"at_fault partition leader_epoch offsets":     {KindHighBack, KindHighBeyondEnd, KindStartAbove, KindStartBack},
 	"at_fault partition leader_epoch bound took":  {KindNeverLed, KindNeverFollowed},
 	"term":                       {KindTwoLeaders},
 	"index":                      {KindEntriesDiffer, KindChangesDiffer, KindStatesDiffer},
@@ -41,6 +41,7 @@ var factsOfKinds = map[string][]string{
 	},
 	"partition offsets records producer truncation": {"lost-truncated"},
 	"partition leader_epoch":                        {KindEpochBack, KindEpochLeaders},
+	"partition leader_epoch offsets":                {KindLeaderShort},
 	"partition leader_epoch index":                  {KindStaleApplied, KindLeaderOutside, KindElectedTooMuch},
 	"bound took":                                    {KindSlowInQuiet, KindCoreNotServing, KindUnrecovered},
 	"partition bound took":                          {KindLeftOut, KindStandstill},
@@ -130,6 +131,16 @@ func TestALossNamesTheKillThatFollowedItsAcknowledgement(t *testing.T) {
 	check("without events")
 	s.faults, want.Cause = s.faults[:2], nil
 	check("without a later fault")
+}
+
+func TestANewLeaderThatReusesOffsetsIsNotAtFault(t *testing.T) {
+	for second, want := range map[int32][]int32{1: {1}, 2: nil} {
+		s := losing(2)
+		s.ops[0].Produce.Offsets, s.ops[1].Node = []int64{8, 9}, second
+		if d := cmp.Diff(want, feed(newRecordOrder(alone(&s.run)), s).Violations[0].Facts.AtFault); d != "" {
+			t.Errorf("n1, then n%d: %s", second, d)
+		}
+	}
 }
 
 func TestTotalsCountBeyondTheViolationsThatAreKept(t *testing.T) {

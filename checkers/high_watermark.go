@@ -211,7 +211,8 @@ func (c *highWatermark) leadersHaveAll() {
 		for _, epoch := range slices.Sorted(maps.Keys(h.high)) {
 			if end := h.end[epoch]; end != nil && highest != nil && end.Body.(*history.Partition).LogEnd < highest.Body.(*history.Partition).HighWatermark {
 				high, short := highest.Body.(*history.Partition), end.Body.(*history.Partition)
-				c.report(KindLeaderShort, []int32{end.Node}, doneBy(end).at(short.LogEnd, high.HighWatermark-1),
+				// No node is at fault for certain: the high watermark or the election may be what was wrong.
+				c.report(KindLeaderShort, []int32{end.Node}, about(p.partition).inEpoch(epoch).at(short.LogEnd, high.HighWatermark-1),
 					fmt.Sprintf("n%d led %s in epoch %d with the log end %d, below the high watermark %d that n%d had shown in epoch %d",
 						end.Node, p.partition, epoch, short.LogEnd, high.HighWatermark, highest.Node, high.LeaderEpoch), highest, end)
 			}

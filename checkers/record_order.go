@@ -277,7 +277,7 @@ func (o *partitionOrder) disordered(first, second placed) {
 		return
 	}
 	before, at := o.sent.At(int(first.i)), o.sent.At(int(second.i))
-	o.report(KindSendOrder, nil, o.tooEarly(at, &second), fmt.Sprintf("%s: %s %s at offset %d, and sequence %d, which was sent before it, at %d",
+	o.report(KindSendOrder, nil, o.tooEarly(before, at, &second), fmt.Sprintf("%s: %s %s at offset %d, and sequence %d, which was sent before it, at %d",
 		o.partition, named(producerOf(at.Produce), at.Produce.FirstSeq), second.verb(), second.first, before.Produce.FirstSeq+uint64(before.Produce.Count)-1, first.last), before, at)
 }
 
@@ -329,13 +329,17 @@ func (o *partitionOrder) behind(high, late *placed) {
 		return
 	}
 	highest, op := o.sent.At(int(high.i)), o.sent.At(int(late.i))
-	o.report(KindRealTime, nil, o.tooEarly(op, late), fmt.Sprintf("%s: %s %s at offset %d, though offset %d had been acknowledged before it was sent",
+	o.report(KindRealTime, nil, o.tooEarly(highest, op, late), fmt.Sprintf("%s: %s %s at offset %d, though offset %d had been acknowledged before it was sent",
 		o.partition, named(producerOf(op.Produce), op.Produce.FirstSeq), late.verb(), late.first, high.last), highest, op)
 }
 
 // tooEarly are the facts of a send whose records stand too early.
-func (o *partitionOrder) tooEarly(op *history.Operation, at *placed) Facts {
-	return o.appended(op).at(at.first, at.last)
+func (o *partitionOrder) tooEarly(earlier, op *history.Operation, at *placed) Facts {
+	f := o.appended(op).at(at.first, at.last)
+	if earlier.Node != op.Node { // a new leader rightly reuses offsets that the old one never replicated
+		f.AtFault = nil
+	}
+	return f
 }
 
 // appended are the facts of a send that is in the log. Only an acknowledgement shows who put it there.
