@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -149,9 +150,9 @@ func TestAFaultStaysUntilItIsHealed(t *testing.T) {
 // A cluster that somebody works with is never left broken because a driver failed three times.
 func TestAFaultWithALengthEndsByItself(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		tries := 0
+		var tries atomic.Int32
 		c := &fake{heal: func() error {
-			if tries++; tries < 6 {
+			if tries.Add(1) < 6 {
 				return errors.New("not yet")
 			}
 			return nil
@@ -166,13 +167,13 @@ func TestAFaultWithALengthEndsByItself(t *testing.T) {
 		}
 		time.Sleep(4*time.Second - 1)
 		synctest.Wait()
-		if len(s.Active()) != 1 || tries > 0 {
+		if len(s.Active()) != 1 || tries.Load() > 0 {
 			t.Fatal("it ended early")
 		}
 		time.Sleep(10 * time.Second)
 		synctest.Wait()
-		if tries != 6 || len(s.Active()) != 0 {
-			t.Fatalf("after its time it was asked to end %d times, and these are in effect: %v", tries, s.Active())
+		if tries.Load() != 6 || len(s.Active()) != 0 {
+			t.Fatalf("after its time it was asked to end %d times, and these are in effect: %v", tries.Load(), s.Active())
 		}
 	})
 }

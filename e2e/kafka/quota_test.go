@@ -40,7 +40,7 @@ func TestQuotasAreNamedAndAccuseNobody(t *testing.T) {
 		t.Errorf("%s: %v", outcome, of)
 	}
 	for _, file := range []string{"verdict.json", "report.html"} {
-		if !strings.Contains(run.read(file), "(producer_byte_rate, consumer_byte_rate): try --rate") {
+		if !strings.Contains(run.read(file), "(producer_byte_rate and consumer_byte_rate, or request_percentage): try --rate") {
 			t.Errorf("%s does not name the quotas", file)
 		}
 	}

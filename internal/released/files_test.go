@@ -18,11 +18,12 @@ import (
 )
 
 func TestUndoFilesNameTheWayBack(t *testing.T) {
+	const docker = "docker --host unix:///var/run/docker.sock" // the engine that the file names
 	for _, c := range []struct {
 		folder, command string
 		broken          []int32
 	}{
-		{open(t, second, "attached").Path(), "docker start shop-kafka-1 shop-kafka-2 shop-kafka-3", nil},
+		{open(t, second, "attached").Path(), docker + " start shop-kafka-1 shop-kafka-2 shop-kafka-3", nil},
 		{filepath.Join(second, "killed"), "docker start shop-kafka-3", []int32{3}},
 	} {
 		book, err := undo.Read(c.folder)
@@ -38,7 +39,7 @@ func TestUndoFilesNameTheWayBack(t *testing.T) {
 }
 
 func TestTheProfileStartsItsServerWithTheUsersSettings(t *testing.T) {
-	p, err := profiles.Read(filepath.Join(second, "profile.yaml"), map[string]string{"home": "/opt/kafka"})
+	p, err := profiles.ForImage(filepath.Join(second, "profile.yaml"), map[string]string{"home": "/opt/kafka"})
 	if err != nil {
 		t.Fatal(err)
 	}
