@@ -21,6 +21,10 @@ var (
 	brokerImage     = regexp.MustCompile(`(^|/)(kafka|kafka-native|cp-kafka|cp-server|cp-enterprise-kafka|confluent-local)([:@]|$)`)
 	mountedSettings = regexp.MustCompile(`(server|broker|controller|kafka)\.properties(:|$)|/mnt/shared/config|/kafka/config(/kraft)?/?(:|$)`)
 	override        = regexp.MustCompile(`--override[\s=]+["']?([\w.-]+)=["']?([^\s"';]*)`)
+	startsWith      = regexp.MustCompile(`kafka-server-start(?:\.sh)?\s+(?:-daemon\s+)?["']?(/[^\s"';]+)`)
+	safetySetting   = regexp.MustCompile(`(?i)min[._]insync[._]replicas|unclean[._]leader[._]election|default[._]replication[._]factor`)
+	defaultName     = regexp.MustCompile(`^((?:docker-)?compose)\.ya?ml$`)
+	changesSettings = regexp.MustCompile(`(?m)^[^#\n]*(KAFKA_|env_file|--override)`)
 )
 
 // compose is a Compose file that is being read.
@@ -39,6 +43,9 @@ func (r Reader) compose(path string, doc yamlfile.Node) ([]Node, error) {
 		return nil, problem(path, "", "it has more than %d services", mostNodes)
 	}
 	c := compose{path, r.Lookup}
+	if other := c.overrideFile(); other != "" {
+		return nil, problem(path, flattenHint, "Compose lays %s over it, which has settings too", other)
+	}
 	if info, err := os.Stat(c.beside(".env")); err == nil && !info.IsDir() {
 		defaults, err := c.envFile(".env", true)
 		if err != nil {
@@ -60,6 +67,20 @@ func (r Reader) compose(path string, doc yamlfile.Node) ([]Node, error) {
 		return nil, problem(path, "give the brokers' file of properties; or "+describeHint, "no service of this Compose file is a broker with KAFKA_* variables")
 	}
 	return nodes, nil
+}
+
+// overrideFile names the file that Compose merges without being asked, if that may change settings.
+func (c compose) overrideFile() string {
+	m := defaultName.FindStringSubmatch(filepath.Base(c.path))
+	if m == nil {
+		return ""
+	}
+	for _, name := range []string{m[1] + ".override.yml", m[1] + ".override.yaml"} {
+		if raw, err := properties.ReadFile(c.beside(name)); err == nil && changesSettings.MatchString(decode(raw)) {
+			return name
+		}
+	}
+	return ""
 }
 
 // service reads one service, and reports whether it is a node of Kafka.
@@ -84,10 +105,26 @@ func (c compose) service(name string, s yamlfile.Node) (Node, bool, error) {
 	if !isNode(n, image, command) && (unread == nil || !strings.Contains(name+image, "kafka")) {
 		return n, false, nil
 	}
-	if slices.ContainsFunc(append(texts(s.At("volumes"), "target"), texts(s.At("configs"), "target")...), mountedSettings.MatchString) {
+	if mountsSettings(s, command) {
 		return n, false, problem(c.path, "give that file; or "+describeHint, "the service %s takes settings from a mounted file", name)
 	}
+	if key := safetySetting.FindString(override.ReplaceAllString(command, "")); key != "" {
+		return n, false, problem(c.path, "move it to environment; or "+describeHint, "the command of the service %s names %s, and Soak runs no commands to see what they set", name, key)
+	}
 	return n, true, unread
+}
+
+// mountsSettings reports whether a service has a mount where images look for settings, or over the
+// file that its command starts Kafka with.
+func mountsSettings(s yamlfile.Node, command string) bool {
+	started := startsWith.FindStringSubmatch(command)
+	return slices.ContainsFunc(append(texts(s.At("volumes"), "target"), texts(s.At("configs"), "target")...), func(mount string) bool {
+		target := mount
+		if i := strings.LastIndex(mount, ":/"); i >= 0 { // SOURCE:TARGET:MODE
+			target, _, _ = strings.Cut(mount[i+1:], ":")
+		}
+		return mountedSettings.MatchString(mount) || started != nil && strings.HasPrefix(started[1]+"/", strings.TrimSuffix(target, "/")+"/")
+	})
 }
 
 // isNode tells brokers and controllers from user interfaces, clients and setup jobs, which also
