@@ -14,6 +14,8 @@ const (
 // Drain, Consume and Tagged is set; Payload returns it. Generator, client and checker share this
 // one record: the generator fills in the request, the client the response.
 // In between it is the client's alone.
+//
+// In a cluster with a broker 0, a write that went to an unknown node has the Node -1.
 type Operation struct {
 	ID       string  `json:"id"`                 // unique in the run
 	Client   string  `json:"client,omitempty"`   // who asked, e.g. "produce-1"; a client has one operation of a kind at a time only where stated

@@ -12,7 +12,7 @@ func (*ProduceOp) PayloadKind() PayloadKind { return "produce" }
 // Describe implements Payload.
 func (p *ProduceOp) Describe(op *Operation) (asked, answered string) {
 	node, to, unknown := "the leader", "", " (the node is not recorded)"
-	if op.Node != 0 {
+	if op.Node > 0 {
 		node = fmt.Sprintf("n%d", op.Node)
 		to, unknown = node+", for ", ""
 	}

@@ -103,7 +103,7 @@ type delivery struct {
 	left    int
 	offsets []int64
 	err     error   // of the first record that had one
-	led     leading // the partition's leader as the client knew it before the records were given to it, and at each acknowledgement; zero where it changed or was unknown
+	led     leading // the partition's leader as the client knew it before the records were given to it, and at each acknowledgement; unknownLeader where it changed or was unknown
 	over    chan struct{}
 }
 
@@ -111,7 +111,7 @@ func (d *delivery) took(i int, r *kgo.Record, led leading, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if led != d.led {
-		d.led = leading{}
+		d.led = unknownLeader
 	}
 	if err != nil && d.err == nil {
 		d.err = err
@@ -139,6 +139,7 @@ func (p *producers) deliver(ctx context.Context, k producerKey, op *history.Oper
 			op.Throttle = int64(waited(leader))
 		}
 	}()
+	op.Node = p.clients.recorded(unknownLeader.node)
 	select {
 	case <-d.over:
 	case <-ctx.Done():
@@ -146,7 +147,7 @@ func (p *producers) deliver(ctx context.Context, k producerKey, op *history.Oper
 		return
 	}
 	// A batch goes to the partition's leader as the client knows it. Where that was one and the same all the time, the records went there.
-	op.Node = d.led.node
+	op.Node = p.clients.recorded(d.led.node)
 	if d.err != nil {
 		if fatal(d.err) {
 			p.broken(k, c)
@@ -184,11 +185,22 @@ func (p *producers) send(ctx context.Context, k producerKey, op *history.Operati
 	return c, d, nil
 }
 
-// knownLeader is whom a client takes for the leader of an operation's partition; the zero value where it knows none.
+// unknownLeader is not the zero value, because some clusters have a broker 0.
+var unknownLeader = leading{node: -1}
+
+// recorded is a node as operations name it. An unknown one is 0, unless that would blame a broker.
+func (c *Clients) recorded(node int32) int32 {
+	if _, hasZero := c.cfg.Addrs[0]; hasZero {
+		return node
+	}
+	return max(node, 0)
+}
+
+// knownLeader is whom a client takes for the leader of an operation's partition.
 func knownLeader(c *kgo.Client, q *history.ProduceOp) leading {
 	node, epoch, err := c.PartitionLeader(q.Topic, q.Partition)
-	if err != nil || node <= 0 {
-		return leading{}
+	if err != nil || node < 0 {
+		return unknownLeader
 	}
 	return leading{node, epoch}
 }
