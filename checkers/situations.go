@@ -41,6 +41,7 @@ func (s *situations) search() (found sightings) {
 	run, t := s.of.run, &s.timeline
 	t.Bounds = situationBounds(run)
 	t.Nodes, t.Faults, t.Now, t.Writes = run.Nodes, s.of.Faults(), s.of.loadEnd(), s.writes
+	t.Unclean = s.uncleanTopics()
 	var absent []history.Situation
 	for i, name := range run.Situations {
 		d, known := situation.Of(name)
@@ -78,7 +79,32 @@ func (s *situations) first(d situation.Definition) (string, bool) {
 	return "", false
 }
 
+// uncleanTopics are the record topics with unclean elections, by their own or the brokers' setting.
+func (s *situations) uncleanTopics() (out []string) {
+	t := s.of.traits()
+	for _, topic := range s.of.run.RecordTopics {
+		switchedOff := slices.ContainsFunc(t.settings, func(d history.SettingDifference) bool {
+			return d.Kind == history.SettingOfTopic && d.Detail == topic.Name && strings.EqualFold(d.Tested, "false")
+		})
+		if slices.Contains(t.uncleanTopics, topic.Name) || slices.Contains(t.uncleanTopics, history.AllTopics) && !switchedOff {
+			out = append(out, topic.Name)
+		}
+	}
+	return out
+}
+
+// lacksOnlyAnElection reports whether a situation would have come about without unclean elections.
+func (s *situations) lacksOnlyAnElection(d situation.Definition) bool {
+	clean := *s
+	clean.timeline.Unclean = nil
+	_, shown := clean.first(d)
+	return shown
+}
+
 func (s *situations) advice(d situation.Definition) string {
+	if s.lacksOnlyAnElection(d) {
+		return "unclean elections are on, but the server made none; test a release that obeys the setting, or switch it off"
+	}
 	if limit := time.Duration(s.of.run.Duration); limit > 0 {
 		return fmt.Sprintf("run for longer than %s, or without --duration", limit)
 	}

@@ -1,6 +1,8 @@
 package checkers
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -37,6 +39,47 @@ func TestAScenariosDemandsCountOnAnotherServer(t *testing.T) {
 			c.more(&s.run)
 			wants(t, feed(newAttachedCoverage(alone(&s.run)), s), c.outcome, c.reason)
 		})
+	}
+}
+
+// n1 acknowledges alone and dies. The others come back, and nobody is elected. That proves safe
+// settings. With unsafe ones the server has ignored them, whichever release it claims to be.
+func TestUncleanElectionsThatNeverCameAreNotTested(t *testing.T) {
+	const ignored = "unclean elections are on, but the server made none"
+	all := []string{history.AllTopics}
+	off := history.SettingDifferences{{Kind: history.SettingOfTopic, Wanted: "true", Tested: "false", Detail: "orders"}}
+	for _, c := range []struct {
+		name, refusal string
+		unclean       []string
+		differences   history.SettingDifferences
+		leader        int32
+		untested      bool
+	}{
+		{name: "they are off", leader: -1},
+		{name: "on for all topics", unclean: all, leader: -1, untested: true},
+		{name: "on for this topic", unclean: []string{"orders"}, leader: -1, untested: true},
+		{name: "on for another topic", unclean: []string{"payments"}, leader: -1},
+		{name: "the topic switches them off", unclean: all, differences: off, leader: -1},
+		{name: "nothing could be lost", unclean: all, refusal: "NOT_ENOUGH_REPLICAS (19)", leader: -1},
+		{name: "one came", unclean: all, leader: 2},
+	} {
+		s, at := foreignRun()
+		s.run.Situations = []history.Situation{history.StaleReplicaFirst}
+		s.run.Server.Unclean, s.run.Server.Differences = c.unclean, c.differences
+		s.faults = []*history.Fault{
+			{ID: 1, Kind: "kill", Nodes: []int32{2, 3}, Asked: at(10), Effective: at(10), HealAsked: at(32), Healed: at(37)},
+			{ID: 2, Kind: "kill", Nodes: []int32{1}, Asked: at(30), Effective: at(30), HealAsked: at(45), Healed: at(50)},
+		}
+		s.isr(at(1), "orders", createTopicCommand, 1, 1, 2, 3)
+		s.isr(at(39), "orders", "alter_partition", c.leader, 1)
+		op := s.op(history.Operation{Node: 1, Invoke: at(20), Complete: at(21), Produce: &history.ProduceOp{Topic: "orders"}})
+		if c.refusal != "" {
+			op.Outcome, op.Error = history.Failed, c.refusal
+		}
+		v := feed(newAttachedCoverage(alone(&s.run)), s)
+		if said := fmt.Sprint(v.Missing); (len(v.Situations) == 0) != c.untested || strings.Contains(said, ignored) != c.untested {
+			t.Errorf("%s: shown %q, missing %s", c.name, v.Situations, said)
+		}
 	}
 }
 

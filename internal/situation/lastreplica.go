@@ -141,6 +141,8 @@ func (t *Timeline) staleReplicaFirst(f *history.Fault) (string, bool) {
 // ran. Nothing is decided while it still takes the last replica for the leader.
 func (t *Timeline) elected(s survivor, w window) (outcome string, decided bool) {
 	switch now := t.stateAt(s.partition, w.to); {
+	case (now.leader == s.node || now.leader < 0) && s.acked && slices.Contains(t.Unclean, s.partition.Topic):
+		return "", false
 	case now.leader == s.node: // some servers name the former leader while none leads
 		return "none was elected", t.Bounds.Silence > 0 && w.length() >= int64(t.Bounds.Silence)
 	case now.leader < 0:

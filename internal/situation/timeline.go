@@ -19,6 +19,10 @@ type Timeline struct {
 	Faults []*history.Fault
 	Now    int64 // faults without an end have lasted until then
 
+	// Unclean are the topics whose settings ask for the election of a stale replica. If none was
+	// elected, the loss that they allow was not tested.
+	Unclean []string
+
 	// Writes are the completed writes to a partition, in any order.
 	Writes func(Partition) iter.Seq[*history.Operation]
 
