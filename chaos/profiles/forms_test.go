@@ -89,6 +89,20 @@ func TestReplicaLagAndUnnamedReplicas(t *testing.T) {
 	}
 }
 
+func TestTopicResourcesWithSafetySettingsAreNamed(t *testing.T) {
+	l, err := lay(t, "cluster.yaml", `{kind: Kafka, spec: {kafka: {config: {min.insync.replicas: 2}}}}
+---
+{kind: KafkaTopic, metadata: {name: orders}, spec: {config: {min.insync.replicas: 1}}}
+---
+{kind: KafkaTopic, metadata: {name: logs}, spec: {config: {retention.ms: 1000}}}`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if said := strings.Join(l.Words(), "\n"); !strings.Contains(said, "safety settings of single topics (orders)") {
+		t.Error(said)
+	}
+}
+
 func TestClassPathAndDataFolderCanBeSet(t *testing.T) {
 	p, err := ForImage("kafka", map[string]string{"classpath": "share:/a/*:/b/c.jar", "data": "/mine"})
 	if err != nil {

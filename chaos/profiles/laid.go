@@ -71,7 +71,7 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 	}
 	l.noteGaps(nodes)
 	for _, n := range nodes {
-		l.noteVariables(n)
+		l.noteLeftOut(n)
 		if err := l.readDifferences(n); err != nil {
 			return nil, err
 		}

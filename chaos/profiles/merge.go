@@ -113,8 +113,11 @@ func (l *Laid) noteGaps(nodes []configfile.Node) {
 	}
 }
 
-// noteVariables records the variables that become no settings.
-func (l *Laid) noteVariables(n configfile.Node) {
+// noteLeftOut records the variables and topic resources that become no settings.
+func (l *Laid) noteLeftOut(n configfile.Node) {
+	for _, name := range n.Topics {
+		l.leave("safety settings of single topics", name)
+	}
 	for _, name := range n.Others {
 		l.leave("variables that are no settings", name)
 	}

@@ -22,7 +22,6 @@ var (
 	mountedSettings = regexp.MustCompile(`(server|broker|controller|kafka)\.properties(:|$)|/mnt/shared/config|/kafka/config(/kraft)?/?(:|$)`)
 	override        = regexp.MustCompile(`--override[\s=]+["']?([\w.-]+)=["']?([^\s"';]*)`)
 	startsWith      = regexp.MustCompile(`kafka-server-start(?:\.sh)?\s+(?:-daemon\s+)?["']?(/[^\s"';]+)`)
-	safetySetting   = regexp.MustCompile(`(?i)min[._]insync[._]replicas|unclean[._]leader[._]election|default[._]replication[._]factor`)
 	defaultName     = regexp.MustCompile(`^((?:docker-)?compose)\.ya?ml$`)
 	changesSettings = regexp.MustCompile(`(?m)^[^#\n]*(KAFKA_|env_file|--override)`)
 )
@@ -108,8 +107,8 @@ func (c compose) service(name string, s yamlfile.Node) (Node, bool, error) {
 	if mountsSettings(s, command) {
 		return n, false, problem(c.path, "give that file; or "+describeHint, "the service %s takes settings from a mounted file", name)
 	}
-	if key := safetySetting.FindString(override.ReplaceAllString(command, "")); key != "" {
-		return n, false, problem(c.path, "move it to environment; or "+describeHint, "the command of the service %s names %s, and Soak runs no commands to see what they set", name, key)
+	if key := safetySettingIn(override.ReplaceAllString(command, "")); key != "" {
+		return n, false, problem(c.path, "move it to environment; or "+describeHint, "the command of the service %s sets %s in a way that cannot be read", name, key)
 	}
 	return n, true, unread
 }

@@ -29,6 +29,8 @@ type Node struct {
 	From map[string][]string
 	// Others are KAFKA_* variables that are no settings, such as KAFKA_HEAP_OPTS.
 	Others []string
+	// Topics are the topic resources beside it that have safety settings of their own.
+	Topics []string
 	// Strays are variables that are spelt for another image than the node's, which ignores them.
 	Strays []Stray
 	// Live settings were reported by a running broker, so they include the cluster's dynamic ones.
@@ -127,6 +129,19 @@ var (
 	inText      = regexp.MustCompile(`(?m)^[^#!\n]*[ \t,"'](min\.insync|unclean\.leader|default\.replication)[a-z.]+["']?[ \t]*[=:]`)
 )
 
+var safetySetting = regexp.MustCompile(`(?im)^[^#\n]*?(min[._]insync[._]replicas|unclean[._]leader[._]election[._]enable|default[._]replication[._]factor)["']?[ \t]*[=:]`)
+
+// safetySettingIn names a setting that decides about safety and that a text sets, "" if there is
+// none. Text that is not read must have none, or a run could hold without it.
+func safetySettingIn(text string) string {
+	if m := safetySetting.FindStringSubmatch(text); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
+const onePerLine = "write one on each line, as min.insync.replicas=2; or " + describeHint
+
 // parse tells the forms apart by their content, as files are named in all ways.
 func (r Reader) parse(path string, raw []byte) ([]Node, error) {
 	text := decode(raw)
@@ -139,7 +154,7 @@ func (r Reader) parse(path string, raw []byte) ([]Node, error) {
 	named := settingLine.MatchString(text)
 	switch {
 	case inCommand.MatchString(text), named && exported.MatchString(text), !named && inText.MatchString(text):
-		return nil, problem(path, "write one on each line, as min.insync.replicas=2; or "+describeHint, "its settings stand inside other text, such as a command")
+		return nil, problem(path, onePerLine, "its settings stand inside other text, such as a command")
 	case !named && hasVariable.MatchString(text):
 		vars, err := parseEnv(path, text, r.Lookup)
 		return []Node{vars.node(path, "")}, err
@@ -169,6 +184,9 @@ func plausible(path string, nodes []Node) error {
 		for key, value := range n.Settings {
 			if strings.ContainsFunc(key+value, control) {
 				return problem(path, "give the server's file of properties", "this is no file of settings: it holds control characters")
+			}
+			if inner := safetySettingIn(value); inner != "" {
+				return problem(path, onePerLine, "%s stands inside the value of %s", inner, key)
 			}
 		}
 		count = max(count, len(n.Settings)+len(n.Strays))

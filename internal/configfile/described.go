@@ -28,6 +28,8 @@ func (r Reader) described(path, text string) ([]Node, error) {
 		case head == nil:
 			if key, value, counts := r.describedSetting(line); counts {
 				into[key] = value
+			} else if key == "" && safetySettingIn(line) != "" {
+				return nil, problemAt(path, i+1, onePerLine, "this line sets "+safetySettingIn(line)+", but not as kafka-configs prints it")
 			}
 		case head[2] != "broker" && head[2] != "brokers":
 			return nil, problemAt(path, i+1, "a scenario's topics take theirs as configs; for the brokers': "+describeHint, "these are the settings of a "+head[2]+", not of a broker")

@@ -83,7 +83,7 @@ func flat(name string, mapping yamlfile.Node) (Node, bool) {
 // kubernetes reads the operator's resource, or else ConfigMaps.
 func (r Reader) kubernetes(path string, byKind map[string][]yamlfile.Node) ([]Node, error) {
 	if found := byKind[r.Kind]; found != nil {
-		return r.resource(path, found)
+		return r.resource(path, found, byKind["KafkaTopic"])
 	}
 	// A pod's variables and start scripts may override any ConfigMap.
 	if byKind["StatefulSet"] == nil && byKind["Deployment"] == nil && byKind["Pod"] == nil {
@@ -99,7 +99,7 @@ func resourceName(resource yamlfile.Node) string {
 	return cmp.Or(resource.At("metadata.name").Text(), "one without a name")
 }
 
-func (r Reader) resource(path string, found []yamlfile.Node) ([]Node, error) {
+func (r Reader) resource(path string, found, topics []yamlfile.Node) ([]Node, error) {
 	var names []string
 	for _, resource := range found {
 		names = append(names, resourceName(resource))
@@ -114,7 +114,18 @@ func (r Reader) resource(path string, found []yamlfile.Node) ([]Node, error) {
 	case len(all) == 0:
 		return nil, problem(path, hint, "%s has no settings at %s", names[0], r.At)
 	}
-	return []Node{{Name: names[0], Settings: all}}, nil
+	return []Node{{Name: names[0], Settings: all, Topics: withOwnSafety(topics)}}, nil
+}
+
+// withOwnSafety names the topic resources of Strimzi that override the brokers' safety settings.
+func withOwnSafety(topics []yamlfile.Node) (names []string) {
+	for _, topic := range topics {
+		keys := slices.Collect(maps.Keys(topic.At("spec.config").Fields()))
+		if slices.ContainsFunc(keys, func(key string) bool { return safetySettingIn(key+"=") != "" }) {
+			names = append(names, resourceName(topic))
+		}
+	}
+	return names
 }
 
 // configMaps reads the files of properties that ConfigMaps hold, or the entries of the only one.
@@ -126,10 +137,13 @@ func configMaps(path string, all []yamlfile.Node) ([]Node, error) {
 	for _, m := range all {
 		data, before := m.At("data").Fields(), len(files)
 		for _, file := range slices.Sorted(maps.Keys(data)) {
+			name := resourceName(m) + "/" + file
 			if !settingsFile.MatchString(file) {
+				if key := safetySettingIn(data[file].Text()); key != "" {
+					return nil, problem(path, "give the brokers' file of properties; or "+describeHint, "%s sets %s, and only a pod says whether brokers read it", name, key)
+				}
 				continue
 			}
-			name := resourceName(m) + "/" + file
 			settings, err := properties.Parse([]byte(data[file].Text()))
 			if err != nil {
 				return nil, problem(path, "", "%s: %v", name, err)
