@@ -46,6 +46,21 @@ func TestNoExcuseHidesAWrongAnswer(t *testing.T) {
 	}
 }
 
+// A quota slows clients, not the controller. Starvation may, but then nothing was proven.
+func TestNoExcuseLetsALateFailoverHold(t *testing.T) {
+	for _, m := range mutations[Recovery] {
+		if m.kind == KindWriteLate {
+			continue
+		}
+		s := recorded(t, filepath.Join(recordedDir, "profile"))
+		s.run.Version = ""
+		m.change(s)
+		if got := verdictIn(s.underEveryExcuse(), Recovery); got.Outcome != Inconclusive || !strings.Contains(got.Reason, "starved") {
+			t.Errorf("%s: %s: %s", m.name, got.Outcome, got.Reason)
+		}
+	}
+}
+
 // Kafka discards a throttled fetch, so a tight quota can keep every record from the consumers.
 func TestConsumersThatAQuotaKeptFromAllRecordsDoNotHold(t *testing.T) {
 	s := recorded(t, filepath.Join(recordedDir, "profile"))
