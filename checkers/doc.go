@@ -18,8 +18,8 @@
 // more files of its own.
 //
 // Of Soak the package imports history, chaos for what a kind of fault does, and internal/situation
-// for coverage. It starts nothing, and writes nothing but its temporary file. Package results stores
-// the report.
+// for coverage. It starts nothing, and writes nothing but its temporary file. Package results
+// stores the report.
 //
 // # Memory
 //

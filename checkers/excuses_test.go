@@ -8,7 +8,8 @@ import (
 	"soak/history"
 )
 
-// underEveryExcuse judges a history as if a quota had throttled each operation, on a starved machine.
+// underEveryExcuse judges a history as if a quota had throttled each operation, on a starved
+// machine.
 func (s *story) underEveryExcuse() *Report {
 	f := NewFeeder(&s.run)
 	for _, x := range s.faults {

@@ -342,7 +342,8 @@ func (o *partitionOrder) tooEarly(earlier, op *history.Operation, at *placed) Fa
 	return f
 }
 
-// appended are the facts of a send that is in the log. Only an acknowledgement shows who put it there.
+// appended are the facts of a send that is in the log. Only an acknowledgement shows who put it
+// there.
 func (o *partitionOrder) appended(op *history.Operation) Facts {
 	f := o.answerTo(op)
 	if op.Outcome != history.OK {

@@ -81,7 +81,8 @@ func (c *ruleChecker) accuse(v Violation, by ...*history.Operation) {
 func (c *ruleChecker) Operation(op *history.Operation) { c.rule.Operation(op) }
 
 func (c *ruleChecker) Finish() Verdict {
-	// What a rule finds at the end may rest on an operation's absence, which a cut file does not prove.
+	// What a rule finds at the end may rest on an operation's absence, which a cut file does not
+	// prove.
 	if c.historyCut() {
 		return c.verdict(0, "operations", "", []string{"operations are missing at the end of the history"})
 	}

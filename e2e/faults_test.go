@@ -220,8 +220,9 @@ func flushRules(t *testing.T) func(t *testing.T, id string) bool {
 	}
 }
 
-// The runner is killed in the middle of faults of every kind that something must end for it: soon nothing is held, stopped or
-// frozen any more. `make kills` times that fifty times, in each kind by itself.
+// The runner is killed in the middle of faults of every kind that something must end for it: soon
+// nothing is held, stopped or frozen any more. `make kills` times that fifty times, in each kind by
+// itself.
 func TestFaultsEndWithTheirRunnerOnEachDriver(t *testing.T) {
 	t.Parallel()
 	const long = ", for: 60s, brief: true, overlap: true"

@@ -21,8 +21,8 @@ const (
 	readBackTime  = 10 * time.Second
 )
 
-// settingsReader asks the brokers of a profile for their settings: all at the start, and one of each
-// further release after an upgrade.
+// settingsReader asks the brokers of a profile for their settings: all at the start, and one of
+// each further release after an upgrade.
 type settingsReader struct {
 	expected readback.Expected
 	known    history.SettingDifferences // before the start

@@ -8,7 +8,8 @@ import (
 	"soak/history"
 )
 
-// A producer knows no leader before its first write. If that write is lost, a verdict names its node.
+// A producer knows no leader before its first write. If that write is lost, a verdict names its
+// node.
 func TestAnUnknownLeaderIsNotRecordedAsBrokerZero(t *testing.T) {
 	for id, unknown := range map[int32]int32{0: -1, 1: 0} {
 		b, _ := newIdempotentLeader(t, always(0))

@@ -36,7 +36,8 @@ type Config struct {
 // LongestRun is how long a run goes on at most. The topic keeps its records for a day, and all must be there when they are read back.
 const LongestRun = 23 * time.Hour
 
-// LongestLoad is for how long a run writes at most: until the cluster is healthy again after its end.
+// LongestLoad is for how long a run writes at most: until the cluster is healthy again after its
+// end.
 func LongestLoad(duration time.Duration) time.Duration {
 	return cmp.Or(duration, LongestRun) + time.Duration(recoverLimit)
 }
@@ -51,8 +52,9 @@ const (
 	settleLimit  = 35 * second // for operations under way when the load stops; an idempotent producer tries for 30 s
 )
 
-// Loop is one run on an attached cluster: start → steady → recover → drain. The load goes on until the cluster is healthy again, so that what
-// the last disturbance did is seen. It is not safe for concurrent use.
+// Loop is one run on an attached cluster: start → steady → recover → drain. The load goes on until
+// the cluster is healthy again, so that what the last disturbance did is seen. It is not safe for
+// concurrent use.
 type Loop struct {
 	c         Config
 	now, wake int64
@@ -219,7 +221,8 @@ func (l *Loop) advanceStart() {
 	}
 }
 
-// advanceRecover goes on with the load until the cluster is healthy: every acknowledged record can then be read from every replica.
+// advanceRecover goes on with the load until the cluster is healthy: every acknowledged record can
+// then be read from every replica.
 func (l *Loop) advanceRecover() {
 	if l.breaks() { // whose end has a bound of its own
 		l.phase.Since = l.now

@@ -98,7 +98,8 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 			l.Unsaid[key] = value
 		}
 	}
-	// The profile's short session fits only its own heartbeats: with the user's, brokers would be fenced.
+	// The profile's short session fits only its own heartbeats: with the user's, brokers would be
+	// fenced.
 	if l.spec.Session == kafkaSession && all[kafkaSession] == "" && l.Taken[kafkaHeartbeat] != "" {
 		l.Unsaid[kafkaSession] = kafkaDefaultSession
 	}

@@ -88,8 +88,8 @@ func (l *Laid) valueOn(key string, n configfile.Node) string {
 	return cmp.Or(n.Settings[key], l.spec.Unsaid[key])
 }
 
-// disputed reports whether a node differs from the one whose value is tested. It is usual for a node
-// to lack the settings of another role, unless both roles decide.
+// disputed reports whether a node differs from the one whose value is tested. It is usual for a
+// node to lack the settings of another role, unless both roles decide.
 func (l *Laid) disputed(key string, from configfile.Node, nodes []configfile.Node) bool {
 	return slices.ContainsFunc(nodes, func(n configfile.Node) bool {
 		counts := n.Settings[key] != "" || n.Broker() == from.Broker() || key == l.spec.Replication

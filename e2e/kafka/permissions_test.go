@@ -10,7 +10,8 @@ import (
 	"soakkafka/cluster"
 )
 
-// A user with the permissions of docs/connecting.md, and no others, watches a restart over TLS. Its password stays out of the run folder.
+// A user with the permissions of docs/connecting.md, and no others, watches a restart over TLS. Its
+// password stays out of the run folder.
 func TestAUserWithTheLeastPermissions(t *testing.T) {
 	const password = "open-sesame-4711"
 	security := cluster.Security{TLS: true, SASL: true, Users: map[string]string{"soak": password, "topics": password, "inspector": password}}

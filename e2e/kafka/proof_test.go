@@ -17,7 +17,8 @@ import (
 
 var record = flag.Bool("record", false, "record the histories in checkers/testdata/kafka again")
 
-// Changed histories prove the checkers. This proves that the clients record what a broker got wrong.
+// Changed histories prove the checkers. This proves that the clients record what a broker got
+// wrong.
 func TestFalsifiedAnswersDoNotHold(t *testing.T) {
 	c := start(t, cluster.Options{Version: *version, Brokers: 2, FromZero: true})
 	for _, x := range []struct {
@@ -75,7 +76,8 @@ func TestFalsifiedAnswersDoNotHold(t *testing.T) {
 	}
 }
 
-// prove changes the history of a finished run in many ways. Each checker that holds must notice one.
+// prove changes the history of a finished run in many ways. Each checker that holds must notice
+// one.
 func (r *soakRun) prove(t *testing.T, flags ...string) {
 	t.Helper()
 	dir, err := filepath.Abs(filepath.Join(r.dir, "results", "latest"))

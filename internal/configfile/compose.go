@@ -193,7 +193,8 @@ func (c compose) beside(name string) string {
 	return filepath.Join(filepath.Dir(c.path), name)
 }
 
-// texts returns a single value or the items of a list. Of items in the long syntax it returns a field.
+// texts returns a single value or the items of a list. Of items in the long syntax it returns a
+// field.
 func texts(n yamlfile.Node, field string) []string {
 	var out []string
 	for _, item := range append(n.Items(), n) {

@@ -29,7 +29,8 @@ type value struct {
 // variables are a container's environment.
 type variables map[string]value
 
-// noSetting matches variables for start scripts and the JVM, and those that Kubernetes adds for services.
+// noSetting matches variables for start scripts and the JVM, and those that Kubernetes adds for
+// services.
 var noSetting = regexp.MustCompile(`^KAFKA_((\w+_)?OPTS|(TOOLS_)?LOG4J\w*|JMX_\w+|VERSION|HOME|DEBUG|(KRAFT_)?CLUSTER_ID|ENABLE_KRAFT|CREATE_TOPICS\w*|(\w+_)?SERVICE_(HOST|PORT\w*)|(\w+_)?PORT_\d\w*)$`)
 
 // bitnamiAlias matches the few settings that Bitnami's image also reads with the plain prefix,

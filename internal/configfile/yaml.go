@@ -50,7 +50,8 @@ var (
 	settingsFile = regexp.MustCompile(`^(server|broker|controller|kafka)[\w-]*\.(properties|config)$`)
 )
 
-// formOf names a form that is not read, because what it makes of its fields depends on a chart or a tool.
+// formOf names a form that is not read, because what it makes of its fields depends on a chart or a
+// tool.
 func formOf(doc yamlfile.Node) string {
 	switch items := doc.Items(); {
 	case len(items) > 0 && items[0].Has("Config"):

@@ -52,8 +52,8 @@ func ciSet(getenv func(string) string) bool {
 	return !slices.Contains([]string{"", "0", "false", "no"}, strings.ToLower(getenv("CI")))
 }
 
-// Tried is what a driver can do here for faults of these kinds. Where some need what not every engine's kernel has, that is tried. Where trying
-// fails, the run will say why.
+// Tried is what a driver can do here for faults of these kinds. Where some need what not every
+// engine's kernel has, that is tried. Where trying fails, the run will say why.
 func Tried(ctx context.Context, driver string, kinds []string, say func(string, ...any)) chaos.Capabilities {
 	if driver == "docker" && slices.ContainsFunc(kinds, docker.NeedsKernel) {
 		ctx, cancel := context.WithTimeout(ctx, tryTime)

@@ -47,7 +47,8 @@ var remedies = map[string]string{
 	"replicas read to their end": "read the logs of the nodes whose replicas were not read",
 }
 
-// Advice says what to do about an inconclusive run. Missing situations and settings bring their own.
+// Advice says what to do about an inconclusive run. Missing situations and settings bring their
+// own.
 func (n Narrator) Advice(r *checkers.Report) []string {
 	switch {
 	case n.Run.HarnessError != "":

@@ -1,5 +1,6 @@
 // Package readback asks the brokers that a run has started for their effective settings, and finds
-// where these differ from what the user wrote. Package run calls it. It changes nothing in a cluster.
+// where these differ from what the user wrote. Package run calls it. It changes nothing in a
+// cluster.
 //
 //	settings, err := readback.Ask(ctx, client.SeedBrokers()[0], 1)
 //	found := expected.Compare([]readback.Answer{{Release: "4.3.1", Settings: settings, Err: err}})

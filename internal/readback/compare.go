@@ -115,7 +115,8 @@ func (e Expected) tested(key string, s Setting) string {
 	return s.Value
 }
 
-// unknown is decisive if the key was meant as a safety setting, and the run has another value of it.
+// unknown is decisive if the key was meant as a safety setting, and the run has another value of
+// it.
 func (e Expected) unknown(key string, a Answer) history.SettingDifference {
 	d := history.SettingDifference{Kind: history.SettingUnknown, Key: key, Release: a.Release}
 	d.Meant = meant(key, e.Given[key], e.safety(), a.Settings)

@@ -19,7 +19,8 @@ var (
 // longestKey bounds the work of comparing. Kafka's longest key has some 70 characters.
 const longestKey = 200
 
-// letters removes what differs between spellings of one name: case, separators and the short form ISR.
+// letters removes what differs between spellings of one name: case, separators and the short form
+// ISR.
 func letters(key string) string {
 	return strings.ReplaceAll(noLetter.ReplaceAllString(strings.ToLower(key), ""), "isr", "insyncreplicas")
 }

@@ -13,7 +13,8 @@ import (
 // to show that the controller will not elect it. Kafka decides as soon as the broker is unfenced.
 const electionGrace = 3 * time.Second
 
-// survivor is the only replica of a partition that no fault keeps away, and what it did with writes.
+// survivor is the only replica of a partition that no fault keeps away, and what it did with
+// writes.
 type survivor struct {
 	partition Partition
 	node      int32

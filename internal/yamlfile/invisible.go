@@ -7,12 +7,13 @@ import (
 	"unicode/utf8"
 )
 
-// invisible are characters that look like a space, or like nothing, and that YAML takes for letters.
-// They come with text that is copied from web pages and chats.
+// invisible are characters that look like a space, or like nothing, and that YAML takes for
+// letters. They come with text that is copied from web pages and chats.
 const invisible = `[\x{a0}\x{2000}-\x{200d}\x{202f}\x{205f}\x{2060}\x{3000}\x{feff}]`
 
 var (
-	// misplaced matches up to such a character in the indentation, in a key, or around a one-word value.
+	// misplaced matches up to such a character in the indentation, in a key, or around a one-word
+	// value.
 	misplaced = regexp.MustCompile(`^[ \t-]*(?:[^#]*?[{,] *)??[\w.-]* *(?:: *[\w.-]*)?` + invisible)
 	oddKey    = regexp.MustCompile(`^` + invisible + `|:` + invisible + `|` + invisible + `$`)
 )

@@ -143,8 +143,8 @@ func (t topicLives) life(topic string, index uint64) uint64 {
 	return bounds[at-1]
 }
 
-// TopicLife tells topics of one name apart: it is the raft index of the last creation or deletion up
-// to an index, 0 if none is known.
+// TopicLife tells topics of one name apart: it is the raft index of the last creation or deletion
+// up to an index, 0 if none is known.
 func (x *Events) TopicLife(topic string, index uint64) uint64 { return x.topics.life(topic, index) }
 
 // Last is where the event that was added last is kept.

@@ -94,7 +94,8 @@ func (cn *conn) logIn(ctx context.Context, login *connect.Login, addr string) er
 	return err
 }
 
-// authenticate does one step of a login. It drops the broker's error text, which may quote a secret.
+// authenticate does one step of a login. It drops the broker's error text, which may quote a
+// secret.
 func (cn *conn) authenticate(ctx context.Context, message []byte) ([]byte, error) {
 	begun := time.Now()
 	answer, err := cn.ask(ctx, &saslauthenticate.Request{AuthBytes: message})

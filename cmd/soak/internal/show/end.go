@@ -168,7 +168,8 @@ func retentionLine(e Ending) string {
 	return ""
 }
 
-// faultCounts counts the faults injected and confirmed, by kind in the order in which the kinds came.
+// faultCounts counts the faults injected and confirmed, by kind in the order in which the kinds
+// came.
 func faultCounts(faults []history.Fault) string {
 	if len(faults) == 0 {
 		return "none"
