@@ -86,7 +86,7 @@ func TestJudgeASoundRun(t *testing.T) {
 			t.Errorf("%s: %s, %d %s: %s", v.Checker, v.Outcome, v.Checked, v.CheckedWhat, v.Reason)
 		}
 	}
-	if r.Outcome != Holds || r.ExitCode() != 0 || r.Sentence != fmt.Sprintf("%d checkers hold, %d not judged", len(catalogue())-len(needMore), len(needMore)) || len(pictures) != 0 || len(r.Verdicts) != len(List()) {
+	if r.Outcome != Holds || r.ExitCode() != 0 || r.Sentence != fmt.Sprintf("%d checkers hold, %d not judged", len(catalogue())-len(needMore), len(needMore)) || len(pictures) != 0 || len(r.Verdicts) != len(catalogue()) {
 		t.Errorf("got %+v, %d pictures", r, len(pictures))
 	}
 	// A folder without its metrics is judged, and the report notes it.
