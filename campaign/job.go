@@ -12,6 +12,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/narrate"
 	"soak/run"
 )
 
@@ -44,9 +45,10 @@ const (
 // Failure is a violation, as a campaign keeps it.
 type Failure struct {
 	Class
-	Place    string `json:"place"`        // the kind of the last fault that it touches, or the phase it came in
-	Sentence string `json:"sentence"`     // in plain words
-	At       int64  `json:"at,omitempty"` // ns from the beginning of the run, 0 if it has no instant
+	Place    string `json:"place"`            // the kind of the last fault that it touches, or the phase it came in
+	Sentence string `json:"sentence"`         // in plain words
+	Sequel   string `json:"sequel,omitempty"` // what became of lost records
+	At       int64  `json:"at,omitempty"`     // ns from the beginning of the run, 0 if it has no instant
 }
 
 // Signature groups failures: class and place.
@@ -310,7 +312,8 @@ func (a *Answer) add(checker string, v *checkers.Violation, began int64) {
 	if a.Has(c) {
 		return
 	}
-	f := Failure{Class: c, Place: v.Place, Sentence: v.Sentence}
+	n := narrate.Narrator{Run: &history.Run{Phases: []history.Phase{{Start: began}}}}
+	f := Failure{Class: c, Place: v.Place, Sentence: narrate.Deed(v), Sequel: n.Sequel(v)}
 	if v.Time != 0 {
 		f.At = max(1, v.Time-began)
 	}

@@ -45,6 +45,9 @@ func (s *Shrunk) Text() string {
 		fmt.Fprintf(&b, ", %s after the start", time.Duration(s.Failure.At).Round(time.Millisecond))
 	}
 	b.WriteString(".\n")
+	if s.Failure.Sequel != "" {
+		b.WriteString(s.Failure.Sequel + ".\n")
+	}
 	w := s.Plan.Workloads
 	var without []string
 	for _, x := range []struct {

@@ -7,14 +7,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/narrate"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/results/again"
+	"soak/results/report"
 	soak "soak/run"
 )
 
@@ -64,6 +65,7 @@ func (r *Result) Check(names ...string) {
 	}
 	if r.t.Failed() {
 		r.t.Logf("soaktest: the run's folder is kept: %s", r.Folder)
+		r.t.Logf("soaktest: read what happened with: soak explain %s", r.Folder)
 		r.t.Logf("soaktest: judge it again with: soak check %s", r.Folder)
 		r.t.Logf("soaktest: inject the same faults again with: %s", shell.Command(again.Words([]string{"soak"}, r.run, r.Folder, false)...))
 		return
@@ -77,35 +79,22 @@ const shownOfChecker = 3
 // tellViolations fails the test for each checker that was violated, in words.
 func (r *Result) tellViolations() {
 	r.t.Helper()
-	for _, v := range r.Report.Verdicts {
-		if v.Outcome != checkers.Violated {
-			continue
-		}
+	broken := narrate.With(r.Report, checkers.Violated)
+	if len(broken) == 0 {
+		return
+	}
+	n := narrate.Narrator{Run: r.run, Faults: report.ReadFaults(r.Folder)}
+	for _, v := range broken {
 		var b strings.Builder
-		for i, x := range v.Violations {
-			if i == shownOfChecker {
-				fmt.Fprintf(&b, "\n    and %d more", len(v.Violations)-i)
-				break
-			}
-			fmt.Fprintf(&b, "\n    %s%s", x.Sentence, r.around(x))
+		shown := v.Violations[:min(len(v.Violations), shownOfChecker)]
+		for i := range shown {
+			fmt.Fprintf(&b, "\n    %s", n.Violation(&shown[i]))
 		}
-		r.t.Errorf("soaktest: VIOLATED  %s%s", v.Checker, b.String())
+		if more := narrate.Count(v) - int64(len(shown)); more > 0 {
+			fmt.Fprintf(&b, "\n    and %d more", more)
+		}
+		r.t.Errorf("soaktest: VIOLATED  %s: %s%s", v.Checker, narrate.Total(v), b.String())
 	}
-}
-
-// around says when a violation was seen, and what was broken then.
-func (r *Result) around(x checkers.Violation) string {
-	var parts []string
-	if x.Time != 0 && len(r.run.Phases) > 0 {
-		parts = append(parts, fmt.Sprintf("%.1f s after the start", time.Duration(x.Time-r.run.Phases[0].Start).Seconds()))
-	}
-	for _, id := range x.Faults {
-		parts = append(parts, fmt.Sprintf("fault %d was active", id))
-	}
-	if parts == nil {
-		return ""
-	}
-	return " (" + strings.Join(parts, ", ") + ")"
 }
 
 // words is an error with its hint.

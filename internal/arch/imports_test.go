@@ -50,7 +50,7 @@ var rules = []rule{
 	{"internal/narrate", []string{"history", "checkers", "results/words"}},
 	{"results/report", []string{"internal/narrate", "history", "chaos", "checkers", "internal/shell", "internal/version", "internal/histogram", "results/again", "results/words"}},
 	{"results/measure", []string{"history", "checkers", "internal/histogram"}},
-	{"results/…", []string{"history", "checkers", "results", "results/…", "internal/nearest", "internal/yamlfile"}},
+	{"results/…", []string{"history", "checkers", "results", "results/…", "internal/narrate", "internal/nearest", "internal/yamlfile"}},
 	{"results", []string{"internal/narrate", "history", "checkers", "internal/shell", "internal/version", "results/again", "results/report", "results/words"}},
 	{"chaos", []string{"history"}},
 	{"chaos/sim/simclient", []string{"history", "workloads/gen", "workloads/protocol"}},
@@ -80,12 +80,12 @@ var rules = []rule{
 	{"internal/platform", []string{"chaos", "chaos/…", "internal/shell", "results", "workloads/connect"}},
 	{"internal/launch", []string{"chaos", "chaos/…", "history", "internal/yamlfile", "results", "run", "workloads/gen"}},
 	{"run", []string{"internal/platform", "internal/shell", "results/again", "chaos", "chaos/…", "internal/readback", "workloads", "workloads/connect", "results", "history", "broker/bugs", "internal/version"}},
-	{"campaign", []string{"chaos", "chaos/sim", "chaos/scenario", "checkers", "history", "results/words", "run", "broker/bugs", "internal/usage", "internal/version"}},
+	{"campaign", []string{"chaos", "chaos/sim", "chaos/scenario", "checkers", "history", "results/words", "run", "broker/bugs", "internal/narrate", "internal/usage", "internal/version"}},
 	{"cmd/…", []string{"…"}},
 	{"e2e", []string{"…"}},
 	{"e2e/kafka/…", []string{"chaos/ports"}},
 	{"e2e/…", nil},
-	{"soaktest", []string{"internal/launch", "results", "chaos/…", "chaos", "workloads/gen", "results/again", "checkers", "history", "run", "run/control", "broker/cli", "broker/bugs", "internal/shell"}},
+	{"soaktest", []string{"internal/launch", "internal/narrate", "results", "results/report", "chaos/…", "chaos", "workloads/gen", "results/again", "checkers", "history", "run", "run/control", "broker/cli", "broker/bugs", "internal/shell"}},
 }
 
 func matches(pattern, pkg string) bool {

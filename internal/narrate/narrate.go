@@ -90,8 +90,12 @@ func (n Narrator) When(v *checkers.Violation) string {
 	if when != "" {
 		when += " after the start"
 	}
-	if len(v.Nodes) > 0 && !toldByFacts(v) {
-		where = "on " + words.Nodes(v.Nodes)
+	nodes := v.Nodes
+	if len(nodes) == 0 {
+		nodes = v.Facts.AtFault
+	}
+	if len(nodes) > 0 && !toldByFacts(v) {
+		where = "on " + words.Nodes(nodes)
 	}
 	return join(", ", when, where, n.around(v))
 }

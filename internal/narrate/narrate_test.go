@@ -20,6 +20,7 @@ func TestViolation(t *testing.T) {
 			"(2.000 s after the start, during fault 3 (link-delay of n1)). Cause: fault 4 (kill of n1) at 3.000 s": {Time: 3e9, Faults: []int{3}, Facts: lost},
 		"as stored (7.000 s after the start, on n2, 1.00 s after the end of fault 4 (kill of n1))": {Time: 8e9, Nodes: []int32{2}},
 		"as stored (29.000 s after the start, while no fault was active)":                          {Time: 30e9},
+		"as stored (on n3)":          {Facts: checkers.Facts{AtFault: []int32{3}}},
 		"as stored (during fault 9)": {Faults: []int{9}},
 		"as stored":                  {},
 	} {
@@ -33,7 +34,7 @@ func TestViolation(t *testing.T) {
 func TestANodeThatOnlySawAViolationIsNotAccused(t *testing.T) {
 	v := &checkers.Verdict{Checker: checkers.NoCrash, Violations: []checkers.Violation{
 		{Nodes: []int32{1}}, {Nodes: []int32{2, 3}, Facts: checkers.Facts{AtFault: []int32{3}}}}}
-	if got, want := Total(v), `2 violations of "no node crashes", by n3`; got != want {
+	if got, want := Total(v), `2 violations of "no node crashes", some of them by n3`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -44,5 +45,16 @@ func TestEachGapIsListedOnce(t *testing.T) {
 		{Checker: checkers.Coverage, Missing: []string{"short", "unread"}}}}
 	if got, want := fmt.Sprint(Gaps(r)), "[coverage: short coverage, a: unread]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestFindingsAreWordedFromFacts(t *testing.T) {
+	lost := checkers.Violation{Kind: "lost-tail", Sentence: "as stored", Facts: checkers.Facts{AtFault: []int32{1}, Topic: "orders", Records: 2}}
+	r := &checkers.Report{Verdicts: []checkers.Verdict{{Violations: []checkers.Violation{lost, lost}}}}
+	if got := Findings(r); len(got) != 1 || got[0].Count != 2 || got[0].Sentence != Deed(&lost) {
+		t.Errorf("got %+v", got)
+	}
+	if got := r.Verdicts[0].Violations[0].Sentence; got != lost.Sentence {
+		t.Errorf("the report was changed: %s", got)
 	}
 }

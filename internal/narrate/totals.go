@@ -73,7 +73,11 @@ func Total(v *checkers.Verdict) string {
 		return lost
 	}
 	text := fmt.Sprintf("%s of %q", words.Plural(Count(v), "violation"), Checker(v.Checker).Short)
-	return join(", by ", text, words.Nodes(atFault(v)))
+	nodes, all := atFault(v)
+	if !all {
+		return join(", some of them by ", text, words.Nodes(nodes))
+	}
+	return join(", by ", text, words.Nodes(nodes))
 }
 
 // Lost says how many acknowledged records were lost; "" if none were, or the verdict has no totals.
@@ -86,12 +90,27 @@ func Lost(v *checkers.Verdict) string {
 		words.Plural(int64(len(lost.Partitions)), "partition"), byCount(lost.Records, "was", "were"))
 }
 
-// atFault never falls back on Violation.Nodes, which also has nodes that only saw a violation.
-func atFault(v *checkers.Verdict) []int32 {
-	var nodes []int32
+// atFault lists the faulty nodes, and reports whether each violation has one. It never falls back
+// on Violation.Nodes, which also has nodes that only saw a violation.
+func atFault(v *checkers.Verdict) (nodes []int32, all bool) {
+	all = true
 	for i := range v.Violations {
-		nodes = append(nodes, v.Violations[i].Facts.AtFault...)
+		faulty := v.Violations[i].Facts.AtFault
+		nodes, all = append(nodes, faulty...), all && len(faulty) > 0
 	}
 	slices.Sort(nodes)
-	return slices.Compact(nodes)
+	return slices.Compact(nodes), all
+}
+
+// Findings groups a report's violations by signature, each with the deed of its first violation.
+func Findings(r *checkers.Report) []checkers.Finding {
+	worded := checkers.Report{Verdicts: slices.Clone(r.Verdicts)}
+	for i := range worded.Verdicts {
+		v := &worded.Verdicts[i]
+		v.Violations = slices.Clone(v.Violations)
+		for k := range v.Violations {
+			v.Violations[k].Sentence = Deed(&v.Violations[k])
+		}
+	}
+	return worded.Findings()
 }

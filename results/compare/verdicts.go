@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"soak/checkers"
+	"soak/internal/narrate"
 )
 
 // Verdicts compares what the checkers said.
@@ -121,7 +122,7 @@ func Findings(earlier, later []*checkers.Report) []FindingChange {
 			if rep == nil {
 				continue
 			}
-			for _, f := range rep.Findings() {
+			for _, f := range narrate.Findings(rep) {
 				if seen[f.Signature] == nil {
 					seen[f.Signature] = &FindingChange{Signature: f.Signature, Sentence: f.Sentence}
 					order = append(order, f.Signature)

@@ -8,6 +8,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/narrate"
 	"soak/results/measure"
 )
 
@@ -198,7 +199,7 @@ func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 }
 
 func (p *Plan) findings(a *Attempt, rep *checkers.Report, now time.Time) {
-	for _, f := range rep.Findings() {
+	for _, f := range narrate.Findings(rep) {
 		use := FindingUse{Signature: f.Signature.String(), Checker: f.Checker, Count: f.Count, Sentence: f.Sentence}
 		for i := range p.Known {
 			if p.Known[i].Matches(f.Signature, now) {

@@ -37,8 +37,8 @@ type campaignFlags struct {
 
 func campaignCommand(e *env) *cobra.Command {
 	f := &campaignFlags{}
-	c := e.command("campaign [SCENARIO|FILE] [FLAGS]", "simulate a range of seeds and keep the shortest run of each kind of failure",
-		"Simulate a range of seeds, judge each run, and keep the shortest run of each kind of failure.\n"+
+	c := e.command("campaign [SCENARIO|FILE] [FLAGS]", "simulate a range of seeds and group failures by the first guarantee broken",
+		"Simulate a range of seeds, judge each run, and group failures by the first guarantee broken.\n"+
 			"Without a scenario each seed draws a random one. After Ctrl-C the same command continues where it stopped.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
 			f.Kinds = campaign.Kinds()
 			if fs.NArg() == 1 {
@@ -66,7 +66,7 @@ func campaignCommand(e *env) *cobra.Command {
 	jobsFlag(fs, &f.Workers)
 	positive(fs, "seeds", "time")
 	bugFlag(c, &f.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
-	fs.StringVar(&f.Dir, "out", filepath.Join(defaultOut, "campaign"), "folder of the campaign: its journal, and a run folder for each kind of failure")
+	fs.StringVar(&f.Dir, "out", filepath.Join(defaultOut, "campaign"), "folder of the campaign: its journal, and the shortest run of each group")
 	metricsFlag(fs, &f.metrics, "campaign")
 	e.jsonFlag(c, "print one JSON object at the end")
 	e.quietFlag(c, "print no progress")
@@ -166,7 +166,7 @@ type keptFailure struct {
 // mostKept bounds the run folders that one campaign writes.
 const mostKept = 12
 
-// keepFailures runs the shortest of each group again, with a folder, and holds its hash against what the campaign saw.
+// keepFailures runs the shortest of each group again, with a folder, and compares the hashes.
 func (e *env) keepFailures(f *campaignFlags, t *campaign.Tally) []keptFailure {
 	var out []keptFailure
 	for i, g := range t.Broken() {
@@ -245,18 +245,18 @@ func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []keptFailur
 	case early:
 		head = "ENDED EARLY, holds so far"
 	}
-	e.print("%s  %s: %s simulated in %s, %d faults, %s failed in %s, %d simulated twice\n",
+	e.printLine("%s  %s: %s simulated in %s, %d faults, %s failed in %s, %d simulated twice",
 		head, show.Plural(int64(t.Seeds), "seed"), long(t.Virtual), took.Round(time.Second), t.Faults, show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(kept)), "group"), t.Rechecked)
 	if s := t.Snapshots; len(s) > 0 {
 		e.print("raft snapshots: %d taken, %d restored at a start, %d sent and installed\n", s[history.SnapshotTaken], s[history.SnapshotRestored], s[history.SnapshotInstalled])
 	}
-	for _, k := range kept {
-		e.campaignFailure(f, k)
-	}
+	e.coverageTable(t) // it fills a window, and would push the failures out of sight
 	if len(t.Inconclusive) > 0 {
 		e.print("\nruns that a checker could not judge: %s\n", byChecker(t.Inconclusive))
 	}
-	e.coverageTable(t)
+	for _, k := range kept {
+		e.campaignFailure(f, k)
+	}
 }
 
 // byChecker lists counts: "progress 2, recovery 1".
@@ -279,6 +279,9 @@ func (e *env) campaignFailure(f *campaignFlags, k keptFailure) {
 	}
 	e.printLine("  shortest: seed %d, %s%s: %s", k.Seed, show.Plural(int64(k.Faults), "fault"), at, k.Signature())
 	e.printLine("  %s", k.Sentence)
+	if k.Sequel != "" {
+		e.printLine("  then %s", k.Sequel)
+	}
 	line := shell.Command(again.Run(e.program(), []string{f.seedFile(k.Seed)}, run.Simulated, k.Seed, f.Bugs)...)
 	switch {
 	case k.trouble != nil:
@@ -323,7 +326,7 @@ func (e *env) coverageTable(t *campaign.Tally) {
 func (e *env) campaignJSON(t *campaign.Tally, kept []keptFailure, took time.Duration) {
 	failures := []map[string]any{}
 	for _, k := range kept {
-		failures = append(failures, map[string]any{"checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "seed": k.Seed, "seed_text": seedText(k.Seed), "count": k.Count,
+		failures = append(failures, map[string]any{"checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "sequel": k.Sequel, "seed": k.Seed, "seed_text": seedText(k.Seed), "count": k.Count,
 			"also": k.Also, "folder": k.folder, "nondeterminism": k.differs})
 	}
 	e.printJSON(map[string]any{"type": "campaign", "seeds": t.Seeds, "failed": t.Failed, "simulated_seconds": t.Virtual.Seconds(),

@@ -18,6 +18,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/internal/configfile"
 	"soak/internal/launch"
+	"soak/internal/narrate"
 	"soak/internal/version"
 	"soak/results/again"
 	"soak/results/gate"
@@ -243,7 +244,7 @@ func (g *gateTask) once(j gate.Job) gate.Done {
 		return gate.Done{Seed: j.Seed, Took: took, Folder: last.Folder, Trouble: err.Error()}
 	}
 	if !g.quiet {
-		g.print("%s\n", g.style().Text(fmt.Sprintf("%s%s: %s", j.Words, seed, last.Report.Sentence)))
+		g.print("%s\n", g.style().Text(fmt.Sprintf("%s%s: %s", j.Words, seed, narrate.Headline(last.Report))))
 	}
 	return gate.Read(folder, j.Seed, took)
 }
