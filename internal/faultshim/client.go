@@ -83,7 +83,7 @@ func (c *Client) ask(ctx context.Context, method, path string, what, into any) e
 	defer answer.Body.Close()
 	b, err := io.ReadAll(io.LimitReader(answer.Body, maxAnswer))
 	switch {
-	case answer.StatusCode == http.StatusNotFound && strings.HasPrefix(string(b), "there is no fault"):
+	case answer.StatusCode == http.StatusNotFound && (path == pathRenew || path == pathEnd):
 		return fmt.Errorf("asking the fault shim: %w", ErrGone)
 	case answer.StatusCode != http.StatusOK:
 		return fmt.Errorf("asking the fault shim: %s: %s", answer.Status, strings.TrimSpace(string(b)))

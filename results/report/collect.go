@@ -288,8 +288,8 @@ func errorName(text []byte) string {
 	}
 	for _, k := range []struct{ part, name string }{
 		{"connection refused", "connection refused"}, {"reset by peer", "connection reset"}, {"timeout", "no answer in time"}, {"none within", "no answer in time"},
-		{"deadline", "no answer in time"}, {"no leader", "no leader known"}, {"closed", "connection closed"}, {"given up", "connection closed"}, {"EOF", "connection closed"},
-		{"broken pipe", "connection closed"}, {"crashed", "client crashed"}, {"throttled", "throttled by a quota"},
+		{"deadline", "no answer in time"}, {"no leader", "no leader known"}, {"closed", "connection closed"}, {"connection was given up", "connection closed"}, {"EOF", "connection closed"},
+		{"broken pipe", "connection closed"}, {"crashed", "client crashed"}, {"throttled", "throttled by a quota"}, {"given up", "producer id given up"},
 	} {
 		if bytes.Contains(text, []byte(k.part)) {
 			return k.name

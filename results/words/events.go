@@ -123,9 +123,7 @@ func Changes(changes []history.PartitionChange) string {
 
 // Fault says what a fault was, for a reader who may take it for something else by its name.
 func Fault(f *history.Fault) string {
-	words := f.Plain()
-	if title := chaos.KindOf(f.Kind).Title; title != "" {
-		words = title + strings.TrimPrefix(words, f.Kind)
-	}
-	return words
+	titled := *f
+	titled.Kind = cmp.Or(chaos.KindOf(f.Kind).Title, f.Kind)
+	return titled.Plain()
 }

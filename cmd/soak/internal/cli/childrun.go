@@ -23,6 +23,14 @@ const ofCommand = "SOAK_GATE_RUN"
 // killAfter is how long a run that took too long may take to end in order.
 const killAfter = 30 * time.Second
 
+// childError is the last line of output of a child run that ends with an error.
+type childError struct {
+	Type    string `json:"type"`
+	Message string `json:"message"`
+}
+
+const childErrorType = "error"
+
 // childRun does `soak run` in a process of its own, by the words of its command line: what happens
 // to the run does not happen to the command that needs it. progress is told what it says meanwhile.
 // When ctx ends, the run is ended: by the signal that this process got, or because its time is
@@ -38,7 +46,8 @@ func (e *env) childRun(ctx context.Context, words []string, within time.Duration
 	if _, err = cmd.StdinPipe(); err == nil {
 		err = cmd.Run()
 	}
-	if json.Unmarshal([]byte(lastLine(out.String())), &verdict) == nil && verdict.Folder != "" && verdict.Report != nil {
+	verdict, reason := childOutput(out.String())
+	if verdict.Folder != "" && verdict.Report != nil {
 		folder, err = results.Open(e.out, verdict.Folder)
 		return verdict, folder, err
 	}
@@ -46,13 +55,22 @@ func (e *env) childRun(ctx context.Context, words []string, within time.Duration
 	if err != nil {
 		words = append(words, err.Error())
 	}
-	if _, text, found := strings.Cut("\n"+said.String(), "\nerror: "); found {
-		reason, _, _ := strings.Cut(text, "\n")
+	if reason = cmp.Or(reason, lastLine(said.String())); reason != "" { // a crash gives no reason
 		words = append(words, reason)
-	} else if last := lastLine(said.String()); last != "" {
-		words = append(words, last)
 	}
 	return verdictLine{}, nil, errors.New(strings.Join(words, ": "))
+}
+
+// childOutput reads the end of a child run's output: a verdict, an error, or both in this order.
+func childOutput(output string) (verdict verdictLine, reason string) {
+	var failed childError
+	if last := lastLine(output); json.Unmarshal([]byte(last), &failed) == nil && failed.Type == childErrorType {
+		output, reason = strings.TrimSuffix(output, last+"\n"), failed.Message
+	}
+	if json.Unmarshal([]byte(lastLine(output)), &verdict) != nil {
+		return verdictLine{}, reason
+	}
+	return verdict, reason
 }
 
 func lastLine(text string) string {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -39,9 +40,13 @@ func harness(msg string, err error, hint string) error {
 func (e *env) fail(err error) int {
 	code, msg, hint := explain(err)
 	st := show.StyleOf(e.stderr, e.getenv)
-	fmt.Fprintf(e.stderr, "error: %s\n", st.Text(show.Cut(msg, 1000)))
+	msg = show.Cut(msg, 1000)
+	fmt.Fprintf(e.stderr, "error: %s\n", st.Text(msg))
 	if hint != "" {
 		fmt.Fprintf(e.stderr, "hint: %s\n", st.Text(hint))
+	}
+	if e.getenv(ofCommand) != "" {
+		_ = json.NewEncoder(e.stdout).Encode(childError{childErrorType, msg}) // the parent may be gone
 	}
 	return code
 }
