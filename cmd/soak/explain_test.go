@@ -40,7 +40,8 @@ func TestExplainNamesTheFaultyNodeAndWhatItDid(t *testing.T) {
 		{"startup-gate-has-leader", "NODE tried to propose", "NODE .* tries to propose"},
 		{"elected-before-commit", `NODE claimed "elected"`, "NODE reports: .*elected"},
 		{"acks-before-replication", `NODE acknowledged .* lost\n(.*\n)+cause .*partition of NODE`, "NODE acknowledges .* although its high watermark"},
-		{"isr-shrink-before-commit", `NODE acknowledged .* lost\nthen .*NODE truncated`, "NODE acknowledges offsets"},
+		{"isr-shrink-before-commit", `NODE acknowledged .* lost\nthen .*NODE truncated.*\n(.*\n)+background +When NODE .* no longer an in-sync replica`, "NODE acknowledges offsets"},
+		{"pipelined-reorder", `.* after that to a later request .*\nwhen .* on NODE`, "NODE acknowledges offsets"},
 	} {
 		t.Run(c.bug, func(t *testing.T) {
 			t.Parallel()
@@ -60,6 +61,22 @@ func TestExplainNamesTheFaultyNodeAndWhatItDid(t *testing.T) {
 				t.Errorf("the bug is named:\n%s", out)
 			}
 		})
+	}
+}
+
+// Nobody can say which of two nodes is wrong, but the steps must show where they differ.
+func TestExplainShowsHowNodesDisagree(t *testing.T) {
+	t.Parallel()
+	scenario, err := filepath.Abs("testdata/explained.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	soakIn(t, dir, "run", scenario, "--driver", "sim", "--seed", "1", "--bug", "apply-uses-local-state", "-q")
+	out := soakIn(t, dir, "explain", "latest")
+	steps := regexp.MustCompile(`\* n\d applies .*; (replicas [^;]+);`).FindAllStringSubmatch(out, -1)
+	if len(steps) != 2 || steps[0][1] == steps[1][1] {
+		t.Errorf("the evidence shows no difference:\n%s", out)
 	}
 }
 

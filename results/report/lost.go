@@ -238,6 +238,11 @@ func (s *story) inSync() string {
 	if len(isr) == 0 {
 		return ""
 	}
+	// The ISR of another server is polled, and may be too old to say this.
+	if by := s.lost.op.Node; !s.c.Run.Outside() && by != 0 && !slices.Contains(isr, by) {
+		return fmt.Sprintf("When n%d acknowledged the first record, it was no longer an in-sync replica of %s. The ISR was %s.",
+			by, s.lost.partition, words.Nodes(isr))
+	}
 	if len(isr) == 1 {
 		return fmt.Sprintf("When the first record was acknowledged, n%d was the only in-sync replica of %s.", isr[0], s.lost.partition)
 	}

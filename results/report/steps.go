@@ -6,6 +6,7 @@ import (
 	"html/template"
 	"slices"
 
+	"soak/checkers"
 	"soak/history"
 	"soak/results/words"
 )
@@ -166,6 +167,9 @@ func (s *story) eventStep(e *history.Event) step {
 		if ch := words.Changes(b.Changes); ch != "" && s.metadata == nil {
 			st.Text += "; " + ch
 		}
+		if st.Evidence && s.Checker == checkers.MetadataAgreement {
+			st.Text += difference(b)
+		}
 		if b.Proposer != 0 {
 			st.from = b.Proposer
 		}
@@ -194,6 +198,15 @@ func (s *story) eventStep(e *history.Event) step {
 	}
 	st.Text += more
 	return st
+}
+
+// difference adds what else two nodes can disagree on. Without it their steps may read the same.
+func difference(a *history.Apply) string {
+	text := ""
+	if len(a.Changes) == 1 && len(a.Changes[0].Replicas) > 0 {
+		text = "; replicas " + words.Nodes(a.Changes[0].Replicas)
+	}
+	return fmt.Sprintf("%s; metadata hash %016x", text, a.Hash)
 }
 
 // operationSteps are a request and its answer.

@@ -67,6 +67,11 @@ func (e *env) say(format string, args ...any) {
 	}
 }
 
+// sayFolded is say for a text that may be wider than the terminal.
+func (e *env) sayFolded(text string) {
+	e.say("%s", strings.Join(show.Fold(text, show.StyleOf(e.stderr, e.getenv).Columns), "\n"))
+}
+
 // note prints a line that is neither result nor error.
 func (e *env) note(format string, args ...any) {
 	fmt.Fprintln(e.stderr, show.StyleOf(e.stderr, e.getenv).Text("note: "+fmt.Sprintf(format, args...)))

@@ -68,7 +68,7 @@ func (t *task) once(nth int) (outcome, error) {
 	if err != nil {
 		return outcome{}, usage(err.Error(), "change the scenario")
 	}
-	t.say("%s", firstLine(t.plan, t.driver, o.Why, o.Seed, t.flags.bugs))
+	t.sayFolded(firstLine(t.plan, t.driver, o.Why, o.Seed, t.flags.bugs))
 	for _, n := range t.setup.Notes {
 		t.note("%s", n)
 	}

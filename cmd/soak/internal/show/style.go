@@ -50,7 +50,6 @@ const (
 	green  = "32"
 	yellow = "33"
 	bold   = "1"
-	dim    = "2"
 )
 
 func (s Style) paint(code, text string) string {
