@@ -42,6 +42,7 @@ const assessWithin = time.Minute
 func (r *Run) assess(ctx context.Context, b *Breaking, to *connect.Cluster) error {
 	ctx, cancel := context.WithTimeout(ctx, assessWithin)
 	defer cancel()
+	b.AtOnce = max(1, b.AtOnce) // with zero, the guards would judge faults that hit no broker
 	a, err := attached.Assess(ctx, to, b.Breaks)
 	if err != nil {
 		return err

@@ -27,7 +27,7 @@ func failing(key kmsg.Key, err *kerr.Error) answers {
 
 // attachKilling prepares a run that may kill every broker.
 func attachKilling(t *testing.T, to *connect.Cluster, plan attached.Breaks) (b *Breaking, notes string, err error) {
-	plan.AtOnce, plan.Can = max(1, plan.AtOnce), map[int32][]string{}
+	plan.Can = map[int32][]string{}
 	for _, broker := range to.Brokers() {
 		plan.Can[broker.ID] = []string{chaos.Kill}
 	}
