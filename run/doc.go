@@ -8,7 +8,7 @@
 //	err = r.Do(ctx, run.Hooks{})    // the cluster, from its start to its end
 //	judged, err := r.Judge()
 //
-// For a cluster that runs already, a Target takes the place of Options:
+// For an attached cluster, a Target replaces Options:
 //
 //	run.ServeGuard() // first in main
 //	plan, err := run.Prepare(ctx, run.Target{Compose: "shop", Consent: "5L6g3nShT-eMCtK--X86sw"})

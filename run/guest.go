@@ -58,7 +58,7 @@ func (g *Guest) plan() (s *scenario.Scenario, notes []string, err error) {
 // Load is what a run on an attached cluster will send, and for how long; 0: until it is ended.
 func (r *Run) Load() (scenario.Workloads, time.Duration) { return r.parts.load, r.parts.length }
 
-// Attach prepares a run on a cluster that runs already, and changes nothing in it. If the guards
+// Attach prepares a run on an attached cluster, and changes nothing in it. If the guards
 // refuse g.Breaking, the error is an *attached.Refusal.
 func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	plan, notes, err := g.plan()

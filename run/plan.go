@@ -122,7 +122,7 @@ func (p *Plan) planFaults(ctx context.Context) error {
 	return nil
 }
 
-// Consent allows faults in the cluster with this id, in place of Target.Consent.
+// Consent allows faults in the cluster with this id, instead of Target.Consent.
 func (p *Plan) Consent(clusterID string) { p.consent = clusterID }
 
 // ConsentError says that nobody has agreed to faults in this very cluster.

@@ -16,7 +16,7 @@ import (
 	"soak/workloads/connect"
 )
 
-// Target is a cluster that runs already, and what a run may do to it. Flags, gate files and Go
+// Target is an attached cluster, and what a run may do to it. Flags, gate files and Go
 // callers fill it. Errors call its fields by the flags of `soak run`.
 type Target struct {
 	Bootstrap     []string // HOST:PORT; none: found by Compose, or in CommandConfig
@@ -83,7 +83,7 @@ func (t Target) Resolve() (_ Target, err error) {
 	if t.Bootstrap, err = connect.BootstrapServers(t.CommandConfig); err != nil || len(t.Bootstrap) > 0 {
 		return t, err
 	}
-	return t, problem("--command-config is for a cluster that runs already, and "+t.CommandConfig+" has no bootstrap.servers", addBootstrap)
+	return t, problem("--command-config is for an attached cluster, and "+t.CommandConfig+" has no bootstrap.servers", addBootstrap)
 }
 
 const (
@@ -99,11 +99,11 @@ func (t Target) checkBreaking() error {
 	case t.NodesFile != "" && t.Compose != "":
 		return problem("--nodes FILE and --attach exclude each other: one says who kills brokers, and so does the other", leaveOneOut)
 	case t.NodesFile != "" && !t.Given():
-		return problem(fmt.Sprintf("--nodes %q is no number", t.NodesFile), "--nodes 5; or, for commands that kill and start the brokers of a cluster that runs already, --bootstrap HOST:PORT --nodes FILE")
+		return problem(fmt.Sprintf("--nodes %q is no number", t.NodesFile), "--nodes 5; or, for commands that kill and start the brokers of an attached cluster, --bootstrap HOST:PORT --nodes FILE")
 	case !t.Breaks() && len(t.Unguarded) > 0:
-		return problem("--unguarded is for runs that break a cluster that runs already", addPlatform)
+		return problem("--unguarded is for runs that break an attached cluster", addPlatform)
 	case !t.Breaks() && (t.Consent != "" || t.Majority):
-		return problem("--yes and --majority are for runs that break a cluster that runs already", addPlatform)
+		return problem("--yes and --majority are for runs that break an attached cluster", addPlatform)
 	case !t.Breaks() && t.SessionTimeout != 0:
 		return problem("--session-timeout and --bootstrap exclude each other: it is for clusters that soak starts itself", leaveOneOut)
 	case t.SessionTimeout != 0 && t.SessionTimeout < time.Second:
@@ -124,7 +124,7 @@ func (t Target) checkGiven() error {
 		set  bool
 	}{{"keep-topic", t.KeepTopic}, {"map", len(t.Map) > 0}, {"rate", t.Rate != 0}, {"like", t.Like != ""}, {"metadata", t.Metadata}} {
 		if option.set && !t.Given() {
-			return problem("--"+option.flag+" is for a cluster that runs already", addBootstrap)
+			return problem("--"+option.flag+" is for an attached cluster", addBootstrap)
 		}
 	}
 	return nil

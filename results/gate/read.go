@@ -130,7 +130,7 @@ func (e *Entry) read(o *yamlfile.Object, common Entry) {
 func (e *Entry) check(o *yamlfile.Object) {
 	switch {
 	case e.Scenario == "":
-		o.Fail("", "scenario: quick; or, for a cluster that runs already, attach or bootstrap", "it names no scenario")
+		o.Fail("", "scenario: quick; or, for an attached cluster, attach or bootstrap", "it names no scenario")
 	case len(e.Drivers) == 0:
 		o.Fail("", "drivers: [process]; known: "+strings.Join(drivers, ", "), "no driver is named, neither here nor for all")
 	case len(e.Seeds) > 0 && len(e.Seeds) != e.Repetitions:

@@ -14,7 +14,7 @@ import (
 	"soak/results/measure"
 )
 
-// attached is the driver of runs on a cluster that runs already, as run.json names it.
+// attached is the driver of runs on an attached cluster, as run.json names it.
 const attached = "attached"
 
 // Running is a cluster that soak did not start, as the flags of `soak run` say it. The zero value
@@ -97,7 +97,7 @@ func (r *Running) read(o *yamlfile.Object) {
 	yamlfile.Values(o, "unguarded", &r.Unguarded, text)
 	for _, name := range []string{"nodes", "yes", "majority", "map", "like", "rate", "metadata", "keep_topic", "unguarded"} {
 		if o.Has(name) && !r.Given() {
-			o.Fail(name, "add bootstrap: HOST:PORT or attach: PROJECT, or leave it out", "%s is for a cluster that runs already, and the entry names none", name)
+			o.Fail(name, "add bootstrap: HOST:PORT or attach: PROJECT, or leave it out", "%s is for an attached cluster, and the entry names none", name)
 		}
 	}
 }
@@ -105,7 +105,7 @@ func (r *Running) read(o *yamlfile.Object) {
 // ofOwnNodes are the fields that say something of nodes that soak starts.
 var ofOwnNodes = []string{"drivers", "profile", "image", "set", "config", "bugs", "intervals"}
 
-// runs makes an entry one for a cluster that runs already. What the file says of soak's own nodes
+// runs makes an entry one for an attached cluster. What the file says of soak's own nodes
 // is not for it. Only what a gate needs is checked here: run.Target says which options go together.
 func (e *Entry) runs(o *yamlfile.Object) {
 	r := &e.Running
@@ -116,7 +116,7 @@ func (e *Entry) runs(o *yamlfile.Object) {
 	}
 	for _, name := range ofOwnNodes {
 		if o.Has(name) {
-			o.Fail(name, "leave it out, or make two entries", "%s is for clusters that soak starts, and this one runs already", name)
+			o.Fail(name, "leave it out, or make two entries", "%s is for clusters that soak starts, and this one is attached", name)
 		}
 	}
 	switch {

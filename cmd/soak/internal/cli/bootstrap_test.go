@@ -19,7 +19,7 @@ func TestBootstrapFlags(t *testing.T) {
 		{"", ""},
 		{"--bootstrap a:1,b:2 --command-config f --map 1=c:3", ""},
 		{"--command-config f", "reading the connection's settings"},
-		{"--map 1=c:3", "--map is for a cluster that runs already"},
+		{"--map 1=c:3", "--map is for an attached cluster"},
 		{"--bootstrap=", "--bootstrap names no address"}, // of a variable that is not set
 	} {
 		var b bootstrapFlags

@@ -24,7 +24,7 @@ func TestFlagsForBreakingAClusterThatRuns(t *testing.T) {
 		"--bootstrap a:1 --unguarded quorum":             "--unguarded is for runs that break",
 		"--bootstrap a:1 --keep-topic":                   "",
 		"--bootstrap a:1 --keep-topic --metadata":        "--keep-topic and --metadata exclude each other",
-		"--keep-topic":                                   "--keep-topic is for a cluster that runs already",
+		"--keep-topic":                                   "--keep-topic is for an attached cluster",
 		"--attach=":                                      "--attach names no project",
 		"--attach shop --bootstrap=":                     "--bootstrap names no address",
 		"--attach shop --bootstrap a:1 --nodes n.yaml":   "--nodes FILE and --attach exclude each other",
