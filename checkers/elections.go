@@ -55,7 +55,7 @@ func (s *elections) topic(name string) *topicElections {
 // ofElection reports whether an entry elects a leader. An election that was refused for an unknown
 // topic belongs to an earlier topic of that name, and does not count.
 func ofElection(a *history.Apply) bool {
-	return a.Command == "set_partition_leader" && a.ExpectedEpoch >= 0 && !strings.HasPrefix(a.Error, "unknown topic")
+	return a.Command == "set_partition_leader" && a.ExpectedEpoch >= 0 && a.Error != history.RefusedUnknownTopic
 }
 
 // topicOf is the topic of a partition's key.

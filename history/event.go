@@ -138,6 +138,9 @@ const (
 	Refused = "refused"
 )
 
+// RefusedUnknownTopic is the Error of an entry that was refused as its topic does not exist.
+const RefusedUnknownTopic = "unknown topic or partition"
+
 // StateHash is a hash of the whole canonical metadata state, computed afresh.
 type StateHash struct {
 	Index uint64 `json:"index"`

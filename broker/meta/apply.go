@@ -13,7 +13,7 @@ type Refusal string
 
 const (
 	TopicExists      Refusal = "topic already exists"
-	UnknownTopic     Refusal = "unknown topic or partition"
+	UnknownTopic     Refusal = history.RefusedUnknownTopic
 	StaleEpoch       Refusal = "partition epoch is not the expected one"
 	StaleLeaderEpoch Refusal = "leader epoch is not the partition's"
 	StaleBoot        Refusal = "boot id is older than the registered one"
