@@ -317,10 +317,27 @@ func (e *env) coverageTable(t *campaign.Tally) {
 		}
 		rows = append(rows, row)
 	}
+	if !show.Fits(e.style(), rows) {
+		rows = append(hyphenated(rows[0]), rows[1:]...)
+	}
 	e.table(rows)
 	if n := len(t.Holes()); n > 0 {
 		e.print("%d of %d are coverage holes: no run has met them\n", n, len(t.Kinds)*len(campaign.States()))
 	}
+}
+
+// hyphenated breaks the coverage table's head into two rows, so that it fits 80 columns.
+func hyphenated(head []string) [][]string {
+	starts := []string{"elec", "isr-", "trun", "start", "snap", "other-"}
+	upper, lower := make([]string, len(head)), slices.Clone(head)
+	for i, name := range head {
+		for _, start := range starts {
+			if rest, found := strings.CutPrefix(name, start); found {
+				upper[i], lower[i] = strings.TrimSuffix(start, "-")+"-", rest
+			}
+		}
+	}
+	return [][]string{upper, lower}
 }
 
 func (e *env) campaignJSON(t *campaign.Tally, kept []keptFailure, took time.Duration) {
