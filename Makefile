@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build release test browser kafka known fresh broken attached clients pictures containers race check lint vet apidiff accept kills campaign bench fuzz clean
+.PHONY: help build release test browser kafka known fresh broken attached clients pictures long containers race check lint vet apidiff accept kills campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -44,6 +44,9 @@ clients: ## Java's client, librdkafka, franz-go and kafka-go, on Soak's broker a
 pictures: build ## draw docs/pictures anew, on an idle machine (2 minutes; Linux with chromium)
 	cd e2e/browser && PICTURES=$(abspath docs/pictures) SOAK=$(abspath $(SOAK)) go test -count=1 -run Pictures .
 
+long: ## the slow tests that go test ./... skips: every fault on processes, every bug and 1,000 stored seeds in the simulator
+	tools/check.sh $@
+
 containers: ## the tests of package e2e again, on containers
 	tools/check.sh $@
 
@@ -62,8 +65,8 @@ vet: ## go vet, here and for linux/arm64 and darwin/arm64
 apidiff: ## no exported name of the last release is gone or changed
 	tools/check.sh $@
 
-accept: ## the acceptance runs: every bug and the clean broker, N times on both drivers (over an hour; N=10)
-	go test -v -timeout 0 -parallel 1 -count $(or $(N),10) -run 'ACleanRunHolds|TheStorysBugsAreFound' ./e2e -whole -drivers $(or $(DRIVERS),process$(comma)docker)
+accept: ## the acceptance runs: the clean broker, and five bugs with either client, N times on both drivers (10 minutes for each N; N=10)
+	go test -v -timeout 0 -parallel 1 -count $(or $(N),10) -run 'ACleanRunHolds|TheStorysBugsAreFound|EitherClientFinds' ./e2e -whole -drivers $(or $(DRIVERS),process$(comma)docker)
 
 kills: build ## the runner killed with SIGKILL in each kind of fault: nothing may stay broken or left (about 15 minutes; N=50)
 	go run ./e2e/kills -soak $(SOAK) -n $(or $(N),50) -drivers $(if $(DRIVERS),$(DRIVERS),process$(comma)docker)

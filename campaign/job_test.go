@@ -18,6 +18,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/longtest"
 	"soak/run"
 )
 
@@ -144,7 +145,8 @@ func TestARunIsJudgedInMemoryAsFromItsFolder(t *testing.T) {
 	}
 }
 
-func TestSeedsDrawnAreTheSameInEveryProcess(t *testing.T) {
+func TestLongSeedsDrawnAreTheSameInEveryProcess(t *testing.T) {
+	longtest.Mark(t)
 	pool := workers(t, 2)
 	for seed := uint64(1); seed <= 6; seed++ {
 		j := Job{Seed: seed, Twice: seed == 1}

@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"soak/chaos/scenario"
+	"soak/internal/longtest"
 )
 
-// TestEmbeddedScenariosHold: every built-in scenario except nightly holds in the simulator. It
+// TestLongEmbeddedScenariosHold: every built-in scenario except nightly holds in the simulator. It
 // reaches its minimums, and no checker reports the unmodified broker.
-func TestEmbeddedScenariosHold(t *testing.T) {
+func TestLongEmbeddedScenariosHold(t *testing.T) {
+	longtest.Mark(t)
 	for _, name := range scenario.Names() {
 		if name == "nightly" {
 			continue // eight hours

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/broker/bugs"
+	"soak/internal/longtest"
 )
 
 // scripted answers by the injected bug.
@@ -83,7 +84,8 @@ func TestASelftestThatIsStoppedIsNotOK(t *testing.T) {
 }
 
 // Every bug of the catalogue is found in the simulator by a checker that its entry names.
-func TestEveryPlantedBugIsFound(t *testing.T) {
+func TestLongEveryPlantedBugIsFound(t *testing.T) {
+	longtest.Mark(t)
 	simulated := slices.DeleteFunc(slices.Clone(bugs.Catalogue), func(b bugs.Entry) bool { return b.RealOnly })
 	got, err := RunSelftest(SelftestOptions{Bugs: simulated, Doer: workers(t, 2), Width: 2, Tries: 30, Clean: 6, Now: time.Now})
 	if err != nil {

@@ -11,10 +11,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/owner"
+	"soak/internal/longtest"
 )
 
 // Topics of dead runs go. All others stay, whoever made them.
-func TestCleaningAClusterThatRuns(t *testing.T) {
+func TestLongCleaningAClusterThatRuns(t *testing.T) {
+	longtest.Mark(t)
 	b := newByHand(t)
 	i := b.up("process")
 	t.Setenv("XDG_STATE_HOME", b.state)

@@ -6,11 +6,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"soak/internal/longtest"
 )
 
 // A module that is not ours can use soaktest: its test passes, with what a stranger writes and no more. It is copied, because the go command
 // fills in its go.mod and go.sum.
-func TestAModuleBesideThisOne(t *testing.T) {
+func TestLongAModuleBesideThisOne(t *testing.T) {
+	longtest.Mark(t)
 	t.Parallel()
 	soak, err := filepath.Abs("..")
 	if err != nil {

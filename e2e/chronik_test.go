@@ -13,6 +13,7 @@ import (
 	"soak/broker/cli"
 	"soak/chaos/profiles"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // chronik stands in for chronik-server, the broker of docs/story.md. It takes that server's command line and file, and
@@ -75,7 +76,8 @@ func (l *chronikLog) Write(lines []byte) (int, error) {
 }
 
 // The release with the story's bug is told from the one without by what its nodes log, through the built-in profile.
-func TestTheStorysServerIsJudgedByItsLog(t *testing.T) {
+func TestLongTheStorysServerIsJudgedByItsLog(t *testing.T) {
+	longtest.Mark(t)
 	t.Parallel()
 	self, err := os.Executable()
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // diskScenario is a short run with these faults.
@@ -32,7 +33,8 @@ func diskScenario(t *testing.T, intervals int, faults ...string) string {
 }
 
 // Every disk fault of a real cluster is proven, and the broker holds through it: it stops where it must, and what it acknowledged comes back.
-func TestDisksBreakOnEachDriver(t *testing.T) {
+func TestLongDisksBreakOnEachDriver(t *testing.T) {
+	longtest.Mark(t)
 	t.Parallel()
 	kinds := map[string][]string{
 		"process": {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/longtest"
 	"soak/soaktest"
 )
 
@@ -236,6 +237,7 @@ func cleanRunHolds(t *testing.T, driver string) {
 	if r.exit != 0 {
 		r.fail(t, "the clean broker does not hold")
 	}
+	r.writtenBy(t, "kafka-go")
 	for _, c := range []string{"phantom-read", "high-watermark"} { // of what consumers were given
 		if got := r.outcomeOf(c); got != "holds" {
 			r.fail(t, c+" says "+got)
@@ -275,6 +277,46 @@ func TestTheStorysBugsAreFoundOnEachDriver(t *testing.T) {
 	})
 }
 
+// Bugs are found whichever library writes. `make accept` tries more of them.
+func TestLongEitherClientFindsTheBugsOnEachDriver(t *testing.T) {
+	longtest.Mark(t)
+	t.Parallel()
+	bugs := map[string]string{"autocreate-gate-has-leader": "zero-proposal-errors"}
+	if *whole { // a loss needs the faults of the run in full length
+		bugs["acks-before-replication"] = "acked-records"
+		for _, bug := range []string{"elector-gate-has-leader", "startup-gate-has-leader", "forward-hides-error"} {
+			bugs[bug] = "single-leader-proposing"
+		}
+	}
+	eachDriver(t, func(t *testing.T, driver string) {
+		for _, client := range []string{"kafka-go", "franz-go"} {
+			for bug, checker := range bugs {
+				t.Run(client+"/"+bug, func(t *testing.T) {
+					r := soak(t, append([]string{"run", "--driver", driver, "--seed", nextSeed(t), "--client", client, "--fail-fast", "--bug", bug}, small...)...)
+					if r.outcomeOf(checker) != "violated" {
+						r.fail(t, "not found by "+checker)
+					}
+					if checker != "single-leader-proposing" { // that can end a run before its load
+						r.writtenBy(t, client)
+					}
+				})
+			}
+		}
+	})
+}
+
+// writtenBy fails the test unless a library took part in the run. Only franz-go can run alone.
+func (r result) writtenBy(t *testing.T, client string) {
+	t.Helper()
+	recorded, err := os.ReadFile(filepath.Join(r.dir, "latest", history.HistoryFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if used := bytes.Contains(recorded, []byte(`"library":"kafka-go"`)); used != (client == "kafka-go") {
+		r.fail(t, fmt.Sprintf("with the client %s, kafka-go wrote: %v", client, used))
+	}
+}
+
 // busyScenario pauses a leader for longer than producers wait. They close their connections, which is what eof-busy-loop takes.
 const busyScenario = `
 name: busy
@@ -290,7 +332,8 @@ faults:
   - {kind: pause, target: partition-leader, at: 5, for: 4 intervals}
 `
 
-func TestANodeThatIsBusyForNothingIsFoundOnEachDriver(t *testing.T) {
+func TestLongANodeThatIsBusyForNothingIsFoundOnEachDriver(t *testing.T) {
+	longtest.Mark(t)
 	file := filepath.Join(t.TempDir(), "busy.yaml")
 	if err := os.WriteFile(file, []byte(busyScenario), 0o644); err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // schedule is a scenario of brief faults, one every so many milliseconds.
@@ -52,7 +53,8 @@ func faultsOf(t *testing.T, dir string) (faults []history.Fault) {
 }
 
 // Each kind that a real driver can do is seen before, during and after, and the clean broker holds through all of them.
-func TestEveryKindOnEachDriver(t *testing.T) {
+func TestLongEveryKindOnEachDriver(t *testing.T) {
+	longtest.Mark(t)
 	t.Parallel()
 	const brief = ", for: 700ms, brief: true"
 	kinds := []string{
@@ -92,7 +94,8 @@ func TestEveryKindOnEachDriver(t *testing.T) {
 }
 
 // A node that is killed while its links are slow comes back to slow links: on docker in another network namespace.
-func TestLinksStaySlowOverARestartOnEachDriver(t *testing.T) {
+func TestLongLinksStaySlowOverARestartOnEachDriver(t *testing.T) {
+	longtest.Mark(t)
 	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
 		// The kill comes when the delay has long been there, and the node is back long before it ends.
@@ -144,7 +147,8 @@ func TestAKindThatTheDriverCannotDoIsRefused(t *testing.T) {
 }
 
 // What a fault does is taken away behind the runner's back: the run proves nothing.
-func TestAFaultThatIsTakenAwayMakesTheRunInconclusiveOnEachDriver(t *testing.T) {
+func TestLongAFaultThatIsTakenAwayMakesTheRunInconclusiveOnEachDriver(t *testing.T) {
+	longtest.Mark(t)
 	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
 		fault, takeAway := "kind: pause, target: n2, for: 4s, brief: true", resumePaused

@@ -7,11 +7,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"soak/internal/longtest"
 )
 
 // A run whose runner is killed is judged as far as it got, plain or packed: what was found before stays found, and without that it is inconclusive
 // and says where the run ended.
-func TestAKilledRunIsJudgedAsFarAsItGot(t *testing.T) {
+func TestLongAKilledRunIsJudgedAsFarAsItGot(t *testing.T) {
+	longtest.Mark(t)
 	t.Parallel()
 	for _, c := range []struct {
 		records, bug string

@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"soak/internal/longtest"
 	"soak/internal/standin"
 	"soak/soaktest"
 )
@@ -67,7 +68,8 @@ func unlessStalled(t *testing.T, name, final string, f func(t testing.TB)) (w *s
 }
 
 // A test that holds passes, and leaves nothing behind.
-func TestASoundClusterHoldsOnEachDriver(t *testing.T) {
+func TestLongASoundClusterHoldsOnEachDriver(t *testing.T) {
+	longtest.Mark(t)
 	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
 		w, mark := unlessStalled(t, "TestOrders/with a_hostile\nname", "VIOLATED", func(t testing.TB) { holds(t, driver) })

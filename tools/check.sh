@@ -4,7 +4,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-steps=(lint vet apidiff test containers race browser clients kafka)
+steps=(lint vet apidiff test long containers race browser clients kafka)
 modules=(. e2e/bench e2e/browser e2e/clients e2e/kafka)
 
 work=$(mktemp -d)
@@ -32,6 +32,13 @@ step_lint() {
 step_vet() { each_module go vet ./... && GOOS=linux GOARCH=arm64 go vet ./... && GOOS=darwin GOARCH=arm64 go vet ./...; }
 step_apidiff() { tools/apidiff.sh; }
 step_test() { tests . ./...; }
+step_long() { # see internal/longtest; naming the packages spares linking the others' tests
+  local packages
+  mapfile -t packages < <(go list -f '{{$dir := .Dir}}{{range .TestGoFiles}}{{$dir}}/{{.}}
+{{end}}{{range .XTestGoFiles}}{{$dir}}/{{.}}
+{{end}}' ./... | xargs -d '\n' grep -l '^func TestLong' | sed 's|/[^/]*$||' | sort -u)
+  tests . -p 1 -timeout 30m -run '^TestLong' "${packages[@]}" # -p 1: simulations would starve the clusters
+}
 step_containers() { tests . -timeout 30m ./e2e -run OnEachDriver -drivers docker; }
 step_browser() { tests e2e/browser ./...; }
 step_clients() { tests e2e/clients ./...; }

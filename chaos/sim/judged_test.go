@@ -15,6 +15,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // judged runs a scenario and has every checker judge it.
@@ -99,9 +100,10 @@ func clean(t *testing.T, s *scenario.Scenario, seed uint64, r *sim.Result, repor
 	}
 }
 
-// TestSwarmSeedsAreClean: under randomly drawn faults the unmodified broker keeps all its
+// TestLongSwarmSeedsAreClean: under randomly drawn faults the unmodified broker keeps all its
 // guarantees. SOAK_SWARM_SEEDS=FROM-TO takes other seeds.
-func TestSwarmSeedsAreClean(t *testing.T) {
+func TestLongSwarmSeedsAreClean(t *testing.T) {
+	longtest.Mark(t)
 	from, to := uint64(0), uint64(20)
 	if text := os.Getenv("SOAK_SWARM_SEEDS"); text != "" {
 		low, high, _ := strings.Cut(text, "-")

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"soak/internal/longtest"
 )
 
 var update = flag.Bool("update", false, "write the output of the manual's examples into its pages")
@@ -33,7 +35,8 @@ var unstable = []struct {
 }
 
 // The manual shows what the commands print: go test ./cmd/soak -run Examples -update
-func TestExamplesOfTheManual(t *testing.T) {
+func TestLongExamplesOfTheManual(t *testing.T) {
+	longtest.Mark(t)
 	for _, name := range []string{"results.md", "simulator.md", "gate.md"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -15,6 +15,7 @@ import (
 
 	"soak/cmd/soak/internal/cli"
 	"soak/history"
+	"soak/internal/longtest"
 	"soak/internal/version"
 	"soak/results"
 )
@@ -34,9 +35,16 @@ func soakcode() {
 }
 
 // TestScripts runs the command line as a person does. Every script is one subject; none starts a cluster.
-func TestScripts(t *testing.T) {
+func TestScripts(t *testing.T) { scripts(t, "testdata/script") }
+
+func TestLongScripts(t *testing.T) {
+	longtest.Mark(t)
+	scripts(t, "testdata/long")
+}
+
+func scripts(t *testing.T, dir string) {
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/script",
+		Dir: dir,
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("XDG_STATE_HOME", e.WorkDir+"/state")
 			released, err := filepath.Abs("../../internal/released/testdata")

@@ -29,6 +29,7 @@ var rules = []rule{
 	{"internal/released", nil},
 	{"internal/standin", nil},
 	{"internal/eachfield", nil},
+	{"internal/longtest", nil},
 	{"broker/core", []string{"history", "broker/meta", "broker/bugs", "broker/api", "broker/partlog/batch", "broker/partlog/producers"}},
 	{"broker/meta", []string{"history", "broker/bugs"}},
 	{"broker", []string{"history", "internal/vfs", "internal/faultshim", "internal/usage", "internal/version", "broker/…"}},

@@ -18,6 +18,7 @@
 //
 // tools/apidiff.sh holds the exported names to those of the last release.
 //
-// A hash changes when the broker, the load, a fault or the simulator behaves differently. `go test ./internal/released -update`
-// renews the hashes; the commit that does so says what behaves differently, and why.
+// A hash changes when the broker, the load, a fault or the simulator behaves differently.
+// `go test ./internal/released -run Long -update` renews the hashes. The commit that does so says
+// what behaves differently, and why.
 package released

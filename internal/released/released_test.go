@@ -23,6 +23,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/longtest"
 	"soak/results"
 	"soak/results/gate"
 )
@@ -166,7 +167,21 @@ func TestSchedulesRunAgain(t *testing.T) {
 }
 
 // Every file under scenarios/ is simulated with the seeds that hashes.txt names.
-func TestTheSimulatorBehavesAsItDid(t *testing.T) {
+func TestLongTheSimulatorBehavesAsItDid(t *testing.T) {
+	longtest.Mark(t)
+	sameHashes(t, 1)
+}
+
+// A change of behaviour nearly always shows in a sample.
+func TestTheSimulatorBehavesAsItDidInASample(t *testing.T) {
+	if *update {
+		t.Skip("only the long test renews the hashes")
+	}
+	sameHashes(t, 23)
+}
+
+// sameHashes simulates every nth of the stored seeds.
+func sameHashes(t *testing.T, nth int) {
 	path := filepath.Join(first, "scenarios", "hashes.txt")
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -178,6 +193,9 @@ func TestTheSimulatorBehavesAsItDid(t *testing.T) {
 	}
 	now, differ := make([]string, len(lines)), 0
 	for i, line := range lines {
+		if i%nth != 0 {
+			continue
+		}
 		var file string
 		var seed, hash uint64
 		if _, err := fmt.Sscanf(line, "%s %d %x", &file, &seed, &hash); err != nil {
@@ -195,7 +213,7 @@ func TestTheSimulatorBehavesAsItDid(t *testing.T) {
 		now[i] = fmt.Sprintf("%s %d %016x", file, seed, got)
 	}
 	if differ > 0 {
-		t.Errorf("%d of %d runs behave differently; if that is meant, run with -update and say why in the commit", differ, len(lines))
+		t.Errorf("%d of %d runs behave differently; if that is meant, run with -run Long -update and say why in the commit", differ, (len(lines)+nth-1)/nth)
 	}
 	if *update {
 		if err := os.WriteFile(path, []byte(strings.Join(now, "\n")+"\n"), 0o644); err != nil {

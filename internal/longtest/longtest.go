@@ -1,0 +1,26 @@
+// Package longtest keeps slow tests out of a plain `go test ./...`, which has four minutes.
+// `make long` runs them, and so does CI. Only tests import it.
+//
+//	func TestLongEveryBugIsFound(t *testing.T) {
+//		longtest.Mark(t)
+package longtest
+
+import (
+	"flag"
+	"strings"
+	"testing"
+)
+
+// Prefix begins the name of every long test. tools/check.sh finds them by it.
+const Prefix = "TestLong"
+
+// Mark skips the test unless -run selected it.
+func Mark(t testing.TB) {
+	t.Helper()
+	if !strings.HasPrefix(t.Name(), Prefix) {
+		t.Fatalf("the test's name must begin with %s, or CI would never run it", Prefix)
+	}
+	if flag.Lookup("test.run").Value.String() == "" {
+		t.Skip("it is for make long")
+	}
+}
