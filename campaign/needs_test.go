@@ -4,12 +4,14 @@ import (
 	"testing"
 
 	"soak/chaos/scenario"
+	"soak/internal/longtest"
 	"soak/run"
 )
 
 // A bug that only a loss of power shows is not cleared by a run of kills: quick, which holds without it, is inconclusive with it, though it was reached
 // with every append.
-func TestKillsProveNothingAboutFsync(t *testing.T) {
+func TestLongKillsProveNothingAboutFsync(t *testing.T) {
+	longtest.Mark(t)
 	src, ok := scenario.Source(scenario.Names()[0])
 	if !ok {
 		t.Fatal("there is no embedded scenario")

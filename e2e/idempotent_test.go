@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
+	"soak/internal/longtest"
 )
 
 // partitionLeader asks the cluster who leads partition 0 of a topic; 0 if it does not say.
@@ -33,7 +34,8 @@ func partitionLeader(ctx context.Context, cl *kgo.Client, topic string) int32 {
 
 // franz-go, idempotent as it is by itself, with five requests in flight, writes through the deaths of its partition's leader: every
 // record stands in the log once, in the order in which it was handed in, although batches were sent again.
-func TestAnIdempotentClientWritesEachRecordOnce(t *testing.T) {
+func TestLongAnIdempotentClientWritesEachRecordOnce(t *testing.T) {
+	longtest.Mark(t)
 	t.Parallel()
 	c, addrs := cluster(t)
 	ctx, cancel := context.WithTimeout(context.Background(), 120*time.Second)

@@ -160,7 +160,8 @@ func TestWhatIsNotAskedForIsToldAllTheSame(t *testing.T) {
 }
 
 // A whole scenario in a Go test.
-func TestAScenarioInAGoTest(t *testing.T) {
+func TestLongAScenarioInAGoTest(t *testing.T) {
+	longtest.Mark(t)
 	t.Parallel()
 	w, _ := unlessStalled(t, "TestKill", "VIOLATED", func(t testing.TB) {
 		r := soaktest.Run(t, `

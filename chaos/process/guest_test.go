@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/internal/longtest"
 )
 
 // guest is a server that is not Soak's own: its nodes tell each other one address for each port, and say
@@ -101,7 +102,8 @@ func startGuests(t *testing.T) fixture {
 }
 
 // A pattern that finds no start in the log is told from a node that does not start.
-func TestAStartThatTheLogDoesNotTell(t *testing.T) {
+func TestLongAStartThatTheLogDoesNotTell(t *testing.T) {
+	longtest.Mark(t)
 	for name, want := range map[string]string{
 		"":  ": it answers clients, and its log has no line that matches started: ^steady; its log ends: ",
 		"1": ": it has not answered clients within 8s, and its log has no line that matches started: ^steady; its log ends: ready old",

@@ -154,7 +154,8 @@ func TestRetentionIsClean(t *testing.T) {
 }
 
 // Operations that are still under way when the run ends are recorded with an unknown outcome: a record of one that is in the logs is nobody's phantom.
-func TestOperationsUnderWayAtTheEndAreRecorded(t *testing.T) {
+func TestLongOperationsUnderWayAtTheEndAreRecorded(t *testing.T) {
+	longtest.Mark(t)
 	s, err := scenario.Load("quick")
 	if err != nil {
 		t.Fatal(err)
@@ -178,7 +179,8 @@ func TestOperationsUnderWayAtTheEndAreRecorded(t *testing.T) {
 }
 
 // Leaders refuse the epochs that consumers ask for on purpose, where the scenario wants that.
-func TestOldEpochsAreRefused(t *testing.T) {
+func TestLongOldEpochsAreRefused(t *testing.T) {
+	longtest.Mark(t)
 	s, err := scenario.Load("quick")
 	if err != nil {
 		t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 func quick(t *testing.T) *scenario.Scenario {
@@ -21,7 +22,8 @@ func quick(t *testing.T) *scenario.Scenario {
 	return s
 }
 
-func TestQuickRuns(t *testing.T) {
+func TestLongQuickRuns(t *testing.T) {
+	longtest.Mark(t)
 	start := time.Now()
 	faults := 0
 	r, err := Run(Options{Scenario: quick(t), Seed: 1, RunHash: 1, Observe: func(rec any) {
