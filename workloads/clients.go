@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/operror"
 	"soak/workloads/connect"
 	"soak/workloads/protocol"
 )
@@ -29,7 +30,7 @@ const (
 )
 
 // errClosed is what is met by operations begun after Close.
-var errClosed = fmt.Errorf("%w: the workload clients are closed", errNotSent)
+var errClosed = fmt.Errorf("%w: the workload clients are %s", errNotSent, operror.Closed)
 
 // Config is what the clients need to know of a run.
 type Config struct {

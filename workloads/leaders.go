@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/operror"
 	"soak/workloads/protocol"
 )
 
@@ -22,7 +23,7 @@ const (
 	leaderWait      = time.Second            // bounds the search for a leader
 )
 
-var errNoLeader = fmt.Errorf("%w: no leader of the partition is known", errNotSent)
+var errNoLeader = fmt.Errorf("%w: %s of the partition is known", errNotSent, operror.NoLeader)
 
 // place names a partition.
 type place struct {

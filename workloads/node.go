@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/operror"
 	"soak/workloads/internal/kafkago"
 	"soak/workloads/protocol"
 )
@@ -71,7 +72,7 @@ func (c *Clients) ask(ctx context.Context, client *kgo.Client, node int32, req k
 		return resp, nil
 	}
 	if err = plain(err); errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("none within %v", within)
+		err = fmt.Errorf("%s %v", operror.NoAnswer, within)
 	}
 	name := kmsg.NameForKey(req.Key())
 	if !r.begun.Load() {

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/operror"
 	"soak/workloads/protocol"
 )
 
@@ -28,8 +29,8 @@ func (c *Config) oneBatch() bool { return max(c.Batch, 1) <= int(c.recordsInBatc
 const idPause = 200 * time.Millisecond
 
 var (
-	errNoID      = errors.New("the producer has given up its id, and has no other yet")
-	errNotInTime = errors.New("before anything was sent: no producer id, or no leader of the partition, was to be had in time")
+	errNoID      = errors.New("the producer has " + operror.IDAbandoned + " its id, and has no other yet")
+	errNotInTime = errors.New("before anything was sent: no producer id, or " + operror.NoLeader + " of the partition, was to be had in time")
 )
 
 // pipeline is a producer with one id.

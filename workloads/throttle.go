@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/operror"
 	"soak/workloads/protocol"
 )
 
@@ -24,7 +25,7 @@ func throttleOf(resp kmsg.Response) time.Duration {
 	return time.Duration(max(millis, 0)) * time.Millisecond
 }
 
-var errThrottled = errors.New("throttled by a quota")
+var errThrottled = errors.New(operror.Throttled + " by a quota")
 
 // withheld reports whether a broker has answered a fetch with a wait instead of records. Such an
 // answer says nothing about the end of a log.

@@ -14,6 +14,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/histogram"
+	"soak/internal/operror"
 	"soak/results/words"
 )
 
@@ -221,7 +222,7 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 	done := string(h.outcome) == string(history.OK)
 	if !done {
 		if x := c.cells.at(cmp.Or(h.complete, h.invoke)); x != nil {
-			x.errors[errorName(h.err)]++
+			x.errors[operror.Class(h.err)]++
 		}
 	}
 	for _, s := range c.stories {
@@ -280,29 +281,6 @@ func headOf(op *history.Operation) opHead {
 	}
 	return h
 }
-
-// errorName is an error's kind: Kafka's name of it, or what came between client and node.
-func errorName(text []byte) string {
-	if name, _, ok := bytes.Cut(text, []byte(" (")); ok && len(name) > 0 && len(name) < 60 && bytes.ContainsFunc(name, isUpper) && !bytes.ContainsFunc(name, notConstant) {
-		return string(name)
-	}
-	for _, k := range []struct{ part, name string }{
-		{"connection refused", "connection refused"}, {"reset by peer", "connection reset"}, {"timeout", "no answer in time"}, {"none within", "no answer in time"},
-		{"deadline", "no answer in time"}, {"no leader", "no leader known"}, {"closed", "connection closed"}, {"connection was given up", "connection closed"}, {"EOF", "connection closed"},
-		{"broken pipe", "connection closed"}, {"crashed", "client crashed"}, {"throttled", "throttled by a quota"}, {"given up", "producer id given up"},
-	} {
-		if bytes.Contains(text, []byte(k.part)) {
-			return k.name
-		}
-	}
-	if len(text) == 0 {
-		return "no error given"
-	}
-	return "other errors"
-}
-
-func isUpper(r rune) bool     { return r >= 'A' && r <= 'Z' }
-func notConstant(r rune) bool { return !isUpper(r) && r != '_' && (r < '0' || r > '9') }
 
 // stateful are the kinds of event that the lanes are drawn from.
 var stateful = map[string]bool{"started": true, "role": true, "leader_check": true, "exit": true, "partition_seen": true}

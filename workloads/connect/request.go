@@ -10,6 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/operror"
 )
 
 // clientID is how Soak's requests are called in the cluster's logs, metrics and quotas.
@@ -85,7 +87,7 @@ func (s *security) ask(ctx context.Context, to endpoint, req kmsg.Request) (kmsg
 	return nil, fmt.Errorf("%s: %w", to.addr, err)
 }
 
-var errClosed = errors.New("the connection was closed")
+var errClosed = errors.New("the connection was " + operror.Closed)
 
 // apiVersions asks for the requests that a broker knows.
 func apiVersions() kmsg.Request {

@@ -8,12 +8,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/operror"
 	"soak/workloads/protocol"
 )
 
 var (
-	errConnClosed = errors.New("the connection was closed")
-	errGivenUp    = errors.New("the connection was given up after another request on it had no answer")
+	errConnClosed = errors.New("the connection was " + operror.Closed)
+	errGivenUp    = errors.New("the " + operror.ConnAbandoned + " after another request on it had no answer")
 )
 
 // task is one thing under way: an operation, a refresh of the metadata, or a consumer's turn at a node.
@@ -212,7 +213,7 @@ func (c *Clients) timedOut(now int64, t *task) {
 	// First the one that is late, so that operations end in the order in which they were sent.
 	c.meta.suspect(node, now)
 	id := cn.id
-	c.lost(now, node, t, fmt.Errorf("awaiting an answer from n%d: none within %v", node, c.timeoutOf(t.kind)), false)
+	c.lost(now, node, t, fmt.Errorf("awaiting an answer from n%d: %s %v", node, operror.NoAnswer, c.timeoutOf(t.kind)), false)
 	if c.conns[id] == cn { // an idempotent producer that gives up closes all its connections
 		c.lose(now, cn, errGivenUp, false)
 	}

@@ -8,13 +8,14 @@ import (
 	"slices"
 
 	"soak/history"
+	"soak/internal/operror"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
 
 var (
 	errDown    = errors.New("before anything was sent: its client is down")
-	errCrashed = errors.New("before anything was sent: its client crashed")
+	errCrashed = errors.New("before anything was sent: its client " + operror.ClientCrashed)
 )
 
 // Cut is what a crash of clients ended.
@@ -126,7 +127,7 @@ func (c *Clients) cutOff(now int64, t *task) {
 		t.queue.remove(t)
 	}
 	if t.state == stateFlying || t.state == stateWriting || t.maybe {
-		c.finish(now, t.op, history.Unknown, fmt.Errorf("%s crashed before it had an answer", t.op.Client))
+		c.finish(now, t.op, history.Unknown, fmt.Errorf("%s %s before it had an answer", t.op.Client, operror.ClientCrashed))
 	} else {
 		c.finish(now, t.op, history.Failed, errCrashed)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/operror"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
@@ -247,7 +248,7 @@ func (c *Clients) sendAgain(now int64, t *task, node int32, distrust bool) {
 	}
 }
 
-var errNotInTime = errors.New("before anything was sent: no producer id, or no leader of the partition, was to be had in time")
+var errNotInTime = errors.New("before anything was sent: no producer id, or " + operror.NoLeader + " of the partition, was to be had in time")
 
 // idempotentWaited takes an operation whose time is over while it is not in flight.
 func (c *Clients) idempotentWaited(now int64, t *task) {
@@ -269,7 +270,7 @@ func (c *Clients) giveUp(now int64, s *session, because *task, why string) {
 		for _, t := range q.tasks {
 			err := fmt.Errorf("%s", why)
 			if t != because {
-				err = fmt.Errorf("the producer id was given up, because of %s: %s", id, why)
+				err = fmt.Errorf("the producer id was %s, because of %s: %s", operror.IDAbandoned, id, why)
 			}
 			outcome := history.Failed
 			if t.maybe || t.state == stateFlying {

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/operror"
 	"soak/workloads/protocol"
 )
 
@@ -40,7 +41,7 @@ func (c *Clients) startProduce(now int64, op *history.Operation) {
 	c.age(now)
 }
 
-var errNoLeader = errors.New("before anything was sent: no leader of the partition is known")
+var errNoLeader = errors.New("before anything was sent: " + operror.NoLeader + " of the partition is known")
 
 // route brings an operation that was not sent yet to its leader's lane, or has it wait for a leader.
 func (c *Clients) route(now int64, t *task) {

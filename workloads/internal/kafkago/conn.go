@@ -13,6 +13,7 @@ import (
 	"github.com/segmentio/kafka-go/protocol/saslauthenticate"
 	"github.com/segmentio/kafka-go/protocol/saslhandshake"
 
+	"soak/internal/operror"
 	"soak/workloads/connect"
 	"soak/workloads/protocol"
 )
@@ -129,7 +130,7 @@ func (c *Client) describe(err error) error {
 		return &net.OpError{Op: op.Op, Net: op.Net, Addr: op.Addr, Err: op.Err} // without our port
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("none within %v", c.timeout)
+		return fmt.Errorf("%s %v", operror.NoAnswer, c.timeout)
 	}
 	return err
 }

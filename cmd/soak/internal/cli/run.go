@@ -63,7 +63,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	c.Example = "examples:\n" +
 		"  soak run                                        the scenario quick, about 80 s\n" +
 		"  soak run mixed --driver process --duration 10m  random faults on child processes, for ten minutes\n" +
-		"  soak run --bootstrap kafka-1:9092               load and watch a cluster that runs already, and break nothing\n\n" + exitCodes
+		"  soak run --bootstrap kafka-1:9092               attach to a running cluster, load and watch it, and break nothing\n\n" + exitCodes
 	argument(c, scenario.Names())
 	fs := c.Flags()
 	fs.StringVar(&f.driver, "driver", "auto", "where nodes run: docker (containers), process (child processes), sim (simulated, in virtual time), auto (docker if an engine answers, else process)")
