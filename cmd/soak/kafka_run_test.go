@@ -1,0 +1,41 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// kafka-unsafe.tar.zst is the default run on Apache Kafka 4.3.1 with min.insync.replicas=1 and
+// unclean elections. Its logs keep only the lines about the partition of the first loss.
+func TestARunInWhichKafkaLostRecords(t *testing.T) {
+	t.Parallel()
+	stored, err := filepath.Abs("testdata/kafka-unsafe.tar.zst")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	soakIn(t, dir, "import", stored)
+
+	readme, err := os.ReadFile("../../README.md")
+	shown := regexp.MustCompile("(?s)```text\n(VIOLATED .*?)```").FindSubmatch(readme)
+	if shown == nil {
+		t.Fatalf("the README shows no verdict (%v)", err)
+	}
+	if got := soakIn(t, dir, "check", "086d9b35"); !strings.HasPrefix(got, string(shown[1])) {
+		t.Errorf("the README's verdict is stale; soak check prints:\n%s", got)
+	}
+
+	explained := soakIn(t, dir, "explain", "086d9b35")
+	for _, want := range []string{
+		"n1 was the only in-sync replica of payments-4",
+		"n4 INFO [QuorumController id=4] UNCLEAN partition change for payments-4",
+		"Truncating to offset 1955",
+	} {
+		if !strings.Contains(explained, want) {
+			t.Errorf("no %q in\n%s", want, explained)
+		}
+	}
+}
