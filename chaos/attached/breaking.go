@@ -207,7 +207,7 @@ func (l *Loop) advanceBreaking(more bool) {
 			b.fault.Evidence = append(b.fault.Evidence, history.Evidence{Time: l.now, Phase: "after", What: b.recovered()})
 			l.settled()
 		case l.now >= b.until:
-			b.say(fmt.Sprintf("the cluster was not whole %s after it: %s", time.Duration(recoverLimit), why))
+			b.say(fmt.Sprintf("the cluster was not healthy %s after it: %s", time.Duration(recoverLimit), why))
 			l.endBreaking("the cluster does not recover from fault " + fmt.Sprint(b.fault.ID))
 			l.settled()
 		}

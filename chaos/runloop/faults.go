@@ -266,7 +266,7 @@ func (l *Loop) quiet(st *step, due int64) bool {
 		return false
 	}
 	if st.waiting == 0 {
-		l.note("fault %d, %s, came although the cluster was not whole %s after it was due", st.fault.ID, st.fault.Words(), time.Duration(l.within(wholeLimit)))
+		l.note("fault %d, %s, came although the cluster was not healthy %s after it was due", st.fault.ID, st.fault.Words(), time.Duration(l.within(wholeLimit)))
 	}
 	return true
 }

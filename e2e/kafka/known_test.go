@@ -2,10 +2,8 @@ package kafka_test
 
 import (
 	"flag"
-	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -72,25 +70,8 @@ func TestARunningClusterWhoseControllerFreezes(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Cleanup(func() { _ = c.Close() })
-			all, err := c.Commands()
-			if err != nil {
-				t.Fatal(err)
-			}
-			text, err := os.ReadFile(all)
-			if err != nil {
-				t.Fatal(err)
-			}
-			var pause []string
-			for line := range strings.Lines(string(text)) {
-				if strings.HasPrefix(line, "pause:") || strings.HasPrefix(line, "resume:") {
-					pause = append(pause, "    "+line)
-				}
-			}
 			dir := folder(t)
-			if err := os.WriteFile(filepath.Join(dir, "nodes.yaml"), fmt.Appendf(nil, "brokers:\n  %d:\n%s", controller(t, c), strings.Join(pause, "")), 0o644); err != nil {
-				t.Fatal(err)
-			}
-			run := soakIn(t, dir, "run", "--bootstrap", c.Addrs()[0], "--nodes", "nodes.yaml", "--yes", c.ID(), "--duration", "70s")
+			run := soakIn(t, dir, "run", "--bootstrap", c.Addrs()[0], "--nodes", pausing(t, c, dir, controller(t, c)), "--yes", c.ID(), "--duration", "70s")
 			run.end(t)
 			if outcome, of := run.verdict(t); outcome != want || of["progress"] != want {
 				t.Errorf("%s %v", outcome, of)

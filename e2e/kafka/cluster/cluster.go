@@ -31,6 +31,8 @@ type Cluster struct {
 	jars    string
 	dir     string // everything that Close removes
 	nodes   []*node
+
+	zooKeeper *node // nil with KRaft
 }
 
 // Start starts all nodes and waits until every broker knows all others.
@@ -61,14 +63,21 @@ func newID() string {
 }
 
 func (c *Cluster) start(ctx context.Context) error {
+	if c.options.ZooKeeper {
+		if err := c.startZooKeeper(); err != nil {
+			return err
+		}
+	}
 	if err := c.prepare(ctx); err != nil {
 		return err
 	}
 	c.options.Logf("starting %d nodes of Kafka %s", len(c.nodes), c.options.Version)
 	// All at once: a broker is ready only after a majority of controllers is there.
 	if err := c.each(func(n *node) error {
-		if err := n.format(ctx, c.jars, c.id); err != nil {
-			return err
+		if c.zooKeeper == nil {
+			if err := n.format(ctx, c.jars, c.id); err != nil {
+				return err
+			}
 		}
 		_, err := n.launch(c.jars)
 		return err
@@ -83,6 +92,11 @@ func (c *Cluster) start(ctx context.Context) error {
 	}
 	if err := c.setUp(ctx); err != nil {
 		return err
+	}
+	if c.zooKeeper != nil {
+		if err := c.learnID(ctx); err != nil {
+			return err
+		}
 	}
 	return c.each(func(n *node) error { return c.waitReady(ctx, n, n.now, brokers) })
 }
@@ -110,7 +124,7 @@ func (c *Cluster) prepare(ctx context.Context) error {
 			return err
 		}
 		c.nodes = append(c.nodes, &node{
-			id: id, broker: i < o.Brokers, controller: o.Controllers == 0 || i >= o.Brokers,
+			id: id, broker: i < o.Brokers, controller: !o.ZooKeeper && (o.Controllers == 0 || i >= o.Brokers),
 			client: chosen[0], peer: chosen[1], quorum: chosen[2], dir: dir, data: filepath.Join(dir, "data"),
 		})
 	}
@@ -220,6 +234,10 @@ func (c *Cluster) Close() error {
 		for _, p := range []ports.Port{n.client, n.peer, n.quorum} {
 			p.Release()
 		}
+	}
+	if c.zooKeeper != nil {
+		c.zooKeeper.finish()
+		c.zooKeeper.client.Release()
 	}
 	if err := os.RemoveAll(c.dir); err != nil {
 		return fmt.Errorf("removing Kafka's data: %w", err)

@@ -56,6 +56,9 @@ func (c *Cluster) settings(n *node) map[string]string {
 	}
 	s["process.roles"] = strings.Join(roles, ",")
 	s["listeners"] = strings.Join(listeners, ",")
+	if c.zooKeeper != nil {
+		c.useZooKeeper(s)
+	}
 	maps.Copy(s, c.options.Security.settings(c.files()))
 	maps.Copy(s, c.options.Config)
 	maps.Copy(s, c.options.NodeConfig[n.id])

@@ -21,6 +21,7 @@ import (
 type node struct {
 	id                 int
 	broker, controller bool
+	zooKeeper          bool       // it is no Kafka node
 	client             ports.Port // for clients
 	peer               ports.Port // between brokers
 	quorum             ports.Port // for controllers
@@ -78,6 +79,9 @@ func (n *node) format(ctx context.Context, jars, cluster string) error {
 // server is the command of the node itself.
 func (n *node) server(jars string) *exec.Cmd {
 	logging := "-Dlog4j2.configurationFile=" + filepath.Join(n.dir, "log4j2.properties")
+	if n.zooKeeper {
+		return java(context.Background(), jars, "128m", "org.apache.zookeeper.server.ZooKeeperServerMain", n.settings())
+	}
 	return java(context.Background(), jars, "256m", logging, "kafka.Kafka", n.settings())
 }
 

@@ -8,6 +8,7 @@ type Options struct {
 	Brokers     int    // 3 if zero; their ids are 1, 2, …
 	Controllers int    // of their own, with the ids after the brokers'; if zero, brokers are controllers too
 	FromZero    bool   // ids begin at 0, as with Strimzi
+	ZooKeeper   bool   // a ZooKeeper server instead of KRaft controllers; Kafka 3 only
 
 	Config     map[string]string         // settings of all nodes, over the package's own
 	NodeConfig map[int]map[string]string // settings of one node, over Config

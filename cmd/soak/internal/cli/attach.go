@@ -47,7 +47,7 @@ func (e *env) attach(f *runFlags) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	e.stop.calm("ending: the load stops once the cluster is whole, then every record is read back (a second signal leaves that out)")
+	e.stop.calm("ending: the load stops once the cluster is healthy, then every record is read back (a second signal leaves that out)")
 	t.sayPlan(r, topic)
 	if len(r.WayBack()) > 0 {
 		e.stop.leaving("stopped at once; the run's guard heals the cluster now. If a broker stays away: " + t.heals(r))
