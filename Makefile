@@ -29,7 +29,7 @@ kafka: ## the tests with a real Apache Kafka (a module of its own; needs Java an
 known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control; and a cluster with ZooKeeper (20 minutes)
 	cd e2e/kafka && go test -count=1 -v -timeout 1h -run 'FixedBugs|ControllerFreezes|ZooKeeper' . -known
 
-fresh: ## the default run on Apache Kafka, N times each: processes, containers, unsafe settings and their controls with three sessions (45 minutes for each N; N=3, VERSION=3.9.2, OUT=DIR)
+fresh: ## the default run on Apache Kafka, N times each: processes, containers, unsafe settings and their controls with three sessions (35 minutes for each N; N=3, VERSION=3.9.2, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TheDefaultRun . -fresh -runs $(or $(N),3) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/fresh))
 
 broken: ## break a running Apache Kafka N times by containers and by commands, and kill the runner in each kind of fault (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
