@@ -31,7 +31,7 @@ step_lint() {
 
 step_vet() { each_module go vet ./... && GOOS=linux GOARCH=arm64 go vet ./... && GOOS=darwin GOARCH=arm64 go vet ./...; }
 step_apidiff() { tools/apidiff.sh; }
-step_test() { tests . ./...; }
+step_test() { tests . -skip '^TestLong' ./...; } # they would only fill the list of skips
 step_long() { # see internal/longtest; naming the packages spares linking the others' tests
   local packages
   mapfile -t packages < <(go list -f '{{$dir := .Dir}}{{range .TestGoFiles}}{{$dir}}/{{.}}
@@ -45,8 +45,9 @@ step_clients() { tests e2e/clients ./...; }
 step_kafka() { tests e2e/kafka -p 1 -timeout 60m ./...; } # -p 1: both of its packages start JVMs
 
 step_race() {
-  tests . -race ./broker ./chaos/{attached,commands,faults,kraft,outside,runner,undo} ./chaos/{docker,process}/... \
-    ./cmd/soak/internal/{metrics,watch} ./history ./internal/faultshim ./run/... ./workloads ./workloads/internal/... &&
+  tests . -race ./broker ./broker/disk ./chaos ./chaos/{attached,commands,faults,guard,inspect,kraft,outside,runner,undo} \
+    ./chaos/{docker,process}/... ./cmd/soak/internal/{metrics,watch} ./history ./internal/{faultshim,platform} ./run/... \
+    ./workloads ./workloads/{connect,internal/...} &&
     tests . ./e2e -run ACleanRunHolds -race-binary
 }
 

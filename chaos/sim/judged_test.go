@@ -101,7 +101,7 @@ func clean(t *testing.T, s *scenario.Scenario, seed uint64, r *sim.Result, repor
 }
 
 // TestLongSwarmSeedsAreClean: under randomly drawn faults the unmodified broker keeps all its
-// guarantees. SOAK_SWARM_SEEDS=FROM-TO takes other seeds.
+// guarantees. With -run Swarm, SOAK_SWARM_SEEDS=FROM-TO takes other seeds.
 func TestLongSwarmSeedsAreClean(t *testing.T) {
 	longtest.Mark(t)
 	from, to := uint64(0), uint64(20)

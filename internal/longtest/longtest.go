@@ -14,13 +14,15 @@ import (
 // Prefix begins the name of every long test. tools/check.sh finds them by it.
 const Prefix = "TestLong"
 
-// Mark skips the test unless -run selected it.
+// Mark skips the test unless -run selected it, or -update is to renew what it compares with.
 func Mark(t testing.TB) {
 	t.Helper()
 	if !strings.HasPrefix(t.Name(), Prefix) {
 		t.Fatalf("the test's name must begin with %s, or CI would never run it", Prefix)
 	}
-	if flag.Lookup("test.run").Value.String() == "" {
+	update := flag.Lookup("update")
+	updating := update != nil && update.Value.String() == "true"
+	if flag.Lookup("test.run").Value.String() == "" && !updating {
 		t.Skip("it is for make long")
 	}
 }

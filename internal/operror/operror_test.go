@@ -11,6 +11,8 @@ func TestStoredErrorsKeepTheirClass(t *testing.T) {
 		"produce-1 crashed before it had an answer":                             "client crashed",
 		"the producer has given up its id, and has no other yet":                "producer id given up",
 		"the connection was given up after another request on it had no answer": "connection closed",
+		"throttled by a quota":                                                  "throttled by a quota",
+		"the connection was closed":                                             "connection closed",
 		"something else (really)":                                               "other errors",
 		"":                                                                      "no error given",
 	} {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func TestLongRunsInMemorySaySo(t *testing.T) {
+func TestRunsInMemorySaySoIfLong(t *testing.T) {
 	const shm = "/dev/shm"
 	if _, err := os.Stat(shm); err != nil {
 		t.Skip(err)

@@ -61,7 +61,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 			return e.run(f)
 		})
 	c.Example = "examples:\n" +
-		"  soak run                                        the scenario quick, about 80 s\n" +
+		"  soak run                                        the scenario quick, about 90 s\n" +
 		"  soak run mixed --driver process --duration 10m  random faults on child processes, for ten minutes\n" +
 		"  soak run --bootstrap kafka-1:9092               attach to a running cluster, load and watch it, and break nothing\n\n" + exitCodes
 	argument(c, scenario.Names())
@@ -91,7 +91,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	fs.StringVar(&f.profile, "profile", "", "what the nodes run instead of the reference broker: "+strings.Join(profiles.Names(), ", ")+", or a file that describes a server; in containers if the engine has its image, else on child processes")
 	suggest(c, "profile", profiles.Names())
 	fs.StringToStringVar(&f.set, "set", nil, "with --profile: a value of the profile's own, as home=/opt/kafka, an unpacked release; may be repeated")
-	fs.StringVar(&f.config, "config", "", "with --profile: your own settings of the server, such as Kafka's server.properties, or a YAML file with a Kafka resource of Strimzi")
+	fs.StringVar(&f.config, "config", "", "with --profile: your broker settings: server.properties, KAFKA_* variables, a Compose file, the output of kafka-configs, or Kubernetes resources; several files with commas")
 	fs.StringToStringVar(&f.to, "to", nil, "with the scenario upgrade: what --set is to be for the release that the nodes are upgraded to, or image=IMAGE for containers; may be repeated")
 	fs.BoolVar(&f.back, "back", false, "with --to: return to the first release afterwards, in the same way")
 	return c

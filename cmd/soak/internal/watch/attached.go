@@ -15,7 +15,7 @@ import (
 var attachedPhases = map[string]string{
 	runloop.PhaseStart:   "creating the topic",
 	runloop.PhaseSteady:  "watching",
-	runloop.PhaseRecover: "waiting for the whole cluster",
+	runloop.PhaseRecover: "waiting for a healthy cluster",
 	runloop.PhaseDrain:   "reading all records back",
 }
 
