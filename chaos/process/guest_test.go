@@ -59,9 +59,9 @@ func guest(args []string) error {
 			}
 		}()
 	}
-	fmt.Println("ready", os.Getenv("RELEASE"))
 	end := make(chan os.Signal, 1)
-	signal.Notify(end, syscall.SIGTERM)
+	signal.Notify(end, syscall.SIGTERM) // before "ready": the signal may follow at once
+	fmt.Println("ready", os.Getenv("RELEASE"))
 	<-end
 	os.Exit(0)
 	return nil
