@@ -109,6 +109,8 @@ func fakeNode(args []string) error {
 			go beat(at)
 		}
 	}
+	end := make(chan os.Signal, 1)
+	signal.Notify(end, syscall.SIGTERM) // before the start is logged: the signal may follow at once
 	line := history.AppendLogLine(nil, &history.Event{
 		Node: int32(*id), Boot: boot, Seq: 1, Time: time.Now().UnixNano(), Body: &history.Started{Version: "fake"},
 	})
@@ -121,8 +123,6 @@ func fakeNode(args []string) error {
 		}
 	}()
 
-	end := make(chan os.Signal, 1)
-	signal.Notify(end, syscall.SIGTERM)
 	if bug("deaf") {
 		end = nil
 	}
