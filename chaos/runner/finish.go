@@ -9,6 +9,10 @@ import (
 // overrun is how much longer than its context a cluster's method may take before it is left to itself.
 const overrun = time.Second
 
+// startGrace lets a cancelled start return first. One that began after the cluster was closed could
+// leave something behind.
+const startGrace = 250 * time.Millisecond
+
 // finish leaves nothing behind: it heals everything, closes the cluster and the clients, and records what still comes in meanwhile.
 // The healing comes first whatever happened; a driver is told to heal even what was never injected, which does nothing.
 func (s *shell) finish(interrupted bool) {
@@ -20,6 +24,7 @@ func (s *shell) finish(interrupted bool) {
 	done := make(chan []error, 1)
 	go func() {
 		var errs []error
+		waitFor(&s.starting, startGrace)
 		if err := bounded(healBudget, s.cluster.HealAll); err != nil {
 			errs = append(errs, fmt.Errorf("healing all faults at the end: %w", err))
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"soak/chaos"
@@ -125,6 +126,7 @@ type shell struct {
 
 	work       context.Context // of what an early end cuts short: the start, injections, probes
 	cancelWork context.CancelFunc
+	starting   sync.WaitGroup
 	seq        uint64 // of the runner's own events
 	events     int64  // so far, of nodes and its own
 	held       []history.Event
@@ -350,7 +352,7 @@ func (s *shell) actAll() {
 func (s *shell) act(a runloop.Action) {
 	switch a := a.(type) {
 	case runloop.StartCluster:
-		go s.start()
+		s.starting.Go(s.start)
 	case runloop.Invoke:
 		s.pool.start(a.Op)
 	case runloop.Inject:
