@@ -24,10 +24,12 @@ type RuleEntry struct {
 	Info
 	Needs history.PayloadKind // runs whose workloads do not record it have no verdict of this rule
 	New   func(*history.Run, Accuse) Rule
+
+	make func(*shared) Checker // instead of New, for a rule that needs faults or its own verdict
 }
 
 // rules is the table of the workloads' checkers.
-var rules = []RuleEntry{}
+var rules = slices.Concat(groupRules(), transactionRules())
 
 // Register adds a rule to the table, for a test. Call it before any run is judged.
 func Register(r RuleEntry) {
@@ -53,7 +55,11 @@ func ruleInfos() []Info {
 func rulesOn(s *shared) []Checker {
 	var out []Checker
 	for _, r := range rules {
-		if s.run.Records(r.Needs) {
+		switch {
+		case !s.run.Records(r.Needs):
+		case r.make != nil:
+			out = append(out, r.make(s))
+		default:
 			c := &ruleChecker{violations: violations{shared: s, id: r.ID}, holds: r.What}
 			c.rule = r.New(s.run, c.accuse)
 			out = append(out, c)

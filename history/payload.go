@@ -25,7 +25,19 @@ type Payload interface {
 }
 
 // payloads is the table of the kinds that have no field of their own in Operation.
-var payloads = []func() Payload{}
+var payloads = []func() Payload{
+	func() Payload { return new(MemberOp) },
+	func() Payload { return new(GroupRequestOp) },
+	func() Payload { return new(AssignmentOp) },
+	func() Payload { return new(DeliveryOp) },
+	func() Payload { return new(OffsetCommitOp) },
+	func() Payload { return new(OffsetFetchOp) },
+	func() Payload { return new(GroupEndOp) },
+	func() Payload { return new(TransactionOp) },
+	func() Payload { return new(TxnRequestOp) },
+	func() Payload { return new(TxnReadOp) },
+	func() Payload { return new(StableOffsetsOp) },
+}
 
 // RegisterPayload adds a kind to the table, for a test. Call it before any run begins or is read.
 func RegisterPayload(empty func() Payload) {

@@ -178,6 +178,11 @@ type Minimums struct {
 	MetaOps       int `json:"meta_ops,omitempty"`
 	MetaOverlaps  int `json:"meta_overlaps,omitempty"` // pairs of overlapping operations on one name
 	AutoCreated   int `json:"auto_created,omitempty"`  // topics created through followers
+
+	Rebalances     int `json:"rebalances,omitempty"`      // of all groups, after their first assignment
+	GroupFailovers int `json:"group_failovers,omitempty"` // times that a group got another coordinator
+	Aborts         int `json:"aborts,omitempty"`          // aborted transactions with an acknowledged write
+	TxnFailovers   int `json:"txn_failovers,omitempty"`   // times that a transactional id got another coordinator
 }
 
 // Metric is one line of metrics.jsonl.

@@ -21,6 +21,15 @@ import (
 
 // client makes a franz-go client of the cluster. Close ends what it has under way.
 func (c *Clients) client(more ...kgo.Opt) (*kgo.Client, error) {
+	client, err := kgo.NewClient(append(c.FranzOptions(), more...)...)
+	if err != nil {
+		return nil, fmt.Errorf("making a Kafka client: %w", err)
+	}
+	return client, nil
+}
+
+// FranzOptions are the settings of every franz-go client of the run.
+func (c *Clients) FranzOptions() []kgo.Opt {
 	var seeds []string // in the order of nodes: see broker
 	for _, id := range c.nodes {
 		seeds = append(seeds, c.cfg.Addrs[id])
@@ -35,11 +44,7 @@ func (c *Clients) client(more ...kgo.Opt) (*kgo.Client, error) {
 		kgo.RetryBackoffFn(func(int) time.Duration { return sendBackoff }),
 		kgo.DisableClientMetrics(),
 	}
-	client, err := kgo.NewClient(slices.Concat(options, c.cfg.Access.FranzOptions(), c.cfg.Options, more)...)
-	if err != nil {
-		return nil, fmt.Errorf("making a Kafka client: %w", err)
-	}
-	return client, nil
+	return slices.Concat(options, c.cfg.Access.FranzOptions(), c.cfg.Options)
 }
 
 // broker is a client's way to a node. It asks no other node for the address, unless this one joined

@@ -37,9 +37,16 @@ files:
     default.replication.factor=3
     min.insync.replicas=2
     offsets.topic.replication.factor=3
-    offsets.topic.num.partitions=5
+    offsets.topic.num.partitions=1
     transaction.state.log.replication.factor=3
     transaction.state.log.min.isr=2
+    transaction.state.log.num.partitions=3
+    transaction.abort.timed.out.transaction.cleanup.interval.ms=500
+    group.min.session.timeout.ms=1000
+    group.consumer.min.session.timeout.ms=1000
+    group.consumer.session.timeout.ms=3000
+    group.consumer.min.heartbeat.interval.ms=500
+    group.consumer.heartbeat.interval.ms=500
     auto.create.topics.enable=false
     group.initial.rebalance.delay.ms=0
     log.cleaner.dedupe.buffer.size=2097152

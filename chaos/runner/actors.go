@@ -25,6 +25,9 @@ const (
 // acted is an operation that an actor has recorded.
 type acted struct{ op *history.Operation }
 
+// noted is a workload's note.
+type noted string
+
 // workloadFailed says that a workload itself is broken.
 type workloadFailed struct{ err error }
 
@@ -69,6 +72,7 @@ func (s *shell) startWorkloads() (acting bool) {
 func (s *shell) env(c workload.Configured) *workload.Env {
 	env := &workload.Env{Seed: s.o.Run.Seed, Topics: s.o.Loop.Topics(), Prefix: "soak-" + s.o.Run.ID + "-", Clients: s.clients, Now: s.now}
 	env.Connector, _ = s.clients.(workload.Connector)
+	env.Note = func(format string, args ...any) { s.in.put(noted(fmt.Sprintf(format, args...))) }
 	var count atomic.Int64
 	declared := c.Payloads()
 	env.Record = func(op *history.Operation) {

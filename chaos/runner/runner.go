@@ -276,6 +276,8 @@ func (s *shell) take(x any) {
 			s.broken, s.errs = true, append(s.errs, x.err)
 			s.endNow("a workload failed", endGrace)
 		}
+	case noted:
+		s.note("%s", x)
 	case acted: // the loop did not ask for it
 		s.win.add(opDone{x.op, x.op.Invoke})
 		s.o.Recorder.Operation(x.op)

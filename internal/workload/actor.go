@@ -43,6 +43,8 @@ type Env struct {
 	// Record adds an actor's completed operation to the history, and gives it an id if it has none.
 	// The actor must not touch it afterwards.
 	Record func(*history.Operation)
+	// Note adds to the run's notes what the workload had to leave out or work around.
+	Note func(format string, args ...any)
 }
 
 // Clients are the run's own producers and consumers: *workloads.Clients.
@@ -54,5 +56,7 @@ type Clients interface {
 // Connector opens further connections, with the run's addresses, encryption and login.
 type Connector interface {
 	NewClient(options ...kgo.Opt) (*kgo.Client, error)
+	// FranzOptions are the options that NewClient begins with.
+	FranzOptions() []kgo.Opt
 	Access() (addrs map[int32]string, access connect.Access)
 }

@@ -1,0 +1,4 @@
+package checkers
+
+// groupRules are the checkers of consumer groups.
+func groupRules() []RuleEntry { return nil }

@@ -1,0 +1,4 @@
+package checkers
+
+// transactionRules are the checkers of transactions.
+func transactionRules() []RuleEntry { return nil }

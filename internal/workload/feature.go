@@ -1,0 +1,23 @@
+package workload
+
+// Feature is a part of Kafka's protocol that a server may lack.
+type Feature string
+
+// The features that workloads need.
+const (
+	Groups       Feature = "consumer groups"
+	Transactions Feature = "transactions"
+)
+
+// Requiring is implemented by Settings that need more of a server than topics and records.
+type Requiring interface {
+	Requires() []Feature
+}
+
+// Requires lists what the workload needs of a server.
+func (c Configured) Requires() []Feature {
+	if r, ok := c.Settings.(Requiring); ok {
+		return r.Requires()
+	}
+	return nil
+}

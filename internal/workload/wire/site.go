@@ -1,0 +1,77 @@
+// Package wire gives a workload's clients connections on which each attempt of a request about
+// groups or transactions is recorded. It reads the requests off the wire, so it sees the retries
+// that a library hides, and it works for kafka-go as for franz-go.
+//
+//	site := wire.NewSite(env)
+//	line := site.Line("member-1")
+//	client, err := line.Client(kgo.ConsumerGroup(…))
+//
+// It records, and must not judge.
+package wire
+
+import (
+	"fmt"
+	"net"
+	"strconv"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/workload"
+)
+
+// Site is what the lines of one workload share: the names that brokers have given to addresses and
+// topic ids.
+type Site struct {
+	env *workload.Env
+
+	mu     sync.Mutex
+	nodes  map[string]int32
+	topics map[[16]byte]string
+}
+
+// NewSite connects to nothing yet.
+func NewSite(env *workload.Env) *Site {
+	s := &Site{env: env, nodes: map[string]int32{}, topics: map[[16]byte]string{}}
+	addrs, _ := env.Access()
+	for id, addr := range addrs {
+		s.nodes[addr] = id
+	}
+	return s
+}
+
+func (s *Site) learn(m *kmsg.MetadataResponse) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, b := range m.Brokers {
+		s.nodes[net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))] = b.NodeID
+	}
+	for _, t := range m.Topics {
+		if t.Topic != nil && t.TopicID != [16]byte{} {
+			s.topics[t.TopicID] = *t.Topic
+		}
+	}
+}
+
+// node is the broker at an address, -1 if none is known.
+func (s *Site) node(addr string) int32 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if id, ok := s.nodes[addr]; ok {
+		return id
+	}
+	return -1
+}
+
+// topic is the name of a topic, which newer versions of a request give by its id.
+func (s *Site) topic(name string, id [16]byte) string {
+	if name != "" {
+		return name
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if name, ok := s.topics[id]; ok {
+		return name
+	}
+	return fmt.Sprintf("%x", id)
+}
