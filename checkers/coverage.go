@@ -29,9 +29,10 @@ type coverage struct {
 	reached map[string]bool // injected bugs that changed a decision
 	meta    map[string][]*history.Operation
 
-	payloads   payloadCounts
-	answered   int64
-	situations situations
+	payloads     payloadCounts
+	coordination coordination
+	answered     int64
+	situations   situations
 }
 
 func newCoverage(s *shared) *coverage {
@@ -57,6 +58,7 @@ func (c *coverage) Event(e *history.Event) {
 
 func (c *coverage) Operation(op *history.Operation) {
 	c.payloads.add(op)
+	c.coordination.add(op)
 	if ofMetadataWorkload(op) && op.Outcome == history.OK {
 		c.answered++
 		c.meta[op.Meta.Name] = append(c.meta[op.Meta.Name], op)
@@ -150,7 +152,7 @@ func (c *coverage) measures(started int64, ready bool) []Measure {
 		{Name: "overlapping metadata operations", Seen: c.overlapping(), Needed: int64(m.MetaOverlaps)},
 		{Name: "topics auto-created through followers", Seen: c.throughFollowers(), Needed: int64(m.AutoCreated)},
 		{Name: rowReplicas, Seen: drained, Needed: replicas},
-	}, c.payloads.rows(c.run)...)
+	}, slices.Concat(c.coordination.rows(c.run), c.payloads.rows(c.run))...)
 }
 
 // unproven names each fault that was not confirmed, or that ended early.

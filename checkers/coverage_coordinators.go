@@ -1,0 +1,91 @@
+package checkers
+
+import "soak/history"
+
+// Rows of coverage about groups.
+const (
+	rowRebalances     = "rebalances"
+	rowGroupFailovers = "group failovers"
+)
+
+// coordination counts what happened to groups and transactional ids.
+type coordination struct {
+	rebalances rebalances
+	failovers  failovers
+}
+
+func (c *coordination) add(op *history.Operation) {
+	if op.Tagged == nil {
+		return
+	}
+	c.rebalances.add(op)
+	c.failovers.add(op)
+}
+
+// rows are those that the run has a workload or a minimum for.
+func (c *coordination) rows(run *history.Run) (out []Measure) {
+	row := func(name string, seen int64, needed int, of history.PayloadKind) {
+		if needed > 0 || run.Records(of) {
+			out = append(out, Measure{Name: name, Seen: seen, Needed: int64(needed)})
+		}
+	}
+	m := run.Minimums
+	row(rowRebalances, c.rebalances.count, m.Rebalances, history.KindAssignment)
+	row(rowGroupFailovers, c.failovers.count[history.GroupCoordinator], m.GroupFailovers, history.KindOffsetCommit)
+	return out
+}
+
+// rebalances counts the generations in which a group handed out partitions, after its first.
+type rebalances struct {
+	newest map[string]int32
+	count  int64
+}
+
+func (r *rebalances) add(op *history.Operation) {
+	a, ok := op.Payload().(*history.AssignmentOp)
+	if !ok || op.Outcome != history.OK {
+		return
+	}
+	if r.newest == nil {
+		r.newest = map[string]int32{}
+	}
+	if newest, known := r.newest[a.Group]; !known || a.Generation > newest {
+		r.newest[a.Group] = a.Generation
+		r.count += int64(btoi(known))
+	}
+}
+
+// failovers counts how often a group or a transactional id got another coordinator.
+type failovers struct {
+	last  map[coordinated]proof
+	count map[history.Coordinator]int64
+}
+
+// coordinated is a group or a transactional id.
+type coordinated struct {
+	role history.Coordinator
+	name string
+}
+
+// proof is a write that a node acknowledged as the coordinator.
+type proof struct {
+	node   int32
+	invoke int64
+}
+
+func (f *failovers) add(op *history.Operation) {
+	role, name, ok := op.Coordinated()
+	if !ok {
+		return
+	}
+	if f.last == nil {
+		f.last, f.count = map[coordinated]proof{}, map[history.Coordinator]int64{}
+	}
+	of := coordinated{role, name}
+	last, known := f.last[of]
+	if known && op.Invoke < last.invoke {
+		return // a slow answer of the old coordinator is no change back
+	}
+	f.last[of] = proof{op.Node, op.Invoke}
+	f.count[role] += int64(btoi(known && last.node != op.Node))
+}
