@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"soak/internal/workload"
+	"soak/internal/workload/transactions"
 )
 
 // kinds send in this order within one instant. The simulator's hashes depend on it: add at the end.
@@ -15,6 +16,7 @@ var kinds = []workload.Kind{
 	{Name: "metadata", New: func() workload.Settings { return new(workload.Metadata) }, Simulated: true, Attached: true},
 	{Name: "autocreate", New: func() workload.Settings { return new(workload.Autocreate) }, Simulated: true},
 	{Name: "consume", New: func() workload.Settings { return new(workload.Consume) }, Simulated: true, Attached: true},
+	{Name: "transactions", New: func() workload.Settings { return new(transactions.Settings) }, Attached: true},
 }
 
 // Kinds lists all workloads.

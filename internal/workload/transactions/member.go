@@ -1,0 +1,144 @@
+package transactions
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"soak/history"
+	"soak/internal/operror"
+)
+
+const (
+	// session is the shortest that Kafka takes by default.
+	session = 6 * time.Second
+	// stall outlasts the session, so that the member wakes as a zombie.
+	stall        = session + 2*time.Second
+	troubleEvery = 20 * time.Second
+	pollPause    = 200 * time.Millisecond
+	pollRecords  = 2000
+	leaveLimit   = time.Second
+	// pipelineAborts is the percentage of a member's transactions that it aborts under load.
+	pipelineAborts = 10
+)
+
+var errCrashed = errors.New("the workload " + operror.ClientCrashed + " the member")
+
+// member is one place in the pipeline's group, which one process after the other has.
+type member struct {
+	*identity
+	load     context.Context // after its end the member only catches up
+	trouble  period          // crashes and stalls, in turn
+	troubles int
+	tenure   atomic.Int64
+}
+
+func (m *member) run(ctx context.Context) {
+	for ctx.Err() == nil {
+		m.runProcess(ctx)
+		sleep(ctx, retryPause)
+	}
+}
+
+func (m *member) runProcess(ctx context.Context) {
+	p, options := m.newProcess(m.life)
+	defer p.kill()
+	// A transaction that is open at the end gets a moment, and then the member may leave.
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(leaveLimit, p.cancel) })()
+	moved := func(context.Context, *kgo.Client, map[string][]int32) { m.tenure.Add(1) }
+	s, err := kgo.NewGroupTransactSession(append(options,
+		kgo.ConsumerGroup(m.pipeline.group), kgo.ConsumeTopics(m.pipeline.input.Name), kgo.ConsumeStartOffset(kgo.NewOffset().AtStart()),
+		kgo.Balancers(kgo.RangeBalancer()), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxWait(fetchWait),
+		kgo.SessionTimeout(session), kgo.HeartbeatInterval(500*time.Millisecond), kgo.RebalanceTimeout(session),
+		kgo.OnPartitionsAssigned(moved), kgo.OnPartitionsRevoked(moved), kgo.OnPartitionsLost(moved),
+	)...)
+	if err != nil {
+		return
+	}
+	p.client = s.Client()
+	m.change(p, history.MemberStarted)
+	// Until the predecessor's transaction has ended, its offsets block every fetch of the group.
+	err = p.initialise(ctx)
+	for err == nil && sleep(ctx, pollPause) {
+		invoke := m.env.Now()
+		if fetches := s.PollRecords(ctx, pollRecords); fetches.NumRecords() > 0 {
+			err = m.transact(p, s, invoke, fetches)
+		}
+	}
+	if err == nil && p.client.LeaveGroupContext(p.ctx) == nil {
+		m.change(p, history.MemberLeft)
+	} else {
+		m.change(p, history.MemberCrashed)
+	}
+}
+
+func (m *member) change(p *process, change history.MemberChange) {
+	op := &history.MemberOp{Group: m.pipeline.group, Change: change, Protocol: history.ProtocolEager, Session: int64(session), Pipeline: true}
+	if change == history.MemberStarted {
+		op.Topics = []string{m.pipeline.input.Name}
+	}
+	m.record(p.line.Name(), m.env.Now(), op)
+}
+
+// transact copies the records of one poll. After an error the process must not go on.
+func (m *member) transact(p *process, s *kgo.GroupTransactSession, polled int64, fetches kgo.Fetches) error {
+	t, err := p.begin()
+	if err != nil {
+		return err
+	}
+	t.op.Group = m.pipeline.group
+	var records []*kgo.Record
+	fetches.EachPartition(func(from kgo.FetchTopicPartition) {
+		var sources []int64
+		for _, r := range from.Records {
+			sources = append(sources, r.Offset)
+		}
+		if len(sources) > 0 {
+			m.deliver(p, polled, history.TopicPartition{Topic: from.Topic, Partition: from.Partition}, sources)
+			records = append(records, t.add(history.TopicPartition{Topic: m.pipeline.output, Partition: from.Partition}, sources)...)
+		}
+	})
+	if err = t.send(records); err == nil {
+		err = m.suffer(p)
+	}
+	if err == nil {
+		ctx, cancel := context.WithTimeout(p.ctx, m.Timeout)
+		defer cancel()
+		var committed bool
+		if committed, err = s.End(ctx, m.load.Err() != nil || m.rand.IntN(100) >= pipelineAborts); !committed {
+			m.tenure.Add(1) // the client goes back to the committed offsets
+		}
+	}
+	t.record(err)
+	return err
+}
+
+// deliver records offsets as runs of consecutive ones.
+func (m *member) deliver(p *process, polled int64, from history.TopicPartition, offsets []int64) {
+	first := 0
+	for i, offset := range offsets {
+		if i+1 == len(offsets) || offsets[i+1] != offset+1 {
+			m.record(p.line.Name(), polled, &history.DeliveryOp{Group: m.pipeline.group, TopicPartition: from, From: offsets[first], To: offset + 1, Tenure: m.tenure.Load()})
+			first = i + 1
+		}
+	}
+}
+
+// suffer now and then crashes or stalls the member, between its writes and its commit.
+func (m *member) suffer(p *process) error {
+	if m.load.Err() != nil || !m.trouble.due() {
+		return nil
+	}
+	if m.troubles++; m.troubles%2 == 0 {
+		return errCrashed
+	}
+	m.change(p, history.MemberStalled)
+	thaw := p.line.Freeze()
+	sleep(m.load, stall)
+	thaw()
+	m.change(p, history.MemberResumed)
+	return nil
+}

@@ -1,0 +1,108 @@
+package transactions
+
+import (
+	"context"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"soak/history"
+)
+
+// producer makes one transaction after the other.
+type producer struct {
+	*identity
+	topic          string
+	fence, abandon period
+}
+
+// run begins transactions until load ends. Those that are open then may go on until work ends.
+func (p *producer) run(load, work context.Context) {
+	p.fence = newPeriod(p.FenceEvery, p.rand)
+	if p.last.Producer == 1 { // consumers stand still while it is open, so one producer is enough
+		p.abandon = newPeriod(p.AbandonEvery, p.rand)
+	}
+	var current *process
+	for load.Err() == nil {
+		if current == nil || current.client == nil {
+			current = p.start(load, work)
+			continue
+		}
+		current = p.transact(load, work, current)
+	}
+	if current != nil {
+		current.kill()
+	}
+}
+
+// transact makes one transaction, and returns the process for the next. That may be nil or killed.
+func (p *producer) transact(load, work context.Context, current *process) *process {
+	t, err := current.begin()
+	if err != nil {
+		current.kill()
+		sleep(load, retryPause)
+		return nil
+	}
+	var first *kgo.Record
+	order := p.rand.Perm(int(p.Partitions))
+	for _, partition := range order[:p.Writes] {
+		sleep(work, p.Pause)
+		records, err := p.write(t, partition)
+		if err != nil {
+			t.giveUp(work)
+			t.record(err)
+			return nil
+		}
+		if first == nil {
+			first = records[0]
+		}
+	}
+	sleep(work, p.Pause)
+	switch {
+	case p.abandon.due():
+		t.op.Abandoned = true
+		t.kill()
+		t.record(nil)
+		p.awaitAbort(load, first)
+		return nil
+	case p.fence.due():
+		return p.overtake(load, work, t, order[p.Writes:])
+	}
+	t.record(t.end(p.rand.IntN(100) >= p.Aborts))
+	return current
+}
+
+func (p *producer) write(t *transaction, partition int) ([]*kgo.Record, error) {
+	records := t.add(history.TopicPartition{Topic: p.topic, Partition: int32(partition)}, slices.Repeat([]int64{noSource}, p.Batch))
+	return records, t.send(records)
+}
+
+func (t *transaction) end(commit bool) error {
+	ctx, cancel := context.WithTimeout(t.ctx, t.Timeout)
+	defer cancel()
+	return t.client.EndTransaction(ctx, kgo.TransactionEndTry(commit))
+}
+
+// overtake starts a successor while the transaction is open. The old process does not know, and
+// goes on: it may write to one of the unused partitions, and tries to commit.
+func (p *producer) overtake(load, work context.Context, t *transaction, unused []int) *process {
+	t.op.Fenced = true
+	successor := p.start(load, work)
+	var err error
+	if len(unused) > 0 && p.rand.IntN(3) == 0 {
+		_, err = p.write(t, unused[0])
+	}
+	if err == nil {
+		err = t.end(true)
+	}
+	t.kill()
+	t.record(err)
+	return successor
+}
+
+// awaitAbort waits until consumers can read past a record. A successor that started before would
+// abort the transaction itself, and hide a coordinator that never does.
+func (p *producer) awaitAbort(ctx context.Context, r *kgo.Record) {
+	for p.stable.of(history.TopicPartition{Topic: r.Topic, Partition: r.Partition}) <= r.Offset && sleep(ctx, retryPause) {
+	}
+}

@@ -1,0 +1,114 @@
+package transactions
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+)
+
+const (
+	// readPause lets records gather, so that a night's reads stay few.
+	readPause   = 50 * time.Millisecond
+	fetchWait   = 500 * time.Millisecond
+	fetchBytes  = 1 << 20
+	finalReader = "txn-final"
+)
+
+// startReader starts a read_committed consumer of all partitions.
+func (a *actor) startReader(n int) error {
+	from := map[string]map[int32]kgo.Offset{}
+	for _, p := range a.partitions() {
+		if from[p.Topic] == nil {
+			from[p.Topic] = map[int32]kgo.Offset{}
+		}
+		from[p.Topic][p.Partition] = kgo.NewOffset().AtStart()
+	}
+	line := a.site.Line(fmt.Sprintf("txn-reader-%d", n))
+	client, err := line.Client(kgo.ConsumePartitions(from), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.FetchMaxWait(fetchWait), kgo.RequestTimeoutOverhead(requestTimeout))
+	if err != nil {
+		return err
+	}
+	a.running.Go(func() {
+		defer client.Close()
+		defer line.Cut()
+		for sleep(a.life, readPause) {
+			invoke := a.env.Now()
+			client.PollFetches(a.life).EachPartition(func(p kgo.FetchTopicPartition) {
+				if len(p.Records) > 0 {
+					a.record(line.Name(), invoke, readOf(history.TopicPartition{Topic: p.Topic, Partition: p.Partition}, p.Records))
+				}
+			})
+		}
+	})
+	return nil
+}
+
+// finalRead reads each partition up to its last stable offset. It sends its own fetches: a consumer
+// does not tell how far it has come through aborted records.
+func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) error {
+	client, err := a.site.Line(finalReader).Client()
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	for _, end := range ends {
+		for from := int64(0); from < end.Stable; {
+			err := retry(ctx, func(ctx context.Context) error {
+				invoke := a.env.Now()
+				records, next, err := a.fetch(ctx, client, end.TopicPartition, from)
+				if err == nil {
+					read := readOf(end.TopicPartition, records)
+					read.Final, from = true, next
+					a.record(finalReader, invoke, read)
+				}
+				return err
+			})
+			if err != nil {
+				a.env.Note("the final read of %s stopped at offset %d of %d: %v", end.TopicPartition, from, end.Stable, err)
+				return nil
+			}
+		}
+		a.record(finalReader, a.env.Now(), &history.TxnReadOp{TopicPartition: end.TopicPartition, Final: true, End: true, Stable: end.Stable, High: end.High})
+	}
+	return nil
+}
+
+// fetch asks a partition's leader for committed records. Without an error, next is above from.
+func (a *actor) fetch(ctx context.Context, client *kgo.Client, p history.TopicPartition, from int64) (records []*kgo.Record, next int64, err error) {
+	meta, err := a.admin.Metadata(ctx, p.Topic)
+	if err != nil {
+		return nil, 0, err
+	}
+	detail, known := meta.Topics[p.Topic].Partitions[p.Partition]
+	if !known || detail.Leader < 0 {
+		return nil, 0, errors.New("it has no leader")
+	}
+	partition, topic, req := kmsg.NewFetchRequestTopicPartition(), kmsg.NewFetchRequestTopic(), kmsg.NewPtrFetchRequest()
+	partition.Partition, partition.FetchOffset, partition.PartitionMaxBytes, partition.CurrentLeaderEpoch = p.Partition, from, fetchBytes, detail.LeaderEpoch
+	topic.Topic, topic.TopicID, topic.Partitions = p.Topic, meta.Topics[p.Topic].ID, append(topic.Partitions, partition)
+	req.IsolationLevel, req.MaxBytes, req.Topics = 1, fetchBytes, append(req.Topics, topic)
+	resp, err := req.RequestWith(ctx, client.Broker(int(detail.Leader)))
+	if err == nil {
+		err = kerr.ErrorForCode(resp.ErrorCode)
+	}
+	if err != nil {
+		return nil, 0, err
+	}
+	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
+		return nil, 0, errors.New("the answer lacks the partition")
+	}
+	options := kgo.ProcessFetchPartitionOpts{Offset: from, IsolationLevel: kgo.ReadCommitted(), Topic: p.Topic, Partition: p.Partition}
+	got, next := kgo.ProcessFetchPartition(options, &resp.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
+	if got.Err == nil && next <= from {
+		got.Err = errors.New("the leader sends no records")
+	}
+	return got.Records, next, got.Err
+}
