@@ -18,6 +18,9 @@ type Settings struct {
 	// Unsaid are the server's own defaults where the profile has others. They hold if the user's
 	// file says nothing: its cluster has them too.
 	Unsaid map[string]string
+	// Linked are lists of patterns of settings that the server checks against each other. Whoever
+	// sets one of a list gets none of the profile's from that list. Older releases may lack them.
+	Linked [][]string
 	// Copies count replicas. There are no more than nodes.
 	Copies []string
 	// Names of settings that a run must know: they say how record topics are made, and for how long
@@ -25,6 +28,14 @@ type Settings struct {
 	MinISR, Replication, Unclean, Session string
 	// ReplicaLag names the setting for how long a follower may lag and stay in the ISR, in ms.
 	ReplicaLag string
+}
+
+// Links reports whether two settings are in one list of Linked.
+func (s Settings) Links(a, b string) bool {
+	return slices.ContainsFunc(s.Linked, func(patterns []string) bool {
+		list := Kept{Keys: patterns}
+		return list.Keeps(a, "") && list.Keeps(b, "")
+	})
 }
 
 // Kept are settings that are not taken from the user.

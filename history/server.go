@@ -25,6 +25,8 @@ type Server struct {
 	// secret. References such as ${env:X} stand as they were written.
 	Config   string            `json:"config,omitempty"`
 	Settings map[string]string `json:"settings,omitempty"`
+	// Tuned are the scenario's settings that the nodes had: those that the user's did not replace.
+	Tuned map[string]string `json:"tuned,omitempty"`
 	// NotTaken are the other keys of the file, by the reason.
 	NotTaken map[string][]string `json:"not_taken,omitempty"`
 	// Effective is what the first broker reported after its start, for Settings and for the settings

@@ -99,6 +99,9 @@ config:
     - share.coordinator.state.topic.min.isr
   # Kafka's own defaults, where the files above say otherwise.
   unsaid: {min.insync.replicas: "1"}
+  # Kafka checks these against each other. Whoever sets one has Kafka's defaults for the others.
+  linked:
+    - ["group.consumer.*session.timeout.ms", "group.consumer.*heartbeat.interval.ms"]
   # Settings that a run has of its own, or that make no sense on one machine. The first match counts.
   kept:
     - {why: addresses, keys: [listeners, "advertised.*", "listener.*", host.name, port, controller.listener.names, inter.broker.listener.name, control.plane.listener.name, early.start.listeners]}

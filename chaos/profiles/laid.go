@@ -180,19 +180,9 @@ func (l *Laid) On(p *chaos.Profile, nodes int) error {
 			l.values[key], l.Taken[key] = strconv.Itoa(nodes), strconv.Itoa(nodes)
 		}
 	}
-	text, known := p.Files[l.spec.File]
-	if !known {
-		return &yamlfile.Error{Msg: fmt.Sprintf("the profile %s has no file %s for settings", p.Name, l.spec.File)}
-	}
-	var lines strings.Builder
-	for _, key := range slices.Sorted(maps.Keys(l.values)) {
-		if key != l.spec.Session { // the profile has it from the run
-			lines.WriteString(properties.Line(key, l.values[key]))
-		}
-	}
-	p.Files = maps.Clone(p.Files)
-	p.Files[l.spec.File] = strings.TrimSuffix(text, "\n") + "\n{{" + strconv.Quote(lines.String()) + "}}" // a user's text is no template
-	return nil
+	values := maps.Clone(l.values)
+	delete(values, l.spec.Session) // the profile has it from the run
+	return overlay(p, values)
 }
 
 // Text is what was taken, as a file that can be laid again.

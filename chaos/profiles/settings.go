@@ -19,6 +19,7 @@ func settings(o *yamlfile.Object, s *chaos.Settings) {
 	o.Text("replica_lag", &s.ReplicaLag, "replica.lag.time.max.ms")
 	yamlfile.Values(o, "copies", &s.Copies, word)
 	o.Texts("unsaid", &s.Unsaid)
+	o.Lists("linked", &s.Linked)
 	yamlfile.List(o, "kept", "kept", &s.Kept, func(o *yamlfile.Object, k *chaos.Kept) {
 		o.Text("why", &k.Why, "")
 		yamlfile.Values(o, "keys", &k.Keys, word)

@@ -44,6 +44,7 @@ func AttachedLoad(rate int, metadata bool) Workloads {
 func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 	c := s.clone()
 	c.Faults, c.Mix, c.Liveness, c.Situations, c.Sim = nil, Mix{}, Liveness{}, nil, Sim{}
+	c.Settings = nil
 	c.Client, c.Duration = cmp.Or(f.Client, s.Client), cmp.Or(f.Duration, s.Duration)
 	if err := c.Workloads.attach(f); err != nil {
 		return nil, nil, err
@@ -132,6 +133,7 @@ func (s *Scenario) notAttached() []string {
 		{s.Liveness.On(), "liveness"},
 		{s.Workloads.Autocreate.PerMinute > 0, "the workload autocreate"},
 		{s.Sim != Sim{}, "sim"},
+		{len(s.Settings) > 0, "settings (" + SettingWords(s.Settings) + ")"},
 	} {
 		if part.has {
 			out = append(out, part.name)

@@ -29,6 +29,9 @@ func (s *Scenario) Explain() []string {
 		flush = "records are left to the kernel"
 	}
 	p("  %d nodes; election interval %s, session timeout %s; %s", s.Nodes, s.ElectionInterval, s.SessionTimeout, flush)
+	if len(s.Settings) > 0 {
+		p("  settings of a profile's server: %s", SettingWords(s.Settings))
+	}
 	for _, t := range s.Topics {
 		p("  %s", t.words())
 	}

@@ -44,6 +44,10 @@ type Scenario struct {
 	// has its own clients and ignores it.
 	Client history.Library
 
+	// Settings are those of a profile's server: over the profile's own, and below the user's. They
+	// never change after Parse, so copies of a scenario share them.
+	Settings map[string]string
+
 	// Situations are what the scenario exists for: the history must show each of them.
 	Situations []history.Situation
 }

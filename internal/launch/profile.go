@@ -46,6 +46,9 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(called.To)) {
 		s.Notes = append(s.Notes, fmt.Sprintf("the upgrade is from %s=%s to %s", name, cmp.Or(p.Set[name], s.Image), called.To[name]))
 	}
+	if err := s.tune(&p); err != nil {
+		return err
+	}
 	if err := s.lay(&p); err != nil {
 		return err
 	}

@@ -1,6 +1,8 @@
 package launch
 
 import (
+	"fmt"
+	"maps"
 	"os"
 
 	"soak/chaos"
@@ -22,6 +24,46 @@ func (s *Setup) readSettings() (none scenario.Defaults, err error) {
 		return none, err
 	}
 	return scenario.Defaults{MinISR: s.settings.MinISR(), Replication: s.settings.Replication()}, nil
+}
+
+// tune puts the scenario's settings over those of the profile, except where the user has some.
+func (s *Setup) tune(p *chaos.Profile) error {
+	if p.Settings.File == "" {
+		s.leaveSettingsOut("the profile " + p.Name)
+	}
+	if len(s.Scenario.Settings) == 0 || p.Settings.File == "" {
+		return nil
+	}
+	for _, release := range []*chaos.Profile{p, p.Next} {
+		if release == nil {
+			continue
+		}
+		if err := profiles.Tune(release, s.Scenario.Settings); err != nil {
+			return err
+		}
+	}
+	kept, replaced := maps.Clone(s.Scenario.Settings), map[string]string{}
+	for key, value := range s.Scenario.Settings {
+		if s.settings != nil && s.settings.Replaces(key) {
+			replaced[key] = value
+			delete(kept, key)
+		}
+	}
+	if len(kept) > 0 {
+		s.called.Tuned = kept
+		s.Notes = append(s.Notes, "settings of the scenario: "+scenario.SettingWords(kept))
+	}
+	if len(replaced) > 0 {
+		s.Notes = append(s.Notes, fmt.Sprintf("settings of the scenario that give way to %s: %s", s.Config, scenario.SettingWords(replaced)))
+	}
+	return nil
+}
+
+// leaveSettingsOut notes that a server has no file for the scenario's settings.
+func (s *Setup) leaveSettingsOut(server string) {
+	if len(s.Scenario.Settings) > 0 {
+		s.Notes = append(s.Notes, fmt.Sprintf("left out, as %s takes no file of settings: %s", server, scenario.SettingWords(s.Scenario.Settings)))
+	}
 }
 
 // lay puts the user's settings over those of the profile, and says what became of them.

@@ -39,6 +39,7 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 		}
 		return Carries(s.Driver, s.Scenario)
 	}
+	s.leaveSettingsOut("the reference broker")
 	if s.Driver, s.Why, err = ChooseDriver(ctx, s.Driver, s.Image, s.Getenv, docker.Available); err != nil {
 		return err
 	}

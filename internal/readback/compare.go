@@ -91,6 +91,7 @@ func (e Expected) ofBroker(a Answer) []history.SettingDifference {
 		_, written := e.Written[key]
 		switch {
 		case s.Hidden, !written && slices.ContainsFunc(e.Names.Kept, func(k chaos.Kept) bool { return k.Keeps(key, e.Given[key]) }):
+		case !known && !written && e.Names.Links(key, key): // the profile has it for newer releases
 		case !known && (written || e.KRaft):
 			out = append(out, e.unknown(key, a))
 		case !known:

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"soak/internal/workload"
+	"soak/internal/workload/offsets"
 	"soak/internal/workload/transactions"
 )
 
@@ -17,6 +18,7 @@ var kinds = []workload.Kind{
 	{Name: "autocreate", New: func() workload.Settings { return new(workload.Autocreate) }, Simulated: true},
 	{Name: "consume", New: func() workload.Settings { return new(workload.Consume) }, Simulated: true, Attached: true},
 	{Name: "transactions", New: func() workload.Settings { return new(transactions.Settings) }, Attached: true},
+	{Name: "offsets", New: func() workload.Settings { return new(offsets.Settings) }},
 }
 
 // Kinds lists all workloads.

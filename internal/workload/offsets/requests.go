@@ -1,0 +1,99 @@
+package offsets
+
+import (
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+)
+
+// byName is an OffsetCommit or OffsetFetch in a version that names topics. Later ones need ids.
+type byName struct{ kmsg.Request }
+
+func (byName) MaxVersion() int16 { return 9 }
+
+func commitRequest(group string, topic history.TopicInfo, offset int64, metadata string) kmsg.Request {
+	t := kmsg.OffsetCommitRequestTopic{Topic: topic.Name}
+	for partition := range topic.Partitions {
+		p := kmsg.NewOffsetCommitRequestTopicPartition()
+		p.Partition, p.Offset, p.Metadata = partition, offset, &metadata
+		t.Partitions = append(t.Partitions, p)
+	}
+	req := kmsg.NewPtrOffsetCommitRequest()
+	req.Group, req.Topics = group, []kmsg.OffsetCommitRequestTopic{t}
+	return byName{req}
+}
+
+// acknowledged reports whether the answer to a commit accepts some of its partitions, and all.
+func acknowledged(resp kmsg.Response) (some, all bool) {
+	answer, answered := resp.(*kmsg.OffsetCommitResponse)
+	if !answered {
+		return false, false
+	}
+	refused := false
+	for _, t := range answer.Topics {
+		for _, p := range t.Partitions {
+			some, refused = some || p.ErrorCode == 0, refused || p.ErrorCode != 0
+		}
+	}
+	return some, some && !refused
+}
+
+// stableFetch names each partition, so that the answer also lists those without an offset. It has
+// both forms: that of version 8, and the older one.
+func stableFetch(group string, topic history.TopicInfo) kmsg.Request {
+	var partitions []int32
+	for p := range topic.Partitions {
+		partitions = append(partitions, p)
+	}
+	g := kmsg.NewOffsetFetchRequestGroup()
+	g.Group, g.Topics = group, []kmsg.OffsetFetchRequestGroupTopic{{Topic: topic.Name, Partitions: partitions}}
+	req := kmsg.NewPtrOffsetFetchRequest()
+	req.Group, req.Topics = group, []kmsg.OffsetFetchRequestTopic{{Topic: topic.Name, Partitions: partitions}}
+	req.Groups, req.RequireStable = []kmsg.OffsetFetchRequestGroup{g}, true
+	return byName{req}
+}
+
+// fetched reports whether there is an answer to a fetch, without any error in it.
+func fetched(resp kmsg.Response) bool {
+	answer, answered := resp.(*kmsg.OffsetFetchResponse)
+	if !answered {
+		return false
+	}
+	ok := answer.ErrorCode == 0
+	for _, t := range answer.Topics {
+		for _, p := range t.Partitions {
+			ok = ok && p.ErrorCode == 0
+		}
+	}
+	for _, g := range answer.Groups {
+		ok = ok && g.ErrorCode == 0
+		for _, t := range g.Topics {
+			for _, p := range t.Partitions {
+				ok = ok && p.ErrorCode == 0
+			}
+		}
+	}
+	return ok
+}
+
+// busyFetch asks for all offsets of a group many times over. Before version 8 it asks once. Its
+// answer is not decoded: that would cost the run as much as it costs the broker.
+type busyFetch struct{ kmsg.Request }
+
+// newBusyFetch does not ask for stable offsets. Such a request would wait for pending commits, and
+// give the coordinator a rest.
+func newBusyFetch(group string, entries int) kmsg.Request {
+	g := kmsg.NewOffsetFetchRequestGroup()
+	g.Group = group
+	req := kmsg.NewPtrOffsetFetchRequest()
+	req.Group, req.Groups = group, slices.Repeat([]kmsg.OffsetFetchRequestGroup{g}, entries)
+	return busyFetch{byName{req}}
+}
+
+func (f busyFetch) ResponseKind() kmsg.Response { return unread{f.Request.ResponseKind()} }
+
+type unread struct{ kmsg.Response }
+
+func (unread) ReadFrom([]byte) error { return nil }
