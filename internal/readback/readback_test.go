@@ -134,3 +134,17 @@ func TestValuesBehindReferencesAreNotStored(t *testing.T) {
 		t.Error(stored)
 	}
 }
+
+// Kafka 3.3 lacks the profile's timings of KIP-848, and no run on it must say so.
+func TestLinkedKeysOfTheProfileMayBeUnknown(t *testing.T) {
+	const linked = "group.consumer.session.timeout.ms"
+	e := expecting(nil)
+	e.Names.Linked, e.Given = [][]string{{"group.consumer.*"}}, map[string]string{linked: "3000", "acme.audit": "on"}
+	if got := e.Compare(answers(t, e.Given, "3.3.1")); len(got) != 1 || got[0].Key != "acme.audit" {
+		t.Errorf("of the profile: %v", got)
+	}
+	e.Written = map[string]string{linked: "3000"}
+	if got := e.Compare(answers(t, e.Given, "3.3.1")); len(got) != 2 || got[1].Key != linked {
+		t.Errorf("of the user: %v", got)
+	}
+}
