@@ -10,6 +10,7 @@ type Attached struct {
 	BrokenBy string   `json:"broken_by,omitempty"` // what Soak breaks brokers by: "containers of shop", "commands of nodes.yaml"; "": it breaks none
 	Compared bool     `json:"compared,omitempty"`  // with BrokenBy: the run has looked whether the cluster is as before
 	Differs  []string `json:"differs,omitempty"`   // with BrokenBy: in what the cluster was not as before, when the run left it
+	Added    []string `json:"added,omitempty"`     // with BrokenBy: internal topics that Kafka created for the run
 }
 
 // Broker is a broker of an attached cluster.

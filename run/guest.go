@@ -88,9 +88,15 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	if err != nil {
 		return nil, topic, err
 	}
-	if topic.Keep = g.KeepTopic; topic.Keep {
-		r.Desc.Notes = append(r.Desc.Notes, "the topic "+topic.Name+" stays in the cluster; its records expire after a day")
+	if topic.Uses, err = attached.PlanUses(ctx, g.To, r.Desc.ID, load, g.KeepTopic); err != nil {
+		return nil, topic, err
 	}
+	if topic.Keep = g.KeepTopic; topic.Keep {
+		for _, name := range append([]string{topic.Name}, topic.Uses.Topics...) {
+			r.Desc.Notes = append(r.Desc.Notes, "the topic "+name+" stays in the cluster; its records expire after a day")
+		}
+	}
+	r.Desc.Notes = append(r.Desc.Notes, topic.Uses.Lasting()...)
 	others := ""
 	if r.Desc.Attached.Metadata {
 		others = attached.Others(r.Desc.ID)

@@ -127,6 +127,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 	if r.loop == nil {
 		if r.host != nil {
 			r.Desc.Attached.Differs, r.Desc.Attached.Compared = r.host.Differs()
+			r.Desc.Attached.Added = r.host.Added()
 		}
 		if r.Desc.Interrupted != "" {
 			r.Desc.Interrupted = cmp.Or(h.Signal(), r.Desc.Interrupted)

@@ -12,6 +12,7 @@ import (
 	"soak/chaos/guard"
 	"soak/chaos/inspect"
 	"soak/chaos/undo"
+	"soak/internal/coordinator"
 	"soak/internal/platform"
 	"soak/results"
 )
@@ -30,6 +31,7 @@ type Plan struct {
 	Topics   *attached.State    // its Sufferers stop or lose redundancy meanwhile
 	Warnings []string
 
+	added    []string // internal topics that Kafka will create
 	consent  string
 	breaking *Breaking
 }
@@ -45,7 +47,7 @@ func Prepare(ctx context.Context, t Target) (*Plan, error) {
 		return nil, err
 	}
 	p := &Plan{Connection: c, ClusterID: cmp.Or(c.Cluster.ID(), "none"), consent: t.Consent}
-	if _, p.Notes, err = c.target.load().plan(); err == nil {
+	if err = p.planLoad(ctx); err == nil {
 		err = p.inspect(ctx)
 	}
 	if err == nil && t.Breaks() {
@@ -65,6 +67,23 @@ func ServeGuard() {
 	if guard.Is(os.Args, undo.Command) {
 		os.Exit(undo.Main(os.Args[2:], os.Stdin, os.Stdout, os.Stderr))
 	}
+}
+
+// planLoad refuses a load that the cluster does not offer or permit, before anybody is asked for
+// consent.
+func (p *Plan) planLoad(ctx context.Context) error {
+	load, notes, err := p.target.load().plan()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, assessWithin)
+	defer cancel()
+	uses, err := attached.PlanUses(ctx, p.Cluster, results.NewID(), load.Workloads, p.target.KeepTopic)
+	if err != nil {
+		return unplanned("asking whether the cluster can take the load", err)
+	}
+	p.Notes, p.added = notes, uses.Missing
+	return nil
 }
 
 // inspect finds the risks. A run that breaks brokers needs the answer; another goes on without.
@@ -108,6 +127,9 @@ func (p *Plan) planFaults(ctx context.Context) error {
 		return unplanned("looking at the cluster's topics", err)
 	}
 	p.Faults, p.Topics, p.Warnings = allowed.Breaks.Can, allowed.State, slices.Concat(allowed.Warnings, supported.Warnings)
+	for _, name := range p.added {
+		p.Warnings = append(p.Warnings, name+" does not exist yet: Kafka creates it for this run, and it may stop while brokers are away")
+	}
 	b := &Breaking{
 		By: p.platform.String(), Before: allowed.State, Warnings: supported.Warnings, Breaks: allowed.Breaks, Undo: p.platform.Undo(),
 		Hand: func(ctx context.Context, id string, answers func(context.Context, int32) error, logf func(string, ...any)) (attached.Hand, error) {
@@ -158,6 +180,9 @@ func (p *Plan) Attach(ctx context.Context) (*Run, attached.Topic, error) {
 func unplanned(doing string, err error) error {
 	if refusal, is := errors.AsType[*attached.Refusal](err); is {
 		return refusal
+	}
+	if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
+		return &results.Problem{Msg: refusal.Why, Hint: refusal.Hint}
 	}
 	return &results.Problem{Msg: doing, Err: err, Hint: "soak inspect shows what the cluster has, and what is wrong with it"}
 }

@@ -66,6 +66,9 @@ func New(o Options) (*Run, error) {
 	if err := o.Plan.Workloads.Simulable(); err != nil && o.Driver == Simulated {
 		return nil, err
 	}
+	if err := o.referenceOffers(); err != nil {
+		return nil, err
+	}
 	r := &Run{Desc: Describe(o), o: o}
 	r.identify()
 	return r, r.newLoop()

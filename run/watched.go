@@ -82,6 +82,9 @@ func (c *watched) Start(ctx context.Context) error {
 	if c.settings != nil {
 		c.settings.readAll(ctx, open, brokers)
 	}
+	if err := c.run.awaitCoordinators(ctx, open, brokers); err != nil {
+		return err
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.over {

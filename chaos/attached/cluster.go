@@ -19,6 +19,7 @@ import (
 	"soak/chaos/outside"
 	"soak/chaos/owner"
 	"soak/history"
+	"soak/internal/workload"
 	"soak/workloads/connect"
 )
 
@@ -40,7 +41,8 @@ type Topic struct {
 	Partitions int32
 	Replicas   int16             // -1: the cluster's default
 	Configs    map[string]string // of the topic; what is missing is the cluster's default
-	Keep       bool              // leave it in the cluster at the end
+	Keep       bool              // leave it in the cluster at the end, and those of Uses
+	Uses       Uses              // what else the load makes; PlanUses gives it
 }
 
 // Hand breaks brokers, and mends them. The methods are those of chaos.Cluster.
@@ -69,6 +71,7 @@ type Cluster struct {
 	stopper chaos.Stopper // nil: the brokers have no grace periods
 
 	differs atomic.Pointer[[]string] // from the state before the run; nil: nobody could look. Set by Close
+	added   atomic.Pointer[[]string] // internal topics that Kafka has created for the run
 
 	admin  *kgo.Client
 	polls  sync.WaitGroup
@@ -76,6 +79,7 @@ type Cluster struct {
 
 	mu      sync.Mutex // held by Start and Close: a topic that is being created cannot be removed yet
 	created bool
+	before  *State // what Close restores
 	stop    context.CancelFunc
 	closed  bool
 	left    error // of Close
@@ -97,6 +101,7 @@ func New(to *connect.Cluster, topic Topic, permit *Permit, sink chaos.Sink) (*Cl
 	c := &Cluster{to: to, topic: topic, permit: permit, sink: sink, admin: admin}
 	if permit != nil {
 		c.stopper, _ = permit.Hand.(chaos.Stopper)
+		c.before = permit.Before
 	}
 	return c, nil
 }
@@ -124,6 +129,9 @@ func (c *Cluster) Start(ctx context.Context) error {
 	if err := c.removable(ctx, deletionEnabled); err != nil {
 		return err
 	}
+	if err := c.awaitCoordinators(ctx); err != nil {
+		return err
+	}
 	if err := owner.NoteTopic(c.topic.Run); err != nil {
 		return err
 	}
@@ -147,6 +155,7 @@ func (c *Cluster) Start(ctx context.Context) error {
 	if c.permit == nil {
 		return nil
 	}
+	c.before = c.baseline(whole)
 	return c.guard(watch)
 }
 
@@ -166,6 +175,9 @@ func (c *Cluster) guard(ctx context.Context) error {
 	w := &topicsWatch{
 		client: c.admin, brokers: c.to.Brokers(), broken: &c.broken, sink: c.sink, breaks: cmp.Or(c.permit.Breaks, &Breaks{}),
 		sight: newTopicsSight(c.to), harm: harmWatch{expected: names(c.permit.Before.Sufferers(c.permit.AtOnce))},
+	}
+	for _, name := range c.Added() { // the plan has announced them
+		w.harm.expected[name] = true
 	}
 	if knows(c.to, kmsg.DescribeQuorum) {
 		client, err := c.to.Client()
@@ -187,14 +199,28 @@ func names(topics []*TopicState) map[string]bool {
 	return of
 }
 
-func (c *Cluster) create(ctx context.Context) error {
+func (t *Topic) configs() map[string]*string {
 	configs := map[string]*string{}
-	for name, value := range c.topic.Configs {
+	for name, value := range t.Configs {
 		configs[name] = &value
 	}
+	return configs
+}
+
+// validate refuses a topic that the cluster says it would not create. Other errors are left to the
+// creation.
+func (c *Cluster) validate(ctx context.Context) error {
+	answers, _ := kadm.NewClient(c.admin).ValidateCreateTopics(ctx, c.topic.Partitions, c.topic.Replicas, c.topic.configs(), c.topic.Name)
+	if a := answers[c.topic.Name]; a.Err != nil && !kerr.IsRetriable(a.Err) {
+		return fmt.Errorf("%w: %s: %w: %s", ErrRefused, c.topic.Name, a.Err, cmp.Or(a.ErrMessage, "it would not be created"))
+	}
+	return nil
+}
+
+func (c *Cluster) create(ctx context.Context) error {
 	admin := kadm.NewClient(c.admin)
 	admin.SetTimeoutMillis(30_000)
-	made, err := admin.CreateTopic(ctx, c.topic.Partitions, c.topic.Replicas, configs, c.topic.Name)
+	made, err := admin.CreateTopic(ctx, c.topic.Partitions, c.topic.Replicas, c.topic.configs(), c.topic.Name)
 	switch {
 	case errors.Is(err, kerr.TopicAlreadyExists): // the client has asked again, because the first answer was lost
 		return nil
@@ -273,7 +299,7 @@ func (c *Cluster) Differs() (in []string, compared bool) {
 	return nil, false
 }
 
-// Close ends the watching, waits until a broken cluster is as it was, and removes the topic.
+// Close ends the watching, waits until a broken cluster is as it was, and removes what the run made.
 func (c *Cluster) Close(ctx context.Context) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -293,12 +319,12 @@ func (c *Cluster) Close(ctx context.Context) error {
 		}
 		mended = c.permit.Close(ctx)
 		if c.created && removed == nil {
-			if in, compared := restore(ctx, c.admin, c.permit.Before); compared {
+			if in, compared := restore(ctx, c.admin, c.before); compared {
 				c.differs.Store(&in)
 			}
 		}
 	}
-	if c.created && !c.topic.Keep { // of a kept topic the note stays, for soak clean
+	if c.created {
 		err := error(nil)
 		if removed != nil {
 			err = <-removed
@@ -306,8 +332,8 @@ func (c *Cluster) Close(ctx context.Context) error {
 			err = c.remove(ctx)
 		}
 		if err != nil {
-			c.left = fmt.Errorf("topics of this run are left in the cluster: %w", err)
-		} else {
+			c.left = err
+		} else if !c.topic.Keep { // of a kept topic the note stays, for soak clean
 			c.left = owner.ForgetTopic(c.topic.Run)
 		}
 	}
@@ -317,8 +343,24 @@ func (c *Cluster) Close(ctx context.Context) error {
 	return c.left
 }
 
-// remove removes the run's topic, and what is left of those that its load created.
+// remove ends the run's transactions, and removes its groups and topics.
 func (c *Cluster) remove(ctx context.Context) error {
+	s, needs := newSweep(c.to, c.admin, c.topic.Run), c.topic.Uses.needs
+	s.groups = s.groups && slices.Contains(needs, workload.Groups)
+	s.transactions = s.transactions && slices.Contains(needs, workload.Transactions)
+	s.mayStay = c.topic.Keep
+	if err := s.then(ctx, c.removeTopics); err != nil {
+		what := "topics"
+		if len(needs) > 0 {
+			what = "topics, groups or transactions"
+		}
+		return fmt.Errorf("%s of this run are left in the cluster: %w", what, err)
+	}
+	return nil
+}
+
+// removeTopics removes the run's topic, and what is left of those that its load created.
+func (c *Cluster) removeTopics(ctx context.Context) error {
 	if c.topic.Keep {
 		return nil
 	}
@@ -327,8 +369,10 @@ func (c *Cluster) remove(ctx context.Context) error {
 		return fmt.Errorf("listing the topics: %w", err)
 	}
 	names := topics[c.topic.Run].names
-	if !slices.Contains(names, c.topic.Name) { // it may just have been created
-		names = append(names, c.topic.Name)
+	for _, name := range append([]string{c.topic.Name}, c.topic.Uses.Topics...) {
+		if !slices.Contains(names, name) { // it may just have been created
+			names = append(names, name)
+		}
 	}
 	return Remove(ctx, c.admin, names...)
 }

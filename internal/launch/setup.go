@@ -10,6 +10,7 @@ import (
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/coordinator"
 	"soak/results"
 	"soak/run"
 )
@@ -67,6 +68,9 @@ func (s *Setup) Refused(err error) error {
 			hint = "change " + s.Config + ", or take a release that knows the setting"
 		}
 		return problem(refused.Error(), hint)
+	}
+	if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
+		return problem(refusal.Why, refusal.Hint)
 	}
 	if err == nil || s.server == nil || s.server.HintFor(err) == "" {
 		return nil

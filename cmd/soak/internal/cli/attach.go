@@ -88,12 +88,40 @@ func (t *task) sayPlan(r *run.Run, topic attached.Topic) {
 	if topic.Keep {
 		fate = "stays in the cluster"
 	}
-	t.say("each replica takes %s an hour, and at most %s in all; the topic %s, and nothing else is changed",
+	more := usesLines(topic)
+	if len(more) == 0 {
+		fate += ", and nothing else is changed"
+	}
+	t.say("each replica takes %s an hour, and at most %s in all; the topic %s",
 		show.Bytes(most*3600), show.Bytes(most*int64(attached.LongestLoad(length)/time.Second)), fate)
+	for _, line := range more {
+		t.say("%s", line)
+	}
 	if way := r.WayBack(); len(way) > 0 {
 		t.say("faults are undone even if soak is killed, seed %d; by hand: %s; or", desc.Seed, t.heals(r))
 		t.sayCommands(way)
 	}
+}
+
+// usesLines name what the workloads make beside the run's topic, and what becomes of it.
+func usesLines(topic attached.Topic) (lines []string) {
+	topics, groups := "removed at the end", "removed at the end"
+	if topic.Keep {
+		topics, groups = "which stay", "removed at the end if the user may"
+	}
+	for _, kind := range []struct {
+		what  string
+		names []string
+	}{
+		{"further topics, " + topics, topic.Uses.Topics},
+		{"consumer groups, " + groups, topic.Uses.Groups},
+		{"transactional ids, whose open transactions are aborted at the end", topic.Uses.TransactionalIDs},
+	} {
+		if len(kind.names) > 0 {
+			lines = append(lines, kind.what+": "+strings.Join(kind.names, ", "))
+		}
+	}
+	return append(lines, topic.Uses.Lasting()...)
 }
 
 // heals is the command that undoes what a run has broken.

@@ -11,8 +11,8 @@ import (
 	"soak/run"
 )
 
-// cleanTopics removes the topics that killed runs left in a cluster that runs already, and says why
-// others stay.
+// cleanTopics removes the topics, groups and open transactions that killed runs left in a cluster
+// that runs already, and says why others stay.
 func (e *env) cleanTopics(of run.Target) error {
 	e.stoppable("stopping")
 	of.Logf = e.say
@@ -23,21 +23,16 @@ func (e *env) cleanTopics(of run.Target) error {
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(e.stop.ctx, time.Minute)
 	defer cancel()
-	found, err := attached.Leftovers(ctx, c.Cluster)
-	if err != nil {
-		return harness("looking for topics of killed runs", err, "try again")
+	found, unlisted := attached.Leftovers(ctx, c.Cluster)
+	if unlisted != nil && !errors.Is(unlisted, attached.ErrUnlisted) {
+		return harness("looking for topics of killed runs", unlisted, "try again")
 	}
-	admin, err := c.Cluster.Client()
-	if err != nil {
-		return err
-	}
-	defer admin.Close()
 	var failed error
 	for _, l := range found {
-		verb, why := "removed", ""
+		verb, ended, why := "removed", "aborted", ""
 		if l.Keep != "" {
-			verb, why = "left", ": "+l.Keep
-		} else if err := attached.Remove(ctx, admin, l.Topics...); err != nil {
+			verb, ended, why = "left", "left", ": "+l.Keep
+		} else if err := l.Remove(ctx, c.Cluster); err != nil {
 			failed = errors.Join(failed, fmt.Errorf("run %s: %w", l.Run, err))
 			continue
 		} else if err := owner.ForgetTopic(l.Run); err != nil {
@@ -46,9 +41,18 @@ func (e *env) cleanTopics(of run.Target) error {
 		for _, topic := range l.Topics {
 			e.print("%s topic %s%s\n", verb, topic, why)
 		}
+		for _, group := range l.Groups { // any text may follow the prefix
+			e.print("%s group %s%s\n", verb, e.style().Text(group), why)
+		}
+		for _, id := range l.Transactions {
+			e.print("%s the open transaction of %s%s\n", ended, e.style().Text(id), why)
+		}
 	}
 	if failed != nil {
-		return harness("removing topics of killed runs", failed, "the user needs the permission to delete them, and the brokers need delete.topic.enable=true")
+		return harness("removing what killed runs left", failed, "the user needs the permissions of a run (docs/connecting.md), and the brokers need delete.topic.enable=true")
+	}
+	if unlisted != nil {
+		return harness("looking for groups and transactions of killed runs", unlisted, "try again once all brokers are up")
 	}
 	if len(found) == 0 {
 		e.print("nothing was left behind\n")

@@ -65,6 +65,9 @@ func (t *task) once(nth int) (outcome, error) {
 		o.Notes = append(o.Notes, fmt.Sprintf("run %d of %d of one command", nth, t.flags.repeat))
 	}
 	r, err := run.New(o)
+	if known, is := errors.AsType[*scenario.Error](err); is && known.Hint != "" {
+		return outcome{}, err
+	}
 	if err != nil {
 		return outcome{}, usage(err.Error(), "change the scenario")
 	}

@@ -34,6 +34,9 @@ func attachedLines(s Style, e Ending) (lines []string) {
 		} else if !e.Run.Attached.Compared {
 			left = "it was not compared with before: the run ended too soon"
 		}
+		if added := e.Run.Attached.Added; len(added) > 0 {
+			left += "; Kafka has added " + listed(added)
+		}
 		lines = append(lines, s.labelled("cluster", left)...)
 	}
 	return lines

@@ -1,0 +1,51 @@
+package attached
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// ongoing is the state of a transaction that its producer has not ended.
+const ongoing = "Ongoing"
+
+// listOpen returns the transactions of runs that have not ended, by the run's id. After an error it
+// still has those of the brokers that answered.
+func listOpen(ctx context.Context, client *kgo.Client) (found map[string][]kmsg.ListTransactionsResponseTransactionState, failed error) {
+	found = map[string][]kmsg.ListTransactionsResponseTransactionState{}
+	req := kmsg.NewPtrListTransactionsRequest()
+	req.StateFilters = []string{ongoing, "PrepareCommit", "PrepareAbort", "PrepareEpochFence"}
+	for _, shard := range client.RequestSharded(ctx, req) {
+		resp, _ := shard.Resp.(*kmsg.ListTransactionsResponse)
+		if shard.Err == nil {
+			shard.Err = kerr.ErrorForCode(resp.ErrorCode)
+		}
+		if shard.Err != nil {
+			failed = fmt.Errorf("listing the transactions: %w", shard.Err)
+			continue
+		}
+		for _, t := range resp.TransactionStates {
+			if run := runOf(t.TransactionalID); run != "" {
+				found[run] = append(found[run], t)
+			}
+		}
+	}
+	return found, failed
+}
+
+// fence has the coordinator abort the open transaction of an id, as the start of a successor does.
+func fence(ctx context.Context, client *kgo.Client, id string) error {
+	req := kmsg.NewPtrInitProducerIDRequest()
+	req.TransactionalID, req.TransactionTimeoutMillis = &id, 1000 // no transaction follows
+	resp, err := req.RequestWith(ctx, client)
+	if err == nil && resp.ErrorCode != kerr.ConcurrentTransactions.Code { // the abort has begun
+		err = kerr.ErrorForCode(resp.ErrorCode)
+	}
+	if err != nil {
+		return fmt.Errorf("aborting the transaction of %s: %w", id, err)
+	}
+	return nil
+}

@@ -1,0 +1,28 @@
+package workload
+
+// Names are what a workload makes in a cluster beside the record topics. A name that ends with "…"
+// stands for all that begin so.
+type Names struct {
+	Topics           []string // in full: they are removed by these names
+	Groups           []string
+	TransactionalIDs []string
+}
+
+// Naming is implemented by Settings that make such things. The plan of a run on an attached cluster
+// lists them, and the run removes them.
+type Naming interface {
+	Names(prefix string) Names
+}
+
+// NamesOf lists the names of all workloads. The prefix is Env.Prefix.
+func NamesOf(active []Configured, prefix string) (all Names) {
+	for _, c := range active {
+		if n, ok := c.Settings.(Naming); ok {
+			own := n.Names(prefix)
+			all.Topics = append(all.Topics, own.Topics...)
+			all.Groups = append(all.Groups, own.Groups...)
+			all.TransactionalIDs = append(all.TransactionalIDs, own.TransactionalIDs...)
+		}
+	}
+	return all
+}
