@@ -90,7 +90,7 @@ func (w Workloads) Attachable() error {
 	for _, c := range w.Active() {
 		if !c.Attached {
 			return &Error{
-				Msg:  fmt.Sprintf("the workload %s cannot run on an attached cluster: it does not keep to the run's own topics", c.Name),
+				Msg:  fmt.Sprintf("the workload %s cannot run on an attached cluster: it does not keep to the run's own topics, or may overload the brokers", c.Name),
 				Hint: "leave it out, or have Soak start the cluster",
 			}
 		}
