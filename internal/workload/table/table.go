@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"soak/internal/workload"
+	"soak/internal/workload/groups"
 	"soak/internal/workload/offsets"
 	"soak/internal/workload/transactions"
 )
@@ -19,6 +20,7 @@ var kinds = []workload.Kind{
 	{Name: "consume", New: func() workload.Settings { return new(workload.Consume) }, Simulated: true, Attached: true},
 	{Name: "transactions", New: func() workload.Settings { return new(transactions.Settings) }, Attached: true},
 	{Name: "offsets", New: func() workload.Settings { return new(offsets.Settings) }},
+	{Name: "groups", New: func() workload.Settings { return new(groups.Settings) }, Attached: true},
 }
 
 // Kinds lists all workloads.
