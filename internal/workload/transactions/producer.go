@@ -88,6 +88,12 @@ func (t *transaction) end(commit bool) error {
 func (p *producer) overtake(load, work context.Context, t *transaction, unused []int) *process {
 	t.op.Fenced = true
 	successor := p.start(load, work)
+	if successor == nil { // the load has ended
+		t.op.Fenced, t.op.Abandoned = false, true
+		t.kill()
+		t.record(nil)
+		return nil
+	}
 	var err error
 	if len(unused) > 0 && p.rand.IntN(3) == 0 {
 		_, err = p.write(t, unused[0])
