@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"soak/history"
 )
 
 // Class is what faults of a kind do to their targets.
@@ -11,19 +13,20 @@ type Class int
 
 // Classes, of which every kind has one.
 const (
-	Ending    Class = iota + 1 // nodes are down until healing starts them
-	Cycling                    // nodes end and start, again and again
-	Freezing                   // nodes stand still
-	Slowing                    // processors are slow
-	Cutting                    // links pass nothing
-	Resetting                  // connections break
-	Losing                     // links lose some packets
-	Shaping                    // links are slow
-	Failing                    // disks refuse calls, and nodes must stop of that
-	Straining                  // disks are slow, or refuse what nodes can live without
-	Rotting                    // what is stored changes
-	Shifting                   // clocks are wrong
-	Crashing                   // clients die, not nodes
+	Ending       Class = iota + 1 // nodes are down until healing starts them
+	Cycling                       // nodes end and start, again and again
+	Freezing                      // nodes stand still
+	Slowing                       // processors are slow
+	Cutting                       // links pass nothing
+	Resetting                     // connections break
+	Losing                        // links lose some packets
+	Shaping                       // links are slow
+	Failing                       // disks refuse calls, and nodes must stop of that
+	Straining                     // disks are slow, or refuse what nodes can live without
+	Rotting                       // what is stored changes
+	Shifting                      // clocks are wrong
+	Crashing                      // clients die, not nodes
+	Intercepting                  // single requests of Soak's own clients are late or lost; nodes are unharmed
 )
 
 // Links are those that a fault of links disturbs, seen from its targets.
@@ -95,6 +98,8 @@ type Kind struct {
 	Asked bool
 	// Release is what nodes that have ended are started with.
 	Release Release
+	// Fate is what becomes of the requests that an Intercepting fault hits.
+	Fate history.Fate
 	// Shimmed faults are made by the node itself: see Config.DiskFaults.
 	Shimmed bool
 	// LosesUnsynced says that records may be lost which a node had not synced to its disk.
@@ -172,7 +177,9 @@ func Lone(kind string) bool { return KindOf(kind).Lone() }
 
 // HealEachOther reports whether faults of these two kinds on one node would end each other, be it
 // simulated or not.
-func HealEachOther(a, b string) bool { return a == b || Lone(a) && Lone(b) }
+func HealEachOther(a, b string) bool {
+	return a == b && !Does(a, Intercepting) || Lone(a) && Lone(b)
+}
 
 // Clash reports whether faults of these two kinds cannot be on one node of a real cluster at once: they
 // would heal each other, or the one could not be brought about for the other. A slow or failing disk is

@@ -1,6 +1,10 @@
 package chaos
 
-import "time"
+import (
+	"time"
+
+	"soak/history"
+)
 
 // Names of the kinds of fault.
 const (
@@ -37,6 +41,10 @@ const (
 	ClockJump   = "clock-jump"
 	ClockRate   = "clock-rate"
 	ClientCrash = "client-crash"
+
+	RequestLate = "request-late"
+	RequestDrop = "request-drop"
+	AnswerDrop  = "answer-drop"
 )
 
 // Ways of a OneWay partition.
@@ -64,10 +72,15 @@ type Parameters struct {
 
 	Jitter         time.Duration // a delay is longer by at most so much
 	BytesPerSecond int64         // on each link
+
+	Request history.Request // the type that a fault of requests hits
 }
 
 // maxDelay bounds a delay: clients and peers give a request up after three seconds.
 const maxDelay = 3 * time.Second
+
+// maxLate bounds how long a request is held. Its connection stays open meanwhile.
+const maxLate = 10 * time.Second
 
 // How long the simulator's seeds have faults last that are met only after a while.
 const (
@@ -84,6 +97,11 @@ func every(usual, low, high time.Duration) []Field {
 }
 
 func factor() []Field { return []Field{{Name: "factor", Example: "20"}} }
+
+// ofRequests makes the fields of a fault of requests. Without "every" it hits each of them.
+func ofRequests(more ...Field) []Field {
+	return append([]Field{{Name: "request", Example: string(history.RequestProduce)}, {Name: "every", Optional: true}}, more...)
+}
 
 // A restarted node needs a moment to be back; connections do not.
 const (
@@ -258,6 +276,34 @@ var kinds = []Kind{
 		Name: ClientCrash, Class: Crashing, Targets: Clients, Simulated: true, Turn: 20,
 		What: "clients die and are replaced by new ones (target: produce-1, metadata-1, consume-1, autocreate, clients)",
 		Why:  "requests are left open: each must take full effect or none",
+	},
+
+	{
+		Name: RequestLate, Title: "late request", Class: Intercepting, Fate: history.FateLate, State: "late requests", Targets: UsuallyAll,
+		What:   "a request reaches the node after its client has given it up (request: EndTxn, by: 10ms, jitter: 1s, every: 1s)",
+		Why:    "the client has tried again and gone on: the old request must not undo or repeat anything",
+		Fields: ofRequests(Field{Name: "by", Example: "500ms"}, Field{Name: "jitter", Optional: true}),
+		Problem: func(p Parameters) (field, why, hint string) {
+			switch {
+			case p.By <= 0:
+				return "by", "by: nothing would be late", "by: 500ms"
+			case p.By > maxLate:
+				return "by", "by: want at most " + maxLate.String(), "kind: request-drop loses a request for good"
+			case p.Jitter > maxLate:
+				return "jitter", "jitter: want at most " + maxLate.String(), "jitter: 1s"
+			}
+			return "", "", ""
+		},
+	}, {
+		Name: RequestDrop, Title: "dropped request", Class: Intercepting, Fate: history.FateDropped, State: "requests dropped", Targets: UsuallyAll,
+		What:   "a request never reaches the node, and its connection breaks (request: OffsetCommit, every: 1s)",
+		Why:    "the client cannot tell whether it took effect: nothing may count on it",
+		Fields: ofRequests(),
+	}, {
+		Name: AnswerDrop, Title: "dropped answer", Class: Intercepting, Fate: history.FateAnswerDropped, State: "answers dropped", Targets: UsuallyAll,
+		What:   "the node carries a request out, and the connection breaks before the answer (request: Produce, every: 1s)",
+		Why:    "the client sends it again: it must not take effect twice",
+		Fields: ofRequests(),
 	},
 }
 

@@ -28,6 +28,15 @@ const (
 	RequestEndTxn          Request = "EndTxn"
 )
 
+// Requests lists them all.
+func Requests() []Request {
+	return []Request{
+		RequestProduce, RequestFetch, RequestFindCoordinator, RequestJoinGroup, RequestSyncGroup, RequestHeartbeat,
+		RequestLeaveGroup, RequestGroupHeartbeat, RequestOffsetCommit, RequestOffsetFetch, RequestInitProducerID,
+		RequestAddPartitions, RequestAddOffsets, RequestTxnOffsetCommit, RequestEndTxn,
+	}
+}
+
 // Fate is what a fault of requests did to one of them. Each breaks the client's connection.
 type Fate string
 

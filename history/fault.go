@@ -24,6 +24,10 @@ type Fault struct {
 	OnRaftLeader bool       `json:"on_raft_leader,omitempty"` // a target was the raft leader when the fault was injected
 	Error        string     `json:"error,omitempty"`
 
+	// Request is the type of request that a fault of requests hits, "" for any other fault. Such a
+	// fault touches only Soak's own clients: its Nodes are whom the requests are for, and unharmed.
+	Request Request `json:"request,omitempty"`
+
 	// Observed: nobody asked Soak for it. Somebody else disturbed the cluster, and Soak saw that. Asked is then when the cluster was last seen
 	// without the disturbance, and HealAsked when it was last seen with it.
 	Observed bool `json:"observed,omitempty"`
@@ -84,7 +88,10 @@ func (f *Fault) Plain() string {
 }
 
 // plainTargets are the roles that a schedule names targets by.
-var plainTargets = map[string]string{"raft-leader": "the raft leader", "follower": "a raft follower", "partition-leader": "the leader of a partition", "all": "all nodes"}
+var plainTargets = map[string]string{
+	"raft-leader": "the raft leader", "follower": "a raft follower", "partition-leader": "the leader of a partition", "all": "all nodes",
+	string(GroupCoordinator): "the group coordinator", string(TransactionCoordinator): "the transaction coordinator",
+}
 
 func (f *Fault) words(target string) string {
 	if f.Observed {
@@ -102,7 +109,10 @@ func (f *Fault) words(target string) string {
 		who += " (" + target + ")"
 	}
 	words := f.Kind
-	if who != "" {
+	switch {
+	case f.Request != "" && who != "":
+		words += fmt.Sprintf(" of %s to %s", f.Request, who)
+	case who != "":
 		words += " of " + who
 	}
 	if f.Clients {

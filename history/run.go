@@ -48,6 +48,10 @@ type Run struct {
 	Attached         *Attached    `json:"attached,omitempty"`        // the cluster, where Soak did not start it
 	Server           *Server      `json:"server,omitempty"`          // what its nodes run; nil: the reference broker
 	Payloads         []PayloadUse `json:"payloads,omitempty"`        // the kinds in Operation.Tagged
+
+	// ClientProtocol is the release of Kafka whose requests were the newest that clients could send.
+	// "": the scenario set no limit.
+	ClientProtocol string `json:"client_protocol,omitempty"`
 }
 
 // Outside reports whether the cluster is only seen from outside.

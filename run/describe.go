@@ -21,6 +21,9 @@ func Describe(o Options) *history.Run {
 		Readers: s.Workloads.Consume.Readers, Payloads: s.Workloads.Payloads(),
 		Situations: s.Situations, Duration: int64(s.Duration),
 	}
+	if o.Driver != Simulated {
+		d.ClientProtocol = s.ClientProtocol
+	}
 	if o.Called != nil { // one description serves several runs, and each finds the version
 		called := *o.Called
 		d.Server = &called

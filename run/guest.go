@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"soak/chaos/runner"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/clientprotocol"
 	"soak/internal/version"
 	"soak/workloads"
 	"soak/workloads/connect"
@@ -30,19 +32,27 @@ type Guest struct {
 
 	Client history.Library // of the plain producers; "": kafka-go
 
-	// Scenario gives the workloads, the client and the minimums; nil: a small load of Soak's own.
-	// Rate, Duration, Client and Metadata override it where they are not zero. The run's notes name
-	// what is left out, such as its faults and topics.
+	ClientProtocol string // a release of Kafka, whose requests are the newest that clients send
+
+	// Scenario gives the workloads, the client, the faults of requests and the minimums; nil: a
+	// small load of Soak's own. The fields above override it where they are not zero. The run's notes
+	// name what is left out, such as its other faults and its topics.
 	Scenario *scenario.Scenario
 
 	KeepTopic bool // leave the run's topic in the cluster, which may be unable to delete it
+
+	breaks bool // Breaking is still to be planned
 }
 
 // plan is the scenario that the run follows, with notes on what it takes of g.Scenario.
 func (g *Guest) plan() (s *scenario.Scenario, notes []string, err error) {
 	s = &scenario.Scenario{Workloads: scenario.AttachedLoad(g.Rate, g.Metadata), Client: g.Client, Duration: g.Duration}
-	if g.Scenario != nil {
-		s, notes, err = g.Scenario.Attached(scenario.AttachedFlags{Rate: g.Rate, Duration: g.Duration, Client: g.Client, Metadata: g.Metadata})
+	if g.Scenario == nil {
+		s, err = s.Resolve(scenario.Flags{ClientProtocol: g.ClientProtocol})
+	} else {
+		s, notes, err = g.Scenario.Attached(scenario.AttachedFlags{
+			Rate: g.Rate, Duration: g.Duration, Client: g.Client, Metadata: g.Metadata, ClientProtocol: g.ClientProtocol, Breaks: g.breaks || g.Breaking != nil,
+		})
 	}
 	switch {
 	case err != nil:
@@ -70,7 +80,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	r := &Run{Desc: &history.Run{
 		Format: history.PlainFormat, Version: v.Version, Commit: v.Commit, Command: g.Command, Machine: Machine(), Seed: g.Seed,
 		Scenario: attached.Driver, Driver: attached.Driver, DriverWhy: "--bootstrap", Notes: notes,
-		Readers: load.Consume.Readers, Minimums: plan.Minimums, Payloads: load.Payloads(),
+		Readers: load.Consume.Readers, Minimums: plan.Minimums, Payloads: load.Payloads(), ClientProtocol: plan.ClientProtocol,
 		Contract: history.Contract{Acks: -1, Idempotent: produce.Idempotent, ValueBytes: produce.ValueBytes},
 		Attached: &history.Attached{Software: attached.Software(g.To), Metadata: load.Metadata.Rate > 0, Risks: g.Risks},
 	}}
@@ -115,27 +125,29 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	}
 	loop, err := attached.NewLoop(attached.Config{
 		Topic: topic.Name, Partitions: topic.Partitions, Brokers: r.Desc.NodeIDs(), Workloads: load, Seed: g.Seed,
-		Duration: plan.Duration, Metadata: others, Start: time.Now().UnixNano(), Breaks: breaks,
+		Duration: plan.Duration, Metadata: others, Start: time.Now().UnixNano(), Breaks: breaks, Plan: plan,
 	})
 	if err != nil {
 		return nil, topic, err
 	}
+	tap := tapFor(plan, g.Seed)
 	r.parts = parts{
 		loop: loop, load: load, length: plan.Duration,
 		cluster: func(sink chaos.Sink) (chaos.Cluster, error) {
 			if g.Breaking == nil {
-				return attached.New(g.To, topic, nil, sink)
+				c, err := attached.New(g.To, topic, nil, sink)
+				return tap.cluster(c, g.To.Brokers), err
 			}
 			permit, err := r.permit(ctx, g.Breaking, g.To, r.logf)
 			if err == nil {
 				r.host, err = attached.New(g.To, topic, permit, sink)
 			}
-			return r.host, err
+			return tap.cluster(r.host, g.To.Brokers), err
 		},
 		clients: func(func(int32) string) (runner.Clients, error) {
 			return workloads.New(workloads.Config{
 				Addrs: addrs, Seed: r.Desc.Seed, RunHash: r.Desc.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: true,
-				Access: g.To.Access(), Library: plan.Client,
+				Access: tap.access(g.To.Access()), Library: cmp.Or(plan.Client, history.KafkaGo), Options: clientprotocol.Options(plan.ClientProtocol),
 			})
 		},
 	}

@@ -9,13 +9,14 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/chaos"
 	"soak/chaos/runner"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/clientprotocol"
 	"soak/workloads"
+	"soak/workloads/connect"
 )
 
 // own is a cluster of the reference broker, with the clients of its scenario.
@@ -30,6 +31,7 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 	if r.o.Configure != nil {
 		r.o.Configure(&cfg)
 	}
+	tap, ids := tapFor(p, d.Seed), d.NodeIDs()
 	return parts{
 		loop: r.loop, load: p.Workloads,
 		cluster: func(sink chaos.Sink) (chaos.Cluster, error) {
@@ -38,10 +40,13 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 				cfg.Sink = versions{sink, r, settings}
 			}
 			c, err := NewCluster(r.o.Driver, cfg)
-			if err == nil && r.o.Server != nil {
+			if err != nil {
+				return nil, err
+			}
+			if r.o.Server != nil {
 				c = &watched{Cluster: c, run: r, sink: sink, logf: h.Logf, settings: settings}
 			}
-			return c, err
+			return tap.cluster(c, func() []connect.Broker { return startedBrokers(c, ids) }), nil
 		},
 		clients: func(addr func(int32) string) (runner.Clients, error) {
 			of := map[int32]string{}
@@ -54,18 +59,29 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 			produce := p.Workloads.Produce
 			return workloads.New(workloads.Config{
 				Addrs: of, Seed: d.Seed, RunHash: d.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: r.o.Server != nil,
-				Options: r.options(), Library: p.Client,
+				Options: clientprotocol.Options(r.serverLimit(), p.ClientProtocol), Library: r.library(), Access: tap.access(connect.Access{}),
 			})
 		},
 	}
 }
 
 // options keep clients to the requests that the server can answer.
-func (r *Run) options() []kgo.Opt {
-	if r.o.Server == nil || r.o.Server.Client == "" {
-		return nil
+func (r *Run) options() []kgo.Opt { return clientprotocol.Options(r.serverLimit()) }
+
+// serverLimit is the newest release whose requests the server can answer; "": any.
+func (r *Run) serverLimit() string {
+	if r.o.Server == nil {
+		return ""
 	}
-	return []kgo.Opt{kgo.MaxVersions(kversion.FromString(r.o.Server.Client))}
+	return r.o.Server.Client
+}
+
+// library writes for plain producers. Only franz-go can keep to a server's limit.
+func (r *Run) library() history.Library {
+	if r.serverLimit() != "" {
+		return cmp.Or(r.o.Plan.Client, history.FranzGo)
+	}
+	return cmp.Or(r.o.Plan.Client, history.KafkaGo)
 }
 
 // Work is the scratch folder of a run's cluster.

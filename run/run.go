@@ -63,7 +63,7 @@ func New(o Options) (*Run, error) {
 	if o.Plan.Controllers > 0 && o.Server == nil {
 		return nil, errors.New("controllers: each node of the reference broker is one, and it has none of their own")
 	}
-	if err := o.Plan.Workloads.Simulable(); err != nil && o.Driver == Simulated {
+	if err := o.Plan.Simulable(); err != nil && o.Driver == Simulated {
 		return nil, err
 	}
 	if err := o.referenceOffers(); err != nil {

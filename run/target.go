@@ -34,7 +34,8 @@ type Target struct {
 	Seed           uint64
 
 	// Scenario gives the workloads, client, duration and minimums; nil: a small default load. The
-	// fields below override it where they are not zero. Its faults and topics are left out.
+	// fields below override it where they are not zero. Its topics are left out, and so are its
+	// faults, but for those of requests.
 	Scenario  *scenario.Scenario
 	Duration  time.Duration   // 0: five minutes with faults, else until Hooks.Inputs end the run
 	Rate      int             // records a second; 0: DefaultRate
@@ -42,6 +43,8 @@ type Target struct {
 	Metadata  bool            // create and delete small topics, too
 	KeepTopic bool            // leave the run's topic in the cluster
 	Client    history.Library // of the plain producers
+
+	ClientProtocol string // a release of Kafka, whose requests are the newest that clients send
 
 	Packed  bool                             // compress the records
 	Command []string                         // that asked for the run
@@ -170,6 +173,7 @@ func (t Target) load() *Guest {
 	return &Guest{
 		Scenario: t.Scenario, Duration: t.Duration, Rate: t.Rate, Metadata: t.Metadata, Client: t.Client,
 		Like: t.Like, KeepTopic: t.KeepTopic, Seed: t.Seed, Command: t.Command, Packed: t.Packed,
+		ClientProtocol: t.ClientProtocol, breaks: t.Breaks(),
 	}
 }
 

@@ -13,7 +13,6 @@ import (
 	"soak/chaos/kraft"
 	"soak/chaos/outside"
 	"soak/history"
-	"soak/workloads/connect"
 )
 
 // watched is a cluster whose nodes report nothing: what their answers tell of the record topics is told
@@ -71,10 +70,7 @@ func (c *watched) Start(ctx context.Context) error {
 	if err := c.Cluster.Start(ctx); err != nil {
 		return err
 	}
-	var brokers []connect.Broker
-	for _, id := range c.run.Desc.NodeIDs() {
-		brokers = append(brokers, connect.Broker{ID: id, Address: c.Addr(id)})
-	}
+	brokers := startedBrokers(c, c.run.Desc.NodeIDs())
 	open := func(more ...kgo.Opt) (*kgo.Client, error) { return kgo.NewClient(append(more, c.run.options()...)...) }
 	if err := outside.Meet(ctx, open, brokers); err != nil {
 		return err

@@ -82,6 +82,7 @@ type breaking struct {
 	rand       *gen.Rand
 	plan       []string // the kinds, each in its turn
 	order      []int32  // the brokers, each in its turn
+	aims       []aim
 	turn       int
 	judged     int  // faults that progress judges
 	patient    bool // the present one lasts longer
@@ -127,14 +128,17 @@ func shuffle[T any](r *gen.Rand, list []T) {
 }
 
 // next chooses the kind whose turn it is, and the brokers for it. Each broker gets each kind before
-// one gets it again.
-func (b *breaking) next() (kind string, nodes []int32) {
+// one gets it again, but those in first come before the others.
+func (b *breaking) next(first ...int32) (kind string, nodes []int32) {
 	for range b.plan {
 		nth, round := b.turn%len(b.plan), b.turn/len(b.plan)
 		kind, nodes = b.plan[nth], nil
+		candidates := slices.Clone(first)
 		for i := range b.order {
-			id := b.order[(nth+round+i)%len(b.order)]
-			if len(nodes) < b.c.AtOnce && slices.Contains(b.c.Can[id], kind) && !slices.Contains(b.spared, id) {
+			candidates = append(candidates, b.order[(nth+round+i)%len(b.order)])
+		}
+		for _, id := range candidates {
+			if len(nodes) < b.c.AtOnce && !slices.Contains(nodes, id) && slices.Contains(b.c.Can[id], kind) && !slices.Contains(b.spared, id) {
 				nodes = append(nodes, id)
 			}
 		}
@@ -177,7 +181,7 @@ func (l *Loop) advanceBreaking(more bool) {
 	switch b.stage {
 	case resting:
 		l.await(l.objection())
-		if more && b.over == "" && l.now >= b.earliest() {
+		if more && b.over == "" && l.now >= b.earliest() && !l.takingAim() {
 			l.inject()
 		}
 	case injecting, broken:
@@ -216,7 +220,7 @@ func (l *Loop) advanceBreaking(more bool) {
 
 func (l *Loop) inject() {
 	b := l.breaking
-	kind, nodes := b.next()
+	kind, nodes := b.next(l.aimed()...)
 	if kind == "" {
 		l.endBreaking("a topic that nobody named would suffer whatever is broken")
 		return
@@ -227,7 +231,7 @@ func (l *Loop) inject() {
 		b.patient = b.judged%patientEvery == 0
 		b.judged++
 	}
-	b.fault = history.Fault{ID: l.view.told, Kind: kind, Nodes: nodes, Trigger: "all replicas in sync", Asked: l.now}
+	b.fault = history.Fault{ID: l.view.told, Kind: kind, Target: l.struck(nodes), Nodes: nodes, Trigger: "all replicas in sync", Asked: l.now}
 	b.stage, b.until, b.tries, b.answered = injecting, l.now+answerLimit, 0, false
 	if chaos.KindOf(kind).Asked { // healing would kill a broker within its grace period
 		b.until += int64(chaos.LongestStop)

@@ -31,6 +31,9 @@ type Config struct {
 	// Workloads replace Rate, Producers and Batch, unless they are zero.
 	Workloads scenario.Workloads
 	Seed      uint64 // of their choices; 0: Start
+
+	// Plan has the faults of requests and the minimums, as Scenario.Attached leaves them. May be nil.
+	Plan *scenario.Scenario
 }
 
 // LongestRun is how long a run goes on at most. The topic keeps its records for a day, and all must be there when they are read back.
@@ -72,6 +75,9 @@ type Loop struct {
 	breaking *breaking // nil: nothing is broken
 	load     loop.Load
 	final    loop.FinalRead
+
+	coordinators loop.Coordinators
+	requests     []*requestFault
 }
 
 // NewLoop begins a run: its first actions are there at once.
@@ -82,7 +88,9 @@ func NewLoop(c Config) (*Loop, error) {
 	}
 	if c.Breaks != nil {
 		l.breaking = newBreaking(*c.Breaks, l.now)
+		l.breaking.aims = aimsOf(c)
 	}
+	l.requests = requestFaults(c.Plan)
 	l.final = loop.FinalRead{
 		Brokers: c.Brokers, Topics: l.topics, Settle: settleLimit, FollowersMayRefuse: true,
 		FinishActors: func() { l.emit(runloop.FinishActors{}) }, Note: l.note,
@@ -142,8 +150,12 @@ func (l *Loop) Step(now int64, in runloop.Input) {
 		}
 	case runloop.FaultInjected:
 		l.injected(in)
+		l.requestInjected(in)
 	case runloop.FaultHealed:
 		l.healed(in)
+		l.requestHealed(in)
+	case runloop.Acted:
+		l.coordinators.See(in.Op)
 	case runloop.ActorsStarted:
 		l.final.Acting = true
 	case runloop.ActorsFinished:
@@ -191,6 +203,9 @@ func (l *Loop) advance() {
 		if l.breaking != nil && (phase == runloop.PhaseSteady || phase == runloop.PhaseRecover) {
 			l.advanceBreaking(phase == runloop.PhaseSteady && l.phase.Name == phase)
 		}
+		if phase == runloop.PhaseSteady {
+			l.advanceRequests()
+		}
 		if phase != runloop.PhaseStart {
 			l.record(l.view.disturbances(l.now))
 		}
@@ -224,11 +239,11 @@ func (l *Loop) advanceStart() {
 // advanceRecover goes on with the load until the cluster is healthy: every acknowledged record can
 // then be read from every replica.
 func (l *Loop) advanceRecover() {
-	if l.breaks() { // whose end has a bound of its own
+	if l.breaks() || l.requestsUnderWay() != nil { // whose end has a bound of its own
 		l.phase.Since = l.now
 		return
 	}
-	if l.breaking != nil && l.now < l.breaking.ended+loadAfter {
+	if l.breaking != nil && l.now < l.breaking.ended+loadAfter || l.now < l.requestsHealed()+loadAfter {
 		return
 	}
 	if why := l.view.lacks(); why != "" {
@@ -326,6 +341,8 @@ func (l *Loop) Status() runloop.Status {
 	if l.breaking != nil {
 		s.FaultsProven = l.breaking.proven
 	}
+	s.Active = append(s.Active, l.requestsUnderWay()...)
+	s.FaultsProven += l.requestsProven()
 	s.FaultsAsked, s.CutShort = l.view.told, l.ended
 	if l.phase.Name == runloop.PhaseSteady && l.c.Duration > 0 {
 		s.Left = max(0, l.c.Duration-time.Duration(l.now-l.loadFrom))

@@ -41,6 +41,10 @@ type EventSeen struct{ Event history.Event }
 // OpDone completes an Invoke: the same operation with Complete, Outcome and results filled in.
 type OpDone struct{ Op *history.Operation }
 
+// Acted is an operation that an actor has recorded. The loop learns of it who coordinates, so a
+// caller need pass on only those that are Coordinated.
+type Acted struct{ Op *history.Operation }
+
 // FaultInjected answers Inject.
 type FaultInjected struct {
 	ID       int
@@ -71,6 +75,7 @@ func (ActorsFinished) isInput() {}
 func (Tick) isInput()           {}
 func (ClusterStarted) isInput() {}
 func (EventSeen) isInput()      {}
+func (Acted) isInput()          {}
 func (OpDone) isInput()         {}
 func (FaultInjected) isInput()  {}
 func (FaultHealed) isInput()    {}

@@ -86,7 +86,7 @@ func (l *Loop) planFaults() error {
 		}
 		l.faults.catching = l.faults.catching || f.When == scenario.WhenCatchingUp
 		l.faults.steps = append(l.faults.steps, step{plan: f, target: t, fault: history.Fault{
-			ID: i + 1, Kind: f.Kind, Target: f.Target, Clients: f.Clients, Trigger: trigger(f),
+			ID: i + 1, Kind: f.Kind, Target: f.Target, Clients: f.Clients, Request: f.Request, Trigger: trigger(f),
 		}})
 	}
 	return nil
@@ -306,10 +306,10 @@ func (l *Loop) inject(st *step, nodes []int32) {
 	f := &st.fault
 	f.Nodes = slices.Clone(nodes)
 	f.Asked = l.now
-	f.OnRaftLeader = slices.Contains(nodes, l.view.leader)
-	switch {
-	case st.target.Role == scenario.TargetAll:
-		f.Role = scenario.TargetAll
+	f.OnRaftLeader = slices.Contains(nodes, l.view.leader) && !st.plan.OfRequests()
+	switch role := st.target.Role; {
+	case role == scenario.TargetAll || role == scenario.TargetGroupCoordinator || role == scenario.TargetTransactionCoordinator:
+		f.Role = role
 	case len(nodes) > 0:
 		f.Role = l.view.roleOf(nodes[0])
 	}

@@ -121,7 +121,7 @@ func New(c Config) (*Loop, error) {
 	if c.Steered && (len(c.Scenario.Faults) > 0 || c.Scenario.Liveness.On()) {
 		return nil, fmt.Errorf("run loop: a run that is steered from outside has no schedule, and this scenario has one")
 	}
-	if err := c.Scenario.Workloads.Simulable(); c.Simulated && err != nil {
+	if err := c.Scenario.Simulable(); c.Simulated && err != nil {
 		return nil, err
 	}
 	l := &Loop{c: c, s: c.Scenario, rand: gen.NewRand(c.Seed), now: c.Start}
@@ -163,6 +163,8 @@ func (l *Loop) Step(now int64, in Input) {
 		l.final.Acting = false
 	case OpDone:
 		l.opDone(in.Op)
+	case Acted:
+		l.view.coordinators.See(in.Op)
 	case FaultInjected:
 		l.faultInjected(in)
 	case FaultHealed:

@@ -5,6 +5,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/history"
 	"soak/workloads/gen"
 )
 
@@ -26,6 +27,10 @@ func (v *view) choose(t scenario.Target, kind string, hit []int32, rand *gen.Ran
 	case scenario.TargetPartitionLeader:
 		if v.leader != 0 {
 			candidates = slices.DeleteFunc(v.leaders(), func(id int32) bool { return id == v.leader })
+		}
+	case scenario.TargetGroupCoordinator, scenario.TargetTransactionCoordinator:
+		if id, known := v.coordinators.Of(history.Coordinator(t.Role)); known {
+			candidates = []int32{id}
 		}
 	case "leader":
 		if c := v.partitions[partition{t.Topic, t.Partition}]; c != nil {

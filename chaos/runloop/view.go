@@ -3,11 +3,12 @@ package runloop
 import (
 	"slices"
 
+	"soak/chaos/internal/loop"
 	"soak/chaos/scenario"
 	"soak/history"
 )
 
-// view is what the loop knows of the cluster, from events alone.
+// view is what the loop knows of the cluster, from events and from what actors were answered.
 type view struct {
 	nodes       int
 	controllers int    // of their own, whose ids follow
@@ -18,6 +19,8 @@ type view struct {
 	partitions  map[partition]*history.PartitionChange
 	order       []partition // of the record topics, fixed
 	topics      uint64      // raft index of the newest creation or deletion of a topic
+
+	coordinators loop.Coordinators
 
 	raftUnseen bool // the server does not log who leads raft
 

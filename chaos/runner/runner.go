@@ -282,6 +282,9 @@ func (s *shell) take(x any) {
 		s.win.add(opDone{x.op, x.op.Invoke})
 		s.o.Recorder.Operation(x.op)
 		s.o.Observe(x.op)
+		if _, _, proves := x.op.Coordinated(); proves {
+			s.step(runloop.Acted{Op: x.op})
+		}
 	case started:
 		s.clients = x.clients
 		if x.err != nil && !s.ending {

@@ -3,6 +3,7 @@ package scenario
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,6 +16,9 @@ type AttachedFlags struct {
 	Duration time.Duration
 	Client   history.Library
 	Metadata bool
+
+	ClientProtocol string
+	Breaks         bool // Soak breaks brokers, for a time of its own
 }
 
 // A scenario may write as much in a second as the highest --rate does: the disks are not Soak's.
@@ -40,20 +44,27 @@ func AttachedLoad(rate int, metadata bool) Workloads {
 }
 
 // Attached returns what a run on an attached cluster takes of the scenario: workloads, client,
-// duration and minimums. The notes name what it leaves out or lowers. Errors are of type *Error.
+// duration, faults of requests and minimums. The notes name what it leaves out or lowers. Errors
+// are of type *Error.
 func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 	c := s.clone()
 	c.Faults, c.Mix, c.Liveness, c.Situations, c.Sim = nil, Mix{}, Liveness{}, nil, Sim{}
 	c.Settings = nil
 	c.Client, c.Duration = cmp.Or(f.Client, s.Client), cmp.Or(f.Duration, s.Duration)
-	if err := c.Workloads.attach(f); err != nil {
+	if err := cmp.Or(c.Workloads.attach(f), c.limitClients(f.ClientProtocol)); err != nil {
 		return nil, nil, err
 	}
+	ofRequests := c.attachRequestFaults(s)
 	c.attachMinimums(s)
+	// A failover has to wait for somebody to restart a broker, which no schedule foresees.
+	if m := c.Minimums; len(c.Faults) > 0 && !f.Breaks && m.GroupFailovers+m.TxnFailovers == 0 {
+		c.Duration = cmp.Or(c.Duration, c.requestsLength())
+	}
 	notes := []string{
 		fmt.Sprintf("load of the scenario %s: %s", s.Name, strings.Join(c.loadWords(), "; ")),
 		"left out of the scenario on an attached cluster: " + strings.Join(s.notAttached(), ", "),
 	}
+	notes = append(notes, ofRequests...)
 	if was, is := s.Workloads.Metadata.Rate, c.Workloads.Metadata.Rate; is < was {
 		notes = append(notes, fmt.Sprintf("the workload metadata is lowered from %d to %d operations a second, to spare the controller", was, is))
 	}
@@ -61,6 +72,43 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 		notes = append(notes, note)
 	}
 	return c, notes, nil
+}
+
+// attachRequestFaults keeps the faults of requests, which touch only Soak's own clients. They come
+// by time alone, and nodes of the scenario's own cluster mean nothing here.
+func (s *Scenario) attachRequestFaults(own *Scenario) (notes []string) {
+	for _, f := range own.byTime() {
+		if !f.OfRequests() {
+			continue
+		}
+		f.When, f.Until, f.Nodes, f.Role = "", "", nil, ""
+		if f.Target != TargetGroupCoordinator && f.Target != TargetTransactionCoordinator {
+			f.Target = TargetAll
+		}
+		if s.Duration > 0 && f.At.In(s.ElectionInterval) >= s.Duration {
+			notes = append(notes, "left out, as the run is over by then: "+s.faultLine(f))
+			continue
+		}
+		s.Faults = append(s.Faults, f)
+		notes = append(notes, "only Soak's own clients get the fault "+s.faultLine(f))
+	}
+	return notes
+}
+
+// firstHit is the time that a fault of requests is given to meet one, and to be healed.
+const firstHit = 3 * time.Second
+
+// requestsLength is how long the load must last for all faults of requests, one after the other.
+func (s *Scenario) requestsLength() time.Duration {
+	var end time.Duration
+	for _, f := range s.Faults {
+		from := f.At.In(s.ElectionInterval)
+		if !f.Overlap {
+			from = max(from, end)
+		}
+		end = max(end, from+firstHit+s.Window(f, false))
+	}
+	return max(end, s.load())
 }
 
 func (w *Workloads) attach(f AttachedFlags) error {
@@ -104,9 +152,13 @@ func (s *Scenario) attachMinimums(own *Scenario) {
 	s.Minimums = history.Minimums{
 		AckedRecords: atRate(m.AckedRecords, was.Produce.Rate, is.Produce.Rate),
 		MetaOps:      atRate(m.MetaOps, was.Metadata.Rate, is.Metadata.Rate),
+		Faults:       min(m.Faults, len(s.Faults)), // the others that it counts are left out
+		Rebalances:   m.Rebalances, Aborts: m.Aborts, GroupFailovers: m.GroupFailovers, TxnFailovers: m.TxnFailovers,
 	}
-	if len(own.FaultKinds()) == 0 { // otherwise it counts the faults that are left out
+	if len(own.FaultKinds()) == 0 {
 		s.Minimums.Faults = m.Faults
+	} else {
+		s.oneFailover()
 	}
 	if s.Duration != own.Duration {
 		s.scaleWork(s.Duration)
@@ -124,11 +176,15 @@ func atRate(n, was, is int) int {
 // notAttached names the parts of the scenario that have no effect on an attached cluster.
 func (s *Scenario) notAttached() []string {
 	var out []string
+	faults := "faults"
+	if s.HasRequestFaults() {
+		faults = "faults of nodes and links"
+	}
 	for _, part := range []struct {
 		has  bool
 		name string
 	}{
-		{len(s.FaultKinds()) > 0, "faults"},
+		{len(s.Mix.Kinds) > 0 || slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.OfRequests() }), faults},
 		{len(s.Situations) > 0, "situations"},
 		{s.Liveness.On(), "liveness"},
 		{s.Workloads.Autocreate.PerMinute > 0, "the workload autocreate"},

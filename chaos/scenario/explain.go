@@ -71,6 +71,9 @@ func (s *Scenario) loadWords() []string {
 	if s.Client != "" && out != nil {
 		out = append(out, fmt.Sprintf("client: %s for plain producers and auto-creating writers", s.Client))
 	}
+	if s.ClientProtocol != "" && out != nil {
+		out = append(out, "client protocol: no newer than that of Kafka "+s.ClientProtocol)
+	}
 	if out == nil {
 		out = append(out, "none")
 	}
@@ -124,9 +127,11 @@ func (s *Scenario) faultLine(f Fault) string {
 	if f.When != "" {
 		when = fmt.Sprintf("when %s is seen (%s), from %s on", f.When, means(f.When), f.At.In(s.ElectionInterval).Round(time.Millisecond))
 	}
-	named := history.Fault{Kind: f.Kind, Target: f.Target, Nodes: f.Nodes, Clients: f.Clients}
+	named := history.Fault{Kind: f.Kind, Target: f.Target, Nodes: f.Nodes, Clients: f.Clients, Request: f.Request}
 	line := when + ": " + named.Words()
-	if fields := strings.TrimSpace(string(yamlfile.Write(f.parameters))); fields != "" {
+	rest := f
+	rest.Request = "" // the words have it
+	if fields := strings.TrimSpace(string(yamlfile.Write(rest.parameters))); fields != "" {
 		fields = strings.TrimSuffix(fields, "\njitter: 0s") // a schedule says so, a person does not
 		line += ", " + strings.ReplaceAll(fields, "\n", ", ")
 	}
@@ -153,6 +158,14 @@ var whenWords = map[string]string{
 // purpose says what a fault is for: what the cluster has to do about it.
 func purpose(f Fault) string {
 	why := chaos.KindOf(f.Kind).Why
+	switch {
+	case f.OfRequests():
+		return why
+	case ofGroups.deposedBy(f):
+		return why + "; another node must coordinate the groups, with all their committed offsets"
+	case ofTransactions.deposedBy(f):
+		return why + "; another node must coordinate the transactions, and end those that are open"
+	}
 	switch f.Target {
 	case TargetRaftLeader:
 		return why + "; another controller must be elected and act"
@@ -181,6 +194,10 @@ func (s *Scenario) minimumWords() []string {
 		{m.MetaOps, "metadata operations"},
 		{m.MetaOverlaps, "pairs of them at the same time on the same name"},
 		{m.AutoCreated, "topics created through followers"},
+		{m.Rebalances, "rebalances of groups"},
+		{m.GroupFailovers, "changes of a group's coordinator"},
+		{m.Aborts, "aborted transactions"},
+		{m.TxnFailovers, "changes of a transaction coordinator"},
 	} {
 		if x.n > 0 {
 			out = append(out, fmt.Sprintf("%s: %d", x.what, x.n))

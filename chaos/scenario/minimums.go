@@ -14,6 +14,10 @@ func (s *Scenario) fitMinimums(own *Scenario) string {
 	lost, onLeader := len(own.Faults)-len(s.Faults), own.leaderFaults()-s.leaderFaults()
 	m.Faults, m.LongFaults = max(0, m.Faults-lost), max(0, m.LongFaults-lost)
 	m.LeaderFaults, m.LeaderChanges = max(0, m.LeaderFaults-onLeader), max(0, m.LeaderChanges-onLeader)
+	for _, c := range coordinators { // a run without any failover has not tested the coordinator
+		n := c.failovers(m)
+		*n = max(min(*n, 1), *n-(c.deposals(own)-c.deposals(s)))
+	}
 	switch {
 	case len(own.Mix.Kinds) > 0:
 		s.fitToMix()
@@ -28,7 +32,7 @@ func (s *Scenario) fitMinimums(own *Scenario) string {
 func (s *Scenario) leaderFaults() int {
 	n := 0
 	for _, f := range s.Faults {
-		if f.Target == TargetRaftLeader || f.Target == TargetAll {
+		if f.onRaftLeader() {
 			n++
 		}
 	}
@@ -61,6 +65,8 @@ func (s *Scenario) lowered(own *Scenario) string {
 		{"leader_faults", was.LeaderFaults, is.LeaderFaults}, {"leader_changes", was.LeaderChanges, is.LeaderChanges},
 		{"metadata_operations", was.MetaOps, is.MetaOps}, {"metadata_overlaps", was.MetaOverlaps, is.MetaOverlaps},
 		{"auto_created", was.AutoCreated, is.AutoCreated}, {"acked_records", was.AckedRecords, is.AckedRecords},
+		{"rebalances", was.Rebalances, is.Rebalances}, {"group_failovers", was.GroupFailovers, is.GroupFailovers},
+		{"aborts", was.Aborts, is.Aborts}, {"txn_failovers", was.TxnFailovers, is.TxnFailovers},
 	} {
 		if m.is < m.was {
 			out = append(out, fmt.Sprintf("%s %d", m.name, m.is))

@@ -65,10 +65,11 @@ func (m *Mix) fields(o *yamlfile.Object) {
 	}
 }
 
-// mixable reports whether a kind can be drawn: the user need not choose its targets, values or releases.
+// mixable reports whether a kind can be drawn: the user need not choose its clients, files,
+// clocks, requests or releases.
 func mixable(kind string) bool {
 	k := chaos.KindOf(kind)
-	return k.Class != 0 && k.Release == chaos.SameRelease && !chaos.Does(kind, chaos.Crashing, chaos.Rotting, chaos.Shifting) // the user chooses clients, files and clocks
+	return k.Class != 0 && k.Release == chaos.SameRelease && !chaos.Does(kind, chaos.Crashing, chaos.Rotting, chaos.Shifting, chaos.Intercepting)
 }
 
 func mixables() []string {

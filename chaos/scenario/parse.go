@@ -12,6 +12,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/clientprotocol"
 	"soak/internal/nearest"
 	"soak/internal/workload"
 	"soak/internal/yamlfile"
@@ -65,6 +66,7 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	o.Duration("election_interval", &s.ElectionInterval, 12*time.Second, minInterval, maxInterval)
 	o.Duration("session_timeout", &s.SessionTimeout, defaultSession(s.ElectionInterval), minSession, maxInterval)
 	o.Word("client", (*string)(&s.Client), history.LibraryNames()...)
+	o.Text("client_protocol", &s.ClientProtocol, "")
 	o.Word("flush", &s.Flush, flushSync, FlushNone)
 	o.Duration("retention_check", &s.RetentionCheck, 0, minRetentionCheck, maxInterval)
 	yamlfile.Number(o, "intervals", &s.Intervals, fullSchedule, 0, maxIntervals)
@@ -85,6 +87,9 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	o.Object("liveness", s.Liveness.On(), s.liveness)
 	if o.Reading() {
 		s.Minimums.Intervals = s.Intervals
+		for _, c := range coordinators {
+			*c.failovers(&s.Minimums) = c.usualFailovers(s)
+		}
 	}
 	s.situations(o)
 	o.Object("minimums", true, s.minimums)
@@ -105,6 +110,9 @@ func (s *Scenario) settle(o *yamlfile.Object) {
 	}
 	if !plainName(s.Name) {
 		o.Fail("name", "", "name: %q: want letters, digits, dots, dashes and underscores", s.Name)
+	}
+	if err := clientprotocol.Check(s.ClientProtocol); err != nil {
+		o.Fail("client_protocol", `client_protocol: "3.9"`, "client_protocol: %v", err)
 	}
 	if !s.fits() {
 		o.Fail("duration", "leave one of the two out", "%d intervals of %s do not fit into %s", s.Intervals, s.ElectionInterval, s.Duration)
@@ -178,6 +186,9 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 	if byHand && simulated(f.Kind) {
 		o.Fail("kind", kindsHint(byHand), "only the simulator can do %s", f.Kind)
 	}
+	if byHand && f.OfRequests() {
+		o.Fail("kind", "write it into a scenario's faults", "%s hits only the clients of a scenario's load, and never yours", f.Kind)
+	}
 	if !o.Has("at") && f.When == "" {
 		o.Fail("", "at: 3.3 (intervals), or when: leader_check", "says neither at nor when")
 	}
@@ -187,7 +198,7 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 	t, err := ParseTarget(f.Target)
 	if err != nil {
 		hint := targetsHint(byHand)
-		if near := nearest.Word(f.Target, roles); near != "" {
+		if near := nearest.Word(f.Target, targetRoles(byHand)); near != "" {
 			hint = fmt.Sprintf("did you mean %q?", near)
 		}
 		if f.Target == "" {
@@ -218,6 +229,9 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 	}
 	f.checkWaiting(o)
 	f.checkParameters(o)
+	if may, hint := s.Workloads.sends(f.Request); f.Request != "" && !may {
+		o.Fail("request", hint, "request: no workload of the scenario sends %s", f.Request)
+	}
 }
 
 // targetProblem says why a target cannot be in this scenario's cluster, "" if it can.
@@ -238,6 +252,10 @@ func (s *Scenario) targetProblem(t Target) string {
 			}
 		}
 		return "no record topic has that partition"
+	case TargetGroupCoordinator:
+		return ofGroups.unused(s.Workloads)
+	case TargetTransactionCoordinator:
+		return ofTransactions.unused(s.Workloads)
 	case targetClient:
 		return s.clientProblem(t.Client)
 	}
@@ -286,4 +304,15 @@ func (s *Scenario) minimums(o *yamlfile.Object) {
 	yamlfile.Number(o, "metadata_operations", &m.MetaOps, 0, 0, maxMinimum)
 	yamlfile.Number(o, "metadata_overlaps", &m.MetaOverlaps, 0, 0, maxMinimum)
 	yamlfile.Number(o, "auto_created", &m.AutoCreated, 0, 0, maxMinimum)
+	o.Whole = false
+	of := func(c coordinator, name string, n *int, usual int) {
+		yamlfile.Number(o, name, n, usual, 0, maxMinimum)
+		if why := c.unused(s.Workloads); o.Reading() && *n > 0 && why != "" {
+			o.Fail(name, "", "%s: %s", name, why)
+		}
+	}
+	of(ofGroups, "rebalances", &m.Rebalances, 0)
+	of(ofGroups, "group_failovers", &m.GroupFailovers, ofGroups.usualFailovers(s))
+	of(ofTransactions, "aborts", &m.Aborts, 0)
+	of(ofTransactions, "txn_failovers", &m.TxnFailovers, ofTransactions.usualFailovers(s))
 }

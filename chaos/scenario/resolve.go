@@ -1,12 +1,14 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/clientprotocol"
 )
 
 // Flags are what the command line changes. A zero value means not given.
@@ -17,6 +19,7 @@ type Flags struct {
 	SessionTimeout   time.Duration
 	Nodes            int
 	Client           history.Library
+	ClientProtocol   string
 }
 
 // Limits by which flags change the minimums and the schedule. See Resolve.
@@ -31,7 +34,8 @@ const (
 //
 //   - Counts of work are multiplied by min(1, time of the load / 60 s).
 //   - With fewer than 30 intervals, and fewer than the scenario's own, the schedule keeps one kill, one
-//     pause and one network partition, if possible one of them on the raft leader.
+//     pause and one network partition, if possible one of them on the raft leader. It also keeps one
+//     failover of each coordinator, and one fault of each kind on each type of request.
 //   - Beside a mix, written faults that a shorter run does not reach are left out.
 //   - Intervals are as asked, but at least 10. With a duration alone they are two thirds of those that
 //     fit, since each election costs some, and at most the scenario's own.
@@ -42,6 +46,9 @@ func (s *Scenario) Resolve(f Flags) (*Scenario, error) {
 	c := s.clone()
 	if f.Client != "" {
 		c.Client = f.Client
+	}
+	if err := c.limitClients(f.ClientProtocol); err != nil {
+		return nil, err
 	}
 	if err := c.shape(f); err != nil {
 		return nil, err
@@ -83,6 +90,15 @@ func (s *Scenario) Resolve(f Flags) (*Scenario, error) {
 		c.cutFaults(asked)
 	}
 	return c, nil
+}
+
+// limitClients applies --client-protocol.
+func (s *Scenario) limitClients(release string) error {
+	if err := clientprotocol.Check(release); err != nil {
+		return &Error{Msg: "--client-protocol: " + err.Error(), Hint: "as in --client-protocol 3.9"}
+	}
+	s.ClientProtocol = cmp.Or(release, s.ClientProtocol)
+	return nil
 }
 
 // fits reports whether the intervals asked for fit into the duration, if there is one.
@@ -168,6 +184,8 @@ func (c *Scenario) scaleWork(load time.Duration) {
 	scale(&m.MetaOps)
 	scale(&m.MetaOverlaps)
 	scale(&m.AutoCreated)
+	scale(&m.Rebalances)
+	scale(&m.Aborts)
 }
 
 // scaleMix lowers the minimums of faults if a mix has less time than the scenario gives it: fewer
@@ -182,6 +200,13 @@ func (c *Scenario) scaleMix(own time.Duration) {
 		*n = int(int64(*n) * int64(load/time.Millisecond) / int64(own/time.Millisecond))
 	}
 	m.Faults = max(m.Faults, 1)
+	c.oneFailover()
+}
+
+// oneFailover is what a run with fewer faults still asks of each coordinator.
+func (c *Scenario) oneFailover() {
+	m := &c.Minimums
+	m.GroupFailovers, m.TxnFailovers = min(m.GroupFailovers, 1), min(m.TxnFailovers, 1)
 }
 
 // reachFaults leaves out what begins after the load.
@@ -211,6 +236,7 @@ func (c *Scenario) cutFaults(intervals int) {
 			kept[k], onLeader = i, true
 		}
 	}
+	kept = append(kept, c.decisive()...)
 	for i := 0; i < len(c.Faults) && len(kept) == 0; i++ {
 		kept = append(kept, i) // a schedule of other kinds keeps its first
 	}
@@ -218,6 +244,7 @@ func (c *Scenario) cutFaults(intervals int) {
 		return
 	}
 	slices.Sort(kept)
+	kept = slices.Compact(kept)
 	faults := make([]Fault, len(kept))
 	for i, k := range kept {
 		faults[i] = c.Faults[k]
@@ -238,6 +265,25 @@ func (c *Scenario) cutFaults(intervals int) {
 	m.LongFaults = min(m.LongFaults, 2, len(faults))
 	m.LeaderFaults = min(m.LeaderFaults, 1)
 	m.LeaderChanges = min(m.LeaderChanges, 1)
+	c.oneFailover()
+}
+
+// decisive are the indexes of faults that no other stands in for: the first that deposes each
+// coordinator, and the first of each kind on each type of request.
+func (c *Scenario) decisive() []int {
+	var out []int
+	for _, role := range coordinators {
+		if i := slices.IndexFunc(c.Faults, role.deposedBy); i >= 0 {
+			out = append(out, i)
+		}
+	}
+	for i, f := range c.Faults {
+		alike := func(o Fault) bool { return o.Kind == f.Kind && o.Request == f.Request }
+		if f.OfRequests() && slices.IndexFunc(c.Faults, alike) == i {
+			out = append(out, i)
+		}
+	}
+	return out
 }
 
 // first is the index of the first fault of a kind, and with a target if one is given; -1 if there is none. One that waits for a restarted

@@ -48,6 +48,10 @@ type Scenario struct {
 	// never change after Parse, so copies of a scenario share them.
 	Settings map[string]string
 
+	// ClientProtocol is a release of Kafka, as "3.9": clients send no newer version of a request
+	// than it knows. "": no limit. The simulator ignores it.
+	ClientProtocol string
+
 	// Situations are what the scenario exists for: the history must show each of them.
 	Situations []history.Situation
 }
@@ -79,6 +83,11 @@ type Fault struct {
 	Role  string // the role that the nodes had: "raft-leader", "partition-leader", "follower", "all"
 }
 
+// onRaftLeader reports whether the fault hits the raft leader for certain.
+func (f Fault) onRaftLeader() bool {
+	return !f.OfRequests() && (f.Target == TargetRaftLeader || f.Target == TargetAll)
+}
+
 // Events that a fault can wait for.
 const (
 	WhenLeaderCheck   = "leader_check"   // the raft leader logged a check
@@ -105,7 +114,7 @@ func (s *Scenario) Window(f Fault, onRaftLeader bool) time.Duration {
 		return f.For.In(s.ElectionInterval)
 	}
 	w := max(f.For.In(s.ElectionInterval), s.SessionTimeout+s.ElectionInterval+windowSlack)
-	if onRaftLeader {
+	if onRaftLeader && !f.OfRequests() {
 		w = max(w, leaderWindow)
 	}
 	return w
@@ -147,7 +156,7 @@ func (s *Scenario) Expected() time.Duration {
 	}
 	load := time.Duration(s.Intervals) * s.ElectionInterval
 	for _, f := range s.Faults {
-		if f.Target == TargetRaftLeader || f.Target == TargetAll {
+		if f.onRaftLeader() {
 			// A new leader's first check comes one interval after its election: half an interval is lost on average.
 			load += 1500*time.Millisecond + s.ElectionInterval/2
 		}

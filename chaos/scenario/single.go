@@ -13,19 +13,27 @@ import (
 func kindsHint(byHand bool) string {
 	known := chaos.KindNames()
 	if byHand {
-		known = slices.DeleteFunc(known, simulated)
+		known = slices.DeleteFunc(known, func(kind string) bool { return simulated(kind) || chaos.Does(kind, chaos.Intercepting) })
 	}
 	return "kinds: " + strings.Join(known, ", ")
 }
 
 func simulated(kind string) bool { return chaos.KindOf(kind).Simulated }
 
+// targetRoles lists the roles that a fault may name here. Only a scenario's load has coordinators.
+func targetRoles(byHand bool) []string {
+	if byHand {
+		return roles
+	}
+	return append(slices.Clone(roles), TargetGroupCoordinator, TargetTransactionCoordinator)
+}
+
 // targetsHint lists the targets that a fault may have here.
 func targetsHint(byHand bool) string {
 	if byHand {
 		return "targets: " + strings.Join(roles, ", ") + ", leader:orders-0, n2, n1+n3"
 	}
-	return "targets: " + strings.Join(roles, ", ") + ", leader(orders-0), n2, n1+n3; of client-crash: clients, produce-1"
+	return "targets: " + strings.Join(targetRoles(byHand), ", ") + ", leader(orders-0), n2, n1+n3; of client-crash: clients, produce-1"
 }
 
 // maxWord bounds what ParseFault takes for one field.

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"soak/history"
 	"soak/workloads/gen"
 )
 
@@ -14,6 +15,10 @@ const (
 	TargetFollower        = "follower"         // a node that is not the raft leader
 	TargetPartitionLeader = "partition-leader" // leads a record partition and is not the raft leader
 	TargetAll             = "all"
+
+	// The node that has most recently proven to have the role, by acknowledging a write of the load.
+	TargetGroupCoordinator       = string(history.GroupCoordinator)
+	TargetTransactionCoordinator = string(history.TransactionCoordinator)
 )
 
 var roles = []string{TargetRaftLeader, TargetFollower, TargetPartitionLeader, TargetAll}
@@ -43,11 +48,11 @@ func plainTarget(text string) string {
 	return text
 }
 
-// ParseTarget reads "raft-leader", "follower", "partition-leader", "all", "leader(orders-0)" or "leader:orders-0", "n2" or "n1+n3"; or
-// a client: "produce-1", "metadata-2", "consume-1", "autocreate" or "clients".
+// ParseTarget reads a role such as "raft-leader" or "all", "leader(orders-0)" or "leader:orders-0",
+// "n2" or "n1+n3"; or a client: "produce-1", "metadata-2", "consume-1", "autocreate" or "clients".
 func ParseTarget(text string) (Target, error) {
 	switch text {
-	case TargetRaftLeader, TargetFollower, TargetPartitionLeader, TargetAll:
+	case TargetRaftLeader, TargetFollower, TargetPartitionLeader, TargetAll, TargetGroupCoordinator, TargetTransactionCoordinator:
 		return Target{Role: text}, nil
 	}
 	if inner, ok := strings.CutPrefix(plainTarget(text), "leader("); ok {

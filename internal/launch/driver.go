@@ -78,6 +78,9 @@ func Runnable(ctx context.Context, driver string, plan *scenario.Scenario, say f
 
 // Carries refuses a driver that cannot run the scenario, as far as that is known without trying.
 func Carries(driver string, plan *scenario.Scenario) error {
+	if driver == "sim" && plan.HasRequestFaults() {
+		return plan.Simulable()
+	}
 	if err := capable(driver, Capabilities(driver), plan.FaultKinds()); err != nil {
 		return err
 	}

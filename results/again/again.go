@@ -144,7 +144,7 @@ func Whole(r *history.Run) bool {
 // Flags of `soak run` that change what is run, beside those that a run's description holds; and flags
 // without a value.
 var (
-	shaping = []string{"intervals", "duration", "election-interval", "session-timeout", "nodes", "image", "client"}
+	shaping = []string{"intervals", "duration", "election-interval", "session-timeout", "nodes", "image", "client", "client-protocol"}
 	plain   = []string{"fail-fast", "json", "quiet", "metadata", "back", "majority", "keep-topic"}
 )
 

@@ -40,7 +40,7 @@ func (a *attachFlags) check(fs *pflag.FlagSet, shape scenario.Flags) (err error)
 	}
 	a.Unguarded = guards(a.unguarded)
 	if a.Given() {
-		a.Duration, a.SessionTimeout, a.Client = shape.Duration, shape.SessionTimeout, shape.Client
+		a.Duration, a.SessionTimeout, a.Client, a.ClientProtocol = shape.Duration, shape.SessionTimeout, shape.Client, shape.ClientProtocol
 	}
 	if a.Given() && fs.NArg() > 0 {
 		if a.Scenario, err = scenario.Load(fs.Arg(0)); err != nil {

@@ -227,7 +227,7 @@ func faultArguments(_ *cobra.Command, before []string, _ string) ([]string, cobr
 	switch len(before) {
 	case 0:
 		for _, k := range chaos.Kinds() {
-			if !k.Simulated {
+			if !k.Simulated && k.Class != chaos.Intercepting {
 				known = append(known, k.Name)
 			}
 		}

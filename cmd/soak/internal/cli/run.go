@@ -75,6 +75,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	fs.Var(&nodesFlag{&f.shape.Nodes, &f.attach.NodesFile}, "nodes", "number of nodes, 3 to 9 (default: the scenario's); or, with --bootstrap, a FILE of commands that kill and start the brokers")
 	fs.StringVar((*string)(&f.shape.Client), "client", "", "library of plain producers and auto-creating writers: kafka-go or franz-go; idempotent producers always use franz-go (default: the scenario's, else kafka-go)")
 	choice(c, "client", "client", history.LibraryNames())
+	fs.StringVar(&f.shape.ClientProtocol, "client-protocol", "", "clients send no newer requests than this release of Kafka knows, as 3.9 (default: the scenario's, else the newest)")
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed (default: a new one, printed)")
 	bugFlag(c, &f.bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
 	fs.BoolVar(&f.failFast, "fail-fast", false, "end at the first violation")
@@ -126,6 +127,8 @@ func (f *runFlags) checkClient() error {
 		return usage("--client takes one name", "make one run for each client")
 	case name != "" && f.driver == "sim":
 		return usage("--client is for real clusters: the simulator has its own clients", "leave it out, or use --driver process")
+	case f.shape.ClientProtocol != "" && f.driver == "sim":
+		return usage("--client-protocol is for real clusters: the simulator has its own clients", "leave it out, or use --driver process")
 	}
 	return nil
 }
