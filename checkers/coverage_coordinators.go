@@ -2,16 +2,19 @@ package checkers
 
 import "soak/history"
 
-// Rows of coverage about groups.
+// Rows of coverage about groups and transactions.
 const (
 	rowRebalances     = "rebalances"
 	rowGroupFailovers = "group failovers"
+	rowAborts         = "aborted transactions"
+	rowTxnFailovers   = "transaction failovers"
 )
 
 // coordination counts what happened to groups and transactional ids.
 type coordination struct {
 	rebalances rebalances
 	failovers  failovers
+	aborts     int64 // of transactions with an acknowledged write
 }
 
 func (c *coordination) add(op *history.Operation) {
@@ -20,6 +23,9 @@ func (c *coordination) add(op *history.Operation) {
 	}
 	c.rebalances.add(op)
 	c.failovers.add(op)
+	if t, ok := op.Payload().(*history.TransactionOp); ok && t.Result == history.TxnAborted && acknowledged(t) > 0 {
+		c.aborts++
+	}
 }
 
 // rows are those that the run has a workload or a minimum for.
@@ -32,6 +38,8 @@ func (c *coordination) rows(run *history.Run) (out []Measure) {
 	m := run.Minimums
 	row(rowRebalances, c.rebalances.count, m.Rebalances, history.KindAssignment)
 	row(rowGroupFailovers, c.failovers.count[history.GroupCoordinator], m.GroupFailovers, history.KindOffsetCommit)
+	row(rowAborts, c.aborts, m.Aborts, history.KindTransaction)
+	row(rowTxnFailovers, c.failovers.count[history.TransactionCoordinator], m.TxnFailovers, history.KindTxnRequest)
 	return out
 }
 

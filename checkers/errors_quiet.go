@@ -35,6 +35,9 @@ const (
 type errorsQuiet struct {
 	violations
 	of map[string]map[int64]*tally
+	// doubtful has the first attempt of each second that met an unexpected error which a fault
+	// might explain.
+	doubtful map[int64]*history.Operation
 }
 
 // tally counts the operations of one kind that began within a second.
@@ -47,7 +50,7 @@ type tally struct {
 }
 
 func newErrorsQuiet(s *shared) *errorsQuiet {
-	return &errorsQuiet{violations: violations{shared: s, id: ErrorsQuiet}, of: map[string]map[int64]*tally{}}
+	return &errorsQuiet{violations: violations{shared: s, id: ErrorsQuiet}, of: map[string]map[int64]*tally{}, doubtful: map[int64]*history.Operation{}}
 }
 
 // attempt names the class in which an operation's failure counts, "" if in none.
@@ -64,6 +67,10 @@ const consumerFetches = history.ClassFetches
 
 // Operation implements Checker.
 func (c *errorsQuiet) Operation(op *history.Operation) {
+	if a := op.Attempt(); a != nil {
+		c.attempted(op, a)
+		return
+	}
 	kind := attempt(op)
 	if kind == "" || op.Complete == 0 || failedByQuota(op) {
 		return
@@ -83,10 +90,11 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 	if op.Outcome == history.OK {
 		return
 	}
+	_, whole := op.Payload().(*history.TransactionOp) // its error is that of one of its attempts
 	switch {
 	case strings.HasPrefix(op.Error, "NOT_LEADER"):
 		s.moved++
-	case !unexpected(op.Error):
+	case !unexpected(op.Error), whole:
 	case !c.traits().mayErrInFaults:
 		c.unexpected(op)
 	case s.doubtful == nil:
@@ -96,6 +104,18 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 		s.first = op
 	}
 	s.until = max(s.until, op.Complete)
+}
+
+// attempted looks for an unexpected error in the answer to one request. Other errors are normal
+// there. A coordinator gives this one when a fault keeps it from writing to its log.
+func (c *errorsQuiet) attempted(op *history.Operation, a *history.Attempt) {
+	switch at := op.Invoke / nanosOfSecond; {
+	case !unexpected(op.Error):
+	case a.Request == history.RequestProduce && !c.traits().mayErrInFaults:
+		c.unexpected(op)
+	case c.doubtful[at] == nil:
+		c.doubtful[at] = op
+	}
 }
 
 const nanosOfSecond = int64(1e9)
@@ -121,6 +141,8 @@ func (c *errorsQuiet) unexpected(op *history.Operation) {
 		asked = fmt.Sprintf("a fetch of %s-%d", op.Consume.Topic, op.Consume.Partition)
 	case op.Meta != nil:
 		asked = fmt.Sprintf("a topic operation (%s) on %s", op.Meta.Kind, op.Meta.Name)
+	case op.Attempt() != nil:
+		asked = requestWords(op)
 	case op.Tagged != nil:
 		asked = "one of the " + attempt(op)
 	}
@@ -131,10 +153,29 @@ func (c *errorsQuiet) unexpected(op *history.Operation) {
 	c.report(KindUnexpected, by, c.answerTo(op), fmt.Sprintf("%s met an error that it did not expect: it answered %s with %s", who, asked, op.Error), op)
 }
 
+// requestWords names an attempt: "Produce v9 of transaction T2.17 to out-1".
+func requestWords(op *history.Operation) string {
+	text := fmt.Sprintf("%s v%d", op.Attempt().Request, op.Attempt().Version)
+	r, ok := op.Payload().(*history.TxnRequestOp)
+	if !ok || r.Txn == (history.TxnID{}) {
+		return text + " of " + cmp.Or(op.Client, "a client")
+	}
+	text += " of transaction " + r.Txn.String()
+	if len(r.Partitions) == 1 {
+		text += " to " + r.Partitions[0].String()
+	}
+	return text
+}
+
 // Finish implements Checker.
 func (c *errorsQuiet) Finish() Verdict {
 	var judged, worst int64
 	windows := without(c.quiet(), c.stallWindows())
+	for _, at := range slices.Sorted(maps.Keys(c.doubtful)) { // a cold server is slow, but meets no such error
+		if op := c.doubtful[at]; slices.ContainsFunc(windows, func(w window) bool { return w.from <= op.Invoke && op.Complete <= w.to }) {
+			c.unexpected(op)
+		}
+	}
 	if len(windows) > 0 && c.traits().mayWarmUp {
 		begin := windows[0].from
 		windows = without(windows, []stallWindow{{window: window{begin, begin + warmUp}}})

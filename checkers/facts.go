@@ -3,6 +3,8 @@ package checkers
 import (
 	"fmt"
 	"time"
+
+	"soak/history"
 )
 
 // Facts are what a violation's sentence says, as data. A fact is absent if it does not apply to the
@@ -34,6 +36,11 @@ type Facts struct {
 	Takeover *LogChange `json:"takeover,omitempty"`
 	// Truncation is the first replica that truncated the records.
 	Truncation *LogChange `json:"truncation,omitempty"`
+
+	// Transaction is the one that broke. The evidence has its requests.
+	Transaction *history.TxnID `json:"transaction,omitempty"`
+	// KnownFlaw names the flaw of Kafka's protocol that the evidence shows, such as FlawLateEndTxn.
+	KnownFlaw string `json:"known_flaw,omitempty"`
 }
 
 // Range is the offsets from First to Last, both included.

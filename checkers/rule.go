@@ -26,6 +26,7 @@ type RuleEntry struct {
 	New   func(*history.Run, Accuse) Rule
 
 	make func(*shared) Checker // instead of New, for a rule that needs faults or its own verdict
+	also history.PayloadKind   // a second kind that it needs, if any
 }
 
 // rules is the table of the workloads' checkers.
@@ -56,7 +57,7 @@ func rulesOn(s *shared) []Checker {
 	var out []Checker
 	for _, r := range rules {
 		switch {
-		case !s.run.Records(r.Needs):
+		case !s.run.Records(r.Needs), r.also != "" && !s.run.Records(r.also):
 		case r.make != nil:
 			out = append(out, r.make(s))
 		default:

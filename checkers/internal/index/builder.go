@@ -13,7 +13,7 @@ func NewBuilder(run *history.Run, storage *Storage) *Builder {
 	s := newSpill(storage)
 	return &Builder{x: &Index{
 		spill: s, events: newEvents(s), entries: newEntries(s), leaders: newLeaders(),
-		ops: newOperations(s), drains: newDrains(run, s),
+		ops: newOperations(s), drains: newDrains(run, s), txns: newTransactions(s),
 	}}
 }
 
@@ -58,6 +58,7 @@ func (b *Builder) Operation(op *history.Operation) {
 	if !b.live {
 		b.x.ops.add(op)
 		b.x.drains.add(op)
+		b.x.txns.add(op)
 	}
 }
 

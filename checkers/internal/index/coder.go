@@ -137,16 +137,7 @@ func (p Partition) sentOrRead(c *coder, op *history.Operation) *history.Operatio
 	}
 	sent := op.Produce != nil
 	c.flag(&sent)
-	c.id(&op.ID)
-	name(c, &op.Client)
-	name(c, &op.Outcome)
-	c.text(&op.Error)
-	name(c, &op.Library)
-	number(c, &op.Throttle)
-	number(c, &op.Node)
-	c.after(c.time, &op.Invoke)
-	c.time = op.Invoke
-	c.after(op.Invoke, &op.Complete)
+	c.head(op)
 	switch {
 	case sent && c.reads:
 		c.produce = history.ProduceOp{Topic: p.Topic, Partition: p.Number, Offsets: c.produce.Offsets}
@@ -161,6 +152,20 @@ func (p Partition) sentOrRead(c *coder, op *history.Operation) *history.Operatio
 		c.read(op.Consume)
 	}
 	return op
+}
+
+// head codes the fields that every operation has.
+func (c *coder) head(op *history.Operation) {
+	c.id(&op.ID)
+	name(c, &op.Client)
+	name(c, &op.Outcome)
+	c.text(&op.Error)
+	name(c, &op.Library)
+	number(c, &op.Throttle)
+	number(c, &op.Node)
+	c.after(c.time, &op.Invoke)
+	c.time = op.Invoke
+	c.after(op.Invoke, &op.Complete)
 }
 
 func (c *coder) sent(p *history.ProduceOp) {

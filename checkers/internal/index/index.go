@@ -27,6 +27,7 @@ type Index struct {
 	leaders Leaders
 	ops     Operations
 	drains  *Drains
+	txns    *Transactions
 
 	lastEvent, lastAnswer int64
 }
@@ -51,6 +52,9 @@ func (x *Index) Operations() *Operations { return &x.ops }
 
 // Drains are the final read of all replicas.
 func (x *Index) Drains() *Drains { return x.drains }
+
+// Transactions are the transactions, with their requests and the reads of their records.
+func (x *Index) Transactions() *Transactions { return x.txns }
 
 // LastEvent is the time of the latest event.
 func (x *Index) LastEvent() int64 { return x.lastEvent }

@@ -46,10 +46,22 @@ func (t *Tape[T]) add(r *T) {
 		t.open, t.first = coder{data: t.open.data, names: &t.spill.names, holds: NoOffsets()}, t.count-1
 	}
 	t.code(&t.open, r)
-	if data := t.open.data; len(data) >= t.spill.block {
+	if len(t.open.data) >= t.spill.block {
+		t.flush()
+	}
+}
+
+func (t *Tape[T]) flush() {
+	if data := t.open.data; len(data) > 0 {
 		t.blocks = append(t.blocks, block{t.spill.write(data), len(data), t.first, t.open.holds})
 		t.open.data = data[:0]
 	}
+}
+
+// rest frees the memory of a tape that will get no record for long.
+func (t *Tape[T]) rest() {
+	t.flush()
+	t.open.data = nil
 }
 
 // All are the records in order, with their numbers. Use At for an operation to keep: from the spill

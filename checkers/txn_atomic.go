@@ -1,0 +1,194 @@
+package checkers
+
+import (
+	"fmt"
+	"slices"
+
+	"soak/history"
+)
+
+// Kinds of violation of txn-atomic.
+const (
+	KindTorn           = "torn-transaction" // some of its records are committed, and some are not
+	KindCommitLost     = "commit-lost"      // it was committed, and has no record
+	KindAbortedVisible = "aborted-visible"  // it was aborted, and has records
+	KindTxnDuplicate   = "txn-duplicate"    // one of its records is there twice
+	KindTxnPhantom     = "txn-phantom"      // a record that no transaction wrote there
+	KindTxnCorrupt     = "txn-corrupt"      // a record that is not of this run, or was changed
+)
+
+// txnAtomic compares the final read with what each transaction wrote. A record that is there proves
+// something in any partition. One that is missing does so only where all was read.
+type txnAtomic struct {
+	txnChecker
+	offsets finalOffsets
+}
+
+func newTxnAtomic(s *shared) Checker { return &txnAtomic{txnChecker: newTxnChecker(s, TxnAtomic)} }
+
+// Operation implements Checker.
+func (c *txnAtomic) Operation(op *history.Operation) {
+	c.offsets.add(op)
+	if r, ok := op.Payload().(*history.TxnReadOp); ok && r.Final {
+		c.badRecords(KindTxnCorrupt, op, r)
+	}
+}
+
+// badRecords reports the first bad record of a read.
+func (c *txnChecker) badRecords(kind string, op *history.Operation, r *history.TxnReadOp) {
+	if len(r.Bad) == 0 || c.counted(kind) {
+		return
+	}
+	first, cited := r.Bad[0], *op
+	cited.Tagged = history.Tag(&history.TxnReadOp{TopicPartition: r.TopicPartition, Final: r.Final, Bad: r.Bad[:1]})
+	facts := aboutPartition(r.TopicPartition).at(first.Offset, r.Bad[len(r.Bad)-1].Offset)
+	facts.Records = int64(len(r.Bad))
+	c.report(kind, nil, facts, fmt.Sprintf("%s got %s of %s that no transaction of this run wrote there, the first at offset %d (%s)",
+		reader(&cited), plural(facts.Records, "record"), r.TopicPartition, first.Offset, first.Why), &cited)
+}
+
+// reader names who did a read.
+func reader(op *history.Operation) string {
+	if op.Tagged.Payload.(*history.TxnReadOp).Final {
+		return "the final read"
+	}
+	return op.Client
+}
+
+// Finish implements Checker.
+func (c *txnAtomic) Finish() Verdict {
+	judged := map[history.TxnResult]int64{}
+	registers := txnRegisters{}
+	for t := range c.transactions() {
+		if t.op == nil {
+			if len(t.final) > 0 && c.allRecorded() {
+				c.phantom(t, t.final[0])
+			}
+			continue
+		}
+		c.judge(t)
+		registers.add(t, c.effect(t), &c.offsets)
+		if acknowledged(t.TransactionOp) > 0 {
+			judged[t.Result]++
+		}
+	}
+	missing := slices.Concat(c.unreadOf(c.Transactions().Written()), c.judgeOffsets(registers))
+	for _, result := range []history.TxnResult{history.TxnCommitted, history.TxnAborted} {
+		if judged[result] == 0 {
+			missing = append(missing, fmt.Sprintf("no transaction with an acknowledged write was %s", result))
+		}
+	}
+	committed, aborted, unknown := judged[history.TxnCommitted], judged[history.TxnAborted], judged[history.TxnUnknown]
+	return c.verdict(committed+aborted+unknown, "transactions",
+		fmt.Sprintf("each transaction is all or nothing: %d committed, %d aborted, %d with an unknown outcome", committed, aborted, unknown), missing)
+}
+
+func (c *txnAtomic) judge(t *txn) {
+	for i, s := range t.final {
+		if !t.wrote(s) {
+			c.phantom(t, s)
+			return
+		}
+		if k := slices.IndexFunc(t.final[:i], func(o sighting) bool { return indexes(o.Index, o.Count).Touches(indexes(s.Index, s.Count)) }); k >= 0 {
+			c.tell(t.id, txnFinding{kind: KindTxnDuplicate, facts: s.facts(), by: []*history.Operation{t.final[k].op, s.op},
+				sentence: fmt.Sprintf("records of transaction %s are committed twice: in %s, and in %s", t.id, t.final[k], s)})
+			break
+		}
+	}
+	if t.Result != history.TxnAborted {
+		c.complete(t)
+	} else if len(t.final) > 0 {
+		first := t.final[0]
+		c.tell(t.id, txnFinding{kind: KindAbortedVisible, facts: first.facts(), explained: byCommit, scattered: !t.beginningVisible(), by: []*history.Operation{first.op},
+			sentence: fmt.Sprintf("transaction %s was aborted, but the final read has %s of it, in %s", t.id, plural(t.visible(), "record"), first)})
+	}
+}
+
+func indexes(first, count int32) stretchOf {
+	return stretchOf{From: int64(first), To: int64(first) + int64(count)}
+}
+
+// wrote reports whether the transaction sent these records to this partition.
+func (t *txn) wrote(s sighting) bool {
+	var parts []stretchOf
+	for _, w := range t.Writes {
+		if w.TopicPartition == s.in {
+			parts = append(parts, indexes(w.Index, w.Count))
+		}
+	}
+	_, hole := firstHole(indexes(s.Index, s.Count), parts)
+	return !hole
+}
+
+// beginningVisible reports whether the final read has the transaction's first record.
+func (t *txn) beginningVisible() bool {
+	return slices.ContainsFunc(t.final, func(s sighting) bool { return s.Index == 0 })
+}
+
+func (c *txnAtomic) phantom(t *txn, s sighting) {
+	c.tell(t.id, txnFinding{kind: KindTxnPhantom, facts: s.facts(), at: s.op.Complete, by: []*history.Operation{s.op},
+		sentence: fmt.Sprintf("the final read has records in %s that transaction %s never wrote there", s, t.id)})
+}
+
+// lacking counts the acknowledged records that the final read lacks, and gives the first such write.
+func (c *txnAtomic) lacking(t *txn) (records int64, first history.TxnWrite) {
+	for _, w := range t.Writes {
+		if w.Outcome != history.OK || !c.readWhole(w.TopicPartition) {
+			continue
+		}
+		var parts []stretchOf
+		for _, s := range t.final {
+			if s.in == w.TopicPartition {
+				parts = append(parts, indexes(s.Index, s.Count))
+			}
+		}
+		rest := indexes(w.Index, w.Count)
+		for hole, found := firstHole(rest, parts); found; hole, found = firstHole(rest, parts) {
+			if records == 0 {
+				first = w
+			}
+			records, rest.From = records+hole.To-hole.From, hole.To
+		}
+	}
+	return records, first
+}
+
+// complete judges a transaction whose commit was requested.
+func (c *txnAtomic) complete(t *txn) {
+	lost, first := c.lacking(t)
+	if lost == 0 || t.Result == history.TxnUnknown && len(t.final) == 0 {
+		return
+	}
+	f := txnFinding{kind: KindTorn, facts: aboutPartition(first.TopicPartition), explained: byAbort, by: []*history.Operation{c.Transactions().End(first.TopicPartition)}}
+	f.facts.Records, f.scattered = lost, t.beginningVisible()
+	state := "was committed"
+	if t.Result == history.TxnUnknown {
+		state = "has an unknown outcome"
+		if t.beginningVisible() {
+			f.explained, f.scattered = byCommit, false
+		}
+	}
+	if len(t.final) == 0 {
+		f.kind = KindCommitLost
+		f.sentence = fmt.Sprintf("transaction %s was committed, but the final read has none of its records, such as those in %s", t.id, first.TopicPartition)
+	} else {
+		f.by = append(f.by, t.final[0].op)
+		f.sentence = fmt.Sprintf("transaction %s %s, and is torn: the final read lacks %d of its %d acknowledged records, the first in %s, but has those in %s",
+			t.id, state, lost, acknowledged(t.TransactionOp), first.TopicPartition, t.final[0])
+	}
+	c.tell(t.id, f)
+}
+
+// effect is the transaction's result. The final read settles an unknown one, if it can.
+func (c *txnAtomic) effect(t *txn) history.TxnResult {
+	if t.Result != history.TxnUnknown {
+		return t.Result
+	}
+	if len(t.final) > 0 {
+		return history.TxnCommitted
+	}
+	if lost, _ := c.lacking(t); lost > 0 {
+		return history.TxnAborted
+	}
+	return history.TxnUnknown
+}

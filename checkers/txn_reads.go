@@ -1,0 +1,154 @@
+package checkers
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"soak/history"
+)
+
+// Kinds of violation of read-committed.
+const (
+	KindAbortedRead    = "aborted-read"      // a record of a transaction that never asked to commit
+	KindEarlyRead      = "early-read"        // a record that was read before its commit was requested
+	KindCommittedGone  = "committed-gone"    // a record that was read is not in the final read
+	KindCommitSkipped  = "committed-skipped" // a consumer read past a committed record
+	KindTxnReadCorrupt = "txn-read-corrupt"  // a record that is not of this run, or was changed
+)
+
+// readCommitted judges each record that a read_committed consumer got. It never compares
+// partitions: a commit becomes visible in one after the other.
+type readCommitted struct {
+	txnChecker
+	reached map[history.TopicPartition][]*readerPosition
+	live    int64 // records
+}
+
+// readerPosition is how far a live consumer has read a partition.
+type readerPosition struct {
+	client string
+	next   int64
+}
+
+func newReadCommitted(s *shared) Checker {
+	return &readCommitted{txnChecker: newTxnChecker(s, ReadCommitted), reached: map[history.TopicPartition][]*readerPosition{}}
+}
+
+// Operation implements Checker.
+func (c *readCommitted) Operation(op *history.Operation) {
+	r, ok := op.Payload().(*history.TxnReadOp)
+	if !ok || r.Final {
+		return
+	}
+	c.badRecords(KindTxnReadCorrupt, op, r)
+	all := c.reached[r.TopicPartition]
+	i := slices.IndexFunc(all, func(p *readerPosition) bool { return p.client == op.Client })
+	if i < 0 {
+		i, all = len(all), append(all, &readerPosition{client: op.Client})
+		c.reached[r.TopicPartition] = all
+	}
+	for _, s := range r.Spans {
+		all[i].next = max(all[i].next, s.Offset+int64(s.Count))
+		c.live += int64(s.Count)
+	}
+}
+
+// Finish implements Checker.
+func (c *readCommitted) Finish() Verdict {
+	var checked, aborted int64
+	for t := range c.transactions() {
+		reads := slices.Concat(t.live, t.final)
+		for _, s := range reads {
+			checked += int64(s.Count)
+		}
+		if t.op != nil && t.Result == history.TxnAborted && acknowledged(t.TransactionOp) > 0 {
+			aborted++
+		}
+		if len(reads) == 0 {
+			continue
+		}
+		first := slices.MinFunc(reads, func(a, b sighting) int { return cmp.Compare(a.op.Complete, b.op.Complete) })
+		if t.op == nil || !c.uncommitted(t, first) {
+			c.gone(t)
+			c.skipped(t)
+		}
+	}
+	missing := c.unreadOf(c.Transactions().Written())
+	if c.live == 0 {
+		missing = append(missing, "no consumer read a record while transactions were written")
+	}
+	if aborted == 0 {
+		missing = append(missing, "no transaction with an acknowledged write was aborted")
+	}
+	return c.verdict(checked, "records read", fmt.Sprintf("consumers got only committed records, and skipped none, among %s", plural(aborted, "aborted transaction")), missing)
+}
+
+// uncommitted reports whether the first read of a transaction came without or before its commit.
+func (c *readCommitted) uncommitted(t *txn, s sighting) bool {
+	f := txnFinding{facts: s.facts(), explained: byCommit, by: []*history.Operation{s.op}}
+	f.scattered = !slices.ContainsFunc(t.live, func(s sighting) bool { return s.Index == 0 }) && !t.beginningVisible()
+	if len(t.live) > 0 {
+		f.at = s.op.Complete
+	}
+	got := fmt.Sprintf("%s got %s of transaction %s, in %s", reader(s.op), plural(int64(s.Count), "record"), t.id, s)
+	switch {
+	case t.Result == history.TxnAborted:
+		f.kind, f.sentence = KindAbortedRead, got+", though that transaction was aborted"
+	case s.op.Complete < t.CommitAsked:
+		f.kind, f.sentence = KindEarlyRead, fmt.Sprintf("%s, %s before its commit was requested", got, time.Duration(t.CommitAsked-s.op.Complete).Round(time.Microsecond))
+	default:
+		return false
+	}
+	c.tell(t.id, f)
+	return true
+}
+
+// unseenIn finds the first records of s that the other reads lack at the same offsets.
+func (s sighting) unseenIn(others []sighting, counts func(sighting) bool) (hole stretchOf, found bool) {
+	var parts []stretchOf
+	for _, o := range others {
+		if o.in == s.in && o.Offset-int64(o.Index) == s.Offset-int64(s.Index) && counts(o) {
+			parts = append(parts, stretchOf{From: o.Offset, To: o.end()})
+		}
+	}
+	return firstHole(stretchOf{From: s.Offset, To: s.end()}, parts)
+}
+
+func (c *readCommitted) gone(t *txn) {
+	for _, s := range t.live {
+		end := c.finalEnd(s.in)
+		hole, found := s.unseenIn(t.final, func(sighting) bool { return true })
+		if !found || end == nil || hole.From >= end.Stable && !c.readWhole(s.in) {
+			continue
+		}
+		c.tell(t.id, txnFinding{
+			kind: KindCommittedGone, facts: aboutPartition(s.in).span(hole.From, hole.To-hole.From), at: s.op.Complete,
+			by: []*history.Operation{s.op, c.Transactions().End(s.in)},
+			sentence: fmt.Sprintf("%s got records of transaction %s, in %s at %s, that the final read does not have there",
+				s.op.Client, t.id, s.in, offsetWords(hole.From, hole.To)),
+		})
+		return
+	}
+}
+
+func (c *readCommitted) skipped(t *txn) {
+	if t.op == nil || c.historyCut() {
+		return
+	}
+	for _, s := range t.final {
+		for _, p := range c.reached[s.in] {
+			hole, found := s.unseenIn(t.live, func(o sighting) bool { return o.op.Client == p.client })
+			if !found || hole.From >= p.next {
+				continue
+			}
+			c.tell(t.id, txnFinding{
+				kind: KindCommitSkipped, facts: aboutPartition(s.in).span(hole.From, hole.To-hole.From), by: []*history.Operation{s.op},
+				sentence: fmt.Sprintf("%s read %s up to offset %d, but never got the committed records of transaction %s at %s",
+					p.client, s.in, p.next-1, t.id, offsetWords(hole.From, hole.To)),
+			})
+			return
+		}
+	}
+}

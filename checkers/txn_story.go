@@ -1,0 +1,181 @@
+package checkers
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"soak/checkers/internal/index"
+	"soak/history"
+)
+
+// FlawLateEndTxn is the known flaw of EndTxn before version 5: the request does not say which
+// transaction it ends, so a late one ends the producer's next transaction.
+const FlawLateEndTxn = "KAFKA-17754"
+
+const (
+	// safeEndTxn is the version from which a producer's epoch rises with each transaction.
+	safeEndTxn = 5
+	// strayReach is how long after its connection ended a request is still suspected.
+	strayReach = int64(time.Minute)
+	// The attempts that are cited of a transaction, and of the one before it.
+	citedAttempts, citedBefore = 14, 4
+)
+
+// ending is what a late EndTxn must have asked for to explain a violation.
+type ending int
+
+const (
+	noEnding ending = iota // no late EndTxn explains it
+	byCommit
+	byAbort
+	byEither
+)
+
+// txnFinding is a violation about one transaction.
+type txnFinding struct {
+	kind, sentence string
+	facts          Facts
+	at             int64 // 0: when the transaction ended
+	explained      ending
+	scattered      bool                 // its damage is not what an end in its middle leaves
+	by             []*history.Operation // evidence besides the transaction and its attempts
+}
+
+// txnChecker is what the checkers of transactions embed.
+type txnChecker struct{ violations }
+
+func newTxnChecker(s *shared, id string) txnChecker { return txnChecker{violations{shared: s, id: id}} }
+
+// tell reports a violation with the requests of its transaction, and of the one before it.
+func (c *txnChecker) tell(id history.TxnID, f txnFinding) {
+	if c.counted(f.kind) {
+		return
+	}
+	x := c.Transactions()
+	whole, attempts := x.Transaction(id), x.Attempts(id)
+	earlier := history.TxnID{Producer: id.Producer, Number: id.Number - 1}
+	v := Violation{Kind: f.kind, Sentence: f.sentence, Facts: f.facts, Time: f.at}
+	v.Facts.Transaction = &id
+	cited := slices.Concat(f.by, fewest(attempts, citedAttempts))
+	if whole != nil {
+		cited, v.Time = append(cited, whole), cmp.Or(v.Time, whole.Complete)
+		if late := c.lateEnd(whole, attempts, f); late != nil {
+			cited, earlier = append(cited, late), index.TxnOf(late)
+			v.Sentence += "; " + lateEndWords(late)
+			v.Facts.KnownFlaw, v.Facts.Cause = FlawLateEndTxn, c.heldBy(late)
+		}
+	}
+	c.cite(v, append(cited, fewest(x.Attempts(earlier), citedBefore)...))
+}
+
+// cite reports a violation with its evidence, in the order in which it took effect.
+func (c *txnChecker) cite(v Violation, ops []*history.Operation) {
+	slices.SortStableFunc(ops, func(a, b *history.Operation) int { return cmp.Compare(arrival(a), arrival(b)) })
+	for _, op := range ops {
+		if line := opLine(op); !slices.Contains(v.Evidence, line) {
+			v.Evidence = append(v.Evidence, line)
+		}
+		if !slices.Contains(v.Operations, op.ID) {
+			v.Operations = append(v.Operations, op.ID)
+		}
+	}
+	c.violate(v)
+}
+
+// verdict gives the earliest violation as its reason. Books are not judged in the order of time.
+func (c *txnChecker) verdict(checked int64, what, holds string, missing []string) Verdict {
+	slices.SortStableFunc(c.found, func(a, b Violation) int { return cmp.Compare(a.Time, b.Time) })
+	c.attached = 0
+	return c.violations.verdict(checked, what, holds, missing)
+}
+
+// arrival is when a request was sent on to the broker, or when another operation completed.
+func arrival(op *history.Operation) int64 {
+	if a := op.Attempt(); a != nil {
+		return cmp.Or(a.Delivered, op.Invoke)
+	}
+	return op.Complete
+}
+
+// fewest keeps the attempts that say most: late ones, then successful ends and writes, then the
+// latest.
+func fewest(attempts []*history.Operation, most int) []*history.Operation {
+	weight := func(op *history.Operation) int {
+		a := op.Attempt()
+		ends := a.Request == history.RequestEndTxn
+		writes := a.Request == history.RequestProduce || a.Request == history.RequestTxnOffsetCommit
+		return 4*btoi(a.Fate == history.FateLate) + 2*btoi(op.Outcome == history.OK && (ends || writes)) + btoi(ends)
+	}
+	sorted := slices.SortedStableFunc(slices.Values(attempts), func(a, b *history.Operation) int {
+		return cmp.Or(cmp.Compare(weight(b), weight(a)), cmp.Compare(b.Invoke, a.Invoke))
+	})
+	return sorted[:min(len(sorted), most)]
+}
+
+// request is the payload of an attempt, nil if that is a commit of offsets.
+func request(op *history.Operation) *history.TxnRequestOp {
+	r, _ := op.Tagged.Payload.(*history.TxnRequestOp)
+	return r
+}
+
+// lateEnd finds the EndTxn of an earlier transaction that ended this one, nil if the evidence shows
+// none. A request that the broker accepted meanwhile is preferred to one without an answer.
+func (c *txnChecker) lateEnd(whole *history.Operation, attempts []*history.Operation, f txnFinding) (found *history.Operation) {
+	if f.explained == noEnding {
+		return nil
+	}
+	id, until := index.TxnOf(whole), cmp.Or(f.at, whole.Complete)
+	for _, op := range c.Transactions().Strays(id.Producer, whole.Invoke-strayReach, until) {
+		r := request(op)
+		switch {
+		case r.Request != history.RequestEndTxn, r.Version >= safeEndTxn, r.Txn.Number >= id.Number:
+		case f.explained == byCommit && !r.Commit, f.explained == byAbort && r.Commit:
+		case r.Code != 0, arrival(op) > until:
+		case !slices.ContainsFunc(attempts, func(a *history.Operation) bool {
+			mine := request(a)
+			return mine != nil && mine.Sent == r.Sent && (op.Outcome != history.OK || a.Invoke <= op.Complete)
+		}):
+		case op.Outcome == history.OK:
+			return op
+		case !f.scattered:
+			found = op
+		}
+	}
+	return found
+}
+
+func lateEndWords(op *history.Operation) string {
+	r := request(op)
+	asked, did := "abort", "aborted"
+	if r.Commit {
+		asked, did = "commit", "committed"
+	}
+	text := fmt.Sprintf("the %s of %s (EndTxn v%d) ", asked, r.Txn, r.Version)
+	if op.Outcome != history.OK {
+		return text + fmt.Sprintf("had no answer, and can have %s this transaction instead", did)
+	}
+	return text + fmt.Sprintf("arrived %s late, and %s this transaction instead", lateness(op), did)
+}
+
+func lateness(op *history.Operation) time.Duration {
+	return time.Duration(arrival(op) - op.Invoke).Round(time.Millisecond)
+}
+
+// heldBy is the fault that held a request back, nil if none did or if that is not clear.
+func (s *shared) heldBy(op *history.Operation) (id *int) {
+	if op.Attempt().Fate != history.FateLate {
+		return nil
+	}
+	for _, f := range s.Faults() {
+		if f.Kind != "request-late" || !touches(f, op.Invoke) {
+			continue
+		}
+		if id != nil {
+			return nil
+		}
+		id = new(f.ID)
+	}
+	return id
+}
