@@ -23,7 +23,7 @@ func (c *coordination) add(op *history.Operation) {
 	}
 	c.rebalances.add(op)
 	c.failovers.add(op)
-	if t, ok := op.Payload().(*history.TransactionOp); ok && t.Result == history.TxnAborted && acknowledged(t) > 0 {
+	if t, ok := op.Payload().(*history.TransactionOp); ok && t.Result == history.TxnAborted && ackedOf(t) > 0 {
 		c.aborts++
 	}
 }

@@ -68,7 +68,7 @@ func (c *txnAtomic) Finish() Verdict {
 		}
 		c.judge(t)
 		registers.add(t, c.effect(t), &c.offsets)
-		if acknowledged(t.TransactionOp) > 0 {
+		if ackedOf(t.TransactionOp) > 0 {
 			judged[t.Result]++
 		}
 	}
@@ -174,7 +174,7 @@ func (c *txnAtomic) complete(t *txn) {
 	} else {
 		f.by = append(f.by, t.final[0].op)
 		f.sentence = fmt.Sprintf("transaction %s %s, and is torn: the final read lacks %d of its %d acknowledged records, the first in %s, but has those in %s",
-			t.id, state, lost, acknowledged(t.TransactionOp), first.TopicPartition, t.final[0])
+			t.id, state, lost, ackedOf(t.TransactionOp), first.TopicPartition, t.final[0])
 	}
 	c.tell(t.id, f)
 }

@@ -83,8 +83,8 @@ func load(b *index.Book) []*txn {
 	return slices.SortedFunc(maps.Values(all), func(a, b *txn) int { return cmp.Compare(a.id.Number, b.id.Number) })
 }
 
-// acknowledged counts the records of a transaction's acknowledged writes.
-func acknowledged(t *history.TransactionOp) (records int64) {
+// ackedOf counts the records of a transaction's acknowledged writes.
+func ackedOf(t *history.TransactionOp) (records int64) {
 	for _, w := range t.Writes {
 		if w.Outcome == history.OK {
 			records += int64(w.Count)

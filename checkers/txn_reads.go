@@ -63,7 +63,7 @@ func (c *readCommitted) Finish() Verdict {
 		for _, s := range reads {
 			checked += int64(s.Count)
 		}
-		if t.op != nil && t.Result == history.TxnAborted && acknowledged(t.TransactionOp) > 0 {
+		if t.op != nil && t.Result == history.TxnAborted && ackedOf(t.TransactionOp) > 0 {
 			aborted++
 		}
 		if len(reads) == 0 {

@@ -32,7 +32,10 @@ type summary struct {
 	Coverage   []checkers.Measure
 }
 
-type violation struct{ Checker, Kind, Text string }
+type violation struct {
+	Checker, Kind, Text string
+	Requests            []string // of a checker's first broken transaction
+}
 
 // summaryShown bounds the violations in a summary. verdict.json has them all.
 const summaryShown = 10
@@ -43,8 +46,11 @@ func Summary(run *history.Run, rep *checkers.Report, faults []history.Fault) []b
 	s := summary{Run: run, Report: rep, Faults: faults}
 	n := narrate.Narrator{Run: run, Faults: faults}
 	for _, v := range rep.Verdicts {
-		for _, x := range v.Violations {
-			s.Violations = append(s.Violations, violation{v.Checker, x.Kind, n.Violation(&x)})
+		for i, x := range v.Violations {
+			s.Violations = append(s.Violations, violation{Checker: v.Checker, Kind: x.Kind, Text: n.Violation(&x)})
+			if i == 0 {
+				s.Violations[len(s.Violations)-1].Requests = n.Requests(&x)
+			}
 		}
 		for _, m := range v.Measures {
 			if m.Needed != 0 {

@@ -26,12 +26,17 @@ type Narrator struct {
 	Faults []history.Fault // in the order of their ids; without them, faults are only numbered
 }
 
-// Line is a statement with a label of a word or two.
+// Line is a statement with a label of a word or two. One without a label continues a list.
 type Line struct{ Label, Text string }
 
 // Account tells a violation: what happened, when and where, and under which faults.
 func (n Narrator) Account(v *checkers.Violation) []Line {
-	lines := []Line{{"first", Deed(v)}, {"then", n.Sequel(v)}, {"when", n.When(v)}, {"cause", n.Cause(v)}}
+	lines := []Line{{"first", Deed(v)}, {"then", n.Sequel(v)}}
+	label := "requests"
+	for _, text := range n.Requests(v) {
+		lines, label = append(lines, Line{label, text}), ""
+	}
+	lines = append(lines, Line{"when", n.When(v)}, Line{"cause", n.Cause(v)}, Line{"known", Known(v)})
 	return slices.DeleteFunc(lines, func(l Line) bool { return l.Text == "" })
 }
 
@@ -41,7 +46,7 @@ func (n Narrator) Violation(v *checkers.Violation) string {
 	if when := n.When(v); when != "" {
 		text += " (" + when + ")"
 	}
-	return join(". Cause: ", text, n.Cause(v))
+	return join(". This is ", join(". Cause: ", text, n.Cause(v)), Known(v))
 }
 
 // IsLoss reports whether a violation is one of lost records.

@@ -47,7 +47,11 @@ func Explain(in Input) *Explanation {
 		})
 	}
 	out := &Explanation{Faults: c.faults, Notes: c.Notes, Background: s.background()}
-	steps, _ := s.steps(explainedSteps)
+	room := explainedSteps
+	if s.ofTransaction() { // a request that is left out may be the one that matters
+		room = maxSteps
+	}
+	steps, _ := s.steps(room)
 	for _, st := range steps {
 		out.Steps = append(out.Steps, Moment{c.Clock(st.at), st.Text, st.Evidence})
 	}

@@ -30,7 +30,7 @@ var pageScript string
 // pageTemplate asks the run for what the page shows, by its exported methods.
 var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 	"bytes": bytesWords, "count": words.Count, "length": words.Length, "names": words.Nodes, "nodeOr": words.NodeOr,
-	"cut": words.Shorten, "explains": explains, "deed": narrate.Deed, "total": narrate.Total, "lower": strings.ToLower, "outcome": outcomeOf, "short": narrate.ShortIDs, "states": stateList,
+	"cut": words.Shorten, "explains": explains, "deed": narrate.Deed, "known": narrate.Known, "total": narrate.Total, "lower": strings.ToLower, "outcome": outcomeOf, "short": narrate.ShortIDs, "states": stateList,
 	"duration": func(ns int64) time.Duration { return time.Duration(ns) },
 	"plain":    func(kind string) string { return strings.ReplaceAll(kind, "-", " ") },
 	"plural":   func(n any, what string) string { return words.Plural(reflect.ValueOf(n).Int(), what) },

@@ -211,6 +211,9 @@ func difference(a *history.Apply) string {
 
 // operationSteps are a request and its answer.
 func (s *story) operationSteps(op *history.Operation) []step {
+	if s.ofTransaction() {
+		return s.transactionSteps(op)
+	}
 	asked, answered := words.Operation(op)
 	who, took := cmp.Or(op.Client, "a client"), words.Length(op.Complete-op.Invoke)
 	asks, says := who+": ", who+", after "+took+": "

@@ -195,6 +195,9 @@ func (s *story) concerns(e *history.Event) bool {
 
 // operation takes an operation that the violation names, or that is about the same at that time.
 func (s *story) operation(h opHead, whole func() (*history.Operation, error)) {
+	if s.ofTransaction() {
+		return
+	}
 	if !s.ids[string(h.id)] {
 		if s.lost != nil {
 			s.lost.operation(h, whole)

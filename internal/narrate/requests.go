@@ -1,0 +1,123 @@
+package narrate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"soak/checkers"
+	"soak/history"
+	"soak/results/words"
+)
+
+// flaws explain the known flaws of the protocol, and say what protects against each.
+var flaws = map[string]string{
+	checkers.FlawLateEndTxn: "a flaw of Kafka's protocol (KAFKA-17754): before version 5, EndTxn does not say which transaction it ends. " +
+		"Protection needs both transaction.version=2, on Kafka 4.0 or newer, and clients that send EndTxn v5; librdkafka 2.16 does not",
+}
+
+// Known says which known flaw a violation is, and what protects against it; "" if it is none.
+func Known(v *checkers.Violation) string {
+	return cmp.Or(flaws[v.Facts.KnownFlaw], v.Facts.KnownFlaw)
+}
+
+// requestsTold keeps a transaction's requests short enough for a terminal.
+const requestsTold = 8
+
+// Requests tells a broken transaction request by request, a line each, in the order in which the
+// brokers got them. It is empty for other violations.
+func (n Narrator) Requests(v *checkers.Violation) (lines []string) {
+	if v.Facts.Transaction == nil {
+		return nil
+	}
+	var told []*history.Operation
+	for _, line := range v.Evidence { // which is in that order
+		if op, err := history.ParseOperation([]byte(line)); err == nil && op.Attempt() != nil && weight(op, *v.Facts.Transaction) > 0 {
+			told = append(told, op)
+		}
+	}
+	left := len(told) - requestsTold
+	for range left { // the last of the lightest goes
+		lightest := 0
+		for i, op := range told {
+			if weight(op, *v.Facts.Transaction) <= weight(told[lightest], *v.Facts.Transaction) {
+				lightest = i
+			}
+		}
+		told = slices.Delete(told, lightest, lightest+1)
+	}
+	for _, op := range told {
+		lines = append(lines, join("  ", n.clock(cmp.Or(op.Attempt().Delivered, op.Invoke)), request(op)))
+	}
+	if left > 0 {
+		lines = append(lines, fmt.Sprintf("and %d more (soak explain)", left))
+	}
+	return lines
+}
+
+// weight is how much an attempt tells of what broke a transaction.
+func weight(op *history.Operation, broken history.TxnID) int {
+	a := op.Attempt()
+	r, _ := op.Payload().(*history.TxnRequestOp)
+	switch {
+	case a.Request == history.RequestEndTxn && (op.Outcome == history.OK || a.Code == 0), a.Request == history.RequestInitProducerID:
+		return 3
+	case a.Fate == history.FateLate:
+		return 3
+	case a.Request == history.RequestAddPartitions, a.Request == history.RequestAddOffsets, txnOf(op, r) != broken:
+		return 0
+	case op.Outcome == history.OK, a.Request == history.RequestEndTxn:
+		return 2
+	}
+	return 1
+}
+
+func txnOf(op *history.Operation, r *history.TxnRequestOp) history.TxnID {
+	if c, ok := op.Payload().(*history.OffsetCommitOp); ok {
+		return c.Txn
+	}
+	if r != nil {
+		return r.Txn
+	}
+	return history.TxnID{}
+}
+
+// request is an attempt in few words: "EndTxn v4 aborts T2.16, 412 ms late: ok".
+func request(op *history.Operation) string {
+	a := op.Attempt()
+	r, _ := op.Payload().(*history.TxnRequestOp)
+	text := fmt.Sprintf("%s v%d ", a.Request, a.Version)
+	switch {
+	case r != nil && a.Request == history.RequestInitProducerID:
+		text += "by " + op.Client
+	case r != nil && a.Request == history.RequestEndTxn && r.Commit:
+		text += "to commit " + r.Txn.String()
+	case r != nil && a.Request == history.RequestEndTxn:
+		text += "to abort " + r.Txn.String()
+	case r != nil && len(r.Partitions) > 0:
+		var to []string
+		for _, p := range r.Partitions {
+			to = append(to, p.String())
+		}
+		text += fmt.Sprintf("of %s to %s", r.Txn, strings.Join(to, ", "))
+	default:
+		text += "of " + txnOf(op, r).String()
+	}
+	answer := "ok"
+	if op.Outcome != history.OK {
+		answer = "no answer"
+	}
+	if a.Code != 0 {
+		answer = op.Error
+	}
+	switch a.Fate {
+	case history.FateLate:
+		text += ", delivered " + words.Length(a.Delivered-op.Invoke) + " late"
+	case history.FateDropped:
+		answer = "dropped"
+	case history.FateAnswerDropped:
+		answer += ", but the answer was dropped"
+	}
+	return text + ": " + answer
+}
