@@ -1,0 +1,49 @@
+package groups
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"soak/internal/yamlfile"
+)
+
+func TestSettingsAreReadAndWrittenAlike(t *testing.T) {
+	for text, want := range map[string]Settings{
+		"{}":                                   {Members: 3, ChangeEvery: 5 * time.Second, Session: 3 * time.Second},
+		"{flavours: static, change_every: 0s}": {Flavours: []Flavour{Static}, Members: 3, Session: 3 * time.Second},
+		"{flavours: [kip-848, kafka-go], members: 2, change_every: 1m, session: 10s}": {
+			Flavours: []Flavour{KIP848, KafkaGo}, Members: 2, ChangeEvery: time.Minute, Session: 10 * time.Second,
+		},
+	} {
+		src := []byte(text)
+		for range 2 {
+			var got Settings
+			if err := yamlfile.Read("s.yaml", "groups", src, got.Fields); err != nil {
+				t.Fatalf("%s: %v", src, err)
+			}
+			if diff := cmp.Diff(want, got); diff != "" || !got.On() {
+				t.Errorf("%s: on %v\n%s", src, got.On(), diff)
+			}
+			src = yamlfile.Write(got.Fields)
+		}
+	}
+}
+
+func TestBadSettingsAreRefused(t *testing.T) {
+	for text, want := range map[string]string{
+		"{flavours: [java]}":         `unknown flavour "java"`,
+		"{flavours: []}":             "the list is empty",
+		"{flavours: [eager, eager]}": "eager is listed twice",
+		"{members: 1}":               "members",
+		"{session: 2m}":              "session",
+		"{change_every: -1s}":        "change_every",
+	} {
+		err := yamlfile.Read("s.yaml", "groups", []byte(text), new(Settings).Fields)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", text, err, want)
+		}
+	}
+}
