@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build release test browser kafka known fresh broken attached clients pictures long containers race check lint vet apidiff accept kills campaign bench fuzz clean
+.PHONY: help build release test browser kafka known coordinators fresh broken attached clients pictures long containers race check lint vet apidiff accept kills campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -28,6 +28,9 @@ kafka: ## the tests with a real Apache Kafka (a module of its own; needs Java an
 
 known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control; and a cluster with ZooKeeper (20 minutes)
 	cd e2e/kafka && go test -count=1 -v -timeout 1h -run 'FixedBugs|ControllerFreezes|ZooKeeper' . -known
+
+coordinators: ## groups and transactions on Apache Kafka 4.3.1 and 3.9, and their four bugs with controls, N times, two clusters at once (an hour; N=5, OUT=DIR)
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run GroupsAndTransactions . -coordinators -runs $(or $(N),5) -keep $(abspath $(or $(OUT),results/coordinators))
 
 fresh: ## the default run on Apache Kafka, N times each: processes, containers, unsafe settings and their controls with three sessions (35 minutes for each N; N=3, VERSION=3.9.2, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TheDefaultRun . -fresh -runs $(or $(N),3) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/fresh))

@@ -77,7 +77,7 @@ func (a *actor) Run(ctx context.Context) error {
 	defer stop()
 	var producers sync.WaitGroup
 	for range a.Producers {
-		p := &producer{identity: a.newIdentity("txn"), topic: a.topics[0].Name}
+		p := &producer{identity: a.newIdentity("txn"), topic: a.topics[0].Name, givenUp: -1}
 		producers.Go(func() { p.run(ctx, work) })
 	}
 	if a.pipeline != nil {

@@ -14,6 +14,9 @@ type producer struct {
 	*identity
 	topic          string
 	fence, abandon period
+	// givenUp is the partition of the last write that got no answer, -1 if none. It is left alone: if
+	// that write opened a transaction late, the producer's next marker there would hide that it hangs.
+	givenUp int
 }
 
 // run begins transactions until load ends. Those that are open then may go on until work ends.
@@ -45,10 +48,14 @@ func (p *producer) transact(load, work context.Context, current *process) *proce
 	}
 	var first *kgo.Record
 	order := p.rand.Perm(int(p.Partitions))
+	if p.Writes < len(order) {
+		order = slices.DeleteFunc(order, func(partition int) bool { return partition == p.givenUp })
+	}
 	for _, partition := range order[:p.Writes] {
 		sleep(work, p.Pause)
 		records, err := p.write(t, partition)
 		if err != nil {
+			p.givenUp = partition
 			t.giveUp(work)
 			t.record(err)
 			return nil

@@ -1,0 +1,114 @@
+package kafka_test
+
+import (
+	"flag"
+	"fmt"
+	"strings"
+	"testing"
+
+	"soakkafka/cluster"
+)
+
+var series = flag.Bool("coordinators", false, "make each run of groups and transactions, -runs times")
+
+// checkersOf must hold in a scenario's run: NOT JUDGED would not do.
+var checkersOf = map[string][]string{
+	"groups":       {"committed-offsets", "one-owner", "members-fenced", "group-delivery", "group-progress", "acked-records"},
+	"transactions": {"txn-atomic", "read-committed", "producers-fenced", "txn-hanging", "exactly-once", "committed-offsets", "acked-records"},
+}
+
+// heldBy waits for the end of a run that must hold, by these checkers among others.
+func (r *soakRun) heldBy(t *testing.T, checkers ...string) {
+	t.Helper()
+	r.end(t)
+	outcome, of := r.verdict(t)
+	for _, checker := range checkers {
+		if outcome != "holds" || of[checker] != "holds" {
+			t.Fatalf("%s, and %s is %q: %v", outcome, checker, of[checker], of)
+		}
+	}
+}
+
+// onRelease starts a built-in scenario on processes of a release.
+func onRelease(t *testing.T, version string, scenario ...string) *soakRun {
+	t.Helper()
+	dir := folder(t)
+	release(t, dir, "kafka", version)
+	return soakIn(t, dir, append([]string{"run", "--profile", "kafka", "--set", "home=kafka"}, scenario...)...)
+}
+
+// inSeries runs a test so many times. With -coordinators, -parallel says how many at once.
+func inSeries(t *testing.T, name string, times int, test func(*testing.T)) {
+	for n := range times {
+		t.Run(fmt.Sprintf("%s-%d", name, n+1), func(t *testing.T) {
+			if *series {
+				t.Parallel()
+			}
+			test(t)
+		})
+	}
+}
+
+func TestGroupsAndTransactionsHold(t *testing.T) {
+	versions := []string{*version}
+	if *series {
+		versions = []string{"4.3.1", "3.9.2"}
+	}
+	for _, scenario := range []string{"groups", "transactions"} {
+		for _, v := range versions {
+			inSeries(t, scenario+"-"+v, *runs, func(t *testing.T) { onRelease(t, v, scenario).heldBy(t, checkersOf[scenario]...) })
+		}
+		if !*series {
+			continue
+		}
+		inSeries(t, scenario+"-containers", 1, func(t *testing.T) {
+			soakIn(t, folder(t), "run", scenario, "--profile", "kafka", "--image", imageOf(t, *version)).heldBy(t, checkersOf[scenario]...)
+		})
+		inSeries(t, scenario+"-attached", 1, func(t *testing.T) { duringARollingRestart(t, scenario) })
+	}
+}
+
+// duringARollingRestart watches a cluster with Kafka's own time-outs while its owner restarts it.
+func duringARollingRestart(t *testing.T, scenario string) {
+	c := start(t, cluster.Options{Version: *version})
+	run := soakIn(t, folder(t), "run", scenario, "--bootstrap", c.Addrs()[0], "--records", "plain", "--duration", "130s")
+	run.await(t, "history.jsonl", `"produce":`, 400)
+	for id := 1; id <= 3; id++ {
+		if err := c.Restart(t.Context(), id); err != nil {
+			t.Fatal(err)
+		}
+		run.await(t, "faults.jsonl", `"broker-away"`, id)
+	}
+	run.heldBy(t, checkersOf[scenario]...)
+}
+
+// Each bug is found by the checker that is about it, and its control holds by the same.
+func TestBugsOfGroupsAndTransactions(t *testing.T) {
+	for i, bug := range []struct {
+		name, version, command, checker, says string
+		control                               string // a release; "": that of the row before
+	}{
+		{"KAFKA-17754-old-clients", "4.3.1", "late-requests --client-protocol 3.9", "txn-atomic", "KAFKA-17754", "4.3.1"},
+		{"KAFKA-17754", "3.9.2", "late-requests", "txn-atomic", "KAFKA-17754", ""},
+		{"KAFKA-20634", "4.3.0", "lost-commits", "committed-offsets", "", "4.3.1"},
+		{"KAFKA-14884", "3.5.2", "late-writes", "txn-hanging", "", "3.6.1"},
+		{"KAFKA-15653", "3.6.0", "compressed", "errors-quiet", "UNKNOWN_SERVER_ERROR", "3.6.1"},
+	} {
+		if i > 0 && !*series {
+			break
+		}
+		command := strings.Fields(bug.command)
+		inSeries(t, bug.name, *runs, func(t *testing.T) {
+			run := onRelease(t, bug.version, command...)
+			if code := run.end(t); code != 1 {
+				t.Errorf("exit code %d", code)
+			}
+			if _, of := run.verdict(t); of[bug.checker] != "violated" || !strings.Contains(run.read("verdict.json"), bug.says) {
+				t.Errorf("want %s violated, with the words %q: %v", bug.checker, bug.says, of)
+			}
+		})
+		if *series && bug.control != "" {
+			inSeries(t, bug.name+"-control", 1, func(t *testing.T) { onRelease(t, bug.control, command[0]).heldBy(t, bug.checker) })
+		}
+	}
+}
