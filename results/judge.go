@@ -14,6 +14,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/groupstats"
 	"soak/internal/version"
 	"soak/results/report"
 )
@@ -200,11 +201,18 @@ func (f *Folder) writeOutputs(run *history.Run, rep *checkers.Report, pictures c
 		}
 		errs = append(errs, f.write(name, pictures[name]))
 	}
-	faults := report.ReadFaults(f.path)
-	junit, err := EncodeSuites(suiteOf(run, rep, faults))
+	facts := &report.Facts{Faults: report.ReadFaults(f.path)}
+	if groupstats.Wanted(run) { // other summaries need no pass over the operations
+		if all, err := report.ReadFacts(f.path, run); err != nil {
+			errs = append(errs, err)
+		} else {
+			facts = all
+		}
+	}
+	junit, err := EncodeSuites(suiteOf(run, rep, facts.Faults))
 	if err == nil {
 		err = f.write(JUnitFile, junit)
 	}
-	errs = append(errs, err, f.write(SummaryFile, Summary(run, rep, faults)), f.draw(report.Input{Dir: f.path, Run: run, Report: rep}))
+	errs = append(errs, err, f.write(SummaryFile, summarise(run, rep, facts)), f.draw(report.Input{Dir: f.path, Run: run, Report: rep}))
 	return errors.Join(errs...)
 }

@@ -12,6 +12,7 @@ import (
 	"soak/internal/narrate"
 	"soak/internal/shell"
 	"soak/results/again"
+	"soak/results/report"
 )
 
 //go:embed summary.tmpl
@@ -24,12 +25,14 @@ var summaryTemplate = template.Must(template.New("summary").Funcs(template.FuncM
 
 // summary is what a summary is made of.
 type summary struct {
-	Run        *history.Run
-	Report     *checkers.Report
-	Faults     []history.Fault
-	Violations []violation
-	More       int // violations that are left out
-	Coverage   []checkers.Measure
+	Run          *history.Run
+	Report       *checkers.Report
+	Faults       []history.Fault
+	Violations   []violation
+	More         int // violations that are left out
+	Coverage     []checkers.Measure
+	Groups       []report.Group
+	Transactions report.Transactions
 }
 
 type violation struct {
@@ -41,10 +44,14 @@ type violation struct {
 const summaryShown = 10
 
 // Summary gives a run in Markdown, for a build server's page: the verdict, what was violated, what
-// holds, what was seen, and the faults.
+// holds, what was seen, and the faults. A folder's summary.md also has groups and transactions.
 func Summary(run *history.Run, rep *checkers.Report, faults []history.Fault) []byte {
-	s := summary{Run: run, Report: rep, Faults: faults}
-	n := narrate.Narrator{Run: run, Faults: faults}
+	return summarise(run, rep, &report.Facts{Faults: faults})
+}
+
+func summarise(run *history.Run, rep *checkers.Report, facts *report.Facts) []byte {
+	s := summary{Run: run, Report: rep, Faults: facts.Faults, Groups: facts.Groups, Transactions: facts.Transactions}
+	n := narrate.Narrator{Run: run, Faults: facts.Faults}
 	for _, v := range rep.Verdicts {
 		for i, x := range v.Violations {
 			s.Violations = append(s.Violations, violation{Checker: v.Checker, Kind: x.Kind, Text: n.Violation(&x)})

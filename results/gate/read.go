@@ -193,6 +193,10 @@ func minimums(o *yamlfile.Object, m *history.Minimums) {
 	yamlfile.Number(o, "metadata_operations", &m.MetaOps, 0, 1, maxMinimum)
 	yamlfile.Number(o, "metadata_overlaps", &m.MetaOverlaps, 0, 1, maxMinimum)
 	yamlfile.Number(o, "auto_created", &m.AutoCreated, 0, 1, maxMinimum)
+	yamlfile.Number(o, "rebalances", &m.Rebalances, 0, 1, maxMinimum)
+	yamlfile.Number(o, "group_failovers", &m.GroupFailovers, 0, 1, maxMinimum)
+	yamlfile.Number(o, "aborts", &m.Aborts, 0, 1, maxMinimum)
+	yamlfile.Number(o, "txn_failovers", &m.TxnFailovers, 0, 1, maxMinimum)
 }
 
 func (k *Known) read(o *yamlfile.Object, now time.Time) {

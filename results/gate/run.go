@@ -149,5 +149,9 @@ func Raise(own, more history.Minimums) history.Minimums {
 	own.MetaOps = max(own.MetaOps, more.MetaOps)
 	own.MetaOverlaps = max(own.MetaOverlaps, more.MetaOverlaps)
 	own.AutoCreated = max(own.AutoCreated, more.AutoCreated)
+	own.Rebalances = max(own.Rebalances, more.Rebalances)
+	own.GroupFailovers = max(own.GroupFailovers, more.GroupFailovers)
+	own.Aborts = max(own.Aborts, more.Aborts)
+	own.TxnFailovers = max(own.TxnFailovers, more.TxnFailovers)
 	return own
 }

@@ -7,12 +7,13 @@ type Unit string
 
 // Units. Values are float64 of exactly these: seconds, not milliseconds; bytes, not MiB; a share from 0 to 1, not percent.
 const (
-	Count         Unit = ""
-	Seconds       Unit = "s"
-	Bytes         Unit = "bytes"
-	Share         Unit = "share"
-	RecordsPerSec Unit = "records/s"
-	OpsPerSec     Unit = "operations/s"
+	Count              Unit = ""
+	Seconds            Unit = "s"
+	Bytes              Unit = "bytes"
+	Share              Unit = "share"
+	RecordsPerSec      Unit = "records/s"
+	OpsPerSec          Unit = "operations/s"
+	TransactionsPerSec Unit = "transactions/s"
 )
 
 // Better says which of two values of a measure is the better one.
@@ -46,40 +47,45 @@ type Definition struct {
 
 // Names of the measures.
 const (
-	AckedPerSecond    = "acked_per_second"
-	AckedRecords      = "acked_records"
-	ErrorShare        = "error_share"
-	FailedRecords     = "failed_records"
-	UnknownRecords    = "unknown_records"
-	LatencyP50        = "latency_p50"
-	LatencyP99        = "latency_p99"
-	LatencyMax        = "latency_max"
-	QuietLatencyP50   = "quiet_latency_p50"
-	QuietLatencyP99   = "quiet_latency_p99"
-	QuietLatencyMax   = "quiet_latency_max"
-	FaultLatencyP50   = "fault_latency_p50"
-	FaultLatencyP99   = "fault_latency_p99"
-	FaultLatencyMax   = "fault_latency_max"
-	LongestOutage     = "longest_outage"
-	RecoveryMedian    = "recovery_median"
-	RecoveryMax       = "recovery_max"
-	MetadataPerSecond = "metadata_per_second"
-	MetadataErrors    = "metadata_error_share"
-	LeaderChanges     = "leader_changes"
-	Intervals         = "intervals"
-	Faults            = "faults"
-	NodeMemoryMax     = "node_memory_max"
-	NodeHeapMax       = "node_heap_max"
-	NodeGoroutines    = "node_goroutines_max"
-	NodeDescriptors   = "node_descriptors_max"
-	NodeDisk          = "node_disk_max"
-	NodeCores         = "node_cores"
-	RunnerMemoryMax   = "runner_memory_max"
-	RunnerHeapMax     = "runner_heap_max"
-	RunnerGoroutines  = "runner_goroutines_max"
-	RunnerDescriptors = "runner_descriptors_max"
-	StallMax          = "runner_stall_max"
-	DiskSyncMax       = "disk_sync_max"
+	AckedPerSecond        = "acked_per_second"
+	AckedRecords          = "acked_records"
+	ErrorShare            = "error_share"
+	FailedRecords         = "failed_records"
+	UnknownRecords        = "unknown_records"
+	LatencyP50            = "latency_p50"
+	LatencyP99            = "latency_p99"
+	LatencyMax            = "latency_max"
+	QuietLatencyP50       = "quiet_latency_p50"
+	QuietLatencyP99       = "quiet_latency_p99"
+	QuietLatencyMax       = "quiet_latency_max"
+	FaultLatencyP50       = "fault_latency_p50"
+	FaultLatencyP99       = "fault_latency_p99"
+	FaultLatencyMax       = "fault_latency_max"
+	LongestOutage         = "longest_outage"
+	RecoveryMedian        = "recovery_median"
+	RecoveryMax           = "recovery_max"
+	MetadataPerSecond     = "metadata_per_second"
+	MetadataErrors        = "metadata_error_share"
+	LongestStall          = "longest_stall"
+	ProcessedTwice        = "processed_twice"
+	Rebalances            = "rebalances"
+	HighestLag            = "highest_lag"
+	TransactionsPerSecond = "transactions_per_second"
+	LeaderChanges         = "leader_changes"
+	Intervals             = "intervals"
+	Faults                = "faults"
+	NodeMemoryMax         = "node_memory_max"
+	NodeHeapMax           = "node_heap_max"
+	NodeGoroutines        = "node_goroutines_max"
+	NodeDescriptors       = "node_descriptors_max"
+	NodeDisk              = "node_disk_max"
+	NodeCores             = "node_cores"
+	RunnerMemoryMax       = "runner_memory_max"
+	RunnerHeapMax         = "runner_heap_max"
+	RunnerGoroutines      = "runner_goroutines_max"
+	RunnerDescriptors     = "runner_descriptors_max"
+	StallMax              = "runner_stall_max"
+	DiskSyncMax           = "disk_sync_max"
 )
 
 // catalogue in the order of the reports. "The load" is from the begin of the steady phase to that of the drain.
@@ -103,6 +109,11 @@ var catalogue = []Definition{
 	{RecoveryMax, Seconds, Lower, "the same, the slowest fault", ""},
 	{MetadataPerSecond, OpsPerSec, Higher, "metadata operations answered during the load, per second of it", window},
 	{MetadataErrors, Share, Lower, "metadata operations of the load that failed or whose outcome is unknown, of all of them", window},
+	{LongestStall, Seconds, Lower, "longest time in which a partition had acknowledged records waiting for a group, and none was delivered", ""},
+	{ProcessedTwice, Count, Lower, "times that a group processed a record again, of all groups together", ""},
+	{Rebalances, Count, Lower, "rebalances of all groups, after their first assignment", ""},
+	{HighestLag, Count, Lower, "most acknowledged records that one group had not committed", ""},
+	{TransactionsPerSecond, TransactionsPerSec, Higher, "transactions committed during the load, per second of it", window},
 	{LeaderChanges, Count, Neither, "changes of the raft leader, as coverage counts them", ""},
 	{Intervals, Count, Neither, "election intervals that counted, as coverage counts them", ""},
 	{Faults, Count, Neither, "faults with evidence, as coverage counts them", ""},

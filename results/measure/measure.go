@@ -38,6 +38,8 @@ func Of(dir string, run *history.Run, rep *checkers.Report) (*Measures, error) {
 	m := &Measures{Notes: notes.Lines(), values: map[string]Value{}, samples: map[string][]float64{}}
 	r.closeLoad()
 	r.load(m, notes)
+	r.groups(m)
+	r.transactions(m)
 	r.machines(m, notes)
 	counted(m, rep)
 	if run.Outside() {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/groupstats"
 	"soak/internal/histogram"
 )
 
@@ -27,6 +28,7 @@ type tally struct {
 	length                 time.Duration
 	acked, failed, unknown int64 // records
 	meta, metaBad          int64 // metadata operations, answered and not
+	transactions           groupstats.Transactions
 	latency                [classes]histogram.Histogram
 	nodes                  [5]int64 // the most of a node, as ofNodes names it; 0 where nothing was measured
 	cores                  float64  // of all nodes and seconds, added up
@@ -64,6 +66,7 @@ type reading struct {
 	ended   []*ending
 	waiting map[partition]int // how many of ended a partition has recovered from
 	outages map[partition]*gaps
+	stats   groupstats.Stats // of the whole run: a stall may outlast the load
 }
 
 func newReading(run *history.Run) *reading {
@@ -171,6 +174,8 @@ func (r *reading) operation(op *history.Operation) error {
 		at = op.Invoke
 	}
 	r.seen = max(r.seen, at)
+	r.stats.Take(op)
+	txn, _ := op.Payload().(*history.TransactionOp)
 	if !r.inLoad(at) {
 		return nil
 	}
@@ -178,6 +183,8 @@ func (r *reading) operation(op *history.Operation) error {
 		switch {
 		case op.Produce != nil:
 			r.sent(t, op)
+		case txn != nil:
+			t.transactions.Add(txn.Result)
 		case op.Meta != nil && (op.Meta.Owner == "metadata" || op.Meta.Owner == ""):
 			if op.Outcome == history.OK {
 				t.meta++

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"soak/internal/groupstats"
 	"soak/internal/histogram"
 )
 
@@ -22,6 +23,26 @@ type cell struct {
 	latency  histogram.Histogram // of acknowledged sends
 	p50, p99 int64               // of it, when all has been read
 	memory   [maxNodes]int64
+
+	attempts     map[string]int64 // requests of groups and transactions that did not succeed, by error
+	lags         []lag            // by the group's number
+	transactions groupstats.Transactions
+}
+
+// lag is a group's lag in a cell.
+type lag struct {
+	seen          bool
+	highest, last int64
+}
+
+// lagged adds a later lag of a group.
+func (a *cell) lagged(group int, l lag) {
+	for len(a.lags) <= group {
+		a.lags = append(a.lags, lag{})
+	}
+	if l.seen {
+		a.lags[group] = lag{true, max(a.lags[group].highest, l.highest), l.last}
+	}
 }
 
 // maxNodes bounds the nodes whose memory is drawn.
@@ -52,7 +73,7 @@ func (c *cells) at(t int64) *cell {
 		c.list = append(c.list, nil)
 	}
 	if c.list[i] == nil {
-		c.list[i] = &cell{errors: map[string]int64{}}
+		c.list[i] = &cell{errors: map[string]int64{}, attempts: map[string]int64{}}
 	}
 	return c.list[i]
 }
@@ -80,6 +101,15 @@ func (a *cell) with(b *cell) *cell {
 	for kind, n := range b.errors {
 		a.errors[kind] += n
 	}
+	for kind, n := range b.attempts {
+		a.attempts[kind] += n
+	}
+	for group, l := range b.lags {
+		a.lagged(group, l)
+	}
+	a.transactions.Committed += b.transactions.Committed
+	a.transactions.Aborted += b.transactions.Aborted
+	a.transactions.Unknown += b.transactions.Unknown
 	a.latency.Merge(&b.latency)
 	for i := range a.memory {
 		a.memory[i] = max(a.memory[i], b.memory[i])

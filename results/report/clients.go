@@ -19,7 +19,7 @@ type Written struct {
 type Writers map[history.Library]Written
 
 func (w Writers) take(h opHead) {
-	if len(h.library) == 0 {
+	if len(h.library) == 0 || h.tagged != nil {
 		return
 	}
 	sum := w[history.Library(h.library)]

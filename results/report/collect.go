@@ -13,6 +13,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/groupstats"
 	"soak/internal/histogram"
 	"soak/internal/operror"
 	"soak/results/words"
@@ -43,6 +44,8 @@ type collected struct {
 	stories  []*story
 	squeeze  int // 1, 2, 4, …: the page shows only so small a part of what the bounds allow
 	sends    []*sends
+	stats    groupstats.Stats
+	groups   map[string]*groupLanes // those that are drawn, by name
 
 	lost map[string]int // operations that lost records, with what became of them
 
@@ -73,7 +76,8 @@ func collect(in Input) *collected {
 
 // begin reads the faults, which all else is told by.
 func begin(in Input) *collected {
-	c := &collected{Input: in, Writers: Writers{}, lost: map[string]int{}, statesOf: map[int32][]stretch{}}
+	c := &collected{Input: in, Writers: Writers{}, lost: map[string]int{}, statesOf: map[int32][]stretch{}, groups: map[string]*groupLanes{}}
+	c.stats.OnLag, c.stats.OnRebalance = c.lagged, c.rebalanced
 	if in.Run == nil {
 		c.Run = &history.Run{}
 	}
@@ -221,8 +225,12 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 	c.Writers.take(h)
 	done := string(h.outcome) == string(history.OK)
 	if !done {
-		if x := c.cells.at(cmp.Or(h.complete, h.invoke)); x != nil {
-			x.errors[operror.Class(h.err)]++
+		c.failure(h)
+	}
+	if (h.tagged != nil || h.kind == "produce" && done) && groupstats.Wanted(c.Run) {
+		if op, err := whole(); err == nil {
+			c.groupOperation(op)
+			c.stats.Take(op)
 		}
 	}
 	for _, s := range c.stories {
@@ -265,6 +273,19 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 	}
 }
 
+// failure counts an operation that did not succeed. Rebalances and fencing make attempts fail in a
+// healthy cluster, so these are counted apart; a transaction that was meant to fail is not counted.
+func (c *collected) failure(h opHead) {
+	x := c.cells.at(cmp.Or(h.complete, h.invoke))
+	switch op := h.tagged; {
+	case x == nil:
+	case op != nil && op.Attempt() != nil:
+		x.attempts[operror.Class(h.err)]++
+	case op == nil || op.Payload().Class(op) != "":
+		x.errors[operror.Class(h.err)]++
+	}
+}
+
 func headOf(op *history.Operation) opHead {
 	h := opHead{id: []byte(op.ID), invoke: op.Invoke, complete: op.Complete, outcome: []byte(op.Outcome), err: []byte(op.Error), library: []byte(op.Library)}
 	switch {
@@ -278,6 +299,8 @@ func headOf(op *history.Operation) opHead {
 		h.kind, h.topic = "create", []byte(op.Create.Topic)
 	case op.Meta != nil:
 		h.kind, h.topic = "meta", []byte(op.Meta.Name)
+	case op.Tagged != nil:
+		h.tagged = op
 	}
 	return h
 }

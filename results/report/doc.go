@@ -17,6 +17,7 @@
 //	collect.go   one pass over the folder: what the drawings need; scan.go reads most of it
 //	cells.go     measurements by time; histograms of latency
 //	lanes.go     states over time: nodes, raft's leader, partitions
+//	members.go   members of groups, their partitions and coordinators over time; groups.go draws them
 //	recovery.go  how long writes were not to be had, by fault
 //	causes.go    violations that belong together
 //	story.go     violations, with all that happened around them; metadata.go and lost.go are of two kinds

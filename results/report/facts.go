@@ -23,6 +23,9 @@ type Facts struct {
 	Notes []string // what could not be read: a truncated last line, a file that is missing
 
 	Writers Writers
+
+	Groups       []Group // that had members, by name
+	Transactions Transactions
 }
 
 // ReadFacts reads the folder's records. With an error it gives the facts up to there.
@@ -33,7 +36,7 @@ func ReadFacts(dir string, run *history.Run) (*Facts, error) {
 	if err != nil {
 		err = fmt.Errorf("reading what happened in the run: %w", err)
 	}
-	return &Facts{c.faults, c.acked, c.outages.longest(), c.reads.longest(), notes.Lines(), c.Writers}, err
+	return &Facts{c.faults, c.acked, c.outages.longest(), c.reads.longest(), notes.Lines(), c.Writers, c.Groups(), c.Transactions()}, err
 }
 
 // ReadFaults reads the folder's faults, as far as they can be read.

@@ -86,7 +86,8 @@ func (t *timeline) measures() {
 		t.throughput()
 		t.latency()
 		t.memory()
-		t.errors()
+		t.errors("failed operations, by error", "operations", "area err", 18, func(x *cell) map[string]int64 { return x.errors })
+		t.errors("retried or refused requests, by error", "requests of groups and transactions", "area usual", 10, func(x *cell) map[string]int64 { return x.attempts })
 	}
 }
 
@@ -123,30 +124,29 @@ func (t *timeline) throughput() {
 // maxErrors bounds the kinds of error that have a lane.
 const maxErrors = 24
 
-func (t *timeline) errors() {
+func (t *timeline) errors(heading, what, class string, height int, of func(*cell) map[string]int64) {
 	all := map[string]int64{}
 	for _, x := range t.c.cells.list {
 		if x != nil {
-			for kind, n := range x.errors {
+			for kind, n := range of(x) {
 				all[kind] += n
 			}
 		}
 	}
 	if len(all) > 0 {
-		t.title("failed operations, by error")
+		t.title(heading)
 	}
 	kinds := slices.SortedFunc(maps.Keys(all), func(a, b string) int { return cmp.Or(cmp.Compare(all[b], all[a]), cmp.Compare(a, b)) })
 	for _, kind := range kinds[:min(len(kinds), maxErrors)] {
-		const height = 18
-		values := t.c.cells.values(0, func(x *cell) float64 { return float64(x.errors[kind]) })
+		values := t.c.cells.values(0, func(x *cell) float64 { return float64(of(x)[kind]) })
 		top := slices.Max(values)
 		for i, n := range values {
 			if n > 0 {
 				values[i] = 0.15 + 0.85*math.Sqrt(n/top) // so that a single one can be seen
 			}
 		}
-		title := fmt.Sprintf("operations that ended with this error: %s in all, up to %s in one step", words.Count(all[kind]), words.Count(int64(top)))
-		t.curves(t.named(kind+": "+words.Count(all[kind]), title, height), height, curve{"area err", values, 1, true})
+		title := fmt.Sprintf("%s that ended with this error: %s in all, up to %s in one step", what, words.Count(all[kind]), words.Count(int64(top)))
+		t.curves(t.named(kind+": "+words.Count(all[kind]), title, height), height, curve{class, values, 1, true})
 	}
 }
 

@@ -55,7 +55,10 @@ func Draw(in Input) (out []byte, err error) {
 			out, err = nil, fmt.Errorf("drawing the report: %v", r)
 		}
 	}()
-	c := collect(in)
+	return collect(in).page()
+}
+
+func (c *collected) page() ([]byte, error) {
 	for c.squeeze = 1; ; c.squeeze *= 2 {
 		var b bytes.Buffer
 		if err := pageTemplate.Execute(&b, c); err != nil {

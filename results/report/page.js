@@ -124,11 +124,13 @@
     const at = (o + part(e) / k) * span, x = 100 * part(e) + "%";
     cursor.setAttribute("x1", x); cursor.setAttribute("x2", x);
     const lines = [];
-    const under = e.target.closest("svg.s, line, .wrong, .mark, .smallmark, .nodemark, .band");
+    const under = e.target.closest("svg.s, line, .wrong, .crash, .mark, .smallmark, .nodemark, .band");
     const title = under && under.querySelector("title");
     if (title) lines.push(...title.textContent.split("\n"));
     const i = Math.floor(at / data.width);
     if (i >= 0 && i < data.acked.length) {
+      const lane = e.target.dataset;
+      if (lane.values) lines.push(lane.values.split(" ")[i] + " " + lane.unit);
       lines.push(Math.round(data.acked[i] * 1e6 / data.width) + " records/s, " + data.errors[i] + " errors");
       if (data.p50[i]) lines.push("latency p50 " + length(data.p50[i]) + ", p99 " + length(data.p99[i]) + ", max " + length(data.max[i]));
       if (data.memory) { const m = data.memory.map((l, n) => l[i] ? "n" + (n + 1) + " " + Math.round(l[i] / 1024) + " MiB" : "").filter(Boolean); if (m.length) lines.push("memory " + m.join(", ")); }

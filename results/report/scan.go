@@ -3,6 +3,8 @@ package report
 import (
 	"bytes"
 	"strconv"
+
+	"soak/history"
 )
 
 // opHead is what the drawings need of most operations. It stands before an operation's long lists.
@@ -16,6 +18,7 @@ type opHead struct {
 	topic            []byte // or the name that a meta operation is about
 	partition        int32
 	count            int32
+	tagged           *history.Operation // all of it, if it is of a kind from the table of payloads
 }
 
 // scanOp reads the beginning of a line of history.jsonl as the recorder writes it. It is by hand

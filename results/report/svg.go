@@ -76,12 +76,13 @@ func (s *svg) symbol(class string, x percent, y int, shape, title string) {
 
 // Shapes of symbols.
 const (
-	cross   = "M-5 -5L5 5M5 -5L-5 5"
-	circle  = "M-4 0A4 4 0 1 0 4 0A4 4 0 1 0 -4 0z"
-	square  = "M-6 -6H6V6H-6z"
-	wedge   = "M-3 1H3L0 7z"
-	toRight = "M-9 -5L-1 0L-9 5"
-	toLeft  = "M9 -5L1 0L9 5"
+	cross      = "M-5 -5L5 5M5 -5L-5 5"
+	smallCross = "M-4 -4L4 4M4 -4L-4 4"
+	circle     = "M-4 0A4 4 0 1 0 4 0A4 4 0 1 0 -4 0z"
+	square     = "M-6 -6H6V6H-6z"
+	wedge      = "M-3 1H3L0 7z"
+	toRight    = "M-9 -5L-1 0L-9 5"
+	toLeft     = "M9 -5L1 0L9 5"
 )
 
 func (s *svg) html() template.HTML { return template.HTML(s.b.String()) }

@@ -24,6 +24,7 @@ type timeline struct {
 	Height  int             // where the next lane begins
 	Thinned int             // states that were merged for want of room
 	Left    int             // partitions that have no lane
+	Crowded bool            // some groups, members or their partitions have no lane
 	Drawn   map[string]bool // classes of what is there, for the legend
 
 	Partitions int       // that have a lane here
@@ -49,6 +50,8 @@ func (c *collected) Timeline() *timeline {
 	t.raft()
 	t.checks()
 	t.partitions()
+	t.groups()
+	t.transactions()
 	t.measures()
 	t.finish()
 	return t
@@ -313,7 +316,10 @@ const maxStretches = 6000
 
 // thin draws states that fall into one cell of time as one that says how many, with the smallest ISR.
 func (t *timeline) thin(list []stretch) []stretch {
-	most := t.c.room(maxStretches/t.lanes, 20)
+	return t.thinTo(list, t.c.room(maxStretches/t.lanes, 20))
+}
+
+func (t *timeline) thinTo(list []stretch, most int) []stretch {
 	if len(list) <= most {
 		return list
 	}
@@ -365,22 +371,22 @@ func (t *timeline) checks() {
 	}
 	y := t.lane("leader checks", "each partition leader check of the leader-election service; a cross: by a node that was not raft leader", 16)
 	t.Drawn["check"], t.Drawn["wrong"] = true, len(foreign) > 0
-	for _, k := range t.some(sound) {
+	for _, k := range some(t, sound, t.c.room(maxTicks, 100)) {
 		x := t.x(k.at)
 		t.plot.open("line", "class", "tick "+nodeClass(k.node), "x1", x, "x2", x, "y1", y+2, "y2", y+14)
 		t.plot.text("title", fmt.Sprintf("partition leader check by n%d, raft leader in term %d; %s, %s", k.node, k.Term, k.Cause, t.c.Clock(k.at)))
 		t.plot.close("line")
 	}
-	for _, k := range t.some(foreign) {
+	for _, k := range some(t, foreign, t.c.room(maxTicks, 100)) {
 		t.plot.symbol("wrong", t.x(k.at), y+8, cross,
 			fmt.Sprintf("partition leader check by n%d in term %d, although its raft role is %s; %s", k.node, k.Term, k.Role, t.c.Clock(k.at)))
 	}
 }
 
-// some are as many checks as there is room for, evenly chosen.
-func (t *timeline) some(list []check) []check {
-	step := 1 + len(list)/t.c.room(maxTicks, 100)
-	var out []check
+// some are as many marks as there is room for, evenly chosen.
+func some[T any](t *timeline, list []T, room int) []T {
+	step := 1 + len(list)/room
+	var out []T
 	for i := 0; i < len(list); i += step {
 		out = append(out, list[i])
 	}

@@ -121,6 +121,9 @@ func runLines(s Style, e Ending) []string {
 				time.Duration(o.Length()).Seconds(), o.Partition, o.Fault))...)
 		}
 	}
+	if e.Facts != nil {
+		lines = slices.Concat(lines, groupLines(s, e.Facts.Groups), transactionLines(s, e.Facts.Transactions))
+	}
 	if e.Run.Server != nil {
 		lines = slices.Concat(lines, s.labelled("server", e.Run.Server.Words()), settingsLines(s, e.Run.Server))
 	}
