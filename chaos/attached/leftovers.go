@@ -68,8 +68,9 @@ func (l *Leftover) Remove(ctx context.Context, to *connect.Cluster) error {
 	})
 }
 
-// runTopic is the name of a topic that a run makes: the one of Plan, or one that begins as Others says.
-var runTopic = regexp.MustCompile(`^` + TopicPrefix + `([0-9a-f]{16})(?:` + topicSuffix + `|-meta-[0-9]+)$`)
+// runTopic is the name of a topic that a run makes: the one of Plan, one that begins as Others says,
+// or a workload's own. The prefix alone is not enough: somebody may have copied a topic.
+var runTopic = regexp.MustCompile(`^` + TopicPrefix + `([0-9a-f]{16})(?:` + topicSuffix + `|-meta-[0-9]+|-txn|-output)$`)
 
 // Leftovers lists the topics, groups and open transactions of runs in a cluster, and finds out which
 // runs are dead. It changes nothing, and takes a few seconds if there are topics of another machine's

@@ -12,6 +12,8 @@ func TestOnlyTopicsOfRunsAreLookedAt(t *testing.T) {
 	for name, ours := range map[string]bool{
 		"soak-0123456789abcdef-records":       true,
 		"soak-0123456789abcdef-meta-17":       true,
+		"soak-0123456789abcdef-txn":           true,
+		"soak-0123456789abcdef-txn-copy":      false,
 		"soak-0123456789abcdef-meta-orders":   false,
 		"soak-0123456789ABCDEF-records":       false,
 		"soak-0123456789abcde-records":        false,

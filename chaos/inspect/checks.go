@@ -42,6 +42,7 @@ func checks() []check {
 		{"no-answer", Now, noAnswer},
 		{"writes-refused", Now, writesRefused},
 		{"disk-failed", Now, diskFailed},
+		{"hanging-transactions", Now, hangingTransactions},
 		{"under-replicated", Now, underReplicated},
 		{"no-controller", Now, noController},
 		{"controller-away", Now, controllerAway},

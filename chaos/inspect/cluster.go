@@ -24,6 +24,7 @@ type cluster struct {
 	disks    []disk
 	headless bool           // the brokers reach no controller
 	moving   map[place]move // partitions under reassignment; nil: not readable
+	hanging  opened
 }
 
 // silent is a broker that the others take for one that is up, and that does not answer.
@@ -149,6 +150,18 @@ func (c *cluster) where(is func(t *topic) bool) []string {
 		}
 	}
 	return names
+}
+
+// ledBy lists the partitions that a broker leads.
+func (c *cluster) ledBy(broker int32) (places []place) {
+	for _, t := range c.topics {
+		for _, p := range t.partitions {
+			if p.leader == broker {
+				places = append(places, place{t.name, p.id})
+			}
+		}
+	}
+	return places
 }
 
 // away lists the brokers that hold replicas and are not up.

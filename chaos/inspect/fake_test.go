@@ -30,6 +30,7 @@ type fake struct {
 	unknown  map[kmsg.Key]bool        // requests that the brokers do not know
 	open     map[kmsg.Key]bool        // requests that they do not answer
 	newest   int16                    // version of all requests; 0: the newest
+	txns     []*fakeTxn
 
 	mu    sync.Mutex
 	asked map[kmsg.Key]int
@@ -113,6 +114,9 @@ func (f *fake) ask(_ context.Context, broker int32, req kmsg.Request) (kmsg.Resp
 	code := int16(0)
 	if e := f.refused[kmsg.Key(req.Key())]; e != nil {
 		code = e.Code
+	}
+	if resp := f.transactions(broker, req, code); resp != nil {
+		return resp, nil
 	}
 	switch req := req.(type) {
 	case *kmsg.MetadataRequest:

@@ -86,6 +86,7 @@ type looker struct {
 	mu         sync.Mutex
 	c          cluster
 	gaps       []Gap
+	open       opened
 }
 
 func (l *looker) look(ctx context.Context) (*Report, error) {
@@ -93,10 +94,11 @@ func (l *looker) look(ctx context.Context) (*Report, error) {
 		return nil, err
 	}
 	var asked sync.WaitGroup
-	for _, part := range []func(context.Context){l.askHidden, l.askQuorum, l.askMoving, l.askDefaults, l.askTopicSettings, l.askDisks} {
+	for _, part := range []func(context.Context){l.askHidden, l.askQuorum, l.askMoving, l.askDefaults, l.askTopicSettings, l.askDisks, l.askOpen} {
 		asked.Go(func() { part(ctx) })
 	}
 	asked.Wait()
+	l.askHanging(ctx)
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("inspecting the cluster: %w", err)
 	}
@@ -155,7 +157,7 @@ func (l *looker) gap(what, why, needs string) {
 // gapOf notes why a question has no answer.
 func (l *looker) gapOf(what string, err error, needs string) {
 	switch {
-	case errors.Is(err, kerr.ClusterAuthorizationFailed), errors.Is(err, kerr.TopicAuthorizationFailed):
+	case errors.Is(err, kerr.ClusterAuthorizationFailed), errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.TransactionalIDAuthorizationFailed):
 		l.gap(what, "permission is missing", needs)
 	case errors.Is(err, context.DeadlineExceeded):
 		l.gap(what, "no answer in time", "")

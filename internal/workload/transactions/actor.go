@@ -52,7 +52,7 @@ func (s *Settings) Actor(env *workload.Env) (workload.Actor, error) {
 	a.admin = kadm.NewClient(client)
 	a.life, a.end = context.WithCancel(context.Background())
 	if s.Producers > 0 {
-		a.topics = append(a.topics, history.TopicInfo{Name: env.Prefix + "txn", Partitions: s.Partitions})
+		a.topics = append(a.topics, history.TopicInfo{Name: env.Prefix + txnName, Partitions: s.Partitions})
 	}
 	if s.Pipeline > 0 {
 		a.pipeline = newPipeline(a)
@@ -77,7 +77,7 @@ func (a *actor) Run(ctx context.Context) error {
 	defer stop()
 	var producers sync.WaitGroup
 	for range a.Producers {
-		p := &producer{identity: a.newIdentity("txn"), topic: a.topics[0].Name, givenUp: -1}
+		p := &producer{identity: a.newIdentity(txnName), topic: a.topics[0].Name, givenUp: -1}
 		producers.Go(func() { p.run(ctx, work) })
 	}
 	if a.pipeline != nil {

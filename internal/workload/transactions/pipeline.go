@@ -32,13 +32,13 @@ type pipeline struct {
 }
 
 func newPipeline(a *actor) *pipeline {
-	return &pipeline{actor: a, group: a.env.Prefix + "pipeline", output: a.env.Prefix + "output", input: a.env.Topics[0], stopMembers: func() {}}
+	return &pipeline{actor: a, group: a.env.Prefix + pipelineName, output: a.env.Prefix + outputName, input: a.env.Topics[0], stopMembers: func() {}}
 }
 
 // start runs the members, which crash and stall until load ends, and an observer of their offsets.
 func (p *pipeline) start(load context.Context) {
 	for len(p.members) < p.Pipeline {
-		p.members = append(p.members, p.newIdentity("pipeline"))
+		p.members = append(p.members, p.newIdentity(pipelineName))
 	}
 	var ctx context.Context
 	ctx, p.stopMembers = context.WithCancel(p.life)
