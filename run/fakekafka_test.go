@@ -24,6 +24,9 @@ type answers struct {
 	roles        string                   // process.roles
 	moving       bool                     // the only replica of orders is on its way from broker 0 to 1
 	errors       map[kmsg.Key]*kerr.Error // for Metadata: the user sees only the prefix soak-
+
+	coordinates      bool   // it knows the requests of groups and transactions
+	internalReplicas string // what Kafka's internal topics would get; "": they exist
 }
 
 // fakeKafka serves answers on loopback. Unlike kfake, it knows DescribeQuorum.
@@ -31,6 +34,19 @@ type fakeKafka struct {
 	sync.Mutex
 	answers
 	listed []kmsg.MetadataResponseBroker
+	asked  []kmsg.Key
+}
+
+// got reports whether one of these requests was sent.
+func (f *fakeKafka) got(keys ...kmsg.Key) bool {
+	f.Lock()
+	defer f.Unlock()
+	return slices.ContainsFunc(keys, func(k kmsg.Key) bool { return slices.Contains(f.asked, k) })
+}
+
+var coordinatorKeys = []kmsg.Key{
+	kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.DeleteGroups,
+	kmsg.InitProducerID, kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.TxnOffsetCommit, kmsg.EndTxn,
 }
 
 func serveFake(t *testing.T, a answers) (*fakeKafka, *connect.Cluster) {
@@ -91,8 +107,24 @@ func (f *fakeKafka) answer(req kmsg.Request) kmsg.Response {
 	f.Lock()
 	defer f.Unlock()
 	resp, code := req.ResponseKind(), cmp.Or(f.errors[kmsg.Key(req.Key())], &kerr.Error{}).Code
+	f.asked = append(f.asked, kmsg.Key(req.Key()))
 	switch resp := resp.(type) {
+	case *kmsg.FindCoordinatorResponse:
+		resp.ErrorCode = code
+	case *kmsg.HeartbeatResponse:
+		resp.ErrorCode = cmp.Or(code, kerr.UnknownMemberID.Code)
+	case *kmsg.DeleteGroupsResponse:
+		resp.Groups = []kmsg.DeleteGroupsResponseGroup{{ErrorCode: code}}
+	case *kmsg.InitProducerIDResponse:
+		resp.ErrorCode = code
+	case *kmsg.EndTxnResponse:
+		resp.ErrorCode = code
 	case *kmsg.ApiVersionsResponse:
+		for _, key := range coordinatorKeys {
+			if f.coordinates {
+				resp.ApiKeys = append(resp.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: int16(key), MaxVersion: 1})
+			}
+		}
 		for key, newest := range map[kmsg.Key]int16{
 			kmsg.ApiVersions: 3, kmsg.Metadata: 7, kmsg.DescribeConfigs: 2, kmsg.CreateTopics: 4,
 			kmsg.DeleteTopics: 3, kmsg.ListPartitionReassignments: 0, kmsg.DescribeQuorum: 1,
@@ -108,7 +140,9 @@ func (f *fakeKafka) answer(req kmsg.Request) kmsg.Response {
 		for _, r := range req.(*kmsg.DescribeConfigsRequest).Resources {
 			resp.Resources = append(resp.Resources, kmsg.DescribeConfigsResponseResource{
 				ErrorCode: code, ResourceType: r.ResourceType, ResourceName: r.ResourceName,
-				Configs: []kmsg.DescribeConfigsResponseResourceConfig{{Name: "process.roles", Value: new(f.roles)}},
+				Configs: []kmsg.DescribeConfigsResponseResourceConfig{
+					{Name: "process.roles", Value: new(f.roles)}, {Name: "transaction.state.log.replication.factor", Value: new(f.internalReplicas)},
+				},
 			})
 		}
 	case *kmsg.DescribeQuorumResponse:
@@ -139,6 +173,9 @@ func (f *fakeKafka) topics(req *kmsg.MetadataRequest, code int16) (topics []kmsg
 		t := kmsg.MetadataResponseTopic{Topic: asked.Topic, Partitions: []kmsg.MetadataResponseTopicPartition{p}}
 		if !strings.HasPrefix(*t.Topic, "soak-") {
 			t.ErrorCode = code
+		}
+		if strings.HasPrefix(*t.Topic, "__") && f.internalReplicas != "" {
+			t.ErrorCode = kerr.UnknownTopicOrPartition.Code
 		}
 		topics = append(topics, t)
 	}

@@ -1,0 +1,144 @@
+package run
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos"
+	"soak/chaos/attached"
+	"soak/chaos/scenario"
+	"soak/internal/coordinator"
+	"soak/internal/workload"
+	"soak/results"
+)
+
+func coordinatedLoad(t *testing.T) *scenario.Scenario {
+	t.Helper()
+	s, err := scenario.Parse("mine.yaml", []byte("duration: 1m\ntopics: [{name: a}]\nworkloads: {produce: {}, groups: {}, transactions: {pipeline: 2}}\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+const lacksBoth = "has no consumer groups and no transactions"
+
+func TestTheReferenceBrokerIsRefusedWhatItLacks(t *testing.T) {
+	_, err := New(Options{Plan: coordinatedLoad(t), Driver: "process"})
+	if refused, is := errors.AsType[*scenario.Error](err); !is || !strings.Contains(refused.Msg, lacksBoth) || !strings.Contains(refused.Hint, "--profile kafka") {
+		t.Errorf("%v", err)
+	}
+}
+
+func TestAProfilesServerIsRefusedWhatItLacks(t *testing.T) {
+	for _, has := range []bool{false, true} {
+		_, to := serveFake(t, answers{coordinates: has})
+		r, err := New(Options{Plan: coordinatedLoad(t), Driver: "process", Server: &chaos.Profile{Name: "mine"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = r.awaitCoordinators(t.Context(), to.Client, to.Brokers())
+		if refused, is := errors.AsType[*coordinator.Refusal](err); has && err != nil || !has && !(is && strings.Contains(refused.Why, "profile mine "+lacksBoth)) {
+			t.Errorf("a server that coordinates: %v; %v", has, err)
+		}
+	}
+}
+
+func TestAnAttachedClusterIsRefusedBeforeAnythingIsMade(t *testing.T) {
+	type denied = map[kmsg.Key]*kerr.Error
+	for _, c := range []struct {
+		cluster answers
+		keep    bool
+		want    string // "": it is accepted
+	}{
+		{answers{}, false, "the cluster " + lacksBoth},
+		{answers{coordinates: true}, false, ""},
+		{answers{coordinates: true, errors: denied{kmsg.Heartbeat: kerr.GroupAuthorizationFailed, kmsg.EndTxn: kerr.TransactionalIDAuthorizationFailed}},
+			false, "lacks: Read on groups, Write on transactional ids"},
+		{answers{coordinates: true, errors: denied{kmsg.DescribeConfigs: kerr.TopicAuthorizationFailed}}, false, "lacks: DescribeConfigs on topics"},
+		{answers{coordinates: true, errors: denied{kmsg.DeleteGroups: kerr.GroupAuthorizationFailed}}, false, "lacks: Delete on groups"},
+		{answers{coordinates: true, errors: denied{kmsg.DeleteGroups: kerr.GroupAuthorizationFailed}}, true, ""},
+	} {
+		f, to := serveFake(t, c.cluster)
+		plan, err := Prepare(t.Context(), Target{Bootstrap: []string{to.Brokers()[0].Address}, Scenario: coordinatedLoad(t), KeepTopic: c.keep})
+		if err == nil {
+			plan.Close()
+		}
+		if p, is := errors.AsType[*results.Problem](err); (err == nil) != (c.want == "") || err != nil && !(is && strings.Contains(p.Msg, c.want) && p.Hint != "") {
+			t.Errorf("%v, want %q", err, c.want)
+		}
+		if f.got(kmsg.FindCoordinator, kmsg.InitProducerID, kmsg.CreateTopics) {
+			t.Errorf("%q: the plan has changed the cluster", c.want)
+		}
+	}
+}
+
+func TestACoordinatorMustWork(t *testing.T) {
+	type failing = map[kmsg.Key]*kerr.Error
+	for _, c := range []struct {
+		cluster answers
+		want    string
+	}{
+		{answers{brokers: 2, internalReplicas: "3"}, "__transaction_state needs 3 brokers, and the cluster has 2"},
+		{answers{errors: failing{kmsg.InitProducerID: kerr.UnsupportedVersion}}, "refuses transactions"},
+		{answers{errors: failing{kmsg.FindCoordinator: kerr.TransactionalIDAuthorizationFailed}}, "may not use transactions"},
+		{answers{internalReplicas: "3", errors: failing{kmsg.FindCoordinator: kerr.CoordinatorNotAvailable}}, "no working coordinator of transactions"},
+		{answers{errors: failing{kmsg.InitProducerID: kerr.CoordinatorLoadInProgress}}, "no working coordinator of transactions"},
+	} {
+		c.cluster.coordinates = true
+		_, to := serveFake(t, c.cluster)
+		client, err := to.Client()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer client.Close()
+		within := time.Minute
+		if strings.HasPrefix(c.want, "no working") {
+			within = 300 * time.Millisecond
+		}
+		err = coordinator.Probe{Client: client, Needs: []workload.Feature{workload.Transactions}}.Await(t.Context(), within)
+		if refused, is := errors.AsType[*coordinator.Refusal](err); !is || !strings.Contains(refused.Why, c.want) {
+			t.Errorf("%v, want %q", err, c.want)
+		}
+	}
+}
+
+func TestThePlanNamesWhatARunMakesAndWhatStays(t *testing.T) {
+	target := commandsTarget(t, answers{id: "staging", voters: combined, coordinates: true, internalReplicas: "3"})
+	target.Scenario, target.Consent = coordinatedLoad(t), "staging"
+	plan, err := Prepare(t.Context(), target)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer plan.Close()
+	r, topic, err := plan.Attach(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, internal := range []string{"__consumer_offsets", "__transaction_state"} {
+		names := func(s string) bool { return strings.Contains(s, internal) }
+		if !slices.ContainsFunc(plan.Warnings, names) || !slices.ContainsFunc(r.Desc.Notes, names) {
+			t.Errorf("%s is not announced: %q, %q", internal, plan.Warnings, r.Desc.Notes)
+		}
+	}
+	u := topic.Uses
+	if len(u.Topics) != 2 || len(u.Groups) != 6 || len(u.TransactionalIDs) != 2 {
+		t.Errorf("%+v", u)
+	}
+	for _, name := range slices.Concat(u.Topics, u.Groups, u.TransactionalIDs) {
+		if !strings.HasPrefix(name, attached.Prefix(r.Desc.ID)) {
+			t.Errorf("%s is not named after the run", name)
+		}
+	}
+	for _, name := range u.Topics {
+		if !(&attached.TopicState{Name: name}).Own() {
+			t.Errorf("the guards and soak clean take %s for somebody else's", name)
+		}
+	}
+}
