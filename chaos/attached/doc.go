@@ -2,7 +2,8 @@
 // breaks brokers, too, one fault at a time, and leaves the cluster as it was.
 //
 // Cluster is the driver: it creates the run's topic, has package chaos/outside watch it, and removes
-// it at the end. Loop decides what the run does next. Package chaos/runner drives both, as it drives
+// it at the end, with the groups and open transactions of the run's workloads.
+// Loop decides what the run does next. Package chaos/runner drives both, as it drives
 // runs on clusters of Soak's own.
 //
 // A broker that does not answer and a leader that moves are disturbances, whoever caused them. They

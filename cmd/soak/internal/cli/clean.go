@@ -20,7 +20,7 @@ const cleanWithin = 20 * time.Second
 func cleanCommand(e *env) *cobra.Command {
 	var to bootstrapFlags
 	c := e.command("clean [FLAGS]", "remove what killed runs left behind", "Remove what killed runs left behind: processes, containers, networks, data folders.\n"+
-		"With --bootstrap or --attach: their topics in an attached Kafka cluster, and nothing else.\n"+
+		"With --bootstrap or --attach: their topics, groups and open transactions in a Kafka cluster instead.\n"+
 		"Runs that are still alive, and whatever Soak did not create, are not touched.", 0, 0, func(fs *pflag.FlagSet) (int, error) {
 		if err := to.check(fs); err != nil {
 			return 0, err
