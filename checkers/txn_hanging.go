@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/chaos"
 	"soak/checkers/internal/index"
 	"soak/history"
 )
@@ -144,7 +145,7 @@ func (c *txnHanging) Finish() Verdict {
 // from its work.
 func (c *txnHanging) nodeFaults() []window {
 	return faultTimes(slices.DeleteFunc(slices.Clone(c.Faults()), func(f *history.Fault) bool {
-		return f.Kind == "request-late" || f.Kind == "request-drop" || f.Kind == "answer-drop"
+		return chaos.Does(f.Kind, chaos.Intercepting)
 	}))
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/chaos"
 	"soak/checkers/internal/index"
 	"soak/history"
 )
@@ -169,7 +170,7 @@ func (s *shared) heldBy(op *history.Operation) (id *int) {
 		return nil
 	}
 	for _, f := range s.Faults() {
-		if f.Kind != "request-late" || !touches(f, op.Invoke) {
+		if f.Kind != chaos.RequestLate || !touches(f, op.Invoke) {
 			continue
 		}
 		if id != nil {

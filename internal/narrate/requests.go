@@ -48,7 +48,7 @@ func (n Narrator) Requests(v *checkers.Violation) (lines []string) {
 		told = slices.Delete(told, lightest, lightest+1)
 	}
 	for _, op := range told {
-		lines = append(lines, join("  ", n.clock(cmp.Or(op.Attempt().Delivered, op.Invoke)), request(op)))
+		lines = append(lines, join(": ", n.clock(cmp.Or(op.Attempt().Delivered, op.Invoke)), request(op)))
 	}
 	if left > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more (soak explain)", left))

@@ -27,3 +27,21 @@ func TestEveryFieldSurvivesTheCoder(t *testing.T) {
 		})
 	}
 }
+
+func TestEveryFieldOfATransactionSurvivesTheCoder(t *testing.T) {
+	survives := func(p history.Payload) func(string) {
+		return func(path string) {
+			op, w := &history.Operation{ID: "a", Invoke: 5, Tagged: history.Tag(p)}, &coder{names: &interner{}}
+			byNumber(w, op)
+			if diff := cmp.Diff(op, byNumber(&coder{data: w.data, names: w.names, reads: true}, nil)); diff != "" {
+				t.Errorf("%s is lost in the checkers' store:\n%s", path, diff)
+			}
+		}
+	}
+	whole, request, commit := new(history.TransactionOp), &history.TxnRequestOp{Granted: new(history.ProducerEpoch)}, new(history.OffsetCommitOp)
+	read := &history.TxnReadOp{Spans: make([]history.TxnSpan, 1)}
+	eachfield.Vary(whole, survives(whole))
+	eachfield.Vary(request, survives(request))
+	eachfield.Vary(commit, survives(commit))
+	eachfield.Vary(&read.Spans[0], survives(read))
+}
