@@ -149,9 +149,9 @@ func (c *txnHanging) nodeFaults() []window {
 	}))
 }
 
-// working is how much of a time the cluster had for its work: what the disturbances leave, without
+// workTime is how much of a time the cluster had for its work: what the disturbances leave, without
 // txnRecovery at the beginning of each part. A disturbance that ends at 0 has no end.
-func working(w window, disturbed []window) (sum int64) {
+func workTime(w window, disturbed []window) (sum int64) {
 	slices.SortFunc(disturbed, func(a, b window) int { return cmp.Compare(a.from, b.from) })
 	for _, d := range disturbed {
 		sum += max(0, min(d.from, w.to)-w.from-int64(txnRecovery))
@@ -163,7 +163,7 @@ func working(w window, disturbed []window) (sum int64) {
 // hangs judges a partition that is blocked at the last look. A slow machine is no excuse here:
 // InitProducerId succeeds only when the markers of the id's last transaction are written.
 func (c *txnHanging) hangs(b *blockage, faults []window) bool {
-	if c.ended == 0 || working(window{max(c.ended, b.written.to), b.last.Invoke}, faults) == 0 {
+	if c.ended == 0 || workTime(window{max(c.ended, b.written.to), b.last.Invoke}, faults) == 0 {
 		return false
 	}
 	waited := b.last.Invoke - c.ended
@@ -176,7 +176,7 @@ func (c *txnHanging) hangs(b *blockage, faults []window) bool {
 // overdue judges a blockage by the transactions' timeout, and reports whether it was too long.
 func (c *txnHanging) overdue(b *blockage, disturbed []window, ended bool) bool {
 	open := window{b.written.to, b.last.Invoke}
-	if c.abort == 0 || c.timeout == 0 || c.historyCut() || working(open, disturbed) <= c.timeout+c.abort {
+	if c.abort == 0 || c.timeout == 0 || c.historyCut() || workTime(open, disturbed) <= c.timeout+c.abort {
 		return false
 	}
 	facts := aboutPartition(b.TopicPartition).missed(c.bound(), open.to-open.from)
