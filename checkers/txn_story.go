@@ -134,9 +134,9 @@ func (c *txnChecker) lateEnd(whole *history.Operation, attempts []*history.Opera
 		case r.Request != history.RequestEndTxn, r.Version >= safeEndTxn, r.Txn.Number >= id.Number:
 		case f.explained == byCommit && !r.Commit, f.explained == byAbort && r.Commit:
 		case r.Code != 0, arrival(op) > until:
-		case !slices.ContainsFunc(attempts, func(a *history.Operation) bool {
+		case !slices.ContainsFunc(attempts, func(a *history.Operation) bool { // was it open then?
 			mine := request(a)
-			return mine != nil && mine.Sent == r.Sent && (op.Outcome != history.OK || a.Invoke <= op.Complete)
+			return mine != nil && mine.Code == 0 && mine.Sent == r.Sent && (op.Outcome != history.OK || a.Invoke <= op.Complete)
 		}):
 		case op.Outcome == history.OK:
 			return op

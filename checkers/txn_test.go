@@ -345,7 +345,7 @@ func TestALateEndTxnIsNamedOnlyIfItExplainsTheViolation(t *testing.T) {
 		change  func(late *history.Operation)
 		says    string // "": not known
 	}{
-		{"a late abort", false, 1, nil, "the abort of T1.3 (EndTxn v4) arrived 9ms late, and aborted this transaction instead"},
+		{"a late abort", false, 1, nil, "the abort of T1.3 (EndTxn v4) arrived 8ms late, and aborted this transaction instead"},
 		{"a late commit", true, 0, nil, "and committed this transaction instead"},
 		{"no answer", false, 1, unanswered, "had no answer"},
 		{"no answer, and the damage is another", false, 0, unanswered, ""},
@@ -463,5 +463,24 @@ func TestAHoleInARecordTopicIsFoundBesideTransactions(t *testing.T) {
 		} else {
 			wants(t, got[AckedRecords], Holds, "")
 		}
+	}
+}
+
+// Under load, most late requests come while the coordinator still refuses the next transaction.
+func TestAnEndTxnThatCameBeforeTheTransactionWasOpenIsNotBlamed(t *testing.T) {
+	const concurrentTransactions = 51
+	s := newTxnStory()
+	first := s.begin().write(2)
+	deliver := first.hold(false)
+	first.abort()
+	second := s.begin()
+	refusal := second.request(history.RequestAddPartitions, 3)
+	refusal.Outcome, refusal.Attempt().Code = history.Unknown, concurrentTransactions
+	deliver()
+	second.write(0, 1).commit().show(1)
+	s.finalRead()
+	v := s.verdicts(nil)[TxnAtomic]
+	if wants(t, v, Violated, "is torn", KindTorn); strings.Contains(v.Reason, "EndTxn") {
+		t.Error(v.Reason)
 	}
 }
