@@ -17,6 +17,7 @@ type Facts struct {
 	// a record is often lost by a kill that follows its acknowledgement.
 	Cause *int `json:"cause,omitempty"`
 
+	Group     string    `json:"group,omitempty"`
 	Topic     string    `json:"topic,omitempty"`
 	Partition *int32    `json:"partition,omitempty"`
 	Offsets   *Range    `json:"offsets,omitempty"`

@@ -24,6 +24,9 @@ type coder struct {
 	operation history.Operation
 	produce   history.ProduceOp
 	consume   history.ConsumeOp
+	tagged    history.Tagged
+	commit    history.OffsetCommitOp
+	fetch     history.OffsetFetchOp
 }
 
 // number codes a number. Small ones take one byte, whatever their sign.

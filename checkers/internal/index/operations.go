@@ -15,6 +15,7 @@ type Operations struct {
 	spill   *spill // nil: everything stays in memory
 	sent    map[Partition]*OperationLog
 	given   map[Partition]*OperationLog // fetches of consumers
+	commits map[string]*OperationLog    // by group
 	records map[history.Outcome]int64   // how many records were sent with each outcome
 	count   int                         // of operations
 }
@@ -23,7 +24,7 @@ type Operations struct {
 type OperationLog = Tape[history.Operation]
 
 func newOperations(s *spill) Operations {
-	return Operations{spill: s, sent: map[Partition]*OperationLog{}, given: map[Partition]*OperationLog{}, records: map[history.Outcome]int64{}}
+	return Operations{spill: s, sent: map[Partition]*OperationLog{}, given: map[Partition]*OperationLog{}, commits: map[string]*OperationLog{}, records: map[history.Outcome]int64{}}
 }
 
 func (r *Operations) add(op *history.Operation) {
@@ -34,6 +35,8 @@ func (r *Operations) add(op *history.Operation) {
 		r.records[op.Outcome] += int64(p.Count)
 	case f != nil && !f.StaleEpoch: // nothing is read by a fetch that is to be refused
 		r.log(r.given, Partition{f.Topic, f.Partition}).add(op)
+	case op.Tagged != nil:
+		r.addTagged(op)
 	}
 }
 

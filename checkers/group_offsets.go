@@ -1,0 +1,171 @@
+package checkers
+
+import (
+	"fmt"
+	"hash/maphash"
+	"maps"
+	"math"
+	"slices"
+
+	"soak/history"
+)
+
+// committedOffsets judges each partition of each group as a register. It takes one group at a time
+// from the index, and reads its operations up to three times: to survey them, to judge the fetches,
+// and to find where suspect answers came from.
+type committedOffsets struct {
+	violations
+	acks nodeAcks
+
+	settleEvery int // operations of a group between two searches; tests lower it
+
+	fetched, acked, excused int64
+	missing                 []string
+}
+
+func newCommittedOffsets(s *shared) Checker {
+	return &committedOffsets{violations: violations{shared: s, id: CommittedOffsets}, acks: nodeAcks{}, settleEvery: 256}
+}
+
+func (c *committedOffsets) Operation(op *history.Operation) { c.acks.add(op) }
+
+func (c *committedOffsets) Finish() Verdict {
+	var groups int64
+	var unverified []string
+	for _, name := range c.Operations().Groups() {
+		g := &groupOffsets{checker: c, name: name, log: c.Operations().Commits(name), registers: map[partition]*offsetRegister{}}
+		g.survey()
+		g.judge()
+		g.explain()
+		groups += int64(btoi(g.acked))
+		if g.acked && !g.verified() {
+			unverified = append(unverified, name)
+		}
+	}
+	if c.attemptsMissing() {
+		c.missing = append(c.missing, endsEarly)
+	}
+	if groups == 0 {
+		c.missing = append(c.missing, "no commit was acknowledged")
+	}
+	for _, name := range unverified {
+		c.missing = append(c.missing, fmt.Sprintf("group %s lacks a final fetch of all that it committed", name))
+	}
+	holds := fmt.Sprintf("some order of the commits explains every fetched offset of %s", plural(groups, "group"))
+	if c.excused > 0 {
+		holds += fmt.Sprintf(", except %s of deposed coordinators", plural(c.excused, "stale answer"))
+	}
+	c.earliestFirst()
+	v := c.verdict(c.fetched, "fetched offsets", holds, c.missing)
+	v.Measures = append(v.Measures, Measure{Name: "groups", Seen: groups}, Measure{Name: "acknowledged commits", Seen: c.acked},
+		Measure{Name: "stale answers of deposed coordinators", Seen: c.excused})
+	return v
+}
+
+// groupOffsets is the work on one group.
+type groupOffsets struct {
+	checker *committedOffsets
+	name    string
+	log     *operationLog
+
+	// horizons[i] is the earliest Invoke of all operations from number i*settleEvery on.
+	horizons []int64
+	service  service
+	acked    bool
+
+	// Partitions with the same history share the register of the first, which alone is listed.
+	registers map[partition]*offsetRegister
+	ordered   []*offsetRegister
+
+	suspects  []*offsetSuspect
+	undecided bool
+}
+
+// survey finds what the search must know in advance.
+func (g *groupOffsets) survey() {
+	type step struct {
+		before uint64
+		record int
+		offsetValue
+		outcome history.Outcome
+	}
+	seed, histories := maphash.MakeSeed(), map[partition]uint64{}
+	for record, op := range g.log.All() {
+		if record%g.checker.settleEvery == 0 {
+			g.horizons = append(g.horizons, op.Invoke)
+		}
+		last := &g.horizons[len(g.horizons)-1]
+		*last = min(*last, op.Invoke)
+		g.service.add(op)
+		if commit, ok := op.Payload().(*history.OffsetCommitOp); ok && slices.ContainsFunc(commit.Offsets, offsetOK) {
+			g.acked = true
+			g.checker.acked++
+		}
+		for _, o := range offsetsOf(op) {
+			p := partitionOf(o.TopicPartition)
+			histories[p] = maphash.Comparable(seed, step{histories[p], record, valueOf(o), o.Outcome})
+		}
+	}
+	g.horizons = append(g.horizons, math.MaxInt64)
+	for i := len(g.horizons) - 2; i >= 0; i-- {
+		g.horizons[i] = min(g.horizons[i], g.horizons[i+1])
+	}
+	g.service.sort()
+	first := map[uint64]*offsetRegister{}
+	for _, p := range slices.SortedFunc(maps.Keys(histories), partition.Compare) {
+		if r := first[histories[p]]; r != nil {
+			r.partitions++
+			continue
+		}
+		r := newOffsetRegister(g, p)
+		first[histories[p]], g.registers[p], g.ordered = r, r, append(g.ordered, r)
+	}
+}
+
+func offsetOK(o history.GroupOffset) bool { return o.Outcome == history.OK }
+
+func offsetsOf(op *history.Operation) []history.GroupOffset {
+	switch p := op.Payload().(type) {
+	case *history.OffsetCommitOp:
+		return p.Offsets
+	case *history.OffsetFetchOp:
+		return p.Offsets
+	}
+	return nil
+}
+
+// judge passes every commit and fetch to its register.
+func (g *groupOffsets) judge() {
+	c := g.checker
+	stream := commitStream{group: g, write: (*offsetRegister).write, fetch: g.fetch, settle: func(horizon int64) {
+		for _, r := range g.ordered {
+			r.settle(horizon)
+		}
+	}}
+	stream.run()
+	if stream.endless > 0 && !c.attemptsMissing() {
+		c.missing = append(c.missing, fmt.Sprintf("group %s has %s whose transaction was not recorded", g.name, plural(stream.endless, "commit")))
+	}
+	if g.undecided {
+		c.missing = append(c.missing, fmt.Sprintf("the search for an order of the commits of group %s ran out of its budget", g.name))
+	}
+}
+
+func (g *groupOffsets) fetch(record int, op *history.Operation, p *history.OffsetFetchOp) {
+	c := g.checker
+	if !p.Final && c.attemptsMissing() && op.Complete > c.LastAnswer()-attemptReach {
+		return // a missing attempt may explain its answer
+	}
+	f := &offsetFetch{record: record, node: op.Node, call: op.Invoke, ret: op.Complete, final: p.Final, plain: !p.Stable && !p.Final}
+	for _, o := range p.Offsets {
+		if r := g.registers[partitionOf(o.TopicPartition)]; r != nil && offsetOK(o) {
+			r.read(offsetRead{valueOf(o), f})
+			c.fetched += r.partitions
+		}
+	}
+}
+
+// verified reports whether a final fetch followed the commits of each partition.
+func (g *groupOffsets) verified() bool {
+	return !slices.ContainsFunc(g.ordered, func(r *offsetRegister) bool { return r.lastAcked > r.lastFinal })
+}

@@ -1,0 +1,227 @@
+package checkers
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"soak/history"
+)
+
+// The violations of committed-offsets.
+const (
+	KindOffsetLost        = "offset-commit-lost"
+	KindOffsetWentBack    = "offset-went-back"
+	KindOffsetUncommitted = "offset-not-committed"
+)
+
+// suspicion tells apart the wrong answers of a register. One that is only repeated is no news.
+type suspicion struct {
+	offsetValue
+	mayBeStale bool
+	missed     *commitAttempt // only if it may be stale
+}
+
+// offsetSuspect is an answer that the commits at hand do not explain.
+type offsetSuspect struct {
+	register *offsetRegister
+	offsetRead
+	// mayBeStale: it is right if its value was committed, and is not older than missed.
+	mayBeStale bool
+	missed     offsetWrite  // an acknowledged commit that it should show; by is nil without one
+	previous   *offsetFetch // the last that got another value, if known
+
+	validUntil int64          // the latest end of a commit that could have given its value; 0: none
+	invalid    *commitAttempt // one with its value that could not
+}
+
+func (r *offsetRegister) suspect(read offsetRead) {
+	s := &offsetSuspect{register: r, offsetRead: read, mayBeStale: read.plain || r.group.deposed(read.offsetFetch)}
+	key := suspicion{offsetValue: read.offsetValue, mayBeStale: s.mayBeStale}
+	switch {
+	case read.plain:
+	case s.mayBeStale: // even a deposed coordinator knows what it has acknowledged itself
+		s.missed = r.retired[read.node]
+		for _, w := range r.writes {
+			if w.by != nil && w.by.node == read.node && w.ret < read.call && w.call > s.missed.call {
+				s.missed = w
+			}
+		}
+		key.missed = s.missed.by
+	case !r.current(read):
+		s.missed = r.newest(read.call)
+	}
+	for _, other := range r.judged {
+		if other.offsetValue != read.offsetValue {
+			s.previous = other.offsetFetch
+		}
+	}
+	if !r.suspected[key] {
+		r.suspected[key] = true
+		r.group.suspects = append(r.group.suspects, s)
+	}
+}
+
+// explain finds the commits of the suspects' values, and reports one violation for each fetch and
+// kind.
+func (g *groupOffsets) explain() {
+	if len(g.suspects) == 0 {
+		return
+	}
+	g.findSources()
+	slices.SortStableFunc(g.suspects, func(a, b *offsetSuspect) int {
+		return cmp.Or(cmp.Compare(a.record, b.record), cmp.Compare(a.kind(), b.kind()))
+	})
+	together := func(first, next **offsetSuspect, _ int) bool {
+		return (*first).record == (*next).record && (*first).kind() == (*next).kind()
+	}
+	c := g.checker
+	for _, same := range runs(g.suspects, together) {
+		switch s, kind := same[0], same[0].kind(); {
+		case kind == "":
+			c.excused += int64(btoi(!s.plain))
+		case kind == KindOffsetUncommitted && s.final && c.attemptsMissing(): // its commit may be missing
+		case !c.counted(kind):
+			var partitions int64
+			for _, s := range same {
+				partitions += s.register.partitions
+			}
+			g.accuse(s, partitions)
+		}
+	}
+}
+
+func (g *groupOffsets) findSources() {
+	type source struct {
+		*offsetRegister
+		offsetValue
+	}
+	wanted := map[source][]*offsetSuspect{}
+	for _, s := range g.suspects {
+		key := source{s.register, s.offsetValue}
+		wanted[key] = append(wanted[key], s)
+	}
+	stream := commitStream{group: g, write: func(r *offsetRegister, w offsetWrite, outcome history.Outcome) {
+		for _, s := range wanted[source{r, w.offsetValue}] {
+			switch {
+			case outcome == history.Failed || w.by.visible > s.ret:
+				if s.invalid == nil || w.call <= s.ret {
+					s.invalid = w.by
+				}
+			case outcome == history.OK:
+				s.validUntil = max(s.validUntil, w.ret)
+			default:
+				s.validUntil = math.MaxInt64
+			}
+		}
+	}}
+	stream.run()
+}
+
+// kind is that of the violation, "" if the answer is excused.
+func (s *offsetSuspect) kind() string {
+	switch {
+	case s.validUntil == 0 && s.offsetValue != neverCommitted:
+		return KindOffsetUncommitted
+	case s.mayBeStale && (s.missed.by == nil || s.validUntil >= s.missed.call):
+		return ""
+	case s.missed.by != nil:
+		return KindOffsetLost
+	}
+	return KindOffsetWentBack
+}
+
+func (v offsetValue) String() string {
+	switch {
+	case v == neverCommitted:
+		return "no offset"
+	case v.metadata == "":
+		return fmt.Sprintf("offset %d", v.offset)
+	}
+	return fmt.Sprintf("offset %d (metadata %q)", v.offset, v.metadata)
+}
+
+func (g *groupOffsets) accuse(s *offsetSuspect, partitions int64) {
+	c, p := g.checker, s.register.partition
+	fetch := g.cited(s.record, p)
+	asked := "a fetch"
+	if s.final {
+		asked = "the final fetch"
+	}
+	asked += fmt.Sprintf(" from %s at %s", coordinatorName(s.node), c.clock(s.ret))
+	v := Violation{Kind: s.kind(), Facts: aboutGroup(g.name, p).by(knownNodes(fetch)...).at(s.offset, s.offset)}
+	var by []*history.Operation
+	switch v.Kind {
+	case KindOffsetLost:
+		w := s.missed
+		by = g.citedCommit(w.by, p)
+		acked := "acknowledged"
+		if w.by.txnEnd >= 0 {
+			acked = fmt.Sprintf("acknowledged, in the committed transaction %s,", w.by.txn)
+		}
+		v.Sentence = fmt.Sprintf("an acknowledged commit of group %s was lost: %s %s %s for %s at %s, but %s got %s",
+			g.name, coordinatorName(w.by.node), acked, w.offsetValue, p, c.clock(by[0].Complete), asked, s.offsetValue)
+		v.Facts = v.Facts.by(knownNodes(by[0])...).at(w.offset, w.offset)
+		v.Facts.Cause = deposedBy(c.Faults(), w.by.node, w.call, &LogChange{Time: s.ret})
+	case KindOffsetWentBack:
+		v.Sentence = fmt.Sprintf("the offset of group %s for %s went back: %s got %s, which no order of the commits explains after earlier fetches",
+			g.name, p, asked, s.offsetValue)
+		if s.previous != nil {
+			by = append(by, g.cited(s.previous.record, p))
+		}
+	default:
+		v.Sentence = fmt.Sprintf("%s gave group %s %s for %s, %s", asked, g.name, s.offsetValue, p, s.whyInvalid())
+		if s.invalid != nil {
+			by = g.citedCommit(s.invalid, p)
+		}
+	}
+	if partitions > 1 {
+		v.Sentence += fmt.Sprintf("; the same for %s", plural(partitions-1, "more partition"))
+	}
+	by = append(by, fetch)
+	v.Nodes = knownNodes(by[0], fetch)
+	c.violateBy(v, by...)
+}
+
+func (s *offsetSuspect) whyInvalid() string {
+	switch a := s.invalid; {
+	case a == nil:
+		return "which nobody had committed"
+	case a.aborted:
+		return fmt.Sprintf("which only the aborted transaction %s had committed", a.txn)
+	case a.visible > s.ret && a.txnEnd >= 0:
+		return fmt.Sprintf("before transaction %s, which carried it, was asked to commit", a.txn)
+	case a.visible > s.ret:
+		return "before anybody had committed it"
+	}
+	return "whose commit had been refused or dropped"
+}
+
+// citedCommit is an attempt as evidence, and its transaction.
+func (g *groupOffsets) citedCommit(a *commitAttempt, p partition) []*history.Operation {
+	ops := []*history.Operation{g.cited(a.record, p)}
+	if a.txnEnd >= 0 {
+		ops = append(ops, g.log.At(a.txnEnd))
+	}
+	return ops
+}
+
+func (g *groupOffsets) cited(record int, p partition) *history.Operation {
+	return onlyPartition(g.log.At(record), p)
+}
+
+// onlyPartition is a commit or a fetch as evidence: without the offsets of other partitions.
+func onlyPartition(whole *history.Operation, p partition) *history.Operation {
+	op := *whole
+	offsets := slices.DeleteFunc(slices.Clone(offsetsOf(whole)), func(o history.GroupOffset) bool { return partitionOf(o.TopicPartition) != p })
+	switch payload := op.Payload().(type) {
+	case *history.OffsetCommitOp:
+		short := *payload
+		short.Offsets, op.Tagged = offsets, history.Tag(&short)
+	case *history.OffsetFetchOp:
+		short := *payload
+		short.Offsets, op.Tagged = offsets, history.Tag(&short)
+	}
+	return &op
+}

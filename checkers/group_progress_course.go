@@ -1,0 +1,248 @@
+package checkers
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"soak/history"
+)
+
+const (
+	// notableStall is the shortest time without progress that is kept.
+	notableStall = int64(30 * time.Second)
+	// rebalanceSlack is the time for a rebalance, once a silent member's session has ended.
+	rebalanceSlack = int64(2 * time.Second)
+	// askedEvery is the longest pause of members that keep asking.
+	askedEvery = int64(20 * time.Second)
+)
+
+// Error codes that a coordinator gives for its own state, whatever a member has done.
+const (
+	codeServerError      = -1
+	codeTimedOut         = 7
+	codeCoordinatorLoads = 14
+	codeNoCoordinator    = 15
+	codeNotCoordinator   = 16
+)
+
+// groupCourse is what happened to a group, with only the long stalls.
+type groupCourse struct {
+	name     string
+	started  *history.Operation // its first member
+	protocol history.GroupProtocol
+	session  int64
+	topics   []string
+
+	members   map[string]*courseMember // alive, by client
+	libraries map[history.Library]bool
+	troubled  []window // the workload's own doing kept partitions from being read
+	emptied   int64    // since when it has no member; 0: it has one
+
+	partitions map[partition]*partitionCourse
+	refusals   []refusalRun       // the last may still go on
+	answered   *history.Operation // the latest fetch of offsets that succeeded
+	committed  int64              // when a member's commit was last acknowledged
+
+	first, second *history.Operation // the waits at the end
+	standing      standing
+}
+
+type courseMember struct {
+	stalled    int64 // since when; 0: it is not
+	generation int32
+}
+
+// partitionCourse is a group's way through a partition.
+type partitionCourse struct {
+	stall groupStall // since the last progress
+	past  []groupStall
+
+	owner *history.Operation // its assignment; nil: nobody has the partition
+}
+
+// groupStall is a time in which no new record of a partition was delivered.
+type groupStall struct {
+	window
+	next    int64              // the offset that was due
+	last    *history.Operation // the delivery before it, or the start of the group
+	owner   *history.Operation // the assignment of the last member that held it for long
+	unowned window             // the longest time without an owner, while members committed
+	changed int64              // when the owner last changed
+}
+
+// refusalRun is a time in which the cluster kept refusing members, and granted them nothing.
+type refusalRun struct {
+	first, last *history.Operation
+	count       int64
+	over        bool
+}
+
+func (r refusalRun) window() window { return window{r.first.Complete, r.last.Complete} }
+
+func (w window) length() int64 { return max(0, w.to-w.from) }
+
+func (w window) within(x window) window { return window{max(w.from, x.from), min(w.to, x.to)} }
+
+func newGroupCourse(op *history.Operation, m *history.MemberOp) *groupCourse {
+	return &groupCourse{
+		name: m.Group, started: op, protocol: m.Protocol, members: map[string]*courseMember{},
+		libraries: map[history.Library]bool{}, partitions: map[partition]*partitionCourse{},
+	}
+}
+
+func (g *groupCourse) partition(p partition) *partitionCourse {
+	if g.partitions[p] == nil {
+		at := g.started.Complete
+		g.partitions[p] = &partitionCourse{stall: groupStall{window: window{from: at}, last: g.started, changed: at}}
+	}
+	return g.partitions[p]
+}
+
+func (g *groupCourse) member(op *history.Operation, m *history.MemberOp) {
+	at, who := op.Complete, g.members[op.Client]
+	g.session = max(g.session, m.Session)
+	for _, topic := range m.Topics {
+		if !slices.Contains(g.topics, topic) {
+			g.topics = append(g.topics, topic)
+		}
+	}
+	if who != nil && who.stalled != 0 {
+		g.troubled, who.stalled = append(g.troubled, window{who.stalled, at + rebalanceSlack}), 0
+	}
+	switch m.Change {
+	case history.MemberStarted:
+		g.members[op.Client] = &courseMember{}
+		if g.emptied != 0 {
+			g.troubled, g.emptied = append(g.troubled, window{g.emptied, at}), 0
+		}
+	case history.MemberStalled:
+		if who != nil {
+			who.stalled = at
+		}
+	case history.MemberCrashed, history.MemberLeft:
+		// Even a member that leaves may not get its word through, and a static one says none.
+		g.troubled = append(g.troubled, window{at, at + m.Session + rebalanceSlack})
+		g.gone(op.Client, at)
+	}
+}
+
+func (g *groupCourse) gone(client string, at int64) {
+	if delete(g.members, client); len(g.members) == 0 && g.emptied == 0 {
+		g.emptied = at
+	}
+	for _, p := range g.partitions {
+		if p.owner != nil && p.owner.Client == client {
+			g.handOver(p, nil, at)
+		}
+	}
+}
+
+func (g *groupCourse) assigned(op *history.Operation, a *history.AssignmentOp) {
+	who := g.members[op.Client]
+	if who == nil {
+		return
+	}
+	// KIP-848 hands a revoked partition on only once its owner has let go, and got a new epoch.
+	moved := a.Generation != who.generation
+	who.generation = a.Generation
+	for at, p := range g.partitions {
+		if p.owner != nil && p.owner.Client == op.Client && moved &&
+			!slices.Contains(a.Partitions, history.TopicPartition{Topic: at.Topic, Partition: at.Number}) {
+			g.handOver(p, nil, op.Complete)
+		}
+	}
+	for _, at := range a.Partitions {
+		if p := g.partition(partitionOf(at)); p.owner == nil || p.owner.Client != op.Client {
+			g.handOver(p, op, op.Complete)
+		}
+	}
+}
+
+// handOver ends the time of a partition's owner, or its time without one.
+func (g *groupCourse) handOver(p *partitionCourse, to *history.Operation, at int64) {
+	s := &p.stall
+	if unowned := (window{s.changed, min(at, g.committed)}); p.owner == nil && unowned.length() > s.unowned.length() {
+		s.unowned = unowned
+	}
+	if p.owner != nil && at-s.changed >= notableStall/2 {
+		s.owner = p.owner
+	}
+	p.owner, s.changed = to, at
+}
+
+func (g *groupCourse) delivered(op *history.Operation, d *history.DeliveryOp) {
+	if p := g.partition(partitionOf(d.TopicPartition)); d.To > p.stall.next {
+		g.endStall(p, op.Complete)
+		p.stall = groupStall{window: window{from: op.Complete}, next: d.To, last: op, changed: op.Complete}
+	}
+}
+
+func (g *groupCourse) endStall(p *partitionCourse, at int64) {
+	if at-p.stall.from >= notableStall {
+		g.handOver(p, p.owner, at)
+		p.stall.to = at
+		p.past = append(p.past, p.stall)
+	}
+}
+
+// asked takes an attempt of any client.
+func (g *groupCourse) asked(op *history.Operation) {
+	a := op.Attempt()
+	if a.Request == history.RequestOffsetFetch && op.Outcome == history.OK {
+		g.answered = op
+	}
+	if g.members[op.Client] == nil {
+		return
+	}
+	if op.Library != "" && g.first == nil {
+		g.libraries[op.Library] = true
+	}
+	n := len(g.refusals)
+	switch kind := op.Payload().PayloadKind(); {
+	case op.Outcome == history.OK && (kind == history.KindOffsetCommit || kind == history.KindAssignment):
+		if kind == history.KindOffsetCommit {
+			g.committed = op.Complete
+		}
+		if n > 0 {
+			g.refusals[n-1].over = true
+		}
+	case !g.refused(op, a):
+	case n > 0 && !g.refusals[n-1].over && op.Invoke-g.refusals[n-1].last.Complete <= askedEvery:
+		g.refusals[n-1].last = op
+		g.refusals[n-1].count++
+	default:
+		if n > 0 && g.refusals[n-1].window().length() < notableStall/2 {
+			g.refusals = g.refusals[:n-1]
+		}
+		g.refusals = append(g.refusals, refusalRun{first: op, last: op, count: 1})
+	}
+}
+
+// refused reports whether an attempt failed for the cluster's own state. A member that asks one
+// node while another answers for the group has itself to blame.
+func (g *groupCourse) refused(op *history.Operation, a *history.Attempt) bool {
+	switch a.Code {
+	case codeServerError, codeTimedOut, codeCoordinatorLoads, codeNoCoordinator:
+		return true
+	case codeNotCoordinator:
+		return g.answered == nil || g.answered.Node == op.Node || g.answered.Complete < op.Invoke-askedEvery
+	}
+	return false
+}
+
+// close ends what still goes on at the end of the history.
+func (g *groupCourse) close(at int64) {
+	for _, p := range g.partitions {
+		g.endStall(p, at)
+	}
+	for m := range maps.Values(g.members) {
+		if m.stalled != 0 {
+			g.troubled = append(g.troubled, window{m.stalled, math.MaxInt64})
+		}
+	}
+	if g.emptied != 0 {
+		g.troubled = append(g.troubled, window{g.emptied, math.MaxInt64})
+	}
+}
