@@ -30,9 +30,10 @@ type attachedCoverage struct {
 func newAttachedCoverage(s *shared) *attachedCoverage { return &attachedCoverage{newCoverage(s)} }
 
 // spared reports whether a fault is left to the minimums: it never began, as a slow server was
-// still busy with the one before. An upgrade must be complete.
+// still busy with the one before. An upgrade must be complete, and no other fault stands in for
+// one of requests.
 func spared(f *history.Fault) bool {
-	return f.Asked == 0 && chaos.KindOf(f.Kind).Release == chaos.SameRelease
+	return f.Asked == 0 && f.Request == "" && chaos.KindOf(f.Kind).Release == chaos.SameRelease
 }
 
 func (c *attachedCoverage) Finish() Verdict {
@@ -65,11 +66,11 @@ func (c *attachedCoverage) Finish() Verdict {
 	return v
 }
 
-// disturbances counts the faults that began: all, and Soak's own.
+// disturbances counts the faults that began: all, and Soak's own of brokers.
 func (c *attachedCoverage) disturbances() (all, own int64) {
 	for _, f := range c.Faults() {
 		if f.Asked != 0 {
-			all, own = all+1, own+int64(btoi(!f.Observed))
+			all, own = all+1, own+int64(btoi(!f.Observed && f.Request == ""))
 		}
 	}
 	return all, own
@@ -125,7 +126,7 @@ func (c *attachedCoverage) failedFaults() []string {
 	missing := unproven(slices.DeleteFunc(slices.Clone(c.Faults()), func(f *history.Fault) bool { return f.Observed || spared(f) }))
 	for _, f := range c.Faults() {
 		// No other checker sees the topics of others, which may be what never got well.
-		if c.traits().faultsAwaitSync && !f.Observed && f.Proven() && f.Healed == 0 && f.Error != "" {
+		if c.traits().faultsAwaitSync && !f.Observed && f.Request == "" && f.Proven() && f.Healed == 0 && f.Error != "" {
 			missing = append(missing, fmt.Sprintf("the cluster did not recover from fault %d, %s: %s", f.ID, f.Plain(), f.Error))
 		}
 	}

@@ -228,7 +228,7 @@ func (l *controllerLife) count(before int64, e *history.Event) {
 
 // faulty reports whether a fault was active at any time in a window.
 func (c *balance) faulty(from, to int64) bool {
-	return slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool {
+	return slices.ContainsFunc(c.clusterFaults(), func(f *history.Fault) bool {
 		return f.Asked != 0 && f.Asked <= to && (f.Healed == 0 || f.Healed >= from)
 	})
 }
@@ -245,7 +245,7 @@ func (c *balance) stalled(from, to int64) *history.Event {
 // elections bounds how often a partition's leader epoch rose. A correct cluster stays far below the
 // bound. It finds a broker that elects at every check.
 func (c *balance) elections() {
-	allowed := int64(electionsFree) + electionsEach*(c.disturbances+int64(len(c.Faults()))-int64(len(c.members)))
+	allowed := int64(electionsFree) + electionsEach*(c.disturbances+int64(len(c.clusterFaults()))-int64(len(c.members)))
 	now, rises := map[partition]int32{}, map[partition]int64{}
 	c.Entries().InOrder(func(e *history.Event, a *history.Apply) {
 		if a.Outcome != history.Applied {
@@ -292,6 +292,6 @@ func (c *balance) Finish() Verdict {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report leader checks and new topics"
 	}
 	v.Measures = append(v.Measures, Measure{Name: "quiet interval checks", Seen: c.quiet}, Measure{Name: "topics placed", Seen: c.placed},
-		Measure{Name: "most elections of a partition", Seen: c.mostElections}, Measure{Name: "disturbances", Seen: c.disturbances + int64(len(c.Faults())) - int64(len(c.members))})
+		Measure{Name: "most elections of a partition", Seen: c.mostElections}, Measure{Name: "disturbances", Seen: c.disturbances + int64(len(c.clusterFaults())) - int64(len(c.members))})
 	return v
 }

@@ -58,7 +58,7 @@ func (c *phantomRead) stuck() []string {
 		return nil
 	}
 	var out []string
-	quiet := without(c.quiet(), c.stallWindows())
+	quiet := without(c.quietFor(history.RequestFetch), c.stallWindows())
 	for p := range c.partitions() {
 		for _, at := range c.positions(p) {
 			if waited := c.waited(p, at, quiet); waited > c.patience(at) {
@@ -91,7 +91,7 @@ func (c *phantomRead) waited(p partition, at position, quiet []window) int64 {
 			continue
 		}
 		first = min(first, op.Complete)
-		if at.moved < op.Complete && op.Complete < end && !c.clientCrashed(op.Complete) {
+		if at.moved < op.Complete && op.Complete < end && !c.cannotFetch(op.Complete) {
 			served[op.Complete/nanosOfSecond] = true
 		}
 	}
@@ -109,8 +109,11 @@ func (c *phantomRead) waited(p partition, at position, quiet []window) int64 {
 	return max(int64(len(served)), calm/nanosOfSecond)
 }
 
-func (c *phantomRead) clientCrashed(at int64) bool {
-	return slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool { return f.Kind == chaos.ClientCrash && touches(f, at) })
+// cannotFetch reports whether a fault hit the consumers themselves at an instant.
+func (c *phantomRead) cannotFetch(at int64) bool {
+	return slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool {
+		return (f.Kind == chaos.ClientCrash || f.Request == history.RequestFetch) && touches(f, at)
+	})
 }
 
 func (c *phantomRead) stuckSentence(p partition, at position, waited int64) string {

@@ -34,7 +34,8 @@ const (
 // hold. It also finds each answer by which a server admits a bug of its own.
 type errorsQuiet struct {
 	violations
-	of map[string]map[int64]*tally
+	of    map[string]map[int64]*tally
+	sends map[string][]history.Request // by kind
 	// doubtful has the first attempt of each second that met an unexpected error which a fault
 	// might explain.
 	doubtful map[int64]*history.Operation
@@ -50,7 +51,7 @@ type tally struct {
 }
 
 func newErrorsQuiet(s *shared) *errorsQuiet {
-	return &errorsQuiet{violations: violations{shared: s, id: ErrorsQuiet}, of: map[string]map[int64]*tally{}, doubtful: map[int64]*history.Operation{}}
+	return &errorsQuiet{violations: violations{shared: s, id: ErrorsQuiet}, of: map[string]map[int64]*tally{}, sends: map[string][]history.Request{}, doubtful: map[int64]*history.Operation{}}
 }
 
 // attempt names the class in which an operation's failure counts, "" if in none.
@@ -78,7 +79,7 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 	seconds := c.of[kind]
 	if seconds == nil {
 		seconds = map[int64]*tally{}
-		c.of[kind] = seconds
+		c.of[kind], c.sends[kind] = seconds, requestsOf(op)
 	}
 	at := op.Invoke / nanosOfSecond
 	s := seconds[at]
@@ -170,17 +171,15 @@ func requestWords(op *history.Operation) string {
 // Finish implements Checker.
 func (c *errorsQuiet) Finish() Verdict {
 	var judged, worst int64
-	windows := without(c.quiet(), c.stallWindows())
+	stalls := c.stallWindows()
+	windows := without(c.quiet(), stalls)
 	for _, at := range slices.Sorted(maps.Keys(c.doubtful)) { // a cold server is slow, but meets no such error
 		if op := c.doubtful[at]; slices.ContainsFunc(windows, func(w window) bool { return w.from <= op.Invoke && op.Complete <= w.to }) {
 			c.unexpected(op)
 		}
 	}
-	if len(windows) > 0 && c.traits().mayWarmUp {
-		begin := windows[0].from
-		windows = without(windows, []stallWindow{{window: window{begin, begin + warmUp}}})
-	}
 	for _, kind := range slices.Sorted(maps.Keys(c.of)) {
+		windows := c.warm(without(c.quietFor(c.sends[kind]...), stalls))
 		for _, at := range slices.Sorted(maps.Keys(c.of[kind])) {
 			op := c.of[kind][at].doubtful
 			if op != nil && slices.ContainsFunc(windows, func(w window) bool { return w.from <= op.Invoke && op.Complete <= w.to }) {
@@ -211,6 +210,15 @@ func (c *errorsQuiet) Finish() Verdict {
 	}
 	return c.quietVerdict(judged, fmt.Sprintf("of %s in fault-free time, at most %d %% of a kind failed", plural(judged, "operation"), worst),
 		fmt.Sprintf("no kind of operation was seen %d times in fault-free time", quietAttempts))
+}
+
+// warm leaves out the time in which a server gets used to the load.
+func (c *errorsQuiet) warm(windows []window) []window {
+	if len(windows) == 0 || !c.traits().mayWarmUp {
+		return windows
+	}
+	begin := windows[0].from
+	return without(windows, []stallWindow{{window: window{begin, begin + warmUp}}})
 }
 
 // count adds up the seconds that lie in a window with all their failures, but for the excused ones.

@@ -231,18 +231,21 @@ func (c *latencyQuiet) judge(what string, all timings, r ranked) {
 
 // Finish implements Checker.
 func (c *latencyQuiet) Finish() Verdict {
-	windows := c.quiet()
 	var judged int64
 	var measures []Measure
 	var few string
 	for _, kind := range []struct {
 		what  string
 		timed timings
-	}{{"acks=all writes", c.timedWrites}, {"reads of acknowledged records", c.timedReads}} {
+		quiet []window
+	}{
+		{"acks=all writes", c.timedWrites, c.quietFor(history.PlainWrite()...)},
+		{"reads of acknowledged records", c.timedReads, c.quietFor(history.RequestFetch)},
+	} {
 		var all timings
 		var r ranked
-		if len(windows) > 0 {
-			all = within(windows, kind.timed)
+		if len(kind.quiet) > 0 {
+			all = within(kind.quiet, kind.timed)
 			r = rank(c.Operations().Count(), all)
 		}
 		if r.count < quietSamples {

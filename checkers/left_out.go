@@ -62,7 +62,7 @@ func (c *recovery) leftOut() {
 // absent judges an absence that ended at a time.
 func (c *recovery) absent(x absence, until int64) {
 	down := c.down(x.replica, x.leader)
-	if c.outlasts(x, until, slices.Concat(down, faultTimes(c.Faults())), c.isrBound()) {
+	if c.outlasts(x, until, slices.Concat(down, faultTimes(c.clusterFaults())), c.isrBound()) {
 		return
 	}
 	// A fault on others may cost the controllers an election in between.
@@ -93,7 +93,7 @@ func (c *recovery) outlasts(x absence, until int64, busy []window, limit time.Du
 // hits are the times in which a fault keeps nodes from working together. It has hit one of them, or
 // most of all nodes, or slows everything down.
 func (c *recovery) hits(nodes ...int32) (out []window) {
-	for _, f := range c.Faults() {
+	for _, f := range c.clusterFaults() {
 		hit := slices.ContainsFunc(f.Nodes, func(id int32) bool { return slices.Contains(nodes, id) })
 		if f.Asked != 0 && (hit || !takesAway(f) || 2*len(f.Nodes) >= c.run.Nodes) {
 			out = append(out, window{f.Asked, f.Healed})

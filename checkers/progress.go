@@ -57,7 +57,7 @@ func (c *progress) boundOf(f *history.Fault) time.Duration {
 // belongs to it.
 func (c *progress) watched(f *history.Fault) window {
 	lasted := f.Effective + f.Lasted()
-	return window{f.Effective, min(lasted, c.undisturbed(f.Asked, f))}
+	return window{f.Effective, min(lasted, c.undisturbed(f.Asked, f, history.PlainWrite()...))}
 }
 
 // judge looks for a time without an acknowledged write to one partition while a fault lasted.

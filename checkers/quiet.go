@@ -82,7 +82,7 @@ func (s *shared) stalled(from, to int64) *history.Event {
 		if e.Time < from || begin > to {
 			continue
 		}
-		ours := slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool {
+		ours := slices.ContainsFunc(s.clusterFaults(), func(f *history.Fault) bool {
 			return e.Node != 0 && slices.Contains(f.Nodes, e.Node) && f.Asked <= e.Time && (f.Healed == 0 || begin <= f.Healed)
 		})
 		if !ours {
@@ -98,11 +98,14 @@ func (s *shared) mayTrustClocks() bool { return trustedClocks(s.Faults()) }
 
 // quiet is the time under load without faults. It leaves out the time after each fault until the
 // ISRs must be full, and the liveness phase. A noisy machine is never quiet.
-func (s *shared) quiet() []window {
+func (s *shared) quiet() []window { return s.quietFor(history.Requests()...) }
+
+// quietFor is the quiet time of a client that sends only these requests.
+func (s *shared) quietFor(requests ...history.Request) []window {
 	if len(s.run.Noise) > 0 {
 		return nil
 	}
-	return undisturbed(s.run, append(faultTimes(s.Faults()), s.shrunk()...), s.loadEnd(), int64(s.traits().bounds.quiet))
+	return undisturbed(s.run, append(faultTimes(s.hindering(requests...)), s.shrunk()...), s.loadEnd(), int64(s.traits().bounds.quiet))
 }
 
 // shrunk are the times in which a foreign cluster lacked a replica in an ISR. How long it takes to be

@@ -203,12 +203,13 @@ func (c *recovery) failoverBound() time.Duration { return c.traits().bounds.fail
 func (c *recovery) writeBound() time.Duration { return c.failoverBound() + clientSlack }
 
 // undisturbed is how long no other fault followed an instant: until the next fault, or the end of
-// the load. It is 0 if another fault was active at that instant.
-func (c *recovery) undisturbed(from int64, than *history.Fault) int64 {
+// the load. It is 0 if another fault was active at that instant. Faults of requests count only if
+// they hit those that the evidence depends on.
+func (c *recovery) undisturbed(from int64, than *history.Fault, evidence ...history.Request) int64 {
 	until := c.loadEnd()
 	for _, f := range c.Faults() {
 		switch {
-		case f == than || f.Asked == 0:
+		case f == than || f.Asked == 0 || !f.Hinders(evidence...):
 		case f.Asked <= from && (f.Healed == 0 || f.Healed > from):
 			return 0
 		case f.Asked > from:
@@ -251,7 +252,7 @@ func (c *recovery) settled(before *history.Fault) bool {
 	if t := c.traits(); t.faultsAwaitSync || t.metadataLog && c.allInSync(before.Asked) {
 		from = before.Asked
 	}
-	return !slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool {
+	return !slices.ContainsFunc(c.clusterFaults(), func(f *history.Fault) bool {
 		return f != before && f.Asked != 0 && f.Asked <= before.Asked && (f.Healed == 0 || f.Healed > from)
 	})
 }
@@ -349,7 +350,7 @@ func (c *recovery) failover(f *history.Fault, p partition, replicas []int32) {
 // in time, there is nothing to judge. Nor is there if all tried so early that the cluster still had
 // time to recover: to an idle partition nobody writes again for a while.
 func (c *recovery) firstWrite(f *history.Fault, p partition) {
-	bound, until := max(c.writeBound(), c.lagBound(f)+clientSlack), c.undisturbed(f.Healed, f)
+	bound, until := max(c.writeBound(), c.lagBound(f)+clientSlack), c.undisturbed(f.Healed, f, history.PlainWrite()...)
 	if until <= f.Healed {
 		return
 	}
@@ -436,7 +437,7 @@ func (c *recovery) fullISR(f *history.Fault, p partition, states []isrAt) {
 
 func (c *recovery) Finish() Verdict {
 	var healed int64
-	for _, f := range c.Faults() {
+	for _, f := range c.writeFaults() {
 		if f.Proven() && f.Healed != 0 {
 			healed++
 		}
@@ -446,7 +447,7 @@ func (c *recovery) Finish() Verdict {
 		for p := range c.partitions() {
 			c.load(p)
 			states := c.states()[p]
-			for _, f := range c.Faults() {
+			for _, f := range c.writeFaults() {
 				if !f.Proven() || c.explained(f, idle[p]) {
 					continue
 				}
@@ -457,7 +458,7 @@ func (c *recovery) Finish() Verdict {
 				}
 				if f.Healed != 0 {
 					c.firstWrite(f, p)
-					if len(states) > 0 {
+					if len(states) > 0 && f.Request == "" {
 						c.fullISR(f, p, states)
 					}
 				}
@@ -479,6 +480,8 @@ func (c *recovery) Finish() Verdict {
 	case c.totals.Violations > 0 || len(c.excused) > 0:
 	case !c.mayTrustClocks():
 		v.Outcome, v.Reason = NotApplicable, "a fault changed clocks: the nodes' times cannot be compared"
+	case healed == 0 && len(c.writeFaults()) < len(c.Faults()):
+		v.Outcome, v.Reason = NotApplicable, "no fault that hinders writes was confirmed and healed"
 	case healed == 0:
 		v.Outcome, v.Reason = NotApplicable, "no fault was confirmed and healed"
 	case c.judged == 0:

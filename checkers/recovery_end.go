@@ -40,12 +40,12 @@ func (c *recovery) atTheEnd() {
 		return // a missed bound of the last fault says more
 	}
 	c.judged++
-	lasts := slices.IndexFunc(c.Faults(), func(f *history.Fault) bool { return f.Asked != 0 && f.Healed == 0 })
+	lasts := slices.IndexFunc(c.clusterFaults(), func(f *history.Fault) bool { return f.Asked != 0 && f.Healed == 0 })
 	switch {
 	case u.Because != "":
 		c.excused = append(c.excused, u.What+"; "+u.Because)
 	case lasts >= 0:
-		f := c.Faults()[lasts]
+		f := c.clusterFaults()[lasts]
 		c.excused = append(c.excused, strings.TrimSuffix(fmt.Sprintf("%s; %s was not healed: %s", u.What, theFault(f), f.Error), ": "))
 	default: // the phase's end belongs to the next one
 		c.late(KindUnrecovered, wait.Start, Facts{}.overdue(time.Duration(wait.End-wait.Start-1), wait.End-wait.Start), nil, u.What, []string{u.What})

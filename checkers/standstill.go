@@ -45,7 +45,7 @@ func (c *progress) lulls(stalls bool) []lull {
 		return nil
 	}
 	edges := []int64{all.from, all.to}
-	for _, f := range c.Faults() {
+	for _, f := range c.writeFaults() {
 		edges = append(edges, f.Asked, f.Effective, f.HealAsked, f.Healed, f.Lapsed)
 	}
 	for _, e := range c.lives {
@@ -79,7 +79,7 @@ func (c *progress) lulls(stalls bool) []lull {
 func (c *progress) lull(w window) (lull, bool) {
 	l := lull{window: w}
 	broken := map[int32]bool{}
-	for _, f := range c.Faults() {
+	for _, f := range c.writeFaults() {
 		if f.Asked == 0 || f.Asked >= w.to || f.Healed != 0 && f.Healed <= w.from {
 			continue
 		}

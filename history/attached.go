@@ -11,6 +11,8 @@ type Attached struct {
 	Compared bool     `json:"compared,omitempty"`  // with BrokenBy: the run has looked whether the cluster is as before
 	Differs  []string `json:"differs,omitempty"`   // with BrokenBy: in what the cluster was not as before, when the run left it
 	Added    []string `json:"added,omitempty"`     // with BrokenBy: internal topics that Kafka created for the run
+
+	RequestFaults bool `json:"request_faults,omitempty"` // the run's scenario had faults for its own clients
 }
 
 // Broker is a broker of an attached cluster.

@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -35,6 +36,15 @@ type Fault struct {
 
 // Proven reports whether the fault's effect was seen in the data path.
 func (f *Fault) Proven() bool { return f.Effective != 0 }
+
+// Hinders reports whether the fault can explain trouble of a client that sends these requests. A
+// fault of nodes or links always can.
+func (f *Fault) Hinders(requests ...Request) bool {
+	return f.Request == "" || slices.Contains(requests, f.Request)
+}
+
+// PlainWrite lists the requests that a write outside of transactions depends on.
+func PlainWrite() []Request { return []Request{RequestProduce, RequestInitProducerID} }
 
 // Lasted is how long it was in effect for certain, in ns: from the evidence of its effect to the request to heal it, or as long as it was
 // seen if it ended before.

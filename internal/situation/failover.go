@@ -53,7 +53,7 @@ func (t *Timeline) longOutage(f *history.Fault) (string, bool) {
 		return "", false
 	}
 	for _, other := range t.Faults {
-		if other != f && other.Asked != 0 && (other.Healed == 0 || other.Healed > f.Asked) {
+		if other != f && other.Asked != 0 && other.Hinders(history.PlainWrite()...) && (other.Healed == 0 || other.Healed > f.Asked) {
 			w.to = min(w.to, other.Asked)
 		}
 	}

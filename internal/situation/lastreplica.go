@@ -53,7 +53,14 @@ func (t *Timeline) survivorAt(p Partition, at int64) (survivor, bool) {
 	}
 	var refused bool
 	s.acked, refused = t.answers(s, alone)
-	return s, s.acked || refused
+	return s, s.acked || refused && !t.writesIntercepted(alone)
+}
+
+// writesIntercepted reports whether Soak itself kept writes from being acknowledged in a window.
+func (t *Timeline) writesIntercepted(w window) bool {
+	return slices.ContainsFunc(t.Faults, func(f *history.Fault) bool {
+		return f.Request != "" && f.Hinders(history.PlainWrite()...) && f.Asked != 0 && f.Asked < w.to && (f.Healed == 0 || f.Healed > w.from)
+	})
 }
 
 // answers says what became of the writes that began and ended in a window.

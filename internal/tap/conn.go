@@ -170,11 +170,13 @@ func (c *conn) receive() {
 		}
 		x := c.answered(frame)
 		if x != nil {
+			if x.fate() == history.FateAnswerDropped && !x.fault.hitAnswer() {
+				x.fault = nil
+			}
 			x.report(frame[2*sizeBytes:])
 			switch x.fate() {
 			case history.FateAnswerDropped:
-				x.fault.countHit()
-				return
+				c.cut(false) // a late request behind it keeps the broker's side
 			case history.FateLate:
 				x.fault.countAnswer()
 				return

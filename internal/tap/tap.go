@@ -151,6 +151,22 @@ func (t *Tap) match(r *Request) (*Fault, time.Duration) {
 func (f *Fault) countHit() {
 	f.tap.mu.Lock()
 	defer f.tap.mu.Unlock()
+	f.addHit()
+}
+
+// hitAnswer counts an answer as dropped, unless the fault has ended while a broker worked on it.
+func (f *Fault) hitAnswer() bool {
+	f.tap.mu.Lock()
+	defer f.tap.mu.Unlock()
+	active := slices.Contains(f.tap.faults, f)
+	if active {
+		f.addHit()
+	}
+	return active
+}
+
+// addHit needs tap.mu.
+func (f *Fault) addHit() {
 	if f.counts.Hit++; f.counts.Hit == 1 {
 		close(f.first)
 	}

@@ -65,9 +65,9 @@ func Words(program []string, r *history.Run, folder string, violated bool) []str
 }
 
 // attached is the command as it was asked for, with the seed that chose the faults. Where Soak
-// broke nothing, what disturbed the cluster was somebody else's doing.
+// injected none, what disturbed the cluster was somebody else's doing.
 func attached(program []string, r *history.Run, folder string) []string {
-	if r.Attached.BrokenBy == "" || len(r.Command) < 2 {
+	if r.Attached.BrokenBy == "" && !r.Attached.RequestFaults || len(r.Command) < 2 {
 		return nil
 	}
 	words := slices.Clone(program)
@@ -83,6 +83,9 @@ func attached(program []string, r *history.Run, folder string) []string {
 		default:
 			words = append(words, word)
 		}
+	}
+	if r.Attached.BrokenBy == "" { // such a run takes no seed
+		return words
 	}
 	return append(words, "--seed", fmt.Sprint(r.Seed))
 }

@@ -78,6 +78,9 @@ func (t *task) sayPlan(r *run.Run, topic attached.Topic) {
 	}
 	most := int64(rate) * int64(load.Produce.ValueBytes+recordOverhead)
 	t.say("%s, %s: %s records a second to the topic %s, %s", desc.Attached.Software, show.Plural(int64(desc.Nodes), "broker"), show.Count(int64(rate)), topic.Name, until)
+	if desc.ClientProtocol != "" {
+		t.say("%s", limitedClients(desc.ClientProtocol))
+	}
 	if desc.Attached.Metadata {
 		t.say("topics with one partition are created and deleted, two a second: %s...", attached.Others(desc.ID))
 	}

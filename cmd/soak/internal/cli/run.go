@@ -255,9 +255,15 @@ func firstLine(plan *scenario.Scenario, driver, why string, seed uint64, injecte
 	s := fmt.Sprintf("%s on %s (%s), seed %d, about %s", plan.Name, driver, why, seed, show.Seconds(plan.Expected().Round(time.Second)))
 	if driver == "sim" {
 		s += " of virtual time"
+	} else if plan.ClientProtocol != "" {
+		s += ", " + limitedClients(plan.ClientProtocol)
 	}
 	if len(injected) > 0 {
 		s += ", injected bugs: " + strings.Join(injected, ", ")
 	}
 	return s
+}
+
+func limitedClients(release string) string {
+	return "clients speak the protocol of Kafka " + release + " at most"
 }
