@@ -59,7 +59,7 @@ func TestAFaultOfRequestsExcusesOnlyWhatItExplains(t *testing.T) {
 				s := c.story()
 				c.trouble(s)
 				s.intercept(r, c.from, c.to)
-				if v := feed(c.checker(alone(s.run)), s); (v.Outcome == Violated) == (r == c.explains) {
+				if v := feed(c.checker(alone(&s.run)), s); (v.Outcome == Violated) == (r == c.explains) {
 					t.Errorf("%s: %s", v.Outcome, v.Reason)
 				}
 			})
@@ -76,7 +76,7 @@ func TestAFaultOfRequestsExcusesNoLateFailover(t *testing.T) {
 		ID: 2, Kind: chaos.RequestDrop, Request: history.RequestProduce, Nodes: []int32{1, 2, 3},
 		Asked: kill.Asked - 1e9, Effective: kill.Asked - 1e9, HealAsked: s.now, Healed: s.now,
 	})
-	wants(t, feed(newRecovery(alone(s.run)), s), Violated, "took over", KindFailoverLate)
+	wants(t, feed(newRecovery(alone(&s.run)), s), Violated, "took over", KindFailoverLate)
 }
 
 // A node is not paused by a fault of the requests to it, so its stall is the machine's.
@@ -85,7 +85,7 @@ func TestAStallDuringAFaultOfRequestsIsStillAnExcuse(t *testing.T) {
 	s.intercept(history.RequestEndTxn, 5, 50)
 	s.delay(1, 20*time.Second, 21*time.Second, 2*time.Second, false)
 	s.event(1, &history.Stall{Nanos: 3e9}).Time = s.run.Phases[0].Start + 23e9
-	if v := feed(newLatencyQuiet(alone(s.run)), s); v.Outcome == Violated {
+	if v := feed(newLatencyQuiet(alone(&s.run)), s); v.Outcome == Violated {
 		t.Errorf("%s: %s", v.Outcome, v.Reason)
 	}
 }
@@ -101,7 +101,7 @@ func TestConsumersAreNotStuckWhileTheirFetchesAreDropped(t *testing.T) {
 		}
 		s.ops = kept
 		s.intercept(r, 20, 60)
-		c := newPhantomRead(alone(s.run))
+		c := newPhantomRead(alone(&s.run))
 		feed(c, s)
 		if got := c.stuck(); len(got) > 0 != stuck {
 			t.Errorf("with a fault of %s: %q", r, got)
@@ -127,7 +127,7 @@ func TestCoverageOfAttachedRunsWithFaultsOfRequests(t *testing.T) {
 			s := attachedRun()
 			s.faults = nil
 			c.more(s, s.intercept(history.RequestProduce, 0, 1))
-			wants(t, feed(newAttachedCoverage(alone(s.run)), s), c.outcome, c.reason)
+			wants(t, feed(newAttachedCoverage(alone(&s.run)), s), c.outcome, c.reason)
 		})
 	}
 }
@@ -136,7 +136,7 @@ func TestAFaultOfRequestsIsNoLongFault(t *testing.T) {
 	s := calmRun()
 	s.run.Minimums.LongFaults = 1
 	s.intercept(history.RequestProduce, 10, 50)
-	for _, m := range feed(newCoverage(alone(s.run)), s).Measures {
+	for _, m := range feed(newCoverage(alone(&s.run)), s).Measures {
 		if want, known := map[string]int64{rowFaults: 1, "long faults": 0}[m.Name]; known && m.Seen != want {
 			t.Errorf("%s: %d, want %d", m.Name, m.Seen, want)
 		}

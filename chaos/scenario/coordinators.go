@@ -63,6 +63,3 @@ func (c coordinator) deposals(s *Scenario) int {
 	}
 	return n
 }
-
-// usualFailovers is the minimum of a scenario that states none.
-func (c coordinator) usualFailovers(s *Scenario) int { return min(1, c.deposals(s)) }

@@ -47,6 +47,9 @@ faults:
   - {kind: client-crash, target: produce-2, at: 3s}
   - {kind: client-crash, target: clients, at: 3s}
   - {kind: client-crash, target: consume-1, at: 3s}
+  - {kind: request-late, request: Produce, by: 10s, jitter: 1s, every: 1s, at: 3s}
+  - {kind: request-drop, request: Produce, target: n2, every: 1s, at: 3s}
+  - {kind: answer-drop, request: Produce, at: 3s}
 `
 
 func TestEveryKindIsReadAndWritten(t *testing.T) {
@@ -78,27 +81,26 @@ func TestEveryKindIsReadAndWritten(t *testing.T) {
 // What a hint proposes is accepted when it is written down.
 func TestWhatIsMissingIsShownByAnExample(t *testing.T) {
 	for _, kind := range chaos.KindNames() {
+		if !slices.ContainsFunc(chaos.KindOf(kind).Fields, func(f chaos.Field) bool { return !f.Optional }) {
+			continue
+		}
+		fault := "{kind: " + kind + ", target: n2, at: 1"
+		parse := func() error {
+			_, err := Parse("x.yaml", []byte("faults: ["+fault+"}]\ntopics: [{name: a}]\nworkloads: {produce: {}}\n"))
+			return err
+		}
 		for _, field := range chaos.KindOf(kind).Fields {
-			name := field.Name
 			if field.Optional {
 				continue
 			}
-			fault := "{kind: " + kind + ", target: n2, at: 1"
-			if kind == chaos.Rolling {
-				fault = "{kind: " + kind + ", at: 1"
-			}
-			parse := func(fault string) error {
-				_, err := Parse("x.yaml", []byte("faults: ["+fault+"}]\ntopics: [{name: a}]\n"))
-				return err
-			}
 			var refusal *Error
-			if !errors.As(parse(fault), &refusal) || !strings.HasPrefix(refusal.Hint, "as in ") {
-				t.Errorf("%s without %s: %+v", kind, name, refusal)
-				continue
+			if !errors.As(parse(), &refusal) || !strings.HasPrefix(refusal.Hint, "as in ") {
+				t.Fatalf("%s}: %+v", fault, refusal)
 			}
-			if err := parse(fault + ", " + strings.TrimPrefix(refusal.Hint, "as in ")); err != nil {
-				t.Errorf("%s with what the hint proposes: %v", kind, err)
-			}
+			fault += ", " + strings.TrimPrefix(refusal.Hint, "as in ")
+		}
+		if err := parse(); err != nil {
+			t.Errorf("%s with what the hints propose: %v", kind, err)
 		}
 	}
 }

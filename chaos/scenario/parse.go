@@ -87,8 +87,8 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	o.Object("liveness", s.Liveness.On(), s.liveness)
 	if o.Reading() {
 		s.Minimums.Intervals = s.Intervals
-		for _, c := range coordinators {
-			*c.failovers(&s.Minimums) = c.usualFailovers(s)
+		for _, c := range coordinators { // unless the scenario has minimums, which replace these
+			*c.failovers(&s.Minimums) = min(1, c.deposals(s))
 		}
 	}
 	s.situations(o)
@@ -305,14 +305,14 @@ func (s *Scenario) minimums(o *yamlfile.Object) {
 	yamlfile.Number(o, "metadata_overlaps", &m.MetaOverlaps, 0, 0, maxMinimum)
 	yamlfile.Number(o, "auto_created", &m.AutoCreated, 0, 0, maxMinimum)
 	o.Whole = false
-	of := func(c coordinator, name string, n *int, usual int) {
-		yamlfile.Number(o, name, n, usual, 0, maxMinimum)
+	of := func(c coordinator, name string, n *int) {
+		yamlfile.Number(o, name, n, 0, 0, maxMinimum)
 		if why := c.unused(s.Workloads); o.Reading() && *n > 0 && why != "" {
 			o.Fail(name, "", "%s: %s", name, why)
 		}
 	}
-	of(ofGroups, "rebalances", &m.Rebalances, 0)
-	of(ofGroups, "group_failovers", &m.GroupFailovers, ofGroups.usualFailovers(s))
-	of(ofTransactions, "aborts", &m.Aborts, 0)
-	of(ofTransactions, "txn_failovers", &m.TxnFailovers, ofTransactions.usualFailovers(s))
+	of(ofGroups, "rebalances", &m.Rebalances)
+	of(ofGroups, "group_failovers", &m.GroupFailovers)
+	of(ofTransactions, "aborts", &m.Aborts)
+	of(ofTransactions, "txn_failovers", &m.TxnFailovers)
 }

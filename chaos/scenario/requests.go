@@ -37,21 +37,34 @@ func requestNames() []string {
 // sends reports whether the load may send such a request. hint names a load that does.
 func (w Workloads) sends(r history.Request) (may bool, hint string) {
 	groups, transactions := w.uses(workload.Groups), w.uses(workload.Transactions)
+	members, pipeline := w.hasMembers(workload.Groups), w.hasMembers(workload.Transactions)
 	switch r {
 	case history.RequestProduce:
 		may, hint = w.Produce.Rate > 0 || w.Autocreate.PerMinute > 0 || transactions, "produce"
 	case history.RequestFetch:
-		may, hint = w.Consume.Readers > 0 || groups || transactions, "consume"
+		may, hint = w.Consume.Readers > 0 || members || transactions, "consume"
 	case history.RequestFindCoordinator:
 		may, hint = groups || transactions, ofGroups.workload
 	case history.RequestInitProducerID:
 		may, hint = transactions || w.Produce.Rate > 0 && w.Produce.Idempotent, ofTransactions.workload
-	case history.RequestAddPartitions, history.RequestAddOffsets, history.RequestTxnOffsetCommit, history.RequestEndTxn:
+	case history.RequestAddPartitions, history.RequestEndTxn:
 		may, hint = transactions, ofTransactions.workload
-	default:
+	case history.RequestAddOffsets, history.RequestTxnOffsetCommit:
+		return pipeline || w.unforeseeable(), "give the workload transactions a pipeline"
+	case history.RequestOffsetCommit, history.RequestOffsetFetch:
 		may, hint = groups, ofGroups.workload
+	default:
+		may, hint = members, ofGroups.workload
 	}
 	return may || w.unforeseeable(), "add " + hint + ": {} to the workloads"
+}
+
+// hasMembers reports whether the clients of a workload with this feature join groups.
+func (w Workloads) hasMembers(f workload.Feature) bool {
+	return slices.ContainsFunc(w.Active(), func(c workload.Configured) bool {
+		assigned := slices.ContainsFunc(c.Payloads(), func(u history.PayloadUse) bool { return u.Kind == history.KindAssignment })
+		return assigned && slices.Contains(c.Requires(), f) && slices.Contains(c.Requires(), workload.Groups)
+	})
 }
 
 // unforeseeable reports whether a workload has requests of its own, and does not say of what kind.

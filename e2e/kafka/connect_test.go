@@ -13,6 +13,16 @@ import (
 
 const clientPassword = `top secret "\`
 
+const requestFaults = `election_interval: 500ms
+session_timeout: 1s
+topics: [{name: orders, partitions: 2}]
+workloads: {produce: {rate: 200, idempotent: true}}
+faults:
+  - {kind: request-late, request: Produce, by: 100ms, every: 500ms, at: 3s}
+  - {kind: request-drop, request: Produce, every: 500ms, at: 5s}
+  - {kind: answer-drop, request: Produce, every: 500ms, at: 7s}
+`
+
 // Soak connects with the files that Kafka's own tools take: TLS with each kind of store, a client certificate, SASL.
 func TestConnectionsWithTheSettingsOfKafkasTools(t *testing.T) {
 	c := start(t, cluster.Options{Brokers: 1, Config: map[string]string{"connections.max.reauth.ms": "5000"}, Security: cluster.Security{
@@ -61,6 +71,20 @@ func TestConnectionsWithTheSettingsOfKafkasTools(t *testing.T) {
 			t.Errorf("verdicts are %v", of)
 		}
 		wantNoSecret(t, run)
+	})
+	t.Run("faults of requests need no consent", func(t *testing.T) {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, "requests.yaml"), []byte(requestFaults), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		run := soakIn(t, dir, "run", "requests.yaml", "--client-protocol", "3.9", "--bootstrap", addr, "--command-config", c.ClientConfig("alice", "PLAIN", "PEM"))
+		run.end(t)
+		if outcome, of := run.verdict(t); outcome == "violated" || of["acked-records"] != "holds" || of["coverage"] != "holds" {
+			t.Errorf("%s: %v", outcome, of)
+		}
+		if faults := run.read("faults.jsonl"); strings.Count(faults, "requests pass again") != 3 || strings.Contains(faults, `"error"`) {
+			t.Errorf("want three faults that met requests:\n%s", faults)
+		}
 	})
 }
 
