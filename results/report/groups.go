@@ -247,7 +247,7 @@ func (t *timeline) transactions() {
 	}{
 		{"committed", "a commit succeeded", "area", func(n Transactions) int64 { return n.Committed }},
 		{"aborted", "no commit was sent; the load aborts some on purpose", "area usual", func(n Transactions) int64 { return n.Aborted }},
-		{"unknown", "a commit was sent, and none succeeded", "area err", func(n Transactions) int64 { return n.Unknown }},
+		{"unknown", "a commit was sent, and none succeeded; fencing causes that too", "area open", func(n Transactions) int64 { return n.Unknown }},
 	} {
 		values := t.c.cells.perSecond(func(x *cell) int64 { return lane.of(x.transactions) })
 		top := slices.Max(values)

@@ -235,3 +235,14 @@ func TestRunsWithoutGroupsShowNothingOfThem(t *testing.T) {
 		}
 	}
 }
+
+func TestAFaultOfRequestsIsNoStateOfANode(t *testing.T) {
+	c := begin(Input{Dir: t.TempDir(), Run: &history.Run{Nodes: 1, Phases: []history.Phase{{Name: "steady", Start: base, End: base + second}}}})
+	c.faults = []history.Fault{{ID: 1, Kind: "request-late", Request: history.RequestEndTxn, Nodes: []int32{1}, Asked: base, Effective: base}}
+	c.span()
+	c.finish()
+	if states := c.statesOf[1]; len(states) != 0 {
+		t.Errorf("n1 is drawn as %+v", states)
+	}
+	wantAll(t, string(c.Timeline().Plot()), ">1 request-late EndTxn n1<")
+}

@@ -214,7 +214,7 @@ func (c *collected) nodeStates(node int32) []stretch {
 	turned := len(out) > 0
 	for i := range c.faults {
 		f := &c.faults[i]
-		if !f.Proven() || !slices.Contains(f.Nodes, node) {
+		if !f.Proven() || !slices.Contains(f.Nodes, node) || f.Request != "" { // that harms no node
 			continue
 		}
 		class, word := stateWords(f.Kind)

@@ -225,6 +225,9 @@ func (t *timeline) faults() {
 		}
 		s := stretch{from: f.Asked, to: max(faultEnd(f, t.c.To), f.Asked+1), class: "faultblock", title: t.c.faultTitle(f)}
 		words, nodes := fmt.Sprintf("%d %s", f.ID, f.Kind), words.Nodes(f.Nodes)
+		if f.Request != "" {
+			words += " " + string(f.Request)
+		}
 		if !f.Proven() {
 			s.class += " unproven"
 			s.texts = []string{words + " " + nodes + " (not confirmed)"}

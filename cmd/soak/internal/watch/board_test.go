@@ -136,3 +136,15 @@ func TestEveryStateOfANode(t *testing.T) {
 		}
 	}
 }
+
+func TestAFaultOfRequestsHidesNoStateOfANode(t *testing.T) {
+	w, _, stderr, _, _ := setup(show.Style{Terminal: true}, nil)
+	st := feed(w)
+	st.Active = []history.Fault{{ID: 1, Kind: "request-late", Request: history.RequestEndTxn, Target: "all", Nodes: []int32{1, 2, 3}, Effective: 55e9}}
+	w.Status(st)
+	for _, want := range []string{"● n1 leads term 4   ✗ n2 down   ○ n3 follows", "all healthy", "request-late of EndTxn"} {
+		if !strings.Contains(stderr.String(), want) {
+			t.Errorf("the board lacks %q:\n%s", want, stderr.String())
+		}
+	}
+}

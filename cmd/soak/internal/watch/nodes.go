@@ -68,7 +68,7 @@ func (n *nodeStates) node(id int32, s runloop.Status) string {
 	}
 	for i := range s.Active {
 		f := &s.Active[i]
-		if f.Proven() && slices.Contains(f.Nodes, id) {
+		if f.Proven() && slices.Contains(f.Nodes, id) && f.Request == "" { // that harms no node
 			states = append(states, chaos.KindOf(f.Kind).State)
 		}
 	}
