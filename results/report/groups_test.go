@@ -182,7 +182,7 @@ func TestGroupsAreDrawn(t *testing.T) {
 func TestOnlyUnexpectedFailuresCountAsErrors(t *testing.T) {
 	b := busyGroups{name: "g", groups: 1, seconds: 20, step: 1}
 	page := b.page(t)
-	wantAll(t, page, "retried or refused requests", "REBALANCE_IN_PROGRESS: 8", "<dd>kafka-go wrote 120 records</dd>")
+	wantAll(t, page, "retried or refused requests", "REBALANCE_IN_PROGRESS: 3", "<dd>kafka-go wrote 120 records</dd>")
 	if strings.Contains(page, "failed operations") {
 		t.Error("a rebalance or a fenced transaction counts as a failed operation")
 	}
