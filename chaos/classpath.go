@@ -1,7 +1,10 @@
 package chaos
 
 import (
+	"archive/zip"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -26,4 +29,32 @@ func classPath(home, list string) string {
 		}
 	}
 	return strings.Join(entries, ":")
+}
+
+// hasClass reports whether such a list has a class on this machine, in a jar whose name begins with
+// the prefix. That tells releases apart, however their vendors number them.
+func hasClass(home, list, prefix, class string) bool {
+	for _, entry := range classPathEntries(home, list) {
+		jars := []string{entry}
+		files, _ := os.ReadDir(entry) // Java skips what it cannot read, too
+		for _, f := range files {
+			jars = append(jars, filepath.Join(entry, f.Name()))
+		}
+		for _, jar := range jars {
+			if strings.HasPrefix(filepath.Base(jar), prefix) && jarHas(jar, class) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func jarHas(jar, class string) bool {
+	r, err := zip.OpenReader(jar)
+	if err != nil {
+		return false
+	}
+	defer r.Close()
+	name := strings.ReplaceAll(class, ".", "/") + ".class"
+	return slices.ContainsFunc(r.File, func(f *zip.File) bool { return f.Name == name })
 }

@@ -193,6 +193,7 @@ var parts = template.FuncMap{
 
 	"paths":     classPathEntries,
 	"classpath": classPath,
+	"hasclass":  hasClass,
 }
 
 // Fill puts a node into a text of the profile.

@@ -17,16 +17,22 @@ image_set: {home: /opt/kafka, java: java, classpath: "libs:/usr/share/java/kafka
 needs: ["{{index (paths .Set.home .Set.classpath) 0}}"]
 ports: {client: 9092, peer: 9093, controller: 9094}
 files:
+  # From 3.9 on, the raft leader tells the others its address. Among processes that must be Soak's
+  # proxy, or they get past a network partition. Older releases refuse to advertise a controller.
   server.properties: |
+    {{$advertise := and .Controller (ne .Listen.controller .Peer.controller) (hasclass .Set.home .Set.classpath "kafka-raft" "org.apache.kafka.raft.Endpoints") -}}
     process.roles={{if .Broker}}broker{{end}}{{if and .Broker .Controller}},{{end}}{{if .Controller}}controller{{end}}
     node.id={{.ID}}
     controller.quorum.voters={{range $i, $n := .Controllers}}{{if $i}},{{end}}{{$n.ID}}@{{$n.Peer.controller}}{{end}}
     {{- if .Broker}}
     listeners=CLIENT://{{.Listen.client}},BROKER://{{.Listen.peer}}{{if .Controller}},CONTROLLER://{{.Listen.controller}}{{end}}
-    advertised.listeners=CLIENT://{{.Clients}},BROKER://{{.Peer.peer}}
+    advertised.listeners=CLIENT://{{.Clients}},BROKER://{{.Peer.peer}}{{if $advertise}},CONTROLLER://{{.Peer.controller}}{{end}}
     inter.broker.listener.name=BROKER
     {{- else}}
     listeners=CONTROLLER://{{.Listen.controller}}
+    {{- if $advertise}}
+    advertised.listeners=CONTROLLER://{{.Peer.controller}}
+    {{- end}}
     {{- end}}
     listener.security.protocol.map=CLIENT:PLAINTEXT,BROKER:PLAINTEXT,CONTROLLER:PLAINTEXT
     controller.listener.names=CONTROLLER
