@@ -19,7 +19,7 @@ var files embed.FS
 var names = []string{"quick", "story", "healthy", "kill", "partition", "restart-all", "rolling", "disk", "mixed", "nightly"}
 
 // foreign are those that only servers with a profile can run; the first is their default.
-var foreign = []string{"takeover", "upgrade", "recreated", "frozen-leader", "groups", "transactions", "late-requests", "late-writes", "compressed"}
+var foreign = []string{"takeover", "upgrade", "recreated", "frozen-leader", "groups", "transactions", "late-requests", "late-writes", "compressed", "lost-commits"}
 
 // Names lists the embedded scenarios, the default first.
 func Names() []string { return append([]string(nil), names...) }

@@ -26,6 +26,7 @@ const (
 // would retry, and follow the coordinator.
 type brokers struct {
 	client *kgo.Client
+	open   func() (*kgo.Client, error)
 	ids    []int32 // in the order of the client's seeds
 }
 
@@ -36,13 +37,24 @@ func newBrokers(env *workload.Env, options ...kgo.Opt) (*brokers, error) {
 	for _, id := range b.ids {
 		seeds = append(seeds, addrs[id])
 	}
+	options = append(options, kgo.SeedBrokers(seeds...))
+	b.open = func() (*kgo.Client, error) { return env.NewClient(options...) }
 	var err error
-	b.client, err = env.NewClient(append(options, kgo.SeedBrokers(seeds...))...)
+	b.client, err = b.open()
 	return b, err
 }
 
 // node must be one of ids.
 func (b *brokers) node(id int32) *kgo.Broker { return b.client.SeedBrokers()[slices.Index(b.ids, id)] }
+
+// hangUp ends all connections. franz-go keeps that of a request which was given up, and the broker
+// would read no other request from it before it has answered.
+func (b *brokers) hangUp() {
+	if fresh, err := b.open(); err == nil { // the same options have made a client before
+		b.client.Close()
+		b.client = fresh
+	}
+}
 
 func (b *brokers) close() { b.client.Close() }
 

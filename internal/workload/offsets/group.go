@@ -90,6 +90,7 @@ func (g *group) send(ctx context.Context, b *brokers, node int32, req kmsg.Reque
 		}
 		if named := g.lookUp(ctx); named != nobody && named != node {
 			cancel()
+			defer b.hangUp()
 			return <-answer, named
 		}
 	}
@@ -108,17 +109,4 @@ func (g *group) find(ctx context.Context) int32 {
 func (g *group) lookUp(ctx context.Context) int32 {
 	g.lookups++
 	return g.finder.ask(ctx, g.name, g.number+g.lookups)
-}
-
-// keepBusy fetches the group's offsets again and again where it commits, until ctx ends.
-func (g *group) keepBusy(ctx context.Context, b *brokers) {
-	req := newBusyFetch(g.name, g.Entries)
-	for ctx.Err() == nil {
-		node := g.coordinator.Load()
-		if node == nobody {
-			pause(ctx, backoff)
-		} else if _, err := b.node(node).Request(ctx, req); err != nil {
-			pause(ctx, backoff)
-		}
-	}
 }

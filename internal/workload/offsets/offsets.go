@@ -25,7 +25,7 @@ type Settings struct {
 	Every   time.Duration // between the commits of one group
 	Wait    time.Duration // for an answer
 	Readers int           // busy ones
-	Entries int           // groups in each request of a busy reader
+	Queue   time.Duration // how long they mean each request to wait at the coordinator
 }
 
 // Fields implements workload.Settings.
@@ -35,7 +35,7 @@ func (s *Settings) Fields(o *yamlfile.Object) {
 	o.Duration("every", &s.Every, 2*time.Second, 10*time.Millisecond, time.Hour)
 	o.Duration("wait", &s.Wait, time.Minute, time.Second, 10*time.Minute)
 	yamlfile.Number(o, "readers", &s.Readers, 0, 0, workload.MaxReaders)
-	yamlfile.Number(o, "entries", &s.Entries, 400, 1, 10_000)
+	o.Duration("queue", &s.Queue, time.Second, time.Millisecond, 10*time.Second)
 }
 
 // On implements workload.Settings.
@@ -45,7 +45,7 @@ func (s *Settings) On() bool { return s.Groups > 0 }
 func (s *Settings) Explain() string {
 	line := fmt.Sprintf("%d groups without members commit every %s and read it back; %d of them look for a new coordinator while they wait", s.Groups, s.Every, s.Roaming)
 	if s.Readers > 0 {
-		line += fmt.Sprintf("; %d busy readers fetch offsets, %d times in each request", s.Readers, s.Entries)
+		line += fmt.Sprintf("; %d busy readers give the coordinator a queue of about %s", s.Readers, s.Queue)
 	}
 	return line
 }

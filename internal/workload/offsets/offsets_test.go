@@ -143,17 +143,22 @@ func TestALostCommitShowsInTheHistory(t *testing.T) {
 	c := newCluster(t, 10)
 	heal := sync.OnceFunc(func() { c.with(func() { c.cutOff = 0 }); close(c.healed) })
 	defer heal()
-	l := start(t, c, "{groups: 2, roaming: 1, every: 10ms, readers: 1, entries: 5}")
+	l := start(t, c, "{groups: 2, roaming: 1, every: 10ms, readers: 1, queue: 1ms}")
 	l.until("commits at n1", func() bool { return l.committedAt("offsets-1", 1) && l.committedAt("offsets-2", 1) })
 
 	c.with(func() { c.coordinator, c.cutOff = 2, 1 })
 	l.until("one group waits, and one roams", func() bool { return c.held[prefix+"offsets-1"] && l.committedAt("offsets-2", 2) })
+	l.until("the roaming group hangs up", func() bool {
+		return slices.ContainsFunc(l.ops, func(op *history.Operation) bool {
+			return op.Client == "offsets-2" && op.Node == 1 && op.Outcome == history.Unknown
+		})
+	})
 	var kept int64
 	c.with(func() { kept, c.busy = c.stored[prefix+"offsets-1"].Offset, map[int32]int{} })
-	l.until("the reader stays at n1", func() bool { return c.busy[1] == 5 && c.busy[2] == 0 })
+	l.until("the reader stays at n1", func() bool { return c.busy[1] > 0 && c.busy[2] == 0 })
 
 	heal()
-	l.until("group and reader follow", func() bool { return l.committedAt("offsets-1", 2) && c.busy[2] == 5 })
+	l.until("group and reader follow", func() bool { return l.committedAt("offsets-1", 2) && c.busy[2] > 0 })
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if got, want := strings.Join(l.story("offsets-1"), ", "), fmt.Sprintf("commit %d at n1, fetch %d at n2", kept+1, kept); !strings.Contains(got, want) {
@@ -179,12 +184,24 @@ func TestFinalFetchesThatFailAreNoted(t *testing.T) {
 	}
 }
 
+func TestReadersFindTheSizeThatMakesTheQueue(t *testing.T) {
+	for each, want := range map[time.Duration]int{time.Microsecond: mostEntries, time.Millisecond: 1000, 50 * time.Millisecond: 20, time.Minute: 1} {
+		entries := firstEntries
+		for range 30 {
+			entries = resized(entries, time.Duration(entries)*each, time.Second)
+		}
+		if entries < want || entries > want+1 {
+			t.Errorf("%v an entry: %d entries, want %d", each, entries, want)
+		}
+	}
+}
+
 func TestSettings(t *testing.T) {
 	for text, want := range map[string]string{
 		"{groups: 2, roaming: 3}": "roaming: 3 is not between 0 and 2",
 		"{groups: 257}":           "groups: 257 is not between",
 		"{every: 0s}":             "every: 0s is not between",
-		"{entries: 0}":            "entries: 0 is not between",
+		"{queue: 0s}":             "queue: 0s is not between",
 	} {
 		if _, err := parse(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", text, err, want)
