@@ -16,6 +16,11 @@ import (
 
 // factsOfKinds lists, by their names in JSON, the facts that every violation of a kind carries.
 var factsOfKinds = map[string][]string{
+	"group partition":                 {KindOffsetWentBack, KindTwoOwners},
+	"group partition offsets":         {KindOffsetLost, KindOffsetUncommitted, KindStaleCommit, KindDeliveryOrder},
+	"group partition offsets records": {KindNotDelivered},
+	"group partition bound took":      {KindGroupStuck, KindGroupRefused, KindUnassigned},
+
 	"":                                   {KindFailingInQuiet, KindUnexpected},
 	"at_fault":                           {KindExit, KindPanic, KindFatal, KindDataRace, KindBusy, KindGrowth, KindCannotLog, KindClaimEarly},
 	"at_fault index":                     {KindClaimUnborn},

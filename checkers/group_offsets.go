@@ -33,7 +33,7 @@ func (c *committedOffsets) Finish() Verdict {
 	var groups int64
 	var unverified []string
 	for _, name := range c.Operations().Groups() {
-		g := &groupOffsets{checker: c, name: name, log: c.Operations().Commits(name), registers: map[partition]*offsetRegister{}}
+		g := c.group(name)
 		g.survey()
 		g.judge()
 		g.explain()
@@ -79,6 +79,10 @@ type groupOffsets struct {
 
 	suspects  []*offsetSuspect
 	undecided bool
+}
+
+func (c *committedOffsets) group(name string) *groupOffsets {
+	return &groupOffsets{checker: c, name: name, log: c.Operations().Commits(name), registers: map[partition]*offsetRegister{}}
 }
 
 // survey finds what the search must know in advance.

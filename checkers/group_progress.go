@@ -94,14 +94,16 @@ func (c *groupProgress) Finish() Verdict {
 		c.machine = append(c.machine, w.window)
 	}
 	c.calm = c.quiet()
-	for _, name := range slices.Sorted(maps.Keys(c.groups)) {
-		g := c.groups[name]
+	for _, g := range c.groups {
 		for p := range c.partitions() {
 			if slices.Contains(g.topics, p.Topic) {
 				g.partition(p)
 			}
 		}
 		g.close(c.LastAnswer())
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.groups)) {
+		g := c.groups[name]
 		c.atTheEnd(g)
 		if !c.attemptsMissing() {
 			c.underLoad(g)
@@ -126,6 +128,9 @@ func (c *groupProgress) Finish() Verdict {
 // undisturbed is the part of a time in which neither the machine stalled, nor the workload had
 // taken a member away.
 func (c *groupProgress) undisturbed(g *groupCourse, w window) int64 {
+	if w.length() == 0 {
+		return 0
+	}
 	var busy []window
 	for _, b := range slices.Concat(g.troubled, c.machine) {
 		if b = b.within(w); b.length() > 0 {
@@ -209,7 +214,7 @@ func (c *groupProgress) classify(g *groupCourse, p partition, s groupStall, w wi
 	case g.protocol == history.ProtocolConsumer && c.undisturbed(g, s.unowned.within(w)) >= bound:
 		f.weight, f.Kind, f.by = byCluster, KindUnassigned, []*history.Operation{s.last}
 		f.Sentence += ": the coordinator assigned it to nobody, while the members committed other partitions"
-	case s.owner != nil && free >= notableStall && !slices.ContainsFunc(g.refusals, func(r refusalRun) bool { return r.window().within(w).length() > 0 }):
+	case s.owner != nil && free >= notableStall && c.servedMeanwhile(g, p, w):
 		f.weight = byClient
 		f.Sentence += fmt.Sprintf(", although %s had the partition and no coordinator refused it: that points to the client", memberName(s.owner))
 	case free >= bound:
@@ -222,4 +227,16 @@ func (c *groupProgress) classify(g *groupCourse, p partition, s groupStall, w wi
 		f.weight, f.Sentence = byUnknown, f.Sentence+"; "+why
 	}
 	return f
+}
+
+// servedMeanwhile reports whether nothing in a time speaks against the cluster: it did not keep
+// refusing the group, and no other group stalled in the partition.
+func (c *groupProgress) servedMeanwhile(g *groupCourse, p partition, w window) bool {
+	for _, other := range c.groups {
+		if there := other.partitions[p]; other != g && there != nil &&
+			slices.ContainsFunc(there.past, func(s groupStall) bool { return s.within(w).length() >= notableStall }) {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(g.refusals, func(r refusalRun) bool { return r.window().within(w).length() > 0 })
 }

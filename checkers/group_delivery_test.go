@@ -1,0 +1,53 @@
+package checkers
+
+import (
+	"testing"
+
+	"soak/history"
+)
+
+// holdsInTheEnd adds the final read of a log that has the records from one offset up to 6.
+func (s groupStory) holdsInTheEnd(from int64) *history.DrainOp {
+	return s.op(history.Operation{Node: 1, Invoke: runSecond(395), Complete: runSecond(396), Drain: &history.DrainOp{
+		Topic: "orders", Replica: 1, To: 6, LogEnd: 6, High: 6, End: true,
+		Spans: []history.Span{{Offset: from, Producer: 1, Incarnation: 1, Seq: uint64(from), Count: int32(6 - from)}},
+	}}).Drain
+}
+
+func TestGroupDelivery(t *testing.T) {
+	// Six records are written. Each delivery is from, to and tenure.
+	got := func(stored, committed int64, deliveries ...[3]int64) func(groupStory) {
+		return func(s groupStory) {
+			s.changes(0, "a", history.MemberStarted, history.ProtocolEager)
+			s.writes(1, 0, 1, 2, 3, 4, 5)
+			for i, d := range deliveries {
+				s.delivers(float64(2+i), "a", d[0], d[1], d[2])
+			}
+			s.commits(20, 1, committed, history.OK)
+			s.fetchesLast(1, committed)
+			s.holdsInTheEnd(stored)
+		}
+	}
+	then := func(first, more func(groupStory)) func(groupStory) { return func(s groupStory) { first(s); more(s) } }
+	all, gap := [3]int64{0, 6, 1}, got(0, 6, [3]int64{0, 2, 1}, [3]int64{4, 6, 2})
+	judgeGroupCases(t, newGroupDelivery, []groupCase{
+		{"all, in pieces", got(0, 6, [3]int64{4, 6, 1}, [3]int64{0, 2, 2}, [3]int64{2, 4, 2}), Holds, "1 group", ""},
+		{"again in another tenure", got(0, 6, all, [3]int64{2, 6, 2}), Holds, "", ""},
+		{"again by another member", then(got(0, 6, all), func(s groupStory) { s.delivers(9, "b", 2, 6, 1) }), Holds, "", ""},
+		{"again in the same tenure", got(0, 6, all, [3]int64{5, 6, 1}), Violated, "a (franz-go) of group g got offset 5 of orders-0 after offset 5", KindDeliveryOrder},
+		{"again after the log lost records", got(1, 6, all, [3]int64{5, 6, 1}), Inconclusive, "may have lost records", ""},
+		{"the rest is not committed", got(0, 3, [3]int64{0, 3, 1}), Holds, "", ""},
+		{"committed one too far", got(0, 4, [3]int64{0, 3, 1}), Violated, "1 acknowledged record of orders-0, at offset 3", KindNotDelivered},
+		{"a gap", gap, Violated, "from offset 2 to 3, although its final committed offset is 6; a (franz-go) first committed past that", KindNotDelivered},
+		{"nothing at all", got(0, 6), Violated, "6 acknowledged records", KindNotDelivered},
+		{"the log lacks them too", got(2, 6, [3]int64{2, 6, 1}), Holds, "except 2", ""},
+		{"the log lacks only some", got(2, 6, [3]int64{3, 6, 1}), Violated, "at offset 2", KindNotDelivered},
+		{"a record without an offset", then(got(0, 6, all), func(s groupStory) { s.writes(2, -1) }), Holds, "", ""},
+		{"a gap of unacknowledged records", then(gap, func(s groupStory) { s.ops[1].Produce.Offsets = []int64{0, 1, -1, -1, 4, 5} }), Holds, "", ""},
+		{"a group without members", then(got(0, 6, all), func(s groupStory) { fetchIn(s.fetchesLast(1, 6)).Group = "other" }), Holds, "1 group", ""},
+		{"a gap, and no final read", then(gap, func(s groupStory) { s.ops = s.ops[:len(s.ops)-1] }), Inconclusive, "not read to its end", ""},
+		{"a gap, and a killed runner", then(gap, groupStory.cut), Inconclusive, endsEarly, ""},
+		{"no final fetch", func(s groupStory) { s.writes(1, 0); s.delivers(2, "a", 0, 1, 1) }, Inconclusive, "lacks a final fetch", ""},
+		{"nothing committed", got(0, -1, all), Inconclusive, "has committed no acknowledged record", ""},
+	})
+}

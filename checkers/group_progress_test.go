@@ -1,0 +1,120 @@
+package checkers
+
+import (
+	"testing"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// waits adds a wait of 30 s for the end offset 100.
+func (s groupStory) waits(at float64, replaced bool, reached int64) *history.GroupEndOp {
+	e, outcome := &history.GroupEndOp{Group: "g", Ends: []history.PartitionOffset{ordersAt(100)}, Replaced: replaced}, history.OK
+	if reached < 100 {
+		e.Behind, outcome = []history.PartitionOffset{ordersAt(reached)}, history.Failed
+	}
+	s.record(at, "observer", -1, outcome, e).Complete = runSecond(at + 30)
+	return e
+}
+
+// asks has member a get an error every two seconds.
+func (s groupStory) asks(from, to float64, code int16) {
+	for at := from; at < to; at += 2 {
+		s.record(at, "a", 1, history.Unknown, &history.GroupRequestOp{
+			Attempt: history.Attempt{Request: history.RequestJoinGroup, Code: code}, Membership: history.Membership{Group: "g"},
+		}).Error = "AN_ERROR"
+	}
+}
+
+func TestAGroupMustCatchUpAfterHealing(t *testing.T) {
+	ends := func(first, second int64, more func(groupStory)) func(groupStory) {
+		return func(s groupStory) {
+			s.changes(0, "a", history.MemberStarted, history.ProtocolEager)
+			s.assigns(1, bySync, "a", 1, 0).Library = history.KafkaGo
+			if s.waits(300, false, first); second > 0 {
+				s.changes(330.5, "b", history.MemberStarted, history.ProtocolEager)
+				s.changes(330.5, "a", history.MemberLeft, history.ProtocolEager)
+				s.assigns(332, bySync, "b", 2, 0)
+				s.waits(331, true, second)
+			}
+			if more != nil {
+				more(s)
+			}
+		}
+	}
+	judgeGroupCases(t, newGroupProgress, []groupCase{
+		{"it does", ends(100, 0, nil), Holds, "1 group committed all that was written", ""},
+		{"only new members do", ends(50, 100, nil), Holds, "the kafka-go members of group g had stopped, and new members caught up: that is the client's fault", ""},
+		{"the old ones were slow", ends(50, 100, func(s groupStory) { s.delivers(329, "a", 40, 50, 1) }), Holds, "too slow", ""},
+		{"the old ones were refused", ends(50, 100, func(s groupStory) { s.asks(301, 330, codeCoordinatorLoads) }), Inconclusive, "had not served the old ones", ""},
+		{"new members do not either", ends(50, 50, nil), Violated, "orders-0 stayed at offset 50", KindGroupStuck},
+		{"its offsets cannot be fetched", ends(50, 50, func(s groupStory) { groupEndOf(s.ops[len(s.ops)-1]).Behind = nil }), Violated, "no fetch", KindGroupStuck},
+		{"new members get on", ends(50, 70, nil), Inconclusive, "still consuming", ""},
+		{"a fault was not healed", ends(50, 50, func(s groupStory) { s.suffers(chaos.Kill, 200, 350, 1) }), Inconclusive, "had not recovered", ""},
+		{"the machine stalled", ends(50, 50, func(s groupStory) {
+			s.event(0, &history.Stall{Nanos: 15 * second}).Time = runSecond(360)
+		}), Inconclusive, "too little time", ""},
+		{"the machine stalled briefly", ends(50, 50, func(s groupStory) {
+			s.event(0, &history.Stall{Nanos: second}).Time = runSecond(360)
+		}), Violated, "stayed at", KindGroupStuck},
+		{"an old member's session outlasts the wait", ends(50, 50, func(s groupStory) {
+			s.changes(329, "c", history.MemberCrashed, history.ProtocolConsumer).Payload().(*history.MemberOp).Session = 45 * second
+		}), Inconclusive, "too little time", ""},
+		{"no new members", ends(50, 0, nil), Inconclusive, "no new members were tried", ""},
+		{"no high watermarks", ends(50, 0, func(s groupStory) { groupEndOf(s.ops[2]).Ends = nil }), Inconclusive, "could not be read", ""},
+		{"no wait", ends(100, 0, func(s groupStory) { s.ops = s.ops[:2] }), Inconclusive, "nobody waited", ""},
+		{"a killed runner", ends(50, 50, groupStory.cut), Inconclusive, endsEarly, ""},
+	})
+}
+
+func TestAGroupMustNotStallInQuietTime(t *testing.T) {
+	// The group gets nothing from 10 s to 200 s. A record waits from lag on.
+	stalls := func(protocol history.GroupProtocol, lag float64, more func(groupStory)) func(groupStory) {
+		return func(s groupStory) {
+			s.changes(0, "a", history.MemberStarted, protocol)
+			s.assigns(1, bySync, "a", 1, 0).Library = history.KafkaGo
+			s.writes(9, 0)
+			s.delivers(10, "a", 0, 1, 1)
+			s.writes(lag, 1)
+			s.delivers(200, "a", 1, 2, 1)
+			s.waits(300, false, 100)
+			more(s)
+		}
+	}
+	refused := func(more func(groupStory)) func(groupStory) {
+		return stalls(history.ProtocolEager, 11, func(s groupStory) { s.asks(11, 199, codeNotCoordinator); more(s) })
+	}
+	unassigned := func(epoch int32) func(groupStory) {
+		return func(s groupStory) {
+			s.assigns(11, byHeartbeat, "a", epoch)
+			s.commits(198, 1, 1, history.OK)
+			s.assigns(199, byHeartbeat, "a", 3, 0)
+		}
+	}
+	judgeGroupCases(t, newGroupProgress, []groupCase{
+		{"nothing to read", stalls(history.ProtocolEager, 199, func(s groupStory) { s.asks(11, 199, codeNoCoordinator) }), Holds, "", ""},
+		{"the cluster refuses", refused(func(groupStory) {}), Violated, "for 189s without a fault, from 11.010 s on: the cluster refused 94 requests", KindGroupRefused},
+		{"it refuses under a fault", refused(func(s groupStory) { s.suffers(chaos.Kill, 12, 170, 1) }), Holds, "", ""},
+		{"it refuses long after a fault", refused(func(s groupStory) { s.suffers(chaos.Kill, 12, 60, 1) }), Violated, "refused", KindGroupRefused},
+		{"the member asks the wrong node", refused(func(s groupStory) {
+			for at := 10.0; at < 200; at++ {
+				s.fetches(at, 2, 1)
+			}
+		}), Holds, "points to the client", ""},
+		{"the owner does not read", stalls(history.ProtocolEager, 11, func(groupStory) {}), Holds, "although a (kafka-go) had the partition", ""},
+		{"no group reads", stalls(history.ProtocolEager, 11, func(s groupStory) {
+			s.changes(0, "z", history.MemberStarted, history.ProtocolEager).Payload().(*history.MemberOp).Group = "other"
+			deliveryOf(s.delivers(200, "z", 0, 2, 1)).Group = "other"
+			s.waits(300, false, 100).Group = "other"
+		}), Inconclusive, "group g got no new record", ""},
+		{"KIP-848 assigns it to nobody", stalls(history.ProtocolConsumer, 11, unassigned(2)), Violated, "assigned it to nobody", KindUnassigned},
+		{"its old owner does not let go", stalls(history.ProtocolConsumer, 11, unassigned(1)), Holds, "points to the client", ""},
+		{"a classic leader assigns it to nobody", stalls(history.ProtocolEager, 11, unassigned(2)), Inconclusive, "does not show whether", ""},
+		{"crashed members hold it for their sessions", stalls(history.ProtocolConsumer, 11, func(s groupStory) {
+			unassigned(2)(s)
+			for at := 11.0; at < 190; at += 50 {
+				s.changes(at, "c", history.MemberCrashed, history.ProtocolConsumer).Payload().(*history.MemberOp).Session = 45 * second
+			}
+		}), Holds, "", ""},
+	})
+}
