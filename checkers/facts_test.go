@@ -66,6 +66,9 @@ func TestMain(m *testing.M) {
 	for _, c := range catalogue() {
 		builtIn[c.ID] = true
 	}
+	for _, r := range groupRules() {
+		builtIn[r.ID] = true
+	}
 	inspect = func(checker string, v Violation) {
 		if why := factsDefect(v, required); why != "" && builtIn[checker] {
 			defects.LoadOrStore(v.Kind+" "+why, v.Sentence)

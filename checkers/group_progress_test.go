@@ -93,7 +93,7 @@ func TestAGroupMustNotStallInQuietTime(t *testing.T) {
 	}
 	judgeGroupCases(t, newGroupProgress, []groupCase{
 		{"nothing to read", stalls(history.ProtocolEager, 199, func(s groupStory) { s.asks(11, 199, codeNoCoordinator) }), Holds, "", ""},
-		{"the cluster refuses", refused(func(groupStory) {}), Violated, "for 189s without a fault, from 11.010 s on: the cluster refused 94 requests", KindGroupRefused},
+		{"the cluster refuses", refused(func(groupStory) {}), Violated, "for 3m9s without a fault, from 11.010 s on: the cluster refused 94 requests", KindGroupRefused},
 		{"it refuses under a fault", refused(func(s groupStory) { s.suffers(chaos.Kill, 12, 170, 1) }), Holds, "", ""},
 		{"it refuses long after a fault", refused(func(s groupStory) { s.suffers(chaos.Kill, 12, 60, 1) }), Violated, "refused", KindGroupRefused},
 		{"the member asks the wrong node", refused(func(s groupStory) {

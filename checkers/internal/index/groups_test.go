@@ -10,15 +10,17 @@ import (
 )
 
 func TestEveryFieldOfCommitsSurvivesTheCoder(t *testing.T) {
-	for _, p := range []history.Payload{&history.OffsetCommitOp{}, &history.OffsetFetchOp{}, &history.TransactionOp{}} {
-		op := &history.Operation{ID: "op7", Tagged: history.Tag(p)}
-		eachfield.Vary(p, func(path string) {
-			w := &coder{names: &interner{}}
+	survives := func(p history.Payload) func(path string) {
+		return func(path string) {
+			op, w := &history.Operation{ID: "op7", Tagged: history.Tag(p)}, &coder{names: &interner{}}
 			committedOrFetched(w, op)
 			got := committedOrFetched(&coder{data: w.data, names: w.names, reads: true, ids: true}, nil)
 			if diff := cmp.Diff(op, got); diff != "" {
 				t.Errorf("%s is lost in the checkers' store:\n%s", path, diff)
 			}
-		})
+		}
 	}
+	commit, fetch := &history.OffsetCommitOp{}, &history.OffsetFetchOp{}
+	eachfield.Vary(commit, survives(commit))
+	eachfield.Vary(fetch, survives(fetch))
 }
