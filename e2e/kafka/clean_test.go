@@ -9,9 +9,16 @@ import (
 
 // A killed run leaves its topic. `soak clean` removes it, and touches neither the owner's topics nor that of a live run.
 func TestCleaningUpAfterAKilledRun(t *testing.T) {
-	c := start(t, cluster.Options{Brokers: 1, Topics: []cluster.Topic{{Name: "orders", Partitions: 3}}})
+	c := start(t, cluster.Options{Brokers: 1, Topics: []cluster.Topic{{Name: "orders", Partitions: 3}},
+		Config: map[string]string{"transaction.state.log.replication.factor": "3"}})
 	fill(t, c, "orders")
 	before := topics(t, c)
+	t.Run("one broker is too few for transactions", func(t *testing.T) {
+		run := runLoad(t, briskLoad, "--bootstrap", c.Addrs()[0])
+		if code := run.end(t); code != 2 || !strings.Contains(run.err.String(), "__transaction_state needs 3 brokers, and the cluster has 1") {
+			t.Errorf("exit code %d", code)
+		}
+	})
 	// Each folder has a state directory of its own, as each machine has.
 	here, there, elsewhere := t.TempDir(), t.TempDir(), t.TempDir()
 	begin := func(dir string) *soakRun {

@@ -11,21 +11,53 @@ import (
 )
 
 // A user with the permissions of docs/connecting.md, and no others, watches a restart over TLS. Its
-// password stays out of the run folder.
+// password stays out of the run folder. Another one does so with groups and transactions.
 func TestAUserWithTheLeastPermissions(t *testing.T) {
 	const password = "open-sesame-4711"
-	security := cluster.Security{TLS: true, SASL: true, Users: map[string]string{"soak": password, "topics": password, "inspector": password}}
-	for _, operation := range []string{"Create", "Delete", "Describe", "Read", "Write"} {
-		security.ACLs = append(security.ACLs, cluster.ACL{User: "soak", Operation: operation, Resource: "topic", Name: "soak-*"})
+	security := cluster.Security{TLS: true, SASL: true, Users: map[string]string{}}
+	for _, user := range []string{"soak", "topics", "inspector", "groups", "reader", "finder"} {
+		security.Users[user] = password
 	}
-	for _, operation := range []string{"Describe", "DescribeConfigs"} {
-		security.ACLs = append(security.ACLs,
-			cluster.ACL{User: "topics", Operation: operation, Resource: "topic", Name: "*"},
-			cluster.ACL{User: "inspector", Operation: operation, Resource: "topic", Name: "*"},
-			cluster.ACL{User: "inspector", Operation: operation, Resource: "cluster", Name: "kafka-cluster"})
+	allow := func(users, operations, resource, name string) {
+		for _, user := range strings.Fields(users) {
+			for _, operation := range strings.Fields(operations) {
+				security.ACLs = append(security.ACLs, cluster.ACL{User: user, Operation: operation, Resource: resource, Name: name})
+			}
+		}
 	}
-	c := start(t, cluster.Options{Security: security})
+	allow("soak groups", "Create Delete Describe Read Write", "topic", "soak-*")
+	allow("groups", "DescribeConfigs", "topic", "soak-*")
+	allow("groups", "Read Delete", "group", "soak-*")
+	allow("groups", "Write", "transactional_id", "soak-*")
+	allow("topics inspector reader finder", "Describe DescribeConfigs", "topic", "*")
+	allow("inspector reader finder", "Describe DescribeConfigs", "cluster", "kafka-cluster")
+	allow("reader finder", "Read", "topic", "*")
+	allow("finder", "Describe", "transactional_id", "*")
+	c := start(t, cluster.Options{Security: security, Topics: []cluster.Topic{{Name: "orders"}}})
 	t.Run("blind guards refuse", func(t *testing.T) { blindGuardsRefuse(t, c) })
+	owner, err := c.Client(cluster.Admin)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer owner.Close()
+	as := func(user string) []string {
+		return []string{"--bootstrap", c.Addrs()[0], "--command-config", c.ClientConfig(user, "SCRAM-SHA-512", "JKS")}
+	}
+	t.Run("groups and transactions need more", func(t *testing.T) {
+		run := runLoad(t, briskLoad, as("soak")...)
+		const lacks = "Read on groups, Delete on groups, Write on transactional ids, DescribeConfigs on topics"
+		if code := run.end(t); code != 2 || !strings.Contains(run.err.String(), lacks) {
+			t.Errorf("exit code %d", code)
+		}
+		if all := left(t, owner); len(all) != 1 {
+			t.Errorf("a refused run has made topics: %q", all)
+		}
+	})
+	groups := runLoad(t, briskLoad, as("groups")...)
+	groups.await(t, "history.jsonl", `"produce":`, 1)
+	untouched := neighbour(t, c)
+	t.Run("a killed run is cleaned", func(t *testing.T) { killedRunIsCleaned(t, owner, groups, as("groups")) })
+
 	dir := t.TempDir()
 	run := soakIn(t, dir, "run", "--bootstrap", c.Addrs()[0], "--command-config", c.ClientConfig("soak", "SCRAM-SHA-512", "JKS"), "--metadata", "--records", "plain")
 	run.await(t, "history.jsonl", `"produce":`, 1000)
@@ -36,7 +68,15 @@ func TestAUserWithTheLeastPermissions(t *testing.T) {
 	if code := run.interrupt(t); code != 0 {
 		t.Errorf("exit code %d", code)
 	}
-	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+	prefix := groups.prefix(t)
+	if code := groups.interrupt(t); code != 0 || !strings.Contains(groups.err.String(), prefix+"kip-848") {
+		t.Errorf("with groups and transactions: exit code %d", code)
+	}
+	nothingLeft(t, owner, prefix)
+	untouched()
+	t.Run("a hanging transaction is found", func(t *testing.T) { hangingIsFound(t, c) })
+
+	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() {
 			return err
 		}
