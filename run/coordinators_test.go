@@ -30,7 +30,9 @@ func coordinatedLoad(t *testing.T) *scenario.Scenario {
 const lacksBoth = "has no consumer groups and no transactions"
 
 func TestTheReferenceBrokerIsRefusedWhatItLacks(t *testing.T) {
-	_, err := New(Options{Plan: coordinatedLoad(t), Driver: "process"})
+	plan := coordinatedLoad(t)
+	plan.Controllers = 1 // which it lacks, too: but leaving them out would not help
+	_, err := New(Options{Plan: plan, Driver: "process"})
 	if refused, is := errors.AsType[*scenario.Error](err); !is || !strings.Contains(refused.Msg, lacksBoth) || !strings.Contains(refused.Hint, "--profile kafka") {
 		t.Errorf("%v", err)
 	}

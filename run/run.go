@@ -60,13 +60,13 @@ type parts struct {
 
 // New prepares a run, and leaves no trace of it. An error says what is wrong with the scenario.
 func New(o Options) (*Run, error) {
+	if err := o.referenceOffers(); err != nil {
+		return nil, err
+	}
 	if o.Plan.Controllers > 0 && o.Server == nil {
 		return nil, errors.New("controllers: each node of the reference broker is one, and it has none of their own")
 	}
 	if err := o.Plan.Simulable(); err != nil && o.Driver == Simulated {
-		return nil, err
-	}
-	if err := o.referenceOffers(); err != nil {
 		return nil, err
 	}
 	r := &Run{Desc: Describe(o), o: o}

@@ -299,7 +299,8 @@ func (c *Cluster) Differs() (in []string, compared bool) {
 	return nil, false
 }
 
-// Close ends the watching, waits until a broken cluster is as it was, and removes what the run made.
+// Close ends the watching, waits until a broken cluster is as it was, and removes what the run
+// made.
 func (c *Cluster) Close(ctx context.Context) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -32,8 +32,8 @@ type Uses struct {
 // Prefix begins the name of each topic, group and transactional id of a run.
 func Prefix(run string) string { return TopicPrefix + run + "-" }
 
-// PlanUses refuses a load that the cluster does not offer or permit, and changes nothing. With keep,
-// the user need not be able to delete groups.
+// PlanUses refuses a load that the cluster does not offer or permit, and changes nothing. With
+// keep, the user need not be able to delete groups.
 func PlanUses(ctx context.Context, to *connect.Cluster, run string, load scenario.Workloads, keep bool) (Uses, error) {
 	u := Uses{Names: workload.NamesOf(load.Active(), Prefix(run)), needs: coordinator.Needs(load.Active())}
 	if len(u.needs) == 0 {

@@ -72,9 +72,9 @@ func (l *Leftover) Remove(ctx context.Context, to *connect.Cluster) error {
 // or a workload's own. The prefix alone is not enough: somebody may have copied a topic.
 var runTopic = regexp.MustCompile(`^` + TopicPrefix + `([0-9a-f]{16})(?:` + topicSuffix + `|-meta-[0-9]+|-txn|-output)$`)
 
-// Leftovers lists the topics, groups and open transactions of runs in a cluster, and finds out which
-// runs are dead. It changes nothing, and takes a few seconds if there are topics of another machine's
-// run. With ErrUnlisted it still returns what it has found.
+// Leftovers lists the topics, groups and open transactions of runs in a cluster, and finds out
+// which runs are dead. It changes nothing, and takes a few seconds if there are topics of another
+// machine's run. With ErrUnlisted it still returns what it has found.
 func Leftovers(ctx context.Context, to *connect.Cluster) ([]Leftover, error) {
 	client, err := to.Client()
 	if err != nil {

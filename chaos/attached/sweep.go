@@ -40,8 +40,8 @@ func newSweep(to *connect.Cluster, client *kgo.Client, run string) sweep {
 	return sweep{client: client, run: run, groups: knows(to, kmsg.ListGroups), transactions: knows(to, kmsg.ListTransactions)}
 }
 
-// then ends transactions and groups, and then calls removeTopics. It waits with that for half of the
-// time at most: a coordinator that is away must not keep the topics in the cluster.
+// then ends transactions and groups, and then calls removeTopics. It waits with that for half of
+// the time at most: a coordinator that is away must not keep the topics in the cluster.
 func (s sweep) then(ctx context.Context, removeTopics func(context.Context) error) error {
 	half := ctx
 	if deadline, bounded := ctx.Deadline(); bounded {

@@ -141,7 +141,8 @@ func (l *looker) stillOpen(ctx context.Context, before opened) opened {
 }
 
 // unseenCoordinators says why the answers may lack a transaction, nil if they are complete. Brokers
-// silently leave out the ids that the user may not see, and those of a partition that they do not lead.
+// silently leave out the ids that the user may not see, and those of a partition that they do not
+// lead.
 func (l *looker) unseenCoordinators(ctx context.Context) error {
 	if l.c.redpanda {
 		return errors.New("they are not judged on Redpanda")

@@ -16,8 +16,8 @@ import (
 const retryAfter = 200 * time.Millisecond
 
 // Await returns once a coordinator of each feature works. For that, Kafka creates its internal
-// topics, and keeps one transactional id until it expires. If a coordinator cannot work, or does not
-// within the time, the error is a *Refusal.
+// topics, and keeps one transactional id until it expires. If a coordinator cannot work, or does
+// not within the time, the error is a *Refusal.
 func (p Probe) Await(ctx context.Context, within time.Duration) error {
 	for _, need := range p.Needs { // all of them, before a topic is created for one
 		if err := p.enoughBrokers(ctx, need); err != nil {

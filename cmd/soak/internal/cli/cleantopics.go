@@ -11,8 +11,8 @@ import (
 	"soak/run"
 )
 
-// cleanTopics removes the topics, groups and open transactions that killed runs left in a cluster
-// that runs already, and says why others stay.
+// cleanTopics removes the topics, groups and open transactions that killed runs left in an
+// attached cluster, and says why others stay.
 func (e *env) cleanTopics(of run.Target) error {
 	e.stoppable("stopping")
 	of.Logf = e.say
