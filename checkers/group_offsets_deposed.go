@@ -112,6 +112,9 @@ func (g *groupOffsets) isolated(f *offsetFetch, rival servedBy) bool {
 		if x.Asked == 0 || x.Asked > rival.to || !slices.Contains(x.Nodes, f.node) || !keepsNewsAway(x) {
 			return false
 		}
+		if rival.from < x.Asked && g.takenAway(rival, f) {
+			return false // the rival had the role before this node, and was only slow to answer
+		}
 		return x.Healed == 0 || f.call <= x.Healed+newsAfterHealing && !g.checker.acks.within(f.node, window{x.Healed, f.call})
 	})
 }
@@ -128,12 +131,9 @@ func keepsNewsAway(f *history.Fault) bool {
 }
 
 // handedOver reports whether the role went to the rival without such a fault, as in an election of
-// preferred leaders. If a fault took the rival away, the node that answered is its successor.
+// preferred leaders.
 func (g *groupOffsets) handedOver(f *offsetFetch, rival servedBy) bool {
-	if slices.ContainsFunc(g.checker.Faults(), func(x *history.Fault) bool {
-		return deposes(x) && !x.Observed && slices.Contains(x.Nodes, rival.node) && !slices.Contains(x.Nodes, f.node) &&
-			x.Proven() && x.Effective <= f.call-fastestFailover && (x.HealAsked == 0 || rival.from <= x.HealAsked)
-	}) {
+	if g.takenAway(rival, f) {
 		return false
 	}
 	before, after := g.service.split(f.call)
@@ -143,4 +143,13 @@ func (g *groupOffsets) handedOver(f *offsetFetch, rival servedBy) bool {
 	}
 	next := slices.IndexFunc(after, func(a servedBy) bool { return a.proof })
 	return next < 0 || after[next].node != f.node
+}
+
+// takenAway reports whether a fault struck the rival, and not the node of a fetch, early enough for
+// that node to have succeeded it.
+func (g *groupOffsets) takenAway(rival servedBy, f *offsetFetch) bool {
+	return slices.ContainsFunc(g.checker.Faults(), func(x *history.Fault) bool {
+		return deposes(x) && !x.Observed && slices.Contains(x.Nodes, rival.node) && !slices.Contains(x.Nodes, f.node) &&
+			x.Proven() && x.Effective <= f.call-fastestFailover && (x.HealAsked == 0 || rival.from <= x.HealAsked)
+	})
 }

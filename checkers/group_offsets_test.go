@@ -177,6 +177,12 @@ func TestOnlyADeposedCoordinatorMayBeStale(t *testing.T) {
 			commitIn(s.commits(49, 1, 7, history.OK)).Group = "other"
 			goesOnAt(3)(s)
 		}), Violated, "was lost", KindOffsetLost},
+		{"just cut off, and the rival's answer had waited since its own fault", stale(63, 10, func(s groupStory) {
+			s.ops[2].Complete = runSecond(62.5)
+			s.suffers(chaos.Partition, 49, 58, 2)
+			s.suffers(chaos.Partition, 62, 70, 1)
+			goesOnAt(3)(s)
+		}), Violated, "n2 acknowledged offset 20", KindOffsetLost},
 		{"older than its own commit", stale(55, 5, after(chaos.Partition, 40, 60, 1)), Violated, "n1 acknowledged offset 10", KindOffsetLost},
 		{"a value that nobody committed", stale(55, 7, after(chaos.Partition, 40, 60, 1)), Violated, "nobody had committed", KindOffsetUncommitted},
 		{"the final fetch", stale(55, 10, func(s groupStory) {

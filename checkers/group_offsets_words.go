@@ -20,7 +20,7 @@ const (
 type suspicion struct {
 	offsetValue
 	mayBeStale bool
-	missed     *commitAttempt // only if it may be stale
+	missed     *commitAttempt
 }
 
 // offsetSuspect is an answer that the commits at hand do not explain.
@@ -38,7 +38,6 @@ type offsetSuspect struct {
 
 func (r *offsetRegister) suspect(read offsetRead) {
 	s := &offsetSuspect{register: r, offsetRead: read, mayBeStale: read.plain || r.group.deposed(read.offsetFetch)}
-	key := suspicion{offsetValue: read.offsetValue, mayBeStale: s.mayBeStale}
 	switch {
 	case read.plain:
 	case s.mayBeStale: // even a deposed coordinator knows what it has acknowledged itself
@@ -48,7 +47,6 @@ func (r *offsetRegister) suspect(read offsetRead) {
 				s.missed = w
 			}
 		}
-		key.missed = s.missed.by
 	case !r.current(read):
 		s.missed = r.newest(read.call)
 	}
@@ -57,7 +55,7 @@ func (r *offsetRegister) suspect(read offsetRead) {
 			s.previous = other.offsetFetch
 		}
 	}
-	if !r.suspected[key] {
+	if key := (suspicion{s.offsetValue, s.mayBeStale, s.missed.by}); !r.suspected[key] {
 		r.suspected[key] = true
 		r.group.suspects = append(r.group.suspects, s)
 	}
