@@ -9,7 +9,7 @@ import (
 	"soak/internal/longtest"
 )
 
-// requestFaults is a short scenario whose idempotent producers ask for their ids once, at its start.
+// requestFaults is a short scenario whose idempotent producers ask for ids only at its start.
 func requestFaults(t *testing.T, faults string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "requests.yaml")

@@ -34,8 +34,8 @@ const (
 //
 //   - Counts of work are multiplied by min(1, time of the load / 60 s).
 //   - With fewer than 30 intervals, and fewer than the scenario's own, the schedule keeps one kill, one
-//     pause and one network partition, if possible one of them on the raft leader. It also keeps one
-//     failover of each coordinator, and one fault of each kind on each type of request.
+//     pause and one network partition, if possible one of them on the raft leader.
+//     It also keeps one failover of each coordinator, and one fault of each kind on each request.
 //   - Beside a mix, written faults that a shorter run does not reach are left out.
 //   - Intervals are as asked, but at least 10. With a duration alone they are two thirds of those that
 //     fit, since each election costs some, and at most the scenario's own.
