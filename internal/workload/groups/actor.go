@@ -13,8 +13,8 @@ import (
 	"soak/internal/workload/wire"
 )
 
-// evictWithin keeps an interrupted run short when the coordinator does not answer.
-const evictWithin = 1500 * time.Millisecond
+// closeWithin is the members' time to leave in a run that ends early, which has 7 s for everything.
+const closeWithin = 400 * time.Millisecond
 
 // actor runs all groups. Members and observers outlive Run, because Finish needs them.
 type actor struct {
@@ -138,17 +138,13 @@ func (a *actor) sessionOfKIP848(ctx context.Context, group string) (time.Duratio
 	return session, nil
 }
 
-// Close implements workload.Actor. It leaves the groups empty, for the run to delete.
-func (a *actor) Close(ctx context.Context) error {
+// Close implements workload.Actor. Static and crashed members stay listed until their sessions end.
+// An attached run dismisses them when it deletes the groups, as soak clean must.
+func (a *actor) Close(context.Context) error {
 	a.stopWatching()
 	var closing sync.WaitGroup
 	for _, g := range a.groups {
-		closing.Go(func() {
-			g.empty()
-			ctx, cancel := context.WithTimeout(ctx, evictWithin)
-			defer cancel()
-			g.evict(ctx, a.admin)
-		})
+		closing.Go(func() { g.empty(closeWithin) })
 	}
 	closing.Wait()
 	a.watching.Wait()

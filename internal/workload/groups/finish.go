@@ -36,7 +36,7 @@ func (a *actor) Finish(ctx context.Context) error {
 			if err := g.drain(waits, ends); err != nil {
 				return err
 			}
-			g.empty()
+			g.empty(leaveWithin)
 			return g.fetchFinal(ctx)
 		})
 	}
@@ -72,7 +72,7 @@ func (g *group) drain(ctx context.Context, ends []history.PartitionOffset) error
 	if g.await(ctx, ends) || ends == nil || ctx.Err() != nil {
 		return nil
 	}
-	g.empty()
+	g.empty(leaveWithin)
 	g.replaced = true
 	if err := g.fill(); err != nil {
 		return err

@@ -108,7 +108,7 @@ func (g *group) churn(ctx context.Context, s *schedule) error {
 		case history.MemberCrashed:
 			m.crash()
 		default:
-			m.leave()
+			m.leave(leaveWithin)
 		}
 		g.seats[e.seat] = nil
 		if !sleep(ctx, e.away) {
@@ -122,11 +122,11 @@ func (g *group) churn(ctx context.Context, s *schedule) error {
 }
 
 // empty has all members leave.
-func (g *group) empty() {
+func (g *group) empty(within time.Duration) {
 	var leaving sync.WaitGroup
 	for _, m := range g.seats {
 		if m != nil {
-			leaving.Go(m.leave)
+			leaving.Go(func() { m.leave(within) })
 		}
 	}
 	leaving.Wait()

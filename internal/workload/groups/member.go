@@ -12,7 +12,7 @@ import (
 
 const (
 	commitEvery = 400 * time.Millisecond
-	// leaveWithin bounds a last commit and the goodbye. An interrupted run has 7 s for everything.
+	// leaveWithin bounds a last commit and the goodbye.
 	leaveWithin = 2 * time.Second
 )
 
@@ -128,12 +128,12 @@ func (m *member) commit(c consumer) {
 }
 
 // leave closes the client. One that takes too long is cut, as a supervisor would kill it.
-func (m *member) leave() {
+func (m *member) leave(within time.Duration) {
 	m.quit()
 	change := history.MemberLeft
 	select {
 	case <-m.gone:
-	case <-time.After(leaveWithin):
+	case <-time.After(within):
 		change = history.MemberCrashed
 	}
 	m.cut()

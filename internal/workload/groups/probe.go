@@ -92,7 +92,15 @@ func lacksKIP848(ctx context.Context, client kmsg.Requestor, group string) (why 
 	if err != nil || version < stableHeartbeat {
 		return "the server lacks this protocol, which came with Kafka 4.0", err
 	}
-	code, err := insist(ctx, func(ctx context.Context) (int16, error) { return dismiss(ctx, client, group, stranger) })
+	code, err := insist(ctx, func(ctx context.Context) (int16, error) {
+		req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
+		req.Group, req.MemberID, req.MemberEpoch = group, stranger, -1 // it leaves
+		resp, err := req.RequestWith(ctx, client)
+		if err != nil {
+			return 0, err
+		}
+		return resp.ErrorCode, nil
+	})
 	if code == kerr.UnsupportedVersion.Code {
 		return "the server has switched this protocol off, by group.version or group.coordinator.rebalance.protocols", nil
 	}
