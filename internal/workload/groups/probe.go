@@ -33,8 +33,8 @@ func insist(ctx context.Context, ask func(context.Context) (code int16, err erro
 }
 
 // classicSession returns the wanted session if the coordinator takes it. Otherwise it returns the
-// next longer one in whole seconds, else the next shorter one, else 0. It asks by JoinGroup, because
-// reading a broker's settings needs a further permission.
+// next longer one in whole seconds, else the next shorter one, else 0. It asks by JoinGroup,
+// because reading a broker's settings needs a further permission.
 func classicSession(ctx context.Context, client kmsg.Requestor, group string, wanted time.Duration) (time.Duration, error) {
 	sessions := []time.Duration{wanted}
 	for s := wanted.Truncate(time.Second) + time.Second; s <= longestSession; s += time.Second {
@@ -62,8 +62,8 @@ func classicSession(ctx context.Context, client kmsg.Requestor, group string, wa
 	return 0, nil
 }
 
-// stableHeartbeat is the version of ConsumerGroupHeartbeat from which franz-go uses KIP-848. Without
-// it, the library silently makes a classic group.
+// stableHeartbeat is the version of ConsumerGroupHeartbeat from which franz-go uses KIP-848.
+// Without it, the library silently makes a classic group.
 const stableHeartbeat = 1
 
 // limited reports whether the client's own limit of versions rules KIP-848 out.
