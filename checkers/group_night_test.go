@@ -9,7 +9,7 @@ import (
 )
 
 // groupNight is a run of one group with two members and six partitions. Each second has 50 commits,
-// 100 deliveries and two fetches. One commit in 100 is unknown, and the group rebalances every 10 s.
+// 100 deliveries and two fetches. One commit in 100 is unknown, and it rebalances every 10 s.
 func groupNight(seconds int, record func(*history.Operation)) {
 	const partitions = 6
 	s, next := newGroupStory(), int64(0)
