@@ -122,7 +122,7 @@ func (a *actor) record(client string, invoke int64, p history.Payload) {
 	})
 }
 
-// retry calls try, each time with a bound, until it succeeds or ctx ends. It returns the last error.
+// retry calls try, each time with a bound, until it succeeds or ctx ends.
 func retry(ctx context.Context, try func(context.Context) error) error {
 	for {
 		bounded, cancel := context.WithTimeout(ctx, requestTimeout)

@@ -14,7 +14,7 @@ import (
 
 const (
 	observeEvery = 500 * time.Millisecond
-	// catchUpLimit bounds the wait for the pipeline at the end, and replacedLimit that for new members.
+	// catchUpLimit bounds the wait at the end, and replacedLimit that for new members.
 	catchUpLimit  = 35 * time.Second
 	replacedLimit = 25 * time.Second
 )
