@@ -40,6 +40,8 @@ type Facts struct {
 
 	// Transaction is the one that broke. The evidence has its requests.
 	Transaction *history.TxnID `json:"transaction,omitempty"`
+	// Request is the id of the late or unanswered attempt that is blamed for it.
+	Request string `json:"request,omitempty"`
 	// KnownFlaw names the flaw of Kafka's protocol that the evidence shows, such as FlawLateEndTxn.
 	KnownFlaw string `json:"known_flaw,omitempty"`
 }

@@ -100,7 +100,7 @@ func (c *txnAtomic) judge(t *txn) {
 	} else if len(t.final) > 0 {
 		first := t.final[0]
 		c.tell(t.id, txnFinding{kind: KindAbortedVisible, facts: first.facts(), explained: byCommit, scattered: !t.beginningVisible(), by: []*history.Operation{first.op},
-			sentence: fmt.Sprintf("transaction %s was aborted, but the final read has %s of it, in %s", t.id, plural(t.visible(), "record"), first)})
+			sentence: fmt.Sprintf("transaction %s was aborted, but the final read has %s of it, such as those in %s", t.id, plural(t.visible(), "record"), first)})
 	}
 }
 

@@ -204,7 +204,7 @@ func (c *txnHanging) blame(b *blockage, kind string, facts Facts, sentence strin
 			how = fmt.Sprintf("arrived %s late", lateness(write))
 		}
 		f.sentence += fmt.Sprintf("; probably %s, whose write (Produce v%d) %s", r.Txn, r.Version, how)
-		f.facts.Cause, f.by = c.heldBy(write), append(f.by, write)
+		f.facts.Request, f.facts.Cause, f.by = write.ID, c.heldBy(write), append(f.by, write)
 		c.tell(r.Txn, f)
 	} else if id, ok := c.soleUncommitted(b); ok {
 		f.sentence += fmt.Sprintf("; probably %s, which wrote there then and did not commit", id)

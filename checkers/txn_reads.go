@@ -97,7 +97,8 @@ func (c *readCommitted) uncommitted(t *txn, s sighting) bool {
 	case t.Result == history.TxnAborted:
 		f.kind, f.sentence = KindAbortedRead, got+", though that transaction was aborted"
 	case s.op.Complete < t.CommitAsked:
-		f.kind, f.sentence = KindEarlyRead, fmt.Sprintf("%s, %s before its commit was requested", got, time.Duration(t.CommitAsked-s.op.Complete).Round(time.Microsecond))
+		early := max(time.Duration(t.CommitAsked-s.op.Complete).Round(time.Millisecond), time.Millisecond)
+		f.kind, f.sentence = KindEarlyRead, fmt.Sprintf("%s, %s before its commit was requested", got, early)
 	default:
 		return false
 	}

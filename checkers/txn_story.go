@@ -21,7 +21,7 @@ const (
 	// strayReach is how long after its connection ended a request is still suspected.
 	strayReach = int64(time.Minute)
 	// The attempts that are cited of a transaction, and of the one before it.
-	citedAttempts, citedBefore = 14, 4
+	citedAttempts, citedBefore = 14, 3
 )
 
 // ending is what a late EndTxn must have asked for to explain a violation.
@@ -65,7 +65,7 @@ func (c *txnChecker) tell(id history.TxnID, f txnFinding) {
 		if late := c.lateEnd(whole, attempts, f); late != nil {
 			cited, earlier = append(cited, late), index.TxnOf(late)
 			v.Sentence += "; " + lateEndWords(late)
-			v.Facts.KnownFlaw, v.Facts.Cause = FlawLateEndTxn, c.heldBy(late)
+			v.Facts.KnownFlaw, v.Facts.Request, v.Facts.Cause = FlawLateEndTxn, late.ID, c.heldBy(late)
 		}
 	}
 	c.cite(v, append(cited, fewest(x.Attempts(earlier), citedBefore)...))
@@ -101,7 +101,7 @@ func arrival(op *history.Operation) int64 {
 }
 
 // fewest keeps the attempts that say most: late ones, then successful ends and writes, then the
-// latest.
+// latest. Of those with the same error it keeps one: a busy coordinator refuses dozens.
 func fewest(attempts []*history.Operation, most int) []*history.Operation {
 	weight := func(op *history.Operation) int {
 		a := op.Attempt()
@@ -111,6 +111,17 @@ func fewest(attempts []*history.Operation, most int) []*history.Operation {
 	}
 	sorted := slices.SortedStableFunc(slices.Values(attempts), func(a, b *history.Operation) int {
 		return cmp.Or(cmp.Compare(weight(b), weight(a)), cmp.Compare(b.Invoke, a.Invoke))
+	})
+	type refusal struct {
+		request history.Request
+		code    int16
+	}
+	seen := map[refusal]bool{}
+	sorted = slices.DeleteFunc(sorted, func(op *history.Operation) bool {
+		r := refusal{op.Attempt().Request, op.Attempt().Code}
+		again := seen[r] && r.code != 0
+		seen[r] = true
+		return again
 	})
 	return sorted[:min(len(sorted), most)]
 }

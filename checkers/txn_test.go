@@ -385,7 +385,7 @@ func TestALateEndTxnIsNamedOnlyIfItExplainsTheViolation(t *testing.T) {
 				return
 			}
 			at := slices.Index(x.Evidence, opLine(late))
-			if at < 1 || !strings.Contains(x.Evidence[at-1], `"Produce"`) || !strings.Contains(x.Evidence[at+1], `"Produce"`) || x.Facts.Cause == nil {
+			if at < 1 || !strings.Contains(x.Evidence[at-1], `"Produce"`) || !strings.Contains(x.Evidence[at+1], `"Produce"`) || x.Facts.Cause == nil || x.Facts.Request != late.ID {
 				t.Errorf("the late request has no cause, or does not stand between the writes:\n%s", strings.Join(x.Evidence, "\n"))
 			}
 		})

@@ -22,6 +22,20 @@ func Known(v *checkers.Violation) string {
 	return cmp.Or(flaws[v.Facts.KnownFlaw], v.Facts.KnownFlaw)
 }
 
+// Blame says what a request did, if it is the one that a violation blames.
+func Blame(v *checkers.Violation, op *history.Operation) string {
+	if v.Facts.Request != op.ID || v.Facts.Transaction == nil || op.Attempt() == nil {
+		return ""
+	}
+	switch {
+	case op.Attempt().Request != history.RequestEndTxn:
+		return "This is probably what hangs"
+	case op.Outcome != history.OK:
+		return fmt.Sprintf("It can have ended %s later", v.Facts.Transaction)
+	}
+	return fmt.Sprintf("It ends %s instead", v.Facts.Transaction)
+}
+
 // requestsTold keeps a transaction's requests short enough for a terminal.
 const requestsTold = 8
 
@@ -33,7 +47,7 @@ func (n Narrator) Requests(v *checkers.Violation) (lines []string) {
 	}
 	var told []*history.Operation
 	for _, line := range v.Evidence { // which is in that order
-		if op, err := history.ParseOperation([]byte(line)); err == nil && op.Attempt() != nil && weight(op, *v.Facts.Transaction) > 0 {
+		if op, err := history.ParseOperation([]byte(line)); err == nil && op.Attempt() != nil && weight(op, v.Facts) > 0 {
 			told = append(told, op)
 		}
 	}
@@ -41,14 +55,14 @@ func (n Narrator) Requests(v *checkers.Violation) (lines []string) {
 	for range left { // the last of the lightest goes
 		lightest := 0
 		for i, op := range told {
-			if weight(op, *v.Facts.Transaction) <= weight(told[lightest], *v.Facts.Transaction) {
+			if weight(op, v.Facts) <= weight(told[lightest], v.Facts) {
 				lightest = i
 			}
 		}
 		told = slices.Delete(told, lightest, lightest+1)
 	}
 	for _, op := range told {
-		lines = append(lines, join(": ", n.clock(cmp.Or(op.Attempt().Delivered, op.Invoke)), request(op)))
+		lines = append(lines, join(": ", n.clock(cmp.Or(op.Attempt().Delivered, op.Invoke)), join(". ", request(op), Blame(v, op))))
 	}
 	if left > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more (soak explain)", left))
@@ -57,15 +71,17 @@ func (n Narrator) Requests(v *checkers.Violation) (lines []string) {
 }
 
 // weight is how much an attempt tells of what broke a transaction.
-func weight(op *history.Operation, broken history.TxnID) int {
+func weight(op *history.Operation, f checkers.Facts) int {
 	a := op.Attempt()
 	r, _ := op.Payload().(*history.TxnRequestOp)
 	switch {
+	case op.ID == f.Request:
+		return 4
 	case a.Request == history.RequestEndTxn && (op.Outcome == history.OK || a.Code == 0), a.Request == history.RequestInitProducerID:
 		return 3
 	case a.Fate == history.FateLate:
 		return 3
-	case a.Request == history.RequestAddPartitions, a.Request == history.RequestAddOffsets, txnOf(op, r) != broken:
+	case a.Request == history.RequestAddPartitions, a.Request == history.RequestAddOffsets, txnOf(op, r) != *f.Transaction:
 		return 0
 	case op.Outcome == history.OK, a.Request == history.RequestEndTxn:
 		return 2
@@ -83,7 +99,7 @@ func txnOf(op *history.Operation, r *history.TxnRequestOp) history.TxnID {
 	return history.TxnID{}
 }
 
-// request is an attempt in few words: "EndTxn v4 aborts T2.16, 412 ms late: ok".
+// request is an attempt in few words: "EndTxn v4 to abort T2.16, delivered 412 ms late: ok".
 func request(op *history.Operation) string {
 	a := op.Attempt()
 	r, _ := op.Payload().(*history.TxnRequestOp)

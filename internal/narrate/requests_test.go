@@ -14,7 +14,7 @@ import (
 
 func TestATornTransactionIsToldRequestByRequest(t *testing.T) {
 	n := Narrator{Run: &history.Run{Phases: []history.Phase{{Start: 1e9}}}}
-	v := &checkers.Violation{Sentence: "torn", Facts: checkers.Facts{Transaction: &history.TxnID{Producer: 1, Number: 2}, KnownFlaw: checkers.FlawLateEndTxn}}
+	v := &checkers.Violation{Sentence: "torn", Facts: checkers.Facts{Transaction: &history.TxnID{Producer: 1, Number: 2}, Request: "op3", KnownFlaw: checkers.FlawLateEndTxn}}
 	add := func(at int64, number uint32, a history.Attempt, commit bool, to ...history.TopicPartition) {
 		op := history.Operation{ID: fmt.Sprint("op", len(v.Evidence)), Invoke: at, Complete: 9e9, Outcome: history.OK,
 			Tagged: history.Tag(&history.TxnRequestOp{Attempt: a, Txn: history.TxnID{Producer: 1, Number: number}, Commit: commit, Partitions: to})}
@@ -37,7 +37,7 @@ func TestATornTransactionIsToldRequestByRequest(t *testing.T) {
 		{"first", "torn"},
 		{"requests", "2.000 s: EndTxn v4 to abort T1.1: ok"},
 		{"", "3.000 s: Produce v9 of T1.2 to out-0: ok"},
-		{"", "4.000 s: EndTxn v4 to abort T1.1, delivered 3.00 s late: ok"},
+		{"", "4.000 s: EndTxn v4 to abort T1.1, delivered 3.00 s late: ok. It ends T1.2 instead"},
 		{"", "5.000 s: Produce v9 of T1.2 to out-1: ok"},
 		{"", "6.000 s: EndTxn v4 to commit T1.2: ok"},
 		{"known", Known(v)},

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"soak/history"
+	"soak/internal/narrate"
 	"soak/results/words"
 )
 
@@ -15,7 +16,12 @@ func (s *story) ofTransaction() bool { return s.V.Facts.Transaction != nil }
 // transactionSteps give a request and its answer one row, as a transaction has many. A late request
 // has two: when it was sent, and when the broker got it.
 func (s *story) transactionSteps(op *history.Operation) []step {
-	asked, answered := words.Operation(op)
+	plain := *op
+	plain.Library = "" // it is the same in every row
+	asked, answered := words.Operation(&plain)
+	if blame := narrate.Blame(s.V, op); blame != "" {
+		answered += ". " + blame
+	}
 	who := cmp.Or(op.Client, "a client")
 	st := step{at: op.Complete, from: clientLane, to: clientLane, id: op.ID, Evidence: true, Text: fmt.Sprintf("%s: %s → %s", who, asked, answered)}
 	if t, whole := op.Payload().(*history.TransactionOp); whole {
