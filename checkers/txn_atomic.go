@@ -130,7 +130,7 @@ func (c *txnAtomic) phantom(t *txn, s sighting) {
 		sentence: fmt.Sprintf("the final read has records in %s that transaction %s never wrote there", s, t.id)})
 }
 
-// lacking counts the acknowledged records that the final read lacks, and gives the first such write.
+// lacking counts the acknowledged records that the final read lacks, and gives their first write.
 func (c *txnAtomic) lacking(t *txn) (records int64, first history.TxnWrite) {
 	for _, w := range t.Writes {
 		if w.Outcome != history.OK || !c.readWhole(w.TopicPartition) {

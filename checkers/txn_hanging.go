@@ -223,8 +223,9 @@ func (b *blockage) cited(op *history.Operation) *history.Operation {
 }
 
 // strayWrite finds a write that may have reached the partition when the blocking record appeared.
-// One whose retry succeeded is left out, because a broker knows it as a duplicate. One that the
-// broker accepted is preferred to one without an answer, and then the earliest.
+// One whose retry succeeded is left out, because a broker knows it as a duplicate, and so is one
+// that was read. One that the broker accepted is preferred to one without an answer, and then the
+// earliest.
 func (c *txnHanging) strayWrite(b *blockage) (found *history.Operation) {
 	x := c.Transactions()
 	writes := func(op *history.Operation) bool {
@@ -235,6 +236,11 @@ func (c *txnHanging) strayWrite(b *blockage) (found *history.Operation) {
 		for _, op := range x.Strays(producer, b.written.from, b.written.to) {
 			if !writes(op) || op.Attempt().Code != 0 || arrival(op) > b.written.to || slices.ContainsFunc(x.Attempts(index.TxnOf(op)), func(a *history.Operation) bool {
 				return writes(a) && a.Outcome == history.OK && a.Invoke > op.Invoke && a.Attempt().Fate != history.FateLate
+			}) {
+				continue
+			}
+			if slices.ContainsFunc(x.Reads(index.TxnOf(op)), func(read *history.Operation) bool {
+				return read.Tagged.Payload.(*history.TxnReadOp).TopicPartition == b.TopicPartition
 			}) {
 				continue
 			}

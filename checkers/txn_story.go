@@ -66,6 +66,10 @@ func (c *txnChecker) tell(id history.TxnID, f txnFinding) {
 			cited, earlier = append(cited, late), index.TxnOf(late)
 			v.Sentence += "; " + lateEndWords(late)
 			v.Facts.KnownFlaw, v.Facts.Request, v.Facts.Cause = FlawLateEndTxn, late.ID, c.heldBy(late)
+		} else if late := lateWrite(whole, attempts, f); late != nil {
+			cited = append(cited, late)
+			v.Sentence += fmt.Sprintf("; its write (Produce v%d) arrived %s late, after the transaction had ended", late.Attempt().Version, lateness(late))
+			v.Facts.Request, v.Facts.Cause = late.ID, c.heldBy(late)
 		}
 	}
 	c.cite(v, append(cited, fewest(x.Attempts(earlier), citedBefore)...))
@@ -101,29 +105,29 @@ func arrival(op *history.Operation) int64 {
 }
 
 // fewest keeps the attempts that say most: late ones, then successful ends and writes, then the
-// latest. Of those with the same error it keeps one: a busy coordinator refuses dozens.
+// latest. Of retries with the same fate and answer it keeps the first, as there may be dozens.
 func fewest(attempts []*history.Operation, most int) []*history.Operation {
+	byArrival := func(a, b *history.Operation) int { return cmp.Compare(arrival(a), arrival(b)) }
+	var kept []*history.Operation
+	for _, op := range slices.SortedStableFunc(slices.Values(attempts), byArrival) {
+		if !slices.ContainsFunc(kept, func(first *history.Operation) bool { return repeats(op, first) }) {
+			kept = append(kept, op)
+		}
+	}
 	weight := func(op *history.Operation) int {
 		a := op.Attempt()
 		ends := a.Request == history.RequestEndTxn
 		writes := a.Request == history.RequestProduce || a.Request == history.RequestTxnOffsetCommit
 		return 4*btoi(a.Fate == history.FateLate) + 2*btoi(op.Outcome == history.OK && (ends || writes)) + btoi(ends)
 	}
-	sorted := slices.SortedStableFunc(slices.Values(attempts), func(a, b *history.Operation) int {
-		return cmp.Or(cmp.Compare(weight(b), weight(a)), cmp.Compare(b.Invoke, a.Invoke))
-	})
-	type refusal struct {
-		request history.Request
-		code    int16
-	}
-	seen := map[refusal]bool{}
-	sorted = slices.DeleteFunc(sorted, func(op *history.Operation) bool {
-		r := refusal{op.Attempt().Request, op.Attempt().Code}
-		again := seen[r] && r.code != 0
-		seen[r] = true
-		return again
-	})
-	return sorted[:min(len(sorted), most)]
+	slices.SortStableFunc(kept, func(a, b *history.Operation) int { return cmp.Or(cmp.Compare(weight(b), weight(a)), byArrival(b, a)) })
+	return kept[:min(len(kept), most)]
+}
+
+func repeats(op, first *history.Operation) bool {
+	a, b := request(op), request(first)
+	return a != nil && b != nil && op.Outcome == first.Outcome && a.Request == b.Request && a.Fate == b.Fate && a.Code == b.Code &&
+		a.Sent == b.Sent && a.Commit == b.Commit && slices.Equal(a.Partitions, b.Partitions)
 }
 
 // request is the payload of an attempt, nil if that is a commit of offsets.
@@ -156,6 +160,26 @@ func (c *txnChecker) lateEnd(whole *history.Operation, attempts []*history.Opera
 		}
 	}
 	return found
+}
+
+// lateWrite finds the first write of records that should not be there, if the broker accepted it
+// only after their transaction had ended.
+func lateWrite(whole *history.Operation, attempts []*history.Operation, f txnFinding) *history.Operation {
+	if f.kind != KindAbortedVisible && f.kind != KindAbortedRead {
+		return nil
+	}
+	var first *history.Operation
+	for _, op := range attempts {
+		r := request(op)
+		if r != nil && r.Request == history.RequestProduce && op.Outcome == history.OK && (first == nil || arrival(op) < arrival(first)) &&
+			slices.Contains(r.Partitions, history.TopicPartition{Topic: f.facts.Topic, Partition: *f.facts.Partition}) {
+			first = op
+		}
+	}
+	if first == nil || arrival(first) <= whole.Complete {
+		return nil
+	}
+	return first
 }
 
 func lateEndWords(op *history.Operation) string {

@@ -47,6 +47,12 @@ func TestTxnAtomic(t *testing.T) {
 		txnBroken("an unacknowledged write of an aborted one is there", KindAbortedVisible, "", func(s *txnStory) {
 			s.begin().write(0).abort().show(0).Writes[0].Outcome = history.Unknown
 		}),
+		txnBroken("a late write joins the next commit", KindAbortedVisible, "its write (Produce v9) arrived 5ms late, after the transaction had ended", func(s *txnStory) {
+			x := s.begin().write(0)
+			deliver := s.holdLast(s.ops[len(s.ops)-1])
+			x.abort().show(0)
+			deliver()
+		}),
 		txnBroken("twice", KindTxnDuplicate, "committed twice", func(s *txnStory) {
 			x := s.begin().write(0).commit().show(0)
 			x.spans[0].Offset += 2
@@ -250,11 +256,14 @@ func TestTxnHanging(t *testing.T) {
 	atEnd := func(seconds int) func(*txnStory) {
 		return func(s *txnStory) {
 			s.watch(1, 0, 0)
-			for _, retried := range []bool{true, false} {
+			for _, fate := range []string{"retried", "read", "hangs"} {
 				x := s.begin().write(2)
 				deliver := s.holdLast(s.ops[len(s.ops)-1])
-				if retried {
+				switch fate {
+				case "retried":
 					x.write(2)
+				case "read":
+					x.show(0)
 				}
 				x.abort()
 				deliver()
@@ -279,7 +288,7 @@ func TestTxnHanging(t *testing.T) {
 			s.stuck[2] = 0
 			s.watch(1, time.Second, s.now)
 		}),
-		txnBroken("a late write hangs", KindHanging, "probably T1.4, whose write (Produce v9) arrived", atEnd(30)),
+		txnBroken("a late write hangs", KindHanging, "probably T1.5, whose write (Produce v9) arrived", atEnd(30)),
 		txnOpen("the wait at the end was cut short", "too early", atEnd(5)),
 		txnOpen("the ids were not initialised", "not initialised", func(s *txnStory) { s.watch(30, time.Second, 0) }),
 		txnOpen("a leader does not answer at the end", "out-0 could not be read at the end", func(s *txnStory) {

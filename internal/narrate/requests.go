@@ -28,8 +28,10 @@ func Blame(v *checkers.Violation, op *history.Operation) string {
 		return ""
 	}
 	switch {
-	case op.Attempt().Request != history.RequestEndTxn:
+	case v.Kind == checkers.KindHanging, v.Kind == checkers.KindTxnOverdue:
 		return "This is probably what hangs"
+	case op.Attempt().Request != history.RequestEndTxn:
+		return "Its transaction has ended by then"
 	case op.Outcome != history.OK:
 		return fmt.Sprintf("It can have ended %s later", v.Facts.Transaction)
 	}

@@ -148,6 +148,14 @@ func (x *Transactions) Attempts(id history.TxnID) []*history.Operation {
 	return nil
 }
 
+// Reads finds the reads of a transaction's records.
+func (x *Transactions) Reads(id history.TxnID) []*history.Operation {
+	if b := x.books[bookOf(id)]; b != nil {
+		return numbered(&b.Reads, id)
+	}
+	return nil
+}
+
 func numbered(t *OperationLog, id history.TxnID) (out []*history.Operation) {
 	for _, op := range t.In(Offsets{int64(id.Number), int64(id.Number) + 1}) {
 		if TxnOf(op) == id {
