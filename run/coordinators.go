@@ -7,9 +7,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/broker/api"
 	"soak/chaos/attached"
 	"soak/chaos/outside"
 	"soak/chaos/scenario"
@@ -26,10 +24,7 @@ func (o Options) referenceOffers() error {
 	if o.Server != nil {
 		return nil
 	}
-	err := coordinator.Offered("the reference broker", coordinator.Needs(o.Plan.Workloads.Active()), func(key kmsg.Key) bool {
-		_, known := api.Find(int16(key))
-		return known
-	})
+	err := coordinator.OfferedByReference(o.Plan.Workloads.Active())
 	if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
 		return &scenario.Error{Msg: refusal.Why, Hint: refusal.Hint}
 	}

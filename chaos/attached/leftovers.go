@@ -68,8 +68,8 @@ func (l *Leftover) Remove(ctx context.Context, to *connect.Cluster) error {
 	})
 }
 
-// runTopic is the name of a topic that a run makes: the one of Plan, one that begins as Others says,
-// or a workload's own. The prefix alone is not enough: somebody may have copied a topic.
+// runTopic is the name of a topic that a run makes: the one of Plan, one that begins as Others
+// says, or a workload's own. The prefix alone is not enough: somebody may have copied a topic.
 var runTopic = regexp.MustCompile(`^` + TopicPrefix + `([0-9a-f]{16})(?:` + topicSuffix + `|-meta-[0-9]+|-txn|-output)$`)
 
 // Leftovers lists the topics, groups and open transactions of runs in a cluster, and finds out

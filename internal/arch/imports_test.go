@@ -72,7 +72,7 @@ var rules = []rule{
 	{"chaos/runner", []string{"chaos", "chaos/runloop", "chaos/scenario", "history", "internal/usage", "internal/workload"}},
 	{"chaos/scenario", []string{"internal/clientprotocol", "internal/workload", "internal/workload/table", "internal/situation", "internal/nearest", "internal/yamlfile", "chaos", "workloads/gen", "history"}},
 	{"internal/configfile", []string{"internal/yamlfile", "workloads/connect/properties"}},
-	{"internal/coordinator", []string{"internal/workload"}},
+	{"internal/coordinator", []string{"broker/api", "internal/workload"}},
 	{"internal/readback", []string{"chaos", "history", "internal/nearest"}},
 	{"chaos/profiles", []string{"chaos", "history", "internal/configfile", "internal/yamlfile", "workloads/connect/properties"}},
 	{"chaos/commands", []string{"chaos", "chaos/faults", "chaos/ping", "history", "internal/yamlfile"}},

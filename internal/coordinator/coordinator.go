@@ -1,5 +1,5 @@
 // Package coordinator finds out, before a run's load begins, whether a server can coordinate the
-// consumer groups and transactions that the workloads need. Packages run and chaos/attached call
+// consumer groups and transactions that the workloads need. What makes runs call
 // it.
 //
 //	err := coordinator.Offered("the cluster", needs, knows)  // sends nothing
@@ -16,6 +16,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/broker/api"
 	"soak/internal/workload"
 )
 
@@ -71,4 +72,13 @@ func Offered(server string, needs []workload.Feature, knows func(kmsg.Key) bool)
 		Why:  fmt.Sprintf("%s has no %s, which the scenario needs: it does not know %s", server, strings.Join(lacks, " and no "), strings.Join(slices.Compact(unknown), " or ")),
 		Hint: "run the scenario on a server that has them, as with --profile kafka; or choose another scenario",
 	}
+}
+
+// OfferedByReference returns a *Refusal for workloads that need requests which the reference broker
+// lacks.
+func OfferedByReference(active []workload.Configured) error {
+	return Offered("the reference broker", Needs(active), func(key kmsg.Key) bool {
+		_, known := api.Find(int16(key))
+		return known
+	})
 }

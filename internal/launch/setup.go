@@ -40,6 +40,9 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 		}
 		return Carries(s.Driver, s.Scenario)
 	}
+	if err := coordinator.OfferedByReference(s.Scenario.Workloads.Active()); err != nil {
+		return s.Refused(err) // before an image is made
+	}
 	s.leaveSettingsOut("the reference broker")
 	if s.Driver, s.Why, err = ChooseDriver(ctx, s.Driver, s.Image, s.Getenv, docker.Available); err != nil {
 		return err
