@@ -31,6 +31,7 @@ type txnHanging struct {
 	abort   int64       // the coordinators' interval, 0 if it is not known
 	ended   int64
 	looks   int64
+	filled  bool // a look saw a partition with records
 }
 
 // stableTrack is what the looks at one partition have shown.
@@ -78,7 +79,7 @@ func (c *txnHanging) look(op *history.Operation, o history.StableOffset) {
 	if op.Invoke < t.last {
 		return
 	}
-	c.looks++
+	c.looks, c.filled = c.looks+1, c.filled || o.High > 0
 	if n := len(t.rises); n == 0 || o.High > t.rises[n-1].high {
 		t.rises = append(t.rises, rise{o.High, window{t.last, op.Complete}})
 	}
@@ -131,7 +132,7 @@ func (c *txnHanging) Finish() Verdict {
 		missing = []string{cutHistory}
 	case c.ended == 0:
 		missing = []string{"the transactional ids were not initialised anew at the end"}
-	case len(c.Transactions().Written()) == 0:
+	case len(c.Transactions().Written()) == 0, !c.filled:
 		missing = []string{"no transaction wrote a record"}
 	}
 	holds := fmt.Sprintf("no transaction was open at the end, or for more than %s without faults", c.bound())

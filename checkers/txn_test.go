@@ -290,6 +290,10 @@ func TestTxnHanging(t *testing.T) {
 		}),
 		txnBroken("a late write hangs", KindHanging, "probably T1.5, whose write (Produce v9) arrived", atEnd(30)),
 		txnOpen("the wait at the end was cut short", "too early", atEnd(5)),
+		txnOpen("no write reached a broker", "no transaction wrote", func(s *txnStory) {
+			s.high = [3]int64{}
+			s.watch(1, 0, s.now)
+		}),
 		txnOpen("the ids were not initialised", "not initialised", func(s *txnStory) { s.watch(30, time.Second, 0) }),
 		txnOpen("a leader does not answer at the end", "out-0 could not be read at the end", func(s *txnStory) {
 			s.watch(1, 0, 0)
