@@ -71,6 +71,7 @@ var later = map[string]fold{
 	"Throttle": named("throttle"),
 	"Checked":  optionalText,
 	"Library":  optionalText,
+	"Request":  optionalText,
 	"Tagged":   taggedPayload,
 	"StaleEpoch": func(h *hasher, at unsafe.Pointer) {
 		if *(*bool)(at) {
