@@ -16,7 +16,7 @@ import (
 func attachedLines(s Style, e Ending) (lines []string) {
 	own, others := apart(e.Facts.Faults)
 	by := disturbed(others)
-	if e.Run.Attached.BrokenBy != "" {
+	if a := e.Run.Attached; a.BrokenBy != "" || a.RequestFaults {
 		lines = append(lines, s.labelled("faults", faultCounts(own))...)
 		by += " by others"
 	}
