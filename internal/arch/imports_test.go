@@ -86,7 +86,7 @@ var rules = []rule{
 	{"run/control", []string{"chaos", "chaos/…", "history", "run"}},
 	{"internal/platform", []string{"chaos", "chaos/…", "internal/shell", "results", "workloads/connect"}},
 	{"internal/launch", []string{"internal/coordinator", "chaos", "chaos/…", "history", "internal/yamlfile", "results", "run", "workloads/gen"}},
-	{"run", []string{"broker/api", "internal/clientprotocol", "internal/requestfault", "internal/coordinator", "internal/platform", "internal/shell", "results/again", "chaos", "chaos/…", "internal/readback", "workloads", "workloads/connect", "results", "history", "broker/bugs", "internal/version"}},
+	{"run", []string{"internal/clientprotocol", "internal/requestfault", "internal/coordinator", "internal/platform", "internal/shell", "results/again", "chaos", "chaos/…", "internal/readback", "workloads", "workloads/connect", "results", "history", "broker/bugs", "internal/version"}},
 	{"campaign", []string{"chaos", "chaos/sim", "chaos/scenario", "checkers", "history", "results/words", "run", "broker/bugs", "internal/narrate", "internal/usage", "internal/version"}},
 	{"cmd/…", []string{"…"}},
 	{"e2e", []string{"…"}},
