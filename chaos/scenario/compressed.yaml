@@ -1,14 +1,16 @@
-# KAFKA-15653: Kafka 3.6.0 now and then fails a compressed write that begins a transaction.
+# KAFKA-15653: Kafka 3.6.0 now and then fails a compressed transactional write, without any fault.
 name: compressed
-description: many producers write compressed transactions, without any fault; none may fail
+description: many producers write compressed transactions, and none may fail; at last some answers are dropped
 nodes: 3
 controllers: 1
 election_interval: 2s
 session_timeout: 3s
 intervals: 20
-steady: 20
+steady: 16
 topics: [{name: orders, partitions: 3}]
 workloads:
   produce: {rate: 100, producers: 1, batch: 5}
   transactions: {producers: 20, partitions: 8, writes: 4, batch: 20, value_bytes: 512, pause: 0s, compression: [lz4, snappy], timeout: 30s, delivery_timeout: 15s}
-minimums: {aborts: 20}
+faults:
+  - {kind: answer-drop, request: Produce, every: 2s, at: 16, for: 6s}
+minimums: {faults: 1, aborts: 50}

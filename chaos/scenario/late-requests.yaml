@@ -5,12 +5,12 @@ nodes: 3
 controllers: 1
 election_interval: 2s
 session_timeout: 3s
-intervals: 20
+intervals: 22
 steady: 8
 topics: [{name: orders, partitions: 3}]
 workloads:
   produce: {rate: 100, producers: 1, batch: 5}
-  transactions: {producers: 6, aborts: 50, pause: 100ms}
+  transactions: {producers: 8, aborts: 50, pause: 200ms}
 faults:
-  - {kind: request-late, request: EndTxn, by: 100ms, jitter: 1s, every: 1s, at: 8, for: 20s}
-minimums: {faults: 1, aborts: 20}
+  - {kind: request-late, request: EndTxn, by: 200ms, jitter: 2s, every: 1s, at: 8, for: 26s}
+minimums: {faults: 1, aborts: 60}

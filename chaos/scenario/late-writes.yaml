@@ -6,12 +6,12 @@ nodes: 3
 controllers: 1
 election_interval: 2s
 session_timeout: 3s
-intervals: 18
-steady: 8
+intervals: 20
+steady: 10
 topics: [{name: orders, partitions: 3}]
 workloads:
   produce: {rate: 100, producers: 1, batch: 5}
-  transactions: {producers: 6, partitions: 12, writes: 2, delivery_timeout: 2s}
+  transactions: {producers: 6, partitions: 12, writes: 2, delivery_timeout: 3s}
 faults:
-  - {kind: request-late, request: Produce, by: 4s, at: 8, for: 12s}
+  - {kind: request-late, request: Produce, by: 6s, at: 10, for: 14s}
 minimums: {faults: 1, aborts: 20}
