@@ -16,7 +16,8 @@ topics: [{name: orders, partitions: 12}]
 workloads:
   produce: {rate: 50, producers: 1, batch: 1}
   # The successor must write less than waits at the old coordinator, so few groups roam.
-  offsets: {groups: 36, roaming: 4, every: 2s, readers: 30, queue: 1s}
+  # The queue must outlast a new follower's first fetches: a second on a busy machine.
+  offsets: {groups: 36, roaming: 4, every: 2s, readers: 30, queue: 2s}
 faults:
   - {kind: partition, target: group-coordinator, at: 5, for: 7s, until: failover}
   - {kind: partition, target: group-coordinator, at: 11, for: 7s, until: failover}
