@@ -7,10 +7,11 @@ election_interval: 2s
 session_timeout: 3s
 intervals: 20
 steady: 16
+settings: {num.io.threads: 2}
 topics: [{name: orders, partitions: 3}]
 workloads:
   produce: {rate: 100, producers: 1, batch: 5}
-  transactions: {producers: 20, partitions: 8, writes: 4, batch: 20, value_bytes: 512, pause: 0s, compression: [lz4, snappy], timeout: 30s, delivery_timeout: 15s}
+  transactions: {producers: 20, partitions: 24, writes: 24, at_once: true, batch: 2, value_bytes: 256, pause: 0s, compression: [lz4, snappy], timeout: 30s, delivery_timeout: 15s}
 faults:
   - {kind: answer-drop, request: Produce, every: 2s, at: 16, for: 6s}
 minimums: {faults: 1, aborts: 50}

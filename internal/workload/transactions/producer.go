@@ -51,11 +51,11 @@ func (p *producer) transact(load, work context.Context, current *process) *proce
 	if p.Writes < len(order) {
 		order = slices.DeleteFunc(order, func(partition int) bool { return partition == p.givenUp })
 	}
-	for _, partition := range order[:p.Writes] {
+	for partitions := range slices.Chunk(order[:p.Writes], p.together()) {
 		sleep(work, p.Pause)
-		records, err := p.write(t, partition)
+		records, err := p.write(t, partitions)
 		if err != nil {
-			p.givenUp = partition
+			p.givenUp = partitions[0]
 			t.giveUp(work)
 			t.record(err)
 			return nil
@@ -79,8 +79,11 @@ func (p *producer) transact(load, work context.Context, current *process) *proce
 	return current
 }
 
-func (p *producer) write(t *transaction, partition int) ([]*kgo.Record, error) {
-	records := t.add(history.TopicPartition{Topic: p.topic, Partition: int32(partition)}, slices.Repeat([]int64{noSource}, p.Batch))
+func (p *producer) write(t *transaction, partitions []int) ([]*kgo.Record, error) {
+	var records []*kgo.Record
+	for _, n := range partitions {
+		records = append(records, t.add(history.TopicPartition{Topic: p.topic, Partition: int32(n)}, slices.Repeat([]int64{noSource}, p.Batch))...)
+	}
 	return records, t.send(records)
 }
 
@@ -103,7 +106,7 @@ func (p *producer) overtake(load, work context.Context, t *transaction, unused [
 	}
 	var err error
 	if len(unused) > 0 && p.rand.IntN(3) == 0 {
-		_, err = p.write(t, unused[0])
+		_, err = p.write(t, unused[:1])
 	}
 	if err == nil {
 		err = t.end(true)

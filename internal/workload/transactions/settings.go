@@ -22,8 +22,9 @@ import (
 type Settings struct {
 	Producers   int
 	Partitions  int32
-	Writes      int // of a transaction, each to another partition and after the one before
-	Batch       int // records of a write
+	Writes      int  // of a transaction, each to another partition and after the one before
+	AtOnce      bool // its writes go out together instead
+	Batch       int  // records of a write
 	ValueBytes  int
 	Pause       time.Duration // before each write, and before the end
 	Aborts      int           // percent of the transactions
@@ -66,11 +67,20 @@ func (s *Settings) codec(producer uint32) Codec {
 	return from[int(producer-1)%len(from)]
 }
 
+// together is how many writes go out at a time.
+func (s *Settings) together() int {
+	if s.AtOnce {
+		return s.Writes
+	}
+	return 1
+}
+
 // Fields implements workload.Settings.
 func (s *Settings) Fields(o *yamlfile.Object) {
 	yamlfile.Number(o, "producers", &s.Producers, 4, 0, 64)
 	yamlfile.Number(o, "partitions", &s.Partitions, 6, 2, 100)
 	yamlfile.Number(o, "writes", &s.Writes, 3, 1, 100)
+	o.Flag("at_once", &s.AtOnce)
 	yamlfile.Number(o, "batch", &s.Batch, 2, 1, 1000)
 	yamlfile.Number(o, "value_bytes", &s.ValueBytes, 128, headerSize, 64<<10)
 	o.Duration("pause", &s.Pause, 50*time.Millisecond, 0, 10*time.Second)
@@ -85,7 +95,7 @@ func (s *Settings) Fields(o *yamlfile.Object) {
 	if s.Writes > int(s.Partitions) {
 		o.Fail("writes", fmt.Sprintf("partitions: %d", s.Writes), "writes: %d, but each goes to another of %d partitions", s.Writes, s.Partitions)
 	}
-	if length := time.Duration(s.Writes+1) * s.Pause; length >= s.Timeout {
+	if length := time.Duration(s.Writes/s.together()+1) * s.Pause; length >= s.Timeout {
 		o.Fail("pause", "a shorter pause, or a longer timeout", "pause: a transaction would take %s, and time out after %s", length, s.Timeout)
 	}
 }
