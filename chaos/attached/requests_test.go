@@ -76,6 +76,19 @@ func TestFaultsOfRequestsFollowTheirSchedule(t *testing.T) {
 	}
 }
 
+func TestAFaultOfRequestsThatTheEndCutsToAMomentHasLapsed(t *testing.T) {
+	for _, c := range []struct {
+		window string
+		load   time.Duration
+		lapsed bool
+	}{{"26s", 4 * time.Second, true}, {"26s", 20 * time.Second, false}, {"10s", 14 * time.Second, false}} {
+		r := newTapped(t, c.load, "  - {kind: request-late, request: Produce, by: 1s, at: 2, for: "+c.window+"}\n")
+		if r.pass(2 * time.Minute); len(r.faults) != 1 || !r.faults[0].Proven() || (r.faults[0].Lapsed != 0) != c.lapsed {
+			t.Errorf("for %s, in a load of %s: %+v", c.window, c.load, r.faults)
+		}
+	}
+}
+
 func TestTheCoordinatorsBrokerIsBrokenFirst(t *testing.T) {
 	can := map[int32][]string{0: {chaos.Kill}, 5: {chaos.Kill}, 1001: nil}
 	for _, coordinator := range []int32{0, 5, 1001} {

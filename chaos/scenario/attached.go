@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/workload"
 )
 
 // AttachedFlags override a scenario on an attached cluster. A zero value means not given.
@@ -55,6 +56,12 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 		return nil, nil, err
 	}
 	ofRequests := c.attachRequestFaults(s)
+	if len(c.Faults) == 0 && s.HasRequestFaults() && !s.breaksNodes() { // any restart would make it hold
+		return nil, nil, &Error{
+			Msg:  fmt.Sprintf("a run of %s is over before the first fault of the scenario %s", c.Duration, s.Name),
+			Hint: "give a longer --duration, or none",
+		}
+	}
 	c.attachMinimums(s)
 	// A failover has to wait for somebody to restart a broker, which no schedule foresees.
 	if m := c.Minimums; len(c.Faults) > 0 && !f.Breaks && m.GroupFailovers+m.TxnFailovers == 0 {
@@ -142,6 +149,14 @@ func (w Workloads) Attachable() error {
 				Hint: "leave it out, or have Soak start the cluster",
 			}
 		}
+		if writer, writes := c.Settings.(workload.Writing); writes {
+			if records, bytes := writer.MostPerSecond(); records > attachedRate || bytes > attachedBytes {
+				return &Error{
+					Msg:  fmt.Sprintf("the workload %s may write more than an attached cluster is given: %d records and %d bytes a second", c.Name, attachedRate, attachedBytes),
+					Hint: "give it a longer pause or fewer producers, or have Soak start the cluster",
+				}
+			}
+		}
 	}
 	return nil
 }
@@ -173,6 +188,11 @@ func atRate(n, was, is int) int {
 	return (n*is + was - 1) / was
 }
 
+// breaksNodes reports whether the scenario has faults of nodes or links.
+func (s *Scenario) breaksNodes() bool {
+	return len(s.Mix.Kinds) > 0 || slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.OfRequests() })
+}
+
 // notAttached names the parts of the scenario that have no effect on an attached cluster.
 func (s *Scenario) notAttached() []string {
 	var out []string
@@ -184,7 +204,7 @@ func (s *Scenario) notAttached() []string {
 		has  bool
 		name string
 	}{
-		{len(s.Mix.Kinds) > 0 || slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.OfRequests() }), faults},
+		{s.breaksNodes(), faults},
 		{len(s.Situations) > 0, "situations"},
 		{s.Liveness.On(), "liveness"},
 		{s.Workloads.Autocreate.PerMinute > 0, "the workload autocreate"},

@@ -180,3 +180,36 @@ func TestAnAttachedRunKeepsFaultsOfRequests(t *testing.T) {
 		t.Errorf("%+v\n%s", s.Faults, notes)
 	}
 }
+
+func TestAnAttachedRunIsRefusedIfItEndsBeforeAllItsFaults(t *testing.T) {
+	s := loaded(t, withCoordinators, "faults: [{kind: request-late, request: EndTxn, by: 1s, at: 20s, for: 20s}]")
+	if _, _, err := s.Attached(AttachedFlags{Duration: 15 * time.Second}); err == nil || !strings.Contains(err.Error(), "before the first fault") {
+		t.Errorf("15 s: %v", err)
+	}
+	if _, _, err := s.Attached(AttachedFlags{Duration: time.Minute}); err != nil {
+		t.Errorf("a minute: %v", err)
+	}
+}
+
+func TestTransactionsMayNotFloodAnAttachedCluster(t *testing.T) {
+	for settings, refused := range map[string]bool{
+		"": false, "producers: 0, pipeline: 2, pause: 0s": false, "pause: 0s": true, "batch: 1000": true, "value_bytes: 65536": true,
+	} {
+		s, err := Parse("s.yaml", []byte("topics: [{name: orders, partitions: 3}]\nworkloads: {produce: {}, transactions: {"+settings+"}}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, _, err = s.Attached(AttachedFlags{}); (err != nil) != refused {
+			t.Errorf("{%s}: %v", settings, err)
+		}
+	}
+	for _, name := range []string{"groups", "transactions", "late-requests", "late-writes"} {
+		s, err := Load(name)
+		if err == nil {
+			_, _, err = s.Attached(AttachedFlags{})
+		}
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
