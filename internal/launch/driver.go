@@ -78,8 +78,8 @@ func Runnable(ctx context.Context, driver string, plan *scenario.Scenario, say f
 
 // Carries refuses a driver that cannot run the scenario, as far as that is known without trying.
 func Carries(driver string, plan *scenario.Scenario) error {
-	if driver == "sim" && plan.HasRequestFaults() {
-		return plan.Simulable()
+	if err := plan.Simulable(); driver == "sim" && err != nil {
+		return err
 	}
 	if err := capable(driver, Capabilities(driver), plan.FaultKinds()); err != nil {
 		return err

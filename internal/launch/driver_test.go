@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"soak/chaos"
+	"soak/chaos/scenario"
 )
 
 func TestChooseDriver(t *testing.T) {
@@ -61,5 +62,18 @@ func TestCapable(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", kind, err, want)
 		}
+	}
+}
+
+func TestTheSimulatorCarriesNoWorkloadOfRealClients(t *testing.T) {
+	plan, err := scenario.Parse("s.yaml", []byte("topics: [{name: orders, partitions: 3}]\nworkloads: {produce: {}, groups: {}}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := Carries("sim", plan); err == nil || !strings.Contains(err.Error(), "workload groups") {
+		t.Errorf("sim: %v", err)
+	}
+	if err := Carries("process", plan); err != nil {
+		t.Errorf("process: %v", err)
 	}
 }
