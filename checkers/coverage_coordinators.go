@@ -5,9 +5,9 @@ import "soak/history"
 // Rows of coverage about groups and transactions.
 const (
 	rowRebalances     = "rebalances"
-	rowGroupFailovers = "group failovers"
+	RowGroupFailovers = "group failovers"
 	rowAborts         = "aborted transactions"
-	rowTxnFailovers   = "transaction failovers"
+	RowTxnFailovers   = "transaction failovers"
 )
 
 // coordination counts what happened to groups and transactional ids.
@@ -37,9 +37,9 @@ func (c *coordination) rows(run *history.Run) (out []Measure) {
 	}
 	m := run.Minimums
 	row(rowRebalances, c.rebalances.count, m.Rebalances, history.KindAssignment)
-	row(rowGroupFailovers, c.failovers.count[history.GroupCoordinator], m.GroupFailovers, history.KindOffsetCommit)
+	row(RowGroupFailovers, c.failovers.count[history.GroupCoordinator], m.GroupFailovers, history.KindOffsetCommit)
 	row(rowAborts, c.aborts, m.Aborts, history.KindTransaction)
-	row(rowTxnFailovers, c.failovers.count[history.TransactionCoordinator], m.TxnFailovers, history.KindTxnRequest)
+	row(RowTxnFailovers, c.failovers.count[history.TransactionCoordinator], m.TxnFailovers, history.KindTxnRequest)
 	return out
 }
 

@@ -448,7 +448,7 @@ func TestCoverageCountsAbortsAndTxnFailovers(t *testing.T) {
 		x.end(true, notCoordinator).Node = 3
 		x.end(true, 0).Node = 2
 		got := s.verdicts(nil)[Coverage]
-		for _, want := range []Measure{{Name: rowAborts, Seen: 1, Needed: 2}, {Name: rowTxnFailovers, Seen: 1, Needed: 2}} {
+		for _, want := range []Measure{{Name: rowAborts, Seen: 1, Needed: 2}, {Name: RowTxnFailovers, Seen: 1, Needed: 2}} {
 			if !slices.Contains(got.Measures, want) {
 				t.Errorf("%+v is not in %+v", want, got.Measures)
 			}

@@ -66,6 +66,8 @@ func (n Narrator) Advice(r *checkers.Report) []string {
 		for _, m := range v.Measures {
 			switch {
 			case m.Seen >= m.Needed || n.IsSituation(m) || m.Name == checkers.RowDisturbances && m.Seen == 0:
+			case n.awaitsRestart(m):
+				add("restart every broker, one after the other, while Soak watches: a coordinator must move")
 			case remedies[m.Name] != "":
 				add(remedies[m.Name])
 			default:
@@ -80,6 +82,12 @@ func (n Narrator) Advice(r *checkers.Report) []string {
 		add(`see "INCONCLUSIVE: what next" in docs/results.md`)
 	}
 	return out
+}
+
+// awaitsRestart reports whether a measure counts failovers that only the user can bring about.
+func (n Narrator) awaitsRestart(m checkers.Measure) bool {
+	watched := n.Run.Attached != nil && n.Run.Attached.BrokenBy == ""
+	return watched && (m.Name == checkers.RowGroupFailovers || m.Name == checkers.RowTxnFailovers)
 }
 
 // IsSituation reports whether a measure counts a situation that the scenario asked for.

@@ -2,6 +2,7 @@ package narrate
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"soak/checkers"
@@ -36,6 +37,16 @@ func TestANodeThatOnlySawAViolationIsNotAccused(t *testing.T) {
 		{Nodes: []int32{1}}, {Nodes: []int32{2, 3}, Facts: checkers.Facts{AtFault: []int32{3}}}}}
 	if got, want := Total(v), `2 violations of "no node crashes", some of them by n3`; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestAWatchedRunWithoutAFailoverAsksForRestarts(t *testing.T) {
+	r := &checkers.Report{Verdicts: []checkers.Verdict{{Checker: checkers.Coverage, Measures: []checkers.Measure{
+		{Name: checkers.RowGroupFailovers, Needed: 1}, {Name: checkers.RowTxnFailovers, Needed: 1}}}}}
+	for want, to := range map[string]*history.Attached{"restart every broker": {}, "run for longer": {BrokenBy: "Docker"}} {
+		if got := (Narrator{Run: &history.Run{Attached: to}}).Advice(r); len(got) != 1 || !strings.HasPrefix(got[0], want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 
