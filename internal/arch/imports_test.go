@@ -53,7 +53,7 @@ var rules = []rule{
 	{"internal/groupstats", []string{"history", "results/words"}},
 	{"results/report", []string{"internal/groupstats", "internal/operror", "internal/narrate", "history", "chaos", "checkers", "internal/shell", "internal/version", "internal/histogram", "results/again", "results/words"}},
 	{"results/measure", []string{"internal/groupstats", "history", "checkers", "internal/histogram"}},
-	{"results/…", []string{"history", "checkers", "results", "results/…", "internal/narrate", "internal/nearest", "internal/yamlfile"}},
+	{"results/…", []string{"internal/clientprotocol", "history", "checkers", "results", "results/…", "internal/narrate", "internal/nearest", "internal/yamlfile"}},
 	{"results", []string{"internal/groupstats", "internal/narrate", "history", "checkers", "internal/shell", "internal/version", "results/again", "results/report", "results/words"}},
 	{"chaos", []string{"history"}},
 	{"chaos/sim/simclient", []string{"internal/operror", "history", "workloads/gen", "workloads/protocol"}},

@@ -19,6 +19,17 @@ func TestAnEntryChoosesItsClient(t *testing.T) {
 	}
 }
 
+func TestAnEntryLimitsTheProtocolOfItsClients(t *testing.T) {
+	const file = "drivers: [process]\nclient_protocol: \"3.9\"\nscenarios: [quick, {scenario: quick, client_protocol: 4.0}]\n"
+	p, err := Parse("g.yaml", []byte(file), time.Time{})
+	if err != nil || p.Entries[0].ClientProtocol != "3.9" || p.Entries[1].ClientProtocol != "4.0" {
+		t.Errorf("%+v, %v", p, err)
+	}
+	if _, err = Parse("g.yaml", []byte(strings.Replace(file, "3.9", "1.0", 1)), time.Time{}); err == nil || !strings.Contains(err.Error(), "g.yaml:2") {
+		t.Errorf("1.0: %v", err)
+	}
+}
+
 func TestAnEntryMayLeaveTheAddressesToItsClientSettings(t *testing.T) {
 	p, err := Parse("g.yaml", []byte("scenarios: [{command_config: staging.properties, duration: 1m}]\n"), time.Time{})
 	if err != nil || !slices.Equal(p.Entries[0].Running.Flags(), []string{"--command-config", "staging.properties"}) {

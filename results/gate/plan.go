@@ -39,6 +39,8 @@ type Entry struct {
 	Minimums    history.Minimums // that each run must have seen, where they are above the scenario's own
 	Thresholds  []Threshold      // the file's, and the entry's own
 
+	ClientProtocol string // a release of Kafka; "": the scenario's
+
 	Expected time.Duration // of one run; the caller fills it in
 	Line     int           // in the file
 }
@@ -52,6 +54,14 @@ func (e *Entry) clientOn(driver string) history.Library {
 		return ""
 	}
 	return e.Client
+}
+
+// protocolOn is the same for the limit of the clients' protocol.
+func (e *Entry) protocolOn(driver string) string {
+	if driver == "sim" {
+		return ""
+	}
+	return e.ClientProtocol
 }
 
 // Threshold is a condition on a measure of every run: "<250ms".

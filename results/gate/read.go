@@ -13,6 +13,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/clientprotocol"
 	"soak/internal/nearest"
 	"soak/internal/yamlfile"
 	"soak/results"
@@ -91,6 +92,10 @@ func (e *Entry) shared(o *yamlfile.Object) {
 	yamlfile.Values(o, "seeds", &e.Seeds, yamlfile.Seed)
 	e.Server.read(o)
 	o.Word("client", (*string)(&e.Client), history.LibraryNames()...)
+	o.Text("client_protocol", &e.ClientProtocol, "")
+	if err := clientprotocol.Check(e.ClientProtocol); err != nil {
+		o.Fail("client_protocol", `client_protocol: "3.9"`, "client_protocol: %v", err)
+	}
 	o.Object("thresholds", false, e.thresholds)
 }
 
@@ -105,7 +110,7 @@ func (e *Entry) read(o *yamlfile.Object, common Entry) {
 	o.Object("minimums", false, func(o *yamlfile.Object) { minimums(o, &e.Minimums) })
 	e.Running.read(o)
 	e.Server.or(common.Server)
-	e.Client = cmp.Or(e.Client, common.Client)
+	e.Client, e.ClientProtocol = cmp.Or(e.Client, common.Client), cmp.Or(e.ClientProtocol, common.ClientProtocol)
 	if !o.Has("drivers") {
 		e.Drivers = common.Drivers
 	}

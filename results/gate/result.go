@@ -69,7 +69,8 @@ type Repetition struct {
 	Why      string    `json:"why"`
 	Attempts []Attempt `json:"attempts,omitempty"`
 
-	Client history.Library `json:"client,omitempty"` // "": the gate file chose none
+	Client         history.Library `json:"client,omitempty"` // "": the gate file chose none
+	ClientProtocol string          `json:"client_protocol,omitempty"`
 }
 
 // Name is the scenario, with the server and the client that the gate file chose.
@@ -80,6 +81,9 @@ func (r *Repetition) Name() string {
 	}
 	if r.Client != "" {
 		name += " (" + string(r.Client) + ")"
+	}
+	if r.ClientProtocol != "" {
+		name += " (protocol of " + r.ClientProtocol + ")"
 	}
 	return name
 }

@@ -113,7 +113,7 @@ func (g *gateTask) request(entry *gate.Entry) launch.Request {
 		}
 	}
 	return launch.Request{
-		Shape: scenario.Flags{Intervals: entry.Intervals, Duration: entry.Duration, Client: entry.Client},
+		Shape: scenario.Flags{Intervals: entry.Intervals, Duration: entry.Duration, Client: entry.Client, ClientProtocol: entry.ClientProtocol},
 		Bugs:  entry.Bugs, Profile: s.Profile, Image: s.Image, Set: s.Set, Config: s.Config,
 	}
 }

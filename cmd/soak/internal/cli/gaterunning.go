@@ -59,6 +59,7 @@ func targetOf(entry *gate.Entry) run.Target {
 		Bootstrap: split(r.Bootstrap), CommandConfig: r.Config, Map: r.Map, Compose: r.Attach, NodesFile: r.Nodes,
 		Consent: r.Yes, Majority: r.Majority, Unguarded: guards(split(r.Unguarded)),
 		Duration: entry.Duration, Rate: r.Rate, Like: r.Like, Metadata: r.Metadata, KeepTopic: r.KeepTopic, Client: entry.Client,
+		ClientProtocol: entry.ClientProtocol,
 	}
 }
 
@@ -67,6 +68,9 @@ func runningFlags(entry *gate.Entry) []string {
 	words := append(entry.Running.Flags(), "--duration", entry.Duration.String())
 	if entry.Client != "" {
 		words = append(words, "--client", string(entry.Client))
+	}
+	if entry.ClientProtocol != "" {
+		words = append(words, "--client-protocol", entry.ClientProtocol)
 	}
 	return words
 }
