@@ -14,8 +14,8 @@ import (
 // coordinatorLimit is how long a fault of requests waits for a coordinator to show itself (ns).
 const coordinatorLimit = 60 * second
 
-// leastRequestFault is how long a fault of requests must have lasted if the load's end cuts it short
-// (ns). A few hits prove little: most late requests do no harm even where they can.
+// leastRequestFault is how long a fault of requests must have lasted if the load's end cuts it
+// short (ns). A few hits prove little: most late requests do no harm even where they can.
 const leastRequestFault = 15 * second
 
 // requestFault is a scenario's fault of requests on its way. It harms no broker, so it asks no
