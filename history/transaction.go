@@ -63,7 +63,7 @@ type TransactionOp struct {
 	CommitAsked int64     `json:"commit_asked,omitempty"` // when the first commit was written, Unix ns
 	// Fenced: the workload started a successor while it was open, so it is meant to fail.
 	Fenced bool `json:"fenced,omitempty"`
-	// Abandoned: the workload left it open, for the coordinator to abort when it times out.
+	// Abandoned: the workload left it open, to time out or because the load had ended.
 	Abandoned bool `json:"abandoned,omitempty"`
 
 	// A pipeline's transaction also commits these offsets of this group.

@@ -37,11 +37,14 @@ func onRelease(t *testing.T, version string, scenario ...string) *soakRun {
 	return soakIn(t, dir, append([]string{"run", "--profile", "kafka", "--set", "home=kafka"}, scenario...)...)
 }
 
+// needsTheCores is a race of two threads in one broker. It hardly shows beside another cluster.
+const needsTheCores = "KAFKA-15653"
+
 // inSeries runs a test so many times. With -coordinators, -parallel says how many at once.
 func inSeries(t *testing.T, name string, times int, test func(*testing.T)) {
 	for n := range times {
 		t.Run(fmt.Sprintf("%s-%d", name, n+1), func(t *testing.T) {
-			if *series {
+			if *series && !strings.Contains(name, needsTheCores) {
 				t.Parallel()
 			}
 			test(t)

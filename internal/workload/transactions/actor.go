@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
 	"soak/internal/workload"
@@ -25,9 +26,10 @@ const (
 // actor is all clients of the workload.
 type actor struct {
 	*Settings
-	env   *workload.Env
-	site  *wire.Site
-	admin *kadm.Client
+	env    *workload.Env
+	site   *wire.Site
+	client *kgo.Client
+	admin  *kadm.Client // on client
 
 	life    context.Context // of all clients
 	end     context.CancelFunc
@@ -49,7 +51,7 @@ func (s *Settings) Actor(env *workload.Env) (workload.Actor, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.admin = kadm.NewClient(client)
+	a.client, a.admin = client, kadm.NewClient(client)
 	a.life, a.end = context.WithCancel(context.Background())
 	if s.Producers > 0 {
 		a.topics = append(a.topics, history.TopicInfo{Name: env.Prefix + txnName, Partitions: s.Partitions})

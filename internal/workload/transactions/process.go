@@ -18,6 +18,10 @@ import (
 	"soak/workloads/protocol"
 )
 
+// markersWait is the pause while a producer's last transaction is still being completed. With the
+// usual 20 ms, the retries of many producers keep a small cluster from completing it.
+const markersWait = 60 * time.Millisecond
+
 // identity is a transactional id, which one process after the other has. One goroutine uses it.
 type identity struct {
 	*actor
@@ -53,8 +57,8 @@ func (id *identity) newProcess(life context.Context) (*process, []kgo.Opt) {
 	p.ctx, p.cancel = context.WithCancel(life)
 	return p, slices.Concat(id.env.FranzOptions(), p.line.Options(), []kgo.Opt{
 		kgo.WithContext(p.ctx), kgo.TransactionalID(id.transactionalID()), kgo.TransactionTimeout(id.Timeout),
-		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0), id.codec(id.last.Producer).option(),
-		kgo.RequestTimeoutOverhead(requestTimeout),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()), id.codec(id.last.Producer).option(),
+		kgo.RequestTimeoutOverhead(requestTimeout), kgo.ConcurrentTransactionsBackoff(markersWait),
 	})
 }
 

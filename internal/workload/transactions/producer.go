@@ -57,6 +57,7 @@ func (p *producer) transact(load, work context.Context, current *process) *proce
 		if err != nil {
 			p.givenUp = partitions[0]
 			t.giveUp(work)
+			t.op.Abandoned = work.Err() != nil // then its failure says nothing about the cluster
 			t.record(err)
 			return nil
 		}
@@ -75,7 +76,9 @@ func (p *producer) transact(load, work context.Context, current *process) *proce
 	case p.fence.due():
 		return p.overtake(load, work, t, order[p.Writes:])
 	}
-	t.record(t.end(p.rand.IntN(100) >= p.Aborts))
+	err = t.end(p.rand.IntN(100) >= p.Aborts)
+	t.op.Abandoned = err != nil && work.Err() != nil
+	t.record(err)
 	return current
 }
 

@@ -22,6 +22,7 @@ import (
 type Settings struct {
 	Producers   int
 	Partitions  int32
+	OneBroker   bool // has the only replica of all partitions
 	Writes      int  // of a transaction, each to another partition and after the one before
 	AtOnce      bool // its writes go out together instead
 	Batch       int  // records of a write
@@ -79,6 +80,7 @@ func (s *Settings) together() int {
 func (s *Settings) Fields(o *yamlfile.Object) {
 	yamlfile.Number(o, "producers", &s.Producers, 4, 0, 64)
 	yamlfile.Number(o, "partitions", &s.Partitions, 6, 2, 100)
+	o.Flag("one_broker", &s.OneBroker)
 	yamlfile.Number(o, "writes", &s.Writes, 3, 1, 100)
 	o.Flag("at_once", &s.AtOnce)
 	yamlfile.Number(o, "batch", &s.Batch, 2, 1, 1000)

@@ -1,6 +1,7 @@
 package transactions
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
 )
 
 // createLimit is how long the cluster may refuse to create the topics.
@@ -19,15 +22,11 @@ const createLimit = 30 * time.Second
 func (a *actor) createTopics(load context.Context) error {
 	ctx, cancel := context.WithTimeout(load, createLimit)
 	defer cancel()
-	replicas := int16(len(a.env.Topics[0].ReplicasOf(0)))
-	if replicas == 0 {
-		replicas = -1
-	}
 	for _, t := range a.topics {
 		err := retry(ctx, func(ctx context.Context) error {
 			settings, err := a.recordSettings(ctx)
 			if err == nil {
-				_, err = a.admin.CreateTopic(ctx, t.Partitions, replicas, settings, t.Name)
+				err = a.createTopic(ctx, t, settings)
 			}
 			if errors.Is(err, kerr.TopicAlreadyExists) { // an earlier try got no answer
 				return nil
@@ -38,7 +37,35 @@ func (a *actor) createTopics(load context.Context) error {
 			return fmt.Errorf("creating the topic %s: %w", t.Name, err)
 		}
 	}
+	// Kafka 3.6 fails a transaction that writes to a partition while its leader is creating it.
+	for len(a.lookAtStable(ctx)) < len(a.partitions()) && sleep(ctx, retryPause) {
+	}
 	return nil
+}
+
+func (a *actor) createTopic(ctx context.Context, t history.TopicInfo, settings map[string]*string) error {
+	replicas := a.env.Topics[0].ReplicasOf(0)
+	topic, req := kmsg.NewCreateTopicsRequestTopic(), kmsg.NewPtrCreateTopicsRequest()
+	topic.Topic, topic.NumPartitions, topic.ReplicationFactor = t.Name, t.Partitions, cmp.Or(int16(len(replicas)), -1)
+	if a.OneBroker && len(replicas) > 0 {
+		topic.NumPartitions, topic.ReplicationFactor = -1, -1
+		for n := range t.Partitions {
+			topic.ReplicaAssignment = append(topic.ReplicaAssignment, kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: n, Replicas: replicas[:1]})
+		}
+		settings["min.insync.replicas"] = kmsg.StringPtr("1")
+	}
+	for name, value := range settings {
+		topic.Configs = append(topic.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: name, Value: value})
+	}
+	req.Topics = append(req.Topics, topic)
+	resp, err := req.RequestWith(ctx, a.client)
+	switch {
+	case err != nil:
+		return err
+	case len(resp.Topics) != 1:
+		return errors.New("the answer lacks the topic")
+	}
+	return kerr.ErrorForCode(resp.Topics[0].ErrorCode)
 }
 
 // recordSettings are the first record topic's own. A short retention is left out, because the final
