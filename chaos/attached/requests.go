@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/chaos/internal/loop"
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
@@ -13,10 +14,6 @@ import (
 
 // coordinatorLimit is how long a fault of requests waits for a coordinator to show itself (ns).
 const coordinatorLimit = 60 * second
-
-// leastRequestFault is how long a fault of requests must have lasted if the load's end cuts it
-// short (ns). A few hits prove little: most late requests do no harm even where they can.
-const leastRequestFault = 15 * second
 
 // requestFault is a scenario's fault of requests on its way. It harms no broker, so it asks no
 // guard, and comes whatever else happens to the cluster. The runner answers each Inject and Heal
@@ -90,9 +87,7 @@ func (l *Loop) giveUpRequests(r *requestFault, why string) {
 }
 
 func (l *Loop) healRequests(r *requestFault) {
-	if f := &r.fault; f.Proven() && l.now < min(r.until, f.Effective+leastRequestFault) {
-		f.Lapsed, f.Error = l.now, "the load was over"
-	}
+	loop.EndWithLoad(&r.fault, l.now, r.until)
 	r.stage, r.fault.HealAsked = healing, l.now
 	l.emit(runloop.Heal{ID: r.fault.ID})
 }

@@ -74,3 +74,12 @@ func TestFaultsOfRequestsOverlapAnyOther(t *testing.T) {
 		}
 	}
 }
+
+func TestAFaultOfRequestsThatTheDurationCutsToAMomentHasLapsed(t *testing.T) {
+	for duration, lapsed := range map[string]bool{"20s": true, "35s": false, "60s": false} {
+		f := withFaults(t, "  - {kind: request-late, request: EndTxn, by: 1s, at: 16, for: 26s}\nduration: "+duration+"\n")
+		if f.run(3 * time.Minute); len(f.faults) != 1 || !f.faults[0].Proven() || (f.faults[0].Lapsed != 0) != lapsed {
+			t.Errorf("in %s: %+v", duration, f.faults)
+		}
+	}
+}

@@ -62,6 +62,7 @@ func (l *Loop) advanceHeal() {
 		st := &l.faults.steps[i]
 		// One that is being injected is healed when the driver has answered: drivers do one thing at a time to a fault.
 		if st.state == active {
+			loop.EndWithLoad(&st.fault, l.now, st.deadline)
 			st.deadline = l.now
 		}
 		if l.now >= limit && st.state != over {
