@@ -111,11 +111,12 @@ func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
 		return nil, fmt.Errorf("sending on the late requests of fault %d: %w", f.spec.ID, err)
 	}
 	n := f.Counts()
-	what := "requests pass again; " + f.hits(n.Hit) + " in all"
+	what, count := "requests pass again; "+f.hits(n.Hit)+" in all", n.Hit
 	if f.spec.Kind == chaos.RequestLate {
 		what += fmt.Sprintf(", and brokers answered %d of them", n.Answered)
+		count = n.Answered // coverage asks for one: a request that no broker got was only dropped
 	}
-	return []history.Evidence{{Time: time.Now().UnixNano(), Phase: "after", What: what, Count: n.Hit}}, nil
+	return []history.Evidence{{Time: time.Now().UnixNano(), Phase: "after", What: what, Count: count}}, nil
 }
 
 // hits is "3 EndTxn requests held back".

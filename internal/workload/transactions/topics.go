@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -68,7 +67,7 @@ func (a *actor) createTopic(ctx context.Context, t history.TopicInfo, settings m
 	return kerr.ErrorForCode(resp.Topics[0].ErrorCode)
 }
 
-// recordSettings are the first record topic's own. A short retention is left out, because the final
+// recordSettings are the first record topic's own. A short retention is lifted, because the final
 // read needs every record.
 func (a *actor) recordSettings(ctx context.Context) (map[string]*string, error) {
 	like := a.env.Topics[0]
@@ -82,10 +81,13 @@ func (a *actor) recordSettings(ctx context.Context) (map[string]*string, error) 
 			return nil, fmt.Errorf("reading the settings of %s: %w", like.Name, t.Err)
 		}
 		for _, c := range t.Configs {
-			if c.Source == kmsg.ConfigSourceDynamicTopicConfig && (like.KeepsAll() || !strings.HasPrefix(c.Key, "retention.")) {
+			if c.Source == kmsg.ConfigSourceDynamicTopicConfig {
 				settings[c.Key] = c.Value
 			}
 		}
+	}
+	if !like.KeepsAll() {
+		settings["retention.ms"], settings["retention.bytes"] = kmsg.StringPtr("-1"), kmsg.StringPtr("-1")
 	}
 	return settings, nil
 }

@@ -25,6 +25,8 @@ import (
 type Site struct {
 	env *workload.Env
 
+	warned sync.Once // that late requests spoke the newer protocol
+
 	mu     sync.Mutex
 	nodes  map[string]int32
 	topics map[[16]byte]string

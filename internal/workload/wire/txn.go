@@ -109,6 +109,11 @@ func (x *exchange) produce(req *kmsg.ProduceRequest, resp *kmsg.ProduceResponse)
 func (x *exchange) endTxn(req *kmsg.EndTxnRequest, resp *kmsg.EndTxnResponse) {
 	p := x.txnRequest(req.TransactionalID, req.ProducerID, req.ProducerEpoch)
 	p.Commit = req.Commit
+	if x.fate == history.FateLate && req.Version >= 5 {
+		x.site.warned.Do(func() {
+			x.site.env.Note("the late requests were EndTxn v%d; --client-protocol 3.9 tests clients that send an older version", req.Version)
+		})
+	}
 	if x.outcome(resp.ErrorCode) == history.OK {
 		if req.Commit {
 			x.txn.committed.Store(true)
