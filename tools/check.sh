@@ -46,7 +46,8 @@ step_kafka() { tests e2e/kafka -p 1 -timeout 60m ./...; } # -p 1: both of its pa
 
 step_race() {
   tests . -race ./broker ./broker/disk ./chaos ./chaos/{attached,commands,faults,guard,inspect,kraft,outside,runner,undo} \
-    ./chaos/{docker,process}/... ./cmd/soak/internal/{metrics,watch} ./history ./internal/{faultshim,platform} ./run/... \
+    ./chaos/{docker,process}/... ./cmd/soak/internal/{metrics,watch} ./history ./internal/{coordinator,faultshim,platform,requestfault,tap} \
+    ./internal/workload/... ./run/... \
     ./workloads ./workloads/{connect,internal/...} &&
     tests . ./e2e -run ACleanRunHolds -race-binary
 }
