@@ -83,7 +83,9 @@ func (c *collected) newStory(first finding) *story {
 			at = cmp.Or(at, op.Complete, op.Invoke)
 		}
 	}
-	s.keys[v.Facts.Subject()] = true
+	if first.Checker != checkers.CommittedOffsets { // the partition's records have no part in that
+		s.keys[v.Facts.Subject()] = true
+	}
 	delete(s.keys, "")
 	s.from, s.to = at-before, at+after
 	return s

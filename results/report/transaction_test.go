@@ -39,3 +39,15 @@ func TestALateRequestStandsWhereTheBrokerGotIt(t *testing.T) {
 		}
 	}
 }
+
+func TestTheStoryOfALostCommitLeavesRecordsOut(t *testing.T) {
+	for checker, want := range map[string]bool{checkers.CommittedOffsets: false, checkers.GroupDelivery: true} {
+		in := lose(t)
+		v := checkers.Violation{Kind: "lost", Sentence: "lost", Time: base + 21*second, Facts: checkers.Facts{Topic: "orders", Partition: new(int32(0))}}
+		in.Report.Verdicts = []checkers.Verdict{{Checker: checker, Outcome: checkers.Violated, Violations: []checkers.Violation{v}}}
+		_, rows := storyRows(draw(t, in))
+		if got := strings.Contains(strings.Join(rows, "\n"), "acknowledges offsets"); got != want {
+			t.Errorf("%s: the steps are %q", checker, rows)
+		}
+	}
+}
