@@ -13,6 +13,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/shell"
+	"soak/internal/workload"
 	"soak/run"
 )
 
@@ -97,6 +98,12 @@ func (t *task) sayPlan(r *run.Run, topic attached.Topic) {
 	}
 	t.say("each replica takes %s an hour, and at most %s in all; the topic %s",
 		show.Bytes(most*3600), show.Bytes(most*int64(attached.LongestLoad(length)/time.Second)), fate)
+	for _, c := range load.Active() {
+		if writer, ok := c.Settings.(workload.Writing); ok {
+			records, bytes := writer.MostPerSecond()
+			t.say("the producers of %s add up to %s an hour to each replica", c.Name, show.Bytes(int64(bytes+records*recordOverhead)*3600))
+		}
+	}
 	for _, line := range more {
 		t.say("%s", line)
 	}
