@@ -1,6 +1,9 @@
 package checkers
 
-import "soak/history"
+import (
+	"soak/history"
+	"soak/internal/groupstats"
+)
 
 // Rows of coverage about groups and transactions.
 const (
@@ -45,8 +48,8 @@ func (c *coordination) rows(run *history.Run) (out []Measure) {
 
 // rebalances counts the generations in which a group handed out partitions, after its first.
 type rebalances struct {
-	newest map[string]int32
-	count  int64
+	of    map[string]groupstats.Generations
+	count int64
 }
 
 func (r *rebalances) add(op *history.Operation) {
@@ -54,13 +57,12 @@ func (r *rebalances) add(op *history.Operation) {
 	if !ok || op.Outcome != history.OK {
 		return
 	}
-	if r.newest == nil {
-		r.newest = map[string]int32{}
+	if r.of == nil {
+		r.of = map[string]groupstats.Generations{}
 	}
-	if newest, known := r.newest[a.Group]; !known || a.Generation > newest {
-		r.newest[a.Group] = a.Generation
-		r.count += int64(btoi(known))
-	}
+	g := r.of[a.Group]
+	r.count += int64(btoi(g.Rebalanced(a.Generation)))
+	r.of[a.Group] = g
 }
 
 // failovers counts how often a group or a transactional id got another coordinator.

@@ -46,7 +46,7 @@ var rules = []rule{
 	{"workloads", []string{"internal/operror", "history", "workloads/connect", "workloads/gen", "workloads/internal/kafkago", "workloads/protocol"}},
 	{"internal/situation", []string{"history", "chaos"}},
 	{"checkers/internal/index", []string{"history"}},
-	{"checkers", []string{"history", "chaos", "checkers/internal/index", "internal/situation"}},
+	{"checkers", []string{"history", "chaos", "checkers/internal/index", "internal/groupstats", "internal/situation"}},
 	{"results/again", []string{"history"}},
 	{"results/words", []string{"history", "chaos"}},
 	{"internal/narrate", []string{"history", "checkers", "results/words"}},

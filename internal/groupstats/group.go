@@ -46,11 +46,11 @@ func longer(a, b Stall) Stall {
 
 type group struct {
 	Group
-	partitions map[history.TopicPartition]*progress
-	lag        int64
-	generation int32 // the highest in which it was assigned
-	began      int64 // its first assignment; 0: none yet
-	last       int64 // the last operation that concerned it
+	partitions  map[history.TopicPartition]*progress
+	lag         int64
+	generations Generations
+	began       int64 // its first assignment; 0: none yet
+	last        int64 // the last operation that concerned it
 }
 
 // progress is how far a group is in one partition.
@@ -102,13 +102,10 @@ func (g *group) committed(o history.PartitionOffset) {
 
 // assigned reports whether the assignment is the first sign of a rebalance.
 func (g *group) assigned(generation int32, at int64) bool {
-	if g.began == 0 {
-		g.began, g.generation = at, generation
-	}
-	if generation <= g.generation {
+	g.began = cmp.Or(g.began, at)
+	if !g.generations.Rebalanced(generation) {
 		return false
 	}
-	g.generation = generation
 	g.Rebalances++
 	return true
 }

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"context"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -59,4 +60,13 @@ type Connector interface {
 	// FranzOptions are the options that NewClient begins with.
 	FranzOptions() []kgo.Opt
 	Access() (addrs map[int32]string, access connect.Access)
+}
+
+// Sleep waits for d, and reports whether ctx has lasted.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return ctx.Err() == nil
 }

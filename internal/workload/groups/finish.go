@@ -9,6 +9,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"soak/history"
+	"soak/internal/workload"
+	"soak/internal/workload/position"
 )
 
 // The runner gives Finish two minutes.
@@ -48,21 +50,10 @@ func (a *actor) Finish(ctx context.Context) error {
 func (a *actor) readEnds(ctx context.Context) []history.PartitionOffset {
 	ctx, cancel := context.WithTimeout(ctx, endsWithin)
 	defer cancel()
-	g := a.groups[0]
-	all := g.partitions()
 	for {
-		listed, _ := kadm.NewClient(a.admin).ListEndOffsets(ctx, g.topics()...)
-		var ends []history.PartitionOffset
-		for _, p := range all {
-			if end, ok := listed.Lookup(p.Topic, p.Partition); ok && end.Err == nil && end.Offset >= 0 {
-				ends = append(ends, history.PartitionOffset{TopicPartition: p, Offset: end.Offset})
-			}
-		}
-		if len(ends) == len(all) {
+		ends := position.Ends(ctx, kadm.NewClient(a.admin), a.env.Topics...)
+		if ends != nil || !workload.Sleep(ctx, retryAfter) {
 			return ends
-		}
-		if !sleep(ctx, retryAfter) {
-			return nil
 		}
 	}
 }
@@ -87,7 +78,7 @@ func (g *group) await(ctx context.Context, ends []history.PartitionOffset) bool 
 	defer cancel()
 	p := &history.GroupEndOp{Group: g.name, Ends: ends, Replaced: g.replaced}
 	op := &history.Operation{Client: string(g.flavour) + "-observer", Node: -1, Invoke: g.env.Now(), Tagged: history.Tag(p)}
-	for len(g.observer.behind(ends)) > 0 && sleep(wait, observeEvery/5) {
+	for len(g.observer.behind(ends)) > 0 && workload.Sleep(wait, observeEvery/5) {
 	}
 	p.Behind, op.Complete = g.observer.behind(ends), g.env.Now()
 	switch {
@@ -112,7 +103,7 @@ func (g *group) fetchFinal(ctx context.Context) error {
 		return err
 	}
 	defer o.close()
-	for !o.fetch(ctx) && sleep(ctx, retryAfter) {
+	for !o.fetch(ctx) && workload.Sleep(ctx, retryAfter) {
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/workload"
 )
 
 // franz is a member on franz-go.
@@ -21,7 +22,7 @@ func newFranz(m *member) (consumer, error) {
 	options := []kgo.Opt{
 		kgo.WithContext(m.life),
 		kgo.ConsumerGroup(g.name),
-		kgo.ConsumeTopics(g.topics()...),
+		kgo.ConsumeTopics(workload.TopicNames(g.env.Topics...)...),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.KeepControlRecords(), // else no commit reaches a high watermark behind a transaction's marker
 		kgo.FetchMaxWait(fetchWait),

@@ -30,24 +30,6 @@ type group struct {
 	observer *observer
 }
 
-func (g *group) topics() []string {
-	var names []string
-	for _, t := range g.env.Topics {
-		names = append(names, t.Name)
-	}
-	return names
-}
-
-func (g *group) partitions() []history.TopicPartition {
-	var all []history.TopicPartition
-	for _, t := range g.env.Topics {
-		for n := range t.Partitions {
-			all = append(all, history.TopicPartition{Topic: t.Name, Partition: n})
-		}
-	}
-	return all
-}
-
 // heartbeat is at most the usual 3 s. Members learn of a rebalance by it.
 func (g *group) heartbeat() time.Duration { return min(g.session/6, 3*time.Second) }
 
@@ -97,7 +79,7 @@ func connectMember(m *member) (consumer, error) {
 func (g *group) churn(ctx context.Context, s *schedule) error {
 	for {
 		e := s.next()
-		if !sleep(ctx, e.rest) {
+		if !workload.Sleep(ctx, e.rest) {
 			return nil
 		}
 		m := g.seats[e.seat]
@@ -111,13 +93,13 @@ func (g *group) churn(ctx context.Context, s *schedule) error {
 			m.leave(leaveWithin)
 		}
 		g.seats[e.seat] = nil
-		if !sleep(ctx, e.away) {
+		if !workload.Sleep(ctx, e.away) {
 			return nil
 		}
 		if err := g.fill(); err != nil {
 			return err
 		}
-		sleep(ctx, e.settle)
+		workload.Sleep(ctx, e.settle)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/segmentio/kafka-go"
 
 	"soak/history"
+	"soak/internal/workload"
 )
 
 // reader is a member on kafka-go's Reader.
@@ -31,7 +32,7 @@ func newReader(m *member) consumer {
 		Brokers:           slices.Concat(brokers[first:], brokers[:first]),
 		Dialer:            dialer,
 		GroupID:           g.name,
-		GroupTopics:       g.topics(),
+		GroupTopics:       workload.TopicNames(g.env.Topics...),
 		StartOffset:       kafka.FirstOffset,
 		SessionTimeout:    g.session,
 		HeartbeatInterval: g.heartbeat(),
@@ -40,7 +41,7 @@ func newReader(m *member) consumer {
 		// session. The Reader keeps one second of this for the answer's way.
 		MaxWait:          fetchWait + time.Second,
 		JoinGroupBackoff: time.Second / 2,
-		Logger:           generations{m.tenures, g.partitions()},
+		Logger:           generations{m.tenures, workload.Partitions(g.env.Topics...)},
 	})}
 }
 

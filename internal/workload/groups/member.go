@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/workload"
 	"soak/internal/workload/wire"
 )
 
@@ -159,7 +160,7 @@ func (m *member) cut() {
 func (m *member) stall(ctx context.Context, d time.Duration) {
 	thaw := m.line.Freeze()
 	m.changed(history.MemberStalled)
-	sleep(ctx, d)
+	workload.Sleep(ctx, d)
 	m.changed(history.MemberResumed)
 	thaw()
 }
@@ -168,7 +169,7 @@ func (m *member) changed(change history.MemberChange) {
 	g := m.group
 	p := &history.MemberOp{Group: g.name, Change: change, Protocol: g.flavour.protocol(), Instance: m.instance, Session: int64(g.session)}
 	if change == history.MemberStarted {
-		p.Topics = g.topics()
+		p.Topics = workload.TopicNames(g.env.Topics...)
 	}
 	g.env.Record(m.operation(g.env.Now(), p))
 }
@@ -177,13 +178,4 @@ func (m *member) operation(now int64, p history.Payload) *history.Operation {
 	return &history.Operation{
 		Client: m.line.Name(), Library: m.line.Library, Node: -1, Invoke: now, Complete: now, Outcome: history.OK, Tagged: history.Tag(p),
 	}
-}
-
-// sleep reports whether ctx has lasted.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err() == nil
 }

@@ -6,9 +6,10 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/workload"
+	"soak/internal/workload/position"
 )
 
 const (
@@ -25,7 +26,7 @@ type observer struct {
 	cut    func()
 
 	mu      sync.Mutex
-	highest map[history.TopicPartition]int64
+	highest position.Offsets
 }
 
 func newObserver(g *group, final bool) (*observer, error) {
@@ -39,7 +40,7 @@ func newObserver(g *group, final bool) (*observer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &observer{group: g, client: client, cut: line.Cut, highest: map[history.TopicPartition]int64{}}, nil
+	return &observer{group: g, client: client, cut: line.Cut, highest: position.Offsets{}}, nil
 }
 
 func (o *observer) close() {
@@ -49,7 +50,7 @@ func (o *observer) close() {
 
 // watch fetches until ctx ends.
 func (o *observer) watch(ctx context.Context) {
-	for sleep(ctx, observeEvery) {
+	for workload.Sleep(ctx, observeEvery) {
 		o.fetch(ctx)
 	}
 }
@@ -58,37 +59,15 @@ func (o *observer) watch(ctx context.Context) {
 func (o *observer) fetch(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*askWithin)
 	defer cancel()
-	asked := kmsg.NewOffsetFetchRequestGroup()
-	asked.Group = o.group.name
-	missing := 0
-	for _, t := range o.group.env.Topics {
-		topic := kmsg.OffsetFetchRequestGroupTopic{Topic: t.Name}
-		for n := range t.Partitions {
-			topic.Partitions = append(topic.Partitions, n)
-		}
-		asked.Topics, missing = append(asked.Topics, topic), missing+int(t.Partitions)
-	}
-	req := kmsg.NewPtrOffsetFetchRequest()
-	req.Groups, req.RequireStable = []kmsg.OffsetFetchRequestGroup{asked}, true
-	resp, err := req.RequestWith(ctx, o.client)
-	if err != nil || len(resp.Groups) != 1 || resp.Groups[0].ErrorCode != 0 {
-		return false
-	}
+	got, whole := position.Committed(ctx, o.client, o.group.name, o.group.env.Topics...)
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	for _, t := range resp.Groups[0].Topics {
-		for _, answer := range t.Partitions {
-			if answer.ErrorCode != 0 {
-				continue
-			}
-			missing--
-			p := history.TopicPartition{Topic: t.Topic, Partition: answer.Partition}
-			if old, ok := o.highest[p]; !ok || answer.Offset > old {
-				o.highest[p] = answer.Offset
-			}
+	for p, offset := range got {
+		if old, ok := o.highest[p]; !ok || offset > old {
+			o.highest[p] = offset
 		}
 	}
-	return missing == 0
+	return whole
 }
 
 // behind lists the partitions whose end the group was never seen to commit. A later step back does
@@ -96,15 +75,5 @@ func (o *observer) fetch(ctx context.Context) bool {
 func (o *observer) behind(ends []history.PartitionOffset) []history.PartitionOffset {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	var list []history.PartitionOffset
-	for _, end := range ends {
-		offset, ok := o.highest[end.TopicPartition]
-		if !ok {
-			offset = -1
-		}
-		if max(offset, 0) < end.Offset {
-			list = append(list, history.PartitionOffset{TopicPartition: end.TopicPartition, Offset: offset})
-		}
-	}
-	return list
+	return o.highest.Behind(ends)
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"soak/internal/workload"
 )
 
 const (
@@ -26,7 +28,7 @@ func insist(ctx context.Context, ask func(context.Context) (code int16, err erro
 		if err == nil && !kerr.IsRetriable(kerr.ErrorForCode(code)) {
 			return code, nil
 		}
-		if !sleep(ctx, retryAfter) {
+		if !workload.Sleep(ctx, retryAfter) {
 			return 0, ctx.Err()
 		}
 	}

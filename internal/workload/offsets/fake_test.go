@@ -21,6 +21,8 @@ type cluster struct {
 	addrs  map[int32]string
 	newest int16 // version of its requests
 
+	changed chan struct{} // holds a signal after each change
+
 	mu          sync.Mutex
 	coordinator int32
 	stored      map[string]kmsg.OffsetCommitRequestTopicPartition
@@ -34,7 +36,7 @@ type cluster struct {
 func newCluster(t *testing.T, newest int16) *cluster {
 	t.Helper()
 	c := &cluster{
-		addrs: map[int32]string{}, newest: newest, coordinator: 1, healed: make(chan struct{}),
+		addrs: map[int32]string{}, newest: newest, coordinator: 1, healed: make(chan struct{}), changed: make(chan struct{}, 1),
 		stored: map[string]kmsg.OffsetCommitRequestTopicPartition{}, held: map[string]bool{}, busy: map[int32]int{},
 	}
 	for id := int32(1); id <= 3; id++ {
@@ -57,6 +59,14 @@ func (c *cluster) with(change func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	change()
+	c.signal()
+}
+
+func (c *cluster) signal() {
+	select {
+	case c.changed <- struct{}{}:
+	default:
+	}
 }
 
 func (c *cluster) NewClient(options ...kgo.Opt) (*kgo.Client, error) {
@@ -97,6 +107,7 @@ func (c *cluster) serve(id int32, conn net.Conn) {
 func (c *cluster) answer(id int32, req kmsg.Request) kmsg.Response {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	defer c.signal()
 	named, code := c.coordinator, kerr.NotCoordinator.Code
 	if id == c.coordinator || id == c.cutOff {
 		named, code = id, 0
@@ -129,6 +140,7 @@ func (c *cluster) commit(id int32, code int16, req *kmsg.OffsetCommitRequest, re
 		c.stored[req.Group] = req.Topics[0].Partitions[0]
 	case c.cutOff:
 		c.held[req.Group] = true
+		c.signal()
 		c.mu.Unlock()
 		<-c.healed
 		c.mu.Lock()

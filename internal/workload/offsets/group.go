@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/workload"
 )
 
 // group has one request under way at a time.
@@ -26,7 +28,7 @@ func (g *group) client() string { return fmt.Sprintf("offsets-%d", g.number) }
 // would hide its loss.
 func (g *group) run(ctx context.Context, b *brokers) {
 	rest := g.Every * time.Duration(g.number-1) / time.Duration(g.Groups) // spreads the groups
-	for n := int64(1); pause(ctx, rest); n++ {
+	for n := int64(1); workload.Sleep(ctx, rest); n++ {
 		if g.coordinator.Load() == nobody {
 			g.coordinator.Store(g.find(ctx))
 		}
@@ -62,7 +64,7 @@ func (g *group) readBack(ctx context.Context, b *brokers) bool {
 		if fetched(resp) {
 			return true
 		}
-		if node = successor; node == nobody && pause(ctx, backoff) {
+		if node = successor; node == nobody && workload.Sleep(ctx, backoff) {
 			node = g.find(ctx)
 		}
 	}
@@ -100,7 +102,7 @@ func (g *group) send(ctx context.Context, b *brokers, node int32, req kmsg.Reque
 // find asks the brokers in turn until one names a coordinator. It returns nobody if ctx ends.
 func (g *group) find(ctx context.Context) int32 {
 	for {
-		if node := g.lookUp(ctx); node != nobody || !pause(ctx, backoff) {
+		if node := g.lookUp(ctx); node != nobody || !workload.Sleep(ctx, backoff) {
 			return node
 		}
 	}

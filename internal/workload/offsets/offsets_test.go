@@ -62,12 +62,16 @@ func start(t *testing.T, c *cluster, settings string) *load {
 // until waits for a state of the cluster and the history.
 func (l *load) until(what string, reached func() bool) {
 	l.t.Helper()
-	for limit := time.Now().Add(time.Minute); ; time.Sleep(5 * time.Millisecond) {
-		var done bool
-		if l.with(func() { done = reached() }); done {
+	for limit := time.After(time.Minute); ; {
+		l.mu.Lock()
+		done := reached()
+		l.mu.Unlock()
+		if done {
 			return
 		}
-		if time.Now().After(limit) {
+		select {
+		case <-l.changed:
+		case <-limit:
 			l.t.Fatalf("never: %s", what)
 		}
 	}

@@ -3,6 +3,8 @@ package offsets
 import (
 	"context"
 	"time"
+
+	"soak/internal/workload"
 )
 
 // Entries of a busy reader's request. The most keeps the queue of 30 readers within 100 MB or so of
@@ -17,9 +19,9 @@ func (g *group) keepBusy(ctx context.Context, b *brokers) {
 	for entries := firstEntries; ctx.Err() == nil; {
 		node, began := g.coordinator.Load(), time.Now()
 		if node == nobody {
-			pause(ctx, backoff)
+			workload.Sleep(ctx, backoff)
 		} else if _, err := b.node(node).Request(ctx, newBusyFetch(g.name, entries)); err != nil {
-			pause(ctx, backoff)
+			workload.Sleep(ctx, backoff)
 		} else {
 			entries = resized(entries, time.Since(began), g.Queue)
 		}

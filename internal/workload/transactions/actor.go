@@ -130,21 +130,9 @@ func retry(ctx context.Context, try func(context.Context) error) error {
 		bounded, cancel := context.WithTimeout(ctx, requestTimeout)
 		err := try(bounded)
 		cancel()
-		if err == nil || !sleep(ctx, retryPause) {
+		if err == nil || !workload.Sleep(ctx, retryPause) {
 			return err
 		}
-	}
-}
-
-// sleep reports false if ctx ended first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"soak/history"
 	"soak/internal/operror"
+	"soak/internal/workload"
 )
 
 const (
@@ -39,7 +40,7 @@ type member struct {
 func (m *member) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		m.runProcess(ctx)
-		sleep(ctx, retryPause)
+		workload.Sleep(ctx, retryPause)
 	}
 }
 
@@ -62,7 +63,7 @@ func (m *member) runProcess(ctx context.Context) {
 	m.change(p, history.MemberStarted)
 	// Until the predecessor's transaction has ended, its offsets block every fetch of the group.
 	err = p.initialise(ctx)
-	for err == nil && sleep(ctx, pollPause) {
+	for err == nil && workload.Sleep(ctx, pollPause) {
 		invoke := m.env.Now()
 		if fetches := s.PollRecords(ctx, pollRecords); fetches.NumRecords() > 0 {
 			err = m.transact(p, s, invoke, fetches)
@@ -137,7 +138,7 @@ func (m *member) suffer(p *process) error {
 	}
 	m.change(p, history.MemberStalled)
 	thaw := p.line.Freeze()
-	sleep(m.load, stall)
+	workload.Sleep(m.load, stall)
 	thaw()
 	m.change(p, history.MemberResumed)
 	return nil

@@ -5,11 +5,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"soak/history"
+	"soak/internal/workload"
+	"soak/internal/workload/position"
 )
 
 const (
@@ -50,7 +48,7 @@ func (p *pipeline) start(load context.Context) {
 		p.working.Go(func() { m.run(ctx) })
 	}
 	p.working.Go(func() {
-		p.observe(ctx, false, func(map[int32]int64) bool { return false })
+		p.observe(ctx, false, func(position.Offsets) bool { return false })
 	})
 }
 
@@ -77,14 +75,9 @@ func (p *pipeline) catchUp(life context.Context, limit time.Duration, replaced b
 	defer cancel()
 	wait := &history.GroupEndOp{Group: p.group, Replaced: replaced}
 	op := &history.Operation{Client: "pipeline-observer", Library: history.FranzGo, Node: -1, Invoke: p.env.Now(), Outcome: history.OK, Tagged: history.Tag(wait)}
-	if retry(ctx, func(ctx context.Context) (err error) { wait.Ends, err = p.inputEnds(ctx); return err }) == nil {
-		done = p.observe(ctx, false, func(committed map[int32]int64) bool {
-			wait.Behind = nil
-			for _, end := range wait.Ends {
-				if at := committed[end.Partition]; max(at, 0) < end.Offset {
-					wait.Behind = append(wait.Behind, history.PartitionOffset{TopicPartition: end.TopicPartition, Offset: at})
-				}
-			}
+	if wait.Ends = p.inputEnds(ctx); wait.Ends != nil {
+		done = p.observe(ctx, false, func(committed position.Offsets) bool {
+			wait.Behind = committed.Behind(wait.Ends)
 			return wait.Behind == nil
 		})
 	}
@@ -97,30 +90,25 @@ func (p *pipeline) catchUp(life context.Context, limit time.Duration, replaced b
 	return done
 }
 
-func (p *pipeline) inputEnds(ctx context.Context) ([]history.PartitionOffset, error) {
-	listed, err := p.admin.ListEndOffsets(ctx, p.input.Name)
-	if err != nil {
-		return nil, err
-	}
-	var ends []history.PartitionOffset
-	for n := range p.input.Partitions {
-		end, ok := listed.Lookup(p.input.Name, n)
-		if !ok || end.Err != nil {
-			return nil, kerr.LeaderNotAvailable
+// inputEnds returns nil if ctx ends first.
+func (p *pipeline) inputEnds(ctx context.Context) []history.PartitionOffset {
+	for {
+		try, cancel := context.WithTimeout(ctx, requestTimeout)
+		ends := position.Ends(try, p.admin, p.input)
+		if cancel(); ends != nil || !workload.Sleep(ctx, retryPause) {
+			return ends
 		}
-		ends = append(ends, history.PartitionOffset{TopicPartition: history.TopicPartition{Topic: p.input.Name, Partition: n}, Offset: end.Offset})
 	}
-	return ends, nil
 }
 
 func (p *pipeline) finalFetch(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, endLimit)
 	defer cancel()
-	p.observe(ctx, true, func(map[int32]int64) bool { return true })
+	p.observe(ctx, true, func(position.Offsets) bool { return true })
 }
 
 // observe fetches the group's stable offsets until enough accepts a whole answer, or ctx ends.
-func (p *pipeline) observe(ctx context.Context, final bool, enough func(committed map[int32]int64) bool) bool {
+func (p *pipeline) observe(ctx context.Context, final bool, enough func(committed position.Offsets) bool) bool {
 	line := p.site.Line("pipeline-observer")
 	line.Final = final
 	client, err := line.Client()
@@ -129,36 +117,13 @@ func (p *pipeline) observe(ctx context.Context, final bool, enough func(committe
 	}
 	defer client.Close()
 	for {
-		if committed := p.committed(ctx, client); len(committed) == int(p.input.Partitions) && enough(committed) {
+		try, cancel := context.WithTimeout(ctx, requestTimeout)
+		committed, whole := position.Committed(try, client, p.group, p.input)
+		if cancel(); whole && enough(committed) {
 			return true
 		}
-		if !sleep(ctx, observeEvery) {
+		if !workload.Sleep(ctx, observeEvery) {
 			return false
 		}
 	}
-}
-
-// committed returns the offsets that the coordinator gives without an error.
-func (p *pipeline) committed(ctx context.Context, client *kgo.Client) map[int32]int64 {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	topic, req := kmsg.NewOffsetFetchRequestTopic(), kmsg.NewPtrOffsetFetchRequest()
-	topic.Topic = p.input.Name
-	for n := range p.input.Partitions {
-		topic.Partitions = append(topic.Partitions, n)
-	}
-	req.Group, req.RequireStable, req.Topics = p.group, true, append(req.Topics, topic)
-	resp, err := req.RequestWith(ctx, client)
-	if err != nil || resp.ErrorCode != 0 {
-		return nil
-	}
-	committed := map[int32]int64{}
-	for _, t := range resp.Topics {
-		for _, o := range t.Partitions {
-			if o.ErrorCode == 0 {
-				committed[o.Partition] = o.Offset
-			}
-		}
-	}
-	return committed
 }

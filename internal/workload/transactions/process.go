@@ -14,6 +14,7 @@ import (
 
 	"soak/history"
 	"soak/internal/operror"
+	"soak/internal/workload"
 	"soak/internal/workload/wire"
 	"soak/workloads/protocol"
 )
@@ -71,7 +72,7 @@ func (id *identity) start(ctx, life context.Context) *process {
 			return p
 		}
 		p.kill()
-		sleep(ctx, retryPause)
+		workload.Sleep(ctx, retryPause)
 	}
 	return nil
 }

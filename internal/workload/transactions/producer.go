@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
+	"soak/internal/workload"
 )
 
 // producer makes one transaction after the other.
@@ -43,7 +44,7 @@ func (p *producer) transact(load, work context.Context, current *process) *proce
 	t, err := current.begin()
 	if err != nil {
 		current.kill()
-		sleep(load, retryPause)
+		workload.Sleep(load, retryPause)
 		return nil
 	}
 	var first *kgo.Record
@@ -52,7 +53,7 @@ func (p *producer) transact(load, work context.Context, current *process) *proce
 		order = slices.DeleteFunc(order, func(partition int) bool { return partition == p.givenUp })
 	}
 	for partitions := range slices.Chunk(order[:p.Writes], p.together()) {
-		sleep(work, p.Pause)
+		workload.Sleep(work, p.Pause)
 		records, err := p.write(t, partitions)
 		if err != nil {
 			p.givenUp = partitions[0]
@@ -65,7 +66,7 @@ func (p *producer) transact(load, work context.Context, current *process) *proce
 			first = records[0]
 		}
 	}
-	sleep(work, p.Pause)
+	workload.Sleep(work, p.Pause)
 	switch {
 	case p.abandon.due():
 		t.op.Abandoned = true
@@ -122,6 +123,6 @@ func (p *producer) overtake(load, work context.Context, t *transaction, unused [
 // awaitAbort waits until consumers can read past a record. A successor that started before would
 // abort the transaction itself, and hide a coordinator that never does.
 func (p *producer) awaitAbort(ctx context.Context, r *kgo.Record) {
-	for p.stable.of(history.TopicPartition{Topic: r.Topic, Partition: r.Partition}) <= r.Offset && sleep(ctx, retryPause) {
+	for p.stable.of(history.TopicPartition{Topic: r.Topic, Partition: r.Partition}) <= r.Offset && workload.Sleep(ctx, retryPause) {
 	}
 }

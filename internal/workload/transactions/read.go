@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/workload"
 )
 
 const (
@@ -24,7 +25,7 @@ const (
 // startReader starts a read_committed consumer of all partitions.
 func (a *actor) startReader(n int) error {
 	from := map[string]map[int32]kgo.Offset{}
-	for _, p := range a.partitions() {
+	for _, p := range workload.Partitions(a.topics...) {
 		if from[p.Topic] == nil {
 			from[p.Topic] = map[int32]kgo.Offset{}
 		}
@@ -39,7 +40,7 @@ func (a *actor) startReader(n int) error {
 	a.running.Go(func() {
 		defer client.Close()
 		defer line.Cut()
-		for sleep(a.life, readPause) {
+		for workload.Sleep(a.life, readPause) {
 			invoke := a.env.Now()
 			client.PollFetches(a.life).EachPartition(func(p kgo.FetchTopicPartition) {
 				if len(p.Records) > 0 {

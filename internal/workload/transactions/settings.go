@@ -150,3 +150,33 @@ func (s *Settings) Payloads() []history.PayloadUse {
 	}
 	return uses
 }
+
+// The ends of the names of its topics, and the roles that name its transactional ids.
+const (
+	txnName      = "txn"
+	outputName   = "output"
+	pipelineName = "pipeline" // also its group
+)
+
+// Names implements workload.Naming.
+func (s *Settings) Names(prefix string) (n workload.Names) {
+	if s.Producers > 0 {
+		n.Topics, n.TransactionalIDs = []string{prefix + txnName}, []string{prefix + txnName + "-…"}
+	}
+	if s.Pipeline > 0 {
+		n.Topics, n.Groups = append(n.Topics, prefix+outputName), []string{prefix + pipelineName}
+		n.TransactionalIDs = append(n.TransactionalIDs, prefix+pipelineName+"-…")
+	}
+	return n
+}
+
+// MostPerSecond implements workload.Writing. Only their pauses hold producers back. The pipeline
+// writes no more records than its input has.
+func (s *Settings) MostPerSecond() (records, bytes float64) {
+	if s.Producers == 0 {
+		return 0, 0
+	}
+	pauses := s.Writes/s.together() + 1
+	records = float64(s.Producers*s.Writes*s.Batch) / (float64(pauses) * s.Pause.Seconds())
+	return records, records * float64(s.ValueBytes)
+}

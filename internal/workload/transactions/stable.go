@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/workload"
 )
 
 const (
@@ -44,35 +45,21 @@ func (w *stableWatch) learn(seen []history.StableOffset) {
 }
 
 func (a *actor) watchStable() {
-	for sleep(a.life, stableEvery) && a.stable.ended.Load() == 0 {
+	for workload.Sleep(a.life, stableEvery) && a.stable.ended.Load() == 0 {
 		a.lookAtStable(a.life)
 	}
-}
-
-// partitions are all that transactions write to.
-func (a *actor) partitions() []history.TopicPartition {
-	var all []history.TopicPartition
-	for _, t := range a.topics {
-		for n := range t.Partitions {
-			all = append(all, history.TopicPartition{Topic: t.Name, Partition: n})
-		}
-	}
-	return all
 }
 
 // lookAtStable records and returns the offsets of the partitions whose leaders answer.
 func (a *actor) lookAtStable(ctx context.Context) []history.StableOffset {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	var names []string
-	for _, t := range a.topics {
-		names = append(names, t.Name)
-	}
+	names := workload.TopicNames(a.topics...)
 	look := &history.StableOffsetsOp{AbortInterval: int64(a.stable.interval), Ended: a.stable.ended.Load()}
 	invoke := a.env.Now()
 	high, _ := a.admin.ListEndOffsets(ctx, names...) // with an error, some leaders may have answered
 	stable, _ := a.admin.ListCommittedOffsets(ctx, names...)
-	for _, p := range a.partitions() {
+	for _, p := range workload.Partitions(a.topics...) {
 		h, hasHigh := high.Lookup(p.Topic, p.Partition)
 		s, hasStable := stable.Lookup(p.Topic, p.Partition)
 		if hasHigh && hasStable && h.Err == nil && s.Err == nil {
@@ -115,11 +102,11 @@ func (a *actor) awaitStable(ctx context.Context) (last []history.StableOffset) {
 	open := func(s history.StableOffset) bool { return s.Stable < s.High }
 	for until := time.Now().Add(stableLimit); ; {
 		over := time.Now().After(until)
-		if seen := a.lookAtStable(ctx); len(seen) == len(a.partitions()) {
+		if seen := a.lookAtStable(ctx); len(seen) == len(workload.Partitions(a.topics...)) {
 			last = seen
 			over = over || !slices.ContainsFunc(seen, open)
 		}
-		if over || !sleep(ctx, stableEvery/2) {
+		if over || !workload.Sleep(ctx, stableEvery/2) {
 			return last
 		}
 	}

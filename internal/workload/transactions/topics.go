@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/workload"
 )
 
 // createLimit is how long the cluster may refuse to create the topics.
@@ -37,7 +38,7 @@ func (a *actor) createTopics(load context.Context) error {
 		}
 	}
 	// Kafka 3.6 fails a transaction that writes to a partition while its leader is creating it.
-	for len(a.lookAtStable(ctx)) < len(a.partitions()) && sleep(ctx, retryPause) {
+	for len(a.lookAtStable(ctx)) < len(workload.Partitions(a.topics...)) && workload.Sleep(ctx, retryPause) {
 	}
 	return nil
 }
