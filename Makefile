@@ -30,7 +30,7 @@ known: ## find fixed bugs of Kafka again in the releases that had them, with the
 	cd e2e/kafka && go test -count=1 -v -timeout 1h -run 'FixedBugs|ControllerFreezes|ZooKeeper' . -known
 
 coordinators: ## groups and transactions on Apache Kafka 4.3.1 and 3.9, and their four bugs with controls, N times, two clusters at once (an hour; N=5, OUT=DIR)
-	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run GroupsAndTransactions . -coordinators -runs $(or $(N),5) -keep $(abspath $(or $(OUT),results/coordinators))
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run 'GroupsAndTransactions|AReadersPartitions' . -coordinators -runs $(or $(N),5) -keep $(abspath $(or $(OUT),results/coordinators))
 
 fresh: ## the default run on Apache Kafka, N times each: processes, containers, unsafe settings and their controls with three sessions (35 minutes for each N; N=3, VERSION=3.9.2, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TheDefaultRun . -fresh -runs $(or $(N),3) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/fresh))

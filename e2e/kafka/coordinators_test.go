@@ -37,14 +37,12 @@ func onRelease(t *testing.T, version string, scenario ...string) *soakRun {
 	return soakIn(t, dir, append([]string{"run", "--profile", "kafka", "--set", "home=kafka"}, scenario...)...)
 }
 
-// needsTheCores is a race of two threads in one broker. It hardly shows beside another cluster.
-const needsTheCores = "KAFKA-15653"
-
-// inSeries runs a test so many times. With -coordinators, -parallel says how many at once.
-func inSeries(t *testing.T, name string, times int, test func(*testing.T)) {
+// inSeries runs a test so many times. With -coordinators and unless it is alone, -parallel says how
+// many at once.
+func inSeries(t *testing.T, name string, times int, alone bool, test func(*testing.T)) {
 	for n := range times {
 		t.Run(fmt.Sprintf("%s-%d", name, n+1), func(t *testing.T) {
-			if *series && !strings.Contains(name, needsTheCores) {
+			if *series && !alone {
 				t.Parallel()
 			}
 			test(t)
@@ -59,15 +57,15 @@ func TestGroupsAndTransactionsHold(t *testing.T) {
 	}
 	for _, scenario := range []string{"groups", "transactions"} {
 		for _, v := range versions {
-			inSeries(t, scenario+"-"+v, *runs, func(t *testing.T) { onRelease(t, v, scenario).heldBy(t, checkersOf[scenario]...) })
+			inSeries(t, scenario+"-"+v, *runs, false, func(t *testing.T) { onRelease(t, v, scenario).heldBy(t, checkersOf[scenario]...) })
 		}
 		if !*series {
 			continue
 		}
-		inSeries(t, scenario+"-containers", 1, func(t *testing.T) {
+		inSeries(t, scenario+"-containers", 1, false, func(t *testing.T) {
 			soakIn(t, folder(t), "run", scenario, "--profile", "kafka", "--image", imageOf(t, *version)).heldBy(t, checkersOf[scenario]...)
 		})
-		inSeries(t, scenario+"-attached", 1, func(t *testing.T) { duringARollingRestart(t, scenario) })
+		inSeries(t, scenario+"-attached", 1, false, func(t *testing.T) { duringARollingRestart(t, scenario) })
 	}
 }
 
@@ -90,18 +88,19 @@ func TestBugsOfGroupsAndTransactions(t *testing.T) {
 	for i, bug := range []struct {
 		name, version, command, checker, says string
 		control                               string // a release; "": that of the row before
+		alone                                 bool   // a race of two threads, which hardly shows beside another cluster
 	}{
-		{"KAFKA-17754-old-clients", "4.3.1", "late-requests --client-protocol 3.9", "txn-atomic", "KAFKA-17754", "4.3.1"},
-		{"KAFKA-17754", "3.9.2", "late-requests", "txn-atomic", "KAFKA-17754", ""},
-		{"KAFKA-20634", "4.3.0", "lost-commits", "committed-offsets", "", "4.3.1"},
-		{"KAFKA-14884", "3.5.2", "late-writes", "txn-hanging", "", "3.6.1"},
-		{"KAFKA-15653", "3.6.0", "compressed", "errors-quiet", "UNKNOWN_SERVER_ERROR", "3.6.1"},
+		{"KAFKA-17754-old-clients", "4.3.1", "late-requests --client-protocol 3.9", "txn-atomic", "KAFKA-17754", "4.3.1", false},
+		{"KAFKA-17754", "3.9.2", "late-requests", "txn-atomic", "KAFKA-17754", "", false},
+		{"KAFKA-20634", "4.3.0", "lost-commits", "committed-offsets", "", "4.3.1", false},
+		{"KAFKA-14884", "3.5.2", "late-writes", "txn-hanging", "", "3.6.1", false},
+		{"KAFKA-15653", "3.6.0", "compressed", "errors-quiet", "UNKNOWN_SERVER_ERROR", "3.6.1", true},
 	} {
 		if i > 0 && !*series {
 			break
 		}
 		command := strings.Fields(bug.command)
-		inSeries(t, bug.name, *runs, func(t *testing.T) {
+		inSeries(t, bug.name, *runs, bug.alone, func(t *testing.T) {
 			run := onRelease(t, bug.version, command...)
 			if code := run.end(t); code != 1 {
 				t.Errorf("exit code %d", code)
@@ -111,7 +110,7 @@ func TestBugsOfGroupsAndTransactions(t *testing.T) {
 			}
 		})
 		if *series && bug.control != "" {
-			inSeries(t, bug.name+"-control", 1, func(t *testing.T) { onRelease(t, bug.control, command[0]).heldBy(t, bug.checker) })
+			inSeries(t, bug.name+"-control", 1, bug.alone, func(t *testing.T) { onRelease(t, bug.control, command[0]).heldBy(t, bug.checker) })
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -77,9 +78,7 @@ func (s *site) send(addr string) {
 func (s *site) inject(kind string) []history.Evidence {
 	s.t.Helper()
 	go func() {
-		for s.faults.find(1) == nil {
-			time.Sleep(time.Millisecond)
-		}
+		synctest.Wait() // until Inject waits for its first hit
 		s.send("target")
 	}()
 	evidence, err := s.Inject(s.t.Context(), spec(kind))
@@ -101,33 +100,37 @@ func says(t *testing.T, evidence []history.Evidence, phase, what string, count i
 }
 
 func TestEvidenceCountsTheHits(t *testing.T) {
-	s := newSite(t)
-	says(t, s.inject(chaos.RequestDrop), "during", "1 EndTxn request dropped", 1)
-	s.send("another broker")
-	<-s.arrived
-	if evidence, err := s.Probe(t.Context(), 1); evidence != nil || err != nil {
-		t.Errorf("without a new hit: %+v, %v", evidence, err)
-	}
-	s.send("target")
-	evidence, _ := s.Probe(t.Context(), 1)
-	says(t, evidence, "during", "2 EndTxn requests dropped", 2)
-	evidence, _ = s.Heal(t.Context(), 1)
-	says(t, evidence, "after", "2 EndTxn requests dropped in all", 2)
-	s.send("target")
-	if len(s.arrived) != 1 || s.driver.asked != nil {
-		t.Errorf("%d requests arrived after the healing; the driver was asked %q", len(s.arrived), s.driver.asked)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		says(t, s.inject(chaos.RequestDrop), "during", "1 EndTxn request dropped", 1)
+		s.send("another broker")
+		<-s.arrived
+		if evidence, err := s.Probe(t.Context(), 1); evidence != nil || err != nil {
+			t.Errorf("without a new hit: %+v, %v", evidence, err)
+		}
+		s.send("target")
+		evidence, _ := s.Probe(t.Context(), 1)
+		says(t, evidence, "during", "2 EndTxn requests dropped", 2)
+		evidence, _ = s.Heal(t.Context(), 1)
+		says(t, evidence, "after", "2 EndTxn requests dropped in all", 2)
+		s.send("target")
+		if len(s.arrived) != 1 || s.driver.asked != nil {
+			t.Errorf("%d requests arrived after the healing; the driver was asked %q", len(s.arrived), s.driver.asked)
+		}
+	})
 }
 
 func TestTheEndOfARunSendsHeldRequestsOn(t *testing.T) {
-	s := newSite(t)
-	says(t, s.inject(chaos.RequestLate), "during", "1 EndTxn request held back", 1)
-	if len(s.arrived) > 0 {
-		t.Fatal("the request was not held")
-	}
-	if err := s.HealAll(t.Context()); err != nil || len(s.arrived) != 1 || len(s.driver.asked) != 1 {
-		t.Errorf("%v: %d requests arrived, and the driver was asked %q", err, len(s.arrived), s.driver.asked)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		says(t, s.inject(chaos.RequestLate), "during", "1 EndTxn request held back", 1)
+		if len(s.arrived) > 0 {
+			t.Fatal("the request was not held")
+		}
+		if err := s.HealAll(t.Context()); err != nil || len(s.arrived) != 1 || len(s.driver.asked) != 1 {
+			t.Errorf("%v: %d requests arrived, and the driver was asked %q", err, len(s.arrived), s.driver.asked)
+		}
+	})
 }
 
 func TestAFaultThatNothingMeetsIsNotConfirmed(t *testing.T) {
