@@ -94,10 +94,11 @@ func (l *looker) look(ctx context.Context) (*Report, error) {
 		return nil, err
 	}
 	var asked sync.WaitGroup
-	for _, part := range []func(context.Context){l.askHidden, l.askQuorum, l.askMoving, l.askDefaults, l.askTopicSettings, l.askDisks, l.askOpen} {
+	for _, part := range []func(context.Context){l.askHidden, l.askQuorum, l.askMoving, l.askDefaults, l.askTopicSettings, l.askDisks} {
 		asked.Go(func() { part(ctx) })
 	}
 	asked.Wait()
+	l.askOpen(ctx) // reads the topics, which the parts above fill in
 	l.askHanging(ctx)
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("inspecting the cluster: %w", err)
