@@ -3,6 +3,7 @@ package core
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -29,14 +30,23 @@ type topicConfig struct {
 
 // topicConfigs are in ascending order. Retention is off where a topic does not ask for it: Kafka's seven days would be a surprise to tests.
 var topicConfigs = []topicConfig{
-	{"cleanup.policy", "delete", only("delete")},
+	{"cleanup.policy", "delete", func(v string) bool { return parsePolicy(v) != cleanupPolicy{} }},
 	{"compression.type", "producer", only("producer")},
+	{"delete.retention.ms", "86400000", integerFrom(0)},
+	{"file.delete.delay.ms", "60000", integerFrom(0)},
+	{"index.interval.bytes", "4096", integerFrom(0)},
+	{"max.compaction.lag.ms", "9223372036854775807", integerFrom(1)},
 	{"max.message.bytes", "1048576", integerFrom(1)},
 	{"message.timestamp.type", "CreateTime", only("CreateTime")},
+	{"min.cleanable.dirty.ratio", "0.5", func(v string) bool { _, ok := parsePermille(v); return ok }},
+	{"min.compaction.lag.ms", "0", integerFrom(0)},
 	{"min.insync.replicas", "2", func(v string) bool { return integerFrom(1)(v) && len(v) <= 4 }},
 	{"retention.bytes", "-1", integerFrom(-1)},
 	{"retention.ms", "-1", integerFrom(-1)},
 	{"segment.bytes", "67108864", integerFrom(1 << 10)},
+	{"segment.index.bytes", "10485760", integerFrom(4)},
+	{"segment.jitter.ms", "0", integerFrom(0)},
+	{"segment.ms", "604800000", integerFrom(1)},
 	{"unclean.leader.election.enable", "false", only("false")},
 }
 
@@ -48,6 +58,54 @@ func integerFrom(low int64) func(string) bool {
 		i, err := strconv.ParseInt(v, 10, 64)
 		return err == nil && i >= low && strconv.FormatInt(i, 10) == v
 	}
+}
+
+// cleanupPolicy is a topic's cleanup.policy.
+type cleanupPolicy struct{ compact, delete bool }
+
+// parsePolicy reads a list of policies. It returns the zero value for an invalid one.
+func parsePolicy(v string) (p cleanupPolicy) {
+	for word := range strings.SplitSeq(v, ",") {
+		switch strings.TrimSpace(word) {
+		case "compact":
+			p.compact = true
+		case "delete":
+			p.delete = true
+		default:
+			return cleanupPolicy{}
+		}
+	}
+	return p
+}
+
+func policyOf(t *meta.Topic) cleanupPolicy {
+	if v, ok := t.Config("cleanup.policy"); ok {
+		return parsePolicy(v)
+	}
+	return cleanupPolicy{delete: true}
+}
+
+// parsePermille reads a decimal number from 0 to 1 as thousandths, rounded down. Java writes small
+// ones with an exponent, as in 1.0E-4.
+func parsePermille(v string) (int64, bool) {
+	const maxLength = 32
+	number, exponent, scaled := strings.Cut(strings.ToLower(v), "e-")
+	whole, fraction, _ := strings.Cut(number, ".")
+	digits := whole + fraction
+	if len(v) > maxLength || digits == "" || strings.Trim(digits, "0123456789") != "" {
+		return 0, false
+	}
+	point := len(whole) + 3 // how many digits count whole thousandths
+	if scaled {
+		shift, err := strconv.ParseUint(exponent, 10, 16)
+		if err != nil {
+			return 0, false
+		}
+		point = max(point-int(shift), 0)
+	}
+	digits += "000"
+	permille, err := strconv.ParseInt("0"+digits[:point], 10, 64)
+	return permille, err == nil && (permille < 1000 || permille == 1000 && strings.Trim(digits[point:], "0") == "")
 }
 
 func validConfig(key, value string) bool {
@@ -199,7 +257,7 @@ func parseAlter(resource int8, name string, changes []configChange) (*meta.Alter
 		case configDelete:
 			a.Remove = append(a.Remove, c.Name)
 		default:
-			return nil, errInvalidRequest // append and subtract are for lists, and no topic configuration here is one
+			return nil, errInvalidRequest // append and subtract are not offered
 		}
 	}
 	return a, errNone

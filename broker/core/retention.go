@@ -15,7 +15,7 @@ import (
 // checkRetention is the one timer of all partitions that this node leads.
 func (n *Node) checkRetention() {
 	for _, r := range n.repl.order {
-		if r.role != replicaLeader || !r.onDisk || r.end == r.start {
+		if r.role != replicaLeader || !r.onDisk || r.end == r.start || !policyOf(r.topic).delete {
 			continue
 		}
 		keep := Retention{Below: r.hw, Bytes: r.topic.Number("retention.bytes", -1)}
