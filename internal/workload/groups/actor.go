@@ -6,10 +6,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
 	"soak/internal/workload"
+	"soak/internal/workload/groups/script"
 	"soak/internal/workload/wire"
 )
 
@@ -57,14 +59,13 @@ func (a *actor) Run(ctx context.Context) error {
 			g.observer.watch(watch)
 		})
 	}
-	s := a.settings
 	all, ctx := errgroup.WithContext(ctx)
 	for _, g := range a.groups {
 		all.Go(func() error {
-			if err := g.fill(); err != nil || s.ChangeEvery == 0 {
+			if err := g.fill(); err != nil || g.ChangeEvery == 0 {
 				return err
 			}
-			return g.churn(ctx, newSchedule(a.env.Seed, g.flavour, s.Members, s.ChangeEvery, g.session))
+			return g.churn(ctx, g.Schedule(a.env.Seed))
 		})
 	}
 	all.Go(func() error {
@@ -80,20 +81,23 @@ func (a *actor) plan(ctx context.Context) error {
 	var groups []*group
 	var classic func() (time.Duration, error)
 	for _, f := range a.settings.chosen() {
-		g := &group{env: a.env, site: site, flavour: f, name: a.env.Prefix + string(f), seats: make([]*member, a.settings.Members)}
+		g := &group{
+			Group: a.settings.group(f, a.env.Topics), env: a.env, site: site, admin: kadm.NewClient(a.admin),
+			name: a.env.Prefix + string(f), seats: make([]*member, a.settings.Members),
+		}
 		var err error
 		if f == KIP848 {
-			g.session, err = a.sessionOfKIP848(ctx, g.name)
+			g.Session, err = a.sessionOfKIP848(ctx, g.name)
 		} else {
 			if classic == nil {
 				classic = sync.OnceValues(func() (time.Duration, error) { return a.sessionOfClassic(ctx, g.name) })
 			}
-			g.session, err = classic()
+			g.Session, err = classic()
 		}
 		if err != nil {
 			return err
 		}
-		if g.session > 0 {
+		if g.Session > 0 {
 			groups = append(groups, g)
 		}
 	}
@@ -108,7 +112,7 @@ func (a *actor) sessionOfClassic(ctx context.Context, group string) (time.Durati
 	switch {
 	case err != nil:
 	case session == 0:
-		a.env.Note("the classic groups are left out: the cluster refuses every session of up to %s", longestSession)
+		a.env.Note("the classic groups are left out: the cluster refuses every session of up to %s", script.LongestSession)
 	case session != wanted:
 		a.env.Note("members of classic groups have sessions of %s: the cluster refuses %s", session, wanted)
 	}
@@ -132,7 +136,7 @@ func (a *actor) sessionOfKIP848(ctx context.Context, group string) (time.Duratio
 	switch {
 	case !known:
 		a.env.Note("the session of the group %s could not be read, and is taken to be %s", KIP848, session)
-	case session > longestSession && a.settings.ChangeEvery > 0:
+	case session > script.LongestSession && a.settings.ChangeEvery > 0:
 		a.env.Note("members of the group %s neither crash nor stall: their session of %s is too long to wait for", KIP848, session)
 	}
 	return session, nil

@@ -2,24 +2,14 @@ package groups
 
 import (
 	"context"
-	"fmt"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"golang.org/x/sync/errgroup"
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/groups/script"
 	"soak/internal/workload/position"
-)
-
-// The runner gives Finish two minutes.
-const (
-	finishWithin = 115 * time.Second
-	endsWithin   = 15 * time.Second
-	finalWithin  = 15 * time.Second // kept for the final fetch, however long the waits take
-	// catchUp is a group's time beyond one session, which a member that has just crashed may use up.
-	catchUp = 25 * time.Second
 )
 
 // Finish implements workload.Actor.
@@ -27,9 +17,9 @@ func (a *actor) Finish(ctx context.Context) error {
 	if len(a.groups) == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, finishWithin)
+	ctx, cancel := context.WithTimeout(ctx, script.FinishWithin)
 	defer cancel()
-	waits, cancel := context.WithTimeout(ctx, finishWithin-finalWithin)
+	waits, cancel := context.WithTimeout(ctx, script.FinishWithin-script.FinalWithin)
 	defer cancel()
 	ends := a.readEnds(waits)
 	var all errgroup.Group
@@ -38,7 +28,7 @@ func (a *actor) Finish(ctx context.Context) error {
 			if err := g.drain(waits, ends); err != nil {
 				return err
 			}
-			g.empty(leaveWithin)
+			g.empty(script.LeaveWithin)
 			return g.fetchFinal(ctx)
 		})
 	}
@@ -46,12 +36,13 @@ func (a *actor) Finish(ctx context.Context) error {
 	return all.Wait()
 }
 
-// readEnds returns the high watermarks, nil if some partition does not tell its own.
+// readEnds returns the high watermarks, nil if some partition does not tell its own. All groups
+// read the same topics.
 func (a *actor) readEnds(ctx context.Context) []history.PartitionOffset {
-	ctx, cancel := context.WithTimeout(ctx, endsWithin)
+	ctx, cancel := context.WithTimeout(ctx, script.EndsWithin)
 	defer cancel()
 	for {
-		ends := position.Ends(ctx, kadm.NewClient(a.admin), a.env.Topics...)
+		ends := position.Ends(ctx, kadm.NewClient(a.admin), a.groups[0].Topics...)
 		if ends != nil || !workload.Sleep(ctx, retryAfter) {
 			return ends
 		}
@@ -63,7 +54,7 @@ func (g *group) drain(ctx context.Context, ends []history.PartitionOffset) error
 	if g.await(ctx, ends) || ends == nil || ctx.Err() != nil {
 		return nil
 	}
-	g.empty(leaveWithin)
+	g.empty(script.LeaveWithin)
 	g.replaced = true
 	if err := g.fill(); err != nil {
 		return err
@@ -74,26 +65,37 @@ func (g *group) drain(ctx context.Context, ends []history.PartitionOffset) error
 
 // await records one wait, and reports whether the group caught up.
 func (g *group) await(ctx context.Context, ends []history.PartitionOffset) bool {
-	wait, cancel := context.WithTimeout(ctx, min(g.session, longestSession)+catchUp)
+	wait, cancel := context.WithTimeout(ctx, g.CatchUp())
 	defer cancel()
 	p := &history.GroupEndOp{Group: g.name, Ends: ends, Replaced: g.replaced}
-	op := &history.Operation{Client: string(g.flavour) + "-observer", Node: -1, Invoke: g.env.Now(), Tagged: history.Tag(p)}
-	for len(g.observer.behind(ends)) > 0 && workload.Sleep(wait, observeEvery/5) {
+	op := &history.Operation{Client: g.Flavour + "-observer", Node: -1, Invoke: g.env.Now(), Tagged: history.Tag(p)}
+	starts := script.Offsets{}
+	for len(g.observer.behind(ends, starts)) > 0 && workload.Sleep(wait, script.ObserveEvery/5) {
+		g.readStarts(wait, starts)
 	}
-	p.Behind, op.Complete = g.observer.behind(ends), g.env.Now()
-	switch {
-	case ends == nil:
-		op.Outcome, op.Error = history.Unknown, "the high watermarks could not be read"
-	case len(p.Behind) == 0:
-		op.Outcome = history.OK
-	case ctx.Err() == context.Canceled:
+	p.Behind, op.Complete = g.observer.behind(ends, starts), g.env.Now()
+	script.Settle(op, p)
+	if op.Outcome == history.Failed && ctx.Err() == context.Canceled {
 		return false // the run was interrupted, which says nothing about the group
-	default:
-		op.Outcome, op.Error = history.Failed, fmt.Sprintf("the group is behind in %d of %d partitions", len(p.Behind), len(ends))
 	}
 	caughtUp := op.Outcome == history.OK
 	g.env.Record(op)
 	return caughtUp
+}
+
+// readStarts learns how far retention has deleted the group's topics.
+func (g *group) readStarts(ctx context.Context, starts script.Offsets) {
+	for _, t := range g.Topics {
+		if t.KeepsAll() {
+			continue
+		}
+		listed, _ := g.admin.ListStartOffsets(ctx, t.Name)
+		listed.Each(func(o kadm.ListedOffset) {
+			if o.Err == nil {
+				starts.Raise(history.TopicPartition{Topic: o.Topic, Partition: o.Partition}, o.Offset)
+			}
+		})
+	}
 }
 
 // fetchFinal asks on new connections, so that it finds today's coordinator.

@@ -14,6 +14,7 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/groups/script"
 	"soak/internal/workload/wire"
 	"soak/workloads/connect"
 )
@@ -59,8 +60,9 @@ func TestAGroupThatStaysBehindGetsNewMembers(t *testing.T) {
 						got = append(got, fmt.Sprintf("%s%s %v", map[bool]string{true: "replaced: "}[p.Replaced], op.Outcome, p.Behind))
 					}
 				}
-				g := &group{env: env, site: wire.NewSite(env), flavour: KafkaGo, name: "g", session: 3 * time.Second, seats: make([]*member, 1), observer: o}
-				defer g.empty(leaveWithin)
+				settings := &Settings{Session: 3 * time.Second}
+				g := &group{Group: settings.group(KafkaGo, env.Topics), env: env, site: wire.NewSite(env), name: "g", seats: make([]*member, 1), observer: o}
+				defer g.empty(script.LeaveWithin)
 				if err := errors.Join(g.fill(), g.drain(t.Context(), c.ends)); err != nil {
 					t.Fatal(err)
 				}

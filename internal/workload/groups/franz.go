@@ -22,22 +22,22 @@ func newFranz(m *member) (consumer, error) {
 	options := []kgo.Opt{
 		kgo.WithContext(m.life),
 		kgo.ConsumerGroup(g.name),
-		kgo.ConsumeTopics(workload.TopicNames(g.env.Topics...)...),
+		kgo.ConsumeTopics(workload.TopicNames(g.Topics...)...),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.KeepControlRecords(), // else no commit reaches a high watermark behind a transaction's marker
 		kgo.FetchMaxWait(fetchWait),
 		kgo.DisableAutoCommit(),
-		kgo.SessionTimeout(g.session),
-		kgo.HeartbeatInterval(g.heartbeat()),
-		kgo.RebalanceTimeout(g.rebalanceTimeout()),
+		kgo.SessionTimeout(g.Session),
+		kgo.HeartbeatInterval(g.Heartbeat()),
+		kgo.RebalanceTimeout(g.RebalanceTimeout()),
 		kgo.AdjustFetchOffsetsFn(f.starting),
 		kgo.OnPartitionsRevoked(f.ending),
 		kgo.OnPartitionsLost(f.ending),
 	}
-	switch g.flavour {
-	case Cooperative:
+	switch g.Protocol {
+	case history.ProtocolCooperative:
 		options = append(options, kgo.Balancers(kgo.CooperativeStickyBalancer()))
-	case KIP848:
+	case history.ProtocolConsumer:
 		options = append(options, kgo.Balancers(kgo.CooperativeStickyBalancer()), kgo.ServerSideBalancer())
 	default: // kafka-go offers it too, so franz-go can replace its members
 		options = append(options, kgo.Balancers(kgo.RangeBalancer()))

@@ -7,8 +7,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/groups/script"
 	"soak/internal/workload/wire"
 )
 
@@ -17,11 +20,11 @@ const fetchWait = time.Second
 
 // group is one consumer group. One goroutine at a time changes its members.
 type group struct {
-	env     *workload.Env
-	site    *wire.Site
-	flavour Flavour
-	name    string
-	session time.Duration
+	script.Group
+	env   *workload.Env
+	site  *wire.Site
+	admin *kadm.Client // for requests that are no part of the history
+	name  string
 
 	seats    []*member // nil while a member is away
 	started  int       // members so far
@@ -29,12 +32,6 @@ type group struct {
 	commits  atomic.Int64
 	observer *observer
 }
-
-// heartbeat is at most the usual 3 s. Members learn of a rebalance by it.
-func (g *group) heartbeat() time.Duration { return min(g.session/6, 3*time.Second) }
-
-// rebalanceTimeout leaves a member time for a commit that times out, which takes 5 s.
-func (g *group) rebalanceTimeout() time.Duration { return g.session + 5*time.Second }
 
 // fill starts a member on each empty seat.
 func (g *group) fill() error {
@@ -50,12 +47,8 @@ func (g *group) fill() error {
 
 func (g *group) start(seat int) error {
 	g.started++
-	var instance string
-	if g.flavour == Static {
-		instance = fmt.Sprintf("instance-%d", seat+1)
-	}
-	m := newMember(g, g.site.Line(fmt.Sprintf("%s-%d", g.flavour, g.started)), instance)
-	if g.flavour == KafkaGo && !g.replaced {
+	m := newMember(g, g.site.Line(fmt.Sprintf("%s-%d", g.Flavour, g.started)), g.Instance(seat))
+	if g.KafkaGo && !g.replaced {
 		m.line.Library = history.KafkaGo
 	}
 	m.changed(history.MemberStarted) // before the library's first request
@@ -76,30 +69,30 @@ func connectMember(m *member) (consumer, error) {
 }
 
 // churn plays episodes until ctx ends. It leaves no member stalled, but may leave a seat empty.
-func (g *group) churn(ctx context.Context, s *schedule) error {
+func (g *group) churn(ctx context.Context, s *script.Schedule) error {
 	for {
-		e := s.next()
-		if !workload.Sleep(ctx, e.rest) {
+		e := s.Next()
+		if !workload.Sleep(ctx, e.Rest) {
 			return nil
 		}
-		m := g.seats[e.seat]
-		switch e.change {
+		m := g.seats[e.Seat]
+		switch e.Change {
 		case history.MemberStalled:
-			m.stall(ctx, e.away)
+			m.stall(ctx, e.Away)
 			continue
 		case history.MemberCrashed:
 			m.crash()
 		default:
-			m.leave(leaveWithin)
+			m.leave(script.LeaveWithin)
 		}
-		g.seats[e.seat] = nil
-		if !workload.Sleep(ctx, e.away) {
+		g.seats[e.Seat] = nil
+		if !workload.Sleep(ctx, e.Away) {
 			return nil
 		}
 		if err := g.fill(); err != nil {
 			return err
 		}
-		workload.Sleep(ctx, e.settle)
+		workload.Sleep(ctx, e.Settle)
 	}
 }
 

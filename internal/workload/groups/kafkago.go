@@ -32,16 +32,16 @@ func newReader(m *member) consumer {
 		Brokers:           slices.Concat(brokers[first:], brokers[:first]),
 		Dialer:            dialer,
 		GroupID:           g.name,
-		GroupTopics:       workload.TopicNames(g.env.Topics...),
+		GroupTopics:       workload.TopicNames(g.Topics...),
 		StartOffset:       kafka.FirstOffset,
-		SessionTimeout:    g.session,
-		HeartbeatInterval: g.heartbeat(),
-		RebalanceTimeout:  g.rebalanceTimeout(),
+		SessionTimeout:    g.Session,
+		HeartbeatInterval: g.Heartbeat(),
+		RebalanceTimeout:  g.RebalanceTimeout(),
 		// A member rejoins only when its fetches are back, and the default of 10 s outlasts the
 		// session. The Reader keeps one second of this for the answer's way.
 		MaxWait:          fetchWait + time.Second,
 		JoinGroupBackoff: time.Second / 2,
-		Logger:           generations{m.tenures, workload.Partitions(g.env.Topics...)},
+		Logger:           generations{m.tenures, workload.Partitions(g.Topics...)},
 	})}
 }
 

@@ -8,13 +8,8 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/groups/script"
 	"soak/internal/workload/wire"
-)
-
-const (
-	commitEvery = 400 * time.Millisecond
-	// leaveWithin bounds a last commit and the goodbye.
-	leaveWithin = 2 * time.Second
 )
 
 // record is what a member needs to know of one.
@@ -67,7 +62,7 @@ func (m *member) run(c consumer) {
 	defer close(m.gone)
 	defer c.close()
 	for m.work.Err() == nil {
-		turn, cancel := context.WithTimeout(m.work, commitEvery)
+		turn, cancel := context.WithTimeout(m.work, script.CommitEvery)
 		for turn.Err() == nil {
 			records := c.poll(turn)
 			m.sitOutStall(c)
@@ -167,9 +162,9 @@ func (m *member) stall(ctx context.Context, d time.Duration) {
 
 func (m *member) changed(change history.MemberChange) {
 	g := m.group
-	p := &history.MemberOp{Group: g.name, Change: change, Protocol: g.flavour.protocol(), Instance: m.instance, Session: int64(g.session)}
+	p := &history.MemberOp{Group: g.name, Change: change, Protocol: g.Protocol, Instance: m.instance, Session: int64(g.Session)}
 	if change == history.MemberStarted {
-		p.Topics = workload.TopicNames(g.env.Topics...)
+		p.Topics = workload.TopicNames(g.Topics...)
 	}
 	g.env.Record(m.operation(g.env.Now(), p))
 }

@@ -11,6 +11,7 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/groups/script"
 	"soak/internal/workload/wire"
 	"soak/workloads/connect"
 )
@@ -80,11 +81,11 @@ func TestWhatAMemberRecordsAndCommits(t *testing.T) {
 		want   []string
 	}{
 		"gaps and repeats stay visible": {
-			func(r *rig) { r.deliver(0, 1); r.deliver(2, 5, 5); r.leave(leaveWithin) },
+			func(r *rig) { r.deliver(0, 1); r.deliver(2, 5, 5); r.leave(script.LeaveWithin) },
 			[]string{"0 to 3", "5 to 6", "5 to 6", "commit 6", "left"},
 		},
 		"a delivery has one tenure": {
-			func(r *rig) { r.deliver(0); r.tenures.give(both); r.deliver(1); r.leave(leaveWithin) },
+			func(r *rig) { r.deliver(0); r.tenures.give(both); r.deliver(1); r.leave(script.LeaveWithin) },
 			[]string{"0 to 1", "1 to 2", "commit 2", "left"},
 		},
 		"a crash commits nothing": {
@@ -92,7 +93,7 @@ func TestWhatAMemberRecordsAndCommits(t *testing.T) {
 			[]string{"0 to 2", "crashed"},
 		},
 		"a lost partition is not committed": {
-			func(r *rig) { r.deliver(0); r.tenures.take(both); r.leave(leaveWithin) },
+			func(r *rig) { r.deliver(0); r.tenures.take(both); r.leave(script.LeaveWithin) },
 			[]string{"0 to 1", "left"},
 		},
 		"a stall holds a commit, and processes nothing": {

@@ -9,15 +9,13 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/groups/script"
 	"soak/internal/workload/position"
 )
 
-const (
-	observeEvery = 500 * time.Millisecond
-	// askWithin bounds one attempt of a request outside the members. After it, the client looks for
-	// the coordinator anew.
-	askWithin = 3 * time.Second
-)
+// askWithin bounds one attempt of a request outside the members. After it, the client looks for the
+// coordinator anew.
+const askWithin = 3 * time.Second
 
 // observer fetches a group's offsets, as a monitor of lag does. Its line records the answers.
 type observer struct {
@@ -26,13 +24,13 @@ type observer struct {
 	cut    func()
 
 	mu      sync.Mutex
-	highest position.Offsets
+	highest script.Offsets
 }
 
 func newObserver(g *group, final bool) (*observer, error) {
-	name := string(g.flavour) + "-observer"
+	name := g.Flavour + "-observer"
 	if final {
-		name = string(g.flavour) + "-final"
+		name = g.Flavour + "-final"
 	}
 	line := g.site.Line(name)
 	line.Final = final
@@ -40,7 +38,7 @@ func newObserver(g *group, final bool) (*observer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &observer{group: g, client: client, cut: line.Cut, highest: position.Offsets{}}, nil
+	return &observer{group: g, client: client, cut: line.Cut, highest: script.Offsets{}}, nil
 }
 
 func (o *observer) close() {
@@ -50,7 +48,7 @@ func (o *observer) close() {
 
 // watch fetches until ctx ends.
 func (o *observer) watch(ctx context.Context) {
-	for workload.Sleep(ctx, observeEvery) {
+	for workload.Sleep(ctx, script.ObserveEvery) {
 		o.fetch(ctx)
 	}
 }
@@ -59,21 +57,19 @@ func (o *observer) watch(ctx context.Context) {
 func (o *observer) fetch(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*askWithin)
 	defer cancel()
-	got, whole := position.Committed(ctx, o.client, o.group.name, o.group.env.Topics...)
+	got, whole := position.Committed(ctx, o.client, o.group.name, o.group.Topics...)
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for p, offset := range got {
-		if old, ok := o.highest[p]; !ok || offset > old {
-			o.highest[p] = offset
-		}
+		o.highest.Raise(p, offset)
 	}
 	return whole
 }
 
 // behind lists the partitions whose end the group was never seen to commit. A later step back does
 // not count: Kafka accepts lower commits, and no new record would move the offset again.
-func (o *observer) behind(ends []history.PartitionOffset) []history.PartitionOffset {
+func (o *observer) behind(ends []history.PartitionOffset, starts script.Offsets) []history.PartitionOffset {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.highest.Behind(ends)
+	return o.highest.Behind(ends, starts)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/internal/workload"
+	"soak/internal/workload/groups/script"
 )
 
 const (
@@ -39,7 +40,7 @@ func insist(ctx context.Context, ask func(context.Context) (code int16, err erro
 // because reading a broker's settings needs a further permission.
 func classicSession(ctx context.Context, client kmsg.Requestor, group string, wanted time.Duration) (time.Duration, error) {
 	sessions := []time.Duration{wanted}
-	for s := wanted.Truncate(time.Second) + time.Second; s <= longestSession; s += time.Second {
+	for s := wanted.Truncate(time.Second) + time.Second; s <= script.LongestSession; s += time.Second {
 		sessions = append(sessions, s)
 	}
 	for s := (wanted - 1).Truncate(time.Second); s > 0; s -= time.Second {

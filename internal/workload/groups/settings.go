@@ -16,6 +16,7 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/groups/script"
 	"soak/internal/yamlfile"
 )
 
@@ -58,12 +59,10 @@ func joined(list []Flavour) string {
 	return strings.Join(words, ", ")
 }
 
-// longestSession still ends within the wait for a group at the end of a run.
-const longestSession = time.Minute
-
 // Settings are the workload's part of a scenario.
 type Settings struct {
 	Flavours    []Flavour     // none: all
+	Topics      int           // that each group reads at most; 0: no limit
 	Members     int           // of each group
 	ChangeEvery time.Duration // the mean rest between two changes in a group; 0: no changes
 	Session     time.Duration // that classic members ask for
@@ -72,9 +71,10 @@ type Settings struct {
 // Fields implements workload.Settings.
 func (s *Settings) Fields(o *yamlfile.Object) {
 	yamlfile.Values(o, "flavours", &s.Flavours, parseFlavour)
+	yamlfile.Number(o, "topics", &s.Topics, 0, 0, 1000)
 	yamlfile.Number(o, "members", &s.Members, 3, 2, 16)
 	o.Duration("change_every", &s.ChangeEvery, 5*time.Second, 0, 24*time.Hour)
-	o.Duration("session", &s.Session, 3*time.Second, time.Second, longestSession)
+	o.Duration("session", &s.Session, 3*time.Second, time.Second, script.LongestSession)
 	if !o.Reading() {
 		return
 	}
@@ -93,6 +93,22 @@ func (s *Settings) chosen() []Flavour {
 		return flavours
 	}
 	return s.Flavours
+}
+
+// group is the script of a flavour's group, with the session that classic members ask for.
+func (s *Settings) group(f Flavour, topics []history.TopicInfo) script.Group {
+	return script.Group{
+		Flavour: string(f), Protocol: f.protocol(), Static: f == Static, KafkaGo: f == KafkaGo,
+		Topics: script.Topics(topics, s.Topics), Members: s.Members, ChangeEvery: s.ChangeEvery, Session: s.Session,
+	}
+}
+
+// Groups lists the groups of a run with these record topics, for the simulator.
+func (s *Settings) Groups(topics []history.TopicInfo) (groups []script.Group) {
+	for _, f := range s.chosen() {
+		groups = append(groups, s.group(f, topics))
+	}
+	return groups
 }
 
 // On implements workload.Settings.

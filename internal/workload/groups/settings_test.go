@@ -14,8 +14,8 @@ func TestSettingsAreReadAndWrittenAlike(t *testing.T) {
 	for text, want := range map[string]Settings{
 		"{}":                                   {Members: 3, ChangeEvery: 5 * time.Second, Session: 3 * time.Second},
 		"{flavours: static, change_every: 0s}": {Flavours: []Flavour{Static}, Members: 3, Session: 3 * time.Second},
-		"{flavours: [kip-848, kafka-go], members: 2, change_every: 1m, session: 10s}": {
-			Flavours: []Flavour{KIP848, KafkaGo}, Members: 2, ChangeEvery: time.Minute, Session: 10 * time.Second,
+		"{flavours: [kip-848, kafka-go], topics: 1, members: 2, change_every: 1m, session: 10s}": {
+			Flavours: []Flavour{KIP848, KafkaGo}, Topics: 1, Members: 2, ChangeEvery: time.Minute, Session: 10 * time.Second,
 		},
 	} {
 		src := []byte(text)

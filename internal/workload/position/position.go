@@ -10,14 +10,12 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/groups/script"
 )
-
-// Offsets are a group's committed offsets. -1: the partition has none.
-type Offsets map[history.TopicPartition]int64
 
 // Committed fetches a group's stable offsets. It returns those that came without an error, and
 // whether that is all of them.
-func Committed(ctx context.Context, client kmsg.Requestor, group string, topics ...history.TopicInfo) (got Offsets, whole bool) {
+func Committed(ctx context.Context, client kmsg.Requestor, group string, topics ...history.TopicInfo) (got script.Offsets, whole bool) {
 	asked := kmsg.NewOffsetFetchRequestGroup()
 	asked.Group = group
 	for _, t := range topics {
@@ -33,7 +31,7 @@ func Committed(ctx context.Context, client kmsg.Requestor, group string, topics 
 	if err != nil || len(resp.Groups) != 1 || resp.Groups[0].ErrorCode != 0 {
 		return nil, false
 	}
-	got = Offsets{}
+	got = script.Offsets{}
 	for _, t := range resp.Groups[0].Topics {
 		for _, p := range t.Partitions {
 			if p.ErrorCode == 0 {
@@ -42,20 +40,6 @@ func Committed(ctx context.Context, client kmsg.Requestor, group string, topics 
 		}
 	}
 	return got, len(got) == len(workload.Partitions(topics...))
-}
-
-// Behind lists the offsets that are below their partitions' ends.
-func (o Offsets) Behind(ends []history.PartitionOffset) (list []history.PartitionOffset) {
-	for _, end := range ends {
-		offset, ok := o[end.TopicPartition]
-		if !ok {
-			offset = -1
-		}
-		if max(offset, 0) < end.Offset {
-			list = append(list, history.PartitionOffset{TopicPartition: end.TopicPartition, Offset: offset})
-		}
-	}
-	return list
 }
 
 // Ends returns the high watermarks, nil if some partition does not tell its own.

@@ -39,7 +39,7 @@ func TestAnOffsetWithAnErrorIsNotCaughtUp(t *testing.T) {
 		got, whole := Committed(t.Context(), coordinator{ErrorCode: tc.group, Topics: []kmsg.OffsetFetchResponseGroupTopic{{
 			Topic: "orders", Partitions: []kmsg.OffsetFetchResponseGroupTopicPartition{{Offset: tc.offset, ErrorCode: tc.partition}, {Partition: 1, Offset: -1}},
 		}}}, "g", orders)
-		if text := fmt.Sprint(whole, got.Behind(ends)); text != tc.want {
+		if text := fmt.Sprint(whole, got.Behind(ends, nil)); text != tc.want {
 			t.Errorf("%+v: %s", tc, text)
 		}
 	}

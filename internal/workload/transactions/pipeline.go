@@ -7,6 +7,7 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/groups/script"
 	"soak/internal/workload/position"
 )
 
@@ -48,7 +49,7 @@ func (p *pipeline) start(load context.Context) {
 		p.working.Go(func() { m.run(ctx) })
 	}
 	p.working.Go(func() {
-		p.observe(ctx, false, func(position.Offsets) bool { return false })
+		p.observe(ctx, false, func(script.Offsets) bool { return false })
 	})
 }
 
@@ -76,8 +77,8 @@ func (p *pipeline) catchUp(life context.Context, limit time.Duration, replaced b
 	wait := &history.GroupEndOp{Group: p.group, Replaced: replaced}
 	op := &history.Operation{Client: "pipeline-observer", Library: history.FranzGo, Node: -1, Invoke: p.env.Now(), Outcome: history.OK, Tagged: history.Tag(wait)}
 	if wait.Ends = p.inputEnds(ctx); wait.Ends != nil {
-		done = p.observe(ctx, false, func(committed position.Offsets) bool {
-			wait.Behind = committed.Behind(wait.Ends)
+		done = p.observe(ctx, false, func(committed script.Offsets) bool {
+			wait.Behind = committed.Behind(wait.Ends, nil)
 			return wait.Behind == nil
 		})
 	}
@@ -104,11 +105,11 @@ func (p *pipeline) inputEnds(ctx context.Context) []history.PartitionOffset {
 func (p *pipeline) finalFetch(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, endLimit)
 	defer cancel()
-	p.observe(ctx, true, func(position.Offsets) bool { return true })
+	p.observe(ctx, true, func(script.Offsets) bool { return true })
 }
 
 // observe fetches the group's stable offsets until enough accepts a whole answer, or ctx ends.
-func (p *pipeline) observe(ctx context.Context, final bool, enough func(committed position.Offsets) bool) bool {
+func (p *pipeline) observe(ctx context.Context, final bool, enough func(committed script.Offsets) bool) bool {
 	line := p.site.Line("pipeline-observer")
 	line.Final = final
 	client, err := line.Client()

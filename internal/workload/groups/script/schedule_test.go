@@ -1,4 +1,4 @@
-package groups
+package script
 
 import (
 	"slices"
@@ -8,21 +8,21 @@ import (
 	"soak/history"
 )
 
-func draw(seed uint64, f Flavour, session time.Duration, n int) []episode {
-	s := newSchedule(seed, f, 3, 5*time.Second, session)
-	var list []episode
+func draw(seed uint64, f string, session time.Duration, n int) []Episode {
+	s := (&Group{Flavour: f, Members: 3, ChangeEvery: 5 * time.Second, Session: session}).Schedule(seed)
+	var list []Episode
 	for range n {
-		list = append(list, s.next())
+		list = append(list, s.Next())
 	}
 	return list
 }
 
 func TestSeedAndFlavourDecideTheSchedule(t *testing.T) {
-	first := draw(1, Eager, time.Second, 10)
-	if !slices.Equal(first, draw(1, Eager, time.Second, 10)) {
+	first := draw(1, "eager", time.Second, 10)
+	if !slices.Equal(first, draw(1, "eager", time.Second, 10)) {
 		t.Error("one seed gave two schedules")
 	}
-	if slices.Equal(first, draw(2, Eager, time.Second, 10)) || slices.Equal(first, draw(1, Static, time.Second, 10)) {
+	if slices.Equal(first, draw(2, "eager", time.Second, 10)) || slices.Equal(first, draw(1, "static", time.Second, 10)) {
 		t.Error("another seed or group has the same schedule")
 	}
 }
@@ -30,12 +30,12 @@ func TestSeedAndFlavourDecideTheSchedule(t *testing.T) {
 func TestEachScheduleBeginsWithAStallAndSoonHasEveryChange(t *testing.T) {
 	const session = 6 * time.Second
 	for seed := range uint64(100) {
-		list := draw(seed, Static, session, 4)
+		list := draw(seed, "static", session, 4)
 		seen := map[history.MemberChange]bool{}
 		for _, e := range list[1:] {
-			seen[e.change] = true
+			seen[e.Change] = true
 		}
-		if list[0].change != history.MemberStalled || len(seen) != 3 {
+		if list[0].Change != history.MemberStalled || len(seen) != 3 {
 			t.Fatalf("seed %d: %+v", seed, list)
 		}
 	}
@@ -44,17 +44,17 @@ func TestEachScheduleBeginsWithAStallAndSoonHasEveryChange(t *testing.T) {
 func TestSilentMembersLoseTheirSessionBeforeTheNextEpisode(t *testing.T) {
 	const session = 6 * time.Second
 	var early, late bool
-	for _, e := range draw(7, Static, session, 100) {
-		switch e.change {
+	for _, e := range draw(7, "static", session, 100) {
+		switch e.Change {
 		case history.MemberStalled:
-			if e.away <= session+time.Second {
+			if e.Away <= session+time.Second {
 				t.Errorf("the stall ends before the others can rebalance: %+v", e)
 			}
 		case history.MemberCrashed:
-			if e.away+e.settle < session {
+			if e.Away+e.Settle < session {
 				t.Errorf("the next episode may begin in the crashed member's session: %+v", e)
 			}
-			early, late = early || e.away < session, late || e.away > session
+			early, late = early || e.Away < session, late || e.Away > session
 		}
 	}
 	if !early || !late {
@@ -63,8 +63,8 @@ func TestSilentMembersLoseTheirSessionBeforeTheNextEpisode(t *testing.T) {
 }
 
 func TestMembersWithVeryLongSessionsOnlyLeave(t *testing.T) {
-	for _, e := range draw(1, KIP848, 5*time.Minute, 10) {
-		if e.change != history.MemberLeft {
+	for _, e := range draw(1, "kip-848", 5*time.Minute, 10) {
+		if e.Change != history.MemberLeft {
 			t.Fatalf("%+v", e)
 		}
 	}
