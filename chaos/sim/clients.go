@@ -39,6 +39,8 @@ func (s *sim) pumpClients() {
 
 func (s *sim) clientWants(o *simclient.Out) {
 	switch {
+	case o.Acted:
+		s.acted(o.Done)
 	case o.Done != nil:
 		s.done(o.Done)
 	case o.Close:

@@ -117,6 +117,7 @@ func Run(o Options) (*Result, error) {
 		plantedNondeterminism(s)
 	}
 	s.clients = simclient.New(s.clientConfig())
+	defer func() { s.clients.EndActors(s.now) }() // after an error their coroutines would be left
 	s.pumpLoop()
 	s.tellStatus()
 	end := Epoch + int64(o.Limit)
@@ -135,7 +136,7 @@ func Run(o Options) (*Result, error) {
 		}
 	}
 	return &Result{
-		Phases: loop.Phases(), Topics: loop.Topics(), Notes: loop.Notes(), Problem: loop.Problem(), Executed: loop.Executed(), Unrecovered: loop.Unrecovered(), Liveness: loop.Liveness(), Status: loop.Status(),
+		Phases: loop.Phases(), Topics: loop.Topics(), Notes: append(loop.Notes(), s.clients.Notes()...), Problem: loop.Problem(), Executed: loop.Executed(), Unrecovered: loop.Unrecovered(), Liveness: loop.Liveness(), Status: loop.Status(),
 		Virtual: time.Duration(s.now - Epoch), Events: s.count, Hash: s.hash.sum,
 	}, nil
 }
@@ -249,13 +250,18 @@ func (s *sim) act(a runloop.Action) {
 				topics = append(topics, gen.Topic{Name: t.Name, Partitions: t.Partitions})
 			}
 			s.clients.Read(s.now, topics)
+			s.startActors()
 			s.pumpClients()
 		case runloop.PhaseDrain:
 			s.clients.StopReading()
+			s.clients.StopLoad(s.now)
 			s.pumpClients()
 		}
+	case runloop.FinishActors:
+		s.finishActors()
 	case runloop.Finished:
 		// Open operations get no answer now. Their outcome is unknown: what they wrote may be in the logs.
+		s.clients.EndActors(s.now)
 		s.clients.Crash(s.now, gen.AllClients)
 		s.pumpClients()
 		s.finished = true

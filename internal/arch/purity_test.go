@@ -20,6 +20,7 @@ import (
 var purePackages = []string{
 	"soak/broker/core", "soak/broker/meta", "soak/broker/bugs", "soak/broker/api", "soak/broker/partlog/batch", "soak/broker/partlog/producers", "soak/chaos/runloop", "soak/workloads/gen",
 	"soak/workloads/protocol", "soak/chaos/sim/simclient", "soak/internal/situation", "soak/chaos/internal/loop",
+	"soak/chaos/sim/simclient/internal/actor",
 	"soak/internal/workload/groups/script",
 }
 

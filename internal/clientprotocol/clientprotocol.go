@@ -27,6 +27,15 @@ func Check(release string) error {
 	return fmt.Errorf("%q is no release of Kafka from %s to %s", release, oldest, newest)
 }
 
+// Newest is the newest version of a request that a release knows. It reports false if there is no
+// limit, or if the release lacks the request.
+func Newest(release string) func(key int16) (int16, bool) {
+	if release == "" {
+		return func(int16) (int16, bool) { return 0, false }
+	}
+	return kversion.FromString(release).LookupMaxKeyVersion
+}
+
 // Options limit a franz-go client to the oldest of the releases. "" among them is no limit, and
 // the others must be known.
 func Options(releases ...string) []kgo.Opt {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
@@ -45,6 +46,7 @@ type Conn uint64
 // a request is sent.
 type Out struct {
 	Done  *history.Operation // with its answer filled in; also what a consumer was given, which nobody started
+	Acted bool               // Done is an actor's
 	Close bool
 
 	Conn Conn
@@ -71,7 +73,8 @@ type Clients struct {
 	sessions   []*session // of idempotent producers, in the order of their beginning
 	meta       cache
 	consumers  []*consumer
-	down       []string // clients that have crashed, see Crash
+	down       []string     // clients that have crashed, see Crash
+	stage      *actor.Stage // nil: there are no actors
 }
 
 // New makes clients. It panics without nodes: there is nobody to ask.
@@ -124,6 +127,9 @@ func (c *Clients) Start(now int64, op *history.Operation) {
 func (c *Clients) Answer(now int64, id Conn, corr int32, resp kmsg.Response, index uint64) {
 	cn := c.conns[id]
 	if cn == nil {
+		if c.stage != nil {
+			c.stage.Answer(now, uint64(id), corr, resp)
+		}
 		return
 	}
 	// Nodes answer in order, so it is the first one, unless a request before it was lost on its way.
@@ -146,6 +152,8 @@ func (c *Clients) Answer(now int64, id Conn, corr int32, resp kmsg.Response, ind
 func (c *Clients) Closed(now int64, id Conn) {
 	if cn := c.conns[id]; cn != nil {
 		c.lose(now, cn, errConnClosed, false)
+	} else if c.stage != nil {
+		c.stage.Closed(now, uint64(id))
 	}
 }
 
@@ -153,11 +161,16 @@ func (c *Clients) Closed(now int64, id Conn) {
 func (c *Clients) Refused(now int64, id Conn) {
 	if cn := c.conns[id]; cn != nil {
 		c.lose(now, cn, fmt.Errorf("connecting to n%d: connection refused", cn.node), true)
+	} else if c.stage != nil {
+		c.stage.Refused(now, uint64(id))
 	}
 }
 
 // Tick does what time alone brings: time-outs and second attempts.
 func (c *Clients) Tick(now int64) {
+	if c.stage != nil {
+		c.stage.Tick(now)
+	}
 	for {
 		t := c.timers.due(now)
 		if t == nil {
@@ -168,7 +181,15 @@ func (c *Clients) Tick(now int64) {
 }
 
 // Wake is when the Clients want a Tick at the latest, 0 if time alone brings nothing.
-func (c *Clients) Wake() int64 { return c.timers.next() }
+func (c *Clients) Wake() int64 {
+	wake := c.timers.next()
+	if c.stage != nil {
+		if at := c.stage.Wake(); wake == 0 || at != 0 && at < wake {
+			return at
+		}
+	}
+	return wake
+}
 
 // Output is what must happen now, in this order. The slice is the caller's until the next call.
 func (c *Clients) Output() []Out {

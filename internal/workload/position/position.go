@@ -31,15 +31,24 @@ func Committed(ctx context.Context, client kmsg.Requestor, group string, topics 
 	if err != nil || len(resp.Groups) != 1 || resp.Groups[0].ErrorCode != 0 {
 		return nil, false
 	}
-	got = script.Offsets{}
-	for _, t := range resp.Groups[0].Topics {
+	got = Fetched(resp.Groups[0])
+	return got, len(got) == len(workload.Partitions(topics...))
+}
+
+// Fetched returns the offsets that came without an error, nil if the whole group has one.
+func Fetched(group kmsg.OffsetFetchResponseGroup) script.Offsets {
+	if group.ErrorCode != 0 {
+		return nil
+	}
+	got := script.Offsets{}
+	for _, t := range group.Topics {
 		for _, p := range t.Partitions {
 			if p.ErrorCode == 0 {
 				got[history.TopicPartition{Topic: t.Topic, Partition: p.Partition}] = p.Offset
 			}
 		}
 	}
-	return got, len(got) == len(workload.Partitions(topics...))
+	return got
 }
 
 // Ends returns the high watermarks, nil if some partition does not tell its own.

@@ -15,6 +15,7 @@ import (
 	"soak/history"
 	"soak/internal/operror"
 	"soak/internal/workload"
+	"soak/internal/workload/attempt"
 	"soak/internal/workload/wire"
 	"soak/workloads/protocol"
 )
@@ -99,7 +100,7 @@ func (p *process) kill() {
 type transaction struct {
 	*process
 	op     *history.TransactionOp
-	seen   *wire.Txn
+	seen   *attempt.Txn
 	invoke int64
 	epoch  history.ProducerEpoch
 	next   int32 // index of its next record

@@ -10,40 +10,33 @@ import (
 
 	"soak/history"
 	"soak/internal/tap"
+	"soak/internal/workload/attempt"
 )
 
 // Line is the connections of one client process: a member, a producer, a reader.
 type Line struct {
-	// Library and Final are set before the first connection.
-	Library history.Library
-	Final   bool // its fetches of offsets are final
+	*attempt.Log
 
 	site *Site
-	name string
 	dial tap.Dial
 
-	mu       sync.Mutex
-	conns    map[*conn]struct{}
-	cut      bool
-	thawed   chan struct{} // closed unless the line is frozen
-	txn      *Txn
-	assigned assignment
+	mu     sync.Mutex
+	conns  map[*conn]struct{}
+	cut    bool
+	thawed chan struct{} // closed unless the line is frozen
 }
 
 // Line makes the line of a client. Its name is Operation.Client, and must be unique in the run.
 func (s *Site) Line(name string) *Line {
-	l := &Line{Library: history.FranzGo, site: s, name: name, conns: map[*conn]struct{}{}, thawed: make(chan struct{})}
+	l := &Line{Log: s.logs.Log(name, history.FranzGo), site: s, conns: map[*conn]struct{}{}, thawed: make(chan struct{})}
 	close(l.thawed)
 	_, access := s.env.Access()
 	l.dial = tap.Observed(access.Dial, l.observe)
 	return l
 }
 
-// Name is the client's name in the history.
-func (l *Line) Name() string { return l.name }
-
 // ClientID is the client's name for brokers.
-func (l *Line) ClientID() string { return "soak-" + l.name }
+func (l *Line) ClientID() string { return "soak-" + l.Name() }
 
 // Options put a franz-go client on the line. They go behind those of the run.
 func (l *Line) Options() []kgo.Opt { return []kgo.Opt{kgo.Dialer(l.Dial), kgo.ClientID(l.ClientID())} }

@@ -10,7 +10,6 @@
 package wire
 
 import (
-	"fmt"
 	"net"
 	"strconv"
 	"sync"
@@ -18,23 +17,21 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/workload"
+	"soak/internal/workload/attempt"
 )
 
-// Site is what the lines of one workload share: the names that brokers have given to addresses and
-// topic ids.
+// Site is what the lines of one workload share: the names that brokers have given to addresses.
 type Site struct {
-	env *workload.Env
+	env  *workload.Env
+	logs *attempt.Site
 
-	warned sync.Once // that late requests spoke the newer protocol
-
-	mu     sync.Mutex
-	nodes  map[string]int32
-	topics map[[16]byte]string
+	mu    sync.Mutex
+	nodes map[string]int32
 }
 
 // NewSite connects to nothing yet.
 func NewSite(env *workload.Env) *Site {
-	s := &Site{env: env, nodes: map[string]int32{}, topics: map[[16]byte]string{}}
+	s := &Site{env: env, nodes: map[string]int32{}, logs: attempt.NewSite(env.Record, env.Note)}
 	addrs, _ := env.Access()
 	for id, addr := range addrs {
 		s.nodes[addr] = id
@@ -48,11 +45,6 @@ func (s *Site) learn(m *kmsg.MetadataResponse) {
 	for _, b := range m.Brokers {
 		s.nodes[net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))] = b.NodeID
 	}
-	for _, t := range m.Topics {
-		if t.Topic != nil && t.TopicID != [16]byte{} {
-			s.topics[t.TopicID] = *t.Topic
-		}
-	}
 }
 
 // node is the broker at an address, -1 if none is known.
@@ -63,17 +55,4 @@ func (s *Site) node(addr string) int32 {
 		return id
 	}
 	return -1
-}
-
-// topic is the name of a topic, which newer versions of a request give by its id.
-func (s *Site) topic(name string, id [16]byte) string {
-	if name != "" {
-		return name
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if name, ok := s.topics[id]; ok {
-		return name
-	}
-	return fmt.Sprintf("%x", id)
 }

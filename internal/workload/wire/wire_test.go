@@ -195,7 +195,11 @@ func TestAssignmentsByTopicIDAreNamed(t *testing.T) {
 		}
 		has := func(op *history.Operation, epoch int32, want ...int32) {
 			b.t.Helper()
-			if p := op.Payload().(*history.AssignmentOp); p.Generation != epoch || !cmp.Equal(p.Partitions, partitions("orders", want)) {
+			var partitions []history.TopicPartition
+			for _, n := range want {
+				partitions = append(partitions, history.TopicPartition{Topic: "orders", Partition: n})
+			}
+			if p := op.Payload().(*history.AssignmentOp); p.Generation != epoch || !cmp.Equal(p.Partitions, partitions) {
 				b.t.Errorf("%+v, want %v at epoch %d", p, want, epoch)
 			}
 		}

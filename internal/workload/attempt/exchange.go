@@ -1,78 +1,59 @@
-package wire
+package attempt
 
 import (
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
 	"soak/internal/operror"
-	"soak/internal/tap"
 	"soak/workloads/protocol"
 )
 
-// observed are the requests that a line decodes.
+// observed are the requests that a Log wants to see.
 var observed = []kmsg.Key{
 	kmsg.Metadata, kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup,
 	kmsg.ConsumerGroupHeartbeat, kmsg.OffsetCommit, kmsg.OffsetFetch,
 	kmsg.InitProducerID, kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.TxnOffsetCommit, kmsg.Produce, kmsg.EndTxn,
 }
 
+// Observed reports whether requests with this key go through Log.Sent.
+func Observed(key int16) bool { return slices.Contains(observed, kmsg.Key(key)) }
+
+// Ending is what came of an attempt.
+type Ending struct {
+	At        int64
+	Node      int32 // -1: not known
+	Fate      history.Fate
+	Delivered int64         // when a late request was sent on
+	Answer    kmsg.Response // the broker's, even if the client never got it; nil: none
+}
+
 // exchange is one attempt, with what came of it.
 type exchange struct {
-	*Line
-	addr             string
-	invoke, complete int64
-	txn              *Txn // that was open when the request was written; never nil
-	version          int16
-	fate             history.Fate
-	delivered        int64
-	answered         bool
+	*Log
+	Ending
+	invoke   int64
+	txn      *Txn // that was open when the request was written; never nil
+	version  int16
+	answered bool
 }
 
-func (l *Line) observe(r *tap.Request) func(tap.Answer) {
-	if !slices.Contains(observed, kmsg.Key(r.Key)) {
-		return nil
-	}
-	req := kmsg.RequestForKey(r.Key)
-	req.SetVersion(r.Version)
-	if !decode(req, r.Rest) {
-		return nil // no broker reads it either
-	}
-	x := &exchange{Line: l, addr: r.Addr, invoke: l.site.env.Now(), txn: l.openTxn(), version: r.Version}
+// Sent notes that the client writes a request now. The caller calls end once, and must not change
+// the request before.
+func (l *Log) Sent(now int64, req kmsg.Request) (end func(Ending)) {
+	x := &exchange{Log: l, invoke: now, txn: l.openTxn(), version: req.GetVersion()}
 	if end, ok := req.(*kmsg.EndTxnRequest); ok && end.Commit {
-		x.txn.asked.CompareAndSwap(0, x.invoke)
+		x.txn.asked.CompareAndSwap(0, now)
 	}
-	return func(a tap.Answer) {
-		x.complete, x.fate = l.site.env.Now(), a.Fate
-		if a.Fate == history.FateLate {
-			x.delivered = x.invoke + int64(a.Late)
+	return func(e Ending) {
+		if x.answered = e.Answer != nil; !x.answered {
+			e.Answer = req.ResponseKind()
 		}
-		resp := req.ResponseKind()
-		if x.answered = a.Rest != nil && decode(resp, a.Rest); !x.answered {
-			resp = req.ResponseKind() // without what a broken answer has left in it
-		}
-		x.take(req, resp)
+		x.Ending = e
+		x.take(req, e.Answer)
 	}
-}
-
-type message interface {
-	IsFlexible() bool
-	ReadFrom([]byte) error
-}
-
-// decode reads what follows the fixed part of a header.
-func decode(m message, rest []byte) bool {
-	b := kbin.Reader{Src: rest}
-	if m.IsFlexible() {
-		for n := b.Uvarint(); n > 0 && b.Ok(); n-- {
-			b.Uvarint()
-			b.Span(int(b.Uvarint()))
-		}
-	}
-	return b.Ok() && m.ReadFrom(b.Src) == nil
 }
 
 // take records an exchange. Without an answer, resp is empty.
@@ -121,7 +102,7 @@ var refusals = []*kerr.Error{
 // outcome judges an error code of the answer, or that there was none.
 func (x *exchange) outcome(code int16) history.Outcome {
 	switch {
-	case x.fate == history.FateDropped:
+	case x.Fate == history.FateDropped:
 		return history.Failed
 	case !x.answered:
 		return history.Unknown
@@ -152,15 +133,15 @@ func (x *exchange) record(request history.Request, p attemptOp, codes ...int16) 
 			outcome = history.Unknown
 		}
 	}
-	*p.Attempted() = history.Attempt{Request: request, Version: x.version, Code: first, Fate: x.fate, Delivered: x.delivered}
+	*p.Attempted() = history.Attempt{Request: request, Version: x.version, Code: first, Fate: x.Fate, Delivered: x.Delivered}
 	op := &history.Operation{
-		Client: x.name, Library: x.Library, Node: x.site.node(x.addr), Invoke: x.invoke, Complete: x.complete,
+		Client: x.name, Library: x.Library, Node: x.Node, Invoke: x.invoke, Complete: x.At,
 		Outcome: outcome, Error: protocol.CodeName(first), Tagged: history.Tag(p),
 	}
 	if !x.answered {
 		op.Error = "the connection " + operror.Closed + " without an answer"
 	}
-	x.site.env.Record(op)
+	x.site.record(op)
 }
 
 func text(s *string) string {

@@ -1,4 +1,4 @@
-package wire
+package attempt
 
 import (
 	"sync/atomic"
@@ -17,15 +17,15 @@ type Txn struct {
 	offsets   atomic.Pointer[[]history.PartitionOffset]
 }
 
-// Begin says that the line's next requests belong to this transaction.
-func (l *Line) Begin(id history.TxnID) *Txn {
+// Begin says that the client's next requests belong to this transaction.
+func (l *Log) Begin(id history.TxnID) *Txn {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.txn = &Txn{id: id}
 	return l.txn
 }
 
-func (l *Line) openTxn() *Txn {
+func (l *Log) openTxn() *Txn {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.txn == nil {
@@ -109,9 +109,9 @@ func (x *exchange) produce(req *kmsg.ProduceRequest, resp *kmsg.ProduceResponse)
 func (x *exchange) endTxn(req *kmsg.EndTxnRequest, resp *kmsg.EndTxnResponse) {
 	p := x.txnRequest(req.TransactionalID, req.ProducerID, req.ProducerEpoch)
 	p.Commit = req.Commit
-	if x.fate == history.FateLate && req.Version >= 5 {
+	if x.Fate == history.FateLate && req.Version >= 5 {
 		x.site.warned.Do(func() {
-			x.site.env.Note("the late requests were EndTxn v%d; --client-protocol 3.9 tests clients that send an older version", req.Version)
+			x.site.note("the late requests were EndTxn v%d; --client-protocol 3.9 tests clients that send an older version", req.Version)
 		})
 	}
 	if x.outcome(resp.ErrorCode) == history.OK {

@@ -1,4 +1,4 @@
-package wire
+package attempt
 
 import (
 	"slices"
@@ -75,7 +75,7 @@ func (x *exchange) txnCommit(req *kmsg.TxnOffsetCommitRequest, resp *kmsg.TxnOff
 func (x *exchange) fetch(req *kmsg.OffsetFetchRequest, resp *kmsg.OffsetFetchResponse) {
 	groups := req.Groups
 	if req.Version < 8 {
-		groups, resp.Groups = []kmsg.OffsetFetchRequestGroup{{Group: req.Group}}, []kmsg.OffsetFetchResponseGroup{soleGroup(req.Group, resp)}
+		groups, resp.Groups = []kmsg.OffsetFetchRequestGroup{{Group: req.Group}}, []kmsg.OffsetFetchResponseGroup{SoleGroup(req.Group, resp)}
 	}
 	for _, g := range groups {
 		p := &history.OffsetFetchOp{Group: g.Group, Stable: req.RequireStable, Final: x.Final}
@@ -102,8 +102,8 @@ func (x *exchange) fetch(req *kmsg.OffsetFetchRequest, resp *kmsg.OffsetFetchRes
 	}
 }
 
-// soleGroup gives an answer of before version 8 the form of later ones.
-func soleGroup(group string, resp *kmsg.OffsetFetchResponse) kmsg.OffsetFetchResponseGroup {
+// SoleGroup gives an answer of before version 8 the form of later ones.
+func SoleGroup(group string, resp *kmsg.OffsetFetchResponse) kmsg.OffsetFetchResponseGroup {
 	g := kmsg.OffsetFetchResponseGroup{Group: group, ErrorCode: resp.ErrorCode}
 	for _, t := range resp.Topics {
 		topic := kmsg.OffsetFetchResponseGroupTopic{Topic: t.Topic}

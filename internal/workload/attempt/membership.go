@@ -1,4 +1,4 @@
-package wire
+package attempt
 
 import (
 	"cmp"
@@ -10,7 +10,7 @@ import (
 )
 
 // routine reports whether a frequent request went as it should, and is not worth a record.
-func (x *exchange) routine(code int16) bool { return x.answered && code == 0 && x.fate == "" }
+func (x *exchange) routine(code int16) bool { return x.answered && code == 0 && x.Fate == "" }
 
 func (x *exchange) findCoordinator(req *kmsg.FindCoordinatorRequest, resp *kmsg.FindCoordinatorResponse) {
 	if req.CoordinatorType != 0 { // of a transaction
@@ -72,7 +72,7 @@ func (x *exchange) leave(req *kmsg.LeaveGroupRequest, resp *kmsg.LeaveGroupRespo
 	x.record(history.RequestLeaveGroup, &history.GroupRequestOp{Membership: who}, resp.ErrorCode)
 }
 
-// assignment is the last that a KIP-848 coordinator told a line's member.
+// assignment is the last that a KIP-848 coordinator told a member.
 type assignment struct {
 	epoch      int32
 	partitions []history.TopicPartition

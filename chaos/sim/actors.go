@@ -1,0 +1,46 @@
+package sim
+
+import (
+	"soak/broker/api"
+	"soak/chaos/runloop"
+	"soak/chaos/sim/simclient"
+	"soak/history"
+	"soak/internal/clientprotocol"
+)
+
+// startActors starts the workloads that run loops of their own, if there are any.
+func (s *sim) startActors() {
+	sc := s.o.Scenario
+	if len(sc.Workloads.Payloads()) == 0 {
+		return
+	}
+	limit := clientprotocol.Newest(sc.ClientProtocol)
+	s.clients.StartActors(s.now, simclient.Cast{
+		Workloads: sc.Workloads.Active(), Topics: s.loop.Topics(),
+		Version: func(key int16) (version int16, limited bool) {
+			served, _ := api.Find(key)
+			if newest, ok := limit(key); ok && newest < served.Max {
+				return newest, true
+			}
+			return served.Max, false
+		},
+	})
+	s.at(s.now, func() { s.step(runloop.ActorsStarted{}) })
+}
+
+// finishActors answers runloop.FinishActors.
+func (s *sim) finishActors() {
+	s.clients.FinishActors(s.now, func() {
+		s.at(s.now, func() { s.step(runloop.ActorsFinished{}) })
+	})
+	s.pumpClients()
+}
+
+// acted takes an operation that an actor has recorded.
+func (s *sim) acted(op *history.Operation) {
+	s.hash.operation(op)
+	s.observe(op)
+	if _, _, proves := op.Coordinated(); proves {
+		s.at(s.now, func() { s.step(runloop.Acted{Op: op}) })
+	}
+}

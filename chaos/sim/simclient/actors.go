@@ -1,0 +1,90 @@
+package simclient
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos/sim/simclient/internal/actor"
+	"soak/history"
+	"soak/internal/workload"
+)
+
+// Cast is what actors need to know of a run. Actors are the clients of the workloads that run loops
+// of their own. Crash leaves them alone: their workloads crash them.
+type Cast struct {
+	Workloads []workload.Configured
+	Topics    []history.TopicInfo // the record topics
+	// Version is the version in which a request is sent, and whether that is below the broker's.
+	Version func(key int16) (version int16, limited bool)
+}
+
+// actorOf returns the simulated clients of a workload, nil if it has none.
+func actorOf(env *actor.Env, settings workload.Settings) actor.Actor {
+	switch s := settings.(type) {
+	default:
+		_, _ = env, s
+		return nil
+	}
+}
+
+// StartActors is called at most once, when the load begins.
+func (c *Clients) StartActors(now int64, cast Cast) {
+	c.stage = actor.NewStage(now, actor.Config{Nodes: c.c.Nodes, Seed: c.c.Seed, Topics: cast.Topics, Version: cast.Version}, outlet{c})
+	for _, w := range cast.Workloads {
+		env := c.stage.Env(w.Name)
+		if a := actorOf(env, w.Settings); a != nil {
+			c.stage.Start(a)
+		}
+	}
+}
+
+// StopLoad tells the actors to make no more load.
+func (c *Clients) StopLoad(now int64) {
+	if c.stage != nil {
+		c.stage.StopLoad(now)
+	}
+}
+
+// FinishActors has the actors do their last operations, and calls done when they have. It comes
+// after StartActors and StopLoad.
+func (c *Clients) FinishActors(now int64, done func()) { c.stage.Finish(now, done) }
+
+// EndActors ends them wherever they are. It must be called when a run ends, and may be called again.
+func (c *Clients) EndActors(now int64) {
+	if c.stage != nil {
+		c.stage.End(now)
+	}
+}
+
+// Notes say what the actors had to leave out.
+func (c *Clients) Notes() []string {
+	if c.stage == nil {
+		return nil
+	}
+	return c.stage.Notes()
+}
+
+// Befall says that a fault has hit a request that is in flight. Delivered is when a late one
+// reaches its node. The caller then breaks the connection with Closed. It still gives the node's
+// answer to Answer, which records it and keeps it from the client. Befall reports false, and does
+// nothing, if the request is no actor's.
+func (c *Clients) Befall(now int64, id Conn, corr int32, fate history.Fate, delivered int64) bool {
+	return c.stage != nil && c.stage.Befall(now, uint64(id), corr, fate, delivered)
+}
+
+// outlet puts what actors do among the Outs.
+type outlet struct{ c *Clients }
+
+func (o outlet) Open() uint64 {
+	o.c.lastConn++
+	return uint64(o.c.lastConn)
+}
+
+func (o outlet) Send(conn uint64, node, corr int32, req kmsg.Request) {
+	o.c.outs = append(o.c.outs, Out{Conn: Conn(conn), Node: node, Corr: corr, Req: req})
+}
+
+func (o outlet) Close(conn uint64) { o.c.outs = append(o.c.outs, Out{Close: true, Conn: Conn(conn)}) }
+
+func (o outlet) Record(op *history.Operation) {
+	o.c.outs = append(o.c.outs, Out{Done: op, Acted: true})
+}

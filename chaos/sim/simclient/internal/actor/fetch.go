@@ -1,0 +1,88 @@
+package actor
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/workloads/protocol"
+)
+
+const fetchBytes = 1 << 20
+
+// Fetched is what one fetch brought of a partition.
+type Fetched struct {
+	history.TopicPartition
+	From    int64
+	Next    int64 // where to go on: behind markers and aborted records too
+	Records []*kgo.Record
+}
+
+var decompressor = kgo.DefaultDecompressor()
+
+// Fetch makes one attempt at the node that Leader has named for these partitions. It returns those
+// that were answered without an error. franz-go's own code reads the batches, so aborted records
+// are left out as a real consumer leaves them out. A position that retention has passed moves to
+// the log's start.
+func (c *Client) Fetch(node int32, from []history.PartitionOffset, level Isolation, wait time.Duration) (got []Fetched) {
+	req := kmsg.NewPtrFetchRequest()
+	req.ReplicaID, req.IsolationLevel, req.MaxWaitMillis, req.MinBytes, req.MaxBytes = -1, int8(level), int32(wait.Milliseconds()), 1, fetchBytes
+	for _, p := range from {
+		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != p.Topic {
+			req.Topics = append(req.Topics, kmsg.FetchRequestTopic{Topic: p.Topic, TopicID: c.topics[p.Topic].id})
+		}
+		t, asked := &req.Topics[len(req.Topics)-1], kmsg.NewFetchRequestTopicPartition()
+		asked.Partition, asked.FetchOffset, asked.PartitionMaxBytes, asked.CurrentLeaderEpoch = p.Partition, p.Offset, fetchBytes, c.epoch(p.TopicPartition)
+		t.Partitions = append(t.Partitions, asked)
+	}
+	answer, _ := c.Send(node, req, wait)
+	resp, _ := answer.(*kmsg.FetchResponse)
+	for _, p := range from {
+		if f, ok := c.fetched(resp, p, level); ok {
+			got = append(got, f)
+		} else {
+			c.Distrust(p.TopicPartition, node)
+		}
+	}
+	return got
+}
+
+func (c *Client) fetched(resp *kmsg.FetchResponse, p history.PartitionOffset, level Isolation) (f Fetched, ok bool) {
+	part := c.answerFor(resp, p.TopicPartition)
+	f = Fetched{TopicPartition: p.TopicPartition, From: p.Offset, Next: p.Offset}
+	switch {
+	case part == nil:
+		return f, false
+	case part.ErrorCode == protocol.CodeOffsetOutOfRange && part.LogStartOffset > p.Offset:
+		f.Next = part.LogStartOffset
+		return f, true
+	case part.ErrorCode != 0 || len(part.RecordBatches) == 0:
+		return f, part.ErrorCode == 0
+	}
+	options := kgo.ProcessFetchPartitionOpts{Offset: p.Offset, IsolationLevel: kgo.ReadUncommitted(), Topic: p.Topic, Partition: p.Partition}
+	if level == ReadCommitted {
+		options.IsolationLevel = kgo.ReadCommitted()
+	}
+	read, next := kgo.ProcessFetchPartition(options, part, decompressor, nil)
+	f.Records, f.Next = read.Records, next
+	return f, read.Err == nil || next > p.Offset
+}
+
+func (c *Client) answerFor(resp *kmsg.FetchResponse, p history.TopicPartition) *kmsg.FetchResponseTopicPartition {
+	if resp == nil || resp.ErrorCode != 0 {
+		return nil
+	}
+	for _, t := range resp.Topics {
+		if cmp.Or(t.Topic, p.Topic) != p.Topic || t.Topic == "" && t.TopicID != c.topics[p.Topic].id {
+			continue
+		}
+		if i := slices.IndexFunc(t.Partitions, func(a kmsg.FetchResponseTopicPartition) bool { return a.Partition == p.Partition }); i >= 0 {
+			return &t.Partitions[i]
+		}
+	}
+	return nil
+}
