@@ -23,6 +23,7 @@ import (
 type clientConn struct {
 	id     core.ConnID
 	c      net.Conn
+	host   string          // of the client, as Kafka writes it
 	ctx    context.Context // ends with the connection
 	cancel context.CancelFunc
 	closed atomic.Bool // nothing of it is given to the core any more
@@ -34,6 +35,13 @@ type clientConn struct {
 	mu     sync.Mutex
 	claims []*claim // of the requests that the core has not answered, in order
 	ended  bool
+}
+
+func hostOf(c net.Conn) string {
+	if a, ok := c.RemoteAddr().(*net.TCPAddr); ok {
+		return "/" + a.IP.String()
+	}
+	return ""
 }
 
 // end closes the connection at once.
@@ -145,7 +153,7 @@ func (c *clientConn) next(cs *clients, r *bufio.Reader) (*core.ClientRequest, er
 	if err != nil {
 		return nil, err
 	}
-	return &core.ClientRequest{Conn: c.id, Corr: req.Corr, Req: req.Req, Op: req.Op}, nil
+	return &core.ClientRequest{Conn: c.id, Corr: req.Corr, Req: req.Req, Op: req.Op, ClientID: req.ClientID, Host: c.host}, nil
 }
 
 // expect has the connection end if the next n bytes of a request take too long.

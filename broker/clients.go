@@ -111,7 +111,7 @@ func (c *clients) start(nc net.Conn) bool {
 	}
 	c.accepted.Add(1)
 	c.last++
-	conn := &clientConn{id: c.last, c: nc, out: make(chan []byte, maxUnanswered+1), slots: make(chan struct{}, maxUnanswered), room: semaphore.NewWeighted(c.maxHeld)}
+	conn := &clientConn{id: c.last, c: nc, host: hostOf(nc), out: make(chan []byte, maxUnanswered+1), slots: make(chan struct{}, maxUnanswered), room: semaphore.NewWeighted(c.maxHeld)}
 	conn.ctx, conn.cancel = context.WithCancel(context.Background())
 	c.conns[conn.id] = conn
 	c.alive.Go(func() { conn.read(c) })

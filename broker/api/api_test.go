@@ -33,7 +33,7 @@ func TestSupported(t *testing.T) {
 		{int16(kmsg.Fetch), 17, true},
 		{int16(kmsg.Fetch), 18, false},
 		{int16(kmsg.Metadata), -1, false},
-		{int16(kmsg.JoinGroup), 0, false},
+		{int16(kmsg.ConsumerGroupHeartbeat), 0, false},
 		{-1, 0, false},
 	} {
 		if got := Supported(c.key, c.version); got != c.want {

@@ -92,6 +92,9 @@ type ClientRequest struct {
 	Corr int32 // correlation id, given back in the Response
 	Req  kmsg.Request
 	Op   string // the operation id carried in an unknown tagged field, "" if none
+
+	ClientID string // of the request's header
+	Host     string // the client's address, as DescribeGroups shows it: "/127.0.0.1"
 }
 
 // ConnClosed tells that a client connection is gone; its requests need no answer any more.

@@ -119,7 +119,7 @@ func TestWhatEndsTheConnection(t *testing.T) {
 		{"text", []byte("GET / HTTP/1.1\r\n\r\n"), ErrTooLarge},
 		{"unknown key", header(8, 999, 0), ErrUnknownKey},
 		{"negative key", header(8, -1, 0), ErrUnknownKey},
-		{"a request not spoken", header(8, int16(kmsg.JoinGroup), 0), ErrUnknownKey},
+		{"a request not spoken", header(8, int16(kmsg.ConsumerGroupHeartbeat), 0), ErrUnknownKey},
 		{"a version too new", header(8, int16(kmsg.Metadata), 14), ErrUnsupported},
 		{"a version too old", header(8, int16(kmsg.Fetch), 3), ErrUnsupported},
 		{"no client id", header(8, int16(kmsg.Metadata), 12), ErrMalformed},

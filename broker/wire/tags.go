@@ -18,10 +18,14 @@ const (
 	MaxOp = 128
 )
 
-// tagsOf are the tagged fields at the top of a request or response that kmsg does not know. Each of
-// its types has them, and no interface gives them.
+// tagsOf are the tagged fields at the top of a request or response that kmsg does not know. No
+// interface gives them. They are nil for a type without a flexible version.
 func tagsOf(m message) *kmsg.Tags {
-	return reflect.ValueOf(m).Elem().FieldByName("UnknownTags").Addr().Interface().(*kmsg.Tags)
+	field := reflect.ValueOf(m).Elem().FieldByName("UnknownTags")
+	if !field.IsValid() {
+		return nil
+	}
+	return field.Addr().Interface().(*kmsg.Tags)
 }
 
 func opOf(req kmsg.Request) (op string) {

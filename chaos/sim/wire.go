@@ -44,7 +44,7 @@ func (s *sim) requestThroughWire(r *core.ClientRequest) *core.ClientRequest {
 	if err != nil {
 		panic(fmt.Sprintf("sim: a request that the broker cannot decode: %v", err))
 	}
-	return &core.ClientRequest{Conn: r.Conn, Corr: back.Corr, Req: back.Req, Op: back.Op}
+	return &core.ClientRequest{Conn: r.Conn, Corr: back.Corr, Req: back.Req, Op: back.Op, ClientID: back.ClientID}
 }
 
 // answerThroughWire encodes an answer as a broker does and decodes it as a client does.
