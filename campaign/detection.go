@@ -2,13 +2,13 @@ package campaign
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
 
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
+	"soak/run"
 )
 
 // DetectionOptions say which bugs one scenario is to find, and in which runs.
@@ -175,19 +175,10 @@ func (a *Answer) byTime() []Failure {
 // cannotShow says in a few words why no run of the scenario with this seed can show the bug; "" if
 // one may.
 func (o *DetectionOptions) cannotShow(b bugs.Entry, seed uint64) string {
-	switch {
-	case o.Simulated && b.RealOnly:
+	if o.Simulated && b.RealOnly {
 		return "needs real processes"
-	case b.Retains && !o.Scenario.HasRetention():
-		return "no topic with retention"
-	case b.Partitions > 0 && o.Scenario.Partitions() <= b.Partitions:
-		return fmt.Sprintf("not more than %d partitions", b.Partitions)
-	case b.Unsynced && o.Scenario.Flush != scenario.FlushNone:
-		return "needs flush: none"
-	case b.Needs != "" && !slices.Contains(o.Scenario.Drawn(seed).FaultKinds(), b.Needs):
-		return "no " + b.Needs
 	}
-	return ""
+	return run.CannotShow(b, o.Scenario.Drawn(seed))
 }
 
 // Detect runs a scenario with each bug and each seed, and without any. All bugs have their run with

@@ -28,6 +28,7 @@ var passes = []pass{
 	{"few together", fewTogether},
 	{"one instead", oneInstead},
 	{"no noise", noNoise},
+	{"less coordination", lessCoordination},
 	{"less load", lessLoad},
 	{"earlier and shorter", shorter},
 	{"plain faults", plain},
@@ -269,7 +270,11 @@ func noNoise(s *shrinker) []change {
 func lessLoad(s *shrinker) []change {
 	var out []change
 	load := func(f func(w *scenario.Workloads)) {
-		out = append(out, func(c *scenario.Scenario) { f(&c.Workloads) })
+		out = append(out, func(c *scenario.Scenario) {
+			less := c.Workloads
+			f(&less)
+			setLoad(c, less)
+		})
 	}
 	w := s.best.Workloads
 	load(func(w *scenario.Workloads) { *w = scenario.Workloads{} })

@@ -11,6 +11,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
+	"soak/history"
 )
 
 // SelftestOptions say which bugs to inject.
@@ -65,12 +66,15 @@ func (s *Selftest) OK() bool {
 // scenario. The third is the default scenario, which has the fault-free time that some checkers
 // need. If a bug needs a kind of fault to show, the seed draws that kind and kills. If it needs
 // retention or many partitions, all runs draw topics that have them. If it needs records that are
-// left to the kernel, all runs do that and kill leaders while followers lack records.
+// left to the kernel, all runs do that and kill leaders while followers lack records. A bug of
+// groups or transactions gets that load in all runs.
 func selftestJob(try int, planted []string) (j Job, what string) {
 	j = Job{Seed: uint64(try + 1), Bugs: planted}
 	needs := bugs.Needs(planted)
 	var o sim.SwarmOptions
-	switch {
+	switch i := slices.IndexFunc(bugs.Catalogue, func(e bugs.Entry) bool { return e.Workload != "" && slices.Contains(planted, e.Name) }); {
+	case i >= 0:
+		o, what = swarmFor(bugs.Catalogue[i]), "swarm with "+string(bugs.Catalogue[i].Workload)
 	case bugs.Retaining(planted):
 		o.Retain, what = true, "swarm with retention"
 	case bugs.Crowded(planted):
@@ -89,6 +93,18 @@ func selftestJob(try int, planted []string) (j Job, what string) {
 	}
 	j.Scenario = string(sim.Draw(j.Seed, o).YAML())
 	return j, what
+}
+
+// swarmFor has every seed draw what a bug of groups or transactions needs.
+func swarmFor(b bugs.Entry) sim.SwarmOptions {
+	o := sim.SwarmOptions{
+		Groups: b.Workload == bugs.Groups, Transactions: b.Workload == bugs.Transactions, Pipeline: b.Workload == bugs.Pipeline,
+		OlderProtocol: b.OlderProtocol, Request: history.Request(b.Request), Nodes: 3,
+	}
+	if b.Needs != "" {
+		o.Kinds = []string{b.Needs, chaos.Kill}
+	}
+	return o
 }
 
 // RunSelftest injects each bug, run after run, until a checker that must find it has.

@@ -96,7 +96,9 @@ func (s *shrinker) first(changes []change) (bool, error) {
 			if !c.HasRetention() {
 				c.RetentionCheck = 0 // or the scenario would be refused
 			}
-			plans = append(plans, c)
+			if !c.MayTear() || s.best.MayTear() { // or a correct broker might fail in the same way
+				plans = append(plans, c)
+			}
 		}
 		if ok, err := s.try(plans...); ok || err != nil {
 			return ok, err

@@ -4,14 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/chaos/attached"
 	"soak/chaos/outside"
-	"soak/chaos/scenario"
 	"soak/internal/coordinator"
+	"soak/internal/workload"
 	"soak/workloads/connect"
 )
 
@@ -19,23 +21,12 @@ import (
 // They share one machine, which may be busy.
 const coordinatorWithin = time.Minute
 
-// referenceOffers refuses workloads that need requests which the reference broker lacks.
-func (o Options) referenceOffers() error {
-	if o.Server != nil {
-		return nil
-	}
-	err := coordinator.OfferedByReference(o.Plan.Workloads.Active())
-	if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
-		return &scenario.Error{Msg: refusal.Why, Hint: refusal.Hint}
-	}
-	return err
-}
-
 // awaitCoordinators refuses a profile's server without the features that the workloads need. Kafka
-// creates its internal topics meanwhile, so that no fault meets their creation.
+// creates its internal topics meanwhile, so that no fault meets their creation. An optional
+// workload is left out instead.
 func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers []connect.Broker) error {
-	needs := coordinator.Needs(r.o.Plan.Workloads.Active())
-	if len(needs) == 0 {
+	load := r.o.Plan.Workloads
+	if len(coordinator.Needs(load.Active())) == 0 {
 		return nil
 	}
 	var addrs []string
@@ -47,9 +38,48 @@ func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers 
 		return fmt.Errorf("making a client to find the coordinators: %w", err)
 	}
 	defer client.Close()
-	probe := coordinator.Probe{Client: client, Needs: needs, Prefix: attached.Prefix(r.Desc.ID)}
-	if err := probe.Offered(ctx, "the server of the profile "+r.o.Server.Name); err != nil {
+	await := func(workloads ...workload.Configured) error {
+		probe := coordinator.Probe{Client: client, Needs: coordinator.Needs(workloads), Prefix: attached.Prefix(r.Desc.ID)}
+		if err := probe.Offered(ctx, "the server of the profile "+r.o.Server.Name); err != nil {
+			return err
+		}
+		return probe.Await(ctx, coordinatorWithin)
+	}
+	if err := await(load.Required().Active()...); err != nil {
 		return err
 	}
-	return probe.Await(ctx, coordinatorWithin)
+	lacks := map[string]string{}
+	for _, c := range load.Optional() {
+		err := await(c)
+		if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
+			lacks[c.Name] = refusal.Why
+		} else if err != nil {
+			return err
+		}
+	}
+	r.lacks.Store(&lacks)
+	return nil
+}
+
+// skips reports whether the server has turned out to lack what an optional workload needs.
+func (r *Run) skips(name string) bool {
+	lacks := r.lacks.Load()
+	return lacks != nil && (*lacks)[name] != ""
+}
+
+// describeSkipped takes such workloads out of the run's description, so that no checker asks for
+// their records.
+func (r *Run) describeSkipped() {
+	lacks := r.lacks.Load()
+	if lacks == nil {
+		return
+	}
+	load := r.o.Plan.Workloads
+	for _, name := range slices.Sorted(maps.Keys(*lacks)) {
+		load = load.Without(name)
+		if note := fmt.Sprintf("the optional workload %s is left out: %s", name, (*lacks)[name]); !slices.Contains(r.Desc.Notes, note) {
+			r.Desc.Notes, r.Desc.Payloads = append(r.Desc.Notes, note), load.Payloads()
+			r.logf("%s", note)
+		}
+	}
 }

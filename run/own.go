@@ -119,13 +119,14 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 	}
 	dir := r.dir()
 	err := runner.Run(ctx, runner.Options{
-		Loop: of.loop, NewCluster: of.cluster, Workloads: of.load,
+		Loop: of.loop, NewCluster: of.cluster, Workloads: of.load, Skips: r.skips,
 		NewClients: func(addr func(int32) string) (runner.Clients, error) {
 			r.began.Store(true)
 			return of.clients(addr)
 		},
 		Recorder: r.rec, Run: r.Desc, Dir: dir, Inputs: h.Inputs, End: h.End, Observe: h.Observe, Status: h.Status,
 		Save: func() {
+			r.describeSkipped()
 			if v := r.version.Load(); v != nil && r.Desc.Server != nil {
 				r.Desc.Server.Version = *v
 			}

@@ -44,6 +44,8 @@ type Run struct {
 
 	loadFrom *scenario.Scenario // that the user gave an attached run; nil: none
 
+	lacks atomic.Pointer[map[string]string] // why a profile's server cannot have optional workloads, by their names
+
 	version    atomic.Pointer[string] // of a server with a profile, as its log says
 	releasesMu sync.Mutex
 	releases   []string // that version names
@@ -60,11 +62,10 @@ type parts struct {
 
 // New prepares a run, and leaves no trace of it. An error says what is wrong with the scenario.
 func New(o Options) (*Run, error) {
-	if err := o.referenceOffers(); err != nil {
-		return nil, err
-	}
 	if o.Plan.Controllers > 0 && o.Server == nil {
-		return nil, errors.New("controllers: each node of the reference broker is one, and it has none of their own")
+		o.Plan = o.Plan.WithFaults(o.Plan.Faults)
+		o.Plan.Controllers = 0
+		o.Notes = append(slices.Clone(o.Notes), "controllers is left out: each node of the reference broker is one")
 	}
 	if err := o.Plan.Simulable(); err != nil && o.Driver == Simulated {
 		return nil, err

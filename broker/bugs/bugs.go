@@ -90,7 +90,23 @@ type Entry struct {
 	Partitions int
 	// Unsynced: the bug shows only where records are left to the kernel (flush: none).
 	Unsynced bool
+	// Workload is the load without which the bug cannot show, "" if it needs only records and topics.
+	Workload Workload
+	// Request is the type of request that a fault of the kind Needs must hit: "EndTxn".
+	Request string
+	// OlderProtocol: the bug shows only with transactions whose epoch does not rise with each.
+	OlderProtocol bool
 }
+
+// Workload is load that a bug needs.
+type Workload string
+
+// The workloads that bugs need.
+const (
+	Groups       Workload = "groups"
+	Transactions Workload = "transactions"
+	Pipeline     Workload = "pipeline" // of the workload transactions
+)
 
 // Catalogue lists every bug in the order of the constants.
 var Catalogue = []Entry{

@@ -54,6 +54,9 @@ func (s *shell) startWorkloads() (acting bool) {
 	w := s.o.Workloads
 	w.Consume.Readers = cmp.Or(s.o.Readers, w.Consume.Readers)
 	for _, c := range w.Active() {
+		if s.o.Skips != nil && s.o.Skips(c.Name) {
+			continue
+		}
 		env := s.env(c)
 		if sending, ok := c.Settings.(workload.Sending); ok {
 			for _, u := range c.Payloads() {

@@ -59,6 +59,8 @@ type Options struct {
 	Readers int
 	// Run has Nodes set. Phases, RecordTopics, Notes, Interrupted and HarnessError are filled in; nobody else may touch it while Run runs.
 	Run *history.Run
+	// Skips is asked when the load begins whether to leave out a workload's actor. May be nil.
+	Skips func(workload string) bool
 	// Dir is the run's folder, whose disk is probed for stalls. Empty: the disk is not probed.
 	Dir string
 	// Save is called after Run's description has grown by a phase, so that whoever writes it down leaves what a killed runner knew. May be nil.

@@ -119,6 +119,7 @@ func (s *Scenario) requestsLength() time.Duration {
 }
 
 func (w *Workloads) attach(f AttachedFlags) error {
+	*w = w.Required()           // the others need further permissions, and leave Kafka's internal topics behind
 	w.Autocreate = Autocreate{} // most scenarios have it, and only checkers of audit events need it
 	if w.Metadata.Rate > attachedMetadata.Rate || f.Metadata && w.Metadata.Rate == 0 {
 		w.Metadata = attachedMetadata
@@ -214,6 +215,9 @@ func (s *Scenario) notAttached() []string {
 		if part.has {
 			out = append(out, part.name)
 		}
+	}
+	for _, c := range s.Workloads.Optional() {
+		out = append(out, "the optional workload "+c.Name)
 	}
 	return append(out, "topics", "intervals", "settings of nodes")
 }

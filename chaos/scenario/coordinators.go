@@ -41,10 +41,13 @@ func (w Workloads) Coordinators() []history.Coordinator {
 
 // unused says why the load has no such coordinator, "" if it has.
 func (c coordinator) unused(w Workloads) string {
-	if w.uses(c.feature) {
+	switch {
+	case w.Required().uses(c.feature):
 		return ""
+	case w.uses(c.feature):
+		return fmt.Sprintf("only an optional workload uses %s; %s", c.feature, w.lacking(c.workload))
 	}
-	return fmt.Sprintf("no workload uses %s; add %s: {} to the workloads", c.feature, c.workload)
+	return fmt.Sprintf("no workload uses %s; %s", c.feature, w.lacking(c.workload))
 }
 
 // deposedBy reports whether a fault takes the coordinator away for so long that it is replaced.

@@ -66,7 +66,11 @@ func (s *Scenario) Explain() []string {
 func (s *Scenario) loadWords() []string {
 	var out []string
 	for _, w := range s.Workloads.Active() {
-		out = append(out, w.Name+": "+w.Settings.Explain())
+		name := w.Name
+		if s.Workloads.isOptional(name) {
+			name += ", if the server has them"
+		}
+		out = append(out, name+": "+w.Settings.Explain())
 	}
 	if s.Client != "" && out != nil {
 		out = append(out, fmt.Sprintf("client: %s for plain producers and auto-creating writers", s.Client))

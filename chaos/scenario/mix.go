@@ -66,14 +66,23 @@ func (m *Mix) fields(o *yamlfile.Object) {
 }
 
 // mixable reports whether a kind can be drawn: the user need not choose its clients, files,
-// clocks, requests or releases.
+// clocks or releases.
 func mixable(kind string) bool {
 	k := chaos.KindOf(kind)
-	return k.Class != 0 && k.Release == chaos.SameRelease && !chaos.Does(kind, chaos.Crashing, chaos.Rotting, chaos.Shifting, chaos.Intercepting)
+	return k.Class != 0 && k.Release == chaos.SameRelease && !chaos.Does(kind, chaos.Crashing, chaos.Rotting, chaos.Shifting)
 }
 
 func mixables() []string {
 	return slices.DeleteFunc(chaos.KindNames(), func(kind string) bool { return !mixable(kind) })
+}
+
+// checkMix refuses faults of requests that would have nothing to hit.
+func (s *Scenario) checkMix(o *yamlfile.Object) {
+	for _, kind := range s.Mix.Kinds {
+		if chaos.Does(kind, chaos.Intercepting) && len(s.steadyRequests(kind)) == 0 {
+			o.Fail("mix", "add produce: {} to the workloads", "mix: %s: the load has no requests for it to hit", kind)
+		}
+	}
 }
 
 func nodesTarget(a, b int) string { return fmt.Sprintf("n%d+n%d", a, b) }
@@ -253,6 +262,13 @@ func (d *mixer) aim(f *Fault, leader bool) {
 	}
 	for _, field := range chaos.KindOf(f.Kind).Fields {
 		switch field.Name {
+		case "request":
+			from := d.s.steadyRequests(f.Kind)
+			f.Request = from[d.Intn(len(from))]
+		case "jitter":
+			if f.OfRequests() { // some come within the client's next transaction, or after a rebalance
+				f.Jitter = d.millis(0, 3*time.Second)
+			}
 		case "way":
 			f.Way = ways[d.Intn(len(ways))]
 		case "every":

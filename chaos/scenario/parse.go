@@ -86,6 +86,7 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	o.Object("mix", len(s.Mix.Kinds) > 0, s.Mix.fields)
 	o.Object("liveness", s.Liveness.On(), s.liveness)
 	if o.Reading() {
+		s.checkMix(o)
 		s.Minimums.Intervals = s.Intervals
 		for _, c := range coordinators { // unless the scenario has minimums, which replace these
 			*c.failovers(&s.Minimums) = min(1, c.deposals(s))

@@ -6,6 +6,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/clientprotocol"
 	"soak/internal/workload"
 )
 
@@ -17,13 +18,62 @@ func (s *Scenario) HasRequestFaults() bool { return slices.ContainsFunc(s.Faults
 
 // Simulable returns an *Error if the simulator lacks the clients of a workload or of a fault.
 func (s *Scenario) Simulable() error {
-	if i := slices.IndexFunc(s.Faults, Fault.OfRequests); i >= 0 {
+	if slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Request == history.RequestGroupHeartbeat }) {
 		return &Error{
-			Msg:  fmt.Sprintf("the simulator cannot do the fault %s: it acts on the connections of real clients", s.Faults[i].Kind),
-			Hint: "use --driver process or docker, or leave the fault out",
+			Msg:  fmt.Sprintf("simulated clients send no %s: the reference broker lacks KIP-848", history.RequestGroupHeartbeat),
+			Hint: "use --profile kafka, or leave the fault out",
 		}
 	}
 	return s.Workloads.Simulable()
+}
+
+// OlderTransactions reports whether the load has transactions whose epoch does not rise with each.
+// A request that outlasts its transaction then acts on the next one, on any broker (KAFKA-17754).
+func (s *Scenario) OlderTransactions() bool {
+	return s.Workloads.uses(workload.Transactions) && clientprotocol.OlderTransactions(s.ClientProtocol)
+}
+
+// Delays reports whether a client's request may reach a node after the client has given it up.
+func (f Fault) Delays() bool {
+	return f.Kind == chaos.RequestLate || chaos.Does(f.Kind, chaos.Freezing, chaos.Slowing, chaos.Shaping)
+}
+
+// MayTear reports whether the scenario's faults may tear a transaction on a correct broker.
+func (s *Scenario) MayTear() bool {
+	return s.OlderTransactions() && (slices.ContainsFunc(s.Faults, Fault.Delays) || Fault{Kind: s.Liveness.Others}.Delays())
+}
+
+// Sends reports whether a fault can count on the load to send such a request.
+func (w Workloads) Sends(r history.Request) bool {
+	may, _ := w.sends(r)
+	return may
+}
+
+// steadyRequests are those that the load sends all the time, so that a drawn fault soon meets one.
+func (s *Scenario) steadyRequests(kind string) []history.Request {
+	w := s.Workloads.Required()
+	var out []history.Request
+	for _, r := range []struct {
+		history.Request
+		steady bool
+	}{
+		{history.RequestProduce, w.Produce.Rate > 0},
+		{history.RequestFetch, w.Consume.Readers > 0},
+		{history.RequestOffsetCommit, w.commits()},
+		{history.RequestEndTxn, w.uses(workload.Transactions) && !(kind == chaos.RequestLate && s.OlderTransactions())},
+	} {
+		if r.steady {
+			out = append(out, r.Request)
+		}
+	}
+	return out
+}
+
+// commits reports whether a workload commits offsets outside of transactions.
+func (w Workloads) commits() bool {
+	return slices.ContainsFunc(w.Active(), func(c workload.Configured) bool {
+		return slices.Equal(c.Requires(), []workload.Feature{workload.Groups})
+	})
 }
 
 func requestNames() []string {
@@ -36,6 +86,8 @@ func requestNames() []string {
 
 // sends reports whether the load may send such a request. hint names a load that does.
 func (w Workloads) sends(r history.Request) (may bool, hint string) {
+	all := w
+	w = w.Required()
 	groups, transactions := w.uses(workload.Groups), w.uses(workload.Transactions)
 	members, pipeline := w.hasMembers(workload.Groups), w.hasMembers(workload.Transactions)
 	switch r {
@@ -56,7 +108,7 @@ func (w Workloads) sends(r history.Request) (may bool, hint string) {
 	default:
 		may, hint = members, ofGroups.workload
 	}
-	return may || w.unforeseeable(), "add " + hint + ": {} to the workloads"
+	return may || w.unforeseeable(), all.lacking(hint)
 }
 
 // hasMembers reports whether the clients of a workload with this feature join groups.

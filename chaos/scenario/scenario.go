@@ -49,7 +49,7 @@ type Scenario struct {
 	Settings map[string]string
 
 	// ClientProtocol is a release of Kafka, as "3.9": clients send no newer version of a request
-	// than it knows. "": no limit. The simulator ignores it.
+	// than it knows. "": no limit.
 	ClientProtocol string
 
 	// Situations are what the scenario exists for: the history must show each of them.

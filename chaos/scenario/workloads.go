@@ -33,7 +33,12 @@ type (
 
 // MoreWorkloads holds the other workloads of a scenario file. It never changes after Parse, so
 // copies of a scenario share it.
-type MoreWorkloads struct{ byName map[string]workload.Settings }
+type MoreWorkloads struct{ byName map[string]entry }
+
+type entry struct {
+	settings workload.Settings
+	optional bool // see Workloads.Optional
+}
 
 // settings returns where a workload's settings are kept, and whether the scenario has any. They are
 // nil for a workload without a field that the scenario does not name.
@@ -49,9 +54,9 @@ func (w *Workloads) settings(k workload.Kind) (s workload.Settings, set bool) {
 		return (*workload.Consume)(&w.Consume), w.Consume != Consume{}
 	}
 	if w.More != nil {
-		s, set = w.More.byName[k.Name]
+		s = w.More.byName[k.Name].settings
 	}
-	return s, set
+	return s, s != nil
 }
 
 func (w *Workloads) fields(o *yamlfile.Object) {
@@ -59,20 +64,19 @@ func (w *Workloads) fields(o *yamlfile.Object) {
 		s, set := w.settings(k)
 		o.Object(k.Name, set, func(o *yamlfile.Object) {
 			if s == nil {
-				s = w.add(k)
+				s = k.New()
+				*w = w.With(k.Name, s)
 			}
 			o.Flow = true
 			s.Fields(o)
+			if _, mayLack := s.(workload.Requiring); mayLack {
+				optional := w.isOptional(k.Name)
+				if o.Flag("optional", &optional); o.Reading() {
+					w.More.byName[k.Name] = entry{s, optional}
+				}
+			}
 		})
 	}
-}
-
-func (w *Workloads) add(k workload.Kind) workload.Settings {
-	if w.More == nil {
-		w.More = &MoreWorkloads{map[string]workload.Settings{}}
-	}
-	w.More.byName[k.Name] = k.New()
-	return w.More.byName[k.Name]
 }
 
 // Active lists the workloads that are switched on, in the order of their table.

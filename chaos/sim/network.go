@@ -48,6 +48,9 @@ const (
 	saltRetention
 	saltIdle
 	saltAimed
+	saltCoordinated
+	saltRequests
+	saltLate
 )
 
 // noiseStep is how finely noise varies in time.

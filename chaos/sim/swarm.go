@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/history"
 	"soak/workloads/gen"
 )
 
@@ -20,6 +21,13 @@ type SwarmOptions struct {
 	Retain bool          // every seed has topics with retention, not one in ten
 	Many   bool          // every seed of three nodes has hundreds of partitions, not one in 25
 	Aimed  bool          // every seed only kills leaders in moments that matter, and leaves its records to the kernel
+
+	// Every seed has consumer groups, transactions, or transactions with a pipeline; not only some.
+	Groups, Transactions, Pipeline bool
+	// OlderProtocol gives every seed transactions whose epoch does not rise with each.
+	OlderProtocol bool
+	// Request is the only type that faults of requests hit; "": any that the load sends.
+	Request history.Request
 }
 
 // DefaultLength is how long a drawn scenario injects faults.
@@ -54,8 +62,13 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	if d.o.Length == 0 {
 		d.o.Length = DefaultLength
 	}
+	var ofRequests []string // that were asked for; nil: the seed decides
 	if d.o.Kinds == nil {
 		d.o.Kinds = swarmKinds()
+	} else {
+		intercepts := func(kind string) bool { return chaos.Does(kind, chaos.Intercepting) }
+		ofRequests = slices.DeleteFunc(requestKinds(), func(kind string) bool { return !slices.Contains(o.Kinds, kind) })
+		d.o.Kinds = slices.DeleteFunc(slices.Clone(o.Kinds), intercepts)
 	}
 	d.s = &scenario.Scenario{
 		Name:        fmt.Sprintf("swarm-%d", seed),
@@ -83,6 +96,10 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	d.idle(&draw{Rand: gen.NewRand(mix(seed, saltIdle))})
 	d.staleEpochs()
 	d.aimed(&draw{Rand: gen.NewRand(mix(seed, saltAimed))})
+	d.coordinated(&draw{Rand: gen.NewRand(mix(seed, saltCoordinated))})
+	if !o.Aimed {
+		d.requestFaults(&draw{Rand: gen.NewRand(mix(seed, saltRequests))}, ofRequests)
+	}
 	return d.s
 }
 

@@ -62,3 +62,11 @@ func numbers(release string) (major, minor int) {
 	_, _ = fmt.Sscanf(strings.TrimPrefix(release, "v"), "%d.%d", &major, &minor) // 0.0 if unknown
 	return major, minor
 }
+
+// currentTransactions is the first release with EndTxn 5, whose epoch rises with each transaction.
+const currentTransactions = "4.0"
+
+// OlderTransactions reports whether clients with this limit speak the protocol before that.
+func OlderTransactions(release string) bool {
+	return release != "" && older(release, currentTransactions)
+}

@@ -16,7 +16,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/broker/api"
 	"soak/internal/workload"
 )
 
@@ -70,15 +69,6 @@ func Offered(server string, needs []workload.Feature, knows func(kmsg.Key) bool)
 	}
 	return &Refusal{
 		Why:  fmt.Sprintf("%s has no %s, which the scenario needs: it does not know %s", server, strings.Join(lacks, " and no "), strings.Join(slices.Compact(unknown), " or ")),
-		Hint: "run the scenario on a server that has them, as with --profile kafka; or choose another scenario",
+		Hint: "run the scenario on a server that has them, as the reference broker and --profile kafka do; or choose another scenario",
 	}
-}
-
-// OfferedByReference returns a *Refusal for workloads that need requests which the reference broker
-// lacks.
-func OfferedByReference(active []workload.Configured) error {
-	return Offered("the reference broker", Needs(active), func(key kmsg.Key) bool {
-		_, known := api.Find(int16(key))
-		return known
-	})
 }

@@ -3,8 +3,10 @@ package launch
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
+	"soak/broker/bugs"
 	"soak/chaos"
 	"soak/chaos/docker"
 	"soak/chaos/profiles"
@@ -40,8 +42,10 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 		}
 		return Carries(s.Driver, s.Scenario)
 	}
-	if err := coordinator.OfferedByReference(s.Scenario.Workloads.Active()); err != nil {
-		return s.Refused(err) // before an image is made
+	for _, b := range bugs.Catalogue {
+		if why := run.CannotShow(b, s.Scenario); why != "" && slices.Contains(s.Bugs, b.Name) {
+			s.Notes = append(s.Notes, fmt.Sprintf("this scenario cannot show the injected bug %s: %s", b.Name, why))
+		}
 	}
 	s.leaveSettingsOut("the reference broker")
 	if s.Driver, s.Why, err = ChooseDriver(ctx, s.Driver, s.Image, s.Getenv, docker.Available); err != nil {

@@ -56,14 +56,6 @@ func (e *Entry) clientOn(driver string) history.Library {
 	return e.Client
 }
 
-// protocolOn is the same for the limit of the clients' protocol.
-func (e *Entry) protocolOn(driver string) string {
-	if driver == "sim" {
-		return ""
-	}
-	return e.ClientProtocol
-}
-
 // Threshold is a condition on a measure of every run: "<250ms".
 type Threshold struct {
 	Measure measure.Definition

@@ -40,7 +40,7 @@ func (p *Plan) Run(o Options) (*Result, error) {
 		e := &p.Entries[i]
 		for _, driver := range e.Drivers {
 			for n := range e.Repetitions {
-				r.Repetitions = append(r.Repetitions, Repetition{Scenario: e.Scenario, Driver: driver, Bugs: e.Bugs, Server: e.Server.Words(), Client: e.clientOn(driver), ClientProtocol: e.protocolOn(driver), Number: n + 1, Of: e.Repetitions, Outcome: NotRun, Why: "not started yet"})
+				r.Repetitions = append(r.Repetitions, Repetition{Scenario: e.Scenario, Driver: driver, Bugs: e.Bugs, Server: e.Server.Words(), Client: e.clientOn(driver), ClientProtocol: e.ClientProtocol, Number: n + 1, Of: e.Repetitions, Outcome: NotRun, Why: "not started yet"})
 			}
 		}
 	}

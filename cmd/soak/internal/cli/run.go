@@ -127,8 +127,6 @@ func (f *runFlags) checkClient() error {
 		return usage("--client takes one name", "make one run for each client")
 	case name != "" && f.driver == "sim":
 		return usage("--client is for real clusters: the simulator has its own clients", "leave it out, or use --driver process")
-	case f.shape.ClientProtocol != "" && f.driver == "sim":
-		return usage("--client-protocol is for real clusters: the simulator has its own clients", "leave it out, or use --driver process")
 	}
 	return nil
 }
@@ -255,7 +253,8 @@ func firstLine(plan *scenario.Scenario, driver, why string, seed uint64, injecte
 	s := fmt.Sprintf("%s on %s (%s), seed %d, about %s", plan.Name, driver, why, seed, show.Seconds(plan.Expected().Round(time.Second)))
 	if driver == "sim" {
 		s += " of virtual time"
-	} else if plan.ClientProtocol != "" {
+	}
+	if plan.ClientProtocol != "" {
 		s += ", " + limitedClients(plan.ClientProtocol)
 	}
 	if len(injected) > 0 {
