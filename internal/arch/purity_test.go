@@ -22,7 +22,7 @@ var purePackages = []string{
 	"soak/broker/internal/group",
 	"soak/workloads/protocol", "soak/chaos/sim/simclient", "soak/internal/situation", "soak/chaos/internal/loop",
 	"soak/chaos/sim/simclient/internal/actor",
-	"soak/internal/workload/groups/script",
+	"soak/internal/workload/groups/script", "soak/chaos/sim/simclient/internal/member", "soak/chaos/sim/simclient/internal/groups",
 }
 
 // noFloats are those whose results must be bit for bit the same on every machine.

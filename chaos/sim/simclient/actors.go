@@ -4,8 +4,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/sim/simclient/internal/actor"
+	simgroups "soak/chaos/sim/simclient/internal/groups"
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/groups"
 )
 
 // Cast is what actors need to know of a run. Actors are the clients of the workloads that run loops
@@ -20,10 +22,10 @@ type Cast struct {
 // actorOf returns the simulated clients of a workload, nil if it has none.
 func actorOf(env *actor.Env, settings workload.Settings) actor.Actor {
 	switch s := settings.(type) {
-	default:
-		_, _ = env, s
-		return nil
+	case *groups.Settings:
+		return simgroups.New(env, s.Groups(env.Topics))
 	}
+	return nil
 }
 
 // StartActors is called at most once, when the load begins.

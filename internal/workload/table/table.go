@@ -20,7 +20,7 @@ var kinds = []workload.Kind{
 	{Name: "consume", New: func() workload.Settings { return new(workload.Consume) }, Simulated: true, Attached: true},
 	{Name: "transactions", New: func() workload.Settings { return new(transactions.Settings) }, Attached: true},
 	{Name: "offsets", New: func() workload.Settings { return new(offsets.Settings) }},
-	{Name: "groups", New: func() workload.Settings { return new(groups.Settings) }, Attached: true},
+	{Name: "groups", New: func() workload.Settings { return new(groups.Settings) }, Simulated: true, Attached: true},
 }
 
 // Kinds lists all workloads.

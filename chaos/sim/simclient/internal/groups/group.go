@@ -1,0 +1,68 @@
+package groups
+
+import (
+	"fmt"
+
+	"soak/chaos/sim/simclient/internal/actor"
+	"soak/history"
+	"soak/internal/workload/groups/script"
+)
+
+// group is one consumer group. One task at a time changes its members.
+type group struct {
+	script.Group
+	env        *actor.Env
+	name       string
+	partitions []history.TopicPartition
+
+	seats   []*process // nil while a member is away
+	started int        // members so far
+	commits int
+
+	observer *actor.Client
+	highest  script.Offsets // that the observer has seen
+}
+
+// fill starts a member on each empty seat.
+func (g *group) fill() {
+	for seat, p := range g.seats {
+		if p == nil {
+			g.started++
+			g.seats[seat] = g.start(fmt.Sprintf("%s-%d", g.Flavour, g.started), g.Instance(seat))
+		}
+	}
+}
+
+// churn plays episodes until the load is over. It leaves no member stalled, but may leave a seat
+// empty.
+func (g *group) churn(s *script.Schedule) {
+	over := g.env.LoadOver
+	for e := s.Next(); !g.env.WaitFor(over, e.Rest); e = s.Next() {
+		p := g.seats[e.Seat]
+		switch e.Change {
+		case history.MemberStalled:
+			p.stall(e.Away)
+			continue
+		case history.MemberCrashed:
+			p.end(history.MemberCrashed)
+		default:
+			p.leave()
+		}
+		g.seats[e.Seat] = nil
+		if g.env.WaitFor(over, e.Away) {
+			return
+		}
+		g.fill()
+		g.env.WaitFor(over, e.Settle)
+	}
+}
+
+// empty has all members leave.
+func (g *group) empty() {
+	g.env.Each(len(g.seats), func(seat int) {
+		if p := g.seats[seat]; p != nil {
+			p.leave()
+		}
+	})
+	clear(g.seats)
+}

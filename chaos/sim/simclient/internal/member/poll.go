@@ -1,0 +1,131 @@
+package member
+
+import (
+	"slices"
+	"time"
+
+	"soak/chaos/sim/simclient/internal/actor"
+	"soak/history"
+)
+
+// pollWait is how long a poll waits for its fetches. A slower answer is kept for the next poll, so
+// that a silent leader does not hold up the other partitions.
+const pollWait = 100 * time.Millisecond
+
+const noPosition = -1
+
+// partition is one tenure of a partition. A fetch that outlasts the tenure fills a forgotten one.
+type partition struct {
+	history.TopicPartition
+	tenure   int64
+	position int64 // behind what polls have returned
+	asked    bool  // a fetch is under way
+	fetched  *actor.Fetched
+}
+
+func (m *Member) newPartition(p history.TopicPartition) *partition {
+	m.tenures++
+	return &partition{TopicPartition: p, tenure: m.tenures, position: noPosition}
+}
+
+// Poll rebalances if it must, and fetches once from each leader. It returns the partitions whose
+// position has moved, and records their records as delivered. It does not wait for records to be
+// written, so the caller sleeps between two polls.
+func (m *Member) Poll() (moved []actor.Fetched) {
+	m.rebalance()
+	m.findPositions()
+	invoke := m.env.Now()
+	m.fetch()
+	for _, p := range m.owned {
+		if f := p.fetched; f != nil {
+			p.position, p.fetched = f.Next, nil
+			m.deliver(invoke, p.tenure, f)
+			moved = append(moved, *f)
+		}
+	}
+	return moved
+}
+
+// Positions are the offsets to commit once the records of all polls are processed.
+func (m *Member) Positions() (offsets []history.PartitionOffset) {
+	for _, p := range m.owned {
+		if p.position != noPosition {
+			offsets = append(offsets, history.PartitionOffset{TopicPartition: p.TopicPartition, Offset: p.position})
+		}
+	}
+	return offsets
+}
+
+// Rewind goes back to the group's committed offsets, as after an aborted transaction.
+func (m *Member) Rewind() {
+	for i, p := range m.owned {
+		m.owned[i] = m.newPartition(p.TopicPartition)
+	}
+}
+
+// findPositions makes one attempt. A partition without a committed offset is read from its start.
+func (m *Member) findPositions() {
+	var lacking []history.TopicPartition
+	for _, p := range m.owned {
+		if p.position == noPosition {
+			lacking = append(lacking, p.TopicPartition)
+		}
+	}
+	if len(lacking) == 0 {
+		return
+	}
+	committed, _ := m.client.Committed(m.config.Group, lacking)
+	for _, p := range m.owned {
+		if offset, told := committed[p.TopicPartition]; told && p.position == noPosition {
+			p.position = max(offset, 0)
+		}
+	}
+}
+
+func (m *Member) fetch() {
+	led := map[int32][]*partition{}
+	for _, p := range m.owned {
+		if p.position != noPosition && !p.asked && p.fetched == nil {
+			node := m.client.Leader(p.TopicPartition)
+			led[node] = append(led[node], p)
+		}
+	}
+	var started []*actor.Task
+	for _, node := range m.env.Nodes {
+		if last := m.fetching[node]; len(led[node]) > 0 && (last == nil || last.Done.IsSet()) {
+			m.fetching[node] = m.client.Go(func() { m.fetchFrom(node, led[node]) })
+			started = append(started, m.fetching[node])
+		}
+	}
+	deadline := m.env.Now() + int64(pollWait)
+	for _, t := range started {
+		m.env.WaitFor(&t.Done, time.Duration(deadline-m.env.Now()))
+	}
+}
+
+func (m *Member) fetchFrom(node int32, partitions []*partition) {
+	from := make([]history.PartitionOffset, len(partitions))
+	for i, p := range partitions {
+		from[i], p.asked = history.PartitionOffset{TopicPartition: p.TopicPartition, Offset: p.position}, true
+	}
+	got := m.client.Fetch(node, from, m.config.Level, 0)
+	for _, p := range partitions {
+		p.asked = false
+		if i := slices.IndexFunc(got, func(f actor.Fetched) bool { return f.TopicPartition == p.TopicPartition }); i >= 0 && got[i].Next != p.position {
+			p.fetched = &got[i]
+		}
+	}
+}
+
+// deliver records each run of consecutive offsets.
+func (m *Member) deliver(invoke, tenure int64, f *actor.Fetched) {
+	first := 0
+	for i, r := range f.Records {
+		if i+1 == len(f.Records) || f.Records[i+1].Offset != r.Offset+1 {
+			m.env.Did(m.client.Name(), invoke, &history.DeliveryOp{
+				Group: m.config.Group, TopicPartition: f.TopicPartition, From: f.Records[first].Offset, To: r.Offset + 1, Tenure: tenure,
+			})
+			first = i + 1
+		}
+	}
+}

@@ -1,0 +1,115 @@
+package member
+
+import (
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/workload"
+)
+
+const protocolType = "consumer"
+
+// rebalance blocks until the member is in a generation, and has no reason to leave it.
+func (m *Member) rebalance() {
+	for failures := 0; m.need != needNothing; {
+		if m.need == needJoin && !m.cooperative() {
+			m.keep(nil)
+		}
+		m.beating = false
+		if m.need >= needDrop {
+			m.owned, m.generation = nil, -1
+		}
+		if m.need == needNewID {
+			m.id = ""
+		}
+		m.need = needJoin
+		if code := m.enter(); code != 0 && code != kerr.MemberIDRequired.Code {
+			m.need = max(needJoin, needOf(code))
+			m.client.BackOff(failures)
+			failures++
+		}
+	}
+}
+
+func (m *Member) cooperative() bool { return m.config.Protocol == history.ProtocolCooperative }
+
+// enter joins and syncs once. It returns the error code that has ended this early.
+func (m *Member) enter() int16 {
+	c := &m.config
+	joined := m.client.Insist(m.key(), m.joinRequest(), c.RebalanceTimeout).(*kmsg.JoinGroupResponse)
+	if joined.ErrorCode == 0 || joined.ErrorCode == kerr.MemberIDRequired.Code {
+		m.id = joined.MemberID
+	}
+	if joined.ErrorCode != 0 {
+		return joined.ErrorCode
+	}
+	req := &kmsg.SyncGroupRequest{
+		Group: c.Group, MemberID: m.id, InstanceID: optional(c.Instance), Generation: joined.Generation,
+		ProtocolType: new(protocolType), Protocol: joined.Protocol,
+	}
+	if joined.LeaderID == m.id && !joined.SkipAssignment {
+		req.GroupAssignment = assign(workload.Partitions(c.Topics...), joined.Members, m.rand.Intn(len(joined.Members)+1))
+	}
+	synced := m.client.Insist(m.key(), req, c.RebalanceTimeout).(*kmsg.SyncGroupResponse)
+	if synced.ErrorCode == 0 {
+		m.generation, m.beating, m.need = joined.Generation, true, needNothing
+		m.accept(decodeAssignment(synced.MemberAssignment))
+	}
+	return synced.ErrorCode
+}
+
+func (m *Member) joinRequest() *kmsg.JoinGroupRequest {
+	c := &m.config
+	name, subscription := "roundrobin", kmsg.ConsumerMemberMetadata{Topics: workload.TopicNames(c.Topics...)}
+	if m.cooperative() {
+		var owned []history.TopicPartition
+		for _, p := range m.owned {
+			owned = append(owned, p.TopicPartition)
+		}
+		name, subscription.Version, subscription.Generation = "cooperative-sticky", 2, m.generation
+		for _, t := range byTopic(owned) {
+			subscription.OwnedPartitions = append(subscription.OwnedPartitions, kmsg.ConsumerMemberMetadataOwnedPartition(t))
+		}
+	}
+	return &kmsg.JoinGroupRequest{
+		Group: c.Group, MemberID: m.id, InstanceID: optional(c.Instance), ProtocolType: protocolType,
+		SessionTimeoutMillis: int32(c.Session.Milliseconds()), RebalanceTimeoutMillis: int32(c.RebalanceTimeout.Milliseconds()),
+		Protocols: []kmsg.JoinGroupRequestProtocol{{Name: name, Metadata: subscription.AppendTo(nil)}},
+	}
+}
+
+// accept takes an assignment. A cooperative member that gives partitions up joins again, so that
+// the leader can hand them on.
+func (m *Member) accept(assigned []history.TopicPartition) {
+	if m.keep(assigned) {
+		m.need = max(m.need, needJoin)
+	}
+	before := m.owned
+	m.owned = nil
+	for _, p := range assigned {
+		if i := slices.IndexFunc(before, func(old *partition) bool { return old.TopicPartition == p }); i >= 0 {
+			m.owned = append(m.owned, before[i])
+		} else {
+			m.owned = append(m.owned, m.newPartition(p))
+		}
+	}
+	if m.config.Assigned != nil {
+		m.config.Assigned()
+	}
+}
+
+// keep gives up all other partitions, and reports whether there were any.
+func (m *Member) keep(kept []history.TopicPartition) bool {
+	revoked := func(p *partition) bool { return !slices.Contains(kept, p.TopicPartition) }
+	if !slices.ContainsFunc(m.owned, revoked) {
+		return false
+	}
+	if m.config.Revoking != nil {
+		m.config.Revoking()
+	}
+	m.owned = slices.DeleteFunc(m.owned, revoked)
+	return true
+}
