@@ -45,6 +45,11 @@ const (
 	SequenceGapAccepted
 	EOFBusyLoop
 	StaleISRJoin
+	EndKeepsEpoch
+	ParkedFetchUncommitted
+	SuccessorSharesEpoch
+	TimeoutWithoutMarkers
+	AbortKeepsOffsets
 )
 
 // Name is the bug's name for --bug.
@@ -371,6 +376,52 @@ var Catalogue = []Entry{
 		May:       []string{"phantom-read", "high-watermark", "record-order", "no-duplicates", "replica-agreement"},
 		Needs:     "power-loss",
 		Unsynced:  true,
+	},
+	{
+		Bug: EndKeepsEpoch, Name: "end-keeps-epoch",
+		Source:    "KAFKA-17754, found by Jepsen; KIP-890",
+		Mechanism: "EndTxn does not raise the producer's epoch, in version 5 either",
+		Trigger:   "an EndTxn that comes late, after its retry and the first write of the next transaction",
+		Symptom:   "the next transaction is ended halfway: it is torn, lost, or visible though aborted",
+		Checkers:  []string{"txn-atomic"},
+		May:       []string{"read-committed", "exactly-once", "committed-offsets", "group-delivery", "errors-quiet"},
+		Needs:     "request-late",
+	},
+	{
+		Bug: ParkedFetchUncommitted, Name: "parked-fetch-uncommitted",
+		Source:    "KAFKA-5355: a delayed fetch forgot its isolation level",
+		Mechanism: "a read_committed fetch that had to wait is answered up to the high watermark",
+		Trigger:   "a consumer at the log's end while a transaction is open",
+		Symptom:   "it reads records before their commit, and those that are aborted later",
+		Checkers:  []string{"read-committed"},
+		May:       []string{"exactly-once", "txn-atomic"},
+	},
+	{
+		Bug: SuccessorSharesEpoch, Name: "successor-shares-epoch",
+		Source:    "derived: the zombie instance that KIP-98 brought epochs for",
+		Mechanism: "InitProducerId during an open transaction is taken for a retry, and answers the current epoch",
+		Trigger:   "a producer is replaced while its transaction is open",
+		Symptom:   "the replaced producer still commits",
+		Checkers:  []string{"producers-fenced"},
+		May:       []string{"txn-atomic", "read-committed", "exactly-once", "committed-offsets", "group-delivery", "txn-hanging", "errors-quiet"},
+	},
+	{
+		Bug: TimeoutWithoutMarkers, Name: "timeout-without-markers",
+		Source:    "derived: the hanging transactions of KIP-664, which are open in a partition and unknown to the coordinator",
+		Mechanism: "a transaction that times out is ended at the coordinator, without markers",
+		Trigger:   "a producer abandons its transaction",
+		Symptom:   "the last stable offset stays, and read_committed consumers stand still",
+		Checkers:  []string{"txn-hanging"},
+		May:       []string{"txn-atomic", "read-committed", "exactly-once", "committed-offsets", "group-delivery", "group-progress"},
+	},
+	{
+		Bug: AbortKeepsOffsets, Name: "abort-keeps-offsets",
+		Source:    "derived: pipelines that commit offsets outside their transaction, which KIP-98 ended",
+		Mechanism: "the group coordinator applies a transaction's offsets at its marker, whether that commits or aborts",
+		Trigger:   "a pipeline's transaction is aborted after TxnOffsetCommit",
+		Symptom:   "the input is consumed and the output is not there",
+		Checkers:  []string{"exactly-once"},
+		May:       []string{"txn-atomic", "committed-offsets", "group-delivery"},
 	},
 }
 

@@ -35,7 +35,7 @@ func (s *segment) headers(f func(batch.Header)) error {
 	buf := make([]byte, 0, min(headersBuffer, s.size))
 	from, next := int64(0), s.base // where buf begins, and the offset that must come
 	for pos := int64(0); pos < s.size; {
-		if at := pos - from; at+batch.HeaderSize > int64(len(buf)) {
+		if at := pos - from; at+int64(batch.MarkerSize) > int64(len(buf)) {
 			from = pos
 			buf = buf[:min(int64(cap(buf)), s.size-pos)]
 			if err := s.readAt(buf, pos); err != nil {

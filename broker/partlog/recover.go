@@ -109,9 +109,9 @@ func (l *Log) load(s *segment, last bool) error {
 // scan adds the good batches of a segment's size bytes, one by one. What is wrong with the first bad one is bad; err is a failed read.
 // Memory is bounded by the read buffer, whatever the lengths in the file say.
 func (l *Log) scan(s *segment, size int64) (bad, err error) {
-	r := bufio.NewReaderSize(io.NewSectionReader(s.file, 0, size), int(min(max(size, batch.HeaderSize), scanBuffer)))
+	r := bufio.NewReaderSize(io.NewSectionReader(s.file, 0, size), int(min(max(size, int64(batch.MarkerSize)), scanBuffer)))
 	for s.size < size {
-		head, err := r.Peek(batch.HeaderSize)
+		head, err := r.Peek(batch.MarkerSize)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}

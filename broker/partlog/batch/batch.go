@@ -58,6 +58,8 @@ type Header struct {
 	ProducerEpoch   int16
 	BaseSequence    int32
 	Records         int32
+
+	Marker Marker // of a control batch, if its MarkerSize bytes were there to read
 }
 
 // NextOffset is one past the batch's last offset.
@@ -109,6 +111,9 @@ func ParseHeader(b []byte) (Header, error) {
 	}
 	if h.BaseOffset > math.MaxInt64-int64(h.Records) {
 		return h, fmt.Errorf("%w: base offset %d with %d records overflows", ErrCount, h.BaseOffset, h.Records)
+	}
+	if h.Control() {
+		h.Marker = markerOf(b)
 	}
 	return h, nil
 }

@@ -1,5 +1,6 @@
 // Package producers is what a broker remembers of the idempotent producers of one partition (KIP-98): of each producer id its
 // epoch and its last batches, so that a batch which is sent again is known, and one that would leave a gap is refused.
+// It also knows which transactions are open, and which were aborted.
 //
 // A Table is a function of the batches of a log, in their order, and of nothing else: no clock, no configuration. So a leader, its followers and a
 // node that reads its log after a restart come to the same table, and a log that was cut has the table of what is left. Nothing is stored beside
@@ -18,6 +19,7 @@ const Remembered = 5
 
 // MaxProducers bounds the producers of one partition. Of more, the one whose last batch is the oldest is forgotten: by its place in the log and
 // not by time, because replicas must forget the same. If it goes on after all, it is refused with Unknown, and begins anew.
+// One with an open transaction is never forgotten: the coordinators bound these.
 const MaxProducers = 4096
 
 // Batch is one batch of a producer.
@@ -49,6 +51,10 @@ type Table struct {
 
 	// A ring of all, the one whose last batch is the oldest first.
 	first, last *producer
+
+	open     []*producer // with a transaction, the oldest first
+	unstable []Span      // ended, by a marker that may not be replicated; ascending by marker
+	aborted  []aborted   // ascending by marker
 }
 
 type producer struct {
@@ -56,6 +62,9 @@ type producer struct {
 	epoch   int16
 	count   int               // of batches
 	batches [Remembered]Batch // oldest first
+	time    int64
+	first   int64 // offset at which its open transaction begins, -1 if there is none
+	ended   int32 // number of its last marker
 
 	before, after *producer
 }
@@ -86,6 +95,10 @@ func (t *Table) Judge(h batch.Header) (Verdict, Batch) {
 		return Append, Batch{}
 	case h.ProducerEpoch > p.epoch:
 		return Gap, Batch{}
+	case p.count == 0 && h.BaseSequence == 0: // only a marker is known of this epoch
+		return Append, Batch{}
+	case p.count == 0:
+		return Unknown, Batch{}
 	}
 	for _, b := range p.batches[:p.count] {
 		if b.Sequence == h.BaseSequence && b.Records == h.Records {
@@ -126,18 +139,23 @@ func (t *Table) Add(h batch.Header) {
 	p := t.byID[h.ProducerID]
 	switch {
 	case p == nil:
-		if len(t.byID) >= t.max {
-			oldest := t.first
-			t.unlink(oldest)
-			delete(t.byID, oldest.id)
-		}
-		p = &producer{id: h.ProducerID, epoch: h.ProducerEpoch}
+		t.makeRoom()
+		p = &producer{id: h.ProducerID, epoch: h.ProducerEpoch, first: -1}
 		t.byID[p.id] = p
 	default:
 		t.unlink(p)
 	}
-	if p.epoch != h.ProducerEpoch {
+	t.link(p)
+	p.time = h.MaxTimestamp
+	if p.epoch < h.ProducerEpoch || p.epoch > h.ProducerEpoch && !h.Control() {
 		p.epoch, p.count, p.batches = h.ProducerEpoch, 0, [Remembered]Batch{}
+	}
+	if h.Control() {
+		t.end(p, h)
+		return
+	}
+	if h.Transactional() && p.first < 0 {
+		t.begin(p, h.BaseOffset)
 	}
 	if p.count == Remembered {
 		copy(p.batches[:], p.batches[1:])
@@ -145,7 +163,15 @@ func (t *Table) Add(h batch.Header) {
 	}
 	p.batches[p.count] = Batch{Sequence: h.BaseSequence, Records: h.Records, Offset: h.BaseOffset}
 	p.count++
-	t.link(p)
+}
+
+func (t *Table) makeRoom() {
+	for p := t.first; p != nil && len(t.byID) >= t.max; p = p.after {
+		if p.first < 0 {
+			t.unlink(p)
+			delete(t.byID, p.id)
+		}
+	}
 }
 
 func (t *Table) link(p *producer) {
@@ -181,7 +207,7 @@ func (t *Table) Equal(o *Table) bool {
 		b = o.first
 	}
 	for ; a != nil && b != nil; a, b = a.after, b.after {
-		if a.id != b.id || a.epoch != b.epoch || a.count != b.count || a.batches != b.batches {
+		if a.id != b.id || a.epoch != b.epoch || a.count != b.count || a.batches != b.batches || a.first != b.first || a.ended != b.ended {
 			return false
 		}
 	}

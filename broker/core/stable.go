@@ -1,0 +1,54 @@
+package core
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/broker/partlog/batch"
+)
+
+// readCommitted is the isolation level that reads below the last stable offset (KIP-98).
+const readCommitted int8 = 1
+
+// lastStable is the last stable offset. While a truncation is under way nobody knows which
+// transactions are open, so nothing is stable.
+func (l *replicaLog) lastStable() int64 {
+	if l.producers == nil {
+		return l.start
+	}
+	return max(l.producers.LastStable(l.hw), l.start)
+}
+
+// hwMoved follows a risen high watermark.
+func (n *Node) hwMoved(r *replica) {
+	if r.producers != nil {
+		r.producers.Settle(r.start, r.hw)
+	}
+	n.touch(r)
+	n.noteMoved(r)
+}
+
+// give puts batches into a partition's answer, with the aborted transactions among them.
+func (c *fetchCall) give(p *fetchPart, data []byte) {
+	if len(data) == 0 {
+		return
+	}
+	p.a.RecordBatches = data
+	if !c.committed() || p.r.producers == nil {
+		return
+	}
+	end := p.q.FetchOffset
+	for len(data) > 0 {
+		h, err := batch.ParseHeader(data)
+		if err != nil {
+			break
+		}
+		data, end = data[h.Size:], h.NextOffset()
+	}
+	for _, s := range p.r.producers.Aborted(p.q.FetchOffset, end) {
+		add(&p.a.AbortedTransactions, kmsg.FetchResponseTopicPartitionAbortedTransaction{ProducerID: s.ProducerID, FirstOffset: s.First})
+	}
+}
+
+func (c *fetchCall) committed() bool {
+	return c.kind == fetchConsumer && c.req.IsolationLevel == readCommitted
+}
