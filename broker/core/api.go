@@ -165,6 +165,8 @@ type PeerMessage struct {
 	Fetch     *PeerFetch
 	FetchResp *PeerFetchResp
 	Move      *LeaderMove
+	TxnCall   *TxnCall
+	TxnAnswer *TxnAnswer
 }
 
 // Heartbeat is a broker's sign of life to every node's session table.

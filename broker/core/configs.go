@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/broker/internal/txn"
 	"soak/broker/meta"
 )
 
@@ -134,6 +135,8 @@ func (n *Node) brokerConfigs(names []string) []kmsg.DescribeConfigsResponseResou
 		{"default.replication.factor", strconv.Itoa(n.defaultReplication())},
 		{"min.insync.replicas", defaultOf("min.insync.replicas")},
 		{"num.partitions", strconv.Itoa(defaultPartitions)},
+		{"transaction.abort.timed.out.transaction.cleanup.interval.ms", "1"}, // each has a timer of its own
+		{"transaction.max.timeout.ms", strconv.FormatInt(txn.MaxTimeout.Milliseconds(), 10)},
 		{"unclean.leader.election.enable", defaultOf("unclean.leader.election.enable")},
 	} {
 		if !asked(names, c.key) {

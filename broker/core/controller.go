@@ -62,7 +62,11 @@ func (n *Node) carryOut(req kmsg.Request, info ctlInfo, from int32, done func(ct
 	c := &ctlCall{n: n, info: info, from: from, resp: answerAll(req, errNone), done: done, left: 1}
 	switch req := req.(type) {
 	case *kmsg.CreateTopicsRequest:
-		c.createTopics(req)
+		if info.cause == causeJournals {
+			c.createJournals()
+		} else {
+			c.createTopics(req)
+		}
 	case *kmsg.DeleteTopicsRequest:
 		c.deleteTopics()
 	case *kmsg.IncrementalAlterConfigsRequest:

@@ -47,6 +47,7 @@ type Node struct {
 	startup  startup
 	leave    handOver
 	repl     replication
+	coord    coordination
 
 	bugHits map[bugs.Bug]uint64
 }
@@ -63,6 +64,7 @@ func New(cfg Config, boot Boot, now int64) (*Node, error) {
 		disk:    map[uint64]func(*DiskDone){},
 		conns:   map[ConnID]*conn{},
 		bugHits: map[bugs.Bug]uint64{},
+		coord:   coordination{calls: map[uint64]*pendingCall{}},
 	}
 	n.state.Bugs, n.state.Self = cfg.Bugs, cfg.ID
 	n.emit(&history.Started{Version: cfg.Version, Nodes: slices.Clone(cfg.Peers), Bugs: cfg.Bugs.Names()})
@@ -119,13 +121,14 @@ func (n *Node) Step(now int64, in Input) {
 func (n *Node) Ready() Output {
 	n.raftReady()
 	n.flushReads()
+	n.coordinationReady()
 	n.replicationReady()
 	n.raftReady() // reads and ISR requests may have stepped raft
 	out := n.out
 	n.out = Output{}
 	out.Stopped, out.Kept = n.leave.over, n.leave.kept
 	out.Wake = n.timers.wake(n.now)
-	if n.replicationDue() {
+	if n.replicationDue() || len(n.coord.due) > 0 {
 		out.Wake = 0 // raft's last round applied something that replication has to act on
 	}
 	return out
@@ -238,6 +241,10 @@ func (n *Node) onPeer(m *PeerMessage) {
 		n.onPeerFetchResp(m.From, m.FromBoot, m.FetchResp)
 	case m.Move != nil:
 		n.onLeaderMove(m.From, m.Move)
+	case m.TxnCall != nil:
+		n.onTxnCall(m.From, m.TxnCall)
+	case m.TxnAnswer != nil:
+		n.onTxnAnswer(m.TxnAnswer)
 	}
 }
 

@@ -49,7 +49,9 @@ func (n *Node) dispatch(rq *request) {
 	case *kmsg.InitProducerIDRequest:
 		n.onInitProducerID(rq, req)
 	default:
-		n.closeConn(rq) // the wire lets none through that is not advertised
+		if !n.dispatchGroup(rq) && !n.dispatchTransaction(rq) {
+			n.closeConn(rq) // the wire lets none through that is not advertised
+		}
 	}
 }
 

@@ -12,6 +12,8 @@ const (
 	errRequestTimedOut         int16 = 7
 	errMessageTooLarge         int16 = 10
 	errCoordinatorLoading      int16 = 14
+	errCoordinatorUnavailable  int16 = 15
+	errNotCoordinator          int16 = 16
 	errInvalidTopic            int16 = 17
 	errNotEnoughReplicas       int16 = 19
 	errNotEnoughAfterAppend    int16 = 20
@@ -34,4 +36,16 @@ const (
 	errInvalidUpdateVersion    int16 = 95
 	errUnknownTopicID          int16 = 100
 	errIneligibleReplica       int16 = 107
+)
+
+// Those of transactions.
+const (
+	errTopicAuthorization           int16 = 29
+	errPolicyViolation              int16 = 44
+	errInvalidTxnState              int16 = 48
+	errInvalidProducerIDMapping     int16 = 49
+	errTransactionalIDAuthorization int16 = 53
+	errNotAttempted                 int16 = 55
+	errProducerFenced               int16 = 90
+	errTransactionAbortable         int16 = 120
 )

@@ -11,8 +11,8 @@ import (
 )
 
 // Fetch (key 1), versions 4 to 17 from clients: from the leader, below the high watermark, with long polling (MinBytes, MaxWait),
-// leader epochs (KIP-320) and without fetch sessions (a session id of 0 in the answer declines them, KIP-227). READ_COMMITTED reads like
-// READ_UNCOMMITTED, as there are no transactions. Replica id -2, the debugging consumer, is answered by any replica up to its
+// leader epochs (KIP-320) and without fetch sessions (a session id of 0 in the answer declines them, KIP-227). READ_COMMITTED reads below
+// the last stable offset. Replica id -2, the debugging consumer, is answered by any replica up to its
 // log end. Followers ask by PeerMessage and get their leader's log end, and where their log diverges (KIP-595).
 
 // Kafka error codes that only reading answers with.
@@ -48,7 +48,8 @@ type fetchCall struct {
 	timer *timer
 	due   bool // MaxWait is over
 	done  bool
-	reads int // cold reads under way
+	dirty bool // an injected bug has it read past the last stable offset
+	reads int  // cold reads under way
 }
 
 // fetchPart is one partition of a fetch. q and a point into the request and the answer.
@@ -225,6 +226,9 @@ func (c *fetchCall) divergesAt(r *replica, q *kmsg.FetchRequestTopicPartition) (
 
 // limit is the offset below which a fetch may read.
 func (c *fetchCall) limit(r *replica) int64 {
+	if c.committed() && !c.dirty {
+		return r.lastStable()
+	}
 	if c.kind == fetchConsumer {
 		return r.hw
 	}
@@ -236,6 +240,10 @@ func (n *Node) serveFetch(c *fetchCall) {
 	if n.enough(c) {
 		n.answerFetch(c)
 		return
+	}
+	if c.committed() && n.cfg.Bugs.Has(bugs.ParkedFetchUncommitted) {
+		n.bugHit(bugs.ParkedFetchUncommitted)
+		c.dirty = true
 	}
 	c.timer = n.after(time.Duration(c.req.MaxWaitMillis)*time.Millisecond, func() {
 		c.due = true
@@ -313,7 +321,7 @@ func (n *Node) answerFetch(c *fetchCall) {
 			p.a.ErrorCode, p.a.LogStartOffset = errOffsetOutOfRange, r.start
 			continue
 		}
-		p.a.HighWatermark, p.a.LastStableOffset, p.a.LogStartOffset = r.hw, r.hw, r.start
+		p.a.HighWatermark, p.a.LastStableOffset, p.a.LogStartOffset = r.hw, r.lastStable(), r.start
 		if diverges {
 			p.a.DivergingEpoch.Epoch, p.a.DivergingEpoch.EndOffset = epoch, end
 			continue
@@ -332,9 +340,7 @@ func (n *Node) answerFetch(c *fetchCall) {
 			left, first = left-max(most, int(n.maxBatch(r.topic))), false
 			continue
 		}
-		if len(data) > 0 {
-			p.a.RecordBatches = data
-		}
+		c.give(p, data)
 		left -= len(data)
 		first = first && len(data) == 0
 	}
@@ -391,8 +397,8 @@ func (n *Node) coldRead(c *fetchCall, p *fetchPart, limit int64, most int) {
 		}
 		if code != errNone {
 			p.a.ErrorCode = code
-		} else if data := trimBatches(d.Data, p.q.FetchOffset, limit); len(data) > 0 {
-			p.a.RecordBatches = data
+		} else {
+			c.give(p, trimBatches(d.Data, p.q.FetchOffset, limit))
 		}
 		if c.reads == 0 {
 			c.bound(int(min(c.req.MaxBytes, maxFetchBytes)))

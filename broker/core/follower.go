@@ -218,7 +218,6 @@ func (n *Node) fetchLater(r *replica, d time.Duration) {
 func (n *Node) followHW(r *replica) {
 	if hw := min(r.leaderHW, r.durable); hw > r.hw {
 		r.hw = hw
-		n.touch(r)
-		n.noteMoved(r)
+		n.hwMoved(r)
 	}
 }

@@ -87,7 +87,7 @@ func TestInitProducerIDIsRefusedSoThatClientsKnowWhatToDo(t *testing.T) {
 	for _, tc := range []struct {
 		id   *string
 		code int16
-	}{{&transactional, errUnsupportedVersion}, {&empty, errInvalidRequest}} {
+	}{{&transactional, errNotCoordinator}, {&empty, errInvalidRequest}} {
 		req := kmsg.NewPtrInitProducerIDRequest()
 		req.Version, req.TransactionalID = 4, tc.id
 		if r := call[*kmsg.InitProducerIDResponse](c, 1, req); r.ErrorCode != tc.code || r.ProducerID != -1 {

@@ -7,19 +7,16 @@ import (
 	"soak/broker/meta"
 )
 
-// InitProducerId (key 22), versions 0 to 5, for idempotent producers alone. Every request gets a new id of epoch 0, whatever id it names: without a
-// transactional id there is nobody to fence (KIP-360). The controller takes the id through the raft log, so that no id is ever given twice.
-// A transactional id is refused with UNSUPPORTED_VERSION, as Kafka did where it had no transactions (the first KRaft releases).
+// InitProducerId (key 22), versions 0 to 5. Without a transactional id, every request gets a new id
+// of epoch 0, whatever id it names: there is nobody to fence (KIP-360). The controller takes the id
+// through the raft log, so that no id is ever given twice.
 
 // onInitProducerID has the controller give an id. An id that was taken without an answer is never
 // used.
 func (n *Node) onInitProducerID(rq *request, req *kmsg.InitProducerIDRequest) {
-	switch {
-	case req.TransactionalID != nil && *req.TransactionalID == "":
-		n.reply(rq, answerAll(req, errInvalidRequest))
-	case req.TransactionalID != nil:
-		n.reply(rq, answerAll(req, errUnsupportedVersion))
-	default:
+	if req.TransactionalID != nil {
+		n.onInitTransactions(rq, req)
+	} else {
 		n.passOn(rq, "init_producer_id")
 	}
 }

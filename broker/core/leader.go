@@ -44,6 +44,7 @@ func (n *Node) lead(r *replica) {
 	if n.leave.asked {
 		n.hold(r) // a node that ends takes nothing more
 	}
+	n.openShard(r)
 	n.advanceHW(r)
 	n.noteISR(r)
 }
@@ -109,9 +110,9 @@ func (n *Node) advanceHW(r *replica) {
 		return
 	}
 	r.hw = end
-	n.touch(r)
-	n.noteMoved(r)
+	n.hwMoved(r)
 	n.releaseHW(r)
+	n.releaseOwn(r)
 }
 
 // releaseHW answers the acks=all requests that the high watermark has passed.

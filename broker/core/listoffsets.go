@@ -8,7 +8,7 @@ import (
 )
 
 // ListOffsets (key 2), versions 1 to 8, from the leader; by replica id -2 (the debugging consumer) from any replica. Latest is the
-// high watermark, for the debugging consumer the log end. A time is looked up by reading the log from its start: the answer is the first
+// high watermark, with READ_COMMITTED the last stable offset, for the debugging consumer the log end. A time is looked up by reading the log from its start: the answer is the first
 // record of that time or a later one.
 
 // Special timestamps of ListOffsets.
@@ -69,15 +69,17 @@ func (n *Node) listOffset(req *kmsg.ListOffsetsRequest, t *meta.Topic, q *kmsg.L
 		a.ErrorCode = code
 		return nil
 	}
-	limit := r.hw
+	limit, committed := r.hw, !debug && req.IsolationLevel == readCommitted
 	if debug {
 		limit = r.end
+	} else if committed {
+		limit = r.lastStable()
 	}
 	a.Timestamp = -1
 	switch earliest := q.Timestamp == offsetsEarliest || q.Timestamp == offsetsEarliestLocal; {
 	case earliest:
 		a.Offset, a.LeaderEpoch = r.start, r.epochs.Before(r.start+1)
-	case !debug && r.hw < r.epochStart:
+	case !debug && r.hw < r.epochStart, committed && r.producers == nil:
 		// A new leader does not know yet how far its epoch's beginning was committed: any answer could go back (KIP-207).
 		a.ErrorCode = errOffsetNotAvailable
 		if req.Version < 5 {

@@ -188,7 +188,7 @@ func (n *Node) resume(r *replica) {
 
 // settled reports whether every member of the ISR has what a leader had when its writes began to wait, and all of that is answered for.
 func (r *replica) settled() bool {
-	return r.committedEnd() >= r.held.end && len(r.waitHW) == 0 && len(r.waitDurable) == 0
+	return r.committedEnd() >= r.held.end && len(r.waitHW) == 0 && len(r.waitDurable) == 0 && len(r.waitOwn) == 0
 }
 
 // settleHeld tells the controller of the leaders that have settled, and goes on with the end of a node whose leaders all have.

@@ -49,6 +49,7 @@ type producePart struct {
 	base   int64
 	target int64 // log end that must be safe enough
 	over   bool  // it has an outcome
+	ticket ticket
 }
 
 func (n *Node) onProduce(rq *request, req *kmsg.ProduceRequest) {
@@ -156,6 +157,9 @@ func (n *Node) tryProduce(p *producePart) int16 {
 		return errNotEnoughReplicas
 	}
 	if h.Idempotent() {
+		if r.queueBehind(p, h.ProducerID) {
+			return errNone
+		}
 		first, duplicate, code := n.judge(r, h)
 		if code != errNone {
 			return code
@@ -164,6 +168,9 @@ func (n *Node) tryProduce(p *producePart) int16 {
 			p.base, p.target = first.Offset, first.End()
 			n.produceAgain(p)
 			return errNone
+		}
+		if now, code := n.admitted(p, h); !now {
+			return code
 		}
 	}
 	data := slices.Clone(p.q.Records) // the request's bytes are its reader's
@@ -223,7 +230,7 @@ func checkProduced(data []byte, version int16, maxBytes int32) (batch.Header, in
 		return batch.Header{}, errUnsupportedForFormat
 	case err != nil:
 		return batch.Header{}, errCorruptMessage
-	case len(hs) != 1 || hs[0].Control() || hs[0].Idempotent() && (hs[0].ProducerEpoch < 0 || hs[0].BaseSequence < 0):
+	case len(hs) != 1 || hs[0].Control() || hs[0].Transactional() && !hs[0].Idempotent() || hs[0].Idempotent() && (hs[0].ProducerEpoch < 0 || hs[0].BaseSequence < 0):
 		return batch.Header{}, errInvalidRecord
 	}
 	const (

@@ -73,9 +73,12 @@ type replica struct {
 	followers   []follower // the other replicas, in the order of state.Replicas
 	adding      []int32    // may have become members of the ISR without our knowing; they count for the high watermark
 	alter       alterMark
-	waitHW      []*producePart // acks=all, ascending target
-	waitDurable []*producePart // acks=1, ascending target
-	held        *held          // its writes wait; nil: they do not
+	waitHW      []*producePart   // acks=all, ascending target
+	waitDurable []*producePart   // acks=1, ascending target
+	waitOwn     []replicatedWait // markers and the coordinator, ascending target
+	admissions  []*admission     // writes that wait for a transaction's coordinator
+	shard       *shard           // the coordinator, if the partition is a journal
+	held        *held            // its writes wait; nil: they do not
 
 	// as follower
 	fetch       *fetcher
@@ -187,10 +190,14 @@ func (n *Node) takeRole(r *replica) {
 
 // resign ends the replica's role: clients that wait for the high watermark learn that it will not come from here.
 func (n *Node) resign(r *replica, code int16) {
-	waits := slices.Concat(r.waitHW, r.waitDurable, n.unhold(r))
+	waits := slices.Concat(r.waitHW, r.waitDurable, r.takeAdmissions(), n.unhold(r))
 	r.waitHW, r.waitDurable = nil, nil
 	for _, p := range waits {
 		n.produceFailed(p, code)
+	}
+	n.closeShard(r)
+	for len(r.waitOwn) > 0 {
+		n.endWait(r, false)
 	}
 	r.followers = nil
 	n.unfollow(r)

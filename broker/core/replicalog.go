@@ -74,7 +74,10 @@ func (l *replicaLog) truncateTo(epoch int32, end int64) int64 {
 // appendLog appends whole batches, stamped with offsets that follow the log's end. They count as durable when the disk says so.
 func (n *Node) appendLog(r *replica, data []byte, hs []batch.Header) {
 	base, at := r.end, int64(0)
+	// Journals and markers are always synced: a transaction whose marker is lost stays open for ever.
+	sync := n.cfg.Flush == FlushSync || journalTopic(r.topic.Name)
 	for _, h := range hs {
+		sync = sync || h.Control()
 		r.epochs.Begin(h.LeaderEpoch, h.BaseOffset)
 		r.cache.add(h.BaseOffset, h.NextOffset(), data[at:at+h.Size:at+h.Size])
 		at += h.Size
@@ -82,7 +85,7 @@ func (n *Node) appendLog(r *replica, data []byte, hs []batch.Header) {
 	}
 	n.noteProducers(r, hs)
 	r.onDisk = true
-	n.write(r, &logWrite{end: r.end, bytes: int64(len(data))}, DiskOp{Kind: OpLogAppend, Sync: n.cfg.Flush == FlushSync, Offset: base, Data: data, Segment: r.topic.Number("segment.bytes", 0)})
+	n.write(r, &logWrite{end: r.end, bytes: int64(len(data))}, DiskOp{Kind: OpLogAppend, Sync: sync, Offset: base, Data: data, Segment: r.topic.Number("segment.bytes", 0)})
 	r.cache.evict(n.cacheLimit(), r.durable)
 	n.touch(r)
 	n.noteMoved(r)

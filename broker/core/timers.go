@@ -2,6 +2,8 @@ package core
 
 import (
 	"container/heap"
+	"maps"
+	"slices"
 	"time"
 )
 
@@ -18,6 +20,12 @@ type timer struct {
 func (t *timer) cancel() {
 	if t != nil && t.index >= 0 {
 		heap.Remove(&t.in.h, t.index)
+	}
+}
+
+func cancelAll(byOrder map[uint64]*timer) {
+	for _, order := range slices.Sorted(maps.Keys(byOrder)) {
+		byOrder[order].cancel()
 	}
 }
 

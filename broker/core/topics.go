@@ -135,7 +135,7 @@ func validTopicName(name string) bool {
 // not create, delete or write it.
 func internalTopic(name string) bool {
 	switch name {
-	case MetaTopic, "__consumer_offsets", "__transaction_state", "__share_group_state", "__cluster_metadata", "__remote_log_metadata":
+	case MetaTopic, GroupsTopic, TransactionsTopic, "__share_group_state", "__cluster_metadata", "__remote_log_metadata":
 		return true
 	}
 	return false

@@ -16,6 +16,12 @@ const (
 	endBumps            = 5
 )
 
+// The versions that know TRANSACTION_ABORTABLE.
+const (
+	produceAbortable      = 11
+	offsetCommitAbortable = 4
+)
+
 // dispatchTransaction reports whether the request is about transactions.
 func (n *Node) dispatchTransaction(rq *request) bool {
 	switch req := rq.Req.(type) {
@@ -130,7 +136,7 @@ func (n *Node) onTxnOffsetCommit(rq *request, req *kmsg.TxnOffsetCommitRequest) 
 	p := txn.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}
 	n.askCoordinator(req.TransactionalID, p, part, req.Version >= offsetCommitEnlists, func(number int32, code int16) {
 		if code != errNone {
-			n.reply(rq, group.Refuse(req, writeRefused(code, errCoordinatorLoading, req.Version >= 4)))
+			n.reply(rq, group.Refuse(req, writeRefused(code, errCoordinatorLoading, req.Version >= offsetCommitAbortable)))
 		} else if c := n.groupsFor(rq, req.Group); c != nil {
 			c.CommitInTransaction(req, number, replier[*kmsg.TxnOffsetCommitResponse](n, rq))
 		}

@@ -44,7 +44,7 @@ func (n *Node) admitted(p *producePart, h batch.Header) (now bool, code int16) {
 		})
 		return false, errNone
 	case p.ticket.number <= status.Ended: // the marker has overtaken the answer
-		return false, writeRefused(errInvalidTxnState, errNone, req.Version >= 11)
+		return false, writeRefused(errInvalidTxnState, errNone, req.Version >= produceAbortable)
 	}
 	return true, errNone
 }
@@ -59,20 +59,27 @@ func (r *replica) queueBehind(p *producePart, producerID int64) bool {
 }
 
 // endAdmission applies the answer to the write that asked. Those behind it find the transaction
-// open, or ask for themselves.
+// open, or ask for themselves. If it is to be sent again, so are they: alone they would leave a gap.
 func (n *Node) endAdmission(r *replica, a *admission, t ticket, code int16) {
 	if len(takeOut(&r.admissions, func(x *admission) bool { return x == a })) == 0 {
 		return // the leader epoch is over
 	}
-	if first := a.writes[0]; code != errNone {
-		n.produceFailed(first, writeRefused(code, errNotEnoughReplicas, first.call.req.Version >= 11))
-	} else {
-		first.ticket = t
-	}
-	for _, p := range a.writes {
-		if !p.over {
-			n.producePartition(p)
+	for i, p := range a.writes {
+		refused := writeRefused(code, errNotEnoughReplicas, p.call.req.Version >= produceAbortable)
+		switch {
+		case code == errNone && i == 0:
+			p.ticket = t
+		case code != errNone && (i == 0 || refused == errNotEnoughReplicas):
+			n.produceFailed(p, refused)
 		}
+	}
+	writes := slices.DeleteFunc(a.writes, func(p *producePart) bool { return p.over })
+	if r.held != nil { // they came before those that are held
+		r.held.writes = append(writes, r.held.writes...)
+		return
+	}
+	for _, p := range writes {
+		n.producePartition(p)
 	}
 }
 

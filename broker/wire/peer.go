@@ -31,6 +31,8 @@ const (
 	typeFetch
 	typeFetchResp
 	typeMove
+	typeTxnCall
+	typeTxnAnswer
 )
 
 // AppendPeer appends the whole frame of a message, length prefix included. Kafka bodies travel in their newest version
@@ -83,6 +85,11 @@ func AppendPeer(buf []byte, m *core.PeerMessage) ([]byte, error) {
 		buf, err = appendBody(buf, m.FetchResp.Resp)
 	case m.Move != nil:
 		buf, err = binary.Append(append(buf, typeMove), binary.BigEndian, m.Move)
+	case m.TxnCall != nil:
+		buf = kbin.AppendString(append(buf, typeTxnCall), m.TxnCall.TransactionalID)
+		buf, err = binary.Append(buf, binary.BigEndian, &m.TxnCall.TxnCallHead)
+	case m.TxnAnswer != nil:
+		buf, err = binary.Append(append(buf, typeTxnAnswer), binary.BigEndian, m.TxnAnswer)
 	default:
 		return buf[:start], errors.New("encoding a peer message: it is empty")
 	}
@@ -149,6 +156,13 @@ func ParsePeer(frame []byte) (*core.PeerMessage, error) {
 	case typeMove:
 		m.Move = &core.LeaderMove{}
 		_, err = binary.Decode(c.Span(binary.Size(m.Move)), binary.BigEndian, m.Move)
+	case typeTxnCall:
+		m.TxnCall = &core.TxnCall{TransactionalID: c.String()}
+		head := &m.TxnCall.TxnCallHead
+		_, err = binary.Decode(c.Span(binary.Size(head)), binary.BigEndian, head)
+	case typeTxnAnswer:
+		m.TxnAnswer = &core.TxnAnswer{}
+		_, err = binary.Decode(c.Span(binary.Size(m.TxnAnswer)), binary.BigEndian, m.TxnAnswer)
 	default:
 		err = errors.New("there is no such type")
 	}

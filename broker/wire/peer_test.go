@@ -48,6 +48,8 @@ func peerMessages() []*core.PeerMessage {
 		{Answer: &core.ForwardAnswer{Num: 3, Refused: true}},
 		{Fetch: &core.PeerFetch{Num: 8, Req: req(kmsg.Fetch).(*kmsg.FetchRequest)}},
 		{Move: &core.LeaderMove{Num: 9, Part: core.PartitionID{Topic: [16]byte{1, 2}, Partition: 3}, Epoch: 4, Phase: core.MoveOff}},
+		{TxnCall: &core.TxnCall{TxnCallHead: core.TxnCallHead{Num: 3, Kind: core.TxnVerify, ProducerID: 7, Epoch: 2}, TransactionalID: "tx"}},
+		{TxnAnswer: &core.TxnAnswer{Num: 3, Code: 48, Number: 5}},
 		{FetchResp: &core.PeerFetchResp{Num: 8, Resp: resp(kmsg.Fetch).(*kmsg.FetchResponse)}},
 	}
 	for _, k := range []kmsg.Key{kmsg.CreateTopics, kmsg.DeleteTopics, kmsg.IncrementalAlterConfigs, kmsg.AlterPartition, kmsg.BrokerRegistration, kmsg.ControlledShutdown, kmsg.AlterConfigs, kmsg.CreatePartitions, kmsg.ElectLeaders} {

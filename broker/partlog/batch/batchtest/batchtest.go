@@ -53,3 +53,10 @@ func At(b []byte, ms int64) []byte {
 	be.PutUint32(b[17:], batch.CRC(b))
 	return b
 }
+
+// InTransaction makes a batch transactional, and answers it.
+func InTransaction(b []byte) []byte {
+	b[22] |= 0x10
+	binary.BigEndian.PutUint32(b[17:], batch.CRC(b))
+	return b
+}
