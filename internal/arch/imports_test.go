@@ -31,7 +31,7 @@ var rules = []rule{
 	{"internal/eachfield", nil},
 	{"internal/longtest", nil},
 	{"internal/operror", nil},
-	{"broker/core", []string{"history", "broker/meta", "broker/bugs", "broker/api", "broker/partlog/batch", "broker/partlog/producers"}},
+	{"broker/core", []string{"history", "broker/internal/…", "broker/meta", "broker/bugs", "broker/api", "broker/partlog/batch", "broker/partlog/producers"}},
 	{"broker/meta", []string{"history", "broker/bugs"}},
 	{"broker", []string{"history", "internal/vfs", "internal/faultshim", "internal/usage", "internal/version", "broker/…"}},
 	{"broker/partlog/batch", []string{"internal/decompress"}},
