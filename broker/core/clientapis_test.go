@@ -2,7 +2,6 @@ package core
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -11,28 +10,21 @@ import (
 
 // What clients of other people ask for, and stumble over if it is not as Kafka has it.
 
-func TestClientsLearnThatThereAreNoGroups(t *testing.T) {
+func TestEveryNodeFindsTheSameCoordinator(t *testing.T) {
 	c := newTestCluster(t, 0, nil)
 	c.waitReady()
-	for _, x := range []struct {
-		version int16
-		kind    int8
-		code    int16
-		why     string
-	}{{3, 0, errUnsupportedVersion, "no consumer groups"}, {4, 0, errUnsupportedVersion, "no consumer groups"}, {4, coordinatorOfTransactions, errTransactionalID, "no transactions"}} {
-		req := kmsg.NewPtrFindCoordinatorRequest()
-		req.Version, req.CoordinatorType, req.CoordinatorKey, req.CoordinatorKeys = x.version, x.kind, "g", []string{"g"}
-		if x.version < 4 {
-			req.CoordinatorKeys = nil
+	for keyType := range int8(2) {
+		want := coordinatorOf(c, keyType, "x")
+		for id := int32(1); id <= 3; id++ {
+			r := call[*kmsg.FindCoordinatorResponse](c, id, &kmsg.FindCoordinatorRequest{Version: 4, CoordinatorType: keyType, CoordinatorKeys: []string{"x"}})
+			if a := r.Coordinators[0]; a.ErrorCode != errNone || a.NodeID != want || a.Port != 9090+want {
+				t.Errorf("n%d, type %d: %+v, want n%d", id, keyType, a, want)
+			}
 		}
-		r := call[*kmsg.FindCoordinatorResponse](c, 2, req)
-		code, why := r.ErrorCode, r.ErrorMessage
-		if x.version >= 4 {
-			code, why = r.Coordinators[0].ErrorCode, r.Coordinators[0].ErrorMessage
-		}
-		if code != x.code || why == nil || !strings.Contains(*why, x.why) {
-			t.Errorf("version %d, kind %d: code %d, %v", x.version, x.kind, code, why)
-		}
+	}
+	const share = 2
+	if r := call[*kmsg.FindCoordinatorResponse](c, 1, &kmsg.FindCoordinatorRequest{Version: 3, CoordinatorType: share}); r.ErrorCode != errInvalidRequest {
+		t.Errorf("a share coordinator: code %d", r.ErrorCode)
 	}
 }
 
