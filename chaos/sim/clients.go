@@ -58,6 +58,9 @@ func (s *sim) clientWants(o *simclient.Out) {
 
 // clientSends carries a request to a node. The first on a connection opens it: a node that is down refuses it.
 func (s *sim) clientSends(o *simclient.Out) {
+	if slices.Contains(s.broken, o.Conn) {
+		return
+	}
 	n := s.nodes[o.Node]
 	l := s.link(0, o.Node)
 	i := slices.IndexFunc(s.conns, func(c clientConn) bool { return c.id == o.Conn })
@@ -73,17 +76,24 @@ func (s *sim) clientSends(o *simclient.Out) {
 	if s.taken(l) {
 		return // the client's own time-out ends it
 	}
-	l.passed++
-	at := max(s.now+s.latency(l), l.last+1)
-	l.last = at
 	req := &core.ClientRequest{Conn: core.ConnID(o.Conn), Corr: o.Corr, Req: o.Req, Op: o.Op}
 	if s.mix.Wire {
 		req = s.requestThroughWire(req)
 	}
-	s.deliver(at, n, s.conns[i].life, req)
+	if s.intercept(o, s.conns[i], req) {
+		return
+	}
+	s.carry(l, s.conns[i], req)
 	if s.resetNow(l, o.Conn) {
 		s.resetConn(o.Conn)
 	}
+}
+
+// carry has a request arrive, behind all that was sent on its link before.
+func (s *sim) carry(l *link, c clientConn, req *core.ClientRequest) {
+	l.passed++
+	l.last = max(s.now+s.latency(l), l.last+1)
+	s.deliver(l.last, c.node, c.life, req)
 }
 
 // answer carries a node's answer to its client.
@@ -102,7 +112,12 @@ func (s *sim) answer(n *node, r *core.Response) {
 	if s.mix.Wire {
 		resp, index = s.answerThroughWire(r), 0 // the answer's own tag holds it
 	}
-	s.at(at, func() { s.clients.Answer(s.now, conn, corr, resp, index); s.pumpClients() })
+	s.at(at, func() {
+		if !s.interceptAnswer(conn, corr, resp) {
+			s.clients.Answer(s.now, conn, corr, resp, index)
+		}
+		s.pumpClients()
+	})
 }
 
 // closed informs a node that one of its connections has ended, after all that was sent on it: a

@@ -19,5 +19,5 @@
 // Files: world.go (the queue), node.go (one broker), disk.go (its queues), network.go (links),
 // clients.go (between clients and nodes), wire.go (the real encoding), clock.go, random.go,
 // hash.go, run.go (Run), faults.go (injection and healing) with nodefaults.go, linkfaults.go,
-// diskfaults.go and clientfaults.go, swarm.go (Draw).
+// diskfaults.go, clientfaults.go and requestfaults.go, swarm.go (Draw) with swarm_coordinators.go.
 package sim

@@ -1,9 +1,9 @@
 package sim
 
 import (
-	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"soak/chaos"
 	"soak/chaos/runloop"
@@ -28,12 +28,13 @@ type fault struct {
 	crash     bool // of clients: it waits for something to cut off
 	rolled    bool // a rolling restart has come to its end
 	kills     int  // of a crash loop
+	requests  *intercepting
 }
 
 // Capabilities says which kinds of fault the simulator can inject: those that seeds draw from.
 func Capabilities() chaos.Capabilities {
 	can := chaos.Capabilities{}
-	for _, kind := range swarmKinds() {
+	for _, kind := range append(swarmKinds(), requestKinds()...) {
 		can[kind] = ""
 	}
 	return can
@@ -43,13 +44,12 @@ func Capabilities() chaos.Capabilities {
 // clusters.
 const proofLimit = int64(5_000_000_000)
 
-var errUnmet = errors.New("nothing met it within 5s")
-
 // inject injects a fault. The run loop gets its answer, as an input, once the effect was observed.
 func (s *sim) inject(spec chaos.Spec) {
 	f := &fault{spec: spec, keepsDown: s.loop.Status().Phase == runloop.PhaseLiveness}
 	s.faults[spec.ID] = f
 	s.active = append(s.active, f)
+	limit := proofLimit
 	switch chaos.KindOf(spec.Kind).Class {
 	case chaos.Ending:
 		s.end(f)
@@ -71,14 +71,16 @@ func (s *sim) inject(spec chaos.Spec) {
 		s.slowDown(f)
 	case chaos.Crashing:
 		s.crashClients(f)
+	case chaos.Intercepting:
+		f.requests, limit = &intercepting{spared: map[string]int64{}}, firstRequest
 	default:
 		s.tellInjected(f, fmt.Errorf("the simulator has no fault %q", spec.Kind))
 		return
 	}
 	if !f.proven {
-		s.at(s.now+proofLimit, func() {
+		s.at(s.now+limit, func() {
 			if !f.proven && !f.healed {
-				s.tellInjected(f, errUnmet)
+				s.tellInjected(f, fmt.Errorf("nothing met it within %s", time.Duration(limit)))
 			}
 		})
 	}
@@ -159,6 +161,8 @@ func (s *sim) heal(id int) {
 		s.over(f)
 	case chaos.Crashing:
 		s.restartClients(f)
+	case chaos.Intercepting:
+		s.passRequests(f)
 	default: // connections are made anew
 		s.over(f)
 	}

@@ -76,6 +76,8 @@ type sim struct {
 	clients    *simclient.Clients
 	clientWake int64
 	conns      []clientConn
+	broken     []simclient.Conn // by a fault of requests, and their clients do not know yet
+	hit        []*hitRequest
 
 	faults     map[int]*fault // for look-ups only
 	active     []*fault

@@ -85,7 +85,7 @@ func (d *draw) aimAtCoordinators(r *draw) {
 
 // requestKinds are the faults of requests. They have no Turn: they come on top of a seed's schedule.
 func requestKinds() []string {
-	return slices.DeleteFunc(chaos.KindNames(), func(kind string) bool { return !chaos.Does(kind, chaos.Intercepting) })
+	return []string{chaos.RequestLate, chaos.RequestDrop, chaos.AnswerDrop}
 }
 
 // requestFaults adds faults of requests to two thirds of the busy seeds with coordinators, and to one

@@ -73,6 +73,13 @@ func (c *Clients) Befall(now int64, id Conn, corr int32, fate history.Fate, deli
 	return c.stage != nil && c.stage.Befall(now, uint64(id), corr, fate, delivered)
 }
 
+// SentOn says that a late request goes to its node now. That may be earlier than Befall was told.
+func (c *Clients) SentOn(now int64, id Conn, corr int32) {
+	if c.stage != nil {
+		c.stage.SentOn(now, uint64(id), corr)
+	}
+}
+
 // outlet puts what actors do among the Outs.
 type outlet struct{ c *Clients }
 
@@ -81,8 +88,8 @@ func (o outlet) Open() uint64 {
 	return uint64(o.c.lastConn)
 }
 
-func (o outlet) Send(conn uint64, node, corr int32, req kmsg.Request) {
-	o.c.outs = append(o.c.outs, Out{Conn: Conn(conn), Node: node, Corr: corr, Req: req})
+func (o outlet) Send(client string, conn uint64, node, corr int32, req kmsg.Request) {
+	o.c.outs = append(o.c.outs, Out{Client: client, Conn: Conn(conn), Node: node, Corr: corr, Req: req})
 }
 
 func (o outlet) Close(conn uint64) { o.c.outs = append(o.c.outs, Out{Close: true, Conn: Conn(conn)}) }

@@ -54,6 +54,8 @@ type Out struct {
 	Corr int32 // correlation id
 	Req  kmsg.Request
 	Op   string // the operation's id, where the request carries it in a tag
+
+	Client string // that sends the request
 }
 
 // Clients carries out operations against one simulated cluster. The times that it is given never go back.

@@ -66,6 +66,19 @@ func (c *Clients) newTask(now int64, kind taskKind, op *history.Operation) *task
 	return &task{kind: kind, op: op, started: now}
 }
 
+// client names the task's client, "" for the cache of metadata that producers share.
+func (t *task) client() string {
+	switch {
+	case t.op != nil:
+		return t.op.Client
+	case t.consumes != nil:
+		return t.consumes.of.name
+	case t.session != nil:
+		return t.session.client
+	}
+	return ""
+}
+
 // free ends a task. Whoever still holds it finds it empty.
 func (c *Clients) free(t *task) {
 	c.timers.disarm(t)
@@ -103,6 +116,7 @@ func (c *Clients) open(node int32, slot **conn) *conn {
 // send puts a task's request on a connection. If there is no answer within timeout, the task times out.
 func (c *Clients) send(now int64, cn *conn, t *task, req kmsg.Request, op string, timeout time.Duration) {
 	c.post(cn, req, op)
+	c.outs[len(c.outs)-1].Client = t.client()
 	cn.flights = append(cn.flights, flight{cn.corr, t})
 	t.conn, t.state = cn, stateFlying
 	c.timers.arm(t, now+int64(timeout))

@@ -121,7 +121,7 @@ func (c *Client) Send(node int32, req kmsg.Request, wait time.Duration) (kmsg.Re
 		k.end = c.Sent(s.now, sent)
 	}
 	cn.call = k
-	s.out.Send(cn.id, node, cn.corr, sent)
+	s.out.Send(c.Name(), cn.id, node, cn.corr, sent)
 	defer func() {
 		if cn.call == k { // the task was unwound
 			s.hangUp(cn, errClosed)

@@ -134,6 +134,13 @@ func (s *Stage) Befall(now int64, id uint64, corr int32, fate history.Fate, deli
 	return true
 }
 
+// SentOn notes when a late request went to its node.
+func (s *Stage) SentOn(now int64, id uint64, corr int32) {
+	if i := slices.IndexFunc(s.strays, func(k *call) bool { return k.conn == id && k.corr == corr }); i >= 0 {
+		s.strays[i].delivered = now
+	}
+}
+
 func (s *Stage) endStray(k *call, resp kmsg.Response) {
 	s.strays = slices.DeleteFunc(s.strays, func(other *call) bool { return other == k })
 	s.record(k, resp)

@@ -56,7 +56,7 @@ type Config struct {
 // Outlet carries out what actors do. It must not call the Stage.
 type Outlet interface {
 	Open() (conn uint64)
-	Send(conn uint64, node, corr int32, req kmsg.Request)
+	Send(client string, conn uint64, node, corr int32, req kmsg.Request)
 	Close(conn uint64)
 	Record(*history.Operation)
 }
