@@ -5,9 +5,11 @@ import (
 
 	"soak/chaos/sim/simclient/internal/actor"
 	simgroups "soak/chaos/sim/simclient/internal/groups"
+	simtransactions "soak/chaos/sim/simclient/internal/transactions"
 	"soak/history"
 	"soak/internal/workload"
 	"soak/internal/workload/groups"
+	"soak/internal/workload/transactions"
 )
 
 // Cast is what actors need to know of a run. Actors are the clients of the workloads that run loops
@@ -24,6 +26,8 @@ func actorOf(env *actor.Env, settings workload.Settings) actor.Actor {
 	switch s := settings.(type) {
 	case *groups.Settings:
 		return simgroups.New(env, s.Groups(env.Topics))
+	case *transactions.Settings:
+		return simtransactions.New(env, s)
 	}
 	return nil
 }

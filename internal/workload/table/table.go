@@ -18,7 +18,7 @@ var kinds = []workload.Kind{
 	{Name: "metadata", New: func() workload.Settings { return new(workload.Metadata) }, Simulated: true, Attached: true},
 	{Name: "autocreate", New: func() workload.Settings { return new(workload.Autocreate) }, Simulated: true},
 	{Name: "consume", New: func() workload.Settings { return new(workload.Consume) }, Simulated: true, Attached: true},
-	{Name: "transactions", New: func() workload.Settings { return new(transactions.Settings) }, Attached: true},
+	{Name: "transactions", New: func() workload.Settings { return new(transactions.Settings) }, Simulated: true, Attached: true},
 	{Name: "offsets", New: func() workload.Settings { return new(offsets.Settings) }},
 	{Name: "groups", New: func() workload.Settings { return new(groups.Settings) }, Simulated: true, Attached: true},
 }

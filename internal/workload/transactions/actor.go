@@ -3,7 +3,6 @@ package transactions
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	"sync"
 	"time"
 
@@ -12,16 +11,12 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/transactions/script"
 	"soak/internal/workload/wire"
 )
 
-const (
-	// requestTimeout bounds one try of a request that the workload repeats itself.
-	requestTimeout = 3 * time.Second
-	retryPause     = 200 * time.Millisecond
-	// endGrace lets open transactions end when the load stops.
-	endGrace = 1500 * time.Millisecond
-)
+// requestTimeout bounds one try of a request that the workload repeats itself.
+const requestTimeout = 3 * time.Second
 
 // actor is all clients of the workload.
 type actor struct {
@@ -47,14 +42,14 @@ func (s *Settings) Actor(env *workload.Env) (workload.Actor, error) {
 		return nil, errors.New("it needs a record topic, whose replicas and settings its own topics take")
 	}
 	a := &actor{Settings: s, env: env, site: wire.NewSite(env)}
-	client, err := a.site.Line("txn-admin").Client()
+	client, err := a.site.Line(script.Admin).Client()
 	if err != nil {
 		return nil, err
 	}
 	a.client, a.admin = client, kadm.NewClient(client)
 	a.life, a.end = context.WithCancel(context.Background())
 	if s.Producers > 0 {
-		a.topics = append(a.topics, history.TopicInfo{Name: env.Prefix + txnName, Partitions: s.Partitions})
+		a.topics = append(a.topics, history.TopicInfo{Name: env.Prefix + script.TxnName, Partitions: s.Partitions})
 	}
 	if s.Pipeline > 0 {
 		a.pipeline = newPipeline(a)
@@ -79,14 +74,14 @@ func (a *actor) Run(ctx context.Context) error {
 	defer stop()
 	var producers sync.WaitGroup
 	for range a.Producers {
-		p := &producer{identity: a.newIdentity(txnName), topic: a.topics[0].Name, givenUp: -1}
+		p := &producer{identity: a.newIdentity(script.TxnName), topic: a.topics[0].Name, givenUp: -1}
 		producers.Go(func() { p.run(ctx, work) })
 	}
 	if a.pipeline != nil {
 		a.pipeline.start(ctx)
 	}
 	<-ctx.Done()
-	defer time.AfterFunc(endGrace, stop).Stop()
+	defer time.AfterFunc(script.EndGrace, stop).Stop()
 	producers.Wait()
 	return nil
 }
@@ -130,26 +125,8 @@ func retry(ctx context.Context, try func(context.Context) error) error {
 		bounded, cancel := context.WithTimeout(ctx, requestTimeout)
 		err := try(bounded)
 		cancel()
-		if err == nil || !workload.Sleep(ctx, retryPause) {
+		if err == nil || !workload.Sleep(ctx, script.RetryPause) {
 			return err
 		}
 	}
-}
-
-// period is something that a client does about every so often. The zero value is never due.
-type period struct {
-	every time.Duration
-	next  time.Time
-}
-
-func newPeriod(every time.Duration, r *rand.Rand) period {
-	return period{every, time.Now().Add(time.Duration(r.Float64() * float64(every)))}
-}
-
-func (p *period) due() bool {
-	if p.every == 0 || time.Now().Before(p.next) {
-		return false
-	}
-	p.next = time.Now().Add(p.every)
-	return true
 }

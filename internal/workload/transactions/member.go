@@ -11,19 +11,7 @@ import (
 	"soak/history"
 	"soak/internal/operror"
 	"soak/internal/workload"
-)
-
-const (
-	// session is the shortest that Kafka takes by default.
-	session = 6 * time.Second
-	// stall outlasts the session, so that the member wakes as a zombie.
-	stall        = session + 2*time.Second
-	troubleEvery = 20 * time.Second
-	pollPause    = 200 * time.Millisecond
-	pollRecords  = 2000
-	leaveLimit   = time.Second
-	// pipelineAborts is the percentage of a member's transactions that it aborts under load.
-	pipelineAborts = 10
+	"soak/internal/workload/transactions/script"
 )
 
 var errCrashed = errors.New("the workload " + operror.ClientCrashed + " the member")
@@ -32,7 +20,7 @@ var errCrashed = errors.New("the workload " + operror.ClientCrashed + " the memb
 type member struct {
 	*identity
 	load     context.Context // after its end the member only catches up
-	trouble  period          // crashes and stalls, in turn
+	trouble  script.Period   // crashes and stalls, in turn
 	troubles int
 	tenure   atomic.Int64
 }
@@ -40,7 +28,7 @@ type member struct {
 func (m *member) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		m.runProcess(ctx)
-		workload.Sleep(ctx, retryPause)
+		workload.Sleep(ctx, script.RetryPause)
 	}
 }
 
@@ -48,12 +36,12 @@ func (m *member) runProcess(ctx context.Context) {
 	p, options := m.newProcess(m.life)
 	defer p.kill()
 	// A transaction that is open at the end gets a moment, and then the member may leave.
-	defer context.AfterFunc(ctx, func() { time.AfterFunc(leaveLimit, p.cancel) })()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(script.LeaveLimit, p.cancel) })()
 	moved := func(context.Context, *kgo.Client, map[string][]int32) { m.tenure.Add(1) }
 	s, err := kgo.NewGroupTransactSession(append(options,
 		kgo.ConsumerGroup(m.pipeline.group), kgo.ConsumeTopics(m.pipeline.input.Name), kgo.ConsumeStartOffset(kgo.NewOffset().AtStart()),
-		kgo.Balancers(kgo.RangeBalancer()), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxWait(fetchWait),
-		kgo.SessionTimeout(session), kgo.HeartbeatInterval(500*time.Millisecond), kgo.RebalanceTimeout(session),
+		kgo.Balancers(kgo.RangeBalancer()), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxWait(script.FetchWait),
+		kgo.SessionTimeout(script.Session), kgo.HeartbeatInterval(script.Heartbeat), kgo.RebalanceTimeout(script.Session),
 		kgo.OnPartitionsAssigned(moved), kgo.OnPartitionsRevoked(moved), kgo.OnPartitionsLost(moved),
 	)...)
 	if err != nil {
@@ -63,9 +51,9 @@ func (m *member) runProcess(ctx context.Context) {
 	m.change(p, history.MemberStarted)
 	// Until the predecessor's transaction has ended, its offsets block every fetch of the group.
 	err = p.initialise(ctx)
-	for err == nil && workload.Sleep(ctx, pollPause) {
+	for err == nil && workload.Sleep(ctx, script.PollPause) {
 		invoke := m.env.Now()
-		if fetches := s.PollRecords(ctx, pollRecords); fetches.NumRecords() > 0 {
+		if fetches := s.PollRecords(ctx, script.PollRecords); fetches.NumRecords() > 0 {
 			err = m.transact(p, s, invoke, fetches)
 		}
 	}
@@ -77,7 +65,7 @@ func (m *member) runProcess(ctx context.Context) {
 }
 
 func (m *member) change(p *process, change history.MemberChange) {
-	op := &history.MemberOp{Group: m.pipeline.group, Change: change, Protocol: history.ProtocolEager, Session: int64(session), Pipeline: true}
+	op := &history.MemberOp{Group: m.pipeline.group, Change: change, Protocol: history.ProtocolEager, Session: int64(script.Session), Pipeline: true}
 	if change == history.MemberStarted {
 		op.Topics = []string{m.pipeline.input.Name}
 	}
@@ -109,7 +97,7 @@ func (m *member) transact(p *process, s *kgo.GroupTransactSession, polled int64,
 		ctx, cancel := context.WithTimeout(p.ctx, m.Timeout)
 		defer cancel()
 		var committed bool
-		if committed, err = s.End(ctx, m.load.Err() != nil || m.rand.IntN(100) >= pipelineAborts); !committed {
+		if committed, err = s.End(ctx, m.load.Err() != nil || m.rand.IntN(100) >= script.PipelineAborts); !committed {
 			m.tenure.Add(1) // the client goes back to the committed offsets
 		}
 	}
@@ -130,7 +118,7 @@ func (m *member) deliver(p *process, polled int64, from history.TopicPartition, 
 
 // suffer now and then crashes or stalls the member, between its writes and its commit.
 func (m *member) suffer(p *process) error {
-	if m.load.Err() != nil || !m.trouble.due() {
+	if m.load.Err() != nil || !m.trouble.Due(m.env.Now()) {
 		return nil
 	}
 	if m.troubles++; m.troubles%2 == 0 {
@@ -138,7 +126,7 @@ func (m *member) suffer(p *process) error {
 	}
 	m.change(p, history.MemberStalled)
 	thaw := p.line.Freeze()
-	workload.Sleep(m.load, stall)
+	workload.Sleep(m.load, script.Stall)
 	thaw()
 	m.change(p, history.MemberResumed)
 	return nil

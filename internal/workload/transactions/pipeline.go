@@ -7,15 +7,9 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
-	"soak/internal/workload/groups/script"
+	groups "soak/internal/workload/groups/script"
 	"soak/internal/workload/position"
-)
-
-const (
-	observeEvery = 500 * time.Millisecond
-	// catchUpLimit bounds the wait at the end, and replacedLimit that for new members.
-	catchUpLimit  = 35 * time.Second
-	replacedLimit = 25 * time.Second
+	"soak/internal/workload/transactions/script"
 )
 
 // pipeline is a consumer group that copies the first record topic, partition by partition. Each
@@ -31,25 +25,25 @@ type pipeline struct {
 }
 
 func newPipeline(a *actor) *pipeline {
-	return &pipeline{actor: a, group: a.env.Prefix + pipelineName, output: a.env.Prefix + outputName, input: a.env.Topics[0], stopMembers: func() {}}
+	return &pipeline{actor: a, group: a.env.Prefix + script.PipelineName, output: a.env.Prefix + script.OutputName, input: a.env.Topics[0], stopMembers: func() {}}
 }
 
 // start runs the members, which crash and stall until load ends, and an observer of their offsets.
 func (p *pipeline) start(load context.Context) {
 	for len(p.members) < p.Pipeline {
-		p.members = append(p.members, p.newIdentity(pipelineName))
+		p.members = append(p.members, p.newIdentity(script.PipelineName))
 	}
 	var ctx context.Context
 	ctx, p.stopMembers = context.WithCancel(p.life)
 	for i, id := range p.members {
 		m := &member{identity: id, load: load}
 		if i > 0 || p.Pipeline == 1 { // of several, the first stays healthy
-			m.trouble = newPeriod(troubleEvery, id.rand)
+			m.trouble = id.period(script.TroubleEvery)
 		}
 		p.working.Go(func() { m.run(ctx) })
 	}
 	p.working.Go(func() {
-		p.observe(ctx, false, func(script.Offsets) bool { return false })
+		p.observe(ctx, false, func(groups.Offsets) bool { return false })
 	})
 }
 
@@ -61,12 +55,12 @@ func (p *pipeline) stop() {
 
 // finish waits until all input is committed, with new members if the old ones do not get there.
 func (p *pipeline) finish(ctx context.Context) {
-	if !p.catchUp(ctx, catchUpLimit, false) && ctx.Err() == nil {
+	if !p.catchUp(ctx, script.CatchUpLimit, false) && ctx.Err() == nil {
 		p.stop()
 		over, cancel := context.WithCancel(ctx)
 		cancel()
 		p.start(over)
-		p.catchUp(ctx, replacedLimit, true)
+		p.catchUp(ctx, script.ReplacedLimit, true)
 	}
 	p.stop()
 }
@@ -75,9 +69,9 @@ func (p *pipeline) catchUp(life context.Context, limit time.Duration, replaced b
 	ctx, cancel := context.WithTimeout(life, limit)
 	defer cancel()
 	wait := &history.GroupEndOp{Group: p.group, Replaced: replaced}
-	op := &history.Operation{Client: "pipeline-observer", Library: history.FranzGo, Node: -1, Invoke: p.env.Now(), Outcome: history.OK, Tagged: history.Tag(wait)}
+	op := &history.Operation{Client: script.Observer, Library: history.FranzGo, Node: -1, Invoke: p.env.Now(), Outcome: history.OK, Tagged: history.Tag(wait)}
 	if wait.Ends = p.inputEnds(ctx); wait.Ends != nil {
-		done = p.observe(ctx, false, func(committed script.Offsets) bool {
+		done = p.observe(ctx, false, func(committed groups.Offsets) bool {
 			wait.Behind = committed.Behind(wait.Ends, nil)
 			return wait.Behind == nil
 		})
@@ -96,21 +90,21 @@ func (p *pipeline) inputEnds(ctx context.Context) []history.PartitionOffset {
 	for {
 		try, cancel := context.WithTimeout(ctx, requestTimeout)
 		ends := position.Ends(try, p.admin, p.input)
-		if cancel(); ends != nil || !workload.Sleep(ctx, retryPause) {
+		if cancel(); ends != nil || !workload.Sleep(ctx, script.RetryPause) {
 			return ends
 		}
 	}
 }
 
 func (p *pipeline) finalFetch(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, endLimit)
+	ctx, cancel := context.WithTimeout(ctx, script.EndLimit)
 	defer cancel()
-	p.observe(ctx, true, func(script.Offsets) bool { return true })
+	p.observe(ctx, true, func(groups.Offsets) bool { return true })
 }
 
 // observe fetches the group's stable offsets until enough accepts a whole answer, or ctx ends.
-func (p *pipeline) observe(ctx context.Context, final bool, enough func(committed script.Offsets) bool) bool {
-	line := p.site.Line("pipeline-observer")
+func (p *pipeline) observe(ctx context.Context, final bool, enough func(committed groups.Offsets) bool) bool {
+	line := p.site.Line(script.Observer)
 	line.Final = final
 	client, err := line.Client()
 	if err != nil {
@@ -123,7 +117,7 @@ func (p *pipeline) observe(ctx context.Context, final bool, enough func(committe
 		if cancel(); whole && enough(committed) {
 			return true
 		}
-		if !workload.Sleep(ctx, observeEvery) {
+		if !workload.Sleep(ctx, script.ObserveEvery) {
 			return false
 		}
 	}

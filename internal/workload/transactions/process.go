@@ -2,13 +2,11 @@ package transactions
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -16,8 +14,8 @@ import (
 	"soak/internal/operror"
 	"soak/internal/workload"
 	"soak/internal/workload/attempt"
+	"soak/internal/workload/transactions/script"
 	"soak/internal/workload/wire"
-	"soak/workloads/protocol"
 )
 
 // markersWait is the pause while a producer's last transaction is still being completed. With the
@@ -42,6 +40,10 @@ func (a *actor) newIdentity(role string) *identity {
 
 func (id *identity) transactionalID() string { return id.env.Prefix + id.name }
 
+func (id *identity) period(every time.Duration) script.Period {
+	return script.NewPeriod(id.env.Now(), every, id.rand.Uint64())
+}
+
 // process is one client with a transactional id. After any error it is killed, and a successor
 // starts: so no state of the library carries over from a transaction whose end is not known.
 type process struct {
@@ -59,7 +61,7 @@ func (id *identity) newProcess(life context.Context) (*process, []kgo.Opt) {
 	p.ctx, p.cancel = context.WithCancel(life)
 	return p, slices.Concat(id.env.FranzOptions(), p.line.Options(), []kgo.Opt{
 		kgo.WithContext(p.ctx), kgo.TransactionalID(id.transactionalID()), kgo.TransactionTimeout(id.Timeout),
-		kgo.RecordPartitioner(kgo.ManualPartitioner()), id.codec(id.last.Producer).option(),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()), id.Codec(id.last.Producer).option(),
 		kgo.RequestTimeoutOverhead(requestTimeout), kgo.ConcurrentTransactionsBackoff(markersWait),
 	})
 }
@@ -73,7 +75,7 @@ func (id *identity) start(ctx, life context.Context) *process {
 			return p
 		}
 		p.kill()
-		workload.Sleep(ctx, retryPause)
+		workload.Sleep(ctx, script.RetryPause)
 	}
 	return nil
 }
@@ -103,7 +105,6 @@ type transaction struct {
 	seen   *attempt.Txn
 	invoke int64
 	epoch  history.ProducerEpoch
-	next   int32 // index of its next record
 }
 
 func (p *process) begin() (*transaction, error) {
@@ -117,7 +118,7 @@ func (p *process) begin() (*transaction, error) {
 	p.last.Number++
 	t := &transaction{process: p, seen: p.line.Begin(p.last), invoke: p.env.Now(), epoch: history.ProducerEpoch{ID: id, Epoch: epoch}}
 	t.op = &history.TransactionOp{Txn: p.last, TransactionalID: p.transactionalID(), Timeout: int64(p.Timeout)}
-	if c := p.codec(p.last.Producer); c != "none" {
+	if c := p.Codec(p.last.Producer); c != "none" {
 		t.op.Compression = string(c)
 	}
 	return t, nil
@@ -125,13 +126,7 @@ func (p *process) begin() (*transaction, error) {
 
 // add makes the records of a write, whose outcome is unknown until send has seen them acknowledged.
 func (t *transaction) add(to history.TopicPartition, sources []int64) []*kgo.Record {
-	t.op.Writes = append(t.op.Writes, history.TxnWrite{TopicPartition: to, Index: t.next, Count: int32(len(sources)), Outcome: history.Unknown})
-	var records []*kgo.Record
-	for _, source := range sources {
-		records = append(records, mark{t.op.Txn, t.next, source}.record(to, t.ValueBytes))
-		t.next++
-	}
-	return records
+	return script.AddWrite(t.op, to, sources, t.ValueBytes)
 }
 
 // send produces the records of all writes that were added. After an error the process must be
@@ -176,25 +171,10 @@ func (t *transaction) giveUp(ctx context.Context) {
 // record writes the transaction down. With an error it kills the process first, so that no request
 // of the transaction can follow.
 func (t *transaction) record(err error) {
-	op := &history.Operation{Client: t.line.Name(), Library: history.FranzGo, Node: -1, Invoke: t.invoke, Outcome: history.OK, Tagged: history.Tag(t.op)}
 	if err != nil {
 		t.kill()
 	}
-	t.seen.Settle(t.op)
-	if err != nil && t.op.Result != history.TxnCommitted {
-		op.Outcome, op.Error = history.Failed, errorText(err)
-		if t.op.Result == history.TxnUnknown {
-			op.Outcome = history.Unknown
-		}
-	}
-	op.Complete = t.env.Now()
+	op := script.Settle(t.op, t.seen, err)
+	op.Client, op.Library, op.Invoke, op.Complete = t.line.Name(), history.FranzGo, t.invoke, t.env.Now()
 	t.env.Record(op)
-}
-
-// errorText names Kafka's errors as all operations do.
-func errorText(err error) string {
-	if code, ok := errors.AsType[*kerr.Error](err); ok {
-		return protocol.CodeName(code.Code)
-	}
-	return err.Error()
 }

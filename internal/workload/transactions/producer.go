@@ -8,13 +8,14 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/transactions/script"
 )
 
 // producer makes one transaction after the other.
 type producer struct {
 	*identity
 	topic          string
-	fence, abandon period
+	fence, abandon script.Period
 	// givenUp is the partition of the last write that got no answer, -1 if none. It is left alone: if
 	// that write opened a transaction late, the producer's next marker there would hide that it hangs.
 	givenUp int
@@ -22,9 +23,9 @@ type producer struct {
 
 // run begins transactions until load ends. Those that are open then may go on until work ends.
 func (p *producer) run(load, work context.Context) {
-	p.fence = newPeriod(p.FenceEvery, p.rand)
+	p.fence = p.period(p.FenceEvery)
 	if p.last.Producer == 1 { // consumers stand still while it is open, so one producer is enough
-		p.abandon = newPeriod(p.AbandonEvery, p.rand)
+		p.abandon = p.period(p.AbandonEvery)
 	}
 	var current *process
 	for load.Err() == nil {
@@ -44,7 +45,7 @@ func (p *producer) transact(load, work context.Context, current *process) *proce
 	t, err := current.begin()
 	if err != nil {
 		current.kill()
-		workload.Sleep(load, retryPause)
+		workload.Sleep(load, script.RetryPause)
 		return nil
 	}
 	var first *kgo.Record
@@ -52,7 +53,7 @@ func (p *producer) transact(load, work context.Context, current *process) *proce
 	if p.Writes < len(order) {
 		order = slices.DeleteFunc(order, func(partition int) bool { return partition == p.givenUp })
 	}
-	for partitions := range slices.Chunk(order[:p.Writes], p.together()) {
+	for partitions := range slices.Chunk(order[:p.Writes], p.Together()) {
 		workload.Sleep(work, p.Pause)
 		records, err := p.write(t, partitions)
 		if err != nil {
@@ -68,13 +69,13 @@ func (p *producer) transact(load, work context.Context, current *process) *proce
 	}
 	workload.Sleep(work, p.Pause)
 	switch {
-	case p.abandon.due():
+	case p.abandon.Due(p.env.Now()):
 		t.op.Abandoned = true
 		t.kill()
 		t.record(nil)
 		p.awaitAbort(load, first)
 		return nil
-	case p.fence.due():
+	case p.fence.Due(p.env.Now()):
 		return p.overtake(load, work, t, order[p.Writes:])
 	}
 	err = t.end(p.rand.IntN(100) >= p.Aborts)
@@ -86,7 +87,7 @@ func (p *producer) transact(load, work context.Context, current *process) *proce
 func (p *producer) write(t *transaction, partitions []int) ([]*kgo.Record, error) {
 	var records []*kgo.Record
 	for _, n := range partitions {
-		records = append(records, t.add(history.TopicPartition{Topic: p.topic, Partition: int32(n)}, slices.Repeat([]int64{noSource}, p.Batch))...)
+		records = append(records, t.add(history.TopicPartition{Topic: p.topic, Partition: int32(n)}, slices.Repeat([]int64{script.NoSource}, p.Batch))...)
 	}
 	return records, t.send(records)
 }
@@ -123,6 +124,6 @@ func (p *producer) overtake(load, work context.Context, t *transaction, unused [
 // awaitAbort waits until consumers can read past a record. A successor that started before would
 // abort the transaction itself, and hide a coordinator that never does.
 func (p *producer) awaitAbort(ctx context.Context, r *kgo.Record) {
-	for p.stable.of(history.TopicPartition{Topic: r.Topic, Partition: r.Partition}) <= r.Offset && workload.Sleep(ctx, retryPause) {
+	for p.stable.of(history.TopicPartition{Topic: r.Topic, Partition: r.Partition}) <= r.Offset && workload.Sleep(ctx, script.RetryPause) {
 	}
 }

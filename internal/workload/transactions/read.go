@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -12,15 +11,10 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/transactions/script"
 )
 
-const (
-	// readPause lets records gather, so that a night's reads stay few.
-	readPause   = 50 * time.Millisecond
-	fetchWait   = 500 * time.Millisecond
-	fetchBytes  = 1 << 20
-	finalReader = "txn-final"
-)
+const fetchBytes = 1 << 20
 
 // startReader starts a read_committed consumer of all partitions.
 func (a *actor) startReader(n int) error {
@@ -33,18 +27,18 @@ func (a *actor) startReader(n int) error {
 	}
 	line := a.site.Line(fmt.Sprintf("txn-reader-%d", n))
 	client, err := line.Client(kgo.ConsumePartitions(from), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
-		kgo.FetchMaxWait(fetchWait), kgo.RequestTimeoutOverhead(requestTimeout))
+		kgo.FetchMaxWait(script.FetchWait), kgo.RequestTimeoutOverhead(requestTimeout))
 	if err != nil {
 		return err
 	}
 	a.running.Go(func() {
 		defer client.Close()
 		defer line.Cut()
-		for workload.Sleep(a.life, readPause) {
+		for workload.Sleep(a.life, script.ReadPause) {
 			invoke := a.env.Now()
 			client.PollFetches(a.life).EachPartition(func(p kgo.FetchTopicPartition) {
 				if len(p.Records) > 0 {
-					a.record(line.Name(), invoke, readOf(history.TopicPartition{Topic: p.Topic, Partition: p.Partition}, p.Records))
+					a.record(line.Name(), invoke, script.ReadOf(history.TopicPartition{Topic: p.Topic, Partition: p.Partition}, p.Records))
 				}
 			})
 		}
@@ -55,7 +49,7 @@ func (a *actor) startReader(n int) error {
 // finalRead reads each partition up to its last stable offset. It sends its own fetches: a consumer
 // does not tell how far it has come through aborted records.
 func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) error {
-	client, err := a.site.Line(finalReader).Client()
+	client, err := a.site.Line(script.FinalReader).Client()
 	if err != nil {
 		return err
 	}
@@ -66,9 +60,9 @@ func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) erro
 				invoke := a.env.Now()
 				records, next, err := a.fetch(ctx, client, end.TopicPartition, from)
 				if err == nil {
-					read := readOf(end.TopicPartition, records)
+					read := script.ReadOf(end.TopicPartition, records)
 					read.Final, from = true, next
-					a.record(finalReader, invoke, read)
+					a.record(script.FinalReader, invoke, read)
 				}
 				return err
 			})
@@ -77,7 +71,7 @@ func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) erro
 				return nil
 			}
 		}
-		a.record(finalReader, a.env.Now(), &history.TxnReadOp{TopicPartition: end.TopicPartition, Final: true, End: true, Stable: end.Stable, High: end.High})
+		a.record(script.FinalReader, a.env.Now(), &history.TxnReadOp{TopicPartition: end.TopicPartition, Final: true, End: true, Stable: end.Stable, High: end.High})
 	}
 	return nil
 }

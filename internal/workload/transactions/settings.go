@@ -15,6 +15,7 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/transactions/script"
 	"soak/internal/yamlfile"
 )
 
@@ -59,8 +60,8 @@ func (c Codec) option() kgo.Opt {
 	}[c])
 }
 
-// codec is that of a producer, counted from 1.
-func (s *Settings) codec(producer uint32) Codec {
+// Codec is that of a producer, counted from 1.
+func (s *Settings) Codec(producer uint32) Codec {
 	from := s.Compression
 	if len(from) == 0 {
 		from = codecs
@@ -68,8 +69,8 @@ func (s *Settings) codec(producer uint32) Codec {
 	return from[int(producer-1)%len(from)]
 }
 
-// together is how many writes go out at a time.
-func (s *Settings) together() int {
+// Together is how many writes go out at a time.
+func (s *Settings) Together() int {
 	if s.AtOnce {
 		return s.Writes
 	}
@@ -84,7 +85,7 @@ func (s *Settings) Fields(o *yamlfile.Object) {
 	yamlfile.Number(o, "writes", &s.Writes, 3, 1, 100)
 	o.Flag("at_once", &s.AtOnce)
 	yamlfile.Number(o, "batch", &s.Batch, 2, 1, 1000)
-	yamlfile.Number(o, "value_bytes", &s.ValueBytes, 128, headerSize, 64<<10)
+	yamlfile.Number(o, "value_bytes", &s.ValueBytes, 128, script.HeaderSize, 64<<10)
 	o.Duration("pause", &s.Pause, 50*time.Millisecond, 0, 10*time.Second)
 	yamlfile.Number(o, "aborts", &s.Aborts, 30, 1, 99)
 	yamlfile.Values(o, "compression", &s.Compression, parseCodec)
@@ -97,7 +98,7 @@ func (s *Settings) Fields(o *yamlfile.Object) {
 	if s.Writes > int(s.Partitions) {
 		o.Fail("writes", fmt.Sprintf("partitions: %d", s.Writes), "writes: %d, but each goes to another of %d partitions", s.Writes, s.Partitions)
 	}
-	if length := time.Duration(s.Writes/s.together()+1) * s.Pause; length >= s.Timeout {
+	if length := time.Duration(s.Writes/s.Together()+1) * s.Pause; length >= s.Timeout {
 		o.Fail("pause", "a shorter pause, or a longer timeout", "pause: a transaction would take %s, and time out after %s", length, s.Timeout)
 	}
 }
@@ -151,21 +152,14 @@ func (s *Settings) Payloads() []history.PayloadUse {
 	return uses
 }
 
-// The ends of the names of its topics, and the roles that name its transactional ids.
-const (
-	txnName      = "txn"
-	outputName   = "output"
-	pipelineName = "pipeline" // also its group
-)
-
 // Names implements workload.Naming.
 func (s *Settings) Names(prefix string) (n workload.Names) {
 	if s.Producers > 0 {
-		n.Topics, n.TransactionalIDs = []string{prefix + txnName}, []string{prefix + txnName + "-…"}
+		n.Topics, n.TransactionalIDs = []string{prefix + script.TxnName}, []string{prefix + script.TxnName + "-…"}
 	}
 	if s.Pipeline > 0 {
-		n.Topics, n.Groups = append(n.Topics, prefix+outputName), []string{prefix + pipelineName}
-		n.TransactionalIDs = append(n.TransactionalIDs, prefix+pipelineName+"-…")
+		n.Topics, n.Groups = append(n.Topics, prefix+script.OutputName), []string{prefix + script.PipelineName}
+		n.TransactionalIDs = append(n.TransactionalIDs, prefix+script.PipelineName+"-…")
 	}
 	return n
 }
@@ -176,7 +170,7 @@ func (s *Settings) MostPerSecond() (records, bytes float64) {
 	if s.Producers == 0 {
 		return 0, 0
 	}
-	pauses := s.Writes/s.together() + 1
+	pauses := s.Writes/s.Together() + 1
 	records = float64(s.Producers*s.Writes*s.Batch) / (float64(pauses) * s.Pause.Seconds())
 	return records, records * float64(s.ValueBytes)
 }

@@ -9,13 +9,7 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
-)
-
-const (
-	stableEvery = time.Second
-	// endLimit bounds the end of all transactions, and stableLimit the wait for their markers.
-	endLimit    = 20 * time.Second
-	stableLimit = 30 * time.Second
+	"soak/internal/workload/transactions/script"
 )
 
 // stableWatch is what is known of the last stable offsets.
@@ -45,7 +39,7 @@ func (w *stableWatch) learn(seen []history.StableOffset) {
 }
 
 func (a *actor) watchStable() {
-	for workload.Sleep(a.life, stableEvery) && a.stable.ended.Load() == 0 {
+	for workload.Sleep(a.life, script.StableEvery) && a.stable.ended.Load() == 0 {
 		a.lookAtStable(a.life)
 	}
 }
@@ -68,7 +62,7 @@ func (a *actor) lookAtStable(ctx context.Context) []history.StableOffset {
 	}
 	if len(look.Partitions) > 0 {
 		a.stable.learn(look.Partitions)
-		a.record("txn-admin", invoke, look)
+		a.record(script.Admin, invoke, look)
 	}
 	return look.Partitions
 }
@@ -76,7 +70,7 @@ func (a *actor) lookAtStable(ctx context.Context) []history.StableOffset {
 // endAll initialises each transactional id anew, which ends every transaction that its coordinator
 // knows.
 func (a *actor) endAll(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, endLimit)
+	ctx, cancel := context.WithTimeout(ctx, script.EndLimit)
 	defer cancel()
 	var all sync.WaitGroup
 	var left atomic.Int64
@@ -91,7 +85,7 @@ func (a *actor) endAll(ctx context.Context) {
 	}
 	all.Wait()
 	if n := left.Load(); n > 0 {
-		a.env.Note("%d transactional ids could not be initialised within %s at the end", n, endLimit)
+		a.env.Note("%d transactional ids could not be initialised within %s at the end", n, script.EndLimit)
 		return
 	}
 	a.stable.ended.Store(a.env.Now())
@@ -100,13 +94,13 @@ func (a *actor) endAll(ctx context.Context) {
 // awaitStable waits until no transaction is open in any partition, and returns its last whole look.
 func (a *actor) awaitStable(ctx context.Context) (last []history.StableOffset) {
 	open := func(s history.StableOffset) bool { return s.Stable < s.High }
-	for until := time.Now().Add(stableLimit); ; {
+	for until := time.Now().Add(script.StableLimit); ; {
 		over := time.Now().After(until)
 		if seen := a.lookAtStable(ctx); len(seen) == len(workload.Partitions(a.topics...)) {
 			last = seen
 			over = over || !slices.ContainsFunc(seen, open)
 		}
-		if over || !workload.Sleep(ctx, stableEvery/2) {
+		if over || !workload.Sleep(ctx, script.StableEvery/2) {
 			return last
 		}
 	}

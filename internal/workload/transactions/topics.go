@@ -1,7 +1,6 @@
 package transactions
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +12,7 @@ import (
 
 	"soak/history"
 	"soak/internal/workload"
+	"soak/internal/workload/transactions/script"
 )
 
 // createLimit is how long the cluster may refuse to create the topics.
@@ -38,27 +38,13 @@ func (a *actor) createTopics(load context.Context) error {
 		}
 	}
 	// Kafka 3.6 fails a transaction that writes to a partition while its leader is creating it.
-	for len(a.lookAtStable(ctx)) < len(workload.Partitions(a.topics...)) && workload.Sleep(ctx, retryPause) {
+	for len(a.lookAtStable(ctx)) < len(workload.Partitions(a.topics...)) && workload.Sleep(ctx, script.RetryPause) {
 	}
 	return nil
 }
 
 func (a *actor) createTopic(ctx context.Context, t history.TopicInfo, settings map[string]*string) error {
-	replicas := a.env.Topics[0].ReplicasOf(0)
-	topic, req := kmsg.NewCreateTopicsRequestTopic(), kmsg.NewPtrCreateTopicsRequest()
-	topic.Topic, topic.NumPartitions, topic.ReplicationFactor = t.Name, t.Partitions, cmp.Or(int16(len(replicas)), -1)
-	if a.OneBroker && len(replicas) > 0 {
-		topic.NumPartitions, topic.ReplicationFactor = -1, -1
-		for n := range t.Partitions {
-			topic.ReplicaAssignment = append(topic.ReplicaAssignment, kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: n, Replicas: replicas[:1]})
-		}
-		settings["min.insync.replicas"] = kmsg.StringPtr("1")
-	}
-	for name, value := range settings {
-		topic.Configs = append(topic.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: name, Value: value})
-	}
-	req.Topics = append(req.Topics, topic)
-	resp, err := req.RequestWith(ctx, a.client)
+	resp, err := script.CreateTopic(t, a.env.Topics[0], settings, a.OneBroker).RequestWith(ctx, a.client)
 	switch {
 	case err != nil:
 		return err
@@ -68,8 +54,7 @@ func (a *actor) createTopic(ctx context.Context, t history.TopicInfo, settings m
 	return kerr.ErrorForCode(resp.Topics[0].ErrorCode)
 }
 
-// recordSettings are the first record topic's own. A short retention is lifted, because the final
-// read needs every record.
+// recordSettings are the first record topic's own.
 func (a *actor) recordSettings(ctx context.Context) (map[string]*string, error) {
 	like := a.env.Topics[0]
 	described, err := a.admin.DescribeTopicConfigs(ctx, like.Name)
@@ -87,9 +72,6 @@ func (a *actor) recordSettings(ctx context.Context) (map[string]*string, error) 
 			}
 		}
 	}
-	if !like.KeepsAll() {
-		settings["retention.ms"], settings["retention.bytes"] = kmsg.StringPtr("-1"), kmsg.StringPtr("-1")
-	}
 	return settings, nil
 }
 
@@ -106,7 +88,7 @@ func (a *actor) abortInterval(ctx context.Context) (longest time.Duration) {
 	told := 0
 	for _, broker := range described {
 		for _, c := range broker.Configs {
-			if ms, err := strconv.Atoi(c.MaybeValue()); err == nil && c.Key == "transaction.abort.timed.out.transaction.cleanup.interval.ms" {
+			if ms, err := strconv.Atoi(c.MaybeValue()); err == nil && c.Key == script.AbortIntervalKey {
 				longest, told = max(longest, time.Duration(ms)*time.Millisecond), told+1
 			}
 		}

@@ -1,4 +1,4 @@
-package transactions
+package script
 
 import (
 	"encoding/binary"
@@ -9,11 +9,11 @@ import (
 	"soak/history"
 )
 
-// headerSize is that of a value: checksum, producer, number, index, partition, source.
-const headerSize = 4 + 4 + 4 + 4 + 4 + 8
+// HeaderSize is that of a value: checksum, producer, number, index, partition, source.
+const HeaderSize = 4 + 4 + 4 + 4 + 4 + 8
 
-// noSource is the source of a record that no pipeline made.
-const noSource = -1
+// NoSource is the source of a record that no pipeline made.
+const NoSource = -1
 
 // mark is what a value says of its record.
 type mark struct {
@@ -30,7 +30,7 @@ func checksum(topic string, body []byte) uint32 {
 // record makes a record. Its padding repeats, because franz-go compresses only what gets smaller.
 func (m mark) record(to history.TopicPartition, size int) *kgo.Record {
 	be := binary.BigEndian
-	v := make([]byte, 4, max(size, headerSize))
+	v := make([]byte, 4, max(size, HeaderSize))
 	for _, n := range []uint32{m.txn.Producer, m.txn.Number, uint32(m.index), uint32(to.Partition)} {
 		v = be.AppendUint32(v, n)
 	}
@@ -42,11 +42,25 @@ func (m mark) record(to history.TopicPartition, size int) *kgo.Record {
 	return &kgo.Record{Topic: to.Topic, Partition: to.Partition, Value: v}
 }
 
+// AddWrite adds a write to a transaction, and makes its records: one for each source. Its outcome is
+// unknown until the caller has seen them acknowledged.
+func AddWrite(t *history.TransactionOp, to history.TopicPartition, sources []int64, size int) (records []*kgo.Record) {
+	w := history.TxnWrite{TopicPartition: to, Count: int32(len(sources)), Outcome: history.Unknown}
+	if n := len(t.Writes); n > 0 {
+		w.Index = t.Writes[n-1].Index + t.Writes[n-1].Count
+	}
+	t.Writes = append(t.Writes, w)
+	for i, source := range sources {
+		records = append(records, mark{t.Txn, w.Index + int32(i), source}.record(to, size))
+	}
+	return records
+}
+
 // parseMark reads a value that was found in a partition. why is as in history.BadRecord.
 func parseMark(in history.TopicPartition, v []byte) (m mark, why string) {
 	be := binary.BigEndian
 	switch {
-	case len(v) < headerSize:
+	case len(v) < HeaderSize:
 		return m, "not ours"
 	case be.Uint32(v) != checksum(in.Topic, v[4:]):
 		return m, "corrupt"
@@ -56,8 +70,8 @@ func parseMark(in history.TopicPartition, v []byte) (m mark, why string) {
 	return mark{history.TxnID{Producer: be.Uint32(v[4:]), Number: be.Uint32(v[8:])}, int32(be.Uint32(v[12:])), int64(be.Uint64(v[20:]))}, ""
 }
 
-// readOf sums up the records that a consumer was given of one partition.
-func readOf(in history.TopicPartition, records []*kgo.Record) *history.TxnReadOp {
+// ReadOf sums up the records that a consumer was given of one partition.
+func ReadOf(in history.TopicPartition, records []*kgo.Record) *history.TxnReadOp {
 	read := &history.TxnReadOp{TopicPartition: in}
 	for _, r := range records {
 		m, why := parseMark(in, r.Value)
@@ -81,7 +95,7 @@ func readOf(in history.TopicPartition, records []*kgo.Record) *history.TxnReadOp
 // behind is the record that would continue a span.
 func behind(s history.TxnSpan) history.TxnSpan {
 	s.Offset, s.Index = s.Offset+int64(s.Count), s.Index+s.Count
-	if s.Source != noSource {
+	if s.Source != NoSource {
 		s.Source += int64(s.Count)
 	}
 	s.Count = 1

@@ -1,4 +1,4 @@
-package transactions
+package script
 
 import (
 	"testing"
@@ -32,19 +32,19 @@ func TestSpansEndWhereAnythingDiffers(t *testing.T) {
 		"another epoch":       {stored(mark{txn, 1, 41}, 11, 0), 2},
 		"another transaction": {stored(mark{history.TxnID{Producer: 1, Number: 5}, 1, 41}, 11, 1), 2},
 	} {
-		if got := readOf(out, []*kgo.Record{first, tc.next}); len(got.Spans) != tc.spans || got.Bad != nil {
+		if got := ReadOf(out, []*kgo.Record{first, tc.next}); len(got.Spans) != tc.spans || got.Bad != nil {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
-	got := readOf(out, []*kgo.Record{stored(mark{txn, 2, noSource}, 0, 3), stored(mark{txn, 3, noSource}, 1, 3)})
-	want := []history.TxnSpan{{Count: 2, Txn: txn, Index: 2, Source: noSource, Producer: history.ProducerEpoch{ID: 7, Epoch: 3}}}
+	got := ReadOf(out, []*kgo.Record{stored(mark{txn, 2, NoSource}, 0, 3), stored(mark{txn, 3, NoSource}, 1, 3)})
+	want := []history.TxnSpan{{Count: 2, Txn: txn, Index: 2, Source: NoSource, Producer: history.ProducerEpoch{ID: 7, Epoch: 3}}}
 	if diff := cmp.Diff(want, got.Spans); diff != "" {
 		t.Error(diff)
 	}
 }
 
 func TestChangedAndStrayValuesAreBad(t *testing.T) {
-	m := mark{history.TxnID{Producer: 1, Number: 1}, 0, noSource}
+	m := mark{history.TxnID{Producer: 1, Number: 1}, 0, NoSource}
 	value := m.record(out, 64).Value
 	for i := range value {
 		value[i] ^= 1
@@ -64,7 +64,7 @@ func FuzzParseMark(f *testing.F) {
 	f.Add(mark{history.TxnID{Producer: 1, Number: 2}, 3, 4}.record(out, 40).Value)
 	f.Add([]byte("short"))
 	f.Fuzz(func(t *testing.T, value []byte) {
-		if m, why := parseMark(out, value); why == "" && string(m.record(out, headerSize).Value[4:]) != string(value[4:headerSize]) {
+		if m, why := parseMark(out, value); why == "" && string(m.record(out, HeaderSize).Value[4:]) != string(value[4:HeaderSize]) {
 			t.Errorf("%x is read as %+v", value, m)
 		}
 	})
