@@ -50,6 +50,11 @@ const (
 	SuccessorSharesEpoch
 	TimeoutWithoutMarkers
 	AbortKeepsOffsets
+	CommitAckedUnreplicated
+	StaleAssignmentSynced
+	UnknownMemberCommits
+	ResumeOffByOne
+	ExpiredMemberAwaited
 )
 
 // Name is the bug's name for --bug.
@@ -422,6 +427,55 @@ var Catalogue = []Entry{
 		Symptom:   "the input is consumed and the output is not there",
 		Checkers:  []string{"exactly-once"},
 		May:       []string{"txn-atomic", "committed-offsets", "group-delivery"},
+	},
+	{
+		Bug: CommitAckedUnreplicated, Name: "commit-acked-unreplicated",
+		Source:    "KAFKA-20634: a deposed coordinator acknowledged the commits that it was waiting for; here a time-out does so too",
+		Mechanism: "an offset commit is acknowledged when its wait for replication ends, however that ends",
+		Trigger:   "a group's coordinator is cut off from the other nodes, and members still reach it",
+		Symptom:   "the next coordinator has older offsets than were acknowledged",
+		Checkers:  []string{"committed-offsets"},
+		May:       []string{"members-fenced"},
+		Needs:     "partition",
+		Workload:  Groups,
+	},
+	{
+		Bug: StaleAssignmentSynced, Name: "stale-assignment-synced",
+		Source:    "derived from SeaweedFS PR 9162, whose Kafka gateway answered SyncGroup with an assignment that was made for other members",
+		Mechanism: "a member's SyncGroup that comes before the leader's is answered at once, with its assignment of the last generation",
+		Trigger:   "a rebalance that moves a partition",
+		Symptom:   "two members of one generation own the partition, and others have no owner",
+		Checkers:  []string{"one-owner"},
+		May:       []string{"group-progress"},
+		Workload:  Groups,
+	},
+	{
+		Bug: UnknownMemberCommits, Name: "unknown-member-commits",
+		Source:    "derived from KAFKA-2596: commits for a group that the coordinator did not know were taken, whatever their generation",
+		Mechanism: "the commit of a member that the group does not have is taken for that of a consumer without a group",
+		Trigger:   "a member stalls for longer than its session, and then commits",
+		Symptom:   "it overwrites the offsets of the partition's new owner",
+		Checkers:  []string{"members-fenced"},
+		Workload:  Groups,
+	},
+	{
+		Bug: ResumeOffByOne, Name: "resume-off-by-one",
+		Source:    "derived: the mistake of Confluent's parallel-consumer #62 and kafka-php #140, made by a coordinator",
+		Mechanism: "a committed offset is taken for the last record that was processed, so OffsetFetch answers the next",
+		Trigger:   "a member takes over a partition that has records waiting",
+		Symptom:   "the group never gets the first of them",
+		Checkers:  []string{"group-delivery"},
+		May:       []string{"committed-offsets"},
+		Workload:  Groups,
+	},
+	{
+		Bug: ExpiredMemberAwaited, Name: "expired-member-awaited",
+		Source:    "derived from KAFKA-9752: a member that was gone left its group's rebalance stuck",
+		Mechanism: "a member whose session has ended is removed, but every later rebalance still waits for it",
+		Trigger:   "a member crashes or stalls, and the group keeps its coordinator afterwards",
+		Symptom:   "the group stays in PreparingRebalance and consumes nothing, even with new members",
+		Checkers:  []string{"group-progress"},
+		Workload:  Groups,
 	},
 }
 

@@ -9,6 +9,7 @@
 package group
 
 import (
+	"bytes"
 	"maps"
 	"slices"
 	"time"
@@ -64,7 +65,7 @@ func (c *Coordinator) Start(entries []journal.Entry) error {
 			c.awaitSyncs(g)
 		}
 	}
-	c.sweepLater()
+	c.sweepAfter(firstSweep)
 	return nil
 }
 
@@ -88,6 +89,7 @@ func (c *Coordinator) Checkpoint() []journal.Entry {
 			out = append(out, o.entry())
 		}
 	}
+	slices.SortFunc(out, func(a, b journal.Entry) int { return bytes.Compare(a.Key, b.Key) })
 	return out
 }
 

@@ -2,9 +2,9 @@ package group
 
 import "time"
 
-func (c *Coordinator) sweepLater() {
-	c.set(new(timer), sweepInterval, func() {
-		c.sweepLater()
+func (c *Coordinator) sweepAfter(d time.Duration) {
+	c.set(new(timer), d, func() {
+		c.sweepAfter(sweepInterval)
 		c.sweep()
 	})
 }

@@ -30,6 +30,7 @@ const (
 
 // How long what nobody uses is kept.
 const (
+	firstSweep        = 10 * time.Second // under faults, no coordinator may live for a whole interval
 	sweepInterval     = 10 * time.Minute
 	groupRetention    = 10 * time.Minute // empty, and without offsets
 	offsetRetention   = 7 * 24 * time.Hour

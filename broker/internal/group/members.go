@@ -77,6 +77,7 @@ func (c *Coordinator) renewSession(g *group, m *member) {
 			c.renewSession(g, m)
 			return
 		}
+		g.lostMember = true
 		c.remove(g, m)
 		c.rebalance(g)
 	})

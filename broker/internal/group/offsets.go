@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/broker/bugs"
 )
 
 // place names a partition. Places sort by topic, then by partition.
@@ -116,7 +118,14 @@ func (c *Coordinator) Commit(req *kmsg.OffsetCommitRequest, done func(*kmsg.Offs
 			})
 		}
 	}
-	reply(c, req, commitAnswer(req, c.commit(q)), done)
+	resp := commitAnswer(req, c.commit(q))
+	wrote := len(c.entries) > 0
+	c.answer(func(replicated bool) {
+		if !replicated && !(wrote && c.bug(bugs.CommitAckedUnreplicated)) {
+			resp = commitAnswer(req, func() int16 { return errNotAvailable })
+		}
+		done(resp)
+	})
 }
 
 func orEmpty(s *string) string {
@@ -172,6 +181,8 @@ func (c *Coordinator) mayCommit(q commit) int16 {
 	}
 	m, code := g.current(q.member, q.instance, q.generation)
 	switch {
+	case code == errUnknownMember && q.producer == nil && c.bug(bugs.UnknownMemberCommits):
+		return errNone
 	case code != errNone || q.producer != nil:
 		return code
 	case g.state == completing:
@@ -241,6 +252,9 @@ func (c *Coordinator) Fetch(q kmsg.OffsetFetchRequestGroup, requireStable bool, 
 				p.ErrorCode = errUnstableOffsetCommit
 			} else if o := g.offsets[at]; o != nil && c.live(o) {
 				p.Offset, p.LeaderEpoch, p.Metadata = o.offset, o.leaderEpoch, new(o.metadata)
+				if c.bug(bugs.ResumeOffByOne) {
+					p.Offset++
+				}
 			}
 			rt.Partitions = append(rt.Partitions, p)
 		}

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/broker/bugs"
 )
 
 // rebalance has all members join again, unless they are doing so.
@@ -39,6 +41,9 @@ func (c *Coordinator) completeIfAllJoined(g *group) {
 // completeJoin begins the next generation. Members that have not joined are out, but for static
 // ones: those stay until their sessions end.
 func (c *Coordinator) completeJoin(g *group) {
+	if g.lostMember && c.bug(bugs.ExpiredMemberAwaited) {
+		return
+	}
 	for _, m := range slices.Clone(g.members) {
 		if m.joining == nil && m.instance == nil {
 			c.remove(g, m)
@@ -117,6 +122,8 @@ func (c *Coordinator) Sync(req *kmsg.SyncGroupRequest, done func(*kmsg.SyncGroup
 		c.synced(g, m)
 	case m.id == g.leader:
 		c.distribute(g, req.GroupAssignment)
+	case len(m.assignment) > 0 && c.bug(bugs.StaleAssignmentSynced):
+		c.synced(g, m)
 	}
 }
 
