@@ -18,19 +18,32 @@ type group struct {
 	seats   []*process // nil while a member is away
 	started int        // members so far
 	commits int
+	working actor.Event // a commit was acknowledged
 
 	observer *actor.Client
 	highest  script.Offsets // that the observer has seen
+}
+
+// begin has the others join a member that is at work. Simulated processes start in the same instant,
+// so a group whose members stay would else never rebalance.
+func (g *group) begin() {
+	g.seat(0)
+	g.env.Until(g.env.LoadOver, func() { g.env.Wait(&g.working) })
+	g.fill()
 }
 
 // fill starts a member on each empty seat.
 func (g *group) fill() {
 	for seat, p := range g.seats {
 		if p == nil {
-			g.started++
-			g.seats[seat] = g.start(fmt.Sprintf("%s-%d", g.Flavour, g.started), g.Instance(seat))
+			g.seat(seat)
 		}
 	}
+}
+
+func (g *group) seat(n int) {
+	g.started++
+	g.seats[n] = g.start(fmt.Sprintf("%s-%d", g.Flavour, g.started), g.Instance(n))
 }
 
 // churn plays episodes until the load is over. It leaves no member stalled, but may leave a seat

@@ -41,7 +41,7 @@ func (a *groups) Run() {
 	a.env.Each(len(a.all), func(i int) {
 		g := a.all[i]
 		g.observe()
-		g.fill()
+		g.begin()
 		if g.ChangeEvery > 0 {
 			g.churn(g.Schedule(a.env.Seed))
 		}

@@ -29,7 +29,7 @@ func (g *group) start(name, instance string) *process {
 	p := &process{group: g, client: g.env.Client(name)}
 	p.Member = member.Start(g.env, p.client, member.Config{
 		Group: g.name, Instance: instance, Protocol: g.Protocol, Topics: g.Topics,
-		Session: g.Session, Heartbeat: g.Heartbeat(), RebalanceTimeout: g.RebalanceTimeout(), Assigned: p.probe,
+		Session: g.Session, Heartbeat: g.Heartbeat(), RebalanceTimeout: g.RebalanceTimeout(),
 	})
 	p.task = p.client.Go(p.run)
 	return p
@@ -42,6 +42,7 @@ func (p *process) run() {
 	for quit := false; !quit; quit = env.WaitFor(&p.quit, script.CommitEvery) {
 		if !p.stalled {
 			env.Until(&p.quit, func() { p.Poll() })
+			p.probe()
 		}
 		p.commit()
 	}
@@ -53,7 +54,9 @@ func (p *process) run() {
 func (p *process) commit() {
 	if offsets := p.Positions(); len(offsets) > 0 {
 		p.as, p.offsets = p.Membership(), offsets
-		p.Commit(p.as, offsets, p.metadata())
+		if p.Commit(p.as, offsets, p.metadata()) {
+			p.group.working.Set()
+		}
 	}
 }
 
@@ -61,10 +64,9 @@ func (p *process) commit() {
 // before it. A stalled member is refused for its id. This one is known, so only its generation can
 // fence it.
 func (p *process) probe() {
-	if now := p.Membership(); p.as.Member == now.Member && p.as.Generation < now.Generation {
-		as := p.as
+	if now := p.Membership(); now.Member != "" && p.as.Member == now.Member && p.as.Generation < now.Generation {
+		p.Commit(p.as, p.offsets, p.metadata())
 		p.as = history.Membership{}
-		p.Commit(as, p.offsets, p.metadata())
 	}
 }
 
