@@ -412,7 +412,7 @@ var Catalogue = []Entry{
 	},
 	{
 		Bug: TimeoutWithoutMarkers, Name: "timeout-without-markers",
-		Source:    "derived: the hanging transactions of KIP-664, which are open in a partition and unknown to the coordinator",
+		Source:    "Redpanda #14624, Pulsar #19200: a transaction that had timed out was never ended",
 		Mechanism: "a transaction that times out is ended at the coordinator, without markers",
 		Trigger:   "a producer abandons its transaction",
 		Symptom:   "the last stable offset stays, and read_committed consumers stand still",
