@@ -29,12 +29,41 @@ func coordinatedLoad(t *testing.T) *scenario.Scenario {
 
 const lacksBoth = "has no consumer groups and no transactions"
 
-func TestTheReferenceBrokerIsRefusedWhatItLacks(t *testing.T) {
+func TestTheReferenceBrokerNeedsNoControllersOfItsOwn(t *testing.T) {
 	plan := coordinatedLoad(t)
-	plan.Controllers = 1 // which it lacks, too: but leaving them out would not help
-	_, err := New(Options{Plan: plan, Driver: "process"})
-	if refused, is := errors.AsType[*scenario.Error](err); !is || !strings.Contains(refused.Msg, lacksBoth) || !strings.Contains(refused.Hint, "--profile kafka") {
-		t.Errorf("%v", err)
+	plan.Controllers = 1
+	r, err := New(Options{Plan: plan, Driver: "process"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if strings.Contains(r.Desc.ScenarioYAML, "controllers") || len(r.Desc.Notes) != 1 || plan.Controllers != 1 {
+		t.Errorf("notes %q of\n%s", r.Desc.Notes, r.Desc.ScenarioYAML)
+	}
+}
+
+func TestAProfilesServerGetsOptionalWorkloadsIfItHasThem(t *testing.T) {
+	plan, err := scenario.Load("mixed")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, has := range []bool{false, true} {
+		_, to := serveFake(t, answers{coordinates: has})
+		r, err := New(Options{Plan: plan, Driver: "process", Server: &chaos.Profile{Name: "mine"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := r.awaitCoordinators(t.Context(), to.Client, to.Brokers()); err != nil {
+			t.Fatal(err)
+		}
+		r.logf = t.Logf
+		r.describeSkipped()
+		r.describeSkipped() // as at each phase
+		if r.skips("groups") == has || r.skips("transactions") == has || r.skips("consume") {
+			t.Errorf("a server that coordinates: %v; it lacks %v", has, *r.lacks.Load())
+		}
+		if d := r.Desc; (len(d.Payloads) > 0) != has || len(d.Notes) != map[bool]int{false: 2}[has] {
+			t.Errorf("a server that coordinates: %v; notes %q, payloads %v", has, d.Notes, d.Payloads)
+		}
 	}
 }
 

@@ -16,10 +16,13 @@ import (
 var files embed.FS
 
 // names of the embedded scenarios; the first is the default of `soak run`.
-var names = []string{"quick", "story", "healthy", "kill", "partition", "restart-all", "rolling", "disk", "mixed", "nightly"}
+var names = []string{
+	"quick", "story", "healthy", "kill", "partition", "restart-all", "rolling", "disk", "mixed", "nightly",
+	"groups", "transactions", "late-requests", "late-writes",
+}
 
-// foreign are those that only servers with a profile can run; the first is their default.
-var foreign = []string{"takeover", "upgrade", "recreated", "frozen-leader", "groups", "transactions", "late-requests", "late-writes", "compressed", "lost-commits"}
+// foreign are those that are written for servers with a profile; the first is their default.
+var foreign = []string{"takeover", "upgrade", "recreated", "frozen-leader", "compressed", "lost-commits"}
 
 // Names lists the embedded scenarios, the default first.
 func Names() []string { return append([]string(nil), names...) }

@@ -20,6 +20,8 @@ workloads:
   metadata: {rate: 12, clients: 6, names: 4}
   autocreate: {per_minute: 60}
   consume: {readers: 2, stale_epochs: true}
+  groups: {flavours: [eager, cooperative], topics: 1, members: 2, optional: true}
+  transactions: {producers: 2, partitions: 3, writes: 2, pause: 100ms, fence_every: 20s, abandon_every: 45s, pipeline: 2, optional: true}
 # Eleven periods, of which one is quiet and five are aimed: so every run has each of the five moments.
 mix: {period: 5.6 intervals, quiet: 11, most: 2, aimed: 2, kinds: [kill, stop, restart-all, rolling-restart, crash-loop, pause, partition, partition-one-way, bridge, all-apart, partition-clients, flapping-partition, connection-reset, link-delay, disk-full, slow-disk, fsync-error, power-loss]}
 faults:

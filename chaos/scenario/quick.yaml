@@ -19,6 +19,7 @@ workloads:
   metadata: {rate: 12, clients: 6, names: 4}
   autocreate: {per_minute: 60}
   consume: {readers: 2, stale_epochs: true}
+  groups: {flavours: [eager], topics: 1, members: 2, change_every: 10s, session: 2s, optional: true}
 faults:
   # A partition's leader dies while its followers lag: what it acknowledged too early is lost.
   - {kind: link-delay, target: "leader(orders-0)", by: 150ms, at: 2.9, for: 0.6 intervals, brief: true}

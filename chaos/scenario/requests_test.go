@@ -54,7 +54,11 @@ func TestWrongFaultsOfRequestsAndCoordinators(t *testing.T) {
 		{withCoordinators, fault("kind: kill, target: group-cordinator"), `did you mean "group-coordinator"?`},
 		{"produce: {}", "minimums: {rebalances: 1}", "rebalances: no workload uses consumer groups"},
 		{"groups: {}, produce: {}", "minimums: {aborts: 1}", "aborts: no workload uses transactions"},
-		{"produce: {}", "mix: {period: 20, kinds: [request-drop]}", "cannot be drawn"},
+		{"metadata: {}", "mix: {period: 20, kinds: [request-drop]}", "the load has no requests for it to hit"},
+		{"groups: {optional: true}", fault("kind: request-drop, request: OffsetCommit"), "remove optional from the workload groups"},
+		{"groups: {optional: true}", fault("kind: kill, target: group-coordinator"), "only an optional workload uses consumer groups"},
+		{"transactions: {optional: true}", "minimums: {aborts: 1}", "remove optional from the workload transactions"},
+		{"produce: {optional: true}", "", `unknown field "optional"`},
 		{"produce: {}", "client_protocol: 3.99", `"3.99" is no release of Kafka`},
 	} {
 		_, err := parseLoaded(c.workloads, c.more)
@@ -73,7 +77,7 @@ func TestEachRequestCanBeHit(t *testing.T) {
 		if f := s.Faults[0]; f.Request != r || f.Target != TargetAll || f.Every != 0 {
 			t.Errorf("%s: %+v", r, f)
 		}
-		if err := s.Simulable(); err == nil || !strings.Contains(err.Error(), "the simulator cannot do the fault answer-drop") {
+		if err := s.Simulable(); (err != nil) != (r == history.RequestGroupHeartbeat) {
 			t.Errorf("%s in the simulator: %v", r, err)
 		}
 	}
@@ -211,5 +215,48 @@ func TestTransactionsMayNotFloodAnAttachedCluster(t *testing.T) {
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
+	}
+}
+
+func TestAMixDrawsRequestsThatTheLoadSends(t *testing.T) {
+	for _, c := range []struct {
+		workloads, more string
+		want            []history.Request
+	}{
+		{withCoordinators, "", []history.Request{history.RequestEndTxn, history.RequestOffsetCommit, history.RequestProduce}},
+		{withCoordinators, "client_protocol: \"3.9\"\n", []history.Request{history.RequestOffsetCommit, history.RequestProduce}},
+		{"produce: {}, consume: {}, groups: {optional: true}", "", []history.Request{history.RequestFetch, history.RequestProduce}},
+	} {
+		s := loaded(t, c.workloads, c.more+"mix: {period: 6, quiet: 0, kinds: [request-late]}")
+		var hit []history.Request
+		for seed := range uint64(10) {
+			drawn, err := Parse("drawn.yaml", s.Drawn(seed).YAML())
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, f := range drawn.Faults {
+				hit = append(hit, f.Request)
+			}
+		}
+		if slices.Sort(hit); !slices.Equal(slices.Compact(hit), c.want) {
+			t.Errorf("%s %s: %v", c.workloads, c.more, slices.Compact(hit))
+		}
+	}
+}
+
+func TestAnAttachedClusterGetsNoOptionalWorkload(t *testing.T) {
+	own := loaded(t, "produce: {}, groups: {optional: true}, transactions: {}", "")
+	s, notes, err := own.Attached(AttachedFlags{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if roles := s.Workloads.Coordinators(); !slices.Equal(roles, []history.Coordinator{history.TransactionCoordinator}) {
+		t.Errorf("its load has %v", roles)
+	}
+	if !strings.Contains(strings.Join(notes, "\n"), "the optional workload groups") {
+		t.Errorf("%q", notes)
+	}
+	if again, err := Parse("again.yaml", own.YAML()); err != nil || len(again.Workloads.Optional()) != 1 {
+		t.Errorf("the scenario itself has changed: %v\n%s", err, own.YAML())
 	}
 }

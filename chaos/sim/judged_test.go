@@ -34,7 +34,7 @@ func judgedWith(t *testing.T, o sim.Options) (*sim.Result, *checkers.Report, []h
 	s, seed, also := o.Scenario, o.Seed, o.Observe
 	run := &history.Run{
 		Format: history.FormatVersion, Scenario: s.Name, Driver: "sim", Seed: seed, RunHash: seed, Nodes: s.Nodes,
-		ElectionInterval: int64(s.ElectionInterval), SessionTimeout: int64(s.SessionTimeout), Minimums: s.Minimums,
+		ElectionInterval: int64(s.ElectionInterval), SessionTimeout: int64(s.SessionTimeout), Minimums: s.Minimums, Payloads: s.Workloads.Payloads(),
 		Contract: history.Contract{Acks: -1, MinISR: 2, Flush: cmp.Or(s.Flush, "sync")},
 	}
 	var nodes []int32

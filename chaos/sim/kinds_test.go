@@ -15,11 +15,13 @@ import (
 // TestEachKindBitesAndHeals: every kind of fault, alone, is confirmed and ends. It leaves a healthy
 // cluster that has broken no guarantee.
 func TestEachKindBitesAndHeals(t *testing.T) {
-	target := map[string]string{chaos.RestartAll: "all", chaos.Bridge: "n1+n2", chaos.Reset: "all", chaos.PowerLoss: "n1+n2", chaos.Rolling: "all", chaos.AllApart: "all", chaos.ClientCrash: "clients"}
+	target := map[string]string{chaos.RestartAll: "all", chaos.Bridge: "n1+n2", chaos.Reset: "all", chaos.PowerLoss: "n1+n2", chaos.Rolling: "all", chaos.AllApart: "all", chaos.ClientCrash: "clients",
+		chaos.RequestLate: "all", chaos.RequestDrop: "all", chaos.AnswerDrop: "all"}
 	parameters := map[string]string{
 		chaos.OneWay: "way: out", chaos.Flapping: "every: 200ms", chaos.Reset: "every: 100ms", chaos.SlowDisk: "factor: 20", chaos.SlowNode: "factor: 50",
 		chaos.ClockJump: "by: -300ms", chaos.ClockRate: "ppm: 20000", chaos.BitRot: "files: raft", chaos.Rolling: "every: 500ms", chaos.CrashLoop: "every: 300ms",
 		chaos.Delay: "by: 30ms, jitter: 10ms", chaos.Loss: "ppm: 100000, clients: true",
+		chaos.RequestLate: "request: Produce, by: 300ms, every: 500ms", chaos.RequestDrop: "request: Fetch", chaos.AnswerDrop: "request: Produce",
 	}
 	during := map[string]string{
 		chaos.Kill: "killed", chaos.RestartAll: "killed", chaos.Pause: "stopped", chaos.Partition: "dropped", chaos.OneWay: "n2→", chaos.Bridge: "dropped",
@@ -29,6 +31,7 @@ func TestEachKindBitesAndHeals(t *testing.T) {
 		chaos.ClientCrash: "operations cut off",
 		chaos.Stop:        "exit code 0", chaos.Rolling: "n3: up again", chaos.CrashLoop: "killed",
 		chaos.AllApart: "dropped", chaos.ClientsCut: "dropped", chaos.Delay: "longer", chaos.Loss: "dropped",
+		chaos.RequestLate: "1 Produce request held back", chaos.RequestDrop: "1 Fetch request dropped", chaos.AnswerDrop: "1 Produce answer dropped",
 	}
 	for kind := range sim.Capabilities() {
 		t.Run(kind, func(t *testing.T) {
@@ -37,7 +40,7 @@ func TestEachKindBitesAndHeals(t *testing.T) {
 				who = "n2"
 			}
 			text := "nodes: 3\nelection_interval: 1s\nduration: 12s\nsteady: 0\ntopics: [{name: orders, partitions: 2}]\n" +
-				"workloads: {produce: {rate: 40, batch: 2}, metadata: {rate: 4}}\nfaults:\n"
+				"workloads: {produce: {rate: 40, batch: 2}, metadata: {rate: 4}, consume: {}}\nfaults:\n"
 			text += fmt.Sprintf("  - {kind: %s, target: %s, at: 4s, for: 2s, brief: true, overlap: true%s}\n", kind, who, field(parameters[kind]))
 			if kind == chaos.ReadError { // what was written lately is read from memory: a start reads the disk
 				text += "  - {kind: kill, target: n2, at: 4100ms, for: 100ms, brief: true, overlap: true}\n"

@@ -60,7 +60,7 @@ func TestDrawnScenariosAreScenarios(t *testing.T) {
 			}
 		}
 	}
-	if len(kinds) != len(swarmKinds()) || len(nodes) != 2 || len(segments) < 4 || len(intervals) < 4 {
+	if len(kinds) != len(Capabilities()) || len(nodes) != 2 || len(segments) < 4 || len(intervals) < 4 {
 		t.Errorf("too little varies: kinds %v, nodes %v, segments %v, intervals %v", kinds, nodes, segments, intervals)
 	}
 	if idempotent < seeds/3 || idempotent > 2*seeds/3 || lives < idempotent/2 {
@@ -193,6 +193,36 @@ func TestSomeSeedsAim(t *testing.T) {
 	for seed := range uint64(20) {
 		if s := Draw(seed, SwarmOptions{Aimed: true}); s.Flush != scenario.FlushNone || len(s.Faults) == 0 {
 			t.Errorf("seed %d, asked to aim at unsynced records:\n%s", seed, s.YAML())
+		}
+	}
+}
+
+func TestSomeSeedsHaveCoordinators(t *testing.T) {
+	const seeds = 400
+	have := map[string]int{}
+	for seed := range uint64(seeds) {
+		s := Draw(seed, SwarmOptions{})
+		if s.MayTear() {
+			t.Errorf("seed %d may tear transactions on a correct broker:\n%s", seed, s.YAML())
+		}
+		for _, role := range s.Workloads.Coordinators() {
+			have[string(role)]++
+		}
+		if s.OlderTransactions() {
+			have["older"]++
+		}
+		for _, f := range s.Faults {
+			have["target "+f.Target]++
+			have[string(f.Request)]++
+		}
+	}
+	for what, least := range map[string]int{
+		scenario.TargetGroupCoordinator: seeds / 5, scenario.TargetTransactionCoordinator: seeds / 6, "older": seeds / 40,
+		"target " + scenario.TargetGroupCoordinator: seeds / 2, "target " + scenario.TargetTransactionCoordinator: seeds / 4,
+		"EndTxn": 10, "OffsetCommit": 10, "Produce": 10, "JoinGroup": 5, "TxnOffsetCommit": 1,
+	} {
+		if have[what] < least {
+			t.Errorf("%s: %d in %d seeds, want %d", what, have[what], seeds, least)
 		}
 	}
 }

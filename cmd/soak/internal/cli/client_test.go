@@ -29,7 +29,6 @@ func TestWrongClientsAreRefused(t *testing.T) {
 		"--client kafka-go,franz-go":     "takes one name",
 		"--client kafka-go --driver sim": "is for real clusters",
 
-		"--client-protocol 3.9 --driver sim":             "is for real clusters",
 		"--client-protocol 3.99 --bootstrap 127.0.0.1:1": "is no release of Kafka",
 	} {
 		if _, err := runFlagsOf(args); err == nil || !strings.Contains(err.Error(), want) {
