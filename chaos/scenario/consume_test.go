@@ -80,6 +80,9 @@ func TestEmbeddedScenariosReadAlong(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if len(s.Workloads.Required().Coordinators()) > 0 {
+			continue // its groups or transactions have consumers of their own
+		}
 		if s.Workloads.Consume.Readers == 0 {
 			t.Errorf("%s has no consumers: phantom-read would judge nothing", name)
 		}

@@ -23,8 +23,8 @@ func TestEmbeddedScenarios(t *testing.T) {
 			if s.Name != name || Describe(name) == "" || Describe(name) != s.Description {
 				t.Errorf("name %q, description %q and %q", s.Name, s.Description, Describe(name))
 			}
-			m, metadata := s.Minimums, !s.Upgrades() // other servers than the reference broker have no such load
-			if m.Intervals != s.Intervals || len(s.Mix.Kinds) == 0 && m.Faults != len(s.Faults) || m.AckedRecords == 0 || metadata && (m.MetaOps == 0 || m.MetaOverlaps == 0 || m.AutoCreated == 0) {
+			m, metadata := s.Minimums, len(s.Workloads.Required().Coordinators()) == 0 // the others have no such load
+			if m.Intervals != s.Intervals || len(s.Mix.Kinds) == 0 && m.Faults != len(s.Faults) || m.AckedRecords+m.Aborts == 0 || metadata && (m.MetaOps == 0 || m.MetaOverlaps == 0 || m.AutoCreated == 0) {
 				t.Errorf("minimums do not ask for the whole scenario: %+v", m)
 			}
 			if len(s.Mix.Kinds) > 0 {
