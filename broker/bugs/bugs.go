@@ -391,6 +391,8 @@ var Catalogue = []Entry{
 		Checkers:  []string{"txn-atomic"},
 		May:       []string{"read-committed", "exactly-once", "committed-offsets", "group-delivery", "errors-quiet"},
 		Needs:     "request-late",
+		Workload:  Transactions,
+		Request:   "EndTxn",
 	},
 	{
 		Bug: ParkedFetchUncommitted, Name: "parked-fetch-uncommitted",
@@ -400,6 +402,7 @@ var Catalogue = []Entry{
 		Symptom:   "it reads records before their commit, and those that are aborted later",
 		Checkers:  []string{"read-committed"},
 		May:       []string{"exactly-once", "txn-atomic"},
+		Workload:  Transactions,
 	},
 	{
 		Bug: SuccessorSharesEpoch, Name: "successor-shares-epoch",
@@ -409,6 +412,7 @@ var Catalogue = []Entry{
 		Symptom:   "the replaced producer still commits",
 		Checkers:  []string{"producers-fenced"},
 		May:       []string{"txn-atomic", "read-committed", "exactly-once", "committed-offsets", "group-delivery", "txn-hanging", "errors-quiet"},
+		Workload:  Transactions,
 	},
 	{
 		Bug: TimeoutWithoutMarkers, Name: "timeout-without-markers",
@@ -418,6 +422,7 @@ var Catalogue = []Entry{
 		Symptom:   "the last stable offset stays, and read_committed consumers stand still",
 		Checkers:  []string{"txn-hanging"},
 		May:       []string{"txn-atomic", "read-committed", "exactly-once", "committed-offsets", "group-delivery", "group-progress"},
+		Workload:  Transactions,
 	},
 	{
 		Bug: AbortKeepsOffsets, Name: "abort-keeps-offsets",
@@ -427,6 +432,7 @@ var Catalogue = []Entry{
 		Symptom:   "the input is consumed and the output is not there",
 		Checkers:  []string{"exactly-once"},
 		May:       []string{"txn-atomic", "committed-offsets", "group-delivery"},
+		Workload:  Pipeline,
 	},
 	{
 		Bug: CommitAckedUnreplicated, Name: "commit-acked-unreplicated",
