@@ -1,6 +1,7 @@
 // Package member is a simulated consumer in a classic group, for the workloads groups and
 // transactions. As Java's consumer does, it rebalances only inside Poll, and sends heartbeats from
-// a task of its own. So its generation and its partitions stay as they are between two polls.
+// a task of its own. So its generation and its partitions stay as they are between two polls, and
+// a caller that commits after each poll needs no callback before it loses partitions.
 //
 //	m := member.Start(env, env.Client("member-1"), config)
 //	for … {
@@ -34,10 +35,6 @@ type Config struct {
 	Pipeline bool // it commits its offsets in transactions
 
 	Session, Heartbeat, RebalanceTimeout time.Duration
-
-	// Revoking is called before the member gives partitions up, while it may still commit them.
-	// Assigned is called when it has entered a generation. Poll calls both. They may block or be nil.
-	Revoking, Assigned func()
 }
 
 // Member is one process of an application.
@@ -133,6 +130,9 @@ func (m *Member) beat() {
 // slowRetry skips the shortest pauses of BackOff. A failover outlasts them, and each try is recorded.
 const slowRetry = 3
 
+// commitWait lets a member hear what a coordinator says when it gives up a commit, after 5 s.
+const commitWait = 3 * time.Second
+
 // Commit makes one attempt to commit offsets, and reports whether it was acknowledged.
 func (m *Member) Commit(as history.Membership, offsets []history.PartitionOffset, metadata string) bool {
 	req := kmsg.NewPtrOffsetCommitRequest()
@@ -145,7 +145,7 @@ func (m *Member) Commit(as history.Membership, offsets []history.PartitionOffset
 		p.Partition, p.Offset, p.Metadata = o.Partition, o.Offset, &metadata
 		t.Partitions = append(t.Partitions, p)
 	}
-	resp, err := m.client.ToCoordinator(m.key(), req, 0)
+	resp, err := m.client.ToCoordinator(m.key(), req, commitWait)
 	if err != nil {
 		return false
 	}

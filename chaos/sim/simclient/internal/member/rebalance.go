@@ -2,6 +2,7 @@ package member
 
 import (
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -15,11 +16,8 @@ const protocolType = "consumer"
 // rebalance blocks until the member is in a generation, and has no reason to leave it.
 func (m *Member) rebalance() {
 	for failures := 0; m.need != needNothing; {
-		if m.need == needJoin && !m.cooperative() {
-			m.keep(nil)
-		}
 		m.beating = false
-		if m.need >= needDrop {
+		if m.need >= needDrop || !m.cooperative() {
 			m.owned, m.generation = nil, -1
 		}
 		if m.need == needNewID {
@@ -53,12 +51,23 @@ func (m *Member) enter() int16 {
 	if joined.LeaderID == m.id && !joined.SkipAssignment {
 		req.GroupAssignment = assign(workload.Partitions(c.Topics...), joined.Members, m.rand.Intn(len(joined.Members)+1))
 	}
+	m.env.Sleep(m.thinking())
 	synced := m.client.Insist(m.key(), req, c.RebalanceTimeout).(*kmsg.SyncGroupResponse)
 	if synced.ErrorCode == 0 {
 		m.generation, m.beating, m.need = joined.Generation, true, needNothing
 		m.accept(decodeAssignment(synced.MemberAssignment))
 	}
 	return synced.ErrorCode
+}
+
+// thinking is the time between a join and its sync. It shuffles the order of the members' syncs, and
+// is sometimes long enough for a fault or another member to come between.
+func (m *Member) thinking() time.Duration {
+	longest := 5 * time.Millisecond
+	if m.rand.Intn(8) == 0 {
+		longest = m.config.Session / 4
+	}
+	return time.Duration(m.rand.Intn(int(longest)))
 }
 
 func (m *Member) joinRequest() *kmsg.JoinGroupRequest {
@@ -84,10 +93,10 @@ func (m *Member) joinRequest() *kmsg.JoinGroupRequest {
 // accept takes an assignment. A cooperative member that gives partitions up joins again, so that
 // the leader can hand them on.
 func (m *Member) accept(assigned []history.TopicPartition) {
-	if m.keep(assigned) {
-		m.need = max(m.need, needJoin)
-	}
 	before := m.owned
+	if slices.ContainsFunc(before, func(p *partition) bool { return !slices.Contains(assigned, p.TopicPartition) }) {
+		m.need = needJoin
+	}
 	m.owned = nil
 	for _, p := range assigned {
 		if i := slices.IndexFunc(before, func(old *partition) bool { return old.TopicPartition == p }); i >= 0 {
@@ -96,20 +105,4 @@ func (m *Member) accept(assigned []history.TopicPartition) {
 			m.owned = append(m.owned, m.newPartition(p))
 		}
 	}
-	if m.config.Assigned != nil {
-		m.config.Assigned()
-	}
-}
-
-// keep gives up all other partitions, and reports whether there were any.
-func (m *Member) keep(kept []history.TopicPartition) bool {
-	revoked := func(p *partition) bool { return !slices.Contains(kept, p.TopicPartition) }
-	if !slices.ContainsFunc(m.owned, revoked) {
-		return false
-	}
-	if m.config.Revoking != nil {
-		m.config.Revoking()
-	}
-	m.owned = slices.DeleteFunc(m.owned, revoked)
-	return true
 }
