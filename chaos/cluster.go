@@ -3,6 +3,7 @@ package chaos
 import (
 	"context"
 	"errors"
+	"net"
 	"time"
 
 	"soak/history"
@@ -32,6 +33,25 @@ type Config struct {
 	Untimed          bool // nobody judges by the nodes' times, so clocks may move
 	Sink             Sink
 	Logf             func(format string, args ...any) // progress: "building the node image…"
+
+	// Relay is put into each connection from a client to a node, on the node's side of their link.
+	// It gets the socket to the node, and returns the one to use instead. nil: none.
+	Relay func(node int32, to Socket) Socket
+}
+
+// Socket is what a proxy needs of a TCP connection.
+type Socket interface {
+	net.Conn
+	CloseWrite() error
+	SetLinger(sec int) error
+}
+
+// RelayOf is Relay for one node, or nil.
+func (c Config) RelayOf(node int32) func(Socket) Socket {
+	if c.Relay == nil {
+		return nil
+	}
+	return func(to Socket) Socket { return c.Relay(node, to) }
 }
 
 // Sink takes what the driver sees of its nodes. Its methods may be called from any goroutine, and return fast.

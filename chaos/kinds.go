@@ -26,7 +26,7 @@ const (
 	Rotting                       // what is stored changes
 	Shifting                      // clocks are wrong
 	Crashing                      // clients die, not nodes
-	Intercepting                  // single requests of Soak's own clients are late or lost; nodes are unharmed
+	Intercepting                  // single requests of clients are late or lost; nodes are unharmed
 )
 
 // Links are those that a fault of links disturbs, seen from its targets.
@@ -109,6 +109,8 @@ type Kind struct {
 	Turn int
 	// Simulated kinds are of the simulator alone.
 	Simulated bool
+	// ByHand kinds hit only a user's own clients, so no scenario has them.
+	ByHand bool
 	// Low and High bound how long such faults of the simulator's seeds last, so that something
 	// meets them.
 	Low, High time.Duration

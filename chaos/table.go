@@ -45,6 +45,9 @@ const (
 	RequestLate = "request-late"
 	RequestDrop = "request-drop"
 	AnswerDrop  = "answer-drop"
+
+	RequestDelay = "request-delay"
+	AnswerDelay  = "answer-delay"
 )
 
 // Ways of a OneWay partition.
@@ -74,6 +77,11 @@ type Parameters struct {
 	BytesPerSecond int64         // on each link
 
 	Request history.Request // the type that a fault of requests hits
+
+	// Foreign faults of requests are asked for by hand. They hit the user's clients and spare Soak's.
+	Foreign  bool
+	ClientID string // of those: the only client that is hit; "": any
+	Count    int64  // of those: they end after so many hits; 0: no limit
 }
 
 // maxDelay bounds a delay: clients and peers give a request up after three seconds.
@@ -101,6 +109,20 @@ func factor() []Field { return []Field{{Name: "factor", Example: "20"}} }
 // ofRequests makes the fields of a fault of requests. Without "every" it hits each of them.
 func ofRequests(more ...Field) []Field {
 	return append([]Field{{Name: "request", Example: string(history.RequestProduce)}, {Name: "every", Optional: true}}, more...)
+}
+
+func ofDelays() []Field {
+	return ofRequests(Field{Name: "by", Optional: true}, Field{Name: "jitter", Optional: true})
+}
+
+func delayProblem(p Parameters) (field, why, hint string) {
+	switch {
+	case p.By < 0:
+		return "by", "by: want a time above 0", "by: 2s, or leave it out to delay until the fault is healed"
+	case p.By == 0 && p.Jitter > 0:
+		return "jitter", "jitter needs by", "by: 2s"
+	}
+	return "", "", ""
 }
 
 // A restarted node needs a moment to be back; connections do not.
@@ -304,6 +326,16 @@ var kinds = []Kind{
 		What:   "the node carries a request out, and the connection breaks before the answer (request: Produce, every: 1s)",
 		Why:    "the client sends it again: it must not take effect twice",
 		Fields: ofRequests(),
+	}, {
+		Name: RequestDelay, Title: "delayed request", Class: Intercepting, Fate: history.FateDelayed, State: "requests delayed", Targets: UsuallyAll, ByHand: true,
+		What:   "a request of your own client waits on an open connection, until healed or for some time (request: OffsetCommit, by: 2s)",
+		Why:    "if the client dies meanwhile, the request is lost: nothing may count on it",
+		Fields: ofDelays(), Problem: delayProblem,
+	}, {
+		Name: AnswerDelay, Title: "delayed answer", Class: Intercepting, Fate: history.FateAnswerDelayed, State: "answers delayed", Targets: UsuallyAll, ByHand: true,
+		What:   "the node carries a request of your own client out, and the answer waits in the same way (request: OffsetCommit, by: 2s)",
+		Why:    "if the client dies meanwhile, the request has taken effect and the client never knew",
+		Fields: ofDelays(), Problem: delayProblem,
 	},
 }
 

@@ -37,14 +37,20 @@ func Requests() []Request {
 	}
 }
 
-// Fate is what a fault of requests did to one of them. Each breaks the client's connection.
+// Fate is what a fault of requests did to one of them.
 type Fate string
 
-// The fates. A request that no fault hit has "".
+// The fates that break the client's connection. A request that no fault hit has "".
 const (
 	FateLate          Fate = "late"           // it reached the broker after the client had given it up
 	FateDropped       Fate = "dropped"        // it never reached the broker
 	FateAnswerDropped Fate = "answer-dropped" // the broker answered, and the client never knew
+)
+
+// The fates that keep the connection open. Only a user's own clients meet them, so no attempt has one.
+const (
+	FateDelayed       Fate = "delayed"        // it waited on its way to the broker
+	FateAnswerDelayed Fate = "answer-delayed" // the broker answered, and the answer waited
 )
 
 // Attempt is one request on the wire. A client's retry is another attempt.

@@ -26,8 +26,10 @@ type Fault struct {
 	Error        string     `json:"error,omitempty"`
 
 	// Request is the type of request that a fault of requests hits, "" for any other fault. Such a
-	// fault touches only Soak's own clients: its Nodes are whom the requests are for, and unharmed.
+	// fault touches only clients: its Nodes are whom the requests are for, and unharmed.
 	Request Request `json:"request,omitempty"`
+	// ClientID is the only client whose requests it hits, if a user named one.
+	ClientID string `json:"client_id,omitempty"`
 
 	// Observed: nobody asked Soak for it. Somebody else disturbed the cluster, and Soak saw that. Asked is then when the cluster was last seen
 	// without the disturbance, and HealAsked when it was last seen with it.
@@ -94,6 +96,9 @@ func (f *Fault) Plain() string {
 	if p, ok := strings.CutPrefix(target, "leader("); ok {
 		target = "the leader of " + strings.TrimSuffix(p, ")")
 	}
+	if role, name, named := strings.Cut(target, "-coordinator("); named {
+		target = "the " + role + " coordinator of " + strings.TrimSuffix(name, ")")
+	}
 	return f.words(target)
 }
 
@@ -120,6 +125,8 @@ func (f *Fault) words(target string) string {
 	}
 	words := f.Kind
 	switch {
+	case f.ClientID != "":
+		words += fmt.Sprintf(" of %s from %s to %s", f.Request, f.ClientID, who)
 	case f.Request != "" && who != "":
 		words += fmt.Sprintf(" of %s to %s", f.Request, who)
 	case who != "":

@@ -31,7 +31,10 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 	if r.o.Configure != nil {
 		r.o.Configure(&cfg)
 	}
-	tap, ids := tapFor(p, d.Seed), d.NodeIDs()
+	tap, ids := r.tap, d.NodeIDs()
+	if r.o.Steered {
+		cfg.Relay = tap.faults.Relay
+	}
 	return parts{
 		loop: r.loop, load: p.Workloads,
 		cluster: func(sink chaos.Sink) (chaos.Cluster, error) {

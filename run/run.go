@@ -34,6 +34,7 @@ type Run struct {
 	home  string        // of a cluster that is kept, and not recorded
 	loop  *runloop.Loop // nil: a guest's
 	parts parts
+	tap   tapped // of a cluster that the run starts
 	rec   *history.Recorder
 	lock  *owner.Lock
 	began atomic.Bool // a start that nobody waits for any more may set it late
@@ -70,7 +71,7 @@ func New(o Options) (*Run, error) {
 	if err := o.Plan.Simulable(); err != nil && o.Driver == Simulated {
 		return nil, err
 	}
-	r := &Run{Desc: Describe(o), o: o}
+	r := &Run{Desc: Describe(o), o: o, tap: o.tap()}
 	r.identify()
 	return r, r.newLoop()
 }

@@ -163,6 +163,9 @@ func (s *Session) tell(in runloop.Input) bool {
 // Break injects a fault and returns once its effect is confirmed. The fields are those of a scenario's
 // YAML, without the ones that belong to a schedule. With now the fault is refused unless its target is
 // there and free at once. Where nothing was done, the error is a *scenario.Error.
+//
+// A fault of requests hits the user's clients, which may come much later. So Break returns once it
+// waits for them, and AwaitHit once it is confirmed.
 func (s *Session) Break(fields map[string]string, now bool) (history.Fault, error) {
 	for _, name := range []string{"at", "when", "brief", "overlap", "nodes", "role"} {
 		if _, given := fields[name]; given {
@@ -180,12 +183,19 @@ func (s *Session) Break(fields map[string]string, now bool) (history.Fault, erro
 		}
 	}
 	plan.For, plan.Brief = cmp.Or(plan.For, scenario.Fixed(runloop.Lasting)), true
-	id, told := s.ask(runloop.Break{Fault: plan, Now: now})
-	if !told || !s.wait(nil, func() bool { return s.fault(id).Effective != 0 || s.over[id].ID != 0 }) {
+	in := runloop.Break{Fault: plan, Now: now}
+	if err := s.aimAtCoordinator(&in); err != nil {
+		return history.Fault{}, err
+	}
+	id, told := s.ask(in)
+	if !told || !s.wait(nil, func() bool { return slices.Contains(s.status.InEffect, id) || s.over[id].ID != 0 }) {
 		return history.Fault{}, errors.New("the run has ended: " + s.Why())
 	}
 	f := s.Fault(id)
-	switch {
+	switch waiting := s.r.tap.waiting(id); {
+	case waiting != nil:
+		go s.healWhenSpent(id, waiting)
+		return f, nil
 	case f.Proven():
 		return f, nil
 	case f.Asked == 0:
@@ -218,7 +228,7 @@ func (s *Session) fault(id int) history.Fault {
 	}
 	for _, f := range s.status.Active {
 		if f.ID == id {
-			return f
+			return s.withHits(f)
 		}
 	}
 	return history.Fault{}
@@ -228,7 +238,13 @@ func (s *Session) fault(id int) history.Fault {
 func (s *Session) Active() []history.Fault {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(s.status.Active), func(f history.Fault) bool { return s.over[f.ID].ID != 0 })
+	var active []history.Fault
+	for _, f := range s.status.Active {
+		if s.over[f.ID].ID == 0 {
+			active = append(active, s.withHits(f))
+		}
+	}
+	return active
 }
 
 // healTime bounds the wait for the end of a fault. On a busy machine that takes three tries of a driver.

@@ -11,18 +11,30 @@ import (
 
 // tapped puts the faults of requests between a run and its cluster. In a run without any it
 // changes nothing, so that its clients pay nothing.
-type tapped struct{ faults *requestfault.Faults }
+type tapped struct {
+	faults *requestfault.Faults
+	own    bool // they may hit the run's own clients
+}
 
 func tapFor(plan *scenario.Scenario, seed uint64) tapped {
 	if !plan.HasRequestFaults() {
 		return tapped{}
 	}
-	return tapped{requestfault.New(seed)}
+	return tapped{requestfault.New(seed), true}
+}
+
+// tap is that of a cluster which the run starts. A steered one has faults for its user's clients.
+func (o Options) tap() tapped {
+	t := tapFor(o.Plan, o.Seed)
+	if t.faults == nil && o.Steered {
+		t.faults = requestfault.New(o.Seed)
+	}
+	return t
 }
 
 // access is for all of the run's clients.
 func (t tapped) access(a connect.Access) connect.Access {
-	if t.faults != nil {
+	if t.own {
 		a.Dial = t.faults.Dial(a.Dial)
 	}
 	return a

@@ -130,7 +130,7 @@ func Capabilities() chaos.Capabilities {
 
 func (c *cluster) Addr(id int32) string {
 	if n := c.node(id); n != nil {
-		return n.port.Addr()
+		return n.clients()
 	}
 	return ""
 }
@@ -325,6 +325,11 @@ func (c *cluster) makeNodes(ctx context.Context) error {
 			collector: chaos.NewCollector(id, c.profile.Log, c.cfg.Sink), wake: make(chan struct{}, 1),
 		})
 	}
+	for _, n := range c.nodes { // first, as each container is told the addresses of all
+		if err := n.openFront(); err != nil {
+			return fmt.Errorf("opening the port of n%d for clients: %w", n.id, err)
+		}
+	}
 	for _, n := range c.nodes {
 		if err := n.chooseObserved(); err != nil {
 			return err
@@ -394,6 +399,7 @@ func (c *cluster) close(ctx context.Context) error {
 	c.trouble.Unlock()
 	c.end()
 	for _, n := range c.nodes {
+		errs = append(errs, n.front.close())
 		n.port.Release()
 		n.observed.Release()
 	}

@@ -48,6 +48,7 @@ type node struct {
 	starting sync.Mutex // held while starting; guards port and prepared
 	port     ports.Port
 	observed ports.Port    // of the controller, whose metadata log is read; zero if it is not
+	front    *front        // nil: clients come to port
 	prepared bool          // what comes before the first start has been done
 	made     chaos.Release // for which its newest container is
 
@@ -240,7 +241,7 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 			return fmt.Errorf("starting n%d: the cluster is closing", n.id)
 		}
 		l, err := c.startContainer(ctx, n)
-		if err != nil && try < portTries && c.cfg.Port == 0 && n.collector.Boot() == 0 && portTaken(err.Error()) {
+		if err != nil && try < portTries && (c.cfg.Port == 0 || n.front != nil) && n.collector.Boot() == 0 && portTaken(err.Error()) {
 			if err := c.movePort(ctx, n); err != nil {
 				return fmt.Errorf("starting n%d: %w", n.id, err)
 			}
@@ -326,7 +327,11 @@ func (c *cluster) startContainer(ctx context.Context, n *node) (*life, error) {
 	defer cancel()
 	l := &life{of: n, boot: n.collector.Boot(), ended: make(chan struct{})}
 	n.collector.Begin()
+	if err := n.front.serve(n.port); err != nil {
+		return nil, err
+	}
 	if err := n.container().Start(call); err != nil {
+		n.front.refuse()
 		return nil, explain(call, err)
 	}
 	n.mu.Lock()
@@ -390,6 +395,7 @@ func (c *cluster) waitExit(ctx context.Context, id string) (int, error) {
 
 // gone notes how a life ended.
 func (c *cluster) gone(n *node, l *life, code int) {
+	n.front.refuse()
 	l.read(code, c.profile.Ended)
 	tail, err := c.tail(c.ended, n.container().ID)
 	if err != nil {

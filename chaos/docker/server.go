@@ -25,13 +25,13 @@ const partPrepare = "prepare"
 // view is what the texts of the profile see of a node. Others reach its ports at its fixed address.
 func (c *cluster) view(n *node) chaos.NodeView {
 	v := c.cfg.View(n.id)
-	v.Data, v.Files, v.Clients = c.profile.Data, filesFolder, n.port.Addr()
+	v.Data, v.Files, v.Clients = c.profile.Data, filesFolder, n.clients()
 	for _, to := range c.nodes {
 		peer := map[string]string{}
 		for name, port := range c.profile.Ports {
 			peer[name] = net.JoinHostPort(c.address(to.id).String(), strconv.Itoa(port))
 		}
-		v.Nodes = append(v.Nodes, chaos.PeerView{ID: to.id, Controller: c.cfg.Controls(to.id), Clients: to.port.Addr(), Peer: peer})
+		v.Nodes = append(v.Nodes, chaos.PeerView{ID: to.id, Controller: c.cfg.Controls(to.id), Clients: to.clients(), Peer: peer})
 	}
 	v.Listen = v.Peer()
 	if !c.profile.Silent {

@@ -209,6 +209,7 @@ func (c *cluster) prepare() (err error) {
 			n.releasePorts()
 			return err
 		}
+		n.client.Wrap(c.cfg.RelayOf(id))
 		c.nodes = append(c.nodes, n)
 		if err := c.makeFolder(n.data); err != nil {
 			return err

@@ -1,6 +1,7 @@
 package runloop
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,6 +20,11 @@ import (
 type Break struct {
 	Fault scenario.Fault
 	Now   bool
+
+	// Called and Found are for a target that the caller has resolved to a node: how the user named
+	// it, and how the node was found.
+	Called string
+	Found  []history.Evidence
 }
 
 // Mend asks for the healing of a fault that is in effect.
@@ -46,7 +52,8 @@ func (l *Loop) breakNow(in Break) {
 	f.At, f.When, f.Overlap = scenario.Fixed(time.Duration(max(0, l.now-l.loadFrom))), "", true
 	target, err := scenario.ParseTarget(f.Target)
 	l.faults.steps = append(l.faults.steps, step{plan: f, target: target, now: in.Now, fault: history.Fault{
-		ID: len(l.faults.steps) + 1, Kind: f.Kind, Target: f.Target, Clients: f.Clients, Trigger: ByHand,
+		ID: len(l.faults.steps) + 1, Kind: f.Kind, Target: cmp.Or(in.Called, f.Target), Clients: f.Clients, Trigger: ByHand,
+		Request: f.Request, ClientID: f.ClientID, Evidence: slices.Clone(in.Found),
 	}})
 	st := &l.faults.steps[len(l.faults.steps)-1]
 	switch {
@@ -86,6 +93,17 @@ func (l *Loop) taken(st *step) string {
 		return fmt.Sprintf("target %s: no node that is up is that now", st.plan.Target)
 	}
 	return fmt.Sprintf("target %s: not free of other faults now, and two such faults on one node would heal each other: %s", st.plan.Target, strings.Join(by, ", "))
+}
+
+// confirmByHit settles a foreign fault of requests at its end. It has waited for the user's clients
+// without a confirmation, and its evidence says whether it hit one.
+func confirmByHit(f *history.Fault) {
+	i := slices.IndexFunc(f.Evidence, func(e history.Evidence) bool { return e.Phase == "during" })
+	if i < 0 {
+		addError(f, "no such request came")
+		return
+	}
+	f.Effective = min(max(f.Evidence[i].Time, f.Asked), f.HealAsked)
 }
 
 // mend ends the time of an active fault: it is healed now.

@@ -425,6 +425,9 @@ func (l *Loop) faultInjected(in FaultInjected) {
 	case in.Err != nil:
 		addError(&st.fault, in.Err.Error())
 		l.heal(st) // a part of it may have taken effect
+	case st.plan.Foreign: // see confirmByHit
+		st.state = active
+		st.deadline = l.now + int64(l.s.Window(st.plan, false))
 	case !proven:
 		addError(&st.fault, "the driver gave no evidence of its effect")
 		l.heal(st)
@@ -448,6 +451,12 @@ func (l *Loop) faultHealed(in FaultHealed) {
 	switch {
 	case in.Err == nil:
 		st.fault.Healed = l.now
+		if st.plan.Foreign {
+			confirmByHit(&st.fault)
+			if st.fault.Proven() {
+				l.status.FaultsProven++
+			}
+		}
 		l.over(st, "")
 	case l.c.Endless:
 		st.fault.Error = fmt.Sprintf("healing it, try %d: %v", st.tries, in.Err)
@@ -485,7 +494,7 @@ func (l *Loop) Executed() *scenario.Scenario {
 	for i := range l.faults.steps {
 		st := &l.faults.steps[i]
 		f := st.plan
-		if st.ofCore {
+		if st.ofCore || f.Foreign { // without the test, its clients are not there
 			continue
 		}
 		if st.fault.Asked == 0 {

@@ -16,6 +16,7 @@ type Status struct {
 	RaftLeader                int32         // 0 if none is known
 	Term                      uint64
 	Active                    []history.Fault // being injected, in effect or being healed
+	InEffect                  []int           // ids of those that are injected
 	Acked, Failed, Unknown    int64           // records
 	MetaOps                   int64           // operations of the metadata workload that were answered
 	Left                      time.Duration   // estimate until Finished
@@ -54,6 +55,9 @@ func (l *Loop) Status() Status {
 			f := st.fault
 			f.Nodes, f.Evidence = slices.Clone(f.Nodes), slices.Clone(f.Evidence)
 			s.Active = append(s.Active, f)
+			if st.state == active || f.Proven() {
+				s.InEffect = append(s.InEffect, f.ID)
+			}
 			if st.state == active && st.plan.For.Fixed != Lasting {
 				s.Ends[f.ID] = st.deadline
 			}

@@ -159,6 +159,8 @@ func (s *Scenario) fault(o *yamlfile.Object, f *Fault, byHand bool) {
 	yamlfile.Value(o, "for", &f.For, Span{}, parseSpan)
 	if !byHand {
 		o.Word("until", (*string)(&f.Until), situationNames(false)...)
+	} else {
+		f.foreignFields(o)
 	}
 	o.Flag("brief", &f.Brief)
 	o.Flag("clients", &f.Clients)
@@ -187,8 +189,8 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 	if byHand && simulated(f.Kind) {
 		o.Fail("kind", kindsHint(byHand), "only the simulator can do %s", f.Kind)
 	}
-	if byHand && f.OfRequests() {
-		o.Fail("kind", "write it into a scenario's faults", "%s hits only the clients of a scenario's load, and never yours", f.Kind)
+	if !byHand && chaos.KindOf(f.Kind).ByHand {
+		o.Fail("kind", "a scenario has request-late, request-drop and answer-drop", "%s is for your own clients, with soak cluster fault or in a Go test", f.Kind)
 	}
 	if !o.Has("at") && f.When == "" {
 		o.Fail("", "at: 3.3 (intervals), or when: leader_check", "says neither at nor when")
@@ -197,6 +199,9 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 		f.Target = TargetAll
 	}
 	t, err := ParseTarget(f.Target)
+	if byHand {
+		t, err = parseTargetByHand(f.Target)
+	}
 	if err != nil {
 		hint := targetsHint(byHand)
 		if near := nearest.Word(f.Target, targetRoles(byHand)); near != "" {
@@ -230,7 +235,7 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 	}
 	f.checkWaiting(o)
 	f.checkParameters(o)
-	if may, hint := s.Workloads.sends(f.Request); f.Request != "" && !may {
+	if may, hint := s.Workloads.sends(f.Request); f.Request != "" && !may && !byHand {
 		o.Fail("request", hint, "request: no workload of the scenario sends %s", f.Request)
 	}
 }

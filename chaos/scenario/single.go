@@ -11,10 +11,9 @@ import (
 
 // kindsHint lists the kinds that a fault may have here.
 func kindsHint(byHand bool) string {
-	known := chaos.KindNames()
-	if byHand {
-		known = slices.DeleteFunc(known, func(kind string) bool { return simulated(kind) || chaos.Does(kind, chaos.Intercepting) })
-	}
+	known := slices.DeleteFunc(chaos.KindNames(), func(kind string) bool {
+		return byHand && simulated(kind) || !byHand && chaos.KindOf(kind).ByHand
+	})
 	return "kinds: " + strings.Join(known, ", ")
 }
 
@@ -31,7 +30,7 @@ func targetRoles(byHand bool) []string {
 // targetsHint lists the targets that a fault may have here.
 func targetsHint(byHand bool) string {
 	if byHand {
-		return "targets: " + strings.Join(roles, ", ") + ", leader:orders-0, n2, n1+n3"
+		return "targets: " + strings.Join(roles, ", ") + ", leader:orders-0, group-coordinator:GROUP, transaction-coordinator:ID, n2, n1+n3"
 	}
 	return "targets: " + strings.Join(targetRoles(byHand), ", ") + ", leader(orders-0), n2, n1+n3; of client-crash: clients, produce-1"
 }

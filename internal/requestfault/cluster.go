@@ -42,6 +42,9 @@ func (c *cluster) Inject(ctx context.Context, s chaos.Spec) ([]history.Evidence,
 // Probe implements chaos.Cluster.
 func (c *cluster) Probe(ctx context.Context, id int) ([]history.Evidence, error) {
 	if f := c.faults.find(id); f != nil {
+		if f.spec.Foreign {
+			return nil, nil // its healing gives the evidence, and Waiting.Evidence does meanwhile
+		}
 		return f.news(), nil
 	}
 	return c.Cluster.Probe(ctx, id)

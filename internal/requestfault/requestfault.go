@@ -5,7 +5,11 @@
 //	cluster = faults.Over(cluster, addrs)
 //	access.Dial = faults.Dial(access.Dial)
 //
-// It touches no node, and no connection but those of that dial.
+// Foreign faults hit the user's clients instead, whose connections a driver passes through Relay:
+//
+//	config.Relay = faults.Relay
+//
+// It touches no node, and no other connection.
 package requestfault
 
 import (
@@ -26,14 +30,16 @@ import (
 
 // Faults are a run's faults of requests.
 type Faults struct {
-	tap *tap.Tap
+	tap, foreign *tap.Tap
 
 	mu   sync.Mutex
 	byID map[int]*fault // healed ones too
 }
 
 // New returns them with none in effect. The seed draws the jitter.
-func New(seed uint64) *Faults { return &Faults{tap: tap.New(seed), byID: map[int]*fault{}} }
+func New(seed uint64) *Faults {
+	return &Faults{tap: tap.New(seed), foreign: tap.New(seed), byID: map[int]*fault{}}
+}
 
 // Dial subjects the connections of dial to the faults. A nil dial is plain TCP.
 func (f *Faults) Dial(dial tap.Dial) tap.Dial { return f.tap.Dial(dial) }
@@ -53,17 +59,25 @@ func (f *Faults) inject(ctx context.Context, s chaos.Spec, addrs []string) ([]hi
 	if !known {
 		return nil, fmt.Errorf("%q is no type of request", s.Request)
 	}
+	rule := tap.Rule{Fate: chaos.KindOf(s.Kind).Fate, Key: key, Addrs: addrs, By: s.By, Jitter: s.Jitter, Every: s.Every}
+	if s.Foreign {
+		return f.arm(s, rule), nil
+	}
 	began := time.Now()
-	one := &fault{spec: s, Fault: f.tap.Begin(tap.Rule{Fate: chaos.KindOf(s.Kind).Fate, Key: key, Addrs: addrs, By: s.By, Jitter: s.Jitter, Every: s.Every})}
-	f.mu.Lock()
-	f.byID[s.ID] = one
-	f.mu.Unlock()
+	one := f.add(s, f.tap.Begin(rule))
 	select {
 	case <-one.FirstHit():
 		return one.news(), nil
 	case <-ctx.Done(): // it stays in effect until it is healed, like any fault that was not confirmed
 		return nil, fmt.Errorf("no %s of Soak's clients met it in %s", s.Request, time.Since(began).Round(time.Second))
 	}
+}
+
+func (f *Faults) add(s chaos.Spec, begun *tap.Fault) *fault {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.byID[s.ID] = &fault{spec: s, Fault: begun}
+	return f.byID[s.ID]
 }
 
 func keyOf(r history.Request) (key int16, known bool) {
@@ -116,7 +130,14 @@ func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
 		what += fmt.Sprintf(", and brokers answered %d of them", n.Answered)
 		count = n.Answered // coverage asks for one: a request that no broker got was only dropped
 	}
-	return []history.Evidence{{Time: time.Now().UnixNano(), Phase: "after", What: what, Count: count}}, nil
+	if n.Abandoned > 0 {
+		what += fmt.Sprintf(", and %d never arrived because the client had left", n.Abandoned)
+	}
+	after := history.Evidence{Time: time.Now().UnixNano(), Phase: "after", What: what, Count: count}
+	if f.spec.Foreign {
+		return append(f.first(), after), nil
+	}
+	return []history.Evidence{after}, nil
 }
 
 // hits is "3 EndTxn requests held back".
@@ -127,6 +148,10 @@ func (f *fault) hits(n int64) string {
 		done = "held back"
 	case chaos.AnswerDrop:
 		what = "answer"
+	case chaos.RequestDelay:
+		done = "delayed"
+	case chaos.AnswerDelay:
+		what, done = "answer", "delayed"
 	}
 	if n != 1 {
 		what += "s"

@@ -45,6 +45,7 @@ type conn struct {
 // exchange is a request that waits for its answer.
 type exchange struct {
 	correlation uint32
+	client      string
 	fault       *Fault
 	late        time.Duration
 	done        func(Answer) // may be nil
@@ -103,19 +104,17 @@ func (c *conn) send(frame []byte) error {
 		return err
 	}
 	r.Addr = c.addr
-	x := &exchange{correlation: r.correlation}
+	x := &exchange{correlation: r.correlation, client: r.Client}
 	if c.observer != nil {
 		x.done = c.observer(&r)
 	}
 	var wait time.Duration
 	switch x.fault, wait = c.tap.match(&r); x.fate() {
 	case history.FateDropped:
-		x.fault.countHit()
 		x.report(nil)
 		c.cut(false)
 		return nil
 	case history.FateLate:
-		x.fault.countHit()
 		c.cut(true)
 		go c.deliver(frame, x, wait)
 		return nil
@@ -143,7 +142,7 @@ func (c *conn) expect(x *exchange) bool {
 
 // deliver sends a request on the connection that its client has given up.
 func (c *conn) deliver(frame []byte, x *exchange, wait time.Duration) {
-	defer x.fault.busy.Done()
+	defer x.fault.release()
 	held := time.Now()
 	select {
 	case <-time.After(wait):
@@ -170,7 +169,7 @@ func (c *conn) receive() {
 		}
 		x := c.answered(frame)
 		if x != nil {
-			if x.fate() == history.FateAnswerDropped && !x.fault.hitAnswer() {
+			if x.fate() == history.FateAnswerDropped && !x.fault.hitAnswer(x.client, c.addr) {
 				x.fault = nil
 			}
 			x.report(frame[2*sizeBytes:])

@@ -1,9 +1,9 @@
-// Package tap sits on the connections of Soak's own clients, above TLS. It sees each request and
-// its answer, and can deliver a request late, drop it, or drop its answer. Other clients of the
-// cluster are never touched.
+// Package tap sits on connections between clients and brokers. It sees each request and its answer,
+// and can deliver either late or drop it.
 //
-// A run with faults of requests puts Tap.Dial into its clients' access. Workloads add Observed, to
-// record attempts. The package knows frames and request headers, and decodes no body.
+// A run with faults of requests puts Tap.Dial into its clients' access, above TLS. Workloads add
+// Observed, to record attempts. For anybody else's clients, a driver puts Tap.Relay into the proxy
+// in front of each node. The package knows frames and request headers, and decodes no body.
 package tap
 
 import (
@@ -12,6 +12,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"soak/history"
@@ -32,6 +33,8 @@ func orPlain(dial Dial) Dial {
 
 // Tap holds the faults of requests that are active in a run.
 type Tap struct {
+	active atomic.Bool // there are faults
+
 	mu     sync.Mutex
 	faults []*Fault
 	rand   *rand.Rand
@@ -58,16 +61,39 @@ type Rule struct {
 	Key   int16    // of the type of request
 	Addrs []string // of the brokers, as clients dial them; nil: all
 
-	By, Jitter time.Duration // a late request waits for By, and at most Jitter more
+	Clients func(id string) bool // whose requests are hit; nil: everybody's
+	Count   int64                // of hits, after which all pass; 0: no limit
+
+	// What is held waits for By, and at most Jitter more. Without By, a delay lasts as the fault does.
+	By, Jitter time.Duration
 	// Every spares a client, known by its id, for so long after a hit, so that its retry passes.
 	// 0: every request is hit.
 	Every time.Duration
 }
 
+func (rule *Rule) matches(r *Request) bool {
+	return rule.Key == r.Key && (rule.Addrs == nil || slices.Contains(rule.Addrs, r.Addr)) && (rule.Clients == nil || rule.Clients(r.Client))
+}
+
+func (rule *Rule) ofAnswers() bool {
+	return rule.Fate == history.FateAnswerDropped || rule.Fate == history.FateAnswerDelayed
+}
+
+func (rule *Rule) holds() bool {
+	return rule.Fate != history.FateDropped && rule.Fate != history.FateAnswerDropped
+}
+
+// Hit says when a fault hit, and whom.
+type Hit struct {
+	Time         time.Time
+	Client, Addr string
+}
+
 // Counts are what a fault has done so far.
 type Counts struct {
-	Hit      int64 // requests that were held or dropped, and answers that were dropped
-	Answered int64 // late requests that a broker has answered
+	Hit       int64 // requests or answers that were held or dropped
+	Answered  int64 // late requests that a broker has answered
+	Abandoned int64 // delayed requests or answers whose client closed the connection meanwhile
 }
 
 // Fault is a rule in effect.
@@ -76,24 +102,35 @@ type Fault struct {
 	rule  Rule
 	first chan struct{} // closed at the first hit
 	ended chan struct{}
-	busy  sync.WaitGroup // late requests, until their connection ends
+	spent chan struct{}
+	busy  sync.WaitGroup // what is held; late requests until their connection ends
 
 	// Guarded by tap.mu.
-	counts Counts
-	spared map[string]time.Time
+	counts   Counts
+	firstHit Hit
+	held     int
+	spared   map[string]time.Time
 }
 
 // Begin puts a rule into effect.
 func (t *Tap) Begin(r Rule) *Fault {
-	f := &Fault{tap: t, rule: r, first: make(chan struct{}), ended: make(chan struct{}), spared: map[string]time.Time{}}
+	f := &Fault{tap: t, rule: r, first: make(chan struct{}), ended: make(chan struct{}), spent: make(chan struct{}), spared: map[string]time.Time{}}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.faults = append(t.faults, f)
+	t.active.Store(true)
 	return f
 }
 
 // FirstHit is closed once the fault has hit a request.
 func (f *Fault) FirstHit() <-chan struct{} { return f.first }
+
+// First returns the first hit; the zero value before it.
+func (f *Fault) First() Hit {
+	f.tap.mu.Lock()
+	defer f.tap.mu.Unlock()
+	return f.firstHit
+}
 
 // Counts returns what the fault has done so far.
 func (f *Fault) Counts() Counts {
@@ -109,6 +146,7 @@ func (f *Fault) End(ctx context.Context) error {
 	t.mu.Lock()
 	if i := slices.Index(t.faults, f); i >= 0 {
 		t.faults = slices.Delete(t.faults, i, i+1)
+		t.active.Store(len(t.faults) > 0)
 		close(f.ended)
 	}
 	t.mu.Unlock()
@@ -125,7 +163,14 @@ func (f *Fault) End(ctx context.Context) error {
 	}
 }
 
-// match returns the first fault that hits a request, and how long a late one waits.
+// Spent is closed once a fault with a count has hit so many, and holds none of them any more.
+func (f *Fault) Spent() <-chan struct{} { return f.spent }
+
+// Ended is closed once End has been called.
+func (f *Fault) Ended() <-chan struct{} { return f.ended }
+
+// match returns the first fault that hits a request, and how long that or its answer is held. A
+// fault of answers has not hit before hitAnswer. Whoever gets one that holds calls its release.
 func (t *Tap) match(r *Request) (*Fault, time.Duration) {
 	if t == nil {
 		return nil, 0
@@ -134,41 +179,61 @@ func (t *Tap) match(r *Request) (*Fault, time.Duration) {
 	defer t.mu.Unlock()
 	for _, f := range t.faults {
 		rule, now := &f.rule, time.Now()
-		if rule.Key != r.Key || rule.Addrs != nil && !slices.Contains(rule.Addrs, r.Addr) || now.Before(f.spared[r.Client]) {
+		if !rule.matches(r) || f.exhausted() || now.Before(f.spared[r.Client]) {
 			continue
 		}
 		if rule.Every > 0 {
 			f.spared[r.Client] = now.Add(rule.Every)
 		}
-		if rule.Fate == history.FateLate {
-			f.busy.Add(1)
+		if !rule.ofAnswers() {
+			f.addHit(r.Client, r.Addr)
 		}
 		return f, rule.By + time.Duration(t.rand.Int64N(int64(rule.Jitter)+1))
 	}
 	return nil, 0
 }
 
-func (f *Fault) countHit() {
+// hitAnswer counts an answer as hit, unless the fault has ended or reached its count while a broker
+// worked on it.
+func (f *Fault) hitAnswer(client, addr string) bool {
 	f.tap.mu.Lock()
 	defer f.tap.mu.Unlock()
-	f.addHit()
+	hits := slices.Contains(f.tap.faults, f) && !f.exhausted()
+	if hits {
+		f.addHit(client, addr)
+	}
+	return hits
 }
 
-// hitAnswer counts an answer as dropped, unless the fault has ended while a broker worked on it.
-func (f *Fault) hitAnswer() bool {
-	f.tap.mu.Lock()
-	defer f.tap.mu.Unlock()
-	active := slices.Contains(f.tap.faults, f)
-	if active {
-		f.addHit()
-	}
-	return active
-}
+// exhausted needs tap.mu.
+func (f *Fault) exhausted() bool { return f.rule.Count > 0 && f.counts.Hit >= f.rule.Count }
 
 // addHit needs tap.mu.
-func (f *Fault) addHit() {
+func (f *Fault) addHit(client, addr string) {
 	if f.counts.Hit++; f.counts.Hit == 1 {
+		f.firstHit = Hit{Time: time.Now(), Client: client, Addr: addr}
 		close(f.first)
+	}
+	if f.rule.holds() {
+		f.held++
+		f.busy.Add(1)
+	}
+	f.closeIfSpent()
+}
+
+// release ends the hold of a request or an answer.
+func (f *Fault) release() {
+	f.tap.mu.Lock()
+	defer f.tap.mu.Unlock()
+	f.held--
+	f.closeIfSpent()
+	f.busy.Done()
+}
+
+// closeIfSpent needs tap.mu.
+func (f *Fault) closeIfSpent() {
+	if f.exhausted() && f.held == 0 {
+		close(f.spent)
 	}
 }
 
@@ -176,4 +241,28 @@ func (f *Fault) countAnswer() {
 	f.tap.mu.Lock()
 	defer f.tap.mu.Unlock()
 	f.counts.Answered++
+}
+
+// delay holds a request or an answer for some time, or else until the fault ends. It reports whether
+// the client is still there.
+func (f *Fault) delay(wait time.Duration, gone <-chan struct{}) bool {
+	defer f.release()
+	var over <-chan time.Time
+	if f.rule.By > 0 {
+		over = time.After(wait)
+	}
+	select {
+	case <-over:
+	case <-f.ended:
+	case <-gone:
+	}
+	select {
+	case <-gone:
+		f.tap.mu.Lock()
+		defer f.tap.mu.Unlock()
+		f.counts.Abandoned++
+		return false
+	default:
+		return true
+	}
 }

@@ -32,6 +32,7 @@ const (
 	opFault  = "fault"
 	opHeal   = "heal"
 	opDown   = "down"
+	opAwait  = "await"
 )
 
 // protocol is the version that a request names. An owner of another one refuses it.
@@ -41,7 +42,7 @@ type request struct {
 	V      int               `json:"v"`
 	Op     string            `json:"op"`
 	Fields map[string]string `json:"fields,omitempty"` // of a fault
-	Fault  int               `json:"fault,omitempty"`  // to be healed; 0: all
+	Fault  int               `json:"fault,omitempty"`  // to be awaited, or healed; 0: all
 }
 
 type reply struct {
@@ -139,6 +140,8 @@ func (s *Server) answer(q request) reply {
 		return reply{Faults: s.stand(f)}
 	case q.Op == opHeal:
 		return s.heal(q.Fault)
+	case q.Op == opAwait:
+		return s.await(q.Fault)
 	}
 	return failed(refused("", "unknown request %q", q.Op))
 }

@@ -34,6 +34,8 @@ type Status struct {
 	PartitionsWhy  string        `json:"partitions_why,omitempty"`
 	Omitted        int           `json:"omitted,omitempty"` // partitions that are not shown
 	Faults         []FaultStatus `json:"faults"`
+	// Ended are the last faults of requests that are over. One with a count ends by itself.
+	Ended []FaultStatus `json:"ended,omitempty"`
 }
 
 // NodeStatus is how a node stands.
@@ -59,7 +61,7 @@ type PartitionStatus struct {
 // FaultStatus is a fault as it stands.
 type FaultStatus struct {
 	history.Fault
-	State string `json:"state"` // injecting, active, healing
+	State string `json:"state"` // injecting, waiting (for a request to hit), active, healing
 	// Ends is when it will be healed by itself, Unix ns; 0: when somebody says so.
 	Ends int64 `json:"ends,omitempty"`
 	// Seen is when it was last seen in effect, Unix ns.
@@ -81,6 +83,8 @@ func (s *Server) stand(faults ...history.Fault) []FaultStatus {
 		switch {
 		case f.HealAsked != 0:
 			st.State = "healing"
+		case f.Effective == 0 && slices.Contains(now.InEffect, f.ID):
+			st.State = "waiting"
 		case f.Effective == 0:
 			st.State = "injecting"
 		}
@@ -95,11 +99,11 @@ func (s *Server) stand(faults ...history.Fault) []FaultStatus {
 // Status looks at the cluster: its events, and what the nodes answer now.
 func (s *Server) Status(ctx context.Context) Status {
 	now := s.cluster.Status()
-	st := Status{Info: s.info, Leader: now.RaftLeader, Term: now.Term, Faults: s.stand(s.cluster.Active()...)}
+	st := Status{Info: s.info, Leader: now.RaftLeader, Term: now.Term, Faults: s.stand(s.cluster.Active()...), Ended: s.stand(s.lastHitting()...)}
 	for i, known := range now.Nodes {
 		n := NodeStatus{Node: known.ID, Addr: s.info.Bootstrap[i], Role: known.Role, State: "up"}
 		for _, f := range st.Faults {
-			if slices.Contains(f.Nodes, n.Node) {
+			if slices.Contains(f.Nodes, n.Node) && f.Request == "" { // that harms no node
 				n.Faults = append(n.Faults, f.ID)
 				n.State = worse(n.State, stateOf(f.Kind))
 			}

@@ -5,6 +5,8 @@ import (
 	"io"
 	"net"
 	"sync"
+
+	"soak/chaos"
 )
 
 // conn is one connection through a link: near is the side that connected, far the target.
@@ -15,7 +17,7 @@ type conn struct {
 	flows  [2]*flow // up (near to far), down (far to near)
 
 	mu       sync.Mutex
-	far      *net.TCPConn
+	far      chaos.Socket
 	finished bool
 }
 
@@ -52,7 +54,7 @@ func (c *conn) run() {
 	c.close()
 }
 
-func (c *conn) setFar(far *net.TCPConn) bool {
+func (c *conn) setFar(far chaos.Socket) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.finished {
@@ -73,9 +75,9 @@ func (c *conn) isFinished() bool {
 func (c *conn) abort() { c.finish(abort) }
 
 // close ends a connection whose two directions have ended in order. A reset here would overtake the last bytes.
-func (c *conn) close() { c.finish(func(s *net.TCPConn) { s.Close() }) }
+func (c *conn) close() { c.finish(func(s chaos.Socket) { s.Close() }) }
 
-func (c *conn) finish(end func(*net.TCPConn)) {
+func (c *conn) finish(end func(chaos.Socket)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.finished {
@@ -92,7 +94,7 @@ func (c *conn) finish(end func(*net.TCPConn)) {
 }
 
 // read moves bytes from a socket into a flow until the socket ends.
-func (c *conn) read(from *net.TCPConn, f *flow) {
+func (c *conn) read(from chaos.Socket, f *flow) {
 	buf := make([]byte, chunk)
 	for {
 		n, err := from.Read(buf)
@@ -107,7 +109,7 @@ func (c *conn) read(from *net.TCPConn, f *flow) {
 }
 
 // write moves bytes from a flow to a socket until the flow ends; an orderly end is passed on, a broken one breaks both sides.
-func (c *conn) write(to *net.TCPConn, f *flow) {
+func (c *conn) write(to chaos.Socket, f *flow) {
 	if err := f.drain(to); !errors.Is(err, io.EOF) {
 		c.abort()
 		return

@@ -6,6 +6,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"soak/chaos"
 )
 
 // flow is one direction of a connection: a bounded queue between the goroutine that reads one socket and the one that
@@ -20,8 +22,8 @@ type flow struct {
 	arrivals    []arrival // of what is queued, in order
 	held        bool
 	full        bool         // a hold has reached its limit
-	to          *net.TCPConn // where bytes go, once it is known
-	writing     *net.TCPConn // a write is under way on it
+	to          chaos.Socket // where bytes go, once it is known
+	writing     chaos.Socket // a write is under way on it
 	interrupted bool         // and a hold has interrupted it
 	err         error        // why no more comes: io.EOF in order
 	abandoned   bool         // the connection has ended: nothing is delivered any more
@@ -107,7 +109,7 @@ func (f *flow) going(n int, dwell time.Duration) {
 func (f *flow) stayed(n int) { f.count.forwarded.Add(-int64(n)) }
 
 // write writes with the flow unlocked meanwhile. A hold that comes in between ends it early, which is no error.
-func (f *flow) write(to *net.TCPConn, b []byte) (done int, err error) {
+func (f *flow) write(to chaos.Socket, b []byte) (done int, err error) {
 	f.writing = to
 	f.mu.Unlock()
 	done, err = to.Write(b)
@@ -262,7 +264,7 @@ func (f *flow) await() (n int) {
 }
 
 // drain writes what is queued, in order, while the flow is not held. It returns io.EOF after an orderly end.
-func (f *flow) drain(to *net.TCPConn) error {
+func (f *flow) drain(to chaos.Socket) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.to = to

@@ -20,6 +20,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"soak/chaos"
 )
 
 const (
@@ -86,6 +88,7 @@ type Proxy struct {
 	listener *net.TCPListener // nil while connections are refused
 	refusing bool
 	diverts  func(*net.TCPConn) bool
+	wrap     func(chaos.Socket) chaos.Socket
 	change   sync.Cond // hold or closed changed
 	holds    [2]int    // up, down
 	closed   bool
@@ -179,6 +182,13 @@ func (p *Proxy) SetTarget(target string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.target = target
+}
+
+// Wrap has later connections use what wrap makes of their socket to the target. nil: the socket.
+func (p *Proxy) Wrap(wrap func(chaos.Socket) chaos.Socket) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.wrap = wrap
 }
 
 // Counters gives the link's counters.
@@ -328,7 +338,7 @@ func (p *Proxy) admit(near *net.TCPConn, target string) {
 }
 
 // dial connects to the target, once the link is open.
-func (p *Proxy) dial(c *conn) (*net.TCPConn, error) {
+func (p *Proxy) dial(c *conn) (chaos.Socket, error) {
 	p.mu.Lock()
 	for p.holds[0] > 0 && !p.closed && !c.isFinished() {
 		p.change.Wait()
@@ -337,17 +347,20 @@ func (p *Proxy) dial(c *conn) (*net.TCPConn, error) {
 		p.mu.Unlock()
 		return nil, net.ErrClosed
 	}
-	target := cmp.Or(c.target, p.target)
+	target, wrap := cmp.Or(c.target, p.target), p.wrap
 	p.mu.Unlock()
 	far, err := net.DialTimeout("tcp4", target, dialTimeout)
 	if err != nil {
 		return nil, err
 	}
+	if wrap != nil {
+		return wrap(far.(*net.TCPConn)), nil
+	}
 	return far.(*net.TCPConn), nil
 }
 
 // abort closes a connection with a reset.
-func abort(c *net.TCPConn) {
+func abort(c chaos.Socket) {
 	c.SetLinger(0) // an error means that it is closed already
 	c.Close()
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -11,8 +12,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/chaos"
-	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
 	"soak/run/control"
@@ -121,6 +120,19 @@ func (e *env) printStatus(s control.Status) {
 		e.print("\n")
 		e.printFault(f, f.Evidence)
 	}
+	if len(s.Ended) > 0 {
+		e.print("\nthe last faults of requests that have ended:\n")
+	}
+	for _, f := range s.Ended {
+		e.printFault(f, outcome(f))
+	}
+}
+
+// outcome is the evidence of a fault's end. That of a fault of requests begins with its first hit.
+func outcome(f control.FaultStatus) []history.Evidence {
+	return slices.DeleteFunc(slices.Clone(f.Evidence), func(x history.Evidence) bool {
+		return x.Phase == "before" || x.Phase == "during" && f.Request == ""
+	})
 }
 
 func (e *env) printPartitions(s control.Status) {
@@ -159,6 +171,10 @@ func nodeNames(ids []int32) string {
 func (e *env) printFault(f control.FaultStatus, evidence []history.Evidence) {
 	state := f.State
 	switch {
+	case f.Healed != 0 && !f.Proven():
+		state = "healed, and not confirmed"
+	case f.State == "waiting":
+		state = "waiting, not confirmed yet"
 	case f.Healed != 0:
 		state = fmt.Sprintf("healed after %s", show.Seconds(time.Duration(f.HealAsked-f.Effective)))
 	case f.Lapsed != 0:
@@ -176,106 +192,6 @@ func (e *env) printFault(f control.FaultStatus, evidence []history.Evidence) {
 	if f.Trouble != "" {
 		e.print("  but     %s\n", show.Cut(f.Trouble, 300))
 	}
-}
-
-// faultFields are the flags of a fault: names and values are those of a scenario's YAML.
-var faultFields = []struct{ name, what string }{
-	{"way", "partition-one-way: in (the target receives nothing) or out (nobody receives anything from it)"},
-	{"every", "flapping-partition, connection-reset, crash-loop, rolling-restart: time between two steps; 500ms if not given, for restarts 2s"},
-	{"by", "link-delay: added delay"},
-	{"jitter", "link-delay: random extra delay, at most this"},
-	{"factor", "slow-disk, slow-node: how many times slower"},
-	{"ppm", "packet-loss: lost packets per million"},
-	{"bytes-per-second", "bandwidth: limit of each link, in each direction"},
-}
-
-// flagHint writes the fields of a scenario that a hint shows as the command line takes them: "by: 50ms" becomes "--by 50ms".
-func flagHint(hint string) string {
-	pairs := []string{"target: ", "", "kind: ", "", "for: ", "--for "}
-	for _, x := range faultFields {
-		pairs = append(pairs, strings.ReplaceAll(x.name, "-", "_")+": ", "--"+x.name+" ")
-	}
-	return strings.NewReplacer(pairs...).Replace(hint)
-}
-
-func clusterFaultCommand(e *env) *cobra.Command {
-	c := e.command("fault KIND [TARGET] [FLAGS]", "inject a fault, which lasts until it is healed",
-		"Inject a fault, and return once its effect is confirmed. It lasts until soak cluster heal, or as long as --for says.\n"+
-			"Kinds: soak faults. Targets: raft-leader, partition-leader, follower, leader:TOPIC-PARTITION, n2, n1+n2, all.", 1, 2, e.clusterFault)
-	c.ValidArgsFunction = faultArguments
-	fs := c.Flags()
-	fs.String("for", "", "how long it lasts: 5s, or \"2 intervals\"")
-	fs.Bool("clients", false, "link faults: also between clients and the target")
-	for _, x := range faultFields {
-		fs.String(x.name, "", x.what)
-	}
-	suggest(c, "way", []string{chaos.WayIn, chaos.WayOut})
-	clusterFlag(c)
-	e.jsonFlag(c, "print one JSON object")
-	return c
-}
-
-// clusterFlag adds --cluster.
-func clusterFlag(c *cobra.Command) {
-	c.Flags().String("cluster", "", "the beginning of the cluster's id, where several are up")
-	_ = c.RegisterFlagCompletionFunc("cluster", clusterIDs) // it is there
-}
-
-// faultArguments has shells complete the kind of a fault, and its target.
-func faultArguments(_ *cobra.Command, before []string, _ string) ([]string, cobra.ShellCompDirective) {
-	var known []string
-	switch len(before) {
-	case 0:
-		for _, k := range chaos.Kinds() {
-			if !k.Simulated && k.Class != chaos.Intercepting {
-				known = append(known, k.Name)
-			}
-		}
-	case 1:
-		known = []string{scenario.TargetRaftLeader, scenario.TargetPartitionLeader, scenario.TargetFollower, scenario.TargetAll}
-		nodes := 3
-		if i, err := control.Find(""); err == nil {
-			nodes = i.Nodes
-		}
-		for id := 1; id <= nodes; id++ {
-			known = append(known, fmt.Sprintf("n%d", id))
-		}
-	}
-	return known, cobra.ShellCompDirectiveNoFileComp
-}
-
-func (e *env) clusterFault(fs *pflag.FlagSet) (int, error) {
-	fields := map[string]string{"kind": fs.Arg(0)}
-	if fs.NArg() == 2 {
-		fields["target"] = fs.Arg(1)
-	}
-	fs.Visit(func(f *pflag.Flag) {
-		if f.Name != "cluster" && f.Name != "json" && f.Value.String() != "false" {
-			fields[strings.ReplaceAll(f.Name, "-", "_")] = f.Value.String()
-		}
-	})
-	// What is wrong for any cluster is said even where there is none.
-	if _, err := scenario.ParseFault(fields, maxNodes); err != nil {
-		if e := (*scenario.Error)(nil); errors.As(err, &e) {
-			err = usage(e.Msg, flagHint(e.Hint))
-		}
-		return 0, err
-	}
-	i, err := findAlive(fs.Lookup("cluster").Value.String())
-	if err != nil {
-		return 0, err
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), askWithin)
-	defer cancel()
-	f, err := control.AskFault(ctx, i, fields)
-	if err != nil {
-		return 0, problem("asking for the fault", err)
-	}
-	if e.json {
-		return exitHolds, e.printJSON(f)
-	}
-	e.printFault(f, f.Evidence)
-	return exitHolds, nil
 }
 
 func clusterHealCommand(e *env) *cobra.Command {
@@ -308,13 +224,7 @@ func (e *env) clusterHeal(fs *pflag.FlagSet) (int, error) {
 			e.printJSON(f)
 			continue
 		}
-		var after []history.Evidence
-		for _, x := range f.Evidence {
-			if x.Phase == "after" {
-				after = append(after, x)
-			}
-		}
-		e.printFault(f, after)
+		e.printFault(f, outcome(f))
 	}
 	if err != nil {
 		return 0, problem("asking to heal", err)

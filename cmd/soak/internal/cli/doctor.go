@@ -101,9 +101,10 @@ func engineFindings(ctx context.Context) []finding {
 }
 
 func faultsCommand(e *env) *cobra.Command {
-	const about = "List the faults that a scenario can inject, and which driver can do them on this machine.\n\n" +
+	const about = "List the faults, and which driver can do them on this machine.\n\n" +
 		"A fault's target is a node such as n2, all, or a role: raft-leader, follower, partition-leader, leader(orders-0), " +
-		"group-coordinator or transaction-coordinator. A coordinator needs a workload with groups or transactions."
+		"group-coordinator or transaction-coordinator. A coordinator needs a workload with groups or transactions.\n\n" +
+		"request-delay and answer-delay are for your own clients only: see soak help cluster fault."
 	c := e.command("faults [FLAGS]", "list the faults and which driver can do them here", about, 0, 0, func(*pflag.FlagSet) (int, error) {
 		byDriver := map[string]chaos.Capabilities{}
 		for _, d := range drivers {
