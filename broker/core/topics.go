@@ -64,7 +64,8 @@ func (n *Node) place(t newTopic) ([]meta.NewPartition, int16) {
 		}
 		first := slices.IndexFunc(replicas, func(r int32) bool { return slices.Contains(isr, r) })
 		leader := replicas[first] // in the order of preference
-		if n.cfg.InitialLeader == InitialLeaderRaft && slices.Contains(isr, n.cfg.ID) {
+		// A coordinator stays where it begins: its move would fail commits in a test without faults.
+		if n.cfg.InitialLeader == InitialLeaderRaft && slices.Contains(isr, n.cfg.ID) && !internalTopic(t.name) {
 			leader = n.cfg.ID
 		}
 		placed = append(placed, meta.NewPartition{Replicas: slices.Clone(replicas), ISR: isr, Leader: leader})

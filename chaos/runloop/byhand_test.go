@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/history"
 )
 
 // steered is a run whose faults a test injects and heals.
@@ -121,5 +122,42 @@ func TestASteeredRunRefusesWhatItCannotDo(t *testing.T) {
 	g.run(2 * time.Minute)
 	if len(g.faults) != 1 || g.faults[0].Asked != 0 {
 		t.Errorf("recorded: %+v", g.faults)
+	}
+}
+
+// Such a fault waits for a client that Soak does not run, so only its end can confirm it.
+func TestAForeignFaultIsConfirmedByAHitAlone(t *testing.T) {
+	for _, hit := range []bool{true, false} {
+		f := history.Fault{Asked: 10, HealAsked: 30, Evidence: []history.Evidence{{Phase: "before", Time: 11}}}
+		if hit {
+			f.Evidence = append(f.Evidence, history.Evidence{Phase: "during", Time: 20})
+		}
+		f.Evidence = append(f.Evidence, history.Evidence{Phase: "after", Time: 31})
+		confirmByHit(&f)
+		if f.Proven() != hit || (f.Error == "") != hit || hit && f.Effective != 20 {
+			t.Errorf("hit %t: %+v", hit, f)
+		}
+	}
+}
+
+// A schedule runs without the test: its clients and its groups are not there.
+func TestTheScheduleOfASteeredRunNeedsNoClientOfTheTest(t *testing.T) {
+	f := steered(t)
+	drop, err := scenario.ParseFault(map[string]string{"kind": chaos.AnswerDelay, "request": "EndTxn", "count": "1", "for": "1s"}, 3)
+	if err != nil {
+		t.Fatal(err)
+	}
+	named := pauseOf("n2")
+	named.Called = "group-coordinator(billing)"
+	f.when(3*time.Second, func() { f.step(Break{Fault: drop}) })
+	f.when(9*time.Second, func() { f.step(named) })
+	f.when(15*time.Second, func() { f.step(Conclude{}) })
+	f.run(2 * time.Minute)
+	if len(f.faults) != 2 || f.faults[0].Request != "EndTxn" || f.faults[1].Plain() != "pause of n2 (the group coordinator of billing)" {
+		t.Errorf("recorded: %+v", f.faults)
+	}
+	again, err := scenario.Parse("schedule.yaml", f.loop.Executed().YAML())
+	if err != nil || len(again.Faults) != 1 || again.Faults[0].Target != "n2" {
+		t.Errorf("the schedule: %+v, %v", again, err)
 	}
 }

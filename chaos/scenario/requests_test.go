@@ -59,15 +59,16 @@ func TestWrongFaultsOfRequestsAndCoordinators(t *testing.T) {
 		{"groups: {optional: true}", fault("kind: kill, target: group-coordinator"), "only an optional workload uses consumer groups"},
 		{"transactions: {optional: true}", "minimums: {aborts: 1}", "remove optional from the workload transactions"},
 		{"produce: {optional: true}", "", `unknown field "optional"`},
+		{"produce: {}", "mix: {period: 20, kinds: [request-delay]}", "cannot be drawn"},
+		{"produce: {}", "faults: [{kind: answer-delay, request: Produce, at: 1}]", "answer-delay is for your own clients"},
+		{"produce: {}", "faults: [{kind: answer-drop, request: Produce, count: 1, at: 1}]", "count"},
+		{"groups: {}", "faults: [{kind: kill, target: 'group-coordinator:billing', at: 1}]", "unknown target"},
 		{"produce: {}", "client_protocol: 3.99", `"3.99" is no release of Kafka`},
 	} {
 		_, err := parseLoaded(c.workloads, c.more)
 		if e, is := err.(*Error); !is || !strings.Contains(e.Msg+" "+e.Hint, c.want) {
 			t.Errorf("%s: %v, want %q", c.more, err, c.want)
 		}
-	}
-	if _, err := ParseFault(map[string]string{"kind": chaos.RequestDrop, "request": "Produce"}, 3); err == nil || !strings.Contains(err.Error(), "never yours") {
-		t.Errorf("by hand: %v", err)
 	}
 }
 

@@ -43,6 +43,7 @@ func (w *T) Failed() bool {
 	defer w.mu.Unlock()
 	return len(w.errors) > 0
 }
+func (w *T) Skipped() bool    { return false }
 func (w *T) Cleanup(f func()) { w.cleanup = append(w.cleanup, f) }
 
 func (w *T) Context() context.Context { return context.Background() }
