@@ -69,7 +69,7 @@ func (m *Mix) fields(o *yamlfile.Object) {
 // clocks or releases.
 func mixable(kind string) bool {
 	k := chaos.KindOf(kind)
-	return k.Class != 0 && k.Release == chaos.SameRelease && !chaos.Does(kind, chaos.Crashing, chaos.Rotting, chaos.Shifting)
+	return k.Class != 0 && !k.ByHand && k.Release == chaos.SameRelease && !chaos.Does(kind, chaos.Crashing, chaos.Rotting, chaos.Shifting)
 }
 
 func mixables() []string {
