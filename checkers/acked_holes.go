@@ -13,9 +13,9 @@ type stretch struct {
 	op       *piece
 }
 
-// holes finds offsets below a replica's own high watermark at which it has no record. This version
-// has no transactions and no compaction. So a log has a record at every offset, from 0 or from
-// where retention let it start, and a missing one is a lost one.
+// holes finds offsets below a replica's own high watermark at which it has no record. Record topics
+// are not compacted. So a log has a record at every offset, from 0 or from where retention let it
+// start, and a missing one is a lost one. Only a test's own clients can put markers in between.
 func (a *audit) holes(r replica) {
 	d := a.checker.Drains()
 	limit := d.Settled(r)
@@ -35,6 +35,11 @@ func (a *audit) holes(r replica) {
 		}
 		for _, b := range op.Bad {
 			held = append(held, stretch{b.Offset, b.Offset + 1, op})
+		}
+		if a.checker.run.Steered {
+			for _, m := range op.Markers {
+				held = append(held, stretch{m, m + 1, op})
+			}
 		}
 	}
 	slices.SortStableFunc(held, func(x, y stretch) int { return cmp.Compare(x.from, y.from) })

@@ -45,6 +45,42 @@ func TestAReplicaThatPassesOverOffsetsIsRefused(t *testing.T) {
 	}
 }
 
+// The transactions of a test's own clients leave markers in the record topics.
+func TestAMarkerExcusesOnlyItsOwnOffset(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		steered bool
+		empty   []int // the offsets 3 and 4 are behind the acknowledged records
+		markers []int64
+		reason  string
+		kinds   []string
+	}{
+		{"markers", true, nil, []int64{3, 4}, "", nil},
+		{"a hole beside one", true, nil, []int64{3}, "no record at offset 4", []string{KindHole, KindHole, KindHole}},
+		{"nobody uses transactions", false, nil, []int64{3, 4}, "no record at the offsets 3 to 4", []string{KindHole, KindHole, KindHole}},
+		{"one in the place of an acknowledged record", true, []int{1}, []int64{1, 3, 4}, "offset 1", []string{"lost-middle"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := newLedgerStory()
+			s.run.Steered = c.steered
+			s.send(1, 3)
+			for n := int32(1); n <= 3; n++ {
+				s.logs[n] = append(s.logs[n], record{bad: "hole"}, record{bad: "hole"})
+				for _, offset := range c.empty {
+					s.logs[n][offset] = record{bad: "hole"}
+				}
+				s.drain(n, 0, 5, 5, true)
+				s.ops[len(s.ops)-1].Drain.Markers = c.markers
+			}
+			want := Violated
+			if c.kinds == nil {
+				want = Holds
+			}
+			wants(t, s.judge(), want, c.reason, c.kinds...)
+		})
+	}
+}
+
 func TestNoHoleIsSeenWhereNothingIsPromised(t *testing.T) {
 	t.Run("above the replica's own high watermark", func(t *testing.T) {
 		s := newLedgerStory()

@@ -77,6 +77,11 @@ func (d *DrainOp) Validate() error {
 			return fmt.Errorf("a stretch from offset %d to %d", s.From, s.To)
 		}
 	}
+	for _, m := range d.Markers {
+		if m < 0 || m >= d.To {
+			return fmt.Errorf("a marker at offset %d, in a piece that ends at %d", m, d.To)
+		}
+	}
 	for _, g := range d.Gaps {
 		if g.Offset < 0 || g.Missing < 1 {
 			return fmt.Errorf("a gap of %d records before offset %d", g.Missing, g.Offset)

@@ -104,6 +104,8 @@ type DrainOp struct {
 
 	// Gaps in the sequences of idempotent producers below the high watermark, in offset order.
 	Gaps []SequenceGap `json:"gaps,omitempty"`
+	// Markers are the offsets of intact markers that end a transaction, ascending.
+	Markers []int64 `json:"markers,omitempty"`
 }
 
 // ConsumeOp is what one fetch of a consumer was given of one partition by its leader (the operation's Node). A fetch that brought no

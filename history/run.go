@@ -52,6 +52,8 @@ type Run struct {
 	// ClientProtocol is the release of Kafka whose requests were the newest that clients could send.
 	// "": the scenario set no limit.
 	ClientProtocol string `json:"client_protocol,omitempty"`
+	// Steered: a Go test chose the faults, and its own clients may have used the cluster.
+	Steered bool `json:"steered,omitempty"`
 }
 
 // Outside reports whether the cluster is only seen from outside.

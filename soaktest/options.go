@@ -60,7 +60,8 @@ type Options struct {
 }
 
 // Topic is a topic whose records are judged. It has a replica on every node, and acknowledges with all of its ISR, of at least two.
-// Options.Config can change both numbers.
+// Options.Config can change both numbers. The test may write only the values of a Producer to it;
+// Cluster.CreateTopic makes a topic for any others.
 type Topic struct {
 	Name       string // letters, digits, dots, dashes and underscores
 	Partitions int    // 1 to 256

@@ -25,6 +25,9 @@ const firstProducer = 1 << 20
 
 // Producer records what one producer of the test sends to a topic, with any client, so that it is judged with the rest: no acknowledged record may
 // be lost, duplicated, damaged or out of order. Its methods are safe for concurrent use.
+//
+// Records may be sent in transactions. Soak reads the log itself, where aborted records stay: so
+// call Acked for each one that the broker has acknowledged, however its transaction ends.
 type Producer struct {
 	c     *Cluster
 	id    uint32

@@ -49,7 +49,10 @@ type step func(context.Context, *kafka.Reader, func(order string)) error
 // billedAroundACrash has a consumer crash at its first commit, and a second one take over.
 func billedAroundACrash(t *testing.T, c *soaktest.Cluster, name string, consume step) (billed []string) {
 	c.CreateTopic(name, 1)
-	w := &kafka.Writer{Addr: kafka.TCP(c.Bootstrap()...), Topic: name, RequiredAcks: kafka.RequireAll, BatchSize: 3}
+	w := &kafka.Writer{
+		Addr: kafka.TCP(c.Bootstrap()...), Topic: name, RequiredAcks: kafka.RequireAll, BatchSize: 3,
+		Transport: &kafka.Transport{}, // the shared one would not know the new topic yet
+	}
 	defer w.Close()
 	orders := []kafka.Message{{Value: []byte("a")}, {Value: []byte("b")}, {Value: []byte("c")}}
 	if err := w.WriteMessages(t.Context(), orders...); err != nil {

@@ -23,8 +23,9 @@ const (
 )
 
 const (
-	attrCodec   = 0x07
-	attrControl = 0x20
+	attrCodec         = 0x07
+	attrTransactional = 0x10
+	attrControl       = 0x20
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -135,6 +136,15 @@ func ReadBatches(b []byte, v Visitor) error {
 		v.End(one, batch.FirstOffset, last)
 	}
 	return nil
+}
+
+// isMarker reports whether a whole batch is a marker of a transaction. The checksum covers the
+// attributes, so a damaged batch of records does not pass for one.
+func isMarker(raw []byte) bool {
+	const both = attrTransactional | attrControl
+	be := binary.BigEndian
+	return be.Uint16(raw[batchAttrsAt:])&both == both && be.Uint32(raw[batchRecordsAt:]) == 1 &&
+		crc32.Checksum(raw[batchAttrsAt:], castagnoli) == be.Uint32(raw[batchCRCAt:])
 }
 
 var errRecordCut = errors.New("a record is cut off")

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"hash/crc32"
+	"slices"
 	"testing"
 	"time"
 
@@ -145,6 +146,24 @@ func TestReadBatchesGivesABatchWholeOrNotAtAll(t *testing.T) {
 	want := collect{offsets: []int64{3, 4}, values: [][]byte{[]byte("a"), []byte("b")}, damage: 2, last: 8}
 	if d := cmp.Diff(want, got, cmp.AllowUnexported(collect{})); d != "" {
 		t.Errorf("(-want +got):\n%s", d)
+	}
+}
+
+func TestOnlyIntactMarkersAreNotedAsSuch(t *testing.T) {
+	marker := func(offset int64, intact bool, values ...[]byte) []byte {
+		b := batchAt(offset, values...)
+		b[batchAttrsAt+1] |= attrTransactional | attrControl
+		if intact {
+			binary.BigEndian.PutUint32(b[batchCRCAt:], crc32.Checksum(b[batchAttrsAt:], castagnoli))
+		}
+		return b
+	}
+	v := []byte("v")
+	log := slices.Concat(batchAt(0, v), marker(1, true, v), marker(2, false, v), marker(3, true, v, v), marker(5, true, v))
+	var d history.DrainOp
+	err := ReadBatches(log, &reader{to: &d.To, spans: &d.Spans, bad: &d.Bad, markers: &d.Markers})
+	if err != nil || !slices.Equal(d.Markers, []int64{1, 5}) {
+		t.Errorf("markers at %v, %v", d.Markers, err)
 	}
 }
 

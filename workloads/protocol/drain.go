@@ -43,6 +43,7 @@ type Piece struct {
 func NewPiece(op *history.Operation, runHash uint64) Piece {
 	d := op.Drain
 	d.To, d.LogEnd, d.High, d.LogStart, d.End, d.Spans, d.Bad, d.Stretches, d.Gaps = d.From, -1, -1, 0, false, nil, nil, nil, nil
+	d.Markers = nil
 	return Piece{op: op, runHash: runHash, sequences: sequences{whole: d.From == 0}}
 }
 
@@ -130,7 +131,7 @@ func (p *Piece) take(answer kmsg.Response) error {
 		d.End, d.LogEnd = true, d.To
 		return nil
 	}
-	r := reader{runHash: p.runHash, hash: gen.PartitionHash(d.Topic, d.Partition), to: &d.To, spans: &d.Spans, bad: &d.Bad, stretches: &d.Stretches, high: d.High, gaps: &d.Gaps, sequences: &p.sequences}
+	r := reader{runHash: p.runHash, hash: gen.PartitionHash(d.Topic, d.Partition), to: &d.To, spans: &d.Spans, bad: &d.Bad, stretches: &d.Stretches, high: d.High, gaps: &d.Gaps, sequences: &p.sequences, markers: &d.Markers}
 	before := d.To
 	if err := ReadBatches(rp.RecordBatches, &r); err != nil {
 		return err
@@ -182,6 +183,7 @@ func cutBack(d *history.DrainOp, to int64) {
 		last.Count = int32(min(int64(last.Count), to-last.Offset))
 	}
 	d.Bad = slices.DeleteFunc(d.Bad, func(b history.BadRecord) bool { return b.Offset >= to })
+	d.Markers = slices.DeleteFunc(d.Markers, func(m int64) bool { return m >= to })
 	d.Stretches = slices.DeleteFunc(d.Stretches, func(s history.Stretch) bool { return s.To > to })
 }
 
@@ -219,6 +221,8 @@ type reader struct {
 
 	gaps      *[]history.SequenceGap // with sequences
 	sequences *sequences             // nil: nobody looks for gaps
+
+	markers *[]int64 // nil: nobody wants them
 }
 
 // Record takes the next record. A fetch answers whole batches, so the first one may begin below the offset asked for.
@@ -265,6 +269,9 @@ func (r *reader) End(raw []byte, first, last int64) {
 	// Batches above the high watermark may still be truncated and replaced.
 	if r.sequences != nil && last < r.high {
 		r.sequences.find(r.gaps, raw, first)
+	}
+	if r.markers != nil && first >= *r.to && first == last && isMarker(raw) {
+		*r.markers = append(*r.markers, first)
 	}
 	*r.to = max(*r.to, last+1)
 }

@@ -60,6 +60,7 @@ type Piece struct {
 	Bad                    []history.BadRecord
 	Stretches              []history.Stretch
 	Gaps                   []history.SequenceGap
+	Markers                []int64
 	Invoke, Complete       int64
 	First                  int64   // offset of its first span, -1 if it has none
 	Holds                  Offsets // between its lowest and its highest offset
@@ -74,7 +75,7 @@ type Piece struct {
 func (d *Drains) piece(op *history.Operation) *Piece {
 	o := op.Drain
 	x := &Piece{From: o.From, To: o.To, LogEnd: o.LogEnd, High: o.High, LogStart: o.LogStart, End: o.End, Bad: o.Bad, Stretches: o.Stretches, Gaps: o.Gaps,
-		Invoke: op.Invoke, Complete: op.Complete, First: -1, Holds: NoOffsets(), op: op}
+		Markers: o.Markers, Invoke: op.Invoke, Complete: op.Complete, First: -1, Holds: NoOffsets(), op: op}
 	for i, s := range o.Spans {
 		if i == 0 {
 			x.First = s.Offset
@@ -113,7 +114,7 @@ func (x *Piece) Operation() *history.Operation {
 func (x *Piece) Cited(short func(*history.DrainOp)) *history.Operation {
 	op := *x.Operation()
 	drain := *op.Drain
-	drain.Spans = nil
+	drain.Spans, drain.Markers = nil, nil
 	short(&drain)
 	op.Drain = &drain
 	return &op
