@@ -184,6 +184,7 @@ const (
 	CauseRetention = "retention" // a leader has asked its disk to remove what retention lets go: state and time are those that it decided by
 	CauseRetained  = "retained"  // that is done, and the log begins later
 	CauseFollowed  = "followed"  // a follower's log begins later, as its leader's does
+	CauseDeleted   = "deleted"   // the log begins later, as a client's DeleteRecords has asked
 	CauseRestart   = "restart"   // a follower has given up all of its log, and begins where its leader's begins
 )
 

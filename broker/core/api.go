@@ -7,6 +7,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"soak/broker/bugs"
+	"soak/broker/internal/compact"
 	"soak/broker/meta"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/producers"
@@ -71,6 +72,9 @@ type LogInfo struct {
 	End    int64 // log end offset: one past the last whole batch
 	Epochs batch.Epochs
 
+	Floor     int64 // DeleteRecords has deleted all below it; not above Start
+	Compacted int64 // records below it may have replaced earlier ones
+
 	Producers *producers.Table // of all its batches, the core's from here on; nil: none
 }
 
@@ -109,6 +113,7 @@ type DiskDone struct {
 	Err  error  // any error of a write or sync is fatal: the node answers with Ready.Fatal
 	Data []byte // reads: whole record batches from the asked offset on
 	End  int64  // appends and truncations: the log's end after it; below the asked offset if that lay inside a batch, which is cut whole
+	More bool   // OpLogClean: the pass is not over
 
 	Producers *producers.Table // truncations: of the batches that are left, the core's from here on; nil: none
 	Bugs      bugs.Set         // planted ones that changed how the operation was executed
@@ -231,6 +236,12 @@ const (
 	OpLogRestart
 	// OpLogRead reads whole batches from the batch that holds Offset on, at most Max bytes but at least one batch.
 	OpLogRead
+	// OpLogTrim has a log start at Offset at the earliest, durably; its completion's End is where the
+	// log begins then.
+	OpLogTrim
+	// OpLogClean begins a pass of compaction if Plan makes one due, or without Plan does its next step.
+	// Its completion's End is the offset below which passes have removed all aborted records.
+	OpLogClean
 )
 
 // Retention says which segments of a log's beginning may go. A segment goes as a whole, and none goes before an earlier one.
@@ -261,6 +272,7 @@ type DiskOp struct {
 	Max    int32
 	Data   []byte
 
-	Retain  Retention // OpLogRetain
-	Segment int64     // OpLogAppend: bytes to which a segment grows, 0: the directory's own
+	Plan    *compact.Plan // OpLogClean
+	Retain  Retention     // OpLogRetain
+	Segment int64         // OpLogAppend: bytes to which a segment grows, 0: the directory's own
 }

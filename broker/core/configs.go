@@ -153,6 +153,12 @@ func defaultOf(key string) string {
 	return topicConfigs[slices.IndexFunc(topicConfigs, func(c topicConfig) bool { return c.key == key })].def
 }
 
+// numberOf is an integer config of a topic, set or not.
+func numberOf(t *meta.Topic, key string) int64 {
+	def, _ := strconv.ParseInt(defaultOf(key), 10, 64) // a test checks the defaults
+	return t.Number(key, def)
+}
+
 func (n *Node) describeConfigs(q kmsg.DescribeConfigsRequestResource, code int16) kmsg.DescribeConfigsResponseResource {
 	rr := kmsg.NewDescribeConfigsResponseResource()
 	rr.ResourceType, rr.ResourceName, rr.ErrorCode = q.ResourceType, q.ResourceName, code

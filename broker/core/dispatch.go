@@ -28,6 +28,8 @@ func (n *Node) dispatch(rq *request) {
 		} else {
 			n.passOn(rq, "create_topics")
 		}
+	case *kmsg.DeleteRecordsRequest:
+		n.onDeleteRecords(rq, req)
 	case *kmsg.DeleteTopicsRequest:
 		n.passOn(rq, "delete_topics")
 	case *kmsg.DescribeConfigsRequest:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/broker/api"
 	"soak/broker/bugs"
 	"soak/broker/meta"
 )
@@ -110,6 +111,7 @@ func (n *Node) onPeerFetch(from int32, fromBoot uint64, m *PeerFetch) {
 		}
 		if code := n.fetchError(c, p); code == errNone && p.q.FetchOffset >= p.r.start && p.q.FetchOffset <= p.r.end {
 			if _, _, diverges := c.divergesAt(p.r, p.q); !diverges {
+				f.floor = api.OffsetTag(&p.q.UnknownTags, api.FloorTag)
 				n.followerFetched(p.r, f, fromBoot, p.q.FetchOffset)
 			}
 		}
@@ -258,7 +260,7 @@ func (n *Node) unpark(c *fetchCall) {
 }
 
 // enough reports whether a fetch is to be answered without more waiting: MinBytes are there, or a partition has an error, diverges or (for a
-// follower) has a high watermark that it does not know.
+// follower) has a high watermark or a floor that it does not know.
 func (n *Node) enough(c *fetchCall) bool {
 	if c.due || c.req.MaxWaitMillis <= 0 || c.req.MinBytes <= 0 || len(c.parts) == 0 {
 		return true
@@ -272,6 +274,9 @@ func (n *Node) enough(c *fetchCall) bool {
 		r, limit := p.r, c.limit(p.r)
 		_, _, diverges := c.divergesAt(r, p.q)
 		if diverges || p.q.FetchOffset < r.start || p.q.FetchOffset > r.end || c.kind == fetchFollower && r.hw > p.q.HighWatermark {
+			return true
+		}
+		if c.kind == fetchFollower && r.floor > api.OffsetTag(&p.q.UnknownTags, api.FloorTag) {
 			return true
 		}
 		if p.q.FetchOffset < limit {
@@ -326,6 +331,9 @@ func (n *Node) answerFetch(c *fetchCall) {
 			p.a.DivergingEpoch.Epoch, p.a.DivergingEpoch.EndOffset = epoch, end
 			continue
 		}
+		if c.kind == fetchFollower {
+			r.tellFollower(p.a)
+		}
 		limit := c.limit(r)
 		if p.q.FetchOffset >= limit || left <= 0 && !first {
 			continue
@@ -335,11 +343,12 @@ func (n *Node) answerFetch(c *fetchCall) {
 		if !cached && most <= 0 && !first {
 			continue
 		} else if !cached {
-			n.coldRead(c, p, min(limit, r.durable), max(most, 1))
+			n.coldRead(c, p, p.q.FetchOffset, min(limit, r.durable), max(most, 1))
 			// It gives at least one batch, however little was asked: that is what it may cost, and what bounds the reads of one fetch.
 			left, first = left-max(most, int(n.maxBatch(r.topic))), false
 			continue
 		}
+		data, _ = c.forConsumer(p, data)
 		c.give(p, data)
 		left -= len(data)
 		first = first && len(data) == 0
@@ -381,10 +390,10 @@ func (c *fetchCall) bound(maxBytes int) {
 
 // coldRead reads from disk what is no longer in memory. What was not durable when it began is cut off: a truncation and other
 // batches could have come between.
-func (n *Node) coldRead(c *fetchCall, p *fetchPart, limit int64, most int) {
-	r, truncations, epoch := p.r, p.r.truncations, p.r.state.LeaderEpoch
+func (n *Node) coldRead(c *fetchCall, p *fetchPart, from, limit int64, most int) {
+	r, truncations, passes, epoch := p.r, p.r.truncations, p.r.passes, p.r.state.LeaderEpoch
 	c.reads++
-	n.submit(DiskOp{Kind: OpLogRead, Part: r.id, Offset: p.q.FetchOffset, Max: int32(most)}, func(d *DiskDone) {
+	n.submit(DiskOp{Kind: OpLogRead, Part: r.id, Offset: from, Max: int32(most)}, func(d *DiskDone) {
 		c.reads--
 		code := n.fetchError(c, p)
 		switch {
@@ -395,10 +404,15 @@ func (n *Node) coldRead(c *fetchCall, p *fetchPart, limit int64, most int) {
 		case code == errNone && d.Err != nil:
 			code = errStorage
 		}
-		if code != errNone {
+		switch data, next := c.forConsumer(p, trimBatches(d.Data, from, limit)); {
+		case code != errNone:
 			p.a.ErrorCode = code
-		} else {
-			c.give(p, trimBatches(d.Data, p.q.FetchOffset, limit))
+		case r.passes != passes && c.committed():
+			n.coldRead(c, p, from, limit, most)
+		case 0 < next && next < limit: // compaction has left nothing here
+			n.coldRead(c, p, next, limit, most)
+		default:
+			c.give(p, data)
 		}
 		if c.reads == 0 {
 			c.bound(int(min(c.req.MaxBytes, maxFetchBytes)))

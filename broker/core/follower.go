@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/broker/api"
 	"soak/broker/partlog/batch"
 )
 
@@ -46,7 +47,7 @@ const (
 
 // follow begins to follow the partition's leader. Where the logs differ is found by the first fetch.
 func (n *Node) follow(r *replica) {
-	r.leaderHW, r.leaderStart, r.retryAt = -1, 0, 0
+	r.leaderHW, r.leaderStart, r.leaderEverywhere, r.retryAt = -1, 0, 0, 0
 	i, ok := slices.BinarySearchFunc(n.repl.fetchers, r.state.Leader, func(f *fetcher, id int32) int { return int(f.leader) - int(id) })
 	if !ok {
 		n.repl.fetchers = slices.Insert(n.repl.fetchers, i, &fetcher{leader: r.state.Leader, patience: fetchPatience})
@@ -119,6 +120,7 @@ func addFetch(req *kmsg.FetchRequest, r *replica, room []kmsg.FetchRequestTopicP
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.Partition, p.CurrentLeaderEpoch, p.PartitionMaxBytes = r.id.Partition, r.state.LeaderEpoch, peerPartitionBytes
 	p.FetchOffset, p.LastFetchedEpoch, p.LogStartOffset, p.HighWatermark = r.end, r.epochs.Latest(), r.start, r.hw
+	api.SetOffsetTag(&p.UnknownTags, api.FloorTag, r.floor)
 	room = append(room, p)
 	t := &req.Topics[len(req.Topics)-1]
 	t.Partitions = room[len(room)-1-len(t.Partitions) : len(room) : len(room)]
@@ -171,6 +173,8 @@ func (n *Node) fetched(r *replica, a *kmsg.FetchResponseTopicPartition) {
 		case to <= a.LogStartOffset && r.start < a.LogStartOffset, a.DivergingEpoch.EndOffset < r.start:
 			// Where the two logs part lies before one of them begins: whether what stands there is what was committed, nobody can tell any more.
 			n.restartLog(r, max(a.LogStartOffset, 0))
+		case r.losesCompacted(to):
+			n.restartLog(r, max(a.LogStartOffset, 0))
 		default:
 			n.truncateLog(r, to)
 		}
@@ -178,23 +182,28 @@ func (n *Node) fetched(r *replica, a *kmsg.FetchResponseTopicPartition) {
 	}
 	n.retainUntil(r, a.LogStartOffset)
 	if len(a.RecordBatches) > 0 {
-		hs, err := checkFetched(a.RecordBatches, r.end, r.epochs.Before(r.end), r.state.LeaderEpoch)
+		data, from := r.fitFetched(a.RecordBatches)
+		hs, err := checkFetched(data, from, r.epochs.Before(r.end), r.state.LeaderEpoch)
 		if err != nil {
 			n.fetchLater(r, 10*fetchRetry) // damaged on its way or in its leader's memory: never stored, asked for again
 			return
 		}
-		n.appendLog(r, slices.Clone(a.RecordBatches), hs)
+		n.appendLog(r, data, hs)
+		if from < r.start {
+			r.epochs.From(r.start)
+		}
 	}
 	r.leaderHW = max(r.leaderHW, a.HighWatermark)
 	if a.HighWatermark > a.LogStartOffset { // otherwise the leader may not know it yet
 		r.found = 0
 	}
 	n.followHW(r)
+	n.heedLeader(r, a)
 }
 
 // checkFetched checks batches that a leader gave for a log end: whole, undamaged, without a gap, epochs in order.
 func checkFetched(data []byte, end int64, last, leaderEpoch int32) ([]batch.Header, error) {
-	hs, err := batch.Validate(data, 0)
+	hs, err := batch.ValidateStored(data)
 	if err != nil {
 		return nil, fmt.Errorf("fetched batches: %w", err)
 	}

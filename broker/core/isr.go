@@ -51,8 +51,9 @@ func (r *replica) lags(f *follower, now int64, lag time.Duration) bool {
 
 // mayJoin reports whether a follower has what every member must have: all below the high watermark, and this epoch's beginning (without
 // the latter it could hold, above the high watermark, another leader's batches where acknowledged ones belong).
+// It must also have deleted what DeleteRecords asked for.
 func (r *replica) mayJoin(f *follower, now int64, lag time.Duration) bool {
-	return f.fetched != 0 && now-f.fetched <= int64(lag) && f.end >= r.hw && f.end >= r.epochStart
+	return f.fetched != 0 && now-f.fetched <= int64(lag) && f.end >= r.hw && f.end >= r.epochStart && f.floor >= r.floor
 }
 
 // alterISRs asks the controller, in one request, for the ISRs that should change.

@@ -11,6 +11,7 @@ type follower struct {
 	id       int32
 	boot     uint64 // that its last accepted fetch carried
 	end      int64  // its durable log end, which is the offset that it asks for; -1 until it asked
+	floor    int64  // that it has stored, as of its last fetch
 	fetched  int64  // time of its last fetch, 0 if none
 	askedEnd int64  // our log end at that time
 	caughtUp int64  // last time at which it had everything that we had

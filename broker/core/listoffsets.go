@@ -121,6 +121,10 @@ func (n *Node) scanTimes(s *timeScan, done func(code int16)) {
 		case s.r.truncations != s.truncations:
 			done(errNotLeader) // the log was cut while it was read
 			return
+		case s.at < s.r.start: // deleted meanwhile, and with it any answer so far
+			s.at, s.offset, s.time, s.epoch = s.r.start, -1, -1, -1
+			n.scanTimes(s, done)
+			return
 		case d.Err != nil:
 			done(errStorage)
 			return
@@ -145,13 +149,17 @@ func (s *timeScan) take(data []byte) bool {
 		if err != nil {
 			return false // trimBatches gives whole batches only
 		}
-		if s.want == offsetsMaxTimestamp {
+		if found, read := s.takeRest(data[:h.Size], h); read {
+			if found {
+				return true
+			}
+		} else if s.want == offsetsMaxTimestamp {
 			if h.MaxTimestamp > s.time {
 				s.offset, s.time, s.epoch = h.NextOffset()-1, h.MaxTimestamp, h.LeaderEpoch
 			}
 		} else if h.MaxTimestamp >= s.want {
-			s.offset, s.time, s.epoch = h.BaseOffset, h.BaseTimestamp, h.LeaderEpoch
-			if offset, time, err := batch.FirstSince(data[:h.Size], h, s.want); err == nil { // else to the precision of a batch
+			s.offset, s.time, s.epoch = max(h.BaseOffset, s.r.start), h.BaseTimestamp, h.LeaderEpoch
+			if offset, time, err := batch.FirstSince(data[:h.Size], h, s.want); err == nil && offset >= s.r.start { // else to the precision of a batch
 				s.offset, s.time = offset, time
 			}
 			return true
@@ -160,4 +168,19 @@ func (s *timeScan) take(data []byte) bool {
 		data = data[h.Size:]
 	}
 	return false
+}
+
+// takeRest looks through a batch that has lost records, to compaction or below the log start: its
+// header may speak of these. read is false for any other batch, and one that cannot be read.
+func (s *timeScan) takeRest(b []byte, h batch.Header) (found, read bool) {
+	if h.Removed == 0 && h.BaseOffset >= s.r.start {
+		return false, false
+	}
+	latest := s.want == offsetsMaxTimestamp
+	err := batch.Each(b, h, func(r batch.Record) {
+		if r.Offset >= s.r.start && !found && (latest && r.Time > s.time || !latest && r.Time >= s.want) {
+			s.offset, s.time, s.epoch, found = r.Offset, r.Time, h.LeaderEpoch, !latest
+		}
+	})
+	return found, found || err == nil
 }

@@ -150,6 +150,9 @@ func (n *Node) tryProduce(p *producePart) int16 {
 		return errNone
 	}
 	h, code := checkProduced(p.q.Records, req.Version, n.maxBatch(p.t))
+	if code == errNone && policyOf(p.t).compact {
+		code = checkKeys(p.q.Records, h)
+	}
 	if code != errNone {
 		return code
 	}

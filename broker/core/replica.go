@@ -31,6 +31,9 @@ type replication struct {
 	waiting int            // produce requests without an answer yet
 	held    []*replica     // whose writes wait for a planned change of leader
 
+	deletes  []*deleteCall // without an answer yet
+	cleaning bool          // a round of compaction is under way, or its timer set
+
 	swept      int64 // time of the last sweep
 	graceUntil int64 // the node itself was stalled: until then no follower counts as lagging
 	telling    bool  // the timer for periodic partition events is set
@@ -81,11 +84,12 @@ type replica struct {
 	held        *held            // its writes wait; nil: they do not
 
 	// as follower
-	fetch       *fetcher
-	leaderHW    int64 // the leader's, as of its last answer
-	leaderStart int64 // the same of its log start, as far as it was acted on
-	retryAt     int64 // not asked for before: the last answer was an error
-	asked       askedFetch
+	fetch            *fetcher
+	leaderHW         int64 // the leader's, as of its last answer
+	leaderStart      int64 // the same of its log start, as far as it was acted on
+	leaderEverywhere int64 // the same of what every replica has
+	retryAt          int64 // not asked for before: the last answer was an error
+	asked            askedFetch
 
 	isTouched, isISRDue, isMoved bool
 }
@@ -97,6 +101,7 @@ func (n *Node) initReplication(boot Boot) {
 		r := n.addReplica(l.ID)
 		r.start, r.end, r.durable, r.hw = l.Start, l.End, l.End, l.Start
 		r.found = l.End
+		r.floor, r.floorAsked, r.compacted = l.Floor, l.Floor, l.Compacted
 		r.epochs = slices.Clone(l.Epochs)
 		r.producers = knownProducers(l.Producers)
 		r.onDisk = true
@@ -185,6 +190,7 @@ func (n *Node) takeRole(r *replica) {
 	case replicaFollower:
 		n.follow(r)
 	}
+	n.wakeCleaner(r)
 	n.touch(r)
 }
 
@@ -209,6 +215,9 @@ func (n *Node) configsChanged(topic string) {
 	for _, r := range n.repl.order {
 		if r.role == replicaLeader && r.topic.Name == topic {
 			n.advanceHW(r)
+		}
+		if n.repl.active {
+			n.wakeCleaner(r)
 		}
 	}
 }
@@ -288,6 +297,7 @@ func (n *Node) touch(r *replica) {
 func (n *Node) replicationReady() {
 	n.drainBacklog()
 	n.settleHeld()
+	n.settleDeletes()
 	n.alterISRs()
 	n.wakeFetches()
 	for _, f := range n.repl.fetchers {

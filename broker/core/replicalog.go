@@ -7,7 +7,8 @@ import (
 	"soak/broker/partlog/producers"
 )
 
-// replicaLog is what the core knows of a partition's log. Offsets are of batches, never within one.
+// replicaLog is what the core knows of a partition's log. Offsets are of batches: only its start,
+// and those that are still there, can lie within one.
 type replicaLog struct {
 	start   int64 // first offset
 	end     int64 // log end offset, what is not yet on disk included
@@ -21,6 +22,11 @@ type replicaLog struct {
 	retaining   bool             // an OpLogRetain is under way
 	truncations uint64           // a cold read that began at another count may hold what was cut
 	cache       cache
+
+	floor      int64  // DeleteRecords has deleted all below it, durably; not above start
+	floorAsked int64  // the same, with what is under way
+	compacted  int64  // LogInfo.Compacted: it stands in for the high watermark of an earlier boot
+	passes     uint64 // a cold read that began at another count may hold aborted records unknown now
 }
 
 // logWrite is one append or truncation on its way to the disk.
@@ -130,6 +136,9 @@ func (n *Node) write(r *replica, w *logWrite, op DiskOp) {
 		}
 		if op.Kind == OpLogTruncate && d.End < w.end && r.end == w.end {
 			r.cutAt(d.End) // the offset lay inside a batch, which the disk cuts whole
+		}
+		if op.Kind == OpLogTrim {
+			n.floorRaised(r, op.Offset, d.End)
 		}
 		if op.Kind == OpLogTruncate {
 			r.producers = knownProducers(d.Producers)

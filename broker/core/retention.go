@@ -15,6 +15,7 @@ import (
 // checkRetention is the one timer of all partitions that this node leads.
 func (n *Node) checkRetention() {
 	for _, r := range n.repl.order {
+		n.wakeCleaner(r) // a snapshot may have changed its topic's configs
 		if r.role != replicaLeader || !r.onDisk || r.end == r.start || !policyOf(r.topic).delete {
 			continue
 		}
@@ -69,6 +70,7 @@ func (n *Node) restartLog(r *replica, start int64) {
 	r.cutAt(r.start)
 	r.start, r.end, r.hw, r.epochs = start, start, start, nil
 	r.leaderStart = start
+	r.floor, r.floorAsked, r.compacted = min(r.floor, start), min(r.floor, start), 0
 	r.producers = producers.New(0)
 	r.onDisk = true
 	n.write(r, &logWrite{end: start}, DiskOp{Kind: OpLogRestart, Offset: start})

@@ -1,6 +1,8 @@
 package core
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/broker/partlog/batch"
@@ -37,14 +39,21 @@ func (c *fetchCall) give(p *fetchPart, data []byte) {
 		return
 	}
 	end := p.q.FetchOffset
+	var markers []int64 // ascending
 	for len(data) > 0 {
 		h, err := batch.ParseHeader(data)
 		if err != nil {
 			break
 		}
+		if h.Control() {
+			markers = append(markers, h.BaseOffset)
+		}
 		data, end = data[h.Size:], h.NextOffset()
 	}
 	for _, s := range p.r.producers.Aborted(p.q.FetchOffset, end) {
+		if _, there := slices.BinarySearch(markers, s.Marker); !there && s.Marker < end {
+			continue // compacted away just now: without its marker it would hide what follows
+		}
 		add(&p.a.AbortedTransactions, kmsg.FetchResponseTopicPartitionAbortedTransaction{ProducerID: s.ProducerID, FirstOffset: s.First})
 	}
 }

@@ -157,7 +157,7 @@ func (d *Dir) openLogs() ([]core.LogInfo, error) {
 			return nil, err
 		}
 		d.noteCut(d.logDir(id), l.Cut())
-		info := core.LogInfo{ID: id, Start: l.Start(), End: l.End(), Epochs: l.Epochs()}
+		info := core.LogInfo{ID: id, Start: l.Start(), End: l.End(), Epochs: l.Epochs(), Floor: l.Floor(), Compacted: l.Compacted()}
 		if info.Producers, err = l.Producers(); err != nil {
 			return nil, err
 		}
@@ -169,7 +169,7 @@ func (d *Dir) openLogs() ([]core.LogInfo, error) {
 
 // openLog opens or makes a partition's log and takes note of it.
 func (d *Dir) openLog(id core.PartitionID) (*partlog.Log, error) {
-	l, err := partlog.Open(d.fs, d.logDir(id), partlog.Options{SegmentBytes: d.opts.SegmentBytes, RefuseTorn: d.opts.refuseTorn()})
+	l, err := partlog.Open(d.fs, d.logDir(id), partlog.Options{SegmentBytes: d.opts.SegmentBytes, RefuseTorn: d.opts.refuseTorn(), Extend: d.extend})
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if err != nil {

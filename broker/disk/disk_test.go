@@ -198,7 +198,7 @@ func TestOpenRefuses(t *testing.T) {
 				t.Fatal(err)
 			}
 		}, new(*disk.MembersError), "a cluster of nodes [1 2 4]"},
-		{"a newer format", node(`{"format":4,"node":{"id":1}}`), new(*stored.FormatError), "format 4"},
+		{"a newer format", node(`{"format":5,"node":{"id":1}}`), new(*stored.FormatError), "format 5"},
 		{"a node id that is none", node(`{"format":3,"node":{"id":1}}`), new(*stored.DamageError), "node.json"},
 		{"an older format that reads alike", node(`{"format":2,"node":1,"boot":1}`), new(*stored.FormatError), "format 2, this version opens format 3"},
 		{"no format", node(`{}`), new(*stored.FormatError), "format 0"},

@@ -42,6 +42,10 @@ func (d *Dir) Do(ops []core.DiskOp, sync func([]vfs.File) error) []core.DiskDone
 			done[i] = d.Read(*op)
 			continue
 		}
+		if op.Kind == core.OpLogClean {
+			done[i] = d.clean(op)
+			continue
+		}
 		on[i], done[i].End, done[i].Err = d.write(op)
 		if l, ok := on[i].(*partlog.Log); ok && op.Kind == core.OpLogTruncate && done[i].Err == nil {
 			done[i].Producers, done[i].Err = l.Producers()
@@ -103,7 +107,7 @@ func (d *Dir) write(op *core.DiskOp) (on target, end int64, err error) {
 	l, err := d.log(op.Part)
 	if l == nil && err == nil {
 		switch op.Kind {
-		case core.OpLogRetain, core.OpLogTruncate, core.OpLogDelete:
+		case core.OpLogRetain, core.OpLogTrim, core.OpLogTruncate, core.OpLogDelete:
 			return nil, 0, nil
 		case core.OpLogAppend, core.OpLogRestart:
 			if op.Kind == core.OpLogAppend && op.Offset != 0 {
@@ -126,6 +130,8 @@ func (d *Dir) write(op *core.DiskOp) (on target, end int64, err error) {
 		end = l.End()
 	case core.OpLogRetain:
 		end, err = l.Retain(retention(op.Retain))
+	case core.OpLogTrim:
+		end, err = l.Trim(op.Offset)
 	case core.OpLogRestart:
 		end, err = op.Offset, l.Restart(op.Offset)
 	case core.OpLogTruncate:
@@ -138,6 +144,21 @@ func (d *Dir) write(op *core.DiskOp) (on target, end int64, err error) {
 		}
 	}
 	return l, end, err
+}
+
+// clean executes an OpLogClean, which syncs what it needs to by itself.
+func (d *Dir) clean(op *core.DiskOp) core.DiskDone {
+	done := core.DiskDone{ID: op.ID}
+	l, err := d.log(op.Part)
+	switch {
+	case l == nil || err != nil:
+		done.Err = err
+	case op.Plan != nil:
+		done.More, done.Err = l.Clean(*op.Plan)
+	default:
+		done.End, done.More, done.Err = l.CleanOn()
+	}
+	return done
 }
 
 // log answers a partition's log, nil if there is none.

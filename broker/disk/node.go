@@ -14,8 +14,13 @@ import (
 	"soak/internal/vfs"
 )
 
-// Format is the version of the data directory that this package writes, and the only one it opens.
+// Format is the version of a new data directory.
 const Format = 3 // 2 left leader epochs in segments without a checksum, 1 node.json
+
+// extendedFormat is Format with logs that hold transactions, were compacted, or start inside a
+// segment. Releases that know only Format would misread these. A directory gets it before the first
+// such write, so that all others can still go back to those releases.
+const extendedFormat = 4
 
 const nodeFile = "node.json"
 
@@ -93,8 +98,8 @@ func readNode(fsys vfs.FS, dir string) (n nodeInfo, err error) {
 	if err := json.Unmarshal(b, &head); err != nil {
 		return n, &stored.DamageError{File: path, Pos: -1, Reason: err.Error()}
 	}
-	if head.Format != Format {
-		return n, &stored.FormatError{File: path, Have: head.Format, Want: Format}
+	if head.Format < Format || head.Format > extendedFormat {
+		return n, &stored.FormatError{File: path, Have: head.Format, Want: min(max(head.Format, Format), extendedFormat)}
 	}
 	if err := json.Unmarshal(b, &n); err != nil {
 		return n, &stored.DamageError{File: path, Pos: -1, Reason: err.Error()}
@@ -119,6 +124,20 @@ func checkEmpty(fsys vfs.FS, dir string) error {
 			return &stored.DamageError{File: filepath.Join(dir, nodeFile), Pos: -1, Reason: fmt.Sprintf("missing, though there is a directory %q beside it", name)}
 		}
 	}
+	return nil
+}
+
+// extend raises the directory to extendedFormat, durably.
+func (d *Dir) extend() error {
+	if d.info.Format == extendedFormat {
+		return nil
+	}
+	info := d.info
+	info.Format = extendedFormat
+	if err := writeNode(d.fs, d.dir, info); err != nil {
+		return fmt.Errorf("raise the format in %s: %w", filepath.Join(d.dir, nodeFile), err)
+	}
+	d.info = info
 	return nil
 }
 

@@ -7,7 +7,8 @@
 // A log is a directory. Each segment is a file named by its first offset in 20 digits, `.log`, holding nothing but
 // batches, each with a checksum that covers all of it (seal.go). There is no index file: the sparse offset index and the leader-epoch index (epoch and first offset, KIP-101)
 // are made anew from the batches at open, which reads and checks everything anyway. A small file, `synced`, says how much
-// of the last segment was synced.
+// of the last segment was synced. Another, `bounds`, holds a log start that lies inside a segment
+// (bounds.go). Compaction replaces earlier segments by smaller ones (clean.go, replace.go).
 //
 // # What a crash may leave
 //
@@ -29,6 +30,7 @@ import (
 	"slices"
 	"sync"
 
+	"soak/broker/internal/compact"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/producers"
 	"soak/internal/vfs"
@@ -39,11 +41,18 @@ type Options struct {
 	SegmentBytes int64 // a segment grows to this size, by more only if one append is larger; default 64 MiB
 	IndexBytes   int64 // one entry of the offset index for so many bytes; default 4 KiB, as in Kafka
 	RefuseTorn   bool  // a torn tail is a *DamageError whose Torn is set, instead of being cut
+	CleanBytes   int   // of records that one step of compaction reads; default 256 KiB
+	CleanKeys    int   // that one pass of compaction tells apart; default 262,144
+
+	// Extend is called before each write that a release without compaction or transactions would
+	// misread. It may be nil.
+	Extend func() error
 }
 
 const (
 	defaultSegmentBytes = 64 << 20
 	defaultIndexBytes   = 4 << 10
+	defaultCleanBytes   = 256 << 10
 
 	maxScratch = 256 << 10 // a log keeps a buffer of so many bytes at most
 )
@@ -69,6 +78,8 @@ type Log struct {
 	opened *producers.Table // what Open found, until it is asked for or the log has changed
 
 	scratch []byte // the writer's: what it writes
+	bounds  bounds
+	cleaner cleaner
 
 	mu     sync.RWMutex // held to change what follows; the writer alone reads it without
 	segs   []*segment   // ascending by offset, never empty; the last one takes the appends
@@ -82,7 +93,7 @@ type Log struct {
 func Open(fsys vfs.FS, dir string, o Options) (*Log, error) {
 	o.SegmentBytes = cmp.Or(o.SegmentBytes, defaultSegmentBytes)
 	o.IndexBytes = cmp.Or(o.IndexBytes, defaultIndexBytes)
-	l := &Log{fs: fsys, dir: dir, opts: o}
+	l := &Log{fs: fsys, dir: dir, opts: o, cleaner: cleaner{leftovers: compact.NoLeftovers()}}
 	if err := l.recover(); err != nil {
 		l.closeFiles()
 		return nil, fmt.Errorf("open partition log: %w", err)
@@ -94,13 +105,23 @@ func Open(fsys vfs.FS, dir string, o Options) (*Log, error) {
 func (l *Log) Cut() int64 { return l.cut }
 
 // Start is the log start offset.
-func (l *Log) Start() int64 { return l.segs[0].base }
+func (l *Log) Start() int64 { return max(l.base(), l.bounds.floor) }
+
+// base is the first offset in the files.
+func (l *Log) base() int64 { return l.segs[0].base }
 
 // End is the log end offset: one past the last record, written though perhaps not yet synced.
 func (l *Log) End() int64 { return l.active().next }
 
 // Epochs gives the leader epochs and where each begins, ascending.
-func (l *Log) Epochs() batch.Epochs { return slices.Clone(l.epochs) }
+func (l *Log) Epochs() batch.Epochs {
+	if l.Start() == l.End() {
+		return nil
+	}
+	epochs := slices.Clone(l.epochs)
+	epochs.From(l.Start())
+	return epochs
+}
 
 // File is the file that holds every byte not yet synced, for a group commit: sync it and all appends so far are durable.
 // It changes with the next append. Tell the log how its sync went, with Synced or Fail.
@@ -129,11 +150,19 @@ func (l *Log) fail(err error) error {
 // Append writes whole batches, of which the first has base offset offset; that must be the log end. They are durable after
 // the next sync. The batches' headers are checked against each other (ErrOrder, or batch's errors), and a refused
 // append leaves the log as it was; a failed write poisons it.
+// If the log is empty, offset may also lie inside the first batch.
 func (l *Log) Append(offset int64, data []byte) error {
 	if l.failed != nil {
 		return l.failed
 	}
+	offset, err := l.rebase(offset, data)
+	if err != nil {
+		return err
+	}
 	hs, err := l.checkAppend(offset, data)
+	if err == nil && slices.ContainsFunc(hs, extended) {
+		err = l.extend()
+	}
 	if err != nil {
 		return fmt.Errorf("append to %s at offset %d: %w", l.dir, offset, err)
 	}
@@ -160,6 +189,9 @@ func (l *Log) Append(offset int64, data []byte) error {
 	}
 	return nil
 }
+
+// extended reports whether a batch is one that Options.Extend is called for.
+func extended(h batch.Header) bool { return h.Removed > 0 || h.Transactional() }
 
 func (l *Log) checkAppend(offset int64, data []byte) ([]batch.Header, error) {
 	if len(data) == 0 {
@@ -235,7 +267,7 @@ func (l *Log) Truncate(offset int64) (end int64, err error) {
 func (l *Log) truncate(offset int64) error {
 	if l.active().next > offset {
 		l.opened = nil
-		if err := l.marks.clear(); err != nil {
+		if err := errors.Join(l.uncleanFrom(offset), l.marks.clear()); err != nil {
 			return err
 		}
 	}
@@ -262,12 +294,15 @@ func (l *Log) truncate(offset int64) error {
 	if err := s.file.Sync(); err != nil {
 		return err
 	}
-	return l.setMark()
+	if err := l.setMark(); err != nil {
+		return err
+	}
+	return l.reachFloor() // the batch that was cut may have held the log start
 }
 
 // Read answers whole batches from the one that holds offset on: as many of its segment as fit into limit bytes, but at least
 // one. At the log end it answers nothing; outside of the log, ErrOutOfRange. The CRCs are checked: bytes that went bad since they
-// were written are a *DamageError, not an answer.
+// were written are a *DamageError, not an answer. What Trim has left in the first segment can be read.
 func (l *Log) Read(offset int64, limit int) ([]byte, error) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -277,20 +312,25 @@ func (l *Log) Read(offset int64, limit int) ([]byte, error) {
 	if offset == l.End() {
 		return nil, nil
 	}
-	if offset < l.Start() || offset > l.End() {
-		return nil, fmt.Errorf("read %s at %d: %w: it holds %d to %d", l.dir, offset, ErrOutOfRange, l.Start(), l.End())
+	if offset < l.base() || offset > l.End() {
+		return nil, fmt.Errorf("read %s at %d: %w: it holds %d to %d", l.dir, offset, ErrOutOfRange, l.base(), l.End())
 	}
+	data, err := l.segs[l.segmentOf(offset)].read(offset, limit, l.opts.IndexBytes)
+	if err != nil {
+		return nil, fmt.Errorf("read %s at %d: %w", l.dir, offset, err)
+	}
+	return data, nil
+}
+
+// segmentOf is the index of the segment that holds an offset.
+func (l *Log) segmentOf(offset int64) int {
 	i, _ := slices.BinarySearchFunc(l.segs, offset, func(s *segment, o int64) int {
 		if s.next <= o {
 			return -1
 		}
 		return 1
 	})
-	data, err := l.segs[i].read(offset, limit, l.opts.IndexBytes)
-	if err != nil {
-		return nil, fmt.Errorf("read %s at %d: %w", l.dir, offset, err)
-	}
-	return data, nil
+	return i
 }
 
 // Close closes the files without syncing them.
@@ -309,6 +349,9 @@ func (l *Log) closeFiles() error {
 	var errs []error
 	if l.marks.file != nil {
 		errs = append(errs, l.marks.file.Close())
+	}
+	if r := l.cleaner.into; r != nil {
+		errs = append(errs, r.file.Close())
 	}
 	for _, s := range l.segs {
 		errs = append(errs, s.file.Close())

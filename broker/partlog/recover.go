@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"slices"
 
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/producers"
@@ -28,6 +29,12 @@ func (l *Log) recover() error {
 			bases = append(bases, int64(base))
 		}
 	}
+	if slices.Contains(names, boundsName) {
+		// A killed process may have left a rename to the kernel. What follows relies on it.
+		if err := errors.Join(l.fs.SyncDir(l.dir), l.readBounds()); err != nil {
+			return err
+		}
+	}
 	if l.marks, err = openMarks(l.fs, l.dir); err != nil {
 		return err
 	}
@@ -42,10 +49,15 @@ func (l *Log) recover() error {
 			return err
 		}
 		l.segs = []*segment{s}
-		return nil
+		return l.reachFloor()
 	}
+	stale := l.unfinished(names)
 	for i, base := range bases {
 		path := segmentPath(l.dir, base)
+		if i > 0 && i < len(bases)-1 && base < min(l.End(), l.bounds.compacted) {
+			stale = append(stale, path) // merged into the segment before it
+			continue
+		}
 		if i > 0 && base != l.End() {
 			return &stored.DamageError{File: path, Reason: fmt.Sprintf("the segment before it ends at offset %d", l.End())}
 		}
@@ -64,7 +76,14 @@ func (l *Log) recover() error {
 	if err := errors.Join(l.active().file.Sync(), l.fs.SyncDir(l.dir)); err != nil {
 		return err
 	}
-	return l.setMark()
+	if err := errors.Join(l.removeFiles(stale), l.setMark()); err != nil {
+		return err
+	}
+	if err := l.reachFloor(); err != nil || l.bounds.floor <= l.base() {
+		return err
+	}
+	_, err = l.Retain(Retention{Below: l.bounds.floor, Until: l.bounds.floor, Bytes: -1}) // a Trim was cut short
+	return err
 }
 
 // load reads a segment from its beginning to the first byte that is not a good batch, and decides what that byte means.

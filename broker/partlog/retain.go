@@ -39,13 +39,13 @@ func (l *Log) Retain(r Retention) (start int64, err error) {
 			break
 		}
 		// From the first segment up, each made durable: a crash in between leaves a log that begins earlier, never one with a gap.
-		if err := errors.Join(s.file.Close(), l.fs.Remove(s.path), l.fs.SyncDir(l.dir)); err != nil {
+		if err := errors.Join(l.stopCleaning(), s.file.Close(), l.fs.Remove(s.path), l.fs.SyncDir(l.dir)); err != nil {
 			return 0, l.fail(fmt.Errorf("remove segment %s, which retention has ended: %w", s.path, err))
 		}
 		total -= s.size
 		l.segs = l.segs[1:]
 	}
-	if l.epochs.From(l.Start()); l.Start() == l.End() {
+	if l.epochs.From(l.base()); l.base() == l.End() {
 		l.epochs = nil // as at an open
 	}
 	return l.Start(), nil
@@ -61,14 +61,18 @@ func (r Retention) aged(s *segment) bool {
 }
 
 // Restart empties the log and has it begin at offset, durable on return: nothing that it held is of use. A crash in the middle leaves a beginning of the
-// log as it was, or an empty one that begins at 0 or at offset.
+// log as it was, or an empty one that begins at 0 or at offset; never one that starts below its floor.
 func (l *Log) Restart(offset int64) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.failed != nil {
 		return l.failed
 	}
-	if err := l.restart(offset); err != nil {
+	err := l.restart(offset)
+	if err == nil {
+		err = l.setBounds(bounds{floor: min(l.bounds.floor, offset)})
+	}
+	if err != nil {
 		return l.fail(fmt.Errorf("begin %s anew at %d: %w", l.dir, offset, err))
 	}
 	return nil
@@ -76,7 +80,7 @@ func (l *Log) Restart(offset int64) error {
 
 func (l *Log) restart(offset int64) error {
 	l.opened = nil
-	if err := l.marks.clear(); err != nil {
+	if err := errors.Join(l.uncleanFrom(0), l.marks.clear()); err != nil {
 		return err
 	}
 	for i, s := range slices.Backward(l.segs) {

@@ -24,6 +24,8 @@ type segment struct {
 	maxTime int64
 	// firstTime is that of the first batch.
 	firstTime int64
+	// seen is when Clean first found a batch in it, 0 if it has not.
+	seen int64
 	// index holds the first batch, and then each batch that begins IndexBytes or more behind the last one held.
 	index []indexEntry
 }

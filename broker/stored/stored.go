@@ -16,6 +16,9 @@ import (
 // temporary ends the names of files that are not in force yet.
 const temporary = ".tmp"
 
+// Temporary is where a file is written before it gets its name.
+func Temporary(path string) string { return path + temporary }
+
 // List gives the names in a directory, sorted. Where there is none it makes an empty one, durable
 // in its parent.
 func List(fsys vfs.FS, dir string) ([]string, error) {

@@ -1,6 +1,10 @@
 package wire
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/broker/api"
+)
 
 // Every body that a broker reads, in the order of its fields, as Kafka's message definitions (and kmsg after them) have them.
 // A test fills each kmsg type, encodes it in every version read, and requires the walk to end on the last byte.
@@ -13,7 +17,7 @@ var requestShapes = map[int16]shape{
 	int16(kmsg.Fetch): body(12,
 		until(14, i32), i32, i32, since(3, i32), since(4, i8), since(7, i32), since(7, i32),
 		arr(until(12, str), since(13, id),
-			arr(i32, since(9, i32), i64, since(12, i32), since(5, i64), i32, tagged(0, id), tagged(1, i64))),
+			arr(i32, since(9, i32), i64, since(12, i32), since(5, i64), i32, tagged(0, id), tagged(1, i64), tagged(api.FloorTag, i64))),
 		since(7, arr(until(12, str), since(13, id), plain(4))),
 		since(11, str),
 		tagged(0, str), tagged(1, structure(i32, i64))),
@@ -71,6 +75,8 @@ var requestShapes = map[int16]shape{
 		i32, since(1, i8)),
 	int16(kmsg.DeleteTopics): body(4,
 		until(5, plain(0)), since(6, arr(str, id)), i32),
+	int16(kmsg.DeleteRecords): body(2,
+		arr(str, arr(i32, i64)), i32),
 	int16(kmsg.InitProducerID): body(2,
 		str, i32, since(3, i64), since(3, i16)),
 	int16(kmsg.OffsetForLeaderEpoch): body(4,
@@ -107,7 +113,8 @@ var responseShapes = map[int16]shape{
 		since(1, i32), since(7, i16), since(7, i32),
 		arr(until(12, str), since(13, id),
 			arr(i32, i16, i64, since(4, i64), since(5, i64), since(4, arr(i64, i64)), since(11, i32), byts,
-				tagged(0, structure(i32, i64)), tagged(1, structure(i32, i32)), tagged(2, structure(i64, i32)))),
+				tagged(0, structure(i32, i64)), tagged(1, structure(i32, i32)), tagged(2, structure(i64, i32)),
+				tagged(api.FloorTag, i64), tagged(api.EverywhereTag, i64))),
 		tagged(0, arr(i32, str, i32, str))),
 	int16(kmsg.CreateTopics): body(5,
 		since(2, i32),

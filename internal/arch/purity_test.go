@@ -19,6 +19,7 @@ import (
 // purePackages run in virtual time as well as in real time, and must do the same in both.
 var purePackages = []string{
 	"soak/broker/core", "soak/broker/meta", "soak/broker/bugs", "soak/broker/api", "soak/broker/partlog/batch", "soak/broker/partlog/producers", "soak/chaos/runloop", "soak/workloads/gen",
+	"soak/broker/internal/compact",
 	"soak/broker/internal/group", "soak/broker/internal/txn", "soak/broker/internal/journal",
 	"soak/workloads/protocol", "soak/chaos/sim/simclient", "soak/internal/situation", "soak/chaos/internal/loop",
 	"soak/chaos/sim/simclient/internal/actor", "soak/chaos/sim/simclient/internal/transactions",

@@ -1,5 +1,5 @@
 // Package batch reads and stamps the header of a Kafka record batch (message format v2, KIP-98), as functions over
-// bytes. It does no input or output and looks into no record, so compressed batches pass like any other. The log
+// bytes. It does no input or output. Only compaction and look-ups by time read the records. The log
 // (broker/partlog) and the core, which validates what producers send and stamps it, use it.
 //
 // A batch is a header of 61 bytes, big-endian, and its records:
@@ -57,7 +57,8 @@ type Header struct {
 	ProducerID      int64 // negative: not idempotent
 	ProducerEpoch   int16
 	BaseSequence    int32
-	Records         int32
+	Records         int32 // as it was sent: one for each offset
+	Removed         int32 // of these, by compaction
 
 	Marker Marker // of a control batch, if its MarkerSize bytes were there to read
 }
@@ -106,9 +107,10 @@ func ParseHeader(b []byte) (Header, error) {
 	if h.Size < HeaderSize {
 		return h, fmt.Errorf("%w: length field %d", ErrLength, h.Size-lengthEnd)
 	}
-	if h.Records < 1 || int64(h.LastOffsetDelta)+1 != int64(h.Records) {
+	if h.Records < 0 || h.LastOffsetDelta < 0 || h.LastOffsetDelta == math.MaxInt32 || h.Records > h.LastOffsetDelta+1 {
 		return h, fmt.Errorf("%w: %d records, last offset delta %d", ErrCount, h.Records, h.LastOffsetDelta)
 	}
+	h.Records, h.Removed = h.LastOffsetDelta+1, h.LastOffsetDelta+1-h.Records
 	if h.BaseOffset > math.MaxInt64-int64(h.Records) {
 		return h, fmt.Errorf("%w: base offset %d with %d records overflows", ErrCount, h.BaseOffset, h.Records)
 	}
@@ -141,10 +143,19 @@ func Parse(data []byte) (Header, error) {
 // Validate walks concatenated batches that fill data to the last byte and answers their headers. A batch
 // of more than maxBytes is ErrTooLarge (maxBytes ≤ 0: no limit but data itself); other errors are those of Parse. The
 // error says which batch, counted from 0, and where it begins. Offsets are not compared: a producer's mean nothing.
-func Validate(data []byte, maxBytes int) ([]Header, error) {
+// A batch with fewer records than offsets is ErrCount.
+func Validate(data []byte, maxBytes int) ([]Header, error) { return validate(data, maxBytes, false) }
+
+// ValidateStored is Validate for the batches of a log, which may be compacted.
+func ValidateStored(data []byte) ([]Header, error) { return validate(data, 0, true) }
+
+func validate(data []byte, maxBytes int, compacted bool) ([]Header, error) {
 	var hs []Header
 	for at := 0; at < len(data); {
 		h, err := ParseHeader(data[at:])
+		if err == nil && h.Removed > 0 && !compacted {
+			err = fmt.Errorf("%w: %d records, last offset delta %d", ErrCount, h.Left(), h.LastOffsetDelta)
+		}
 		if err == nil && maxBytes > 0 && h.Size > int64(maxBytes) {
 			err = fmt.Errorf("%w: %d bytes, the limit is %d", ErrTooLarge, h.Size, maxBytes)
 		}
