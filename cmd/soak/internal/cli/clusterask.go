@@ -124,12 +124,12 @@ func (e *env) printStatus(s control.Status) {
 		e.print("\nthe last faults of requests that have ended:\n")
 	}
 	for _, f := range s.Ended {
-		e.printFault(f, outcome(f))
+		e.printFault(f, endEvidence(f))
 	}
 }
 
-// outcome is the evidence of a fault's end. That of a fault of requests begins with its first hit.
-func outcome(f control.FaultStatus) []history.Evidence {
+// endEvidence is the evidence of a fault's end. That of a fault of requests begins with its first hit.
+func endEvidence(f control.FaultStatus) []history.Evidence {
 	return slices.DeleteFunc(slices.Clone(f.Evidence), func(x history.Evidence) bool {
 		return x.Phase == "before" || x.Phase == "during" && f.Request == ""
 	})
@@ -224,7 +224,7 @@ func (e *env) clusterHeal(fs *pflag.FlagSet) (int, error) {
 			e.printJSON(f)
 			continue
 		}
-		e.printFault(f, outcome(f))
+		e.printFault(f, endEvidence(f))
 	}
 	if err != nil {
 		return 0, problem("asking to heal", err)
