@@ -82,14 +82,18 @@ const (
 	transactionLevel   = 2
 )
 
-// Response answers an ApiVersions request of any version. One that the broker does not speak is answered as Kafka does: by a
-// version 0 body with UNSUPPORTED_VERSION and the list, from which the client chooses again (KIP-511).
+// Response answers an ApiVersions request of any version. One that the broker does not speak is
+// answered as Kafka does: by a version 0 body with UNSUPPORTED_VERSION and the versions of
+// ApiVersions alone, so that the client asks again (KIP-511). Given the whole list, franz-go does
+// not ask again, and misses the features, which version 0 cannot carry.
 func Response(version int16) *kmsg.ApiVersionsResponse {
 	r := kmsg.NewPtrApiVersionsResponse()
 	r.Version = version
 	if !Supported(int16(kmsg.ApiVersions), version) {
-		r.Version = 0
-		r.ErrorCode = UnsupportedVersion
+		own, _ := Find(int16(kmsg.ApiVersions))
+		r.Version, r.ErrorCode = 0, UnsupportedVersion
+		r.ApiKeys = []kmsg.ApiVersionsResponseApiKey{{ApiKey: own.Key, MinVersion: own.Min, MaxVersion: own.Max}}
+		return r
 	}
 	for _, v := range Versions {
 		k := kmsg.NewApiVersionsResponseApiKey()

@@ -42,10 +42,11 @@ func TestSupported(t *testing.T) {
 	}
 }
 
-func TestResponseOfAnUnknownVersionHasBodyZeroAndTheList(t *testing.T) {
+func TestResponseOfAnUnknownVersionMakesTheClientAskAgain(t *testing.T) {
 	for _, version := range []int16{5, 99, -1} {
 		r := Response(version)
-		if r.Version != 0 || r.ErrorCode != UnsupportedVersion || len(r.ApiKeys) != len(Versions) {
+		if r.Version != 0 || r.ErrorCode != UnsupportedVersion || len(r.ApiKeys) != 1 ||
+			r.ApiKeys[0].ApiKey != int16(kmsg.ApiVersions) || r.ApiKeys[0].MaxVersion != 4 {
 			t.Errorf("version %d: answered with version %d, code %d, %d keys", version, r.Version, r.ErrorCode, len(r.ApiKeys))
 		}
 	}

@@ -164,7 +164,7 @@ func TestApiVersionsNewerThanKnown(t *testing.T) {
 	if err := got.ReadFrom(out[8:]); err != nil {
 		t.Fatal(err)
 	}
-	if got.ErrorCode != api.UnsupportedVersion || len(got.ApiKeys) != len(api.Versions) {
+	if got.ErrorCode != api.UnsupportedVersion || len(got.ApiKeys) != 1 {
 		t.Errorf("code %d with %d keys", got.ErrorCode, len(got.ApiKeys))
 	}
 }
