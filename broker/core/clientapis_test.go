@@ -28,6 +28,18 @@ func TestEveryNodeFindsTheSameCoordinator(t *testing.T) {
 	}
 }
 
+func TestACoordinatorsTopicCannotBeCreated(t *testing.T) {
+	c := newTestCluster(t, 0, nil)
+	c.waitReady()
+	for keyType, name := range []string{GroupsTopic, TransactionsTopic} {
+		before := createTopic(c, 1, name, 1).Topics[0].ErrorCode
+		coordinatorOf(c, int8(keyType), "x")
+		if after := createTopic(c, 1, name, 1).Topics[0].ErrorCode; before != errInvalidTopic || after != errTopicExists {
+			t.Errorf("%s: code %d before its first use, %d after it", name, before, after)
+		}
+	}
+}
+
 func TestANewTopicsConfigsAreAnswered(t *testing.T) {
 	c := newTestCluster(t, 0, nil)
 	c.waitReady()

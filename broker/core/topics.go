@@ -216,6 +216,10 @@ func (n *Node) parseNewTopics(req *kmsg.CreateTopicsRequest, resp *kmsg.CreateTo
 	seen := make(map[string]int, len(req.Topics))
 	for i := range req.Topics {
 		t, code, why := n.parseNewTopic(&req.Topics[i])
+		// Nobody can delete these two, so even a copy of the metadata that lags is right.
+		if (t.name == GroupsTopic || t.name == TransactionsTopic) && n.state.Topic(t.name) != nil {
+			code, why = errTopicExists, "the internal topic exists"
+		}
 		if first, twice := seen[t.name]; twice {
 			code, why = errInvalidRequest, whyTwice
 			resp.Topics[first].ErrorCode, resp.Topics[first].ErrorMessage = code, &why
