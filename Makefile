@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build release test browser kafka known coordinators fresh broken attached clients pictures long containers race check lint vet apidiff accept kills campaign bench fuzz clean
+.PHONY: help build release test browser kafka known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept kills campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -42,6 +42,9 @@ attached: ## watch a real Apache Kafka: N rolling restarts must hold, N losses o
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -run 'RollingRestart|KafkaLoses' . -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/attached))
 
 clients: ## Java's client, librdkafka, franz-go and kafka-go, on Soak's broker and on Apache Kafka (a module of its own; needs Java and Maven)
+	tools/check.sh $@
+
+suites: ## the tests of groups and transactions of franz-go and kafka-go themselves, on Soak's broker (a module of its own; needs port 9092)
 	tools/check.sh $@
 
 pictures: build ## draw docs/pictures anew, on an idle machine (2 minutes; Linux with chromium)

@@ -4,8 +4,8 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-steps=(lint vet apidiff test long containers race browser clients kafka)
-modules=(. e2e/bench e2e/browser e2e/clients e2e/kafka)
+steps=(lint vet apidiff test long containers race browser clients suites kafka)
+modules=(. e2e/bench e2e/browser e2e/clients e2e/kafka e2e/suites)
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -42,6 +42,7 @@ step_long() { # see internal/longtest; naming the packages spares linking the ot
 step_containers() { tests . -timeout 30m ./e2e -run OnEachDriver -drivers docker; }
 step_browser() { tests e2e/browser ./...; }
 step_clients() { tests e2e/clients ./...; }
+step_suites() { tests e2e/suites -timeout 20m ./...; }
 step_kafka() { tests e2e/kafka -p 1 -timeout 60m ./...; } # -p 1: both of its packages start JVMs
 
 step_race() {

@@ -119,8 +119,9 @@ func TestOffsetsAreLimited(t *testing.T) {
 		a.group = fmt.Sprintf("%0*d", maxName, i/1000)
 		return commit(i)
 	}), maxOffsetBytes/each)
-	w.host.Advance(offsetRetention + sweepInterval)
-	equal(t, "groups after their retention", len(w.groups), 0)
+	delete(w.topicIDs, "t")
+	w.host.Advance(firstSweep + sweepInterval)
+	equal(t, "groups after their topic is gone", len(w.groups), 0)
 }
 
 // someEntries has an entry of each kind.

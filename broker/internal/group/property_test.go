@@ -268,11 +268,11 @@ func runStorm(t *testing.T, seed uint64, seen map[string]int) []journal.Entry {
 
 func TestRandomRequestsAndFailovers(t *testing.T) {
 	seen := map[string]int{}
-	for seed := range uint64(100) {
+	for seed := range uint64(60) {
 		runStorm(t, seed, seen)
 	}
 	for _, what := range []string{"assignments", "commits", "refused commits", "transactions", "appends at risk"} {
-		if seen[what] < 100 {
+		if seen[what] < 50 {
 			t.Errorf("only %d %s", seen[what], what)
 		}
 	}

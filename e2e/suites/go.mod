@@ -1,0 +1,20 @@
+// The tests of groups and transactions that franz-go and kafka-go bring along, run against the
+// reference broker. A module of its own, because they need packages that Soak does not.
+module soaksuites
+
+go 1.26.0
+
+require (
+	github.com/segmentio/kafka-go v0.4.51
+	github.com/twmb/franz-go v1.22.2
+	soak v0.0.0
+)
+
+require (
+	github.com/klauspost/compress v1.20.3 // indirect
+	github.com/pierrec/lz4/v4 v4.1.33 // indirect
+	github.com/twmb/franz-go/pkg/kmsg v1.15.0 // indirect
+	golang.org/x/sys v0.49.0 // indirect
+)
+
+replace soak => ../..
