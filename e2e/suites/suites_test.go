@@ -48,7 +48,7 @@ func TestKafkaGo(t *testing.T) {
 	startCluster(t, []string{"127.0.0.1:" + port}, "--advertise", "localhost:"+port)
 	suite{
 		pkg:   "github.com/segmentio/kafka-go",
-		env:   []string{"KAFKA_VERSION=2.8.1"}, // from 3.0.0 on, two tests of transactions skip themselves
+		env:   []string{"KAFKA_VERSION=2.8.1"}, // from 3.0.0 on, TestClientAddOffsetsToTxn skips itself
 		flags: []string{"-parallel=16"},        // they mostly wait
 		tests: []string{
 			"TestConn/find_the_group_coordinator", "TestConn/test_join_group_with_an_invalid_groupID",
@@ -61,13 +61,14 @@ func TestKafkaGo(t *testing.T) {
 			"TestClientSyncGroup", "TestClientHeartbeat", "TestClientLeaveGroup", "TestClientDescribeGroups", "TestClientListGroups",
 			"TestClientDeleteGroups", "TestClientOffsetCommit", "TestClientDeleteOffset", "TestOffsetFetchRequestWithNoTopic",
 			"TestOffsetFetchRequestWithOneTopic", "TestClientInitProducerId", "TestClientAddPartitionsToTxn",
-			"TestClientAddOffsetsToTxn", "TestClientTxnOffsetCommit",
+			"TestClientAddOffsetsToTxn",
 		},
 		leftOut: map[string]string{
 			"TestReaderConsumerGroup/verify_offset_committed":                               panics,
 			"TestReaderConsumerGroup/verify_offset_committed_when_using_interval_committer": panics,
 			"TestReaderConsumerGroup/consumer_group_commits_on_close":                       panics,
 			"TestConn/test_join_group_with_an_invalid_refreshTimeout":                       "it wants a session of 3 s refused, as by Kafka's default; the broker takes it",
+			"TestClientTxnOffsetCommit":                                                     "it names an instance id that its member does not have, and skips itself on Kafka 3 and 4, which refuse that too",
 			"TestConsumerGroupWithMissingTopic":                                             "it always skips itself",
 			"TestErrorCannotConnectGroupSubscription":                                       "it needs no broker, and dials a port that is not ours",
 		},
