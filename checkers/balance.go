@@ -133,15 +133,14 @@ func (l *controllerLife) apply(e *history.Event, a *history.Apply) {
 		l.restless = l.restless || a.Command != createTopicCommand && a.Cause != "rebalance"
 		l.parts[p] = &watched{PartitionChange: ch}
 	}
-	if a.Command == createTopicCommand && a.Proposer == l.at.Node && a.ProposerBoot == l.at.Number {
+	if a.Command == createTopicCommand && a.Cause != history.CausePlacedByClient && a.Proposer == l.at.Node && a.ProposerBoot == l.at.Number {
 		l.placement(e, a)
 	}
 }
 
 // placement checks that the preferred replicas of a new topic are spread evenly over the nodes that
 // were live for the topic's creator. A topic whose creator learnt of the entry from a snapshot is
-// not checked. Replicas that a client had chosen itself would be reported, but Soak's clients never
-// choose.
+// not checked.
 func (l *controllerLife) placement(e *history.Event, a *history.Apply) {
 	l.placed++
 	count := map[int32]int{}

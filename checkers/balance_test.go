@@ -137,13 +137,15 @@ func TestBalanceInQuiet(t *testing.T) {
 }
 
 func TestBalanceOfPlacement(t *testing.T) {
-	place := func(s *story, preferred ...int32) {
+	placeFor := func(cause string, s *story, preferred ...int32) {
 		a := topicCommand(createTopicCommand, "orders")
+		a.Cause = cause
 		for i, id := range preferred {
 			a.Changes = append(a.Changes, history.PartitionChange{Topic: "orders", Partition: int32(i), Leader: id, ISR: []int32{1, 2, 3}, Replicas: []int32{id}})
 		}
 		s.enter(1, 1, a, 1, 2, 3)
 	}
+	place := func(s *story, preferred ...int32) { placeFor("create_topics", s, preferred...) }
 	for _, c := range []struct {
 		name    string
 		tell    func(s *story)
@@ -154,6 +156,7 @@ func TestBalanceOfPlacement(t *testing.T) {
 		{"spread as far as it goes", func(s *story) { place(s, 2, 3, 1, 2) }, Holds, nil},
 		{"one partition", func(s *story) { place(s, 2) }, Holds, nil},
 		{"all on one", func(s *story) { place(s, 1, 1, 1) }, Violated, []string{KindPlacement}},
+		{"all on one, as the client asked", func(s *story) { place(s, 2); placeFor(history.CausePlacedByClient, s, 1, 1, 1) }, Holds, nil},
 		{"one node left out", func(s *story) { place(s, 1, 2, 1, 2) }, Violated, []string{KindPlacement}},
 		{"a dead node left out", func(s *story) {
 			s.event(1, &history.Session{Broker: 3, State: "expired"})

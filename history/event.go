@@ -117,6 +117,9 @@ type Apply struct {
 	Repeats       uint64            `json:"repeats,omitempty"` // entries before it that the node did not report: like this one they left the partition's leader and ISR as they were
 }
 
+// CausePlacedByClient is the cause of a topic's creation if the client chose its replicas.
+const CausePlacedByClient = "create_placed_topics"
+
 // PartitionChange is a partition's state after a command. Leader -1: none. Gone: the topic was deleted.
 type PartitionChange struct {
 	Topic          string  `json:"topic"`

@@ -10,6 +10,7 @@ import (
 
 	"soak/broker/bugs"
 	"soak/broker/meta"
+	"soak/history"
 )
 
 // Bounds of what one topic may ask for.
@@ -262,7 +263,11 @@ func (c *ctlCall) createTopics(req *kmsg.CreateTopicsRequest) {
 			c.fail(&a.ErrorCode, code)
 			continue
 		}
-		c.propose(create, &a.ErrorCode, func(res meta.Result) {
+		info := c.info
+		if t.assignment != nil {
+			info.cause = history.CausePlacedByClient
+		}
+		c.n.propose(info, create, c.part(&a.ErrorCode, func(res meta.Result) {
 			switch res.Refused {
 			case "":
 				a.TopicID, a.NumPartitions, a.ReplicationFactor = create.ID, t.partitions, int16(t.replication)
@@ -272,7 +277,7 @@ func (c *ctlCall) createTopics(req *kmsg.CreateTopicsRequest) {
 			default:
 				a.ErrorCode = errUnknownServer
 			}
-		})
+		}))
 	}
 }
 

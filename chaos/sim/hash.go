@@ -2,6 +2,7 @@ package sim
 
 import (
 	"encoding/binary"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"reflect"
@@ -101,10 +102,11 @@ var later = map[string]fold{
 // taggedPayload folds a payload as it is recorded, so a new kind needs no line here.
 func taggedPayload(h *hasher, at unsafe.Pointer) {
 	if t := *(**history.Tagged)(at); t != nil {
-		line, err := t.MarshalJSON()
+		line, err := json.Marshal(t.Payload)
 		if err != nil {
 			panic(fmt.Sprintf("sim: a payload that cannot be hashed: %v", err))
 		}
+		h.text(string(t.Payload.PayloadKind()))
 		h.text(string(line))
 	}
 }
