@@ -109,7 +109,7 @@ func (g *groupOffsets) deposed(f *offsetFetch) bool {
 // commit again, it is in touch with the others.
 func (g *groupOffsets) isolated(f *offsetFetch, rival servedBy) bool {
 	return slices.ContainsFunc(g.checker.Faults(), func(x *history.Fault) bool {
-		if x.Asked == 0 || x.Asked > rival.to || !slices.Contains(x.Nodes, f.node) || !keepsNewsAway(x) {
+		if x.Asked == 0 || x.Asked > rival.to || !g.strikes(x, f.node) || !keepsNewsAway(x) {
 			return false
 		}
 		if rival.from < x.Asked && g.takenAway(rival, f) {
@@ -117,6 +117,13 @@ func (g *groupOffsets) isolated(f *offsetFetch, rival servedBy) bool {
 		}
 		return x.Healed == 0 || f.call <= x.Healed+newsAfterHealing && !g.checker.acks.within(f.node, window{x.Healed, f.call})
 	})
+}
+
+// strikes reports whether a node suffers from a fault. One that cuts off most nodes leaves the
+// others in the minority, although they are not its targets.
+func (g *groupOffsets) strikes(f *history.Fault, node int32) bool {
+	others := g.checker.run.Nodes - len(f.Nodes)
+	return slices.Contains(f.Nodes, node) || chaos.KindOf(f.Kind).Links&chaos.ToOthers != 0 && 0 < others && others < len(f.Nodes)
 }
 
 // keepsNewsAway reports whether a fault can leave a node running with outdated state.
@@ -149,7 +156,7 @@ func (g *groupOffsets) handedOver(f *offsetFetch, rival servedBy) bool {
 // that node to have succeeded it.
 func (g *groupOffsets) takenAway(rival servedBy, f *offsetFetch) bool {
 	return slices.ContainsFunc(g.checker.Faults(), func(x *history.Fault) bool {
-		return deposes(x) && !x.Observed && slices.Contains(x.Nodes, rival.node) && !slices.Contains(x.Nodes, f.node) &&
+		return deposes(x) && !x.Observed && slices.Contains(x.Nodes, rival.node) && !g.strikes(x, f.node) &&
 			x.Proven() && x.Effective <= f.call-fastestFailover && (x.HealAsked == 0 || rival.from <= x.HealAsked)
 	})
 }

@@ -147,6 +147,7 @@ func TestOnlyADeposedCoordinatorMayBeStale(t *testing.T) {
 	// n1 acknowledges 5 and 10, n2 acknowledges 20, and n1 answers.
 	stale := func(at float64, offset int64, more func(groupStory)) func(groupStory) {
 		return func(s groupStory) {
+			s.run.Nodes = 3
 			s.commits(1, 1, 5, history.OK)
 			s.commits(2, 1, 10, history.OK)
 			s.commits(50, 2, 20, history.OK)
@@ -157,11 +158,15 @@ func TestOnlyADeposedCoordinatorMayBeStale(t *testing.T) {
 	goesOnAt := func(node int32) func(groupStory) {
 		return func(s groupStory) { s.commits(200, node, 30, history.OK); s.fetchesLast(node, 30) }
 	}
-	after := func(kind string, from, to float64, node int32) func(groupStory) {
-		return func(s groupStory) { s.suffers(kind, from, to, node); goesOnAt(1)(s) }
+	after := func(kind string, from, to float64, nodes ...int32) func(groupStory) {
+		return func(s groupStory) { s.suffers(kind, from, to, nodes...); goesOnAt(1)(s) }
 	}
 	judgeOffsetCases(t, []groupCase{
 		{"cut off", stale(55, 10, after(chaos.Partition, 40, 60, 1)), Holds, "except 1 stale answer of deposed", ""},
+		{"left alone by all others", stale(55, 10, after(chaos.Partition, 40, 60, 2, 3)), Holds, "except 1 stale answer", ""},
+		{"with the majority, and the rival was cut off", stale(55, 10, after(chaos.Partition, 40, 60, 2)), Violated, "was lost", KindOffsetLost},
+		{"left alone only after the rival's commit", stale(55, 10, after(chaos.Partition, 52, 60, 2, 3)), Violated, "was lost", KindOffsetLost},
+		{"the successor of two that were killed", stale(65, 10, after(chaos.Kill, 52, 60, 2, 3)), Violated, "was lost", KindOffsetLost},
 		{"just resumed", stale(61, 10, after(chaos.Pause, 40, 60, 1)), Holds, "except 1 stale answer", ""},
 		{"the rival keeps the role", stale(51, 10, goesOnAt(2)), Holds, "except 1 stale answer", ""},
 		{"healed long ago", stale(150, 10, after(chaos.Partition, 40, 60, 1)), Violated, "n2 acknowledged offset 20", KindOffsetLost},
