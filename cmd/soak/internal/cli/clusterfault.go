@@ -47,9 +47,10 @@ func clusterFaultCommand(e *env) *cobra.Command {
 			"transaction-coordinator:TRANSACTIONAL-ID, n2, n1+n2, all.\n"+
 			"Faults of requests hit your own clients: request-delay, answer-delay, request-late, request-drop, answer-drop. "+
 			"They return at once, and are confirmed by their first hit.", 1, 2, e.clusterFault)
-	c.Example = "soak cluster fault kill group-coordinator:billing --for 5s\n" +
-		"soak cluster fault answer-drop --request Produce --client-id shop --count 1\n" +
-		"soak cluster fault answer-delay --request OffsetCommit --count 1 --wait && kill -9 $CONSUMER"
+	c.Example = "examples:\n" +
+		"  soak cluster fault kill group-coordinator:billing --for 5s\n" +
+		"  soak cluster fault answer-drop --request Produce --client-id shop --count 1\n" +
+		"  soak cluster fault answer-delay --request OffsetCommit --count 1 --wait && kill -9 $CONSUMER"
 	c.ValidArgsFunction = faultArguments
 	fs := c.Flags()
 	fs.String("for", "", "how long it lasts: 5s, or \"2 intervals\"")

@@ -19,7 +19,7 @@ var valueWords = map[string]string{
 	"metrics-addr": "HOST:PORT", "class": "CHECKER/KIND", "trace": "KIND,...", "threshold": "SHARE", "cluster": "ID", "seed": "SEED", "from": "SEED",
 	"for": "DURATION", "every": "DURATION", "by": "DURATION", "jitter": "DURATION", "way": "in|out", "factor": "N", "ppm": "N", "bytes-per-second": "N",
 	"bootstrap": "HOST:PORT,...", "command-config": "FILE", "map": "ID=HOST:PORT", "like": "TOPIC", "attach": "PROJECT", "yes": "ID", "unguarded": "GUARD,...", "reassignment": "FILE", "profile": "NAME", "config": "FILE", "set": "NAME=VALUE",
-	"client-protocol": "RELEASE",
+	"client-protocol": "RELEASE", "request": "TYPE", "client-id": "ID", "count": "N",
 }
 
 // flagTable gives a row for each flag: how it is written, and what it does.
