@@ -25,6 +25,10 @@ func playGroups(t *testing.T, text string) (hash uint64, seen map[string]bool) {
 			switch p := op.Payload().(type) {
 			case *history.MemberOp:
 				seen[fmt.Sprint(p.Group, " ", p.Change)] = true
+			case *history.GroupEndOp:
+				if op.Outcome != history.OK { // the checker would blame the client, and hold
+					t.Errorf("%s: %s", p.Group, op.Error)
+				}
 			case *history.OffsetCommitOp:
 				seen[fmt.Sprint(p.Group, " ", op.Error)] = true
 			}
@@ -73,9 +77,19 @@ workloads: {produce: {rate: 10, producers: 1, batch: 1}, groups: {flavours: [sta
 
 func TestAGroupMayMissWhatRetentionDeletes(t *testing.T) {
 	playGroups(t, `
-duration: 10s
+duration: 12s
 retention_check: 100ms
 topics: [{name: events, partitions: 2, retention: 1s, segment_bytes: 1024}]
-workloads: {produce: {rate: 20, producers: 1, batch: 1}, groups: {flavours: [eager], members: 2, change_every: 1s}}
+workloads: {produce: {rate: 20, producers: 1, batch: 1}, groups: {flavours: [eager], members: 2, change_every: 3s, session: 2s}}
+`)
+}
+
+// A fetch ends with its segment. With one fetch for each poll, members fell ever further behind.
+func TestMembersKeepUpWithSmallSegments(t *testing.T) {
+	playGroups(t, `
+duration: 5s
+topics: [{name: orders, partitions: 1}]
+workloads: {produce: {rate: 50, producers: 1, batch: 1, value_bytes: 4096}, groups: {flavours: [eager], members: 2, change_every: 0s}}
+sim: {segment_bytes: 4096}
 `)
 }

@@ -19,6 +19,7 @@ type Fetched struct {
 	history.TopicPartition
 	From    int64
 	Next    int64 // where to go on: behind markers and aborted records too
+	More    bool  // it has moved, and is still below the high watermark
 	Records []*kgo.Record
 }
 
@@ -58,7 +59,7 @@ func (c *Client) fetched(resp *kmsg.FetchResponse, p history.PartitionOffset, le
 	case part == nil:
 		return f, false
 	case part.ErrorCode == protocol.CodeOffsetOutOfRange && part.LogStartOffset > p.Offset:
-		f.Next = part.LogStartOffset
+		f.Next, f.More = part.LogStartOffset, true
 		return f, true
 	case part.ErrorCode != 0 || len(part.RecordBatches) == 0:
 		return f, part.ErrorCode == 0
@@ -68,7 +69,7 @@ func (c *Client) fetched(resp *kmsg.FetchResponse, p history.PartitionOffset, le
 		options.IsolationLevel = kgo.ReadCommitted()
 	}
 	read, next := kgo.ProcessFetchPartition(options, part, decompressor, nil)
-	f.Records, f.Next = read.Records, next
+	f.Records, f.Next, f.More = read.Records, next, p.Offset < next && next < part.HighWatermark
 	return f, read.Err == nil || next > p.Offset
 }
 

@@ -12,6 +12,9 @@ import (
 // that a silent leader does not hold up the other partitions.
 const pollWait = 100 * time.Millisecond
 
+// fetchRounds bounds what is read ahead, also of a partition that the member has lost meanwhile.
+const fetchRounds = 32
+
 const noPosition = -1
 
 // partition is one tenure of a partition. A fetch that outlasts the tenure fills a forgotten one.
@@ -28,7 +31,7 @@ func (m *Member) newPartition(p history.TopicPartition) *partition {
 	return &partition{TopicPartition: p, tenure: m.tenures, position: noPosition}
 }
 
-// Poll rebalances if it must, and fetches once from each leader. It returns the partitions whose
+// Poll rebalances if it must, and fetches from each leader. It returns the partitions whose
 // position has moved, and records their records as delivered. It does not wait for records to be
 // written, so the caller sleeps between two polls.
 func (m *Member) Poll() (moved []actor.Fetched) {
@@ -85,7 +88,7 @@ func (m *Member) findPositions() {
 func (m *Member) fetch() {
 	led := map[int32][]*partition{}
 	for _, p := range m.owned {
-		if p.position != noPosition && !p.asked && p.fetched == nil {
+		if p.position != noPosition && !p.asked {
 			node := m.client.Leader(p.TopicPartition)
 			led[node] = append(led[node], p)
 		}
@@ -103,17 +106,41 @@ func (m *Member) fetch() {
 	}
 }
 
+// fetchFrom goes on while partitions are behind. An answer ends with its segment, so one fetch for
+// each poll can be slower than the producers.
 func (m *Member) fetchFrom(node int32, partitions []*partition) {
-	from := make([]history.PartitionOffset, len(partitions))
-	for i, p := range partitions {
-		from[i], p.asked = history.PartitionOffset{TopicPartition: p.TopicPartition, Offset: p.position}, true
-	}
-	got := m.client.Fetch(node, from, m.config.Level, 0)
-	for _, p := range partitions {
-		p.asked = false
-		if i := slices.IndexFunc(got, func(f actor.Fetched) bool { return f.TopicPartition == p.TopicPartition }); i >= 0 && got[i].Next != p.position {
-			p.fetched = &got[i]
+	for round := 1; len(partitions) > 0; round++ {
+		from := make([]history.PartitionOffset, len(partitions))
+		for i, p := range partitions {
+			from[i], p.asked = history.PartitionOffset{TopicPartition: p.TopicPartition, Offset: p.next()}, true
 		}
+		got := m.client.Fetch(node, from, m.config.Level, 0)
+		partitions = slices.DeleteFunc(partitions, func(p *partition) bool {
+			i := slices.IndexFunc(got, func(f actor.Fetched) bool { return f.TopicPartition == p.TopicPartition })
+			if i >= 0 {
+				p.buffer(&got[i])
+			}
+			p.asked = i >= 0 && got[i].More && round < fetchRounds
+			return !p.asked
+		})
+	}
+}
+
+// next is the offset to fetch.
+func (p *partition) next() int64 {
+	if p.fetched != nil {
+		return p.fetched.Next
+	}
+	return p.position
+}
+
+func (p *partition) buffer(f *actor.Fetched) {
+	switch {
+	case f.Next == f.From:
+	case p.fetched == nil:
+		p.fetched = f
+	default:
+		p.fetched.Next, p.fetched.Records = f.Next, append(p.fetched.Records, f.Records...)
 	}
 }
 
