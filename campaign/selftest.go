@@ -102,7 +102,7 @@ func swarmFor(b bugs.Entry) sim.SwarmOptions {
 		OlderProtocol: b.OlderProtocol, Request: history.Request(b.Request), Nodes: 3,
 	}
 	if b.Needs != "" {
-		o.Kinds = []string{b.Needs, chaos.Kill}
+		o.Kinds = []string{b.Needs, b.Needs, chaos.Kill} // twice: fewer seeds leave it out
 	}
 	return o
 }
