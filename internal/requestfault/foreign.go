@@ -41,7 +41,7 @@ func (f *fault) first() []history.Evidence {
 	if hit.Time.IsZero() {
 		return nil
 	}
-	what := fmt.Sprintf("%s, of the client %q at %s", f.hits(1), hit.Client, hit.Addr)
+	what := fmt.Sprintf("%s, of the client %q at %s", Hits(f.spec, 1), hit.Client, hit.Addr)
 	return []history.Evidence{{Time: hit.Time.UnixNano(), Phase: "during", What: what, Count: 1}}
 }
 
@@ -61,7 +61,7 @@ func (w *Waiting) Evidence() []history.Evidence {
 	n := w.Counts().Hit
 	all := w.first()
 	if n > 1 {
-		all = append(all, history.Evidence{Time: time.Now().UnixNano(), Phase: "during", What: w.hits(n) + " so far", Count: n})
+		all = append(all, history.Evidence{Time: time.Now().UnixNano(), Phase: "during", What: Hits(w.spec, n) + " so far", Count: n})
 	}
 	return all
 }

@@ -117,7 +117,7 @@ func (f *fault) news() []history.Evidence {
 		return nil
 	}
 	f.shown = hit
-	return []history.Evidence{{Time: time.Now().UnixNano(), Phase: "during", What: f.hits(hit), Count: hit}}
+	return []history.Evidence{{Time: time.Now().UnixNano(), Phase: "during", What: Hits(f.spec, hit), Count: hit}}
 }
 
 func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
@@ -125,11 +125,7 @@ func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
 		return nil, fmt.Errorf("sending on the late requests of fault %d: %w", f.spec.ID, err)
 	}
 	n := f.Counts()
-	what, count := "requests pass again; "+f.hits(n.Hit)+" in all", n.Hit
-	if f.spec.Kind == chaos.RequestLate {
-		what += fmt.Sprintf(", and brokers answered %d of them", n.Answered)
-		count = n.Answered // coverage asks for one: a request that no broker got was only dropped
-	}
+	what, count := Ended(f.spec, n.Hit, n.Answered)
 	if n.Abandoned > 0 {
 		what += fmt.Sprintf(", and %d never arrived because the client had left", n.Abandoned)
 	}
@@ -138,23 +134,4 @@ func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
 		return append(f.first(), after), nil
 	}
 	return []history.Evidence{after}, nil
-}
-
-// hits is "3 EndTxn requests held back".
-func (f *fault) hits(n int64) string {
-	what, done := "request", "dropped"
-	switch f.spec.Kind {
-	case chaos.RequestLate:
-		done = "held back"
-	case chaos.AnswerDrop:
-		what = "answer"
-	case chaos.RequestDelay:
-		done = "delayed"
-	case chaos.AnswerDelay:
-		what, done = "answer", "delayed"
-	}
-	if n != 1 {
-		what += "s"
-	}
-	return fmt.Sprintf("%d %s %s %s", n, f.spec.Request, what, done)
 }

@@ -7,7 +7,23 @@ import (
 )
 
 // Hits is the evidence of a fault in effect: "3 EndTxn requests held back".
-func Hits(s chaos.Spec, n int64) string { return (&fault{spec: s}).hits(n) }
+func Hits(s chaos.Spec, n int64) string {
+	what, done := "request", "dropped"
+	switch s.Kind {
+	case chaos.RequestLate:
+		done = "held back"
+	case chaos.AnswerDrop:
+		what = "answer"
+	case chaos.RequestDelay:
+		done = "delayed"
+	case chaos.AnswerDelay:
+		what, done = "answer", "delayed"
+	}
+	if n != 1 {
+		what += "s"
+	}
+	return fmt.Sprintf("%d %s %s %s", n, s.Request, what, done)
+}
 
 // Ended is the evidence of a fault's end, with its count.
 func Ended(s chaos.Spec, hit, answered int64) (what string, count int64) {
