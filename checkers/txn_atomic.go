@@ -72,7 +72,7 @@ func (c *txnAtomic) Finish() Verdict {
 			judged[t.Result]++
 		}
 	}
-	missing := slices.Concat(c.unreadOf(c.Transactions().Written()), c.judgeOffsets(registers))
+	missing := slices.Concat(c.unreadOf(c.Transactions().Written()), c.judgeOffsets(registers), c.excused)
 	for _, result := range []history.TxnResult{history.TxnCommitted, history.TxnAborted} {
 		if judged[result] == 0 {
 			missing = append(missing, fmt.Sprintf("no transaction with an acknowledged write was %s", result))
@@ -131,7 +131,8 @@ func (c *txnAtomic) phantom(t *txn, s sighting) {
 }
 
 // lacking counts the acknowledged records that the final read lacks, and gives their first write.
-func (c *txnAtomic) lacking(t *txn) (records int64, first history.TxnWrite) {
+// Those that an exempt partition may have lost are not counted: exempt names such a partition.
+func (c *txnAtomic) lacking(t *txn) (records int64, first history.TxnWrite, exempt []partition) {
 	for _, w := range t.Writes {
 		if w.Outcome != history.OK || !c.readWhole(w.TopicPartition) {
 			continue
@@ -144,19 +145,29 @@ func (c *txnAtomic) lacking(t *txn) (records int64, first history.TxnWrite) {
 		}
 		rest := indexes(w.Index, w.Count)
 		for hole, found := firstHole(rest, parts); found; hole, found = firstHole(rest, parts) {
+			if p := partitionOf(w.TopicPartition); c.exempt()[p].why != "" && t.op.Invoke <= c.exempt()[p].until {
+				exempt = append(exempt, p)
+				break
+			}
 			if records == 0 {
 				first = w
 			}
 			records, rest.From = records+hole.To-hole.From, hole.To
 		}
 	}
-	return records, first
+	return records, first, exempt
 }
 
 // complete judges a transaction whose commit was requested.
 func (c *txnAtomic) complete(t *txn) {
-	lost, first := c.lacking(t)
-	if lost == 0 || t.Result == history.TxnUnknown && len(t.final) == 0 {
+	lost, first, exempt := c.lacking(t)
+	if t.Result == history.TxnUnknown && len(t.final) == 0 {
+		return
+	}
+	if lost == 0 {
+		if why := c.unclaimed(exempt); why != "" && !slices.Contains(c.excused, why) {
+			c.excused = append(c.excused, why)
+		}
 		return
 	}
 	f := txnFinding{kind: KindTorn, facts: aboutPartition(first.TopicPartition), explained: byAbort, by: []*history.Operation{c.Transactions().End(first.TopicPartition)}}
@@ -187,7 +198,7 @@ func (c *txnAtomic) effect(t *txn) history.TxnResult {
 	if len(t.final) > 0 {
 		return history.TxnCommitted
 	}
-	if lost, _ := c.lacking(t); lost > 0 {
+	if lost, _, _ := c.lacking(t); lost > 0 {
 		return history.TxnAborted
 	}
 	return history.TxnUnknown

@@ -161,13 +161,16 @@ func (c *exactlyOnce) miscopies(n int32) (out []*miscopy) {
 			next = s.To
 		}
 	}
-	return slices.DeleteFunc(out, c.inputAtFault)
+	return slices.DeleteFunc(out, c.logsAtFault)
 }
 
-// inputAtFault reports whether the input may not have had these records, or had others at their
-// offsets. Then the pipeline cannot be judged there.
-func (c *exactlyOnce) inputAtFault(m *miscopy) bool {
+// logsAtFault reports whether the input may not have had these records, or had others at their
+// offsets, or whether an exempt output may have lost them. Then the pipeline cannot be judged there.
+func (c *exactlyOnce) logsAtFault(m *miscopy) bool {
 	why := ""
+	if m.kind == KindNotCopied {
+		why = c.unclaimed([]partition{{Topic: c.output, Number: m.in.Partition}})
+	}
 	if c.acked != nil && slices.Contains(c.acked.totals.Lost.Partitions, m.in.String()) {
 		why = fmt.Sprintf("the input %s lost records, so its copy cannot be judged", m.in)
 	}

@@ -79,6 +79,47 @@ func TestTxnAtomic(t *testing.T) {
 	)
 }
 
+func TestOnlyAnExemptPartitionMayLoseRecordsOfATransaction(t *testing.T) {
+	losePower := func(s *txnStory, flush string) { // n3, the last in-sync replica of out-0
+		s.run.Contract.Flush = flush
+		s.enter(1, 1, changes("set_partition_isr", history.PartitionChange{Topic: "out", Leader: 3, ISR: []int32{3}}), 1, 2, 3)
+		s.faults = append(s.faults, &history.Fault{ID: 1, Kind: "power-loss", Nodes: []int32{3}, Asked: s.tick(), Effective: s.tick()})
+		s.registers(3)
+	}
+	during := func(flush string, shown ...int) func(*txnStory) {
+		return func(s *txnStory) {
+			x := s.begin().write(0, 1)
+			losePower(s, flush)
+			x.commit().show(shown...)
+		}
+	}
+	judgeTxnCases(t, TxnAtomic,
+		txnHolds("nothing is lost", during("none", 0, 1)),
+		txnOpen("lost there", "records of out-0 are exempt", during("none", 1)),
+		txnBroken("lost there, though synced", KindTorn, "", during("sync", 1)),
+		txnBroken("lost elsewhere too", KindCommitLost, "out-1", during("none")),
+		txnBroken("lost afterwards", KindTorn, "", func(s *txnStory) { losePower(s, "none"); s.begin().write(0, 1).commit().show(1) }),
+	)
+	uncopied := func(flush string) func(*txnStory) {
+		return func(s *txnStory) {
+			s.copies(0).commit()
+			losePower(s, flush)
+			s.copies(2).commit().show(0)
+			s.fetch(4)
+		}
+	}
+	judgeTxnCases(t, ExactlyOnce,
+		txnOpen("copies are lost there", "records of out-0 are exempt", uncopied("none")),
+		txnBroken("copies are lost there, though synced", KindNotCopied, "", uncopied("sync")),
+		txnBroken("copied twice there", KindCopiedTwice, "", func(s *txnStory) {
+			s.copies(0).commit().show(0)
+			losePower(s, "none")
+			s.copies(0).commit().show(0)
+			s.fetch(2)
+		}),
+	)
+}
+
 func TestTransactionalOffsetsCountAsRecords(t *testing.T) {
 	after := func(final int64, second func(*built)) func(*txnStory) {
 		return func(s *txnStory) {

@@ -26,7 +26,11 @@ func (d *draw) coordinated(r *draw) {
 		*w = w.With("groups", r.groups())
 	}
 	if withTransactions || d.o.Transactions || d.o.Pipeline || d.o.OlderProtocol {
-		*w = w.With("transactions", r.transactions(d.o.Pipeline))
+		settings := r.transactions(d.o.Pipeline)
+		if input := d.s.Topics[0]; !d.o.Pipeline && (input.Retention > 0 || input.RetentionBytes > 0) {
+			settings.Pipeline = 0 // no checker knows whether it skipped what retention has deleted
+		}
+		*w = w.With("transactions", settings)
 		if older && d.o.Request == "" || d.o.OlderProtocol {
 			d.s.ClientProtocol = olderProtocol
 		}

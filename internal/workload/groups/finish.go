@@ -71,7 +71,7 @@ func (g *group) await(ctx context.Context, ends []history.PartitionOffset) bool 
 	op := &history.Operation{Client: g.Flavour + "-observer", Node: -1, Invoke: g.env.Now(), Tagged: history.Tag(p)}
 	starts := script.Offsets{}
 	for len(g.observer.behind(ends, starts)) > 0 && workload.Sleep(wait, script.ObserveEvery/5) {
-		g.readStarts(wait, starts)
+		position.RaiseStarts(wait, g.admin, starts, g.Topics...)
 	}
 	p.Behind, op.Complete = g.observer.behind(ends, starts), g.env.Now()
 	script.Settle(op, p)
@@ -81,21 +81,6 @@ func (g *group) await(ctx context.Context, ends []history.PartitionOffset) bool 
 	caughtUp := op.Outcome == history.OK
 	g.env.Record(op)
 	return caughtUp
-}
-
-// readStarts learns how far retention has deleted the group's topics.
-func (g *group) readStarts(ctx context.Context, starts script.Offsets) {
-	for _, t := range g.Topics {
-		if t.KeepsAll() {
-			continue
-		}
-		listed, _ := g.admin.ListStartOffsets(ctx, t.Name)
-		listed.Each(func(o kadm.ListedOffset) {
-			if o.Err == nil {
-				starts.Raise(history.TopicPartition{Topic: o.Topic, Partition: o.Partition}, o.Offset)
-			}
-		})
-	}
 }
 
 // fetchFinal asks on new connections, so that it finds today's coordinator.

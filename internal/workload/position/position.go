@@ -63,3 +63,18 @@ func Ends(ctx context.Context, admin *kadm.Client, topics ...history.TopicInfo) 
 	}
 	return ends
 }
+
+// RaiseStarts learns how far retention has deleted the topics.
+func RaiseStarts(ctx context.Context, admin *kadm.Client, starts script.Offsets, topics ...history.TopicInfo) {
+	for _, t := range topics {
+		if t.KeepsAll() {
+			continue
+		}
+		listed, _ := admin.ListStartOffsets(ctx, t.Name)
+		listed.Each(func(o kadm.ListedOffset) {
+			if o.Err == nil {
+				starts.Raise(history.TopicPartition{Topic: o.Topic, Partition: o.Partition}, o.Offset)
+			}
+		})
+	}
+}

@@ -71,8 +71,10 @@ func (p *pipeline) catchUp(life context.Context, limit time.Duration, replaced b
 	wait := &history.GroupEndOp{Group: p.group, Replaced: replaced}
 	op := &history.Operation{Client: script.Observer, Library: history.FranzGo, Node: -1, Invoke: p.env.Now(), Outcome: history.OK, Tagged: history.Tag(wait)}
 	if wait.Ends = p.inputEnds(ctx); wait.Ends != nil {
+		starts := groups.Offsets{}
 		done = p.observe(ctx, false, func(committed groups.Offsets) bool {
-			wait.Behind = committed.Behind(wait.Ends, nil)
+			position.RaiseStarts(ctx, p.admin, starts, p.input)
+			wait.Behind = committed.Behind(wait.Ends, starts)
 			return wait.Behind == nil
 		})
 	}

@@ -46,8 +46,8 @@ func newPipeline(c *cast) *pipeline {
 	}
 }
 
-// start runs the members, which crash and stall until the load is over, and an observer of their
-// offsets.
+// start runs the members, and an observer of their offsets. Members crash and stall until the load
+// is over.
 func (p *pipeline) start() {
 	for len(p.members) < p.Pipeline {
 		p.members = append(p.members, p.newIdentity(script.PipelineName))
@@ -61,9 +61,9 @@ func (p *pipeline) start() {
 		}
 		p.working = append(p.working, p.env.Go(s.run))
 	}
-	p.working = append(p.working, p.env.Go(func() {
-		p.env.Until(over, func() { p.observe(func(groups.Offsets) bool { return false }) })
-	}))
+	p.env.Go(func() {
+		p.env.Until(p.env.LoadOver, func() { p.observe(func(groups.Offsets) bool { return false }) })
+	})
 }
 
 // halt returns when no member sends anything more.

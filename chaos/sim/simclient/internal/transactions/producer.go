@@ -13,6 +13,7 @@ type producer struct {
 	*identity
 	topic          string
 	fence, abandon script.Period
+	overtaken      int
 	current        *process // nil or cut: the next transaction needs another
 	// givenUp is the partition of the last write that got no answer, -1 if none. It is left alone: if
 	// that write opened a transaction late, the producer's next marker there would hide that it hangs.
@@ -100,7 +101,8 @@ func (p *producer) overtake(t *transaction, unused []int32) {
 	t.op.Fenced = true
 	p.env.Sleep(time.Microsecond) // of two things in one instant, no checker knows the order
 	var err error
-	if len(unused) > 0 && p.rand.Intn(3) == 0 {
+	// The write fails, and then no commit is tried. So the first time has none.
+	if p.overtaken++; len(unused) > 0 && p.overtaken%3 == 2 {
 		_, err = p.write(t, unused[:1])
 	}
 	if err == nil {

@@ -18,6 +18,7 @@ type seat struct {
 	over     *actor.Event
 	trouble  script.Period // stalls and crashes, in turn
 	troubles int
+	worked   int64 // when it last began a process or a transaction
 }
 
 func (s *seat) run() {
@@ -29,6 +30,7 @@ func (s *seat) run() {
 
 func (s *seat) runProcess() {
 	p, end := s.newProcess(), history.MemberCrashed
+	s.worked = s.env.Now()
 	m := member.Start(s.env, p.Client, member.Config{
 		Group: s.pipeline.group, Protocol: history.ProtocolEager, Topics: []history.TopicInfo{s.pipeline.input}, Level: actor.ReadCommitted,
 		Pipeline: true, Session: script.Session, Heartbeat: script.Heartbeat, RebalanceTimeout: script.Session,
@@ -40,10 +42,16 @@ func (s *seat) runProcess() {
 	// Until the predecessor's transaction has ended, its offsets block every fetch of the group.
 	var err error
 	s.env.Until(s.over, func() { err = p.initialise() })
-	for err == nil && !s.env.WaitFor(s.over, script.PollPause) {
+	for pause := script.PollPause; err == nil && !s.env.WaitFor(s.over, pause); {
 		var polled []actor.Fetched
 		s.env.Until(s.over, func() { polled = m.Poll() })
-		err = s.transact(p, m, polled)
+		if pause = script.PollPause; polled != nil && s.env.LoadOver.IsSet() {
+			pause = 0 // a fetch brings one segment at most, and those may be tiny
+		}
+		// A member without input has its trouble too, or its group might never rebalance.
+		if err = s.transact(p, m, polled); err == nil && s.env.Now()-s.worked > int64(script.Session) {
+			err = s.suffer(p, m)
+		}
 	}
 	if err == nil && s.env.Within(script.LeaveLimit, m.Leave) {
 		end = history.MemberLeft
@@ -52,29 +60,28 @@ func (s *seat) runProcess() {
 
 // transact copies the records of one poll. After an error the process must not go on.
 func (s *seat) transact(p *process, m *member.Member, polled []actor.Fetched) error {
-	var t *transaction
+	if len(polled) == 0 {
+		return nil
+	}
+	t := p.begin()
+	defer t.leave()
+	t.op.Group, s.worked = s.pipeline.group, s.env.Now()
 	var writes []*write
 	var offsets []history.PartitionOffset
 	for _, f := range polled {
-		if len(f.Records) == 0 {
-			continue
-		}
-		if t == nil {
-			t = p.begin()
-		}
-		sources := make([]int64, len(f.Records))
-		for i, r := range f.Records {
-			sources[i] = r.Offset
-		}
-		writes = append(writes, t.add(history.TopicPartition{Topic: s.pipeline.output, Partition: f.Partition}, sources))
 		offsets = append(offsets, history.PartitionOffset{TopicPartition: f.TopicPartition, Offset: f.Next})
+		var sources []int64
+		for _, r := range f.Records {
+			sources = append(sources, r.Offset)
+		}
+		if sources != nil { // else retention has moved the position
+			writes = append(writes, t.add(history.TopicPartition{Topic: s.pipeline.output, Partition: f.Partition}, sources))
+		}
 	}
-	if t == nil {
-		return nil
+	var err error
+	if writes != nil {
+		err = t.send(writes)
 	}
-	defer t.leave()
-	t.op.Group = s.pipeline.group
-	err := t.send(writes)
 	if err == nil {
 		err = s.conclude(t, m, offsets)
 	}
