@@ -244,6 +244,7 @@ type testDisk struct {
 	ids     []PartitionID
 	cuts    int // truncations
 	unclean uint64
+	real    *realLogs // stores the partitions instead, if set
 }
 
 // losePower empties the logs of a node that is down and whose records were left to the kernel.
@@ -279,6 +280,10 @@ func newTestDisk() *testDisk { return &testDisk{logs: map[PartitionID]*testLog{}
 
 func (d *testDisk) boot() Boot {
 	b := Boot{First: len(d.entries) == 0 && d.snap == nil && d.hs == nil, HardState: d.hs, Snapshot: d.snap, BaseIndex: d.base, BaseTerm: d.term, Entries: d.entries, Unclean: d.unclean}
+	if d.real != nil {
+		b.Logs = d.real.boot()
+		return b
+	}
 	for _, id := range d.ids {
 		if l := d.logs[id]; l != nil {
 			b.Logs = append(b.Logs, LogInfo{ID: id, Start: l.start, End: l.end, Epochs: l.epochs, Producers: l.producers()})
@@ -298,6 +303,9 @@ func (d *testDisk) log(id PartitionID) *testLog {
 }
 
 func (d *testDisk) do(op DiskOp) *DiskDone {
+	if d.real != nil && op.Kind != OpRaftSave && op.Kind != OpRaftSnapshot {
+		return d.real.do(op)
+	}
 	done := &DiskDone{ID: op.ID}
 	switch op.Kind {
 	case OpRaftSnapshot:

@@ -34,6 +34,7 @@ var rules = []rule{
 	{"broker/core", []string{"history", "broker/internal/…", "broker/meta", "broker/bugs", "broker/api", "broker/partlog/batch", "broker/partlog/producers"}},
 	{"broker/meta", []string{"history", "broker/bugs"}},
 	{"broker", []string{"history", "internal/vfs", "internal/faultshim", "internal/usage", "internal/version", "broker/…"}},
+	{"broker/partlog/batch/batchtest", []string{"broker/partlog/batch", "internal/decompress"}},
 	{"broker/partlog/batch", []string{"internal/decompress"}},
 	{"broker/…", []string{"history", "internal/vfs", "internal/version", "broker", "broker/…"}},
 	{"workloads/gen", []string{"history"}},
