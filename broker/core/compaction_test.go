@@ -50,6 +50,11 @@ func entriesOn(c *testCluster, id, replica int32) (got []entryAt) {
 		req := fetchRequest("orders", replica, at, 0)
 		req.IsolationLevel = readCommitted
 		a := call[*kmsg.FetchResponse](c, id, req).Topics[0].Partitions[0]
+		if a.ErrorCode == errNotLeader { // leadership has gone back to the preferred replica
+			id = leads(c, "orders")
+			c.run(100 * time.Millisecond)
+			continue
+		}
 		hs, _ := batch.ValidateStored(a.RecordBatches)
 		if replica == -1 && slices.ContainsFunc(hs, func(h batch.Header) bool { return h.Left() == 0 && h.NextOffset() < a.LastStableOffset }) {
 			c.t.Fatalf("a consumer got an empty batch from offset %d on: %+v", at, hs)
