@@ -345,7 +345,7 @@ func TestCompactionKeepsWhatCountsThroughCrashes(t *testing.T) {
 // keyedLog has one segment for each batch. The batch at offset i has the time 1000*(i+1).
 func keyedLog(t *testing.T, entries ...string) (*partlog.Log, *vfs.Sim) {
 	t.Helper()
-	fsys := vfs.NewSim(nil)
+	fsys := vfs.NewSim(func(vfs.Op, string, int) (int64, error) { return 1, nil })
 	l, err := partlog.Open(fsys, "log", partlog.Options{SegmentBytes: 1})
 	for i, e := range entries {
 		b := batchtest.Keyed(1000*int64(i+1), 0, e)
@@ -405,6 +405,39 @@ func TestSegmentsThatExpireAreMergedOnlyWithinTheirAge(t *testing.T) {
 		cleaned(t, l, compact.Plan{Compact: true, Now: 5500, Stable: 5, SegmentBytes: 1000, SegmentAge: 1500, Expires: expires})
 		if got := l.Bases(); !slices.Equal(got, want) {
 			t.Errorf("expires %v: segments %v, want %v", expires, got, want)
+		}
+	}
+}
+
+// The power goes at each call of a pass that merges segments. Names that were not synced are found
+// as they were, as they became, or every second one so.
+func TestCrashAtEachCallOfAMerge(t *testing.T) {
+	plan := compact.Plan{Compact: true, Now: 5500, Stable: 5, SegmentBytes: 1000}
+	for calls, over := int64(0), false; !over; calls++ {
+		for pattern := range 4 {
+			l, fsys := keyedLog(t, "a=0", "b=1", "a=2", "a=3", "c=4")
+			if err := l.File().Sync(); err != nil {
+				t.Fatal(err)
+			}
+			at, asked := fsys.End()+calls, 0
+			cleaned(t, l, plan)
+			over = at >= fsys.End()
+			fsys.PowerLoss(at, func(c vfs.SimChoice) int {
+				asked++
+				return (pattern >> (asked % 2) & 1) * (c.N - 1)
+			})
+			l, err := partlog.Open(fsys, "log", partlog.Options{})
+			if err != nil {
+				t.Fatalf("after %d calls: %v", calls, err)
+			}
+			got := cleaned(t, l, compact.Plan{})
+			if !slices.Equal(got, []int64{1, 3, 4}) && (over || !slices.Equal(got, []int64{0, 1, 2, 3, 4})) {
+				t.Fatalf("after %d calls the records %v are left", calls, got)
+			}
+			names, _ := fsys.List("log")
+			if names = slices.DeleteFunc(names, func(n string) bool { return !strings.Contains(n, ".log") }); len(names) != len(l.Bases()) {
+				t.Fatalf("after %d calls: files %v for the segments %v", calls, names, l.Bases())
+			}
 		}
 	}
 }
