@@ -239,7 +239,7 @@ const (
 	// OpLogTrim has a log start at Offset at the earliest, durably; its completion's End is where the
 	// log begins then.
 	OpLogTrim
-	// OpLogClean begins a pass of compaction if Plan makes one due, or without Plan does its next step.
+	// OpLogClean begins a pass of compaction if Plan makes one due; without, it does its next step.
 	// Its completion's End is the offset below which passes have removed all aborted records.
 	OpLogClean
 )

@@ -86,8 +86,8 @@ func (l *Log) cleanable(p *compact.Plan) (end int64, due bool) {
 	return end, end > from && (due || dirty*1000 > all*p.DirtyPermille)
 }
 
-// CleanOn does the next step of the pass: it reads about Options.CleanBytes, or one batch. Once more
-// is false the pass is over, and no aborted record is left below clean.
+// CleanOn does the next step of the pass: it reads about Options.CleanBytes, or one batch. Once
+// more is false the pass is over, and no aborted record is left below clean.
 func (l *Log) CleanOn() (clean int64, more bool, err error) {
 	c := &l.cleaner
 	switch {

@@ -302,7 +302,8 @@ func (l *Log) truncate(offset int64) error {
 
 // Read answers whole batches from the one that holds offset on: as many of its segment as fit into limit bytes, but at least
 // one. At the log end it answers nothing; outside of the log, ErrOutOfRange. The CRCs are checked: bytes that went bad since they
-// were written are a *DamageError, not an answer. What Trim has left in the first segment can be read.
+// were written are a *DamageError, not an answer.
+// What Trim has left in the first segment can be read.
 func (l *Log) Read(offset int64, limit int) ([]byte, error) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()

@@ -61,7 +61,8 @@ func (r Retention) aged(s *segment) bool {
 }
 
 // Restart empties the log and has it begin at offset, durable on return: nothing that it held is of use. A crash in the middle leaves a beginning of the
-// log as it was, or an empty one that begins at 0 or at offset; never one that starts below its floor.
+// log as it was, or an empty one that begins at 0 or at offset.
+// It never starts below its floor.
 func (l *Log) Restart(offset int64) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
