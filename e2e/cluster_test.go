@@ -196,6 +196,21 @@ func TestAClusterByHandOnEachDriver(t *testing.T) {
 			return whole
 		})
 
+		// A fault of requests waits for the client, and its count ends it.
+		b.soak("cluster", "fault", "answer-drop", "--request", "Produce", "--count", "1")
+		if s := b.status(); len(s.Faults) != 1 || s.Faults[0].State != "waiting" {
+			t.Fatalf("before a request the status is %+v", s)
+		}
+		produce()
+		eventually(t, 20*time.Second, "the fault to end", func() bool { return len(b.status().Faults) == 0 })
+		if out := b.soak("cluster", "status"); !bytes.Contains(out, []byte(`1 Produce answer dropped, of the client "kgo"`)) {
+			t.Fatalf("the status does not show the hit:\n%s", out)
+		}
+		if _, problem := b.try("cluster", "fault", "request-drop", "--request", "EndTxn", "--for", "100ms", "--wait"); !strings.Contains(problem, "exit status 4") {
+			t.Fatalf("a fault that hit nothing: %s", problem)
+		}
+		eventually(t, 20*time.Second, "the fault to end", func() bool { return len(b.status().Faults) == 0 })
+
 		// A fault with a length heals by itself; one without stays, and the end of the cluster ends it.
 		b.soak("cluster", "fault", "power-loss", "follower", "--for", "1s")
 		eventually(t, 20*time.Second, "the power to be back", func() bool { return len(b.status().Faults) == 0 })
