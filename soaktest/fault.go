@@ -24,9 +24,9 @@ type Fault struct {
 //
 // A fault that cannot be injected, or whose effect is not observed, ends the test.
 //
-// A fault of requests hits the test's own clients, and never Soak's load. Fault returns at once, and
-// Wait returns at the first hit. "client_id=shop" hits only that client. "count=1" hits only the
-// next request, and then the fault ends. If such a fault never hits, the test fails.
+// A fault of requests hits the test's own clients, and never Soak's load. Fault returns at once,
+// and Wait returns at the first hit. "client_id=shop" hits only that client. "count=1" hits only
+// the next request, and then the fault ends. If such a fault never hits, the test fails.
 //
 //	f := c.Fault("answer-delay", "all", "request=OffsetCommit", "count=1")
 func (c *Cluster) Fault(kind, target string, settings ...string) *Fault {

@@ -103,8 +103,8 @@ func find(ctx context.Context, b *kgo.Broker, key Key) (int32, error) {
 	return resp.NodeID, kerr.ErrorForCode(resp.ErrorCode)
 }
 
-// Describe says in a few words what a coordinator has of a key, so that a mistyped name shows: every
-// name has a coordinator. It is "" if the broker does not say.
+// Describe says in a few words what a coordinator has of a key, so that a mistyped name shows:
+// every name has a coordinator. It is "" if the broker does not say.
 func Describe(ctx context.Context, b *kgo.Broker, key Key) string {
 	ctx, cancel := context.WithTimeout(ctx, locateRound)
 	defer cancel()

@@ -9,7 +9,8 @@ import (
 	"soak/internal/tap"
 )
 
-// Relay subjects a connection of anybody's client to the foreign faults. It is a chaos.Config.Relay.
+// Relay subjects a connection of anybody's client to the foreign faults. It is a
+// chaos.Config.Relay.
 func (f *Faults) Relay(node int32, to chaos.Socket) chaos.Socket {
 	return f.foreign.Relay(to, nodeName(node))
 }

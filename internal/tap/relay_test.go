@@ -188,10 +188,10 @@ func TestARelayPassesOnWhatALeavingClientHasSent(t *testing.T) {
 }
 
 func TestARelayLetsTheBrokerRefuseWhatIsNoRequest(t *testing.T) {
-	tap, _, c, _ := site(t)
+	tap, m, c, _ := site(t)
 	tap.Begin(Rule{Fate: history.FateDropped, Key: produce})
 	_, _ = io.WriteString(c, "GET / HTTP/1.1\r\n\r\n")
-	c.isReset()
+	await(t, m.ended, "the broker to give the connection up")
 }
 
 // A network partition interrupts the proxy's write, which waits behind a held request.

@@ -243,8 +243,8 @@ func (f *Fault) countAnswer() {
 	f.counts.Answered++
 }
 
-// delay holds a request or an answer for some time, or else until the fault ends. It reports whether
-// the client is still there.
+// delay holds a request or an answer for some time, or else until the fault ends. It reports
+// whether the client is still there.
 func (f *Fault) delay(wait time.Duration, gone <-chan struct{}) bool {
 	defer f.release()
 	var over <-chan time.Time

@@ -128,7 +128,8 @@ func (e *env) printStatus(s control.Status) {
 	}
 }
 
-// endEvidence is the evidence of a fault's end. That of a fault of requests begins with its first hit.
+// endEvidence is the evidence of a fault's end. That of a fault of requests begins with its first
+// hit.
 func endEvidence(f control.FaultStatus) []history.Evidence {
 	return slices.DeleteFunc(slices.Clone(f.Evidence), func(x history.Evidence) bool {
 		return x.Phase == "before" || x.Phase == "during" && f.Request == ""
