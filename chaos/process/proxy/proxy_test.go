@@ -195,7 +195,7 @@ func TestHoldsAddUp(t *testing.T) {
 func TestNeitherEndNorResetCrossesAHold(t *testing.T) {
 	for name, leave := range map[string]func(*net.TCPConn){
 		"end":   func(c *net.TCPConn) { c.Close() },
-		"reset": abort,
+		"reset": func(c *net.TCPConn) { abort(c) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			ended := make(chan struct{})
