@@ -11,10 +11,11 @@ import (
 	"soak/broker/meta"
 )
 
-// Fetch (key 1), versions 4 to 17 from clients: from the leader, below the high watermark, with long polling (MinBytes, MaxWait),
-// leader epochs (KIP-320) and without fetch sessions (a session id of 0 in the answer declines them, KIP-227). READ_COMMITTED reads below
-// the last stable offset. Replica id -2, the debugging consumer, is answered by any replica up to its
-// log end. Followers ask by PeerMessage and get their leader's log end, and where their log diverges (KIP-595).
+// Fetch (key 1), versions 4 to 17 from clients: from the leader, below the high watermark, with
+// long polling (MinBytes, MaxWait), leader epochs (KIP-320) and without fetch sessions (a session
+// id of 0 in the answer declines them, KIP-227). READ_COMMITTED reads below the last stable offset.
+// Replica id -2, the debugging consumer, is answered by any replica up to its log end. Followers
+// ask by PeerMessage and get their leader's log end, and where their log diverges (KIP-595).
 
 // Kafka error codes that only reading answers with.
 const (

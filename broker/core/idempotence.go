@@ -8,9 +8,10 @@ import (
 	"soak/broker/partlog/producers"
 )
 
-// Idempotent producers (KIP-98). Leader and followers keep the same table of the producers of a partition, made from the
-// batches of the log as they are appended, and again from the log at a start and after a truncation. Sequences are judged by the leader alone, against
-// its log end: what is in its log, replicated or not, is never appended again.
+// Idempotent producers (KIP-98). Leader and followers keep the same table of the producers of a
+// partition, made from the batches of the log as they are appended, and again from the log at a
+// start and after a truncation. Sequences are judged by the leader alone, against its log end: what
+// is in its log, replicated or not, is never appended again.
 
 // Kafka error codes of sequences.
 const (

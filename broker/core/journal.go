@@ -10,7 +10,8 @@ import (
 
 // A coordinator's journal is read from its start with each new leader. Checkpoints keep it short:
 // once the whole state has been appended and replicated, the segments before it go. Any part of the
-// log that holds a whole checkpoint gives the same state, so replicas may begin at different offsets.
+// log that holds a whole checkpoint gives the same state, so replicas may begin at different
+// offsets.
 
 const (
 	journalRead  = 1 << 20 // bytes of one read, and of one batch of a checkpoint

@@ -7,9 +7,10 @@ import (
 	"soak/broker/partlog/batch"
 )
 
-// ListOffsets (key 2), versions 1 to 8, from the leader; by replica id -2 (the debugging consumer) from any replica. Latest is the
-// high watermark, with READ_COMMITTED the last stable offset, for the debugging consumer the log end. A time is looked up by reading the log from its start: the answer is the first
-// record of that time or a later one.
+// ListOffsets (key 2), versions 1 to 8, from the leader; by replica id -2 (the debugging consumer)
+// from any replica. Latest is the high watermark, with READ_COMMITTED the last stable offset, for
+// the debugging consumer the log end. A time is looked up by reading the log from its start: the
+// answer is the first record of that time or a later one.
 
 // Special timestamps of ListOffsets.
 const (

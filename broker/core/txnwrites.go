@@ -59,7 +59,8 @@ func (r *replica) queueBehind(p *producePart, producerID int64) bool {
 }
 
 // endAdmission applies the answer to the write that asked. Those behind it find the transaction
-// open, or ask for themselves. If it is to be sent again, so are they: alone they would leave a gap.
+// open, or ask for themselves. If it is to be sent again, so are they: alone they would leave a
+// gap.
 func (n *Node) endAdmission(r *replica, a *admission, t ticket, code int16) {
 	if len(takeOut(&r.admissions, func(x *admission) bool { return x == a })) == 0 {
 		return // the leader epoch is over
