@@ -165,7 +165,8 @@ func (c *exactlyOnce) miscopies(n int32) (out []*miscopy) {
 }
 
 // logsAtFault reports whether the input may not have had these records, or had others at their
-// offsets, or whether an exempt output may have lost them. Then the pipeline cannot be judged there.
+// offsets, or whether an exempt output may have lost them. Then the pipeline cannot be judged
+// there.
 func (c *exactlyOnce) logsAtFault(m *miscopy) bool {
 	why := ""
 	if m.kind == KindNotCopied {

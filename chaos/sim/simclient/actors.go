@@ -54,7 +54,8 @@ func (c *Clients) StopLoad(now int64) {
 // after StartActors and StopLoad.
 func (c *Clients) FinishActors(now int64, done func()) { c.stage.Finish(now, done) }
 
-// EndActors ends them wherever they are. It must be called when a run ends, and may be called again.
+// EndActors ends them wherever they are. It must be called when a run ends, and may be called
+// again.
 func (c *Clients) EndActors(now int64) {
 	if c.stage != nil {
 		c.stage.End(now)

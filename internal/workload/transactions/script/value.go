@@ -42,8 +42,8 @@ func (m mark) record(to history.TopicPartition, size int) *kgo.Record {
 	return &kgo.Record{Topic: to.Topic, Partition: to.Partition, Value: v}
 }
 
-// AddWrite adds a write to a transaction, and makes its records: one for each source. Its outcome is
-// unknown until the caller has seen them acknowledged.
+// AddWrite adds a write to a transaction, and makes its records: one for each source. Its outcome
+// is unknown until the caller has seen them acknowledged.
 func AddWrite(t *history.TransactionOp, to history.TopicPartition, sources []int64, size int) (records []*kgo.Record) {
 	w := history.TxnWrite{TopicPartition: to, Count: int32(len(sources)), Outcome: history.Unknown}
 	if n := len(t.Writes); n > 0 {

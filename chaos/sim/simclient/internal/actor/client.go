@@ -13,7 +13,8 @@ import (
 	"soak/workloads/gen"
 )
 
-// RequestTimeout is how long a client waits for an answer, beyond what the request lets its node wait.
+// RequestTimeout is how long a client waits for an answer, beyond what the request lets its node
+// wait.
 const RequestTimeout = 3 * time.Second
 
 // Pauses between tries. They double from the first to the longest.
@@ -65,7 +66,8 @@ func (c *Client) Go(f func()) *Task {
 }
 
 // Cut ends the client as the death of a process does: its connections close, and the tasks of its
-// Go are killed. For other tasks Send fails from now on. It does not block, and may be called again.
+// Go are killed. For other tasks Send fails from now on. It does not block, and may be called
+// again.
 func (c *Client) Cut() {
 	if c.cut {
 		return

@@ -29,7 +29,8 @@ import (
 	"soak/workloads/gen"
 )
 
-// Prefix begins the names of groups, transactional ids and topics. A run's id would change its hash.
+// Prefix begins the names of groups, transactional ids and topics. A run's id would change its
+// hash.
 const Prefix = "soak-sim-"
 
 // finishLimit bounds Actor.Finish, as on real clusters.

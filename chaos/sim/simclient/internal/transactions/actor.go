@@ -1,5 +1,5 @@
-// Package transactions plays the workload transactions with simulated clients. It has the settings and
-// makes the records of internal/workload/transactions, so the same checkers judge both.
+// Package transactions plays the workload transactions with simulated clients. It has the settings
+// and makes the records of internal/workload/transactions, so the same checkers judge both.
 //
 // The clients must be correct: whatever a checker finds is then the broker's fault.
 package transactions

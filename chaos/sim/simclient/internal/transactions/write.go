@@ -78,7 +78,7 @@ func (t *transaction) deliver(left []*write) (err error) {
 	}
 }
 
-// produce makes one attempt. It returns only an error that no retry can mend.
+// produce makes one attempt. It returns only an error that no retry can fix.
 func (t *transaction) produce(node int32, writes []*write) (refused error) {
 	topic := kmsg.ProduceRequestTopic{Topic: writes[0].to.Topic}
 	for _, w := range writes {
