@@ -9,7 +9,7 @@ import (
 	"soak/internal/workload"
 )
 
-// CannotShow says in a few words why no run of the scenario can show an injected bug; "" if one may.
+// CannotShow says briefly why no run of the scenario can show an injected bug; "" if one may.
 func CannotShow(b bugs.Entry, s *scenario.Scenario) string {
 	hits := func(f scenario.Fault) bool { return f.Kind == b.Needs && string(f.Request) == b.Request }
 	switch {

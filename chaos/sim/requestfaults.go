@@ -84,7 +84,7 @@ func (s *sim) countHit(f *fault) {
 	}
 }
 
-// breakConn ends a connection for its client. The node's side stays open while a late request needs it.
+// breakConn ends a connection for its client. The node's side stays open for a late request.
 func (s *sim) breakConn(c clientConn) {
 	s.broken = append(s.broken, c.id)
 	s.at(s.now+s.latency(s.link(c.node.id, 0)), func() {
@@ -127,8 +127,8 @@ func (s *sim) forget(h *hitRequest) (known bool) {
 	return i >= 0
 }
 
-// interceptAnswer reports whether a fault keeps an answer from its client. An actor's record gets it
-// all the same.
+// interceptAnswer reports whether a fault keeps an answer from its client. An actor's record
+// gets it all the same.
 func (s *sim) interceptAnswer(conn simclient.Conn, corr int32, resp kmsg.Response) bool {
 	broken := slices.Contains(s.broken, conn)
 	i := slices.IndexFunc(s.hit, func(h *hitRequest) bool { return h.conn.id == conn && h.corr == corr })

@@ -87,13 +87,13 @@ func (d *draw) aimAtCoordinators(r *draw) {
 	}
 }
 
-// requestKinds are the faults of requests. They have no Turn: they come on top of a seed's schedule.
+// requestKinds are the faults of requests. They have no Turn, and come on top of a schedule.
 func requestKinds() []string {
 	return []string{chaos.RequestLate, chaos.RequestDrop, chaos.AnswerDrop}
 }
 
-// requestFaults adds faults of requests to two thirds of the busy seeds with coordinators, and to one
-// in eight of the others. Kinds that were asked for come in every seed.
+// requestFaults adds faults of requests to two thirds of the busy seeds with coordinators, and to
+// one in eight of the others. Kinds that were asked for come in every seed.
 func (d *draw) requestFaults(r *draw, asked []string) {
 	kinds, coordinated := asked, len(d.s.Workloads.Coordinators()) > 0
 	if asked == nil {

@@ -66,11 +66,11 @@ func TestCapable(t *testing.T) {
 }
 
 func TestTheSimulatorCarriesNoWorkloadOfRealClients(t *testing.T) {
-	plan, err := scenario.Parse("s.yaml", []byte("topics: [{name: orders, partitions: 3}]\nworkloads: {produce: {}, groups: {}}"))
+	plan, err := scenario.Parse("s.yaml", []byte("topics: [{name: orders, partitions: 3}]\nworkloads: {produce: {}, offsets: {}}"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := Carries("sim", plan); err == nil || !strings.Contains(err.Error(), "workload groups") {
+	if err := Carries("sim", plan); err == nil || !strings.Contains(err.Error(), "workload offsets") {
 		t.Errorf("sim: %v", err)
 	}
 	if err := Carries("process", plan); err != nil {
