@@ -35,7 +35,7 @@ func (c *Coordinator) List(req *kmsg.ListGroupsRequest) []kmsg.ListGroupsRespons
 }
 
 // Describe answers one group of a DescribeGroups. Only a stable group shows its protocol, and its
-// members' metadata and assignments.
+// members' metadata.
 func (c *Coordinator) Describe(group string, version int16, done func(kmsg.DescribeGroupsResponseGroup)) {
 	defer c.finish()
 	resp := kmsg.NewDescribeGroupsResponseGroup()
@@ -64,8 +64,8 @@ func (g *group) describe(resp *kmsg.DescribeGroupsResponseGroup) {
 		d := kmsg.DescribeGroupsResponseGroupMember{MemberID: m.id, InstanceID: m.instance, ClientID: m.client.ID, ClientHost: m.client.Host}
 		if g.state == stable {
 			d.ProtocolMetadata, _ = m.metadata(g.protocol)
-			d.MemberAssignment = m.assignment
 		}
+		d.MemberAssignment = m.assignment
 		resp.Members = append(resp.Members, d)
 	}
 }

@@ -132,7 +132,7 @@ func (c *client) joinWith(req *kmsg.JoinGroupRequest) *joinCall {
 
 // sync assigns each of members its own id.
 func (c *client) sync(members ...*client) *syncCall {
-	req := &kmsg.SyncGroupRequest{Version: 5, Group: c.group, MemberID: c.id, InstanceID: c.instance, Generation: c.generation}
+	req := &kmsg.SyncGroupRequest{Version: 4, Group: c.group, MemberID: c.id, InstanceID: c.instance, Generation: c.generation}
 	for _, m := range members {
 		req.GroupAssignment = append(req.GroupAssignment, kmsg.SyncGroupRequestGroupAssignment{MemberID: m.id, MemberAssignment: []byte(m.id)})
 	}

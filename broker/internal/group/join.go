@@ -12,7 +12,10 @@ func (c *Coordinator) Join(req *kmsg.JoinGroupRequest, from Client, done func(*k
 		return
 	}
 	defer c.finish()
-	if code := c.join(req, from, done); code != errNone {
+	switch code := c.join(req, from, done); {
+	case code == errUnknownMember && c.groups[req.Group] == nil:
+		reply(c, req, joinAnswer(req.Version, "", code), done)
+	case code != errNone:
 		refuse(c, req, code, done)
 	}
 }

@@ -81,6 +81,16 @@ func TestANewMemberEndsTheWaitForAssignments(t *testing.T) {
 	equal(t, "sync", waiting.get().ErrorCode, errRebalanceInProgress)
 }
 
+func TestTheLastAssignmentShowsThroughOneRebalance(t *testing.T) {
+	w := newWorld(t)
+	a := w.dynamic()
+	w.stable(a)
+	a.join()
+	equal(t, "assignment", string(w.describe(5).Members[0].MemberAssignment), a.id)
+	w.dynamic().join()
+	equal(t, "after a generation without one", len(w.describe(5).Members[0].MemberAssignment), 0)
+}
+
 func TestTheProtocolIsChosenByVote(t *testing.T) {
 	w := newWorld(t)
 	a, b, c, d := w.dynamic(), w.dynamic(), w.dynamic(), w.dynamic()
@@ -91,8 +101,12 @@ func TestTheProtocolIsChosenByVote(t *testing.T) {
 	other := c.joinRequest()
 	other.ProtocolType = "connect"
 	equal(t, "another type", c.joinWith(other).get().ErrorCode, errInconsistentProtocol)
-	sync := &kmsg.SyncGroupRequest{Version: 5, Group: "g", MemberID: a.id, Generation: a.generation, Protocol: new("x")}
+	sync := &kmsg.SyncGroupRequest{Version: 5, Group: "g", MemberID: a.id, Generation: a.generation, ProtocolType: new(consumerProtocol)}
+	equal(t, "sync without a protocol", send(w, w.Sync, sync).get().ErrorCode, errInconsistentProtocol)
+	sync.Protocol = new("x")
 	equal(t, "sync of another protocol", send(w, w.Sync, sync).get().ErrorCode, errInconsistentProtocol)
+	sync.Protocol = new("y")
+	equal(t, "sync", send(w, w.Sync, sync).get().ErrorCode, errNone)
 }
 
 func TestASilentMemberIsRemoved(t *testing.T) {

@@ -85,7 +85,7 @@ func (s *storm) led(c *client, r *kmsg.JoinGroupResponse) {
 }
 
 func (s *storm) sync(c *client) {
-	req := &kmsg.SyncGroupRequest{Version: 5, Group: "g", MemberID: c.id, InstanceID: c.instance, Generation: c.generation}
+	req := &kmsg.SyncGroupRequest{Version: 4, Group: "g", MemberID: c.id, InstanceID: c.instance, Generation: c.generation}
 	plan := fmt.Sprint(c.generation, "/", s.rand.Uint64())
 	for _, m := range s.clients {
 		req.GroupAssignment = append(req.GroupAssignment, kmsg.SyncGroupRequestGroupAssignment{MemberID: m.id, MemberAssignment: []byte(plan)})

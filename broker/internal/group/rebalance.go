@@ -13,6 +13,9 @@ func (c *Coordinator) rebalance(g *group) {
 	was := g.state
 	if was != preparing {
 		for _, m := range g.members {
+			if was == completing && len(m.assignment) > 0 { // it is two generations old by now
+				c.assign(g, m, nil)
+			}
 			if m.syncing != nil {
 				c.heardFrom(g, m)
 				c.answerSync(m, syncAnswer(m.syncing.version, errRebalanceInProgress))
@@ -105,6 +108,8 @@ func (c *Coordinator) Sync(req *kmsg.SyncGroupRequest, done func(*kmsg.SyncGroup
 	g := c.groups[req.Group]
 	m, code := g.current(req.MemberID, req.InstanceID, req.Generation)
 	switch {
+	case req.Version >= 5 && (req.ProtocolType == nil || req.Protocol == nil):
+		code = errInconsistentProtocol
 	case code != errNone:
 	case req.ProtocolType != nil && *req.ProtocolType != g.protocolType, req.Protocol != nil && *req.Protocol != g.protocol:
 		code = errInconsistentProtocol
