@@ -24,8 +24,8 @@ type group struct {
 	highest  script.Offsets // that the observer has seen
 }
 
-// begin has the others join a member that is at work. Simulated processes start in the same instant,
-// so a group whose members stay would else never rebalance.
+// begin has the others join a member that is at work. Simulated processes start in the same
+// instant, so a group whose members stay would else never rebalance.
 func (g *group) begin() {
 	g.seat(0)
 	g.env.Until(g.env.LoadOver, func() { g.env.Wait(&g.working) })

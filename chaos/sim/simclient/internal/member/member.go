@@ -127,7 +127,7 @@ func (m *Member) beat() {
 	}
 }
 
-// slowRetry skips the shortest pauses of BackOff. A failover outlasts them, and each try is recorded.
+// slowRetry skips the shortest pauses of BackOff. A failover outlasts them anyway.
 const slowRetry = 3
 
 // commitWait lets a member hear what a coordinator says when it gives up a commit, after 5 s.

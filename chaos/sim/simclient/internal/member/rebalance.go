@@ -60,8 +60,8 @@ func (m *Member) enter() int16 {
 	return synced.ErrorCode
 }
 
-// thinking is the time between a join and its sync. It shuffles the order of the members' syncs, and
-// is sometimes long enough for a fault or another member to come between.
+// thinking is the time between a join and its sync. It shuffles the order of the members' syncs,
+// and is sometimes long enough for a fault or another member to come between.
 func (m *Member) thinking() time.Duration {
 	longest := 5 * time.Millisecond
 	if m.rand.Intn(8) == 0 {
