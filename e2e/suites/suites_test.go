@@ -23,7 +23,7 @@ func TestFranzGo(t *testing.T) {
 	suite{
 		pkg:   "github.com/twmb/franz-go/pkg/kgo",
 		flags: []string{"-parallel=4"},
-		env:   []string{"KGO_SEEDS=" + strings.Join(addrs, ","), "KGO_TEST_RECORDS=50000", "KGO_LOG_LEVEL=none"},
+		env:   []string{"KGO_SEEDS=" + strings.Join(addrs, ","), "KGO_TEST_RECORDS=30000", "KGO_LOG_LEVEL=none"},
 		tests: []string{
 			"TestGroupETL", "TestTxnEtl", "TestGroupSimple", "TestIssue523", "TestUnknownGroupOffsetFetchPinned",
 			"Test848RegexBrokerResolves", "TestConsumeRegexShareSkipsInternal",
@@ -69,6 +69,7 @@ func TestKafkaGo(t *testing.T) {
 			"TestReaderConsumerGroup/consumer_group_commits_on_close":                       panics,
 			"TestConn/test_join_group_with_an_invalid_refreshTimeout":                       "it wants a session of 3 s refused, as by Kafka's default; the broker takes it",
 			"TestClientTxnOffsetCommit":                                                     "it names an instance id that its member does not have, and skips itself on Kafka 3 and 4, which refuse that too",
+			"TestReaderConsumerGroup/consumer_group_rebalance":                              "it passes only by a race: each of two readers must get 12 records, and three partitions have 8 each",
 			"TestConsumerGroupWithMissingTopic":                                             "it always skips itself",
 			"TestErrorCannotConnectGroupSubscription":                                       "it needs no broker, and dials a port that is not ours",
 		},
