@@ -164,6 +164,10 @@ func TestOnlyADeposedCoordinatorMayBeStale(t *testing.T) {
 	judgeOffsetCases(t, []groupCase{
 		{"cut off", stale(55, 10, after(chaos.Partition, 40, 60, 1)), Holds, "except 1 stale answer of deposed", ""},
 		{"left alone by all others", stale(55, 10, after(chaos.Partition, 40, 60, 2, 3)), Holds, "except 1 stale answer", ""},
+		{"left alone, perhaps with the controllers", stale(55, 10, func(s groupStory) {
+			s.run.Server = &history.Server{}
+			after(chaos.Partition, 40, 60, 2, 3)(s)
+		}), Violated, "was lost", KindOffsetLost},
 		{"with the majority, and the rival was cut off", stale(55, 10, after(chaos.Partition, 40, 60, 2)), Violated, "was lost", KindOffsetLost},
 		{"left alone only after the rival's commit", stale(55, 10, after(chaos.Partition, 52, 60, 2, 3)), Violated, "was lost", KindOffsetLost},
 		{"the successor of two that were killed", stale(65, 10, after(chaos.Kill, 52, 60, 2, 3)), Violated, "was lost", KindOffsetLost},
