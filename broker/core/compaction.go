@@ -109,6 +109,15 @@ func (l *replicaLog) compactedBelow(offset int64) {
 	l.producers.Settle(offset, l.hw)
 }
 
+// forgetCleaned follows a table of producers that was read from the disk. It knows nothing of the
+// aborted records that a pass has removed so far, so no copy of them may be served.
+func (r *replica) forgetCleaned() {
+	if r.cleaned() {
+		r.passes++
+		r.cache.evict(-1, r.hw)
+	}
+}
+
 // losesCompacted reports whether a cut would take committed records from a compacted log, which
 // only a leader that has lost data asks for. The records that these replaced are gone here, but
 // perhaps not there.
@@ -116,15 +125,34 @@ func (r *replica) losesCompacted(to int64) bool {
 	return to < r.compacted || to < r.hw && policyOf(r.topic).compact
 }
 
-// checkKeys checks a batch for a compacted topic. As in Kafka, each record needs a key.
-func checkKeys(data []byte, h batch.Header) int16 {
-	keyless := false
-	if err := batch.Each(data, h, func(r batch.Record) { keyless = keyless || r.Key == nil }); err != nil || keyless {
+// maxUnpacked bounds what the compressed batches of one request may cost, in bytes. They are
+// unpacked in the node's only loop, which must not miss its heartbeats.
+const maxUnpacked = 64 << 20
+
+// checkKeys checks a batch for a compacted topic, once. As in Kafka, each record needs a key.
+func (p *producePart) checkKeys(h batch.Header) int16 {
+	compressed := h.Compression() != 0
+	switch {
+	case p.keyed:
+		return errNone
+	case compressed && p.call.unpacked >= maxUnpacked:
+		return errMessageTooLarge
+	}
+	keyless, size := false, 0
+	err := batch.Each(p.q.Records, h, func(r batch.Record) { keyless, size = keyless || r.Key == nil, size+r.Size() })
+	if err != nil {
+		size = maxUnpacked // as much may have been unpacked before it failed
+	}
+	if compressed {
+		p.call.unpacked += size
+	}
+	if err != nil || keyless {
 		return errInvalidRecord
 	}
 	if _, stamped := h.Horizon(); stamped { // only a broker sets it
 		return errInvalidRecord
 	}
+	p.keyed = true
 	return errNone
 }
 

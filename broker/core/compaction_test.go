@@ -132,6 +132,38 @@ func TestACompactedTopicRefusesWhatItCannotCompact(t *testing.T) {
 	}
 }
 
+func TestARequestCannotHaveAnyAmountUnpacked(t *testing.T) {
+	const zstd = 4
+	c := newCompactingCluster(t, "compact")
+	req := keyedRequest(c, -1, "a")
+	part := kmsg.ProduceRequestTopicPartition{Records: batchtest.Keyed(1, zstd, "a="+strings.Repeat("x", maxUnpacked/2))}
+	req.Topics[0].Partitions = slices.Repeat([]kmsg.ProduceRequestTopicPartition{part}, 3)
+	for i, a := range call[*kmsg.ProduceResponse](c, leads(c, "orders"), req).Topics[0].Partitions {
+		if want := []int16{errNone, errNone, errMessageTooLarge}[i]; a.ErrorCode != want {
+			t.Errorf("batch %d: code %d, want %d", i, a.ErrorCode, want)
+		}
+	}
+}
+
+// A pass may have removed aborted records from the disk, and the table that is read after a
+// truncation does not know that they were aborted.
+func TestATruncationDropsTheCachedPastOfACompactedLog(t *testing.T) {
+	c := newStoringCluster(t, "cleanup.policy", "compact")
+	id := aFollower(c)
+	put(c, "a=1")
+	put(c, "a=2")
+	c.run(time.Second)
+	r := replicaOn(c, id, "orders")
+	r.hw = 1
+	c.isolate(id, true)
+	c.nodes[id].core.truncateLog(r, 1)
+	c.step(c.nodes[id], Tick{})
+	c.run(10 * time.Millisecond)
+	if _, cached := r.cache.find(0); cached || r.end != 1 {
+		t.Errorf("the log ends at %d; offset 0 is cached: %v", r.end, cached)
+	}
+}
+
 // Without the tombstone the follower would keep the deleted value for ever.
 func TestATombstoneWaitsForAReplicaThatIsAway(t *testing.T) {
 	c := newCompactingCluster(t, "compact")

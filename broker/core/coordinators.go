@@ -104,3 +104,16 @@ func gather(parts int, all func()) (one func()) {
 		}
 	}
 }
+
+// askedFor are the ids that a request has named so far.
+type askedFor map[string]bool
+
+// shardOnce is shardOf for requests whose answers are large. It refuses an id that comes again, or
+// a few bytes could ask for megabytes, again and again.
+func (n *Node) shardOnce(asked askedFor, topic, key string) (*shard, int16) {
+	if asked[key] {
+		return nil, errInvalidRequest
+	}
+	asked[key] = true
+	return n.shardOf(topic, key)
+}

@@ -66,13 +66,13 @@ func (n *Node) groupsFor(rq *request, id string) *group.Coordinator {
 func (n *Node) onDescribeGroups(rq *request, req *kmsg.DescribeGroupsRequest) {
 	resp := req.ResponseKind().(*kmsg.DescribeGroupsResponse)
 	resp.Groups = make([]kmsg.DescribeGroupsResponseGroup, len(req.Groups))
-	one := gather(len(req.Groups), func() { n.reply(rq, resp) })
+	one, asked := gather(len(req.Groups), func() { n.reply(rq, resp) }), askedFor{}
 	for i, id := range req.Groups {
 		done := func(a kmsg.DescribeGroupsResponseGroup) {
 			resp.Groups[i] = a
 			one()
 		}
-		if s, code := n.shardOf(GroupsTopic, id); code == errNone {
+		if s, code := n.shardOnce(asked, GroupsTopic, id); code == errNone {
 			s.groups.Describe(id, req.Version, done)
 		} else {
 			a := kmsg.NewDescribeGroupsResponseGroup()

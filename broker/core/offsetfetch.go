@@ -6,8 +6,9 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 
 func (n *Node) onOffsetFetch(rq *request, req *kmsg.OffsetFetchRequest) {
 	resp := req.ResponseKind().(*kmsg.OffsetFetchResponse)
+	asked := askedFor{}
 	if req.Version < 8 {
-		n.fetchOffsets(onlyGroup(req), req.RequireStable, func(a kmsg.OffsetFetchResponseGroup) {
+		n.fetchOffsets(asked, onlyGroup(req), req.RequireStable, func(a kmsg.OffsetFetchResponseGroup) {
 			if a.ErrorCode != errNone && req.Version < 2 { // these have errors of partitions only
 				a.Topics = refusedOffsets(req, a.ErrorCode)
 			}
@@ -26,15 +27,15 @@ func (n *Node) onOffsetFetch(rq *request, req *kmsg.OffsetFetchRequest) {
 	resp.Groups = make([]kmsg.OffsetFetchResponseGroup, len(req.Groups))
 	one := gather(len(req.Groups), func() { n.reply(rq, resp) })
 	for i, q := range req.Groups {
-		n.fetchOffsets(q, req.RequireStable, func(a kmsg.OffsetFetchResponseGroup) {
+		n.fetchOffsets(asked, q, req.RequireStable, func(a kmsg.OffsetFetchResponseGroup) {
 			resp.Groups[i] = a
 			one()
 		})
 	}
 }
 
-func (n *Node) fetchOffsets(q kmsg.OffsetFetchRequestGroup, stable bool, done func(kmsg.OffsetFetchResponseGroup)) {
-	if s, code := n.shardOf(GroupsTopic, q.Group); code == errNone {
+func (n *Node) fetchOffsets(asked askedFor, q kmsg.OffsetFetchRequestGroup, stable bool, done func(kmsg.OffsetFetchResponseGroup)) {
+	if s, code := n.shardOnce(asked, GroupsTopic, q.Group); code == errNone {
 		s.groups.Fetch(q, stable, done)
 	} else {
 		done(kmsg.OffsetFetchResponseGroup{Group: q.Group, ErrorCode: code})

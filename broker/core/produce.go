@@ -34,6 +34,8 @@ type produceCall struct {
 	left  int // parts without an outcome
 	timer *timer
 	done  bool
+
+	unpacked int // bytes of compressed batches that were looked into
 }
 
 // producePart is one partition of a request. topic, q and a point into the request and the answer.
@@ -50,6 +52,7 @@ type producePart struct {
 	target int64 // log end that must be safe enough
 	over   bool  // it has an outcome
 	ticket ticket
+	keyed  bool // each of its records has a key
 }
 
 func (n *Node) onProduce(rq *request, req *kmsg.ProduceRequest) {
@@ -151,7 +154,7 @@ func (n *Node) tryProduce(p *producePart) int16 {
 	}
 	h, code := checkProduced(p.q.Records, req.Version, n.maxBatch(p.t))
 	if code == errNone && policyOf(p.t).compact {
-		code = checkKeys(p.q.Records, h)
+		code = p.checkKeys(h)
 	}
 	if code != errNone {
 		return code

@@ -142,6 +142,7 @@ func (n *Node) write(r *replica, w *logWrite, op DiskOp) {
 		}
 		if op.Kind == OpLogTruncate {
 			r.producers = knownProducers(d.Producers)
+			r.forgetCleaned()
 		}
 		r.durable = max(r.durable, min(w.end, r.end))
 		n.durableMoved(r)

@@ -161,17 +161,16 @@ func (n *Node) onEndTxn(rq *request, req *kmsg.EndTxnRequest) {
 func (n *Node) onDescribeTransactions(rq *request, req *kmsg.DescribeTransactionsRequest) {
 	resp := req.ResponseKind().(*kmsg.DescribeTransactionsResponse)
 	resp.TransactionStates = make([]kmsg.DescribeTransactionsResponseTransactionState, len(req.TransactionalIDs))
-	one := gather(len(req.TransactionalIDs), func() { n.reply(rq, resp) })
+	one, asked := gather(len(req.TransactionalIDs), func() { n.reply(rq, resp) }), askedFor{}
 	for i, id := range req.TransactionalIDs {
 		done := func(a kmsg.DescribeTransactionsResponseTransactionState) {
 			resp.TransactionStates[i] = a
 			one()
 		}
-		refuse := func(code int16) {
+		if s, code := n.shardOnce(asked, TransactionsTopic, id); code == errNone {
+			s.transactions.Describe(id, done)
+		} else {
 			done(kmsg.DescribeTransactionsResponseTransactionState{TransactionalID: id, ErrorCode: code})
-		}
-		if c := n.transactionsFor(id, refuse); c != nil {
-			c.Describe(id, done)
 		}
 	}
 }

@@ -313,3 +313,16 @@ func TestJournalsAndMarkersAreSyncedWhenRecordsAreNot(t *testing.T) {
 		t.Error("nothing was appended")
 	}
 }
+
+func TestAnIDIsDescribedOncePerRequest(t *testing.T) {
+	c, _ := newTopicCluster(t, nil)
+	p, groups, twice := newTxnClient(c, "x", true, time.Minute), coordinatorOf(c, 0, "x"), []string{"x", "x"}
+	ids := call[*kmsg.DescribeTransactionsResponse](c, p.coordinator(), &kmsg.DescribeTransactionsRequest{TransactionalIDs: twice}).TransactionStates
+	members := call[*kmsg.DescribeGroupsResponse](c, groups, &kmsg.DescribeGroupsRequest{Version: 5, Groups: twice}).Groups
+	offsets := call[*kmsg.OffsetFetchResponse](c, groups, &kmsg.OffsetFetchRequest{Version: 8, Groups: []kmsg.OffsetFetchRequestGroup{{Group: "x"}, {Group: "x"}}}).Groups
+	for i, want := range []int16{errNone, errInvalidRequest} {
+		if got := [...]int16{ids[i].ErrorCode, members[i].ErrorCode, offsets[i].ErrorCode}; got != [...]int16{want, want, want} {
+			t.Errorf("entry %d has the codes %v, want %d", i, got, want)
+		}
+	}
+}
