@@ -38,19 +38,25 @@ func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers 
 		return fmt.Errorf("making a client to find the coordinators: %w", err)
 	}
 	defer client.Close()
-	await := func(workloads ...workload.Configured) error {
+	server := "the server of the profile " + r.o.Server.Name
+	await := func(optional bool, workloads ...workload.Configured) error {
 		probe := coordinator.Probe{Client: client, Needs: coordinator.Needs(workloads), Prefix: attached.Prefix(r.Desc.ID)}
-		if err := probe.Offered(ctx, "the server of the profile "+r.o.Server.Name); err != nil {
+		if err := probe.Offered(ctx, server); err != nil {
 			return err
+		}
+		if optional { // a gate that never asked for transactions must not fail for their known flaw
+			if err := probe.Untearable(ctx, server); err != nil {
+				return err
+			}
 		}
 		return probe.Await(ctx, coordinatorWithin)
 	}
-	if err := await(load.Required().Active()...); err != nil {
+	if err := await(false, load.Required().Active()...); err != nil {
 		return err
 	}
 	lacks := map[string]string{}
 	for _, c := range load.Optional() {
-		err := await(c)
+		err := await(true, c)
 		if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
 			lacks[c.Name] = refusal.Why
 		} else if err != nil {

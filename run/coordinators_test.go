@@ -8,11 +8,13 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
 	"soak/chaos/attached"
 	"soak/chaos/scenario"
+	"soak/internal/clientprotocol"
 	"soak/internal/coordinator"
 	"soak/internal/workload"
 	"soak/results"
@@ -63,6 +65,29 @@ func TestAProfilesServerGetsOptionalWorkloadsIfItHasThem(t *testing.T) {
 		}
 		if d := r.Desc; (len(d.Payloads) > 0) != has || len(d.Notes) != map[bool]int{false: 2}[has] {
 			t.Errorf("a server that coordinates: %v; notes %q, payloads %v", has, d.Notes, d.Payloads)
+		}
+	}
+}
+
+func TestOptionalTransactionsAreLeftOutUnderTheOlderProtocol(t *testing.T) {
+	mixed, err := scenario.Load("mixed")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for plan, want := range map[*scenario.Scenario]bool{mixed: true, coordinatedLoad(t): false} {
+		_, to := serveFake(t, answers{coordinates: true})
+		r, err := New(Options{Plan: plan, Driver: "process", Server: &chaos.Profile{Name: "mine"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		older := func(options ...kgo.Opt) (*kgo.Client, error) {
+			return to.Client(append(options, clientprotocol.Options("3.9")...)...)
+		}
+		if err := r.awaitCoordinators(t.Context(), older, to.Brokers()); err != nil {
+			t.Fatal(err)
+		}
+		if r.skips("transactions") != want || r.skips("groups") {
+			t.Errorf("%s lacks %v", plan.Name, *r.lacks.Load())
 		}
 	}
 }

@@ -122,7 +122,7 @@ func (f *fakeKafka) answer(req kmsg.Request) kmsg.Response {
 	case *kmsg.ApiVersionsResponse:
 		for _, key := range coordinatorKeys {
 			if f.coordinates {
-				resp.ApiKeys = append(resp.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: int16(key), MaxVersion: 1})
+				resp.ApiKeys = append(resp.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: int16(key), MaxVersion: max(1, map[kmsg.Key]int16{kmsg.EndTxn: 5}[key])})
 			}
 		}
 		for key, newest := range map[kmsg.Key]int16{

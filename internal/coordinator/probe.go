@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/internal/workload"
 )
@@ -46,6 +47,36 @@ func ask(ctx context.Context, b *kgo.Broker, req kmsg.Request) (kmsg.Response, e
 
 // Offered returns a *Refusal if the server does not know the requests of a feature.
 func (p Probe) Offered(ctx context.Context, server string) error {
+	versions, err := p.versions(ctx, server)
+	if err != nil {
+		return err
+	}
+	return Offered(server, p.Needs, func(key kmsg.Key) bool { return versions.HasKey(int16(key)) })
+}
+
+// Untearable returns a *Refusal if transactions are needed, and the server or the client knows only
+// the older protocol. Any fault that delays a request may then tear one (KAFKA-17754).
+func (p Probe) Untearable(ctx context.Context, server string) error {
+	if !slices.Contains(p.Needs, workload.Transactions) {
+		return nil
+	}
+	const bumpsEpoch = 5
+	versions, err := p.versions(ctx, server)
+	if err != nil {
+		return err
+	}
+	newest, _ := versions.LookupMaxKeyVersion(int16(kmsg.EndTxn))
+	if limit, ok := p.Client.OptValue(kgo.MaxVersions).(*kversion.Versions); ok && limit != nil {
+		allowed, _ := limit.LookupMaxKeyVersion(int16(kmsg.EndTxn))
+		newest = min(newest, allowed)
+	}
+	if newest < bumpsEpoch {
+		return &Refusal{Why: server + " is spoken to in the older transaction protocol, where a pause can tear a transaction (KAFKA-17754)"}
+	}
+	return nil
+}
+
+func (p Probe) versions(ctx context.Context, server string) (*kversion.Versions, error) {
 	req := kmsg.NewPtrApiVersionsRequest()
 	req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1"
 	resp, err := p.anyBroker(ctx, req)
@@ -53,11 +84,9 @@ func (p Probe) Offered(ctx context.Context, server string) error {
 		err = kerr.ErrorForCode(resp.(*kmsg.ApiVersionsResponse).ErrorCode)
 	}
 	if err != nil {
-		return fmt.Errorf("asking which requests %s knows: %w", server, err)
+		return nil, fmt.Errorf("asking which requests %s knows: %w", server, err)
 	}
-	return Offered(server, p.Needs, func(key kmsg.Key) bool {
-		return slices.ContainsFunc(resp.(*kmsg.ApiVersionsResponse).ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool { return k.ApiKey == int16(key) })
-	})
+	return kversion.FromApiVersionsResponse(resp.(*kmsg.ApiVersionsResponse)), nil
 }
 
 // Topics are the internal topics that Await may have Kafka create. Missing ones do not exist yet.
