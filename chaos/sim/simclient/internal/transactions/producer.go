@@ -15,6 +15,9 @@ type producer struct {
 	fence, abandon script.Period
 	overtaken      int
 	current        *process // nil or cut: the next transaction needs another
+	// committed: since it last abandoned a transaction. Until then it has no trouble of its own, or
+	// on a bad network nothing else would be left of a run.
+	committed bool
 	// givenUp is the partition of the last write that got no answer, -1 if none. It is left alone: if
 	// that write opened a transaction late, the producer's next marker there would hide that it hangs.
 	givenUp int32
@@ -60,15 +63,16 @@ func (p *producer) transact() {
 	}
 	p.env.Sleep(p.Pause)
 	switch {
-	case p.abandon.Due(p.env.Now()):
-		t.op.Abandoned = true
+	case p.committed && p.abandon.Due(p.env.Now()):
+		t.op.Abandoned, p.committed = true, false
 		t.Cut()
 		t.record(nil)
 		p.awaitAbort(first)
-	case p.fence.Due(p.env.Now()):
+	case p.committed && p.fence.Due(p.env.Now()):
 		p.overtake(t, order[p.Writes:])
 	default:
 		t.record(t.end(p.rand.Intn(100) >= p.Aborts))
+		p.committed = p.committed || t.op.Result == history.TxnCommitted
 	}
 }
 
