@@ -17,13 +17,25 @@ import (
 const DefaultVersion = "4.3.1"
 
 //go:embed pom.xml
-var pom []byte
+var serverPom []byte
+
+//go:embed streams.xml
+var streamsPom []byte
 
 var versionPattern = regexp.MustCompile(`^[34]\.\d+\.\d+$`)
 
 // Jars returns the folder with the jars of a Kafka version. The first call for a version copies them with Maven; later
 // ones need no network.
 func Jars(ctx context.Context, version string, logf func(string, ...any)) (string, error) {
+	return cachedJars(ctx, serverPom, version, logf)
+}
+
+// StreamsJars is as Jars, for applications of Kafka Streams that keep their state in memory.
+func StreamsJars(ctx context.Context, version string, logf func(string, ...any)) (string, error) {
+	return cachedJars(ctx, streamsPom, version, logf)
+}
+
+func cachedJars(ctx context.Context, pom []byte, version string, logf func(string, ...any)) (string, error) {
 	if !versionPattern.MatchString(version) {
 		return "", fmt.Errorf("no Kafka version %q: want one like %s or 3.9.2", version, DefaultVersion)
 	}
@@ -46,7 +58,7 @@ func Jars(ctx context.Context, version string, logf func(string, ...any)) (strin
 	}
 	defer os.RemoveAll(work)
 	logf("copying the jars of Kafka %s into %s with Maven, once", version, dir)
-	if err := copyJars(ctx, work, version); err != nil {
+	if err := copyJars(ctx, pom, work, version); err != nil {
 		return "", err
 	}
 	// Whoever is first wins; the other's copy is the same.
@@ -58,7 +70,7 @@ func Jars(ctx context.Context, version string, logf func(string, ...any)) (strin
 	return dir, nil
 }
 
-func copyJars(ctx context.Context, work, version string) error {
+func copyJars(ctx context.Context, pom []byte, work, version string) error {
 	if err := os.WriteFile(filepath.Join(work, "pom.xml"), pom, 0o644); err != nil {
 		return fmt.Errorf("writing Maven's pom: %w", err)
 	}
