@@ -41,7 +41,7 @@ broken: ## break a running Apache Kafka N times by containers and by commands, a
 attached: ## watch a real Apache Kafka: N rolling restarts must hold, N losses of records be found (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -run 'RollingRestart|KafkaLoses' . -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/attached))
 
-clients: ## Java's client, librdkafka, franz-go and kafka-go, on Soak's broker and on Apache Kafka (a module of its own; needs Java and Maven)
+clients: ## Java's client, librdkafka, franz-go, kafka-go and kcat, on Soak's broker and on Apache Kafka; Kafka Streams on Soak's (a module of its own; needs Java and Maven)
 	tools/check.sh $@
 
 suites: ## the tests of groups and transactions of franz-go and kafka-go themselves, on Soak's broker (a module of its own; needs port 9092)

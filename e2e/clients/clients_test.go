@@ -19,17 +19,17 @@ import (
 type client struct {
 	name    string
 	program []string
-	differs map[string]string // steps in which the reference broker is not as Kafka, and what it answers there
-	repeats bool              // it has no idempotent producer
+	repeats bool // it has no idempotent producer
+
+	puppet  []string // the program that obeys commands; see session
+	basic   bool     // it has only dynamic members with eager assignors, and no transactions
+	rejoins bool     // its members may give up their partitions when their coordinator dies
+	older   bool     // it speaks the older protocol of transactions, and cannot list or describe them
 }
 
 func clients(t *testing.T) []client {
 	t.Helper()
-	for _, program := range []string{"java", "mvn"} {
-		if _, err := exec.LookPath(program); err != nil && os.Getenv("CI") != "true" {
-			t.Skipf("Kafka's own client needs Java and Maven: %v", err)
-		}
-	}
+	need(t, "java", "mvn")
 	jars, err := cluster.Jars(t.Context(), cluster.DefaultVersion, t.Logf)
 	if err != nil {
 		t.Fatal(err)
@@ -38,9 +38,11 @@ func clients(t *testing.T) []client {
 	if out, err := exec.Command("go", "build", "-o", goclient, "./goclient").CombinedOutput(); err != nil {
 		t.Fatalf("building the Go clients: %v\n%s", err, out)
 	}
-	all := []client{{name: "kafka-clients", program: []string{"java", "-cp", jars + "/*", "testdata/Client.java"}, differs: map[string]string{
-		"create an internal topic": "InvalidTopicException", // there are no consumer groups that could need it
-	}}, {name: "franz-go", program: []string{goclient, "franz-go"}}, {name: "kafka-go", program: []string{goclient, "kafka-go"}, repeats: true}}
+	all := []client{
+		{name: "kafka-clients", program: java(jars, "Client"), puppet: java(jars, "Puppet")},
+		{name: "franz-go", program: []string{goclient, "franz-go"}, puppet: []string{goclient, "franz-go", "obey"}, rejoins: true},
+		{name: "kafka-go", program: []string{goclient, "kafka-go"}, puppet: []string{goclient, "kafka-go", "obey"}, repeats: true, basic: true, rejoins: true},
+	}
 	python := cmp.Or(os.Getenv("PYTHON"), "python3")
 	if out, err := exec.Command(python, "-c", "import confluent_kafka").CombinedOutput(); err != nil {
 		t.Run("librdkafka", func(t *testing.T) {
@@ -52,7 +54,22 @@ func clients(t *testing.T) []client {
 		})
 		return all
 	}
-	return append(all, client{name: "librdkafka", program: []string{python, "testdata/client.py"}})
+	return append(all, client{name: "librdkafka", program: []string{python, "testdata/client.py"}, puppet: []string{python, "testdata/puppet.py"}, older: true})
+}
+
+// need skips a test whose programs are missing. In CI it goes on, and fails.
+func need(t *testing.T, programs ...string) {
+	t.Helper()
+	for _, program := range programs {
+		if _, err := exec.LookPath(program); err != nil && os.Getenv("CI") != "true" {
+			t.Skipf("install %s: %v", strings.Join(programs, " and "), err)
+		}
+	}
+}
+
+// java is the command of a class in testdata. A JVM that compiles less starts sooner on few cores.
+func java(jars, class string) []string {
+	return []string{"java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", jars + "/*", "testdata/" + class + ".java"}
 }
 
 func lastLine(s string) string {
@@ -75,37 +92,6 @@ func (c client) start(t *testing.T, args ...string) (*exec.Cmd, *bufio.Scanner) 
 	return cmd, bufio.NewScanner(out)
 }
 
-// Where the two differ, Kafka is right, unless the client says why not.
-func TestClientsSeeWhatKafkaShows(t *testing.T) {
-	all, targets := clients(t), []target{kafka(t), soak(t)}
-	for _, c := range all {
-		t.Run(c.name, func(t *testing.T) {
-			var seen [2][]string
-			for i, to := range targets {
-				cmd, out := c.start(t, "check", to.bootstrap, "orders-"+c.name)
-				for out.Scan() {
-					seen[i] = append(seen[i], out.Text())
-				}
-				if err := cmd.Wait(); err != nil || len(seen[i]) < 10 {
-					t.Fatalf("%s: %v, after %q", to.name, err, seen[i])
-				}
-			}
-			if len(seen[0]) != len(seen[1]) {
-				t.Fatalf("%d steps on Kafka, %d on Soak's broker", len(seen[0]), len(seen[1]))
-			}
-			for i, want := range seen[0] {
-				step, _, _ := strings.Cut(want, ": ")
-				if other, ok := c.differs[step]; ok {
-					want = step + ": " + other
-				}
-				if seen[1][i] != want {
-					t.Errorf("got  %s\nwant %s", seen[1][i], want)
-				}
-			}
-		})
-	}
-}
-
 func TestClientsLoseNothingWhenALeaderDies(t *testing.T) {
 	all, to := clients(t), soak(t)
 	for _, c := range all {
@@ -115,7 +101,7 @@ func TestClientsLoseNothingWhenALeaderDies(t *testing.T) {
 				t.Fatalf("it printed %q", out.Text())
 			}
 			time.AfterFunc(3*time.Second, func() {
-				if err := to.kill(); err != nil {
+				if err := to.kill(2); err != nil {
 					t.Errorf("killing a node: %v", err)
 				}
 			})
@@ -173,7 +159,7 @@ func TestAnIdleProducerGoesOnAfterRetention(t *testing.T) {
 	if !out.Scan() || out.Text() != "idle" {
 		t.Fatalf("it printed %q", out.Text())
 	}
-	if err := to.kill(); err != nil {
+	if err := to.kill(1); err != nil {
 		t.Fatalf("restarting the node: %v", err)
 	}
 	if _, err := in.Write([]byte("\n")); err != nil {

@@ -16,9 +16,8 @@ import (
 
 // target is a cluster that clients talk to.
 type target struct {
-	name      string
 	bootstrap string
-	kill      func() error // a node that leads partitions; it comes back by itself, or is not needed
+	kill      func(node int32) error // with SIGKILL; the node comes back by itself, or is not needed
 }
 
 // soak starts three nodes of the reference broker, or what else the arguments of "soak cluster up" say. They end with
@@ -54,8 +53,8 @@ func soak(t *testing.T, args ...string) target {
 	if err := json.Unmarshal(out, &up); err != nil {
 		t.Fatal(err)
 	}
-	return target{"Soak's broker", strings.Join(up.Bootstrap, ","), func() error {
-		_, err := run("fault", "kill", fmt.Sprintf("n%d", min(2, len(up.Bootstrap))), "--for", "5s")
+	return target{strings.Join(up.Bootstrap, ","), func(node int32) error {
+		_, err := run("fault", "kill", fmt.Sprintf("n%d", node), "--for", "5s")
 		return err
 	}}
 }
@@ -63,7 +62,9 @@ func soak(t *testing.T, args ...string) target {
 // kafka starts three brokers of Apache Kafka, which end with the test.
 func kafka(t *testing.T) target {
 	t.Helper()
-	c, err := cluster.Start(t.Context(), cluster.Options{Logf: t.Logf})
+	c, err := cluster.Start(t.Context(), cluster.Options{Logf: t.Logf, Config: map[string]string{
+		"transaction.abort.timed.out.transaction.cleanup.interval.ms": "500", // spares waiting for 10 s
+	}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,5 +73,5 @@ func kafka(t *testing.T) target {
 			t.Error(err)
 		}
 	})
-	return target{"Apache Kafka", strings.Join(c.Addrs(), ","), func() error { return c.Kill(2) }}
+	return target{strings.Join(c.Addrs(), ","), func(node int32) error { return c.Kill(int(node)) }}
 }

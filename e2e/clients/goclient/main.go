@@ -3,6 +3,7 @@
 //
 //	goclient franz-go|kafka-go check BOOTSTRAP TOPIC
 //	goclient franz-go|kafka-go load BOOTSTRAP TOPIC SECONDS
+//	goclient franz-go|kafka-go obey BOOTSTRAP
 package main
 
 import (
@@ -38,8 +39,14 @@ type record struct {
 }
 
 func main() {
+	if len(os.Args) == 4 && os.Args[2] == "obey" {
+		if err := obey(os.Args[1], strings.Split(os.Args[3], ",")); err != nil {
+			fail(err)
+		}
+		return
+	}
 	if len(os.Args) < 5 || len(os.Args) < 6 && os.Args[2] == "load" {
-		fail(fmt.Errorf("usage: goclient franz-go|kafka-go check|load BOOTSTRAP TOPIC [SECONDS]"))
+		fail(fmt.Errorf("usage: goclient franz-go|kafka-go check|load|obey BOOTSTRAP [TOPIC [SECONDS]]"))
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	defer cancel()

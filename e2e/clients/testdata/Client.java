@@ -82,7 +82,7 @@ public class Client {
                 return r.numPartitions(topic).get() + " partitions, " + r.replicationFactor(topic).get() + " replicas, retention.ms " + r.config(topic).get().get("retention.ms").value();
             });
             say("create again", () -> admin.createTopics(List.of(wanted)).all().get());
-            say("create an internal topic", () -> admin.createTopics(List.of(new NewTopic("__consumer_offsets", 1, (short) 1))).all().get() == null ? "created" : "");
+            say("create the topic of offsets again", () -> admin.createTopics(List.of(new NewTopic("__consumer_offsets", 1, (short) 1))).all().get() == null ? "created" : "");
             say("create with a bad name", () -> admin.createTopics(List.of(new NewTopic("a b", 1, (short) 1))).all().get());
             say("create with too many replicas", () -> admin.createTopics(List.of(new NewTopic(topic + "-x", 1, (short) 9))).all().get());
             sayOnce("describe", "3 partitions, in sync 3, internal false", () -> {
