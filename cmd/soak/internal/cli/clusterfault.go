@@ -31,7 +31,8 @@ var faultFields = []struct{ name, what string }{
 	{"bytes-per-second", "bandwidth: limit of each link, in each direction"},
 }
 
-// flagHint writes the fields of a scenario that a hint shows as the command line takes them: "by: 50ms" becomes "--by 50ms".
+// flagHint writes the fields of a scenario that a hint shows as the command line takes them: "by:
+// 50ms" becomes "--by 50ms".
 func flagHint(hint string) string {
 	pairs := []string{"target: ", "", "kind: ", "", "for: ", "--for "}
 	for _, x := range faultFields {
