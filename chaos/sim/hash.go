@@ -73,7 +73,14 @@ var later = map[string]fold{
 	"Checked":  optionalText,
 	"Library":  optionalText,
 	"Request":  optionalText,
-	"Tagged":   taggedPayload,
+	"ClientID": optionalText,
+	"Markers": func(h *hasher, at unsafe.Pointer) {
+		for _, offset := range *(*[]int64)(at) {
+			h.text("marker")
+			h.word(uint64(offset))
+		}
+	},
+	"Tagged": taggedPayload,
 	"StaleEpoch": func(h *hasher, at unsafe.Pointer) {
 		if *(*bool)(at) {
 			h.text("stale_epoch")
