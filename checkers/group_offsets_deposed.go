@@ -120,12 +120,11 @@ func (g *groupOffsets) isolated(f *offsetFetch, rival servedBy) bool {
 }
 
 // strikes reports whether a node suffers from a fault. One that cuts off most nodes leaves the
-// others in the minority, although they are not its targets. That is known of the reference broker
-// only: elsewhere the others may still have the controllers with them.
+// others in the minority, although they are not its targets. Where controllers may be separate, the
+// others may still have these with them.
 func (g *groupOffsets) strikes(f *history.Fault, node int32) bool {
-	run := g.checker.run
-	others := run.Nodes - len(f.Nodes)
-	return slices.Contains(f.Nodes, node) || !run.Outside() && chaos.KindOf(f.Kind).Links&chaos.ToOthers != 0 && 0 < others && others < len(f.Nodes)
+	others := g.checker.run.Nodes - len(f.Nodes)
+	return slices.Contains(f.Nodes, node) || g.checker.traits().everyNodeVotes && chaos.KindOf(f.Kind).Links&chaos.ToOthers != 0 && 0 < others && others < len(f.Nodes)
 }
 
 // keepsNewsAway reports whether a fault can leave a node running with outdated state.

@@ -24,6 +24,7 @@ type traits struct {
 	mayErrInFaults         bool // answer UNKNOWN_SERVER_ERROR while it is disturbed
 	mayRefuseFollowerReads bool
 	dedicatedControllers   bool     // nodes with ids above the brokers' are controllers
+	everyNodeVotes         bool     // the nodes alone are the controllers' quorum
 	uncleanTopics          []string // topics with unclean elections
 
 	// How it was tested.
@@ -49,7 +50,7 @@ type bounds struct {
 func (s *shared) traits() traits { return traitsOf(s.run) }
 
 func traitsOf(run *history.Run) traits {
-	t := traits{nodeEvents: true, mayRefuseFollowerReads: true, bounds: referenceBounds(run)}
+	t := traits{nodeEvents: true, mayRefuseFollowerReads: true, everyNodeVotes: !run.Outside(), bounds: referenceBounds(run)}
 	if run.Outside() {
 		t.nodeEvents, t.anyFirstSequence, t.mayWarmUp, t.mayErrInFaults = false, true, true, true
 	}

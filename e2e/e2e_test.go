@@ -260,7 +260,14 @@ func TestTheStorysBugsAreFoundOnEachDriver(t *testing.T) {
 			{"forward-hides-error", []string{spp}, "foreign-proposer"},
 		} {
 			t.Run(tc.bug, func(t *testing.T) {
-				r := soak(t, append([]string{"run", "--driver", driver, "--seed", nextSeed(t), "--fail-fast", "--bug", tc.bug}, small...)...)
+				args := func() []string {
+					return append([]string{"run", "--driver", driver, "--seed", nextSeed(t), "--fail-fast", "--bug", tc.bug}, small...)
+				}
+				r := soak(t, args()...)
+				// A follower proposes only if it sees a death before the leader's answer to that.
+				for try := 0; try < 2 && r.exit == 1 && tc.kind != "" && !r.has(spp, tc.kind); try++ {
+					r = soak(t, args()...)
+				}
 				if r.exit != 1 {
 					r.fail(t, "not found")
 				}

@@ -66,7 +66,7 @@ func (n *Node) place(t newTopic) ([]meta.NewPartition, int16) {
 		first := slices.IndexFunc(replicas, func(r int32) bool { return slices.Contains(isr, r) })
 		leader := replicas[first] // in the order of preference
 		// A coordinator stays where it begins: its move would fail commits in a test without faults.
-		if n.cfg.InitialLeader == InitialLeaderRaft && slices.Contains(isr, n.cfg.ID) && !internalTopic(t.name) {
+		if n.cfg.InitialLeader == InitialLeaderRaft && slices.Contains(isr, n.cfg.ID) && !journalTopic(t.name) {
 			leader = n.cfg.ID
 		}
 		placed = append(placed, meta.NewPartition{Replicas: slices.Clone(replicas), ISR: isr, Leader: leader})
@@ -218,7 +218,7 @@ func (n *Node) parseNewTopics(req *kmsg.CreateTopicsRequest, resp *kmsg.CreateTo
 	for i := range req.Topics {
 		t, code, why := n.parseNewTopic(&req.Topics[i])
 		// Nobody can delete these two, so even a copy of the metadata that lags is right.
-		if (t.name == GroupsTopic || t.name == TransactionsTopic) && n.state.Topic(t.name) != nil {
+		if journalTopic(t.name) && n.state.Topic(t.name) != nil {
 			code, why = errTopicExists, "the internal topic exists"
 		}
 		if first, twice := seen[t.name]; twice {

@@ -9,6 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"soak/chaos/scenario"
+	"soak/internal/workload"
+	"soak/internal/workload/transactions"
 )
 
 // TestDrawnScenariosAreScenarios: each drawn scenario is the same when it is written and read
@@ -74,6 +76,11 @@ func TestDrawnScenariosAreScenarios(t *testing.T) {
 	}
 }
 
+func hasPipeline(c workload.Configured) bool {
+	s, ok := c.Settings.(*transactions.Settings)
+	return ok && s.Pipeline > 0
+}
+
 // Whether a seed has retention changes nothing else that it draws: stored seeds keep their meaning.
 func TestRetentionLeavesTheRestOfASeedAlone(t *testing.T) {
 	drawn, all := map[string]int{}, 0
@@ -106,6 +113,9 @@ func TestRetentionLeavesTheRestOfASeedAlone(t *testing.T) {
 		}
 		if retaining == len(with.Topics) {
 			all++
+		}
+		if slices.ContainsFunc(plain.Workloads.Active(), hasPipeline) {
+			continue // retention may take its pipeline, and so the requests that faults can hit
 		}
 		with.RetentionCheck = 0
 		with.Sim.SyncMax = plain.Sim.SyncMax // bounded: each segment takes its syncs
