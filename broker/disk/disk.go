@@ -169,7 +169,7 @@ func (d *Dir) openLogs() ([]core.LogInfo, error) {
 
 // openLog opens or makes a partition's log and takes note of it.
 func (d *Dir) openLog(id core.PartitionID) (*partlog.Log, error) {
-	l, err := partlog.Open(d.fs, d.logDir(id), partlog.Options{SegmentBytes: d.opts.SegmentBytes, RefuseTorn: d.opts.refuseTorn(), Extend: d.extend})
+	l, err := partlog.Open(d.fs, d.logDir(id), partlog.Options{SegmentBytes: d.opts.SegmentBytes, RefuseTorn: d.opts.refuseTorn(), Format: logFormat{d}})
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if err != nil {

@@ -150,3 +150,8 @@ func writeNode(fsys vfs.FS, dir string, n nodeInfo) error {
 	}
 	return stored.Replace(fsys, filepath.Join(dir, nodeFile), append(b, '\n'), true)
 }
+
+// logFormat is a directory as a partlog.Format.
+type logFormat struct{ d *Dir }
+
+func (f logFormat) Extend() error { return f.d.extend() }

@@ -62,10 +62,10 @@ func (l *Log) setBounds(to bounds) error {
 }
 
 func (l *Log) extend() error {
-	if l.opts.Extend == nil {
+	if l.opts.Format == nil {
 		return nil
 	}
-	return l.opts.Extend()
+	return l.opts.Format.Extend()
 }
 
 // Trim has the log start at an offset, which may lie inside a batch, unless it starts later. It

@@ -44,9 +44,14 @@ type Options struct {
 	CleanBytes   int   // of records that one step of compaction reads; default 256 KiB
 	CleanKeys    int   // that one pass of compaction tells apart; default 262,144
 
+	Format Format // may be nil
+}
+
+// Format is the data format of the directory that a log is in.
+type Format interface {
 	// Extend is called before each write that a release without compaction or transactions would
-	// misread. It may be nil.
-	Extend func() error
+	// misread.
+	Extend() error
 }
 
 const (
@@ -190,7 +195,7 @@ func (l *Log) Append(offset int64, data []byte) error {
 	return nil
 }
 
-// extended reports whether a batch is one that Options.Extend is called for.
+// extended reports whether a batch is one that Format.Extend is called for.
 func extended(h batch.Header) bool { return h.Removed > 0 || h.Transactional() }
 
 func (l *Log) checkAppend(offset int64, data []byte) ([]batch.Header, error) {
