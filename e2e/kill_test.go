@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -45,11 +46,16 @@ func TestAKilledRunnerLeavesNothingBehindOnEachDriver(t *testing.T) {
 			t.Fatalf("the other run did not live on")
 		}
 		other.interrupt(t)
-		said := false
+		var told strings.Builder
 		for line := range other.lines {
-			said = said || strings.Contains(line, "closing the cluster") || strings.Contains(line, "healing all faults")
+			told.WriteString(line)
 		}
-		if said {
+		described, _ := filepath.Glob(filepath.Join(other.out, "*", "run.json")) // the pipe may lose its last lines
+		for _, path := range described {
+			text, _ := os.ReadFile(path)
+			told.Write(text)
+		}
+		if regexp.MustCompile("closing the cluster|healing all faults|judging took too long").MatchString(told.String()) {
 			// A person who interrupts waits for seven seconds. An engine that takes longer is told of. What it does not finish is clean's.
 			t.Logf("the interrupted run could not close its cluster in time; soak clean:\n%s", clean(t, env))
 		}

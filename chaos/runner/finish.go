@@ -29,7 +29,10 @@ func (s *shell) finish(interrupted bool) {
 			errs = append(errs, fmt.Errorf("healing all faults at the end: %w", err))
 		}
 		began := time.Now()
-		waitFor(&s.actors.open, closeBudget/4) // they need the cluster to clean up in it
+		// Actors need the cluster to clean up in it. When time is short, removing it comes first.
+		if !interrupted || s.o.Run.Attached != nil {
+			waitFor(&s.actors.open, closeBudget/4)
+		}
 		if err := bounded(closeBudget-time.Since(began), s.cluster.Close); err != nil {
 			errs = append(errs, fmt.Errorf("closing the cluster: %w", err))
 		}

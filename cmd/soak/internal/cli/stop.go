@@ -58,7 +58,7 @@ func (e *env) stoppable(words string) {
 
 func (s *stopper) listen(e *env) {
 	over := time.AfterFunc(stopWithin, func() {
-		fmt.Fprintln(e.stderr, "note: judging took too long; soak check latest judges the run")
+		fmt.Fprintln(e.stderr, "note: judging took too long; soak check latest judges the run, and soak clean removes what is left")
 		os.Exit(s.code())
 	})
 	over.Stop() // until a signal comes
