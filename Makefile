@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build release test browser kafka known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept kills campaign bench fuzz clean
+.PHONY: help build release test browser kafka known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept reference kills campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -73,6 +73,10 @@ apidiff: ## no exported name of the last release is gone or changed
 
 accept: ## the acceptance runs: the clean broker, and five bugs with either client, N times on both drivers (10 minutes for each N; N=10)
 	go test -v -timeout 0 -parallel 1 -count $(or $(N),10) -run 'ACleanRunHolds|TheStorysBugsAreFound|EitherClientFinds' ./e2e -whole -drivers $(or $(DRIVERS),process$(comma)docker)
+
+reference: build ## groups and transactions on the reference broker in containers, N times each (4 minutes for each N; N=5, OUT=DIR)
+	for i in $$(seq $(or $(N),5)); do for scenario in groups transactions; do \
+	  $(SOAK) run $$scenario --driver docker --quiet --out $(or $(OUT),results) || exit; done; done
 
 kills: build ## the runner killed with SIGKILL in each kind of fault: nothing may stay broken or left (about 15 minutes; N=50)
 	go run ./e2e/kills -soak $(SOAK) -n $(or $(N),50) -drivers $(if $(DRIVERS),$(DRIVERS),process$(comma)docker)
