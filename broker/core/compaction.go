@@ -70,7 +70,7 @@ func (n *Node) clean(r *replica, plan *compact.Plan, done func()) {
 func (n *Node) cleaningPlan(r *replica) *compact.Plan {
 	number := func(key string) int64 { return numberOf(r.topic, key) }
 	policy := policyOf(r.topic)
-	p := &compact.Plan{Now: n.now / int64(time.Millisecond), SegmentAge: number("segment.ms"), Compact: policy.compact}
+	p := &compact.Plan{Now: n.nowMillis(), SegmentAge: number("segment.ms"), Compact: policy.compact}
 	if !p.Compact {
 		return p
 	}

@@ -146,6 +146,8 @@ func (n *Node) advance(now int64) {
 	n.timers.fire(now)
 }
 
+func (n *Node) nowMillis() int64 { return n.now / int64(time.Millisecond) }
+
 // after runs f once d from now, unless cancelled.
 func (n *Node) after(d time.Duration, f func()) *timer { return n.timers.at(n.now+int64(d), f) }
 

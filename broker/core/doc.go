@@ -25,8 +25,10 @@
 // propose.go, repeats.go (what goes unreported), snapshot.go, controller.go and answers.go
 // (requests that only the controller may carry out), forward.go, elector.go, sessions.go,
 // startup.go, reads.go (ReadIndex), conns.go (answers in order), replica.go, replicalog.go,
-// leader.go, follower.go, isr.go, cache.go (replication), idempotence.go, dispatch.go, and one file
-// a Kafka request. Groups and transactions: coordinators.go (who coordinates what), shard.go and
+// leader.go, follower.go, isr.go, cache.go (replication), idempotence.go, compaction.go,
+// dispatch.go, and one file a Kafka request.
+//
+// Groups and transactions: coordinators.go (who coordinates what), shard.go and
 // journal.go (a coordinator on its log), txncalls.go, txnwrites.go and stable.go (transactions in a
 // partition). The coordinators themselves are broker/internal/group and broker/internal/txn.
 package core

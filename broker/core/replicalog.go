@@ -168,6 +168,15 @@ func (n *Node) durableMoved(r *replica) {
 	}
 }
 
+// hwMoved follows a risen high watermark.
+func (n *Node) hwMoved(r *replica) {
+	if r.producers != nil {
+		r.producers.Settle(r.start, r.hw)
+	}
+	n.touch(r)
+	n.noteMoved(r)
+}
+
 // trimBatches cuts what a cold read gave to the batches that end after from and begin before limit.
 func trimBatches(data []byte, from, limit int64) []byte {
 	begin, at := -1, 0

@@ -1,6 +1,11 @@
 package core
 
-import "time"
+import (
+	"fmt"
+	"time"
+
+	"soak/broker/partlog/batch"
+)
 
 // replicatedLimit is how long a marker or a coordinator waits for the high watermark, as Kafka's
 // offsets.commit.timeout.ms.
@@ -37,4 +42,15 @@ func (n *Node) endWait(r *replica, ok bool) {
 	r.waitOwn = r.waitOwn[1:]
 	w.timer.cancel()
 	w.done(ok)
+}
+
+// appendOwn appends a batch that the leader itself has made.
+func (n *Node) appendOwn(r *replica, data []byte) {
+	batch.SetOffsetAndEpoch(data, r.end, r.state.LeaderEpoch)
+	h, err := batch.ParseHeader(data)
+	if err != nil {
+		n.fatal(fmt.Errorf("a batch of its own for %s: %w", r.name(), err))
+		return
+	}
+	n.appendLog(r, data, []batch.Header{h})
 }

@@ -1,8 +1,6 @@
 package core
 
 import (
-	"time"
-
 	"soak/broker/bugs"
 	"soak/broker/partlog/producers"
 	"soak/history"
@@ -25,7 +23,7 @@ func (n *Node) checkRetention() {
 			keep.Below = r.end
 		}
 		if ms := r.topic.Number("retention.ms", -1); ms >= 0 {
-			keep.Before = max(n.now/int64(time.Millisecond)-ms, 0)
+			keep.Before = max(n.nowMillis()-ms, 0)
 		}
 		if (keep.Before > 0 || keep.Bytes >= 0) && !r.retaining {
 			n.tell(r, history.CauseRetention)

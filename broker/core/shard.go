@@ -8,7 +8,6 @@ import (
 	"soak/broker/internal/group"
 	"soak/broker/internal/journal"
 	"soak/broker/internal/txn"
-	"soak/broker/partlog/batch"
 )
 
 // shard is a coordinator on the partition that this node leads, for one leader epoch. It is that
@@ -109,16 +108,3 @@ func (s *shard) Injected(b bugs.Bug) bool { return s.n.cfg.Bugs.Has(b) }
 
 // Hit implements journal.Host.
 func (s *shard) Hit(b bugs.Bug) { s.n.bugHit(b) }
-
-// appendOwn appends a batch that the leader itself has made.
-func (n *Node) appendOwn(r *replica, data []byte) {
-	batch.SetOffsetAndEpoch(data, r.end, r.state.LeaderEpoch)
-	h, err := batch.ParseHeader(data)
-	if err != nil {
-		n.fatal(fmt.Errorf("a batch of its own for %s: %w", r.name(), err))
-		return
-	}
-	n.appendLog(r, data, []batch.Header{h})
-}
-
-func (n *Node) nowMillis() int64 { return n.now / int64(time.Millisecond) }

@@ -20,15 +20,6 @@ func (l *replicaLog) lastStable() int64 {
 	return max(l.producers.LastStable(l.hw), l.start)
 }
 
-// hwMoved follows a risen high watermark.
-func (n *Node) hwMoved(r *replica) {
-	if r.producers != nil {
-		r.producers.Settle(r.start, r.hw)
-	}
-	n.touch(r)
-	n.noteMoved(r)
-}
-
 // give puts batches into a partition's answer, with the aborted transactions among them.
 func (c *fetchCall) give(p *fetchPart, data []byte) {
 	if len(data) == 0 {

@@ -92,7 +92,7 @@ func TestRetentionLeavesTheRestOfASeedAlone(t *testing.T) {
 			}
 			continue
 		}
-		retaining := 0
+		retaining, inputRetains := 0, with.Topics[0].Retention > 0 || with.Topics[0].RetentionBytes > 0
 		for i := range with.Topics {
 			topic := &with.Topics[i]
 			switch {
@@ -114,8 +114,8 @@ func TestRetentionLeavesTheRestOfASeedAlone(t *testing.T) {
 		if retaining == len(with.Topics) {
 			all++
 		}
-		if slices.ContainsFunc(plain.Workloads.Active(), hasPipeline) {
-			continue // retention may take its pipeline, and so the requests that faults can hit
+		if inputRetains && slices.ContainsFunc(plain.Workloads.Active(), hasPipeline) {
+			continue // retention takes its pipeline, and so the requests that faults can hit
 		}
 		with.RetentionCheck = 0
 		with.Sim.SyncMax = plain.Sim.SyncMax // bounded: each segment takes its syncs

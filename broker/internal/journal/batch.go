@@ -76,7 +76,7 @@ func (r *Replay) records(data []byte) error {
 
 // State lists what is not deleted, ascending by key.
 func (r *Replay) State() []Entry {
-	entries := make([]Entry, 0, len(r.last))
+	var entries []Entry
 	for _, key := range slices.Sorted(maps.Keys(r.last)) {
 		entries = append(entries, Entry{Key: []byte(key), Value: r.last[key]})
 	}

@@ -5,7 +5,6 @@ package journaltest
 import (
 	"bytes"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -142,22 +141,15 @@ func (h *Host) Checkpoint(m journal.Machine) {
 	h.log, h.replicated = [][]journal.Entry{m.Checkpoint()}, 1
 }
 
-// Entries is what Machine.Start would get of the whole log.
-func (h *Host) Entries() []journal.Entry { return Fold(slices.Concat(h.log...)) }
-
-// Fold gives the last entry of each key that is not deleted, ascending by key.
-func Fold(entries []journal.Entry) []journal.Entry {
-	last := map[string]journal.Entry{}
-	for _, e := range entries {
-		last[string(e.Key)] = e
-	}
-	var out []journal.Entry
-	for _, key := range slices.Sorted(maps.Keys(last)) {
-		if e := last[key]; e.Value != nil {
-			out = append(out, e)
+// Entries is what Machine.Start would get of the whole log, through the node's own encoding.
+func (h *Host) Entries() []journal.Entry {
+	var replay journal.Replay
+	if entries := slices.Concat(h.log...); len(entries) > 0 {
+		if _, err := replay.Read(journal.Batch(entries, 0)); err != nil {
+			panic(fmt.Sprintf("journaltest: %v", err))
 		}
 	}
-	return out
+	return replay.State()
 }
 
 // Failover closes m and returns the next coordinator's host. That has what was replicated, and up

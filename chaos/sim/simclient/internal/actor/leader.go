@@ -7,7 +7,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/workloads/protocol"
 )
 
 // NoLeader stands for a leader that is not known.
@@ -68,18 +67,6 @@ func (c *Client) Distrust(p history.TopicPartition, node int32) {
 	if t := c.topics[p.Topic]; t != nil && int(p.Partition) < len(t.leaders) && t.leaders[p.Partition].node == node {
 		t.leaders[p.Partition].node = NoLeader
 	}
-}
-
-// ToLeader makes one attempt at a partition's leader, as Send does. After an error code in the
-// answer, the caller calls Distrust.
-func (c *Client) ToLeader(p history.TopicPartition, req kmsg.Request) (resp kmsg.Response, node int32, err error) {
-	if node = c.FindLeader(p); node == NoLeader {
-		return nil, node, Err(protocol.CodeLeaderNotAvailable)
-	}
-	if resp, err = c.Send(node, req, 0); err != nil {
-		c.Distrust(p, node)
-	}
-	return resp, node, err
 }
 
 func (c *Client) refresh(name string, t *topic) {
