@@ -4,6 +4,7 @@
 package workload_test
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
@@ -187,7 +189,13 @@ func TestOnAStartedCluster(t *testing.T) {
 func TestOnAnAttachedCluster(t *testing.T) {
 	t.Parallel()
 	c := soaktest.Start(t, soaktest.Options{Load: &soaktest.Load{}, SessionTimeout: plan(t, "").SessionTimeout})
-	to, err := connect.Open(t.Context(), connect.Options{Bootstrap: c.Bootstrap()})
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	to, err := connect.Open(ctx, connect.Options{Bootstrap: c.Bootstrap()})
+	// A node that has just started is listed only after the controller's next heartbeat.
+	for err == nil && len(to.Brokers()) < len(c.Bootstrap()) {
+		to, err = connect.Open(ctx, connect.Options{Bootstrap: c.Bootstrap()})
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
