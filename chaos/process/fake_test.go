@@ -114,12 +114,12 @@ func fakeNode(args []string) error {
 	line := history.AppendLogLine(nil, &history.Event{
 		Node: int32(*id), Boot: boot, Seq: 1, Time: time.Now().UnixNano(), Body: &history.Started{Version: "fake"},
 	})
-	os.Stdout.Write(append(line, '\n'))
+	// Each write ends in the middle of a line, so a boot does too, whenever the kill comes.
+	const cut = "\n" + `{"cut by the next k`
+	os.Stdout.Write(append(line, cut...))
 	go func() {
-		for { // every life ends in the middle of a line
-			os.Stdout.WriteString(`{"cut by the next k`)
-			time.Sleep(20 * time.Millisecond)
-			os.Stdout.WriteString("\n" + `{"time":"","msg":"stats","cores":0.01}` + "\n")
+		for range time.Tick(20 * time.Millisecond) {
+			os.Stdout.WriteString("\n" + `{"time":"","msg":"stats","cores":0.01}` + cut)
 		}
 	}()
 
