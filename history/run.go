@@ -222,7 +222,8 @@ type Usage struct {
 	Descriptors int64 `json:"descriptors,omitempty"`
 }
 
-// NodeMetric is what one node's own metrics said.
+// NodeMetric is what one node uses. The reference broker reports it; a profile's nodes are measured
+// from outside.
 type NodeMetric struct {
 	Node int32  `json:"node"`
 	Up   bool   `json:"up"`
@@ -232,6 +233,14 @@ type NodeMetric struct {
 	HeapLive    int64 `json:"heap_live,omitempty"` // bytes that the last garbage collection found in use
 	Goroutines  int64 `json:"goroutines,omitempty"`
 	Descriptors int64 `json:"descriptors,omitempty"`
+
+	// These are measured on Linux only. Sockets and Files are parts of Descriptors, and the two
+	// kinds of socket are parts of Sockets.
+	Threads       int64 `json:"threads,omitempty"`
+	Files         int64 `json:"files,omitempty"` // open files that still have a name, each once
+	Sockets       int64 `json:"sockets,omitempty"`
+	ClientSockets int64 `json:"client_sockets,omitempty"` // established connections at the client port
+	ClosedSockets int64 `json:"closed_sockets,omitempty"` // connections that have ended, and are still held
 
 	Cores float64 `json:"cores,omitempty"` // processor time that it took in its last second, per second: 1 is one core
 

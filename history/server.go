@@ -17,6 +17,8 @@ type Server struct {
 
 	// Logged is what the nodes' logs tell of: "leader", "check", "cannot_propose", ….
 	Logged []string `json:"logged,omitempty"`
+	// Levels say how errors and warnings look in those logs, if the profile says so.
+	Levels LogLevels `json:"levels,omitzero"`
 
 	Software string `json:"software,omitempty"` // "Kafka"
 	Version  string `json:"version,omitempty"`  // as its log says, "4.2.0 to 4.3.1" after an upgrade; "" if it did not
@@ -46,6 +48,13 @@ type Server struct {
 	InSync   int64 `json:"in_sync,omitempty"`
 	// ReplicaLag is how long a follower may lag before it leaves the ISR, in ns. 0: unknown.
 	ReplicaLag int64 `json:"replica_lag,omitempty"`
+}
+
+// LogLevels are regular expressions that find the first line of an error or a warning. Without any,
+// the common formats of logs are recognised.
+type LogLevels struct {
+	Error   string `json:"error,omitempty"`
+	Warning string `json:"warning,omitempty"`
 }
 
 // AllTopics is no name that a topic can have.
