@@ -30,6 +30,7 @@ const (
 	Loss       = "packet-loss"
 
 	PowerLoss  = "power-loss"
+	DiskLoss   = "disk-loss"
 	DiskCrash  = "disk-crash"
 	DiskFull   = "disk-full"
 	SlowDisk   = "slow-disk"
