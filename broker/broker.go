@@ -61,7 +61,9 @@ func run(ctx context.Context, o Options, p parts) error {
 		}
 		o.FS = shim.FS()
 	}
-	dir, boot, number, err := p.open(o.FS, o.Data, disk.Options{Node: o.ID, Members: o.ids(), Unsynced: o.Flush == core.FlushNone, Bugs: o.Bugs})
+	dir, boot, number, err := p.open(o.FS, o.Data, disk.Options{
+		Node: o.ID, Members: o.ids(), SegmentBytes: o.SegmentBytes, RaftSegmentBytes: o.RaftSegmentBytes, Unsynced: o.Flush == core.FlushNone, Bugs: o.Bugs,
+	})
 	if err != nil {
 		return &ConfigError{Err: err, Hint: dataHint(err)}
 	}

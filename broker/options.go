@@ -41,6 +41,14 @@ type Options struct {
 	Seed             uint64
 	Version          string
 
+	// Tests make these small, to reach rare paths soon.
+	TrailingEntries  int64 // raft entries kept before a snapshot, default a quarter of SnapshotEntries
+	RaftSegmentBytes int64 // default 16 MiB
+	SegmentBytes     int64 // of topics that name none, default 64 MiB
+	FetchBytes       int64 // of one partition in a follower's fetch, default 1 MiB
+	CacheBytes       int64 // of a replica's newest batches that stay in memory, default 1 MiB
+	QueuedBytes      int64 // on their way to the disk, beyond which writes wait, default 64 MiB
+
 	MaxConnections   int   // of clients, default 1000
 	MaxRequestBytes  int   // of one request, default 100 MiB, or MaxInFlightBytes if that is less
 	MaxInFlightBytes int64 // requests read and not yet answered, default 128 MiB
@@ -110,6 +118,11 @@ func (o Options) complete() (Options, error) {
 			return o, configError("durations are written as 500ms or 12s", "%s %v: must be at least 100ms", name, d)
 		}
 	}
+	for _, size := range []int64{o.SegmentBytes, o.RaftSegmentBytes} {
+		if size != 0 && size < 1<<10 {
+			return o, configError("sizes are written in bytes, as 65536", "segments of %d bytes: must be at least 1024", size)
+		}
+	}
 	o.InitialLeader = cmp.Or(o.InitialLeader, core.InitialLeaderBalanced)
 	c, err := o.config(0).Complete()
 	if err != nil {
@@ -149,6 +162,7 @@ func (o Options) config(boot uint64) core.Config {
 		ElectionInterval: o.ElectionInterval, SessionTimeout: o.SessionTimeout, ReplicaLag: o.ReplicaLag,
 		InitialLeader: o.InitialLeader, AutoCreate: !o.NoAutoCreate, Flush: o.Flush, SnapshotEntries: o.SnapshotEntries,
 		RetentionCheck: o.RetentionCheck, Bugs: o.Bugs,
+		TrailingEntries: o.TrailingEntries, FetchBytes: o.FetchBytes, CacheBytes: o.CacheBytes, MaxQueuedDiskBytes: o.QueuedBytes,
 	}
 }
 

@@ -22,6 +22,7 @@ type Config struct {
 	SessionTimeout   time.Duration
 	Flush            string        // the brokers' flush policy; "": their default
 	RetentionCheck   time.Duration // how often leaders look for what a topic's retention lets go; 0: their default
+	Thresholds       Thresholds    // of the reference broker
 	InitialLeader    string        // who leads a new partition; "": the raft leader, so that the leader service has something to move
 	Port             int           // of n1 for clients, on loopback; n2 has the next one, and so on. 0: any that are free
 	Flags            []string      // more flags of every broker

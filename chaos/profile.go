@@ -264,6 +264,7 @@ func (c Config) Profile() Profile {
 			"--seed", strconv.FormatUint(c.Seed, 10), "--initial-leader", cmp.Or(c.InitialLeader, "raft-leader"),
 		},
 	}
+	p.Env = c.Thresholds.env(p.Private)
 	add := func(given bool, flag string, value any) {
 		if given {
 			p.Command = append(p.Command, flag, fmt.Sprint(value))

@@ -28,6 +28,13 @@ type Settings struct {
 	MinISR, Replication, Unclean, Session string
 	// ReplicaLag names the setting for how long a follower may lag and stay in the ISR, in ms.
 	ReplicaLag string
+	// Thresholds are the settings that a seed draws, if the scenario asks for it.
+	Thresholds []Choice
+}
+
+// Draws reports whether a setting is among the thresholds.
+func (s Settings) Draws(key string) bool {
+	return slices.ContainsFunc(s.Thresholds, func(c Choice) bool { return c.Key == key })
 }
 
 // Links reports whether two settings are in one list of Linked.

@@ -26,7 +26,7 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 		RunID: d.ID, Nodes: p.Nodes, Controllers: p.Controllers, Dir: r.dir(), Work: Work(d.ID), Image: r.o.Image,
 		ElectionInterval: p.ElectionInterval, SessionTimeout: p.SessionTimeout, Flush: p.Flush, RetentionCheck: p.RetentionCheck,
 		Bugs: r.o.Bugs, Seed: d.Seed, ShortLogs: r.o.Packed, DiskFaults: r.o.Steered || len(DiskKinds(p)) > 0, Logf: h.Logf,
-		Server: r.o.Server,
+		Server: r.o.Server, Thresholds: p.Thresholds,
 	}
 	if r.o.Configure != nil {
 		r.o.Configure(&cfg)

@@ -34,8 +34,11 @@ type Config struct {
 
 	RetentionCheck time.Duration // how often a leader looks for segments that retention has ended, default 30 s
 	// SnapshotEntries is after how many raft entries the metadata are stored as a snapshot, and the entries up to it dropped but for
-	// a quarter of that many, so that a follower slightly behind needs no snapshot. Default 10,000.
-	SnapshotEntries int64
+	// TrailingEntries, so that a follower slightly behind needs none. Default 10,000, and a quarter.
+	SnapshotEntries, TrailingEntries int64
+
+	FetchBytes int64 // of one partition in a follower's fetch, default 1 MiB
+	CacheBytes int64 // of a replica's newest batches that stay in memory, default 1 MiB
 
 	// Flush says when a record counts as replicated: FlushSync (default) when it is synced, FlushNone when it is written, as Kafka does it. The
 	// metadata log is synced either way.

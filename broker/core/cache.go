@@ -13,7 +13,7 @@ const (
 
 // cacheLimit is a replica's present share of the cache, in bytes.
 func (n *Node) cacheLimit() int {
-	return min(maxCacheReplica, max(minCacheReplica, maxCacheTotal/max(1, len(n.repl.order))))
+	return min(int(n.cfg.CacheBytes), max(minCacheReplica, maxCacheTotal/max(1, len(n.repl.order))))
 }
 
 // cache holds the newest batches of a log without a gap up to its end: followers and consumers at the tail are served from

@@ -17,6 +17,9 @@ func (c Config) Complete() (Config, error) {
 	c.InitialLeader = cmp.Or(c.InitialLeader, InitialLeaderRaft)
 	c.MaxQueuedDiskBytes = cmp.Or(c.MaxQueuedDiskBytes, 64<<20)
 	c.SnapshotEntries = cmp.Or(c.SnapshotEntries, 10_000)
+	c.TrailingEntries = cmp.Or(c.TrailingEntries, c.SnapshotEntries/4)
+	c.FetchBytes = min(cmp.Or(c.FetchBytes, peerPartitionBytes), maxFetchBytes)
+	c.CacheBytes = min(cmp.Or(c.CacheBytes, maxCacheReplica), maxCacheTotal)
 	c.Repeats = cmp.Or(c.Repeats, 64)
 	_, _, addrOK := splitHostPort(c.Advertise)
 	switch {
@@ -34,6 +37,9 @@ func (c Config) Complete() (Config, error) {
 		return c, fmt.Errorf("initial leader %q: must be %s or %s", c.InitialLeader, InitialLeaderRaft, InitialLeaderBalanced)
 	case c.SnapshotEntries < 1:
 		return c, fmt.Errorf("a snapshot every %d entries: must be at least 1", c.SnapshotEntries)
+	case min(c.TrailingEntries, c.FetchBytes, c.CacheBytes, c.MaxQueuedDiskBytes) < 0:
+		return c, fmt.Errorf("%d trailing entries, and %d, %d and %d bytes of a fetch, a cache and the disk's queue: none may be negative",
+			c.TrailingEntries, c.FetchBytes, c.CacheBytes, c.MaxQueuedDiskBytes)
 	case c.ElectionInterval < 10*time.Millisecond || c.SessionTimeout < 10*time.Millisecond:
 		return c, fmt.Errorf("election interval %v and session timeout %v: must be at least 10ms", c.ElectionInterval, c.SessionTimeout)
 	}

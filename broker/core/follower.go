@@ -97,7 +97,7 @@ func (n *Node) fetchFrom(f *fetcher) {
 			continue
 		}
 		r.asked = askedFetch{num: num, epoch: r.state.LeaderEpoch, offset: r.end}
-		room = addFetch(req, r, room)
+		room = n.addFetch(req, r, room)
 	}
 	if len(req.Topics) == 0 {
 		return
@@ -111,14 +111,14 @@ func (n *Node) fetchFrom(f *fetcher) {
 }
 
 // addFetch asks for a partition. What is asked of one topic stands together in room, which is returned longer by one.
-func addFetch(req *kmsg.FetchRequest, r *replica, room []kmsg.FetchRequestTopicPartition) []kmsg.FetchRequestTopicPartition {
+func (n *Node) addFetch(req *kmsg.FetchRequest, r *replica, room []kmsg.FetchRequestTopicPartition) []kmsg.FetchRequestTopicPartition {
 	if k := len(req.Topics); k == 0 || req.Topics[k-1].TopicID != r.id.Topic {
 		t := kmsg.NewFetchRequestTopic()
 		t.TopicID = r.id.Topic
 		req.Topics = append(req.Topics, t)
 	}
 	p := kmsg.NewFetchRequestTopicPartition()
-	p.Partition, p.CurrentLeaderEpoch, p.PartitionMaxBytes = r.id.Partition, r.state.LeaderEpoch, peerPartitionBytes
+	p.Partition, p.CurrentLeaderEpoch, p.PartitionMaxBytes = r.id.Partition, r.state.LeaderEpoch, int32(n.cfg.FetchBytes)
 	p.FetchOffset, p.LastFetchedEpoch, p.LogStartOffset, p.HighWatermark = r.end, r.epochs.Latest(), r.start, r.hw
 	api.SetOffsetTag(&p.UnknownTags, api.FloorTag, r.floor)
 	room = append(room, p)

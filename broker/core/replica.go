@@ -117,7 +117,7 @@ func (n *Node) addReplica(id PartitionID) *replica {
 	at, _ := slices.BinarySearchFunc(n.repl.order, id, func(r *replica, id PartitionID) int { return comparePartition(r.id, id) })
 	n.repl.order = slices.Insert(n.repl.order, at, r)
 	n.repl.parts[id] = r
-	if limit := n.cacheLimit(); limit < maxCacheReplica {
+	if limit := n.cacheLimit(); limit < int(n.cfg.CacheBytes) {
 		for _, o := range n.repl.order {
 			o.cache.evict(limit, o.durable)
 		}

@@ -23,9 +23,6 @@ type snapshots struct {
 	tooLarge   uint64
 }
 
-// trailing is how many entries before a snapshot are kept, for followers that are slightly behind.
-func (c Config) trailing() uint64 { return uint64(c.SnapshotEntries) / 4 }
-
 // snapshotIfDue takes a snapshot of the applied state. It is in force, and the log is cut, when the disk has both.
 func (n *Node) snapshotIfDue() {
 	if n.snaps.taking || n.snaps.installing > 0 || n.applied < max(n.store.snapshotIndex(), n.snaps.tooLarge)+uint64(n.cfg.SnapshotEntries) {
@@ -40,7 +37,7 @@ func (n *Node) snapshotIfDue() {
 		ConfState: proto.CloneOf(n.store.conf), Index: proto.Uint64(n.applied), Term: proto.Uint64(n.appliedTerm),
 	}}
 	base, _ := n.store.bounds()
-	if keep := n.cfg.trailing(); n.applied > keep {
+	if keep := uint64(n.cfg.TrailingEntries); n.applied > keep {
 		base = max(base, n.applied-keep)
 	}
 	n.emit(&history.StateHash{Index: n.applied, Hash: n.state.Hash()})

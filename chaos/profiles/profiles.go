@@ -203,6 +203,9 @@ func read(name string, text []byte) (chaos.Profile, error) {
 				o.Fail("image_set", "", "image_set: set has no %q", name)
 			}
 		}
+		if _, known := p.Files[p.Settings.File]; !known && len(p.Settings.Thresholds) > 0 {
+			o.Fail("config", "name one of the profile's files", "config: thresholds go into the file %q, and files has none such", p.Settings.File)
+		}
 		if p.Name == "" || len(p.Command) == 0 {
 			o.Fail("name", "name: mine, command: [my-server, --port, \"{{.Listen.client}}\"]", "name and command are needed")
 		}

@@ -28,6 +28,7 @@ func settings(o *yamlfile.Object, s *chaos.Settings) {
 			o.Fail("", "{why: folders, keys: [log.dirs]}", "why and keys are needed")
 		}
 	})
+	thresholds(o, s)
 	if s.File == "" {
 		o.Fail("file", "file: server.properties", "file is missing: which of the profile's files takes the settings?")
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/chaos"
 	"soak/history"
 	"soak/internal/workload"
 )
@@ -50,7 +51,7 @@ func AttachedLoad(rate int, metadata bool) Workloads {
 func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 	c := s.clone()
 	c.Faults, c.Mix, c.Liveness, c.Situations, c.Sim = nil, Mix{}, Liveness{}, nil, Sim{}
-	c.Settings = nil
+	c.Settings, c.Draw, c.Thresholds, c.ProfileThresholds = nil, Draw{}, chaos.Thresholds{}, nil
 	c.Client, c.Duration = cmp.Or(f.Client, s.Client), cmp.Or(f.Duration, s.Duration)
 	if err := cmp.Or(c.Workloads.attach(f), c.limitClients(f.ClientProtocol)); err != nil {
 		return nil, nil, err

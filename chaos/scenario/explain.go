@@ -32,6 +32,7 @@ func (s *Scenario) Explain() []string {
 	if len(s.Settings) > 0 {
 		p("  settings of a profile's server: %s", SettingWords(s.Settings))
 	}
+	out = append(out, s.drawWords()...)
 	for _, t := range s.Topics {
 		p("  %s", t.words())
 	}

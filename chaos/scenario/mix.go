@@ -96,7 +96,7 @@ func (s *Scenario) load() time.Duration {
 }
 
 // Drawn returns the scenario with its mix turned into explicit faults, which the seed draws.
-// Written faults stay. A scenario without a mix stays as it is.
+// Written faults stay. What Draw asks for gets its values, for the reference broker.
 //
 // The last third of each period has no faults, so that the cluster is healthy when the next begins.
 // Half of the faults outlast session + interval, so that the election service meets them; the
@@ -107,6 +107,7 @@ func (s *Scenario) load() time.Duration {
 // Aimed periods are an exception to all this: they have the faults of one moment (see Aim), each of which has its turn as kinds have.
 func (s *Scenario) Drawn(seed uint64) *Scenario {
 	c := s.clone()
+	c.drawSettings(seed)
 	m := c.Mix
 	c.Mix = Mix{}
 	if len(m.Kinds) == 0 {

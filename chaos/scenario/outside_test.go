@@ -55,15 +55,15 @@ func TestTopicsByAServersDefaults(t *testing.T) {
 	if c := s.Contract(); c.MinISR != 1 || c.Unclean {
 		t.Errorf("it guarantees %+v", c)
 	}
-	// What was executed is done again with the same settings, and is no scenario without them.
+	// What was executed is done again, with the same settings or without them.
 	if err := os.WriteFile(path, s.YAML(), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if again, err := LoadBy(path, by); err != nil || again.Topics[0].Replication != 3 || again.Topics[2].Replication != 4 {
 		t.Errorf("%+v, %v", again, err)
 	}
-	if _, err := Load(path); err == nil || !strings.Contains(err.Error(), "replication: 3 is not the number of nodes") {
-		t.Error(err)
+	if again, err := Load(path); err != nil || again.Topics[0].Replication != 3 {
+		t.Errorf("%+v, %v", again, err)
 	}
 	wide, err := s.Resolve(Flags{Nodes: 5})
 	if err != nil || wide.CopiesBy(by).Topics[2].Replication != 3 || wide.CopiesBy(by).Topics[1].MinInsyncReplicas != 3 {

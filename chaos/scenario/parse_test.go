@@ -105,7 +105,7 @@ func TestErrorsSayWhere(t *testing.T) {
 		{"idle all the time", "    partitions: 2", "    partitions: 2\n    idle: 10ms", 6, 11, "", ""},
 		{"duplicate topic", "faults:", "  - name: orders\nfaults:", 6, 11, `two topics "orders"`, ""},
 		{"reserved topic", "name: orders", "name: meta-1", 4, 11, `"meta-1" cannot be a record topic's name`, ""},
-		{"partial replication", "    partitions: 2", "    replication: 2", 5, 18, "record topics have a replica on every node", "leave it out"},
+		{"more replicas than nodes", "    partitions: 2", "    replication: 4", 5, 18, "4 replicas do not fit on 3 nodes", "leave it out"},
 		{"a retention too short", "    partitions: 2", "    retention: 5ms", 5, 16, "retention: 5ms is not between 100ms", ""},
 		{"a retention of no bytes", "    partitions: 2", "    retention_bytes: 0", 5, 22, "retention_bytes: 0 is not between 1", ""},
 		{"a segment too small", "    partitions: 2", "    segment_bytes: 100", 5, 20, "segment_bytes: 100 is not between 1024", ""},

@@ -149,7 +149,9 @@ func (c *Scenario) shape(f Flags) *Error {
 			}
 		}
 		for i := range c.Topics {
-			c.Topics[i].Replication = int16(f.Nodes)
+			if r := int(c.Topics[i].Replication); r == own || r > f.Nodes { // one with fewer replicas keeps them
+				c.Topics[i].Replication = int16(f.Nodes)
+			}
 			c.Topics[i].MinInsyncReplicas = min(c.Topics[i].MinInsyncReplicas, int16(f.Nodes))
 		}
 	}

@@ -48,6 +48,12 @@ type Scenario struct {
 	// never change after Parse, so copies of a scenario share them.
 	Settings map[string]string
 
+	// Draw is what the seed chooses besides faults. Thresholds are those of the reference broker, and
+	// ProfileThresholds those of a profile's server, which give way to Settings and to the user's.
+	Draw              Draw
+	Thresholds        chaos.Thresholds
+	ProfileThresholds map[string]string
+
 	// ClientProtocol is a release of Kafka, as "3.9": clients send no newer version of a request
 	// than it knows. "": no limit.
 	ClientProtocol string

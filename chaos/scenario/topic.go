@@ -13,7 +13,7 @@ import (
 	"soak/internal/yamlfile"
 )
 
-// Topic is a record topic. It is replicated to every node, so that the drain can read each replica.
+// Topic is a record topic. The server places its replicas, and the final read takes each of them.
 type Topic struct {
 	Name              string
 	Partitions        int32
@@ -26,6 +26,7 @@ type Topic struct {
 	Retention      time.Duration // deletes older records; in whole milliseconds; 0: no limit of age
 	RetentionBytes int64         // deletes the oldest while this many bytes of the partition remain; 0: no limit of size
 	SegmentBytes   int64         // size to which a segment grows; 0: the brokers' own
+	DrawRetention  bool          // Drawn chooses Retention
 
 	More map[string]string // further configurations, as Kafka names them
 }
@@ -56,7 +57,7 @@ func (s *Scenario) topic(o *yamlfile.Object, t *Topic, d Defaults) {
 	yamlfile.Number(o, "replication", &t.Replication, int16(d.replication(s.Nodes)), 1, maxNodes)
 	yamlfile.Number(o, "min_insync_replicas", &t.MinInsyncReplicas, int16(min(cmp.Or(d.MinISR, 2), int(t.Replication))), 1, t.Replication)
 	o.Duration("idle", &t.Idle, 0, minIdle, maxDuration)
-	o.Duration("retention", &t.Retention, 0, minRetention, maxDuration)
+	t.retention(o)
 	yamlfile.Number(o, "retention_bytes", &t.RetentionBytes, 0, 1, maxTopicBytes)
 	yamlfile.Number(o, "segment_bytes", &t.SegmentBytes, 0, minTopicSegment, maxTopicBytes)
 	o.Texts("configs", &t.More)
@@ -70,18 +71,34 @@ func (s *Scenario) topic(o *yamlfile.Object, t *Topic, d Defaults) {
 	if slices.ContainsFunc(s.Topics, func(other Topic) bool { return other.Name == t.Name }) {
 		o.Fail("name", "", "name: there are two topics %q", t.Name)
 	}
-	if int(t.Replication) != s.Nodes && int(t.Replication) != d.replication(s.Nodes) {
-		o.Fail("replication", "leave it out", "replication: %d is not the number of nodes (%d): record topics have a replica on every node in this version", t.Replication, s.Nodes)
+	if int(t.Replication) > s.Nodes {
+		o.Fail("replication", "leave it out for a replica on every node", "replication: %d replicas do not fit on %d nodes", t.Replication, s.Nodes)
 	}
 }
 
-// CopiesBy is the scenario with as many replicas of each topic as a server's settings say. A flag for
-// the number of nodes would have one on each.
+// retention names the field that is a length of time, or the word "drawn".
+func (t *Topic) retention(o *yamlfile.Object) {
+	word := retentionDrawn
+	if o.Reading() || t.DrawRetention {
+		o.Word("retention", &word)
+		t.DrawRetention = word == retentionDrawn
+	}
+	if !t.DrawRetention {
+		o.Duration("retention", &t.Retention, 0, minRetention, maxDuration)
+	} else if o.Reading() {
+		t.Retention = mostDrawnRetained
+	}
+}
+
+// CopiesBy is the scenario with as many replicas as a server's settings say, in each topic that a
+// flag for the number of nodes has given one on every node.
 func (s *Scenario) CopiesBy(d Defaults) *Scenario {
 	c := s.clone()
 	for i := range c.Topics {
 		t := &c.Topics[i]
-		t.Replication = int16(d.replication(c.Nodes))
+		if int(t.Replication) == c.Nodes {
+			t.Replication = int16(d.replication(c.Nodes))
+		}
 		t.MinInsyncReplicas = min(t.MinInsyncReplicas, t.Replication)
 	}
 	return c
@@ -118,6 +135,9 @@ func (t Topic) words() string {
 	}
 	if goes := t.RetentionWords(); goes != "" {
 		text += "; " + goes
+		if t.DrawRetention {
+			text += fmt.Sprintf(" (the seed draws the age, from %s up)", leastDrawnRetained)
+		}
 		if t.SegmentBytes > 0 {
 			text += fmt.Sprintf(", in whole segments of %d bytes", t.SegmentBytes)
 		} else {

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 
 	"soak/broker/core"
@@ -62,7 +63,11 @@ func (n *node) start() error {
 	n.life++
 	begin := s.now
 	n.fs.Begin(begin)
-	dir, boot, number, err := disk.Open(n.fs, "/data", disk.Options{Node: n.id, SegmentBytes: s.mix.SegmentBytes, Unsynced: s.o.Scenario.Flush == scenario.FlushNone, Bugs: s.o.Bugs})
+	sc := s.o.Scenario
+	dir, boot, number, err := disk.Open(n.fs, "/data", disk.Options{
+		Node: n.id, SegmentBytes: cmp.Or(sc.Thresholds.SegmentBytes, s.mix.SegmentBytes), RaftSegmentBytes: sc.Thresholds.RaftSegmentBytes,
+		Unsynced: sc.Flush == scenario.FlushNone, Bugs: s.o.Bugs,
+	})
 	ready := n.fs.End()
 	s.noteDisk(n)
 	if err != nil {

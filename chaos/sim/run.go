@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"time"
 
@@ -170,7 +171,9 @@ func (s *sim) config(n *node) core.Config {
 	c := core.Config{
 		ID: n.id, Seed: s.seed, Boot: n.boot, Advertise: fmt.Sprintf("127.0.0.1:%d", 9090+n.id), Version: nodeVersion,
 		ElectionInterval: sc.ElectionInterval, SessionTimeout: sc.SessionTimeout, AutoCreate: true, Flush: sc.Flush, Bugs: s.o.Bugs,
-		SnapshotEntries: s.mix.SnapshotEntries, RetentionCheck: sc.RetentionCheck, Repeats: s.o.Repeats,
+		RetentionCheck: sc.RetentionCheck, Repeats: s.o.Repeats,
+		SnapshotEntries: cmp.Or(sc.Thresholds.SnapshotEntries, s.mix.SnapshotEntries), TrailingEntries: sc.Thresholds.TrailingEntries,
+		FetchBytes: sc.Thresholds.FetchBytes, CacheBytes: sc.Thresholds.CacheBytes, MaxQueuedDiskBytes: sc.Thresholds.QueuedBytes,
 	}
 	for id := 1; id < len(s.nodes); id++ {
 		c.Peers = append(c.Peers, int32(id))

@@ -28,6 +28,7 @@ func (s *Setup) readSettings() (none scenario.Defaults, err error) {
 
 // tune puts the scenario's settings over those of the profile, except where the user has some.
 func (s *Setup) tune(p *chaos.Profile) error {
+	s.leaveThresholdsOut(p.Settings)
 	if p.Settings.File == "" {
 		s.leaveSettingsOut("the profile " + p.Name)
 	}

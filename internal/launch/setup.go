@@ -48,6 +48,7 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 		}
 	}
 	s.leaveSettingsOut("the reference broker")
+	s.leaveThresholdsOut(chaos.Settings{})
 	if s.Driver, s.Why, err = ChooseDriver(ctx, s.Driver, s.Image, s.Getenv, docker.Available); err != nil {
 		return err
 	}
@@ -57,9 +58,10 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 // Options describe one run of a placed setup.
 func (s *Setup) Options(seed uint64) run.Options {
 	o := run.Options{
-		Plan: s.Scenario.Drawn(seed), Seed: seed, Driver: s.Driver, Why: s.Why, Bugs: s.Bugs, Image: s.Image,
+		Seed: seed, Driver: s.Driver, Why: s.Why, Bugs: s.Bugs, Image: s.Image,
 		Server: s.server, Called: s.called, Notes: slices.Clone(s.Notes),
 	}
+	s.draw(&o)
 	if s.settings != nil {
 		o.Laid = s.settings.Text()
 	}

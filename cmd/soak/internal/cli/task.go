@@ -60,6 +60,7 @@ func (t *task) seed() uint64 {
 func (t *task) once(nth int) (outcome, error) {
 	o := t.setup.Options(t.seed())
 	t.plan = o.Plan
+	notes := o.Notes
 	o.Command, o.Packed = t.args, t.packed()
 	if t.flags.repeat > 1 {
 		o.Notes = append(o.Notes, fmt.Sprintf("run %d of %d of one command", nth, t.flags.repeat))
@@ -72,7 +73,7 @@ func (t *task) once(nth int) (outcome, error) {
 		return outcome{}, usage(err.Error(), "change the scenario")
 	}
 	t.sayFolded(firstLine(t.plan, t.driver, o.Why, o.Seed, t.flags.bugs))
-	for _, n := range t.setup.Notes {
+	for _, n := range notes {
 		t.note("%s", n)
 	}
 	if some, least := t.plan.ExpectedIntervals(), t.plan.Minimums.Intervals; some < least && !t.quiet {

@@ -1,0 +1,39 @@
+package profiles
+
+import (
+	"slices"
+
+	"soak/chaos"
+	"soak/internal/yamlfile"
+)
+
+// thresholds reads the settings that a seed may draw.
+func thresholds(o *yamlfile.Object, s *chaos.Settings) {
+	yamlfile.List(o, "thresholds", "threshold", &s.Thresholds, func(o *yamlfile.Object, c *chaos.Choice) {
+		o.Text("key", &c.Key, "")
+		yamlfile.Values(o, "values", &c.Values, word)
+		switch {
+		case c.Key == "" || len(c.Values) == 0:
+			o.Fail("", `{key: log.roll.ms, values: [2000, 10000, ""]}`, "key and values are needed")
+		case s.Draws(c.Key):
+			o.Fail("key", "", "key: there are two thresholds %q", c.Key)
+		case slices.Contains(append(judged(*s), s.ReplicaLag), c.Key):
+			o.Fail("key", "set it in the profile's file", "key: %s cannot be drawn: runs are planned and judged by it", c.Key)
+		}
+	})
+}
+
+// WithThresholds is the profile with these values in its file of settings, also after an upgrade.
+// They must be among the profile's thresholds.
+func WithThresholds(p chaos.Profile, values map[string]string) chaos.Profile {
+	if len(values) == 0 {
+		return p
+	}
+	if err := overlay(&p, values); err != nil {
+		panic("profiles: thresholds without a file: " + err.Error()) // read refuses that
+	}
+	if p.Next != nil {
+		p.Next = new(WithThresholds(*p.Next, values))
+	}
+	return p
+}

@@ -1,0 +1,55 @@
+package launch
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"soak/chaos"
+	"soak/chaos/profiles"
+	"soak/chaos/scenario"
+	"soak/run"
+)
+
+// draw gives a run its plan and its server, as the seed draws them, and notes what was drawn.
+func (s *Setup) draw(o *run.Options) {
+	var thresholds string
+	if s.server == nil {
+		o.Plan = s.Scenario.Drawn(o.Seed)
+		thresholds = o.Plan.ThresholdWords()
+	} else {
+		o.Plan = s.Scenario.DrawnFor(o.Seed, s.server.Settings.Thresholds)
+		o.Plan.ProfileThresholds = maps.Clone(o.Plan.ProfileThresholds)
+		maps.DeleteFunc(o.Plan.ProfileThresholds, func(key, _ string) bool { return !s.mayDraw(key) })
+		o.Server = new(profiles.WithThresholds(*s.server, o.Plan.ProfileThresholds))
+		thresholds = scenario.SettingWords(o.Plan.ProfileThresholds)
+	}
+	if thresholds != "" {
+		o.Notes = append(o.Notes, "thresholds: "+thresholds)
+	}
+	if words := o.Plan.DrawnWords(s.Scenario); words != nil {
+		o.Notes = append(o.Notes, "drawn from the seed: "+strings.Join(words, "; "))
+	}
+}
+
+// mayDraw reports whether a setting is a threshold of the profile that neither the user nor the
+// scenario has set, by itself or through a linked one.
+func (s *Setup) mayDraw(key string) bool {
+	spec := s.server.Settings
+	sets := func(own string) bool { return own == key || spec.Links(own, key) }
+	return spec.Draws(key) && !slices.ContainsFunc(slices.Collect(maps.Keys(s.Scenario.Settings)), sets) &&
+		(s.settings == nil || !s.settings.Replaces(key))
+}
+
+// leaveThresholdsOut notes the thresholds of a scenario that are another server's.
+func (s *Setup) leaveThresholdsOut(of chaos.Settings) {
+	foreign := maps.Clone(s.Scenario.ProfileThresholds)
+	maps.DeleteFunc(foreign, func(key, _ string) bool { return of.Draws(key) })
+	words := []string{scenario.SettingWords(foreign)}
+	if s.server != nil {
+		words = append(words, s.Scenario.ThresholdWords())
+	}
+	if words = slices.DeleteFunc(words, func(w string) bool { return w == "" }); len(words) > 0 {
+		s.Notes = append(s.Notes, "left out, as this server has no such thresholds: "+strings.Join(words, ", "))
+	}
+}
