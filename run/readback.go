@@ -41,7 +41,7 @@ func newSettingsReader(o Options, logf func(string, ...any)) *settingsReader {
 		return nil
 	}
 	p := *o.Server
-	e := readback.Expected{Names: p.Settings, Given: profiles.Given(p, max(o.Plan.SessionTimeout, p.Session)), Written: o.Called.Settings}
+	e := readback.Expected{Names: p.Settings, Given: profiles.Given(p, max(o.Plan.SessionTimeout, p.Session)), Written: o.Called.Settings, Drawn: o.Plan.ProfileThresholds}
 	if e.KRaft = e.Given["process.roles"] != ""; !e.KRaft && e.Written == nil {
 		return nil
 	}

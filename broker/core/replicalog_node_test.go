@@ -16,7 +16,7 @@ import (
 func logNode(t *testing.T) (*Node, *replica) {
 	t.Helper()
 	n := &Node{
-		cfg: Config{ID: 1, Boot: 1, ReplicaLag: time.Second}, now: testStart, state: meta.NewState(),
+		cfg: Config{ID: 1, Boot: 1, ReplicaLag: time.Second, CacheBytes: maxCacheReplica}, now: testStart, state: meta.NewState(),
 		disk: map[uint64]func(*DiskDone){}, conns: map[ConnID]*conn{},
 	}
 	n.initReplication(Boot{})

@@ -7,7 +7,6 @@
 //		Committed:   func(a *history.Apply) { … },
 //	})
 //
-// The log is read as an observer does, which takes part in nothing. It begins at offset 0, so it
-// must be followed from the cluster's start: after an hour, Kafka replaces the beginning by a
-// snapshot.
+// The log is read as an observer does, which takes part in nothing. Where Kafka has replaced
+// entries by a snapshot before they were read, the snapshot's differences stand for them.
 package kraft

@@ -33,7 +33,9 @@ const (
 	fetchID                 = 13 // the first version of Fetch that names a topic by its id, in Kafka since 3.1
 )
 
-// metadataTopic is the id of __cluster_metadata.
+const metadataName = "__cluster_metadata"
+
+// metadataTopic is the id of that topic.
 var metadataTopic = [16]byte{15: 1}
 
 // reader is where in the log the next fetch begins.
@@ -103,7 +105,9 @@ func (r *reader) fetch(ctx context.Context, from *kgo.Client) (answer, error) {
 		return goesOn, nil // with it, the same node may answer
 	}
 	switch err := kerr.ErrorForCode(p.ErrorCode); {
-	case errors.Is(err, kerr.OffsetOutOfRange), p.SnapshotID.EndOffset > 0:
+	case p.SnapshotID.EndOffset > 0:
+		return r.restore(ctx, from, p.SnapshotID)
+	case errors.Is(err, kerr.OffsetOutOfRange):
 		return goesOn, fmt.Errorf("it begins at offset %d, after offset %d", p.LogStartOffset, r.next)
 	case err != nil:
 		return another, nil
@@ -122,7 +126,7 @@ func (r *reader) request() *kmsg.FetchRequest {
 	req.ReplicaID, req.MaxWaitMillis, req.MinBytes, req.MaxBytes = -1, int32(fetchTime.Milliseconds()), 1, fetchSize
 	req.SessionEpoch = -1
 	t := kmsg.NewFetchRequestTopic()
-	t.Topic, t.TopicID = "__cluster_metadata", metadataTopic
+	t.Topic, t.TopicID = metadataName, metadataTopic
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.CurrentLeaderEpoch, p.FetchOffset, p.LastFetchedEpoch, p.PartitionMaxBytes = r.epoch, r.next, r.fetched, fetchSize
 	t.Partitions = append(t.Partitions, p)

@@ -19,8 +19,9 @@ import (
 // controller answers Fetch requests about the metadata log, as a test says.
 type controller struct {
 	net.Listener
-	asked  atomic.Int64
-	answer func(asked *kmsg.FetchRequestTopicPartition, with *kmsg.FetchResponseTopicPartition)
+	asked    atomic.Int64
+	snapshot atomic.Pointer[[]byte]
+	answer   func(asked *kmsg.FetchRequestTopicPartition, with *kmsg.FetchResponseTopicPartition)
 }
 
 func startController(t *testing.T, answer func(*kmsg.FetchRequestTopicPartition, *kmsg.FetchResponseTopicPartition)) *controller {
@@ -60,12 +61,14 @@ func (c *controller) serve(conn net.Conn) {
 		if key == kmsg.ApiVersions.Int16() {
 			resp := kmsg.NewPtrApiVersionsResponse()
 			resp.SetVersion(version)
-			for _, k := range []kmsg.Key{kmsg.ApiVersions, kmsg.Fetch} {
+			for _, k := range []kmsg.Key{kmsg.ApiVersions, kmsg.Fetch, kmsg.FetchSnapshot} {
 				known := kmsg.NewApiVersionsResponseApiKey()
 				known.ApiKey, known.MaxVersion = k.Int16(), 17
 				resp.ApiKeys = append(resp.ApiKeys, known)
 			}
 			out = resp.AppendTo(out)
+		} else if key == kmsg.FetchSnapshot.Int16() {
+			out = c.snapshotPiece(version, b[10+id+1:]).AppendTo(append(out, 0))
 		} else {
 			c.asked.Add(1)
 			req := kmsg.NewPtrFetchRequest()

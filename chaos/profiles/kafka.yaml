@@ -108,6 +108,37 @@ config:
   # Kafka checks these against each other. Whoever sets one has Kafka's defaults for the others.
   linked:
     - ["group.consumer.*session.timeout.ms", "group.consumer.*heartbeat.interval.ms"]
+  # What the seed draws if the scenario says draw: [thresholds]. "" leaves a setting alone. Each value
+  # suits every release: segments must have 1 MiB from 4.0 on, so they roll by age or by a full index.
+  thresholds:
+    # A controller trims its log once a minute. A node that is away then must fetch a snapshot.
+    - {key: metadata.log.max.record.bytes.between.snapshots, values: [1024, 4096, 16384]}
+    - {key: metadata.log.segment.ms, values: [2000, 5000, 20000]}
+    - {key: metadata.max.retention.ms, values: [1000, 5000]}
+    - {key: log.roll.ms, values: [2000, 5000, 20000]}
+    - {key: log.segment.bytes, values: [1048576, ""]}
+    - {key: log.index.size.max.bytes, values: [1024, 4096, 65536]}
+    - {key: log.index.interval.bytes, values: [128, 1024, ""]}
+    - {key: log.retention.check.interval.ms, values: [500, 3000, 15000]}
+    - {key: log.initial.task.delay.ms, values: [1000, 5000]}   # from 3.8 on; before, 30 s
+    - {key: log.segment.delete.delay.ms, values: [500, 5000, ""]}
+    - {key: log.flush.offset.checkpoint.interval.ms, values: [500, 5000, ""]}
+    - {key: log.flush.start.offset.checkpoint.interval.ms, values: [500, 5000, ""]}
+    - {key: replica.high.watermark.checkpoint.interval.ms, values: [200, 60000, ""]}
+    # The logs of offsets and transactions are compacted while their coordinators move.
+    - {key: offsets.topic.segment.bytes, values: [1048576]}
+    - {key: transaction.state.log.segment.bytes, values: [1048576]}
+    - {key: offsets.load.buffer.size, values: [1024, ""]}
+    - {key: transaction.state.log.load.buffer.size, values: [1024, ""]}
+    - {key: log.cleaner.backoff.ms, values: [500, 3000]}
+    - {key: log.cleaner.min.cleanable.ratio, values: ["0.01", "0.2"]}
+    - {key: log.cleaner.delete.retention.ms, values: [60000, ""]}
+    - {key: replica.fetch.max.bytes, values: [8192, 65536, ""]}
+    - {key: replica.fetch.response.max.bytes, values: [65536, ""]}
+    - {key: num.replica.fetchers, values: [2, 3, ""]}
+    - {key: num.recovery.threads.per.data.dir, values: [1, 4, ""]}
+    - {key: max.incremental.fetch.session.cache.slots, values: [0, 16, ""]}
+    - {key: leader.imbalance.check.interval.seconds, values: [5, 20, ""]}
   # Settings that a run has of its own, or that make no sense on one machine. The first match counts.
   kept:
     - {why: addresses, keys: [listeners, "advertised.*", "listener.*", host.name, port, controller.listener.names, inter.broker.listener.name, control.plane.listener.name, early.start.listeners]}

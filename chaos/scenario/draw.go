@@ -113,11 +113,16 @@ func (s *Scenario) drawSettings(seed uint64) {
 	}
 }
 
-// mostSegments bounds the segments that the load fills in a run: each is an open file.
-const mostSegments = 400
+// Each segment is an open file. mostSegments bounds those that the load fills. From longRun on, the
+// checker of resources judges growth, and allows a file only for every few megabytes.
+const (
+	mostSegments   = 400
+	longRun        = 150 * time.Second
+	longRunSegment = 16 << 20
+)
 
 // drawThresholds fills in the reference broker's thresholds. Sizes count in batches of the load, so
-// that a follower still catches up in time. Every seed takes snapshots and rolls segments. The other
+// that a follower still catches up in time. Every seed has small snapshots and segments. The other
 // thresholds keep their defaults in some seeds, since those have paths of their own.
 func (s *Scenario) drawThresholds(seed uint64) {
 	p := s.Workloads.Produce
@@ -132,6 +137,9 @@ func (s *Scenario) drawThresholds(seed uint64) {
 		FetchBytes:       batch * oneOf[int64](seed, "fetches", 0, 2, 4, 16),
 		CacheBytes:       oneOf(seed, "cache", 0, 1, 2*batch, 16*batch),
 		QueuedBytes:      batch * oneOf[int64](seed, "queue", 0, 0, 64),
+	}
+	if s.load() >= longRun {
+		drawn.SegmentBytes = max(drawn.SegmentBytes, longRunSegment)
 	}
 	if s.Sim.SnapshotEntries > 0 {
 		drawn.SnapshotEntries = 0

@@ -21,7 +21,9 @@ type Expected struct {
 	Given map[string]string
 	// Written are the user's, with references such as ${env:X} unresolved. nil: there is no such file.
 	Written map[string]string
-	Topics  []Topic
+	// Drawn are the thresholds of the run. They are no difference, and a release may lack some.
+	Drawn  map[string]string
+	Topics []Topic
 }
 
 // Topic is a record topic as the run creates it.
@@ -90,7 +92,7 @@ func (e Expected) ofBroker(a Answer) []history.SettingDifference {
 		s, known := a.Settings[key]
 		_, written := e.Written[key]
 		switch {
-		case s.Hidden, !written && slices.ContainsFunc(e.Names.Kept, func(k chaos.Kept) bool { return k.Keeps(key, e.Given[key]) }):
+		case s.Hidden, e.Drawn[key] != "", !written && slices.ContainsFunc(e.Names.Kept, func(k chaos.Kept) bool { return k.Keeps(key, e.Given[key]) }):
 		case !known && !written && e.Names.Links(key, key): // the profile has it for newer releases
 		case !known && (written || e.KRaft):
 			out = append(out, e.unknown(key, a))
