@@ -99,6 +99,8 @@ func Message(b Body) (level, msg string) {
 		msg = fmt.Sprintf("broker %d answers", b.Of)
 	case *PartitionSeen:
 		msg = fmt.Sprintf("partition %s-%d: leader %d in epoch %d", b.Topic, b.Partition, b.Leader, b.LeaderEpoch)
+	case *TransitionSeen:
+		msg = fmt.Sprintf("n%d: %s", b.Of, b.What)
 	case *TopicsSeen:
 		if b.Unknown {
 			return "WARN", "no broker lists the topics"

@@ -32,6 +32,8 @@ var bodies = map[string]*rapid.Generator[Body]{
 	"broker_seen":    body[BrokerSeen](),
 	"partition_seen": body[PartitionSeen](),
 	"topics_seen":    body[TopicsSeen](),
+
+	"transition_seen": body[TransitionSeen](),
 }
 
 func body[T any, P interface {

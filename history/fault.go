@@ -31,6 +31,10 @@ type Fault struct {
 	// ClientID is the only client whose requests it hits, if a user named one.
 	ClientID string `json:"client_id,omitempty"`
 
+	// After is the transition that began an aimed fault, and Until the one that it lasted for.
+	After *Aim `json:"after,omitempty"`
+	Until *Aim `json:"until,omitempty"`
+
 	// Observed: nobody asked Soak for it. Somebody else disturbed the cluster, and Soak saw that. Asked is then when the cluster was last seen
 	// without the disturbance, and HealAsked when it was last seen with it.
 	Observed bool `json:"observed,omitempty"`
@@ -105,6 +109,7 @@ func (f *Fault) Plain() string {
 // plainTargets are the roles that a schedule names targets by.
 var plainTargets = map[string]string{
 	"raft-leader": "the raft leader", "follower": "a raft follower", "partition-leader": "the leader of a partition", "all": "all nodes",
+	"event-node": "the node of the transition", "event-leader": "the leader of the transition's partition",
 	string(GroupCoordinator): "the group coordinator", string(TransactionCoordinator): "the transaction coordinator",
 }
 

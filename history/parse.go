@@ -15,6 +15,7 @@ func init() {
 	for _, b := range []Body{
 		&Started{}, &RoleChange{}, &LeaderCheck{}, &Propose{}, &Apply{}, &StateHash{}, &Snapshot{}, &Partition{}, &Session{},
 		&Claim{}, &Read{}, &Bug{}, &Exit{}, &LogLine{}, &Stall{}, &BrokerSeen{}, &PartitionSeen{}, &TopicsSeen{},
+		&TransitionSeen{},
 	} {
 		t := reflect.TypeOf(b).Elem()
 		kinds[b.Kind()] = t
