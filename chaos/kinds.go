@@ -27,6 +27,7 @@ const (
 	Shifting                      // clocks are wrong
 	Crashing                      // clients die, not nodes
 	Intercepting                  // single requests of clients are late or lost; nodes are unharmed
+	Moving                        // replicas move between nodes, which are unharmed
 )
 
 // Links are those that a fault of links disturbs, seen from its targets.

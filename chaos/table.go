@@ -17,6 +17,7 @@ const (
 	SlowNode   = "slow-node"
 	Upgrade    = "upgrade"
 	Downgrade  = "downgrade"
+	Reassign   = "reassign"
 
 	Partition  = "partition"
 	OneWay     = "partition-one-way"
@@ -167,6 +168,11 @@ var kinds = []Kind{
 		Name: Pause, Class: Freezing, State: "paused", Turn: 3,
 		What: "the node is suspended (SIGSTOP, freezer) and resumed",
 		Why:  "it resumes with outdated state: it must not act on that",
+	}, {
+		Name: Reassign, Title: "reassignment", Class: Moving, State: "replicas moving",
+		What:   "a profile's server moves replicas off the node and back, again and again (bytes_per_second: 1000)",
+		Why:    "replicas and leaders change under load: no record may be lost, and every move must complete",
+		Fields: []Field{{Name: "bytes_per_second", Optional: true}},
 	},
 
 	{

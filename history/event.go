@@ -134,7 +134,14 @@ type PartitionChange struct {
 	// Eligible are replicas outside the ISR that may lead when nobody is in it, as they hold every
 	// acknowledged record. Kafka keeps them since 4.0 (KIP-966).
 	Eligible []int32 `json:"eligible,omitempty"`
+
+	// Adding and Removing are those of Replicas that a reassignment under way adds and removes.
+	Adding   []int32 `json:"adding,omitempty"`
+	Removing []int32 `json:"removing,omitempty"`
 }
+
+// Moving reports whether a reassignment of the partition is under way.
+func (c *PartitionChange) Moving() bool { return len(c.Adding)+len(c.Removing) > 0 }
 
 const (
 	Applied = "applied"

@@ -100,8 +100,7 @@ func (s *state) create(b *kbin.Reader, version uint32) change {
 	id := partitionID{number: b.Int32()}
 	id.topic = b.Uuid()
 	p := &partition{PartitionChange: history.PartitionChange{Topic: s.names[id.topic], Partition: id.number, Replicas: ids(b), ISR: sorted(ids(b))}}
-	ids(b) // replicas that are being removed
-	ids(b) // and added
+	p.Removing, p.Adding = ids(b), ids(b)
 	p.Leader, p.LeaderEpoch, p.PartitionEpoch = b.Int32(), b.Int32(), b.Int32()
 	if version > 0 {
 		b.Span(16 * max(0, int(b.CompactArrayLen()))) // directories
@@ -142,6 +141,10 @@ func (s *state) alter(b *kbin.Reader) change {
 			}
 		case 2:
 			p.Replicas = ids(b)
+		case 3:
+			p.Removing = ids(b)
+		case 4:
+			p.Adding = ids(b)
 		case 6:
 			p.eligible = ids(b)
 		case 7:

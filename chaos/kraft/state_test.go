@@ -85,6 +85,28 @@ func TestTheStateThatTheLogGives(t *testing.T) {
 	}
 }
 
+func TestAReassignmentInTheLog(t *testing.T) {
+	s := newState()
+	for _, step := range []struct {
+		record                     []byte
+		replicas, adding, removing []int32
+	}{
+		{created(orders, 0, 1, 1, 2, 3), []int32{1, 2, 3}, nil, nil},
+		{changed(orders, 0, map[uint32][]byte{2: appendIDs(nil, 4, 2, 3, 1), 3: appendIDs(nil, 1), 4: appendIDs(nil, 4)}), []int32{4, 2, 3, 1}, []int32{4}, []int32{1}},
+		{changed(orders, 0, map[uint32][]byte{0: appendIDs(nil, 1, 2)}), []int32{4, 2, 3, 1}, []int32{4}, []int32{1}},
+		{changed(orders, 0, map[uint32][]byte{2: appendIDs(nil, 4, 2, 3), 3: appendIDs(nil), 4: appendIDs(nil)}), []int32{4, 2, 3}, nil, nil},
+	} {
+		c, err := s.apply(step.record)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p := c.after[0]
+		if got, want := [][]int32{p.Replicas, p.Adding, p.Removing}, [][]int32{step.replicas, step.adding, step.removing}; !reflect.DeepEqual(got, want) {
+			t.Errorf("replicas, adding and removing are %v, want %v", got, want)
+		}
+	}
+}
+
 func TestDamagedMetadataRecords(t *testing.T) {
 	for what, value := range map[string][]byte{
 		"nothing":           nil,

@@ -23,6 +23,7 @@ faults:
   - {kind: rolling-restart, every: 1s, at: 3s}
   - {kind: upgrade, at: 3s}
   - {kind: downgrade, target: n2, at: 3s}
+  - {kind: reassign, target: n2, bytes_per_second: 1000, at: 3s}
   - {kind: crash-loop, target: raft-leader, every: 500ms, at: 3s}
   - {kind: bridge, target: n1+n2, at: 3s}
   - {kind: all-apart, at: 3s}

@@ -86,12 +86,9 @@ var later = map[string]fold{
 			h.text("stale_epoch")
 		}
 	},
-	"Eligible": func(h *hasher, at unsafe.Pointer) {
-		for _, id := range *(*[]int32)(at) {
-			h.text("eligible")
-			h.word(uint64(uint32(id)))
-		}
-	},
+	"Eligible": namedNodes("eligible"),
+	"Adding":   namedNodes("adding"),
+	"Removing": namedNodes("removing"),
 	"Observed": func(h *hasher, at unsafe.Pointer) {
 		if *(*bool)(at) {
 			h.word(1)
@@ -104,6 +101,16 @@ var later = map[string]fold{
 			h.word(uint64(uint32(g.Missing)))
 		}
 	},
+}
+
+// namedNodes folds a list of nodes, each behind the list's name.
+func namedNodes(name string) fold {
+	return func(h *hasher, at unsafe.Pointer) {
+		for _, id := range *(*[]int32)(at) {
+			h.text(name)
+			h.word(uint64(uint32(id)))
+		}
+	}
 }
 
 // taggedPayload folds a payload as it is recorded, so a new kind needs no line here.
