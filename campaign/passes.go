@@ -240,6 +240,7 @@ func fewerNodes(s *shrinker) []change {
 // noNoise removes the machine's noise, all at once or one property after the other.
 func noNoise(s *shrinker) []change {
 	out := []change{func(c *scenario.Scenario) { c.Flush = "" }}
+	out = append(out, usualThresholds(s)...)
 	if s.best.Sim == (scenario.Sim{}) {
 		return out
 	}
@@ -262,6 +263,20 @@ func noNoise(s *shrinker) []change {
 		func(m *scenario.Sim) { m.Wire = false },
 	} {
 		out = append(out, func(c *scenario.Scenario) { reset(&c.Sim) })
+	}
+	return out
+}
+
+// usualThresholds gives the broker its own thresholds back, all at once or one after the other.
+func usualThresholds(s *shrinker) []change {
+	var out []change
+	for i, t := range s.best.Thresholds.Each() {
+		if *t.Value > 0 {
+			out = append(out, func(c *scenario.Scenario) { *c.Thresholds.Each()[i].Value = 0 })
+		}
+	}
+	if len(out) > 1 {
+		out = slices.Insert(out, 0, func(c *scenario.Scenario) { c.Thresholds = chaos.Thresholds{} })
 	}
 	return out
 }
@@ -300,6 +315,9 @@ func lessLoad(s *shrinker) []change {
 	for i, t := range s.best.Topics {
 		topic := func(f func(t *scenario.Topic)) {
 			out = append(out, func(c *scenario.Scenario) { f(&c.Topics[i]) })
+		}
+		if int(t.Replication) < s.best.Nodes {
+			out = append(out, func(c *scenario.Scenario) { c.Topics[i].Replication = int16(c.Nodes) })
 		}
 		if t.RetentionWords() != "" {
 			topic(func(t *scenario.Topic) { t.Retention, t.RetentionBytes, t.SegmentBytes = 0, 0, 0 })

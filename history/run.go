@@ -109,6 +109,9 @@ type TopicInfo struct {
 	// Assigned are the replicas of each partition, where not every one is on all of Replicas.
 	Assigned [][]int32 `json:"assigned,omitempty"`
 
+	// MinISR is the topic's min.insync.replicas; 0: that of the contract.
+	MinISR int `json:"min_isr,omitempty"`
+
 	// LeadersOnly: the server lets nobody read followers, so Assigned holds each partition's leader alone.
 	LeadersOnly bool `json:"leaders_only,omitempty"`
 

@@ -124,7 +124,7 @@ func (t Topic) Configs() map[string]string {
 
 // Info is the topic as a run describes it, with a replica on each of the nodes.
 func (t Topic) Info(nodes []int32) history.TopicInfo {
-	return history.TopicInfo{Name: t.Name, Partitions: t.Partitions, Replicas: nodes,
+	return history.TopicInfo{Name: t.Name, Partitions: t.Partitions, Replicas: nodes, MinISR: int(t.MinInsyncReplicas),
 		RetentionMillis: t.Retention.Milliseconds(), RetentionBytes: t.RetentionBytes, SegmentBytes: t.SegmentBytes, Idle: int64(t.Idle)}
 }
 

@@ -94,6 +94,7 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	d.idempotence()
 	d.retention(&draw{Rand: gen.NewRand(mix(seed, saltRetention))})
 	d.idle(&draw{Rand: gen.NewRand(mix(seed, saltIdle))})
+	d.rarePaths(seed)
 	d.staleEpochs()
 	d.aimed(&draw{Rand: gen.NewRand(mix(seed, saltAimed))})
 	d.coordinated(&draw{Rand: gen.NewRand(mix(seed, saltCoordinated))})
