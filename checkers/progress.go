@@ -63,13 +63,13 @@ func (c *progress) watched(f *history.Fault) window {
 // judge looks for a time without an acknowledged write to one partition while a fault lasted.
 func (c *progress) judge(f *history.Fault, p partition, states []isrAt) {
 	w, bound := c.watched(f), c.boundOf(f)
-	full := c.traits().faultsAwaitSync && c.survives(f, p)
+	full := c.traits().faultsAwaitSync && c.takesWrites(p.Topic, c.topic(p.Topic).ReplicasOf(p.Number), f.Nodes)
 	for _, s := range states {
 		if s.time <= f.Asked {
-			full = s.full()
+			full = s.full() && c.takesWrites(p.Topic, s.ISR, f.Nodes)
 		}
 	}
-	if !full { // the ISR was not full when the fault began
+	if !full { // the ISR was not full when the fault began, or the fault left too little of it
 		return
 	}
 	if w.to-w.from < int64(bound) {
@@ -95,9 +95,14 @@ func (c *progress) judge(f *history.Fault, p partition, states []isrAt) {
 	c.judged++
 }
 
-// survives reports whether a replica of the partition is on a node that the fault leaves alone.
-func (c *progress) survives(f *history.Fault, p partition) bool {
-	return slices.ContainsFunc(c.topic(p.Topic).ReplicasOf(p.Number), func(id int32) bool { return !slices.Contains(f.Nodes, id) })
+// takesWrites reports whether enough of a partition's replicas are left without the broken nodes.
+// With fewer replicas than nodes, a minority of the nodes may hold most of them.
+func (c *progress) takesWrites(topic string, replicas, broken []int32) bool {
+	left := 0
+	for _, id := range replicas {
+		left += btoi(!slices.Contains(broken, id))
+	}
+	return left >= max(1, cmp.Or(c.topic(topic).MinISR, c.run.Contract.MinISR))
 }
 
 // silences are the times between acknowledged writes in a window.

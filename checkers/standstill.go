@@ -120,13 +120,7 @@ func (c *progress) lull(w window) (lull, bool) {
 // the beginning are all there are: no other replica may be elected.
 func (c *progress) inSync(l lull, states []isrAt) bool {
 	known := false
-	enough := func(s isrAt) bool {
-		var whole int
-		for _, n := range s.ISR {
-			whole += btoi(!slices.Contains(l.broken, n))
-		}
-		return whole >= max(1, c.run.Contract.MinISR)
-	}
+	enough := func(s isrAt) bool { return c.takesWrites(s.Topic, s.ISR, l.broken) }
 	for i, s := range states {
 		switch {
 		case s.time > l.to:

@@ -156,7 +156,7 @@ func (l *Loop) exempt(i int) string {
 			need = int(t.MinInsyncReplicas)
 		}
 	}
-	core := l.s.Liveness.Core
+	core := l.coreOf(c)
 	switch {
 	case need > len(core):
 		return fmt.Sprintf("%s-%d needs %d replicas in the ISR, and the core has %d", p.topic, p.id, need, len(core))
@@ -164,6 +164,13 @@ func (l *Loop) exempt(i int) string {
 		return fmt.Sprintf("%s-%d has its ISR (%s) outside of the core", p.topic, p.id, scenario.NodesTarget(c.ISR))
 	}
 	return ""
+}
+
+// coreOf is the nodes of the core that hold a replica of a partition; all, while that is not known.
+func (l *Loop) coreOf(c *history.PartitionChange) []int32 {
+	return slices.DeleteFunc(slices.Clone(l.s.Liveness.Core), func(id int32) bool {
+		return c != nil && !slices.Contains(c.Replicas, id)
+	})
 }
 
 // coreLacks says in plain words what the core does not do yet; nothing if it serves.
@@ -189,7 +196,7 @@ func (l *Loop) coreLacks() (lacks []string) {
 		switch {
 		case c == nil || !slices.Contains(core, c.Leader):
 			add("%s-%d has no leader in the core", p.topic, p.id)
-		case slices.ContainsFunc(core, func(id int32) bool { return !slices.Contains(c.ISR, id) }):
+		case slices.ContainsFunc(l.coreOf(c), func(id int32) bool { return !slices.Contains(c.ISR, id) }):
 			add("not all of the core is in the ISR of %s-%d (%s)", p.topic, p.id, scenario.NodesTarget(c.ISR))
 		case !w.done:
 			add("no write to %s-%d was acknowledged%s", p.topic, p.id, w.why())

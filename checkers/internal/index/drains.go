@@ -34,21 +34,13 @@ type Replica struct {
 // Drains holds the operations of the final read of the record topics, which is called the drain.
 type Drains struct {
 	spill  *spill
-	want   []Replica // the replicas that had to be read
+	run    *history.Run // asked late: a run that is judged while it goes learns its replicas at the end
 	pieces map[Replica][]*Piece
 	highs  map[Partition]int64 // highest high watermark that any replica reported
 }
 
 func newDrains(run *history.Run, s *spill) *Drains {
-	d := &Drains{spill: s, pieces: map[Replica][]*Piece{}, highs: map[Partition]int64{}}
-	for _, t := range run.RecordTopics {
-		for p := range t.Partitions {
-			for _, n := range t.ReplicasOf(p) {
-				d.want = append(d.want, Replica{Partition{t.Name, p}, n})
-			}
-		}
-	}
-	return d
+	return &Drains{spill: s, run: run, pieces: map[Replica][]*Piece{}, highs: map[Partition]int64{}}
 }
 
 // Piece is one operation of the final read. The operation and its spans may wait in the temporary
@@ -187,12 +179,13 @@ func (d *Drains) High(r Replica) int64 {
 
 // Counts is how many of the wanted replicas were read to their end, and how many are wanted.
 func (d *Drains) Counts() (complete, wanted int64) {
-	for _, r := range d.want {
+	for r := range d.wanted() {
+		wanted++
 		if _, end := d.Read(r); end {
 			complete++
 		}
 	}
-	return complete, int64(len(d.want))
+	return complete, wanted
 }
 
 // KnownEnd is the highest end that is known of any replica of the partition.
@@ -216,7 +209,7 @@ func (d *Drains) Replicas(p Partition) []Replica {
 			out = append(out, r)
 		}
 	}
-	for _, r := range d.want {
+	for r := range d.wanted() {
 		if r.Partition == p && !slices.Contains(out, r) {
 			out = append(out, r)
 		}
@@ -226,7 +219,22 @@ func (d *Drains) Replicas(p Partition) []Replica {
 }
 
 // Wanted are the replicas that had to be read.
-func (d *Drains) Wanted() []Replica { return slices.Clip(d.want) }
+func (d *Drains) Wanted() []Replica { return slices.Collect(d.wanted()) }
+
+func (d *Drains) wanted() iter.Seq[Replica] {
+	return func(yield func(Replica) bool) {
+		for i := range d.run.RecordTopics {
+			t := &d.run.RecordTopics[i]
+			for p := range t.Partitions {
+				for _, n := range t.ReplicasOf(p) {
+					if !yield(Replica{Partition{t.Name, p}, n}) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
 
 // Pieces are the reads of a replica, by their first offset.
 func (d *Drains) Pieces(r Replica) []*Piece { return slices.Clip(d.pieces[r]) }
