@@ -169,8 +169,11 @@ func learn(t reflect.Type) {
 	for i := range t.NumField() {
 		f := t.Field(i)
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-		all = append(all, field{i, `"` + name + `":`, strings.Contains(options, "omitempty"), strings.Contains(options, "string")})
-		if f.Type.Kind() == reflect.Slice && f.Type.Elem().Kind() == reflect.Struct {
+		all = append(all, field{i, `"` + name + `":`, strings.Contains(options, "omit"), strings.Contains(options, "string")})
+		switch {
+		case f.Type.Kind() == reflect.Struct:
+			learn(f.Type)
+		case f.Type.Kind() == reflect.Slice && f.Type.Elem().Kind() == reflect.Struct:
 			learn(f.Type.Elem())
 		}
 	}
@@ -212,7 +215,7 @@ func appendValue(buf []byte, v reflect.Value) []byte {
 		return appendString(buf, v.String())
 	case reflect.Int, reflect.Int32, reflect.Int64:
 		return strconv.AppendInt(buf, v.Int(), 10)
-	case reflect.Uint64:
+	case reflect.Uint32, reflect.Uint64:
 		return strconv.AppendUint(buf, v.Uint(), 10)
 	case reflect.Struct:
 		return append(appendFields(append(buf, '{'), v), '}')

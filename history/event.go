@@ -155,6 +155,21 @@ const RefusedUnknownTopic = "unknown topic or partition"
 type StateHash struct {
 	Index uint64 `json:"index"`
 	Hash  uint64 `json:"hash,string"`
+	// Fields tell which part of two states differs. Older brokers leave them out.
+	Fields FieldHashes `json:"fields,omitzero"`
+}
+
+// FieldHashes has a hash of each field of the metadata, over all brokers, topics or partitions.
+type FieldHashes struct {
+	Brokers         uint32 `json:"brokers"`
+	Topics          uint32 `json:"topics"` // names, ids and numbers of partitions
+	Configs         uint32 `json:"configs"`
+	Replicas        uint32 `json:"replicas"`
+	ISRs            uint32 `json:"isrs"`
+	Leaders         uint32 `json:"leaders"`
+	LeaderEpochs    uint32 `json:"leader_epochs"`
+	PartitionEpochs uint32 `json:"partition_epochs"`
+	NextProducerID  uint32 `json:"next_producer_id"`
 }
 
 // What a Snapshot event says.

@@ -53,6 +53,22 @@ type ProduceOp struct {
 	Acks        int16   `json:"acks"`
 	Idempotent  bool    `json:"idempotent,omitempty"` // sent again, with the same sequence, until it was answered for good (KIP-98); otherwise sent once
 	Disordered  bool    `json:"disordered,omitempty"` // an answer to it came behind that to a later request on the same connection
+
+	// Retried: the batch of an idempotent producer was sent more than once.
+	Retried bool `json:"retried,omitempty"`
+	// Sent is when a plain producer's request left the client, in Unix ns. It is recorded only for
+	// a slow answer: see NoteWait.
+	Sent int64 `json:"sent,omitempty"`
+}
+
+// slowAnswer is half a second, in ns. Faster answers are nearly all, and miss no deadline.
+const slowAnswer = 500e6
+
+// NoteWait records when the request was sent, if it ended much later.
+func (p *ProduceOp) NoteWait(sent, ended int64) {
+	if ended-sent >= slowAnswer {
+		p.Sent = sent
+	}
 }
 
 // Kinds of metadata operation.

@@ -113,6 +113,10 @@ func namedNodes(name string) fold {
 	}
 }
 
+// unhashed are fields that explain a record, and that runs with stored hashes would have filled.
+// Those runs keep their hashes only without them.
+var unhashed = map[string]bool{"ProduceOp.Retried": true, "ProduceOp.Sent": true, "StateHash.Fields": true}
+
 // taggedPayload folds a payload as it is recorded, so a new kind needs no line here.
 func taggedPayload(h *hasher, at unsafe.Pointer) {
 	if t := *(**history.Tagged)(at); t != nil {
@@ -215,6 +219,9 @@ func foldOfStruct(t reflect.Type) fold {
 	var fields []field
 	for i := range t.NumField() {
 		f := t.Field(i)
+		if unhashed[t.Name()+"."+f.Name] {
+			continue
+		}
 		how := later[f.Name]
 		if how == nil {
 			how = foldOf(f.Type)

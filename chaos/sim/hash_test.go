@@ -46,7 +46,9 @@ func fields(t *testing.T, at string, v reflect.Value, sum func() uint64) {
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {
-			fields(t, at+"."+v.Type().Field(i).Name, v.Field(i), sum)
+			if name := v.Type().Field(i).Name; !unhashed[v.Type().Name()+"."+name] {
+				fields(t, at+"."+name, v.Field(i), sum)
+			}
 		}
 	case reflect.Pointer:
 		if !v.IsNil() {

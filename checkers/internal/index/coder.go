@@ -174,6 +174,8 @@ func (c *coder) head(op *history.Operation) {
 func (c *coder) sent(p *history.ProduceOp) {
 	c.flag(&p.Idempotent)
 	c.flag(&p.Disordered)
+	c.flag(&p.Retried)
+	number(c, &p.Sent)
 	number(c, &p.Producer)
 	number(c, &p.Incarnation)
 	number(c, &p.FirstSeq)
