@@ -14,4 +14,5 @@ const (
 	StaleReplicaFirst Situation = "stale_replica_first"
 	TopicRecreated    Situation = "topic_recreated"
 	RecreatedRejoin   Situation = "recreated_rejoin"
+	MoveDisturbed     Situation = "move_disturbed"
 )

@@ -13,6 +13,7 @@ import (
 	"soak/chaos/kraft"
 	"soak/chaos/outside"
 	"soak/history"
+	"soak/internal/reassign"
 )
 
 // watched is a cluster whose nodes report nothing: what their answers tell of the record topics is told
@@ -24,6 +25,7 @@ type watched struct {
 	logf func(string, ...any)
 
 	settings *settingsReader // may be nil
+	mover    *reassign.Mover // from the start on
 
 	mu    sync.Mutex // held by Start and Close: nothing is watched after the end
 	over  bool
@@ -86,6 +88,7 @@ func (c *watched) Start(ctx context.Context) error {
 	if c.over {
 		return nil
 	}
+	c.mover = c.run.newMover(open, brokers)
 	ctx, c.stop = context.WithCancel(context.Background())
 	if c.settings != nil {
 		c.polls.Go(func() { c.settings.followUpgrades(ctx, open, brokers) })
@@ -124,6 +127,7 @@ func (c *watched) Close(ctx context.Context) error {
 	c.over = true
 	if c.stop != nil {
 		c.stop()
+		c.mover.Close()
 		c.polls.Wait()
 	}
 	c.mu.Unlock()

@@ -78,6 +78,9 @@ func (l *Loop) electing(t scenario.Target) bool {
 
 // taken says why a fault that does not wait has no target now.
 func (l *Loop) taken(st *step) string {
+	if moves(st.fault.Kind) && len(l.faults.hitBy(moves)) > 0 {
+		return "another reassign is under way: heal it first"
+	}
 	named := st.target.Nodes
 	if st.target.Role == "node" {
 		named = []int32{st.target.Node}

@@ -94,7 +94,7 @@ func (l *Loop) advanceRecover() {
 	switch {
 	case len(silent) == 0 && whole:
 	case l.now >= limit:
-		what := "not every record partition has its whole ISR"
+		what := l.view.unhealthy()
 		if len(silent) > 0 {
 			what = "no answer from " + strings.Join(silent, ", ")
 		}

@@ -2,6 +2,7 @@ package runloop
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -279,6 +280,9 @@ func (l *Loop) resolve(st *step) []int32 {
 	if l.c.Exact && len(st.plan.Nodes) > 0 {
 		return st.plan.Nodes
 	}
+	if moves(kind) {
+		return l.movesOff(st)
+	}
 	return l.view.choose(st.target, kind, hit, l.rand)
 }
 
@@ -306,7 +310,7 @@ func (l *Loop) inject(st *step, nodes []int32) {
 	f := &st.fault
 	f.Nodes = slices.Clone(nodes)
 	f.Asked = l.now
-	f.OnRaftLeader = slices.Contains(nodes, l.view.leader) && !st.plan.OfRequests()
+	f.OnRaftLeader = slices.Contains(nodes, l.view.leader) && !st.plan.OfRequests() && !moves(f.Kind)
 	switch role := st.target.Role; {
 	case role == scenario.TargetAll || role == scenario.TargetGroupCoordinator || role == scenario.TargetTransactionCoordinator:
 		f.Role = role
@@ -422,6 +426,8 @@ func (l *Loop) faultInjected(in FaultInjected) {
 	st.fault.Evidence = append(st.fault.Evidence, in.Evidence...)
 	proven := slices.ContainsFunc(in.Evidence, func(e history.Evidence) bool { return e.Phase == "during" })
 	switch {
+	case errors.Is(in.Err, chaos.ErrNotOffered):
+		l.leaveOut(st, in.Err)
 	case in.Err != nil:
 		addError(&st.fault, in.Err.Error())
 		l.heal(st) // a part of it may have taken effect

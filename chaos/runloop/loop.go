@@ -217,7 +217,7 @@ func (l *Loop) Topics() []history.TopicInfo {
 
 // assigned are the replicas of a topic's partitions, nil where each is on all nodes.
 func (l *Loop) assigned(t scenario.Topic) [][]int32 {
-	if int(t.Replication) >= l.s.Nodes {
+	if int(t.Replication) >= l.s.Nodes && l.view.everywhere(t) {
 		return nil
 	}
 	var out [][]int32

@@ -253,7 +253,7 @@ func (v *view) whole() bool {
 		return false
 	}
 	for _, p := range v.order {
-		if c := v.partitions[p]; len(c.ISR) < len(c.Replicas) {
+		if !inSync(v.partitions[p]) {
 			return false
 		}
 	}

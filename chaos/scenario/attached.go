@@ -49,6 +49,9 @@ func AttachedLoad(rate int, metadata bool) Workloads {
 // duration, faults of requests and minimums. The notes name what it leaves out or lowers. Errors
 // are of type *Error.
 func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
+	if err := s.refuseMoves(); err != nil {
+		return nil, nil, err
+	}
 	c := s.clone()
 	c.Faults, c.Mix, c.Liveness, c.Situations, c.Sim = nil, Mix{}, Liveness{}, nil, Sim{}
 	c.Settings, c.Draw, c.Thresholds, c.ProfileThresholds = nil, Draw{}, chaos.Thresholds{}, nil

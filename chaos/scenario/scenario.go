@@ -91,7 +91,7 @@ type Fault struct {
 
 // onRaftLeader reports whether the fault hits the raft leader for certain.
 func (f Fault) onRaftLeader() bool {
-	return !f.OfRequests() && (f.Target == TargetRaftLeader || f.Target == TargetAll)
+	return f.harmsNodes() && (f.Target == TargetRaftLeader || f.Target == TargetAll)
 }
 
 // Events that a fault can wait for.
@@ -120,7 +120,7 @@ func (s *Scenario) Window(f Fault, onRaftLeader bool) time.Duration {
 		return f.For.In(s.ElectionInterval)
 	}
 	w := max(f.For.In(s.ElectionInterval), s.SessionTimeout+s.ElectionInterval+windowSlack)
-	if onRaftLeader && !f.OfRequests() {
+	if onRaftLeader && f.harmsNodes() {
 		w = max(w, leaderWindow)
 	}
 	return w
@@ -149,7 +149,7 @@ func (s *Scenario) FaultKinds() []string {
 	for _, f := range s.Faults {
 		kinds = append(kinds, f.Kind)
 	}
-	kinds = append(kinds, s.Mix.Kinds...)
+	kinds = append(kinds, s.Mix.ownKinds()...)
 	slices.Sort(kinds)
 	return slices.Compact(kinds)
 }

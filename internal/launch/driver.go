@@ -68,8 +68,12 @@ func Tried(ctx context.Context, driver string, kinds []string, say func(string, 
 // tryTime bounds that. The node image may have to be made first.
 const tryTime = time.Minute
 
-// Runnable refuses a driver that cannot run the scenario here. Where only a try tells, it is tried.
+// Runnable refuses a driver that cannot run the scenario here on the reference broker. Where only a
+// try tells, it is tried.
 func Runnable(ctx context.Context, driver string, plan *scenario.Scenario, say func(string, ...any)) error {
+	if slices.Contains(plan.FaultKinds(), chaos.Reassign) {
+		return problem("the scenario has the fault reassign, and "+chaos.NoMoves, "run it on a server that can, as with --profile kafka")
+	}
 	if err := Carries(driver, plan); err != nil {
 		return err
 	}

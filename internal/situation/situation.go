@@ -61,6 +61,10 @@ func All() []Definition {
 		Name: history.RecreatedRejoin, Shown: (*Timeline).recreatedRejoin, After: history.TopicRecreated, Late: true,
 		Means: "that replica is back, and has time to get in sync with the new topic",
 		Needs: "a node that starts before the load deletes the topic again: try a less busy machine",
+	}, {
+		Name: history.MoveDisturbed, Shown: (*Timeline).moveDisturbed,
+		Means: "a replica's node is away while its partition is gaining a new replica",
+		Needs: "a reassign with a low bytes_per_second, and a kill, pause or network partition that overlaps it",
 	}}
 }
 

@@ -45,6 +45,7 @@ type state struct {
 	since    int64
 	leader   int32 // negative: none
 	replicas []int32
+	added    []int32 // by a reassignment, and not in sync yet
 }
 
 // election is a node that became raft leader.
@@ -61,7 +62,7 @@ func (t *Timeline) Event(e *history.Event) {
 			t.elections = append(t.elections, election{e.Time, e.Node})
 		}
 	case *history.PartitionSeen:
-		t.change(Partition{b.Topic, b.Partition}, state{e.Time, b.Leader, b.Replicas})
+		t.change(Partition{b.Topic, b.Partition}, state{since: e.Time, leader: b.Leader, replicas: b.Replicas}, b.ISR)
 	case *history.Apply:
 		if b.Outcome != history.Applied || b.Index <= t.applied {
 			return
@@ -69,13 +70,13 @@ func (t *Timeline) Event(e *history.Event) {
 		t.applied = b.Index
 		for i := range b.Changes {
 			c := &b.Changes[i]
-			t.change(Partition{c.Topic, c.Partition}, state{e.Time, c.Leader, c.Replicas})
+			t.change(Partition{c.Topic, c.Partition}, state{since: e.Time, leader: c.Leader, replicas: c.Replicas}, c.ISR)
 			t.topics.change(e.Time, c)
 		}
 	}
 }
 
-func (t *Timeline) change(p Partition, s state) {
+func (t *Timeline) change(p Partition, s state, isr []int32) {
 	if !slices.ContainsFunc(t.Topics, func(topic history.TopicInfo) bool { return topic.Name == p.Topic }) {
 		return
 	}
@@ -83,7 +84,11 @@ func (t *Timeline) change(p Partition, s state) {
 		t.states = map[Partition][]state{}
 	}
 	old := t.states[p]
-	if n := len(old); n == 0 || old[n-1].leader != s.leader || !slices.Equal(old[n-1].replicas, s.replicas) {
+	n := len(old)
+	if n > 0 && len(old[n-1].replicas) > 0 {
+		s.added = old[n-1].adding(s.replicas, isr)
+	}
+	if n == 0 || old[n-1].leader != s.leader || !slices.Equal(old[n-1].replicas, s.replicas) || !slices.Equal(old[n-1].added, s.added) {
 		t.states[p] = append(old, s)
 	}
 }

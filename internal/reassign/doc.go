@@ -1,0 +1,14 @@
+// Package reassign brings the fault reassign about: it has a server move replicas between its
+// brokers, by the requests that kafka-reassign-partitions.sh sends. Package run calls it for
+// clusters that Soak has started. It must never get the address of any other.
+//
+//	m := reassign.New(reassign.Config{Open: open, Brokers: brokers, Topics: topics, Seed: seed})
+//	evidence, err := m.Inject(ctx, spec) // returns once a move was seen
+//	evidence, err = m.Heal(ctx, spec.ID) // the throttle is lifted, and replicas are sent home
+//
+// While the fault lasts, each of its partitions goes off the target and back, again and again, at
+// its own pace. A throttle holds a move for some seconds, so that other faults meet it. Then it is
+// let go, cancelled, or overridden by another.
+//
+// The package judges nothing. A move that does not complete stays as it is, for the checkers.
+package reassign

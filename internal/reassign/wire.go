@@ -1,0 +1,262 @@
+package reassign
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos"
+)
+
+// askTime is how long a broker may take to answer. Then another one is asked.
+const askTime = 3 * time.Second
+
+// wire is admin on a real cluster. It stays with a broker until that fails: the broker may be down
+// or cut off, or it does not reach the controller. One goroutine at a time may use it.
+type wire struct {
+	c       Config
+	clients map[int32]*kgo.Client
+	at      int // in c.Brokers
+}
+
+func (w *wire) close() {
+	for _, client := range w.clients {
+		client.Close()
+	}
+	clear(w.clients)
+}
+
+// askBroker sends one request, once.
+func (w *wire) askBroker(ctx context.Context, id int32, req kmsg.Request) (kmsg.Response, error) {
+	for _, b := range w.c.Brokers {
+		if b.ID != id || w.clients[id] != nil {
+			continue
+		}
+		client, err := w.c.Open(kgo.SeedBrokers(b.Address), kgo.ClientID("soak-reassign"), kgo.DisableClientMetrics(), kgo.RequestRetries(0))
+		if err != nil {
+			return nil, err
+		}
+		w.clients[id] = client
+	}
+	if w.clients[id] == nil {
+		return nil, fmt.Errorf("there is no broker n%d", id)
+	}
+	ctx, cancel := context.WithTimeout(ctx, askTime)
+	defer cancel()
+	return w.clients[id].SeedBrokers()[0].Request(ctx, req)
+}
+
+// ask sends a request to the present broker, and has read look for an error in the answer.
+func ask[R kmsg.Response](ctx context.Context, w *wire, req kmsg.Request, read func(R) error) error {
+	id := w.c.Brokers[w.at].ID
+	resp, err := w.askBroker(ctx, id, req)
+	if err == nil {
+		err = read(resp.(R))
+	}
+	if err != nil {
+		w.at = (w.at + 1) % len(w.c.Brokers)
+		return fmt.Errorf("%s to n%d: %w", kmsg.NameForKey(req.Key()), id, err)
+	}
+	return nil
+}
+
+// offered fails if the server lacks the requests for moves.
+func (w *wire) offered(ctx context.Context) error {
+	req := kmsg.NewPtrApiVersionsRequest()
+	req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1"
+	return ask(ctx, w, req, func(resp *kmsg.ApiVersionsResponse) error {
+		if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
+			return err
+		}
+		found := 0
+		for _, k := range resp.ApiKeys {
+			if key := kmsg.Key(k.ApiKey); key == kmsg.AlterPartitionAssignments || key == kmsg.ListPartitionReassignments {
+				found++
+			}
+		}
+		if found < 2 {
+			return fmt.Errorf("%w: it lacks AlterPartitionReassignments or ListPartitionReassignments", chaos.ErrNotOffered)
+		}
+		return nil
+	})
+}
+
+// look asks for the moves first. Only the controller lists them, so the broker that answers is in
+// touch with it, and its metadata is recent.
+func (w *wire) look(ctx context.Context) (*sight, error) {
+	s := &sight{partitions: map[partition]placement{}}
+	list := kmsg.NewPtrListPartitionReassignmentsRequest()
+	list.TimeoutMillis = int32(askTime.Milliseconds())
+	err := ask(ctx, w, list, func(resp *kmsg.ListPartitionReassignmentsResponse) error {
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				s.partitions[partition{t.Topic, p.Partition}] = placement{p.Replicas, p.AddingReplicas, p.RemovingReplicas}
+			}
+		}
+		return kerr.ErrorForCode(resp.ErrorCode)
+	})
+	if err != nil {
+		if why := w.offered(ctx); errors.Is(why, chaos.ErrNotOffered) {
+			return nil, why
+		}
+		return nil, err
+	}
+	return s, ask(ctx, w, kmsg.NewPtrMetadataRequest(), func(resp *kmsg.MetadataResponse) error {
+		for _, b := range resp.Brokers {
+			s.alive = append(s.alive, b.NodeID)
+		}
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				if t.Topic != nil && !s.partitions[partition{*t.Topic, p.Partition}].moving() {
+					s.partitions[partition{*t.Topic, p.Partition}] = placement{replicas: p.Replicas}
+				}
+			}
+		}
+		return nil
+	})
+}
+
+func (w *wire) minInSync(ctx context.Context, topics []string) (map[string]int, error) {
+	const name = "min.insync.replicas"
+	req := kmsg.NewPtrDescribeConfigsRequest()
+	for _, t := range topics {
+		req.Resources = append(req.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: t, ConfigNames: []string{name}})
+	}
+	least := map[string]int{}
+	return least, ask(ctx, w, req, func(resp *kmsg.DescribeConfigsResponse) error {
+		for _, r := range resp.Resources {
+			if err := kerr.ErrorForCode(r.ErrorCode); err != nil {
+				return err
+			}
+			for _, c := range r.Configs {
+				if c.Name == name && c.Value != nil {
+					least[r.ResourceName], _ = strconv.Atoi(*c.Value) // servers without the setting have 0
+				}
+			}
+		}
+		return nil
+	})
+}
+
+func (w *wire) sizes(ctx context.Context, brokers []int32) map[partition]int64 {
+	sizes := map[partition]int64{}
+	for _, id := range brokers {
+		resp, err := w.askBroker(ctx, id, kmsg.NewPtrDescribeLogDirsRequest())
+		if err != nil {
+			continue // the others have replicas too
+		}
+		for _, dir := range resp.(*kmsg.DescribeLogDirsResponse).Dirs {
+			for _, t := range dir.Topics {
+				for _, p := range t.Partitions {
+					key := partition{t.Topic, p.Partition}
+					sizes[key] = max(sizes[key], p.Size)
+				}
+			}
+		}
+	}
+	return sizes
+}
+
+func (w *wire) alter(ctx context.Context, goals map[partition][]int32) (accepted []partition, err error) {
+	req := kmsg.NewPtrAlterPartitionAssignmentsRequest()
+	req.TimeoutMillis = int32(askTime.Milliseconds())
+	byTopic := map[string][]kmsg.AlterPartitionAssignmentsRequestTopicPartition{}
+	for p, goal := range goals {
+		byTopic[p.topic] = append(byTopic[p.topic], kmsg.AlterPartitionAssignmentsRequestTopicPartition{Partition: p.number, Replicas: goal})
+	}
+	for topic, partitions := range byTopic {
+		req.Topics = append(req.Topics, kmsg.AlterPartitionAssignmentsRequestTopic{Topic: topic, Partitions: partitions})
+	}
+	err = ask(ctx, w, req, func(resp *kmsg.AlterPartitionAssignmentsResponse) error {
+		refused := kerr.ErrorForCode(resp.ErrorCode)
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				key := partition{t.Topic, p.Partition}
+				switch why := kerr.ErrorForCode(p.ErrorCode); {
+				case why == nil:
+					accepted = append(accepted, key)
+				case goals[key] != nil: // a move may be over before it is cancelled, or too far
+					refused = fmt.Errorf("%s to %s: %w", key, names(goals[key]), why)
+				}
+			}
+		}
+		return refused
+	})
+	return accepted, err
+}
+
+func (w *wire) elect(ctx context.Context, partitions []partition) (elected int, err error) {
+	req := kmsg.NewPtrElectLeadersRequest() // of the type "preferred"
+	req.TimeoutMillis = int32(askTime.Milliseconds())
+	byTopic := map[string][]int32{}
+	for _, p := range partitions {
+		byTopic[p.topic] = append(byTopic[p.topic], p.number)
+	}
+	for topic, numbers := range byTopic {
+		req.Topics = append(req.Topics, kmsg.ElectLeadersRequestTopic{Topic: topic, Partitions: numbers})
+	}
+	err = ask(ctx, w, req, func(resp *kmsg.ElectLeadersResponse) error {
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				if p.ErrorCode == 0 { // else it leads already, or is not in sync
+					elected++
+				}
+			}
+		}
+		return kerr.ErrorForCode(resp.ErrorCode)
+	})
+	return elected, err
+}
+
+// settings sets a value for leaders and one for followers. An empty value is removed.
+func settings(kind kmsg.ConfigResourceType, resource, suffix, leaders, followers string) kmsg.IncrementalAlterConfigsRequestResource {
+	r := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kind, ResourceName: resource}
+	for role, value := range map[string]string{"leader": leaders, "follower": followers} {
+		c := kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: role + ".replication.throttled." + suffix, Op: kmsg.IncrementalAlterConfigOpDelete}
+		if value != "" {
+			c.Op, c.Value = kmsg.IncrementalAlterConfigOpSet, &value
+		}
+		r.Configs = append(r.Configs, c)
+	}
+	return r
+}
+
+// configured reads the answer to new settings. A server may move replicas and know no throttle:
+// its moves are only shorter.
+func configured(resp *kmsg.IncrementalAlterConfigsResponse) error {
+	for _, r := range resp.Resources {
+		if err := kerr.ErrorForCode(r.ErrorCode); err != nil && !errors.Is(err, kerr.InvalidConfig) && !errors.Is(err, kerr.UnknownTopicOrPartition) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *wire) throttle(ctx context.Context, topics map[string]throttled) error {
+	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	for topic, t := range topics {
+		req.Resources = append(req.Resources, settings(kmsg.ConfigResourceTypeTopic, topic, "replicas", t.leaders, t.followers))
+	}
+	return ask(ctx, w, req, configured)
+}
+
+// limit asks the broker itself, as Kafka takes its settings from no other.
+func (w *wire) limit(ctx context.Context, broker int32, bytesPerSecond int64) error {
+	rate := ""
+	if bytesPerSecond > 0 {
+		rate = strconv.FormatInt(bytesPerSecond, 10)
+	}
+	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	req.Resources = append(req.Resources, settings(kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(broker)), "rate", rate, rate))
+	resp, err := w.askBroker(ctx, broker, req)
+	if err != nil {
+		return err
+	}
+	return configured(resp.(*kmsg.IncrementalAlterConfigsResponse))
+}

@@ -1,0 +1,50 @@
+package run
+
+import (
+	"context"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"soak/chaos"
+	"soak/history"
+	"soak/internal/reassign"
+	"soak/workloads/connect"
+)
+
+// A driver breaks nodes and links. Replicas are moved by requests to the server, so watched, which
+// only a started server with a profile has, adds that kind of fault.
+
+// newMover moves the record topics. A steered run's user has made the topics that matter.
+func (r *Run) newMover(open func(...kgo.Opt) (*kgo.Client, error), brokers []connect.Broker) *reassign.Mover {
+	c := reassign.Config{Open: open, Brokers: brokers, Seed: r.Desc.Seed}
+	if !r.o.Steered {
+		for _, t := range r.o.Plan.Topics {
+			c.Topics = append(c.Topics, t.Name)
+		}
+	}
+	return reassign.New(c)
+}
+
+// Inject implements chaos.Cluster.
+func (c *watched) Inject(ctx context.Context, s chaos.Spec) ([]history.Evidence, error) {
+	if chaos.Does(s.Kind, chaos.Moving) {
+		return c.mover.Inject(ctx, s)
+	}
+	return c.Cluster.Inject(ctx, s)
+}
+
+// Probe implements chaos.Cluster.
+func (c *watched) Probe(ctx context.Context, id int) ([]history.Evidence, error) {
+	if c.mover.Has(id) {
+		return c.mover.Probe(id), nil
+	}
+	return c.Cluster.Probe(ctx, id)
+}
+
+// Heal implements chaos.Cluster.
+func (c *watched) Heal(ctx context.Context, id int) ([]history.Evidence, error) {
+	if c.mover.Has(id) {
+		return c.mover.Heal(ctx, id)
+	}
+	return c.Cluster.Heal(ctx, id)
+}
