@@ -12,6 +12,7 @@ const (
 	LastReplica       Situation = "last_replica"
 	LastReplicaDown   Situation = "last_replica_down"
 	StaleReplicaFirst Situation = "stale_replica_first"
+	LossyReplicaFirst Situation = "lossy_replica_first"
 	TopicRecreated    Situation = "topic_recreated"
 	RecreatedRejoin   Situation = "recreated_rejoin"
 	MoveDisturbed     Situation = "move_disturbed"
