@@ -42,9 +42,13 @@ func (p *producers) client(k producerKey) (*kgo.Client, error) {
 	if c := p.idempotent[k]; c != nil {
 		return c, nil
 	}
+	compressor, err := kgo.DefaultCompressor(codecs[int(k.producer)%len(codecs)])
+	if err != nil {
+		return nil, err
+	}
 	c, err := p.clients.client(
 		kgo.ClientID(fmt.Sprintf("soak-produce-%d", k.producer)),
-		kgo.ProducerBatchCompression(codecs[int(k.producer)%len(codecs)]),
+		kgo.WithCompressor(countingCompressor{compressor, &p.attempts}),
 		kgo.ProducerLinger(0),
 		kgo.WithHooks(p.waitsOf(k.producer)),
 		kgo.ProducerBatchMaxBytes(gen.MaxBatch+4), // franz-go also counts the four bytes before a batch
@@ -100,6 +104,7 @@ func (p *producers) broken(k producerKey, c *kgo.Client) {
 // delivery is the records of one operation under way.
 type delivery struct {
 	mu      sync.Mutex
+	records []valueHeader
 	left    int
 	offsets []int64
 	err     error   // of the first record that had one
@@ -135,6 +140,7 @@ func (p *producers) deliver(ctx context.Context, k producerKey, op *history.Oper
 		return
 	}
 	defer func() {
+		op.Produce.Retried = p.attempts.end(d.records) > 1
 		if leader, _, err := c.PartitionLeader(op.Produce.Topic, op.Produce.Partition); err == nil {
 			op.Throttle = int64(waited(leader))
 		}
@@ -178,6 +184,7 @@ func (p *producers) send(ctx context.Context, k producerKey, op *history.Operati
 	for i := range n {
 		start := len(values)
 		values = made.Append(values, op, i)
+		d.records = append(d.records, p.attempts.begin(values[start:]))
 		r := &kgo.Record{Topic: q.Topic, Partition: q.Partition, Value: values[start:len(values):len(values)]}
 		// With the context of the client, not of the operation: a record that is given up breaks the sequence for those behind it.
 		c.Produce(context.WithoutCancel(ctx), r, func(r *kgo.Record, err error) { d.took(i, r, knownLeader(c, q), err) })

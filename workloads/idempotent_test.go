@@ -80,15 +80,22 @@ func TestAnIdempotentProducerSendsAgainWithItsSequence(t *testing.T) {
 				return 0
 			})
 			c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}, RunHash: testRun})
+			var retried []string
 			for i := range 3 {
 				op := idempotentOp(fmt.Sprint("p", i), 1, 1, 0, uint64(i*2), 2)
 				c.Do(t.Context(), op)
+				if op.Produce.Retried {
+					retried = append(retried, op.ID)
+				}
 				if op.Outcome != history.OK || !slices.Equal(op.Produce.Offsets, []int64{logStart + int64(2*i), logStart + int64(2*i) + 1}) {
 					t.Fatalf("%s: %q (%s), offsets %v", op.ID, op.Outcome, op.Error, op.Produce.Offsets)
 				}
 				if i > 0 && op.Node != 1 { // before the first, the client knew no leader
 					t.Errorf("%s was answered by node %d, want 1", op.ID, op.Node)
 				}
+			}
+			if len(retried) != 1 {
+				t.Errorf("%v are recorded as retried, want one operation", retried)
 			}
 			hs := heads(b)
 			var sequences []int32

@@ -232,6 +232,7 @@ func (b *pipelinedBatch) attempt(ctx context.Context) (last bool) {
 	if err != nil {
 		return false
 	}
+	b.op.Produce.Retried = b.sent
 	b.op.Node, b.sent = led.node, true
 	values := cfg.values()
 	req := protocol.IdempotentProduceRequest(b.op, &values, b.made, cfg.Timeout, protocol.Sequence{Producer: id, First: b.sequence})

@@ -27,7 +27,10 @@ func (p *producers) plain(ctx context.Context, op *history.Operation) {
 		some.Count = min(rest.Count, p.cfg.recordsInBatch())
 		part := *op
 		part.Produce, part.Throttle = &some, 0
-		part = l.do(ctx, part)
+		part, sent := l.do(ctx, part)
+		if !sent.IsZero() {
+			all.NoteWait(sent.UnixNano(), time.Now().UnixNano())
+		}
 		op.Node, op.Outcome, op.Error = part.Node, part.Outcome, part.Error
 		op.Throttle += part.Throttle
 		if op.Outcome != history.OK {
@@ -65,6 +68,7 @@ type waiter struct {
 	op   history.Operation
 	over chan struct{}
 	came time.Time
+	sent time.Time // zero: no leader was known
 }
 
 func (p *producers) lane(k laneKey) *lane {
@@ -78,8 +82,9 @@ func (p *producers) lane(k laneKey) *lane {
 	return l
 }
 
-// do carries an operation out, or as much of it as ctx allows.
-func (l *lane) do(ctx context.Context, op history.Operation) history.Operation {
+// do carries an operation out, or as much of it as ctx allows. sent is zero unless its request was
+// sent and has ended.
+func (l *lane) do(ctx context.Context, op history.Operation) (_ history.Operation, sent time.Time) {
 	w := &waiter{op: op, over: make(chan struct{}), came: time.Now()}
 	l.mu.Lock()
 	l.waiting = append(l.waiting, w)
@@ -90,7 +95,7 @@ func (l *lane) do(ctx context.Context, op history.Operation) history.Operation {
 	l.mu.Unlock()
 	select {
 	case <-w.over:
-		return w.op
+		return w.op, w.sent
 	case <-ctx.Done():
 	}
 	l.mu.Lock()
@@ -106,7 +111,7 @@ func (l *lane) do(ctx context.Context, op history.Operation) history.Operation {
 	} else {
 		protocol.Settle(&op, history.Unknown, errors.New("not acknowledged in time"))
 	}
-	return op
+	return op, time.Time{}
 }
 
 // heldFor is how long a quota keeps an operation waiting, in ns. The lock is held.
@@ -156,19 +161,22 @@ func (l *lane) run() {
 		if len(ops) == 0 {
 			return
 		}
-		l.send(ops)
+		at := l.send(ops)
 		for _, w := range sent {
+			w.sent = at
 			close(w.over)
 		}
 	}
 }
 
-// send sends operations as one batch to the partition's leader, and settles them.
-func (l *lane) send(ops []*history.Operation) {
+// send sends operations as one batch to the partition's leader, and settles them. It returns when
+// that was.
+func (l *lane) send(ops []*history.Operation) (sent time.Time) {
 	clients := l.of.clients
 	var resp kmsg.Response
 	led, err := clients.leaders.find(clients.life, l.at)
 	if err == nil {
+		sent = time.Now()
 		resp, err = clients.library.produce(led.node, ops)
 	}
 	wait := throttleOf(resp)
@@ -181,6 +189,7 @@ func (l *lane) send(ops []*history.Operation) {
 	if err == nil && protocol.StaleLeader(protocol.AnswerTogether(ops, resp)) {
 		clients.leaders.distrust(l.at, led.node)
 	}
+	return sent
 }
 
 // askAlone sends a request to a node on a connection that nobody else uses meanwhile. A broker

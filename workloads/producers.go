@@ -30,6 +30,8 @@ type producers struct {
 	turns      map[turnKey]*sequencer
 	leaving    sync.WaitGroup // clients that finish what they have under way
 
+	attempts attempts // of franz-go's
+
 	// The kinds of producer share no connections, so the waits of one excuse nothing of another.
 	plainWaits, pipelinedWaits throttles
 	idempotentWaits            map[uint32]*throttles // by producer

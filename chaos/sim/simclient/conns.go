@@ -25,6 +25,7 @@ type task struct {
 	op    *history.Operation
 
 	started  int64
+	left     int64          // produce: when its request was sent
 	part     *part          // produce
 	lane     *lane          // produce, while it waits in one
 	piece    protocol.Piece // drain

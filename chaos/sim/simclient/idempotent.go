@@ -162,6 +162,7 @@ func (c *Clients) pump(now int64, q *queue) {
 		if l.conn == nil {
 			c.open(l.node, &l.conn).lane = l
 		}
+		t.op.Produce.Retried = t.sent
 		if !t.sent {
 			t.sent, t.sequence = true, q.next
 			q.next = nextSequence(q.next, t.op.Produce.Count)

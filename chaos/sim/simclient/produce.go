@@ -76,7 +76,7 @@ func (c *Clients) sendProduce(now int64, l *lane, t *task) {
 	if l.conn == nil {
 		c.open(l.node, &l.conn).lane = l
 	}
-	t.lane, t.op.Node = nil, l.node
+	t.lane, t.op.Node, t.left = nil, l.node, now
 	req := protocol.ProduceRequest(t.op, &c.values, now, requestTimeout)
 	if t.op.Produce.Acks == 0 { // nothing will come back
 		c.post(l.conn, req, "")
@@ -114,6 +114,7 @@ func (c *Clients) drainLane(now int64, l *lane) {
 func (c *Clients) produceAnswered(now int64, cn *conn, t *task, resp kmsg.Response) {
 	l, node := cn.lane, cn.node
 	code := protocol.ProduceAnswer(t.op, resp)
+	t.op.Produce.NoteWait(t.left, now)
 	if offsets := t.op.Produce.Offsets; len(offsets) > 0 {
 		t.part.acked = max(t.part.acked, offsets[len(offsets)-1])
 	}
@@ -127,6 +128,7 @@ func (c *Clients) produceAnswered(now int64, cn *conn, t *task, resp kmsg.Respon
 
 func (c *Clients) produceLost(now int64, node int32, t *task, err error, refused bool) {
 	p := t.part
+	t.op.Produce.NoteWait(t.left, now)
 	c.finish(now, t.op, lostOutcome(refused), err)
 	c.free(t)
 	c.distrust(now, p, node)
