@@ -72,6 +72,12 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 		c.attempted(op, a)
 		return
 	}
+	if op.Sticky() { // it asks a node that cannot serve it, on purpose
+		if unexpected(op.Error) && !c.traits().mayErrInFaults {
+			c.unexpected(op)
+		}
+		return
+	}
 	kind := attempt(op)
 	if kind == "" || op.Complete == 0 || failedByQuota(op) {
 		return

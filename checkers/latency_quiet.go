@@ -70,7 +70,7 @@ func written(op *history.Operation) bool {
 func (c *latencyQuiet) timedWrites(yield func(timed)) {
 	for _, t := range c.Operations().AllSends() {
 		for i, op := range t.All() {
-			if written(op) {
+			if written(op) && !op.Sticky() {
 				yield(timed{op.Invoke, op.Complete, op.Complete - op.Invoke, t, int32(i)})
 			}
 		}

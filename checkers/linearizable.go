@@ -75,7 +75,7 @@ func (c *linearizable) Operation(op *history.Operation) {
 		c.names[op.Meta.Name] = n
 	}
 	n.ops = append(n.ops, op)
-	n.workload = n.workload || ofMetadataWorkload(op)
+	n.workload = n.workload || ofMetadataWorkload(op) || op.Sticky()
 }
 
 // ofMetadataWorkload reports whether an operation is of the metadata workload. Others set the run

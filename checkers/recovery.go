@@ -177,6 +177,9 @@ func (c *recovery) load(p partition) {
 	c.sent, c.writes = c.Operations().Sends(p), c.writes[:0]
 	c.waits = nil
 	for i, op := range c.sent.All() {
+		if op.Sticky() { // it does not look for the leader, so its attempts prove nothing
+			continue
+		}
 		c.waits.add(op)
 		c.writes = append(c.writes, write{op.Invoke, op.Complete, int32(i), op.Outcome == history.OK, strings.HasPrefix(op.Error, "NOT_ENOUGH_REPLICAS")})
 	}

@@ -30,7 +30,7 @@ type RuleEntry struct {
 }
 
 // rules is the table of the workloads' checkers.
-var rules = slices.Concat(groupRules(), transactionRules())
+var rules = slices.Concat(groupRules(), transactionRules(), []RuleEntry{recreatedRule()})
 
 // Register adds a rule to the table, for a test. Call it before any run is judged.
 func Register(r RuleEntry) {

@@ -114,7 +114,7 @@ func (s *situations) advice(d situation.Definition) string {
 func (s *situations) writes(p situation.Partition) iter.Seq[*history.Operation] {
 	return func(yield func(*history.Operation) bool) {
 		for _, op := range s.of.Operations().Sends(partition{Topic: p.Topic, Number: p.Number}).All() {
-			if !yield(op) {
+			if !op.Sticky() && !yield(op) {
 				return
 			}
 		}

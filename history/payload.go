@@ -37,6 +37,9 @@ var payloads = []func() Payload{
 	func() Payload { return new(TxnRequestOp) },
 	func() Payload { return new(TxnReadOp) },
 	func() Payload { return new(StableOffsetsOp) },
+	func() Payload { return new(IncarnationOp) },
+	func() Payload { return new(IncarnationWriteOp) },
+	func() Payload { return new(IncarnationReadOp) },
 }
 
 // RegisterPayload adds a kind to the table, for a test. Call it before any run begins or is read.

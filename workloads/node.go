@@ -103,7 +103,9 @@ func (r *request) SetVersion(version int16) {
 	r.Request.SetVersion(version)
 	if d, is := r.Request.(*kmsg.DeleteTopicsRequest); is && version < 6 { // these name their topics apart
 		for _, t := range d.Topics {
-			d.TopicNames = append(d.TopicNames, *t.Topic)
+			if t.Topic != nil {
+				d.TopicNames = append(d.TopicNames, *t.Topic)
+			}
 		}
 	}
 }

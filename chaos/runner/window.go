@@ -23,6 +23,7 @@ type window struct {
 func (w *window) add(d opDone) {
 	op := d.op
 	switch {
+	case op.Sticky():
 	case op.Produce != nil:
 		n := int64(op.Produce.Count)
 		switch op.Outcome {

@@ -121,5 +121,5 @@ func (w Workloads) hasMembers(f workload.Feature) bool {
 
 // unforeseeable reports whether a workload has requests of its own, and does not say of what kind.
 func (w Workloads) unforeseeable() bool {
-	return slices.ContainsFunc(w.Active(), func(c workload.Configured) bool { return len(c.Payloads()) > 0 && len(c.Requires()) == 0 })
+	return slices.ContainsFunc(w.Active(), func(c workload.Configured) bool { return len(c.Payloads()) > 0 && len(c.Requires()) == 0 && !c.Extra })
 }

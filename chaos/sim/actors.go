@@ -1,17 +1,20 @@
 package sim
 
 import (
+	"slices"
+
 	"soak/broker/api"
 	"soak/chaos/runloop"
 	"soak/chaos/sim/simclient"
 	"soak/history"
 	"soak/internal/clientprotocol"
+	"soak/internal/workload"
 )
 
 // startActors starts the workloads that run loops of their own, if there are any.
 func (s *sim) startActors() {
 	sc := s.o.Scenario
-	if len(sc.Workloads.Payloads()) == 0 {
+	if !slices.ContainsFunc(sc.Workloads.Active(), workload.Configured.Acts) {
 		return
 	}
 	limit := clientprotocol.Newest(sc.ClientProtocol)

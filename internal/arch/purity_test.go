@@ -24,6 +24,7 @@ var purePackages = []string{
 	"soak/workloads/protocol", "soak/chaos/sim/simclient", "soak/internal/situation", "soak/chaos/internal/loop",
 	"soak/chaos/sim/simclient/internal/actor", "soak/chaos/sim/simclient/internal/transactions",
 	"soak/internal/workload/groups/script", "soak/chaos/sim/simclient/internal/member", "soak/chaos/sim/simclient/internal/groups",
+	"soak/internal/workload/lane", "soak/internal/workload/recreate/script", "soak/internal/workload/sticky/script",
 }
 
 // noFloats are those whose results must be bit for bit the same on every machine.

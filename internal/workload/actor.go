@@ -15,6 +15,12 @@ type Acting interface {
 	Actor(*Env) (Actor, error)
 }
 
+// Acts reports whether the workload's clients run a loop of their own.
+func (c Configured) Acts() bool {
+	_, acting := c.Settings.(Acting)
+	return acting
+}
+
 // Actor is such a client. Its methods are called one after the other, and return soon after their
 // context ends.
 //
@@ -35,6 +41,8 @@ type Env struct {
 	Seed   uint64
 	Topics []history.TopicInfo // the record topics: the only ones to use on an attached cluster
 	Prefix string              // "soak-RUN-": begins the names of groups and transactional ids
+
+	LaggingReads bool // a broker may answer with old metadata
 
 	Clients Clients
 	Connector

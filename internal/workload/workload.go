@@ -26,6 +26,9 @@ type Kind struct {
 
 	Simulated bool // chaos/sim/simclient can send its operations
 	Attached  bool // it touches only the run's own topics, so it may run on an attached cluster
+	// Extra: it adds to the load of records and topics, and sends nothing about groups or
+	// transactions. A run on an attached cluster leaves it out, instead of refusing the scenario.
+	Extra bool
 }
 
 // Settings are a workload's part of a scenario. They never change once they are read.

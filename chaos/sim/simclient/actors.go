@@ -9,6 +9,7 @@ import (
 	"soak/history"
 	"soak/internal/workload"
 	"soak/internal/workload/groups"
+	lanes "soak/internal/workload/lane"
 	"soak/internal/workload/transactions"
 )
 
@@ -22,12 +23,14 @@ type Cast struct {
 }
 
 // actorOf returns the simulated clients of a workload, nil if it has none.
-func actorOf(env *actor.Env, settings workload.Settings) actor.Actor {
+func (c *Clients) actorOf(env *actor.Env, settings workload.Settings) actor.Actor {
 	switch s := settings.(type) {
 	case *groups.Settings:
 		return simgroups.New(env, s.Groups(env.Topics))
 	case *transactions.Settings:
 		return simtransactions.New(env, s)
+	case lanes.Scripted:
+		return actor.Lanes(env, s, c.values)
 	}
 	return nil
 }
@@ -37,7 +40,7 @@ func (c *Clients) StartActors(now int64, cast Cast) {
 	c.stage = actor.NewStage(now, actor.Config{Nodes: c.c.Nodes, Seed: c.c.Seed, Topics: cast.Topics, Version: cast.Version}, outlet{c})
 	for _, w := range cast.Workloads {
 		env := c.stage.Env(w.Name)
-		if a := actorOf(env, w.Settings); a != nil {
+		if a := c.actorOf(env, w.Settings); a != nil {
 			c.stage.Start(a)
 		}
 	}

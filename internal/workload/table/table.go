@@ -9,6 +9,8 @@ import (
 	"soak/internal/workload"
 	"soak/internal/workload/groups"
 	"soak/internal/workload/offsets"
+	"soak/internal/workload/recreate"
+	"soak/internal/workload/sticky"
 	"soak/internal/workload/transactions"
 )
 
@@ -21,6 +23,8 @@ var kinds = []workload.Kind{
 	{Name: "transactions", New: func() workload.Settings { return new(transactions.Settings) }, Simulated: true, Attached: true},
 	{Name: "offsets", New: func() workload.Settings { return new(offsets.Settings) }},
 	{Name: "groups", New: func() workload.Settings { return new(groups.Settings) }, Simulated: true, Attached: true},
+	{Name: "recreate", New: func() workload.Settings { return new(recreate.Settings) }, Simulated: true, Extra: true},
+	{Name: "sticky", New: func() workload.Settings { return new(sticky.Settings) }, Simulated: true, Extra: true},
 }
 
 // Kinds lists all workloads.

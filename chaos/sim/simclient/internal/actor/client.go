@@ -106,6 +106,11 @@ func (c *Client) Version(key kmsg.Key) int16 {
 // request's version, and sends a copy. Wait is how long the node may hold the request, as a fetch
 // or a join. Without an error the answer has the request's type; it may hold error codes.
 func (c *Client) Send(node int32, req kmsg.Request, wait time.Duration) (kmsg.Response, error) {
+	return c.send(node, req, wait+RequestTimeout, errNoAnswer, attempt.Observed(req.Key()))
+}
+
+// send gives up with the error late after the time limit. Only an observed attempt is recorded.
+func (c *Client) send(node int32, req kmsg.Request, limit time.Duration, late error, observed bool) (kmsg.Response, error) {
 	c.AwaitThaw()
 	if c.cut {
 		return nil, errCut
@@ -119,7 +124,7 @@ func (c *Client) Send(node int32, req kmsg.Request, wait time.Duration) (kmsg.Re
 	cn := c.idle(node)
 	cn.corr++
 	k := &call{conn: cn.id, corr: cn.corr, node: node, limited: limited}
-	if attempt.Observed(req.Key()) {
+	if observed {
 		k.end = c.Sent(s.now, sent)
 	}
 	cn.call = k
@@ -129,8 +134,8 @@ func (c *Client) Send(node int32, req kmsg.Request, wait time.Duration) (kmsg.Re
 			s.hangUp(cn, errClosed)
 		}
 	}()
-	if !s.WaitFor(&k.over, wait+RequestTimeout) {
-		s.hangUp(cn, errNoAnswer)
+	if !s.WaitFor(&k.over, limit) {
+		s.hangUp(cn, late)
 	}
 	c.AwaitThaw()
 	if k.err != nil {

@@ -160,11 +160,12 @@ func (e *Env) Rand(name string) *gen.Rand {
 	return gen.NewRand(gen.NewRand(e.Seed).Uint64() ^ uint64(crc32.ChecksumIEEE([]byte(e.name+"/"+name))))
 }
 
-// Record adds a completed operation to the history, and gives it an id. The caller must not touch
-// it afterwards.
+// Record adds a completed operation to the history, and gives it an id if it has none. The caller
+// must not touch it afterwards.
 func (e *Env) Record(op *history.Operation) {
-	e.recorded++
-	op.ID = fmt.Sprintf("%s.%d", e.name, e.recorded)
+	if e.recorded++; op.ID == "" {
+		op.ID = fmt.Sprintf("%s.%d", e.name, e.recorded)
+	}
 	if err := op.Validate(); err != nil {
 		panic(fmt.Sprintf("simclient: the workload %s: %v", e.name, err))
 	}

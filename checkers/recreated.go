@@ -1,0 +1,276 @@
+package checkers
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"soak/history"
+)
+
+// RecreatedTopics is the id of the checker of the workload recreate.
+const RecreatedTopics = "recreated-topics"
+
+// Kinds of violation of recreated-topics.
+const (
+	KindRecordSurvived    = "record-survived"    // it is in a later incarnation than the one that got it
+	KindNotFromZero       = "not-from-zero"      // a log does not hold its own records at 0, 1, 2, …
+	KindIncarnationLost   = "incarnation-lost"   // another record has the offset of an acknowledged one
+	KindIncarnationForked = "incarnation-forked" // two reads got different committed records
+	KindIncarnationStuck  = "incarnation-stuck"  // recreated_stuck.go
+)
+
+// keptIncarnations is how many of a name are held in memory. A late answer may concern an older one.
+const keptIncarnations = 4
+
+func recreatedRule() RuleEntry {
+	return RuleEntry{Info: Info{ID: RecreatedTopics, Family: RecreatedTopics, Short: "a recreated topic starts afresh",
+		What: "a topic that is created again begins empty at offset 0, takes writes on all its replicas, and keeps them until it is deleted"},
+		Needs: history.KindIncarnation, make: newRecreatedTopics}
+}
+
+// recreatedTopics relies on the order of the history: the clients of a name record one at a time.
+type recreatedTopics struct {
+	violations
+	names map[string]*recreatedName
+	// conflicts wait for the end, when the exempt partitions are known.
+	conflicts []offsetConflict
+	slow      []*history.Operation // steps that took longer than their bound
+
+	records, recreations int64
+}
+
+// recreatedName is what is known of one topic name.
+type recreatedName struct {
+	incarnations []*incarnation    // the newest, oldest first
+	sent         map[uint32]uint32 // by writer: its last send that is over
+	settled      map[uint32]uint32 // the same, when the last deletion was about to be asked for
+	pending      map[send]bool     // that got no answer
+	deletion     *history.Operation
+}
+
+// send is a request with a record.
+type send struct{ writer, number uint32 }
+
+type incarnation struct {
+	id       string
+	creation *history.Operation
+	retired  bool
+	// settled are the sends that were over before it could exist, and deletion shows when that was.
+	settled  map[uint32]uint32
+	deletion *history.Operation
+
+	served   map[replica]int64 // when each replica first answered for it
+	log      map[logPlace]witness
+	held     map[send]*history.Operation // a read that gave the record, or its acknowledgement
+	reported map[string]bool             // kind and partition: once is enough
+}
+
+type logPlace struct {
+	partition int32
+	offset    int64
+}
+
+// witness is an acknowledgement, or a read below the high watermark.
+type witness struct {
+	history.Stamp
+	op    *history.Operation
+	acked bool
+}
+
+type offsetConflict struct {
+	Violation
+	partition partition
+	born      int64
+}
+
+func newRecreatedTopics(s *shared) Checker {
+	return &recreatedTopics{violations: violations{shared: s, id: RecreatedTopics}, names: map[string]*recreatedName{}}
+}
+
+func (c *recreatedTopics) name(topic string) *recreatedName {
+	n := c.names[topic]
+	if n == nil {
+		n = &recreatedName{sent: map[uint32]uint32{}, pending: map[send]bool{}}
+		c.names[topic] = n
+	}
+	return n
+}
+
+func (n *recreatedName) find(id string) *incarnation {
+	if i := slices.IndexFunc(n.incarnations, func(in *incarnation) bool { return in.id == id }); i >= 0 {
+		return n.incarnations[i]
+	}
+	return nil
+}
+
+// Operation implements Checker.
+func (c *recreatedTopics) Operation(op *history.Operation) {
+	if op.Tagged == nil {
+		return
+	}
+	switch p := op.Payload().(type) {
+	case *history.IncarnationOp:
+		c.step(op, p)
+	case *history.IncarnationWriteOp:
+		c.write(op, p)
+	case *history.IncarnationReadOp:
+		c.read(op, p)
+	}
+}
+
+func (c *recreatedTopics) step(op *history.Operation, p *history.IncarnationOp) {
+	n := c.name(p.Topic)
+	if p.Step == history.StepLive {
+		n.settled, n.deletion = maps.Clone(n.sent), op
+		if in := n.find(p.TopicID); in != nil {
+			in.retired = true
+		}
+		return
+	}
+	if op.Complete-op.Invoke > int64(stepBound) {
+		c.slow = append(c.slow, op)
+	}
+	if p.Step == history.StepCreate && op.Outcome == history.OK {
+		c.recreations += int64(btoi(n.deletion != nil))
+		n.incarnations = append(n.incarnations[max(0, len(n.incarnations)+1-keptIncarnations):], &incarnation{
+			id: p.TopicID, creation: op, settled: n.settled, deletion: n.deletion, served: map[replica]int64{},
+			log: map[logPlace]witness{}, held: map[send]*history.Operation{}, reported: map[string]bool{},
+		})
+	}
+}
+
+// write goes by name. It surely reached the incarnation that was meant if its node had served that
+// one before, and nobody had asked to delete it.
+func (c *recreatedTopics) write(op *history.Operation, w *history.IncarnationWriteOp) {
+	n, request := c.name(w.Topic), send{w.Writer, w.Send}
+	n.sent[w.Writer] = max(n.sent[w.Writer], w.Send)
+	if w.Pending {
+		n.pending[request] = true
+	}
+	in, p := n.find(w.TopicID), partitionOf(w.TopicPartition)
+	if in == nil || in.retired || op.Outcome != history.OK || w.Offset < 0 {
+		return
+	}
+	if since, served := in.served[replica{Partition: p, Node: op.Node}]; served && since <= op.Invoke {
+		c.records++
+		in.held[request] = op
+		c.place(in, p, w.Offset, witness{w.Stamp, op, true})
+	}
+}
+
+func (c *recreatedTopics) read(op *history.Operation, r *history.IncarnationReadOp) {
+	n, p := c.name(r.Topic), partitionOf(r.TopicPartition)
+	in := n.find(r.TopicID)
+	if in == nil {
+		return
+	}
+	accuse := func(kind string, offset int64, what string, earlier *history.Operation) {
+		if in.first(kind, p) {
+			v := Violation{Kind: kind, Nodes: []int32{op.Node}, Facts: about(p).at(offset, offset).by(op.Node),
+				Sentence: fmt.Sprintf("%s on %s %s", history.IncarnationName(p.String(), in.id), node(op.Node), what)}
+			c.violateBy(v, slices.DeleteFunc([]*history.Operation{earlier, in.creation, op}, func(by *history.Operation) bool { return by == nil })...)
+		}
+	}
+	if r.OutOfRange {
+		accuse(KindNotFromZero, r.From, fmt.Sprintf("lacks offset %d, although it has no retention", r.From), nil)
+		return
+	}
+	if _, known := in.served[replica{Partition: p, Node: op.Node}]; !known {
+		in.served[replica{Partition: p, Node: op.Node}] = op.Complete
+	}
+	for i, record := range r.Records {
+		if due := r.From + int64(i); record.Offset != due {
+			accuse(KindNotFromZero, due, fmt.Sprintf("gives offset %d where %d is due", record.Offset, due), nil)
+		}
+		if record.Bad != "" {
+			accuse(KindNotFromZero, record.Offset, fmt.Sprintf("has a record at offset %d that nobody wrote there (%s)", record.Offset, record.Bad), nil)
+			continue
+		}
+		if why, earlier := n.survived(in, send{record.Writer, record.Send}); earlier != nil {
+			accuse(KindRecordSurvived, record.Offset, fmt.Sprintf("has a record of a deleted topic of that name at offset %d: %s %s", record.Offset, stampWords(record.Stamp), why), earlier)
+		}
+		if request := (send{record.Writer, record.Send}); in.held[request] == nil {
+			in.held[request] = op
+		}
+		if record.Offset < r.High {
+			c.place(in, p, record.Offset, witness{Stamp: record.Stamp, op: op})
+		}
+	}
+}
+
+// survived returns the operation that shows that a request went to an earlier incarnation, nil if
+// none does. A request without an answer may arrive late, but only once.
+func (n *recreatedName) survived(in *incarnation, request send) (why string, by *history.Operation) {
+	for _, old := range n.incarnations[:slices.Index(n.incarnations, in)] {
+		if op := old.held[request]; op != nil {
+			return "was in " + history.IncarnationName("the topic", old.id), op
+		}
+	}
+	if request.number <= in.settled[request.writer] && !n.pending[request] {
+		return "was answered before the deletion", in.deletion
+	}
+	return "", nil
+}
+
+// place compares a committed record with what else was seen at its offset.
+func (c *recreatedTopics) place(in *incarnation, p partition, offset int64, w witness) {
+	at := logPlace{p.Number, offset}
+	old, seen := in.log[at]
+	if !seen || w.acked && !old.acked {
+		in.log[at] = w
+	}
+	if !seen || old.Writer == w.Writer && old.Number == w.Number { // a retry is acknowledged with the first offset
+		return
+	}
+	kind, facts := KindIncarnationForked, about(p).at(offset, offset)
+	if first := slices.IndexFunc([]witness{old, w}, func(w witness) bool { return w.acked }); first >= 0 {
+		kind, facts = KindIncarnationLost, facts.by([]witness{old, w}[first].op.Node)
+	}
+	if in.first(kind, p) && len(c.conflicts) < 10*maxViolations {
+		sentence := fmt.Sprintf("%s, offset %d: %s, but %s", history.IncarnationName(p.String(), in.id), offset, old.words(), w.words())
+		c.conflicts = append(c.conflicts, offsetConflict{shownBy(kind, knownNodes(old.op, w.op), facts, sentence, old.op, w.op), p, in.creation.Invoke})
+	}
+}
+
+func (w witness) words() string {
+	if w.acked {
+		return fmt.Sprintf("%s acknowledged %s", node(w.op.Node), stampWords(w.Stamp))
+	}
+	return fmt.Sprintf("%s served %s as committed", node(w.op.Node), stampWords(w.Stamp))
+}
+
+func stampWords(s history.Stamp) string {
+	return fmt.Sprintf("record %d of writer %d", s.Number, s.Writer)
+}
+
+// first reports whether a kind of violation is new for a partition of the incarnation.
+func (in *incarnation) first(kind string, p partition) bool {
+	key := kind + " " + p.String()
+	old := in.reported[key]
+	in.reported[key] = true
+	return !old
+}
+
+// Finish implements Checker.
+func (c *recreatedTopics) Finish() Verdict {
+	var exempt int64
+	for _, x := range c.conflicts {
+		if why := c.exempt()[x.partition]; c.run.Contract.Unclean || why.why != "" && x.born <= why.until {
+			exempt++
+		} else {
+			c.violate(x.Violation)
+		}
+	}
+	c.stuck()
+	c.earliestFirst()
+	holds := fmt.Sprintf("%s began afresh, and kept %s", plural(c.recreations, "recreated topic"), plural(c.records, "acknowledged record"))
+	if exempt > 0 {
+		holds += fmt.Sprintf("; in %s records changed that were not guaranteed", plural(exempt, "case"))
+	}
+	v := c.verdict(c.recreations, "recreated topics", holds, c.excused)
+	if v.Outcome == Holds && (c.recreations == 0 || c.records == 0) {
+		v.Outcome, v.Reason = NotApplicable, "not enough data: no topic with records was deleted and created again"
+	}
+	return v
+}

@@ -1,0 +1,73 @@
+package checkers
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"soak/history"
+)
+
+// stepBound is how long a step in a topic's life may take without faults. It is a few requests, and
+// takes well below a second. The rest is for lost messages and for a leader that must be elected.
+const stepBound = 25 * time.Second
+
+var stuckWords = map[history.IncarnationStep]string{
+	history.StepCreate: "could not be created", history.StepWrite: "took no writes", history.StepReplicate: "did not reach all its replicas",
+	history.StepVerify: "could not be read back", history.StepDelete: "could not be deleted",
+}
+
+// stuck reports the steps that outlasted their bound in quiet time, or after the cluster had
+// recovered from the last fault. Noisy simulations have only the latter.
+func (c *recreatedTopics) stuck() {
+	for _, op := range c.slow {
+		w, took := c.longestCalm(op)
+		if took <= int64(stepBound) {
+			continue
+		}
+		p := op.Payload().(*history.IncarnationOp)
+		sentence := fmt.Sprintf("%s %s for %s without faults", history.IncarnationName(p.Topic, p.TopicID), stuckWords[p.Step], time.Duration(took).Round(time.Second))
+		if op.Error != "" {
+			sentence += ": " + op.Error
+		}
+		if why := c.starved(w.from, w.to); why != "" {
+			c.excused = append(c.excused, sentence+"; "+why)
+			continue
+		}
+		facts := Facts{Topic: p.Topic, Unfinished: op.Outcome != history.OK}.missed(stepBound, took)
+		c.report(KindIncarnationStuck, nil, facts, sentence, op)
+	}
+}
+
+// longestCalm is the longest time of an operation without faults, less the machine's stalls.
+func (c *recreatedTopics) longestCalm(op *history.Operation) (longest window, took int64) {
+	calm := c.quiet()
+	if end := c.run.Phase("drain").Start; end != 0 && c.healedAt(end) {
+		if n := len(calm); n > 0 && calm[n-1].to >= end {
+			calm[n-1].to = max(end, op.Complete)
+		} else {
+			calm = append(calm, window{end, op.Complete})
+		}
+	}
+	for _, w := range calm {
+		w = window{max(w.from, op.Invoke), min(w.to, op.Complete)}
+		var length int64
+		for _, part := range without([]window{w}, c.stallWindows()) {
+			length += part.to - part.from
+		}
+		if length > took {
+			longest, took = w, length
+		}
+	}
+	return longest, took
+}
+
+// healedAt reports whether no fault lasted beyond an instant.
+func (c *recreatedTopics) healedAt(at int64) bool {
+	for _, w := range faultTimes(c.Faults()) {
+		if cmp.Or(w.to, at+1) > at {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,74 @@
+// Package script is what the real and the simulated clients of the workload sticky do. It records,
+// and must not judge.
+package script
+
+import (
+	"fmt"
+	"time"
+
+	"soak/history"
+	"soak/internal/workload/lane"
+	"soak/workloads/gen"
+)
+
+// temper is how long a client waits for an answer.
+type temper struct {
+	word string
+	wait time.Duration
+}
+
+// A hasty client sends many requests in one fault. A patient one has a request waiting at the node
+// when the fault ends, and the node learns that it was deposed.
+var tempers = []temper{{"hasty", time.Second}, {"patient", 15 * time.Second}}
+
+// firstProducer is above the ids of the workload produce.
+const firstProducer = 1000
+
+// client is what the clients of a node have in common.
+type client struct {
+	lane.Site
+	temper
+	node  int32
+	name  string
+	rand  *gen.Rand
+	pause time.Duration
+	ops   int
+}
+
+// Lanes are the clients of all nodes.
+func Lanes(site lane.Site, every time.Duration) (lanes []lane.Lane) {
+	changeEvery := 3 * every
+	if site.LaggingReads { // each change creates or deletes replicas
+		changeEvery = 12 * every
+	}
+	producer := uint32(firstProducer)
+	for _, node := range site.Nodes {
+		newClient := func(job string, t temper, pause time.Duration) client {
+			name := fmt.Sprintf("%sn%d-%s-%s", history.StickyClient, node, t.word, job)
+			return client{Site: site, temper: t, node: node, name: name, rand: site.Rand(name), pause: pause}
+		}
+		led := newLed(site.Topics, node)
+		lanes = append(lanes, lane.Lane{Client: fmt.Sprintf("%sn%d", history.StickyClient, node), Run: led.follow})
+		for _, t := range tempers {
+			producer++
+			w := &writer{client: newClient("writer", t, every), led: led, producer: producer, next: map[history.TopicPartition]uint64{}}
+			a := &admin{client: newClient("admin", t, changeEvery)}
+			lanes = append(lanes, lane.Lane{Client: w.name, Run: w.run}, lane.Lane{Client: a.name, Run: a.run})
+		}
+	}
+	return lanes
+}
+
+// rest pauses, and reports whether the load goes on.
+func (s *client) rest(c lane.Client) bool {
+	c.Sleep(lane.Around(s.rand, s.pause))
+	return !c.LoadOver()
+}
+
+// begin gives the operation its id at once, as requests about topics carry it.
+func (s *client) begin(c lane.Client) *history.Operation {
+	op := lane.Begin(c, s.name, s.node)
+	s.ops++
+	op.ID = fmt.Sprintf("%s.%d", s.name, s.ops)
+	return op
+}
