@@ -197,7 +197,7 @@ func oneInstead(s *shrinker) []change {
 						c.Faults = []scenario.Fault{{Kind: kind, Target: target, At: scenario.Fixed(at), For: scenario.Fixed(2 * c.Window(scenario.Fault{}, true)), Overlap: true}}
 						for i := range c.Topics {
 							if replicas > 0 {
-								c.Topics[i].MinInsyncReplicas = replicas
+								c.Topics[i].MinInsyncReplicas = min(replicas, c.Topics[i].Replication)
 							}
 						}
 						if end := c.ScheduleLength() + 2*c.ElectionInterval; c.Duration > 0 && c.Duration < end {

@@ -1,8 +1,10 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
+	"soak/chaos/scenario"
 	"soak/workloads/gen"
 )
 
@@ -11,6 +13,9 @@ const (
 	saltThresholds = 0x7468726573686f6c // "threshol"
 	saltReplicas   = 0x7265706c69636173 // "replicas"
 )
+
+// slowestDrawnSync is the longest sync of a drawn machine, on its slow node.
+const slowestDrawnSync = 50 * time.Millisecond
 
 // rarePaths makes thresholds small, and gives topics fewer replicas than there are nodes. Random
 // streams of their own keep all else as it is.
@@ -29,7 +34,7 @@ func (d *draw) thresholds(r *draw) {
 	t.CacheBytes = pick(r, 0, 0, 1, 4*batch)
 	t.QueuedBytes = pick(r, 0, 0, 0, 16*batch)
 	// A follower catches up only if a round trip brings much more than the load has added meanwhile.
-	roundTrip := 2 * (d.s.Sim.LatencyMax + d.s.Sim.SyncMax*time.Duration(d.s.Sim.SlowFactor))
+	roundTrip := 2*d.s.Sim.LatencyMax + slowestDrawnSync
 	added := int64(p.Rate*(p.ValueBytes+64)) * roundTrip.Microseconds() / 1e6
 	if batches := pick(r, int64(0), 0, 2, 8); batches > 0 {
 		t.FetchBytes = batches*batch + 4*added
@@ -39,11 +44,12 @@ func (d *draw) thresholds(r *draw) {
 // fewerReplicas has some nodes hold no replica of a partition, in a quarter of the seeds of three
 // nodes and in most of the larger ones. Seeds that are aimed at a bug keep a replica on every node.
 func (d *draw) fewerReplicas(r *draw) {
-	if large := d.s.Nodes > 3; r.one(4) == large || d.o.Aimed || d.o.Many {
+	if large := d.s.Nodes > 3; r.one(4) == large || d.o.Aimed {
 		return
 	}
-	first := r.Intn(len(d.s.Topics))
-	for i := range d.s.Topics {
+	busy := slices.DeleteFunc(slices.Clone(d.s.Topics), func(t scenario.Topic) bool { return t.Idle > 0 })
+	first := r.Intn(len(busy))
+	for i := range busy { // they come before the idle one
 		if i != first && r.one(2) {
 			continue
 		}
