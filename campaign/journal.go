@@ -1,7 +1,6 @@
 package campaign
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -13,6 +12,7 @@ import (
 	"strings"
 
 	"soak/chaos/scenario"
+	"soak/internal/jsonlines"
 )
 
 // JournalFile is the name of a campaign's journal in its folder.
@@ -47,15 +47,9 @@ func OpenJournal(dir string, h Header, each func(*Answer)) (*Journal, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the campaign's journal: %w", err)
 	}
-	size, err := readJournal(f, path, h, each)
-	if err == nil {
-		err = f.Truncate(size)
-	}
-	if err == nil {
-		_, err = f.Seek(size, io.SeekStart)
-	}
+	lines, err := jsonlines.Resume(f, func(n int, line []byte) error { return h.read(path, n, line, each) })
 	j := &Journal{w: f}
-	if err == nil && size == 0 {
+	if err == nil && lines == 0 {
 		h.Format = journalFormat
 		err = j.line(h)
 	}
@@ -65,33 +59,20 @@ func OpenJournal(dir string, h Header, each func(*Answer)) (*Journal, error) {
 	return j, nil
 }
 
-// readJournal returns the length of the complete lines.
-func readJournal(f io.Reader, path string, want Header, each func(*Answer)) (size int64, err error) {
-	r := bufio.NewReaderSize(f, 1<<16)
-	for n := 1; ; n++ {
-		line, err := r.ReadBytes('\n')
-		if errors.Is(err, io.EOF) {
-			return size, nil
+// read takes the nth line of a journal.
+func (h Header) read(path string, n int, line []byte, each func(*Answer)) (err error) {
+	if n == 1 {
+		err = h.check(line, path)
+	} else {
+		var a Answer
+		if err = json.Unmarshal(line, &a); err == nil {
+			each(&a)
 		}
-		if err != nil {
-			return 0, fmt.Errorf("reading the campaign's journal: %w", err)
-		}
-		if n == 1 {
-			err = want.check(line, path)
-		} else {
-			var a Answer
-			if err = json.Unmarshal(line, &a); err == nil {
-				each(&a)
-			}
-		}
-		if p := (*scenario.Error)(nil); errors.As(err, &p) {
-			return 0, err
-		}
-		if err != nil {
-			return 0, &scenario.Error{Msg: fmt.Sprintf("%s:%d: %v", path, n, err), Hint: "the journal was edited or is damaged; restore it, or begin anew in another folder with --out DIR"}
-		}
-		size += int64(len(line))
 	}
+	if _, refused := errors.AsType[*scenario.Error](err); err == nil || refused {
+		return err
+	}
+	return &scenario.Error{Msg: fmt.Sprintf("%s:%d: %v", path, n, err), Hint: "the journal was edited or is damaged; restore it, or begin anew in another folder with --out DIR"}
 }
 
 // check compares a journal's first line with this campaign.
@@ -122,11 +103,7 @@ func (h Header) check(line []byte, path string) error {
 func (j *Journal) Add(a *Answer) error { return j.line(a) }
 
 func (j *Journal) line(v any) error {
-	b, err := json.Marshal(v)
-	if err != nil {
-		return fmt.Errorf("encoding a line of the campaign's journal: %w", err)
-	}
-	if _, err := j.w.Write(append(b, '\n')); err != nil {
+	if err := jsonlines.Append(j.w, v); err != nil {
 		return fmt.Errorf("writing the campaign's journal: %w", err)
 	}
 	return nil

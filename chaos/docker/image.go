@@ -129,16 +129,23 @@ var ErrNotThere = errors.New("the engine does not have the image")
 // HasImage is Available for those who also need an image. If the engine lacks it, the error wraps
 // ErrNotThere.
 func HasImage(ctx context.Context, name string) error {
+	_, err := ImageID(ctx, name)
+	return err
+}
+
+// ImageID is the id of the image that has this name now. Its errors are those of HasImage.
+func ImageID(ctx context.Context, name string) (string, error) {
 	if err := Available(ctx); err != nil {
-		return err
+		return "", err
 	}
 	e, err := connect(ctx)
 	if err != nil {
-		return err
+		return "", err
 	}
 	defer e.Close()
-	if _, err = e.image(ctx, name); cerrdefs.IsNotFound(err) {
-		return fmt.Errorf("%w %s", ErrNotThere, name)
+	image, err := e.image(ctx, name)
+	if cerrdefs.IsNotFound(err) {
+		return "", fmt.Errorf("%w %s", ErrNotThere, name)
 	}
-	return err
+	return image.ID, err
 }

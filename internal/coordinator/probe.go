@@ -54,6 +54,9 @@ func (p Probe) Offered(ctx context.Context, server string) error {
 	return Offered(server, p.Needs, func(key kmsg.Key) bool { return versions.HasKey(int16(key)) })
 }
 
+// Tearable ends the refusal of Untearable.
+const Tearable = "is spoken to in the older transaction protocol, where a pause can tear a transaction (KAFKA-17754)"
+
 // Untearable returns a *Refusal if transactions are needed, and the server or the client knows only
 // the older protocol. Any fault that delays a request may then tear one (KAFKA-17754).
 func (p Probe) Untearable(ctx context.Context, server string) error {
@@ -71,7 +74,7 @@ func (p Probe) Untearable(ctx context.Context, server string) error {
 		newest = min(newest, allowed)
 	}
 	if newest < bumpsEpoch {
-		return &Refusal{Why: server + " is spoken to in the older transaction protocol, where a pause can tear a transaction (KAFKA-17754)"}
+		return &Refusal{Why: server + " " + Tearable}
 	}
 	return nil
 }

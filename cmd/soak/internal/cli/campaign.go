@@ -33,17 +33,25 @@ type campaignFlags struct {
 	plan    *scenario.Scenario // nil: what each seed draws
 	named   string             // the plan, as it was asked for
 	metrics string             // where the Prometheus endpoint listens, "" for none
+	real    profileFlags
 }
 
 func campaignCommand(e *env) *cobra.Command {
 	f := &campaignFlags{}
-	c := e.command("campaign [SCENARIO|FILE] [FLAGS]", "simulate a range of seeds and group failures by the first guarantee broken",
+	c := e.command("campaign [SCENARIO|FILE] [FLAGS]", "run a range of seeds, simulated or on a real server, and group the failures",
 		"Simulate a range of seeds, judge each run, and group failures by the first guarantee broken.\n"+
+			"With --profile, each seed is a run on a fresh cluster of that server, and a new failure is repeated.\n"+
 			"Without a scenario each seed draws a random one. After Ctrl-C the same command continues where it stopped.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
+			f.named, f.real.Bugs, e.quiet = fs.Arg(0), f.Bugs, e.quiet || e.json
+			if err := f.real.check(fs, f.named); err != nil {
+				return 0, err
+			}
+			if f.real.Profile != "" {
+				return e.profileCampaign(f, fs.Changed("out"))
+			}
 			f.Kinds = campaign.Kinds()
 			if fs.NArg() == 1 {
 				var err error
-				f.named = fs.Arg(0)
 				if f.plan, err = load(f.named, scenario.Flags{}); err != nil {
 					return 0, err
 				}
@@ -55,21 +63,24 @@ func campaignCommand(e *env) *cobra.Command {
 			if f.Seeds == 0 && f.Time == 0 {
 				f.Seeds = 1000
 			}
-			e.quiet = e.quiet || e.json
 			return e.campaign(f)
 		})
+	c.Example = "examples:\n" +
+		"  soak campaign --seeds 1000                                     the reference broker, in virtual time\n" +
+		"  soak campaign --profile kafka --set home=/opt/kafka --time 1h  Apache Kafka, about 20 seeds"
 	argument(c, scenario.Names())
 	fs := c.Flags()
-	fs.Uint64Var(&f.Seeds, "seeds", 0, "number of seeds (default 1000; with --time, as many as there is time for)")
+	fs.Uint64Var(&f.Seeds, "seeds", 0, "number of seeds (default 1000, with --profile 20; with --time, as many as there is time for)")
 	fs.Uint64Var(&f.From, "from", 1, "the first seed")
-	fs.DurationVar(&f.Time, "time", 0, "stop after this long")
+	fs.DurationVar(&f.Time, "time", 0, "stop after this long; with --profile, begin no run that would end later")
 	jobsFlag(fs, &f.Workers)
 	positive(fs, "seeds", "time")
 	bugFlag(c, &f.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
-	fs.StringVar(&f.Dir, "out", filepath.Join(defaultOut, "campaign"), "folder of the campaign: its journal, and the shortest run of each group")
+	fs.StringVar(&f.Dir, "out", filepath.Join(defaultOut, "campaign"), "folder of the campaign: its journal, and the runs that it keeps; with --profile, the default ends in -NAME")
 	metricsFlag(fs, &f.metrics, "campaign")
 	e.jsonFlag(c, "print one JSON object at the end")
 	e.quietFlag(c, "print no progress")
+	f.real.add(c)
 	return c
 }
 
@@ -193,8 +204,10 @@ func (e *env) keep(f *campaignFlags, k *keptFailure) error {
 }
 
 // seedFile is a seed's scenario, for the command that does its run again.
-func (f *campaignFlags) seedFile(seed uint64) string {
-	return filepath.Join(f.Dir, fmt.Sprintf("seed-%d.yaml", seed))
+func (f *campaignFlags) seedFile(seed uint64) string { return seedFileIn(f.Dir, seed) }
+
+func seedFileIn(dir string, seed uint64) string {
+	return filepath.Join(dir, fmt.Sprintf("seed-%d.yaml", seed))
 }
 
 // seedFolder gives the folder of a seed's run: one that is there from before, or one of the run done again.

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"io"
 	"os"
 	"os/exec"
@@ -27,6 +26,8 @@ const killAfter = 30 * time.Second
 type childError struct {
 	Type    string `json:"type"`
 	Message string `json:"message"`
+	Hint    string `json:"hint,omitempty"`
+	Exit    int    `json:"exit,omitempty"`
 }
 
 const childErrorType = "error"
@@ -46,7 +47,7 @@ func (e *env) childRun(ctx context.Context, words []string, within time.Duration
 	if _, err = cmd.StdinPipe(); err == nil {
 		err = cmd.Run()
 	}
-	verdict, reason := childOutput(out.String())
+	verdict, failed := childOutput(out.String())
 	if verdict.Folder != "" && verdict.Report != nil {
 		folder, err = results.Open(e.out, verdict.Folder)
 		return verdict, folder, err
@@ -55,22 +56,23 @@ func (e *env) childRun(ctx context.Context, words []string, within time.Duration
 	if err != nil {
 		words = append(words, err.Error())
 	}
-	if reason = cmp.Or(reason, lastLine(said.String())); reason != "" { // a crash gives no reason
+	if reason := cmp.Or(failed.Message, lastLine(said.String())); reason != "" { // a crash gives no reason
 		words = append(words, reason)
 	}
-	return verdictLine{}, nil, errors.New(strings.Join(words, ": "))
+	return verdictLine{}, nil, &failure{code: cmp.Or(failed.Exit, exitHarness), msg: strings.Join(words, ": "), hint: failed.Hint}
 }
 
 // childOutput reads the end of a child run's output: a verdict, an error, or both in this order.
-func childOutput(output string) (verdict verdictLine, reason string) {
-	var failed childError
+func childOutput(output string) (verdict verdictLine, failed childError) {
 	if last := lastLine(output); json.Unmarshal([]byte(last), &failed) == nil && failed.Type == childErrorType {
-		output, reason = strings.TrimSuffix(output, last+"\n"), failed.Message
+		output = strings.TrimSuffix(output, last+"\n")
+	} else {
+		failed = childError{}
 	}
 	if json.Unmarshal([]byte(lastLine(output)), &verdict) != nil {
-		return verdictLine{}, reason
+		return verdictLine{}, failed
 	}
-	return verdict, reason
+	return verdict, failed
 }
 
 func lastLine(text string) string {

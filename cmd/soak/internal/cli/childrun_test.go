@@ -12,8 +12,8 @@ func TestAChildRunReportsItsErrorAsData(t *testing.T) {
 		out.WriteString(before)
 		child := &env{stdout: &out, stderr: io.Discard, getenv: func(name string) string { return map[string]string{ofCommand: "1"}[name] }}
 		child.fail(usage("no such image", "build it"))
-		if verdict, reason := childOutput(out.String()); verdict.Folder != folder || reason != "no such image" {
-			t.Errorf("%q gives the folder %q and the reason %q", &out, verdict.Folder, reason)
+		if verdict, failed := childOutput(out.String()); verdict.Folder != folder || failed != (childError{childErrorType, "no such image", "build it", exitUsage}) {
+			t.Errorf("%q gives the folder %q and the error %+v", &out, verdict.Folder, failed)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func (e *env) fail(err error) int {
 		fmt.Fprintf(e.stderr, "hint: %s\n", st.Text(hint))
 	}
 	if e.getenv(ofCommand) != "" {
-		_ = json.NewEncoder(e.stdout).Encode(childError{childErrorType, msg}) // the parent may be gone
+		_ = json.NewEncoder(e.stdout).Encode(childError{childErrorType, msg, hint, code}) // the parent may be gone
 	}
 	return code
 }

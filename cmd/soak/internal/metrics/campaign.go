@@ -14,11 +14,12 @@ import (
 // does not listen shows nothing.
 type Campaign struct {
 	Scenario string // "": each seed draws its own
+	Profile  string // "": the simulator
 	Bugs     string
 	From     uint64
 	Wanted   uint64 // seeds; 0: it ends by time
 	Version  string
-	Memory   func() []int64 // of each worker, 0 where none has told; asked whenever somebody looks
+	Memory   func() []int64 // of each worker, 0 where none has told; asked whenever somebody looks; nil: no workers
 
 	endpoint
 	mu       sync.Mutex
@@ -37,20 +38,30 @@ func (c *Campaign) Progress(t *campaign.Tally, done uint64, took time.Duration) 
 	for _, g := range groups {
 		failures[g.Checker] += g.Count
 	}
-	now := []prometheus.Metric{
-		counter("soak_campaign_seeds_total", "Seeds done, with those that an earlier call had done.", t.Seeds),
-		counter("soak_campaign_seeds_failed_total", "Seeds whose run violated something.", t.Failed),
+	c.show(append(seedMetrics(t.Seeds, t.Failed, len(groups), t.Faults, failures),
 		counter("soak_campaign_seeds_rechecked_total", "Seeds that were simulated twice, and had to come out the same.", t.Rechecked),
-		gauge("soak_campaign_failure_kinds", "Different signatures among the failures.", len(groups)),
 		counter("soak_campaign_simulated_seconds_total", "Virtual time of all runs.", t.Virtual.Seconds()),
 		counter("soak_campaign_events_total", "Events of all runs.", t.Events),
-		counter("soak_campaign_faults_total", "Faults injected in all runs.", t.Faults),
 		gauge("soak_campaign_coverage_holes", "Pairs of a fault's kind and a cluster's state that no run has met yet.", len(t.Holes())),
 		gauge("soak_campaign_seeds_per_second", "Seeds done a second, since this process began.", float64(done)/max(took, time.Millisecond).Seconds()),
+	))
+}
+
+// seedMetrics are those of every campaign. failures are by checker.
+func seedMetrics(seeds, failed, groups, faults int, failures map[string]int) []prometheus.Metric {
+	now := []prometheus.Metric{
+		counter("soak_campaign_seeds_total", "Seeds done, with those that an earlier call had done.", seeds),
+		counter("soak_campaign_seeds_failed_total", "Seeds whose run violated something.", failed),
+		gauge("soak_campaign_failure_kinds", "Different signatures among the failures.", groups),
+		counter("soak_campaign_faults_total", "Faults injected in all runs.", faults),
 	}
 	for checker, n := range failures {
 		now = append(now, counter("soak_campaign_failures_total", "Failures by the checker that saw them. A seed may have several.", n, "checker", checker))
 	}
+	return now
+}
+
+func (c *Campaign) show(now []prometheus.Metric) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.progress = now
@@ -63,7 +74,14 @@ func (c *Campaign) Collect(ch chan<- prometheus.Metric) {
 	if c.Wanted > 0 {
 		ch <- gauge("soak_campaign_seeds_wanted", "Seeds that the campaign is to do. Absent where it ends by time.", c.Wanted)
 	}
-	for i, bytes := range c.Memory() {
+	if c.Profile != "" {
+		ch <- gauge("soak_campaign_profile_info", "1, with the profile of a campaign on real clusters.", 1, "profile", c.Profile)
+	}
+	var workers []int64
+	if c.Memory != nil {
+		workers = c.Memory()
+	}
+	for i, bytes := range workers {
 		if bytes > 0 {
 			ch <- gauge("soak_campaign_worker_memory_bytes", "Resident memory of a worker process, as of its last answer. Absent before that.", bytes, "worker", strconv.Itoa(i+1))
 		}

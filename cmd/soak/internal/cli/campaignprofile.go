@@ -1,0 +1,173 @@
+package cli
+
+import (
+	"cmp"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"soak/campaign"
+	"soak/chaos/profiles"
+	"soak/cmd/soak/internal/metrics"
+	"soak/history"
+	"soak/internal/launch"
+	"soak/internal/realcampaign"
+	"soak/internal/version"
+)
+
+// profileFlags are the flags that make a campaign one of real clusters.
+type profileFlags struct {
+	launch.Request
+	repeat int
+	names  []string // of all these flags
+}
+
+// defaultRealSeeds take about an hour on Kafka.
+const defaultRealSeeds = 20
+
+func (f *profileFlags) add(c *cobra.Command) {
+	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+	fs.SortFlags = false
+	fs.StringVar(&f.Profile, "profile", "", "run real clusters of this server instead of the simulator: "+strings.Join(profiles.Names(), ", ")+", or a file; the flags below belong to it")
+	fs.IntVar(&f.repeat, "repeat", 2, "more runs of a seed with a new failure, to say how often it shows")
+	fs.StringToStringVar(&f.Set, "set", nil, "a value of the profile's own, as home=/opt/kafka; may be repeated")
+	fs.StringVar(&f.Image, "image", "", "image that containers run (default: the profile's)")
+	fs.StringVar(&f.Config, "config", "", "your broker settings, as for soak run; seeds draw only what these leave open")
+	fs.StringVar(&f.Driver, "driver", "auto", "where nodes run: docker, process, or auto (docker if the engine has the image)")
+	fs.StringVar((*string)(&f.Shape.Client), "client", "", "library of plain producers: kafka-go or franz-go (default: the scenario's, or drawn)")
+	fs.StringVar(&f.Shape.ClientProtocol, "client-protocol", "", "clients send no newer requests than this release of Kafka knows, as 3.9")
+	fs.IntVar(&f.Shape.Nodes, "nodes", 0, "number of brokers, 3 to 9 (default: the scenario's, or drawn)")
+	fs.DurationVar(&f.Shape.Duration, "duration", 0, "of a named scenario's load, or of the faults that a seed draws (default: the scenario's, or 80s)")
+	fs.DurationVar(&f.Shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's, or 3s)")
+	fs.StringToStringVar(&f.To, "to", nil, "with the scenario upgrade: the release that the nodes are upgraded to, as for soak run")
+	fs.BoolVar(&f.Back, "back", false, "with --to: return to the first release afterwards")
+	fs.VisitAll(func(flag *pflag.Flag) { f.names = append(f.names, flag.Name) })
+	c.Flags().AddFlagSet(fs)
+	positive(c.Flags(), "nodes", "duration", "session-timeout")
+	suggest(c, "profile", profiles.Names())
+	choice(c, "driver", "driver", append([]string{"auto"}, drivers...))
+	choice(c, "client", "client", history.LibraryNames())
+}
+
+// check refuses flags that do not go together. named is the scenario, if there is one.
+func (f *profileFlags) check(fs *pflag.FlagSet, named string) error {
+	if f.Profile == "" {
+		for _, name := range f.names {
+			if fs.Changed(name) && (name != "driver" || f.Driver != "sim") {
+				return usage("--"+name+" needs a profile: without one, a campaign is simulated", "soak campaign --profile kafka, or leave it out")
+			}
+		}
+		return nil
+	}
+	switch {
+	case fs.Changed("jobs"):
+		return usage("--jobs is for the simulator: real clusters on one machine would disturb each other", "on several machines, give each its own --from")
+	case f.repeat < 0:
+		return usage("--repeat: want 0 or more", "--repeat 0 repeats nothing")
+	case fs.Changed("config") && f.Config == "":
+		return usage("--config names no file", "soak campaign --profile kafka --config server.properties")
+	case f.Back && len(f.To) == 0:
+		return usage("--back belongs to --to", "name the release to come back from: --to home=DIR")
+	case len(f.To) > 0 && named == "":
+		return usage("--to: seeds draw no upgrades", "soak campaign upgrade --profile kafka --set home=OLD --to home=NEW")
+	case named == "" && f.Shape.Duration > longestDrawn:
+		return usage("--duration: a seed draws faults for "+longestDrawn.String()+" at most", "--time says how long the whole campaign may take")
+	}
+	return f.Check()
+}
+
+// longestDrawn keeps --duration from being taken for --time.
+const longestDrawn = 30 * time.Minute
+
+// serverFlags are the flags of `soak run` that say what a scenario's file does not.
+func serverFlags(r launch.Request) []string {
+	words := []string{"--profile", r.Profile}
+	for _, values := range []struct {
+		flag string
+		of   map[string]string
+	}{{"--set", r.Set}, {"--to", r.To}} {
+		for _, name := range slices.Sorted(maps.Keys(values.of)) {
+			words = append(words, values.flag, name+"="+values.of[name])
+		}
+	}
+	if r.Back {
+		words = append(words, "--back")
+	}
+	if r.Image != "" {
+		words = append(words, "--image", r.Image)
+	}
+	if r.Config != "" {
+		words = append(words, "--config", r.Config)
+	}
+	if r.Shape.SessionTimeout > 0 { // or the session of --config would count more
+		words = append(words, "--session-timeout", r.Shape.SessionTimeout.String())
+	}
+	return words
+}
+
+// profileCampaign is `soak campaign --profile`.
+func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
+	e.stoppable("stopping: the current cluster is removed; the same command continues (a second signal stops at once)")
+	runs, err := e.newProfileRuns(f.real.Request, f.named)
+	if e.stop.asked() { // then err only says that questions were cut off
+		return e.stop.code(), nil
+	}
+	if err != nil {
+		return 0, err
+	}
+	if e.out = f.Dir; !ownFolder {
+		e.out += "-" + filepath.Base(runs.server.Profile.Name)
+	}
+	if f.Seeds == 0 && f.Time == 0 {
+		f.Seeds = defaultRealSeeds
+	}
+	told := &metrics.Campaign{Profile: runs.server.Profile.Name, From: f.From, Wanted: f.Seeds, Version: version.Get().Version}
+	if runs.named != nil {
+		told.Scenario = runs.named.Name
+	}
+	if err := e.serve(told, f.metrics); err != nil {
+		return 0, err
+	}
+	defer told.Close()
+	began := time.Now()
+	end, err := realcampaign.Run(realcampaign.Options{
+		From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Dir: e.out, Header: runs.header,
+		Runner: runs, Now: time.Now, Stopped: e.stop.asked,
+		Progress: func(t *realcampaign.Tally, last *realcampaign.Result) {
+			failed := t.Failed
+			e.stop.counting(func() int { return failed })
+			told.RealProgress(t)
+			runs.release = t.Release
+			e.profileProgress(t, last, f.Seeds, time.Since(began))
+		},
+	})
+	if end == nil || err != nil && end.AllRuns() == 0 {
+		return 0, err
+	}
+	code := e.stop.or(campaignExit(end.Tally))
+	summary := profileSummary{env: e, runs: runs, Ending: end, took: time.Since(began), early: e.stop.asked() || err != nil}
+	summary.print()
+	if err != nil {
+		failed, _, hint := explain(err)
+		hint = cmp.Or(hint, "what was done is in "+filepath.Join(e.out, campaign.JournalFile)+"; the same command continues")
+		code = stronger(code, e.fail(&failure{code: failed, msg: "the campaign stopped early", err: err, hint: hint}))
+	}
+	return code, nil
+}
+
+func campaignExit(t *realcampaign.Tally) int {
+	switch {
+	case t.Failed > 0:
+		return exitViolated
+	case t.Runs[realcampaign.Broken] > 0:
+		return exitHarness
+	case !t.Judged():
+		return exitInconclusive
+	}
+	return exitHolds
+}

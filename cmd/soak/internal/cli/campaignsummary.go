@@ -1,0 +1,220 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"soak/cmd/soak/internal/show"
+	"soak/internal/realcampaign"
+	"soak/internal/shell"
+)
+
+func count(n int, word string) string { return show.Plural(int64(n), word) }
+
+// jobWords say what a run is about to do.
+func jobWords(j realcampaign.Job) string {
+	about := "about " + j.Needs.Round(time.Second).String()
+	if j.Repeat > 0 {
+		return fmt.Sprintf("seed %d again, %s", j.Seed, about)
+	}
+	s := j.Scenario
+	nodes := count(s.Nodes, "node")
+	if s.Controllers > 0 {
+		nodes = count(s.Nodes, "broker") + " and " + count(s.Controllers, "controller")
+	}
+	var load []string
+	for _, w := range s.Workloads.Active() {
+		load = append(load, w.Name)
+	}
+	return fmt.Sprintf("seed %d, %s: %s; %s; %s", j.Seed, about, nodes, strings.Join(load, ", "), cmp.Or(strings.Join(s.FaultKinds(), ", "), "no faults"))
+}
+
+// profileProgress prints a line for a run, or says what the journal held.
+func (e *env) profileProgress(t *realcampaign.Tally, last *realcampaign.Result, wanted uint64, took time.Duration) {
+	if last == nil {
+		if t.Seeds > 0 {
+			e.say("note: going on after %s", count(t.Seeds, "seed"))
+		}
+		return
+	}
+	why := last.Gap.What
+	if len(last.Failures) > 0 {
+		why = last.Failures[0].Signature()
+	}
+	if why != "" {
+		why = " (" + show.Cut(why, 160) + ")"
+	}
+	seeds := count(t.Seeds, "seed")
+	if wanted > 0 {
+		seeds = fmt.Sprintf("%d of %d seeds", t.Seeds, wanted)
+	}
+	e.say("%s  seed %d: %s%s; %s, %d faults, %s failed in %s",
+		took.Round(time.Second), last.Seed, last.Outcome, why, seeds, t.AllFaults(), count(t.Failed, "seed"), count(len(t.Groups), "group"))
+}
+
+// profileSummary is what came of a campaign on a profile.
+type profileSummary struct {
+	*realcampaign.Ending
+	env   *env
+	runs  *profileRuns
+	took  time.Duration // this call
+	early bool
+}
+
+func (s profileSummary) server() string {
+	p := s.runs.server.Profile
+	return strings.TrimSpace(cmp.Or(p.Software, p.Name) + " " + s.Release)
+}
+
+func (s profileSummary) head() string {
+	switch code := campaignExit(s.Tally); {
+	case code == exitViolated:
+		return "VIOLATED"
+	case code != exitHolds:
+		return "INCONCLUSIVE"
+	case s.early:
+		return "ENDED EARLY, holds so far"
+	}
+	return "HOLDS"
+}
+
+func (s profileSummary) folder(name string) string {
+	if name == "" {
+		return ""
+	}
+	return filepath.Join(s.env.out, name)
+}
+
+func (s profileSummary) print() {
+	e := s.env
+	if e.json {
+		e.printJSON(s.object())
+		return
+	}
+	e.printLine("%s  %s on %s: %s in %s, %d faults, %s failed in %s", s.head(), count(s.Seeds, "seed"), s.server(),
+		count(s.AllRuns(), "run"), long(s.Took), s.AllFaults(), count(s.Failed, "seed"), count(len(s.Groups), "group"))
+	if s.AllRuns() > 0 {
+		e.printLine("runs: %s", byChecker(s.outcomes()))
+	}
+	if len(s.Faults) > 0 {
+		e.printLine("confirmed faults: %s", byChecker(s.Faults))
+	}
+	if s.Unfit > 0 {
+		e.printLine("the next run needs about %s, more than was left of --time; the same command continues", s.Unfit.Round(time.Second))
+	}
+	if len(s.Reasons) > 0 {
+		e.print("\nruns without a verdict\n")
+	}
+	for _, r := range s.Reasons {
+		e.printLine("  %s, first with seed %d: %s: %s", count(r.Runs, "run"), r.Seed, r.Checker, show.Cut(r.What, 400))
+		if r.Folder != "" {
+			e.printLine("    folder: %s", s.folder(r.Folder))
+		}
+	}
+	for _, g := range s.Groups {
+		s.printGroup(g)
+	}
+}
+
+func (s profileSummary) outcomes() map[string]int {
+	out := map[string]int{}
+	for outcome, n := range s.Runs {
+		out[string(outcome)] = n
+	}
+	return out
+}
+
+// mostSeedsNamed keeps a frequent failure's line short.
+const mostSeedsNamed = 10
+
+func (s profileSummary) printGroup(g *realcampaign.Group) {
+	e := s.env
+	var seeds []string
+	for _, seed := range g.Seeds[:min(len(g.Seeds), mostSeedsNamed)] {
+		seeds = append(seeds, seedText(seed))
+	}
+	if len(g.Seeds) > mostSeedsNamed {
+		seeds = append(seeds, "…")
+	}
+	e.print("\n")
+	e.printLine("%s in %s: %s", g.Class, count(len(g.Seeds), "seed"), strings.Join(seeds, ", "))
+	if len(g.Seeds) > 1 {
+		e.printLine("  seeds by place: %s", byChecker(g.Places))
+	}
+	if len(g.Also) > 0 {
+		e.printLine("  seeds that also broke: %s", byChecker(g.Also))
+	}
+	often := fmt.Sprintf("showed in %d of %s", g.Shown, count(g.Runs, "run"))
+	if g.Unjudged > 0 {
+		often += fmt.Sprintf(", %d without a verdict", g.Unjudged)
+	}
+	e.printLine("  seed %d %s: %s", g.Seed, often, g.Signature())
+	e.printLine("  %s", g.Sentence)
+	if g.Sequel != "" {
+		e.printLine("  then %s", g.Sequel)
+	}
+	e.print("  explain: %s\n", shell.Command(append(e.program(), "explain", s.folder(g.Folder))...))
+	e.print("  reproduce: %s\n", shell.Command(s.runs.reproduce(g.Seed, g.Folder)...))
+}
+
+// profileCampaignJSON has the names of the simulator's campaign for what both have.
+type profileCampaignJSON struct {
+	Type         string         `json:"type"`
+	Server       string         `json:"server"`
+	Seeds        int            `json:"seeds"`
+	Failed       int            `json:"failed"`
+	Runs         map[string]int `json:"runs"`
+	RunSeconds   float64        `json:"run_seconds"`
+	TookSeconds  float64        `json:"took_seconds"`
+	Faults       int            `json:"faults"`
+	FaultsByKind map[string]int `json:"faults_by_kind"`
+	Inconclusive map[string]int `json:"inconclusive"`
+	Reasons      []reasonJSON   `json:"reasons"`
+	Failures     []groupJSON    `json:"failures"`
+}
+
+type reasonJSON struct {
+	realcampaign.Gap
+	Count    int    `json:"count"`
+	SeedText string `json:"seed_text"`
+	Folder   string `json:"folder"`
+}
+
+type groupJSON struct {
+	Checker   string         `json:"checker"`
+	Kind      string         `json:"kind"`
+	Place     string         `json:"place"`
+	Sentence  string         `json:"sentence"`
+	Sequel    string         `json:"sequel"`
+	Seed      uint64         `json:"seed"`
+	SeedText  string         `json:"seed_text"`
+	Count     int            `json:"count"`
+	Also      map[string]int `json:"also"`
+	Folder    string         `json:"folder"`
+	Runs      int            `json:"runs"`
+	Shown     int            `json:"shown"`
+	Unjudged  int            `json:"unjudged"`
+	Reproduce string         `json:"reproduce"`
+}
+
+func (s profileSummary) object() profileCampaignJSON {
+	o := profileCampaignJSON{
+		Type: "campaign", Server: s.server(), Seeds: s.Seeds, Failed: s.Failed, Runs: s.outcomes(), RunSeconds: s.Took.Seconds(), TookSeconds: s.took.Seconds(),
+		Faults: s.AllFaults(), FaultsByKind: s.Faults, Inconclusive: map[string]int{}, Reasons: []reasonJSON{}, Failures: []groupJSON{},
+	}
+	for _, r := range s.Reasons {
+		o.Inconclusive[r.Checker] += r.Runs
+		o.Reasons = append(o.Reasons, reasonJSON{r.Gap, r.Runs, seedText(r.Seed), s.folder(r.Folder)})
+	}
+	for _, g := range s.Groups {
+		o.Failures = append(o.Failures, groupJSON{
+			Checker: g.Checker, Kind: g.Kind, Place: g.Place, Sentence: g.Sentence, Sequel: g.Sequel, Seed: g.Seed, SeedText: seedText(g.Seed),
+			Count: len(g.Seeds), Also: g.Also, Folder: s.folder(g.Folder), Runs: g.Runs, Shown: g.Shown, Unjudged: g.Unjudged,
+			Reproduce: shell.Command(s.runs.reproduce(g.Seed, g.Folder)...),
+		})
+	}
+	return o
+}

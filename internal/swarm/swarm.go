@@ -1,0 +1,124 @@
+// Package swarm draws scenarios for a real server (swarm testing, Groce et al., ISSTA 2012). Each
+// seed has only a few kinds of fault and of load, so rare combinations occur that a mix of all
+// kinds would hide. `soak campaign --profile` calls it; package chaos/sim draws for the simulator.
+//
+//	s := swarm.Draw(7, swarm.Server{Profile: p, Kinds: kinds, Offers: offers})
+//
+// It must not draw what a correct server does not survive, or what shows a known flaw of Kafka's
+// protocol. It starts nothing: the same seed and Server give the same scenario.
+package swarm
+
+import (
+	"cmp"
+	"fmt"
+	"hash/fnv"
+	"time"
+
+	"soak/chaos"
+	"soak/chaos/scenario"
+	"soak/workloads/gen"
+)
+
+// Server is what a scenario is drawn for.
+type Server struct {
+	Profile  chaos.Profile
+	Kinds    []string          // of fault that it can have on its driver
+	Offers   Offers            // as a start has shown
+	Defaults scenario.Defaults // the user's settings for topics
+	// Asked is what the user has fixed: Nodes, SessionTimeout, Client and ClientProtocol. Duration is
+	// the time for faults.
+	Asked      scenario.Flags
+	ReplicaLag time.Duration // 0: unknown
+}
+
+const (
+	// defaultLength is the time for faults. With the start and the end of a cluster of Kafka, a run
+	// then takes two to three minutes.
+	defaultLength = 80 * time.Second
+	// interval is only a unit of time: no profile's server is told of it.
+	interval = time.Second
+	// steady is the load before the first fault. errors-quiet leaves out the first 10 s.
+	steady = 16 * time.Second
+	// leastRounds is how often a run must see what the server does from time to time.
+	leastRounds = 10
+)
+
+// Draw returns the scenario of a seed.
+func Draw(seed uint64, server Server) *scenario.Scenario {
+	d := &drawer{Server: server, seed: seed, s: server.base(fmt.Sprintf("swarm-%d", seed))}
+	d.s.Description = fmt.Sprintf("drawn from seed %d for the profile %s", seed, server.Profile.Name)
+	d.cluster(d.stream("cluster"))
+	d.topics(d.stream("topics"))
+	d.load(d.stream("load"))
+	end := max(d.schedule(d.stream("faults")), leastRounds*server.Profile.Interval)
+	d.requestFaults(d.stream("requests"), end)
+	d.s.Intervals = int((end + interval - 1) / interval)
+	d.s.Minimums.Intervals, d.s.Minimums.Faults = d.s.Intervals, len(d.s.Faults)
+	d.s.Minimums.AckedRecords = d.s.Workloads.Produce.Rate * int(steady/time.Second) / 2
+	return d.s
+}
+
+// base is what all scenarios for the server have in common.
+func (s Server) base(name string) *scenario.Scenario {
+	return &scenario.Scenario{
+		Name: name, Nodes: cmp.Or(s.Asked.Nodes, 3), ElectionInterval: interval, Steady: int(steady / interval),
+		SessionTimeout: max(cmp.Or(s.Asked.SessionTimeout, 3*time.Second), s.Profile.Session),
+		Client:         s.Asked.Client, ClientProtocol: s.Asked.ClientProtocol,
+	}
+}
+
+// drawer is a seed on its way to a scenario.
+type drawer struct {
+	Server
+	seed    uint64
+	commits bool // the load commits offsets outside of transactions
+	s       *scenario.Scenario
+}
+
+// dice is a stream of random choices.
+type dice struct{ *gen.Rand }
+
+// stream gives each part its own choices, so that a change to one part leaves the others alone.
+func (d *drawer) stream(part string) dice {
+	h := fnv.New64a()
+	fmt.Fprint(h, part, d.seed)
+	return dice{gen.NewRand(h.Sum64())}
+}
+
+// pick draws one of a few; what stands twice is drawn twice as often.
+func pick[T any](r dice, from ...T) T { return from[r.Intn(len(from))] }
+
+// some draws up to n different elements.
+func some[T any](r dice, n int, from []T) []T {
+	var out []T
+	for _, i := range r.order(len(from))[:min(n, len(from))] {
+		out = append(out, from[i])
+	}
+	return out
+}
+
+// order shuffles the numbers below n.
+func (r dice) order(n int) []int {
+	out := make([]int, n)
+	for i := range out {
+		j := r.Intn(i + 1)
+		out[i], out[j] = out[j], i
+	}
+	return out
+}
+
+// one is true once in n.
+func (r dice) one(n int) bool { return r.Intn(n) == 0 }
+
+// in draws a number within low..high.
+func (r dice) in(low, high int) int { return low + r.Intn(high-low+1) }
+
+// between draws whole milliseconds within low..high.
+func (r dice) between(low, high time.Duration) time.Duration {
+	return time.Duration(r.in(int(low.Milliseconds()), int(max(low, high).Milliseconds()))) * time.Millisecond
+}
+
+// soon draws a time up to high. Each order of magnitude is about as likely as the next.
+func (r dice) soon(high time.Duration) time.Duration {
+	return r.between(time.Millisecond, high>>r.Intn(7))
+}
