@@ -8,7 +8,6 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
-	"soak/history"
 )
 
 // The kinds that are drawn. Every seed has one that takes a node away: without a failover, the
@@ -19,10 +18,11 @@ var (
 		chaos.RestartAll, chaos.Rolling, chaos.CrashLoop, chaos.SlowNode,
 		chaos.OneWay, chaos.Bridge, chaos.AllApart, chaos.ClientsCut, chaos.Flapping, chaos.Reset, chaos.Delay, chaos.Bandwidth, chaos.Loss,
 	}
-	requestKinds = []string{chaos.RequestLate, chaos.RequestDrop, chaos.AnswerDrop}
 )
 
-func allKinds() []string { return slices.Concat(awayKinds, otherKinds, requestKinds) }
+func allKinds() []string {
+	return slices.Concat(awayKinds, otherKinds, requestKinds, []string{chaos.Reassign})
+}
 
 // Times of a server that is not made for tests.
 const (
@@ -109,31 +109,3 @@ func (d *drawer) target(r dice, kind string) string {
 
 // node names a node by its index.
 func node(index int) string { return fmt.Sprintf("n%d", index+1) }
-
-// requestFaults adds up to three to two thirds of the seeds with coordinators, and to a third of the
-// others. They come on top of the other faults, and end well before the load.
-func (d *drawer) requestFaults(r dice, end time.Duration) {
-	kinds, requests := d.usable(requestKinds), []history.Request{history.RequestProduce, history.RequestFetch}
-	for _, request := range []history.Request{history.RequestEndTxn, history.RequestTxnOffsetCommit} {
-		if d.s.Workloads.Sends(request) {
-			requests = append(requests, request, request)
-		}
-	}
-	if d.commits {
-		requests = append(requests, history.RequestOffsetCommit, history.RequestOffsetCommit)
-	}
-	const longest = 15 * time.Second
-	if coordinated := len(requests) > 2; r.one(3) == coordinated || len(kinds) == 0 || end < steady+2*longest {
-		return
-	}
-	for range r.in(1, 3) {
-		f := scenario.Fault{Kind: pick(r, kinds...), Target: scenario.TargetAll, Overlap: true}
-		f.At, f.For = scenario.Fixed(r.between(steady, end-2*longest)), scenario.Fixed(r.between(longest/2, longest))
-		f.Request, f.Every = pick(r, requests...), pick(r, time.Second, 2*time.Second, 3*time.Second)
-		if f.Kind == chaos.RequestLate {
-			f.By, f.Jitter = 10*time.Millisecond+r.soon(6*time.Second), pick(r, 0, time.Second)
-		}
-		d.s.Faults = append(d.s.Faults, f)
-	}
-	slices.SortStableFunc(d.s.Faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At.Fixed, b.At.Fixed) })
-}

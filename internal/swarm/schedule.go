@@ -27,7 +27,7 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 	if len(kinds) == 0 {
 		return end
 	}
-	long := r.one(3)
+	long, requests, moves := r.one(3), d.requestKinds(r), r.one(4) && len(d.usable([]string{chaos.Reassign})) > 0
 	// An episode that does not fit is dropped, so a few more tries fill the end with short ones.
 	for misses := 0; misses < 8; {
 		var e episode
@@ -35,6 +35,13 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 			e, long = d.lasting(r, kinds), false
 		} else {
 			e = pick(r, own...)(d, r, kinds)
+		}
+		switch {
+		case e == nil:
+		case moves && !r.one(3):
+			e = d.whileMoving(r, e)
+		case len(requests) > 0 && r.one(2):
+			e = d.amidRequests(r, pick(r, requests...), e)
 		}
 		if e == nil || len(d.s.Faults) > 0 && at+e.length() > limit {
 			misses++

@@ -51,7 +51,6 @@ func Draw(seed uint64, server Server) *scenario.Scenario {
 	d.topics(d.stream("topics"))
 	d.load(d.stream("load"))
 	end := max(d.schedule(d.stream("faults")), leastRounds*server.Profile.Interval)
-	d.requestFaults(d.stream("requests"), end)
 	d.s.Intervals = int((end + interval - 1) / interval)
 	d.s.Minimums.Intervals, d.s.Minimums.Faults = d.s.Intervals, len(d.s.Faults)
 	d.s.Minimums.AckedRecords = d.s.Workloads.Produce.Rate * int(steady/time.Second) / 2

@@ -119,7 +119,7 @@ func abilities(s *scenario.Scenario) []string {
 		has = append(has, f.Kind, f.Target)
 		add("a long fault", f.For.Fixed > requestTimeout && chaos.KindOf(f.Kind).Away())
 		add("a brief fault", f.Brief)
-		if i > 0 && f.Overlap && !f.OfRequests() && f.When == "" {
+		if i > 0 && f.Overlap && f.When == "" && chaos.Lone(s.Faults[i-1].Kind) {
 			before := s.Faults[i-1]
 			add("an overlap", f.At.Fixed < before.At.Fixed+before.For.Fixed)
 			add("a fault in a recovery", f.At.Fixed > before.At.Fixed+before.For.Fixed)
