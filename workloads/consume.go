@@ -179,6 +179,7 @@ func (l *fetchLane) fetch(ctx context.Context) bool {
 		if rp == nil {
 			return false
 		}
+		l.fillLogStart(ctx, a.of.place, rp)
 		op, trust := a.of.read.Given(l.node, a.epoch, a.acked, rp, l.of.c.cfg.RunHash)
 		if op != nil {
 			op.Throttle = int64(wait)

@@ -30,6 +30,7 @@ type fakePartition struct {
 	leader, epoch         int32
 	saidLeader, saidEpoch int32
 	values                [][]byte
+	start                 int64 // retention has deleted the values before it
 }
 
 func newFakeCluster(t *testing.T, nodes, partitions int32) *fakeCluster {
@@ -49,6 +50,8 @@ func newFakeCluster(t *testing.T, nodes, partitions int32) *fakeCluster {
 				return f.metadata(req)
 			case *kmsg.FetchRequest:
 				return f.fetched(id, req, b.hang)
+			case *kmsg.ListOffsetsRequest:
+				return f.logStart(req)
 			}
 			t.Errorf("asked for %T", req)
 			return nil
@@ -142,7 +145,7 @@ func (f *fakeCluster) answer(node int32, req *kmsg.FetchRequest) (_ kmsg.Respons
 				rp.ErrorCode = protocol.CodeFencedLeaderEpoch
 			case p.CurrentLeaderEpoch > l.epoch:
 				rp.ErrorCode = protocol.CodeUnknownLeaderEpoch
-			case p.FetchOffset > int64(len(l.values)):
+			case p.FetchOffset > int64(len(l.values)), p.FetchOffset < l.start:
 				rp.ErrorCode = protocol.CodeOffsetOutOfRange
 			case p.FetchOffset < int64(len(l.values)):
 				rp.RecordBatches = batchAt(p.FetchOffset, l.values[p.FetchOffset:]...)

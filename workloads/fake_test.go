@@ -31,7 +31,7 @@ type fakeBroker struct {
 func spoken() map[kmsg.Key]int16 {
 	return map[kmsg.Key]int16{
 		kmsg.Produce: 9, kmsg.Fetch: 12, kmsg.Metadata: 12, kmsg.ApiVersions: 4, kmsg.CreateTopics: 7, kmsg.DeleteTopics: 6,
-		kmsg.InitProducerID: 4, kmsg.DescribeConfigs: 4, kmsg.IncrementalAlterConfigs: 1,
+		kmsg.InitProducerID: 4, kmsg.DescribeConfigs: 4, kmsg.IncrementalAlterConfigs: 1, kmsg.ListOffsets: 2,
 	}
 }
 

@@ -115,7 +115,7 @@ config:
     - {key: metadata.log.max.record.bytes.between.snapshots, values: [1024, 4096, 16384]}
     - {key: metadata.log.segment.ms, values: [2000, 5000, 20000]}
     - {key: metadata.max.retention.ms, values: [1000, 5000]}
-    - {key: log.roll.ms, values: [2000, 5000, 20000]}
+    - {key: log.roll.ms, values: [4000, 10000, 25000]}
     - {key: log.segment.bytes, values: [1048576, ""]}
     - {key: log.index.size.max.bytes, values: [1024, 4096, 65536]}
     - {key: log.index.interval.bytes, values: [128, 1024, ""]}
@@ -124,7 +124,7 @@ config:
     - {key: log.segment.delete.delay.ms, values: [500, 5000, ""]}
     - {key: log.flush.offset.checkpoint.interval.ms, values: [500, 5000, ""]}
     - {key: log.flush.start.offset.checkpoint.interval.ms, values: [500, 5000, ""]}
-    - {key: replica.high.watermark.checkpoint.interval.ms, values: [200, 60000, ""]}
+    - {key: replica.high.watermark.checkpoint.interval.ms, values: [1000, 60000, ""]}
     # The logs of offsets and transactions are compacted while their coordinators move.
     - {key: offsets.topic.segment.bytes, values: [1048576]}
     - {key: transaction.state.log.segment.bytes, values: [1048576]}

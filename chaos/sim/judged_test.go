@@ -72,7 +72,7 @@ func judgedWith(t *testing.T, o sim.Options) (*sim.Result, *checkers.Report, []h
 	if err != nil {
 		t.Fatalf("seed %d: %v", seed, err)
 	}
-	run.Phases, run.Notes, run.Liveness = r.Phases, r.Notes, r.Liveness
+	run.Phases, run.Notes, run.Liveness, run.RecordTopics = r.Phases, r.Notes, r.Liveness, r.Topics
 	return r, feed.Report(), faults
 }
 

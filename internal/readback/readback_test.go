@@ -117,6 +117,17 @@ func TestValuesThatDifferFromTheFile(t *testing.T) {
 	}
 }
 
+func TestDrawnThresholdsAreNoDifference(t *testing.T) {
+	e := expecting(map[string]string{minISR: "1"})
+	drawn := map[string]string{"num.io.threads": "2", "only.in.newer.releases": "5"}
+	maps.Copy(e.Given, drawn)
+	said := answers(t, e.Given, "3.4.0")
+	before := len(e.Compare(said))
+	if e.Drawn = drawn; len(e.Compare(said)) != before-2 {
+		t.Errorf("%d differences, and with two of the settings drawn: %v", before, e.Compare(said))
+	}
+}
+
 func TestOneBrokerThatDisobeysOrIsSilentIsDecisive(t *testing.T) {
 	e := expecting(map[string]string{minISR: "1"})
 	for _, other := range append(answers(t, broker{minISR: "2"}, "4.3.1"), Answer{Err: errors.New("no answer")}) {

@@ -52,7 +52,7 @@ func NewPiece(op *history.Operation, runHash uint64) Piece {
 func (p *Piece) Request() kmsg.Request {
 	d := p.op.Drain
 	if p.lost {
-		return logStartRequest(d.Topic, d.Partition)
+		return LogStartRequest(d.Topic, d.Partition)
 	}
 	req := newFetch(debuggingReplica, 0, pieceBytes)
 	req.MinBytes = 0
@@ -91,7 +91,7 @@ func (p *Piece) Broken(err error) {
 func (p *Piece) take(answer kmsg.Response) error {
 	d := p.op.Drain
 	if p.lost {
-		start, err := logStart(answer)
+		start, err := LogStart(answer)
 		if err != nil || start <= d.To {
 			return cmp.Or(err, error(&BrokerError{CodeOffsetOutOfRange}))
 		}
@@ -149,8 +149,8 @@ func (p *Piece) goOn(start int64) {
 	p.sequences.skip()
 }
 
-// logStartRequest asks a replica where its log of a partition begins.
-func logStartRequest(topic string, partition int32) kmsg.Request {
+// LogStartRequest asks a replica where its log of a partition begins.
+func LogStartRequest(topic string, partition int32) kmsg.Request {
 	const earliest = -2 // a timestamp that stands for the first offset
 	req := kmsg.NewPtrListOffsetsRequest()
 	req.SetVersion(2)
@@ -162,7 +162,8 @@ func logStartRequest(topic string, partition int32) kmsg.Request {
 	return req
 }
 
-func logStart(answer kmsg.Response) (int64, error) {
+// LogStart reads the answer to LogStartRequest.
+func LogStart(answer kmsg.Response) (int64, error) {
 	resp, ok := answer.(*kmsg.ListOffsetsResponse)
 	if !ok || len(resp.Topics) == 0 || len(resp.Topics[0].Partitions) == 0 {
 		return 0, ErrNotAnswered
