@@ -5,10 +5,10 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build release test browser kafka known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept reference kills campaign bench fuzz clean
+.PHONY: help build release test browser kafka known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept reference kills campaign kafka-campaign bench fuzz clean
 
 help: ## list the targets
-	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## bin/soak, the one to use in scripts and CI, and bin/broker for the Dockerfile (Linux, the engine's architecture); both static
 	CGO_ENABLED=0 go build -trimpath -o $(SOAK) ./cmd/soak
@@ -84,6 +84,10 @@ kills: build ## the runner killed with SIGKILL in each kind of fault: nothing ma
 campaign: build ## nightly: plant every bug in the simulator, then 100,000 seeds of the clean broker (SEEDS=N, FROM=N, OUT=DIR; goes on where it was)
 	$(SOAK) selftest
 	$(SOAK) campaign --seeds $(or $(SEEDS),100000) --from $(or $(FROM),1) --out $(or $(OUT),results/campaign)
+
+kafka-campaign: build ## a campaign on a release of Apache Kafka (TIME=1h, VERSION=4.3.1, OUT=DIR; goes on where it was; needs Java and Maven)
+	jars=$$(cd e2e/kafka && go run ./jars $(or $(VERSION),4.3.1)) && $(SOAK) campaign --profile kafka --set "home=$$jars" --set "classpath=$$jars" \
+	  --time $(or $(TIME),1h) --out $(or $(OUT),results/campaign-kafka-$(or $(VERSION),4.3.1))
 
 bench: build ## whole clusters on both drivers (DRIVERS=process; a module of its own), then benchmarks of the hot paths
 	cd e2e/bench && go run . -soak $(abspath $(SOAK)) -drivers $(or $(DRIVERS),process$(comma)docker)
