@@ -7,6 +7,7 @@ session_timeout: 6s
 intervals: 1600
 duration: 8h
 steady: 3
+draw: [thresholds, flush]
 topics:
   - name: orders
     partitions: 6

@@ -8,6 +8,7 @@ session_timeout: 1s
 intervals: 30
 steady: 3              # by the third quiet check the rebalance has spread the leaders
 retention_check: 200ms
+draw: [thresholds]     # so small that nodes take snapshots all the time, and install one when they return
 topics:
   - {name: orders, partitions: 6}
   - {name: payments, partitions: 6}

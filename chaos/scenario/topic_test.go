@@ -34,7 +34,7 @@ func TestATopicsRetention(t *testing.T) {
 	if d := cmp.Diff(map[string]string{"min.insync.replicas": "2"}, s.Topics[1].Configs()); d != "" {
 		t.Errorf("configurations without (-want +got):\n%s", d)
 	}
-	info := history.TopicInfo{Name: "orders", Partitions: 2, Replicas: []int32{1, 2}, RetentionMillis: 7500, RetentionBytes: 65536, SegmentBytes: 8192}
+	info := history.TopicInfo{Name: "orders", Partitions: 2, Replicas: []int32{1, 2}, MinISR: 2, RetentionMillis: 7500, RetentionBytes: 65536, SegmentBytes: 8192}
 	if d := cmp.Diff(info, s.Topics[0].Info([]int32{1, 2})); d != "" || info.KeepsAll() {
 		t.Errorf("description (-want +got):\n%s", d)
 	}
