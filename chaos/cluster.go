@@ -80,6 +80,10 @@ type Spec struct {
 	Clients bool   // faults of links (see TakesClients): those of clients to the targets too
 	Client  string // ClientCrash: name of the client, or gen.AllClients; Nodes is empty then
 	Parameters
+
+	// Aimed faults follow on a transition. Their node may be starting or shutting down because of
+	// another fault, which then leaves it to them. See also ErrMissed.
+	Aimed bool
 }
 
 // Capabilities says which fault kinds a driver can do on this machine; the value is "" or why not.

@@ -136,7 +136,7 @@ func (f *cycling) restart(ctx context.Context, n Node, kind string) error {
 		return fmt.Errorf("n%d is not running", n.ID())
 	}
 	was := l.Boot()
-	how, err := end(step, n, l, kind)
+	how, err := end(step, n, l, kind, nil)
 	if err != nil {
 		return err
 	}

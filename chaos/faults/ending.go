@@ -2,6 +2,7 @@ package faults
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"syscall"
 	"time"
@@ -14,11 +15,14 @@ import (
 type ending struct {
 	kind string
 	hits []hit
+
+	observe func(history.Body)
+	taken   *takeovers
 }
 
-func newEnding(s chaos.Spec, targets []Node) (Effect, error) {
+func (e *Engine) newEnding(s chaos.Spec, targets []Node) (Effect, error) {
 	hits, err := hits(targets)
-	return &ending{s.Kind, hits}, err
+	return &ending{kind: s.Kind, hits: hits, observe: e.c.Observe, taken: &e.taken}, err
 }
 
 // Inject sends the signal to all targets before it waits for any.
@@ -28,12 +32,18 @@ func (f *ending) Inject(ctx context.Context) ([]history.Evidence, error) {
 		return evidence, err
 	}
 	during, err := Each(f.hits, func(h hit) ([]history.Evidence, error) {
-		how, err := end(ctx, h.Node, h.life, f.kind)
+		asked := chaos.KindOf(f.kind).Asked
+		how, err := end(ctx, h.Node, h.life, f.kind, func() {
+			f.observe(&history.TransitionSeen{Of: h.ID(), What: history.ShuttingDown})
+		})
+		if err != nil && asked && f.taken.has(h.life) && over(h.life) && h.life.Killed() {
+			return []history.Evidence{Seen("during", 0, "n%d ended: another fault killed it while it shut down", h.ID())}, nil
+		}
 		if err != nil {
 			return nil, err
 		}
 		what := "ended"
-		if chaos.KindOf(f.kind).Asked && !h.life.Killed() {
+		if asked && !h.life.Killed() {
 			what = "ended by itself after " + stopSignal(h.life)
 		}
 		return []history.Evidence{Seen("during", 0, "n%d %s: %s", h.ID(), what, how)}, nil
@@ -62,8 +72,9 @@ func beforeEnd(ctx context.Context, hits []hit) (evidence []history.Evidence, er
 	return evidence, nil
 }
 
-// end ends a life in the way of a kind of fault, and checks that it ended as it was told to.
-func end(ctx context.Context, n Node, l Life, kind string) (how string, err error) {
+// end ends a life in the way of a kind of fault, and checks that it ended as it was told to. It
+// calls stopping, unless that is nil, once an orderly stop has begun.
+func end(ctx context.Context, n Node, l Life, kind string, stopping func()) (how string, err error) {
 	signal, name := syscall.SIGKILL, "SIGKILL"
 	asked := chaos.KindOf(kind).Asked
 	if asked {
@@ -72,6 +83,9 @@ func end(ctx context.Context, n Node, l Life, kind string) (how string, err erro
 	l.Expect()
 	if err := l.Signal(ctx, signal); err != nil {
 		return "", fmt.Errorf("sending %s to n%d: %w", name, n.ID(), err)
+	}
+	if asked && stopping != nil {
+		stopping()
 	}
 	var late <-chan time.Time
 	if p, is := l.(Impatient); is && asked && p.StopWithin() > 0 {
@@ -118,12 +132,27 @@ func force(ctx context.Context, n Node, l Life) (how string, err error) {
 	}
 }
 
-func (f *ending) Probe(context.Context) ([]history.Evidence, error) { return Each(f.hits, hit.down) }
+func (f *ending) Probe(context.Context) ([]history.Evidence, error) {
+	return Each(f.hits, func(h hit) ([]history.Evidence, error) {
+		if f.yields(h) {
+			return nil, nil
+		}
+		return h.down()
+	})
+}
+
+// yields reports whether an aimed fault has taken over a node that this one was stopping.
+func (f *ending) yields(h hit) bool { return chaos.KindOf(f.kind).Asked && f.taken.has(h.life) }
 
 func (f *ending) Release(context.Context) error { return nil }
 
 func (f *ending) Heal(ctx context.Context) ([]history.Evidence, error) {
-	return startAgain(ctx, f.hits)
+	return Each(f.hits, func(h hit) ([]history.Evidence, error) {
+		if f.yields(h) {
+			return leftToAnother(h, "was killed while it shut down"), nil
+		}
+		return startAgain(ctx, []hit{h})
+	})
 }
 
 func (f *ending) Abandon() {}
@@ -144,7 +173,10 @@ func startAgain(ctx context.Context, hits []hit) ([]history.Evidence, error) {
 				return nil, fmt.Errorf("killing n%d, which did not stop: %w, %w", h.ID(), ctx.Err(), err)
 			}
 		}
-		if err := h.Start(ctx); err != nil {
+		switch err := h.Start(ctx); {
+		case errors.Is(err, ErrEndedByFault):
+			return leftToAnother(h, "was ended again while it started"), nil
+		case err != nil:
 			return nil, err
 		}
 		boot, err := h.WaitBoot(ctx, h.boot)

@@ -37,7 +37,8 @@ type Config struct {
 
 // Engine carries out faults. It is safe for concurrent use.
 type Engine struct {
-	c Config
+	c     Config
+	taken takeovers
 
 	mu     sync.Mutex
 	faults map[int]*fault
@@ -84,7 +85,11 @@ func (e *Engine) prepare(s chaos.Spec) (*fault, error) {
 	if err != nil {
 		return nil, err
 	}
-	effect, err := e.effect(s, targets)
+	effectOf := e.effect
+	if s.Aimed {
+		effectOf = e.aimed
+	}
+	effect, err := effectOf(s, targets)
 	if err != nil {
 		effect = nothing{} // healing it is no error
 	}
@@ -140,7 +145,7 @@ func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
 		if k.Release != chaos.SameRelease {
 			return newUpgrading(s, targets, e.c)
 		}
-		return newEnding(s, targets)
+		return e.newEnding(s, targets)
 	case chaos.Cycling:
 		if e.c.Slow {
 			return newCycling(s, targets, chaos.Slower*stepLimit)

@@ -51,7 +51,8 @@ type upgrading struct {
 
 func newUpgrading(s chaos.Spec, targets []Node, d Driver) (Effect, error) {
 	hits, err := hits(targets)
-	return &upgrading{ending{s.Kind, hits}, chaos.KindOf(s.Kind).Release, d.Controllers(), d.Members()}, err
+	stop := ending{kind: s.Kind, hits: hits, observe: d.Observe, taken: new(takeovers)}
+	return &upgrading{stop, chaos.KindOf(s.Kind).Release, d.Controllers(), d.Members()}, err
 }
 
 // Inject notes the release first: a node that has to be killed to end starts with it all the same.
@@ -92,7 +93,7 @@ func (f *upgrading) lead(ctx context.Context) (evidence []history.Evidence, err 
 			continue
 		}
 		if up {
-			if _, err := end(ctx, n, l, f.kind); err != nil {
+			if _, err := end(ctx, n, l, f.kind, nil); err != nil {
 				return evidence, err
 			}
 		}

@@ -47,6 +47,7 @@ type step struct {
 	deadline int64 // injecting, healing: for the answer; active: the window's end
 	retryAt  int64 // healing: when to ask again, 0 if asked
 	tries    int
+	aim      aim
 	fault    history.Fault
 }
 
@@ -145,6 +146,9 @@ func (l *Loop) advanceFaults() {
 		}
 		l.enter(PhaseFaults)
 	}
+	if l.aims != nil {
+		l.takeOver()
+	}
 	l.advanceActive()
 	blocked := l.faults.busy()
 	for i := l.faults.closed; i < len(l.faults.steps); i++ {
@@ -161,18 +165,18 @@ func (l *Loop) advanceFaults() {
 		if st.state != pending {
 			continue
 		}
-		if !blocked || st.plan.Overlap && (l.c.Simulated || !l.faults.beginning()) {
+		if !blocked || st.plan.Overlap && (l.c.Simulated || st.aim.at != "" || !l.faults.beginning()) || st.aim.seen != nil {
 			l.advancePending(st)
 		}
 		// Until it is over, all faults behind it wait, except those with Overlap.
-		blocked = blocked || st.state != over
+		blocked = blocked || st.state != over && (!st.lurks() || l.pinned(st))
 	}
 }
 
 // dueAt is when a fault may come at the earliest.
 func (l *Loop) dueAt(st *step) int64 {
 	at := l.loadFrom + int64(st.plan.At.In(l.s.ElectionInterval))
-	if st.plan.When != "" && len(st.plan.Nodes) > 0 && !l.c.Exact {
+	if st.plan.When != "" && st.aim.at == "" && len(st.plan.Nodes) > 0 && !l.c.Exact {
 		// An executed schedule gives the time at which the event came; it may come a little earlier this time.
 		at -= int64(l.s.ElectionInterval / 2)
 	}
@@ -181,7 +185,7 @@ func (l *Loop) dueAt(st *step) int64 {
 
 func (l *Loop) advancePending(st *step) {
 	due := l.dueAt(st)
-	if (l.c.Outside || l.situations != nil) && st.plan.Overlap {
+	if (l.c.Outside || l.situations != nil || l.aims != nil && !l.c.Exact) && st.plan.Overlap {
 		late, begun := l.lateness(st)
 		if !begun {
 			return // it is looked at again with each input
@@ -192,7 +196,14 @@ func (l *Loop) advancePending(st *step) {
 		l.wakeAt(due)
 		return
 	}
-	if !st.fired && !st.plan.Overlap && !l.quiet(st, due) {
+	if !st.fired && st.aim.armed == 0 && !st.plan.Overlap && !l.quiet(st, due) {
+		return
+	}
+	if l.aims != nil && !st.plan.Overlap {
+		l.moveOn(st)
+	}
+	if st.aim.at != "" {
+		l.advanceAimed(st)
 		return
 	}
 	if st.waiting == 0 {
@@ -318,7 +329,7 @@ func (l *Loop) inject(st *step, nodes []int32) {
 		f.Role = l.view.roleOf(nodes[0])
 	}
 	l.status.FaultsAsked++
-	l.emit(Inject{Spec: chaos.Spec{ID: f.ID, Kind: f.Kind, Nodes: slices.Clone(nodes), Clients: f.Clients, Client: st.target.Client, Parameters: st.plan.Parameters}})
+	l.emit(Inject{Spec: chaos.Spec{ID: f.ID, Kind: f.Kind, Nodes: slices.Clone(nodes), Clients: f.Clients, Client: st.target.Client, Parameters: st.plan.Parameters, Aimed: st.aim.at != ""}})
 }
 
 // advanceActive heals active faults whose time is over, and gives up on answers that never come.
@@ -327,6 +338,7 @@ func (l *Loop) advanceActive() {
 	for i := range open {
 		st := &open[i]
 		l.awaitEnd(st)
+		l.keepFor(st)
 		switch {
 		case st.state == injecting && l.now >= st.deadline:
 			st.fault.Error = fmt.Sprintf("no answer to the injection in %s", time.Duration(l.within(answerLimit)))
@@ -402,6 +414,8 @@ func (l *Loop) giveUpPending(why string) {
 		st := &l.faults.steps[i]
 		switch {
 		case st.state != pending:
+		case st.plan.Optional && l.ended == "":
+			l.miss(st, why)
 		case l.loadFrom != 0 && l.now >= l.dueAt(st) && l.ended == "":
 			l.giveUp(st, "never injected: "+why)
 		default:
@@ -428,6 +442,8 @@ func (l *Loop) faultInjected(in FaultInjected) {
 	switch {
 	case errors.Is(in.Err, chaos.ErrNotOffered):
 		l.leaveOut(st, in.Err)
+	case errors.Is(in.Err, chaos.ErrMissed):
+		l.cameTooLate(st, in.Err)
 	case in.Err != nil:
 		addError(&st.fault, in.Err.Error())
 		l.heal(st) // a part of it may have taken effect
@@ -494,13 +510,17 @@ func (l *Loop) eventTriggers(s seen) {
 
 // Executed is the schedule as it happened: a scenario in which each fault has its time from the end
 // of start, its nodes, role and length. Faults that were never injected follow as planned: the
-// minimums ask for them, and a run that ended early can be completed.
+// minimums ask for them, and a run that ended early can be completed. Optional faults that
+// missed their transition are left out.
 func (l *Loop) Executed() *scenario.Scenario {
 	var done, left []scenario.Fault
 	for i := range l.faults.steps {
 		st := &l.faults.steps[i]
 		f := st.plan
 		if st.ofCore || f.Foreign { // without the test, its clients are not there
+			continue
+		}
+		if st.aim.missed {
 			continue
 		}
 		if st.fault.Asked == 0 {
@@ -511,6 +531,7 @@ func (l *Loop) Executed() *scenario.Scenario {
 		if st.fault.Effective != 0 && st.fault.HealAsked > st.fault.Effective {
 			f.For = scenario.Fixed(time.Duration(st.fault.HealAsked - st.fault.Effective))
 		}
+		st.aim.executed(&f, l.loadFrom)
 		f.Nodes, f.Role = slices.Clone(st.fault.Nodes), st.fault.Role
 		done = append(done, f)
 	}

@@ -106,6 +106,7 @@ type Loop struct {
 	final    loop.FinalRead
 
 	situations *situations
+	aims       *aims
 
 	status Status
 }
@@ -134,6 +135,7 @@ func New(c Config) (*Loop, error) {
 		return nil, fmt.Errorf("run loop: %w", err)
 	}
 	l.situations = l.newSituations()
+	l.planAims()
 	// Checks the workloads' configuration now; the times are set when the load begins.
 	if _, err := l.newLoad(); err != nil {
 		return nil, fmt.Errorf("run loop: %w", err)
@@ -198,7 +200,7 @@ func (l *Loop) Wake() int64 { return l.wake }
 func (l *Loop) Problem() string { return l.problem }
 
 // Notes says what the loop had to give up on the way, for the run's notes.
-func (l *Loop) Notes() []string { return slices.Concat(l.setup.notes, l.notes) }
+func (l *Loop) Notes() []string { return slices.Concat(l.setup.notes, l.notes, l.aims.notes()) }
 
 // Phases is the phases so far; End is 0 in the one that runs.
 func (l *Loop) Phases() []history.Phase { return l.phase.All() }
@@ -318,6 +320,9 @@ func (l *Loop) eventSeen(e *history.Event) {
 		l.lastHit = max(l.lastHit, e.Time)
 	}
 	l.eventTriggers(seen)
+	if l.aims != nil {
+		l.seeTransitions(e)
+	}
 }
 
 // countByTime counts intervals where no node reports its checks.

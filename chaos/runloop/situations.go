@@ -16,7 +16,7 @@ type situations struct {
 	writes map[situation.Partition][]*history.Operation // since the faults under way began
 }
 
-func waits(f scenario.Fault) bool { return f.Until != "" || f.Awaited() != "" }
+func waits(f scenario.Fault) bool { return f.Until != "" && f.KeptFor() == "" || f.Awaited() != "" }
 
 // newSituations: an exact schedule has the times at which its situations came.
 func (l *Loop) newSituations() *situations {
@@ -90,7 +90,7 @@ func (l *Loop) awaitStart(st *step) {
 // awaitEnd keeps an active fault until one interval after its situation, so that clients meet it.
 func (l *Loop) awaitEnd(st *step) {
 	switch {
-	case l.situations == nil || st.plan.Until == "" || st.released || st.state != active || l.phase.Name != PhaseFaults:
+	case l.situations == nil || st.plan.Until == "" || st.plan.KeptFor() != "" || st.released || st.state != active || l.phase.Name != PhaseFaults:
 		return
 	case l.shown(st, st.plan.Until, st.fault.Asked):
 		st.released = true

@@ -6,6 +6,7 @@ import (
 	"soak/chaos/internal/loop"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/transition"
 )
 
 // view is what the loop knows of the cluster, from events and from what actors were answered.
@@ -77,6 +78,9 @@ func newView(s *scenario.Scenario) view {
 // Concerns reports whether an event changes what the loop knows, or may fire a fault. A caller need
 // not pass on the others.
 func (l *Loop) Concerns(e *history.Event) bool {
+	if l.aims != nil && transition.Concerns(e) {
+		return true
+	}
 	switch e.Body.(type) {
 	case *history.Started, *history.Exit, *history.RoleChange, *history.LeaderCheck, *history.Apply:
 		return true

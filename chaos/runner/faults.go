@@ -42,6 +42,9 @@ type probed struct {
 }
 
 func (f *faults) injected(now int64, in runloop.FaultInjected) {
+	if errors.Is(in.Err, chaos.ErrMissed) { // it may never be recorded
+		delete(f.byID, in.ID)
+	}
 	if a := f.byID[in.ID]; a != nil {
 		a.effective, a.seen = in.Err == nil, now
 	}

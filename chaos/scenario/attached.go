@@ -92,7 +92,8 @@ func (s *Scenario) attachRequestFaults(own *Scenario) (notes []string) {
 		if !f.OfRequests() {
 			continue
 		}
-		f.When, f.Until, f.Nodes, f.Role = "", "", nil, ""
+		f = f.Unaimed(s.ElectionInterval)
+		f.Until, f.Nodes, f.Role = "", nil, ""
 		if f.Target != TargetGroupCoordinator && f.Target != TargetTransactionCoordinator {
 			f.Target = TargetAll
 		}

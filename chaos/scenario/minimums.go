@@ -11,7 +11,7 @@ func (s *Scenario) fitMinimums(own *Scenario) string {
 	m := &s.Minimums
 	m.AutoCreated, m.MetaOverlaps = 0, 0
 	m.MetaOps = atRate(m.MetaOps, own.Workloads.Metadata.Rate, s.Workloads.Metadata.Rate)
-	lost, onLeader := len(own.Faults)-len(s.Faults), own.leaderFaults()-s.leaderFaults()
+	lost, onLeader := own.certainFaults()-s.certainFaults(), own.leaderFaults()-s.leaderFaults()
 	m.Faults, m.LongFaults = max(0, m.Faults-lost), max(0, m.LongFaults-lost)
 	m.LeaderFaults, m.LeaderChanges = max(0, m.LeaderFaults-onLeader), max(0, m.LeaderChanges-onLeader)
 	for _, c := range coordinators { // a run without any failover has not tested the coordinator
@@ -23,7 +23,7 @@ func (s *Scenario) fitMinimums(own *Scenario) string {
 		s.fitToMix()
 	case !s.Pinned():
 		// A slow server delays faults. Drawn ones may fall off the end of the run; written ones may not.
-		m.Faults = max(m.Faults, len(s.Faults))
+		m.Faults = max(m.Faults, s.certainFaults())
 	}
 	return s.lowered(own)
 }

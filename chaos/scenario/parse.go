@@ -156,10 +156,11 @@ func (s *Scenario) fault(o *yamlfile.Object, f *Fault, byHand bool) {
 	o.Word("target", &f.Target)
 	yamlfile.Value(o, "at", &f.At, Span{}, parseSpan)
 	o.Whole = false
-	o.Word("when", &f.When, slices.Concat(whens, situationNames(false))...)
+	o.Word("when", &f.When, slices.Concat(transitionNames(), situationNames(false))...)
 	yamlfile.Value(o, "for", &f.For, Span{}, parseSpan)
 	if !byHand {
-		o.Word("until", (*string)(&f.Until), situationNames(false)...)
+		o.Word("until", (*string)(&f.Until), slices.Concat(situationNames(false), transitionNames())...)
+		f.aimFields(o)
 	} else {
 		f.foreignFields(o)
 	}
@@ -235,6 +236,7 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 		o.Fail("when", hint, "when: %s never comes: %s", f.When, why)
 	}
 	f.checkWaiting(o)
+	f.checkAim(o, byHand)
 	f.checkParameters(o)
 	if may, hint := s.Workloads.sends(f.Request); f.Request != "" && !may && !byHand {
 		o.Fail("request", hint, "request: no workload of the scenario sends %s", f.Request)

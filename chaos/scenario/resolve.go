@@ -292,6 +292,6 @@ func (c *Scenario) decisive() []int {
 // node does not count: it would wait in vain if the fault that restarts the node were cut.
 func (c *Scenario) first(kind, target string) int {
 	return slices.IndexFunc(c.Faults, func(f Fault) bool {
-		return f.Kind == kind && (target == "" || f.Target == target) && f.When != WhenCatchingUp && f.Awaited() == ""
+		return f.Kind == kind && (target == "" || f.Target == target) && f.When != WhenCatchingUp && f.Awaited() == "" && f.AimedAt() == ""
 	})
 }

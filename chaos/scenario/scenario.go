@@ -74,7 +74,7 @@ type Fault struct {
 	Kind    string
 	Target  string // see ParseTarget
 	At      Span
-	When    string // "", one of the events below, or a situation
+	When    string // "", one of the events below, a transition, or a situation
 	For     Span   // lower bounds apply: see Window
 	Brief   bool   // lasts For exactly, without the lower bounds
 	Clients bool   // faults of links: those of clients as well
@@ -82,7 +82,13 @@ type Fault struct {
 	Overlap bool // may begin while another fault is active or the cluster is not healthy
 
 	// Until keeps the fault beyond For, until it or a later fault has brought this situation about.
+	// It may name a transition instead: see KeptFor.
 	Until history.Situation
+
+	// Of a fault whose When is a transition: see AimedAt.
+	After    Delay         // from the transition to the fault
+	Optional bool          // if the transition does not come, the run goes on without the fault
+	Waited   time.Duration // in an executed schedule: from At to the transition
 
 	// In an executed schedule: what was chosen.
 	Nodes []int32
@@ -91,7 +97,7 @@ type Fault struct {
 
 // onRaftLeader reports whether the fault hits the raft leader for certain.
 func (f Fault) onRaftLeader() bool {
-	return f.harmsNodes() && (f.Target == TargetRaftLeader || f.Target == TargetAll)
+	return !f.Optional && f.harmsNodes() && (f.Target == TargetRaftLeader || f.Target == TargetAll)
 }
 
 // Events that a fault can wait for.
@@ -130,7 +136,7 @@ func (s *Scenario) Window(f Fault, onRaftLeader bool) time.Duration {
 func (s *Scenario) ScheduleLength() time.Duration {
 	var end time.Duration
 	for _, f := range s.Faults {
-		end = max(end, f.At.In(s.ElectionInterval)+s.Window(f, f.Target == TargetRaftLeader))
+		end = max(end, f.At.In(s.ElectionInterval)+f.Waited+f.After.High+s.Window(f, f.Target == TargetRaftLeader))
 	}
 	return end
 }

@@ -9,6 +9,7 @@ import (
 	"soak/history"
 	"soak/internal/nearest"
 	"soak/internal/situation"
+	"soak/internal/transition"
 	"soak/internal/yamlfile"
 )
 
@@ -81,10 +82,11 @@ func (f *Fault) widen(from, to int) {
 	}
 }
 
-// means says what an event or a situation is.
+// means says what a transition or a situation is.
 func means(name string) string {
 	if d, is := situation.Of(history.Situation(name)); is {
 		return d.Means
 	}
-	return whenWords[name]
+	d, _ := transition.Of(history.Transition(name))
+	return d.Means
 }

@@ -52,7 +52,7 @@ func plainTarget(text string) string {
 // "n2" or "n1+n3"; or a client: "produce-1", "metadata-2", "consume-1", "autocreate" or "clients".
 func ParseTarget(text string) (Target, error) {
 	switch text {
-	case TargetRaftLeader, TargetFollower, TargetPartitionLeader, TargetAll, TargetGroupCoordinator, TargetTransactionCoordinator:
+	case TargetRaftLeader, TargetFollower, TargetPartitionLeader, TargetAll, TargetGroupCoordinator, TargetTransactionCoordinator, TargetEventNode, TargetEventLeader:
 		return Target{Role: text}, nil
 	}
 	if inner, ok := strings.CutPrefix(plainTarget(text), "leader("); ok {

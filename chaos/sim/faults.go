@@ -52,7 +52,9 @@ func (s *sim) inject(spec chaos.Spec) {
 	limit := proofLimit
 	switch chaos.KindOf(spec.Kind).Class {
 	case chaos.Ending:
-		s.end(f)
+		if !s.strikeClosing(f) {
+			s.end(f)
+		}
 	case chaos.Cycling:
 		s.cycle(f)
 	case chaos.Freezing:

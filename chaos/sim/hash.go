@@ -57,6 +57,7 @@ var (
 		reflect.TypeFor[history.StateHash](), reflect.TypeFor[history.Session](), reflect.TypeFor[history.Claim](),
 		reflect.TypeFor[history.Started](), reflect.TypeFor[history.Bug](), reflect.TypeFor[history.Exit](),
 		reflect.TypeFor[history.LogLine](), reflect.TypeFor[history.Stall](), reflect.TypeFor[history.Snapshot](),
+		reflect.TypeFor[history.TransitionSeen](),
 	}
 	parts = []reflect.Type{
 		reflect.TypeFor[history.ProduceOp](), reflect.TypeFor[history.MetaOp](), reflect.TypeFor[history.AutoCreateOp](),

@@ -38,6 +38,8 @@ type node struct {
 	starting bool   // its disk is open, its core is not there yet
 	started  func() // ends the start that is under way
 
+	stopped func(how string) // confirms the stop that is under way
+
 	leaving  bool   // it was asked to end, and hands over what it leads
 	left     bool   // it has done that
 	held     int    // faults that keep it down, and its own end if it is being stopped
@@ -91,6 +93,7 @@ func (n *node) start() error {
 		}
 		n.up(boot)
 	}
+	s.transition(n, history.NodeStarting)
 	s.at(max(ready, begin+int64(s.mix.StartTime)), n.started)
 	return nil
 }

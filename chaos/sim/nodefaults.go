@@ -6,6 +6,7 @@ import (
 
 	"soak/broker/core"
 	"soak/chaos"
+	"soak/history"
 	"soak/internal/vfs"
 )
 
@@ -62,6 +63,7 @@ func (s *sim) stop(n *node, ended func(how string)) {
 	life, until := n.life, s.now+stopPatience
 	n.leaving = true
 	n.receive(core.Shutdown{})
+	s.transition(n, history.ShuttingDown)
 	s.when(func() bool { return n.life != life || n.left || s.now >= until }, 0, func() {
 		if n.life != life {
 			ended(fmt.Sprintf("n%d: ended otherwise while it handed over", n.id))
@@ -79,7 +81,7 @@ func (s *sim) closeDown(n *node, ended func(how string)) {
 	dir, closeAt := n.dir, max(s.now, n.raft.until, n.logs.until)
 	orderly := n.core != nil && n.paused == 0
 	n.down()
-	n.stopping = true
+	n.stopping, n.stopped = true, ended
 	n.held++
 	life := n.life
 	end := func(code int) {
