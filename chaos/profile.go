@@ -11,6 +11,8 @@ import (
 	"strings"
 	"text/template"
 	"time"
+
+	"soak/history"
 )
 
 // Profile is all that a driver must know of the server that its nodes run. Texts of commands, files and
@@ -47,6 +49,8 @@ type Profile struct {
 	StopWithin, StartWithin time.Duration
 	// Log says what lines of the node's log mean that hold no event.
 	Log []LogPattern
+	// Levels say how errors and warnings look in the log, if no common format does.
+	Levels history.LogLevels
 	// Hints say what helps when the first start fails.
 	Hints []StartHint
 	// Silent servers report no events: what Soak knows of them it sees from outside.

@@ -15,6 +15,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/groupstats"
+	"soak/internal/serverlog"
 	"soak/internal/version"
 	"soak/results/report"
 )
@@ -213,6 +214,6 @@ func (f *Folder) writeOutputs(run *history.Run, rep *checkers.Report, pictures c
 	if err == nil {
 		err = f.write(JUnitFile, junit)
 	}
-	errs = append(errs, err, f.write(SummaryFile, summarise(run, rep, facts)), f.draw(report.Input{Dir: f.path, Run: run, Report: rep}))
+	errs = append(errs, err, f.write(SummaryFile, summarise(run, rep, facts, serverlog.Read(f.path, run).Groups)), f.draw(report.Input{Dir: f.path, Run: run, Report: rep}))
 	return errors.Join(errs...)
 }

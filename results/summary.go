@@ -10,6 +10,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/narrate"
+	"soak/internal/serverlog"
 	"soak/internal/shell"
 	"soak/results/again"
 	"soak/results/report"
@@ -33,6 +34,8 @@ type summary struct {
 	Coverage     []checkers.Measure
 	Groups       []report.Group
 	Transactions report.Transactions
+	Logged       []serverlog.Group
+	MoreLogged   int
 }
 
 type violation struct {
@@ -43,14 +46,20 @@ type violation struct {
 // summaryShown bounds the violations in a summary. verdict.json has them all.
 const summaryShown = 10
 
+// summaryLogged bounds the groups of errors and warnings in a summary.
+const summaryLogged = 5
+
 // Summary gives a run in Markdown, for a build server's page: the verdict, what was violated, what
-// holds, what was seen, and the faults. A folder's summary.md also has groups and transactions.
+// holds, what was seen, and the faults. A folder's summary.md also has groups, transactions, and
+// what the nodes logged.
 func Summary(run *history.Run, rep *checkers.Report, faults []history.Fault) []byte {
-	return summarise(run, rep, &report.Facts{Faults: faults})
+	return summarise(run, rep, &report.Facts{Faults: faults}, nil)
 }
 
-func summarise(run *history.Run, rep *checkers.Report, facts *report.Facts) []byte {
+func summarise(run *history.Run, rep *checkers.Report, facts *report.Facts, logged []serverlog.Group) []byte {
 	s := summary{Run: run, Report: rep, Faults: facts.Faults, Groups: facts.Groups, Transactions: facts.Transactions}
+	s.Logged = logged[:min(len(logged), summaryLogged)]
+	s.MoreLogged = len(logged) - len(s.Logged)
 	n := narrate.Narrator{Run: run, Faults: facts.Faults}
 	for _, v := range rep.Verdicts {
 		for i, x := range v.Violations {

@@ -186,6 +186,10 @@ func read(name string, text []byte) (chaos.Profile, error) {
 		o.Word("observe", &observed, "metadata", "metadata-log")
 		p.MetadataLog = observed == "metadata-log"
 		yamlfile.List(o, "log", "pattern", &p.Log, pattern)
+		o.Object("levels", false, func(o *yamlfile.Object) {
+			level(o, "error", &p.Levels.Error)
+			level(o, "warning", &p.Levels.Warning)
+		})
 		yamlfile.List(o, "hints", "hint", &p.Hints, hint)
 		o.Object("config", false, func(o *yamlfile.Object) { settings(o, &p.Settings) })
 		o.Text("client", &p.Client, "")
@@ -258,6 +262,16 @@ func pattern(o *yamlfile.Object, l *chaos.LogPattern) {
 	}
 	if l.Is == "refused" {
 		l.Is = "cannot_propose"
+	}
+}
+
+// level reads the pattern of a log level.
+func level(o *yamlfile.Object, name string, text *string) {
+	o.Text(name, text, "")
+	if r, err := regexp.Compile(*text); err != nil {
+		o.Fail(name, "", "%s: %v", name, err)
+	} else if *text != "" && r.MatchString("") {
+		o.Fail(name, name+": '^E\\d{4} '", "%s: the pattern matches an empty line", name)
 	}
 }
 

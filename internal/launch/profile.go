@@ -59,7 +59,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 // describe is the server as the run's description has it.
 func (s *Setup) describe(p chaos.Profile) *history.Server {
 	called := &history.Server{
-		Profile: s.Profile, Set: map[string]string{}, Logged: p.Logged(), Software: p.Software, MetadataLog: p.MetadataLog, Failover: int64(p.Failover), InSync: int64(p.InSync),
+		Profile: s.Profile, Set: map[string]string{}, Logged: p.Logged(), Levels: p.Levels, Software: p.Software, MetadataLog: p.MetadataLog, Failover: int64(p.Failover), InSync: int64(p.InSync),
 	}
 	for name := range s.Set {
 		called.Set[name] = p.Set[name]

@@ -2,9 +2,11 @@ package compare
 
 import (
 	"math"
+	"slices"
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/serverlog"
 	"soak/results"
 	"soak/results/measure"
 )
@@ -26,6 +28,7 @@ type Run struct {
 	Run      *history.Run
 	Report   *checkers.Report // nil: not judged
 	Measures *measure.Measures
+	Log      *serverlog.Log // nil: not read
 }
 
 // Load reads a run of a side.
@@ -34,7 +37,7 @@ func Load(f *results.Folder) (*Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Run{Folder: f.Path(), Run: run}
+	r := &Run{Folder: f.Path(), Run: run, Log: serverlog.Read(f.Path(), run)}
 	if f.HasReport() {
 		if r.Report, err = f.Report(); err != nil {
 			return nil, &results.Problem{Msg: f.Path(), Err: err, Hint: "soak check judges it again"}
@@ -79,12 +82,13 @@ type Result struct {
 	Differences []Difference // of machine, driver, configuration, version; first in every report
 	Verdicts    Verdicts
 	Rows        []Row
+	Logs        Logs
 	Threshold   float64
 }
 
 // Compare compares two sides, each of at least one run.
 func Compare(old, now []*Run, o Options) *Result {
-	r := &Result{Old: old, New: now, Differences: differences(old, now), Verdicts: verdicts(old, now), Threshold: o.Threshold}
+	r := &Result{Old: old, New: now, Differences: differences(old, now), Verdicts: verdicts(old, now), Logs: logs(old, now), Threshold: o.Threshold}
 	var ps []*float64
 	for _, d := range measure.List() {
 		r.Rows = append(r.Rows, newRow(d, old, now))
@@ -143,6 +147,11 @@ func (r *Result) Count(s Status) int {
 
 // newRow collects both sides' values and samples of a measure, and tests them.
 func newRow(d measure.Definition, old, now []*Run) Row {
+	if measure.OfProfiles(d.Name) && slices.ContainsFunc(slices.Concat(old, now), func(r *Run) bool { return r.Run.Server != nil }) {
+		// A JVM takes memory up to its limit, whenever its collector likes, and older runs of
+		// profiles have no such measures.
+		d.Better = measure.Neither
+	}
 	row := Row{Measure: d}
 	var first, second []float64
 	row.Old, first = side(d, old)

@@ -49,6 +49,7 @@ func (r *Result) Markdown() []byte {
 			fmt.Fprintf(&b, "| %s | %s | %s | %d |\n", results.MarkdownText(c.Name), seen(c.Old), seen(c.New), c.Needed)
 		}
 	}
+	r.logsMarkdown(&b)
 	fmt.Fprintf(&b, "\n%s\n", Explanation(r.Threshold))
 	return b.Bytes()
 }

@@ -139,8 +139,8 @@ func (e *Entry) outside() bool { return e.Running.Given() || e.Server.Profile !=
 func (e *Entry) countable(o *yamlfile.Object) {
 	for _, t := range e.Thresholds {
 		name := t.Measure.Name
-		topics := !e.Running.Given() && (name == measure.MetadataPerSecond || name == measure.MetadataErrors)
-		if !measure.FromOutside(name) && !topics {
+		started := !e.Running.Given() && (name == measure.MetadataPerSecond || name == measure.MetadataErrors || measure.OfProfiles(name))
+		if !measure.FromOutside(name) && !started {
 			o.Fail("", "give it to scenarios of the reference broker alone", "threshold on %s: it is not measured on another server", name)
 		}
 	}

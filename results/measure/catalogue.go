@@ -78,6 +78,8 @@ const (
 	NodeHeapMax           = "node_heap_max"
 	NodeGoroutines        = "node_goroutines_max"
 	NodeDescriptors       = "node_descriptors_max"
+	NodeSockets           = "node_sockets_max"
+	NodeThreads           = "node_threads_max"
 	NodeDisk              = "node_disk_max"
 	NodeCores             = "node_cores"
 	RunnerMemoryMax       = "runner_memory_max"
@@ -121,6 +123,8 @@ var catalogue = []Definition{
 	{NodeHeapMax, Bytes, Lower, "most memory of a node that its last garbage collection had found in use", window},
 	{NodeGoroutines, Count, Lower, "most goroutines of a node", window},
 	{NodeDescriptors, Count, Lower, "most open file descriptors of a node", window},
+	{NodeSockets, Count, Neither, "most sockets of a node", window},
+	{NodeThreads, Count, Neither, "most threads of a node", window},
 	{NodeDisk, Bytes, Neither, "most bytes in a node's data directory", window},
 	{NodeCores, Count, Neither, "mean processor time of a node, in cores", window},
 	{RunnerMemoryMax, Bytes, Lower, "most resident memory of the runner, which holds clients and recorder", window},
@@ -152,6 +156,11 @@ func Find(name string) (Definition, bool) {
 // OfMachines reports whether a measure is one of what nodes, the runner or the disk took or did: a simulated run has none.
 func OfMachines(name string) bool {
 	return slices.Contains(ofNodes[:], name) || slices.Contains(ofRunner[:], name) || name == NodeCores || name == StallMax || name == DiskSyncMax
+}
+
+// OfProfiles reports whether a measure of nodes is taken from outside, if they run a profile.
+func OfProfiles(name string) bool {
+	return name == NodeMemoryMax || name == NodeDescriptors || name == NodeSockets || name == NodeThreads
 }
 
 // FromOutside reports whether a run on a cluster that runs already has the measure: its clients and

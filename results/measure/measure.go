@@ -89,7 +89,7 @@ var (
 	ofLatency  = [classes][]string{{LatencyP50, LatencyP99, LatencyMax}, {QuietLatencyP50, QuietLatencyP99, QuietLatencyMax}, {FaultLatencyP50, FaultLatencyP99, FaultLatencyMax}}
 	ofRecovery = []string{RecoveryMedian, RecoveryMax}
 	ofMetadata = []string{MetadataPerSecond, MetadataErrors}
-	ofNodes    = [5]string{NodeMemoryMax, NodeHeapMax, NodeGoroutines, NodeDescriptors, NodeDisk}
+	ofNodes    = [...]string{NodeMemoryMax, NodeHeapMax, NodeGoroutines, NodeDescriptors, NodeDisk, NodeSockets, NodeThreads}
 	ofRunner   = [4]string{RunnerMemoryMax, RunnerHeapMax, RunnerGoroutines, RunnerDescriptors}
 	ofCoverage = map[string]string{LeaderChanges: "raft leader changes", Intervals: "intervals", Faults: "faults"}
 )
@@ -229,7 +229,7 @@ func (r *reading) machines(m *Measures, notes history.Notes) {
 	}
 	some := func(v float64) float64 { return cmp.Or(v, math.NaN()) } // no process takes nothing: it was not measured
 	for i, name := range ofNodes {
-		set(name, "a node", false, func(t *tally) float64 { return some(float64(t.nodes[i])) })
+		set(name, "a node", name == NodeSockets || name == NodeThreads, func(t *tally) float64 { return some(float64(t.nodes[i])) })
 	}
 	for i, name := range ofRunner {
 		set(name, "the runner", false, func(t *tally) float64 { return some(float64(t.runner[i])) })

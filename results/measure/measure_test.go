@@ -137,7 +137,7 @@ func TestWhatIsMissingHasNoValue(t *testing.T) {
 		{name: "nodes of before they told their processor time", metrics: `{"time":1005000000000,"interval":1000000000,"nodes":[{"node":1,"up":true,"memory":5}]}`, apart: []string{NodeCores}},
 		{name: "a disk that was not probed", metrics: `{"time":1005000000000,"interval":1000000000,"runner":{"memory":5}}`, apart: []string{DiskSyncMax}},
 		{name: "a runner that did not tell", metrics: `{"time":1005000000000,"interval":1000000000,"nodes":[{"node":1,"up":true,"memory":5}]}`, missing: ofRunner[:]},
-		{name: "nodes that did not tell", metrics: `{"time":1005000000000,"interval":1000000000,"runner":{"memory":5}}`, missing: ofNodes[:]},
+		{name: "nodes that did not tell", metrics: `{"time":1005000000000,"interval":1000000000,"runner":{"memory":5}}`, missing: ofNodes[:5], apart: ofNodes[5:]},
 		{name: "another server", change: func(r *history.Run, _ *history.Recorder) { r.Server = &history.Server{} }, metrics: `{"time":1005000000000,"interval":1000000000,"runner":{"memory":5}}`, apart: append(ofNodes[:], NodeCores, LeaderChanges)},
 		{name: "no faults file", remove: history.FaultsFile, missing: []string{RecoveryMax, FaultLatencyP99}},
 		{name: "the load never began", change: func(r *history.Run, _ *history.Recorder) { r.Phases = r.Phases[:1] }, missing: []string{AckedRecords, LatencyP50, RecoveryMedian}},

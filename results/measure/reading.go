@@ -30,12 +30,12 @@ type tally struct {
 	meta, metaBad          int64 // metadata operations, answered and not
 	transactions           groupstats.Transactions
 	latency                [classes]histogram.Histogram
-	nodes                  [5]int64 // the most of a node, as ofNodes names it; 0 where nothing was measured
-	cores                  float64  // of all nodes and seconds, added up
-	coresOf                int64    // how many these were
-	runner                 [4]int64 // the most of the runner, as ofRunner names it
-	metrics                int64    // lines of metrics
-	stall, disk            int64    // ns; disk is 0 where it was not probed
+	nodes                  [len(ofNodes)]int64 // the most of a node, as ofNodes names it; 0 where nothing was measured
+	cores                  float64             // of all nodes and seconds, added up
+	coresOf                int64               // how many these were
+	runner                 [4]int64            // the most of the runner, as ofRunner names it
+	metrics                int64               // lines of metrics
+	stall, disk            int64               // ns; disk is 0 where it was not probed
 }
 
 func (t *tally) sent() int64 { return t.acked + t.failed + t.unknown }
@@ -250,7 +250,7 @@ func (r *reading) metric(m *history.Metric) error {
 			if !n.Up {
 				continue
 			}
-			for i, v := range []int64{n.Memory, n.HeapLive, n.Goroutines, n.Descriptors, n.Disk} {
+			for i, v := range []int64{n.Memory, n.HeapLive, n.Goroutines, n.Descriptors, n.Disk, n.Sockets, n.Threads} {
 				t.nodes[i] = max(t.nodes[i], v)
 			}
 			if n.Cores > 0 {

@@ -22,7 +22,7 @@ type cell struct {
 	errors   map[string]int64    // operations, by kind of error
 	latency  histogram.Histogram // of acknowledged sends
 	p50, p99 int64               // of it, when all has been read
-	memory   [maxNodes]int64
+	used     used
 
 	attempts     map[string]int64 // requests of groups and transactions that did not succeed, by error
 	lags         []lag            // by the group's number
@@ -45,7 +45,7 @@ func (a *cell) lagged(group int, l lag) {
 	}
 }
 
-// maxNodes bounds the nodes whose memory is drawn.
+// maxNodes bounds the nodes whose use of resources is drawn.
 const maxNodes = 9
 
 // cells are the run's measurements by time. The zero value with its start set is ready. When a time
@@ -111,8 +111,6 @@ func (a *cell) with(b *cell) *cell {
 	a.transactions.Aborted += b.transactions.Aborted
 	a.transactions.Unknown += b.transactions.Unknown
 	a.latency.Merge(&b.latency)
-	for i := range a.memory {
-		a.memory[i] = max(a.memory[i], b.memory[i])
-	}
+	a.used.merge(&b.used)
 	return a
 }

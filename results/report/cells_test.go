@@ -16,7 +16,7 @@ func TestCellsKeepSumsAndExtremes(t *testing.T) {
 		x.latency.Add(int64(5 * time.Millisecond))
 		if s == 12345 {
 			x.latency.Add(int64(9 * time.Second))
-			x.memory[1] = 1 << 40
+			x.used[gaugeMemory][1] = 1 << 40
 		}
 	}
 	if len(c.list) > maxCells {
@@ -32,7 +32,7 @@ func TestCellsKeepSumsAndExtremes(t *testing.T) {
 		answers += x.latency.N
 		if x.latency.Max == int64(9*time.Second) {
 			from, to := int64(i)*c.width, int64(i+1)*c.width
-			if at := 12345 * int64(time.Second); at < from || at >= to || x.memory[1] != 1<<40 {
+			if at := 12345 * int64(time.Second); at < from || at >= to || x.used[gaugeMemory][1] != 1<<40 {
 				t.Errorf("the extreme is in the cell from %d to %d", from, to)
 			}
 			highest++

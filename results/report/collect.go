@@ -16,6 +16,7 @@ import (
 	"soak/internal/groupstats"
 	"soak/internal/histogram"
 	"soak/internal/operror"
+	"soak/internal/serverlog"
 	"soak/results/words"
 )
 
@@ -47,13 +48,14 @@ type collected struct {
 	stats    groupstats.Stats
 	groups   map[string]*groupLanes // those that are drawn, by name
 
+	serverLog *serverlog.Log
+
 	lost map[string]int // operations that lost records, with what became of them
 
 	acked, failed, unknown int64               // records
 	quiet, faulty          histogram.Histogram // latency of acknowledged sends outside and inside of the faults' time
-	memory                 bool
-	windows                [][2]int64 // of the faults, merged
-	seenLast               int64      // the last instant that any record tells of
+	windows                [][2]int64          // of the faults, merged
+	seenLast               int64               // the last instant that any record tells of
 }
 
 // collect reads the folder. It does not fail: what cannot be read is noted.
@@ -71,6 +73,7 @@ func collect(in Input) *collected {
 	c.read(history.MetricsFile, c.metricLine)
 	c.finish()
 	c.readLogs()
+	c.serverLog = serverlog.Read(c.Dir, c.Run)
 	return c
 }
 
@@ -352,11 +355,8 @@ func (c *collected) metricLine(line []byte) error {
 	if x == nil {
 		return nil
 	}
-	for _, n := range m.Nodes {
-		if n.Node >= 1 && n.Node <= maxNodes && n.Memory > 0 {
-			x.memory[n.Node-1] = max(x.memory[n.Node-1], n.Memory)
-			c.memory = true
-		}
+	for i := range m.Nodes {
+		x.used.take(&m.Nodes[i])
 	}
 	return nil
 }

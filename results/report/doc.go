@@ -19,6 +19,8 @@
 //	lanes.go     states over time: nodes, raft's leader, partitions
 //	members.go   members of groups, their partitions and coordinators over time; groups.go draws them
 //	recovery.go  how long writes were not to be had, by fault
+//	used.go      memory, descriptors, sockets and threads of the nodes
+//	logged.go    errors and warnings in the nodes' logs
 //	causes.go    violations that belong together
 //	story.go     violations, with all that happened around them; metadata.go and lost.go are of two kinds
 //	knowledge.go what a node knew when it gave an answer that cannot be true

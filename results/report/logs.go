@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/serverlog"
 	"soak/results/words"
 )
 
@@ -43,12 +43,12 @@ func (c *collected) readLogs() {
 		return
 	}
 	dir := filepath.Join(c.Dir, "logs")
-	for _, n := range loggers(dir) {
-		plain := textLog{began: c.From}
+	for _, n := range serverlog.Nodes(c.Dir) {
+		plain := serverlog.Clock{Began: c.From}
 		_, _ = history.ReadLines(dir, fmt.Sprintf("n%d.log", n), func(line []byte) error {
 			if at, ok := logTime(line); ok {
 				c.logLine(line, at, n)
-			} else if at, text, ok := plain.read(line); ok {
+			} else if at, text, ok := plain.Read(line); ok {
 				for _, s := range c.stories {
 					s.textLine(text, at, n)
 				}
@@ -75,18 +75,6 @@ func (s *story) logEvents() {
 			s.Log.Lines = append(s.Log.Lines, logLine{At: e.Time, Node: e.Node, Text: fmt.Sprint(level, " ", text), event: e.Body.Kind()})
 		}
 	}
-}
-
-// loggers are the nodes that have a log, packed or not. A controller has one, but no lane.
-func loggers(dir string) (nodes []int32) {
-	files, _ := os.ReadDir(dir) // an attached cluster has none
-	for _, f := range files {
-		var n int32
-		if _, err := fmt.Sscanf(f.Name(), "n%d.log", &n); err == nil && !slices.Contains(nodes, n) {
-			nodes = append(nodes, n)
-		}
-	}
-	return nodes
 }
 
 // closest keeps the n lines that have most to do with the violation, in the order of time.

@@ -79,13 +79,15 @@ func (t *timeline) curves(y, height int, curves ...curve) {
 	t.plot.close("svg")
 }
 
-// measures draws throughput, errors, latency and memory.
+// measures draws throughput, errors, latency, and what nodes use.
 func (t *timeline) measures() {
 	if len(t.c.cells.list) > 0 {
 		t.title("load")
 		t.throughput()
 		t.latency()
-		t.memory()
+		for g := range gauges {
+			t.gauge(g)
+		}
 		t.errors("failed operations, by error", "operations", "area err", 18, func(x *cell) map[string]int64 { return x.errors })
 		t.errors("retried or refused requests, by error", "requests of groups and transactions", "area usual", 10, func(x *cell) map[string]int64 { return x.attempts })
 	}
@@ -184,33 +186,6 @@ func (t *timeline) latency() {
 		of("line p99", func(x *cell) int64 { return x.p99 }), of("line p50", func(x *cell) int64 { return x.p50 }))
 }
 
-func (t *timeline) memory() {
-	top := slices.Max(t.c.cells.values(0, func(x *cell) float64 { return float64(slices.Max(x.memory[:])) }))
-	if top == 0 {
-		return
-	}
-	const height = 44
-	var all []curve
-	for n := range maxNodes {
-		// A node is measured once a second: between two measurements the last holds, up to 3 s.
-		last, since, any := -1.0, int64(0), false
-		values := t.c.cells.values(0, func(x *cell) float64 { return float64(x.memory[n]) })
-		for i, v := range values {
-			if v > 0 {
-				last, since, any = v, 0, true
-			} else if since > 3e9 {
-				last = -1
-			}
-			since += t.c.cells.width
-			values[i] = last
-		}
-		if any {
-			all = append(all, curve{class: fmt.Sprintf("line m%d", n+1), values: values, top: top})
-		}
-	}
-	t.curves(t.chart("memory", "resident memory of each node", height, bytesWords(int64(top))), height, all...)
-}
-
 func bytesWords(n int64) string {
 	switch {
 	case n >= 1<<30:
@@ -245,13 +220,20 @@ func (c *collected) Hover() (template.JS, error) {
 			return n
 		}),
 	}
-	if c.memory {
-		var memory [][]int64 // KiB, by node
-		for n := range min(len(c.Nodes), maxNodes) {
-			memory = append(memory, series(func(x *cell) int64 { return x.memory[n] >> 10 }))
+	byGauge := map[string][][]int64{} // by node; memory in KiB
+	for g := range gauges {
+		if c.cells.most(g) == 0 {
+			continue
 		}
-		h["memory"] = memory
+		unit := int64(1)
+		if g == gaugeMemory {
+			unit = 1 << 10
+		}
+		for n := range min(len(c.Nodes), maxNodes) {
+			byGauge[gauges[g].name] = append(byGauge[gauges[g].name], series(func(x *cell) int64 { return x.used[g][n] / unit }))
+		}
 	}
+	h["used"] = byGauge
 	data, err := json.Marshal(h)
 	return template.JS(data), err
 }

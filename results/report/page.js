@@ -133,7 +133,11 @@
       if (lane.values) lines.push(lane.values.split(" ")[i] + " " + lane.unit);
       lines.push(Math.round(data.acked[i] * 1e6 / data.width) + " records/s, " + data.errors[i] + " errors");
       if (data.p50[i]) lines.push("latency p50 " + length(data.p50[i]) + ", p99 " + length(data.p99[i]) + ", max " + length(data.max[i]));
-      if (data.memory) { const m = data.memory.map((l, n) => l[i] ? "n" + (n + 1) + " " + Math.round(l[i] / 1024) + " MiB" : "").filter(Boolean); if (m.length) lines.push("memory " + m.join(", ")); }
+      for (const [name, nodes] of Object.entries(data.used)) {
+        const words = v => name === "memory" ? Math.round(v / 1024) + " MiB" : v;
+        const m = nodes.map((l, n) => l[i] ? "n" + (n + 1) + " " + words(l[i]) : "").filter(Boolean);
+        if (m.length) lines.push(name + " " + m.join(", "));
+      }
     }
     const head = document.createElement("b");
     head.textContent = seconds(at);

@@ -4,46 +4,12 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"time"
 
+	"soak/internal/serverlog"
 	"soak/results/words"
 )
 
-// textLog reads the log of a server that writes plain lines, as Kafka does:
-//
-//	[2026-03-14 15:09:26,057] INFO [Broker id=1] Leader orders-0 starts at leader epoch 2
-type textLog struct {
-	began int64 // the run
-	zone  int64 // what the log's clock is ahead of UTC
-	zoned bool
-}
-
-var (
-	textStamp = regexp.MustCompile(`^\[?(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d(?:[.,]\d+)?)\S*\s*`)
-	textLevel = regexp.MustCompile(`^(WARN|ERROR|FATAL)`)
-	// textNoise is a colour, or the name of a Java logger at the end.
-	textNoise = regexp.MustCompile(`\x1b\[[0-9;]*m| \([\w$]+(\.[\w$]+)+\)\s*$`)
-)
-
-// read splits a line into its time and its text. Such lines name no time zone. But zones are
-// multiples of 15 minutes, and a node writes its first line soon after the run began.
-func (t *textLog) read(line []byte) (at int64, text []byte, ok bool) {
-	if len(line) > 0 && line[0] == '\x1b' {
-		line = textNoise.ReplaceAll(line, nil)
-	}
-	m := textStamp.FindSubmatch(line)
-	if m == nil {
-		return 0, nil, false
-	}
-	stamp, err := time.Parse(time.DateTime, string(m[1])+" "+string(m[2]))
-	if err != nil {
-		return 0, nil, false
-	}
-	if !t.zoned {
-		t.zone, t.zoned = int64(time.Duration(stamp.UnixNano()-t.began).Round(15*time.Minute)), true
-	}
-	return stamp.UnixNano() - t.zone, line[len(m[0]):], true
-}
+var textLevel = regexp.MustCompile(`^(WARN|ERROR|FATAL)`)
 
 // textLine takes a plain line if it is about the story's partitions, or is a warning at its time.
 func (s *story) textLine(raw []byte, at int64, node int32) {
@@ -51,7 +17,7 @@ func (s *story) textLine(raw []byte, at int64, node int32) {
 	if at < from || at > to {
 		return
 	}
-	text := words.Shorten(string(textNoise.ReplaceAll(raw, nil)), 300)
+	text := words.Shorten(string(serverlog.Plain(raw)), 300)
 	l := logLine{At: at, Node: node, Text: text, Bad: textLevel.MatchString(text)}
 	about := false
 	for key := range s.keys {

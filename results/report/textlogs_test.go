@@ -37,14 +37,3 @@ func TestPlainLogsAreToldInAnyTimeZone(t *testing.T) {
 		}
 	}
 }
-
-func FuzzTextLog(f *testing.F) {
-	f.Add("[2026-03-14 15:09:26,057] INFO Leader orders-0 (kafka.Log)")
-	f.Add("\x1b[2m2026-03-14T15:09:26.057Z\x1b[0m WARN slow")
-	f.Fuzz(func(t *testing.T, line string) {
-		log := textLog{began: base}
-		if _, text, ok := log.read([]byte(line)); ok && len(text) > len(line)-len(time.DateTime) {
-			t.Errorf("%q still has the time of %q", text, line)
-		}
-	})
-}

@@ -17,7 +17,7 @@ import (
 func compareCommand(e *env) *cobra.Command {
 	threshold, markdown := "", false
 	c := e.command("compare OLD NEW [FLAGS]", "compare two runs, or two sets of runs, by rank tests",
-		"Compare two runs, or two sets of runs: verdicts, findings, coverage, and every measure by a rank test.\n"+
+		"Compare two runs, or two sets of runs: verdicts, findings, coverage, new errors in logs, and every measure by a rank test.\n"+
 			"A set is RUN,RUN,... or a folder of run folders. Exit code 1: something got worse; 3: data is missing, or the new side covered too little.",
 		2, 2, func(fs *pflag.FlagSet) (int, error) {
 			if err := exclusive(fs, "markdown", "json", "quiet"); err != nil {
@@ -131,8 +131,27 @@ func (e *env) comparison(r *compare.Result) error {
 		e.printText("not applicable: %s", strings.Join(apart, ", "))
 	}
 	e.coverageChanges(r.Verdicts.Coverage)
+	e.newInLogs(r)
 	e.printText("%s", compare.Explanation(r.Threshold))
 	return e.printText("%s", r.Sentence())
+}
+
+// terminalLogs bounds the new groups of errors and warnings that are printed.
+const terminalLogs = 15
+
+// newInLogs shows the errors and warnings that only the new side logged.
+func (e *env) newInLogs(r *compare.Result) {
+	if !r.Logs.Compared {
+		return
+	}
+	e.printText("%s", r.Logs.Heading())
+	rows, remarks := r.LogRows(terminalLogs)
+	if rows != nil {
+		e.table(rows)
+	}
+	for _, remark := range remarks {
+		e.printText("  %s", remark)
+	}
 }
 
 // coverageChanges shows what was seen on both sides of what was needed.
