@@ -26,6 +26,7 @@ import (
 	"syscall"
 	"time"
 
+	"soak/broker/bugs"
 	"soak/broker/core"
 	"soak/broker/disk"
 	"soak/internal/faultshim"
@@ -82,6 +83,9 @@ func run(ctx context.Context, o Options, p parts) error {
 	}
 	s.clients = newClients(s.in, o, log)
 	s.peers = newPeers(o, number, log)
+	if o.Bugs.Has(bugs.SocketLeak) {
+		s.peers.leakSockets(func() { s.in.put(entry{in: core.BugHit{Bug: bugs.SocketLeak}}) })
+	}
 	s.peerPort = newPeerPort(o, number, s.in, log)
 	s.disks = startDisks(dir, p.sync, func(d *core.DiskDone) { s.in.put(entry{in: d}) })
 	s.loop = &loop{
@@ -121,7 +125,7 @@ func (s *shell) run(ctx context.Context) error {
 		side.Go(func() { s.peerPort.serve(s.ports.peers) })
 		side.Go(func() { s.peers.run(inner) })
 	}
-	side.Go(func() { watchUsage(inner, s.o.Data, s.loop.stats, s.log) })
+	side.Go(func() { watchUsage(inner, s.o.Data, s.ports.clients.Addr(), s.loop.stats, s.log) })
 	side.Go(func() { watchStalls(inner, time.Now, s.log) })
 	var server *http.Server
 	if s.ports.admin != nil {

@@ -55,6 +55,22 @@ func newPeers(o Options, boot uint64, log *slog.Logger) *peers {
 	return p
 }
 
+// leakSockets injects the bug socket-leak: a second descriptor keeps the socket of each connection
+// to a silent peer open.
+func (p *peers) leakSockets(hit func()) {
+	for _, s := range p.senders {
+		var kept []*os.File // or the garbage collector would close them
+		s.onSilence = func(c net.Conn) {
+			if tcp, ok := c.(*net.TCPConn); ok {
+				if f, err := tcp.File(); err == nil {
+					kept = append(kept, f)
+					hit()
+				}
+			}
+		}
+	}
+}
+
 // send queues a frame for a node. It never waits: what finds no room is dropped.
 func (p *peers) send(to int32, frame []byte) {
 	if s := p.senders[to]; s != nil {
@@ -79,6 +95,10 @@ type sender struct {
 	silence time.Duration
 	log     *slog.Logger
 	connect func(ctx context.Context, addr string) (net.Conn, error)
+
+	// onSilence sees a connection that is given up because the peer says nothing. It is nil without
+	// the injected bug socket-leak.
+	onSilence func(net.Conn)
 
 	dropped atomic.Int64
 
@@ -216,6 +236,9 @@ func (s *sender) listen(c net.Conn) error {
 		case errors.Is(err, os.ErrDeadlineExceeded) && wait != grace:
 			wait = grace
 		default:
+			if s.onSilence != nil && errors.Is(err, os.ErrDeadlineExceeded) {
+				s.onSilence(c)
+			}
 			return fmt.Errorf("listening to the peer: %w", err)
 		}
 	}

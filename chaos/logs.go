@@ -332,6 +332,11 @@ func (c *Collector) stats(line []byte) bool {
 		HeapLive int64 `json:"heap_live"`
 
 		Goroutines, Descriptors, Disk int64
+		Threads, Files, Sockets       int64
+
+		ClientSockets int64 `json:"client_sockets"`
+		ClosedSockets int64 `json:"closed_sockets"`
+		MetaWaiting   int64 `json:"meta_waiting"`
 
 		Cores   float64
 		Waiting *int64
@@ -346,7 +351,8 @@ func (c *Collector) stats(line []byte) bool {
 	c.sink.Stats(history.NodeMetric{
 		Node: c.node, Up: true, Boot: s.Boot,
 		Memory: max(0, s.Memory), HeapLive: s.HeapLive, Goroutines: s.Goroutines, Descriptors: max(0, s.Descriptors),
-		Cores: s.Cores, Disk: s.Disk, Waiting: s.Waiting,
+		Threads: s.Threads, Files: s.Files, Sockets: s.Sockets, ClientSockets: s.ClientSockets, ClosedSockets: s.ClosedSockets,
+		Cores: s.Cores, Disk: s.Disk, Waiting: s.Waiting, MetaWaiting: s.MetaWaiting,
 	})
 	return true
 }

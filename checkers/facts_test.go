@@ -22,7 +22,7 @@ var factsOfKinds = map[string][]string{
 	"group partition bound took":      {KindGroupStuck, KindGroupRefused, KindUnassigned},
 
 	"":                                   {KindFailingInQuiet, KindUnexpected},
-	"at_fault":                           {KindExit, KindPanic, KindFatal, KindDataRace, KindBusy, KindGrowth, KindCannotLog, KindClaimEarly},
+	"at_fault":                           {KindExit, KindPanic, KindFatal, KindDataRace, KindBusy, KindGrowth, KindLeak, KindCannotLog, KindClaimEarly},
 	"at_fault index":                     {KindClaimUnborn},
 	"at_fault term":                      {KindCheckByOther, KindProposalByOther, KindCannotPropose},
 	"at_fault term index":                {KindForeignProposer},

@@ -34,7 +34,7 @@ var (
 		profile: hasBounds, attached: func(r *history.Run) bool { return r.Attached.BrokenBy != "" && r.SessionTimeout > 0 },
 	}
 	latencyBound = &evidence{lack: "how fast this cluster must be is not known; its latency was measured"}
-	nodeMetrics  = &evidence{lack: "the brokers do not report what they use"}
+	nodeMetrics  = &evidence{lack: "the brokers do not report what they use", profile: everyRun}
 	processExits = &evidence{lack: "brokers may be stopped by their owner", profile: everyRun}
 )
 

@@ -79,7 +79,8 @@ func TestTheRecordedHistoriesLeaveNoCheckerOut(t *testing.T) {
 			s := recorded(t, filepath.Join(recordedDir, name))
 			r := s.report()
 			for _, e := range catalogue() {
-				if e.needs.in(&s.run) {
+				// These histories have no metrics. TestLeaksOfAProfilesNode makes resources fail.
+				if e.needs.in(&s.run) && e.ID != Resources {
 					held[e.ID] = held[e.ID] || verdictIn(r, e.ID).Outcome == Holds
 				}
 			}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"soak/history"
@@ -86,12 +87,7 @@ var resourcesOfNodes = []resource{
 	},
 	{
 		name: "waiting requests", least: 10, most: 500, ratchet: true,
-		value: func(m *history.NodeMetric) (int64, bool) {
-			if m.Waiting == nil {
-				return 0, false
-			}
-			return *m.Waiting, true
-		},
+		value:     waitingRequests,
 		explained: func(*history.NodeMetric, kept) int64 { return 0 },
 	},
 	{
@@ -342,6 +338,9 @@ func (c *resources) Finish() Verdict {
 	quiet := c.quiet()
 	boots := slices.SortedFunc(maps.Keys(c.samples), boot.Compare)
 	for _, b := range boots {
+		if !c.traits().knownNeeds {
+			break // a heap that grows to its limit, or a file for each segment, would look like a leak
+		}
 		of := settled(c.samples[b], quiet)
 		enough := false
 		for i := range resourcesOfNodes {
@@ -357,23 +356,29 @@ func (c *resources) Finish() Verdict {
 	for _, x := range busy.found {
 		c.violate(x.violation(c.clock))
 	}
-	c.judged += busy.judged()
+	leaks := c.judgeLeaks()
+	c.judged += busy.judged() + int64(len(leaks.names))
 	var missing []string
 	night, why := c.runnerGrows()
-	if why != "" {
+	if why != "" && c.traits().knownNeeds {
 		missing = append(missing, why)
 	}
-	v := c.verdict(c.judged, "series of measurements", c.held(busy), missing)
+	v := c.verdict(c.judged, "series of measurements", c.held(busy, leaks), missing)
 	switch {
 	case v.Outcome == Violated:
 	case len(boots) == 0:
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report what they use"
+	case c.judged == 0 && !c.traits().knownNeeds:
+		v.Outcome, v.Reason = NotApplicable, "not enough data: no boot saw enough faults to show a leak; memory, descriptors, sockets and threads were measured"
 	case c.judged == 0:
 		v.Outcome, v.Reason = NotApplicable, fmt.Sprintf("not enough data: no boot had %s of time without faults, its first minute left out", driftSpan)
-	case c.lives == 0 && v.Outcome == Holds:
+	case c.lives == 0 && leaks.names == nil && v.Outcome == Holds:
 		v.Outcome = NotApplicable
 	}
 	v.Measures = append(v.Measures, Measure{Name: "boots with enough data", Seen: c.lives}, Measure{Name: "boots", Seen: int64(len(boots))})
+	if leaks.names != nil {
+		v.Measures = append(v.Measures, Measure{Name: "comparisons of a boot before and after a fault", Seen: leaks.levels})
+	}
 	for i := range resourcesOfNodes {
 		r := &resourcesOfNodes[i]
 		if n, judged := c.projected[r.name]; judged {
@@ -387,7 +392,19 @@ func (c *resources) Finish() Verdict {
 }
 
 // held says what was judged and held.
-func (c *resources) held(busy *busyNodes) string {
+func (c *resources) held(busy *busyNodes, leaks comparison) string {
+	if leaks.names == nil {
+		return c.bounded(busy)
+	}
+	gaveBack := "faults left no " + strings.Join(leaks.names, ", no ") + " behind"
+	if c.lives == 0 && busy.judged() == 0 {
+		return gaveBack
+	}
+	return gaveBack + "; " + c.bounded(busy)
+}
+
+// bounded says what the trends and the processor time showed.
+func (c *resources) bounded(busy *busyNodes) string {
 	grew := fmt.Sprintf("nothing grew without bound in %s of nodes", plural(c.lives, "boot"))
 	switch explained := "the load explains the processor time of all nodes"; {
 	case busy.judged() == 0:

@@ -15,6 +15,7 @@ type traits struct {
 	nodeEvents  bool // nodes report their checks, proposals, replicas and stalls
 	metadataLog bool // Soak read the committed partition states from the server's metadata log
 	alwaysRead  bool // consumers ran, even if the run does not state their number
+	knownNeeds  bool // what a node needs for its peers, its partitions and its records is known
 	startsTimed bool // Soak started the servers, so a slow start shows a busy machine
 
 	// What the cluster may do.
@@ -50,7 +51,7 @@ type bounds struct {
 func (s *shared) traits() traits { return traitsOf(s.run) }
 
 func traitsOf(run *history.Run) traits {
-	t := traits{nodeEvents: true, mayRefuseFollowerReads: true, everyNodeVotes: !run.Outside(), bounds: referenceBounds(run)}
+	t := traits{nodeEvents: true, knownNeeds: !run.Outside(), mayRefuseFollowerReads: true, everyNodeVotes: !run.Outside(), bounds: referenceBounds(run)}
 	if run.Outside() {
 		t.nodeEvents, t.anyFirstSequence, t.mayWarmUp, t.mayErrInFaults = false, true, true, true
 	}

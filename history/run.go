@@ -249,4 +249,8 @@ type NodeMetric struct {
 
 	Disk    int64  `json:"disk,omitempty"`    // bytes in its data directory
 	Waiting *int64 `json:"waiting,omitempty"` // requests of clients and of itself that wait for something; nil: it does not tell
+
+	// MetaWaiting is the fewest proposals, forwarded requests and metadata reads that waited at any
+	// look in its last second. Unlike Waiting it is 0 under load, unless one was forgotten.
+	MetaWaiting int64 `json:"meta_waiting,omitempty"`
 }

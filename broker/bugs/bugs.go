@@ -55,6 +55,7 @@ const (
 	UnknownMemberCommits
 	ResumeOffByOne
 	ExpiredMemberAwaited
+	SocketLeak
 )
 
 // Name is the bug's name for --bug.
@@ -482,6 +483,15 @@ var Catalogue = []Entry{
 		Symptom:   "the group stays in PreparingRebalance and consumes nothing, even with new members",
 		Checkers:  []string{"group-progress"},
 		Workload:  Groups,
+	},
+	{
+		Bug: SocketLeak, Name: "socket-leak",
+		Source:    "derived: an error path that dials again and forgets the old connection",
+		Mechanism: "the connection to a peer that has fallen silent is given up, but its socket is not closed",
+		Trigger:   "network partitions or pauses, again and again, without a restart between them",
+		Symptom:   "a node has one more socket for each peer that it lost, until it runs out of descriptors",
+		Checkers:  []string{"resources"},
+		RealOnly:  true,
 	},
 }
 

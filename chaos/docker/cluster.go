@@ -30,7 +30,7 @@ const (
 	labelRun   = "soak.run"   // the run's id
 	labelOwner = "soak.owner" // the owner domain: whose locks decide
 	labelNode  = "soak.node"  // the node's id
-	labelPart  = "soak.part"  // "node" or "sidecar"
+	labelPart  = "soak.part"  // "node", "sidecar", "prepare" or "meter"
 	labelImage = "soak.image" // "1" on node images
 )
 
@@ -73,6 +73,8 @@ type cluster struct {
 	network string      // its name
 	clock   *difference // at the start; nil if it is not known
 	nodes   []*node
+
+	unmeasured chaos.Unmeasured
 
 	closing atomic.Bool
 	ended   context.Context // until Close

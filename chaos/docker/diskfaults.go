@@ -36,7 +36,7 @@ func (l *life) Dial(ctx context.Context) (net.Conn, error) {
 	return &relayConn{Conn: attached.Conn, f: frames{attached.Reader}}, nil
 }
 
-// relayConn is a connection through a relay. The engine frames what comes out of it.
+// relayConn is a connection to a relay or a meter. The engine frames what comes out of it.
 type relayConn struct {
 	net.Conn
 	f    frames

@@ -346,6 +346,9 @@ func (c *cluster) startContainer(ctx context.Context, n *node) (*life, error) {
 	default:
 	}
 	n.background.Go(func() { c.await(n, l) })
+	if c.profile.Silent {
+		n.background.Go(func() { c.measure(n, l) })
+	}
 	return l, nil
 }
 

@@ -51,6 +51,8 @@ type cluster struct {
 	links   map[pair]*proxy.Proxy
 	callers callers
 
+	unmeasured chaos.Unmeasured
+
 	closing atomic.Bool
 	open    context.Context // until Close
 	shut    context.CancelFunc

@@ -221,15 +221,8 @@ func (n *node) admit(ctx context.Context, p *process) error {
 
 // admitLate does so for a node whose start takes longer than anybody waits.
 func (n *node) admitLate(p *process) {
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := chaos.Until(context.Background(), p.ended)
 	defer cancel()
-	go func() {
-		select {
-		case <-p.ended:
-			cancel()
-		case <-ctx.Done():
-		}
-	}()
 	n.admit(ctx, p) // an error means that it has ended, or that its port is lost: then clients are refused
 }
 
@@ -284,6 +277,9 @@ func (c *cluster) spawn(n *node) (*process, error) {
 	n.current = p
 	go c.await(n, p)
 	go n.admitLate(p)
+	if c.profile.Silent {
+		go c.measure(n, p, n.ports[chaos.PortClient].Number)
+	}
 	return p, nil
 }
 

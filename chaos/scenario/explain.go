@@ -106,6 +106,9 @@ func (s *Scenario) faultWords() []string {
 		if m.Aimed > 0 {
 			line += fmt.Sprintf("; one busy period in %d kills a leader while %s", m.Aimed, moments())
 		}
+		if rounds, _ := s.leakRounds(m); rounds > 0 {
+			line += fmt.Sprintf("; then come %d network partitions without a restart, to show what leaks", rounds)
+		}
 		out = append(out, line, "    each seed gives other faults, targets and lengths; the run's schedule.yaml lists them. They are drawn from:")
 		for _, k := range m.Kinds {
 			out = append(out, "      "+k+": "+purpose(Fault{Kind: k}))

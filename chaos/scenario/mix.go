@@ -25,6 +25,9 @@ type Mix struct {
 	// Lasting is how long the only fault of every third busy period lasts: longer than what waits for a
 	// node that is away. 0: there are no such periods.
 	Lasting time.Duration
+
+	// LeakRounds is how many network faults follow the periods, with no restart between them.
+	LeakRounds int
 }
 
 // Bounds of a mix.
@@ -53,6 +56,7 @@ func (m *Mix) fields(o *yamlfile.Object) {
 	})
 	yamlfile.Number(o, "aimed", &m.Aimed, 0, 0, 1000)
 	o.Duration("lasting", &m.Lasting, 0, 0, time.Hour)
+	yamlfile.Number(o, "leak_rounds", &m.LeakRounds, 0, 0, maxLeakRounds)
 	switch {
 	case m.Period == Span{}:
 		o.Fail("period", "period: 10 intervals", "period is missing")
@@ -62,6 +66,8 @@ func (m *Mix) fields(o *yamlfile.Object) {
 		o.Fail("quiet", "quiet: 4 leaves one period in four quiet; without faults at all, leave mix out", "quiet: 1 would leave every period quiet")
 	case m.Aimed > 0 && !slices.Contains(m.Kinds, chaos.Kill):
 		o.Fail("aimed", "add kill to kinds", "aimed: leaders are to be killed, and kinds has no kill")
+	case m.LeakRounds > 0 && !slices.Contains(m.Kinds, chaos.Partition):
+		o.Fail("leak_rounds", "add partition to kinds", "leak_rounds: each is a network partition, and kinds has no partition")
 	}
 }
 
@@ -120,7 +126,7 @@ func (s *Scenario) Drawn(seed uint64) *Scenario {
 	d := &mixer{Rand: gen.NewRand(seed ^ mixSalt), s: c, m: m, period: max(m.Period.In(s.ElectionInterval), least)}
 	quiet := 0 // which of the next periods, for each round of m.Quiet
 	first := time.Duration(s.Steady) * s.ElectionInterval
-	for i, at := 0, first+s.ElectionInterval/4; at+d.period <= s.load() && len(c.Faults) < maxMixSteps; i++ {
+	for i, at := 0, first+s.ElectionInterval/4; at+d.period <= s.drawnFor(m) && len(c.Faults) < maxMixSteps; i++ {
 		if m.Quiet > 1 && i%m.Quiet == 0 {
 			quiet = i + d.Intn(m.Quiet)
 		}
@@ -130,6 +136,7 @@ func (s *Scenario) Drawn(seed uint64) *Scenario {
 		}
 		at += d.fill(at)
 	}
+	c.addLeakRounds(m)
 	slices.SortStableFunc(c.Faults, func(a, b Fault) int {
 		return int(a.At.In(s.ElectionInterval)/time.Millisecond - b.At.In(s.ElectionInterval)/time.Millisecond)
 	})
@@ -172,7 +179,7 @@ func (d *mixer) millis(low, high time.Duration) time.Duration {
 func (d *mixer) fill(at time.Duration) time.Duration {
 	leader := d.busy%2 == 0
 	d.busy++
-	if whole := d.m.Lasting * 3 / 2; whole > 0 && d.busy%3 == 0 && at+whole <= d.s.load() {
+	if whole := d.m.Lasting * 3 / 2; whole > 0 && d.busy%3 == 0 && at+whole <= d.s.drawnFor(d.m) {
 		if f, can := d.lasting(at); can {
 			d.s.Faults = append(d.s.Faults, f)
 			return whole

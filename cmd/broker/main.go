@@ -8,6 +8,7 @@ import (
 	"soak/chaos/docker/hop"
 	"soak/chaos/docker/relay"
 	"soak/chaos/docker/sidecar"
+	"soak/internal/meter"
 )
 
 func main() {
@@ -24,6 +25,8 @@ func run(args []string) int {
 			return sidecar.Main(args[1:], os.Stdin, os.Stdout, os.Stderr)
 		case "relay": // the way of the run to the admin port
 			return relay.Main(args[1:], os.Stdin, os.Stdout, os.Stderr)
+		case meter.Command: // what a profile's node uses, seen from its process namespace
+			return meter.Main(args[1:], os.Stdin, os.Stdout, os.Stderr)
 		case "hop": // the way of a run to brokers that only containers reach
 			return hop.Main(args[1:], os.Getenv, os.Stdin, os.Stderr)
 		}

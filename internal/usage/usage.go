@@ -1,5 +1,5 @@
-// Package usage measures what the own process takes of its machine: memory, goroutines, descriptors. Brokers tell theirs in their logs once a
-// second, the runner puts its own into the run folder. It judges nothing, and knows no other process.
+// Package usage measures what a process takes of its machine. Read is for the own process: brokers
+// log it once a second, and the runner records it. Of asks the kernel about any. It judges nothing.
 package usage
 
 import (

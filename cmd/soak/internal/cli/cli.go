@@ -18,6 +18,7 @@ import (
 	"soak/chaos/docker/relay"
 	"soak/chaos/docker/sidecar"
 	"soak/chaos/undo"
+	"soak/internal/meter"
 )
 
 // Exit codes.
@@ -75,7 +76,7 @@ func (e *env) commands() *cobra.Command {
 	// workers, and shells the completion.
 	root.AddCommand(e.inner("sidecar", sidecar.Main), e.inner(docker.ThawCommand, docker.Thaw), e.inner(undo.Command, undo.Main), e.inner("relay", relay.Main), e.inner("hop", func(args []string, stdin io.Reader, _, stderr io.Writer) int {
 		return hop.Main(args, e.getenv, stdin, stderr)
-	}), simWorkerCommand(e), completeCommand(e))
+	}), e.inner(meter.Command, meter.Main), simWorkerCommand(e), completeCommand(e))
 	return root
 }
 

@@ -1,0 +1,78 @@
+// Package meter measures a profile's node from outside, once a second. The process driver calls
+// Watch. The docker driver runs Main in a container beside the node, because the node's image may
+// have no program to ask, and the runner may not see the node's process. It judges nothing.
+package meter
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strconv"
+	"time"
+
+	"soak/history"
+	"soak/internal/usage"
+)
+
+// Command is the name under which cmd/soak and cmd/broker run Main.
+const Command = "meter"
+
+// every is how often the runner records what nodes use.
+const every = time.Second
+
+// Watch measures a process until ctx ends or a measurement fails. The measurements name no node.
+func Watch(ctx context.Context, pid, clientPort int, take func(history.NodeMetric)) error {
+	tick := time.NewTicker(every)
+	defer tick.Stop()
+	for {
+		h, err := usage.Of(pid, clientPort)
+		if err != nil {
+			return err
+		}
+		take(history.NodeMetric{
+			Up: true, Memory: h.Memory, Threads: h.Threads, Descriptors: h.Descriptors, Files: h.Files,
+			Sockets: h.Sockets, ClientSockets: h.ClientSockets, ClosedSockets: h.ClosedSockets,
+		})
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-tick.C:
+		}
+	}
+}
+
+// Args is the command line that measures process 1, whose clients connect to a port.
+func Args(clientPort int) []string { return []string{Command, strconv.Itoa(clientPort)} }
+
+// Main becomes the user of process 1, and writes its measurements as lines of JSON until stdin
+// ends. It returns the exit code.
+func Main(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	port, err := uint64(0), error(nil)
+	if len(args) == 1 {
+		port, err = strconv.ParseUint(args[0], 10, 16)
+	}
+	if port == 0 || err != nil {
+		fmt.Fprintf(stderr, "error: meter: want one port from 1 to 65535, got %q\nhint: the docker driver starts it; it is of no use by hand\n", args)
+		return 2
+	}
+	ctx, stop := context.WithCancel(context.Background())
+	defer stop()
+	go func() {
+		io.Copy(io.Discard, stdin) // ends with the runner's connection
+		stop()
+	}()
+	lines := json.NewEncoder(stdout)
+	if err = usage.Become(1); err == nil {
+		err = Watch(ctx, 1, int(port), func(m history.NodeMetric) {
+			if lines.Encode(m) != nil {
+				stop()
+			}
+		})
+	}
+	if err != nil {
+		fmt.Fprintln(stderr, err)
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,11 @@
+//go:build !linux
+
+package usage
+
+import "errors"
+
+// Of needs Linux's /proc.
+func Of(pid, clientPort int) (Held, error) { return Held{}, errors.ErrUnsupported }
+
+// Become needs Linux's /proc.
+func Become(pid int) error { return errors.ErrUnsupported }
