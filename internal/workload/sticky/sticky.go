@@ -37,6 +37,11 @@ func (s *Settings) Explain() string {
 	return fmt.Sprintf("each node has clients that never leave it; they write every %s, and change topics", s.Every)
 }
 
+// Smaller implements workload.Shrinking.
+func (s *Settings) Smaller() []workload.Settings {
+	return workload.Changed(s, func(s *Settings) { s.Every = max(s.Every, time.Second) })
+}
+
 // Lanes implements lane.Scripted.
 func (s *Settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every) }
 

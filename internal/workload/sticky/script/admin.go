@@ -102,14 +102,12 @@ func (a *admin) remove(c lane.Client) bool {
 func (a *admin) ask(c lane.Client, m history.MetaOp) history.Outcome {
 	op := a.begin(c)
 	m.Owner, op.Meta = "sticky", &m
-	req, err := protocol.MetaRequest(op, a.wait)
+	req, err := protocol.MetaRequest(op, a.limit())
 	if err != nil {
 		panic(fmt.Sprintf("sticky: %v", err))
 	}
 	defer lane.End(c, op)
-	if resp, err := c.Ask(a.node, req, a.wait); err != nil {
-		protocol.Settle(op, lane.Lost(err), err)
-	} else {
+	if resp := a.send(c, op, req); resp != nil {
 		protocol.MetaAnswer(op, resp)
 	}
 	return op.Outcome

@@ -6,9 +6,12 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"soak/history"
 	"soak/internal/workload/lane"
 	"soak/workloads/gen"
+	"soak/workloads/protocol"
 )
 
 // temper is how long a client waits for an answer.
@@ -19,7 +22,9 @@ type temper struct {
 
 // A hasty client sends many requests in one fault. A patient one has a request waiting at the node
 // when the fault ends, and the node learns that it was deposed.
-var tempers = []temper{{"hasty", time.Second}, {"patient", 15 * time.Second}}
+var tempers = []temper{{"hasty", shortWait}, {"patient", 15 * time.Second}}
+
+const shortWait = time.Second
 
 // firstProducer is above the ids of the workload produce.
 const firstProducer = 1000
@@ -33,6 +38,7 @@ type client struct {
 	rand  *gen.Rand
 	pause time.Duration
 	ops   int
+	down  bool // the node has refused a connection, and not answered since
 }
 
 // Lanes are the clients of all nodes.
@@ -71,4 +77,25 @@ func (s *client) begin(c lane.Client) *history.Operation {
 	s.ops++
 	op.ID = fmt.Sprintf("%s.%d", s.name, s.ops)
 	return op
+}
+
+// limit is how long the next answer is waited for. A node that starts may lose a request, and the
+// wait for that would outlast the next fault.
+func (s *client) limit() time.Duration {
+	if s.down {
+		return shortWait
+	}
+	return s.wait
+}
+
+// send returns the answer, or settles the operation and returns nil.
+func (s *client) send(c lane.Client, op *history.Operation, req kmsg.Request) kmsg.Response {
+	resp, err := c.Ask(s.node, req, s.limit())
+	if err != nil {
+		protocol.Settle(op, lane.Lost(err), err)
+		s.down = s.down || op.Outcome == history.Failed
+		return nil
+	}
+	s.down = false
+	return resp
 }

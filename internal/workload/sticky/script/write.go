@@ -44,7 +44,7 @@ func newLed(topics []history.TopicInfo, node int32) *led {
 
 func (l *led) follow(c lane.Client) {
 	for ; len(l.all) > 0 && !c.LoadOver(); c.Sleep(lookEvery) {
-		for _, t := range lane.Describe(c, l.node, time.Second, l.topics...) {
+		for _, t := range lane.Describe(c, l.node, shortWait, l.topics...) {
 			first := slices.Index(l.all, history.TopicPartition{Topic: *t.Topic})
 			for _, p := range t.Partitions {
 				i := first + int(p.Partition)
@@ -95,10 +95,7 @@ func (w *writer) write(c lane.Client, to history.TopicPartition) {
 	}
 	w.next[to]++
 	defer lane.End(c, op)
-	resp, err := c.Ask(w.node, protocol.ProduceRequest(op, &w.Values, op.Invoke, w.wait), w.wait)
-	if err != nil {
-		protocol.Settle(op, lane.Lost(err), err)
-		return
+	if resp := w.send(c, op, protocol.ProduceRequest(op, &w.Values, op.Invoke, w.limit())); resp != nil {
+		protocol.ProduceAnswer(op, resp)
 	}
-	protocol.ProduceAnswer(op, resp)
 }

@@ -1,0 +1,208 @@
+package checkers
+
+import (
+	"testing"
+	"time"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// lives builds the history of one recreated name with one partition.
+type lives struct {
+	*story
+	sends uint32
+}
+
+var recreatedPartition = history.TopicPartition{Topic: "again"}
+
+// newLives has a first incarnation "aa" with the records 1 and 2, read on n1 and n2.
+func newLives() *lives {
+	l := &lives{story: newStory()}
+	l.run.Phases = []history.Phase{{Name: "steady", Start: l.now}}
+	l.step("aa", history.StepCreate)
+	l.read("aa", 1, 0)
+	first, second := l.write("aa", 1, 0), l.write("aa", 1, 1)
+	l.read("aa", 2, 2, first, second)
+	return l
+}
+
+func (l *lives) step(id string, step history.IncarnationStep) *history.Operation {
+	return l.op(history.Operation{Node: -1, Tagged: history.Tag(&history.IncarnationOp{Topic: "again", TopicID: id, Step: step})})
+}
+
+// recreate deletes an incarnation, and has n1 serve the next, which is empty.
+func (l *lives) recreate(old, next string) {
+	l.step(old, history.StepLive)
+	l.step(old, history.StepDelete)
+	l.step(next, history.StepCreate)
+	l.read(next, 1, 0)
+}
+
+// write is acknowledged at the offset; with -1 it gets no answer.
+func (l *lives) write(id string, node int32, offset int64) history.Stamp {
+	return l.resend(id, node, offset, uint64(l.sends+1))
+}
+
+func (l *lives) resend(id string, node int32, offset int64, number uint64) history.Stamp {
+	l.sends++
+	w := &history.IncarnationWriteOp{TopicPartition: recreatedPartition, TopicID: id, Offset: offset, Pending: offset < 0,
+		Stamp: history.Stamp{Writer: 1, Number: number, Send: l.sends}}
+	if op := l.op(history.Operation{Node: node, Tagged: history.Tag(w)}); w.Pending {
+		op.Outcome = history.Unknown
+	}
+	return w.Stamp
+}
+
+func (l *lives) read(id string, node int32, high int64, log ...history.Stamp) *history.IncarnationReadOp {
+	r := &history.IncarnationReadOp{TopicPartition: recreatedPartition, TopicID: id, High: high}
+	for offset, stamp := range log {
+		r.Records = append(r.Records, history.StampedRecord{Offset: int64(offset), Stamp: stamp})
+	}
+	l.op(history.Operation{Node: node, Tagged: history.Tag(r)})
+	return r
+}
+
+// wait is a step that takes long. The load goes on for a minute after it.
+func (l *lives) wait(step history.IncarnationStep, d time.Duration) *history.Operation {
+	op := l.step("bb", step)
+	l.now += int64(d)
+	op.Complete = l.now
+	l.run.Phases = append(l.run.Phases, history.Phase{Name: "drain", Start: l.now + int64(time.Minute)})
+	return op
+}
+
+func (l *lives) killed(from, to int64) {
+	l.faults = append(l.faults, &history.Fault{ID: 1, Kind: chaos.Kill, Nodes: []int32{3}, Asked: from, Effective: from, HealAsked: to, Healed: to})
+}
+
+func TestRecreatedTopics(t *testing.T) {
+	firstRecord := history.Stamp{Writer: 1, Number: 1, Send: 1}
+	for _, c := range []struct {
+		name    string
+		then    func(l *lives)
+		outcome Outcome
+		reason  string
+		kinds   []string
+	}{
+		{"never deleted", func(*lives) {}, NotApplicable, "no topic with records was deleted", nil},
+		{"begins afresh", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.read("bb", 2, 1, l.write("bb", 1, 0))
+		}, Holds, "1 recreated topic began afresh, and kept 3 acknowledged records", nil},
+
+		{"a node that is cut off serves the old one", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.read("aa", 3, 1, firstRecord)
+		}, Holds, "", nil},
+		{"a follower has the old log, above its high watermark", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.read("bb", 3, 0, firstRecord)
+		}, Violated, "again-0 (id bb) on n3 has a record of a deleted topic of that name at offset 0", []string{KindRecordSurvived}},
+		{"the old log is of an incarnation long gone", func(l *lives) {
+			ids := []string{"aa", "bb", "cc", "dd", "ee", "ff"}
+			for i := range ids[1:] {
+				l.recreate(ids[i], ids[i+1])
+			}
+			l.read("ff", 3, 1, firstRecord)
+		}, Violated, "was answered before the deletion", []string{KindRecordSurvived}},
+
+		{"a write without an answer arrives in the next one", func(l *lives) {
+			late := l.write("aa", 1, -1)
+			l.recreate("aa", "bb")
+			l.read("bb", 1, 1, late)
+		}, Holds, "", nil},
+		{"a write without an answer is in both", func(l *lives) {
+			late := l.write("aa", 1, -1)
+			l.read("aa", 1, 0, late)
+			l.recreate("aa", "bb")
+			l.read("bb", 1, 1, late)
+		}, Violated, "was in the topic (id aa)", []string{KindRecordSurvived}},
+		{"a write for the old one is acknowledged by the new one", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.read("bb", 1, 1, l.write("aa", 1, 0))
+		}, Holds, "", nil},
+
+		{"a node acknowledges in the old one, and has not served the new one", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.write("bb", 3, 0)
+			l.read("bb", 1, 1, l.write("bb", 1, 0))
+		}, Holds, "", nil},
+		{"the same after it has served the new one", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.read("bb", 3, 0)
+			l.write("bb", 3, 0)
+			l.write("bb", 1, 0)
+		}, Violated, "offset 0: n3 acknowledged record 3 of writer 1, but n1 acknowledged record 4", []string{KindIncarnationLost}},
+
+		{"a retry is acknowledged with the first offset", func(l *lives) {
+			l.recreate("aa", "bb")
+			first := l.write("bb", 1, -1)
+			l.resend("bb", 1, 0, first.Number)
+			l.read("bb", 1, 1, first)
+		}, Holds, "", nil},
+		{"the new one takes a retry for a duplicate", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.resend("bb", 1, 1, 2)
+			l.read("bb", 1, 2, l.write("bb", 1, 0), l.write("bb", 1, -1))
+		}, Violated, "n1 acknowledged record 2 of writer 1, but n1 served record 5", []string{KindIncarnationLost}},
+
+		{"replicas differ above the high watermark", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.read("bb", 2, 0, l.write("bb", 2, -1))
+			l.read("bb", 1, 1, l.write("bb", 1, -1))
+		}, Holds, "", nil},
+		{"replicas differ below it", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.read("bb", 2, 1, l.write("bb", 2, -1))
+			l.read("bb", 1, 1, l.write("bb", 1, -1))
+		}, Violated, "as committed", []string{KindIncarnationForked}},
+		{"unclean elections may lose records, but revive none", func(l *lives) {
+			l.run.Contract.Unclean = true
+			l.recreate("aa", "bb")
+			l.write("bb", 1, 0)
+			l.read("bb", 1, 1, firstRecord)
+		}, Violated, "", []string{KindRecordSurvived}},
+
+		{"the log starts where the old one ended", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.read("bb", 2, 2).OutOfRange = true
+		}, Violated, "on n2 lacks offset 0", []string{KindNotFromZero}},
+		{"the first record is not at offset 0", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.read("bb", 2, 3, l.write("bb", 1, 2)).Records[0].Offset = 2
+		}, Violated, "gives offset 2 where 0 is due", []string{KindNotFromZero}},
+
+		{"takes no writes", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.wait(history.StepWrite, 30*time.Second).Error = "again-0 has no leader"
+		}, Violated, "again (id bb) took no writes for 30s without faults: again-0 has no leader", []string{KindIncarnationStuck}},
+		{"waits for a node that is down", func(l *lives) {
+			l.recreate("aa", "bb")
+			op := l.wait(history.StepReplicate, time.Minute)
+			l.killed(op.Invoke, op.Complete-int64(time.Second))
+		}, Holds, "", nil},
+		{"waits for a node that is long back", func(l *lives) {
+			l.recreate("aa", "bb")
+			op := l.wait(history.StepReplicate, time.Minute)
+			l.killed(op.Invoke, op.Invoke+int64(10*time.Second))
+		}, Violated, "did not reach all its replicas", []string{KindIncarnationStuck}},
+		{"a noisy machine excuses the load", func(l *lives) {
+			l.run.Noise = []string{"lost messages"}
+			l.recreate("aa", "bb")
+			l.wait(history.StepWrite, time.Minute)
+		}, Holds, "", nil},
+		{"but not the time after it", func(l *lives) {
+			l.run.Noise = []string{"lost messages"}
+			l.recreate("aa", "bb")
+			op := l.wait(history.StepWrite, 40*time.Second)
+			l.run.Phases[1].Start = op.Invoke
+		}, Violated, "took no writes for 40s", []string{KindIncarnationStuck}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			l := newLives()
+			c.then(l)
+			wants(t, feed(newRecreatedTopics(alone(&l.run)), l.story), c.outcome, c.reason, c.kinds...)
+		})
+	}
+}
