@@ -14,6 +14,8 @@ var (
 	word = regexp.MustCompile(`[\w/$@+-]+(?:[.:]+[\w/$@+-]+)*`)
 	// series is a list of things that vary, whose length varies too.
 	series = regexp.MustCompile(`\*(?:[ ,;:=>]+\*)+`)
+	// arguments are those of a call, which a release may add or drop: createTopics(17).
+	arguments = regexp.MustCompile(`\b\(\*\)`)
 	// errorName is NOT_LEADER_OR_FOLLOWER or TimeoutException.
 	errorName = regexp.MustCompile(`\b(?:[A-Z]+(?:_[A-Z]+)+|[A-Z]\w+Exception)\b`)
 	// component names the part of a server that speaks: [ReplicaFetcher replicaId=1].
@@ -40,7 +42,7 @@ func pattern(message string, topics map[string]bool) string {
 	}
 	b.WriteString(message[end:])
 	text := series.ReplaceAllString(strings.Join(strings.Fields(b.String()), " "), "*")
-	return printable([]byte(text), maxPattern)
+	return printable([]byte(arguments.ReplaceAllString(text, "")), maxPattern)
 }
 
 // uuidLength is that of Kafka's ids, in base64. One in forty has no digit.

@@ -87,6 +87,8 @@ var (
 	thrown    = regexp.MustCompile(`^(Caused by: )?(?:[\w$]+\.)+([\w$]*(?:Exception|Error|Throwable)[\w$]*)(?::|$)`)
 	javaFrame = regexp.MustCompile(`^at (?:\S*[./])?([\w$]+\.[\w$<>]+)\(`)
 	goFrame   = regexp.MustCompile(`^(?:\S*/)?(\w+\.[\w.*()\[\]]+)\([^()]*\)$`)
+	// library is a frame of the runtime, which many different failures share.
+	library = regexp.MustCompile(`^(at (java|jdk|sun|scala)\.|runtime[./])`)
 	// serial is the number that a compiler gives a closure, which changes from release to release.
 	serial = regexp.MustCompile(`\$\d+`)
 )
@@ -103,7 +105,7 @@ func (e *entry) follow(line []byte) {
 			e.Exception = printable(m[2], maxName)
 		}
 	}
-	if e.Frame != "" || e.Cause != "" {
+	if e.Frame != "" || e.Cause != "" || library.Match(line) {
 		return
 	}
 	for _, frame := range []*regexp.Regexp{javaFrame, goFrame} {

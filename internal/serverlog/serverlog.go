@@ -35,7 +35,7 @@ type Kind struct {
 
 	// Of a stack trace. Classes lack their package, and frames their line: releases move them.
 	Exception string `json:"exception,omitempty"`
-	Frame     string `json:"frame,omitempty"` // the top one
+	Frame     string `json:"frame,omitempty"` // the top one outside the runtime
 	Cause     string `json:"cause,omitempty"` // the class of the innermost exception
 }
 

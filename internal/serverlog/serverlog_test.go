@@ -54,7 +54,7 @@ func TestFormats(t *testing.T) {
 		{"log4j", `
 [2026-03-14 15:09:26,057] INFO Got ERROR from 2 (kafka.Log)
 [2026-03-14 15:09:26,057] WARN [ReplicaFetcher replicaId=1, leaderId=2] Truncating orders-0, logs-11 in /tmp/a/log (kafka.server.Fetcher)
-[2026-03-14 15:09:27,057] WARN [ReplicaFetcher replicaId=3, leaderId=1] Truncating orders-4 in /tmp/b/log (org.apache.kafka.Fetcher)
+[2026-03-14 15:09:27,057] WARN [ReplicaFetcher replicaId=3, leaderId=1] Truncating(7) orders-4 in /tmp/b/log (org.apache.kafka.Fetcher)
 [2026-03-14 15:09:28,057] WARN No logs of topic logs with id AbCdEfGhIjKlMnOpQrStUv at localhost/127.0.0.1:9092.
 [2026-03-14 15:09:28,057] WARN No logs of topic orders with id 3x_hVYd1QmC2p0aLr9kZ-A at 10.0.0.2:19092.
 [2026-03-14 15:09:29,057] FATAL Failed: Data(topics=[T(name='a', error=NOT_CONTROLLER)]) by UnknownServerException`, []string{
@@ -68,7 +68,8 @@ java.io.IOException: Connection to 2 got ERROR
 	at kafka.Other.run(Other.scala:1)
 [2026-03-14 15:09:26,057] ERROR Failed (kafka.Log)
 java.io.IOException: Connection to 3 was closed
-	at java.base/sun.nio.ch.Net.poll(Net.java:700)
+	at kafka.Other.run(Other.scala:7)
+	at kafka.Main.run(Main.scala:7)
 [2026-03-14 15:09:26,057] ERROR Failed (kafka.Log)
 java.io.IOException
 	at kafka.Log.$anonfun$read$2(Log.scala:9)
@@ -77,7 +78,7 @@ Caused by: java.lang.NullPointerException: x
 [2026-03-14 15:09:26,057] ERROR Failed (kafka.Log)
 [2026-03-14 15:09:26,058] INFO Retrying
 java.io.IOException: of the line above`, []string{
-			"2 error Failed (IOException at Net.poll)", "1 error Failed",
+			"2 error Failed (IOException at Other.run)", "1 error Failed",
 			"1 error Failed (IOException at Log.$anonfun$read, caused by NullPointerException)",
 		}},
 		{"slog", `
