@@ -28,6 +28,7 @@ import (
 type sink struct {
 	mu     sync.Mutex
 	events []history.Event
+	stats  []history.NodeMetric
 }
 
 func (s *sink) Event(e history.Event) {
@@ -36,7 +37,11 @@ func (s *sink) Event(e history.Event) {
 	s.events = append(s.events, e)
 }
 
-func (s *sink) Stats(history.NodeMetric) {}
+func (s *sink) Stats(m history.NodeMetric) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stats = append(s.stats, m)
+}
 
 // exits tells the exits that were observed, in words.
 func (s *sink) exits() []string {

@@ -40,8 +40,10 @@ func TestKafka(t *testing.T) {
 func TestWhatIsWrongWithAProfile(t *testing.T) {
 	mine := filepath.Join(t.TempDir(), "mine.yaml")
 	for text, want := range map[string]string{
-		"name: x\ncomand: [a]":  "unknown field \"comand\"",
-		"name: x\ncommand: [a]": "no pattern says when a node has started",
+		"name: x\ncomand: [a]":                                                                  "unknown field \"comand\"",
+		"name: x\ncommand: [a]\nlevels: {error: '['}":                                           "error: error parsing regexp",
+		"name: x\ncommand: [a]\nlevels: {warning: 'W|'}":                                        "matches an empty line",
+		"name: x\ncommand: [a]":                                                                 "no pattern says when a node has started",
 		"name: x\ncommand: [a]\nlog: [{is: started, match: '('}]":                               "missing closing",
 		"name: x\ncommand: [a]\nports: {client: no}\nlog: [{is: started, match: 'up'}]":         "is no port",
 		"name: x\ncommand: [a]\nlog: [{is: started, match: 'up'}, {is: check, match: 'looks'}]": "checks are judged by who leads",

@@ -85,9 +85,7 @@ func (t *timeline) measures() {
 		t.title("load")
 		t.throughput()
 		t.latency()
-		for g := range gauges {
-			t.gauge(g)
-		}
+		t.used()
 		t.errors("failed operations, by error", "operations", "area err", 18, func(x *cell) map[string]int64 { return x.errors })
 		t.errors("retried or refused requests, by error", "requests of groups and transactions", "area usual", 10, func(x *cell) map[string]int64 { return x.attempts })
 	}

@@ -55,6 +55,16 @@ func (c *cells) most(g int) (top int64) {
 	return top
 }
 
+// used draws the gauges that were measured.
+func (t *timeline) used() {
+	if t.c.cells.most(gaugeMemory) > 0 {
+		t.title("used by nodes")
+	}
+	for g := range gauges {
+		t.gauge(g)
+	}
+}
+
 // gauge draws a line for each node.
 func (t *timeline) gauge(g int) {
 	top := t.c.cells.most(g)
