@@ -108,6 +108,11 @@ func (d *Dir) open() (core.Boot, uint64, error) {
 	}
 	d.raft = raft
 	d.noteCut(raftDir, st.Cut)
+	if !st.Empty() { // so an earlier Open has made the directory of logs
+		if err := d.noteLostLogs(); err != nil {
+			return core.Boot{}, 0, err
+		}
+	}
 	boot := core.Boot{
 		First: st.Empty(), HardState: st.HardState, Snapshot: st.Snapshot, BaseIndex: st.BaseIndex, BaseTerm: st.BaseTerm, Entries: st.Entries,
 		Unclean: d.info.Unclean,
