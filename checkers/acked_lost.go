@@ -214,6 +214,7 @@ func (a *audit) lost(run []loss) {
 			v.Evidence = append(v.Evidence, shown.Evidence...)
 		}
 	}
+	a.blameLossyLeader(&v, first.op)
 	a.checker.violate(v)
 }
 

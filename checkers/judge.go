@@ -176,7 +176,7 @@ func (f *Feeder) report(notes history.Notes) (*Report, Pictures) {
 	}
 	f.shared.incomplete(notes)
 	for _, g := range f.guards {
-		r.Verdicts = append(r.Verdicts, g.finish(finishBudget+time.Duration(f.fed)*recordBudget))
+		r.Verdicts = append(r.Verdicts, f.shared.unlessErased(g.finish(finishBudget+time.Duration(f.fed)*recordBudget)))
 	}
 	for i := range r.Verdicts {
 		for k := range r.Verdicts[i].Violations {

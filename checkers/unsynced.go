@@ -22,15 +22,16 @@ import (
 //
 // This relies on the nodes' own events, which metadata-agreement and epoch-monotonic check.
 type exemption struct {
-	why   string
-	until int64 // records that are sent later are guaranteed again
+	why    string
+	until  int64 // records that are sent later are guaranteed again
+	erased bool  // by the loss of a disk, whatever was synced (erased.go)
 }
 
 // unsynced lists the exempt partitions. A registration counts only if the fault struck the node
 // since its last one. Others are normal restarts, which lose nothing. If clocks were changed,
 // before and after cannot be told apart.
 func (s *shared) unsynced() map[partition]exemption {
-	out := map[partition]exemption{}
+	out := s.erased()
 	var losses []*history.Fault // faults that may have cost a node its unsynced records
 	for _, f := range s.Faults() {
 		if s.run.Contract.Flush == "none" && f.Asked != 0 && chaos.KindOf(f.Kind).LosesUnsynced {
@@ -50,11 +51,8 @@ func (s *shared) unsynced() map[partition]exemption {
 		for _, ch := range a.Changes {
 			isr[partition{Topic: ch.Topic, Number: ch.Partition}] = ch.ISR
 		}
-		if a.Command != "register_broker" {
-			return
-		}
-		var id int32
-		if _, err := fmt.Sscanf(a.Key, "broker-%d", &id); err != nil {
+		id, is := registration(a)
+		if !is {
 			return
 		}
 		before, now := registered[id], s.Entries().Time(a.Index)
@@ -73,7 +71,7 @@ func (s *shared) unsynced() map[partition]exemption {
 			if x.why == "" {
 				x.why = fmt.Sprintf("%s was the last in-sync replica of %s when it came back after fault %d, %s", node(id), p, losses[i].ID, losses[i].Plain())
 			}
-			if x.until = now; !trusted {
+			if x.until = max(x.until, now); !trusted {
 				x.until = math.MaxInt64
 			}
 			out[p] = x
@@ -103,5 +101,9 @@ func (s *shared) unclaimed(among []partition) string {
 	if len(names) > maxListed {
 		text = fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), len(names)-maxListed)
 	}
-	return fmt.Sprintf("records of %s are exempt, because they were not synced: %s", text, exempt[parts[0]].why)
+	first, because := exempt[parts[0]], "they were not synced"
+	if first.erased {
+		because = "every copy in sync was destroyed"
+	}
+	return fmt.Sprintf("records of %s are exempt, because %s: %s", text, because, first.why)
 }

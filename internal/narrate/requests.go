@@ -13,6 +13,9 @@ import (
 
 // flaws explain the known flaws of the protocol, and say what protects against each.
 var flaws = map[string]string{
+	checkers.FlawLastReplica: "a flaw of Kafka's replication (KIP-966): the last replica in sync lost its power and led again, " +
+		"so the others cut their logs to its shorter one. Protection needs eligible leader replicas (eligible.leader.replicas.version=1, " +
+		"on Kafka 4.0 or newer) with min.insync.replicas of 2 or more, or log.flush.interval.messages=1",
 	checkers.FlawLateEndTxn: "a flaw of Kafka's protocol (KAFKA-17754): before version 5, EndTxn does not say which transaction it ends. " +
 		"Protection needs both transaction.version=2, on Kafka 4.0 or newer, and clients that send EndTxn v5; librdkafka 2.16 does not",
 }

@@ -1,0 +1,161 @@
+package checkers
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// A lost disk excuses nothing while another replica is in sync, or is eligible to lead. Only a
+// partition whose every such copy was destroyed is exempt, and only for the records sent until its
+// node was back.
+
+// erased lists those partitions.
+func (s *shared) erased() map[partition]exemption {
+	e := erasures{exempt: map[partition]exemption{}}
+	for _, f := range s.Faults() {
+		if f.Kind == chaos.DiskLoss && f.Proven() {
+			e.faults = append(e.faults, f)
+		}
+	}
+	switch t := s.traits(); {
+	case len(e.faults) == 0:
+	case t.nodeEvents:
+		e.byRegistrations(s)
+	case t.metadataLog:
+		e.byStates(s)
+	default:
+		e.byReplicas(s)
+	}
+	return e.exempt
+}
+
+type erasures struct {
+	faults []*history.Fault
+	exempt map[partition]exemption
+}
+
+func (e *erasures) excuse(p partition, f *history.Fault, until int64) {
+	x := e.exempt[p]
+	x.why = cmp.Or(x.why, fmt.Sprintf("no other replica of %s was in sync at fault %d, %s", p, f.ID, f.Plain()))
+	x.until, x.erased = max(x.until, until), true
+	e.exempt[p] = x
+}
+
+// byRegistrations: a node leaves its ISRs with its first registration after the loss, unless it is
+// their last member. If clocks were changed, the first cannot be told from later ones.
+func (e *erasures) byRegistrations(s *shared) {
+	trusted := s.mayTrustClocks()
+	isr := map[partition][]int32{}
+	registered := map[int32]int64{} // when each node last registered
+	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
+		if id, is := registration(a); is {
+			before, now := registered[id], s.Entries().Time(a.Index)
+			registered[id] = now
+			if !trusted {
+				before, now = 0, math.MaxInt64
+			}
+			i := slices.IndexFunc(e.faults, func(f *history.Fault) bool {
+				return slices.Contains(f.Nodes, id) && f.Asked <= now && before <= cmp.Or(f.HealAsked, math.MaxInt64)
+			})
+			for p, members := range isr {
+				if i >= 0 && slices.Equal(members, []int32{id}) {
+					e.excuse(p, e.faults[i], now)
+				}
+			}
+		}
+		for _, ch := range a.Changes {
+			isr[partition{Topic: ch.Topic, Number: ch.Partition}] = ch.ISR
+		}
+	})
+}
+
+// registration is the broker that a committed entry has registered.
+func registration(a *history.Apply) (id int32, is bool) {
+	if a.Outcome != history.Applied || a.Command != "register_broker" {
+		return 0, false
+	}
+	_, err := fmt.Sscanf(a.Key, "broker-%d", &id)
+	return id, err == nil
+}
+
+// byStates looks for a committed state in which only nodes were left that had lost their disks and
+// were not back yet.
+func (e *erasures) byStates(s *shared) {
+	type state struct {
+		since  int64
+		copies []int32
+	}
+	states := map[partition]state{}
+	ended := func(p partition, st state, until int64) {
+		var last *history.Fault
+		for _, id := range st.copies {
+			i := slices.IndexFunc(e.faults, func(f *history.Fault) bool {
+				return slices.Contains(f.Nodes, id) && f.Asked <= until && st.since <= cmp.Or(f.Healed, math.MaxInt64)
+			})
+			if i < 0 {
+				return
+			}
+			if f := e.faults[i]; last == nil || f.Asked > last.Asked {
+				last = f
+			}
+		}
+		if last != nil {
+			e.excuse(p, last, cmp.Or(last.Healed, math.MaxInt64))
+		}
+	}
+	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
+		for _, ch := range a.Changes {
+			p, now := partition{Topic: ch.Topic, Number: ch.Partition}, s.Entries().Time(a.Index)
+			ended(p, states[p], now)
+			if states[p] = (state{now, slices.Concat(ch.ISR, ch.Eligible)}); ch.Gone {
+				delete(states, p)
+			}
+		}
+	})
+	for p, st := range states {
+		ended(p, st, math.MaxInt64)
+	}
+}
+
+// byReplicas is for servers whose ISRs are not known for sure: one fault must hit every replica.
+func (e *erasures) byReplicas(s *shared) {
+	for p := range s.partitions() {
+		replicas := s.Drains().Replicas(p)
+		for _, f := range e.faults {
+			spared := len(replicas) == 0
+			for _, r := range replicas {
+				spared = spared || !slices.Contains(f.Nodes, r.Node)
+			}
+			if !spared {
+				e.excuse(p, f, cmp.Or(f.Healed, math.MaxInt64))
+			}
+		}
+	}
+}
+
+// coordinatorLogs are the checkers that rely on each internal topic.
+var coordinatorLogs = map[string][]string{
+	"__consumer_offsets":  {CommittedOffsets, OneOwner, MembersFenced, GroupDelivery, GroupProgress, TxnAtomic, ExactlyOnce},
+	"__transaction_state": {TxnAtomic, ReadCommitted, ProducersFenced, TxnHanging, ExactlyOnce, CommittedOffsets},
+}
+
+// unlessErased withdraws a verdict that may follow from the loss of a coordinator's whole log. Such
+// a run shows neither that the guarantee holds nor that it is broken.
+func (s *shared) unlessErased(v Verdict) Verdict {
+	if v.Outcome != Violated || !slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool { return f.Kind == chaos.DiskLoss }) {
+		return v
+	}
+	exempt := s.exempt()
+	for _, p := range slices.SortedFunc(maps.Keys(exempt), partition.Compare) {
+		if exempt[p].erased && slices.Contains(coordinatorLogs[p.Topic], v.Checker) {
+			return Verdict{Checker: v.Checker, Outcome: Inconclusive, Reason: "a coordinator has lost its log: " + exempt[p].why}
+		}
+	}
+	return v
+}
