@@ -91,7 +91,7 @@ func (r *Run) cannot(kind string) string {
 		return "it does not know this fault"
 	case r.o.Server == nil && chaos.Does(kind, chaos.Moving):
 		return chaos.NoMoves
-	case why == "" && r.home != "" && r.o.Image != "" && chaos.KindOf(kind).Shimmed:
+	case why == "" && r.home != "" && r.o.Image != "" && r.o.Server == nil && chaos.KindOf(kind).Shimmed:
 		return "the nodes were started with --image, and may lack what disk faults need"
 	}
 	return why
