@@ -7,14 +7,17 @@ session_timeout: 1s
 intervals: 70
 steady: 3
 retention_check: 200ms
+# One seed in four runs without fsync. Its last power loss hits the raft leader alone.
+draw: [thresholds, flush]
 topics:
   - name: orders
     partitions: 6
   - name: payments
     partitions: 6
   - {name: archive, partitions: 12, idle: 4s}    # no later write helps one that was forgotten
-  - {name: events, partitions: 2, retention: 8s, segment_bytes: 16384}
+  - {name: events, partitions: 2, retention: drawn, segment_bytes: 16384}
   - {name: logs, partitions: 3, retention_bytes: 1, segment_bytes: 2048}
+  - {name: pairs, partitions: 3, replication: 2, min_insync_replicas: 1}    # one node has no replica of each
 workloads:
   produce: {rate: 500, producers: 4, batch: 5, value_bytes: 256, idempotent: true, lifetime: 3s}
   metadata: {rate: 12, clients: 6, names: 4}
