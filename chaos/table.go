@@ -78,6 +78,8 @@ type Parameters struct {
 	Jitter         time.Duration // a delay is longer by at most so much
 	BytesPerSecond int64         // on each link
 
+	Override bool // of a reassign: some moves are overridden while they are under way
+
 	Request history.Request // the type that a fault of requests hits
 
 	// Foreign faults of requests are asked for by hand. They hit the user's clients and spare Soak's.
@@ -172,7 +174,7 @@ var kinds = []Kind{
 		Name: Reassign, Title: "reassignment", Class: Moving, State: "replicas moving",
 		What:   "a profile's server moves replicas off the node and back, again and again (bytes_per_second: 1000)",
 		Why:    "replicas and leaders change under load: no record may be lost, and every move must complete",
-		Fields: []Field{{Name: "bytes_per_second", Optional: true}},
+		Fields: []Field{{Name: "bytes_per_second", Optional: true}, {Name: "override", Optional: true}},
 	},
 
 	{

@@ -138,7 +138,7 @@ func (c *coverage) measures(started int64, ready bool) []Measure {
 			continue
 		}
 		proven++
-		long += int64(btoi(f.Request == "" && f.Lasted() > c.run.SessionTimeout+c.run.ElectionInterval))
+		long += int64(btoi(f.Request == "" && !moves(f) && f.Lasted() > c.run.SessionTimeout+c.run.ElectionInterval))
 		onLeader += int64(btoi(f.OnRaftLeader))
 	}
 	drained, replicas := c.Drains().Counts()

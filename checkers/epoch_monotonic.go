@@ -130,7 +130,8 @@ func (c *epochMonotonic) leader(p partition, old changed, known bool, next chang
 	}
 	elected := known && next.LeaderEpoch > old.LeaderEpoch && next.PartitionEpoch == old.PartitionEpoch+1
 	c.clean += int64(btoi(elected && !c.mayElectAny(p.Topic)))
-	if elected && !c.mayElectAny(p.Topic) && !slices.Contains(old.ISR, next.Leader) && !slices.Contains(old.Eligible, next.Leader) {
+	if elected && !c.mayElectAny(p.Topic) && !slices.Contains(old.ISR, next.Leader) && !slices.Contains(old.Eligible, next.Leader) &&
+		!handsOver(old.PartitionChange, next.PartitionChange) {
 		c.once(KindLeaderOutside, index, []int32{next.Leader}, next.facts(),
 			fmt.Sprintf("entry %d elected n%d leader of %s, whose ISR was %s", index, next.Leader, p, nodes(old.ISR)), old.by, next.by)
 	}

@@ -45,11 +45,11 @@ var factsOfKinds = map[string][]string{
 		KindSendOrder, KindRealTime, KindWithinBatch, KindSequenceGap,
 	},
 	"partition offsets records producer truncation": {"lost-truncated"},
-	"partition leader_epoch":                        {KindEpochBack, KindEpochLeaders},
+	"partition leader_epoch":                        {KindEpochBack, KindEpochLeaders, KindMoveBelowMinISR},
 	"partition leader_epoch offsets":                {KindLeaderShort},
 	"partition leader_epoch index":                  {KindStaleApplied, KindLeaderOutside, KindElectedTooMuch},
 	"bound took":                                    {KindSlowInQuiet, KindCoreNotServing, KindUnrecovered},
-	"partition bound took":                          {KindLeftOut, KindStandstill},
+	"partition bound took":                          {KindLeftOut, KindMoveStuck, KindStandstill},
 	"partition bound took cause":                    {KindFailoverLate, KindWriteLate, KindISRLate, KindNoWrites},
 }
 

@@ -34,7 +34,7 @@ func (c *recovery) leftOut() {
 			p := partition{Topic: ch.Topic, Number: ch.Partition}
 			old := away[p]
 			delete(away, p)
-			for _, id := range ch.Replicas {
+			for _, id := range except(ch.Replicas, ch.Adding) { // a new replica has the time of its move
 				before := slices.IndexFunc(old, func(x absence) bool { return x.replica == id && x.leader == ch.Leader })
 				stays := !ch.Gone && a.Command != createTopicCommand && !slices.Contains(ch.ISR, id)
 				switch {

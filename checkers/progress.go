@@ -152,7 +152,7 @@ func (c *progress) Finish() Verdict {
 			states := c.states()[p]
 			c.told = c.told[:0]
 			for _, f := range c.Faults() {
-				if f.Proven() && c.leavesMajority(f) {
+				if f.Proven() && (c.leavesMajority(f) || moves(f) && c.settled(f)) {
 					c.judge(f, p, states)
 				}
 			}

@@ -73,6 +73,8 @@ type recovery struct {
 	lastVote uint64          // the highest term with a candidate
 	won      map[uint64]bool // raft terms with a leader
 
+	stuckAtEnd bool // a reassignment was overdue, and never completed (recovery_moves.go)
+
 	judged, cut, failovers      int64
 	slowFailover, slowW, slowIS time.Duration
 }
@@ -209,8 +211,12 @@ func (c *recovery) writeBound() time.Duration { return c.failoverBound() + clien
 // the load. It is 0 if another fault was active at that instant. Faults of requests count only if
 // they hit those that the evidence depends on.
 func (c *recovery) undisturbed(from int64, than *history.Fault, evidence ...history.Request) int64 {
+	return c.undisturbedBy(c.Faults(), from, than, evidence...)
+}
+
+func (c *recovery) undisturbedBy(faults []*history.Fault, from int64, than *history.Fault, evidence ...history.Request) int64 {
 	until := c.loadEnd()
-	for _, f := range c.Faults() {
+	for _, f := range faults {
 		switch {
 		case f == than || f.Asked == 0 || !f.Hinders(evidence...):
 		case f.Asked <= from && (f.Healed == 0 || f.Healed > from):
@@ -255,7 +261,7 @@ func (c *recovery) settled(before *history.Fault) bool {
 	if t := c.traits(); t.faultsAwaitSync || t.metadataLog && c.allInSync(before.Asked) {
 		from = before.Asked
 	}
-	return !slices.ContainsFunc(c.clusterFaults(), func(f *history.Fault) bool {
+	return !slices.ContainsFunc(withoutMoves(c.clusterFaults()), func(f *history.Fault) bool {
 		return f != before && f.Asked != 0 && f.Asked <= before.Asked && (f.Healed == 0 || f.Healed > from)
 	})
 }
@@ -422,6 +428,8 @@ func (c *recovery) fullISR(f *history.Fault, p partition, states []isrAt) {
 	switch {
 	case at == nil && full < 0:
 		return // the partition did not exist yet
+	case at != nil && at.Moving():
+		return // its new replica has the time of the move
 	case at != nil && at.full():
 		full = f.Healed
 	}
@@ -471,6 +479,7 @@ func (c *recovery) Finish() Verdict {
 	if c.traits().metadataLog {
 		c.sortLives()
 		c.leftOut()
+		c.reassignments()
 	}
 	c.liveness()
 	c.atTheEnd()

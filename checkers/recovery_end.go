@@ -36,8 +36,8 @@ func (c *recovery) atTheEnd() {
 	if p := c.run.Phase("recover"); p.Name != "" {
 		wait = p
 	}
-	if slices.ContainsFunc(c.found, func(v Violation) bool { return v.Time >= wait.Start }) {
-		return // a missed bound of the last fault says more
+	if c.stuckAtEnd || slices.ContainsFunc(c.found, func(v Violation) bool { return v.Time >= wait.Start }) {
+		return // a missed bound of the last fault says more, and so does a move that never completed
 	}
 	c.judged++
 	lasts := slices.IndexFunc(c.clusterFaults(), func(f *history.Fault) bool { return f.Asked != 0 && f.Healed == 0 })

@@ -17,7 +17,7 @@ func (c *recovery) loggedFailover(f *history.Fault, p partition, states []isrAt)
 		return
 	}
 	bound := c.failoverBound()
-	limit, alone := f.Effective+int64(bound), c.undisturbed(f.Asked, f, history.PlainWrite()...)
+	limit, alone := f.Effective+int64(bound), c.undisturbedBy(withoutMoves(c.Faults()), f.Asked, f, history.PlainWrite()...)
 	// A leader that is cut off from its followers may shrink the ISR to itself.
 	heirless := slices.ContainsFunc(after, func(s isrAt) bool {
 		return s.time <= limit && s.Leader == before.Leader && !s.survives(f)

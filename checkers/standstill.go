@@ -79,7 +79,7 @@ func (c *progress) lulls(stalls bool) []lull {
 func (c *progress) lull(w window) (lull, bool) {
 	l := lull{window: w}
 	broken := map[int32]bool{}
-	for _, f := range c.writeFaults() {
+	for _, f := range withoutMoves(c.writeFaults()) {
 		if f.Asked == 0 || f.Asked >= w.to || f.Healed != 0 && f.Healed <= w.from {
 			continue
 		}

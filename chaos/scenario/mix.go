@@ -26,6 +26,10 @@ type Mix struct {
 	// node that is away. 0: there are no such periods.
 	Lasting time.Duration
 
+	// Moves says that the server may move replicas, so reassign is drawn if Kinds has it. Outside
+	// sets it.
+	Moves bool
+
 	// LeakRounds is how many network faults follow the periods, with no restart between them.
 	LeakRounds int
 }
@@ -119,6 +123,8 @@ func (s *Scenario) Drawn(seed uint64) *Scenario {
 	if len(m.Kinds) == 0 {
 		return c
 	}
+	moving := m.Moves && m.MovesBeside()
+	m.Kinds = m.ownKinds()
 	least := s.longFault() * 3 / 2
 	if m.Aimed > 0 {
 		least = s.longFault() * 7 / 2 // the death of a leader follows on another fault
@@ -135,6 +141,9 @@ func (s *Scenario) Drawn(seed uint64) *Scenario {
 			continue
 		}
 		at += d.fill(at)
+	}
+	if written := len(s.Faults); moving {
+		c.Faults = slices.Concat(c.Faults[:written], c.withMoves(c.Faults[written:], seed))
 	}
 	c.addLeakRounds(m)
 	slices.SortStableFunc(c.Faults, func(a, b Fault) int {

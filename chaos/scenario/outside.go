@@ -56,6 +56,7 @@ func (s *Scenario) Outside(session time.Duration, can chaos.Capabilities) (*Scen
 	if len(c.Mix.Kinds) == 0 {
 		c.Mix = Mix{}
 	} else {
+		c.Mix.Moves = c.Mix.MovesBeside()
 		c.Mix.Period = Fixed(max(c.Mix.Period.In(c.ElectionInterval), outsidePeriod))
 		c.Mix.Lasting, c.Mix.Aimed = outsideLasting, 0 // the moments that are aimed at need a node's events
 		c.Mix.LeakRounds = 0                           // too short for a server that keeps idle connections for minutes

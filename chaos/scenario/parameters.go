@@ -36,6 +36,7 @@ func (f *Fault) parameters(o *yamlfile.Object) {
 	o.Duration("jitter", &f.Jitter, 0, 0, maxInterval)
 	o.Whole = false
 	yamlfile.Number(o, "bytes_per_second", &f.BytesPerSecond, 0, 1000, 1<<40)
+	o.Flag("override", &f.Override)
 }
 
 // checkParameters refuses a fault that lacks what its kind needs, or has what belongs to another.

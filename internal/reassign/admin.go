@@ -51,8 +51,9 @@ type admin interface {
 	elect(ctx context.Context, partitions []partition) (int, error)
 	// throttle sets the topics' lists. An empty list is removed.
 	throttle(ctx context.Context, topics map[string]throttled) error
-	// limit sets a broker's rate for throttled replicas. 0 removes it.
-	limit(ctx context.Context, broker int32, bytesPerSecond int64) error
+	// limit sets the brokers' rate for throttled replicas, and returns those that took it. 0
+	// removes it.
+	limit(ctx context.Context, brokers []int32, bytesPerSecond int64) []int32
 	close()
 }
 

@@ -32,6 +32,9 @@ type course struct {
 	home []int32
 	away func() []int32
 	rand *gen.Rand
+	// Overriding is a choice of the user: Kafka never completes such a move, which would end most
+	// runs before they find anything else.
+	overrides bool
 
 	stage      stage
 	until      time.Time // of resting and held
@@ -90,10 +93,10 @@ func (c *course) next(now time.Time, at placement) (s step) {
 // free draws how a move ends that was held for long enough.
 func (c *course) free() step {
 	c.stage = freed
-	switch c.rand.Intn(8) {
-	case 0, 1:
+	switch n := c.rand.Intn(4); {
+	case n == 0:
 		return step{cancel: true}
-	case 2:
+	case n > 1 && c.overrides:
 		c.goal = c.from
 		return step{ask: true, override: true}
 	}

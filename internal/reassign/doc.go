@@ -8,7 +8,7 @@
 //
 // While the fault lasts, each of its partitions goes off the target and back, again and again, at
 // its own pace. A throttle holds a move for some seconds, so that other faults meet it. Then it is
-// let go, cancelled, or overridden by another.
+// let go, cancelled, or, if the fault asks for that, overridden by another.
 //
 // The package judges nothing. A move that does not complete stays as it is, for the checkers.
 package reassign

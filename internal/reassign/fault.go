@@ -48,8 +48,11 @@ type fault struct {
 type tally struct{ began, completed, cancelled, overridden, elected int }
 
 func (t tally) String() string {
-	return fmt.Sprintf("moves: %d begun, %d completed, %d cancelled, %d overridden; preferred leaders elected: %d",
-		t.began, t.completed, t.cancelled, t.overridden, t.elected)
+	text := fmt.Sprintf("moves: %d begun, %d completed, %d cancelled", t.began, t.completed, t.cancelled)
+	if t.overridden > 0 {
+		text += fmt.Sprintf(", %d overridden", t.overridden)
+	}
+	return fmt.Sprintf("%s; preferred leaders elected: %d", text, t.elected)
 }
 
 // prepare chooses the partitions and the rate.
@@ -79,7 +82,7 @@ func (f *fault) prepare(ctx context.Context) error {
 		if f.homes[p] == nil {
 			f.homes[p] = s.partitions[p].replicas
 		}
-		c := &course{partition: p, home: f.homes[p], rand: gen.NewRand(rand.Uint64())}
+		c := &course{partition: p, home: f.homes[p], rand: gen.NewRand(rand.Uint64()), overrides: f.spec.Override}
 		c.away = func() []int32 { return away(c.home, f.spec.Nodes, f.brokers, least[p.topic], c.rand) }
 		f.courses = append(f.courses, c)
 	}
@@ -180,11 +183,8 @@ func (f *fault) elect(ctx context.Context, partitions []partition) error {
 
 // throttle brings the brokers' rates and the topics' lists in line with the courses.
 func (f *fault) throttle(ctx context.Context, s *sight) error {
-	for _, id := range without(s.alive, f.limited) {
-		if f.admin.limit(ctx, id, f.rate) == nil { // else its replicas copy at full speed for now
-			f.limited = append(f.limited, id)
-		}
-	}
+	// Without its rate, a broker copies at full speed for now.
+	f.limited = append(f.limited, f.admin.limit(ctx, without(s.alive, f.limited), f.rate)...)
 	lists := f.noLists()
 	for _, c := range f.courses {
 		leaders, followers := c.throttle()

@@ -98,9 +98,7 @@ func (f *fault) finish(ctx context.Context, s *sight) history.Evidence {
 		}
 	}
 	_ = f.elect(ctx, home) // any leader will do
-	for _, id := range without(f.limited, without(f.limited, s.alive)) {
-		_ = f.admin.limit(ctx, id, 0)
-	}
+	f.admin.limit(ctx, s.alive, 0)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	what := fmt.Sprintf("%d of %d partitions are back on their replicas", len(home), len(f.courses))

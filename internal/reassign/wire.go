@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -12,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
+	"soak/workloads/connect"
 )
 
 // askTime is how long a broker may take to answer. Then another one is asked.
@@ -20,9 +23,11 @@ const askTime = 3 * time.Second
 // wire is admin on a real cluster. It stays with a broker until that fails: the broker may be down
 // or cut off, or it does not reach the controller. One goroutine at a time may use it.
 type wire struct {
-	c       Config
+	c  Config
+	at int // in c.Brokers
+
+	mu      sync.Mutex // for askEach
 	clients map[int32]*kgo.Client
-	at      int // in c.Brokers
 }
 
 func (w *wire) close() {
@@ -32,24 +37,50 @@ func (w *wire) close() {
 	clear(w.clients)
 }
 
-// askBroker sends one request, once.
-func (w *wire) askBroker(ctx context.Context, id int32, req kmsg.Request) (kmsg.Response, error) {
-	for _, b := range w.c.Brokers {
-		if b.ID != id || w.clients[id] != nil {
-			continue
-		}
-		client, err := w.c.Open(kgo.SeedBrokers(b.Address), kgo.ClientID("soak-reassign"), kgo.DisableClientMetrics(), kgo.RequestRetries(0))
-		if err != nil {
-			return nil, err
-		}
+// client has one connection, to a broker.
+func (w *wire) client(id int32) (*kgo.Client, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	i := slices.IndexFunc(w.c.Brokers, func(b connect.Broker) bool { return b.ID == id })
+	switch {
+	case i < 0:
+		return nil, fmt.Errorf("there is no broker n%d", id)
+	case w.clients[id] != nil:
+		return w.clients[id], nil
+	}
+	client, err := w.c.Open(kgo.SeedBrokers(w.c.Brokers[i].Address), kgo.ClientID("soak-reassign"), kgo.DisableClientMetrics(), kgo.RequestRetries(0))
+	if err == nil {
 		w.clients[id] = client
 	}
-	if w.clients[id] == nil {
-		return nil, fmt.Errorf("there is no broker n%d", id)
+	return client, err
+}
+
+// askBroker sends one request, once.
+func (w *wire) askBroker(ctx context.Context, id int32, req kmsg.Request) (kmsg.Response, error) {
+	client, err := w.client(id)
+	if err != nil {
+		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
-	return w.clients[id].SeedBrokers()[0].Request(ctx, req)
+	return client.SeedBrokers()[0].Request(ctx, req)
+}
+
+// askEach asks brokers side by side, and returns the answers that came.
+func askEach[R kmsg.Response](ctx context.Context, w *wire, brokers []int32, request func(id int32) kmsg.Request) map[int32]R {
+	answers := map[int32]R{}
+	var all sync.WaitGroup
+	for _, id := range brokers {
+		all.Go(func() {
+			if resp, err := w.askBroker(ctx, id, request(id)); err == nil {
+				w.mu.Lock()
+				defer w.mu.Unlock()
+				answers[id] = resp.(R)
+			}
+		})
+	}
+	all.Wait()
+	return answers
 }
 
 // ask sends a request to the present broker, and has read look for an error in the answer.
@@ -146,12 +177,9 @@ func (w *wire) minInSync(ctx context.Context, topics []string) (map[string]int, 
 
 func (w *wire) sizes(ctx context.Context, brokers []int32) map[partition]int64 {
 	sizes := map[partition]int64{}
-	for _, id := range brokers {
-		resp, err := w.askBroker(ctx, id, kmsg.NewPtrDescribeLogDirsRequest())
-		if err != nil {
-			continue // the others have replicas too
-		}
-		for _, dir := range resp.(*kmsg.DescribeLogDirsResponse).Dirs {
+	request := func(int32) kmsg.Request { return kmsg.NewPtrDescribeLogDirsRequest() }
+	for _, resp := range askEach[*kmsg.DescribeLogDirsResponse](ctx, w, brokers, request) {
+		for _, dir := range resp.Dirs {
 			for _, t := range dir.Topics {
 				for _, p := range t.Partitions {
 					key := partition{t.Topic, p.Partition}
@@ -246,17 +274,21 @@ func (w *wire) throttle(ctx context.Context, topics map[string]throttled) error 
 	return ask(ctx, w, req, configured)
 }
 
-// limit asks the broker itself, as Kafka takes its settings from no other.
-func (w *wire) limit(ctx context.Context, broker int32, bytesPerSecond int64) error {
+// limit asks each broker itself, as Kafka takes its settings from no other.
+func (w *wire) limit(ctx context.Context, brokers []int32, bytesPerSecond int64) (done []int32) {
 	rate := ""
 	if bytesPerSecond > 0 {
 		rate = strconv.FormatInt(bytesPerSecond, 10)
 	}
-	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-	req.Resources = append(req.Resources, settings(kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(broker)), "rate", rate, rate))
-	resp, err := w.askBroker(ctx, broker, req)
-	if err != nil {
-		return err
+	request := func(id int32) kmsg.Request {
+		req := kmsg.NewPtrIncrementalAlterConfigsRequest()
+		req.Resources = append(req.Resources, settings(kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(id)), "rate", rate, rate))
+		return req
 	}
-	return configured(resp.(*kmsg.IncrementalAlterConfigsResponse))
+	for id, resp := range askEach[*kmsg.IncrementalAlterConfigsResponse](ctx, w, brokers, request) {
+		if configured(resp) == nil {
+			done = append(done, id)
+		}
+	}
+	return done
 }

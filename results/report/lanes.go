@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"sort"
+	"strings"
 
 	"soak/chaos"
 	"soak/history"
@@ -69,6 +70,8 @@ type placing struct {
 	epoch    int32
 	isr      []int32
 	replicas int
+	on       []int32 // the replicas
+	move     string  // a reassignment under way, in words
 }
 
 // ledBy reports whether a node is the leader. Clusters that Soak did not start may have a node 0.
@@ -139,7 +142,7 @@ func (s *states) event(e *history.Event) {
 	case *history.Apply:
 		s.apply(e, b)
 	case *history.PartitionSeen:
-		s.place(partition{b.Topic, b.Partition}, e.Time, placing{b.Leader, b.LeaderEpoch, b.ISR, len(b.Replicas)})
+		s.place(partition{b.Topic, b.Partition}, e.Time, placing{leader: b.Leader, epoch: b.LeaderEpoch, isr: b.ISR, replicas: len(b.Replicas), on: b.Replicas})
 	}
 }
 
@@ -164,7 +167,7 @@ func (s *states) apply(e *history.Event, b *history.Apply) {
 		return
 	}
 	for _, c := range b.Changes {
-		p := placing{c.Leader, c.LeaderEpoch, c.ISR, len(c.Replicas)}
+		p := placing{leader: c.Leader, epoch: c.LeaderEpoch, isr: c.ISR, replicas: len(c.Replicas), on: c.Replicas, move: words.Move(&c)}
 		if p.leader < 1 {
 			p.leader = noLeader
 		}
@@ -214,7 +217,7 @@ func (c *collected) nodeStates(node int32) []stretch {
 	turned := len(out) > 0
 	for i := range c.faults {
 		f := &c.faults[i]
-		if !f.Proven() || !slices.Contains(f.Nodes, node) || f.Request != "" { // that harms no node
+		if !f.Proven() || !slices.Contains(f.Nodes, node) || f.Request != "" || chaos.Does(f.Kind, chaos.Moving) { // these harm no node
 			continue
 		}
 		class, word := stateWords(f.Kind)
@@ -263,6 +266,7 @@ func nodeClass(node int32) string {
 
 // placed are a partition's leaders and ISRs.
 func (c *collected) placed(p partition) []stretch {
+	moved := slices.ContainsFunc(c.faults, func(f history.Fault) bool { return chaos.Does(f.Kind, chaos.Moving) })
 	return c.states.placings[p].stretches(c.To, func(x placing) stretch {
 		if x.replicas == 0 {
 			return stretch{}
@@ -275,11 +279,17 @@ func (c *collected) placed(p partition) []stretch {
 		if s.size < s.full {
 			s.texts = []string{fmt.Sprintf("%s, ISR %d of %d", who, s.size, s.full), who}
 		}
+		if x.move != "" {
+			s.texts = []string{who + ", " + x.move, who + ", moving", who}
+		}
 		if x.leader != noLeader {
 			who = "leader " + who
 		}
 		s.title = fmt.Sprintf("%s: %s in epoch %d; %d of %d replicas in sync (ISR): %s",
 			p, who, x.epoch, s.size, s.full, cmp.Or(words.Nodes(x.isr), "none"))
+		if moved {
+			s.title += strings.TrimSuffix("; replicas "+words.Nodes(x.on)+"; "+x.move, "; ")
+		}
 		return s
 	})
 }

@@ -117,8 +117,25 @@ func Changes(changes []history.PartitionChange) string {
 			who = fmt.Sprintf("leader n%d", c.Leader)
 		}
 		out = append(out, fmt.Sprintf("%s-%d: %s, epoch %d, ISR %s", c.Topic, c.Partition, who, c.LeaderEpoch, cmp.Or(Nodes(c.ISR), "none")))
+		if move := Move(&c); move != "" {
+			out = append(out, move)
+		}
 	}
 	return strings.Join(out, ", ")
+}
+
+// Move says what a reassignment under way does to a partition; "" if there is none.
+func Move(c *history.PartitionChange) string {
+	switch adding, removing := Nodes(c.Adding), Nodes(c.Removing); {
+	case !c.Moving():
+		return ""
+	case len(c.Removing) == 0:
+		return "adding " + adding
+	case len(c.Adding) == 0:
+		return "removing " + removing
+	default:
+		return "moving from " + removing + " to " + adding
+	}
 }
 
 // Fault says what a fault was, for a reader who may take it for something else by its name.

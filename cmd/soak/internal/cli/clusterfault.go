@@ -28,7 +28,7 @@ var faultFields = []struct{ name, what string }{
 	{"count", "faults of requests: hit only so many, then end (default: all)"},
 	{"factor", "slow-disk, slow-node: how many times slower"},
 	{"ppm", "packet-loss: lost packets per million"},
-	{"bytes-per-second", "bandwidth: limit of each link, in each direction"},
+	{"bytes-per-second", "bandwidth: limit of each link, in each direction; reassign: the throttle of moves"},
 }
 
 // flagHint writes the fields of a scenario that a hint shows as the command line takes them: "by:
@@ -56,6 +56,7 @@ func clusterFaultCommand(e *env) *cobra.Command {
 	fs := c.Flags()
 	fs.String("for", "", "how long it lasts: 5s, or \"2 intervals\"")
 	fs.Bool("clients", false, "link faults: also between clients and the target")
+	fs.Bool("override", false, "reassign: also override moves while they are under way")
 	for _, x := range faultFields {
 		fs.String(x.name, "", x.what)
 	}
@@ -106,7 +107,7 @@ func (e *env) clusterFault(fs *pflag.FlagSet) (int, error) {
 		fields["target"] = fs.Arg(1)
 	}
 	fs.Visit(func(f *pflag.Flag) {
-		if !slices.Contains([]string{"cluster", "json", "wait"}, f.Name) && (f.Name != "clients" || f.Value.String() != "false") {
+		if !slices.Contains([]string{"cluster", "json", "wait"}, f.Name) && (f.Value.Type() != "bool" || f.Value.String() != "false") {
 			fields[strings.ReplaceAll(f.Name, "-", "_")] = f.Value.String()
 		}
 	})
