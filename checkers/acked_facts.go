@@ -38,6 +38,7 @@ func (a *audit) conflictFacts(c conflict, n int) Facts {
 // brokenAck says who acknowledged a record that is not at its offset, and what happened to it.
 func (a *audit) brokenAck(op *history.Operation, offset int64) Facts {
 	f, ack := about(a.partition), a.acknowledgement(op)
+	f.Retried = op.Produce.Retried
 	f.Takeover, f.Truncation = a.fate(ack, offset)
 	if ack.known {
 		f.LeaderEpoch = new(ack.epoch)

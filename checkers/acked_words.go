@@ -75,6 +75,9 @@ func (a *audit) acknowledgement(op *history.Operation) acknowledgement {
 // with a log that ends below it, and who truncated it.
 func (a *audit) aftermath(op *history.Operation, offset int64) string {
 	text := ""
+	if op.Produce.Retried {
+		text = ". The acknowledgement of " + op.ID + " answered a retry"
+	}
 	took, cut := a.fate(a.acknowledgement(op), offset)
 	if took != nil {
 		text += fmt.Sprintf(". n%d took over as the partition's leader at %s (leader epoch %d) with a log that ended at offset %d", took.Node, a.checker.clock(took.Time), took.LeaderEpoch, took.LogEnd)
@@ -161,6 +164,9 @@ func (a *audit) conflictSentence(c conflict, n int) string {
 			a.acknowledgement(second.from.op()).who, other, a.checker.clock(second.from.op().Complete), one(second))
 	} else {
 		text += fmt.Sprintf(". But n%d holds %s there%s", second.from.node, other, one(second))
+	}
+	if second.from.acknowledged() && second.from.op().Produce.Retried {
+		text += ". The second answered a retry"
 	}
 	if first.from.acknowledged() {
 		text += a.aftermath(first.from.op(), c.offset)

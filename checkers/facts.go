@@ -33,6 +33,9 @@ type Facts struct {
 	// Unfinished says that the end was not seen, so Took is a lower bound.
 	Unfinished bool `json:"unfinished,omitempty"`
 
+	// Retried says that the acknowledgement answered a retry: the batch had been sent before.
+	Retried bool `json:"retried,omitempty"`
+
 	// Takeover is the first later leader whose log lacked the records.
 	Takeover *LogChange `json:"takeover,omitempty"`
 	// Truncation is the first replica that truncated the records.

@@ -29,6 +29,7 @@ type metadataAgreement struct {
 	restored []*history.Event
 	hashed   map[boot]map[uint64]bool // of boots that restored a snapshot: the indexes hashed since
 	common   map[uint64]bool          // indexes with state hashes from two boots
+	agreed   map[boot]uint64          // the last index at which its state equalled another boot's
 
 	compared int64
 }
@@ -67,7 +68,7 @@ func newMetadataAgreement(s *shared) *metadataAgreement {
 	return &metadataAgreement{
 		violations: violations{shared: s, id: MetadataAgreement},
 		prints:     map[uint64]print{}, states: map[uint64]*history.Event{}, told: map[disagreement]bool{},
-		hashed: map[boot]map[uint64]bool{}, common: map[uint64]bool{},
+		hashed: map[boot]map[uint64]bool{}, common: map[uint64]bool{}, agreed: map[boot]uint64{},
 	}
 }
 
@@ -107,8 +108,11 @@ func (c *metadataAgreement) Event(e *history.Event) {
 		if first.Node != e.Node || first.Boot != e.Boot {
 			c.common[b.Index] = true
 		}
-		if first.Body.(*history.StateHash).Hash != b.Hash {
-			c.differ(KindStatesDiffer, b.Index, boot{Node: first.Node, Number: first.Boot}, first, e, "hold different states")
+		switch other := (boot{Node: first.Node, Number: first.Boot}); {
+		case first.Body.(*history.StateHash).Hash != b.Hash:
+			c.differ(KindStatesDiffer, b.Index, other, first, e, "hold different states")
+		case other != life:
+			c.agreed[other], c.agreed[life] = max(c.agreed[other], b.Index), max(c.agreed[life], b.Index)
 		}
 	}
 }
@@ -132,7 +136,16 @@ func (c *metadataAgreement) differ(kind string, index uint64, by boot, first, se
 	if first == nil {
 		evidence = evidence[1:]
 	}
-	c.report(kind, nodes, facts, fmt.Sprintf("%s %s at raft index %d", who, how, index), evidence...)
+	sentence := fmt.Sprintf("%s %s at raft index %d", who, how, index)
+	if what := difference(kind, first, second); what != "" {
+		sentence += ": " + what
+	}
+	for _, b := range []boot{pair.first, pair.this} {
+		if origin := c.fromSnapshot(b, index); origin != "" {
+			sentence += ". " + origin
+		}
+	}
+	c.report(kind, nodes, facts, sentence, evidence...)
 }
 
 // unproven names restored snapshots whose state was not compared with another node's. A node that

@@ -122,10 +122,13 @@ func (c *noDuplicates) duplicate(r *repeat, n int, senders []*history.Operation)
 	for _, op := range senders {
 		v.Time = op.Complete // when the client saw its end
 		if op.Outcome == history.OK && slices.Contains(op.Produce.Offsets, r.again) {
-			v.Facts.AtFault = c.answerTo(op).AtFault
+			v.Facts.AtFault, v.Facts.Retried = c.answerTo(op).AtFault, op.Produce.Retried
 		}
 		v.Operations = append(v.Operations, op.ID)
 		v.Evidence = append(v.Evidence, opLine(op))
+	}
+	if v.Facts.Retried {
+		v.Sentence += "; the acknowledgement of the second copy answered a retry"
 	}
 	cite(&v, source{piece: holding(c.Drains().Pieces(replica{Partition: r.partition, Node: r.from.node}), r.first), node: r.from.node}, r.first)
 	cite(&v, r.from, r.again)

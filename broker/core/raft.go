@@ -241,7 +241,7 @@ func (n *Node) applyEntries(entries []*pb.Entry) {
 		}
 		n.dropLostProposals(e.GetTerm())
 		if n.applied%stateHashEvery == 0 {
-			n.emit(&history.StateHash{Index: n.applied, Hash: n.state.Hash()})
+			n.tellStateHash()
 		}
 		n.releaseAtIndex()
 	}

@@ -40,7 +40,7 @@ func (n *Node) snapshotIfDue() {
 	if keep := uint64(n.cfg.TrailingEntries); n.applied > keep {
 		base = max(base, n.applied-keep)
 	}
-	n.emit(&history.StateHash{Index: n.applied, Hash: n.state.Hash()})
+	n.tellStateHash()
 	n.snaps.taking = true
 	hasty := n.cfg.Bugs.Has(bugs.CompactBeforeSnapshotDurable)
 	if hasty {
@@ -51,6 +51,10 @@ func (n *Node) snapshotIfDue() {
 		n.store.compact(snap, base)
 		n.tellSnapshot(history.SnapshotTaken, snap)
 	})
+}
+
+func (n *Node) tellStateHash() {
+	n.emit(&history.StateHash{Index: n.applied, Hash: n.state.Hash(), Fields: history.FieldHashes(n.state.FieldHashes())})
 }
 
 func (n *Node) tellSnapshot(what string, s *pb.Snapshot) {
@@ -82,7 +86,7 @@ func (n *Node) restore(snap *pb.Snapshot, what string) {
 	n.initRepeats()
 	n.state, n.applied, n.appliedTerm = next, snap.GetMetadata().GetIndex(), snap.GetMetadata().GetTerm()
 	n.tellSnapshot(what, snap)
-	n.emit(&history.StateHash{Index: n.applied, Hash: n.state.Hash()})
+	n.tellStateHash()
 	n.followState(old)
 	n.elector.under, n.elector.shrink = map[PartitionID]bool{}, map[PartitionID]bool{} // what was under way is settled, or another's by now
 	n.forgetProposals()

@@ -2,6 +2,7 @@ package meta
 
 import (
 	"encoding/binary"
+	"hash/crc32"
 	"hash/fnv"
 )
 
@@ -30,6 +31,37 @@ func (s *State) Hash() uint64 {
 	h := fnv.New64a()
 	h.Write(s.encode())
 	return h.Sum64()
+}
+
+// FieldHashes has a hash of each field, over all brokers, topics or partitions.
+type FieldHashes struct {
+	Brokers, Topics, Configs                               uint32
+	Replicas, ISRs, Leaders, LeaderEpochs, PartitionEpochs uint32
+	NextProducerID                                         uint32
+}
+
+// FieldHashes tell where two states with different hashes differ.
+func (s *State) FieldHashes() FieldHashes {
+	var brokers, topics, configs, replicas, isrs, leaders, leaderEpochs, partitionEpochs, next codec
+	pointers(&brokers, &s.Brokers, 4, (*Broker).code)
+	for _, t := range s.Topics {
+		count := int32(len(t.Partitions))
+		topics.fields(&t.Name, &t.ID, &count)
+		configs.fields(&t.Configs)
+		for _, p := range t.Partitions {
+			replicas.fields(&p.Replicas)
+			isrs.fields(&p.ISR)
+			leaders.i32(&p.Leader)
+			leaderEpochs.i32(&p.LeaderEpoch)
+			partitionEpochs.i32(&p.PartitionEpoch)
+		}
+	}
+	next.u64(&s.NextProducerID)
+	sum := func(c codec) uint32 { return crc32.ChecksumIEEE(c.buf) }
+	return FieldHashes{
+		Brokers: sum(brokers), Topics: sum(topics), Configs: sum(configs), Replicas: sum(replicas), ISRs: sum(isrs),
+		Leaders: sum(leaders), LeaderEpochs: sum(leaderEpochs), PartitionEpochs: sum(partitionEpochs), NextProducerID: sum(next),
+	}
 }
 
 // encode writes the whole state in its canonical order: what is hashed, and what a snapshot holds.

@@ -69,8 +69,12 @@ func Deed(v *checkers.Violation) string {
 	} else if o != nil {
 		where = fmt.Sprintf(" (offsets %d to %d)", o.First, o.Last)
 	}
-	return fmt.Sprintf("%s acknowledged %s of %s%s that %s lost",
+	text := fmt.Sprintf("%s acknowledged %s of %s%s that %s lost",
 		words.Nodes(f.AtFault), words.Plural(f.Records, "record"), f.Subject(), where, byCount(f.Records, "was", "were"))
+	if f.Retried {
+		text += "; the acknowledgement answered a retry"
+	}
+	return text
 }
 
 // Sequel says what became of lost records; "" if the nodes did not report it.

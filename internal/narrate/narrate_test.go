@@ -69,3 +69,10 @@ func TestFindingsAreWordedFromFacts(t *testing.T) {
 		t.Errorf("the report was changed: %s", got)
 	}
 }
+
+func TestALossNamesARetry(t *testing.T) {
+	v := &checkers.Violation{Kind: "lost-tail", Facts: checkers.Facts{AtFault: []int32{1}, Topic: "orders", Records: 2, Retried: true}}
+	if got, want := Deed(v), "n1 acknowledged 2 records of orders that were lost; the acknowledgement answered a retry"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -1,0 +1,21 @@
+package checkers
+
+import (
+	"strings"
+	"testing"
+
+	"soak/history"
+)
+
+func TestALossSaysThatTheAcknowledgementAnsweredARetry(t *testing.T) {
+	for _, retried := range []bool{false, true} {
+		s := newLedgerStory()
+		op := s.attempt(1, 1, history.OK)
+		op.Produce.Offsets, op.Produce.Retried = []int64{0}, retried
+		s.drainAll()
+		found := s.judge().Violations
+		if len(found) != 1 || found[0].Facts.Retried != retried || strings.Contains(found[0].Sentence, "answered a retry") != retried {
+			t.Errorf("retried %v: found %+v", retried, found)
+		}
+	}
+}
