@@ -53,8 +53,12 @@ func (d *draw) fewerReplicas(r *draw) {
 		if i != first && r.one(2) {
 			continue
 		}
+		replicas := min(d.s.Nodes-1, pick(r, 1, 2, 2, 3, 3, 3, 3, 4))
+		if i == 0 && replicas < 3 && d.s.Flush == scenario.FlushNone {
+			continue // so few soon lose unsynced records, and one topic must be left to judge
+		}
 		t := &d.s.Topics[i]
-		t.Replication = int16(min(d.s.Nodes-1, pick(r, 1, 2, 2, 3, 3, 3, 3, 4)))
+		t.Replication = int16(replicas)
 		t.MinInsyncReplicas = min(t.MinInsyncReplicas, t.Replication)
 		if t.Replication == 2 && r.one(2) {
 			t.MinInsyncReplicas = 1 // it takes writes while one replica is away
