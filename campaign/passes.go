@@ -130,7 +130,7 @@ func alone(s *shrinker) []change {
 	}
 	var out []change
 	for _, f := range s.best.Faults {
-		f.Nodes, f.Role = nil, ""
+		f.Nodes, f.Role, f.Waited = nil, "", 0
 		out = append(out, func(c *scenario.Scenario) { c.Faults = []scenario.Fault{f} })
 	}
 	return out
@@ -181,7 +181,7 @@ func oneInstead(s *shrinker) []change {
 	begin := min(c.Faults[0].At.In(c.ElectionInterval), 2*time.Second)
 	targets := []string{scenario.TargetRaftLeader, scenario.TargetPartitionLeader, scenario.TargetFollower}
 	for _, f := range c.Faults {
-		if !slices.Contains(targets, f.Target) {
+		if !slices.Contains(targets, f.Target) && f.AimedAt() == "" {
 			targets = append(targets, f.Target)
 		}
 	}
@@ -396,6 +396,12 @@ func softer(s *shrinker) []change {
 	for i, f := range s.best.Faults {
 		if f.Clients {
 			fault(i, func(x *scenario.Fault) { x.Clients = false })
+		}
+		if f.After.High > 0 {
+			fault(i, func(x *scenario.Fault) { x.After, x.Optional = scenario.Delay{}, true })
+		}
+		if f.KeptFor() != "" {
+			fault(i, func(x *scenario.Fault) { x.Until = "" })
 		}
 		// Group targets, one node less.
 		if len(f.Nodes) > 1 && f.Kind != chaos.RestartAll && f.Kind != chaos.Bridge {

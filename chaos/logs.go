@@ -48,6 +48,8 @@ type Collector struct {
 	text    int64                       // bytes of lines that were not told as events
 	rest    rest
 
+	transitions transitionLines
+
 	measured int     // measurements of the node's processor time
 	cores    float64 // the last of them
 }
@@ -200,6 +202,10 @@ func (c *Collector) line(line []byte, cut, again bool) {
 		case p.Is == rejected || !p.matches(line) || err != nil && p.Is == cannotPropose:
 		case p.Is == logVersion:
 			c.version = Quote(group(p.Match, "version", line))
+		case p.namesTransition():
+			if e, ok := c.transitions.take(time.Now(), c.node, p, line); ok {
+				c.sink.Event(e)
+			}
 		case slices.Contains(inferred, p.Is):
 			c.infer(p, line)
 		default:

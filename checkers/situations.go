@@ -64,6 +64,9 @@ func (s *situations) search() (found sightings) {
 			absent = append(absent, name)
 		}
 	}
+	if sentence := struck(s.of.Faults()); sentence != "" && found.missing == nil {
+		found.shown = append(found.shown, sentence)
+	}
 	return found
 }
 

@@ -137,6 +137,8 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 		switch {
 		case ctx.Err() != nil:
 			return fmt.Errorf("starting n%d: %w", n.id, err)
+		case errors.Is(cause, errEnded) && p.Expected() && p.Killed():
+			return fmt.Errorf("starting n%d: %w", n.id, faults.ErrEndedByFault)
 		case !errors.Is(cause, errEnded):
 			return fmt.Errorf("starting n%d: %w; %w", n.id, err, c.profile.LastWords(tail))
 		}
@@ -273,6 +275,9 @@ func (c *cluster) spawn(n *node) (*process, error) {
 		cmd.Process.Kill() // unrecorded, it must not live; Wait tells how it ended
 		cmd.Wait()
 		return nil, fmt.Errorf("recording n%d: %w", n.id, err)
+	}
+	if n.current != nil {
+		c.Observe(&history.TransitionSeen{Of: n.id, What: history.NodeStarting})
 	}
 	n.current = p
 	go c.await(n, p)

@@ -109,6 +109,9 @@ func (s *Scenario) faultWords() []string {
 		if rounds, _ := s.leakRounds(m); rounds > 0 {
 			line += fmt.Sprintf("; then come %d network partitions without a restart, to show what leaks", rounds)
 		}
+		if m.Transitions > 0 {
+			line += fmt.Sprintf("; one in %d of the others provokes transitions of nodes, and strikes them", m.Transitions)
+		}
 		out = append(out, line, "    each seed gives other faults, targets and lengths; the run's schedule.yaml lists them. They are drawn from:")
 		for _, k := range m.Kinds {
 			out = append(out, "      "+k+": "+purpose(Fault{Kind: k}))
@@ -133,7 +136,7 @@ func (s *Scenario) FaultLines() []string {
 func (s *Scenario) faultLine(f Fault) string {
 	when := "at " + f.At.In(s.ElectionInterval).Round(time.Millisecond).String()
 	if f.When != "" {
-		when = fmt.Sprintf("when %s is seen (%s), from %s on", f.When, means(f.When), f.At.In(s.ElectionInterval).Round(time.Millisecond))
+		when = fmt.Sprintf("%s %s is seen (%s), from %s on", f.aimWords(), f.When, means(f.When), f.At.In(s.ElectionInterval).Round(time.Millisecond))
 	}
 	named := history.Fault{Kind: f.Kind, Target: f.Target, Nodes: f.Nodes, Clients: f.Clients, Request: f.Request}
 	line := when + ": " + named.Words()
@@ -147,20 +150,13 @@ func (s *Scenario) faultLine(f Fault) string {
 	if f.Until != "" {
 		line += " and until " + string(f.Until)
 	}
+	if f.Optional {
+		line += ", if that comes"
+	}
 	if f.Overlap {
 		line += ", even during other faults"
 	}
 	return line
-}
-
-// whenWords say what the events are that a fault waits for.
-var whenWords = map[string]string{
-	WhenLeaderCheck:   "the raft leader checks all partition leaders",
-	WhenISRShrunk:     "an ISR loses a member",
-	WhenLeaderChanged: "another node becomes raft leader",
-	WhenCatchingUp:    "a restarted node follows a partition and is not back in its ISR",
-	WhenTopicCreated:  "a topic has just been created",
-	WhenTopicDeleted:  "a topic has just been deleted",
 }
 
 // purpose says what a fault is for: what the cluster has to do about it.

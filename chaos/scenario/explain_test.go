@@ -15,7 +15,7 @@ func TestExplain(t *testing.T) {
 		}
 	}
 	for _, w := range whens {
-		if whenWords[w] == "" {
+		if means(w) == "" {
 			t.Errorf("nothing says what the event %s is", w)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/history"
 	"soak/internal/nearest"
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
@@ -26,6 +27,14 @@ type Mix struct {
 	// node that is away. 0: there are no such periods.
 	Lasting time.Duration
 
+	// Of the other busy periods, one in so many has faults that are aimed at transitions (see
+	// AimAtTransitions); 0: none. Only limits the transitions; nil: all that the server shows.
+	Transitions int
+	Only        []history.Transition
+
+	// Server is a profile's, once Watching has named it; nil: the reference broker.
+	Server *history.Server
+
 	// Moves says that the server may move replicas, so reassign is drawn if Kinds has it. Outside
 	// sets it.
 	Moves bool
@@ -42,6 +51,9 @@ const (
 
 // mixSalt keeps the draw apart from the run's other random choices.
 const mixSalt = 0x6d69785f76310000 // "mix_v1"
+
+// transitionSalt does so for the groups that are aimed at transitions.
+const transitionSalt = 0x7472616e735f7631 // "trans_v1"
 
 func (m *Mix) fields(o *yamlfile.Object) {
 	o.Flow = true
@@ -61,6 +73,8 @@ func (m *Mix) fields(o *yamlfile.Object) {
 	yamlfile.Number(o, "aimed", &m.Aimed, 0, 0, 1000)
 	o.Duration("lasting", &m.Lasting, 0, 0, time.Hour)
 	yamlfile.Number(o, "leak_rounds", &m.LeakRounds, 0, 0, maxLeakRounds)
+	yamlfile.Number(o, "transitions", &m.Transitions, 0, 0, 1000)
+	yamlfile.Values(o, "only", &m.Only, parseTransition)
 	switch {
 	case m.Period == Span{}:
 		o.Fail("period", "period: 10 intervals", "period is missing")
@@ -70,6 +84,10 @@ func (m *Mix) fields(o *yamlfile.Object) {
 		o.Fail("quiet", "quiet: 4 leaves one period in four quiet; without faults at all, leave mix out", "quiet: 1 would leave every period quiet")
 	case m.Aimed > 0 && !slices.Contains(m.Kinds, chaos.Kill):
 		o.Fail("aimed", "add kill to kinds", "aimed: leaders are to be killed, and kinds has no kill")
+	case m.Transitions > 0 && !slices.Contains(m.Kinds, chaos.Kill):
+		o.Fail("transitions", "add kill to kinds", "transitions: nodes are to be killed in them, and kinds has no kill")
+	case m.Transitions == 0 && len(m.Only) > 0:
+		o.Fail("only", "transitions: 1", "only limits the transitions, and the mix aims at none")
 	case m.LeakRounds > 0 && !slices.Contains(m.Kinds, chaos.Partition):
 		o.Fail("leak_rounds", "add partition to kinds", "leak_rounds: each is a network partition, and kinds has no partition")
 	}
@@ -130,6 +148,7 @@ func (s *Scenario) Drawn(seed uint64) *Scenario {
 		least = s.longFault() * 7 / 2 // the death of a leader follows on another fault
 	}
 	d := &mixer{Rand: gen.NewRand(seed ^ mixSalt), s: c, m: m, period: max(m.Period.In(s.ElectionInterval), least)}
+	d.provoker = c.AimAtTransitions(gen.NewRand(seed^transitionSalt), Aiming{Kinds: m.Kinds, Server: m.Server, Only: m.Only})
 	quiet := 0 // which of the next periods, for each round of m.Quiet
 	first := time.Duration(s.Steady) * s.ElectionInterval
 	for i, at := 0, first+s.ElectionInterval/4; at+d.period <= s.drawnFor(m) && len(c.Faults) < maxMixSteps; i++ {
@@ -166,6 +185,9 @@ type mixer struct {
 	bag    []string // kinds whose turn is still to come
 	aims   []aim    // moments whose turn is still to come
 	busy   int      // periods that have faults, so far
+
+	provoker *Provoker
+	others   int // busy periods that were neither lasting nor aimed
 }
 
 func (d *mixer) kind() string {
@@ -197,6 +219,11 @@ func (d *mixer) fill(at time.Duration) time.Duration {
 	if d.m.Aimed > 0 && d.busy%d.m.Aimed == 0 {
 		d.s.Faults = append(d.s.Faults, d.strike(at+d.millis(0, time.Second))...)
 		return d.period
+	}
+	if d.others++; d.m.Transitions > 0 && d.others%d.m.Transitions == 0 {
+		if takes := d.provoke(at); takes > 0 {
+			return takes
+		}
 	}
 	long := d.s.longFault()
 	room := d.period * 2 / 3

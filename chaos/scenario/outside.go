@@ -62,7 +62,7 @@ func (s *Scenario) Outside(session time.Duration, can chaos.Capabilities) (*Scen
 		c.Mix.LeakRounds = 0                           // too short for a server that keeps idle connections for minutes
 	}
 	for i := range c.Faults {
-		if f := &c.Faults[i]; f.When != WhenISRShrunk && f.When != WhenLeaderChanged && f.Awaited() == "" {
+		if f := &c.Faults[i]; f.When != WhenISRShrunk && f.When != WhenLeaderChanged && f.Awaited() == "" && f.AimedAt() == "" {
 			f.When = ""
 		}
 	}

@@ -78,6 +78,7 @@ var provocations = []provocation{
 	{history.NodeStarted, (*Provoker).afterRestart},
 	{history.CatchingUp, (*Provoker).afterAbsence},
 	{history.ISRJoined, (*Provoker).afterAbsence},
+	{history.ISRShrunk, (*Provoker).inAbsence},
 	{history.Truncating, (*Provoker).afterDivergence},
 	{history.Truncating, (*Provoker).afterDivergence}, // twice: many bugs of replication live here
 	{history.BecameLeader, (*Provoker).inFailover},
@@ -85,6 +86,8 @@ var provocations = []provocation{
 	{history.CoordinatorLoading, (*Provoker).inFailover},
 	{history.LeaderReturned, (*Provoker).thereAndBack},
 	{history.TakingSnapshot, (*Provoker).unprovoked},
+	{history.TopicCreated, (*Provoker).unprovoked},
+	{history.TopicDeleted, (*Provoker).unprovoked},
 	{history.InstallingSnapshot, (*Provoker).afterBacklog},
 	{history.CreatingReplicas, (*Provoker).afterBacklog},
 	{history.DeletingReplicas, (*Provoker).afterBacklog},
@@ -214,6 +217,12 @@ func (p *Provoker) afterAbsence(name history.Transition) []Fault {
 	return []Fault{p.setUp(kind, p.follower(), p.pace().away), p.anyStrike(name)}
 }
 
+// inAbsence ends a leader that has just given a follower up.
+func (p *Provoker) inAbsence(name history.Transition) []Fault {
+	away := p.setUp(p.pick(chaos.Kill, chaos.Pause, chaos.Partition), p.follower(), p.pace().away)
+	return []Fault{away, p.strike(name, p.pace().step, p.crash(), TargetEventNode)}
+}
+
 // follower is a node that does not lead raft. A server that does not say who leads has any.
 func (p *Provoker) follower() string {
 	if !slices.Contains(transition.ShownBy(p.Server), history.RaftLeaderChanged) {
@@ -283,7 +292,7 @@ func (p *Provoker) behindSlowSuccessor(away, first Fault) []Fault {
 
 // unprovoked strikes what a healthy cluster does by itself.
 func (p *Provoker) unprovoked(name history.Transition) []Fault {
-	if p.Simulated && p.s.Sim.SnapshotEntries == 0 {
+	if name == history.TakingSnapshot && p.Simulated && p.s.Sim.SnapshotEntries == 0 || name != history.TakingSnapshot && p.s.Workloads.Metadata.Rate == 0 {
 		return nil
 	}
 	f := p.strike(name, p.pace().step/4, p.crash(), TargetEventNode)
@@ -319,4 +328,21 @@ func (p *Provoker) inShutdown(name history.Transition) []Fault {
 		f.Kind, f.Target = chaos.Kill, TargetRaftLeader
 	}
 	return []Fault{p.setUp(chaos.Stop, p.leader(), p.absence()), f}
+}
+
+// provoke fills a period of a mix with groups, as many as fit and at least one. It returns how long
+// the period is, 0 if there is no group. Only a slow server makes it longer than the others.
+func (d *mixer) provoke(at time.Duration) time.Duration {
+	var filled time.Duration
+	for filled < d.period {
+		faults, takes := d.provoker.Next(at + filled)
+		if faults == nil || at+filled+takes > d.s.drawnFor(d.m) || filled > 0 && filled+takes > d.period {
+			break
+		}
+		d.s.Faults, filled = append(d.s.Faults, faults...), filled+takes
+	}
+	if filled == 0 || d.m.Server != nil && filled > d.period {
+		return filled
+	}
+	return d.period
 }

@@ -183,7 +183,7 @@ func (s *Scenario) clone() *Scenario {
 	c.Liveness.Core = slices.Clone(s.Liveness.Core)
 	c.Faults = slices.Clone(s.Faults)
 	c.Situations = slices.Clone(s.Situations)
-	c.Mix.Kinds = slices.Clone(s.Mix.Kinds)
+	c.Mix.Kinds, c.Mix.Only = slices.Clone(s.Mix.Kinds), slices.Clone(s.Mix.Only)
 	for i := range c.Faults {
 		c.Faults[i].Nodes = slices.Clone(c.Faults[i].Nodes)
 	}

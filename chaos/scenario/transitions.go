@@ -202,6 +202,9 @@ func (s *Scenario) Watching(server *history.Server) (notes []string, err error) 
 		}
 	}
 	s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return slices.Contains(left, string(f.AimedAt())) })
+	if len(s.Mix.Kinds) > 0 {
+		s.Mix.Server = server
+	}
 	if left != nil {
 		notes = append(notes, "left out, as this server does not show them: faults aimed at "+strings.Join(left, ", "))
 	}

@@ -37,6 +37,11 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	called := s.describe(p)
 	s.server, s.called = &p, called
 	s.Scenario, s.Notes = s.Scenario.Outside(p.Session, can)
+	unseen, err := s.Scenario.Watching(called)
+	if err != nil {
+		return err
+	}
+	s.Notes = append(s.Notes, unseen...)
 	if !p.HasRoles() {
 		s.Scenario.Controllers = 0 // each would be one more broker, which holds replicas that nobody reads
 	}

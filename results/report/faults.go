@@ -46,6 +46,9 @@ func (c *collected) says(f *history.Fault, about concern) string {
 		return words.Fault(withoutPartitions(f))
 	}
 	words := words.Fault(f)
+	if aim := f.AimWords(); aim != "" {
+		return words + ", " + aim
+	}
 	if len(f.Nodes) != 1 || f.Asked == 0 {
 		return words
 	}

@@ -337,6 +337,25 @@ func (e *env) coverageTable(t *campaign.Tally) {
 	if n := len(t.Holes()); n > 0 {
 		e.print("%d of %d are coverage holes: no run has met them\n", n, len(t.Kinds)*len(campaign.States()))
 	}
+	e.transitionTable(t)
+}
+
+// transitionTable shows which aimed faults have met which transition.
+func (e *env) transitionTable(t *campaign.Tally) {
+	kinds, struck := t.Transitions()
+	if len(kinds) == 0 {
+		return
+	}
+	e.print("\naimed faults by the transition that they met\n")
+	rows := [][]string{append([]string{""}, kinds...)}
+	for _, s := range struck {
+		row := []string{string(s.Transition)}
+		for _, n := range s.Faults {
+			row = append(row, countOrDash(n))
+		}
+		rows = append(rows, row)
+	}
+	e.table(rows)
 }
 
 // hyphenated breaks the coverage table's head into two rows, so that it fits 80 columns.

@@ -67,6 +67,9 @@ func faultTable(s Style, run *history.Run, faults []history.Fault) []string {
 		if at, ok := results.SinceStart(run, f.Asked); ok {
 			m.At = fmt.Sprintf("%.1f s", at.Seconds())
 		}
+		if aim := f.AimWords(); aim != "" {
+			m.Text += ", " + aim
+		}
 		if !f.Proven() {
 			m.Text += ", not confirmed"
 		} else if f.Length() > 0 {
