@@ -8,6 +8,8 @@ import (
 	"soak/history"
 	"soak/internal/workload/groups"
 	"soak/internal/workload/offsets"
+	"soak/internal/workload/recreate"
+	"soak/internal/workload/sticky"
 	"soak/internal/workload/transactions"
 )
 
@@ -58,11 +60,17 @@ func (d *drawer) load(r dice) {
 		w.Produce.Idempotent, w.Produce.Lifetime = true, pick(r, 0, 0, 3*time.Second, 10*time.Second)
 	}
 	w.Consume = scenario.Consume{Readers: r.in(1, 2)}
-	if r.one(2) {
+	if r.one(3) {
 		w.Metadata = scenario.Metadata{Rate: 1, Clients: 2, Names: 10}
 	}
 	if library := pick(r, history.LibraryNames()...); d.s.Client == "" && d.Profile.Client == "" {
 		d.s.Client = history.Library(library)
+	}
+	if r.one(3) { // some topics outlive a node's absence, and others come and go within it
+		*w = w.With("recreate", &recreate.Settings{Topics: r.in(1, 3), Partitions: pick[int32](r, 1, 3, 8), Life: pick(r, 3*time.Second, 6*time.Second, 15*time.Second)})
+	}
+	if r.one(3) {
+		*w = w.With("sticky", &sticky.Settings{Every: pick(r, 250*time.Millisecond, 500*time.Millisecond)})
 	}
 	d.coordinated(d.stream("coordinators"))
 }

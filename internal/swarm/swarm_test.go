@@ -142,7 +142,7 @@ func TestEveryAbilityOccursAndNoneAlways(t *testing.T) {
 	}
 	for _, name := range append(allKinds(),
 		"3 nodes", "4 nodes", "0 controllers", "1 controllers", "thresholds", "the server's thresholds", "client kafka-go", "client franz-go",
-		"idempotence", "metadata", "groups", "offsets", "transactions", "older transactions",
+		"idempotence", "metadata", "groups", "offsets", "transactions", "older transactions", "recreate", "sticky",
 		"fewer replicas", "many partitions", "a dot", "retention",
 		"a long fault", "a brief fault", "an overlap", "a fault in a recovery",
 		scenario.TargetRaftLeader, scenario.TargetGroupCoordinator, scenario.TargetTransactionCoordinator,
