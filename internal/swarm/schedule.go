@@ -22,6 +22,9 @@ var shapes = []shape{(*drawer).single, (*drawer).overlapping, (*drawer).inRecove
 func (d *drawer) schedule(r dice) (end time.Duration) {
 	kinds := slices.Concat(some(r, r.in(1, 2), d.usable(awayKinds)), some(r, r.in(0, 2), d.usable(otherKinds)))
 	own := append(some(r, 2, shapes), (*drawer).single)
+	if aimed := d.aimed(d.stream("aims"), kinds); !r.one(3) {
+		own = append(own[1:], aimed, aimed, aimed, aimed)
+	}
 	at, limit := steady, steady+cmp.Or(d.Asked.Duration, defaultLength)
 	end = limit
 	if len(kinds) == 0 {
@@ -37,7 +40,7 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 			e = pick(r, own...)(d, r, kinds)
 		}
 		switch {
-		case e == nil:
+		case e == nil || e[0].When != "": // it has its own time
 		case moves && !r.one(3):
 			e = d.whileMoving(r, e)
 		case len(requests) > 0 && r.one(2):
@@ -65,7 +68,11 @@ func (e episode) length() (length time.Duration) {
 		if chaos.Does(f.Kind, chaos.Ending, chaos.Cycling) {
 			recovery = startTime
 		}
-		length = max(length, f.At.Fixed+f.For.Fixed+recovery)
+		begins := f.At.Fixed
+		if f.When != "" { // mostly in the recovery from the faults before it
+			begins = max(begins, length-startTime/2) + f.After.High
+		}
+		length = max(length, begins+f.For.Fixed+recovery)
 	}
 	return length
 }

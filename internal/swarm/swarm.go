@@ -52,7 +52,12 @@ func Draw(seed uint64, server Server) *scenario.Scenario {
 	d.load(d.stream("load"))
 	end := max(d.schedule(d.stream("faults")), leastRounds*server.Profile.Interval)
 	d.s.Intervals = int((end + interval - 1) / interval)
-	d.s.Minimums.Intervals, d.s.Minimums.Faults = d.s.Intervals, len(d.s.Faults)
+	d.s.Minimums.Intervals = d.s.Intervals
+	for _, f := range d.s.Faults {
+		if !f.Optional {
+			d.s.Minimums.Faults++
+		}
+	}
 	d.s.Minimums.AckedRecords = d.s.Workloads.Produce.Rate * int(steady/time.Second) / 2
 	return d.s
 }

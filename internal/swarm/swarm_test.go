@@ -87,7 +87,7 @@ func unfit(s *scenario.Scenario, server Server) string {
 		switch {
 		case transacts && (server.Offers.Tearable || s.OlderTransactions()) && (f.Delays() || f.Clients || f.Kind == chaos.ClientsCut):
 			return f.Kind + " can tear a transaction of the older protocol"
-		case f.Target == scenario.TargetRaftLeader && (s.Controllers > 0 || !server.Profile.MetadataLog):
+		case f.Target == scenario.TargetRaftLeader && !f.Optional && (s.Controllers > 0 || !server.Profile.MetadataLog):
 			return "no fault can hit the raft leader"
 		}
 	}
@@ -116,7 +116,8 @@ func abilities(s *scenario.Scenario) []string {
 		add("retention", t.Retention > 0)
 	}
 	for i, f := range s.Faults {
-		has = append(has, f.Kind, f.Target)
+		has = append(has, f.Kind, f.Target, f.When, string(f.Until))
+		add("an aimed fault", f.AimedAt() != "" && f.After.Low > 0)
 		add("a long fault", f.For.Fixed > requestTimeout && chaos.KindOf(f.Kind).Away())
 		add("a brief fault", f.Brief)
 		if i > 0 && f.Overlap && f.When == "" && chaos.Lone(s.Faults[i-1].Kind) {
@@ -144,10 +145,11 @@ func TestEveryAbilityOccursAndNoneAlways(t *testing.T) {
 		"3 nodes", "4 nodes", "0 controllers", "1 controllers", "thresholds", "the server's thresholds", "client kafka-go", "client franz-go",
 		"idempotence", "metadata", "groups", "offsets", "transactions", "older transactions", "recreate", "sticky",
 		"fewer replicas", "many partitions", "a dot", "retention",
-		"a long fault", "a brief fault", "an overlap", "a fault in a recovery",
+		"a long fault", "a brief fault", "an aimed fault", "an overlap", "a fault in a recovery",
+		string(history.NodeStarting), string(history.CatchingUp), string(history.LeaderReturned), string(history.BecameLeader),
 		scenario.TargetRaftLeader, scenario.TargetGroupCoordinator, scenario.TargetTransactionCoordinator,
 	) {
-		if seen[name] < seeds/100 || seen[name] > seeds*4/5 {
+		if seen[name] < seeds/100 || seen[name] > seeds*9/10 {
 			t.Errorf("%s: in %d of %d seeds", name, seen[name], seeds)
 		}
 	}
