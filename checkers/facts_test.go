@@ -50,7 +50,7 @@ var factsOfKinds = map[string][]string{
 	"partition leader_epoch index":                  {KindStaleApplied, KindLeaderOutside, KindElectedTooMuch},
 	"bound took":                                    {KindSlowInQuiet, KindCoreNotServing, KindUnrecovered},
 	"partition bound took":                          {KindLeftOut, KindMoveStuck, KindStandstill},
-	"partition bound took cause":                    {KindFailoverLate, KindWriteLate, KindISRLate, KindNoWrites},
+	"partition bound took cause":                    {KindFailoverLate, KindWriteLate, KindISRLate, KindNoWrites, KindAnswerLate},
 }
 
 // TestMain checks the facts of every violation that any test of this package provokes.

@@ -46,6 +46,9 @@ const (
 	// attachedSlack is what Kafka may need beside a session until another broker leads. If the
 	// controller is away as well, another one is elected first, and waits for a whole session.
 	attachedSlack = 7 * time.Second
+	// answerSlack is the time for a leader to apply a commit, and to answer the writes that it
+	// frees. It is below what is left of a client's 3 s after a session of 1 s.
+	answerSlack = 1500 * time.Millisecond
 	// cutMargin is the part of a cut history's end that may lack operations: those under way, and
 	// those not flushed yet.
 	cutMargin = 10 * time.Second
@@ -77,6 +80,7 @@ type recovery struct {
 
 	judged, cut, failovers      int64
 	slowFailover, slowW, slowIS time.Duration
+	slowAnswer                  time.Duration
 }
 
 // causeAlterPartition is the cause of an ISR change that a partition's leader requested. Changes
@@ -455,9 +459,11 @@ func (c *recovery) Finish() Verdict {
 	}
 	if c.mayTrustClocks() {
 		idle := c.neverLed()
+		var slow []slowWrite
 		for p := range c.partitions() {
 			c.load(p)
 			states := c.states()[p]
+			slow = append(slow, c.slowWrites(p, states)...)
 			for _, f := range c.writeFaults() {
 				if !f.Proven() || c.explained(f, idle[p]) {
 					continue
@@ -475,6 +481,7 @@ func (c *recovery) Finish() Verdict {
 				}
 			}
 		}
+		c.lateAnswers(slow)
 	}
 	if c.traits().metadataLog {
 		c.sortLives()
@@ -503,6 +510,9 @@ func (c *recovery) Finish() Verdict {
 		v.Measures = append(v.Measures, Measure{Name: "slowest failover", Seen: c.slowFailover.Milliseconds(), Unit: "ms"})
 	} else if v.Outcome == Holds {
 		v.Reason += "; no failover was judged"
+	}
+	if c.slowAnswer > 0 {
+		v.Measures = append(v.Measures, Measure{Name: "slowest answer after the ISR shrank", Seen: c.slowAnswer.Milliseconds(), Unit: "ms"})
 	}
 	v.Measures = append(v.Measures,
 		Measure{Name: "slowest first write after a fault", Seen: c.slowW.Milliseconds(), Unit: "ms"},

@@ -16,6 +16,7 @@ type traits struct {
 	metadataLog bool // Soak read the committed partition states from the server's metadata log
 	alwaysRead  bool // consumers ran, even if the run does not state their number
 	knownNeeds  bool // what a node needs for its peers, its partitions and its records is known
+	virtualTime bool // no scheduler delays anything
 	startsTimed bool // Soak started the servers, so a slow start shows a busy machine
 
 	// What the cluster may do.
@@ -41,6 +42,7 @@ type traits struct {
 type bounds struct {
 	failover time.Duration // from the effect of a fault to another leader
 	shrink   time.Duration // after that, until the ISR is rid of the faulty replica
+	answer   time.Duration // from the commit that frees a waiting write to its answer
 	fullISR  time.Duration // from the end of a fault to the full ISR
 	register time.Duration // the part of it for which a dead node's old session may keep it out
 	quiet    time.Duration // from the end of a fault to quiet time
@@ -55,6 +57,7 @@ func traitsOf(run *history.Run) traits {
 	if run.Outside() {
 		t.nodeEvents, t.anyFirstSequence, t.mayWarmUp, t.mayErrInFaults = false, true, true, true
 	}
+	t.virtualTime = run.Driver == "sim"
 	session := time.Duration(run.SessionTimeout)
 	if run.Attached != nil {
 		t.ofAttached(run.Attached, session)
@@ -78,6 +81,7 @@ func referenceBounds(run *history.Run) bounds {
 	return bounds{
 		failover: max(session, raftElections) + failoverSlack + loss,
 		shrink:   lag,
+		answer:   answerSlack + loss,
 		fullISR:  session + lag + time.Duration(run.ElectionInterval) + isrSlack + loss,
 	}
 }
@@ -112,6 +116,7 @@ func (t *traits) ofProfile(s *history.Server, session time.Duration) {
 		failover: session + time.Duration(s.Failover), // a death shows when the session expires
 		shrink:   0,                                   // fencing a broker removes it from all ISRs
 		fullISR:  session + time.Duration(s.InSync),   // it registers once its old session expired
+		answer:   answerSlack + 500*time.Millisecond,  // a broker fetches the metadata log that often
 		register: session,
 		lag:      time.Duration(s.ReplicaLag) * 3 / 2, // Kafka checks twice in each lag time
 	}

@@ -56,6 +56,7 @@ const (
 	ResumeOffByOne
 	ExpiredMemberAwaited
 	SocketLeak
+	ShrinkWithoutWakeup
 )
 
 // Name is the bug's name for --bug.
@@ -492,6 +493,14 @@ var Catalogue = []Entry{
 		Symptom:   "a node has one more socket for each peer that it lost, until it runs out of descriptors",
 		Checkers:  []string{"resources"},
 		RealOnly:  true,
+	},
+	{
+		Bug: ShrinkWithoutWakeup, Name: "shrink-without-wakeup",
+		Source:    "derived from KAFKA-14334: a delayed request is not completed when the high watermark may move",
+		Mechanism: "a leader does not look at its waiting writes when the ISR shrinks, but only at the next fetch or append",
+		Trigger:   "a follower is away while writes wait for it",
+		Symptom:   "writes are answered late, or time out, although the ISR has shrunk",
+		Checkers:  []string{"recovery"},
 	},
 }
 

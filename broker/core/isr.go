@@ -194,6 +194,10 @@ func (n *Node) isrCommitted(r *replica, old []int32, index uint64) {
 			}
 		}
 	}
-	n.advanceHW(r) // a removal may have been all that held it
+	if n.cfg.Bugs.Has(bugs.ShrinkWithoutWakeup) && len(r.state.ISR) < len(old) && len(r.waitHW) > 0 {
+		n.bugHit(bugs.ShrinkWithoutWakeup)
+	} else {
+		n.advanceHW(r) // a removal may have been all that held it
+	}
 	n.noteISR(r)
 }
