@@ -1,0 +1,118 @@
+package nodedisk
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"os/signal"
+	"runtime"
+	"syscall"
+)
+
+// Command is the name by which cmd/soak and cmd/broker call Main.
+const Command = "disk"
+
+// Job is what is to be taken from a folder.
+type Job struct {
+	Dir  string   `json:"dir"`
+	Keep []string `json:"keep"`
+	// Erase takes all else. Otherwise the Logs lose their tails, as the Seed chooses.
+	Erase bool     `json:"erase"`
+	Logs  []string `json:"logs"`
+	Seed  uint64   `json:"seed"`
+}
+
+// Loss is what a Job took.
+type Loss struct {
+	Erased Erased `json:"erased"`
+	Tails  []Tail `json:"tails"`
+}
+
+// Do carries the job out.
+func (j Job) Do() (loss Loss, err error) {
+	if j.Erase {
+		loss.Erased, err = Erase(j.Dir, j.Keep)
+	} else {
+		loss.Tails, err = CutTails(j.Dir, j.Logs, j.Keep, j.Seed)
+	}
+	return loss, err
+}
+
+// Args is the command line that does the job and prints its Loss as JSON.
+func (j Job) Args() []string {
+	text, _ := json.Marshal(j) // it has only texts and numbers
+	return []string{Command, "take", string(text)}
+}
+
+// WatchArgs is the command line that runs a server under Watch.
+func WatchArgs(dir string, server []string) []string {
+	return append([]string{Command, "watch", dir}, server...)
+}
+
+// Main runs what Args or WatchArgs ask for, and returns the exit code.
+func Main(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	var job Job
+	var err error
+	code := 0
+	switch {
+	case len(args) > 2 && args[0] == "watch":
+		server := exec.Command(args[2], args[3:]...)
+		server.Stdin, server.Stdout, server.Stderr = stdin, stdout, stderr
+		code, err = runWatched(args[1], server)
+	case len(args) == 2 && args[0] == "take" && json.Unmarshal([]byte(args[1]), &job) == nil:
+		var loss Loss
+		if loss, err = job.Do(); err == nil {
+			err = json.NewEncoder(stdout).Encode(loss)
+		}
+	default:
+		fmt.Fprintf(stderr, "error: disk: want watch DIR PROGRAM or take JOB, got %q\nhint: the docker driver starts it; it is of no use by hand\n", args)
+		return 2
+	}
+	if err != nil {
+		fmt.Fprintln(stderr, err)
+		return 1
+	}
+	return code
+}
+
+// runWatched stands in for a server as the first process of its container: it passes SIGTERM on,
+// and ends with the server's exit code.
+func runWatched(dir string, server *exec.Cmd) (code int, err error) {
+	runtime.LockOSThread()
+	_ = Watch(dir) // the server runs all the same; CutTails refuses with the reason
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGTERM, os.Interrupt)
+	if err := server.Start(); err != nil {
+		return 0, err
+	}
+	go func() {
+		for s := range signals {
+			_ = server.Process.Signal(s) // an error means that it has ended
+		}
+	}()
+	if err := server.Wait(); err != nil && !errors.As(err, new(*exec.ExitError)) {
+		return 0, err
+	}
+	if status, ok := server.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
+		return 128 + int(status.Signal()), nil // as engines report it
+	}
+	return server.ProcessState.ExitCode(), nil
+}
+
+// Watchable says why Watch fails in the folder for temporary files, nil if it works.
+func Watchable() error {
+	dir, err := os.MkdirTemp("", "soak-watch-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	tried := make(chan error)
+	go func() {
+		runtime.LockOSThread() // the thread ends with the goroutine, and the watch with it
+		tried <- Watch(dir)
+	}()
+	return <-tried
+}

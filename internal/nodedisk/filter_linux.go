@@ -1,0 +1,122 @@
+//go:build amd64 || arm64
+
+package nodedisk
+
+import (
+	"fmt"
+	"runtime"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// effect is what a system call makes durable.
+type effect int
+
+const (
+	unknownFiles effect = iota // Soak cannot tell what
+	ofDescriptor               // the file of its first argument
+	ofMapping                  // the files that are mapped at its first two arguments
+)
+
+// call is a system call by which a server can make data durable.
+type call struct {
+	number uint32
+	name   string
+	effect effect
+	// If flags is not 0, the call syncs only with one of them in this argument.
+	argument, flags uint32
+}
+
+func calls() []call {
+	all := []call{
+		{number: unix.SYS_FSYNC, name: "fsync", effect: ofDescriptor},
+		{number: unix.SYS_FDATASYNC, name: "fdatasync", effect: ofDescriptor},
+		{number: unix.SYS_SYNC_FILE_RANGE, name: "sync_file_range", effect: ofDescriptor},
+		{number: unix.SYS_MSYNC, name: "msync", effect: ofMapping, argument: 2, flags: unix.MS_SYNC},
+		{number: unix.SYS_SYNC, name: "sync"},
+		{number: unix.SYS_SYNCFS, name: "syncfs"},
+		{number: unix.SYS_IO_SETUP, name: "asynchronous I/O"},
+		{number: unix.SYS_IO_URING_SETUP, name: "io_uring"},
+		{number: unix.SYS_OPENAT2, name: "openat2"},
+		{number: unix.SYS_OPENAT, name: "O_SYNC or O_DSYNC", argument: 2, flags: unix.O_DSYNC},
+		{number: unix.SYS_PWRITEV2, name: "RWF_SYNC or RWF_DSYNC", argument: 5, flags: unix.RWF_SYNC | unix.RWF_DSYNC},
+	}
+	if runtime.GOARCH == "amd64" {
+		const open = 2 // arm64 has no such call, so package unix has no name for it there
+		all = append(all, call{number: open, name: "O_SYNC or O_DSYNC", argument: 1, flags: unix.O_DSYNC})
+	}
+	return all
+}
+
+// ownArch is this program's architecture, as seccomp names it.
+func ownArch() uint32 {
+	if runtime.GOARCH == "amd64" {
+		return unix.AUDIT_ARCH_X86_64
+	}
+	return unix.AUDIT_ARCH_AARCH64
+}
+
+// notification is struct seccomp_notif of seccomp_unotify(2), and response is seccomp_notif_resp.
+type notification struct {
+	id            uint64
+	thread, flags uint32
+	number, arch  uint32
+	_             uint64
+	arguments     [6]uint64
+}
+
+type response struct {
+	id    uint64
+	_     int64
+	_     int32
+	flags uint32
+}
+
+// filter has the kernel report the calls, and every call of another architecture. It refuses none.
+func filter() []unix.SockFilter {
+	const number, arch, arguments = 0, 4, 16 // offsets in struct seccomp_data
+	load := func(offset uint32) unix.SockFilter {
+		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
+	}
+	jump := func(test uint16, value uint32, yes, no uint8) unix.SockFilter {
+		return unix.SockFilter{Code: unix.BPF_JMP | test | unix.BPF_K, K: value, Jt: yes, Jf: no}
+	}
+	report := unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_USER_NOTIF}
+	pass := unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW}
+	program := []unix.SockFilter{load(arch), jump(unix.BPF_JEQ, ownArch(), 1, 0), report, load(number)}
+	for _, c := range calls() {
+		then := []unix.SockFilter{report}
+		if c.flags != 0 {
+			then = []unix.SockFilter{load(arguments + 8*c.argument), jump(unix.BPF_JSET, c.flags, 0, 1), report, pass}
+		}
+		program = append(append(program, jump(unix.BPF_JEQ, c.number, 0, uint8(len(then)))), then...)
+	}
+	return append(program, pass)
+}
+
+// install puts the filter on the calling thread, for good, and returns where its reports come.
+func install() (listener int, err error) {
+	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil { // else it takes root
+		return 0, fmt.Errorf("prctl: %w", err)
+	}
+	program := filter()
+	fd, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_NEW_LISTENER,
+		uintptr(unsafe.Pointer(&unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]})))
+	if errno != 0 {
+		return 0, fmt.Errorf("the kernel refuses a seccomp listener: %w", errno)
+	}
+	return int(fd), nil
+}
+
+func ioctl[T notification | response | uint64](listener int, request uintptr, argument *T) error {
+	for {
+		switch _, _, errno := unix.Syscall(unix.SYS_IOCTL, uintptr(listener), request, uintptr(unsafe.Pointer(argument))); errno {
+		case 0:
+			return nil
+		case unix.EINTR:
+		default:
+			return errno
+		}
+	}
+}

@@ -1,0 +1,94 @@
+package nodedisk
+
+import (
+	"fmt"
+	"io/fs"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path"
+	"slices"
+	"strings"
+)
+
+// Tail is what a log has lost at its end.
+type Tail struct {
+	Log      string `json:"log"` // the name of its folder: "orders-0"
+	Taken    int64  `json:"taken"`
+	Unsynced int64  `json:"unsynced"`
+}
+
+// CutTails does to the logs in a watched folder what a power loss may do. A log is a folder with
+// files that match one of the patterns, and only its last file by name is cut. The seed takes half
+// to all of that file's unsynced bytes. Logs at or below a path to keep are left alone.
+func CutTails(dir string, patterns, keep []string, seed uint64) (tails []Tail, err error) {
+	if err := watched(dir); err != nil {
+		return nil, fmt.Errorf("it is not known what the server has synced: %w", err)
+	}
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	files, err := newestFiles(root.FS(), patterns, keep)
+	if err != nil {
+		return nil, err
+	}
+	random := rand.New(rand.NewPCG(seed, 0))
+	for _, name := range files {
+		tail, err := cutTail(root, name, random)
+		if err != nil {
+			return tails, fmt.Errorf("cutting %q: %w", name, err)
+		}
+		if tail.Taken > 0 {
+			tails = append(tails, tail)
+		}
+	}
+	return tails, nil
+}
+
+// newestFiles lists the last file of each log. Cutting an older one would leave a hole, not a
+// shorter log.
+func newestFiles(fsys fs.FS, patterns, keep []string) ([]string, error) {
+	newest := map[string]string{}
+	for _, pattern := range patterns {
+		names, err := fs.Glob(fsys, pattern)
+		if err != nil {
+			return nil, fmt.Errorf("pattern %q: %w", pattern, err)
+		}
+		for _, name := range names {
+			kept := slices.ContainsFunc(keep, func(k string) bool { return strings.HasPrefix(name+"/", k+"/") })
+			if info, err := fs.Lstat(fsys, name); !kept && err == nil && info.Mode().IsRegular() {
+				newest[path.Dir(name)] = max(newest[path.Dir(name)], name)
+			}
+		}
+	}
+	return slices.Sorted(maps.Values(newest)), nil
+}
+
+func cutTail(root *os.Root, name string, random *rand.Rand) (Tail, error) {
+	tail := Tail{Log: path.Base(path.Dir(name))}
+	f, err := root.OpenFile(name, os.O_RDWR, 0)
+	if err != nil {
+		return tail, err
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil {
+		return tail, err
+	}
+	synced, err := syncedLength(f)
+	if err != nil || synced >= info.Size() {
+		return tail, err
+	}
+	tail.Unsynced = info.Size() - synced
+	left := synced
+	if random.IntN(4) > 0 { // mostly the cut tears a batch
+		left += random.Int64N(tail.Unsynced/2 + 1)
+	}
+	if err := f.Truncate(left); err != nil {
+		return tail, err
+	}
+	tail.Taken = info.Size() - left
+	return tail, markSynced(f.Name()) // what has outlived a power loss is on the disk
+}

@@ -1,0 +1,160 @@
+//go:build amd64 || arm64
+
+package nodedisk
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/sys/unix"
+)
+
+// Watch notes what is synced in the folders by the calling thread, and by all processes that it
+// starts from now on. What the folders hold already counts as synced. The caller must have locked
+// its thread and never unlock it. The watch ends when that thread and those processes have ended.
+func Watch(dirs ...string) error {
+	w := &watcher{calls: calls()}
+	for _, dir := range dirs {
+		real, err := filepath.EvalSymlinks(dir) // as /proc names it
+		if err != nil {
+			return err
+		}
+		w.dirs = append(w.dirs, real)
+	}
+	err := w.start()
+	if err != nil {
+		w.missed(err)
+	}
+	return err
+}
+
+type watcher struct {
+	dirs     []string
+	calls    []call
+	listener int
+}
+
+func (w *watcher) start() (err error) {
+	for _, dir := range w.dirs {
+		if err := errors.Join(markWatched(dir, allSeen), markAllSynced(dir)); err != nil {
+			return err
+		}
+	}
+	if w.listener, err = install(); err != nil {
+		return err
+	}
+	go w.serve()
+	return w.try()
+}
+
+// try syncs a file, which the watch must see. Without a fitting /proc it would see nothing, and
+// every byte would count as unsynced.
+func (w *watcher) try() error {
+	f, err := os.CreateTemp(w.dirs[0], ".soak-sync-")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(f.Name())
+	defer f.Close()
+	if _, err := f.WriteString("x"); err != nil {
+		return err
+	}
+	if err := f.Sync(); err != nil {
+		return fmt.Errorf("trying the watch, which needs Linux 5.8: %w", err)
+	}
+	if length, err := syncedLength(f); err != nil || length != 1 {
+		return errors.Join(errors.New("the watch did not see a test file's sync"), err)
+	}
+	return nil
+}
+
+// missed notes that a sync may have gone unseen. Then nothing is taken from any of the folders.
+func (w *watcher) missed(why error) {
+	for _, dir := range w.dirs {
+		_ = markWatched(dir, why.Error()) // a folder without the mark is refused as well
+	}
+}
+
+// serve notes each call before it lets it go on. So a sync counts from its beginning, even if the
+// server is killed during it.
+func (w *watcher) serve() {
+	defer unix.Close(w.listener) // from then on the calls fail, and none waits for ever
+	for {
+		ready := []unix.PollFd{{Fd: int32(w.listener), Events: unix.POLLIN}}
+		if _, err := unix.Poll(ready, -1); errors.Is(err, unix.EINTR) {
+			continue
+		}
+		if ready[0].Revents&unix.POLLIN == 0 {
+			return // nobody has the filter any more
+		}
+		var n notification
+		err := ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_RECV, &n)
+		if err == nil {
+			// A caller that was killed meanwhile has synced nothing.
+			if why := w.note(&n); why != nil && !errors.Is(ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_ID_VALID, &n.id), unix.ENOENT) {
+				w.missed(why)
+			}
+			err = ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_SEND, &response{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE})
+		}
+		if err != nil && !errors.Is(err, unix.ENOENT) { // ENOENT: a signal has ended the call
+			w.missed(fmt.Errorf("the watch of syncs has ended: %w", err))
+			return
+		}
+	}
+}
+
+func (w *watcher) note(n *notification) error {
+	i := slices.IndexFunc(w.calls, func(c call) bool { return c.number == n.number })
+	if i < 0 || n.arch != ownArch() {
+		return errors.New("the server is a program of another architecture")
+	}
+	switch c := w.calls[i]; c.effect {
+	case ofDescriptor:
+		return w.noteDescriptor(n.thread, int32(n.arguments[0]))
+	case ofMapping:
+		return w.noteMapping(n.thread, n.arguments[0], n.arguments[1])
+	default:
+		return fmt.Errorf("the server uses %s, and Soak cannot tell which bytes that syncs", c.name)
+	}
+}
+
+func (w *watcher) inside(path string) bool {
+	return slices.ContainsFunc(w.dirs, func(dir string) bool { return strings.HasPrefix(path, dir+"/") })
+}
+
+func (w *watcher) noteDescriptor(thread uint32, fd int32) error {
+	link := fmt.Sprintf("/proc/%d/fd/%d", thread, fd)
+	path, err := os.Readlink(link)
+	if err == nil && w.inside(path) {
+		err = markSynced(link)
+	}
+	if errors.Is(err, fs.ErrNotExist) { // it is closed, so the call fails
+		return nil
+	}
+	return err
+}
+
+// noteMapping counts mapped files as synced in whole. It finds them by name, so it looks again if
+// one has just been renamed.
+func (w *watcher) noteMapping(thread uint32, address, length uint64) (err error) {
+	for range 3 {
+		var maps []byte
+		if maps, err = os.ReadFile(fmt.Sprintf("/proc/%d/maps", thread)); err != nil {
+			return err
+		}
+		for _, path := range mappedFiles(string(maps), address, address+length) {
+			if w.inside(path) {
+				err = errors.Join(err, markSynced(path))
+			}
+		}
+		if !errors.Is(err, fs.ErrNotExist) {
+			break
+		}
+	}
+	return err
+}

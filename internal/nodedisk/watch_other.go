@@ -1,0 +1,17 @@
+//go:build !linux || !(amd64 || arm64)
+
+package nodedisk
+
+import (
+	"errors"
+	"os"
+)
+
+var errNoWatch = errors.New("seeing a server's syncs needs Linux on amd64 or arm64; --driver docker has that")
+
+// Watch fails on this system.
+func Watch(...string) error { return errNoWatch }
+
+func watched(string) error                 { return errNoWatch }
+func markSynced(string) error              { return errNoWatch }
+func syncedLength(*os.File) (int64, error) { return 0, errNoWatch }
