@@ -72,6 +72,8 @@ type Profile struct {
 	// Failover is how long it may take until another node leads what a dead one led, InSync how long
 	// until a replica has caught up. 0: that is not known, so it is measured and not judged.
 	Failover, InSync time.Duration
+	// Disk says what the data folder holds; nil: nothing is ever taken from it.
+	Disk *Disk
 	// Next is the same server in another release, for upgrades; nil if there is none. Containers
 	// run its Image.
 	Next *Profile
@@ -245,8 +247,8 @@ func (p Profile) Bears(can Capabilities) Capabilities {
 	for kind, why := range can {
 		switch k := KindOf(kind); {
 		case why != "":
-		case p.Silent && k.Shimmed:
-			can[kind] = "only the reference broker has the fault shim that it takes"
+		case p.diskProblem(k) != "":
+			can[kind] = p.diskProblem(k)
 		case p.Next == nil && k.Release != SameRelease:
 			can[kind] = "no other release of the server is named"
 		}
@@ -260,7 +262,7 @@ func (c Config) Profile() Profile {
 		return *c.Server
 	}
 	p := Profile{
-		Name: "the reference broker", Lifeline: "--owner-fd", Data: "/data", Private: "SOAK_BROKER_",
+		Name: "the reference broker", Lifeline: "--owner-fd", Data: "/data", Private: "SOAK_BROKER_", Disk: &referenceDisk,
 		Ports: map[string]int{PortClient: 9092, PortPeer: 9093, PortAdmin: 9644}, Ended: []int{0}, Misused: 2, Log: referenceLog,
 		Command: []string{
 			"{{.Program}}", "broker", "--id", "{{.ID}}", "--data", "{{.Data}}", "--listen", "{{.Listen.client}}", "--advertise", "{{.Clients}}",

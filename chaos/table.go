@@ -245,6 +245,10 @@ var kinds = []Kind{
 		What: "power failure: data that was not synced is lost; the nodes are started again",
 		Why:  "data that was not synced is lost: what was acknowledged must survive",
 	}, {
+		Name: DiskLoss, Class: Ending, State: "disk lost",
+		What: "SIGKILL; the node is started again with an empty disk, but for what it needs as a raft voter",
+		Why:  "its records are gone: it must not lead before it has copied them again",
+	}, {
 		Name: DiskCrash, Class: Ending, State: "killed while writing", Simulated: true, Turn: 10, Low: called, High: calledAtMost,
 		What: "SIGKILL in the middle of a disk operation",
 		Why:  "it dies in the middle of a write: the torn end of the log must be found and truncated",

@@ -67,8 +67,9 @@ type cluster struct {
 	lock    *owner.Lock // nil where the caller holds it
 
 	engine  *engine
-	image   string // of nodes
-	sidecar string // of sidecars
+	image   string        // of nodes
+	sidecar string        // of sidecars
+	watch   *watchProgram // nil unless the nodes' syncs are watched
 	subnet  netip.Prefix
 	network string      // its name
 	clock   *difference // at the start; nil if it is not known
@@ -172,6 +173,9 @@ func (c *cluster) Start(ctx context.Context) (err error) {
 		return err
 	}
 	if err := c.chooseImages(ctx); err != nil {
+		return err
+	}
+	if err := c.findWatch(ctx); err != nil {
 		return err
 	}
 	c.setClock(ctx, clockTime)

@@ -188,6 +188,9 @@ func (c *cluster) create(ctx context.Context, n *node) error {
 	if err != nil {
 		return explain(ctx, err)
 	}
+	if err := c.copyWatch(ctx, n.container().ID); err != nil {
+		return err
+	}
 	n.made = release
 	return nil
 }

@@ -54,7 +54,7 @@ func (c *cluster) command(n *node) (program, arguments []string, env map[string]
 		return nil, words[1:], nil, nil
 	}
 	env, err = profile.FillEnv(view)
-	return words, nil, env, err
+	return c.watched(words), nil, env, err
 }
 
 // equip writes the profile's files into a node's container. Before the first start, it also runs

@@ -77,7 +77,7 @@ func TestWhatAForeignServerCannotHave(t *testing.T) {
 	can := mine().Capabilities()
 	for kind, why := range can {
 		k := chaos.KindOf(kind)
-		if lacks := k.Shimmed || k.Release != chaos.SameRelease; lacks != (why != "") {
+		if lacks := k.Shimmed || kind == chaos.DiskLoss || k.Release != chaos.SameRelease; lacks != (why != "") {
 			t.Errorf("%s: %q", kind, why)
 		}
 	}

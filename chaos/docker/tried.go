@@ -89,22 +89,9 @@ func (e *engine) tryRules(ctx context.Context, image string, labels map[string]s
 		_, gone := e.ContainerRemove(call, made.ID, client.ContainerRemoveOptions{Force: true})
 		err = errors.Join(err, gone)
 	}()
-	conn, err := e.ContainerAttach(ctx, made.ID, client.ContainerAttachOptions{Stream: true, Stdout: true, Stderr: true})
+	said, err := e.output(ctx, made.ID)
 	if err != nil {
 		return tried, err
-	}
-	defer conn.Close()
-	defer context.AfterFunc(ctx, conn.Close)()
-	if _, err := e.ContainerStart(ctx, made.ID, client.ContainerStartOptions{}); err != nil {
-		return tried, err
-	}
-	var said []byte
-	for f := (frames{conn.Reader}); ; {
-		_, content, err := f.next(nil)
-		if err != nil {
-			break // its end, or nonsense, which the next step tells
-		}
-		said = append(said, content...)
 	}
 	if err := json.Unmarshal(said, &tried); err != nil {
 		return tried, fmt.Errorf("the sidecar says %q", chaos.Quote(said))

@@ -137,6 +137,9 @@ func (e *Engine) targets(s chaos.Spec) ([]Node, error) {
 // effect is what a kind of fault does.
 func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
 	k := chaos.KindOf(s.Kind)
+	if s.Kind == chaos.DiskLoss || s.Kind == chaos.PowerLoss && e.c.Slow { // other servers have no shim
+		return e.newLosing(s, targets)
+	}
 	if k.Shimmed {
 		return e.newDisks(s, targets)
 	}

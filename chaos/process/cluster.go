@@ -123,6 +123,9 @@ func CapabilitiesOf(p chaos.Profile) chaos.Capabilities {
 			can[kind] = callersHidden()
 		}
 	}
+	if p.Silent && can[chaos.PowerLoss] == "" && watchable() != nil {
+		can[chaos.PowerLoss] = "what the nodes sync cannot be seen: " + watchable().Error()
+	}
 	return can
 }
 
@@ -220,6 +223,9 @@ func (c *cluster) prepare() (err error) {
 			return err
 		}
 	}
+	if err := c.watchSyncs(); err != nil {
+		return err
+	}
 	return c.openLinks()
 }
 
@@ -254,7 +260,7 @@ func (c *cluster) openLinks() error {
 // view is what the texts of the profile see of a node.
 func (c *cluster) view(n *node) chaos.NodeView {
 	v := c.cfg.View(n.id)
-	v.Program, v.Data, v.Files, v.Clients, v.Listen = c.executable, n.data, filepath.Join(n.data, "files"), n.client.Addr(), n.addresses()
+	v.Program, v.Data, v.Files, v.Clients, v.Listen = c.executable, n.data, filepath.Join(n.data, filesFolder), n.client.Addr(), n.addresses()
 	for _, to := range c.nodes {
 		peer := to.addresses()
 		for port, d := range to.doors {

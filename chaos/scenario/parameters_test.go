@@ -35,6 +35,7 @@ faults:
   - {kind: flapping-partition, target: n2, every: 300ms, at: 3s}
   - {kind: connection-reset, target: all, every: 100ms, at: 3s}
   - {kind: power-loss, target: all, at: 3s}
+  - {kind: disk-loss, target: n2, at: 3s}
   - {kind: disk-crash, target: n3, at: 3s}
   - {kind: disk-full, target: n3, at: 3s}
   - {kind: slow-disk, target: n3, factor: 20, at: 3s}

@@ -37,6 +37,7 @@ func Capabilities() chaos.Capabilities {
 	for _, kind := range append(swarmKinds(), requestKinds()...) {
 		can[kind] = ""
 	}
+	can[chaos.DiskLoss] = "" // it has no Turn, and comes on top of a schedule
 	return can
 }
 

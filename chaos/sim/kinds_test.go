@@ -28,8 +28,8 @@ func TestEachKindBitesAndHeals(t *testing.T) {
 		chaos.Flapping: "dropped", chaos.Reset: "connections reset", chaos.PowerLoss: "lost power", chaos.DiskCrash: "into a disk operation",
 		chaos.DiskFull: "refused", chaos.SlowDisk: "longer", chaos.WriteError: "refused", chaos.SyncError: "refused", chaos.ReadError: "refused",
 		chaos.BitRot: "refuses to start", chaos.ClockJump: "jumped", chaos.ClockRate: "+20000 ppm", chaos.SlowNode: "a turn took",
-		chaos.ClientCrash: "operations cut off",
-		chaos.Stop:        "exit code 0", chaos.Rolling: "n3: up again", chaos.CrashLoop: "killed",
+		chaos.ClientCrash: "operations cut off", chaos.DiskLoss: "lost its disk",
+		chaos.Stop: "exit code 0", chaos.Rolling: "n3: up again", chaos.CrashLoop: "killed",
 		chaos.AllApart: "dropped", chaos.ClientsCut: "dropped", chaos.Delay: "longer", chaos.Loss: "dropped",
 		chaos.RequestLate: "1 Produce request held back", chaos.RequestDrop: "1 Fetch request dropped", chaos.AnswerDrop: "1 Produce answer dropped",
 	}

@@ -24,6 +24,8 @@ func (s *sim) end(f *fault) {
 		s.stopAll(f)
 	case chaos.PowerLoss:
 		s.losePower(f)
+	case chaos.DiskLoss:
+		s.loseDisks(f)
 	case chaos.DiskCrash:
 		s.armCrash(f)
 	default:

@@ -9,6 +9,7 @@ import (
 	"soak/chaos/docker/relay"
 	"soak/chaos/docker/sidecar"
 	"soak/internal/meter"
+	"soak/internal/nodedisk"
 )
 
 func main() {
@@ -27,6 +28,8 @@ func run(args []string) int {
 			return relay.Main(args[1:], os.Stdin, os.Stdout, os.Stderr)
 		case meter.Command: // what a profile's node uses, seen from its process namespace
 			return meter.Main(args[1:], os.Stdin, os.Stdout, os.Stderr)
+		case nodedisk.Command: // sees what a server syncs, and takes data from its volume
+			return nodedisk.Main(args[1:], os.Stdin, os.Stdout, os.Stderr)
 		case "hop": // the way of a run to brokers that only containers reach
 			return hop.Main(args[1:], os.Getenv, os.Stdin, os.Stderr)
 		}

@@ -1,0 +1,42 @@
+package chaos
+
+// Disk says what a node's data folder holds, for faults that take data from it. Paths are relative
+// to that folder.
+type Disk struct {
+	// Logs are patterns of the files that records are appended to. Each folder is one log, and its
+	// last file by name is the newest.
+	Logs []string
+	// Votes are the files and folders that a raft voter must never lose: its identity, votes and
+	// log. Raft guarantees nothing about a voter that forgets them.
+	Votes []string
+}
+
+// referenceDisk needs no Logs, as the broker's fault shim takes its power.
+var referenceDisk = Disk{Votes: []string{"node.json", "raft"}}
+
+// Kept is what a node keeps of its disk when it loses the rest: nothing, unless it votes.
+func (c Config) Kept(id int32) []string {
+	if disk := c.Profile().Disk; disk != nil && c.Controls(id) {
+		return disk.Votes
+	}
+	return nil
+}
+
+// WatchesSyncs reports whether the driver must see what nodes sync, so that they can lose power.
+func (c Config) WatchesSyncs() bool { return c.DiskFaults && c.Profile().losesTails() }
+
+// losesTails reports whether a power loss is brought about from outside, by cutting logs.
+func (p Profile) losesTails() bool { return p.Silent && p.Disk != nil && len(p.Disk.Logs) > 0 }
+
+// diskProblem says why the server cannot have a fault of its disk, "" if it can or if it is none.
+func (p Profile) diskProblem(k Kind) string {
+	switch {
+	case k.Name == DiskLoss && p.Disk == nil:
+		return "the profile has no section disk, which says what a node may lose"
+	case k.Name == PowerLoss && p.Silent && !p.losesTails():
+		return "the profile does not name the server's logs (disk: logs)"
+	case k.Name != PowerLoss && p.Silent && k.Shimmed:
+		return "only the reference broker has the fault shim that it takes"
+	}
+	return ""
+}

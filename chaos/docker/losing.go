@@ -1,0 +1,130 @@
+package docker
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"strconv"
+	"strings"
+
+	"github.com/moby/moby/api/types/container"
+	"github.com/moby/moby/client"
+
+	"soak/chaos"
+	"soak/internal/nodedisk"
+)
+
+// partDisk labels the containers that take data from a node's volume.
+const partDisk = "disk"
+
+// watchFolder is where a server's container has Soak's own program, which sees what it syncs.
+const watchFolder = "/.soak"
+
+// watchProgram is that program.
+type watchProgram struct {
+	packed []byte   // its files, as a tar
+	start  []string // the words that run it
+}
+
+// findWatch gets the program ready, if nodes are to lose power.
+func (c *cluster) findWatch(ctx context.Context) error {
+	if !c.cfg.WatchesSyncs() {
+		return nil
+	}
+	p, err := findProgram(ctx, c.engine.arch, func(string, ...any) {}) // its image has logged that
+	if err != nil {
+		return err
+	}
+	w := &watchProgram{start: []string{watchFolder + nodeProgram}}
+	for i, f := range p.files {
+		at := path.Join(watchFolder, f.name)
+		if isLoader := "/"+f.name != nodeProgram && !strings.HasPrefix(f.name, libraryFolder+"/"); isLoader {
+			// The image has another C library, or none. The server must not see ours.
+			w.start = []string{at, "--library-path", path.Join(watchFolder, libraryFolder), watchFolder + nodeProgram}
+		}
+		p.files[i].name = at[1:]
+	}
+	w.packed, err = pack(p.files)
+	c.watch = w
+	return err
+}
+
+// watched is a server's command as its container runs it.
+func (c *cluster) watched(server []string) []string {
+	if c.watch == nil {
+		return server
+	}
+	return append(append([]string(nil), c.watch.start...), nodedisk.WatchArgs(c.profile.Data, server)...)
+}
+
+// copyWatch puts the program into a new container.
+func (c *cluster) copyWatch(ctx context.Context, id string) error {
+	if c.watch == nil {
+		return nil
+	}
+	if _, err := c.engine.CopyToContainer(ctx, id, client.CopyToContainerOptions{DestinationPath: "/", Content: bytes.NewReader(c.watch.packed)}); err != nil {
+		return fmt.Errorf("copying the program that watches syncs: %w", explain(ctx, err))
+	}
+	return nil
+}
+
+// Lose implements faults.Stored. The work is done in a container that has only the node's volumes.
+func (n *node) Lose(ctx context.Context, job nodedisk.Job) (loss nodedisk.Loss, err error) {
+	if n.lent != nil {
+		return loss, errors.New("its container is somebody else's")
+	}
+	n.starting.Lock()
+	defer n.starting.Unlock()
+	if _, up := n.running(); up {
+		return loss, errors.New("it runs again")
+	}
+	c := n.of
+	job.Dir, job.Logs, job.Keep = c.view(n).Data, c.profile.Disk.Logs, c.cfg.Kept(n.id)
+	if job.Erase && len(job.Keep) == 0 {
+		n.prepared = false
+	}
+	labels := c.labels(partDisk)
+	labels[labelNode] = strconv.Itoa(int(n.id))
+	made, err := c.engine.ContainerCreate(ctx, client.ContainerCreateOptions{
+		Config: &container.Config{Image: c.sidecar, Cmd: job.Args(), User: "0:0", AttachStdout: true, AttachStderr: true, Labels: labels},
+		HostConfig: &container.HostConfig{
+			NetworkMode: "none", VolumesFrom: []string{n.container().ID}, ReadonlyRootfs: true, LogConfig: container.LogConfig{Type: "none"},
+			CapDrop: []string{"ALL"}, CapAdd: []string{"DAC_OVERRIDE"}, SecurityOpt: []string{"no-new-privileges"}, // the files are the server's
+		},
+	})
+	if err != nil {
+		return loss, explain(ctx, err)
+	}
+	defer c.dispose(made.ID) // the volumes are the node's
+	said, err := c.engine.output(ctx, made.ID)
+	if err != nil {
+		return loss, explain(ctx, err)
+	}
+	if json.Unmarshal(said, &loss) != nil {
+		return loss, errors.New(chaos.Quote(bytes.TrimSpace(said)))
+	}
+	return loss, nil
+}
+
+// output starts a container, and returns all that it prints until it ends.
+func (e *engine) output(ctx context.Context, id string) (said []byte, err error) {
+	conn, err := e.ContainerAttach(ctx, id, client.ContainerAttachOptions{Stream: true, Stdout: true, Stderr: true})
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, conn.Close)()
+	if _, err := e.ContainerStart(ctx, id, client.ContainerStartOptions{}); err != nil {
+		return nil, err
+	}
+	for f := (frames{conn.Reader}); ; {
+		_, content, err := f.next(nil)
+		if err != nil { // its end, or nonsense, which the caller tells
+			return said, ctx.Err()
+		}
+		said = append(said, content...)
+	}
+}

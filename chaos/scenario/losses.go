@@ -1,0 +1,38 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// notePowerLosses explains what dropPowerLosses leaves out.
+const notePowerLosses = "left out, as a server that does not sync what it acknowledges need not survive them: " +
+	"power losses of all nodes, and those of a mix, which may hit the last replica in sync"
+
+// dropPowerLosses keeps only the power losses that a scenario aims at some nodes, and reports
+// whether there were others.
+func (s *Scenario) dropPowerLosses() bool {
+	before := len(s.Faults) + len(s.Mix.Kinds)
+	s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return f.Kind == chaos.PowerLoss && f.Target == TargetAll })
+	s.Mix.Kinds = slices.DeleteFunc(s.Mix.Kinds, func(kind string) bool { return kind == chaos.PowerLoss })
+	return len(s.Faults)+len(s.Mix.Kinds) < before
+}
+
+// refuseLosses refuses a scenario on an attached cluster if it exists to destroy data. Its load
+// alone would hold, and seem to answer the scenario's question. Other scenarios only lose such
+// faults, as all faults of nodes.
+func (s *Scenario) refuseLosses() error {
+	kinds := s.FaultKinds()
+	other := func(kind string) bool { return kind != chaos.DiskLoss && kind != chaos.PowerLoss }
+	onlyLosses := slices.Contains(kinds, chaos.DiskLoss) && !slices.ContainsFunc(kinds, other)
+	if !onlyLosses && !slices.Contains(s.Situations, history.LossyReplicaFirst) {
+		return nil
+	}
+	return &Error{
+		Msg:  fmt.Sprintf("the scenario %s destroys a broker's data, and Soak never does that to an attached cluster", s.Name),
+		Hint: "have Soak start a cluster with your settings: --profile kafka --config FILE",
+	}
+}
