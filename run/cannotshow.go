@@ -21,7 +21,7 @@ func CannotShow(b bugs.Entry, s *scenario.Scenario) string {
 		return "no topic with retention"
 	case b.Partitions > 0 && s.Partitions() <= b.Partitions:
 		return fmt.Sprintf("not more than %d partitions", b.Partitions)
-	case b.Unsynced && s.Flush != scenario.FlushNone:
+	case b.Unsynced && s.Flush != scenario.FlushNone && !s.Draw.Flush:
 		return "needs flush: none"
 	case b.Needs != "" && !slices.Contains(s.FaultKinds(), b.Needs):
 		return "no " + b.Needs

@@ -9,8 +9,8 @@ import (
 )
 
 // fillLogStart asks the node where a log begins, if it has refused an offset without saying so, as
-// Kafka does. Otherwise a consumer that retention has overtaken would never read on. If the question
-// fails, the next refusal brings it up again.
+// Kafka does. Otherwise a consumer that retention has overtaken would never read on. If the
+// question fails, the next refusal brings it up again.
 func (l *fetchLane) fillLogStart(ctx context.Context, of place, answer *kmsg.FetchResponseTopicPartition) {
 	if answer.ErrorCode != protocol.CodeOffsetOutOfRange || answer.LogStartOffset >= 0 {
 		return

@@ -50,10 +50,10 @@ func (c *cluster) command(n *node) (program, arguments []string, env map[string]
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	if !c.profile.Silent {
-		return nil, words[1:], nil, nil
-	}
 	env, err = profile.FillEnv(view)
+	if !c.profile.Silent {
+		return nil, words[1:], env, err
+	}
 	return c.watched(words), nil, env, err
 }
 

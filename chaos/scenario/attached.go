@@ -218,6 +218,7 @@ func (s *Scenario) notAttached() []string {
 		{s.Liveness.On(), "liveness"},
 		{s.Workloads.Autocreate.PerMinute > 0, "the workload autocreate"},
 		{s.Sim != Sim{}, "sim"},
+		{s.Thresholds != chaos.Thresholds{} || len(s.ProfileThresholds) > 0, "thresholds"},
 		{len(s.Settings) > 0, "settings (" + SettingWords(s.Settings) + ")"},
 	} {
 		if part.has {
