@@ -53,6 +53,7 @@ func (s *Scenario) Outside(session time.Duration, can chaos.Capabilities) (*Scen
 	}
 	c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool { return cannot(f.Kind) })
 	c.Mix.Kinds = slices.DeleteFunc(slices.Clone(c.Mix.Kinds), cannot)
+	unsafe := c.dropPowerLosses()
 	if len(c.Mix.Kinds) == 0 {
 		c.Mix = Mix{}
 	} else {
@@ -69,6 +70,9 @@ func (s *Scenario) Outside(session time.Duration, can chaos.Capabilities) (*Scen
 	var notes []string
 	if left != nil {
 		notes = append(notes, fmt.Sprintf("left out, as this server and driver cannot have them: %s", strings.Join(left, ", ")))
+	}
+	if unsafe {
+		notes = append(notes, notePowerLosses)
 	}
 	if note := c.fitMinimums(s); note != "" {
 		notes = append(notes, note)
