@@ -21,7 +21,7 @@ var (
 )
 
 func allKinds() []string {
-	return slices.Concat(awayKinds, otherKinds, requestKinds, []string{chaos.Reassign})
+	return slices.Concat(awayKinds, otherKinds, lossKinds, requestKinds, []string{chaos.Reassign})
 }
 
 // Times of a server that is not made for tests.
@@ -58,7 +58,7 @@ func (d *drawer) fault(r dice, kind string) scenario.Fault {
 	f.Clients = k.TakesClients() && r.one(3) && !d.tearable()
 	switch kind {
 	case chaos.CrashLoop: // it dies while it starts, or soon after
-		f.Every = r.between(startTime/2, startTime+2*time.Second)
+		f.Every = r.whileStarting()
 		f.For = scenario.Fixed(f.Every*2 + time.Second)
 	case chaos.Rolling:
 		f.Every, f.For = 2*time.Second, scenario.Fixed(time.Duration(d.s.Nodes-1)*startTime)

@@ -3,7 +3,6 @@ package swarm
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"soak/chaos/scenario"
 	"soak/history"
@@ -69,8 +68,11 @@ func OffersOf(run *history.Run) Offers {
 // driver, it has those that they can have: Server.Kinds.
 func Probe(d scenario.Defaults) (*scenario.Scenario, error) {
 	s, err := Survey(d)
-	if err == nil {
-		s.Controllers, s.Mix = 1, scenario.Mix{Kinds: allKinds(), Period: scenario.Fixed(time.Minute)}
+	if err != nil {
+		return nil, err
 	}
-	return s, err
+	for _, kind := range allKinds() {
+		s.Faults = append(s.Faults, scenario.Fault{Kind: kind, Target: node(0)})
+	}
+	return s, nil
 }

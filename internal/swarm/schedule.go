@@ -31,6 +31,10 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 		return end
 	}
 	long, requests, moves := r.one(3), d.requestKinds(r), r.one(4) && len(d.usable([]string{chaos.Reassign})) > 0
+	// A move may leave a partition with fewer replicas than a loss needs.
+	if losing := d.losing(d.stream("losses")); r.one(2) && losing != nil && !moves {
+		own = append(own, losing, losing, losing)
+	}
 	// An episode that does not fit is dropped, so a few more tries fill the end with short ones.
 	for misses := 0; misses < 8; {
 		var e episode
@@ -107,12 +111,15 @@ func (d *drawer) inRecovery(r dice, kinds []string) episode {
 	if e != nil {
 		back := r.soon(2 * time.Second)
 		if chaos.Does(e[0].Kind, chaos.Ending) {
-			back = r.between(startTime/2, startTime+2*time.Second)
+			back = r.whileStarting()
 		}
 		e[1].At = scenario.Fixed(e[0].For.Fixed + back)
 	}
 	return e
 }
+
+// whileStarting is a time after a node's start at which it probably catches up.
+func (r dice) whileStarting() time.Duration { return r.between(startTime/2, startTime+2*time.Second) }
 
 // pair draws faults of two nodes. Two roles may mean the same node, so the second is any follower
 // that is free, or both are named.

@@ -83,8 +83,13 @@ func unfit(s *scenario.Scenario, server Server) string {
 			return "a topic ignores the user's settings"
 		}
 	}
-	for _, f := range s.Faults {
+	for i, f := range s.Faults {
+		loses := slices.Contains(lossKinds, f.Kind)
 		switch {
+		case loses && (f.Target == scenario.TargetAll || strings.Contains(f.Target, "+") || f.Overlap && !s.Faults[i-1].OfRequests()):
+			return f.Kind + " may hit the last replica in sync"
+		case loses && (server.Defaults.MinISR == 1 || slices.Contains(s.FaultKinds(), chaos.Reassign)):
+			return f.Kind + " may hit the only copy of a record"
 		case transacts && (server.Offers.Tearable || s.OlderTransactions()) && (f.Delays() || f.Clients || f.Kind == chaos.ClientsCut):
 			return f.Kind + " can tear a transaction of the older protocol"
 		case f.Target == scenario.TargetRaftLeader && !f.Optional && (s.Controllers > 0 || !server.Profile.MetadataLog):
