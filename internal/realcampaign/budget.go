@@ -30,5 +30,5 @@ func (e *estimator) needs(expected time.Duration) time.Duration {
 		return expected + firstOverrun
 	}
 	sorted := slices.Sorted(slices.Values(e.overruns))
-	return expected + sorted[(3*len(sorted)-1)/4]
+	return expected + sorted[3*(len(sorted)-1)/4]
 }

@@ -32,6 +32,9 @@ type Job struct {
 	Repeat   int // 0 for a seed's first run
 	Scenario *scenario.Scenario
 	Needs    time.Duration // an estimate
+	// Within is when the run is to be interrupted, because it would overrun the campaign's time by
+	// half of Needs. 0: there is no such time.
+	Within time.Duration
 }
 
 // Options of a campaign.
@@ -156,8 +159,12 @@ func (c *running) step() (more bool, err error) {
 	if unsurveyed {
 		needs += firstOverrun
 	}
+	left := c.Time - c.Now().Sub(c.began)
+	if c.Time > 0 {
+		job.Within = left + job.Needs/2
+	}
 	switch {
-	case c.Time > 0 && c.Now().Sub(c.began)+needs > c.Time:
+	case c.Time > 0 && needs > left:
 		c.Unfit = needs
 		return false, nil
 	case unsurveyed:

@@ -1,6 +1,7 @@
 package realcampaign
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -46,8 +47,9 @@ func (f *fake) Plan(_ uint64, offers swarm.Offers) (*scenario.Scenario, time.Dur
 }
 
 func (f *fake) Run(j Job) (Result, error) {
-	f.ran, f.now = append(f.ran, j.Seed), f.now.Add(f.takes)
-	if len(f.ran) == f.stopAt {
+	takes := min(f.takes, cmp.Or(j.Within, f.takes))
+	f.ran, f.now = append(f.ran, j.Seed), f.now.Add(takes)
+	if len(f.ran) == f.stopAt || takes < f.takes {
 		return Result{}, ErrStopped
 	}
 	r := Result{Outcome: Held}
@@ -141,6 +143,16 @@ func TestNoRunBeginsThatCannotFit(t *testing.T) {
 			t.Errorf("runs of %s: %d in %s, the next needs %s", takes, len(f.ran), took, end.Unfit)
 		}
 	}
+}
+
+func TestARunThatOverrunsTheBudgetIsLeftForNextTime(t *testing.T) {
+	f, dir := newFake(nil), t.TempDir()
+	f.takes = time.Hour
+	if end := f.campaign(t, dir, 0, 10*time.Minute); end.Seeds != 0 || f.now.Sub(time.Time{}) > 12*time.Minute {
+		t.Errorf("%d seeds in %s", end.Seeds, f.now.Sub(time.Time{}))
+	}
+	f.campaign(t, dir, 1, 0)
+	f.want(t, 1, 1)
 }
 
 func TestOneRunThatHungDoesNotEndACampaign(t *testing.T) {

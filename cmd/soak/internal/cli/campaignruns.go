@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -132,7 +133,10 @@ func (p *profileRuns) Survey() (none realcampaign.Survey, err error) {
 		return none, err
 	}
 	file := filepath.Join(p.out, "survey.yaml")
-	report, folder, err := p.child(file, surveySeed, s, s.Expected())
+	report, folder, err := p.child(p.stop.ctx, file, surveySeed, s, s.Expected())
+	if err != nil && p.stop.asked() {
+		return none, realcampaign.ErrStopped
+	}
 	if err != nil {
 		return none, err
 	}
@@ -165,9 +169,14 @@ func (p *profileRuns) Run(j realcampaign.Job) (none realcampaign.Result, err err
 		return none, err
 	}
 	p.say("%s", jobWords(j))
-	report, folder, err := p.child(p.seedFile(j.Seed), j.Seed, j.Scenario, j.Needs)
+	ctx, cancel := context.WithTimeout(p.stop.ctx, cmp.Or(j.Within, math.MaxInt64))
+	defer cancel()
+	report, folder, err := p.child(ctx, p.seedFile(j.Seed), j.Seed, j.Scenario, j.Needs)
 	switch refused, _ := errors.AsType[*failure](err); {
-	case p.stop.asked() && (report == nil || report.Outcome != checkers.Violated):
+	case ctx.Err() != nil && (report == nil || report.Outcome == checkers.Inconclusive):
+		if !p.stop.asked() {
+			p.note("the run of seed %d was interrupted, as --time is over; the same command makes it again", j.Seed)
+		}
 		return none, realcampaign.ErrStopped
 	case refused != nil && refused.code == exitUsage: // the next ones would fail in the same way
 		return none, err
@@ -199,12 +208,12 @@ func (p *profileRuns) result(report *checkers.Report, folder *results.Folder) (n
 }
 
 // child runs a scenario from a file of the campaign's folder.
-func (p *profileRuns) child(file string, seed uint64, s *scenario.Scenario, needs time.Duration) (*checkers.Report, *results.Folder, error) {
+func (p *profileRuns) child(ctx context.Context, file string, seed uint64, s *scenario.Scenario, needs time.Duration) (*checkers.Report, *results.Folder, error) {
 	if err := os.WriteFile(file, s.YAML(), 0o644); err != nil {
 		return nil, nil, fmt.Errorf("writing the scenario of seed %d: %w", seed, err)
 	}
 	// A run bounds each of its phases. This is for one that hangs.
-	ctx, cancel := context.WithTimeout(p.stop.ctx, 3*needs+10*time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, 3*needs+10*time.Minute)
 	defer cancel()
 	last, folder, err := p.childRun(ctx, p.command(nil, file, seed, p.request), killAfter, io.Discard)
 	if err != nil {
