@@ -64,9 +64,13 @@ func (c *callers) of(from, to netip.AddrPort, pids []int) (pid int, open bool, e
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	maps.DeleteFunc(c.files, func(pid int, _ map[string]bool) bool { return !slices.Contains(pids, pid) }) // it has ended
-	for _, pid := range pids {
-		if c.holds(pid, want) {
-			return pid, true, nil
+	// The files of all processes come last. A broker gives a new connection up after 500 ms, and on
+	// a busy machine it takes longer to look at the thousands of files of the other nodes.
+	for _, files := range []bool{false, true} {
+		for _, pid := range pids {
+			if c.holds(pid, want, files) {
+				return pid, true, nil
+			}
 		}
 	}
 	return 0, true, nil
@@ -110,8 +114,9 @@ func socketPair(from, to netip.AddrPort, prefix string) []byte {
 	return []byte(" " + address(from) + " " + address(to) + " ")
 }
 
-// holds reports whether a process has a socket open. One that has ended has none. The caller holds c.mu.
-func (c *callers) holds(pid int, socket string) bool {
+// holds reports whether a process has a socket open, either among what were files at the last look
+// or among the rest. One that has ended has none. The caller holds c.mu.
+func (c *callers) holds(pid int, socket string, files bool) bool {
 	dir := filepath.Join("/proc", strconv.Itoa(pid), "fd")
 	open, err := os.Open(dir)
 	if err != nil {
@@ -121,19 +126,14 @@ func (c *callers) holds(pid int, socket string) bool {
 	names, _ := open.Readdirnames(-1) // what was read before an error counts
 	before, now := c.files[pid], map[string]bool{}
 	found := false
-	for _, files := range []bool{false, true} {
-		for _, name := range names {
-			if before[name] != files {
-				continue
-			}
-			if found {
-				now[name] = files
-				continue
-			}
-			is, err := os.Readlink(filepath.Join(dir, name))
-			now[name] = err == nil && !strings.HasPrefix(is, "socket:")
-			found = found || err == nil && is == socket
+	for _, name := range names {
+		if found || before[name] != files {
+			now[name] = before[name]
+			continue
 		}
+		is, err := os.Readlink(filepath.Join(dir, name))
+		now[name] = err == nil && !strings.HasPrefix(is, "socket:")
+		found = err == nil && is == socket
 	}
 	if c.files == nil {
 		c.files = map[int]map[string]bool{}

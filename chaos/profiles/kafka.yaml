@@ -19,6 +19,7 @@ ports: {client: 9092, peer: 9093, controller: 9094}
 files:
   # From 3.9 on, the raft leader tells the others its address. Among processes that must be Soak's
   # proxy, or they get past a network partition. Older releases refuse to advertise a controller.
+  # A broker that cannot register exits by design, by default after a minute. Faults may last longer.
   server.properties: |
     {{$advertise := and .Controller (ne .Listen.controller .Peer.controller) (hasclass .Set.home .Set.classpath "kafka-raft" "org.apache.kafka.raft.Endpoints") -}}
     process.roles={{if .Broker}}broker{{end}}{{if and .Broker .Controller}},{{end}}{{if .Controller}}controller{{end}}
@@ -39,6 +40,7 @@ files:
     log.dirs={{.Data}}/log
     broker.session.timeout.ms={{.Session.Milliseconds}}
     broker.heartbeat.interval.ms=500
+    initial.broker.registration.timeout.ms=600000
     replica.lag.time.max.ms=5000
     default.replication.factor=3
     min.insync.replicas=2
