@@ -151,7 +151,7 @@ func TestEveryAbilityOccursAndNoneAlways(t *testing.T) {
 		"idempotence", "metadata", "groups", "offsets", "transactions", "older transactions", "recreate", "sticky",
 		"fewer replicas", "many partitions", "a dot", "retention",
 		"a long fault", "a brief fault", "an aimed fault", "an overlap", "a fault in a recovery",
-		string(history.NodeStarting), string(history.CatchingUp), string(history.LeaderReturned), string(history.BecameLeader),
+		string(history.NodeStarting), string(history.ISRJoined), string(history.LeaderReturned), string(history.BecameLeader),
 		scenario.TargetRaftLeader, scenario.TargetGroupCoordinator, scenario.TargetTransactionCoordinator,
 	) {
 		if seen[name] < seeds/100 || seen[name] > seeds*9/10 {

@@ -1,5 +1,5 @@
-// Command jars prints the folder with the jars of a release of Apache Kafka. Maven copies them there
-// the first time:
+// Command jars prints the folder with the jars of a release of Apache Kafka. Maven copies them
+// there the first time:
 //
 //	cd e2e/kafka && go run ./jars 3.9.2
 package main
