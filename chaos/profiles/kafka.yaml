@@ -155,6 +155,10 @@ config:
     - {why: classes that Kafka does not bring, keys: ["*.class", "*.class.name", "*.reporters"], unless: "org.apache.kafka.*"}
     - {why: "plugins' settings", keys: ["confluent.*", "cruise.control.*", "client.quota.callback.*", "prometheus.*", "strimzi.*"]}
 observe: metadata-log
+# What disk-loss and power-loss may take from a node's data folder.
+disk:
+  logs: ["log/*/*.log"]
+  votes: [log/meta.properties, log/bootstrap.checkpoint, log/__cluster_metadata-0]
 log:
   - {is: started, match: 'Kafka Server started'}
   - {is: version, match: 'Kafka version: (?P<version>\S+)'}
