@@ -33,6 +33,15 @@ func TestTheServerOfAProfileReplacesTheImagesProgram(t *testing.T) {
 	}
 }
 
+func TestTheReferenceBrokerGetsItsThresholds(t *testing.T) {
+	c := mine()
+	c.cfg.Server, c.cfg.Thresholds = nil, chaos.Thresholds{SnapshotEntries: 20}
+	c.profile = c.cfg.Profile()
+	if _, _, env, err := c.command(c.nodes[0]); err != nil || len(env) != 1 || env["SOAK_BROKER_SNAPSHOT_ENTRIES"] != "20" {
+		t.Errorf("its variables are %v, %v", env, err)
+	}
+}
+
 func TestTheOtherReleaseHasAnImageOfItsOwn(t *testing.T) {
 	c := mine()
 	next := c.profile
