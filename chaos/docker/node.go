@@ -279,6 +279,9 @@ func (c *cluster) awaitBoot(ctx context.Context, n *node, l *life) error {
 	}
 	select {
 	case <-l.ended:
+		if l.Expected() && l.Killed() {
+			return fmt.Errorf("starting n%d: %w", n.id, faults.ErrEndedByFault)
+		}
 		err = fmt.Errorf("it ended (%s) before it was up", l.Status())
 	default:
 	}
@@ -343,6 +346,8 @@ func (c *cluster) startContainer(ctx context.Context, n *node) (*life, error) {
 	n.mu.Unlock()
 	if first {
 		n.background.Go(func() { c.follow(n) })
+	} else {
+		c.Observe(&history.TransitionSeen{Of: n.id, What: history.NodeStarting})
 	}
 	select {
 	case n.wake <- struct{}{}:

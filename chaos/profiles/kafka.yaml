@@ -59,7 +59,9 @@ files:
     group.initial.rebalance.delay.ms=0
     log.cleaner.dedupe.buffer.size=2097152
   # Everything goes to the node's output. Kafka's own file sends the controller's lines elsewhere.
+  # Log4j's own shutdown hook would drop all that Kafka logs while it shuts down.
   log4j2.properties: |
+    shutdownHook=disable
     appender.out.type=Console
     appender.out.name=out
     appender.out.layout.type=PatternLayout
@@ -167,6 +169,17 @@ log:
   - {is: leader, match: 'Becoming the active controller at epoch (?P<term>\d+)'}
   - {is: resigned, match: 'Renouncing the leadership'}
   - {is: fatal, match: 'Encountered fatal fault:|Exiting Kafka due to fatal exception|Shutdown broker because all log dirs|java\.lang\.OutOfMemoryError'}
+  # Transitions that faults are aimed at. Leaders, ISRs and topics are read from the metadata log.
+  - {is: recovering, match: 'Loading logs from log dirs'}
+  - {is: registered, match: 'Successfully registered broker'}
+  - {is: truncating, match: 'Log partition=(?P<topic>\S+)-(?P<partition>\d+), .*Truncating to offset'}
+  - {is: coordinator_loading, match: 'Scheduling loading of (offsets and group )?metadata from|Loading transaction metadata from'}
+  - {is: snapshot_taken, match: 'Creating new KRaft snapshot file|Creating a new snapshot at offset'}
+  - {is: snapshot_installed, match: 'after downloading snapshot|partition=__cluster_metadata-0, .*Deleting segments as part of log truncation'}
+  - {is: creating_replicas, match: 'Created log for partition (?P<topic>\S+)-(?P<partition>\d+) in'}
+  - {is: deleting_replicas, match: 'Log for partition (?P<topic>\S+)-(?P<partition>\d+) is renamed to'}
+  - {is: deleting_replicas, match: 'marked stray and renamed'}
+  - {is: closing_logs, match: 'Shutting down\. \(\S*\.LogManager\)'}
 # What helps when the first start fails with such an error.
 hints:
   - {match: 'Could not find or load main class', hint: "--set classpath=FOLDER names the folder with Kafka's jars"}

@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/chaos"
+	"soak/history"
 	"soak/internal/yamlfile"
 )
 
@@ -256,7 +257,11 @@ func pattern(o *yamlfile.Object, l *chaos.LogPattern) {
 		}
 		return r
 	}
-	o.Word("is", &l.Is, "started", "version", "leader", "resigned", "check", "refused", "rejected", "fatal")
+	meanings := []string{"started", "version", "leader", "resigned", "check", "refused", "rejected", "fatal"}
+	for _, t := range history.LoggedTransitions() {
+		meanings = append(meanings, string(t))
+	}
+	o.Word("is", &l.Is, meanings...)
 	if l.Match, l.Except = compile("match"), compile("except"); l.Match == nil {
 		o.Fail("match", "match: 'Server started'", "match is missing")
 		l.Match = regexp.MustCompile("$^")
