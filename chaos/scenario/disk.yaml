@@ -1,6 +1,6 @@
 # Disks that fill up, crawl, fail and forget: what was acknowledged must come back.
 name: disk
-description: 26 election intervals of 2 s in which disks are slow, full and failing, and one node and then all lose their power
+description: 26 election intervals of 2 s in which disks are slow, full, failing and lost, and one node and then all lose their power
 nodes: 3
 election_interval: 2s
 session_timeout: 1s
@@ -23,9 +23,11 @@ faults:
   - {kind: power-loss, target: partition-leader, at: 15, for: 1.6 intervals}
   # Only what every node has synced is left.
   - {kind: power-loss, target: all, at: 19, for: 1.6 intervals}
+  # A leader comes back with an empty disk, and must copy its logs before it leads again.
+  - {kind: disk-loss, target: partition-leader, at: 22.5, for: 1.6 intervals}
 minimums:
   intervals: 26
-  faults: 5
+  faults: 6
   long_faults: 5       # longer than session + interval
   leader_faults: 2     # on the raft leader
   leader_changes: 1

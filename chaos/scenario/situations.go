@@ -74,7 +74,7 @@ func (f *Fault) checkWaiting(o *yamlfile.Object) {
 // widen keeps "all nodes but one" so in a larger cluster, where that is a fault's purpose.
 func (f *Fault) widen(from, to int) {
 	t, err := ParseTarget(f.Target)
-	if err != nil || len(t.Nodes) != from-1 || f.Until != history.LastReplica && f.Until != history.LastReplicaDown {
+	if err != nil || len(t.Nodes) != from-1 || !slices.Contains([]history.Situation{history.LastReplica, history.LastReplicaDown, history.LossyReplicaFirst}, f.Until) {
 		return
 	}
 	for id := from + 1; id <= to; id++ {

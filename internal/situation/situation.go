@@ -54,6 +54,10 @@ func All() []Definition {
 		Means: "a stale replica is back before the last one, and has its chance to be elected",
 		Needs: "a fault on the last replica with until: stale_replica_first",
 	}, {
+		Name: history.LossyReplicaFirst, Shown: (*Timeline).lossyReplicaFirst, After: history.LastReplicaDown,
+		Means: "the last replica loses its power, is back before the others, and has its chance to be elected",
+		Needs: "a power-loss with when: last_replica on a server with unsynced records, and until: lossy_replica_first on the others",
+	}, {
 		Name: history.TopicRecreated, Shown: (*Timeline).topicRecreated,
 		Means: "a topic is deleted and created again while one of its replicas is away",
 		Needs: "the metadata workload, and in a profile observe: metadata-log",
