@@ -22,6 +22,9 @@ const (
 	leakSamples = 2
 	// leakFaults is how many faults must leave something behind, in all boots of all nodes.
 	leakFaults = 3
+	// leakChance: a night has thousands of short boots, and noise may lift a few of them twice. Such
+	// boots count only if they are one in so many of those that could rise twice.
+	leakChance = 20
 )
 
 // heldCount is a count that faults must not raise for good. Each leaves out what the load and the
@@ -34,6 +37,8 @@ type heldCount struct {
 	pool int64
 	// linger is how long a healthy node may keep one that it does not need any more.
 	linger time.Duration
+	// seen is how many measurements must show a step, if the count is noisy.
+	seen int
 }
 
 func otherSockets(m *history.NodeMetric) (int64, bool) { return m.Sockets - m.ClientSockets, true }
@@ -74,9 +79,9 @@ func heldCountsOf(t traits, nodes int) []heldCount {
 		return []heldCount{
 			{name: "sockets", but: butClients, value: otherSockets},
 			{name: "descriptors", but: butFiles, value: strayDescriptors},
-			{name: "goroutines", but: butClients, value: otherGoroutines},
+			{name: "goroutines", but: butClients, value: otherGoroutines, seen: 8},
 			{name: "waiting metadata requests", value: waitingForMetadata, linger: 3 * time.Second},
-			{name: "waiting requests", value: waitingRequests, pool: 50},
+			{name: "waiting requests", value: waitingRequests, pool: 50, seen: 8},
 		}
 	}
 	// Kafka opens up to four connections to a peer when it first needs them, and accepts as many.
@@ -95,6 +100,7 @@ func heldCountsOf(t traits, nodes int) []heldCount {
 type level struct {
 	rest        int // which of the run's times without faults
 	first, last *sample
+	samples     int
 	low, usual  int64 // the lowest value, and the median
 }
 
@@ -113,7 +119,7 @@ func (h *heldCount) levels(all []sample, rests []window) (out []level) {
 		}
 		if len(values) >= leakSamples {
 			slices.Sort(values)
-			l.low, l.usual = values[0], values[len(values)/2]
+			l.low, l.usual, l.samples = values[0], values[len(values)/2], len(values)
 			out = append(out, l)
 		}
 	}
@@ -136,10 +142,11 @@ func (h *heldCount) climb(b boot, levels []level) climb {
 	if len(levels) == 0 {
 		return c
 	}
-	floors := make([]int64, len(levels)) // the lowest value from each level on
+	// The lowest value from each level on, and of how many measurements it is.
+	floors, seen := make([]int64, len(levels)), make([]int, len(levels)+1)
 	for i, floor := len(levels)-1, levels[len(levels)-1].low; i >= 0; i-- {
 		floor = min(floor, levels[i].low)
-		floors[i] = floor
+		floors[i], seen[i] = floor, seen[i+1]+levels[i].samples
 	}
 	end, next := levels[len(levels)-1].last.time, int64(0)
 	usual := levels[0].usual // the highest so far
@@ -148,7 +155,7 @@ func (h *heldCount) climb(b boot, levels []level) climb {
 		if l.first.time < next {
 			continue
 		}
-		if floors[i] > usual && l.first.time+int64(h.linger) <= end {
+		if floors[i] > usual && seen[i] >= h.seen && l.first.time+int64(h.linger) <= end {
 			if c.steps == nil {
 				c.from = levels[i-1]
 			}
@@ -167,8 +174,9 @@ func (h *heldCount) leaking(boots []boot, levels map[boot][]level) (found []clim
 	if h.pool > 0 {
 		repeated = leakFaults
 	}
-	rests := map[int]bool{}
+	rests, long := map[int]bool{}, 0
 	for _, b := range boots {
+		long += btoi(len(levels[b]) > repeated)
 		c := h.climb(b, levels[b])
 		if c.amount-c.largest < h.pool { // one step may be a pool of any size
 			continue
@@ -180,7 +188,8 @@ func (h *heldCount) leaking(boots []boot, levels map[boot][]level) (found []clim
 			found = append(found, c)
 		}
 	}
-	if len(rests) < leakFaults {
+	steady := slices.ContainsFunc(found, func(c climb) bool { return len(c.steps) >= leakFaults })
+	if len(rests) < leakFaults || !steady && len(found)*leakChance < long {
 		return nil, 0
 	}
 	return found, len(rests)

@@ -48,7 +48,7 @@ func TestLeaksAroundFaults(t *testing.T) {
 		{"a deleted file", "descriptors", func(n int64, m *history.NodeMetric) { m.Descriptors += n }},
 		{"a goroutine", "goroutines", func(n int64, m *history.NodeMetric) { m.Goroutines += n }},
 		{"a proposal", "waiting metadata requests", func(n int64, m *history.NodeMetric) { m.MetaWaiting = n }},
-		{"fetches", "waiting requests", func(n int64, m *history.NodeMetric) { *m.Waiting += 20 * n }},
+		{"fetches", "waiting requests", func(n int64, m *history.NodeMetric) { *m.Waiting += 40 * n }},
 	} {
 		t.Run(tt.name, func(t *testing.T) { wants(t, faulted(5, 8, false, tt.bend), Violated, tt.what, KindLeak) })
 	}
@@ -68,6 +68,31 @@ func TestWhatIsNoLeakAroundFaults(t *testing.T) {
 			wants(t, faulted(7, 8, false, bend), Holds, "faults left no sockets, no descriptors, no goroutines")
 		})
 	}
+}
+
+// In a night of short boots, two that rose twice may be chance. Many are not, nor is a third step.
+func TestALeakAmongManyBoots(t *testing.T) {
+	for _, tt := range []struct {
+		boots, steps int64
+		want         Outcome
+	}{{2, 2, Holds}, {8, 2, Violated}, {1, 3, Violated}} {
+		v := faulted(400, 8, false, func(n int64, m *history.NodeMetric) {
+			if m.Boot = 1 + uint64(n/4); n/4 < tt.boots {
+				m.Sockets += min(n%4, tt.steps)
+			}
+		})
+		if v.Outcome != tt.want {
+			t.Errorf("%+v: %s: %s", tt, v.Outcome, v.Reason)
+		}
+	}
+}
+
+// On a busy machine, a few measurements in a row may all be high.
+func TestGoroutinesMustStayForLongerThanABootsLastSeconds(t *testing.T) {
+	v := faulted(11, 8, false, func(n int64, m *history.NodeMetric) {
+		m.Boot, m.Goroutines = 1+uint64(n/3), m.Goroutines+4*(n%3)
+	})
+	wants(t, v, Holds, "faults left no sockets")
 }
 
 func TestTooFewFaultsToShowALeak(t *testing.T) {
