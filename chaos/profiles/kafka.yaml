@@ -59,9 +59,7 @@ files:
     group.initial.rebalance.delay.ms=0
     log.cleaner.dedupe.buffer.size=2097152
   # Everything goes to the node's output. Kafka's own file sends the controller's lines elsewhere.
-  # Log4j's own shutdown hook would drop all that Kafka logs while it shuts down.
   log4j2.properties: |
-    shutdownHook=disable
     appender.out.type=Console
     appender.out.name=out
     appender.out.layout.type=PatternLayout
@@ -179,7 +177,7 @@ log:
   - {is: creating_replicas, match: 'Created log for partition (?P<topic>\S+)-(?P<partition>\d+) in'}
   - {is: deleting_replicas, match: 'Log for partition (?P<topic>\S+)-(?P<partition>\d+) is renamed to'}
   - {is: deleting_replicas, match: 'marked stray and renamed'}
-  - {is: closing_logs, match: 'Shutting down\. \(\S*\.LogManager\)'}
+  - {is: closing_logs, match: 'ReplicaAlterLogDirsManager on broker \d+\] shutdown completed|Shutting down\. \(\S*\.LogManager\)'}
 # What helps when the first start fails with such an error.
 hints:
   - {match: 'Could not find or load main class', hint: "--set classpath=FOLDER names the folder with Kafka's jars"}

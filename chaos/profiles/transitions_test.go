@@ -1,6 +1,8 @@
 package profiles
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -21,7 +23,11 @@ func (h *heard) Event(e history.Event) {
 
 // The lines are from Kafka 3.4, 3.9 and 4.3.
 func TestKafkasLinesNameTransitions(t *testing.T) {
-	p, err := Load("kafka", map[string]string{"home": "/opt/kafka"})
+	home := t.TempDir()
+	if err := os.Mkdir(filepath.Join(home, "libs"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	p, err := Load("kafka", map[string]string{"home": home, "java": os.Args[0]})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,6 +42,7 @@ func TestKafkasLinesNameTransitions(t *testing.T) {
 		"[LocalLog partition=__cluster_metadata-0, dir=/n2/log] Deleting segments as part of log truncation:":              {What: history.InstallingSnapshot},
 		"Created log for partition orders-4 in /n2/log/orders-4 with properties {}":                                        {What: history.CreatingReplicas, Topic: "orders", Partition: 4},
 		"Log for partition meta-2.6-0 is renamed to /n2/log/meta-2.6-0.f557-delete":                                        {What: history.DeletingReplicas, Topic: "meta-2.6"},
+		"[ReplicaAlterLogDirsManager on broker 1] shutdown completed":                                                      {What: history.ClosingLogs},
 		"Shutting down. (kafka.log.LogManager)":                                                                            {What: history.ClosingLogs},
 	} {
 		var got heard

@@ -27,7 +27,7 @@ workloads:
   transactions: {producers: 2, partitions: 3, writes: 2, pause: 100ms, fence_every: 20s, abandon_every: 45s, pipeline: 2, optional: true}
 # Eleven periods, of which one is quiet and five are aimed: so every run has each of the five moments.
 # The leak rounds come last, after the faults below, on nodes that are not restarted again.
-mix: {period: 5.6 intervals, quiet: 11, most: 2, aimed: 2, leak_rounds: 4, kinds: [kill, stop, restart-all, rolling-restart, crash-loop, pause, partition, partition-one-way, bridge, all-apart, partition-clients, flapping-partition, connection-reset, link-delay, disk-full, slow-disk, fsync-error, power-loss]}
+mix: {period: 5.6 intervals, quiet: 11, most: 2, aimed: 2, transitions: 2, leak_rounds: 4, kinds: [kill, stop, restart-all, rolling-restart, crash-loop, pause, partition, partition-one-way, bridge, all-apart, partition-clients, flapping-partition, connection-reset, link-delay, disk-full, slow-disk, fsync-error, power-loss]}
 faults:
   # After the mix: the raft leader is alone with the clients beside it, and then only what every node has synced is left.
   - {kind: partition, target: raft-leader, at: 65, for: 1.6 intervals}

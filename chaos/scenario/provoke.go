@@ -250,7 +250,7 @@ func (p *Provoker) inFailover(name history.Transition) []Fault {
 		return nil
 	case name == history.RaftLeaderChanged:
 		target = TargetRaftLeader
-	case name == history.CoordinatorLoading && p.Server == nil:
+	case name == history.CoordinatorLoading && p.Simulated:
 		target = string(roles[p.Intn(len(roles))])
 	case name == history.CoordinatorLoading: // an optional workload may be left out, with its role
 		target = p.anyNode()
@@ -323,21 +323,29 @@ func (p *Provoker) inShutdown(name history.Transition) []Fault {
 	if !p.may(chaos.Stop) {
 		return nil
 	}
-	f := p.strike(name, p.pace().step/4, p.crash(), TargetEventNode)
+	within := p.pace().step / 4
+	if name == history.ShuttingDown && p.Server != nil { // Kafka takes seconds
+		within = p.pace().start / 2
+	}
+	f := p.strike(name, within, p.crash(), TargetEventNode)
 	if name == history.ShuttingDown && p.s.Controllers == 0 && p.Intn(3) == 0 {
 		f.Kind, f.Target = chaos.Kill, TargetRaftLeader
 	}
 	return []Fault{p.setUp(chaos.Stop, p.leader(), p.absence()), f}
 }
 
+// maxMisfits is how many groups may be too long for the rest of a period before that is left empty.
+const maxMisfits = 3
+
 // provoke fills a period of a mix with groups, as many as fit and at least one. It returns how long
 // the period is, 0 if there is no group. Only a slow server makes it longer than the others.
 func (d *mixer) provoke(at time.Duration) time.Duration {
 	var filled time.Duration
-	for filled < d.period {
+	for misfits := 0; filled < d.period && misfits < maxMisfits; {
 		faults, takes := d.provoker.Next(at + filled)
 		if faults == nil || at+filled+takes > d.s.drawnFor(d.m) || filled > 0 && filled+takes > d.period {
-			break
+			misfits++
+			continue
 		}
 		d.s.Faults, filled = append(d.s.Faults, faults...), filled+takes
 	}

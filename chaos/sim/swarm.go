@@ -101,6 +101,7 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	if !o.Aimed {
 		d.requestFaults(&draw{Rand: gen.NewRand(mix(seed, saltRequests))}, ofRequests)
 	}
+	d.transitions(seed)
 	return d.s
 }
 

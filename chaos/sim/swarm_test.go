@@ -181,6 +181,9 @@ func TestSomeSeedsAim(t *testing.T) {
 	for seed := range uint64(seeds) {
 		aims, others := 0, 0
 		for _, f := range Draw(seed, SwarmOptions{}).Faults {
+			if f.AimedAt() != "" {
+				continue
+			}
 			if f.When == "" {
 				others++
 				continue
