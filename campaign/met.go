@@ -126,8 +126,8 @@ func (m *met) happened(state string, at int64) {
 
 func (m *met) fault(f *history.Fault) { m.faults = append(m.faults, *f) }
 
-// sum counts the confirmed faults, and the states in which each kind began, and the transitions that
-// it has met.
+// sum counts the confirmed faults, and the states in which each kind began, and the transitions
+// that it has met.
 func (m *met) sum() (proven int, found map[string]int) {
 	found = map[string]int{}
 	for i := range m.faults {

@@ -227,7 +227,8 @@ func (l *Loop) strikable(node int32, kind string) bool {
 	if node < 1 || int(node) > l.s.Nodes {
 		return false
 	}
-	// A real node of the reference broker must run to bring such a fault about, and to confirm its end.
+	// A real node of the reference broker must run to bring such a fault about, and to confirm its
+	// end.
 	needsNode := func(kind string) bool { return chaos.KindOf(kind).Shimmed && !l.c.Simulated && !l.c.Outside }
 	if l.view.down[node] && (!l.aims.starting[node] || !chaos.StrikesStarting(kind) || needsNode(kind)) {
 		return false

@@ -39,8 +39,8 @@ func (s *Scenario) AimAtTransitions(r *gen.Rand, a Aiming) *Provoker {
 	return &Provoker{aimer: aimer{Rand: r, s: s, kinds: a.Kinds}, Aiming: a}
 }
 
-// Next draws a group that begins at an instant, and estimates how long it takes until the cluster is
-// healthy again. There is none if the scenario has no transition. The first fault waits for a
+// Next draws a group that begins at an instant, and estimates how long it takes until the cluster
+// is healthy again. There is none if the scenario has no transition. The first fault waits for a
 // healthy cluster, and the others come as much later as it does. Aimed faults are optional.
 func (p *Provoker) Next(at time.Duration) (faults []Fault, takes time.Duration) {
 	if !p.may(chaos.Kill) {
@@ -231,8 +231,8 @@ func (p *Provoker) follower() string {
 	return TargetFollower
 }
 
-// afterDivergence cuts a leader off while clients write to it. It must drop their records when it is
-// back.
+// afterDivergence cuts a leader off while clients write to it. It must drop their records when it
+// is back.
 func (p *Provoker) afterDivergence(name history.Transition) []Fault {
 	if !p.may(chaos.Partition) || p.s.Workloads.Produce.Rate == 0 {
 		return nil

@@ -181,9 +181,9 @@ func (s *Scenario) certainFaults() int {
 	return n
 }
 
-// Watching fits the aimed faults of a scenario to a profile's server. The mix draws only transitions
-// that the server shows, and optional faults that wait for others are left out. Any other fault that
-// would wait in vain is an error.
+// Watching fits the aimed faults of a scenario to a profile's server. The mix draws only
+// transitions that the server shows, and optional faults that wait for others are left out. Any
+// other fault that would wait in vain is an error.
 func (s *Scenario) Watching(server *history.Server) (notes []string, err error) {
 	shown := transition.ShownBy(server)
 	var left []string

@@ -16,8 +16,8 @@ func (s *sim) transition(n *node, what history.Transition) {
 	}
 }
 
-// strikeClosing ends the target of an aimed fault if it is closing its disk, and reports whether that
-// was all to do. A target that is gone already was missed.
+// strikeClosing ends the target of an aimed fault if it is closing its disk, and reports whether
+// that was all to do. A target that is gone already was missed.
 func (s *sim) strikeClosing(f *fault) bool {
 	if !f.spec.Aimed || len(f.spec.Nodes) != 1 || !chaos.StrikesStopping(f.spec.Kind) {
 		return false

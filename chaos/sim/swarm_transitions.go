@@ -13,7 +13,8 @@ import (
 const saltTransitions = 0x7472616e73 // "trans"
 
 // transitions aims faults at transitions of nodes. A fifth of the seeds with faults have only such
-// groups, one after the other in a healthy cluster. Half of the others have some among their faults.
+// groups, one after the other in a healthy cluster. Half of the others have some among their
+// faults.
 func (d *draw) transitions(seed uint64) {
 	r := &draw{Rand: gen.NewRand(mix(seed, saltTransitions))}
 	if len(d.s.Faults) == 0 || d.o.Aimed {
