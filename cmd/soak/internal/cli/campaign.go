@@ -70,7 +70,7 @@ func campaignCommand(e *env) *cobra.Command {
 		"  soak campaign --profile kafka --set home=/opt/kafka --time 1h  Apache Kafka, about 20 seeds"
 	argument(c, scenario.Names())
 	fs := c.Flags()
-	fs.Uint64Var(&f.Seeds, "seeds", 0, "number of seeds (default 1000, with --profile 20; with --time, as many as there is time for)")
+	fs.Uint64Var(&f.Seeds, "seeds", 0, "number of seeds (default 1000; with --profile, 20; with --time, as many as there is time for)")
 	fs.Uint64Var(&f.From, "from", 1, "the first seed")
 	fs.DurationVar(&f.Time, "time", 0, "stop after this long; with --profile, begin no run that would end later")
 	jobsFlag(fs, &f.Workers)
