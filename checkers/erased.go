@@ -89,6 +89,7 @@ func registration(a *history.Apply) (id int32, is bool) {
 func (e *erasures) byStates(s *shared) {
 	type state struct {
 		since  int64
+		led    bool
 		copies []int32
 	}
 	states := map[partition]state{}
@@ -96,7 +97,9 @@ func (e *erasures) byStates(s *shared) {
 		var last *history.Fault
 		for _, id := range st.copies {
 			i := slices.IndexFunc(e.faults, func(f *history.Fault) bool {
-				return slices.Contains(f.Nodes, id) && f.Asked <= until && st.since <= cmp.Or(f.Healed, math.MaxInt64)
+				// To elect a node that is back without its records is the defect, and no excuse.
+				elected := st.led && f.HealAsked != 0 && st.since > f.HealAsked
+				return slices.Contains(f.Nodes, id) && !elected && f.Asked <= until && st.since <= cmp.Or(f.Healed, math.MaxInt64)
 			})
 			if i < 0 {
 				return
@@ -113,7 +116,7 @@ func (e *erasures) byStates(s *shared) {
 		for _, ch := range a.Changes {
 			p, now := partition{Topic: ch.Topic, Number: ch.Partition}, s.Entries().Time(a.Index)
 			ended(p, states[p], now)
-			if states[p] = (state{now, slices.Concat(ch.ISR, ch.Eligible)}); ch.Gone {
+			if states[p] = (state{now, ch.Leader >= 0, slices.Concat(ch.ISR, ch.Eligible)}); ch.Gone {
 				delete(states, p)
 			}
 		}
@@ -153,9 +156,20 @@ func (s *shared) unlessErased(v Verdict) Verdict {
 	}
 	exempt := s.exempt()
 	for _, p := range slices.SortedFunc(maps.Keys(exempt), partition.Compare) {
-		if exempt[p].erased && slices.Contains(coordinatorLogs[p.Topic], v.Checker) {
+		if exempt[p].erased && slices.Contains(coordinatorLogs[p.Topic], v.Checker) && !s.brokenBeforeAnyLoss(v) {
 			return Verdict{Checker: v.Checker, Outcome: Inconclusive, Reason: "a coordinator has lost its log: " + exempt[p].why}
 		}
 	}
 	return v
+}
+
+// brokenBeforeAnyLoss reports whether a violation was complete before the first disk was lost. That
+// is known only of checkers that judge an answer as it comes: a later loss cannot explain it.
+func (s *shared) brokenBeforeAnyLoss(v Verdict) bool {
+	if !slices.Contains([]string{OneOwner, MembersFenced, ProducersFenced}, v.Checker) {
+		return false
+	}
+	return slices.ContainsFunc(v.Violations, func(x Violation) bool {
+		return x.Time != 0 && !slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool { return f.Kind == chaos.DiskLoss && f.Asked <= x.Time })
+	})
 }

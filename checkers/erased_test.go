@@ -67,6 +67,9 @@ func TestALostDiskExcusesOnlyWhatNoOtherReplicaInSyncHad(t *testing.T) {
 		{"Kafka: it became the last one while it was down", kafka, true, func(s *ledgerStory) {
 			s.strikes(chaos.DiskLoss, n2, func() { s.inSync(-1, n2) }, idly)
 		}},
+		{"Kafka: it is elected when it is back, and the others are thrown out", kafka, false, func(s *ledgerStory) {
+			s.strikes(chaos.DiskLoss, n2, idly, func() { s.inSync(2, n2) })
+		}},
 		{"Kafka: both in sync lost their disks", kafka, true, func(s *ledgerStory) { s.inSync(2, []int32{2, 3}); loses(s, 2, 3) }},
 		{"Kafka: another was eligible", kafka, false, func(s *ledgerStory) { s.inSync(2, n2, 3); loses(s, 2) }},
 		{"Kafka: it is the last one only later", kafka, false, func(s *ledgerStory) { loses(s, 2); s.inSync(2, n2) }},
@@ -103,6 +106,20 @@ func TestOnlyTheLossOfACoordinatorsWholeLogWithdrawsItsViolations(t *testing.T) 
 		feed(of.records(), s)
 		if got := of.unlessErased(Verdict{Checker: c.checker, Outcome: Violated}); got.Outcome != c.want {
 			t.Errorf("%+v: %s", c, got.Outcome)
+		}
+	}
+}
+
+func TestALostDiskWithdrawsNoEarlierViolation(t *testing.T) {
+	s := newStory()
+	s.enter(1, 1, changes("change_isr", history.PartitionChange{Topic: "__consumer_offsets", Leader: 2, ISR: []int32{2}}), 1)
+	before := s.tick()
+	s.strikes(chaos.DiskLoss, []int32{2}, idly, func() { s.registers(2) })
+	of := alone(&s.run)
+	feed(of.records(), s)
+	for at, want := range map[int64]Outcome{before: Violated, s.now: Inconclusive} {
+		if got := of.unlessErased(Verdict{Checker: OneOwner, Outcome: Violated, Violations: []Violation{{Time: at}}}); got.Outcome != want {
+			t.Errorf("%s, want %s", got.Outcome, want)
 		}
 	}
 }
