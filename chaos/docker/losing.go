@@ -88,7 +88,9 @@ func (n *node) Lose(ctx context.Context, job nodedisk.Job) (loss nodedisk.Loss, 
 	}
 	labels := c.labels(partDisk)
 	labels[labelNode] = strconv.Itoa(int(n.id))
-	made, err := c.engine.ContainerCreate(ctx, client.ContainerCreateOptions{
+	creating, cancel := bounded(context.WithoutCancel(ctx)) // or nobody would learn its id
+	defer cancel()
+	made, err := c.engine.ContainerCreate(creating, client.ContainerCreateOptions{
 		Config: &container.Config{Image: c.sidecar, Cmd: job.Args(), User: "0:0", AttachStdout: true, AttachStderr: true, Labels: labels},
 		HostConfig: &container.HostConfig{
 			NetworkMode: "none", VolumesFrom: []string{n.container().ID}, ReadonlyRootfs: true, LogConfig: container.LogConfig{Type: "none"},

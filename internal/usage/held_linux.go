@@ -114,12 +114,15 @@ func status(pid int) (map[string]int64, error) {
 	return numbers, err
 }
 
-// children are those that the main thread of a process has started.
+// children are those that any thread of a process has started.
 func children(pid int) (pids []int) {
-	text, _ := os.ReadFile(procPath(pid, "task/"+strconv.Itoa(pid)+"/children")) // some kernels lack it
-	for _, word := range strings.Fields(string(text)) {
-		if child, err := strconv.Atoi(word); err == nil {
-			pids = append(pids, child)
+	threads, _ := os.ReadDir(procPath(pid, "task"))
+	for _, thread := range threads {
+		text, _ := os.ReadFile(procPath(pid, "task/"+thread.Name()+"/children")) // some kernels lack it
+		for _, word := range strings.Fields(string(text)) {
+			if child, err := strconv.Atoi(word); err == nil {
+				pids = append(pids, child)
+			}
 		}
 	}
 	return pids
