@@ -290,6 +290,11 @@ func (l *Loop) keepFor(st *step) {
 	// Under a fault, a transition may need a new raft leader and then a session's end.
 	if l.now < since+l.patience()+int64(l.s.SessionTimeout) {
 		st.deadline = l.now + lookAgain
+		return
+	}
+	st.released = true
+	if !st.plan.Optional {
+		l.note("fault %d, %s, was healed without its transition %s", st.fault.ID, st.fault.Words(), st.plan.KeptFor())
 	}
 }
 
