@@ -35,6 +35,8 @@ type Job struct {
 	// Within is when the run is to be interrupted, because it would overrun the campaign's time by
 	// half of Needs. 0: there is no such time.
 	Within time.Duration
+	// Kept are the folders of the seed's runs that the journal has.
+	Kept []string
 }
 
 // Options of a campaign.
@@ -66,7 +68,7 @@ const mostBroken = 2
 // error it returns what was done until then, or nil if the journal could not be opened.
 func Run(o Options) (*Ending, error) {
 	c := &running{Options: o, Ending: Ending{Tally: newTally()}, began: o.Now(), seed: o.From}
-	j, err := openJournal(o.Dir, o.Header, c.take)
+	j, err := openJournal(o.Dir, o.Header, c.resume())
 	if err != nil {
 		return nil, err
 	}
@@ -103,10 +105,24 @@ func (c *running) inRange(seed uint64) bool {
 	return seed >= c.From && (c.Options.Seeds == 0 || seed-c.From < c.Options.Seeds)
 }
 
+// resume takes the stored entries. It forgets the first failure of the harness with each seed, so
+// that the seed gets another run: the machine may have been repaired.
+func (c *running) resume() func(entry) {
+	forgotten := map[uint64]bool{}
+	return func(e entry) {
+		if r := e.Result; r != nil && r.Outcome == Broken && !forgotten[r.Seed] {
+			forgotten[r.Seed] = true
+			return
+		}
+		c.take(e)
+	}
+}
+
 // take counts an entry of the journal in.
 func (c *running) take(e entry) {
 	if e.Survey != nil {
 		c.survey, c.Release = e.Survey, cmp.Or(c.Release, e.Survey.Release)
+		c.ViolatedSurvey = e.Survey.Violated
 	}
 	if r := e.Result; r != nil {
 		c.estimate.learn(r)
@@ -154,7 +170,7 @@ func (c *running) step() (more bool, err error) {
 	if err != nil {
 		return false, fmt.Errorf("the scenario of seed %d: %w", job.Seed, err)
 	}
-	job.Scenario, job.Needs = plan, c.estimate.needs(expected)
+	job.Scenario, job.Needs, job.Kept = plan, c.estimate.needs(expected), c.kept(job.Seed)
 	needs, unsurveyed := job.Needs, c.survey == nil && c.Header.Scenario == Drawn
 	if unsurveyed {
 		needs += firstOverrun

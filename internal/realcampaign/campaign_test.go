@@ -24,6 +24,8 @@ type fake struct {
 	takes    time.Duration
 	stopAt   int // the run of this number, from 1, is interrupted
 
+	violatedSurvey string
+
 	now     time.Time
 	ran     []uint64
 	surveys int
@@ -38,7 +40,7 @@ func newFake(outcomes map[uint64][]Result) *fake {
 func (f *fake) Survey() (Survey, error) {
 	f.surveys++
 	f.now = f.now.Add(30 * time.Second)
-	return Survey{Release: "3.9.2", Offers: swarm.Offers{Transactions: true, Tearable: true}}, nil
+	return Survey{Release: "3.9.2", Offers: swarm.Offers{Transactions: true, Tearable: true}, Violated: f.violatedSurvey}, nil
 }
 
 func (f *fake) Plan(_ uint64, offers swarm.Offers) (*scenario.Scenario, time.Duration, error) {
@@ -263,6 +265,27 @@ func TestAHarnessThatKeepsFailingEndsTheCampaign(t *testing.T) {
 		t.Errorf("%v, %+v", err, end.Tally)
 	}
 	f.want(t, 1, 2, 3, 4)
+}
+
+func TestASeedThatTheHarnessFailedGetsOneMoreRun(t *testing.T) {
+	broken, dir := Unjudged(0, errors.New("no java")), t.TempDir()
+	f := newFake(map[uint64][]Result{1: {broken}, 3: {broken, broken}})
+	for range 2 {
+		f.campaign(t, dir, 3, 0)
+	}
+	if end := f.campaign(t, dir, 3, 0); end.Runs[Held] != 2 || end.Runs[Broken] != 1 {
+		t.Errorf("runs %v, want seed 3 alone without a verdict", end.Runs)
+	}
+	f.want(t, 1, 2, 3, 1, 3)
+}
+
+func TestAViolatedSurveyIsRemembered(t *testing.T) {
+	f, dir := newFake(nil), t.TempDir()
+	f.violatedSurvey = "run-0"
+	f.campaign(t, dir, 1, 0)
+	if end := f.campaign(t, dir, 2, 0); end.ViolatedSurvey != "run-0" || f.surveys != 1 {
+		t.Errorf("%q after %d surveys", end.ViolatedSurvey, f.surveys)
+	}
 }
 
 func TestOnlyAReportThatHoldsIsHeld(t *testing.T) {

@@ -96,6 +96,8 @@ type entry struct {
 type Survey struct {
 	Release string       `json:"release,omitempty"`
 	Offers  swarm.Offers `json:"offers"`
+	// Violated is the run's folder, if even this start without faults broke a guarantee.
+	Violated string `json:"violated,omitempty"`
 }
 
 // journal keeps a campaign's results. It is locked while it is open.

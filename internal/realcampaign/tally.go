@@ -41,6 +41,8 @@ type Tally struct {
 	Groups        []*Group        // in the order in which they were found
 	Reasons       []*Reason       // likewise
 
+	ViolatedSurvey string // see Survey.Violated
+
 	bySeed map[uint64][]*Result
 	seen   map[campaign.Class]bool
 }

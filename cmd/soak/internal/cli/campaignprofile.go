@@ -162,7 +162,7 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 
 func campaignExit(t *realcampaign.Tally) int {
 	switch {
-	case t.Failed > 0:
+	case t.Failed > 0 || t.ViolatedSurvey != "":
 		return exitViolated
 	case t.Runs[realcampaign.Broken] > 0:
 		return exitHarness

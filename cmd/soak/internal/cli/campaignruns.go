@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -32,6 +33,7 @@ type profileRuns struct {
 	header  realcampaign.Header
 	release string // that earlier runs had; "": unknown
 
+	asked    string             // the scenario, as the command named it
 	named    *scenario.Scenario // nil: each seed draws its own for server
 	expected time.Duration      // of named, on this server
 	server   swarm.Server
@@ -39,7 +41,7 @@ type profileRuns struct {
 
 // newProfileRuns checks all that can be checked without a cluster.
 func (e *env) newProfileRuns(request launch.Request, named string) (*profileRuns, error) {
-	p := &profileRuns{env: e, request: request, source: launch.Named(named)}
+	p := &profileRuns{env: e, request: request, source: launch.Named(named), asked: named}
 	first := p.source
 	if named == "" {
 		p.source, p.server.Asked, p.request.Shape.Duration = swarm.Survey, request.Shape, 0
@@ -146,14 +148,15 @@ func (p *profileRuns) Survey() (none realcampaign.Survey, err error) {
 		err = realcampaign.ErrStopped
 	case err == nil && !again.Whole(run):
 		return none, harness("starting the server", errors.New(cmp.Or(report.HarnessError, report.Sentence)), "the nodes' logs are in "+folder.Logs())
-	case report.Outcome == checkers.Violated:
-		p.note("even this start was violated: soak explain %s", folder.Path())
 	}
 	p.remove(file, nil)
 	if err != nil {
 		return none, err
 	}
 	survey := realcampaign.Survey{Release: run.Server.Version, Offers: swarm.OffersOf(run)}
+	if report.Outcome == checkers.Violated {
+		survey.Violated = folder.Name()
+	}
 	p.say("%s has %s", run.Server.Name(), survey.Offers)
 	p.release = survey.Release
 	return survey, nil
@@ -167,6 +170,10 @@ func (p *profileRuns) Run(j realcampaign.Job) (none realcampaign.Result, err err
 	}
 	if err = cmp.Or(err, realcampaign.Refusal(p.out, p.header.Differs(now))); err != nil {
 		return none, err
+	}
+	if report, folder := p.uncounted(j); report != nil {
+		p.say("seed %d was violated in a run that an interruption kept from the journal", j.Seed)
+		return p.result(report, folder)
 	}
 	p.say("%s", jobWords(j))
 	ctx, cancel := context.WithTimeout(p.stop.ctx, cmp.Or(j.Within, math.MaxInt64))
@@ -184,6 +191,22 @@ func (p *profileRuns) Run(j realcampaign.Job) (none realcampaign.Result, err err
 		return realcampaign.Unjudged(j.Seed, err), nil
 	}
 	return p.result(report, folder)
+}
+
+// uncounted finds a violated run of a job's seed that the journal lacks. Another run may well hold.
+func (p *profileRuns) uncounted(j realcampaign.Job) (*checkers.Report, *results.Folder) {
+	entries, _ := results.List(p.out) // Tidy reports a folder that cannot be listed
+	for _, x := range entries {
+		if x.Verdict != checkers.Violated.String() || slices.Contains(j.Kept, x.Folder.Name()) {
+			continue
+		}
+		run, runErr := x.Folder.Run()
+		report, reportErr := x.Folder.Report()
+		if runErr == nil && reportErr == nil && madeFrom(run, p.seedFile(j.Seed)) {
+			return report, x.Folder
+		}
+	}
+	return nil, nil
 }
 
 func (p *profileRuns) result(report *checkers.Report, folder *results.Folder) (none realcampaign.Result, err error) {
@@ -209,7 +232,11 @@ func (p *profileRuns) result(report *checkers.Report, folder *results.Folder) (n
 
 // child runs a scenario from a file of the campaign's folder.
 func (p *profileRuns) child(ctx context.Context, file string, seed uint64, s *scenario.Scenario, needs time.Duration) (*checkers.Report, *results.Folder, error) {
-	if err := os.WriteFile(file, s.YAML(), 0o644); err != nil {
+	text := fmt.Appendf(nil, "# Written by soak campaign, which removes it unless its run fails.\n%s", s.YAML())
+	if old, err := os.ReadFile(file); err == nil && (sameFile(file, p.asked) || len(old) > 0 && !bytes.Equal(old, text)) {
+		return nil, nil, usage("the campaign would overwrite "+file, "move that file, or choose another folder with --out DIR")
+	}
+	if err := os.WriteFile(file, text, 0o644); err != nil {
 		return nil, nil, fmt.Errorf("writing the scenario of seed %d: %w", seed, err)
 	}
 	// A run bounds each of its phases. This is for one that hangs.
@@ -220,6 +247,12 @@ func (p *profileRuns) child(ctx context.Context, file string, seed uint64, s *sc
 		return nil, nil, err
 	}
 	return last.Report, folder, nil
+}
+
+func sameFile(a, b string) bool {
+	x, errA := os.Stat(a)
+	y, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(x, y)
 }
 
 func (p *profileRuns) command(program []string, file string, seed uint64, r launch.Request) []string {

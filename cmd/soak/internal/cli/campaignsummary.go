@@ -99,6 +99,9 @@ func (s profileSummary) print() {
 	if s.AllRuns() > 0 {
 		e.printLine("runs: %s", byChecker(s.outcomes()))
 	}
+	if s.ViolatedSurvey != "" {
+		e.printLine("the first start, without faults, was violated: %s", shell.Command(append(e.program(), "explain", s.folder(s.ViolatedSurvey))...))
+	}
 	if len(s.Faults) > 0 {
 		e.printLine("confirmed faults: %s", byChecker(s.Faults))
 	}
@@ -174,6 +177,8 @@ type profileCampaignJSON struct {
 	Inconclusive map[string]int `json:"inconclusive"`
 	Reasons      []reasonJSON   `json:"reasons"`
 	Failures     []groupJSON    `json:"failures"`
+
+	ViolatedSurvey string `json:"violated_survey,omitempty"` // its folder
 }
 
 type reasonJSON struct {
@@ -204,6 +209,7 @@ func (s profileSummary) object() profileCampaignJSON {
 	o := profileCampaignJSON{
 		Type: "campaign", Server: s.server(), Seeds: s.Seeds, Failed: s.Failed, Runs: s.outcomes(), RunSeconds: s.Took.Seconds(), TookSeconds: s.took.Seconds(),
 		Faults: s.AllFaults(), FaultsByKind: s.Faults, Inconclusive: map[string]int{}, Reasons: []reasonJSON{}, Failures: []groupJSON{},
+		ViolatedSurvey: s.folder(s.ViolatedSurvey),
 	}
 	for _, r := range s.Reasons {
 		o.Inconclusive[r.Checker] += r.Runs
