@@ -116,23 +116,29 @@ func (c *recovery) completes(p partition, m reassignment, until int64) (late boo
 	for _, w := range undisturbed(c.run, busy, c.loadEnd(), 0) {
 		if w = (window{max(w.from, m.since), min(w.to, until)}); w.to-w.from > int64(bound) {
 			c.judged++
-			c.late(KindMoveStuck, w.from, about(p).overdue(bound, w.to-w.from), m.last.Adding, stuckMoveWords(p, m.last.PartitionChange, w, bound), []string{eventLine(m.last.by)})
+			c.stuckMove(p, m.last, w, bound)
 			return true
 		}
 	}
 	return false
 }
 
-func stuckMoveWords(p partition, last *history.PartitionChange, w window, bound time.Duration) string {
-	goal := goalOf(last)
-	why := "all of these were in the ISR, and the controller did not end the move"
+// stuckMove reports a move that outlasted its bound in a healthy time. A slow machine explains a
+// replica that is behind. It does not explain a move whose replicas are all in sync, as Kafka ends
+// that in the same entry.
+func (c *recovery) stuckMove(p partition, last changed, w window, bound time.Duration) {
+	goal, facts, evidence := goalOf(last.PartitionChange), about(p).overdue(bound, w.to-w.from), []string{eventLine(last.by)}
+	sentence := fmt.Sprintf("the reassignment of %s to %s did not complete for %s, above %s, though all nodes were healthy and no throttle was on: ",
+		p, nodes(goal), time.Duration(w.to-w.from).Round(time.Millisecond), bound)
 	if behind := except(goal, last.ISR); len(behind) > 0 {
-		why = nodes(behind) + " did not get in sync"
-	} else if both := except(last.Adding, goal); len(both) > 0 {
+		c.late(KindMoveStuck, w.from, facts, behind, sentence+nodes(behind)+" did not get in sync", evidence)
+		return
+	}
+	why := "all of these were in the ISR, and the controller did not end the move"
+	if both := except(last.Adding, goal); len(both) > 0 {
 		why = "the controller lists " + nodes(both) + " as being added and as being removed"
 	}
-	return fmt.Sprintf("the reassignment of %s to %s did not complete for %s, above %s, though all nodes were healthy and no throttle was on: %s",
-		p, nodes(goal), time.Duration(w.to-w.from).Round(time.Millisecond), bound, why)
+	c.violate(Violation{Kind: KindMoveStuck, Time: w.from + int64(bound), Facts: facts, Sentence: sentence + why, Evidence: evidence})
 }
 
 // keepsMinISR checks that a move does not stop a partition's writes by removing a replica that they

@@ -92,6 +92,16 @@ func TestAMoveMustComplete(t *testing.T) {
 	}
 }
 
+func TestAStarvedMachineExcusesOnlyAReplicaThatIsBehind(t *testing.T) {
+	for isr, want := range map[string]Outcome{"123": Inconclusive, "1234": Violated} {
+		s, at := movingRun()
+		s.place(at(6), placement{1, "4231", isr, "4", "1"})
+		if v := feed(newRecovery(pressed(&s.run, at(0), at(60), 99)), s); v.Outcome != want {
+			t.Errorf("ISR %s: %s, %s", isr, v.Outcome, v.Reason)
+		}
+	}
+}
+
 // Only the new replica has the time of a move.
 func TestAnOldReplicaIsLeftOutDuringAMove(t *testing.T) {
 	s, at := movingRun()

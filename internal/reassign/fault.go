@@ -114,8 +114,8 @@ func (f *fault) round(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// A request that is given up halfway may come late, so the end of the fault waits for these.
-	ctx = context.WithoutCancel(ctx)
+	// A request that is given up halfway may come late, so only the end of the cluster stops these.
+	ctx = f.life
 	goals, overrides := map[partition][]int32{}, map[partition]bool{}
 	var elect []partition
 	for _, c := range f.courses {
