@@ -176,7 +176,7 @@ func (r *reading) operation(op *history.Operation) error {
 	r.seen = max(r.seen, at)
 	r.stats.Take(op)
 	txn, _ := op.Payload().(*history.TransactionOp)
-	if !r.inLoad(at) {
+	if !r.inLoad(at) || op.Sticky() {
 		return nil
 	}
 	for _, t := range []*tally{&r.total, r.at(at)} {

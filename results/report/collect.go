@@ -227,7 +227,8 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 	c.seenLast = max(c.seenLast, h.invoke, h.complete)
 	c.Writers.take(h)
 	done := string(h.outcome) == string(history.OK)
-	if !done {
+	sticky := bytes.HasPrefix(h.id, []byte(history.StickyClient)) // its failures and delays are no outage
+	if !done && !sticky {
 		c.failure(h)
 	}
 	if (h.tagged != nil || h.kind == "produce" && done) && groupstats.Wanted(c.Run) {
@@ -254,6 +255,9 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 	}
 	n := int64(h.count)
 	switch {
+	case sticky && done:
+		c.acked += n
+	case sticky:
 	case string(h.outcome) == string(history.Failed):
 		c.failed += n
 	case !done || h.complete == 0:

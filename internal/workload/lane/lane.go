@@ -40,12 +40,12 @@ type Scripted interface{ Lanes(Site) []Lane }
 
 // Site is what lanes know of their run.
 type Site struct {
-	Seed         uint64
-	Prefix       string              // begins the names of topics
-	Nodes        []int32             // the brokers, ascending
-	Topics       []history.TopicInfo // the record topics
-	Values       protocol.Values     // of their records
-	LaggingReads bool                // a broker may answer with old metadata
+	Seed    uint64
+	Prefix  string              // begins the names of topics
+	Nodes   []int32             // the brokers, ascending
+	Topics  []history.TopicInfo // the record topics
+	Values  protocol.Values     // of their records
+	Foreign bool                // the server is not the reference broker; it may answer with old metadata
 }
 
 // Rand returns a stream of numbers that depends only on the seed and on the name.
@@ -55,6 +55,24 @@ func (s Site) Rand(name string) *gen.Rand {
 
 // Replicas is the replication factor of topics that lanes create.
 func (s Site) Replicas() int16 { return int16(min(3, len(s.Nodes))) }
+
+// Stretch lengthens a time that suits the reference broker. Other servers take longer for each
+// topic, and forward topic operations one by one: those that were given up still block the rest.
+func (s Site) Stretch(d time.Duration) time.Duration {
+	if s.Foreign {
+		return 3 * d
+	}
+	return d
+}
+
+// WarmUp is how long lanes leave the controller alone. A cold JVM has enough to do with the topics
+// and coordinators of the other workloads.
+func (s Site) WarmUp() time.Duration {
+	if s.Foreign {
+		return 10 * time.Second
+	}
+	return 0
+}
 
 // Client is what a lane can do.
 type Client interface {
@@ -100,6 +118,15 @@ func End(c Client, op *history.Operation) {
 // Around draws a time between half and one and a half of d, so that lanes do not keep in step.
 func Around(r *gen.Rand, d time.Duration) time.Duration {
 	return d/2 + d*time.Duration(r.Intn(1000))/1000
+}
+
+// Rest sleeps for d, or until the load is over. It reports whether the load goes on.
+func Rest(c Client, d time.Duration) bool {
+	const look = 250 * time.Millisecond
+	for ; d > 0 && !c.LoadOver(); d -= look {
+		c.Sleep(min(d, look))
+	}
+	return !c.LoadOver()
 }
 
 // Describe asks a node about topics. It returns those that the node knows, with their partitions.

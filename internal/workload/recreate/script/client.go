@@ -29,12 +29,12 @@ func (c *client) Ask(node int32, req kmsg.Request, wait time.Duration) (kmsg.Res
 	if took := time.Duration(c.Now() - begin); took > wait/2 {
 		c.wait = min(wait+firstWait/2, longestWait)
 	} else if err == nil {
-		c.wait = max(firstWait, 2*took)
+		c.wait = max(c.Stretch(firstWait), 2*took)
 	}
 	return resp, err
 }
 
-func (c *client) rest(d time.Duration) { c.Sleep(lane.Around(c.rand, d)) }
+func (c *client) rest(d time.Duration) { c.Sleep(lane.Around(c.rand, c.Stretch(d))) }
 
 // describe asks any node about the name, and reports whether it knows a topic of it.
 func (c *client) describe() (kmsg.MetadataResponseTopic, bool) {

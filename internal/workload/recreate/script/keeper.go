@@ -37,7 +37,7 @@ type keeper struct {
 
 func (k *keeper) run() {
 	defer func() { k.over = true }()
-	if !k.hasTopicIDs() {
+	if !lane.Rest(k, k.WarmUp()) || !k.hasTopicIDs() {
 		return
 	}
 	for k.live() && k.step(history.StepDelete, func() error { return k.delete(k.now.id) }) {
@@ -106,11 +106,7 @@ func (k *keeper) live() bool {
 }
 
 // linger waits for about d, or until the load is over.
-func (k *keeper) linger(d time.Duration) {
-	for d = lane.Around(k.rand, d); d > 0 && !k.LoadOver(); d -= tick {
-		k.Sleep(min(d, tick))
-	}
-}
+func (k *keeper) linger(d time.Duration) { lane.Rest(k, lane.Around(k.rand, d)) }
 
 // step tries until it succeeds, and reports whether it has. It gives up only long after the load.
 func (k *keeper) step(step history.IncarnationStep, try func() error) bool {

@@ -76,14 +76,14 @@ func (p *part) servedByAll() bool {
 
 // Lanes are the clients of all names.
 func Lanes(site lane.Site, c Config) (lanes []lane.Lane) {
-	site.Values.Bytes = valueBytes
+	site.Values.Bytes, c.Life = valueBytes, site.Stretch(c.Life)
 	for i := range c.Topics {
 		// Servers replace dots in some places, so the name has one.
 		t := &topic{Site: site, Config: c, name: fmt.Sprintf("%srecreate.%d", site.Prefix, i+1), silent: map[int32]bool{}, turn: i}
 		add := func(job string, run func(*client)) {
 			name := fmt.Sprintf("recreate-%d-%s", i+1, job)
 			lanes = append(lanes, lane.Lane{Client: name, Run: func(c lane.Client) {
-				run(&client{Client: c, topic: t, who: name, rand: site.Rand(name), wait: firstWait})
+				run(&client{Client: c, topic: t, who: name, rand: site.Rand(name), wait: site.Stretch(firstWait)})
 			}})
 		}
 		add("keeper", func(c *client) { (&keeper{client: c, first: i == 0}).run() })

@@ -39,6 +39,7 @@ type retired struct {
 }
 
 func (a *admin) run(c lane.Client) {
+	lane.Rest(c, a.WarmUp())
 	for answered := true; a.rest(c); {
 		if len(a.retired) >= mostRetired || answered && len(a.retired) > 0 {
 			answered = a.remove(c)
@@ -58,7 +59,7 @@ func (a *admin) change(c lane.Client) bool {
 	switch {
 	case !a.exists:
 		m.Kind, m.Partitions, m.Replication = history.MetaCreate, 1, a.Replicas()
-	case !a.LaggingReads && a.rand.Intn(4) > 0:
+	case !a.Foreign && a.rand.Intn(4) > 0:
 		m.Kind, m.Config, m.Value = history.MetaWrite, configKey, strconv.Itoa(firstValue+a.ops)
 	}
 	outcome := a.ask(c, m)
@@ -77,7 +78,7 @@ func (a *admin) change(c lane.Client) bool {
 
 // confirm reads a change back. Where reads may lag it repeats the change, which must be refused.
 func (a *admin) confirm(c lane.Client, change history.MetaOp) history.Outcome {
-	if a.LaggingReads {
+	if a.Foreign {
 		return a.ask(c, change)
 	}
 	read := history.MetaOp{Name: change.Name, Kind: history.MetaRead, Config: configKey}

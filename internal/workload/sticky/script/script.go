@@ -44,8 +44,8 @@ type client struct {
 // Lanes are the clients of all nodes.
 func Lanes(site lane.Site, every time.Duration) (lanes []lane.Lane) {
 	changeEvery := 3 * every
-	if site.LaggingReads { // each change creates or deletes replicas
-		changeEvery = 12 * every
+	if site.Foreign { // each change creates or deletes replicas
+		changeEvery = 20 * every
 	}
 	producer := uint32(firstProducer)
 	for _, node := range site.Nodes {
@@ -67,8 +67,7 @@ func Lanes(site lane.Site, every time.Duration) (lanes []lane.Lane) {
 
 // rest pauses, and reports whether the load goes on.
 func (s *client) rest(c lane.Client) bool {
-	c.Sleep(lane.Around(s.rand, s.pause))
-	return !c.LoadOver()
+	return lane.Rest(c, lane.Around(s.rand, s.pause))
 }
 
 // begin gives the operation its id at once, as requests about topics carry it.
@@ -83,9 +82,9 @@ func (s *client) begin(c lane.Client) *history.Operation {
 // wait for that would outlast the next fault.
 func (s *client) limit() time.Duration {
 	if s.down {
-		return shortWait
+		return s.Stretch(shortWait)
 	}
-	return s.wait
+	return max(s.wait, s.Stretch(shortWait))
 }
 
 // send returns the answer, or settles the operation and returns nil.
