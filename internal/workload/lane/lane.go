@@ -76,7 +76,7 @@ func (s Site) WarmUp() time.Duration {
 
 // Client is what a lane can do.
 type Client interface {
-	// Ask sends a request once, and waits so long for its answer. The client may choose another
+	// Ask sends a request once, and waits so long for its answer. The client may choose an older
 	// version than the request's.
 	Ask(node int32, req kmsg.Request, wait time.Duration) (kmsg.Response, error)
 	Sleep(time.Duration)

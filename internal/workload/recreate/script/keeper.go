@@ -43,6 +43,9 @@ func (k *keeper) run() {
 	for k.live() && k.step(history.StepDelete, func() error { return k.delete(k.now.id) }) {
 		k.gone = append(k.gone[max(0, len(k.gone)-remembered):], k.now.id)
 	}
+	if k.first && k.fullyRead == 0 && len(k.gone) >= 3 {
+		k.Note("the workload recreate could read only leaders: the ISR stood in for the other replicas")
+	}
 }
 
 // hasTopicIDs sends two empty requests, to see their versions. A scenario may limit these too.
@@ -99,7 +102,9 @@ func (k *keeper) live() bool {
 		}
 	}
 	in.retired = true
-	k.followersRead = k.followersRead || slices.ContainsFunc(in.parts, (*part).servedByAll)
+	if slices.ContainsFunc(in.parts, (*part).servedByAll) {
+		k.fullyRead++
+	}
 	lane.End(k, &history.Operation{Client: k.who, Node: -1, Invoke: born, Outcome: history.OK,
 		Tagged: history.Tag(&history.IncarnationOp{Topic: k.name, TopicID: in.hex(), Step: history.StepLive})})
 	return true
@@ -218,7 +223,7 @@ func (k *keeper) replicated() func() error {
 		}
 		for _, p := range k.now.parts {
 			for _, node := range p.replicas {
-				if p.read[node] == 0 && (k.followersRead || !slices.Contains(p.isr, node)) {
+				if p.read[node] == 0 && (k.followersRead() || !slices.Contains(p.isr, node)) {
 					return fmt.Errorf("n%d serves no committed record of %s", node, p.TopicPartition)
 				}
 			}

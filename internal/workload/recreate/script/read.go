@@ -55,7 +55,7 @@ func (c *client) readAlong(node int32) {
 func fetchRequest(replica int32) *kmsg.FetchRequest {
 	req := kmsg.NewPtrFetchRequest()
 	req.SetVersion(fetchByID)
-	req.ReplicaID, req.ReplicaState.ID, req.MaxBytes = replica, replica, 4*fetchBytes
+	req.ReplicaID, req.MaxBytes = replica, 4*fetchBytes
 	return req
 }
 

@@ -46,9 +46,9 @@ type topic struct {
 	now  *incarnation // the newest that is known, nil before the first
 	over bool         // the keeper has returned
 
-	silent        map[int32]bool // nodes that did not answer their last request
-	turn          int            // index of the node that was asked last, where any will do
-	followersRead bool           // the server lets clients read followers
+	silent    map[int32]bool // nodes that did not answer their last request
+	turn      int            // index of the node that was asked last, where any will do
+	fullyRead int            // incarnations of which each replica of a partition has served records
 }
 
 type incarnation struct {
@@ -95,6 +95,10 @@ func Lanes(site lane.Site, c Config) (lanes []lane.Lane) {
 	}
 	return lanes
 }
+
+// followersRead reports whether the server lets clients read followers. In one incarnation the
+// replicas may just have led in turn.
+func (t *topic) followersRead() bool { return t.fullyRead >= 2 }
 
 // anyNode lets the nodes take turns, and passes over the silent ones unless all are.
 func (t *topic) anyNode() int32 {

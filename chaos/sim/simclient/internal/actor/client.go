@@ -106,10 +106,12 @@ func (c *Client) Version(key kmsg.Key) int16 {
 // request's version, and sends a copy. Wait is how long the node may hold the request, as a fetch
 // or a join. Without an error the answer has the request's type; it may hold error codes.
 func (c *Client) Send(node int32, req kmsg.Request, wait time.Duration) (kmsg.Response, error) {
+	req.SetVersion(c.Version(kmsg.Key(req.Key())))
 	return c.send(node, req, wait+RequestTimeout, errNoAnswer, attempt.Observed(req.Key()))
 }
 
-// send gives up with the error late after the time limit. Only an observed attempt is recorded.
+// send uses no newer version than the request's, and gives up with the error late after the time
+// limit. Only an observed attempt is recorded.
 func (c *Client) send(node int32, req kmsg.Request, limit time.Duration, late error, observed bool) (kmsg.Response, error) {
 	c.AwaitThaw()
 	if c.cut {
@@ -117,7 +119,8 @@ func (c *Client) send(node int32, req kmsg.Request, limit time.Duration, late er
 	}
 	s := c.env.stage
 	version, limited := c.env.Version(req.Key())
-	req.SetVersion(version)
+	limited = limited || req.GetVersion() < version
+	req.SetVersion(min(version, req.GetVersion()))
 	sent := kmsg.RequestForKey(req.Key())
 	recode(req, sent)
 
