@@ -21,6 +21,10 @@ var factsOfKinds = map[string][]string{
 	"group partition offsets records": {KindNotDelivered},
 	"group partition bound took":      {KindGroupStuck, KindGroupRefused, KindUnassigned},
 
+	"at_fault partition offsets": {KindRecordSurvived, KindNotFromZero, KindIncarnationLost},
+	"offsets partition":          {KindIncarnationForked},
+	"topic bound took":           {KindIncarnationStuck},
+
 	"":                                   {KindFailingInQuiet, KindUnexpected},
 	"at_fault":                           {KindExit, KindPanic, KindFatal, KindDataRace, KindBusy, KindGrowth, KindLeak, KindCannotLog, KindClaimEarly},
 	"at_fault index":                     {KindClaimUnborn},
@@ -69,6 +73,7 @@ func TestMain(m *testing.M) {
 	for _, r := range groupRules() {
 		builtIn[r.ID] = true
 	}
+	builtIn[RecreatedTopics] = true
 	inspect = func(checker string, v Violation) {
 		if why := factsDefect(v, required); why != "" && builtIn[checker] {
 			defects.LoadOrStore(v.Kind+" "+why, v.Sentence)

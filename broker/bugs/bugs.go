@@ -57,6 +57,7 @@ const (
 	ExpiredMemberAwaited
 	SocketLeak
 	ShrinkWithoutWakeup
+	OldLogReopened
 )
 
 // Name is the bug's name for --bug.
@@ -118,6 +119,7 @@ const (
 	Groups       Workload = "groups"
 	Transactions Workload = "transactions"
 	Pipeline     Workload = "pipeline" // of the workload transactions
+	Recreate     Workload = "recreate"
 )
 
 // Catalogue lists every bug in the order of the constants.
@@ -501,6 +503,15 @@ var Catalogue = []Entry{
 		Trigger:   "a follower is away while writes wait for it",
 		Symptom:   "writes are answered late, or time out, although the ISR has shrunk",
 		Checkers:  []string{"recovery"},
+	},
+	{
+		Bug: OldLogReopened, Name: "old-log-reopened",
+		Source:    "derived from the reason for topic ids (KIP-516): a log that is known by its name alone outlives its topic",
+		Mechanism: "a follower keeps the log of a deleted topic, and goes on with it when it leads a new topic of that name",
+		Trigger:   "a topic with records is deleted, and created again with another leader",
+		Symptom:   "the new topic begins with the old one's records",
+		Checkers:  []string{"recreated-topics"},
+		Workload:  Recreate,
 	},
 }
 

@@ -39,6 +39,7 @@ type replication struct {
 	telling    bool  // the timer for periodic partition events is set
 	moved      []*replica
 	burst      roleBurst
+	oldLogs    map[string]cache // by partition name, of an injected bug; for look-ups only
 }
 
 // replicaRole is what a replica does.
@@ -156,6 +157,7 @@ func (n *Node) partitionChanged(at meta.Place, index uint64) {
 	}
 	if r.state.LeaderEpoch != old.LeaderEpoch || r.role != n.roleFor(r) {
 		n.takeRole(r)
+		n.reopenOldLog(r)
 	} else if r.role == replicaLeader {
 		n.isrCommitted(r, old.ISR, index)
 		if !n.leave.asked {
@@ -232,6 +234,7 @@ func (n *Node) topicDeleted(t *meta.Topic) {
 }
 
 func (n *Node) dropReplica(r *replica) {
+	n.keepOldLog(r)
 	r.deleted = true
 	n.resign(r, errUnknownTopicOrPartition)
 	n.touch(r)
