@@ -129,6 +129,9 @@ func (s *Scenario) requestsLength() time.Duration {
 func (w *Workloads) attach(f AttachedFlags) error {
 	*w = w.Required()           // the others need further permissions, and leave Kafka's internal topics behind
 	w.Autocreate = Autocreate{} // most scenarios have it, and only checkers of audit events need it
+	for _, c := range w.extra() {
+		*w = w.Without(c.Name)
+	}
 	if w.Metadata.Rate > attachedMetadata.Rate || f.Metadata && w.Metadata.Rate == 0 {
 		w.Metadata = attachedMetadata
 	}
@@ -147,6 +150,12 @@ func (w *Workloads) attach(f AttachedFlags) error {
 		}
 	}
 	return w.Attachable()
+}
+
+// extra lists the workloads that an attached run leaves out: they churn topics, which would strain
+// the controller of somebody else.
+func (w Workloads) extra() []workload.Configured {
+	return slices.DeleteFunc(w.Active(), func(c workload.Configured) bool { return !c.Extra })
 }
 
 // Attachable returns an *Error if a workload must not run on an attached cluster.
@@ -224,6 +233,9 @@ func (s *Scenario) notAttached() []string {
 		if part.has {
 			out = append(out, part.name)
 		}
+	}
+	for _, c := range s.Workloads.extra() {
+		out = append(out, "the workload "+c.Name)
 	}
 	for _, c := range s.Workloads.Optional() {
 		out = append(out, "the optional workload "+c.Name)
