@@ -95,11 +95,11 @@ func selftestJob(try int, planted []string) (j Job, what string) {
 	return j, what
 }
 
-// swarmFor has every seed draw what a bug of groups or transactions needs.
+// swarmFor has every seed draw what the bug of a workload needs.
 func swarmFor(b bugs.Entry) sim.SwarmOptions {
 	o := sim.SwarmOptions{
 		Groups: b.Workload == bugs.Groups, Transactions: b.Workload == bugs.Transactions, Pipeline: b.Workload == bugs.Pipeline,
-		OlderProtocol: b.OlderProtocol, Request: history.Request(b.Request), Nodes: 3,
+		Recreate: b.Workload == bugs.Recreate, OlderProtocol: b.OlderProtocol, Request: history.Request(b.Request), Nodes: 3,
 	}
 	if b.Needs != "" {
 		o.Kinds = []string{b.Needs, b.Needs, chaos.Kill} // twice: fewer seeds leave it out

@@ -23,6 +23,8 @@ workloads:
   metadata: {rate: 12, clients: 6, names: 4}
   autocreate: {per_minute: 60}
   consume: {readers: 2, stale_epochs: true}
+  recreate: {topics: 3}
+  sticky: {}
   groups: {flavours: [eager, cooperative], topics: 1, members: 2, optional: true}
   transactions: {producers: 2, partitions: 3, writes: 2, pause: 100ms, fence_every: 20s, abandon_every: 45s, pipeline: 2, optional: true}
 # Eleven periods, of which one is quiet and five are aimed: so every run has each of the five moments.

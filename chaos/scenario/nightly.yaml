@@ -18,6 +18,8 @@ workloads:
   metadata: {rate: 5, clients: 4, names: 2}
   autocreate: {per_minute: 24}
   consume: {readers: 2, stale_epochs: true}
+  recreate: {life: 10s}
+  sticky: {every: 1s}
   groups: {flavours: [cooperative], topics: 1, members: 2, change_every: 1m, session: 10s, optional: true}
   transactions: {producers: 2, partitions: 3, writes: 2, pause: 500ms, timeout: 30s, fence_every: 5m, abandon_every: 10m, optional: true}
 mix: {period: 6 intervals, quiet: 4, most: 2, transitions: 3, kinds: [kill, stop, restart-all, rolling-restart, crash-loop, pause, partition, partition-one-way, bridge, all-apart, partition-clients, flapping-partition, connection-reset, disk-full, slow-disk, fsync-error, power-loss, reassign]}

@@ -24,6 +24,8 @@ type SwarmOptions struct {
 
 	// Every seed has consumer groups, transactions, or transactions with a pipeline; not only some.
 	Groups, Transactions, Pipeline bool
+	// Recreate gives every seed topics that are deleted and created again with records.
+	Recreate bool
 	// OlderProtocol gives every seed transactions whose epoch does not rise with each.
 	OlderProtocol bool
 	// Request is the only type that faults of requests hit; "": any that the load sends.
@@ -102,6 +104,7 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 		d.requestFaults(&draw{Rand: gen.NewRand(mix(seed, saltRequests))}, ofRequests)
 	}
 	d.transitions(seed)
+	d.moreClients(seed)
 	return d.s
 }
 
