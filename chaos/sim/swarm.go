@@ -58,7 +58,7 @@ func swarmKinds() []string {
 // recover phase.
 //
 // The schedule stays within what the broker guarantees. Any number of nodes may lose power, and
-// their disks may refuse every call. But data that a disk has synced is never lost for good.
+// their disks may refuse every call. Only disk-loss takes synced data, from one node at a time.
 func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	d := &draw{Rand: gen.NewRand(mix(seed, saltSwarm)), o: o}
 	if d.o.Length == 0 {
@@ -99,6 +99,9 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	d.rarePaths(seed)
 	d.staleEpochs()
 	d.aimed(&draw{Rand: gen.NewRand(mix(seed, saltAimed))})
+	if o.Kinds == nil && !o.Aimed {
+		d.diskLosses(seed)
+	}
 	d.coordinated(&draw{Rand: gen.NewRand(mix(seed, saltCoordinated))})
 	if !o.Aimed {
 		d.requestFaults(&draw{Rand: gen.NewRand(mix(seed, saltRequests))}, ofRequests)
