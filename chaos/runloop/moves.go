@@ -11,8 +11,8 @@ import (
 
 func moves(kind string) bool { return chaos.Does(kind, chaos.Moving) }
 
-// movesOff chooses the nodes whose replicas are to move. A node that is named may be down: operators
-// empty dead brokers, too. Two such faults at once would contend for the same partitions.
+// movesOff chooses the nodes whose replicas are to move. A node that is named may be down, as
+// operators empty dead brokers too. Two such faults at once would contend for the same partitions.
 func (l *Loop) movesOff(st *step) []int32 {
 	switch {
 	case len(l.faults.hitBy(moves)) > 0:

@@ -7,7 +7,7 @@ import (
 	"soak/workloads/gen"
 )
 
-// Bounds of what one fault moves. Each round copies all of it, and the logs of a long run are large.
+// Bounds of what one fault moves. Each round copies all of it, and a long run has large logs.
 const (
 	mostPartitions = 24
 	mostInternal   = 2 // of each internal topic

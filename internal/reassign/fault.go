@@ -107,8 +107,7 @@ func (f *fault) note(change func()) {
 	change()
 }
 
-// round looks at the cluster, and sends what the courses want. What fails is found out and made up
-// for by a later round.
+// round looks at the cluster, and sends what the courses want. A later round repeats what fails.
 func (f *fault) round(ctx context.Context) error {
 	s, err := f.admin.look(ctx)
 	if err != nil {
