@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/history"
 )
@@ -50,9 +51,12 @@ type reader struct {
 // Follow reads the log until ctx ends.
 func Follow(ctx context.Context, c Config) {
 	r := &reader{Config: c, state: newState()}
+	// After a failure franz-go asks for Metadata, which a controller logs as an error.
+	versions := kversion.Stable()
+	versions.SetMaxKeyVersion(int16(kmsg.Metadata), -1)
 	var clients []*kgo.Client
 	for _, addr := range c.Controllers {
-		client, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.DisableClientMetrics(), kgo.RequestRetries(0))
+		client, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.DisableClientMetrics(), kgo.RequestRetries(0), kgo.MaxVersions(versions))
 		if err != nil {
 			c.Logf("the metadata log cannot be read from %s: %v", addr, err)
 			continue
