@@ -35,7 +35,7 @@ type recreatedTopics struct {
 	names map[string]*recreatedName
 	// conflicts wait for the end, when the exempt partitions are known.
 	conflicts []offsetConflict
-	slow      []*history.Operation // steps that took longer than their bound
+	slow      []slowStep // steps that took longer than their bound
 
 	records, recreations int64
 }
@@ -129,7 +129,11 @@ func (c *recreatedTopics) step(op *history.Operation, p *history.IncarnationOp) 
 		return
 	}
 	if op.Complete-op.Invoke > int64(stepBound) {
-		c.slow = append(c.slow, op)
+		slow := slowStep{op: op, born: op.Invoke}
+		if in := n.find(p.TopicID); in != nil {
+			slow.born = in.creation.Invoke
+		}
+		c.slow = append(c.slow, slow)
 	}
 	if p.Step == history.StepCreate && op.Outcome == history.OK {
 		c.recreations += int64(btoi(n.deletion != nil))

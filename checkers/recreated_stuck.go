@@ -17,15 +17,35 @@ var stuckWords = map[history.IncarnationStep]string{
 	history.StepVerify: "could not be read back", history.StepDelete: "could not be deleted",
 }
 
+// slowStep is a step that took long, and when its incarnation was created.
+type slowStep struct {
+	op   *history.Operation
+	born int64
+}
+
+// mayHaveLost reports whether a partition of an incarnation is exempt.
+func (c *recreatedTopics) mayHaveLost(topic string, born int64) bool {
+	for p, x := range c.exempt() {
+		if p.Topic == topic && born <= x.until {
+			return true
+		}
+	}
+	return false
+}
+
 // stuck reports the steps that outlasted their bound in quiet time, or after the cluster had
 // recovered from the last fault. Noisy simulations have only the latter.
 func (c *recreatedTopics) stuck() {
-	for _, op := range c.slow {
+	for _, slow := range c.slow {
+		op := slow.op
 		w, took := c.longestCalm(op)
 		if took <= int64(stepBound) {
 			continue
 		}
 		p := op.Payload().(*history.IncarnationOp)
+		if p.Step == history.StepVerify && c.mayHaveLost(p.Topic, slow.born) {
+			continue // it waits for records that are rightly gone
+		}
 		sentence := fmt.Sprintf("%s %s for %s without faults", history.IncarnationName(p.Topic, p.TopicID), stuckWords[p.Step], time.Duration(took).Round(time.Second))
 		if op.Error != "" {
 			sentence += ": " + op.Error

@@ -76,6 +76,11 @@ func (l *lives) killed(from, to int64) {
 	l.faults = append(l.faults, &history.Fault{ID: 1, Kind: chaos.Kill, Nodes: []int32{3}, Asked: from, Effective: from, HealAsked: to, Healed: to})
 }
 
+func (l *lives) lastReplicaErased() {
+	l.enter(1, 1, changes("change_isr", history.PartitionChange{Topic: "again", Leader: 2, ISR: []int32{2}}), 1)
+	l.strikes(chaos.DiskLoss, []int32{2}, idly, func() { l.registers(2) })
+}
+
 func TestRecreatedTopics(t *testing.T) {
 	firstRecord := history.Stamp{Writer: 1, Number: 1, Send: 1}
 	for _, c := range []struct {
@@ -187,6 +192,16 @@ func TestRecreatedTopics(t *testing.T) {
 			op := l.wait(history.StepReplicate, time.Minute)
 			l.killed(op.Invoke, op.Invoke+int64(10*time.Second))
 		}, Violated, "did not reach all its replicas", []string{KindIncarnationStuck}},
+		{"waits for records that its last replica lost with its disk", func(l *lives) {
+			l.recreate("aa", "bb")
+			l.lastReplicaErased()
+			l.wait(history.StepVerify, time.Minute)
+		}, Holds, "", nil},
+		{"but that was an earlier incarnation", func(l *lives) {
+			l.lastReplicaErased()
+			l.recreate("aa", "bb")
+			l.wait(history.StepVerify, time.Minute)
+		}, Violated, "could not be read back", []string{KindIncarnationStuck}},
 		{"a noisy machine excuses the load", func(l *lives) {
 			l.run.Noise = []string{"lost messages"}
 			l.recreate("aa", "bb")
