@@ -20,7 +20,7 @@ const (
 	KindIncarnationStuck  = "incarnation-stuck"  // recreated_stuck.go
 )
 
-// keptIncarnations is how many of a name are held in memory. A late answer may concern an older one.
+// keptIncarnations is how many of a name are held in memory, for the sake of late answers.
 const keptIncarnations = 4
 
 func recreatedRule() RuleEntry {

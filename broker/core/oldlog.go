@@ -10,7 +10,7 @@ import (
 // The injected bug old-log-reopened. Logs are kept by topic id here, so the bug keeps the batches
 // of a deleted one in memory, by name, and puts them into the next.
 
-// keepOldLog is called when a replica is dropped. A leader removes its log, and a follower does not.
+// keepOldLog is called when a replica is dropped. Only a leader removes its log.
 func (n *Node) keepOldLog(r *replica) {
 	if !n.cfg.Bugs.Has(bugs.OldLogReopened) || r.role != replicaFollower || len(r.cache.batches) == 0 || r.cache.batches[0].base != 0 {
 		return

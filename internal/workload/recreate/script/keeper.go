@@ -80,7 +80,7 @@ func (k *keeper) leaveOut(why string) {
 }
 
 // live makes an incarnation, and reports whether another shall follow. Most wait for all their
-// replicas, so a node that was away must take up the new one. Some do not, so a node misses several.
+// replicas, so a node that was away must take up the new one. Some do not: it may miss several.
 func (k *keeper) live() bool {
 	born := k.Now()
 	if !k.step(history.StepCreate, k.create) {
