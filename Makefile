@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build release test browser kafka known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept reference kills campaign kafka-campaign bench fuzz clean
+.PHONY: help build release test browser kafka known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -88,6 +88,12 @@ campaign: build ## nightly: plant every bug in the simulator, then 100,000 seeds
 kafka-campaign: build ## a campaign on a release of Apache Kafka (TIME=1h, VERSION=4.3.1, OUT=DIR; goes on where it was; needs Java and Maven)
 	jars=$$(cd e2e/kafka && go run ./jars $(or $(VERSION),4.3.1)) && $(SOAK) campaign --profile kafka --set "home=$$jars" --set "classpath=$$jars" \
 	  --time $(or $(TIME),1h) --out $(or $(OUT),results/campaign-kafka-$(or $(VERSION),4.3.1))
+
+coverage: ## which statements of the broker 20 seeds of mixed and a campaign reach (10 minutes; SEEDS=1000, COMMIT=an older one, OUT=DIR)
+	tools/coverage.sh $(or $(OUT),results/coverage) $(or $(SEEDS),1000) $(COMMIT)
+
+mutants: ## N random changes to conditions of the broker, and which of them a campaign of 200 seeds finds (20 minutes; N=30, DRAW=1)
+	go run ./e2e/mutants -n $(or $(N),30) -draw $(or $(DRAW),1)
 
 bench: build ## whole clusters on both drivers (DRIVERS=process; a module of its own), then benchmarks of the hot paths
 	cd e2e/bench && go run . -soak $(abspath $(SOAK)) -drivers $(or $(DRIVERS),process$(comma)docker)
