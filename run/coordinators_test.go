@@ -14,6 +14,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/attached"
 	"soak/chaos/scenario"
+	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/internal/coordinator"
 	"soak/internal/workload"
@@ -63,7 +64,8 @@ func TestAProfilesServerGetsOptionalWorkloadsIfItHasThem(t *testing.T) {
 		if r.skips("groups") == has || r.skips("transactions") == has || r.skips("consume") {
 			t.Errorf("a server that coordinates: %v; it lacks %v", has, *r.lacks.Load())
 		}
-		if d := r.Desc; (len(d.Payloads) > 0) != has || len(d.Notes) != map[bool]int{false: 2}[has] {
+		members := slices.ContainsFunc(r.Desc.Payloads, func(p history.PayloadUse) bool { return p.Kind == history.KindMember })
+		if d := r.Desc; members != has || len(d.Notes) != map[bool]int{false: 2}[has] {
 			t.Errorf("a server that coordinates: %v; notes %q, payloads %v", has, d.Notes, d.Payloads)
 		}
 	}

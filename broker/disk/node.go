@@ -34,7 +34,8 @@ type nodeInfo struct {
 	Members []int32 `json:"members,omitempty"`
 	// Unsynced: records of this boot may not be on disk (Options.Unsynced). The orderly end of the boot takes it back: that is the clean-shutdown mark.
 	Unsynced bool `json:"unsynced,omitempty"`
-	// Unclean is the last boot that was Unsynced to its end, or after which the logs were gone; 0 if none was.
+	// Unclean is the last boot that was Unsynced to its end, or after which the logs were gone;
+	// 0 if none was.
 	Unclean uint64 `json:"unclean,omitempty"`
 	CRC     uint32 `json:"crc"` // CRC32C, see sum
 }

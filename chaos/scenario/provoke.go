@@ -307,11 +307,13 @@ func (p *Provoker) afterBacklog(name history.Transition) []Fault {
 	if w.Metadata.Rate == 0 || name == history.InstallingSnapshot && p.Simulated && p.s.Sim.SnapshotEntries == 0 {
 		return nil
 	}
-	// About one operation in four creates a topic, and one deletes one.
-	lasts := max(p.pace().away, 16*time.Second/time.Duration(w.Metadata.Rate)).Truncate(time.Millisecond)
+	// While a node is away, about one operation in fifteen creates a topic, and one deletes one.
+	// Every third one adds a raft entry.
+	operations, least := time.Duration(60), p.pace().away
 	if name == history.InstallingSnapshot {
-		lasts *= 2
+		operations, least = 32, 2*least
 	}
+	lasts := max(least, operations*time.Second/time.Duration(w.Metadata.Rate)).Truncate(time.Millisecond)
 	// It is armed only when the node comes back: the others create and delete replicas, too.
 	f := p.anyStrike(name)
 	f.At = Fixed(p.at + lasts)

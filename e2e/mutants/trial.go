@@ -57,7 +57,7 @@ func build(ctx context.Context, m mutant, dir string) (soak string, err error) {
 	return soak, nil
 }
 
-// firstFailure gives the seeds to a worker, as soak campaign does. That would go on after a failure.
+// firstFailure gives the seeds to a worker as soak campaign does, but stops at a failure.
 func firstFailure(ctx context.Context, soak string, seeds uint64) (seed uint64, by string, err error) {
 	life, end := context.WithCancel(ctx)
 	worker := exec.CommandContext(life, soak, "sim-worker")
