@@ -144,7 +144,7 @@ func load(ctx context.Context, l library, topic, seconds string) error {
 	}
 	found := map[string]int{}
 	for p := range partitions {
-		records, err := l.read(ctx, topic, p)
+		records, err := readBack(ctx, l, topic, p)
 		if err != nil {
 			return err
 		}
@@ -165,4 +165,17 @@ func load(ctx context.Context, l library, topic, seconds string) error {
 	}
 	fmt.Printf("enough: %v, lost: %d, twice: %d\n", len(acked) > 100*length, lost, twice)
 	return nil
+}
+
+// readBack tries a few times. Leaders move back to a node that has returned, and kafka-go does not
+// repeat a request for offsets.
+func readBack(ctx context.Context, l library, topic string, partition int) (records []record, err error) {
+	for range 10 {
+		if records, err = l.read(ctx, topic, partition); err == nil {
+			break
+		}
+		fmt.Fprintf(os.Stderr, "reading partition %d: %v\n", partition, err)
+		time.Sleep(500 * time.Millisecond)
+	}
+	return records, err
 }
