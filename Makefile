@@ -92,7 +92,7 @@ kafka-campaign: build ## a campaign on a release of Apache Kafka (TIME=1h, VERSI
 coverage: ## which statements of the broker 20 seeds of mixed and a campaign reach (10 minutes; SEEDS=1000, COMMIT=an older one, OUT=DIR)
 	tools/coverage.sh $(or $(OUT),results/coverage) $(or $(SEEDS),1000) $(COMMIT)
 
-mutants: ## N random changes to conditions of the broker, and which of them a campaign of 200 seeds finds (20 minutes; N=30, DRAW=1)
+mutants: ## N random changes to conditions of the broker, and which of them a campaign of 200 seeds finds (half an hour; N=30, DRAW=1)
 	go run ./e2e/mutants -n $(or $(N),30) -draw $(or $(DRAW),1)
 
 bench: build ## whole clusters on both drivers (DRIVERS=process; a module of its own), then benchmarks of the hot paths
