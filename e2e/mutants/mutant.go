@@ -79,7 +79,7 @@ func mutantsOf(file string, source []byte) ([]mutant, error) {
 			if e.Op == token.LAND || e.Op == token.LOR {
 				// The operand stays in the text, or the compiler would miss its variables.
 				neutral := map[token.Token]string{token.LAND: "true ||", token.LOR: "false &&"}[e.Op]
-				changes = append(changes, fmt.Sprintf("%s %s (%s %s)", x, e.Op, neutral, y), fmt.Sprintf("(%s %s) %s %s", neutral, x, e.Op, y))
+				changes = append(changes, fmt.Sprintf("%s %s (%s (%s))", x, e.Op, neutral, y), fmt.Sprintf("(%s (%s)) %s %s", neutral, x, e.Op, y))
 			} else {
 				changes[0] = fmt.Sprintf("%s %s %s", x, slip, y)
 			}

@@ -22,7 +22,7 @@ func f() bool {
 	for _, m := range all {
 		got = append(got, m.Is)
 	}
-	want := []string{"((ready) || (end >= hw))", "ready && (true || end >= hw)", "(true || ready) && end >= hw", "end > hw"}
+	want := []string{"((ready) || (end >= hw))", "ready && (true || (end >= hw))", "(true || (ready)) && end >= hw", "end > hw"}
 	if !slices.Equal(got, want) {
 		t.Errorf("changes %q, want %q", got, want)
 	}
