@@ -67,6 +67,11 @@ func (l *replicaLog) beginAt(start int64) {
 func (n *Node) restartLog(r *replica, start int64) {
 	r.cutAt(r.start)
 	r.start, r.end, r.hw, r.epochs = start, start, start, nil
+	// A leader that has lost its records begins below this log. Nothing above is on disk any more.
+	r.durable, r.found = min(r.durable, start), min(r.found, start)
+	for _, w := range r.writes {
+		w.end = min(w.end, start)
+	}
 	r.leaderStart = start
 	r.floor, r.floorAsked, r.compacted = min(r.floor, start), min(r.floor, start), 0
 	r.producers = producers.New(0)

@@ -294,6 +294,9 @@ func TestAnEmptyFollowerBeyondItsLeadersEnd(t *testing.T) {
 	if r.start != 0 || r.end != 0 {
 		t.Errorf("its log holds %d to %d, its leader's begins at 0", r.start, r.end)
 	}
+	if r.durable != 0 { // as leader it would raise the high watermark to there
+		t.Errorf("its empty log is durable up to %d", r.durable)
+	}
 	// One with records is told where they part from its leader's, and waits for that.
 	r.end = 3
 	a.LogStartOffset = 1
