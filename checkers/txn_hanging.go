@@ -177,6 +177,9 @@ func (c *txnHanging) hangs(b *blockage, faults []window) bool {
 // overdue judges a blockage by the transactions' timeout, and reports whether it was too long.
 func (c *txnHanging) overdue(b *blockage, disturbed []window, ended bool) bool {
 	open := window{b.written.to, b.last.Invoke}
+	if x := c.exempt()[partitionOf(b.TopicPartition)]; x.why != "" && open.from <= x.until {
+		open.from = b.first.Complete // the offset may have been given anew since it first appeared
+	}
 	if c.abort == 0 || c.timeout == 0 || c.historyCut() || workTime(open, disturbed) <= c.timeout+c.abort {
 		return false
 	}

@@ -22,8 +22,9 @@ const (
 // partitions: a commit becomes visible in one after the other.
 type readCommitted struct {
 	txnChecker
-	reached map[history.TopicPartition][]*readerPosition
-	live    int64 // records
+	furthest map[txnConsumer]sighting // before a loss; nil until an exempt partition needs it
+	reached  map[history.TopicPartition][]*readerPosition
+	live     int64 // records
 }
 
 // readerPosition is how far a live consumer has read a partition.
@@ -75,7 +76,7 @@ func (c *readCommitted) Finish() Verdict {
 			c.skipped(t)
 		}
 	}
-	missing := c.unreadOf(c.Transactions().Written())
+	missing := append(c.unreadOf(c.Transactions().Written()), c.excused...)
 	if c.live == 0 {
 		missing = append(missing, "no consumer read a record while transactions were written")
 	}
@@ -117,11 +118,50 @@ func (s sighting) unseenIn(others []sighting, counts func(sighting) bool) (hole 
 	return firstHole(stretchOf{From: s.Offset, To: s.end()}, parts)
 }
 
+// txnConsumer is one consumer of one partition.
+type txnConsumer struct {
+	in     history.TopicPartition
+	client string
+}
+
+// readBeforeLoss reports whether records were read before their exempt partition lost its log. Then
+// the verdict is inconclusive.
+func (c *readCommitted) readBeforeLoss(s sighting) bool {
+	p := partitionOf(s.in)
+	if x := c.exempt()[p]; x.why == "" || s.op.Invoke > x.until {
+		return false
+	}
+	if why := c.unclaimed([]partition{p}); !slices.Contains(c.excused, why) {
+		c.excused = append(c.excused, why)
+	}
+	return true
+}
+
+// passedBeforeLoss reports whether a consumer was beyond an offset before that was given anew.
+func (c *readCommitted) passedBeforeLoss(in history.TopicPartition, client string, offset int64) bool {
+	if c.exempt()[partitionOf(in)].why == "" {
+		return false
+	}
+	if c.furthest == nil {
+		c.furthest = map[txnConsumer]sighting{}
+		for t := range c.transactions() {
+			for _, s := range t.live {
+				k := txnConsumer{s.in, s.op.Client}
+				if s.op.Invoke <= c.exempt()[partitionOf(s.in)].until && s.end() > c.furthest[k].end() {
+					c.furthest[k] = s
+				}
+			}
+		}
+	}
+	s, read := c.furthest[txnConsumer{in, client}]
+	return read && s.end() >= offset && c.readBeforeLoss(s)
+}
+
 func (c *readCommitted) gone(t *txn) {
 	for _, s := range t.live {
 		end := c.finalEnd(s.in)
 		hole, found := s.unseenIn(t.final, func(sighting) bool { return true })
-		if !found || end == nil || hole.From >= end.Stable && !c.readWhole(s.in) {
+		if !found || end == nil || hole.From >= end.Stable && !c.readWhole(s.in) || c.readBeforeLoss(s) {
 			continue
 		}
 		c.tell(t.id, txnFinding{
@@ -141,7 +181,7 @@ func (c *readCommitted) skipped(t *txn) {
 	for _, s := range t.final {
 		for _, p := range c.reached[s.in] {
 			hole, found := s.unseenIn(t.live, func(o sighting) bool { return o.op.Client == p.client })
-			if !found || hole.From >= p.next {
+			if !found || hole.From >= p.next || c.passedBeforeLoss(s.in, p.client, hole.From) {
 				continue
 			}
 			c.tell(t.id, txnFinding{

@@ -100,6 +100,19 @@ func TestOnlyAnExemptPartitionMayLoseRecordsOfATransaction(t *testing.T) {
 		txnBroken("lost elsewhere too", KindCommitLost, "out-1", during("none")),
 		txnBroken("lost afterwards", KindTorn, "", func(s *txnStory) { losePower(s, "none"); s.begin().write(0, 1).commit().show(1) }),
 	)
+	readThenLost := func(flush string) func(*txnStory) {
+		return func(s *txnStory) { s.begin().write(0).unknown().read(0); losePower(s, flush) }
+	}
+	judgeTxnCases(t, ReadCommitted,
+		txnOpen("read, then lost there", "records of out-0 are exempt", readThenLost("none")),
+		txnBroken("read, then lost though synced", KindCommittedGone, "", readThenLost("sync")),
+		txnBroken("read afterwards, and gone", KindCommittedGone, "", func(s *txnStory) { losePower(s, "none"); s.begin().write(0).unknown().read(0) }),
+		txnBroken("skipped afterwards", KindCommitSkipped, "", func(s *txnStory) {
+			losePower(s, "none")
+			s.begin().write(0).commit().show(0)
+			s.begin().write(0).commit().show(0).read(0)
+		}),
+	)
 	uncopied := func(flush string) func(*txnStory) {
 		return func(s *txnStory) {
 			s.copies(0).commit()
