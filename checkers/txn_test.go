@@ -302,6 +302,21 @@ func TestTxnHanging(t *testing.T) {
 		}
 	}
 	calm := func(*txnStory, int64) {}
+	erase := func(s *txnStory) {
+		s.enter(1, 1, changes("set_partition_isr", history.PartitionChange{Topic: "out", Partition: 2, Leader: 3, ISR: []int32{3}}), 1, 2, 3)
+		s.strikes(chaos.DiskLoss, []int32{3}, idly, func() { s.registers(3) })
+	}
+	// The log is lost with its open transaction, and much later another is open at the same offset.
+	refilled := func(seconds int) func(*txnStory) {
+		return blocked(seconds, time.Second, func(s *txnStory, _ int64) {
+			s.watch(1, time.Second, 0)
+			erase(s)
+			high := s.high[2]
+			s.high[2], s.stuck[2] = 0, 0
+			s.watch(40, time.Second, 0)
+			s.high[2], s.stuck[2] = high, 3
+		})
+	}
 	under := func(kind string) func(*txnStory, int64) {
 		return func(s *txnStory, from int64) {
 			s.faults = append(s.faults, &history.Fault{ID: 1, Kind: kind, Asked: from + 5e9, Healed: from + 30e9})
@@ -329,6 +344,8 @@ func TestTxnHanging(t *testing.T) {
 	judgeTxnCases(t, TxnHanging,
 		txnHolds("it times out", blocked(21, time.Second, calm)),
 		txnBroken("it times out late", KindTxnOverdue, "for 23s; its timeout allows 21s without faults; probably T1.3", blocked(24, time.Second, calm)),
+		txnHolds("its offset was given anew", refilled(3)),
+		txnBroken("it is late at that offset", KindTxnOverdue, "", refilled(24)),
 		txnHolds("the interval is not known", blocked(60, 0, calm)),
 		txnHolds("a node is down meanwhile", blocked(50, time.Second, under(chaos.Kill))),
 		txnBroken("it outlasts the node's return", KindTxnOverdue, "", blocked(54, time.Second, under(chaos.Kill))),
