@@ -185,7 +185,7 @@ func (d *draw) machine() {
 	if d.one(8) {
 		m.SlowNode, m.SlowFactor = int32(d.in(1, d.s.Nodes)), int64(pick(d, 3, 10))
 		m.SyncMax = min(m.SyncMax, 5*time.Millisecond) // or it could not keep up with the load at all
-		if m.SegmentBytes > 0 { // each new segment takes several syncs
+		if m.SegmentBytes > 0 {                        // each new segment takes several syncs
 			m.SyncMax = min(m.SyncMax, 900*time.Microsecond)
 		}
 	}

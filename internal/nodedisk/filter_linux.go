@@ -59,11 +59,11 @@ func ownArch() uint32 {
 
 // notification is struct seccomp_notif of seccomp_unotify(2), and response is seccomp_notif_resp.
 type notification struct {
-	id            uint64
-	thread, _     uint32
-	number, arch  uint32
-	_             uint64
-	arguments     [6]uint64
+	id           uint64
+	thread, _    uint32
+	number, arch uint32
+	_            uint64
+	arguments    [6]uint64
 }
 
 type response struct {
