@@ -31,15 +31,19 @@ func situationNames(late bool) []string {
 }
 
 func parseSituation(text string) (history.Situation, error) {
-	known := situationNames(true)
+	return parseName[history.Situation]("situation", text, situationNames(true))
+}
+
+// parseName refuses an unknown name with the nearest known one, or else with all of them.
+func parseName[T ~string](what, text string, known []string) (T, error) {
 	if slices.Contains(known, text) {
-		return history.Situation(text), nil
+		return T(text), nil
 	}
-	hint := "situations: " + strings.Join(known, ", ")
+	hint := what + "s: " + strings.Join(known, ", ")
 	if near := nearest.Word(text, known); near != "" {
 		hint = fmt.Sprintf("did you mean %q?", near)
 	}
-	return "", &Error{Msg: fmt.Sprintf("unknown situation %q", text), Hint: hint}
+	return "", &Error{Msg: fmt.Sprintf("unknown %s %q", what, text), Hint: hint}
 }
 
 // situations reads those that the scenario states, and adds those that its faults wait for. They

@@ -8,7 +8,6 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/nearest"
 	"soak/internal/transition"
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
@@ -116,15 +115,7 @@ func transitionNames() []string {
 }
 
 func parseTransition(text string) (history.Transition, error) {
-	known := transitionNames()
-	if slices.Contains(known, text) {
-		return history.Transition(text), nil
-	}
-	hint := "transitions: " + strings.Join(known, ", ")
-	if near := nearest.Word(text, known); near != "" {
-		hint = fmt.Sprintf("did you mean %q?", near)
-	}
-	return "", &Error{Msg: fmt.Sprintf("unknown transition %q", text), Hint: hint}
+	return parseName[history.Transition]("transition", text, transitionNames())
 }
 
 // aimFields names the fields of a fault that is aimed at a transition.
