@@ -68,6 +68,7 @@ var rules = []rule{
 	{"internal/nearest", nil},
 	{"internal/histogram", nil},
 	{"internal/shell", nil},
+	{"internal/kubectl", []string{"internal/shell"}},
 	{"internal/yamlfile", []string{"internal/nearest"}},
 	{"internal/tap", []string{"history"}},
 	{"internal/requestfault", []string{"chaos", "history", "internal/tap"}},
