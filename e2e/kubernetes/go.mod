@@ -3,7 +3,22 @@ module soakkubernetes
 
 go 1.26.0
 
-require golang.org/x/net v0.61.0
+require (
+	golang.org/x/net v0.61.0
+	soakkafka v0.0.0
+)
+
+require (
+	github.com/klauspost/compress v1.20.3 // indirect
+	github.com/pierrec/lz4/v4 v4.1.33 // indirect
+	github.com/twmb/franz-go v1.22.2 // indirect
+	github.com/twmb/franz-go/pkg/kadm v1.18.0 // indirect
+	github.com/twmb/franz-go/pkg/kmsg v1.15.0 // indirect
+	golang.org/x/crypto v0.58.0 // indirect
+	golang.org/x/sys v0.49.0 // indirect
+	soak v0.0.0 // indirect
+	software.sslmate.com/src/go-pkcs12 v0.8.0 // indirect
+)
 
 replace (
 	soak => ../..

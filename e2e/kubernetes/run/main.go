@@ -16,13 +16,23 @@ import (
 	"syscall"
 
 	"soakkubernetes/cluster"
+	"soakkubernetes/fixtures"
 )
+
+var manifests = map[string]string{
+	"shop":           fixtures.Shop{}.Manifest(),
+	"shop-no-init":   fixtures.Shop{NoInit: true}.Manifest(),
+	"shop-empty-dir": fixtures.Shop{EmptyDir: true}.Manifest(),
+	"strimzi":        fixtures.Strimzi{}.Manifest(),
+}
 
 var (
 	in           = flag.String("in", "", "use the cluster that runs in this `folder`, do what the other flags say, and end")
 	relay        = flag.Bool("relay", false, "with -in: stay, and serve a relay that can be cut without disturbing others")
 	load         = flag.String("load", "", "copy these `images` from the Docker engine, separated by commas")
 	volumes      = flag.Int("volumes", 0, "add this many PersistentVolumes")
+	kafka        = flag.String("kafka", "", "start this `fixture`: shop, shop-no-init, shop-empty-dir or strimzi")
+	namespace    = flag.String("namespace", "staging", "where -kafka starts it")
 	restartDelay = flag.Duration("restart-delay", 0, "the longest back-off before a container restarts (default: Kubernetes' 5m)")
 )
 
@@ -40,6 +50,9 @@ func main() {
 func run(ctx context.Context) (err error) {
 	if flag.NArg() > 0 {
 		return fmt.Errorf("unexpected argument %q; -help lists the flags", flag.Arg(0))
+	}
+	if *kafka != "" && manifests[*kafka] == "" {
+		return fmt.Errorf("no fixture %q; -help lists them", *kafka)
 	}
 	var c *cluster.Cluster
 	if *in != "" {
@@ -73,7 +86,15 @@ func add(ctx context.Context, c *cluster.Cluster) error {
 			return err
 		}
 	}
-	return nil
+	if *kafka == "" {
+		return nil
+	}
+	logf := func(format string, args ...any) { fmt.Printf(format+"\n", args...) }
+	logf("starting %s in the namespace %s", *kafka, *namespace)
+	if err := c.CreateNamespace(ctx, *namespace); err != nil {
+		return err
+	}
+	return fixtures.Install(ctx, c, *namespace, manifests[*kafka], logf)
 }
 
 const usage = `ready; Ctrl-C ends this
