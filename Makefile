@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build release test browser kafka known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
+.PHONY: help build release test browser kafka kubernetes known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -24,6 +24,9 @@ browser: ## the tests of reports and gates' pages in chromium (a module of its o
 	cd e2e/browser && SHOTS=$(abspath $(SHOTS)) go test -count=1 ./...
 
 kafka: ## the tests with a real Apache Kafka (a module of its own; needs Java and Maven)
+	tools/check.sh $@
+
+kubernetes: ## the tests on a real Kubernetes (a module of its own; needs root, and what e2e/kubernetes/README.md lists)
 	tools/check.sh $@
 
 known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control; and a cluster with ZooKeeper (20 minutes)

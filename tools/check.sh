@@ -4,8 +4,8 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-steps=(lint vet apidiff test long containers race browser clients suites kafka)
-modules=(. e2e/bench e2e/browser e2e/clients e2e/kafka e2e/suites)
+steps=(lint vet apidiff test long containers race browser clients suites kafka kubernetes)
+modules=(. e2e/bench e2e/browser e2e/clients e2e/kafka e2e/kubernetes e2e/suites)
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -44,6 +44,7 @@ step_browser() { tests e2e/browser ./...; }
 step_clients() { tests e2e/clients ./...; }
 step_suites() { tests e2e/suites -timeout 20m ./...; }
 step_kafka() { tests e2e/kafka -p 1 -timeout 60m ./...; } # -p 1: both of its packages start JVMs
+step_kubernetes() { tests e2e/kubernetes -timeout 20m ./...; }
 
 step_race() {
   tests . -race ./broker ./broker/disk ./chaos ./chaos/{attached,commands,faults,guard,inspect,kraft,outside,runner,undo} \
