@@ -30,20 +30,14 @@ func Run(o Options) (*Tally, error) {
 	if o.Seeds == 0 && o.Time == 0 {
 		return nil, &scenario.Error{Msg: "a campaign without an end", Hint: "give a number of seeds or a time"}
 	}
-	c := &running{o: o, tally: NewTally(o.Kinds), began: o.Now(), seed: o.From}
-	done := &doneSet{above: map[uint64]bool{}, next: o.From}
-	j, err := OpenJournal(o.Dir, o.Header, func(a *Answer) {
-		if o.inRange(a.Seed) && done.add(a.Seed) {
-			c.tally.Add(a)
-			c.resumed++
-		}
-	})
+	began := o.Now()
+	m, err := Merge(o)
 	if err != nil {
 		return nil, err
 	}
-	c.journal, c.done = j, done
+	c := &running{o: o, began: began, seed: o.From, merger: m, resumed: uint64(m.tally.Seeds)}
 	err = inParallel(o.Workers, c.next)
-	return c.tally, errors.Join(err, j.Close())
+	return m.tally, errors.Join(err, m.Close())
 }
 
 func (o *Options) inRange(seed uint64) bool {
@@ -53,20 +47,20 @@ func (o *Options) inRange(seed uint64) bool {
 // running is a campaign under way.
 type running struct {
 	o       Options
-	journal *Journal
 	began   time.Time
-	done    *doneSet
 	seed    uint64 // the next one
-
-	mu      sync.Mutex
-	tally   *Tally
-	count   uint64 // done here
 	resumed uint64 // found in the journal
+
+	mu     sync.Mutex
+	merger *Merger
+	count  uint64 // done here
 }
 
 // next takes a seed that is not done, if there is one and time for it.
 func (c *running) next() func() error {
-	for c.done.has(c.seed) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for c.merger.Has(c.seed) && c.o.inRange(c.seed) {
 		c.seed++
 	}
 	seed := c.seed
@@ -84,13 +78,12 @@ func (c *running) run(seed uint64) error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if err := c.journal.Add(a); err != nil {
+	if _, err := c.merger.Add(a); err != nil {
 		return err
 	}
 	c.count++
-	c.tally.Add(a)
 	if c.o.Progress != nil {
-		c.o.Progress(c.tally, c.count, c.resumed, c.o.Now().Sub(c.began))
+		c.o.Progress(c.merger.tally, c.count, c.resumed, c.o.Now().Sub(c.began))
 	}
 	return nil
 }

@@ -57,6 +57,10 @@ func (t *Tally) Add(a *Answer) {
 	if len(a.Inconclusive) == 0 {
 		t.Judged++
 	}
+	t.addFailures(a)
+}
+
+func (t *Tally) addFailures(a *Answer) {
 	if len(a.Failures) > 0 {
 		t.Failed++
 	}

@@ -42,9 +42,12 @@ func (r *Repetition) class(attempt int) string {
 func (r *Repetition) suite(attempt int) results.Suite {
 	a := &r.Attempts[attempt]
 	s := results.Suite{Name: r.Words()}
-	if a.report == nil {
+	switch {
+	case a.report == nil && a.Outcome != Harness: // its result was lost on another machine
+		s.Cases = []results.Case{{Name: "run", Failure: &results.CaseProblem{Type: a.Outcome, Message: a.Why}}}
+	case a.report == nil:
 		s.Cases = []results.Case{{Name: "harness", Error: &results.CaseProblem{Type: "harness", Message: a.Why}}}
-	} else {
+	default:
 		s = results.SuiteOf(a.run, a.report)
 		s.Name = r.Words()
 	}

@@ -32,32 +32,7 @@ type Options struct {
 
 // Run makes the runs of a plan, one after the other. A run that fails never keeps the others from being made; an error is of Save.
 func (p *Plan) Run(o Options) (*Result, error) {
-	r := &Result{Format: Format, Name: p.Name, File: p.File, Started: o.Now().UTC(), Version: o.Version}
-	for _, k := range p.Known {
-		r.Known = append(r.Known, KnownUse{Known: k})
-	}
-	for i := range p.Entries {
-		e := &p.Entries[i]
-		for _, driver := range e.Drivers {
-			for n := range e.Repetitions {
-				r.Repetitions = append(r.Repetitions, Repetition{Scenario: e.Scenario, Driver: driver, Bugs: e.Bugs, Server: e.Server.Words(), Client: e.clientOn(driver), ClientProtocol: e.ClientProtocol, Number: n + 1, Of: e.Repetitions, Outcome: NotRun, Why: "not started yet"})
-			}
-		}
-	}
-	at := 0
-	for i := range p.Entries {
-		e := &p.Entries[i]
-		for _, driver := range e.Drivers {
-			for range e.Repetitions {
-				if err := p.repetition(r, &r.Repetitions[at], e, driver, o); err != nil {
-					return r, err
-				}
-				at++
-			}
-		}
-	}
-	r.Interrupted = o.Stopped()
-	return r, p.save(r, o)
+	return p.RunSpread(o, Spread{Started: o.Now()})
 }
 
 // repetition makes a run, and again where the rules allow it.
