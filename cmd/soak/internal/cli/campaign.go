@@ -20,6 +20,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/history"
 	"soak/internal/launch"
+	"soak/internal/podwork"
 	"soak/internal/shell"
 	"soak/internal/version"
 	"soak/results"
@@ -34,6 +35,8 @@ type campaignFlags struct {
 	named   string             // the plan, as it was asked for
 	metrics string             // where the Prometheus endpoint listens, "" for none
 	real    profileFlags
+	on      onFlags
+	missing podwork.Missing // of the work of pods
 }
 
 func campaignCommand(e *env) *cobra.Command {
@@ -67,7 +70,8 @@ func campaignCommand(e *env) *cobra.Command {
 		})
 	c.Example = "examples:\n" +
 		"  soak campaign --seeds 1000                                     the reference broker, in virtual time\n" +
-		"  soak campaign --profile kafka --set home=/opt/kafka --time 1h  Apache Kafka, about 20 seeds"
+		"  soak campaign --profile kafka --set home=/opt/kafka --time 1h  Apache Kafka, about 20 seeds\n" +
+		"  soak campaign --seeds 100000 --on kubernetes --parallelism 50 --runner-image IMAGE"
 	argument(c, scenario.Names())
 	fs := c.Flags()
 	fs.Uint64Var(&f.Seeds, "seeds", 0, "number of seeds (default 1000; with --profile, 20; with --time, as many as there is time for)")
@@ -80,15 +84,24 @@ func campaignCommand(e *env) *cobra.Command {
 	metricsFlag(fs, &f.metrics, "campaign")
 	e.jsonFlag(c, "print one JSON object at the end")
 	e.quietFlag(c, "print no progress")
+	f.on.add(c, 1, true)
 	f.real.add(c)
 	return c
 }
 
 func (e *env) campaign(f *campaignFlags) (int, error) {
 	e.out = f.Dir // of the runs that are done again
-	pool := e.newPool(f.Workers)
-	e.stoppable("stopping after the runs under way; the same command continues (a second signal stops at once)")
 	info := version.Get()
+	f.Version, f.Commit = info.Version, info.Commit
+	if f.on.dryRun {
+		return exitHolds, e.dryCampaign(f)
+	}
+	pool := e.newPool(f.Workers)
+	simulate, stopping := func() (*campaign.Tally, error) { return campaign.Run(f.Options) }, "stopping after the runs under way"
+	if f.on.pods() {
+		simulate, stopping = func() (*campaign.Tally, error) { return e.campaignInPods(f) }, "stopping: what the pods have done is collected"
+	}
+	e.stoppable(stopping + "; the same command continues (a second signal stops at once)")
 	told := &metrics.Campaign{Bugs: strings.Join(f.Bugs, ","), From: f.From, Wanted: f.Seeds, Version: info.Version, Memory: pool.Memory}
 	if f.plan != nil {
 		told.Scenario = f.plan.Name
@@ -97,7 +110,7 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 		return 0, err
 	}
 	defer told.Close()
-	f.Version, f.Commit, f.Doer, f.Stop, f.Now = info.Version, info.Commit, pool, e.stop.ctx.Done(), time.Now
+	f.Doer, f.Stop, f.Now = pool, e.stop.ctx.Done(), time.Now
 	due := seldom()
 	f.Progress = func(t *campaign.Tally, done, resumed uint64, took time.Duration) {
 		told.Progress(t, done, took)
@@ -115,8 +128,11 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 			took.Round(time.Second), t.Seeds, of, float64(done)/took.Seconds(), long(t.Virtual), t.Faults, len(t.Holes()), show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(t.Broken())), "group"))
 	}
 	began := time.Now()
-	t, err := campaign.Run(f.Options)
+	t, err := simulate()
 	took := time.Since(began)
+	if t == nil && e.stop.asked() { // then err only says that questions were cut off
+		return e.stop.code(), nil
+	}
 	if t == nil {
 		return 0, err
 	}
@@ -130,7 +146,7 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 	switch {
 	case t.Failed > 0 || slices.ContainsFunc(kept, func(k keptFailure) bool { return k.differs != "" }):
 		code = exitViolated
-	case t.Unjudged():
+	case t.Unjudged() || f.missing.Seeds > 0:
 		code = exitInconclusive
 	}
 	code = e.stop.or(code)
@@ -246,14 +262,14 @@ func findSeed(f *campaignFlags, seed uint64, plan *scenario.Scenario) (*results.
 // campaignEnd prints what came of it.
 func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []keptFailure, took time.Duration, early bool) {
 	if e.json {
-		e.campaignJSON(t, kept, took)
+		e.campaignJSON(t, kept, took, f.missing)
 		return
 	}
 	head := "HOLDS"
 	switch {
 	case t.Failed > 0:
 		head = "VIOLATED"
-	case t.Unjudged():
+	case t.Unjudged() || f.missing.Seeds > 0:
 		head = "INCONCLUSIVE"
 	case early:
 		head = "ENDED EARLY, holds so far"
@@ -266,6 +282,10 @@ func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []keptFailur
 	e.coverageTable(t) // it fills a window, and would push the failures out of sight
 	if len(t.Inconclusive) > 0 {
 		e.print("\nruns that a checker could not judge: %s\n", byChecker(t.Inconclusive))
+	}
+	if m := f.missing; m.Seeds > 0 {
+		e.print("\n")
+		e.printLine("no result for %s, the first is seed %d: %s; the same command continues", show.Plural(int64(m.Seeds), "seed"), m.First, m.Why)
 	}
 	for _, k := range kept {
 		e.campaignFailure(f, k)
@@ -372,12 +392,16 @@ func hyphenated(head []string) [][]string {
 	return [][]string{upper, lower}
 }
 
-func (e *env) campaignJSON(t *campaign.Tally, kept []keptFailure, took time.Duration) {
+func (e *env) campaignJSON(t *campaign.Tally, kept []keptFailure, took time.Duration, missing podwork.Missing) {
 	failures := []map[string]any{}
 	for _, k := range kept {
 		failures = append(failures, map[string]any{"checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "sequel": k.Sequel, "seed": k.Seed, "seed_text": seedText(k.Seed), "count": k.Count,
 			"also": k.Also, "folder": k.folder, "nondeterminism": k.differs})
 	}
-	e.printJSON(map[string]any{"type": "campaign", "seeds": t.Seeds, "failed": t.Failed, "simulated_seconds": t.Virtual.Seconds(),
-		"took_seconds": took.Seconds(), "faults": t.Faults, "met": t.Met, "holes": t.Holes(), "snapshots": t.Snapshots, "inconclusive": t.Inconclusive, "failures": failures})
+	object := map[string]any{"type": "campaign", "seeds": t.Seeds, "failed": t.Failed, "simulated_seconds": t.Virtual.Seconds(),
+		"took_seconds": took.Seconds(), "faults": t.Faults, "met": t.Met, "holes": t.Holes(), "snapshots": t.Snapshots, "inconclusive": t.Inconclusive, "failures": failures}
+	if missing.Seeds > 0 {
+		object["missing"], object["missing_why"] = missing.Seeds, missing.Why
+	}
+	e.printJSON(object)
 }

@@ -8,6 +8,7 @@ import (
 	"soak/chaos/attached"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/jobs"
 	"soak/results"
 	"soak/run"
 	"soak/workloads/connect"
@@ -59,7 +60,10 @@ func explain(err error) (code int, msg, hint string) {
 	var p *results.Problem
 	var refusal *attached.Refusal
 	var cn *connect.Problem
+	var job *jobs.Refusal
 	switch {
+	case errors.As(err, &job):
+		code, hint = exitUsage, job.Hint
 	case errors.As(err, &f):
 		code, hint = f.code, f.hint
 	case errors.As(err, &p):

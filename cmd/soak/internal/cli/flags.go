@@ -20,6 +20,7 @@ var valueWords = map[string]string{
 	"for": "DURATION", "every": "DURATION", "by": "DURATION", "jitter": "DURATION", "way": "in|out", "factor": "N", "ppm": "N", "bytes-per-second": "N",
 	"bootstrap": "HOST:PORT,...", "command-config": "FILE", "map": "ID=HOST:PORT", "like": "TOPIC", "attach": "PROJECT", "yes": "ID", "unguarded": "GUARD,...", "reassignment": "FILE", "profile": "NAME", "config": "FILE", "set": "NAME=VALUE",
 	"client-protocol": "RELEASE", "request": "TYPE", "client-id": "ID", "count": "N",
+	"on": "PLACE", "runner-image": "IMAGE", "pod-cpu": "CORES", "pod-memory": "SIZE", "namespace": "NAME", "context": "NAME",
 }
 
 // flagTable gives a row for each flag: how it is written, and what it does.

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/configfile"
+	"soak/internal/jobs"
 	"soak/internal/launch"
 	"soak/internal/narrate"
 	"soak/internal/version"
@@ -37,8 +39,9 @@ type gateTask struct {
 }
 
 func gateCommand(e *env) *cobra.Command {
+	on := &onFlags{}
 	c := e.command("gate FILE [FLAGS]", "run the scenarios of a gate file, and decide: passed or failed",
-		"Run the scenarios that a gate file lists, one after the other, and decide. Exit code: 0 passed, 1 violated or a threshold crossed, 3 inconclusive, "+
+		"Run the scenarios that a gate file lists, one after the other or in pods on Kubernetes, and decide. Exit code: 0 passed, 1 violated or a threshold crossed, 3 inconclusive, "+
 			"4 the harness failed. Runs go into DIR; gate.json, index.html, junit.xml and summary.md into DIR/gates/TIME-NAME, and DIR/gates/latest points there.",
 		1, 1, func(fs *pflag.FlagSet) (int, error) {
 			if err := exclusive(fs, "json", "quiet"); err != nil {
@@ -58,14 +61,21 @@ func gateCommand(e *env) *cobra.Command {
 			if err != nil {
 				return 0, err
 			}
+			if on.pods() {
+				return g.inPods(on, scenarios)
+			}
+			if err := plan.CheckBudget(); err != nil {
+				return 0, err
+			}
 			if err := g.makeFolder(scenarios); err != nil {
 				return 0, err
 			}
-			return g.run()
+			return g.run(gate.Spread{Started: time.Now()})
 		})
 	e.outFlag(c)
 	e.jsonFlag(c, "print one JSON object with the result")
 	e.quietFlag(c, "print the result only")
+	on.add(c, 2, false)
 	return c
 }
 
@@ -88,7 +98,7 @@ func (g *gateTask) prepare() ([]*scenario.Scenario, error) {
 		}
 		scenarios = append(scenarios, s)
 	}
-	return scenarios, g.plan.CheckBudget()
+	return scenarios, nil
 }
 
 // request is what the entry asks for, with paths from here. The entry has them from then on.
@@ -172,7 +182,7 @@ func (g *gateTask) makeFolder(scenarios []*scenario.Scenario) (err error) {
 		if s == nil {
 			continue
 		}
-		name := filepath.Join(g.dir, fmt.Sprintf("scenario-%d-%s.yaml", i+1, s.Name))
+		name := filepath.Join(g.dir, scenarioFile(i, s))
 		if err := os.WriteFile(name, s.YAML(), 0o644); err != nil {
 			return harness("writing the gate's scenarios", err, "")
 		}
@@ -181,21 +191,26 @@ func (g *gateTask) makeFolder(scenarios []*scenario.Scenario) (err error) {
 	return nil
 }
 
-func (g *gateTask) run() (int, error) {
-	total := time.Duration(0)
-	for i := range g.plan.Entries {
-		total += time.Duration(g.plan.Entries[i].Runs()) * g.plan.Entries[i].Expected
-	}
+// scenarioFile names the scenario of the entry with this index.
+func scenarioFile(entry int, s *scenario.Scenario) string {
+	return fmt.Sprintf("scenario-%d-%s.yaml", entry+1, s.Name)
+}
+
+func (g *gateTask) run(spread gate.Spread) (int, error) {
+	total := g.plan.Expected(spread)
 	g.say("gate %s: %s, about %s", g.plan.Name, show.Plural(int64(len(g.plan.Entries)), "scenario"), show.Seconds(total.Round(time.Second)))
 	var beside error // of the page as it was written last
-	r, err := g.plan.Run(gate.Options{
+	r, err := g.plan.RunSpread(gate.Options{
 		Do: g.once, Seed: newSeed, Now: time.Now, Stopped: g.stop.reason, Version: version.Get().Version,
 		Save: func(r *gate.Result) (err error) { beside, err = gate.Write(g.dir, r); return err },
-	})
+	}, spread)
 	if beside != nil {
 		g.note("%v", beside)
 	}
 	code := g.stop.or(r.Exit)
+	if _, refused := errors.AsType[*jobs.Refusal](err); refused && code != exitViolated {
+		return 0, err
+	}
 	if err != nil {
 		code = stronger(code, g.fail(harness("writing what came of the gate", err, "free some space; the runs' own folders have their verdicts")))
 	}
@@ -223,15 +238,11 @@ func (g *gateTask) command(j gate.Job) ([]string, time.Duration) {
 
 // once makes a run as a person would, by the command for it.
 func (g *gateTask) once(j gate.Job) gate.Done {
-	attempt := ""
-	if j.Attempt > 1 {
-		attempt = fmt.Sprintf(", attempt %d", j.Attempt)
-	}
 	seed := fmt.Sprintf(", seed %d", j.Seed)
 	if j.Entry.Running.Given() && !j.Entry.Running.Breaks() {
 		seed = "" // there is nothing to choose
 	}
-	g.say("%s%s%s", j.Words, attempt, seed)
+	g.say("%s%s%s", j.Words, attemptWords(j), seed)
 	progress := g.stderr
 	if g.quiet {
 		progress = io.Discard
@@ -247,6 +258,13 @@ func (g *gateTask) once(j gate.Job) gate.Done {
 		g.print("%s\n", g.style().Text(fmt.Sprintf("%s%s: %s", j.Words, seed, narrate.Headline(last.Report))))
 	}
 	return gate.Read(folder, j.Seed, took)
+}
+
+func attemptWords(j gate.Job) string {
+	if j.Attempt > 1 {
+		return fmt.Sprintf(", attempt %d", j.Attempt)
+	}
+	return ""
 }
 
 // printResult tells a person what came of the gate.

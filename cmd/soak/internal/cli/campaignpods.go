@@ -1,0 +1,37 @@
+package cli
+
+import (
+	"soak/campaign"
+	"soak/internal/podwork"
+)
+
+// dryCampaign is `soak campaign --on kubernetes --dry-run`.
+func (e *env) dryCampaign(f *campaignFlags) error {
+	work, err := podwork.NewCampaign(f.Options, f.on.perPod, f.on.Parallelism)
+	if err != nil {
+		return err
+	}
+	units, err := work.Units()
+	if err != nil {
+		return err
+	}
+	return e.printManifest(&f.on, work.Work, units)
+}
+
+// campaignInPods is campaign.Run on Kubernetes.
+func (e *env) campaignInPods(f *campaignFlags) (t *campaign.Tally, err error) {
+	work, err := podwork.NewCampaign(f.Options, f.on.perPod, f.on.Parallelism)
+	if err != nil {
+		return nil, err
+	}
+	session, err := e.openJobs(&f.on, work.Work)
+	if err != nil {
+		return nil, err
+	}
+	defer e.closeJobs(session)
+	t, f.missing, err = work.Run(e.stop.ctx, session)
+	if err != nil && t != nil && t.Failed == 0 { // without a verdict, no line may say HOLDS
+		return nil, err
+	}
+	return t, err
+}

@@ -1,0 +1,63 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+
+	"soak/chaos/scenario"
+	"soak/internal/jobs"
+	"soak/internal/narrate"
+	"soak/internal/podwork"
+	"soak/results/gate"
+)
+
+// inPods is `soak gate --on kubernetes`, once the entries are checked.
+func (g *gateTask) inPods(f *onFlags, scenarios []*scenario.Scenario) (int, error) {
+	files := make([]podwork.Scenario, len(scenarios))
+	for i, s := range scenarios {
+		if s != nil {
+			files[i] = podwork.Scenario{File: scenarioFile(i, s), YAML: s.YAML()}
+		}
+	}
+	work, err := podwork.NewGate(g.plan, files, g.out)
+	if err != nil {
+		return 0, err
+	}
+	if err := g.plan.CheckSpreadBudget(work.Spread(g.stop.ctx, new(jobs.Session), f.Parallelism)); err != nil {
+		return 0, err
+	}
+	for _, j := range g.plan.Jobs() {
+		if why := podwork.Unfit(j); why != "" && j.Number == 1 {
+			g.note("%s on %s runs on this machine, after the pods: %s", j.Entry.Scenario, j.Driver, why)
+		}
+	}
+	if f.dryRun {
+		return exitHolds, g.printManifest(f, work.Work, work.Units())
+	}
+	session, err := g.openJobs(f, work.Work)
+	if g.stop.asked() {
+		return g.stop.code(), nil
+	}
+	if err == nil {
+		err = g.makeFolder(scenarios)
+	}
+	if err != nil {
+		return 0, err
+	}
+	defer g.closeJobs(session)
+	g.stop.calm("stopping: the Job is removed, and the gate is judged (a second signal stops at once)")
+	work.Told = g.returned
+	return g.run(work.Spread(g.stop.ctx, session, f.Parallelism))
+}
+
+// returned prints a line for a run that a pod has made.
+func (g *gateTask) returned(j gate.Job, r gate.Returned) {
+	if g.quiet {
+		return
+	}
+	words := cmp.Or(r.Lost, r.Trouble)
+	if r.Report != nil {
+		words = narrate.Headline(r.Report)
+	}
+	g.print("%s\n", g.style().Text(fmt.Sprintf("%s%s, seed %d: %s", j.Words, attemptWords(j), j.Seed, words)))
+}

@@ -1,0 +1,198 @@
+package jobs
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"time"
+)
+
+// Labels and annotations of a Job.
+const (
+	workLabel         = "soak/work"
+	unitsAnnotation   = "soak/units" // the unit of each index
+	startedAnnotation = "soak/started"
+	saltAnnotation    = "soak/salt"
+	aboutAnnotation   = "kubernetes.io/description"
+)
+
+// Labels that Kubernetes gives the pods of an Indexed Job.
+const (
+	jobLabel   = "batch.kubernetes.io/controller-uid"
+	indexLabel = "batch.kubernetes.io/job-completion-index"
+)
+
+// Variables of a pod.
+const (
+	orderVariable = "SOAK_WORK"
+	indexVariable = "JOB_COMPLETION_INDEX"
+)
+
+const (
+	containerName = "soak"
+	scratch       = "/tmp"
+	// retries is how often Kubernetes starts another pod for an index whose pod crashed.
+	retries = 2
+	// keptFor is how long a finished Job waits for a command that was killed: a weekend.
+	keptFor = 72 * time.Hour
+	// mostOrder stays below Linux's limit for one variable, 128 KiB.
+	mostOrder = 120 << 10
+)
+
+// order is what all pods of a Job are given. It is packed into base64, in which Kubernetes finds no
+// $(NAME) to expand.
+type order struct {
+	Build   Build           `json:"build"`
+	Kind    string          `json:"kind"`
+	Spec    json.RawMessage `json:"spec"`
+	Units   string          `json:"units"`
+	Workers int             `json:"workers"`
+	Origin
+}
+
+type manifest struct {
+	APIVersion string   `json:"apiVersion"`
+	Kind       string   `json:"kind"`
+	Metadata   metadata `json:"metadata"`
+	Spec       jobSpec  `json:"spec"`
+}
+
+type metadata struct {
+	Name        string            `json:"name,omitempty"`
+	Namespace   string            `json:"namespace,omitempty"`
+	Labels      map[string]string `json:"labels"`
+	Annotations map[string]string `json:"annotations,omitempty"`
+}
+
+type jobSpec struct {
+	CompletionMode       string `json:"completionMode"`
+	Completions          int    `json:"completions"`
+	Parallelism          int    `json:"parallelism"`
+	BackoffLimitPerIndex int    `json:"backoffLimitPerIndex"`
+	TTL                  int    `json:"ttlSecondsAfterFinished"`
+	PodFailurePolicy     struct {
+		Rules []failureRule `json:"rules"`
+	} `json:"podFailurePolicy"`
+	Template struct {
+		Metadata metadata `json:"metadata"`
+		Spec     podSpec  `json:"spec"`
+	} `json:"template"`
+}
+
+type failureRule struct {
+	Action       string      `json:"action"`
+	OnExitCodes  *exitCodes  `json:"onExitCodes,omitempty"`
+	OnConditions []condition `json:"onPodConditions,omitempty"`
+}
+
+type exitCodes struct {
+	Operator string `json:"operator"`
+	Values   []int  `json:"values"`
+}
+
+type podSpec struct {
+	RestartPolicy string            `json:"restartPolicy"`
+	Token         bool              `json:"automountServiceAccountToken"`
+	ServiceLinks  bool              `json:"enableServiceLinks"` // a Service could set SOAK_BROKER_PORT
+	NodeSelector  map[string]string `json:"nodeSelector"`
+	Containers    []container       `json:"containers"`
+	Volumes       []volume          `json:"volumes"`
+}
+
+type container struct {
+	Name       string     `json:"name"`
+	Image      string     `json:"image"`
+	Command    []string   `json:"command"`
+	WorkingDir string     `json:"workingDir"`
+	Env        []variable `json:"env"`
+	Resources  struct {
+		Requests resources `json:"requests"`
+		Limits   resources `json:"limits"`
+	} `json:"resources"`
+	Security security `json:"securityContext"`
+	Mounts   []mount  `json:"volumeMounts"`
+}
+
+type resources struct {
+	CPU    string `json:"cpu,omitempty"`
+	Memory string `json:"memory"`
+}
+
+type security struct {
+	NonRoot      bool `json:"runAsNonRoot"`
+	Escalation   bool `json:"allowPrivilegeEscalation"`
+	ReadOnlyRoot bool `json:"readOnlyRootFilesystem"`
+	Capabilities struct {
+		Drop []string `json:"drop"`
+	} `json:"capabilities"`
+	Seccomp struct {
+		Type string `json:"type"`
+	} `json:"seccompProfile"`
+}
+
+type variable struct {
+	Name  string `json:"name"`
+	Value string `json:"value"`
+}
+
+type volume struct {
+	Name     string   `json:"name"`
+	EmptyDir struct{} `json:"emptyDir"`
+}
+
+type mount struct {
+	Name string `json:"name"`
+	Path string `json:"mountPath"`
+}
+
+// failureRules are tried in order. A finding comes first: it stands even if its pod is evicted.
+func failureRules() []failureRule {
+	on := func(code int) *exitCodes { return &exitCodes{"In", []int{code}} }
+	return []failureRule{
+		{Action: "FailIndex", OnExitCodes: on(exitFound)},
+		{Action: "FailJob", OnExitCodes: on(exitRefused)},
+		{Action: "Ignore", OnExitCodes: on(exitStopped)},
+		{Action: "Ignore", OnConditions: []condition{{Type: disrupted, Status: "True"}}},
+	}
+}
+
+// manifest is the JSON of a Job for these units, which ascend.
+func (s *Session) manifest(name string, units []int) ([]byte, error) {
+	if len(units) > MostUnits {
+		return nil, &Refusal{fmt.Sprintf("the work needs %d pods, and a Job has %d at most", len(units), MostUnits), "ask for less at a time"}
+	}
+	text, err := json.Marshal(order{s.work.Build, s.work.Kind, s.work.Spec, formatNumbers(units), s.options.workers(), s.Origin})
+	if err != nil {
+		return nil, err
+	}
+	packed := base64.StdEncoding.EncodeToString(pack(text))
+	if len(packed) > mostOrder || len(text) > mostMessage {
+		return nil, &Refusal{fmt.Sprintf("the %s takes %d KiB to describe, and a pod can be given %d KiB", s.work.Kind, len(packed)>>10, mostOrder>>10), "use fewer or shorter scenarios"}
+	}
+	labels := map[string]string{"app.kubernetes.io/name": "soak", workLabel: s.id}
+	m := manifest{APIVersion: "batch/v1", Kind: "Job", Metadata: metadata{Name: name, Namespace: s.namespace, Labels: labels, Annotations: map[string]string{
+		aboutAnnotation: s.work.About, unitsAnnotation: formatNumbers(units),
+		startedAnnotation: s.Started.Format(time.RFC3339Nano), saltAnnotation: strconv.FormatUint(s.Salt, 10),
+	}}}
+	m.Spec = jobSpec{CompletionMode: "Indexed", Completions: len(units), Parallelism: min(s.options.Parallelism, len(units)), BackoffLimitPerIndex: retries, TTL: int(keptFor.Seconds())}
+	m.Spec.PodFailurePolicy.Rules = failureRules()
+	m.Spec.Template.Metadata.Labels = labels
+	m.Spec.Template.Spec = podSpec{
+		RestartPolicy: "Never", NodeSelector: map[string]string{"kubernetes.io/os": "linux"},
+		Containers: []container{s.options.container(packed)}, Volumes: []volume{{Name: "scratch"}},
+	}
+	return json.Marshal(m)
+}
+
+// container has no limit of CPU: throttling would disturb the timing of real brokers.
+func (o Options) container(order string) container {
+	c := container{
+		Name: containerName, Image: o.Image, Command: []string{"soak", Command}, WorkingDir: scratch,
+		Env:      []variable{{"HOME", scratch}, {"TMPDIR", scratch}, {orderVariable, order}},
+		Security: security{NonRoot: true, ReadOnlyRoot: true}, Mounts: []mount{{"scratch", scratch}},
+	}
+	c.Resources.Requests, c.Resources.Limits = resources{o.CPU, o.Memory}, resources{Memory: o.Memory}
+	c.Security.Capabilities.Drop, c.Security.Seccomp.Type = []string{"ALL"}, "RuntimeDefault"
+	return c
+}

@@ -1,0 +1,78 @@
+package jobs
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// Options say how the pods are made.
+type Options struct {
+	Image       string
+	Parallelism int
+	CPU, Memory string // of each pod, as Kubernetes writes them
+
+	Note     func(format string, args ...any) // for what a person should know
+	Progress func(Status)                     // called after each look at a Job
+}
+
+// Status is how far a Job is.
+type Status struct {
+	Job                        string
+	Running, Waiting, Done, Of int
+}
+
+// Refusal is something that the user has to change.
+type Refusal struct{ Why, Hint string }
+
+func (r *Refusal) Error() string { return r.Why }
+
+// mostParallel bounds how many pods one look at a Job lists.
+const mostParallel = 1000
+
+var (
+	imageName  = regexp.MustCompile(`^[A-Za-z0-9][-A-Za-z0-9._:/@]*$`)
+	memorySize = regexp.MustCompile(`^[1-9][0-9]*(\.[0-9]+)?[MG]i?$`)
+	cpuSize    = regexp.MustCompile(`^([0-9]{1,3}(\.[0-9]{1,3})?|[0-9]{1,6}m)$`)
+)
+
+// Check refuses what Kubernetes would refuse later, or would take for something else.
+func (o Options) Check() error {
+	switch {
+	case o.Image == "":
+		return &Refusal{"--on kubernetes needs --runner-image", "make image builds one; push it to a registry that the cluster can pull from"}
+	case !imageName.MatchString(o.Image):
+		return &Refusal{fmt.Sprintf("--runner-image: %q is no name of an image", o.Image), "write it as in registry.example.com/soak:1"}
+	case o.Parallelism < 1 || o.Parallelism > mostParallel:
+		return &Refusal{fmt.Sprintf("--parallelism %d: want 1 to %d", o.Parallelism, mostParallel), "leave it out for the default"}
+	case o.cores() <= 0:
+		return &Refusal{fmt.Sprintf("--pod-cpu: %q is no number of cores", o.CPU), "write it as in 2 or 500m"}
+	case !memorySize.MatchString(o.Memory):
+		return &Refusal{fmt.Sprintf("--pod-memory: %q is no size of memory", o.Memory), "write it as in 512Mi or 2Gi"}
+	}
+	return nil
+}
+
+// cores is 0 for what is no amount of CPU.
+func (o Options) cores() float64 {
+	if !cpuSize.MatchString(o.CPU) {
+		return 0
+	}
+	number, milli := strings.CutSuffix(o.CPU, "m")
+	cores, _ := strconv.ParseFloat(number, 64)
+	if milli {
+		return cores / 1000
+	}
+	return cores
+}
+
+func (o Options) workers() int { return max(1, int(o.cores())) }
+
+// WithMemory is o with so many GiB for each core of a pod, unless it names its memory.
+func (o Options) WithMemory(gib int) Options {
+	if o.Memory == "" {
+		o.Memory = fmt.Sprint(gib*o.workers(), "Gi")
+	}
+	return o
+}
