@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build release test browser kafka kubernetes known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
+.PHONY: help build image jobs release test browser kafka kubernetes known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -13,6 +13,14 @@ help: ## list the targets
 build: ## bin/soak, the one to use in scripts and CI, and bin/broker for the Dockerfile (Linux, the engine's architecture); both static
 	CGO_ENABLED=0 go build -trimpath -o $(SOAK) ./cmd/soak
 	CGO_ENABLED=0 GOOS=linux GOARCH=$(ENGINE_ARCH) go build -trimpath -o bin/broker ./cmd/broker
+	@mkdir -p bin/runner # Docker's old builder also builds the stages that a target does not need
+
+image: build ## the runner's image for Kubernetes, without the network (IMAGE=soak-runner:dev, ARCH=amd64, KUBECTL=a static one for Linux)
+	rm -f bin/runner/*
+	CGO_ENABLED=0 GOOS=linux GOARCH=$(or $(ARCH),$(ENGINE_ARCH)) go build -trimpath -o bin/runner/soak ./cmd/soak
+	$(if $(KUBECTL),cp $(KUBECTL) bin/runner/kubectl)
+	chmod -R a+rX bin/runner
+	docker build $(if $(ARCH),--platform linux/$(ARCH)) --target runner-prebuilt -t $(or $(IMAGE),soak-runner:dev) .
 
 release: ## archives for linux and darwin, amd64 and arm64, in dist/
 	tools/release.sh
@@ -28,6 +36,9 @@ kafka: ## the tests with a real Apache Kafka (a module of its own; needs Java an
 
 kubernetes: ## the tests on a real Kubernetes (a module of its own; needs root, and what e2e/kubernetes/README.md lists)
 	tools/check.sh $@
+
+jobs: ## campaigns and gates in pods against one machine, with lost pods, and what a pod costs (SEEDS=300, PODS=30; needs the same)
+	cd e2e/kubernetes && go test -count=1 -v -timeout 0 -run TestJobs . -jobs -seeds $(or $(SEEDS),300) -pods $(or $(PODS),30)
 
 known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control; and a cluster with ZooKeeper (20 minutes)
 	cd e2e/kafka && go test -count=1 -v -timeout 1h -run 'FixedBugs|TheLastReplicaLoses|ControllerFreezes|ZooKeeper' . -known

@@ -13,6 +13,9 @@ const Version = "0.3.0"
 // Unknown stands where the build does not say.
 const Unknown = "unknown"
 
+// commit is set by the linker where a build has no checkout to read it from, as in the Dockerfile.
+var commit string
+
 // Info is what `soak version --json` prints.
 type Info struct {
 	Version  string `json:"version"`
@@ -26,6 +29,10 @@ type Info struct {
 // Get reads what the build recorded of itself.
 func Get() Info {
 	i := Info{Version: Version, Commit: Unknown, Go: runtime.Version(), OS: runtime.GOOS, Arch: runtime.GOARCH}
+	if commit != "" {
+		i.Commit = commit
+		return i
+	}
 	b, ok := debug.ReadBuildInfo()
 	if !ok {
 		return i
