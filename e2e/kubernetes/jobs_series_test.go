@@ -90,6 +90,21 @@ func TestJobsFetchARunThatDoesNotFitALog(t *testing.T) {
 	u.leftNothing()
 }
 
+func TestJobsWithTooLittleMemoryAccuseNobody(t *testing.T) {
+	u := seriesUser(t)
+	putText(t, "scenarios: [{scenario: healthy, drivers: [sim], duration: 10m}]", u.dir, "gate.yaml")
+	u.ends(u.inPods("gate", "gate.yaml", "--pod-memory", "100Mi"), 3, "--pod-memory gives more")
+}
+
+func TestJobsEndWithTheirTime(t *testing.T) {
+	u := seriesUser(t)
+	r := u.inPods("campaign", "small.yaml", "--seeds", "100000", "--time", "30s", "--parallelism", "1", "--json")
+	if tally := lastJSON[campaignTally](t, u.ends(r, 0)); tally.Seeds == 0 || tally.Seeds == 100000 || tally.Missing > 0 {
+		t.Errorf("got %+v", tally)
+	}
+	u.leftNothing()
+}
+
 func TestJobsOutliveTheCommandAndItsNetwork(t *testing.T) {
 	u := seriesUser(t)
 	args := []string{"campaign", "small.yaml", "--seeds", "12", "--bug", smallBug}
@@ -202,8 +217,25 @@ func TestJobsCostOfPodsAndOfMerging(t *testing.T) {
 	t.Logf("%d pods of one short seed, two at a time: %s a pod", n, (2 * time.Since(began) / time.Duration(n)).Round(100*time.Millisecond))
 	began = time.Now()
 	r := u.inPods(args...)
+	peak := peakMemory(r)
 	u.ends(r, 0, "picking up the Job", fmt.Sprintf("HOLDS  %d seeds", n))
 	state := r.cmd.ProcessState
-	t.Logf("merging them: %s, %s of processor time with kubectl, %d MiB in the largest process",
-		time.Since(began).Round(100*time.Millisecond), (state.UserTime() + state.SystemTime()).Round(100*time.Millisecond), state.SysUsage().(*syscall.Rusage).Maxrss>>10)
+	t.Logf("merging them: %s, %s of processor time with kubectl, %d MiB in soak",
+		time.Since(began).Round(100*time.Millisecond), (state.UserTime() + state.SystemTime()).Round(100*time.Millisecond), peak>>10)
+}
+
+// peakMemory waits for soak's end, and returns the most KiB that it had. The figure of wait(2)
+// would include the test's own memory.
+func peakMemory(r *soakRun) (kib int) {
+	for {
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", r.cmd.Process.Pid))
+		if _, rest, found := strings.Cut(string(status), "VmHWM:"); found {
+			fmt.Sscan(rest, &kib)
+		}
+		select {
+		case <-r.ended:
+			return kib
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
 }

@@ -25,8 +25,9 @@ const (
 
 // Variables of a pod.
 const (
-	orderVariable = "SOAK_WORK"
-	indexVariable = "JOB_COMPLETION_INDEX"
+	orderVariable  = "SOAK_WORK"
+	memoryVariable = "SOAK_POD_MEMORY"
+	indexVariable  = "JOB_COMPLETION_INDEX"
 )
 
 const (
@@ -132,8 +133,15 @@ type security struct {
 }
 
 type variable struct {
-	Name  string `json:"name"`
-	Value string `json:"value"`
+	Name  string       `json:"name"`
+	Value string       `json:"value,omitempty"`
+	From  *valueSource `json:"valueFrom,omitempty"`
+}
+
+type valueSource struct {
+	Field struct {
+		Resource string `json:"resource"`
+	} `json:"resourceFieldRef"`
 }
 
 type volume struct {
@@ -187,9 +195,11 @@ func (s *Session) manifest(name string, units []int) ([]byte, error) {
 
 // container has no limit of CPU: throttling would disturb the timing of real brokers.
 func (o Options) container(order string) container {
+	var limit valueSource // it stays right if somebody edits the manifest
+	limit.Field.Resource = "limits.memory"
 	c := container{
 		Name: containerName, Image: o.Image, Command: []string{"soak", Command}, WorkingDir: scratch,
-		Env:      []variable{{"HOME", scratch}, {"TMPDIR", scratch}, {orderVariable, order}},
+		Env:      []variable{{"HOME", scratch, nil}, {"TMPDIR", scratch, nil}, {memoryVariable, "", &limit}, {orderVariable, order, nil}},
 		Security: security{NonRoot: true, ReadOnlyRoot: true}, Mounts: []mount{{"scratch", scratch}},
 	}
 	c.Resources.Requests, c.Resources.Limits = resources{o.CPU, o.Memory}, resources{Memory: o.Memory}

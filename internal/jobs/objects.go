@@ -100,6 +100,13 @@ func (p *pod) taken() bool {
 	return evicted || p.Metadata.DeletionTimestamp != "" || p.exit() == exitStopped
 }
 
+// neverSoak reports whether the pod ended as one does whose image has no soak, or an old one.
+func (p *pod) neverSoak() bool {
+	const failed, usage, cannotExecute, notFound, notStarted, wrongPlatform = 1, 2, 126, 127, 128, 255
+	return slices.Contains([]int{failed, usage, cannotExecute, notFound, notStarted, wrongPlatform}, p.exit()) &&
+		p.state().Terminated.Reason != "Unknown" // its node was restarted
+}
+
 // end says how the pod ended. said is the end of its log.
 func (p *pod) end(said string) string {
 	t := p.state().Terminated
@@ -107,7 +114,7 @@ func (p *pod) end(said string) string {
 	case t == nil:
 		return cmp.Or(p.Status.Message, "it never began")
 	case t.Reason == "OOMKilled":
-		return "it ran out of memory, and --pod-memory gives more"
+		return OutOfMemory
 	}
 	return strings.TrimSuffix(fmt.Sprintf("exit code %d: %s", t.ExitCode, cmp.Or(t.Message, said)), ": ")
 }

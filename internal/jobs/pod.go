@@ -78,10 +78,12 @@ type Pod struct {
 	Kind    string
 	Spec    json.RawMessage // as Work has it
 	Unit    int
-	Workers int // how many cores it was given
+	Workers int   // how many cores it was given
+	Memory  int64 // its limit, in bytes; 0: unknown
 	Origin
 
-	dir string
+	dir   string
+	kills int // for lack of memory, before its work
 
 	mu   sync.Mutex
 	log  io.Writer
@@ -91,7 +93,8 @@ type Pod struct {
 
 // Serve does a pod's unit of work, and returns its exit code. ctx ends when the pod is to stop.
 func Serve(ctx context.Context, getenv func(string) string, log io.Writer, own Build, do func(*Pod) (Outcome, error)) int {
-	p := &Pod{log: log, dir: tempDir(getenv)}
+	p := &Pod{log: log, dir: tempDir(getenv), kills: memoryKills()}
+	p.Memory, _ = strconv.ParseInt(getenv(memoryVariable), 10, 64)
 	if p.send(helloFrame, own) != nil {
 		return exitBroken
 	}

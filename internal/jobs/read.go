@@ -179,21 +179,29 @@ func (w *watch) takeEnd(p *pod, r *reading, end *ending, said string, failed err
 	}
 	r.finished = true
 	if end != nil {
-		t.late, t.found, said = t.late || end.Outcome == Late, t.found || end.Outcome == Found, cmp.Or(end.Error, said)
+		t.late = t.late || end.Outcome == Late || end.Outcome == Found && w.over()
+		t.found, said = t.found || end.Outcome == Found, cmp.Or(end.Error, said)
+	} else if exit == exitFound {
+		w.doubts[w.units[p.index()]] = lostFinding
 	}
-	const cannotExecute, notFound, notStarted, wrongFormat = 126, 127, 128, 255
-	foreign := slices.Contains([]int{1, 2, cannotExecute, notFound, notStarted, wrongFormat}, exit) && !w.greeted && !p.taken()
 	switch {
 	case exit == exitClean || exit == exitFound:
-	case exit == exitRefused || foreign:
-		return &Refusal{fmt.Sprintf("the image %s has no soak %s that can do the work: %s", w.options.Image, w.work.Build.Version, p.end(said)), imageHint}
+	case exit == exitRefused:
+		return w.noSoak(p.end(said))
 	case p.taken():
 		w.options.Note("the pod %s was lost; Kubernetes repeats its work", p.Metadata.Name)
 	default:
 		t.crashes, t.trouble = t.crashes+1, p.end(said)
+		if p.neverSoak() {
+			w.foreign = t.trouble
+		}
 		w.noteOnce(fmt.Sprint("crash ", exit), "the pod %s failed: %s", p.Metadata.Name, t.trouble)
 	}
 	return nil
+}
+
+func (w *watch) noSoak(why string) error {
+	return &Refusal{fmt.Sprintf("the image %s has no soak %s that can do the work: %s", w.options.Image, w.work.Build.Version, why), imageHint}
 }
 
 // fetch takes the file that waits in a pod, and lets the pod end. A failure is tried again at the

@@ -106,6 +106,7 @@ func TestWhatBecomesOfAUnit(t *testing.T) {
 		"lost pods use up no retries":        {pods: []step{ends(Stopped), gone(Stopped), ends(Stopped), ends(Stopped), ends(Clean)}, started: 5},
 		"pods that are lost for ever":        {pods: []step{ends(Stopped)}, started: mostPods + 1, missing: "lost 20 times"},
 		"a crash is retried":                 {pods: []step{ends(""), ends(Clean)}, started: 2},
+		"a bad node is no bad image":         {pods: []step{func(p *jobstest.Pod) { p.Exit = 128 }, ends(Clean)}, started: 2},
 		"crashes end":                        {pods: []step{ends("")}, repeatable: true, started: 3, missing: "failed 3 times: exit code 4: no room on the disk"},
 		"a killed pod's finding stands":      {pods: []step{killed(Found), ends(Clean)}, started: 2, found: true},
 		"a lost clean result is repeated":    {pods: []step{gone(Clean), ends(Clean)}, started: 2},

@@ -36,6 +36,7 @@ type watch struct {
 	alive   time.Time // when a pod last ran
 	blocked time.Time // since when no pod could get its image
 	why     string    // what keeps pods from starting
+	foreign string    // how a pod ended that may have had no soak
 }
 
 // tries is what is known of the pods of one index.
@@ -145,6 +146,10 @@ func (w *watch) take(ctx context.Context, v view, all bool) error {
 	if err := w.read(ctx, v.pods, all); err != nil {
 		return err
 	}
+	// One bad node must not condemn an image that works on the others.
+	if w.foreign != "" && !w.greeted && len(v.completed) == 0 && !slices.ContainsFunc(v.pods, func(p pod) bool { return p.running() }) {
+		return w.noSoak(w.foreign)
+	}
 	unread := map[int]bool{}
 	for i := range v.pods {
 		if p := &v.pods[i]; p.ended() && !w.reading(p).finished {
@@ -168,6 +173,8 @@ func (w *watch) triesOf(index int) *tries {
 	return w.tries[index]
 }
 
+const lostFinding = "its pod may have found something, and its result is lost"
+
 // settle ends a unit, or leaves it pending for the next Job.
 func (w *watch) settle(index int, v view, t *tries) error {
 	unit, clean := w.units[index], has(v.completed, index) && !t.found
@@ -185,7 +192,7 @@ func (w *watch) settle(index int, v view, t *tries) error {
 	case !clean && !t.found && !has(v.failed, index):
 		return w.end(unit, End{Missing: "Kubernetes gave the Job up: " + v.failure})
 	case !clean:
-		w.doubts[unit] = "its pod may have found something, and its result is lost"
+		w.doubts[unit] = lostFinding
 		if !w.c.Repeatable(unit) {
 			return w.end(unit, End{Missing: w.doubts[unit]})
 		}

@@ -78,9 +78,16 @@ func NewCampaign(o campaign.Options, perPod uint64, parallelism int) (*Campaign,
 	return c, err
 }
 
+func (c *Campaign) journal() string { return filepath.Join(c.o.Dir, campaign.JournalFile) }
+
+func (c *Campaign) begun() bool {
+	_, err := os.Stat(c.journal())
+	return err == nil
+}
+
 // Units are those of which the journal lacks a seed. It creates no journal.
 func (c *Campaign) Units() (units []int, err error) {
-	if _, none := os.Stat(filepath.Join(c.o.Dir, campaign.JournalFile)); c.merger == nil && none == nil {
+	if c.merger == nil && c.begun() {
 		if c.merger, err = campaign.Merge(c.o); err != nil {
 			return nil, err
 		}
@@ -97,6 +104,7 @@ func (c *Campaign) Units() (units []int, err error) {
 // Run has the seeds simulated that the journal lacks, and sums all of them up. With an error it
 // returns what was done until then, all of which is in the journal.
 func (c *Campaign) Run(ctx context.Context, s *jobs.Session) (_ *campaign.Tally, _ Missing, err error) {
+	begun := c.begun()
 	if c.merger, err = campaign.Merge(c.o); err != nil {
 		s.Keep()
 		return nil, Missing{}, err
@@ -110,7 +118,10 @@ func (c *Campaign) Run(ctx context.Context, s *jobs.Session) (_ *campaign.Tally,
 	if tally.Seeds == 0 && c.missing.Seeds == 0 && ctx.Err() == nil && err == nil {
 		c.missing = Missing{c.o.Seeds, c.o.From, "--time was over before a pod had done a seed"}
 	}
-	return tally, c.missing, errors.Join(err, c.merger.Close())
+	if err = errors.Join(err, c.merger.Close()); err != nil && !begun && tally.Seeds == 0 {
+		_ = os.Remove(c.journal()) // it would refuse the build that fits the image
+	}
+	return tally, c.missing, err
 }
 
 // Take implements jobs.Collector.
@@ -188,6 +199,9 @@ func (r reporter) Do(j campaign.Job) (*campaign.Answer, error) {
 	a, err := r.Doer.Do(j)
 	if err != nil {
 		return nil, err
+	}
+	if a.Has(campaign.Class{Checker: campaign.Simulation, Kind: "died"}) && r.pod.Starved() {
+		return nil, errors.New(jobs.OutOfMemory)
 	}
 	data, err := json.Marshal(a)
 	if err != nil {

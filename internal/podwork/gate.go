@@ -127,7 +127,7 @@ func (g *Gate) complete(rec runRecord) bool { return rec.Folder == "" || g.folde
 
 // weight orders the records of one unit's pods. What one has found, no other can take back.
 func (g *Gate) weight(rec runRecord) (w int) {
-	for _, counts := range []bool{rec.Violated, rec.Crossed, g.complete(rec), rec.Folder != ""} {
+	for _, counts := range []bool{rec.Violated, rec.Crossed, rec.Starved, g.complete(rec), rec.Folder != ""} {
 		if w *= 2; counts {
 			w++
 		}
@@ -191,6 +191,8 @@ func (g *Gate) Ended(unit int, end jobs.End) error {
 		back.Violated, back.Lost = true, rec.Sentence+"; the run's folder was lost with its pod"
 	case folder == nil && rec.Crossed:
 		back.Lost = "it crossed a threshold, and the run's folder was lost with its pod"
+	case rec.Starved:
+		back.Lost = "no result from its pod: " + rec.Sentence
 	case end.Missing != "":
 		back.Lost = "no result: " + end.Missing
 	case end.Cut:

@@ -84,9 +84,10 @@ type runRecord struct {
 	Took              time.Duration
 	Sentence          string // of the verdict, or why there is none
 	Violated, Crossed bool
+	Starved           bool // of memory: its verdict is neither believed nor replaced
 }
 
-func (r runRecord) found() bool { return r.Violated || r.Crossed }
+func (r runRecord) found() bool { return r.Violated || r.Crossed || r.Starved }
 
 const simulated = "sim"
 
@@ -104,12 +105,21 @@ func doRun(ctx context.Context, p *jobs.Pod, t Tools) (jobs.Outcome, error) {
 	if err := os.WriteFile(file, []byte(r.Scenario), 0o644); err != nil {
 		return "", err
 	}
+	// The simulator lets its heap grow to several times what it holds, unless it knows a limit.
+	if r.driver == simulated && p.Memory > 0 {
+		if err := os.Setenv("GOMEMLIMIT", fmt.Sprint(p.Memory/4*3)); err != nil {
+			return "", err
+		}
+	}
 	began := time.Now()
 	folder, err := t.Run(again.Run(nil, []string{file}, r.driver, r.seed, r.Bugs), p)
 	rec, whole := r.record(folder, err, time.Since(began))
 	// A violation on real processes may not show again, so it stands even in a run that was cut off.
 	if ctx.Err() != nil && !whole && (!rec.Violated || r.driver == simulated) {
 		return jobs.Stopped, nil
+	}
+	if p.Starved() {
+		rec = runRecord{Took: rec.Took, Sentence: jobs.OutOfMemory, Starved: true}
 	}
 	outcome := jobs.Clean
 	if rec.found() {
