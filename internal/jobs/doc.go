@@ -15,5 +15,5 @@
 //
 // Files: manifest.go (the Job), session.go (Jobs of one work), watch.go (one Job), read.go (logs
 // and files of its pods), objects.go (what Kubernetes says), frame.go (lines of a log), pod.go
-// (Serve).
+// (Serve), memory.go (a pod's lack of it), build.go (which image fits).
 package jobs
