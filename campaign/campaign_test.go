@@ -133,10 +133,10 @@ func (f *full) Close() error { return nil }
 
 func TestAFullDiskEndsACampaignAndLosesNothing(t *testing.T) {
 	o := options(t.TempDir(), &fake{})
-	c := &running{o: o, tally: NewTally(Kinds()), began: time.Now(), seed: o.From, done: &doneSet{next: o.From, above: map[uint64]bool{}}, journal: &Journal{w: &full{left: 3}}}
+	c := &running{o: o, began: o.Now(), seed: o.From, merger: &Merger{o: o, tally: NewTally(Kinds()), done: &doneSet{above: map[uint64]bool{}, next: o.From}, failed: map[uint64]bool{}, journal: &Journal{w: &full{left: 3}}}}
 	err := inParallel(1, c.next)
-	if err == nil || !strings.Contains(err.Error(), "journal: no space left") || c.tally.Seeds != 3 {
-		t.Errorf("%v after %d seeds", err, c.tally.Seeds)
+	if err == nil || !strings.Contains(err.Error(), "journal: no space left") || c.merger.tally.Seeds != 3 {
+		t.Errorf("%v after %d seeds", err, c.merger.tally.Seeds)
 	}
 }
 
