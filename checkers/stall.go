@@ -15,6 +15,8 @@ func whileStalled(sentence string, stall *history.Event, clock func(int64) strin
 	switch {
 	case b.What == history.StallDisk:
 		who = "the machine's disk"
+	case b.What == history.StallForward:
+		who = "soak's port forward"
 	case stall.Node != 0:
 		who = node(stall.Node)
 	}

@@ -269,6 +269,9 @@ type LogLine struct {
 // StallDisk is what stood still if a small write with fsync, by the runner and outside of all nodes, took more than 500 ms.
 const StallDisk = "disk"
 
+// StallForward is what failed if the runner could not reach a broker whose pod was well.
+const StallForward = "port forward"
+
 // BrokerSeen is the runner's observation of a cluster that it did not start: a broker has begun or ceased to answer.
 type BrokerSeen struct {
 	Of      int32  `json:"of"`
@@ -299,7 +302,7 @@ type TopicsSeen struct {
 
 // Stall is the runner's or a node's observation that its 10 ms ticker was late by more than 200 ms, or the runner's that the disk was.
 type Stall struct {
-	What  string `json:"what,omitempty"` // StallDisk, or empty: the process itself was not scheduled
+	What  string `json:"what,omitempty"` // StallDisk, StallForward, or empty: the process itself was not scheduled
 	Nanos int64  `json:"nanos"`
 }
 

@@ -17,6 +17,7 @@ import (
 	"soak/chaos/guard"
 	"soak/chaos/undo"
 	"soak/history"
+	"soak/internal/platform"
 	"soak/workloads/connect"
 )
 
@@ -54,7 +55,7 @@ func (r *Run) assess(ctx context.Context, b *Breaking, to *connect.Cluster) erro
 
 // permit gives the run leave to break the cluster. Before that, the way back is written down, and a
 // guard waits.
-func (r *Run) permit(ctx context.Context, b *Breaking, to *connect.Cluster, logf func(string, ...any)) (*attached.Permit, error) {
+func (r *Run) permit(ctx context.Context, b *Breaking, to *connect.Cluster, sink chaos.Sink, logf func(string, ...any)) (*attached.Permit, error) {
 	list := b.Undo
 	list.Run = r.Desc.ID
 	book, err := undo.Open(r.dir(), list)
@@ -74,6 +75,9 @@ func (r *Run) permit(ctx context.Context, b *Breaking, to *connect.Cluster, logf
 		err = errors.Join(err, h.Hand.Close(ctx))
 		ask.client.Close()
 		return nil, err
+	}
+	if reporter, is := h.Hand.(platform.Reporter); is {
+		reporter.ReportTo(sink)
 	}
 	return &attached.Permit{Hand: h, Before: b.Before, AtOnce: b.AtOnce, Breaks: &b.Breaks}, nil
 }

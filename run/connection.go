@@ -23,7 +23,7 @@ func Connect(ctx context.Context, t Target) (*Connection, error) {
 		return nil, err
 	}
 	if !t.Given() {
-		return nil, problem("the target names no cluster", "set Bootstrap or Compose")
+		return nil, problem("the target names no cluster", "set Bootstrap, Compose or Kubernetes")
 	}
 	c := &Connection{target: t, endpoint: t.endpoint(), platform: t.platform()}
 	if c.platform == nil {

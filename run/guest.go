@@ -138,7 +138,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 				c, err := attached.New(g.To, topic, nil, sink)
 				return tap.cluster(c, g.To.Brokers), err
 			}
-			permit, err := r.permit(ctx, g.Breaking, g.To, r.logf)
+			permit, err := r.permit(ctx, g.Breaking, g.To, sink, r.logf)
 			if err == nil {
 				r.host, err = attached.New(g.To, topic, permit, sink)
 			}

@@ -106,7 +106,7 @@ func (p *Plan) inspect(ctx context.Context) error {
 	for _, r := range p.Risks {
 		logf("- %s", r)
 	}
-	if p.endpoint.Tunnel == nil { // else this machine does not reach the addresses
+	if p.endpoint.Tunnel == nil || p.target.Kubernetes != "" { // else this machine does not reach the addresses
 		logf("see: %s", p.endpoint.InspectCommand())
 	}
 	return nil

@@ -19,13 +19,15 @@ import (
 // Target is an attached cluster, and what a run may do to it. Flags, gate files and Go
 // callers fill it. Errors call its fields by the flags of `soak run`.
 type Target struct {
-	Bootstrap     []string // HOST:PORT; none: found by Compose, or in CommandConfig
+	Bootstrap     []string // HOST:PORT; none: found by Compose or Kubernetes, or in CommandConfig
 	CommandConfig string   // client.properties, for TLS and SASL
 	Map           []string // ID=HOST:PORT: where to dial a broker
 
 	// One of these says how brokers are broken. With none, the cluster is only loaded and watched.
-	Compose   string // --attach: a project, or containers with commas between them
-	NodesFile string // --nodes: shell commands that stop and start brokers
+	Compose     string // --attach: a project, or containers with commas between them
+	NodesFile   string // --nodes: shell commands that stop and start brokers
+	Kubernetes  string // --kubernetes: NAMESPACE/NAME of a StatefulSet or a Strimzi cluster
+	KubeContext string // --context; "": kubectl's current one
 
 	Consent        string           // --yes: the id of the cluster that may be broken
 	Majority       bool             // break most brokers at once, even if the controllers lose their majority
@@ -61,16 +63,19 @@ const (
 const breakingLasts = 5 * time.Minute
 
 // Given reports whether t names a cluster.
-func (t Target) Given() bool { return len(t.Bootstrap) > 0 || t.Compose != "" || t.CommandConfig != "" }
+func (t Target) Given() bool { return len(t.Bootstrap) > 0 || t.found() || t.CommandConfig != "" }
+
+// found reports whether a platform finds the brokers' addresses.
+func (t Target) found() bool { return t.Compose != "" || t.Kubernetes != "" }
 
 // Breaks reports whether brokers are broken.
-func (t Target) Breaks() bool { return t.Compose != "" || t.NodesFile != "" }
+func (t Target) Breaks() bool { return t.found() || t.NodesFile != "" }
 
 // Resolve refuses options that do not go together, and fills in addresses and duration. It contacts
 // nothing. Prepare calls it; call it yourself to fail early.
 func (t Target) Resolve() (_ Target, err error) {
 	t.Bootstrap = connect.Addresses(t.Bootstrap)
-	if err := cmp.Or(t.checkBreaking(), t.checkGiven(), t.checkLoad()); err != nil {
+	if err := cmp.Or(t.checkKubernetes(), t.checkBreaking(), t.checkGiven(), t.checkLoad()); err != nil {
 		return t, err
 	}
 	load, _, err := t.load().plan()
@@ -80,7 +85,7 @@ func (t Target) Resolve() (_ Target, err error) {
 	if t.Duration = load.Duration; t.Breaks() {
 		t.Duration = cmp.Or(t.Duration, breakingLasts)
 	}
-	if len(t.Bootstrap) > 0 || t.Compose != "" || t.CommandConfig == "" {
+	if len(t.Bootstrap) > 0 || t.found() || t.CommandConfig == "" {
 		return t, nil
 	}
 	if t.Bootstrap, err = connect.BootstrapServers(t.CommandConfig); err != nil || len(t.Bootstrap) > 0 {
@@ -96,6 +101,19 @@ const (
 )
 
 func problem(msg, hint string) error { return &results.Problem{Msg: msg, Hint: hint} }
+
+func (t Target) checkKubernetes() error {
+	switch {
+	case t.Kubernetes == "" && t.KubeContext != "":
+		return problem("--context is for a cluster on Kubernetes", "add --kubernetes NAMESPACE/NAME, or leave it out")
+	case t.Kubernetes == "":
+		return nil
+	case t.Compose != "" || t.NodesFile != "":
+		return problem("--kubernetes excludes --attach and --nodes FILE: each says who breaks brokers", leaveOneOut)
+	}
+	_, _, err := platform.SplitKubernetes(t.Kubernetes)
+	return err
+}
 
 func (t Target) checkBreaking() error {
 	switch {
@@ -178,7 +196,7 @@ func (t Target) load() *Guest {
 }
 
 func (t Target) endpoint() platform.Endpoint {
-	return platform.Endpoint{Bootstrap: t.Bootstrap, Config: t.CommandConfig, Map: t.Map}
+	return platform.Endpoint{Bootstrap: t.Bootstrap, Config: t.CommandConfig, Map: t.Map, Kubernetes: t.Kubernetes, Context: t.KubeContext}
 }
 
 // platform is nil for a cluster that is only watched.
@@ -186,6 +204,8 @@ func (t Target) platform() platform.Platform {
 	switch {
 	case t.Compose != "":
 		return platform.Compose(t.Compose, t.Consent, t.logf)
+	case t.Kubernetes != "":
+		return platform.Kubernetes(t.Kubernetes, t.KubeContext, t.logf)
 	case t.NodesFile != "":
 		return platform.Commands(t.NodesFile, t.logf)
 	}

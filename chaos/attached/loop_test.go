@@ -248,3 +248,33 @@ func TestServersThatLetNobodyReadFollowers(t *testing.T) {
 		t.Errorf("%+v", topic)
 	}
 }
+
+// Only the way to the broker failed, unless other brokers have missed it, too.
+func TestABrokenPortForwardIsNoDisturbance(t *testing.T) {
+	for name, test := range map[string]struct {
+		gap   time.Duration // of the forward, up to the broker's return
+		moves bool
+		want  int
+	}{
+		"the forward alone":              {4 * time.Second, false, 0},
+		"the broker has left the ISR":    {4 * time.Second, true, 1},
+		"the broker went before the gap": {time.Second, false, 1},
+	} {
+		r := newRun(t, 0)
+		r.pass(5 * time.Second)
+		r.see(&history.BrokerSeen{Of: 0, Error: "EOF"})
+		if test.moves {
+			r.leads(0, 5, 2, 5)
+		}
+		r.pass(4 * time.Second)
+		r.see(&history.Stall{What: history.StallForward, Nanos: int64(test.gap)})
+		r.see(&history.BrokerSeen{Of: 0, Answers: true})
+		if test.moves {
+			r.leads(0, 5, 2, 0, 5)
+		}
+		r.pass(time.Second)
+		if len(r.faults) != test.want || len(r.l.Status().Active) != 0 {
+			t.Errorf("%s: %+v", name, r.faults)
+		}
+	}
+}

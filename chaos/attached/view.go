@@ -30,6 +30,9 @@ type disturbance struct {
 	f       history.Fault
 	changed int64 // when something last changed
 	back    int64 // history.BrokerAway: when the broker answered again, 0 before
+
+	unreached bool // a port forward failed when it began
+	shown     bool // other brokers have reported a change meanwhile
 }
 
 func newView(c Config) *view {
@@ -47,6 +50,12 @@ func (v *view) event(e *history.Event) {
 		if v.silent[b.Of] == nil {
 			v.silent[b.Of] = e
 			v.away(e, b)
+		}
+	case *history.Stall:
+		for _, d := range v.open {
+			if b.What == history.StallForward && d.f.Asked >= e.Time-b.Nanos-second {
+				d.unreached = true
+			}
 		}
 	case *history.PartitionSeen:
 		if b.Topic != v.topic || b.Partition < 0 || int(b.Partition) >= len(v.partitions) {
@@ -100,7 +109,7 @@ func (v *view) moved(e *history.Event, old, b *history.PartitionSeen) {
 	}
 	for _, d := range v.open {
 		if d.f.Kind == history.BrokerAway {
-			d.changed = e.Time
+			d.changed, d.shown = e.Time, true
 			return
 		}
 	}
@@ -108,13 +117,16 @@ func (v *view) moved(e *history.Event, old, b *history.PartitionSeen) {
 	if d == nil {
 		d = v.start(e.Time)
 	}
-	d.changed = e.Time
+	d.changed, d.shown = e.Time, true
 	what := fmt.Sprintf("the ISR of %s-%d went from %v to %v", b.Topic, b.Partition, old.ISR, b.ISR)
 	if old.Leader != b.Leader || old.LeaderEpoch != b.LeaderEpoch {
 		what = fmt.Sprintf("the leader of %s-%d went from broker %d to %d", b.Topic, b.Partition, old.Leader, b.Leader)
 	}
 	d.say(e.Time, "during", what)
 }
+
+// real reports whether the cluster was disturbed, and not only the way to it.
+func (d *disturbance) real() bool { return d.shown || !d.unreached }
 
 // mostEvidence bounds what is said of one disturbance.
 const mostEvidence = 20
@@ -154,8 +166,9 @@ func (v *view) disturbances(now int64) (over []history.Fault) {
 		if d.f.HealAsked == 0 {
 			d.f.HealAsked = ended
 		}
-		d.f.Healed = ended
-		over = append(over, d.f)
+		if d.f.Healed = ended; d.real() {
+			over = append(over, d.f)
+		}
 		return true
 	})
 	return over
@@ -168,7 +181,9 @@ func (v *view) closeAll(now int64) []history.Fault {
 		if d.f.HealAsked == 0 {
 			d.f.HealAsked = now
 		}
-		over = append(over, d.f)
+		if d.real() {
+			over = append(over, d.f)
+		}
 	}
 	v.open = nil
 	return over

@@ -10,13 +10,14 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/docker/relay"
+	"soak/internal/nodeprogram"
 )
 
 // ErrForeign is wrapped by errors that say that the named image is none that this driver made, and that what is asked of it takes one.
 var ErrForeign = errors.New("it is no image of soak's own")
 
 // nodeProgram is where a node image has the broker.
-const nodeProgram = "/soak"
+const nodeProgram = nodeprogram.Path
 
 // Dial reaches the admin port by a relay inside of the container: the port is on its loopback address alone.
 func (l *life) Dial(ctx context.Context) (net.Conn, error) {

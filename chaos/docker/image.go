@@ -14,6 +14,8 @@ import (
 
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
+
+	"soak/internal/nodeprogram"
 )
 
 // ErrImage is wrapped by errors that say that no node image could be made: naming one with --image helps.
@@ -32,12 +34,12 @@ type imageFile struct {
 // ownImage makes sure that the engine has the image of the reference broker for its architecture, and names it. The
 // name says the content, so an image is made once and kept.
 func (e *engine) ownImage(ctx context.Context, domain string, logf func(string, ...any)) (string, error) {
-	p, err := findProgram(ctx, e.arch, logf)
+	p, err := nodeprogram.Find(ctx, e.arch, logf)
 	if err != nil {
 		return "", fmt.Errorf("%w: %w", ErrImage, err)
 	}
-	files := append(p.files, imageFile{name: "data/", owner: 65532})
-	config := append(p.config, nodeConfig...)
+	files := append(filesOf(p, ""), imageFile{name: "data/", owner: 65532})
+	config := append(p.Config, nodeConfig...)
 	content, err := pack(files)
 	if err != nil {
 		return "", fmt.Errorf("packing the node image: %w", err)

@@ -6,15 +6,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"path"
 	"strconv"
-	"strings"
 
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
 	"soak/chaos"
 	"soak/internal/nodedisk"
+	"soak/internal/nodeprogram"
 )
 
 // partDisk labels the containers that take data from a node's volume.
@@ -34,20 +33,12 @@ func (c *cluster) findWatch(ctx context.Context) error {
 	if !c.cfg.WatchesSyncs() {
 		return nil
 	}
-	p, err := findProgram(ctx, c.engine.arch, func(string, ...any) {}) // its image has logged that
+	p, err := nodeprogram.Find(ctx, c.engine.arch, func(string, ...any) {}) // its image has logged that
 	if err != nil {
 		return err
 	}
-	w := &watchProgram{start: []string{watchFolder + nodeProgram}}
-	for i, f := range p.files {
-		at := path.Join(watchFolder, f.name)
-		if isLoader := "/"+f.name != nodeProgram && !strings.HasPrefix(f.name, libraryFolder+"/"); isLoader {
-			// The image has another C library, or none. The server must not see ours.
-			w.start = []string{at, "--library-path", path.Join(watchFolder, libraryFolder), watchFolder + nodeProgram}
-		}
-		p.files[i].name = at[1:]
-	}
-	w.packed, err = pack(p.files)
+	w := &watchProgram{start: p.Start(watchFolder)}
+	w.packed, err = pack(filesOf(p, watchFolder))
 	c.watch = w
 	return err
 }

@@ -1,175 +1,23 @@
 package docker
 
 import (
-	"context"
-	"debug/buildinfo"
-	"debug/elf"
-	"errors"
-	"fmt"
-	"io"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"runtime/debug"
-	"strings"
+	"path"
 
-	"soak/internal/version"
+	"soak/internal/nodeprogram"
 )
 
-// nodePackage is the program of a node image: the broker and the sidecar. Soak itself holds both as well.
-const nodePackage = "soak/cmd/broker"
-
-// machines maps GOARCH to what an ELF header says.
-var machines = map[string]elf.Machine{"amd64": elf.EM_X86_64, "arm64": elf.EM_AARCH64}
-
-// containerProgram is what a node image is made of.
-type containerProgram struct {
-	files  []imageFile // with nodeProgram among them
-	config []string    // what the image needs to run it, in the words of a Dockerfile
-}
-
-// ShippedBroker is the name of the broker that a release archive holds beside soak, for engines of an architecture.
-func ShippedBroker(arch string) string { return "soak-broker-linux-" + arch }
-
-// findProgram gives the program for a node image of an architecture. Best is this very program, since nothing else must be there then:
-// neither Go nor the source. Where it cannot run in a container (on macOS, in somebody's test), the broker that a release archive has
-// beside it serves, or one that the go command compiles.
-func findProgram(ctx context.Context, arch string, logf func(string, ...any)) (*containerProgram, error) {
-	if _, known := machines[arch]; !known {
-		return nil, fmt.Errorf("the engine's architecture is %q, want amd64 or arm64", arch)
-	}
-	self, err := os.Executable()
-	if err != nil {
-		return nil, fmt.Errorf("finding this program: %w", err)
-	}
-	info, _ := debug.ReadBuildInfo()
-	why := serves(self, info, arch)
-	if why == nil {
-		p, err := withLibraries(ctx, self)
-		if err == nil {
-			return p, nil
-		}
-		why = err
-	}
-	shipped, err := besides(self, arch)
-	if shipped != nil || err != nil {
-		return shipped, err
-	}
-	logf("compiling %s for linux/%s, since %v", nodePackage, arch, why)
-	b, err := compile(ctx, arch)
-	if err != nil {
-		return nil, &NoProgramError{Arch: arch, Why: fmt.Errorf("%w; compiling %s failed: %w", why, nodePackage, err)}
-	}
-	return static(b), nil
-}
+// ShippedBroker is the name of the broker that a release archive holds beside soak, for engines of
+// an architecture.
+func ShippedBroker(arch string) string { return nodeprogram.ShippedBroker(arch) }
 
 // NoProgramError says that there is no program which could run in a container.
-type NoProgramError struct {
-	Arch string // of the engine
-	Why  error
-}
+type NoProgramError = nodeprogram.MissingError
 
-func (e *NoProgramError) Error() string { return e.Why.Error() }
-func (e *NoProgramError) Unwrap() error { return e.Why }
-
-// static is the image's program if it is one file.
-func static(binary []byte) *containerProgram {
-	return &containerProgram{files: []imageFile{{name: strings.TrimPrefix(nodeProgram, "/"), content: binary}}}
-}
-
-// serves says why the program at path, built as info says, cannot be the one in a node image: it must be soak or the broker, for linux
-// and of the architecture.
-func serves(path string, info *debug.BuildInfo, arch string) error {
-	if info == nil || info.Path != "soak/cmd/soak" && info.Path != nodePackage {
-		return fmt.Errorf("%s is not soak", filepath.Base(path))
+// filesOf are a program's files in a folder of a container; "": its root.
+func filesOf(p *nodeprogram.Program, folder string) []imageFile {
+	var files []imageFile
+	for _, f := range p.Files {
+		files = append(files, imageFile{name: path.Join("/", folder, f.Name)[1:], content: f.Content})
 	}
-	_, err := interpreter(path, arch)
-	return err
-}
-
-// interpreter is the loader that a linux program of an architecture asks for; "" if it is static.
-func interpreter(path, arch string) (string, error) {
-	f, err := elf.Open(path)
-	var format *elf.FormatError
-	if errors.As(err, &format) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return "", fmt.Errorf("%s is no linux program", filepath.Base(path))
-	}
-	if err != nil {
-		return "", fmt.Errorf("reading %s: %w", path, err)
-	}
-	defer f.Close()
-	if f.Machine != machines[arch] {
-		return "", fmt.Errorf("%s is built for %v, not for %s", filepath.Base(path), f.Machine, arch)
-	}
-	for _, p := range f.Progs {
-		if p.Type == elf.PT_INTERP {
-			name, err := io.ReadAll(io.LimitReader(p.Open(), 4096))
-			if err != nil {
-				return "", fmt.Errorf("reading %s: %w", path, err)
-			}
-			return strings.TrimRight(string(name), "\x00"), nil
-		}
-	}
-	return "", nil
-}
-
-// besides gives the broker that lies beside a program, nil if there is none. One of another build is refused: it would speak another
-// language than this one expects.
-func besides(self, arch string) (*containerProgram, error) {
-	if real, err := filepath.EvalSymlinks(self); err == nil {
-		self = real
-	}
-	path := filepath.Join(filepath.Dir(self), ShippedBroker(arch))
-	b, err := os.ReadFile(path)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("reading the broker for containers: %w", err)
-	}
-	loader, err := interpreter(path, arch)
-	switch {
-	case err != nil:
-		return nil, err
-	case loader != "":
-		return nil, fmt.Errorf("%s is linked dynamically; take the one of the release archive", path)
-	}
-	if theirs, ours := revision(path), version.Get().Commit; theirs != "" && ours != version.Unknown && theirs != ours {
-		return nil, fmt.Errorf("%s is of another build (%.12s) than soak (%.12s); take both from one archive", path, theirs, ours)
-	}
-	return static(b), nil
-}
-
-// revision is the commit that a program was built from, "" where it does not say.
-func revision(path string) string {
-	info, err := buildinfo.ReadFile(path)
-	if err != nil {
-		return ""
-	}
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" {
-			return s.Value
-		}
-	}
-	return ""
-}
-
-// compile builds the broker's program for linux with the go command, which finds it from the current folder: in this
-// module, or as a dependency of somebody else's. The go command's own cache keeps all but the linking.
-func compile(ctx context.Context, arch string) ([]byte, error) {
-	dir, err := os.MkdirTemp("", "soak-node-")
-	if err != nil {
-		return nil, fmt.Errorf("making a folder to compile in: %w", err)
-	}
-	defer os.RemoveAll(dir)
-	out := filepath.Join(dir, "soak")
-	// No version control data: a commit that changes no source gives the same image. (-trimpath would do more for that, but
-	// makes the go command compile everything a second time.)
-	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", out, nodePackage)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
-	said, err := cmd.CombinedOutput()
-	if err != nil {
-		return nil, fmt.Errorf("%w: %s", err, strings.TrimSpace(string(said)))
-	}
-	return os.ReadFile(out)
+	return files
 }

@@ -20,8 +20,9 @@ type Target string
 
 // The targets, with the fields that each uses.
 const (
-	Commands Target = "commands" // List.Dir; Broker.Resume, Start and Address
-	Compose  Target = "compose"  // List.Engine; Broker.Container and Name
+	Commands   Target = "commands"   // List.Dir; Broker.Resume, Start and Address
+	Compose    Target = "compose"    // List.Engine; Broker.Container and Name
+	Kubernetes Target = "kubernetes" // List.Kubernetes; Broker.Pod and Name
 )
 
 // undoer heals the brokers of one target. It has only the list to go by, as the run may be dead.
@@ -36,6 +37,8 @@ func undoerOf(t Target) undoer {
 		return byCommands{}
 	case Compose:
 		return byEngine{}
+	case Kubernetes:
+		return byKubectl{}
 	}
 	return unknownTarget(t)
 }

@@ -27,15 +27,16 @@ const File = "undo.json"
 
 // List is what a run may break, and has broken now.
 type List struct {
-	Run      string            `json:"run"`
-	Engine   map[string]string `json:"engine,omitempty"` // which one runs the containers: docker.Project.Choice
-	Dir      string            `json:"dir,omitempty"`    // in which the brokers' commands run
-	Clean    string            `json:"clean,omitempty"`  // the command that removes the run's topic
-	Brokers  []Broker          `json:"brokers"`
-	Broken   []int32           `json:"broken"`            // ids of brokers that a fault has hit and that were not seen to be healed
-	Ending   bool              `json:"ending,omitempty"`  // the fault has them end: they may do so after it was healed
-	Stopping time.Time         `json:"stopping,omitzero"` // when they were told to end in order, until they are seen to have
-	Grace    time.Duration     `json:"grace,omitempty"`   // how long they may take for that, if they say so
+	Run        string            `json:"run"`
+	Engine     map[string]string `json:"engine,omitempty"`     // which one runs the containers: docker.Project.Choice
+	Dir        string            `json:"dir,omitempty"`        // in which the brokers' commands run
+	Clean      string            `json:"clean,omitempty"`      // the command that removes the run's topic
+	Kubernetes *Namespace        `json:"kubernetes,omitempty"` // of the pods
+	Brokers    []Broker          `json:"brokers"`
+	Broken     []int32           `json:"broken"`            // ids of brokers that a fault has hit and that were not seen to be healed
+	Ending     bool              `json:"ending,omitempty"`  // the fault has them end: they may do so after it was healed
+	Stopping   time.Time         `json:"stopping,omitzero"` // when they were told to end in order, until they are seen to have
+	Grace      time.Duration     `json:"grace,omitempty"`   // how long they may take for that, if they say so
 }
 
 // Broker is one that may be broken.
@@ -44,6 +45,7 @@ type Broker struct {
 	Target    Target `json:"target,omitempty"`    // says which of the fields below count; older files lack it
 	Container string `json:"container,omitempty"` // its id
 	Name      string `json:"name,omitempty"`      // the container's
+	Pod       string `json:"pod,omitempty"`       // that holds the container
 	Resume    string `json:"resume,omitempty"`    // without a container: the commands that have it run again
 	Start     string `json:"start,omitempty"`
 	Address   string `json:"address,omitempty"` // where it serves clients

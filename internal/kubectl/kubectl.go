@@ -28,6 +28,8 @@ import (
 type Client struct {
 	Context   string // "": there is no kubeconfig, and kubectl uses the pod's service account
 	Namespace string // "": that of the context, or of the pod
+
+	Kubeconfig string // as KUBECONFIG; "": that of the environment
 }
 
 // ErrMissing says that kubectl is not installed.
@@ -83,7 +85,11 @@ func (c Client) words(args []string) []string {
 
 // Line is the command for a person to paste.
 func (c Client) Line(args ...string) string {
-	return shell.Command(append([]string{"kubectl"}, c.words(args)...)...)
+	line := shell.Command(append([]string{"kubectl"}, c.words(args)...)...)
+	if c.Kubeconfig != "" {
+		return "KUBECONFIG=" + shell.Quote(c.Kubeconfig) + " " + line
+	}
+	return line
 }
 
 // Command is a kubectl that has not been started. A terminal's Ctrl-C does not reach it: Soak ends
@@ -92,6 +98,9 @@ func (c Client) Command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "kubectl", c.words(args)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.WaitDelay = time.Second // a login plugin may keep its output open
+	if c.Kubeconfig != "" {
+		cmd.Env = append(os.Environ(), "KUBECONFIG="+c.Kubeconfig)
+	}
 	return cmd
 }
 

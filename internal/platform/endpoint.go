@@ -17,6 +17,8 @@ type Endpoint struct {
 	Config    string   // client.properties
 	Map       []string // ID=HOST:PORT
 	Partial   bool     // some brokers may be unreachable
+	// Kubernetes is NAMESPACE/NAME of pods that the tunnel leads to, in Context.
+	Kubernetes, Context string
 	// Tunnel dials addresses that this machine cannot reach; nil: none is needed.
 	Tunnel func(ctx context.Context, addr string) (net.Conn, error)
 }
@@ -40,6 +42,12 @@ func (e Endpoint) Open(ctx context.Context, logf Logf) (*connect.Cluster, error)
 // Flags are those by which a command of soak reaches the same cluster.
 func (e Endpoint) Flags() []string {
 	var words []string
+	if e.Kubernetes != "" {
+		words = append(words, "--kubernetes", e.Kubernetes)
+	}
+	if e.Context != "" {
+		words = append(words, "--context", e.Context)
+	}
 	if len(e.Bootstrap) > 0 {
 		words = append(words, "--bootstrap", strings.Join(e.Bootstrap, ","))
 	}

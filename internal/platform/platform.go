@@ -1,6 +1,6 @@
 // Package platform reaches and breaks the brokers of an attached cluster: in the containers of a
-// Compose project, or by the user's shell commands. run.Prepare calls it. A platform knows nothing
-// of guards and consent, which are the same for all.
+// Compose project, in pods, or by the user's shell commands. run.Prepare calls it. A platform knows
+// nothing of guards and consent, which are the same for all.
 //
 // A new platform implements Platform, gets a case in run.Target, and a tag in package undo.
 package platform
@@ -8,6 +8,7 @@ package platform
 import (
 	"context"
 
+	"soak/chaos"
 	"soak/chaos/attached"
 	"soak/chaos/undo"
 	"soak/results"
@@ -31,6 +32,12 @@ type Platform interface {
 	Injector(ctx context.Context, r Run) (attached.Hand, error)
 	// Close removes what Dial has set up.
 	Close()
+}
+
+// Reporter is an injector that also observes the way to the brokers.
+type Reporter interface {
+	// ReportTo has its events recorded, until it is closed.
+	ReportTo(chaos.Sink)
 }
 
 // Faults is what a platform supports.

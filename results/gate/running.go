@@ -33,19 +33,26 @@ type Running struct {
 	KeepTopic bool     // leave the run's topic in the cluster
 	Unguarded []string // guards that may be blind
 	Scenario  string   // name or file of the scenario that gives the load; "": the default load
+
+	Kubernetes string // NAMESPACE/NAME of pods: their brokers are broken
+	Context    string // of the kubeconfig; "": the current one
 }
 
 // Given reports whether there is such a cluster.
-func (r *Running) Given() bool { return r.Attach != "" || len(r.Bootstrap) > 0 || r.Config != "" }
+func (r *Running) Given() bool {
+	return r.Attach != "" || r.Kubernetes != "" || len(r.Bootstrap) > 0 || r.Config != ""
+}
 
 // Breaks reports whether soak breaks the cluster, or only loads and watches it.
-func (r *Running) Breaks() bool { return r.Attach != "" || r.Nodes != "" }
+func (r *Running) Breaks() bool { return r.Attach != "" || r.Kubernetes != "" || r.Nodes != "" }
 
 // name is what a gate's results call the cluster.
 func (r *Running) name() string {
 	switch {
 	case r.Attach != "":
 		return r.Attach
+	case r.Kubernetes != "":
+		return r.Kubernetes
 	case len(r.Bootstrap) == 0: // the addresses are in this file
 		return filepath.Base(r.Config)
 	case r.Nodes != "":
@@ -60,7 +67,7 @@ func (r *Running) Flags() []string {
 	for _, f := range [][2]string{
 		{"--attach", r.Attach}, {"--bootstrap", strings.Join(r.Bootstrap, ",")}, {"--nodes", r.Nodes}, {"--yes", r.Yes},
 		{"--command-config", r.Config}, {"--map", strings.Join(r.Map, ",")}, {"--like", r.Like},
-		{"--unguarded", strings.Join(r.Unguarded, ",")},
+		{"--unguarded", strings.Join(r.Unguarded, ",")}, {"--kubernetes", r.Kubernetes}, {"--context", r.Context},
 	} {
 		if f[1] != "" {
 			words = append(words, f[:]...)
@@ -83,6 +90,8 @@ func (r *Running) Flags() []string {
 
 func (r *Running) read(o *yamlfile.Object) {
 	o.Text("attach", &r.Attach, "")
+	o.Text("kubernetes", &r.Kubernetes, "")
+	o.Text("context", &r.Context, "")
 	text := func(text string) (string, error) { return text, nil }
 	yamlfile.Values(o, "bootstrap", &r.Bootstrap, text)
 	o.Text("nodes", &r.Nodes, "")
@@ -95,7 +104,7 @@ func (r *Running) read(o *yamlfile.Object) {
 	o.Flag("metadata", &r.Metadata)
 	o.Flag("keep_topic", &r.KeepTopic)
 	yamlfile.Values(o, "unguarded", &r.Unguarded, text)
-	for _, name := range []string{"nodes", "yes", "majority", "map", "like", "rate", "metadata", "keep_topic", "unguarded"} {
+	for _, name := range []string{"nodes", "yes", "majority", "map", "like", "rate", "metadata", "keep_topic", "unguarded", "context"} {
 		if o.Has(name) && !r.Given() {
 			o.Fail(name, "add bootstrap: HOST:PORT or attach: PROJECT, or leave it out", "%s is for an attached cluster, and the entry names none", name)
 		}

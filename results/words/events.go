@@ -59,6 +59,8 @@ func Event(e *history.Event) string {
 	case *history.Stall:
 		if b.What == history.StallDisk {
 			who = "the machine's disk"
+		} else if b.What == history.StallForward {
+			who = "a port forward"
 		} else if e.Node == 0 {
 			who = "the runner"
 		}

@@ -399,3 +399,23 @@ func TestASidecarTriesWhatTheKernelCanDo(t *testing.T) {
 		t.Errorf("it left %d tables, %v", len(left), err)
 	}
 }
+
+func TestTheRulesOfAKilledSidecarCanBeCleared(t *testing.T) {
+	if !ownNamespace(t) {
+		return
+	}
+	for _, table := range []string{"soak-1", "soak-2"} {
+		if err := newRules().set(Cut{Table: table, Others: true}, true); err != nil {
+			skipWithout(t, err.Error())
+			t.Fatal(err)
+		}
+	}
+	for range 2 {
+		if code := Main(ClearCommand("soak-1")[1:], nil, nil, t.Output()); code != 0 {
+			t.Errorf("exit code %d", code)
+		}
+	}
+	if left, err := (&nftables.Conn{}).ListTables(); err != nil || len(left) != 1 || left[0].Name != "soak-2" {
+		t.Errorf("left: %+v, %v", left, err)
+	}
+}

@@ -19,6 +19,11 @@ import (
 // newRules works on the network namespace that the process is in.
 func newRules() rules { return &ruleset{} }
 
+// rulesOf takes over a table that another process has set.
+func rulesOf(name string) rules {
+	return &ruleset{table: &nftables.Table{Name: name, Family: nftables.TableFamilyIPv4}}
+}
+
 // ruleset is one nftables table: a chain for what comes in and one for what goes out, and in each a rule a peer that
 // counts, and drops or not. The rule's name for reports is in its user data.
 type ruleset struct {

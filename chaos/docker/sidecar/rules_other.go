@@ -7,6 +7,8 @@ import "errors"
 // newRules is for Linux: elsewhere the sidecar only ever runs inside the engine's own Linux.
 func newRules() rules { return none{} }
 
+func rulesOf(string) rules { return none{} }
+
 func openQueue(uint16) (packetQueue, error) { return nil, errLinux }
 
 type none struct{}

@@ -254,6 +254,9 @@ func Main(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	if len(args) == 1 && args[0] == tryWord {
 		return try(stdout, stderr)
 	}
+	if len(args) == 2 && args[0] == clearWord {
+		return clearTable(args[1], stderr)
+	}
 	orders := bufio.NewReaderSize(stdin, 4<<10)
 	var c Cut
 	err := errors.New("it takes no arguments")
@@ -269,6 +272,7 @@ func Main(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	}
 	end := make(chan os.Signal, 1)
 	signal.Notify(end, syscall.SIGTERM, os.Interrupt)
+	signal.Ignore(syscall.SIGPIPE) // else a reader that is gone would end it with the rules in place
 	r := newRules()
 	if c.shapes() {
 		r = newShaped(c, r, openQueue)

@@ -17,11 +17,11 @@ type attachFlags struct {
 }
 
 func (a *attachFlags) add(fs *pflag.FlagSet) {
-	a.bootstrapFlags.add(fs, "load and watch")
+	a.bootstrapFlags.add(fs, "load and watch", "break")
 	fs.StringVar(&a.Compose, "attach", "", "break the Kafka cluster that runs in the containers of this Compose project; or name its containers, with commas between them")
-	fs.StringVar(&a.Consent, "yes", "", "with --attach or --nodes FILE: the id of the cluster that may be broken; without it you are asked")
-	fs.BoolVar(&a.Majority, "majority", false, "with --attach or --nodes FILE: break most of the brokers at once, and not one at a time")
-	fs.StringSliceVar(&a.unguarded, "unguarded", nil, "with --attach or --nodes FILE: break brokers even if these guards cannot see: quorum, topics, catch-up")
+	fs.StringVar(&a.Consent, "yes", "", "with --attach, --kubernetes or --nodes FILE: the id of the cluster that may be broken; without it you are asked")
+	fs.BoolVar(&a.Majority, "majority", false, "with --attach, --kubernetes or --nodes FILE: break most of the brokers at once, and not one at a time")
+	fs.StringSliceVar(&a.unguarded, "unguarded", nil, "with --attach, --kubernetes or --nodes FILE: break brokers even if these guards cannot see: quorum, topics, catch-up")
 	fs.IntVar(&a.Rate, "rate", run.DefaultRate, "with --bootstrap: records a second")
 	fs.BoolVar(&a.Metadata, "metadata", false, "with --bootstrap: create and delete small topics all the time, too")
 	fs.BoolVar(&a.KeepTopic, "keep-topic", false, "with --bootstrap: leave the run's topic in the cluster, for clusters that delete none")
@@ -53,6 +53,8 @@ func (a *attachFlags) check(fs *pflag.FlagSet, shape scenario.Flags) (err error)
 	with := "--bootstrap"
 	if a.Compose != "" {
 		with = "--attach"
+	} else if a.Kubernetes != "" {
+		with = "--kubernetes"
 	}
 	for _, n := range ownCluster {
 		shared := n == "nodes" && a.NodesFile != "" || n == "seed" && a.Breaks()

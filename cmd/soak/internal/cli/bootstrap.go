@@ -16,8 +16,9 @@ type bootstrapFlags struct {
 	partial bool // some brokers may be unreachable
 }
 
-// add defines the flags. what says what the command does with the cluster: "inspect".
-func (b *bootstrapFlags) add(fs *pflag.FlagSet, what string) {
+// add defines the flags. what says what the command does with the cluster: "inspect"; inPods, what
+// it does with one on Kubernetes.
+func (b *bootstrapFlags) add(fs *pflag.FlagSet, what, inPods string) {
 	fs.StringSliceVar(&b.Bootstrap, "bootstrap", nil, what+" the Kafka cluster that runs at this address; one broker is enough; also --bootstrap-server (default: bootstrap.servers of --command-config)")
 	fs.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		if name == "bootstrap-server" || name == "bootstrap-servers" { // as in Kafka's own tools
@@ -26,6 +27,8 @@ func (b *bootstrapFlags) add(fs *pflag.FlagSet, what string) {
 		return pflag.NormalizedName(name)
 	})
 	fs.StringVar(&b.CommandConfig, "command-config", "", "client.properties, as Kafka's own tools or kcat take it, for TLS and SASL")
+	fs.StringVar(&b.Kubernetes, "kubernetes", "", inPods+" the Kafka cluster in the pods of this StatefulSet or Strimzi cluster, as kubectl reaches it")
+	fs.StringVar(&b.KubeContext, "context", "", "with --kubernetes: the context of the kubeconfig (default: the current one)")
 	fs.StringArrayVar(&b.Map, "map", nil, "with --bootstrap: dial this address for a broker id, instead of the one that it advertises")
 }
 
@@ -35,6 +38,8 @@ func (b *bootstrapFlags) check(fs *pflag.FlagSet) (err error) {
 	switch {
 	case fs.Changed("attach") && b.Compose == "":
 		return usage("--attach names no project", "add its name; a variable that is not set gives nothing")
+	case fs.Changed("kubernetes") && b.Kubernetes == "", fs.Changed("context") && b.KubeContext == "":
+		return usage("--kubernetes or --context has an empty value", "add it; a variable that is not set gives nothing")
 	case fs.Changed("bootstrap") && len(connect.Addresses(b.Bootstrap)) == 0:
 		return usage("--bootstrap names no address", "add HOST:PORT; a variable that is not set gives nothing")
 	}
@@ -42,10 +47,20 @@ func (b *bootstrapFlags) check(fs *pflag.FlagSet) (err error) {
 	return err
 }
 
-func (b *bootstrapFlags) open(ctx context.Context, say platform.Logf) (*connect.Cluster, error) {
-	return b.endpoint().Open(ctx, say)
+// open connects to the cluster. The caller calls done, also after an error.
+func (b *bootstrapFlags) open(ctx context.Context, say platform.Logf) (to *connect.Cluster, done func(), err error) {
+	e := b.endpoint()
+	if b.Kubernetes == "" {
+		to, err = e.Open(ctx, say)
+		return to, func() {}, err
+	}
+	pods := platform.Kubernetes(b.Kubernetes, b.KubeContext, say)
+	if err = pods.Discover(ctx); err == nil {
+		to, err = pods.Dial(ctx, &e)
+	}
+	return to, pods.Close, err
 }
 
 func (b *bootstrapFlags) endpoint() platform.Endpoint {
-	return platform.Endpoint{Bootstrap: b.Bootstrap, Config: b.CommandConfig, Map: b.Map, Partial: b.partial}
+	return platform.Endpoint{Bootstrap: b.Bootstrap, Config: b.CommandConfig, Map: b.Map, Partial: b.partial, Kubernetes: b.Kubernetes, Context: b.KubeContext}
 }

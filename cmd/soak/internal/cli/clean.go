@@ -20,7 +20,7 @@ const cleanWithin = 20 * time.Second
 func cleanCommand(e *env) *cobra.Command {
 	var to bootstrapFlags
 	c := e.command("clean [FLAGS]", "remove what killed runs left behind", "Remove what killed runs left behind: processes, containers, networks, data folders.\n"+
-		"With --bootstrap or --attach: their topics, groups and open transactions in a Kafka cluster instead.\n"+
+		"With --bootstrap, --attach or --kubernetes: their topics, groups and open transactions in a Kafka cluster instead.\n"+
 		"Runs that are still alive, and whatever Soak did not create, are not touched.", 0, 0, func(fs *pflag.FlagSet) (int, error) {
 		if err := to.check(fs); err != nil {
 			return 0, err
@@ -30,7 +30,7 @@ func cleanCommand(e *env) *cobra.Command {
 		}
 		return exitHolds, e.clean()
 	})
-	to.add(c.Flags(), "remove the topics of killed runs from")
+	to.add(c.Flags(), "remove the topics of killed runs from", "the same for")
 	c.Flags().StringVar(&to.Compose, "attach", "", "the same for the cluster in the containers of this Compose project")
 	return c
 }

@@ -57,6 +57,7 @@ func targetOf(entry *gate.Entry) run.Target {
 	}
 	return run.Target{
 		Bootstrap: split(r.Bootstrap), CommandConfig: r.Config, Map: r.Map, Compose: r.Attach, NodesFile: r.Nodes,
+		Kubernetes: r.Kubernetes, KubeContext: r.Context,
 		Consent: r.Yes, Majority: r.Majority, Unguarded: guards(split(r.Unguarded)),
 		Duration: entry.Duration, Rate: r.Rate, Like: r.Like, Metadata: r.Metadata, KeepTopic: r.KeepTopic, Client: entry.Client,
 		ClientProtocol: entry.ClientProtocol,

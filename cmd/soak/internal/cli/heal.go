@@ -12,7 +12,7 @@ import (
 
 func healCommand(e *env) *cobra.Command {
 	c := e.command("heal RUN", "undo what a run has broken in a cluster that soak did not start",
-		"Undo what a run with --attach or --nodes FILE has broken. A run does that itself, and so does its guard when it is killed: this is for the case that both were stopped.",
+		"Undo what a run with --attach, --kubernetes or --nodes FILE has broken. A run does that itself, and so does its guard when it is killed: this is for the case that both were stopped.",
 		1, 1, func(fs *pflag.FlagSet) (int, error) {
 			f, err := e.open(fs.Args())
 			if err != nil {

@@ -35,11 +35,11 @@ func inspectCommand(e *env) *cobra.Command {
 				return 0, err
 			}
 			if !b.Given() {
-				return 0, usage("soak inspect needs to know which cluster", "add --bootstrap HOST:PORT, the address of one broker")
+				return 0, usage("soak inspect needs to know which cluster", "add --bootstrap HOST:PORT, the address of one broker; or --kubernetes NAMESPACE/NAME")
 			}
 			return e.inspect(&b, moves)
 		})
-	b.add(c.Flags(), "inspect")
+	b.add(c.Flags(), "inspect", "inspect")
 	e.jsonFlag(c, "print one JSON object, with all names")
 	c.Flags().StringVar(&moves, "reassignment", "", "write a file for kafka-reassign-partitions.sh that gives each partition three replicas")
 	return c
@@ -53,7 +53,8 @@ func (e *env) inspect(b *bootstrapFlags, moves string) (int, error) {
 	if e.json {
 		say = e.note
 	}
-	cluster, err := b.open(ctx, say)
+	cluster, done, err := b.open(ctx, say)
+	defer done()
 	if err != nil {
 		return 0, err
 	}
@@ -68,7 +69,7 @@ func (e *env) inspect(b *bootstrapFlags, moves string) (int, error) {
 	}
 	for i := range report.Findings {
 		f := &report.Findings[i]
-		f.Commands = b.commands(f.Commands, moves)
+		f.Commands = b.commands(f.Commands, moves, cluster.Brokers()[0].Advertised)
 	}
 	code := exitHolds
 	if len(report.Findings) > 0 {
@@ -97,8 +98,9 @@ func writeMoves(name string, moves inspect.Reassignment, say func(string, ...any
 }
 
 // commands fills in how Kafka's tools and Soak reach this cluster. moves is the file of the reassignment, if it was written.
-func (b *bootstrapFlags) commands(commands []string, moves string) []string {
-	server := []string{"--bootstrap-server", strings.Join(b.Bootstrap, ",")}
+// inside is an address for tools in a pod, where the user has named none.
+func (b *bootstrapFlags) commands(commands []string, moves, inside string) []string {
+	server := []string{"--bootstrap-server", cmp.Or(strings.Join(b.Bootstrap, ","), inside)}
 	if b.CommandConfig != "" {
 		server = append(server, "--command-config", b.CommandConfig)
 	}

@@ -1,4 +1,4 @@
-package docker
+package nodeprogram
 
 import (
 	"context"
@@ -19,7 +19,7 @@ const libraryFolder = "lib/soak"
 
 // withLibraries gives a program of this machine as one that runs in an empty image. A plain `go install` links with the C library, so its
 // files come along, as the loader finds them here.
-func withLibraries(ctx context.Context, path string) (*containerProgram, error) {
+func withLibraries(ctx context.Context, path string) (*Program, error) {
 	binary, err := os.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("reading this program: %w", err)
@@ -46,10 +46,10 @@ func withLibraries(ctx context.Context, path string) (*containerProgram, error) 
 		if err != nil {
 			return nil, fmt.Errorf("reading a library of this program: %w", err)
 		}
-		p.files = append(p.files, imageFile{name: name, content: content})
+		p.Files = append(p.Files, File{Name: name, Content: content})
 	}
 	// Go's own resolver: the C library's would load further libraries when it is first asked.
-	p.config = []string{"ENV LD_LIBRARY_PATH=/" + libraryFolder + " GODEBUG=netdns=go"}
+	p.Config = []string{"ENV LD_LIBRARY_PATH=/" + libraryFolder + " GODEBUG=netdns=go"}
 	return p, nil
 }
 
