@@ -67,3 +67,47 @@ func TestWhoCalls(t *testing.T) {
 		})
 	}
 }
+
+func TestASearchIsShortHoweverManyFilesANodeHas(t *testing.T) {
+	l, err := net.Listen("tcp4", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	var files []*os.File
+	for range 800 {
+		f, err := os.Open(os.DevNull)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer f.Close()
+		files = append(files, f)
+	}
+	c := &callers{}
+	search := func(gone bool) (pid, looks int) {
+		fd, near := connect(t, l, unix.AF_INET)
+		if gone {
+			unix.Close(fd)
+		} else {
+			defer unix.Close(fd)
+		}
+		before := c.looks
+		pid, _, _ = c.of(near.RemoteAddr().(*net.TCPAddr).AddrPort(), near.LocalAddr().(*net.TCPAddr).AddrPort(), []int{os.Getpid()})
+		return pid, c.looks - before
+	}
+	search(false)
+	if pid, looks := search(false); pid != os.Getpid() || looks > len(files)/2 {
+		t.Errorf("process %d after %d looks", pid, looks)
+	}
+	if pid, looks := search(true); pid != 0 || looks > 0 {
+		t.Errorf("a caller that is gone: process %d after %d looks", pid, looks)
+	}
+	for _, f := range files[400:410] {
+		f.Close()
+	}
+	for range 10 {
+		if pid, _ := search(false); pid != os.Getpid() {
+			t.Errorf("a socket with the number of a closed file: process %d", pid)
+		}
+	}
+}

@@ -2,7 +2,6 @@ package process
 
 import (
 	"encoding/binary"
-	"errors"
 	"net/netip"
 	"time"
 
@@ -18,8 +17,6 @@ const (
 	diagInode   = diagHeader + 68
 	diagAnswer  = diagHeader + 72
 )
-
-var errNoAnswer = errors.New("the kernel has no such socket, or cannot look for one")
 
 // askInode asks the kernel for the inode of the socket from. It spares reading the list of all sockets,
 // which takes milliseconds.
