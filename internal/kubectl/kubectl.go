@@ -30,6 +30,8 @@ type Client struct {
 	Namespace string // "": that of the context, or of the pod
 
 	Kubeconfig string // as KUBECONFIG; "": that of the environment
+
+	plugin bool // the context's user logs in by a plugin
 }
 
 // ErrMissing says that kubectl is not installed.
@@ -44,10 +46,7 @@ func Open(ctx context.Context, kubeContext, namespace string) (Client, error) {
 	if namespace != "" && !IsName(namespace) {
 		return Client{}, fmt.Errorf("%q is no name of a namespace", namespace)
 	}
-	var config struct {
-		Current  string                  `json:"current-context"`
-		Contexts []struct{ Name string } `json:"contexts"`
-	}
+	var config kubeconfig
 	if err := (Client{}).JSON(ctx, nil, &config, "config", "view"); err != nil {
 		return Client{}, fmt.Errorf("reading the kubeconfig: %w", err)
 	}
@@ -59,11 +58,11 @@ func Open(ctx context.Context, kubeContext, namespace string) (Client, error) {
 	case kubeContext != "" && !slices.Contains(known, kubeContext):
 		return Client{}, fmt.Errorf("the kubeconfig has no context %q; it has %q", kubeContext, known)
 	case kubeContext != "":
-		return Client{Context: kubeContext, Namespace: namespace}, nil
+		config.Current = kubeContext
 	case config.Current == "" && os.Getenv("KUBERNETES_SERVICE_HOST") == "":
 		return Client{}, fmt.Errorf("the kubeconfig has no current context; it has %q", known)
 	}
-	return Client{Context: config.Current, Namespace: namespace}, nil
+	return Client{Context: config.Current, Namespace: namespace, plugin: config.hasPlugin()}, nil
 }
 
 var name = regexp.MustCompile(`^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$`)

@@ -68,3 +68,19 @@ func TestATiedKubectlEndsWithItsInput(t *testing.T) {
 		t.Errorf("%q, %v", line, s.Err())
 	}
 }
+
+func TestALoginPluginGetsACallOfItsOwn(t *testing.T) {
+	token := filepath.Join(t.TempDir(), "token")
+	t.Setenv("TOKEN", token)
+	script(t, `case $* in
+		config*) echo '{"current-context":"a","contexts":[{"name":"a","context":{"user":"u"}}],"users":[{"name":"u","user":{"exec":{}}}]}';;
+		*--raw=/version) : >"$TOKEN";;
+		*) test -e "$TOKEN" && echo true;; esac`)
+	k, err := Open(t.Context(), "", "staging")
+	if err == nil {
+		_, err = k.Missing(t.Context(), Permissions{{Verb: "get", Resource: "pods"}})
+	}
+	if err != nil {
+		t.Error(err)
+	}
+}

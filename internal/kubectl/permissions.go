@@ -34,7 +34,7 @@ func (ps Permissions) String() string {
 }
 
 // Missing asks the API server which of these the user lacks in c.Namespace, which must be set. It
-// changes nothing.
+// changes nothing. It comes first, so a login plugin may prompt here.
 func (c Client) Missing(ctx context.Context, wanted Permissions) (Permissions, error) {
 	type attributes struct {
 		Namespace   string `json:"namespace"`
@@ -50,6 +50,7 @@ func (c Client) Missing(ctx context.Context, wanted Permissions) (Permissions, e
 			Attributes attributes `json:"resourceAttributes"`
 		} `json:"spec"`
 	}
+	c.login(ctx)
 	var asked bytes.Buffer
 	for _, p := range wanted {
 		r := review{APIVersion: "authorization.k8s.io/v1", Kind: "SelfSubjectAccessReview"}

@@ -23,7 +23,7 @@ while [ $n -lt 600 ] && ! [ -e ` + folder + `/end ]; do
 	sleep 1; n=$((n + 1))
 	if [ -e ` + folder + `/used ]; then n=0; rm ` + folder + `/used; fi
 done
-"$@"; true`
+"$@"`
 
 // prefixOf begins the names of a run's ephemeral containers, and is that of its nftables table.
 func prefixOf(run string) string { return "soak-" + strings.ToLower(run[:min(8, len(run))]) }
@@ -50,7 +50,9 @@ func (b *Broker) addEphemeral(ctx context.Context, name string, atEnd []string, 
 	if m == dryRun {
 		args = append(args, "--dry-run=server")
 	}
-	_, err = b.kubectl.Run(ctx, nil, args...)
+	if _, err = b.kubectl.Run(ctx, nil, args...); err != nil && strings.Contains(err.Error(), "subresource") {
+		return fmt.Errorf("it needs kubectl 1.32 or newer: %w", err)
+	}
 	return err
 }
 
@@ -91,7 +93,7 @@ func (all *ephemerals) in(ctx context.Context, b *Broker) (*ephemeral, error) {
 	if err != nil {
 		return nil, err
 	}
-	name := fmt.Sprintf("%s-%d", all.prefix, len(b.Pod.Status.EphemeralContainerStatuses)+1)
+	name := fmt.Sprintf("%s-%d", all.prefix, len(b.Pod.Spec.EphemeralContainers)+1)
 	e = &ephemeral{place{b.kubectl, b.pod, name}, program.Start(folder)}
 	if err := b.addEphemeral(ctx, name, e.command(sidecar.ClearCommand(all.prefix)), really); err != nil {
 		return nil, fmt.Errorf("adding an ephemeral container: %w", err)

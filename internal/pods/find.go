@@ -77,12 +77,14 @@ func (s *Set) String() string { return s.Kubectl.Namespace + "/" + s.Name }
 
 // At is the pod that a host names, by its address or as POD.SERVICE.NAMESPACE.svc; nil if none.
 func (s *Set) At(host string) *Pod {
-	first, _, _ := strings.Cut(host, ".")
-	if namespace, is := namespaceOf(host); is && namespace != s.Kubectl.Namespace {
+	first, rest, _ := strings.Cut(host, ".")
+	second, _, _ := strings.Cut(rest, ".")
+	namespace, inside := namespaceOf(host)
+	if inside && namespace != s.Kubectl.Namespace {
 		return nil
 	}
 	for _, p := range s.Pods {
-		if p.hasAddress(host) || first == p.Name() {
+		if p.hasAddress(host) || first == p.Name() && (inside || rest == "" || second == p.Spec.Subdomain || rest == s.Kubectl.Namespace) {
 			return p
 		}
 	}

@@ -23,7 +23,9 @@ const (
 	retryAfter = time.Second
 	// suspectAfter is how long requests may go unanswered before the tunnel is checked.
 	suspectAfter = 3 * time.Second
-	askWithin    = 5 * time.Second
+	// commonSilence is how long no pod at all must have answered for the forwards to be blamed.
+	commonSilence = 2 * time.Second
+	askWithin     = 5 * time.Second
 )
 
 // forward keeps a port of a pod reachable, by one tunnel after the other. It also tells whose fault
@@ -146,7 +148,9 @@ func (f *forward) check(t *tunnel) *tunnel {
 	second, err := openTunnel(ctx, f.of.kubectl, f.to)
 	if err == nil && (!second.passes(ctx) || t.passes(ctx)) {
 		second.close()
-		f.down()
+		if second.startedIn < 2*t.startedIn+commonSilence { // else the way itself was hanging
+			f.down()
+		}
 		return nil
 	}
 	f.mu.Lock()
@@ -199,7 +203,12 @@ func (f *forward) down() {
 
 // heard ends a gap, unless the bytes are the last of a tunnel that has ended.
 func (f *forward) heard(t *tunnel) {
-	f.unanswered.Store(0)
+	now := time.Now()
+	asked, last := f.unanswered.Swap(0), f.of.heard.Swap(now.UnixNano())
+	// All pods at once: the way to them has hung, too briefly for check to see it.
+	if silent := time.Unix(0, max(asked, last)); asked != 0 && now.Sub(silent) >= commonSilence && len(f.of.pods().Pods) > 1 {
+		f.of.report(silent)
+	}
 	var gap time.Time
 	f.mu.Lock()
 	if f.tunnel == t {

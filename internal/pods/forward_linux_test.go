@@ -156,3 +156,18 @@ func TestAnAddressThatNamesNoPodIsNotDialled(t *testing.T) {
 	}
 	conn.Close()
 }
+
+func TestASilenceOfAllPodsIsAGapAndThatOfOneIsNot(t *testing.T) {
+	for _, othersAnswer := range []bool{false, true} {
+		all, gaps := NewForwards(&Set{Pods: []*Pod{{}, {}}}), 0
+		all.OnGap(func(time.Duration) { gaps++ })
+		slow := all.forward(port{"shop-0", 9092})
+		slow.unanswered.Store(time.Now().Add(-time.Hour).UnixNano())
+		if othersAnswer {
+			all.heard.Store(time.Now().Add(time.Hour).UnixNano())
+		}
+		if slow.heard(nil); (gaps == 0) != othersAnswer {
+			t.Errorf("others answer: %v, %d gaps", othersAnswer, gaps)
+		}
+	}
+}

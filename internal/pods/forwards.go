@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"soak/internal/kubectl"
@@ -22,6 +23,8 @@ type Forwards struct {
 	kubectl kubectl.Client
 	life    context.Context
 	end     context.CancelFunc
+
+	heard atomic.Int64 // Unix ns of the last bytes through any forward
 
 	listing sync.Mutex
 	listed  time.Time
@@ -89,7 +92,7 @@ func (f *Forwards) Open(ctx context.Context, number int) error {
 func (f *Forwards) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	pod, number := f.Route(addr)
 	host, _, _ := net.SplitHostPort(addr)
-	if _, err := netip.ParseAddr(host); pod == "" && err == nil && !f.Direct { // a new pod has another address
+	if _, err := netip.ParseAddr(host); pod == "" && err == nil { // a new pod has another address
 		f.list(ctx)
 		pod, number = f.Route(addr)
 	}

@@ -46,7 +46,8 @@ for p in /proc/[0-9]*; do
 	read -r name <$p/comm || continue
 	[ -e $p/root/. ] && ! [ $p/root -ef / ] && continue
 	may=no; kill -0 ${p#/proc/} && may=yes
-	echo "@process ${p#/proc/} $may $name"; ls -l $p/fd
+	read -r stat <$p/stat; set -- ${stat##*) }
+	echo "@process ${p#/proc/} ${2:-0} $may $name"; ls -l $p/fd
 done
 true`
 
@@ -60,11 +61,11 @@ type inside struct {
 }
 
 type process struct {
-	pid        int
-	name       string
-	signalable bool     // by the user of kubectl exec
-	ports      []int    // at which it listens
-	data       []string // folders that it has locked
+	pid, parent int
+	name        string
+	signalable  bool     // by the user of kubectl exec
+	ports       []int    // at which it listens
+	data        []string // folders that it has locked
 }
 
 func parseSurvey(text string) inside {
@@ -73,9 +74,10 @@ func parseSurvey(text string) inside {
 		f := strings.Fields(line)
 		switch {
 		case len(f) == 0:
-		case f[0] == "@process" && len(f) >= 4:
+		case f[0] == "@process" && len(f) >= 5:
 			pid, _ := strconv.Atoi(f[1])
-			section, in.processes = "process", append(in.processes, &process{pid: pid, signalable: f[2] == "yes", name: f[3]})
+			parent, _ := strconv.Atoi(f[2])
+			section, in.processes = "process", append(in.processes, &process{pid: pid, parent: parent, signalable: f[3] == "yes", name: f[4]})
 		case strings.HasPrefix(f[0], "@"):
 			section = strings.TrimPrefix(f[0], "@")
 		case section == "machine":
@@ -141,6 +143,23 @@ func (in *inside) broker(ports []int) (found *process, sure int) {
 		return nil, notFound
 	}
 	return found, sure
+}
+
+// keeper is a process that would keep the container up without p, as in `start & tail -f log`.
+func (in *inside) keeper(p *process) *process {
+	above := map[int]bool{}
+	for pid := p.parent; pid != 0 && !above[pid]; {
+		above[pid] = true
+		if i := slices.IndexFunc(in.processes, func(q *process) bool { return q.pid == pid }); i >= 0 {
+			pid = in.processes[i].parent
+		}
+	}
+	for _, q := range in.processes {
+		if (q.name == "tail" || q.name == "sleep") && (above[q.pid] || above[q.parent]) {
+			return q
+		}
+	}
+	return nil
 }
 
 // mountOf is the mount point of the file system that holds a folder.

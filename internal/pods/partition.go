@@ -132,10 +132,19 @@ func (p *partition) heal(ctx context.Context) (evidence []history.Evidence, err 
 			return nil
 		}
 		now, lookErr := getPod(ctx, p.broker.kubectl, p.broker.pod)
-		if lookErr == nil && (now.Metadata.UID != p.broker.Pod.Metadata.UID || now.status(p.in.container).State.Terminated != nil) {
-			return nil // the rules went with the pod, or with the container's last command
+		switch {
+		case lookErr != nil || now.status(p.in.container).State.Running != nil:
+			return errors.Join(err, lookErr)
+		case now.Metadata.UID != p.broker.Pod.Metadata.UID:
+			return nil // the rules went with the pod
 		}
-		return errors.Join(err, lookErr)
+		p.broker.Pod = now
+		next, err := p.ephemerals.in(ctx, p.broker) // the old one may have been killed with its rules in place
+		if err != nil {
+			return err
+		}
+		p.in = next
+		return errors.New("its ephemeral container had ended")
 	})
 	if err != nil {
 		return evidence, fmt.Errorf("removing the rules: %w", err)

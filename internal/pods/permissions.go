@@ -19,6 +19,6 @@ var (
 			{Verb: "create", Resource: "pods/eviction"}, {Verb: "watch", Resource: "pods"},
 			{Verb: "get", Resource: "persistentvolumeclaims"}, {Verb: "get", Group: "apps", Resource: "statefulsets"},
 		},
-		chaos.Partition: {{Verb: "patch", Resource: "pods/ephemeralcontainers"}},
+		chaos.Partition: {{Verb: "get", Resource: "pods/ephemeralcontainers"}, {Verb: "patch", Resource: "pods/ephemeralcontainers"}},
 	}
 )

@@ -11,12 +11,12 @@ import (
 type Pod struct {
 	Metadata kubectl.Meta
 	Spec     struct {
-		Hostname, Subdomain           string
-		HostNetwork, HostPID          bool
-		RestartPolicy                 string
-		TerminationGracePeriodSeconds int64
-		Containers                    []container
-		Volumes                       []volume
+		Hostname, Subdomain             string
+		HostNetwork, HostPID            bool
+		RestartPolicy                   string
+		TerminationGracePeriodSeconds   int64
+		Containers, EphemeralContainers []container
+		Volumes                         []volume
 	}
 	Status struct {
 		Phase, HostIP                                 string

@@ -49,7 +49,7 @@ func namespace(t *testing.T) []*Pod {
 	}
 	of := func(set, name, ip string) *Pod {
 		return podOf(t, `{"metadata":{"name":"`+name+`","ownerReferences":[{"kind":"StatefulSet","name":"`+set+`","controller":true}]},
-			"status":{"podIPs":[{"ip":"`+ip+`"}]}}`)
+			"spec":{"subdomain":"shop"},"status":{"podIPs":[{"ip":"`+ip+`"}]}}`)
 	}
 	return []*Pod{
 		strimzi("orders-brokers-0", "kafka", "true"), strimzi("orders-controllers-3", "kafka", "false"), strimzi("orders-entity-operator-x", "entity-operator", ""),
@@ -72,7 +72,7 @@ func TestOnlyPodsOfTheNamedClusterMayHoldBrokers(t *testing.T) {
 	}
 	for host, want := range map[string]string{
 		"shop-1": "shop-1", "shop-0.shop.staging.svc.cluster.local": "shop-0", "shop-0.staging.svc": "shop-0", "192.0.2.2": "shop-1",
-		"shop-0.shop.production.svc": "", "shop-db-0": "", "192.0.2.3": "", "shop.staging.svc": "", "": "",
+		"shop-0.shop.production.svc": "", "shop-db-0": "", "shop-0.example.com": "", "shop-0.shop": "shop-0", "192.0.2.3": "", "shop.staging.svc": "", "": "",
 	} {
 		if p := shop.At(host); (p == nil) != (want == "") || p != nil && p.Name() != want {
 			t.Errorf("%q names %+v, want %q", host, p, want)
@@ -98,13 +98,13 @@ eth0	00000000	FE0200C0	0003
 2 1 8:1 /a /var/lib/kafka rw - ext4 /dev/a rw
 3 1 8:1 /b /scratch rw - ext4 /dev/a rw
 4 2 8:1 /c /var/lib/kafka/of\040image rw - ext4 /dev/a rw
-@process 1 yes tini
-@process 7 yes java
+@process 1 0 yes tini
+@process 7 1 yes java
 total 0
 lrwx------ 1 1000 0 64 Dec 26 12:00 5 -> socket:[111]
 lrwx------ 1 1000 0 64 Dec 26 12:00 6 -> socket:[222]
 lrwx------ 1 1000 0 64 Dec 26 12:00 7 -> /var/lib/kafka/log 1/.lock
-@process 90 yes java
+@process 90 0 yes java
 lrwx------ 1 1000 0 64 Dec 26 12:00 6 -> socket:[222]
 `
 
@@ -118,9 +118,9 @@ func TestTheBrokerIsTheProcessThatHoldsTheData(t *testing.T) {
 		t.Errorf("%s, gateway %s", in.arch, in.gateway)
 	}
 	for text, want := range map[string]int{
-		"@process 1 yes tini\n@process 7 yes java\n":                      7,
-		"@process 1 yes tini\n@process 7 yes java\n@process 9 yes java\n": 0,
-		"@process 1 yes sleep\n":                                          0,
+		"@process 1 0 yes tini\n@process 7 1 yes java\n":                        7,
+		"@process 1 0 yes tini\n@process 7 1 yes java\n@process 9 0 yes java\n": 0,
+		"@process 1 0 yes sleep\n":                                              0,
 	} {
 		in := parseSurvey(text)
 		if p, _ := in.broker(nil); (p == nil) != (want == 0) || p != nil && p.pid != want {
@@ -149,9 +149,10 @@ func TestWhatAPodDoesNotAllow(t *testing.T) {
 		claim, set string
 		refused    map[string]string // a part of the reason, by kind
 	}{
-		"as it should be": {change: func(*Broker) {}},
-		"process 1":       {change: func(b *Broker) { b.process.pid = 1 }, refused: map[string]string{chaos.Kill: "process 1", chaos.Pause: "process 1"}},
-		"another user":    {change: func(b *Broker) { b.process.signalable = false }, refused: map[string]string{chaos.Kill: "may not", chaos.Pause: "may not"}},
+		"as it should be":             {change: func(*Broker) {}},
+		"process 1":                   {change: func(b *Broker) { b.process.pid = 1 }, refused: map[string]string{chaos.Kill: "process 1", chaos.Pause: "process 1"}},
+		"tail keeps the container up": {change: func(b *Broker) { b.inside.processes[0].name = "tail" }, refused: map[string]string{chaos.Kill: "nothing would restart"}},
+		"another user":                {change: func(b *Broker) { b.process.signalable = false }, refused: map[string]string{chaos.Kill: "may not", chaos.Pause: "may not"}},
 		"one of two folders in an emptyDir": {
 			change: func(b *Broker) { b.data = append(b.data, "/scratch/log") }, refused: map[string]string{chaos.Stop: "/scratch/log is on no Persistent"},
 		},

@@ -33,7 +33,7 @@ func (b *Broker) Refusal(ctx context.Context, kind string) error {
 func (b *Broker) unsafe(ctx context.Context, kind string) error {
 	switch kind {
 	case chaos.Kill:
-		return cmp.Or(b.unsignalable(), b.lostByRestart())
+		return cmp.Or(b.unsignalable(), b.lostByRestart(), b.notRestarted())
 	case chaos.Stop:
 		return cmp.Or(b.lostByEviction(ctx), b.notReplaced(ctx))
 	case chaos.Pause:
@@ -69,6 +69,13 @@ func (b *Broker) lostByRestart() error {
 	}
 	if b.Pod.Spec.RestartPolicy != "Always" {
 		return errors.New("the pod's containers are not always restarted")
+	}
+	return nil
+}
+
+func (b *Broker) notRestarted() error {
+	if keeper := b.inside.keeper(b.process); keeper != nil && !b.Probed() {
+		return fmt.Errorf("%s would keep the container up, and nothing would restart the broker", keeper.name)
 	}
 	return nil
 }

@@ -20,6 +20,8 @@ type tunnel struct {
 	addr   string // on loopback
 	stream *kubectl.Stream
 	ended  chan struct{}
+
+	startedIn time.Duration
 }
 
 var forwarding = regexp.MustCompile(`^Forwarding from (127\.0\.0\.1:\d+) `)
@@ -28,6 +30,7 @@ var forwarding = regexp.MustCompile(`^Forwarding from (127\.0\.0\.1:\d+) `)
 const tunnelWithin = 20 * time.Second
 
 func openTunnel(ctx context.Context, k kubectl.Client, to port) (*tunnel, error) {
+	began := time.Now()
 	stream, err := k.StartTied("port-forward", "--address=127.0.0.1", "--pod-running-timeout=1s", "pod/"+to.pod, fmt.Sprint(":", to.number))
 	if err != nil {
 		return nil, err
@@ -45,6 +48,7 @@ func openTunnel(ctx context.Context, k kubectl.Client, to port) (*tunnel, error)
 	defer cancel()
 	select {
 	case t.addr = <-listens:
+		t.startedIn = time.Since(began)
 		return t, nil
 	case <-t.ended:
 		return nil, cmp.Or(stream.Err(), errors.New("kubectl port-forward has ended"))
