@@ -41,7 +41,11 @@ func (d *drawer) topics(r dice) {
 	}
 	add([]string{"orders", "shop.orders", "shop_orders-v1.2"}, pick(r, 1, 3, 4, 6, 12))
 	if r.one(3) { // many partitions change their leader at once, and no later write helps a forgotten one
-		add([]string{"archive", "shop.archive"}, pick(r, 12, 60, 150)).Idle = r.between(6*time.Second, 15*time.Second)
+		t := add([]string{"archive", "shop.archive"}, pick(r, 12, 60, 150))
+		t.Idle = r.between(6*time.Second, 15*time.Second)
+		if d.s.Draw.Thresholds { // each write rolls a segment then: ten a second leave no time for a restart
+			t.Idle = max(t.Idle, time.Duration(t.Partitions)*400*time.Millisecond)
+		}
 	}
 	if r.one(3) {
 		t := add([]string{"events", "shop.events"}, r.in(1, 3))

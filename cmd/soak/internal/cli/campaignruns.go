@@ -188,9 +188,22 @@ func (p *profileRuns) Run(j realcampaign.Job) (none realcampaign.Result, err err
 	case refused != nil && refused.code == exitUsage: // the next ones would fail in the same way
 		return none, err
 	case err != nil:
-		return realcampaign.Unjudged(j.Seed, err), nil
+		r := realcampaign.Unjudged(j.Seed, err)
+		r.Folder = p.unjudged(j)
+		return r, nil
 	}
 	return p.result(report, folder)
+}
+
+// unjudged names the folder of a run that gave no verdict: only its logs can say why.
+func (p *profileRuns) unjudged(j realcampaign.Job) (newest string) {
+	entries, _ := results.List(p.out) // Tidy reports a folder that cannot be listed
+	for _, x := range entries {
+		if run, err := x.Folder.Run(); err == nil && madeFrom(run, p.seedFile(j.Seed)) && !slices.Contains(j.Kept, x.Folder.Name()) {
+			newest = max(newest, x.Folder.Name())
+		}
+	}
+	return newest
 }
 
 // uncounted finds a violated run of a job's seed that the journal lacks. Another run may well hold.
