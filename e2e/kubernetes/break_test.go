@@ -32,20 +32,7 @@ type target struct {
 	id   string
 }
 
-func breakerRole(t *testing.T) string {
-	t.Helper()
-	page, err := os.ReadFile("../../docs/kubernetes.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, block := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllSubmatch(page, -1) {
-		if strings.Contains(string(block[1]), "name: soak-breaker") {
-			return string(block[1])
-		}
-	}
-	t.Fatal("the manual has no Role soak-breaker")
-	return ""
-}
+func breakerRole(t *testing.T) string { return jobsYAML(t, "soak-breaker.yaml") }
 
 func startTarget(t *testing.T, name, manifest string) *target {
 	t.Helper()
@@ -216,7 +203,7 @@ func TestSoakBreaksAStatefulSet(t *testing.T) {
 // Seeds whose first fault is of that kind.
 const (
 	seedOfPause     = 1
-	seedOfPartition = 2
+	seedOfPartition = 19
 )
 
 // reaches reports whether one pod gets an answer from the broker in another: to ApiVersions.
