@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build image jobs release test browser kafka kubernetes known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
+.PHONY: help build image jobs pods release test browser kafka kubernetes known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -36,6 +36,9 @@ kafka: ## the tests with a real Apache Kafka (a module of its own; needs Java an
 
 kubernetes: ## the tests on a real Kubernetes (a module of its own; needs root, and what e2e/kubernetes/README.md lists)
 	tools/check.sh $@
+
+pods: ## break Kafka on a real Kubernetes N times with each kind of fault; then a killed runner, broken forwards and other pods (half an hour; N=5; needs the same)
+	cd e2e/kubernetes && go test -count=1 -v -timeout 0 -run 'TestSoakBreaks|TestNoFault' . -broken -runs $(or $(N),5)
 
 jobs: ## campaigns and gates in pods against one machine, with lost pods, and what a pod costs (SEEDS=300, PODS=30; needs the same)
 	cd e2e/kubernetes && go test -count=1 -v -timeout 0 -run TestJobs . -jobs -seeds $(or $(SEEDS),300) -pods $(or $(PODS),30)

@@ -113,10 +113,22 @@ func (r *soakRun) untilHealed(t *testing.T, kinds ...string) {
 func (r *soakRun) holds(t *testing.T) {
 	t.Helper()
 	r.signal(t, os.Interrupt)
-	if code := r.wait(); code != 0 || !strings.Contains(r.output(), "HOLDS") || !regexp.MustCompile(`\ncluster +as it was`).MatchString(r.output()) {
+	if code := r.wait(); code != 0 || !strings.Contains(r.output(), "HOLDS") || !regexp.MustCompile(`\ncluster +as before`).MatchString(r.output()) {
 		t.Fatalf("exit code %d", code)
 	}
 	t.Log(r.output()[strings.LastIndex(r.output(), "HOLDS"):])
+	for _, e := range r.brokenForwards() {
+		t.Logf("a port forward failed for %s", e.Nanos)
+	}
+}
+
+type event struct {
+	What  string
+	Nanos time.Duration
+}
+
+func (r *soakRun) brokenForwards() []event {
+	return slices.DeleteFunc(lines[event](r, "events.jsonl"), func(e event) bool { return e.What != "port forward" })
 }
 
 func says(t *testing.T, r *soakRun, texts ...string) {
@@ -189,7 +201,7 @@ func TestSoakBreaksAStatefulSet(t *testing.T) {
 		if slices.ContainsFunc(lines[fault](r, "faults.jsonl"), func(f fault) bool { return f.Observed && f.Kind == "broker-away" }) {
 			t.Error("a broker is said to have been away")
 		}
-		if !slices.Contains(lines[struct{ What string }](r, "events.jsonl"), struct{ What string }{"port forward"}) {
+		if len(r.brokenForwards()) == 0 {
 			t.Error("no broken forward is on record")
 		}
 	})

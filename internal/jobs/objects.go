@@ -80,6 +80,13 @@ func (p *pod) index() int {
 	return index
 }
 
+// number is the pod's place among those of its index, from 1. Kubernetes counts those before it.
+func (p *pod) number() int {
+	failed, _ := strconv.Atoi(p.Metadata.Annotations["batch.kubernetes.io/job-index-failure-count"])
+	lost, _ := strconv.Atoi(p.Metadata.Annotations["batch.kubernetes.io/job-index-ignored-failure-count"])
+	return failed + lost + 1
+}
+
 func (p *pod) ended() bool {
 	return p.Status.Phase == "Succeeded" || p.Status.Phase == "Failed" || p.state().Terminated != nil
 }

@@ -44,7 +44,7 @@ type reading struct {
 
 func (w *watch) reading(p *pod) *reading {
 	t := w.triesOf(p.index())
-	if t.pods[p.Metadata.UID] == nil {
+	if t.started = max(t.started, p.number()); t.pods[p.Metadata.UID] == nil {
 		t.pods[p.Metadata.UID] = &reading{}
 	}
 	return t.pods[p.Metadata.UID]
@@ -172,6 +172,9 @@ func (w *watch) takeRecord(unit int, r *reading, text, file []byte) error {
 func (w *watch) takeEnd(p *pod, r *reading, end *ending, said string, failed error) error {
 	t, exit := w.triesOf(p.index()), p.exit()
 	t.found = t.found || exit == exitFound
+	if end == nil && exit == exitFound { // at once: the time may be over before the next attempt
+		w.doubts[w.units[p.index()]] = lostFinding
+	}
 	// A kubelet that has lost a log may answer with a sentence and no error.
 	owed := end == nil && (exit == exitClean || exit == exitFound || exit == exitRefused || failed != nil && exit >= 0)
 	if r.attempts++; owed && r.attempts < mostReads && !kubectl.Is(failed, kubectl.NotFound) {
@@ -181,8 +184,6 @@ func (w *watch) takeEnd(p *pod, r *reading, end *ending, said string, failed err
 	if end != nil {
 		t.late = t.late || end.Outcome == Late || end.Outcome == Found && w.over()
 		t.found, said = t.found || end.Outcome == Found, cmp.Or(end.Error, said)
-	} else if exit == exitFound {
-		w.doubts[w.units[p.index()]] = lostFinding
 	}
 	switch {
 	case exit == exitClean || exit == exitFound:

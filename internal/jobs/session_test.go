@@ -103,7 +103,9 @@ func TestWhatBecomesOfAUnit(t *testing.T) {
 	}{
 		"clean":                              {pods: []step{ends(Clean)}, started: 1},
 		"a finding is not retried":           {pods: []step{ends(Found), ends(Clean)}, started: 1, found: true},
-		"lost pods use up no retries":        {pods: []step{ends(Stopped), gone(Stopped), ends(Stopped), ends(Stopped), ends(Clean)}, started: 5},
+		"lost pods use up no retries":        {pods: []step{ends(Stopped), gone(Stopped), ends(Stopped), ends(Stopped), ends(Clean)}, repeatable: true, started: 5},
+		"a lost pod that was read":           {pods: []step{ends(Stopped), ends(Clean)}, started: 2},
+		"a lost pod that nobody saw":         {pods: []step{gone(Stopped), ends(Clean)}, started: 2, missing: "may have found something"},
 		"pods that are lost for ever":        {pods: []step{ends(Stopped)}, started: mostPods + 1, missing: "lost 20 times"},
 		"a crash is retried":                 {pods: []step{ends(""), ends(Clean)}, started: 2},
 		"a bad node is no bad image":         {pods: []step{func(p *jobstest.Pod) { p.Exit = 128 }, ends(Clean)}, started: 2},

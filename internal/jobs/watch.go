@@ -42,6 +42,7 @@ type watch struct {
 // tries is what is known of the pods of one index.
 type tries struct {
 	pods    map[string]*reading // by UID
+	started int                 // pods, also those that came and went unseen
 	late    bool                // the time was over
 	found   bool
 	crashes int
@@ -181,6 +182,8 @@ func (w *watch) settle(index int, v view, t *tries) error {
 	w.open = slices.DeleteFunc(w.open, func(i int) bool { return i == index })
 	delete(w.tries, index)
 	switch {
+	case t.started > len(t.pods) && !w.c.Repeatable(unit) && !w.c.Found(unit): // it may have waited with a violation
+		return w.end(unit, End{Missing: lostFinding})
 	case w.c.Has(unit) && (clean || w.c.Found(unit) || w.c.Repeatable(unit)): // or a finding of another pod may be lost
 		return w.end(unit, End{})
 	case t.late:

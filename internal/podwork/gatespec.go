@@ -132,6 +132,10 @@ func doRun(ctx context.Context, p *jobs.Pod, t Tools) (jobs.Outcome, error) {
 		return outcome, err
 	case rec.Folder == "":
 		return outcome, p.Send(data)
+	case outcome == jobs.Found: // packing the folder takes time, in which the pod may be killed
+		if err := p.Send(data); err != nil {
+			return outcome, err
+		}
 	}
 	return outcome, p.SendFile(data, func(w io.Writer) error {
 		_, err := results.Export(folder, w)

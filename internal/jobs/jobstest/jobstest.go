@@ -129,8 +129,9 @@ func (p *Pod) object() object {
 		state = object{"waiting": object{"reason": p.Waiting}}
 	}
 	return object{
-		"metadata": kubectl.Meta{Name: p.name(), UID: p.name(), Labels: map[string]string{"batch.kubernetes.io/job-completion-index": strconv.Itoa(p.Index)}},
-		"status":   object{"containerStatuses": []object{{"name": "soak", "state": state}}},
+		"metadata": kubectl.Meta{Name: p.name(), UID: p.name(), Labels: map[string]string{"batch.kubernetes.io/job-completion-index": strconv.Itoa(p.Index)},
+			Annotations: map[string]string{"batch.kubernetes.io/job-index-ignored-failure-count": strconv.Itoa(p.Try - 1)}},
+		"status": object{"containerStatuses": []object{{"name": "soak", "state": state}}},
 	}
 }
 
