@@ -98,7 +98,8 @@ func measure(ctx context.Context, o options) error {
 	if err != nil {
 		return err
 	}
-	if err := control(ctx, chosen[0], o.seeds); err != nil {
+	seeds, err := reach(ctx, chosen, o)
+	if err != nil {
 		return err
 	}
 	var (
@@ -109,11 +110,11 @@ func measure(ctx context.Context, o options) error {
 	)
 	out, places := json.NewEncoder(os.Stdout), make(chan struct{}, o.jobs)
 	out.SetEscapeHTML(false)
-	for _, m := range chosen {
+	for i, m := range chosen {
 		places <- struct{}{}
 		running.Go(func() {
 			defer func() { <-places }()
-			r, err := try(ctx, m, o.seeds)
+			r, err := try(ctx, m, seeds[i])
 			mu.Lock()
 			defer mu.Unlock()
 			if err == nil {
@@ -132,14 +133,4 @@ func measure(ctx context.Context, o options) error {
 	}
 	fmt.Fprintf(os.Stderr, "campaigns of %d seeds found %d of %d changes\n", o.seeds, found, len(chosen)-len(errs))
 	return errors.Join(errs...)
-}
-
-// control makes sure that the unmodified broker holds. Otherwise every change would count as found.
-func control(ctx context.Context, unchanged mutant, seeds uint64) error {
-	unchanged.Is = unchanged.Was
-	r, err := try(ctx, unchanged, seeds)
-	if err == nil && r.Seed != 0 {
-		err = fmt.Errorf("the unmodified broker fails seed %d: %s", r.Seed, r.FoundBy)
-	}
-	return err
 }
