@@ -261,6 +261,7 @@ func noNoise(s *shrinker) []change {
 		func(m *scenario.Sim) { m.SnapshotEntries = 0 },
 		func(m *scenario.Sim) { m.Readers = d.Readers },
 		func(m *scenario.Sim) { m.Wire = false },
+		func(m *scenario.Sim) { m.CrashSites = false },
 	} {
 		out = append(out, func(c *scenario.Scenario) { reset(&c.Sim) })
 	}

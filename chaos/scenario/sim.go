@@ -35,6 +35,8 @@ type Sim struct {
 	Readers   int    // consumers, where Workloads.Consume is not set
 	Wire      bool   // requests, answers and peer messages go through the real encoding and decoding
 	PowerSeed uint64 // chooses which unsynced data survives a power loss; 0: the run's seed does
+
+	CrashSites bool // a disk-crash waits for a call that creates, renames, removes or truncates a file
 }
 
 // Bounds of the sim section: wide enough for any machine, narrow enough to catch a slip.
@@ -76,6 +78,8 @@ func (m *Sim) fields(o *yamlfile.Object, nodes int) {
 	yamlfile.Number(o, "readers", &m.Readers, DefaultSim.Readers, 0, maxReaders)
 	o.Flag("wire", &m.Wire)
 	yamlfile.Value(o, "power_seed", &m.PowerSeed, 0, yamlfile.Seed)
+	o.Whole = false
+	o.Flag("crash_sites", &m.CrashSites)
 	for _, p := range []struct {
 		name      string
 		low, high time.Duration

@@ -80,6 +80,9 @@ func (n *node) read(op core.DiskOp) {
 // disk says how long the calls of a node's file system take. None fails but by a fault.
 func (s *sim) disk(n *node) vfs.Drive {
 	return func(op vfs.Op, path string, bytes int) (takes int64, err error) {
+		if n.crashIn != nil {
+			n.site.see(op, path, n.fs.End())
+		}
 		switch op {
 		case vfs.OpSync, vfs.OpSyncDir:
 			h := mix(s.seed, saltDisk, uint64(n.id), uint64(s.now/noiseStep))

@@ -40,16 +40,17 @@ type node struct {
 
 	stopped func(how string) // confirms the stop that is under way
 
-	leaving  bool   // it was asked to end, and hands over what it leads
-	left     bool   // it has done that
-	held     int    // faults that keep it down, and its own end if it is being stopped
-	stopping bool   // it was asked to stop, and has not finished yet
-	broken   int    // disk faults on it: it may stop, or refuse to start
-	doomed   bool   // it has met such a fault since its start, and is about to stop
-	crashIn  *fault // kills it in its next disk operation
-	slowBy   int64  // its processor takes so many times as long
-	slowDisk int64  // and its syncs
-	ppm      int64  // its clock's own rate
+	leaving  bool      // it was asked to end, and hands over what it leads
+	left     bool      // it has done that
+	held     int       // faults that keep it down, and its own end if it is being stopped
+	stopping bool      // it was asked to stop, and has not finished yet
+	broken   int       // disk faults on it: it may stop, or refuse to start
+	doomed   bool      // it has met such a fault since its start, and is about to stop
+	site     crashSite // of crashIn
+	crashIn  *fault    // kills it in its next disk operation
+	slowBy   int64     // its processor takes so many times as long
+	slowDisk int64     // and its syncs
+	ppm      int64     // its clock's own rate
 	onTurn   func(took int64)
 }
 

@@ -264,7 +264,7 @@ func textHash(text string) uint64 {
 func (s *sim) armCrash(f *fault) {
 	for _, n := range s.targets(f) {
 		if n.alive() {
-			n.crashIn = f
+			n.crashIn, n.site = f, s.drawSite(n)
 		}
 	}
 }
@@ -272,11 +272,15 @@ func (s *sim) armCrash(f *fault) {
 // crashWithin is called for each disk operation: an armed crash comes at an instant within it.
 func (n *node) crashWithin(begin, end int64) {
 	f, s := n.crashIn, n.s
-	if f == nil {
+	if f == nil || n.site.met == 0 && begin < n.site.until {
 		return
 	}
 	n.crashIn = nil
 	if f.healed {
+		return
+	}
+	if n.site.met >= begin {
+		n.crashAtSite(f, end)
 		return
 	}
 	life := n.life

@@ -101,6 +101,7 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	d.aimed(&draw{Rand: gen.NewRand(mix(seed, saltAimed))})
 	if o.Kinds == nil && !o.Aimed {
 		d.diskLosses(seed)
+		d.crashSites(seed)
 	}
 	d.coordinated(&draw{Rand: gen.NewRand(mix(seed, saltCoordinated))})
 	if !o.Aimed {
