@@ -23,6 +23,7 @@ var factsOfKinds = map[string][]string{
 
 	"at_fault partition offsets": {KindRecordSurvived, KindNotFromZero, KindIncarnationLost},
 	"offsets partition":          {KindIncarnationForked},
+	"at_fault topic":             {KindOffsetSurvived},
 	"topic bound took":           {KindIncarnationStuck},
 
 	"":                                   {KindFailingInQuiet, KindUnexpected},

@@ -14,6 +14,7 @@ const RecreatedTopics = "recreated-topics"
 // Kinds of violation of recreated-topics.
 const (
 	KindRecordSurvived    = "record-survived"    // it is in a later incarnation than the one that got it
+	KindOffsetSurvived    = "offset-survived"    // a group has the offset that it committed for an earlier incarnation
 	KindNotFromZero       = "not-from-zero"      // a log does not hold its own records at 0, 1, 2, …
 	KindIncarnationLost   = "incarnation-lost"   // another record has the offset of an acknowledged one
 	KindIncarnationForked = "incarnation-forked" // two reads got different committed records
@@ -56,6 +57,7 @@ type incarnation struct {
 	id       string
 	creation *history.Operation
 	retired  bool
+	commit   *history.Operation // of an offset, if one was acknowledged
 	// settled are the sends that were over before it could exist, and deletion shows when that was.
 	settled  map[uint32]uint32
 	deletion *history.Operation
@@ -121,6 +123,10 @@ func (c *recreatedTopics) Operation(op *history.Operation) {
 
 func (c *recreatedTopics) step(op *history.Operation, p *history.IncarnationOp) {
 	n := c.name(p.Topic)
+	if p.Step == history.StepCommitOffset || p.Step == history.StepFetchOffset {
+		c.offset(op, p, n)
+		return
+	}
 	if p.Step == history.StepLive {
 		n.settled, n.deletion = maps.Clone(n.sent), op
 		if in := n.find(p.TopicID); in != nil {
@@ -141,6 +147,20 @@ func (c *recreatedTopics) step(op *history.Operation, p *history.IncarnationOp) 
 			id: p.TopicID, creation: op, settled: n.settled, deletion: n.deletion, served: map[replica]int64{},
 			log: map[logPlace]witness{}, held: map[send]*history.Operation{}, reported: map[string]bool{},
 		})
+	}
+}
+
+// offset judges only acknowledged commits: another may have arrived after the deletion.
+func (c *recreatedTopics) offset(op *history.Operation, p *history.IncarnationOp, n *recreatedName) {
+	in, old := n.find(p.TopicID), n.find(p.OffsetOf)
+	switch {
+	case in == nil:
+	case p.Step == history.StepCommitOffset:
+		in.commit = op
+	case old != nil && old != in && old.commit != nil:
+		c.violateBy(Violation{Kind: KindOffsetSurvived, Nodes: []int32{op.Node}, Facts: Facts{Topic: p.Topic}.by(op.Node),
+			Sentence: fmt.Sprintf("%s knows %s, and still has the offset that was committed for the deleted %s", node(op.Node),
+				history.IncarnationName(p.Topic, in.id), history.IncarnationName("topic", old.id))}, old.commit, in.creation, op)
 	}
 }
 

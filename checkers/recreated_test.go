@@ -221,3 +221,26 @@ func TestRecreatedTopics(t *testing.T) {
 		})
 	}
 }
+
+func TestAnOffsetGoesWithItsTopic(t *testing.T) {
+	for name, test := range map[string]struct {
+		acknowledged bool
+		fetched      string
+		want         int
+	}{
+		"it is gone":                        {true, "", 0},
+		"it has survived":                   {true, "aa", 1},
+		"its commit may have arrived later": {false, "aa", 0},
+	} {
+		l := newLives()
+		if test.acknowledged {
+			l.step("aa", history.StepCommitOffset)
+		}
+		l.recreate("aa", "bb")
+		l.step("bb", history.StepFetchOffset).Payload().(*history.IncarnationOp).OffsetOf = test.fetched
+		v := feed(newRecreatedTopics(alone(&l.run)), l.story)
+		if len(v.Violations) != test.want || test.want > 0 && v.Violations[0].Kind != KindOffsetSurvived {
+			t.Errorf("%s: %+v", name, v)
+		}
+	}
+}

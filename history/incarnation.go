@@ -25,9 +25,16 @@ const (
 	StepDelete    IncarnationStep = "delete"
 )
 
+// Steps of the setting offsets. Each is one request, and is recorded only if it succeeds.
+const (
+	StepFetchOffset  IncarnationStep = "fetch-offset" // from a coordinator that knows the incarnation
+	StepCommitOffset IncarnationStep = "commit-offset"
+)
+
 var stepWords = map[IncarnationStep]string{
 	StepCreate: "creates", StepWrite: "awaits a write to each partition of", StepReplicate: "awaits all replicas of",
 	StepVerify: "reads back", StepLive: "is about to delete", StepDelete: "deletes",
+	StepFetchOffset: "fetches the committed offset of", StepCommitOffset: "commits an offset of",
 }
 
 // IncarnationOp is one step, with all its requests. If the run ends first, its outcome is unknown,
@@ -36,6 +43,8 @@ type IncarnationOp struct {
 	Topic   string          `json:"topic"`
 	TopicID string          `json:"topic_id,omitempty"` // hex; "" if the creation did not succeed
 	Step    IncarnationStep `json:"step"`
+
+	OffsetOf string `json:"offset_of,omitempty"` // StepFetchOffset: the id for which the offset was committed
 }
 
 // PayloadKind implements Payload.
@@ -51,7 +60,11 @@ func (p *IncarnationOp) Validate() error {
 
 // Describe implements Payload.
 func (p *IncarnationOp) Describe(*Operation) (asked, answered string) {
-	return stepWords[p.Step] + " topic " + IncarnationName(p.Topic, p.TopicID), "done"
+	answered = "done"
+	if p.OffsetOf != "" {
+		answered = "gets that of " + IncarnationName(p.Topic, p.OffsetOf)
+	}
+	return stepWords[p.Step] + " topic " + IncarnationName(p.Topic, p.TopicID), answered
 }
 
 // Class implements Payload. A step does not fail; it only takes long.

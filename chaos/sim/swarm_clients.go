@@ -1,8 +1,10 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
+	"soak/history"
 	"soak/internal/workload/recreate"
 	"soak/internal/workload/sticky"
 	"soak/workloads/gen"
@@ -21,6 +23,6 @@ func (d *draw) moreClients(seed uint64) {
 	}
 	if withRecreate && !d.o.Aimed || d.o.Recreate {
 		life := pick(r, 300*time.Millisecond, time.Second, time.Second, 4*time.Second)
-		*w = w.With("recreate", &recreate.Settings{Topics: r.in(1, 2), Partitions: int32(r.in(1, 4)), Life: life})
+		*w = w.With("recreate", &recreate.Settings{Topics: r.in(1, 2), Partitions: int32(r.in(1, 4)), Life: life, Offsets: slices.Contains(w.Coordinators(), history.GroupCoordinator)})
 	}
 }

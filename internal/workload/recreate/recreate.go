@@ -23,6 +23,7 @@ func (s *Settings) Fields(o *yamlfile.Object) {
 	yamlfile.Number(o, "topics", &s.Topics, 2, 0, 16)
 	yamlfile.Number(o, "partitions", &s.Partitions, 3, 1, 64)
 	o.Duration("life", &s.Life, 2*time.Second, 100*time.Millisecond, time.Hour)
+	o.Flag("offsets", &s.Offsets)
 }
 
 // On implements workload.Settings.
@@ -40,7 +41,7 @@ func (*Settings) Payloads() []history.PayloadUse {
 
 // Smaller implements workload.Shrinking.
 func (s *Settings) Smaller() []workload.Settings {
-	return workload.Changed(s, func(s *Settings) { s.Topics = 1 }, func(s *Settings) { s.Partitions = 1 })
+	return workload.Changed(s, func(s *Settings) { s.Topics = 1 }, func(s *Settings) { s.Partitions = 1 }, func(s *Settings) { s.Offsets = false })
 }
 
 // Lanes implements lane.Scripted.

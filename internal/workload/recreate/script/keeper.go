@@ -88,6 +88,9 @@ func (k *keeper) live() bool {
 	}
 	in := k.now
 	k.refresh(in)
+	if k.Offsets && !k.Foreign { // Kafka deletes offsets in the background
+		k.offsets()
+	}
 	hasty := k.rand.Intn(4) == 0
 	if hasty {
 		k.linger(k.Life >> k.rand.Intn(6))

@@ -25,6 +25,7 @@ type Config struct {
 	Topics     int           // names; 0: the workload is off
 	Partitions int32         // at most; each incarnation draws its number
 	Life       time.Duration // of an incarnation, from when all its replicas have records
+	Offsets    bool          // a group commits an offset in each incarnation
 }
 
 const (
