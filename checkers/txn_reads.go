@@ -22,9 +22,9 @@ const (
 // partitions: a commit becomes visible in one after the other.
 type readCommitted struct {
 	txnChecker
-	furthest map[txnConsumer]sighting // before a loss; nil until an exempt partition needs it
-	reached  map[history.TopicPartition][]*readerPosition
-	live     int64 // records
+	lost    *lostLogs // nil until an exempt partition needs it
+	reached map[history.TopicPartition][]*readerPosition
+	live    int64 // records
 }
 
 // readerPosition is how far a live consumer has read a partition.
@@ -131,30 +131,62 @@ func (c *readCommitted) readBeforeLoss(s sighting) bool {
 	if x := c.exempt()[p]; x.why == "" || s.op.Invoke > x.until {
 		return false
 	}
-	if why := c.unclaimed([]partition{p}); !slices.Contains(c.excused, why) {
-		c.excused = append(c.excused, why)
-	}
+	c.excuseLoss(p)
 	return true
 }
 
-// passedBeforeLoss reports whether a consumer was beyond an offset before that was given anew.
-func (c *readCommitted) passedBeforeLoss(in history.TopicPartition, client string, offset int64) bool {
-	if c.exempt()[partitionOf(in)].why == "" {
-		return false
+func (c *readCommitted) excuseLoss(p partition) {
+	if why := c.unclaimed([]partition{p}); !slices.Contains(c.excused, why) {
+		c.excused = append(c.excused, why)
 	}
-	if c.furthest == nil {
-		c.furthest = map[txnConsumer]sighting{}
-		for t := range c.transactions() {
-			for _, s := range t.live {
-				k := txnConsumer{s.in, s.op.Client}
-				if s.op.Invoke <= c.exempt()[partitionOf(s.in)].until && s.end() > c.furthest[k].end() {
-					c.furthest[k] = s
-				}
+}
+
+// lostLogs is what consumers may have passed in exempt partitions, before these lost their logs.
+type lostLogs struct {
+	// end is at or above where a log ended. A consumer passes aborted records and markers unseen,
+	// so it may have stood anywhere below.
+	end map[history.TopicPartition]int64
+	// resumed is the first offset that a consumer got afterwards.
+	resumed map[txnConsumer]int64
+}
+
+func (c *readCommitted) findLostLogs() *lostLogs {
+	l := &lostLogs{end: map[history.TopicPartition]int64{}, resumed: map[txnConsumer]int64{}}
+	until := func(in history.TopicPartition) int64 { return c.exempt()[partitionOf(in)].until }
+	for t := range c.transactions() {
+		for _, s := range t.live {
+			k := txnConsumer{s.in, s.op.Client}
+			if first, known := l.resumed[k]; s.op.Invoke > until(s.in) && (!known || s.Offset < first) {
+				l.resumed[k] = s.Offset
+			}
+		}
+		if t.op == nil {
+			continue
+		}
+		for _, w := range t.Writes {
+			if t.op.Invoke <= until(w.TopicPartition) {
+				l.end[w.TopicPartition] += int64(w.Count) + 1 // and its marker
 			}
 		}
 	}
-	s, read := c.furthest[txnConsumer{in, client}]
-	return read && s.end() >= offset && c.readBeforeLoss(s)
+	return l
+}
+
+// passedBeforeLoss reports whether a consumer may have been beyond an offset before that was given
+// anew. Then the verdict is inconclusive.
+func (c *readCommitted) passedBeforeLoss(in history.TopicPartition, client string, offset int64) bool {
+	p := partitionOf(in)
+	if c.exempt()[p].why == "" {
+		return false
+	}
+	if c.lost == nil {
+		c.lost = c.findLostLogs()
+	}
+	if first, resumed := c.lost.resumed[txnConsumer{in, client}]; offset >= c.lost.end[in] || resumed && first < offset {
+		return false
+	}
+	c.excuseLoss(p)
+	return true
 }
 
 func (c *readCommitted) gone(t *txn) {

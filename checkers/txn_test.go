@@ -107,6 +107,23 @@ func TestOnlyAnExemptPartitionMayLoseRecordsOfATransaction(t *testing.T) {
 		txnOpen("read, then lost there", "records of out-0 are exempt", readThenLost("none")),
 		txnBroken("read, then lost though synced", KindCommittedGone, "", readThenLost("sync")),
 		txnBroken("read afterwards, and gone", KindCommittedGone, "", func(s *txnStory) { losePower(s, "none"); s.begin().write(0).unknown().read(0) }),
+		txnOpen("passed as aborted before the loss", "are exempt", func(s *txnStory) {
+			s.begin().write(0).abort()
+			losePower(s, "none")
+			s.high[0] = 0
+			s.begin().write(0).commit().show(0)
+			s.begin().write(0).commit().show(0).read(0)
+		}),
+		txnBroken("skipped once it had read on", KindCommitSkipped, "", func(s *txnStory) {
+			for range 5 {
+				s.begin().write(0).abort()
+			}
+			losePower(s, "none")
+			s.high[0] = 0
+			s.begin().write(0).commit().show(0).read(0)
+			s.begin().write(0).commit().show(0)
+			s.begin().write(0).commit().show(0).read(0)
+		}),
 		txnBroken("skipped afterwards", KindCommitSkipped, "", func(s *txnStory) {
 			losePower(s, "none")
 			s.begin().write(0).commit().show(0)

@@ -236,7 +236,13 @@ func (k *target) outlivesRunner(t *testing.T, kind string, seed int, silent bool
 		}
 		return pod != ""
 	})
-	r.until(t, "it was out of reach", func() bool { return !k.reaches("bystander", pod) && !k.reaches("bystander", pod) })
+	misses := 0
+	r.until(t, "it was out of reach twice in a row", func() bool {
+		if misses++; k.reaches("bystander", pod) {
+			misses = 0
+		}
+		return misses == 2
+	})
 	says(t, r, kind+" of n")
 	if silent {
 		k.user.Relay.Freeze()

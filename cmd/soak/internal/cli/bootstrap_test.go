@@ -24,7 +24,7 @@ func TestBootstrapFlags(t *testing.T) {
 	} {
 		var b bootstrapFlags
 		fs := pflag.NewFlagSet("inspect", pflag.ContinueOnError)
-		b.add(fs, "inspect")
+		b.add(fs, "inspect", "inspect")
 		if err := fs.Parse(strings.Fields(tc.args)); err != nil {
 			t.Fatal(err)
 		}
@@ -82,7 +82,8 @@ func TestTheLengthOfARunOnAnAttachedCluster(t *testing.T) {
 // A cluster that cannot be reached is the user's to set right: exit code 2, with a hint.
 func TestUnreachableClusterIsAUsageError(t *testing.T) {
 	b := bootstrapFlags{Target: run.Target{Bootstrap: []string{"kafka-1"}}}
-	_, err := b.open(t.Context(), silent)
+	_, done, err := b.open(t.Context(), silent)
+	done()
 	if code, msg, hint := explain(err); code != exitUsage || !strings.Contains(msg, `"kafka-1" is not HOST:PORT`) || hint == "" {
 		t.Errorf("exit code %d, %q, hint %q", code, msg, hint)
 	}

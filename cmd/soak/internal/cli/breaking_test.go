@@ -52,7 +52,7 @@ func TestPrintedCommandsDoNotUseAnOldReassignment(t *testing.T) {
 	if err := os.WriteFile(inspect.File, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := (&bootstrapFlags{}).commands([]string{"tool " + inspect.File}, ""); got[0] != "tool replicas-2.json" {
+	if got := (&bootstrapFlags{}).commands([]string{"tool " + inspect.File}, "", ""); got[0] != "tool replicas-2.json" {
 		t.Errorf("printed %q", got)
 	}
 }
