@@ -126,7 +126,7 @@ func TestTheManualsFiles(t *testing.T) {
 	section, _, _ = strings.Cut(section, "\n## ")
 	section, _, _ = strings.Cut(section, "\n### ")
 	examples := strings.Split(section, "```yaml\n")[1:]
-	if len(examples) != 2 {
+	if len(examples) != 1 {
 		t.Errorf("%d files", len(examples))
 	}
 	for _, text := range examples {

@@ -224,7 +224,8 @@ func (k *target) reaches(from, to string) bool {
 	return strings.HasPrefix(k.ns.Kubectl("exec", from, "--", "bash", "-c", ask, "bash", to+".shop"), "yes")
 }
 
-// outlivesRunner kills the runner, and keeps its guard from Kubernetes: only the pod can end the fault.
+// outlivesRunner kills the runner, and keeps its guard from Kubernetes. So only the pod can end
+// the fault.
 func (k *target) outlivesRunner(t *testing.T, kind string, seed int, silent bool) {
 	r, pod := k.run(t, seed), ""
 	r.until(t, "a broker was broken", func() bool {

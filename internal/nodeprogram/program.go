@@ -54,9 +54,9 @@ func (p *Program) Start(folder string) []string {
 // ShippedBroker is the name of the broker that a release archive holds beside soak, for engines of an architecture.
 func ShippedBroker(arch string) string { return "soak-broker-linux-" + arch }
 
-// Find gives the program for a node image of an architecture. Best is this very program, since nothing else must be there then:
-// neither Go nor the source. Where it cannot run in a container (on macOS, in somebody's test), the broker that a release archive has
-// beside it serves, or one that the go command compiles.
+// Find gives the program for an architecture. Best is this very program, which needs neither Go nor
+// the source. On macOS or in somebody's test it cannot run in a container. Then the broker of a
+// release archive serves, or one that the go command compiles.
 func Find(ctx context.Context, arch string, logf func(string, ...any)) (*Program, error) {
 	if _, known := machines[arch]; !known {
 		return nil, fmt.Errorf("the architecture is %q, want amd64 or arm64", arch)

@@ -46,8 +46,8 @@ func Mend(ctx context.Context, k kubectl.Client, run, pod, container string) err
 	return nil
 }
 
-// clearRules does one step towards a pod without the run's rules, and returns nil once the pod shows
-// that. Only the run's newest ephemeral container can vouch for it, by ending in order.
+// clearRules does one step towards a pod without the run's rules, and returns nil once the pod
+// shows that. Only the run's newest ephemeral container can vouch for it, by ending in order.
 func (b *Broker) clearRules(ctx context.Context, all *ephemerals) error {
 	for _, c := range slices.Backward(b.Pod.Spec.EphemeralContainers) {
 		if !strings.HasPrefix(c.Name, all.prefix+"-") {
