@@ -96,7 +96,7 @@ func (t Target) Resolve() (_ Target, err error) {
 
 const (
 	addBootstrap = "add --bootstrap HOST:PORT, or leave it out"
-	addPlatform  = "add --attach PROJECT, or --nodes FILE"
+	addPlatform  = "add --attach PROJECT, --kubernetes NAMESPACE/NAME, or --nodes FILE"
 	leaveOneOut  = "leave out one of them"
 )
 

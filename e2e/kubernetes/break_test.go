@@ -274,7 +274,7 @@ func (k *target) outlivesRunner(t *testing.T, kind string, seed int, silent bool
 
 func TestSoakBreaksPodsLikeStrimzis(t *testing.T) {
 	if !*breakAll {
-		t.Skip("needs -broken")
+		t.Skip("make pods runs it")
 	}
 	k := startTarget(t, "orders", fixtures.Strimzi{}.Manifest())
 	r := k.run(t, 1)
@@ -285,7 +285,7 @@ func TestSoakBreaksPodsLikeStrimzis(t *testing.T) {
 
 func TestNoFaultIsReplacedByAMilderOne(t *testing.T) {
 	if !*breakAll {
-		t.Skip("needs -broken")
+		t.Skip("make pods runs it")
 	}
 	k := startTarget(t, "shop", fixtures.Shop{NoInit: true, EmptyDir: true}.Manifest())
 	says(t, k.plan(t, k.user), "shop-0: partition", "no kill or pause for shop-0, shop-1, shop-2: the broker is process 1", "no stop for shop-0, shop-1, shop-2: /var/lib/kafka/data/log is on no PersistentVolumeClaim")

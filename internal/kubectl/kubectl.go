@@ -146,7 +146,6 @@ const (
 	NotFound        Reason = "NotFound"
 	Forbidden       Reason = "Forbidden"
 	AlreadyExists   Reason = "AlreadyExists"
-	Conflict        Reason = "Conflict"
 	TooManyRequests Reason = "TooManyRequests"
 )
 

@@ -13,12 +13,12 @@ import (
 	"time"
 )
 
-// libraryFolder is where a node image has the host's C libraries. The loader is told by the environment, since an image has none of the
-// files that say where a distribution keeps them.
+// libraryFolder is where a node image has the host's C libraries. The environment tells the loader,
+// as the image has no configuration for it.
 const libraryFolder = "lib/soak"
 
-// withLibraries gives a program of this machine as one that runs in an empty image. A plain `go install` links with the C library, so its
-// files come along, as the loader finds them here.
+// withLibraries makes a program of this machine fit for an empty image. A plain `go install` links
+// with the C library, so its files come along.
 func withLibraries(ctx context.Context, path string) (*Program, error) {
 	binary, err := os.ReadFile(path)
 	if err != nil {
@@ -53,8 +53,8 @@ func withLibraries(ctx context.Context, path string) (*Program, error) {
 	return p, nil
 }
 
-// libraries reads what a loader lists, "libc.so.6 => /lib/x86_64-linux-gnu/libc.so.6 (0x7f…)", as files by name. What has no file (the
-// kernel's own) or is named by its path (the loader itself) is left out.
+// libraries reads a loader's lines, such as "libc.so.6 => /lib/libc.so.6 (0x7f…)", as files by
+// name. It leaves out the kernel's own library, and the loader itself.
 func libraries(list string) map[string]string {
 	files := map[string]string{}
 	for line := range strings.Lines(list) {

@@ -19,7 +19,7 @@ import (
 	"soak/internal/version"
 )
 
-// nodePackage is the program of a node image: the broker and the sidecar. Soak itself holds both as well.
+// nodePackage holds the broker and the sidecar. Soak itself holds both as well.
 const nodePackage = "soak/cmd/broker"
 
 // machines maps GOARCH to what an ELF header says.
@@ -51,7 +51,7 @@ func (p *Program) Start(folder string) []string {
 	return []string{folder + Path}
 }
 
-// ShippedBroker is the name of the broker that a release archive holds beside soak, for engines of an architecture.
+// ShippedBroker names the broker that a release archive holds beside soak.
 func ShippedBroker(arch string) string { return "soak-broker-linux-" + arch }
 
 // Find gives the program for an architecture. Best is this very program, which needs neither Go nor
@@ -100,8 +100,8 @@ func static(binary []byte) *Program {
 	return &Program{Files: []File{{Name: strings.TrimPrefix(Path, "/"), Content: binary}}}
 }
 
-// serves says why the program at path, built as info says, cannot be the one in a node image: it must be soak or the broker, for linux
-// and of the architecture.
+// serves says why a program cannot run in a node image. It must be soak or the broker, built for
+// Linux and this architecture.
 func serves(path string, info *debug.BuildInfo, arch string) error {
 	if info == nil || info.Path != "soak/cmd/soak" && info.Path != nodePackage {
 		return fmt.Errorf("%s is not soak", filepath.Base(path))
@@ -136,8 +136,8 @@ func interpreter(path, arch string) (string, error) {
 	return "", nil
 }
 
-// besides gives the broker that lies beside a program, nil if there is none. One of another build is refused: it would speak another
-// language than this one expects.
+// besides gives the broker that lies beside a program, nil if there is none. It refuses one of
+// another build, whose flags and reports may differ.
 func besides(self, arch string) (*Program, error) {
 	if real, err := filepath.EvalSymlinks(self); err == nil {
 		self = real
@@ -177,8 +177,8 @@ func revision(path string) string {
 	return ""
 }
 
-// compile builds the broker's program for linux with the go command, which finds it from the current folder: in this
-// module, or as a dependency of somebody else's. The go command's own cache keeps all but the linking.
+// compile builds the broker for Linux. The go command finds it from the current folder, in this
+// module or as a dependency of another.
 func compile(ctx context.Context, arch string) ([]byte, error) {
 	dir, err := os.MkdirTemp("", "soak-node-")
 	if err != nil {
@@ -186,8 +186,8 @@ func compile(ctx context.Context, arch string) ([]byte, error) {
 	}
 	defer os.RemoveAll(dir)
 	out := filepath.Join(dir, "soak")
-	// No version control data: a commit that changes no source gives the same image. (-trimpath would do more for that, but
-	// makes the go command compile everything a second time.)
+	// Without version control data, a commit that changes no source gives the same image.
+	// -trimpath would help too, but compiles everything a second time.
 	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", out, nodePackage)
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
 	said, err := cmd.CombinedOutput()

@@ -66,7 +66,7 @@ func TestAnUnknownArchitectureIsAnError(t *testing.T) {
 	}
 }
 
-// A release archive for macOS has the broker for containers beside soak, which may be started by a link.
+// A release archive for macOS has the broker beside soak, which may be started by a link.
 func TestTheBrokerBesideSoakServes(t *testing.T) {
 	self := program(t, "soak", elf.EM_AARCH64, elf.PT_LOAD)
 	link := filepath.Join(t.TempDir(), "soak")
