@@ -13,7 +13,6 @@ import (
 
 	"soak/chaos"
 	"soak/internal/nodedisk"
-	"soak/internal/nodeprogram"
 )
 
 // partDisk labels the containers that take data from a node's volume.
@@ -33,7 +32,7 @@ func (c *cluster) findWatch(ctx context.Context) error {
 	if !c.cfg.WatchesSyncs() {
 		return nil
 	}
-	p, err := nodeprogram.Find(ctx, c.engine.arch, func(string, ...any) {}) // its image has logged that
+	p, err := findProgram(ctx, c.engine.arch, func(string, ...any) {}) // its image has logged that
 	if err != nil {
 		return err
 	}
