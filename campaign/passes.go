@@ -262,6 +262,7 @@ func noNoise(s *shrinker) []change {
 		func(m *scenario.Sim) { m.Readers = d.Readers },
 		func(m *scenario.Sim) { m.Wire = false },
 		func(m *scenario.Sim) { m.CrashSites = false },
+		func(m *scenario.Sim) { m.Forgotten = false },
 	} {
 		out = append(out, func(c *scenario.Scenario) { reset(&c.Sim) })
 	}

@@ -16,6 +16,7 @@ import (
 
 // factsOfKinds lists, by their names in JSON, the facts that every violation of a kind carries.
 var factsOfKinds = map[string][]string{
+	"group":                           {KindNoGeneration},
 	"group partition":                 {KindOffsetWentBack, KindTwoOwners},
 	"group partition offsets":         {KindOffsetLost, KindOffsetUncommitted, KindStaleCommit, KindDeliveryOrder},
 	"group partition offsets records": {KindNotDelivered},
@@ -26,7 +27,7 @@ var factsOfKinds = map[string][]string{
 	"at_fault topic":             {KindOffsetSurvived},
 	"topic bound took":           {KindIncarnationStuck},
 
-	"":                                   {KindFailingInQuiet, KindUnexpected},
+	"":                                   {KindFailingInQuiet, KindUnexpected, KindUnknownMember, KindUnknownProducer},
 	"at_fault":                           {KindExit, KindPanic, KindFatal, KindDataRace, KindBusy, KindGrowth, KindLeak, KindCannotLog, KindClaimEarly},
 	"at_fault index":                     {KindClaimUnborn},
 	"at_fault term":                      {KindCheckByOther, KindProposalByOther, KindCannotPropose},

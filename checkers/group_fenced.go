@@ -9,8 +9,12 @@ import (
 	"soak/history"
 )
 
-// KindStaleCommit is the violation of members-fenced.
-const KindStaleCommit = "stale-commit-accepted"
+// Kinds of violation of members-fenced.
+const (
+	KindStaleCommit   = "stale-commit-accepted"
+	KindNoGeneration  = "joined-without-generation" // a commit in generation -1 is never fenced
+	KindUnknownMember = "unknown-member-accepted"
+)
 
 // recordedWithin is how much later than its answer an attempt may be recorded on a busy machine.
 const recordedWithin = int64(30 * time.Second)
@@ -29,7 +33,17 @@ func newMembersFenced(s *shared) Checker {
 }
 
 func (c *membersFenced) Operation(op *history.Operation) {
+	if op.Forgotten() {
+		if _, ofProducer := op.Payload().(*history.TxnRequestOp); !ofProducer {
+			c.acceptedForgotten(op, KindUnknownMember, "group")
+		}
+		return
+	}
 	switch p := op.Payload().(type) {
+	case *history.GroupRequestOp:
+		if p.Request == history.RequestJoinGroup && op.Outcome == history.OK && p.Generation < 0 {
+			c.joinedNone(op, p)
+		}
 	case *history.AssignmentOp:
 		if p.Request == history.RequestSyncGroup && op.Outcome == history.OK {
 			c.sync(op, p)
@@ -40,6 +54,16 @@ func (c *membersFenced) Operation(op *history.Operation) {
 			c.judge(op.Complete - recordedWithin)
 		}
 	}
+}
+
+func (c *membersFenced) joinedNone(op *history.Operation, p *history.GroupRequestOp) {
+	if c.counted(KindNoGeneration) {
+		return
+	}
+	c.violateBy(Violation{
+		Kind: KindNoGeneration, Nodes: knownNodes(op), Facts: Facts{Group: p.Group}.by(knownNodes(op)...),
+		Sentence: fmt.Sprintf("%s let %s join group %s without an error, but in generation %d", coordinatorName(op.Node), memberName(op), p.Group, p.Generation),
+	}, op)
 }
 
 func syncedGeneration(op *history.Operation) int32 {
@@ -95,6 +119,7 @@ func (c *membersFenced) accepted(sync, op *history.Operation, o history.GroupOff
 
 func (c *membersFenced) Finish() Verdict {
 	c.judge(math.MaxInt64)
+	c.earliestFirst()
 	var missing []string
 	if c.attemptsMissing() {
 		missing = append(missing, endsEarly)

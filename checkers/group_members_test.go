@@ -69,7 +69,19 @@ func TestMembersFenced(t *testing.T) {
 			}
 		}
 	}
+	asks := func(client string, request history.Request, generation int32, outcome history.Outcome) func(groupStory) {
+		return func(s groupStory) {
+			s.record(1, client, 1, outcome, &history.GroupRequestOp{
+				Attempt: history.Attempt{Request: request}, Membership: history.Membership{Group: "g", Generation: generation},
+			})
+		}
+	}
 	judgeGroupCases(t, newMembersFenced, []groupCase{
+		{"joins the first generation", asks("a", history.RequestJoinGroup, 0, history.OK), NotApplicable, "", ""},
+		{"a refused join has no generation", asks("a", history.RequestJoinGroup, -1, history.Failed), NotApplicable, "", ""},
+		{"joins no generation", asks("a", history.RequestJoinGroup, -1, history.OK), Violated, "in generation -1", KindNoGeneration},
+		{"a forgotten member is refused", asks(history.ForgottenClient, history.RequestHeartbeat, 1, history.Failed), NotApplicable, "", ""},
+		{"a forgotten member is accepted", asks(history.ForgottenClient, history.RequestHeartbeat, 1, history.OK), Violated, "a group that does not exist", KindUnknownMember},
 		{"refused", old(bySync, 6, history.Failed, nil), Holds, "was refused", ""},
 		{"accepted", old(bySync, 6, history.OK, nil), Violated, "although generation 2 had been synced at 5.010 s", KindStaleCommit},
 		{"accepted in a transaction", old(bySync, 6, history.OK, func(_ *history.Operation, c *history.OffsetCommitOp) {

@@ -14,6 +14,7 @@ import (
 const (
 	KindFencedCommit      = "fenced-commit"       // a replaced producer committed
 	KindProducerEpochBack = "producer-epoch-back" // a record follows one of a higher epoch
+	KindUnknownProducer   = "unknown-producer-accepted"
 )
 
 // producersFenced judges the commits that were first requested after a successor had started. A
@@ -39,6 +40,9 @@ func newProducersFenced(s *shared) Checker {
 
 // Operation implements Checker.
 func (c *producersFenced) Operation(op *history.Operation) {
+	if op.Forgotten() && request(op) != nil {
+		c.acceptedForgotten(op, KindUnknownProducer, "transactional id")
+	}
 	r, ok := op.Payload().(*history.TxnReadOp)
 	if !ok || !r.Final {
 		return

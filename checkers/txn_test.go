@@ -268,6 +268,10 @@ func TestProducersFenced(t *testing.T) {
 			x, _ := overtaken(s)
 			x.commit()
 		}),
+		txnBroken("a forgotten producer is accepted", KindUnknownProducer, "accepted EndTxn v5 for a transactional id that does not exist", func(s *txnStory) {
+			refused(s)
+			s.add(history.ForgottenClient, &history.TxnRequestOp{Attempt: history.Attempt{Request: history.RequestEndTxn, Version: 5}, TransactionalID: "gone"})
+		}),
 		txnBroken("refused, but it took effect", KindFencedCommit, "its records are committed", func(s *txnStory) { refused(s).show(0) }),
 		txnBroken("the successor has a new producer id", KindFencedCommit, "", func(s *txnStory) {
 			x, start := overtaken(s)

@@ -37,6 +37,7 @@ type Sim struct {
 	PowerSeed uint64 // chooses which unsynced data survives a power loss; 0: the run's seed does
 
 	CrashSites bool // a disk-crash waits for a call that creates, renames, removes or truncates a file
+	Forgotten  bool // the load's coordinators get requests of a client that they do not know
 }
 
 // Bounds of the sim section: wide enough for any machine, narrow enough to catch a slip.
@@ -80,6 +81,7 @@ func (m *Sim) fields(o *yamlfile.Object, nodes int) {
 	yamlfile.Value(o, "power_seed", &m.PowerSeed, 0, yamlfile.Seed)
 	o.Whole = false
 	o.Flag("crash_sites", &m.CrashSites)
+	o.Flag("forgotten", &m.Forgotten)
 	for _, p := range []struct {
 		name      string
 		low, high time.Duration

@@ -17,9 +17,13 @@ func (s *sim) startActors() {
 	if !slices.ContainsFunc(sc.Workloads.Active(), workload.Configured.Acts) {
 		return
 	}
+	var forgetting []history.Coordinator
+	if sc.Sim.Forgotten {
+		forgetting = sc.Workloads.Coordinators()
+	}
 	limit := clientprotocol.Newest(sc.ClientProtocol)
 	s.clients.StartActors(s.now, simclient.Cast{
-		Workloads: sc.Workloads.Active(), Topics: s.loop.Topics(),
+		Workloads: sc.Workloads.Active(), Topics: s.loop.Topics(), Forgetting: forgetting,
 		Version: func(key int16) (version int16, limited bool) {
 			served, _ := api.Find(key)
 			if newest, ok := limit(key); ok && newest < served.Max {

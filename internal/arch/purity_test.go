@@ -22,7 +22,7 @@ var purePackages = []string{
 	"soak/broker/internal/compact",
 	"soak/broker/internal/group", "soak/broker/internal/txn", "soak/broker/internal/journal",
 	"soak/workloads/protocol", "soak/chaos/sim/simclient", "soak/internal/situation", "soak/internal/transition", "soak/chaos/internal/loop",
-	"soak/chaos/sim/simclient/internal/actor", "soak/chaos/sim/simclient/internal/transactions",
+	"soak/chaos/sim/simclient/internal/actor", "soak/chaos/sim/simclient/internal/transactions", "soak/chaos/sim/simclient/internal/forgotten",
 	"soak/internal/workload/groups/script", "soak/chaos/sim/simclient/internal/member", "soak/chaos/sim/simclient/internal/groups",
 	"soak/internal/workload/lane", "soak/internal/workload/recreate/script", "soak/internal/workload/sticky/script",
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/sim/simclient/internal/actor"
+	"soak/chaos/sim/simclient/internal/forgotten"
 	simgroups "soak/chaos/sim/simclient/internal/groups"
 	simtransactions "soak/chaos/sim/simclient/internal/transactions"
 	"soak/history"
@@ -18,6 +19,8 @@ import (
 type Cast struct {
 	Workloads []workload.Configured
 	Topics    []history.TopicInfo // the record topics
+	// Forgetting are the coordinators that get requests from a client which they do not know.
+	Forgetting []history.Coordinator
 	// Version is the version in which a request is sent, and whether that is below the broker's.
 	Version func(key int16) (version int16, limited bool)
 }
@@ -43,6 +46,9 @@ func (c *Clients) StartActors(now int64, cast Cast) {
 		if a := c.actorOf(env, w.Settings); a != nil {
 			c.stage.Start(a)
 		}
+	}
+	if len(cast.Forgetting) > 0 && len(cast.Topics) > 0 {
+		c.stage.Start(forgotten.New(c.stage.Env(history.ForgottenClient), cast.Forgetting))
 	}
 }
 

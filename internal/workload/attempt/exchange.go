@@ -133,6 +133,9 @@ func (x *exchange) record(request history.Request, p attemptOp, codes ...int16) 
 			outcome = history.Unknown
 		}
 	}
+	if x.forgotten() && outcome != history.OK {
+		return
+	}
 	*p.Attempted() = history.Attempt{Request: request, Version: x.version, Code: first, Fate: x.Fate, Delivered: x.Delivered}
 	op := &history.Operation{
 		Client: x.name, Library: x.Library, Node: x.Node, Invoke: x.invoke, Complete: x.At,

@@ -71,5 +71,7 @@ func (s *Site) Log(name string, library history.Library) *Log {
 	return &Log{Library: library, site: s, name: name}
 }
 
+func (l *Log) forgotten() bool { return l.name == history.ForgottenClient }
+
 // Name is the client's name in the history.
 func (l *Log) Name() string { return l.name }

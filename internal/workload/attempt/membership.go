@@ -13,7 +13,7 @@ import (
 func (x *exchange) routine(code int16) bool { return x.answered && code == 0 && x.Fate == "" }
 
 func (x *exchange) findCoordinator(req *kmsg.FindCoordinatorRequest, resp *kmsg.FindCoordinatorResponse) {
-	if req.CoordinatorType != 0 { // of a transaction
+	if req.CoordinatorType != 0 || x.forgotten() { // the former is of a transaction
 		return
 	}
 	groups := req.CoordinatorKeys
@@ -58,7 +58,7 @@ func partitions(topic string, numbers []int32) []history.TopicPartition {
 }
 
 func (x *exchange) heartbeat(req *kmsg.HeartbeatRequest, resp *kmsg.HeartbeatResponse) {
-	if !x.routine(resp.ErrorCode) {
+	if !x.routine(resp.ErrorCode) || x.forgotten() {
 		who := history.Membership{Group: req.Group, Member: req.MemberID, Instance: text(req.InstanceID), Generation: req.Generation}
 		x.record(history.RequestHeartbeat, &history.GroupRequestOp{Membership: who}, resp.ErrorCode)
 	}
