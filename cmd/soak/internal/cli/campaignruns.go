@@ -179,6 +179,12 @@ func (p *profileRuns) Run(j realcampaign.Job) (none realcampaign.Result, err err
 	ctx, cancel := context.WithTimeout(p.stop.ctx, cmp.Or(j.Within, math.MaxInt64))
 	defer cancel()
 	report, folder, err := p.child(ctx, p.seedFile(j.Seed), j.Seed, j.Scenario, j.Needs)
+	// A server that does not start again makes its run late, so this is no rare way to end.
+	if report == nil {
+		if report, folder := p.uncounted(j); report != nil {
+			return p.result(report, folder)
+		}
+	}
 	switch refused, _ := errors.AsType[*failure](err); {
 	case ctx.Err() != nil && (report == nil || report.Outcome == checkers.Inconclusive):
 		if !p.stop.asked() {
@@ -207,15 +213,21 @@ func (p *profileRuns) unjudged(j realcampaign.Job) (newest string) {
 }
 
 // uncounted finds a violated run of a job's seed that the journal lacks. Another run may well hold.
+// It judges runs that were killed before their verdict, unless the user is waiting for the end.
 func (p *profileRuns) uncounted(j realcampaign.Job) (*checkers.Report, *results.Folder) {
 	entries, _ := results.List(p.out) // Tidy reports a folder that cannot be listed
 	for _, x := range entries {
-		if x.Verdict != checkers.Violated.String() || slices.Contains(j.Kept, x.Folder.Name()) {
+		run, err := x.Folder.Run()
+		if err != nil || !madeFrom(run, p.seedFile(j.Seed)) || slices.Contains(j.Kept, x.Folder.Name()) {
 			continue
 		}
-		run, runErr := x.Folder.Run()
-		report, reportErr := x.Folder.Report()
-		if runErr == nil && reportErr == nil && madeFrom(run, p.seedFile(j.Seed)) {
+		report, _ := x.Folder.Report()
+		if report == nil && !p.stop.asked() {
+			if judged, _ := results.Judge(x.Folder); judged != nil { // else it stays without a verdict
+				report = judged.Report
+			}
+		}
+		if report != nil && report.Outcome == checkers.Violated {
 			return report, x.Folder
 		}
 	}
