@@ -49,6 +49,8 @@ type Config struct {
 	Repeats uint64
 
 	Bugs bugs.Set
+
+	Spares *Spares // may be nil
 }
 
 // Boot is what the disk held when the data directory was opened.

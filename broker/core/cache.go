@@ -56,6 +56,9 @@ func (c *cache) evict(limit int, upTo int64) {
 
 // find returns the index of the batch that holds offset, false if it is not cached.
 func (c *cache) find(offset int64) (int, bool) {
+	if last := len(c.batches) - 1; last >= 0 && c.batches[last].base == offset {
+		return last, true // what a reader that keeps up asks for
+	}
 	i := sort.Search(len(c.batches), func(i int) bool { return c.batches[i].next > offset })
 	return i, i < len(c.batches) && c.batches[i].base <= offset
 }
@@ -77,7 +80,7 @@ func (c *cache) read(offset, limit int64, maxBytes int, first bool) (data []byte
 	if !ok {
 		return nil, false
 	}
-	var parts [][]byte
+	parts := make([][]byte, 0, 8)
 	total := 0
 	for ; i < len(c.batches) && c.batches[i].base < limit; i++ {
 		b := c.batches[i].data

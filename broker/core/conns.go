@@ -23,12 +23,15 @@ type conn struct {
 	id    ConnID
 	queue []*request
 	gone  bool
+
+	room [2]*request // for a short queue
 }
 
 func (n *Node) onRequest(in *ClientRequest) {
 	c := n.conns[in.Conn]
 	if c == nil {
 		c = &conn{id: in.Conn}
+		c.queue = c.room[:0]
 		n.conns[in.Conn] = c
 	}
 	if c.gone {

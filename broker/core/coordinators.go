@@ -56,7 +56,7 @@ func (n *Node) journalOf(topic, key string) (PartitionID, bool) {
 // shardOf finds the coordinator of a key on this node, or says why it cannot serve.
 func (n *Node) shardOf(topic, key string) (*shard, int16) {
 	id, _ := n.journalOf(topic, key)
-	return n.repl.parts[id].serving()
+	return n.repl.parts.get(id).serving()
 }
 
 // serving is the replica's coordinator. r may be nil. Before a planned change of leader it takes
@@ -75,7 +75,7 @@ func (r *replica) serving() (*shard, int16) {
 func (n *Node) shardsOf(topic string) (shards []*shard, code int16) {
 	t := n.state.Topic(topic)
 	for p := int32(0); t.Partition(p) != nil; p++ {
-		switch r := n.repl.parts[PartitionID{Topic: t.ID, Partition: p}]; {
+		switch r := n.repl.parts.get(PartitionID{Topic: t.ID, Partition: p}); {
 		case r == nil || r.shard == nil:
 		case r.shard.started:
 			shards = append(shards, r.shard)

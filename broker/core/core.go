@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"go.etcd.io/raft/v3"
-
 	"soak/broker/bugs"
 	"soak/broker/meta"
 	"soak/history"
@@ -14,15 +12,17 @@ import (
 
 // Node is one broker as a state machine. Its methods must be called by one caller at a time.
 type Node struct {
-	cfg Config
-	now int64 // Unix ns of the last Step
-	out Output
-	seq uint64 // of the last event
+	cfg   Config
+	now   int64 // Unix ns of the last Step
+	out   Output
+	given Output // by the last Ready: the next one uses its slices again
+	seq   uint64 // of the last event
 
 	timers timers
 
 	// raft and the replicated metadata
-	rn          *raft.RawNode
+	rn          raftNode
+	ticks       timer
 	store       *window
 	state       *meta.State
 	applied     uint64 // index of the last applied entry
@@ -35,7 +35,7 @@ type Node struct {
 	snaps       snapshots
 	repeats     repeats
 
-	disk     map[uint64]func(*DiskDone) // completions due, by operation
+	disk     map[uint64]diskWait // completions due, by operation
 	nextDisk uint64
 
 	conns    map[ConnID]*conn
@@ -61,7 +61,7 @@ func New(cfg Config, boot Boot, now int64) (*Node, error) {
 	n := &Node{
 		cfg: cfg, now: now,
 		state:   meta.NewState(),
-		disk:    map[uint64]func(*DiskDone){},
+		disk:    map[uint64]diskWait{},
 		conns:   map[ConnID]*conn{},
 		bugHits: map[bugs.Bug]uint64{},
 		coord:   coordination{calls: map[uint64]*pendingCall{}},
@@ -99,18 +99,13 @@ func (n *Node) Step(now int64, in Input) {
 		n.onConnClosed(in.Conn)
 	case PeerInput:
 		n.onPeer(in.Msg)
+		n.cfg.Spares.keepMessage(in.Msg)
 	case Shutdown:
 		n.onShutdown()
 	case BugHit:
 		n.bugHit(in.Bug)
 	case *DiskDone:
-		done := n.disk[in.ID]
-		delete(n.disk, in.ID)
-		if done == nil {
-			n.fatal(fmt.Errorf("completion of disk operation %d, which is not under way", in.ID))
-			return
-		}
-		done(in)
+		n.onDiskDone(in)
 	default:
 		n.fatal(fmt.Errorf("unknown input %T", in))
 	}
@@ -125,7 +120,12 @@ func (n *Node) Ready() Output {
 	n.replicationReady()
 	n.raftReady() // reads and ISR requests may have stepped raft
 	out := n.out
-	n.out = Output{}
+	old := &n.given
+	n.out = Output{
+		Events: emptied(old.Events), Disk: emptied(old.Disk), Responses: emptied(old.Responses), Close: old.Close[:0],
+		Messages: emptied(old.Messages),
+	}
+	n.given = out
 	out.Stopped, out.Kept = n.leave.over, n.leave.kept
 	out.Wake = n.timers.wake(n.now)
 	if n.replicationDue() || len(n.coord.due) > 0 {
@@ -150,6 +150,9 @@ func (n *Node) nowMillis() int64 { return n.now / int64(time.Millisecond) }
 
 // after runs f once d from now, unless cancelled.
 func (n *Node) after(d time.Duration, f func()) *timer { return n.timers.at(n.now+int64(d), f) }
+
+// again sets a timer that its owner keeps for d from now.
+func (n *Node) again(t *timer, d time.Duration) { n.timers.set(t, n.now+int64(d)) }
 
 // either calls late at a time, unless the function that it returns was called before: that runs
 // what it is given, once.
@@ -202,26 +205,41 @@ func (n *Node) fatal(err error) {
 func (n *Node) submit(op DiskOp, done func(*DiskDone)) {
 	n.nextDisk++
 	op.ID = n.nextDisk
-	write := op.Kind != OpLogRead
-	n.disk[op.ID] = func(d *DiskDone) {
-		for _, b := range []bugs.Bug{bugs.AckBeforeFsync, bugs.RetentionByFirstRecord} {
-			if d.Bugs.Has(b) {
-				n.bugHit(b)
-			}
-		}
-		if d.Err != nil && write {
-			n.fatal(fmt.Errorf("disk: %w", d.Err))
-			return
-		}
-		done(d)
-	}
+	n.disk[op.ID] = diskWait{done: done, write: op.Kind != OpLogRead}
 	n.out.Disk = append(n.out.Disk, op)
 }
 
-// send hands a message to another node.
+// diskWait is a disk operation under way.
+type diskWait struct {
+	done  func(*DiskDone)
+	write bool
+}
+
+func (n *Node) onDiskDone(d *DiskDone) {
+	w, known := n.disk[d.ID]
+	if !known {
+		n.fatal(fmt.Errorf("completion of disk operation %d, which is not under way", d.ID))
+		return
+	}
+	delete(n.disk, d.ID)
+	for _, b := range []bugs.Bug{bugs.AckBeforeFsync, bugs.RetentionByFirstRecord} {
+		if d.Bugs.Has(b) {
+			n.bugHit(b)
+		}
+	}
+	if d.Err != nil && w.write {
+		n.fatal(fmt.Errorf("disk: %w", d.Err))
+		return
+	}
+	w.done(d)
+}
+
+// send hands a copy of a message to another node.
 func (n *Node) send(to int32, m *PeerMessage) {
-	m.From, m.To, m.FromBoot = n.cfg.ID, to, n.cfg.Boot
-	n.out.Messages = append(n.out.Messages, m)
+	sent := n.cfg.Spares.message()
+	*sent = *m
+	sent.From, sent.To, sent.FromBoot = n.cfg.ID, to, n.cfg.Boot
+	n.out.Messages = append(n.out.Messages, sent)
 }
 
 func (n *Node) onPeer(m *PeerMessage) {
@@ -292,7 +310,7 @@ func (s *Stats) Waiting() int {
 
 // Stats returns the gauges.
 func (n *Node) Stats() Stats {
-	st := n.rn.BasicStatus()
+	st := n.rn.raw.BasicStatus()
 	offset, last := n.store.bounds()
 	s := Stats{
 		Node: n.cfg.ID, Boot: n.cfg.Boot, Role: string(roleOf(st.RaftState)), Term: st.GetTerm(), Leader: int32(st.Lead),

@@ -47,9 +47,8 @@ type fetchCall struct {
 	resp  *kmsg.FetchResponse
 	parts []fetchPart
 
-	timer *timer
+	timer timer
 	due   bool // MaxWait is over
-	done  bool
 	dirty bool // an injected bug has it read past the last stable offset
 	reads int  // cold reads under way
 }
@@ -63,18 +62,37 @@ type fetchPart struct {
 	a    *kmsg.FetchResponseTopicPartition
 }
 
+// newFetch begins a fetch. The call is used again once it has been answered.
+func (n *Node) newFetch(kind fetchKind, req *kmsg.FetchRequest) *fetchCall {
+	c := n.repl.calls.take()
+	if c.timer.f == nil {
+		c.timer.f = func() {
+			c.due = true
+			n.unpark(c)
+			n.answerFetch(c)
+		}
+	}
+	c.kind, c.req = kind, req
+	return c
+}
+
+// refusedFetch is the answer to a fetch that is refused as a whole.
+func refusedFetch(req *kmsg.FetchRequest, code int16) *kmsg.FetchResponse {
+	return &kmsg.FetchResponse{Version: req.Version, ErrorCode: code}
+}
+
 func (n *Node) onFetch(rq *request, req *kmsg.FetchRequest) {
-	c := &fetchCall{rq: rq, req: req, resp: req.ResponseKind().(*kmsg.FetchResponse)}
+	if req.SessionEpoch > 0 { // goes on with a session; 0 and -1 ask for everything, whatever the id
+		n.reply(rq, refusedFetch(req, errFetchSessionNotFound))
+		return
+	}
+	c := n.newFetch(fetchConsumer, req)
+	c.rq = rq
 	replica := req.ReplicaID
 	if req.Version >= 15 {
 		replica = req.ReplicaState.ID
 	}
-	switch {
-	case req.SessionEpoch > 0: // goes on with a session; 0 and -1 ask for everything, whatever the id
-		c.resp.ErrorCode = errFetchSessionNotFound
-		n.reply(rq, c.resp)
-		return
-	case replica == debuggingConsumer:
+	if replica == debuggingConsumer {
 		c.kind = fetchDebug
 	}
 	n.buildFetch(c, req.Version >= 13)
@@ -93,9 +111,10 @@ func (n *Node) onPeerFetch(from int32, fromBoot uint64, m *PeerFetch) {
 		return
 	}
 	n.dropPeerFetch(from, 0) // the follower has given up on what it asked before
-	c := &fetchCall{kind: fetchFollower, from: from, boot: fromBoot, num: m.Num, req: m.Req, resp: m.Req.ResponseKind().(*kmsg.FetchResponse)}
+	c := n.newFetch(fetchFollower, m.Req)
+	c.from, c.boot, c.num = from, fromBoot, m.Num
 	if fromBoot != n.bootOf(from) || uint64(m.Req.ReplicaState.Epoch) != fromBoot || m.Req.ReplicaState.ID != from {
-		c.resp.ErrorCode = errStaleBrokerEpoch
+		c.resp = refusedFetch(m.Req, errStaleBrokerEpoch)
 		n.sendFetch(c)
 		return
 	}
@@ -122,23 +141,24 @@ func (n *Node) onPeerFetch(from int32, fromBoot uint64, m *PeerFetch) {
 
 // buildFetch lays out the answer in the request's order and finds the replicas.
 func (n *Node) buildFetch(c *fetchCall, byID bool) {
-	c.resp.Topics = make([]kmsg.FetchResponseTopic, len(c.req.Topics))
 	count := 0
 	for ti := range c.req.Topics {
 		count += len(c.req.Topics[ti].Partitions)
 	}
-	c.parts = make([]fetchPart, 0, count)
+	resp, room := n.cfg.Spares.answer(c.req, count)
+	c.resp, c.parts = resp, resized(c.parts, count)
+	parts := c.parts
 	for ti := range c.req.Topics {
-		qt, at := &c.req.Topics[ti], &c.resp.Topics[ti]
-		at.Default()
-		at.Topic, at.TopicID = qt.Topic, qt.TopicID
-		at.Partitions = make([]kmsg.FetchResponseTopicPartition, len(qt.Partitions))
+		qt := &c.req.Topics[ti]
+		resp.Topics[ti] = kmsg.FetchResponseTopic{Topic: qt.Topic, TopicID: qt.TopicID, Partitions: room[:len(qt.Partitions)]}
 		t, unknown := n.topicOf(qt.Topic, qt.TopicID, byID)
+		replicas := n.replicasOf(t)
 		for pi := range qt.Partitions {
-			p := fetchPart{t: t, q: &qt.Partitions[pi], a: &at.Partitions[pi]}
-			p.r, p.code = n.replicaOf(t, p.q.Partition, unknown)
-			c.parts = append(c.parts, p)
+			p := &parts[pi]
+			p.t, p.q, p.a = t, &qt.Partitions[pi], &room[pi]
+			p.r, p.code = n.replicaAmong(replicas, t, p.q.Partition, unknown)
 		}
+		parts, room = parts[len(qt.Partitions):], room[len(qt.Partitions):]
 	}
 }
 
@@ -153,6 +173,19 @@ func (n *Node) topicOf(name string, id meta.TopicID, byID bool) (t *meta.Topic, 
 
 // replicaOf finds this node's replica, or the code that says why there is none to ask.
 func (n *Node) replicaOf(t *meta.Topic, p int32, unknown int16) (*replica, int16) {
+	return n.replicaAmong(n.replicasOf(t), t, p, unknown)
+}
+
+// replicasOf returns this node's replicas of a topic, which may be nil.
+func (n *Node) replicasOf(t *meta.Topic) topicReplicas {
+	if t == nil {
+		return nil
+	}
+	return n.repl.parts[t.ID]
+}
+
+// replicaAmong is replicaOf for a caller that has the topic's replicas.
+func (n *Node) replicaAmong(all topicReplicas, t *meta.Topic, p int32, unknown int16) (*replica, int16) {
 	switch {
 	case !n.repl.active:
 		return nil, errNotLeader // it knows only the past
@@ -161,7 +194,7 @@ func (n *Node) replicaOf(t *meta.Topic, p int32, unknown int16) (*replica, int16
 	case p < 0 || int(p) >= len(t.Partitions):
 		return nil, errUnknownTopicOrPartition
 	}
-	r := n.repl.parts[PartitionID{Topic: t.ID, Partition: p}]
+	r := all.at(p)
 	if r == nil {
 		return nil, errNotLeader
 	}
@@ -248,11 +281,7 @@ func (n *Node) serveFetch(c *fetchCall) {
 		n.bugHit(bugs.ParkedFetchUncommitted)
 		c.dirty = true
 	}
-	c.timer = n.after(time.Duration(c.req.MaxWaitMillis)*time.Millisecond, func() {
-		c.due = true
-		n.unpark(c)
-		n.answerFetch(c)
-	})
+	n.again(&c.timer, time.Duration(c.req.MaxWaitMillis)*time.Millisecond)
 	n.repl.parked = append(n.repl.parked, c)
 }
 
@@ -296,9 +325,15 @@ func (n *Node) wakeFetches() {
 	if len(n.repl.touched) == 0 {
 		return
 	}
-	awake := takeOut(&n.repl.parked, func(c *fetchCall) bool {
-		return slices.ContainsFunc(c.parts, func(p fetchPart) bool { return p.r != nil && p.r.isTouched }) && n.enough(c)
+	awake := n.repl.awake[:0]
+	n.repl.parked = slices.DeleteFunc(n.repl.parked, func(c *fetchCall) bool {
+		wakes := c.touched() && n.enough(c)
+		if wakes {
+			awake = append(awake, c)
+		}
+		return wakes
 	})
+	n.repl.awake = awake
 	for _, r := range n.repl.touched {
 		r.isTouched = false
 	}
@@ -309,11 +344,22 @@ func (n *Node) wakeFetches() {
 	}
 }
 
+// touched reports whether something has changed in one of the fetch's replicas.
+func (c *fetchCall) touched() bool {
+	for i := range c.parts {
+		if r := c.parts[i].r; r != nil && r.isTouched {
+			return true
+		}
+	}
+	return false
+}
+
 // answerFetch collects what there is, at most MaxBytes but at least one batch, and answers when the cold reads are done.
 func (n *Node) answerFetch(c *fetchCall) {
 	left, first := int(min(c.req.MaxBytes, maxFetchBytes)), true
 	for i := range c.parts {
 		p := &c.parts[i]
+		*p.a = kmsg.FetchResponseTopicPartition{}
 		p.a.Default()
 		p.a.Partition, p.a.HighWatermark = p.q.Partition, -1
 		p.a.RecordBatches = []byte{} // Kafka never answers null here
@@ -422,23 +468,22 @@ func (n *Node) coldRead(c *fetchCall, p *fetchPart, from, limit int64, most int)
 	})
 }
 
+// sendFetch ends a fetch, which is neither parked nor waiting for the disk.
 func (n *Node) sendFetch(c *fetchCall) {
-	if c.done {
-		return
-	}
-	c.done = true
 	if c.kind == fetchFollower {
 		n.send(c.from, &PeerMessage{FetchResp: &PeerFetchResp{Num: c.num, Resp: c.resp}})
-		return
+		n.cfg.Spares.keepFetch(c.req)
+	} else {
+		n.reply(c.rq, c.resp)
 	}
-	n.reply(c.rq, c.resp)
+	*c = fetchCall{parts: emptied(c.parts), timer: c.timer} // or it would hold on to the records
+	n.repl.calls.keep(c)
 }
 
 // dropPeerFetch forgets the fetch of a follower that is parked here, unless it came in the boot keep.
 func (n *Node) dropPeerFetch(from int32, keep uint64) {
 	for _, c := range takeOut(&n.repl.parked, func(c *fetchCall) bool { return c.kind == fetchFollower && c.from == from && c.boot != keep }) {
 		c.timer.cancel()
-		c.done = true
 	}
 }
 

@@ -19,7 +19,7 @@ type fetcher struct {
 	parts    []*replica // ascending by PartitionID
 	under    uint64     // number of the fetch under way, 0 if none
 	again    bool       // ask anew although one is under way: it lacks a partition, or went to a boot that is gone
-	timer    *timer     // the answer is lost
+	timer    timer      // the answer is lost
 	patience time.Duration
 	notAt    int64 // refused as a whole: not asked before
 	turn     int   // where the next fetch begins, so that no partition always comes last
@@ -50,7 +50,9 @@ func (n *Node) follow(r *replica) {
 	r.leaderHW, r.leaderStart, r.leaderEverywhere, r.retryAt = -1, 0, 0, 0
 	i, ok := slices.BinarySearchFunc(n.repl.fetchers, r.state.Leader, func(f *fetcher, id int32) int { return int(f.leader) - int(id) })
 	if !ok {
-		n.repl.fetchers = slices.Insert(n.repl.fetchers, i, &fetcher{leader: r.state.Leader, patience: fetchPatience})
+		f := &fetcher{leader: r.state.Leader, patience: fetchPatience}
+		f.timer.f = func() { f.under, f.patience = 0, min(2*f.patience, maxFetchPatience) }
+		n.repl.fetchers = slices.Insert(n.repl.fetchers, i, f)
 	}
 	f := n.repl.fetchers[i]
 	at, _ := slices.BinarySearchFunc(f.parts, r.id, func(r *replica, id PartitionID) int { return comparePartition(r.id, id) })
@@ -83,48 +85,43 @@ func (n *Node) fetchFrom(f *fetcher) {
 			return // its completion brings the next Ready
 		}
 	}
-	req := kmsg.NewPtrFetchRequest()
+	req, room := n.cfg.Spares.fetch(len(f.parts))
 	req.Version = req.MaxVersion()
 	req.ReplicaState.ID, req.ReplicaState.Epoch = n.cfg.ID, int64(n.cfg.Boot)
 	req.MaxWaitMillis, req.MinBytes, req.MaxBytes = int32(peerFetchWait.Milliseconds()), 1, maxFetchBytes
 	n.repl.nextNum++
 	num := n.repl.nextNum
 	f.turn++
-	room := make([]kmsg.FetchRequestTopicPartition, 0, len(f.parts)) // of all topics: this is the most frequent request there is
-	for i := range f.parts {
-		r := f.parts[(i+f.turn)%len(f.parts)]
-		if n.now < r.retryAt {
-			continue
+	first := f.turn % len(f.parts)
+	for _, parts := range [][]*replica{f.parts[first:], f.parts[:first]} {
+		for _, r := range parts {
+			if n.now >= r.retryAt {
+				r.asked = askedFetch{num: num, epoch: r.state.LeaderEpoch, offset: r.end}
+				n.addFetch(req, r, room)
+				room = room[1:]
+			}
 		}
-		r.asked = askedFetch{num: num, epoch: r.state.LeaderEpoch, offset: r.end}
-		room = n.addFetch(req, r, room)
 	}
 	if len(req.Topics) == 0 {
 		return
 	}
 	f.under, f.again = num, false
-	f.timer.cancel()
-	f.timer = n.after(f.patience, func() {
-		f.under, f.patience = 0, min(2*f.patience, maxFetchPatience)
-	})
+	n.again(&f.timer, f.patience)
 	n.send(f.leader, &PeerMessage{Fetch: &PeerFetch{Num: num, Req: req}})
 }
 
-// addFetch asks for a partition. What is asked of one topic stands together in room, which is returned longer by one.
-func (n *Node) addFetch(req *kmsg.FetchRequest, r *replica, room []kmsg.FetchRequestTopicPartition) []kmsg.FetchRequestTopicPartition {
+// addFetch asks for a partition. It stands at the beginning of room, behind the one before it.
+func (n *Node) addFetch(req *kmsg.FetchRequest, r *replica, room []kmsg.FetchRequestTopicPartition) {
 	if k := len(req.Topics); k == 0 || req.Topics[k-1].TopicID != r.id.Topic {
-		t := kmsg.NewFetchRequestTopic()
-		t.TopicID = r.id.Topic
-		req.Topics = append(req.Topics, t)
+		req.Topics = append(req.Topics, kmsg.FetchRequestTopic{TopicID: r.id.Topic, Partitions: room[:0]})
 	}
-	p := kmsg.NewFetchRequestTopicPartition()
+	t := &req.Topics[len(req.Topics)-1]
+	t.Partitions = t.Partitions[:len(t.Partitions)+1]
+	p := &room[0]
+	*p = kmsg.FetchRequestTopicPartition{}
 	p.Partition, p.CurrentLeaderEpoch, p.PartitionMaxBytes = r.id.Partition, r.state.LeaderEpoch, int32(n.cfg.FetchBytes)
 	p.FetchOffset, p.LastFetchedEpoch, p.LogStartOffset, p.HighWatermark = r.end, r.epochs.Latest(), r.start, r.hw
 	api.SetOffsetTag(&p.UnknownTags, api.FloorTag, r.floor)
-	room = append(room, p)
-	t := &req.Topics[len(req.Topics)-1]
-	t.Partitions = room[len(room)-1-len(t.Partitions) : len(room) : len(room)]
-	return room
 }
 
 // onPeerFetchResp takes a leader's answer to the fetch under way; any other answer is late and void.
@@ -143,8 +140,9 @@ func (n *Node) onPeerFetchResp(from int32, fromBoot uint64, m *PeerFetchResp) {
 	}
 	for ti := range m.Resp.Topics {
 		t := &m.Resp.Topics[ti]
+		replicas := n.repl.parts[t.TopicID]
 		for pi := range t.Partitions {
-			r := n.repl.parts[PartitionID{Topic: t.TopicID, Partition: t.Partitions[pi].Partition}]
+			r := replicas.at(t.Partitions[pi].Partition)
 			if r == nil || r.fetch != f || r.asked.num != m.Num || r.asked.epoch != r.state.LeaderEpoch || r.asked.offset != r.end || len(r.writes) > 0 {
 				continue
 			}
@@ -152,6 +150,7 @@ func (n *Node) onPeerFetchResp(from int32, fromBoot uint64, m *PeerFetchResp) {
 			n.fetched(r, &t.Partitions[pi])
 		}
 	}
+	n.cfg.Spares.KeepAnswer(m.Resp)
 }
 
 // fetched takes one partition of an answer that fits what was asked.

@@ -50,7 +50,7 @@ func (n *Node) controllerRequest(req kmsg.Request, info ctlInfo, done func(ctlRe
 	})
 	n.fwd.pending = append(n.fwd.pending, f)
 	n.send(leader, &PeerMessage{Forward: &Forward{
-		Num: f.num, Term: n.rn.BasicStatus().GetTerm(), CtrlBoot: boot, Req: req, Cause: info.cause, Via: info.via, Op: info.op,
+		Num: f.num, Term: n.rn.status().Term, CtrlBoot: boot, Req: req, Cause: info.cause, Via: info.via, Op: info.op,
 	}})
 }
 

@@ -29,8 +29,9 @@ func (n *Node) noteISR(r *replica) {
 }
 
 // wantISR is the ISR as it should be: this node, the members that do not lag, and those that have caught up.
-func (n *Node) wantISR(r *replica) []int32 {
-	want := []int32{n.cfg.ID}
+// It is written into room.
+func (n *Node) wantISR(r *replica, room []int32) []int32 {
+	want := append(room[:0], n.cfg.ID)
 	for i := range r.followers {
 		f := &r.followers[i]
 		member := slices.Contains(r.state.ISR, f.id)
@@ -62,18 +63,17 @@ func (n *Node) alterISRs() {
 		return
 	}
 	due := n.repl.isrDue
-	n.repl.isrDue = nil
+	n.repl.isrDue = make([]*replica, 0, len(due))
 	slices.SortFunc(due, func(a, b *replica) int { return comparePartition(a.id, b.id) })
-	req := kmsg.NewPtrAlterPartitionRequest()
-	req.Version = req.MaxVersion()
-	req.BrokerID, req.BrokerEpoch = n.cfg.ID, int64(n.cfg.Boot)
+	var topics []kmsg.AlterPartitionRequestTopic
+	var room [8]int32
 	var asked []askedISR
 	for _, r := range due {
 		r.isISRDue = false
 		if r.deleted || r.role != replicaLeader || r.alter.under || n.now < r.alter.notBefore {
 			continue
 		}
-		want := n.wantISR(r)
+		want := n.wantISR(r, room[:])
 		if slices.Equal(want, r.state.ISR) && !r.alter.unsure {
 			continue
 		}
@@ -84,14 +84,17 @@ func (n *Node) alterISRs() {
 		}
 		if n.cfg.Bugs.Has(bugs.ISRShrinkBeforeCommit) && len(want) < len(r.state.ISR) {
 			n.bugHit(bugs.ISRShrinkBeforeCommit)
-			r.state.ISR = want
+			r.state.ISR = slices.Clone(want)
 			n.advanceHW(r)
 		}
 		r.alter.under = true
 		asked = append(asked, askedISR{r, r.state.PartitionEpoch})
-		addAlter(req, r, want, n.bootOf)
+		topics = addAlter(topics, r, want, n.bootOf)
 	}
 	if len(asked) > 0 {
+		req := kmsg.NewPtrAlterPartitionRequest()
+		req.Version = req.MaxVersion()
+		req.BrokerID, req.BrokerEpoch, req.Topics = n.cfg.ID, int64(n.cfg.Boot), topics
 		n.controllerRequest(req, ctlInfo{cause: "alter_partition"}, func(res ctlResult) { n.altered(asked, res) })
 	}
 }
@@ -102,11 +105,11 @@ type askedISR struct {
 	epoch int32 // partition epoch that it was made for
 }
 
-func addAlter(req *kmsg.AlterPartitionRequest, r *replica, isr []int32, bootOf func(int32) uint64) {
-	if k := len(req.Topics); k == 0 || req.Topics[k-1].TopicID != r.id.Topic {
+func addAlter(topics []kmsg.AlterPartitionRequestTopic, r *replica, isr []int32, bootOf func(int32) uint64) []kmsg.AlterPartitionRequestTopic {
+	if k := len(topics); k == 0 || topics[k-1].TopicID != r.id.Topic {
 		t := kmsg.NewAlterPartitionRequestTopic()
 		t.TopicID = r.id.Topic
-		req.Topics = append(req.Topics, t)
+		topics = append(topics, t)
 	}
 	p := kmsg.NewAlterPartitionRequestTopicPartition()
 	p.Partition, p.LeaderEpoch, p.PartitionEpoch = r.id.Partition, r.state.LeaderEpoch, r.state.PartitionEpoch
@@ -115,8 +118,9 @@ func addAlter(req *kmsg.AlterPartitionRequest, r *replica, isr []int32, bootOf f
 		m.BrokerID, m.BrokerEpoch = id, int64(bootOf(id))
 		p.NewEpochISR = append(p.NewEpochISR, m)
 	}
-	t := &req.Topics[len(req.Topics)-1]
+	t := &topics[len(topics)-1]
 	t.Partitions = append(t.Partitions, p)
+	return topics
 }
 
 // altered takes the answer to an AlterPartition. It changes no ISR: applied commands do. It only frees the mark, so that

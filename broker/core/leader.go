@@ -100,6 +100,9 @@ func (n *Node) advanceHW(r *replica) {
 		n.bugHit(bugs.HWIsLeaderLEO)
 		end = r.durable
 	}
+	if end <= r.hw && len(r.waitHW) == 0 {
+		return // as for most partitions of a fetch
+	}
 	under := r.underMinISR()
 	if under {
 		end = min(end, r.found)

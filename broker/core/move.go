@@ -100,7 +100,7 @@ func (n *Node) onLeaderMove(from int32, m *LeaderMove) {
 		}
 		return
 	}
-	r := n.repl.parts[m.Part]
+	r := n.repl.parts.get(m.Part)
 	switch {
 	case r == nil || r.role != replicaLeader || r.state.PartitionEpoch != m.Epoch || n.leave.asked:
 	case m.Phase == MovePrepare:

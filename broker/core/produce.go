@@ -32,8 +32,10 @@ type produceCall struct {
 	resp  *kmsg.ProduceResponse
 	parts []producePart
 	left  int // parts without an outcome
-	timer *timer
+	timer timer
 	done  bool
+
+	one [1]producePart // room for parts
 
 	unpacked int // bytes of compressed batches that were looked into
 }
@@ -57,6 +59,7 @@ type producePart struct {
 
 func (n *Node) onProduce(rq *request, req *kmsg.ProduceRequest) {
 	c := &produceCall{rq: rq, req: req, resp: req.ResponseKind().(*kmsg.ProduceResponse)}
+	c.parts = c.one[:0]
 	c.resp.Topics = make([]kmsg.ProduceResponseTopic, len(req.Topics))
 	for ti := range req.Topics {
 		qt, at := &req.Topics[ti], &c.resp.Topics[ti]
@@ -96,7 +99,8 @@ func (n *Node) dropBacklog(c *conn) {
 
 // admit appends a request's batches, or has it wait behind those that wait for the disk.
 func (n *Node) admit(c *produceCall) {
-	c.timer = n.after(min(time.Duration(max(c.req.TimeoutMillis, 0))*time.Millisecond, maxProduceWait), func() { n.produceLate(c) })
+	c.timer.f = func() { n.produceLate(c) }
+	n.again(&c.timer, min(time.Duration(max(c.req.TimeoutMillis, 0))*time.Millisecond, maxProduceWait))
 	if len(n.repl.backlog) > 0 || n.repl.queued >= n.cfg.MaxQueuedDiskBytes {
 		n.repl.backlog = append(n.repl.backlog, c)
 		return
@@ -262,7 +266,7 @@ func (n *Node) setProduceError(p *producePart, code int16) {
 		t = p.r.topic // a snapshot may have taken the place of the one that was found
 	}
 	if t != nil {
-		if r := n.repl.parts[PartitionID{Topic: t.ID, Partition: a.Partition}]; r != nil && r.role == replicaLeader {
+		if r := n.repl.parts.get(PartitionID{Topic: t.ID, Partition: a.Partition}); r != nil && r.role == replicaLeader {
 			a.LogStartOffset = r.start
 		}
 	}

@@ -35,7 +35,7 @@ type proposalResult struct {
 // many repeats.
 func (n *Node) propose(info ctlInfo, change meta.Change, done func(proposalResult)) {
 	n.noteRole()
-	st := n.rn.BasicStatus()
+	st := n.rn.raw.BasicStatus()
 	n.attempt++
 	cmd := &meta.Command{
 		Proposer: n.cfg.ID, ProposerTerm: st.GetTerm(), ProposerBoot: n.cfg.Boot, Attempt: n.attempt,
@@ -55,7 +55,7 @@ func (n *Node) propose(info ctlInfo, change meta.Change, done func(proposalResul
 		ev.Error = fmt.Sprintf("Cannot propose: this node (id=%d) is not the leader (state=%s, leader=%d)", n.cfg.ID, state, ev.Leader)
 	}
 	if ev.Error == "" {
-		if err := n.rn.Propose(cmd.Encode()); err != nil { // no leader, or too much uncommitted
+		if err := n.rn.edit().Propose(cmd.Encode()); err != nil { // no leader, or too much uncommitted
 			ev.Outcome, ev.Error = history.ProposeDropped, err.Error()
 		}
 	}

@@ -6,7 +6,6 @@ import (
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/proto"
 
 	"soak/broker/bugs"
 	"soak/broker/meta"
@@ -24,7 +23,7 @@ func (n *Node) initRaft(boot Boot) error {
 	}
 	n.store = w
 	n.applied = w.snapshotIndex()
-	n.rn, err = raft.NewRawNode(&raft.Config{
+	n.rn.raw, err = raft.NewRawNode(&raft.Config{
 		ID:              uint64(n.cfg.ID),
 		ElectionTick:    electionTicks,
 		HeartbeatTick:   heartbeatTicks,
@@ -43,7 +42,8 @@ func (n *Node) initRaft(boot Boot) error {
 	if err != nil {
 		return fmt.Errorf("raft: %w", err)
 	}
-	n.tickAt(n.now + int64(raftTick) + n.tickPhase())
+	n.ticks.f = n.tick
+	n.timers.set(&n.ticks, n.now+int64(raftTick)+n.tickPhase())
 	return nil
 }
 
@@ -54,26 +54,25 @@ func (n *Node) tickPhase() int64 {
 	return int64(raftTick) * int64(i) / int64(len(n.cfg.Peers))
 }
 
-// tickAt sets raft's next tick. A node that was stalled catches up, with a bound; ticks before that are forgotten.
-func (n *Node) tickAt(at int64) {
-	n.timers.at(at, func() {
-		n.rn.Tick()
-		for owed := 1; owed < maxTicksOwed && at+int64(raftTick) <= n.now; owed++ {
-			at += int64(raftTick)
-			n.rn.Tick()
-		}
-		if at+int64(raftTick) <= n.now {
-			at = n.now
-		}
-		n.noteRole()
-		n.tickAt(at + int64(raftTick))
-	})
+// tick is raft's tick, and sets the next. A node that was stalled catches up, with a bound; ticks before that are forgotten.
+func (n *Node) tick() {
+	at := n.ticks.at
+	n.rn.edit().Tick()
+	for owed := 1; owed < maxTicksOwed && at+int64(raftTick) <= n.now; owed++ {
+		at += int64(raftTick)
+		n.rn.edit().Tick()
+	}
+	if at+int64(raftTick) <= n.now {
+		at = n.now
+	}
+	n.noteRole()
+	n.timers.set(&n.ticks, at+int64(raftTick))
 }
 
 // AmILeader reports whether this node is the raft leader, and so the controller. It says nothing of whether
 // the group has a leader: that is LeaderStatus, and no caller derives the one from the other.
 func (n *Node) AmILeader() bool {
-	now := n.rn.BasicStatus().RaftState == raft.StateLeader
+	now := n.rn.status().Role == history.RoleLeader
 	if n.cfg.Bugs.Has(bugs.CachedIsLeader) {
 		if n.wasLeader != now {
 			n.bugHit(bugs.CachedIsLeader)
@@ -86,8 +85,8 @@ func (n *Node) AmILeader() bool {
 // LeaderStatus reports which node is the raft leader as far as this node knows, whether one is known, and this node's
 // own role. On a follower known is true as soon as some leader is known; it does not mean "I am the leader".
 func (n *Node) LeaderStatus() (leader int32, known bool, role history.Role) {
-	st := n.rn.BasicStatus()
-	return int32(st.Lead), st.Lead != raft.None, roleOf(st.RaftState)
+	st := n.rn.status()
+	return st.Leader, st.Leader != int32(raft.None), st.Role
 }
 
 func roleOf(s raft.StateType) history.Role {
@@ -105,8 +104,7 @@ func roleOf(s raft.StateType) history.Role {
 // noteRole tells of a change of term, role or known leader, and lets the parts that depend on it know. It is called after
 // everything that may have stepped raft.
 func (n *Node) noteRole() {
-	st := n.rn.BasicStatus()
-	r := history.RoleChange{Term: st.GetTerm(), Role: roleOf(st.RaftState), Leader: int32(st.Lead)}
+	r := n.rn.status()
 	if r == n.role {
 		return
 	}
@@ -143,14 +141,14 @@ func (n *Node) onRaft(from int32, m *pb.Message) {
 		return // damaged, or another cluster's: the sender asks again
 	}
 	// An error here is a message raft does not want (unknown peer, dropped proposal): nothing to do, the sender asks again.
-	_ = n.rn.Step(m)
+	_ = n.rn.edit().Step(m)
 	n.noteRole()
 }
 
 // raftReady carries out what raft has ready, until it has no more.
 func (n *Node) raftReady() {
-	for n.rn.HasReady() {
-		rd := n.rn.Ready()
+	for n.rn.hasReady() {
+		rd := n.rn.edit().Ready()
 		for _, rs := range rd.ReadStates {
 			n.readConfirmed(rs)
 		}
@@ -189,23 +187,23 @@ func (n *Node) raftReady() {
 func (n *Node) raftSave(m *pb.Message, mustSync bool, votes []*pb.Message) {
 	op := DiskOp{Kind: OpRaftSave, Entries: m.GetEntries(), Snapshot: m.GetSnapshot()}
 	if m.Term != nil || m.Vote != nil || m.Commit != nil {
-		op.HardState = &pb.HardState{Term: proto.Uint64(m.GetTerm()), Vote: proto.Uint64(m.GetVote()), Commit: proto.Uint64(m.GetCommit())}
+		op.HardState = &pb.HardState{Term: m.Term, Vote: m.Vote, Commit: m.Commit} // raft sets all three or none
 	}
-	responses := m.GetResponses()
+	responses, entries, snapshot, hard := m.GetResponses(), op.Entries, op.Snapshot, op.HardState
 	// Without responses nobody is told, so durability is not asked for (raft's rule for MsgStorageAppend).
 	op.Sync = mustSync || len(responses) > 0 || len(votes) > 0
 	if op.Snapshot != nil {
 		n.snaps.installing++
 	}
 	n.submit(op, func(*DiskDone) {
-		if op.Snapshot != nil {
+		if snapshot != nil {
 			n.snaps.installing--
-			n.store.install(op.Snapshot)
-			n.restore(op.Snapshot, history.SnapshotInstalled)
+			n.store.install(snapshot)
+			n.restore(snapshot, history.SnapshotInstalled)
 		}
-		n.store.append(op.Entries)
-		if op.HardState != nil {
-			_ = n.store.SetHardState(op.HardState) // in memory there are no errors
+		n.store.append(entries)
+		if hard != nil {
+			_ = n.store.SetHardState(hard) // in memory there are no errors
 		}
 		n.stepAll(responses)
 		n.stepAll(votes)
@@ -216,7 +214,7 @@ func (n *Node) raftSave(m *pb.Message, mustSync bool, votes []*pb.Message) {
 func (n *Node) stepAll(ms []*pb.Message) {
 	for _, m := range ms {
 		if m.GetTo() == uint64(n.cfg.ID) {
-			if err := n.rn.Step(m); err != nil && err != raft.ErrProposalDropped {
+			if err := n.rn.edit().Step(m); err != nil && err != raft.ErrProposalDropped {
 				n.fatal(fmt.Errorf("raft refuses its own storage's answer: %w", err))
 			}
 		} else {

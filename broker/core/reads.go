@@ -56,7 +56,7 @@ func (n *Node) askRead(rs []*read) {
 	n.reads.next++
 	b := &readBatch{ctx: n.reads.next, reads: rs}
 	n.reads.asked = append(n.reads.asked, b)
-	n.rn.ReadIndex(n.readContext(b.ctx))
+	n.rn.edit().ReadIndex(n.readContext(b.ctx))
 	// The next look is when the first of them may give up, at the latest after the retry period.
 	wait := readRetry
 	for _, r := range rs {

@@ -97,7 +97,7 @@ func TestALateConfirmationOfAnEarlierBootsReadIsVoid(t *testing.T) {
 		t.Fatalf("%d reads are under way: the test shows nothing", len(n.reads.asked))
 	}
 	confirm := func(ctx []byte) {
-		m := &pb.Message{Type: pb.MsgReadIndexResp.Enum(), From: new(uint64(l)), To: new(uint64(f)), Term: new(n.rn.BasicStatus().GetTerm()), Index: new(n.applied), Entries: []*pb.Entry{{Data: ctx}}}
+		m := &pb.Message{Type: pb.MsgReadIndexResp.Enum(), From: new(uint64(l)), To: new(uint64(f)), Term: new(n.rn.status().Term), Index: new(n.applied), Entries: []*pb.Entry{{Data: ctx}}}
 		c.step(c.nodes[f], PeerInput{&PeerMessage{From: l, To: f, FromBoot: 1, Raft: m}})
 		c.run(50 * time.Millisecond)
 	}
@@ -292,7 +292,7 @@ func TestALostPartOfAnAlterPartitionIsAskedForAgain(t *testing.T) {
 			return ok && change.Name == "orders" && change.Partition == 1 && len(change.ISR) == 3
 		})
 	}
-	second := n.repl.parts[PartitionID{Topic: n.state.Topic("orders").ID, Partition: 1}]
+	second := n.repl.parts.get(PartitionID{Topic: n.state.Topic("orders").ID, Partition: 1})
 	c.start(back)
 	for end := c.now + int64(10*time.Second); !second.alter.under && c.now < end; {
 		c.run(time.Millisecond)

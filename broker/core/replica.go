@@ -16,16 +16,18 @@ import (
 // nothing) follows from applied metadata alone, and only once this broker's registration in this boot is applied: while
 // older entries of the raft log are applied at a start, states of the past go by that must not be acted on.
 type replication struct {
-	parts   map[PartitionID]*replica // for look-ups only, never ranged over
-	order   []*replica               // the same, ascending by PartitionID
-	active  bool                     // this boot's registration is applied
-	queued  int64                    // bytes appended and not yet on disk
-	touched []*replica               // what parked fetches may be waiting for has changed since the last Ready
-	isrDue  []*replica               // whose ISR is to be looked at in the next Ready
+	parts   replicaTable
+	order   []*replica // the same, ascending by PartitionID
+	active  bool       // this boot's registration is applied
+	queued  int64      // bytes appended and not yet on disk
+	touched []*replica // what parked fetches may be waiting for has changed since the last Ready
+	isrDue  []*replica // whose ISR is to be looked at in the next Ready
 
 	fetchers []*fetcher // as follower: one a leader, ascending by leader
 	nextNum  uint64     // of the last fetch sent
 	parked   []*fetchCall
+	awake    []*fetchCall // room for those that wakeFetches answers
+	calls    spare[fetchCall]
 
 	backlog []*produceCall // waiting for queued bytes to become fewer, in the order in which they came
 	waiting int            // produce requests without an answer yet
@@ -96,7 +98,7 @@ type replica struct {
 }
 
 func (n *Node) initReplication(boot Boot) {
-	n.repl.parts = map[PartitionID]*replica{}
+	n.repl.parts = replicaTable{}
 	n.repl.nextNum = n.cfg.Boot << 32 // an answer to an earlier boot's fetch matches none of this one's
 	for _, l := range boot.Logs {
 		r := n.addReplica(l.ID)
@@ -117,7 +119,7 @@ func (n *Node) addReplica(id PartitionID) *replica {
 	r := &replica{id: id, replicaLog: replicaLog{producers: producers.New(0)}}
 	at, _ := slices.BinarySearchFunc(n.repl.order, id, func(r *replica, id PartitionID) int { return comparePartition(r.id, id) })
 	n.repl.order = slices.Insert(n.repl.order, at, r)
-	n.repl.parts[id] = r
+	n.repl.parts.add(r)
 	if limit := n.cacheLimit(); limit < int(n.cfg.CacheBytes) {
 		for _, o := range n.repl.order {
 			o.cache.evict(limit, o.durable)
@@ -140,7 +142,7 @@ func (n *Node) partitionChanged(at meta.Place, index uint64) {
 	if !slices.Contains(next.Replicas, n.cfg.ID) {
 		return
 	}
-	r := n.repl.parts[id]
+	r := n.repl.parts.get(id)
 	if r == nil {
 		r = n.addReplica(id)
 	}
@@ -227,7 +229,7 @@ func (n *Node) configsChanged(topic string) {
 // topicDeleted removes the replicas of a deleted topic and their logs.
 func (n *Node) topicDeleted(t *meta.Topic) {
 	for p := range t.Partitions {
-		if r := n.repl.parts[PartitionID{Topic: t.ID, Partition: int32(p)}]; r != nil {
+		if r := n.repl.parts.get(PartitionID{Topic: t.ID, Partition: int32(p)}); r != nil {
 			n.dropReplica(r)
 		}
 	}
@@ -238,7 +240,7 @@ func (n *Node) dropReplica(r *replica) {
 	r.deleted = true
 	n.resign(r, errUnknownTopicOrPartition)
 	n.touch(r)
-	delete(n.repl.parts, r.id)
+	n.repl.parts.remove(r)
 	n.repl.order = slices.DeleteFunc(n.repl.order, func(x *replica) bool { return x == r })
 	r.cache = cache{}
 	if r.onDisk {
@@ -342,14 +344,13 @@ func (n *Node) noteMoved(r *replica) {
 		n.repl.telling = true
 		n.after(tellEvery, func() {
 			n.repl.telling = false
-			moved := n.repl.moved
-			n.repl.moved = nil
-			for _, r := range moved {
+			for _, r := range n.repl.moved {
 				r.isMoved = false
 				if !r.deleted {
 					n.tell(r, "periodic")
 				}
 			}
+			n.repl.moved = emptied(n.repl.moved)
 		})
 	}
 }

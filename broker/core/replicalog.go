@@ -128,19 +128,20 @@ func (n *Node) write(r *replica, w *logWrite, op DiskOp) {
 	r.writes = append(r.writes, w)
 	n.repl.queued += w.bytes
 	op.Part = r.id
+	kind, offset := op.Kind, op.Offset // all of op would live as long as the operation
 	n.submit(op, func(d *DiskDone) {
 		n.repl.queued -= w.bytes
 		r.writes = slices.DeleteFunc(r.writes, func(x *logWrite) bool { return x == w })
 		if r.deleted {
 			return
 		}
-		if op.Kind == OpLogTruncate && d.End < w.end && r.end == w.end {
+		if kind == OpLogTruncate && d.End < w.end && r.end == w.end {
 			r.cutAt(d.End) // the offset lay inside a batch, which the disk cuts whole
 		}
-		if op.Kind == OpLogTrim {
-			n.floorRaised(r, op.Offset, d.End)
+		if kind == OpLogTrim {
+			n.floorRaised(r, offset, d.End)
 		}
-		if op.Kind == OpLogTruncate {
+		if kind == OpLogTruncate {
 			r.producers = knownProducers(d.Producers)
 			r.forgetCleaned()
 		}

@@ -17,7 +17,7 @@ func logNode(t *testing.T) (*Node, *replica) {
 	t.Helper()
 	n := &Node{
 		cfg: Config{ID: 1, Boot: 1, ReplicaLag: time.Second, CacheBytes: maxCacheReplica}, now: testStart, state: meta.NewState(),
-		disk: map[uint64]func(*DiskDone){}, conns: map[ConnID]*conn{},
+		disk: map[uint64]diskWait{}, conns: map[ConnID]*conn{},
 	}
 	n.initReplication(Boot{})
 	n.repl.active = true
@@ -45,9 +45,7 @@ func appendBatch(t *testing.T, n *Node, r *replica, epoch int32, values ...strin
 func complete(n *Node, done DiskDone) {
 	done.ID = n.out.Disk[0].ID
 	n.out.Disk = n.out.Disk[1:]
-	f := n.disk[done.ID]
-	delete(n.disk, done.ID)
-	f(&done)
+	n.onDiskDone(&done)
 }
 
 func TestTruncationBehindAppendsUnderWay(t *testing.T) {

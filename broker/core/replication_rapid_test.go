@@ -60,10 +60,10 @@ func (w *replicationWatch) check() {
 		id := PartitionID{Topic: w.topic, Partition: p}
 		for node := int32(1); node <= 3; node++ {
 			n := w.c.nodes[node]
-			if n.core == nil || n.core.repl.parts[id] == nil {
+			if n.core == nil || n.core.repl.parts.get(id) == nil {
 				continue
 			}
-			r := n.core.repl.parts[id]
+			r := n.core.repl.parts.get(id)
 			key := [2]int64{int64(node)<<32 | int64(n.boot), int64(p)}
 			if r.hw < w.hw[key] {
 				w.t.Fatalf("n%d: high watermark of partition %d went back from %d to %d", node, p, w.hw[key], r.hw)
@@ -149,7 +149,7 @@ func (w *replicationWatch) remembered(p int32, batches []testBatch) {
 	for node := int32(1); node <= 3; node++ {
 		n := w.c.nodes[node]
 		id := PartitionID{Topic: n.core.state.Topic(watchTopic).ID, Partition: p}
-		if !n.core.repl.parts[id].producers.Equal(n.disk.log(id).producers()) {
+		if !n.core.repl.parts.get(id).producers.Equal(n.disk.log(id).producers()) {
 			w.t.Fatalf("partition %d: n%d does not remember what its log holds", p, node)
 		}
 	}
@@ -242,10 +242,10 @@ func (w *replicationWatch) settle() {
 			for node := int32(1); node <= 3; node++ {
 				n := c.nodes[node]
 				t := n.core.state.Topic(watchTopic)
-				if t == nil || len(t.Partitions[p].ISR) != 3 || n.core.repl.parts[id(p)] == nil {
+				if t == nil || len(t.Partitions[p].ISR) != 3 || n.core.repl.parts.get(id(p)) == nil {
 					return false
 				}
-				r, first := n.core.repl.parts[id(p)], c.nodes[1].core.repl.parts[id(p)]
+				r, first := n.core.repl.parts.get(id(p)), c.nodes[1].core.repl.parts.get(id(p))
 				if r.hw != r.end || first == nil || r.end != first.end || r.durable != r.end || len(r.writes) > 0 || n.core.repl.waiting != 0 {
 					return false
 				}

@@ -70,7 +70,7 @@ func replicaOn(c *testCluster, id int32, topic string) *replica {
 	if n == nil || n.state.Topic(topic) == nil {
 		return nil
 	}
-	return n.repl.parts[PartitionID{Topic: n.state.Topic(topic).ID}]
+	return n.repl.parts.get(PartitionID{Topic: n.state.Topic(topic).ID})
 }
 
 // leads waits until a node leads partition 0 and knows it, and returns it.

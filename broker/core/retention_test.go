@@ -42,7 +42,7 @@ func produceNow(c *testCluster, id int32, topic string, values ...string) {
 
 func replicaAt(c *testCluster, id int32, topic string) *replica {
 	n := c.nodes[id].core
-	return n.repl.parts[PartitionID{Topic: n.state.Topic(topic).ID}]
+	return n.repl.parts.get(PartitionID{Topic: n.state.Topic(topic).ID})
 }
 
 func starts(c *testCluster, topic string) (out []int64) {

@@ -35,7 +35,7 @@ func neverLed(t *testing.T, set bugs.Set) (moved, idle int) {
 			moved++
 		}
 		leader := c.nodes[p.Leader].core
-		if leader.repl.parts[PartitionID{Topic: topic.ID, Partition: int32(i)}].role != replicaLeader {
+		if leader.repl.parts.get(PartitionID{Topic: topic.ID, Partition: int32(i)}).role != replicaLeader {
 			idle++
 		}
 	}

@@ -13,6 +13,8 @@ type sessions struct {
 	graceUntil int64     // until then everyone counts as live: the node has just started, or was itself stalled
 	hbSeq      uint64
 	booted     int64
+
+	beat, watch timer
 }
 
 type session struct {
@@ -31,6 +33,7 @@ func (n *Node) initSessions() {
 	for _, p := range n.cfg.Peers {
 		n.sessions.peers = append(n.sessions.peers, session{id: p, live: true})
 	}
+	n.sessions.beat.f, n.sessions.watch.f = n.heartbeat, n.watchSessions
 	n.heartbeat()
 	n.watchSessions()
 }
@@ -38,15 +41,15 @@ func (n *Node) initSessions() {
 // heartbeat tells every node, in a fixed rhythm, that this broker lives.
 func (n *Node) heartbeat() {
 	n.sendHeartbeat()
-	n.after(n.cfg.heartbeatEvery(), n.heartbeat)
+	n.again(&n.sessions.beat, n.cfg.heartbeatEvery())
 }
 
 func (n *Node) sendHeartbeat() {
 	n.sessions.hbSeq++
-	gone := n.gone()
+	beat := &Heartbeat{Seq: n.sessions.hbSeq, Leaving: n.leave.asked, Gone: n.gone()}
 	for _, p := range n.cfg.Peers {
 		if p != n.cfg.ID {
-			n.send(p, &PeerMessage{Heartbeat: &Heartbeat{Seq: n.sessions.hbSeq, Leaving: n.leave.asked, Gone: gone}})
+			n.send(p, &PeerMessage{Heartbeat: beat})
 		}
 	}
 }
@@ -129,7 +132,7 @@ func (n *Node) watchSessions() {
 	if expired {
 		n.electorExpiry()
 	}
-	n.after(n.nextExpiry(), n.watchSessions)
+	n.again(&n.sessions.watch, n.nextExpiry())
 }
 
 // bootOf is the boot id that a broker registered with, as applied here; 0 if it is not registered.

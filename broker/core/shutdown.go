@@ -121,7 +121,7 @@ func (n *Node) askToLeave() {
 				n.left("no majority of the nodes stays")
 				return
 			}
-			n.rn.TransferLeader(uint64(n.heir()))
+			n.rn.edit().TransferLeader(uint64(n.heir()))
 			n.noteRole()
 			again(electionTicks * raftTick) // raft gives a transfer up after an election time-out
 		})
@@ -130,7 +130,7 @@ func (n *Node) askToLeave() {
 
 // heir is the node to which a leaving controller hands raft's leadership: the living one with the longest log. There is one where a majority stays.
 func (n *Node) heir() int32 {
-	progress := n.rn.Status().Progress
+	progress := n.rn.raw.Status().Progress
 	heir, longest := int32(0), uint64(0)
 	for _, id := range n.cfg.Peers {
 		if id == n.cfg.ID || !n.replicaLive(id) {

@@ -114,7 +114,7 @@ func (n *Node) followState(old *meta.State) {
 		was := old.Partition(at.ID())
 		if was == nil || was.PartitionEpoch != p.PartitionEpoch {
 			n.partitionChanged(at, 0)
-		} else if r := n.repl.parts[at.ID()]; r != nil {
+		} else if r := n.repl.parts.get(at.ID()); r != nil {
 			r.topic = at.Topic
 			if r.role == replicaLeader {
 				n.advanceHW(r) // min.insync.replicas may have been lowered
@@ -141,11 +141,11 @@ func (n *Node) snapshotSent(m *pb.Message) {
 	patience := snapshotPatience + time.Duration(len(m.GetSnapshot().GetData()))*time.Second/snapshotRate
 	n.after(patience, func() {
 		waits := false
-		n.rn.WithProgress(func(id uint64, _ raft.ProgressType, pr tracker.Progress) {
+		n.rn.raw.WithProgress(func(id uint64, _ raft.ProgressType, pr tracker.Progress) {
 			waits = waits || id == to && pr.State == tracker.StateSnapshot
 		})
 		if waits && n.AmILeader() {
-			n.rn.ReportSnapshot(to, raft.SnapshotFailure) // at the follower's next sign of life it is sent again
+			n.rn.edit().ReportSnapshot(to, raft.SnapshotFailure) // at the follower's next sign of life it is sent again
 			n.noteRole()
 		}
 	})

@@ -152,10 +152,10 @@ func TestALogWhoseTopicNoSnapshotKnowsGoes(t *testing.T) {
 	c.start(id)
 	c.waitReady()
 	c.run(time.Second)
-	if c.nodes[id].disk.logs[orphan] != nil || c.nodes[id].core.repl.parts[orphan] != nil {
+	if c.nodes[id].disk.logs[orphan] != nil || c.nodes[id].core.repl.parts.get(orphan) != nil {
 		t.Error("the log of no topic is still there")
 	}
-	if c.nodes[id].core.repl.parts[kept] == nil {
+	if c.nodes[id].core.repl.parts.get(kept) == nil {
 		t.Error("a log of a topic is gone")
 	}
 }
@@ -211,7 +211,7 @@ func TestADamagedSnapshotIsNotInstalled(t *testing.T) {
 	good := n.state.Snapshot()
 	bad := slices.Clone(good)
 	bad[len(bad)/2] ^= 1
-	term := n.rn.BasicStatus().GetTerm()
+	term := n.rn.status().Term
 	for name, s := range map[string]*pb.Snapshot{
 		"damaged":           {Data: bad, Metadata: &pb.SnapshotMetadata{Index: proto.Uint64(n.applied + 100), Term: &term, ConfState: n.store.conf}},
 		"another cluster's": {Data: good, Metadata: &pb.SnapshotMetadata{Index: proto.Uint64(n.applied + 100), Term: &term, ConfState: &pb.ConfState{Voters: []uint64{1, 2}}}},

@@ -42,7 +42,7 @@ func (n *Node) startupHeard() {
 	if n.startup.first && !n.startup.campaigned && n.cfg.ID == n.cfg.Peers[0] && n.heardFromMajority() {
 		n.startup.campaigned = true
 		if _, known, _ := n.LeaderStatus(); !known {
-			_ = n.rn.Campaign() // its only error is a raft that cannot campaign; the election timeout comes anyway
+			_ = n.rn.edit().Campaign() // its only error is a raft that cannot campaign; the election timeout comes anyway
 			n.noteRole()
 		}
 	}

@@ -12,13 +12,13 @@ type timer struct {
 	at    int64
 	order uint64 // timers due at the same instant fire in the order they were set
 	f     func()
-	in    *timers
-	index int // in the heap, -1 when not in it
+	in    *timers // nil while it is not set
+	index int     // in the heap
 }
 
 // cancel takes the timer out of the heap at once: clients choose how long some would wait.
 func (t *timer) cancel() {
-	if t != nil && t.index >= 0 {
+	if t != nil && t.in != nil {
 		heap.Remove(&t.in.h, t.index)
 	}
 }
@@ -36,10 +36,17 @@ type timers struct {
 }
 
 func (ts *timers) at(when int64, f func()) *timer {
-	ts.order++
-	t := &timer{at: when, order: ts.order, f: f, in: ts}
-	heap.Push(&ts.h, t)
+	t := &timer{f: f}
+	ts.set(t, when)
 	return t
+}
+
+// set has a timer go off at a time, instead of when it was set for. Who needs one often keeps it.
+func (ts *timers) set(t *timer, when int64) {
+	t.cancel()
+	ts.order++
+	t.at, t.order, t.in = when, ts.order, ts
+	heap.Push(&ts.h, t)
 }
 
 // fire runs all timers that are due at now. A timer set by one of them for now or earlier waits for the next
@@ -83,7 +90,7 @@ func (h *timerHeap) Pop() any {
 	old := *h
 	t := old[len(old)-1]
 	old[len(old)-1] = nil
-	t.index = -1
+	t.in = nil
 	*h = old[:len(old)-1]
 	return t
 }

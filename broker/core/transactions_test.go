@@ -284,7 +284,7 @@ func TestAJournalStaysShortAndKeepsItsState(t *testing.T) {
 	}
 	c.run(time.Second)
 	for id := int32(1); id <= 3; id++ {
-		if r := c.nodes[id].core.repl.parts[part]; r.end-r.start > 2*testSnapshotEntries {
+		if r := c.nodes[id].core.repl.parts.get(part); r.end-r.start > 2*testSnapshotEntries {
 			t.Errorf("n%d keeps the offsets %d to %d", id, r.start, r.end)
 		}
 	}

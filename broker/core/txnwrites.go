@@ -119,7 +119,7 @@ func (n *Node) writeMarker(part PartitionID, p txn.Producer, m batch.Marker, don
 			done(errRequestTimedOut)
 		}
 	}
-	switch r := n.repl.parts[part]; {
+	switch r := n.repl.parts.get(part); {
 	case r == nil || r.role != replicaLeader || r.held != nil || r.producers == nil:
 		done(errNotLeader)
 	case r.topic.Name != GroupsTopic:
