@@ -41,6 +41,7 @@ func (s *State) Apply(index uint64, c *Command) Result {
 	s.Index = index
 	var r Result
 	c.Do.apply(s, &r)
+	r.Changes = slices.Grow(r.Changes, len(r.Touched))
 	for _, t := range r.Touched {
 		p := t.Topic.Partitions[t.Partition]
 		r.Changes = append(r.Changes, history.PartitionChange{

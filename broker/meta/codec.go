@@ -111,6 +111,16 @@ func (c *codec) str(s *string) {
 	*s, c.buf = string(c.buf[:n]), c.buf[n:]
 }
 
+// ids is list for the most frequent kind of list.
+func (c *codec) ids(l *[]int32) {
+	if n := c.count(len(*l), 1); c.reading && n > 0 {
+		*l = make([]int32, n)
+	}
+	for i := range *l {
+		c.i32(&(*l)[i])
+	}
+}
+
 // fields codes what pointers point to, in their order.
 func (c *codec) fields(pointers ...any) {
 	for _, p := range pointers {
@@ -124,7 +134,7 @@ func (c *codec) fields(pointers ...any) {
 		case *TopicID:
 			c.raw(p[:])
 		case *[]int32:
-			list(c, p, 1, func(id *int32, c *codec) { c.i32(id) })
+			c.ids(p)
 		case *[]string:
 			list(c, p, 1, func(s *string, c *codec) { c.str(s) })
 		case *[]Config:
@@ -132,7 +142,7 @@ func (c *codec) fields(pointers ...any) {
 		case *[]NewPartition:
 			list(c, p, 3, (*NewPartition).code)
 		default:
-			panic(fmt.Sprintf("meta: a %T has no encoding", p))
+			panic("meta: a field of a type without an encoding") // to name it would put all fields on the heap
 		}
 	}
 }

@@ -1,6 +1,9 @@
 package meta
 
-import "fmt"
+import (
+	"fmt"
+	"strconv"
+)
 
 // Command is one entry of the metadata log.
 type Command struct {
@@ -137,7 +140,7 @@ func (r *Register) Key() string      { return fmt.Sprintf("broker-%d", r.Broker.
 func (t *CreateTopic) Key() string   { return t.Name }
 func (t *DeleteTopic) Key() string   { return t.Name }
 func (a *AlterConfigs) Key() string  { return a.Name }
-func (a *At) Key() string            { return fmt.Sprintf("%s-%d", a.Name, a.Partition) }
+func (a *At) Key() string            { return a.Name + "-" + strconv.Itoa(int(a.Partition)) }
 func (*NewProducerID) Key() string   { return "" }
 func (a *AddPartitions) Key() string { return a.Name }
 

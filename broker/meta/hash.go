@@ -9,7 +9,7 @@ import (
 // chain folds an applied command and what it did into the state's chained hash: two nodes with the same chain at an
 // index made the same changes all the way.
 func (s *State) chain(c *Command, r *Result) {
-	w := codec{buf: make([]byte, 0, 256)}
+	w := codec{buf: make([]byte, 0, 96)}
 	w.buf = binary.BigEndian.AppendUint64(w.buf, s.Chain)
 	kind, key, refused := c.Kind(), c.Do.Key(), string(r.Refused)
 	w.fields(&s.Index, &kind, &key, &refused)

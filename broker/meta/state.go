@@ -150,7 +150,10 @@ func (t *Topic) MinISR(p int32) int {
 // Number is an integer configuration, def where it is not set. Its form was checked when it was
 // set.
 func (t *Topic) Number(key string, def int64) int64 {
-	v, _ := t.Config(key)
+	v, set := t.Config(key)
+	if !set {
+		return def
+	}
 	if i, err := strconv.ParseInt(v, 10, 64); err == nil {
 		return i
 	}
