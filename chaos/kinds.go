@@ -144,8 +144,10 @@ func FieldNames() []string {
 
 // KindOf is the kind with this name. Of an unknown one it knows no more than the name.
 func KindOf(name string) Kind {
-	if i := slices.IndexFunc(kinds, func(k Kind) bool { return k.Name == name }); i >= 0 {
-		return kinds[i]
+	for i := range kinds { // by index: a Kind is large, and the run loop asks with every input
+		if kinds[i].Name == name {
+			return kinds[i]
+		}
 	}
 	return Kind{Name: name, State: name}
 }

@@ -32,13 +32,13 @@ func (s *sim) startActors() {
 			return served.Max, false
 		},
 	})
-	s.at(s.now, func() { s.step(runloop.ActorsStarted{}) })
+	s.tell(runloop.ActorsStarted{})
 }
 
 // finishActors answers runloop.FinishActors.
 func (s *sim) finishActors() {
 	s.clients.FinishActors(s.now, func() {
-		s.at(s.now, func() { s.step(runloop.ActorsFinished{}) })
+		s.tell(runloop.ActorsFinished{})
 	})
 	s.pumpClients()
 }
@@ -48,6 +48,6 @@ func (s *sim) acted(op *history.Operation) {
 	s.hash.operation(op)
 	s.observe(op)
 	if _, _, proves := op.Coordinated(); proves {
-		s.at(s.now, func() { s.step(runloop.Acted{Op: op}) })
+		s.tell(runloop.Acted{Op: op})
 	}
 }

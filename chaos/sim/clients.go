@@ -27,13 +27,7 @@ func (s *sim) pumpClients() {
 	}
 	if wake := s.clients.Wake(); wake != 0 && (s.clientWake == 0 || wake < s.clientWake) {
 		s.clientWake = max(wake, s.now)
-		s.at(s.clientWake, func() {
-			if s.now >= s.clientWake {
-				s.clientWake = 0
-			}
-			s.clients.Tick(s.now)
-			s.pumpClients()
-		})
+		s.set(s.clientWake, clientTick{s})
 	}
 }
 
@@ -108,16 +102,12 @@ func (s *sim) answer(n *node, r *core.Response) {
 	l.passed++
 	at := max(s.now+s.latency(l), l.last+1)
 	l.last = at
-	conn, corr, resp, index := simclient.Conn(r.Conn), r.Corr, r.Kmsg, r.Index
+	a := s.arrivals.take()
+	*a = arrival{s: s, conn: simclient.Conn(r.Conn), corr: r.Corr, resp: r.Kmsg, index: r.Index}
 	if s.mix.Wire {
-		resp, index = s.answerThroughWire(r), 0 // the answer's own tag holds it
+		a.resp, a.index = s.answerThroughWire(r), 0 // the answer's own tag holds it
 	}
-	s.at(at, func() {
-		if !s.interceptAnswer(conn, corr, resp) {
-			s.clients.Answer(s.now, conn, corr, resp, index)
-		}
-		s.pumpClients()
-	})
+	s.set(at, a)
 }
 
 // closed informs a node that one of its connections has ended, after all that was sent on it: a

@@ -37,29 +37,41 @@ func (q *diskQueue) add(op *core.DiskOp) {
 func (q *diskQueue) run() {
 	n := q.n
 	ops := q.waiting
-	q.waiting = nil
 	q.busy = true
 	n.fs.Begin(n.s.now)
 	done := n.dir.Do(ops, func(files []vfs.File) error { return n.fs.SyncAll(files) })
 	at := n.fs.End()
+	clear(ops)
+	q.waiting = ops[:0]
 	q.until = at
-	life := n.life
+	c := n.s.commits.take()
+	*c = commit{q: q, life: n.life, done: done}
 	n.s.noteDisk(n)
 	n.crashWithin(n.s.now, at)
 	for i := range done {
 		// The node may stop because of this, even if the fault is healed before it knows.
 		n.doomed = n.doomed || done[i].Err != nil && n.broken > 0
 	}
-	n.s.at(at, func() {
-		if n.life != life {
-			return
-		}
-		for i := range done {
-			n.receive(&done[i])
+	n.s.set(at, c)
+}
+
+// commit is the end of what a queue has executed.
+type commit struct {
+	q    *diskQueue
+	life int
+	done []core.DiskDone
+}
+
+func (c *commit) happen() {
+	q, n := c.q, c.q.n
+	if n.life == c.life {
+		for i := range c.done {
+			n.receive(&c.done[i])
 		}
 		q.busy = false
 		q.kick()
-	})
+	}
+	n.s.commits = append(n.s.commits, c)
 }
 
 // kick begins with what waits, unless the node is held: its threads are, too.

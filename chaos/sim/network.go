@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+
 	"google.golang.org/protobuf/proto"
 
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -93,12 +95,32 @@ func (s *sim) sendPeer(m *core.PeerMessage) {
 	}
 	s.deliver(at, to, 0, core.PeerInput{Msg: m})
 	if s.mix.DuplicatePPM > 0 && chance(mix(s.seed, saltDuplicate, l.key(), t), s.mix.DuplicatePPM) {
-		again := *m
-		if m.Raft != nil {
-			again.Raft = proto.Clone(m.Raft).(*pb.Message) // raft owns what it is given
-		}
-		s.deliver(at+between(mix(s.seed, saltDuplicate, l.key(), t, 1), 1, int64(s.mix.SpikeMax)+2), to, 0, core.PeerInput{Msg: &again})
+		s.deliver(at+between(mix(s.seed, saltDuplicate, l.key(), t, 1), 1, int64(s.mix.SpikeMax)+2), to, 0, core.PeerInput{Msg: duplicate(m)})
 	}
+}
+
+// duplicate copies a message as far as its receiver owns it: see core.Spares. So does raft.
+func duplicate(m *core.PeerMessage) *core.PeerMessage {
+	again := *m
+	switch {
+	case m.Raft != nil:
+		again.Raft = proto.Clone(m.Raft).(*pb.Message)
+	case m.Fetch != nil:
+		req := *m.Fetch.Req
+		req.Topics = slices.Clone(req.Topics)
+		for i := range req.Topics {
+			req.Topics[i].Partitions = slices.Clone(req.Topics[i].Partitions)
+		}
+		again.Fetch = &core.PeerFetch{Num: m.Fetch.Num, Req: &req}
+	case m.FetchResp != nil:
+		resp := *m.FetchResp.Resp
+		resp.Topics = slices.Clone(resp.Topics)
+		for i := range resp.Topics {
+			resp.Topics[i].Partitions = slices.Clone(resp.Topics[i].Partitions)
+		}
+		again.FetchResp = &core.PeerFetchResp{Num: m.FetchResp.Num, Resp: &resp}
+	}
+	return &again
 }
 
 // link answers the link of an ordered pair.

@@ -189,7 +189,7 @@ func (n *node) carryOut(out *core.Output) {
 		n.onTurn = nil
 	}
 	for i := range out.Events {
-		s.event(out.Events[i])
+		s.event(&out.Events[i])
 	}
 	if out.Fatal != nil {
 		s.crashed(n, out.Fatal)

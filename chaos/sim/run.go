@@ -88,6 +88,10 @@ type sim struct {
 	frame      []byte       // encoded by throughWire, void after it
 	frames     bufio.Reader // reads it
 	spareInbox []core.Input
+	spares     core.Spares
+	tellings   unused[telling]
+	arrivals   unused[arrival]
+	commits    unused[commit]
 	observed   uint64 // sequence of the runner's own events
 	hash       hasher
 	audited    int64 // events of nodes and of the runner
@@ -171,7 +175,7 @@ func (s *sim) config(n *node) core.Config {
 	c := core.Config{
 		ID: n.id, Seed: s.seed, Boot: n.boot, Advertise: fmt.Sprintf("127.0.0.1:%d", 9090+n.id), Version: nodeVersion,
 		ElectionInterval: sc.ElectionInterval, SessionTimeout: sc.SessionTimeout, AutoCreate: true, Flush: sc.Flush, Bugs: s.o.Bugs,
-		RetentionCheck: sc.RetentionCheck, Repeats: s.o.Repeats,
+		RetentionCheck: sc.RetentionCheck, Repeats: s.o.Repeats, Spares: &s.spares,
 		SnapshotEntries: cmp.Or(sc.Thresholds.SnapshotEntries, s.mix.SnapshotEntries), TrailingEntries: sc.Thresholds.TrailingEntries,
 		FetchBytes: sc.Thresholds.FetchBytes, CacheBytes: sc.Thresholds.CacheBytes, MaxQueuedDiskBytes: sc.Thresholds.QueuedBytes,
 	}
@@ -209,14 +213,7 @@ func (s *sim) pumpLoop() {
 	}
 	if wake := max(s.loop.Wake(), s.now); !s.finished && (s.loopWake == 0 || wake < s.loopWake) {
 		s.loopWake = wake
-		s.at(wake, func() {
-			if s.now >= s.loopWake {
-				s.loopWake = 0
-			}
-			if !s.finished {
-				s.step(runloop.Tick{})
-			}
-		})
+		s.set(wake, loopTick{s})
 	}
 }
 
@@ -225,7 +222,7 @@ func (s *sim) act(a runloop.Action) {
 	case runloop.StartCluster:
 		for _, n := range s.nodes[1:] {
 			if err := n.start(); err != nil {
-				s.at(s.now, func() { s.step(runloop.ClusterStarted{Err: err}) })
+				s.tell(runloop.ClusterStarted{Err: err})
 				return
 			}
 		}
@@ -281,26 +278,26 @@ func (s *sim) done(op *history.Operation) {
 	if op.Consume != nil {
 		return // nobody asked for it
 	}
-	s.at(s.now, func() { s.step(runloop.OpDone{Op: op}) })
+	s.tell(runloop.OpDone{Op: op})
 }
 
 // event takes an audit event of a node.
-func (s *sim) event(e history.Event) {
+func (s *sim) event(e *history.Event) {
 	s.audited++
-	s.hash.event(&e)
-	s.observe(&e)
-	if s.loop.Concerns(&e) {
-		s.at(s.now, func() { s.step(runloop.EventSeen{Event: e}) })
+	s.hash.event(e)
+	s.observe(e)
+	if s.loop.Concerns(e) {
+		s.tell(runloop.EventSeen{Event: *e})
 	}
 	if events := s.audited; events%runloop.RecordedEvery == 0 {
-		s.at(s.now, func() { s.step(runloop.Recorded{Events: events}) })
+		s.tell(runloop.Recorded{Events: events})
 	}
 }
 
 // observation is an event of the runner itself.
 func (s *sim) observation(b history.Body) {
 	s.observed++
-	s.event(history.Event{Node: 0, Boot: 1, Seq: s.observed, Time: s.now, Body: b})
+	s.event(&history.Event{Node: 0, Boot: 1, Seq: s.observed, Time: s.now, Body: b})
 }
 
 func (s *sim) observe(record any) {

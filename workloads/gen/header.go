@@ -93,6 +93,9 @@ func AppendValue(buf []byte, h Header, size int, seed uint64) []byte {
 	return buf
 }
 
+// noCRC is what stands in the place of the checksum while that is computed.
+var noCRC [4]byte
+
 // ParseValue reads a value's identity. The error wraps ErrNotOurs or ErrCorrupt.
 func ParseValue(b []byte) (Header, error) {
 	if len(b) < len(magic) || string(b[:len(magic)]) != magic {
@@ -101,9 +104,9 @@ func ParseValue(b []byte) (Header, error) {
 	if len(b) < HeaderSize || len(b) > MaxValue {
 		return Header{}, fmt.Errorf("%w: %d bytes", ErrCorrupt, len(b))
 	}
-	var zero [4]byte
+
 	sum := crc32.Checksum(b[:crcAt], castagnoli)
-	sum = crc32.Update(sum, castagnoli, zero[:])
+	sum = crc32.Update(sum, castagnoli, noCRC[:])
 	sum = crc32.Update(sum, castagnoli, b[HeaderSize:])
 	if want := binary.LittleEndian.Uint32(b[crcAt:]); sum != want {
 		return Header{}, fmt.Errorf("%w: checksum %08x, value says %08x", ErrCorrupt, sum, want)

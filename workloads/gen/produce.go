@@ -2,6 +2,7 @@ package gen
 
 import (
 	"fmt"
+	"strconv"
 
 	"soak/history"
 )
@@ -71,6 +72,8 @@ type idleTopic struct {
 }
 
 type producer struct {
+	name        string
+	prefix      string // of its operations' ids
 	incarnation uint32
 	down        bool
 	idempotent  bool
@@ -108,6 +111,7 @@ func NewProduce(c ProduceConfig) (*Produce, error) {
 	p.producers = make([]producer, c.Producers)
 	for i := range p.producers {
 		p.producers[i] = producer{
+			name: producerName(i), prefix: fmt.Sprintf("p%d.", i+1),
 			incarnation: 1, idempotent: c.Idempotent && i%4 != 3,
 			born: c.Start - int64(i)*c.Lifetime/int64(c.Producers), // so that they do not all go at once
 			// Producers start at different partitions, so that one partition's batches come from all of them, spread in time.
@@ -184,8 +188,8 @@ func (p *Produce) send(id, at int, now int64) *history.Operation {
 	}
 	part := &p.partitions[at]
 	op := &history.Operation{
-		ID:     fmt.Sprintf("p%d.%d", id+1, who.ops),
-		Client: producerName(id),
+		ID:     who.prefix + strconv.FormatUint(who.ops, 10),
+		Client: who.name,
 		Invoke: now,
 		Produce: &history.ProduceOp{
 			Topic: part.topic, Partition: part.partition,

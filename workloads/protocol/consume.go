@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -21,11 +22,11 @@ func ConsumeRequest(wait time.Duration) *kmsg.FetchRequest {
 }
 
 // AddPartition adds a partition to a consumer's fetch, to be read from an offset in a leader epoch (-1: whichever the node is in).
+// A fetch whose topics were cut to none uses their memory again.
 func AddPartition(req *kmsg.FetchRequest, topic string, partition, epoch int32, offset int64) {
 	if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != topic {
-		t := kmsg.NewFetchRequestTopic()
-		t.Topic = topic
-		req.Topics = append(req.Topics, t)
+		req.Topics = slices.Grow(req.Topics, 1)[:n+1]
+		req.Topics[n] = kmsg.FetchRequestTopic{Topic: topic, Partitions: req.Topics[n].Partitions[:0]}
 	}
 	t := &req.Topics[len(req.Topics)-1]
 	t.Partitions = append(t.Partitions, fetchPartition(partition, epoch, offset, consumeBytes))

@@ -3,6 +3,7 @@ package loop
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"soak/history"
 	"soak/internal/workload"
@@ -47,7 +48,11 @@ func (l *Load) Next(now int64) (ops []*history.Operation, wake int64) {
 	}
 	for _, g := range l.generators {
 		due, at := g.Next(now)
-		ops, wake = append(ops, due...), min(wake, at)
+		if wake = min(wake, at); ops == nil {
+			ops = slices.Clip(due)
+		} else {
+			ops = append(ops, due...)
+		}
 	}
 	return ops, wake
 }

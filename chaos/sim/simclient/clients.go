@@ -149,6 +149,10 @@ func (c *Clients) Answer(now int64, id Conn, corr int32, resp kmsg.Response, ind
 	c.answered(now, cn, t, resp, index)
 }
 
+// KeepsAnswers reports whether what Answer is given on a connection may be read after it returns.
+// Actors do so. Record batches may always be.
+func (c *Clients) KeepsAnswers(id Conn) bool { return c.conns[id] == nil }
+
 // Closed reports that a connection ended: the node closed it or died, or it was reset. What was
 // asked on it may have been done.
 func (c *Clients) Closed(now int64, id Conn) {

@@ -3,6 +3,7 @@ package simclient
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -17,11 +18,11 @@ const fetchPause = int64(100 * time.Millisecond)
 
 // consumer reads some partitions from their leaders, each from offset 0 on.
 type consumer struct {
-	name  string
-	id    int
-	made  int // operations recorded
-	parts []*consumed
-	lanes []*fetchLane // by node, in the order of Config.Nodes
+	name   string
+	prefix string // of its operations' ids
+	made   int    // operations recorded
+	parts  []*consumed
+	lanes  []*fetchLane // by node, in the order of Config.Nodes
 }
 
 // consumed is a partition as one consumer reads it.
@@ -39,6 +40,10 @@ type fetchLane struct {
 	task task
 	sent int64
 	asks []ask
+
+	// req is the last fetch. Once it is answered its node is done with it, and it is used again.
+	req      *kmsg.FetchRequest
+	answered bool
 
 	// stale holds the fetches for old epochs that are under way. Then asks is empty.
 	stale []protocol.StaleFetch
@@ -64,7 +69,7 @@ func (c *Clients) Read(now int64, topics []gen.Topic) {
 		return
 	}
 	for i := range c.c.Readers {
-		r := &consumer{id: i + 1, name: fmt.Sprintf("consume-%d", i+1)}
+		r := &consumer{prefix: fmt.Sprintf("f%d.", i+1), name: fmt.Sprintf("consume-%d", i+1)}
 		for _, node := range c.c.Nodes {
 			l := &fetchLane{of: r, node: node}
 			l.task = task{kind: taskConsume, consumes: l}
@@ -119,7 +124,12 @@ func (c *Clients) poll(now int64, l *fetchLane) {
 	if len(l.asks) == 0 {
 		return
 	}
-	req := protocol.ConsumeRequest(readWait)
+	if !l.answered {
+		l.req = protocol.ConsumeRequest(readWait)
+	}
+	req := l.req
+	l.answered = false
+	req.Topics = req.Topics[:0]
 	for _, a := range l.asks {
 		a.of.asked = true
 		protocol.AddPartition(req, a.of.part.topic, a.of.part.partition, a.epoch, a.of.read.Offset)
@@ -150,6 +160,7 @@ func (c *Clients) consumeLost(now int64, l *fetchLane) {
 
 func (c *Clients) consumeAnswered(now int64, l *fetchLane, answer kmsg.Response) {
 	l.landed()
+	l.answered = true
 	resp, ok := answer.(*kmsg.FetchResponse)
 	if !ok || resp.ErrorCode != protocol.CodeNone {
 		c.consumeLost(now, l)
@@ -180,7 +191,7 @@ func (c *Clients) given(now int64, l *fetchLane, a ask, rp *kmsg.FetchResponseTo
 }
 
 func (c *Clients) give(now int64, l *fetchLane, op *history.Operation) {
-	op.ID, op.Client, op.Invoke = fmt.Sprintf("f%d.%d", l.of.id, l.of.made), l.of.name, l.sent
+	op.ID, op.Client, op.Invoke = l.of.prefix+strconv.Itoa(l.of.made), l.of.name, l.sent
 	l.of.made++
 	c.done(now, op)
 }
