@@ -1,14 +1,12 @@
 package history
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"reflect"
 	"strconv"
-	"strings"
 	"time"
-	"unicode/utf8"
+
+	"soak/history/internal/quickjson"
 )
 
 // AppendEvent appends e to buf as one flat JSON object, without a newline. Every broker does it for
@@ -20,8 +18,7 @@ func AppendEvent(buf []byte, e *Event) []byte {
 	buf = appendHead(buf, e)
 	buf = append(buf, `,"time":`...)
 	buf = strconv.AppendInt(buf, e.Time, 10)
-	buf = appendFields(buf, reflect.ValueOf(e.Body).Elem())
-	return append(buf, '}')
+	return appendBody(buf, e.Body)
 }
 
 // AppendLogLine appends e as the broker's one-line log: the fields of log/slog (time, level, msg) first, for people and
@@ -38,8 +35,7 @@ func AppendLogLine(buf []byte, e *Event) []byte {
 	buf = appendHead(buf, e)
 	buf = append(buf, `,"t":`...)
 	buf = strconv.AppendInt(buf, e.Time, 10)
-	buf = appendFields(buf, reflect.ValueOf(e.Body).Elem())
-	return append(buf, '}')
+	return appendBody(buf, e.Body)
 }
 
 // Message is an event in words, with the level of its log line: "INFO" or "WARN". The texts of a leader check
@@ -56,7 +52,7 @@ func Message(b Body) (level, msg string) {
 	case *Propose:
 		return proposeMessage(b)
 	case *Apply:
-		msg = fmt.Sprintf("%s %s %s at index %d", b.Outcome, b.Command, b.Key, b.Index)
+		msg = b.Outcome + " " + b.Command + " " + b.Key + " at index " + strconv.FormatUint(b.Index, 10)
 		if b.Repeats > 0 {
 			msg += fmt.Sprintf(", repeats before it: %d", b.Repeats)
 		}
@@ -65,7 +61,7 @@ func Message(b Body) (level, msg string) {
 	case *Snapshot:
 		msg = fmt.Sprintf("snapshot %s at index %d", b.What, b.Index)
 	case *Partition:
-		msg = fmt.Sprintf("partition %s-%d: %s in epoch %d", b.Topic, b.Partition, b.Role, b.LeaderEpoch)
+		msg = "partition " + b.Topic + "-" + strconv.Itoa(int(b.Partition)) + ": " + b.Role + " in epoch " + strconv.Itoa(int(b.LeaderEpoch))
 	case *Session:
 		if b.State == "expired" {
 			level = "WARN"
@@ -152,99 +148,18 @@ func appendHead(buf []byte, e *Event) []byte {
 	return strconv.AppendUint(buf, e.Seq, 10)
 }
 
-// field is how a field of a record is written, by its json tag.
-type field struct {
-	index  int
-	name   string // quoted, with its colon
-	omit   bool   // where it is empty
-	quoted bool   // a number as text: a JSON reader that holds numbers as floating point would round it
-}
-
-// fieldsOf are the fields of each type that the bodies of events consist of.
-var fieldsOf = map[reflect.Type][]field{}
-
-// learn reads the tags of a type and of the types in it.
-func learn(t reflect.Type) {
-	var all []field
-	for i := range t.NumField() {
-		f := t.Field(i)
-		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-		all = append(all, field{i, `"` + name + `":`, strings.Contains(options, "omit"), strings.Contains(options, "string")})
-		switch {
-		case f.Type.Kind() == reflect.Struct:
-			learn(f.Type)
-		case f.Type.Kind() == reflect.Slice && f.Type.Elem().Kind() == reflect.Struct:
-			learn(f.Type.Elem())
-		}
-	}
-	fieldsOf[t] = all
-}
-
-// appendFields appends the fields of a struct, each behind a comma unless it is the object's first.
-func appendFields(buf []byte, v reflect.Value) []byte {
-	all, known := fieldsOf[v.Type()]
-	if !known {
+// appendBody appends the fields of a body, and ends the object.
+func appendBody(buf []byte, b Body) []byte {
+	w, v := quickjson.Writer{Data: buf}, reflect.ValueOf(b).Elem()
+	if w.Fields(quickjson.FieldsOf(v.Type()), v); w.Failed || kinds[b.Kind()] != v.Type() {
 		panic(fmt.Sprintf("history: event body %s is of no known kind", v.Type()))
 	}
-	for i := range all {
-		f := &all[i]
-		x := v.Field(f.index)
-		if f.omit && (x.IsZero() || x.Kind() == reflect.Slice && x.Len() == 0) {
-			continue
-		}
-		if buf[len(buf)-1] != '{' {
-			buf = append(buf, ',')
-		}
-		buf = append(buf, f.name...)
-		if f.quoted {
-			buf = append(buf, '"')
-		}
-		buf = appendValue(buf, x)
-		if f.quoted {
-			buf = append(buf, '"')
-		}
-	}
-	return buf
+	return append(w.Data, '}')
 }
 
-func appendValue(buf []byte, v reflect.Value) []byte {
-	switch v.Kind() {
-	case reflect.Bool:
-		return strconv.AppendBool(buf, v.Bool())
-	case reflect.String:
-		return appendString(buf, v.String())
-	case reflect.Int, reflect.Int32, reflect.Int64:
-		return strconv.AppendInt(buf, v.Int(), 10)
-	case reflect.Uint32, reflect.Uint64:
-		return strconv.AppendUint(buf, v.Uint(), 10)
-	case reflect.Struct:
-		return append(appendFields(append(buf, '{'), v), '}')
-	case reflect.Slice:
-		buf = append(buf, '[')
-		for i := range v.Len() {
-			if i > 0 {
-				buf = append(buf, ',')
-			}
-			buf = appendValue(buf, v.Index(i))
-		}
-		return append(buf, ']')
-	}
-	panic(fmt.Sprintf("history: a field of an event is a %s", v.Type()))
-}
-
-// appendString appends s as a JSON string. Bytes that are not UTF-8 become the replacement character.
+// appendString appends s as a JSON string. People read these lines, so HTML is not escaped.
 func appendString(buf []byte, s string) []byte {
-	special := func(r rune) bool { return r < ' ' || r == '"' || r == '\\' || r >= utf8.RuneSelf }
-	if !strings.ContainsFunc(s, special) {
-		buf = append(buf, '"')
-		buf = append(buf, s...)
-		return append(buf, '"')
-	}
-	var text bytes.Buffer
-	e := json.NewEncoder(&text)
-	e.SetEscapeHTML(false) // people read these lines
-	if err := e.Encode(s); err != nil {
-		panic(fmt.Sprintf("history: encoding %q: %v", s, err))
-	}
-	return append(buf, bytes.TrimSpace(text.Bytes())...)
+	w := quickjson.Writer{Data: buf}
+	w.Text(s)
+	return w.Data
 }

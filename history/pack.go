@@ -5,8 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
+
+	"soak/history/internal/quickjson"
 )
 
 // pack is one line of a history that stands for many operations, in their order: produce and consume operations that were answered with ok and
@@ -74,9 +77,22 @@ type packer struct {
 
 	// What differences are taken from.
 	invoke  int64
-	numbers map[int64]int64 // by sender
-	next    map[packPlace]int64
-	seqs    map[packSeries]int64
+	numbers expected[int64] // by sender
+	next    expected[packPlace]
+	sent    expected[packSeries]
+	given   expected[packSeries]
+}
+
+// expected holds the next value of each series. It is 0 at first.
+type expected[K comparable] map[K]*int64
+
+func (e expected[K]) of(series K) *int64 {
+	next := e[series]
+	if next == nil {
+		next = new(int64)
+		e[series] = next
+	}
+	return next
 }
 
 // packPlace is where one kind of operation stands in a partition: all producers share it, each consumer has its own.
@@ -85,13 +101,12 @@ type packPlace struct{ sender, partition int64 }
 type packSeries struct {
 	partition             int64
 	producer, incarnation uint32
-	span                  bool
 }
 
 func newPacker() *packer {
 	return &packer{
 		senders: map[packSender]int64{}, partitions: map[packPartition]int64{},
-		numbers: map[int64]int64{}, next: map[packPlace]int64{}, seqs: map[packSeries]int64{},
+		numbers: expected[int64]{}, next: expected[packPlace]{}, sent: expected[packSeries]{}, given: expected[packSeries]{},
 	}
 }
 
@@ -187,14 +202,16 @@ func (k *packer) operation(op *Operation) {
 		s.Producer, s.Incarnation, s.Acks, s.Idempotent = p.Producer, p.Incarnation, p.Acks, p.Idempotent
 	}
 	sender := listed(k, &k.Sender, k.senders, &k.Senders, &s)
-	column(k, &k.Number, k.numbers[sender], &number)
-	k.numbers[sender] = number
+	last := k.numbers.of(sender)
+	column(k, &k.Number, *last, &number)
+	*last = number
 	column(k, &k.Node, 0, &op.Node)
 	column(k, &k.Invoke, k.invoke, &op.Invoke)
 	k.invoke = op.Invoke
 	column(k, &k.Took, op.Invoke, &op.Complete)
 	if k.reads {
-		op.ID, op.Client, op.Outcome = s.Prefix+strconv.FormatInt(number, 10), s.Client, OK
+		op.ID = string(strconv.AppendInt(append(make([]byte, 0, 64), s.Prefix...), number, 10))
+		op.Client, op.Outcome = s.Client, OK
 		op.Library = s.Library
 	}
 	if p := op.Produce; p != nil {
@@ -226,8 +243,8 @@ func (k *packer) produce(p *ProduceOp) {
 	if k.reads {
 		p.Count, p.Offsets = int32(count), make([]int64, count)
 	}
-	place, series := packPlace{noSender, at}, packSeries{at, p.Producer, p.Incarnation, false}
-	column(k, &k.Offset, k.next[place], &p.Offsets[0])
+	next, seq := k.next.of(packPlace{noSender, at}), k.sent.of(packSeries{at, p.Producer, p.Incarnation})
+	column(k, &k.Offset, *next, &p.Offsets[0])
 	first := p.Offsets[0]
 	for i := range p.Offsets {
 		p.Offsets[i] = first + int64(i)
@@ -235,8 +252,8 @@ func (k *packer) produce(p *ProduceOp) {
 	known := first - p.Acked
 	column(k, &k.Known, 0, &known)
 	p.Acked = first - known
-	column(k, &k.Seq, k.seqs[series], &p.FirstSeq)
-	k.next[place], k.seqs[series] = first+count, int64(p.FirstSeq)+count
+	column(k, &k.Seq, *seq, &p.FirstSeq)
+	*next, *seq = first+count, int64(p.FirstSeq)+count
 	spans := 0
 	column(k, &k.Spans, 0, &spans)
 	k.short = k.short || spans != 0
@@ -244,12 +261,12 @@ func (k *packer) produce(p *ProduceOp) {
 
 func (k *packer) consume(c *ConsumeOp, sender int64) {
 	at := k.partition(&c.Topic, &c.Partition)
-	place := packPlace{sender, at}
-	column(k, &k.Offset, k.next[place], &c.From)
+	next := k.next.of(packPlace{sender, at})
+	column(k, &k.Offset, *next, &c.From)
 	column(k, &k.Count, c.From, &c.To)
 	column(k, &k.Known, c.To, &c.High)
 	column(k, &k.Epoch, 0, &c.LeaderEpoch)
-	k.next[place] = c.To
+	*next = c.To
 	spans := len(c.Spans)
 	column(k, &k.Spans, 0, &spans)
 	if k.reads && spans > 0 && spans <= len(k.SpanOffset) {
@@ -263,9 +280,9 @@ func (k *packer) consume(c *ConsumeOp, sender int64) {
 		column(k, &k.SpanProducer, 0, &s.Producer)
 		column(k, &k.SpanIncarnation, 0, &s.Incarnation)
 		column(k, &k.SpanCount, 0, &s.Count)
-		series := packSeries{at, s.Producer, s.Incarnation, true}
-		column(k, &k.SpanSeq, k.seqs[series], &s.Seq)
-		k.seqs[series] = int64(s.Seq) + int64(s.Count)
+		seq := k.given.of(packSeries{at, s.Producer, s.Incarnation})
+		column(k, &k.SpanSeq, *seq, &s.Seq)
+		*seq = int64(s.Seq) + int64(s.Count)
 		end = s.Offset + int64(s.Count)
 	}
 }
@@ -278,7 +295,11 @@ func (k *packer) empty() bool { return len(k.kinds) == 0 }
 // line is the pack as its line.
 func (k *packer) line() ([]byte, error) {
 	k.Kinds = string(k.kinds)
-	return json.Marshal(&k.pack)
+	w, v := quickjson.Writer{EscapeHTML: true}, reflect.ValueOf(&k.pack).Elem()
+	if w.Object(quickjson.FieldsOf(v.Type()), v); w.Failed {
+		return json.Marshal(&k.pack)
+	}
+	return w.Data, nil
 }
 
 // packed begins each pack's line: Kinds is its first field.
@@ -294,16 +315,20 @@ var errPack = errors.New("its columns do not fit together")
 func unpack(line []byte, take func(*Operation) error) error {
 	k := newPacker()
 	k.reads = true
-	if err := json.Unmarshal(line, &k.pack); err != nil {
+	if err := unmarshal(line, &k.pack); err != nil {
 		return fmt.Errorf("reading a pack of operations: %w", err)
 	}
 	for i, kind := range k.Kinds {
-		op := &Operation{}
+		var op *Operation
 		switch kind {
 		case 'p':
-			op.Produce = &ProduceOp{}
+			both := new(struct { // one allocation
+				Operation
+				produce ProduceOp
+			})
+			op, both.Produce = &both.Operation, &both.produce
 		case 'c':
-			op.Consume = &ConsumeOp{}
+			op = &Operation{Consume: &ConsumeOp{}}
 		default:
 			return fmt.Errorf("reading a pack of operations: %w", errPack)
 		}

@@ -17,9 +17,7 @@ func init() {
 		&Claim{}, &Read{}, &Bug{}, &Exit{}, &LogLine{}, &Stall{}, &BrokerSeen{}, &PartitionSeen{}, &TopicsSeen{},
 		&TransitionSeen{},
 	} {
-		t := reflect.TypeOf(b).Elem()
-		kinds[b.Kind()] = t
-		learn(t)
+		kinds[b.Kind()] = reflect.TypeOf(b).Elem()
 	}
 }
 
@@ -58,6 +56,14 @@ func (h *head) read(line []byte) error {
 // Unknown fields are passed over, so that a newer broker can be read. The event keeps no reference to line.
 func ParseEvent(line []byte) (Event, bool, error) {
 	line = bytes.TrimSpace(line)
+	if e, ok := quickEvent(line); ok {
+		return e, true, nil
+	}
+	return parseAnyEvent(line)
+}
+
+// parseAnyEvent is ParseEvent for JSON in any form.
+func parseAnyEvent(line []byte) (Event, bool, error) {
 	if len(line) == 0 || line[0] != '{' || !bytes.Contains(line, eventKey) {
 		return Event{}, false, nil
 	}

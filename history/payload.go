@@ -25,7 +25,7 @@ type Payload interface {
 }
 
 // payloads is the table of the kinds that have no field of their own in Operation.
-var payloads = []func() Payload{
+var payloads = kindsOf(
 	func() Payload { return new(MemberOp) },
 	func() Payload { return new(GroupRequestOp) },
 	func() Payload { return new(AssignmentOp) },
@@ -40,6 +40,19 @@ var payloads = []func() Payload{
 	func() Payload { return new(IncarnationOp) },
 	func() Payload { return new(IncarnationWriteOp) },
 	func() Payload { return new(IncarnationReadOp) },
+)
+
+// knownPayload is a line of the table.
+type knownPayload struct {
+	kind  PayloadKind
+	empty func() Payload
+}
+
+func kindsOf(empties ...func() Payload) (out []knownPayload) {
+	for _, empty := range empties {
+		out = append(out, knownPayload{empty().PayloadKind(), empty})
+	}
+	return out
 }
 
 // RegisterPayload adds a kind to the table, for a test. Call it before any run begins or is read.
@@ -47,16 +60,16 @@ func RegisterPayload(empty func() Payload) {
 	if kind := empty().PayloadKind(); kind == "" || kind.Known() {
 		panic(fmt.Sprintf("history: the kind of operation %q is empty or taken", kind))
 	}
-	payloads = append(payloads, empty)
+	payloads = append(payloads, kindsOf(empty)...)
 }
 
 // Known reports whether the kind is in this program's table.
 func (k PayloadKind) Known() bool { return k.empty() != nil }
 
 func (k PayloadKind) empty() Payload {
-	for _, empty := range payloads {
-		if p := empty(); p.PayloadKind() == k {
-			return p
+	for _, p := range payloads {
+		if p.kind == k {
+			return p.empty()
 		}
 	}
 	return nil

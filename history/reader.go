@@ -67,22 +67,20 @@ func (e *DamageError) Unwrap() error { return e.Err }
 // ReadFolder streams a run folder's history: all faults, then all operations, events and metrics, each file in its own
 // order. A file may be compressed (.jsonl.zst). A missing file and a cut last line are noted; a line elsewhere that
 // cannot be read is a *DamageError. What a handler is given is its own to keep.
-func ReadFolder(dir string, h Handler) (Notes, error) {
-	var n Notes
-	for _, f := range []struct {
-		name string
-		line func([]byte) error
-	}{
-		{FaultsFile, each(ParseFault, handing(h.Fault))},
-		{HistoryFile, func(line []byte) error { return ParseOperations(line, handing(h.Operation)) }},
-		{EventsFile, eventLine(handing(h.Event), &n)},
-		{MetricsFile, each(parse[Metric], handing(h.Metric))},
-	} {
-		if err := readFile(dir, f.name, f.line, &n); err != nil {
-			return n, err
-		}
+func ReadFolder(dir string, h Handler) (Notes, error) { return readAhead(dir, h.take) }
+
+func (h *Handler) take(r record) error {
+	switch {
+	case r.operation != nil && h.Operation != nil:
+		return h.Operation(r.operation)
+	case r.event != nil && h.Event != nil:
+		return h.Event(r.event)
+	case r.metric != nil && h.Metric != nil:
+		return h.Metric(r.metric)
+	case r.fault != nil && h.Fault != nil:
+		return h.Fault(r.fault)
 	}
-	return n, nil
+	return nil
 }
 
 // handlerError carries a handler's own error past the damage report.
@@ -90,22 +88,9 @@ type handlerError struct{ err error }
 
 func (e *handlerError) Error() string { return e.err.Error() }
 
-// handing gives records to a handler, if there is one.
-func handing[T any](handle func(*T) error) func(*T) error {
-	return func(v *T) error {
-		if handle == nil {
-			return nil
-		}
-		if err := handle(v); err != nil {
-			return &handlerError{err}
-		}
-		return nil
-	}
-}
-
 func parse[T any](line []byte) (*T, error) {
 	v := new(T)
-	if err := json.Unmarshal(line, v); err != nil {
+	if err := unmarshal(line, v); err != nil {
 		return nil, err
 	}
 	if c, ok := any(v).(interface{ check() error }); ok {
@@ -115,7 +100,16 @@ func parse[T any](line []byte) (*T, error) {
 }
 
 // ParseOperation reads one operation that stands alone in a line.
-func ParseOperation(line []byte) (*Operation, error) { return parse[Operation](line) }
+func ParseOperation(line []byte) (*Operation, error) {
+	if op := quickOperation(line); op != nil {
+		return op, op.check()
+	}
+	op := new(Operation)
+	if err := json.Unmarshal(line, op); err != nil {
+		return nil, err
+	}
+	return op, op.check()
+}
 
 // ParseFault reads one line of faults.jsonl.
 func ParseFault(line []byte) (*Fault, error) { return parse[Fault](line) }

@@ -175,7 +175,9 @@ func (l *lines) operation(op *Operation) {
 		return
 	}
 	l.writePack()
-	l.write(json.Marshal(op))
+	var err error
+	l.buf, err = AppendOperation(l.buf[:0], op)
+	l.write(l.buf, err)
 }
 
 // writePack writes the operations that have been collected, as one line.

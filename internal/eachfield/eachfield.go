@@ -24,6 +24,10 @@ func vary(v reflect.Value, path string, check func(string)) {
 		if !v.IsNil() {
 			vary(v.Elem(), path, check)
 		}
+	case reflect.Interface: // of a pointer
+		if !v.IsNil() {
+			vary(v.Elem().Elem(), path, check)
+		}
 	case reflect.Slice:
 		if v.Len() == 0 {
 			v.Set(reflect.MakeSlice(v.Type(), 1, 1))
