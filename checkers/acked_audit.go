@@ -17,7 +17,7 @@ type audit struct {
 	replicas  []replica
 
 	stretch   stretchOf // the offsets that are being compared
-	values    offsets   // at the offsets in stretch
+	values    *offsets  // at the offsets in stretch
 	buf       spanBuffer
 	visible   int64 // highest high watermark that any replica reported: consumers can read records below it
 	conflicts []conflict
@@ -46,7 +46,6 @@ func (a *audit) run() {
 	defer a.sends.drop()
 	a.visible = a.checker.Drains().Highest(a.partition)
 	for _, a.stretch = range a.stretches() {
-		a.values = offsets{}
 		if a.checker.promised() {
 			a.acknowledged()
 		}
@@ -57,8 +56,8 @@ func (a *audit) run() {
 				}
 			}
 		}
+		a.values.reset()
 	}
-	a.values = offsets{}
 	for _, r := range a.replicas {
 		for _, x := range a.checker.Drains().Pieces(r) {
 			a.piece(r, x)
@@ -77,7 +76,7 @@ func (a *audit) run() {
 }
 
 // auditStretch is how many offsets of a long partition are compared at a time, because each takes
-// 40 bytes of memory meanwhile. mostStretches bounds the number of passes over a partition whose
+// 24 bytes of memory meanwhile. mostStretches bounds the number of passes over a partition whose
 // offsets are so far apart that no log can have them.
 const (
 	auditStretch  = 256 << 10
@@ -115,9 +114,16 @@ func (a *audit) acknowledged() {
 		if op.Outcome != history.OK || op.Produce.Acks != allReplicas || !a.checker.claimed(a.partition, op) {
 			continue
 		}
-		for i := range int(op.Produce.Count) {
-			if at := offsetOf(op.Produce, i); at >= 0 && a.stretch.Holds(at) {
-				a.enter(at, value{producer: producerOf(op.Produce), seq: op.Produce.FirstSeq + uint64(i), from: source{sent: a.sent, i: int32(n), node: op.Node}})
+		a.values.from(source{sent: a.sent, i: int32(n), node: op.Node})
+		p := op.Produce
+		offsets := p.Offsets[:min(len(p.Offsets), max(0, int(p.Count)))]
+		for i := 0; i < len(offsets); {
+			first := i
+			for i++; i < len(offsets) && offsets[first] >= 0 && offsets[i] == offsets[i-1]+1; {
+				i++
+			}
+			if at := offsets[first]; at >= 0 {
+				a.enter(at, int64(i-first), producerOf(p), p.FirstSeq+uint64(first))
 			}
 		}
 	}
@@ -125,24 +131,28 @@ func (a *audit) acknowledged() {
 
 func producerOf(p *history.ProduceOp) producer { return producer{p.Producer, p.Incarnation} }
 
-func (a *audit) enter(at int64, v value) {
-	if old := a.values.put(at, v); old.producer != v.producer || old.seq != v.seq {
-		a.conflicts = append(a.conflicts, conflict{at, old, v})
-	}
+// enter takes n records from an offset and a sequence on, as far as they are in the stretch.
+func (a *audit) enter(at, n int64, p producer, seq uint64) {
+	from := max(at, a.stretch.From)
+	n = min(n-(from-at), a.stretch.To-from)
+	a.conflicts = a.values.put(a.conflicts, from, n, p, seq+uint64(from-at))
 }
 
 // compare enters the records that one operation of the final read found on a replica. Records above
 // the replica's high watermark of that moment do not count: followers may truncate them.
 func (a *audit) compare(r replica, x *piece) {
-	from := source{piece: x, node: r.Node}
+	a.values.from(source{piece: x, node: r.Node})
 	for _, span := range x.Spans(&a.buf) {
-		p := producer{span.Producer, span.Incarnation}
-		for i := range int64(span.Count) {
-			if at := span.Offset + i; at < x.High && a.stretch.Holds(at) {
-				a.enter(at, value{producer: p, seq: span.Seq + uint64(i), from: from})
-			}
-		}
+		a.enter(span.Offset, below(x.High, span.Offset, int64(span.Count)), producer{span.Producer, span.Incarnation}, span.Seq)
 	}
+}
+
+// below counts those of n records from an offset on that are below a limit.
+func below(limit, at, n int64) int64 {
+	if at >= limit {
+		return 0
+	}
+	return min(n, limit-at)
 }
 
 // piece checks what one operation of the final read found on a replica, record by record.
@@ -152,9 +162,14 @@ func (a *audit) piece(r replica, x *piece) {
 	for _, span := range x.Spans(&a.buf) {
 		p := producer{span.Producer, span.Incarnation}
 		sent := a.sends.producers[p]
-		for i := range int64(span.Count) {
+		count := max(0, int64(span.Count))
+		committed := below(min(high, a.visible), span.Offset, count)
+		a.checker.read += count
+		for i := int64(0); ; i++ {
+			if i += sent.readAcked(span.Seq+uint64(i), span.Offset+i, committed-i); i >= count {
+				break
+			}
 			at, seq := span.Offset+i, span.Seq+uint64(i)
-			a.checker.read++
 			if at < a.visible {
 				a.seen(at, p, sent, seq, from, at < high)
 			} else if sent.flags(seq)&flagSent != 0 {

@@ -24,14 +24,20 @@ func (a *audit) holes(r replica) {
 		return
 	}
 	var held []stretch
+	hold := func(from, to int64, op *piece) {
+		if n := len(held); n > 0 && held[n-1].to == from { // no hole is between them
+			held[n-1].to = to
+			return
+		}
+		held = append(held, stretch{from, to, op})
+	}
 	for _, op := range pieces {
-		for _, s := range op.Spans(&a.buf) {
-			// A span that begins where the last one ended leaves no hole.
-			if n := len(held); n > 0 && held[n-1].to == s.Offset {
-				held[n-1].to += int64(s.Count)
-				continue
+		if op.Dense {
+			hold(op.Holds.From, op.Holds.To, op)
+		} else {
+			for _, s := range op.Spans(&a.buf) {
+				hold(s.Offset, s.Offset+int64(s.Count), op)
 			}
-			held = append(held, stretch{s.Offset, s.Offset + int64(s.Count), op})
 		}
 		for _, b := range op.Bad {
 			held = append(held, stretch{b.Offset, b.Offset + 1, op})

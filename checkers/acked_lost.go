@@ -57,6 +57,9 @@ type loss struct {
 
 // reportLost finds acknowledged records that no replica holds where a consumer could read them.
 func (a *audit) reportLost() {
+	if a.sends.allAckedRead() {
+		return
+	}
 	r := a.reading()
 	retired := a.retirement()
 	highest := sync.OnceValue(a.highestRead)

@@ -91,8 +91,10 @@ func (c *ackedRecords) Finish() Verdict {
 	for i := range c.kept.early {
 		c.violate(c.kept.early[i])
 	}
+	values := &offsets{}
+	values.spare = new([]*[pageSize]slot)
 	for _, p := range parts {
-		a := audit{checker: c, partition: p, sends: c.partition(p), sent: c.Operations().Sends(p), replicas: c.Drains().Replicas(p)}
+		a := audit{checker: c, values: values, partition: p, sends: c.partition(p), sent: c.Operations().Sends(p), replicas: c.Drains().Replicas(p)}
 		a.run()
 	}
 	c.inOrder()

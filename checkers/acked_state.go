@@ -1,11 +1,19 @@
 package checkers
 
 import (
+	"cmp"
+	"maps"
+	"slices"
+
 	"soak/history"
 )
 
 // producer is one incarnation of a producer: its sequences are dense from 0 in each partition.
 type producer struct{ id, incarnation uint32 }
+
+func (p producer) compare(q producer) int {
+	return cmp.Or(cmp.Compare(p.id, q.id), cmp.Compare(p.incarnation, q.incarnation))
+}
 
 // recordID identifies one record of a partition.
 type recordID struct {
@@ -58,17 +66,26 @@ func (x *pages[P]) page(n uint64) *P {
 	if p := x.find(n); p != nil {
 		return p
 	}
-	p := new(P)
+	var p *P
+	var empty P
 	if x.spare != nil && len(*x.spare) > 0 {
 		last := len(*x.spare) - 1
 		p, *x.spare = (*x.spare)[last], (*x.spare)[:last]
-		*p = *new(P)
+		*p = empty
+	} else {
+		p = new(P)
 	}
 	if x.all == nil {
 		x.all = map[uint64]*P{}
 	}
 	x.all[n], x.number, x.used = p, n, p
 	return p
+}
+
+// drop empties the array, and keeps its pages as spare ones.
+func (x *pages[P]) drop() {
+	*x.spare = slices.AppendSeq(*x.spare, maps.Values(x.all))
+	x.all, x.used = nil, nil
 }
 
 // records keeps a byte and an offset for each sequence of a producer. Sequences are dense, so
@@ -97,6 +114,33 @@ func (r *records) flags(seq uint64) uint8 {
 	return 0
 }
 
+// readAcked notes that records from a sequence on were read at the offsets from `at` on, below the
+// high watermark. It takes at most n, and stops at one that needs judging: it was not acknowledged,
+// or was read elsewhere. It returns how many it took.
+func (r *records) readAcked(seq uint64, at, n int64) int64 {
+	if r == nil {
+		return 0
+	}
+	page := r.find(seq / recordPage)
+	if page == nil {
+		return 0
+	}
+	first := int64(seq % recordPage)
+	n = max(0, min(n, recordPage-first))
+	for i := range n {
+		switch flags := &page.flags[first+i]; {
+		case *flags&flagAcked == 0:
+			return i
+		case *flags&flagRead == 0:
+			*flags |= flagRead
+			page.at[first+i] = at + i
+		case page.at[first+i] != at+i:
+			return i
+		}
+	}
+	return n
+}
+
 // source says where a record at an offset is known from: the final read, or an acknowledgement.
 type source struct {
 	piece *piece        // of the final read; nil for an acknowledgement
@@ -110,8 +154,6 @@ func (s source) acknowledged() bool { return s.piece == nil }
 // alike reports whether records from two sources can be reported in one sentence.
 func (s source) alike(x source) bool { return s.node == x.node && s.acknowledged() == x.acknowledged() }
 
-func (s source) known() bool { return s.piece != nil || s.sent != nil }
-
 // op is the operation behind the source. Operations of the final read may lack their spans.
 func (s source) op() *history.Operation {
 	if s.piece != nil {
@@ -124,19 +166,51 @@ func (s source) op() *history.Operation {
 type value struct {
 	producer producer
 	seq      uint64
-	from     source // unknown: no record is there
+	from     source
+}
+
+// slot is a value without pointers, which the garbage collector need not read.
+type slot struct {
+	producer producer
+	seq      uint64
+	source   int // 1 for the first of offsets.sources; 0: no record is there
 }
 
 // offsets maps offsets to values.
-type offsets struct{ pages[[pageSize]value] }
+type offsets struct {
+	pages[[pageSize]slot]
+	sources []source
+}
 
-// put sets the record at an offset if there is none, and returns the one that is there.
-func (o *offsets) put(at int64, v value) value {
-	slot := &o.page(uint64(at / pageSize))[at%pageSize]
-	if !slot.from.known() {
-		*slot = v
+// from names the source of the records that are put next.
+func (o *offsets) from(s source) { o.sources = append(o.sources, s) }
+
+// put sets n records from an offset and a sequence on. Where an offset has a record, that one
+// stays. It appends a conflict for each that differs.
+func (o *offsets) put(conflicts []conflict, at, n int64, p producer, seq uint64) []conflict {
+	next := slot{p, seq, len(o.sources)}
+	for n > 0 {
+		slots := o.page(uint64(at / pageSize))[at%pageSize:]
+		slots = slots[:min(n, int64(len(slots)))]
+		for i := range slots {
+			if old := &slots[i]; old.source == 0 {
+				*old = next
+			} else if old.producer != next.producer || old.seq != next.seq {
+				conflicts = append(conflicts, conflict{at + int64(i), o.value(*old), o.value(next)})
+			}
+			next.seq++
+		}
+		at, n = at+int64(len(slots)), n-int64(len(slots))
 	}
-	return *slot
+	return conflicts
+}
+
+func (o *offsets) value(s slot) value { return value{s.producer, s.seq, o.sources[s.source-1]} }
+
+// reset removes all records, and keeps their memory.
+func (o *offsets) reset() {
+	o.drop()
+	o.sources = o.sources[:0]
 }
 
 // sends is what is known of the records that clients sent to one partition.
@@ -158,11 +232,23 @@ func (s *sends) records(p producer) *records {
 // drop removes what index made, and keeps the pages for the next partition.
 func (s *sends) drop() {
 	for _, r := range s.producers {
-		for _, p := range r.all {
-			*s.spare = append(*s.spare, p)
-		}
+		r.drop()
 	}
 	s.producers = nil
+}
+
+// allAckedRead reports whether every acknowledged record was read back.
+func (s *sends) allAckedRead() bool {
+	for _, r := range s.producers {
+		for _, page := range r.all {
+			for _, flags := range &page.flags {
+				if flags&(flagAcked|flagRead) == flagAcked {
+					return false
+				}
+			}
+		}
+	}
+	return true
 }
 
 // index notes the outcomes of all produce operations, record by record.

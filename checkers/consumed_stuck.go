@@ -85,7 +85,7 @@ func (c *phantomRead) patience(at position) int64 {
 func (c *phantomRead) waited(p partition, at position, quiet []window) int64 {
 	end := c.loadEnd()
 	first, served := end, map[int64]bool{}
-	for _, op := range c.Operations().Sends(p).All() {
+	for _, op := range c.Operations().Sends(p).In(stretchOf{From: at.next, To: everywhere.To}) {
 		offsets := op.Produce.Offsets
 		if len(offsets) == 0 || offsets[len(offsets)-1] < at.next {
 			continue

@@ -39,6 +39,8 @@ type errorsQuiet struct {
 	// doubtful has the first attempt of each second that met an unexpected error which a fault
 	// might explain.
 	doubtful map[int64]*history.Operation
+
+	writers map[uint32]string // the class of each producer
 }
 
 // tally counts the operations of one kind that began within a second.
@@ -51,7 +53,7 @@ type tally struct {
 }
 
 func newErrorsQuiet(s *shared) *errorsQuiet {
-	return &errorsQuiet{violations: violations{shared: s, id: ErrorsQuiet}, of: map[string]map[int64]*tally{}, sends: map[string][]history.Request{}, doubtful: map[int64]*history.Operation{}}
+	return &errorsQuiet{violations: violations{shared: s, id: ErrorsQuiet}, of: map[string]map[int64]*tally{}, sends: map[string][]history.Request{}, doubtful: map[int64]*history.Operation{}, writers: map[uint32]string{}}
 }
 
 // attempt names the class in which an operation's failure counts, "" if in none.
@@ -60,6 +62,20 @@ func attempt(op *history.Operation) string {
 		return p.Class(op)
 	}
 	return ""
+}
+
+// class is attempt, which words the class of a producer's writes only once.
+func (c *errorsQuiet) class(op *history.Operation) string {
+	p, ok := op.Payload().(*history.ProduceOp)
+	if !ok {
+		return attempt(op)
+	}
+	class, known := c.writers[p.Producer]
+	if !known {
+		class = p.Class(op)
+		c.writers[p.Producer] = class
+	}
+	return class
 }
 
 // consumerFetches can violate, but do not count as judged: a fetch without an answer leaves no
@@ -78,7 +94,7 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 		}
 		return
 	}
-	kind := attempt(op)
+	kind := c.class(op)
 	if kind == "" || op.Complete == 0 || failedByQuota(op) {
 		return
 	}

@@ -3,7 +3,6 @@ package checkers
 import (
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -60,7 +59,7 @@ type Pictures map[string][]byte
 // temporary folder if the run folder is read-only. The file has no name, and disappears with this
 // call or with the process.
 func Judge(dir string, run *history.Run) (*Report, Pictures, error) {
-	return judgeOn(dir, newIntake(run, index.NewBuilder(run, &index.Storage{Dirs: []string{dir, os.TempDir()}})))
+	return judgeOn(dir, newIntake(run, index.NewBuilder(run, storageFor(dir))))
 }
 
 func judgeOn(dir string, in intake) (*Report, Pictures, error) {
@@ -108,10 +107,29 @@ func newFeeder(in intake, cs []Checker) *Feeder {
 	return f
 }
 
+// each calls do for every checker that has not failed.
 func (f *Feeder) each(do func(Checker)) {
-	for _, g := range f.guards {
-		g.do(func() { do(g.checker) })
+	for rest := f.guards; len(rest) > 0; {
+		rest = untilCrash(rest, do)
 	}
+}
+
+// untilCrash returns the checkers behind one that crashes. One recover for all costs a night
+// seconds less than one for each.
+func untilCrash(guards []*guard, do func(Checker)) (rest []*guard) {
+	i := 0
+	defer func() {
+		if p := recover(); p != nil {
+			guards[i].crash(p)
+			rest = guards[i+1:]
+		}
+	}()
+	for ; i < len(guards); i++ {
+		if g := guards[i]; g.why == "" {
+			do(g.checker)
+		}
+	}
+	return nil
 }
 
 // Event shows every checker an event. They may keep the pointer.
@@ -267,11 +285,13 @@ func (g *guard) do(f func()) {
 	}
 	defer func() {
 		if p := recover(); p != nil {
-			g.why = fmt.Sprintf("the checker crashed: %v", p)
+			g.crash(p)
 		}
 	}()
 	f()
 }
+
+func (g *guard) crash(p any) { g.why = fmt.Sprintf("the checker crashed: %v", p) }
 
 // finish gets the verdict within the budget. A checker that takes longer is abandoned: its
 // goroutine goes on, but nobody waits for it, and what it found must not be read.

@@ -89,7 +89,7 @@ type acknowledged struct {
 func (c *latencyQuiet) timedReads(yield func(timed)) {
 	var acked []acknowledged
 	for p, t := range c.Operations().AllFetches() {
-		acked = acked[:0]
+		acked = slices.Grow(acked[:0], c.Operations().Sends(p).Len())
 		for _, op := range c.Operations().Sends(p).All() {
 			if s := op.Produce; written(op) && op.Outcome == history.OK && s.Count > 0 && offsetOf(s, 0) >= 0 {
 				acked = append(acked, acknowledged{offsetOf(s, 0), op.Complete, s.Count})

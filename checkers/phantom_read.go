@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
+	"sync"
 
 	"soak/history"
 )
@@ -55,22 +57,61 @@ type finalLog struct {
 	next  int64
 	end   bool
 	gone  int64 // below it, records may have been deleted by retention
+	near  int   // the span that a consumer will most likely read next
 }
 
 func (c *phantomRead) finalLogs(p partition, of stretchOf) []finalLog {
 	var out []finalLog
 	for _, r := range c.Drains().Replicas(p) {
-		l := finalLog{gone: c.kept.gone(r)}
-		l.next, l.end = c.Drains().Read(r)
-		for _, x := range c.Drains().Pieces(r) {
-			if x.Holds.From < of.To && x.Holds.To > of.From {
-				l.spans = append(l.spans, x.Spans(&c.buf)...)
-			}
-		}
-		slices.SortStableFunc(l.spans, func(a, b history.Span) int { return cmp.Compare(a.Offset, b.Offset) })
-		out = append(out, l)
+		out = append(out, c.finalLog(r, of, nil))
 	}
 	return out
+}
+
+// finalLog reads the spans into buf, if they fit.
+func (c *phantomRead) finalLog(r replica, of stretchOf, buf []history.Span) finalLog {
+	l := finalLog{spans: buf[:0], gone: c.kept.gone(r)}
+	l.next, l.end = c.Drains().Read(r)
+	for _, x := range c.Drains().Pieces(r) {
+		if x.Holds.From < of.To && x.Holds.To > of.From {
+			l.spans = append(l.spans, x.Spans(&c.buf)...)
+		}
+	}
+	byOffset := func(a, b history.Span) int { return cmp.Compare(a.Offset, b.Offset) }
+	if !slices.IsSortedFunc(l.spans, byOffset) {
+		slices.SortStableFunc(l.spans, byOffset)
+	}
+	return l
+}
+
+// replicaLogs are the final logs around a stretch of offsets. One replica that holds a record is
+// enough, so the others are read only if the first lacks one.
+type replicaLogs struct {
+	first finalLog
+	all   func() []finalLog
+}
+
+func (c *phantomRead) replicaLogs(p partition, of stretchOf, buf []history.Span) *replicaLogs {
+	logs := &replicaLogs{all: sync.OnceValue(func() []finalLog { return c.finalLogs(p, of) })}
+	if replicas := c.Drains().Replicas(p); len(replicas) > 0 {
+		logs.first = c.finalLog(replicas[0], of, buf)
+	}
+	return logs
+}
+
+// holds reports whether one span of the log, and no other, has the records of s below a limit.
+func (l *finalLog) holds(s history.Span, limit int64) bool {
+	i := l.near
+	if i >= len(l.spans) || l.spans[i].Offset != s.Offset {
+		i = sort.Search(len(l.spans), func(i int) bool { return l.spans[i].Offset > s.Offset }) - 1
+	}
+	l.near = i + 1
+	if i < 0 || i > 0 && l.spans[i-1].Offset == s.Offset || i+1 < len(l.spans) && l.spans[i+1].Offset < limit {
+		return false
+	}
+	x := &l.spans[i]
+	return limit <= min(l.next, x.Offset+int64(x.Count)) &&
+		x.Producer == s.Producer && x.Incarnation == s.Incarnation && x.Seq+uint64(s.Offset-x.Offset) == s.Seq
 }
 
 // at compares a log with the span s from an offset on. It returns what is true of the next count
@@ -108,11 +149,19 @@ func (l *finalLog) at(offset int64, s history.Span) (same, known, retired bool, 
 }
 
 // audit compares one span that a consumer read with the final logs.
-func (c *phantomRead) audit(t *operationLog, i int, op *history.Operation, s history.Span, logs []finalLog) {
+func (c *phantomRead) audit(t *operationLog, i int, op *history.Operation, s history.Span, replicas *replicaLogs) {
 	limit := s.Offset + int64(s.Count)
 	if high := op.Consume.High; high >= 0 {
 		limit = min(limit, high) // records above the high watermark may go away
 	}
+	if limit <= s.Offset {
+		return
+	}
+	if replicas.first.holds(s, limit) {
+		c.records += limit - s.Offset
+		return
+	}
+	logs := replicas.all()
 	var begin, count int64 // the wrong records found in a row
 	var isAbove bool
 	tell := func() {
@@ -180,7 +229,7 @@ const fetchesAtATime = 4096
 func (c *phantomRead) partition(p partition) {
 	t := c.Operations().Fetches(p)
 	if !c.Spilled() {
-		logs := c.finalLogs(p, everywhere)
+		logs := c.replicaLogs(p, everywhere, nil)
 		for i, op := range t.All() {
 			c.fetch(t, i, op, logs)
 		}
@@ -198,16 +247,16 @@ func (c *phantomRead) partition(p partition) {
 			}
 		}
 	}
-	var logs []finalLog
+	logs := &replicaLogs{}
 	for i, op := range t.All() {
 		if i%atATime == 0 {
-			logs = c.finalLogs(p, parts[i/atATime])
+			logs = c.replicaLogs(p, parts[i/atATime], logs.first.spans)
 		}
 		c.fetch(t, i, op, logs)
 	}
 }
 
-func (c *phantomRead) fetch(t *operationLog, i int, op *history.Operation, logs []finalLog) {
+func (c *phantomRead) fetch(t *operationLog, i int, op *history.Operation, logs *replicaLogs) {
 	if gave(op) {
 		for _, s := range op.Consume.Spans {
 			c.audit(t, i, op, s, logs)

@@ -107,19 +107,25 @@ func (c *progress) takesWrites(topic string, replicas, broken []int32) bool {
 
 // silences are the times between acknowledged writes in a window.
 func (c *progress) silences(w window) []window {
-	var acked []int64
-	for i := range c.writes {
-		if op := &c.writes[i]; op.ok && op.complete >= w.from && op.complete <= w.to {
-			acked = append(acked, op.complete)
+	if len(c.acks) == 0 { // a night has hundreds of windows
+		c.acks = slices.Grow(c.acks, len(c.writes))
+		for i := range c.writes {
+			if op := &c.writes[i]; op.ok {
+				c.acks = append(c.acks, op.complete)
+			}
 		}
+		slices.Sort(c.acks)
 	}
-	slices.Sort(acked)
+	first, _ := slices.BinarySearch(c.acks, w.from)
 	var out []window
-	for _, to := range append(acked, w.to) {
+	for _, to := range c.acks[first:] {
+		if to > w.to {
+			break
+		}
 		out = append(out, window{w.from, to})
 		w.from = to
 	}
-	return out
+	return append(out, w)
 }
 
 // gap reports a time without a write and returns true, if clients tried to write early enough. From

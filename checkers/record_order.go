@@ -201,30 +201,13 @@ func (o *partitionOrder) within(n int, op *history.Operation) {
 // compared only if they were in flight together. A producer that gives up a send goes on under
 // another id, and the abandoned records may be appended after the newer ones.
 func (o *partitionOrder) senders(found []placed) map[int32]bool {
-	order := slices.Grow(o.numbers[0][:0], len(found)+len(o.acked)) // indexes into found, followed by indexes into acked
-	for i := range found {
-		order = append(order, uint32(i))
-	}
-	for i := range o.acked {
-		if o.acked[i].idempotent {
-			order = append(order, uint32(len(found)+i))
-		}
-	}
-	of := func(n uint32) *placed {
+	of := func(n uint32) *placed { // found is numbered first, and then acked
 		if int(n) < len(found) {
 			return &found[n]
 		}
 		return &o.acked[int(n)-len(found)]
 	}
-	o.numbers[0] = order
-	sortOnce(order, func(m, n uint32) int {
-		a, b := of(m), of(n)
-		if a.who != b.who {
-			x, y := o.producers[a.who], o.producers[b.who]
-			return cmp.Or(cmp.Compare(x.id, y.id), cmp.Compare(x.incarnation, y.incarnation))
-		}
-		return cmp.Compare(a.seq, b.seq)
-	})
+	order := o.bySequence(len(found)+len(o.acked), of)
 	told := map[int32]bool{}
 	var highest, unknown placed // of this producer's operations so far
 	for _, n := range order {
@@ -251,6 +234,32 @@ func (o *partitionOrder) senders(found []placed) map[int32]bool {
 		}
 	}
 	return told
+}
+
+// bySequence orders those of n operations that are idempotent by producer, and then by sequence.
+// Each producer's are nearly in order. So it separates them first: one sort of all takes long.
+func (o *partitionOrder) bySequence(n int, of func(uint32) *placed) []uint32 {
+	counts := make([]int, len(o.producers))
+	for i := range uint32(n) {
+		counts[of(i).who] += btoi(of(i).idempotent)
+	}
+	order := slices.Grow(o.numbers[0][:0], n)
+	lists := make([][]uint32, len(o.producers)) // parts of order
+	for _, p := range slices.SortedFunc(slices.Values(o.producers), producer.compare) {
+		who, at := o.index[p], len(order)
+		order = order[:at+counts[who]]
+		lists[who] = order[at:at]
+	}
+	for i := range uint32(n) {
+		if op := of(i); op.idempotent {
+			lists[op.who] = append(lists[op.who], i)
+		}
+	}
+	for _, list := range lists {
+		sortOnce(list, func(a, b uint32) int { return cmp.Compare(of(a).seq, of(b).seq) })
+	}
+	o.numbers[0] = order
+	return order
 }
 
 // misplaced reports whether a producer's later records stand before its earlier ones. That is no fault

@@ -66,6 +66,8 @@ type recovery struct {
 	leading map[partition][]leading // replicas that reported to lead, record topics only
 	writes  []write                 // of the partition that is judged, sorted by their start
 	sent    *operationLog           // holds them
+	slow    []int                   // the numbers in sent of writes that waited long for their answer
+	acks    []int64                 // when writes were acknowledged, ascending; filled at first use
 	votes   []*history.Event        // a node became a candidate for raft leader
 	lives   []*history.Event        // nodes that stopped or started
 	// suffered is when a topic of somebody else took no writes unexpectedly. The fault of that time
@@ -180,9 +182,13 @@ func (c *recovery) sortLives() {
 
 // load reads the writes of a partition, and replaces those of the last one.
 func (c *recovery) load(p partition) {
-	c.sent, c.writes = c.Operations().Sends(p), c.writes[:0]
-	c.waits = nil
+	c.sent = c.Operations().Sends(p)
+	c.writes = slices.Grow(c.writes[:0], c.sent.Len())
+	c.waits, c.slow, c.acks = nil, nil, c.acks[:0]
 	for i, op := range c.sent.All() {
+		if op.Produce.Sent != 0 && op.Produce.Acks == allReplicas {
+			c.slow = append(c.slow, i)
+		}
 		if op.Sticky() { // it does not look for the leader, so its attempts prove nothing
 			continue
 		}
@@ -196,7 +202,7 @@ func (c *recovery) load(p partition) {
 }
 
 // release frees the memory of the longest partition, because other checkers are still to be judged.
-func (c *recovery) release() { c.sent, c.writes = nil, nil }
+func (c *recovery) release() { c.sent, c.writes, c.acks = nil, nil, nil }
 
 // from is the writes that began at an instant or later.
 func (c *recovery) from(at int64) []write {

@@ -38,13 +38,7 @@ type slowWrite struct {
 
 // slowWrites finds those of the loaded partition. Older runs did not record when writes were sent.
 func (c *recovery) slowWrites(p partition, states []isrAt) (out []slowWrite) {
-	var slow []int
-	for i, op := range c.sent.All() {
-		if op.Produce.Sent != 0 && op.Produce.Acks == allReplicas {
-			slow = append(slow, i)
-		}
-	}
-	for _, i := range slow {
+	for _, i := range c.slow {
 		op := c.sent.At(i)
 		q := op.Produce
 		w := slowWrite{

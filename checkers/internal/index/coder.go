@@ -1,7 +1,6 @@
 package index
 
 import (
-	"encoding/binary"
 	"fmt"
 	"math"
 	"strconv"
@@ -9,11 +8,14 @@ import (
 	"soak/history"
 )
 
-// coder writes fields to the end of its data, or reads them from the front. So the fields of a
-// record are listed once, for both ways. Its data comes from this process. Data that does not fit
-// is a bug, so it panics.
+// coder writes fields to the end of its numbers and texts, or reads them in that order. So the
+// fields of a record are listed once, for both ways. Its data comes from this process. Data that
+// does not fit is a bug, so it panics.
 type coder struct {
-	data  []byte
+	numbers []int64
+	texts   []byte
+	at      int // the next number to read
+
 	reads bool
 	names *interner
 	time  int64   // of the record before; times are written as differences
@@ -31,52 +33,59 @@ type coder struct {
 
 // number codes a number. Small ones take one byte, whatever their sign.
 func number[N ~int | ~int16 | ~int32 | ~int64 | ~uint32 | ~uint64](c *coder, v *N) {
-	if !c.reads {
-		c.data = binary.AppendVarint(c.data, int64(*v))
-		return
+	if c.reads {
+		*v = N(c.next())
+	} else {
+		c.put(int64(*v))
 	}
-	x, n := binary.Varint(c.data)
-	if n <= 0 {
-		panic("index: what was spilled cannot be decoded")
-	}
-	*v, c.data = N(x), c.data[n:]
+}
+
+func (c *coder) put(n int64) { c.numbers = append(c.numbers, n) }
+
+func (c *coder) next() int64 {
+	c.at++
+	return c.numbers[c.at-1]
 }
 
 // after codes a number as its difference from another one.
 func (c *coder) after(base int64, v *int64) {
-	d := *v - base
-	number(c, &d)
-	*v = base + d
+	if c.reads {
+		*v = base + c.next()
+	} else {
+		c.put(*v - base)
+	}
 }
 
 func (c *coder) flag(v *bool) {
-	n := 0
-	if *v {
-		n = 1
+	switch {
+	case c.reads:
+		*v = c.next() != 0
+	case *v:
+		c.put(1)
+	default:
+		c.put(0)
 	}
-	number(c, &n)
-	*v = n != 0
 }
 
 // name codes a string that stands in many records.
 func name[S ~string](c *coder, s *S) {
-	var n uint64
-	if !c.reads {
-		n = c.names.of(string(*s))
+	if c.reads {
+		*s = S(c.names.list[c.next()])
+	} else {
+		c.put(c.names.of(string(*s)))
 	}
-	number(c, &n)
-	*s = S(c.names.list[n])
 }
 
 // text codes a string that few records have.
 func (c *coder) text(s *string) {
-	n := len(*s)
-	number(c, &n)
 	if !c.reads {
-		c.data = append(c.data, *s...)
-		return
+		c.put(int64(len(*s)))
+		c.texts = append(c.texts, *s...)
+	} else if n := c.next(); n == 0 {
+		*s = ""
+	} else {
+		*s, c.texts = string(c.texts[:n]), c.texts[n:]
 	}
-	*s, c.data = string(c.data[:n]), c.data[n:]
 }
 
 // length codes the length of a list. A list that is read uses its memory again.
@@ -120,7 +129,9 @@ func (c *coder) id(id *string) {
 }
 
 func (c *coder) spans(end int64, all *[]history.Span) {
-	elements(c, all, func(s *history.Span) {
+	length(c, all)
+	for i := range *all {
+		s := &(*all)[i]
 		c.after(end, &s.Offset)
 		number(c, &s.Producer)
 		number(c, &s.Incarnation)
@@ -128,7 +139,7 @@ func (c *coder) spans(end int64, all *[]history.Span) {
 		number(c, &s.Count)
 		end = s.Offset + int64(s.Count)
 		c.holds.Cover(s.Offset, end)
-	})
+	}
 }
 
 // sentOrRead codes a produce operation or a fetch of a partition. One that is read is valid until
@@ -242,11 +253,12 @@ func (b Boot) event(c *coder, e *history.Event) *history.Event {
 	case line != "":
 		return e
 	case c.reads:
-		x := &struct { // one allocation for both
+		x := &struct { // one allocation for all
 			event history.Event
 			state history.Partition
+			isr   [4]int32
 		}{}
-		e, state = &x.event, &x.state
+		e, state, x.state.ISR = &x.event, &x.state, x.isr[:0]
 		e.Node, e.Boot, e.Body = b.Node, b.Number, state
 	}
 	number(c, &e.Seq)

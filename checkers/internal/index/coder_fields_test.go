@@ -9,6 +9,15 @@ import (
 	"soak/internal/eachfield"
 )
 
+// readerOf reads what a coder has written, by way of its bytes.
+func readerOf(w *coder) *coder {
+	var e encoded
+	e.take(w)
+	r := &coder{names: w.names, ids: true}
+	r.load(e)
+	return r
+}
+
 func TestEveryFieldSurvivesTheCoder(t *testing.T) {
 	for _, op := range []*history.Operation{{Produce: &history.ProduceOp{}}, {Consume: &history.ConsumeOp{}}} {
 		eachfield.Vary(op, func(path string) {
@@ -20,7 +29,7 @@ func TestEveryFieldSurvivesTheCoder(t *testing.T) {
 			}
 			w := &coder{names: &interner{}}
 			p.sentOrRead(w, op)
-			got := p.sentOrRead(&coder{data: w.data, names: w.names, reads: true, ids: true}, nil)
+			got := p.sentOrRead(readerOf(w), nil)
 			if diff := cmp.Diff(op, got); diff != "" {
 				t.Errorf("%s is lost in the checkers' store:\n%s", path, diff)
 			}
@@ -33,7 +42,7 @@ func TestEveryFieldOfATransactionSurvivesTheCoder(t *testing.T) {
 		return func(path string) {
 			op, w := &history.Operation{ID: "a", Invoke: 5, Tagged: history.Tag(p)}, &coder{names: &interner{}}
 			byNumber(w, op)
-			if diff := cmp.Diff(op, byNumber(&coder{data: w.data, names: w.names, reads: true}, nil)); diff != "" {
+			if diff := cmp.Diff(op, byNumber(readerOf(w), nil)); diff != "" {
 				t.Errorf("%s is lost in the checkers' store:\n%s", path, diff)
 			}
 		}

@@ -37,6 +37,7 @@ type Drains struct {
 	run    *history.Run // asked late: a run that is judged while it goes learns its replicas at the end
 	pieces map[Replica][]*Piece
 	highs  map[Partition]int64 // highest high watermark that any replica reported
+	buf    []byte
 }
 
 func newDrains(run *history.Run, s *spill) *Drains {
@@ -49,6 +50,7 @@ type Piece struct {
 	From, To, LogEnd, High int64
 	LogStart               int64
 	End                    bool
+	Dense                  bool // its spans fill Holds, in order, and no record is bad
 	Bad                    []history.BadRecord
 	Stretches              []history.Stretch
 	Gaps                   []history.SequenceGap
@@ -68,10 +70,12 @@ func (d *Drains) piece(op *history.Operation) *Piece {
 	o := op.Drain
 	x := &Piece{From: o.From, To: o.To, LogEnd: o.LogEnd, High: o.High, LogStart: o.LogStart, End: o.End, Bad: o.Bad, Stretches: o.Stretches, Gaps: o.Gaps,
 		Markers: o.Markers, Invoke: op.Invoke, Complete: op.Complete, First: -1, Holds: NoOffsets(), op: op}
+	x.Dense = len(o.Spans) > 0 && len(o.Bad) == 0
 	for i, s := range o.Spans {
 		if i == 0 {
 			x.First = s.Offset
 		}
+		x.Dense = x.Dense && s.Count > 0 && (i == 0 || s.Offset == x.Holds.To)
 		x.Holds.Cover(s.Offset, s.Offset+int64(s.Count))
 	}
 	for _, b := range o.Bad {
@@ -82,10 +86,12 @@ func (d *Drains) piece(op *history.Operation) *Piece {
 	}
 	head, drain := *op, *o
 	drain.Spans, head.Drain = nil, &drain
-	c := coder{data: []byte(OperationLine(&head))}
-	x.head = int32(len(c.data))
-	c.spans(o.From, &o.Spans)
-	x.op, x.wait, x.at, x.size = nil, d.spill, d.spill.write(c.data), int32(len(c.data))
+	e := encoded{numbers: appendLine(d.buf[:0], &head)}
+	x.head = int32(e.size())
+	d.spill.writer.spans(o.From, &o.Spans)
+	e.take(&d.spill.writer)
+	x.op, x.wait, x.at, x.size = nil, d.spill, d.spill.write(e.numbers), int32(e.size())
+	d.buf = e.numbers
 	x.Stretches = slices.Clone(o.Stretches) // a copy, so that the rest of the operation can be freed
 	return x
 }
@@ -118,14 +124,15 @@ func (x *Piece) Spans(buf *SpanBuffer) []history.Span {
 		return x.op.Drain.Spans
 	}
 	buf.data = x.wait.read(x.at+int64(x.head), int(x.size-x.head), buf.data[:0])
-	c := coder{data: buf.data, reads: true}
-	c.spans(x.From, &buf.spans)
+	buf.coder.load(encoded{numbers: buf.data})
+	buf.coder.spans(x.From, &buf.spans)
 	return buf.spans
 }
 
 // SpanBuffer is memory that Piece.Spans uses again.
 type SpanBuffer struct {
 	data  []byte
+	coder coder
 	spans []history.Span
 }
 

@@ -14,7 +14,7 @@ func TestEveryFieldOfCommitsSurvivesTheCoder(t *testing.T) {
 		return func(path string) {
 			op, w := &history.Operation{ID: "op7", Tagged: history.Tag(p)}, &coder{names: &interner{}}
 			committedOrFetched(w, op)
-			got := committedOrFetched(&coder{data: w.data, names: w.names, reads: true, ids: true}, nil)
+			got := committedOrFetched(readerOf(w), nil)
 			if diff := cmp.Diff(op, got); diff != "" {
 				t.Errorf("%s is lost in the checkers' store:\n%s", path, diff)
 			}

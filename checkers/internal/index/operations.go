@@ -1,7 +1,6 @@
 package index
 
 import (
-	"encoding/json"
 	"fmt"
 	"iter"
 	"maps"
@@ -78,10 +77,12 @@ func (r *Operations) Records(o history.Outcome) int64 { return r.records[o] }
 func (r *Operations) Count() int { return r.count }
 
 // OperationLine is an operation as a line of JSON.
-func OperationLine(op *history.Operation) string {
-	data, err := json.Marshal(op)
+func OperationLine(op *history.Operation) string { return string(appendLine(nil, op)) }
+
+func appendLine(buf []byte, op *history.Operation) []byte {
+	buf, err := history.AppendOperation(buf, op)
 	if err != nil { // an operation has only fields that JSON can encode
 		panic(fmt.Sprintf("index: encoding operation %q: %v", op.ID, err))
 	}
-	return string(data)
+	return buf
 }

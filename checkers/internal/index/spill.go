@@ -27,7 +27,8 @@ type spill struct {
 	pending []byte // not written to the file yet
 	written int64  // number of bytes in the file
 
-	names interner
+	names  interner
+	writer coder // of all tapes, which write one record at a time
 
 	mu  sync.Mutex
 	err error // the first error of a read
@@ -139,17 +140,20 @@ func (s *spill) close() {
 // interner gives strings numbers. A history has few different strings, and each stands in many
 // records.
 type interner struct {
-	number map[string]uint64
+	number map[string]int64
 	list   []string
 }
 
-func (x *interner) of(s string) uint64 {
+func (x *interner) of(s string) int64 {
+	if x.list == nil {
+		x.number, x.list = map[string]int64{}, []string{""}
+	}
+	if s == "" { // the most frequent one
+		return 0
+	}
 	n, known := x.number[s]
 	if !known {
-		if x.number == nil {
-			x.number = map[string]uint64{}
-		}
-		n = uint64(len(x.list))
+		n = int64(len(x.list))
 		x.number[s] = n
 		x.list = append(x.list, s)
 	}

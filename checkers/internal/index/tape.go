@@ -17,14 +17,17 @@ type Tape[T any] struct {
 	count int
 
 	blocks []block
-	open   coder // writes the block that is being filled
-	first  int   // number of its first record
+	open   encoded // the block that is being filled
+	first  int     // number of its first record
+	time   int64   // of its last record
+	holds  Offsets // the range of its offsets
 }
 
 // block is a group of encoded records.
 type block struct {
 	at    int64 // position in the spill
 	size  int
+	texts int     // how many bytes at its end are texts
 	first int     // number of its first record
 	holds Offsets // the range of their offsets
 }
@@ -42,26 +45,35 @@ func (t *Tape[T]) add(r *T) {
 		t.kept = append(t.kept, r)
 		return
 	}
-	if len(t.open.data) == 0 {
-		t.open, t.first = coder{data: t.open.data, names: &t.spill.names, holds: NoOffsets()}, t.count-1
+	if t.open.size() == 0 {
+		t.first, t.time, t.holds = t.count-1, 0, NoOffsets()
 	}
-	t.code(&t.open, r)
-	if len(t.open.data) >= t.spill.block {
+	c := &t.spill.writer
+	c.names, c.time, c.holds = &t.spill.names, t.time, t.holds
+	t.code(c, r)
+	t.time, t.holds = c.time, c.holds
+	if t.open.take(c); t.open.size() >= t.spill.block {
 		t.flush()
 	}
 }
 
 func (t *Tape[T]) flush() {
-	if data := t.open.data; len(data) > 0 {
-		t.blocks = append(t.blocks, block{t.spill.write(data), len(data), t.first, t.open.holds})
-		t.open.data = data[:0]
+	if size := t.open.size(); size > 0 {
+		data := append(t.open.numbers, t.open.texts...)
+		t.blocks = append(t.blocks, block{t.spill.write(data), size, len(t.open.texts), t.first, t.holds})
+		t.open = encoded{data[:0], t.open.texts[:0]}
 	}
+}
+
+// split takes the bytes of a block apart.
+func (b *block) split(data []byte) encoded {
+	return encoded{data[:b.size-b.texts], data[b.size-b.texts:]}
 }
 
 // rest frees the memory of a tape that will get no record for long.
 func (t *Tape[T]) rest() {
 	t.flush()
-	t.open.data = nil
+	t.open = encoded{}
 }
 
 // All are the records in order, with their numbers. Use At for an operation to keep: from the spill
@@ -83,10 +95,10 @@ func (t *Tape[T]) In(w Offsets) iter.Seq2[int, *T] {
 			return
 		}
 		var buf []byte
-		c := t.reader(nil)
-		read := func(data []byte, first int) bool {
-			c.data, c.time = data, 0
-			for i := first; len(c.data) > 0; i++ {
+		c := t.reader(encoded{})
+		read := func(e encoded, first int) bool {
+			c.load(e)
+			for i := first; c.more(); i++ {
 				if !yield(i, t.code(c, nil)) {
 					return false
 				}
@@ -95,17 +107,19 @@ func (t *Tape[T]) In(w Offsets) iter.Seq2[int, *T] {
 		}
 		for _, b := range t.blocks {
 			if w == AllOffsets() || b.holds.Touches(w) {
-				if buf = t.spill.read(b.at, b.size, buf); !read(buf, b.first) {
+				if buf = t.spill.read(b.at, b.size, buf); !read(b.split(buf), b.first) {
 					return
 				}
 			}
 		}
-		read(t.open.data, t.first)
+		read(t.open, t.first)
 	}
 }
 
-func (t *Tape[T]) reader(data []byte) *coder {
-	return &coder{data: data, reads: true, names: &t.spill.names}
+func (t *Tape[T]) reader(e encoded) *coder {
+	c := &coder{names: &t.spill.names}
+	c.load(e)
+	return c
 }
 
 // Reach is one above the highest offset in the blocks, 0 if there is none.
@@ -113,7 +127,7 @@ func (t *Tape[T]) Reach() int64 {
 	if t == nil || t.spill == nil {
 		return 0
 	}
-	high := max(0, t.open.holds.To)
+	high := max(0, t.holds.To)
 	for _, b := range t.blocks {
 		high = max(high, b.holds.To)
 	}
@@ -122,11 +136,11 @@ func (t *Tape[T]) Reach() int64 {
 
 // holding returns the encoded block with the i-th record, and the number of its first record.
 func (t *Tape[T]) holding(i int) (c *coder, first int) {
-	if len(t.open.data) > 0 && i >= t.first {
-		return t.reader(t.open.data), t.first
+	if t.open.size() > 0 && i >= t.first {
+		return t.reader(t.open), t.first
 	}
 	b := t.blocks[sort.Search(len(t.blocks), func(k int) bool { return t.blocks[k].first > i })-1]
-	return t.reader(t.spill.read(b.at, b.size, nil)), b.first
+	return t.reader(b.split(t.spill.read(b.at, b.size, nil))), b.first
 }
 
 // At returns one complete record, which the caller may keep.
@@ -145,7 +159,7 @@ func (t *Tape[T]) At(i int) *T {
 // around returns the i-th record and those that are read with it, and the number of the first.
 func (t *Tape[T]) around(i int) (first int, near []*T) {
 	c, first := t.holding(i)
-	for len(c.data) > 0 {
+	for c.more() {
 		near = append(near, t.code(c, nil))
 	}
 	return first, near
