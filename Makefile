@@ -112,9 +112,9 @@ coverage: ## which statements of the broker 20 seeds of mixed and a campaign rea
 mutants: ## N random changes to conditions of the broker, and which of them a campaign of 200 seeds finds (half an hour; N=30, DRAW=1)
 	go run ./e2e/mutants -n $(or $(N),30) -draw $(or $(DRAW),1)
 
-bench: build ## whole clusters on both drivers (DRIVERS=process; a module of its own), then benchmarks of the hot paths
-	cd e2e/bench && go run . -soak $(abspath $(SOAK)) -drivers $(or $(DRIVERS),process$(comma)docker)
-	go test -run '^$$' -bench . -benchmem ./...
+bench: build ## whole clusters, the runner, Apache Kafka as a peer, then the hot paths (PARTS=clusters,runner,kafka picks; DRIVERS=process)
+	cd e2e/bench && go run . -soak $(abspath $(SOAK)) -drivers $(or $(DRIVERS),process$(comma)docker) $(if $(PARTS),-parts $(PARTS))
+	$(if $(PARTS),,go test -run '^$$' -bench . -benchmem ./...)
 
 fuzz: ## each decoder of outside bytes for 30 s
 	@for p in $$(grep -rl '^func Fuzz' --include=*_test.go . | xargs -n1 dirname | sort -u); do \

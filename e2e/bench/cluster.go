@@ -100,16 +100,18 @@ func (b *bench) up(t *table, use func(*kgo.Client) error, flags ...string) (err 
 
 // producer is one as the contract's bounds suppose it: idempotent, metadata of 250 ms at most,
 // requests of 3 s.
-func producer(bootstrap []string, p kgo.Partitioner) (*kgo.Client, error) {
-	return kgo.NewClient(
+func producer(bootstrap []string, p kgo.Partitioner, more ...kgo.Opt) (*kgo.Client, error) {
+	return kgo.NewClient(append([]kgo.Opt{
 		kgo.RecordPartitioner(p),
 		kgo.SeedBrokers(bootstrap...), kgo.DefaultProduceTopic(topic), kgo.ProducerLinger(0), kgo.ProducerBatchCompression(kgo.NoCompression()),
-		kgo.MetadataMinAge(250*time.Millisecond), kgo.ProduceRequestTimeout(3*time.Second), kgo.RequestTimeoutOverhead(3*time.Second),
+		kgo.MetadataMinAge(250 * time.Millisecond), kgo.ProduceRequestTimeout(3 * time.Second), kgo.RequestTimeoutOverhead(3 * time.Second),
 		kgo.RetryBackoffFn(func(int) time.Duration { return 50 * time.Millisecond }), kgo.DisableClientMetrics(), kgo.MaxBufferedRecords(100_000),
-	)
+	}, more...)...)
 }
 
-func record() *kgo.Record { return &kgo.Record{Value: make([]byte, valueBytes)} }
+var value = make([]byte, valueBytes)
+
+func record() *kgo.Record { return &kgo.Record{Value: value} }
 
 // create makes the topic, three replicas a partition.
 func (b *bench) create() error {

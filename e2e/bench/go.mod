@@ -1,5 +1,5 @@
-// Benchmarks of whole clusters, through the soak binary. A module of its own, so that those who use Soak's packages do not inherit the in-memory fake that
-// it measures beside them.
+// Benchmarks of whole clusters, through the soak binary. A module of its own, so that those who use
+// Soak's packages do not inherit the in-memory fake that it measures beside them.
 module soakbench
 
 go 1.26.0
@@ -14,5 +14,17 @@ require (
 	github.com/klauspost/compress v1.20.3 // indirect
 	github.com/pierrec/lz4/v4 v4.1.33 // indirect
 	github.com/twmb/franz-go/pkg/kmsg v1.15.0 // indirect
-	golang.org/x/crypto v0.51.0 // indirect
+	golang.org/x/crypto v0.58.0 // indirect
+	golang.org/x/sys v0.49.0 // indirect
+	software.sslmate.com/src/go-pkcs12 v0.8.0 // indirect
+)
+
+require (
+	soak v0.0.0
+	soakkafka v0.0.0
+)
+
+replace (
+	soak => ../..
+	soakkafka => ../kafka
 )

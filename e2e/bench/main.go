@@ -1,83 +1,116 @@
-// Command bench measures a cluster of the reference broker as its users meet it, through the soak binary and franz-go: how soon it takes a record
-// from nothing, how long it takes none when its controller dies, how many it takes in a second, synced and not, and how soon faults of links come
-// and go; then what the runner takes of a processor beside a cluster under load. It prints a Markdown table. Figures are of the machine that it runs on, all of
-// it: clients, brokers and whatever else is at work there. Beside them stands an in-memory fake in the client's own process, franz-go's kfake: what the client can do
-// on this machine at all.
+// Command bench measures Soak as its users meet it, through the soak binary and franz-go. It prints
+// a Markdown table for each of its parts:
+//
+//   - clusters: start, failover, throughput and link faults of the reference broker on each driver.
+//     franz-go's in-memory fake shows what the client can do on this machine at all.
+//   - runner: processor time and memory of `soak run` under load, against an older commit.
+//   - kafka: records, offset commits and transactions a second, against Apache Kafka. It needs
+//     Java 17 or newer and, the first time, Maven.
+//
+// Clients and brokers share the machine, so nothing else should run on it.
 //
 // It is a module of its own, so that those who use Soak's packages do not inherit the fake.
 package main
 
 import (
+	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
+	"os/signal"
 	"runtime"
-	"slices"
 	"strings"
+	"syscall"
 	"time"
+
+	"soakkafka/cluster"
 )
 
+// options are the command's flags.
+type options struct {
+	soak       string
+	drivers    []string
+	runs       int
+	seconds    int
+	partitions int
+
+	baseline    string
+	load, batch int
+
+	kafka  string
+	warmUp time.Duration
+}
+
+var parts = map[string]func(context.Context, options) error{
+	"clusters": clusters, "runner": runners, "kafka": againstKafka,
+}
+
 func main() {
-	soak := flag.String("soak", "bin/soak", "the soak binary (make build)")
+	var o options
+	chosen := flag.String("parts", "clusters,runner,kafka", "what to measure, with commas")
 	drivers := flag.String("drivers", "process,docker", "drivers, with commas")
-	runs := flag.Int("n", 3, "clusters of each driver; the median is printed, with least and most")
-	seconds := flag.Int("seconds", 10, "of produce at full speed, on each cluster")
-	partitions := flag.Int("partitions", 6, "of the topic that is produced to")
-	load := flag.Int("load", 60, "seconds of the run at 5,000 records a second; 0: none")
+	flag.StringVar(&o.soak, "soak", "bin/soak", "the soak binary (make build)")
+	flag.IntVar(&o.runs, "n", 3, "clusters, kafka: measurements of each figure; the median counts")
+	flag.IntVar(&o.seconds, "seconds", 5, "clusters, kafka: length of one measurement")
+	flag.IntVar(&o.partitions, "partitions", 6, "clusters, kafka: of the topic that is produced to")
+	flag.StringVar(&o.baseline, "baseline", "acf2643", "runner: the commit or the binary to compare with")
+	flag.IntVar(&o.load, "load", 36, "runner: seconds of each run")
+	flag.IntVar(&o.batch, "batch", 5, "runner: records of one request")
+	flag.StringVar(&o.kafka, "kafka", cluster.DefaultVersion, "kafka: its release; empty: the reference broker alone")
+	flag.DurationVar(&o.warmUp, "warm-up", time.Minute, "kafka: load before the first measurement")
 	flag.Parse()
-	fmt.Printf("%s/%s, %d processors, %s\n\n| driver | what | median | least | most |\n|---|---|---|---|---|\n", runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), time.Now().UTC().Format(time.DateOnly))
-	failed := false
-	try := func(driver string, measure func(*table) error) {
-		t := &table{driver: driver}
-		for range *runs {
-			if err := measure(t); err != nil {
-				fmt.Fprintf(os.Stderr, "error: %s: %v\n", driver, err)
-				failed = true
-				break
-			}
-		}
-		t.print()
-	}
-	for driver := range strings.SplitSeq(*drivers, ",") {
-		b := bench{soak: *soak, driver: driver, seconds: *seconds, partitions: int32(*partitions)}
-		try(driver, b.whole)
-		try(driver, b.unsynced)
-		if *load > 0 {
-			try(driver, func(t *table) error { return runner(t, *soak, driver, *load) })
-		}
-	}
-	try("kfake", func(t *table) error { return fake(t, *seconds, int32(*partitions)) })
-	if failed {
+	o.drivers = strings.Split(*drivers, ",")
+	if err := run(strings.Split(*chosen, ","), o); err != nil {
+		fmt.Fprintln(os.Stderr, "error:", err)
 		os.Exit(1)
 	}
 }
 
-// table is what was measured, in the order in which it was first measured.
-type table struct {
-	driver string
-	rows   []*row
-}
-
-type row struct {
-	what, unit string
-	digits     int
-	values     []float64
-}
-
-// add notes one figure.
-func (t *table) add(what string, value float64, unit string, digits int) {
-	at := slices.IndexFunc(t.rows, func(r *row) bool { return r.what == what })
-	if at < 0 {
-		at = len(t.rows)
-		t.rows = append(t.rows, &row{what: what, unit: unit, digits: digits})
+func run(chosen []string, o options) error {
+	for _, name := range chosen {
+		if parts[name] == nil {
+			return fmt.Errorf("there is no part %q: want clusters, runner or kafka", name)
+		}
 	}
-	t.rows[at].values = append(t.rows[at].values, value)
+	if o.runs < 1 || o.seconds < 1 || o.partitions < 1 {
+		return errors.New("-n, -seconds and -partitions must be at least 1")
+	}
+	// An interrupted part still removes its data, which can be gigabytes.
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	fmt.Printf("%s/%s, %d processors, %s\n", runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), time.Now().UTC().Format(time.DateOnly))
+	var errs []error
+	for _, name := range chosen {
+		if ctx.Err() != nil {
+			break
+		}
+		if err := parts[name](ctx, o); err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", name, err))
+		}
+	}
+	return errors.Join(errs...)
 }
 
-func (t *table) print() {
-	for _, r := range t.rows {
-		slices.Sort(r.values)
-		median, least, most := r.values[len(r.values)/2], r.values[0], r.values[len(r.values)-1]
-		fmt.Printf("| %s | %s | %.*f %s | %.*f | %.*f |\n", t.driver, r.what, r.digits, median, r.unit, r.digits, least, r.digits, most)
+// clusters measures whole clusters on each driver.
+func clusters(ctx context.Context, o options) error {
+	fmt.Print("\n| driver | what | median | least | most |\n|---|---|---|---|---|\n")
+	var errs []error
+	try := func(driver string, measure func(*table) error) {
+		t := &table{of: driver}
+		for i := 0; i < o.runs && ctx.Err() == nil; i++ {
+			if err := measure(t); err != nil {
+				errs = append(errs, fmt.Errorf("%s: %w", driver, err))
+				break
+			}
+		}
+		t.print(os.Stdout)
 	}
+	for _, driver := range o.drivers {
+		b := bench{soak: o.soak, driver: driver, seconds: o.seconds, partitions: int32(o.partitions)}
+		try(driver, b.whole)
+		try(driver, b.unsynced)
+	}
+	try("kfake", func(t *table) error { return fake(t, o.seconds, int32(o.partitions)) })
+	return errors.Join(append(errs, ctx.Err())...)
 }

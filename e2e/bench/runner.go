@@ -8,8 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
-	"strings"
 	"time"
 )
 
@@ -30,88 +28,97 @@ workloads:
 mix: {period: 5 intervals, quiet: 4, most: 1, kinds: [kill, partition, pause]}
 `
 
-// clockTicks are the units of /proc/PID/stat: 100 a second on every Linux that Go runs on.
-const clockTicks = 100
+// A run's first and last seconds are not measured: they start the cluster and read its logs.
+const (
+	runnerStart = 10 * time.Second
+	runnerEnd   = 5 * time.Second
+)
 
-// runner measures what share of a core the runner takes, its nodes not counted, from the run's tenth second to the end of its faults. What it takes goes
-// with requests more than with records.
-func runner(t *table, soak, driver string, seconds int) error {
-	for _, batch := range []int{5, 25} {
-		if err := runnerOf(t, soak, driver, seconds, batch); err != nil {
-			return err
-		}
+// runners measures what the runner takes beside its nodes, and what the baseline's takes.
+func runners(ctx context.Context, o options) error {
+	if time.Duration(o.load)*time.Second <= runnerStart+runnerEnd {
+		return fmt.Errorf("-load %d leaves nothing to measure: want more than %v", o.load, runnerStart+runnerEnd)
 	}
-	return nil
-}
-
-func runnerOf(t *table, soak, driver string, seconds, batch int) error {
 	dir, err := os.MkdirTemp("", "soak-bench-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	file := filepath.Join(dir, "loaded.yaml")
-	if err := os.WriteFile(file, fmt.Appendf(nil, loaded, seconds, batch), 0o600); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Duration(seconds)*time.Second+2*patience)
-	defer cancel()
-	soak, err = filepath.Abs(soak)
+	old, err := baseline(ctx, o.baseline, dir)
 	if err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(ctx, soak, "run", file, "--driver", driver, "--seed", "1", "--out", dir)
+	scenario := filepath.Join(dir, "loaded.yaml")
+	if err := os.WriteFile(scenario, fmt.Appendf(nil, loaded, o.load, o.batch), 0o600); err != nil {
+		return err
+	}
+	ours, theirs := &table{of: "this build"}, &table{of: o.baseline}
+	var errs []error
+	for _, driver := range o.drivers {
+		r := loadedRun{scenario: scenario, driver: driver, out: dir, lasts: time.Duration(o.load) * time.Second}
+		what := fmt.Sprintf("the runner on %s, 5,000 records/s, %d a request", driver, o.batch)
+		errs = append(errs, r.measure(ctx, o.soak, ours, what), r.measure(ctx, old, theirs, what))
+	}
+	ours.printBeside(os.Stdout, theirs)
+	return errors.Join(errs...)
+}
+
+// baseline returns the binary of that name, or builds the commit of that name in dir.
+func baseline(ctx context.Context, name, dir string) (string, error) {
+	if _, err := os.Stat(name); err == nil {
+		return filepath.Abs(name)
+	}
+	const script = `git -C "$(git rev-parse --show-toplevel)" archive --prefix=src/ -o "$2/src.tar" "$1" &&
+tar -xf "$2/src.tar" -C "$2" && CGO_ENABLED=0 go build -C "$2/src" -trimpath -o "$2/soak" ./cmd/soak`
+	if out, err := exec.CommandContext(ctx, "sh", "-c", script, "sh", name, dir).CombinedOutput(); err != nil {
+		return "", fmt.Errorf("building the baseline %s, which git must have: %w\n%s", name, err, out)
+	}
+	return filepath.Join(dir, "soak"), nil
+}
+
+// loadedRun is one `soak run` that either binary can do.
+type loadedRun struct {
+	scenario, driver, out string
+	lasts                 time.Duration
+}
+
+func (r loadedRun) measure(ctx context.Context, soak string, t *table, what string) error {
+	ctx, cancel := context.WithTimeout(ctx, r.lasts+2*patience)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, soak, "run", r.scenario, "--driver", r.driver, "--seed", "1", "--out", r.out)
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it removes its nodes
+	cmd.WaitDelay = patience
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
-	began := time.Now()
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	share, peak, sampleErr := sample(cmd.Process.Pid, began, 10*time.Second, time.Duration(seconds-5)*time.Second)
+	share, peak, sampleErr := r.sample(ctx, cmd.Process.Pid)
+	if sampleErr == nil {
+		t.add(what+": processor time", share*100, "% of a core", 1)
+		t.add(what+": most resident memory", peak, "MiB", 0)
+	}
 	if err := cmd.Wait(); err != nil {
-		return fmt.Errorf("soak run: %w; it said:\n%s", err, out.Bytes())
+		return fmt.Errorf("%s run: %w; it said:\n%s", soak, err, out.Bytes())
 	}
-	if sampleErr != nil {
-		return sampleErr
-	}
-	what := fmt.Sprintf("the runner at 5,000 records a second, batches of %d: ", batch)
-	t.add(what+"of a core", share*100, "%", 0)
-	t.add(what+"resident", peak, "MB", 0)
-	return nil
+	return sampleErr
 }
 
-// sample gives the processor time of a process over the time between two instants after its start, and its resident memory at the end.
-func sample(pid int, began time.Time, from, to time.Duration) (share, megabytes float64, err error) {
-	time.Sleep(time.Until(began.Add(from)))
-	first, _, err := usage(pid)
-	if err != nil {
-		return 0, 0, err
-	}
-	start := time.Now()
-	time.Sleep(time.Until(began.Add(to)))
-	last, pages, err := usage(pid)
-	if err != nil {
-		return 0, 0, err
-	}
-	return (last - first) / time.Since(start).Seconds(), pages * float64(os.Getpagesize()) / 1e6, nil
+// sample watches a runner that has just started.
+func (r loadedRun) sample(ctx context.Context, pid int) (share, mib float64, err error) {
+	sleep(ctx, runnerStart)
+	first, firstErr := processorTime(pid)
+	began := time.Now()
+	sleep(ctx, r.lasts-runnerStart-runnerEnd)
+	last, lastErr := processorTime(pid)
+	share = (last - first).Seconds() / time.Since(began).Seconds()
+	mib, err = peakMiB(pid)
+	return share, mib, errors.Join(firstErr, lastErr, err, ctx.Err())
 }
 
-// usage reads the processor seconds and the resident pages of a process, its children not counted (proc_pid_stat(5)).
-func usage(pid int) (seconds, pages float64, err error) {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return 0, 0, fmt.Errorf("what the runner takes: %w (only Linux tells)", err)
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
 	}
-	_, after, _ := strings.Cut(string(stat), ") ") // the name may hold blanks
-	fields := strings.Fields(after)
-	if len(fields) < 22 {
-		return 0, 0, fmt.Errorf("/proc/%d/stat has %d fields", pid, len(fields))
-	}
-	var errs []error
-	number := func(nth int) float64 { // as proc_pid_stat counts, where the state is the third
-		v, err := strconv.ParseFloat(fields[nth-3], 64)
-		errs = append(errs, err)
-		return v
-	}
-	return (number(14) + number(15)) / clockTicks, number(24), errors.Join(errs...)
 }

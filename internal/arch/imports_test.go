@@ -107,6 +107,7 @@ var rules = []rule{
 	{"cmd/…", []string{"…"}},
 	{"e2e", []string{"…"}},
 	{"e2e/kafka/…", []string{"chaos/ports"}},
+	{"e2e/bench", []string{"chaos/ports"}},
 	{"e2e/…", nil},
 	{"soaktest", []string{"internal/launch", "internal/narrate", "results", "results/report", "chaos/…", "chaos", "workloads/gen", "results/again", "checkers", "history", "run", "run/control", "broker/cli", "broker/bugs", "internal/shell"}},
 }

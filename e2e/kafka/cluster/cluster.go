@@ -126,6 +126,7 @@ func (c *Cluster) prepare(ctx context.Context) error {
 		c.nodes = append(c.nodes, &node{
 			id: id, broker: i < o.Brokers, controller: !o.ZooKeeper && (o.Controllers == 0 || i >= o.Brokers),
 			client: chosen[0], peer: chosen[1], quorum: chosen[2], dir: dir, data: filepath.Join(dir, "data"),
+			jvm: o.JVM,
 		})
 	}
 	for _, n := range c.nodes {
@@ -165,6 +166,19 @@ func (c *Cluster) Addrs() []string {
 		}
 	}
 	return addrs
+}
+
+// Pids returns the process ids of the nodes that run.
+func (c *Cluster) Pids() []int {
+	var pids []int
+	for _, n := range c.nodes {
+		n.mu.Lock()
+		if n.now.alive() {
+			pids = append(pids, n.now.cmd.Process.Pid)
+		}
+		n.mu.Unlock()
+	}
+	return pids
 }
 
 // LogFile returns the file with everything that a node has printed, over all its boots.

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -27,6 +28,7 @@ type node struct {
 	quorum             ports.Port // for controllers
 	dir                string     // settings and log
 	data               string
+	jvm                []string // Options.JVM
 
 	mu   sync.Mutex // held by whoever starts or ends the process, and not while it gets ready
 	now  *process   // nil before the first start
@@ -58,9 +60,12 @@ func (n *node) settings() string { return filepath.Join(n.dir, "server.propertie
 
 // java prepares a command with flags for a machine of few cores: JVMs that compile less start sooner.
 func java(ctx context.Context, jars, heap string, args ...string) *exec.Cmd {
-	flags := []string{"-Xmx" + heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true",
-		"-cp", filepath.Join(jars, "*")}
-	return exec.CommandContext(ctx, "java", append(flags, args...)...)
+	return javaWith(ctx, jars, []string{"-Xmx" + heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"}, args...)
+}
+
+func javaWith(ctx context.Context, jars string, jvm []string, args ...string) *exec.Cmd {
+	always := []string{"-Djava.net.preferIPv4Stack=true", "-cp", filepath.Join(jars, "*")}
+	return exec.CommandContext(ctx, "java", slices.Concat(jvm, always, args)...)
 }
 
 // format prepares the data folder. Kafka starts on no other.
@@ -81,6 +86,9 @@ func (n *node) server(jars string) *exec.Cmd {
 	logging := "-Dlog4j2.configurationFile=" + filepath.Join(n.dir, "log4j2.properties")
 	if n.zooKeeper {
 		return java(context.Background(), jars, "128m", "org.apache.zookeeper.server.ZooKeeperServerMain", n.settings())
+	}
+	if n.jvm != nil {
+		return javaWith(context.Background(), jars, n.jvm, logging, "kafka.Kafka", n.settings())
 	}
 	return java(context.Background(), jars, "256m", logging, "kafka.Kafka", n.settings())
 }
