@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -12,6 +14,7 @@ import (
 
 // load is one kind of work for a cluster. All producers are idempotent and wait for acks=all.
 type load struct {
+	key        string // for -loads
 	name, unit string
 	clients    int
 	options    func(name string) []kgo.Opt // beside those of producer; name is the client's own
@@ -35,15 +38,27 @@ const (
 )
 
 var loads = []load{
-	{name: "produce at full speed", unit: "record", clients: 1, work: produceFlatOut},
-	{name: "produce at a steady rate", unit: "record", clients: 1, work: produceSteadily},
-	{name: fmt.Sprintf("offset commits of %d groups", concurrent), unit: "commit", clients: concurrent, work: commitOffsets},
+	{key: "produce", name: "produce at full speed", unit: "record", clients: 1, work: produceFlatOut},
+	{key: "steady", name: fmt.Sprintf("produce %d records a second", steadyRate), unit: "record", clients: 1, work: produceSteadily},
+	{key: "commits", name: fmt.Sprintf("offset commits of %d groups", concurrent), unit: "commit", clients: concurrent, work: commitOffsets},
 	{
-		name: fmt.Sprintf("transactions of %d producers", concurrent), unit: "transaction", clients: concurrent, work: transact,
+		key: "transactions", name: fmt.Sprintf("transactions of %d producers", concurrent), unit: "transaction", clients: concurrent, work: transact,
 		options: func(name string) []kgo.Opt {
 			return []kgo.Opt{kgo.TransactionalID(name), kgo.RecordPartitioner(kgo.ManualPartitioner())}
 		},
 	},
+}
+
+// pickLoads finds the loads of a list of keys.
+func pickLoads(list string) (picked []load, err error) {
+	for key := range strings.SplitSeq(list, ",") {
+		at := slices.IndexFunc(loads, func(l load) bool { return l.key == key })
+		if at < 0 {
+			return nil, fmt.Errorf("there is no load %q", key)
+		}
+		picked = append(picked, loads[at])
+	}
+	return picked, nil
 }
 
 // connect makes the load's clients, and has them find their leaders and coordinators. The caller

@@ -39,6 +39,7 @@ type options struct {
 	load, batch int
 
 	kafka  string
+	loads  []load
 	warmUp time.Duration
 }
 
@@ -47,7 +48,7 @@ var parts = map[string]func(context.Context, options) error{
 }
 
 func main() {
-	var o options
+	o := options{loads: loads}
 	chosen := flag.String("parts", "clusters,runner,kafka", "what to measure, with commas")
 	drivers := flag.String("drivers", "process,docker", "drivers, with commas")
 	flag.StringVar(&o.soak, "soak", "bin/soak", "the soak binary (make build)")
@@ -59,6 +60,10 @@ func main() {
 	flag.IntVar(&o.batch, "batch", 5, "runner: records of one request")
 	flag.StringVar(&o.kafka, "kafka", cluster.DefaultVersion, "kafka: its release; empty: the reference broker alone")
 	flag.DurationVar(&o.warmUp, "warm-up", time.Minute, "kafka: load before the first measurement")
+	flag.Func("loads", "kafka: some of produce,steady,commits,transactions (default all)", func(list string) (err error) {
+		o.loads, err = pickLoads(list)
+		return err
+	})
 	flag.Parse()
 	o.drivers = strings.Split(*drivers, ",")
 	if err := run(strings.Split(*chosen, ","), o); err != nil {

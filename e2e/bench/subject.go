@@ -39,8 +39,8 @@ func (s *subject) warm(ctx context.Context, total time.Duration) error {
 	if total <= 0 {
 		return nil
 	}
-	for _, l := range slices.Repeat(loads, passes) {
-		if _, err := s.once(ctx, l, total/time.Duration(passes*len(loads))); err != nil {
+	for _, l := range slices.Repeat(s.loads, passes) {
+		if _, err := s.once(ctx, l, total/time.Duration(passes*len(s.loads))); err != nil {
 			return fmt.Errorf("warming up with %s: %w", l.name, err)
 		}
 	}
@@ -48,7 +48,7 @@ func (s *subject) warm(ctx context.Context, total time.Duration) error {
 }
 
 func (s *subject) measure(ctx context.Context, t *table, durability string) error {
-	for _, l := range slices.Repeat(loads, s.runs) {
+	for _, l := range slices.Repeat(s.loads, s.runs) {
 		what := l.name + ", " + durability
 		r, err := s.once(ctx, l, time.Duration(s.seconds)*time.Second)
 		if err != nil {
