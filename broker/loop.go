@@ -107,7 +107,7 @@ func (l *loop) turn(batch []entry) (time.Duration, error) {
 		l.disk.submit(out.Disk)
 	}
 	for _, m := range out.Messages {
-		frame, err := wire.AppendPeer(nil, m)
+		frame, err := wire.AppendPeer(frameFor(m), m)
 		if err != nil {
 			l.warn("a peer message was not sent", err)
 			continue

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -71,7 +72,7 @@ func (p *peers) leakSockets(hit func()) {
 	}
 }
 
-// send queues a frame for a node. It never waits: what finds no room is dropped.
+// send queues a frame for a node, and keeps it. It never waits: what finds no room is dropped.
 func (p *peers) send(to int32, frame []byte) {
 	if s := p.senders[to]; s != nil {
 		s.put(frame)
@@ -213,8 +214,12 @@ func (s *sender) feed(ctx context.Context, c net.Conn) error {
 			return fmt.Errorf("setting a deadline: %w", err)
 		}
 		frames := s.take()
-		if _, err := frames.WriteTo(c); err != nil {
+		rest := slices.Clone(frames) // WriteTo forgets what it has written
+		if _, err := rest.WriteTo(c); err != nil {
 			return fmt.Errorf("sending to the peer: %w", err)
+		}
+		for _, frame := range frames {
+			recycle(frame)
 		}
 	}
 }

@@ -59,6 +59,11 @@ func Main(args []string, stdout, stderr io.Writer) int {
 			time.AfterFunc(ownerGrace, func() { os.Exit(exitFailed) })
 		})
 	}
+	if os.Getenv("GOGC") == "" {
+		running, end := context.WithCancel(ctx)
+		defer end()
+		go keepHeadroom(running)
+	}
 	return report(stderr, broker.Run(ctx, o))
 }
 

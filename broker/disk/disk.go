@@ -59,6 +59,8 @@ type Dir struct {
 	cuts []Cut
 	info nodeInfo
 
+	scratch partlog.Scratch // of the queue of partition logs
+
 	mu     sync.RWMutex // guards what follows: the write queues and readers meet here
 	logs   map[core.PartitionID]*partlog.Log
 	broken map[core.PartitionID]error // logs that could not be made: as good as poisoned
@@ -174,7 +176,7 @@ func (d *Dir) openLogs() ([]core.LogInfo, error) {
 
 // openLog opens or makes a partition's log and takes note of it.
 func (d *Dir) openLog(id core.PartitionID) (*partlog.Log, error) {
-	l, err := partlog.Open(d.fs, d.logDir(id), partlog.Options{SegmentBytes: d.opts.SegmentBytes, RefuseTorn: d.opts.refuseTorn(), Format: logFormat{d}})
+	l, err := partlog.Open(d.fs, d.logDir(id), partlog.Options{SegmentBytes: d.opts.SegmentBytes, RefuseTorn: d.opts.refuseTorn(), Format: logFormat{d}, Scratch: &d.scratch})
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if err != nil {

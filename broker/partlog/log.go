@@ -44,7 +44,8 @@ type Options struct {
 	CleanBytes   int   // of records that one step of compaction reads; default 256 KiB
 	CleanKeys    int   // that one pass of compaction tells apart; default 262,144
 
-	Format Format // may be nil
+	Format  Format   // may be nil
+	Scratch *Scratch // for all logs that one goroutine writes; nil: the log has its own
 }
 
 // Format is the data format of the directory that a log is in.
@@ -58,8 +59,6 @@ const (
 	defaultSegmentBytes = 64 << 20
 	defaultIndexBytes   = 4 << 10
 	defaultCleanBytes   = 256 << 10
-
-	maxScratch = 256 << 10 // a log keeps a buffer of so many bytes at most
 )
 
 var (
@@ -82,7 +81,6 @@ type Log struct {
 	marks  marks            // the writer's alone
 	opened *producers.Table // what Open found, until it is asked for or the log has changed
 
-	scratch []byte // the writer's: what it writes
 	bounds  bounds
 	cleaner cleaner
 
@@ -98,6 +96,7 @@ type Log struct {
 func Open(fsys vfs.FS, dir string, o Options) (*Log, error) {
 	o.SegmentBytes = cmp.Or(o.SegmentBytes, defaultSegmentBytes)
 	o.IndexBytes = cmp.Or(o.IndexBytes, defaultIndexBytes)
+	o.Scratch = cmp.Or(o.Scratch, new(Scratch))
 	l := &Log{fs: fsys, dir: dir, opts: o, cleaner: cleaner{leftovers: compact.NoLeftovers()}}
 	if err := l.recover(); err != nil {
 		l.closeFiles()
@@ -178,11 +177,7 @@ func (l *Log) Append(offset int64, data []byte) error {
 	}
 	l.opened = nil
 	s := l.active()
-	l.scratch = sealed(l.scratch, data, hs)
-	if cap(l.scratch) > maxScratch {
-		defer func() { l.scratch = nil }()
-	}
-	if _, err := s.file.Write(l.scratch); err != nil {
+	if _, err := s.file.Write(l.opts.Scratch.sealed(data, hs)); err != nil {
 		err = fmt.Errorf("append to %s: %w", s.path, err)
 		l.Fail(err)
 		return err

@@ -34,3 +34,18 @@ func sealed(buf, data []byte, hs []batch.Header) []byte {
 	}
 	return buf
 }
+
+// Scratch is the memory in which appends are sealed. The zero value is ready.
+type Scratch struct{ buf []byte }
+
+// maxScratch is the largest buffer that is kept: twice the default size of a batch and of a fetch.
+const maxScratch = 2 << 20
+
+// sealed is valid until the next call.
+func (s *Scratch) sealed(data []byte, hs []batch.Header) []byte {
+	buf := sealed(s.buf, data, hs)
+	if cap(buf) <= maxScratch {
+		s.buf = buf
+	}
+	return buf
+}
