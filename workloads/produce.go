@@ -90,7 +90,7 @@ func (l *lane) do(ctx context.Context, op history.Operation) (_ history.Operatio
 	l.waiting = append(l.waiting, w)
 	if !l.busy {
 		l.busy = true
-		go l.run()
+		l.of.senders.Go(l.run)
 	}
 	l.mu.Unlock()
 	select {

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
+	"soak/internal/spare"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
@@ -30,7 +31,8 @@ type producers struct {
 	turns      map[turnKey]*sequencer
 	leaving    sync.WaitGroup // clients that finish what they have under way
 
-	attempts attempts // of franz-go's
+	attempts attempts         // of franz-go's
+	senders  spare.Goroutines // of the lanes
 
 	// The kinds of producer share no connections, so the waits of one excuse nothing of another.
 	plainWaits, pipelinedWaits throttles
@@ -83,5 +85,6 @@ func (p *producers) close() {
 	for _, c := range clients {
 		c.Close()
 	}
+	p.senders.Close()
 	p.leaving.Wait()
 }

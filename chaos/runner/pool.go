@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/spare"
 )
 
 // Operations in flight at once. Generators bound themselves far below; these bound what a mistake in a scenario can cost.
@@ -30,6 +31,7 @@ type pool struct {
 	do     func(context.Context, *history.Operation)
 	lanes  [2]lane
 	flying sync.WaitGroup
+	spare  spare.Goroutines
 }
 
 type lane struct {
@@ -42,6 +44,7 @@ func newPool(ctx context.Context, now func() int64, do func(context.Context, *hi
 	p := &pool{ctx: ctx, now: now, do: do, done: done}
 	p.lanes[0].limit = maxProduceInFlight
 	p.lanes[1].limit = maxOtherInFlight
+	context.AfterFunc(ctx, p.spare.Close)
 	return p
 }
 
@@ -82,7 +85,9 @@ func (p *pool) launch(l *lane, w opDone) {
 		w.op.Invoke = p.now()
 		w.intended = w.op.Invoke
 	}
-	p.flying.Go(func() {
+	p.flying.Add(1)
+	p.spare.Go(func() {
+		defer p.flying.Done()
 		p.do(p.ctx, w.op)
 		w.op.Complete = p.now()
 		if w.op.Outcome == "" {

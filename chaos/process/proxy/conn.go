@@ -95,7 +95,7 @@ func (c *conn) finish(end func(chaos.Socket)) {
 
 // read moves bytes from a socket into a flow until the socket ends.
 func (c *conn) read(from chaos.Socket, f *flow) {
-	buf := make([]byte, chunk)
+	buf := make([]byte, firstChunk)
 	for {
 		n, err := from.Read(buf)
 		if n > 0 && !f.put(buf[:n]) {
@@ -104,6 +104,9 @@ func (c *conn) read(from chaos.Socket, f *flow) {
 		if err != nil {
 			f.end(err)
 			return
+		}
+		if n == len(buf) && n < chunk {
+			buf = make([]byte, min(4*n, chunk))
 		}
 	}
 }

@@ -32,7 +32,10 @@ const (
 	// flowLimit is how far reading runs ahead of writing while a link is open: enough to keep a large Fetch moving.
 	flowLimit = 256 << 10
 
-	chunk = 32 << 10
+	// A connection's buffer grows from firstChunk to chunk as reads fill it. A run has hundreds of
+	// connections, and most carry only small messages.
+	firstChunk = 2 << 10
+	chunk      = 32 << 10
 
 	dialTimeout = 2 * time.Second // loopback answers or refuses at once, unless the target's backlog is full
 )
