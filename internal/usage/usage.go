@@ -24,7 +24,7 @@ type Usage struct {
 
 // Read measures. It stops nothing, and takes a few system calls.
 func Read() Usage {
-	u := Usage{Memory: -1, Goroutines: int64(runtime.NumGoroutine()), Descriptors: -1, Processor: -1}
+	u := Usage{Memory: -1, Goroutines: int64(runtime.NumGoroutine()), Descriptors: -1, Processor: Processor()}
 	self := process.Process{Pid: int32(os.Getpid())}
 	if m, err := self.MemoryInfo(); err == nil {
 		u.Memory = int64(m.RSS)
@@ -37,9 +37,14 @@ func Read() Usage {
 	if live[0].Value.Kind() == metrics.KindUint64 {
 		u.HeapLive = int64(live[0].Value.Uint64())
 	}
-	var r syscall.Rusage // finer than what the system's tables of processes have
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err == nil {
-		u.Processor = time.Duration(r.Utime.Nano() + r.Stime.Nano())
-	}
 	return u
+}
+
+// Processor is Usage.Processor alone, for one system call.
+func Processor() time.Duration {
+	var r syscall.Rusage // finer than what the system's tables of processes have
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err != nil {
+		return -1
+	}
+	return time.Duration(r.Utime.Nano() + r.Stime.Nano())
 }

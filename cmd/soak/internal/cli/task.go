@@ -136,13 +136,15 @@ func (t *task) carry(ctx context.Context, r *run.Run, h run.Hooks, hurry func())
 	return t.judge(r)
 }
 
-// sparingly does a run with the garbage collection that suits its driver. Judging holds much more, and has its own.
+// sparingly does a run with the garbage collection and the processors that suit its driver.
+// Judging holds much more, and has its own.
 func (t *task) sparingly(do func() error) error {
 	if t.driver == run.Simulated {
 		defer collectLess(t.getenv, simGC)()
 	} else {
 		defer collectLess(t.getenv, runGC)()
 		defer within(t.getenv, runMemory)()
+		defer fewProcessors(t.getenv)()
 	}
 	return do()
 }
