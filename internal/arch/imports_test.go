@@ -20,7 +20,8 @@ type rule struct {
 // rules are tried in order; the first whose part matches decides. Imports go one way:
 // cmd, soaktest, e2e → results → checkers → history; chaos → workloads → history; broker → history.
 var rules = []rule{
-	{"history", nil},
+	{"history", []string{"history/internal/quickjson"}},
+	{"history/internal/quickjson", nil},
 	{"internal/vfs", nil},
 	{"internal/faultshim", []string{"internal/vfs"}},
 	{"internal/nodedisk", nil},
