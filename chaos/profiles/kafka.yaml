@@ -111,7 +111,8 @@ config:
   linked:
     - ["group.consumer.*session.timeout.ms", "group.consumer.*heartbeat.interval.ms"]
   # What the seed draws if the scenario says draw: [thresholds]. "" leaves a setting alone. Each value
-  # suits every release: segments must have 1 MiB from 4.0 on, so they roll by age or by a full index.
+  # suits every release: segments must have 1 MiB from 4.0 on, so they roll by age.
+  # Indexes keep their size: a full one breaks Kafka (the scenario full-index), and would hide all else.
   thresholds:
     # A controller trims its log once a minute. A node that is away then must fetch a snapshot.
     - {key: metadata.log.max.record.bytes.between.snapshots, values: [1024, 4096, 16384]}
@@ -119,7 +120,6 @@ config:
     - {key: metadata.max.retention.ms, values: [1000, 5000]}
     - {key: log.roll.ms, values: [4000, 10000, 25000]}
     - {key: log.segment.bytes, values: [1048576, ""]}
-    - {key: log.index.size.max.bytes, values: [1024, 4096, 65536]}
     - {key: log.index.interval.bytes, values: [128, 1024, ""]}
     - {key: log.retention.check.interval.ms, values: [500, 3000, 15000]}
     - {key: log.initial.task.delay.ms, values: [1000, 5000]}   # from 3.8 on; before, 30 s
