@@ -156,14 +156,13 @@ func simulate(j Job, watch func(record any), stop func() string) (*Answer, error
 		if watch != nil {
 			watch(record)
 		}
-		// The simulator keeps what it shows, the checkers keep what they are shown: each has its
-		// own.
+		// The simulator keeps the operations and faults that it shows, and so do the checkers: each
+		// has its own.
 		switch r := record.(type) {
 		case *history.Event:
-			c := *r
-			met.event(&c)
-			a.decisions(&c)
-			judge.Event(&c)
+			met.event(r)
+			a.decisions(r)
+			judge.Event(r)
 		case *history.Operation:
 			c := *r
 			judge.Operation(&c)

@@ -34,7 +34,8 @@ type Options struct {
 	// Repeats is how many repeats in a row nodes report (core.Config); 0: as many as they do on real clusters.
 	Repeats uint64
 
-	// Observe is shown each *history.Event, *history.Operation and *history.Fault as it happens. It must not keep the pointer.
+	// Observe is shown each *history.Event, *history.Operation and *history.Fault as it
+	// happens. It may keep an event, but no other pointer.
 	Observe func(record any)
 	// Status gets the state of the run once in a virtual second. It may be nil.
 	Status func(runloop.Status)
@@ -285,7 +286,9 @@ func (s *sim) done(op *history.Operation) {
 func (s *sim) event(e *history.Event) {
 	s.audited++
 	s.hash.event(e)
-	s.observe(e)
+	if s.o.Observe != nil {
+		s.o.Observe(new(*e)) // the node uses e again
+	}
 	if s.loop.Concerns(e) {
 		s.tell(runloop.EventSeen{Event: *e})
 	}
