@@ -21,35 +21,42 @@ func (l *Loop) checkEnd() {
 	if l.held() {
 		return
 	}
-	end, why := l.loadFrom+int64(l.s.Duration), "the duration was over"
+	end := l.loadFrom + int64(l.s.Duration)
 	if l.s.Duration == 0 {
 		if l.phase.Name == PhaseFaults && l.counted >= l.s.Intervals && l.faults.finished() {
 			l.endFaults()
 			return
 		}
-		end, why = l.latestEnd()
+		end = max(l.loadFrom, l.concluded) + int64(l.longest())
 	}
 	if l.now < end {
 		l.wakeAt(end)
 		return
 	}
+	why := "the duration was over"
 	if l.s.Duration == 0 {
+		why = l.missing() + " after " + l.longest().String()
 		l.note("%s", why)
 	}
 	l.giveUpPending(why)
 	l.endFaults()
 }
 
-// latestEnd is when the faults phase ends although something is missing, and what that is.
-func (l *Loop) latestEnd() (int64, string) {
-	longest := max(time.Duration(2*l.s.Intervals+10)*l.s.ElectionInterval, l.s.ScheduleLength()+10*time.Second)
-	why := fmt.Sprintf("only %d of %d intervals had counted", l.counted, l.s.Intervals)
+// longest is how long the load lasts at most if something is missing.
+func (l *Loop) longest() time.Duration {
+	longest := max(time.Duration(2*l.s.Intervals+10)*l.s.ElectionInterval, l.scheduled+10*time.Second)
 	if l.counted >= l.s.Intervals {
-		longest = max(longest, l.s.ScheduleLength()+10*time.Second+time.Duration(len(l.s.Faults))*time.Duration(l.within(lateBy)))
-		why = "the faults of the schedule were not over"
+		longest = max(longest, l.scheduled+10*time.Second+time.Duration(len(l.s.Faults))*time.Duration(l.within(lateBy)))
 	}
-	longest += l.waitingTime()
-	return max(l.loadFrom, l.concluded) + int64(longest), why + " after " + longest.String()
+	return longest + l.waitingTime()
+}
+
+// missing is what keeps the faults phase from ending.
+func (l *Loop) missing() string {
+	if l.counted >= l.s.Intervals {
+		return "the faults of the schedule were not over"
+	}
+	return fmt.Sprintf("only %d of %d intervals had counted", l.counted, l.s.Intervals)
 }
 
 // advanceHeal asks for every fault under way to be healed, and waits for the answers.

@@ -2,6 +2,7 @@ package runloop
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -96,22 +97,21 @@ func (l *Loop) advanceLiveness() {
 		}
 		r.From = l.now
 	}
-	lacks := l.coreLacks()
 	limit := r.From + r.Bound
 	switch {
-	case len(lacks) == 0:
+	case len(l.coreLacks(1)) == 0:
 		r.Served = l.now
 	case l.now >= limit:
-		r.Missing = lacks
-		l.note("the core %s did not serve within %s: %s", scenario.NodesTarget(r.Core), time.Duration(r.Bound), lacks[0])
+		r.Missing = l.coreLacks(math.MaxInt)
+		l.note("the core %s did not serve within %s: %s", scenario.NodesTarget(r.Core), time.Duration(r.Bound), r.Missing[0])
 	default:
 		l.wakeAt(limit)
 		l.askCore()
 		return
 	}
 	for i := range l.view.order {
-		if why := l.exempt(i); why != "" {
-			r.Exempt = append(r.Exempt, why)
+		if l.exempt(i) {
+			r.Exempt = append(r.Exempt, l.whyExempt(i))
 		}
 	}
 	l.enter(PhaseHeal)
@@ -145,36 +145,49 @@ func (l *Loop) healAllBut(keep *step) bool {
 	return !busy
 }
 
-// exempt says why the core alone need not serve a partition, "" if it must: a member of the ISR is
-// in the core, and the core has as many replicas as acks=all needs.
-func (l *Loop) exempt(i int) string {
+// exempt reports whether the core alone need not serve a partition. It must if a member of the ISR
+// is in the core, and the core has as many replicas as acks=all needs.
+func (l *Loop) exempt(i int) bool {
 	p := l.view.order[i]
 	c := l.view.partitions[p]
-	need := 1
-	for _, t := range l.s.Topics {
-		if t.Name == p.topic {
+	need, have := l.coreReplicas(p.topic, c)
+	return need > have || c != nil && !slices.ContainsFunc(c.ISR, func(id int32) bool { return l.inCore(c, id) })
+}
+
+func (l *Loop) whyExempt(i int) string {
+	p := l.view.order[i]
+	c := l.view.partitions[p]
+	if need, have := l.coreReplicas(p.topic, c); need > have {
+		return fmt.Sprintf("%s-%d needs %d replicas in the ISR, and the core has %d", p.topic, p.id, need, have)
+	}
+	return fmt.Sprintf("%s-%d has its ISR (%s) outside of the core", p.topic, p.id, scenario.NodesTarget(c.ISR))
+}
+
+// coreReplicas is how many replicas of a partition acks=all needs, and how many the core has.
+func (l *Loop) coreReplicas(topic string, c *history.PartitionChange) (need, have int) {
+	need = 1
+	for i := range l.s.Topics {
+		if t := &l.s.Topics[i]; t.Name == topic {
 			need = int(t.MinInsyncReplicas)
 		}
 	}
-	core := l.coreOf(c)
-	switch {
-	case need > len(core):
-		return fmt.Sprintf("%s-%d needs %d replicas in the ISR, and the core has %d", p.topic, p.id, need, len(core))
-	case c != nil && !slices.ContainsFunc(c.ISR, func(id int32) bool { return slices.Contains(core, id) }):
-		return fmt.Sprintf("%s-%d has its ISR (%s) outside of the core", p.topic, p.id, scenario.NodesTarget(c.ISR))
+	for _, id := range l.s.Liveness.Core {
+		if l.inCore(c, id) {
+			have++
+		}
 	}
-	return ""
+	return need, have
 }
 
-// coreOf is the nodes of the core that hold a replica of a partition; all, while that is not known.
-func (l *Loop) coreOf(c *history.PartitionChange) []int32 {
-	return slices.DeleteFunc(slices.Clone(l.s.Liveness.Core), func(id int32) bool {
-		return c != nil && !slices.Contains(c.Replicas, id)
-	})
+// inCore reports whether a node is of the core and holds a replica of a partition. All of the core
+// do, while that is not known.
+func (l *Loop) inCore(c *history.PartitionChange, id int32) bool {
+	return slices.Contains(l.s.Liveness.Core, id) && (c == nil || slices.Contains(c.Replicas, id))
 }
 
-// coreLacks says in plain words what the core does not do yet; nothing if it serves.
-func (l *Loop) coreLacks() (lacks []string) {
+// coreLacks says in plain words what the core does not do yet; nothing if it serves. It stops
+// looking at partitions when it has enough to say.
+func (l *Loop) coreLacks(enough int) (lacks []string) {
 	core, since := l.s.Liveness.Core, l.core.result.From-1
 	add := func(format string, args ...any) { lacks = append(lacks, fmt.Sprintf(format, args...)) }
 	if !slices.Contains(core, l.view.leader) {
@@ -189,14 +202,17 @@ func (l *Loop) coreLacks() (lacks []string) {
 		add("no change of metadata was completed%s", c.why())
 	}
 	for i, p := range l.view.order {
-		if l.exempt(i) != "" {
+		if len(lacks) >= enough {
+			break
+		}
+		if l.exempt(i) {
 			continue
 		}
 		c, w := l.view.partitions[p], &l.core.writes[i]
 		switch {
 		case c == nil || !slices.Contains(core, c.Leader):
 			add("%s-%d has no leader in the core", p.topic, p.id)
-		case slices.ContainsFunc(l.coreOf(c), func(id int32) bool { return !slices.Contains(c.ISR, id) }):
+		case slices.ContainsFunc(core, func(id int32) bool { return l.inCore(c, id) && !slices.Contains(c.ISR, id) }):
 			add("not all of the core is in the ISR of %s-%d (%s)", p.topic, p.id, scenario.NodesTarget(c.ISR))
 		case !w.done:
 			add("no write to %s-%d was acknowledged%s", p.topic, p.id, w.why())
@@ -240,7 +256,7 @@ func (l *Loop) askCore() {
 		}
 	})
 	for i, p := range l.view.order {
-		if l.exempt(i) != "" {
+		if l.exempt(i) {
 			continue
 		}
 		w := &l.core.writes[i]

@@ -96,6 +96,8 @@ type Loop struct {
 
 	unrecovered string // what was not healthy at the end of the recover phase
 
+	scheduled time.Duration // the scenario's ScheduleLength
+
 	launched int64 // when ClusterStarted came, 0 before
 	view     view
 	polls    polls
@@ -125,7 +127,7 @@ func New(c Config) (*Loop, error) {
 	if err := c.Scenario.Simulable(); c.Simulated && err != nil {
 		return nil, err
 	}
-	l := &Loop{c: c, s: c.Scenario, rand: gen.NewRand(c.Seed), now: c.Start}
+	l := &Loop{c: c, s: c.Scenario, rand: gen.NewRand(c.Seed), now: c.Start, scheduled: c.Scenario.ScheduleLength()}
 	l.view = newView(c.Scenario)
 	l.view.anyTopic = c.Endless
 	l.view.raftUnseen = c.Server != nil && !slices.Contains(c.Server.Logged, "leader")

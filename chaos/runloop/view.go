@@ -187,14 +187,14 @@ func (v *view) apply(b *history.Apply) (shrunk bool) {
 		return false
 	}
 	for i := range b.Changes {
-		c := b.Changes[i]
+		c := &b.Changes[i]
 		key := partition{c.Topic, c.Partition}
 		old, ours := v.partitions[key]
 		if !ours || old != nil && c.PartitionEpoch <= old.PartitionEpoch {
 			continue
 		}
 		shrunk = shrunk || old != nil && len(c.ISR) < len(old.ISR)
-		v.partitions[key] = &c
+		v.partitions[key] = new(*c)
 	}
 	return shrunk
 }
