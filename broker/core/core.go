@@ -173,6 +173,9 @@ func (n *Node) either(at int64, late func()) (first func(func())) {
 
 // takeOut removes from a list what is asked for, and returns it.
 func takeOut[T any](list *[]T, which func(T) bool) (taken []T) {
+	if len(*list) == 0 {
+		return nil // as in most turns
+	}
 	*list = slices.DeleteFunc(*list, func(x T) bool {
 		if which(x) {
 			taken = append(taken, x)

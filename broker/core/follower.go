@@ -1,7 +1,6 @@
 package core
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -182,8 +181,8 @@ func (n *Node) fetched(r *replica, a *kmsg.FetchResponseTopicPartition) {
 	n.retainUntil(r, a.LogStartOffset)
 	if len(a.RecordBatches) > 0 {
 		data, from := r.fitFetched(a.RecordBatches)
-		hs, err := checkFetched(data, from, r.epochs.Before(r.end), r.state.LeaderEpoch)
-		if err != nil {
+		hs, err := batch.ValidateStored(data)
+		if err != nil || !followOn(hs, from, r.epochs.Before(r.end), r.state.LeaderEpoch) {
 			n.fetchLater(r, 10*fetchRetry) // damaged on its way or in its leader's memory: never stored, asked for again
 			return
 		}
@@ -200,19 +199,15 @@ func (n *Node) fetched(r *replica, a *kmsg.FetchResponseTopicPartition) {
 	n.heedLeader(r, a)
 }
 
-// checkFetched checks batches that a leader gave for a log end: whole, undamaged, without a gap, epochs in order.
-func checkFetched(data []byte, end int64, last, leaderEpoch int32) ([]batch.Header, error) {
-	hs, err := batch.ValidateStored(data)
-	if err != nil {
-		return nil, fmt.Errorf("fetched batches: %w", err)
-	}
+// followOn reports whether batches that a leader gave fit a log end: no gap, and epochs in order.
+func followOn(hs []batch.Header, end int64, last, leaderEpoch int32) bool {
 	for _, h := range hs {
 		if h.BaseOffset != end || h.LeaderEpoch < last || h.LeaderEpoch > leaderEpoch {
-			return nil, fmt.Errorf("fetched a batch at offset %d of epoch %d behind offset %d of epoch %d", h.BaseOffset, h.LeaderEpoch, end, last)
+			return false
 		}
 		end, last = h.NextOffset(), h.LeaderEpoch
 	}
-	return hs, nil
+	return true
 }
 
 // fetchLater leaves a partition out of the fetches for a while.

@@ -198,8 +198,8 @@ func TestCheckFetched(t *testing.T) {
 		{"cut short", two[:len(two)-1], 5, 2, 3, false},
 		{"a gap within", slices.Concat(two, batchtest.Make(9, 3, "x")), 5, 2, 3, false},
 	} {
-		hs, err := checkFetched(c.data, c.end, c.last, c.epoch)
-		if (err == nil) != c.ok || c.ok && (len(hs) != 2 || hs[1].NextOffset() != 8) {
+		hs, err := batch.ValidateStored(c.data)
+		if (err == nil && followOn(hs, c.end, c.last, c.epoch)) != c.ok || c.ok && (len(hs) != 2 || hs[1].NextOffset() != 8) {
 			t.Errorf("%s: %v, %v", c.name, hs, err)
 		}
 	}

@@ -33,8 +33,9 @@ type target interface {
 // nothing.
 func (d *Dir) Do(ops []core.DiskOp, sync func([]vfs.File) error) []core.DiskDone {
 	done := make([]core.DiskDone, len(ops))
-	on := make([]target, len(ops)) // what each operation wrote to
-	var toSync []target
+	const few = 8                                                  // so many fit on the stack
+	on := slices.Grow(make([]target, 0, few), len(ops))[:len(ops)] // what each operation wrote to
+	toSync := make([]target, 0, few)
 	for i := range ops {
 		op := &ops[i]
 		done[i].ID = op.ID

@@ -163,7 +163,7 @@ func (l *Log) Append(offset int64, data []byte) error {
 	if err != nil {
 		return err
 	}
-	hs, err := l.checkAppend(offset, data)
+	hs, err := l.checkAppend(make([]batch.Header, 0, 4), offset, data)
 	if err == nil && slices.ContainsFunc(hs, extended) {
 		err = l.extend()
 	}
@@ -193,7 +193,8 @@ func (l *Log) Append(offset int64, data []byte) error {
 // extended reports whether a batch is one that Format.Extend is called for.
 func extended(h batch.Header) bool { return h.Removed > 0 || h.Transactional() }
 
-func (l *Log) checkAppend(offset int64, data []byte) ([]batch.Header, error) {
+// checkAppend appends the headers of the batches to hs.
+func (l *Log) checkAppend(hs []batch.Header, offset int64, data []byte) ([]batch.Header, error) {
 	if len(data) == 0 {
 		return nil, fmt.Errorf("%w: no batch", ErrOrder)
 	}
@@ -201,7 +202,6 @@ func (l *Log) checkAppend(offset int64, data []byte) ([]batch.Header, error) {
 	if offset != next {
 		return nil, fmt.Errorf("%w: the log ends at %d", ErrOrder, next)
 	}
-	var hs []batch.Header
 	for rest := data; len(rest) > 0; {
 		h, err := batch.ParseHeader(rest)
 		switch {

@@ -30,6 +30,7 @@ type marks struct {
 	file vfs.File
 	size int64
 	last mark
+	buf  [markSize]byte // what is written
 }
 
 // openMarks opens the file in a log's directory, or makes it; the caller makes its name durable.
@@ -80,7 +81,7 @@ func (m *marks) set(to mark) error {
 		}
 		m.size = 0
 	}
-	var b [markSize]byte
+	b := &m.buf
 	le := binary.LittleEndian
 	le.PutUint64(b[:], uint64(to.base))
 	le.PutUint64(b[8:], uint64(to.size))

@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"io"
 	"slices"
+	"sync"
 
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/producers"
@@ -128,7 +129,12 @@ func (l *Log) load(s *segment, last bool) error {
 // scan adds the good batches of a segment's size bytes, one by one. What is wrong with the first bad one is bad; err is a failed read.
 // Memory is bounded by the read buffer, whatever the lengths in the file say.
 func (l *Log) scan(s *segment, size int64) (bad, err error) {
-	r := bufio.NewReaderSize(io.NewSectionReader(s.file, 0, size), int(min(max(size, int64(batch.MarkerSize)), scanBuffer)))
+	r := scanners.Get().(*bufio.Reader)
+	r.Reset(io.NewSectionReader(s.file, 0, size))
+	defer func() {
+		r.Reset(nil)
+		scanners.Put(r)
+	}()
 	for s.size < size {
 		head, err := r.Peek(batch.MarkerSize)
 		if err != nil && !errors.Is(err, io.EOF) {
@@ -159,8 +165,11 @@ func (l *Log) scan(s *segment, size int64) (bad, err error) {
 	return nil, nil
 }
 
-// scanBuffer is how much of a segment is read at a time. A smaller segment takes no more than its size.
+// scanBuffer is how much of a segment is read at a time.
 const scanBuffer = 64 << 10
+
+// scanners spare a start a buffer for each segment.
+var scanners = sync.Pool{New: func() any { return bufio.NewReaderSize(nil, scanBuffer) }}
 
 // checksum reads one batch of the given size and computes its CRC a buffer at a time.
 func checksum(r *bufio.Reader, size int64) (uint32, error) {

@@ -192,12 +192,12 @@ func (l *Log) load(seq uint64, last, whole bool) (err error) {
 // scan takes in the good frames of the current segment. What is wrong with the first bad one is bad; err is a failed read, or
 // damage in a frame that was written as it stands.
 func (l *Log) scan(size int64) (bad, err error) {
+	head := make([]byte, frameHead)
 	for l.size < size {
 		left := size - l.size
 		if left < frameHead {
 			return fmt.Errorf("frame head cut short: %d bytes", left), nil
 		}
-		head := make([]byte, frameHead)
 		if err := stored.ReadAt(l.file, head, l.size); err != nil {
 			return nil, err
 		}

@@ -7,8 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math"
 	"path/filepath"
+	"strconv"
+	"strings"
 
 	"soak/internal/vfs"
 )
@@ -37,7 +38,8 @@ func Number(dir, name, format string) (n uint64, ours bool, err error) {
 	if filepath.Ext(name) != filepath.Ext(format) {
 		return 0, false, nil
 	}
-	if _, err := fmt.Sscanf(name, format, &n); err != nil || n > math.MaxInt64 || fmt.Sprintf(format, n) != name {
+	digits := strings.TrimFunc(name, func(r rune) bool { return r < '0' || r > '9' })
+	if n, err = strconv.ParseUint(digits, 10, 63); err != nil || fmt.Sprintf(format, n) != name {
 		return 0, true, &DamageError{File: filepath.Join(dir, name), Reason: fmt.Sprintf("%q is not a name that a log gives", name)}
 	}
 	return n, true, nil

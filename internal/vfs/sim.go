@@ -168,18 +168,30 @@ var (
 	errIsDir  = errors.New("is a directory")
 )
 
-// split takes a path apart.
-func split(path string) []string {
-	p := strings.Trim(filepath.ToSlash(filepath.Clean(path)), "/")
-	if p == "" || p == "." {
-		return nil
+// fromRoot is a path as names with slashes between them, "" for the root.
+func fromRoot(path string) string {
+	if p := strings.Trim(filepath.ToSlash(filepath.Clean(path)), "/"); p != "." {
+		return p
 	}
-	return strings.Split(p, "/")
+	return ""
 }
 
-func (s *Sim) find(path string) (*simNode, error) {
+// split takes a path apart.
+func split(path string) []string {
+	if p := fromRoot(path); p != "" {
+		return strings.Split(p, "/")
+	}
+	return nil
+}
+
+func (s *Sim) find(path string) (*simNode, error) { return s.descend(fromRoot(path)) }
+
+// descend follows what fromRoot returned.
+func (s *Sim) descend(names string) (*simNode, error) {
 	n := s.root
-	for _, name := range split(path) {
+	for names != "" {
+		var name string
+		name, names, _ = strings.Cut(names, "/")
 		if !n.dir {
 			return nil, errNotDir
 		}
@@ -194,15 +206,16 @@ func (s *Sim) find(path string) (*simNode, error) {
 
 // parent finds the directory that holds (or would hold) the last element of path.
 func (s *Sim) parent(path string) (dir *simNode, name string, err error) {
-	parts := split(path)
-	if len(parts) == 0 {
+	names := fromRoot(path)
+	if names == "" {
 		return nil, "", fs.ErrInvalid
 	}
-	dir, err = s.find(filepath.Join(parts[:len(parts)-1]...))
+	last := strings.LastIndexByte(names, '/') + 1
+	dir, err = s.descend(names[:last])
 	if err == nil && !dir.dir {
 		err = errNotDir
 	}
-	return dir, parts[len(parts)-1], err
+	return dir, names[last:], err
 }
 
 func (s *Sim) Create(path string) (File, error) {

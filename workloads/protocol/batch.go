@@ -173,6 +173,10 @@ func readRecords(raw []byte, batch *kmsg.RecordBatch, v Visitor) error {
 	if count != batch.NumRecords {
 		return fmt.Errorf("the batch has %d records and says %d", count, batch.NumRecords)
 	}
+	if count == 1 { // it is still at hand
+		v.Record(batch.FirstOffset+int64(r.OffsetDelta), r.Value)
+		return nil
+	}
 	for len(data) > 0 {
 		var err error
 		if data, err = nextRecord(data, &r); err != nil {

@@ -144,13 +144,17 @@ func Parse(data []byte) (Header, error) {
 // of more than maxBytes is ErrTooLarge (maxBytes ≤ 0: no limit but data itself); other errors are those of Parse. The
 // error says which batch, counted from 0, and where it begins. Offsets are not compared: a producer's mean nothing.
 // A batch with fewer records than offsets is ErrCount.
-func Validate(data []byte, maxBytes int) ([]Header, error) { return validate(data, maxBytes, false) }
+func Validate(data []byte, maxBytes int) ([]Header, error) {
+	return validate(make([]Header, 0, 1), data, maxBytes, false)
+}
 
 // ValidateStored is Validate for the batches of a log, which may be compacted.
-func ValidateStored(data []byte) ([]Header, error) { return validate(data, 0, true) }
+func ValidateStored(data []byte) ([]Header, error) {
+	return validate(make([]Header, 0, 2), data, 0, true)
+}
 
-func validate(data []byte, maxBytes int, compacted bool) ([]Header, error) {
-	var hs []Header
+// validate appends to hs, which can then lie on the stack of who calls Validate.
+func validate(hs []Header, data []byte, maxBytes int, compacted bool) ([]Header, error) {
 	for at := 0; at < len(data); {
 		h, err := ParseHeader(data[at:])
 		if err == nil && h.Removed > 0 && !compacted {
