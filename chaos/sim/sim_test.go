@@ -47,3 +47,22 @@ func TestLongQuickRuns(t *testing.T) {
 		t.Fatal("the same seed gave two different runs")
 	}
 }
+
+// Live checkers keep them.
+func TestEventsStayAsTheyWereShown(t *testing.T) {
+	var kept []*history.Event
+	var shown []history.Event
+	_, err := Run(Options{Scenario: load(20, 2*time.Second, time.Second), Seed: 1, Observe: func(record any) {
+		if e, is := record.(*history.Event); is {
+			kept, shown = append(kept, e), append(shown, *e)
+		}
+	}})
+	if err != nil || len(kept) == 0 {
+		t.Fatalf("%d events, error %v", len(kept), err)
+	}
+	for i, e := range kept {
+		if *e != shown[i] {
+			t.Fatalf("event %d was %+v, and is %+v", i, shown[i], *e)
+		}
+	}
+}
