@@ -14,7 +14,6 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/groupstats"
 	"soak/internal/serverlog"
 	"soak/internal/version"
 	"soak/results/report"
@@ -25,6 +24,7 @@ import (
 type Judged struct {
 	Report *checkers.Report
 	Beside error
+	Facts  *report.Facts // nil if the verdict could not be written, or the records not be read again
 }
 
 // Judge has the checkers read the folder and writes what they say: first verdict.json, then the
@@ -42,7 +42,9 @@ func Judge(f *Folder) (*Judged, error) {
 // JudgeRun is Judge for a caller that has the run's description at hand, perhaps because a full
 // disk kept it from being written.
 func JudgeRun(f *Folder, run *history.Run) (*Judged, error) {
+	logged := meanwhile(func() *serverlog.Log { return serverlog.Read(f.path, run) })
 	rep, text, pictures, err := f.judge(run)
+	log := logged()
 	if rep == nil {
 		return nil, err
 	}
@@ -51,7 +53,7 @@ func JudgeRun(f *Folder, run *history.Run) (*Judged, error) {
 		err = f.write(VerdictFile, text)
 	}
 	if err == nil {
-		j.Beside = f.writeOutputs(run, rep, pictures)
+		j.Facts, j.Beside = f.writeOutputs(run, rep, pictures, log)
 	}
 	return j, err
 }
@@ -193,7 +195,9 @@ func encodeReport(r *checkers.Report) ([]byte, error) {
 var picture = regexp.MustCompile(`^[^/\\]+\.(html|svg|png)$`)
 
 // writeOutputs writes all that stands beside the verdict. A part that fails keeps no other back.
-func (f *Folder) writeOutputs(run *history.Run, rep *checkers.Report, pictures checkers.Pictures) error {
+// It returns the run's facts, if all of them could be read.
+func (f *Folder) writeOutputs(run *history.Run, rep *checkers.Report, pictures checkers.Pictures, log *serverlog.Log) (*report.Facts, error) {
+	drawn := meanwhile(func() error { return f.draw(report.Input{Dir: f.path, Run: run, Report: rep, ServerLog: log}) })
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(pictures)) {
 		if !picture.MatchString(name) {
@@ -202,18 +206,22 @@ func (f *Folder) writeOutputs(run *history.Run, rep *checkers.Report, pictures c
 		}
 		errs = append(errs, f.write(name, pictures[name]))
 	}
-	facts := &report.Facts{Faults: report.ReadFaults(f.path)}
-	if groupstats.Wanted(run) { // other summaries need no pass over the operations
-		if all, err := report.ReadFacts(f.path, run); err != nil {
-			errs = append(errs, err)
-		} else {
-			facts = all
-		}
+	facts, err := report.ReadFacts(f.path, run)
+	all := facts
+	if err != nil {
+		all, facts, errs = nil, &report.Facts{Faults: facts.Faults}, append(errs, err)
 	}
 	junit, err := EncodeSuites(suiteOf(run, rep, facts.Faults))
 	if err == nil {
 		err = f.write(JUnitFile, junit)
 	}
-	errs = append(errs, err, f.write(SummaryFile, summarise(run, rep, facts, serverlog.Read(f.path, run).Groups)), f.draw(report.Input{Dir: f.path, Run: run, Report: rep}))
-	return errors.Join(errs...)
+	errs = append(errs, err, f.write(SummaryFile, summarise(run, rep, facts, log.Groups)), drawn())
+	return all, errors.Join(errs...)
+}
+
+// meanwhile does something on another core. The function that it returns waits for the result, once.
+func meanwhile[T any](do func() T) (result func() T) {
+	done := make(chan T, 1)
+	go func() { done <- do() }()
+	return func() T { return <-done }
 }

@@ -12,6 +12,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/serverlog"
 	"soak/internal/version"
 )
 
@@ -333,7 +334,7 @@ func TestPicturesNeverTouchTheVerdict(t *testing.T) {
 	}
 	rep := &checkers.Report{Format: 1, Run: run.ID, Outcome: checkers.Violated, Sentence: "broken"}
 	before := readAll(t, filepath.Join(f.Path(), history.RunFile))
-	err = f.writeOutputs(run, rep, checkers.Pictures{"good.html": []byte("<p>"), "run.json": []byte("x"), "../up.html": []byte("x")})
+	_, err = f.writeOutputs(run, rep, checkers.Pictures{"good.html": []byte("<p>"), "run.json": []byte("x"), "../up.html": []byte("x")}, &serverlog.Log{})
 	if err == nil || !strings.Contains(err.Error(), "run.json") || !strings.Contains(err.Error(), "../up.html") {
 		t.Errorf("got %v, want both names refused", err)
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"soak/history"
+	"soak/internal/serverlog"
 )
 
 func TestSummaryHasGroupsAndTransactions(t *testing.T) {
@@ -27,7 +28,7 @@ func TestSummaryHasGroupsAndTransactions(t *testing.T) {
 		t.Fatal(err)
 	}
 	run := &history.Run{Payloads: []history.PayloadUse{{Kind: history.KindMember}}}
-	if err := (&Folder{path: dir}).writeOutputs(run, exampleReport(), nil); err != nil {
+	if _, err := (&Folder{path: dir}).writeOutputs(run, exampleReport(), nil, serverlog.Read(dir, run)); err != nil {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(filepath.Join(dir, SummaryFile))

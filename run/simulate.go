@@ -29,13 +29,20 @@ func (r *Run) simulate(ctx context.Context, h Hooks) error {
 	if err != nil {
 		return err
 	}
+	events := newEventWriter(func(batch []history.Event) error {
+		for i := range batch {
+			r.rec.Event(batch[i])
+			logs.event(&batch[i])
+		}
+		return r.rec.Err()
+	})
+	cancelled := ctx.Done()
 	res, err := sim.Run(sim.Options{
 		Scenario: r.o.Plan, Seed: r.Desc.Seed, RunHash: r.Desc.RunHash, Bugs: set, Exact: r.o.Plan.Pinned(), Status: h.Status,
 		Observe: func(record any) {
 			switch x := record.(type) {
 			case *history.Event:
-				r.rec.Event(*x)
-				logs.event(x)
+				events.add(x)
 			case *history.Operation:
 				r.rec.Operation(x)
 			case *history.Fault:
@@ -46,19 +53,24 @@ func (r *Run) simulate(ctx context.Context, h Hooks) error {
 			h.Observe(record)
 		},
 		Stop: func() string {
+			// It is asked millions of times. A select of one channel takes no lock.
 			select {
 			case why := <-h.End:
 				return why
-			case <-ctx.Done():
+			default:
+			}
+			select {
+			case <-cancelled:
 				return "interrupted"
 			default:
 			}
-			if r.rec.Err() != nil {
+			if events.failed.Load() {
 				return "the record cannot be written"
 			}
 			return ""
 		},
 	})
+	events.close()
 	err = errors.Join(err, logs.close())
 	if res == nil {
 		r.Desc.Interrupted = h.Signal()
@@ -98,7 +110,7 @@ func newNodeLogs(dir string, nodes int) (*nodeLogs, error) {
 			return nil, errors.Join(err, l.close())
 		}
 		l.files = append(l.files, f)
-		l.out = append(l.out, bufio.NewWriter(f))
+		l.out = append(l.out, bufio.NewWriterSize(f, 256<<10))
 	}
 	return l, nil
 }

@@ -26,6 +26,8 @@ type Input struct {
 	Run    *history.Run     // nil if run.json is missing or cannot be read
 	Report *checkers.Report // nil if there is no verdict
 	Notes  []string         // what is wrong with the folder, as far as the caller knows
+
+	ServerLog *serverlog.Log // the folder's, if the caller has read it
 }
 
 // collected is what one pass over the folder gave. The page is made of it: what is exported is for
@@ -73,7 +75,9 @@ func collect(in Input) *collected {
 	c.read(history.MetricsFile, c.metricLine)
 	c.finish()
 	c.readLogs()
-	c.serverLog = serverlog.Read(c.Dir, c.Run)
+	if c.serverLog = in.ServerLog; c.serverLog == nil {
+		c.serverLog = serverlog.Read(c.Dir, c.Run)
+	}
 	return c
 }
 

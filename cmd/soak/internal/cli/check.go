@@ -57,7 +57,7 @@ func (e *env) checkOne(f *results.Folder) (int, error) {
 		e.note("%v", err)
 	}
 	code := exitOf(run, c.Report)
-	e.ending(f, run, c.Report, code)
+	e.ending(f, run, &results.Judged{Report: c.Report}, code)
 	switch {
 	case !c.Stored && f.HasReport():
 		e.note("%s held no verdict; this one has been written there", f.Path())
@@ -98,7 +98,8 @@ func stronger(a, b int) int {
 }
 
 // ending prints a judged run as the flags ask for it.
-func (e *env) ending(f *results.Folder, run *history.Run, r *checkers.Report, code int) {
+func (e *env) ending(f *results.Folder, run *history.Run, j *results.Judged, code int) {
+	r, facts := j.Report, j.Facts
 	st := e.style()
 	switch {
 	case e.json:
@@ -108,9 +109,11 @@ func (e *env) ending(f *results.Folder, run *history.Run, r *checkers.Report, co
 		e.print("%s\n", show.Headline(st, r))
 		return
 	}
-	facts, err := report.ReadFacts(f.Path(), run)
-	if err != nil {
-		e.note("%v", err)
+	if facts == nil {
+		var err error
+		if facts, err = report.ReadFacts(f.Path(), run); err != nil {
+			e.note("%v", err)
+		}
 	}
 	again := again.Words(e.program(), run, f.Path(), r.Outcome == checkers.Violated)
 	explain := append(e.program(), "explain", f.Path())

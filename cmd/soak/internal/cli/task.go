@@ -221,6 +221,6 @@ func (t *task) judge(r *run.Run) (outcome, error) {
 	if len(r.Desc.Bugs) > 0 && j.Report.Outcome == checkers.Holds {
 		t.note("the injected bug was reached, but no checker found it in this run: try another seed or more faults (soak selftest shows runs that find it)")
 	}
-	t.ending(r.Folder, r.Desc, j.Report, code)
+	t.ending(r.Folder, r.Desc, j, code)
 	return outcome{exit: code, verdict: j.Report.Outcome}, t.broken
 }

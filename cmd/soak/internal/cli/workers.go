@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"runtime"
 	"strconv"
 	"syscall"
 
@@ -16,6 +17,7 @@ import (
 // simWorkerCommand simulates what it is told on its standard input.
 func simWorkerCommand(e *env) *cobra.Command {
 	return e.inner("sim-worker", func(_ []string, stdin io.Reader, stdout, stderr io.Writer) int {
+		runtime.MemProfileRate = 0 // only a broker serves that profile
 		if err := campaign.Serve(stdin, stdout); err != nil {
 			fmt.Fprintf(stderr, "error: simulating: %v\n", err)
 			return exitHarness
