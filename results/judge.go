@@ -219,7 +219,7 @@ func (f *Folder) writeOutputs(run *history.Run, rep *checkers.Report, pictures c
 	return all, errors.Join(errs...)
 }
 
-// meanwhile does something on another core. The function that it returns waits for the result, once.
+// meanwhile does something on another core. What it returns waits for the result, once.
 func meanwhile[T any](do func() T) (result func() T) {
 	done := make(chan T, 1)
 	go func() { done <- do() }()

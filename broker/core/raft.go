@@ -54,7 +54,8 @@ func (n *Node) tickPhase() int64 {
 	return int64(raftTick) * int64(i) / int64(len(n.cfg.Peers))
 }
 
-// tick is raft's tick, and sets the next. A node that was stalled catches up, with a bound; ticks before that are forgotten.
+// tick is raft's tick, and sets the next. A node that was stalled catches up, with a bound; ticks
+// before that are forgotten.
 func (n *Node) tick() {
 	at := n.ticks.at
 	n.rn.edit().Tick()
