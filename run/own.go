@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,6 +19,11 @@ import (
 	"soak/workloads"
 	"soak/workloads/connect"
 )
+
+// dialer is a cluster that has a cheaper way to its nodes for the run's own clients.
+type dialer interface {
+	DialContext(ctx context.Context, network, addr string) (net.Conn, error)
+}
 
 // own is a cluster of the reference broker, with the clients of its scenario.
 func (r *Run) own(h Hooks, settings *settingsReader) parts {
@@ -35,6 +41,7 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 	if r.o.Steered {
 		cfg.Relay = tap.faults.Relay
 	}
+	var access connect.Access
 	return parts{
 		loop: r.loop, load: p.Workloads,
 		cluster: func(sink chaos.Sink) (chaos.Cluster, error) {
@@ -45,6 +52,9 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 			c, err := NewCluster(r.o.Driver, cfg)
 			if err != nil {
 				return nil, err
+			}
+			if d, ok := c.(dialer); ok {
+				access.Dial = d.DialContext
 			}
 			if r.o.Server != nil {
 				c = &watched{Cluster: c, run: r, sink: sink, logf: h.Logf, settings: settings}
@@ -62,7 +72,7 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 			produce := p.Workloads.Produce
 			return workloads.New(workloads.Config{
 				Addrs: of, Seed: d.Seed, RunHash: d.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: r.o.Server != nil,
-				Options: clientprotocol.Options(r.serverLimit(), p.ClientProtocol), Library: r.library(), Access: tap.access(connect.Access{}),
+				Options: clientprotocol.Options(r.serverLimit(), p.ClientProtocol), Library: r.library(), Access: tap.access(access),
 			})
 		},
 	}

@@ -3,7 +3,6 @@ package proxy
 import (
 	"errors"
 	"io"
-	"net"
 	"sync"
 
 	"soak/chaos"
@@ -12,7 +11,7 @@ import (
 // conn is one connection through a link: near is the side that connected, far the target.
 type conn struct {
 	proxy  *Proxy
-	near   *net.TCPConn
+	near   chaos.Socket
 	target string   // "": the proxy's
 	flows  [2]*flow // up (near to far), down (far to near)
 
@@ -22,7 +21,7 @@ type conn struct {
 }
 
 // newConn is called with the proxy locked.
-func newConn(p *Proxy, near *net.TCPConn, target string) *conn {
+func newConn(p *Proxy, near chaos.Socket, target string) *conn {
 	c := &conn{proxy: p, near: near, target: target}
 	for i := range c.flows {
 		c.flows[i] = newFlow(p, i)

@@ -25,6 +25,7 @@ type flow struct {
 	to          chaos.Socket // where bytes go, once it is known
 	writing     chaos.Socket // a write is under way on it
 	interrupted bool         // and a hold has interrupted it
+	holders     int          // that wait for the end of that write
 	err         error        // why no more comes: io.EOF in order
 	abandoned   bool         // the connection has ended: nothing is delivered any more
 
@@ -122,7 +123,9 @@ func (f *flow) write(to chaos.Socket, b []byte) (done int, err error) {
 		}
 	}
 	f.writing = nil
-	f.change.Broadcast()
+	if f.holders > 0 { // else it would wake drain for each write of pass
+		f.change.Broadcast()
+	}
 	return done, err
 }
 
@@ -153,9 +156,11 @@ func (f *flow) hold() {
 		f.interrupted = true
 		f.writing.SetWriteDeadline(time.Unix(1, 0)) // in the past: a write that waits for room returns
 	}
+	f.holders++
 	for f.writing != nil {
 		f.change.Wait()
 	}
+	f.holders--
 }
 
 func (f *flow) resume() {

@@ -321,7 +321,7 @@ func (p *Proxy) Take(near *net.TCPConn, target string) {
 }
 
 // admit starts a connection, in the state that the link is in. Without a target it goes to the link's.
-func (p *Proxy) admit(near *net.TCPConn, target string) {
+func (p *Proxy) admit(near chaos.Socket, target string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {
