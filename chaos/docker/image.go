@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 
 	cerrdefs "github.com/containerd/errdefs"
@@ -26,7 +27,8 @@ var nodeConfig = []string{"USER 65532:65532", `ENTRYPOINT ["` + nodeProgram + `"
 type imageFile struct {
 	name    string // without the leading slash
 	content []byte
-	owner   int // user and group
+	source  string // if set, the file of this machine that has the content
+	owner   int    // user and group
 }
 
 // ownImage makes sure that the engine has the image of the reference broker for its architecture, and names it. The
@@ -38,13 +40,12 @@ func (e *engine) ownImage(ctx context.Context, domain string, logf func(string, 
 	}
 	files := append(filesOf(p, ""), imageFile{name: "data/", owner: 65532})
 	config := append(p.Config, nodeConfig...)
-	content, err := pack(files)
+	sum := sha256.New()
+	io.WriteString(sum, strings.Join(config, "\n"))
+	size, err := writeTar(sum, files)
 	if err != nil {
 		return "", fmt.Errorf("packing the node image: %w", err)
 	}
-	sum := sha256.New()
-	io.WriteString(sum, strings.Join(config, "\n"))
-	sum.Write(content)
 	// With a registry in its name, no prefix that testcontainers is set up with applies to it. No registry can be called this.
 	name := "soak.invalid/node:" + hex.EncodeToString(sum.Sum(nil))[:16]
 
@@ -57,17 +58,24 @@ func (e *engine) ownImage(ctx context.Context, domain string, logf func(string, 
 	if !cerrdefs.IsNotFound(err) {
 		return "", fmt.Errorf("looking for image %s: %w", name, explain(call, err))
 	}
-	logf("making the node image %s (%d MB)", name, len(content)>>20)
+	logf("making the node image %s (%d MB)", name, size>>20)
 	config = append(config, fmt.Sprintf("LABEL %s=1 %s=%q", labelImage, labelOwner, domain))
-	if err := e.importImage(ctx, name, content, config); err != nil {
+	if err := e.importImage(ctx, name, files, config); err != nil {
 		return "", fmt.Errorf("%w: importing %s: %w", ErrImage, name, err)
 	}
 	return name, nil
 }
 
 // importImage has the engine make an image of one layer from a tar. That needs neither a builder nor a registry.
-func (e *engine) importImage(ctx context.Context, name string, content []byte, config []string) error {
-	r, err := e.ImageImport(ctx, client.ImageImportSource{Source: bytes.NewReader(content), SourceName: "-"}, name, client.ImageImportOptions{Changes: config})
+// The tar is streamed: in memory it would be the runner's largest allocation by far.
+func (e *engine) importImage(ctx context.Context, name string, files []imageFile, config []string) error {
+	content, w := io.Pipe()
+	defer content.Close()
+	go func() {
+		_, err := writeTar(w, files)
+		w.CloseWithError(err)
+	}()
+	r, err := e.ImageImport(ctx, client.ImageImportSource{Source: content, SourceName: "-"}, name, client.ImageImportOptions{Changes: config})
 	if err != nil {
 		return explain(ctx, err)
 	}
@@ -93,23 +101,48 @@ func (e *engine) importImage(ctx context.Context, name string, content []byte, c
 	}
 }
 
-// pack writes files as a tar. The same files give the same bytes.
+// pack returns files as a tar.
 func pack(files []imageFile) ([]byte, error) {
 	var b bytes.Buffer
-	w := tar.NewWriter(&b)
+	_, err := writeTar(&b, files)
+	return b.Bytes(), err
+}
+
+// writeTar returns the size of the files. The same files give the same bytes.
+func writeTar(to io.Writer, files []imageFile) (size int64, err error) {
+	w := tar.NewWriter(to)
 	for _, f := range files {
-		h := tar.Header{Name: f.name, Mode: 0o755, Size: int64(len(f.content)), Uid: f.owner, Gid: f.owner, Typeflag: tar.TypeReg}
-		if strings.HasSuffix(f.name, "/") {
-			h.Typeflag = tar.TypeDir
+		n, err := f.writeTo(w)
+		if err != nil {
+			return 0, err
 		}
-		if err := w.WriteHeader(&h); err != nil {
-			return nil, err
-		}
-		if _, err := w.Write(f.content); err != nil {
-			return nil, err
-		}
+		size += n
 	}
-	return b.Bytes(), w.Close()
+	return size, w.Close()
+}
+
+func (f imageFile) writeTo(w *tar.Writer) (int64, error) {
+	h := tar.Header{Name: f.name, Mode: 0o755, Size: int64(len(f.content)), Uid: f.owner, Gid: f.owner, Typeflag: tar.TypeReg}
+	if strings.HasSuffix(f.name, "/") {
+		h.Typeflag = tar.TypeDir
+	}
+	var content io.Reader = bytes.NewReader(f.content)
+	if f.source != "" {
+		file, err := os.Open(f.source)
+		if err != nil {
+			return 0, err
+		}
+		defer file.Close()
+		info, err := file.Stat()
+		if err != nil {
+			return 0, err
+		}
+		content, h.Size = file, info.Size()
+	}
+	if err := w.WriteHeader(&h); err != nil {
+		return 0, err
+	}
+	return io.Copy(w, content)
 }
 
 // image looks at an image that somebody named. Nothing is ever pulled.

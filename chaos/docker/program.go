@@ -34,7 +34,7 @@ func findProgram(ctx context.Context, arch string, logf func(string, ...any)) (*
 func filesOf(p *nodeprogram.Program, folder string) []imageFile {
 	var files []imageFile
 	for _, f := range p.Files {
-		files = append(files, imageFile{name: path.Join("/", folder, f.Name)[1:], content: f.Content})
+		files = append(files, imageFile{name: path.Join("/", folder, f.Name)[1:], content: f.Content, source: f.Source})
 	}
 	return files
 }

@@ -20,11 +20,7 @@ const libraryFolder = "lib/soak"
 // withLibraries makes a program of this machine fit for an empty image. A plain `go install` links
 // with the C library, so its files come along.
 func withLibraries(ctx context.Context, path string) (*Program, error) {
-	binary, err := os.ReadFile(path)
-	if err != nil {
-		return nil, fmt.Errorf("reading this program: %w", err)
-	}
-	p := static(binary)
+	p := &Program{Files: []File{{Name: strings.TrimPrefix(Path, "/"), Source: path}}}
 	loader, err := interpreter(path, runtime.GOARCH)
 	if err != nil || loader == "" {
 		return p, err

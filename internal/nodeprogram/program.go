@@ -38,6 +38,15 @@ const Path = "/soak"
 type File struct {
 	Name    string // without the leading slash
 	Content []byte
+	Source  string // if set, the file of this machine that has the content; Soak is 60 MB
+}
+
+// Read returns the file's content.
+func (f File) Read() ([]byte, error) {
+	if f.Source != "" {
+		return os.ReadFile(f.Source)
+	}
+	return f.Content, nil
 }
 
 // Start is the command that runs the program in somebody's image, once its files are in a folder.

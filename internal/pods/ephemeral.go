@@ -102,7 +102,11 @@ func (all *ephemerals) in(ctx context.Context, b *Broker) (*ephemeral, error) {
 		return nil, err
 	}
 	for _, f := range program.Files {
-		if err := e.write(ctx, path.Join(folder, f.Name), f.Content); err != nil {
+		content, err := f.Read()
+		if err == nil {
+			err = e.write(ctx, path.Join(folder, f.Name), content)
+		}
+		if err != nil {
 			return nil, fmt.Errorf("copying soak into the ephemeral container: %w", err)
 		}
 	}
