@@ -53,6 +53,9 @@ func newLeaders(ask func(context.Context, int32, kmsg.Request) (kmsg.Response, e
 
 // find waits until a partition's leader is known.
 func (l *leaders) find(ctx context.Context, at place) (leading, error) {
+	if led, ok := l.of(at); ok { // nearly always, and it needs no timer
+		return led, nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, leaderWait)
 	defer cancel()
 	l.want(at.topic)
