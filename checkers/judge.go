@@ -193,8 +193,8 @@ func (f *Feeder) report(notes history.Notes) (*Report, Pictures) {
 		notes.Truncated = append(slices.Clone(notes.Truncated), history.HistoryFile)
 	}
 	f.shared.incomplete(notes)
-	for _, g := range f.guards {
-		r.Verdicts = append(r.Verdicts, f.shared.unlessErased(g.finish(finishBudget+time.Duration(f.fed)*recordBudget)))
+	for _, v := range finishAll(f.guards, finishBudget+time.Duration(f.fed)*recordBudget) {
+		r.Verdicts = append(r.Verdicts, f.shared.unlessErased(v))
 	}
 	for i := range r.Verdicts {
 		for k := range r.Verdicts[i].Violations {

@@ -31,7 +31,7 @@ type recordOrder struct {
 	located int64 // records of unknown outcome that were found in a log
 
 	acked   []placed // of the partition that is judged; the memory is used again for the next one
-	numbers [3][]uint32
+	numbers [2][]uint32
 }
 
 func newRecordOrder(s *shared) *recordOrder {
@@ -69,7 +69,7 @@ func firstOffset(op *history.Operation) int64 { return offsetOf(op.Produce, 0) }
 func lastOffset(op *history.Operation) int64 { return offsetOf(op.Produce, int(op.Produce.Count)-1) }
 
 // release frees the memory of the longest partition, because other checkers are still to be judged.
-func (c *recordOrder) release() { c.acked, c.numbers = nil, [3][]uint32{} }
+func (c *recordOrder) release() { c.acked, c.numbers = nil, [2][]uint32{} }
 
 func (c *recordOrder) Finish() Verdict {
 	parts := slices.SortedFunc(maps.Keys(c.parts), partition.Compare)
@@ -306,7 +306,7 @@ func (o *partitionOrder) byTime(n int, of func(*placed) int64) []uint32 {
 // lower offset. Records of unknown outcome are checked the same way. But later records may stand
 // before them, because no client was told of their offsets.
 func (o *partitionOrder) realTime(found []placed, told map[int32]bool) {
-	begun := o.byTime(2, func(x *placed) int64 { return x.invoke })
+	begun := o.byTime(0, func(x *placed) int64 { return x.invoke })
 	o.overtaken(len(begun), func(i int) *placed { return &o.acked[begun[i]] }, told)
 	o.overtaken(len(found), func(i int) *placed { return &found[i] }, told)
 }

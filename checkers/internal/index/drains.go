@@ -51,13 +51,11 @@ type Piece struct {
 	LogStart               int64
 	End                    bool
 	Dense                  bool // its spans fill Holds, in order, and no record is bad
-	Bad                    []history.BadRecord
 	Stretches              []history.Stretch
-	Gaps                   []history.SequenceGap
-	Markers                []int64
 	Invoke, Complete       int64
 	First                  int64   // offset of its first span, -1 if it has none
 	Holds                  Offsets // between its lowest and its highest offset
+	*Oddities
 
 	op   *history.Operation // nil: it is in the temporary file
 	wait *spill
@@ -66,10 +64,22 @@ type Piece struct {
 	size int32 // size of both
 }
 
+// Oddities are what few pieces have. A night has half a million pieces, which share an empty one.
+type Oddities struct {
+	Bad     []history.BadRecord
+	Gaps    []history.SequenceGap
+	Markers []int64
+}
+
+var noOddities = &Oddities{}
+
 func (d *Drains) piece(op *history.Operation) *Piece {
 	o := op.Drain
-	x := &Piece{From: o.From, To: o.To, LogEnd: o.LogEnd, High: o.High, LogStart: o.LogStart, End: o.End, Bad: o.Bad, Stretches: o.Stretches, Gaps: o.Gaps,
-		Markers: o.Markers, Invoke: op.Invoke, Complete: op.Complete, First: -1, Holds: NoOffsets(), op: op}
+	x := &Piece{From: o.From, To: o.To, LogEnd: o.LogEnd, High: o.High, LogStart: o.LogStart, End: o.End, Stretches: o.Stretches,
+		Oddities: noOddities, Invoke: op.Invoke, Complete: op.Complete, First: -1, Holds: NoOffsets(), op: op}
+	if len(o.Bad)+len(o.Gaps)+len(o.Markers) > 0 {
+		x.Oddities = &Oddities{o.Bad, o.Gaps, o.Markers}
+	}
 	x.Dense = len(o.Spans) > 0 && len(o.Bad) == 0
 	for i, s := range o.Spans {
 		if i == 0 {
