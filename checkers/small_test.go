@@ -1,0 +1,31 @@
+package checkers
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"soak/history"
+)
+
+func TestOnlyASmallPlainFolderIsJudgedInMemory(t *testing.T) {
+	for _, c := range []struct {
+		suffix   string
+		size     int64 // of each file
+		inMemory bool
+	}{{"", smallFolder / 2, true}, {"", smallFolder/2 + 1, false}, {history.Compressed, 1, false}} {
+		dir := t.TempDir()
+		for _, name := range []string{history.EventsFile, history.HistoryFile} {
+			path := filepath.Join(dir, name+c.suffix)
+			if err := os.WriteFile(path, nil, 0o644); err != nil {
+				t.Fatal(err)
+			}
+			if err := os.Truncate(path, c.size); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := storageFor(dir) == nil; got != c.inMemory {
+			t.Errorf("%+v: in memory is %v", c, got)
+		}
+	}
+}
