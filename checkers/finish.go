@@ -1,21 +1,35 @@
 package checkers
 
 import (
+	"runtime/debug"
 	"slices"
 	"sync"
 	"time"
 )
 
 // aside are the checkers that finish on a second core, one after the other. They change nothing
-// that others read, and they hold little memory, however fast records were written. Most others
-// hold a whole partition at a time, so two of them at once would double the memory of a night.
+// that others read, and they hold little memory. Most others hold a whole partition at a time.
 var aside = []string{PhantomRead, HighWatermark, EpochMonotonic, Claims, Balance}
 
-// finishAll gets the verdicts, in the order of the checkers. Each has the budget for itself.
-func finishAll(guards []*guard, budget time.Duration) []Verdict {
-	verdicts := make([]Verdict, len(guards))
+// longPartition is from how many sends to one partition memory matters more than the second core.
+// A checker then holds 64 MB or more.
+const longPartition = 1 << 20
+
+// finishAll gets the verdicts, in the order of the checkers. Each has a budget for itself.
+func (f *Feeder) finishAll() []Verdict {
+	budget := finishBudget + time.Duration(f.fed)*recordBudget
+	verdicts := make([]Verdict, len(f.guards))
+	if f.longestPartition() >= longPartition {
+		for i, g := range f.guards {
+			// The collector lets the heap grow to twice what was last in use. So what several
+			// checkers have given up would pile up.
+			debug.FreeOSMemory()
+			verdicts[i] = g.finish(budget)
+		}
+		return verdicts
+	}
 	finish := func(those bool) {
-		for i, g := range guards {
+		for i, g := range f.guards {
 			if slices.Contains(aside, g.checker.ID()) == those {
 				verdicts[i] = g.finish(budget)
 			}
@@ -26,4 +40,11 @@ func finishAll(guards []*guard, budget time.Duration) []Verdict {
 	finish(false)
 	second.Wait()
 	return verdicts
+}
+
+func (f *Feeder) longestPartition() (sends int) {
+	for _, t := range f.shared.Operations().AllSends() {
+		sends = max(sends, t.Len())
+	}
+	return sends
 }

@@ -193,7 +193,7 @@ func (f *Feeder) report(notes history.Notes) (*Report, Pictures) {
 		notes.Truncated = append(slices.Clone(notes.Truncated), history.HistoryFile)
 	}
 	f.shared.incomplete(notes)
-	for _, v := range finishAll(f.guards, finishBudget+time.Duration(f.fed)*recordBudget) {
+	for _, v := range f.finishAll() {
 		r.Verdicts = append(r.Verdicts, f.shared.unlessErased(v))
 	}
 	for i := range r.Verdicts {
