@@ -28,15 +28,17 @@
 // (internal/index) and are judged partition by partition and node by node. The file is created
 // once 8 MB have come together. If the disk is full, the rest stays in memory and the verdict is
 // the same. If the file cannot be read back, there is an error and no verdict. Feeder, which
-// campaigns use, keeps everything in memory.
+// campaigns use, keeps everything in memory. So does Judge for a plain folder of up to 32 MB.
+//
+// Checkers finish one after the other. Only five that hold little use a second core (finish.go).
 //
 // So memory grows with the longest partition, not with the length of the run. Beside the evidence
 // of its first 1,000 violations, a checker keeps:
 //
-//	acked-records            of the partition that is judged: 9 B a record, 40 B for each of
-//	                         262,144 offsets; 180 B and hashes for each final read operation
-//	record-order             of the partition that is judged: 56 B an operation
-//	recovery, progress       of the partition that is judged: 24 B an operation; changes of ISRs;
+//	acked-records            of the partition that is judged: 9 B a record, 24 B for each of
+//	                         262,144 offsets; 170 B and hashes for each final read operation
+//	record-order             of the partition that is judged: 64 B an operation
+//	recovery, progress       of the partition that is judged: 32 B an operation; changes of ISRs;
 //	                         32 B for each time that a leader reported its state
 //	latency-quiet            of the partition that is judged: 24 B an operation
 //	phantom-read             what replicas hold around 4,096 fetches

@@ -51,6 +51,7 @@ type collected struct {
 	groups   map[string]*groupLanes // those that are drawn, by name
 
 	serverLog *serverlog.Log
+	onlyFacts bool // no page is drawn, so latencies are not counted
 
 	lost map[string]int // operations that lost records, with what became of them
 
@@ -271,6 +272,9 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 		if !c.Run.Rests(string(h.topic)) {
 			c.outages.acked(h.topic, h.partition, h.invoke, h.complete)
 		}
+		if c.onlyFacts {
+			return
+		}
 		took := h.complete - h.invoke
 		if c.disturbed(h.invoke, h.complete) {
 			c.faulty.Add(took)
@@ -298,18 +302,23 @@ func (c *collected) failure(h opHead) {
 }
 
 func headOf(op *history.Operation) opHead {
-	h := opHead{id: []byte(op.ID), invoke: op.Invoke, complete: op.Complete, outcome: []byte(op.Outcome), err: []byte(op.Error), library: []byte(op.Library)}
+	all := make([]byte, 0, 64) // one allocation for its texts, as a night has millions
+	text := func(s string) []byte {
+		all = append(all, s...)
+		return slices.Clip(all[len(all)-len(s):])
+	}
+	h := opHead{id: text(op.ID), invoke: op.Invoke, complete: op.Complete, outcome: text(string(op.Outcome)), err: text(op.Error), library: text(string(op.Library))}
 	switch {
 	case op.Produce != nil:
-		h.kind, h.topic, h.partition, h.count = "produce", []byte(op.Produce.Topic), op.Produce.Partition, op.Produce.Count
+		h.kind, h.topic, h.partition, h.count = "produce", text(op.Produce.Topic), op.Produce.Partition, op.Produce.Count
 	case op.Consume != nil:
-		h.kind, h.topic, h.partition = "consume", []byte(op.Consume.Topic), op.Consume.Partition
+		h.kind, h.topic, h.partition = "consume", text(op.Consume.Topic), op.Consume.Partition
 	case op.Drain != nil:
-		h.kind, h.topic, h.partition = "drain", []byte(op.Drain.Topic), op.Drain.Partition
+		h.kind, h.topic, h.partition = "drain", text(op.Drain.Topic), op.Drain.Partition
 	case op.Create != nil:
-		h.kind, h.topic = "create", []byte(op.Create.Topic)
+		h.kind, h.topic = "create", text(op.Create.Topic)
 	case op.Meta != nil:
-		h.kind, h.topic = "meta", []byte(op.Meta.Name)
+		h.kind, h.topic = "meta", text(op.Meta.Name)
 	case op.Tagged != nil:
 		h.tagged = op
 	}

@@ -31,6 +31,7 @@ type Facts struct {
 // ReadFacts reads the folder's records. With an error it gives the facts up to there.
 func ReadFacts(dir string, run *history.Run) (*Facts, error) {
 	c := begin(Input{Dir: dir, Run: run})
+	c.onlyFacts = true
 	c.span()
 	notes, err := history.ReadLines(dir, history.HistoryFile, c.operationLine)
 	if err != nil {

@@ -49,7 +49,9 @@ func (e *env) checkOne(f *results.Folder) (int, error) {
 		return 0, err
 	}
 	defer within(e.getenv, judgingMemory)()
+	facts := e.factsMeanwhile(f, run)
 	c, err := results.Check(f)
+	read := <-facts
 	if c == nil {
 		return 0, err
 	}
@@ -57,7 +59,7 @@ func (e *env) checkOne(f *results.Folder) (int, error) {
 		e.note("%v", err)
 	}
 	code := exitOf(run, c.Report)
-	e.ending(f, run, &results.Judged{Report: c.Report}, code)
+	e.ending(f, run, &results.Judged{Report: c.Report, Facts: read}, code)
 	switch {
 	case !c.Stored && f.HasReport():
 		e.note("%s held no verdict; this one has been written there", f.Path())
@@ -69,6 +71,22 @@ func (e *env) checkOne(f *results.Folder) (int, error) {
 			hint: "a file of the folder was changed after the run; the verdict above is what the evidence gives now, the stored one was left as it is"})), nil
 	}
 	return code, nil
+}
+
+// factsMeanwhile reads the facts that ending prints while the checkers work. It gives nil if none
+// are printed, or if reading fails: ending then says why.
+func (e *env) factsMeanwhile(f *results.Folder, run *history.Run) <-chan *report.Facts {
+	done := make(chan *report.Facts, 1)
+	go func() {
+		defer close(done)
+		if e.json || e.quiet {
+			return
+		}
+		if facts, err := report.ReadFacts(f.Path(), run); err == nil {
+			done <- facts
+		}
+	}()
+	return done
 }
 
 // build names a build of soak, with its commit where that is known.
