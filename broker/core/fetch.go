@@ -253,6 +253,9 @@ func (n *Node) fetchError(c *fetchCall, p *fetchPart) int16 {
 // left, may have parted before that, and nobody can tell any more: it has to begin anew there. A member of the ISR has what was committed, and all below a log
 // start was.
 func (c *fetchCall) divergesAt(r *replica, q *kmsg.FetchRequestTopicPartition) (epoch int32, end int64, diverges bool) {
+	if q.LastFetchedEpoch < 0 || q.LastFetchedEpoch == r.epochs.Latest() && q.FetchOffset <= r.end {
+		return -1, -1, false // as nearly always
+	}
 	epoch, end, diverges = r.divergesAt(q.LastFetchedEpoch, q.FetchOffset)
 	if !diverges && c.kind == fetchFollower && r.forgot(q.LastFetchedEpoch, q.FetchOffset) && !slices.Contains(r.state.ISR, c.from) {
 		return q.LastFetchedEpoch, r.start, true
