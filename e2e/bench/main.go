@@ -6,6 +6,7 @@
 //   - runner: processor time and memory of `soak run` under load, against an older commit.
 //   - kafka: records, offset commits and transactions a second, against Apache Kafka. It needs
 //     Java 17 or newer and, the first time, Maven.
+//   - sim: simulated runs, campaigns and the simulator's benchmarks, against an older commit.
 //
 // Clients and brokers share the machine, so nothing else should run on it.
 //
@@ -37,6 +38,7 @@ type options struct {
 
 	baseline    string
 	load, batch int
+	seeds       int
 
 	kafka  string
 	loads  []load
@@ -44,20 +46,21 @@ type options struct {
 }
 
 var parts = map[string]func(context.Context, options) error{
-	"clusters": clusters, "runner": runners, "kafka": againstKafka,
+	"clusters": clusters, "runner": runners, "kafka": againstKafka, "sim": simulators,
 }
 
 func main() {
 	o := options{loads: loads}
-	chosen := flag.String("parts", "clusters,runner,kafka", "what to measure, with commas")
+	chosen := flag.String("parts", "clusters,runner,kafka,sim", "what to measure, with commas")
 	drivers := flag.String("drivers", "process,docker", "drivers, with commas")
 	flag.StringVar(&o.soak, "soak", "bin/soak", "the soak binary (make build)")
-	flag.IntVar(&o.runs, "n", 3, "clusters, kafka: measurements of each figure; the median counts")
+	flag.IntVar(&o.runs, "n", 3, "clusters, kafka, sim: measurements of each figure; the median counts")
 	flag.IntVar(&o.seconds, "seconds", 5, "clusters, kafka: length of one measurement")
 	flag.IntVar(&o.partitions, "partitions", 6, "clusters, kafka: of the topic that is produced to")
-	flag.StringVar(&o.baseline, "baseline", "acf2643", "runner: the commit or the binary to compare with")
+	flag.StringVar(&o.baseline, "baseline", "acf2643", "runner, sim: the commit or the binary to compare with")
 	flag.IntVar(&o.load, "load", 36, "runner: seconds of each run")
 	flag.IntVar(&o.batch, "batch", 5, "runner: records of one request")
+	flag.IntVar(&o.seeds, "seeds", 100, "sim: of each campaign")
 	flag.StringVar(&o.kafka, "kafka", cluster.DefaultVersion, "kafka: its release; empty: the reference broker alone")
 	flag.DurationVar(&o.warmUp, "warm-up", time.Minute, "kafka: load before the first measurement")
 	flag.Func("loads", "kafka: some of produce,steady,commits,transactions (default all)", func(list string) (err error) {
@@ -75,7 +78,7 @@ func main() {
 func run(chosen []string, o options) error {
 	for _, name := range chosen {
 		if parts[name] == nil {
-			return fmt.Errorf("there is no part %q: want clusters, runner or kafka", name)
+			return fmt.Errorf("there is no part %q: want clusters, runner, kafka or sim", name)
 		}
 	}
 	if o.runs < 1 || o.seconds < 1 || o.partitions < 1 {
