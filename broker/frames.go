@@ -16,6 +16,11 @@ var spareFrames sync.Pool // of *[]byte
 func frameFor(m *core.PeerMessage) []byte {
 	const head, ofPartition = 128, 64 // generous, so that the frame need not grow
 	size := head
+	if m.Fetch != nil {
+		for _, t := range m.Fetch.Req.Topics {
+			size += ofPartition * len(t.Partitions)
+		}
+	}
 	if m.FetchResp != nil {
 		for _, t := range m.FetchResp.Resp.Topics {
 			for i := range t.Partitions {
@@ -23,13 +28,18 @@ func frameFor(m *core.PeerMessage) []byte {
 			}
 		}
 	}
+	return newFrame(size)[:0]
+}
+
+// newFrame returns size bytes of any content.
+func newFrame(size int) []byte {
 	if size < largeFrame {
-		return make([]byte, 0, size)
+		return make([]byte, size)
 	}
 	if spare, ok := spareFrames.Get().(*[]byte); ok && cap(*spare) >= size {
-		return (*spare)[:0]
+		return (*spare)[:size]
 	}
-	return make([]byte, 0, size+size/4) // the next may be a little larger
+	return make([]byte, size, size+size/4) // the next may be a little larger
 }
 
 // recycle takes a frame that nobody reads any more.

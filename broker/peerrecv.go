@@ -136,7 +136,7 @@ func (p *peerPort) receive(c net.Conn, h wire.Hello) error {
 	defer cancel()
 	r := bufio.NewReaderSize(c, 64<<10)
 	for {
-		frame, err := wire.ReadPeer(r)
+		frame, err := wire.ReadPeerInto(r, newFrame)
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
@@ -151,8 +151,12 @@ func (p *peerPort) receive(c net.Conn, h wire.Hello) error {
 			return fmt.Errorf("%w: from node %d boot %d to node %d, on a connection of node %d boot %d",
 				wire.ErrPeerFrame, m.From, m.FromBoot, m.To, h.From, h.Boot)
 		}
+		fetched := m.FetchResp != nil
 		if !p.in.putPeer(m, len(frame)) {
 			return nil
+		}
+		if fetched && len(frame) >= largeFrame { // by then the core has copied the records
+			p.in.put(entry{call: func(node) { recycle(frame) }})
 		}
 	}
 }

@@ -106,6 +106,11 @@ func AppendPeer(buf []byte, m *core.PeerMessage) ([]byte, error) {
 
 // ReadPeer reads one frame, at most MaxPeerFrame bytes long. io.EOF means that the peer closed the connection between two frames.
 func ReadPeer(r *bufio.Reader) ([]byte, error) {
+	return ReadPeerInto(r, func(size int) []byte { return make([]byte, size) })
+}
+
+// ReadPeerInto is ReadPeer with memory from the caller.
+func ReadPeerInto(r *bufio.Reader, memory func(size int) []byte) ([]byte, error) {
 	var b [4]byte
 	if _, err := io.ReadFull(r, b[:]); err != nil {
 		return nil, err
@@ -114,7 +119,7 @@ func ReadPeer(r *bufio.Reader) ([]byte, error) {
 	if n < peerHeader || n > MaxPeerFrame {
 		return nil, fmt.Errorf("%w: %d bytes, must be %d to %d", ErrPeerFrame, n, peerHeader, MaxPeerFrame)
 	}
-	frame := make([]byte, n)
+	frame := memory(int(n))
 	if _, err := io.ReadFull(r, frame); err != nil {
 		return nil, fmt.Errorf("reading a peer message of %d bytes: %w", n, err)
 	}
