@@ -36,7 +36,7 @@ func againstKafka(ctx context.Context, o options) error {
 
 	ours, theirs := &table{of: "reference broker"}, &table{of: "Apache Kafka " + o.kafka}
 	err := errors.Join(
-		measureBrokers(ctx, o, ours, "none", notSynced, o.warmUp),
+		measureBrokers(ctx, o, ours, "none", notSynced, o.warmUp/10), // it compiles nothing
 		measureBrokers(ctx, o, ours, "sync", synced, 0),
 	)
 	if o.kafka != "" {
