@@ -30,7 +30,7 @@
 // the same. If the file cannot be read back, there is an error and no verdict. Feeder, which
 // campaigns use, keeps everything in memory. So does Judge for a plain folder of up to 32 MB.
 //
-// Checkers finish one after the other. Only five that hold little use a second core (finish.go).
+// Two checkers finish at a time, or one if a partition is very long (finish.go).
 //
 // So memory grows with the longest partition, not with the length of the run. Beside the evidence
 // of its first 1,000 violations, a checker keeps:

@@ -8,8 +8,8 @@ import (
 )
 
 // aside are the checkers that finish on a second core, one after the other. They change nothing
-// that others read, and they hold little memory. Most others hold a whole partition at a time.
-var aside = []string{PhantomRead, HighWatermark, EpochMonotonic, Claims, Balance}
+// that others read, they hold less memory, and they take about as long as all others.
+var aside = []string{PhantomRead, HighWatermark, EpochMonotonic, Claims, Balance, LatencyQuiet}
 
 // longPartition is from how many sends to one partition memory matters more than the second core.
 // A checker then holds 64 MB or more.

@@ -1,6 +1,7 @@
 package index
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -63,12 +64,16 @@ func (s *spill) write(data []byte) (at int64) {
 	if len(s.pending) < s.limit {
 		return at
 	}
-	if s.file == nil && !s.create() {
+	first := s.file == nil
+	if first && !s.create() {
 		return at
 	}
 	n, err := s.file.Write(s.pending)
 	s.written += int64(n)
 	s.pending = append(s.pending[:0], s.pending[n:]...)
+	if first { // later writes are much smaller
+		s.pending = bytes.Clone(s.pending)
+	}
 	if err != nil { // for example a full disk: a verdict that needs more memory is better than none
 		s.limit = math.MaxInt
 	}
