@@ -61,6 +61,7 @@ var factsOfKinds = map[string][]string{
 
 // TestMain checks the facts of every violation that any test of this package provokes.
 func TestMain(m *testing.M) {
+	inMemoryUpTo = -1
 	required := map[string][]string{}
 	for names, kinds := range factsOfKinds {
 		for _, kind := range kinds {

@@ -59,7 +59,7 @@ type Pictures map[string][]byte
 // temporary folder if the run folder is read-only. The file has no name, and disappears with this
 // call or with the process.
 func Judge(dir string, run *history.Run) (*Report, Pictures, error) {
-	return judgeOn(dir, newIntake(run, index.NewBuilder(run, storageFor(dir))))
+	return judgeOn(dir, newIntake(run, index.NewBuilder(run, storageFor(dir, inMemoryUpTo))))
 }
 
 func judgeOn(dir string, in intake) (*Report, Pictures, error) {

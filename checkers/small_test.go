@@ -24,7 +24,7 @@ func TestOnlyASmallPlainFolderIsJudgedInMemory(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if got := storageFor(dir) == nil; got != c.inMemory {
+		if got := storageFor(dir, smallFolder) == nil; got != c.inMemory {
 			t.Errorf("%+v: in memory is %v", c, got)
 		}
 	}

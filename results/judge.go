@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"sync"
 
 	"soak/checkers"
 	"soak/history"
@@ -44,7 +45,7 @@ func Judge(f *Folder) (*Judged, error) {
 func JudgeRun(f *Folder, run *history.Run) (*Judged, error) {
 	logged := meanwhile(func() *serverlog.Log { return serverlog.Read(f.path, run) })
 	rep, text, pictures, err := f.judge(run)
-	log := logged()
+	defer logged()
 	if rep == nil {
 		return nil, err
 	}
@@ -53,7 +54,7 @@ func JudgeRun(f *Folder, run *history.Run) (*Judged, error) {
 		err = f.write(VerdictFile, text)
 	}
 	if err == nil {
-		j.Facts, j.Beside = f.writeOutputs(run, rep, pictures, log)
+		j.Facts, j.Beside = f.writeOutputs(run, rep, pictures, logged())
 	}
 	return j, err
 }
@@ -219,9 +220,13 @@ func (f *Folder) writeOutputs(run *history.Run, rep *checkers.Report, pictures c
 	return all, errors.Join(errs...)
 }
 
-// meanwhile does something on another core. What it returns waits for the result, once.
+// meanwhile does something on another core. What it returns waits for the result. A panic comes
+// only then, so it cannot cost what the caller writes before.
 func meanwhile[T any](do func() T) (result func() T) {
-	done := make(chan T, 1)
-	go func() { done <- do() }()
-	return func() T { return <-done }
+	result = sync.OnceValue(do)
+	go func() {
+		defer func() { _ = recover() }() // result raises it again
+		result()
+	}()
+	return result
 }

@@ -21,7 +21,7 @@ func TestEveryEventIsWrittenInItsOrderAlsoAfterAFailure(t *testing.T) {
 		}
 		return nil
 	})
-	var e history.Event // the simulator uses it again, too
+	var e history.Event // the writer must keep copies
 	for range events {
 		e.Seq++
 		w.add(&e)

@@ -8,8 +8,8 @@ import (
 // tapeBlock is the size in bytes from which on a block is written.
 const tapeBlock = 16 << 10
 
-// Tape holds records of one kind in the order in which they were recorded. For a run folder they
-// are encoded, and wait in blocks in the temporary file. For a run in memory they stay as they are.
+// Tape holds records of one kind in the order in which they were recorded. With a Storage they
+// are encoded, and wait in blocks in the temporary file. Without one they stay as they are.
 type Tape[T any] struct {
 	spill *spill              // nil: everything stays in memory
 	code  func(*coder, *T) *T // writes a record, or returns the next one that it reads

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/chaos/owner"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
@@ -222,16 +223,23 @@ func (p *profileRuns) uncounted(j realcampaign.Job) (*checkers.Report, *results.
 			continue
 		}
 		report, _ := x.Folder.Report()
-		if report == nil && !p.stop.asked() {
-			if judged, _ := results.Judge(x.Folder); judged != nil { // else it stays without a verdict
-				report = judged.Report
-			}
+		if report == nil && !p.stop.asked() && !owner.Alive(run.ID) {
+			report = p.judgeKilled(x.Folder)
 		}
 		if report != nil && report.Outcome == checkers.Violated {
 			return report, x.Folder
 		}
 	}
 	return nil, nil
+}
+
+// judgeKilled returns nil if the folder cannot be judged.
+func (p *profileRuns) judgeKilled(f *results.Folder) *checkers.Report {
+	defer within(p.getenv, judgingMemory)()
+	if judged, _ := results.Judge(f); judged != nil {
+		return judged.Report
+	}
+	return nil
 }
 
 func (p *profileRuns) result(report *checkers.Report, folder *results.Folder) (none realcampaign.Result, err error) {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"os"
 	"testing"
 
 	"soak/history"
@@ -32,7 +33,7 @@ func killedRun(t *testing.T, out string, seed uint64, crashed bool) string {
 
 func TestAViolationCountsAlthoughItsRunWasKilled(t *testing.T) {
 	out := t.TempDir()
-	p := &profileRuns{env: &env{out: out, stop: &stopper{ctx: t.Context()}}}
+	p := &profileRuns{env: &env{out: out, getenv: os.Getenv, stop: &stopper{ctx: t.Context()}}}
 	crashed, quiet := killedRun(t, out, 1, true), killedRun(t, out, 2, false)
 
 	if _, folder := p.uncounted(realcampaign.Job{Seed: 1}); folder == nil || folder.Name() != crashed {

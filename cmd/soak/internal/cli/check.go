@@ -79,6 +79,7 @@ func (e *env) factsMeanwhile(f *results.Folder, run *history.Run) <-chan *report
 	done := make(chan *report.Facts, 1)
 	go func() {
 		defer close(done)
+		defer func() { _ = recover() }() // the checkers have not yet refused a damaged folder
 		if e.json || e.quiet {
 			return
 		}
