@@ -12,8 +12,8 @@ import (
 )
 
 // Dial enters the link from within this process, without a socket to its port. That spares two of
-// three writes to sockets for each request. Holds, shapes, resets and counters apply as to any other
-// connection, and errors read like those of TCP. Divert does not see it.
+// three writes to sockets for each request. Holds, shapes, resets and counters apply as to any
+// other connection, and errors read like those of TCP. Divert does not see it.
 func (p *Proxy) Dial(ctx context.Context) (net.Conn, error) {
 	p.mu.Lock()
 	listening := p.listener != nil
@@ -57,7 +57,7 @@ func (s *localSocket) Write(b []byte) (int, error) {
 	return n, s.likeTCP("write", err)
 }
 
-// likeTCP translates a pipe's error. Clients decide by it whether to retry, and runs record its text.
+// likeTCP translates a pipe's error. Clients retry by its kind, and runs record its text.
 func (s *localSocket) likeTCP(op string, err error) error {
 	switch {
 	case err == nil:
