@@ -40,14 +40,25 @@ func (e *engine) ownImage(ctx context.Context, domain string, logf func(string, 
 	}
 	files := append(filesOf(p, ""), imageFile{name: "data/", owner: 65532})
 	config := append(p.Config, nodeConfig...)
-	sum := sha256.New()
-	io.WriteString(sum, strings.Join(config, "\n"))
-	size, err := writeTar(sum, files)
+	hashed := strings.Join(config, "\n")
+	write := func(w io.Writer) (name string, size int64, err error) {
+		sum := sha256.New()
+		io.WriteString(sum, hashed)
+		size, err = writeTar(io.MultiWriter(sum, w), files)
+		// With a registry in its name, no prefix that testcontainers is set up with applies to it. No registry can be called this.
+		return "soak.invalid/node:" + hex.EncodeToString(sum.Sum(nil))[:16], size, err
+	}
+	name, size, err := write(io.Discard)
 	if err != nil {
 		return "", fmt.Errorf("packing the node image: %w", err)
 	}
-	// With a registry in its name, no prefix that testcontainers is set up with applies to it. No registry can be called this.
-	name := "soak.invalid/node:" + hex.EncodeToString(sum.Sum(nil))[:16]
+	content := func(w io.Writer) error {
+		written, _, err := write(w)
+		if err == nil && written != name {
+			return errors.New("the broker's program was replaced meanwhile")
+		}
+		return err
+	}
 
 	call, cancel := bounded(ctx)
 	defer cancel()
@@ -60,7 +71,7 @@ func (e *engine) ownImage(ctx context.Context, domain string, logf func(string, 
 	}
 	logf("making the node image %s (%d MB)", name, size>>20)
 	config = append(config, fmt.Sprintf("LABEL %s=1 %s=%q", labelImage, labelOwner, domain))
-	if err := e.importImage(ctx, name, files, config); err != nil {
+	if err := e.importImage(ctx, name, content, config); err != nil {
 		return "", fmt.Errorf("%w: importing %s: %w", ErrImage, name, err)
 	}
 	return name, nil
@@ -68,13 +79,10 @@ func (e *engine) ownImage(ctx context.Context, domain string, logf func(string, 
 
 // importImage has the engine make an image of one layer from a tar. That needs neither a builder nor a registry.
 // The tar is streamed: in memory it would be the runner's largest allocation by far.
-func (e *engine) importImage(ctx context.Context, name string, files []imageFile, config []string) error {
+func (e *engine) importImage(ctx context.Context, name string, write func(io.Writer) error, config []string) error {
 	content, w := io.Pipe()
 	defer content.Close()
-	go func() {
-		_, err := writeTar(w, files)
-		w.CloseWithError(err)
-	}()
+	go func() { w.CloseWithError(write(w)) }()
 	r, err := e.ImageImport(ctx, client.ImageImportSource{Source: content, SourceName: "-"}, name, client.ImageImportOptions{Changes: config})
 	if err != nil {
 		return explain(ctx, err)

@@ -65,6 +65,7 @@ func measureKafka(ctx context.Context, o options, t *table) (err error) {
 		Config: map[string]string{
 			// As many as the reference broker has: one for each node.
 			"offsets.topic.num.partitions": "3", "transaction.state.log.num.partitions": "3",
+			"add.partitions.to.txn.retry.backoff.ms": "2", // not 20, as for the client
 			// Else the kernel writes a deleted topic to disk during the next measurement.
 			"log.segment.delete.delay.ms": "100",
 		},

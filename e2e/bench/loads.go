@@ -44,7 +44,9 @@ var loads = []load{
 	{
 		key: "transactions", name: fmt.Sprintf("transactions of %d producers", concurrent), unit: "transaction", clients: concurrent, work: transact,
 		options: func(name string) []kgo.Opt {
-			return []kgo.Opt{kgo.TransactionalID(name), kgo.RecordPartitioner(kgo.ManualPartitioner())}
+			// Kafka refuses a transaction until the markers of the one before are written. The
+			// client's usual 20 ms before it asks again would be most of what is measured.
+			return []kgo.Opt{kgo.TransactionalID(name), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ConcurrentTransactionsBackoff(2 * time.Millisecond)}
 		},
 	},
 }

@@ -28,7 +28,8 @@ workloads:
 mix: {period: 5 intervals, quiet: 4, most: 1, kinds: [kill, partition, pause]}
 `
 
-// A run's first and last seconds are not measured: they start the cluster and read its logs.
+// Processor time leaves out a run's first and last seconds: they start the cluster and read its
+// logs. The peak of memory includes the start.
 const (
 	runnerStart = 10 * time.Second
 	runnerEnd   = 5 * time.Second

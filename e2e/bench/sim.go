@@ -51,7 +51,9 @@ func simulators(ctx context.Context, o options) error {
 		inTurn(func(s simulator) error { return s.run(ctx, "the baseline's quick", quick, seed+1) })
 		inTurn(func(s simulator) error { return s.run(ctx, "each build's own quick", "quick", seed+1) })
 	}
-	inTurn(func(s simulator) error { return s.campaigns(ctx, "the baseline's draws", drawn, max(o.seeds/len(drawn), 1)) })
+	inTurn(func(s simulator) error {
+		return s.campaigns(ctx, "the baseline's draws", drawn, max(o.seeds/len(drawn), 1))
+	})
 	inTurn(func(s simulator) error { return s.campaigns(ctx, "each build's own draws", []string{""}, o.seeds) })
 	if _, err := os.Stat(theirs.source); err == nil { // a binary may come without
 		inTurn(func(s simulator) error { return s.hours(ctx) })

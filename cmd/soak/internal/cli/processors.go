@@ -16,10 +16,10 @@ const (
 	processorsEvery = 100 * time.Millisecond
 
 	// One processor is too few if it is busy for more than busyShare of the time, or if more than
-	// lateShare of the goroutines wait for it longer than lateWait. The second happens on a machine
-	// that is full.
+	// lateShare of the goroutines wait for it longer than lateWait. More such waits would show in the
+	// 99th percentile of the cluster's latency.
 	busyShare = 0.7
-	lateShare = 0.25
+	lateShare = 0.01
 	lateWait  = 5 * time.Millisecond
 
 	// The runner returns to one processor after so many looks in a row with little to do.

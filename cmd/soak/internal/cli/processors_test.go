@@ -21,7 +21,7 @@ func TestOneProcessorIsUsedOnlyWhileItIsEnough(t *testing.T) {
 		{middling, 2 * calmLooks, false},
 		{light, calmLooks - 1, false},
 		{light, 1, true},
-		{demand{busy: 0.1, late: 0.5}, 1, false},
+		{demand{busy: 0.1, late: 0.02}, 1, false},
 		{light, calmLooks - 1, false},
 		{light, 1, true},
 	} {
@@ -45,6 +45,7 @@ func TestProcessorsAreGivenBack(t *testing.T) {
 
 		restore = fewProcessors(func(string) string { return "" })
 		time.Sleep(2 * processorsEvery)
+		runtime.GOMAXPROCS(1) // as the governor does, unless the machine is busy
 		restore()
 		if n := runtime.GOMAXPROCS(0); n != 3 {
 			t.Errorf("after the run there are %d processors, want 3", n)
