@@ -10,8 +10,8 @@ import (
 )
 
 // A runner's work comes in thousands of tiny pieces a second. With several processors, Go wakes
-// another thread for each, which costs about as much as the piece. So a runner keeps to one
-// processor while that is enough, and leaves the others to the cluster.
+// another thread for many of them. So a runner keeps to one processor while that is enough, and
+// leaves the others to the cluster.
 const (
 	processorsEvery = 100 * time.Millisecond
 
