@@ -270,7 +270,11 @@ func (m *cleanModel) finish(t *rapid.T) {
 	for at := m.l.Start(); at < m.l.End(); {
 		data, err := m.l.Read(at, 1)
 		h, bad := batch.Parse(data)
-		records, at = records+must(t, h, errors.Join(err, bad)).Left(), h.NextOffset()
+		at = must(t, h, errors.Join(err, bad)).NextOffset()
+		// Only markers tell the epoch of a producer that has no record in it, so they all stay.
+		if s := m.table.Status(h.ProducerID); !h.Control() || s.LastSequence >= 0 || h.ProducerEpoch != s.Epoch {
+			records += h.Left()
+		}
 	}
 	// Each record may need its marker, and each transactional producer keeps its last.
 	if int(records) > 2*len(got)+2 {
