@@ -15,8 +15,8 @@ git archive "$old" | tar -x -C "$work/source"
 
 # build FOLDER NAME
 build() {
-  go test -C "$1" -c -o "$work/$2.test" ./checkers
-  go build -C "$1" -o "$work/$2.soak" ./cmd/soak
+  CGO_ENABLED=0 go test -C "$1" -trimpath -c -o "$work/$2.test" ./checkers
+  CGO_ENABLED=0 go build -C "$1" -trimpath -o "$work/$2.soak" ./cmd/soak
 }
 
 # night NAME RATE prints seconds, MiB and records. It writes the folder if that is not there.
