@@ -45,7 +45,8 @@ func (e *engine) ownImage(ctx context.Context, domain string, logf func(string, 
 		sum := sha256.New()
 		io.WriteString(sum, hashed)
 		size, err = writeTar(io.MultiWriter(sum, w), files)
-		// With a registry in its name, no prefix that testcontainers is set up with applies to it. No registry can be called this.
+		// Testcontainers adds its prefix only to names without a registry.
+		// No real registry can have this name.
 		return "soak.invalid/node:" + hex.EncodeToString(sum.Sum(nil))[:16], size, err
 	}
 	name, size, err := write(io.Discard)
