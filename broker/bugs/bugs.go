@@ -58,6 +58,12 @@ const (
 	SocketLeak
 	ShrinkWithoutWakeup
 	OldLogReopened
+	StaleCommitLoaded
+	JoinUnanswered
+	TxnTimeoutIgnored
+	CommittedFetchStarved
+	RetryAppendedAfterRestart
+	PreviousBatchServed
 )
 
 // Name is the bug's name for --bug.
@@ -512,6 +518,61 @@ var Catalogue = []Entry{
 		Symptom:   "the new topic begins with the old one's records",
 		Checkers:  []string{"recreated-topics"},
 		Workload:  Recreate,
+	},
+	{
+		Bug: StaleCommitLoaded, Name: "stale-commit-loaded",
+		Source:    "derived: a replay of the offsets' log that stops one entry early",
+		Mechanism: "a coordinator on a restarted node loads each partition's previous committed offset instead of the last",
+		Trigger:   "a node restarts and coordinates a group, and a member fetches offsets before the next commit",
+		Symptom:   "OffsetFetch answers an older offset than was acknowledged",
+		Checkers:  []string{"committed-offsets"},
+		Needs:     "kill",
+		Workload:  Groups,
+	},
+	{
+		Bug: JoinUnanswered, Name: "join-unanswered",
+		Source:    "derived: requests that wait for a coordinator to load, and are forgotten",
+		Mechanism: "for 200 s, a coordinator that has taken over answers no JoinGroup",
+		Trigger:   "a group gets another coordinator, and then rebalances",
+		Symptom:   "the group consumes nothing, and its members get no error",
+		Checkers:  []string{"group-progress"},
+		Workload:  Groups,
+	},
+	{
+		Bug: TxnTimeoutIgnored, Name: "txn-timeout-ignored",
+		Source:    "derived: a periodic task that has died unnoticed",
+		Mechanism: "the coordinator does nothing when a transaction's timeout expires",
+		Trigger:   "a producer abandons a transaction",
+		Symptom:   "the transaction holds back the last stable offset until another producer takes its id",
+		Checkers:  []string{"txn-hanging"},
+		Workload:  Transactions,
+	},
+	{
+		Bug: CommittedFetchStarved, Name: "committed-fetch-starved",
+		Source:    "derived: waiting fetches that watch the last stable offset of an earlier leader",
+		Mechanism: "after a partition's first change of leader, read_committed fetches that may wait get no records",
+		Trigger:   "a partition gets another leader",
+		Symptom:   "read_committed consumers stop for good and get no error; a fetch that does not wait gets everything",
+		Checkers:  []string{"read-committed"},
+		Workload:  Transactions,
+	},
+	{
+		Bug: RetryAppendedAfterRestart, Name: "retry-appended-after-restart",
+		Source:    "derived: a check for duplicates that is set up only at a node's first start",
+		Mechanism: "a restarted node appends an idempotent producer's retry again",
+		Trigger:   "a node restarts and leads a partition, and then an answer to a producer is lost",
+		Symptom:   "a record is at two offsets",
+		Checkers:  []string{"no-duplicates"},
+	},
+	{
+		Bug: PreviousBatchServed, Name: "previous-batch-served",
+		Source:    "derived: a buffer that is sent again before it was filled",
+		Mechanism: "a consumer's fetch of a single batch gets the previous batch's bytes under the right offsets",
+		Trigger:   "none but a consumer that keeps up, and two batches in a row with as many records",
+		Symptom:   "consumers get one record twice and another never; offsets, checksums and the log are right",
+		Checkers:  []string{"group-delivery"},
+		May:       []string{"phantom-read"},
+		Workload:  Groups,
 	},
 }
 

@@ -312,7 +312,7 @@ func (n *Node) enough(c *fetchCall) bool {
 		if c.kind == fetchFollower && r.floor > api.OffsetTag(&p.q.UnknownTags, api.FloorTag) {
 			return true
 		}
-		if p.q.FetchOffset < limit {
+		if p.q.FetchOffset < limit && !n.starves(c, r) {
 			size, cached := r.cache.size(p.q.FetchOffset, limit, want)
 			if !cached {
 				return true // old enough to have left the cache: there is plenty
@@ -388,6 +388,10 @@ func (n *Node) answerFetch(c *fetchCall) {
 		if p.q.FetchOffset >= limit || left <= 0 && !first {
 			continue
 		}
+		if n.starves(c, r) {
+			n.bugHit(bugs.CommittedFetchStarved)
+			continue
+		}
 		most := min(max(int(p.q.PartitionMaxBytes), 0), left)
 		data, cached := r.cache.read(p.q.FetchOffset, limit, most, first)
 		if !cached && most <= 0 && !first {
@@ -398,7 +402,7 @@ func (n *Node) answerFetch(c *fetchCall) {
 			left, first = left-max(most, int(n.maxBatch(r.topic))), false
 			continue
 		}
-		data, _ = c.forConsumer(p, data)
+		data, _ = c.forConsumer(p, n.swapBatch(c, r, data))
 		c.give(p, data)
 		left -= len(data)
 		first = first && len(data) == 0

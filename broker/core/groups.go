@@ -12,7 +12,7 @@ import (
 func (n *Node) dispatchGroup(rq *request) bool {
 	switch req := rq.Req.(type) {
 	case *kmsg.JoinGroupRequest:
-		if c := n.groupsFor(rq, req.Group); c != nil {
+		if c := n.groupsFor(rq, req.Group); c != nil && !n.ignoresJoin(req.Group) {
 			c.Join(req, group.Client{ID: rq.ClientID, Host: rq.Host}, replier[*kmsg.JoinGroupResponse](n, rq))
 		}
 	case *kmsg.SyncGroupRequest:

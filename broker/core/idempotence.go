@@ -30,6 +30,10 @@ func (n *Node) judge(r *replica, h batch.Header) (first producers.Batch, duplica
 		n.bugHit(bugs.SequenceGapAccepted)
 		return first, false, errNone
 	}
+	if verdict == producers.Duplicate && n.cfg.Bugs.Has(bugs.RetryAppendedAfterRestart) && n.restarted() {
+		n.bugHit(bugs.RetryAppendedAfterRestart)
+		return first, false, errNone
+	}
 	switch verdict {
 	case producers.Duplicate:
 		return first, true, errNone

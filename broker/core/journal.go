@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"soak/broker/bugs"
 	"soak/broker/internal/journal"
 	"soak/history"
 )
@@ -27,7 +28,13 @@ type growth struct {
 	due                    bool // a checkpoint is under way
 }
 
-func (s *shard) load() { s.loadFrom(s.r.start, &journal.Replay{}) }
+func (s *shard) load() {
+	replay := &journal.Replay{}
+	if s.Injected(bugs.StaleCommitLoaded) && s.groups != nil && s.n.restarted() {
+		replay.Previous = map[string][]byte{}
+	}
+	s.loadFrom(s.r.start, replay)
+}
 
 // loadFrom reads to the log's end. Not all of that may be replicated yet, so the coordinator's
 // answers wait as they do for its own entries.
@@ -72,6 +79,8 @@ func (s *shard) start(replay *journal.Replay) {
 	if err := s.machine.Start(state); err != nil {
 		s.started = false
 		s.n.fatal(fmt.Errorf("the journal %s: %w", s.r.name(), err))
+	} else if replay.Previous != nil {
+		s.groups.Rewind(replay.Previous)
 	}
 }
 

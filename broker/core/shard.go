@@ -20,6 +20,7 @@ type shard struct {
 	groups       *group.Coordinator
 	transactions *txn.Coordinator
 
+	opened          int64 // when this node took the partition
 	started, closed bool
 	timers          map[uint64]*timer // by their order
 	growth          growth
@@ -30,7 +31,7 @@ func (n *Node) openShard(r *replica) {
 	if !journalTopic(r.topic.Name) {
 		return
 	}
-	s := &shard{n: n, r: r, timers: map[uint64]*timer{}}
+	s := &shard{n: n, r: r, opened: n.now, timers: map[uint64]*timer{}}
 	if r.topic.Name == GroupsTopic {
 		s.groups = group.New(s, n.topicID)
 		s.machine = s.groups

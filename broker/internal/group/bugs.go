@@ -1,6 +1,10 @@
 package group
 
-import "soak/broker/bugs"
+import (
+	"github.com/twmb/franz-go/pkg/kbin"
+
+	"soak/broker/bugs"
+)
 
 // bug reports whether b is injected, and tells the host so. Ask last, where it changes a decision.
 func (c *Coordinator) bug(b bugs.Bug) bool {
@@ -9,4 +13,17 @@ func (c *Coordinator) bug(b bugs.Bug) bool {
 	}
 	c.host.Hit(b)
 	return true
+}
+
+// Rewind is the bug stale-commit-loaded: each committed offset becomes that of its key's previous
+// value. The bug counts as hit only when such an offset is fetched: most are overwritten before.
+func (c *Coordinator) Rewind(previous map[string][]byte) {
+	for _, g := range inOrder(c.groups) {
+		for _, o := range inOrder(g.offsets) {
+			value := kbin.Reader{Src: previous[string(o.key())]}
+			if topicID, before := value.Uuid(), value.Int64(); value.Ok() && topicID == o.topicID {
+				o.offset, o.rewound = before, before != o.offset
+			}
+		}
+	}
 }

@@ -30,6 +30,7 @@ type offset struct {
 	at          int64 // when it was sent
 	retention   int64 // in ms, if the client has asked for one; else negative
 	order       int64 // of two commits, the one that was appended later counts
+	rewound     bool  // an injected bug has put the previous commit's offset here
 }
 
 func (o *offset) place() place { return placeOf(o.topic, o.partition) }
@@ -254,6 +255,9 @@ func (c *Coordinator) Fetch(q kmsg.OffsetFetchRequestGroup, requireStable bool, 
 				p.Offset, p.LeaderEpoch, p.Metadata = o.offset, o.leaderEpoch, new(o.metadata)
 				if c.bug(bugs.ResumeOffByOne) {
 					p.Offset++
+				}
+				if o.rewound {
+					c.host.Hit(bugs.StaleCommitLoaded)
 				}
 			}
 			rt.Partitions = append(rt.Partitions, p)

@@ -32,6 +32,9 @@ type Replay struct {
 	Entries int // how many were read
 	Bytes   int
 	last    map[string][]byte
+	// Previous gets the value that each key had before its last, unless it is nil. An injected bug
+	// needs it.
+	Previous map[string][]byte
 }
 
 var errRecord = errors.New("a record is not an entry")
@@ -67,7 +70,12 @@ func (r *Replay) records(data []byte) error {
 			return errRecord
 		case value == nil:
 			delete(r.last, string(key))
+			delete(r.Previous, string(key))
 		default:
+			// A checkpoint repeats values.
+			if r.Previous != nil && !bytes.Equal(r.last[string(key)], value) {
+				r.Previous[string(key)] = r.last[string(key)]
+			}
 			r.last[string(key)] = bytes.Clone(value)
 		}
 	}

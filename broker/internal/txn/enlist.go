@@ -88,6 +88,10 @@ func (c *Coordinator) confirm(t *transaction, done func(number int32, code int16
 func (c *Coordinator) watch(t *transaction) {
 	timeout := time.Duration(t.Timeout) * time.Millisecond
 	t.unwatch = c.host.After(min(timeout, max(timeout-time.Duration(c.host.Now()-t.Began), 0)), func() {
+		if c.host.Injected(bugs.TxnTimeoutIgnored) {
+			c.host.Hit(bugs.TxnTimeoutIgnored)
+			return
+		}
 		if c.host.Injected(bugs.TimeoutWithoutMarkers) {
 			c.host.Hit(bugs.TimeoutWithoutMarkers)
 			t.parts = nil

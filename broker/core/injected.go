@@ -1,0 +1,60 @@
+package core
+
+import (
+	"slices"
+	"time"
+
+	"soak/broker/bugs"
+	"soak/broker/partlog/batch"
+)
+
+// Decisions of injected bugs that would crowd the handlers of their requests.
+
+// joinSilence is how long join-unanswered lasts. It ends, so that a long run finds the group
+// healthy at its end, and only a checker of the time between can see the stall.
+const joinSilence = 200 * time.Second
+
+// restarted reports whether the node has run on its data directory before.
+func (n *Node) restarted() bool { return n.cfg.Boot > 1 }
+
+// ignoresJoin is the bug join-unanswered. This node must be the group's coordinator.
+func (n *Node) ignoresJoin(group string) bool {
+	if !n.cfg.Bugs.Has(bugs.JoinUnanswered) {
+		return false
+	}
+	s, _ := n.shardOf(GroupsTopic, group)
+	if s.r.state.LeaderEpoch == 0 || n.now-s.opened >= int64(joinSilence) {
+		return false
+	}
+	n.bugHit(bugs.JoinUnanswered)
+	return true
+}
+
+// starves is the bug committed-fetch-starved: the fetch gets no records of r.
+func (n *Node) starves(c *fetchCall, r *replica) bool {
+	return n.cfg.Bugs.Has(bugs.CommittedFetchStarved) && c.committed() && r.state.LeaderEpoch > 0 &&
+		c.req.MaxWaitMillis > 0 && c.req.MinBytes > 0
+}
+
+// swapBatch is the bug previous-batch-served. data is what a fetch has read from r's cache. Only a
+// batch with as many records can stand in for it, or the offsets would give the bug away.
+func (n *Node) swapBatch(c *fetchCall, r *replica, data []byte) []byte {
+	if !n.cfg.Bugs.Has(bugs.PreviousBatchServed) || c.kind != fetchConsumer {
+		return data
+	}
+	h, err := batch.ParseHeader(data)
+	if err != nil || h.Size != int64(len(data)) || h.Control() {
+		return data
+	}
+	i, cached := r.cache.find(h.BaseOffset - 1)
+	if !cached {
+		return data
+	}
+	previous := slices.Clone(r.cache.batches[i].data)
+	if p, err := batch.ParseHeader(previous); err != nil || p.Control() || p.Records != h.Records {
+		return data
+	}
+	n.bugHit(bugs.PreviousBatchServed)
+	batch.SetOffsetAndEpoch(previous, h.BaseOffset, h.LeaderEpoch)
+	return previous
+}
