@@ -69,7 +69,7 @@ func (q *quotas) add(op *history.Operation) {
 	case op.Throttle <= 0:
 	case op.Produce != nil:
 		q.writes++
-	case op.Consume != nil, op.Drain != nil:
+	case op.Consume != nil, op.Drain != nil, op.Tagged != nil && op.Payload().PayloadKind() == history.KindTxnRead:
 		q.fetches++
 	case op.Meta != nil && op.Meta.Code == codeThrottled:
 		q.topicChanges++

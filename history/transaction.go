@@ -166,7 +166,8 @@ type TxnSpan struct {
 }
 
 // TxnReadOp is what a read_committed consumer was given of one partition by one poll. Complete is
-// after the records came.
+// after the records came. A failed one is a fetch's error, and has no records. It names no partition
+// if the error is about the whole consumer, as a quota's wait is.
 //
 // The final read comes after every TransactionOp. It reads each partition once, in order, from its
 // start to its last stable offset, and its last piece of each has End.
@@ -194,7 +195,7 @@ func (r *TxnReadOp) Validate() error {
 	return nil
 }
 
-// Class implements Payload. Only reads that brought something are recorded.
+// Class implements Payload. Reads that brought neither records nor an error are not recorded.
 func (*TxnReadOp) Class(*Operation) string { return "" }
 
 // String is "T2.17 at offsets 40 to 42".
@@ -205,6 +206,9 @@ func (s TxnSpan) String() string {
 // Describe implements Payload.
 func (r *TxnReadOp) Describe(*Operation) (asked, answered string) {
 	asked = fmt.Sprintf("reads %s with read_committed", r.TopicPartition)
+	if r.Topic == "" {
+		asked = "reads with read_committed"
+	}
 	if r.Final {
 		asked = "final read: " + asked
 	}

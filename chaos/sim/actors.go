@@ -45,7 +45,9 @@ func (s *sim) finishActors() {
 
 // acted takes an operation that an actor has recorded.
 func (s *sim) acted(op *history.Operation) {
-	s.hash.operation(op)
+	if !unhashedOperation(op) {
+		s.hash.operation(op)
+	}
 	s.observe(op)
 	if _, _, proves := op.Coordinated(); proves {
 		s.tell(runloop.Acted{Op: op})

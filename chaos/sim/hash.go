@@ -118,6 +118,12 @@ func namedNodes(name string) fold {
 // Those runs keep their hashes only without them.
 var unhashed = map[string]bool{"ProduceOp.Retried": true, "ProduceOp.Sent": true, "StateHash.Fields": true}
 
+// unhashedOperation is likewise the error of a read_committed consumer's fetch.
+func unhashedOperation(op *history.Operation) bool {
+	_, read := op.Payload().(*history.TxnReadOp)
+	return read && op.Outcome != history.OK
+}
+
 // taggedPayload folds a payload as it is recorded, so a new kind needs no line here.
 func taggedPayload(h *hasher, at unsafe.Pointer) {
 	if t := *(**history.Tagged)(at); t != nil {

@@ -32,6 +32,7 @@ type actor struct {
 
 	topics     []history.TopicInfo // that transactions write to
 	identities []*identity
+	readers    []*reader
 	stable     stableWatch
 	pipeline   *pipeline // nil: none
 }

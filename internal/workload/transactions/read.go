@@ -3,57 +3,26 @@ package transactions
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/workload"
 	"soak/internal/workload/transactions/script"
 )
 
 const fetchBytes = 1 << 20
 
-// startReader starts a read_committed consumer of all partitions.
-func (a *actor) startReader(n int) error {
-	from := map[string]map[int32]kgo.Offset{}
-	for _, p := range workload.Partitions(a.topics...) {
-		if from[p.Topic] == nil {
-			from[p.Topic] = map[int32]kgo.Offset{}
-		}
-		from[p.Topic][p.Partition] = kgo.NewOffset().AtStart()
-	}
-	line := a.site.Line(fmt.Sprintf("txn-reader-%d", n))
-	client, err := line.Client(kgo.ConsumePartitions(from), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
-		kgo.FetchMaxWait(script.FetchWait), kgo.RequestTimeoutOverhead(requestTimeout))
-	if err != nil {
-		return err
-	}
-	a.running.Go(func() {
-		defer client.Close()
-		defer line.Cut()
-		for workload.Sleep(a.life, script.ReadPause) {
-			invoke := a.env.Now()
-			client.PollFetches(a.life).EachPartition(func(p kgo.FetchTopicPartition) {
-				if len(p.Records) > 0 {
-					a.record(line.Name(), invoke, script.ReadOf(history.TopicPartition{Topic: p.Topic, Partition: p.Partition}, p.Records))
-				}
-			})
-		}
-	})
-	return nil
-}
-
 // finalRead reads each partition up to its last stable offset. It sends its own fetches: a consumer
-// does not tell how far it has come through aborted records.
+// does not tell how far it has come through aborted records. Then it waits for the readers.
 func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) error {
 	client, err := a.site.Line(script.FinalReader).Client()
 	if err != nil {
 		return err
 	}
 	defer client.Close()
+	written := positions{}
 	for _, end := range ends {
 		for from := int64(0); from < end.Stable; {
 			err := retry(ctx, func(ctx context.Context) error {
@@ -62,6 +31,7 @@ func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) erro
 				if err == nil {
 					read := script.ReadOf(end.TopicPartition, records)
 					read.Final, from = true, next
+					written.pass(end.TopicPartition, records)
 					a.record(script.FinalReader, invoke, read)
 				}
 				return err
@@ -73,6 +43,7 @@ func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) erro
 		}
 		a.record(script.FinalReader, a.env.Now(), &history.TxnReadOp{TopicPartition: end.TopicPartition, Final: true, End: true, Stable: end.Stable, High: end.High})
 	}
+	a.awaitReaders(ctx, written)
 	return nil
 }
 

@@ -64,6 +64,7 @@ const (
 	LeaveLimit    = time.Second
 	EndLimit      = 20 * time.Second // for the end of all transactions
 	StableLimit   = 30 * time.Second // for their markers
+	ReadersLimit  = 20 * time.Second // for the readers of a real cluster to get the last records
 )
 
 // AbortIntervalKey is the broker's setting behind history.StableOffsetsOp.AbortInterval.
@@ -113,6 +114,14 @@ func CreateTopic(t, like history.TopicInfo, own map[string]*string, oneBroker bo
 	return req
 }
 
+// errorWords is an error as the history has it.
+func errorWords(err error) string {
+	if code, ok := errors.AsType[*kerr.Error](err); ok {
+		return protocol.CodeName(code.Code)
+	}
+	return err.Error()
+}
+
 // Settle makes the operation of a transaction, but for its client and its times. The error is why
 // it did not end as it was meant to. Its client must send nothing more for it.
 func Settle(t *history.TransactionOp, seen *attempt.Txn, err error) *history.Operation {
@@ -121,10 +130,7 @@ func Settle(t *history.TransactionOp, seen *attempt.Txn, err error) *history.Ope
 	if err == nil || t.Result == history.TxnCommitted {
 		return op
 	}
-	op.Outcome, op.Error = history.Failed, err.Error()
-	if code, ok := errors.AsType[*kerr.Error](err); ok {
-		op.Error = protocol.CodeName(code.Code)
-	}
+	op.Outcome, op.Error = history.Failed, errorWords(err)
 	if t.Result == history.TxnUnknown {
 		op.Outcome = history.Unknown
 	}

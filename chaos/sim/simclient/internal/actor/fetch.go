@@ -2,6 +2,7 @@ package actor
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"time"
 
@@ -29,7 +30,21 @@ var decompressor = kgo.DefaultDecompressor()
 // that were answered without an error. franz-go's own code reads the batches, so aborted records
 // are left out as a real consumer leaves them out. A position that retention has passed moves to
 // the log's start.
-func (c *Client) Fetch(node int32, from []history.PartitionOffset, level Isolation, wait time.Duration) (got []Fetched) {
+func (c *Client) Fetch(node int32, from []history.PartitionOffset, level Isolation, wait time.Duration) []Fetched {
+	got, _ := c.TryFetch(node, from, level, wait)
+	return got
+}
+
+// Refused is why a fetch brought nothing of a partition.
+type Refused struct {
+	history.TopicPartition
+	Err error
+}
+
+var errLeftOut = errors.New("the answer lacks the partition")
+
+// TryFetch is Fetch, and also returns the errors of the other partitions.
+func (c *Client) TryFetch(node int32, from []history.PartitionOffset, level Isolation, wait time.Duration) (got []Fetched, refused []Refused) {
 	req := kmsg.NewPtrFetchRequest()
 	req.ReplicaID, req.IsolationLevel, req.MaxWaitMillis, req.MinBytes, req.MaxBytes = -1, int8(level), int32(wait.Milliseconds()), 1, fetchBytes
 	for _, p := range from {
@@ -40,29 +55,33 @@ func (c *Client) Fetch(node int32, from []history.PartitionOffset, level Isolati
 		asked.Partition, asked.FetchOffset, asked.PartitionMaxBytes, asked.CurrentLeaderEpoch = p.Partition, p.Offset, fetchBytes, c.epoch(p.TopicPartition)
 		t.Partitions = append(t.Partitions, asked)
 	}
-	answer, _ := c.Send(node, req, wait)
+	answer, failure := c.Send(node, req, wait)
 	resp, _ := answer.(*kmsg.FetchResponse)
+	if resp != nil {
+		failure = Err(resp.ErrorCode)
+	}
 	for _, p := range from {
-		if f, ok := c.fetched(resp, p, level); ok {
+		if f, err := c.fetched(resp, p, level); err == nil {
 			got = append(got, f)
 		} else {
 			c.Distrust(p.TopicPartition, node)
+			refused = append(refused, Refused{p.TopicPartition, cmp.Or(failure, err)})
 		}
 	}
-	return got
+	return got, refused
 }
 
-func (c *Client) fetched(resp *kmsg.FetchResponse, p history.PartitionOffset, level Isolation) (f Fetched, ok bool) {
+func (c *Client) fetched(resp *kmsg.FetchResponse, p history.PartitionOffset, level Isolation) (f Fetched, err error) {
 	part := c.answerFor(resp, p.TopicPartition)
 	f = Fetched{TopicPartition: p.TopicPartition, From: p.Offset, Next: p.Offset}
 	switch {
 	case part == nil:
-		return f, false
+		return f, errLeftOut
 	case part.ErrorCode == protocol.CodeOffsetOutOfRange && part.LogStartOffset > p.Offset:
 		f.Next, f.More = part.LogStartOffset, true
-		return f, true
+		return f, nil
 	case part.ErrorCode != 0 || len(part.RecordBatches) == 0:
-		return f, part.ErrorCode == 0
+		return f, Err(part.ErrorCode)
 	}
 	options := kgo.ProcessFetchPartitionOpts{Offset: p.Offset, IsolationLevel: kgo.ReadUncommitted(), Topic: p.Topic, Partition: p.Partition}
 	if level == ReadCommitted {
@@ -70,7 +89,10 @@ func (c *Client) fetched(resp *kmsg.FetchResponse, p history.PartitionOffset, le
 	}
 	read, next := kgo.ProcessFetchPartition(options, part, decompressor, nil)
 	f.Records, f.Next, f.More = read.Records, next, p.Offset < next && next < part.HighWatermark
-	return f, read.Err == nil || next > p.Offset
+	if next > p.Offset {
+		return f, nil
+	}
+	return f, read.Err
 }
 
 func (c *Client) answerFor(resp *kmsg.FetchResponse, p history.TopicPartition) *kmsg.FetchResponseTopicPartition {

@@ -12,18 +12,18 @@ import (
 // that one which does not answer keeps no other partition from being read.
 func (c *cast) startReader(n int) {
 	client := c.env.Client(fmt.Sprintf("txn-reader-%d", n))
-	next := map[history.TopicPartition]int64{}
+	next, refusals := map[history.TopicPartition]int64{}, script.Refusals{}
 	for _, node := range c.env.Nodes {
 		client.Go(func() {
 			for {
 				c.env.Sleep(script.ReadPause)
-				c.readAt(client, node, next)
+				c.readAt(client, node, next, refusals)
 			}
 		})
 	}
 }
 
-func (c *cast) readAt(client *actor.Client, node int32, next map[history.TopicPartition]int64) {
+func (c *cast) readAt(client *actor.Client, node int32, next map[history.TopicPartition]int64, refusals script.Refusals) {
 	var from []history.PartitionOffset
 	for _, p := range c.partitions {
 		if client.Leader(p) == node {
@@ -35,12 +35,19 @@ func (c *cast) readAt(client *actor.Client, node int32, next map[history.TopicPa
 		return
 	}
 	invoke := c.env.Now()
-	for _, f := range client.Fetch(node, from, actor.ReadCommitted, script.FetchWait) {
+	got, refused := client.TryFetch(node, from, actor.ReadCommitted, script.FetchWait)
+	for _, r := range refused {
+		if op := refusals.Failed(client.Name(), r.TopicPartition, invoke, c.env.Now(), r.Err); op != nil {
+			c.env.RecordAside(op)
+		}
+	}
+	for _, f := range got {
 		if next[f.TopicPartition] != f.From { // a newer leader has answered meanwhile
 			continue
 		}
 		if next[f.TopicPartition] = f.Next; len(f.Records) > 0 {
 			c.env.Did(client.Name(), invoke, script.ReadOf(f.TopicPartition, f.Records))
+			refusals.Read(f.TopicPartition)
 		}
 	}
 }
