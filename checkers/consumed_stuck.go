@@ -84,15 +84,15 @@ func (c *phantomRead) patience(at position) int64 {
 // acknowledged further records. For partitions that are seldom written, quiet time counts too.
 func (c *phantomRead) waited(p partition, at position, quiet []window) int64 {
 	end := c.loadEnd()
-	first, served := end, map[int64]bool{}
+	first, served := end, servedSeconds{}
 	for _, op := range c.Operations().Sends(p).In(stretchOf{From: at.next, To: everywhere.To}) {
 		offsets := op.Produce.Offsets
 		if len(offsets) == 0 || offsets[len(offsets)-1] < at.next {
 			continue
 		}
 		first = min(first, op.Complete)
-		if at.moved < op.Complete && op.Complete < end && !c.cannotFetch(op.Complete) {
-			served[op.Complete/nanosOfSecond] = true
+		if op.Complete < end {
+			c.serve(served, at, op.Complete)
 		}
 	}
 	// If the log has lost these records, nothing was left to read.
@@ -109,17 +109,27 @@ func (c *phantomRead) waited(p partition, at position, quiet []window) int64 {
 	return max(int64(len(served)), calm/nanosOfSecond)
 }
 
+// servedSeconds are those in which a partition had records for a consumer, and it got none.
+type servedSeconds map[int64]bool
+
+// serve adds an instant at which the partition had records beyond a consumer's last position.
+func (s *shared) serve(seconds servedSeconds, at position, instant int64) {
+	if at.moved < instant && !s.cannotFetch(instant) {
+		seconds[instant/nanosOfSecond] = true
+	}
+}
+
 // cannotFetch reports whether a fault hit the consumers themselves at an instant.
-func (c *phantomRead) cannotFetch(at int64) bool {
-	return slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool {
+func (s *shared) cannotFetch(at int64) bool {
+	return slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool {
 		return (f.Kind == chaos.ClientCrash || f.Request == history.RequestFetch) && touches(f, at)
 	})
 }
 
-func (c *phantomRead) stuckSentence(p partition, at position, waited int64) string {
+func (s *shared) stuckSentence(p partition, at position, waited int64) string {
 	text := fmt.Sprintf("%s read nothing of %s", cmp.Or(at.client, "consumers"), p)
 	if at.moved != 0 {
-		text += " after " + c.clock(at.moved)
+		text += " after " + s.clock(at.moved)
 	}
 	text += fmt.Sprintf(", though records waited for %d s", waited)
 	if at.refusal != "" {

@@ -16,6 +16,7 @@ const (
 	KindCommittedGone  = "committed-gone"    // a record that was read is not in the final read
 	KindCommitSkipped  = "committed-skipped" // a consumer read past a committed record
 	KindTxnReadCorrupt = "txn-read-corrupt"  // a record that is not of this run, or was changed
+	KindReaderStuck    = "reader-stuck"      // a consumer stopped for good before committed records
 )
 
 // readCommitted judges each record that a read_committed consumer got. It never compares
@@ -23,35 +24,23 @@ const (
 type readCommitted struct {
 	txnChecker
 	lost    *lostLogs // nil until an exempt partition needs it
-	reached map[history.TopicPartition][]*readerPosition
+	readers txnReaders
 	live    int64 // records
 }
 
-// readerPosition is how far a live consumer has read a partition.
-type readerPosition struct {
-	client string
-	next   int64
-}
-
 func newReadCommitted(s *shared) Checker {
-	return &readCommitted{txnChecker: newTxnChecker(s, ReadCommitted), reached: map[history.TopicPartition][]*readerPosition{}}
+	return &readCommitted{txnChecker: newTxnChecker(s, ReadCommitted), readers: newTxnReaders()}
 }
 
 // Operation implements Checker.
 func (c *readCommitted) Operation(op *history.Operation) {
+	c.readers.add(op)
 	r, ok := op.Payload().(*history.TxnReadOp)
 	if !ok || r.Final {
 		return
 	}
 	c.badRecords(KindTxnReadCorrupt, op, r)
-	all := c.reached[r.TopicPartition]
-	i := slices.IndexFunc(all, func(p *readerPosition) bool { return p.client == op.Client })
-	if i < 0 {
-		i, all = len(all), append(all, &readerPosition{client: op.Client})
-		c.reached[r.TopicPartition] = all
-	}
 	for _, s := range r.Spans {
-		all[i].next = max(all[i].next, s.Offset+int64(s.Count))
 		c.live += int64(s.Count)
 	}
 }
@@ -70,12 +59,14 @@ func (c *readCommitted) Finish() Verdict {
 		if len(reads) == 0 {
 			continue
 		}
+		c.noteUnread(t)
 		first := slices.MinFunc(reads, func(a, b sighting) int { return cmp.Compare(a.op.Complete, b.op.Complete) })
 		if t.op == nil || !c.uncommitted(t, first) {
 			c.gone(t)
 			c.skipped(t)
 		}
 	}
+	c.stuckReaders()
 	missing := append(c.unreadOf(c.Transactions().Written()), c.excused...)
 	if c.live == 0 {
 		missing = append(missing, "no consumer read a record while transactions were written")
@@ -172,21 +163,26 @@ func (c *readCommitted) findLostLogs() *lostLogs {
 	return l
 }
 
-// passedBeforeLoss reports whether a consumer may have been beyond an offset before that was given
-// anew. Then the verdict is inconclusive.
+// passedBeforeLoss is mayHavePassed. If so, the verdict is inconclusive.
 func (c *readCommitted) passedBeforeLoss(in history.TopicPartition, client string, offset int64) bool {
-	p := partitionOf(in)
-	if c.exempt()[p].why == "" {
+	passed := c.mayHavePassed(in, client, offset)
+	if passed {
+		c.excuseLoss(partitionOf(in))
+	}
+	return passed
+}
+
+// mayHavePassed reports whether a consumer may have been beyond an offset before that was given
+// anew.
+func (c *readCommitted) mayHavePassed(in history.TopicPartition, client string, offset int64) bool {
+	if c.exempt()[partitionOf(in)].why == "" {
 		return false
 	}
 	if c.lost == nil {
 		c.lost = c.findLostLogs()
 	}
-	if first, resumed := c.lost.resumed[txnConsumer{in, client}]; offset >= c.lost.end[in] || resumed && first < offset {
-		return false
-	}
-	c.excuseLoss(p)
-	return true
+	first, resumed := c.lost.resumed[txnConsumer{in, client}]
+	return offset < c.lost.end[in] && (!resumed || first >= offset)
 }
 
 func (c *readCommitted) gone(t *txn) {
@@ -211,7 +207,7 @@ func (c *readCommitted) skipped(t *txn) {
 		return
 	}
 	for _, s := range t.final {
-		for _, p := range c.reached[s.in] {
+		for _, p := range c.readers.of(s.in) {
 			hole, found := s.unseenIn(t.live, func(o sighting) bool { return o.op.Client == p.client })
 			if !found || hole.From >= p.next || c.passedBeforeLoss(s.in, p.client, hole.From) {
 				continue
