@@ -14,18 +14,20 @@ import (
 type attachFlags struct {
 	bootstrapFlags
 	unguarded []string
+	commands  string // the same as NodesFile, under a name with one meaning
 }
 
 func (a *attachFlags) add(fs *pflag.FlagSet) {
 	a.bootstrapFlags.add(fs, "load and watch", "break")
 	fs.StringVar(&a.Compose, "attach", "", "break the Kafka cluster that runs in the containers of this Compose project; or name its containers, with commas between them")
-	fs.StringVar(&a.Consent, "yes", "", "with --attach, --kubernetes or --nodes FILE: the id of the cluster that may be broken; without it you are asked")
-	fs.BoolVar(&a.Majority, "majority", false, "with --attach, --kubernetes or --nodes FILE: break most of the brokers at once, and not one at a time")
-	fs.StringSliceVar(&a.unguarded, "unguarded", nil, "with --attach, --kubernetes or --nodes FILE: break brokers even if these guards cannot see: quorum, topics, catch-up")
-	fs.IntVar(&a.Rate, "rate", run.DefaultRate, "with --bootstrap: records a second")
-	fs.BoolVar(&a.Metadata, "metadata", false, "with --bootstrap: create and delete small topics all the time, too")
-	fs.BoolVar(&a.KeepTopic, "keep-topic", false, "with --bootstrap: leave the run's topic in the cluster, for clusters that delete none")
-	fs.StringVar(&a.Like, "like", "", "with --bootstrap: make the run's topic like this one, with its replicas and settings")
+	fs.StringVar(&a.commands, "commands", "", "with --bootstrap: break the brokers with the shell commands in this file, as over ssh; also --nodes FILE")
+	fs.StringVar(&a.Consent, "yes", "", "the id of the cluster that may be broken; without it you are asked")
+	fs.BoolVar(&a.Majority, "majority", false, "break most of the brokers at once, and not one at a time")
+	fs.StringSliceVar(&a.unguarded, "unguarded", nil, "break brokers even if these guards cannot see: quorum, topics, catch-up")
+	fs.IntVar(&a.Rate, "rate", run.DefaultRate, "records a second")
+	fs.BoolVar(&a.Metadata, "metadata", false, "create and delete small topics all the time, too")
+	fs.BoolVar(&a.KeepTopic, "keep-topic", false, "leave the run's topic in the cluster, for clusters that delete none")
+	fs.StringVar(&a.Like, "like", "", "make the run's topic like this one, with its replicas and settings")
 }
 
 // ownCluster are the flags that say something of a cluster that Soak starts.
@@ -36,6 +38,9 @@ func (a *attachFlags) check(fs *pflag.FlagSet, shape scenario.Flags) (err error)
 	if !fs.Changed("rate") {
 		a.Rate = 0
 	} else if err := run.CheckRate(a.Rate); err != nil { // in a target, 0 means the default
+		return err
+	}
+	if err := a.takeCommands(fs); err != nil {
 		return err
 	}
 	a.Unguarded = guards(a.unguarded)
@@ -62,6 +67,22 @@ func (a *attachFlags) check(fs *pflag.FlagSet, shape scenario.Flags) (err error)
 			return usage("--"+n+" and "+with+" exclude each other: it is for clusters that soak starts itself", "leave out one of them")
 		}
 	}
+	return nil
+}
+
+// takeCommands reads --commands as --nodes FILE.
+func (a *attachFlags) takeCommands(fs *pflag.FlagSet) error {
+	switch {
+	case !fs.Changed("commands"):
+		return nil
+	case a.commands == "":
+		return usage("--commands names no file", "add it; a variable that is not set gives nothing")
+	case fs.Changed("nodes"), a.Compose != "", a.Kubernetes != "":
+		return usage("--commands excludes --nodes, --attach and --kubernetes", "use --bootstrap HOST:PORT --commands FILE")
+	case !a.Given():
+		return usage("--commands is for an attached cluster", "add --bootstrap HOST:PORT, or leave it out")
+	}
+	a.NodesFile = a.commands
 	return nil
 }
 

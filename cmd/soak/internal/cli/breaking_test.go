@@ -11,10 +11,15 @@ import (
 func TestFlagsForBreakingAClusterThatRuns(t *testing.T) {
 	for args, wrong := range map[string]string{
 		"--attach shop": "",
-		"--attach shop --yes x --majority --seed 3":   "",
-		"--attach shop --bootstrap a:1":               "",
-		"--attach shop --command-config f":            "",
-		"--bootstrap a:1 --nodes nodes.yaml --seed 3": "",
+		"--attach shop --yes x --majority --seed 3":      "",
+		"--attach shop --bootstrap a:1":                  "",
+		"--attach shop --command-config f":               "",
+		"--bootstrap a:1 --nodes nodes.yaml --seed 3":    "",
+		"--bootstrap a:1 --commands n.yaml --seed 3":     "",
+		"--bootstrap a:1 --commands=":                    "--commands names no file",
+		"--bootstrap a:1 --commands n.yaml --nodes 5":    "--commands excludes --nodes",
+		"--attach shop --commands n.yaml":                "--commands excludes --nodes",
+		"--commands n.yaml":                              "--commands is for an attached cluster",
 		"--nodes 5":                                      "",
 		"--attach shop --session-timeout 18s":            "",
 		"--attach shop --session-timeout 18ms":           "--session-timeout 18ms: no Kafka",
@@ -43,6 +48,15 @@ func TestFlagsForBreakingAClusterThatRuns(t *testing.T) {
 		_, err := runFlagsOf(args)
 		if (err != nil) != (wrong != "") || err != nil && !strings.Contains(err.Error(), wrong) {
 			t.Errorf("%s: %v, want %q", args, err, wrong)
+		}
+	}
+}
+
+func TestCommandsIsNodesWithAFile(t *testing.T) {
+	for _, file := range []string{"ssh.yaml", "5"} {
+		f, err := runFlagsOf("--bootstrap a:1 --commands " + file)
+		if err != nil || f.attach.NodesFile != file || f.shape.Nodes != 0 || f.attach.Duration == 0 {
+			t.Errorf("--commands %s is read as %+v, %v", file, f, err)
 		}
 	}
 }

@@ -72,7 +72,7 @@ func campaignCommand(e *env) *cobra.Command {
 		"  soak campaign --seeds 1000                                     the reference broker, in virtual time\n" +
 		"  soak campaign --profile kafka --set home=/opt/kafka --time 1h  Apache Kafka, about 20 seeds\n" +
 		"  soak campaign --seeds 100000 --on kubernetes --parallelism 50 --runner-image IMAGE"
-	argument(c, scenario.Names())
+	argument(c, scenario.All())
 	fs := c.Flags()
 	fs.Uint64Var(&f.Seeds, "seeds", 0, "number of seeds (default 1000; with --profile, 20; with --time, as many as there is time for)")
 	fs.Uint64Var(&f.From, "from", 1, "the first seed")

@@ -73,20 +73,31 @@ func scenariosCommand(e *env) *cobra.Command {
 			}
 			return exitHolds, e.print("%s", src)
 		}
-		var entries []entry
-		for _, n := range scenario.All() {
-			what := scenario.Describe(n)
-			if slices.Contains(scenario.Foreign(), n) {
-				what += " (with --profile)"
-			}
-			entries = append(entries, entry{map[string]string{"name": n, "description": what}, []string{n, what}})
-		}
-		return e.list(entries)
+		return exitHolds, e.listScenarios()
 	})
 	argument(c, scenario.All())
 	c.Flags().BoolVar(&explain, "explain", false, "describe the scenario in words")
 	e.jsonFlag(c, "print one JSON object a line")
 	return c
+}
+
+// listScenarios prints the built-in scenarios. Names start their lines, for grep ^NAME.
+func (e *env) listScenarios() error {
+	var items []item
+	for _, name := range scenario.All() {
+		what := scenario.Describe(name)
+		if slices.Contains(scenario.Foreign(), name) {
+			what += " (with --profile)"
+		}
+		items = append(items, item{name, name, what})
+	}
+	if !e.json {
+		return e.print("%s\n", strings.Join(listUnder(e.style(), scenarioSections, items), "\n"))
+	}
+	for _, x := range items {
+		e.printJSON(map[string]string{"name": x.name, "description": x.what})
+	}
+	return e.broken
 }
 
 // explainScenario tells a scenario in words, and which drivers can run it here.

@@ -52,11 +52,16 @@ type env struct {
 	broken error    // the first error of writing to stdout
 }
 
-// commands makes the whole command line, in the order of the help.
+// commands makes the whole command line. helpSections has the order of the help.
 func (e *env) commands() *cobra.Command {
 	cobra.EnableCommandSorting = false
 	root := e.group("soak COMMAND [ARGUMENTS] [FLAGS]", "", "soak injects faults into a Kafka-protocol cluster under load, and judges what the cluster did.")
-	root.Example = "soak COMMAND --help shows a command's flags. A RUN is a folder, the beginning of a run's id, or latest.\n" + exitCodes
+	root.Example = "examples:\n" +
+		"  soak run                                             test the built-in reference broker; needs no Kafka\n" +
+		"  soak run --profile kafka --config server.properties  start Kafka with your settings, and break it\n" +
+		"  soak inspect --bootstrap kafka-1:9092                audit a running cluster, and change nothing\n" +
+		"  soak cluster up -d --port 9092                       start a cluster for your own clients\n\n" +
+		"soak COMMAND --help shows a command's flags. A RUN is a folder, the beginning of a run's id, or latest.\n" + exitCodes
 	root.SilenceErrors, root.SilenceUsage, root.CompletionOptions.DisableDefaultCmd = true, true, true
 	root.SetOut(e.stdout)
 	root.SetErr(e.stderr)

@@ -56,7 +56,7 @@ func clusterUpCommand(e *env) *cobra.Command {
 		})
 	fs := c.Flags()
 	fs.BoolVarP(&f.background, "detach", "d", false, "run in the background, and return once the cluster answers")
-	fs.StringVar(&f.driver, "driver", "auto", "where nodes run: docker (containers), process (child processes), auto (docker if an engine answers, else process)")
+	fs.StringVar(&f.driver, "driver", "auto", "where nodes run: docker (containers), process (child processes), auto (docker if its daemon responds, else process)")
 	choice(c, "driver", "driver", append([]string{"auto"}, drivers...))
 	fs.IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 9")
 	fs.IntVar(&f.port, "port", 0, "port of the first node; the next ones have the ports after it (default: any that are free)")

@@ -106,21 +106,27 @@ func (e *env) helpText(c *cobra.Command) string {
 	}
 	page(c.Long)
 	fmt.Fprintf(&b, "\nusage: %s\n", strings.TrimSuffix(c.CommandPath(), c.Name())+c.Use)
-	rows := flagTable(c.Flags())
-	for _, sub := range c.Commands() {
-		if !sub.Hidden {
-			use, _, _ := strings.Cut(sub.Use, " [FLAGS]")
-			rows = append(rows, []string{"  " + use, sub.Short})
-		}
-	}
-	if len(rows) > 0 {
-		fmt.Fprintf(&b, "\n%s\n", strings.Join(show.Table(show.Style{ASCII: true, Columns: columns}, rows), "\n"))
+	if items := helpItems(c); len(items) > 0 {
+		lines := listUnder(show.Style{ASCII: true, Columns: columns}, sectionsOf(c, items), items)
+		fmt.Fprintf(&b, "\n%s\n", strings.Join(lines, "\n"))
 	}
 	if c.Example != "" {
 		fmt.Fprintln(&b)
 		page(c.Example)
 	}
 	return b.String()
+}
+
+// helpItems gives the flags and commands that a command's help lists.
+func helpItems(c *cobra.Command) []item {
+	items := flagItems(c.Flags())
+	for _, sub := range c.Commands() {
+		if !sub.Hidden {
+			use, _, _ := strings.Cut(sub.Use, " [FLAGS]")
+			items = append(items, item{sub.Name(), "  " + use, sub.Short})
+		}
+	}
+	return items
 }
 
 func (e *env) help(c *cobra.Command, _ []string) { e.print("%s", e.helpText(c)) }

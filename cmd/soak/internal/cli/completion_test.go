@@ -45,7 +45,7 @@ func TestComplete(t *testing.T) {
 			t.Errorf("%q is completed by %q, want %q", line, strings.Join(got, " "), want)
 		}
 	}
-	if got := e.complete([]string{"run", ""}); !slices.Equal(got, scenario.Names()) {
+	if got := e.complete([]string{"run", ""}); !slices.Equal(got, scenario.All()) {
 		t.Errorf("the argument of run is one of %v", got)
 	}
 }

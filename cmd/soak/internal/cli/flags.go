@@ -19,13 +19,13 @@ var valueWords = map[string]string{
 	"metrics-addr": "HOST:PORT", "class": "CHECKER/KIND", "trace": "KIND,...", "threshold": "SHARE", "cluster": "ID", "seed": "SEED", "from": "SEED",
 	"for": "DURATION", "every": "DURATION", "by": "DURATION", "jitter": "DURATION", "way": "in|out", "factor": "N", "ppm": "N", "bytes-per-second": "N",
 	"bootstrap": "HOST:PORT,...", "command-config": "FILE", "map": "ID=HOST:PORT", "like": "TOPIC", "attach": "PROJECT", "kubernetes": "NAMESPACE/NAME", "yes": "ID", "unguarded": "GUARD,...", "reassignment": "FILE", "profile": "NAME", "config": "FILE", "set": "NAME=VALUE",
-	"client-protocol": "RELEASE", "request": "TYPE", "client-id": "ID", "count": "N",
+	"client-protocol": "RELEASE", "request": "TYPE", "client-id": "ID", "count": "N", "commands": "FILE",
 	"on": "PLACE", "runner-image": "IMAGE", "pod-cpu": "CORES", "pod-memory": "SIZE", "namespace": "NAME", "context": "NAME",
 }
 
-// flagTable gives a row for each flag: how it is written, and what it does.
-func flagTable(fs *pflag.FlagSet) [][]string {
-	var rows [][]string
+// flagItems gives an item for each flag: how it is written, and what it does.
+func flagItems(fs *pflag.FlagSet) []item {
+	var items []item
 	fs.VisitAll(func(f *pflag.Flag) {
 		if f.Hidden || f.Name == "help" { // every command has that
 			return
@@ -51,9 +51,9 @@ func flagTable(fs *pflag.FlagSet) [][]string {
 		if !slices.Contains([]string{"", "0", "0s", "false", "[]"}, f.DefValue) {
 			text += " (default " + f.DefValue + ")"
 		}
-		rows = append(rows, []string{name + " ", text})
+		items = append(items, item{f.Name, name + " ", text})
 	})
-	return rows
+	return items
 }
 
 // checked is a flag's value that may be refused once it is read.

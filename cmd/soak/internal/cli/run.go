@@ -49,9 +49,9 @@ func runCommand(e *env) *cobra.Command { return new(runFlags).command(e) }
 
 func (f *runFlags) command(e *env) *cobra.Command {
 	c := e.command("run [SCENARIO|FILE] [FLAGS]", "start a cluster, inject faults under load, and judge the result",
-		"Start a cluster, inject faults under load for a number of election intervals, and judge what the cluster did.\n"+
+		"Start a cluster or use a running one, inject faults under load, and judge what the cluster did.\n"+
 			"The scenario is a name (soak scenarios lists them; default "+scenario.Names()[0]+", with --profile "+scenario.Foreign()[0]+") or a YAML file.\n"+
-			"With --bootstrap or --attach, a scenario gives only the load.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
+			"On a running cluster, a scenario gives only the load and the faults of requests, which hit soak's own clients.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
 			if err := f.check(fs); err != nil {
 				return 0, err
 			}
@@ -61,24 +61,30 @@ func (f *runFlags) command(e *env) *cobra.Command {
 			return e.run(f)
 		})
 	c.Example = "examples:\n" +
-		"  soak run                                        the scenario quick, about 90 s\n" +
-		"  soak run mixed --driver process --duration 10m  random faults on child processes, for ten minutes\n" +
-		"  soak run --bootstrap kafka-1:9092               attach to a running cluster, load and watch it, and break nothing\n\n" + exitCodes
-	argument(c, scenario.Names())
+		"  soak run                                               the reference broker and the scenario quick, about 90 s\n" +
+		"  soak run transactions --driver sim                     the reference broker, simulated in seconds\n" +
+		"  soak run --profile kafka --config server.properties    a fresh Kafka cluster with your settings\n" +
+		"  soak run --profile ./mine.yaml                         a fresh cluster of your own server\n" +
+		"  soak run --bootstrap kafka-1:9092                      a running cluster: watch while you restart its brokers\n" +
+		"  soak run --attach shop                                 break the brokers of a Compose project\n" +
+		"  soak run --kubernetes staging/shop                     break the brokers of a StatefulSet or Strimzi cluster\n" +
+		"  soak run --bootstrap kafka-1:9092 --commands ssh.yaml  break brokers with your own commands\n" +
+		"\n" + exitCodes
+	argument(c, scenario.All())
 	fs := c.Flags()
-	fs.StringVar(&f.driver, "driver", "auto", "where nodes run: docker (containers), process (child processes), sim (simulated, in virtual time), auto (docker if an engine answers, else process)")
+	fs.StringVar(&f.driver, "driver", "auto", "where nodes run: docker (containers), process (child processes), sim (simulated, in virtual time), auto (docker if its daemon responds, else process)")
 	choice(c, "driver", "driver", append([]string{"auto"}, drivers...))
 	fs.IntVar(&f.shape.Intervals, "intervals", 0, "end after this many counted election intervals (default: the scenario's)")
 	fs.DurationVar(&f.shape.Duration, "duration", 0, "end after this long, counted from the end of the start phase (default: the scenario's)")
 	fs.DurationVar(&f.shape.ElectionInterval, "election-interval", 0, "period of the leader-election service (default: the scenario's)")
-	fs.DurationVar(&f.shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's)")
-	fs.Var(&nodesFlag{&f.shape.Nodes, &f.attach.NodesFile}, "nodes", "number of nodes, 3 to 9 (default: the scenario's); or, with --bootstrap, a FILE of commands that kill and start the brokers")
-	fs.StringVar((*string)(&f.shape.Client), "client", "", "library of plain producers and auto-creating writers: kafka-go or franz-go; idempotent producers always use franz-go (default: the scenario's, else kafka-go)")
+	fs.DurationVar(&f.shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's); when breaking a running cluster: the one that it has")
+	fs.Var(&nodesFlag{&f.shape.Nodes, &f.attach.NodesFile}, "nodes", "number of nodes, 3 to 9 (default: the scenario's); a FILE is the same as --commands FILE")
+	fs.StringVar((*string)(&f.shape.Client), "client", "", "library of non-idempotent producers and auto-creating writers: kafka-go or franz-go; idempotent producers always use franz-go (default: the scenario's, else kafka-go)")
 	choice(c, "client", "client", history.LibraryNames())
 	fs.StringVar(&f.shape.ClientProtocol, "client-protocol", "", "clients send no newer requests than this release of Kafka knows, as 3.9 (default: the scenario's, else the newest)")
-	fs.Uint64Var(&f.seed, "seed", 0, "random seed (default: a new one, printed)")
+	fs.Uint64Var(&f.seed, "seed", 0, "random seed, also of the faults in a running cluster (default: a new one, printed)")
 	bugFlag(c, &f.bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
-	fs.BoolVar(&f.failFast, "fail-fast", false, "end at the first violation")
+	fs.BoolVar(&f.failFast, "fail-fast", false, "end at the first violation that a live checker finds (soak checkers); lost records are found only at the end")
 	fs.IntVar(&f.repeat, "repeat", 1, "number of runs, one after the other")
 	positive(fs, "intervals", "duration", "election-interval", "session-timeout", "repeat")
 	fs.StringVar(&f.image, "image", "", "image that containers run: of the profile's server, or else of the reference broker (default: the profile's, or made by soak)")
@@ -89,7 +95,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	e.jsonFlag(c, "print one JSON object a line; the last one is the verdict")
 	e.quietFlag(c, "print the verdict only")
 	f.attach.add(fs)
-	fs.StringVar(&f.profile, "profile", "", "what the nodes run instead of the reference broker: "+strings.Join(profiles.Names(), ", ")+", or a file that describes a server; in containers if the engine has its image, else on child processes")
+	fs.StringVar(&f.profile, "profile", "", "what the nodes run instead of the reference broker: "+strings.Join(profiles.Names(), ", ")+", or a file that describes a server; in containers if Docker has its image, else on child processes")
 	suggest(c, "profile", profiles.Names())
 	fs.StringToStringVar(&f.set, "set", nil, "with --profile: a value of the profile's own, as home=/opt/kafka, an unpacked release; may be repeated")
 	fs.StringVar(&f.config, "config", "", "with --profile: your broker settings: server.properties, KAFKA_* variables, a Compose file, the output of kafka-configs, or Kubernetes resources; several files with commas")

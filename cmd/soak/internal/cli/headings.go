@@ -1,0 +1,127 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"soak/cmd/soak/internal/show"
+)
+
+// section is a heading of a list, and the names of the items below it, in their order.
+type section struct {
+	heading string
+	names   []string
+}
+
+func under(heading, names string) section { return section{heading, strings.Fields(names)} }
+
+// helpSections sorts the commands or flags of the long help texts, by the command's path.
+var helpSections = map[string][]section{
+	"soak": {
+		under("test", "run inspect cluster campaign gate"),
+		under("investigate a run", "explain report replay shrink compare check"),
+		under("stored runs", "list export import prune"),
+		under("recover", "heal clean doctor"),
+		under("look up", "scenarios faults checkers profiles bugs"),
+		under("other", "selftest broker completion version help"),
+	},
+	"soak run": {
+		under("start Kafka, or another server", "profile set config to back"),
+		under("start the reference broker (the default)", "bug election-interval"),
+		under("any cluster that soak starts", "driver image nodes session-timeout intervals seed repeat fail-fast"),
+		under("use a running cluster", "bootstrap command-config map like rate metadata keep-topic"),
+		under("break a running cluster", "attach kubernetes context commands yes majority unguarded"),
+		under("length and clients", "duration client client-protocol"),
+		under("output", "out records metrics-addr json quiet"),
+	},
+	"soak campaign": {
+		under("seeds", "seeds from time"),
+		under("in the simulator (the default)", "jobs bug"),
+		under("on Kafka, or another server", "profile set image config driver nodes duration session-timeout client client-protocol to back repeat"),
+		under("in pods on Kubernetes", "on runner-image parallelism seeds-per-pod pod-cpu pod-memory context namespace dry-run"),
+		under("output", "out metrics-addr json quiet"),
+	},
+	"soak gate": {
+		under("output", "out json quiet"),
+		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory context namespace dry-run"),
+	},
+	"soak selftest": {
+		under("search for bugs", "bug tries jobs"),
+		under("measure one scenario", "scenario seeds from driver out markdown"),
+		under("output", "json quiet"),
+	},
+	"soak cluster up": {
+		under("cluster", "detach driver image nodes port seed"),
+		under("reference broker", "election-interval session-timeout flush bug"),
+		under("output", "json quiet"),
+	},
+	"soak cluster fault": {
+		under("any fault", "for cluster"),
+		under("timing", "every by jitter"),
+		under("faults of nodes, disks and links", "clients way factor ppm bytes-per-second override"),
+		under("faults of requests", "request client-id count wait"),
+		under("output", "json"),
+	},
+}
+
+// scenarioSections sorts the built-in scenarios.
+var scenarioSections = []section{
+	under("general", "quick takeover healthy mixed nightly"),
+	under("one kind of fault", "kill partition restart-all rolling disk last-replica"),
+	under("groups and transactions", "groups transactions"),
+	under("Kafka operations", "upgrade reassign"),
+	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index"),
+}
+
+// item is a line of a list: a command, a flag or a scenario. written is its name as the list shows
+// it.
+type item struct{ name, written, what string }
+
+// sectionsOf gives the headings of a command's help. A short list has only one.
+func sectionsOf(c *cobra.Command, items []item) []section {
+	if sections, long := helpSections[c.CommandPath()]; long {
+		return sections
+	}
+	all := section{heading: "flags"}
+	if c.HasSubCommands() {
+		all.heading = "commands"
+	}
+	for _, x := range items {
+		all.names = append(all.names, x.name)
+	}
+	return []section{all}
+}
+
+// noHeading stands above the items that no section names, so that a list never hides one.
+const noHeading = "not sorted"
+
+// listUnder lays the items out below their headings, with an empty line between two sections.
+func listUnder(st show.Style, sections []section, items []item) (lines []string) {
+	width := 0 // the same in all sections
+	rest := section{heading: noHeading}
+	for _, x := range items {
+		width = max(width, len(x.written))
+		if !slices.ContainsFunc(sections, func(s section) bool { return slices.Contains(s.names, x.name) }) {
+			rest.names = append(rest.names, x.name)
+		}
+	}
+	for _, s := range append(slices.Clip(sections), rest) {
+		var rows [][]string
+		for _, name := range s.names {
+			if i := slices.IndexFunc(items, func(x item) bool { return x.name == name }); i >= 0 {
+				rows = append(rows, []string{fmt.Sprintf("%-*s", width, items[i].written), items[i].what})
+			}
+		}
+		if rows == nil {
+			continue
+		}
+		if lines != nil {
+			lines = append(lines, "")
+		}
+		lines = append(append(lines, s.heading+":"), show.Table(st, rows)...)
+	}
+	return lines
+}
