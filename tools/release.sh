@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds the release archives and their checksums in dist/. Each holds soak, the licences, and the static Linux brokers that containers need:
+# Builds the release archives and their checksums in dist/. Each holds soak, the manual, the licences, and the static Linux brokers that containers need:
 # soak on macOS cannot run in a container itself, and an engine may have another architecture than the machine that steers it.
 set -eu
 cd "$(dirname "$0")/.."
@@ -29,6 +29,13 @@ licences() {
   done >>"$1"
 }
 
+# manual DIR: the pages that the README links to, and that hints of errors name.
+manual() {
+  mkdir "$1/docs"
+  cp README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md "$1/"
+  cp -R docs/*.md docs/pictures docs/recipes "$1/docs/"
+}
+
 licences "$work/THIRD-PARTY-LICENSES"
 for arch in amd64 arm64; do
   build linux $arch ./cmd/broker "$work/soak-broker-linux-$arch"
@@ -37,7 +44,8 @@ for target in linux-amd64 linux-arm64 darwin-amd64 darwin-arm64; do
   name=soak-$version-$target
   mkdir "$work/$name"
   build "${target%-*}" "${target#*-}" ./cmd/soak "$work/$name/soak"
-  cp "$work"/soak-broker-linux-* "$work/THIRD-PARTY-LICENSES" LICENSE README.md "$work/$name/"
+  cp "$work"/soak-broker-linux-* "$work/THIRD-PARTY-LICENSES" LICENSE "$work/$name/"
+  manual "$work/$name"
   tar -C "$work" -czf "dist/$name.tar.gz" "$name"
 done
 rm -rf "$work"
