@@ -1,5 +1,5 @@
 # chronik-server 2.2 from an executable. Its ports 1000N, 1300N and 600N cannot be chosen: one run at a time.
-# Texts are Go templates; docs/your-cluster.md says what they may name.
+# Texts are Go templates; docs/profiles.md says what they may name.
 name: chronik
 description: chronik-server 2.2, from its executable
 set:

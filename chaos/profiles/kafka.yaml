@@ -1,6 +1,6 @@
 # Apache Kafka 3.3 to 4.x (KRaft). Each node is a broker and a controller, unless the scenario has
 # controllers of their own.
-# Texts are Go templates; soak profiles says what they may name.
+# Texts are Go templates; docs/profiles.md says what they may name.
 name: kafka
 software: Kafka
 description: Apache Kafka 3.3 to 4.x, from an image or an unpacked release with Java 17 or newer

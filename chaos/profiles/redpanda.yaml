@@ -1,5 +1,5 @@
 # UNTESTED: Redpanda 24.3, written from its source. Tell us whether it works.
-# Texts are Go templates; docs/your-cluster.md says what they may name.
+# Texts are Go templates; docs/profiles.md says what they may name.
 name: redpanda
 description: "untested: Redpanda 24.3, from an image or an executable"
 image: redpandadata/redpanda:v24.3.1
