@@ -28,6 +28,9 @@ const (
 // debuggingConsumer is the replica id of a reader that may read any replica up to its log end.
 const debuggingConsumer int32 = -2
 
+// fetchRedirects is the first version whose answer has the addresses of new leaders (KIP-951).
+const fetchRedirects = 16
+
 type fetchKind uint8
 
 const (
@@ -413,16 +416,16 @@ func (n *Node) answerFetch(c *fetchCall) {
 }
 
 // redirectFetch tells who leads a partition that this node does not serve, or serves in another epoch.
-// Kafka's Java client refuses a whole answer for a tagged field that its version does not have.
+// As in Kafka, only versions that can carry the address do so: kafka-python exits when it is sent to
+// a broker that it does not know. Followers learn their leader from the metadata log.
 func (n *Node) redirectFetch(c *fetchCall, p *fetchPart) {
-	switch p.a.ErrorCode {
-	case errNotLeader, errFencedLeaderEpoch, errUnknownLeaderEpoch:
-	default:
+	moved := p.a.ErrorCode == errNotLeader || p.a.ErrorCode == errFencedLeaderEpoch
+	if !moved || c.kind == fetchFollower || c.req.Version < fetchRedirects {
 		return
 	}
 	leader, epoch, b := n.currentLeader(p.t, p.q.Partition)
 	p.a.CurrentLeader.LeaderID, p.a.CurrentLeader.LeaderEpoch = leader, epoch
-	if c.resp.Version < 16 || b == nil || c.kind == fetchFollower || slices.ContainsFunc(c.resp.Brokers, func(x kmsg.FetchResponseBroker) bool { return x.NodeID == b.ID }) {
+	if b == nil || slices.ContainsFunc(c.resp.Brokers, func(x kmsg.FetchResponseBroker) bool { return x.NodeID == b.ID }) {
 		return
 	}
 	x := kmsg.NewFetchResponseBroker()

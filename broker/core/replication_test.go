@@ -439,6 +439,7 @@ func staleFetch(c *testCluster, lead int32) (next, old, now int32, a kmsg.FetchR
 	next = leads(c, "orders")
 	produce(c, next, "orders", -1, "b")
 	req := fetchRequest("orders", -1, 0, 0)
+	req.Version, req.Topics[0].TopicID = fetchRedirects, c.nodes[next].core.state.Topic("orders").ID
 	req.Topics[0].Partitions[0].CurrentLeaderEpoch = old
 	return next, old, part(c, "orders").LeaderEpoch, call[*kmsg.FetchResponse](c, next, req).Topics[0].Partitions[0]
 }
