@@ -67,9 +67,18 @@ func (s *Selftest) OK() bool {
 // need. If a bug needs a kind of fault to show, the seed draws that kind and kills. If it needs
 // retention or many partitions, all runs draw topics that have them. If it needs records that are
 // left to the kernel, all runs do that and kill leaders while followers lack records. A bug of
-// groups or transactions gets that load in all runs.
+// groups or transactions gets that load in all runs. A bug that names a built-in scenario gets only
+// that one.
 func selftestJob(try int, planted []string) (j Job, what string) {
 	j = Job{Seed: uint64(try + 1), Bugs: planted}
+	builtIn := func(name string) (Job, string) {
+		src, _ := scenario.Source(name)
+		j.Scenario = string(src)
+		return j, name
+	}
+	if i := slices.IndexFunc(bugs.Catalogue, func(e bugs.Entry) bool { return e.Scenario != "" && slices.Contains(planted, e.Name) }); i >= 0 {
+		return builtIn(bugs.Catalogue[i].Scenario)
+	}
 	needs := bugs.Needs(planted)
 	var o sim.SwarmOptions
 	switch i := slices.IndexFunc(bugs.Catalogue, func(e bugs.Entry) bool { return e.Workload != "" && slices.Contains(planted, e.Name) }); {
@@ -82,10 +91,7 @@ func selftestJob(try int, planted []string) (j Job, what string) {
 	case bugs.Unsynced(planted):
 		o.Aimed, what = true, "swarm of aimed faults"
 	case try%3 == 2:
-		name := scenario.Names()[0]
-		src, _ := scenario.Source(name)
-		j.Scenario = string(src)
-		return j, name
+		return builtIn(scenario.Names()[0])
 	case len(needs) > 0:
 		o.Kinds, what = append(needs, chaos.Kill), "swarm of "+strings.Join(needs, " and ")
 	default:

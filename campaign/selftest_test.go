@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/broker/bugs"
+	"soak/chaos/scenario"
 	"soak/internal/longtest"
 )
 
@@ -80,6 +81,25 @@ func TestASelftestThatIsStoppedIsNotOK(t *testing.T) {
 	got, err := RunSelftest(SelftestOptions{Bugs: planted, Doer: scripted{}, Width: 1, Now: time.Now, Stop: stop})
 	if err != nil || !got.Stopped || got.OK() || got.Found[0].Bug.Name != "b" {
 		t.Errorf("%v %+v", err, got)
+	}
+}
+
+// A drawn scenario that finds a bug says nothing of what users run.
+func TestABugThatNamesAScenarioIsSoughtWithItAlone(t *testing.T) {
+	named := slices.DeleteFunc(slices.Clone(bugs.Catalogue), func(b bugs.Entry) bool { return b.Scenario == "" })
+	if len(named) == 0 {
+		t.Fatal("no bug names a scenario")
+	}
+	for _, b := range named {
+		if !slices.Contains(scenario.Names(), b.Scenario) {
+			t.Fatalf("%s names %s, which is not built in", b.Name, b.Scenario)
+		}
+		src, _ := scenario.Source(b.Scenario)
+		for try := range 3 {
+			if j, what := selftestJob(try, []string{b.Name}); what != b.Scenario || j.Scenario != string(src) || j.Seed != uint64(try+1) {
+				t.Errorf("%s, run %d: %s with seed %d, want %s", b.Name, try+1, what, j.Seed, b.Scenario)
+			}
+		}
 	}
 }
 

@@ -115,6 +115,8 @@ type Entry struct {
 	Request string
 	// OlderProtocol: the bug shows only with transactions whose epoch does not rise with each.
 	OlderProtocol bool
+	// Scenario is a built-in scenario that must find the bug; "" if the selftest draws scenarios.
+	Scenario string
 }
 
 // Workload is load that a bug needs.
@@ -528,6 +530,7 @@ var Catalogue = []Entry{
 		Checkers:  []string{"committed-offsets"},
 		Needs:     "kill",
 		Workload:  Groups,
+		Scenario:  "groups",
 	},
 	{
 		Bug: JoinUnanswered, Name: "join-unanswered",
@@ -537,6 +540,7 @@ var Catalogue = []Entry{
 		Symptom:   "the group consumes nothing, and its members get no error",
 		Checkers:  []string{"group-progress"},
 		Workload:  Groups,
+		Scenario:  "groups",
 	},
 	{
 		Bug: TxnTimeoutIgnored, Name: "txn-timeout-ignored",
@@ -546,6 +550,7 @@ var Catalogue = []Entry{
 		Symptom:   "the transaction holds back the last stable offset until another producer takes its id",
 		Checkers:  []string{"txn-hanging"},
 		Workload:  Transactions,
+		Scenario:  "transactions",
 	},
 	{
 		Bug: CommittedFetchStarved, Name: "committed-fetch-starved",
@@ -555,6 +560,7 @@ var Catalogue = []Entry{
 		Symptom:   "read_committed consumers stop for good and get no error; a fetch that does not wait gets everything",
 		Checkers:  []string{"read-committed"},
 		Workload:  Transactions,
+		Scenario:  "transactions",
 	},
 	{
 		Bug: RetryAppendedAfterRestart, Name: "retry-appended-after-restart",
@@ -563,6 +569,7 @@ var Catalogue = []Entry{
 		Trigger:   "a node restarts and leads a partition, and then an answer to a producer is lost",
 		Symptom:   "a record is at two offsets",
 		Checkers:  []string{"no-duplicates"},
+		Scenario:  "kill",
 	},
 	{
 		Bug: PreviousBatchServed, Name: "previous-batch-served",
@@ -573,6 +580,7 @@ var Catalogue = []Entry{
 		Checkers:  []string{"group-delivery"},
 		May:       []string{"phantom-read"},
 		Workload:  Groups,
+		Scenario:  "groups",
 	},
 }
 
