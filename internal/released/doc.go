@@ -16,6 +16,19 @@
 //	killed/          an undo file as it is during a fault
 //	*.yaml           the profile, nodes file and scenario of these runs, a gate, the default scenario
 //
+// testdata/0.3.0 has groups, transactions and request faults, on the reference broker:
+//
+//	runs/*.tar.zst   groups, transactions and both (process) hold. So do power-loss and disk-loss,
+//	                 which exempt a partition. The others have injected bugs
+//	node/            format 4: committed offsets; a committed, an aborted and an open transaction,
+//	                 whose names are their records' keys
+//	evicted/         the undo file of Kubernetes during an eviction
+//	scenarios/       those of the runs, built-in ones, and hashes.txt
+//	profiles/        the built-in ones
+//	*.yaml           a gate, and the executed schedule of groups
+//
+// A stored run keeps its outcomes and findings, except for those in corrected_test.go.
+//
 // tools/apidiff.sh holds the exported names to those of the last release.
 //
 // A hash changes when the broker, the load, a fault or the simulator behaves differently.

@@ -98,3 +98,69 @@ func TestScenariosForProfilesKeepTheirFaults(t *testing.T) {
 		}
 	}
 }
+
+func TestTheUndoFileOfKubernetesNamesItsPods(t *testing.T) {
+	book, err := undo.Read(filepath.Join(third, "evicted"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	l := book.List()
+	if !slices.Equal(l.Broken, []int32{2}) || !l.Ending || l.Stopping.IsZero() || l.Grace != 30*time.Second {
+		t.Errorf("%+v", l)
+	}
+	var want []string
+	for _, pod := range []string{"shop-0", "shop-1", "shop-2"} {
+		want = append(want, "KUBECONFIG=/srv/shop/kubeconfig kubectl --context=shop-test --namespace=staging exec "+pod+" -c kafka -- sh -c 'kill -s CONT -- -1'")
+	}
+	if d := cmp.Diff(want, l.Commands()); d != "" {
+		t.Error(d)
+	}
+}
+
+func TestTheGateFileAsksForGroupsTransactionsAndPods(t *testing.T) {
+	now := time.Date(2026, 12, 26, 0, 0, 0, 0, time.UTC)
+	p, err := gate.Load(filepath.Join(third, "gate.yaml"), now)
+	if err != nil || len(p.Entries) != 3 {
+		t.Fatalf("%+v, %v", p, err)
+	}
+	if e := p.Entries[0]; e.ClientProtocol != "3.9" || len(e.Thresholds) != 4 || e.Minimums.Rebalances != 5 || e.Minimums.GroupFailovers != 2 {
+		t.Errorf("the groups' entry is %+v", e)
+	}
+	if e := p.Entries[1]; len(e.Thresholds) != 1 || e.Minimums.Aborts != 30 || e.Minimums.TxnFailovers != 2 {
+		t.Errorf("the transactions' entry is %+v", e)
+	}
+	if r := p.Entries[2].Running; r.Kubernetes != "staging/shop" || r.Context != "shop-test" || len(r.Unguarded) != 1 {
+		t.Errorf("the pods' entry is %+v", r)
+	}
+	knows(t, p.Known, open(t, third, "unfenced"), now)
+}
+
+func TestCopiesOfBuiltInScenariosKeepTheirFaultsAndWorkloads(t *testing.T) {
+	type counts struct{ faults, workloads int }
+	for name, want := range map[string]counts{
+		"compressed": {1, 2}, "full-index": {1, 2}, "groups": {5, 2}, "last-replica": {2, 2},
+		"late-requests": {1, 2}, "late-writes": {1, 2}, "lost-commits": {5, 2}, "mixed": {2, 8},
+		"overridden-moves": {1, 2}, "quick": {11, 7}, "reassign": {7, 4}, "transactions": {4, 2},
+	} {
+		s, err := scenario.Load(filepath.Join(third, "scenarios", name+".yaml"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := (counts{len(s.Faults), len(s.Workloads.Active())}); got != want {
+			t.Errorf("%s has %+v, want %+v", name, got, want)
+		}
+	}
+}
+
+func TestCopiesOfBuiltInProfilesStartTheProgramThatIsSet(t *testing.T) {
+	for name, field := range map[string]string{"kafka": "java", "redpanda": "binary", "chronik": "binary"} {
+		p, err := profiles.ForImage(filepath.Join(third, "profiles", name+".yaml"), map[string]string{field: "/opt/program"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		command, err := p.FillAll(p.Command, chaos.NodeView{ID: 1})
+		if err != nil || p.Name != name || command[0] != "/opt/program" {
+			t.Errorf("the command of %s is %q, %v", name, command, err)
+		}
+	}
+}

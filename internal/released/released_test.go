@@ -34,6 +34,7 @@ var update = flag.Bool("update", false, "renew the simulator's hashes")
 const (
 	first  = "testdata/0.1.0" // 54da534
 	second = "testdata/0.2.0" // acf2643
+	third  = "testdata/0.3.0" // de97e712
 )
 
 // stored is a run as the release left it.
@@ -42,7 +43,7 @@ type stored struct {
 	name, driver                        string
 	format                              int
 	outcome                             checkers.Outcome
-	findings                            []string
+	findings                            []string // without their places, which the stored verdict has
 	events, operations, faults, metrics int
 }
 
@@ -50,10 +51,28 @@ var runs = []stored{
 	{release: first, scenario: "small", name: "plain", driver: "docker", format: 1, outcome: checkers.Holds, events: 1014, operations: 386, faults: 3, metrics: 20},
 	{release: first, scenario: "small", name: "packed", driver: "process", format: 2, outcome: checkers.Holds, events: 988, operations: 335, faults: 3, metrics: 15},
 	{release: first, scenario: "small", name: "violated", driver: "sim", format: 1, outcome: checkers.Violated, events: 978, operations: 364, faults: 3, findings: []string{
-		"acked-records/lost-overwritten @ faults", "acked-records/inconsistent-offset @ faults", "high-watermark/high-watermark-back @ faults"}},
+		"acked-records/lost-overwritten", "acked-records/inconsistent-offset", "high-watermark/high-watermark-back"}},
 	{release: second, scenario: "small", name: "profile", driver: "process", format: 1, outcome: checkers.Holds, events: 32, operations: 647, faults: 1, metrics: 46},
 	{release: second, scenario: "attached", name: "attached", driver: "attached", format: 1, outcome: checkers.Holds, events: 28, operations: 4119, faults: 1, metrics: 54},
 	{release: second, scenario: "attached", name: "commands", driver: "attached", format: 1, outcome: checkers.Holds, events: 26, operations: 7067, faults: 1, metrics: 73},
+	{release: third, scenario: "small-groups", name: "groups", driver: "sim", format: 3, outcome: checkers.Holds, events: 793, operations: 1792, faults: 3},
+	{release: third, scenario: "small-transactions", name: "transactions", driver: "sim", format: 3, outcome: checkers.Holds, events: 1503, operations: 2902, faults: 3},
+	{release: third, scenario: "small-both", name: "both", driver: "process", format: 3, outcome: checkers.Holds, events: 1840, operations: 1879, faults: 3, metrics: 52},
+	{release: third, scenario: "small-power-loss", name: "power-loss", driver: "sim", format: 1, outcome: checkers.Holds, events: 207, operations: 1278, faults: 2},
+	{release: third, scenario: "small-disk-loss", name: "disk-loss", driver: "sim", format: 1, outcome: checkers.Holds, events: 207, operations: 1279, faults: 2},
+	{release: third, scenario: "small-groups", name: "unfenced", driver: "sim", format: 3, outcome: checkers.Violated, events: 797, operations: 1792, faults: 3, findings: []string{
+		"members-fenced/stale-commit-accepted"}},
+	{release: third, scenario: "small-groups", name: "stuck", driver: "sim", format: 3, outcome: checkers.Violated, events: 765, operations: 1601, faults: 3, findings: []string{
+		"group-progress/group-stuck"}},
+	{release: third, scenario: "small-transactions", name: "hanging", driver: "sim", format: 3, outcome: checkers.Violated, events: 1412, operations: 2809, faults: 3, findings: []string{
+		"group-progress/group-stuck", "txn-hanging/hanging-transaction"}},
+	{release: third, scenario: "small-transactions", name: "torn", driver: "sim", format: 3, outcome: checkers.Violated, events: 1530, operations: 2896, faults: 3, findings: []string{
+		"committed-offsets/offset-not-committed", "txn-atomic/torn-transaction", "txn-atomic/aborted-visible",
+		"read-committed/aborted-read", "read-committed/early-read", "producers-fenced/fenced-commit",
+		"exactly-once/not-copied"}},
+	{release: third, scenario: "small-both", name: "both-violated", driver: "process", format: 3, outcome: checkers.Violated, events: 1823, operations: 1957, faults: 3, metrics: 53, findings: []string{
+		"committed-offsets/offset-not-committed", "group-delivery/not-delivered", "txn-atomic/txn-offset-aborted",
+		"read-committed/early-read", "read-committed/aborted-read", "exactly-once/not-copied"}},
 }
 
 func open(t *testing.T, release, name string) *results.Folder {
@@ -97,12 +116,19 @@ func TestStoredRunsOpenWholeAndAreJudgedAlike(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if !c.Stored || !c.Same {
-				t.Errorf("its stored verdict is not today's: %v", c.Changes)
+			changes := corrected(want.name)
+			if d := cmp.Diff(changes, c.Changes); !c.Stored || c.Same != (changes == nil) || d != "" {
+				t.Errorf("its stored verdict is not today's; if it was wrong, add it to corrections (-listed +got):\n%s", d)
+			}
+			keepsItsCheckers(t, f, c.Report)
+			if facts, err := f.Facts(run); err != nil || facts.Acked == 0 || len(facts.Faults) != want.faults {
+				t.Errorf("its report would say %+v, %v", facts, err)
 			}
 			got.driver, got.format, got.outcome = run.Driver, run.Format, c.Report.Outcome
 			for _, x := range c.Report.Findings() {
-				got.findings = append(got.findings, x.Signature.String())
+				if kind := x.Signature.Checker + "/" + x.Signature.Kind; !slices.Contains(got.findings, kind) {
+					got.findings = append(got.findings, kind)
+				}
 			}
 			if d := cmp.Diff(want, got, cmp.AllowUnexported(stored{})); d != "" {
 				t.Error(d)
@@ -112,6 +138,28 @@ func TestStoredRunsOpenWholeAndAreJudgedAlike(t *testing.T) {
 				t.Errorf("it is listed as %+v, %v", list, err)
 			}
 		})
+	}
+}
+
+// keepsItsCheckers finds what results.Check passes over: a checker that no longer judges the run.
+func keepsItsCheckers(t *testing.T, f *results.Folder, today *checkers.Report) {
+	t.Helper()
+	was, err := f.Report()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, old := range was.Verdicts {
+		if !slices.ContainsFunc(today.Verdicts, func(v checkers.Verdict) bool { return v.Checker == old.Checker }) {
+			t.Errorf("%s was %s, and gives no verdict now", old.Checker, old.Outcome)
+		}
+	}
+}
+
+func TestEachCorrectionNamesARunAndAReason(t *testing.T) {
+	for _, c := range corrections {
+		if !slices.ContainsFunc(runs, func(r stored) bool { return r.name == c.run }) || len(c.changes) == 0 || c.why == "" {
+			t.Errorf("%+v", c)
+		}
 	}
 }
 
@@ -125,14 +173,20 @@ func TestTheGateFileKnowsItsFailure(t *testing.T) {
 	if len(p.Entries) != 2 || p.Entries[0].Runs() != 2 || len(p.Entries[1].Bugs) != 1 || p.Retry != 1 || len(p.Entries[0].Thresholds) != 1 {
 		t.Errorf("it asks for other runs: %+v", p)
 	}
-	c, err := results.Check(open(t, first, "violated"))
+	knows(t, p.Known, open(t, first, "violated"), now)
+}
+
+// knows checks that each finding of a run is a known failure.
+func knows(t *testing.T, failures []gate.Known, f *results.Folder, now time.Time) {
+	t.Helper()
+	c, err := results.Check(f)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, x := range c.Report.Findings() {
 		known := false
-		for i := range p.Known {
-			known = known || p.Known[i].Matches(x.Signature, now)
+		for i := range failures {
+			known = known || failures[i].Matches(x.Signature, now)
 		}
 		if !known {
 			t.Errorf("%s is unknown to the gate", x.Signature)
@@ -140,9 +194,16 @@ func TestTheGateFileKnowsItsFailure(t *testing.T) {
 	}
 }
 
-// A stored simulation finds again what it found, and a schedule that ran on a real cluster can be simulated.
+// A stored simulation finds again what it found, and an executed schedule can be simulated. That of
+// 0.1.0 ran on a real cluster.
 func TestSchedulesRunAgain(t *testing.T) {
-	f := open(t, first, "violated")
+	for release, name := range map[string]string{first: "violated", third: "unfenced"} {
+		t.Run(filepath.Base(release), func(t *testing.T) { runsAgain(t, release, name) })
+	}
+}
+
+func runsAgain(t *testing.T, release, name string) {
+	f := open(t, release, name)
 	run, err := history.ReadRun(f.Path())
 	if err != nil {
 		t.Fatal(err)
@@ -157,7 +218,7 @@ func TestSchedulesRunAgain(t *testing.T) {
 			t.Errorf("%s was found, and is not found again: %+v", x.Signature, a)
 		}
 	}
-	schedule, err := os.ReadFile(filepath.Join(first, "schedule.yaml"))
+	schedule, err := os.ReadFile(filepath.Join(release, "schedule.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -166,10 +227,11 @@ func TestSchedulesRunAgain(t *testing.T) {
 	}
 }
 
-// Every file under scenarios/ is simulated with the seeds that hashes.txt names.
+// The files under scenarios/ are simulated with the seeds that hashes.txt names.
 func TestLongTheSimulatorBehavesAsItDid(t *testing.T) {
 	longtest.Mark(t)
-	sameHashes(t, 1)
+	sameHashes(t, first, 1000, 1)
+	sameHashes(t, third, 15, 1)
 }
 
 // A change of behaviour nearly always shows in a sample.
@@ -177,19 +239,20 @@ func TestTheSimulatorBehavesAsItDidInASample(t *testing.T) {
 	if *update {
 		t.Skip("only the long test renews the hashes")
 	}
-	sameHashes(t, 23)
+	sameHashes(t, first, 1000, 23)
+	sameHashes(t, third, 15, 8)
 }
 
 // sameHashes simulates every nth of the stored seeds.
-func sameHashes(t *testing.T, nth int) {
-	path := filepath.Join(first, "scenarios", "hashes.txt")
+func sameHashes(t *testing.T, release string, seeds, nth int) {
+	path := filepath.Join(release, "scenarios", "hashes.txt")
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-	if len(lines) != 1000 {
-		t.Fatalf("%d seeds, want 1000", len(lines))
+	if len(lines) != seeds {
+		t.Fatalf("%d seeds, want %d", len(lines), seeds)
 	}
 	now, differ := make([]string, len(lines)), 0
 	for i, line := range lines {
@@ -201,7 +264,7 @@ func sameHashes(t *testing.T, nth int) {
 		if _, err := fmt.Sscanf(line, "%s %d %x", &file, &seed, &hash); err != nil {
 			t.Fatalf("line %d: %v", i+1, err)
 		}
-		got, err := simulate(filepath.Join(first, "scenarios", file), seed)
+		got, err := simulate(filepath.Join(release, "scenarios", file), seed)
 		if err != nil {
 			t.Fatalf("%s, seed %d: %v", file, seed, err)
 		}
@@ -252,13 +315,21 @@ type record struct {
 // A broker of today serves from the data directory of the release's: topics and their settings, from a raft snapshot, and every record, of
 // every codec.
 func TestANodesDataIsServed(t *testing.T) {
-	for _, release := range []string{first, second} {
+	for _, release := range []string{first, second, third} {
 		t.Run(filepath.Base(release), func(t *testing.T) { served(t, release) })
 	}
 }
 
 func served(t *testing.T, release string) {
-	var want []record
+	want := records(t, release)
+	if d := cmp.Diff(want, read(t, serve(t, release), len(want))); d != "" {
+		t.Errorf("records (-want +got):\n%s", d)
+	}
+}
+
+// records are what a client read from the release's broker.
+func records(t *testing.T, release string) (all []record) {
+	t.Helper()
 	text, err := os.ReadFile(filepath.Join(release, "records.jsonl"))
 	if err != nil {
 		t.Fatal(err)
@@ -268,36 +339,37 @@ func served(t *testing.T, release string) {
 		if err := json.Unmarshal([]byte(line), &r); err != nil {
 			t.Fatal(err)
 		}
-		want = append(want, r)
+		all = append(all, r)
 	}
+	return all
+}
+
+// serve starts a broker on a copy of the release's data directory, and returns its address.
+func serve(t *testing.T, release string) string {
+	t.Helper()
 	data := filepath.Join(t.TempDir(), "node")
 	if err := os.CopyFS(data, os.DirFS(filepath.Join(release, "node"))); err != nil {
 		t.Fatal(err)
 	}
-	got := read(t, data, len(want))
-	if d := cmp.Diff(want, got); d != "" {
-		t.Errorf("records (-want +got):\n%s", d)
-	}
-}
-
-// read serves from a data directory and reads so many records as a client, in the order of their places.
-func read(t *testing.T, data string, n int) []record {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
 	ended := make(chan error, 1)
-	serving, stop := context.WithCancel(ctx)
 	at := freeAddress(t)
 	go func() {
-		ended <- broker.Run(serving, broker.Options{ID: 1, Data: data, Listen: at, ElectionInterval: 500 * time.Millisecond, Stdout: io.Discard})
+		ended <- broker.Run(t.Context(), broker.Options{ID: 1, Data: data, Listen: at, ElectionInterval: 500 * time.Millisecond, Stdout: io.Discard})
 	}()
-	defer func() {
-		stop()
+	t.Cleanup(func() {
 		if err := <-ended; err != nil {
 			t.Errorf("the broker ended with %v", err)
 		}
-	}()
-	client, err := kgo.NewClient(kgo.SeedBrokers(at), kgo.ConsumeTopics("orders", "payments"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	})
+	return at
+}
+
+// read reads so many records as a client, in the order of their places.
+func read(t *testing.T, at string, n int, options ...kgo.Opt) []record {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(at), kgo.ConsumeTopics("orders", "payments"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))...)
 	if err != nil {
 		t.Fatal(err)
 	}

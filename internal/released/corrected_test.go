@@ -1,0 +1,21 @@
+package released
+
+// correction is a verdict of a release that was wrong, and that a later version gives otherwise.
+type correction struct {
+	run     string   // a name in runs, whose outcome and findings are the corrected ones
+	changes []string // as soak check words them: "group-progress: was HOLDS, is VIOLATED"
+	why     string
+}
+
+// corrections are the only differences that a stored verdict may have from today's. One that no
+// longer shows fails the test, too.
+var corrections = []correction{}
+
+func corrected(run string) (changes []string) {
+	for _, c := range corrections {
+		if c.run == run {
+			changes = append(changes, c.changes...)
+		}
+	}
+	return changes
+}

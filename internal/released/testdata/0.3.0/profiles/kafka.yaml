@@ -1,0 +1,186 @@
+# Apache Kafka 3.3 to 4.x (KRaft). Each node is a broker and a controller, unless the scenario has
+# controllers of their own.
+# Texts are Go templates; soak profiles says what they may name.
+name: kafka
+software: Kafka
+description: Apache Kafka 3.3 to 4.x, from an image or an unpacked release with Java 17 or newer
+image: apache/kafka:4.3.1
+data: "{{.Set.data}}"
+set:
+  home: ""       # an unpacked release, or a folder whose libs/ has Kafka's jars
+  classpath: libs   # folders of jars, with colons between them; relative ones are under home
+  data: /var/lib/kafka/data   # where a container has its volume
+  java: java
+  heap: 512m
+# In an image. The jars are where Apache and Strimzi, Confluent, or Bitnami keep them.
+image_set: {home: /opt/kafka, java: java, classpath: "libs:/usr/share/java/kafka:/opt/bitnami/kafka/libs"}
+needs: ["{{index (paths .Set.home .Set.classpath) 0}}"]
+ports: {client: 9092, peer: 9093, controller: 9094}
+files:
+  # From 3.9 on, the raft leader tells the others its address. Among processes that must be Soak's
+  # proxy, or they get past a network partition. Older releases refuse to advertise a controller.
+  # A broker that cannot register exits by design, by default after a minute. Faults may last longer.
+  server.properties: |
+    {{$advertise := and .Controller (ne .Listen.controller .Peer.controller) (hasclass .Set.home .Set.classpath "kafka-raft" "org.apache.kafka.raft.Endpoints") -}}
+    process.roles={{if .Broker}}broker{{end}}{{if and .Broker .Controller}},{{end}}{{if .Controller}}controller{{end}}
+    node.id={{.ID}}
+    controller.quorum.voters={{range $i, $n := .Controllers}}{{if $i}},{{end}}{{$n.ID}}@{{$n.Peer.controller}}{{end}}
+    {{- if .Broker}}
+    listeners=CLIENT://{{.Listen.client}},BROKER://{{.Listen.peer}}{{if .Controller}},CONTROLLER://{{.Listen.controller}}{{end}}
+    advertised.listeners=CLIENT://{{.Clients}},BROKER://{{.Peer.peer}}{{if $advertise}},CONTROLLER://{{.Peer.controller}}{{end}}
+    inter.broker.listener.name=BROKER
+    {{- else}}
+    listeners=CONTROLLER://{{.Listen.controller}}
+    {{- if $advertise}}
+    advertised.listeners=CONTROLLER://{{.Peer.controller}}
+    {{- end}}
+    {{- end}}
+    listener.security.protocol.map=CLIENT:PLAINTEXT,BROKER:PLAINTEXT,CONTROLLER:PLAINTEXT
+    controller.listener.names=CONTROLLER
+    log.dirs={{.Data}}/log
+    broker.session.timeout.ms={{.Session.Milliseconds}}
+    broker.heartbeat.interval.ms=500
+    initial.broker.registration.timeout.ms=600000
+    replica.lag.time.max.ms=5000
+    default.replication.factor=3
+    min.insync.replicas=2
+    offsets.topic.replication.factor=3
+    offsets.topic.num.partitions=1
+    transaction.state.log.replication.factor=3
+    transaction.state.log.min.isr=2
+    transaction.state.log.num.partitions=3
+    transaction.abort.timed.out.transaction.cleanup.interval.ms=500
+    group.min.session.timeout.ms=1000
+    group.consumer.min.session.timeout.ms=1000
+    group.consumer.session.timeout.ms=3000
+    group.consumer.min.heartbeat.interval.ms=500
+    group.consumer.heartbeat.interval.ms=500
+    auto.create.topics.enable=false
+    group.initial.rebalance.delay.ms=0
+    log.cleaner.dedupe.buffer.size=2097152
+  # Everything goes to the node's output. Kafka's own file sends the controller's lines elsewhere.
+  log4j2.properties: |
+    appender.out.type=Console
+    appender.out.name=out
+    appender.out.layout.type=PatternLayout
+    appender.out.layout.pattern=[%d] %p %m (%c)%n
+    rootLogger.level=INFO
+    rootLogger.appenderRef.out.ref=out
+  # Kafka up to 3.9 reads this one.
+  log4j.properties: |
+    log4j.rootLogger=INFO, out
+    log4j.appender.out=org.apache.log4j.ConsoleAppender
+    log4j.appender.out.layout=org.apache.log4j.PatternLayout
+    log4j.appender.out.layout.ConversionPattern=[%d] %p %m (%c)%n
+prepare:
+  - ["{{.Set.java}}", -Xmx128m, -cp, "{{classpath .Set.home .Set.classpath}}", kafka.tools.StorageTool, format, --ignore-formatted, -t, "{{.Cluster}}", -c, "{{.Files}}/server.properties"]
+command:
+  - "{{.Set.java}}"
+  - "-Xmx{{.Set.heap}}"
+  - -XX:+UseSerialGC
+  - -XX:TieredStopAtLevel=1
+  - "-Dlog4j2.configurationFile={{.Files}}/log4j2.properties"
+  - "-Dlog4j.configuration=file:{{.Files}}/log4j.properties"
+  - -cp
+  - "{{classpath .Set.home .Set.classpath}}"
+  - kafka.Kafka
+  - "{{.Files}}/server.properties"
+stop: {exit: [0, 143], within: 30s}   # a broker waits for a controller, if need be for minutes
+# What --config FILE may change.
+config:
+  file: server.properties
+  kind: Kafka              # a resource of Strimzi
+  at: spec.kafka.config
+  min_isr: min.insync.replicas
+  replication: default.replication.factor
+  unclean: unclean.leader.election.enable
+  session: broker.session.timeout.ms
+  replica_lag: replica.lag.time.max.ms
+  # Counts of replicas.
+  copies:
+    - min.insync.replicas
+    - default.replication.factor
+    - offsets.topic.replication.factor
+    - transaction.state.log.replication.factor
+    - transaction.state.log.min.isr
+    - share.coordinator.state.topic.replication.factor
+    - share.coordinator.state.topic.min.isr
+  # Kafka's own defaults, where the files above say otherwise.
+  unsaid: {min.insync.replicas: "1"}
+  # Kafka checks these against each other. Whoever sets one has Kafka's defaults for the others.
+  linked:
+    - ["group.consumer.*session.timeout.ms", "group.consumer.*heartbeat.interval.ms"]
+  # What the seed draws if the scenario says draw: [thresholds]. "" leaves a setting alone. Each value
+  # suits every release: segments must have 1 MiB from 4.0 on, so they roll by age.
+  # Indexes keep their size: a full one breaks Kafka (the scenario full-index), and would hide all else.
+  thresholds:
+    # A controller trims its log once a minute. A node that is away then must fetch a snapshot.
+    - {key: metadata.log.max.record.bytes.between.snapshots, values: [1024, 4096, 16384]}
+    - {key: metadata.log.segment.ms, values: [2000, 5000, 20000]}
+    - {key: metadata.max.retention.ms, values: [1000, 5000]}
+    - {key: log.roll.ms, values: [4000, 10000, 25000]}
+    - {key: log.segment.bytes, values: [1048576, ""]}
+    - {key: log.index.interval.bytes, values: [128, 1024, ""]}
+    - {key: log.retention.check.interval.ms, values: [500, 3000, 15000]}
+    - {key: log.initial.task.delay.ms, values: [1000, 5000]}   # from 3.8 on; before, 30 s
+    - {key: log.segment.delete.delay.ms, values: [500, 5000, ""]}
+    - {key: log.flush.offset.checkpoint.interval.ms, values: [500, 5000, ""]}
+    - {key: log.flush.start.offset.checkpoint.interval.ms, values: [500, 5000, ""]}
+    - {key: replica.high.watermark.checkpoint.interval.ms, values: [1000, 60000, ""]}
+    # The logs of offsets and transactions are compacted while their coordinators move.
+    - {key: offsets.topic.segment.bytes, values: [1048576]}
+    - {key: transaction.state.log.segment.bytes, values: [1048576]}
+    - {key: offsets.load.buffer.size, values: [1024, ""]}
+    - {key: transaction.state.log.load.buffer.size, values: [1024, ""]}
+    - {key: log.cleaner.backoff.ms, values: [500, 3000]}
+    - {key: log.cleaner.min.cleanable.ratio, values: ["0.01", "0.2"]}
+    - {key: log.cleaner.delete.retention.ms, values: [60000, ""]}
+    - {key: replica.fetch.max.bytes, values: [8192, 65536, ""]}
+    - {key: replica.fetch.response.max.bytes, values: [65536, ""]}
+    - {key: num.replica.fetchers, values: [2, 3, ""]}
+    - {key: num.recovery.threads.per.data.dir, values: [1, 4, ""]}
+    - {key: max.incremental.fetch.session.cache.slots, values: [0, 16, ""]}
+    - {key: leader.imbalance.check.interval.seconds, values: [5, 20, ""]}
+  # Settings that a run has of its own, or that make no sense on one machine. The first match counts.
+  kept:
+    - {why: addresses, keys: [listeners, "advertised.*", "listener.*", host.name, port, controller.listener.names, inter.broker.listener.name, control.plane.listener.name, early.start.listeners]}
+    - {why: ids and roles, keys: [node.id, "broker.id*", broker.rack, reserved.broker.max.id, process.roles, controller.quorum.voters, "controller.quorum.bootstrap*", controller.quorum.auto.join.enable]}
+    - {why: folders, keys: [log.dir, log.dirs, metadata.log.dir]}
+    - {why: encryption and login, keys: ["ssl.*", "sasl.*", "security.*", "authorizer.*", super.users, allow.everyone.if.no.acl.found, principal.builder.class, "password.*", "delegation.token.*", connections.max.reauth.ms]}
+    - {why: "retention, as all records are read back", keys: ["log.retention.*", log.cleanup.policy]}
+    - {why: memory, keys: [log.cleaner.dedupe.buffer.size, log.cleaner.threads]}   # the small buffer suffices for one thread
+    - {why: versions, keys: [inter.broker.protocol.version, log.message.format.version]}
+    - {why: ZooKeeper, keys: ["zookeeper.*"]}
+    - {why: tiered storage, keys: ["remote.log.*", "rsm.*", "rlmm.*", "log.local.*"]}
+    - {why: classes that Kafka does not bring, keys: ["*.class", "*.class.name", "*.reporters"], unless: "org.apache.kafka.*"}
+    - {why: "plugins' settings", keys: ["confluent.*", "cruise.control.*", "client.quota.callback.*", "prometheus.*", "strimzi.*"]}
+observe: metadata-log
+# What disk-loss and power-loss may take from a node's data folder.
+disk:
+  logs: ["log/*/*.log"]
+  votes: [log/meta.properties, log/bootstrap.checkpoint, log/__cluster_metadata-0]
+log:
+  - {is: started, match: 'Kafka Server started'}
+  - {is: version, match: 'Kafka version: (?P<version>\S+)'}
+  - {is: rejected, match: 'ConfigException: (?P<why>.*)'}
+  - {is: rejected, match: 'IllegalArgumentException: requirement failed: (?P<why>.*)'}
+  - {is: leader, match: 'Becoming the active controller at epoch (?P<term>\d+)'}
+  - {is: resigned, match: 'Renouncing the leadership'}
+  - {is: fatal, match: 'Encountered fatal fault:|Exiting Kafka due to fatal exception|Shutdown broker because all log dirs|java\.lang\.OutOfMemoryError'}
+  # Transitions that faults are aimed at. Leaders, ISRs and topics are read from the metadata log.
+  - {is: recovering, match: 'Loading logs from log dirs'}
+  - {is: registered, match: 'Successfully registered broker'}
+  - {is: truncating, match: 'Log partition=(?P<topic>\S+)-(?P<partition>\d+), .*Truncating to offset'}
+  - {is: coordinator_loading, match: 'Scheduling loading of (offsets and group )?metadata from|Loading transaction metadata from'}
+  - {is: snapshot_taken, match: 'Creating new KRaft snapshot file|Creating a new snapshot at offset'}
+  - {is: snapshot_installed, match: 'after downloading snapshot|partition=__cluster_metadata-0, .*Deleting segments as part of log truncation'}
+  - {is: creating_replicas, match: 'Created log for partition (?P<topic>\S+)-(?P<partition>\d+) in'}
+  - {is: deleting_replicas, match: 'Log for partition (?P<topic>\S+)-(?P<partition>\d+) is renamed to'}
+  - {is: deleting_replicas, match: 'marked stray and renamed'}
+  - {is: closing_logs, match: 'ReplicaAlterLogDirsManager on broker \d+\] shutdown completed|Shutting down\. \(\S*\.LogManager\)'}
+# What helps when the first start fails with such an error.
+hints:
+  - {match: 'Could not find or load main class', hint: "--set classpath=FOLDER names the folder with Kafka's jars"}
+  - {match: 'executable file not found|exec: .*no such file', hint: "--set java=FILE names the Java program; apache/kafka-native has none, so take apache/kafka of the same release"}
+  - {match: 'AccessDeniedException|Permission denied', hint: "in containers, --set data=/soak-data names a folder that the image's user can reach"}
+times: {session: 3s, failover: 10s, in_sync: 15s}
