@@ -127,7 +127,7 @@ func TestARunIsJudgedInMemoryAsFromItsFolder(t *testing.T) {
 		t.Errorf("%s: %s", want.Outcome, want.Sentence)
 	}
 	for _, v := range want.Verdicts {
-		if v.Checker == checkers.AckedRecords && (v.Outcome != checkers.Holds || !strings.Contains(v.Reason, "had been deleted by retention")) {
+		if v.Checker == checkers.AckedRecords && (v.Outcome != checkers.Holds || !strings.Contains(v.Reason, "(retention)")) {
 			t.Errorf("%s: %s", v.Outcome, v.Reason)
 		}
 	}

@@ -65,9 +65,7 @@ func (a *audit) run() {
 	}
 	a.reportConflicts()
 	a.reportStrangers()
-	if a.checker.promised() {
-		a.reportLost()
-	}
+	a.reportLost()
 	if !a.checker.run.Contract.Transactions { // transactions write control records, which take offsets of their own
 		for _, r := range a.replicas {
 			a.holes(r)
@@ -108,7 +106,8 @@ func (a *audit) stretches() []stretchOf {
 	return out
 }
 
-// acknowledged enters the records that clients have an acknowledgement for, at their offsets.
+// acknowledged enters the records that clients have an acknowledgement for, at their offsets. One
+// that may be lost would hide what stands at its offset now, so reportLost alone judges it.
 func (a *audit) acknowledged() {
 	for n, op := range a.sent.In(a.stretch) {
 		if op.Outcome != history.OK || op.Produce.Acks != allReplicas || !a.checker.claimed(a.partition, op) {
@@ -199,10 +198,7 @@ const nowhere = -1
 func (a *audit) seen(at int64, p producer, sent *records, seq uint64, from source, committed bool) {
 	flags := sent.flags(seq)
 	switch {
-	case flags&(flagAcked|flagUnknown) == 0 && a.checker.historyCut():
-		a.checker.phantoms++ // the history may lack the send of this record
-		return
-	case flags&flagSent == 0:
+	case flags&flagSent == 0, flags&(flagAcked|flagUnknown) == 0 && a.checker.historyCut(): // a later send may be missing
 		a.stranger(unexpectedRecord{KindPhantom, at, "holds a record that nobody sent", recordID{p, seq}, from})
 		return
 	case flags&flagFailed != 0 && flags&(flagAcked|flagUnknown) == 0:
@@ -266,7 +262,7 @@ func (a *audit) reportStrangers() {
 				v.Evidence = append(v.Evidence, opLine(op))
 			}
 		}
-		a.checker.violate(v)
+		a.checker.suspect(anomaly{Violation: v, count: int64(n)})
 	}
 }
 

@@ -53,6 +53,8 @@ type loss struct {
 	seq    uint64
 	offset int64
 	by     string // the node that acknowledged it, in words
+	// claimed: it was guaranteed to stay. Others are reported apart, so that their excuse ends.
+	claimed bool
 }
 
 // reportLost finds acknowledged records that no replica holds where a consumer could read them.
@@ -68,14 +70,16 @@ func (a *audit) reportLost() {
 		conflicting[c.offset] = true
 	}
 	var losses []loss
+	var deleted deletions
 	for n, op := range a.sent.All() {
-		if op.Outcome != history.OK || op.Produce.Acks != allReplicas || !a.checker.claimed(a.partition, op) {
+		if op.Outcome != history.OK || op.Produce.Acks != allReplicas {
 			continue
 		}
 		p := producerOf(op.Produce)
 		sent := a.sends.producers[p]
 		var whole *history.Operation
 		var by acknowledgement
+		claimed := a.checker.claimed(a.partition, op)
 		for i := range int(op.Produce.Count) {
 			seq, at := op.Produce.FirstSeq+uint64(i), offsetOf(op.Produce, i)
 			flags := sent.flags(seq)
@@ -83,30 +87,32 @@ func (a *audit) reportLost() {
 				continue
 			}
 			if retired.at(at) {
-				a.checker.retired++
+				a.checker.retired += int64(btoi(claimed))
+				deleted.add(1, op.Complete)
 				continue
 			}
 			// The record is on every replica, but no high watermark is above it yet. It is not
 			// lost, though no consumer can read it.
 			if flags&flagAbove != 0 && at < r.common {
-				a.checker.undecided++
+				a.checker.undecided += int64(btoi(claimed))
 				continue
 			}
 			inside := at >= 0 && at < r.proven
 			if !inside && !r.whole {
-				a.checker.undecided++
+				a.checker.undecided += int64(btoi(claimed))
 				continue
 			}
 			if !inside && r.begun != 0 && op.Complete > r.begun {
-				a.checker.undecided++ // acknowledged after the replicas' ends were read
+				a.checker.undecided += int64(btoi(claimed)) // acknowledged after the replicas' ends were read
 				continue
 			}
 			if whole == nil {
 				whole, by = a.sent.At(n), a.acknowledgement(op)
 			}
-			losses = append(losses, loss{a.class(r, p, seq, at, by, highest, conflicting), whole, seq, at, by.who})
+			losses = append(losses, loss{a.class(r, p, seq, at, by, highest, conflicting), whole, seq, at, by.who, claimed})
 		}
 	}
+	a.checker.reportDeleted(deleted, "lost-prefix", a.partition, "acknowledged record")
 	a.groupLosses(losses)
 }
 
@@ -182,9 +188,9 @@ func (a *audit) groupLosses(losses []loss) {
 		px, py := x.op.Produce, y.op.Produce
 		return cmp.Or(cmp.Compare(px.Producer, py.Producer), cmp.Compare(px.Incarnation, py.Incarnation), cmp.Compare(x.seq, y.seq))
 	})
-	a.sumLosses(losses)
+	a.sumLosses(slices.DeleteFunc(slices.Clone(losses), func(l loss) bool { return !l.claimed }))
 	alike := func(first, next *loss, n int) bool {
-		return next.class == first.class && next.by == first.by && next.seq == first.seq+uint64(n) && producerOf(next.op.Produce) == producerOf(first.op.Produce)
+		return next.claimed == first.claimed && next.class == first.class && next.by == first.by && next.seq == first.seq+uint64(n) && producerOf(next.op.Produce) == producerOf(first.op.Produce)
 	}
 	for _, run := range runs(losses, alike) {
 		a.lost(run)
@@ -218,7 +224,7 @@ func (a *audit) lost(run []loss) {
 		}
 	}
 	a.blameLossyLeader(&v, first.op)
-	a.checker.violate(v)
+	a.checker.suspect(anomaly{Violation: v, written: run[len(run)-1].op.Invoke, count: int64(len(run))})
 }
 
 // holding is the operation of the final read that covers an offset, or the last one if none does.

@@ -42,7 +42,6 @@ type ackedRecords struct {
 	unknownVisible, duplicates, read int64
 	retired                          int64 // acknowledged, and deleted by retention
 	undecided                        int64 // acknowledged and absent, but not every replica was read to its end
-	phantoms                         int64 // records without a known sender, not reported because the history is cut
 
 	spare   []*recordsPage
 	repeats []repeat    // for no-duplicates
@@ -89,7 +88,7 @@ func (c *ackedRecords) Finish() Verdict {
 	slices.SortFunc(parts, partition.Compare)
 	c.kept.judge()
 	for i := range c.kept.early {
-		c.violate(c.kept.early[i])
+		c.suspect(c.kept.early[i])
 	}
 	values := &offsets{}
 	values.spare = new([]*[pageSize]slot)
@@ -139,19 +138,10 @@ func (c *ackedRecords) judge(unclaimed string) Verdict {
 		missing = append(missing, "the run names no topic to read back")
 	}
 	missing = append(missing, c.shortfalls()...)
-	for _, of := range c.kept.unsure {
-		missing = append(missing, "it is not known "+of)
-	}
 	if c.undecided > 0 {
 		missing = append(missing, plural(c.undecided, "acknowledged record")+" not read back below a high watermark, and not certainly lost")
 	}
-	if c.phantoms > 0 {
-		missing = append(missing, plural(c.phantoms, "record")+" that nobody is known to have sent, while the history is cut")
-	}
 	holds := fmt.Sprintf("all of %s were read back at their offsets", plural(claimed-c.retired, "acknowledged record"))
-	if c.retired > 0 {
-		holds += fmt.Sprintf("; %d more had been deleted by retention", c.retired)
-	}
 	if unclaimed != "" {
 		holds += "; " + unclaimed + "; records sent after that are not exempt"
 	}

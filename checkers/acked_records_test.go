@@ -453,7 +453,7 @@ func TestACutHistoryAccusesNobodyOfAPhantom(t *testing.T) {
 	s.drainAll()
 	c := newAckedRecords(alone(&s.run))
 	c.incomplete(history.Notes{Truncated: []string{history.HistoryFile}})
-	wants(t, feed(c, s.story), Inconclusive, "3 records that nobody is known to have sent")
+	wants(t, feed(c, s.story), Inconclusive, "holds a record that nobody sent")
 
 	s = newLedgerStory() // the same send failed: the record may be one of a retry
 	s.send(1, 4)
@@ -462,7 +462,7 @@ func TestACutHistoryAccusesNobodyOfAPhantom(t *testing.T) {
 	s.drainAll()
 	c = newAckedRecords(alone(&s.run))
 	c.incomplete(history.Notes{Truncated: []string{history.HistoryFile}})
-	wants(t, feed(c, s.story), Inconclusive, "3 records that nobody is known to have sent")
+	wants(t, feed(c, s.story), Inconclusive, "holds a record that nobody sent")
 }
 
 // soundLedger draws sends and their outcomes for a correct cluster. Acknowledged records are

@@ -47,7 +47,7 @@ func TestJudgeAnAttachedCluster(t *testing.T) {
 		outcome Outcome
 		reason  string
 	}{
-		{"a restart that loses nothing", func(*story) {}, Holds, fmt.Sprintf("of %d checkers could judge this cluster: Kafka 4.3, 2 brokers", len(catalogue()))},
+		{"a restart that loses nothing", func(*story) {}, Holds, fmt.Sprintf("of %d checkers could judge this cluster: Kafka 4.3, 2 brokers", len(ofEveryRun()))},
 		{"nobody restarted anything", func(s *story) { s.faults = nil }, Inconclusive, "coverage: nothing was disturbed: restart a broker while Soak watches"},
 		{"a fault that never began", func(s *story) { s.faults = []*history.Fault{{ID: 1, Kind: "kill", Nodes: []int32{1001}}} }, Inconclusive, "nothing was disturbed"},
 		{"a fault without effect", func(s *story) {

@@ -217,11 +217,8 @@ func (l *controllerLife) count(before int64, e *history.Event) {
 			continue
 		}
 		sentence := fmt.Sprintf("n%d led %s through %d quiet checks of n%d, though its preferred replica n%d was in the ISR", w.Leader, p, w.checks, e.Node, w.Replicas[0])
-		if stall := l.stalled(w.since, e.Time); stall != nil {
-			l.excused = append(l.excused, whileStalled(sentence, stall, l.clock))
-			continue
-		}
-		l.report(KindNotPreferred, []int32{w.Leader}, about(p).by(e.Node), sentence, e)
+		found := anomaly{Violation: shownBy(KindNotPreferred, []int32{w.Leader}, about(p).by(e.Node), sentence, e), during: window{w.since, e.Time}}
+		l.suspect(found)
 	}
 }
 
@@ -230,15 +227,6 @@ func (c *balance) faulty(from, to int64) bool {
 	return slices.ContainsFunc(c.clusterFaults(), func(f *history.Fault) bool {
 		return f.Asked != 0 && f.Asked <= to && (f.Healed == 0 || f.Healed >= from)
 	})
-}
-
-func (c *balance) stalled(from, to int64) *history.Event {
-	for _, e := range c.Stalls() {
-		if s := e.Body.(*history.Stall); e.Time >= from && e.Time-s.Nanos <= to {
-			return e
-		}
-	}
-	return nil
 }
 
 // elections bounds how often a partition's leader epoch rose. A correct cluster stays far below the
@@ -286,7 +274,7 @@ func (c *balance) Finish() Verdict {
 	c.elections()
 	slices.SortStableFunc(c.found, func(a, b Violation) int { return cmp.Compare(a.Time, b.Time) })
 	v := c.verdict(c.checks+c.placed, "interval checks and topics created", "leaders were where they should be, and moved no more than disturbances explain",
-		slices.Concat(c.excused, c.eventGaps()))
+		c.eventGaps())
 	if c.totals.Violations == 0 && c.checks+c.placed == 0 {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report leader checks and new topics"
 	}

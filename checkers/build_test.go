@@ -2,6 +2,7 @@ package checkers
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -109,6 +110,16 @@ func (s *story) op(op history.Operation) *history.Operation {
 	return &op
 }
 
+// ofEveryRun are the checkers that need no workload of their own.
+func ofEveryRun() []entry {
+	return slices.DeleteFunc(catalogue(), func(e entry) bool { return !e.needs.recordedIn(&history.Run{}) })
+}
+
+// entriesOf are the checkers with these ids.
+func entriesOf(ids ...string) []entry {
+	return slices.DeleteFunc(catalogue(), func(e entry) bool { return !slices.Contains(ids, e.ID) })
+}
+
 // intakes lets tests feed a checker's index, which the checker itself cannot do.
 var intakes sync.Map // *shared → intake
 
@@ -146,9 +157,9 @@ func feed(c Checker, s *story, before ...Checker) Verdict {
 		all.Event(e)
 	}
 	for _, c := range before {
-		c.Finish()
+		settled(c).Finish()
 	}
-	return c.Finish()
+	return settled(c).Finish()
 }
 
 func sharedBy(c Checker) *shared { return c.(interface{ all() *shared }).all() }

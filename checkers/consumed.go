@@ -97,9 +97,11 @@ func (c *phantomRead) skipped(p partition) {
 				continue
 			}
 			op := t.At(s.fetch)
-			c.report(KindReadSkipped, []int32{op.Node}, c.answerTo(op).at(s.From, s.To-1),
+			v := shownBy(KindReadSkipped, []int32{op.Node}, c.answerTo(op).at(s.From, s.To-1),
 				fmt.Sprintf("%s let %s skip the offsets %d to %d of %s, where the final log has records",
 					node(op.Node), cmp.Or(op.Client, "a consumer"), s.From, s.To-1, p), op)
+			// A consumer may have passed these offsets before they were used again.
+			c.suspect(anomaly{Violation: v, written: c.firstSentFrom(p, s.From, op.Invoke)})
 		}
 	}
 }

@@ -58,7 +58,7 @@ func (c *phantomRead) stuck() []string {
 		return nil
 	}
 	var out []string
-	quiet := without(c.quietFor(history.RequestFetch), c.stallWindows())
+	quiet := without(c.quietFor(history.RequestFetch), c.stallTimes())
 	for p := range c.partitions() {
 		for _, at := range c.positions(p) {
 			if waited := c.waited(p, at, quiet); waited > c.patience(at) {

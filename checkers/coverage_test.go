@@ -215,7 +215,7 @@ func TestCoverageCountsAsTheRunLoopDoes(t *testing.T) {
 func TestAMeasureHasOneOwner(t *testing.T) {
 	s := fullRun()
 	owner := map[string]string{}
-	for i := range catalogue() {
+	for i := range ofEveryRun() {
 		v := feed(newOn(alone(&s.run))[i], s)
 		for _, m := range v.Measures {
 			if m.Needed == 0 {

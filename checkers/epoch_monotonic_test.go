@@ -210,7 +210,7 @@ func BenchmarkCheckers(b *testing.B) {
 		s.view(1, "leader", 1, 0, i+1, int64(i), int64(i))
 		s.view(2, "follower", 1, 0, i+1, int64(i), int64(i))
 	}
-	for _, e := range catalogue() {
+	for _, e := range ofEveryRun() {
 		b.Run(fmt.Sprintf("%s/%d", e.ID, len(s.events)), func(b *testing.B) {
 			for b.Loop() {
 				feed(e.make(newShared(&s.run, nil)), s)

@@ -43,7 +43,7 @@ type erasures struct {
 func (e *erasures) excuse(p partition, f *history.Fault, until int64) {
 	x := e.exempt[p]
 	x.why = cmp.Or(x.why, fmt.Sprintf("no other replica of %s was in sync at fault %d, %s", p, f.ID, f.Plain()))
-	x.until, x.erased = max(x.until, until), true
+	x.from, x.until, x.erased = min(cmp.Or(x.from, never), f.Asked), max(x.until, until), true
 	e.exempt[p] = x
 }
 
@@ -64,8 +64,12 @@ func (e *erasures) byRegistrations(s *shared) {
 				return slices.Contains(f.Nodes, id) && f.Asked <= now && before <= cmp.Or(f.HealAsked, math.MaxInt64)
 			})
 			for p, members := range isr {
-				if i >= 0 && slices.Equal(members, []int32{id}) {
+				switch {
+				case i < 0 || !slices.Equal(members, []int32{id}):
+				case trusted:
 					e.excuse(p, e.faults[i], now)
+				default:
+					e.excuse(p, e.faults[i], s.servesAgain(p, id, e.faults))
 				}
 			}
 		}
@@ -148,28 +152,18 @@ var coordinatorLogs = map[string][]string{
 	"__transaction_state": {TxnAtomic, ReadCommitted, ProducersFenced, TxnHanging, ExactlyOnce, CommittedOffsets},
 }
 
-// unlessErased withdraws a verdict that may follow from the loss of a coordinator's whole log. Such
-// a run shows neither that the guarantee holds nor that it is broken.
-func (s *shared) unlessErased(v Verdict) Verdict {
-	if v.Outcome != Violated || !slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool { return f.Kind == chaos.DiskLoss }) {
-		return v
-	}
+// findErasedCoordinator covers an anomaly that may follow from the loss of a coordinator's whole
+// log. It does not cover one that was complete before the loss, or that rests on later state only.
+func (s *shared) findErasedCoordinator(a *anomaly) (grounds, bool) {
+	// These judge a response as it comes, so that a later loss cannot explain it.
+	instant := slices.Contains([]string{OneOwner, MembersFenced, ProducersFenced}, a.checker)
 	exempt := s.exempt()
 	for _, p := range slices.SortedFunc(maps.Keys(exempt), partition.Compare) {
-		if exempt[p].erased && slices.Contains(coordinatorLogs[p.Topic], v.Checker) && !s.brokenBeforeAnyLoss(v) {
-			return Verdict{Checker: v.Checker, Outcome: Inconclusive, Reason: "a coordinator has lost its log: " + exempt[p].why}
+		x := exempt[p]
+		before := instant && a.Time != 0 && a.Time < x.from || a.during.to != 0 && a.during.to < x.from
+		if x.erased && slices.Contains(coordinatorLogs[p.Topic], a.checker) && !before && a.written <= x.until {
+			return grounds{place: p.String(), window: window{x.from, x.until}, why: "a coordinator has lost its log: " + x.why}, true
 		}
 	}
-	return v
-}
-
-// brokenBeforeAnyLoss reports whether a violation was complete before the first disk was lost. That
-// is known only of checkers that judge an answer as it comes: a later loss cannot explain it.
-func (s *shared) brokenBeforeAnyLoss(v Verdict) bool {
-	if !slices.Contains([]string{OneOwner, MembersFenced, ProducersFenced}, v.Checker) {
-		return false
-	}
-	return slices.ContainsFunc(v.Violations, func(x Violation) bool {
-		return x.Time != 0 && !slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool { return f.Kind == chaos.DiskLoss && f.Asked <= x.Time })
-	})
+	return grounds{}, false
 }

@@ -104,7 +104,7 @@ func TestOnlyTheLossOfACoordinatorsWholeLogWithdrawsItsViolations(t *testing.T) 
 		s.strikes(chaos.DiskLoss, []int32{2}, idly, func() { s.registers(2) })
 		of := alone(&s.run)
 		feed(of.records(), s)
-		if got := of.unlessErased(Verdict{Checker: c.checker, Outcome: Violated}); got.Outcome != c.want {
+		if got := ruled(of, c.checker, anomaly{Violation: Violation{Kind: KindOffsetLost}}); got.Outcome != c.want {
 			t.Errorf("%+v: %s", c, got.Outcome)
 		}
 	}
@@ -118,10 +118,23 @@ func TestALostDiskWithdrawsNoEarlierViolation(t *testing.T) {
 	of := alone(&s.run)
 	feed(of.records(), s)
 	for at, want := range map[int64]Outcome{before: Violated, s.now: Inconclusive} {
-		if got := of.unlessErased(Verdict{Checker: OneOwner, Outcome: Violated, Violations: []Violation{{Time: at}}}); got.Outcome != want {
+		if got := ruled(of, OneOwner, anomaly{Violation: Violation{Kind: KindTwoOwners, Time: at}}); got.Outcome != want {
 			t.Errorf("%s, want %s", got.Outcome, want)
 		}
 	}
+	for written, want := range map[int64]Outcome{before: Inconclusive, s.tick(): Violated} {
+		if got := ruled(of, CommittedOffsets, anomaly{Violation: Violation{Kind: KindOffsetLost}, written: written}); got.Outcome != want {
+			t.Errorf("a lost commit: %s, want %s", got.Outcome, want)
+		}
+	}
+}
+
+// ruled is the verdict of a checker that has found one anomaly.
+func ruled(of *shared, checker string, a anomaly) Verdict {
+	a.Facts = aboutGroup("g", partition{Topic: "orders"}).at(1, 1)
+	l := violations{shared: of, id: checker}
+	l.suspect(a)
+	return l.verdict(1, "things", "fine", nil)
 }
 
 func TestALossByTheLastReplicasPowerIsAViolationThatNamesItsCause(t *testing.T) {

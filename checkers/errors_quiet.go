@@ -36,24 +36,43 @@ type errorsQuiet struct {
 	violations
 	of    map[string]map[int64]*tally
 	sends map[string][]history.Request // by kind
-	// doubtful has the first attempt of each second that met an unexpected error which a fault
-	// might explain.
-	doubtful map[int64]*history.Operation
+	// doubtful are the operations that met an unexpected error which a fault might explain.
+	doubtful map[doubtKey]*doubt
 
 	writers map[uint32]string // the class of each producer
+}
+
+// doubtKey is a second and a kind of operation; "" for attempts.
+type doubtKey struct {
+	second int64
+	kind   string
+}
+
+// doubt is the first of some operations, and their number.
+type doubt struct {
+	op    *history.Operation
+	count int64
+}
+
+func (c *errorsQuiet) doubt(op *history.Operation, kind string) {
+	key := doubtKey{op.Invoke / nanosOfSecond, kind}
+	if c.doubtful[key] == nil {
+		c.doubtful[key] = &doubt{op: op}
+	}
+	c.doubtful[key].count++
 }
 
 // tally counts the operations of one kind that began within a second.
 type tally struct {
 	all, failed int64
 	moved       int64              // of those that failed: refused by a node that does not lead any more
+	throttled   int64              // of those that failed: because of a quota
 	first       *history.Operation // that failed
-	doubtful    *history.Operation // the first that met an unexpected error, which a fault might explain
 	until       int64              // when the last of those that failed was given up
 }
 
 func newErrorsQuiet(s *shared) *errorsQuiet {
-	return &errorsQuiet{violations: violations{shared: s, id: ErrorsQuiet}, of: map[string]map[int64]*tally{}, sends: map[string][]history.Request{}, doubtful: map[int64]*history.Operation{}, writers: map[uint32]string{}}
+	return &errorsQuiet{violations: violations{shared: s, id: ErrorsQuiet}, of: map[string]map[int64]*tally{}, sends: map[string][]history.Request{}, doubtful: map[doubtKey]*doubt{}, writers: map[uint32]string{}}
 }
 
 // attempt names the class in which an operation's failure counts, "" if in none.
@@ -95,7 +114,7 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 		return
 	}
 	kind := c.class(op)
-	if kind == "" || op.Complete == 0 || failedByQuota(op) {
+	if kind == "" || op.Complete == 0 {
 		return
 	}
 	seconds := c.of[kind]
@@ -115,13 +134,15 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 	}
 	_, whole := op.Payload().(*history.TransactionOp) // its error is that of one of its attempts
 	switch {
+	case failedByQuota(op):
+		s.throttled++
 	case strings.HasPrefix(op.Error, "NOT_LEADER"):
 		s.moved++
 	case !unexpected(op.Error), whole:
 	case !c.traits().mayErrInFaults:
 		c.unexpected(op)
-	case s.doubtful == nil:
-		s.doubtful = op
+	default:
+		c.doubt(op, kind)
 	}
 	if s.failed++; s.first == nil {
 		s.first = op
@@ -132,12 +153,12 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 // attempted looks for an unexpected error in the answer to one request. Other errors are normal
 // there. A coordinator gives this one when a fault keeps it from writing to its log.
 func (c *errorsQuiet) attempted(op *history.Operation, a *history.Attempt) {
-	switch at := op.Invoke / nanosOfSecond; {
+	switch {
 	case !unexpected(op.Error):
 	case a.Request == history.RequestProduce && !c.traits().mayErrInFaults:
 		c.unexpected(op)
-	case c.doubtful[at] == nil:
-		c.doubtful[at] = op
+	default:
+		c.doubt(op, "")
 	}
 }
 
@@ -153,9 +174,12 @@ func unexpected(text string) bool {
 }
 
 func (c *errorsQuiet) unexpected(op *history.Operation) {
-	if c.counted(KindUnexpected) {
-		return
+	if !c.counted(KindUnexpected) {
+		c.violate(c.unexpectedError(op))
 	}
+}
+
+func (c *errorsQuiet) unexpectedError(op *history.Operation) Violation {
 	asked := "a request"
 	switch {
 	case op.Produce != nil:
@@ -173,7 +197,7 @@ func (c *errorsQuiet) unexpected(op *history.Operation) {
 	if c.run.IsNode(op.Node) {
 		who, by = node(op.Node), []int32{op.Node}
 	}
-	c.report(KindUnexpected, by, c.answerTo(op), fmt.Sprintf("%s met an error that it did not expect: it answered %s with %s", who, asked, op.Error), op)
+	return shownBy(KindUnexpected, by, c.answerTo(op), fmt.Sprintf("%s met an error that it did not expect: it answered %s with %s", who, asked, op.Error), op)
 }
 
 // requestWords names an attempt: "Produce v9 of transaction T2.17 to out-1".
@@ -190,105 +214,52 @@ func requestWords(op *history.Operation) string {
 	return text
 }
 
+// judgeDoubts reports the unexpected errors that a fault might explain.
+func (c *errorsQuiet) judgeDoubts() {
+	calm := map[string][]window{}
+	for _, key := range slices.SortedFunc(maps.Keys(c.doubtful), func(a, b doubtKey) int {
+		return cmp.Or(cmp.Compare(a.second, b.second), cmp.Compare(a.kind, b.kind))
+	}) {
+		if _, known := calm[key.kind]; !known {
+			calm[key.kind], _ = c.calmFor(key.kind)
+		}
+		d := c.doubtful[key]
+		found, w := anomaly{Violation: c.unexpectedError(d.op), count: d.count}, window{d.op.Invoke, d.op.Complete}
+		if !inside(calm[key.kind], w) {
+			place := "a node"
+			if c.run.IsNode(d.op.Node) {
+				place = node(d.op.Node)
+			}
+			found = found.plead(grounds{excuseDisturbed, place, w, "it was not quiet time, and this server may have no better code for that"})
+		}
+		c.suspect(found)
+	}
+}
+
+// calmFor is the quiet time of a kind of operation, without stalls and without the server's warm-up.
+func (c *errorsQuiet) calmFor(kind string) (calm []window, cold window) {
+	if kind == "" { // a cold server is slow, but meets no unexpected error
+		return without(c.quiet(), c.stallTimes()), cold
+	}
+	calm = without(c.quietFor(c.sends[kind]...), c.stallTimes())
+	if len(calm) == 0 || !c.traits().mayWarmUp {
+		return calm, cold
+	}
+	cold = window{calm[0].from, calm[0].from + warmUp}
+	return without(calm, []window{cold}), cold
+}
+
 // Finish implements Checker.
 func (c *errorsQuiet) Finish() Verdict {
+	c.judgeDoubts()
 	var judged, worst int64
 	stalls := c.stallWindows()
-	windows := without(c.quiet(), stalls)
-	for _, at := range slices.Sorted(maps.Keys(c.doubtful)) { // a cold server is slow, but meets no such error
-		if op := c.doubtful[at]; slices.ContainsFunc(windows, func(w window) bool { return w.from <= op.Invoke && op.Complete <= w.to }) {
-			c.unexpected(op)
-		}
-	}
 	for _, kind := range slices.Sorted(maps.Keys(c.of)) {
-		windows := c.warm(without(c.quietFor(c.sends[kind]...), stalls))
-		for _, at := range slices.Sorted(maps.Keys(c.of[kind])) {
-			op := c.of[kind][at].doubtful
-			if op != nil && slices.ContainsFunc(windows, func(w window) bool { return w.from <= op.Invoke && op.Complete <= w.to }) {
-				c.unexpected(op)
-			}
-		}
-		all, failed, first := c.count(c.of[kind], windows)
-		if all < quietAttempts {
-			continue
-		}
-		if kind != consumerFetches {
+		if all, failed := c.judgeShare(kind, stalls); all >= quietAttempts && kind != consumerFetches {
 			judged += all
 			worst = max(worst, failed*100/all)
 		}
-		if failed*100 <= all*quietErrors {
-			continue
-		}
-		sentence := fmt.Sprintf("%d of %d %s failed in fault-free time, more than %d %%; the first: %s", failed, all, kind, quietErrors, cmp.Or(first.Error, string(first.Outcome)))
-		if c.run.HarnessError != "" {
-			c.excused = append(c.excused, sentence+"; the harness failed: "+c.run.HarnessError)
-			continue
-		}
-		if _, unexplained, _ := c.count(c.unstarved(c.of[kind]), windows); unexplained*100 <= all*quietErrors {
-			c.excused = append(c.excused, sentence+"; the machine was starved meanwhile: "+starvedAdvice)
-			continue
-		}
-		c.report(KindFailingInQuiet, nil, Facts{}, sentence, first)
 	}
 	return c.quietVerdict(judged, fmt.Sprintf("of %s in fault-free time, at most %d %% of a kind failed", plural(judged, "operation"), worst),
 		fmt.Sprintf("no kind of operation was seen %d times in fault-free time", quietAttempts))
-}
-
-// warm leaves out the time in which a server gets used to the load.
-func (c *errorsQuiet) warm(windows []window) []window {
-	if len(windows) == 0 || !c.traits().mayWarmUp {
-		return windows
-	}
-	begin := windows[0].from
-	return without(windows, []stallWindow{{window: window{begin, begin + warmUp}}})
-}
-
-// count adds up the seconds that lie in a window with all their failures, but for the excused ones.
-func (c *errorsQuiet) count(seconds map[int64]*tally, windows []window) (all, failed int64, first *history.Operation) {
-	var moved int64
-	// A producer that gives a batch up gives up all behind it. Other servers are slow enough for a
-	// batch of the warm-up or of a fault to take those of quiet time with it, until this time.
-	var dragged int64
-	for _, at := range slices.Sorted(maps.Keys(seconds)) {
-		s := seconds[at]
-		from := at * nanosOfSecond
-		for len(windows) > 0 && windows[0].to < from {
-			windows = windows[1:]
-		}
-		if len(windows) == 0 {
-			break
-		}
-		if from < windows[0].from || max(from+nanosOfSecond, s.until) > windows[0].to {
-			dragged = max(dragged, s.until)
-			continue
-		}
-		if from <= dragged && c.traits().mayWarmUp {
-			continue
-		}
-		all, failed, moved = all+s.all, failed+s.failed, moved+s.moved
-		if first == nil {
-			first = s.first
-		}
-	}
-	return all, failed - min(moved, quietMoves), first
-}
-
-// without cuts stalls out of windows. Both are disjoint and ascending.
-func without(windows []window, stalls []stallWindow) []window {
-	var out []window
-	for _, w := range windows {
-		for _, s := range stalls {
-			if s.to <= w.from || s.from >= w.to {
-				continue
-			}
-			if s.from > w.from {
-				out = append(out, window{w.from, s.from})
-			}
-			w.from = s.to
-		}
-		if w.from < w.to {
-			out = append(out, w)
-		}
-	}
-	return out
 }

@@ -22,6 +22,13 @@ var factsOfKinds = map[string][]string{
 	"group partition offsets records": {KindNotDelivered},
 	"group partition bound took":      {KindGroupStuck, KindGroupRefused, KindUnassigned},
 
+	"transaction": {
+		KindTorn, KindCommitLost, KindAbortedVisible, KindTxnDuplicate, KindTxnPhantom, KindTxnOffsetLost,
+		KindAbortedRead, KindEarlyRead, KindCommittedGone, KindCommitSkipped, KindFencedCommit, KindProducerEpochBack,
+	},
+	"topic partition":         {KindTxnOffsetAborted, KindTxnCorrupt, KindTxnReadCorrupt, KindCopiedTwice, KindNotCopied, KindCopiedAhead},
+	"partition offsets bound": {KindHanging, KindTxnOverdue},
+
 	"at_fault partition offsets": {KindRecordSurvived, KindNotFromZero, KindIncarnationLost},
 	"offsets partition":          {KindIncarnationForked},
 	"at_fault topic":             {KindOffsetSurvived},
@@ -73,10 +80,6 @@ func TestMain(m *testing.M) {
 	for _, c := range catalogue() {
 		builtIn[c.ID] = true
 	}
-	for _, r := range groupRules() {
-		builtIn[r.ID] = true
-	}
-	builtIn[RecreatedTopics] = true
 	inspect = func(checker string, v Violation) {
 		if why := factsDefect(v, required); why != "" && builtIn[checker] {
 			defects.LoadOrStore(v.Kind+" "+why, v.Sentence)

@@ -67,7 +67,7 @@ func judgeGroupNight(t *testing.T, seconds int) (bytes int64) {
 	in := newIntake(&run, index.NewBuilder(&run, &index.Storage{Dirs: []string{t.TempDir()}, Limit: 1}))
 	defer in.builder.Close()
 	var all everyChecker
-	for _, rule := range groupRules() {
+	for _, rule := range entriesOf(CommittedOffsets, OneOwner, MembersFenced, GroupDelivery, GroupProgress) {
 		all = append(all, rule.make(in.shared))
 	}
 	groupNight(seconds, func(op *history.Operation) { in.operation(op); all.Operation(op) })

@@ -9,34 +9,6 @@ import (
 	"soak/history"
 )
 
-// Ids of the checkers of consumer groups.
-const (
-	CommittedOffsets = "committed-offsets"
-	OneOwner         = "one-owner"
-	MembersFenced    = "members-fenced"
-	GroupDelivery    = "group-delivery"
-	GroupProgress    = "group-progress"
-)
-
-// groupRules are the checkers of consumer groups.
-func groupRules() []RuleEntry {
-	rule := func(id string, needs history.PayloadKind, make func(*shared) Checker, short, what string) RuleEntry {
-		return RuleEntry{Info: Info{ID: id, Family: id, Short: short, What: what}, Needs: needs, make: make}
-	}
-	return []RuleEntry{
-		rule(CommittedOffsets, history.KindOffsetCommit, newCommittedOffsets, "no acknowledged commit is lost",
-			"a group's committed offset is that of its latest commit, and never one that was refused or aborted"),
-		rule(OneOwner, history.KindAssignment, newOneOwner, "a partition has one owner in a generation",
-			"no partition is assigned to two members of a group in one generation or member epoch"),
-		rule(MembersFenced, history.KindAssignment, newMembersFenced, "commits of old generations are refused",
-			"a classic group refuses a commit that is sent with an old generation after a newer one was synced"),
-		rule(GroupDelivery, history.KindDelivery, newGroupDelivery, "every record reaches each group",
-			"a group gets every acknowledged record below its final committed offset, in order within one assignment"),
-		rule(GroupProgress, history.KindGroupEnd, newGroupProgress, "groups keep consuming after healing",
-			"without faults, the cluster lets every group consume and commit what was written"),
-	}
-}
-
 // attemptReach is how long after its effect an attempt may be recorded. Clients give up sooner.
 const attemptReach = int64(10 * time.Minute)
 

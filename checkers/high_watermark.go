@@ -122,17 +122,19 @@ func (c *highWatermark) replay(b boot) {
 			c.report(KindHighBeyondEnd, []int32{e.Node}, doneBy(e).at(view.LogEnd, view.HighWatermark-1),
 				fmt.Sprintf("n%d showed the high watermark %d of %s above its log end %d", e.Node, view.HighWatermark, p.partition, view.LogEnd), e)
 		}
-		if before := last[p]; before != nil && view.HighWatermark < before.Body.(*history.Partition).HighWatermark && !c.mayCut(view) {
-			c.report(KindHighBack, []int32{e.Node}, doneBy(e).at(view.HighWatermark, before.Body.(*history.Partition).HighWatermark-1),
+		if before := last[p]; before != nil && view.HighWatermark < before.Body.(*history.Partition).HighWatermark {
+			c.wentBack(e, shownBy(KindHighBack, []int32{e.Node}, doneBy(e).at(view.HighWatermark, before.Body.(*history.Partition).HighWatermark-1),
 				fmt.Sprintf("the high watermark of %s on n%d went back from %d to %d within one boot (%s)",
-					p.partition, e.Node, before.Body.(*history.Partition).HighWatermark, view.HighWatermark, view.Cause), before, e)
+					p.partition, e.Node, before.Body.(*history.Partition).HighWatermark, view.HighWatermark, view.Cause), before, e))
 		}
 		if view.Cause == history.CauseRetention {
 			decided[p] = e
 		}
 		c.logStart(p, last[p], decided[p], e)
 		last[p] = e
-		c.ofEpoch(p).add(e, view)
+		if view.Role == partitionRoleLeader || !c.mayRewind(p.partition) { // a follower may still show that of the lost log
+			c.ofEpoch(p).add(e, view)
+		}
 	})
 }
 
@@ -159,16 +161,29 @@ func (c *highWatermark) logStart(p lived, before, decided, e *history.Event) {
 		}
 		c.violate(v)
 	}
-	if before != nil && view.LogStart < before.Body.(*history.Partition).LogStart && !c.mayCut(view) {
-		c.report(KindStartBack, []int32{e.Node}, doneBy(e).at(view.LogStart, before.Body.(*history.Partition).LogStart-1),
+	if before != nil && view.LogStart < before.Body.(*history.Partition).LogStart {
+		c.wentBack(e, shownBy(KindStartBack, []int32{e.Node}, doneBy(e).at(view.LogStart, before.Body.(*history.Partition).LogStart-1),
 			fmt.Sprintf("the log start of %s on n%d went back from %d to %d within one boot (%s)",
-				p.partition, e.Node, before.Body.(*history.Partition).LogStart, view.LogStart, view.Cause), before, e)
+				p.partition, e.Node, before.Body.(*history.Partition).LogStart, view.LogStart, view.Cause), before, e))
 	}
 }
 
-// mayCut reports whether a replica may lose records below its high watermark.
-func (c *highWatermark) mayCut(view *history.Partition) bool {
-	return (c.run.Contract.Unclean || c.exempt()[partition{Topic: view.Topic, Number: view.Partition}].why != "") && (view.Cause == "truncation" || view.Cause == history.CauseRestart)
+// wentBack reports an offset of a replica that went back. If the replica has cut its log, that rests
+// on the records that it had when it was last in sync, however long ago that was.
+func (c *highWatermark) wentBack(e *history.Event, v Violation) {
+	found, view := anomaly{Violation: v}, e.Body.(*history.Partition)
+	p := partition{Topic: view.Topic, Number: view.Partition}
+	if (view.Cause == "truncation" || view.Cause == history.CauseRestart) && c.mayRewind(p) {
+		found.written = 1
+		c.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
+			for _, ch := range a.Changes {
+				if ch.Topic == p.Topic && ch.Partition == p.Number && ch.PartitionEpoch <= view.PartitionEpoch && slices.Contains(ch.ISR, e.Node) {
+					found.written = c.runnersTime(c.Entries().Time(a.Index))
+				}
+			}
+		})
+	}
+	c.suspect(found)
 }
 
 func (c *highWatermark) ofEpoch(p lived) *epochHighs {
@@ -193,28 +208,25 @@ func (h *epochHighs) add(e *history.Event, view *history.Partition) {
 }
 
 // leadersHaveAll checks that each leader's log reaches every high watermark that any replica
-// reported in an earlier epoch. This is not guaranteed with unclean elections, or in an exempt
-// partition (unsynced.go).
+// reported in an earlier epoch.
 func (c *highWatermark) leadersHaveAll() {
-	if c.run.Contract.Unclean {
-		return
-	}
 	byPartition := func(a, b lived) int {
 		return cmp.Or(a.partition.Compare(b.partition), cmp.Compare(a.life, b.life))
 	}
 	for _, p := range slices.SortedFunc(maps.Keys(c.parts), byPartition) {
-		if c.exempt()[p.partition].why != "" {
-			continue
-		}
 		h := c.parts[p]
 		var highest *history.Event
 		for _, epoch := range slices.Sorted(maps.Keys(h.high)) {
 			if end := h.end[epoch]; end != nil && highest != nil && end.Body.(*history.Partition).LogEnd < highest.Body.(*history.Partition).HighWatermark {
 				high, short := highest.Body.(*history.Partition), end.Body.(*history.Partition)
 				// No node is at fault for certain: the high watermark or the election may be what was wrong.
-				c.report(KindLeaderShort, []int32{end.Node}, about(p.partition).inEpoch(epoch).at(short.LogEnd, high.HighWatermark-1),
+				v := shownBy(KindLeaderShort, []int32{end.Node}, about(p.partition).inEpoch(epoch).at(short.LogEnd, high.HighWatermark-1),
 					fmt.Sprintf("n%d led %s in epoch %d with the log end %d, below the high watermark %d that n%d had shown in epoch %d",
 						end.Node, p.partition, epoch, short.LogEnd, high.HighWatermark, highest.Node, high.LeaderEpoch), highest, end)
+				found := anomaly{Violation: v, written: c.runnersTime(highest.Time)}
+				if c.suspect(found); !c.unexcused(found) {
+					highest = nil // later leaders must have what was committed since
+				}
 			}
 			if e := h.high[epoch]; highest == nil || e.Body.(*history.Partition).HighWatermark > highest.Body.(*history.Partition).HighWatermark {
 				highest = e
@@ -233,9 +245,6 @@ func (c *highWatermark) Finish() Verdict {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Sentence, b.Sentence))
 	})
 	holds := fmt.Sprintf("no high watermark went back in %s and %s", plural(c.views, "replica state"), fetches(c.fetches))
-	if unclaimed := c.unclaimed(slices.Collect(maps.Keys(c.exempt()))); unclaimed != "" {
-		holds += "; " + unclaimed
-	}
 	v := c.verdict(c.views+c.fetches, "states and fetches", holds, c.eventGaps())
 	if c.totals.Violations == 0 && c.views+c.compared == 0 {
 		v.Outcome, v.Reason = NotApplicable, "the nodes do not report the states of their replicas, and no leader showed consumers a high watermark twice"

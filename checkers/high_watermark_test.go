@@ -119,7 +119,7 @@ func TestHighWatermark(t *testing.T) {
 			s.view(2, "leader", 2, 2, 2, 3, 7)
 			s.view(3, "follower", 2, 2, 2, 8, 9)
 			s.view(3, "follower", 2, 2, 2, 7, 7).Cause = "truncation"
-		}, Holds, "records of orders-0 are exempt, because they were not synced: n2 was the last in-sync replica of orders-0 when it came back after fault 1, power-loss of n2", nil},
+		}, Holds, "excused: 1 × leader-below-high in orders-0 (unsynced-loss), 1 × high-watermark-back in orders-0 (unsynced-loss)", nil},
 		{"a truncation is no other way back", func(s *story) {
 			s.lastLosesPower(2, "power-loss")
 			s.view(3, "follower", 2, 2, 2, 8, 9)

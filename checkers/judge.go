@@ -193,9 +193,7 @@ func (f *Feeder) report(notes history.Notes) (*Report, Pictures) {
 		notes.Truncated = append(slices.Clone(notes.Truncated), history.HistoryFile)
 	}
 	f.shared.incomplete(notes)
-	for _, v := range f.finishAll() {
-		r.Verdicts = append(r.Verdicts, f.shared.unlessErased(v))
-	}
+	r.Verdicts = f.finishAll()
 	for i := range r.Verdicts {
 		for k := range r.Verdicts[i].Violations {
 			v := &r.Verdicts[i].Violations[k]
@@ -205,6 +203,9 @@ func (f *Feeder) report(notes history.Notes) (*Report, Pictures) {
 	r.conclude()
 	if name, named := software(run); named && r.Outcome == Holds {
 		r.Sentence = attachedSentence(run, name, r.Verdicts) + settingsCaveat(run)
+	}
+	if r.Outcome != Violated { // there it would read as the cause
+		r.Sentence += excusedWords(r.Verdicts)
 	}
 	f.shared.nameQuotas(r)
 	pictures := Pictures{}
@@ -300,7 +301,7 @@ func (g *guard) finish(budget time.Duration) Verdict {
 	inner, done := *g, make(chan struct{})
 	go func() {
 		defer close(done)
-		inner.do(func() { v = inner.checker.Finish() })
+		inner.do(func() { v = settled(inner.checker).Finish() })
 		if c, ok := inner.checker.(interface{ release() }); ok {
 			inner.do(c.release)
 		}
@@ -320,12 +321,20 @@ func (g *guard) finish(budget time.Duration) Verdict {
 	}
 }
 
+// settled tells a checker that all records are fed, so that it can rule on anomalies.
+func settled(c Checker) Checker {
+	if c, ok := c.(interface{ settle() }); ok {
+		c.settle()
+	}
+	return c
+}
+
 // crashed is the verdict of a checker that crashed. Violations found before the crash still count.
 func (g *guard) crashed() Verdict {
 	v := Verdict{Checker: g.checker.ID(), Reason: g.why}
 	again := guard{checker: g.checker}
 	again.do(func() {
-		if found := g.checker.Violations(); len(found) > 0 {
+		if found := settled(g.checker).Violations(); len(found) > 0 {
 			v.Outcome, v.Violations, v.Reason = Violated, found, found[0].Sentence+"; then "+g.why
 		}
 	})

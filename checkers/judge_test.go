@@ -86,7 +86,7 @@ func TestJudgeASoundRun(t *testing.T) {
 			t.Errorf("%s: %s, %d %s: %s", v.Checker, v.Outcome, v.Checked, v.CheckedWhat, v.Reason)
 		}
 	}
-	if r.Outcome != Holds || r.ExitCode() != 0 || r.Sentence != fmt.Sprintf("%d checkers hold, %d not judged", len(catalogue())-len(needMore), len(needMore)) || len(pictures) != 0 || len(r.Verdicts) != len(catalogue()) {
+	if r.Outcome != Holds || r.ExitCode() != 0 || r.Sentence != fmt.Sprintf("%d checkers hold, %d not judged", len(ofEveryRun())-len(needMore), len(needMore)) || len(pictures) != 0 || len(r.Verdicts) != len(ofEveryRun()) {
 		t.Errorf("got %+v, %d pictures", r, len(pictures))
 	}
 	// A folder without its metrics is judged, and the report notes it.
@@ -144,7 +144,7 @@ func TestTheWorstVerdictWins(t *testing.T) {
 		{"a harness error over inconclusive", func(s *story) { s.run.HarnessError = "disk full" }, Inconclusive, 4, "coverage: the harness failed: disk full"},
 		{"inconclusive", func(s *story) { s.run.Minimums.Intervals = 30 }, Inconclusive, 3, "coverage: intervals 10 of 30"},
 		{"inconclusive for many reasons", func(s *story) { s.run.Minimums.Intervals = 30; s.ops = nil }, Inconclusive, 3, "coverage: intervals 10 of 30"},
-		{"not judged counts for nothing", func(s *story) { s.run.Contract.Acks = 1 }, Holds, 0, fmt.Sprintf("%d checkers hold, %d not judged", len(catalogue())-len(needMore)-2, 2+len(needMore))},
+		{"not judged counts for nothing", func(s *story) { s.run.Contract.Acks = 1 }, Holds, 0, fmt.Sprintf("%d checkers hold, %d not judged", len(ofEveryRun())-len(needMore)-2, 2+len(needMore))},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := goodRun()

@@ -24,9 +24,6 @@ const (
 	// quietSamples is the lowest number of operations of one kind for which a p99 is meaningful:
 	// two of them are above it.
 	quietSamples = 200
-	// stallReach is how long before and after a stall an operation may have been slow for the same
-	// reason.
-	stallReach = time.Second
 )
 
 // latencyQuiet bounds the p99 of operations in time without faults. It finds lost wake-ups: an
@@ -54,8 +51,7 @@ type timings func(yield func(timed))
 func within(windows []window, all timings) timings {
 	return func(yield func(timed)) {
 		all(func(x timed) {
-			i, _ := slices.BinarySearchFunc(windows, x.invoke, func(w window, t int64) int { return cmp.Compare(w.to, t) })
-			if i < len(windows) && x.invoke >= windows[i].from && x.complete <= windows[i].to {
+			if inside(windows, window{x.invoke, x.complete}) {
 				yield(x)
 			}
 		})
@@ -175,58 +171,44 @@ func (r *ranked) evidence(all timings, down int) {
 
 func byID(a, b timed) int { return cmp.Compare(a.op().ID, b.op().ID) }
 
-// judge compares the p99 of one kind with the bound. If the p99 is above the bound only because of
-// operations near a stall, the result is inconclusive and names the stall.
+// judge compares the p99 of one kind with the bound. It pleads a stall or starvation if the p99 is
+// above the bound only because of operations in such a time.
 func (c *latencyQuiet) judge(what string, all timings, r ranked) {
-	at := r.p99
-	if at.took <= int64(quietBound) {
+	if r.p99.took <= int64(quietBound) {
 		return
 	}
-	sentence := func(n int, took int64) string {
-		return fmt.Sprintf("the p99 of %d %s in fault-free time is %s, above %s", n, what, time.Duration(took).Round(time.Millisecond), quietBound)
-	}
-	if c.run.HarnessError != "" {
-		c.excused = append(c.excused, sentence(r.count, at.took)+"; the harness failed: "+c.run.HarnessError)
-		return
-	}
-	var stall *history.Event
 	stalls := c.stallWindows()
-	slowedBy := func(x timed) *history.Event {
-		i, _ := slices.BinarySearchFunc(stalls, x.invoke, func(w stallWindow, t int64) int { return cmp.Compare(w.to, t) })
-		if i == len(stalls) || stalls[i].from > x.complete {
-			return nil
+	slowedBy := func(x timed) (grounds, bool) {
+		w := window{x.invoke, x.complete}
+		if stall := stallIn(stalls, w); stall != nil {
+			return c.stallGrounds(stall.event), true
 		}
-		return stalls[i].event
+		return c.starvedBefore(w)
 	}
-	var longest timed // the slowest operation near a stall; that stall is named
-	all(func(x timed) {
-		e := slowedBy(x)
-		if e == nil || x.took <= int64(quietBound) {
-			return
-		}
-		if stall == nil || x.took > longest.took || x.took == longest.took && byID(x, longest) > 0 {
-			stall, longest = e, x
-		}
-	})
+	var pleas []grounds
+	var longest timed // the slowest operation in such a time; its cause is named
 	rest := rank(c.Operations().Count(), func(yield func(timed)) {
 		all(func(x timed) {
-			if slowedBy(x) == nil {
+			switch g, slowed := slowedBy(x); {
+			case !slowed:
 				yield(x)
+			case x.took <= int64(quietBound):
+			case pleas == nil || x.took > longest.took || x.took == longest.took && byID(x, longest) > 0:
+				pleas, longest = []grounds{g}, x
 			}
 		})
 	})
-	if stall != nil && (rest.count < quietSamples || rest.p99.took <= int64(quietBound)) {
-		c.excused = append(c.excused, whileStalled(sentence(r.count, at.took), stall, c.clock))
-		return
+	if rest.p99.took > int64(quietBound) && (rest.count >= quietSamples || pleas == nil) {
+		r, pleas = rest, nil
 	}
-	at = rest.p99
-	v := Violation{Kind: KindSlowInQuiet, Time: at.complete, Sentence: sentence(rest.count, at.took)}
-	v.Facts = Facts{Bound: quietBound, Took: time.Duration(at.took)}
-	for _, x := range []timed{at, rest.slowest} {
+	took := time.Duration(r.p99.took)
+	v := Violation{Kind: KindSlowInQuiet, Time: r.p99.complete, Facts: Facts{Bound: quietBound, Took: took}}
+	v.Sentence = fmt.Sprintf("the p99 of %d %s in fault-free time is %s, above %s", r.count, what, took.Round(time.Millisecond), quietBound)
+	for _, x := range []timed{r.p99, r.slowest} {
 		op := x.op()
 		v.Operations, v.Evidence = append(v.Operations, op.ID), append(v.Evidence, opLine(op))
 	}
-	c.violate(v)
+	c.suspect(anomaly{Violation: v}.plead(pleas...))
 }
 
 // Finish implements Checker.

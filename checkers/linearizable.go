@@ -40,7 +40,6 @@ type linearizable struct {
 	names    map[string]*nameHistory
 	created  map[string]bool // names that are also auto-created: not all of their operations are known
 	steps    int
-	resent   int64 // names whose answers only a request that was sent twice explains
 	since    time.Time
 	failed   [][]metaCall // the operations of names with a violation, for the picture
 }
@@ -124,8 +123,6 @@ func (c *linearizable) Finish() Verdict {
 	case v.Outcome != Holds:
 	case !couldFail:
 		v.Outcome, v.Reason = NotApplicable, "too few topic operations succeeded to contradict each other"
-	case c.resent > 0:
-		v.Reason += fmt.Sprintf("; on %d of them only if a broker sent a request to the controller twice, as Kafka does after a disconnect", c.resent)
 	}
 	v.Measures = append(v.Measures,
 		Measure{Name: "topic names", Seen: int64(len(names))}, Measure{Name: "overlapping pairs", Seen: overlapping},
@@ -144,8 +141,9 @@ func (c *linearizable) name(name string, ops []metaCall) (why string) {
 	}
 	result := c.search(ops)
 	if result == porcupine.Illegal && resends(c.run) {
-		result = c.search(c.attempts(ops))
-		c.resent += int64(btoi(result == porcupine.Ok))
+		if result = c.search(c.attempts(ops)); result == porcupine.Ok {
+			c.onlyIfResent(name, ops)
+		}
 	}
 	switch result {
 	case porcupine.Unknown:

@@ -92,7 +92,7 @@ func BenchmarkMemory(b *testing.B) {
 			runtime.KeepAlive(c)
 		}
 	}
-	for _, e := range catalogue() {
+	for _, e := range ofEveryRun() {
 		b.Run(e.ID, func(b *testing.B) { kept(b, e.make) })
 	}
 	b.Run("all", func(b *testing.B) { kept(b, func(s *shared) Checker { return everyChecker(newOn(s)) }) })

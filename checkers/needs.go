@@ -12,6 +12,19 @@ type evidence struct {
 	lack     string                  // why a run without it is not judged
 	profile  func(*history.Run) bool // whether a run on a profile has it; nil: never
 	attached func(*history.Run) bool // the same for an attached cluster
+	// records are the kinds of operation that a workload must record. A run without that workload
+	// gets no verdict of the checker at all.
+	records []history.PayloadKind
+}
+
+// recordsOf is the evidence of a workload, which it gives on every kind of cluster.
+func recordsOf(kinds ...history.PayloadKind) *evidence {
+	return &evidence{profile: everyRun, attached: everyRun, records: kinds}
+}
+
+// recordedIn reports whether a run has the workloads.
+func (e *evidence) recordedIn(run *history.Run) bool {
+	return e == nil || !slices.ContainsFunc(e.records, func(k history.PayloadKind) bool { return !run.Records(k) })
 }
 
 const (
@@ -35,6 +48,10 @@ var (
 	}
 	latencyBound = &evidence{lack: "how fast this cluster must be is not known; its latency was measured"}
 	nodeMetrics  = &evidence{lack: "the brokers do not report what they use", profile: everyRun}
+	incarnations = &evidence{
+		lack:    "topics are not recreated on a cluster that Soak did not start",
+		profile: everyRun, records: []history.PayloadKind{history.KindIncarnation},
+	}
 	processExits = &evidence{lack: "brokers may be stopped by their owner", profile: everyRun}
 )
 
@@ -51,6 +68,8 @@ func hasBounds(r *history.Run) bool {
 // in reports whether a run has the evidence. Every run has nil.
 func (e *evidence) in(run *history.Run) bool {
 	switch {
+	case !e.recordedIn(run):
+		return false
 	case e == nil || !run.Outside():
 		return true
 	case run.Attached != nil:

@@ -29,7 +29,7 @@ func TestTheManualSaysWhereEachCheckerApplies(t *testing.T) {
 			want := " no "
 			if e.needs.in(runs[0]) {
 				want = " yes "
-			} else if e.needs.in(runs[1]) {
+			} else if e.needs.in(runs[1]) || e.needs.records != nil && (runs[1].Attached == nil || e.needs.attached != nil) {
 				want = " with "
 			}
 			if !strings.HasPrefix(cells[3+i], want) {

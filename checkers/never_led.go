@@ -174,12 +174,9 @@ func (c *recovery) reportIdle(idle []unheeded) {
 		}
 		sentence += ")"
 	}
-	if c.run.HarnessError != "" {
-		c.excused = append(c.excused, sentence+"; the harness failed: "+c.run.HarnessError)
-		return
-	}
 	facts := about(first.p).inEpoch(first.epoch).by(first.Node).overdue(c.failoverBound(), first.to-first.from)
-	c.violate(Violation{Kind: kind, Time: first.from, Nodes: []int32{first.Node}, Facts: facts, Sentence: sentence, Evidence: []string{eventLine(first.event)}})
+	v := Violation{Kind: kind, Time: first.from, Nodes: []int32{first.Node}, Facts: facts, Sentence: sentence, Evidence: []string{eventLine(first.event)}}
+	c.suspect(anomaly{Violation: v, during: window{first.from, first.to}})
 }
 
 // explained reports whether a partition had an elected leader that did not lead, during a fault or

@@ -26,52 +26,35 @@ type repeat struct {
 type noDuplicates struct {
 	violations
 	records *ackedRecords
-	sent    int64              // records of idempotent producers
-	written map[partition]bool // where these may be
+	sent    int64               // records of idempotent producers
+	written map[partition]int64 // where these may be, and when the last send there began
 }
 
 func newNoDuplicates(r *ackedRecords) *noDuplicates {
-	return &noDuplicates{violations: violations{shared: r.shared, id: NoDuplicates}, records: r, written: map[partition]bool{}}
+	return &noDuplicates{violations: violations{shared: r.shared, id: NoDuplicates}, records: r, written: map[partition]int64{}}
 }
 
 func (c *noDuplicates) Operation(op *history.Operation) {
 	if op.Produce != nil && op.Produce.Idempotent {
 		c.sent += int64(op.Produce.Count)
 		if op.Outcome != history.Failed {
-			c.written[partition{Topic: op.Produce.Topic, Number: op.Produce.Partition}] = true
+			p := partition{Topic: op.Produce.Topic, Number: op.Produce.Partition}
+			c.written[p] = max(c.written[p], op.Invoke)
 		}
 	}
 }
 
 // readBack reports whether the final read could have shown a duplicate in a partition.
 func (c *noDuplicates) readBack(p partition) bool {
-	return c.Drains().Highest(p) > 0 && c.exempt()[p].why == ""
+	return c.Drains().Highest(p) > 0 && c.written[p] > c.exempt()[p].until
 }
 
 func (c *noDuplicates) Finish() Verdict {
 	if !c.records.audited.Load() {
 		return Verdict{Checker: c.id, CheckedWhat: "records of idempotent producers", Reason: "acked-records, which reads the logs for it, did not complete"}
 	}
-	found := slices.DeleteFunc(slices.Clone(c.records.repeats), func(r repeat) bool { return c.exempt()[r.partition].why != "" })
-	copies := len(found)
-	found = slices.DeleteFunc(found, func(r repeat) bool {
-		return c.kept.goneBefore(r.partition, min(r.first, r.again), max(r.first, r.again))
-	})
-	forgotten := int64(copies - len(found))
-	all := runs(found, func(first, next *repeat, n int) bool { return next.follows(first, n) })
-	senders := map[partition]map[recordID][]*history.Operation{}
-	for _, run := range all[:min(len(all), maxViolations)] {
-		first := run[0]
-		if senders[first.partition] == nil {
-			senders[first.partition] = map[recordID][]*history.Operation{}
-		}
-		senders[first.partition][recordID{first.producer, first.seq}] = nil
-	}
-	for p, of := range senders {
-		findSenders(c.Operations().Sends(p), of, func(*history.Operation) bool { return true })
-	}
-	for _, run := range all {
-		c.duplicate(&run[0], len(run), senders[run[0].partition][recordID{run[0].producer, run[0].seq}])
+	for _, same := range runs(c.records.repeats, func(first, next *repeat, _ int) bool { return next.partition == first.partition }) {
+		c.partition(same[0].partition, same)
 	}
 	var missing []string
 	if c.sent > 0 {
@@ -81,9 +64,6 @@ func (c *noDuplicates) Finish() Verdict {
 		}
 	}
 	holds := fmt.Sprintf("none of %s of idempotent producers was read at two offsets", plural(c.sent, "record"))
-	if forgotten > 0 {
-		holds += fmt.Sprintf("; %s stored again after retention had deleted the first copy", plural(forgotten, "record"))
-	}
 	v := c.verdict(c.sent, "records of idempotent producers", holds, missing)
 	if v.Outcome != Violated && c.sent == 0 {
 		v.Outcome, v.Reason = NotApplicable, "no producer was idempotent: others may write a record twice"
@@ -95,17 +75,47 @@ func (c *noDuplicates) Finish() Verdict {
 	return v
 }
 
+// partition reports the duplicates of one partition.
+func (c *noDuplicates) partition(p partition, found []repeat) {
+	times := sendTimes{sent: c.Operations().Sends(p)}
+	of := func(r *repeat) (a anomaly) {
+		a.Violation = Violation{Kind: KindDuplicate, Facts: about(p)}
+		a.written = times.record(recordID{r.producer, r.seq}, never)
+		if c.kept.goneBefore(p, min(r.first, r.again), max(r.first, r.again)) {
+			a = a.plead(c.kept.grounds(p))
+		}
+		return a
+	}
+	// No excuse may end within a row.
+	all := runs(found, func(first, next *repeat, n int) bool {
+		a, b := of(first), of(next)
+		until := c.exempt()[p].until
+		return next.follows(first, n) && len(a.pleas) == len(b.pleas) && (a.written <= until) == (b.written <= until)
+	})
+	senders := map[recordID][]*history.Operation{}
+	for _, run := range all {
+		if r := &run[0]; len(senders) < maxViolations && c.unexcused(of(r)) {
+			senders[recordID{r.producer, r.seq}] = nil
+		}
+	}
+	findSenders(times.sent, senders, func(*history.Operation) bool { return true })
+	for _, run := range all {
+		if r := &run[0]; !c.counted(KindDuplicate) {
+			a := of(r)
+			a.Violation, a.count = c.duplicate(r, len(run), senders[recordID{r.producer, r.seq}]), int64(len(run))
+			c.suspect(a)
+		}
+	}
+}
+
 // follows reports whether r is the n-th record of a run of duplicates that begins with first.
 func (r repeat) follows(first *repeat, n int) bool {
 	return r.partition == first.partition && r.producer == first.producer && r.from.node == first.from.node &&
 		r.seq == first.seq+uint64(n) && r.first == first.first+int64(n) && r.again == first.again+int64(n)
 }
 
-// duplicate reports n duplicates in a row, which begin with r.
-func (c *noDuplicates) duplicate(r *repeat, n int, senders []*history.Operation) {
-	if c.counted(KindDuplicate) {
-		return
-	}
+// duplicate words n duplicates in a row, which begin with r.
+func (c *noDuplicates) duplicate(r *repeat, n int, senders []*history.Operation) Violation {
 	what, first, again := fmt.Sprintf("sequence %d", r.seq), fmt.Sprint(r.first), fmt.Sprint(r.again)
 	if n > 1 {
 		last := int64(n) - 1
@@ -132,5 +142,5 @@ func (c *noDuplicates) duplicate(r *repeat, n int, senders []*history.Operation)
 	}
 	cite(&v, source{piece: holding(c.Drains().Pieces(replica{Partition: r.partition, Node: r.from.node}), r.first), node: r.from.node}, r.first)
 	cite(&v, r.from, r.again)
-	c.violate(v)
+	return v
 }

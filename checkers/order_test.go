@@ -32,7 +32,7 @@ func TestADuplicateOfWhatRetentionRemoved(t *testing.T) {
 		reason  string
 		kinds   []string
 	}{
-		{"removed before it was stored again", 500, func(s *ledgerStory) { s.retires(1, 6, 10); again(s); read(s, 6) }, Holds, "1 record stored again after retention had deleted", nil},
+		{"removed before it was stored again", 500, func(s *ledgerStory) { s.retires(1, 6, 10); again(s); read(s, 6) }, Holds, "excused: 1 × duplicate in orders-0 (retention)", nil},
 		{"stored again before it was removed", 500, func(s *ledgerStory) { again(s); s.retires(1, 6, 11); read(s, 6) }, Violated, "sequence 3", []string{KindDuplicate}},
 		{"not removed", 500, func(s *ledgerStory) { s.retires(1, 3, 10); again(s); read(s, 3) }, Violated, "sequence 3", []string{KindDuplicate}},
 		{"removed before it was allowed to go", 60_000, func(s *ledgerStory) { s.retires(1, 6, 10); again(s); read(s, 6) }, Violated, "sequence 3", []string{KindDuplicate}},

@@ -24,6 +24,8 @@ type phantomRead struct {
 	given     map[partition]bool // partitions that consumers read records of
 	throttled map[lane]waits
 	buf       spanBuffer
+	times     sendTimes // of the partition that is judged
+	deleted   deletions // the same
 
 	records, unknown, retired int64
 }
@@ -183,6 +185,7 @@ func (c *phantomRead) audit(t *operationLog, i int, op *history.Operation, s his
 		c.records += step
 		if all {
 			c.retired += step
+			c.deleted.add(step, op.Complete)
 			found = true
 		}
 		wrong := !found && known && len(logs) > 0
@@ -215,9 +218,11 @@ func (c *phantomRead) gone(t *operationLog, i int, s history.Span, offset, count
 	p := partition{Topic: op.Consume.Topic, Number: op.Consume.Partition}
 	seq := s.Seq + uint64(offset-s.Offset)
 	facts := c.answerTo(op).span(offset, count).sentBy(producer{s.Producer, s.Incarnation}, seq, seq+uint64(count)-1)
-	c.report(kind, []int32{op.Node}, facts,
+	v := shownBy(kind, []int32{op.Node}, facts,
 		fmt.Sprintf("%s read %s of %s from offset %d on (producer %d, sequence %d) below the high watermark %d, and %s",
 			op.Client, plural(count, "record"), p, offset, s.Producer, seq, op.Consume.High, what), op)
+	last := recordID{producer{s.Producer, s.Incarnation}, seq + uint64(count) - 1}
+	c.suspect(anomaly{Violation: v, written: min(op.Complete, c.times.record(last, never)), count: count})
 }
 
 // fetchesAtATime is how many fetches are compared with the final logs together. Consumers read on
@@ -268,29 +273,22 @@ func (c *phantomRead) Finish() Verdict {
 	parts := c.Operations().Fetched()
 	c.kept.judge()
 	unclaimed := c.unclaimed(parts)
-	if !c.run.Contract.Unclean {
-		for _, p := range parts {
-			if c.exempt()[p].why != "" {
-				continue
-			}
-			c.partition(p)
-			c.skipped(p)
-		}
+	for _, p := range parts {
+		c.times, c.deleted = sendTimes{sent: c.Operations().Sends(p)}, deletions{}
+		c.partition(p)
+		c.reportDeleted(c.deleted, KindReadGone, p, "consumed record")
+		c.skipped(p)
 	}
+	c.times = sendTimes{}
 	stuck := c.stuck()
 	missing := slices.Clone(stuck)
 	if c.unknown > 0 {
 		missing = append(missing, plural(c.unknown, "record")+" that consumers read, but not every replica was read back there")
 		missing = append(missing, c.shortfalls()...)
 	}
-	holds := fmt.Sprintf("all of %s are in the final log", givenRecords(c.records))
-	if c.retired > 0 {
-		holds += fmt.Sprintf(", except %s that retention had deleted", plural(c.retired, "record"))
-	}
-	if unclaimed != "" {
-		if holds += "; " + unclaimed; c.records == 0 {
-			missing = append(missing, unclaimed)
-		}
+	holds := fmt.Sprintf("all of %s are in the final log", givenRecords(c.records-c.retired))
+	if unclaimed != "" && !c.readAfterLosses(parts) {
+		missing = append(missing, unclaimed)
 	}
 	v := c.verdict(c.records, "records read by consumers", holds, missing)
 	switch {
@@ -303,6 +301,18 @@ func (c *phantomRead) Finish() Verdict {
 		v.Outcome, v.Reason = NotApplicable, "all that consumers read was deleted by retention, or above the high watermark"
 	}
 	return v
+}
+
+// readAfterLosses reports whether consumers read anything that no loss of a log could excuse.
+func (c *phantomRead) readAfterLosses(parts []partition) bool {
+	for _, p := range parts {
+		for _, op := range c.Operations().Fetches(p).All() {
+			if gave(op) && op.Invoke > c.exempt()[p].until {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func givenRecords(n int64) string { return plural(n, "record") + " that consumers read" }

@@ -86,7 +86,7 @@ func TestPhantomRead(t *testing.T) {
 				s.starts(n, "follower", 6, 10, 10, history.CauseFollowed)
 				drained(s, n, true, 10, span(6, 1, 6, 4))
 			}
-		}, Holds, "all of 10 records that consumers read are in the final log, except 6 records that retention had deleted", nil},
+		}, Holds, "all of 4 records that consumers read are in the final log; excused: 6 × read-then-gone in orders-0 (retention)", nil},
 		{"all of it has gone by retention", func(s *story) {
 			s.ages(100)
 			given(s, 10, span(0, 1, 0, 10))

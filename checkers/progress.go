@@ -136,16 +136,19 @@ func (c *progress) gap(f *history.Fault, p partition, g window, bound time.Durat
 	if i := slices.IndexFunc(ops, func(op write) bool { return op.refused }); i >= 0 {
 		g.to = min(g.to, ops[i].invoke)
 	}
-	if len(ops) == 0 || ops[0].invoke > limit || g.to <= c.waits.deadline(g.from, bound) {
+	if len(ops) == 0 || ops[0].invoke > limit || g.to-g.from <= int64(bound) {
 		return false
 	}
-	c.told = append(c.told, g)
+	throttled := c.waits.explain(p, g, bound)
+	if throttled == nil {
+		c.told = append(c.told, g)
+	}
 	took := time.Duration(g.to - g.from).Round(time.Millisecond)
 	facts := lateAfter(f, p, bound, g.from, g.to)
 	facts.Unfinished = !c.ackedAt(g.to)
 	c.late(KindNoWrites, g.from, facts, f.Nodes,
-		fmt.Sprintf("%s: no write was acknowledged for %s, above %s, while %s left a majority healthy", p, took, bound, theFault(f)), []string{c.line(ops[0])})
-	return true
+		fmt.Sprintf("%s: no write was acknowledged for %s, above %s, while %s left a majority healthy", p, took, bound, theFault(f)), []string{c.line(ops[0])}, throttled...)
+	return throttled == nil
 }
 
 // Finish implements Checker.
@@ -166,7 +169,7 @@ func (c *progress) Finish() Verdict {
 		}
 	}
 	slices.SortStableFunc(c.found, func(a, b Violation) int { return cmp.Compare(a.Time, b.Time) })
-	v := c.verdict(c.judged+c.calm, "partitions in lasting faults", fmt.Sprintf("writes went on in every partition while a majority was healthy, %s", plural(c.judged+c.calm, "time")), c.excused)
+	v := c.verdict(c.judged+c.calm, "partitions in lasting faults", fmt.Sprintf("writes went on in every partition while a majority was healthy, %s", plural(c.judged+c.calm, "time")), nil)
 	switch {
 	case v.Outcome != Holds:
 	case !c.mayTrustClocks():

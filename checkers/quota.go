@@ -55,6 +55,15 @@ func (ws waits) deadline(from int64, bound time.Duration) int64 {
 	return end
 }
 
+// explain returns the grounds for a time that missed its bound only because of the waits, else nil.
+func (ws waits) explain(p partition, w window, bound time.Duration) []grounds {
+	if w.to > ws.deadline(w.from, bound) {
+		return nil
+	}
+	held := time.Duration(w.to - w.from - lengthOf(without([]window{w}, ws))).Round(time.Millisecond)
+	return []grounds{{excuseQuota, p.String(), w, fmt.Sprintf("a quota held writes back for %s", held)}}
+}
+
 // quotas counts throttled operations, so that the verdict can name the cause of a slow run.
 type quotas struct {
 	writes, fetches, topicChanges, others int64

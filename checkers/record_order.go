@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"soak/history"
@@ -76,17 +77,8 @@ func (c *recordOrder) Finish() Verdict {
 	c.kept.judge()
 	unclaimed := c.unclaimed(parts)
 	var records int64
-	if !c.run.Contract.Unclean {
-		for _, p := range parts {
-			if c.exempt()[p].why != "" {
-				continue
-			}
-			o := newPartitionOrder(c, p)
-			records += o.records
-			found := o.inLog()
-			o.realTime(found, o.senders(found))
-			o.skipped(found)
-		}
+	for _, p := range parts {
+		records += c.partition(p)
 	}
 	var missing []string
 	holds := fmt.Sprintf("all of %s stand in the order in which they were sent", plural(records, "acknowledged record"))
@@ -94,7 +86,7 @@ func (c *recordOrder) Finish() Verdict {
 	case unclaimed != "" && records == 0:
 		missing = append(missing, unclaimed)
 	case unclaimed != "":
-		holds += "; " + unclaimed
+		holds += "; " + unclaimed + "; records sent after that are not exempt"
 	case records == 0:
 		missing = append(missing, "no record was acknowledged with its offset")
 	}
@@ -112,6 +104,25 @@ func (c *recordOrder) Finish() Verdict {
 		}
 	}
 	return v
+}
+
+// partition judges one partition, and returns the number of its records that are guaranteed. If it
+// may have lost its log, offsets before and after that cannot be compared.
+func (c *recordOrder) partition(p partition) (records int64) {
+	eras := []window{{math.MinInt64, never}}
+	if x := c.exempt()[p]; x.why != "" {
+		eras = []window{{math.MinInt64, x.until}, {x.until, never}}
+	}
+	var o *partitionOrder
+	var all []placed
+	for _, era := range eras {
+		o = newPartitionOrder(c, p, era)
+		found := o.inLog()
+		o.realTime(found, o.senders(found))
+		all = append(all, found...)
+	}
+	o.skipped(all)
+	return o.records
 }
 
 // placed is an operation with the offsets of its first and last record, as acknowledged or as read
@@ -150,11 +161,13 @@ type unlocated struct {
 	count  int32
 }
 
-func newPartitionOrder(c *recordOrder, p partition) *partitionOrder {
+// newPartitionOrder takes the sends that began after the start of an era, up to its end.
+func newPartitionOrder(c *recordOrder, p partition, era window) *partitionOrder {
 	o := &partitionOrder{recordOrder: c, partition: p, sent: c.Operations().Sends(p), index: map[producer]uint32{}, unknown: map[producer][]unlocated{}}
 	o.acked = slices.Grow(o.acked[:0], o.sent.Len())
 	for i, op := range o.sent.All() {
 		switch {
+		case op.Invoke <= era.from || op.Invoke > era.to:
 		case ordered(op):
 			o.records += int64(op.Produce.Count)
 			o.within(i, op)
@@ -190,8 +203,9 @@ func (o *partitionOrder) within(n int, op *history.Operation) {
 			return
 		}
 		op := o.sent.At(n)
-		o.report(KindWithinBatch, nil, o.answerTo(op).at(at, before),
+		v := shownBy(KindWithinBatch, nil, o.answerTo(op).at(at, before),
 			fmt.Sprintf("%s: %s was acknowledged at offset %d and the record sent before it at %d", o.partition, named(producerOf(op.Produce), op.Produce.FirstSeq+uint64(i)), at, before), op)
+		o.suspect(anomaly{Violation: v, written: op.Invoke})
 		break
 	}
 }
@@ -218,13 +232,9 @@ func (o *partitionOrder) senders(found []placed) map[int32]bool {
 		if unknown.set && unknown.who != op.who {
 			unknown = placed{}
 		}
-		switch {
-		case o.misplaced(highest, op) && (op.sure || together(highest, op)):
+		if misplaced(highest, op) && (op.sure || together(highest, op)) && o.disordered(highest, op) ||
+			misplaced(unknown, op) && together(unknown, op) && o.disordered(unknown, op) {
 			told[op.i] = true
-			o.disordered(highest, op)
-		case o.misplaced(unknown, op) && together(unknown, op):
-			told[op.i] = true
-			o.disordered(unknown, op)
 		}
 		if op.sure && (!highest.set || op.first > highest.last) {
 			highest = op
@@ -262,12 +272,8 @@ func (o *partitionOrder) bySequence(n int, of func(uint32) *placed) []uint32 {
 	return order
 }
 
-// misplaced reports whether a producer's later records stand before its earlier ones. That is no fault
-// if retention had deleted the later ones first. A restarted node forgets a producer without records,
-// and stores again what it repeats.
-func (o *partitionOrder) misplaced(earlier, later placed) bool {
-	return earlier.set && later.first <= earlier.last && !o.kept.goneBefore(o.partition, later.last, earlier.first)
-}
+// misplaced reports whether a producer's later records stand before its earlier ones.
+func misplaced(earlier, later placed) bool { return earlier.set && later.first <= earlier.last }
 
 // sortOnce sorts stably, and costs nothing if the numbers are in order already.
 func sortOnce(x []uint32, by func(a, b uint32) int) {
@@ -281,13 +287,21 @@ func together(earlier, later placed) bool {
 	return earlier.complete == 0 || later.invoke < earlier.complete
 }
 
-func (o *partitionOrder) disordered(first, second placed) {
+// disordered reports two operations of a producer in the wrong order, and whether that is a violation.
+func (o *partitionOrder) disordered(first, second placed) bool {
 	if o.counted(KindSendOrder) {
-		return
+		return true
 	}
 	before, at := o.sent.At(int(first.i)), o.sent.At(int(second.i))
-	o.report(KindSendOrder, nil, o.tooEarly(before, at, &second), fmt.Sprintf("%s: %s %s at offset %d, and sequence %d, which was sent before it, at %d",
+	found := anomaly{written: min(first.invoke, second.invoke)}
+	found.Violation = shownBy(KindSendOrder, nil, o.tooEarly(before, at, &second), fmt.Sprintf("%s: %s %s at offset %d, and sequence %d, which was sent before it, at %d",
 		o.partition, named(producerOf(at.Produce), at.Produce.FirstSeq), second.verb(), second.first, before.Produce.FirstSeq+uint64(before.Produce.Count)-1, first.last), before, at)
+	// A restarted node forgets a producer without records, and stores again what it repeats.
+	if o.kept.goneBefore(o.partition, second.last, first.first) {
+		found = found.plead(o.kept.grounds(o.partition))
+	}
+	o.suspect(found)
+	return o.unexcused(found)
 }
 
 // byTime returns the indexes of all acknowledged operations in the order of a time, in the n-th
@@ -338,8 +352,9 @@ func (o *partitionOrder) behind(high, late *placed) {
 		return
 	}
 	highest, op := o.sent.At(int(high.i)), o.sent.At(int(late.i))
-	o.report(KindRealTime, nil, o.tooEarly(highest, op, late), fmt.Sprintf("%s: %s %s at offset %d, though offset %d had been acknowledged before it was sent",
+	v := shownBy(KindRealTime, nil, o.tooEarly(highest, op, late), fmt.Sprintf("%s: %s %s at offset %d, though offset %d had been acknowledged before it was sent",
 		o.partition, named(producerOf(op.Produce), op.Produce.FirstSeq), late.verb(), late.first, high.last), highest, op)
+	o.suspect(anomaly{Violation: v, written: high.invoke})
 }
 
 // tooEarly are the facts of a send whose records stand too early.

@@ -45,9 +45,6 @@ func (o *partitionOrder) skipped(found []placed) {
 		slices.SortStableFunc(ops, func(a, b unlocated) int { return cmp.Compare(a.seq, b.seq) })
 	}
 	for _, g := range gaps {
-		if o.anyFirst && !o.earlier(best, g) {
-			continue
-		}
 		o.skip(best, g, sent[g.by])
 	}
 }
@@ -146,5 +143,10 @@ func (o *partitionOrder) lacks(r replica, g gap, l lack, lost, kept unlocated) {
 	v := shownBy(KindSequenceGap, []int32{r.Node}, facts,
 		fmt.Sprintf("%s: %s %s at offset %d, but the log lacks %s, which the producer had sent %s", o.partition, named(g.by, g.seq), verb, g.Offset, what, earlier), cited...)
 	v.Time = op.Complete
-	o.violate(v)
+	found := anomaly{Violation: v, written: lost.invoke}
+	if o.anyFirst && !o.earlier(r, g) {
+		found = found.plead(grounds{excuseNewProducer, o.partition.String(), window{lost.invoke, op.Complete},
+			"it is the producer's first batch there, and this server accepts any sequence in that"})
+	}
+	o.suspect(found)
 }

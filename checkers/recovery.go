@@ -242,21 +242,10 @@ func (c *recovery) undisturbedBy(faults []*history.Fault, from int64, than *hist
 func theFault(f *history.Fault) string { return fmt.Sprintf("fault %d (%s)", f.ID, f.Plain()) }
 
 // late reports a missed bound.
-func (c *recovery) late(kind string, from int64, facts Facts, nodes []int32, sentence string, evidence []string) {
-	bound := facts.Bound
-	if c.run.HarnessError != "" {
-		c.excused = append(c.excused, sentence+"; the harness failed: "+c.run.HarnessError)
-		return
-	}
-	if stall := c.stalled(from, from+int64(bound)); stall != nil {
-		c.excused = append(c.excused, whileStalled(sentence, stall, c.clock))
-		return
-	}
-	if why := c.starved(from, from+int64(bound)); why != "" {
-		c.excused = append(c.excused, sentence+"; "+why)
-		return
-	}
-	c.violate(Violation{Kind: kind, Time: from + int64(bound), Nodes: nodes, Facts: facts, Sentence: sentence, Evidence: evidence})
+func (c *recovery) late(kind string, from int64, facts Facts, nodes []int32, sentence string, evidence []string, pleas ...grounds) {
+	due := from + int64(facts.Bound)
+	v := Violation{Kind: kind, Time: due, Nodes: nodes, Facts: facts, Sentence: sentence, Evidence: evidence}
+	c.suspect(anomaly{Violation: v, during: window{from, due}}.plead(pleas...))
 }
 
 // outage reports whether a fault separates whole nodes from the others, in a way that failover can
@@ -391,16 +380,22 @@ func (c *recovery) firstWrite(f *history.Fault, p partition) {
 		}
 		inVain = inVain || op.inVain(limit-int64(clientSlack/2), limit)
 	}
+	late := func(shown *write, pleas ...grounds) {
+		c.late(KindWriteLate, f.Healed, lateAfter(f, p, bound, f.Healed, c.nextAck(f.Healed)), nil,
+			fmt.Sprintf("%s: no write was acknowledged within %s after the end of %s", p, bound, theFault(f)), []string{c.line(*shown)}, pleas...)
+	}
 	switch {
 	case first != nil && first.complete <= limit:
 		c.judged++
 		c.slowW = max(c.slowW, time.Duration(first.complete-f.Healed))
+		if first.complete > f.Healed+int64(bound) {
+			late(first, c.waits.explain(p, window{f.Healed, first.complete}, bound)...)
+		}
 	case until < limit || tried == nil || !inVain:
 		c.cut++
 	default:
 		c.judged++
-		c.late(KindWriteLate, f.Healed, lateAfter(f, p, bound, f.Healed, c.nextAck(f.Healed)), nil,
-			fmt.Sprintf("%s: no write was acknowledged within %s after the end of %s", p, bound, theFault(f)), []string{c.line(*tried)})
+		late(tried)
 	}
 }
 
@@ -500,9 +495,9 @@ func (c *recovery) Finish() Verdict {
 		// A leader that never led says the most: it comes first, and so into the verdict's reason.
 		return cmp.Or(cmp.Compare(btoi(b.Kind == KindNeverLed), btoi(a.Kind == KindNeverLed)), cmp.Compare(a.Time, b.Time))
 	})
-	v := c.verdict(c.judged, "recoveries", fmt.Sprintf("every partition recovered in time, %s", plural(c.judged, "time")), c.excused)
+	v := c.verdict(c.judged, "recoveries", fmt.Sprintf("every partition recovered in time, %s", plural(c.judged, "time")), nil)
 	switch {
-	case c.totals.Violations > 0 || len(c.excused) > 0:
+	case v.Outcome != Holds:
 	case !c.mayTrustClocks():
 		v.Outcome, v.Reason = NotApplicable, "a fault changed clocks: the nodes' times cannot be compared"
 	case healed == 0 && len(c.writeFaults()) < len(c.Faults()):

@@ -41,13 +41,17 @@ func (c *recovery) atTheEnd() {
 	}
 	c.judged++
 	lasts := slices.IndexFunc(c.clusterFaults(), func(f *history.Fault) bool { return f.Asked != 0 && f.Healed == 0 })
-	switch {
-	case u.Because != "":
-		c.excused = append(c.excused, u.What+"; "+u.Because)
-	case lasts >= 0:
-		f := c.clusterFaults()[lasts]
-		c.excused = append(c.excused, strings.TrimSuffix(fmt.Sprintf("%s; %s was not healed: %s", u.What, theFault(f), f.Error), ": "))
-	default: // the phase's end belongs to the next one
-		c.late(KindUnrecovered, wait.Start, Facts{}.overdue(time.Duration(wait.End-wait.Start-1), wait.End-wait.Start), nil, u.What, []string{u.What})
+	var pleas []grounds
+	unhealed := func(why string) {
+		pleas = append(pleas, grounds{excuseUnhealed, "the cluster", window{wait.Start, wait.End}, why})
 	}
+	if u.Because != "" {
+		unhealed(u.Because)
+	}
+	if lasts >= 0 {
+		f := c.clusterFaults()[lasts]
+		unhealed(strings.TrimSuffix(fmt.Sprintf("%s was not healed: %s", theFault(f), f.Error), ": "))
+	}
+	// The phase's end belongs to the next one.
+	c.late(KindUnrecovered, wait.Start, Facts{}.overdue(time.Duration(wait.End-wait.Start-1), wait.End-wait.Start), nil, u.What, []string{u.What}, pleas...)
 }

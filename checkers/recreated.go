@@ -8,9 +8,6 @@ import (
 	"soak/history"
 )
 
-// RecreatedTopics is the id of the checker of the workload recreate.
-const RecreatedTopics = "recreated-topics"
-
 // Kinds of violation of recreated-topics.
 const (
 	KindRecordSurvived    = "record-survived"    // it is in a later incarnation than the one that got it
@@ -24,19 +21,11 @@ const (
 // keptIncarnations is how many of a name are held in memory, for the sake of late answers.
 const keptIncarnations = 4
 
-func recreatedRule() RuleEntry {
-	return RuleEntry{Info: Info{ID: RecreatedTopics, Family: RecreatedTopics, Short: "a recreated topic starts afresh",
-		What: "a topic that is created again begins empty at offset 0, takes writes on all its replicas, and keeps them until it is deleted"},
-		Needs: history.KindIncarnation, make: newRecreatedTopics}
-}
-
 // recreatedTopics relies on the order of the history: the clients of a name record one at a time.
 type recreatedTopics struct {
 	violations
 	names map[string]*recreatedName
-	// conflicts wait for the end, when the exempt partitions are known.
-	conflicts []offsetConflict
-	slow      []slowStep // steps that took longer than their bound
+	slow  []slowStep // steps that took longer than their bound
 
 	records, recreations int64
 }
@@ -78,12 +67,6 @@ type witness struct {
 	history.Stamp
 	op    *history.Operation
 	acked bool
-}
-
-type offsetConflict struct {
-	Violation
-	partition partition
-	born      int64
 }
 
 func newRecreatedTopics(s *shared) Checker {
@@ -251,9 +234,9 @@ func (c *recreatedTopics) place(in *incarnation, p partition, offset int64, w wi
 	if first := slices.IndexFunc([]witness{old, w}, func(w witness) bool { return w.acked }); first >= 0 {
 		kind, facts = KindIncarnationLost, facts.by([]witness{old, w}[first].op.Node)
 	}
-	if in.first(kind, p) && len(c.conflicts) < 10*maxViolations {
+	if in.first(kind, p) {
 		sentence := fmt.Sprintf("%s, offset %d: %s, but %s", history.IncarnationName(p.String(), in.id), offset, old.words(), w.words())
-		c.conflicts = append(c.conflicts, offsetConflict{shownBy(kind, knownNodes(old.op, w.op), facts, sentence, old.op, w.op), p, in.creation.Invoke})
+		c.suspect(anomaly{Violation: shownBy(kind, knownNodes(old.op, w.op), facts, sentence, old.op, w.op), written: in.creation.Invoke})
 	}
 }
 
@@ -278,21 +261,10 @@ func (in *incarnation) first(kind string, p partition) bool {
 
 // Finish implements Checker.
 func (c *recreatedTopics) Finish() Verdict {
-	var exempt int64
-	for _, x := range c.conflicts {
-		if why := c.exempt()[x.partition]; c.run.Contract.Unclean || why.why != "" && x.born <= why.until {
-			exempt++
-		} else {
-			c.violate(x.Violation)
-		}
-	}
 	c.stuck()
 	c.earliestFirst()
 	holds := fmt.Sprintf("%s began afresh, and kept %s", plural(c.recreations, "recreated topic"), plural(c.records, "acknowledged record"))
-	if exempt > 0 {
-		holds += fmt.Sprintf("; in %s records changed that were not guaranteed", plural(exempt, "case"))
-	}
-	v := c.verdict(c.recreations, "recreated topics", holds, c.excused)
+	v := c.verdict(c.recreations, "recreated topics", holds, nil)
 	if v.Outcome == Holds && (c.recreations == 0 || c.records == 0) {
 		v.Outcome, v.Reason = NotApplicable, "not enough data: no topic with records was deleted and created again"
 	}

@@ -23,44 +23,41 @@ type slowStep struct {
 	born int64
 }
 
-// mayHaveLost reports whether a partition of an incarnation is exempt.
-func (c *recreatedTopics) mayHaveLost(topic string, born int64) bool {
-	for p, x := range c.exempt() {
-		if p.Topic == topic && born <= x.until {
-			return true
-		}
-	}
-	return false
-}
-
 // stuck reports the steps that outlasted their bound in quiet time, or after the cluster had
 // recovered from the last fault. Noisy simulations have only the latter.
 func (c *recreatedTopics) stuck() {
 	for _, slow := range c.slow {
 		op := slow.op
-		w, took := c.longestCalm(op)
+		w, unstalled := c.longestCalm(op, c.stallTimes())
+		took := unstalled
+		if took <= int64(stepBound) {
+			w, took = c.longestCalm(op, nil)
+		}
 		if took <= int64(stepBound) {
 			continue
 		}
 		p := op.Payload().(*history.IncarnationOp)
-		if p.Step == history.StepVerify && c.mayHaveLost(p.Topic, slow.born) {
-			continue // it waits for records that are rightly gone
-		}
 		sentence := fmt.Sprintf("%s %s for %s without faults", history.IncarnationName(p.Topic, p.TopicID), stuckWords[p.Step], time.Duration(took).Round(time.Second))
 		if op.Error != "" {
 			sentence += ": " + op.Error
 		}
-		if why := c.starved(w.from, w.to); why != "" {
-			c.excused = append(c.excused, sentence+"; "+why)
-			continue
-		}
 		facts := Facts{Topic: p.Topic, Unfinished: op.Outcome != history.OK}.missed(stepBound, took)
-		c.report(KindIncarnationStuck, nil, facts, sentence, op)
+		found := anomaly{Violation: shownBy(KindIncarnationStuck, nil, facts, sentence, op)}
+		if p.Step == history.StepVerify { // it waits for records, which may be rightly gone
+			found.written = slow.born
+		}
+		if g, starved := c.starvation(w); starved {
+			found = found.plead(g)
+		}
+		if stall := stallIn(c.stallWindows(), w); stall != nil && unstalled <= int64(stepBound) {
+			found = found.plead(c.stallGrounds(stall.event))
+		}
+		c.suspect(found)
 	}
 }
 
-// longestCalm is the longest time of an operation without faults, less the machine's stalls.
-func (c *recreatedTopics) longestCalm(op *history.Operation) (longest window, took int64) {
+// longestCalm is the longest time of an operation without faults, less some times.
+func (c *recreatedTopics) longestCalm(op *history.Operation, less []window) (longest window, took int64) {
 	calm := c.quiet()
 	if end := c.run.Phase("drain").Start; end != 0 && c.healedAt(end) {
 		if n := len(calm); n > 0 && calm[n-1].to >= end {
@@ -71,11 +68,7 @@ func (c *recreatedTopics) longestCalm(op *history.Operation) (longest window, to
 	}
 	for _, w := range calm {
 		w = window{max(w.from, op.Invoke), min(w.to, op.Complete)}
-		var length int64
-		for _, part := range without([]window{w}, c.stallWindows()) {
-			length += part.to - part.from
-		}
-		if length > took {
+		if length := lengthOf(without([]window{w}, less)); length > took {
 			longest, took = w, length
 		}
 	}

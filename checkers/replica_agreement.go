@@ -19,6 +19,8 @@ type replicaAgreement struct {
 	violations
 
 	compared, uncompared int64    // number of records
+	guaranteed           int64    // of those compared: no loss of a log could excuse a difference
+	lost                 int64    // of the partition that is judged: below it, offsets may have been used twice
 	never                []string // pairs of replicas without a common record to compare, though enough of each was read
 	pairs, few           int64    // pairs that were compared; pairs with too few records to compare
 }
@@ -82,6 +84,7 @@ func (c *replicaAgreement) compare(a, b replica, of, with []mark) {
 			of, with = of[1:], with[1:]
 			if seen && before[0].chain == x.chain && before[1].chain == y.chain {
 				c.compared += x.at - before[0].at
+				c.guaranteed += int64(btoi(before[0].at >= c.lost)) * (x.at - before[0].at)
 				if x.sum-before[0].sum != y.sum-before[1].sum {
 					c.differ(a, b, before[0].at, x, y)
 				}
@@ -100,13 +103,14 @@ func (c *replicaAgreement) differ(a, b replica, from int64, x, y mark) {
 	v := shownBy(KindReplicasDiffer, []int32{a.Node, b.Node}, about(a.Partition).at(from, x.at-1),
 		fmt.Sprintf("n%d and n%d hold different bytes of %s at the offsets %d to %d, below both their high watermarks", a.Node, b.Node, a.Partition, from, x.at-1), first, second)
 	v.Time = max(first.Complete, second.Complete)
-	c.violate(v)
+	c.suspect(anomaly{Violation: v, written: c.firstSentFrom(a.Partition, from, v.Time)})
 }
 
 // partition compares each replica with the one that was read furthest.
 func (c *replicaAgreement) partition(replicas []replica) {
 	best := slices.MaxFunc(replicas, func(a, b replica) int { return cmp.Compare(c.Drains().Settled(a), c.Drains().Settled(b)) })
 	of := c.marks(best)
+	c.lost = c.reachedBeforeLoss(best.Partition)
 	for _, r := range replicas {
 		if r == best {
 			continue
@@ -146,7 +150,7 @@ func (c *replicaAgreement) Finish() Verdict {
 		all = append(all, p)
 		replicas := c.Drains().Replicas(p)
 		replicated = replicated || len(replicas) > 1
-		if len(replicas) > 1 && !c.run.Contract.Unclean && c.exempt()[p].why == "" {
+		if len(replicas) > 1 {
 			c.partition(replicas)
 		}
 	}
@@ -158,9 +162,6 @@ func (c *replicaAgreement) Finish() Verdict {
 		missing = append(c.shortfalls(), c.never...)
 	}
 	holds := fmt.Sprintf("replicas hold the same bytes, %s compared", plural(c.compared, "record"))
-	if note := c.unclaimed(all); note != "" {
-		holds += "; " + note
-	}
 	v := c.verdict(c.compared, "records compared between replicas", holds, missing)
 	switch {
 	case v.Outcome != Holds:
@@ -175,9 +176,9 @@ func (c *replicaAgreement) Finish() Verdict {
 		v.Outcome, v.Reason = NotApplicable, "no record topic has a second replica"
 	case records && !hashes:
 		v.Outcome, v.Reason = NotApplicable, "the final read recorded no hashes of what it read"
-	case c.compared == 0 && c.kept.moves > 0:
+	case c.guaranteed == 0 && c.kept.moves > 0:
 		v.Outcome, v.Reason = NotApplicable, "retention has left no records to compare"
-	case c.compared == 0:
+	case c.guaranteed == 0:
 		v.Outcome, v.Reason = Inconclusive, "no two replicas could be compared"
 		if c.unclaimed(all) != "" {
 			v.Reason += "; " + c.unclaimed(all)

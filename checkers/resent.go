@@ -11,6 +11,17 @@ import (
 // the second answer, such as "exists already" for the topic that it has just created.
 func resends(run *history.Run) bool { return traitsOf(run).mayResend }
 
+// onlyIfResent reports a name whose answers no order explains, unless a request was sent twice.
+func (c *linearizable) onlyIfResent(name string, ops []metaCall) {
+	var during window
+	for _, op := range answered(ops) {
+		during = during.span(window{op.call, op.ret})
+	}
+	v := Violation{Kind: KindNotLinearizable, Time: during.to, Facts: Facts{Topic: name}, Sentence: "no order explains the answers on " + name}
+	c.suspect(anomaly{Violation: v}.plead(grounds{excuseResent, name, during,
+		"one does if a broker sent a request to the controller twice, as Kafka does after a disconnect"}))
+}
+
 // withLostAttempts adds an attempt without an answer to each answered change. It takes effect
 // between call and answer. The search can always make it void, by placing it right after its twin.
 func withLostAttempts(ops []metaCall) []metaCall {

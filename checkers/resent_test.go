@@ -35,7 +35,7 @@ func TestKafkaMayExecuteATopicOperationTwice(t *testing.T) {
 			s.op(op)
 		}
 		v := feed(newLinearizable(alone(&s.run)), s)
-		if v.Outcome != c.want || c.want == Holds && !strings.Contains(v.Reason, "to the controller twice") {
+		if v.Outcome != c.want || c.want == Holds && !strings.Contains(v.Reason, "excused: 1 × not-linearizable in t (resent-request)") {
 			t.Errorf("%s: %s: %s", c.name, v.Outcome, v.Reason)
 		}
 	}

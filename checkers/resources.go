@@ -212,8 +212,8 @@ func (c *resources) quiet() []window {
 	return quietTime(c.run, c.Faults(), c.loadEnd(), c.run.SessionTimeout+lag+int64(clientSlack))
 }
 
-// settled are a boot's samples in quiet time, without its first minute.
-func settled(all []sample, quiet []window) []sample {
+// warmed are a boot's samples in quiet time, without its first minute.
+func warmed(all []sample, quiet []window) []sample {
 	var out []sample
 	for _, s := range all {
 		if covered(&quiet, s.time) && s.time >= all[0].time+int64(driftWarmUp) {
@@ -341,7 +341,7 @@ func (c *resources) Finish() Verdict {
 		if !c.traits().knownNeeds {
 			break // a heap that grows to its limit, or a file for each segment, would look like a leak
 		}
-		of := settled(c.samples[b], quiet)
+		of := warmed(c.samples[b], quiet)
 		enough := false
 		for i := range resourcesOfNodes {
 			r := &resourcesOfNodes[i]

@@ -56,9 +56,8 @@ type retained struct {
 	floors map[partition]int64
 	starts map[replica]int64
 	moved  map[partition][]move
-	early  []Violation
-	moves  int64    // number of log starts that moved
-	unsure []string // deletions that cannot be judged
+	early  []anomaly // deletions that were not allowed
+	moves  int64     // number of log starts that moved
 }
 
 // startLine is what one replica reported in one boot about the start of its log.
@@ -226,14 +225,6 @@ type basis struct {
 }
 
 func (c *partitionRetention) judge(moves []move) {
-	if c.dropped && !c.topic.KeepsAll() {
-		// In an exempt partition, offsets may have been used twice. The records that retention
-		// deleted may have been older ones than those that were acknowledged there last.
-		for _, m := range moves {
-			c.floors[c.partition] = max(c.floors[c.partition], m.to)
-		}
-		return
-	}
 	lawful := make([]int64, len(moves)) // up to which offset each move was allowed by its own decision
 	gaps := c.eventGaps()
 	unheard := len(gaps) > 0 || !slices.ContainsFunc(moves, func(m move) bool { return m.decided != nil })
@@ -256,15 +247,17 @@ func (c *partitionRetention) judge(moves []move) {
 				c.floors[c.partition] = max(c.floors[c.partition], by)
 			}
 		}
-		switch {
-		case by >= m.to:
-		case !m.own && !c.trusted && len(gaps) > 0 && !c.topic.KeepsAll():
-			// The event of the decision may be missing, and nobody knows by which clock it was
-			// made.
+		if by >= m.to {
+			continue
+		}
+		found := c.tooEarly(m, max(by, m.from))
+		if !m.own && !c.trusted && len(gaps) > 0 && !c.topic.KeepsAll() {
+			// The event of the decision may be missing, and nobody knows by which clock it was made.
+			found = found.plead(grounds{excuseClocks, c.partition.String(), window{to: m.at},
+				"it is not known whether that was allowed: a fault changed clocks, and " + gaps[0]})
+		}
+		if c.early = append(c.early, found); !c.unexcused(found) {
 			c.floors[c.partition] = max(c.floors[c.partition], m.to)
-			c.unsure = append(c.unsure, fmt.Sprintf("whether %s was allowed to delete the offsets %d to %d of %s: a fault changed clocks, and %s", node(m.Node), max(by, m.from), m.to-1, c.partition, gaps[0]))
-		default:
-			c.violate(m, max(by, m.from))
 		}
 	}
 }
@@ -348,8 +341,8 @@ func (c *partitionRetention) index() {
 	slices.SortFunc(c.acked, func(a, b ackedAt) int { return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(a.i, b.i)) })
 }
 
-// violate reports a move that went further than allowed, from the given offset on.
-func (c *partitionRetention) violate(m move, from int64) {
+// tooEarly is a move that went further than allowed, from the given offset on.
+func (c *partitionRetention) tooEarly(m move, from int64) anomaly {
 	v := Violation{Kind: KindRetainedTooShort, Time: m.at, Nodes: []int32{m.Node}}
 	v.Facts = about(c.partition).by(m.Node).span(from, m.to-from)
 	v.Sentence = fmt.Sprintf("%s deleted the offsets %d to %d of %s by %s", node(m.Node), m.from, m.to-1, c.partition, c.clock(m.at))
@@ -386,7 +379,11 @@ func (c *partitionRetention) violate(m move, from int64) {
 		}
 		v.Operations, v.Evidence = append(v.Operations, op.ID), append(v.Evidence, opLine(op))
 	}
-	c.early = append(c.early, v)
+	if t.KeepsAll() {
+		return anomaly{Violation: v}
+	}
+	// If offsets were used twice, older records may have been deleted than those acknowledged last.
+	return anomaly{Violation: v, written: c.firstSentFrom(c.partition, from, c.runnersTime(at))}
 }
 
 // gone is the offset below which retention may have deleted a replica's records: the replica
@@ -398,4 +395,26 @@ func (c *retained) gone(r replica) int64 { return min(c.floors[r.Partition], c.s
 // So a record that is sent again then is stored again.
 func (c *retained) goneBefore(p partition, offset, later int64) bool {
 	return slices.ContainsFunc(c.moved[p], func(m move) bool { return m.read == nil && offset < m.to && m.to <= c.floors[p] && m.end <= later })
+}
+
+// grounds are those for what retention has deleted in a partition.
+func (c *retained) grounds(p partition) grounds {
+	var last int64
+	for _, m := range c.moved[p] {
+		last = max(last, m.at)
+	}
+	return grounds{excuseRetention, p.String(), window{to: last}, fmt.Sprintf("retention was allowed to delete the offsets below %d", c.floors[p])}
+}
+
+// deletions counts the records of a partition that are gone where retention was allowed to delete.
+type deletions struct{ count, first int64 }
+
+func (d *deletions) add(n, at int64) { d.count, d.first = d.count+n, min(cmp.Or(d.first, at), at) }
+
+// reportDeleted reports them as one anomaly, since a night has millions.
+func (l *violations) reportDeleted(d deletions, kind string, p partition, what string) {
+	if d.count > 0 {
+		v := Violation{Kind: kind, Time: d.first, Facts: about(p), Sentence: fmt.Sprintf("%s lacks %s at its start", p, plural(d.count, what))}
+		l.suspect(anomaly{Violation: v, count: d.count}.plead(l.kept.grounds(p)))
+	}
 }

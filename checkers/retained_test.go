@@ -53,7 +53,7 @@ func TestRetentionAccepts(t *testing.T) {
 			for n := int32(1); n <= 3; n++ {
 				s.begins(n, 6)
 			}
-		}, "all of 4 acknowledged records were read back at their offsets; 6 more had been deleted by retention"},
+		}, "all of 4 acknowledged records were read back at their offsets; excused: 6 × lost-prefix in orders-0 (retention)"},
 		{"the newest was old enough by a millisecond", 1049, 0, func(s *ledgerStory) {
 			s.retires(1, 6, 10)
 			s.begins(1, 6)
@@ -93,7 +93,7 @@ func TestRetentionAccepts(t *testing.T) {
 				s.starts(n, "follower", 8, 10, 10, history.CauseFollowed)
 				s.begins(n, 8)
 			}
-		}, "2 acknowledged records were read back at their offsets; 8 more"},
+		}, "2 acknowledged records were read back at their offsets; excused: 8 × lost-prefix"},
 		{"by size first, and then by age", 1000, 400, func(s *ledgerStory) {
 			s.retires(1, 10, 10)
 			for n := int32(1); n <= 3; n++ {

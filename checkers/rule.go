@@ -19,20 +19,17 @@ type Rule interface {
 // Accuse reports a violation with the operations that show it. The last one gives its time.
 type Accuse func(v Violation, by ...*history.Operation)
 
-// RuleEntry is a line of the table of rules.
+// RuleEntry describes a Rule for Register.
 type RuleEntry struct {
 	Info
 	Needs history.PayloadKind // runs whose workloads do not record it have no verdict of this rule
 	New   func(*history.Run, Accuse) Rule
-
-	make func(*shared) Checker // instead of New, for a rule that needs faults or its own verdict
-	also history.PayloadKind   // a second kind that it needs, if any
 }
 
-// rules is the table of the workloads' checkers.
-var rules = slices.Concat(groupRules(), transactionRules(), []RuleEntry{recreatedRule()})
+// registered are the checkers that Register has added to the table.
+var registered []entry
 
-// Register adds a rule to the table, for a test. Call it before any run is judged.
+// Register adds a rule to the table of checkers, for a test. Call it before any run is judged.
 func Register(r RuleEntry) {
 	if r.ID == "" || slices.ContainsFunc(List(), func(old Info) bool { return old.ID == r.ID }) {
 		panic(fmt.Sprintf("checkers: the id %q is empty or taken", r.ID))
@@ -40,33 +37,11 @@ func Register(r RuleEntry) {
 	if !r.Needs.Known() { // no run would ever be judged by it
 		panic(fmt.Sprintf("checkers: %s needs %q, which is not in history's table of payloads", r.ID, r.Needs))
 	}
-	rules = append(rules, r)
-}
-
-// ruleInfos describes the rules for lists.
-func ruleInfos() []Info {
-	var out []Info
-	for _, r := range rules {
-		out = append(out, r.Info)
-	}
-	return out
-}
-
-// rulesOn makes the checkers of a run's workloads.
-func rulesOn(s *shared) []Checker {
-	var out []Checker
-	for _, r := range rules {
-		switch {
-		case !s.run.Records(r.Needs), r.also != "" && !s.run.Records(r.also):
-		case r.make != nil:
-			out = append(out, r.make(s))
-		default:
-			c := &ruleChecker{violations: violations{shared: s, id: r.ID}, holds: r.What}
-			c.rule = r.New(s.run, c.accuse)
-			out = append(out, c)
-		}
-	}
-	return out
+	registered = append(registered, entry{r.Info, recordsOf(r.Needs), func(s *shared) Checker {
+		c := &ruleChecker{violations: violations{shared: s, id: r.ID}, holds: r.What}
+		c.rule = r.New(s.run, c.accuse)
+		return c
+	}})
 }
 
 type ruleChecker struct {

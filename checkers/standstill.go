@@ -150,13 +150,17 @@ const (
 // the bound and clients tried. By the log, enough replicas are in sync. So a refusal with
 // NOT_ENOUGH_REPLICAS is excused only at first, while the leader may not know that yet. If nothing
 // but refusals follows until the end, all of the time is excused.
-func (c *progress) standstill(l lull) (gap window, tried *write, result served) {
+func (c *progress) standstill(p partition, l lull) (gap window, tried *write, result served) {
 	result = wentOn
 	for _, w := range c.silences(l.window) {
 		if w.to-w.from > int64(c.standstillBound()) {
 			switch rest, first := c.triedIn(w); {
 			case first == nil && result == wentOn:
 				result = notJudged
+			case first != nil && c.waits.explain(p, rest, c.standstillBound()) != nil:
+				if c.stoodStill(p, l, rest, first, window{}); result == wentOn {
+					result = notJudged
+				}
 			case first != nil && rest.to-rest.from > gap.to-gap.from:
 				gap, tried, result = rest, first, stoodStill
 			}
@@ -181,7 +185,7 @@ func (c *progress) triedIn(w window) (rest window, first *write) {
 		}
 	}
 	ops, early := within(rest), rest.from+int64(c.standstillBound())-int64(progressSlack)
-	if rest.to <= c.waits.deadline(rest.from, c.standstillBound()) || len(ops) < standstillTries || ops[0].invoke > early {
+	if rest.to-rest.from <= int64(c.standstillBound()) || len(ops) < standstillTries || ops[0].invoke > early {
 		return rest, nil
 	}
 	if rest != w && !slices.ContainsFunc(ops, func(op write) bool { return !op.refused }) {
@@ -197,7 +201,7 @@ func (c *progress) standstills(p partition, states []isrAt, calm, all []lull) {
 		if !c.inSync(l, states) {
 			continue
 		}
-		switch gap, tried, result := c.standstill(l); result {
+		switch gap, tried, result := c.standstill(p, l); result {
 		case notJudged:
 			c.cut++
 		case wentOn:
@@ -207,29 +211,28 @@ func (c *progress) standstills(p partition, states []isrAt, calm, all []lull) {
 			if c.reported(gap) {
 				return
 			}
-			if sentence := c.stillness(p, l, gap); c.run.HarnessError != "" {
-				c.excused = append(c.excused, sentence+"; the harness failed: "+c.run.HarnessError)
-			} else if why := c.starved(gap.from, gap.to); why != "" {
-				c.excused = append(c.excused, sentence+"; "+why)
-			} else {
-				facts := about(p).missed(c.standstillBound(), gap.to-gap.from)
-				facts.Unfinished = !c.ackedAt(gap.to)
-				c.violate(Violation{Kind: KindStandstill, Time: gap.from + int64(c.standstillBound()), Nodes: l.broken, Facts: facts, Sentence: sentence, Evidence: []string{c.line(*tried)}})
-			}
+			c.stoodStill(p, l, gap, tried, window{gap.from + 1, gap.to - 1}) // a stall may end where it begins
 			return
 		}
 	}
 	for _, l := range all {
-		if !c.inSync(l, states) {
+		if !c.inSync(l, states) || slices.ContainsFunc(calm, func(x lull) bool { return x.window == l.window }) {
 			continue
 		}
-		if gap, _, result := c.standstill(l); result == stoodStill && !c.reported(gap) {
-			if stall := c.stalled(gap.from, gap.to); stall != nil {
-				c.excused = append(c.excused, whileStalled(c.stillness(p, l, gap), stall, c.clock))
-				return
-			}
+		if gap, tried, result := c.standstill(p, l); result == stoodStill && !c.reported(gap) && c.stalled(gap.from, gap.to) != nil {
+			c.stoodStill(p, l, gap, tried, gap)
+			return
 		}
 	}
+}
+
+// stoodStill reports a time without a write.
+func (c *progress) stoodStill(p partition, l lull, gap window, tried *write, during window) {
+	bound := c.standstillBound()
+	facts := about(p).missed(bound, gap.to-gap.from)
+	facts.Unfinished = !c.ackedAt(gap.to)
+	v := Violation{Kind: KindStandstill, Time: gap.from + int64(bound), Nodes: l.broken, Facts: facts, Sentence: c.stillness(p, l, gap), Evidence: []string{c.line(*tried)}}
+	c.suspect(anomaly{Violation: v, during: during}.plead(c.waits.explain(p, gap, bound)...))
 }
 
 // reported reports whether a time without a write was already reported for a single fault

@@ -3,7 +3,6 @@ package checkers
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -21,9 +20,10 @@ type pressure struct {
 	percent int64
 }
 
-// metric keeps the pressure for other servers. The reference broker reports its own stalls.
+// metric keeps the pressure. Reports of stalls do not replace it: a node that gets a tenth of a
+// core is slow all the time, and never stands still.
 func (s *shared) metric(m *history.Metric) {
-	if m.CPUPressure > 0 && !s.traits().nodeEvents {
+	if m.CPUPressure > 0 {
 		s.pressures = append(s.pressures, pressure{window{m.Time - m.Interval, m.Time}, int64(m.CPUPressure)})
 	}
 }
@@ -41,27 +41,37 @@ func (s *shared) meanPressure(w window) int64 {
 	return sum / max(1, w.to-w.from)
 }
 
-// starved says how the machine lacked processors during a time, "" if it did not.
-func (s *shared) starved(from, to int64) string {
+// starvation finds that the machine lacked processors during a time.
+func (s *shared) starvation(w window) (grounds, bool) {
+	g := grounds{excuse: excuseStarvation, place: "the machine", window: w}
 	if s.run.Version == firstOutside {
-		return s.slowStart(from, to)
+		g.why = s.slowStart(w.from, w.to)
+	} else if mean := s.meanPressure(w); mean >= starvedPressure {
+		g.why = fmt.Sprintf("the machine was starved meanwhile (CPU pressure %d %%): stop other work on it, or use more cores", mean)
 	}
-	if mean := s.meanPressure(window{from, to}); mean >= starvedPressure {
-		return fmt.Sprintf("the machine was starved meanwhile (CPU pressure %d %%): %s", mean, starvedAdvice)
-	}
-	return ""
+	return g, g.why != ""
 }
 
-const starvedAdvice = "stop other work on it, or use more cores"
+func (s *shared) findStarvation(a *anomaly) (grounds, bool) {
+	if a.during == (window{}) {
+		return grounds{}, false
+	}
+	return s.starvation(a.during)
+}
 
-// unstarved leaves out the seconds whose operations failed on a starved machine.
-func (s *shared) unstarved(seconds map[int64]*tally) map[int64]*tally {
-	const before = 5 // seconds: a short peak is no excuse
-	out := maps.Clone(seconds)
-	maps.DeleteFunc(out, func(at int64, t *tally) bool {
-		return t.failed > 0 && s.meanPressure(window{(at - before) * nanosOfSecond, t.until}) >= starvedPressure
-	})
-	return out
+// starvedBefore is starvation for an operation, which also suffers from the backlog of the seconds
+// before it. A short peak is no excuse then.
+func (s *shared) starvedBefore(w window) (grounds, bool) {
+	const backlog = 5 * nanosOfSecond
+	if len(s.pressures) == 0 {
+		return grounds{}, false
+	}
+	return s.starvation(window{w.from - backlog, w.to})
+}
+
+func (s *shared) starved(from, to int64) string {
+	g, _ := s.starvation(window{from, to})
+	return g.why
 }
 
 // slowStart stands in for the pressure in runs that were stored without it. It looks for a start of

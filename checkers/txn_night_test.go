@@ -18,7 +18,7 @@ func judgeTransactions(t *testing.T, count int) (most int64) {
 	defer b.Close()
 	in := newIntake(&s.run, b)
 	f := newFeeder(in, nil)
-	for _, r := range transactionRules() {
+	for _, r := range entriesOf(TxnAtomic, ReadCommitted, ProducersFenced, TxnHanging, ExactlyOnce) {
 		f.guards = append(f.guards, &guard{checker: r.make(in.shared)})
 	}
 	base, copied := heap(), int64(0)

@@ -134,7 +134,7 @@ func (c *readCommitted) waited(at *readerPosition, unread sighting) (all, calm i
 	var quiet []window
 	if len(c.run.Noise) == 0 {
 		quiet = undisturbed(c.run, faultTimes(c.hindering(history.RequestFetch)), offers[len(offers)-1].at, int64(readerRecovery))
-		quiet = without(quiet, c.stallWindows())
+		quiet = without(quiet, c.stallTimes())
 	}
 	served, servedInQuiet := servedSeconds{}, servedSeconds{}
 	for _, o := range offers {

@@ -1,7 +1,6 @@
 package checkers
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -588,18 +587,5 @@ func TestAnEndTxnThatCameBeforeTheTransactionWasOpenIsNotBlamed(t *testing.T) {
 	v := s.verdicts(nil)[TxnAtomic]
 	if wants(t, v, Violated, "is torn", KindTorn); strings.Contains(v.Reason, "EndTxn") {
 		t.Error(v.Reason)
-	}
-}
-
-func TestTheManualStatesEachGuaranteeOfTransactions(t *testing.T) {
-	data, err := os.ReadFile("../docs/checkers.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	page := strings.Join(strings.Fields(string(data)), " ")
-	for _, r := range transactionRules() {
-		if len(r.Short) > 42 || !strings.Contains(page, "| "+r.Short+" |") || !strings.Contains(page, "## "+r.ID+" "+strings.ToUpper(r.What[:1])+r.What[1:]) {
-			t.Errorf("docs/checkers.md lacks the row or the section of %s, or its Short is too long", r.ID)
-		}
 	}
 }

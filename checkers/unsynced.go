@@ -1,8 +1,8 @@
 package checkers
 
 import (
+	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -23,13 +23,14 @@ import (
 // This relies on the nodes' own events, which metadata-agreement and epoch-monotonic check.
 type exemption struct {
 	why    string
+	from   int64 // the first fault that may have cost records
 	until  int64 // records that are sent later are guaranteed again
 	erased bool  // by the loss of a disk, whatever was synced (erased.go)
 }
 
 // unsynced lists the exempt partitions. A registration counts only if the fault struck the node
-// since its last one. Others are normal restarts, which lose nothing. If clocks were changed,
-// before and after cannot be told apart.
+// since its last one. Others are normal restarts, which lose nothing. If clocks were changed, any
+// registration counts, and the clients' clock gives the end.
 func (s *shared) unsynced() map[partition]exemption {
 	out := s.erased()
 	var losses []*history.Fault // faults that may have cost a node its unsynced records
@@ -71,13 +72,60 @@ func (s *shared) unsynced() map[partition]exemption {
 			if x.why == "" {
 				x.why = fmt.Sprintf("%s was the last in-sync replica of %s when it came back after fault %d, %s", node(id), p, losses[i].ID, losses[i].Plain())
 			}
+			x.from = min(cmp.Or(x.from, never), losses[i].Asked)
 			if x.until = max(x.until, now); !trusted {
-				x.until = math.MaxInt64
+				x.until = s.servesAgain(p, id, losses)
 			}
 			out[p] = x
 		}
 	})
 	return out
+}
+
+// servesAgain is when a partition had first acknowledged a send that began after the last of a
+// node's losses was healed. The node had registered by then.
+func (s *shared) servesAgain(p partition, id int32, losses []*history.Fault) int64 {
+	var healed int64
+	for _, f := range losses {
+		if slices.Contains(f.Nodes, id) {
+			healed = max(healed, cmp.Or(f.Healed, never))
+		}
+	}
+	first := int64(never)
+	for _, op := range s.Operations().Sends(p).All() {
+		if ordered(op) && op.Invoke > healed {
+			first = min(first, op.Complete)
+		}
+	}
+	return first
+}
+
+// mayRewind reports whether a partition may lose the end of its log, and use offsets again.
+func (s *shared) mayRewind(p partition) bool {
+	return s.run.Contract.Unclean || s.exempt()[p].why != ""
+}
+
+func (s *shared) findUnsynced(a *anomaly) (grounds, bool) { return s.findExempt(a, false) }
+
+func (s *shared) findErased(a *anomaly) (grounds, bool) { return s.findExempt(a, true) }
+
+// findExempt covers an anomaly that rests on records which its partition may have lost. If it
+// names only a topic, any partition of that counts.
+func (s *shared) findExempt(a *anomaly, erased bool) (g grounds, found bool) {
+	if a.written == 0 {
+		return g, false
+	}
+	var first partition
+	for p, x := range s.exempt() {
+		there := p.Topic == a.Facts.Topic && (a.Facts.Partition == nil || p.Number == *a.Facts.Partition)
+		if there && x.erased == erased && a.written <= x.until && (!found || p.Compare(first) < 0) {
+			first, found = p, true
+		}
+	}
+	if found {
+		g = grounds{place: first.String(), window: window{to: s.exempt()[first].until}, why: s.unclaimed([]partition{first})}
+	}
+	return g, found
 }
 
 // unclaimed says in one sentence which partitions are exempt; "" if none is.

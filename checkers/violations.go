@@ -23,8 +23,9 @@ type violations struct {
 	found    []Violation
 	totals   Totals
 	excused  []string // what would be violations, but for a reason that is named
-	attached int      // how many violations of found have their faults set
-	among    int      // of how many faults
+	rulings  rulings
+	attached int // how many violations of found have their faults set
+	among    int // of how many faults
 }
 
 func (l *violations) ID() string { return l.id }
@@ -38,7 +39,11 @@ func (l *violations) Fault(*history.Fault) {}
 // inspect sees every violation that is reported. Tests set it once, to check the facts of all.
 var inspect = func(checker string, v Violation) {}
 
-func (l *violations) violate(v Violation) {
+// violate reports an anomaly of which only the violation is known (excuse.go).
+func (l *violations) violate(v Violation) { l.suspect(anomaly{Violation: v}) }
+
+// convict records an anomaly that nothing excuses.
+func (l *violations) convict(v Violation) {
 	inspect(l.id, v)
 	l.tally(v.Kind, 1)
 	if len(l.found) < maxViolations {
@@ -111,9 +116,11 @@ func touches(f *history.Fault, at int64) bool {
 }
 
 // verdict is Violated, with the first violation as its reason, else Inconclusive with the reasons given,
-// else Holds.
+// else Holds. It names what was excused.
 func (l *violations) verdict(checked int64, what, holds string, missing []string) Verdict {
-	v := Verdict{Checker: l.id, Checked: checked, CheckedWhat: what, Violations: l.Violations(), Totals: l.totals}
+	l.settle()
+	v := Verdict{Checker: l.id, Checked: checked, CheckedWhat: what, Violations: l.Violations(), Totals: l.totals, Excused: l.rulings.all()}
+	missing = append(l.rulings.doubts(v.Excused), missing...)
 	switch {
 	case l.totals.Violations > 0:
 		v.Outcome, v.Reason = Violated, l.found[0].Sentence
@@ -127,7 +134,7 @@ func (l *violations) verdict(checked int64, what, holds string, missing []string
 			v.Missing = abridged(missing, maxMissing)
 		}
 	default:
-		v.Outcome, v.Reason = Holds, holds
+		v.Outcome, v.Reason = Holds, holds+toleratedWords(v.Excused)
 	}
 	return v
 }

@@ -1,0 +1,154 @@
+package checkers
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"soak/history"
+)
+
+// countedSecond is a second of quiet time.
+type countedSecond struct {
+	window
+	tally
+	dragged bool // a failure of an earlier second that is not counted may have taken these with it
+}
+
+// share counts the operations of one kind in quiet time.
+type share []countedSecond
+
+func (s share) sum() (all, failed int64, first *history.Operation) {
+	for i := range s {
+		if all, failed = all+s[i].all, failed+s[i].failed; first == nil && s[i].failed > 0 {
+			first = s[i].first
+		}
+	}
+	return all, failed, first
+}
+
+func (s share) tooHigh() bool {
+	all, failed, _ := s.sum()
+	return all >= quietAttempts && failed*100 > all*quietErrors
+}
+
+// shareIn takes the seconds that lie in quiet time with all their failures. A producer that gives a
+// batch up gives up all behind it. Other servers are slow enough for a batch from outside calm time
+// to drag later ones with it.
+func shareIn(seconds map[int64]*tally, quiet, calm []window) (out share) {
+	var dragged int64
+	for _, at := range slices.Sorted(maps.Keys(seconds)) {
+		t := seconds[at]
+		w := window{at * nanosOfSecond, max((at+1)*nanosOfSecond, t.until)}
+		if inside(quiet, w) {
+			out = append(out, countedSecond{w, *t, w.from <= dragged})
+		}
+		if !inside(calm, w) {
+			dragged = max(dragged, t.until)
+		}
+	}
+	return out
+}
+
+// A pardon takes what one excuse explains out of a second, and returns its grounds.
+type pardon func(*countedSecond) (grounds, bool)
+
+// pardons are tried in this order.
+func (c *errorsQuiet) pardons(kind string, cold window, stalls []stallWindow) []pardon {
+	moves := int64(quietMoves)
+	return []pardon{
+		func(s *countedSecond) (grounds, bool) {
+			n := s.throttled
+			s.all, s.failed = s.all-n, s.failed-n
+			return grounds{excuseQuota, kind, s.window, "a quota refused them, or used up their time"}, n > 0
+		},
+		func(s *countedSecond) (grounds, bool) {
+			if !c.traits().mayWarmUp || s.from >= cold.to && !s.dragged {
+				return grounds{}, false
+			}
+			return grounds{excuseWarmUp, kind, s.window, "the server was cold, or clients gave up what they had sent before"}, s.leaveOut()
+		},
+		func(s *countedSecond) (grounds, bool) {
+			if stall := stallIn(stalls, window{s.from + 1, s.to - 1}); stall != nil {
+				return c.stallGrounds(stall.event), s.leaveOut()
+			}
+			return grounds{}, false
+		},
+		func(s *countedSecond) (grounds, bool) {
+			n := min(s.moved, moves)
+			s.failed, moves = s.failed-n, moves-n
+			return grounds{excuseLeaderMove, kind, s.window, "a former leader refused them"}, n > 0
+		},
+	}
+}
+
+// leaveOut empties a second, and reports whether it had failures.
+func (s *countedSecond) leaveOut() bool {
+	failed := s.failed > 0
+	s.tally = tally{}
+	return failed
+}
+
+// apply returns the grounds for all seconds that a pardon has changed.
+func (s share) apply(p pardon) (pleas []grounds) {
+	for i := range s {
+		switch g, changed := p(&s[i]); {
+		case !changed:
+		case pleas == nil:
+			pleas = []grounds{g}
+		default:
+			pleas[0].window = pleas[0].span(g.window)
+		}
+	}
+	return pleas
+}
+
+// judgeShare reports a kind of which too many operations failed. It returns how many were judged,
+// and how many of these failed without an excuse.
+func (c *errorsQuiet) judgeShare(kind string, stalls []stallWindow) (all, failed int64) {
+	quiet := c.quietFor(c.sends[kind]...)
+	if len(quiet) == 0 {
+		return 0, 0
+	}
+	calm, cold := c.calmFor(kind)
+	s := shareIn(c.of[kind], quiet, calm)
+	found, raw := tooManyFailed(kind, s), s.tooHigh()
+	var decisive []grounds // those without which the share is too high
+	for _, p := range c.pardons(kind, cold, stalls) {
+		before := s.tooHigh()
+		if pleas := s.apply(p); before && pleas != nil {
+			decisive = pleas
+		}
+	}
+	all, failed, _ = s.sum()
+	switch {
+	case s.tooHigh():
+		found = tooManyFailed(kind, s)
+		starved := s.apply(func(x *countedSecond) (g grounds, is bool) {
+			if x.failed > 0 {
+				if g, is = c.starvedBefore(x.window); is {
+					x.failed = 0
+				}
+			}
+			return g, is
+		})
+		if !s.tooHigh() {
+			found = found.plead(starved...)
+		}
+		c.suspect(found)
+	case raw && decisive != nil:
+		c.suspect(found.plead(decisive...))
+	}
+	return all, failed
+}
+
+func tooManyFailed(kind string, s share) anomaly {
+	all, failed, first := s.sum()
+	if first == nil {
+		return anomaly{}
+	}
+	sentence := fmt.Sprintf("%d of %d %s failed in fault-free time, more than %d %%; the first: %s",
+		failed, all, kind, quietErrors, cmp.Or(first.Error, string(first.Outcome)))
+	return anomaly{Violation: shownBy(KindFailingInQuiet, nil, Facts{}, sentence, first)}
+}

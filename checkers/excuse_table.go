@@ -1,0 +1,185 @@
+package checkers
+
+import (
+	"slices"
+	"sync"
+)
+
+// Excuse names a reason for which an anomaly may be no violation. docs/checkers.md lists them.
+type Excuse string
+
+const (
+	excuseUnsynced       Excuse = "unsynced-loss"
+	excuseDiskLoss       Excuse = "disk-loss"
+	excuseCoordinatorLog Excuse = "coordinator-log-lost"
+	excuseUnclean        Excuse = "unclean-elections"
+	excuseWeakAcks       Excuse = "weak-acks"
+	excuseRetention      Excuse = "retention"
+	excuseClocks         Excuse = "changed-clocks"
+	excuseHistoryCut     Excuse = "history-cut"
+	excuseQuota          Excuse = "quota"
+	excuseLeaderMove     Excuse = "leader-move"
+	excuseWarmUp         Excuse = "warm-up"
+	excuseDisturbed      Excuse = "disturbed-server"
+	excuseResent         Excuse = "resent-request"
+	excuseNewProducer    Excuse = "unknown-producer"
+	excuseHarness        Excuse = "harness-failure"
+	excuseUnhealed       Excuse = "not-healed"
+	excuseStall          Excuse = "stall"
+	excuseStarvation     Excuse = "cpu-starvation"
+)
+
+// kinds are kinds of anomaly: values of Violation.Kind.
+type kinds []string
+
+// excuseEntry is one excuse, with what it makes of each kind of anomaly.
+type excuseEntry struct {
+	Excuse
+	means, place, until string // for the manual: its evidence, where it applies, and when it ends
+	// find looks for grounds that cover an anomaly. If it is nil, only a checker can plead them.
+	find func(*shared, *anomaly) (grounds, bool)
+
+	tolerated, inconclusive kinds
+}
+
+// excuseTable is the only place that says what is excused. Of two excuses with the same ruling, the
+// first is named.
+func excuseTable() []excuseEntry {
+	lost := kinds{"lost-prefix", "lost-middle", "lost-tail", "lost-overwritten", "lost-truncated"}
+	reordered := kinds{KindSendOrder, KindRealTime, KindWithinBatch, KindSequenceGap}
+	// What follows when a log loses its end, and its offsets are used again.
+	rewound := slices.Concat(lost, reordered, kinds{
+		KindReplicasDiffer, KindReadGone, KindReadChanged, KindReadSkipped,
+		KindHighBack, KindStartBack, KindLeaderShort, KindIncarnationLost, KindIncarnationForked,
+	})
+	destroyed := slices.Concat(rewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck})
+	late := kinds{
+		KindFailoverLate, KindWriteLate, KindISRLate, KindAnswerLate, KindCoreNotServing, KindUnrecovered,
+		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindSlowInQuiet,
+	}
+	idle := kinds{KindNeverLed, KindNeverFollowed}
+	ofGroups := kinds{
+		KindOffsetLost, KindOffsetWentBack, KindOffsetUncommitted, KindTwoOwners, KindStaleCommit,
+		KindNotDelivered, KindDeliveryOrder, KindGroupStuck, KindGroupRefused, KindUnassigned,
+	}
+	ofTransactions := kinds{
+		KindTorn, KindCommitLost, KindAbortedVisible, KindTxnDuplicate, KindTxnOffsetLost, KindTxnOffsetAborted,
+		KindAbortedRead, KindEarlyRead, KindCommittedGone, KindCommitSkipped, KindFencedCommit,
+		KindProducerEpochBack, KindHanging, KindTxnOverdue, KindCopiedTwice, KindNotCopied, KindCopiedAhead,
+	}
+	return []excuseEntry{
+		{
+			Excuse: excuseRetention, means: "retention was allowed to delete the records, or the first copy of a duplicate",
+			place: "a partition", until: "the last deletion",
+			tolerated: kinds{"lost-prefix", KindReadGone, KindDuplicate, KindSendOrder},
+		},
+		{
+			Excuse: excuseUnsynced, means: "with `flush: none`, the last in-sync replica lost what it had not synced",
+			place: "a partition", until: "that replica is back",
+			find: (*shared).findUnsynced, tolerated: destroyed,
+		},
+		{
+			Excuse: excuseDiskLoss, means: "every replica that was in sync or eligible to lead lost its disk",
+			place: "a partition", until: "those replicas are back",
+			find: (*shared).findErased, tolerated: destroyed,
+		},
+		{
+			Excuse: excuseCoordinatorLog, means: "the same happened to a partition of a coordinator's log",
+			place: "that log", until: "those replicas are back",
+			find: (*shared).findErasedCoordinator, inconclusive: slices.Concat(ofGroups, ofTransactions),
+		},
+		{
+			Excuse: excuseUnclean, means: "the run's contract allows unclean elections",
+			place: "a partition", until: "the run ends",
+			find: (*shared).findUnclean, tolerated: rewound,
+		},
+		{
+			Excuse: excuseWeakAcks, means: "the run's contract has no `acks=all`",
+			place: "a partition", until: "the run ends",
+			find: (*shared).findWeakAcks, tolerated: lost,
+		},
+		{
+			Excuse: excuseClocks, means: "a fault changed clocks, and the leader's decision to delete is among missing events",
+			place: "a partition", until: "the deletion",
+			inconclusive: kinds{KindRetainedTooShort},
+		},
+		{
+			Excuse: excuseHistoryCut, means: "operations are missing at the end of the history",
+			place: "the history", until: "the run ends",
+			find: (*shared).findHistoryCut, inconclusive: kinds{KindPhantom},
+		},
+		{
+			Excuse: excuseResent, means: "a Kafka broker may send a topic operation to the controller twice",
+			place: "a topic name", until: "the last response",
+			tolerated: kinds{KindNotLinearizable},
+		},
+		{
+			Excuse: excuseNewProducer, means: "other servers accept any first sequence from a producer that they do not know",
+			place: "a partition", until: "the producer's first batch",
+			tolerated: kinds{KindSequenceGap},
+		},
+		{
+			Excuse: excuseQuota, means: "a broker asked the client to wait",
+			place: "a partition, or a kind of operation", until: "the wait ends",
+			tolerated: kinds{KindWriteLate, KindNoWrites, KindStandstill, KindFailingInQuiet},
+		},
+		{
+			Excuse: excuseLeaderMove, means: "a former leader refused, at most 9 times",
+			place: "a kind of operation", until: "the last refusal",
+			tolerated: kinds{KindFailingInQuiet},
+		},
+		{
+			Excuse: excuseWarmUp, means: "another server is cold, or clients give up what they sent before",
+			place: "a kind of operation", until: "10 s into the load, or those batches are given up",
+			tolerated: kinds{KindFailingInQuiet},
+		},
+		{
+			Excuse: excuseDisturbed, means: "a coordinator, or a server other than Kafka that Soak started, has no better error code during a fault",
+			place: "a node", until: "quiet time begins",
+			tolerated: kinds{KindUnexpected},
+		},
+		{
+			Excuse: excuseHarness, means: "Soak itself failed",
+			place: "the run", until: "the run ends",
+			find: (*shared).findHarnessFailure, inconclusive: slices.Concat(late, idle, kinds{KindFailingInQuiet}),
+		},
+		{
+			Excuse: excuseUnhealed, means: "a fault was not healed, or something else that is named kept the cluster from recovering",
+			place: "the cluster", until: "the run ends",
+			inconclusive: kinds{KindUnrecovered},
+		},
+		{
+			Excuse: excuseStall, means: "the machine, its disk or a node without a fault [stalled](troubleshooting.md#the-machine-stalls)",
+			place: "the machine, or that node", until: "the stall ends",
+			find: (*shared).findStall, tolerated: kinds{KindFailingInQuiet},
+			inconclusive: slices.Concat(late, kinds{KindNotPreferred, KindIncarnationStuck}),
+		},
+		{
+			Excuse: excuseStarvation, means: "the mean CPU pressure was 80 % or more while the time was lost",
+			place: "the machine", until: "the pressure falls",
+			find:         (*shared).findStarvation,
+			inconclusive: slices.Concat(late, idle, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck}),
+		},
+	}
+}
+
+// excuseRow is one cell of the table.
+type excuseRow struct {
+	excuse *excuseEntry
+	ruling Ruling
+}
+
+// rowsByKind is the table, by kind of anomaly.
+var rowsByKind = sync.OnceValue(func() map[string][]excuseRow {
+	out, table := map[string][]excuseRow{}, excuseTable()
+	for i := range table {
+		e := &table[i]
+		for _, kind := range e.tolerated {
+			out[kind] = append(out[kind], excuseRow{e, RulingTolerated})
+		}
+		for _, kind := range e.inconclusive {
+			out[kind] = append(out[kind], excuseRow{e, RulingInconclusive})
+		}
+	}
+	return out
+})
