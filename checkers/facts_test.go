@@ -19,7 +19,7 @@ var factsOfKinds = map[string][]string{
 	"group":                           {KindNoGeneration},
 	"group partition":                 {KindOffsetWentBack, KindTwoOwners},
 	"group partition offsets":         {KindOffsetLost, KindOffsetUncommitted, KindStaleCommit, KindDeliveryOrder},
-	"group partition offsets records": {KindNotDelivered},
+	"group partition offsets records": {KindNotDelivered, KindDeliveryWrong, KindDeliveryCorrupt},
 	"group partition bound took":      {KindGroupStuck, KindGroupRefused, KindUnassigned},
 
 	"transaction": {

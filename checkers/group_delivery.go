@@ -12,11 +12,13 @@ import (
 
 // The violations of group-delivery.
 const (
-	KindNotDelivered  = "not-delivered"
-	KindDeliveryOrder = "delivery-order"
+	KindNotDelivered    = "not-delivered"
+	KindDeliveryOrder   = "delivery-order"
+	KindDeliveryWrong   = "delivery-wrong"   // another record belongs at that offset, or none
+	KindDeliveryCorrupt = "delivery-corrupt" // nobody wrote the record to that partition
 )
 
-// groupDelivery compares what members processed with what was acknowledged and committed.
+// groupDelivery compares what members processed with what was acknowledged, committed and stored.
 type groupDelivery struct {
 	violations
 	groups  map[string]*groupDeliveries
@@ -24,6 +26,7 @@ type groupDelivery struct {
 	rewinds map[groupPartition]*rewinds
 
 	checked, gone int64
+	contents      contents
 	missing       []string
 }
 
@@ -73,6 +76,7 @@ func (c *groupDelivery) Operation(op *history.Operation) {
 		g, at := c.group(p.Group), partitionOf(p.TopicPartition)
 		g.members, g.delivered[at] = true, g.delivered[at].with(p.From, p.To)
 		c.follow(op, p)
+		c.corrupt(op, p)
 	case *history.OffsetFetchOp:
 		for _, o := range p.Offsets {
 			if p.Final && offsetOK(o) {
@@ -105,9 +109,14 @@ func (c *groupDelivery) Finish() Verdict {
 	for _, at := range slices.SortedFunc(maps.Keys(c.rewinds), groupPartition.compare) {
 		c.rewound(at, c.rewinds[at])
 	}
+	c.kept.judge()
 	var groups int64
 	for _, name := range slices.Sorted(maps.Keys(c.groups)) {
-		if g := c.groups[name]; g.members && !c.attemptsMissing() {
+		g := c.groups[name]
+		for _, p := range slices.SortedFunc(maps.Keys(g.delivered), partition.Compare) {
+			c.identify(groupPartition{name, p})
+		}
+		if g.members && !c.attemptsMissing() {
 			groups++
 			c.complete(name, g)
 		}
@@ -121,6 +130,12 @@ func (c *groupDelivery) Finish() Verdict {
 	holds := fmt.Sprintf("every acknowledged record below the final committed offsets was delivered, in %s", plural(groups, "group"))
 	if c.gone > 0 {
 		holds += fmt.Sprintf(", except %d that the final log does not have either", c.gone)
+	}
+	if n := c.contents.right; n > 0 {
+		holds += fmt.Sprintf("; members got the right record at its offset %s", plural(n, "time"))
+	}
+	if n := c.contents.unverified; n > 0 {
+		c.missing = append(c.missing, fmt.Sprintf("members got %s at offsets that were neither acknowledged nor read back", plural(n, "record")))
 	}
 	c.earliestFirst()
 	return c.verdict(c.checked, "records", holds, c.missing)

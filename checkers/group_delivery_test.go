@@ -51,3 +51,45 @@ func TestGroupDelivery(t *testing.T) {
 		{"nothing committed", got(0, -1, all), Inconclusive, "has committed no acknowledged record", ""},
 	})
 }
+
+func TestMembersMustGetTheRecordsThatBelongAtTheirOffsets(t *testing.T) {
+	// Six records are written. At the offsets 4 and 5 the member gets the sequences from seq on.
+	got := func(seq uint64, more func(groupStory, *history.DeliveryOp, *history.DrainOp)) func(groupStory) {
+		return func(s groupStory) {
+			s.writes(1, 0, 1, 2, 3)
+			s.writes(2, 4, 5)
+			s.gets(3, 0, 4, 0, 1)
+			last := s.gets(4, 4, 6, seq, 1)
+			s.commits(20, 1, 6, history.OK)
+			s.fetchesLast(1, 6)
+			if final := s.holdsInTheEnd(0); more != nil {
+				more(s, last, final)
+			}
+		}
+	}
+	unread := func(_ groupStory, _ *history.DeliveryOp, final *history.DrainOp) {
+		final.To, final.End, final.Spans[0].Count = 4, false, 4
+	}
+	unacknowledged := func(s groupStory, _ *history.DeliveryOp, _ *history.DrainOp) {
+		s.ops[1].Outcome, s.ops[1].Produce.Offsets = history.Unknown, nil
+	}
+	judgeGroupCases(t, newGroupDelivery, []groupCase{
+		{"the right ones", got(4, nil), Holds, "the right record at its offset 6 times", ""},
+		{"the previous batch", got(2, nil), Violated,
+			"a (franz-go) of group g got sequence 2 of producer 1 at offset 4 of orders-0, but the final log has sequence 4 of producer 1 there", KindDeliveryWrong},
+		{"the previous batch instead of an unacknowledged one", got(2, unacknowledged), Violated, "the final log has", KindDeliveryWrong},
+		{"another producer's", got(4, func(_ groupStory, d *history.DeliveryOp, _ *history.DrainOp) { d.Spans[0].Producer = 2 }), Violated, "producer 2", KindDeliveryWrong},
+		{"records behind the log's end", got(4, func(s groupStory, _ *history.DeliveryOp, _ *history.DrainOp) { s.gets(5, 6, 7, 6, 1) }),
+			Violated, "the final log has no record there", KindDeliveryWrong},
+		{"the right ones, not read back", got(4, unread), Holds, "6 times", ""},
+		{"the previous batch, not read back", got(2, unread), Violated, "sequence 4 of producer 1 was acknowledged there", KindDeliveryWrong},
+		{"neither acknowledged nor read back", got(2, func(s groupStory, d *history.DeliveryOp, final *history.DrainOp) {
+			unread(s, d, final)
+			unacknowledged(s, d, final)
+		}), Inconclusive, "2 records at offsets that were neither", ""},
+		{"the previous batch, and a killed runner", got(2, func(s groupStory, _ *history.DeliveryOp, _ *history.DrainOp) { s.cut() }), Violated, "", KindDeliveryWrong},
+		{"an invalid record", got(4, func(_ groupStory, d *history.DeliveryOp, _ *history.DrainOp) {
+			d.Spans[0].Count, d.Bad = 1, []history.BadRecord{{Offset: 5, Why: "misrouted"}}
+		}), Violated, "1 invalid record of orders-0, the first at offset 5 (misrouted)", KindDeliveryCorrupt},
+	})
+}

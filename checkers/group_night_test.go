@@ -35,8 +35,8 @@ func groupNight(seconds int, record func(*history.Operation)) {
 		for i := range 50 {
 			at := float64(second) + float64(i)/50
 			s.writes(at, next, next+1)
-			s.delivers(at, "a", next, next+1, int64(generation))
-			s.delivers(at, "a", next+1, next+2, int64(generation))
+			s.gets(at, next, next+1, uint64(next), int64(generation))
+			s.gets(at, next+1, next+2, uint64(next+1), int64(generation))
 			next += 2
 			c := commitIn(s.commits(at, 1, next, map[bool]history.Outcome{true: history.Unknown, false: history.OK}[next%200 == 10]))
 			c.Member, c.Generation = "a", generation

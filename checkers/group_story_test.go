@@ -81,6 +81,13 @@ func (s groupStory) delivers(at float64, member string, from, to, tenure int64) 
 	return s.record(at, member, -1, history.OK, &history.DeliveryOp{Group: "g", TopicPartition: orders(0), From: from, To: to, Tenure: tenure})
 }
 
+// gets delivers the records with the sequences from seq on, at the offsets from and behind it.
+func (s groupStory) gets(at float64, from, to int64, seq uint64, tenure int64) *history.DeliveryOp {
+	d := deliveryOf(s.delivers(at, "a", from, to, tenure))
+	d.Spans = []history.Span{{Offset: from, Producer: 1, Incarnation: 1, Seq: seq, Count: int32(to - from)}}
+	return d
+}
+
 func (s groupStory) writes(at float64, offsets ...int64) *history.Operation {
 	return s.op(history.Operation{Node: 1, Invoke: runSecond(at), Complete: runSecond(at + 0.01), Produce: &history.ProduceOp{
 		Topic: "orders", Producer: 1, Incarnation: 1, FirstSeq: uint64(max(0, offsets[0])), Count: int32(len(offsets)), Offsets: offsets, Acks: -1,

@@ -23,7 +23,6 @@ type phantomRead struct {
 	violations
 	given     map[partition]bool // partitions that consumers read records of
 	throttled map[lane]waits
-	buf       spanBuffer
 	times     sendTimes // of the partition that is judged
 	deleted   deletions // the same
 
@@ -62,7 +61,7 @@ type finalLog struct {
 	near  int   // the span that a consumer will most likely read next
 }
 
-func (c *phantomRead) finalLogs(p partition, of stretchOf) []finalLog {
+func (c *shared) finalLogs(p partition, of stretchOf) []finalLog {
 	var out []finalLog
 	for _, r := range c.Drains().Replicas(p) {
 		out = append(out, c.finalLog(r, of, nil))
@@ -71,12 +70,13 @@ func (c *phantomRead) finalLogs(p partition, of stretchOf) []finalLog {
 }
 
 // finalLog reads the spans into buf, if they fit.
-func (c *phantomRead) finalLog(r replica, of stretchOf, buf []history.Span) finalLog {
+func (c *shared) finalLog(r replica, of stretchOf, buf []history.Span) finalLog {
 	l := finalLog{spans: buf[:0], gone: c.kept.gone(r)}
 	l.next, l.end = c.Drains().Read(r)
+	var piece spanBuffer
 	for _, x := range c.Drains().Pieces(r) {
 		if x.Holds.From < of.To && x.Holds.To > of.From {
-			l.spans = append(l.spans, x.Spans(&c.buf)...)
+			l.spans = append(l.spans, x.Spans(&piece)...)
 		}
 	}
 	byOffset := func(a, b history.Span) int { return cmp.Compare(a.Offset, b.Offset) }

@@ -122,6 +122,10 @@ type DeliveryOp struct {
 	// Tenure changes whenever the member may have been given the partition anew. Within one tenure
 	// of one member, offsets must rise.
 	Tenure int64 `json:"tenure"`
+	// Spans and Bad say which records these were, in offset order. A transaction's marker is in
+	// neither. Runs before 0.4.0 have neither.
+	Spans []Span      `json:"spans,omitempty"`
+	Bad   []BadRecord `json:"bad,omitempty"`
 }
 
 // PayloadKind implements Payload.

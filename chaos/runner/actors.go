@@ -74,7 +74,7 @@ func (s *shell) startWorkloads() (acting bool) {
 
 func (s *shell) env(c workload.Configured) *workload.Env {
 	env := &workload.Env{Seed: s.o.Run.Seed, Topics: s.o.Loop.Topics(), Prefix: "soak-" + s.o.Run.ID + "-", Clients: s.clients, Now: s.now}
-	env.LaggingReads = s.o.Run.Outside()
+	env.RunHash, env.LaggingReads = s.o.Run.RunHash, s.o.Run.Outside()
 	env.Connector, _ = s.clients.(workload.Connector)
 	env.Note = func(format string, args ...any) { s.in.put(noted(fmt.Sprintf(format, args...))) }
 	var count atomic.Int64

@@ -127,13 +127,23 @@ func unhashedOperation(op *history.Operation) bool {
 // taggedPayload folds a payload as it is recorded, so a new kind needs no line here.
 func taggedPayload(h *hasher, at unsafe.Pointer) {
 	if t := *(**history.Tagged)(at); t != nil {
-		line, err := json.Marshal(t.Payload)
+		line, err := json.Marshal(hashedPart(t.Payload))
 		if err != nil {
 			panic(fmt.Sprintf("sim: a payload that cannot be hashed: %v", err))
 		}
 		h.text(string(t.Payload.PayloadKind()))
 		h.text(string(line))
 	}
+}
+
+// hashedPart leaves out of a payload what unhashed leaves out of other records.
+func hashedPart(p history.Payload) history.Payload {
+	if d, ok := p.(*history.DeliveryOp); ok {
+		offsets := *d
+		offsets.Spans, offsets.Bad = nil, nil
+		return &offsets
+	}
+	return p
 }
 
 // optionalText folds a string, and leaves out an empty one.

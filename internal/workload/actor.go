@@ -42,7 +42,8 @@ type Env struct {
 	Topics []history.TopicInfo // the record topics: the only ones to use on an attached cluster
 	Prefix string              // "soak-RUN-": begins the names of groups and transactional ids
 
-	LaggingReads bool // a broker may answer with old metadata
+	RunHash      uint64 // in the header of every value of the record topics
+	LaggingReads bool   // a broker may answer with old metadata
 
 	Clients Clients
 	Connector

@@ -40,7 +40,7 @@ func (c *Clients) actorOf(env *actor.Env, settings workload.Settings) actor.Acto
 
 // StartActors is called at most once, when the load begins.
 func (c *Clients) StartActors(now int64, cast Cast) {
-	c.stage = actor.NewStage(now, actor.Config{Nodes: c.c.Nodes, Seed: c.c.Seed, Topics: cast.Topics, Version: cast.Version}, outlet{c})
+	c.stage = actor.NewStage(now, actor.Config{Nodes: c.c.Nodes, Seed: c.c.Seed, RunHash: c.c.RunHash, Topics: cast.Topics, Version: cast.Version}, outlet{c})
 	for _, w := range cast.Workloads {
 		env := c.stage.Env(w.Name)
 		if a := c.actorOf(env, w.Settings); a != nil {

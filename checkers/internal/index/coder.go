@@ -29,6 +29,7 @@ type coder struct {
 	tagged    history.Tagged
 	commit    history.OffsetCommitOp
 	fetch     history.OffsetFetchOp
+	delivery  history.DeliveryOp
 }
 
 // number codes a number. Small ones take one byte, whatever their sign.
@@ -225,7 +226,11 @@ func (c *coder) read(f *history.ConsumeOp) {
 	number(c, &f.Repeats)
 	c.flag(&f.StaleEpoch)
 	c.spans(f.From, &f.Spans)
-	elements(c, &f.Bad, func(b *history.BadRecord) {
+	c.badRecords(&f.Bad)
+}
+
+func (c *coder) badRecords(all *[]history.BadRecord) {
+	elements(c, all, func(b *history.BadRecord) {
 		number(c, &b.Offset)
 		name(c, &b.Why)
 	})

@@ -23,6 +23,8 @@ func (r *Operations) addTagged(op *history.Operation) {
 		group = p.Group
 	case *history.TransactionOp:
 		group = p.Group
+	case *history.DeliveryOp:
+		r.addDelivery(op, p)
 	}
 	if group == "" {
 		return

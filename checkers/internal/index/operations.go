@@ -17,13 +17,18 @@ type Operations struct {
 	commits map[string]*OperationLog    // by group
 	records map[history.Outcome]int64   // how many records were sent with each outcome
 	count   int                         // of operations
+
+	delivered map[groupPartition]*OperationLog
 }
 
 // OperationLog holds the produce operations, or the fetches, of one partition.
 type OperationLog = Tape[history.Operation]
 
 func newOperations(s *spill) Operations {
-	return Operations{spill: s, sent: map[Partition]*OperationLog{}, given: map[Partition]*OperationLog{}, commits: map[string]*OperationLog{}, records: map[history.Outcome]int64{}}
+	return Operations{
+		spill: s, sent: map[Partition]*OperationLog{}, given: map[Partition]*OperationLog{}, commits: map[string]*OperationLog{},
+		records: map[history.Outcome]int64{}, delivered: map[groupPartition]*OperationLog{},
+	}
 }
 
 func (r *Operations) add(op *history.Operation) {

@@ -83,7 +83,7 @@ func (f *franz) poll(ctx context.Context) []record {
 		p := history.TopicPartition{Topic: fetched.Topic, Partition: fetched.Partition}
 		tenure := f.tenures.of(p, mark)
 		for _, r := range fetched.Records {
-			records = append(records, record{p, r.Offset, r.LeaderEpoch, tenure})
+			records = append(records, record{p, r.Offset, r.LeaderEpoch, tenure, r.Value, r.Attrs.IsControl()})
 		}
 	})
 	return records

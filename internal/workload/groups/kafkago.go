@@ -52,7 +52,7 @@ func (r *reader) poll(ctx context.Context) []record {
 		return nil
 	}
 	p := history.TopicPartition{Topic: m.Topic, Partition: int32(m.Partition)}
-	return []record{{TopicPartition: p, offset: m.Offset, tenure: r.tenures.of(p, mark)}}
+	return []record{{TopicPartition: p, offset: m.Offset, tenure: r.tenures.of(p, mark), value: m.Value}}
 }
 
 func (r *reader) commit(ctx context.Context, last []record) {

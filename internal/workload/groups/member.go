@@ -10,6 +10,7 @@ import (
 	"soak/internal/workload"
 	"soak/internal/workload/groups/script"
 	"soak/internal/workload/wire"
+	"soak/workloads/protocol"
 )
 
 // record is what a member needs to know of one.
@@ -18,6 +19,8 @@ type record struct {
 	offset int64
 	epoch  int32 // of the leader that wrote it
 	tenure int64
+	value  []byte
+	marker bool // it ends a transaction, and no producer wrote it
 }
 
 // consumer is a client library as a member of a group. The library retries what fails and the line
@@ -95,19 +98,29 @@ func (m *member) sitOutStall(c consumer) {
 func (m *member) process(records []record) {
 	now := m.group.env.Now()
 	for _, r := range records {
-		p := r.TopicPartition
-		if op := m.unrecorded[p]; op != nil {
-			if d := op.Payload().(*history.DeliveryOp); d.To == r.offset && d.Tenure == r.tenure {
-				d.To, op.Complete, m.last[p] = r.offset+1, now, r
-				continue
-			}
-			m.group.env.Record(op)
+		op := m.deliveryOf(r, now)
+		if d := op.Payload().(*history.DeliveryOp); r.marker {
+			d.To++
+		} else {
+			protocol.Deliver(d, r.value, m.group.env.RunHash)
 		}
-		m.last[p] = r
-		m.unrecorded[p] = m.operation(now, &history.DeliveryOp{
-			Group: m.group.name, TopicPartition: p, From: r.offset, To: r.offset + 1, Tenure: r.tenure,
-		})
+		op.Complete, m.last[r.TopicPartition] = now, r
 	}
+}
+
+// deliveryOf is the delivery that a record continues, or a new one that is still empty.
+func (m *member) deliveryOf(r record, now int64) *history.Operation {
+	p := r.TopicPartition
+	if op := m.unrecorded[p]; op != nil {
+		if d := op.Payload().(*history.DeliveryOp); d.To == r.offset && d.Tenure == r.tenure {
+			return op
+		}
+		m.group.env.Record(op)
+	}
+	m.unrecorded[p] = m.operation(now, &history.DeliveryOp{
+		Group: m.group.name, TopicPartition: p, From: r.offset, To: r.offset, Tenure: r.tenure,
+	})
+	return m.unrecorded[p]
 }
 
 // commit also repeats offsets that have not moved, as Java's consumer does. That makes up for

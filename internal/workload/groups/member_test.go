@@ -9,11 +9,14 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"soak/history"
 	"soak/internal/workload"
 	"soak/internal/workload/groups/script"
 	"soak/internal/workload/wire"
 	"soak/workloads/connect"
+	"soak/workloads/protocol"
 )
 
 // rig is a member on a scripted library. Its log has deliveries, changes and commits in order.
@@ -119,5 +122,24 @@ func TestWhatAMemberRecordsAndCommits(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestAMemberRecordsWhichRecordsItGot(t *testing.T) {
+	const run = 7
+	sent := &history.Operation{Produce: &history.ProduceOp{Topic: p0.Topic, Partition: p0.Partition, Producer: 3, FirstSeq: 10, Count: 3}}
+	value := func(run uint64, i int) []byte { return (&protocol.Values{RunHash: run, Bytes: 64}).Append(nil, sent, i) }
+	env := &workload.Env{Connector: &rig{}, RunHash: run, Now: func() int64 { return 1 }}
+	m := newMember(&group{env: env, name: "g"}, wire.NewSite(env).Line("m"), "")
+	for offset, v := range [][]byte{value(run, 0), value(run, 1), nil, value(run, 1), value(run+1, 2)} {
+		m.process([]record{{TopicPartition: p0, offset: int64(offset), value: v, marker: v == nil}})
+	}
+	want := &history.DeliveryOp{
+		Group: "g", TopicPartition: p0, To: 5,
+		Spans: []history.Span{{Offset: 0, Producer: 3, Seq: 10, Count: 2}, {Offset: 3, Producer: 3, Seq: 11, Count: 1}},
+		Bad:   []history.BadRecord{{Offset: 4, Why: protocol.BadOtherRun}},
+	}
+	if diff := cmp.Diff(want, m.unrecorded[p0].Payload()); diff != "" {
+		t.Error(diff)
 	}
 }

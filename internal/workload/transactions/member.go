@@ -86,7 +86,9 @@ func (m *member) transact(p *process, s *kgo.GroupTransactSession, polled int64,
 			sources = append(sources, r.Offset)
 		}
 		if len(sources) > 0 {
-			m.deliver(p, polled, history.TopicPartition{Topic: from.Topic, Partition: from.Partition}, sources)
+			for _, d := range workload.Deliveries(m.pipeline.group, m.tenure.Load(), from.Records, m.env.RunHash) {
+				m.record(p.line.Name(), polled, d)
+			}
 			records = append(records, t.add(history.TopicPartition{Topic: m.pipeline.output, Partition: from.Partition}, sources)...)
 		}
 	})
@@ -103,17 +105,6 @@ func (m *member) transact(p *process, s *kgo.GroupTransactSession, polled int64,
 	}
 	t.record(err)
 	return err
-}
-
-// deliver records offsets as runs of consecutive ones.
-func (m *member) deliver(p *process, polled int64, from history.TopicPartition, offsets []int64) {
-	first := 0
-	for i, offset := range offsets {
-		if i+1 == len(offsets) || offsets[i+1] != offset+1 {
-			m.record(p.line.Name(), polled, &history.DeliveryOp{Group: m.pipeline.group, TopicPartition: from, From: offsets[first], To: offset + 1, Tenure: m.tenure.Load()})
-			first = i + 1
-		}
-	}
 }
 
 // suffer now and then crashes or stalls the member, between its writes and its commit.

@@ -50,6 +50,8 @@ type Config struct {
 	Nodes  []int32 // ascending
 	Seed   uint64
 	Topics []history.TopicInfo // the record topics
+	// RunHash is in the header of every value of the record topics.
+	RunHash uint64
 	// Version is the version in which a request is sent, and whether that is below the broker's.
 	Version func(key int16) (version int16, limited bool)
 }

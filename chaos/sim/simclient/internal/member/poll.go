@@ -6,6 +6,7 @@ import (
 
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
+	"soak/internal/workload"
 )
 
 // pollWait is how long a poll waits for its fetches. A slower answer is kept for the next poll, so
@@ -146,13 +147,7 @@ func (p *partition) buffer(f *actor.Fetched) {
 
 // deliver records each run of consecutive offsets.
 func (m *Member) deliver(invoke, tenure int64, f *actor.Fetched) {
-	first := 0
-	for i, r := range f.Records {
-		if i+1 == len(f.Records) || f.Records[i+1].Offset != r.Offset+1 {
-			m.env.Did(m.client.Name(), invoke, &history.DeliveryOp{
-				Group: m.config.Group, TopicPartition: f.TopicPartition, From: f.Records[first].Offset, To: r.Offset + 1, Tenure: tenure,
-			})
-			first = i + 1
-		}
+	for _, d := range workload.Deliveries(m.config.Group, tenure, f.Records, m.env.RunHash) {
+		m.env.Did(m.client.Name(), invoke, d)
 	}
 }

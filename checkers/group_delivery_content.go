@@ -1,0 +1,177 @@
+package checkers
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+	"sync"
+
+	"soak/history"
+)
+
+// contents counts the records whose identity members recorded. Runs before 0.4.0 have none.
+type contents struct {
+	right      int64
+	retired    int64 // deleted by retention, and no acknowledgement names their offsets
+	unverified int64 // the final read did not get there, and no acknowledgement names their offsets
+}
+
+// corrupt reports a delivery with records that nobody wrote to the partition. Nothing excuses that.
+func (c *groupDelivery) corrupt(op *history.Operation, d *history.DeliveryOp) {
+	if len(d.Bad) == 0 || c.counted(KindDeliveryCorrupt) {
+		return
+	}
+	p, first, n := partitionOf(d.TopicPartition), d.Bad[0], len(d.Bad)
+	v := Violation{Kind: KindDeliveryCorrupt, Facts: aboutGroup(d.Group, p).at(first.Offset, d.Bad[n-1].Offset)}
+	v.Facts.Records = int64(n)
+	v.Sentence = fmt.Sprintf("%s of group %s got %s of %s, the first at offset %d (%s)",
+		memberName(op), d.Group, plural(int64(n), "invalid record"), p, first.Offset, first.Why)
+	c.violateBy(v, op)
+}
+
+// expected says which records belong at some offsets of a partition. The final logs decide. Where
+// they do not reach, the acknowledgements do.
+type expected struct {
+	stretchOf
+	final []finalLog
+	acked func() *finalLog
+}
+
+// expectedAround loads the offsets of a span, and those that its group is likely to read next.
+func (c *groupDelivery) expectedAround(p partition, s history.Span) *expected {
+	ahead := c.offsetsAtOnce / 8
+	of := stretchOf{From: s.Offset - ahead/8, To: s.Offset + int64(s.Count) + ahead}
+	return &expected{of, c.finalLogs(p, of), sync.OnceValue(func() *finalLog { return c.ackedLog(p, of) })}
+}
+
+// ackedLog is the log that the acknowledgements promise. It knows nothing of other offsets.
+func (c *groupDelivery) ackedLog(p partition, of stretchOf) *finalLog {
+	l := &finalLog{next: math.MaxInt64, gone: math.MaxInt64}
+	for _, op := range c.Operations().Sends(p).In(of) {
+		if op.Outcome != history.OK || !c.records().claimed(p, op) {
+			continue
+		}
+		sent := op.Produce
+		for i, offset := range sent.Offsets {
+			if offset >= 0 && of.Holds(offset) {
+				l.spans = append(l.spans, history.Span{
+					Offset: offset, Producer: sent.Producer, Incarnation: sent.Incarnation, Seq: sent.FirstSeq + uint64(i), Count: 1,
+				})
+			}
+		}
+	}
+	slices.SortStableFunc(l.spans, func(a, b history.Span) int { return cmp.Compare(a.Offset, b.Offset) })
+	return l
+}
+
+// match is what is known of some consecutive records that a member got.
+type match struct {
+	count   int64
+	right   bool
+	retired bool      // retention has deleted their offsets from every replica
+	against *finalLog // it has something else at their offsets
+	acked   bool      // that is the log of the acknowledgements
+}
+
+// at compares the records of s from an offset on. One replica that has them is enough.
+func (e *expected) at(offset int64, s history.Span) match {
+	m := match{count: s.Offset + int64(s.Count) - offset, retired: len(e.final) > 0}
+	read := true
+	for i := range e.final {
+		same, known, retired, count := e.final[i].at(offset, s)
+		if same {
+			return match{count: count, right: true}
+		}
+		if known {
+			m.against = &e.final[i]
+		}
+		m.count, m.retired, read = min(m.count, count), m.retired && retired, read && (known || retired)
+	}
+	if read && m.against != nil {
+		return m
+	}
+	same, known, _, count := e.acked().at(offset, s)
+	if m.count, m.right, m.against = min(m.count, count), same, nil; known && !same {
+		m.against, m.acked = e.acked(), true
+	}
+	return m
+}
+
+// identify compares the records that a group got of a partition with those that belong there. It
+// reports the first wrong records of each delivery.
+func (c *groupDelivery) identify(at groupPartition) {
+	log, e := c.Operations().Deliveries(at.group, at.partition), &expected{}
+	for n, op := range log.All() {
+		reported := false
+		for _, s := range deliveryOf(op).Spans {
+			end := s.Offset + int64(s.Count)
+			if !e.Holds(s.Offset) || end > e.To {
+				e = c.expectedAround(at.partition, s)
+			}
+			for offset := s.Offset; offset < end; {
+				m := e.at(offset, s)
+				switch {
+				case m.right:
+					c.contents.right += m.count
+				case m.against != nil:
+					if !reported {
+						c.wrong(at, func() *history.Operation { return log.At(n) }, partOf(s, offset, m.count), m)
+					}
+					reported = true
+				case m.retired:
+					c.contents.retired += m.count
+				default:
+					c.contents.unverified += m.count
+				}
+				offset += m.count
+			}
+		}
+	}
+}
+
+func partOf(s history.Span, offset, count int64) history.Span {
+	s.Offset, s.Seq, s.Count = offset, s.Seq+uint64(offset-s.Offset), int32(count)
+	return s
+}
+
+func recordName(s history.Span) string {
+	return fmt.Sprintf("sequence %d of producer %d", s.Seq, s.Producer)
+}
+
+// wrong reports records that do not belong at their offsets, unless the log may have lost them.
+func (c *groupDelivery) wrong(at groupPartition, delivery func() *history.Operation, got history.Span, m match) {
+	if x := c.exempt()[at.partition]; c.run.Contract.Unclean || x.why != "" && c.sentAt(at.partition, got) <= x.until {
+		return
+	}
+	if c.counted(KindDeliveryWrong) {
+		return
+	}
+	there := "no record"
+	spans := m.against.spans
+	if i := sort.Search(len(spans), func(i int) bool { return spans[i].Offset+int64(spans[i].Count) > got.Offset }); i < len(spans) && spans[i].Offset <= got.Offset {
+		there = recordName(partOf(spans[i], got.Offset, 1))
+	}
+	instead := "the final log has " + there + " there"
+	if m.acked {
+		instead = there + " was acknowledged there"
+	}
+	op, count := delivery(), int64(got.Count)
+	c.violateBy(Violation{
+		Kind:  KindDeliveryWrong,
+		Facts: aboutGroup(at.group, at.partition).span(got.Offset, count).sentBy(producer{got.Producer, got.Incarnation}, got.Seq, got.Seq+uint64(count)-1),
+		Sentence: fmt.Sprintf("%s of group %s got %s at offset %d of %s, but %s",
+			memberName(op), at.group, recordName(got), got.Offset, at.partition, instead),
+	}, op)
+}
+
+// sentAt is when the first record of a span was sent, 0 if the history does not say.
+func (c *groupDelivery) sentAt(p partition, s history.Span) int64 {
+	for _, op := range c.Operations().Sends(p).All() {
+		if sent := op.Produce; producerOf(sent) == (producer{s.Producer, s.Incarnation}) && s.Seq-sent.FirstSeq < uint64(sent.Count) {
+			return op.Invoke
+		}
+	}
+	return 0
+}

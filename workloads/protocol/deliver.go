@@ -1,0 +1,12 @@
+package protocol
+
+import (
+	"soak/history"
+	"soak/workloads/gen"
+)
+
+// Deliver adds the record at the offset d.To to a delivery, with the identity that its value has.
+func Deliver(d *history.DeliveryOp, value []byte, runHash uint64) {
+	r := reader{runHash: runHash, hash: gen.PartitionHash(d.Topic, d.Partition), to: &d.To, spans: &d.Spans, bad: &d.Bad}
+	r.Record(d.To, value)
+}
