@@ -5,17 +5,18 @@
 //	report, pictures, err := checkers.Judge(dir, run)   // a stored run; the same folder gives the same bytes
 //	live := checkers.NewLive(run)                       // the checkers that can judge during a run
 //
-// Three rules make verdicts trustworthy:
+// Four rules make verdicts trustworthy:
 //
 //   - A violation needs evidence. Something unknown never counts as one.
 //   - The zero outcome is Inconclusive. A checker that saw nothing, crashed or ran out of its budget
 //     never passes.
+//   - A checker reports every anomaly. One table excuses, and the verdict says what (excuse.go).
 //   - A checker sees only the history. It cannot know which driver ran or which bug was injected.
 //
 // Checkers share the index of the run (internal/index), which they can only read. It takes each
 // record before they see it. So a checker has a method for records only if it needs something else
-// of them. verdict.go lists the checkers, and judge.go makes the report. Each checker has one or
-// more files of its own.
+// of them. catalogue.go is the table of checkers, excuse_table.go that of excuses, and judge.go
+// makes the report. Each checker has one or more files of its own.
 //
 // Of Soak the package imports history, chaos for what a kind of fault does, and internal/situation
 // for coverage. It starts nothing, and writes nothing but its temporary file. Package results

@@ -37,11 +37,16 @@ func Register(r RuleEntry) {
 	if !r.Needs.Known() { // no run would ever be judged by it
 		panic(fmt.Sprintf("checkers: %s needs %q, which is not in history's table of payloads", r.ID, r.Needs))
 	}
-	registered = append(registered, entry{r.Info, recordsOf(r.Needs), func(s *shared) Checker {
+	registered = append(registered, entryOf(r))
+}
+
+// entryOf is a rule's line in the table of checkers.
+func entryOf(r RuleEntry) entry {
+	return entry{r.Info, recordsOf(r.Needs), func(s *shared) Checker {
 		c := &ruleChecker{violations: violations{shared: s, id: r.ID}, holds: r.What}
 		c.rule = r.New(s.run, c.accuse)
 		return c
-	}})
+	}}
 }
 
 type ruleChecker struct {

@@ -167,13 +167,13 @@ func nextSeed(t *testing.T) string {
 	return strconv.Itoa(next)
 }
 
-// A run that ends inconclusive because the machine stalled says nothing of the product: it is made again, at most twice. A
-// violated one never is.
+// A run that ends inconclusive because the machine stalled or starved says nothing of the product:
+// it is made again, at most twice. A violated one never is.
 func soakUnlessStalled(t *testing.T, args ...string) result {
 	t.Helper()
 	for try := 1; ; try++ {
 		r := soak(t, args...)
-		if r.exit != 3 || try == 3 || !strings.Contains(r.stdout, "stall") && !stalled(t, r.dir) {
+		if r.exit != 3 || try == 3 || !strings.Contains(r.stdout, "stall") && !strings.Contains(r.stdout, "starved") && !stalled(t, r.dir) {
 			return r
 		}
 		t.Logf("inconclusive with a stall of the machine, try %d", try)

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"soak/broker/bugs"
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
 	"soak/checkers"
@@ -38,6 +39,30 @@ func TestFlushPolicies(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A power loss exempts orders-0 at 8 s. Half a minute later, its retries are appended again.
+func TestAnExemptPartitionIsJudgedAgainOnceItsReplicaIsBack(t *testing.T) {
+	s, err := scenario.Parse("exempt.yaml", []byte(`nodes: 3
+election_interval: 2s
+duration: 56s
+flush: none
+topics: [{name: orders, partitions: 3, replication: 1, min_insync_replicas: 1}]
+workloads: {produce: {rate: 40, idempotent: true}}
+faults:
+  - {kind: power-loss, target: leader(orders-0), at: 8s, for: 4s}
+  - {kind: answer-drop, request: Produce, at: 40s, for: 10s}
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, report, _ := judged(t, s, 1, bugs.Set(0).With(bugs.RetryAppendedAfterRestart))
+	for _, v := range report.Verdicts {
+		if v.Checker == checkers.AckedRecords && !strings.Contains(v.Reason, "records of orders-0 are exempt") ||
+			v.Checker == checkers.NoDuplicates && (v.Outcome != checkers.Violated || !strings.HasPrefix(v.Reason, "orders-0")) {
+			t.Errorf("%s: %s: %s", v.Checker, v.Outcome, v.Reason)
+		}
 	}
 }
 
