@@ -230,8 +230,8 @@ func runsAgain(t *testing.T, release, name string) {
 // The files under scenarios/ are simulated with the seeds that hashes.txt names.
 func TestLongTheSimulatorBehavesAsItDid(t *testing.T) {
 	longtest.Mark(t)
-	sameHashes(t, first, 1000, 1)
-	sameHashes(t, third, 15, 1)
+	t.Run("0.1.0", func(t *testing.T) { sameHashes(t, first, 1000, 1) })
+	t.Run("0.3.0", func(t *testing.T) { sameHashes(t, third, 15, 1) })
 }
 
 // A change of behaviour nearly always shows in a sample.
