@@ -5,7 +5,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 
 steps=(lint vet apidiff test long containers race browser clients suites kafka kubernetes)
-modules=(. e2e/bench e2e/browser e2e/clients e2e/kafka e2e/kubernetes e2e/suites)
+modules=(. e2e/bench e2e/browser e2e/clients e2e/kafka e2e/kubernetes e2e/suites tools)
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -30,7 +30,7 @@ step_lint() {
 }
 
 step_vet() { each_module go vet ./... && GOOS=linux GOARCH=arm64 go vet ./... && GOOS=darwin GOARCH=arm64 go vet ./...; }
-step_apidiff() { tools/apidiff.sh; }
+step_apidiff() { tests tools ./... && tools/apidiff.sh; }
 step_test() { tests . -skip '^TestLong' ./...; } # they would only fill the list of skips
 step_long() { # see internal/longtest; naming the packages spares linking the others' tests
   local packages
