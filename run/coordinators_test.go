@@ -94,6 +94,25 @@ func TestOptionalTransactionsAreLeftOutUnderTheOlderProtocol(t *testing.T) {
 	}
 }
 
+// Kafka 4 offers EndTxn 5 at any level.
+func TestOptionalTransactionsAreLeftOutBelowLevelTwo(t *testing.T) {
+	mixed, err := scenario.Load("mixed")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, to := serveFake(t, answers{coordinates: true, olderLevel: true})
+	r, err := New(Options{Plan: mixed, Driver: "process", Server: &chaos.Profile{Name: "mine"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := r.awaitCoordinators(t.Context(), to.Client, to.Brokers()); err != nil {
+		t.Fatal(err)
+	}
+	if lacks := *r.lacks.Load(); len(lacks) != 1 || !strings.HasSuffix(lacks["transactions"], coordinator.Tearable) {
+		t.Errorf("it lacks %v", lacks)
+	}
+}
+
 func TestAProfilesServerIsRefusedWhatItLacks(t *testing.T) {
 	for _, has := range []bool{false, true} {
 		_, to := serveFake(t, answers{coordinates: has})
@@ -119,6 +138,8 @@ func TestAnAttachedClusterIsRefusedBeforeAnythingIsMade(t *testing.T) {
 		{answers{coordinates: true}, false, ""},
 		{answers{coordinates: true, errors: denied{kmsg.Heartbeat: kerr.GroupAuthorizationFailed, kmsg.EndTxn: kerr.TransactionalIDAuthorizationFailed}},
 			false, "lacks: Read on groups, Write on transactional ids"},
+		{answers{coordinates: true, olderLevel: true, errors: denied{kmsg.EndTxn: kerr.TransactionalIDAuthorizationFailed}},
+			false, "lacks: Write on transactional ids"},
 		{answers{coordinates: true, errors: denied{kmsg.DescribeConfigs: kerr.TopicAuthorizationFailed}}, false, "lacks: DescribeConfigs on topics"},
 		{answers{coordinates: true, errors: denied{kmsg.DeleteGroups: kerr.GroupAuthorizationFailed}}, false, "lacks: Delete on groups"},
 		{answers{coordinates: true, errors: denied{kmsg.DeleteGroups: kerr.GroupAuthorizationFailed}}, true, ""},

@@ -26,6 +26,7 @@ type answers struct {
 	errors       map[kmsg.Key]*kerr.Error // for Metadata: the user sees only the prefix soak-
 
 	coordinates      bool   // it knows the requests of groups and transactions
+	olderLevel       bool   // it has not finalized transaction.version=2, and ends the connection at EndTxn 5
 	internalReplicas string // what Kafka's internal topics would get; "": they exist
 }
 
@@ -92,7 +93,7 @@ func (f *fakeKafka) serve(c net.Conn) {
 				out = append(out, 0)
 			}
 		}
-		if req.ReadFrom(body) != nil {
+		if req.ReadFrom(body) != nil || req.Key() == int16(kmsg.EndTxn) && req.GetVersion() >= 5 && f.olderLevel {
 			return
 		}
 		out = f.answer(req).AppendTo(out)
@@ -120,6 +121,10 @@ func (f *fakeKafka) answer(req kmsg.Request) kmsg.Response {
 	case *kmsg.EndTxnResponse:
 		resp.ErrorCode = code
 	case *kmsg.ApiVersionsResponse:
+		if !f.olderLevel {
+			resp.FinalizedFeaturesEpoch = 1
+			resp.FinalizedFeatures = []kmsg.ApiVersionsResponseFinalizedFeature{{Name: "transaction.version", MaxVersionLevel: 2}}
+		}
 		for _, key := range coordinatorKeys {
 			if f.coordinates {
 				resp.ApiKeys = append(resp.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: int16(key), MaxVersion: max(1, map[kmsg.Key]int16{kmsg.EndTxn: 5}[key])})

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/clientprotocol"
 	"soak/internal/workload"
 )
 
@@ -33,7 +34,7 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 	}{
 		{groups, "Read on groups", p.heartbeat()},
 		{groups && deleting, "Delete on groups", remove},
-		{transactions, "Write on transactional ids", end},
+		{transactions, "Write on transactional ids", olderEndTxn{end}},
 		{transactions, "DescribeConfigs on topics", settings}, // to make further topics like the first
 	} {
 		if !try.needed {
@@ -48,6 +49,12 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 	}
 	return &Refusal{Why: "the scenario needs permissions that the user lacks: " + strings.Join(lacks, ", "), Hint: permissionsHint}
 }
+
+// olderEndTxn is sent in a version that suits every transaction.version.
+type olderEndTxn struct{ *kmsg.EndTxnRequest }
+
+// MaxVersion is what franz-go asks for first.
+func (olderEndTxn) MaxVersion() int16 { return clientprotocol.OlderEndTxn }
 
 // errorOf is the error in the answer to a probe.
 func errorOf(resp kmsg.Response) error {

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"soak/internal/clientprotocol"
 	"soak/internal/workload"
 )
 
@@ -47,39 +48,39 @@ func ask(ctx context.Context, b *kgo.Broker, req kmsg.Request) (kmsg.Response, e
 
 // Offered returns a *Refusal if the server does not know the requests of a feature.
 func (p Probe) Offered(ctx context.Context, server string) error {
-	versions, err := p.versions(ctx, server)
+	resp, err := p.versions(ctx, server)
 	if err != nil {
 		return err
 	}
+	versions := kversion.FromApiVersionsResponse(resp)
 	return Offered(server, p.Needs, func(key kmsg.Key) bool { return versions.HasKey(int16(key)) })
 }
 
 // Tearable ends the refusal of Untearable.
 const Tearable = "is spoken to in the older transaction protocol, where a pause can tear a transaction (KAFKA-17754)"
 
-// Untearable returns a *Refusal if transactions are needed, and the server or the client knows only
+// Untearable returns a *Refusal if transactions are needed, and the server or the client speaks only
 // the older protocol. Any fault that delays a request may then tear one (KAFKA-17754).
 func (p Probe) Untearable(ctx context.Context, server string) error {
 	if !slices.Contains(p.Needs, workload.Transactions) {
 		return nil
 	}
-	const bumpsEpoch = 5
-	versions, err := p.versions(ctx, server)
+	resp, err := p.versions(ctx, server)
 	if err != nil {
 		return err
 	}
-	newest, _ := versions.LookupMaxKeyVersion(int16(kmsg.EndTxn))
+	newest, _ := kversion.FromApiVersionsResponse(resp).LookupMaxKeyVersion(int16(kmsg.EndTxn))
 	if limit, ok := p.Client.OptValue(kgo.MaxVersions).(*kversion.Versions); ok && limit != nil {
 		allowed, _ := limit.LookupMaxKeyVersion(int16(kmsg.EndTxn))
 		newest = min(newest, allowed)
 	}
-	if newest < bumpsEpoch {
+	if newest <= clientprotocol.OlderEndTxn || !clientprotocol.CurrentFinalized(resp) {
 		return &Refusal{Why: server + " " + Tearable}
 	}
 	return nil
 }
 
-func (p Probe) versions(ctx context.Context, server string) (*kversion.Versions, error) {
+func (p Probe) versions(ctx context.Context, server string) (*kmsg.ApiVersionsResponse, error) {
 	req := kmsg.NewPtrApiVersionsRequest()
 	req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1"
 	resp, err := p.anyBroker(ctx, req)
@@ -89,7 +90,7 @@ func (p Probe) versions(ctx context.Context, server string) (*kversion.Versions,
 	if err != nil {
 		return nil, fmt.Errorf("asking which requests %s knows: %w", server, err)
 	}
-	return kversion.FromApiVersionsResponse(resp.(*kmsg.ApiVersionsResponse)), nil
+	return resp.(*kmsg.ApiVersionsResponse), nil
 }
 
 // Topics are the internal topics that Await may have Kafka create. Missing ones do not exist yet.

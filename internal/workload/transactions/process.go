@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/clientprotocol"
 	"soak/internal/operror"
 	"soak/internal/workload"
 	"soak/internal/workload/attempt"
@@ -152,10 +153,11 @@ func (t *transaction) send(records []*kgo.Record) error {
 
 // giveUp aborts with a write still unanswered, as Java's client does after delivery.timeout.ms.
 func (t *transaction) giveUp(ctx context.Context) {
+	protocol := clientprotocol.EndTxnLike(t.client, t.line.CurrentTransactions())
 	t.kill()
 	line := t.site.Line(t.line.Name())
 	line.Begin(t.op.Txn)
-	client, err := line.Client()
+	client, err := line.Client(protocol)
 	if err != nil {
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"sync"
+	"sync/atomic"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -19,6 +20,8 @@ type Line struct {
 
 	site *Site
 	dial tap.Dial
+
+	current atomic.Bool // see CurrentTransactions
 
 	mu     sync.Mutex
 	conns  map[*conn]struct{}
@@ -45,6 +48,10 @@ func (l *Line) Options() []kgo.Opt { return []kgo.Opt{kgo.Dialer(l.Dial), kgo.Cl
 func (l *Line) Client(options ...kgo.Opt) (*kgo.Client, error) {
 	return l.site.env.NewClient(append(l.Options(), options...)...)
 }
+
+// CurrentTransactions reports whether the last broker that gave the line its versions has
+// finalized transaction.version=2. Before any has, it reports false.
+func (l *Line) CurrentTransactions() bool { return l.current.Load() }
 
 var errCut = errors.New("the client has crashed")
 

@@ -5,12 +5,16 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/clientprotocol"
 	"soak/internal/tap"
 	"soak/internal/workload/attempt"
 )
 
 // observe decodes a request and its answer for the line's log.
 func (l *Line) observe(r *tap.Request) func(tap.Answer) {
+	if r.Key == int16(kmsg.ApiVersions) {
+		return l.observeVersions(r.Version)
+	}
 	if !attempt.Observed(r.Key) {
 		return nil
 	}
@@ -33,6 +37,17 @@ func (l *Line) observe(r *tap.Request) func(tap.Answer) {
 			l.site.learn(m)
 		}
 		end(e)
+	}
+}
+
+// observeVersions learns the transaction protocol from the answer that begins each connection.
+func (l *Line) observeVersions(version int16) func(tap.Answer) {
+	return func(a tap.Answer) {
+		resp := kmsg.NewPtrApiVersionsResponse()
+		resp.Version = version
+		if resp.ReadFrom(a.Rest) == nil && resp.ErrorCode == 0 { // its header never has tags
+			l.current.Store(clientprotocol.CurrentFinalized(resp))
+		}
 	}
 }
 

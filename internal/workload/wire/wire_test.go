@@ -68,7 +68,7 @@ func (b *bench) serve(c net.Conn) {
 	b.got.Add(1)
 	if resp := <-b.answers; resp != nil {
 		body := request[4:8:8]
-		if resp.IsFlexible() {
+		if resp.IsFlexible() && resp.Key() != int16(kmsg.ApiVersions) {
 			body = append(body, 0)
 		}
 		body = resp.AppendTo(body)
@@ -180,6 +180,23 @@ func TestARefusedRetrySaysNothingOfATransaction(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestALineKnowsTheFinalizedTransactionProtocol(t *testing.T) {
+	run(t, func(b *bench) {
+		if b.line.CurrentTransactions() {
+			b.t.Error("current before any answer")
+		}
+		for _, level := range []int16{0, 2, 1} {
+			b.ask(&kmsg.ApiVersionsRequest{Version: 3}, &kmsg.ApiVersionsResponse{
+				FinalizedFeatures: []kmsg.ApiVersionsResponseFinalizedFeature{{Name: "transaction.version", MaxVersionLevel: level}},
+			})
+			b.ask(&kmsg.ApiVersionsRequest{Version: 3}, nil) // no answer changes nothing
+			if got := b.line.CurrentTransactions(); got != (level == 2) {
+				b.t.Errorf("level %d: current is %t", level, got)
+			}
+		}
+	})
 }
 
 func TestAssignmentsByTopicIDAreNamed(t *testing.T) {

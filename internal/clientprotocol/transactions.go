@@ -1,0 +1,40 @@
+package clientprotocol
+
+import (
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+)
+
+// OlderEndTxn is the newest version of EndTxn in the older transaction protocol.
+const OlderEndTxn = 4
+
+// CurrentFinalized reports whether a broker says that its cluster has transaction.version=2.
+//
+// Only then may a client send EndTxn 5, TxnOffsetCommit 5 or a transactional Produce 12. Kafka 4
+// offers these at any level, and below 2 an EndTxn 5 can hang its transaction. franz-go minds that
+// in its own transactions, but not in requests that it is given.
+func CurrentFinalized(r *kmsg.ApiVersionsResponse) bool {
+	return r.FinalizedFeaturesEpoch >= 0 && slices.ContainsFunc(r.FinalizedFeatures, func(f kmsg.ApiVersionsResponseFinalizedFeature) bool {
+		return f.Name == "transaction.version" && f.MaxVersionLevel >= 2
+	})
+}
+
+// EndTxnLike limits a new client as another one is limited. Unless current is set, it also keeps
+// its EndTxn in the older protocol.
+func EndTxnLike(other *kgo.Client, current bool) kgo.Opt {
+	old, _ := other.OptValue(kgo.MaxVersions).(*kversion.Versions)
+	if old == nil {
+		old = kversion.Stable()
+	}
+	limit := new(kversion.Versions)
+	old.EachMaxKeyVersion(func(key, newest int16) {
+		if key == int16(kmsg.EndTxn) && !current {
+			newest = min(newest, OlderEndTxn)
+		}
+		limit.SetMaxKeyVersion(key, newest)
+	})
+	return kgo.MaxVersions(limit)
+}
