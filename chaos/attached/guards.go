@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"soak/chaos/internal/admin"
 )
 
 // Guard is a safety rule of runs that break brokers. While one cannot see the cluster, nothing is
@@ -61,9 +63,14 @@ func (g Guard) blind(why, remedy string) *Refusal {
 // failed is the refusal of a guard whose request has failed.
 func (g Guard) failed(what string, err error, permission string) *Refusal {
 	if errors.Is(err, kerr.ClusterAuthorizationFailed) || errors.Is(err, kerr.TopicAuthorizationFailed) {
-		return g.blind(what+": permission is missing", "allow "+permission+" (docs/connecting.md)")
+		return g.blind(what+": permission is missing", allow(permission))
 	}
 	return g.blind(what+": "+err.Error(), "try again once soak inspect gets all its answers")
+}
+
+// allow advises a permission on the cluster or on all topics.
+func allow(permission string) string {
+	return "allow " + permission + " (read docs/connecting.md first: " + admin.LocksOut + ")"
 }
 
 // waives reports whether the user accepts that a guard is blind.

@@ -40,7 +40,7 @@ func askQuorum(ctx context.Context, to *connect.Cluster, client *kgo.Client) (*a
 	}
 	switch settings := brokerSettings(ctx, to, client); {
 	case len(settings) == 0:
-		return nil, GuardQuorum.blind(what+": the brokers offer neither DescribeQuorum nor their settings", "allow DescribeConfigs on the cluster")
+		return nil, GuardQuorum.blind(what+": the brokers offer neither DescribeQuorum nor their settings", allow("DescribeConfigs on the cluster"))
 	case settings["process.roles"] != "": // as behind a proxy
 		return nil, GuardQuorum.blind(what+": the brokers run KRaft, but do not offer DescribeQuorum", "connect to them directly")
 	}

@@ -18,7 +18,7 @@ func hangingTransactions(c *cluster) *Finding {
 	f := &Finding{
 		Title: have(len(c.hanging), "transaction", "hangs", "hang"),
 		Why:   "No coordinator will end it. Consumers with read_committed get no record behind its start, and compaction stops there.",
-		Fix:   "Abort it, which discards its records in that partition. That takes ClusterAction on the cluster.",
+		Fix:   "Abort it, which discards its records in that partition. That takes a super user, or one who already has ClusterAction on the cluster.",
 	}
 	for i, t := range slices.SortedFunc(maps.Keys(c.hanging), compareTxns) {
 		f.Partitions = append(f.Partitions, t.place.String())

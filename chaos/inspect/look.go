@@ -129,6 +129,7 @@ func (l *looker) report() *Report {
 	r.Findings, r.Moves = c.judge(), c.moves()
 	slices.SortFunc(l.gaps, func(a, b Gap) int { return cmp.Compare(a.What, b.What) })
 	r.Gaps = append([]Gap{}, l.gaps...)
+	r.ACLWarning = c.aclWarning(r.Gaps)
 	return r
 }
 

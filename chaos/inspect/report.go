@@ -20,6 +20,9 @@ type Report struct {
 	Findings   []Finding `json:"findings"` // the most dangerous first
 	Gaps       []Gap     `json:"gaps"`
 
+	// ACLWarning is for whoever grants permissions: how that can lock others out. "": no warning.
+	ACLWarning string `json:"acl_warning,omitempty"`
+
 	Redpanda bool `json:"redpanda,omitempty"` // the server is Redpanda
 
 	// Moves gives each partition three replicas, in more than one rack if there are several.

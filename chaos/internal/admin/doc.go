@@ -11,3 +11,9 @@ const (
 	DescribeCluster      = "Describe on the cluster"
 	DescribeTopicConfigs = "DescribeConfigs on all topics"
 )
+
+// AllowEveryone opens each resource that has no ACL. The first ACL on it ends that for all users.
+const AllowEveryone = "allow.everyone.if.no.acl.found"
+
+// LocksOut goes with each advice to grant a permission on the cluster or on all names.
+const LocksOut = "where " + AllowEveryone + " is true, an ACL on the cluster or on * locks other clients out"

@@ -156,6 +156,10 @@ func (e *env) printInspection(r *inspect.Report) error {
 		}
 		e.printText("  %s", text)
 	}
+	if r.ACLWarning != "" {
+		e.print("\n")
+		e.printText("%s", r.ACLWarning)
+	}
 	e.print("\n")
 	return e.printText("%s", r.Verdict())
 }
