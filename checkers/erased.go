@@ -156,7 +156,7 @@ var coordinatorLogs = map[string][]string{
 // log. It does not cover one that was complete before the loss, or that rests on later state only.
 func (s *shared) findErasedCoordinator(a *anomaly) (grounds, bool) {
 	// These judge a response as it comes, so that a later loss cannot explain it.
-	instant := slices.Contains([]string{OneOwner, MembersFenced, ProducersFenced}, a.checker)
+	instant := slices.Contains([]string{CommittedOffsets, GroupProgress, OneOwner, MembersFenced, ProducersFenced}, a.checker)
 	exempt := s.exempt()
 	for _, p := range slices.SortedFunc(maps.Keys(exempt), partition.Compare) {
 		x := exempt[p]

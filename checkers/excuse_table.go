@@ -23,6 +23,12 @@ const (
 	excuseDisturbed      Excuse = "disturbed-server"
 	excuseResent         Excuse = "resent-request"
 	excuseNewProducer    Excuse = "unknown-producer"
+	excuseDeposed        Excuse = "deposed-coordinator"
+	excuseUnstableFetch  Excuse = "unstable-fetch"
+	excuseClient         Excuse = "client-fault"
+	excuseRecordsLost    Excuse = "records-lost"
+	excuseUnrecorded     Excuse = "unrecorded-attempts"
+	excuseUnknownCause   Excuse = "unknown-cause"
 	excuseHarness        Excuse = "harness-failure"
 	excuseUnhealed       Excuse = "not-healed"
 	excuseStall          Excuse = "stall"
@@ -49,7 +55,7 @@ func excuseTable() []excuseEntry {
 	reordered := kinds{KindSendOrder, KindRealTime, KindWithinBatch, KindSequenceGap}
 	// What follows when a log loses its end, and its offsets are used again.
 	rewound := slices.Concat(lost, reordered, kinds{
-		KindReplicasDiffer, KindReadGone, KindReadChanged, KindReadSkipped,
+		KindReplicasDiffer, KindReadGone, KindReadChanged, KindReadSkipped, KindDeliveryWrong,
 		KindHighBack, KindStartBack, KindLeaderShort, KindIncarnationLost, KindIncarnationForked,
 	})
 	destroyed := slices.Concat(rewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck})
@@ -58,10 +64,11 @@ func excuseTable() []excuseEntry {
 		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindSlowInQuiet,
 	}
 	idle := kinds{KindNeverLed, KindNeverFollowed}
-	ofGroups := kinds{
-		KindOffsetLost, KindOffsetWentBack, KindOffsetUncommitted, KindTwoOwners, KindStaleCommit,
-		KindNotDelivered, KindDeliveryOrder, KindGroupStuck, KindGroupRefused, KindUnassigned,
-	}
+	staleOffsets := kinds{KindOffsetLost, KindOffsetWentBack}
+	groupStalls := kinds{KindGroupStuck, KindGroupRefused, KindUnassigned}
+	ofGroups := slices.Concat(staleOffsets, groupStalls, kinds{
+		KindOffsetUncommitted, KindTwoOwners, KindStaleCommit, KindNotDelivered, KindDeliveryOrder,
+	})
 	ofTransactions := kinds{
 		KindTorn, KindCommitLost, KindAbortedVisible, KindTxnDuplicate, KindTxnOffsetLost, KindTxnOffsetAborted,
 		KindAbortedRead, KindEarlyRead, KindCommittedGone, KindCommitSkipped, KindFencedCommit,
@@ -71,17 +78,17 @@ func excuseTable() []excuseEntry {
 		{
 			Excuse: excuseRetention, means: "retention was allowed to delete the records, or the first copy of a duplicate",
 			place: "a partition", until: "the last deletion",
-			tolerated: kinds{"lost-prefix", KindReadGone, KindDuplicate, KindSendOrder},
+			tolerated: kinds{"lost-prefix", KindReadGone, KindNotDelivered, KindDuplicate, KindSendOrder},
 		},
 		{
 			Excuse: excuseUnsynced, means: "with `flush: none`, the last in-sync replica lost what it had not synced",
 			place: "a partition", until: "that replica is back",
-			find: (*shared).findUnsynced, tolerated: destroyed,
+			find: (*shared).findUnsynced, tolerated: destroyed, inconclusive: kinds{KindDeliveryOrder},
 		},
 		{
 			Excuse: excuseDiskLoss, means: "every replica that was in sync or eligible to lead lost its disk",
 			place: "a partition", until: "those replicas are back",
-			find: (*shared).findErased, tolerated: destroyed,
+			find: (*shared).findErased, tolerated: destroyed, inconclusive: kinds{KindDeliveryOrder},
 		},
 		{
 			Excuse: excuseCoordinatorLog, means: "the same happened to a partition of a coordinator's log",
@@ -91,12 +98,12 @@ func excuseTable() []excuseEntry {
 		{
 			Excuse: excuseUnclean, means: "the run's contract allows unclean elections",
 			place: "a partition", until: "the run ends",
-			find: (*shared).findUnclean, tolerated: rewound,
+			find: (*shared).findUnclean, tolerated: rewound, inconclusive: kinds{KindDeliveryOrder},
 		},
 		{
 			Excuse: excuseWeakAcks, means: "the run's contract has no `acks=all`",
 			place: "a partition", until: "the run ends",
-			find: (*shared).findWeakAcks, tolerated: lost,
+			find: (*shared).findWeakAcks, tolerated: lost, inconclusive: kinds{KindDeliveryOrder},
 		},
 		{
 			Excuse: excuseClocks, means: "a fault changed clocks, and the leader's decision to delete is among missing events",
@@ -139,6 +146,31 @@ func excuseTable() []excuseEntry {
 			tolerated: kinds{KindUnexpected},
 		},
 		{
+			Excuse: excuseDeposed, means: "a group's coordinator was replaced in the same boot, and may not know",
+			place: "that node", until: "a minute after its fault, or 30 s after a handover",
+			tolerated: staleOffsets,
+		},
+		{
+			Excuse: excuseUnstableFetch, means: "a fetch of offsets did not ask for `require_stable`",
+			place: "a group", until: "a minute after the latest commit and fault",
+			tolerated: staleOffsets,
+		},
+		{
+			Excuse: excuseClient, means: "no request of the members kept failing, and another group read the same partition",
+			place: "those members", until: "the group moves on",
+			tolerated: kinds{KindGroupStuck},
+		},
+		{
+			Excuse: excuseRecordsLost, means: "`acked-records` found lost records there, so offsets may have been used again",
+			place: "a partition", until: "the last lost record",
+			inconclusive: kinds{KindDeliveryOrder},
+		},
+		{
+			Excuse: excuseUnrecorded, means: "the run was cut short, so requests of its last 10 minutes may be unrecorded",
+			place: "the history", until: "the run ends",
+			inconclusive: slices.Concat(staleOffsets, groupStalls, kinds{KindOffsetUncommitted, KindNotDelivered}),
+		},
+		{
 			Excuse: excuseHarness, means: "Soak itself failed",
 			place: "the run", until: "the run ends",
 			find: (*shared).findHarnessFailure, inconclusive: slices.Concat(late, idle, kinds{KindFailingInQuiet}),
@@ -146,19 +178,24 @@ func excuseTable() []excuseEntry {
 		{
 			Excuse: excuseUnhealed, means: "a fault was not healed, or something else that is named kept the cluster from recovering",
 			place: "the cluster", until: "the run ends",
-			inconclusive: kinds{KindUnrecovered},
+			inconclusive: kinds{KindGroupStuck, KindUnrecovered},
 		},
 		{
 			Excuse: excuseStall, means: "the machine, its disk or a node without a fault [stalled](troubleshooting.md#the-machine-stalls)",
 			place: "the machine, or that node", until: "the stall ends",
 			find: (*shared).findStall, tolerated: kinds{KindFailingInQuiet},
-			inconclusive: slices.Concat(late, kinds{KindNotPreferred, KindIncarnationStuck}),
+			inconclusive: slices.Concat(late, groupStalls, kinds{KindNotPreferred, KindIncarnationStuck}),
 		},
 		{
 			Excuse: excuseStarvation, means: "the mean CPU pressure was 80 % or more while the time was lost",
 			place: "the machine", until: "the pressure falls",
 			find:         (*shared).findStarvation,
-			inconclusive: slices.Concat(late, idle, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck}),
+			inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck}),
+		},
+		{
+			Excuse: excuseUnknownCause, means: "a group stalled, and nothing shows whether the cluster or a client caused that",
+			place: "a group", until: "the group moves on",
+			inconclusive: kinds{KindGroupStuck},
 		},
 	}
 }

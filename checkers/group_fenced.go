@@ -109,12 +109,13 @@ func (c *membersFenced) accepted(sync, op *history.Operation, o history.GroupOff
 		return
 	}
 	p, at := op.Payload().(*history.OffsetCommitOp), partitionOf(o.TopicPartition)
-	c.violateBy(Violation{
+	v := Violation{
 		Kind: KindStaleCommit, Nodes: knownNodes(op, sync), Facts: aboutGroup(p.Group, at).by(knownNodes(op)...).at(o.Offset, o.Offset),
 		Sentence: fmt.Sprintf("%s accepted %s of %s from %s in generation %d of group %s, sent at %s, although generation %d had been synced at %s",
 			coordinatorName(op.Node), p.Request, o.PartitionOffset, memberName(op), p.Generation, p.Group,
 			c.clock(max(op.Invoke, p.Delivered)), syncedGeneration(sync), c.clock(sync.Complete)),
-	}, sync, onlyPartition(op, at))
+	}
+	c.suspect(anomaly{Violation: evidenced(v, sync, onlyPartition(op, at)), written: sync.Invoke})
 }
 
 func (c *membersFenced) Finish() Verdict {

@@ -15,19 +15,22 @@ import (
 // and to find where suspect answers came from.
 type committedOffsets struct {
 	violations
-	acks nodeAcks
+	acks  nodeAcks
+	boots nodeBoots
 
 	settleEvery int // operations of a group between two searches; tests lower it
 
-	fetched, acked, excused int64
-	missing                 []string
+	fetched, acked int64
+	missing        []string
 }
 
 func newCommittedOffsets(s *shared) Checker {
-	return &committedOffsets{violations: violations{shared: s, id: CommittedOffsets}, acks: nodeAcks{}, settleEvery: 256}
+	return &committedOffsets{violations: violations{shared: s, id: CommittedOffsets}, acks: nodeAcks{}, boots: nodeBoots{}, settleEvery: 256}
 }
 
 func (c *committedOffsets) Operation(op *history.Operation) { c.acks.add(op) }
+
+func (c *committedOffsets) Event(e *history.Event) { c.boots.add(e) }
 
 func (c *committedOffsets) Finish() Verdict {
 	var groups int64
@@ -52,13 +55,14 @@ func (c *committedOffsets) Finish() Verdict {
 		c.missing = append(c.missing, fmt.Sprintf("group %s lacks a final fetch of all that it committed", name))
 	}
 	holds := fmt.Sprintf("some order of the commits explains every fetched offset of %s", plural(groups, "group"))
-	if c.excused > 0 {
-		holds += fmt.Sprintf(", except %s of deposed coordinators", plural(c.excused, "stale answer"))
-	}
 	c.earliestFirst()
 	v := c.verdict(c.fetched, "fetched offsets", holds, c.missing)
+	var stale int64
+	for _, x := range v.Excused {
+		stale += x.Count * int64(btoi(x.Excuse == excuseDeposed))
+	}
 	v.Measures = append(v.Measures, Measure{Name: "groups", Seen: groups}, Measure{Name: "acknowledged commits", Seen: c.acked},
-		Measure{Name: "stale answers of deposed coordinators", Seen: c.excused})
+		Measure{Name: "stale answers of deposed coordinators", Seen: stale})
 	return v
 }
 
@@ -157,9 +161,6 @@ func (g *groupOffsets) judge() {
 
 func (g *groupOffsets) fetch(record int, op *history.Operation, p *history.OffsetFetchOp) {
 	c := g.checker
-	if !p.Final && c.attemptsMissing() && op.Complete > c.LastAnswer()-attemptReach {
-		return // a missing attempt may explain its answer
-	}
 	f := &offsetFetch{record: record, node: op.Node, call: op.Invoke, ret: op.Complete, final: p.Final, plain: !p.Stable && !p.Final}
 	for _, o := range p.Offsets {
 		if r := g.registers[partitionOf(o.TopicPartition)]; r != nil && offsetOK(o) {

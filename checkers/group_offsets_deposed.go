@@ -2,6 +2,8 @@ package checkers
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"sort"
@@ -94,29 +96,82 @@ func (s service) rival(node int32) (rival servedBy, found bool) {
 	return rival, false
 }
 
-// deposed reports whether the history shows that a fetch may have been answered by a coordinator
-// that had been replaced and did not know. A successor that lacks a commit must not pass for one.
-func (g *groupOffsets) deposed(f *offsetFetch) bool {
-	if f.deposed == nil {
-		before, _ := g.service.split(f.call)
-		rival, found := before.rival(f.node)
-		f.deposed = new(!f.final && found && (f.node < 0 || g.isolated(f, rival) || g.handedOver(f, rival)))
+// lastHeld is when a node last showed that it had the role: its last acknowledgement, or else the
+// first of its latest answers. Answers from before its boot do not count.
+func (s service) lastHeld(node int32, booted int64) (held servedBy, found bool) {
+	for _, a := range slices.Backward(s) {
+		if a.to < booted || found && (held.proof || a.to < held.from-newsOfHandover) {
+			break
+		}
+		if a.node == node && a.from >= booted {
+			held, found = a, true
+		}
 	}
-	return *f.deposed
+	return held, found
 }
 
-// isolated reports whether a fault may have kept the news from the node. Once it acknowledges a
-// commit again, it is in touch with the others.
-func (g *groupOffsets) isolated(f *offsetFetch, rival servedBy) bool {
-	return slices.ContainsFunc(g.checker.Faults(), func(x *history.Fault) bool {
-		if x.Asked == 0 || x.Asked > rival.to || !g.strikes(x, f.node) || !keepsNewsAway(x) {
-			return false
+// deposed reports whether a fetch may have been answered by a coordinator that had been replaced
+// and did not know.
+func (g *groupOffsets) deposed(f *offsetFetch) bool { return len(g.deposal(f)) > 0 }
+
+// deposal is the evidence for that, if there is any. The final fetch has none.
+func (g *groupOffsets) deposal(f *offsetFetch) []grounds {
+	if f.final || f.examined {
+		return f.deposal
+	}
+	f.examined = true
+	before, _ := g.service.split(f.call)
+	candidates := []int32{f.node}
+	if f.node < 0 { // any node may have answered
+		candidates = slices.Sorted(maps.Keys(g.checker.acks))
+	}
+	for _, id := range candidates {
+		as := *f
+		as.node = id
+		if x, found := g.deposalOf(&as, before); found {
+			f.deposal = []grounds{x}
+			break
 		}
-		if rival.from < x.Asked && g.takenAway(rival, f) {
-			return false // the rival had the role before this node, and was only slow to answer
+	}
+	return f.deposal
+}
+
+// deposalOf needs a known node. A successor that lacks a commit must not pass for a deposed
+// coordinator. Nor must a node that has restarted since: it has lost its outdated state.
+func (g *groupOffsets) deposalOf(f *offsetFetch, before service) (grounds, bool) {
+	rival, found := before.rival(f.node)
+	booted := g.checker.booted(f.node, f.call)
+	if !found || booted >= rival.to {
+		return grounds{}, false
+	}
+	x := grounds{excuse: excuseDeposed, place: node(f.node)}
+	if fault := g.isolation(f, rival, booted); fault != nil {
+		x.why = fmt.Sprintf("fault %d, %s, kept from %s that %s had replaced it", fault.ID, fault.Plain(), x.place, coordinatorName(rival.node))
+		if x.from = fault.Asked; fault.Healed != 0 {
+			x.to = fault.Healed + newsAfterHealing
 		}
-		return x.Healed == 0 || f.call <= x.Healed+newsAfterHealing && !g.checker.acks.within(f.node, window{x.Healed, f.call})
-	})
+		return x, true
+	}
+	x.why = fmt.Sprintf("the role had just moved from %s to %s", x.place, coordinatorName(rival.node))
+	x.window, found = g.handover(f, rival, booted)
+	return x, found
+}
+
+// isolation finds a fault that may have kept the news from the node. Once it acknowledges a commit
+// again, it is in touch with the others.
+func (g *groupOffsets) isolation(f *offsetFetch, rival servedBy, booted int64) *history.Fault {
+	for _, x := range g.checker.Faults() {
+		switch {
+		case x.Asked == 0 || x.Asked > rival.to || !g.strikes(x, f.node) || !keepsNewsAway(x):
+		case rival.from < x.Asked && g.takenAway(rival, f):
+			// The rival had the role before this node, and was only slow to answer.
+		case x.Healed == 0:
+			return x
+		case booted <= x.Healed && f.call <= x.Healed+newsAfterHealing && !g.checker.acks.within(f.node, window{x.Healed, f.call}):
+			return x
+		}
+	}
+	return nil
 }
 
 // strikes reports whether a node suffers from a fault. One that cuts off most nodes leaves the
@@ -138,19 +193,22 @@ func keepsNewsAway(f *history.Fault) bool {
 	return f.Observed
 }
 
-// handedOver reports whether the role went to the rival without such a fault, as in an election of
-// preferred leaders.
-func (g *groupOffsets) handedOver(f *offsetFetch, rival servedBy) bool {
-	if g.takenAway(rival, f) {
-		return false
-	}
+// handover reports whether the role went to the rival without such a fault, as in an election of
+// preferred leaders. It returns the time in which the node may not know.
+func (g *groupOffsets) handover(f *offsetFetch, rival servedBy, booted int64) (window, bool) {
 	before, after := g.service.split(f.call)
-	_, lately := before.split(f.call - newsOfHandover)
-	if slices.ContainsFunc(lately, func(a servedBy) bool { return a.proof && a.node == f.node }) {
-		return true
+	held, found := before.lastHeld(f.node, booted)
+	if !found || held.from > rival.to || g.takenAway(rival, f) {
+		return window{}, false
 	}
+	_, since := before.split(held.from)
+	if i := slices.IndexFunc(since, func(a servedBy) bool { return a.proof && a.node != f.node }); i >= 0 {
+		rival = since[i]
+	}
+	w := window{held.from, rival.to + newsOfHandover}
 	next := slices.IndexFunc(after, func(a servedBy) bool { return a.proof })
-	return next < 0 || after[next].node != f.node
+	lately := held.proof && f.call <= held.to+newsOfHandover
+	return w, f.call <= w.to && (lately || next < 0 || after[next].node != f.node)
 }
 
 // takenAway reports whether a fault struck the rival, and not the node of a fetch, early enough for
@@ -160,4 +218,23 @@ func (g *groupOffsets) takenAway(rival servedBy, f *offsetFetch) bool {
 		return deposes(x) && !x.Observed && slices.Contains(x.Nodes, rival.node) && !g.strikes(x, f.node) &&
 			x.Proven() && x.Effective <= f.call-fastestFailover && (x.HealAsked == 0 || rival.from <= x.HealAsked)
 	})
+}
+
+// unstable are the grounds of a fetch without require_stable. It may lack a commit while that is
+// pending, or while a new coordinator waits for its log to be replicated. Both end soon after the
+// commit, or after the faults.
+func (g *groupOffsets) unstable(f *offsetFetch, missed offsetWrite) []grounds {
+	if !f.plain {
+		return nil
+	}
+	settled := missed.ret
+	for _, x := range g.checker.Faults() {
+		if x.Asked != 0 && x.Asked <= f.ret {
+			settled = max(settled, cmp.Or(x.Healed, f.ret))
+		}
+	}
+	if w := (window{max(0, missed.call), settled + newsAfterHealing}); f.call <= w.to {
+		return []grounds{{excuseUnstableFetch, "group " + g.name, w, "the fetch did not ask for require_stable"}}
+	}
+	return nil
 }

@@ -22,7 +22,8 @@ type offsetFetch struct {
 	// plain: without require_stable, even a new coordinator answers from behind its log's end.
 	plain bool
 
-	deposed *bool // nil: not yet asked
+	examined bool      // deposal is set
+	deposal  []grounds // for taking its node for a deposed coordinator
 }
 
 type offsetRead struct {
@@ -183,6 +184,8 @@ func (r *offsetRegister) judge(reads []offsetRead) {
 			r.suspect(read)
 		case !read.plain:
 			searched = append(searched, read)
+		case !r.current(read) && r.doubtful[read.offsetValue].count == 0:
+			r.suspect(read)
 		}
 	}
 	if len(searched) == 0 {

@@ -54,6 +54,11 @@ func TestCommittedOffsetsAreARegister(t *testing.T) {
 		{"an unknown commit applies much later", sequential("u10", "c20", "f20", "c30", "f30", "f10", "F10"), Holds, "", ""},
 		{"an attempt applies after its retry", sequential("u10", "c10", "f10", "c20", "f20", "F10"), Holds, "", ""},
 		{"a plain fetch is stale", sequential("c10", "c20", "f20", "p10", "p-1", "F20"), Holds, "", ""},
+		{"a plain fetch says so", sequential("c10", "c20", "p10", "F20"), Holds, "1 × offset-commit-lost in group g (unstable-fetch)", ""},
+		{"a plain fetch is stale long after the commit", func(s groupStory) {
+			sequential("c10", "c20", "p10", "F20")(s)
+			s.ops[2].Invoke, s.ops[2].Complete = runSecond(70), runSecond(70.01)
+		}, Violated, "acknowledged offset 20", KindOffsetLost},
 		{"a stable fetch is stale", sequential("c10", "c20", "f10", "c30", "F30"), Violated, "n1 acknowledged offset 20 for orders-0 at 2.010 s, but a fetch from n1 at 3.010 s got offset 10", KindOffsetLost},
 		{"all commits are lost", sequential("c10", "F-1"), Violated, "the final fetch from n1 at 390.010 s got no offset", KindOffsetLost},
 		{"a loss is reported once", sequential("c10", "c20", "f10", "f10", "F10"), Violated, "was lost", KindOffsetLost},
@@ -162,8 +167,8 @@ func TestOnlyADeposedCoordinatorMayBeStale(t *testing.T) {
 		return func(s groupStory) { s.suffers(kind, from, to, nodes...); goesOnAt(1)(s) }
 	}
 	judgeOffsetCases(t, []groupCase{
-		{"cut off", stale(55, 10, after(chaos.Partition, 40, 60, 1)), Holds, "except 1 stale answer of deposed", ""},
-		{"left alone by all others", stale(55, 10, after(chaos.Partition, 40, 60, 2, 3)), Holds, "except 1 stale answer", ""},
+		{"cut off", stale(55, 10, after(chaos.Partition, 40, 60, 1)), Holds, "1 × offset-commit-lost in n1 (deposed-coordinator)", ""},
+		{"left alone by all others", stale(55, 10, after(chaos.Partition, 40, 60, 2, 3)), Holds, "(deposed-coordinator)", ""},
 		{"left alone, perhaps with the controllers", stale(55, 10, func(s groupStory) {
 			s.run.Server = &history.Server{}
 			after(chaos.Partition, 40, 60, 2, 3)(s)
@@ -171,8 +176,46 @@ func TestOnlyADeposedCoordinatorMayBeStale(t *testing.T) {
 		{"with the majority, and the rival was cut off", stale(55, 10, after(chaos.Partition, 40, 60, 2)), Violated, "was lost", KindOffsetLost},
 		{"left alone only after the rival's commit", stale(55, 10, after(chaos.Partition, 52, 60, 2, 3)), Violated, "was lost", KindOffsetLost},
 		{"the successor of two that were killed", stale(65, 10, after(chaos.Kill, 52, 60, 2, 3)), Violated, "was lost", KindOffsetLost},
-		{"just resumed", stale(61, 10, after(chaos.Pause, 40, 60, 1)), Holds, "except 1 stale answer", ""},
-		{"the rival keeps the role", stale(51, 10, goesOnAt(2)), Holds, "except 1 stale answer", ""},
+		{"just resumed", stale(61, 10, after(chaos.Pause, 40, 60, 1)), Holds, "(deposed-coordinator)", ""},
+		{"the rival keeps the role", stale(51, 10, goesOnAt(2)), Holds, "(deposed-coordinator)", ""},
+		{"the rival has had the role for long", stale(90, 10, func(s groupStory) {
+			s.commits(89, 2, 25, history.OK)
+			goesOnAt(2)(s)
+		}), Violated, "n2 acknowledged offset 25", KindOffsetLost},
+		{"it acknowledged lately, and lost the role", stale(55, 10, func(s groupStory) {
+			s.commits(38, 1, 10, history.OK)
+			goesOnAt(1)(s)
+		}), Holds, "(deposed-coordinator)", ""},
+		{"it acknowledged lately, and was killed since", stale(55, 10, func(s groupStory) {
+			s.commits(38, 1, 10, history.OK)
+			after(chaos.Kill, 40, 44, 1)(s)
+		}), Violated, "n2 acknowledged offset 20", KindOffsetLost},
+		{"it acknowledged lately, and its events show a new boot", stale(55, 10, func(s groupStory) {
+			s.commits(38, 1, 10, history.OK)
+			booted := s.event(1, &history.Partition{Topic: "orders"})
+			booted.Boot, booted.Time = 2, runSecond(45)
+			goesOnAt(1)(s)
+		}), Violated, "n2 acknowledged offset 20", KindOffsetLost},
+		{"it was killed, and another node acknowledges next", stale(55, 10, func(s groupStory) {
+			s.suffers(chaos.Kill, 40, 44, 1)
+			goesOnAt(3)(s)
+		}), Violated, "was lost", KindOffsetLost},
+		{"it was cut off in an earlier boot", stale(55, 10, func(s groupStory) {
+			s.suffers(chaos.Partition, 20, 30, 1)
+			after(chaos.Kill, 40, 44, 1)(s)
+		}), Violated, "was lost", KindOffsetLost},
+		{"it was killed, took the role again, and lost it", stale(55, 10, func(s groupStory) {
+			s.commits(38, 1, 10, history.OK)
+			after(chaos.Kill, 20, 30, 1)(s)
+		}), Holds, "(deposed-coordinator)", ""},
+		{"an unknown node, while one is cut off", stale(55, 10, func(s groupStory) {
+			s.ops[3].Node = -1
+			after(chaos.Partition, 40, 60, 1)(s)
+		}), Holds, "in n1 (deposed-coordinator)", ""},
+		{"an unknown node, long after", stale(150, 10, func(s groupStory) {
+			s.ops[3].Node = -1
+			after(chaos.Partition, 40, 60, 1)(s)
+		}), Violated, "was lost", KindOffsetLost},
 		{"healed long ago", stale(150, 10, after(chaos.Partition, 40, 60, 1)), Violated, "n2 acknowledged offset 20", KindOffsetLost},
 		{"cut off only after the rival's commit", stale(55, 10, after(chaos.Partition, 52, 60, 1)), Violated, "was lost", KindOffsetLost},
 		{"restarted, so without old state", stale(65, 10, after(chaos.Kill, 40, 60, 1)), Violated, "was lost", KindOffsetLost},

@@ -19,74 +19,80 @@ const (
 // suspicion tells apart the wrong answers of a register. One that is only repeated is no news.
 type suspicion struct {
 	offsetValue
-	mayBeStale bool
-	missed     *commitAttempt
+	mayBeStale, mayLackAttempts bool
+	missed                      *commitAttempt
 }
 
 // offsetSuspect is an answer that the commits at hand do not explain.
 type offsetSuspect struct {
 	register *offsetRegister
 	offsetRead
-	// mayBeStale: it is right if its value was committed, and is not older than missed.
-	mayBeStale bool
-	missed     offsetWrite  // an acknowledged commit that it should show; by is nil without one
-	previous   *offsetFetch // the last that got another value, if known
+	missed   offsetWrite  // an acknowledged commit that it should show; by is nil without one
+	previous *offsetFetch // the last that got another value, if known
+
+	// stale are grounds for an old value. They count if that was committed, and is not older than own.
+	stale []grounds
+	own   offsetWrite // the last commit that a deposed coordinator had acknowledged itself
 
 	validUntil int64          // the latest end of a commit that could have given its value; 0: none
 	invalid    *commitAttempt // one with its value that could not
 }
 
 func (r *offsetRegister) suspect(read offsetRead) {
-	s := &offsetSuspect{register: r, offsetRead: read, mayBeStale: read.plain || r.group.deposed(read.offsetFetch)}
-	switch {
-	case read.plain:
-	case s.mayBeStale: // even a deposed coordinator knows what it has acknowledged itself
-		s.missed = r.retired[read.node]
+	s := &offsetSuspect{register: r, offsetRead: read}
+	newest := r.newest(read.call)
+	if !r.current(read) {
+		s.missed = newest
+	}
+	if s.stale = r.group.unstable(read.offsetFetch, newest); s.stale == nil && r.group.deposed(read.offsetFetch) {
+		s.stale, s.own = r.group.deposal(read.offsetFetch), r.retired[read.node]
 		for _, w := range r.writes {
-			if w.by != nil && w.by.node == read.node && w.ret < read.call && w.call > s.missed.call {
-				s.missed = w
+			if w.by != nil && w.by.node == read.node && w.ret < read.call && w.call > s.own.call {
+				s.own = w
 			}
 		}
-	case !r.current(read):
-		s.missed = r.newest(read.call)
 	}
 	for _, other := range r.judged {
 		if other.offsetValue != read.offsetValue {
 			s.previous = other.offsetFetch
 		}
 	}
-	if key := (suspicion{s.offsetValue, s.mayBeStale, s.missed.by}); !r.suspected[key] {
+	key := suspicion{s.offsetValue, s.stale != nil, !s.final && r.group.checker.unrecorded(s.ret) != nil, s.missed.by}
+	if s.stale != nil {
+		key.missed = s.own.by
+	}
+	if !r.suspected[key] {
 		r.suspected[key] = true
 		r.group.suspects = append(r.group.suspects, s)
 	}
 }
 
-// explain finds the commits of the suspects' values, and reports one violation for each fetch and
+// explain finds the commits of the suspects' values, and reports one anomaly for each fetch and
 // kind.
 func (g *groupOffsets) explain() {
 	if len(g.suspects) == 0 {
 		return
 	}
 	g.findSources()
-	slices.SortStableFunc(g.suspects, func(a, b *offsetSuspect) int {
-		return cmp.Or(cmp.Compare(a.record, b.record), cmp.Compare(a.kind(), b.kind()))
-	})
-	together := func(first, next **offsetSuspect, _ int) bool {
-		return (*first).record == (*next).record && (*first).kind() == (*next).kind()
-	}
-	c := g.checker
-	for _, same := range runs(g.suspects, together) {
-		switch s, kind := same[0], same[0].kind(); {
-		case kind == "":
-			c.excused += int64(btoi(!s.plain))
-		case kind == KindOffsetUncommitted && s.final && c.attemptsMissing(): // its commit may be missing
-		case !c.counted(kind):
-			var partitions int64
-			for _, s := range same {
-				partitions += s.register.partitions
-			}
-			g.accuse(s, partitions)
+	for _, s := range g.suspects {
+		switch {
+		case s.stale == nil:
+		case s.kind() == KindOffsetUncommitted:
+			s.stale = nil
+		case s.own.by != nil && s.validUntil < s.own.call: // even a deposed coordinator knows its own commits
+			s.stale, s.missed = nil, s.own
 		}
+	}
+	order := func(a, b *offsetSuspect) int {
+		return cmp.Or(cmp.Compare(a.record, b.record), cmp.Compare(a.kind(), b.kind()), cmp.Compare(len(a.stale), len(b.stale)))
+	}
+	slices.SortStableFunc(g.suspects, order)
+	for _, same := range runs(g.suspects, func(first, next **offsetSuspect, _ int) bool { return order(*first, *next) == 0 }) {
+		var partitions int64
+		for _, s := range same {
+			partitions += s.register.partitions
+		}
+		g.accuse(same[0], partitions)
 	}
 }
 
@@ -117,13 +123,10 @@ func (g *groupOffsets) findSources() {
 	stream.run()
 }
 
-// kind is that of the violation, "" if the answer is excused.
 func (s *offsetSuspect) kind() string {
 	switch {
 	case s.validUntil == 0 && s.offsetValue != neverCommitted:
 		return KindOffsetUncommitted
-	case s.mayBeStale && (s.missed.by == nil || s.validUntil >= s.missed.call):
-		return ""
 	case s.missed.by != nil:
 		return KindOffsetLost
 	}
@@ -179,7 +182,16 @@ func (g *groupOffsets) accuse(s *offsetSuspect, partitions int64) {
 	}
 	by = append(by, fetch)
 	v.Nodes = knownNodes(by[0], fetch)
-	c.violateBy(v, by...)
+	a := anomaly{Violation: evidenced(v, by...), written: by[0].Invoke}.plead(s.stale...)
+	if s.missed.call > 0 {
+		a.written = min(a.written, s.missed.call)
+	}
+	// A missing attempt may explain an answer. Nobody commits any more before the final fetch, so
+	// there it explains only a value that nobody is known to have committed.
+	if !s.final || v.Kind == KindOffsetUncommitted {
+		a = a.plead(c.unrecorded(s.ret)...)
+	}
+	c.suspect(a)
 }
 
 func (s *offsetSuspect) whyInvalid() string {

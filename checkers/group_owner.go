@@ -99,7 +99,7 @@ func (c *oneOwner) twoOwners(first, second *history.Operation, p history.TopicPa
 	v.Sentence = fmt.Sprintf("%s had two owners in %s %d of group %s: %s gave it to %s as %s, and %s to %s as %s%s",
 		p, period, b.Generation, b.Group, coordinatorName(first.Node), memberName(first), cmp.Or(a.Instance, a.Member),
 		coordinatorName(second.Node), memberName(second), cmp.Or(b.Instance, b.Member), note)
-	c.violateBy(v, first, second)
+	c.suspect(anomaly{Violation: evidenced(v, first, second), written: first.Invoke})
 }
 
 func (c *oneOwner) Finish() Verdict {

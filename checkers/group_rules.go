@@ -19,6 +19,19 @@ func (s *shared) attemptsMissing() bool {
 	return s.historyCut() || s.run.Interrupted != "" || s.run.HarnessError != ""
 }
 
+// unrecorded are grounds for an anomaly that an attempt may explain which was under way when the
+// run was cut short.
+func (s *shared) unrecorded(at int64) []grounds {
+	w := window{from: s.LastAnswer() - attemptReach}
+	if !s.attemptsMissing() || at <= w.from {
+		return nil
+	}
+	if len(s.run.Phases) > 0 {
+		w.from = max(w.from, s.run.Phases[0].Start)
+	}
+	return []grounds{{excuseUnrecorded, "the history", w, endsEarly}}
+}
+
 func partitionOf(p history.TopicPartition) partition {
 	return partition{Topic: p.Topic, Number: p.Partition}
 }
@@ -57,11 +70,14 @@ func memberName(op *history.Operation) string {
 }
 
 // violateBy reports a violation with the operations that show it. The last one gives its time.
-func (l *violations) violateBy(v Violation, by ...*history.Operation) {
+func (l *violations) violateBy(v Violation, by ...*history.Operation) { l.violate(evidenced(v, by...)) }
+
+// evidenced adds the operations that show a violation. The last one gives its time.
+func evidenced(v Violation, by ...*history.Operation) Violation {
 	for _, op := range by {
 		v.Time, v.Operations, v.Evidence = op.Complete, append(v.Operations, op.ID), append(v.Evidence, opLine(op))
 	}
-	l.violate(v)
+	return v
 }
 
 // earliestFirst is for checkers that judge group by group.

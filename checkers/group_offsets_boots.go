@@ -1,0 +1,46 @@
+package checkers
+
+import (
+	"slices"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// nodeBoots are the first events of each node's boots, where nodes emit events.
+type nodeBoots map[int32][]bootBegan
+
+type bootBegan struct {
+	number uint64
+	at     int64
+}
+
+func (n nodeBoots) add(e *history.Event) {
+	if all := n[e.Node]; e.Boot > 1 && (len(all) == 0 || all[len(all)-1].number < e.Boot) {
+		n[e.Node] = append(all, bootBegan{e.Boot, e.Time})
+	}
+}
+
+// booted is a time before which the boot that a node was in at some instant had answered nothing.
+// It is 0 if no restart is known.
+func (c *committedOffsets) booted(node int32, at int64) (since int64) {
+	for _, f := range c.Faults() {
+		if f.Observed || !f.Proven() || !slices.Contains(f.Nodes, node) {
+			continue
+		}
+		switch class := chaos.KindOf(f.Kind).Class; {
+		case class == chaos.Ending && f.HealAsked != 0 && f.HealAsked <= at:
+			since = max(since, f.HealAsked)
+		case class == chaos.Cycling && f.Healed != 0 && f.Healed <= at:
+			since = max(since, f.Asked)
+		}
+	}
+	if c.traits().nodeEvents && c.mayTrustClocks() {
+		for _, b := range c.boots[node] {
+			if b.at <= at {
+				since = max(since, b.at)
+			}
+		}
+	}
+	return since
+}
