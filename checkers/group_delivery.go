@@ -27,6 +27,7 @@ type groupDelivery struct {
 
 	checked, gone int64
 	contents      contents
+	times         sendTimes // of the partition whose contents are compared
 	missing       []string
 }
 
@@ -47,9 +48,11 @@ type groupDeliveries struct {
 
 // rewinds are the times that a member went back in a partition within one tenure.
 type rewinds struct {
-	before, after *history.Operation // of the first
-	count         int64
+	first, last rewind
+	count       int64
 }
+
+type rewind struct{ before, after *history.Operation }
 
 func newGroupDelivery(s *shared) Checker {
 	return &groupDelivery{
@@ -100,8 +103,9 @@ func (c *groupDelivery) follow(op *history.Operation, d *history.DeliveryOp) {
 		return
 	}
 	if c.rewinds[at] == nil {
-		c.rewinds[at] = &rewinds{before: before, after: op}
+		c.rewinds[at] = &rewinds{first: rewind{before, op}}
 	}
+	c.rewinds[at].last = rewind{before, op}
 	c.rewinds[at].count++
 }
 
@@ -116,14 +120,14 @@ func (c *groupDelivery) Finish() Verdict {
 		for _, p := range slices.SortedFunc(maps.Keys(g.delivered), partition.Compare) {
 			c.identify(groupPartition{name, p})
 		}
-		if g.members && !c.attemptsMissing() {
+		if g.members {
 			groups++
 			c.complete(name, g)
 		}
 	}
 	switch {
 	case c.attemptsMissing():
-		c.missing = append(c.missing, endsEarly)
+		c.missing = []string{endsEarly}
 	case groups == 0:
 		c.missing = append(c.missing, "no group had a member")
 	}
@@ -141,18 +145,47 @@ func (c *groupDelivery) Finish() Verdict {
 	return c.verdict(c.checked, "records", holds, c.missing)
 }
 
-// rewound reports a step back, unless the log itself may have gone back.
+// rewound reports the steps back in a partition. Every excuse ends, so if one covers the last step
+// as well as the first, it covers all.
 func (c *groupDelivery) rewound(at groupPartition, r *rewinds) {
-	before, after, acked := deliveryOf(r.before), deliveryOf(r.after), c.records()
-	what := fmt.Sprintf("%s of group %s got offset %d of %s after offset %d, within one assignment",
-		memberName(r.after), at.group, after.From, at.partition, before.To-1)
-	lost := acked.audited.Load() && slices.Contains(acked.totals.Lost.Partitions, at.partition.String())
-	if lost || !acked.promised() || c.exempt()[at.partition].why != "" {
-		c.missing = append(c.missing, what+", but the partition may have lost records")
+	first := c.stepBack(at, r.first)
+	if c.unexcused(first) {
+		c.suspect(first)
+		c.tally(KindDeliveryOrder, r.count-1)
 		return
 	}
-	c.violateBy(Violation{Kind: KindDeliveryOrder, Sentence: what, Facts: aboutGroup(at.group, at.partition).at(after.From, before.To-1)}, r.before, r.after)
-	c.tally(KindDeliveryOrder, r.count-1)
+	first.count = r.count - 1
+	if c.suspect(first); r.count > 1 {
+		c.suspect(c.stepBack(at, r.last))
+	}
+}
+
+func (c *groupDelivery) stepBack(at groupPartition, r rewind) anomaly {
+	before, after := deliveryOf(r.before), deliveryOf(r.after)
+	v := Violation{Kind: KindDeliveryOrder, Facts: aboutGroup(at.group, at.partition).at(after.From, before.To-1)}
+	v.Sentence = fmt.Sprintf("%s of group %s got offset %d of %s after offset %d, within one assignment",
+		memberName(r.after), at.group, after.From, at.partition, before.To-1)
+	a := anomaly{Violation: evidenced(v, r.before, r.after), written: r.before.Invoke, checker: c.id}
+	if sent := c.firstAckedFrom(at.partition, after.From); sent != nil {
+		a.written = min(a.written, sent.from)
+	}
+	if acked := c.records(); acked.audited.Load() {
+		if lost := acked.totals.Lost; slices.Contains(lost.Partitions, at.partition.String()) && a.written <= lost.To {
+			a = a.plead(grounds{excuseRecordsLost, at.partition.String(), window{lost.From, lost.To}, "the partition has lost records"})
+		}
+	}
+	return a
+}
+
+// firstAckedFrom is the time of the first send that was acknowledged at an offset or above, nil
+// without one.
+func (s *shared) firstAckedFrom(p partition, offset int64) *window {
+	for _, op := range s.Operations().Sends(p).In(stretchOf{From: offset, To: everywhere.To}) {
+		if op.Outcome == history.OK && slices.ContainsFunc(op.Produce.Offsets, func(at int64) bool { return at >= offset }) {
+			return &window{op.Invoke, op.Complete}
+		}
+	}
+	return nil
 }
 
 // complete judges a group by its final offsets.
@@ -192,15 +225,37 @@ func (c *groupDelivery) compare(at groupPartition, delivered offsetSet, final *h
 		return
 	}
 	stored, read := c.stored(at.partition, skipped)
+	deleted := c.deleted(at, skipped, final)
 	switch {
 	case len(stored) > 0:
 		c.skipped(at, stored, final)
 	case read:
-		c.gone += skipped.size()
+		c.gone += skipped.size() - deleted
 	default:
 		c.missing = append(c.missing, fmt.Sprintf("group %s never got %s of %s, which was not read to its end",
 			at.group, plural(skipped.size(), "record"), at.partition))
 	}
+}
+
+// deleted reports the skipped records that retention was allowed to delete, and counts them.
+func (c *groupDelivery) deleted(at groupPartition, skipped offsetSet, final *history.Operation) (count int64) {
+	replicas := c.Drains().Replicas(at.partition)
+	if len(replicas) == 0 {
+		return 0
+	}
+	var start int64
+	for _, r := range replicas {
+		start = max(start, c.kept.gone(r))
+	}
+	for _, r := range skipped {
+		count += max(0, min(r.To, start)-r.From)
+	}
+	if count > 0 {
+		v := Violation{Kind: KindNotDelivered, Facts: aboutGroup(at.group, at.partition).span(skipped[0].From, count)}
+		v.Sentence = fmt.Sprintf("group %s never got %s at the start of %s", at.group, plural(count, "acknowledged record"), at.partition)
+		c.suspect(anomaly{Violation: evidenced(v, final), count: count}.plead(c.kept.grounds(at.partition)))
+	}
+	return count
 }
 
 // stored is the part of some offsets at which the final read found a record on every replica that
@@ -252,7 +307,8 @@ func (c *groupDelivery) skipped(at groupPartition, offsets offsetSet, final *his
 		v.Sentence += fmt.Sprintf("; %s first committed past that", memberName(commit))
 		by = append(by, commit)
 	}
-	c.violateBy(v, by...)
+	v = evidenced(v, by...)
+	c.suspect(anomaly{Violation: v, written: by[0].Invoke, count: offsets.size()}.plead(c.unrecorded(v.Time)...))
 }
 
 func (c *groupDelivery) firstCommitPast(at groupPartition, offset int64) *history.Operation {

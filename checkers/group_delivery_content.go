@@ -14,7 +14,6 @@ import (
 // contents counts the records whose identity members recorded. Runs before 0.4.0 have none.
 type contents struct {
 	right      int64
-	retired    int64 // deleted by retention, and no acknowledgement names their offsets
 	unverified int64 // the final read did not get there, and no acknowledgement names their offsets
 }
 
@@ -49,8 +48,11 @@ func (c *groupDelivery) expectedAround(p partition, s history.Span) *expected {
 // ackedLog is the log that the acknowledgements promise. It knows nothing of other offsets.
 func (c *groupDelivery) ackedLog(p partition, of stretchOf) *finalLog {
 	l := &finalLog{next: math.MaxInt64, gone: math.MaxInt64}
+	if c.run.Contract.Acks != allReplicas { // they promise nothing
+		return l
+	}
 	for _, op := range c.Operations().Sends(p).In(of) {
-		if op.Outcome != history.OK || !c.records().claimed(p, op) {
+		if op.Outcome != history.OK {
 			continue
 		}
 		sent := op.Produce
@@ -103,6 +105,7 @@ func (e *expected) at(offset int64, s history.Span) match {
 // reports the first wrong records of each delivery.
 func (c *groupDelivery) identify(at groupPartition) {
 	log, e := c.Operations().Deliveries(at.group, at.partition), &expected{}
+	c.times = sendTimes{sent: c.Operations().Sends(at.partition)}
 	for n, op := range log.All() {
 		reported := false
 		for _, s := range deliveryOf(op).Spans {
@@ -120,9 +123,7 @@ func (c *groupDelivery) identify(at groupPartition) {
 						c.wrong(at, func() *history.Operation { return log.At(n) }, partOf(s, offset, m.count), m)
 					}
 					reported = true
-				case m.retired:
-					c.contents.retired += m.count
-				default:
+				case !m.retired: // otherwise nothing is left to compare with
 					c.contents.unverified += m.count
 				}
 				offset += m.count
@@ -140,11 +141,8 @@ func recordName(s history.Span) string {
 	return fmt.Sprintf("sequence %d of producer %d", s.Seq, s.Producer)
 }
 
-// wrong reports records that do not belong at their offsets, unless the log may have lost them.
+// wrong reports records that do not belong at their offsets.
 func (c *groupDelivery) wrong(at groupPartition, delivery func() *history.Operation, got history.Span, m match) {
-	if x := c.exempt()[at.partition]; c.run.Contract.Unclean || x.why != "" && c.sentAt(at.partition, got) <= x.until {
-		return
-	}
 	if c.counted(KindDeliveryWrong) {
 		return
 	}
@@ -158,20 +156,16 @@ func (c *groupDelivery) wrong(at groupPartition, delivery func() *history.Operat
 		instead = there + " was acknowledged there"
 	}
 	op, count := delivery(), int64(got.Count)
-	c.violateBy(Violation{
-		Kind:  KindDeliveryWrong,
-		Facts: aboutGroup(at.group, at.partition).span(got.Offset, count).sentBy(producer{got.Producer, got.Incarnation}, got.Seq, got.Seq+uint64(count)-1),
-		Sentence: fmt.Sprintf("%s of group %s got %s at offset %d of %s, but %s",
-			memberName(op), at.group, recordName(got), got.Offset, at.partition, instead),
-	}, op)
-}
-
-// sentAt is when the first record of a span was sent, 0 if the history does not say.
-func (c *groupDelivery) sentAt(p partition, s history.Span) int64 {
-	for _, op := range c.Operations().Sends(p).All() {
-		if sent := op.Produce; producerOf(sent) == (producer{s.Producer, s.Incarnation}) && s.Seq-sent.FirstSeq < uint64(sent.Count) {
-			return op.Invoke
+	first := recordID{producer{got.Producer, got.Incarnation}, got.Seq}
+	v := Violation{Kind: KindDeliveryWrong, Facts: aboutGroup(at.group, at.partition).span(got.Offset, count)}
+	v.Facts = v.Facts.sentBy(first.producer, first.seq, first.seq+uint64(count)-1)
+	v.Sentence = fmt.Sprintf("%s of group %s got %s at offset %d of %s, but %s", memberName(op), at.group, recordName(got), got.Offset, at.partition, instead)
+	a := anomaly{Violation: evidenced(v, op), written: op.Invoke, count: count}
+	if c.mayRewind(at.partition) {
+		a.written = min(op.Complete, c.times.record(first, never))
+		if m.acked { // it may be the acknowledged record that was lost
+			a.written = c.firstSentFrom(at.partition, got.Offset, a.written)
 		}
 	}
-	return 0
+	c.suspect(a)
 }

@@ -3,6 +3,7 @@ package checkers
 import (
 	"testing"
 
+	"soak/chaos"
 	"soak/history"
 )
 
@@ -35,7 +36,14 @@ func TestGroupDelivery(t *testing.T) {
 		{"again in another tenure", got(0, 6, all, [3]int64{2, 6, 2}), Holds, "", ""},
 		{"again by another member", then(got(0, 6, all), func(s groupStory) { s.delivers(9, "b", 2, 6, 1) }), Holds, "", ""},
 		{"again in the same tenure", got(0, 6, all, [3]int64{5, 6, 1}), Violated, "a (franz-go) of group g got offset 5 of orders-0 after offset 5", KindDeliveryOrder},
-		{"again after the log lost records", got(1, 6, all, [3]int64{5, 6, 1}), Inconclusive, "may have lost records", ""},
+		{"again after the log lost records", got(1, 6, all, [3]int64{5, 6, 1}), Inconclusive, "has lost records", ""},
+		{"again after that, and again in later records", then(got(1, 6, all, [3]int64{5, 6, 1}), func(s groupStory) {
+			s.writes(10, 6)
+			s.delivers(11, "a", 6, 7, 1)
+			s.delivers(12, "a", 6, 7, 1)
+			final := s.ops[6].Drain
+			final.To, final.LogEnd, final.High, final.Spans[0].Count = 7, 7, 7, 6
+		}), Violated, "got offset 6 of orders-0 after offset 6", KindDeliveryOrder},
 		{"the rest is not committed", got(0, 3, [3]int64{0, 3, 1}), Holds, "", ""},
 		{"committed one too far", got(0, 4, [3]int64{0, 3, 1}), Violated, "1 acknowledged record of orders-0, at offset 3", KindNotDelivered},
 		{"a gap", gap, Violated, "from offset 2 to 3, although its final committed offset is 6; a (franz-go) first committed past that", KindNotDelivered},
@@ -47,6 +55,8 @@ func TestGroupDelivery(t *testing.T) {
 		{"a group without members", then(got(0, 6, all), func(s groupStory) { fetchIn(s.fetchesLast(1, 6)).Group = "other" }), Holds, "1 group", ""},
 		{"a gap, and no final read", then(gap, func(s groupStory) { s.ops = s.ops[:len(s.ops)-1] }), Inconclusive, "not read to its end", ""},
 		{"a gap, and a killed runner", then(gap, groupStory.cut), Inconclusive, endsEarly, ""},
+		{"a gap long before the runner was killed", then(gap, func(s groupStory) { s.commits(1000, 1, 6, history.OK); s.cut() }),
+			Violated, "from offset 2 to 3", KindNotDelivered},
 		{"no final fetch", func(s groupStory) { s.writes(1, 0); s.delivers(2, "a", 0, 1, 1) }, Inconclusive, "lacks a final fetch", ""},
 		{"nothing committed", got(0, -1, all), Inconclusive, "has committed no acknowledged record", ""},
 	})
@@ -70,6 +80,12 @@ func TestMembersMustGetTheRecordsThatBelongAtTheirOffsets(t *testing.T) {
 	unread := func(_ groupStory, _ *history.DeliveryOp, final *history.DrainOp) {
 		final.To, final.End, final.Spans[0].Count = 4, false, 4
 	}
+	diskLost := func(at float64) func(groupStory, *history.DeliveryOp, *history.DrainOp) {
+		return func(s groupStory, _ *history.DeliveryOp, _ *history.DrainOp) {
+			s.run.Server = &history.Server{}
+			s.suffers(chaos.DiskLoss, at, at+0.1, 1)
+		}
+	}
 	unacknowledged := func(s groupStory, _ *history.DeliveryOp, _ *history.DrainOp) {
 		s.ops[1].Outcome, s.ops[1].Produce.Offsets = history.Unknown, nil
 	}
@@ -88,6 +104,8 @@ func TestMembersMustGetTheRecordsThatBelongAtTheirOffsets(t *testing.T) {
 			unacknowledged(s, d, final)
 		}), Inconclusive, "2 records at offsets that were neither", ""},
 		{"the previous batch, and a killed runner", got(2, func(s groupStory, _ *history.DeliveryOp, _ *history.DrainOp) { s.cut() }), Violated, "", KindDeliveryWrong},
+		{"other records, sent before the only disk was lost", got(2, diskLost(2.5)), Holds, "2 × delivery-wrong in orders-0 (disk-loss)", ""},
+		{"other records, sent after the node was back", got(2, diskLost(0.5)), Violated, "the final log has", KindDeliveryWrong},
 		{"an invalid record", got(4, func(_ groupStory, d *history.DeliveryOp, _ *history.DrainOp) {
 			d.Spans[0].Count, d.Bad = 1, []history.BadRecord{{Offset: 5, Why: "misrouted"}}
 		}), Violated, "1 invalid record of orders-0, the first at offset 5 (misrouted)", KindDeliveryCorrupt},
