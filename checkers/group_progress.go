@@ -1,7 +1,6 @@
 package checkers
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -22,8 +21,8 @@ const (
 	stallSlack = int64(time.Minute)
 )
 
-// groupProgress looks for groups that stop consuming. It accuses the cluster only by evidence that
-// no client can cause, and names the library where the evidence points to a client.
+// groupProgress looks for groups that stop consuming. It needs evidence to blame the cluster, and
+// evidence to blame a client. A stall without either is inconclusive.
 type groupProgress struct {
 	violations
 	groups map[string]*groupCourse
@@ -63,7 +62,7 @@ func (c *groupProgress) Operation(op *history.Operation) {
 			g.second = op
 		} else {
 			g.first = op
-			g.noteStanding(op, p)
+			g.noteSlowness(op, p)
 		}
 	}
 }
@@ -90,10 +89,7 @@ func groupOf(op *history.Operation) string {
 }
 
 func (c *groupProgress) Finish() Verdict {
-	for _, w := range c.stallWindows() {
-		c.machine = append(c.machine, w.window)
-	}
-	c.calm = c.quiet()
+	c.machine, c.calm = c.stallTimes(), c.quiet()
 	for _, g := range c.groups {
 		for p := range c.partitions() {
 			if slices.Contains(g.topics, p.Topic) {
@@ -105,13 +101,11 @@ func (c *groupProgress) Finish() Verdict {
 	for _, name := range slices.Sorted(maps.Keys(c.groups)) {
 		g := c.groups[name]
 		c.atTheEnd(g)
-		if !c.attemptsMissing() {
-			c.underLoad(g)
-		}
+		c.underLoad(g)
 	}
 	switch {
 	case c.attemptsMissing():
-		c.missing = append(c.missing, endsEarly)
+		c.missing = append([]string{endsEarly}, c.missing...)
 	case len(c.groups) == 0:
 		c.missing = append(c.missing, "no group had a member")
 	}
@@ -125,118 +119,143 @@ func (c *groupProgress) Finish() Verdict {
 	return v
 }
 
-// undisturbed is the part of a time in which neither the machine stalled, nor the workload had
-// taken a member away.
-func (c *groupProgress) undisturbed(g *groupCourse, w window) int64 {
-	if w.length() == 0 {
-		return 0
-	}
-	var busy []window
-	for _, b := range slices.Concat(g.troubled, c.machine) {
-		if b = b.within(w); b.length() > 0 {
-			busy = append(busy, b)
-		}
-	}
-	slices.SortFunc(busy, func(a, b window) int { return cmp.Compare(a.from, b.from) })
-	var sum int64
-	for _, b := range busy {
-		sum, w.from = sum+max(0, b.from-w.from), max(w.from, b.to)
-	}
-	return sum + w.length()
+// outside is how much of a time is left without some others.
+func outside(w window, cuts ...[]window) int64 {
+	return lengthOf(without([]window{w}, slices.Concat(cuts...)))
 }
 
-// underLoad judges the stalls of a group in quiet time. It reports the gravest.
+// underLoad judges the stalls of a group in quiet time. Its partitions mostly stall together, so it
+// reports only the longest stall that nothing excuses, and names only a client's longest.
 func (c *groupProgress) underLoad(g *groupCourse) {
-	var worst stallFinding
+	var worst, byClient anomaly
 	for _, p := range slices.SortedFunc(maps.Keys(g.partitions), partition.Compare) {
 		for _, s := range g.partitions[p].past {
-			s.from = max(s.from, c.lagsSince(p, s))
-			for _, quiet := range c.calm {
-				if w := s.within(quiet); w.length() >= notableStall {
-					f := c.classify(g, p, s, w)
-					if cmp.Or(cmp.Compare(f.weight, worst.weight), cmp.Compare(f.took, worst.took)) > 0 {
-						worst = f
+			for _, w := range c.lagging(p, s) {
+				a, found := c.classify(g, p, s, w)
+				switch {
+				case !found:
+				case c.unexcused(a):
+					if a.Facts.Took > worst.Facts.Took {
+						worst = a
+					}
+				default:
+					if c.suspect(a); blamesClient(a) && a.Facts.Took > byClient.Facts.Took {
+						byClient = a
 					}
 				}
 			}
 		}
 	}
-	switch worst.weight {
-	case byClient:
-		c.clients = append(c.clients, worst.Sentence)
-	case byUnknown:
-		c.missing = append(c.missing, worst.Sentence)
-	case byCluster:
-		c.violateBy(worst.Violation, worst.by...)
+	if byClient.Kind != "" {
+		c.clients = append(c.clients, byClient.Sentence)
+	}
+	if worst.Kind != "" {
+		c.suspect(worst)
 	}
 }
 
-// lagsSince is when a record was first acknowledged that a stalled group had not got.
-func (c *groupProgress) lagsSince(p partition, s groupStall) int64 {
-	for _, op := range c.Operations().Sends(p).In(stretchOf{From: s.next, To: everywhere.To}) {
-		if op.Outcome == history.OK && slices.ContainsFunc(op.Produce.Offsets, func(at int64) bool { return at >= s.next }) {
-			return op.Complete
+func blamesClient(a anomaly) bool {
+	return slices.ContainsFunc(a.pleas, func(g grounds) bool { return g.excuse == excuseClient })
+}
+
+// lagging are the long parts of a stall in which an acknowledged record waited, and no fault was
+// active.
+func (c *groupProgress) lagging(p partition, s groupStall) (parts []window) {
+	due := c.firstAckedFrom(p, s.next)
+	if due == nil {
+		return nil
+	}
+	for _, quiet := range c.calm {
+		if w := s.within(quiet).within(window{due.to, never}); w.length() >= notableStall {
+			parts = append(parts, w)
 		}
 	}
-	return s.to
-}
-
-// stallBlame says who caused a stall. The gravest is the highest.
-type stallBlame int
-
-const (
-	byClient stallBlame = iota + 1
-	byUnknown
-	byCluster
-)
-
-type stallFinding struct {
-	Violation
-	by     []*history.Operation
-	weight stallBlame // 0: the stall is harmless
-	took   int64
+	return parts
 }
 
 func roughly(nanos int64) time.Duration { return time.Duration(nanos).Round(time.Second) }
 
-// classify judges the part w of a stall, in which the partition lagged and no fault was active.
-func (c *groupProgress) classify(g *groupCourse, p partition, s groupStall, w window) stallFinding {
+// classify judges such a part w of a stall. The time in which the workload had taken a member away
+// does not count.
+func (c *groupProgress) classify(g *groupCourse, p partition, s groupStall, w window) (a anomaly, found bool) {
 	bound := stallSlack + 2*g.session
-	f := stallFinding{took: w.length(), Violation: Violation{Facts: aboutGroup(g.name, p).missed(time.Duration(bound), w.length())}}
-	f.Sentence = fmt.Sprintf("group %s got no new record of %s for %s without a fault, from %s on", g.name, p, roughly(w.length()), c.clock(w.from))
-	refusal := slices.IndexFunc(g.refusals, func(r refusalRun) bool { return c.undisturbed(g, r.window().within(w)) >= bound })
-	switch free := c.undisturbed(g, w); {
-	case refusal >= 0:
-		r := g.refusals[refusal]
-		f.weight, f.Kind, f.by, f.Nodes = byCluster, KindGroupRefused, []*history.Operation{s.last, r.first, r.last}, knownNodes(r.first, r.last)
-		f.Facts = f.Facts.by(f.Nodes...)
-		f.Sentence += fmt.Sprintf(": the cluster refused %s of its members, the last with %s", plural(r.count, "request"), r.last.Error)
-	case g.protocol == history.ProtocolConsumer && c.undisturbed(g, s.unowned.within(w)) >= bound:
-		f.weight, f.Kind, f.by = byCluster, KindUnassigned, []*history.Operation{s.last}
-		f.Sentence += ": the coordinator assigned it to nobody, while the members committed other partitions"
-	case s.owner != nil && free >= notableStall && c.servedMeanwhile(g, p, w):
-		f.weight = byClient
-		f.Sentence += fmt.Sprintf(", although %s had the partition and no coordinator refused it: that points to the client", memberName(s.owner))
+	v := Violation{Kind: KindGroupStuck, Facts: aboutGroup(g.name, p).missed(time.Duration(bound), w.length())}
+	v.Sentence = fmt.Sprintf("group %s got no new record of %s for %s without a fault, from %s on", g.name, p, roughly(w.length()), c.clock(w.from))
+	by, lost, excepted := []*history.Operation{s.last}, w, g.troubled
+	var pleas []grounds
+	refusal := g.refusals.find(func(request history.Request, r failureRun) bool {
+		// A coordinator answers the waiting joins within the rebalance timeout, whoever else is away.
+		if excepted = g.troubled; request == history.RequestJoinGroup {
+			excepted = g.empty
+		}
+		return outside(r.within(w), excepted) >= bound
+	})
+	if refusal == nil {
+		excepted = g.troubled
+	}
+	switch free := outside(w, g.troubled); {
+	case refusal != nil:
+		v.Kind, v.Nodes, lost = KindGroupRefused, knownNodes(refusal.first, refusal.last), refusal.within(w)
+		v.Facts, by = v.Facts.by(v.Nodes...), append(by, refusal.first, refusal.last)
+		v.Sentence += ": " + refusal.words()
+	case g.protocol == history.ProtocolConsumer && outside(s.unowned.within(w), g.troubled) >= bound:
+		v.Kind, lost = KindUnassigned, s.unowned.within(w)
+		v.Sentence += ": the coordinator assigned it to nobody, while the members committed other partitions"
+	case s.owner != nil && free >= notableStall && !g.hindered(w) && c.readByOthers(g, p, s, w):
+		why := "no request kept failing, and another group read on"
+		v.Sentence += fmt.Sprintf(", although %s had the partition, %s: that points to the client", memberName(s.owner), why)
+		pleas = []grounds{{excuseClient, memberName(s.owner), w, why}}
 	case free >= bound:
-		f.weight = byUnknown
-		f.Sentence += ", and the history does not show whether the cluster or a client caused that"
+		pleas = []grounds{unknownCause(g, w)}
 	default:
-		return stallFinding{}
+		return a, false
 	}
-	if why := c.starved(w.from, w.to); why != "" && f.weight == byCluster {
-		f.weight, f.Sentence = byUnknown, f.Sentence+"; "+why
-	}
-	return f
+	a = anomaly{Violation: evidenced(v, by...), written: s.from, checker: c.id}
+	a.Time = lost.to
+	return a.plead(pleas...).plead(c.slowMachine(lost, excepted, bound)...).plead(c.unrecorded(lost.to)...), true
 }
 
-// servedMeanwhile reports whether nothing in a time speaks against the cluster: it did not keep
-// refusing the group, and no other group stalled in the partition.
-func (c *groupProgress) servedMeanwhile(g *groupCourse, p partition, w window) bool {
+func (r *failureRun) words() string {
+	last := r.last.Attempt()
+	if last.Code == 0 {
+		return fmt.Sprintf("the cluster did not serve %s of its members, and left the last, %s, unanswered", plural(r.count, "request"), last.Request)
+	}
+	return fmt.Sprintf("the cluster refused %s of its members, the last with %s", plural(r.count, "request"), r.last.Error)
+}
+
+func unknownCause(g *groupCourse, w window) grounds {
+	return grounds{excuseUnknownCause, "group " + g.name, w, "the history does not show whether the cluster or a client caused that"}
+}
+
+// slowMachine are the machine's grounds for a time that reached a bound. Stalls count only if it
+// would not have without them: a group's bounds are long, and most stalls short.
+func (c *groupProgress) slowMachine(w window, excepted []window, bound int64) (all []grounds) {
+	if stall := stallIn(c.stallWindows(), w); stall != nil && outside(w, excepted, c.machine) < bound {
+		all = append(all, c.stallGrounds(stall.event))
+	}
+	if g, starved := c.starvation(w); starved {
+		all = append(all, g)
+	}
+	return all
+}
+
+// readByOthers reports whether the partition's leader served others during a stall: one group got
+// past its offset, and none stalled as well. Fetches are not recorded, so only this clears the
+// leader.
+func (c *groupProgress) readByOthers(g *groupCourse, p partition, s groupStall, w window) (read bool) {
 	for _, other := range c.groups {
-		if there := other.partitions[p]; other != g && there != nil &&
-			slices.ContainsFunc(there.past, func(s groupStall) bool { return s.within(w).length() >= notableStall }) {
+		there := other.partitions[p]
+		if other == g || there == nil {
+			continue
+		}
+		if slices.ContainsFunc(there.past, func(s groupStall) bool { return s.within(w).length() >= notableStall }) {
 			return false
 		}
+		read = read || other.fetchesLike(g) && other.started.Complete <= w.from && there.stall.next > s.next
 	}
-	return !slices.ContainsFunc(g.refusals, func(r refusalRun) bool { return r.window().within(w).length() > 0 })
+	return read
 }
+
+// fetchesLike reports whether a leader that serves this group can serve the other one. A pipeline
+// waits for the last stable offset, which others do not.
+func (g *groupCourse) fetchesLike(other *groupCourse) bool { return g.pipeline || !other.pipeline }

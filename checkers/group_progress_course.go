@@ -14,17 +14,6 @@ const (
 	notableStall = int64(30 * time.Second)
 	// rebalanceSlack is the time for a rebalance, once a silent member's session has ended.
 	rebalanceSlack = int64(2 * time.Second)
-	// askedEvery is the longest pause of members that keep asking.
-	askedEvery = int64(20 * time.Second)
-)
-
-// Error codes that a coordinator gives for its own state, whatever a member has done.
-const (
-	codeServerError      = -1
-	codeTimedOut         = 7
-	codeCoordinatorLoads = 14
-	codeNoCoordinator    = 15
-	codeNotCoordinator   = 16
 )
 
 // groupCourse is what happened to a group, with only the long stalls.
@@ -32,21 +21,24 @@ type groupCourse struct {
 	name     string
 	started  *history.Operation // its first member
 	protocol history.GroupProtocol
+	pipeline bool // it reads only what is committed
 	session  int64
 	topics   []string
 
 	members   map[string]*courseMember // alive, by client
 	libraries map[history.Library]bool
 	troubled  []window // the workload's own doing kept partitions from being read
+	empty     []window // those of them in which it had no member
 	emptied   int64    // since when it has no member; 0: it has one
 
 	partitions map[partition]*partitionCourse
-	refusals   []refusalRun       // the last may still go on
+	failures   requestRuns        // of its members
+	refusals   requestRuns        // those of them that the cluster caused
 	answered   *history.Operation // the latest fetch of offsets that succeeded
 	committed  int64              // when a member's commit was last acknowledged
 
 	first, second *history.Operation // the waits at the end
-	standing      standing
+	slow          bool               // at the end of the first, each partition that was behind still got new records
 }
 
 type courseMember struct {
@@ -72,23 +64,15 @@ type groupStall struct {
 	changed int64              // when the owner last changed
 }
 
-// refusalRun is a time in which the cluster kept refusing members, and granted them nothing.
-type refusalRun struct {
-	first, last *history.Operation
-	count       int64
-	over        bool
-}
-
-func (r refusalRun) window() window { return window{r.first.Complete, r.last.Complete} }
-
 func (w window) length() int64 { return max(0, w.to-w.from) }
 
 func (w window) within(x window) window { return window{max(w.from, x.from), min(w.to, x.to)} }
 
 func newGroupCourse(op *history.Operation, m *history.MemberOp) *groupCourse {
 	return &groupCourse{
-		name: m.Group, started: op, protocol: m.Protocol, members: map[string]*courseMember{},
+		name: m.Group, started: op, protocol: m.Protocol, pipeline: m.Pipeline, members: map[string]*courseMember{},
 		libraries: map[history.Library]bool{}, partitions: map[partition]*partitionCourse{},
+		failures: newRequestRuns(), refusals: newRequestRuns(),
 	}
 }
 
@@ -115,7 +99,7 @@ func (g *groupCourse) member(op *history.Operation, m *history.MemberOp) {
 	case history.MemberStarted:
 		g.members[op.Client] = &courseMember{}
 		if g.emptied != 0 {
-			g.troubled, g.emptied = append(g.troubled, window{g.emptied, at}), 0
+			g.wasEmpty(at)
 		}
 	case history.MemberStalled:
 		if who != nil {
@@ -187,51 +171,6 @@ func (g *groupCourse) endStall(p *partitionCourse, at int64) {
 	}
 }
 
-// asked takes an attempt of any client.
-func (g *groupCourse) asked(op *history.Operation) {
-	a := op.Attempt()
-	if a.Request == history.RequestOffsetFetch && op.Outcome == history.OK {
-		g.answered = op
-	}
-	if g.members[op.Client] == nil {
-		return
-	}
-	if op.Library != "" && g.first == nil {
-		g.libraries[op.Library] = true
-	}
-	n := len(g.refusals)
-	switch kind := op.Payload().PayloadKind(); {
-	case op.Outcome == history.OK && (kind == history.KindOffsetCommit || kind == history.KindAssignment):
-		if kind == history.KindOffsetCommit {
-			g.committed = op.Complete
-		}
-		if n > 0 {
-			g.refusals[n-1].over = true
-		}
-	case !g.refused(op, a):
-	case n > 0 && !g.refusals[n-1].over && op.Invoke-g.refusals[n-1].last.Complete <= askedEvery:
-		g.refusals[n-1].last = op
-		g.refusals[n-1].count++
-	default:
-		if n > 0 && g.refusals[n-1].window().length() < notableStall/2 {
-			g.refusals = g.refusals[:n-1]
-		}
-		g.refusals = append(g.refusals, refusalRun{first: op, last: op, count: 1})
-	}
-}
-
-// refused reports whether an attempt failed for the cluster's own state. A member that asks one
-// node while another answers for the group has itself to blame.
-func (g *groupCourse) refused(op *history.Operation, a *history.Attempt) bool {
-	switch a.Code {
-	case codeServerError, codeTimedOut, codeCoordinatorLoads, codeNoCoordinator:
-		return true
-	case codeNotCoordinator:
-		return g.answered == nil || g.answered.Node == op.Node || g.answered.Complete < op.Invoke-askedEvery
-	}
-	return false
-}
-
 // close ends what still goes on at the end of the history.
 func (g *groupCourse) close(at int64) {
 	for _, p := range g.partitions {
@@ -243,6 +182,11 @@ func (g *groupCourse) close(at int64) {
 		}
 	}
 	if g.emptied != 0 {
-		g.troubled = append(g.troubled, window{g.emptied, math.MaxInt64})
+		g.wasEmpty(math.MaxInt64)
 	}
+}
+
+func (g *groupCourse) wasEmpty(until int64) {
+	w := window{g.emptied, until}
+	g.troubled, g.empty, g.emptied = append(g.troubled, w), append(g.empty, w), 0
 }

@@ -18,19 +18,10 @@ const (
 	lately = int64(10 * time.Second)
 )
 
-// standing is what the old members were doing when their wait ended.
-type standing struct {
-	slow    bool // each partition that was behind still got new records
-	refused bool // the cluster still refused them
-}
-
-func (g *groupCourse) noteStanding(op *history.Operation, e *history.GroupEndOp) {
-	since := op.Complete - lately
-	g.standing.slow = len(e.Behind) > 0 && !slices.ContainsFunc(e.Behind, func(o history.PartitionOffset) bool {
-		return g.partition(partitionOf(o.TopicPartition)).stall.from < since
+func (g *groupCourse) noteSlowness(op *history.Operation, e *history.GroupEndOp) {
+	g.slow = len(e.Behind) > 0 && !slices.ContainsFunc(e.Behind, func(o history.PartitionOffset) bool {
+		return g.partition(partitionOf(o.TopicPartition)).stall.from < op.Complete-lately
 	})
-	n := len(g.refusals)
-	g.standing.refused = n > 0 && g.refusals[n-1].last.Complete >= since
 }
 
 func groupEndOf(op *history.Operation) *history.GroupEndOp { return op.Payload().(*history.GroupEndOp) }
@@ -53,14 +44,49 @@ func (c *groupProgress) atTheEnd(g *groupCourse) {
 		lacks("had not caught up after %s, and no new members were tried", g.first)
 	case g.second.Outcome != history.OK:
 		c.stuck(g)
-	case g.standing.refused || len(groupEndOf(g.first).Ends) == 0:
+	case len(groupEndOf(g.first).Ends) == 0:
 		lacks("caught up only with new members, but the cluster had not served the old ones for %s", g.first)
-	case g.standing.slow:
-		c.clients = append(c.clients, fmt.Sprintf("the %s members of group %s were too slow, and new members finished their work", g.libraryNames(), g.name))
 	default:
-		c.clients = append(c.clients, fmt.Sprintf("the %s members of group %s had stopped, and new members caught up: that is the client's fault, not the cluster's",
-			g.libraryNames(), g.name))
+		c.replaced(g)
 	}
+}
+
+// replaced judges a group that only new members brought to the end. That alone does not blame the
+// old ones: the cluster may have recovered just then, or failed only them.
+func (c *groupProgress) replaced(g *groupCourse) {
+	wait, e := window{g.first.Invoke, g.first.Complete}, groupEndOf(g.first)
+	p := partitionOf(append(slices.Clip(e.Behind), e.Ends...)[0].TopicPartition)
+	v := Violation{Kind: KindGroupStuck, Facts: aboutGroup(g.name, p).overdue(time.Duration(min(leastWait, wait.length())), wait.length())}
+	v.Sentence = fmt.Sprintf("group %s had not caught up after %s, and did so only with new members", g.name, roughly(wait.length()))
+	plea := unknownCause(g, wait)
+	switch {
+	case g.refusals.find(func(_ history.Request, r failureRun) bool {
+		return r.within(window{wait.to - lately, wait.to}).length() > 0
+	}) != nil:
+		v.Sentence += ", but the cluster had not served the old ones"
+	case !g.hindered(wait) && c.othersCaughtUp(g):
+		v.Sentence = fmt.Sprintf("the %s members of group %s had stopped, and new members caught up: that is the client's fault, not the cluster's", g.libraryNames(), g.name)
+		if g.slow {
+			v.Sentence = fmt.Sprintf("the %s members of group %s were too slow, and new members finished their work", g.libraryNames(), g.name)
+		}
+		plea = grounds{excuseClient, "the members of group " + g.name, wait, "no request kept failing, and another group caught up meanwhile"}
+		c.clients = append(c.clients, v.Sentence)
+	}
+	c.suspect(anomaly{Violation: evidenced(v, g.first, g.second), written: g.committed}.plead(plea))
+}
+
+// othersCaughtUp reports whether another group got to the end of all that this one had left, early
+// enough for this one to do the same.
+func (c *groupProgress) othersCaughtUp(g *groupCourse) bool {
+	for _, other := range c.groups {
+		if other == g || other.first == nil || other.first.Outcome != history.OK || other.first.Complete > g.first.Complete-lately || !other.fetchesLike(g) {
+			continue
+		}
+		if !slices.ContainsFunc(groupEndOf(g.first).Behind, func(o history.PartitionOffset) bool { return !slices.Contains(other.topics, o.Topic) }) {
+			return true
+		}
+	}
+	return false
 }
 
 func (g *groupCourse) libraryNames() string {
@@ -77,23 +103,20 @@ func (c *groupProgress) stuck(g *groupCourse) {
 	what := fmt.Sprintf("group %s had not caught up after %s, nor after %s more with new members",
 		g.name, roughly(g.first.Complete-g.first.Invoke), roughly(wait.length()))
 	p, words, stopped := g.stopped()
-	why := c.starved(wait.from, wait.to)
 	switch {
 	case !stopped:
-		why = "it was still consuming"
-	case c.attemptsMissing():
-		why = "the run was cut short"
-	case c.run.Unrecovered != nil || slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool { return touches(f, wait.from) || wait.from < f.Asked && f.Asked < wait.to }):
-		why = "the cluster had not recovered from its faults"
-	case c.undisturbed(g, wait) < leastWait:
-		why = "stalls of the machine and sessions of old members left them too little time"
-	}
-	if why != "" {
-		c.missing = append(c.missing, what+", but "+why)
+		c.missing = append(c.missing, what+", but it was still consuming")
+		return
+	case outside(wait, g.troubled) < leastWait:
+		c.missing = append(c.missing, what+", but the sessions of old members left them too little time")
 		return
 	}
-	facts := aboutGroup(g.name, p).overdue(time.Duration(leastWait), wait.length())
-	c.violateBy(Violation{Kind: KindGroupStuck, Sentence: what + ": " + words, Facts: facts}, g.first, g.second)
+	v := Violation{Kind: KindGroupStuck, Sentence: what + ": " + words, Facts: aboutGroup(g.name, p).overdue(time.Duration(leastWait), wait.length())}
+	a := anomaly{Violation: evidenced(v, g.first, g.second), written: g.committed}
+	if c.run.Unrecovered != nil || slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool { return touches(f, wait.from) || wait.from < f.Asked && f.Asked < wait.to }) {
+		a = a.plead(grounds{excuseUnhealed, "the cluster", wait, "the cluster had not recovered from its faults"})
+	}
+	c.suspect(a.plead(c.slowMachine(wait, g.troubled, leastWait)...).plead(c.unrecorded(wait.to)...))
 }
 
 // stopped finds a partition in which the new members got nowhere.

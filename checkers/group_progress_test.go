@@ -17,11 +17,27 @@ func (s groupStory) waits(at float64, replaced bool, reached int64) *history.Gro
 	return e
 }
 
-// asks has member a get an error every two seconds.
+// witness adds a second group that keeps reading, and has caught up at 301 s.
+func (s groupStory) witness() {
+	to := int64(2)
+	s.changes(0, "z", history.MemberStarted, history.ProtocolEager).Payload().(*history.MemberOp).Group = "other"
+	for at := 12.0; at < 400; at += 20 {
+		deliveryOf(s.delivers(at, "z", to-1, to, 1)).Group = "other"
+		to++
+	}
+	s.waits(300, false, 100).Group = "other"
+	s.ops[len(s.ops)-1].Complete = runSecond(301)
+}
+
+// asks has member a get an error every two seconds, or no answer if the code is 0.
 func (s groupStory) asks(from, to float64, code int16) {
+	s.sends(history.RequestJoinGroup, from, to, code)
+}
+
+func (s groupStory) sends(request history.Request, from, to float64, code int16) {
 	for at := from; at < to; at += 2 {
 		s.record(at, "a", 1, history.Unknown, &history.GroupRequestOp{
-			Attempt: history.Attempt{Request: history.RequestJoinGroup, Code: code}, Membership: history.Membership{Group: "g"},
+			Attempt: history.Attempt{Request: request, Code: code}, Membership: history.Membership{Group: "g"},
 		}).Error = "AN_ERROR"
 	}
 }
@@ -44,16 +60,25 @@ func TestAGroupMustCatchUpAfterHealing(t *testing.T) {
 	}
 	judgeGroupCases(t, newGroupProgress, []groupCase{
 		{"it does", ends(100, 0, nil), Holds, "1 group committed all that was written", ""},
-		{"only new members do", ends(50, 100, nil), Holds, "the kafka-go members of group g had stopped, and new members caught up: that is the client's fault", ""},
-		{"the old ones were slow", ends(50, 100, func(s groupStory) { s.delivers(329, "a", 40, 50, 1) }), Holds, "too slow", ""},
-		{"the old ones were refused", ends(50, 100, func(s groupStory) { s.asks(301, 330, codeCoordinatorLoads) }), Inconclusive, "had not served the old ones", ""},
+		{"only new members do", ends(50, 100, nil), Inconclusive, "does not show whether", ""},
+		{"only new members do, and another group", ends(50, 100, groupStory.witness), Holds,
+			"the kafka-go members of group g had stopped, and new members caught up: that is the client's fault", ""},
+		{"the old ones were slow", ends(50, 100, func(s groupStory) { s.witness(); s.delivers(329, "a", 40, 50, 1) }), Holds, "too slow", ""},
+		{"the old ones were refused", ends(50, 100, func(s groupStory) { s.witness(); s.asks(301, 330, codeCoordinatorLoads) }), Inconclusive, "had not served the old ones", ""},
+		{"the old ones got no answer", ends(50, 100, func(s groupStory) { s.witness(); s.asks(301, 330, 0) }), Inconclusive, "had not served the old ones", ""},
+		{"the old ones waited for one answer", ends(50, 100, func(s groupStory) {
+			s.witness()
+			s.asks(301, 302, 0)
+			s.ops[len(s.ops)-1].Complete = runSecond(330.4)
+		}), Inconclusive, "had not served the old ones", ""},
+		{"the old ones were unknown", ends(50, 100, func(s groupStory) { s.witness(); s.asks(301, 330, 25) }), Inconclusive, "does not show whether", ""},
 		{"new members do not either", ends(50, 50, nil), Violated, "orders-0 stayed at offset 50", KindGroupStuck},
 		{"its offsets cannot be fetched", ends(50, 50, func(s groupStory) { groupEndOf(s.ops[len(s.ops)-1]).Behind = nil }), Violated, "no fetch", KindGroupStuck},
 		{"new members get on", ends(50, 70, nil), Inconclusive, "still consuming", ""},
 		{"a fault was not healed", ends(50, 50, func(s groupStory) { s.suffers(chaos.Kill, 200, 350, 1) }), Inconclusive, "had not recovered", ""},
 		{"the machine stalled", ends(50, 50, func(s groupStory) {
 			s.event(0, &history.Stall{Nanos: 15 * second}).Time = runSecond(360)
-		}), Inconclusive, "too little time", ""},
+		}), Inconclusive, "the machine stalled meanwhile", ""},
 		{"the machine stalled briefly", ends(50, 50, func(s groupStory) {
 			s.event(0, &history.Stall{Nanos: second}).Time = runSecond(360)
 		}), Violated, "stayed at", KindGroupStuck},
@@ -84,6 +109,15 @@ func TestAGroupMustNotStallInQuietTime(t *testing.T) {
 	refused := func(more func(groupStory)) func(groupStory) {
 		return stalls(history.ProtocolEager, 11, func(s groupStory) { s.asks(11, 199, codeNotCoordinator); more(s) })
 	}
+	failing := func(request history.Request, code int16) func(groupStory) {
+		return stalls(history.ProtocolEager, 11, func(s groupStory) { s.sends(request, 11, 199, code); s.witness() })
+	}
+	then := func(first, more func(groupStory)) func(groupStory) { return func(s groupStory) { first(s); more(s) } }
+	crashes := func(s groupStory) {
+		for at := 11.0; at < 200; at += 8 {
+			s.changes(at, "c", history.MemberCrashed, history.ProtocolEager)
+		}
+	}
 	unassigned := func(epoch int32) func(groupStory) {
 		return func(s groupStory) {
 			s.assigns(11, byHeartbeat, "a", epoch)
@@ -100,15 +134,44 @@ func TestAGroupMustNotStallInQuietTime(t *testing.T) {
 			for at := 10.0; at < 200; at++ {
 				s.fetches(at, 2, 1)
 			}
-		}), Holds, "points to the client", ""},
-		{"the owner does not read", stalls(history.ProtocolEager, 11, func(groupStory) {}), Holds, "although a (kafka-go) had the partition", ""},
+		}), Inconclusive, "does not show whether", ""},
+		{"joins get no answer", failing(history.RequestJoinGroup, 0), Violated, "left the last, JoinGroup, unanswered", KindGroupRefused},
+		{"syncs get no answer", failing(history.RequestSyncGroup, 0), Violated, "SyncGroup, unanswered", KindGroupRefused},
+		{"joins never end", failing(history.RequestJoinGroup, codeRebalancing), Violated, "refused 94 requests", KindGroupRefused},
+		{"the member never joins", failing(history.RequestHeartbeat, codeRebalancing), Inconclusive, "does not show whether", ""},
+		{"offsets stay unstable", failing(history.RequestOffsetFetch, 88), Inconclusive, "does not show whether", ""},
+		{"offsets get no answer, while commits do", then(failing(history.RequestOffsetFetch, 0), func(s groupStory) {
+			for at := 11.0; at < 200; at += 5 {
+				s.commits(at, 1, 1, history.OK)
+			}
+		}), Violated, "OffsetFetch, unanswered", KindGroupRefused},
+		{"joins get no answer, while members crash", then(failing(history.RequestJoinGroup, 0), crashes), Violated, "unanswered", KindGroupRefused},
+		{"members crash, and some joins are answered", then(failing(history.RequestJoinGroup, 0), func(s groupStory) {
+			crashes(s)
+			for _, join := range []int{30, 55, 80} {
+				s.ops[join].Outcome = history.OK
+			}
+		}), Holds, "", ""},
+		{"joins get no answer for less than the bound", stalls(history.ProtocolEager, 140, func(s groupStory) { s.asks(11, 199, 0) }), Holds, "", ""},
+		{"joins get no answer on a machine that stalls", then(failing(history.RequestJoinGroup, 0), func(s groupStory) {
+			s.event(0, &history.Stall{Nanos: 150 * second}).Time = runSecond(190)
+		}), Inconclusive, "the machine stalled", ""},
+		{"joins get no answer on a machine that stalls briefly", then(failing(history.RequestJoinGroup, 0), func(s groupStory) {
+			s.event(0, &history.Stall{Nanos: 5 * second}).Time = runSecond(190)
+		}), Violated, "unanswered", KindGroupRefused},
+		{"the owner does not read", stalls(history.ProtocolEager, 11, groupStory.witness), Holds, "although a (kafka-go) had the partition", ""},
+		{"nobody else reads", stalls(history.ProtocolEager, 11, func(groupStory) {}), Inconclusive, "does not show whether", ""},
+		{"a pipeline does not read, and a plain group does", stalls(history.ProtocolEager, 11, func(s groupStory) {
+			s.ops[0].Payload().(*history.MemberOp).Pipeline = true
+			s.witness()
+		}), Inconclusive, "does not show whether", ""},
 		{"no group reads", stalls(history.ProtocolEager, 11, func(s groupStory) {
 			s.changes(0, "z", history.MemberStarted, history.ProtocolEager).Payload().(*history.MemberOp).Group = "other"
 			deliveryOf(s.delivers(200, "z", 0, 2, 1)).Group = "other"
 			s.waits(300, false, 100).Group = "other"
 		}), Inconclusive, "group g got no new record", ""},
 		{"KIP-848 assigns it to nobody", stalls(history.ProtocolConsumer, 11, unassigned(2)), Violated, "assigned it to nobody", KindUnassigned},
-		{"its old owner does not let go", stalls(history.ProtocolConsumer, 11, unassigned(1)), Holds, "points to the client", ""},
+		{"its old owner does not let go", stalls(history.ProtocolConsumer, 11, then(unassigned(1), groupStory.witness)), Holds, "points to the client", ""},
 		{"a classic leader assigns it to nobody", stalls(history.ProtocolEager, 11, unassigned(2)), Inconclusive, "does not show whether", ""},
 		{"crashed members hold it for their sessions", stalls(history.ProtocolConsumer, 11, func(s groupStory) {
 			unassigned(2)(s)

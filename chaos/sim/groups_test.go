@@ -26,7 +26,7 @@ func playGroups(t *testing.T, text string) (hash uint64, seen map[string]bool) {
 			case *history.MemberOp:
 				seen[fmt.Sprint(p.Group, " ", p.Change)] = true
 			case *history.GroupEndOp:
-				if op.Outcome != history.OK { // the checker would blame the client, and hold
+				if op.Outcome != history.OK { // the checker may blame the client, and hold
 					t.Errorf("%s: %s", p.Group, op.Error)
 				}
 			case *history.OffsetCommitOp:
