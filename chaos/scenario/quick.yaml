@@ -1,5 +1,8 @@
 # The default run: a cluster in trouble for a little over a minute. Each fault strikes while something else is under way, for that is where
 # bugs hide: followers lag, an ISR changes, an election is not yet committed.
+#
+# It does not judge progress, that writes go on during a lasting fault. For that, one fault must last 16 s on its own, which
+# would take the time of four of these. recovery does judge how soon writes are back. The scenario frozen-leader judges progress.
 name: quick
 description: 30 election intervals of 2 s on three nodes; kills, pauses and a network partition strike while followers lag and elections are under way
 nodes: 3
