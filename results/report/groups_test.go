@@ -246,3 +246,14 @@ func TestAFaultOfRequestsIsNoStateOfANode(t *testing.T) {
 	}
 	wantAll(t, string(c.Timeline().Plot()), ">1 request-late EndTxn n1<")
 }
+
+func TestShortFaultsOfRequestsHaveRoomForKindAndRequest(t *testing.T) {
+	c := begin(Input{Dir: t.TempDir(), Run: &history.Run{Nodes: 3, Phases: []history.Phase{{Name: "steady", Start: base, End: base + 100*second}}}})
+	for i := range 3 {
+		at := base + int64(10+6*i)*second
+		c.faults = append(c.faults, history.Fault{ID: i + 1, Kind: "answer-drop", Request: history.RequestOffsetCommit, Nodes: []int32{1, 2, 3}, Asked: at, Effective: at, Healed: at + 3*second})
+	}
+	c.span()
+	c.finish()
+	wantAll(t, string(c.Timeline().Plot()), ">1 answer-drop OffsetCommit", ">2 answer-drop OffsetCommit", ">3 answer-drop OffsetCommit")
+}

@@ -55,6 +55,8 @@ type stretch struct {
 	title    string   // in full
 	size     int      // of an ISR, else 0
 	full     int      // replicas of the partition, else 0
+
+	keepsFree int64 // ns of its row from its beginning, for a text that is longer than it
 }
 
 // check is one partition leader check of the leader-election service.

@@ -201,7 +201,7 @@ func rows[T any](list []T, most int, span func(T) (from, to int64)) [][]T {
 	return out
 }
 
-func (s stretch) span() (from, to int64) { return s.from, s.to }
+func (s stretch) span() (from, to int64) { return s.from, max(s.to, s.from+s.keepsFree) }
 
 func (t *timeline) phases() {
 	y := t.lane("phase", "the run's phases", 15)
@@ -224,15 +224,13 @@ func (t *timeline) faults() {
 			continue // never injected
 		}
 		s := stretch{from: f.Asked, to: max(faultEnd(f, t.c.To), f.Asked+1), class: "faultblock", title: t.c.faultTitle(f)}
-		words, nodes := fmt.Sprintf("%d %s", f.ID, f.Kind), words.Nodes(f.Nodes)
-		if f.Request != "" {
-			words += " " + string(f.Request)
+		if s.texts = faultLabels(f); f.Request != "" && len(t.c.faults) <= maxLabelled {
+			s.keepsFree = int64(float64(len(s.texts[1])+2) * letter / assumedWidth * float64(t.c.To-t.c.From))
 		}
 		if !f.Proven() {
 			s.class += " unproven"
-			s.texts = []string{words + " " + nodes + " (not confirmed)"}
+			s.texts = slices.Insert(s.texts, 0, s.texts[0]+" (not confirmed)")
 		}
-		s.texts = append(s.texts, words+" "+nodes, words, fmt.Sprintf("%d %s", f.ID, nodes), fmt.Sprint(f.ID))
 		list = append(list, s)
 	}
 	if len(list) == 0 {
@@ -243,6 +241,20 @@ func (t *timeline) faults() {
 	for i, row := range stacked {
 		t.row(row, y+18*i, 16, "")
 	}
+}
+
+// maxLabelled is the most faults that have room for their labels in maxRows.
+const maxLabelled = 40
+
+// faultLabels name a fault, the longest first. The nodes of a fault of requests are unharmed, so
+// they are dropped first.
+func faultLabels(f *history.Fault) []string {
+	id, nodes := fmt.Sprint(f.ID), words.Nodes(f.Nodes)
+	what, short := id+" "+f.Kind, id+" "+nodes
+	if f.Request != "" {
+		what, short = what+" "+string(f.Request), id+" "+string(f.Request)
+	}
+	return []string{what + " " + nodes, what, short, id}
 }
 
 // faultTitle is a fault with its evidence, in text.
