@@ -135,6 +135,8 @@ var nodeName = regexp.MustCompile(`\bn\d+\b`)
 // and what the nodes concerned say that is about no partition at all.
 func (s *story) wantsLog(l logLine) bool {
 	switch {
+	case s.coordinated != nil:
+		return s.coordinatedLog(l)
 	case l.event == "role" || l.event == "bug" || l.event == "started":
 		return true
 	case l.about != "":

@@ -214,15 +214,26 @@ func (s *story) operationSteps(op *history.Operation) []step {
 	if s.ofTransaction() {
 		return s.transactionSteps(op)
 	}
+	if s.coordinated != nil && op.Tagged != nil {
+		if op = s.coordinated.narrowed(op); !s.ids[op.ID] {
+			return []step{s.contextStep(op)}
+		}
+	}
 	asked, answered := words.Operation(op)
 	who, took := cmp.Or(op.Client, "a client"), words.Length(op.Complete-op.Invoke)
 	asks, says := who+": ", who+", after "+took+": "
 	if s.c.Run.IsNode(op.Node) && op.Produce == nil && op.Drain == nil {
 		asks, says = fmt.Sprintf("%s to n%d: ", who, op.Node), fmt.Sprintf("n%d to %s, after %s: ", op.Node, who, took)
 	}
+	if op.Attempt() != nil { // its words name the node
+		asks = who + ": "
+	}
 	// Where the client library chose the node, it is not recorded: then from and to are the clients.
 	ask := step{at: op.Invoke, from: clientLane, to: op.Node, Text: asks + asked, rank: 3, Aside: s.aside(op), id: op.ID}
 	ask.Evidence = s.cited[op.ID] && !ask.Aside
+	if s.coordinated != nil { // plain reads and writes matter less than the coordinator's requests
+		ask.rank = 4
+	}
 	if s.ids[op.ID] && (s.metadata == nil || !s.metadata.ok || s.metadata.inside[op.ID]) {
 		ask.rank = 1
 	}

@@ -28,6 +28,8 @@ type story struct {
 	metadata *metadataStory  // of a metadata answer that cannot be true, nil of others
 	Knew     *knowledge      // of the node that gave it, nil where it is not known who did
 
+	coordinated *coordinatedStory // of a group or of transactions, nil of others
+
 	events     []*history.Event
 	operations []*history.Operation
 	cut        int // records of its time that were too many
@@ -87,6 +89,7 @@ func (c *collected) newStory(first finding) *story {
 		s.keys[v.Facts.Subject()] = true
 	}
 	delete(s.keys, "")
+	s.coordinated = newCoordinatedStory(v, s.operations)
 	s.from, s.to = at-before, at+after
 	return s
 }
@@ -168,6 +171,11 @@ func (s *story) event(e *history.Event) {
 }
 
 func (s *story) concerns(e *history.Event) bool {
+	if s.coordinated != nil {
+		if concerns, decided := s.coordinatedEvent(e); decided {
+			return concerns
+		}
+	}
 	leadership := s.Checker == checkers.SingleLeaderProposing || s.Checker == checkers.ZeroProposalErrors
 	about := s.keys[keyOfEvent(e)]
 	switch b := e.Body.(type) {
@@ -204,7 +212,7 @@ func (s *story) operation(h opHead, whole func() (*history.Operation, error)) {
 		if s.lost != nil {
 			s.lost.operation(h, whole)
 		}
-		if cmp.Or(h.complete, h.invoke) < s.from || h.invoke > s.to || h.kind == "drain" || !s.keys[keyOf(h)] {
+		if !s.takes(h) {
 			return
 		}
 		if len(s.operations) >= maxGathered {
@@ -217,6 +225,14 @@ func (s *story) operation(h opHead, whole func() (*history.Operation, error)) {
 	}
 }
 
+// takes reports whether an operation that the violation does not name belongs to the story.
+func (s *story) takes(h opHead) bool {
+	if s.coordinated != nil && h.tagged != nil {
+		return s.takesCoordinated(h.tagged)
+	}
+	return cmp.Or(h.complete, h.invoke) >= s.from && h.invoke <= s.to && h.kind != "drain" && s.keys[keyOf(h)]
+}
+
 // settle brings what was gathered into order, each record once.
 func (s *story) settle() {
 	var more []*history.Event
@@ -225,6 +241,9 @@ func (s *story) settle() {
 		if s.lost.took != nil {
 			s.operations = append(s.operations, s.lost.took)
 		}
+	}
+	if k := s.coordinated; k != nil && k.commit != nil {
+		s.operations = append(s.operations, k.commit)
 	}
 	if s.Knew != nil {
 		more = s.Knew.rows()

@@ -19,7 +19,7 @@ func (s *story) textLine(raw []byte, at int64, node int32) {
 	}
 	text := words.Shorten(string(serverlog.Plain(raw)), 300)
 	l := logLine{At: at, Node: node, Text: text, Bad: textLevel.MatchString(text)}
-	about := false
+	about := s.namesGroup(text)
 	for key := range s.keys {
 		about = about || hasWord(text, key)
 	}
