@@ -48,6 +48,8 @@ var ErrDoesNotFail = errors.New("the simulated run does not fail in this way")
 func Shrink(o ShrinkOptions) (*Shrunk, error) {
 	s := &shrinker{o: o, until: o.Now().Add(o.Time), seen: map[string]bool{}}
 	for _, p := range o.Plans {
+		p = p.WithFaults(p.Faults)
+		p.LeftOut = scenario.LeftOut{} // what is left of it is a scenario of its own
 		ok, err := s.try(p)
 		if err != nil {
 			return nil, err

@@ -31,6 +31,10 @@ type Report struct {
 	HarnessError string    `json:"harness_error,omitempty"` // why the harness failed
 	Verdicts     []Verdict `json:"verdicts"`
 	Notes        []string  `json:"notes,omitempty"`
+
+	// LeftOut is "" if the run had all faults of its scenario. Else it says what the run had:
+	// "only 2 of the scenario's 10 faults".
+	LeftOut string `json:"left_out,omitempty"`
 }
 
 // ExitCode of a command that judged the run: 1 violated, 4 the harness failed, 3 inconclusive, 0
@@ -204,6 +208,7 @@ func (f *Feeder) report(notes history.Notes) (*Report, Pictures) {
 	if name, named := software(run); named && r.Outcome == Holds {
 		r.Sentence = attachedSentence(run, name, r.Verdicts) + settingsCaveat(run)
 	}
+	r.nameLeftOut(run, f.shared.Faults())
 	if r.Outcome != Violated { // there it would read as the cause
 		r.Sentence += excusedWords(r.Verdicts)
 	}

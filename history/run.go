@@ -54,6 +54,8 @@ type Run struct {
 	ClientProtocol string `json:"client_protocol,omitempty"`
 	// Steered: a Go test chose the faults, and its own clients may have used the cluster.
 	Steered bool `json:"steered,omitempty"`
+	// Schedule is nil if the scenario has no faults, and in runs of versions before 0.4.0.
+	Schedule *Schedule `json:"schedule,omitempty"`
 }
 
 // Outside reports whether the cluster is only seen from outside.

@@ -80,6 +80,9 @@ func suiteOf(run *history.Run, rep *checkers.Report, faults []history.Fault) Sui
 		}
 		s.Cases = append(s.Cases, c)
 	}
+	if rep.LeftOut != "" {
+		s.Cases = append(s.Cases, Case{Name: "all faults of the scenario", Class: class, Skipped: &CaseProblem{Message: rep.LeftOut}})
+	}
 	if run.HarnessError != "" {
 		s.Cases = append(s.Cases, Case{Name: "harness", Class: class,
 			Error: &CaseProblem{Type: "harness", Message: run.HarnessError}})

@@ -69,6 +69,7 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 			Hint: "give a longer --duration, or none",
 		}
 	}
+	c.noteLeftOut(s)
 	c.attachMinimums(s)
 	// A failover has to wait for somebody to restart a broker, which no schedule foresees.
 	if m := c.Minimums; len(c.Faults) > 0 && !f.Breaks && m.GroupFailovers+m.TxnFailovers == 0 {

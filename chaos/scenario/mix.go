@@ -165,6 +165,7 @@ func (s *Scenario) Drawn(seed uint64) *Scenario {
 		c.Faults = slices.Concat(c.Faults[:written], c.withMoves(c.Faults[written:], seed))
 	}
 	c.addLeakRounds(m)
+	c.LeftOut = s.lacking(seed, c)
 	slices.SortStableFunc(c.Faults, func(a, b Fault) int {
 		return int(a.At.In(s.ElectionInterval)/time.Millisecond - b.At.In(s.ElectionInterval)/time.Millisecond)
 	})

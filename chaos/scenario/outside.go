@@ -67,6 +67,7 @@ func (s *Scenario) Outside(session time.Duration, can chaos.Capabilities) (*Scen
 			f.When = ""
 		}
 	}
+	c.noteLeftOut(s)
 	var notes []string
 	if left != nil {
 		notes = append(notes, fmt.Sprintf("left out, as this server and driver cannot have them: %s", strings.Join(left, ", ")))

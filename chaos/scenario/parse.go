@@ -95,6 +95,7 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	}
 	s.situations(o)
 	o.Object("minimums", true, s.minimums)
+	o.Object("left_out", s.LeftOut.any(), s.LeftOut.fields)
 }
 
 // settle gives the fields that follow from others their values, and checks them.

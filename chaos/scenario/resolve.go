@@ -89,6 +89,7 @@ func (s *Scenario) Resolve(f Flags) (*Scenario, error) {
 	} else if asked < fullSchedule && asked < s.Intervals {
 		c.cutFaults(asked)
 	}
+	c.noteLeftOut(s)
 	return c, nil
 }
 

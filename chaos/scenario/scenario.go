@@ -60,6 +60,8 @@ type Scenario struct {
 
 	// Situations are what the scenario exists for: the history must show each of them.
 	Situations []history.Situation
+
+	LeftOut LeftOut
 }
 
 // FlushNone is the flush policy that leaves records to the kernel: they count once they are
@@ -183,6 +185,7 @@ func (s *Scenario) clone() *Scenario {
 	c.Liveness.Core = slices.Clone(s.Liveness.Core)
 	c.Faults = slices.Clone(s.Faults)
 	c.Situations = slices.Clone(s.Situations)
+	c.LeftOut.Kinds = slices.Clone(s.LeftOut.Kinds)
 	c.Mix.Kinds, c.Mix.Only = slices.Clone(s.Mix.Kinds), slices.Clone(s.Mix.Only)
 	for i := range c.Faults {
 		c.Faults[i].Nodes = slices.Clone(c.Faults[i].Nodes)

@@ -192,7 +192,9 @@ func (s *Scenario) Watching(server *history.Server) (notes []string, err error) 
 			}
 		}
 	}
+	before := len(s.Faults)
 	s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return slices.Contains(left, string(f.AimedAt())) })
+	s.LeftOut.Faults += before - len(s.Faults)
 	if len(s.Mix.Kinds) > 0 {
 		s.Mix.Server = server
 	}

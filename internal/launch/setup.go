@@ -50,6 +50,7 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 	s.leaveSettingsOut("the reference broker")
 	if s.Scenario.Mix.MovesBeside() {
 		s.Notes = append(s.Notes, "reassign is left out of the mix: "+chaos.NoMoves)
+		s.Scenario.LeftOut.Kinds = append(s.Scenario.LeftOut.Kinds, chaos.Reassign)
 	}
 	s.leaveThresholdsOut(chaos.Settings{})
 	if s.Driver, s.Why, err = ChooseDriver(ctx, s.Driver, s.Image, s.Getenv, docker.Available); err != nil {

@@ -10,6 +10,7 @@ import (
 	"soak/history"
 	"soak/internal/narrate"
 	"soak/results/measure"
+	"soak/results/words"
 )
 
 // Format of gate.json.
@@ -143,6 +144,7 @@ type Attempt struct {
 	Findings   []FindingUse       `json:"findings,omitempty"`
 	Thresholds []ThresholdUse     `json:"thresholds,omitempty"`
 	Measures   map[string]float64 `json:"measures,omitempty"` // those that are known
+	LeftOut    string             `json:"left_out,omitempty"` // as in its verdict
 
 	run    *history.Run
 	report *checkers.Report
@@ -191,6 +193,7 @@ func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 		}
 		return a
 	}
+	a.LeftOut = d.Report.LeftOut
 	p.findings(&a, d.Report, now)
 	if a.Outcome, a.Why = a.verdict(d.Report); d.Trouble != "" && a.Outcome != Violated {
 		a.Outcome, a.Why = Harness, d.Trouble // a run whose records cannot be read has not passed
@@ -235,6 +238,8 @@ func (a *Attempt) verdict(rep *checkers.Report) (outcome, why string) {
 		return Harness, rep.HarnessError
 	case outcome == KnownFailure && len(open) > 0:
 		return Inconclusive, open[0] + " (beside a known failure)"
+	case outcome == KnownFailure && rep.LeftOut != "":
+		return outcome, why + "; " + rep.LeftOut
 	case outcome == KnownFailure:
 		return outcome, why
 	case rep.Outcome == checkers.Holds:
@@ -390,7 +395,7 @@ func (r *Result) sum() {
 	}
 }
 
-// counts says how many repetitions had each outcome.
+// counts says how many repetitions had each outcome, and how many of them prove less than it says.
 func (r *Result) counts() string {
 	var parts []string
 	for _, o := range outcomes {
@@ -398,7 +403,21 @@ func (r *Result) counts() string {
 			parts = append(parts, fmt.Sprintf("%s %d of %d", o, n, len(r.Repetitions)))
 		}
 	}
-	return strings.Join(parts, ", ")
+	text := strings.Join(parts, ", ")
+	if n := r.runs(func(a *Attempt) bool { return a.LeftOut != "" }); n > 0 {
+		text += "; " + words.Plural(n, "run") + " left out faults of the scenario"
+	}
+	return text
+}
+
+// runs counts the repetitions whose last attempt is such. A violated one needs no caveat.
+func (r *Result) runs(such func(*Attempt) bool) (n int64) {
+	for _, x := range r.rows() {
+		if x.Attempt != nil && !x.again && x.Outcome != Violated && such(x.Attempt) {
+			n++
+		}
+	}
+	return n
 }
 
 // firstFailure describes the first repetition with the gate's exit code, "" if the gate passed.

@@ -23,13 +23,20 @@ func (c *collected) Sentence() string {
 		}
 		return "The cluster broke a guarantee: " + sentence + "."
 	case checkers.Holds:
-		return c.holdsSentence()
+		return c.holdsSentence() + c.leftOut()
 	}
 	var missing []string
 	for _, gap := range narrate.Gaps(c.Report) {
 		missing = append(missing, gap.What)
 	}
-	return "The run covered too little for a verdict: " + cmp.Or(words.Shorten(strings.Join(missing, "; "), 400), c.Report.Sentence) + "."
+	return "The run covered too little for a verdict: " + cmp.Or(words.Shorten(strings.Join(missing, "; "), 400), c.Report.Sentence) + "." + c.leftOut()
+}
+
+func (c *collected) leftOut() string {
+	if c.Report.LeftOut == "" {
+		return ""
+	}
+	return " The run was not the whole scenario: " + c.Report.LeftOut + "."
 }
 
 // Narrator words the run's findings.

@@ -66,6 +66,9 @@ func verdictLines(s Style, n narrate.Narrator, r *checkers.Report, most int) []s
 	var named []string
 	if r.Outcome == checkers.Inconclusive && len(gaps) > 0 {
 		head, named, gaps = gaps[0].String(), gaps[0].Checkers, gaps[1:]
+		if r.LeftOut != "" {
+			head += "; " + r.LeftOut
+		}
 	}
 	lines := s.hanging(s.outcome(r.Outcome), head)
 	if r.Outcome == checkers.Inconclusive {
