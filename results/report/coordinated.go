@@ -159,14 +159,14 @@ func (s *story) coordinatedEvent(e *history.Event) (concerns, decided bool) {
 	return false, false
 }
 
-// coordinatedLog keeps the lines about the story's partitions and the coordinators' logs, those
-// that name the group, and warnings.
+// coordinatedLog keeps the lines about the story's partitions, those of nodes that become
+// coordinators, those that name the group, and warnings.
 func (s *story) coordinatedLog(l logLine) bool {
 	if s.c.starting(l.At) && !s.c.starting(s.at()) {
 		return false
 	}
 	if l.about != "" {
-		return s.keys[l.about] || ofCoordinators(l.about)
+		return s.keys[l.about] || ofCoordinators(l.about) && l.leads
 	}
 	return l.Bad || l.event == "bug" || l.event == "started" || s.namesGroup(l.Text)
 }

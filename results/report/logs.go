@@ -24,7 +24,8 @@ type logLine struct {
 	Bad   bool   // a warning or worse
 	about string // the partition that it names
 	event string
-	rank  int // lower is kept longer
+	leads bool // the node says that it leads that partition
+	rank  int  // lower is kept longer
 }
 
 // Bounds of the excerpts.
@@ -179,6 +180,7 @@ func readLogLine(line []byte, at int64, node int32) (logLine, bool) {
 	} else if partitionKey.MatchString(text("key")) {
 		l.about = text("key")
 	}
+	l.leads = l.about != "" && text("role") == string(history.RoleLeader)
 	if l.about == "" && !l.Bad {
 		l.rank = 1
 	}
