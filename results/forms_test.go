@@ -23,6 +23,7 @@ func exampleReport() *checkers.Report {
 			{Checker: "acked-records", Outcome: checkers.Inconclusive, Reason: "the drain of orders-3 on n2 stopped at 918 of 1204"},
 			{Checker: "no-duplicates", Outcome: checkers.NotApplicable, Reason: "the producers are not idempotent"},
 			{Checker: "no-crash", Outcome: checkers.Holds, Reason: "no node crashed", Checked: 3, CheckedWhat: "nodes",
+				Excused:  []checkers.Excused{{Kind: "exit", Excuse: "disk-loss", Ruling: checkers.RulingTolerated, Count: 2, Place: "a|<b>", From: 1002e9, To: 1004e9, Why: "its disk was lost", Example: "n1 <exited> | twice"}},
 				Measures: []checkers.Measure{{Name: "intervals", Seen: 11, Needed: 10}, {Name: "reads", Seen: 5}}},
 		}}
 }

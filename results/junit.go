@@ -36,6 +36,7 @@ type Case struct {
 	Failure *CaseProblem `xml:"failure"`
 	Error   *CaseProblem `xml:"error"`
 	Skipped *CaseProblem `xml:"skipped"`
+	Output  string       `xml:"system-out,omitempty"` // what the checker excused
 }
 
 // CaseProblem is why a case failed, erred or was skipped.
@@ -68,11 +69,15 @@ func suiteOf(run *history.Run, rep *checkers.Report, faults []history.Fault) Sui
 		s.Timestamp = time.Unix(0, start).UTC().Format("2006-01-02T15:04:05")
 	}
 	class := "soak." + run.Scenario + "." + run.Driver
+	n := narrate.Narrator{Run: run, Faults: faults}
 	for _, v := range rep.Verdicts {
 		c := Case{Name: v.Checker, Class: class}
+		for _, x := range v.Excused {
+			c.Output += "excused: " + n.Excusal(x) + "\n"
+		}
 		switch v.Outcome {
 		case checkers.Violated:
-			c.Failure = &CaseProblem{Type: "violated", Message: narrate.Total(&v), Text: violationText(narrate.Narrator{Run: run, Faults: faults}, v.Violations)}
+			c.Failure = &CaseProblem{Type: "violated", Message: narrate.Total(&v), Text: violationText(n, v.Violations)}
 		case checkers.Inconclusive:
 			c.Failure = &CaseProblem{Type: "inconclusive", Message: v.Reason}
 		case checkers.NotApplicable:

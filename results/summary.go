@@ -31,6 +31,7 @@ type summary struct {
 	Faults       []history.Fault
 	Violations   []violation
 	More         int // violations that are left out
+	Excused      []narrate.Excused
 	Coverage     []checkers.Measure
 	Groups       []report.Group
 	Transactions report.Transactions
@@ -58,6 +59,7 @@ func Summary(run *history.Run, rep *checkers.Report, faults []history.Fault) []b
 
 func summarise(run *history.Run, rep *checkers.Report, facts *report.Facts, logged []serverlog.Group) []byte {
 	s := summary{Run: run, Report: rep, Faults: facts.Faults, Groups: facts.Groups, Transactions: facts.Transactions}
+	s.Excused = narrate.AllExcused(rep)
 	s.Logged = logged[:min(len(logged), summaryLogged)]
 	s.MoreLogged = len(logged) - len(s.Logged)
 	n := narrate.Narrator{Run: run, Faults: facts.Faults}
@@ -95,6 +97,11 @@ func (s summary) Time() string {
 		return ""
 	}
 	return fmt.Sprintf("from %s for %s", time.Unix(0, start).UTC().Format("2006-01-02 15:04:05 UTC"), time.Duration(end-start).Round(time.Second))
+}
+
+// Scope is where and when an excuse applies.
+func (s summary) Scope(x narrate.Excused) string {
+	return narrate.Narrator{Run: s.Run}.Scope(x.Excused)
 }
 
 // Since is the time of a fault.

@@ -483,3 +483,26 @@ scenarios:
 		t.Error(r.Words())
 	}
 }
+
+func TestAGateThatPassesSaysWhatItsRunsExcusedAndLeftOut(t *testing.T) {
+	entry := &Entry{Scenario: "kill"}
+	d := holds.done(t, Job{Entry: entry})
+	d.Report.LeftOut = "only 2 of the scenario's 10 faults"
+	d.Report.Verdicts[0].Excused = []checkers.Excused{{Kind: "exit", Excuse: "disk-loss", Ruling: checkers.RulingTolerated, Count: 1}}
+	r := &Result{}
+	for _, d := range []Done{d, holds.done(t, Job{Entry: entry})} {
+		rep := Repetition{Attempts: []Attempt{new(Plan).assess(entry, d, today)}}
+		rep.conclude()
+		r.Repetitions = append(r.Repetitions, rep)
+	}
+	r.sum()
+	if want := "holds 2 of 2; 1 run left out faults of the scenario; 1 run had anomalies excused"; r.Sentence != want || r.Exit != 0 {
+		t.Errorf("exit code %d and %q, want 0 and %q", r.Exit, r.Sentence, want)
+	}
+	junit, err := r.JUnit()
+	for _, want := range []string{"<system-out>excused: exit, 1 time: disk-loss", `<skipped message="only 2 of`} {
+		if err != nil || !strings.Contains(string(junit), want) {
+			t.Errorf("no %q in %s (%v)", want, junit, err)
+		}
+	}
+}

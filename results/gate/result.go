@@ -145,6 +145,7 @@ type Attempt struct {
 	Thresholds []ThresholdUse     `json:"thresholds,omitempty"`
 	Measures   map[string]float64 `json:"measures,omitempty"` // those that are known
 	LeftOut    string             `json:"left_out,omitempty"` // as in its verdict
+	Excused    []checkers.Excuse  `json:"excused,omitempty"`  // those that its verdict has used
 
 	run    *history.Run
 	report *checkers.Report
@@ -193,7 +194,7 @@ func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 		}
 		return a
 	}
-	a.LeftOut = d.Report.LeftOut
+	a.LeftOut, a.Excused = d.Report.LeftOut, narrate.Excuses(d.Report)
 	p.findings(&a, d.Report, now)
 	if a.Outcome, a.Why = a.verdict(d.Report); d.Trouble != "" && a.Outcome != Violated {
 		a.Outcome, a.Why = Harness, d.Trouble // a run whose records cannot be read has not passed
@@ -406,6 +407,9 @@ func (r *Result) counts() string {
 	text := strings.Join(parts, ", ")
 	if n := r.runs(func(a *Attempt) bool { return a.LeftOut != "" }); n > 0 {
 		text += "; " + words.Plural(n, "run") + " left out faults of the scenario"
+	}
+	if n := r.runs(func(a *Attempt) bool { return len(a.Excused) > 0 }); n > 0 {
+		text += "; " + words.Plural(n, "run") + " had anomalies excused"
 	}
 	return text
 }

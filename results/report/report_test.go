@@ -69,7 +69,8 @@ func record(t *testing.T, topic string) (string, *history.Run, *checkers.Report)
 			Violations: []checkers.Violation{{Kind: "check-by-follower", Sentence: "n2 checked " + topic, Time: base + 9*second, Nodes: []int32{2}, Faults: []int{1},
 				Operations: []string{"m1", topic}, Evidence: []string{string(history.AppendEvent(nil, &wrong)), topic}}},
 			Measures: []checkers.Measure{{Name: topic, Seen: 3, Needed: 4, Unit: topic}}},
-		{Checker: topic, Outcome: checkers.Holds, Reason: topic, CheckedWhat: topic},
+		{Checker: topic, Outcome: checkers.Holds, Reason: topic, CheckedWhat: topic, Excused: []checkers.Excused{{
+			Kind: topic, Excuse: checkers.Excuse(topic), Ruling: checkers.Ruling(topic), Count: 19, Place: topic, From: base + 8*second, To: base + 12*second, Why: topic, Example: topic}}},
 	}}
 	return dir, run, rep
 }
@@ -156,6 +157,7 @@ func TestPageTells(t *testing.T) {
 		"3 of 3 replicas in sync (ISR): n1, n2, n3",                                                   // of a partition
 		"n1 is raft leader in term",
 		"memory", // measured
+		"19 anomalies were excused, by orders.", "In orders, from 8.000 s to 12.000 s: orders.",
 		"soak run orders --driver process --seed 7",
 	} {
 		if !strings.Contains(page, want) {

@@ -10,7 +10,9 @@
     <testcase name="no-duplicates" classname="soak.quick.process">
       <skipped message="the producers are not idempotent"></skipped>
     </testcase>
-    <testcase name="no-crash" classname="soak.quick.process"></testcase>
+    <testcase name="no-crash" classname="soak.quick.process">
+      <system-out>excused: exit, 2 times: disk-loss (tolerated) in a|&lt;b&gt;, from 2.000 s to 4.000 s: its disk was lost. First: n1 &lt;exited&gt; | twice&#xA;</system-out>
+    </testcase>
     <testcase name="harness" classname="soak.quick.process">
       <error type="harness" message="closing the cluster: the engine stopped answering"></error>
     </testcase>

@@ -41,7 +41,7 @@ func End(w io.Writer, s Style, e Ending) error {
 	if e.Report.Outcome == checkers.Holds {
 		lines = append(lines, coverageLines(s, n, e.Report)...)
 	}
-	lines = slices.Concat(lines, noteLines(s, e.Report), runLines(s, e), commandLines(s, e))
+	lines = slices.Concat(lines, excusedLines(s, e.Report), noteLines(s, e.Report), runLines(s, e), commandLines(s, e))
 	_, err := io.WriteString(w, strings.Join(lines, "\n")+"\n")
 	if err != nil {
 		return fmt.Errorf("printing the end of the run: %w", err)

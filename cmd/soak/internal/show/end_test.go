@@ -254,3 +254,24 @@ func TestWords(t *testing.T) {
 		}
 	}
 }
+
+func TestEndAndExplanationSayWhatWasExcused(t *testing.T) {
+	excused := func(checker string, count int64) checkers.Verdict {
+		v := holds(checker, 100, "records")
+		v.Excused = []checkers.Excused{{Kind: "lost-tail", Excuse: "disk-loss", Ruling: checkers.RulingTolerated, Count: count,
+			Place: "orders-0", From: at(8), To: at(12), Why: "its last replica lost its disk", Example: "offset 7 is gone"}}
+		return v
+	}
+	r := exampleReport(checkers.Holds, "2 checkers hold", excused("acked-records", 19), excused("phantom-read", 2))
+	var b bytes.Buffer
+	if err := show.End(&b, show.Style{}, show.Ending{Run: exampleRun(), Report: r}); err != nil {
+		t.Fatal(err)
+	}
+	if want := "excused      21 by disk-loss: acked-records, phantom-read; in orders-0\n"; !strings.Contains(b.String(), want) {
+		t.Errorf("no %q in\n%s", want, &b)
+	}
+	const want = "  acked-records: lost-tail, 19 times: disk-loss (tolerated) in orders-0, from 8.000 s to 12.000 s: its last replica lost its disk. First: offset 7 is gone"
+	if got := show.Explanation(show.Style{}, exampleRun(), r, &report.Explanation{}); !slices.Contains(got, want) {
+		t.Errorf("no %q in %q", want, got)
+	}
+}

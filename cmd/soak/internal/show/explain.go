@@ -22,7 +22,7 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 	broken := narrate.Broken(r)
 	if len(broken) == 0 {
 		return slices.Concat(lines, coverageLines(s, n, r), s.labelled("note:", r.Notes...),
-			section(s, "Faults", faultTable(s, run, x.Faults)), section(s, "Checkers", checkerTable(s, r)))
+			excusedSection(s, n, r), section(s, "Faults", faultTable(s, run, x.Faults)), section(s, "Checkers", checkerTable(s, r)))
 	}
 	log := momentLines(s, x.Log)
 	if run.Attached != nil {
@@ -33,7 +33,7 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 	return slices.Concat(lines,
 		s.labelled("at fault", words.Nodes(narrate.Earliest(broken[0]).Facts.AtFault)),
 		s.labelled("guarantee", narrate.Checker(broken[0].Checker).What),
-		s.labelled("background", x.Background...), s.labelled("note:", r.Notes...),
+		s.labelled("background", x.Background...), excusedLines(s, r), s.labelled("note:", r.Notes...),
 		section(s, "Step by step (* marks the evidence)", momentLines(s, x.Steps)),
 		section(s, "What the nodes logged", log))
 }

@@ -1,0 +1,37 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"soak/internal/narrate"
+	"soak/results/words"
+)
+
+// Excused are the anomalies that are no violations.
+func (c *collected) Excused() []narrate.Excused {
+	if c.Report == nil {
+		return nil
+	}
+	return narrate.AllExcused(c.Report)
+}
+
+// ExcusedInAll sums them up, for the head of the page; "" if there are none.
+func (c *collected) ExcusedInAll() string {
+	var count int64
+	for _, x := range c.Excused() {
+		count += x.Count
+	}
+	if count == 0 {
+		return ""
+	}
+	var names []string
+	for _, excuse := range narrate.Excuses(c.Report) {
+		names = append(names, string(excuse))
+	}
+	what := words.Count(count) + " anomalies were"
+	if count == 1 {
+		what = "1 anomaly was"
+	}
+	return fmt.Sprintf("%s excused, by %s.", what, strings.Join(names, ", "))
+}
