@@ -133,7 +133,7 @@ func (f *full) Close() error { return nil }
 
 func TestAFullDiskEndsACampaignAndLosesNothing(t *testing.T) {
 	o := options(t.TempDir(), &fake{})
-	c := &running{o: o, began: o.Now(), seed: o.From, merger: &Merger{o: o, tally: NewTally(Kinds()), done: &doneSet{above: map[uint64]bool{}, next: o.From}, failed: map[uint64]bool{}, journal: &Journal{w: &full{left: 3}}}}
+	c := &running{o: o, began: o.Now(), seed: o.From, merger: &Merger{o: o, tally: NewTally(Kinds()), done: &doneSet{above: map[uint64]bool{}, next: o.From}, failed: map[uint64]bool{}, open: map[uint64]*Shortfall{}, journal: &Journal{w: &full{left: 3}}}}
 	err := inParallel(1, c.next)
 	if err == nil || !strings.Contains(err.Error(), "journal: no space left") || c.merger.tally.Seeds != 3 {
 		t.Errorf("%v after %d seeds", err, c.merger.tally.Seeds)

@@ -73,6 +73,8 @@ type Answer struct {
 	Executed     string         `json:"executed,omitempty"`     // YAML
 	Error        string         `json:"error,omitempty"`        // why the job could not be done at all
 	Folder       string         `json:"folder,omitempty"`       // of a run on a real cluster
+	Gap          Gap            `json:"gap,omitzero"`           // of an inconclusive run
+	Caveats
 }
 
 // Has reports whether the run failed with this class.
@@ -293,6 +295,7 @@ func (a *Answer) take(r *checkers.Report, began int64) {
 	if err == nil {
 		a.Outcome = string(text)
 	}
+	a.Gap, a.Caveats = gapOf(r), caveatsOf(r)
 	for i := range r.Verdicts {
 		v := &r.Verdicts[i]
 		a.Lacks = append(a.Lacks, v.Lacks...)

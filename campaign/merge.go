@@ -8,11 +8,12 @@ type Merger struct {
 	tally   *Tally
 	done    *doneSet
 	failed  map[uint64]bool
+	open    map[uint64]*Shortfall // of the inconclusive seeds: another run of one may yet fail
 }
 
 // Merge opens the journal in o.Dir, and counts what it holds of o's seeds.
 func Merge(o Options) (*Merger, error) {
-	m := &Merger{o: o, tally: NewTally(o.Kinds), done: &doneSet{above: map[uint64]bool{}, next: o.From}, failed: map[uint64]bool{}}
+	m := &Merger{o: o, tally: NewTally(o.Kinds), done: &doneSet{above: map[uint64]bool{}, next: o.From}, failed: map[uint64]bool{}, open: map[uint64]*Shortfall{}}
 	var err error
 	m.journal, err = OpenJournal(o.Dir, o.Header, func(a *Answer) {
 		if m.news(a) {
@@ -32,6 +33,13 @@ func (m *Merger) count(a *Answer) {
 		m.tally.Add(a)
 	} else {
 		m.tally.addFailures(a)
+	}
+	if r := m.open[a.Seed]; r != nil {
+		r.Seeds--
+		delete(m.open, a.Seed)
+	}
+	if a.inconclusive() {
+		m.open[a.Seed] = m.tally.reasons[a.gap().sort()]
 	}
 	if len(a.Failures) > 0 {
 		m.failed[a.Seed] = true

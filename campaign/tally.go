@@ -29,11 +29,13 @@ type Tally struct {
 	Judged                   int            // runs that every checker could judge, but for coverage
 	groups                   map[string]*Group
 	broken                   map[string]*Broken // by checker
+	reasons                  map[Gap]*Shortfall // by the sort of gap
+	caveats                  Outcomes
 }
 
 // NewTally is an empty one, of runs in which these kinds of faults can come.
 func NewTally(kinds []string) *Tally {
-	return &Tally{Kinds: kinds, Met: map[string]int{}, Snapshots: map[string]int{}, Inconclusive: map[string]int{}, groups: map[string]*Group{}, broken: map[string]*Broken{}}
+	return &Tally{Kinds: kinds, Met: map[string]int{}, Snapshots: map[string]int{}, Inconclusive: map[string]int{}, groups: map[string]*Group{}, broken: map[string]*Broken{}, reasons: map[Gap]*Shortfall{}}
 }
 
 // Add counts an answer in.
@@ -57,6 +59,10 @@ func (t *Tally) Add(a *Answer) {
 	if len(a.Inconclusive) == 0 {
 		t.Judged++
 	}
+	if a.inconclusive() {
+		t.explain(a)
+	}
+	t.caveats.Note(a.Caveats)
 	t.addFailures(a)
 }
 

@@ -326,3 +326,14 @@ func FuzzJournal(f *testing.F) {
 		}
 	})
 }
+
+func TestSeedsAreCountedByTheirStrongestRun(t *testing.T) {
+	cut := Result{Outcome: Held, Caveats: campaign.Caveats{LeftOut: true}}
+	f, dir := newFake(map[uint64][]Result{1: {violated("a")}, 2: {inconclusive("faults 1 of 2")}, 3: {cut}}), t.TempDir()
+	for range 2 { // the second time from the journal
+		const want = "2 hold, 1 violated, 1 inconclusive; 1 left out faults of the scenario"
+		if got := f.campaign(t, dir, 4, 0).Outcomes().String(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

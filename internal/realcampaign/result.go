@@ -33,6 +33,7 @@ type Result struct {
 	Folder   string             `json:"folder,omitempty"`   // its name; "": it was not kept
 	Expected time.Duration      `json:"expected"`           // by the scenario alone
 	Took     time.Duration      `json:"took"`
+	campaign.Caveats
 }
 
 // Gap is the main reason why a run has no verdict.
@@ -43,7 +44,7 @@ type Gap struct {
 
 // Judged is the result of a run that has a report.
 func Judged(run *history.Run, report *checkers.Report, faults []history.Fault) Result {
-	r := Result{Seed: run.Seed, Outcome: Held, Faults: map[string]int{}}
+	r := Result{Seed: run.Seed, Outcome: Held, Faults: map[string]int{}, Caveats: campaign.Judged(run, report).Caveats}
 	if run.Server != nil {
 		r.Release = run.Server.Version
 	}

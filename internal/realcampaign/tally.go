@@ -54,6 +54,27 @@ func newTally() *Tally {
 // Judged reports whether any run has a verdict. Without one, the campaign proves nothing.
 func (t *Tally) Judged() bool { return t.Runs[Held]+t.Runs[Violated] > 0 }
 
+// Outcomes count the seeds. Of a seed's runs, a violated one counts before one that held, and that
+// before one without a verdict.
+func (t *Tally) Outcomes() (o campaign.Outcomes) {
+	for _, runs := range t.bySeed {
+		with := func(outcome Outcome) int {
+			return slices.IndexFunc(runs, func(r *Result) bool { return r.Outcome == outcome })
+		}
+		counted := runs[len(runs)-1]
+		switch violated, held := with(Violated), with(Held); {
+		case violated >= 0:
+			o.Violated, counted = o.Violated+1, runs[violated]
+		case held >= 0:
+			o.Holds, counted = o.Holds+1, runs[held]
+		default:
+			o.Inconclusive++
+		}
+		o.Note(counted.Caveats)
+	}
+	return o
+}
+
 // AllRuns counts the runs, with repeats.
 func (t *Tally) AllRuns() int { return sum(t.Runs) }
 

@@ -273,9 +273,13 @@ func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []keptFailur
 		head = "INCONCLUSIVE"
 	case early:
 		head = "ENDED EARLY, holds so far"
+	case t.Outcomes().Holds == 0: // the exit code is 0 all the same
+		head = "NO VIOLATION"
 	}
-	e.printLine("%s  %s: %s simulated in %s, %d faults, %s failed in %s, %d simulated twice",
-		head, show.Plural(int64(t.Seeds), "seed"), long(t.Virtual), took.Round(time.Second), t.Faults, show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(kept)), "group"), t.Rechecked)
+	e.printLine("%s  %s: %s; %s simulated in %s, %d faults, %s failed in %s, %d simulated twice",
+		head, show.Plural(int64(t.Seeds), "seed"), t.Outcomes(), long(t.Virtual), took.Round(time.Second), t.Faults, show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(kept)), "group"), t.Rechecked)
+	e.campaignReasons(t.Shortfalls())
+	e.campaignExcuses(t.Outcomes())
 	if s := t.Snapshots; len(s) > 0 {
 		e.print("raft snapshots: %d taken, %d restored at a start, %d sent and installed\n", s[history.SnapshotTaken], s[history.SnapshotRestored], s[history.SnapshotInstalled])
 	}
@@ -292,8 +296,31 @@ func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []keptFailur
 	}
 }
 
+// reasonsShown bounds the reasons of inconclusive seeds. --json has all.
+const reasonsShown = 6
+
+func (e *env) campaignReasons(reasons []*campaign.Shortfall) {
+	others := 0
+	for i, r := range reasons {
+		if i >= reasonsShown {
+			others += r.Seeds
+			continue
+		}
+		e.printLine("  %d inconclusive, as seed %d: %s: %s", r.Seeds, r.Seed, r.Checker, r.What)
+	}
+	if others > 0 {
+		e.printLine("  %d inconclusive for rarer reasons, which --json lists", others)
+	}
+}
+
+func (e *env) campaignExcuses(o campaign.Outcomes) {
+	if o.Excused > 0 {
+		e.printLine("seeds by excuse: %s", byChecker(o.ByExcuse))
+	}
+}
+
 // byChecker lists counts: "progress 2, recovery 1".
-func byChecker(counts map[string]int) string {
+func byChecker[K ~string](counts map[K]int) string {
 	var parts []string
 	for _, c := range slices.Sorted(maps.Keys(counts)) {
 		parts = append(parts, fmt.Sprintf("%s %d", c, counts[c]))
@@ -398,7 +425,11 @@ func (e *env) campaignJSON(t *campaign.Tally, kept []keptFailure, took time.Dura
 		failures = append(failures, map[string]any{"checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "sequel": k.Sequel, "seed": k.Seed, "seed_text": seedText(k.Seed), "count": k.Count,
 			"also": k.Also, "folder": k.folder, "nondeterminism": k.differs})
 	}
-	object := map[string]any{"type": "campaign", "seeds": t.Seeds, "failed": t.Failed, "simulated_seconds": t.Virtual.Seconds(),
+	reasons := []map[string]any{}
+	for _, r := range t.Shortfalls() {
+		reasons = append(reasons, map[string]any{"checker": r.Checker, "what": r.What, "count": r.Seeds, "seed_text": seedText(r.Seed)})
+	}
+	object := map[string]any{"type": "campaign", "seeds": t.Seeds, "failed": t.Failed, "outcomes": t.Outcomes(), "reasons": reasons, "simulated_seconds": t.Virtual.Seconds(),
 		"took_seconds": took.Seconds(), "faults": t.Faults, "met": t.Met, "holes": t.Holes(), "snapshots": t.Snapshots, "inconclusive": t.Inconclusive, "failures": failures}
 	if missing.Seeds > 0 {
 		object["missing"], object["missing_why"] = missing.Seeds, missing.Why

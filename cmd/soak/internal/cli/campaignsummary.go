@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/campaign"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/realcampaign"
 	"soak/internal/shell"
@@ -94,11 +95,12 @@ func (s profileSummary) print() {
 		e.printJSON(s.object())
 		return
 	}
-	e.printLine("%s  %s on %s: %s in %s, %d faults, %s failed in %s", s.head(), count(s.Seeds, "seed"), s.server(),
+	e.printLine("%s  %s on %s: %s; %s in %s, %d faults, %s failed in %s", s.head(), count(s.Seeds, "seed"), s.server(), s.Outcomes(),
 		count(s.AllRuns(), "run"), long(s.Took), s.AllFaults(), count(s.Failed, "seed"), count(len(s.Groups), "group"))
 	if s.AllRuns() > 0 {
 		e.printLine("runs: %s", byChecker(s.outcomes()))
 	}
+	e.campaignExcuses(s.Outcomes())
 	if s.ViolatedSurvey != "" {
 		e.printLine("the first start, without faults, was violated: %s", shell.Command(append(e.program(), "explain", s.folder(s.ViolatedSurvey))...))
 	}
@@ -178,7 +180,8 @@ type profileCampaignJSON struct {
 	Reasons      []reasonJSON   `json:"reasons"`
 	Failures     []groupJSON    `json:"failures"`
 
-	ViolatedSurvey string `json:"violated_survey,omitempty"` // its folder
+	Outcomes       campaign.Outcomes `json:"outcomes"`                  // of the seeds
+	ViolatedSurvey string            `json:"violated_survey,omitempty"` // its folder
 }
 
 type reasonJSON struct {
@@ -209,7 +212,7 @@ func (s profileSummary) object() profileCampaignJSON {
 	o := profileCampaignJSON{
 		Type: "campaign", Server: s.server(), Seeds: s.Seeds, Failed: s.Failed, Runs: s.outcomes(), RunSeconds: s.Took.Seconds(), TookSeconds: s.took.Seconds(),
 		Faults: s.AllFaults(), FaultsByKind: s.Faults, Inconclusive: map[string]int{}, Reasons: []reasonJSON{}, Failures: []groupJSON{},
-		ViolatedSurvey: s.folder(s.ViolatedSurvey),
+		Outcomes: s.Outcomes(), ViolatedSurvey: s.folder(s.ViolatedSurvey),
 	}
 	for _, r := range s.Reasons {
 		o.Inconclusive[r.Checker] += r.Runs
