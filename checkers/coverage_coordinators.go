@@ -11,12 +11,16 @@ const (
 	RowGroupFailovers = "group failovers"
 	rowAborts         = "aborted transactions"
 	RowTxnFailovers   = "transaction failovers"
+	rowExpiries       = "expired sessions"
+	rowTimeouts       = "timed-out transactions"
 )
 
 // coordination counts what happened to groups and transactional ids.
 type coordination struct {
 	rebalances rebalances
 	failovers  failovers
+	expiries   expiries
+	abandoned  abandonments
 	aborts     int64 // of transactions with an acknowledged write
 }
 
@@ -26,6 +30,8 @@ func (c *coordination) add(op *history.Operation) {
 	}
 	c.rebalances.add(op)
 	c.failovers.add(op)
+	c.expiries.add(op)
+	c.abandoned.add(op)
 	if t, ok := op.Payload().(*history.TransactionOp); ok && t.Result == history.TxnAborted && ackedOf(t) > 0 {
 		c.aborts++
 	}
@@ -43,6 +49,13 @@ func (c *coordination) rows(run *history.Run) (out []Measure) {
 	row(RowGroupFailovers, c.failovers.count[history.GroupCoordinator], m.GroupFailovers, history.KindOffsetCommit)
 	row(rowAborts, c.aborts, m.Aborts, history.KindTransaction)
 	row(RowTxnFailovers, c.failovers.count[history.TransactionCoordinator], m.TxnFailovers, history.KindTxnRequest)
+	// Many loads never let anything time out, so these two are shown only where they are needed.
+	if m.SessionExpiries > 0 {
+		out = append(out, Measure{Name: rowExpiries, Seen: c.expiries.count, Needed: int64(m.SessionExpiries)})
+	}
+	if m.TxnTimeouts > 0 {
+		out = append(out, Measure{Name: rowTimeouts, Seen: c.abandoned.timedOut(), Needed: int64(m.TxnTimeouts)})
+	}
 	return out
 }
 

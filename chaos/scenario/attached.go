@@ -188,6 +188,7 @@ func (s *Scenario) attachMinimums(own *Scenario) {
 		MetaOps:      atRate(m.MetaOps, was.Metadata.Rate, is.Metadata.Rate),
 		Faults:       min(m.Faults, len(s.Faults)), // the others that it counts are left out
 		Rebalances:   m.Rebalances, Aborts: m.Aborts, GroupFailovers: m.GroupFailovers, TxnFailovers: m.TxnFailovers,
+		SessionExpiries: m.SessionExpiries, TxnTimeouts: m.TxnTimeouts,
 	}
 	if len(own.FaultKinds()) == 0 {
 		s.Minimums.Faults = m.Faults

@@ -200,8 +200,10 @@ func (s *Scenario) minimumWords() []string {
 		{m.AutoCreated, "topics created through followers"},
 		{m.Rebalances, "rebalances of groups"},
 		{m.GroupFailovers, "changes of a group's coordinator"},
+		{m.SessionExpiries, "members whose sessions expired"},
 		{m.Aborts, "aborted transactions"},
 		{m.TxnFailovers, "changes of a transaction coordinator"},
+		{m.TxnTimeouts, "abandoned transactions that timed out"},
 	} {
 		if x.n > 0 {
 			out = append(out, fmt.Sprintf("%s: %d", x.what, x.n))

@@ -21,4 +21,4 @@ faults:
   # These fill the time in which the killed node starts. Some commits come after a rebalance.
   - {kind: request-late, request: OffsetCommit, by: 500ms, jitter: 4s, every: 3s, at: 35, for: 10s, overlap: true}
   - {kind: answer-drop, request: OffsetCommit, every: 3s, at: 41, for: 6s, overlap: true}
-minimums: {faults: 5, acked_records: 1500, rebalances: 15, group_failovers: 1}
+minimums: {faults: 5, acked_records: 1500, rebalances: 15, group_failovers: 1, session_expiries: 1}

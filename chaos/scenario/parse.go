@@ -323,6 +323,8 @@ func (s *Scenario) minimums(o *yamlfile.Object) {
 	}
 	of(ofGroups, "rebalances", &m.Rebalances)
 	of(ofGroups, "group_failovers", &m.GroupFailovers)
+	of(ofGroups, "session_expiries", &m.SessionExpiries)
 	of(ofTransactions, "aborts", &m.Aborts)
 	of(ofTransactions, "txn_failovers", &m.TxnFailovers)
+	of(ofTransactions, "txn_timeouts", &m.TxnTimeouts)
 }

@@ -189,6 +189,8 @@ func (c *Scenario) scaleWork(load time.Duration) {
 	scale(&m.AutoCreated)
 	scale(&m.Rebalances)
 	scale(&m.Aborts)
+	scale(&m.SessionExpiries)
+	scale(&m.TxnTimeouts)
 }
 
 // scaleMix lowers the minimums of faults if a mix has less time than the scenario gives it: fewer

@@ -10,10 +10,11 @@ steady: 11   # errors-quiet leaves out the first 10 s
 topics: [{name: orders, partitions: 4}]
 workloads:
   produce: {rate: 100, producers: 1, batch: 5}
-  transactions: {producers: 5, fence_every: 12s, abandon_every: 40s, pipeline: 2}
+  # The first time-out is due, and is judged, before the first fault of a node.
+  transactions: {producers: 5, fence_every: 12s, abandon_every: 40s, abandon_first: 1s, pipeline: 2}
 faults:
   - {kind: answer-drop, request: EndTxn, every: 2s, at: 11, for: 6s}
   - {kind: pause, target: transaction-coordinator, at: 15, for: 10s}
   - {kind: partition, target: group-coordinator, at: 24, for: 10s}
   - {kind: kill, target: transaction-coordinator, at: 33, for: 10s}
-minimums: {faults: 4, aborts: 20, txn_failovers: 1, rebalances: 2}
+minimums: {faults: 4, aborts: 20, txn_failovers: 1, txn_timeouts: 1, rebalances: 2}

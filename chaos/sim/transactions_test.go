@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 
 	"soak/broker/bugs"
@@ -85,6 +86,21 @@ func TestTheLoadExposesTheBugsOfTransactions(t *testing.T) {
 		if v := verdictOf(report, checker); v.Outcome != checkers.Violated {
 			t.Errorf("%s: %s is %s: %s", bug, checker, v.Outcome, v.Reason)
 		}
+	}
+}
+
+func TestWhatNeverEndsIsAViolation(t *testing.T) {
+	s := transacting(t, "producers: 2, pause: 400ms, timeout: 2s, abandon_every: 1m, abandon_first: 1s", `duration: 20s
+minimums: {txn_timeouts: 1}`)
+	_, report, _ := judged(t, s, 1, mustBugs(t, "txn-timeout-ignored"))
+	if v, seen := verdictOf(report, checkers.TxnHanging), verdictOf(report, checkers.Coverage); v.Outcome != checkers.Violated || !strings.Contains(seen.Reason, "timed-out transactions 0 of 1") {
+		t.Errorf("without time-outs: %s; %s", v.Reason, seen.Reason)
+	}
+	s = transacting(t, "producers: 1, pause: 400ms", `duration: 22s
+faults: [{kind: kill, target: transaction-coordinator, at: 2s, for: 3s, brief: true}]`)
+	_, report, _ = judged(t, s, 1, mustBugs(t, "committed-fetch-starved"))
+	if v := verdictOf(report, checkers.ReadCommitted); v.Outcome != checkers.Violated || v.Violations[0].Kind != checkers.KindReaderStuck {
+		t.Errorf("with starved fetches: %s", v.Reason)
 	}
 }
 

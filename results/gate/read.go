@@ -202,6 +202,8 @@ func minimums(o *yamlfile.Object, m *history.Minimums) {
 	yamlfile.Number(o, "group_failovers", &m.GroupFailovers, 0, 1, maxMinimum)
 	yamlfile.Number(o, "aborts", &m.Aborts, 0, 1, maxMinimum)
 	yamlfile.Number(o, "txn_failovers", &m.TxnFailovers, 0, 1, maxMinimum)
+	yamlfile.Number(o, "session_expiries", &m.SessionExpiries, 0, 1, maxMinimum)
+	yamlfile.Number(o, "txn_timeouts", &m.TxnTimeouts, 0, 1, maxMinimum)
 }
 
 func (k *Known) read(o *yamlfile.Object, now time.Time) {

@@ -128,5 +128,7 @@ func Raise(own, more history.Minimums) history.Minimums {
 	own.GroupFailovers = max(own.GroupFailovers, more.GroupFailovers)
 	own.Aborts = max(own.Aborts, more.Aborts)
 	own.TxnFailovers = max(own.TxnFailovers, more.TxnFailovers)
+	own.SessionExpiries = max(own.SessionExpiries, more.SessionExpiries)
+	own.TxnTimeouts = max(own.TxnTimeouts, more.TxnTimeouts)
 	return own
 }

@@ -157,9 +157,10 @@ func (e *Entry) countable(o *yamlfile.Object) {
 	counted.Faults, counted.AckedRecords = 0, 0
 	if !e.Running.Given() { // the gate raises the scenario's own
 		counted.Rebalances, counted.GroupFailovers, counted.Aborts, counted.TxnFailovers = 0, 0, 0, 0
+		counted.SessionExpiries, counted.TxnTimeouts = 0, 0
 	}
 	if counted != (history.Minimums{}) {
-		o.Fail("minimums", "known there: faults, acked_records; with a profile also rebalances, group_failovers, aborts, txn_failovers", "minimums: of another server, only faults and acknowledged records are counted")
+		o.Fail("minimums", "known there: faults, acked_records; with a profile also rebalances, group_failovers, aborts, txn_failovers, session_expiries, txn_timeouts", "minimums: of another server, only faults and acknowledged records are counted")
 	}
 }
 

@@ -25,7 +25,7 @@ type producer struct {
 func (p *producer) run(load, work context.Context) {
 	p.fence = p.period(p.FenceEvery)
 	if p.last.Producer == 1 { // consumers stand still while it is open, so one producer is enough
-		p.abandon = p.period(p.AbandonEvery)
+		p.abandon = p.period(p.AbandonEvery).FirstAfter(p.env.Now(), p.AbandonFirst)
 	}
 	var current *process
 	for load.Err() == nil {

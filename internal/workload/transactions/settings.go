@@ -36,6 +36,7 @@ type Settings struct {
 	DeliveryTimeout time.Duration // of a write; then its transaction is aborted
 	FenceEvery      time.Duration // 0: never
 	AbandonEvery    time.Duration // 0: never
+	AbandonFirst    time.Duration // after the producer's start; 0: drawn
 
 	Readers  int
 	Pipeline int // its members
@@ -93,10 +94,14 @@ func (s *Settings) Fields(o *yamlfile.Object) {
 	o.Duration("delivery_timeout", &s.DeliveryTimeout, 5*time.Second, 100*time.Millisecond, time.Minute)
 	o.Duration("fence_every", &s.FenceEvery, 0, time.Second, 24*time.Hour)
 	o.Duration("abandon_every", &s.AbandonEvery, 0, time.Second, 24*time.Hour)
+	o.Duration("abandon_first", &s.AbandonFirst, 0, time.Second, 24*time.Hour)
 	yamlfile.Number(o, "readers", &s.Readers, 1, 1, 16)
 	yamlfile.Number(o, "pipeline", &s.Pipeline, 0, 0, 16)
 	if s.Writes > int(s.Partitions) {
 		o.Fail("writes", fmt.Sprintf("partitions: %d", s.Writes), "writes: %d, but each goes to another of %d partitions", s.Writes, s.Partitions)
+	}
+	if s.AbandonFirst > 0 && s.AbandonEvery == 0 {
+		o.Fail("abandon_first", "add abandon_every: 40s", "abandon_first: without abandon_every, no transaction is abandoned")
 	}
 	if length := time.Duration(s.Writes/s.Together()+1) * s.Pause; length >= s.Timeout {
 		o.Fail("pause", "a shorter pause, or a longer timeout", "pause: a transaction would take %s, and time out after %s", length, s.Timeout)
@@ -116,6 +121,9 @@ func (s *Settings) Explain() string {
 		}
 		if s.AbandonEvery > 0 {
 			parts = append(parts, fmt.Sprintf("one leaves a transaction to time out every %s", s.AbandonEvery))
+		}
+		if s.AbandonFirst > 0 {
+			parts[len(parts)-1] += fmt.Sprintf(", the first after %s", s.AbandonFirst)
 		}
 	}
 	if s.Pipeline > 0 {

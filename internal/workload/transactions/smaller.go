@@ -10,7 +10,7 @@ func (s *Settings) Smaller() []workload.Settings {
 		func(c *Settings) { c.Producers = min(c.Producers, 1) },
 		func(c *Settings) { c.Pipeline = min(c.Pipeline, 1) },
 		func(c *Settings) { c.FenceEvery = 0 },
-		func(c *Settings) { c.AbandonEvery = 0 },
+		func(c *Settings) { c.AbandonEvery, c.AbandonFirst = 0, 0 },
 		func(c *Settings) { c.Writes = max(c.Writes/2, 1) },
 		func(c *Settings) { c.Partitions = int32(max(c.Writes, 2)) },
 		func(c *Settings) { c.Batch = 1 },

@@ -81,6 +81,14 @@ func NewPeriod(now int64, every time.Duration, draw uint64) Period {
 	return Period{int64(every), now + int64(draw%uint64(every))}
 }
 
+// FirstAfter has the period first due after a time that is not drawn, unless that is 0.
+func (p Period) FirstAfter(now int64, wait time.Duration) Period {
+	if wait > 0 {
+		p.next = now + int64(wait)
+	}
+	return p
+}
+
 // Due reports whether the time has come, and then begins the next period.
 func (p *Period) Due(now int64) bool {
 	if p.every == 0 || now < p.next {

@@ -27,7 +27,7 @@ type producer struct {
 func (p *producer) run() {
 	p.fence = p.period(p.FenceEvery)
 	if p.last.Producer == 1 { // consumers stand still while it is open, so one producer is enough
-		p.abandon = p.period(p.AbandonEvery)
+		p.abandon = p.period(p.AbandonEvery).FirstAfter(p.env.Now(), p.AbandonFirst)
 	}
 	for !p.env.LoadOver.IsSet() {
 		if p.current == nil || p.current.IsCut() {
