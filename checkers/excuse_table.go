@@ -29,6 +29,10 @@ const (
 	excuseRecordsLost    Excuse = "records-lost"
 	excuseUnrecorded     Excuse = "unrecorded-attempts"
 	excuseUnknownCause   Excuse = "unknown-cause"
+	excuseInputLost      Excuse = "input-lost"
+	excuseFaultTime      Excuse = "time-of-faults"
+	excuseLittleCalm     Excuse = "too-little-calm"
+	excuseAbortInterval  Excuse = "unknown-abort-interval"
 	excuseHarness        Excuse = "harness-failure"
 	excuseUnhealed       Excuse = "not-healed"
 	excuseStall          Excuse = "stall"
@@ -71,24 +75,27 @@ func excuseTable() []excuseEntry {
 	})
 	ofTransactions := kinds{
 		KindTorn, KindCommitLost, KindAbortedVisible, KindTxnDuplicate, KindTxnOffsetLost, KindTxnOffsetAborted,
-		KindAbortedRead, KindEarlyRead, KindCommittedGone, KindCommitSkipped, KindFencedCommit,
+		KindAbortedRead, KindEarlyRead, KindCommittedGone, KindFencedCommit,
 		KindProducerEpochBack, KindHanging, KindTxnOverdue, KindCopiedTwice, KindNotCopied, KindCopiedAhead,
 	}
+	miscopied := kinds{KindCopiedTwice, KindNotCopied, KindCopiedAhead}
+	// A log that loses records hides whether they were committed and delivered as they should be.
+	unseen := slices.Concat(miscopied, kinds{KindDeliveryOrder, KindTorn, KindCommitLost, KindCommittedGone, KindCommitSkipped, KindReaderStuck})
 	return []excuseEntry{
 		{
 			Excuse: excuseRetention, means: "retention was allowed to delete the records, or the first copy of a duplicate",
 			place: "a partition", until: "the last deletion",
-			tolerated: kinds{"lost-prefix", KindReadGone, KindNotDelivered, KindDuplicate, KindSendOrder},
+			tolerated: kinds{"lost-prefix", KindReadGone, KindNotDelivered, KindDuplicate, KindSendOrder}, inconclusive: kinds{KindNotCopied},
 		},
 		{
 			Excuse: excuseUnsynced, means: "with `flush: none`, the last in-sync replica lost what it had not synced",
 			place: "a partition", until: "that replica is back",
-			find: (*shared).findUnsynced, tolerated: destroyed, inconclusive: kinds{KindDeliveryOrder},
+			find: (*shared).findUnsynced, tolerated: destroyed, inconclusive: unseen,
 		},
 		{
 			Excuse: excuseDiskLoss, means: "every replica that was in sync or eligible to lead lost its disk",
 			place: "a partition", until: "those replicas are back",
-			find: (*shared).findErased, tolerated: destroyed, inconclusive: kinds{KindDeliveryOrder},
+			find: (*shared).findErased, tolerated: destroyed, inconclusive: unseen,
 		},
 		{
 			Excuse: excuseCoordinatorLog, means: "the same happened to a partition of a coordinator's log",
@@ -113,7 +120,9 @@ func excuseTable() []excuseEntry {
 		{
 			Excuse: excuseHistoryCut, means: "operations are missing at the end of the history",
 			place: "the history", until: "the run ends",
-			find: (*shared).findHistoryCut, inconclusive: kinds{KindPhantom},
+			find: (*shared).findHistoryCut, inconclusive: kinds{
+				KindPhantom, KindTxnOffsetLost, KindTxnOffsetAborted, KindCommitSkipped, KindReaderStuck, KindTxnOverdue, KindCopiedAhead,
+			},
 		},
 		{
 			Excuse: excuseResent, means: "a Kafka broker may send a topic operation to the controller twice",
@@ -128,7 +137,7 @@ func excuseTable() []excuseEntry {
 		{
 			Excuse: excuseQuota, means: "a broker asked the client to wait",
 			place: "a partition, or a kind of operation", until: "the wait ends",
-			tolerated: kinds{KindWriteLate, KindNoWrites, KindStandstill, KindFailingInQuiet},
+			tolerated: kinds{KindWriteLate, KindNoWrites, KindStandstill, KindFailingInQuiet}, inconclusive: kinds{KindReaderStuck},
 		},
 		{
 			Excuse: excuseLeaderMove, means: "a former leader refused, at most 9 times",
@@ -171,6 +180,26 @@ func excuseTable() []excuseEntry {
 			inconclusive: slices.Concat(staleOffsets, groupStalls, kinds{KindOffsetUncommitted, KindNotDelivered}),
 		},
 		{
+			Excuse: excuseInputLost, means: "`acked-records` found that the pipeline's input lost records",
+			place: "that partition", until: "the run ends",
+			inconclusive: miscopied,
+		},
+		{
+			Excuse: excuseFaultTime, means: "the bound is kept without faults of nodes, short ISRs and stalls, and 10 s after each",
+			place: "a partition", until: "the last stable offset moves",
+			tolerated: kinds{KindTxnOverdue},
+		},
+		{
+			Excuse: excuseLittleCalm, means: "a consumer or an abandoned transaction waited to the end, but too little of that time was free of faults",
+			place: "a partition", until: "the wait ends",
+			inconclusive: kinds{KindTxnOverdue, KindReaderStuck},
+		},
+		{
+			Excuse: excuseAbortInterval, means: "the brokers do not tell how often they look for timed-out transactions",
+			place: "a partition", until: "the last stable offset moves",
+			tolerated: kinds{KindTxnOverdue},
+		},
+		{
 			Excuse: excuseHarness, means: "Soak itself failed",
 			place: "the run", until: "the run ends",
 			find: (*shared).findHarnessFailure, inconclusive: slices.Concat(late, idle, kinds{KindFailingInQuiet}),
@@ -190,7 +219,7 @@ func excuseTable() []excuseEntry {
 			Excuse: excuseStarvation, means: "the mean CPU pressure was 80 % or more while the time was lost",
 			place: "the machine", until: "the pressure falls",
 			find:         (*shared).findStarvation,
-			inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck}),
+			inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck}),
 		},
 		{
 			Excuse: excuseUnknownCause, means: "a group stalled, and nothing shows whether the cluster or a client caused that",

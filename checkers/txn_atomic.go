@@ -72,7 +72,7 @@ func (c *txnAtomic) Finish() Verdict {
 			judged[t.Result]++
 		}
 	}
-	missing := slices.Concat(c.unreadOf(c.Transactions().Written()), c.judgeOffsets(registers), c.excused)
+	missing := slices.Concat(c.unreadOf(c.Transactions().Written()), c.judgeOffsets(registers))
 	for _, result := range []history.TxnResult{history.TxnCommitted, history.TxnAborted} {
 		if judged[result] == 0 {
 			missing = append(missing, fmt.Sprintf("no transaction with an acknowledged write was %s", result))
@@ -130,9 +130,14 @@ func (c *txnAtomic) phantom(t *txn, s sighting) {
 		sentence: fmt.Sprintf("the final read has records in %s that transaction %s never wrote there", s, t.id)})
 }
 
-// lacking counts the acknowledged records that the final read lacks, and gives their first write.
-// Those that an exempt partition may have lost are not counted: exempt names such a partition.
-func (c *txnAtomic) lacking(t *txn) (records int64, first history.TxnWrite, exempt []partition) {
+// shortWrite is an acknowledged write of which the final read lacks records.
+type shortWrite struct {
+	history.TxnWrite
+	lacks int64
+}
+
+// lacking finds the short writes of a transaction.
+func (c *txnAtomic) lacking(t *txn) (short []shortWrite) {
 	for _, w := range t.Writes {
 		if w.Outcome != history.OK || !c.readWhole(w.TopicPartition) {
 			continue
@@ -143,32 +148,35 @@ func (c *txnAtomic) lacking(t *txn) (records int64, first history.TxnWrite, exem
 				parts = append(parts, indexes(s.Index, s.Count))
 			}
 		}
-		rest := indexes(w.Index, w.Count)
+		rest, lacks := indexes(w.Index, w.Count), int64(0)
 		for hole, found := firstHole(rest, parts); found; hole, found = firstHole(rest, parts) {
-			if p := partitionOf(w.TopicPartition); c.exempt()[p].why != "" && t.op.Invoke <= c.exempt()[p].until {
-				exempt = append(exempt, p)
-				break
-			}
-			if records == 0 {
-				first = w
-			}
-			records, rest.From = records+hole.To-hole.From, hole.To
+			lacks, rest.From = lacks+hole.To-hole.From, hole.To
+		}
+		if lacks > 0 {
+			short = append(short, shortWrite{w, lacks})
 		}
 	}
-	return records, first, exempt
+	return short
+}
+
+// guaranteed leaves out the writes that went to a log which was lost.
+func (c *txnAtomic) guaranteed(t *txn, short []shortWrite) []shortWrite {
+	return slices.DeleteFunc(slices.Clone(short), func(w shortWrite) bool { return c.lostLog(w.TopicPartition, t.op.Invoke) != nil })
 }
 
 // complete judges a transaction whose commit was requested.
 func (c *txnAtomic) complete(t *txn) {
-	lost, first, exempt := c.lacking(t)
-	if t.Result == history.TxnUnknown && len(t.final) == 0 {
+	short := c.lacking(t)
+	if short == nil || t.Result == history.TxnUnknown && len(t.final) == 0 {
 		return
 	}
-	if lost == 0 {
-		if why := c.unclaimed(exempt); why != "" && !slices.Contains(c.excused, why) {
-			c.excused = append(c.excused, why)
-		}
-		return
+	// An anomaly has one place, and a lost log must not cover what another partition lacks.
+	if others := c.guaranteed(t, short); len(others) > 0 {
+		short = others
+	}
+	first, lost := short[0], int64(0)
+	for _, w := range short {
+		lost += w.lacks
 	}
 	f := txnFinding{kind: KindTorn, facts: aboutPartition(first.TopicPartition), explained: byAbort, by: []*history.Operation{c.Transactions().End(first.TopicPartition)}}
 	f.facts.Records, f.scattered = lost, t.beginningVisible()
@@ -198,7 +206,7 @@ func (c *txnAtomic) effect(t *txn) history.TxnResult {
 	if len(t.final) > 0 {
 		return history.TxnCommitted
 	}
-	if lost, _, _ := c.lacking(t); lost > 0 {
+	if len(c.guaranteed(t, c.lacking(t))) > 0 {
 		return history.TxnAborted
 	}
 	return history.TxnUnknown

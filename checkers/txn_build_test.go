@@ -21,6 +21,7 @@ type txnStory struct {
 	high    [3]int64
 	stuck   [3]int64 // by how much the last stable offset stays below the high watermark
 	fetched *history.OffsetFetchOp
+	metrics []*history.Metric
 	open    bool // there is no final read
 }
 
@@ -201,6 +202,9 @@ func (s *txnStory) verdicts(storage *index.Storage) map[string]Verdict {
 	}
 	for _, e := range s.events {
 		f.Event(e)
+	}
+	for _, m := range s.metrics {
+		f.Metric(m)
 	}
 	out := map[string]Verdict{}
 	for _, v := range f.Report().Verdicts {

@@ -66,6 +66,7 @@ func (c *producersFenced) Operation(op *history.Operation) {
 func (c *producersFenced) Finish() Verdict {
 	for _, f := range c.fell {
 		c.tell(f.after.Txn, txnFinding{kind: KindProducerEpochBack, facts: f.after.facts(), by: []*history.Operation{f.before.op, f.after.op},
+			written: c.began(f.before.Txn),
 			sentence: fmt.Sprintf("the records of transaction %s in %s are of %s, but follow records of its epoch %d",
 				f.after.Txn, f.after, f.after.Producer, f.before.Producer.Epoch)})
 	}
@@ -87,6 +88,14 @@ func (c *producersFenced) Finish() Verdict {
 		return Verdict{Checker: c.id, Outcome: NotApplicable, Reason: "no producer asked to commit after a successor had started"}
 	}
 	return v
+}
+
+// began is when a transaction did, if that is known.
+func (c *producersFenced) began(id history.TxnID) int64 {
+	if op := c.Transactions().Transaction(id); op != nil {
+		return op.Invoke
+	}
+	return beforeAll
 }
 
 // commitAttempts is what a transaction's requests show of its commit.

@@ -22,6 +22,13 @@ const (
 // fault, a timeout or the end of a transaction.
 const txnRecovery = 10 * time.Second
 
+const (
+	// txnFailover is what a coordinator needs of that at least, after a fault.
+	txnFailover = 2 * time.Second
+	// usualAbortInterval is Kafka's default.
+	usualAbortInterval = 10 * time.Second
+)
+
 // txnHanging follows the last stable offset of each partition.
 type txnHanging struct {
 	txnChecker
@@ -32,6 +39,8 @@ type txnHanging struct {
 	ended   int64
 	looks   int64
 	filled  bool // a look saw a partition with records
+
+	abandoned abandonments
 }
 
 // stableTrack is what the looks at one partition have shown.
@@ -60,6 +69,7 @@ func newTxnHanging(s *shared) Checker {
 
 // Operation implements Checker.
 func (c *txnHanging) Operation(op *history.Operation) {
+	c.abandoned.add(op)
 	switch p := op.Payload().(type) {
 	case *history.TransactionOp:
 		c.timeout = max(c.timeout, p.Timeout)
@@ -108,9 +118,11 @@ func (c *txnHanging) bound() time.Duration { return time.Duration(c.timeout+c.ab
 func (c *txnHanging) Finish() Verdict {
 	var missing []string
 	faults := c.nodeFaults()
-	disturbed := slices.Concat(faults, c.shrunk())
-	for _, s := range c.stallWindows() {
-		disturbed = append(disturbed, s.window)
+	disturbed := slices.Concat(faults, c.shrunk(), c.stallTimes())
+	for _, x := range c.abandoned.all {
+		if c.abort == 0 && c.outlived(x, disturbed) {
+			missing = append(missing, fmt.Sprintf("%s was abandoned and never timed out, and the brokers do not tell how soon it must", x.id))
+		}
 	}
 	for _, b := range c.over {
 		c.overdue(b, disturbed, true)
@@ -139,7 +151,7 @@ func (c *txnHanging) Finish() Verdict {
 	if c.abort == 0 {
 		holds = "no transaction was open at the end; how soon this cluster must abort one that timed out is not known"
 	}
-	return c.verdict(c.looks, "last stable offsets", holds, append(missing, c.excused...))
+	return c.verdict(c.looks, "last stable offsets", holds, missing)
 }
 
 // nodeFaults are the times of all faults but those of single requests, which keep no coordinator
@@ -151,54 +163,79 @@ func (c *txnHanging) nodeFaults() []window {
 }
 
 // workTime is how much of a time the cluster had for its work: what the disturbances leave, without
-// txnRecovery at the beginning of each part. A disturbance that ends at 0 has no end.
-func workTime(w window, disturbed []window) (sum int64) {
-	slices.SortFunc(disturbed, func(a, b window) int { return cmp.Compare(a.from, b.from) })
-	for _, d := range disturbed {
-		sum += max(0, min(d.from, w.to)-w.from-int64(txnRecovery))
-		w.from = max(w.from, cmp.Or(d.to, w.to))
+// a recovery at the beginning of each part.
+func workTime(w window, disturbed []window, recovery time.Duration) (sum int64) {
+	for _, part := range without([]window{w}, disturbed) {
+		sum += max(0, part.to-part.from-int64(recovery))
 	}
-	return sum + max(0, w.to-w.from-int64(txnRecovery))
+	return sum
 }
 
 // hangs judges a partition that is blocked at the last look. A slow machine is no excuse here:
 // InitProducerId succeeds only when the markers of the id's last transaction are written.
 func (c *txnHanging) hangs(b *blockage, faults []window) bool {
-	if c.ended == 0 || workTime(window{max(c.ended, b.written.to), b.last.Invoke}, faults) == 0 {
+	if c.ended == 0 || workTime(window{max(c.ended, b.written.to), b.last.Invoke}, faults, txnRecovery) == 0 {
 		return false
 	}
 	waited := b.last.Invoke - c.ended
-	c.blame(b, KindHanging, aboutPartition(b.TopicPartition).overdue(txnRecovery, waited),
-		fmt.Sprintf("a transaction hangs in %s: read_committed consumers cannot pass offset %d of %d, %s after every transactional id was initialised anew",
-			b.TopicPartition, b.Stable, b.High, time.Duration(waited).Round(time.Second)))
+	c.blame(b, txnFinding{kind: KindHanging, facts: aboutPartition(b.TopicPartition).overdue(txnRecovery, waited),
+		sentence: fmt.Sprintf("a transaction hangs in %s: read_committed consumers cannot pass offset %d of %d, %s after every transactional id was initialised anew",
+			b.TopicPartition, b.Stable, b.High, time.Duration(waited).Round(time.Second))})
 	return true
 }
 
-// overdue judges a blockage by the transactions' timeout, and reports whether it was too long.
+// overdue reports a blockage that outlasts the transactions' timeout. It returns whether the
+// coordinator had the time to end it.
 func (c *txnHanging) overdue(b *blockage, disturbed []window, ended bool) bool {
 	open := window{b.written.to, b.last.Invoke}
-	if x := c.exempt()[partitionOf(b.TopicPartition)]; x.why != "" && open.from <= x.until {
+	if c.lostLog(b.TopicPartition, open.from) != nil {
 		open.from = b.first.Complete // the offset may have been given anew since it first appeared
 	}
-	if c.abort == 0 || c.timeout == 0 || c.historyCut() || workTime(open, disturbed) <= c.timeout+c.abort {
+	if c.timeout == 0 || open.to-open.from <= int64(c.bound()) {
 		return false
 	}
-	facts := aboutPartition(b.TopicPartition).missed(c.bound(), open.to-open.from)
-	facts.Unfinished = !ended
-	sentence := fmt.Sprintf("an open transaction kept read_committed consumers at offset %d of %s for %s; its timeout allows %s without faults",
-		b.Stable, b.TopicPartition, facts.Took.Round(time.Second), c.bound())
-	if why := c.starved(open.from, open.to); why != "" {
-		c.excused = append(c.excused, sentence+"; "+why)
-	} else {
-		c.blame(b, KindTxnOverdue, facts, sentence)
+	f := txnFinding{kind: KindTxnOverdue, facts: aboutPartition(b.TopicPartition).missed(c.bound(), open.to-open.from), during: open}
+	f.facts.Unfinished, f.pleas = !ended, c.lackOfTime(b, open, disturbed)
+	f.sentence = fmt.Sprintf("an open transaction kept read_committed consumers at offset %d of %s for %s; its timeout allows %s without faults",
+		b.Stable, b.TopicPartition, f.facts.Took.Round(time.Second), c.bound())
+	c.blame(b, f)
+	return f.pleas == nil
+}
+
+// lackOfTime finds grounds that the coordinator may not have had the time to end a blockage.
+func (c *txnHanging) lackOfTime(b *blockage, open window, disturbed []window) []grounds {
+	g := grounds{place: b.TopicPartition.String(), window: open}
+	switch {
+	case c.abort == 0:
+		g.excuse, g.why = excuseAbortInterval, "the brokers do not tell how often they look for timed-out transactions"
+	case workTime(open, disturbed, txnRecovery) > c.timeout+c.abort:
+		return nil
+	case slices.ContainsFunc(c.abandoned.all, func(x *abandonment) bool {
+		return x.in == b.TopicPartition && x.stable == b.Stable && c.outlived(x, disturbed)
+	}):
+		g.excuse, g.why = excuseLittleCalm, "it was abandoned and never timed out, but the pauses between faults were too short to be sure"
+	default:
+		g.excuse, g.why = excuseFaultTime, "faults of nodes, short ISRs or stalls took the time, with the recovery after each"
 	}
-	return true
+	return []grounds{g}
+}
+
+// outlived reports whether an abandoned transaction never timed out, though the pauses between
+// disturbances add up to the time for that.
+func (c *txnHanging) outlived(x *abandonment, disturbed []window) bool {
+	allowed := cmp.Or(c.abort, int64(usualAbortInterval)) + int64(txnRecovery)
+	return x.passed == 0 && workTime(window{x.timeout.to, x.open}, disturbed, txnFailover) > allowed
 }
 
 // blame reports a blockage, with the transaction that probably causes it.
-func (c *txnHanging) blame(b *blockage, kind string, facts Facts, sentence string) {
-	f := txnFinding{kind: kind, facts: facts.at(b.Stable, b.Stable), sentence: sentence, at: b.written.to, by: []*history.Operation{b.cited(b.first), b.cited(b.last)}}
-	if c.counted(kind) {
+func (c *txnHanging) blame(b *blockage, f txnFinding) {
+	f.facts, f.at, f.written = f.facts.at(b.Stable, b.Stable), b.written.to, max(beforeAll, b.written.from)
+	f.by = []*history.Operation{b.cited(b.first), b.cited(b.last)}
+	if a := f.anomaly(c.id); !c.unexcused(a) {
+		c.suspect(a)
+		return
+	}
+	if c.counted(f.kind) {
 		return
 	}
 	if write := c.strayWrite(b); write != nil {
@@ -214,7 +251,7 @@ func (c *txnHanging) blame(b *blockage, kind string, facts Facts, sentence strin
 		f.sentence += fmt.Sprintf("; probably %s, which wrote there then and did not commit", id)
 		c.tell(id, f)
 	} else {
-		c.cite(Violation{Kind: kind, Sentence: sentence, Facts: f.facts, Time: f.at}, f.by)
+		c.cite(f.anomaly(c.id), f.by)
 	}
 }
 

@@ -95,9 +95,6 @@ func (all txnRegisters) add(t *txn, effect history.TxnResult, final *finalOffset
 // judgeOffsets returns what it lacks. Offsets are a register: of transactions that overlap, either
 // may be the last.
 func (c *txnAtomic) judgeOffsets(all txnRegisters) (missing []string) {
-	if c.historyCut() {
-		return nil
-	}
 	for _, in := range slices.SortedFunc(maps.Keys(all), groupInput.compare) {
 		r, final, fetch := all[in], c.offsets.of(in), c.offsets.fetch[in.group]
 		if fetch == nil {

@@ -104,6 +104,7 @@ type miscopy struct {
 	copies    []sighting // the first two
 	passedBy  *txn       // the transaction that committed the next offset above them
 	passedTo  int64
+	coveredAt int64 // when the first transaction began that may have committed past them all
 }
 
 // Finish implements Checker.
@@ -125,10 +126,13 @@ func (c *exactlyOnce) Finish() Verdict {
 		outputs = append(outputs, history.TopicPartition{Topic: c.output, Partition: n})
 		found = append(found, c.miscopies(n)...)
 	}
-	kept := found[:min(len(found), maxViolations)]
-	c.trace(kept)
-	for _, m := range found {
-		c.accuse(m)
+	for some := range slices.Chunk(found, maxViolations) {
+		if len(c.found) < maxViolations { // further ones are only counted
+			c.trace(some)
+		}
+		for _, m := range some {
+			c.accuse(m)
+		}
 	}
 	missing := c.unreadOf(outputs)
 	if c.offsets.fetch[c.group] == nil {
@@ -137,7 +141,7 @@ func (c *exactlyOnce) Finish() Verdict {
 	if c.records == 0 {
 		missing = append(missing, "the pipeline committed no record")
 	}
-	return c.verdict(c.records, "input records", fmt.Sprintf("each of %s is in the committed output once", plural(c.records, "input record")), append(missing, c.excused...))
+	return c.verdict(c.records, "input records", fmt.Sprintf("each of %s is in the committed output once", plural(c.records, "input record")), missing)
 }
 
 func (c *exactlyOnce) miscopies(n int32) (out []*miscopy) {
@@ -151,7 +155,7 @@ func (c *exactlyOnce) miscopies(n int32) (out []*miscopy) {
 	for _, s := range have.twice {
 		add(KindCopiedTwice, s)
 	}
-	if c.offsets.fetch[c.group] != nil && !c.historyCut() {
+	if c.offsets.fetch[c.group] != nil {
 		next := int64(0)
 		for _, s := range append(have.once, stretchOf{From: math.MaxInt64, To: math.MaxInt64}) {
 			if c.readWhole(history.TopicPartition{Topic: c.output, Partition: n}) {
@@ -161,36 +165,28 @@ func (c *exactlyOnce) miscopies(n int32) (out []*miscopy) {
 			next = s.To
 		}
 	}
-	return slices.DeleteFunc(out, c.logsAtFault)
+	return out
 }
 
-// logsAtFault reports whether the input may not have had these records, or had others at their
-// offsets, or whether an exempt output may have lost them. Then the pipeline cannot be judged
-// there.
-func (c *exactlyOnce) logsAtFault(m *miscopy) bool {
-	why := ""
-	if m.kind == KindNotCopied {
-		why = c.unclaimed([]partition{{Topic: c.output, Number: m.in.Partition}})
-	}
+// logsAtFault finds grounds that the input did not have these records, or had others at their
+// offsets, or that the output lost them.
+func (c *exactlyOnce) logsAtFault(m *miscopy) (pleas []grounds) {
 	if c.acked != nil && slices.Contains(c.acked.totals.Lost.Partitions, m.in.String()) {
-		why = fmt.Sprintf("the input %s lost records, so its copy cannot be judged", m.in)
+		pleas = append(pleas, grounds{excuse: excuseInputLost, place: m.in.String(), why: fmt.Sprintf("the input %s lost records, so its copy cannot be judged", m.in)})
 	}
-	for _, r := range c.Drains().Replicas(partition{Topic: m.in.Topic, Number: m.in.Partition}) {
-		if m.kind == KindNotCopied && slices.ContainsFunc(c.Drains().Pieces(r), func(p *piece) bool { return p.LogStart >= m.To }) {
-			why = fmt.Sprintf("retention may have deleted records of %s before the pipeline read them", m.in)
+	if m.kind != KindNotCopied {
+		return pleas
+	}
+	for _, r := range c.Drains().Replicas(partitionOf(m.in)) {
+		if slices.ContainsFunc(c.Drains().Pieces(r), func(p *piece) bool { return p.LogStart >= m.To }) {
+			pleas = append(pleas, grounds{excuse: excuseRetention, place: m.in.String(), why: fmt.Sprintf("retention may have deleted records of %s before the pipeline read them", m.in)})
 		}
 	}
-	if why != "" && !slices.Contains(c.excused, why) {
-		c.excused = append(c.excused, why)
-	}
-	return why != ""
+	return append(pleas, c.lostLog(history.TopicPartition{Topic: c.output, Partition: m.in.Partition}, max(beforeAll, m.coveredAt))...)
 }
 
 // trace finds the transactions that copied the first record of each, or committed past it.
 func (c *exactlyOnce) trace(found []*miscopy) {
-	if len(found) == 0 {
-		return
-	}
 	for t := range c.transactions() {
 		if t.op != nil && t.Group == "" {
 			continue
@@ -211,6 +207,9 @@ func (m *miscopy) consider(t *txn) {
 		return
 	}
 	for _, o := range t.Offsets {
+		if o.Offset >= m.To && o.TopicPartition == m.in {
+			m.coveredAt = min(cmp.Or(m.coveredAt, never), t.op.Invoke)
+		}
 		if o.Offset > m.From && o.TopicPartition == m.in && (m.passedBy == nil || cmp.Or(cmp.Compare(o.Offset, m.passedTo), cmp.Compare(m.passedBy.op.Invoke, t.op.Invoke)) < 0) {
 			m.passedBy, m.passedTo = t, o.Offset
 		}
@@ -221,7 +220,7 @@ func (c *exactlyOnce) accuse(m *miscopy) {
 	if c.counted(m.kind) {
 		return
 	}
-	f := txnFinding{kind: m.kind, facts: aboutPartition(m.in).span(m.From, m.To-m.From), explained: byCommit}
+	f := txnFinding{kind: m.kind, facts: aboutPartition(m.in).span(m.From, m.To-m.From), explained: byCommit, pleas: c.logsAtFault(m)}
 	what := fmt.Sprintf("%s of %s (%s)", plural(m.To-m.From, "record"), m.in, offsetWords(m.From, m.To))
 	slices.SortFunc(m.copies, func(a, b sighting) int { return cmp.Compare(a.Offset, b.Offset) })
 	for _, s := range m.copies {
@@ -235,7 +234,7 @@ func (c *exactlyOnce) accuse(m *miscopy) {
 		f.by = append(f.by, c.offsets.fetch[c.group])
 	default:
 		f.sentence = fmt.Sprintf("the pipeline's committed output lacks %s, though its group has committed the offset %d", what, m.committed)
-		f.by, f.explained = append(f.by, c.offsets.fetch[c.group]), byAbort
+		f.by, f.explained, f.written = append(f.by, c.offsets.fetch[c.group]), byAbort, m.coveredAt
 	}
 	switch {
 	case len(m.copies) > 0: // the first copy is the one whose offsets did not count
@@ -244,6 +243,7 @@ func (c *exactlyOnce) accuse(m *miscopy) {
 		f.sentence += fmt.Sprintf("; transaction %s committed past them", m.passedBy.id)
 		c.tell(m.passedBy.id, f)
 	default:
-		c.report(f.kind, nil, f.facts, f.sentence, f.by[0])
+		f.at = f.by[0].Complete
+		c.cite(f.anomaly(c.id), f.by)
 	}
 }

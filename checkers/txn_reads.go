@@ -67,7 +67,7 @@ func (c *readCommitted) Finish() Verdict {
 		}
 	}
 	c.stuckReaders()
-	missing := append(c.unreadOf(c.Transactions().Written()), c.excused...)
+	missing := c.unreadOf(c.Transactions().Written())
 	if c.live == 0 {
 		missing = append(missing, "no consumer read a record while transactions were written")
 	}
@@ -115,23 +115,6 @@ type txnConsumer struct {
 	client string
 }
 
-// readBeforeLoss reports whether records were read before their exempt partition lost its log. Then
-// the verdict is inconclusive.
-func (c *readCommitted) readBeforeLoss(s sighting) bool {
-	p := partitionOf(s.in)
-	if x := c.exempt()[p]; x.why == "" || s.op.Invoke > x.until {
-		return false
-	}
-	c.excuseLoss(p)
-	return true
-}
-
-func (c *readCommitted) excuseLoss(p partition) {
-	if why := c.unclaimed([]partition{p}); !slices.Contains(c.excused, why) {
-		c.excused = append(c.excused, why)
-	}
-}
-
 // lostLogs is what consumers may have passed in exempt partitions, before these lost their logs.
 type lostLogs struct {
 	// end is at or above where a log ended. A consumer passes aborted records and markers unseen,
@@ -163,61 +146,58 @@ func (c *readCommitted) findLostLogs() *lostLogs {
 	return l
 }
 
-// passedBeforeLoss is mayHavePassed. If so, the verdict is inconclusive.
-func (c *readCommitted) passedBeforeLoss(in history.TopicPartition, client string, offset int64) bool {
-	passed := c.mayHavePassed(in, client, offset)
-	if passed {
-		c.excuseLoss(partitionOf(in))
-	}
-	return passed
-}
-
-// mayHavePassed reports whether a consumer may have been beyond an offset before that was given
-// anew.
-func (c *readCommitted) mayHavePassed(in history.TopicPartition, client string, offset int64) bool {
-	if c.exempt()[partitionOf(in)].why == "" {
-		return false
+// passedBeforeLoss finds grounds that a consumer was beyond an offset before that was given anew.
+func (c *readCommitted) passedBeforeLoss(in history.TopicPartition, client string, offset int64) []grounds {
+	loss := c.lostLog(in, beforeAll)
+	if loss == nil {
+		return nil
 	}
 	if c.lost == nil {
 		c.lost = c.findLostLogs()
 	}
-	first, resumed := c.lost.resumed[txnConsumer{in, client}]
-	return offset < c.lost.end[in] && (!resumed || first >= offset)
+	if first, resumed := c.lost.resumed[txnConsumer{in, client}]; offset >= c.lost.end[in] || resumed && first < offset {
+		return nil
+	}
+	return loss
 }
 
 func (c *readCommitted) gone(t *txn) {
 	for _, s := range t.live {
 		end := c.finalEnd(s.in)
 		hole, found := s.unseenIn(t.final, func(sighting) bool { return true })
-		if !found || end == nil || hole.From >= end.Stable && !c.readWhole(s.in) || c.readBeforeLoss(s) {
+		if !found || end == nil || hole.From >= end.Stable && !c.readWhole(s.in) {
 			continue
 		}
-		c.tell(t.id, txnFinding{
-			kind: KindCommittedGone, facts: aboutPartition(s.in).span(hole.From, hole.To-hole.From), at: s.op.Complete,
+		if c.tell(t.id, txnFinding{
+			kind: KindCommittedGone, facts: aboutPartition(s.in).span(hole.From, hole.To-hole.From), at: s.op.Complete, written: s.op.Invoke,
 			by: []*history.Operation{s.op, c.Transactions().End(s.in)},
 			sentence: fmt.Sprintf("%s got records of transaction %s, in %s at %s, that the final read does not have there",
 				s.op.Client, t.id, s.in, offsetWords(hole.From, hole.To)),
-		})
-		return
+		}) {
+			return
+		}
 	}
 }
 
 func (c *readCommitted) skipped(t *txn) {
-	if t.op == nil || c.historyCut() {
+	if t.op == nil {
 		return
 	}
 	for _, s := range t.final {
 		for _, p := range c.readers.of(s.in) {
 			hole, found := s.unseenIn(t.live, func(o sighting) bool { return o.op.Client == p.client })
-			if !found || hole.From >= p.next || c.passedBeforeLoss(s.in, p.client, hole.From) {
+			if !found || hole.From >= p.next {
 				continue
 			}
-			c.tell(t.id, txnFinding{
+			if c.tell(t.id, txnFinding{
 				kind: KindCommitSkipped, facts: aboutPartition(s.in).span(hole.From, hole.To-hole.From), by: []*history.Operation{s.op},
+				// These records were not lost. What counts is where the consumer stood.
+				written: s.op.Invoke, pleas: c.passedBeforeLoss(s.in, p.client, hole.From),
 				sentence: fmt.Sprintf("%s read %s up to offset %d, but never got the committed records of transaction %s at %s",
 					p.client, s.in, p.next-1, t.id, offsetWords(hole.From, hole.To)),
-			})
-			return
+			}) {
+				return
+			}
 		}
 	}
 }

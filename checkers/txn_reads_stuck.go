@@ -21,8 +21,8 @@ const (
 
 // txnReaders follows how far each live consumer has read, and how far it could have.
 type txnReaders struct {
-	clients   []string // ascending
-	throttled map[string]int64
+	clients   []string          // ascending
+	throttled map[string]window // from the first wait that a quota asked for to the last
 	positions map[txnConsumer]*readerPosition
 	offers    map[history.TopicPartition][]offer
 }
@@ -40,7 +40,7 @@ type readerPosition struct {
 type offer struct{ at, stable int64 }
 
 func newTxnReaders() txnReaders {
-	return txnReaders{throttled: map[string]int64{}, positions: map[txnConsumer]*readerPosition{}, offers: map[history.TopicPartition][]offer{}}
+	return txnReaders{throttled: map[string]window{}, positions: map[txnConsumer]*readerPosition{}, offers: map[history.TopicPartition][]offer{}}
 }
 
 func (r *txnReaders) add(op *history.Operation) {
@@ -62,7 +62,7 @@ func (r *txnReaders) read(op *history.Operation, read *history.TxnReadOp) {
 		r.clients = slices.Insert(r.clients, i, op.Client)
 	}
 	if op.Throttle > 0 {
-		r.throttled[op.Client] = op.Complete + op.Throttle
+		r.throttled[op.Client] = r.throttled[op.Client].span(window{op.Invoke, op.Complete + op.Throttle})
 	}
 	at := r.at(txnConsumer{read.TopicPartition, op.Client})
 	at.refusal, at.last = op.Error, op
@@ -100,7 +100,7 @@ func (c *readCommitted) noteUnread(t *txn) {
 			if at.unread == nil || s.Offset < at.unread.Offset {
 				at.unread = new(s)
 			}
-			if (at.unpassed == nil || s.Offset < at.unpassed.Offset) && !c.mayHavePassed(s.in, at.client, s.Offset) {
+			if (at.unpassed == nil || s.Offset < at.unpassed.Offset) && c.passedBeforeLoss(s.in, at.client, s.Offset) == nil {
 				at.unpassed = new(s)
 			}
 		}
@@ -109,72 +109,61 @@ func (c *readCommitted) noteUnread(t *txn) {
 
 // stuckReaders judges the consumers that never got the last committed records of a partition.
 func (c *readCommitted) stuckReaders() {
-	if c.historyCut() {
-		return
-	}
 	for _, in := range slices.SortedFunc(maps.Keys(c.readers.offers), index.ComparePartitions) {
 		for _, at := range c.readers.of(in) {
-			if at.unpassed != nil && c.stuck(at, *at.unpassed) {
-				continue
-			}
-			if at.unread == nil {
-				continue
-			}
-			if all, _, _ := c.waited(at, *at.unread); all > stuckAfter {
-				c.excuseLoss(partitionOf(in))
+			for _, unread := range []*sighting{at.unpassed, at.unread} {
+				if unread != nil && c.stuck(at, *unread) {
+					break
+				}
 			}
 		}
 	}
 }
 
-// waited counts the seconds in which the leader offered records that a consumer never got: all,
-// and those without a fault.
-func (c *readCommitted) waited(at *readerPosition, unread sighting) (all, calm int64, during window) {
-	offers := c.readers.offers[unread.in]
-	var quiet []window
-	if len(c.run.Noise) == 0 {
-		quiet = undisturbed(c.run, faultTimes(c.hindering(history.RequestFetch)), offers[len(offers)-1].at, int64(readerRecovery))
-		quiet = without(quiet, c.stallTimes())
-	}
-	served, servedInQuiet := servedSeconds{}, servedSeconds{}
-	for _, o := range offers {
-		if o.stable <= max(unread.Offset, at.next) {
-			continue
+// offered counts the seconds of some windows in which the leader offered a consumer records that it
+// never got.
+func (c *readCommitted) offered(at *readerPosition, unread sighting, within []window) (seconds int64, during window) {
+	served := servedSeconds{}
+	for _, o := range c.readers.offers[unread.in] {
+		if o.stable > max(unread.Offset, at.next) && covered(&within, o.at) {
+			c.serve(served, at.position, o.at)
+			during = window{cmp.Or(during.from, max(o.at, at.moved)), o.at}
 		}
-		if c.serve(served, at.position, o.at); covered(&quiet, o.at) {
-			c.serve(servedInQuiet, at.position, o.at)
-		}
-		during = window{cmp.Or(during.from, max(o.at, at.moved)), o.at}
 	}
-	return int64(len(served)), int64(len(servedInQuiet)), during
+	return int64(len(served)), during
 }
 
-// stuck reports whether a consumer waited too long for records. The final read got them, and the
-// leader offered them all the while. So only a fault, a quota or the machine spares the cluster.
+// calm is the time in which nothing but the broker can keep a consumer from its records.
+func (c *readCommitted) calm(end int64) []window {
+	if len(c.run.Noise) > 0 {
+		return nil
+	}
+	return without(undisturbed(c.run, faultTimes(c.hindering(history.RequestFetch)), end, int64(readerRecovery)), c.stallTimes())
+}
+
+// stuck reports a consumer that waited too long. The final read got its records, and the leader
+// offered them all the while. Nothing speaks against the client, so the stall is the cluster's.
 func (c *readCommitted) stuck(at *readerPosition, unread sighting) bool {
-	all, calm, during := c.waited(at, unread)
-	if all <= stuckAfter {
+	waited, during := c.offered(at, unread, []window{{0, never}})
+	if waited <= stuckAfter {
 		return false
 	}
-	sentence := c.stuckSentence(partitionOf(unread.in), at.position, all)
-	why := c.starved(during.from, during.to)
-	switch {
-	case calm <= stuckAfter:
-		why = fmt.Sprintf("only %d s of them were free of faults and stalls", calm)
-	case c.readers.throttled[at.client] > during.from:
-		why = "a quota throttled it meanwhile"
+	first, calm := max(unread.Offset, at.next), c.calm(during.to)
+	f := txnFinding{
+		kind: KindReaderStuck, facts: aboutPartition(unread.in).at(first, first).overdue(stuckAfter*time.Second, during.to-during.from),
+		at: during.from, during: during, by: []*history.Operation{unread.op}, pleas: c.passedBeforeLoss(unread.in, at.client, unread.Offset),
+		sentence: fmt.Sprintf("%s; the final read got the next committed record, at offset %d", c.stuckSentence(partitionOf(unread.in), at.position, waited), first),
 	}
-	if why != "" {
-		c.excused = append(c.excused, sentence+"; "+why)
-		return true
+	if seconds, _ := c.offered(at, unread, calm); seconds <= stuckAfter {
+		f.pleas = append(f.pleas, grounds{excuseLittleCalm, unread.in.String(), during, fmt.Sprintf("only %d s of the wait were free of faults and stalls", seconds)})
+	} else if w, was := c.readers.throttled[at.client]; was {
+		if seconds, _ := c.offered(at, unread, without(calm, []window{w})); seconds <= stuckAfter {
+			f.pleas = append(f.pleas, grounds{excuseQuota, unread.in.String(), w, "a quota throttled it meanwhile"})
+		}
 	}
-	first := max(unread.Offset, at.next)
-	facts := aboutPartition(unread.in).at(first, first).overdue(stuckAfter*time.Second, during.to-during.from)
-	cited := []*history.Operation{unread.op}
 	if at.last != nil {
-		cited = append(cited, at.last)
+		f.by = append(f.by, at.last)
 	}
-	c.cite(Violation{Kind: KindReaderStuck, Facts: facts, Time: during.from,
-		Sentence: fmt.Sprintf("%s; the final read got the next committed record, at offset %d", sentence, first)}, cited)
+	c.cite(f.anomaly(c.id), f.by)
 	return true
 }

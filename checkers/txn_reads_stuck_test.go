@@ -35,7 +35,7 @@ func TestAReaderThatStopsForGood(t *testing.T) {
 	}
 	throttled := func(before int) func(*txnStory) {
 		return func(s *txnStory) {
-			s.readerFails(history.TopicPartition{}, "throttled by a quota").Throttle = 2e9
+			s.readerFails(history.TopicPartition{}, "throttled by a quota").Throttle = 25e8
 			s.watch(before, 0, 0)
 			s.commitsUnread(12)
 		}
@@ -46,8 +46,7 @@ func TestAReaderThatStopsForGood(t *testing.T) {
 			for range 5 {
 				s.begin().write(0).abort()
 			}
-			s.enter(1, 1, changes("set_partition_isr", history.PartitionChange{Topic: "out", Leader: 3, ISR: []int32{3}}), 1, 2, 3)
-			s.strikes(chaos.DiskLoss, []int32{3}, idly, func() { s.registers(3) })
+			s.loses("out")
 			s.high[0] = 3
 			s.commitsUnread(commits)
 			s.watch(20, 0, 0)

@@ -42,6 +42,16 @@ type txnFinding struct {
 	explained      ending
 	scattered      bool                 // its damage is not what an end in its middle leaves
 	by             []*history.Operation // evidence besides the transaction and its attempts
+
+	// For the excuses, as in anomaly. Without written, it rests on the whole transaction.
+	during  window
+	written int64
+	pleas   []grounds
+}
+
+func (f txnFinding) anomaly(checker string) anomaly {
+	v := Violation{Kind: f.kind, Sentence: f.sentence, Facts: f.facts, Time: f.at}
+	return anomaly{Violation: v, during: f.during, written: f.written, pleas: f.pleas, checker: checker}
 }
 
 // txnChecker is what the checkers of transactions embed.
@@ -49,45 +59,69 @@ type txnChecker struct{ violations }
 
 func newTxnChecker(s *shared, id string) txnChecker { return txnChecker{violations{shared: s, id: id}} }
 
-// tell reports a violation with the requests of its transaction, and of the one before it.
-func (c *txnChecker) tell(id history.TxnID, f txnFinding) {
-	if c.counted(f.kind) {
-		return
+// tell reports an anomaly of a transaction, and whether it is a violation. Only then does it fetch
+// the requests of the transaction, and of the one before it.
+func (c *txnChecker) tell(id history.TxnID, f txnFinding) (violates bool) {
+	x, a := c.Transactions(), f.anomaly(c.id)
+	whole := x.Transaction(id)
+	if a.Facts.Transaction = &id; whole != nil {
+		a.Time, a.written = cmp.Or(a.Time, whole.Complete), cmp.Or(a.written, whole.Invoke)
 	}
-	x := c.Transactions()
-	whole, attempts := x.Transaction(id), x.Attempts(id)
-	earlier := history.TxnID{Producer: id.Producer, Number: id.Number - 1}
-	v := Violation{Kind: f.kind, Sentence: f.sentence, Facts: f.facts, Time: f.at}
-	v.Facts.Transaction = &id
+	if !c.unexcused(a) {
+		c.suspect(a)
+		return false
+	}
+	if c.counted(f.kind) {
+		return true
+	}
+	attempts, earlier := x.Attempts(id), history.TxnID{Producer: id.Producer, Number: id.Number - 1}
 	cited := slices.Concat(f.by, fewest(attempts, citedAttempts))
 	if whole != nil {
-		cited, v.Time = append(cited, whole), cmp.Or(v.Time, whole.Complete)
+		cited = append(cited, whole)
 		if late := c.lateEnd(whole, attempts, f); late != nil {
 			cited, earlier = append(cited, late), index.TxnOf(late)
-			v.Sentence += "; " + lateEndWords(late)
-			v.Facts.KnownFlaw, v.Facts.Request, v.Facts.Cause = FlawLateEndTxn, late.ID, c.heldBy(late)
+			a.Sentence += "; " + lateEndWords(late)
+			a.Facts.KnownFlaw, a.Facts.Request, a.Facts.Cause = FlawLateEndTxn, late.ID, c.heldBy(late)
 		} else if late := lateWrite(whole, attempts, f); late != nil {
 			cited = append(cited, late)
-			v.Sentence += fmt.Sprintf("; its write (Produce v%d) arrived %s late, after the transaction had ended", late.Attempt().Version, lateness(late))
-			v.Facts.Request, v.Facts.Cause = late.ID, c.heldBy(late)
+			a.Sentence += fmt.Sprintf("; its write (Produce v%d) arrived %s late, after the transaction had ended", late.Attempt().Version, lateness(late))
+			a.Facts.Request, a.Facts.Cause = late.ID, c.heldBy(late)
 		}
 	}
-	c.cite(v, append(cited, fewest(x.Attempts(earlier), citedBefore)...))
+	c.cite(a, append(cited, fewest(x.Attempts(earlier), citedBefore)...))
+	return true
 }
 
-// cite reports a violation with its evidence, in the order in which it took effect.
-func (c *txnChecker) cite(v Violation, ops []*history.Operation) {
+// cite reports an anomaly with its evidence, in the order in which it took effect.
+func (c *txnChecker) cite(a anomaly, ops []*history.Operation) {
 	slices.SortStableFunc(ops, func(a, b *history.Operation) int { return cmp.Compare(arrival(a), arrival(b)) })
 	for _, op := range ops {
-		if line := opLine(op); !slices.Contains(v.Evidence, line) {
-			v.Evidence = append(v.Evidence, line)
+		if line := opLine(op); !slices.Contains(a.Evidence, line) {
+			a.Evidence = append(a.Evidence, line)
 		}
-		if !slices.Contains(v.Operations, op.ID) {
-			v.Operations = append(v.Operations, op.ID)
+		if !slices.Contains(a.Operations, op.ID) {
+			a.Operations = append(a.Operations, op.ID)
 		}
 	}
-	c.violate(v)
+	c.suspect(a)
 }
+
+// lostLog finds grounds that a partition may have lost the records that were sent at some time.
+func (s *shared) lostLog(in history.TopicPartition, written int64) []grounds {
+	a := &anomaly{Violation: Violation{Facts: aboutPartition(in)}, written: written}
+	g, found := s.findUnsynced(a)
+	if g.excuse = excuseUnsynced; !found {
+		g, found = s.findErased(a)
+		g.excuse = excuseDiskLoss
+	}
+	if !found {
+		return nil
+	}
+	return []grounds{g}
+}
+
+// beforeAll is before all that a run has written.
+const beforeAll = 1
 
 // verdict gives the earliest violation as its reason. Books are not judged in the order of time.
 func (c *txnChecker) verdict(checked int64, what, holds string, missing []string) Verdict {

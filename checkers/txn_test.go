@@ -140,6 +140,13 @@ func TestOnlyAnExemptPartitionMayLoseRecordsOfATransaction(t *testing.T) {
 	judgeTxnCases(t, ExactlyOnce,
 		txnOpen("copies are lost there", "records of out-0 are exempt", uncopied("none")),
 		txnBroken("copies are lost there, though synced", KindNotCopied, "", uncopied("sync")),
+		txnBroken("copies are lost there afterwards too", KindNotCopied, "offsets 0 to 3", func(s *txnStory) {
+			s.copies(0).commit()
+			losePower(s, "none")
+			s.copies(2).commit()
+			s.copies(4).commit().show(0)
+			s.fetch(6)
+		}),
 		txnBroken("copied twice there", KindCopiedTwice, "", func(s *txnStory) {
 			s.copies(0).commit().show(0)
 			losePower(s, "none")
