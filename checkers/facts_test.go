@@ -27,7 +27,7 @@ var factsOfKinds = map[string][]string{
 		KindAbortedRead, KindEarlyRead, KindCommittedGone, KindCommitSkipped, KindFencedCommit, KindProducerEpochBack,
 	},
 	"topic partition":         {KindTxnOffsetAborted, KindTxnCorrupt, KindTxnReadCorrupt, KindCopiedTwice, KindNotCopied, KindCopiedAhead},
-	"partition offsets bound": {KindHanging, KindTxnOverdue},
+	"partition offsets bound": {KindHanging, KindTxnOverdue, KindReaderStuck},
 
 	"at_fault partition offsets": {KindRecordSurvived, KindNotFromZero, KindIncarnationLost},
 	"offsets partition":          {KindIncarnationForked},

@@ -150,7 +150,7 @@ func (c *readCommitted) stuck(at *readerPosition, unread sighting) bool {
 	}
 	first, calm := max(unread.Offset, at.next), c.calm(during.to)
 	f := txnFinding{
-		kind: KindReaderStuck, facts: aboutPartition(unread.in).at(first, first).overdue(stuckAfter*time.Second, during.to-during.from),
+		kind: KindReaderStuck, facts: aboutPartition(unread.in).at(first, first).overdue(stuckAfter*time.Second, waited*nanosOfSecond),
 		at: during.from, during: during, by: []*history.Operation{unread.op}, pleas: c.passedBeforeLoss(unread.in, at.client, unread.Offset),
 		sentence: fmt.Sprintf("%s; the final read got the next committed record, at offset %d", c.stuckSentence(partitionOf(unread.in), at.position, waited), first),
 	}
