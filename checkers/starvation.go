@@ -69,11 +69,6 @@ func (s *shared) starvedBefore(w window) (grounds, bool) {
 	return s.starvation(window{w.from - backlog, w.to})
 }
 
-func (s *shared) starved(from, to int64) string {
-	g, _ := s.starvation(window{from, to})
-	return g.why
-}
-
 // slowStart stands in for the pressure in runs that were stored without it. It looks for a start of
 // nodes that took very long, during a time or at most that long before it.
 func (s *shared) slowStart(from, to int64) string {

@@ -22,7 +22,6 @@ type violations struct {
 	id       string
 	found    []Violation
 	totals   Totals
-	excused  []string // what would be violations, but for a reason that is named
 	rulings  rulings
 	attached int // how many violations of found have their faults set
 	among    int // of how many faults
