@@ -115,6 +115,7 @@ type Cluster interface {
 
 	// Close stops the nodes (asked exits), completes logs/ with each node's whole log, and removes all that the run created. It is
 	// safe to call at any time and more than once, and finishes within its context even if the engine is gone (then it says what is left).
+	// It waits for the last events of the nodes: the runner records none that come after it.
 	Close(ctx context.Context) error
 }
 

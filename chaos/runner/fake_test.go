@@ -70,7 +70,8 @@ func (s *script) Actions() []runloop.Action {
 
 // fakeCluster records what it is asked, and by default does it at once.
 type fakeCluster struct {
-	sink chaos.Sink
+	sink     chaos.Sink
+	watchers sync.WaitGroup // report to sink; Close waits for them, as that of a driver does
 
 	mu    sync.Mutex
 	calls []string
@@ -139,6 +140,7 @@ func (c *fakeCluster) HealAll(ctx context.Context) error {
 
 func (c *fakeCluster) Close(ctx context.Context) error {
 	c.called("close")
+	c.watchers.Wait()
 	if c.close != nil {
 		return c.close(ctx)
 	}

@@ -263,14 +263,17 @@ func TestAFullDiskIsNoCrash(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		fullAt time.Duration // 0: never
-		exitAt time.Duration
+		diesAt time.Duration // the node logs a fatal error
+		lag    time.Duration // from then until its exit is seen
 		crash  bool
 	}{
-		{"sound", 0, 1500 * time.Millisecond, true},
-		{"sound, at the very end", 0, 3200 * time.Millisecond, true},
-		{"full before", 1400 * time.Millisecond, 1500 * time.Millisecond, false},
-		{"full, and found after", 1600 * time.Millisecond, 1500 * time.Millisecond, false},
-		{"full long after", 2500 * time.Millisecond, 1500 * time.Millisecond, true},
+		{"sound", 0, 1500 * time.Millisecond, 0, true},
+		{"sound, at the very end", 0, 3200 * time.Millisecond, 0, true},
+		{"sound, and the exit comes while closing", 0, 3200 * time.Millisecond, time.Second, true},
+		{"full before", 1400 * time.Millisecond, 1500 * time.Millisecond, 0, false},
+		{"full, and the exit comes while closing", 1400 * time.Millisecond, 1500 * time.Millisecond, time.Second, false},
+		{"full, and found after", 1600 * time.Millisecond, 1500 * time.Millisecond, 0, false},
+		{"full long after", 2500 * time.Millisecond, 1500 * time.Millisecond, 0, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -283,8 +286,10 @@ func TestAFullDiskIsNoCrash(t *testing.T) {
 					}
 					return nil
 				}
-				time.AfterFunc(c.exitAt, func() {
+				h.cluster.watchers.Go(func() {
+					time.Sleep(c.diesAt) // of the bubble
 					h.cluster.sink.Event(history.Event{Body: &history.LogLine{Of: 2, What: "fatal"}})
+					time.Sleep(c.lag)
 					h.cluster.sink.Event(history.Event{Body: &history.Exit{Of: 2, Code: 1}})
 				})
 				end := make(chan string, 1)
