@@ -7,6 +7,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"soak/chaos"
@@ -194,19 +195,41 @@ func TestARelayLetsTheBrokerRefuseWhatIsNoRequest(t *testing.T) {
 	await(t, m.ended, "the broker to give the connection up")
 }
 
+// watched is a relay that calls full before each write that finds no room in its backlog.
+type watched struct {
+	*relay
+	full func()
+}
+
+func (w watched) Write(p []byte) (int, error) {
+	w.mu.Lock()
+	waits := len(w.backlog) > maxBacklog
+	w.mu.Unlock()
+	if waits {
+		w.full()
+	}
+	return w.relay.Write(p)
+}
+
 // A network partition interrupts the proxy's write, which waits behind a held request.
 func TestALinkCanBeHeldWhileTheBacklogIsFull(t *testing.T) {
 	tap, m := New(1), newMock(t)
 	dial, link := relayed(t, tap, m)
+	full := make(chan struct{})
+	link.Wrap(func(to chaos.Socket) chaos.Socket {
+		return watched{tap.Relay(to, "n1").(*relay), sync.OnceFunc(func() { close(full) })}
+	})
 	c := connect(t, dial, m, "shop")
 	f := tap.Begin(Rule{Fate: history.FateDelayed, Key: produce, Count: 1})
 	c.send(produce, "held")
 	await(t, f.FirstHit(), "the hit")
-	const more = 64
-	body := strings.Repeat("x", maxBacklog/more)
+	const fit, more = 64, 65
+	body := strings.Repeat("x", maxBacklog/fit)
 	for range more { // the last does not fit, and is small enough for the sockets
 		c.send(produce, body)
 	}
+	// Until then the sockets may have more than proxy.HoldLimit, and the link would be reset.
+	await(t, full, "a write that finds no room")
 	link.Hold(proxy.Both)
 	link.Resume(proxy.Both)
 	await(t, ending(t, f), "the end")
