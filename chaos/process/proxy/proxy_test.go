@@ -120,6 +120,18 @@ func open(p *Proxy) int {
 	return len(p.conns)
 }
 
+// overfull reports whether a connection has been sent more than its hold keeps.
+func overfull(p *Proxy) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for c := range p.conns {
+		if c.flows[0].overfull() {
+			return true
+		}
+	}
+	return false
+}
+
 func TestForwardsBothWaysAndCounts(t *testing.T) {
 	p := link(t)
 	c := dial(t, p)
@@ -281,10 +293,10 @@ func TestALongHoldResetsTheConnection(t *testing.T) {
 	c.SetWriteDeadline(time.Now().Add(bound))
 	written := make(chan error, 1)
 	go func() { _, err := c.Write(make([]byte, 32<<20)); written <- err }() // more than the sockets take
-	eventually(t, "the limit is reached", func() bool { return p.Counters().Held(Both) > HoldLimit-chunk })
+	eventually(t, "the limit is reached", func() bool { return overfull(p) })
 	time.Sleep(quiet)
-	if held := p.Counters().Held(Both); held > HoldLimit {
-		t.Errorf("%d bytes kept, more than %d", held, HoldLimit)
+	if held := p.Counters().Held(Both); held <= HoldLimit-chunk || held > HoldLimit {
+		t.Errorf("%d bytes kept, want at most a chunk less than %d", held, HoldLimit)
 	}
 	p.Resume(Both)
 	if err := <-written; !errors.Is(err, syscall.ECONNRESET) && !errors.Is(err, syscall.EPIPE) {
