@@ -266,13 +266,19 @@ func (m *cleanModel) finish(t *rapid.T) {
 			t.Fatalf("%+v is left over in %+v", w, got)
 		}
 	}
+	known := producers.New(0) // a trim makes the log forget the producers of whole segments
+	for _, h := range m.headers {
+		if h.BaseOffset >= m.l.Bases()[0] {
+			known.Add(h)
+		}
+	}
 	records := int32(0)
 	for at := m.l.Start(); at < m.l.End(); {
 		data, err := m.l.Read(at, 1)
 		h, bad := batch.Parse(data)
 		at = must(t, h, errors.Join(err, bad)).NextOffset()
 		// Only markers tell the epoch of a producer that has no record in it, so they all stay.
-		if s := m.table.Status(h.ProducerID); !h.Control() || s.LastSequence >= 0 || h.ProducerEpoch != s.Epoch {
+		if s := known.Status(h.ProducerID); !h.Control() || s.LastSequence >= 0 || h.ProducerEpoch != s.Epoch {
 			records += h.Left()
 		}
 	}
