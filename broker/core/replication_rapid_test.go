@@ -181,7 +181,7 @@ func TestReplicationUnderFaults(t *testing.T) {
 		down := int32(0)
 		for range rapid.IntRange(4, 24).Draw(t, "steps") {
 			node := int32(rapid.IntRange(1, 3).Draw(t, "node"))
-			switch rapid.SampledFrom([]string{"produce", "produce", "produce", "again", "again", "again", "burst", "kill", "start", "isolate", "one-way", "heal", "wait"}).Draw(t, "step") {
+			switch rapid.SampledFrom([]string{"produce", "produce", "produce", "again", "again", "again", "burst", "kill", "start", "isolate", "one-way", "heal", "wait", "diverge"}).Draw(t, "step") {
 			case "produce":
 				w.produce(node, int32(rapid.IntRange(0, watchPartitions-1).Draw(t, "partition")), int16(rapid.SampledFrom([]int{-1, -1, 1}).Draw(t, "acks")))
 			case "again":
@@ -205,6 +205,12 @@ func TestReplicationUnderFaults(t *testing.T) {
 				}
 			case "isolate":
 				c.isolate(node, true)
+			case "diverge": // of the other steps alone, one schedule in thirty ends in a truncation
+				c.isolate(node, true)
+				for p := range int32(watchPartitions) {
+					w.produce(node, p, 1)
+				}
+				w.run(4 * time.Second) // until another node leads
 			case "one-way":
 				c.cut[[2]int32{node, node%3 + 1}] = true
 			case "heal":
