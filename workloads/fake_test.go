@@ -2,6 +2,7 @@ package workloads
 
 import (
 	"bufio"
+	"context"
 	"encoding/binary"
 	"io"
 	"net"
@@ -10,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/workloads/connect"
 )
 
 // fakeBroker is a broker on loopback that answers as a test's handler says, and remembers what it was asked.
@@ -99,6 +102,16 @@ func (b *fakeBroker) alter(change func(kmsg.Response)) {
 }
 
 func (b *fakeBroker) addr() string { return b.ln.Addr().String() }
+
+// piped reaches the broker without sockets, so that a test of a time-out can run in virtual time.
+// In real time a busy machine may use all of it up before the request is sent.
+func (b *fakeBroker) piped() connect.Access {
+	return connect.Access{Dial: func(context.Context, string, string) (net.Conn, error) {
+		client, server := net.Pipe()
+		go b.serve(server)
+		return client, nil
+	}}
+}
 
 func (b *fakeBroker) serve(nc net.Conn) {
 	defer nc.Close()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -236,11 +237,12 @@ func TestMetaWhenTheNodeFails(t *testing.T) {
 		}
 	})
 	t.Run("no answer in time is unknown", func(t *testing.T) {
-		var b *fakeBroker
-		b = newFakeBroker(t, func(kmsg.Request) kmsg.Response { <-b.hang; return nil })
-		c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}, Timeout: 50 * time.Millisecond})
-		op := metaOp(history.MetaDelete)
-		c.Do(t.Context(), op)
+		b, op := newFakeBroker(t, nil), metaOp(history.MetaDelete)
+		synctest.Test(t, func(t *testing.T) {
+			b.handle = func(kmsg.Request) kmsg.Response { <-t.Context().Done(); return nil }
+			c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}, Access: b.piped(), Timeout: 50 * time.Millisecond})
+			c.Do(t.Context(), op)
+		})
 		if op.Outcome != history.Unknown {
 			t.Errorf("%q (%s), want unknown", op.Outcome, op.Error)
 		}

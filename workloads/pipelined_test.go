@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -132,18 +133,20 @@ func TestNoOperationOverlapsThoseOfAnOldID(t *testing.T) {
 
 func TestAPipelinedProduceEndsInTime(t *testing.T) {
 	b := newSequencedLeader(t, func(batchHead) int16 { return protocol.CodeNotLeader })
-	c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}, RunHash: testRun, Timeout: 200 * time.Millisecond})
-	op := pipelinedOp(0)
-	if c.Do(t.Context(), op); op.Outcome != history.Unknown || op.Error == "" {
-		t.Errorf("%q (%s), want unknown and why", op.Outcome, op.Error)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}, Access: b.piped(), RunHash: testRun, Timeout: 200 * time.Millisecond})
+		op := pipelinedOp(0)
+		if c.Do(t.Context(), op); op.Outcome != history.Unknown || op.Error == "" {
+			t.Errorf("%q (%s), want unknown and why", op.Outcome, op.Error)
+		}
+		var under sync.WaitGroup
+		under.Go(func() { c.Do(t.Context(), pipelinedOp(1)) })
+		c.Close()
+		under.Wait()
+	})
 	nobody := newClients(t, Config{Addrs: map[int32]string{1: closedPort(t)}, RunHash: testRun, Timeout: 200 * time.Millisecond})
-	op = pipelinedOp(0)
+	op := pipelinedOp(0)
 	if nobody.Do(t.Context(), op); op.Outcome != history.Failed || op.Node != 0 {
 		t.Errorf("without a node: %q (%s), want that nothing was sent", op.Outcome, op.Error)
 	}
-	var under sync.WaitGroup
-	under.Go(func() { c.Do(t.Context(), pipelinedOp(1)) })
-	c.Close()
-	under.Wait()
 }
