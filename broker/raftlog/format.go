@@ -18,6 +18,8 @@ const (
 	segmentMagic  = "SOAKRAFT"
 	snapshotMagic = "SOAKSNAP"
 
+	maxFormat = 255 // no version will write a higher one
+
 	wrapHead   = 8 + 4 + 4
 	headerSize = wrapHead + 8 + 4*8 + 4
 
@@ -50,11 +52,13 @@ func (l *Log) unwrap(path, magic string, b []byte) ([]byte, error) {
 	if end < wrapHead || string(b[:8]) != magic {
 		return nil, &stored.DamageError{File: path, Reason: fmt.Sprintf("%d bytes, which do not begin with %s", len(b), magic)}
 	}
-	// No format has the number 0: a crash has left zeros in a file that was being made.
-	if format := le.Uint32(b[8:]); format != Format && format != 0 {
+	got, want := crc32.Checksum(b[:end], castagnoli), le.Uint32(b[end:])
+	// Another format may have its checksum elsewhere. But a number that no format has, with a bad
+	// checksum, is the zeros or garbage that a crash has left in a file that was being made.
+	if format := le.Uint32(b[8:]); format != Format && (got == want || format > 0 && format <= maxFormat) {
 		return nil, &stored.FormatError{File: path, RaftLog: true, Have: int(format), Want: Format}
 	}
-	if got, want := crc32.Checksum(b[:end], castagnoli), le.Uint32(b[end:]); got != want {
+	if got != want {
 		return nil, &stored.DamageError{File: path, Reason: fmt.Sprintf("CRC computed %08x, stored %08x", got, want)}
 	}
 	if node := int32(le.Uint32(b[12:])); node != l.node {

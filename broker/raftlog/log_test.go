@@ -397,6 +397,21 @@ func TestRecoverManySegments(t *testing.T) {
 	})
 }
 
+// A crash can leave anything behind the magic of a new segment. A short log of another format
+// must not be removed as such a one.
+func TestGarbageInATornHeaderIsNoFormat(t *testing.T) {
+	for format, torn := range map[string]bool{
+		"\x00\x00\x00\x00": true, "\x02\x02\x02\x02": true, "\x03\x00\x00\xff": true, "\x02\x00\x00\x00": false,
+	} {
+		m := vfs.NewSim(nil)
+		store(t, m, firstSegment, []byte("SOAKRAFT"+format+"garbage!"))
+		_, st, err := raftlog.Open(m, "raft", 1, raftlog.Options{})
+		if _, refused := errors.AsType[*stored.FormatError](err); torn && (err != nil || st.Cut != 20) || !torn && !refused {
+			t.Errorf("format %x: %v", format, err)
+		}
+	}
+}
+
 func TestOtherNodeOrFormat(t *testing.T) {
 	m := vfs.NewSim(nil)
 	l, _ := open(t, m, raftlog.Options{})
