@@ -75,7 +75,7 @@ func (c *Cluster) start(ctx context.Context) error {
 	// All at once: a broker is ready only after a majority of controllers is there.
 	if err := c.each(func(n *node) error {
 		if c.zooKeeper == nil {
-			if err := n.format(ctx, c.jars, c.id); err != nil {
+			if err := n.format(ctx, c.jars, c.id, c.options.Features); err != nil {
 				return err
 			}
 		}

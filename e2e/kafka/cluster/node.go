@@ -69,8 +69,11 @@ func javaWith(ctx context.Context, jars string, jvm []string, args ...string) *e
 }
 
 // format prepares the data folder. Kafka starts on no other.
-func (n *node) format(ctx context.Context, jars, cluster string) error {
+func (n *node) format(ctx context.Context, jars, cluster string, features []string) error {
 	cmd := java(ctx, jars, "128m", "kafka.tools.StorageTool", "format", "-t", cluster, "-c", n.settings())
+	for _, f := range features {
+		cmd.Args = append(cmd.Args, "--feature", f)
+	}
 	out, err := cmd.CombinedOutput()
 	if errors.Is(err, exec.ErrNotFound) {
 		return fmt.Errorf("starting Kafka: %w; install Java 17 or newer (Debian: apt-get install default-jre-headless)", err)

@@ -13,6 +13,8 @@ type Options struct {
 	Config     map[string]string         // settings of all nodes, over the package's own
 	NodeConfig map[int]map[string]string // settings of one node, over Config
 
+	Features []string // levels that the cluster is formatted with, such as transaction.version=0
+
 	JVM []string // options of each node's JVM; if nil, a small heap and a quick start
 
 	Advertised map[int]string // what brokers tell clients as their address, by id; where they listen if missing

@@ -110,7 +110,7 @@ func (p *Project) launch(ctx context.Context, n *node, image string) error {
 	if err := os.WriteFile(n.settings(), []byte(properties(settings)), 0o644); err != nil {
 		return fmt.Errorf("writing the settings of node %d: %w", n.id, err)
 	}
-	if err := n.format(ctx, p.jars, p.id); err != nil {
+	if err := n.format(ctx, p.jars, p.id, nil); err != nil {
 		return err
 	}
 	args := []string{

@@ -19,6 +19,10 @@ func parse(args []string) (cluster.Options, error) {
 	f.Func("set", "a broker setting, `key=value`, or ID:key=value for one node; may be repeated", func(s string) error {
 		return set(&o, s)
 	})
+	f.Func("feature", "a level to format with, for example `transaction.version=0`; may be repeated", func(s string) error {
+		o.Features = append(o.Features, s)
+		return nil
+	})
 	f.BoolVar(&o.Security.TLS, "tls", false, "clients use TLS")
 	f.BoolVar(&o.Security.ClientCertificates, "client-certificates", false, "TLS, and clients must show a certificate")
 	f.BoolVar(&o.Security.SASL, "sasl", false, "clients log in with "+strings.Join(cluster.Mechanisms, ", "))
