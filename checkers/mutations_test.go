@@ -94,6 +94,56 @@ var mutations = map[string][]mutation{
 	},
 	NoCrash:  {{"nobody asked a node to exit", KindExit, eachEvent(func(b *history.Exit) { b.Asked = false })}},
 	Coverage: {{"nothing was disturbed", "", func(s *story) { s.faults = nil }}},
+
+	CommittedOffsets: {
+		{"groups lose their offsets", KindOffsetLost, forgetFinalOffsets},
+		{"groups have offsets that nobody committed", KindOffsetUncommitted, eachFinalOffset(func(o *history.GroupOffset) { o.Offset += 1000 })},
+	},
+	OneOwner: {{"every member gets one partition", KindTwoOwners, assignToAll}},
+	MembersFenced: {
+		{"commits of old generations are accepted", KindStaleCommit, acceptRefusedCommits},
+		{"members join no generation", KindNoGeneration, eachPayload(func(_ *history.Operation, r *history.GroupRequestOp) { r.Generation = -1 })},
+	},
+	GroupDelivery: {
+		{"groups begin behind their first records", KindNotDelivered, dropFirstDeliveries},
+		{"a member gets records in the wrong order", KindDeliveryOrder, swapDeliveries},
+		{"members get other records under the right offsets", KindDeliveryWrong, eachPayload(func(_ *history.Operation, d *history.DeliveryOp) {
+			for i := range d.Spans {
+				d.Spans[i].Seq++
+			}
+		})},
+	},
+	GroupProgress: {{"groups never commit to the end", KindGroupStuck, neverCatchUp}},
+	TxnAtomic: {
+		{"the logs lack committed transactions", KindCommitLost, eachTxnRead(inFinalRead, func(r *history.TxnReadOp) { r.Spans = nil })},
+		{"one partition lacks them", KindTorn, emptyPartitionZero},
+		{"aborted records are committed", KindAbortedVisible, showAborted(inFinalRead)},
+		{"a write is committed twice", KindTxnDuplicate, eachTxnRead(inFinalRead, repeatFirstSpan)},
+		{"the pipeline loses its offsets", KindTxnOffsetLost, forgetFinalOffsets},
+	},
+	ReadCommitted: {
+		{"a consumer gets aborted records", KindAbortedRead, showAborted(inLiveReads)},
+		{"a consumer skips a transaction", KindCommitSkipped, skipFirstTxnRead},
+		{"records that were read vanish", KindCommittedGone, emptyPartitionZero},
+	},
+	ProducersFenced: {
+		{"replaced producers commit", KindFencedCommit, acceptRefusedEnds},
+		{"epochs fall", KindProducerEpochBack, eachFinalSpan(func(s *history.TxnSpan) { s.Producer.Epoch = 1<<14 - s.Producer.Epoch })},
+	},
+	TxnHanging: {
+		{"the first transaction never ends", KindHanging, neverStable},
+		{"it ends only with the run", KindTxnOverdue, stableAtTheEnd},
+	},
+	ExactlyOnce: {
+		{"the output has the first records again and again", KindCopiedTwice, eachFinalSpan(func(s *history.TxnSpan) { s.Source = min(s.Source, 0) })},
+		{"the output lacks a partition's records", KindNotCopied, emptyPartitionZero},
+		{"records are committed without their offsets", KindCopiedAhead, forgetFinalOffsets},
+	},
+	RecreatedTopics: {
+		{"a new topic has a record of the old one", KindRecordSurvived, keepFirstRecord},
+		{"a new topic goes on with old offsets", KindNotFromZero, eachStampedRecord(func(r *history.StampedRecord) { r.Offset += 10 })},
+		{"other records have the acknowledged offsets", KindIncarnationLost, eachStampedRecord(func(r *history.StampedRecord) { r.Number += 1000 })},
+	},
 }
 
 func isFinalRead(op *history.Operation) bool  { return op.Drain != nil && len(op.Drain.Spans) > 0 }

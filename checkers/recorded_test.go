@@ -16,15 +16,112 @@ var (
 	storeAs      = flag.String("store", "", "with -history: keep it in testdata/kafka under this name")
 )
 
-const recordedDir = "testdata/kafka"
+const (
+	recordedDir = "testdata/kafka"
+	// The histories of the workloads beside plain records. Only the second has metrics.
+	ofCoordinators = "coordinators"
+	ofRecreated    = "recreated"
+)
+
+// Each checker fails on a history of real Kafka that was changed for it, and holds on the unchanged
+// one. Or the table of checkers says why it never judges Kafka.
+func TestEveryCheckerCanFailOnKafka(t *testing.T) {
+	names := []string{"profile", "attached", "watched", ofCoordinators, ofRecreated}
+	unchanged := map[string]*Report{}
+	for _, name := range names {
+		if unchanged[name] = recorded(t, filepath.Join(recordedDir, name)).report(); unchanged[name].Outcome == Violated {
+			t.Fatalf("%s is violated unchanged: %s", name, unchanged[name].Sentence)
+		}
+	}
+	for _, e := range catalogue() {
+		t.Run(e.ID, func(t *testing.T) {
+			if why, never := neverOnKafka(e.needs); never {
+				for name, r := range unchanged {
+					if v := verdictIn(r, e.ID); why == "" || v.Outcome != NotApplicable || v.Reason != why {
+						t.Errorf("it never judges Kafka because %q, but on %s it is %s: %s", why, name, v.Outcome, v.Reason)
+					}
+				}
+				return
+			}
+			if e.ID == Resources {
+				proveResources(t)
+				return
+			}
+			i := slices.IndexFunc(names, func(name string) bool { return verdictIn(unchanged[name], e.ID).Outcome == Holds })
+			if i < 0 {
+				t.Fatal("it holds on no recorded history; testdata/kafka/README.md says how to record one")
+			}
+			tries := mutations[e.ID]
+			if names[i] != ofCoordinators && names[i] != ofRecreated { // TestWhatHoldsOnKafkaCanFail has the rest
+				tries = tries[:min(1, len(tries))]
+			}
+			if missed := proveChecker(t, filepath.Join(recordedDir, names[i]), e.ID, tries); missed != nil {
+				t.Errorf("mutations that were not noticed: %q", missed)
+			}
+		})
+	}
+}
+
+// neverOnKafka reports whether no run on Kafka has some evidence, and why. Only the reference broker
+// logs its proposals.
+func neverOnKafka(e *evidence) (why string, never bool) {
+	if e == nil {
+		return "", false
+	}
+	return e.lack, e.profile == nil && e.attached == nil || e == leaderChecks || e == refusedProposals
+}
+
+// proveResources repeats the recorded faults and measurements, because a leak shows only after many
+// faults.
+func proveResources(t *testing.T) {
+	const rounds = 8
+	repeated := func(leak int64) Verdict {
+		dir := filepath.Join(recordedDir, ofRecreated)
+		s, once := recorded(t, dir), recordedMetrics(t, dir)
+		faults := slices.DeleteFunc(s.faults, func(f *history.Fault) bool { return f.Healed == 0 })
+		length := once[len(once)-1].Time - once[0].Time + second
+		var metrics []*history.Metric
+		s.faults, s.ops = nil, nil
+		for round := range int64(rounds) {
+			by := round * length
+			for _, f := range faults {
+				x := *f
+				x.ID, x.Asked, x.Effective, x.HealAsked, x.Healed = len(s.faults)+1, x.Asked+by, x.Effective+by, x.HealAsked+by, x.Healed+by
+				s.faults = append(s.faults, &x)
+			}
+			for _, m := range once {
+				x := *m
+				x.Time, x.Nodes = x.Time+by, slices.Clone(x.Nodes)
+				for i := range x.Nodes {
+					n, kept := &x.Nodes[i], round*leak
+					n.ClosedSockets, n.Sockets, n.Descriptors = n.ClosedSockets+kept, n.Sockets+kept, n.Descriptors+kept
+				}
+				metrics = append(metrics, &x)
+			}
+		}
+		steady, end := s.run.Phase("steady"), metrics[len(metrics)-1].Time
+		s.run.Phases = []history.Phase{steady, {Name: "faults", Start: steady.End, End: end}, {Name: "drain", Start: end, End: end}}
+		return resourcesOf(s, metrics)
+	}
+	wants(t, repeated(0), Holds, "faults left no sockets of ended connections")
+	if v := repeated(3); !(mutation{kind: KindLeak}).noticed(v) {
+		t.Errorf("sockets stay with each round: %s: %s", v.Outcome, v.Reason)
+	}
+}
 
 // A checker may report HOLDS on a history of real Kafka only if a mutation of that same history
 // makes it fail. testdata/kafka/README.md says how the histories are recorded.
 func TestWhatHoldsOnKafkaCanFail(t *testing.T) {
 	if *freshHistory != "" {
-		prove(t, *freshHistory)
+		if *storeAs != ofCoordinators && *storeAs != ofRecreated { // these need not prove the older checkers
+			prove(t, *freshHistory)
+		}
 		if *storeAs != "" {
-			store(t, recorded(t, *freshHistory), filepath.Join(recordedDir, *storeAs))
+			var metrics []*history.Metric
+			if *storeAs == ofRecreated {
+				metrics = recordedMetrics(t, *freshHistory)
+			}
+			store(t, recorded(t, *freshHistory), metrics, filepath.Join(recordedDir, *storeAs))
 		}
 		return
 	}
@@ -48,25 +145,30 @@ func TestWhatHoldsOnKafkaCanFail(t *testing.T) {
 // prove applies the mutations of each checker that holds, and returns those that it did not notice.
 func prove(t *testing.T, dir string) (missed []string) {
 	for _, v := range recorded(t, dir).report().Verdicts {
-		if v.Outcome != Holds {
+		if v.Outcome == Holds {
+			missed = append(missed, proveChecker(t, dir, v.Checker, mutations[v.Checker])...)
+		}
+	}
+	return missed
+}
+
+// proveChecker fails the test unless a mutation makes the checker fail.
+func proveChecker(t *testing.T, dir, id string, tries []mutation) (missed []string) {
+	proven := false
+	for _, m := range tries {
+		s := recorded(t, dir)
+		s.run.Version = "" // in runs of 0.2.0, a slow start excuses missed bounds
+		m.change(s)
+		got := verdictIn(s.report(), id)
+		t.Logf("%s, %s: %s: %s", id, m.name, got.Outcome, got.Reason)
+		if !m.noticed(got) {
+			missed = append(missed, m.name)
 			continue
 		}
-		proven := false
-		for _, m := range mutations[v.Checker] {
-			s := recorded(t, dir)
-			s.run.Version = "" // in runs of 0.2.0, a slow start excuses missed bounds
-			m.change(s)
-			got := verdictIn(s.report(), v.Checker)
-			t.Logf("%s, %s: %s: %s", v.Checker, m.name, got.Outcome, got.Reason)
-			if !m.noticed(got) {
-				missed = append(missed, m.name)
-				continue
-			}
-			proven = proven || got.Outcome == Violated || v.Checker == Coverage // which never violates
-		}
-		if !proven {
-			t.Errorf("%s holds, and no mutation makes it fail", v.Checker)
-		}
+		proven = proven || got.Outcome == Violated || id == Coverage // which never violates
+	}
+	if !proven {
+		t.Errorf("%s holds, and no mutation makes it fail", id)
 	}
 	return missed
 }
@@ -79,7 +181,7 @@ func TestTheRecordedHistoriesLeaveNoCheckerOut(t *testing.T) {
 			s := recorded(t, filepath.Join(recordedDir, name))
 			r := s.report()
 			for _, e := range catalogue() {
-				// These histories have no metrics. TestLeaksOfAProfilesNode makes resources fail.
+				// These histories have no metrics. proveResources makes resources fail.
 				if e.needs.in(&s.run) && e.ID != Resources {
 					held[e.ID] = held[e.ID] || verdictIn(r, e.ID).Outcome == Holds
 				}
@@ -93,8 +195,12 @@ func TestTheRecordedHistoriesLeaveNoCheckerOut(t *testing.T) {
 	}
 }
 
+// verdictIn takes a checker whose workload did not run as not judged.
 func verdictIn(r *Report, id string) Verdict {
-	return r.Verdicts[slices.IndexFunc(r.Verdicts, func(v Verdict) bool { return v.Checker == id })]
+	if i := slices.IndexFunc(r.Verdicts, func(v Verdict) bool { return v.Checker == id }); i >= 0 {
+		return r.Verdicts[i]
+	}
+	return Verdict{Checker: id, Outcome: NotApplicable}
 }
 
 func (s *story) report() *Report {
@@ -135,8 +241,20 @@ func recorded(t *testing.T, dir string) *story {
 	return s
 }
 
+// recordedMetrics reads what the nodes used.
+func recordedMetrics(t *testing.T, dir string) (all []*history.Metric) {
+	t.Helper()
+	if _, err := history.ReadFolder(dir, history.Handler{Metric: func(m *history.Metric) error {
+		all = append(all, &history.Metric{Time: m.Time, Nodes: m.Nodes})
+		return nil
+	}}); err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
 // store writes a history compressed, and without what names the machine or its paths.
-func store(t *testing.T, s *story, dir string) {
+func store(t *testing.T, s *story, metrics []*history.Metric, dir string) {
 	run := &s.run
 	run.Format, run.Command, run.Machine, run.Notes = history.FormatVersion, nil, history.Machine{}, nil
 	if run.Server != nil {
@@ -162,6 +280,9 @@ func store(t *testing.T, s *story, dir string) {
 	}
 	for _, e := range s.events {
 		r.Event(*e)
+	}
+	for _, m := range metrics {
+		r.Metric(*m)
 	}
 	if err := errors.Join(r.Close(), history.WriteRun(dir, run)); err != nil {
 		t.Fatal(err)

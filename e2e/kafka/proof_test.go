@@ -94,14 +94,33 @@ func TestRecordHistories(t *testing.T) {
 	if !*record {
 		t.Skip("it needs -record")
 	}
-	t.Run("profile", func(t *testing.T) {
-		scenario, err := os.ReadFile("../../checkers/testdata/kafka/profile.yaml")
+	onProfile := func(t *testing.T, name string) *soakRun {
+		scenario, err := os.ReadFile("../../checkers/testdata/kafka/" + name + ".yaml")
 		if err != nil {
 			t.Fatal(err)
 		}
-		run := onFreshNodes(t, string(scenario))
+		return onFreshNodes(t, string(scenario))
+	}
+	t.Run("profile", func(t *testing.T) {
+		run := onProfile(t, "profile")
 		run.holds(t)
 		run.prove(t, "-store", "profile")
+	})
+	// These two need not cover enough. TestEveryCheckerCanFailOnKafka says if they lack something.
+	t.Run("recreated", func(t *testing.T) {
+		run := onProfile(t, "recreated")
+		run.end(t)
+		run.prove(t, "-store", "recreated")
+	})
+	t.Run("coordinators", func(t *testing.T) {
+		scenario, err := filepath.Abs("../../checkers/testdata/kafka/coordinators.yaml")
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := start(t, cluster.Options{Version: *version, Brokers: 1, Features: []string{"transaction.version=0"}})
+		run := soakIn(t, folder(t), "run", scenario, "--bootstrap", c.Addrs()[0], "--records", "plain")
+		run.end(t)
+		run.prove(t, "-store", "coordinators")
 	})
 	t.Run("attached", func(t *testing.T) {
 		c := start(t, cluster.Options{Version: *version, Config: shortSession, FromZero: true})
