@@ -53,8 +53,13 @@ type loss struct {
 	seq    uint64
 	offset int64
 	by     string // the node that acknowledged it, in words
-	// claimed: it was guaranteed to stay. Others are reported apart, so that their excuse ends.
-	claimed bool
+}
+
+// exemptLoss is the first of the lost records of one class that were not guaranteed to stay. The
+// others are only counted, since that may be a whole night's.
+type exemptLoss struct {
+	loss
+	count int64
 }
 
 // reportLost finds acknowledged records that no replica holds where a consumer could read them.
@@ -70,6 +75,7 @@ func (a *audit) reportLost() {
 		conflicting[c.offset] = true
 	}
 	var losses []loss
+	var exempt []exemptLoss
 	var deleted deletions
 	for n, op := range a.sent.All() {
 		if op.Outcome != history.OK || op.Produce.Acks != allReplicas {
@@ -106,13 +112,28 @@ func (a *audit) reportLost() {
 				a.checker.undecided += int64(btoi(claimed)) // acknowledged after the replicas' ends were read
 				continue
 			}
-			if whole == nil {
-				whole, by = a.sent.At(n), a.acknowledgement(op)
+			if by.who == "" {
+				by = a.acknowledgement(op)
 			}
-			losses = append(losses, loss{a.class(r, p, seq, at, by, highest, conflicting), whole, seq, at, by.who, claimed})
+			class := a.class(r, p, seq, at, by, highest, conflicting)
+			if k := slices.IndexFunc(exempt, func(x exemptLoss) bool { return x.class == class }); !claimed && k >= 0 {
+				exempt[k].count++
+				continue
+			}
+			if whole == nil {
+				whole = a.sent.At(n)
+			}
+			if l := (loss{class, whole, seq, at, by.who}); claimed {
+				losses = append(losses, l)
+			} else {
+				exempt = append(exempt, exemptLoss{l, 1})
+			}
 		}
 	}
 	a.checker.reportDeleted(deleted, "lost-prefix", a.partition, "acknowledged record")
+	for _, x := range exempt {
+		a.lost([]loss{x.loss}, x.count)
+	}
 	a.groupLosses(losses)
 }
 
@@ -188,16 +209,16 @@ func (a *audit) groupLosses(losses []loss) {
 		px, py := x.op.Produce, y.op.Produce
 		return cmp.Or(cmp.Compare(px.Producer, py.Producer), cmp.Compare(px.Incarnation, py.Incarnation), cmp.Compare(x.seq, y.seq))
 	})
-	a.sumLosses(slices.DeleteFunc(slices.Clone(losses), func(l loss) bool { return !l.claimed }))
+	a.sumLosses(losses)
 	alike := func(first, next *loss, n int) bool {
-		return next.claimed == first.claimed && next.class == first.class && next.by == first.by && next.seq == first.seq+uint64(n) && producerOf(next.op.Produce) == producerOf(first.op.Produce)
+		return next.class == first.class && next.by == first.by && next.seq == first.seq+uint64(n) && producerOf(next.op.Produce) == producerOf(first.op.Produce)
 	}
 	for _, run := range runs(losses, alike) {
-		a.lost(run)
+		a.lost(run, int64(len(run)))
 	}
 }
 
-func (a *audit) lost(run []loss) {
+func (a *audit) lost(run []loss, count int64) {
 	if a.checker.counted(lostPrefix + run[0].class) {
 		return
 	}
@@ -224,7 +245,7 @@ func (a *audit) lost(run []loss) {
 		}
 	}
 	a.blameLossyLeader(&v, first.op)
-	a.checker.suspect(anomaly{Violation: v, written: run[len(run)-1].op.Invoke, count: int64(len(run))})
+	a.checker.suspect(anomaly{Violation: v, written: run[len(run)-1].op.Invoke, count: count})
 }
 
 // holding is the operation of the final read that covers an offset, or the last one if none does.

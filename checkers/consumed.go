@@ -42,21 +42,22 @@ func (c *phantomRead) corrupt(op *history.Operation) {
 // skip is a range of offsets that a consumer passed without getting a record.
 type skip struct {
 	stretchOf
-	fetch int // number in the operation log
+	fetch int   // number in the operation log
+	since int64 // when the consumer first asked for them
 }
 
 // skipsOf finds the skips in the fetches of one partition.
 func skipsOf(t *operationLog) []skip {
 	var out []skip
-	refused := map[string]int64{} // by consumer: a refusal may move it to an alleged log start
+	refused := map[string]skip{} // by consumer: a refusal may move it to an alleged log start
 	for i, op := range t.All() {
 		f := op.Consume
-		next := f.From
+		next, since := f.From, op.Invoke
 		if at, was := refused[op.Client]; was {
-			next = min(next, at)
+			next, since = min(next, at.From), at.since
 		}
 		if op.Outcome != history.OK {
-			refused[op.Client] = next
+			refused[op.Client] = skip{stretchOf: stretchOf{From: next}, since: since}
 			continue
 		}
 		delete(refused, op.Client)
@@ -65,7 +66,7 @@ func skipsOf(t *operationLog) []skip {
 		}
 		pass := func(to int64) {
 			if to = min(to, f.To); next < to {
-				out = append(out, skip{stretchOf{From: next, To: to}, i})
+				out = append(out, skip{stretchOf{From: next, To: to}, i, since})
 			}
 		}
 		for _, s := range f.Spans {
@@ -100,8 +101,7 @@ func (c *phantomRead) skipped(p partition) {
 			v := shownBy(KindReadSkipped, []int32{op.Node}, c.answerTo(op).at(s.From, s.To-1),
 				fmt.Sprintf("%s let %s skip the offsets %d to %d of %s, where the final log has records",
 					node(op.Node), cmp.Or(op.Client, "a consumer"), s.From, s.To-1, p), op)
-			// A consumer may have passed these offsets before they were used again.
-			c.suspect(anomaly{Violation: v, written: c.firstSentFrom(p, s.From, op.Invoke)})
+			c.suspect(anomaly{Violation: v, written: s.since})
 		}
 	}
 }

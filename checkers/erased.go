@@ -160,7 +160,7 @@ func (s *shared) findErasedCoordinator(a *anomaly) (grounds, bool) {
 	exempt := s.exempt()
 	for _, p := range slices.SortedFunc(maps.Keys(exempt), partition.Compare) {
 		x := exempt[p]
-		before := instant && a.Time != 0 && a.Time < x.from || a.during.to != 0 && a.during.to < x.from
+		before := instant && a.Time != 0 && a.Time < x.from || a.overBefore(x.from)
 		if x.erased && slices.Contains(coordinatorLogs[p.Topic], a.checker) && !before && a.written <= x.until {
 			return grounds{place: p.String(), window: window{x.from, x.until}, why: "a coordinator has lost its log: " + x.why}, true
 		}

@@ -64,11 +64,12 @@ func (c *errorsQuiet) doubt(op *history.Operation, kind string) {
 
 // tally counts the operations of one kind that began within a second.
 type tally struct {
-	all, failed int64
-	moved       int64              // of those that failed: refused by a node that does not lead any more
-	throttled   int64              // of those that failed: because of a quota
-	first       *history.Operation // that failed
-	until       int64              // when the last of those that failed was given up
+	all, failed    int64
+	moved          int64              // of those that failed: refused by a node that does not lead any more
+	throttled      int64              // of those that failed: because of a quota
+	first          *history.Operation // that failed otherwise
+	firstThrottled *history.Operation
+	until          int64 // when the last of those that failed was given up
 }
 
 func newErrorsQuiet(s *shared) *errorsQuiet {
@@ -135,7 +136,8 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 	_, whole := op.Payload().(*history.TransactionOp) // its error is that of one of its attempts
 	switch {
 	case failedByQuota(op):
-		s.throttled++
+		s.failed, s.throttled, s.firstThrottled = s.failed+1, s.throttled+1, cmp.Or(s.firstThrottled, op)
+		return
 	case strings.HasPrefix(op.Error, "NOT_LEADER"):
 		s.moved++
 	case !unexpected(op.Error), whole:

@@ -22,7 +22,7 @@ type share []countedSecond
 func (s share) sum() (all, failed int64, first *history.Operation) {
 	for i := range s {
 		if all, failed = all+s[i].all, failed+s[i].failed; first == nil && s[i].failed > 0 {
-			first = s[i].first
+			first = cmp.Or(s[i].first, s[i].firstThrottled)
 		}
 	}
 	return all, failed, first

@@ -46,8 +46,8 @@ type Excused struct {
 // anomaly is a violation, unless an excuse covers it.
 type anomaly struct {
 	Violation
-	// during is the time in which the cluster was too slow, or failed. Without it, no stall and no
-	// starvation covers the anomaly.
+	// during is the time in which the cluster was too slow, or went wrong. Without it, no stall and
+	// no starvation covers the anomaly. With it, no later loss of a log does.
 	during window
 	// written is when the oldest record or state that it rests on was sent, by the runner's clock.
 	// Without it, no loss of a partition's log covers the anomaly.
@@ -64,6 +64,8 @@ func (s *shared) unexcused(a anomaly) bool {
 	_, _, excused := s.rule(&a)
 	return !excused
 }
+
+func (a *anomaly) overBefore(at int64) bool { return a.during.to != 0 && a.during.to < at }
 
 // plead adds grounds that only the checker can know. They count if the table lists their excuse
 // for the anomaly's kind.
@@ -147,6 +149,20 @@ func (l *violations) suspect(a anomaly) {
 		return
 	}
 	l.excuse(&a, g, ruling)
+}
+
+// excusedAgain counts an anomaly without a sentence, if it is excused as an earlier one was. The
+// caller need not word it then: a lost log leaves millions.
+func (l *violations) excusedAgain(a anomaly) bool {
+	if l.rulings.sums == nil {
+		return false
+	}
+	a.checker, a.Time = l.id, never
+	g, ruling, excused := l.rule(&a)
+	if excused = excused && l.rulings.sums[excusedKey{a.Kind, g.excuse, g.place}] != nil; excused {
+		l.excuse(&a, g, ruling)
+	}
+	return excused
 }
 
 // settle rules on the anomalies that waited. It is called after the last record.

@@ -56,7 +56,7 @@ type excuseEntry struct {
 // first is named.
 func excuseTable() []excuseEntry {
 	lost := kinds{"lost-prefix", "lost-middle", "lost-tail", "lost-overwritten", "lost-truncated"}
-	reordered := kinds{KindSendOrder, KindRealTime, KindWithinBatch, KindSequenceGap}
+	reordered := kinds{KindSendOrder, KindRealTime, KindSequenceGap}
 	// What follows when a log loses its end, and its offsets are used again.
 	rewound := slices.Concat(lost, reordered, kinds{
 		KindReplicasDiffer, KindReadGone, KindReadChanged, KindReadSkipped, KindDeliveryWrong,

@@ -47,8 +47,9 @@ func TestTheLossOfALogExcusesOnlyEarlierRecords(t *testing.T) {
 			}
 		}, (*ledgerStory).judge},
 		{KindRealTime, func(s *ledgerStory) {
-			first, second := s.send(2, 1).Produce, s.send(3, 1).Produce
-			first.Offsets, second.Offsets = second.Offsets, first.Offsets
+			first, second := s.send(2, 1), s.send(3, 1)
+			first.Produce.Offsets, second.Produce.Offsets = second.Produce.Offsets, first.Produce.Offsets
+			second.Complete += nanosOfSecond // after the loss
 		}, func(s *ledgerStory) Verdict { return feed(newRecordOrder(alone(&s.run)), s.story) }},
 		{KindReadChanged, func(s *ledgerStory) {
 			sent := s.attempt(2, 1, history.Unknown).Produce
@@ -249,4 +250,52 @@ func TestFailuresThatAreLeftOutAreNamed(t *testing.T) {
 			t.Errorf("%s hides later failures: %s", want, v.Reason)
 		}
 	}
+}
+
+func TestALaterLossExcusesNothingThatWasOverBefore(t *testing.T) {
+	s := newLedgerStory()
+	s.created()
+	first, second := s.send(2, 1).Produce, s.send(3, 1).Produce
+	first.Offsets, second.Offsets = second.Offsets, first.Offsets
+	s.view(1, "leader", 1, 0, 0, 8, 9)
+	s.view(3, "leader", 3, 1, 1, 4, 5)
+	s.lastLosesPower(2, chaos.PowerLoss)
+	wants(t, feed(newRecordOrder(alone(&s.run)), s.story), Violated, "", KindRealTime)
+	wants(t, feed(newHighWatermark(alone(&s.run)), s.story), Violated, "", KindLeaderShort)
+}
+
+func TestALeaderThatWasPausedMaySpeakOfTheLostLog(t *testing.T) {
+	s := newStory()
+	s.created()
+	s.lastLosesPower(2, chaos.PowerLoss)
+	s.view(2, "leader", 2, 2, 2, 0, 0)
+	s.view(1, "leader", 1, 0, 0, 8, 9)
+	wantsExcused(t, feed(newHighWatermark(alone(&s.run)), s), Holds, "leader-below-high by unsynced-loss")
+}
+
+func TestOffsetsThatAreUsedAgainAreGuaranteedAgain(t *testing.T) {
+	again := func() *ledgerStory {
+		s := newLedgerStory()
+		s.run.RecordTopics[0].RetentionMillis = 60_000
+		s.created()
+		s.send(1, 20)
+		s.lastLosesPower(2, chaos.DiskLoss)
+		clear(s.logs)
+		s.send(2, 10)
+		return s
+	}
+	s := again()
+	s.op(history.Operation{Node: 2, Consume: &history.ConsumeOp{
+		Topic: "orders", To: 6, High: 10, Spans: []history.Span{{Offset: 5, Producer: 2, Incarnation: 1, Seq: 5, Count: 1}},
+	}})
+	s.drainAll()
+	wants(t, feed(newPhantomRead(alone(&s.run)), s.story), Violated, "skip the offsets 0 to 4", KindReadSkipped)
+
+	s = again()
+	for start, cause := range []string{history.CauseRetention, history.CauseRetained} {
+		view := s.view(2, "leader", 2, 2, 2, 10, 10)
+		view.Cause, view.LogStart = cause, int64(5*start)
+	}
+	s.drainAll()
+	wants(t, s.judge(), Violated, "were not older than 60000 ms", KindRetainedTooShort)
 }

@@ -123,14 +123,14 @@ func (c *highWatermark) replay(b boot) {
 				fmt.Sprintf("n%d showed the high watermark %d of %s above its log end %d", e.Node, view.HighWatermark, p.partition, view.LogEnd), e)
 		}
 		if before := last[p]; before != nil && view.HighWatermark < before.Body.(*history.Partition).HighWatermark {
-			c.wentBack(e, shownBy(KindHighBack, []int32{e.Node}, doneBy(e).at(view.HighWatermark, before.Body.(*history.Partition).HighWatermark-1),
+			c.wentBack(e, applied, shownBy(KindHighBack, []int32{e.Node}, doneBy(e).at(view.HighWatermark, before.Body.(*history.Partition).HighWatermark-1),
 				fmt.Sprintf("the high watermark of %s on n%d went back from %d to %d within one boot (%s)",
 					p.partition, e.Node, before.Body.(*history.Partition).HighWatermark, view.HighWatermark, view.Cause), before, e))
 		}
 		if view.Cause == history.CauseRetention {
 			decided[p] = e
 		}
-		c.logStart(p, last[p], decided[p], e)
+		c.logStart(p, applied, last[p], decided[p], e)
 		last[p] = e
 		if view.Role == partitionRoleLeader || !c.mayRewind(p.partition) { // a follower may still show that of the lost log
 			c.ofEpoch(p).add(e, view)
@@ -141,7 +141,7 @@ func (c *highWatermark) replay(b boot) {
 // logStart checks that the start of a log does not go back within one boot, and is not above the
 // high watermark. If a leader had logged its decision to delete, the high watermark of that moment
 // counts as well.
-func (c *highWatermark) logStart(p lived, before, decided, e *history.Event) {
+func (c *highWatermark) logStart(p lived, applied uint64, before, decided, e *history.Event) {
 	view := e.Body.(*history.Partition)
 	if before != nil && view.LogStart == before.Body.(*history.Partition).LogStart {
 		return
@@ -162,7 +162,7 @@ func (c *highWatermark) logStart(p lived, before, decided, e *history.Event) {
 		c.violate(v)
 	}
 	if before != nil && view.LogStart < before.Body.(*history.Partition).LogStart {
-		c.wentBack(e, shownBy(KindStartBack, []int32{e.Node}, doneBy(e).at(view.LogStart, before.Body.(*history.Partition).LogStart-1),
+		c.wentBack(e, applied, shownBy(KindStartBack, []int32{e.Node}, doneBy(e).at(view.LogStart, before.Body.(*history.Partition).LogStart-1),
 			fmt.Sprintf("the log start of %s on n%d went back from %d to %d within one boot (%s)",
 				p.partition, e.Node, before.Body.(*history.Partition).LogStart, view.LogStart, view.Cause), before, e))
 	}
@@ -170,14 +170,14 @@ func (c *highWatermark) logStart(p lived, before, decided, e *history.Event) {
 
 // wentBack reports an offset of a replica that went back. If the replica has cut its log, that rests
 // on the records that it had when it was last in sync, however long ago that was.
-func (c *highWatermark) wentBack(e *history.Event, v Violation) {
-	found, view := anomaly{Violation: v}, e.Body.(*history.Partition)
+func (c *highWatermark) wentBack(e *history.Event, applied uint64, v Violation) {
+	found, view := anomaly{Violation: v, during: c.byNodes(e.Time)}, e.Body.(*history.Partition)
 	p := partition{Topic: view.Topic, Number: view.Partition}
 	if (view.Cause == "truncation" || view.Cause == history.CauseRestart) && c.mayRewind(p) {
 		found.written = 1
 		c.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
 			for _, ch := range a.Changes {
-				if ch.Topic == p.Topic && ch.Partition == p.Number && ch.PartitionEpoch <= view.PartitionEpoch && slices.Contains(ch.ISR, e.Node) {
+				if a.Index <= applied && ch.Topic == p.Topic && ch.Partition == p.Number && slices.Contains(ch.ISR, e.Node) {
 					found.written = c.runnersTime(c.Entries().Time(a.Index))
 				}
 			}
@@ -223,7 +223,10 @@ func (c *highWatermark) leadersHaveAll() {
 				v := shownBy(KindLeaderShort, []int32{end.Node}, about(p.partition).inEpoch(epoch).at(short.LogEnd, high.HighWatermark-1),
 					fmt.Sprintf("n%d led %s in epoch %d with the log end %d, below the high watermark %d that n%d had shown in epoch %d",
 						end.Node, p.partition, epoch, short.LogEnd, high.HighWatermark, highest.Node, high.LeaderEpoch), highest, end)
-				found := anomaly{Violation: v, written: c.runnersTime(highest.Time)}
+				found := anomaly{Violation: v, during: c.byNodes(max(highest.Time, end.Time))}
+				if c.mayRewind(p.partition) {
+					found.written = c.runnersTime(c.inEpoch(p, high.LeaderEpoch, highest.Time))
+				}
 				if c.suspect(found); !c.unexcused(found) {
 					highest = nil // later leaders must have what was committed since
 				}

@@ -284,9 +284,10 @@ func TestOrderOfUnsyncedReplicas(t *testing.T) {
 	s = newLedgerStory()
 	s.created()
 	s.sendTimes(1, 0, 1, 10, 20, 5)
-	s.sendTimes(1, 1, 1, 30, 40, 3)
+	late := s.sendTimes(1, 1, 1, 30, 40, 3)
 	wants(t, feed(newRecordOrder(alone(&s.run)), s.story), Violated, "", KindRealTime)
 	s.lastLosesPower(2, "power-loss")
+	late.Complete = s.tick() // the replica acknowledges it when it is back
 	wants(t, feed(newRecordOrder(alone(&s.run)), s.story), Inconclusive, "records of orders-0 are exempt")
 	other := s.sendTimes(1, 0, 1, 50, 60, 0)
 	other.Produce.Partition = 1

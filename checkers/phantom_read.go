@@ -168,7 +168,7 @@ func (c *phantomRead) audit(t *operationLog, i int, op *history.Operation, s his
 	var isAbove bool
 	tell := func() {
 		if count > 0 {
-			c.gone(t, i, s, begin, count, isAbove)
+			c.gone(t, i, op, s, begin, count, isAbove)
 		}
 		count = 0
 	}
@@ -206,23 +206,24 @@ func (c *phantomRead) audit(t *operationLog, i int, op *history.Operation, s his
 	tell()
 }
 
-func (c *phantomRead) gone(t *operationLog, i int, s history.Span, offset, count int64, above bool) {
+func (c *phantomRead) gone(t *operationLog, i int, op *history.Operation, s history.Span, offset, count int64, above bool) {
 	kind, what := KindReadChanged, "the final log has something else there"
 	if above {
 		kind, what = KindReadGone, "every replica ends below it"
 	}
-	if c.counted(kind) {
-		return
-	}
-	op := t.At(i)
 	p := partition{Topic: op.Consume.Topic, Number: op.Consume.Partition}
 	seq := s.Seq + uint64(offset-s.Offset)
+	last := recordID{producer{s.Producer, s.Incarnation}, seq + uint64(count) - 1}
+	found := anomaly{Violation: Violation{Kind: kind, Facts: about(p)}, written: min(op.Complete, c.times.record(last, never)), count: count}
+	if c.excusedAgain(found) || c.counted(kind) {
+		return
+	}
+	op = t.At(i)
 	facts := c.answerTo(op).span(offset, count).sentBy(producer{s.Producer, s.Incarnation}, seq, seq+uint64(count)-1)
-	v := shownBy(kind, []int32{op.Node}, facts,
+	found.Violation = shownBy(kind, []int32{op.Node}, facts,
 		fmt.Sprintf("%s read %s of %s from offset %d on (producer %d, sequence %d) below the high watermark %d, and %s",
 			op.Client, plural(count, "record"), p, offset, s.Producer, seq, op.Consume.High, what), op)
-	last := recordID{producer{s.Producer, s.Incarnation}, seq + uint64(count) - 1}
-	c.suspect(anomaly{Violation: v, written: min(op.Complete, c.times.record(last, never)), count: count})
+	c.suspect(found)
 }
 
 // fetchesAtATime is how many fetches are compared with the final logs together. Consumers read on

@@ -205,7 +205,7 @@ func (o *partitionOrder) within(n int, op *history.Operation) {
 		op := o.sent.At(n)
 		v := shownBy(KindWithinBatch, nil, o.answerTo(op).at(at, before),
 			fmt.Sprintf("%s: %s was acknowledged at offset %d and the record sent before it at %d", o.partition, named(producerOf(op.Produce), op.Produce.FirstSeq+uint64(i)), at, before), op)
-		o.suspect(anomaly{Violation: v, written: op.Invoke})
+		o.violate(v) // no loss of a log changes one response
 		break
 	}
 }
@@ -293,7 +293,7 @@ func (o *partitionOrder) disordered(first, second placed) bool {
 		return true
 	}
 	before, at := o.sent.At(int(first.i)), o.sent.At(int(second.i))
-	found := anomaly{written: min(first.invoke, second.invoke)}
+	found := anomaly{written: min(first.invoke, second.invoke), during: bothAcked(&first, &second)}
 	found.Violation = shownBy(KindSendOrder, nil, o.tooEarly(before, at, &second), fmt.Sprintf("%s: %s %s at offset %d, and sequence %d, which was sent before it, at %d",
 		o.partition, named(producerOf(at.Produce), at.Produce.FirstSeq), second.verb(), second.first, before.Produce.FirstSeq+uint64(before.Produce.Count)-1, first.last), before, at)
 	// A restarted node forgets a producer without records, and stores again what it repeats.
@@ -348,13 +348,22 @@ func (o *partitionOrder) overtaken(n int, begun func(int) *placed, told map[int3
 
 // behind reports a record with a lower offset than one that was acknowledged before its send began.
 func (o *partitionOrder) behind(high, late *placed) {
-	if o.counted(KindRealTime) {
+	found := anomaly{Violation: Violation{Kind: KindRealTime, Facts: about(o.partition)}, written: high.invoke, during: bothAcked(high, late)}
+	if o.excusedAgain(found) || o.counted(KindRealTime) {
 		return
 	}
 	highest, op := o.sent.At(int(high.i)), o.sent.At(int(late.i))
-	v := shownBy(KindRealTime, nil, o.tooEarly(highest, op, late), fmt.Sprintf("%s: %s %s at offset %d, though offset %d had been acknowledged before it was sent",
+	found.Violation = shownBy(KindRealTime, nil, o.tooEarly(highest, op, late), fmt.Sprintf("%s: %s %s at offset %d, though offset %d had been acknowledged before it was sent",
 		o.partition, named(producerOf(op.Produce), op.Produce.FirstSeq), late.verb(), late.first, high.last), highest, op)
-	o.suspect(anomaly{Violation: v, written: high.invoke})
+	o.suspect(found)
+}
+
+// bothAcked is the time of two acknowledged sends. The place of any other shows only in the end.
+func bothAcked(a, b *placed) window {
+	if !a.sure || !b.sure {
+		return window{}
+	}
+	return window{min(a.invoke, b.invoke), max(a.complete, b.complete)}
 }
 
 // tooEarly are the facts of a send whose records stand too early.

@@ -236,7 +236,7 @@ func (c *recreatedTopics) place(in *incarnation, p partition, offset int64, w wi
 	}
 	if in.first(kind, p) {
 		sentence := fmt.Sprintf("%s, offset %d: %s, but %s", history.IncarnationName(p.String(), in.id), offset, old.words(), w.words())
-		c.suspect(anomaly{Violation: shownBy(kind, knownNodes(old.op, w.op), facts, sentence, old.op, w.op), written: in.creation.Invoke})
+		c.suspect(anomaly{Violation: shownBy(kind, knownNodes(old.op, w.op), facts, sentence, old.op, w.op), written: in.creation.Invoke, during: window{old.op.Invoke, w.op.Complete}})
 	}
 }
 

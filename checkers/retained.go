@@ -203,8 +203,7 @@ type partitionRetention struct {
 	dropped bool // its records are not guaranteed
 	trusted bool // no fault changed a clock
 
-	acked   []ackedAt // sorted by offset; made on first use
-	indexed bool
+	acked   map[era][]ackedAt // sorted by offset; made on first use
 	allowed []ackedUntil
 }
 
@@ -222,6 +221,45 @@ type ackedUntil struct{ at, to int64 }
 type basis struct {
 	at, end int64
 	slack   int64
+}
+
+// era tells apart the logs of a partition that may have lost one, and used its offsets again.
+type era int
+
+const (
+	onlyLog era = iota // or the one after the last loss
+	beforeLosses
+	amongLosses // it is not known which records the log had
+)
+
+// eraAt is the era of a time, by the runner's clock or a trusted one.
+func (c *partitionRetention) eraAt(at int64) era {
+	switch x := c.exempt()[c.partition]; {
+	case !c.dropped || at > x.until:
+		return onlyLog
+	case at < x.from:
+		return beforeLosses
+	}
+	return amongLosses
+}
+
+// eraOf is the era of the log that a move has deleted from.
+func (c *partitionRetention) eraOf(m move) era {
+	switch {
+	case !c.dropped:
+		return onlyLog
+	case !c.trusted:
+		return amongLosses
+	case m.decided == nil:
+		return c.eraAt(m.at)
+	}
+	// A leader that was cut off goes on deleting from its old log.
+	at, states := m.decided.Time, c.states()[c.partition]
+	epoch := m.decided.Body.(*history.Partition).LeaderEpoch
+	if i := sort.Search(len(states), func(i int) bool { return states[i].LeaderEpoch > epoch }); i < len(states) {
+		at = min(at, states[i].time)
+	}
+	return c.eraAt(at)
 }
 
 func (c *partitionRetention) judge(moves []move) {
@@ -291,7 +329,7 @@ func (c *partitionRetention) allowedTo(m move, b basis) int64 {
 	if ms := c.topic.RetentionMillis; ms > 0 {
 		oldest = (b.at+b.slack)/1e6 - ms
 	}
-	for _, a := range c.between(from, m.to) {
+	for _, a := range c.between(m, from) {
 		if a.millis >= oldest {
 			return max(from, a.first)
 		}
@@ -299,15 +337,16 @@ func (c *partitionRetention) allowedTo(m move, b basis) int64 {
 	return m.to
 }
 
-// between is the acknowledged operations with offsets from `from` up to `to`, excluding `to`.
-func (c *partitionRetention) between(from, to int64) []ackedAt {
-	if from >= to {
+// between is the acknowledged operations that a move has deleted, from an offset on.
+func (c *partitionRetention) between(m move, from int64) []ackedAt {
+	if from >= m.to {
 		return nil
 	}
 	c.index()
-	i := sort.Search(len(c.acked), func(i int) bool { return c.acked[i].last >= from })
-	n := sort.Search(len(c.acked), func(i int) bool { return c.acked[i].first >= to })
-	return c.acked[min(i, n):n]
+	acked := c.acked[c.eraOf(m)]
+	i := sort.Search(len(acked), func(i int) bool { return acked[i].last >= from })
+	n := sort.Search(len(acked), func(i int) bool { return acked[i].first >= m.to })
+	return acked[min(i, n):n]
 }
 
 // recordOverhead is the most that a record takes on disk beside its value, as a batch of its own:
@@ -326,19 +365,21 @@ func (c *partitionRetention) sizeFloor(end int64) int64 {
 
 // index lists the acknowledged operations whose records are guaranteed, sorted by offset.
 func (c *partitionRetention) index() {
-	if c.indexed {
+	if c.acked != nil {
 		return
 	}
-	c.indexed = true
+	c.acked = map[era][]ackedAt{}
 	if c.run.Contract.Unclean || c.run.Contract.Acks != allReplicas {
 		return
 	}
 	for i, op := range c.Operations().Sends(c.partition).All() {
-		if ordered(op) && !(c.dropped && op.Invoke <= c.exempt()[c.partition].until) {
-			c.acked = append(c.acked, ackedAt{firstOffset(op), lastOffset(op), op.Invoke / 1e6, i})
+		if in := c.eraAt(op.Invoke); ordered(op) && in != amongLosses && in == c.eraAt(op.Complete) {
+			c.acked[in] = append(c.acked[in], ackedAt{firstOffset(op), lastOffset(op), op.Invoke / 1e6, i})
 		}
 	}
-	slices.SortFunc(c.acked, func(a, b ackedAt) int { return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(a.i, b.i)) })
+	for _, acked := range c.acked {
+		slices.SortFunc(acked, func(a, b ackedAt) int { return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(a.i, b.i)) })
+	}
 }
 
 // tooEarly is a move that went further than allowed, from the given offset on.
@@ -371,7 +412,7 @@ func (c *partitionRetention) tooEarly(m move, from int64) anomaly {
 		op := m.read.Cited(func(d *history.DrainOp) { d.Stretches = nil })
 		v.Operations, v.Evidence = append(v.Operations, op.ID), append(v.Evidence, opLine(op))
 	}
-	if kept := c.between(from, m.to); len(kept) > 0 {
+	if kept := c.between(m, from); len(kept) > 0 {
 		op := c.Operations().Sends(c.partition).At(kept[0].i)
 		v.Sentence += fmt.Sprintf(": %s was acknowledged at offset %d", named(producerOf(op.Produce), op.Produce.FirstSeq), firstOffset(op))
 		if t.RetentionMillis > 0 {
@@ -379,11 +420,11 @@ func (c *partitionRetention) tooEarly(m move, from int64) anomaly {
 		}
 		v.Operations, v.Evidence = append(v.Operations, op.ID), append(v.Evidence, opLine(op))
 	}
-	if t.KeepsAll() {
+	if t.KeepsAll() || m.own {
 		return anomaly{Violation: v}
 	}
-	// If offsets were used twice, older records may have been deleted than those acknowledged last.
-	return anomaly{Violation: v, written: c.firstSentFrom(c.partition, from, c.runnersTime(at))}
+	// It may follow a leader whose own deletion was lost with its log.
+	return anomaly{Violation: v, written: c.firstSentFrom(c.partition, from, c.runnersTime(at)), during: c.byNodes(m.at)}
 }
 
 // gone is the offset below which retention may have deleted a replica's records: the replica

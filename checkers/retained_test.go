@@ -382,7 +382,11 @@ func TestRetentionOfAnExemptPartition(t *testing.T) {
 		s := retention(ms, 0)
 		s.created()
 		s.lastLosesPower(2, "power-loss")
+		before := len(s.events)
 		s.retires(1, 6, 10)
+		for _, e := range s.events[before:] { // it leads the log after the loss
+			e.Body.(*history.Partition).LeaderEpoch = 2
+		}
 		s.begins(1, 6)
 		s.begins(2, 0)
 		s.begins(3, 0)

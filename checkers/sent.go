@@ -49,15 +49,15 @@ func (t *sendTimes) read() {
 	}
 }
 
-// firstSentFrom is when the first send began that was acknowledged at an offset or above, but no
-// later than `latest`. A partition that cannot have lost its log is not searched.
+// firstSentFrom is when the first recorded send began that was acknowledged at an offset or above,
+// but no later than `latest`. A partition that cannot have lost its log is not searched.
 func (s *shared) firstSentFrom(p partition, offset, latest int64) int64 {
 	if !s.mayRewind(p) {
 		return latest
 	}
 	for _, op := range s.Operations().Sends(p).In(stretchOf{From: offset, To: everywhere.To}) {
 		if op.Outcome == history.OK && lastOffset(op) >= offset {
-			latest = min(latest, op.Invoke)
+			return min(latest, op.Invoke)
 		}
 	}
 	return latest
@@ -75,6 +75,27 @@ func (s *shared) reachedBeforeLoss(p partition) (end int64) {
 		}
 	}
 	return end
+}
+
+// inEpoch is a time at which a leader reported something, or the end of its epoch if that was
+// earlier. A leader that was paused or cut off may speak of its old log long after that.
+func (s *shared) inEpoch(p lived, epoch int32, at int64) int64 {
+	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
+		for _, ch := range a.Changes {
+			if ch.Topic == p.Topic && ch.Partition == p.Number && ch.LeaderEpoch > epoch && s.Events().TopicLife(p.Topic, a.Index) == p.life {
+				at = min(at, s.Entries().Time(a.Index))
+			}
+		}
+	})
+	return at
+}
+
+// byNodes is the time up to which a node reported an anomaly, if its clock can be trusted.
+func (s *shared) byNodes(at int64) window {
+	if !s.mayTrustClocks() {
+		return window{}
+	}
+	return window{at, at}
 }
 
 // runnersTime is a time of a node's clock, for anomaly.written. If a fault changed clocks, it may

@@ -3,6 +3,7 @@ package checkers
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -73,8 +74,10 @@ func (s *shared) unsynced() map[partition]exemption {
 				x.why = fmt.Sprintf("%s was the last in-sync replica of %s when it came back after fault %d, %s", node(id), p, losses[i].ID, losses[i].Plain())
 			}
 			x.from = min(cmp.Or(x.from, never), losses[i].Asked)
-			if x.until = max(x.until, now); !trusted {
-				x.until = s.servesAgain(p, id, losses)
+			if trusted {
+				x.until = max(x.until, now)
+			} else {
+				x.until = max(x.until, s.servesAgain(p, id, losses))
 			}
 			out[p] = x
 		}
@@ -109,23 +112,25 @@ func (s *shared) findUnsynced(a *anomaly) (grounds, bool) { return s.findExempt(
 
 func (s *shared) findErased(a *anomaly) (grounds, bool) { return s.findExempt(a, true) }
 
-// findExempt covers an anomaly that rests on records which its partition may have lost. If it
-// names only a topic, any partition of that counts.
-func (s *shared) findExempt(a *anomaly, erased bool) (g grounds, found bool) {
+// findExempt covers an anomaly that rests on records which its partition may have lost, unless it
+// was over before the loss. If it names only a topic, any partition of that counts.
+func (s *shared) findExempt(a *anomaly, erased bool) (grounds, bool) {
 	if a.written == 0 {
-		return g, false
+		return grounds{}, false
 	}
-	var first partition
-	for p, x := range s.exempt() {
-		there := p.Topic == a.Facts.Topic && (a.Facts.Partition == nil || p.Number == *a.Facts.Partition)
-		if there && x.erased == erased && a.written <= x.until && (!found || p.Compare(first) < 0) {
-			first, found = p, true
+	var among []partition
+	if n := a.Facts.Partition; n != nil {
+		among = []partition{{Topic: a.Facts.Topic, Number: *n}}
+	} else {
+		among = slices.SortedFunc(maps.Keys(s.exempt()), partition.Compare)
+	}
+	for _, p := range among {
+		x := s.exempt()[p]
+		if x.why != "" && p.Topic == a.Facts.Topic && x.erased == erased && a.written <= x.until && !a.overBefore(x.from) {
+			return grounds{place: p.String(), window: window{to: x.until}, why: s.unclaimed([]partition{p})}, true
 		}
 	}
-	if found {
-		g = grounds{place: first.String(), window: window{to: s.exempt()[first].until}, why: s.unclaimed([]partition{first})}
-	}
-	return g, found
+	return grounds{}, false
 }
 
 // unclaimed says in one sentence which partitions are exempt; "" if none is.
