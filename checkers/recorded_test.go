@@ -62,8 +62,8 @@ func TestEveryCheckerCanFailOnKafka(t *testing.T) {
 	}
 }
 
-// neverOnKafka reports whether no run on Kafka has some evidence, and why. Only the reference broker
-// logs its proposals.
+// neverOnKafka reports whether no run on Kafka has some evidence, and why. A profile may name log
+// lines of proposals, but Kafka has none.
 func neverOnKafka(e *evidence) (why string, never bool) {
 	if e == nil {
 		return "", false

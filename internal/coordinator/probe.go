@@ -59,7 +59,7 @@ func (p Probe) Offered(ctx context.Context, server string) error {
 // Tearable ends the refusal of Untearable.
 const Tearable = "is spoken to in the older transaction protocol, where a pause can tear a transaction (KAFKA-17754)"
 
-// Untearable returns a *Refusal if transactions are needed, and the server or the client speaks only
+// Untearable returns a *Refusal if transactions are needed, and server or client speaks only
 // the older protocol. Any fault that delays a request may then tear one (KAFKA-17754).
 func (p Probe) Untearable(ctx context.Context, server string) error {
 	if !slices.Contains(p.Needs, workload.Transactions) {
