@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"soak/broker/bugs"
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
 	"soak/checkers"
@@ -92,4 +93,38 @@ topics: [{name: orders, partitions: 1}]
 workloads: {produce: {rate: 50, producers: 1, batch: 1, value_bytes: 4096}, groups: {flavours: [eager], members: 2, change_every: 0s}}
 sim: {segment_bytes: 4096}
 `)
+}
+
+// Each of these brokers once held in its scenario.
+func TestOneGroupIsEnoughToFindABrokenBroker(t *testing.T) {
+	for _, c := range []struct {
+		bug           bugs.Bug
+		checker, kind string
+		scenario      string
+	}{
+		// These members commit no metadata, which would give the old offset away.
+		{bugs.StaleCommitLoaded, checkers.CommittedOffsets, checkers.KindOffsetLost, `
+duration: 60s
+workloads: {produce: {rate: 20, producers: 1, batch: 1, idempotent: true}, groups: {flavours: [kafka-go]}}
+faults: [{kind: kill, target: group-coordinator, at: 20s, for: 10s}]`},
+		{bugs.JoinUnanswered, checkers.GroupProgress, checkers.KindGroupRefused, `
+duration: 260s
+workloads: {produce: {rate: 2, producers: 1, batch: 1}, groups: {flavours: [cooperative], members: 2, change_every: 1m, session: 10s}}
+faults: [{kind: kill, target: group-coordinator, at: 20s, for: 4s}]`},
+		{bugs.PreviousBatchServed, checkers.GroupDelivery, checkers.KindDeliveryWrong, `
+duration: 10s
+workloads: {produce: {rate: 10, producers: 1, batch: 1}, groups: {flavours: [eager], members: 2}}
+sim: {readers: 0}`},
+	} {
+		t.Run(c.bug.Name(), func(t *testing.T) {
+			s, err := scenario.Parse("groups.yaml", []byte("election_interval: 2s\ntopics: [{name: orders, partitions: 6}]"+c.scenario))
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, report, _ := judgedWith(t, sim.Options{Scenario: s, Seed: 1, RunHash: 1, Bugs: bugs.Set(0).With(c.bug)})
+			if !slices.ContainsFunc(report.Findings(), func(f checkers.Finding) bool { return f.Checker == c.checker && f.Kind == c.kind }) {
+				t.Errorf("%s did not find %s: %s", c.checker, c.kind, report.Sentence)
+			}
+		})
+	}
 }
