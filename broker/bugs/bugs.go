@@ -528,7 +528,6 @@ var Catalogue = []Entry{
 		Trigger:   "a node restarts and coordinates a group, and a member fetches offsets before the next commit",
 		Symptom:   "OffsetFetch answers an older offset than was acknowledged",
 		Checkers:  []string{"committed-offsets"},
-		Needs:     "kill",
 		Workload:  Groups,
 		Scenario:  "groups",
 	},
