@@ -21,8 +21,10 @@ func (c *Coordinator) Rewind(previous map[string][]byte) {
 	for _, g := range inOrder(c.groups) {
 		for _, o := range inOrder(g.offsets) {
 			value := kbin.Reader{Src: previous[string(o.key())]}
-			if topicID, before := value.Uuid(), value.Int64(); value.Ok() && topicID == o.topicID {
-				o.offset, o.rewound = before, before != o.offset
+			topicID, before, epoch, metadata := value.Uuid(), value.Int64(), value.Int32(), value.CompactString()
+			if value.Ok() && topicID == o.topicID {
+				o.rewound = before != o.offset || metadata != o.metadata
+				o.offset, o.leaderEpoch, o.metadata = before, epoch, metadata
 			}
 		}
 	}
