@@ -238,7 +238,7 @@ func (c *errorsQuiet) judgeDoubts() {
 	}
 }
 
-// calmFor is the quiet time of a kind of operation, without stalls and without the server's warm-up.
+// calmFor is the quiet time of a kind of operation, without stalls and the server's warm-up.
 func (c *errorsQuiet) calmFor(kind string) (calm []window, cold window) {
 	if kind == "" { // a cold server is slow, but meets no unexpected error
 		return without(c.quiet(), c.stallTimes()), cold

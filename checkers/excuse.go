@@ -10,10 +10,10 @@ import (
 
 // Detect first, excuse afterwards. A checker reports every anomaly that it finds:
 //
-//	c.violate(v)                                          // only its kind, place and time are known
-//	c.suspect(anomaly{Violation: v, during: w})           // a missed bound: w is the time that was lost
-//	c.suspect(anomaly{Violation: v, written: op.Invoke})  // it rests on records that were sent then
-//	c.suspect(anomaly{Violation: v}.plead(g))             // the checker has grounds of its own
+//	c.violate(v)                                    // only its kind and place are known
+//	c.suspect(anomaly{Violation: v, during: w})     // a missed bound: w is the time that was lost
+//	c.suspect(anomaly{Violation: v, written: at})   // it rests on records that were sent then
+//	c.suspect(anomaly{Violation: v}.plead(g))       // the checker has grounds of its own
 //
 // The table in excuse_table.go then rules by the anomaly's kind and the excuses that cover it.
 // What the table does not list is a violation. verdict() stores all else in Verdict.Excused, names
@@ -74,7 +74,7 @@ func (a anomaly) plead(g ...grounds) anomaly {
 	return a
 }
 
-// grounds are the evidence that an excuse covers a place for a time. An end of 0 is that of the run.
+// grounds are the evidence that an excuse covers a place for a time. An end of 0 is the run's.
 type grounds struct {
 	excuse Excuse
 	place  string

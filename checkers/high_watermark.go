@@ -168,8 +168,8 @@ func (c *highWatermark) logStart(p lived, applied uint64, before, decided, e *hi
 	}
 }
 
-// wentBack reports an offset of a replica that went back. If the replica has cut its log, that rests
-// on the records that it had when it was last in sync, however long ago that was.
+// wentBack reports an offset of a replica that went back. If the replica has cut its log, that
+// rests on the records that it had when it was last in sync, however long ago that was.
 func (c *highWatermark) wentBack(e *history.Event, applied uint64, v Violation) {
 	found, view := anomaly{Violation: v, during: c.byNodes(e.Time)}, e.Body.(*history.Partition)
 	p := partition{Topic: view.Topic, Number: view.Partition}

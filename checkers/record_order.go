@@ -287,7 +287,7 @@ func together(earlier, later placed) bool {
 	return earlier.complete == 0 || later.invoke < earlier.complete
 }
 
-// disordered reports two operations of a producer in the wrong order, and whether that is a violation.
+// disordered reports a producer's operations in the wrong order, and whether that is a violation.
 func (o *partitionOrder) disordered(first, second placed) bool {
 	if o.counted(KindSendOrder) {
 		return true

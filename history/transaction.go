@@ -166,8 +166,8 @@ type TxnSpan struct {
 }
 
 // TxnReadOp is what a read_committed consumer was given of one partition by one poll. Complete is
-// after the records came. A failed one is a fetch's error, and has no records. It names no partition
-// if the error is about the whole consumer, as a quota's wait is.
+// after the records came. A failed one is a fetch's error, and has no records. It names no
+// partition if the error is about the whole consumer, as a quota's wait is.
 //
 // The final read comes after every TransactionOp. It reads each partition once, in order, from its
 // start to its last stable offset, and its last piece of each has End.

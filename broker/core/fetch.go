@@ -416,8 +416,8 @@ func (n *Node) answerFetch(c *fetchCall) {
 }
 
 // redirectFetch tells who leads a partition that this node does not serve, or serves in another epoch.
-// As in Kafka, only versions that can carry the address do so: kafka-python exits when it is sent to
-// a broker that it does not know. Followers learn their leader from the metadata log.
+// As in Kafka, only versions that can carry the address do so: kafka-python exits when it is sent
+// to a broker that it does not know. Followers learn their leader from the metadata log.
 func (n *Node) redirectFetch(c *fetchCall, p *fetchPart) {
 	moved := p.a.ErrorCode == errNotLeader || p.a.ErrorCode == errFencedLeaderEpoch
 	if !moved || c.kind == fetchFollower || c.req.Version < fetchRedirects {

@@ -77,7 +77,7 @@ var rules = []rule{
 	{"internal/tap", []string{"history"}},
 	{"internal/requestfault", []string{"chaos", "history", "internal/tap"}},
 	{"internal/clientprotocol", nil},
-	{"internal/workload", []string{"history", "internal/yamlfile", "workloads/connect", "workloads/gen"}},
+	{"internal/workload", []string{"history", "internal/yamlfile", "workloads/connect", "workloads/gen", "workloads/protocol"}},
 	{"internal/workload/…", []string{"history", "internal/clientprotocol", "internal/workload", "internal/workload/…", "internal/operror", "internal/tap", "internal/yamlfile", "workloads/…"}},
 	{"chaos/internal/loop", []string{"history", "internal/workload", "workloads/gen"}},
 	{"chaos/runner", []string{"chaos", "chaos/runloop", "chaos/scenario", "history", "internal/spare", "internal/usage", "internal/workload"}},
