@@ -11,7 +11,10 @@ import (
 type expiries struct {
 	held   map[string][]history.TopicPartition // by client
 	silent map[string]silence                  // by group: it has one episode at a time
-	count  int64
+	// settled are each group's members that were assigned partitions since one joined or left. The
+	// others may be in a rebalance already.
+	settled map[string][]string
+	count   int64
 }
 
 // silence is a member that has stalled or crashed.
@@ -25,13 +28,19 @@ type silence struct {
 func (e *expiries) add(op *history.Operation) {
 	if e.held == nil {
 		e.held, e.silent = map[string][]history.TopicPartition{}, map[string]silence{}
+		e.settled = map[string][]string{}
 	}
 	switch p := op.Payload().(type) {
 	case *history.MemberOp:
 		// Whoever joins or leaves begins a rebalance, which drops a silent member by another time-out.
 		delete(e.silent, p.Group)
-		if p.Change == history.MemberStalled || p.Change == history.MemberCrashed {
-			e.silent[p.Group] = silence{op.Client, e.held[op.Client], op.Complete + p.Session/2}
+		switch p.Change {
+		case history.MemberStarted, history.MemberLeft:
+			delete(e.settled, p.Group)
+		case history.MemberStalled, history.MemberCrashed:
+			if slices.Contains(e.settled[p.Group], op.Client) {
+				e.silent[p.Group] = silence{op.Client, e.held[op.Client], op.Complete + p.Session/2}
+			}
 		}
 		if p.Change == history.MemberCrashed || p.Change == history.MemberLeft {
 			delete(e.held, op.Client)
@@ -41,6 +50,9 @@ func (e *expiries) add(op *history.Operation) {
 			return
 		}
 		e.held[op.Client] = slices.Clone(p.Partitions)
+		if !slices.Contains(e.settled[p.Group], op.Client) {
+			e.settled[p.Group] = append(e.settled[p.Group], op.Client)
+		}
 		s := e.silent[p.Group]
 		if s.client != op.Client && slices.ContainsFunc(s.held, func(x history.TopicPartition) bool { return slices.Contains(p.Partitions, x) }) {
 			e.count += int64(btoi(op.Complete >= s.earliest))

@@ -64,6 +64,7 @@ func TestCoverageCountsOnlySessionsThatExpired(t *testing.T) {
 		{"it keeps its partition", []change{stalls}, 3 * time.Second, 1, 0},
 		{"a rebalance was under way", []change{stalls}, time.Second, 0, 0},
 		{"another member has joined", []change{stalls, {"c", history.MemberStarted}}, 8 * time.Second, 0, 0},
+		{"a member had joined just before", []change{{"c", history.MemberStarted}, stalls}, 8 * time.Second, 0, 0},
 		{"it has woken", []change{stalls, {"a", history.MemberResumed}}, 8 * time.Second, 0, 0},
 	} {
 		s := newTxnStory()

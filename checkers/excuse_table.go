@@ -24,6 +24,7 @@ const (
 	excuseResent         Excuse = "resent-request"
 	excuseNewProducer    Excuse = "unknown-producer"
 	excuseDeposed        Excuse = "deposed-coordinator"
+	excuseUnknownBoot    Excuse = "unknown-boot"
 	excuseUnstableFetch  Excuse = "unstable-fetch"
 	excuseClient         Excuse = "client-fault"
 	excuseRecordsLost    Excuse = "records-lost"
@@ -160,6 +161,11 @@ func excuseTable() []excuseEntry {
 			tolerated: staleOffsets,
 		},
 		{
+			Excuse: excuseUnknownBoot, means: "the same, but the node may have restarted meanwhile",
+			place: "that node", until: "the same",
+			inconclusive: staleOffsets,
+		},
+		{
 			Excuse: excuseUnstableFetch, means: "a fetch of offsets did not ask for `require_stable`",
 			place: "a group", until: "a minute after the latest commit and fault",
 			tolerated: staleOffsets,
@@ -190,9 +196,9 @@ func excuseTable() []excuseEntry {
 			tolerated: kinds{KindTxnOverdue},
 		},
 		{
-			Excuse: excuseLittleCalm, means: "a consumer or an abandoned transaction waited to the end, but too little of that time was free of faults",
-			place: "a partition", until: "the wait ends",
-			inconclusive: kinds{KindTxnOverdue, KindReaderStuck},
+			Excuse: excuseLittleCalm, means: "a consumer, a group or an abandoned transaction waited long, but too little of that time in a row was free of faults",
+			place: "a partition, or a group", until: "the wait ends",
+			inconclusive: kinds{KindTxnOverdue, KindReaderStuck, KindGroupStuck},
 		},
 		{
 			Excuse: excuseAbortInterval, means: "the brokers do not tell how often they look for timed-out transactions",

@@ -1,6 +1,7 @@
 package checkers
 
 import (
+	"cmp"
 	"slices"
 
 	"soak/chaos"
@@ -43,4 +44,20 @@ func (c *committedOffsets) booted(node int32, at int64) (since int64) {
 		}
 	}
 	return since
+}
+
+// mayHaveBooted reports whether a node may have restarted within a time without the history saying
+// so, and after which instant it certainly has not. Soak cannot tell why a broker of somebody else
+// was away, nor when a rolling restart reaches a node that emits no events.
+func (c *committedOffsets) mayHaveBooted(node int32, w window) (back int64, unsure bool) {
+	for _, f := range c.Faults() {
+		switch {
+		case !slices.Contains(f.Nodes, node):
+		case f.Kind == history.BrokerAway && f.HealAsked != 0 && w.from <= f.HealAsked && f.HealAsked < w.to:
+			back = max(back, f.HealAsked+1)
+		case chaos.Does(f.Kind, chaos.Cycling) && f.Proven() && !c.traits().nodeEvents && f.Asked < w.to && w.from < cmp.Or(f.Healed, never):
+			back = max(back, cmp.Or(f.Healed, never))
+		}
+	}
+	return back, back != 0
 }

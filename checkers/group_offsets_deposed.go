@@ -128,7 +128,15 @@ func (g *groupOffsets) deposal(f *offsetFetch) []grounds {
 	for _, id := range candidates {
 		as := *f
 		as.node = id
-		if x, found := g.deposalOf(&as, before); found {
+		x, found := g.deposalOf(&as, before, g.checker.booted(id, f.call))
+		if back, unsure := g.checker.mayHaveBooted(id, window{x.from, f.call}); found && unsure {
+			if later, found := g.deposalOf(&as, before, back); found && later.from >= back {
+				x = later
+			} else {
+				x.excuse, x.why = excuseUnknownBoot, x.why+", but it may have restarted since"
+			}
+		}
+		if found {
 			f.deposal = []grounds{x}
 			break
 		}
@@ -138,9 +146,8 @@ func (g *groupOffsets) deposal(f *offsetFetch) []grounds {
 
 // deposalOf needs a known node. A successor that lacks a commit must not pass for a deposed
 // coordinator. Nor must a node that has restarted since: it has lost its outdated state.
-func (g *groupOffsets) deposalOf(f *offsetFetch, before service) (grounds, bool) {
+func (g *groupOffsets) deposalOf(f *offsetFetch, before service, booted int64) (grounds, bool) {
 	rival, found := before.rival(f.node)
-	booted := g.checker.booted(f.node, f.call)
 	if !found || booted >= rival.to {
 		return grounds{}, false
 	}
@@ -165,6 +172,7 @@ func (g *groupOffsets) isolation(f *offsetFetch, rival servedBy, booted int64) *
 		case x.Asked == 0 || x.Asked > rival.to || !g.strikes(x, f.node) || !keepsNewsAway(x):
 		case rival.from < x.Asked && g.takenAway(rival, f):
 			// The rival had the role before this node, and was only slow to answer.
+		case x.Observed && x.HealAsked != 0 && x.HealAsked < booted:
 		case x.Healed == 0:
 			return x
 		case booted <= x.Healed && f.call <= x.Healed+newsAfterHealing && !g.checker.acks.within(f.node, window{x.Healed, f.call}):

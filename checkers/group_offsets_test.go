@@ -190,6 +190,16 @@ func TestOnlyADeposedCoordinatorMayBeStale(t *testing.T) {
 			s.commits(38, 1, 10, history.OK)
 			after(chaos.Kill, 40, 44, 1)(s)
 		}), Violated, "n2 acknowledged offset 20", KindOffsetLost},
+		{"somebody else has restarted it, or cut it off", stale(55, 10, func(s groupStory) {
+			s.commits(38, 1, 10, history.OK)
+			after(history.BrokerAway, 40, 50, 1)(s)
+			s.faults[0].Observed = true
+		}), Inconclusive, "may have restarted", ""},
+		{"a rolling restart may have reached it", stale(55, 10, func(s groupStory) {
+			s.run.Server = &history.Server{}
+			s.commits(38, 1, 10, history.OK)
+			after(chaos.Rolling, 20, 70, 1, 2, 3)(s)
+		}), Inconclusive, "may have restarted", ""},
 		{"it acknowledged lately, and its events show a new boot", stale(55, 10, func(s groupStory) {
 			s.commits(38, 1, 10, history.OK)
 			booted := s.event(1, &history.Partition{Topic: "orders"})

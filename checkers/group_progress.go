@@ -130,10 +130,8 @@ func (c *groupProgress) underLoad(g *groupCourse) {
 	var worst, byClient anomaly
 	for _, p := range slices.SortedFunc(maps.Keys(g.partitions), partition.Compare) {
 		for _, s := range g.partitions[p].past {
-			for _, w := range c.lagging(p, s) {
-				a, found := c.classify(g, p, s, w)
+			for _, a := range c.anomalies(g, p, s) {
 				switch {
-				case !found:
 				case c.unexcused(a):
 					if a.Facts.Took > worst.Facts.Took {
 						worst = a
@@ -158,19 +156,68 @@ func blamesClient(a anomaly) bool {
 	return slices.ContainsFunc(a.pleas, func(g grounds) bool { return g.excuse == excuseClient })
 }
 
-// lagging are the long parts of a stall in which an acknowledged record waited, and no fault was
+// anomalies judges the parts of a stall in which an acknowledged record waited, and no fault was
 // active.
-func (c *groupProgress) lagging(p partition, s groupStall) (parts []window) {
+func (c *groupProgress) anomalies(g *groupCourse, p partition, s groupStall) (all []anomaly) {
 	due := c.firstAckedFrom(p, s.next)
 	if due == nil {
 		return nil
 	}
+	var parts []window
 	for _, quiet := range c.calm {
-		if w := s.within(quiet).within(window{due.to, never}); w.length() >= notableStall {
+		w := s.within(quiet).within(window{due.to, never})
+		if w.length() > 0 {
 			parts = append(parts, w)
 		}
+		if w.length() < notableStall {
+			continue
+		}
+		if a, found := c.classify(g, p, s, w); found {
+			all = append(all, a)
+		}
 	}
-	return parts
+	if len(parts) > 1 && !slices.ContainsFunc(all, func(a anomaly) bool { return !blamesClient(a) }) {
+		all = append(all, c.inParts(g, p, s, without(parts, blamedTimes(all)))...)
+	}
+	return all
+}
+
+// blamedTimes are the times for which there is evidence against a client.
+func blamedTimes(all []anomaly) (out []window) {
+	for _, a := range all {
+		out = append(out, a.pleas[0].window)
+	}
+	return out
+}
+
+// inParts finds a stall that reaches its bound only if the times between faults are added up. Each
+// fault may have made the group begin anew, so that accuses nobody.
+func (c *groupProgress) inParts(g *groupCourse, p partition, s groupStall, parts []window) []anomaly {
+	bound := g.stallBound()
+	refused := g.refusals.find(func(request history.Request, r failureRun) bool {
+		meanwhile := without(parts, []window{{0, r.within(s.window).from}, {r.within(s.window).to, 0}})
+		return lengthOf(without(meanwhile, g.exceptedFor(request))) >= bound
+	})
+	if refused == nil && lengthOf(without(parts, g.troubled)) < bound {
+		return nil
+	}
+	w := window{parts[0].from, parts[len(parts)-1].to}
+	v := Violation{Kind: KindGroupStuck, Facts: aboutGroup(g.name, p).missed(time.Duration(bound), lengthOf(parts))}
+	v.Sentence = fmt.Sprintf("group %s got no new record of %s for %s between faults, from %s on", g.name, p, roughly(lengthOf(parts)), c.clock(w.from))
+	a := anomaly{Violation: evidenced(v, s.last), checker: c.id}
+	a.Time = w.to
+	return []anomaly{a.plead(grounds{excuseLittleCalm, "group " + g.name, w, "no time between two faults was as long as the bound"})}
+}
+
+func (g *groupCourse) stallBound() int64 { return stallSlack + 2*g.session }
+
+// exceptedFor are the times in which the workload itself may keep a request from succeeding. A
+// coordinator answers the waiting joins within the rebalance timeout, whoever else is away.
+func (g *groupCourse) exceptedFor(request history.Request) []window {
+	if request == history.RequestJoinGroup {
+		return g.empty
+	}
+	return g.troubled
 }
 
 func roughly(nanos int64) time.Duration { return time.Duration(nanos).Round(time.Second) }
@@ -178,16 +225,13 @@ func roughly(nanos int64) time.Duration { return time.Duration(nanos).Round(time
 // classify judges such a part w of a stall. The time in which the workload had taken a member away
 // does not count.
 func (c *groupProgress) classify(g *groupCourse, p partition, s groupStall, w window) (a anomaly, found bool) {
-	bound := stallSlack + 2*g.session
+	bound := g.stallBound()
 	v := Violation{Kind: KindGroupStuck, Facts: aboutGroup(g.name, p).missed(time.Duration(bound), w.length())}
 	v.Sentence = fmt.Sprintf("group %s got no new record of %s for %s without a fault, from %s on", g.name, p, roughly(w.length()), c.clock(w.from))
 	by, lost, excepted := []*history.Operation{s.last}, w, g.troubled
 	var pleas []grounds
 	refusal := g.refusals.find(func(request history.Request, r failureRun) bool {
-		// A coordinator answers the waiting joins within the rebalance timeout, whoever else is away.
-		if excepted = g.troubled; request == history.RequestJoinGroup {
-			excepted = g.empty
-		}
+		excepted = g.exceptedFor(request)
 		return outside(r.within(w), excepted) >= bound
 	})
 	if refusal == nil {
@@ -201,7 +245,7 @@ func (c *groupProgress) classify(g *groupCourse, p partition, s groupStall, w wi
 	case g.protocol == history.ProtocolConsumer && outside(s.unowned.within(w), g.troubled) >= bound:
 		v.Kind, lost = KindUnassigned, s.unowned.within(w)
 		v.Sentence += ": the coordinator assigned it to nobody, while the members committed other partitions"
-	case s.owner != nil && free >= notableStall && !g.hindered(w) && c.readByOthers(g, p, s, w):
+	case s.owner != nil && 2*s.owned.within(w).length() >= w.length() && free >= notableStall && !g.hindered(w) && c.readByOthers(g, p, s, w):
 		why := "no request kept failing, and another group read on"
 		v.Sentence += fmt.Sprintf(", although %s had the partition, %s: that points to the client", memberName(s.owner), why)
 		pleas = []grounds{{excuseClient, memberName(s.owner), w, why}}

@@ -60,6 +60,7 @@ type groupStall struct {
 	next    int64              // the offset that was due
 	last    *history.Operation // the delivery before it, or the start of the group
 	owner   *history.Operation // the assignment of the last member that held it for long
+	owned   window             // for how long
 	unowned window             // the longest time without an owner, while members committed
 	changed int64              // when the owner last changed
 }
@@ -151,7 +152,7 @@ func (g *groupCourse) handOver(p *partitionCourse, to *history.Operation, at int
 		s.unowned = unowned
 	}
 	if p.owner != nil && at-s.changed >= notableStall/2 {
-		s.owner = p.owner
+		s.owner, s.owned = p.owner, window{s.changed, at}
 	}
 	p.owner, s.changed = to, at
 }

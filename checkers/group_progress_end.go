@@ -72,7 +72,7 @@ func (c *groupProgress) replaced(g *groupCourse) {
 		plea = grounds{excuseClient, "the members of group " + g.name, wait, "no request kept failing, and another group caught up meanwhile"}
 		c.clients = append(c.clients, v.Sentence)
 	}
-	c.suspect(anomaly{Violation: evidenced(v, g.first, g.second), written: g.committed}.plead(plea))
+	c.suspect(anomaly{Violation: evidenced(v, g.first, g.second), written: g.committed}.plead(plea).plead(c.slowMachine(wait, g.troubled, leastWait)...))
 }
 
 // othersCaughtUp reports whether another group got to the end of all that this one had left, early

@@ -130,6 +130,15 @@ func TestAGroupMustNotStallInQuietTime(t *testing.T) {
 		{"the cluster refuses", refused(func(groupStory) {}), Violated, "for 3m9s without a fault, from 11.010 s on: the cluster refused 94 requests", KindGroupRefused},
 		{"it refuses under a fault", refused(func(s groupStory) { s.suffers(chaos.Kill, 12, 170, 1) }), Holds, "", ""},
 		{"it refuses long after a fault", refused(func(s groupStory) { s.suffers(chaos.Kill, 12, 60, 1) }), Violated, "refused", KindGroupRefused},
+		{"it refuses between faults", refused(func(s groupStory) {
+			s.suffers(chaos.Kill, 65, 68, 2)
+			s.suffers(chaos.Kill, 135, 138, 2)
+		}), Inconclusive, "between faults", ""},
+		{"its owner had it only during a fault", stalls(history.ProtocolEager, 11, func(s groupStory) {
+			s.suffers(chaos.Kill, 10, 26, 1)
+			s.assigns(27, bySync, "a", 2)
+			s.witness()
+		}), Inconclusive, "does not show whether", ""},
 		{"the member asks the wrong node", refused(func(s groupStory) {
 			for at := 10.0; at < 200; at++ {
 				s.fetches(at, 2, 1)

@@ -17,6 +17,9 @@ const (
 	keptLooks = 256
 	// readerRecovery is how long a consumer may wait, after a fault, for a fetch that it sent before.
 	readerRecovery = 3 * time.Second
+	// pausedAfter is how many seconds without faults a consumer may wait if it then reads on. It is
+	// above stuckAfter, since a client may lose several time-outs and still recover by itself.
+	pausedAfter = 30
 )
 
 // txnReaders follows how far each live consumer has read, and how far it could have.
@@ -25,6 +28,16 @@ type txnReaders struct {
 	throttled map[string]window // from the first wait that a quota asked for to the last
 	positions map[txnConsumer]*readerPosition
 	offers    map[history.TopicPartition][]offer
+	pauses    []readerPause // maxViolations at most
+}
+
+// readerPause is a long time in which a leader offered records that a consumer got only afterwards.
+type readerPause struct {
+	position
+	in      history.TopicPartition
+	first   int64              // the offset that it waited for
+	offered []int64            // when
+	ended   *history.Operation // the read that got them
 }
 
 // readerPosition is where a live consumer stands in a partition.
@@ -65,9 +78,24 @@ func (r *txnReaders) read(op *history.Operation, read *history.TxnReadOp) {
 		r.throttled[op.Client] = r.throttled[op.Client].span(window{op.Invoke, op.Complete + op.Throttle})
 	}
 	at := r.at(txnConsumer{read.TopicPartition, op.Client})
+	if len(read.Spans) > 0 && op.Complete-at.moved > pausedAfter*nanosOfSecond {
+		r.notePause(at.position, op, read)
+	}
 	at.refusal, at.last = op.Error, op
 	for _, s := range read.Spans {
 		at.next, at.moved = max(at.next, s.Offset+int64(s.Count)), op.Complete
+	}
+}
+
+func (r *txnReaders) notePause(at position, op *history.Operation, read *history.TxnReadOp) {
+	p := readerPause{position: at, in: read.TopicPartition, first: read.Spans[0].Offset, ended: op}
+	for _, o := range r.offers[p.in] {
+		if o.stable > p.first && o.at > at.moved {
+			p.offered = append(p.offered, o.at)
+		}
+	}
+	if len(p.offered) > pausedAfter && p.first >= at.next && len(r.pauses) < maxViolations {
+		r.pauses = append(r.pauses, p)
 	}
 }
 
@@ -107,8 +135,11 @@ func (c *readCommitted) noteUnread(t *txn) {
 	}
 }
 
-// stuckReaders judges the consumers that never got the last committed records of a partition.
+// stuckReaders judges the consumers that got committed records late, or never.
 func (c *readCommitted) stuckReaders() {
+	for _, p := range c.readers.pauses {
+		c.paused(p)
+	}
 	for _, in := range slices.SortedFunc(maps.Keys(c.readers.offers), index.ComparePartitions) {
 		for _, at := range c.readers.of(in) {
 			for _, unread := range []*sighting{at.unpassed, at.unread} {
@@ -166,4 +197,32 @@ func (c *readCommitted) stuck(at *readerPosition, unread sighting) bool {
 	}
 	c.cite(f.anomaly(c.id), f.by)
 	return true
+}
+
+// paused reports a consumer that waited too long in time without faults, and then read on.
+func (c *readCommitted) paused(p readerPause) {
+	seconds := func(calm []window) int64 {
+		served := servedSeconds{}
+		for _, at := range p.offered {
+			if covered(&calm, at) {
+				c.serve(served, p.position, at)
+			}
+		}
+		return int64(len(served))
+	}
+	calm := c.calm(p.ended.Complete)
+	waited := seconds(calm)
+	if waited <= pausedAfter {
+		return
+	}
+	during := window{p.offered[0], p.ended.Complete}
+	f := txnFinding{
+		kind: KindReaderStuck, facts: aboutPartition(p.in).at(p.first, p.first).missed(pausedAfter*time.Second, waited*nanosOfSecond),
+		at: during.from, during: during, by: []*history.Operation{p.ended},
+		sentence: fmt.Sprintf("%s; it got offset %d only at %s", c.stuckSentence(partitionOf(p.in), p.position, waited), p.first, c.clock(during.to)),
+	}
+	if w, was := c.readers.throttled[p.client]; was && seconds(without(calm, []window{w})) <= pausedAfter {
+		f.pleas = []grounds{{excuseQuota, p.in.String(), w, "a quota throttled it meanwhile"}}
+	}
+	c.cite(f.anomaly(c.id), f.by)
 }

@@ -68,7 +68,18 @@ func TestAReaderThatStopsForGood(t *testing.T) {
 		}),
 		txnHolds("it catches up", func(s *txnStory) {
 			x := s.commitsUnread(1)
-			s.watch(30, 0, 0)
+			s.watch(28, 0, 0)
+			x.read(0)
+		}),
+		txnBroken("it catches up too late", KindReaderStuck, "it got offset 6 only at", func(s *txnStory) {
+			x := s.commitsUnread(1)
+			s.watch(40, 0, 0)
+			x.read(0)
+		}),
+		txnHolds("it catches up late, after a fault", func(s *txnStory) {
+			s.faults = append(s.faults, &history.Fault{ID: 1, Kind: chaos.Pause, Asked: s.now, Healed: s.now + 20e9})
+			x := s.commitsUnread(1)
+			s.watch(40, 0, 0)
 			x.read(0)
 		}),
 		txnHolds("only aborted records follow", func(s *txnStory) { s.begin().write(0).abort().watch(30, 0, 0) }),
