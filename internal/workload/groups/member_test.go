@@ -128,7 +128,9 @@ func TestWhatAMemberRecordsAndCommits(t *testing.T) {
 func TestAMemberRecordsWhichRecordsItGot(t *testing.T) {
 	const run = 7
 	sent := &history.Operation{Produce: &history.ProduceOp{Topic: p0.Topic, Partition: p0.Partition, Producer: 3, FirstSeq: 10, Count: 3}}
-	value := func(run uint64, i int) []byte { return (&protocol.Values{RunHash: run, Bytes: 64}).Append(nil, sent, i) }
+	value := func(run uint64, i int) []byte {
+		return (&protocol.Values{RunHash: run, Bytes: 64}).Append(nil, sent, i)
+	}
 	env := &workload.Env{Connector: &rig{}, RunHash: run, Now: func() int64 { return 1 }}
 	m := newMember(&group{env: env, name: "g"}, wire.NewSite(env).Line("m"), "")
 	for offset, v := range [][]byte{value(run, 0), value(run, 1), nil, value(run, 1), value(run+1, 2)} {
