@@ -19,11 +19,11 @@ type contents struct {
 
 // corrupt reports a delivery with records that nobody wrote to the partition. Nothing excuses that.
 func (c *groupDelivery) corrupt(op *history.Operation, d *history.DeliveryOp) {
-	if len(d.Bad) == 0 || c.counted(KindDeliveryCorrupt) {
+	if d.Got == nil || len(d.Got.Bad) == 0 || c.counted(KindDeliveryCorrupt) {
 		return
 	}
-	p, first, n := partitionOf(d.TopicPartition), d.Bad[0], len(d.Bad)
-	v := Violation{Kind: KindDeliveryCorrupt, Facts: aboutGroup(d.Group, p).at(first.Offset, d.Bad[n-1].Offset)}
+	p, first, n := partitionOf(d.TopicPartition), d.Got.Bad[0], len(d.Got.Bad)
+	v := Violation{Kind: KindDeliveryCorrupt, Facts: aboutGroup(d.Group, p).at(first.Offset, d.Got.Bad[n-1].Offset)}
 	v.Facts.Records = int64(n)
 	v.Sentence = fmt.Sprintf("%s of group %s got %s of %s, the first at offset %d (%s)",
 		memberName(op), d.Group, plural(int64(n), "invalid record"), p, first.Offset, first.Why)
@@ -108,7 +108,7 @@ func (c *groupDelivery) identify(at groupPartition) {
 	c.times = sendTimes{sent: c.Operations().Sends(at.partition)}
 	for n, op := range log.All() {
 		reported := false
-		for _, s := range deliveryOf(op).Spans {
+		for _, s := range deliveryOf(op).Got.Spans {
 			end := s.Offset + int64(s.Count)
 			if !e.Holds(s.Offset) || end > e.To {
 				e = c.expectedAround(at.partition, s)

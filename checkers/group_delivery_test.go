@@ -94,7 +94,7 @@ func TestMembersMustGetTheRecordsThatBelongAtTheirOffsets(t *testing.T) {
 		{"the previous batch", got(2, nil), Violated,
 			"a (franz-go) of group g got sequence 2 of producer 1 at offset 4 of orders-0, but the final log has sequence 4 of producer 1 there", KindDeliveryWrong},
 		{"the previous batch instead of an unacknowledged one", got(2, unacknowledged), Violated, "the final log has", KindDeliveryWrong},
-		{"another producer's", got(4, func(_ groupStory, d *history.DeliveryOp, _ *history.DrainOp) { d.Spans[0].Producer = 2 }), Violated, "producer 2", KindDeliveryWrong},
+		{"another producer's", got(4, func(_ groupStory, d *history.DeliveryOp, _ *history.DrainOp) { d.Got.Spans[0].Producer = 2 }), Violated, "producer 2", KindDeliveryWrong},
 		{"records behind the log's end", got(4, func(s groupStory, _ *history.DeliveryOp, _ *history.DrainOp) { s.gets(5, 6, 7, 6, 1) }),
 			Violated, "the final log has no record there", KindDeliveryWrong},
 		{"the right ones, not read back", got(4, unread), Holds, "6 times", ""},
@@ -107,7 +107,7 @@ func TestMembersMustGetTheRecordsThatBelongAtTheirOffsets(t *testing.T) {
 		{"other records, sent before the only disk was lost", got(2, diskLost(2.5)), Holds, "2 × delivery-wrong in orders-0 (disk-loss)", ""},
 		{"other records, sent after the node was back", got(2, diskLost(0.5)), Violated, "the final log has", KindDeliveryWrong},
 		{"an invalid record", got(4, func(_ groupStory, d *history.DeliveryOp, _ *history.DrainOp) {
-			d.Spans[0].Count, d.Bad = 1, []history.BadRecord{{Offset: 5, Why: "misrouted"}}
+			d.Got.Spans[0].Count, d.Got.Bad = 1, []history.BadRecord{{Offset: 5, Why: "misrouted"}}
 		}), Violated, "1 invalid record of orders-0, the first at offset 5 (misrouted)", KindDeliveryCorrupt},
 	})
 }

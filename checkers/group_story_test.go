@@ -84,7 +84,7 @@ func (s groupStory) delivers(at float64, member string, from, to, tenure int64) 
 // gets delivers the records with the sequences from seq on, at the offsets from and behind it.
 func (s groupStory) gets(at float64, from, to int64, seq uint64, tenure int64) *history.DeliveryOp {
 	d := deliveryOf(s.delivers(at, "a", from, to, tenure))
-	d.Spans = []history.Span{{Offset: from, Producer: 1, Incarnation: 1, Seq: seq, Count: int32(to - from)}}
+	d.Got = &history.Delivered{Spans: []history.Span{{Offset: from, Producer: 1, Incarnation: 1, Seq: seq, Count: int32(to - from)}}}
 	return d
 }
 

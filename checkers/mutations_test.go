@@ -108,8 +108,11 @@ var mutations = map[string][]mutation{
 		{"groups begin behind their first records", KindNotDelivered, dropFirstDeliveries},
 		{"a member gets records in the wrong order", KindDeliveryOrder, swapDeliveries},
 		{"members get other records under the right offsets", KindDeliveryWrong, eachPayload(func(_ *history.Operation, d *history.DeliveryOp) {
-			for i := range d.Spans {
-				d.Spans[i].Seq++
+			if d.Got == nil {
+				return
+			}
+			for i := range d.Got.Spans {
+				d.Got.Spans[i].Seq++
 			}
 		})},
 	},

@@ -122,8 +122,13 @@ type DeliveryOp struct {
 	// Tenure changes whenever the member may have been given the partition anew. Within one tenure
 	// of one member, offsets must rise.
 	Tenure int64 `json:"tenure"`
-	// Spans and Bad say which records these were, in offset order. A transaction's marker is in
-	// neither. Runs before 0.4.0 have neither.
+	// Got is nil if only markers were read, and in runs before 0.4.0. It is a pointer so that
+	// deliveries stay comparable.
+	Got *Delivered `json:"got,omitempty"`
+}
+
+// Delivered says which records a member got, in offset order. A transaction's marker is left out.
+type Delivered struct {
 	Spans []Span      `json:"spans,omitempty"`
 	Bad   []BadRecord `json:"bad,omitempty"`
 }

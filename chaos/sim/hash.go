@@ -140,7 +140,7 @@ func taggedPayload(h *hasher, at unsafe.Pointer) {
 func hashedPart(p history.Payload) history.Payload {
 	if d, ok := p.(*history.DeliveryOp); ok {
 		offsets := *d
-		offsets.Spans, offsets.Bad = nil, nil
+		offsets.Got = nil
 		return &offsets
 	}
 	return p

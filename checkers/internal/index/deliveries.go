@@ -14,7 +14,7 @@ func (r *Operations) Deliveries(group string, p Partition) *OperationLog {
 }
 
 func (r *Operations) addDelivery(op *history.Operation, d *history.DeliveryOp) {
-	if len(d.Spans) == 0 {
+	if d.Got == nil || len(d.Got.Spans) == 0 {
 		return
 	}
 	at := groupPartition{d.Group, Partition{d.Topic, d.Partition}}
@@ -36,7 +36,10 @@ func (at groupPartition) delivery(c *coder, op *history.Operation) *history.Oper
 	number(c, &d.From)
 	c.after(d.From, &d.To)
 	number(c, &d.Tenure)
-	c.spans(d.From, &d.Spans)
-	c.badRecords(&d.Bad)
+	if d.Got == nil { // in the first one that is read
+		d.Got = new(history.Delivered)
+	}
+	c.spans(d.From, &d.Got.Spans)
+	c.badRecords(&d.Got.Bad)
 	return op
 }

@@ -10,7 +10,7 @@ import (
 )
 
 func TestEveryFieldOfADeliverySurvivesTheCoder(t *testing.T) {
-	d := &history.DeliveryOp{}
+	d := &history.DeliveryOp{Got: &history.Delivered{}}
 	eachfield.Vary(d, func(path string) {
 		at := groupPartition{d.Group, Partition{d.Topic, d.Partition}}
 		op, w := &history.Operation{ID: "op7", Tagged: history.Tag(d)}, &coder{names: &interner{}}

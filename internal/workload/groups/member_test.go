@@ -138,8 +138,10 @@ func TestAMemberRecordsWhichRecordsItGot(t *testing.T) {
 	}
 	want := &history.DeliveryOp{
 		Group: "g", TopicPartition: p0, To: 5,
-		Spans: []history.Span{{Offset: 0, Producer: 3, Seq: 10, Count: 2}, {Offset: 3, Producer: 3, Seq: 11, Count: 1}},
-		Bad:   []history.BadRecord{{Offset: 4, Why: protocol.BadOtherRun}},
+		Got: &history.Delivered{
+			Spans: []history.Span{{Offset: 0, Producer: 3, Seq: 10, Count: 2}, {Offset: 3, Producer: 3, Seq: 11, Count: 1}},
+			Bad:   []history.BadRecord{{Offset: 4, Why: protocol.BadOtherRun}},
+		},
 	}
 	if diff := cmp.Diff(want, m.unrecorded[p0].Payload()); diff != "" {
 		t.Error(diff)
