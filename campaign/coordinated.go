@@ -5,7 +5,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/workload"
+	"soak/workloads/workload"
 )
 
 // lessCoordination takes groups and transactions away or makes them smaller, and has clients speak

@@ -12,7 +12,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 	"soak/run"
 )
 

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"soak/campaign/internal/jsonlines"
 	"soak/chaos/scenario"
-	"soak/internal/jsonlines"
 )
 
 // JournalFile is the name of a campaign's journal in its folder.

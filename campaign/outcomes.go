@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	"soak/checkers"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 	"soak/results/words"
 )
 

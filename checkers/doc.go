@@ -18,7 +18,7 @@
 // of them. catalogue.go is the table of checkers, excuse_table.go that of excuses, and judge.go
 // makes the report. Each checker has one or more files of its own.
 //
-// Of Soak the package imports history, chaos for what a kind of fault does, and internal/situation
+// Of Soak the package imports history, chaos for what a kind of fault does, and chaos/situation
 // for coverage. It starts nothing, and writes nothing but its temporary file. Package results
 // stores the report.
 //

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"soak/chaos/situation"
 	"soak/history"
-	"soak/internal/situation"
 )
 
 // situations is the part of coverage that looks for the situations which the scenario exists for.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"soak/chaos/situation"
 	"soak/history"
-	"soak/internal/situation"
 )
 
 func TestAScenariosDemandsCountOnAnotherServer(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"time"
 
+	"soak/chaos/situation"
 	"soak/history"
-	"soak/internal/situation"
 )
 
 // traits are the evidence that a run has, what its cluster may do, and its bounds. Only this file

@@ -15,8 +15,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/serverlog"
 	"soak/internal/version"
+	"soak/results/internal/serverlog"
 	"soak/results/report"
 )
 

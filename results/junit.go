@@ -9,7 +9,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 )
 
 type junitSuites struct {

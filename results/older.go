@@ -5,7 +5,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 )
 
 // ReportWithFacts reads the stored verdict. If it is older than the facts of violations, they are

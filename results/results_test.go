@@ -12,8 +12,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/serverlog"
 	"soak/internal/version"
+	"soak/results/internal/serverlog"
 )
 
 func exampleRun(id string) *history.Run {

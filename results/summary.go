@@ -9,10 +9,10 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/narrate"
-	"soak/internal/serverlog"
 	"soak/internal/shell"
 	"soak/results/again"
+	"soak/results/internal/serverlog"
+	"soak/results/narrate"
 	"soak/results/report"
 )
 

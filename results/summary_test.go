@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/serverlog"
+	"soak/results/internal/serverlog"
 )
 
 func TestSummaryHasGroupsAndTransactions(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"soak/chaos/guard"
 	"soak/chaos/undo"
 	"soak/history"
-	"soak/internal/platform"
+	"soak/run/platform"
 	"soak/workloads/connect"
 )
 

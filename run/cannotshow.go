@@ -6,7 +6,7 @@ import (
 
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
-	"soak/internal/workload"
+	"soak/workloads/workload"
 )
 
 // CannotShow says briefly why no run of the scenario can show an injected bug; "" if one may.

@@ -3,7 +3,7 @@ package run
 import (
 	"context"
 
-	"soak/internal/platform"
+	"soak/run/platform"
 	"soak/workloads/connect"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"soak/chaos/attached"
 	"soak/chaos/outside"
-	"soak/internal/coordinator"
-	"soak/internal/workload"
 	"soak/workloads/connect"
+	"soak/workloads/coordinator"
+	"soak/workloads/workload"
 )
 
 // coordinatorWithin is how long the coordinators of nodes that have just started may take to work.

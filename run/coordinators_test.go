@@ -16,9 +16,9 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/clientprotocol"
-	"soak/internal/coordinator"
-	"soak/internal/workload"
 	"soak/results"
+	"soak/workloads/coordinator"
+	"soak/workloads/workload"
 )
 
 func coordinatedLoad(t *testing.T) *scenario.Scenario {

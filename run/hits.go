@@ -7,15 +7,15 @@ import (
 	"maps"
 	"slices"
 
+	"soak/chaos/requests"
 	"soak/chaos/runloop"
 	"soak/history"
-	"soak/internal/requestfault"
 )
 
 // This file has a session's faults of requests, which wait for the user's clients.
 
 // waiting returns such a fault, nil if the id is of none.
-func (t tapped) waiting(id int) *requestfault.Waiting {
+func (t tapped) waiting(id int) *requests.Waiting {
 	if t.faults == nil {
 		return nil
 	}
@@ -33,7 +33,7 @@ func (s *Session) withHits(f history.Fault) history.Fault {
 }
 
 // healWhenSpent ends a fault that has hit as many requests as it was to.
-func (s *Session) healWhenSpent(id int, w *requestfault.Waiting) {
+func (s *Session) healWhenSpent(id int, w *requests.Waiting) {
 	select {
 	case <-w.Spent():
 		s.tell(runloop.Mend{ID: id})

@@ -6,8 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/chaos"
+	"soak/chaos/reassign"
 	"soak/history"
-	"soak/internal/reassign"
 	"soak/workloads/connect"
 )
 

@@ -12,7 +12,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/coordinator"
+	"soak/workloads/coordinator"
 )
 
 // locateWithin is enough for a failover, and for the creation of the coordinators' topic.

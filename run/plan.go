@@ -12,9 +12,9 @@ import (
 	"soak/chaos/guard"
 	"soak/chaos/inspect"
 	"soak/chaos/undo"
-	"soak/internal/coordinator"
-	"soak/internal/platform"
 	"soak/results"
+	"soak/run/platform"
+	"soak/workloads/coordinator"
 )
 
 // Plan is what a run would do to an attached cluster, as far as the guards allow it. Close it once

@@ -11,7 +11,7 @@ import (
 	"soak/chaos/outside"
 	"soak/chaos/profiles"
 	"soak/history"
-	"soak/internal/readback"
+	"soak/run/internal/readback"
 	"soak/workloads/connect"
 )
 

@@ -4,15 +4,15 @@ import (
 	"slices"
 
 	"soak/chaos"
+	"soak/chaos/requests"
 	"soak/chaos/scenario"
-	"soak/internal/requestfault"
 	"soak/workloads/connect"
 )
 
 // tapped puts the faults of requests between a run and its cluster. In a run without any it
 // changes nothing, so that its clients pay nothing.
 type tapped struct {
-	faults *requestfault.Faults
+	faults *requests.Faults
 	own    bool // they may hit the run's own clients
 }
 
@@ -20,14 +20,14 @@ func tapFor(plan *scenario.Scenario, seed uint64) tapped {
 	if !plan.HasRequestFaults() {
 		return tapped{}
 	}
-	return tapped{requestfault.New(seed), true}
+	return tapped{requests.New(seed), true}
 }
 
 // tap is that of a cluster which the run starts. A steered one has faults for its user's clients.
 func (o Options) tap() tapped {
 	t := tapFor(o.Plan, o.Seed)
 	if t.faults == nil && o.Steered {
-		t.faults = requestfault.New(o.Seed)
+		t.faults = requests.New(o.Seed)
 	}
 	return t
 }

@@ -10,9 +10,9 @@ import (
 	"soak/chaos/attached"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/platform"
 	"soak/internal/shell"
 	"soak/results"
+	"soak/run/platform"
 	"soak/workloads/connect"
 )
 

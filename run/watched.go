@@ -12,8 +12,8 @@ import (
 	"soak/chaos"
 	"soak/chaos/kraft"
 	"soak/chaos/outside"
+	"soak/chaos/reassign"
 	"soak/history"
-	"soak/internal/reassign"
 )
 
 // watched is a cluster whose nodes report nothing: what their answers tell of the record topics is told

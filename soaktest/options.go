@@ -14,7 +14,7 @@ import (
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/launch"
+	"soak/run/launch"
 )
 
 // Options say what to start. The zero value is a good choice.

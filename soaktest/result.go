@@ -11,10 +11,10 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/narrate"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/results/again"
+	"soak/results/narrate"
 	"soak/results/report"
 	soak "soak/run"
 )

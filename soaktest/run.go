@@ -13,9 +13,9 @@ import (
 	"soak/chaos/docker"
 	"soak/chaos/process"
 	"soak/chaos/scenario"
-	"soak/internal/launch"
 	soak "soak/run"
 	"soak/run/control"
+	"soak/run/launch"
 )
 
 // run is one run under way: what Start and Run have in common.

@@ -49,7 +49,7 @@ step_kubernetes() { tests e2e/kubernetes -timeout 20m ./...; }
 step_race() {
   tests . -race ./broker ./broker/disk ./chaos ./chaos/{attached,commands,faults,guard,inspect,kraft,outside,runner,undo} \
     ./chaos/{docker,process}/... ./cmd/soak/internal/{metrics,watch} ./history ./internal/{coordinator,faultshim,kubectl,platform,pods,requestfault,tap} \
-    ./internal/workload/... ./run/... \
+    ./workloads/workload/... ./run/... \
     ./workloads ./workloads/{connect,internal/...} &&
     tests . ./e2e -run ACleanRunHolds -race-binary
 }

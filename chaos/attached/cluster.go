@@ -19,8 +19,8 @@ import (
 	"soak/chaos/outside"
 	"soak/chaos/owner"
 	"soak/history"
-	"soak/internal/workload"
 	"soak/workloads/connect"
+	"soak/workloads/workload"
 )
 
 // Driver is the name under which runs on an attached cluster are recorded.

@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/scenario"
-	"soak/internal/coordinator"
-	"soak/internal/workload"
 	"soak/workloads/connect"
+	"soak/workloads/coordinator"
+	"soak/workloads/workload"
 )
 
 // coordinatorWithin is how long a coordinator may take to work. Kafka creates the 50 partitions of

@@ -11,8 +11,8 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/workload"
 	"soak/workloads/gen"
+	"soak/workloads/workload"
 )
 
 // Config configures NewLoop.

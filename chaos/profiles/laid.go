@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/chaos/profiles/configfile"
 	"soak/history"
-	"soak/internal/configfile"
 	"soak/internal/yamlfile"
 	"soak/workloads/connect/properties"
 )

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"soak/chaos/profiles/configfile"
 	"soak/history"
-	"soak/internal/configfile"
 	"soak/internal/yamlfile"
 )
 

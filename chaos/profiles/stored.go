@@ -3,8 +3,8 @@ package profiles
 import (
 	"encoding/json"
 
+	"soak/chaos/profiles/configfile"
 	"soak/history"
-	"soak/internal/configfile"
 	"soak/internal/yamlfile"
 )
 

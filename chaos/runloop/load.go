@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"soak/chaos/internal/loop"
-	"soak/internal/workload"
 	"soak/workloads/gen"
+	"soak/workloads/workload"
 )
 
 // newLoad makes a load that begins now.

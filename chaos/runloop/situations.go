@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"soak/chaos/scenario"
+	"soak/chaos/situation"
 	"soak/history"
-	"soak/internal/situation"
 )
 
 // situations is what the loop keeps for faults that wait for one. It is nil if none does.

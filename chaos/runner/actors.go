@@ -12,7 +12,7 @@ import (
 
 	"soak/chaos/runloop"
 	"soak/history"
-	"soak/internal/workload"
+	"soak/workloads/workload"
 )
 
 // Bounds of an actor's last steps. A consumer group may need a session time-out of 45 s and a

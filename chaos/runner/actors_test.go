@@ -14,9 +14,9 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/workload"
-	"soak/internal/workload/table"
 	"soak/internal/yamlfile"
+	"soak/workloads/catalogue"
+	"soak/workloads/workload"
 )
 
 // probe is a workload and its own actor. It notes its steps, and goes wrong as it is told.
@@ -82,7 +82,7 @@ func (p *probe) Finish(ctx context.Context) error {
 func (p *probe) Close(ctx context.Context) error { return errors.Join(ctx.Err(), p.step("close")) }
 
 var registerProbe = sync.OnceFunc(func() {
-	table.Register(workload.Kind{Name: "probe", New: func() workload.Settings { return new(probe) }})
+	catalogue.Register(workload.Kind{Name: "probe", New: func() workload.Settings { return new(probe) }})
 })
 
 // probeRun has a second of load, and ends when the actors have finished.

@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/workload"
+	"soak/workloads/workload"
 )
 
 // AttachedFlags override a scenario on an attached cluster. A zero value means not given.

@@ -6,7 +6,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/workload"
+	"soak/workloads/workload"
 )
 
 // coordinator is a role that only the load of some workloads shows.

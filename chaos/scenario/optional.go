@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"slices"
 
-	"soak/internal/workload"
+	"soak/workloads/workload"
 )
 
 // Equal reports whether both hold the same settings.

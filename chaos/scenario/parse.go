@@ -14,9 +14,9 @@ import (
 	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/internal/nearest"
-	"soak/internal/workload"
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
+	"soak/workloads/workload"
 )
 
 // Bounds of what a scenario may ask for: wide enough for a soak of weeks, narrow enough to catch a

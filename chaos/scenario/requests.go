@@ -7,7 +7,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/clientprotocol"
-	"soak/internal/workload"
+	"soak/workloads/workload"
 )
 
 // OfRequests reports whether the fault hits requests of Soak's own clients, and no node.

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"soak/chaos"
+	"soak/chaos/situation"
 	"soak/history"
 	"soak/internal/nearest"
-	"soak/internal/situation"
 	"soak/internal/transition"
 	"soak/internal/yamlfile"
 )

@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"soak/history"
-	"soak/internal/workload"
-	"soak/internal/workload/table"
 	"soak/internal/yamlfile"
+	"soak/workloads/catalogue"
+	"soak/workloads/workload"
 )
 
 // Workloads says what clients do. A zero rate switches one off.
@@ -60,7 +60,7 @@ func (w *Workloads) settings(k workload.Kind) (s workload.Settings, set bool) {
 }
 
 func (w *Workloads) fields(o *yamlfile.Object) {
-	for _, k := range table.Kinds() {
+	for _, k := range catalogue.Kinds() {
 		s, set := w.settings(k)
 		o.Object(k.Name, set, func(o *yamlfile.Object) {
 			if s == nil {
@@ -82,7 +82,7 @@ func (w *Workloads) fields(o *yamlfile.Object) {
 // Active lists the workloads that are switched on, in the order of their table.
 func (w Workloads) Active() []workload.Configured {
 	var out []workload.Configured
-	for _, k := range table.Kinds() {
+	for _, k := range catalogue.Kinds() {
 		if s, set := w.settings(k); set && s.On() {
 			out = append(out, workload.Configured{Kind: k, Settings: s})
 		}

@@ -8,7 +8,7 @@ import (
 	"soak/chaos/sim/simclient"
 	"soak/history"
 	"soak/internal/clientprotocol"
-	"soak/internal/workload"
+	"soak/workloads/workload"
 )
 
 // startActors starts the workloads that run loops of their own, if there are any.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/workload/recreate"
-	"soak/internal/workload/sticky"
 	"soak/workloads/gen"
+	"soak/workloads/recreate"
+	"soak/workloads/sticky"
 )
 
 const saltClients = 0x636c69656e7473 // "clients"

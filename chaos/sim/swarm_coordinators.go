@@ -9,8 +9,8 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/workload/groups"
-	"soak/internal/workload/transactions"
+	"soak/workloads/groups"
+	"soak/workloads/transactions"
 )
 
 // olderProtocol is the last release whose transactions keep their epoch.

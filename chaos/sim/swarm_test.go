@@ -9,8 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"soak/chaos/scenario"
-	"soak/internal/workload"
-	"soak/internal/workload/transactions"
+	"soak/workloads/transactions"
+	"soak/workloads/workload"
 )
 
 // TestDrawnScenariosAreScenarios: each drawn scenario is the same when it is written and read

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"soak/chaos/kubernetes"
 	"soak/internal/kubectl"
-	"soak/internal/pods"
 )
 
 // Namespace says where pods are. In another shell, the same names may be other pods.
@@ -43,7 +43,7 @@ func (byKubectl) commands(l List) []string {
 	var all []string
 	for _, b := range l.Brokers {
 		if l.Kubernetes != nil {
-			all = append(all, pods.ResumeCommand(l.Kubernetes.kubectl(), b.Pod, b.Name))
+			all = append(all, kubernetes.ResumeCommand(l.Kubernetes.kubectl(), b.Pod, b.Name))
 		}
 	}
 	return all
@@ -55,7 +55,7 @@ func (byKubectl) heal(ctx context.Context, l List) error {
 	}
 	var heals []func() error
 	for _, b := range l.broken() {
-		heals = append(heals, func() error { return pods.Mend(ctx, l.Kubernetes.kubectl(), l.Run, b.Pod, b.Name) })
+		heals = append(heals, func() error { return kubernetes.Mend(ctx, l.Kubernetes.kubectl(), l.Run, b.Pod, b.Name) })
 	}
 	return together(heals)
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"soak/history"
-	"soak/internal/workload"
 	"soak/internal/yamlfile"
+	"soak/workloads/workload"
 )
 
 // Settings are those of the workload ends, which asks for the end offsets of the record topics.

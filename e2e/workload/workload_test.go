@@ -18,21 +18,21 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/workload"
-	"soak/internal/workload/table"
 	"soak/results/words"
 	"soak/run"
 	"soak/soaktest"
+	"soak/workloads/catalogue"
 	"soak/workloads/connect"
+	"soak/workloads/workload"
 )
 
 func TestMain(m *testing.M) {
 	history.RegisterPayload(func() history.Payload { return new(EndOp) })
-	table.Register(workload.Kind{Name: "ends", New: func() workload.Settings { return new(Settings) }, Attached: true})
+	catalogue.Register(workload.Kind{Name: "ends", New: func() workload.Settings { return new(Settings) }, Attached: true})
 	checkers.Register(endOffsetsRule)
 
-	table.Register(workload.Kind{Name: "wrong-ends", New: func() workload.Settings { return new(wrongEnds) }, Attached: true})
-	table.Register(workload.Kind{Name: "unsafe-ends", New: func() workload.Settings { return new(Settings) }})
+	catalogue.Register(workload.Kind{Name: "wrong-ends", New: func() workload.Settings { return new(wrongEnds) }, Attached: true})
+	catalogue.Register(workload.Kind{Name: "unsafe-ends", New: func() workload.Settings { return new(Settings) }})
 	soaktest.Main(m)
 }
 

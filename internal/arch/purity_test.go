@@ -21,10 +21,10 @@ var purePackages = []string{
 	"soak/broker/core", "soak/broker/meta", "soak/broker/bugs", "soak/broker/api", "soak/broker/partlog/batch", "soak/broker/partlog/producers", "soak/chaos/runloop", "soak/workloads/gen",
 	"soak/broker/internal/compact",
 	"soak/broker/internal/group", "soak/broker/internal/txn", "soak/broker/internal/journal",
-	"soak/workloads/protocol", "soak/chaos/sim/simclient", "soak/internal/situation", "soak/internal/transition", "soak/chaos/internal/loop",
+	"soak/workloads/protocol", "soak/chaos/sim/simclient", "soak/chaos/situation", "soak/internal/transition", "soak/chaos/internal/loop",
 	"soak/chaos/sim/simclient/internal/actor", "soak/chaos/sim/simclient/internal/transactions", "soak/chaos/sim/simclient/internal/forgotten",
-	"soak/internal/workload/groups/script", "soak/chaos/sim/simclient/internal/member", "soak/chaos/sim/simclient/internal/groups",
-	"soak/internal/workload/lane", "soak/internal/workload/recreate/script", "soak/internal/workload/sticky/script",
+	"soak/workloads/groups/script", "soak/chaos/sim/simclient/internal/member", "soak/chaos/sim/simclient/internal/groups",
+	"soak/workloads/lane", "soak/workloads/recreate/script", "soak/workloads/sticky/script",
 }
 
 // noFloats are those whose results must be bit for bit the same on every machine.

@@ -6,8 +6,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/serverlog"
 	"soak/results"
+	"soak/results/internal/serverlog"
 	"soak/results/measure"
 )
 

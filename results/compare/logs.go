@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/serverlog"
 	"soak/results"
+	"soak/results/internal/serverlog"
 	"soak/results/words"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/serverlog"
+	"soak/results/internal/serverlog"
 	"soak/results/measure"
 )
 

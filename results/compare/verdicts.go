@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 )
 
 // Verdicts compares what the checkers said.

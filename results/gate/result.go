@@ -8,8 +8,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/narrate"
 	"soak/results/measure"
+	"soak/results/narrate"
 	"soak/results/words"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"soak/history"
 	"soak/internal/groupstats"
-	"soak/internal/histogram"
+	"soak/results/internal/histogram"
 )
 
 // Window is how long a sample's window is: long enough to hold a few hundred requests of a usual load, and several to a minute.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 	"soak/results/words"
 )
 

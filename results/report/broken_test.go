@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/narrate"
+	"soak/results/narrate"
 )
 
 // Without the name of an injected bug, the timeline tells which node broke which guarantee, and when.

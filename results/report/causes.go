@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 )
 
 // near is how close in time violations of one family must lie to be told as one cause.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"soak/internal/groupstats"
-	"soak/internal/histogram"
+	"soak/results/internal/histogram"
 )
 
 // maxCells bounds the cells of time that a run's measurements are kept in. A cell is as wide as

@@ -5,7 +5,7 @@ import (
 	"math"
 	"strings"
 
-	"soak/internal/histogram"
+	"soak/results/internal/histogram"
 )
 
 // powers is a logarithmic scale: the powers of ten, in ns, that it lies between.

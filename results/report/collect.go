@@ -14,9 +14,9 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/groupstats"
-	"soak/internal/histogram"
 	"soak/internal/operror"
-	"soak/internal/serverlog"
+	"soak/results/internal/histogram"
+	"soak/results/internal/serverlog"
 	"soak/results/words"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"soak/internal/narrate"
+	"soak/results/narrate"
 	"soak/results/words"
 )
 

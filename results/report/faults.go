@@ -8,7 +8,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 	"soak/results/words"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"soak/checkers"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 )
 
 // intervals is the drawing of operations that no order explains: overlapping bars, each with the

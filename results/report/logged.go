@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"soak/internal/serverlog"
+	"soak/results/internal/serverlog"
 )
 
 // maxLogged bounds the groups of errors and warnings on a page.

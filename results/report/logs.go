@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/serverlog"
+	"soak/results/internal/serverlog"
 	"soak/results/words"
 )
 

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/internal/narrate"
 	"soak/internal/version"
+	"soak/results/narrate"
 	"soak/results/words"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/internal/histogram"
+	"soak/results/internal/histogram"
 	"soak/results/words"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 )
 
 // A story is one violation with all that the folder holds of it: the evidence, and what happened

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/internal/serverlog"
+	"soak/results/internal/serverlog"
 	"soak/results/words"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"soak/history"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 	"soak/results/words"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/workload"
+	"soak/workloads/workload"
 )
 
 const never = math.MaxInt64

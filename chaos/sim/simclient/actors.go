@@ -8,10 +8,10 @@ import (
 	simgroups "soak/chaos/sim/simclient/internal/groups"
 	simtransactions "soak/chaos/sim/simclient/internal/transactions"
 	"soak/history"
-	"soak/internal/workload"
-	"soak/internal/workload/groups"
-	lanes "soak/internal/workload/lane"
-	"soak/internal/workload/transactions"
+	"soak/workloads/groups"
+	lanes "soak/workloads/lane"
+	"soak/workloads/transactions"
+	"soak/workloads/workload"
 )
 
 // Cast is what actors need to know of a run. Actors are the clients of the workloads that run loops

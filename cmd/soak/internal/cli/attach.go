@@ -13,8 +13,8 @@ import (
 	"soak/chaos/runloop"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/shell"
-	"soak/internal/workload"
 	"soak/run"
+	"soak/workloads/workload"
 )
 
 // recordOverhead is how many bytes a record takes in a log beside its value.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"soak/internal/platform"
 	"soak/run"
+	"soak/run/platform"
 	"soak/workloads/connect"
 )
 

@@ -15,17 +15,17 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign"
+	"soak/campaign/pods"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/metrics"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/launch"
-	"soak/internal/podwork"
 	"soak/internal/shell"
 	"soak/internal/version"
 	"soak/results"
 	"soak/results/again"
 	"soak/run"
+	"soak/run/launch"
 )
 
 // campaignFlags are what `soak campaign` was asked for.
@@ -36,7 +36,7 @@ type campaignFlags struct {
 	metrics string             // where the Prometheus endpoint listens, "" for none
 	real    profileFlags
 	on      onFlags
-	missing podwork.Missing // of the work of pods
+	missing pods.Missing // of the work of pods
 }
 
 func campaignCommand(e *env) *cobra.Command {
@@ -419,7 +419,7 @@ func hyphenated(head []string) [][]string {
 	return [][]string{upper, lower}
 }
 
-func (e *env) campaignJSON(t *campaign.Tally, kept []keptFailure, took time.Duration, missing podwork.Missing) {
+func (e *env) campaignJSON(t *campaign.Tally, kept []keptFailure, took time.Duration, missing pods.Missing) {
 	failures := []map[string]any{}
 	for _, k := range kept {
 		failures = append(failures, map[string]any{"checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "sequel": k.Sequel, "seed": k.Seed, "seed_text": seedText(k.Seed), "count": k.Count,

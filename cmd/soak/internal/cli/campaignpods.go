@@ -2,12 +2,12 @@ package cli
 
 import (
 	"soak/campaign"
-	"soak/internal/podwork"
+	"soak/campaign/pods"
 )
 
 // dryCampaign is `soak campaign --on kubernetes --dry-run`.
 func (e *env) dryCampaign(f *campaignFlags) error {
-	work, err := podwork.NewCampaign(f.Options, f.on.perPod, f.on.Parallelism)
+	work, err := pods.NewCampaign(f.Options, f.on.perPod, f.on.Parallelism)
 	if err != nil {
 		return err
 	}
@@ -20,7 +20,7 @@ func (e *env) dryCampaign(f *campaignFlags) error {
 
 // campaignInPods is campaign.Run on Kubernetes.
 func (e *env) campaignInPods(f *campaignFlags) (t *campaign.Tally, err error) {
-	work, err := podwork.NewCampaign(f.Options, f.on.perPod, f.on.Parallelism)
+	work, err := pods.NewCampaign(f.Options, f.on.perPod, f.on.Parallelism)
 	if err != nil {
 		return nil, err
 	}

@@ -12,12 +12,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign"
+	"soak/campaign/servers"
 	"soak/chaos/profiles"
 	"soak/cmd/soak/internal/metrics"
 	"soak/history"
-	"soak/internal/launch"
-	"soak/internal/realcampaign"
 	"soak/internal/version"
+	"soak/run/launch"
 )
 
 // profileFlags are the flags that make a campaign one of real clusters.
@@ -135,10 +135,10 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	}
 	defer told.Close()
 	began := time.Now()
-	end, err := realcampaign.Run(realcampaign.Options{
+	end, err := servers.Run(servers.Options{
 		From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Dir: e.out, Header: runs.header,
 		Runner: runs, Now: time.Now, Stopped: e.stop.asked,
-		Progress: func(t *realcampaign.Tally, last *realcampaign.Result) {
+		Progress: func(t *servers.Tally, last *servers.Result) {
 			failed := t.Failed
 			e.stop.counting(func() int { return failed })
 			told.RealProgress(t)
@@ -160,11 +160,11 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	return code, nil
 }
 
-func campaignExit(t *realcampaign.Tally) int {
+func campaignExit(t *servers.Tally) int {
 	switch {
 	case t.Failed > 0 || t.ViolatedSurvey != "":
 		return exitViolated
-	case t.Runs[realcampaign.Broken] > 0:
+	case t.Runs[servers.Broken] > 0:
 		return exitHarness
 	case !t.Judged():
 		return exitInconclusive

@@ -13,16 +13,16 @@ import (
 	"slices"
 	"time"
 
+	"soak/campaign/servers"
+	"soak/campaign/swarm"
 	"soak/chaos/owner"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/launch"
-	"soak/internal/realcampaign"
-	"soak/internal/swarm"
 	"soak/internal/version"
 	"soak/results"
 	"soak/results/again"
+	"soak/run/launch"
 )
 
 // profileRuns makes the runs of a campaign on a profile, each by a `soak run` in a process of its
@@ -31,7 +31,7 @@ type profileRuns struct {
 	*env
 	request launch.Request // with the chosen driver and image
 	source  launch.Source
-	header  realcampaign.Header
+	header  servers.Header
 	release string // that earlier runs had; "": unknown
 
 	asked    string             // the scenario, as the command named it
@@ -77,15 +77,15 @@ func (p *profileRuns) place(source launch.Source, say func(string, ...any)) (set
 }
 
 // identify reads the server's files, the settings and the scenario as they are now.
-func (p *profileRuns) identify() (h realcampaign.Header, err error) {
+func (p *profileRuns) identify() (h servers.Header, err error) {
 	setup, loaded, err := p.place(p.source, silent)
 	if err != nil {
 		return h, err
 	}
 	sums, err := setup.Digests(p.stop.ctx)
 	info := version.Get()
-	h = realcampaign.Header{
-		Version: info.Version, Commit: info.Commit, Scenario: realcampaign.Drawn, Profile: setup.Options(0).Server.Name, Driver: setup.Driver,
+	h = servers.Header{
+		Version: info.Version, Commit: info.Commit, Scenario: servers.Drawn, Profile: setup.Options(0).Server.Name, Driver: setup.Driver,
 		ProfileSum: sums.Profile, ReleaseSum: sums.Release, SettingsSum: sums.Settings, Flags: shapingFlags(setup),
 	}
 	if p.named != nil {
@@ -129,7 +129,7 @@ func (p *profileRuns) Plan(seed uint64, offers swarm.Offers) (*scenario.Scenario
 const surveySeed = 0
 
 // Survey implements realcampaign.Runner.
-func (p *profileRuns) Survey() (none realcampaign.Survey, err error) {
+func (p *profileRuns) Survey() (none servers.Survey, err error) {
 	p.say("starting the server once, to see what it offers")
 	_, s, err := p.place(swarm.Survey, silent)
 	if err != nil {
@@ -138,7 +138,7 @@ func (p *profileRuns) Survey() (none realcampaign.Survey, err error) {
 	file := filepath.Join(p.out, "survey.yaml")
 	report, folder, err := p.child(p.stop.ctx, file, surveySeed, s, s.Expected())
 	if err != nil && p.stop.asked() {
-		return none, realcampaign.ErrStopped
+		return none, servers.ErrStopped
 	}
 	if err != nil {
 		return none, err
@@ -146,7 +146,7 @@ func (p *profileRuns) Survey() (none realcampaign.Survey, err error) {
 	run, err := folder.Run()
 	switch {
 	case p.stop.asked():
-		err = realcampaign.ErrStopped
+		err = servers.ErrStopped
 	case err == nil && !again.Whole(run):
 		return none, harness("starting the server", errors.New(cmp.Or(report.HarnessError, report.Sentence)), "the nodes' logs are in "+folder.Logs())
 	}
@@ -154,7 +154,7 @@ func (p *profileRuns) Survey() (none realcampaign.Survey, err error) {
 	if err != nil {
 		return none, err
 	}
-	survey := realcampaign.Survey{Release: run.Server.Version, Offers: swarm.OffersOf(run)}
+	survey := servers.Survey{Release: run.Server.Version, Offers: swarm.OffersOf(run)}
 	if report.Outcome == checkers.Violated {
 		survey.Violated = folder.Name()
 	}
@@ -164,12 +164,12 @@ func (p *profileRuns) Survey() (none realcampaign.Survey, err error) {
 }
 
 // Run implements realcampaign.Runner.
-func (p *profileRuns) Run(j realcampaign.Job) (none realcampaign.Result, err error) {
+func (p *profileRuns) Run(j servers.Job) (none servers.Result, err error) {
 	now, err := p.identify()
 	if p.stop.asked() {
-		return none, realcampaign.ErrStopped
+		return none, servers.ErrStopped
 	}
-	if err = cmp.Or(err, realcampaign.Refusal(p.out, p.header.Differs(now))); err != nil {
+	if err = cmp.Or(err, servers.Refusal(p.out, p.header.Differs(now))); err != nil {
 		return none, err
 	}
 	if report, folder := p.uncounted(j); report != nil {
@@ -191,11 +191,11 @@ func (p *profileRuns) Run(j realcampaign.Job) (none realcampaign.Result, err err
 		if !p.stop.asked() {
 			p.note("the run of seed %d was interrupted, as --time is over; the same command makes it again", j.Seed)
 		}
-		return none, realcampaign.ErrStopped
+		return none, servers.ErrStopped
 	case refused != nil && refused.code == exitUsage: // the next ones would fail in the same way
 		return none, err
 	case err != nil:
-		r := realcampaign.Unjudged(j.Seed, err)
+		r := servers.Unjudged(j.Seed, err)
 		r.Folder = p.unjudged(j)
 		return r, nil
 	}
@@ -203,7 +203,7 @@ func (p *profileRuns) Run(j realcampaign.Job) (none realcampaign.Result, err err
 }
 
 // unjudged names the folder of a run that gave no verdict: only its logs can say why.
-func (p *profileRuns) unjudged(j realcampaign.Job) (newest string) {
+func (p *profileRuns) unjudged(j servers.Job) (newest string) {
 	entries, _ := results.List(p.out) // Tidy reports a folder that cannot be listed
 	for _, x := range entries {
 		if run, err := x.Folder.Run(); err == nil && madeFrom(run, p.seedFile(j.Seed)) && !slices.Contains(j.Kept, x.Folder.Name()) {
@@ -215,7 +215,7 @@ func (p *profileRuns) unjudged(j realcampaign.Job) (newest string) {
 
 // uncounted finds a violated run of a job's seed that the journal lacks. Another run may well hold.
 // It judges runs that were killed before their verdict, unless the user is waiting for the end.
-func (p *profileRuns) uncounted(j realcampaign.Job) (*checkers.Report, *results.Folder) {
+func (p *profileRuns) uncounted(j servers.Job) (*checkers.Report, *results.Folder) {
 	entries, _ := results.List(p.out) // Tidy reports a folder that cannot be listed
 	for _, x := range entries {
 		run, err := x.Folder.Run()
@@ -242,7 +242,7 @@ func (p *profileRuns) judgeKilled(f *results.Folder) *checkers.Report {
 	return nil
 }
 
-func (p *profileRuns) result(report *checkers.Report, folder *results.Folder) (none realcampaign.Result, err error) {
+func (p *profileRuns) result(report *checkers.Report, folder *results.Folder) (none servers.Result, err error) {
 	run, err := folder.Run()
 	if err != nil {
 		return none, err
@@ -254,11 +254,11 @@ func (p *profileRuns) result(report *checkers.Report, folder *results.Folder) (n
 	}}); err != nil {
 		return none, err
 	}
-	r := realcampaign.Judged(run, report, faults)
+	r := servers.Judged(run, report, faults)
 	r.Folder = folder.Name()
 	// A profile need not name its server's files, so the digest may have missed a new release.
 	if len(p.request.To) == 0 && r.Release != "" && p.release != "" && r.Release != p.release {
-		return none, realcampaign.Refusal(p.out, fmt.Sprintf("ran the release %s, and this is %s", p.release, r.Release))
+		return none, servers.Refusal(p.out, fmt.Sprintf("ran the release %s, and this is %s", p.release, r.Release))
 	}
 	return r, nil
 }

@@ -4,8 +4,8 @@ import (
 	"os"
 	"testing"
 
+	"soak/campaign/servers"
 	"soak/history"
-	"soak/internal/realcampaign"
 	"soak/results"
 )
 
@@ -36,16 +36,16 @@ func TestAViolationCountsAlthoughItsRunWasKilled(t *testing.T) {
 	p := &profileRuns{env: &env{out: out, getenv: os.Getenv, stop: &stopper{ctx: t.Context()}}}
 	crashed, quiet := killedRun(t, out, 1, true), killedRun(t, out, 2, false)
 
-	if _, folder := p.uncounted(realcampaign.Job{Seed: 1}); folder == nil || folder.Name() != crashed {
+	if _, folder := p.uncounted(servers.Job{Seed: 1}); folder == nil || folder.Name() != crashed {
 		t.Errorf("the run with a crash: got %v, want %s", folder, crashed)
 	}
-	if report, _ := p.uncounted(realcampaign.Job{Seed: 1, Kept: []string{crashed}}); report != nil {
+	if report, _ := p.uncounted(servers.Job{Seed: 1, Kept: []string{crashed}}); report != nil {
 		t.Error("a run that the journal has was counted again")
 	}
-	if report, _ := p.uncounted(realcampaign.Job{Seed: 2}); report != nil {
+	if report, _ := p.uncounted(servers.Job{Seed: 2}); report != nil {
 		t.Errorf("the run without a crash was counted: %s", report.Sentence)
 	}
-	if got := p.unjudged(realcampaign.Job{Seed: 2}); got != quiet {
+	if got := p.unjudged(servers.Job{Seed: 2}); got != quiet {
 		t.Errorf("the folder to look into is %q, want %q", got, quiet)
 	}
 }

@@ -8,15 +8,15 @@ import (
 	"time"
 
 	"soak/campaign"
+	"soak/campaign/servers"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/realcampaign"
 	"soak/internal/shell"
 )
 
 func count(n int, word string) string { return show.Plural(int64(n), word) }
 
 // jobWords say what a run is about to do.
-func jobWords(j realcampaign.Job) string {
+func jobWords(j servers.Job) string {
 	about := "about " + j.Needs.Round(time.Second).String()
 	if j.Repeat > 0 {
 		return fmt.Sprintf("seed %d again, %s", j.Seed, about)
@@ -34,7 +34,7 @@ func jobWords(j realcampaign.Job) string {
 }
 
 // profileProgress prints a line for a run, or says what the journal held.
-func (e *env) profileProgress(t *realcampaign.Tally, last *realcampaign.Result, wanted uint64, took time.Duration) {
+func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uint64, took time.Duration) {
 	if last == nil {
 		if t.Seeds > 0 {
 			e.say("note: going on after %s", count(t.Seeds, "seed"))
@@ -58,7 +58,7 @@ func (e *env) profileProgress(t *realcampaign.Tally, last *realcampaign.Result, 
 
 // profileSummary is what came of a campaign on a profile.
 type profileSummary struct {
-	*realcampaign.Ending
+	*servers.Ending
 	env   *env
 	runs  *profileRuns
 	took  time.Duration // this call
@@ -135,7 +135,7 @@ func (s profileSummary) outcomes() map[string]int {
 // mostSeedsNamed keeps a frequent failure's line short.
 const mostSeedsNamed = 10
 
-func (s profileSummary) printGroup(g *realcampaign.Group) {
+func (s profileSummary) printGroup(g *servers.Group) {
 	e := s.env
 	var seeds []string
 	for _, seed := range g.Seeds[:min(len(g.Seeds), mostSeedsNamed)] {
@@ -185,7 +185,7 @@ type profileCampaignJSON struct {
 }
 
 type reasonJSON struct {
-	realcampaign.Gap
+	servers.Gap
 	Count    int    `json:"count"`
 	SeedText string `json:"seed_text"`
 	Folder   string `json:"folder"`

@@ -11,8 +11,8 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/launch"
 	"soak/internal/version"
+	"soak/run/launch"
 )
 
 func versionCommand(e *env) *cobra.Command {

@@ -14,11 +14,11 @@ import (
 	"soak/chaos/docker"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/launch"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/run"
 	"soak/run/control"
+	"soak/run/launch"
 )
 
 func clusterCommand(e *env) *cobra.Command {

@@ -8,9 +8,9 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/docker"
+	"soak/chaos/kubernetes"
 	"soak/chaos/profiles"
 	"soak/chaos/sim"
-	"soak/internal/pods"
 )
 
 func TestConceptsPageSaysWhichClusterCanHaveEachFault(t *testing.T) {
@@ -42,7 +42,7 @@ func TestConceptsPageSaysWhichClusterCanHaveEachFault(t *testing.T) {
 			in(chaos.Config{}.Profile().Bears(docker.Capabilities())) && k.Name != chaos.Reassign,
 			in(sim.Capabilities()),
 			in(kafka.Bears(docker.Capabilities())),
-			slices.Contains(pods.Kinds(), k.Name) || chaos.Does(k.Name, chaos.Intercepting) && !k.ByHand,
+			slices.Contains(kubernetes.Kinds(), k.Name) || chaos.Does(k.Name, chaos.Intercepting) && !k.ByHand,
 		}
 		var said []bool
 		for _, cell := range rows[k.Name] {

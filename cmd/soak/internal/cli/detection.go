@@ -13,8 +13,8 @@ import (
 	"soak/campaign"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/launch"
 	"soak/run"
+	"soak/run/launch"
 )
 
 // mostSeeds bounds a slip: more runs than anybody waits for.

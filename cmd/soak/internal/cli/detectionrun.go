@@ -11,9 +11,9 @@ import (
 	"soak/campaign"
 	"soak/chaos/docker"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/launch"
 	"soak/results"
 	"soak/results/again"
+	"soak/run/launch"
 )
 
 // detectForReal does the runs on real clusters, one after the other: two at a time would disturb

@@ -13,8 +13,8 @@ import (
 	"soak/chaos"
 	"soak/chaos/docker"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/launch"
 	"soak/run"
+	"soak/run/launch"
 )
 
 // enoughFiles is the limit of open files below which a run may fail: three process nodes' logs and connections and the

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 
+	"soak/campaign/jobs"
 	"soak/chaos/attached"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/jobs"
 	"soak/results"
 	"soak/run"
 	"soak/workloads/connect"

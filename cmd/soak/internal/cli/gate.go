@@ -14,16 +14,16 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/campaign/jobs"
 	"soak/chaos/profiles"
+	"soak/chaos/profiles/configfile"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/configfile"
-	"soak/internal/jobs"
-	"soak/internal/launch"
-	"soak/internal/narrate"
 	"soak/internal/version"
 	"soak/results/again"
 	"soak/results/gate"
+	"soak/results/narrate"
+	"soak/run/launch"
 )
 
 // simulatedFaster is how much faster than a real cluster a simulated one is taken to be, for a gate's time budget: about half of what a busy machine with two

@@ -4,22 +4,22 @@ import (
 	"cmp"
 	"fmt"
 
+	"soak/campaign/jobs"
+	"soak/campaign/pods"
 	"soak/chaos/scenario"
-	"soak/internal/jobs"
-	"soak/internal/narrate"
-	"soak/internal/podwork"
 	"soak/results/gate"
+	"soak/results/narrate"
 )
 
 // inPods is `soak gate --on kubernetes`, once the entries are checked.
 func (g *gateTask) inPods(f *onFlags, scenarios []*scenario.Scenario) (int, error) {
-	files := make([]podwork.Scenario, len(scenarios))
+	files := make([]pods.Scenario, len(scenarios))
 	for i, s := range scenarios {
 		if s != nil {
-			files[i] = podwork.Scenario{File: scenarioFile(i, s), YAML: s.YAML()}
+			files[i] = pods.Scenario{File: scenarioFile(i, s), YAML: s.YAML()}
 		}
 	}
-	work, err := podwork.NewGate(g.plan, files, g.out)
+	work, err := pods.NewGate(g.plan, files, g.out)
 	if err != nil {
 		return 0, err
 	}
@@ -27,7 +27,7 @@ func (g *gateTask) inPods(f *onFlags, scenarios []*scenario.Scenario) (int, erro
 		return 0, err
 	}
 	for _, j := range g.plan.Jobs() {
-		if why := podwork.Unfit(j); why != "" && j.Number == 1 {
+		if why := pods.Unfit(j); why != "" && j.Number == 1 {
 			g.note("%s on %s runs on this machine, after the pods: %s", j.Entry.Scenario, j.Driver, why)
 		}
 	}

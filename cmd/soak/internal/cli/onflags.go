@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/internal/jobs"
+	"soak/campaign/jobs"
+	"soak/campaign/pods"
 	"soak/internal/kubectl"
-	"soak/internal/podwork"
 	"soak/results"
 )
 
@@ -160,10 +160,10 @@ func jobPodCommand(e *env) *cobra.Command {
 		e.out = defaultOut
 		e.stoppable("stopping")
 		ctx := e.stop.ctx
-		tools := podwork.Tools{Pool: e.newPool, Run: func(words []string, progress io.Writer) (*results.Folder, error) {
+		tools := pods.Tools{Pool: e.newPool, Run: func(words []string, progress io.Writer) (*results.Folder, error) {
 			_, folder, err := e.childRun(ctx, words, killAfter, progress)
 			return folder, err
 		}}
-		return jobs.Serve(ctx, e.getenv, stdout, podwork.Build(), func(p *jobs.Pod) (jobs.Outcome, error) { return podwork.Do(ctx, p, tools) })
+		return jobs.Serve(ctx, e.getenv, stdout, pods.Build(), func(p *jobs.Pod) (jobs.Outcome, error) { return pods.Do(ctx, p, tools) })
 	})
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign"
-	"soak/internal/launch"
 	"soak/results/again"
 	"soak/run"
+	"soak/run/launch"
 )
 
 // replayFlags are what `soak replay` was asked for.

@@ -18,7 +18,7 @@ import (
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/launch"
+	"soak/run/launch"
 )
 
 // drivers start clusters. What auto takes depends on the machine.

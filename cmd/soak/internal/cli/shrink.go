@@ -14,9 +14,9 @@ import (
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/launch"
 	"soak/internal/shell"
 	"soak/run"
+	"soak/run/launch"
 )
 
 func shrinkCommand(e *env) *cobra.Command {

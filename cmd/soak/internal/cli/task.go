@@ -18,9 +18,9 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/cmd/soak/internal/watch"
 	"soak/history"
-	"soak/internal/launch"
 	"soak/results"
 	"soak/run"
+	"soak/run/launch"
 )
 
 // task is what one `soak run` does, once or several times.

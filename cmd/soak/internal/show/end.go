@@ -10,9 +10,9 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/narrate"
 	"soak/internal/shell"
 	"soak/results"
+	"soak/results/narrate"
 	"soak/results/report"
 	"soak/results/words"
 )

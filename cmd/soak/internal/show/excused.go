@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"soak/checkers"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 	"soak/results/words"
 )
 

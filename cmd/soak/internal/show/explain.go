@@ -8,8 +8,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/narrate"
 	"soak/results"
+	"soak/results/narrate"
 	"soak/results/report"
 	"soak/results/words"
 )

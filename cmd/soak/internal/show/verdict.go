@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"soak/checkers"
-	"soak/internal/narrate"
+	"soak/results/narrate"
 	"soak/results/words"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/operror"
-	"soak/internal/workload/attempt"
+	"soak/workloads/attempt"
 	"soak/workloads/gen"
 )
 

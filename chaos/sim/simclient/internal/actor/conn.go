@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/workload/attempt"
+	"soak/workloads/attempt"
 )
 
 // strayLimit is how long the answer to a request that a fault has hit is waited for.

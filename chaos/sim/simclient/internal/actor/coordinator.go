@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/workload/attempt"
-	"soak/internal/workload/groups/script"
-	"soak/internal/workload/position"
+	"soak/workloads/attempt"
+	"soak/workloads/groups/script"
+	"soak/workloads/position"
 	"soak/workloads/protocol"
 )
 

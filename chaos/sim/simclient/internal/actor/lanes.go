@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/operror"
-	"soak/internal/workload/lane"
+	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
 

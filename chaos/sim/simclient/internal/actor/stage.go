@@ -25,7 +25,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/workload/attempt"
+	"soak/workloads/attempt"
 	"soak/workloads/gen"
 )
 

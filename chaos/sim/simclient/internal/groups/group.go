@@ -5,7 +5,7 @@ import (
 
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
-	"soak/internal/workload/groups/script"
+	"soak/workloads/groups/script"
 )
 
 // group is one consumer group. One task at a time changes its members.

@@ -1,5 +1,5 @@
 // Package groups plays the groups workload in the simulator. It follows the same script as
-// internal/workload/groups, and makes the same records. It must not judge.
+// workloads/groups, and makes the same records. It must not judge.
 package groups
 
 import (
@@ -7,8 +7,8 @@ import (
 
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
-	"soak/internal/workload"
-	"soak/internal/workload/groups/script"
+	"soak/workloads/groups/script"
+	"soak/workloads/workload"
 )
 
 // retryAfter is the pause between two tries of the observer. It is shorter than a member's turn, so

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/workload/groups/script"
+	"soak/workloads/groups/script"
 )
 
 // observe fetches the group's offsets from now on, as a monitor of lag does.

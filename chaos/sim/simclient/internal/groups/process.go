@@ -7,7 +7,7 @@ import (
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/chaos/sim/simclient/internal/member"
 	"soak/history"
-	"soak/internal/workload/groups/script"
+	"soak/workloads/groups/script"
 )
 
 // process is an application around one member.

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/workload"
 	"soak/workloads/gen"
+	"soak/workloads/workload"
 )
 
 func rebalanced(all []history.TopicPartition, owned [][]history.TopicPartition, generations []int32, first int) (shares [][]history.TopicPartition) {

@@ -21,8 +21,8 @@ import (
 
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
-	"soak/internal/workload"
 	"soak/workloads/gen"
+	"soak/workloads/workload"
 )
 
 // Config describes a member. All members of a group have the same topics and protocol.

@@ -6,7 +6,7 @@ import (
 
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
-	"soak/internal/workload"
+	"soak/workloads/workload"
 )
 
 // pollWait is how long a poll waits for its fetches. A slower answer is kept for the next poll, so

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/workload"
+	"soak/workloads/workload"
 )
 
 const protocolType = "consumer"

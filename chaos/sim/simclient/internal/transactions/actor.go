@@ -1,5 +1,5 @@
 // Package transactions plays the workload transactions with simulated clients. It has the settings
-// and makes the records of internal/workload/transactions, so the same checkers judge both.
+// and makes the records of workloads/transactions, so the same checkers judge both.
 //
 // The clients must be correct: whatever a checker finds is then the broker's fault.
 package transactions
@@ -7,9 +7,9 @@ package transactions
 import (
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
-	"soak/internal/workload"
-	"soak/internal/workload/transactions"
-	"soak/internal/workload/transactions/script"
+	"soak/workloads/transactions"
+	"soak/workloads/transactions/script"
+	"soak/workloads/workload"
 )
 
 // cast is all clients of the workload.

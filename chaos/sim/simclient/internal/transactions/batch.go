@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/workload/transactions"
 	"soak/workloads/protocol"
+	"soak/workloads/transactions"
 )
 
 // Layout of a record batch, in bytes from its start.

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/workload/transactions"
+	"soak/workloads/transactions"
 )
 
 func TestAConsumerReadsBatchesOfEachCodec(t *testing.T) {

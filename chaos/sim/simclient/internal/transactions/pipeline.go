@@ -7,9 +7,9 @@ import (
 
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
-	"soak/internal/workload"
-	groups "soak/internal/workload/groups/script"
-	"soak/internal/workload/transactions/script"
+	groups "soak/workloads/groups/script"
+	"soak/workloads/transactions/script"
+	"soak/workloads/workload"
 )
 
 // stableFetch is the version of OffsetFetch that has require_stable. It came with the generation

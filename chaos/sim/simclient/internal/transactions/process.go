@@ -9,8 +9,8 @@ import (
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
 	"soak/internal/operror"
-	"soak/internal/workload/transactions/script"
 	"soak/workloads/gen"
+	"soak/workloads/transactions/script"
 )
 
 // identity is a transactional id, which one process after the other has.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/workload/transactions/script"
+	"soak/workloads/transactions/script"
 )
 
 // producer makes one transaction after the other.

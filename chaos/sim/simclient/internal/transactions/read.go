@@ -5,7 +5,7 @@ import (
 
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
-	"soak/internal/workload/transactions/script"
+	"soak/workloads/transactions/script"
 )
 
 // startReader starts a read_committed consumer of all partitions. It has a task for each node, so

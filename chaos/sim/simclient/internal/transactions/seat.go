@@ -8,8 +8,8 @@ import (
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/chaos/sim/simclient/internal/member"
 	"soak/history"
-	"soak/internal/workload/transactions/script"
 	"soak/workloads/protocol"
+	"soak/workloads/transactions/script"
 )
 
 // seat is one place in the pipeline's group, which one process after the other has.

@@ -6,7 +6,7 @@ import (
 
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
-	"soak/internal/workload/transactions/script"
+	"soak/workloads/transactions/script"
 )
 
 // stableWatch is what is known of the last stable offsets.

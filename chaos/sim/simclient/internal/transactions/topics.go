@@ -8,8 +8,8 @@ import (
 
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
-	"soak/internal/workload/transactions/script"
 	"soak/workloads/protocol"
+	"soak/workloads/transactions/script"
 )
 
 // createTopics returns when all partitions have leaders. Faults may begin at once, so it has no

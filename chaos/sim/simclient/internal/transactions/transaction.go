@@ -8,8 +8,8 @@ import (
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
 	"soak/internal/operror"
-	"soak/internal/workload/attempt"
-	"soak/internal/workload/transactions/script"
+	"soak/workloads/attempt"
+	"soak/workloads/transactions/script"
 )
 
 var errCrashed = errors.New("the workload " + operror.ClientCrashed + " the client")

@@ -11,8 +11,8 @@ import (
 	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
 	"soak/internal/operror"
-	"soak/internal/workload/transactions/script"
 	"soak/workloads/protocol"
+	"soak/workloads/transactions/script"
 )
 
 // batchBytes bounds the values of one batch, well below what brokers take.

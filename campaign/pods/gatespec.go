@@ -1,0 +1,162 @@
+package pods
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"soak/campaign/jobs"
+	"soak/checkers"
+	"soak/results"
+	"soak/results/again"
+	"soak/results/gate"
+)
+
+// gateSpec is a gate as its pods get it. With N repetitions in all, unit u is attempt u/N+1 at the
+// one in position u%N of Plan.Jobs.
+type gateSpec struct {
+	Name    string
+	Budget  time.Duration
+	Entries []entrySpec
+}
+
+type entrySpec struct {
+	File, Scenario string // its name and its YAML; "" for an entry that no pod runs
+	Drivers        []string
+	Repetitions    int
+	Seeds          []uint64
+	Bugs           []string
+	Expected       time.Duration
+	Limits         []limit
+}
+
+// limit is a threshold. A pod must know that it crossed one, so that its run is never repeated.
+type limit struct {
+	Measure, Op string
+	Limit       float64
+}
+
+// unitRun is the run of one unit.
+type unitRun struct {
+	*entrySpec
+	driver            string
+	seed              uint64
+	position, attempt int
+}
+
+func (s *gateSpec) repetitions() (n int) {
+	for _, e := range s.Entries {
+		n += len(e.Drivers) * e.Repetitions
+	}
+	return n
+}
+
+// run draws a seed from the salt where the file names none. So every pod of a unit has the same,
+// and so has a command that picks the gate up.
+func (s *gateSpec) run(unit int, salt uint64) unitRun {
+	all := s.repetitions()
+	r := unitRun{position: unit % all, attempt: unit/all + 1}
+	n := r.position
+	for i := range s.Entries {
+		r.entrySpec = &s.Entries[i]
+		if n < len(r.Drivers)*r.Repetitions {
+			break
+		}
+		n -= len(r.Drivers) * r.Repetitions
+	}
+	r.driver = r.Drivers[n/r.Repetitions]
+	r.seed = rand.NewPCG(salt, uint64(unit)).Uint64() >> 11 // every reader of JSON keeps 53 bits
+	if len(r.Seeds) > 0 {
+		r.seed = r.Seeds[n%r.Repetitions]
+	}
+	return r
+}
+
+// runRecord is what a pod says of its run. The run's export goes with it.
+type runRecord struct {
+	Run, Folder       string // id and name; "": there is no verdict
+	Took              time.Duration
+	Sentence          string // of the verdict, or why there is none
+	Violated, Crossed bool
+	Starved           bool // of memory: its verdict is neither believed nor replaced
+}
+
+func (r runRecord) found() bool { return r.Violated || r.Crossed || r.Starved }
+
+const simulated = "sim"
+
+// doRun is a pod's part of a gate.
+func doRun(ctx context.Context, p *jobs.Pod, t Tools) (jobs.Outcome, error) {
+	var s gateSpec
+	if err := json.Unmarshal(p.Spec, &s); err != nil {
+		return "", err
+	}
+	r := s.run(p.Unit, p.Salt)
+	if s.Budget > 0 && time.Since(p.Started)+r.Expected > s.Budget {
+		return jobs.Late, nil
+	}
+	file := "./" + filepath.Base(r.File)
+	if err := os.WriteFile(file, []byte(r.Scenario), 0o644); err != nil {
+		return "", err
+	}
+	// The simulator lets its heap grow to several times what it holds, unless it knows a limit.
+	if r.driver == simulated && p.Memory > 0 {
+		if err := os.Setenv("GOMEMLIMIT", fmt.Sprint(p.Memory/4*3)); err != nil {
+			return "", err
+		}
+	}
+	began := time.Now()
+	folder, err := t.Run(again.Run(nil, []string{file}, r.driver, r.seed, r.Bugs), p)
+	rec, whole := r.record(folder, err, time.Since(began))
+	// A violation on real processes may not show again, so it stands even in a run that was cut off.
+	if ctx.Err() != nil && !whole && (!rec.Violated || r.driver == simulated) {
+		return jobs.Stopped, nil
+	}
+	if p.Starved() {
+		rec = runRecord{Took: rec.Took, Sentence: jobs.OutOfMemory, Starved: true}
+	}
+	outcome := jobs.Clean
+	if rec.found() {
+		outcome = jobs.Found
+	}
+	fmt.Fprintln(p, rec.Sentence)
+	data, err := json.Marshal(rec)
+	switch {
+	case err != nil:
+		return outcome, err
+	case rec.Folder == "":
+		return outcome, p.Send(data)
+	case outcome == jobs.Found: // packing the folder takes time, in which the pod may be killed
+		if err := p.Send(data); err != nil {
+			return outcome, err
+		}
+	}
+	return outcome, p.SendFile(data, func(w io.Writer) error {
+		_, err := results.Export(folder, w)
+		return err
+	})
+}
+
+// record also reports whether the run came to its own end.
+func (r unitRun) record(folder *results.Folder, failed error, took time.Duration) (rec runRecord, whole bool) {
+	if failed != nil {
+		return runRecord{Took: took, Sentence: failed.Error()}, false
+	}
+	d := gate.Read(folder, r.seed, took)
+	if d.Report == nil {
+		return runRecord{Took: took, Sentence: d.Trouble}, false
+	}
+	return runRecord{
+		Run: d.Run.ID, Folder: folder.Name(), Took: took, Sentence: d.Report.Sentence, Violated: d.Report.Outcome == checkers.Violated,
+		Crossed: d.Measures != nil && slices.ContainsFunc(r.Limits, func(l limit) bool {
+			v := d.Measures.Value(l.Measure)
+			return v.Known && !(&gate.Threshold{Op: l.Op, Limit: l.Limit}).Met(v.Value)
+		}),
+	}, d.Run.Interrupted == ""
+}

@@ -1,0 +1,218 @@
+package servers
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"time"
+
+	"soak/campaign/swarm"
+	"soak/chaos/scenario"
+	"soak/results"
+)
+
+// Runner makes the runs.
+type Runner interface {
+	// Survey starts the server once, without faults.
+	Survey() (Survey, error)
+	// Plan is a seed's scenario, and how long it lasts on a server that starts at once.
+	Plan(seed uint64, offers swarm.Offers) (*scenario.Scenario, time.Duration, error)
+	// Run makes one run. After an error the campaign ends, and the run is made again next time.
+	Run(Job) (Result, error)
+	// Tidy removes the files of a seed, but for these run folders.
+	Tidy(seed uint64, keep []string)
+}
+
+// ErrStopped is the error of a Runner whose run was interrupted.
+var ErrStopped = errors.New("the run was interrupted")
+
+// Job is one run.
+type Job struct {
+	Seed     uint64
+	Repeat   int // 0 for a seed's first run
+	Scenario *scenario.Scenario
+	Needs    time.Duration // an estimate
+	// Within is when the run is to be interrupted, because it would overrun the campaign's time by
+	// half of Needs. 0: there is no such time.
+	Within time.Duration
+	// Kept are the folders of the seed's runs that the journal has.
+	Kept []string
+}
+
+// Options of a campaign.
+type Options struct {
+	From   uint64        // the first seed
+	Seeds  uint64        // how many; 0: until Time is over
+	Time   time.Duration // for this call; 0: until all Seeds are done
+	Repeat int           // more runs of the first seed of each group
+	Dir    string        // of the journal
+	Header Header
+
+	Runner   Runner
+	Now      func() time.Time
+	Stopped  func() bool
+	Progress func(t *Tally, last *Result) // after each run; at first with what the journal held, and nil
+}
+
+// Ending is a campaign that has stopped.
+type Ending struct {
+	*Tally
+	// Unfit is the estimate for the next run, if the time that was left did not suffice for it.
+	Unfit time.Duration
+}
+
+// mostBroken is in how many runs in a row the harness may fail. Then the cause is not the seed.
+const mostBroken = 2
+
+// Run makes the runs that the journal lacks, and sums up all within the range of seeds. With an
+// error it returns what was done until then, or nil if the journal could not be opened.
+func Run(o Options) (*Ending, error) {
+	c := &running{Options: o, Ending: Ending{Tally: newTally()}, began: o.Now(), seed: o.From}
+	j, err := openJournal(o.Dir, o.Header, c.resume())
+	if err != nil {
+		return nil, err
+	}
+	c.journal = j
+	o.Progress(c.Tally, nil)
+	for more := true; more && err == nil && !o.Stopped(); {
+		more, err = c.step()
+	}
+	if errors.Is(err, ErrStopped) {
+		err = nil
+	}
+	if err == nil && c.Unfit > 0 && c.AllRuns() == 0 {
+		err = &results.Problem{
+			Msg:  fmt.Sprintf("no run fits into --time %s: the first needs about %s", o.Time, c.Unfit.Round(time.Second)),
+			Hint: "give more time, or shorter runs with --duration",
+		}
+	}
+	return &c.Ending, errors.Join(err, j.file.Close())
+}
+
+// running is a campaign under way.
+type running struct {
+	Options
+	Ending
+	journal  *journal
+	began    time.Time
+	seed     uint64  // none below it is left
+	survey   *Survey // nil until there was one
+	estimate estimator
+	broken   int // runs in a row
+}
+
+func (c *running) inRange(seed uint64) bool {
+	return seed >= c.From && (c.Options.Seeds == 0 || seed-c.From < c.Options.Seeds)
+}
+
+// resume takes the stored entries. It forgets the first failure of the harness with each seed, so
+// that the seed gets another run: the machine may have been repaired.
+func (c *running) resume() func(entry) {
+	forgotten := map[uint64]bool{}
+	return func(e entry) {
+		if r := e.Result; r != nil && r.Outcome == Broken && !forgotten[r.Seed] {
+			forgotten[r.Seed] = true
+			return
+		}
+		c.take(e)
+	}
+}
+
+// take counts an entry of the journal in.
+func (c *running) take(e entry) {
+	if e.Survey != nil {
+		c.survey, c.Release = e.Survey, cmp.Or(c.Release, e.Survey.Release)
+		c.ViolatedSurvey = e.Survey.Violated
+	}
+	if r := e.Result; r != nil {
+		c.estimate.learn(r)
+		if r.judged() { // an upgrade that ended early names only its first release
+			c.Release = cmp.Or(c.Release, r.Release)
+		}
+		if c.inRange(r.Seed) {
+			c.add(r)
+		}
+	}
+}
+
+func (c *running) record(e entry) error {
+	if err := c.journal.add(e); err != nil {
+		return err
+	}
+	c.take(e)
+	return nil
+}
+
+// next chooses a run. Repeats come first: a finding without its frequency is hard to act on.
+func (c *running) next() (j Job, found bool) {
+	for _, g := range c.Groups {
+		if g.Runs <= c.Repeat {
+			return Job{Seed: g.Seed, Repeat: g.Runs}, true
+		}
+	}
+	for len(c.bySeed[c.seed]) > 0 {
+		c.seed++
+	}
+	return Job{Seed: c.seed}, c.inRange(c.seed)
+}
+
+// step makes the next run, or the survey that must come before it.
+func (c *running) step() (more bool, err error) {
+	job, found := c.next()
+	if !found {
+		return false, nil
+	}
+	var offers swarm.Offers
+	if c.survey != nil {
+		offers = c.survey.Offers
+	}
+	plan, expected, err := c.Runner.Plan(job.Seed, offers)
+	if err != nil {
+		return false, fmt.Errorf("the scenario of seed %d: %w", job.Seed, err)
+	}
+	job.Scenario, job.Needs, job.Kept = plan, c.estimate.needs(expected), c.kept(job.Seed)
+	needs, unsurveyed := job.Needs, c.survey == nil && c.Header.Scenario == Drawn
+	if unsurveyed {
+		needs += firstOverrun
+	}
+	left := c.Time - c.Now().Sub(c.began)
+	if c.Time > 0 {
+		job.Within = left + job.Needs/2
+	}
+	switch {
+	case c.Time > 0 && needs > left:
+		c.Unfit = needs
+		return false, nil
+	case unsurveyed:
+		survey, err := c.Runner.Survey()
+		if err != nil {
+			return false, err
+		}
+		return true, c.record(entry{Survey: &survey})
+	}
+	return true, c.run(job, expected)
+}
+
+func (c *running) run(job Job, expected time.Duration) error {
+	began := c.Now()
+	r, err := c.Runner.Run(job)
+	if err != nil {
+		return err
+	}
+	r.Expected, r.Took = expected, c.Now().Sub(began)
+	if c.broken++; r.Outcome != Broken {
+		c.broken = 0
+	}
+	if c.broken >= mostBroken {
+		return fmt.Errorf("the harness failed in %d runs in a row; seed %d: %s", c.broken, job.Seed, r.Gap.What)
+	}
+	if !c.keeps(&r) {
+		r.Folder = ""
+	}
+	if err := c.record(entry{Result: &r}); err != nil {
+		return err
+	}
+	c.Runner.Tidy(job.Seed, c.kept(job.Seed))
+	c.Progress(c.Tally, &r)
+	return nil
+}

@@ -1,0 +1,91 @@
+package servers
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"soak/campaign"
+	"soak/checkers"
+	"soak/history"
+	"soak/results/narrate"
+)
+
+// Outcome is how a run ended.
+type Outcome string
+
+// The outcomes. A run is Broken if the harness failed and nothing was violated.
+const (
+	Held         Outcome = "holds"
+	Violated     Outcome = "violated"
+	Inconclusive Outcome = "inconclusive"
+	Broken       Outcome = "harness-failed"
+)
+
+// Result is what the journal keeps of one run.
+type Result struct {
+	Seed     uint64             `json:"seed"`
+	Outcome  Outcome            `json:"outcome"`
+	Failures []campaign.Failure `json:"failures,omitempty"` // the first of each class, by time
+	Gap      Gap                `json:"gap,omitzero"`       // of a run without a verdict
+	Faults   map[string]int     `json:"faults,omitempty"`   // confirmed ones, by kind
+	Release  string             `json:"release,omitempty"`  // as the server's log says
+	Folder   string             `json:"folder,omitempty"`   // its name; "": it was not kept
+	Expected time.Duration      `json:"expected"`           // by the scenario alone
+	Took     time.Duration      `json:"took"`
+	campaign.Caveats
+}
+
+// Gap is the main reason why a run has no verdict.
+type Gap struct {
+	Checker string `json:"checker"`
+	What    string `json:"what"`
+}
+
+// Judged is the result of a run that has a report.
+func Judged(run *history.Run, report *checkers.Report, faults []history.Fault) Result {
+	r := Result{Seed: run.Seed, Outcome: Held, Faults: map[string]int{}, Caveats: campaign.Judged(run, report).Caveats}
+	if run.Server != nil {
+		r.Release = run.Server.Version
+	}
+	for _, f := range faults {
+		if f.Proven() {
+			r.Faults[f.Kind]++
+		}
+	}
+	switch {
+	case report.Outcome == checkers.Violated:
+		r.Outcome, r.Failures = Violated, failures(run, report)
+	case report.HarnessError != "":
+		r.Outcome, r.Gap = Broken, Gap{campaign.Harness, report.HarnessError}
+	case report.Outcome != checkers.Holds:
+		r.Outcome, r.Gap = Inconclusive, Gap{checkers.Coverage, report.Sentence}
+		if gaps := narrate.Gaps(report); len(gaps) > 0 {
+			r.Gap = Gap{gaps[0].Checkers[0], gaps[0].What}
+		}
+	}
+	return r
+}
+
+// Unjudged is the result of a run that ended without a report.
+func Unjudged(seed uint64, why error) Result {
+	return Result{Seed: seed, Outcome: Broken, Gap: Gap{campaign.Harness, why.Error()}}
+}
+
+// failures are the first violation of each class. Those without an instant come last.
+func failures(run *history.Run, report *checkers.Report) []campaign.Failure {
+	found := slices.DeleteFunc(campaign.Judged(run, report).Failures, func(f campaign.Failure) bool { return f.Checker == campaign.Harness })
+	slices.SortStableFunc(found, func(a, b campaign.Failure) int {
+		if a.At == 0 || b.At == 0 {
+			return cmp.Compare(b.At, a.At)
+		}
+		return cmp.Compare(a.At, b.At)
+	})
+	return found
+}
+
+func (r *Result) has(c campaign.Class) bool {
+	return slices.ContainsFunc(r.Failures, func(f campaign.Failure) bool { return f.Class == c })
+}
+
+func (r *Result) judged() bool { return r.Outcome == Held || r.Outcome == Violated }

@@ -1,0 +1,204 @@
+package servers
+
+import (
+	"regexp"
+	"slices"
+	"time"
+
+	"soak/campaign"
+)
+
+// Group is the seeds whose runs failed in one way: the same checker and kind of violation.
+type Group struct {
+	campaign.Failure        // as the first run showed it
+	Seed             uint64 // of that run; the only seed that is repeated for this group
+	Folder           string // of that run
+
+	// Of that seed's runs: all, those that showed this failure, and those without a verdict.
+	Runs, Shown, Unjudged int
+
+	Seeds  []uint64       // all, in the order of their failures
+	Places map[string]int // seeds by the fault or phase in which they failed
+	Also   map[string]int // seeds by the other checkers that found a violation too
+}
+
+// Reason is the runs that have no verdict for the same reason, numbers aside.
+type Reason struct {
+	Gap     // as the first run gave it
+	Outcome Outcome
+	Seed    uint64 // of that run
+	Folder  string
+	Runs    int
+}
+
+// Tally sums up results.
+type Tally struct {
+	Release       string          // of the server; "": its log does not say
+	Seeds, Failed int             // done; those with a violation in any of their runs
+	Runs          map[Outcome]int // with repeats
+	Took          time.Duration   // of all runs
+	Faults        map[string]int  // confirmed, by kind
+	Groups        []*Group        // in the order in which they were found
+	Reasons       []*Reason       // likewise
+
+	ViolatedSurvey string // see Survey.Violated
+
+	bySeed map[uint64][]*Result
+	seen   map[campaign.Class]bool
+}
+
+func newTally() *Tally {
+	return &Tally{Runs: map[Outcome]int{}, Faults: map[string]int{}, bySeed: map[uint64][]*Result{}, seen: map[campaign.Class]bool{}}
+}
+
+// Judged reports whether any run has a verdict. Without one, the campaign proves nothing.
+func (t *Tally) Judged() bool { return t.Runs[Held]+t.Runs[Violated] > 0 }
+
+// Outcomes count the seeds. Of a seed's runs, a violated one counts before one that held, and that
+// before one without a verdict.
+func (t *Tally) Outcomes() (o campaign.Outcomes) {
+	for _, runs := range t.bySeed {
+		with := func(outcome Outcome) int {
+			return slices.IndexFunc(runs, func(r *Result) bool { return r.Outcome == outcome })
+		}
+		counted := runs[len(runs)-1]
+		switch violated, held := with(Violated), with(Held); {
+		case violated >= 0:
+			o.Violated, counted = o.Violated+1, runs[violated]
+		case held >= 0:
+			o.Holds, counted = o.Holds+1, runs[held]
+		default:
+			o.Inconclusive++
+		}
+		o.Note(counted.Caveats)
+	}
+	return o
+}
+
+// AllRuns counts the runs, with repeats.
+func (t *Tally) AllRuns() int { return sum(t.Runs) }
+
+// AllFaults counts the confirmed faults.
+func (t *Tally) AllFaults() int { return sum(t.Faults) }
+
+func sum[K comparable](counts map[K]int) (all int) {
+	for _, n := range counts {
+		all += n
+	}
+	return all
+}
+
+func (t *Tally) add(r *Result) {
+	before := t.bySeed[r.Seed]
+	if len(before) == 0 {
+		t.Seeds++
+	}
+	t.bySeed[r.Seed] = append(before, r)
+	t.Runs[r.Outcome]++
+	t.Took += r.Took
+	for kind, n := range r.Faults {
+		t.Faults[kind] += n
+	}
+	if r.Outcome == Violated && !slices.ContainsFunc(before, func(b *Result) bool { return b.Outcome == Violated }) {
+		t.Failed++
+	}
+	if len(r.Failures) > 0 {
+		t.group(r)
+	}
+	if !r.judged() {
+		t.explain(r)
+	}
+	for _, g := range t.Groups {
+		if g.Seed == r.Seed {
+			g.count(t.bySeed[r.Seed])
+		}
+	}
+}
+
+// group counts a failed run under one of its violations. One bug breaks several guarantees, so
+// mostly that is the earliest. A class that no run has shown yet comes first: a frequent bug must
+// not hide a new one.
+func (t *Tally) group(r *Result) {
+	i := slices.IndexFunc(r.Failures, func(f campaign.Failure) bool { return !t.seen[f.Class] })
+	if i < 0 {
+		i = slices.IndexFunc(r.Failures, func(f campaign.Failure) bool { return t.groupOf(f.Class) != nil })
+	}
+	lead := r.Failures[max(i, 0)]
+	for _, f := range r.Failures {
+		t.seen[f.Class] = true
+	}
+	g := t.groupOf(lead.Class)
+	if g == nil {
+		g = &Group{Failure: lead, Seed: r.Seed, Folder: r.Folder, Places: map[string]int{}, Also: map[string]int{}}
+		t.Groups = append(t.Groups, g)
+	}
+	if slices.Contains(g.Seeds, r.Seed) {
+		return
+	}
+	g.Seeds = append(g.Seeds, r.Seed)
+	g.Places[lead.Place]++
+	counted := map[string]bool{lead.Checker: true}
+	for _, f := range r.Failures {
+		if !counted[f.Checker] {
+			counted[f.Checker] = true
+			g.Also[f.Checker]++
+		}
+	}
+}
+
+func (t *Tally) groupOf(c campaign.Class) *Group {
+	if i := slices.IndexFunc(t.Groups, func(g *Group) bool { return g.Class == c }); i >= 0 {
+		return t.Groups[i]
+	}
+	return nil
+}
+
+func (g *Group) count(runs []*Result) {
+	g.Runs, g.Shown, g.Unjudged = len(runs), 0, 0
+	for _, r := range runs {
+		if r.has(g.Class) {
+			g.Shown++
+		} else if !r.judged() {
+			g.Unjudged++
+		}
+	}
+}
+
+func (t *Tally) explain(r *Result) {
+	reason := t.reasonOf(r.Gap)
+	if reason == nil {
+		reason = &Reason{Gap: r.Gap, Outcome: r.Outcome, Seed: r.Seed, Folder: r.Folder}
+		t.Reasons = append(t.Reasons, reason)
+	}
+	reason.Runs++
+}
+
+var numbers = regexp.MustCompile(`[0-9][0-9.,]*`)
+
+func (t *Tally) reasonOf(gap Gap) *Reason {
+	words := numbers.ReplaceAllString(gap.What, "N")
+	for _, r := range t.Reasons {
+		if r.Checker == gap.Checker && numbers.ReplaceAllString(r.What, "N") == words {
+			return r
+		}
+	}
+	return nil
+}
+
+// mostReasonsKept bounds the folders of runs without a verdict.
+const mostReasonsKept = 12
+
+// keeps reports whether a run's folder stays: each violated one, and the first of each reason.
+func (t *Tally) keeps(r *Result) bool {
+	return r.Outcome == Violated || !r.judged() && t.reasonOf(r.Gap) == nil && len(t.Reasons) < mostReasonsKept
+}
+
+// kept lists the folders of a seed that stay.
+func (t *Tally) kept(seed uint64) (folders []string) {
+	for _, r := range t.bySeed[seed] {
+		if r.Folder != "" {
+			folders = append(folders, r.Folder)
+		}
+	}
+	return folders
+}

@@ -1,0 +1,36 @@
+package requests
+
+import (
+	"fmt"
+
+	"soak/chaos"
+)
+
+// Hits is the evidence of a fault in effect: "3 EndTxn requests held back".
+func Hits(s chaos.Spec, n int64) string {
+	what, done := "request", "dropped"
+	switch s.Kind {
+	case chaos.RequestLate:
+		done = "held back"
+	case chaos.AnswerDrop:
+		what = "answer"
+	case chaos.RequestDelay:
+		done = "delayed"
+	case chaos.AnswerDelay:
+		what, done = "answer", "delayed"
+	}
+	if n != 1 {
+		what += "s"
+	}
+	return fmt.Sprintf("%d %s %s %s", n, s.Request, what, done)
+}
+
+// Ended is the evidence of a fault's end, with its count.
+func Ended(s chaos.Spec, hit, answered int64) (what string, count int64) {
+	what = "requests pass again; " + Hits(s, hit) + " in all"
+	if s.Kind != chaos.RequestLate {
+		return what, hit
+	}
+	// Coverage asks for one answer: a request that no broker got was only dropped.
+	return what + fmt.Sprintf(", and brokers answered %d of them", answered), answered
+}

@@ -1,0 +1,34 @@
+package histogram_test
+
+import (
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"soak/results/internal/histogram"
+)
+
+func TestQuantilesAreWithinHalfAPercent(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		values := rapid.SliceOfN(rapid.Int64Range(1000, int64(time.Hour)), 1, 200).Draw(t, "values")
+		q := rapid.Float64Range(0, 1).Draw(t, "q")
+		var h histogram.Histogram
+		for i, v := range values {
+			var one histogram.Histogram
+			one.Add(v)
+			if i%3 == 0 {
+				h.Merge(&one)
+			} else {
+				h.Add(v)
+			}
+		}
+		slices.Sort(values)
+		want := float64(values[max(1, int(math.Ceil(q*float64(len(values)))))-1])
+		if got := float64(h.Quantile(q)); math.Abs(got-want) > 0.0051*want {
+			t.Fatalf("quantile %g is %g, want %g", q, got, want)
+		}
+	})
+}

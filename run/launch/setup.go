@@ -1,0 +1,92 @@
+package launch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"soak/broker/bugs"
+	"soak/chaos"
+	"soak/chaos/docker"
+	"soak/chaos/profiles"
+	"soak/chaos/scenario"
+	"soak/history"
+	"soak/results"
+	"soak/run"
+	"soak/workloads/coordinator"
+)
+
+// Setup is a request whose files have been read. Place completes it.
+type Setup struct {
+	Request                     // after Place, with the chosen Driver and Image
+	Scenario *scenario.Scenario // resolved, but not drawn
+	Why      string             // that driver
+	Notes    []string           // how the scenario was adapted
+
+	Getenv func(string) string
+	Logf   func(format string, args ...any)
+
+	server   *chaos.Profile  // nil: the reference broker
+	called   *history.Server // the same in the run's description
+	settings *profiles.Laid  // nil: the user has none
+}
+
+// Place chooses the driver, adapts the scenario to it and to the server, and refuses what cannot
+// run on this machine.
+func (s *Setup) Place(ctx context.Context) (err error) {
+	s.Scenario = s.Scenario.OneByOne(s.Back)
+	if s.Profile != "" {
+		if err := s.useProfile(ctx); err != nil {
+			return err
+		}
+		return Carries(s.Driver, s.Scenario)
+	}
+	for _, b := range bugs.Catalogue {
+		if why := run.CannotShow(b, s.Scenario); why != "" && slices.Contains(s.Bugs, b.Name) {
+			s.Notes = append(s.Notes, fmt.Sprintf("this scenario cannot show the injected bug %s: %s", b.Name, why))
+		}
+	}
+	s.leaveSettingsOut("the reference broker")
+	if s.Scenario.Mix.MovesBeside() {
+		s.Notes = append(s.Notes, "reassign is left out of the mix: "+chaos.NoMoves)
+		s.Scenario.LeftOut.Kinds = append(s.Scenario.LeftOut.Kinds, chaos.Reassign)
+	}
+	s.leaveThresholdsOut(chaos.Settings{})
+	if s.Driver, s.Why, err = ChooseDriver(ctx, s.Driver, s.Image, s.Getenv, docker.Available); err != nil {
+		return err
+	}
+	return Runnable(ctx, s.Driver, s.Scenario, s.Logf)
+}
+
+// Options describe one run of a placed setup.
+func (s *Setup) Options(seed uint64) run.Options {
+	o := run.Options{
+		Seed: seed, Driver: s.Driver, Why: s.Why, Bugs: s.Bugs, Image: s.Image,
+		Server: s.server, Called: s.called, Notes: slices.Clone(s.Notes),
+	}
+	s.draw(&o)
+	if s.settings != nil {
+		o.Laid = s.settings.Text()
+	}
+	return o
+}
+
+// Refused adds advice to the error of a server that did not start for a reason that the user can
+// change. It is nil for any other error.
+func (s *Setup) Refused(err error) error {
+	if refused, is := errors.AsType[*chaos.SettingsError](err); is {
+		hint := "the profile's files, or the values of --set, must fit this release"
+		if s.Config != "" {
+			hint = "change " + s.Config + ", or take a release that knows the setting"
+		}
+		return problem(refused.Error(), hint)
+	}
+	if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
+		return problem(refusal.Why, refusal.Hint)
+	}
+	if err == nil || s.server == nil || s.server.HintFor(err) == "" {
+		return nil
+	}
+	return &results.Problem{Msg: "the nodes cannot start", Err: err, Hint: s.server.HintFor(err)}
+}

@@ -1,0 +1,147 @@
+package coordinator
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/workloads/workload"
+)
+
+const retryAfter = 200 * time.Millisecond
+
+// Await returns once a coordinator of each feature works. For that, Kafka creates its internal
+// topics, and keeps one transactional id until it expires. If a coordinator cannot work, or does
+// not within the time, the error is a *Refusal.
+func (p Probe) Await(ctx context.Context, within time.Duration) error {
+	for _, need := range p.Needs { // all of them, before a topic is created for one
+		if err := p.enoughBrokers(ctx, need); err != nil {
+			return err
+		}
+	}
+	for _, need := range p.Needs {
+		if err := p.await(ctx, need, within); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p Probe) await(ctx context.Context, need workload.Feature, within time.Duration) error {
+	wait, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	var last error
+	for wait.Err() == nil {
+		err := p.try(wait, need)
+		refused, answered := errors.AsType[*kerr.Error](err)
+		switch {
+		case err == nil:
+			return nil
+		case denied(err):
+			return &Refusal{Why: fmt.Sprintf("the user may not use %s: %s", need, refused.Message), Hint: permissionsHint}
+		case answered && !refused.Retriable && refused != kerr.ConcurrentTransactions && refused != kerr.UnknownServerError:
+			return &Refusal{
+				Why:  fmt.Sprintf("the server refuses %s, which the scenario needs: %s", need, refused.Message),
+				Hint: "switch them on in the brokers' settings, or choose another scenario",
+			}
+		case answered || last == nil: // an answer says more than the end of the wait
+			last = err
+		}
+		select {
+		case <-wait.Done():
+		case <-time.After(retryAfter):
+		}
+	}
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	f := features[need]
+	return &Refusal{
+		Why:  fmt.Sprintf("the server has no working coordinator of %s after %v: %v", need, within, last),
+		Hint: fmt.Sprintf("check that %s are switched on, that %s is at most the number of brokers, and that %s takes writes", need, f.replicas, f.topic),
+	}
+}
+
+// try has the coordinator answer one request.
+func (p Probe) try(ctx context.Context, need workload.Feature) error {
+	node, err := p.find(ctx, need)
+	if err != nil {
+		return err
+	}
+	var req kmsg.Request = p.heartbeat()
+	if need == workload.Transactions {
+		begin := kmsg.NewPtrInitProducerIDRequest()
+		begin.TransactionalID, begin.TransactionTimeoutMillis = new(p.name()), 1000
+		req = begin
+	}
+	resp, err := ask(ctx, p.Client.Broker(int(node)), req)
+	if err != nil {
+		return err
+	}
+	if err = errorOf(resp); errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.GroupIDNotFound) {
+		return nil
+	}
+	return err
+}
+
+func (p Probe) find(ctx context.Context, need workload.Feature) (node int32, err error) {
+	req := kmsg.NewPtrFindCoordinatorRequest()
+	req.CoordinatorType, req.CoordinatorKey, req.CoordinatorKeys = features[need].keyType, p.name(), []string{p.name()}
+	answer, err := p.anyBroker(ctx, req)
+	if err != nil {
+		return 0, err
+	}
+	resp := answer.(*kmsg.FindCoordinatorResponse)
+	if len(resp.Coordinators) > 0 { // since version 4
+		return resp.Coordinators[0].NodeID, kerr.ErrorForCode(resp.Coordinators[0].ErrorCode)
+	}
+	return resp.NodeID, kerr.ErrorForCode(resp.ErrorCode)
+}
+
+// enoughBrokers spares the wait for a topic that Kafka cannot create: FindCoordinator never says
+// why it fails. Where the topic or the setting cannot be seen, the wait decides.
+func (p Probe) enoughBrokers(ctx context.Context, need workload.Feature) error {
+	f := features[need]
+	meta, err := p.metadata(ctx, need)
+	if err != nil || len(meta.Brokers) == 0 || len(meta.Topics) != 1 || meta.Topics[0].ErrorCode != kerr.UnknownTopicOrPartition.Code {
+		return nil
+	}
+	least := 0 // any broker may be the one that has the topic created
+	for i, b := range meta.Brokers {
+		if n := p.setting(ctx, b.NodeID, f.replicas); i == 0 || n < least {
+			least = n
+		}
+		if least <= len(meta.Brokers) {
+			return nil
+		}
+	}
+	return &Refusal{
+		Why:  fmt.Sprintf("the server cannot coordinate %s: %s needs %d brokers, and the cluster has %d", need, f.topic, least, len(meta.Brokers)),
+		Hint: "start more brokers, or lower their " + f.replicas,
+	}
+}
+
+// setting is a number in a broker's settings, 0 if it cannot be read.
+func (p Probe) setting(ctx context.Context, broker int32, name string) (n int) {
+	req := kmsg.NewPtrDescribeConfigsRequest()
+	req.Resources = []kmsg.DescribeConfigsRequestResource{{
+		ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(broker)), ConfigNames: []string{name},
+	}}
+	resp, err := ask(ctx, p.Client.Broker(int(broker)), req)
+	if err != nil {
+		return 0
+	}
+	for _, r := range resp.(*kmsg.DescribeConfigsResponse).Resources {
+		for _, c := range r.Configs {
+			if c.Name == name && c.Value != nil {
+				n, _ = strconv.Atoi(*c.Value)
+			}
+		}
+	}
+	return n
+}

@@ -1,0 +1,74 @@
+// Package coordinator finds out, before a run's load begins, whether a server can coordinate the
+// consumer groups and transactions that the workloads need. What makes runs call
+// it.
+//
+//	err := coordinator.Offered("the cluster", needs, knows)  // sends nothing
+//	err = probe.Permitted(ctx)                               // changes nothing
+//	err = probe.Await(ctx, time.Minute)                      // Kafka creates its internal topics
+//
+// It must not judge: a server that it refuses has no verdict.
+package coordinator
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/workloads/workload"
+)
+
+// Refusal says why a run cannot begin on a server. The user can change that.
+type Refusal struct {
+	Why  string
+	Hint string
+}
+
+func (r *Refusal) Error() string { return r.Why }
+
+// feature is how Kafka provides a workload.Feature.
+type feature struct {
+	requests []kmsg.Key
+	keyType  int8   // in FindCoordinator
+	topic    string // in which the coordinators keep their state
+	replicas string // the brokers' setting for that topic
+}
+
+var features = map[workload.Feature]feature{
+	workload.Groups: {
+		requests: []kmsg.Key{kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.OffsetCommit, kmsg.OffsetFetch},
+		keyType:  0, topic: "__consumer_offsets", replicas: "offsets.topic.replication.factor",
+	},
+	workload.Transactions: {
+		requests: []kmsg.Key{kmsg.FindCoordinator, kmsg.InitProducerID, kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.TxnOffsetCommit, kmsg.EndTxn},
+		keyType:  1, topic: "__transaction_state", replicas: "transaction.state.log.replication.factor",
+	},
+}
+
+// Needs lists what workloads need of a server, each once.
+func Needs(active []workload.Configured) []workload.Feature {
+	var needs []workload.Feature
+	for _, c := range active {
+		needs = append(needs, c.Requires()...)
+	}
+	slices.Sort(needs)
+	return slices.Compact(needs)
+}
+
+// Offered returns a *Refusal if a server does not know the requests of a feature.
+func Offered(server string, needs []workload.Feature, knows func(kmsg.Key) bool) error {
+	var lacks, unknown []string
+	for _, need := range needs {
+		if i := slices.IndexFunc(features[need].requests, func(k kmsg.Key) bool { return !knows(k) }); i >= 0 {
+			lacks, unknown = append(lacks, string(need)), append(unknown, features[need].requests[i].Name())
+		}
+	}
+	if lacks == nil {
+		return nil
+	}
+	return &Refusal{
+		Why:  fmt.Sprintf("%s has no %s, which the scenario needs: it does not know %s", server, strings.Join(lacks, " and no "), strings.Join(slices.Compact(unknown), " or ")),
+		Hint: "run the scenario on a server that has them, as the reference broker and --profile kafka do; or choose another scenario",
+	}
+}

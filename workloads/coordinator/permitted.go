@@ -1,0 +1,79 @@
+package coordinator
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientprotocol"
+	"soak/workloads/workload"
+)
+
+const permissionsHint = "allow that for the prefix soak-; docs/connecting.md has the commands"
+
+// Permitted returns a *Refusal that names each permission that the user lacks. Without deleting,
+// groups may stay. It changes nothing: a broker checks permissions first, even if it is not the
+// coordinator. Any other answer, or none, is left to Await.
+func (p Probe) Permitted(ctx context.Context, deleting bool) error {
+	groups, transactions := slices.Contains(p.Needs, workload.Groups), slices.Contains(p.Needs, workload.Transactions)
+	remove := kmsg.NewPtrDeleteGroupsRequest()
+	remove.Groups = []string{p.name()}
+	end := kmsg.NewPtrEndTxnRequest()
+	end.TransactionalID = p.name()
+	settings := kmsg.NewPtrDescribeConfigsRequest()
+	settings.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: p.name()}}
+
+	var lacks []string
+	for _, try := range []struct {
+		needed     bool
+		permission string
+		req        kmsg.Request
+	}{
+		{groups, "Read on groups", p.heartbeat()},
+		{groups && deleting, "Delete on groups", remove},
+		{transactions, "Write on transactional ids", olderEndTxn{end}},
+		{transactions, "DescribeConfigs on topics", settings}, // to make further topics like the first
+	} {
+		if !try.needed {
+			continue
+		}
+		if resp, err := p.anyBroker(ctx, try.req); err == nil && denied(errorOf(resp)) {
+			lacks = append(lacks, try.permission)
+		}
+	}
+	if lacks == nil {
+		return ctx.Err()
+	}
+	return &Refusal{Why: "the scenario needs permissions that the user lacks: " + strings.Join(lacks, ", "), Hint: permissionsHint}
+}
+
+// olderEndTxn is sent in a version that suits every transaction.version.
+type olderEndTxn struct{ *kmsg.EndTxnRequest }
+
+// MaxVersion is what franz-go asks for first.
+func (olderEndTxn) MaxVersion() int16 { return clientprotocol.OlderEndTxn }
+
+// errorOf is the error in the answer to a probe.
+func errorOf(resp kmsg.Response) error {
+	var code int16
+	switch resp := resp.(type) {
+	case *kmsg.HeartbeatResponse:
+		code = resp.ErrorCode
+	case *kmsg.EndTxnResponse:
+		code = resp.ErrorCode
+	case *kmsg.InitProducerIDResponse:
+		code = resp.ErrorCode
+	case *kmsg.DeleteGroupsResponse:
+		for _, g := range resp.Groups {
+			code = g.ErrorCode
+		}
+	case *kmsg.DescribeConfigsResponse:
+		for _, r := range resp.Resources {
+			code = r.ErrorCode
+		}
+	}
+	return kerr.ErrorForCode(code)
+}

@@ -1,0 +1,143 @@
+package coordinator
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+
+	"soak/internal/clientprotocol"
+	"soak/workloads/workload"
+)
+
+// Probe asks a running server.
+type Probe struct {
+	Client *kgo.Client
+	Needs  []workload.Feature
+	Prefix string // of the run's groups and transactional ids
+}
+
+// answerWithin bounds one request, so that a broker that stands still does not use up all time.
+const answerWithin = 10 * time.Second
+
+// name is a group that never exists, and a transactional id without any transaction.
+func (p Probe) name() string { return p.Prefix + "probe" }
+
+// anyBroker sends a request to one broker, and not to the coordinator that franz-go would look for.
+// It tries the next broker if there is no answer.
+func (p Probe) anyBroker(ctx context.Context, req kmsg.Request) (resp kmsg.Response, err error) {
+	for _, b := range p.Client.SeedBrokers() {
+		if resp, err = ask(ctx, b, req); err == nil {
+			break
+		}
+	}
+	return resp, err
+}
+
+func ask(ctx context.Context, b *kgo.Broker, req kmsg.Request) (kmsg.Response, error) {
+	ctx, cancel := context.WithTimeout(ctx, answerWithin)
+	defer cancel()
+	return b.Request(ctx, req)
+}
+
+// Offered returns a *Refusal if the server does not know the requests of a feature.
+func (p Probe) Offered(ctx context.Context, server string) error {
+	resp, err := p.versions(ctx, server)
+	if err != nil {
+		return err
+	}
+	versions := kversion.FromApiVersionsResponse(resp)
+	return Offered(server, p.Needs, func(key kmsg.Key) bool { return versions.HasKey(int16(key)) })
+}
+
+// Tearable ends the refusal of Untearable.
+const Tearable = "is spoken to in the older transaction protocol, where a pause can tear a transaction (KAFKA-17754)"
+
+// Untearable returns a *Refusal if transactions are needed, and server or client speaks only
+// the older protocol. Any fault that delays a request may then tear one (KAFKA-17754).
+func (p Probe) Untearable(ctx context.Context, server string) error {
+	if !slices.Contains(p.Needs, workload.Transactions) {
+		return nil
+	}
+	resp, err := p.versions(ctx, server)
+	if err != nil {
+		return err
+	}
+	newest, _ := kversion.FromApiVersionsResponse(resp).LookupMaxKeyVersion(int16(kmsg.EndTxn))
+	if limit, ok := p.Client.OptValue(kgo.MaxVersions).(*kversion.Versions); ok && limit != nil {
+		allowed, _ := limit.LookupMaxKeyVersion(int16(kmsg.EndTxn))
+		newest = min(newest, allowed)
+	}
+	if newest <= clientprotocol.OlderEndTxn || !clientprotocol.CurrentFinalized(resp) {
+		return &Refusal{Why: server + " " + Tearable}
+	}
+	return nil
+}
+
+func (p Probe) versions(ctx context.Context, server string) (*kmsg.ApiVersionsResponse, error) {
+	req := kmsg.NewPtrApiVersionsRequest()
+	req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1"
+	resp, err := p.anyBroker(ctx, req)
+	if err == nil {
+		err = kerr.ErrorForCode(resp.(*kmsg.ApiVersionsResponse).ErrorCode)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("asking which requests %s knows: %w", server, err)
+	}
+	return resp.(*kmsg.ApiVersionsResponse), nil
+}
+
+// Topics are the internal topics that Await may have Kafka create. Missing ones do not exist yet.
+// Of hidden ones that is not known.
+func (p Probe) Topics(ctx context.Context) (missing, hidden []string, err error) {
+	if len(p.Needs) == 0 {
+		return nil, nil, nil
+	}
+	resp, err := p.metadata(ctx, p.Needs...)
+	if err != nil {
+		return nil, nil, fmt.Errorf("looking for the topics of the coordinators: %w", err)
+	}
+	for _, t := range resp.Topics {
+		switch {
+		case t.Topic == nil:
+		case t.ErrorCode == kerr.UnknownTopicOrPartition.Code:
+			missing = append(missing, *t.Topic)
+		case t.ErrorCode == kerr.TopicAuthorizationFailed.Code:
+			hidden = append(hidden, *t.Topic)
+		}
+	}
+	slices.Sort(missing)
+	slices.Sort(hidden)
+	return missing, hidden, nil
+}
+
+func (p Probe) metadata(ctx context.Context, of ...workload.Feature) (*kmsg.MetadataResponse, error) {
+	req := kmsg.NewPtrMetadataRequest()
+	req.AllowAutoTopicCreation = false
+	for _, need := range of {
+		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: new(features[need].topic)})
+	}
+	resp, err := p.anyBroker(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	return resp.(*kmsg.MetadataResponse), nil
+}
+
+// heartbeat needs Read on the group. A working coordinator answers that it knows no such member.
+func (p Probe) heartbeat() *kmsg.HeartbeatRequest {
+	req := kmsg.NewPtrHeartbeatRequest()
+	req.Group, req.MemberID = p.name(), "nobody"
+	return req
+}
+
+func denied(err error) bool {
+	return errors.Is(err, kerr.GroupAuthorizationFailed) || errors.Is(err, kerr.TransactionalIDAuthorizationFailed) ||
+		errors.Is(err, kerr.TopicAuthorizationFailed) || errors.Is(err, kerr.ClusterAuthorizationFailed)
+}

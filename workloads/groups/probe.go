@@ -1,0 +1,133 @@
+package groups
+
+import (
+	"context"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+
+	"soak/workloads/groups/script"
+	"soak/workloads/workload"
+)
+
+const (
+	// stranger is a member id that no group knows, so a request with it changes nothing.
+	stranger = "soak-probe"
+	// usualSession is Kafka's default for KIP-848.
+	usualSession = 45 * time.Second
+	retryAfter   = 200 * time.Millisecond
+)
+
+// insist repeats a question until it returns an error code that a retry would not change.
+func insist(ctx context.Context, ask func(context.Context) (code int16, err error)) (int16, error) {
+	for {
+		code, err := ask(ctx)
+		if err == nil && !kerr.IsRetriable(kerr.ErrorForCode(code)) {
+			return code, nil
+		}
+		if !workload.Sleep(ctx, retryAfter) {
+			return 0, ctx.Err()
+		}
+	}
+}
+
+// classicSession returns the wanted session if the coordinator takes it. Otherwise it returns the
+// next longer one in whole seconds, else the next shorter one, else 0. It asks by JoinGroup,
+// because reading a broker's settings needs a further permission.
+func classicSession(ctx context.Context, client kmsg.Requestor, group string, wanted time.Duration) (time.Duration, error) {
+	sessions := []time.Duration{wanted}
+	for s := wanted.Truncate(time.Second) + time.Second; s <= script.LongestSession; s += time.Second {
+		sessions = append(sessions, s)
+	}
+	for s := (wanted - 1).Truncate(time.Second); s > 0; s -= time.Second {
+		sessions = append(sessions, s)
+	}
+	for _, session := range sessions {
+		code, err := insist(ctx, func(ctx context.Context) (int16, error) {
+			req := kmsg.NewPtrJoinGroupRequest()
+			req.Group, req.MemberID, req.ProtocolType = group, stranger, "consumer"
+			req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(session.Milliseconds()), int32(askWithin.Milliseconds())
+			req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: new(kmsg.ConsumerMemberMetadata).AppendTo(nil)}}
+			resp, err := req.RequestWith(ctx, client)
+			if err != nil {
+				return 0, err
+			}
+			return resp.ErrorCode, nil
+		})
+		if err != nil || code != kerr.InvalidSessionTimeout.Code {
+			return session, err
+		}
+	}
+	return 0, nil
+}
+
+// stableHeartbeat is the version of ConsumerGroupHeartbeat from which franz-go uses KIP-848.
+// Without it, the library silently makes a classic group.
+const stableHeartbeat = 1
+
+// limited reports whether the client's own limit of versions rules KIP-848 out.
+func limited(client *kgo.Client) bool {
+	limit, _ := client.OptValue(kgo.MaxVersions).(*kversion.Versions)
+	if limit == nil {
+		return false
+	}
+	version, ok := limit.LookupMaxKeyVersion(int16(kmsg.ConsumerGroupHeartbeat))
+	return !ok || version < stableHeartbeat
+}
+
+// lacksKIP848 says why the server cannot have such a group, "" if it can.
+func lacksKIP848(ctx context.Context, client kmsg.Requestor, group string) (why string, err error) {
+	var version int16
+	_, err = insist(ctx, func(ctx context.Context) (int16, error) {
+		req := kmsg.NewPtrApiVersionsRequest()
+		req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1"
+		resp, err := req.RequestWith(ctx, client)
+		if err != nil {
+			return 0, err
+		}
+		version, _ = kversion.FromApiVersionsResponse(resp).LookupMaxKeyVersion(int16(kmsg.ConsumerGroupHeartbeat))
+		return resp.ErrorCode, nil
+	})
+	if err != nil || version < stableHeartbeat {
+		return "the server lacks this protocol, which came with Kafka 4.0", err
+	}
+	code, err := insist(ctx, func(ctx context.Context) (int16, error) {
+		req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
+		req.Group, req.MemberID, req.MemberEpoch = group, stranger, -1 // it leaves
+		resp, err := req.RequestWith(ctx, client)
+		if err != nil {
+			return 0, err
+		}
+		return resp.ErrorCode, nil
+	})
+	if code == kerr.UnsupportedVersion.Code {
+		return "the server has switched this protocol off, by group.version or group.coordinator.rebalance.protocols", nil
+	}
+	return "", err
+}
+
+// serverSession reads the session of a KIP-848 group. Without permission it is not known.
+func serverSession(ctx context.Context, client kmsg.Requestor, group string) (session time.Duration, known bool) {
+	const name = "consumer.session.timeout.ms"
+	req := kmsg.NewPtrDescribeConfigsRequest()
+	req.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: group, ConfigNames: []string{name}}}
+	resp, err := req.RequestWith(ctx, client)
+	if err != nil {
+		return usualSession, false
+	}
+	for _, r := range resp.Resources {
+		for _, c := range r.Configs {
+			if c.Name != name || c.Value == nil {
+				continue
+			}
+			if ms, err := strconv.ParseInt(*c.Value, 10, 32); err == nil && ms >= 1000 {
+				return time.Duration(ms) * time.Millisecond, true
+			}
+		}
+	}
+	return usualSession, false
+}

@@ -1,0 +1,69 @@
+package wire
+
+import (
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/clientprotocol"
+	"soak/internal/tap"
+	"soak/workloads/attempt"
+)
+
+// observe decodes a request and its answer for the line's log.
+func (l *Line) observe(r *tap.Request) func(tap.Answer) {
+	if r.Key == int16(kmsg.ApiVersions) {
+		return l.observeVersions(r.Version)
+	}
+	if !attempt.Observed(r.Key) {
+		return nil
+	}
+	req := kmsg.RequestForKey(r.Key)
+	req.SetVersion(r.Version)
+	if !decode(req, r.Rest) {
+		return nil // no broker reads it either
+	}
+	addr, invoke := r.Addr, l.site.env.Now()
+	end := l.Sent(invoke, req)
+	return func(a tap.Answer) {
+		e := attempt.Ending{At: l.site.env.Now(), Node: l.site.node(addr), Fate: a.Fate}
+		if a.Fate == history.FateLate {
+			e.Delivered = invoke + int64(a.Late)
+		}
+		if resp := req.ResponseKind(); a.Rest != nil && decode(resp, a.Rest) {
+			e.Answer = resp
+		}
+		if m, ok := e.Answer.(*kmsg.MetadataResponse); ok {
+			l.site.learn(m)
+		}
+		end(e)
+	}
+}
+
+// observeVersions learns the transaction protocol from the answer that begins each connection.
+func (l *Line) observeVersions(version int16) func(tap.Answer) {
+	return func(a tap.Answer) {
+		resp := kmsg.NewPtrApiVersionsResponse()
+		resp.Version = version
+		if resp.ReadFrom(a.Rest) == nil && resp.ErrorCode == 0 { // its header never has tags
+			l.current.Store(clientprotocol.CurrentFinalized(resp))
+		}
+	}
+}
+
+type message interface {
+	IsFlexible() bool
+	ReadFrom([]byte) error
+}
+
+// decode reads what follows the fixed part of a header.
+func decode(m message, rest []byte) bool {
+	b := kbin.Reader{Src: rest}
+	if m.IsFlexible() {
+		for n := b.Uvarint(); n > 0 && b.Ok(); n-- {
+			b.Uvarint()
+			b.Span(int(b.Uvarint()))
+		}
+	}
+	return b.Ok() && m.ReadFrom(b.Src) == nil
+}

@@ -1,0 +1,49 @@
+// Package sticky is the workload of clients that stay with one node. Other producers leave a node
+// as soon as another one names a new leader. These ask nobody else. So a node that is cut off gets
+// writes and topic changes throughout the fault, and has some waiting when it is healed.
+//
+// Their operations are ordinary writes and topic operations, which the usual checkers judge.
+package sticky
+
+import (
+	"fmt"
+	"time"
+
+	"soak/internal/yamlfile"
+	"soak/workloads/lane"
+	"soak/workloads/lane/live"
+	"soak/workloads/sticky/script"
+	"soak/workloads/workload"
+)
+
+// Settings are the entry sticky of a scenario's workloads.
+type Settings struct {
+	Every time.Duration // between the writes of one client; 0: the workload is off
+}
+
+// Fields implements workload.Settings.
+func (s *Settings) Fields(o *yamlfile.Object) {
+	o.Duration("every", &s.Every, 250*time.Millisecond, 0, time.Minute)
+	if s.Every > 0 && s.Every < 10*time.Millisecond {
+		o.Fail("every", "every: 10ms is the least", "every: %s would leave the nodes no time for other clients", s.Every)
+	}
+}
+
+// On implements workload.Settings.
+func (s *Settings) On() bool { return s.Every > 0 }
+
+// Explain implements workload.Settings.
+func (s *Settings) Explain() string {
+	return fmt.Sprintf("each node has clients that never leave it; they write every %s, and change topics", s.Every)
+}
+
+// Smaller implements workload.Shrinking.
+func (s *Settings) Smaller() []workload.Settings {
+	return workload.Changed(s, func(s *Settings) { s.Every = max(s.Every, time.Second) })
+}
+
+// Lanes implements lane.Scripted.
+func (s *Settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every) }
+
+// Actor implements workload.Acting.
+func (s *Settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

@@ -1,0 +1,80 @@
+package transactions
+
+import (
+	"context"
+	"errors"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/workloads/transactions/script"
+)
+
+const fetchBytes = 1 << 20
+
+// finalRead reads each partition up to its last stable offset. It sends its own fetches: a consumer
+// does not tell how far it has come through aborted records. Then it waits for the readers.
+func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) error {
+	client, err := a.site.Line(script.FinalReader).Client()
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	written := positions{}
+	for _, end := range ends {
+		for from := int64(0); from < end.Stable; {
+			err := retry(ctx, func(ctx context.Context) error {
+				invoke := a.env.Now()
+				records, next, err := a.fetch(ctx, client, end.TopicPartition, from)
+				if err == nil {
+					read := script.ReadOf(end.TopicPartition, records)
+					read.Final, from = true, next
+					written.pass(end.TopicPartition, records)
+					a.record(script.FinalReader, invoke, read)
+				}
+				return err
+			})
+			if err != nil {
+				a.env.Note("the final read of %s stopped at offset %d of %d: %v", end.TopicPartition, from, end.Stable, err)
+				return nil
+			}
+		}
+		a.record(script.FinalReader, a.env.Now(), &history.TxnReadOp{TopicPartition: end.TopicPartition, Final: true, End: true, Stable: end.Stable, High: end.High})
+	}
+	a.awaitReaders(ctx, written)
+	return nil
+}
+
+// fetch asks a partition's leader for committed records. Without an error, next is above from.
+func (a *actor) fetch(ctx context.Context, client *kgo.Client, p history.TopicPartition, from int64) (records []*kgo.Record, next int64, err error) {
+	meta, err := a.admin.Metadata(ctx, p.Topic)
+	if err != nil {
+		return nil, 0, err
+	}
+	detail, known := meta.Topics[p.Topic].Partitions[p.Partition]
+	if !known || detail.Leader < 0 {
+		return nil, 0, errors.New("it has no leader")
+	}
+	partition, topic, req := kmsg.NewFetchRequestTopicPartition(), kmsg.NewFetchRequestTopic(), kmsg.NewPtrFetchRequest()
+	partition.Partition, partition.FetchOffset, partition.PartitionMaxBytes, partition.CurrentLeaderEpoch = p.Partition, from, fetchBytes, detail.LeaderEpoch
+	topic.Topic, topic.TopicID, topic.Partitions = p.Topic, meta.Topics[p.Topic].ID, append(topic.Partitions, partition)
+	req.IsolationLevel, req.MaxBytes, req.Topics = 1, fetchBytes, append(req.Topics, topic)
+	resp, err := req.RequestWith(ctx, client.Broker(int(detail.Leader)))
+	if err == nil {
+		err = kerr.ErrorForCode(resp.ErrorCode)
+	}
+	if err != nil {
+		return nil, 0, err
+	}
+	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
+		return nil, 0, errors.New("the answer lacks the partition")
+	}
+	options := kgo.ProcessFetchPartitionOpts{Offset: from, IsolationLevel: kgo.ReadCommitted(), Topic: p.Topic, Partition: p.Partition}
+	got, next := kgo.ProcessFetchPartition(options, &resp.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
+	if got.Err == nil && next <= from {
+		got.Err = errors.New("the leader sends no records")
+	}
+	return got.Records, next, got.Err
+}

@@ -1,0 +1,100 @@
+package transactions
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/workloads/transactions/script"
+	"soak/workloads/workload"
+)
+
+// createLimit is how long the cluster may refuse to create the topics.
+const createLimit = 30 * time.Second
+
+// createTopics gives the workload's topics the replicas and settings of the first record topic.
+func (a *actor) createTopics(load context.Context) error {
+	ctx, cancel := context.WithTimeout(load, createLimit)
+	defer cancel()
+	for _, t := range a.topics {
+		err := retry(ctx, func(ctx context.Context) error {
+			settings, err := a.recordSettings(ctx)
+			if err == nil {
+				err = a.createTopic(ctx, t, settings)
+			}
+			if errors.Is(err, kerr.TopicAlreadyExists) { // an earlier try got no answer
+				return nil
+			}
+			return err
+		})
+		if err != nil && load.Err() == nil {
+			return fmt.Errorf("creating the topic %s: %w", t.Name, err)
+		}
+	}
+	// Kafka 3.6 fails a transaction that writes to a partition while its leader is creating it.
+	for len(a.lookAtStable(ctx)) < len(workload.Partitions(a.topics...)) && workload.Sleep(ctx, script.RetryPause) {
+	}
+	return nil
+}
+
+func (a *actor) createTopic(ctx context.Context, t history.TopicInfo, settings map[string]*string) error {
+	resp, err := script.CreateTopic(t, a.env.Topics[0], settings, a.OneBroker).RequestWith(ctx, a.client)
+	switch {
+	case err != nil:
+		return err
+	case len(resp.Topics) != 1:
+		return errors.New("the answer lacks the topic")
+	}
+	return kerr.ErrorForCode(resp.Topics[0].ErrorCode)
+}
+
+// recordSettings are the first record topic's own.
+func (a *actor) recordSettings(ctx context.Context) (map[string]*string, error) {
+	like := a.env.Topics[0]
+	described, err := a.admin.DescribeTopicConfigs(ctx, like.Name)
+	if err != nil {
+		return nil, err
+	}
+	settings := map[string]*string{}
+	for _, t := range described {
+		if t.Err != nil {
+			return nil, fmt.Errorf("reading the settings of %s: %w", like.Name, t.Err)
+		}
+		for _, c := range t.Configs {
+			if c.Source == kmsg.ConfigSourceDynamicTopicConfig {
+				settings[c.Key] = c.Value
+			}
+		}
+	}
+	return settings, nil
+}
+
+// abortInterval is the longest of all brokers, 0 if one of them does not tell.
+func (a *actor) abortInterval(ctx context.Context) (longest time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	addrs, _ := a.env.Access()
+	var ids []int32
+	for id := range addrs {
+		ids = append(ids, id)
+	}
+	described, _ := a.admin.DescribeBrokerConfigs(ctx, ids...)
+	told := 0
+	for _, broker := range described {
+		for _, c := range broker.Configs {
+			if ms, err := strconv.Atoi(c.MaybeValue()); err == nil && c.Key == script.AbortIntervalKey {
+				longest, told = max(longest, time.Duration(ms)*time.Millisecond), told+1
+			}
+		}
+	}
+	if told < len(ids) {
+		return 0
+	}
+	return longest
+}
