@@ -48,9 +48,8 @@ step_kubernetes() { tests e2e/kubernetes -timeout 20m ./...; }
 
 step_race() {
   tests . -race ./broker ./broker/disk ./chaos ./chaos/{attached,commands,faults,guard,inspect,kraft,outside,runner,undo} \
-    ./chaos/{docker,process}/... ./cmd/soak/internal/{metrics,watch} ./history ./internal/{coordinator,faultshim,kubectl,platform,pods,requestfault,tap} \
-    ./workloads/workload/... ./run/... \
-    ./workloads ./workloads/{connect,internal/...} &&
+    ./chaos/{docker,process}/... ./cmd/soak/internal/{metrics,watch} ./history ./internal/{faultshim,kubectl,tap} ./chaos/{kubernetes,requests} \
+    ./workloads/... ./run/... &&
     tests . ./e2e -run ACleanRunHolds -race-binary
 }
 

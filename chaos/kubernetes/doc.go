@@ -1,5 +1,5 @@
-// Package kubernetes reaches and breaks Kafka brokers that run on Kubernetes, in a StatefulSet or under
-// Strimzi. run/platform calls it, and chaos/undo for a run that was killed. It knows nothing
+// Package kubernetes reaches and breaks Kafka brokers that run on Kubernetes, in a StatefulSet or
+// under Strimzi. run/platform calls it, and chaos/undo for a run that was killed. It knows nothing
 // of guards and consent.
 //
 // Find lists the pods, and Forwards dials them. Examine looks into one, and Broker.Refusals says

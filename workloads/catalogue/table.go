@@ -1,5 +1,5 @@
-// Package catalogue lists the workloads that a scenario can name. It is apart from package workload, so
-// that a workload can have a package of its own.
+// Package catalogue lists the workloads that a scenario can name. It is apart from package
+// workload, so that a workload can have a package of its own.
 package catalogue
 
 import (
