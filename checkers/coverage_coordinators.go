@@ -2,7 +2,6 @@ package checkers
 
 import (
 	"soak/history"
-	"soak/internal/groupstats"
 )
 
 // Rows of coverage about groups and transactions.
@@ -61,7 +60,7 @@ func (c *coordination) rows(run *history.Run) (out []Measure) {
 
 // rebalances counts the generations in which a group handed out partitions, after its first.
 type rebalances struct {
-	of    map[string]groupstats.Generations
+	of    map[string]history.Generations
 	count int64
 }
 
@@ -71,7 +70,7 @@ func (r *rebalances) add(op *history.Operation) {
 		return
 	}
 	if r.of == nil {
-		r.of = map[string]groupstats.Generations{}
+		r.of = map[string]history.Generations{}
 	}
 	g := r.of[a.Group]
 	r.count += int64(btoi(g.Rebalanced(a.Generation)))

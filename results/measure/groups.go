@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/groupstats"
+	"soak/results/internal/groupstats"
 )
 
 // groups sets the worst stall and lag of any group, and the counts of all together.

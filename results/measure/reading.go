@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/groupstats"
+	"soak/results/internal/groupstats"
 	"soak/results/internal/histogram"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"soak/internal/groupstats"
+	"soak/results/internal/groupstats"
 	"soak/results/internal/histogram"
 )
 

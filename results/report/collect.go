@@ -13,8 +13,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/groupstats"
 	"soak/internal/operror"
+	"soak/results/internal/groupstats"
 	"soak/results/internal/histogram"
 	"soak/results/internal/serverlog"
 	"soak/results/words"

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/groupstats"
+	"soak/results/internal/groupstats"
 	"soak/results/words"
 )
 

@@ -5,15 +5,15 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/groupstats"
 	"soak/results/report"
 )
 
 func TestGroupsAreATableWhereItFits(t *testing.T) {
 	groups := []report.Group{
-		{Name: "soak-0123456789abcdef-reader", Library: history.KafkaGo, Protocol: history.ProtocolEager, Fed: true, Rebalances: 12, Twice: 1047, Stall: groupstats.Stall{To: 6_200_000_000}},
+		{Name: "soak-0123456789abcdef-reader", Library: history.KafkaGo, Protocol: history.ProtocolEager, Fed: true, Rebalances: 12, Twice: 1047},
 		{Name: "next", Library: history.FranzGo, Protocol: history.ProtocolConsumer, Rebalances: 1},
 	}
+	groups[0].Stall.To = 6_200_000_000
 	for columns, want := range map[int]string{
 		0: `
 groups               client             rebalances  longest stall  processed twice

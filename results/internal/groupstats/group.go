@@ -48,7 +48,7 @@ type group struct {
 	Group
 	partitions  map[history.TopicPartition]*progress
 	lag         int64
-	generations Generations
+	generations history.Generations
 	began       int64 // its first assignment; 0: none yet
 	last        int64 // the last operation that concerned it
 }

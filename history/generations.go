@@ -1,7 +1,7 @@
-package groupstats
+package history
 
-// Generations follows the assignments of one group. Coverage counts rebalances by it too, so that
-// a minimum and a figure agree.
+// Generations follows the assignments of one group. Coverage and reports count rebalances by it, so
+// that a minimum and a figure agree.
 type Generations struct {
 	newest int32
 	known  bool
