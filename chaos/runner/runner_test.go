@@ -286,12 +286,16 @@ func TestAFullDiskIsNoCrash(t *testing.T) {
 					}
 					return nil
 				}
-				h.cluster.watchers.Go(func() {
-					time.Sleep(c.diesAt) // of the bubble
-					h.cluster.sink.Event(history.Event{Body: &history.LogLine{Of: 2, What: "fatal"}})
-					time.Sleep(c.lag)
-					h.cluster.sink.Event(history.Event{Body: &history.Exit{Of: 2, Code: 1}})
-				})
+				newCluster := h.o.NewCluster
+				h.o.NewCluster = func(s chaos.Sink) (chaos.Cluster, error) {
+					h.cluster.watchers.Go(func() {
+						time.Sleep(c.diesAt) // of the bubble
+						s.Event(history.Event{Body: &history.LogLine{Of: 2, What: "fatal"}})
+						time.Sleep(c.lag)
+						s.Event(history.Event{Body: &history.Exit{Of: 2, Code: 1}})
+					})
+					return newCluster(s)
+				}
 				end := make(chan string, 1)
 				h.o.End = end
 				time.AfterFunc(3300*time.Millisecond, func() { end <- "enough" })
