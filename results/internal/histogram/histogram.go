@@ -46,7 +46,8 @@ func (h *Histogram) Merge(o *Histogram) {
 }
 
 // Quantile is the length that a share of all does not exceed (nearest rank), to within half a
-// percent: the middle of its bucket. The longest is exact. It is 0 where there is none.
+// percent: the middle of its bucket, rounded to a nanosecond. The longest is exact. It is 0 where
+// there is none.
 func (h *Histogram) Quantile(q float64) int64 {
 	rank := max(1, int64(math.Ceil(q*float64(h.N))))
 	var seen int64

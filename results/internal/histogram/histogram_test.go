@@ -13,7 +13,7 @@ import (
 
 func TestQuantilesAreWithinHalfAPercent(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		values := rapid.SliceOfN(rapid.Int64Range(1000, int64(time.Hour)), 1, 200).Draw(t, "values")
+		values := rapid.SliceOfN(rapid.Int64Range(1, int64(time.Hour)), 1, 200).Draw(t, "values")
 		q := rapid.Float64Range(0, 1).Draw(t, "q")
 		var h histogram.Histogram
 		for i, v := range values {
@@ -27,7 +27,7 @@ func TestQuantilesAreWithinHalfAPercent(t *testing.T) {
 		}
 		slices.Sort(values)
 		want := float64(values[max(1, int(math.Ceil(q*float64(len(values)))))-1])
-		if got := float64(h.Quantile(q)); math.Abs(got-want) > 0.0051*want {
+		if got := float64(h.Quantile(q)); math.Abs(got-want) > 0.005*want+0.5 { // it is rounded
 			t.Fatalf("quantile %g is %g, want %g", q, got, want)
 		}
 	})
