@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/workloads/protocol"
 )
 
@@ -115,7 +116,7 @@ func (l *fetchLane) run(ctx context.Context) {
 			wait = fetchSpacing - time.Since(begun)
 		}
 		if wait > 0 {
-			pause(ctx, wait)
+			_ = ctxtime.Sleep(ctx, wait)
 		}
 	}
 }
@@ -208,7 +209,7 @@ func (l *fetchLane) obey(ctx context.Context, wait time.Duration) bool {
 		return true
 	}
 	l.throttled = true
-	return pause(ctx, max(wait, fetchPause))
+	return ctxtime.Sleep(ctx, max(wait, fetchPause)) == nil
 }
 
 // fetchStale asks the node for the old epochs of the partitions that it has just answered in a new

@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/ctxtime"
 	"soak/internal/operror"
 	"soak/workloads/protocol"
 )
@@ -130,7 +131,7 @@ func (l *leaders) follow(ctx context.Context, nodes []int32) {
 		if err != nil || asked >= refreshesANode {
 			turn, asked = (turn+1)%len(nodes), 0
 		}
-		if !pause(ctx, refreshPause) {
+		if ctxtime.Sleep(ctx, refreshPause) != nil {
 			return
 		}
 		if err != nil || lacking {

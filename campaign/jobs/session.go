@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/internal/ctxtime"
 	"soak/internal/kubectl"
 )
 
@@ -307,14 +308,7 @@ func (s *Session) patiently(ctx context.Context, ask func() error) error {
 		case first:
 			s.options.Note("waiting for Kubernetes to answer: %v", err)
 		}
-		pause(ctx, lookEvery)
-	}
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
+		_ = ctxtime.Sleep(ctx, lookEvery)
 	}
 }
 

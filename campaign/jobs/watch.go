@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/internal/ctxtime"
 	"soak/internal/kubectl"
 )
 
@@ -79,7 +80,7 @@ func (r *round) follow(ctx context.Context, j job) error {
 			return err
 		}
 		if len(w.open) > 0 && (!behind || len(w.open) == before) {
-			pause(ctx, lookEvery)
+			_ = ctxtime.Sleep(ctx, lookEvery)
 		}
 	}
 	if len(w.open) == 0 {

@@ -3,6 +3,8 @@ package commands
 import (
 	"context"
 	"time"
+
+	"soak/internal/ctxtime"
 )
 
 const (
@@ -16,7 +18,7 @@ const (
 func (c *Cluster) look(ctx context.Context, id int32) error {
 	for missed := 1; ; missed++ {
 		why := c.answers(ctx, id)
-		if why == nil || missed == misses || pause(ctx, askEvery) != nil {
+		if why == nil || missed == misses || ctxtime.Sleep(ctx, askEvery) != nil {
 			return why
 		}
 	}
@@ -36,7 +38,7 @@ func (c *Cluster) awaitAway(ctx context.Context, id int32) (why, err error) {
 			missed++
 		}
 		if missed < misses {
-			_ = pause(ctx, askEvery)
+			_ = ctxtime.Sleep(ctx, askEvery)
 		}
 	}
 	return why, nil
@@ -46,17 +48,8 @@ func (c *Cluster) awaitAway(ctx context.Context, id int32) (why, err error) {
 func (c *Cluster) awaitAnswer(ctx context.Context, id int32) error {
 	for {
 		why := c.answers(ctx, id)
-		if why == nil || pause(ctx, askEvery) != nil {
+		if why == nil || ctxtime.Sleep(ctx, askEvery) != nil {
 			return why
 		}
-	}
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
 	}
 }

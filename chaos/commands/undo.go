@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"soak/chaos/ping"
+	"soak/internal/ctxtime"
 )
 
 const repeatEvery = 2 * time.Second
@@ -35,7 +36,7 @@ func (b Broker) Undo(ctx context.Context, ended bool, late time.Duration, addr s
 			}
 			why = "does not listen at " + addr
 		}
-		if err := pause(ctx, repeatEvery); err != nil {
+		if err := ctxtime.Sleep(ctx, repeatEvery); err != nil {
 			return fmt.Errorf("broker %d %s: %w", b.ID, why, err)
 		}
 		_ = once(ctx, command) // it may fail for a broker that runs
@@ -67,7 +68,7 @@ func (b Broker) insist(ctx context.Context, command string, ended bool, addr str
 		if ctx.Err() == nil || failed == nil { // that the time is up says less than the failure before it
 			failed = err
 		}
-		if pause(ctx, tryEvery) != nil {
+		if ctxtime.Sleep(ctx, tryEvery) != nil {
 			return failed
 		}
 	}

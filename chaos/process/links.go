@@ -87,12 +87,3 @@ func (f *linkFault) Heal(ctx context.Context) ([]history.Evidence, error) {
 }
 
 func (f *linkFault) Abandon() { f.endRepeat() }
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}

@@ -10,6 +10,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/process/proxy"
 	"soak/history"
+	"soak/internal/ctxtime"
 )
 
 // names are the links that evidence of a phase speaks of, sorted.
@@ -82,7 +83,7 @@ func TestFaultsOfLinks(t *testing.T) {
 				if errors.Is(err, chaos.ErrLapsed) {
 					break
 				}
-				if err := sleep(f.ctx, lookEvery); err != nil {
+				if err := ctxtime.Sleep(f.ctx, lookEvery); err != nil {
 					t.Fatalf("nobody saw that it was let go: %v", err)
 				}
 			}

@@ -22,6 +22,7 @@ import (
 	"soak/chaos/ping"
 	"soak/chaos/process/proxy"
 	"soak/history"
+	"soak/internal/ctxtime"
 )
 
 // sink remembers what the driver says of its nodes.
@@ -323,7 +324,7 @@ func TestAFaultThatEndedByItselfIsSeen(t *testing.T) {
 				if errors.Is(err, chaos.ErrLapsed) {
 					break
 				}
-				if err := sleep(f.ctx, lookEvery); err != nil {
+				if err := ctxtime.Sleep(f.ctx, lookEvery); err != nil {
 					t.Fatalf("nobody saw it: %v", err)
 				}
 			}

@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/ctxtime"
 )
 
 func TestStopLetsTheNodeEndByItself(t *testing.T) {
@@ -81,7 +82,7 @@ func TestCrashLoop(t *testing.T) {
 			t.Fatal(err)
 		}
 		during = append(during, e...)
-		if err := sleep(f.ctx, lookEvery); err != nil {
+		if err := ctxtime.Sleep(f.ctx, lookEvery); err != nil {
 			t.Fatalf("%d pieces of evidence: %v", len(during), err)
 		}
 	}
@@ -98,7 +99,7 @@ func TestACycleThatCannotGoOnHasLapsed(t *testing.T) {
 	f := start(t)
 	f.inject(t, chaos.Spec{ID: 1, Kind: chaos.CrashLoop, Nodes: []int32{3}, Parameters: chaos.Parameters{Every: time.Hour}})
 	for f.node(3).collector.Boot() != 2 {
-		if err := sleep(f.ctx, lookEvery); err != nil {
+		if err := ctxtime.Sleep(f.ctx, lookEvery); err != nil {
 			t.Fatal("n3 did not come back")
 		}
 	}

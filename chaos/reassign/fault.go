@@ -12,6 +12,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/workloads/gen"
 )
 
@@ -95,7 +96,7 @@ func (f *fault) run(ctx context.Context) {
 		if err := f.round(ctx); err != nil && ctx.Err() == nil {
 			f.note(func() { f.trouble = err })
 		}
-		if !pause(ctx, lookEvery) {
+		if ctxtime.Sleep(ctx, lookEvery) != nil {
 			return
 		}
 	}

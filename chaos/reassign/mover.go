@@ -11,6 +11,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/workloads/connect"
 )
 
@@ -153,7 +154,7 @@ func (m *Mover) doubt(lists map[string]throttled) {
 
 // sweep keeps such topics free. Else a replica could not catch up, and the server would be blamed.
 func (m *Mover) sweep(ctx context.Context) {
-	for pause(ctx, sweepEvery) {
+	for ctxtime.Sleep(ctx, sweepEvery) == nil {
 		_ = m.admin.throttle(ctx, m.doubtful) // next time
 	}
 }

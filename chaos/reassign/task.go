@@ -3,9 +3,9 @@ package reassign
 import (
 	"context"
 	"errors"
-	"time"
 
 	"soak/chaos"
+	"soak/internal/ctxtime"
 )
 
 // task is work in the background. The zero value has none.
@@ -32,21 +32,11 @@ func (t *task) stop() {
 	}
 }
 
-// pause reports whether a time has passed before ctx ended.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
 // retry tries until ctx ends, as the cluster may be without a controller for a while.
 func retry(ctx context.Context, try func(context.Context) error) error {
 	for {
 		err := try(ctx)
-		if err == nil || errors.Is(err, chaos.ErrNotOffered) || !pause(ctx, lookEvery) {
+		if err == nil || errors.Is(err, chaos.ErrNotOffered) || ctxtime.Sleep(ctx, lookEvery) != nil {
 			return err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/workloads/connect"
 )
 
@@ -72,10 +73,4 @@ type Connector interface {
 }
 
 // Sleep waits for d, and reports whether ctx has lasted.
-func Sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err() == nil
-}
+func Sleep(ctx context.Context, d time.Duration) bool { return ctxtime.Sleep(ctx, d) == nil }
