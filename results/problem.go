@@ -3,23 +3,13 @@ package results
 import (
 	"errors"
 	"syscall"
+
+	"soak/internal/hinted"
 )
 
-// Problem is an error with what to do about it.
-type Problem struct {
-	Msg  string // what is wrong, and with what
-	Hint string // what to do about it, "" if nothing is known to help
-	Err  error  // the cause, nil if none
-}
-
-func (p *Problem) Error() string {
-	if p.Err != nil {
-		return p.Msg + ": " + p.Err.Error()
-	}
-	return p.Msg
-}
-
-func (p *Problem) Unwrap() error { return p.Err }
+// Problem is an error with what to do about it. Msg says what is wrong, Hint what to do ("" if
+// nothing is known to help), and Err is the cause, if there is one.
+type Problem = hinted.Problem
 
 // DiskFull reports whether err says that the disk, or the user's quota on it, is full.
 func DiskFull(err error) bool {

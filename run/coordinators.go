@@ -58,7 +58,7 @@ func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers 
 	for _, c := range load.Optional() {
 		err := await(true, c)
 		if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
-			lacks[c.Name] = refusal.Why
+			lacks[c.Name] = refusal.Msg
 		} else if err != nil {
 			return err
 		}

@@ -121,7 +121,7 @@ func TestAProfilesServerIsRefusedWhatItLacks(t *testing.T) {
 			t.Fatal(err)
 		}
 		err = r.awaitCoordinators(t.Context(), to.Client, to.Brokers())
-		if refused, is := errors.AsType[*coordinator.Refusal](err); has && err != nil || !has && !(is && strings.Contains(refused.Why, "profile mine "+lacksBoth)) {
+		if refused, is := errors.AsType[*coordinator.Refusal](err); has && err != nil || !has && !(is && strings.Contains(refused.Msg, "profile mine "+lacksBoth)) {
 			t.Errorf("a server that coordinates: %v; %v", has, err)
 		}
 	}
@@ -182,7 +182,7 @@ func TestACoordinatorMustWork(t *testing.T) {
 			within = 300 * time.Millisecond
 		}
 		err = coordinator.Probe{Client: client, Needs: []workload.Feature{workload.Transactions}}.Await(t.Context(), within)
-		if refused, is := errors.AsType[*coordinator.Refusal](err); !is || !strings.Contains(refused.Why, c.want) {
+		if refused, is := errors.AsType[*coordinator.Refusal](err); !is || !strings.Contains(refused.Msg, c.want) {
 			t.Errorf("%v, want %q", err, c.want)
 		}
 	}

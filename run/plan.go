@@ -182,7 +182,7 @@ func unplanned(doing string, err error) error {
 		return refusal
 	}
 	if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
-		return &results.Problem{Msg: refusal.Why, Hint: refusal.Hint}
+		return &refusal.Problem
 	}
 	return &results.Problem{Msg: doing, Err: err, Hint: "soak inspect shows what the cluster has, and what is wrong with it"}
 }

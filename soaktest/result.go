@@ -8,11 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/hinted"
 	"soak/internal/shell"
-	"soak/results"
 	"soak/results/again"
 	"soak/results/narrate"
 	"soak/results/report"
@@ -99,11 +98,8 @@ func (r *Result) tellViolations() {
 
 // words is an error with its hint.
 func words(err error) string {
-	if p, is := errors.AsType[*results.Problem](err); is && p.Hint != "" {
-		return soak.OneLine(err) + " (" + p.Hint + ")"
-	}
-	if e := (*scenario.Error)(nil); errors.As(err, &e) && e.Hint != "" {
-		return err.Error() + " (" + e.Hint + ")"
+	if hint := hinted.Hint(err); !strings.Contains(err.Error(), hint) {
+		return soak.OneLine(err) + " (" + hint + ")"
 	}
 	return err.Error()
 }

@@ -168,7 +168,7 @@ func failureRules() []failureRule {
 // manifest is the JSON of a Job for these units, which ascend.
 func (s *Session) manifest(name string, units []int) ([]byte, error) {
 	if len(units) > MostUnits {
-		return nil, &Refusal{fmt.Sprintf("the work needs %d pods, and a Job has %d at most", len(units), MostUnits), "ask for less at a time"}
+		return nil, Refuse(fmt.Sprintf("the work needs %d pods, and a Job has %d at most", len(units), MostUnits), "ask for less at a time")
 	}
 	text, err := json.Marshal(order{s.work.Build, s.work.Kind, s.work.Spec, formatNumbers(units), s.options.workers(), s.Origin})
 	if err != nil {
@@ -176,7 +176,7 @@ func (s *Session) manifest(name string, units []int) ([]byte, error) {
 	}
 	packed := base64.StdEncoding.EncodeToString(pack(text))
 	if len(packed) > mostOrder || len(text) > mostMessage {
-		return nil, &Refusal{fmt.Sprintf("the %s takes %d KiB to describe, and a pod can be given %d KiB", s.work.Kind, len(packed)>>10, mostOrder>>10), "use fewer or shorter scenarios"}
+		return nil, Refuse(fmt.Sprintf("the %s takes %d KiB to describe, and a pod can be given %d KiB", s.work.Kind, len(packed)>>10, mostOrder>>10), "use fewer or shorter scenarios")
 	}
 	labels := map[string]string{"app.kubernetes.io/name": "soak", workLabel: s.id}
 	m := manifest{APIVersion: "batch/v1", Kind: "Job", Metadata: metadata{Name: name, Namespace: s.namespace, Labels: labels, Annotations: map[string]string{

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"soak/internal/hinted"
 )
 
 // Options say how the pods are made.
@@ -23,10 +25,11 @@ type Status struct {
 	Running, Waiting, Done, Of int
 }
 
-// Refusal is something that the user has to change.
-type Refusal struct{ Why, Hint string }
+// Refusal is something that the user has to change. Trying again does not help.
+type Refusal struct{ hinted.Problem }
 
-func (r *Refusal) Error() string { return r.Why }
+// Refuse returns a *Refusal.
+func Refuse(why, hint string) error { return &Refusal{hinted.Problem{Msg: why, Hint: hint}} }
 
 // mostParallel bounds how many pods one look at a Job lists.
 const mostParallel = 1000
@@ -41,15 +44,15 @@ var (
 func (o Options) Check() error {
 	switch {
 	case o.Image == "":
-		return &Refusal{"--on kubernetes needs --runner-image", "make image builds one; push it to a registry that the cluster can pull from"}
+		return Refuse("--on kubernetes needs --runner-image", "make image builds one; push it to a registry that the cluster can pull from")
 	case !imageName.MatchString(o.Image):
-		return &Refusal{fmt.Sprintf("--runner-image: %q is no name of an image", o.Image), "write it as in registry.example.com/soak:1"}
+		return Refuse(fmt.Sprintf("--runner-image: %q is no name of an image", o.Image), "write it as in registry.example.com/soak:1")
 	case o.Parallelism < 1 || o.Parallelism > mostParallel:
-		return &Refusal{fmt.Sprintf("--parallelism %d: want 1 to %d", o.Parallelism, mostParallel), "leave it out for the default"}
+		return Refuse(fmt.Sprintf("--parallelism %d: want 1 to %d", o.Parallelism, mostParallel), "leave it out for the default")
 	case o.cores() <= 0:
-		return &Refusal{fmt.Sprintf("--pod-cpu: %q is no number of cores", o.CPU), "write it as in 2 or 500m"}
+		return Refuse(fmt.Sprintf("--pod-cpu: %q is no number of cores", o.CPU), "write it as in 2 or 500m")
 	case !memorySize.MatchString(o.Memory):
-		return &Refusal{fmt.Sprintf("--pod-memory: %q is no size of memory", o.Memory), "write it as in 512Mi or 2Gi"}
+		return Refuse(fmt.Sprintf("--pod-memory: %q is no size of memory", o.Memory), "write it as in 512Mi or 2Gi")
 	}
 	return nil
 }

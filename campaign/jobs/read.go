@@ -142,7 +142,7 @@ func (w *watch) greet(hello []byte) error {
 	var image Build
 	_ = json.Unmarshal(hello, &image) // what cannot be read differs
 	if how := w.work.Build.differs(image); how != "" {
-		return &Refusal{"the image " + w.options.Image + " " + how, imageHint}
+		return Refuse("the image "+w.options.Image+" "+how, imageHint)
 	}
 	if image.Commit != w.work.Build.Commit {
 		w.noteOnce("commit", "this program is of commit %s and the image of %s; they have the same version, and agree on a simulated run", w.work.Build.Commit, image.Commit)
@@ -202,7 +202,7 @@ func (w *watch) takeEnd(p *pod, r *reading, end *ending, said string, failed err
 }
 
 func (w *watch) noSoak(why string) error {
-	return &Refusal{fmt.Sprintf("the image %s has no soak %s that can do the work: %s", w.options.Image, w.work.Build.Version, why), imageHint}
+	return Refuse(fmt.Sprintf("the image %s has no soak %s that can do the work: %s", w.options.Image, w.work.Build.Version, why), imageHint)
 }
 
 // fetch takes the file that waits in a pod, and lets the pod end. A failure is tried again at the

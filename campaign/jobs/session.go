@@ -136,14 +136,14 @@ func (s *Session) Open(ctx context.Context, c Cluster) error {
 	s.cluster = c
 	lacking, err := c.Missing(ctx, s.work.Permissions())
 	if len(lacking) > 0 {
-		return &Refusal{fmt.Sprintf("in the namespace %s you may not: %s", s.namespace, lacking), "docs/kubernetes.md has the least Role"}
+		return Refuse(fmt.Sprintf("in the namespace %s you may not: %s", s.namespace, lacking), "docs/kubernetes.md has the least Role")
 	}
 	var found kubectl.List[job]
 	if err == nil {
 		err = c.JSON(ctx, nil, &found, "get", "jobs", s.selector())
 	}
 	if err != nil {
-		return &Refusal{"reaching Kubernetes: " + err.Error(), "try: " + c.Line("get", "jobs")}
+		return Refuse("reaching Kubernetes: "+err.Error(), "try: "+c.Line("get", "jobs"))
 	}
 	slices.SortFunc(found.Items, func(a, b job) int { return cmp.Compare(number(a), number(b)) })
 	for _, j := range found.Items {
@@ -164,7 +164,7 @@ func (s *Session) adopt(j job) error {
 	salt, errSalt := strconv.ParseUint(j.Metadata.Annotations[saltAnnotation], 10, 64)
 	units, errUnits := parseNumbers(j.Metadata.Annotations[unitsAnnotation])
 	if errors.Join(errStarted, errSalt, errUnits) != nil || len(units) == 0 {
-		return &Refusal{"the Job " + j.Metadata.Name + " lacks Soak's annotations", s.cluster.Line("delete", "job", j.Metadata.Name)}
+		return Refuse("the Job "+j.Metadata.Name+" lacks Soak's annotations", s.cluster.Line("delete", "job", j.Metadata.Name))
 	}
 	s.Origin, s.jobs = Origin{started, salt}, append(s.jobs, j)
 	return nil
@@ -264,7 +264,7 @@ func (r *round) create(ctx context.Context) error {
 			return r.cluster.JSON(calm, nil, &j, "get", "job", name)
 		}
 		if refusedByServer(err) {
-			return &Refusal{"Kubernetes refused the Job: " + err.Error(), "--dry-run prints it"}
+			return Refuse("Kubernetes refused the Job: "+err.Error(), "--dry-run prints it")
 		}
 		return err
 	})
@@ -272,7 +272,7 @@ func (r *round) create(ctx context.Context) error {
 	case err != nil:
 		return err
 	case j.Spec.BackoffLimitPerIndex == nil:
-		return &Refusal{"this Kubernetes cannot retry the indexes of a Job one by one", "--on kubernetes needs Kubernetes 1.29 or newer"}
+		return Refuse("this Kubernetes cannot retry the indexes of a Job one by one", "--on kubernetes needs Kubernetes 1.29 or newer")
 	}
 	return r.adopt(j)
 }

@@ -163,7 +163,7 @@ func TestRefusalsComeSoonAndLeaveNoJob(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			began, n := time.Now(), &notebook{}
 			err := n.do(t.Context(), c, Work{})
-			if r, is := errors.AsType[*Refusal](err); !is || !strings.Contains(r.Why, want) {
+			if r, is := errors.AsType[*Refusal](err); !is || !strings.Contains(r.Msg, want) {
 				t.Errorf("got %v, want a refusal with %q", err, want)
 			}
 			if len(c.Jobs) > 0 || len(n.taken) > 0 || time.Since(began) > time.Minute {

@@ -235,7 +235,7 @@ func (w *watch) mind(ctx context.Context, v view, before int) error {
 		w.blocked = time.Time{}
 	} else if w.blocked = cmp.Or(w.blocked, time.Now()); blocked.hopeless() || time.Since(w.blocked) >= pullFor {
 		why, _ := blocked.obstacle()
-		return &Refusal{why, "the cluster must be able to pull " + w.options.Image + ", and the image must name a user by a number other than 0"}
+		return Refuse(why, "the cluster must be able to pull "+w.options.Image+", and the image must name a user by a number other than 0")
 	}
 	if status.Waiting == 0 && w.why == "" && time.Since(w.alive) >= silentFor {
 		if w.why = w.refusedPods(ctx); w.why != "" {

@@ -58,17 +58,17 @@ type Missing struct {
 func NewCampaign(o campaign.Options, perPod uint64, parallelism int) (*Campaign, error) {
 	switch {
 	case o.Seeds == 0:
-		return nil, &jobs.Refusal{Why: "--time needs --seeds here: a Job has a fixed number of pods", Hint: "give more seeds than there is time for"}
+		return nil, jobs.Refuse("--time needs --seeds here: a Job has a fixed number of pods", "give more seeds than there is time for")
 	case o.Seeds-1 > math.MaxUint64-o.From:
-		return nil, &jobs.Refusal{Why: "--from and --seeds go beyond the last seed", Hint: "begin at a lower seed"}
+		return nil, jobs.Refuse("--from and --seeds go beyond the last seed", "begin at a lower seed")
 	case perPod > mostPerPod:
-		return nil, &jobs.Refusal{Why: fmt.Sprintf("--seeds-per-pod %d: the results of %d at most fit a pod's log", perPod, mostPerPod), Hint: "leave it out for the default"}
+		return nil, jobs.Refuse(fmt.Sprintf("--seeds-per-pod %d: the results of %d at most fit a pod's log", perPod, mostPerPod), "leave it out for the default")
 	case perPod == 0:
 		perPod = min(usualPerPod, (o.Seeds-1)/uint64(parallelism)+1)
 	}
 	c := &Campaign{o: o, spec: seedsSpec{o.From, o.Seeds, perPod, o.Time, o.Header}}
 	if n := c.spec.units(); n > jobs.MostUnits {
-		return nil, &jobs.Refusal{Why: fmt.Sprintf("the seeds need %d pods, and a Job has %d at most", n, jobs.MostUnits), Hint: "raise --seeds-per-pod, or ask for fewer seeds"}
+		return nil, jobs.Refuse(fmt.Sprintf("the seeds need %d pods, and a Job has %d at most", n, jobs.MostUnits), "raise --seeds-per-pod, or ask for fewer seeds")
 	}
 	spec, err := json.Marshal(c.spec)
 	c.Work = jobs.Work{

@@ -63,7 +63,7 @@ func NewGate(plan *gate.Plan, scenarios []Scenario, out string) (*Gate, error) {
 		g.spec.Entries = append(g.spec.Entries, spec)
 	}
 	if len(g.Units()) == 0 {
-		return nil, &jobs.Refusal{Why: fmt.Sprintf("no run of %s can be made in a pod: %s: %s", plan.File, g.all[0].Words, Unfit(g.all[0])), Hint: "pods run the reference broker, on the drivers sim and process"}
+		return nil, jobs.Refuse(fmt.Sprintf("no run of %s can be made in a pod: %s: %s", plan.File, g.all[0].Words, Unfit(g.all[0])), "pods run the reference broker, on the drivers sim and process")
 	}
 	spec, err := json.Marshal(g.spec)
 	g.Work = jobs.Work{Kind: gateKind, Build: Build(), Spec: spec, Files: true, About: fmt.Sprintf("soak gate %.100q: one run a pod", plan.Name)}

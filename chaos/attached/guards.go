@@ -51,6 +51,9 @@ type Refusal struct {
 
 func (r *Refusal) Error() string { return r.Why + "; " + r.Hint }
 
+// Advice returns the hint.
+func (r *Refusal) Advice() string { return r.Hint }
+
 // blind is the refusal of a guard that cannot see.
 func (g Guard) blind(why, remedy string) *Refusal {
 	hint := fmt.Sprintf("--unguarded %s accepts that %s", g, g.risk())

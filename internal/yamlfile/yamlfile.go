@@ -35,6 +35,9 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", e.File, e.Line, e.Col, e.Msg)
 }
 
+// Advice returns the hint.
+func (e *Error) Advice() string { return e.Hint }
+
 // file is what is being read. It keeps the first error: whoever reads goes on after it, with fields
 // as if the file lacked them.
 type file struct {

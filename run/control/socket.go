@@ -209,6 +209,9 @@ type Problem struct {
 
 func (p *Problem) Error() string { return p.Msg }
 
+// Advice returns the hint.
+func (p *Problem) Advice() string { return p.Hint }
+
 // AskStatus asks a cluster's owner how it stands.
 func AskStatus(ctx context.Context, i Info) (Status, error) {
 	r, err := call(ctx, i, request{Op: opStatus})

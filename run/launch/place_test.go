@@ -10,8 +10,7 @@ import (
 	"testing"
 
 	"soak/chaos/docker"
-	"soak/internal/yamlfile"
-	"soak/results"
+	"soak/internal/hinted"
 )
 
 // What an upgrade starts is an image or something on this machine, as the nodes are.
@@ -105,12 +104,4 @@ func TestWhereTheNodesOfAProfileRun(t *testing.T) {
 }
 
 // explain returns an error's text, and its hint if it is the user's to fix.
-func explain(err error) (msg, hint string) {
-	if p, is := errors.AsType[*results.Problem](err); is {
-		return err.Error(), p.Hint
-	}
-	if e, is := errors.AsType[*yamlfile.Error](err); is {
-		return err.Error(), e.Hint
-	}
-	return err.Error(), ""
-}
+func explain(err error) (msg, hint string) { return err.Error(), hinted.Hint(err) }

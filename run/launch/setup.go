@@ -83,7 +83,7 @@ func (s *Setup) Refused(err error) error {
 		return problem(refused.Error(), hint)
 	}
 	if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
-		return problem(refusal.Why, refusal.Hint)
+		return &refusal.Problem
 	}
 	if err == nil || s.server == nil || s.server.HintFor(err) == "" {
 		return nil

@@ -1,5 +1,7 @@
 package connect
 
+import "soak/internal/hinted"
+
 // Problem is an error that the user can do something about: an address, a file, a login.
 type Problem struct {
 	Msg  string // what is wrong, and with what
@@ -8,11 +10,9 @@ type Problem struct {
 	Away bool   // nobody answers at an address, as far as this machine can tell
 }
 
-func (p *Problem) Error() string {
-	if p.Err != nil {
-		return p.Msg + ": " + p.Err.Error()
-	}
-	return p.Msg
-}
+func (p *Problem) Error() string { return (&hinted.Problem{Msg: p.Msg, Err: p.Err}).Error() }
 
 func (p *Problem) Unwrap() error { return p.Err }
+
+// Advice returns the hint.
+func (p *Problem) Advice() string { return p.Hint }

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/hinted"
 	"soak/workloads/workload"
 )
 
@@ -43,12 +44,12 @@ func (p Probe) await(ctx context.Context, need workload.Feature, within time.Dur
 		case err == nil:
 			return nil
 		case denied(err):
-			return &Refusal{Why: fmt.Sprintf("the user may not use %s: %s", need, refused.Message), Hint: permissionsHint}
+			return &Refusal{hinted.Problem{Msg: fmt.Sprintf("the user may not use %s: %s", need, refused.Message), Hint: permissionsHint}}
 		case answered && !refused.Retriable && refused != kerr.ConcurrentTransactions && refused != kerr.UnknownServerError:
-			return &Refusal{
-				Why:  fmt.Sprintf("the server refuses %s, which the scenario needs: %s", need, refused.Message),
+			return &Refusal{hinted.Problem{
+				Msg:  fmt.Sprintf("the server refuses %s, which the scenario needs: %s", need, refused.Message),
 				Hint: "switch them on in the brokers' settings, or choose another scenario",
-			}
+			}}
 		case answered || last == nil: // an answer says more than the end of the wait
 			last = err
 		}
@@ -61,10 +62,10 @@ func (p Probe) await(ctx context.Context, need workload.Feature, within time.Dur
 		return ctx.Err()
 	}
 	f := features[need]
-	return &Refusal{
-		Why:  fmt.Sprintf("the server has no working coordinator of %s after %v: %v", need, within, last),
+	return &Refusal{hinted.Problem{
+		Msg:  fmt.Sprintf("the server has no working coordinator of %s after %v: %v", need, within, last),
 		Hint: fmt.Sprintf("check that %s are switched on, that %s is at most the number of brokers, and that %s takes writes", need, f.replicas, f.topic),
-	}
+	}}
 }
 
 // try has the coordinator answer one request.
@@ -120,10 +121,10 @@ func (p Probe) enoughBrokers(ctx context.Context, need workload.Feature) error {
 			return nil
 		}
 	}
-	return &Refusal{
-		Why:  fmt.Sprintf("the server cannot coordinate %s: %s needs %d brokers, and the cluster has %d", need, f.topic, least, len(meta.Brokers)),
+	return &Refusal{hinted.Problem{
+		Msg:  fmt.Sprintf("the server cannot coordinate %s: %s needs %d brokers, and the cluster has %d", need, f.topic, least, len(meta.Brokers)),
 		Hint: "start more brokers, or lower their " + f.replicas,
-	}
+	}}
 }
 
 // setting is a number in a broker's settings, 0 if it cannot be read.

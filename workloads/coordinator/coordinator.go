@@ -16,16 +16,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/hinted"
 	"soak/workloads/workload"
 )
 
 // Refusal says why a run cannot begin on a server. The user can change that.
-type Refusal struct {
-	Why  string
-	Hint string
-}
-
-func (r *Refusal) Error() string { return r.Why }
+type Refusal struct{ hinted.Problem }
 
 // feature is how Kafka provides a workload.Feature.
 type feature struct {
@@ -67,8 +63,8 @@ func Offered(server string, needs []workload.Feature, knows func(kmsg.Key) bool)
 	if lacks == nil {
 		return nil
 	}
-	return &Refusal{
-		Why:  fmt.Sprintf("%s has no %s, which the scenario needs: it does not know %s", server, strings.Join(lacks, " and no "), strings.Join(slices.Compact(unknown), " or ")),
+	return &Refusal{hinted.Problem{
+		Msg:  fmt.Sprintf("%s has no %s, which the scenario needs: it does not know %s", server, strings.Join(lacks, " and no "), strings.Join(slices.Compact(unknown), " or ")),
 		Hint: "run the scenario on a server that has them, as the reference broker and --profile kafka do; or choose another scenario",
-	}
+	}}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientprotocol"
+	"soak/internal/hinted"
 	"soak/workloads/workload"
 )
 
@@ -47,7 +48,7 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 	if lacks == nil {
 		return ctx.Err()
 	}
-	return &Refusal{Why: "the scenario needs permissions that the user lacks: " + strings.Join(lacks, ", "), Hint: permissionsHint}
+	return &Refusal{hinted.Problem{Msg: "the scenario needs permissions that the user lacks: " + strings.Join(lacks, ", "), Hint: permissionsHint}}
 }
 
 // olderEndTxn is sent in a version that suits every transaction.version.

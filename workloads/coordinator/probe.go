@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/internal/clientprotocol"
+	"soak/internal/hinted"
 	"soak/workloads/workload"
 )
 
@@ -75,7 +76,7 @@ func (p Probe) Untearable(ctx context.Context, server string) error {
 		newest = min(newest, allowed)
 	}
 	if newest <= clientprotocol.OlderEndTxn || !clientprotocol.CurrentFinalized(resp) {
-		return &Refusal{Why: server + " " + Tearable}
+		return &Refusal{hinted.Problem{Msg: server + " " + Tearable}}
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -20,6 +21,7 @@ import (
 	"soak/cmd/soak/internal/metrics"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/internal/hinted"
 	"soak/internal/shell"
 	"soak/internal/version"
 	"soak/results"
@@ -138,7 +140,7 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 	}
 	e.stop.counting(func() int { return t.Failed })
 	if err = errors.Join(err, pool.Close()); err != nil {
-		err = harness("the campaign stopped early", err, "what was done is in "+filepath.Join(f.Dir, campaign.JournalFile)+"; the same command continues")
+		err = harness("the campaign stopped early", err, cmp.Or(hinted.Hint(err), "what was done is in "+filepath.Join(f.Dir, campaign.JournalFile)+"; the same command continues"))
 	}
 	kept := e.keepFailures(f, t)
 	e.campaignEnd(f, t, kept, took, e.stop.asked())

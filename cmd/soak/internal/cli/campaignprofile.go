@@ -16,6 +16,7 @@ import (
 	"soak/chaos/profiles"
 	"soak/cmd/soak/internal/metrics"
 	"soak/history"
+	"soak/internal/hinted"
 	"soak/internal/version"
 	"soak/run/launch"
 )
@@ -155,7 +156,7 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	if err != nil {
 		failed, _, hint := explain(err)
 		hint = cmp.Or(hint, "what was done is in "+filepath.Join(e.out, campaign.JournalFile)+"; the same command continues")
-		code = stronger(code, e.fail(&failure{code: failed, msg: "the campaign stopped early", err: err, hint: hint}))
+		code = stronger(code, e.fail(&failure{failed, hinted.Problem{Msg: "the campaign stopped early", Err: err, Hint: hint}}))
 	}
 	return code, nil
 }

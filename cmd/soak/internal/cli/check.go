@@ -10,6 +10,7 @@ import (
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/internal/hinted"
 	"soak/internal/version"
 	"soak/results"
 	"soak/results/again"
@@ -67,8 +68,8 @@ func (e *env) checkOne(f *results.Folder) (int, error) {
 		e.note("%s was judged by %s; this is %s, which judges differently: %s", f.Path(), build(run.Version, run.Commit),
 			build(version.Version, version.Get().Commit), strings.Join(c.Changes, "; "))
 	case !c.Same:
-		return stronger(code, e.fail(&failure{code: exitHarness, msg: f.Path() + ": the stored " + results.VerdictFile + " is not what its evidence gives",
-			hint: "a file of the folder was changed after the run; the verdict above is what the evidence gives now, the stored one was left as it is"})), nil
+		return stronger(code, e.fail(&failure{exitHarness, hinted.Problem{Msg: f.Path() + ": the stored " + results.VerdictFile + " is not what its evidence gives",
+			Hint: "a file of the folder was changed after the run; the verdict above is what the evidence gives now, the stored one was left as it is"}})), nil
 	}
 	return code, nil
 }

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"soak/internal/hinted"
 	"soak/results"
 )
 
@@ -59,7 +60,7 @@ func (e *env) childRun(ctx context.Context, words []string, within time.Duration
 	if reason := cmp.Or(failed.Message, lastLine(said.String())); reason != "" { // a crash gives no reason
 		words = append(words, reason)
 	}
-	return verdictLine{}, nil, &failure{code: cmp.Or(failed.Exit, exitHarness), msg: strings.Join(words, ": "), hint: failed.Hint}
+	return verdictLine{}, nil, &failure{cmp.Or(failed.Exit, exitHarness), hinted.Problem{Msg: strings.Join(words, ": "), Hint: failed.Hint}}
 }
 
 // childOutput reads the end of a child run's output: a verdict, an error, or both in this order.

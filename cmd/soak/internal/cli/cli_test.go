@@ -9,11 +9,13 @@ import (
 	"syscall"
 	"testing"
 
+	"soak/chaos/attached"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
 	"soak/results"
 	"soak/run"
+	"soak/workloads/connect"
 )
 
 func noEnv(string) string { return "" }
@@ -95,6 +97,9 @@ func TestExplain(t *testing.T) {
 		{&results.Problem{Msg: "m", Hint: "h"}, exitUsage, "h"},
 		{&results.Problem{Msg: "m", Hint: "h", Err: full}, exitHarness, "the disk under the results is full"},
 		{harness("the run", full, "h"), exitHarness, "--out DIR"},
+		{fmt.Errorf("more: %w", &connect.Problem{Msg: "m", Hint: "h"}), exitUsage, "h"},
+		{&attached.Refusal{Why: "m", Hint: "h"}, exitUsage, "h"},
+		{&results.Problem{Msg: "m", Hint: "outer", Err: &connect.Problem{Msg: "m", Hint: "inner"}}, exitUsage, "outer"},
 		{errors.New("m"), exitHarness, ""},
 	} {
 		code, _, hint := explain(c.err)

@@ -14,6 +14,7 @@ import (
 
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/internal/hinted"
 	"soak/run/control"
 )
 
@@ -55,7 +56,7 @@ func problem(doing string, err error) error {
 	case p.Refused:
 		return usage(p.Msg, p.Hint)
 	}
-	return &failure{code: exitHarness, msg: p.Msg, hint: p.Hint}
+	return &failure{exitHarness, hinted.Problem{Msg: p.Msg, Hint: p.Hint}}
 }
 
 func clusterStatusCommand(e *env) *cobra.Command {

@@ -208,11 +208,15 @@ func (g *gateTask) run(spread gate.Spread) (int, error) {
 		g.note("%v", beside)
 	}
 	code := g.stop.or(r.Exit)
-	if _, refused := errors.AsType[*jobs.Refusal](err); refused && code != exitViolated {
-		return 0, err
+	hint := "free some space; the runs' own folders have their verdicts"
+	if refusal, refused := errors.AsType[*jobs.Refusal](err); refused {
+		if code != exitViolated {
+			return 0, err
+		}
+		hint = refusal.Hint
 	}
 	if err != nil {
-		code = stronger(code, g.fail(harness("writing what came of the gate", err, "free some space; the runs' own folders have their verdicts")))
+		code = stronger(code, g.fail(harness("writing what came of the gate", err, hint)))
 	}
 	if g.json {
 		return code, g.printJSON(map[string]any{"type": "gate", "exit": code, "folder": g.dir, "result": r})

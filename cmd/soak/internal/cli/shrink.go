@@ -14,6 +14,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/internal/hinted"
 	"soak/internal/shell"
 	"soak/run"
 	"soak/run/launch"
@@ -91,13 +92,13 @@ func (e *env) shrink(o campaign.ShrinkOptions, s *source) error {
 	closed := pool.Close()
 	switch {
 	case errors.Is(err, campaign.ErrDoesNotFail) && s.older():
-		return &failure{code: exitUsage, msg: s.words(), err: err, hint: s.checkout()}
+		return &failure{exitUsage, hinted.Problem{Msg: s.words(), Err: err, Hint: s.checkout()}}
 	case errors.Is(err, campaign.ErrDoesNotFail):
 		hint := "the failure needs something that only the driver " + s.run.Driver + " has; the run's schedule is " + s.folder.Schedule()
 		if s.run.Driver == run.Simulated {
 			hint = "soak replay " + s.name + " shows whether the run is still the one that was recorded"
 		}
-		return &failure{code: exitUsage, msg: "nothing to shrink", err: err, hint: hint}
+		return &failure{exitUsage, hinted.Problem{Msg: "nothing to shrink", Err: err, Hint: hint}}
 	case err != nil || closed != nil:
 		return harness("shrinking", errors.Join(err, closed), "")
 	}

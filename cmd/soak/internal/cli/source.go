@@ -9,6 +9,7 @@ import (
 	"soak/campaign"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/hinted"
 	"soak/internal/shell"
 	"soak/internal/version"
 	"soak/results"
@@ -135,5 +136,5 @@ func (s *source) other(err error) error {
 	if err == nil || !s.older() {
 		return err
 	}
-	return &failure{code: exitUsage, msg: s.words(), err: err, hint: s.checkout()}
+	return &failure{exitUsage, hinted.Problem{Msg: s.words(), Err: err, Hint: s.checkout()}}
 }
