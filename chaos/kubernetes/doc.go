@@ -2,7 +2,7 @@
 // under Strimzi. run/platform calls it, and chaos/undo for a run that was killed. It knows nothing
 // of guards and consent.
 //
-// Find lists the pods, and Forwards dials them. Examine looks into one, and Broker.Refusals says
+// Find lists the pods, and Forwards dials them. Examine looks into one, and Broker.Refusal says
 // which faults it does not allow. An Injector brings faults about, and confirms each by what the
 // pod shows: a broker that does not answer proves nothing, as the port forward may be at fault.
 //

@@ -55,7 +55,7 @@ func (byKubectl) heal(ctx context.Context, l List) error {
 	}
 	var heals []func() error
 	for _, b := range l.broken() {
-		heals = append(heals, func() error { return kubernetes.Mend(ctx, l.Kubernetes.kubectl(), l.Run, b.Pod, b.Name) })
+		heals = append(heals, func() error { return kubernetes.HealPod(ctx, l.Kubernetes.kubectl(), l.Run, b.Pod, b.Name) })
 	}
 	return together(heals)
 }

@@ -18,9 +18,9 @@ func ResumeCommand(k kubectl.Client, pod, container string) string {
 	return k.Line("exec", pod, "-c", container, "--", "sh", "-c", "kill -s CONT -- -1")
 }
 
-// Mend undoes whatever a run has done to a pod, and waits until its broker runs. Leases have mostly
-// ended by then, and Kubernetes restarts brokers by itself.
-func Mend(ctx context.Context, k kubectl.Client, run, pod, container string) error {
+// HealPod undoes whatever a run has done to a pod, and waits until its broker runs. Leases have
+// mostly ended by then, and Kubernetes restarts brokers by itself.
+func HealPod(ctx context.Context, k kubectl.Client, run, pod, container string) error {
 	at := place{k, pod, container}
 	added := newEphemerals(run, func(string, ...any) {})
 	err := await(ctx, func() error {
