@@ -104,8 +104,10 @@ func selftestJob(try int, planted []string) (j Job, what string) {
 // swarmFor has every seed draw what the bug of a workload needs.
 func swarmFor(b bugs.Entry) sim.SwarmOptions {
 	o := sim.SwarmOptions{
-		Groups: b.Workload == bugs.Groups, Transactions: b.Workload == bugs.Transactions, Pipeline: b.Workload == bugs.Pipeline,
-		Recreate: b.Workload == bugs.Recreate, OlderProtocol: b.OlderProtocol, Request: history.Request(b.Request), Nodes: 3,
+		Pipeline: b.Workload == bugs.Pipeline, OlderProtocol: b.OlderProtocol, Request: history.Request(b.Request), Nodes: 3,
+	}
+	if b.Workload != "" && !o.Pipeline {
+		o.Workloads = []string{string(b.Workload)}
 	}
 	if b.Needs != "" {
 		o.Kinds = []string{b.Needs, b.Needs, chaos.Kill} // twice: fewer seeds leave it out

@@ -2,15 +2,13 @@ package swarm
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/workloads/groups"
-	"soak/workloads/offsets"
-	"soak/workloads/recreate"
-	"soak/workloads/sticky"
-	"soak/workloads/transactions"
+	"soak/workloads/catalogue"
+	"soak/workloads/workload"
 )
 
 // olderProtocol is the last release whose transactions keep their epoch.
@@ -70,61 +68,31 @@ func (d *drawer) load(r dice) {
 	if library := pick(r, history.LibraryNames()...); d.s.Client == "" && d.Profile.Client == "" {
 		d.s.Client = history.Library(library)
 	}
-	if r.one(3) { // some topics outlive a node's absence, and others come and go within it
-		*w = w.With("recreate", &recreate.Settings{Topics: r.in(1, 3), Partitions: pick[int32](r, 1, 3, 8), Life: pick(r, 3*time.Second, 6*time.Second, 15*time.Second)})
-	}
-	if r.one(3) {
-		*w = w.With("sticky", &sticky.Settings{Every: pick(r, 250*time.Millisecond, 500*time.Millisecond)})
-	}
-	d.coordinated(d.stream("coordinators"))
+	d.moreLoad(r)
 }
 
-func (d *drawer) coordinated(r dice) {
-	w := &d.s.Workloads
-	members, commits, transacts, older := r.one(3), r.one(4), r.one(3), r.one(4)
-	d.commits = (members || commits) && d.Offers.Groups
-	if members && d.Offers.Groups {
-		*w = w.With("groups", drawGroups(r))
+// moreLoad has the workloads of the catalogue draw themselves.
+func (d *drawer) moreLoad(r dice) {
+	load := catalogue.Drawing{Seed: d.seed}
+	if d.Offers.Groups {
+		load.Sketch.Offered = append(load.Sketch.Offered, workload.Groups)
 	}
-	if commits && d.Offers.Groups {
-		*w = w.With("offsets", &offsets.Settings{
-			Groups: pick(r, 8, 24), Roaming: 2, Every: pick(r, time.Second, 2*time.Second), Wait: time.Minute, Queue: time.Second,
-		})
+	if d.Offers.Transactions {
+		load.Sketch.Offered = append(load.Sketch.Offered, workload.Transactions)
 	}
-	if transacts && d.Offers.Transactions {
-		*w = w.With("transactions", drawTransactions(r, d.Offers.Groups))
-		if older && !d.Offers.Tearable && d.s.ClientProtocol == "" {
-			d.s.ClientProtocol = olderProtocol // most applications still speak it
-		}
+	extras := load.Extras(r.Rand)
+	coordinated, older := load.Coordinated(d.stream("coordinators").Rand)
+	for _, c := range slices.Concat(extras, coordinated, load.Others()) {
+		d.s.Workloads = d.s.Workloads.With(c.Name, c.Settings)
+		d.commits = d.commits || slices.Equal(c.Requires(), []workload.Feature{workload.Groups})
+	}
+	transacts := slices.Contains(d.s.Workloads.Coordinators(), history.TransactionCoordinator)
+	if transacts && older && !d.Offers.Tearable && d.s.ClientProtocol == "" {
+		d.s.ClientProtocol = olderProtocol // most applications still speak it
 	}
 }
 
 // tearable reports whether a late request would tear one of the run's transactions.
 func (d *drawer) tearable() bool {
 	return d.s.OlderTransactions() || d.Offers.Tearable && d.s.Workloads.Sends(history.RequestEndTxn)
-}
-
-// drawGroups always has a classic group: an older release leaves kip-848 out.
-func drawGroups(r dice) *groups.Settings {
-	s := &groups.Settings{
-		Flavours: some(r, r.in(1, 2), []groups.Flavour{groups.KafkaGo, groups.Eager, groups.Cooperative, groups.Static}),
-		Topics:   1, Members: r.in(2, 3), ChangeEvery: pick(r, 0, 3*time.Second, 5*time.Second, 10*time.Second), Session: pick(r, 3*time.Second, 6*time.Second),
-	}
-	if r.one(2) {
-		s.Flavours = append(s.Flavours, groups.KIP848)
-	}
-	return s
-}
-
-func drawTransactions(r dice, withGroups bool) *transactions.Settings {
-	s := &transactions.Settings{
-		Producers: pick(r, 3, 5, 12), Partitions: int32(r.in(3, 8)), Writes: r.in(2, 3), AtOnce: r.one(2), Batch: r.in(1, 3), ValueBytes: 128,
-		Pause: pick(r, 50*time.Millisecond, 150*time.Millisecond), Aborts: pick(r, 30, 50),
-		Timeout: 10 * time.Second, DeliveryTimeout: pick(r, 3*time.Second, 5*time.Second),
-		FenceEvery: pick(r, 0, 6*time.Second, 12*time.Second), AbandonEvery: pick(r, 0, 30*time.Second), Readers: 1,
-	}
-	if r.one(2) && withGroups {
-		s.Pipeline = 2
-	}
-	return s
 }

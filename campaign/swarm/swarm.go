@@ -90,7 +90,7 @@ func (d *drawer) stream(part string) dice {
 }
 
 // pick draws one of a few; what stands twice is drawn twice as often.
-func pick[T any](r dice, from ...T) T { return from[r.Intn(len(from))] }
+func pick[T any](r dice, from ...T) T { return gen.Pick(r.Rand, from...) }
 
 // some draws up to n different elements.
 func some[T any](r dice, n int, from []T) []T {
@@ -102,20 +102,13 @@ func some[T any](r dice, n int, from []T) []T {
 }
 
 // order shuffles the numbers below n.
-func (r dice) order(n int) []int {
-	out := make([]int, n)
-	for i := range out {
-		j := r.Intn(i + 1)
-		out[i], out[j] = out[j], i
-	}
-	return out
-}
+func (r dice) order(n int) []int { return r.Perm(n) }
 
 // one is true once in n.
-func (r dice) one(n int) bool { return r.Intn(n) == 0 }
+func (r dice) one(n int) bool { return r.OneIn(n) }
 
 // in draws a number within low..high.
-func (r dice) in(low, high int) int { return low + r.Intn(high-low+1) }
+func (r dice) in(low, high int) int { return r.Between(low, high) }
 
 // between draws whole milliseconds within low..high.
 func (r dice) between(low, high time.Duration) time.Duration {

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -15,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/chaos/owner"
+	"soak/workloads/catalogue"
 	"soak/workloads/connect"
 )
 
@@ -70,7 +72,15 @@ func (l *Leftover) Remove(ctx context.Context, to *connect.Cluster) error {
 
 // runTopic is the name of a topic that a run makes: the one of Plan, one that begins as Others
 // says, or a workload's own. The prefix alone is not enough: somebody may have copied a topic.
-var runTopic = regexp.MustCompile(`^` + TopicPrefix + `([0-9a-f]{16})(?:` + topicSuffix + `|-meta-[0-9]+|-txn|-output)$`)
+var runTopic = sync.OnceValue(func() *regexp.Regexp { // late, as other modules register workloads
+	ends := topicSuffix + `|-meta-[0-9]+`
+	for _, k := range catalogue.Kinds() {
+		for _, name := range k.Topics {
+			ends += "|-" + regexp.QuoteMeta(name)
+		}
+	}
+	return regexp.MustCompile(`^` + TopicPrefix + `([0-9a-f]{16})(?:` + ends + `)$`)
+})
 
 // Leftovers lists the topics, groups and open transactions of runs in a cluster, and finds out
 // which runs are dead. It changes nothing, and takes a few seconds if there are topics of another

@@ -27,7 +27,7 @@ func listTopics(ctx context.Context, client *kgo.Client) (map[string]runTopics, 
 	found := map[string]runTopics{}
 	for _, name := range all.Names() {
 		t := all[name]
-		m := runTopic.FindStringSubmatch(t.Topic)
+		m := runTopic().FindStringSubmatch(t.Topic)
 		if m == nil {
 			continue
 		}

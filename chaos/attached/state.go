@@ -132,7 +132,7 @@ func minISRs(ctx context.Context, of asker, names []string) (least map[string]in
 }
 
 // Own reports whether a run of Soak made the topic.
-func (t *TopicState) Own() bool { return runTopic.MatchString(t.Name) }
+func (t *TopicState) Own() bool { return runTopic().MatchString(t.Name) }
 
 // needs is how many replicas of a partition must be in sync for a write with acks=all.
 func (t *TopicState) needs(p *PartitionState) int {

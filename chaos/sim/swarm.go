@@ -22,6 +22,8 @@ type SwarmOptions struct {
 	Many   bool          // every seed of three nodes has hundreds of partitions, not one in 25
 	Aimed  bool          // every seed only kills leaders in moments that matter, and leaves its records to the kernel
 
+	// Workloads are those that every seed has, by name, if the simulator draws them at all.
+	Workloads []string
 	// Every seed has consumer groups, transactions, or transactions with a pipeline; not only some.
 	Groups, Transactions, Pipeline bool
 	// Recreate gives every seed topics that are deleted and created again with records.
@@ -103,12 +105,13 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 		d.diskLosses(seed)
 		d.crashSites(seed)
 	}
-	d.coordinated(&draw{Rand: gen.NewRand(mix(seed, saltCoordinated))})
+	load := d.drawing(seed)
+	d.coordinated(&draw{Rand: gen.NewRand(mix(seed, saltCoordinated))}, load)
 	if !o.Aimed {
 		d.requestFaults(&draw{Rand: gen.NewRand(mix(seed, saltRequests))}, ofRequests)
 	}
 	d.transitions(seed)
-	d.moreClients(seed)
+	d.moreClients(seed, load)
 	return d.s
 }
 
@@ -120,13 +123,13 @@ type draw struct {
 }
 
 // pick draws one of a few; what stands twice is drawn twice as often.
-func pick[T any](d *draw, from ...T) T { return from[d.Intn(len(from))] }
+func pick[T any](d *draw, from ...T) T { return gen.Pick(d.Rand, from...) }
 
 // in draws a number within low..high.
-func (d *draw) in(low, high int) int { return low + d.Intn(high-low+1) }
+func (d *draw) in(low, high int) int { return d.Between(low, high) }
 
 // one is true once in n.
-func (d *draw) one(n int) bool { return d.Intn(n) == 0 }
+func (d *draw) one(n int) bool { return d.OneIn(n) }
 
 // scaled draws a duration between low and high, small ones as likely as large ones by their order of magnitude.
 func (d *draw) scaled(low, high time.Duration) time.Duration {

@@ -2,29 +2,54 @@ package sim
 
 import (
 	"slices"
-	"time"
 
-	"soak/history"
+	"soak/workloads/catalogue"
 	"soak/workloads/gen"
-	"soak/workloads/recreate"
-	"soak/workloads/sticky"
+	"soak/workloads/workload"
 )
 
 const saltClients = 0x636c69656e7473 // "clients"
 
-// moreClients gives a third of the seeds topics that are created again, and a third clients that
-// stay with their node. Half of those with coordinators get a client that these do not know. A
-// random stream of its own keeps the schedule as it is.
-func (d *draw) moreClients(seed uint64) {
-	r := &draw{Rand: gen.NewRand(mix(seed, saltClients))}
-	withRecreate, withSticky := r.one(3), r.one(3)
-	w := &d.s.Workloads
-	if withSticky && !d.o.Aimed {
-		*w = w.With("sticky", &sticky.Settings{Every: pick(r, 250*time.Millisecond, 500*time.Millisecond)})
+// drawing tells the workloads what they may and what they must draw. The topics are drawn by now.
+func (d *draw) drawing(seed uint64) *catalogue.Drawing {
+	first := d.s.Topics[0]
+	load := &catalogue.Drawing{
+		Seed: seed, Simulated: true, Asked: d.o.workloads(), NoExtras: d.o.Aimed,
+		Sketch: workload.Sketch{
+			Offered:   []workload.Feature{workload.Groups, workload.Transactions},
+			Retention: first.Retention > 0 || first.RetentionBytes > 0,
+		},
 	}
-	if withRecreate && !d.o.Aimed || d.o.Recreate {
-		life := pick(r, 300*time.Millisecond, time.Second, time.Second, 4*time.Second)
-		*w = w.With("recreate", &recreate.Settings{Topics: r.in(1, 2), Partitions: int32(r.in(1, 4)), Life: life, Offsets: slices.Contains(w.Coordinators(), history.GroupCoordinator)})
+	if d.o.Pipeline {
+		load.Sketch.Wanted = load.Sketch.Offered
 	}
-	d.s.Sim.Forgotten = r.one(2) && len(w.Coordinators()) > 0
+	return load
+}
+
+// workloads names those that every seed has.
+func (o SwarmOptions) workloads() []string {
+	names := slices.Clone(o.Workloads)
+	add := func(name string, asked bool) {
+		if asked {
+			names = append(names, name)
+		}
+	}
+	add("groups", o.Groups)
+	add("transactions", o.Transactions || o.Pipeline || o.OlderProtocol)
+	add("recreate", o.Recreate)
+	return names
+}
+
+func (d *draw) add(drawn []workload.Configured) {
+	for _, c := range drawn {
+		d.s.Workloads = d.s.Workloads.With(c.Name, c.Settings)
+	}
+}
+
+// moreClients draws the extra workloads. Half of the seeds with coordinators get a client that
+// these do not know. A random stream of its own keeps the schedule as it is.
+func (d *draw) moreClients(seed uint64, load *catalogue.Drawing) {
+	r := gen.NewRand(mix(seed, saltClients))
+	d.add(load.Extras(r))
+	d.s.Sim.Forgotten = r.OneIn(2) && len(d.s.Workloads.Coordinators()) > 0
 }

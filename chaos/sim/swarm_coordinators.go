@@ -9,31 +9,20 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/workloads/groups"
-	"soak/workloads/transactions"
+	"soak/workloads/catalogue"
 )
 
 // olderProtocol is the last release whose transactions keep their epoch.
 const olderProtocol = "3.9"
 
-// coordinated gives a quarter of the seeds consumer groups, and a quarter transactions. Their load
-// is light: what matters is where faults meet it. A random stream of its own keeps the other seeds
-// as they are.
-func (d *draw) coordinated(r *draw) {
-	w := &d.s.Workloads
-	withGroups, withTransactions, older := r.one(4), r.one(4), r.one(4)
-	if withGroups || d.o.Groups {
-		*w = w.With("groups", r.groups())
-	}
-	if withTransactions || d.o.Transactions || d.o.Pipeline || d.o.OlderProtocol {
-		settings := r.transactions(d.o.Pipeline)
-		if input := d.s.Topics[0]; !d.o.Pipeline && (input.Retention > 0 || input.RetentionBytes > 0) {
-			settings.Pipeline = 0 // no checker knows whether it skipped what retention has deleted
-		}
-		*w = w.With("transactions", settings)
-		if older && d.o.Request == "" || d.o.OlderProtocol {
-			d.s.ClientProtocol = olderProtocol
-		}
+// coordinated draws the workloads that may need coordinators, and fits the faults to them. A random
+// stream of its own keeps the other seeds as they are.
+func (d *draw) coordinated(r *draw, load *catalogue.Drawing) {
+	drawn, older := load.Coordinated(r.Rand)
+	d.add(append(drawn, load.Others()...))
+	transacts := slices.Contains(d.s.Workloads.Coordinators(), history.TransactionCoordinator)
+	if transacts && (older && d.o.Request == "" || d.o.OlderProtocol) {
+		d.s.ClientProtocol = olderProtocol
 	}
 	d.aimAtCoordinators(r)
 	if d.s.OlderTransactions() { // a late request would tear them on a correct broker, too
@@ -42,33 +31,6 @@ func (d *draw) coordinated(r *draw) {
 			d.s.Liveness.Others = chaos.Kill
 		}
 	}
-}
-
-func (d *draw) groups() *groups.Settings {
-	flavours := []groups.Flavour{groups.Eager, groups.Cooperative, groups.Static}
-	first := d.Intn(len(flavours))
-	s := &groups.Settings{
-		Flavours: []groups.Flavour{flavours[first]}, Topics: 1, Members: d.in(2, 3),
-		ChangeEvery: pick(d, 0, 2*time.Second, 2*time.Second, 5*time.Second), Session: pick(d, 2*time.Second, 3*time.Second, 6*time.Second),
-	}
-	if d.one(4) {
-		s.Flavours = append(s.Flavours, flavours[(first+1)%len(flavours)])
-	}
-	return s
-}
-
-func (d *draw) transactions(pipeline bool) *transactions.Settings {
-	s := &transactions.Settings{
-		Producers: d.in(1, 3), Partitions: int32(d.in(2, 3)), AtOnce: d.one(3), Batch: d.in(1, 3), ValueBytes: 128,
-		Pause: pick(d, 100*time.Millisecond, 200*time.Millisecond), Aborts: pick(d, 30, 50), Compression: []transactions.Codec{"none"},
-		Timeout: pick(d, 4*time.Second, 10*time.Second), DeliveryTimeout: pick(d, 2*time.Second, 5*time.Second),
-		FenceEvery: pick(d, 0, 4*time.Second, 12*time.Second), AbandonEvery: pick(d, 0, 15*time.Second), Readers: 1,
-	}
-	s.Writes = d.in(2, int(s.Partitions))
-	if d.one(3) || pipeline {
-		s.Pipeline = 2
-	}
-	return s
 }
 
 // aimAtCoordinators turns a third of the faults of single nodes to the load's coordinators. Faults

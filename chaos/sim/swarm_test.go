@@ -9,7 +9,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"soak/chaos/scenario"
-	"soak/workloads/transactions"
 	"soak/workloads/workload"
 )
 
@@ -77,8 +76,7 @@ func TestDrawnScenariosAreScenarios(t *testing.T) {
 }
 
 func hasPipeline(c workload.Configured) bool {
-	s, ok := c.Settings.(*transactions.Settings)
-	return ok && s.Pipeline > 0
+	return c.Name == "transactions" && slices.Contains(c.Requires(), workload.Groups)
 }
 
 // Whether a seed has retention changes nothing else that it draws: stored seeds keep their meaning.

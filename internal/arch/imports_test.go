@@ -32,6 +32,8 @@ var limits = []limit{
 		why: "real and simulated clients share it"},
 	{part: "workloads/protocol", only: []string{"history", "internal/…", "workloads/gen"},
 		why: "real and simulated clients share it"},
+	{part: "workloads/stage/…", never: []string{"workloads", "workloads/lane/live"},
+		why: "simulated clients have no real connections"},
 	{part: "chaos", only: []string{"history", "internal/…"},
 		why: "checkers and reports read the table of faults"},
 	{part: "chaos/runloop", only: []string{"history", "internal/…", "chaos", "chaos/internal/loop", "chaos/scenario", "chaos/situation", "workloads/gen", "workloads/workload"},

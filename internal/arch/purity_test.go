@@ -22,9 +22,8 @@ var purePackages = []string{
 	"soak/broker/internal/compact",
 	"soak/broker/internal/group", "soak/broker/internal/txn", "soak/broker/internal/journal",
 	"soak/workloads/protocol", "soak/chaos/sim/simclient", "soak/chaos/situation", "soak/internal/transition", "soak/chaos/internal/loop",
-	"soak/chaos/sim/simclient/internal/actor", "soak/chaos/sim/simclient/internal/transactions", "soak/chaos/sim/simclient/internal/forgotten",
-	"soak/workloads/groups/script", "soak/chaos/sim/simclient/internal/member", "soak/chaos/sim/simclient/internal/groups",
-	"soak/workloads/lane", "soak/workloads/recreate/script", "soak/workloads/sticky/script",
+	"soak/workloads/lane", "soak/workloads/stage/...", "soak/workloads/internal/actor", "soak/workloads/internal/member", "soak/workloads/internal/catchup",
+	"soak/workloads/.../internal/script", "soak/workloads/.../internal/simulated", // of each workload
 }
 
 // noFloats are those whose results must be bit for bit the same on every machine.
@@ -114,8 +113,13 @@ func TestPurePackagesArePure(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(pkgs) != len(purePackages) {
-		t.Fatalf("loaded %d packages, want %d", len(pkgs), len(purePackages))
+	for _, pattern := range purePackages {
+		before, after, _ := strings.Cut(pattern, "/...")
+		if !slices.ContainsFunc(pkgs, func(p *packages.Package) bool {
+			return strings.HasPrefix(p.PkgPath, before) && strings.HasSuffix(p.PkgPath, after)
+		}) {
+			t.Fatalf("loaded no package for %s", pattern)
+		}
 	}
 	for _, p := range pkgs {
 		for _, e := range p.Errors {

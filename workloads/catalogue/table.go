@@ -1,12 +1,19 @@
-// Package catalogue lists the workloads that a scenario can name. It is apart from package
-// workload, so that a workload can have a package of its own.
+// Package catalogue lists the workloads that a scenario can name, and draws them for random
+// scenarios. It alone imports the packages of single workloads. Another module adds its own:
+//
+//	catalogue.Register(workload.Kind{Name: "ends", New: newSettings, Simulated: true})
+//
+// examples/workload is such a module.
 package catalogue
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
 	"soak/workloads/groups"
+	"soak/workloads/internal/actor"
+	"soak/workloads/lane"
 	"soak/workloads/offsets"
 	"soak/workloads/recreate"
 	"soak/workloads/sticky"
@@ -20,20 +27,50 @@ var kinds = []workload.Kind{
 	{Name: "metadata", New: func() workload.Settings { return new(workload.Metadata) }, Simulated: true, Attached: true},
 	{Name: "autocreate", New: func() workload.Settings { return new(workload.Autocreate) }, Simulated: true},
 	{Name: "consume", New: func() workload.Settings { return new(workload.Consume) }, Simulated: true, Attached: true},
-	{Name: "transactions", New: func() workload.Settings { return new(transactions.Settings) }, Simulated: true, Attached: true},
-	{Name: "offsets", New: func() workload.Settings { return new(offsets.Settings) }},
-	{Name: "groups", New: func() workload.Settings { return new(groups.Settings) }, Simulated: true, Attached: true},
-	{Name: "recreate", New: func() workload.Settings { return new(recreate.Settings) }, Simulated: true, Extra: true},
-	{Name: "sticky", New: func() workload.Settings { return new(sticky.Settings) }, Simulated: true, Extra: true},
+	transactions.Kind,
+	offsets.Kind,
+	groups.Kind,
+	recreate.Kind,
+	sticky.Kind,
 }
 
 // Kinds lists all workloads.
 func Kinds() []workload.Kind { return slices.Clone(kinds) }
 
-// Register adds a workload to the table, for a test. Call it before any scenario is read.
+// Register adds a workload of another module. Call it before any scenario is read, as in TestMain.
+// It panics if the name is taken, or if the entry promises clients that its settings do not have.
 func Register(k workload.Kind) {
 	if k.Name == "" || slices.ContainsFunc(kinds, func(old workload.Kind) bool { return old.Name == k.Name }) {
-		panic(fmt.Sprintf("table: the workload's name %q is empty or taken", k.Name))
+		panic(fmt.Sprintf("catalogue: the workload's name %q is empty or taken", k.Name))
+	}
+	if err := check(k); err != nil {
+		panic(fmt.Sprintf("catalogue: the workload %s %v", k.Name, err))
 	}
 	kinds = append(kinds, k)
+}
+
+// check refuses an entry that would make no load where it says that it runs. Such a run could hold
+// without having tested anything.
+func check(k workload.Kind) error {
+	if k.New == nil {
+		return errors.New("has no New")
+	}
+	s := k.New()
+	_, acts := s.(workload.Acting)
+	_, generates := s.(workload.Generating)
+	_, sends := s.(workload.Sending)
+	_, scripted := s.(lane.Scripted)
+	_, simulating := s.(actor.Simulating)
+	_, builtIn := s.(*workload.Consume) // the simulator has readers of its own
+	switch {
+	case !acts && (!generates || scripted || simulating):
+		return errors.New("has no real clients: its settings need the method Actor, which for lanes calls live.Actor")
+	case k.Simulated && (sends || acts && !scripted && !simulating && !builtIn):
+		return errors.New("has no simulated clients: write it as lanes, or leave Simulated out")
+	case k.DrawSimulated.Settings != nil && !k.Simulated:
+		return errors.New("is drawn for the simulator, and is not Simulated")
+	case k.DrawSimulated.OneIn != 0 && k.DrawSimulated.Settings == nil, k.DrawReal.OneIn != 0 && k.DrawReal.Settings == nil:
+		return errors.New("has a Draw without Settings")
+	}
+	return nil
 }

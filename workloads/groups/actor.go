@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
-	"soak/workloads/groups/script"
+	"soak/workloads/groups/internal/script"
 	"soak/workloads/internal/wire"
 	"soak/workloads/workload"
 )
@@ -20,7 +20,7 @@ const closeWithin = 400 * time.Millisecond
 
 // actor runs all groups. Members and observers outlive Run, because Finish needs them.
 type actor struct {
-	settings *Settings
+	settings *settings
 	env      *workload.Env
 	admin    *kgo.Client // for requests that are no part of the history
 	groups   []*group
@@ -30,7 +30,7 @@ type actor struct {
 }
 
 // Actor implements workload.Acting.
-func (s *Settings) Actor(env *workload.Env) (workload.Actor, error) {
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
 	if len(env.Topics) == 0 {
 		return nil, errors.New("the groups have no topic to read: add one to the scenario's topics")
 	}
@@ -86,7 +86,7 @@ func (a *actor) plan(ctx context.Context) error {
 			name: a.env.Prefix + string(f), seats: make([]*member, a.settings.Members),
 		}
 		var err error
-		if f == KIP848 {
+		if f == flavourKIP848 {
 			g.Session, err = a.sessionOfKIP848(ctx, g.name)
 		} else {
 			if classic == nil {
@@ -129,15 +129,15 @@ func (a *actor) sessionOfKIP848(ctx context.Context, group string) (time.Duratio
 		}
 	}
 	if why != "" {
-		a.env.Note("the group %s is left out: %s", KIP848, why)
+		a.env.Note("the group %s is left out: %s", flavourKIP848, why)
 		return 0, nil
 	}
 	session, known := serverSession(ctx, a.admin, group)
 	switch {
 	case !known:
-		a.env.Note("the session of the group %s could not be read, and is taken to be %s", KIP848, session)
+		a.env.Note("the session of the group %s could not be read, and is taken to be %s", flavourKIP848, session)
 	case session > script.LongestSession && a.settings.ChangeEvery > 0:
-		a.env.Note("members of the group %s neither crash nor stall: their session of %s is too long to wait for", KIP848, session)
+		a.env.Note("members of the group %s neither crash nor stall: their session of %s is too long to wait for", flavourKIP848, session)
 	}
 	return session, nil
 }

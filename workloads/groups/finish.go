@@ -7,8 +7,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"soak/history"
-	"soak/workloads/groups/script"
-	"soak/workloads/position"
+	"soak/workloads/groups/internal/script"
+	"soak/workloads/internal/catchup"
+	"soak/workloads/internal/position"
 	"soak/workloads/workload"
 )
 
@@ -69,7 +70,7 @@ func (g *group) await(ctx context.Context, ends []history.PartitionOffset) bool 
 	defer cancel()
 	p := &history.GroupEndOp{Group: g.name, Ends: ends, Replaced: g.replaced}
 	op := &history.Operation{Client: g.Flavour + "-observer", Node: -1, Invoke: g.env.Now(), Tagged: history.Tag(p)}
-	starts := script.Offsets{}
+	starts := catchup.Offsets{}
 	for len(g.observer.behind(ends, starts)) > 0 && workload.Sleep(wait, script.ObserveEvery/5) {
 		position.RaiseStarts(wait, g.admin, starts, g.Topics...)
 	}

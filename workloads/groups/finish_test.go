@@ -14,7 +14,7 @@ import (
 
 	"soak/history"
 	"soak/workloads/connect"
-	"soak/workloads/groups/script"
+	"soak/workloads/groups/internal/script"
 	"soak/workloads/internal/wire"
 	"soak/workloads/workload"
 )
@@ -60,8 +60,8 @@ func TestAGroupThatStaysBehindGetsNewMembers(t *testing.T) {
 						got = append(got, fmt.Sprintf("%s%s %v", map[bool]string{true: "replaced: "}[p.Replaced], op.Outcome, p.Behind))
 					}
 				}
-				settings := &Settings{Session: 3 * time.Second}
-				g := &group{Group: settings.group(KafkaGo, env.Topics), env: env, site: wire.NewSite(env), name: "g", seats: make([]*member, 1), observer: o}
+				s := &settings{Session: 3 * time.Second}
+				g := &group{Group: s.group(flavourKafkaGo, env.Topics), env: env, site: wire.NewSite(env), name: "g", seats: make([]*member, 1), observer: o}
 				defer g.empty(script.LeaveWithin)
 				if err := errors.Join(g.fill(), g.drain(t.Context(), c.ends)); err != nil {
 					t.Fatal(err)

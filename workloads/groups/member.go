@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/workloads/groups/script"
+	"soak/workloads/groups/internal/script"
 	"soak/workloads/internal/wire"
 	"soak/workloads/protocol"
 	"soak/workloads/workload"

@@ -13,7 +13,7 @@ import (
 
 	"soak/history"
 	"soak/workloads/connect"
-	"soak/workloads/groups/script"
+	"soak/workloads/groups/internal/script"
 	"soak/workloads/internal/wire"
 	"soak/workloads/protocol"
 	"soak/workloads/workload"

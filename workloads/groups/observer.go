@@ -8,8 +8,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/workloads/groups/script"
-	"soak/workloads/position"
+	"soak/workloads/groups/internal/script"
+	"soak/workloads/internal/catchup"
+	"soak/workloads/internal/position"
 	"soak/workloads/workload"
 )
 
@@ -24,7 +25,7 @@ type observer struct {
 	cut    func()
 
 	mu      sync.Mutex
-	highest script.Offsets
+	highest catchup.Offsets
 }
 
 func newObserver(g *group, final bool) (*observer, error) {
@@ -38,7 +39,7 @@ func newObserver(g *group, final bool) (*observer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &observer{group: g, client: client, cut: line.Cut, highest: script.Offsets{}}, nil
+	return &observer{group: g, client: client, cut: line.Cut, highest: catchup.Offsets{}}, nil
 }
 
 func (o *observer) close() {
@@ -68,7 +69,7 @@ func (o *observer) fetch(ctx context.Context) bool {
 
 // behind lists the partitions whose end the group was never seen to commit. A later step back does
 // not count: Kafka accepts lower commits, and no new record would move the offset again.
-func (o *observer) behind(ends []history.PartitionOffset, starts script.Offsets) []history.PartitionOffset {
+func (o *observer) behind(ends []history.PartitionOffset, starts catchup.Offsets) []history.PartitionOffset {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.highest.Behind(ends, starts)

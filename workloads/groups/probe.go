@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"soak/workloads/groups/script"
+	"soak/workloads/groups/internal/script"
 	"soak/workloads/workload"
 )
 

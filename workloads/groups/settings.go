@@ -4,8 +4,9 @@
 //	workloads:
 //	  groups: {flavours: [kafka-go, kip-848], members: 3, change_every: 5s, session: 3s}
 //
-// The runner starts it through the table of workloads. Package wire records the members' requests.
-// This package records what members process and what is done to them, and must not judge.
+// Only package catalogue imports it. The real clients are here, and the simulated ones in
+// internal/simulated. Package wire records the members' requests. This package records what members
+// process and what is done to them, and must not judge.
 package groups
 
 import (
@@ -16,42 +17,50 @@ import (
 
 	"soak/history"
 	"soak/internal/yamlfile"
-	"soak/workloads/groups/script"
+	"soak/workloads/groups/internal/script"
 	"soak/workloads/workload"
 )
 
-// Flavour is a client library with a way to share partitions. It ends the name of its group.
-type Flavour string
+// Kind is the workload's entry in the catalogue.
+var Kind = workload.Kind{
+	Name: "groups", New: func() workload.Settings { return new(settings) },
+	Simulated: true, Attached: true,
+	DrawSimulated: workload.Draw{OneIn: 4, Settings: drawSimulated},
+	DrawReal:      workload.Draw{OneIn: 3, Settings: drawReal},
+}
+
+// flavour is a client library with a way to share partitions. It ends the name of its group.
+type flavour string
 
 // The flavours. All but the first are franz-go's.
 const (
-	KafkaGo     Flavour = "kafka-go"
-	Eager       Flavour = "eager"
-	Cooperative Flavour = "cooperative"
-	Static      Flavour = "static"
-	KIP848      Flavour = "kip-848"
+	flavourKafkaGo     flavour = "kafka-go"
+	flavourEager       flavour = "eager"
+	flavourCooperative flavour = "cooperative"
+	flavourStatic      flavour = "static"
+	flavourKIP848      flavour = "kip-848"
 )
 
-var flavours = []Flavour{KafkaGo, Eager, Cooperative, Static, KIP848}
+var flavours = []flavour{flavourKafkaGo, flavourEager, flavourCooperative, flavourStatic, flavourKIP848}
 
-func (f Flavour) protocol() history.GroupProtocol {
+func (f flavour) protocol() history.GroupProtocol {
 	switch f {
-	case Cooperative:
+	case flavourCooperative:
 		return history.ProtocolCooperative
-	case KIP848:
+	case flavourKIP848:
 		return history.ProtocolConsumer
 	}
 	return history.ProtocolEager
 }
 
-func parseFlavour(word string) (Flavour, error) {
-	if !slices.Contains(flavours, Flavour(word)) {
+func parseFlavour(word string) (flavour, error) {
+	if !slices.Contains(flavours, flavour(word)) {
 		return "", &yamlfile.Error{Msg: fmt.Sprintf("unknown flavour %q", word), Hint: "flavours: " + joined(flavours)}
 	}
-	return Flavour(word), nil
+	return flavour(word), nil
 }
 
-func joined(list []Flavour) string {
+func joined(list []flavour) string {
 	var words []string
 	for _, f := range list {
 		words = append(words, string(f))
@@ -59,9 +68,9 @@ func joined(list []Flavour) string {
 	return strings.Join(words, ", ")
 }
 
-// Settings are the workload's part of a scenario.
-type Settings struct {
-	Flavours    []Flavour     // none: all
+// settings are the workload's part of a scenario.
+type settings struct {
+	Flavours    []flavour     // none: all
 	Topics      int           // that each group reads at most; 0: no limit
 	Members     int           // of each group
 	ChangeEvery time.Duration // the mean rest between two changes in a group; 0: no changes
@@ -69,10 +78,10 @@ type Settings struct {
 }
 
 // Fields implements workload.Settings.
-func (s *Settings) Fields(o *yamlfile.Object) {
-	yamlfile.Values(o, "flavours", &s.Flavours, parseFlavour)
-	yamlfile.Number(o, "topics", &s.Topics, 0, 0, 1000)
-	yamlfile.Number(o, "members", &s.Members, 3, 2, 16)
+func (s *settings) Fields(o *workload.Fields) {
+	workload.Values(o, "flavours", &s.Flavours, parseFlavour)
+	workload.Number(o, "topics", &s.Topics, 0, 0, 1000)
+	workload.Number(o, "members", &s.Members, 3, 2, 16)
 	o.Duration("change_every", &s.ChangeEvery, 5*time.Second, 0, 24*time.Hour)
 	o.Duration("session", &s.Session, 3*time.Second, time.Second, script.LongestSession)
 	if !o.Reading() {
@@ -88,7 +97,7 @@ func (s *Settings) Fields(o *yamlfile.Object) {
 	}
 }
 
-func (s *Settings) chosen() []Flavour {
+func (s *settings) chosen() []flavour {
 	if len(s.Flavours) == 0 {
 		return flavours
 	}
@@ -96,26 +105,18 @@ func (s *Settings) chosen() []Flavour {
 }
 
 // group is the script of a flavour's group, with the session that classic members ask for.
-func (s *Settings) group(f Flavour, topics []history.TopicInfo) script.Group {
+func (s *settings) group(f flavour, topics []history.TopicInfo) script.Group {
 	return script.Group{
-		Flavour: string(f), Protocol: f.protocol(), Static: f == Static, KafkaGo: f == KafkaGo,
+		Flavour: string(f), Protocol: f.protocol(), Static: f == flavourStatic, KafkaGo: f == flavourKafkaGo,
 		Topics: script.Topics(topics, s.Topics), Members: s.Members, ChangeEvery: s.ChangeEvery, Session: s.Session,
 	}
 }
 
-// Groups lists the groups of a run with these record topics, for the simulator.
-func (s *Settings) Groups(topics []history.TopicInfo) (groups []script.Group) {
-	for _, f := range s.chosen() {
-		groups = append(groups, s.group(f, topics))
-	}
-	return groups
-}
-
 // On implements workload.Settings.
-func (s *Settings) On() bool { return s.Members > 0 }
+func (s *settings) On() bool { return s.Members > 0 }
 
 // Explain implements workload.Settings.
-func (s *Settings) Explain() string {
+func (s *settings) Explain() string {
 	line := fmt.Sprintf("consumer groups of %d members (%s)", s.Members, joined(s.chosen()))
 	if s.ChangeEvery > 0 {
 		line += fmt.Sprintf("; in each, a member stalls, crashes or leaves after about %s of rest", s.ChangeEvery)
@@ -124,10 +125,10 @@ func (s *Settings) Explain() string {
 }
 
 // Requires implements workload.Requiring.
-func (*Settings) Requires() []workload.Feature { return []workload.Feature{workload.Groups} }
+func (*settings) Requires() []workload.Feature { return []workload.Feature{workload.Groups} }
 
 // Payloads implements workload.Recording.
-func (*Settings) Payloads() []history.PayloadUse {
+func (*settings) Payloads() []history.PayloadUse {
 	return []history.PayloadUse{
 		{Kind: history.KindMember},
 		{Kind: history.KindGroupRequest},
@@ -140,7 +141,7 @@ func (*Settings) Payloads() []history.PayloadUse {
 }
 
 // Names implements workload.Naming.
-func (s *Settings) Names(prefix string) (n workload.Names) {
+func (s *settings) Names(prefix string) (n workload.Names) {
 	for _, f := range s.chosen() {
 		n.Groups = append(n.Groups, prefix+string(f))
 	}

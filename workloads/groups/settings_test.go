@@ -11,16 +11,16 @@ import (
 )
 
 func TestSettingsAreReadAndWrittenAlike(t *testing.T) {
-	for text, want := range map[string]Settings{
+	for text, want := range map[string]settings{
 		"{}":                                   {Members: 3, ChangeEvery: 5 * time.Second, Session: 3 * time.Second},
-		"{flavours: static, change_every: 0s}": {Flavours: []Flavour{Static}, Members: 3, Session: 3 * time.Second},
+		"{flavours: static, change_every: 0s}": {Flavours: []flavour{flavourStatic}, Members: 3, Session: 3 * time.Second},
 		"{flavours: [kip-848, kafka-go], topics: 1, members: 2, change_every: 1m, session: 10s}": {
-			Flavours: []Flavour{KIP848, KafkaGo}, Topics: 1, Members: 2, ChangeEvery: time.Minute, Session: 10 * time.Second,
+			Flavours: []flavour{flavourKIP848, flavourKafkaGo}, Topics: 1, Members: 2, ChangeEvery: time.Minute, Session: 10 * time.Second,
 		},
 	} {
 		src := []byte(text)
 		for range 2 {
-			var got Settings
+			var got settings
 			if err := yamlfile.Read("s.yaml", "groups", src, got.Fields); err != nil {
 				t.Fatalf("%s: %v", src, err)
 			}
@@ -41,7 +41,7 @@ func TestBadSettingsAreRefused(t *testing.T) {
 		"{session: 2m}":              "session",
 		"{change_every: -1s}":        "change_every",
 	} {
-		err := yamlfile.Read("s.yaml", "groups", []byte(text), new(Settings).Fields)
+		err := yamlfile.Read("s.yaml", "groups", []byte(text), new(settings).Fields)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", text, err, want)
 		}

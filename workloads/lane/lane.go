@@ -10,8 +10,8 @@
 //	}}
 //
 // One lane of a workload runs at a time, until it blocks in Ask or Sleep. So lanes share state
-// without locks. Package live runs them on real connections, and simclient in virtual time. Lanes
-// must have no clock and no goroutine of their own.
+// without locks. Package live runs them on real connections, and package stage in virtual time.
+// Lanes must have no clock and no goroutine of their own.
 package lane
 
 import (
@@ -84,6 +84,9 @@ type Client interface {
 	Now() int64
 	// LoadOver is true once the cluster has recovered from the last fault.
 	LoadOver() bool
+	// AwaitLastWrite blocks until the load is over and the run's producers have finished. The final
+	// read of all replicas comes after the lane has returned.
+	AwaitLastWrite()
 	// Record adds a completed operation to the history, and gives it an id if it has none.
 	Record(*history.Operation)
 	// Note adds to the run's notes what the workload had to leave out.

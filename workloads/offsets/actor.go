@@ -17,7 +17,7 @@ import (
 
 // actor has the same groups for the whole run, so a long run costs the brokers no more memory.
 type actor struct {
-	Settings
+	settings
 	env    *workload.Env
 	site   *wire.Site
 	topic  history.TopicInfo // each commit names all its partitions
@@ -26,11 +26,11 @@ type actor struct {
 }
 
 // Actor implements workload.Acting.
-func (s *Settings) Actor(env *workload.Env) (workload.Actor, error) {
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
 	if len(env.Topics) == 0 {
 		return nil, errors.New("the run has no record topic to commit offsets of")
 	}
-	a := &actor{Settings: *s, env: env, site: wire.NewSite(env)}
+	a := &actor{settings: *s, env: env, site: wire.NewSite(env)}
 	a.topic = slices.MaxFunc(env.Topics, func(a, b history.TopicInfo) int { return cmp.Compare(a.Partitions, b.Partitions) })
 	lookups, err := a.connect()
 	if err != nil {

@@ -7,6 +7,7 @@
 //
 // So a coordinator that is replaced still has work when it learns of that, and its successor has
 // written something else. The workload knows nothing of faults. It records, and must not judge.
+// Only package catalogue imports it.
 package offsets
 
 import (
@@ -14,12 +15,25 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/workloads/gen"
 	"soak/workloads/workload"
 )
 
-// Settings are the entry offsets of a scenario's workloads.
-type Settings struct {
+// Kind is the workload's entry in the catalogue.
+var Kind = workload.Kind{
+	Name: "offsets", New: func() workload.Settings { return new(settings) },
+	DrawReal: workload.Draw{OneIn: 4, Settings: drawReal},
+}
+
+func drawReal(r *gen.Rand, _ workload.Sketch) workload.Settings {
+	return &settings{
+		Groups: gen.Pick(r, 8, 24), Roaming: 2, Every: gen.Pick(r, time.Second, 2*time.Second),
+		Wait: time.Minute, Queue: time.Second,
+	}
+}
+
+// settings are the entry offsets of a scenario's workloads.
+type settings struct {
 	Groups  int           // 0: the workload is off
 	Roaming int           // so many of them follow the coordinator at once
 	Every   time.Duration // between the commits of one group
@@ -29,20 +43,20 @@ type Settings struct {
 }
 
 // Fields implements workload.Settings.
-func (s *Settings) Fields(o *yamlfile.Object) {
-	yamlfile.Number(o, "groups", &s.Groups, 24, 0, 256)
-	yamlfile.Number(o, "roaming", &s.Roaming, (s.Groups+11)/12, 0, s.Groups)
+func (s *settings) Fields(o *workload.Fields) {
+	workload.Number(o, "groups", &s.Groups, 24, 0, 256)
+	workload.Number(o, "roaming", &s.Roaming, (s.Groups+11)/12, 0, s.Groups)
 	o.Duration("every", &s.Every, 2*time.Second, 10*time.Millisecond, time.Hour)
 	o.Duration("wait", &s.Wait, time.Minute, time.Second, 10*time.Minute)
-	yamlfile.Number(o, "readers", &s.Readers, 0, 0, workload.MaxReaders)
+	workload.Number(o, "readers", &s.Readers, 0, 0, workload.MaxReaders)
 	o.Duration("queue", &s.Queue, time.Second, time.Millisecond, 10*time.Second)
 }
 
 // On implements workload.Settings.
-func (s *Settings) On() bool { return s.Groups > 0 }
+func (s *settings) On() bool { return s.Groups > 0 }
 
 // Explain implements workload.Settings.
-func (s *Settings) Explain() string {
+func (s *settings) Explain() string {
 	line := fmt.Sprintf("%d groups without members commit every %s and read it back; %d of them look for a new coordinator while they wait", s.Groups, s.Every, s.Roaming)
 	if s.Readers > 0 {
 		line += fmt.Sprintf("; %d busy readers give the coordinator a queue of about %s", s.Readers, s.Queue)
@@ -51,7 +65,7 @@ func (s *Settings) Explain() string {
 }
 
 // Payloads implements workload.Recording. A FindCoordinator is not among them: it uses no line.
-func (s *Settings) Payloads() []history.PayloadUse {
+func (s *settings) Payloads() []history.PayloadUse {
 	return []history.PayloadUse{
 		{Kind: history.KindOffsetCommit, Minimum: int64(s.Groups)},
 		{Kind: history.KindOffsetFetch, Minimum: int64(s.Groups)},
@@ -59,4 +73,4 @@ func (s *Settings) Payloads() []history.PayloadUse {
 }
 
 // Requires implements workload.Requiring.
-func (*Settings) Requires() []workload.Feature { return []workload.Feature{workload.Groups} }
+func (*settings) Requires() []workload.Feature { return []workload.Feature{workload.Groups} }

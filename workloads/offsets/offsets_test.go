@@ -26,14 +26,14 @@ type load struct {
 	notes []string
 }
 
-func parse(text string) (*Settings, error) {
-	s := new(Settings)
+func parse(text string) (*settings, error) {
+	s := new(settings)
 	return s, yamlfile.Read("offsets.yaml", "offsets", []byte(text), s.Fields)
 }
 
-func start(t *testing.T, c *cluster, settings string) *load {
+func start(t *testing.T, c *cluster, text string) *load {
 	t.Helper()
-	s, err := parse(settings)
+	s, err := parse(text)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,51 +1,77 @@
 // Package recreate is the workload whose topics get records, are deleted, and are created again
 // under the same name. Its writers live across the deletions, and its readers ask each replica by
-// topic id. The checker recreated-topics judges what they record.
+// topic id. The checker recreated-topics judges what they record. Only package catalogue imports
+// it.
 package recreate
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/workloads/gen"
 	"soak/workloads/lane"
 	"soak/workloads/lane/live"
-	"soak/workloads/recreate/script"
+	"soak/workloads/recreate/internal/script"
 	"soak/workloads/workload"
 )
 
-// Settings are the entry recreate of a scenario's workloads.
-type Settings script.Config
+// Kind is the workload's entry in the catalogue.
+var Kind = workload.Kind{
+	Name: "recreate", New: func() workload.Settings { return new(settings) },
+	Simulated: true, Extra: true,
+	DrawSimulated: workload.Draw{OneIn: 3, Settings: drawSimulated},
+	DrawReal:      workload.Draw{OneIn: 3, Settings: drawReal},
+}
+
+func drawSimulated(r *gen.Rand, sketch workload.Sketch) workload.Settings {
+	return &settings{
+		Life:   gen.Pick(r, 300*time.Millisecond, time.Second, time.Second, 4*time.Second),
+		Topics: r.Between(1, 2), Partitions: int32(r.Between(1, 4)),
+		Offsets: slices.Contains(sketch.Used, workload.Groups),
+	}
+}
+
+// drawReal lets some topics outlive a node's absence, and others come and go within it.
+func drawReal(r *gen.Rand, _ workload.Sketch) workload.Settings {
+	return &settings{
+		Topics: r.Between(1, 3), Partitions: gen.Pick[int32](r, 1, 3, 8),
+		Life: gen.Pick(r, 3*time.Second, 6*time.Second, 15*time.Second),
+	}
+}
+
+// settings are the entry recreate of a scenario's workloads.
+type settings script.Config
 
 // Fields implements workload.Settings.
-func (s *Settings) Fields(o *yamlfile.Object) {
-	yamlfile.Number(o, "topics", &s.Topics, 2, 0, 16)
-	yamlfile.Number(o, "partitions", &s.Partitions, 3, 1, 64)
+func (s *settings) Fields(o *workload.Fields) {
+	workload.Number(o, "topics", &s.Topics, 2, 0, 16)
+	workload.Number(o, "partitions", &s.Partitions, 3, 1, 64)
 	o.Duration("life", &s.Life, 2*time.Second, 100*time.Millisecond, time.Hour)
 	o.Flag("offsets", &s.Offsets)
 }
 
 // On implements workload.Settings.
-func (s *Settings) On() bool { return s.Topics > 0 }
+func (s *settings) On() bool { return s.Topics > 0 }
 
 // Explain implements workload.Settings.
-func (s *Settings) Explain() string {
+func (s *settings) Explain() string {
 	return fmt.Sprintf("%d topics of up to %d partitions get records for about %s, and are then deleted and created again", s.Topics, s.Partitions, s.Life)
 }
 
 // Payloads implements workload.Recording. They have no minimum: a server may lack topic ids.
-func (*Settings) Payloads() []history.PayloadUse {
+func (*settings) Payloads() []history.PayloadUse {
 	return []history.PayloadUse{{Kind: history.KindIncarnation}, {Kind: history.KindIncarnationWrite}, {Kind: history.KindIncarnationRead}}
 }
 
 // Smaller implements workload.Shrinking.
-func (s *Settings) Smaller() []workload.Settings {
-	return workload.Changed(s, func(s *Settings) { s.Topics = 1 }, func(s *Settings) { s.Partitions = 1 }, func(s *Settings) { s.Offsets = false })
+func (s *settings) Smaller() []workload.Settings {
+	return workload.Changed(s, func(s *settings) { s.Topics = 1 }, func(s *settings) { s.Partitions = 1 }, func(s *settings) { s.Offsets = false })
 }
 
 // Lanes implements lane.Scripted.
-func (s *Settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
+func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
 
 // Actor implements workload.Acting.
-func (s *Settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

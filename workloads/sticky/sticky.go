@@ -3,26 +3,39 @@
 // writes and topic changes throughout the fault, and has some waiting when it is healed.
 //
 // Their operations are ordinary writes and topic operations, which the usual checkers judge.
+// Only package catalogue imports it.
 package sticky
 
 import (
 	"fmt"
 	"time"
 
-	"soak/internal/yamlfile"
+	"soak/workloads/gen"
 	"soak/workloads/lane"
 	"soak/workloads/lane/live"
-	"soak/workloads/sticky/script"
+	"soak/workloads/sticky/internal/script"
 	"soak/workloads/workload"
 )
 
-// Settings are the entry sticky of a scenario's workloads.
-type Settings struct {
+// Kind is the workload's entry in the catalogue.
+var Kind = workload.Kind{
+	Name: "sticky", New: func() workload.Settings { return new(settings) },
+	Simulated: true, Extra: true,
+	DrawSimulated: workload.Draw{OneIn: 3, Settings: draw},
+	DrawReal:      workload.Draw{OneIn: 3, Settings: draw},
+}
+
+func draw(r *gen.Rand, _ workload.Sketch) workload.Settings {
+	return &settings{Every: gen.Pick(r, 250*time.Millisecond, 500*time.Millisecond)}
+}
+
+// settings are the entry sticky of a scenario's workloads.
+type settings struct {
 	Every time.Duration // between the writes of one client; 0: the workload is off
 }
 
 // Fields implements workload.Settings.
-func (s *Settings) Fields(o *yamlfile.Object) {
+func (s *settings) Fields(o *workload.Fields) {
 	o.Duration("every", &s.Every, 250*time.Millisecond, 0, time.Minute)
 	if s.Every > 0 && s.Every < 10*time.Millisecond {
 		o.Fail("every", "every: 10ms is the least", "every: %s would leave the nodes no time for other clients", s.Every)
@@ -30,20 +43,20 @@ func (s *Settings) Fields(o *yamlfile.Object) {
 }
 
 // On implements workload.Settings.
-func (s *Settings) On() bool { return s.Every > 0 }
+func (s *settings) On() bool { return s.Every > 0 }
 
 // Explain implements workload.Settings.
-func (s *Settings) Explain() string {
+func (s *settings) Explain() string {
 	return fmt.Sprintf("each node has clients that never leave it; they write every %s, and change topics", s.Every)
 }
 
 // Smaller implements workload.Shrinking.
-func (s *Settings) Smaller() []workload.Settings {
-	return workload.Changed(s, func(s *Settings) { s.Every = max(s.Every, time.Second) })
+func (s *settings) Smaller() []workload.Settings {
+	return workload.Changed(s, func(s *settings) { s.Every = max(s.Every, time.Second) })
 }
 
 // Lanes implements lane.Scripted.
-func (s *Settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every) }
+func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every) }
 
 // Actor implements workload.Acting.
-func (s *Settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

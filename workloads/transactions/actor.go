@@ -11,7 +11,7 @@ import (
 
 	"soak/history"
 	"soak/workloads/internal/wire"
-	"soak/workloads/transactions/script"
+	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )
 
@@ -20,7 +20,7 @@ const requestTimeout = 3 * time.Second
 
 // actor is all clients of the workload.
 type actor struct {
-	*Settings
+	*script.Config
 	env    *workload.Env
 	site   *wire.Site
 	client *kgo.Client
@@ -38,11 +38,11 @@ type actor struct {
 }
 
 // Actor implements workload.Acting.
-func (s *Settings) Actor(env *workload.Env) (workload.Actor, error) {
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
 	if len(env.Topics) == 0 {
 		return nil, errors.New("it needs a record topic, whose replicas and settings its own topics take")
 	}
-	a := &actor{Settings: s, env: env, site: wire.NewSite(env)}
+	a := &actor{Config: &s.Config, env: env, site: wire.NewSite(env)}
 	client, err := a.site.Line(script.Admin).Client()
 	if err != nil {
 		return nil, err

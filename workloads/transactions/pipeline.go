@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"soak/history"
-	groups "soak/workloads/groups/script"
-	"soak/workloads/position"
-	"soak/workloads/transactions/script"
+	"soak/workloads/internal/catchup"
+	"soak/workloads/internal/position"
+	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )
 
@@ -43,7 +43,7 @@ func (p *pipeline) start(load context.Context) {
 		p.working.Go(func() { m.run(ctx) })
 	}
 	p.working.Go(func() {
-		p.observe(ctx, false, func(groups.Offsets) bool { return false })
+		p.observe(ctx, false, func(catchup.Offsets) bool { return false })
 	})
 }
 
@@ -71,8 +71,8 @@ func (p *pipeline) catchUp(life context.Context, limit time.Duration, replaced b
 	wait := &history.GroupEndOp{Group: p.group, Replaced: replaced}
 	op := &history.Operation{Client: script.Observer, Library: history.FranzGo, Node: -1, Invoke: p.env.Now(), Outcome: history.OK, Tagged: history.Tag(wait)}
 	if wait.Ends = p.inputEnds(ctx); wait.Ends != nil {
-		starts := groups.Offsets{}
-		done = p.observe(ctx, false, func(committed groups.Offsets) bool {
+		starts := catchup.Offsets{}
+		done = p.observe(ctx, false, func(committed catchup.Offsets) bool {
 			position.RaiseStarts(ctx, p.admin, starts, p.input)
 			wait.Behind = committed.Behind(wait.Ends, starts)
 			return wait.Behind == nil
@@ -101,11 +101,11 @@ func (p *pipeline) inputEnds(ctx context.Context) []history.PartitionOffset {
 func (p *pipeline) finalFetch(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, script.EndLimit)
 	defer cancel()
-	p.observe(ctx, true, func(groups.Offsets) bool { return true })
+	p.observe(ctx, true, func(catchup.Offsets) bool { return true })
 }
 
 // observe fetches the group's stable offsets until enough accepts a whole answer, or ctx ends.
-func (p *pipeline) observe(ctx context.Context, final bool, enough func(committed groups.Offsets) bool) bool {
+func (p *pipeline) observe(ctx context.Context, final bool, enough func(committed catchup.Offsets) bool) bool {
 	line := p.site.Line(script.Observer)
 	line.Final = final
 	client, err := line.Client()

@@ -13,9 +13,9 @@ import (
 	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/internal/operror"
-	"soak/workloads/attempt"
+	"soak/workloads/internal/attempt"
 	"soak/workloads/internal/wire"
-	"soak/workloads/transactions/script"
+	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )
 
@@ -62,7 +62,7 @@ func (id *identity) newProcess(life context.Context) (*process, []kgo.Opt) {
 	p.ctx, p.cancel = context.WithCancel(life)
 	return p, slices.Concat(id.env.FranzOptions(), p.line.Options(), []kgo.Opt{
 		kgo.WithContext(p.ctx), kgo.TransactionalID(id.transactionalID()), kgo.TransactionTimeout(id.Timeout),
-		kgo.RecordPartitioner(kgo.ManualPartitioner()), id.Codec(id.last.Producer).option(),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()), compression(id.Codec(id.last.Producer)),
 		kgo.RequestTimeoutOverhead(requestTimeout), kgo.ConcurrentTransactionsBackoff(markersWait),
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/workloads/transactions/script"
+	"soak/workloads/transactions/internal/script"
 )
 
 const fetchBytes = 1 << 20

@@ -12,7 +12,7 @@ import (
 
 	"soak/history"
 	"soak/internal/operror"
-	"soak/workloads/transactions/script"
+	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )
 

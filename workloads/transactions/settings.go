@@ -1,5 +1,6 @@
 // Package transactions is the workload of transactional producers, of read_committed consumers and
-// of a consume-transform-produce pipeline, all with franz-go.
+// of a consume-transform-produce pipeline. Its real clients use franz-go, and its simulated ones are
+// in internal/simulated. Only package catalogue imports it.
 //
 // It writes to two topics of its own. So the record topics have no markers and no aborted records,
 // and a hole in them is still a violation.
@@ -14,89 +15,54 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/yamlfile"
-	"soak/workloads/transactions/script"
+	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )
 
-// Settings are those of workloads.transactions in a scenario.
-type Settings struct {
-	Producers   int
-	Partitions  int32
-	OneBroker   bool // has the only replica of all partitions
-	Writes      int  // of a transaction, each to another partition and after the one before
-	AtOnce      bool // its writes go out together instead
-	Batch       int  // records of a write
-	ValueBytes  int
-	Pause       time.Duration // before each write, and before the end
-	Aborts      int           // percent of the transactions
-	Compression []Codec       // producers take them in turn; none: all
-
-	Timeout         time.Duration // of a transaction
-	DeliveryTimeout time.Duration // of a write; then its transaction is aborted
-	FenceEvery      time.Duration // 0: never
-	AbandonEvery    time.Duration // 0: never
-	AbandonFirst    time.Duration // after the producer's start; 0: drawn
-
-	Readers  int
-	Pipeline int // its members
+// Kind is the workload's entry in the catalogue.
+var Kind = workload.Kind{
+	Name: "transactions", New: func() workload.Settings { return new(settings) },
+	Simulated: true, Attached: true, Topics: []string{script.TxnName, script.OutputName},
+	DrawSimulated: workload.Draw{OneIn: 4, Settings: drawSimulated},
+	DrawReal:      workload.Draw{OneIn: 3, Settings: drawReal},
 }
 
-// Codec is a compression of record batches.
-type Codec string
+// settings are those of workloads.transactions in a scenario.
+type settings struct{ script.Config }
 
-var codecs = []Codec{"none", "lz4", "snappy", "zstd", "gzip"}
-
-func parseCodec(text string) (Codec, error) {
-	if !slices.Contains(codecs, Codec(text)) {
+func parseCodec(text string) (script.Codec, error) {
+	if !slices.Contains(script.Codecs, script.Codec(text)) {
 		return "", fmt.Errorf("unknown compression %q: want none, lz4, snappy, zstd or gzip", text)
 	}
-	return Codec(text), nil
+	return script.Codec(text), nil
 }
 
-func (c Codec) option() kgo.Opt {
-	return kgo.ProducerBatchCompression(map[Codec]kgo.CompressionCodec{
+func compression(c script.Codec) kgo.Opt {
+	return kgo.ProducerBatchCompression(map[script.Codec]kgo.CompressionCodec{
 		"none": kgo.NoCompression(), "lz4": kgo.Lz4Compression(), "snappy": kgo.SnappyCompression(),
 		"zstd": kgo.ZstdCompression(), "gzip": kgo.GzipCompression(),
 	}[c])
 }
 
-// Codec is that of a producer, counted from 1.
-func (s *Settings) Codec(producer uint32) Codec {
-	from := s.Compression
-	if len(from) == 0 {
-		from = codecs
-	}
-	return from[int(producer-1)%len(from)]
-}
-
-// Together is how many writes go out at a time.
-func (s *Settings) Together() int {
-	if s.AtOnce {
-		return s.Writes
-	}
-	return 1
-}
-
 // Fields implements workload.Settings.
-func (s *Settings) Fields(o *yamlfile.Object) {
-	yamlfile.Number(o, "producers", &s.Producers, 4, 0, 64)
-	yamlfile.Number(o, "partitions", &s.Partitions, 6, 2, 100)
+func (s *settings) Fields(o *workload.Fields) {
+	workload.Number(o, "producers", &s.Producers, 4, 0, 64)
+	workload.Number(o, "partitions", &s.Partitions, 6, 2, 100)
 	o.Flag("one_broker", &s.OneBroker)
-	yamlfile.Number(o, "writes", &s.Writes, 3, 1, 100)
+	workload.Number(o, "writes", &s.Writes, 3, 1, 100)
 	o.Flag("at_once", &s.AtOnce)
-	yamlfile.Number(o, "batch", &s.Batch, 2, 1, 1000)
-	yamlfile.Number(o, "value_bytes", &s.ValueBytes, 128, script.HeaderSize, 64<<10)
+	workload.Number(o, "batch", &s.Batch, 2, 1, 1000)
+	workload.Number(o, "value_bytes", &s.ValueBytes, 128, script.HeaderSize, 64<<10)
 	o.Duration("pause", &s.Pause, 50*time.Millisecond, 0, 10*time.Second)
-	yamlfile.Number(o, "aborts", &s.Aborts, 30, 1, 99)
-	yamlfile.Values(o, "compression", &s.Compression, parseCodec)
+	workload.Number(o, "aborts", &s.Aborts, 30, 1, 99)
+	workload.Values(o, "compression", &s.Compression, parseCodec)
 	o.Duration("timeout", &s.Timeout, 10*time.Second, time.Second, 15*time.Minute)
 	o.Duration("delivery_timeout", &s.DeliveryTimeout, 5*time.Second, 100*time.Millisecond, time.Minute)
 	o.Duration("fence_every", &s.FenceEvery, 0, time.Second, 24*time.Hour)
 	o.Duration("abandon_every", &s.AbandonEvery, 0, time.Second, 24*time.Hour)
 	o.Duration("abandon_first", &s.AbandonFirst, 0, time.Second, 24*time.Hour)
-	yamlfile.Number(o, "readers", &s.Readers, 1, 1, 16)
-	yamlfile.Number(o, "pipeline", &s.Pipeline, 0, 0, 16)
+	workload.Number(o, "readers", &s.Readers, 1, 1, 16)
+	workload.Number(o, "pipeline", &s.Pipeline, 0, 0, 16)
 	if s.Writes > int(s.Partitions) {
 		o.Fail("writes", fmt.Sprintf("partitions: %d", s.Writes), "writes: %d, but each goes to another of %d partitions", s.Writes, s.Partitions)
 	}
@@ -109,10 +75,10 @@ func (s *Settings) Fields(o *yamlfile.Object) {
 }
 
 // On implements workload.Settings.
-func (s *Settings) On() bool { return s.Producers > 0 || s.Pipeline > 0 }
+func (s *settings) On() bool { return s.Producers > 0 || s.Pipeline > 0 }
 
 // Explain implements workload.Settings.
-func (s *Settings) Explain() string {
+func (s *settings) Explain() string {
 	var parts []string
 	if s.Producers > 0 {
 		parts = append(parts, fmt.Sprintf("%d transactional producers, %d partitions a transaction, %d %% aborted", s.Producers, s.Writes, s.Aborts))
@@ -133,7 +99,7 @@ func (s *Settings) Explain() string {
 }
 
 // Requires implements workload.Requiring.
-func (s *Settings) Requires() []workload.Feature {
+func (s *settings) Requires() []workload.Feature {
 	if s.Pipeline > 0 {
 		return []workload.Feature{workload.Transactions, workload.Groups}
 	}
@@ -144,7 +110,7 @@ func (s *Settings) Requires() []workload.Feature {
 const leastTransactions = 20
 
 // Payloads implements workload.Recording.
-func (s *Settings) Payloads() []history.PayloadUse {
+func (s *settings) Payloads() []history.PayloadUse {
 	uses := []history.PayloadUse{
 		{Kind: history.KindTransaction, Minimum: leastTransactions},
 		{Kind: history.KindTxnRequest}, {Kind: history.KindTxnRead}, {Kind: history.KindStableOffsets},
@@ -161,7 +127,7 @@ func (s *Settings) Payloads() []history.PayloadUse {
 }
 
 // Names implements workload.Naming.
-func (s *Settings) Names(prefix string) (n workload.Names) {
+func (s *settings) Names(prefix string) (n workload.Names) {
 	if s.Producers > 0 {
 		n.Topics, n.TransactionalIDs = []string{prefix + script.TxnName}, []string{prefix + script.TxnName + "-…"}
 	}
@@ -174,7 +140,7 @@ func (s *Settings) Names(prefix string) (n workload.Names) {
 
 // MostPerSecond implements workload.Writing. Only their pauses hold producers back. The pipeline
 // writes no more records than its input has.
-func (s *Settings) MostPerSecond() (records, bytes float64) {
+func (s *settings) MostPerSecond() (records, bytes float64) {
 	if s.Producers == 0 {
 		return 0, 0
 	}

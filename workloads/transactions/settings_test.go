@@ -9,11 +9,12 @@ import (
 
 	"soak/history"
 	"soak/internal/yamlfile"
+	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )
 
-func parse(text string) (*Settings, error) {
-	s := new(Settings)
+func parse(text string) (*settings, error) {
+	s := new(settings)
 	return s, yamlfile.Read("test.yaml", "transactions", []byte(text), s.Fields)
 }
 
@@ -45,7 +46,7 @@ func TestSettingsThatCannotWorkAreRefused(t *testing.T) {
 
 func TestOnlyAPipelineNeedsGroups(t *testing.T) {
 	for members, want := range []bool{false, true} {
-		s := &Settings{Producers: 1, Pipeline: members}
+		s := &settings{script.Config{Producers: 1, Pipeline: members}}
 		run := history.Run{Payloads: s.Payloads()}
 		if slices.Contains(s.Requires(), workload.Groups) != want || run.Records(history.KindGroupEnd) != want {
 			t.Errorf("%d members: requires %v, records %v", members, s.Requires(), run.Payloads)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/workloads/transactions/script"
+	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/workloads/transactions/script"
+	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )
 

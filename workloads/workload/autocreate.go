@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"soak/history"
-	"soak/internal/yamlfile"
 	"soak/workloads/gen"
 )
 
@@ -14,8 +13,8 @@ type Autocreate struct {
 }
 
 // Fields implements Settings.
-func (a *Autocreate) Fields(o *yamlfile.Object) {
-	yamlfile.Number(o, "per_minute", &a.PerMinute, 60, 0, 6000)
+func (a *Autocreate) Fields(o *Fields) {
+	Number(o, "per_minute", &a.PerMinute, 60, 0, 6000)
 }
 
 // On implements Settings.

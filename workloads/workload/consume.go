@@ -3,8 +3,6 @@ package workload
 import (
 	"context"
 	"fmt"
-
-	"soak/internal/yamlfile"
 )
 
 // Default and bound of Consume.Readers.
@@ -23,8 +21,8 @@ type Consume struct {
 }
 
 // Fields implements Settings.
-func (c *Consume) Fields(o *yamlfile.Object) {
-	yamlfile.Number(o, "readers", &c.Readers, DefaultReaders, 1, MaxReaders)
+func (c *Consume) Fields(o *Fields) {
+	Number(o, "readers", &c.Readers, DefaultReaders, 1, MaxReaders)
 	o.Flag("stale_epochs", &c.StaleEpochs)
 }
 

@@ -3,7 +3,6 @@ package workload
 import (
 	"fmt"
 
-	"soak/internal/yamlfile"
 	"soak/workloads/gen"
 )
 
@@ -15,10 +14,10 @@ type Metadata struct {
 }
 
 // Fields implements Settings.
-func (m *Metadata) Fields(o *yamlfile.Object) {
-	yamlfile.Number(o, "rate", &m.Rate, 12, 0, 10_000)
-	yamlfile.Number(o, "clients", &m.Clients, 6, 2, 64)
-	yamlfile.Number(o, "names", &m.Names, 4, 1, 64)
+func (m *Metadata) Fields(o *Fields) {
+	Number(o, "rate", &m.Rate, 12, 0, 10_000)
+	Number(o, "clients", &m.Clients, 6, 2, 64)
+	Number(o, "names", &m.Names, 4, 1, 64)
 }
 
 // On implements Settings.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"soak/internal/yamlfile"
 	"soak/workloads/gen"
 )
 
@@ -26,11 +25,11 @@ type Produce struct {
 }
 
 // Fields implements Settings.
-func (p *Produce) Fields(o *yamlfile.Object) {
-	yamlfile.Number(o, "rate", &p.Rate, 500, 0, 1_000_000)
-	yamlfile.Number(o, "producers", &p.Producers, 4, 1, 256)
-	yamlfile.Number(o, "batch", &p.Batch, 5, 1, 1000)
-	yamlfile.Number(o, "value_bytes", &p.ValueBytes, 256, gen.HeaderSize, gen.MaxValue)
+func (p *Produce) Fields(o *Fields) {
+	Number(o, "rate", &p.Rate, 500, 0, 1_000_000)
+	Number(o, "producers", &p.Producers, 4, 1, 256)
+	Number(o, "batch", &p.Batch, 5, 1, 1000)
+	Number(o, "value_bytes", &p.ValueBytes, 256, gen.HeaderSize, gen.MaxValue)
 	o.Flag("idempotent", &p.Idempotent)
 	o.Duration("lifetime", &p.Lifetime, 0, minLifetime, maxLifetime)
 	if p.Rate > 0 && p.ValueBytes > gen.MaxSent {

@@ -1,40 +1,48 @@
-// Package workload says what a workload is, and holds produce, metadata, autocreate and consume.
+// Package workload says what a workload is. Scenarios, the run loops, the runner, the simulator and
+// the drawing of scenarios know workloads only through these types. The package also holds the
+// settings of the basic load: produce, metadata, autocreate and consume.
 //
-// A workload is a type of Settings, with one line in package table. It makes its load in one of
-// two ways, or in both:
+// A workload is a Kind in package catalogue, and a type of Settings. It makes its load in one of
+// three ways:
 //
+//   - Lanes: plain blocking code that sends single requests. It is written once, and runs on real
+//     and on simulated clusters. See package lane, and examples/workload.
+//   - Acting: a real client, of any library, runs a loop of its own and records what it did.
 //   - Generating: a state machine says which operations are due, and the run loop has them sent.
-//     It has no clock and no connection, so the simulator can repeat it.
-//   - Acting: a client runs a loop of its own, and records what it did.
 //
-// Scenarios, the run loops and the runner use workloads through these interfaces. A workload must
-// not judge: it records, and its checker reads the records. CONTRIBUTING.md has the recipe.
+// A workload must not judge: it records, and its checker reads the records. CONTRIBUTING.md has the
+// recipe.
 package workload
 
 import (
 	"context"
 
 	"soak/history"
-	"soak/internal/yamlfile"
 	"soak/workloads/gen"
 )
 
-// Kind is a line of the table of workloads.
+// Kind is a workload's entry in the catalogue.
 type Kind struct {
 	Name string          // below workloads: in a scenario
 	New  func() Settings // empty ones, for a scenario to fill
 
-	Simulated bool // chaos/sim/simclient can send its operations
+	Simulated bool // it has clients for the simulator, such as lanes
 	Attached  bool // it touches only the run's own topics, so it may run on an attached cluster
 	// Extra: it adds to the load of records and topics, and sends nothing about groups or
 	// transactions. A run on an attached cluster leaves it out, instead of refusing the scenario.
 	Extra bool
+	// Topics are all that it may create on an attached cluster, without Env.Prefix. The cleanup
+	// after a killed run removes no others.
+	Topics []string
+
+	// Its part in drawn scenarios, for the simulator and for real servers. Zero: it has none.
+	DrawSimulated, DrawReal Draw
 }
 
 // Settings are a workload's part of a scenario. They never change once they are read.
 type Settings interface {
 	// Fields names each setting with its default and bounds, for reading and for writing.
-	Fields(o *yamlfile.Object)
+	Fields(o *Fields)
 	// On is false if the settings switch the workload off.
 	On() bool
 	// Explain describes the load in one line.

@@ -3,14 +3,8 @@ package simclient
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos/sim/simclient/internal/actor"
-	"soak/chaos/sim/simclient/internal/forgotten"
-	simgroups "soak/chaos/sim/simclient/internal/groups"
-	simtransactions "soak/chaos/sim/simclient/internal/transactions"
 	"soak/history"
-	"soak/workloads/groups"
-	lanes "soak/workloads/lane"
-	"soak/workloads/transactions"
+	"soak/workloads/stage"
 	"soak/workloads/workload"
 )
 
@@ -25,31 +19,12 @@ type Cast struct {
 	Version func(key int16) (version int16, limited bool)
 }
 
-// actorOf returns the simulated clients of a workload, nil if it has none.
-func (c *Clients) actorOf(env *actor.Env, settings workload.Settings) actor.Actor {
-	switch s := settings.(type) {
-	case *groups.Settings:
-		return simgroups.New(env, s.Groups(env.Topics))
-	case *transactions.Settings:
-		return simtransactions.New(env, s)
-	case lanes.Scripted:
-		return actor.Lanes(env, s, c.values)
-	}
-	return nil
-}
-
 // StartActors is called at most once, when the load begins.
 func (c *Clients) StartActors(now int64, cast Cast) {
-	c.stage = actor.NewStage(now, actor.Config{Nodes: c.c.Nodes, Seed: c.c.Seed, RunHash: c.c.RunHash, Topics: cast.Topics, Version: cast.Version}, outlet{c})
-	for _, w := range cast.Workloads {
-		env := c.stage.Env(w.Name)
-		if a := c.actorOf(env, w.Settings); a != nil {
-			c.stage.Start(a)
-		}
-	}
-	if len(cast.Forgetting) > 0 && len(cast.Topics) > 0 {
-		c.stage.Start(forgotten.New(c.stage.Env(history.ForgottenClient), cast.Forgetting))
-	}
+	c.stage = stage.Start(now, stage.Config{
+		Workloads: cast.Workloads, Forgetting: cast.Forgetting, Topics: cast.Topics, Version: cast.Version,
+		Nodes: c.c.Nodes, Seed: c.c.Seed, Values: c.values, RunHash: c.c.RunHash,
+	}, outlet{c})
 }
 
 // StopLoad tells the actors to make no more load.

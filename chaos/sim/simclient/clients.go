@@ -8,10 +8,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos/sim/simclient/internal/actor"
 	"soak/history"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
+	"soak/workloads/stage"
 )
 
 // How long clients wait, and how much they send at a time: as the real clients do, where these have
@@ -76,7 +76,7 @@ type Clients struct {
 	meta       cache
 	consumers  []*consumer
 	down       []string     // clients that have crashed, see Crash
-	stage      *actor.Stage // nil: there are no actors
+	stage      *stage.Stage // nil: there are no actors
 }
 
 // New makes clients. It panics without nodes: there is nobody to ask.

@@ -14,5 +14,5 @@
 //
 // Files: clients.go (Clients and its inputs), conns.go (connections and requests in flight), timers.go, metadata.go (the cache), produce.go,
 // admin.go (metadata operations, auto-create), drain.go, consume.go, crash.go, idempotent.go,
-// actors.go (workloads with loops of their own).
+// actors.go (workloads with loops of their own, which workloads/stage runs).
 package simclient

@@ -11,7 +11,7 @@ import (
 
 	"soak/history"
 	"soak/internal/tap"
-	"soak/workloads/attempt"
+	"soak/workloads/internal/attempt"
 )
 
 // Line is the connections of one client process: a member, a producer, a reader.

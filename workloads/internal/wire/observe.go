@@ -7,7 +7,7 @@ import (
 	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/internal/tap"
-	"soak/workloads/attempt"
+	"soak/workloads/internal/attempt"
 )
 
 // observe decodes a request and its answer for the line's log.

@@ -16,7 +16,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/workloads/attempt"
+	"soak/workloads/internal/attempt"
 	"soak/workloads/workload"
 )
 

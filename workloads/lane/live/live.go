@@ -38,7 +38,8 @@ type actor struct {
 	life     context.Context
 	end      context.CancelFunc
 	loadOver atomic.Bool
-	turn     sync.Mutex // held by the lane that runs
+	written  chan struct{} // closed after the last write
+	turn     sync.Mutex    // held by the lane that runs
 	running  sync.WaitGroup
 }
 
@@ -49,7 +50,7 @@ func Actor(env *workload.Env, script lane.Scripted) (workload.Actor, error) {
 		return nil, errors.New("the run's clients cannot send single requests")
 	}
 	addrs, _ := env.Access()
-	a := &actor{env: env, asker: asker, lanes: script.Lanes(lane.Site{
+	a := &actor{env: env, asker: asker, written: make(chan struct{}), lanes: script.Lanes(lane.Site{
 		Seed: env.Seed, Prefix: env.Prefix, Nodes: slices.Sorted(maps.Keys(addrs)), Topics: env.Topics,
 		Values: asker.Values(), Foreign: env.LaggingReads,
 	})}
@@ -76,11 +77,12 @@ func (a *actor) Run(ctx context.Context) error {
 // Finish implements workload.Actor.
 func (a *actor) Finish(ctx context.Context) error {
 	defer context.AfterFunc(ctx, a.end)()
+	close(a.written)
 	a.running.Wait()
 	return nil
 }
 
-// Close implements workload.Actor. The lanes' topics end with the cluster, which is the run's own.
+// Close implements workload.Actor. The lanes' topics end with the cluster, or by workload.Naming.
 func (a *actor) Close(context.Context) error {
 	a.end()
 	a.running.Wait()
@@ -136,6 +138,15 @@ func (c *client) hangUp() {
 }
 
 func (c *client) Sleep(d time.Duration) { c.block(func() { workload.Sleep(c.life, d) }) }
+
+func (c *client) AwaitLastWrite() {
+	c.block(func() {
+		select {
+		case <-c.written:
+		case <-c.life.Done():
+		}
+	})
+}
 
 func (c *client) Now() int64 { return c.env.Now() }
 

@@ -1,0 +1,64 @@
+// Package position asks where a consumer group stands and where its partitions end. The workloads
+// groups and transactions wait by it for their groups to catch up. It records nothing itself.
+package position
+
+import (
+	"context"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/workloads/internal/catchup"
+	"soak/workloads/workload"
+)
+
+// Committed fetches a group's stable offsets. It returns those that came without an error, and
+// whether that is all of them.
+func Committed(ctx context.Context, client kmsg.Requestor, group string, topics ...history.TopicInfo) (got catchup.Offsets, whole bool) {
+	asked := kmsg.NewOffsetFetchRequestGroup()
+	asked.Group = group
+	for _, t := range topics {
+		topic := kmsg.OffsetFetchRequestGroupTopic{Topic: t.Name}
+		for n := range t.Partitions { // unnamed partitions without an offset would be left out
+			topic.Partitions = append(topic.Partitions, n)
+		}
+		asked.Topics = append(asked.Topics, topic)
+	}
+	req := kmsg.NewPtrOffsetFetchRequest()
+	req.Groups, req.RequireStable = []kmsg.OffsetFetchRequestGroup{asked}, true
+	resp, err := req.RequestWith(ctx, client)
+	if err != nil || len(resp.Groups) != 1 || resp.Groups[0].ErrorCode != 0 {
+		return nil, false
+	}
+	got = catchup.Fetched(resp.Groups[0])
+	return got, len(got) == len(workload.Partitions(topics...))
+}
+
+// Ends returns the high watermarks, nil if some partition does not tell its own.
+func Ends(ctx context.Context, admin *kadm.Client, topics ...history.TopicInfo) (ends []history.PartitionOffset) {
+	listed, _ := admin.ListEndOffsets(ctx, workload.TopicNames(topics...)...)
+	for _, p := range workload.Partitions(topics...) {
+		end, ok := listed.Lookup(p.Topic, p.Partition)
+		if !ok || end.Err != nil || end.Offset < 0 {
+			return nil
+		}
+		ends = append(ends, history.PartitionOffset{TopicPartition: p, Offset: end.Offset})
+	}
+	return ends
+}
+
+// RaiseStarts learns how far retention has deleted the topics.
+func RaiseStarts(ctx context.Context, admin *kadm.Client, starts catchup.Offsets, topics ...history.TopicInfo) {
+	for _, t := range topics {
+		if t.KeepsAll() {
+			continue
+		}
+		listed, _ := admin.ListStartOffsets(ctx, t.Name)
+		listed.Each(func(o kadm.ListedOffset) {
+			if o.Err == nil {
+				starts.Raise(history.TopicPartition{Topic: o.Topic, Partition: o.Partition}, o.Offset)
+			}
+		})
+	}
+}

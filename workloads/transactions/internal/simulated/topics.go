@@ -1,0 +1,66 @@
+package simulated
+
+import (
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/workloads/internal/actor"
+	"soak/workloads/protocol"
+	"soak/workloads/transactions/internal/script"
+)
+
+// createTopics returns when all partitions have leaders. Faults may begin at once, so it has no
+// bound of its own.
+func (c *cast) createTopics() {
+	like, own := c.env.Topics[0], map[string]*string{}
+	for _, setting := range c.describe(kmsg.ConfigResourceTypeTopic, like.Name) {
+		if setting.Source == kmsg.ConfigSourceDynamicTopicConfig {
+			own[setting.Name] = setting.Value
+		}
+	}
+	for _, t := range c.topics {
+		for try := 0; !c.createTopic(t, like, own); try++ {
+			c.admin.BackOff(try)
+		}
+	}
+	for len(c.lookAtStable()) < len(c.partitions) {
+		c.env.Sleep(script.RetryPause)
+	}
+}
+
+func (c *cast) createTopic(t, like history.TopicInfo, own map[string]*string) bool {
+	req := script.CreateTopic(t, like, own, c.OneBroker)
+	req.TimeoutMillis = protocol.TimeoutMillis(actor.RequestTimeout)
+	answer, err := c.admin.ToAny(req)
+	if err != nil {
+		return false
+	}
+	told := answer.(*kmsg.CreateTopicsResponse).Topics
+	return len(told) == 1 && (told[0].ErrorCode == 0 || told[0].ErrorCode == protocol.CodeTopicExists) // an earlier try got no answer
+}
+
+// describe asks for settings until a node tells them.
+func (c *cast) describe(kind kmsg.ConfigResourceType, name string) []kmsg.DescribeConfigsResponseResourceConfig {
+	req := &kmsg.DescribeConfigsRequest{Resources: []kmsg.DescribeConfigsRequestResource{{ResourceType: kind, ResourceName: name}}}
+	for try := 0; ; try++ {
+		if answer, err := c.admin.ToAny(req); err == nil {
+			if told := answer.(*kmsg.DescribeConfigsResponse).Resources; len(told) == 1 && told[0].ErrorCode == 0 {
+				return told[0].Configs
+			}
+		}
+		c.admin.BackOff(try)
+	}
+}
+
+// learnAbortInterval asks about one broker: simulated ones are all alike.
+func (c *cast) learnAbortInterval() {
+	for _, setting := range c.describe(kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(c.env.Nodes[0]))) {
+		if setting.Name == script.AbortIntervalKey && setting.Value != nil {
+			ms, _ := strconv.Atoi(*setting.Value) // 0: not known
+			c.stable.interval = time.Duration(ms) * time.Millisecond
+		}
+	}
+}
