@@ -1,6 +1,35 @@
 package tap
 
-import "encoding/binary"
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"io"
+)
+
+const (
+	sizeBytes = 4
+	// answerHead is the size and the correlation id, with which each answer begins.
+	answerHead = 2 * sizeBytes
+	// maxFrame is above any answer that Soak's clients ask for.
+	maxFrame = 256 << 20
+)
+
+func correlationOf(answer []byte) uint32 { return binary.BigEndian.Uint32(answer[sizeBytes:]) }
+
+// readFrame takes memory as the bytes come, so that a wrong size costs nothing.
+func readFrame(r io.Reader) ([]byte, error) {
+	var frame bytes.Buffer
+	if _, err := io.CopyN(&frame, r, sizeBytes); err != nil {
+		return nil, err
+	}
+	size := binary.BigEndian.Uint32(frame.Bytes())
+	if size > maxFrame {
+		return nil, errors.New("not an answer of a broker")
+	}
+	_, err := io.CopyN(&frame, r, int64(size))
+	return frame.Bytes(), err
+}
 
 // frames follows a stream of frames without keeping any. The zero value stands before the first.
 type frames struct {

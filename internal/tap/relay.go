@@ -2,22 +2,18 @@ package tap
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/binary"
 	"net"
 	"os"
-	"slices"
 	"sync"
 	"time"
-
-	"soak/history"
 )
 
 const (
 	// maxBacklog bounds the requests that wait behind a held one. A client that has sent more
 	// stands still, as it would before a full socket.
 	maxBacklog = 16 << 20
-	// maxAwaited bounds the answers that faults wait for. With acks=0 none ever comes.
-	maxAwaited = 1024
 	readBuffer = 32 << 10
 )
 
@@ -34,44 +30,31 @@ type Socket interface {
 // While there is no fault, bytes pass as they come and only their frames are counted. So the client
 // may be anybody's, and need not even speak the protocol.
 func (t *Tap) Relay(broker Socket, addr string) Socket {
-	r := &relay{Socket: broker, tap: t, addr: addr, in: bufio.NewReaderSize(broker, readBuffer), gone: make(chan struct{})}
+	r := &relay{Socket: broker, in: bufio.NewReaderSize(broker, readBuffer)}
+	r.link = newLink(broker, addr, t, r.interrupt)
 	r.change.L = &r.mu
-	r.leave = sync.OnceFunc(func() { close(r.gone) })
 	return r
 }
 
-// relay has one writer and one reader. While there are faults, Write adds requests to a backlog,
-// and pump decides about each. So a held request does not hide that its client has left.
+// relay is the side of a link that a proxy uses. It has one writer and one reader. While there are
+// faults, Write adds requests to a backlog, and pump passes each to the link. So a held request
+// does not hide that its client has left.
 type relay struct {
 	Socket
-	tap   *Tap
-	addr  string
-	gone  chan struct{} // closed by leave: the client sends no more
-	leave func()
+	*link
 
 	requests frames // Write's, and pump's while that runs
 
-	reading sync.Mutex
+	reading sync.Mutex // Read holds it. Once the link is broken, these are discard's.
 	in      *bufio.Reader
 	answers frames
 
-	mu       sync.Mutex
+	// Guarded by the link's mu.
 	change   sync.Cond
 	pumping  bool
 	backlog  []byte    // begins with a frame
 	deadline time.Time // of Write; the socket does not have it while pump runs
 	finished bool      // CloseWrite was called
-	broken   bool      // for the client
-	holding  bool      // a late request keeps the socket open
-	awaited  []awaited
-}
-
-// awaited is a request whose answer a fault may hit.
-type awaited struct {
-	correlation uint32
-	client      string
-	fault       *Fault
-	wait        time.Duration
 }
 
 // Write implements net.Conn.
@@ -134,13 +117,18 @@ func (r *relay) firstFrame() int {
 // pump passes the backlog on, and ends when it is empty.
 func (r *relay) pump() {
 	for frame := r.next(); frame != nil; frame = r.next() {
-		if !r.send(frame) {
-			r.Close()
+		begins, pass := r.requests.between(), r.write
+		if r.requests.skip(frame); begins && r.requests.between() {
+			pass = r.send // it is whole
+		}
+		if pass(frame) != nil {
+			r.cut(false)
 		}
 	}
 }
 
-// next waits for a whole request. Without one it gives the socket back to Write.
+// next waits for a whole request. Without one it gives the socket back to Write, unless the link is
+// broken: neither a deadline nor CloseWrite may stop a late request.
 func (r *relay) next() []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -148,7 +136,11 @@ func (r *relay) next() []byte {
 		r.change.Wait()
 	}
 	defer r.change.Broadcast()
-	if len(r.backlog) > 0 && !r.broken {
+	if r.broken {
+		r.backlog = nil
+		return nil
+	}
+	if len(r.backlog) > 0 {
 		ahead := r.requests
 		n := ahead.step(r.backlog)
 		frame := r.backlog[:n:n]
@@ -163,88 +155,17 @@ func (r *relay) next() []byte {
 	return nil
 }
 
-// send does to a request what the faults say, and reports whether the connection goes on.
-func (r *relay) send(frame []byte) bool {
-	begins := r.requests.between()
-	r.requests.skip(frame)
-	if request, ok := parseRequest(frame); ok && begins && r.requests.between() {
-		request.Addr = r.addr
-		switch f, wait := r.tap.match(&request); {
-		case f == nil:
-		case f.rule.ofAnswers():
-			r.await(awaited{request.correlation, request.Client, f, wait})
-		case f.rule.Fate == history.FateLate:
-			r.deliverLate(frame, request.correlation, f, wait)
-			return false
-		case f.rule.Fate == history.FateDropped || !f.delay(wait, r.gone):
-			return false
-		}
-	}
-	_, err := r.Socket.Write(frame)
-	return err == nil
-}
-
-func (r *relay) await(a awaited) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.awaited = append(r.awaited[max(0, len(r.awaited)+1-maxAwaited):], a)
-}
-
-// deliverLate breaks the client's connection, and later sends its request on the broker's.
-func (r *relay) deliverLate(frame []byte, correlation uint32, f *Fault, wait time.Duration) {
-	defer f.release()
-	defer r.Socket.Close()
-	r.mu.Lock()
-	r.holding = true
-	r.mu.Unlock()
-	r.Close()
-	r.reading.Lock()
-	defer r.reading.Unlock()
-	select {
-	case <-time.After(wait):
-	case <-f.ended:
-	}
-	_ = r.Socket.SetDeadline(time.Now().Add(lateAnswer)) // if this fails, so does the write
-	if _, err := r.Socket.Write(frame); err != nil {
-		return
-	}
-	for { // answers to earlier requests may come first
-		if r.answers.between() {
-			if id, err := r.peekCorrelation(); err == nil && id == correlation {
-				f.countAnswer()
-				return
-			}
-		}
-		if _, err := r.in.Peek(1); err != nil {
-			return
-		}
-		_, _ = r.in.Discard(r.answers.step(r.buffered())) // they are there
-	}
-}
-
-func (r *relay) peekCorrelation() (uint32, error) {
-	head, err := r.in.Peek(2 * sizeBytes)
-	if err != nil {
-		return 0, err
-	}
-	return binary.BigEndian.Uint32(head[sizeBytes:]), nil
-}
-
-func (r *relay) buffered() []byte {
-	b, _ := r.in.Peek(r.in.Buffered()) // they are there
-	return b
-}
-
 // Read implements net.Conn.
 func (r *relay) Read(p []byte) (int, error) {
 	r.reading.Lock()
 	defer r.reading.Unlock()
+	if broken, _ := r.state(); broken {
+		return 0, net.ErrClosed
+	}
 	if _, err := r.in.Peek(1); err != nil {
 		return 0, err
 	}
-	r.mu.Lock()
-	broken, awaits := r.broken, len(r.awaited) > 0
-	r.mu.Unlock()
+	broken, awaits := r.state()
 	if broken {
 		return 0, net.ErrClosed
 	}
@@ -253,35 +174,56 @@ func (r *relay) Read(p []byte) (int, error) {
 		r.answers.skip(p[:n])
 		return n, err
 	}
-	if r.answers.between() {
-		if err := r.meetAnswer(); err != nil {
-			return 0, err
-		}
+	if passes, err := r.meetAnswer(); !passes {
+		return 0, cmp.Or(err, net.ErrClosed)
 	}
 	b := r.buffered()
 	return r.in.Read(p[:r.answers.step(b[:min(len(b), len(p))])])
 }
 
-// meetAnswer does to the answer that comes next what its fault says.
-func (r *relay) meetAnswer() error {
-	id, err := r.peekCorrelation()
+// meetAnswer shows the link the answer that begins with the next byte, if one does.
+func (r *relay) meetAnswer() (passes bool, err error) {
+	if !r.answers.between() {
+		return true, nil
+	}
+	head, err := r.in.Peek(answerHead)
 	if err != nil {
-		return err
+		return false, err
 	}
-	var a awaited
-	r.mu.Lock()
-	if i := slices.IndexFunc(r.awaited, func(a awaited) bool { return a.correlation == id }); i >= 0 {
-		a, r.awaited = r.awaited[i], r.awaited[i+1:] // answers come in order: the others have none
+	return r.answered(correlationOf(head), nil), nil
+}
+
+func (r *relay) buffered() []byte {
+	b, _ := r.in.Peek(r.in.Buffered()) // they are there
+	return b
+}
+
+// interrupt makes Write and Read see that the link is broken. A late request keeps the socket open,
+// so then Read needs a deadline to return, and discard takes its place.
+func (r *relay) interrupt(late bool) {
+	r.change.Broadcast()
+	if !late {
+		return
 	}
-	r.mu.Unlock()
-	if a.fault == nil || !a.fault.hitAnswer(a.client, r.addr) {
-		return nil
+	_ = r.Socket.SetReadDeadline(time.Unix(1, 0)) // errors mean that the connection has ended
+	r.reading.Lock()
+	defer r.reading.Unlock()
+	_ = r.Socket.SetReadDeadline(time.Time{})
+	go r.discard()
+}
+
+// discard shows the link the answers that no client reads, until the broker's side ends.
+func (r *relay) discard() {
+	defer r.end()
+	for {
+		if _, err := r.in.Peek(1); err != nil {
+			return
+		}
+		if _, err := r.meetAnswer(); err != nil {
+			return
+		}
+		_, _ = r.in.Discard(r.answers.step(r.buffered())) // they are there
 	}
-	if a.fault.rule.Fate == history.FateAnswerDelayed && a.fault.delay(a.wait, r.gone) {
-		return nil
-	}
-	r.Close()
-	return net.ErrClosed
 }
 
 // CloseWrite passes on that the client has left, behind its last requests. A delayed one is lost.
@@ -299,18 +241,8 @@ func (r *relay) CloseWrite() error {
 
 // Close ends the connection for the client, and for the broker unless a late request needs it.
 func (r *relay) Close() error {
-	r.leave()
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.broken {
-		return nil
-	}
-	r.broken = true
-	r.change.Broadcast()
-	if r.holding {
-		return r.Socket.SetReadDeadline(time.Unix(1, 0)) // in the past: Read returns
-	}
-	return r.Socket.Close()
+	r.cut(false)
+	return nil
 }
 
 // SetWriteDeadline implements net.Conn. A Write before a full backlog notices only a deadline that

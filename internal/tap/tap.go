@@ -3,7 +3,8 @@
 //
 // A run with faults of requests puts Tap.Dial into its clients' access, above TLS. Workloads add
 // Observed, to record attempts. For anybody else's clients, a driver puts Tap.Relay into the proxy
-// in front of each node. The package knows frames and request headers, and decodes no body.
+// in front of each node. One state machine, link, carries out the faults for both. The package knows
+// frames and request headers, and decodes no body.
 package tap
 
 import (
@@ -172,7 +173,7 @@ func (f *Fault) Ended() <-chan struct{} { return f.ended }
 // match returns the first fault that hits a request, and how long that or its answer is held. A
 // fault of answers has not hit before hitAnswer. Whoever gets one that holds calls its release.
 func (t *Tap) match(r *Request) (*Fault, time.Duration) {
-	if t == nil {
+	if t == nil || !t.active.Load() {
 		return nil, 0
 	}
 	t.mu.Lock()
