@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/chaos/internal/loop"
 	"soak/chaos/runloop"
 	"soak/history"
 	"soak/workloads/gen"
@@ -192,10 +193,10 @@ func (l *Loop) advanceBreaking(more bool) {
 			l.spare(b.topics.Endangered)
 			l.heal()
 		case l.now >= b.sighted+blindLimit && !stopping:
-			l.notes = append(l.notes, fmt.Sprintf("fault %d was healed early: %s", b.fault.ID, l.blind()))
+			l.run.Note("fault %d was healed early: %s", b.fault.ID, l.blind())
 			l.heal()
 		case l.now >= b.until && b.stage == injecting:
-			b.say("no answer to the injection")
+			loop.AddError(&b.fault, "no answer to the injection")
 			l.heal()
 		case l.now >= b.until || !more && b.stage == broken:
 			l.heal()
@@ -211,7 +212,7 @@ func (l *Loop) advanceBreaking(more bool) {
 			b.fault.Evidence = append(b.fault.Evidence, history.Evidence{Time: l.now, Phase: "after", What: b.recovered()})
 			l.settled()
 		case l.now >= b.until:
-			b.say(fmt.Sprintf("the cluster was not healthy %s after it: %s", time.Duration(recoverLimit), why))
+			loop.AddError(&b.fault, fmt.Sprintf("the cluster was not healthy %s after it: %s", time.Duration(recoverLimit), why))
 			l.endBreaking("the cluster does not recover from fault " + fmt.Sprint(b.fault.ID))
 			l.settled()
 		}
@@ -237,7 +238,7 @@ func (l *Loop) inject() {
 		b.until += int64(chaos.LongestStop)
 	}
 	l.view.ours = nodes
-	l.emit(runloop.Inject{Spec: chaos.Spec{ID: b.fault.ID, Kind: kind, Nodes: slices.Clone(nodes)}})
+	l.run.Emit(runloop.Inject{Spec: chaos.Spec{ID: b.fault.ID, Kind: kind, Nodes: slices.Clone(nodes)}})
 }
 
 func (l *Loop) injected(in runloop.FaultInjected) {
@@ -248,8 +249,8 @@ func (l *Loop) injected(in runloop.FaultInjected) {
 	b.fault.Evidence, b.answered = append(b.fault.Evidence, in.Evidence...), true
 	if in.Forced {
 		b.fault.Kind = chaos.Kill
-		l.notes = append(l.notes, fmt.Sprintf("fault %d was to be a stop, and counts as a kill: a broker still ran after its grace period. "+
-			"Raise stop_grace_period, or check that the stop signal reaches the broker: a shell as process 1 needs exec", in.ID))
+		l.run.Note("fault %d was to be a stop, and counts as a kill: a broker still ran after its grace period. "+
+			"Raise stop_grace_period, or check that the stop signal reaches the broker: a shell as process 1 needs exec", in.ID)
 	}
 	if b.stage != injecting { // it was healed meanwhile
 		if in.Err == nil && b.fault.Effective == 0 {
@@ -258,7 +259,7 @@ func (l *Loop) injected(in runloop.FaultInjected) {
 		return
 	}
 	if in.Err != nil {
-		b.say(in.Err.Error())
+		loop.AddError(&b.fault, in.Err.Error())
 		if errors.Is(in.Err, chaos.ErrElsewhere) {
 			l.endBreaking(in.Err.Error())
 		}
@@ -274,7 +275,7 @@ func (l *Loop) injected(in runloop.FaultInjected) {
 func (l *Loop) spare(partition string) {
 	b := l.breaking
 	b.spared = append(b.spared, b.fault.Nodes...)
-	l.notes = append(l.notes, fmt.Sprintf("fault %d was healed at once: %s took no writes, and nobody was told that it might; no broker of that fault was broken again", b.fault.ID, partition))
+	l.run.Note("fault %d was healed at once: %s took no writes, and nobody was told that it might; no broker of that fault was broken again", b.fault.ID, partition)
 	b.fault.Evidence = append(b.fault.Evidence, history.Evidence{Time: l.now, Phase: "during", What: partition + " takes no writes: healed at once"})
 }
 
@@ -284,7 +285,7 @@ func (l *Loop) heal() {
 		b.fault.HealAsked = l.now
 	}
 	b.stage, b.until, b.tries = healing, l.now+answerLimit, b.tries+1 // the driver always answers, some time
-	l.emit(runloop.Heal{ID: b.fault.ID})
+	l.run.Emit(runloop.Heal{ID: b.fault.ID})
 }
 
 // returned ends a fault whose broker has come back by itself, as one on Kubernetes does.
@@ -304,7 +305,7 @@ func (l *Loop) healed(in runloop.FaultHealed) {
 	case in.Err == nil:
 		b.stage, b.until = mending, l.now+recoverLimit
 	case l.now >= b.fault.HealAsked+healLimit: // the end of the run tries again, and then the guard
-		b.say(in.Err.Error())
+		loop.AddError(&b.fault, in.Err.Error())
 		l.settled()
 	default:
 		b.until = l.now + healRetry
@@ -320,7 +321,7 @@ func (l *Loop) settled() {
 	b := l.breaking
 	b.stage, b.ill, b.ended = resting, l.now, l.now
 	l.view.ours = nil
-	l.emit(runloop.Record{Fault: b.fault})
+	l.run.Emit(runloop.Record{Fault: b.fault})
 }
 
 // unbroken says why a run that was to break something has not.
@@ -336,14 +337,7 @@ func (l *Loop) unbroken() {
 
 func (l *Loop) endBreaking(why string) {
 	l.breaking.over = why
-	l.notes = append(l.notes, "nothing else was broken: "+why)
-}
-
-func (b *breaking) say(why string) {
-	if b.fault.Error != "" {
-		why = b.fault.Error + "; " + why
-	}
-	b.fault.Error = why
+	l.run.Note("nothing else was broken: %s", why)
 }
 
 // breaks reports whether a fault of the run's own is under way.

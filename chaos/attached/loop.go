@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"soak/chaos/internal/loop"
@@ -60,29 +59,30 @@ const (
 // concurrent use.
 type Loop struct {
 	c         Config
-	now, wake int64
-	phase     loop.Phases
+	now       int64
+	run       *loop.Run[runloop.Action]
 	loadFrom  int64
-	actions   []runloop.Action
 	concluded bool
 	ended     string
-	problem   string
-	notes     []string
 
 	launched bool
 	lacked   int64 // when the cluster was last seen not to be ready
 	view     *view
 	breaking *breaking // nil: nothing is broken
-	load     loop.Load
-	final    loop.FinalRead
 
 	coordinators loop.Coordinators
 	requests     []*requestFault
 }
 
+var vocabulary = loop.Vocabulary[runloop.Action]{
+	StartCluster: runloop.StartCluster{}, FinishActors: runloop.FinishActors{}, Finished: runloop.Finished{},
+	Invoke:     func(op *history.Operation) runloop.Action { return runloop.Invoke{Op: op} },
+	EnterPhase: func(name string) runloop.Action { return runloop.EnterPhase{Name: name} },
+}
+
 // NewLoop begins a run: its first actions are there at once.
 func NewLoop(c Config) (*Loop, error) {
-	l := &Loop{c: c, now: c.Start, wake: c.Start, view: newView(c)}
+	l := &Loop{c: c, now: c.Start, view: newView(c)}
 	if _, err := l.newLoad(); err != nil {
 		return nil, err
 	}
@@ -91,12 +91,7 @@ func NewLoop(c Config) (*Loop, error) {
 		l.breaking.aims = aimsOf(c)
 	}
 	l.requests = requestFaults(c.Plan)
-	l.final = loop.FinalRead{
-		Brokers: c.Brokers, Topics: l.topics, Settle: settleLimit, FollowersMayRefuse: true,
-		FinishActors: func() { l.emit(runloop.FinishActors{}) }, Note: l.note,
-	}
-	l.enter(runloop.PhaseStart)
-	l.emit(runloop.StartCluster{})
+	l.run = loop.Start(l.now, vocabulary, loop.FinalRead{Brokers: c.Brokers, Topics: l.topics, Settle: settleLimit, FollowersMayRefuse: true})
 	return l, nil
 }
 
@@ -129,14 +124,14 @@ func (l *Loop) newLoad() (loop.Load, error) {
 // Step takes one input and its time.
 func (l *Loop) Step(now int64, in runloop.Input) {
 	l.now = max(l.now, now)
-	if l.phase.Name == runloop.PhaseDone {
+	if l.run.Phase.Name == runloop.PhaseDone {
 		return
 	}
 	switch in := in.(type) {
 	case runloop.ClusterStarted:
 		l.launched = in.Err == nil
 		if in.Err != nil {
-			l.giveUp("the run's topic was not created")
+			l.run.GiveUp(l.now, "the run's topic was not created")
 		}
 	case runloop.EventSeen:
 		l.view.event(&in.Event)
@@ -157,51 +152,44 @@ func (l *Loop) Step(now int64, in runloop.Input) {
 	case runloop.Acted:
 		l.coordinators.See(in.Op)
 	case runloop.ActorsStarted:
-		l.final.Acting = true
+		l.run.Final.Acting = true
 	case runloop.ActorsFinished:
-		l.final.Acting = false
+		l.run.Final.Acting = false
 	case runloop.OpDone:
-		l.opDone(in.Op)
+		l.run.Completed(l.now, in.Op)
 	case runloop.Conclude:
 		l.concluded = true
 	case runloop.EndNow:
 		l.ended = in.Reason
 		l.record(l.view.closeAll(l.now))
-		l.finish() // the runner heals and records the run's own fault
+		l.run.Finish(l.now) // the runner heals and records the run's own fault
 	}
 	l.advance()
 }
 
-func (l *Loop) opDone(op *history.Operation) {
-	switch {
-	case op == nil:
-	case op.Drain != nil:
-		l.final.Done(l.now, op)
-	default:
-		l.load.Done(l.now, op)
-	}
-}
-
 func (l *Loop) advance() {
-	for l.phase.Name != runloop.PhaseDone {
-		phase := l.phase.Name
-		l.wake = l.now + second/4
+	for l.run.Phase.Name != runloop.PhaseDone {
+		phase := l.run.Phase.Name
+		l.run.Wake = l.now + second/4
 		switch phase {
 		case runloop.PhaseStart:
 			l.advanceStart()
 		case runloop.PhaseSteady:
-			l.invoke(l.load.Next(l.now))
+			l.run.SendLoad(l.now)
 			if l.concluded || l.now >= l.loadFrom+int64(cmp.Or(l.c.Duration, LongestRun)) {
-				l.enter(runloop.PhaseRecover)
+				l.run.Enter(runloop.PhaseRecover, l.now)
 			}
 		case runloop.PhaseRecover:
-			l.invoke(l.load.Next(l.now))
+			l.run.SendLoad(l.now)
 			l.advanceRecover()
 		case runloop.PhaseDrain:
-			l.advanceDrain()
+			if l.run.ReadBack(l.now, 0) {
+				l.record(l.view.closeAll(l.now))
+				l.run.Finish(l.now)
+			}
 		}
 		if l.breaking != nil && (phase == runloop.PhaseSteady || phase == runloop.PhaseRecover) {
-			l.advanceBreaking(phase == runloop.PhaseSteady && l.phase.Name == phase)
+			l.advanceBreaking(phase == runloop.PhaseSteady && l.run.Phase.Name == phase)
 		}
 		if phase == runloop.PhaseSteady {
 			l.advanceRequests()
@@ -209,7 +197,7 @@ func (l *Loop) advance() {
 		if phase != runloop.PhaseStart {
 			l.record(l.view.disturbances(l.now))
 		}
-		if l.phase.Name == phase {
+		if l.run.Phase.Name == phase {
 			return
 		}
 	}
@@ -221,18 +209,18 @@ func (l *Loop) advanceStart() {
 	}
 	switch {
 	case l.concluded:
-		l.giveUp("the run was ended before the cluster was ready")
+		l.run.GiveUp(l.now, "the run was ended before the cluster was ready")
 	case l.now >= l.lacked+readyFor:
-		l.enter(runloop.PhaseSteady)
+		l.run.Enter(runloop.PhaseSteady, l.now)
 		l.loadFrom = l.now
 		l.view.watching = true
 		if len(l.c.Brokers) > 1 && len(l.view.partitions[0].Replicas) == 1 {
-			l.notes = append(l.notes, "the run's topic has one replica, and stops with its broker; --like TOPIC makes it like one of yours")
+			l.run.Note("the run's topic has one replica, and stops with its broker; --like TOPIC makes it like one of yours")
 		}
-		l.load, _ = l.newLoad() // the configuration has been checked
-		l.invoke(l.load.Next(l.now))
-	case l.launched && l.now >= l.phase.Since+startLimit:
-		l.giveUp(fmt.Sprintf("%s was not ready within %s: %s", l.c.Topic, time.Duration(startLimit), l.view.lacks()))
+		l.run.Load, _ = l.newLoad() // the configuration has been checked
+		l.run.SendLoad(l.now)
+	case l.launched && l.now >= l.run.Phase.Since+startLimit:
+		l.run.GiveUp(l.now, fmt.Sprintf("%s was not ready within %s: %s", l.c.Topic, time.Duration(startLimit), l.view.lacks()))
 	}
 }
 
@@ -240,103 +228,58 @@ func (l *Loop) advanceStart() {
 // then be read from every replica.
 func (l *Loop) advanceRecover() {
 	if l.breaks() || l.requestsUnderWay() != nil { // whose end has a bound of its own
-		l.phase.Since = l.now
+		l.run.Phase.Since = l.now
 		return
 	}
 	if l.breaking != nil && l.now < l.breaking.ended+loadAfter || l.now < l.requestsHealed()+loadAfter {
 		return
 	}
 	if why := l.view.lacks(); why != "" {
-		if l.now < l.phase.Since+recoverLimit {
+		if l.now < l.run.Phase.Since+recoverLimit {
 			return
 		}
-		l.notes = append(l.notes, fmt.Sprintf("the cluster was not healthy %s after the load was to end: %s", time.Duration(recoverLimit), why))
+		l.run.Note("the cluster was not healthy %s after the load was to end: %s", time.Duration(recoverLimit), why)
 	}
 	l.unbroken()
-	l.load.Stop()
-	l.enter(runloop.PhaseDrain)
+	l.run.BeginFinalRead(l.now)
 }
-
-func (l *Loop) advanceDrain() {
-	l.invoke(l.final.Next(l.now, l.phase.Since, l.load.InFlight()))
-	if l.final.Finished() {
-		l.record(l.view.closeAll(l.now))
-		l.finish()
-	}
-}
-
-func (l *Loop) giveUp(why string) {
-	l.problem = why
-	l.finish()
-}
-
-func (l *Loop) finish() {
-	l.phase.End(l.now)
-	l.phase.Name = runloop.PhaseDone
-	l.emit(runloop.Finished{})
-}
-
-// invoke has operations sent, and asks for a tick at wake.
-func (l *Loop) invoke(ops []*history.Operation, wake int64) {
-	for _, op := range ops {
-		l.emit(runloop.Invoke{Op: op})
-	}
-	l.wake = min(l.wake, wake)
-}
-
-func (l *Loop) enter(phase string) {
-	l.phase.Enter(phase, l.now)
-	l.emit(runloop.EnterPhase{Name: phase})
-}
-
-func (l *Loop) note(format string, args ...any) {
-	l.notes = append(l.notes, fmt.Sprintf(format, args...))
-}
-
-func (l *Loop) emit(a runloop.Action) { l.actions = append(l.actions, a) }
 
 func (l *Loop) record(faults []history.Fault) {
 	for _, f := range faults {
-		l.emit(runloop.Record{Fault: f})
+		l.run.Emit(runloop.Record{Fault: f})
 	}
 }
 
 // Actions is what is to be done since the last call.
-func (l *Loop) Actions() []runloop.Action {
-	out := l.actions
-	l.actions = nil
-	return out
-}
+func (l *Loop) Actions() []runloop.Action { return l.run.Actions() }
 
 // Wake is when a tick is wanted at the latest.
-func (l *Loop) Wake() int64 { return l.wake }
+func (l *Loop) Wake() int64 { return l.run.Wake }
 
 // Problem says why the run never began, "" if it did.
-func (l *Loop) Problem() string { return l.problem }
+func (l *Loop) Problem() string { return l.run.Problem }
 
 // Notes says what the run could not do.
-func (l *Loop) Notes() []string { return append([]string(nil), l.notes...) }
+func (l *Loop) Notes() []string { return l.run.Notes() }
 
 // Phases is the phases so far.
-func (l *Loop) Phases() []history.Phase { return l.phase.All() }
+func (l *Loop) Phases() []history.Phase { return l.run.Phase.All() }
 
 // Topics is the run's topic, with the replicas that the cluster chose, or the leaders if nobody may read followers.
 func (l *Loop) Topics() []history.TopicInfo {
 	t := history.TopicInfo{Name: l.c.Topic, Partitions: l.c.Partitions, Replicas: l.c.Brokers, Assigned: l.view.assigned()}
-	l.final.Amend(&t)
+	l.run.Final.Amend(&t)
 	return []history.TopicInfo{t}
 }
 
 // Status is the state of the run, for display.
 func (l *Loop) Status() runloop.Status {
 	var s runloop.Status
-	s.Acked, s.Failed, s.Unknown, s.MetaOps = l.load.Acked, l.load.Failed, l.load.Unknown, l.load.MetaOps
-	s.Phase, s.Now, s.Since = l.phase.Name, l.now, time.Duration(l.now-l.c.Start)
+	s.Acked, s.Failed, s.Unknown, s.MetaOps = l.run.Load.Acked, l.run.Load.Failed, l.run.Load.Unknown, l.run.Load.MetaOps
+	s.Phase, s.Now, s.Since = l.run.Phase.Name, l.now, time.Duration(l.now-l.c.Start)
 	s.Active = l.view.active()
 	if l.breaks() {
-		own := l.breaking.fault
-		own.Nodes, own.Evidence = slices.Clone(own.Nodes), slices.Clone(own.Evidence)
-		s.Active = append(s.Active, own)
+		s.Active = append(s.Active, loop.Snapshot(l.breaking.fault))
 	}
 	if l.breaking != nil {
 		s.FaultsProven = l.breaking.proven
@@ -344,7 +287,7 @@ func (l *Loop) Status() runloop.Status {
 	s.Active = append(s.Active, l.requestsUnderWay()...)
 	s.FaultsProven += l.requestsProven()
 	s.FaultsAsked, s.CutShort = l.view.told, l.ended
-	if l.phase.Name == runloop.PhaseSteady && l.c.Duration > 0 {
+	if l.run.Phase.Name == runloop.PhaseSteady && l.c.Duration > 0 {
 		s.Left = max(0, l.c.Duration-time.Duration(l.now-l.loadFrom))
 	}
 	return s

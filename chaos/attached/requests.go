@@ -40,7 +40,7 @@ func requestFaults(s *scenario.Scenario) []*requestFault {
 // advanceRequests begins each fault at its time, after those before it unless it may overlap them.
 // Once the load is to end, it ends them all.
 func (l *Loop) advanceRequests() {
-	ending, blocked := l.phase.Name != runloop.PhaseSteady, false
+	ending, blocked := l.run.Phase.Name != runloop.PhaseSteady, false
 	for _, r := range l.requests {
 		switch {
 		case r.over:
@@ -68,7 +68,7 @@ func (l *Loop) injectRequests(r *requestFault) {
 	l.view.told++
 	f := &r.fault
 	r.stage, f.ID, f.Nodes, f.Role, f.Asked = injecting, l.view.told, slices.Clone(nodes), r.plan.Target, l.now
-	l.emit(runloop.Inject{Spec: chaos.Spec{ID: f.ID, Kind: f.Kind, Nodes: slices.Clone(nodes), Parameters: r.plan.Parameters}})
+	l.run.Emit(runloop.Inject{Spec: chaos.Spec{ID: f.ID, Kind: f.Kind, Nodes: slices.Clone(nodes), Parameters: r.plan.Parameters}})
 }
 
 func (l *Loop) awaitCoordinator(r *requestFault) {
@@ -83,13 +83,13 @@ func (l *Loop) awaitCoordinator(r *requestFault) {
 func (l *Loop) giveUpRequests(r *requestFault, why string) {
 	l.view.told++
 	r.over, r.fault.ID, r.fault.Error = true, l.view.told, "never injected: "+why
-	l.emit(runloop.Record{Fault: r.fault})
+	l.run.Emit(runloop.Record{Fault: r.fault})
 }
 
 func (l *Loop) healRequests(r *requestFault) {
 	loop.EndWithLoad(&r.fault, l.now, r.until)
 	r.stage, r.fault.HealAsked = healing, l.now
-	l.emit(runloop.Heal{ID: r.fault.ID})
+	l.run.Emit(runloop.Heal{ID: r.fault.ID})
 }
 
 // requestAt is the fault with this id if it is in this stage, else nil.
@@ -111,7 +111,7 @@ func (l *Loop) requestInjected(in runloop.FaultInjected) {
 	} else {
 		r.stage, r.fault.Effective, r.until = broken, l.now, l.now+int64(l.c.Plan.Window(r.plan, false))
 	}
-	if in.Err != nil || l.phase.Name != runloop.PhaseSteady {
+	if in.Err != nil || l.run.Phase.Name != runloop.PhaseSteady {
 		l.healRequests(r)
 	}
 }
@@ -127,16 +127,15 @@ func (l *Loop) requestHealed(in runloop.FaultHealed) {
 	} else {
 		r.fault.Healed = l.now
 	}
-	l.emit(runloop.Record{Fault: r.fault})
+	l.run.Emit(runloop.Record{Fault: r.fault})
 }
 
 // requestsUnderWay are copies of the faults of requests that have begun and not ended.
 func (l *Loop) requestsUnderWay() []history.Fault {
 	var out []history.Fault
 	for _, r := range l.requests {
-		if f := r.fault; r.stage != resting {
-			f.Nodes, f.Evidence = slices.Clone(f.Nodes), slices.Clone(f.Evidence)
-			out = append(out, f)
+		if r.stage != resting {
+			out = append(out, loop.Snapshot(r.fault))
 		}
 	}
 	return out

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/chaos/internal/loop"
 	"soak/history"
 )
 
@@ -192,9 +193,7 @@ func (v *view) closeAll(now int64) []history.Fault {
 func (v *view) active() []history.Fault {
 	var out []history.Fault
 	for _, d := range v.open {
-		f := d.f
-		f.Nodes, f.Evidence = slices.Clone(f.Nodes), slices.Clone(f.Evidence)
-		out = append(out, f)
+		out = append(out, loop.Snapshot(d.f))
 	}
 	return out
 }

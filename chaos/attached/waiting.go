@@ -2,7 +2,6 @@ package attached
 
 import (
 	"cmp"
-	"fmt"
 	"time"
 )
 
@@ -39,7 +38,7 @@ func (l *Loop) await(objection string) {
 	if objection != "" {
 		b.ill = l.now
 	} else if waited := l.now - b.waitsSince; waited >= notableWait && b.over == "" {
-		l.notes = append(l.notes, fmt.Sprintf("nothing was broken for %s: %s", time.Duration(waited).Round(time.Second), b.waitsFor))
+		l.run.Note("nothing was broken for %s: %s", time.Duration(waited).Round(time.Second), b.waitsFor)
 	}
 	b.waitsFor = objection
 }

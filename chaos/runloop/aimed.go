@@ -78,7 +78,7 @@ func (l *Loop) advanceAimed(st *step) {
 		return
 	}
 	if at := came + int64(max(a.delay, soonest)); l.now < at {
-		l.wakeAt(at)
+		l.run.WakeAt(at)
 		return
 	}
 	nodes := st.plan.Nodes
@@ -110,7 +110,7 @@ func (l *Loop) awaitTransition(st *step) {
 		wait = l.patience()
 	}
 	if limit := max(st.aim.armed, l.faults.lastOver) + wait; l.now < limit {
-		l.wakeAt(limit)
+		l.run.WakeAt(limit)
 		return
 	}
 	l.miss(st, fmt.Sprintf("never fired: no %s came in %s at which %s could be struck", st.plan.When, time.Duration(l.now-st.aim.armed).Round(time.Second), st.plan.Target))
@@ -152,7 +152,7 @@ func (l *Loop) moveOn(first *step) {
 func (l *Loop) seeTransitions(e *history.Event) {
 	l.aims.followStart(e)
 	for _, s := range l.aims.watcher.See(l.now, e) {
-		if l.phase.Name != PhaseFaults {
+		if l.run.Phase.Name != PhaseFaults {
 			return
 		}
 		open := l.faults.open()
@@ -277,7 +277,7 @@ func (l *Loop) keepFor(st *step) {
 	if st.state != active || st.released || st.fault.Until != nil || l.now < st.deadline {
 		return
 	}
-	if l.phase.Name != PhaseFaults || l.c.Exact || st.plan.KeptFor() == "" {
+	if l.run.Phase.Name != PhaseFaults || l.c.Exact || st.plan.KeptFor() == "" {
 		return
 	}
 	since := l.faults.lastOver
@@ -294,7 +294,7 @@ func (l *Loop) keepFor(st *step) {
 	}
 	st.released = true
 	if !st.plan.Optional {
-		l.note("fault %d, %s, was healed without its transition %s", st.fault.ID, st.fault.Words(), st.plan.KeptFor())
+		l.run.Note("fault %d, %s, was healed without its transition %s", st.fault.ID, st.fault.Words(), st.plan.KeptFor())
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/chaos/internal/loop"
 	"soak/chaos/scenario"
 	"soak/history"
 )
@@ -61,8 +62,8 @@ func (l *Loop) breakNow(in Break) {
 		l.giveUp(st, err.Error())
 	case !l.held():
 		l.giveUp(st, "never injected: the run goes its own way")
-	case l.phase.Name != PhaseSteady && l.phase.Name != PhaseFaults:
-		l.giveUp(st, fmt.Sprintf("never injected: the run is in its phase %s", l.phase.Name))
+	case l.run.Phase.Name != PhaseSteady && l.run.Phase.Name != PhaseFaults:
+		l.giveUp(st, fmt.Sprintf("never injected: the run is in its phase %s", l.run.Phase.Name))
 	}
 }
 
@@ -103,7 +104,7 @@ func (l *Loop) taken(st *step) string {
 func confirmByHit(f *history.Fault) {
 	i := slices.IndexFunc(f.Evidence, func(e history.Evidence) bool { return e.Phase == "during" })
 	if i < 0 {
-		addError(f, "no such request came")
+		loop.AddError(f, "no such request came")
 		return
 	}
 	f.Effective = min(max(f.Evidence[i].Time, f.Asked), f.HealAsked)

@@ -23,20 +23,20 @@ func (l *Loop) checkEnd() {
 	}
 	end := l.loadFrom + int64(l.s.Duration)
 	if l.s.Duration == 0 {
-		if l.phase.Name == PhaseFaults && l.counted >= l.s.Intervals && l.faults.finished() {
+		if l.run.Phase.Name == PhaseFaults && l.counted >= l.s.Intervals && l.faults.finished() {
 			l.endFaults()
 			return
 		}
 		end = max(l.loadFrom, l.concluded) + int64(l.longest())
 	}
 	if l.now < end {
-		l.wakeAt(end)
+		l.run.WakeAt(end)
 		return
 	}
 	why := "the duration was over"
 	if l.s.Duration == 0 {
 		why = l.missing() + " after " + l.longest().String()
-		l.note("%s", why)
+		l.run.Note("%s", why)
 	}
 	l.giveUpPending(why)
 	l.endFaults()
@@ -61,9 +61,9 @@ func (l *Loop) missing() string {
 
 // advanceHeal asks for every fault under way to be healed, and waits for the answers.
 func (l *Loop) advanceHeal() {
-	limit := l.phase.Since + l.within(healLimit)
+	limit := l.run.Phase.Since + l.within(healLimit)
 	if l.ended != "" {
-		limit = l.phase.Since + endNowLimit
+		limit = l.run.Phase.Since + endNowLimit
 	}
 	for i := range l.faults.steps {
 		st := &l.faults.steps[i]
@@ -73,31 +73,31 @@ func (l *Loop) advanceHeal() {
 			st.deadline = l.now
 		}
 		if l.now >= limit && st.state != over {
-			l.over(st, fmt.Sprintf("not healed within %s", time.Duration(limit-l.phase.Since)))
+			l.over(st, fmt.Sprintf("not healed within %s", time.Duration(limit-l.run.Phase.Since)))
 		}
 	}
 	l.advanceActive()
 	switch {
 	case l.faults.busy():
-		l.wakeAt(limit)
+		l.run.WakeAt(limit)
 	case l.ended != "":
-		l.finish()
+		l.run.Finish(l.now)
 	default:
-		l.enter(PhaseRecover)
+		l.run.Enter(PhaseRecover, l.now)
 	}
 }
 
 // advanceRecover waits, under load, until every node answers and every ISR is complete.
 func (l *Loop) advanceRecover() {
-	since := l.phase.Since - 1 // a poll made in the instant of entering counts
+	since := l.run.Phase.Since - 1 // a poll made in the instant of entering counts
 	ops, wake := l.polls.ask(l.now, since, l.nodes())
 	for _, op := range ops {
-		l.emit(Invoke{Op: op})
+		l.run.Emit(Invoke{Op: op})
 	}
 	silent := l.polls.silent(since)
 	whole := l.view.whole()
 	bound := l.recoverBound()
-	limit := l.phase.Since + bound
+	limit := l.run.Phase.Since + bound
 	switch {
 	case len(silent) == 0 && whole:
 	case l.now >= limit:
@@ -107,12 +107,11 @@ func (l *Loop) advanceRecover() {
 		}
 		l.unrecovered = fmt.Sprintf("the cluster had not recovered %s after the last fault was healed: %s", time.Duration(bound), what)
 	default:
-		l.wakeAt(wake)
-		l.wakeAt(limit)
+		l.run.WakeAt(wake)
+		l.run.WakeAt(limit)
 		return
 	}
-	l.load.Stop()
-	l.enter(PhaseDrain)
+	l.run.BeginFinalRead(l.now)
 }
 
 // recoverBound is how long a cluster may take to become healthy: a session that expires late, the
@@ -136,15 +135,5 @@ func (l *Loop) recoverBound() int64 {
 func (l *Loop) Unrecovered() string { return l.unrecovered }
 
 func (l *Loop) newFinalRead() loop.FinalRead {
-	return loop.FinalRead{
-		Brokers: l.nodes(), Topics: l.recordTopics, Settle: l.within(settleLimit), FollowersMayRefuse: l.c.Outside,
-		FinishActors: func() { l.emit(FinishActors{}) }, Note: l.note,
-	}
-}
-
-func (l *Loop) advanceDrain() {
-	l.invoke(l.final.Next(l.now, l.phase.Since, l.load.InFlight()+l.core.inFlight()))
-	if l.final.Finished() {
-		l.finish()
-	}
+	return loop.FinalRead{Brokers: l.nodes(), Topics: l.recordTopics, Settle: l.within(settleLimit), FollowersMayRefuse: l.c.Outside}
 }

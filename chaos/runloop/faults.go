@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/chaos/internal/loop"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/workloads/gen"
@@ -140,11 +141,11 @@ func (s *schedule) finished() bool {
 // advanceFaults begins the faults phase when it is time, advances active faults, and injects those
 // that are due.
 func (l *Loop) advanceFaults() {
-	if l.phase.Name == PhaseSteady {
+	if l.run.Phase.Name == PhaseSteady {
 		if l.counted < l.s.Steady {
 			return
 		}
-		l.enter(PhaseFaults)
+		l.run.Enter(PhaseFaults, l.now)
 	}
 	if l.aims != nil {
 		l.takeOver()
@@ -157,7 +158,7 @@ func (l *Loop) advanceFaults() {
 			// Due times rise along the schedule, except that an executed fault with an event may
 			// come half an interval early.
 			if due := l.dueAt(st); l.now < due-int64(l.s.ElectionInterval) {
-				l.wakeAt(due - int64(l.s.ElectionInterval))
+				l.run.WakeAt(due - int64(l.s.ElectionInterval))
 				break
 			}
 			l.faults.reached = i + 1
@@ -193,7 +194,7 @@ func (l *Loop) advancePending(st *step) {
 		due += late
 	}
 	if l.now < due {
-		l.wakeAt(due)
+		l.run.WakeAt(due)
 		return
 	}
 	if !st.fired && st.aim.armed == 0 && !st.plan.Overlap && !l.quiet(st, due) {
@@ -222,7 +223,7 @@ func (l *Loop) advancePending(st *step) {
 			l.giveUp(st, "never fired: no "+st.plan.When+" came in "+time.Duration(limit-st.waiting).String())
 			return
 		}
-		l.wakeAt(limit)
+		l.run.WakeAt(limit)
 		return
 	}
 	if st.plan.Kind == chaos.ClientCrash {
@@ -238,7 +239,7 @@ func (l *Loop) advancePending(st *step) {
 	case l.now >= limit:
 		l.giveUp(st, fmt.Sprintf("never injected: no node was %s in %s", st.plan.Target, time.Duration(limit-st.waiting)))
 	default:
-		l.wakeAt(limit) // and looked at again with each input
+		l.run.WakeAt(limit) // and looked at again with each input
 	}
 }
 
@@ -266,7 +267,7 @@ func (l *Loop) lateness(st *step) (late int64, begun bool) {
 func (l *Loop) quiet(st *step, due int64) bool {
 	gap := l.faults.lastOver + int64(l.rest(st))
 	if l.faults.lastOver != 0 && l.now < gap {
-		l.wakeAt(gap)
+		l.run.WakeAt(gap)
 		return false
 	}
 	if l.view.whole() {
@@ -274,11 +275,11 @@ func (l *Loop) quiet(st *step, due int64) bool {
 	}
 	limit := max(due, l.faults.lastOver) + l.within(wholeLimit)
 	if l.now < limit {
-		l.wakeAt(limit)
+		l.run.WakeAt(limit)
 		return false
 	}
 	if st.waiting == 0 {
-		l.note("fault %d, %s, came although the cluster was not healthy %s after it was due", st.fault.ID, st.fault.Words(), time.Duration(l.within(wholeLimit)))
+		l.run.Note("fault %d, %s, came although the cluster was not healthy %s after it was due", st.fault.ID, st.fault.Words(), time.Duration(l.within(wholeLimit)))
 	}
 	return true
 }
@@ -310,14 +311,14 @@ func (l *Loop) advanceClientCrash(st *step, limit int64) {
 	case l.now >= limit:
 		l.giveUp(st, fmt.Sprintf("never injected: %s was down for %s", st.plan.Target, time.Duration(limit-st.waiting)))
 	default:
-		l.wakeAt(limit)
+		l.run.WakeAt(limit)
 	}
 }
 
 func (l *Loop) inject(st *step, nodes []int32) {
 	st.state = injecting
 	st.deadline = l.now + l.within(answerLimit)
-	l.wakeAt(st.deadline)
+	l.run.WakeAt(st.deadline)
 	f := &st.fault
 	f.Nodes = slices.Clone(nodes)
 	f.Asked = l.now
@@ -329,7 +330,7 @@ func (l *Loop) inject(st *step, nodes []int32) {
 		f.Role = l.view.roleOf(nodes[0])
 	}
 	l.status.FaultsAsked++
-	l.emit(Inject{Spec: chaos.Spec{ID: f.ID, Kind: f.Kind, Nodes: slices.Clone(nodes), Clients: f.Clients, Client: st.target.Client, Parameters: st.plan.Parameters, Aimed: st.aim.at != ""}})
+	l.run.Emit(Inject{Spec: chaos.Spec{ID: f.ID, Kind: f.Kind, Nodes: slices.Clone(nodes), Clients: f.Clients, Client: st.target.Client, Parameters: st.plan.Parameters, Aimed: st.aim.at != ""}})
 }
 
 // advanceActive heals active faults whose time is over, and gives up on answers that never come.
@@ -352,9 +353,9 @@ func (l *Loop) advanceActive() {
 		}
 		switch {
 		case st.state == healing && st.retryAt != 0:
-			l.wakeAt(st.retryAt)
+			l.run.WakeAt(st.retryAt)
 		case st.state == injecting || st.state == active || st.state == healing:
-			l.wakeAt(st.deadline)
+			l.run.WakeAt(st.deadline)
 		}
 	}
 }
@@ -375,7 +376,7 @@ func (l *Loop) heal(st *step) {
 	if st.fault.HealAsked == 0 {
 		st.fault.HealAsked = l.now
 	}
-	l.emit(Heal{ID: st.fault.ID})
+	l.run.Emit(Heal{ID: st.fault.ID})
 }
 
 // over records a fault; why is what went wrong at its end, "" if nothing did.
@@ -383,20 +384,10 @@ func (l *Loop) over(st *step, why string) {
 	st.state = over
 	l.faults.lastOver = l.now
 	if st.fault.Kind == chaos.ClientCrash {
-		l.load.Restart(st.target.Client)
+		l.run.Load.Restart(st.target.Client)
 	}
-	addError(&st.fault, why)
-	l.emit(Record{Fault: st.fault})
-}
-
-func addError(f *history.Fault, why string) {
-	switch {
-	case why == "":
-	case f.Error == "":
-		f.Error = why
-	default:
-		f.Error += "; " + why
-	}
+	loop.AddError(&st.fault, why)
+	l.run.Emit(Record{Fault: st.fault})
 }
 
 // giveUp records a fault that was due and never injected. Without it the run has not done what it
@@ -404,7 +395,7 @@ func addError(f *history.Fault, why string) {
 func (l *Loop) giveUp(st *step, why string) {
 	st.state = over
 	st.fault.Error = why
-	l.emit(Record{Fault: st.fault})
+	l.run.Emit(Record{Fault: st.fault})
 }
 
 // giveUpPending ends the schedule. Faults that were due are recorded as given up, unless the run
@@ -420,7 +411,7 @@ func (l *Loop) giveUpPending(why string) {
 			l.giveUp(st, "never injected: "+why)
 		default:
 			st.state = over
-			l.note("fault %d, %s, %s, was not reached: %s", st.fault.ID, st.fault.Words(), st.fault.Trigger, why)
+			l.run.Note("fault %d, %s, %s, was not reached: %s", st.fault.ID, st.fault.Words(), st.fault.Trigger, why)
 		}
 	}
 }
@@ -445,13 +436,13 @@ func (l *Loop) faultInjected(in FaultInjected) {
 	case errors.Is(in.Err, chaos.ErrMissed):
 		l.cameTooLate(st, in.Err)
 	case in.Err != nil:
-		addError(&st.fault, in.Err.Error())
+		loop.AddError(&st.fault, in.Err.Error())
 		l.heal(st) // a part of it may have taken effect
 	case st.plan.Foreign: // see confirmByHit
 		st.state = active
 		st.deadline = l.now + int64(l.s.Window(st.plan, false))
 	case !proven:
-		addError(&st.fault, "the driver gave no evidence of its effect")
+		loop.AddError(&st.fault, "the driver gave no evidence of its effect")
 		l.heal(st)
 	default:
 		st.state = active
@@ -459,7 +450,7 @@ func (l *Loop) faultInjected(in FaultInjected) {
 		st.deadline = l.now + int64(l.s.Window(st.plan, st.fault.OnRaftLeader))
 		l.status.FaultsProven++
 		if st.fault.Kind == chaos.ClientCrash {
-			l.load.Crash(st.target.Client)
+			l.run.Load.Crash(st.target.Client)
 		}
 	}
 }
@@ -484,7 +475,7 @@ func (l *Loop) faultHealed(in FaultHealed) {
 		st.fault.Error = fmt.Sprintf("healing it, try %d: %v", st.tries, in.Err)
 		st.retryAt = l.now + healRetry
 	case st.tries < healTries:
-		addError(&st.fault, fmt.Sprintf("healing it, try %d: %v", st.tries, in.Err))
+		loop.AddError(&st.fault, fmt.Sprintf("healing it, try %d: %v", st.tries, in.Err))
 		st.retryAt = l.now + healRetry
 	default:
 		l.over(st, "healing it: "+in.Err.Error())
@@ -493,7 +484,7 @@ func (l *Loop) faultHealed(in FaultHealed) {
 
 // eventTriggers fires the faults that wait for what has just been seen.
 func (l *Loop) eventTriggers(s seen) {
-	if l.phase.Name != PhaseFaults {
+	if l.run.Phase.Name != PhaseFaults {
 		return
 	}
 	open := l.faults.open()

@@ -23,7 +23,7 @@ func TestAServerWhoseFollowersCannotBeRead(t *testing.T) {
 		f.done = func(op *history.Operation) {
 			if op.Drain != nil && op.Node > c.readable {
 				f.loop.c.Outside = c.outside
-				f.loop.final.FollowersMayRefuse = f.loop.newFinalRead().FollowersMayRefuse
+				f.loop.run.Final.FollowersMayRefuse = f.loop.newFinalRead().FollowersMayRefuse
 				op.Outcome, op.Error = history.Failed, "NOT_LEADER_FOR_PARTITION (6)"
 			}
 		}

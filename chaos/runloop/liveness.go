@@ -47,10 +47,10 @@ type probe struct {
 // endFaults goes on after the schedule: to the liveness phase if the scenario has one.
 func (l *Loop) endFaults() {
 	if !l.s.Liveness.On() {
-		l.enter(PhaseHeal)
+		l.stopCounting(PhaseHeal)
 		return
 	}
-	l.enter(PhaseLiveness)
+	l.stopCounting(PhaseLiveness)
 	rest := l.s.Rest()
 	// It is over when the loop says so.
 	plan := scenario.Fault{
@@ -86,8 +86,8 @@ func (l *Loop) advanceLiveness() {
 		l.advanceActive()
 		return
 	default: // it could not be injected: its record says why
-		l.note("the core was not tried: the other nodes could not be broken")
-		l.enter(PhaseHeal)
+		l.run.Note("the core was not tried: the other nodes could not be broken")
+		l.run.Enter(PhaseHeal, l.now)
 		return
 	}
 	r := l.core.result
@@ -103,9 +103,9 @@ func (l *Loop) advanceLiveness() {
 		r.Served = l.now
 	case l.now >= limit:
 		r.Missing = l.coreLacks(math.MaxInt)
-		l.note("the core %s did not serve within %s: %s", scenario.NodesTarget(r.Core), time.Duration(r.Bound), r.Missing[0])
+		l.run.Note("the core %s did not serve within %s: %s", scenario.NodesTarget(r.Core), time.Duration(r.Bound), r.Missing[0])
 	default:
-		l.wakeAt(limit)
+		l.run.WakeAt(limit)
 		l.askCore()
 		return
 	}
@@ -114,12 +114,12 @@ func (l *Loop) advanceLiveness() {
 			r.Exempt = append(r.Exempt, l.whyExempt(i))
 		}
 	}
-	l.enter(PhaseHeal)
+	l.run.Enter(PhaseHeal, l.now)
 }
 
 // healAllBut heals every fault but one, and reports whether that is over.
 func (l *Loop) healAllBut(keep *step) bool {
-	limit := l.phase.Since + answerLimit + healLimit
+	limit := l.run.Phase.Since + answerLimit + healLimit
 	busy := false
 	for i := range l.faults.steps {
 		st := &l.faults.steps[i]
@@ -130,7 +130,7 @@ func (l *Loop) healAllBut(keep *step) bool {
 			st.deadline = l.now
 		}
 		if l.now >= limit && st.state != over {
-			l.over(st, fmt.Sprintf("not healed within %s", time.Duration(limit-l.phase.Since)))
+			l.over(st, fmt.Sprintf("not healed within %s", time.Duration(limit-l.run.Phase.Since)))
 		}
 	}
 	l.advanceActive()
@@ -140,7 +140,7 @@ func (l *Loop) healAllBut(keep *step) bool {
 		}
 	}
 	if busy {
-		l.wakeAt(limit)
+		l.run.WakeAt(limit)
 	}
 	return !busy
 }
@@ -232,13 +232,13 @@ func (p *probe) why() string {
 func (l *Loop) askCore() {
 	core := l.s.Liveness.Core
 	ops, wake := l.polls.ask(l.now, l.core.result.From-1, core)
-	l.wakeAt(wake)
+	l.run.WakeAt(wake)
 	ask := func(p *probe, fill func(op *history.Operation)) {
 		switch {
 		case p.done || p.underWay != "":
 			return
 		case l.now < p.next:
-			l.wakeAt(p.next)
+			l.run.WakeAt(p.next)
 			return
 		}
 		op := &history.Operation{ID: "l" + strconv.Itoa(l.core.ops), Client: coreClient, Invoke: l.now}
@@ -267,7 +267,7 @@ func (l *Loop) askCore() {
 		})
 	}
 	for _, op := range ops {
-		l.emit(Invoke{Op: op})
+		l.run.Emit(Invoke{Op: op})
 	}
 }
 

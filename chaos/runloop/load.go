@@ -36,16 +36,14 @@ func (l *Loop) recordTopics() []gen.Topic {
 
 // beginLoad ends the start phase: the clock of intervals, schedule and duration runs from here.
 func (l *Loop) beginLoad() {
-	l.enter(PhaseSteady)
+	l.run.Enter(PhaseSteady, l.now)
 	l.loadFrom = l.now
 	w, err := l.newLoad()
 	if err != nil {
 		panic(fmt.Sprintf("runloop: a load that New accepted was refused: %v", err))
 	}
-	l.load = w
+	l.run.Load = w
 }
-
-func (l *Loop) advanceLoad() { l.invoke(l.load.Next(l.now)) }
 
 // reachableFollowers is the followers through which a topic can be created now. There are none
 // while the raft leader is unknown or has a fault.

@@ -49,15 +49,15 @@ type Config struct {
 
 // Phases, in order. PhaseDone is a Status only: it is never entered.
 const (
-	PhaseStart  = "start"  // until every node answers and every record partition has a leader
-	PhaseSteady = "steady" // load, no faults, until the scenario's quiet intervals have counted
-	PhaseFaults = "faults" // the schedule
+	PhaseStart  = loop.PhaseStart // until every node answers and every record partition has a leader
+	PhaseSteady = "steady"        // load, no faults, until the scenario's quiet intervals have counted
+	PhaseFaults = "faults"        // the schedule
 	// PhaseLiveness is there if the scenario says so: a core of nodes is healed and must serve, the others stay broken.
 	PhaseLiveness = "liveness"
-	PhaseHeal     = "heal"    // whatever is still broken
-	PhaseRecover  = "recover" // load, until the cluster is healthy
-	PhaseDrain    = "drain"   // no load: open operations end, then every replica is read to its end
-	PhaseDone     = "done"
+	PhaseHeal     = "heal"          // whatever is still broken
+	PhaseRecover  = "recover"       // load, until the cluster is healthy
+	PhaseDrain    = loop.PhaseDrain // no load: open operations end, then every replica is read to its end
+	PhaseDone     = loop.PhaseDone
 )
 
 // Bounds in ns on what the loop waits for. Each is far above what a healthy cluster needs, and ends
@@ -81,18 +81,14 @@ type Loop struct {
 	s    *scenario.Scenario
 	rand *gen.Rand
 	now  int64
-	wake int64
+	run  *loop.Run[Action]
 
-	phase     loop.Phases
-	loadFrom  int64 // end of start: intervals, schedule and duration count from here; 0 before
-	loadTo    int64 // end of the faults phase: checks up to here count; 0 before
-	concluded int64 // when Conclude came; 0 before
-	lastHit   int64 // time of the latest check counted
-	counted   int   // interval checks from loadFrom to loadTo
-	actions   []Action
+	loadFrom  int64  // end of start: intervals, schedule and duration count from here; 0 before
+	loadTo    int64  // end of the faults phase: checks up to here count; 0 before
+	concluded int64  // when Conclude came; 0 before
+	lastHit   int64  // time of the latest check counted
+	counted   int    // interval checks from loadFrom to loadTo
 	ended     string // reason given to EndNow
-	problem   string
-	notes     []string
 
 	unrecovered string // what was not healthy at the end of the recover phase
 
@@ -103,14 +99,18 @@ type Loop struct {
 	polls    polls
 	setup    setup
 	faults   schedule
-	load     loop.Load
 	core     core
-	final    loop.FinalRead
 
 	situations *situations
 	aims       *aims
 
 	status Status
+}
+
+var vocabulary = loop.Vocabulary[Action]{
+	StartCluster: StartCluster{}, FinishActors: FinishActors{}, Finished: Finished{},
+	Invoke:     func(op *history.Operation) Action { return Invoke{Op: op} },
+	EnterPhase: func(name string) Action { return EnterPhase{Name: name} },
 }
 
 // New checks the configuration and begins the run: the first Actions are there at once.
@@ -131,6 +131,7 @@ func New(c Config) (*Loop, error) {
 	l.view = newView(c.Scenario)
 	l.view.anyTopic = c.Endless
 	l.view.raftUnseen = c.Server != nil && !slices.Contains(c.Server.Logged, "leader")
+	l.run = loop.Start(l.now, vocabulary, l.newFinalRead())
 	l.polls = newPolls(c.Scenario.Nodes)
 	l.setup = newSetup(c.Scenario, c.Outside)
 	if err := l.planFaults(); err != nil {
@@ -142,10 +143,6 @@ func New(c Config) (*Loop, error) {
 	if _, err := l.newLoad(); err != nil {
 		return nil, fmt.Errorf("run loop: %w", err)
 	}
-	l.final = l.newFinalRead()
-	l.enter(PhaseStart)
-	l.emit(StartCluster{})
-	l.wake = l.now
 	return l, nil
 }
 
@@ -153,7 +150,7 @@ func New(c Config) (*Loop, error) {
 // one counts.
 func (l *Loop) Step(now int64, in Input) {
 	l.now = max(l.now, now)
-	if l.phase.Name == PhaseDone {
+	if l.run.Phase.Name == PhaseDone {
 		return
 	}
 	switch in := in.(type) {
@@ -162,9 +159,9 @@ func (l *Loop) Step(now int64, in Input) {
 	case EventSeen:
 		l.eventSeen(&in.Event)
 	case ActorsStarted:
-		l.final.Acting = true
+		l.run.Final.Acting = true
 	case ActorsFinished:
-		l.final.Acting = false
+		l.run.Final.Acting = false
 	case OpDone:
 		l.opDone(in.Op)
 	case Acted:
@@ -188,24 +185,20 @@ func (l *Loop) Step(now int64, in Input) {
 }
 
 // Actions is what is to be done since the last call. The slice is the caller's.
-func (l *Loop) Actions() []Action {
-	out := l.actions
-	l.actions = nil
-	return out
-}
+func (l *Loop) Actions() []Action { return l.run.Actions() }
 
 // Wake is when the loop wants a Tick at the latest (Unix ns); it may lie in the past, then a Tick is wanted now.
-func (l *Loop) Wake() int64 { return l.wake }
+func (l *Loop) Wake() int64 { return l.run.Wake }
 
 // Problem says why the cluster never became ready ("the cluster was not ready within 1m0s: …"), ""
 // if it did.
-func (l *Loop) Problem() string { return l.problem }
+func (l *Loop) Problem() string { return l.run.Problem }
 
 // Notes says what the loop had to give up on the way, for the run's notes.
-func (l *Loop) Notes() []string { return slices.Concat(l.setup.notes, l.notes, l.aims.notes()) }
+func (l *Loop) Notes() []string { return slices.Concat(l.setup.notes, l.run.Notes(), l.aims.notes()) }
 
 // Phases is the phases so far; End is 0 in the one that runs.
-func (l *Loop) Phases() []history.Phase { return l.phase.All() }
+func (l *Loop) Phases() []history.Phase { return l.run.Phase.All() }
 
 // Topics is the record topics, for the run's description: what the drain reads.
 func (l *Loop) Topics() []history.TopicInfo {
@@ -213,7 +206,7 @@ func (l *Loop) Topics() []history.TopicInfo {
 	for _, t := range l.s.Topics {
 		info := t.Info(l.nodes())
 		info.Assigned = l.assigned(t)
-		l.final.Amend(&info)
+		l.run.Final.Amend(&info)
 		out = append(out, info)
 	}
 	return out
@@ -237,71 +230,45 @@ func (l *Loop) assigned(t scenario.Topic) [][]int32 {
 
 func (l *Loop) nodes() []int32 { return l.view.all() }
 
-func (l *Loop) emit(a Action) { l.actions = append(l.actions, a) }
-
-func (l *Loop) note(format string, args ...any) {
-	l.notes = append(l.notes, fmt.Sprintf(format, args...))
-}
-
-func (l *Loop) wakeAt(t int64) { l.wake = min(l.wake, t) }
-
-// invoke has operations sent, and asks for a tick at wake.
-func (l *Loop) invoke(ops []*history.Operation, wake int64) {
-	for _, op := range ops {
-		l.emit(Invoke{Op: op})
-	}
-	l.wake = min(l.wake, wake)
-}
-
-func (l *Loop) enter(phase string) {
-	l.closePhase(phase)
-	l.phase.Enter(phase, l.now)
-	l.emit(EnterPhase{Name: phase})
-}
-
-func (l *Loop) closePhase(next string) {
-	if next != PhaseFaults && (l.phase.Name == PhaseSteady || l.phase.Name == PhaseFaults) {
+// stopCounting enters a phase in which no interval counts.
+func (l *Loop) stopCounting(next string) {
+	if l.run.Phase.Name == PhaseSteady || l.run.Phase.Name == PhaseFaults {
 		// A node's clock may be ahead of the runner's. Every check that has counted must lie within
 		// the phase, or coverage would miss it.
 		l.loadTo = max(l.now, l.lastHit)
-		l.phase.End(l.loadTo)
+		l.run.Phase.End(l.loadTo)
 	}
-	l.phase.End(l.now)
-}
-
-// finish ends the run. Nothing follows Finished.
-func (l *Loop) finish() {
-	l.closePhase(PhaseDone)
-	l.phase.Name = PhaseDone
-	l.emit(Finished{})
+	l.run.Enter(next, l.now)
 }
 
 // advance does all that is due now, through as many phases as that takes, and sets the next wake-up.
 func (l *Loop) advance() {
 	for {
-		phase := l.phase.Name
-		l.wake = math.MaxInt64
+		phase := l.run.Phase.Name
+		l.run.Wake = math.MaxInt64
 		switch phase {
 		case PhaseStart:
 			l.advanceStart()
 		case PhaseSteady, PhaseFaults:
 			l.countByTime()
-			l.advanceLoad()
+			l.run.SendLoad(l.now)
 			l.advanceFaults()
 			l.checkEnd()
 		case PhaseLiveness:
-			l.advanceLoad()
+			l.run.SendLoad(l.now)
 			l.advanceLiveness()
 		case PhaseHeal:
-			l.advanceLoad()
+			l.run.SendLoad(l.now)
 			l.advanceHeal()
 		case PhaseRecover:
-			l.advanceLoad()
+			l.run.SendLoad(l.now)
 			l.advanceRecover()
 		case PhaseDrain:
-			l.advanceDrain()
+			if l.run.ReadBack(l.now, l.core.inFlight()) {
+				l.run.Finish(l.now)
+			}
 		}
-		if l.phase.Name == phase || l.phase.Name == PhaseDone {
+		if l.run.Phase.Name == phase || l.run.Phase.Name == PhaseDone {
 			return
 		}
 	}
@@ -332,7 +299,7 @@ func (l *Loop) countByTime() {
 	if l.c.Outside {
 		interval := int64(l.s.ElectionInterval)
 		l.counted = int((l.now - l.loadFrom) / interval)
-		l.wakeAt(l.loadFrom + int64(l.counted+1)*interval)
+		l.run.WakeAt(l.loadFrom + int64(l.counted+1)*interval)
 	}
 }
 
@@ -346,10 +313,8 @@ func (l *Loop) opDone(op *history.Operation) {
 		l.setup.done(l.now, op)
 	case op.Client == coreClient:
 		l.core.opDone(l.now, op)
-	case op.Drain != nil:
-		l.final.Done(l.now, op)
 	default:
-		l.load.Done(l.now, op)
+		l.run.Completed(l.now, op)
 		l.keepWrite(op)
 	}
 }
@@ -363,10 +328,10 @@ func (l *Loop) endNow(reason string) {
 	if reason == "" {
 		l.ended = "asked to end"
 	}
-	l.load.Stop()
-	if l.phase.Name != PhaseHeal {
-		l.enter(PhaseHeal)
+	l.run.Load.Stop()
+	if l.run.Phase.Name != PhaseHeal {
+		l.stopCounting(PhaseHeal)
 	}
-	l.phase.Since = l.now // the heal phase's short bound counts from here
+	l.run.Phase.Since = l.now // the heal phase's short bound counts from here
 	l.giveUpPending("the run was ended: " + l.ended)
 }

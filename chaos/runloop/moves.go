@@ -29,8 +29,8 @@ func (l *Loop) movesOff(st *step) []int32 {
 func (l *Loop) leaveOut(st *step, why error) {
 	st.fault.Asked = 0
 	l.status.FaultsAsked--
-	if note := fmt.Sprintf("left out, as this server cannot have it: %s", st.fault.Kind); !slices.Contains(l.notes, note) {
-		l.note("%s", note)
+	if note := fmt.Sprintf("left out, as this server cannot have it: %s", st.fault.Kind); !slices.Contains(l.run.Notes(), note) {
+		l.run.Note("%s", note)
 	}
 	l.giveUp(st, "never injected: "+why.Error())
 }

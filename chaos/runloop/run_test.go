@@ -336,7 +336,7 @@ func TestEndNowInEachPhase(t *testing.T) {
 			f.at = func(now int64, f *fake) {
 				st := f.loop.Status()
 				// In the faults phase wait for one to be in effect, so that there is something to heal.
-				ready := st.Phase == at && (at != PhaseFaults || st.FaultsProven == 1) && (at != PhaseRecover || f.loop.phase.Since < now)
+				ready := st.Phase == at && (at != PhaseFaults || st.FaultsProven == 1) && (at != PhaseRecover || f.loop.run.Phase.Since < now)
 				if asked == 0 && (ready || at == PhaseHeal && st.Phase == PhaseRecover) {
 					asked = now
 					for _, op := range f.invokes {

@@ -44,11 +44,11 @@ func (l *Loop) keepWrite(op *history.Operation) {
 // It looks five times a second, as a look may go through all kept writes.
 func (l *Loop) shown(st *step, name history.Situation, since int64) bool {
 	if l.now < st.nextLook {
-		l.wakeAt(st.nextLook)
+		l.run.WakeAt(st.nextLook)
 		return false
 	}
 	st.nextLook = l.now + pollEvery
-	l.wakeAt(st.nextLook)
+	l.run.WakeAt(st.nextLook)
 	t := &l.situations.Timeline
 	t.Now, t.Faults = l.now, t.Faults[:0]
 	for i := range l.faults.steps[:l.faults.reached] {
@@ -90,13 +90,13 @@ func (l *Loop) awaitStart(st *step) {
 // awaitEnd keeps an active fault until one interval after its situation, so that clients meet it.
 func (l *Loop) awaitEnd(st *step) {
 	switch {
-	case l.situations == nil || st.plan.Until == "" || st.plan.KeptFor() != "" || st.released || st.state != active || l.phase.Name != PhaseFaults:
+	case l.situations == nil || st.plan.Until == "" || st.plan.KeptFor() != "" || st.released || st.state != active || l.run.Phase.Name != PhaseFaults:
 		return
 	case l.shown(st, st.plan.Until, st.fault.Asked):
 		st.released = true
 	case l.now >= st.fault.Effective+int64(l.s.Window(st.plan, st.fault.OnRaftLeader)) && l.hopeless(0):
 		st.released = true
-		l.note("fault %d, %s, was healed without its situation %s", st.fault.ID, st.fault.Words(), st.plan.Until)
+		l.run.Note("fault %d, %s, was healed without its situation %s", st.fault.ID, st.fault.Words(), st.plan.Until)
 	}
 	st.deadline = max(st.deadline, l.now+int64(l.s.ElectionInterval))
 }

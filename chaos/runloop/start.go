@@ -159,12 +159,11 @@ func (u *setup) done(now int64, op *history.Operation) {
 }
 
 func (l *Loop) clusterStarted(in ClusterStarted) {
-	if l.phase.Name != PhaseStart || l.launched != 0 {
+	if l.run.Phase.Name != PhaseStart || l.launched != 0 {
 		return
 	}
 	if in.Err != nil {
-		l.problem = "starting the cluster: " + in.Err.Error()
-		l.finish()
+		l.run.GiveUp(l.now, "starting the cluster: "+in.Err.Error())
 		return
 	}
 	l.launched = l.now
@@ -172,35 +171,33 @@ func (l *Loop) clusterStarted(in ClusterStarted) {
 
 func (l *Loop) advanceStart() {
 	if l.launched == 0 {
-		if l.now >= l.phase.Since+launchLimit {
-			l.problem = fmt.Sprintf("the cluster had not been started after %s", time.Duration(launchLimit))
-			l.finish()
+		if l.now >= l.run.Phase.Since+launchLimit {
+			l.run.GiveUp(l.now, fmt.Sprintf("the cluster had not been started after %s", time.Duration(launchLimit)))
 		}
-		l.wakeAt(l.phase.Since + launchLimit)
+		l.run.WakeAt(l.run.Phase.Since + launchLimit)
 		return
 	}
 	ops, wake := l.polls.ask(l.now, 0, l.nodes())
-	l.wakeAt(wake)
+	l.run.WakeAt(wake)
 	silent := l.polls.silent(0)
 	if len(silent) == 0 {
 		if op := l.setup.ask(l.now); op != nil {
 			ops = append(ops, op)
 		}
 		if l.setup.underWay == "" && !l.setup.finished() {
-			l.wakeAt(l.setup.next)
+			l.run.WakeAt(l.setup.next)
 		}
 	}
 	for _, op := range ops {
-		l.emit(Invoke{Op: op})
+		l.run.Emit(Invoke{Op: op})
 	}
 	switch {
 	case len(silent) == 0 && l.setup.finished() && l.view.led():
 		l.beginLoad()
 	case l.now >= l.launched+l.within(startLimit):
-		l.problem = fmt.Sprintf("the cluster was not ready within %s: %s", time.Duration(l.within(startLimit)), l.notReady(silent))
-		l.finish()
+		l.run.GiveUp(l.now, fmt.Sprintf("the cluster was not ready within %s: %s", time.Duration(l.within(startLimit)), l.notReady(silent)))
 	default:
-		l.wakeAt(l.launched + l.within(startLimit))
+		l.run.WakeAt(l.launched + l.within(startLimit))
 	}
 }
 

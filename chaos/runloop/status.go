@@ -1,9 +1,9 @@
 package runloop
 
 import (
-	"slices"
 	"time"
 
+	"soak/chaos/internal/loop"
 	"soak/history"
 )
 
@@ -45,15 +45,14 @@ type Look struct {
 // Status returns the present state of the run. The value is the caller's.
 func (l *Loop) Status() Status {
 	s := l.status
-	s.Acked, s.Failed, s.Unknown, s.MetaOps = l.load.Acked, l.load.Failed, l.load.Unknown, l.load.MetaOps
-	s.Phase, s.Now, s.Since = l.phase.Name, l.now, time.Duration(l.now-l.c.Start)
+	s.Acked, s.Failed, s.Unknown, s.MetaOps = l.run.Load.Acked, l.run.Load.Failed, l.run.Load.Unknown, l.run.Load.MetaOps
+	s.Phase, s.Now, s.Since = l.run.Phase.Name, l.now, time.Duration(l.now-l.c.Start)
 	s.Intervals, s.Wanted = l.counted, max(l.s.Intervals, l.s.Minimums.Intervals)
 	s.RaftLeader, s.Term = l.view.leader, l.view.leaderTerm
 	s.Ends = map[int]int64{}
 	for i := range l.faults.steps {
 		if st := &l.faults.steps[i]; st.underWay() {
-			f := st.fault
-			f.Nodes, f.Evidence = slices.Clone(f.Nodes), slices.Clone(f.Evidence)
+			f := loop.Snapshot(st.fault)
 			s.Active = append(s.Active, f)
 			if st.state == active || f.Proven() {
 				s.InEffect = append(s.InEffect, f.ID)
@@ -73,7 +72,7 @@ func (l *Loop) Status() Status {
 // left estimates what is still to come, as scenario.Expected does for a whole run.
 func (l *Loop) left() time.Duration {
 	const toRecover, toDrain = 3 * time.Second, 3 * time.Second
-	switch l.phase.Name {
+	switch l.run.Phase.Name {
 	case PhaseStart:
 		return l.s.Expected()
 	case PhaseSteady, PhaseFaults:

@@ -136,11 +136,11 @@ func TestChecksCountByTheirTimeAtTheEnd(t *testing.T) {
 			f.step(EventSeen{Event: history.Event{Node: f.leader, Time: at, Body: body}})
 			return f.loop.Status().Intervals - before
 		}
-		if f.loop.phase.Name == PhaseFaults && ahead == 0 && f.loop.counted == f.s.Intervals-1 {
+		if f.loop.run.Phase.Name == PhaseFaults && ahead == 0 && f.loop.counted == f.s.Intervals-1 {
 			ahead = now + 5*ms
 			check(ahead)
 		}
-		if _, done := counted["late"]; !done && f.loop.phase.Name == PhaseRecover {
+		if _, done := counted["late"]; !done && f.loop.run.Phase.Name == PhaseRecover {
 			counted["late"], counted["after"] = check(ahead-1), check(ahead+1)
 		}
 	}

@@ -53,12 +53,12 @@ func (l *Loop) cutShort(why string) {
 		return
 	}
 	l.status.CutShort = why
-	switch l.phase.Name {
+	switch l.run.Phase.Name {
 	case PhaseStart:
 		l.endNow(why)
 	case PhaseSteady, PhaseFaults:
 		l.concluded = max(l.now, 1)
 		l.giveUpPending("the run was ended early by " + why)
-		l.enter(PhaseHeal)
+		l.stopCounting(PhaseHeal)
 	}
 }

@@ -16,18 +16,18 @@ type FinalRead struct {
 
 	// FollowersMayRefuse accepts a server that lets nobody read followers, as Redpanda does.
 	FollowersMayRefuse bool
-	// FinishActors asks the actors to finish. The runner bounds how long they take.
-	FinishActors func()
-	Note         func(format string, args ...any)
 
 	Acting bool // actors have started, and have not finished
+
+	finishActors func() // asks them to finish; the runner bounds how long they take
+	note         func(format string, args ...any)
 
 	settled bool
 	drain   *gen.Drain
 }
 
-// Next returns the reads that are due, and when to ask again. The load has stopped at since.
-func (f *FinalRead) Next(now, since int64, inFlight int) (ops []*history.Operation, wake int64) {
+// next returns the reads that are due, and when to ask again. The load has stopped at since.
+func (f *FinalRead) next(now, since int64, inFlight int) (ops []*history.Operation, wake int64) {
 	if !f.settled {
 		if inFlight > 0 && now < since+f.Settle {
 			return nil, since + f.Settle
@@ -41,8 +41,8 @@ func (f *FinalRead) Next(now, since int64, inFlight int) (ops []*history.Operati
 		f.drain = gen.NewDrain(gen.DrainConfig{Topics: f.Topics(), Replicas: f.Brokers, Start: now})
 	}
 	ops, wake = f.drain.Next(now)
-	if f.Finished() && f.drain.GaveUp() && !f.leadersOnly() {
-		f.Note("the drain stopped with %d replicas not read to their end", f.drain.Left())
+	if f.finished() && f.drain.GaveUp() && !f.leadersOnly() {
+		f.note("the drain stopped with %d replicas not read to their end", f.drain.Left())
 	}
 	return ops, wake
 }
@@ -50,22 +50,22 @@ func (f *FinalRead) Next(now, since int64, inFlight int) (ops []*history.Operati
 func (f *FinalRead) settle(inFlight int) {
 	f.settled = true
 	if inFlight > 0 {
-		f.Note("%d operations had not ended %s after the load stopped", inFlight, time.Duration(f.Settle))
+		f.note("%d operations had not ended %s after the load stopped", inFlight, time.Duration(f.Settle))
 	}
 	if f.Acting {
-		f.FinishActors()
+		f.finishActors()
 	}
 }
 
-// Done takes a completed read.
-func (f *FinalRead) Done(now int64, op *history.Operation) {
+// done takes a completed read.
+func (f *FinalRead) done(now int64, op *history.Operation) {
 	if f.drain != nil {
 		f.drain.Done(now, op)
 	}
 }
 
-// Finished reports whether every replica was read or given up.
-func (f *FinalRead) Finished() bool { return f.drain != nil && f.drain.Finished() }
+// finished reports whether every replica was read or given up.
+func (f *FinalRead) finished() bool { return f.drain != nil && f.drain.Finished() }
 
 // Amend reduces a topic's replicas to its leaders, if the followers refused to be read.
 func (f *FinalRead) Amend(t *history.TopicInfo) {

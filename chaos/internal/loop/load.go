@@ -40,8 +40,8 @@ func NewLoad(all []workload.Configured, site workload.Site) (Load, error) {
 	return l, nil
 }
 
-// Next returns the operations that are due, and when to ask again.
-func (l *Load) Next(now int64) (ops []*history.Operation, wake int64) {
+// next returns the operations that are due, and when to ask again.
+func (l *Load) next(now int64) (ops []*history.Operation, wake int64) {
 	wake = never
 	if l.stopped {
 		return nil, wake
@@ -60,8 +60,8 @@ func (l *Load) Next(now int64) (ops []*history.Operation, wake int64) {
 // Stop ends the load. Operations in flight still come back.
 func (l *Load) Stop() { l.stopped = true }
 
-// Done takes a completed operation.
-func (l *Load) Done(now int64, op *history.Operation) {
+// done takes a completed operation.
+func (l *Load) done(now int64, op *history.Operation) {
 	for _, g := range l.generators {
 		g.Done(now, op)
 	}
@@ -78,8 +78,8 @@ func (l *Load) Done(now int64, op *history.Operation) {
 	}
 }
 
-// InFlight counts the operations that have not come back.
-func (l *Load) InFlight() int {
+// inFlight counts the operations that have not come back.
+func (l *Load) inFlight() int {
 	n := 0
 	for _, g := range l.generators {
 		n += g.InFlight()

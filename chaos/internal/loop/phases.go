@@ -1,7 +1,3 @@
-// Package loop is what all runs share: phases, load and final read. chaos/runloop adds a scenario's
-// schedule of faults, and chaos/attached a policy that never breaks an unhealthy cluster.
-//
-// The simulator runs it too, so it has no clock and no goroutine. Times are Unix ns.
 package loop
 
 import (
@@ -17,8 +13,8 @@ type Phases struct {
 	all   []history.Phase
 }
 
-// Enter begins a phase, and ends the one before.
-func (p *Phases) Enter(name string, now int64) {
+// enter begins a phase, and ends the one before.
+func (p *Phases) enter(name string, now int64) {
 	p.End(now)
 	p.Name, p.Since = name, now
 	p.all = append(p.all, history.Phase{Name: name, Start: now})
