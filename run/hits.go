@@ -45,7 +45,7 @@ func (s *Session) healWhenSpent(id int, w *requests.Waiting) {
 // Hits is how many requests or answers a fault of requests has hit so far.
 func (s *Session) Hits(id int) int {
 	if w := s.r.tap.waiting(id); w != nil {
-		return int(w.Counts().Hit)
+		return int(w.Hits())
 	}
 	return 0
 }
@@ -67,7 +67,7 @@ func (s *Session) AwaitHit(ctx context.Context, id int) (history.Fault, error) {
 	case <-ctx.Done():
 		err = context.Cause(ctx)
 	}
-	hit := w.Counts().Hit > 0
+	hit := w.Hits() > 0
 	f := s.Fault(id)
 	if !hit {
 		return f, fmt.Errorf("fault %d, %s, was not confirmed: %w", id, f.Words(), err)

@@ -48,8 +48,8 @@ func (t tapped) cluster(c chaos.Cluster, brokers func() []connect.Broker) chaos.
 	return t.faults.Over(c, func(nodes []int32) []string { return addressesOf(nodes, brokers()) })
 }
 
-// addressesOf implements requestfault.Addrs. A client dials the address that it was given, or the
-// one that a broker advertises.
+// addressesOf is for requests.Faults.Over. A client dials the address that it was given, or the one
+// that a broker advertises.
 func addressesOf(nodes []int32, brokers []connect.Broker) []string {
 	addrs, all := []string{}, true
 	for _, b := range brokers {

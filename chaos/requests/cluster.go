@@ -9,12 +9,11 @@ import (
 	"soak/history"
 )
 
-// Addrs returns every address by which clients dial one of the nodes, or nil if the nodes are all
-// that the cluster has. Then a broker that joins later is hit too.
-type Addrs func(nodes []int32) []string
-
 // Over returns the cluster with the faults of requests added to its own.
-func (f *Faults) Over(driver chaos.Cluster, addrs Addrs) chaos.Cluster {
+//
+// addrs returns every address by which clients dial one of the nodes, or nil if the nodes are all
+// that the cluster has. Then a broker that joins later is hit too.
+func (f *Faults) Over(driver chaos.Cluster, addrs func(nodes []int32) []string) chaos.Cluster {
 	c := &cluster{Cluster: driver, faults: f, addrs: addrs}
 	if disk, is := driver.(chaos.OnDisk); is {
 		return struct {
@@ -28,7 +27,7 @@ func (f *Faults) Over(driver chaos.Cluster, addrs Addrs) chaos.Cluster {
 type cluster struct {
 	chaos.Cluster
 	faults *Faults
-	addrs  Addrs
+	addrs  func(nodes []int32) []string
 }
 
 // Inject implements chaos.Cluster.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/chaos/internal/hits"
 	"soak/history"
 	"soak/internal/tap"
 )
@@ -42,12 +43,12 @@ func (f *fault) first() []history.Evidence {
 	if hit.Time.IsZero() {
 		return nil
 	}
-	what := fmt.Sprintf("%s, of the client %q at %s", Hits(f.spec, 1), hit.Client, hit.Addr)
+	what := fmt.Sprintf("%s, of the client %q at %s", hits.SoFar(f.spec, 1), hit.Client, hit.Addr)
 	return []history.Evidence{{Time: hit.Time.UnixNano(), Phase: "during", What: what, Count: 1}}
 }
 
-// Waiting is a foreign fault, for whoever has asked for it.
-type Waiting struct{ *fault }
+// Waiting is a handle to a fault on a user's own client. It only watches: Heal ends the fault.
+type Waiting struct{ fault *fault }
 
 // Waiting returns the foreign fault with this id, nil if none was put into effect.
 func (f *Faults) Waiting(id int) *Waiting {
@@ -57,12 +58,24 @@ func (f *Faults) Waiting(id int) *Waiting {
 	return nil
 }
 
+// Hits counts the requests or answers that the fault has hit so far.
+func (w *Waiting) Hits() int64 { return w.fault.Counts().Hit }
+
+// FirstHit is closed once the fault has hit a request or an answer.
+func (w *Waiting) FirstHit() <-chan struct{} { return w.fault.FirstHit() }
+
+// Spent is closed once a fault with a count has hit so many, and holds none of them any more.
+func (w *Waiting) Spent() <-chan struct{} { return w.fault.Spent() }
+
+// Ended is closed once the fault's healing has begun.
+func (w *Waiting) Ended() <-chan struct{} { return w.fault.Ended() }
+
 // Evidence says what the fault has hit so far, beginning with the first hit.
 func (w *Waiting) Evidence() []history.Evidence {
-	n := w.Counts().Hit
-	all := w.first()
+	n := w.Hits()
+	all := w.fault.first()
 	if n > 1 {
-		all = append(all, history.Evidence{Time: time.Now().UnixNano(), Phase: "during", What: Hits(w.spec, n) + " so far", Count: n})
+		all = append(all, history.Evidence{Time: time.Now().UnixNano(), Phase: "during", What: hits.SoFar(w.fault.spec, n) + " so far", Count: n})
 	}
 	return all
 }

@@ -8,7 +8,7 @@ import (
 
 	"soak/broker/core"
 	"soak/chaos"
-	"soak/chaos/requests"
+	"soak/chaos/internal/hits"
 	"soak/chaos/sim/simclient"
 	"soak/history"
 )
@@ -80,7 +80,7 @@ func (s *sim) hitBy(o *simclient.Out) *fault {
 
 func (s *sim) countHit(f *fault) {
 	if f.requests.hit++; !f.proven {
-		s.prove(f, requests.Hits(f.spec, 1), 1)
+		s.prove(f, hits.SoFar(f.spec, 1), 1)
 	}
 }
 
@@ -165,7 +165,7 @@ func (s *sim) passRequests(f *fault) {
 		}
 	}
 	s.when(func() bool { return !slices.ContainsFunc(s.hit, of) }, 0, func() {
-		what, count := requests.Ended(f.spec, f.requests.hit, f.requests.answered)
+		what, count := hits.InAll(f.spec, f.requests.hit, f.requests.answered)
 		f.see("after", what, count, s.now)
 		s.over(f)
 	})

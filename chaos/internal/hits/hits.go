@@ -1,4 +1,6 @@
-package requests
+// Package hits words the evidence of faults of requests, so that chaos/requests and the simulator
+// give the same.
+package hits
 
 import (
 	"fmt"
@@ -6,8 +8,8 @@ import (
 	"soak/chaos"
 )
 
-// Hits is the evidence of a fault in effect: "3 EndTxn requests held back".
-func Hits(s chaos.Spec, n int64) string {
+// SoFar is the evidence of a fault in effect: "3 EndTxn requests held back".
+func SoFar(s chaos.Spec, n int64) string {
 	what, done := "request", "dropped"
 	switch s.Kind {
 	case chaos.RequestLate:
@@ -25,9 +27,9 @@ func Hits(s chaos.Spec, n int64) string {
 	return fmt.Sprintf("%d %s %s %s", n, s.Request, what, done)
 }
 
-// Ended is the evidence of a fault's end, with its count.
-func Ended(s chaos.Spec, hit, answered int64) (what string, count int64) {
-	what = "requests pass again; " + Hits(s, hit) + " in all"
+// InAll is the evidence of a fault's end, with its count.
+func InAll(s chaos.Spec, hit, answered int64) (what string, count int64) {
+	what = "requests pass again; " + SoFar(s, hit) + " in all"
 	if s.Kind != chaos.RequestLate {
 		return what, hit
 	}

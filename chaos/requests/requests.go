@@ -1,7 +1,7 @@
 // Package requests brings about the faults of requests, on whatever cluster a run has. It
 // stands between the runner and the driver, takes these faults, and passes all else on.
 //
-//	faults := requestfault.New(seed)
+//	faults := requests.New(seed)
 //	cluster = faults.Over(cluster, addrs)
 //	access.Dial = faults.Dial(access.Dial)
 //
@@ -9,7 +9,7 @@
 //
 //	config.Relay = faults.Relay
 //
-// It touches no node, and no other connection.
+// Package run calls it. It touches no node, and no other connection.
 package requests
 
 import (
@@ -24,6 +24,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
+	"soak/chaos/internal/hits"
 	"soak/history"
 	"soak/internal/tap"
 )
@@ -41,7 +42,7 @@ func New(seed uint64) *Faults {
 	return &Faults{tap: tap.New(seed), foreign: tap.New(seed), byID: map[int]*fault{}}
 }
 
-// Dial subjects the connections of dial to the faults. A nil dial is plain TCP.
+// Dial subjects the connections of dial, a connect.Access.Dial, to the faults. nil is plain TCP.
 func (f *Faults) Dial(dial tap.Dial) tap.Dial { return f.tap.Dial(dial) }
 
 // fault is one of them.
@@ -117,7 +118,7 @@ func (f *fault) news() []history.Evidence {
 		return nil
 	}
 	f.shown = hit
-	return []history.Evidence{{Time: time.Now().UnixNano(), Phase: "during", What: Hits(f.spec, hit), Count: hit}}
+	return []history.Evidence{{Time: time.Now().UnixNano(), Phase: "during", What: hits.SoFar(f.spec, hit), Count: hit}}
 }
 
 func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
@@ -125,7 +126,7 @@ func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
 		return nil, fmt.Errorf("sending on the late requests of fault %d: %w", f.spec.ID, err)
 	}
 	n := f.Counts()
-	what, count := Ended(f.spec, n.Hit, n.Answered)
+	what, count := hits.InAll(f.spec, n.Hit, n.Answered)
 	if n.Abandoned > 0 {
 		what += fmt.Sprintf(", and %d never arrived because the client had left", n.Abandoned)
 	}
