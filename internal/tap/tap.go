@@ -3,8 +3,8 @@
 //
 // A run with faults of requests puts Tap.Dial into its clients' access, above TLS. Workloads add
 // Observed, to record attempts. For anybody else's clients, a driver puts Tap.Relay into the proxy
-// in front of each node. One state machine, link, carries out the faults for both. The package knows
-// frames and request headers, and decodes no body.
+// in front of each node. One state machine, link, carries out the faults for both. The package
+// knows frames and request headers, and decodes no body.
 package tap
 
 import (
