@@ -1,6 +1,8 @@
 package campaign
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
@@ -12,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"soak/campaign/internal/journal"
 	"soak/chaos/scenario"
 )
 
@@ -119,6 +122,24 @@ func TestAJournalOfAnotherCampaignIsRefused(t *testing.T) {
 	}
 }
 
+func TestTwoCampaignsDoNotShareAFolder(t *testing.T) {
+	first := options(t.TempDir(), &fake{})
+	late := &fake{}
+	second := options(first.Dir, late)
+	first.Progress = func(*Tally, uint64, uint64, time.Duration) {
+		_, err := Run(second)
+		if p, is := errors.AsType[*scenario.Error](err); !is || !strings.Contains(p.Msg, "under way") || p.Hint == "" {
+			t.Errorf("the second campaign: %v", err)
+		}
+	}
+	if _, err := Run(first); err != nil {
+		t.Fatal(err)
+	}
+	if tally, err := Run(second); err != nil || tally.Seeds != 20 || len(late.asked) > 0 {
+		t.Errorf("after the first has ended: %v, and the seeds %v were run again", err, late.asked)
+	}
+}
+
 // full takes so many writes.
 type full struct{ left int }
 
@@ -133,7 +154,7 @@ func (f *full) Close() error { return nil }
 
 func TestAFullDiskEndsACampaignAndLosesNothing(t *testing.T) {
 	o := options(t.TempDir(), &fake{})
-	c := &running{o: o, began: o.Now(), seed: o.From, merger: &Merger{o: o, tally: NewTally(Kinds()), done: &doneSet{above: map[uint64]bool{}, next: o.From}, failed: map[uint64]bool{}, open: map[uint64]*Shortfall{}, journal: &Journal{w: &full{left: 3}}}}
+	c := &running{o: o, began: o.Now(), seed: o.From, merger: &Merger{o: o, tally: NewTally(Kinds()), done: &doneSet{above: map[uint64]bool{}, next: o.From}, failed: map[uint64]bool{}, open: map[uint64]*Shortfall{}, journal: &Journal{journal.New[Answer](&full{left: 3}, journal.Header{})}}}
 	err := inParallel(1, c.next)
 	if err == nil || !strings.Contains(err.Error(), "journal: no space left") || c.merger.tally.Seeds != 3 {
 		t.Errorf("%v after %d seeds", err, c.merger.tally.Seeds)
@@ -182,5 +203,26 @@ func TestHolesAreOfKindsThatCanCome(t *testing.T) {
 	}
 	if got := NewTally([]string{}).Holes(); len(got) != 0 {
 		t.Errorf("without faults: %v", got)
+	}
+}
+
+func TestAJournalOfAReleaseGoesOn(t *testing.T) {
+	old, err := os.ReadFile(filepath.Join("testdata", "journal-0.3.0.jsonl"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	rest := &fake{}
+	o := options(t.TempDir(), rest)
+	o.From, o.Seeds = 1, 4
+	path := filepath.Join(o.Dir, JournalFile)
+	if err := errors.Join(json.NewDecoder(bytes.NewReader(old)).Decode(&o.Header), os.WriteFile(path, old, 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	tally, err := Run(o)
+	if err != nil || tally.Seeds != 4 || tally.Events == 0 || !slices.Equal(rest.asked, []uint64{4}) {
+		t.Fatalf("%v; the seeds %v were run, for %+v", err, rest.asked, tally)
+	}
+	if now, _ := os.ReadFile(path); !bytes.HasPrefix(now, old) || bytes.Count(now[len(old):], []byte("\n")) != 1 {
+		t.Errorf("want one line more than before:\n%s", now)
 	}
 }

@@ -78,10 +78,8 @@ func NewCampaign(o campaign.Options, perPod uint64, parallelism int) (*Campaign,
 	return c, err
 }
 
-func (c *Campaign) journal() string { return filepath.Join(c.o.Dir, campaign.JournalFile) }
-
 func (c *Campaign) begun() bool {
-	_, err := os.Stat(c.journal())
+	_, err := os.Stat(filepath.Join(c.o.Dir, campaign.JournalFile))
 	return err == nil
 }
 
@@ -104,7 +102,6 @@ func (c *Campaign) Units() (units []int, err error) {
 // Run has the seeds simulated that the journal lacks, and sums all of them up. With an error it
 // returns what was done until then, all of which is in the journal.
 func (c *Campaign) Run(ctx context.Context, s *jobs.Session) (_ *campaign.Tally, _ Missing, err error) {
-	begun := c.begun()
 	if c.merger, err = campaign.Merge(c.o); err != nil {
 		s.Keep()
 		return nil, Missing{}, err
@@ -118,10 +115,7 @@ func (c *Campaign) Run(ctx context.Context, s *jobs.Session) (_ *campaign.Tally,
 	if tally.Seeds == 0 && c.missing.Seeds == 0 && ctx.Err() == nil && err == nil {
 		c.missing = Missing{c.o.Seeds, c.o.From, "--time was over before a pod had done a seed"}
 	}
-	if err = errors.Join(err, c.merger.Close()); err != nil && !begun && tally.Seeds == 0 {
-		_ = os.Remove(c.journal()) // it would refuse the build that fits the image
-	}
-	return tally, c.missing, err
+	return tally, c.missing, errors.Join(err, c.merger.Close())
 }
 
 // Take implements jobs.Collector.

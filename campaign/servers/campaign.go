@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"soak/campaign/internal/journal"
 	"soak/campaign/swarm"
 	"soak/chaos/scenario"
 	"soak/results"
@@ -86,14 +87,14 @@ func Run(o Options) (*Ending, error) {
 			Hint: "give more time, or shorter runs with --duration",
 		}
 	}
-	return &c.Ending, errors.Join(err, j.file.Close())
+	return &c.Ending, errors.Join(err, j.Close())
 }
 
 // running is a campaign under way.
 type running struct {
 	Options
 	Ending
-	journal  *journal
+	journal  *journal.Journal[entry]
 	began    time.Time
 	seed     uint64  // none below it is left
 	survey   *Survey // nil until there was one
@@ -136,7 +137,7 @@ func (c *running) take(e entry) {
 }
 
 func (c *running) record(e entry) error {
-	if err := c.journal.add(e); err != nil {
+	if err := c.journal.Add(&e); err != nil {
 		return err
 	}
 	c.take(e)

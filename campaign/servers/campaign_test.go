@@ -1,7 +1,9 @@
 package servers
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -12,6 +14,7 @@ import (
 	"time"
 
 	"soak/campaign"
+	"soak/campaign/internal/journal"
 	"soak/campaign/swarm"
 	"soak/chaos/scenario"
 	"soak/checkers"
@@ -185,11 +188,11 @@ func TestACampaignGoesOnWhereItStopped(t *testing.T) {
 	f := newFake(map[uint64][]Result{2: {loss, loss, loss}})
 	f.stopAt = 4
 	f.campaign(t, dir, 3, 0)
-	journal, err := os.OpenFile(filepath.Join(dir, campaign.JournalFile), os.O_APPEND|os.O_WRONLY, 0)
+	file, err := os.OpenFile(filepath.Join(dir, campaign.JournalFile), os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := journal.WriteString(`{"run":{"seed":3,"outc`); errors.Join(err, journal.Close()) != nil { // as SIGKILL leaves it
+	if _, err := file.WriteString(`{"run":{"seed":3,"outc`); errors.Join(err, file.Close()) != nil { // as SIGKILL leaves it
 		t.Fatal(err)
 	}
 	f.offers = swarm.Offers{}
@@ -336,4 +339,26 @@ func TestSeedsAreCountedByTheirStrongestRun(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
+}
+
+func TestAJournalOfAReleaseGoesOn(t *testing.T) {
+	old, err := os.ReadFile(filepath.Join("testdata", "journal-0.3.0.jsonl"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := newFake(nil)
+	o := f.options(t.TempDir())
+	o.Seeds, o.Repeat, o.Header = 2, 1, journal.Header{}
+	err = json.NewDecoder(bytes.NewReader(old)).Decode(&o.Header)
+	if err := errors.Join(err, os.WriteFile(filepath.Join(o.Dir, campaign.JournalFile), old, 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	if h := o.Header; h.Profile != "mine" || h.Driver != "process" || h.ProfileSum == "" || h.ReleaseSum == "" {
+		t.Errorf("the header was read as %+v", h)
+	}
+	end, err := Run(o)
+	if err != nil || len(end.Groups) != 1 || end.Groups[0].Shown != 2 || end.Release != "0.3.0" {
+		t.Fatalf("%v, %+v", err, end)
+	}
+	f.want(t, 2)
 }

@@ -169,7 +169,7 @@ func (p *profileRuns) Run(j servers.Job) (none servers.Result, err error) {
 	if p.stop.asked() {
 		return none, servers.ErrStopped
 	}
-	if err = cmp.Or(err, servers.Refusal(p.out, p.header.Differs(now))); err != nil {
+	if err = cmp.Or(err, p.header.Admit(p.out, now)); err != nil {
 		return none, err
 	}
 	if report, folder := p.uncounted(j); report != nil {

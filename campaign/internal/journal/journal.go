@@ -1,0 +1,128 @@
+// Package journal is the file in which a campaign keeps its results, so that the same command goes
+// on where it stopped. Packages campaign and campaign/servers call it, each with its own entries.
+//
+//	j, err := journal.Open(dir, header, func(e *entry) error { … }) // each stored entry
+//	err = j.Add(&e)
+//	err = j.Close()
+//
+// The file is a header and then one line of JSON for each entry. It only grows, and its writer may
+// be killed at any moment. One campaign at a time can have it open.
+package journal
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"soak/chaos/scenario"
+)
+
+// File is the name of the journal in a campaign's folder.
+const File = "campaign.jsonl"
+
+// Journal takes entries of type E. It is not safe for concurrent use.
+type Journal[E any] struct {
+	w      io.WriteCloser
+	header *Header // nil once it is written
+}
+
+// New begins a journal in w. The header is written with the first entry, so that a campaign that
+// never began does not bind its folder to a slip in its flags.
+func New[E any](w io.WriteCloser, h Header) *Journal[E] {
+	h.Format = format
+	return &Journal[E]{w: w, header: &h}
+}
+
+// Open locks the journal in dir, creates it if need be, and passes each stored entry to each. It
+// removes an incomplete last line. If the journal is damaged, in use or another campaign's, the
+// error is a *scenario.Error and the file stays as it is. An error of each counts as damage.
+func Open[E any](dir string, h Header, each func(*E) error) (*Journal[E], error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, fmt.Errorf("making the campaign's folder: %w", err)
+	}
+	// An entry of a real server stands for minutes of work. A simulated one costs less than a sync.
+	f, err := openLocked(filepath.Join(dir, File), !h.simulated())
+	if err != nil {
+		return nil, err
+	}
+	j := New[E](f, h)
+	err = resume(f.File, func(n int, line []byte) error {
+		if n > 1 {
+			var e E
+			if err := json.Unmarshal(line, &e); err != nil {
+				return damaged(f.Name(), n, err)
+			}
+			return damaged(f.Name(), n, each(&e))
+		}
+		stored, err := readHeader(f.Name(), line)
+		if err != nil {
+			return err
+		}
+		j.header = nil
+		return stored.Admit(dir, h)
+	})
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	return j, nil
+}
+
+// resume passes each complete line to each, numbered from 1. Then it removes an incomplete last
+// line, and leaves f at its end.
+func resume(f *os.File, each func(n int, line []byte) error) error {
+	r, size := bufio.NewReaderSize(f, 1<<16), int64(0)
+	for n := 1; ; n++ {
+		line, err := r.ReadBytes('\n')
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			return err
+		}
+		if err := each(n, line); err != nil {
+			return err
+		}
+		size += int64(len(line))
+	}
+	if err := f.Truncate(size); err != nil {
+		return err
+	}
+	_, err := f.Seek(size, io.SeekStart)
+	return err
+}
+
+// damaged is nil without a cause.
+func damaged(path string, line int, cause error) error {
+	if cause == nil {
+		return nil
+	}
+	return &scenario.Error{
+		Msg:  fmt.Sprintf("%s:%d: %v", path, line, cause),
+		Hint: "the journal was edited or is damaged; restore it, or begin anew in another folder with --out DIR",
+	}
+}
+
+// Add writes an entry. After an error nothing more may be added; what was added before is complete.
+func (j *Journal[E]) Add(e *E) error {
+	var lines bytes.Buffer
+	enc := json.NewEncoder(&lines)
+	var err error
+	if j.header != nil {
+		err, j.header = enc.Encode(j.header), nil
+	}
+	if err = errors.Join(err, enc.Encode(e)); err == nil {
+		_, err = j.w.Write(lines.Bytes())
+	}
+	if err != nil {
+		return fmt.Errorf("writing the campaign's journal: %w", err)
+	}
+	return nil
+}
+
+// Close closes the journal, and lets the next campaign open it.
+func (j *Journal[E]) Close() error { return j.w.Close() }
