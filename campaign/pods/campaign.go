@@ -35,9 +35,9 @@ func (s seedsSpec) of(unit int) (from, seeds uint64) {
 	return s.From + before, min(s.PerPod, s.Seeds-before)
 }
 
-// Campaign is a simulated campaign in pods.
-type Campaign struct {
-	Work jobs.Work
+// seedRanges are the units of a campaign. It collects their answers in the journal.
+type seedRanges struct {
+	work jobs.Work
 
 	o       campaign.Options
 	spec    seedsSpec
@@ -54,8 +54,7 @@ type Missing struct {
 	Why   string // of the first
 }
 
-// NewCampaign splits o's seeds. With perPod 0, all of the pods that run at a time get some.
-func NewCampaign(o campaign.Options, perPod uint64, parallelism int) (*Campaign, error) {
+func splitSeeds(o campaign.Options, perPod uint64, parallelism int) (*seedRanges, error) {
 	switch {
 	case o.Seeds == 0:
 		return nil, jobs.Refuse("--time needs --seeds here: a Job has a fixed number of pods", "give more seeds than there is time for")
@@ -66,25 +65,25 @@ func NewCampaign(o campaign.Options, perPod uint64, parallelism int) (*Campaign,
 	case perPod == 0:
 		perPod = min(usualPerPod, (o.Seeds-1)/uint64(parallelism)+1)
 	}
-	c := &Campaign{o: o, spec: seedsSpec{o.From, o.Seeds, perPod, o.Time, o.Header}}
+	c := &seedRanges{o: o, spec: seedsSpec{o.From, o.Seeds, perPod, o.Time, o.Header}}
 	if n := c.spec.units(); n > jobs.MostUnits {
 		return nil, jobs.Refuse(fmt.Sprintf("the seeds need %d pods, and a Job has %d at most", n, jobs.MostUnits), "raise --seeds-per-pod, or ask for fewer seeds")
 	}
 	spec, err := json.Marshal(c.spec)
-	c.Work = jobs.Work{
-		Kind: campaignKind, Build: Build(), Spec: spec, Time: o.Time,
+	c.work = jobs.Work{
+		Kind: campaignKind, Build: build(), Spec: spec, Time: o.Time,
 		About: fmt.Sprintf("soak campaign: seeds %d to %d, %d a pod", o.From, o.From+o.Seeds-1, perPod),
 	}
 	return c, err
 }
 
-func (c *Campaign) begun() bool {
+func (c *seedRanges) begun() bool {
 	_, err := os.Stat(filepath.Join(c.o.Dir, campaign.JournalFile))
 	return err == nil
 }
 
-// Units are those of which the journal lacks a seed. It creates no journal.
-func (c *Campaign) Units() (units []int, err error) {
+// units are those of which the journal lacks a seed. It creates no journal.
+func (c *seedRanges) units() (units []int, err error) {
 	if c.merger == nil && c.begun() {
 		if c.merger, err = campaign.Merge(c.o); err != nil {
 			return nil, err
@@ -99,16 +98,14 @@ func (c *Campaign) Units() (units []int, err error) {
 	return units, nil
 }
 
-// Run has the seeds simulated that the journal lacks, and sums all of them up. With an error it
-// returns what was done until then, all of which is in the journal.
-func (c *Campaign) Run(ctx context.Context, s *jobs.Session) (_ *campaign.Tally, _ Missing, err error) {
+func (c *seedRanges) run(ctx context.Context, s *jobs.Session) (_ *campaign.Tally, _ Missing, err error) {
 	if c.merger, err = campaign.Merge(c.o); err != nil {
 		s.Keep()
 		return nil, Missing{}, err
 	}
 	tally := c.merger.Tally()
 	c.began, c.resumed = c.o.Now(), uint64(tally.Seeds)
-	units, err := c.Units()
+	units, err := c.units()
 	if err == nil {
 		err = s.Do(ctx, units, c)
 	}
@@ -119,7 +116,7 @@ func (c *Campaign) Run(ctx context.Context, s *jobs.Session) (_ *campaign.Tally,
 }
 
 // Take implements jobs.Collector.
-func (c *Campaign) Take(unit int, data json.RawMessage) error {
+func (c *seedRanges) Take(unit int, data json.RawMessage) error {
 	var a campaign.Answer
 	if err := json.Unmarshal(data, &a); err != nil {
 		return fmt.Errorf("reading a pod's answer: %w", err)
@@ -135,13 +132,13 @@ func (c *Campaign) Take(unit int, data json.RawMessage) error {
 }
 
 // WantsFile implements jobs.Collector. A failing seed is simulated again here, to get its folder.
-func (c *Campaign) WantsFile(int, json.RawMessage) bool { return false }
+func (c *seedRanges) WantsFile(int, json.RawMessage) bool { return false }
 
 // TakeFile implements jobs.Collector.
-func (c *Campaign) TakeFile(int, json.RawMessage, io.Reader) error { return errors.ErrUnsupported }
+func (c *seedRanges) TakeFile(int, json.RawMessage, io.Reader) error { return errors.ErrUnsupported }
 
 // count gives how many of a unit's seeds are such, and the first of them.
-func (c *Campaign) count(unit int, such func(seed uint64) bool) (n, first uint64) {
+func (c *seedRanges) count(unit int, such func(seed uint64) bool) (n, first uint64) {
 	from, seeds := c.spec.of(unit)
 	for i := range seeds {
 		if such(from + i) {
@@ -153,25 +150,25 @@ func (c *Campaign) count(unit int, such func(seed uint64) bool) (n, first uint64
 	return n, first
 }
 
-func (c *Campaign) lacks(seed uint64) bool { return !c.merger.Has(seed) }
+func (c *seedRanges) lacks(seed uint64) bool { return !c.merger.Has(seed) }
 
 // Has implements jobs.Collector.
-func (c *Campaign) Has(unit int) bool {
+func (c *seedRanges) Has(unit int) bool {
 	n, _ := c.count(unit, c.lacks)
 	return n == 0
 }
 
 // Found implements jobs.Collector.
-func (c *Campaign) Found(unit int) bool {
+func (c *seedRanges) Found(unit int) bool {
 	n, _ := c.count(unit, c.merger.Failed)
 	return n > 0
 }
 
 // Repeatable implements jobs.Collector.
-func (c *Campaign) Repeatable(int) bool { return true }
+func (c *seedRanges) Repeatable(int) bool { return true }
 
 // Ended implements jobs.Collector.
-func (c *Campaign) Ended(unit int, end jobs.End) error {
+func (c *seedRanges) Ended(unit int, end jobs.End) error {
 	if end.Missing == "" {
 		return nil
 	}
@@ -205,12 +202,12 @@ func (r reporter) Do(j campaign.Job) (*campaign.Answer, error) {
 }
 
 // doSeeds is a pod's part of a campaign.
-func doSeeds(ctx context.Context, p *jobs.Pod, t Tools) (jobs.Outcome, error) {
+func doSeeds(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
 	var s seedsSpec
 	if err := json.Unmarshal(p.Spec, &s); err != nil {
 		return "", err
 	}
-	pool := t.Pool(p.Workers)
+	pool := t.pool(p.Workers)
 	o := campaign.Options{Dir: campaignKind, Header: s.Header, Workers: p.Workers, Doer: reporter{pool, p}, Stop: ctx.Done(), Now: time.Now}
 	o.From, o.Seeds = s.of(p.Unit)
 	if s.Time > 0 {

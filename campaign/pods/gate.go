@@ -27,17 +27,18 @@ func Unfit(j gate.Job) string {
 	return ""
 }
 
+func fits(j gate.Job) bool { return Unfit(j) == "" }
+
 // Scenario is an entry's scenario as the gate's folder has it.
 type Scenario struct {
 	File string
 	YAML []byte
 }
 
-// Gate is the runs of a gate that pods can make.
-type Gate struct {
-	Work jobs.Work
-	// Told is called with each run that has come back, and may be nil.
-	Told func(gate.Job, gate.Returned)
+// gateRuns are the units of a gate. It collects their run folders.
+type gateRuns struct {
+	work     jobs.Work
+	returned func(gate.Job, gate.Returned) // may be nil
 
 	plan    *gate.Plan
 	all     []gate.Job
@@ -48,13 +49,12 @@ type Gate struct {
 	ended   func(job int, r gate.Returned) error
 }
 
-// NewGate describes a gate whose run folders go into out. scenarios are by entry.
-func NewGate(plan *gate.Plan, scenarios []Scenario, out string) (*Gate, error) {
-	g := &Gate{plan: plan, all: plan.Jobs(), spec: gateSpec{Name: plan.Name, Budget: plan.Budget}, out: out, records: map[int][]runRecord{}}
+func splitGate(plan *gate.Plan, scenarios []Scenario, out string) (*gateRuns, error) {
+	g := &gateRuns{plan: plan, all: plan.Jobs(), spec: gateSpec{Name: plan.Name, Budget: plan.Budget}, out: out, records: map[int][]runRecord{}}
 	for i := range plan.Entries {
 		e := &plan.Entries[i]
 		spec := entrySpec{Drivers: e.Drivers, Repetitions: e.Repetitions}
-		if slices.ContainsFunc(e.Drivers, func(d string) bool { return Unfit(gate.Job{Entry: e, Driver: d}) == "" }) {
+		if slices.ContainsFunc(e.Drivers, func(d string) bool { return fits(gate.Job{Entry: e, Driver: d}) }) {
 			spec.File, spec.Scenario, spec.Seeds, spec.Bugs, spec.Expected = scenarios[i].File, string(scenarios[i].YAML), e.Seeds, e.Bugs, e.Expected
 			for _, t := range e.Thresholds {
 				spec.Limits = append(spec.Limits, limit{t.Measure.Name, t.Op, t.Limit})
@@ -62,29 +62,28 @@ func NewGate(plan *gate.Plan, scenarios []Scenario, out string) (*Gate, error) {
 		}
 		g.spec.Entries = append(g.spec.Entries, spec)
 	}
-	if len(g.Units()) == 0 {
+	if len(g.units()) == 0 {
 		return nil, jobs.Refuse(fmt.Sprintf("no run of %s can be made in a pod: %s: %s", plan.File, g.all[0].Words, Unfit(g.all[0])), "pods run the reference broker, on the drivers sim and process")
 	}
 	spec, err := json.Marshal(g.spec)
-	g.Work = jobs.Work{Kind: gateKind, Build: Build(), Spec: spec, Files: true, About: fmt.Sprintf("soak gate %.100q: one run a pod", plan.Name)}
+	g.work = jobs.Work{Kind: gateKind, Build: build(), Spec: spec, Files: true, About: fmt.Sprintf("soak gate %.100q: one run a pod", plan.Name)}
 	return g, err
 }
 
-// Units are the first attempts that pods make.
-func (g *Gate) Units() []int {
+// units are the first attempts that pods make.
+func (g *gateRuns) units() []int {
 	var units []int
 	for i, j := range g.all {
-		if Unfit(j) == "" {
+		if fits(j) {
 			units = append(units, i)
 		}
 	}
 	return units
 }
 
-// Spread has the session make the runs.
-func (g *Gate) Spread(ctx context.Context, s *jobs.Session, width int) gate.Spread {
+func (g *gateRuns) spread(ctx context.Context, s *jobs.Session, width int) gate.Spread {
 	return gate.Spread{
-		Takes: func(j gate.Job) bool { return Unfit(j) == "" }, Width: width, Started: s.Started,
+		Takes: fits, Width: width, Started: s.Started,
 		Do: func(attempt int, due []int, ended func(int, gate.Returned) error) error {
 			g.salt, g.ended = s.Salt, ended
 			units := make([]int, len(due))
@@ -97,7 +96,7 @@ func (g *Gate) Spread(ctx context.Context, s *jobs.Session, width int) gate.Spre
 }
 
 // Take implements jobs.Collector.
-func (g *Gate) Take(unit int, data json.RawMessage) error {
+func (g *gateRuns) Take(unit int, data json.RawMessage) error {
 	var rec runRecord
 	if err := json.Unmarshal(data, &rec); err != nil {
 		return fmt.Errorf("reading a pod's result: %w", err)
@@ -109,7 +108,7 @@ func (g *Gate) Take(unit int, data json.RawMessage) error {
 }
 
 // folder is a record's run if it is here, perhaps from an earlier command; else nil.
-func (g *Gate) folder(rec runRecord) *results.Folder {
+func (g *gateRuns) folder(rec runRecord) *results.Folder {
 	if rec.Folder == "" || rec.Folder != filepath.Base(rec.Folder) || !filepath.IsLocal(rec.Folder) {
 		return nil
 	}
@@ -123,10 +122,10 @@ func (g *Gate) folder(rec runRecord) *results.Folder {
 	return f
 }
 
-func (g *Gate) complete(rec runRecord) bool { return rec.Folder == "" || g.folder(rec) != nil }
+func (g *gateRuns) complete(rec runRecord) bool { return rec.Folder == "" || g.folder(rec) != nil }
 
 // weight orders the records of one unit's pods. What one has found, no other can take back.
-func (g *Gate) weight(rec runRecord) (w int) {
+func (g *gateRuns) weight(rec runRecord) (w int) {
 	for _, counts := range []bool{rec.Violated, rec.Crossed, rec.Starved, g.complete(rec), rec.Folder != ""} {
 		if w *= 2; counts {
 			w++
@@ -136,7 +135,7 @@ func (g *Gate) weight(rec runRecord) (w int) {
 }
 
 // best is the record that speaks for a unit.
-func (g *Gate) best(unit int) (rec runRecord, came bool) {
+func (g *gateRuns) best(unit int) (rec runRecord, came bool) {
 	if len(g.records[unit]) == 0 {
 		return rec, false
 	}
@@ -145,7 +144,7 @@ func (g *Gate) best(unit int) (rec runRecord, came bool) {
 
 // WantsFile implements jobs.Collector. A second run that adds nothing would count twice in `soak
 // list`.
-func (g *Gate) WantsFile(unit int, data json.RawMessage) bool {
+func (g *gateRuns) WantsFile(unit int, data json.RawMessage) bool {
 	var rec runRecord
 	_ = json.Unmarshal(data, &rec) // Take has read it
 	best, _ := g.best(unit)
@@ -156,7 +155,7 @@ func (g *Gate) WantsFile(unit int, data json.RawMessage) bool {
 const mostRun = 32 << 30
 
 // TakeFile implements jobs.Collector.
-func (g *Gate) TakeFile(_ int, _ json.RawMessage, export io.Reader) error {
+func (g *gateRuns) TakeFile(_ int, _ json.RawMessage, export io.Reader) error {
 	f, _, err := results.Import(g.out, export, mostRun)
 	if err != nil {
 		return err
@@ -166,22 +165,22 @@ func (g *Gate) TakeFile(_ int, _ json.RawMessage, export io.Reader) error {
 }
 
 // Has implements jobs.Collector.
-func (g *Gate) Has(unit int) bool {
+func (g *gateRuns) Has(unit int) bool {
 	rec, came := g.best(unit)
 	return came && g.complete(rec)
 }
 
 // Found implements jobs.Collector.
-func (g *Gate) Found(unit int) bool {
+func (g *gateRuns) Found(unit int) bool {
 	rec, _ := g.best(unit)
 	return rec.found()
 }
 
 // Repeatable implements jobs.Collector.
-func (g *Gate) Repeatable(unit int) bool { return g.spec.run(unit, g.salt).driver == simulated }
+func (g *gateRuns) Repeatable(unit int) bool { return g.spec.run(unit, g.salt).driver == simulated }
 
 // Ended implements jobs.Collector.
-func (g *Gate) Ended(unit int, end jobs.End) error {
+func (g *gateRuns) Ended(unit int, end jobs.End) error {
 	run := g.spec.run(unit, g.salt)
 	rec, _ := g.best(unit)
 	delete(g.records, unit)
@@ -202,9 +201,9 @@ func (g *Gate) Ended(unit int, end jobs.End) error {
 	default:
 		back.Done = gate.Read(folder, run.seed, rec.Took)
 	}
-	if j := g.all[run.position]; g.Told != nil && !back.NotRun {
+	if j := g.all[run.position]; g.returned != nil && !back.NotRun {
 		j.Attempt, j.Seed = run.attempt, run.seed
-		g.Told(j, back)
+		g.returned(j, back)
 	}
 	return g.ended(run.position, back)
 }

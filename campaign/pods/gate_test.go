@@ -52,7 +52,7 @@ func gateInPods(t *testing.T, file, out string, c *jobstest.Cluster, play ...pod
 	if err != nil {
 		t.Fatal(err)
 	}
-	g, err := NewGate(plan, slices.Repeat([]Scenario{{"s.yaml", []byte("name: s")}}, len(plan.Entries)), out)
+	g, err := splitGate(plan, slices.Repeat([]Scenario{{"s.yaml", []byte("name: s")}}, len(plan.Entries)), out)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,8 +61,8 @@ func gateInPods(t *testing.T, file, out string, c *jobstest.Cluster, play ...pod
 		ctx, signal := context.WithCancel(t.Context())
 		defer signal()
 		getenv := func(name string) string { return map[string]string{"TMPDIR": dir}[name] + p.Getenv(name) }
-		p.Exit = jobs.Serve(ctx, getenv, &p.Log, Build(), func(in *jobs.Pod) (jobs.Outcome, error) {
-			return Do(ctx, in, Tools{Run: func(words []string, _ io.Writer) (*results.Folder, error) {
+		p.Exit = jobs.Serve(ctx, getenv, &p.Log, build(), func(in *jobs.Pod) (jobs.Outcome, error) {
+			return doUnit(ctx, in, tools{run: func(words []string, _ io.Writer) (*results.Folder, error) {
 				runs = append(runs, strings.Join(words, " "))
 				if time.Sleep(time.Minute); this.signal {
 					signal()
@@ -81,7 +81,7 @@ func gateInPods(t *testing.T, file, out string, c *jobstest.Cluster, play ...pod
 	r, err = plan.RunSpread(gate.Options{
 		Now: time.Now, Seed: func() uint64 { return 1 }, Stopped: func() string { return "" }, Save: func(*gate.Result) error { return nil },
 		Do: func(j gate.Job) gate.Done { return gate.Done{Trouble: "made here on " + j.Driver} },
-	}, g.Spread(t.Context(), open(t, g.Work, c), 2))
+	}, g.spread(t.Context(), open(t, g.work, c), 2))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -92,7 +92,7 @@ func (r runRecord) found() bool { return r.Violated || r.Crossed || r.Starved }
 const simulated = "sim"
 
 // doRun is a pod's part of a gate.
-func doRun(ctx context.Context, p *jobs.Pod, t Tools) (jobs.Outcome, error) {
+func doRun(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
 	var s gateSpec
 	if err := json.Unmarshal(p.Spec, &s); err != nil {
 		return "", err
@@ -112,7 +112,7 @@ func doRun(ctx context.Context, p *jobs.Pod, t Tools) (jobs.Outcome, error) {
 		}
 	}
 	began := time.Now()
-	folder, err := t.Run(again.Run(nil, []string{file}, r.driver, r.seed, r.Bugs), p)
+	folder, err := t.run(again.Run(nil, []string{file}, r.driver, r.seed, r.Bugs), p)
 	rec, whole := r.record(folder, err, time.Since(began))
 	// A violation on real processes may not show again, so it stands even in a run that was cut off.
 	if ctx.Err() != nil && !whole && (!rec.Violated || r.driver == simulated) {

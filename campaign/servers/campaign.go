@@ -12,23 +12,23 @@ import (
 	"soak/results"
 )
 
-// Runner makes the runs.
-type Runner interface {
+// runner makes the runs.
+type runner interface {
 	// Survey starts the server once, without faults.
-	Survey() (Survey, error)
+	Survey() (survey, error)
 	// Plan is a seed's scenario, and how long it lasts on a server that starts at once.
 	Plan(seed uint64, offers swarm.Offers) (*scenario.Scenario, time.Duration, error)
 	// Run makes one run. After an error the campaign ends, and the run is made again next time.
-	Run(Job) (Result, error)
+	Run(job) (Result, error)
 	// Tidy removes the files of a seed, but for these run folders.
 	Tidy(seed uint64, keep []string)
 }
 
-// ErrStopped is the error of a Runner whose run was interrupted.
-var ErrStopped = errors.New("the run was interrupted")
+// errStopped is the error of a runner whose run was interrupted.
+var errStopped = errors.New("the run was interrupted")
 
-// Job is one run.
-type Job struct {
+// job is one run.
+type job struct {
 	Seed     uint64
 	Repeat   int // 0 for a seed's first run
 	Scenario *scenario.Scenario
@@ -46,13 +46,18 @@ type Options struct {
 	Seeds  uint64        // how many; 0: until Time is over
 	Time   time.Duration // for this call; 0: until all Seeds are done
 	Repeat int           // more runs of the first seed of each group
-	Dir    string        // of the journal
-	Header Header
 
-	Runner   Runner
-	Now      func() time.Time
-	Stopped  func() bool
 	Progress func(t *Tally, last *Result) // after each run; at first with what the journal held, and nil
+}
+
+// schedule decides which runs are made. Tests give it a runner and a clock of their own.
+type schedule struct {
+	Options
+	dir     string // of the journal
+	header  journal.Header
+	runner  runner
+	now     func() time.Time
+	stopped func() bool
 }
 
 // Ending is a campaign that has stopped.
@@ -65,20 +70,19 @@ type Ending struct {
 // mostBroken is in how many runs in a row the harness may fail. Then the cause is not the seed.
 const mostBroken = 2
 
-// Run makes the runs that the journal lacks, and sums up all within the range of seeds. With an
-// error it returns what was done until then, or nil if the journal could not be opened.
-func Run(o Options) (*Ending, error) {
-	c := &running{Options: o, Ending: Ending{Tally: newTally()}, began: o.Now(), seed: o.From}
-	j, err := openJournal(o.Dir, o.Header, c.resume())
+// runSeeds makes the runs that the journal lacks, and sums up all within the range of seeds.
+func runSeeds(o schedule) (*Ending, error) {
+	c := &running{schedule: o, Ending: Ending{Tally: newTally()}, began: o.now(), seed: o.From}
+	j, err := openJournal(o.dir, o.header, c.resume())
 	if err != nil {
 		return nil, err
 	}
 	c.journal = j
 	o.Progress(c.Tally, nil)
-	for more := true; more && err == nil && !o.Stopped(); {
+	for more := true; more && err == nil && !o.stopped(); {
 		more, err = c.step()
 	}
-	if errors.Is(err, ErrStopped) {
+	if errors.Is(err, errStopped) {
 		err = nil
 	}
 	if err == nil && c.Unfit > 0 && c.AllRuns() == 0 {
@@ -92,12 +96,12 @@ func Run(o Options) (*Ending, error) {
 
 // running is a campaign under way.
 type running struct {
-	Options
+	schedule
 	Ending
 	journal  *journal.Journal[entry]
 	began    time.Time
 	seed     uint64  // none below it is left
-	survey   *Survey // nil until there was one
+	survey   *survey // nil until there was one
 	estimate estimator
 	broken   int // runs in a row
 }
@@ -145,21 +149,21 @@ func (c *running) record(e entry) error {
 }
 
 // next chooses a run. Repeats come first: a finding without its frequency is hard to act on.
-func (c *running) next() (j Job, found bool) {
+func (c *running) next() (j job, found bool) {
 	for _, g := range c.Groups {
 		if g.Runs <= c.Repeat {
-			return Job{Seed: g.Seed, Repeat: g.Runs}, true
+			return job{Seed: g.Seed, Repeat: g.Runs}, true
 		}
 	}
 	for len(c.bySeed[c.seed]) > 0 {
 		c.seed++
 	}
-	return Job{Seed: c.seed}, c.inRange(c.seed)
+	return job{Seed: c.seed}, c.inRange(c.seed)
 }
 
 // step makes the next run, or the survey that must come before it.
 func (c *running) step() (more bool, err error) {
-	job, found := c.next()
+	j, found := c.next()
 	if !found {
 		return false, nil
 	}
@@ -167,45 +171,45 @@ func (c *running) step() (more bool, err error) {
 	if c.survey != nil {
 		offers = c.survey.Offers
 	}
-	plan, expected, err := c.Runner.Plan(job.Seed, offers)
+	plan, expected, err := c.runner.Plan(j.Seed, offers)
 	if err != nil {
-		return false, fmt.Errorf("the scenario of seed %d: %w", job.Seed, err)
+		return false, fmt.Errorf("the scenario of seed %d: %w", j.Seed, err)
 	}
-	job.Scenario, job.Needs, job.Kept = plan, c.estimate.needs(expected), c.kept(job.Seed)
-	needs, unsurveyed := job.Needs, c.survey == nil && c.Header.Scenario == Drawn
+	j.Scenario, j.Needs, j.Kept = plan, c.estimate.needs(expected), c.kept(j.Seed)
+	needs, unsurveyed := j.Needs, c.survey == nil && c.header.Scenario == journal.Drawn
 	if unsurveyed {
 		needs += firstOverrun
 	}
-	left := c.Time - c.Now().Sub(c.began)
+	left := c.Time - c.now().Sub(c.began)
 	if c.Time > 0 {
-		job.Within = left + job.Needs/2
+		j.Within = left + j.Needs/2
 	}
 	switch {
 	case c.Time > 0 && needs > left:
 		c.Unfit = needs
 		return false, nil
 	case unsurveyed:
-		survey, err := c.Runner.Survey()
+		shown, err := c.runner.Survey()
 		if err != nil {
 			return false, err
 		}
-		return true, c.record(entry{Survey: &survey})
+		return true, c.record(entry{Survey: &shown})
 	}
-	return true, c.run(job, expected)
+	return true, c.run(j, expected)
 }
 
-func (c *running) run(job Job, expected time.Duration) error {
-	began := c.Now()
-	r, err := c.Runner.Run(job)
+func (c *running) run(j job, expected time.Duration) error {
+	began := c.now()
+	r, err := c.runner.Run(j)
 	if err != nil {
 		return err
 	}
-	r.Expected, r.Took = expected, c.Now().Sub(began)
+	r.Expected, r.Took = expected, c.now().Sub(began)
 	if c.broken++; r.Outcome != Broken {
 		c.broken = 0
 	}
 	if c.broken >= mostBroken {
-		return fmt.Errorf("the harness failed in %d runs in a row; seed %d: %s", c.broken, job.Seed, r.Gap.What)
+		return fmt.Errorf("the harness failed in %d runs in a row; seed %d: %s", c.broken, j.Seed, r.Gap.What)
 	}
 	if !c.keeps(&r) {
 		r.Folder = ""
@@ -213,7 +217,7 @@ func (c *running) run(job Job, expected time.Duration) error {
 	if err := c.record(entry{Result: &r}); err != nil {
 		return err
 	}
-	c.Runner.Tidy(job.Seed, c.kept(job.Seed))
+	c.runner.Tidy(j.Seed, c.kept(j.Seed))
 	c.Progress(c.Tally, &r)
 	return nil
 }

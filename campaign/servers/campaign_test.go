@@ -40,10 +40,10 @@ func newFake(outcomes map[uint64][]Result) *fake {
 	return &fake{outcomes: outcomes, takes: 150 * time.Second, folders: map[uint64][]string{}}
 }
 
-func (f *fake) Survey() (Survey, error) {
+func (f *fake) Survey() (survey, error) {
 	f.surveys++
 	f.now = f.now.Add(30 * time.Second)
-	return Survey{Release: "3.9.2", Offers: swarm.Offers{Transactions: true, Tearable: true}, Violated: f.violatedSurvey}, nil
+	return survey{Release: "3.9.2", Offers: swarm.Offers{Transactions: true, Tearable: true}, Violated: f.violatedSurvey}, nil
 }
 
 func (f *fake) Plan(_ uint64, offers swarm.Offers) (*scenario.Scenario, time.Duration, error) {
@@ -51,11 +51,11 @@ func (f *fake) Plan(_ uint64, offers swarm.Offers) (*scenario.Scenario, time.Dur
 	return &scenario.Scenario{}, 2 * time.Minute, nil
 }
 
-func (f *fake) Run(j Job) (Result, error) {
+func (f *fake) Run(j job) (Result, error) {
 	takes := min(f.takes, cmp.Or(j.Within, f.takes))
 	f.ran, f.now = append(f.ran, j.Seed), f.now.Add(takes)
 	if len(f.ran) == f.stopAt || takes < f.takes {
-		return Result{}, ErrStopped
+		return Result{}, errStopped
 	}
 	r := Result{Outcome: Held}
 	if next := f.outcomes[j.Seed]; len(next) > 0 {
@@ -67,11 +67,12 @@ func (f *fake) Run(j Job) (Result, error) {
 
 func (f *fake) Tidy(seed uint64, keep []string) { f.folders[seed] = keep }
 
-func (f *fake) options(dir string) Options {
-	return Options{
-		From: 1, Repeat: 3, Dir: dir, Runner: f, Now: func() time.Time { return f.now },
-		Header:  Header{Version: "1", Scenario: Drawn, Profile: "kafka", Driver: "process", Flags: map[string]string{"set": "home=/a"}},
-		Stopped: func() bool { return false }, Progress: func(*Tally, *Result) {},
+func (f *fake) options(dir string) schedule {
+	return schedule{
+		Options: Options{From: 1, Repeat: 3, Progress: func(*Tally, *Result) {}},
+		dir:     dir, runner: f, now: func() time.Time { return f.now },
+		header:  journal.Header{Version: "1", Scenario: journal.Drawn, Profile: "kafka", Driver: "process", Flags: map[string]string{"set": "home=/a"}},
+		stopped: func() bool { return false },
 	}
 }
 
@@ -79,7 +80,7 @@ func (f *fake) campaign(t *testing.T, dir string, seeds uint64, budget time.Dura
 	t.Helper()
 	o := f.options(dir)
 	o.Seeds, o.Time = seeds, budget
-	end, err := Run(o)
+	end, err := runSeeds(o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +104,7 @@ func violated(checkers ...string) Result {
 }
 
 func inconclusive(what string) Result {
-	return Result{Outcome: Inconclusive, Gap: Gap{"coverage", what}}
+	return Result{Outcome: Inconclusive, Gap: campaign.Gap{Checker: "coverage", What: what}}
 }
 
 func TestANewFailureIsRepeatedAndAKnownOneIsNot(t *testing.T) {
@@ -174,11 +175,11 @@ func TestABudgetForNoRunStartsNothing(t *testing.T) {
 	f := newFake(nil)
 	o := f.options(t.TempDir())
 	o.Time = 3 * time.Minute
-	if _, err := Run(o); err == nil || !strings.Contains(err.Error(), "no run fits into --time 3m0s") || f.surveys > 0 {
+	if _, err := runSeeds(o); err == nil || !strings.Contains(err.Error(), "no run fits into --time 3m0s") || f.surveys > 0 {
 		t.Errorf("%v after %d surveys", err, f.surveys)
 	}
-	o.Time, o.Header.Profile = time.Hour, "another"
-	if _, err := Run(o); err != nil {
+	o.Time, o.header.Profile = time.Hour, "another"
+	if _, err := runSeeds(o); err != nil {
 		t.Errorf("the folder is bound to a campaign that never began: %v", err)
 	}
 }
@@ -209,21 +210,21 @@ func TestACampaignGoesOnWhereItStopped(t *testing.T) {
 func TestAJournalRefusesAnotherCampaign(t *testing.T) {
 	dir, f := t.TempDir(), newFake(nil)
 	f.campaign(t, dir, 1, 0)
-	for want, change := range map[string]func(*Header){
-		"soak 1":             func(h *Header) { h.Commit = "other" },
-		"the profile kafka":  func(h *Header) { h.Profile = "redpanda" },
-		"the driver process": func(h *Header) { h.Driver = "docker" },
-		"another release":    func(h *Header) { h.ReleaseSum = "other" },
-		"other settings":     func(h *Header) { h.SettingsSum = "other" },
-		"had --set home=/a":  func(h *Header) { h.Flags["set"] = "home=/b" },
-		"had no --nodes":     func(h *Header) { h.Flags["nodes"] = "4" },
-		"the profile's file": func(h *Header) { h.ProfileSum = "other" },
-		"another scenario":   func(h *Header) { h.Scenario = "name: x" },
+	for want, change := range map[string]func(*journal.Header){
+		"soak 1":             func(h *journal.Header) { h.Commit = "other" },
+		"the profile kafka":  func(h *journal.Header) { h.Profile = "redpanda" },
+		"the driver process": func(h *journal.Header) { h.Driver = "docker" },
+		"another release":    func(h *journal.Header) { h.ReleaseSum = "other" },
+		"other settings":     func(h *journal.Header) { h.SettingsSum = "other" },
+		"had --set home=/a":  func(h *journal.Header) { h.Flags["set"] = "home=/b" },
+		"had no --nodes":     func(h *journal.Header) { h.Flags["nodes"] = "4" },
+		"the profile's file": func(h *journal.Header) { h.ProfileSum = "other" },
+		"another scenario":   func(h *journal.Header) { h.Scenario = "name: x" },
 	} {
 		o := f.options(dir)
 		o.Seeds = 2
-		change(&o.Header)
-		if _, err := Run(o); err == nil || !strings.Contains(err.Error(), want) {
+		change(&o.header)
+		if _, err := runSeeds(o); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q: %v", want, err)
 		}
 	}
@@ -239,11 +240,11 @@ func TestTwoCampaignsDoNotShareAFolder(t *testing.T) {
 	o.Seeds = 1
 	second := o
 	o.Progress = func(*Tally, *Result) {
-		if _, err := Run(second); err == nil || !strings.Contains(err.Error(), "under way") {
+		if _, err := runSeeds(second); err == nil || !strings.Contains(err.Error(), "under way") {
 			t.Errorf("the second campaign: %v", err)
 		}
 	}
-	if _, err := Run(o); err != nil {
+	if _, err := runSeeds(o); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -260,18 +261,18 @@ func TestRunsWithoutAVerdictAreTalliedByReason(t *testing.T) {
 }
 
 func TestAHarnessThatKeepsFailingEndsTheCampaign(t *testing.T) {
-	broken := Unjudged(0, errors.New("no java"))
+	broken := unjudgedResult(0, errors.New("no java"))
 	f := newFake(map[uint64][]Result{1: {broken}, 3: {broken}, 4: {broken}})
 	o := f.options(t.TempDir())
 	o.Seeds = 9
-	if end, err := Run(o); err == nil || !strings.Contains(err.Error(), "no java") || end.Seeds != 3 {
+	if end, err := runSeeds(o); err == nil || !strings.Contains(err.Error(), "no java") || end.Seeds != 3 {
 		t.Errorf("%v, %+v", err, end.Tally)
 	}
 	f.want(t, 1, 2, 3, 4)
 }
 
 func TestASeedThatTheHarnessFailedGetsOneMoreRun(t *testing.T) {
-	broken, dir := Unjudged(0, errors.New("no java")), t.TempDir()
+	broken, dir := unjudgedResult(0, errors.New("no java")), t.TempDir()
 	f := newFake(map[uint64][]Result{1: {broken}, 3: {broken, broken}})
 	for range 2 {
 		f.campaign(t, dir, 3, 0)
@@ -302,7 +303,7 @@ func TestOnlyAReportThatHoldsIsHeld(t *testing.T) {
 		"harness-failed {harness no port} []":            {Outcome: checkers.Inconclusive, HarnessError: "no port"},
 		"violated { } [early/k late/k without-a-time/k]": {Outcome: checkers.Violated, HarnessError: "no port", Verdicts: []checkers.Verdict{at("without-a-time", 0), at("late", 9), at("early", 5)}},
 	} {
-		r := Judged(&history.Run{}, &report, nil)
+		r := judgedResult(&history.Run{}, &report, nil)
 		var classes []campaign.Class
 		for _, f := range r.Failures {
 			classes = append(classes, f.Class)
@@ -321,10 +322,10 @@ func FuzzJournal(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		o := newFake(nil).options(t.TempDir())
 		o.Seeds = 2
-		if err := os.WriteFile(filepath.Join(o.Dir, campaign.JournalFile), []byte(text), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(o.dir, campaign.JournalFile), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if end, err := Run(o); err == nil && end.Seeds != 2 {
+		if end, err := runSeeds(o); err == nil && end.Seeds != 2 {
 			t.Errorf("%d seeds are done", end.Seeds)
 		}
 	})
@@ -348,15 +349,15 @@ func TestAJournalOfAReleaseGoesOn(t *testing.T) {
 	}
 	f := newFake(nil)
 	o := f.options(t.TempDir())
-	o.Seeds, o.Repeat, o.Header = 2, 1, journal.Header{}
-	err = json.NewDecoder(bytes.NewReader(old)).Decode(&o.Header)
-	if err := errors.Join(err, os.WriteFile(filepath.Join(o.Dir, campaign.JournalFile), old, 0o644)); err != nil {
+	o.Seeds, o.Repeat, o.header = 2, 1, journal.Header{}
+	err = json.NewDecoder(bytes.NewReader(old)).Decode(&o.header)
+	if err := errors.Join(err, os.WriteFile(filepath.Join(o.dir, campaign.JournalFile), old, 0o644)); err != nil {
 		t.Fatal(err)
 	}
-	if h := o.Header; h.Profile != "mine" || h.Driver != "process" || h.ProfileSum == "" || h.ReleaseSum == "" {
+	if h := o.header; h.Profile != "mine" || h.Driver != "process" || h.ProfileSum == "" || h.ReleaseSum == "" {
 		t.Errorf("the header was read as %+v", h)
 	}
-	end, err := Run(o)
+	end, err := runSeeds(o)
 	if err != nil || len(end.Groups) != 1 || end.Groups[0].Shown != 2 || end.Release != "0.3.0" {
 		t.Fatalf("%v, %+v", err, end)
 	}

@@ -1,9 +1,13 @@
-// Package servers runs a range of seeds on real clusters of a profile's server, one after the
-// other and within a time budget. It repeats new failures, and keeps a journal so that the same
-// command goes on where it stopped. `soak campaign --profile` calls it.
+// Package servers makes the runs of campaigns and selftests on real clusters, one after the other
+// and each in a child process. `soak campaign --profile` and `soak selftest --scenario` call it.
 //
-//	tally, err := realcampaign.Run(realcampaign.Options{Dir: dir, Time: time.Hour, Runner: r, …})
-//	for _, g := range tally.Groups { … }
+// A campaign runs a range of seeds on a profile's server within a time budget. It repeats new
+// failures, and keeps a journal so that the same command goes on where it stopped.
 //
-// It starts no cluster and reads no clock by itself: a Runner and Options.Now do.
+//	c, err := servers.Prepare(ctx, request) // starts nothing
+//	end, err := c.Run(ctx, runs, servers.Options{Time: time.Hour, …})
+//	for _, g := range end.Groups { … }
+//
+// Files: prepare.go (Campaign), campaign.go (which run comes next), budget.go (how long it takes),
+// runs.go (one run and its folder), journal.go, result.go, tally.go, detection.go (Detect).
 package servers

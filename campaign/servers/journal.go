@@ -11,12 +11,12 @@ import (
 
 // entry is a line after the header. It has one of its fields.
 type entry struct {
-	Survey *Survey `json:"survey,omitempty"`
+	Survey *survey `json:"survey,omitempty"`
 	Result *Result `json:"run,omitempty"`
 }
 
-// Survey is what one short start has shown of a server, before any seed is drawn for it.
-type Survey struct {
+// survey is what one short start has shown of a server, before any seed is drawn for it.
+type survey struct {
 	Release string       `json:"release,omitempty"`
 	Offers  swarm.Offers `json:"offers"`
 	// Violated is the run's folder, if even this start without faults broke a guarantee.
@@ -36,12 +36,3 @@ func openJournal(dir string, h journal.Header, each func(entry)) (*journal.Journ
 		return nil
 	})
 }
-
-// Header and the names below are for the command line's runner.
-type Header = journal.Header
-
-// Drawn is Header.Scenario where each seed draws its own.
-const Drawn = journal.Drawn
-
-// Refusal says that the campaign in dir cannot go on.
-func Refusal(dir, how string) error { return journal.Refuse(dir, how) }

@@ -27,7 +27,7 @@ type Result struct {
 	Seed     uint64             `json:"seed"`
 	Outcome  Outcome            `json:"outcome"`
 	Failures []campaign.Failure `json:"failures,omitempty"` // the first of each class, by time
-	Gap      Gap                `json:"gap,omitzero"`       // of a run without a verdict
+	Gap      campaign.Gap       `json:"gap,omitzero"`       // of a run without a verdict
 	Faults   map[string]int     `json:"faults,omitempty"`   // confirmed ones, by kind
 	Release  string             `json:"release,omitempty"`  // as the server's log says
 	Folder   string             `json:"folder,omitempty"`   // its name; "": it was not kept
@@ -36,14 +36,8 @@ type Result struct {
 	campaign.Caveats
 }
 
-// Gap is the main reason why a run has no verdict.
-type Gap struct {
-	Checker string `json:"checker"`
-	What    string `json:"what"`
-}
-
-// Judged is the result of a run that has a report.
-func Judged(run *history.Run, report *checkers.Report, faults []history.Fault) Result {
+// judgedResult is the result of a run that has a report.
+func judgedResult(run *history.Run, report *checkers.Report, faults []history.Fault) Result {
 	r := Result{Seed: run.Seed, Outcome: Held, Faults: map[string]int{}, Caveats: campaign.Judged(run, report).Caveats}
 	if run.Server != nil {
 		r.Release = run.Server.Version
@@ -57,19 +51,19 @@ func Judged(run *history.Run, report *checkers.Report, faults []history.Fault) R
 	case report.Outcome == checkers.Violated:
 		r.Outcome, r.Failures = Violated, failures(run, report)
 	case report.HarnessError != "":
-		r.Outcome, r.Gap = Broken, Gap{campaign.Harness, report.HarnessError}
+		r.Outcome, r.Gap = Broken, campaign.Gap{Checker: campaign.Harness, What: report.HarnessError}
 	case report.Outcome != checkers.Holds:
-		r.Outcome, r.Gap = Inconclusive, Gap{checkers.Coverage, report.Sentence}
+		r.Outcome, r.Gap = Inconclusive, campaign.Gap{Checker: checkers.Coverage, What: report.Sentence}
 		if gaps := narrate.Gaps(report); len(gaps) > 0 {
-			r.Gap = Gap{gaps[0].Checkers[0], gaps[0].What}
+			r.Gap = campaign.Gap{Checker: gaps[0].Checkers[0], What: gaps[0].What}
 		}
 	}
 	return r
 }
 
-// Unjudged is the result of a run that ended without a report.
-func Unjudged(seed uint64, why error) Result {
-	return Result{Seed: seed, Outcome: Broken, Gap: Gap{campaign.Harness, why.Error()}}
+// unjudgedResult is the result of a run that ended without a report.
+func unjudgedResult(seed uint64, why error) Result {
+	return Result{Seed: seed, Outcome: Broken, Gap: campaign.Gap{Checker: campaign.Harness, What: why.Error()}}
 }
 
 // failures are the first violation of each class. Those without an instant come last.

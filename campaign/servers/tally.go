@@ -24,11 +24,11 @@ type Group struct {
 
 // Reason is the runs that have no verdict for the same reason, numbers aside.
 type Reason struct {
-	Gap     // as the first run gave it
-	Outcome Outcome
-	Seed    uint64 // of that run
-	Folder  string
-	Runs    int
+	campaign.Gap // as the first run gave it
+	Outcome      Outcome
+	Seed         uint64 // of that run
+	Folder       string
+	Runs         int
 }
 
 // Tally sums up results.
@@ -41,7 +41,7 @@ type Tally struct {
 	Groups        []*Group        // in the order in which they were found
 	Reasons       []*Reason       // likewise
 
-	ViolatedSurvey string // see Survey.Violated
+	ViolatedSurvey string // the folder of the first start, if that broke a guarantee without faults
 
 	bySeed map[uint64][]*Result
 	seen   map[campaign.Class]bool
@@ -175,7 +175,7 @@ func (t *Tally) explain(r *Result) {
 
 var numbers = regexp.MustCompile(`[0-9][0-9.,]*`)
 
-func (t *Tally) reasonOf(gap Gap) *Reason {
+func (t *Tally) reasonOf(gap campaign.Gap) *Reason {
 	words := numbers.ReplaceAllString(gap.What, "N")
 	for _, r := range t.Reasons {
 		if r.Checker == gap.Checker && numbers.ReplaceAllString(r.What, "N") == words {

@@ -42,7 +42,7 @@ type Header struct {
 // Drawn is Header.Scenario where each seed draws its own for a real server.
 const Drawn = "drawn"
 
-func (h Header) simulated() bool { return h.Profile == "" }
+func (h Header) simulated() bool { return h.Profile == "" && h.Driver == "" }
 
 func readHeader(path string, line []byte) (h Header, err error) {
 	err = json.Unmarshal(line, &h)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"soak/campaign/child"
 	"soak/chaos/attached"
 	"soak/chaos/runloop"
 	"soak/cmd/soak/internal/show"
@@ -23,8 +24,8 @@ const recordOverhead = 74
 // attach loads and watches a cluster that runs already, until Ctrl-C or --duration, and judges what its clients saw.
 // The first signal ends its load, the second its reading, the third the program.
 func (e *env) attach(f *runFlags) (int, error) {
-	if e.getenv(ofCommand) != "" {
-		endInOrder(os.Stdin)
+	if e.getenv(child.Env) != "" {
+		child.EndWithParent(os.Stdin)
 	}
 	e.stoppable("stopping: nothing was written to the cluster")
 	t := &task{env: e, flags: f, driver: attached.Driver}

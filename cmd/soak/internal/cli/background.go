@@ -15,7 +15,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/watch"
-	"soak/internal/hinted"
+	"soak/internal/exitcode"
 	"soak/results"
 	"soak/run/control"
 )
@@ -89,7 +89,7 @@ func (e *env) upInBackground(f *upFlags, stop *stopper) (code int, err error) {
 			up = true
 			return exitHolds, e.printUp(f, *s.Up)
 		case s.Error != "":
-			return 0, &failure{s.Code, hinted.Problem{Msg: s.Error, Hint: s.Hint}}
+			return 0, exitcode.Wrap(s.Code, s.Error, nil, s.Hint)
 		case !e.quiet:
 			fmt.Fprintln(e.stderr, s.Say)
 		}

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -24,7 +22,6 @@ import (
 	"soak/internal/hinted"
 	"soak/internal/shell"
 	"soak/internal/version"
-	"soak/results"
 	"soak/results/again"
 	"soak/run"
 	"soak/run/launch"
@@ -92,7 +89,6 @@ func campaignCommand(e *env) *cobra.Command {
 }
 
 func (e *env) campaign(f *campaignFlags) (int, error) {
-	e.out = f.Dir // of the runs that are done again
 	info := version.Get()
 	f.Version, f.Commit = info.Version, info.Commit
 	if f.on.dryRun {
@@ -142,11 +138,11 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 	if err = errors.Join(err, pool.Close()); err != nil {
 		err = harness("the campaign stopped early", err, cmp.Or(hinted.Hint(err), "what was done is in "+filepath.Join(f.Dir, campaign.JournalFile)+"; the same command continues"))
 	}
-	kept := e.keepFailures(f, t)
+	kept := campaign.Keep(e.stop.ctx, f.Options, t, e.childRuns(f.Dir))
 	e.campaignEnd(f, t, kept, took, e.stop.asked())
 	code := exitHolds
 	switch {
-	case t.Failed > 0 || slices.ContainsFunc(kept, func(k keptFailure) bool { return k.differs != "" }):
+	case t.Failed > 0 || slices.ContainsFunc(kept, func(k campaign.Kept) bool { return k.Differs != "" }):
 		code = exitViolated
 	case t.Unjudged() || f.missing.Seeds > 0:
 		code = exitInconclusive
@@ -184,85 +180,8 @@ func long(d time.Duration) string {
 	return d.Round(time.Second).String()
 }
 
-// keptFailure is a group of failures with the folder of its shortest run.
-type keptFailure struct {
-	*campaign.Broken
-	folder  string
-	differs string // where the run, done again, was another one
-	trouble error
-}
-
-// mostKept bounds the run folders that one campaign writes.
-const mostKept = 12
-
-// keepFailures runs the shortest of each group again, with a folder, and compares the hashes.
-func (e *env) keepFailures(f *campaignFlags, t *campaign.Tally) []keptFailure {
-	var out []keptFailure
-	for i, g := range t.Broken() {
-		k := keptFailure{Broken: g}
-		if i < mostKept && g.Checker != campaign.Simulation && !e.stop.asked() {
-			k.trouble = e.keep(f, &k)
-		}
-		out = append(out, k)
-	}
-	return out
-}
-
-func (e *env) keep(f *campaignFlags, k *keptFailure) error {
-	folder, err := e.seedFolder(f, k.Seed)
-	if err != nil {
-		return err
-	}
-	k.folder = folder.Path()
-	run, err := folder.Run()
-	if err == nil && run.SimHash != k.Hash && k.Hash != 0 {
-		k.differs = fmt.Sprintf("seed %d, run again, was another run: %016x, in the campaign %016x", k.Seed, run.SimHash, k.Hash)
-	}
-	return err
-}
-
-// seedFile is a seed's scenario, for the command that does its run again.
-func (f *campaignFlags) seedFile(seed uint64) string { return seedFileIn(f.Dir, seed) }
-
-func seedFileIn(dir string, seed uint64) string {
-	return filepath.Join(dir, fmt.Sprintf("seed-%d.yaml", seed))
-}
-
-// seedFolder gives the folder of a seed's run: one that is there from before, or one of the run done again.
-func (e *env) seedFolder(f *campaignFlags, seed uint64) (*results.Folder, error) {
-	plan, err := campaign.Job{Seed: seed, Scenario: f.Scenario}.Plan()
-	if err != nil {
-		return nil, err
-	}
-	if folder, err := findSeed(f, seed, plan); folder != nil || err != nil {
-		return folder, err
-	}
-	if err := os.WriteFile(f.seedFile(seed), plan.YAML(), 0o644); err != nil {
-		return nil, fmt.Errorf("writing the scenario of seed %d: %w", seed, err)
-	}
-	_, folder, err := e.childRun(e.stop.ctx, again.Run(nil, []string{f.seedFile(seed)}, run.Simulated, seed, f.Bugs), killAfter, io.Discard)
-	return folder, err
-}
-
-// findSeed looks for a whole run of the same seed, scenario and bugs; nil if there is none.
-func findSeed(f *campaignFlags, seed uint64, plan *scenario.Scenario) (*results.Folder, error) {
-	entries, err := results.List(f.Dir)
-	if err != nil {
-		return nil, err
-	}
-	for _, x := range entries {
-		if x.Driver != run.Simulated || x.Seed != seed || !slices.Equal(x.Bugs, f.Bugs) || x.Problem != "" {
-			continue
-		}
-		if run, err := x.Folder.Run(); err == nil && run.ScenarioYAML == string(plan.YAML()) && again.Whole(run) && run.Interrupted == "" {
-			return x.Folder, nil
-		}
-	}
-	return nil, nil
-}
-
 // campaignEnd prints what came of it.
-func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []keptFailure, took time.Duration, early bool) {
+func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []campaign.Kept, took time.Duration, early bool) {
 	if e.json {
 		e.campaignJSON(t, kept, took, f.missing)
 		return
@@ -330,7 +249,7 @@ func byChecker[K ~string](counts map[K]int) string {
 	return strings.Join(parts, ", ")
 }
 
-func (e *env) campaignFailure(f *campaignFlags, k keptFailure) {
+func (e *env) campaignFailure(f *campaignFlags, k campaign.Kept) {
 	at := ""
 	if k.At > 0 {
 		at = fmt.Sprintf(", %s after the start", show.Seconds(time.Duration(k.At)))
@@ -344,14 +263,14 @@ func (e *env) campaignFailure(f *campaignFlags, k keptFailure) {
 	if k.Sequel != "" {
 		e.printLine("  then %s", k.Sequel)
 	}
-	line := shell.Command(again.Run(e.program(), []string{f.seedFile(k.Seed)}, run.Simulated, k.Seed, f.Bugs)...)
+	line := shell.Command(again.Run(e.program(), []string{campaign.SeedFile(f.Dir, k.Seed)}, run.Simulated, k.Seed, f.Bugs)...)
 	switch {
-	case k.trouble != nil:
-		e.print("  not recorded: %s\n", run.OneLine(k.trouble))
-	case k.differs != "":
-		e.print("  nondeterminism: %s\n  reproduce: %s\n", k.differs, line)
-	case k.folder != "":
-		e.print("  reproduce: %s\n  shrink: %s\n", line, shell.Command(append(e.program(), "shrink", k.folder)...))
+	case k.Err != nil:
+		e.print("  not recorded: %s\n", run.OneLine(k.Err))
+	case k.Differs != "":
+		e.print("  nondeterminism: %s\n  reproduce: %s\n", k.Differs, line)
+	case k.Folder != "":
+		e.print("  reproduce: %s\n  shrink: %s\n", line, shell.Command(append(e.program(), "shrink", k.Folder)...))
 	default:
 		words := append(e.program(), "campaign")
 		if f.named != "" {
@@ -421,11 +340,11 @@ func hyphenated(head []string) [][]string {
 	return [][]string{upper, lower}
 }
 
-func (e *env) campaignJSON(t *campaign.Tally, kept []keptFailure, took time.Duration, missing pods.Missing) {
+func (e *env) campaignJSON(t *campaign.Tally, kept []campaign.Kept, took time.Duration, missing pods.Missing) {
 	failures := []map[string]any{}
 	for _, k := range kept {
 		failures = append(failures, map[string]any{"checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "sequel": k.Sequel, "seed": k.Seed, "seed_text": seedText(k.Seed), "count": k.Count,
-			"also": k.Also, "folder": k.folder, "nondeterminism": k.differs})
+			"also": k.Also, "folder": k.Folder, "nondeterminism": k.Differs})
 	}
 	reasons := []map[string]any{}
 	for _, r := range t.Shortfalls() {

@@ -7,24 +7,20 @@ import (
 
 // dryCampaign is `soak campaign --on kubernetes --dry-run`.
 func (e *env) dryCampaign(f *campaignFlags) error {
-	work, err := pods.NewCampaign(f.Options, f.on.perPod, f.on.Parallelism)
+	work, err := pods.NewCampaign(f.Options, f.on.perPod, e.podOptions(&f.on))
 	if err != nil {
 		return err
 	}
-	units, err := work.Units()
-	if err != nil {
-		return err
-	}
-	return e.printManifest(&f.on, work.Work, units)
+	return e.printManifest(work.Manifest())
 }
 
 // campaignInPods is campaign.Run on Kubernetes.
 func (e *env) campaignInPods(f *campaignFlags) (t *campaign.Tally, err error) {
-	work, err := pods.NewCampaign(f.Options, f.on.perPod, f.on.Parallelism)
+	work, err := pods.NewCampaign(f.Options, f.on.perPod, e.podOptions(&f.on))
 	if err != nil {
 		return nil, err
 	}
-	session, err := e.openJobs(&f.on, work.Work)
+	session, err := e.openJobs(work.Open)
 	if err != nil {
 		return nil, err
 	}

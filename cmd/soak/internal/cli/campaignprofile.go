@@ -2,9 +2,7 @@ package cli
 
 import (
 	"cmp"
-	"maps"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,7 +14,7 @@ import (
 	"soak/chaos/profiles"
 	"soak/cmd/soak/internal/metrics"
 	"soak/history"
-	"soak/internal/hinted"
+	"soak/internal/exitcode"
 	"soak/internal/version"
 	"soak/run/launch"
 )
@@ -85,36 +83,10 @@ func (f *profileFlags) check(fs *pflag.FlagSet, named string) error {
 // longestDrawn keeps --duration from being taken for --time.
 const longestDrawn = 30 * time.Minute
 
-// serverFlags are the flags of `soak run` that say what a scenario's file does not.
-func serverFlags(r launch.Request) []string {
-	words := []string{"--profile", r.Profile}
-	for _, values := range []struct {
-		flag string
-		of   map[string]string
-	}{{"--set", r.Set}, {"--to", r.To}} {
-		for _, name := range slices.Sorted(maps.Keys(values.of)) {
-			words = append(words, values.flag, name+"="+values.of[name])
-		}
-	}
-	if r.Back {
-		words = append(words, "--back")
-	}
-	if r.Image != "" {
-		words = append(words, "--image", r.Image)
-	}
-	if r.Config != "" {
-		words = append(words, "--config", r.Config)
-	}
-	if r.Shape.SessionTimeout > 0 { // or the session of --config would count more
-		words = append(words, "--session-timeout", r.Shape.SessionTimeout.String())
-	}
-	return words
-}
-
 // profileCampaign is `soak campaign --profile`.
 func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	e.stoppable("stopping: the current cluster is removed; the same command continues (a second signal stops at once)")
-	runs, err := e.newProfileRuns(f.real.Request, f.named)
+	c, err := servers.Prepare(e.stop.ctx, servers.Request{Request: f.real.Request, Scenario: f.named, Getenv: e.getenv, Say: e.say, Note: e.note})
 	if e.stop.asked() { // then err only says that questions were cut off
 		return e.stop.code(), nil
 	}
@@ -122,28 +94,24 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 		return 0, err
 	}
 	if e.out = f.Dir; !ownFolder {
-		e.out += "-" + filepath.Base(runs.server.Profile.Name)
+		e.out += "-" + filepath.Base(c.Profile().Name)
 	}
 	if f.Seeds == 0 && f.Time == 0 {
 		f.Seeds = defaultRealSeeds
 	}
-	told := &metrics.Campaign{Profile: runs.server.Profile.Name, From: f.From, Wanted: f.Seeds, Version: version.Get().Version}
-	if runs.named != nil {
-		told.Scenario = runs.named.Name
-	}
+	told := &metrics.Campaign{Profile: c.Profile().Name, Scenario: c.ScenarioName(), From: f.From, Wanted: f.Seeds, Version: version.Get().Version}
 	if err := e.serve(told, f.metrics); err != nil {
 		return 0, err
 	}
 	defer told.Close()
+	defer within(e.getenv, judgingMemory)() // it judges runs that were killed
 	began := time.Now()
-	end, err := servers.Run(servers.Options{
-		From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Dir: e.out, Header: runs.header,
-		Runner: runs, Now: time.Now, Stopped: e.stop.asked,
+	end, err := c.Run(e.stop.ctx, e.childRuns(e.out), servers.Options{
+		From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat,
 		Progress: func(t *servers.Tally, last *servers.Result) {
 			failed := t.Failed
 			e.stop.counting(func() int { return failed })
 			told.RealProgress(t)
-			runs.release = t.Release
 			e.profileProgress(t, last, f.Seeds, time.Since(began))
 		},
 	})
@@ -151,12 +119,12 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 		return 0, err
 	}
 	code := e.stop.or(campaignExit(end.Tally))
-	summary := profileSummary{env: e, runs: runs, Ending: end, took: time.Since(began), early: e.stop.asked() || err != nil}
+	summary := profileSummary{env: e, campaign: c, Ending: end, took: time.Since(began), early: e.stop.asked() || err != nil}
 	summary.print()
 	if err != nil {
 		failed, _, hint := explain(err)
 		hint = cmp.Or(hint, "what was done is in "+filepath.Join(e.out, campaign.JournalFile)+"; the same command continues")
-		code = stronger(code, e.fail(&failure{failed, hinted.Problem{Msg: "the campaign stopped early", Err: err, Hint: hint}}))
+		code = stronger(code, e.fail(exitcode.Wrap(failed, "the campaign stopped early", err, hint)))
 	}
 	return code, nil
 }

@@ -15,24 +15,6 @@ import (
 
 func count(n int, word string) string { return show.Plural(int64(n), word) }
 
-// jobWords say what a run is about to do.
-func jobWords(j servers.Job) string {
-	about := "about " + j.Needs.Round(time.Second).String()
-	if j.Repeat > 0 {
-		return fmt.Sprintf("seed %d again, %s", j.Seed, about)
-	}
-	s := j.Scenario
-	nodes := count(s.Nodes, "node")
-	if s.Controllers > 0 {
-		nodes = count(s.Nodes, "broker") + " and " + count(s.Controllers, "controller")
-	}
-	var load []string
-	for _, w := range s.Workloads.Active() {
-		load = append(load, w.Name)
-	}
-	return fmt.Sprintf("seed %d, %s: %s; %s; %s", j.Seed, about, nodes, strings.Join(load, ", "), cmp.Or(strings.Join(s.FaultKinds(), ", "), "no faults"))
-}
-
 // profileProgress prints a line for a run, or says what the journal held.
 func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uint64, took time.Duration) {
 	if last == nil {
@@ -59,14 +41,14 @@ func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uin
 // profileSummary is what came of a campaign on a profile.
 type profileSummary struct {
 	*servers.Ending
-	env   *env
-	runs  *profileRuns
-	took  time.Duration // this call
-	early bool
+	env      *env
+	campaign *servers.Campaign
+	took     time.Duration // this call
+	early    bool
 }
 
 func (s profileSummary) server() string {
-	p := s.runs.server.Profile
+	p := s.campaign.Profile()
 	return strings.TrimSpace(cmp.Or(p.Software, p.Name) + " " + s.Release)
 }
 
@@ -162,7 +144,7 @@ func (s profileSummary) printGroup(g *servers.Group) {
 		e.printLine("  then %s", g.Sequel)
 	}
 	e.print("  explain: %s\n", shell.Command(append(e.program(), "explain", s.folder(g.Folder))...))
-	e.print("  reproduce: %s\n", shell.Command(s.runs.reproduce(g.Seed, g.Folder)...))
+	e.print("  reproduce: %s\n", shell.Command(s.campaign.Reproduce(s.env.program(), s.env.out, g)...))
 }
 
 // profileCampaignJSON has the names of the simulator's campaign for what both have.
@@ -185,7 +167,7 @@ type profileCampaignJSON struct {
 }
 
 type reasonJSON struct {
-	servers.Gap
+	campaign.Gap
 	Count    int    `json:"count"`
 	SeedText string `json:"seed_text"`
 	Folder   string `json:"folder"`
@@ -222,7 +204,7 @@ func (s profileSummary) object() profileCampaignJSON {
 		o.Failures = append(o.Failures, groupJSON{
 			Checker: g.Checker, Kind: g.Kind, Place: g.Place, Sentence: g.Sentence, Sequel: g.Sequel, Seed: g.Seed, SeedText: seedText(g.Seed),
 			Count: len(g.Seeds), Also: g.Also, Folder: s.folder(g.Folder), Runs: g.Runs, Shown: g.Shown, Unjudged: g.Unjudged,
-			Reproduce: shell.Command(s.runs.reproduce(g.Seed, g.Folder)...),
+			Reproduce: shell.Command(s.campaign.Reproduce(s.env.program(), s.env.out, g)...),
 		})
 	}
 	return o

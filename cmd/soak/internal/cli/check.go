@@ -7,10 +7,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/campaign/child"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/hinted"
+	"soak/internal/exitcode"
 	"soak/internal/version"
 	"soak/results"
 	"soak/results/again"
@@ -68,8 +69,8 @@ func (e *env) checkOne(f *results.Folder) (int, error) {
 		e.note("%s was judged by %s; this is %s, which judges differently: %s", f.Path(), build(run.Version, run.Commit),
 			build(version.Version, version.Get().Commit), strings.Join(c.Changes, "; "))
 	case !c.Same:
-		return stronger(code, e.fail(&failure{exitHarness, hinted.Problem{Msg: f.Path() + ": the stored " + results.VerdictFile + " is not what its evidence gives",
-			Hint: "a file of the folder was changed after the run; the verdict above is what the evidence gives now, the stored one was left as it is"}})), nil
+		return stronger(code, e.fail(exitcode.Wrap(exitHarness, f.Path()+": the stored "+results.VerdictFile+" is not what its evidence gives", nil,
+			"a file of the folder was changed after the run; the verdict above is what the evidence gives now, the stored one was left as it is"))), nil
 	}
 	return code, nil
 }
@@ -123,7 +124,7 @@ func (e *env) ending(f *results.Folder, run *history.Run, j *results.Judged, cod
 	st := e.style()
 	switch {
 	case e.json:
-		e.printJSON(verdictLine{Type: "verdict", Exit: code, Folder: f.Path(), Report: r})
+		e.printJSON(child.Verdict{Type: "verdict", Exit: code, Folder: f.Path(), Report: r})
 		return
 	case e.quiet:
 		e.print("%s\n", show.Headline(st, r))
@@ -138,12 +139,4 @@ func (e *env) ending(f *results.Folder, run *history.Run, j *results.Judged, cod
 	again := again.Words(e.program(), run, f.Path(), r.Outcome == checkers.Violated)
 	explain := append(e.program(), "explain", f.Path())
 	e.wrote(show.End(e.stdout, st, show.Ending{Run: run, Report: r, Facts: facts, Folder: f.Path(), Reproduce: again, Explain: explain}))
-}
-
-// verdictLine is the last line of --json.
-type verdictLine struct {
-	Type   string           `json:"type"`
-	Exit   int              `json:"exit"`
-	Folder string           `json:"folder"`
-	Report *checkers.Report `json:"report"`
 }

@@ -4,16 +4,15 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"soak/campaign/child"
 )
 
 func TestAChildRunReportsItsErrorAsData(t *testing.T) {
-	for before, folder := range map[string]string{"": "", `{"type":"verdict","folder":"f"}` + "\n": "f"} {
-		var out strings.Builder
-		out.WriteString(before)
-		child := &env{stdout: &out, stderr: io.Discard, getenv: func(name string) string { return map[string]string{ofCommand: "1"}[name] }}
-		child.fail(usage("no such image", "build it"))
-		if verdict, failed := childOutput(out.String()); verdict.Folder != folder || failed != (childError{childErrorType, "no such image", "build it", exitUsage}) {
-			t.Errorf("%q gives the folder %q and the error %+v", &out, verdict.Folder, failed)
-		}
+	var out strings.Builder
+	e := &env{stdout: &out, stderr: io.Discard, getenv: func(name string) string { return map[string]string{child.Env: "1"}[name] }}
+	e.fail(usage("no such image", "build it"))
+	if want := `{"type":"error","message":"no such image","hint":"build it","exit":2}` + "\n"; out.String() != want {
+		t.Errorf("got %q, want %q", &out, want)
 	}
 }

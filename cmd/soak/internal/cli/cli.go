@@ -18,19 +18,20 @@ import (
 	"soak/chaos/docker/relay"
 	"soak/chaos/docker/sidecar"
 	"soak/chaos/undo"
+	"soak/internal/exitcode"
 	"soak/internal/meter"
 	"soak/internal/nodedisk"
 )
 
 // Exit codes.
 const (
-	exitHolds        = 0
-	exitViolated     = 1
-	exitUsage        = 2 // usage or configuration
-	exitInconclusive = 3
-	exitHarness      = 4 // the harness failed
-	exitInterrupt    = 130
-	exitTerminate    = 143
+	exitHolds        = exitcode.Holds
+	exitViolated     = exitcode.Violated
+	exitUsage        = exitcode.Usage
+	exitInconclusive = exitcode.Inconclusive
+	exitHarness      = exitcode.Harness
+	exitInterrupt    = exitcode.Interrupt
+	exitTerminate    = exitcode.Terminate
 )
 
 // exitCodes is what help texts say of them.

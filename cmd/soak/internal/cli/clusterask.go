@@ -14,7 +14,7 @@ import (
 
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/hinted"
+	"soak/internal/exitcode"
 	"soak/run/control"
 )
 
@@ -56,7 +56,7 @@ func problem(doing string, err error) error {
 	case p.Refused:
 		return usage(p.Msg, p.Hint)
 	}
-	return &failure{exitHarness, hinted.Problem{Msg: p.Msg, Hint: p.Hint}}
+	return exitcode.Wrap(exitHarness, p.Msg, nil, p.Hint)
 }
 
 func clusterStatusCommand(e *env) *cobra.Command {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,8 @@ import (
 
 	"soak/broker/bugs"
 	"soak/campaign"
+	"soak/campaign/servers"
+	"soak/chaos/docker"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/run"
@@ -73,6 +76,31 @@ func (e *env) detect(f *selftestFlags, o campaign.DetectionOptions) (*campaign.D
 	}
 	d, err := campaign.Detect(o)
 	return d, errors.Join(err, pool.Close())
+}
+
+func (e *env) detectForReal(f *selftestFlags, o campaign.DetectionOptions) (*campaign.Detection, error) {
+	if _, _, err := launch.ChooseDriver(e.stop.ctx, f.driver, "", e.getenv, docker.Available); err != nil {
+		return nil, err
+	}
+	e.stop.calm("stopping: the current run is healed and judged (a second signal stops at once)")
+	e.say("%d runs, about %s each; bugs that the scenario cannot show are left out", o.Seeds*(len(o.Bugs)+1), show.Seconds(o.Scenario.Expected().Round(time.Second)))
+	o.Progress = e.tellBugRun
+	return servers.Detect(e.stop.ctx, e.childRuns(e.out), servers.Detection{Scenario: f.scenario, Driver: f.driver, KeepAll: f.keep, Note: e.note}, o)
+}
+
+// tellBugRun prints a line for a run.
+func (e *env) tellBugRun(p campaign.Progress) {
+	r := p.Run
+	if r.Folder == "" && r.Result == campaign.ResultLacking {
+		return // it was not worth a run
+	}
+	why := ""
+	if r.Result == campaign.ResultFound {
+		why = fmt.Sprintf(" by %s after %s", r.By[0], show.Seconds(r.At))
+	} else if r.Why != "" {
+		why = ", " + r.Why
+	}
+	e.say("%d of %d  %s, seed %d: %s%s", p.Done, p.Of, cmp.Or(p.Bug, "unmodified broker"), r.Seed, r.Result, why)
 }
 
 func (e *env) printDetection(f *selftestFlags, t *detectionTable, code int) {

@@ -1,27 +1,22 @@
 package cli
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 
+	"soak/campaign/child"
 	"soak/chaos/attached"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/exitcode"
 	"soak/internal/hinted"
 	"soak/results"
 	"soak/run"
 )
 
-// failure is an error with its exit code and what to do about it.
-type failure struct {
-	code int
-	hinted.Problem
-}
-
-func usage(msg, hint string) error { return &failure{exitUsage, hinted.Problem{Msg: msg, Hint: hint}} }
+func usage(msg, hint string) error { return exitcode.Wrap(exitUsage, msg, nil, hint) }
 
 func harness(msg string, err error, hint string) error {
-	return &failure{exitHarness, hinted.Problem{Msg: msg, Err: err, Hint: hint}}
+	return exitcode.Wrap(exitHarness, msg, err, hint)
 }
 
 // fail prints the error and its hint, and gives the exit code.
@@ -33,8 +28,8 @@ func (e *env) fail(err error) int {
 	if hint != "" {
 		fmt.Fprintf(e.stderr, "hint: %s\n", st.Text(hint))
 	}
-	if e.getenv(ofCommand) != "" {
-		_ = json.NewEncoder(e.stdout).Encode(childError{childErrorType, msg, hint, code}) // the parent may be gone
+	if e.getenv(child.Env) != "" {
+		child.ReportError(e.stdout, code, msg, hint)
 	}
 	return code
 }
@@ -42,8 +37,8 @@ func (e *env) fail(err error) int {
 // explain finds the exit code and the hint that go with an error, whichever package it comes from.
 func explain(err error) (code int, msg, hint string) {
 	code, msg = exitHarness, run.OneLine(err)
-	if f, is := errors.AsType[*failure](err); is {
-		code, hint = f.code, f.Hint
+	if f, is := errors.AsType[*exitcode.Error](err); is {
+		code, hint = f.Code, f.Hint
 	} else if fixable, is := errors.AsType[hinted.Error](err); is {
 		code, hint = exitUsage, fixable.Advice()
 		if guard, is := fixable.(*attached.Refusal); is {

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/internal/exitcode"
 	"soak/internal/nearest"
 )
 
@@ -163,7 +164,7 @@ func exclusive(fs *pflag.FlagSet, names ...string) error {
 // flagFailure puts pflag's errors into words.
 func flagFailure(c *cobra.Command, err error) error {
 	const hint = "--help shows the flags"
-	var refused *failure
+	var refused *exitcode.Error
 	var missing *pflag.NotExistError
 	var bad *pflag.InvalidValueError
 	var lacks *pflag.ValueRequiredError

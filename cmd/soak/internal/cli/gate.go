@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -14,11 +13,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/campaign/jobs"
+	"soak/campaign/child"
+	"soak/campaign/pods"
 	"soak/chaos/profiles"
 	"soak/chaos/profiles/configfile"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/hinted"
 	"soak/internal/version"
 	"soak/results/again"
 	"soak/results/gate"
@@ -209,11 +210,11 @@ func (g *gateTask) run(spread gate.Spread) (int, error) {
 	}
 	code := g.stop.or(r.Exit)
 	hint := "free some space; the runs' own folders have their verdicts"
-	if refusal, refused := errors.AsType[*jobs.Refusal](err); refused {
+	if pods.Refused(err) {
 		if code != exitViolated {
 			return 0, err
 		}
-		hint = refusal.Hint
+		hint = hinted.Hint(err)
 	}
 	if err != nil {
 		code = stronger(code, g.fail(harness("writing what came of the gate", err, hint)))
@@ -228,7 +229,7 @@ func (g *gateTask) run(spread gate.Spread) (int, error) {
 func (g *gateTask) command(j gate.Job) ([]string, time.Duration) {
 	e := j.Entry
 	if !e.Running.Given() {
-		return append(again.Run(nil, []string{g.files[e]}, j.Driver, j.Seed, e.Bugs), e.Server.Flags()...), killAfter
+		return append(again.Run(nil, []string{g.files[e]}, j.Driver, j.Seed, e.Bugs), e.Server.Flags()...), child.Grace
 	}
 	words := append([]string{"run"}, runningFlags(e)...)
 	if file := g.files[e]; file != "" {
@@ -253,7 +254,7 @@ func (g *gateTask) once(j gate.Job) gate.Done {
 	}
 	words, within := g.command(j)
 	began := time.Now()
-	last, folder, err := g.childRun(g.stop.ctx, words, within, progress)
+	last, folder, err := g.childRuns(g.out).Run(g.stop.ctx, words, within, progress)
 	took := time.Since(began)
 	if err != nil {
 		return gate.Done{Seed: j.Seed, Took: took, Folder: last.Folder, Trouble: err.Error()}

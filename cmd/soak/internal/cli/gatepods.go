@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 
-	"soak/campaign/jobs"
 	"soak/campaign/pods"
 	"soak/chaos/scenario"
 	"soak/results/gate"
@@ -19,11 +18,8 @@ func (g *gateTask) inPods(f *onFlags, scenarios []*scenario.Scenario) (int, erro
 			files[i] = pods.Scenario{File: scenarioFile(i, s), YAML: s.YAML()}
 		}
 	}
-	work, err := pods.NewGate(g.plan, files, g.out)
+	work, err := pods.NewGate(g.plan, files, g.out, g.podOptions(f))
 	if err != nil {
-		return 0, err
-	}
-	if err := g.plan.CheckSpreadBudget(work.Spread(g.stop.ctx, new(jobs.Session), f.Parallelism)); err != nil {
 		return 0, err
 	}
 	for _, j := range g.plan.Jobs() {
@@ -32,9 +28,9 @@ func (g *gateTask) inPods(f *onFlags, scenarios []*scenario.Scenario) (int, erro
 		}
 	}
 	if f.dryRun {
-		return exitHolds, g.printManifest(f, work.Work, work.Units())
+		return exitHolds, g.printManifest(work.Manifest())
 	}
-	session, err := g.openJobs(f, work.Work)
+	session, err := g.openJobs(work.Open)
 	if g.stop.asked() {
 		return g.stop.code(), nil
 	}
@@ -46,8 +42,7 @@ func (g *gateTask) inPods(f *onFlags, scenarios []*scenario.Scenario) (int, erro
 	}
 	defer g.closeJobs(session)
 	g.stop.calm("stopping: the Job is removed, and the gate is judged (a second signal stops at once)")
-	work.Told = g.returned
-	return g.run(work.Spread(g.stop.ctx, session, f.Parallelism))
+	return g.run(work.Spread(g.stop.ctx, session, g.returned))
 }
 
 // returned prints a line for a run that a pod has made.

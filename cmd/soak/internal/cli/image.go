@@ -8,14 +8,14 @@ import (
 	"github.com/containerd/errdefs"
 
 	"soak/chaos/docker"
-	"soak/internal/hinted"
+	"soak/internal/exitcode"
 	"soak/internal/version"
 )
 
 // noImage is what to tell somebody whose cluster could not start for want of an image: the one that was named is not there, or none could
 // be made. It is nil for any other error.
-func noImage(err error, named string) *failure {
-	f := &failure{exitUsage, hinted.Problem{Msg: "no image for the nodes", Err: err}}
+func noImage(err error, named string) *exitcode.Error {
+	f := exitcode.Wrap(exitUsage, "no image for the nodes", err, "")
 	var none *docker.NoProgramError
 	switch {
 	case errors.As(err, &none):

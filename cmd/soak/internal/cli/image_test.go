@@ -31,7 +31,7 @@ func TestAMissingImageIsAUsageErrorWithAWayOut(t *testing.T) {
 			if got != nil {
 				t.Errorf("%s: got %v, want another error", name, got)
 			}
-		case got == nil || got.code != exitUsage || !strings.Contains(got.Hint, test.hint):
+		case got == nil || got.Code != exitUsage || !strings.Contains(got.Hint, test.hint):
 			t.Errorf("%s: got %+v, want a hint at %q", name, got, test.hint)
 		}
 	}

@@ -19,7 +19,7 @@ import (
 
 	"soak/chaos/inspect"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/hinted"
+	"soak/internal/exitcode"
 	"soak/internal/shell"
 )
 
@@ -61,7 +61,7 @@ func (e *env) inspect(b *bootstrapFlags, moves string) (int, error) {
 	}
 	report, err := inspect.Look(ctx, cluster)
 	if err != nil {
-		return 0, &failure{exitUsage, hinted.Problem{Msg: "the cluster does not answer", Err: err, Hint: "check that its brokers run, and that you may list topics"}}
+		return 0, exitcode.Wrap(exitUsage, "the cluster does not answer", err, "check that its brokers run, and that you may list topics")
 	}
 	if moves != "" {
 		if err := writeMoves(moves, report.Moves, say); err != nil {

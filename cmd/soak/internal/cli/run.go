@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/broker/bugs"
+	"soak/campaign/child"
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/checkers"
@@ -170,8 +171,8 @@ func (e *env) run(f *runFlags) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if e.getenv(ofCommand) != "" {
-		endInOrder(os.Stdin)
+	if e.getenv(child.Env) != "" {
+		child.EndWithParent(os.Stdin)
 	}
 	e.stoppable("")
 	setup.Getenv, setup.Logf = e.getenv, e.say

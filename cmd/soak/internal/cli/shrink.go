@@ -14,7 +14,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/hinted"
+	"soak/internal/exitcode"
 	"soak/internal/shell"
 	"soak/run"
 	"soak/run/launch"
@@ -92,13 +92,13 @@ func (e *env) shrink(o campaign.ShrinkOptions, s *source) error {
 	closed := pool.Close()
 	switch {
 	case errors.Is(err, campaign.ErrDoesNotFail) && s.older():
-		return &failure{exitUsage, hinted.Problem{Msg: s.words(), Err: err, Hint: s.checkout()}}
+		return exitcode.Wrap(exitUsage, s.words(), err, s.checkout())
 	case errors.Is(err, campaign.ErrDoesNotFail):
 		hint := "the failure needs something that only the driver " + s.run.Driver + " has; the run's schedule is " + s.folder.Schedule()
 		if s.run.Driver == run.Simulated {
 			hint = "soak replay " + s.name + " shows whether the run is still the one that was recorded"
 		}
-		return &failure{exitUsage, hinted.Problem{Msg: "nothing to shrink", Err: err, Hint: hint}}
+		return exitcode.Wrap(exitUsage, "nothing to shrink", err, hint)
 	case err != nil || closed != nil:
 		return harness("shrinking", errors.Join(err, closed), "")
 	}

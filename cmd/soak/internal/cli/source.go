@@ -9,7 +9,7 @@ import (
 	"soak/campaign"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/hinted"
+	"soak/internal/exitcode"
 	"soak/internal/shell"
 	"soak/internal/version"
 	"soak/results"
@@ -136,5 +136,5 @@ func (s *source) other(err error) error {
 	if err == nil || !s.older() {
 		return err
 	}
-	return &failure{exitUsage, hinted.Problem{Msg: s.words(), Err: err, Hint: s.checkout()}}
+	return exitcode.Wrap(exitUsage, s.words(), err, s.checkout())
 }

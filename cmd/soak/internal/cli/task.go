@@ -18,7 +18,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/cmd/soak/internal/watch"
 	"soak/history"
-	"soak/internal/hinted"
+	"soak/internal/exitcode"
 	"soak/results"
 	"soak/run"
 	"soak/run/launch"
@@ -154,10 +154,10 @@ func (t *task) sparingly(do func() error) error {
 func (t *task) refused(err error) error {
 	switch {
 	case errors.Is(err, docker.ErrForeign):
-		return &failure{exitUsage, hinted.Problem{Msg: "the image does not support the scenario's faults", Err: err,
-			Hint: "leave out the disk faults (" + strings.Join(run.DiskKinds(t.plan), ", ") + "), or --image"}}
+		return exitcode.Wrap(exitUsage, "the image does not support the scenario's faults", err,
+			"leave out the disk faults ("+strings.Join(run.DiskKinds(t.plan), ", ")+"), or --image")
 	case errors.Is(err, attached.ErrRefused):
-		return &failure{exitUsage, hinted.Problem{Msg: "the cluster refused the run's topic", Err: err, Hint: refusedHint(err)}}
+		return exitcode.Wrap(exitUsage, "the cluster refused the run's topic", err, refusedHint(err))
 	}
 	var setup launch.Setup
 	if t.setup != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"soak/campaign"
+	"soak/campaign/child"
 )
 
 // simWorkerCommand simulates what it is told on its standard input.
@@ -36,6 +37,12 @@ func (e *env) newPool(n int) *campaign.Pool {
 		ownGroup(cmd)
 		return cmd
 	})
+}
+
+// childRuns makes runs in processes of this program, with their folders in out. Signals must be
+// taken already.
+func (e *env) childRuns(out string) child.Runner {
+	return child.Runner{Program: self(), Out: out, Signal: e.stop.signal}
 }
 
 // self is this program's file, or the name that it was called by where the system does not tell.

@@ -1,10 +1,10 @@
-package cli
+package servers
 
 import (
-	"os"
 	"testing"
 
-	"soak/campaign/servers"
+	"soak/campaign"
+	"soak/campaign/child"
 	"soak/history"
 	"soak/results"
 )
@@ -15,7 +15,7 @@ func killedRun(t *testing.T, out string, seed uint64, crashed bool) string {
 	const start = 1_000e9
 	f, err := results.Create(out, "swarm", &history.Run{
 		Format: history.FormatVersion, Scenario: "swarm", Driver: "process", Seed: seed, Nodes: 3, ElectionInterval: 2e9, SessionTimeout: 1e9,
-		Command: []string{"soak", "run", seedFileIn(out, seed), "--out", out, "--json"}, Phases: []history.Phase{{Name: "start", Start: start}},
+		Command: []string{"soak", "run", campaign.SeedFile(out, seed), "--out", out, "--json"}, Phases: []history.Phase{{Name: "start", Start: start}},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -33,19 +33,19 @@ func killedRun(t *testing.T, out string, seed uint64, crashed bool) string {
 
 func TestAViolationCountsAlthoughItsRunWasKilled(t *testing.T) {
 	out := t.TempDir()
-	p := &profileRuns{env: &env{out: out, getenv: os.Getenv, stop: &stopper{ctx: t.Context()}}}
+	p := &profileRuns{ctx: t.Context(), child: child.Runner{Out: out}}
 	crashed, quiet := killedRun(t, out, 1, true), killedRun(t, out, 2, false)
 
-	if _, folder := p.uncounted(servers.Job{Seed: 1}); folder == nil || folder.Name() != crashed {
+	if _, folder := p.uncounted(job{Seed: 1}); folder == nil || folder.Name() != crashed {
 		t.Errorf("the run with a crash: got %v, want %s", folder, crashed)
 	}
-	if report, _ := p.uncounted(servers.Job{Seed: 1, Kept: []string{crashed}}); report != nil {
+	if report, _ := p.uncounted(job{Seed: 1, Kept: []string{crashed}}); report != nil {
 		t.Error("a run that the journal has was counted again")
 	}
-	if report, _ := p.uncounted(servers.Job{Seed: 2}); report != nil {
+	if report, _ := p.uncounted(job{Seed: 2}); report != nil {
 		t.Errorf("the run without a crash was counted: %s", report.Sentence)
 	}
-	if got := p.unjudged(servers.Job{Seed: 2}); got != quiet {
+	if got := p.unjudged(job{Seed: 2}); got != quiet {
 		t.Errorf("the folder to look into is %q, want %q", got, quiet)
 	}
 }

@@ -1,0 +1,80 @@
+// Package child makes a run by `soak run` in a process of its own. What happens to the run does not
+// happen to the command that needs it, and the run removes its cluster even if that command is
+// killed. Campaigns, gates and selftests call Runner.Run; the command line has the child's end.
+//
+//	runs := child.Runner{Program: soak, Out: dir}
+//	verdict, folder, err := runs.Run(ctx, []string{"run", "quick"}, child.Grace, io.Discard)
+//
+// Files: child.go (the parent's end), protocol.go (what the two tell each other).
+package child
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"soak/history"
+	"soak/internal/exitcode"
+	"soak/results"
+)
+
+// Grace is how long a run that took too long may take to end in order.
+const Grace = 30 * time.Second
+
+// Runner makes runs.
+type Runner struct {
+	Program string // the file of soak
+	Out     string // the folder for the run folders
+	// Signal returns the signal that this process got, or 0. It may be nil.
+	Signal func() syscall.Signal
+}
+
+// Run makes a run by the words of its command line, and writes to progress what the run logs. When
+// ctx ends, the run gets this process's signal or SIGTERM, and is killed after grace. If the run
+// ends without a verdict, the error is an *exitcode.Error with the run's own code and hint.
+func (r Runner) Run(ctx context.Context, words []string, grace time.Duration, progress io.Writer) (verdict Verdict, folder *results.Folder, err error) {
+	var out, said bytes.Buffer
+	cmd := exec.CommandContext(ctx, r.Program, append(words, "--out", r.Out, "--json")...)
+	cmd.Env = append(os.Environ(), Env+"=1")
+	cmd.Stdout, cmd.Stderr = &out, io.MultiWriter(progress, &said)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a terminal's signals reach this process alone
+	cmd.Cancel = func() error { return cmd.Process.Signal(r.signal()) }
+	cmd.WaitDelay = grace
+	if _, err = cmd.StdinPipe(); err == nil {
+		err = cmd.Run()
+	}
+	verdict, failed := readOutput(out.String())
+	if verdict.Folder != "" && verdict.Report != nil {
+		folder, err = results.Open(r.Out, verdict.Folder)
+		return verdict, folder, err
+	}
+	words = []string{"the run ended without a verdict"}
+	if err != nil {
+		words = append(words, err.Error())
+	}
+	if reason := cmp.Or(failed.Message, lastLine(said.String())); reason != "" { // a crash gives no reason
+		words = append(words, reason)
+	}
+	return Verdict{}, nil, exitcode.Wrap(cmp.Or(failed.Exit, exitcode.Harness), strings.Join(words, ": "), nil, failed.Hint)
+}
+
+func (r Runner) signal() syscall.Signal {
+	if r.Signal == nil {
+		return syscall.SIGTERM
+	}
+	return cmp.Or(r.Signal(), syscall.SIGTERM)
+}
+
+// MadeFrom reports whether a Runner made a run from this scenario file. That tells a campaign's own
+// runs from others in the same folder.
+func MadeFrom(run *history.Run, file string) bool {
+	c := run.Command
+	return len(c) > 5 && filepath.Base(c[2]) == filepath.Base(file) && c[len(c)-3] == "--out" && c[len(c)-1] == "--json"
+}

@@ -1,0 +1,93 @@
+package campaign
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"soak/campaign/child"
+	"soak/chaos/scenario"
+	"soak/results"
+	"soak/results/again"
+	"soak/run"
+)
+
+// Kept is a group of failures with the folder of its shortest run.
+type Kept struct {
+	*Broken
+	Folder  string // its path; "" if the run was not repeated
+	Differs string // how the repeated run differed from the campaign's; "" if it did not
+	Err     error  // why the run could not be repeated
+}
+
+// mostKept bounds the run folders that one campaign writes.
+const mostKept = 12
+
+// Keep repeats the shortest run of each of the largest groups with a run folder, and compares the
+// hashes. runs.Out is o.Dir. When ctx ends, the remaining groups get no folder.
+func Keep(ctx context.Context, o Options, t *Tally, runs child.Runner) []Kept {
+	var out []Kept
+	for i, g := range t.Broken() {
+		k := Kept{Broken: g}
+		if i < mostKept && g.Checker != Simulation && ctx.Err() == nil {
+			k.Err = k.repeat(ctx, o, runs)
+		}
+		out = append(out, k)
+	}
+	return out
+}
+
+func (k *Kept) repeat(ctx context.Context, o Options, runs child.Runner) error {
+	folder, err := seedFolder(ctx, o, k.Seed, runs)
+	if err != nil {
+		return err
+	}
+	k.Folder = folder.Path()
+	run, err := folder.Run()
+	if err == nil && run.SimHash != k.Hash && k.Hash != 0 {
+		k.Differs = fmt.Sprintf("seed %d, run again, was another run: %016x, in the campaign %016x", k.Seed, run.SimHash, k.Hash)
+	}
+	return err
+}
+
+// SeedFile is where the campaign in dir has a seed's scenario, for the command that repeats it.
+func SeedFile(dir string, seed uint64) string {
+	return filepath.Join(dir, fmt.Sprintf("seed-%d.yaml", seed))
+}
+
+// seedFolder finds the folder of a seed's run, or repeats the run to get one.
+func seedFolder(ctx context.Context, o Options, seed uint64, runs child.Runner) (*results.Folder, error) {
+	plan, err := Job{Seed: seed, Scenario: o.Scenario}.Plan()
+	if err != nil {
+		return nil, err
+	}
+	if folder, err := findSeed(o, seed, plan); folder != nil || err != nil {
+		return folder, err
+	}
+	file := SeedFile(o.Dir, seed)
+	if err := os.WriteFile(file, plan.YAML(), 0o644); err != nil {
+		return nil, fmt.Errorf("writing the scenario of seed %d: %w", seed, err)
+	}
+	_, folder, err := runs.Run(ctx, again.Run(nil, []string{file}, run.Simulated, seed, o.Bugs), child.Grace, io.Discard)
+	return folder, err
+}
+
+// findSeed looks for a complete run of the same seed, scenario and bugs; nil if there is none.
+func findSeed(o Options, seed uint64, plan *scenario.Scenario) (*results.Folder, error) {
+	entries, err := results.List(o.Dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, x := range entries {
+		if x.Driver != run.Simulated || x.Seed != seed || !slices.Equal(x.Bugs, o.Bugs) || x.Problem != "" {
+			continue
+		}
+		if run, err := x.Folder.Run(); err == nil && run.ScenarioYAML == string(plan.YAML()) && again.Whole(run) && run.Interrupted == "" {
+			return x.Folder, nil
+		}
+	}
+	return nil, nil
+}

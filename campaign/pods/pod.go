@@ -1,0 +1,81 @@
+package pods
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io"
+	"sync"
+	"time"
+
+	"soak/campaign"
+	"soak/campaign/child"
+	"soak/campaign/jobs"
+	"soak/chaos/sim"
+	"soak/checkers"
+	"soak/internal/version"
+	"soak/results"
+)
+
+// The kinds of work.
+const (
+	campaignKind = "campaign"
+	gateKind     = "gate"
+)
+
+// Command is the hidden command of soak that pods run. Without an argument it calls Serve, and with
+// one Hand.
+const Command = jobs.Command
+
+// Serve does a pod's work, writes its results to log, and returns the pod's exit code.
+func Serve(ctx context.Context, getenv func(string) string, log io.Writer, pool func(workers int) *campaign.Pool, runs child.Runner) int {
+	t := tools{pool: pool, run: func(words []string, progress io.Writer) (*results.Folder, error) {
+		_, folder, err := runs.Run(ctx, words, child.Grace, progress)
+		return folder, err
+	}}
+	return jobs.Serve(ctx, getenv, log, build(), func(p *jobs.Pod) (jobs.Outcome, error) { return doUnit(ctx, p, t) })
+}
+
+// Hand answers kubectl exec, by which a session fetches a run that is too large for a pod's log.
+func Hand(word string, getenv func(string) string, out io.Writer) error {
+	return jobs.Hand(word, getenv, out)
+}
+
+// tools make the runs of a pod.
+type tools struct {
+	pool func(workers int) *campaign.Pool
+	run  func(words []string, progress io.Writer) (*results.Folder, error)
+}
+
+// doUnit writes files into the working directory.
+func doUnit(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
+	switch p.Kind {
+	case campaignKind:
+		return doSeeds(ctx, p, t)
+	case gateKind:
+		return doRun(ctx, p, t)
+	}
+	return "", fmt.Errorf("unknown kind of work %q", p.Kind)
+}
+
+// build is this program's. Its first call simulates a run, so nothing else in the process may use
+// randomness meanwhile (see sim.Run).
+var build = sync.OnceValue(func() jobs.Build {
+	info := version.Get()
+	return jobs.Build{Version: info.Version, Commit: info.Commit, Probe: probe()}
+})
+
+// probe tells builds apart whose commit says too little: `go run` stamps none, and a checkout may
+// have changes. It covers the checkers' list, what seeds draw, and one short run with its verdict.
+func probe() string {
+	const drawn, length = 20, 10 * time.Second
+	sum := sha256.New()
+	for seed := range uint64(drawn) {
+		sum.Write(sim.Draw(seed, sim.SwarmOptions{}).YAML())
+	}
+	short := sim.Draw(1, sim.SwarmOptions{Length: length, Nodes: 3})
+	_ = json.NewEncoder(sum).Encode(checkers.List()) // a hash takes all, and these are plain data
+	_ = json.NewEncoder(sum).Encode(campaign.Simulate(campaign.Job{Seed: 1, Scenario: string(short.YAML())}))
+	return fmt.Sprintf("%x", sum.Sum(nil)[:8])
+}

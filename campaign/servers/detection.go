@@ -1,0 +1,93 @@
+package servers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"soak/campaign"
+	"soak/campaign/child"
+	"soak/internal/exitcode"
+	"soak/results"
+	"soak/results/again"
+)
+
+// Detection says how Detect makes its runs.
+type Detection struct {
+	Scenario string // the name or file of DetectionOptions.Scenario
+	Driver   string
+	KeepAll  bool                             // or the folders of runs that found their bug are removed
+	Note     func(format string, args ...any) // for what a person should know
+}
+
+// Detect is campaign.Detect on real clusters of the reference broker. It sets o.Doer and o.Width:
+// two runs at a time would disturb each other.
+func Detect(ctx context.Context, runs child.Runner, d Detection, o campaign.DetectionOptions) (*campaign.Detection, error) {
+	// A run bounds each of its phases. This is for one that hangs.
+	limit := 3*o.Scenario.Expected() + 5*time.Minute
+	o.Doer, o.Width = &bugRuns{Detection: d, ctx: ctx, child: runs, limit: limit}, 1
+	progress := o.Progress
+	o.Progress = func(p campaign.Progress) {
+		if progress != nil {
+			progress(p)
+		}
+		if p.Run.Result != campaign.ResultFound || d.KeepAll {
+			return
+		}
+		folder, err := results.Open(runs.Out, p.Run.Folder)
+		if err == nil {
+			err = results.Remove(folder)
+		}
+		if err != nil {
+			d.Note("%v", err)
+		}
+	}
+	return campaign.Detect(o)
+}
+
+// bugRuns does the jobs of a detection.
+type bugRuns struct {
+	Detection
+	ctx   context.Context
+	child child.Runner
+	limit time.Duration // for one run
+	mute  int           // runs without a verdict since the last one with one
+}
+
+// mostMute is how many runs in a row may end without a verdict before the rest is given up.
+const mostMute = 2
+
+// Do does one run. An error says that it was cut short, or that runs do not work here.
+func (r *bugRuns) Do(j campaign.Job) (*campaign.Answer, error) {
+	words := again.Run(nil, []string{r.Scenario}, r.Driver, j.Seed, j.Bugs)
+	if len(j.Bugs) > 0 {
+		words = append(words, "--fail-fast")
+	}
+	ctx, cancel := context.WithTimeout(r.ctx, r.limit)
+	defer cancel()
+	last, folder, err := r.child.Run(ctx, words, child.Grace, io.Discard)
+	switch {
+	case r.ctx.Err() != nil && last.Exit != exitcode.Violated:
+		return nil, errors.New("the run was interrupted")
+	case ctx.Err() != nil && last.Exit != exitcode.Violated:
+		err = fmt.Errorf("the run was ended after %s", r.limit)
+	}
+	if err != nil {
+		if r.mute++; r.mute >= mostMute {
+			return nil, err
+		}
+		r.Note("%v", err)
+		failed := campaign.Failure{Class: campaign.Class{Checker: campaign.Harness, Kind: "no-verdict"}, Sentence: err.Error()}
+		return &campaign.Answer{Seed: j.Seed, Folder: last.Folder, Failures: []campaign.Failure{failed}}, nil
+	}
+	r.mute = 0
+	run, err := folder.Run()
+	if err != nil {
+		return nil, err
+	}
+	a := campaign.Judged(run, last.Report)
+	a.Folder = last.Folder
+	return a, nil
+}

@@ -1,0 +1,184 @@
+package servers
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"soak/campaign"
+	"soak/campaign/child"
+	"soak/campaign/internal/journal"
+	"soak/campaign/swarm"
+	"soak/chaos"
+	"soak/chaos/scenario"
+	"soak/internal/version"
+	"soak/results/again"
+	"soak/run/launch"
+)
+
+// Request is what a campaign is asked to run.
+type Request struct {
+	launch.Request
+	Scenario string // its name or file; "": each seed draws its own
+
+	Getenv func(string) string
+	Say    func(format string, args ...any) // for progress
+	Note   func(format string, args ...any) // for what a person should know
+}
+
+// Campaign is a checked Request.
+type Campaign struct {
+	request Request // with the chosen driver and image
+	source  launch.Source
+	header  journal.Header
+	server  swarm.Server
+
+	named    *scenario.Scenario // nil: each seed draws its own for server
+	expected time.Duration      // of named, on this server
+}
+
+// Prepare checks all that can be checked without a cluster.
+func Prepare(ctx context.Context, r Request) (*Campaign, error) {
+	c := &Campaign{request: r, source: launch.Named(r.Scenario)}
+	first := c.source
+	if r.Scenario == "" {
+		c.source, c.server.Asked, c.request.Shape.Duration = swarm.Survey, r.Shape, 0
+		first = func(d scenario.Defaults) (*scenario.Scenario, error) {
+			c.server.Defaults = d
+			return swarm.Probe(d)
+		}
+	}
+	setup, loaded, err := c.place(ctx, first, r.Say)
+	if err != nil {
+		return nil, err
+	}
+	c.request.Driver, c.request.Image = setup.Driver, setup.Image
+	o := setup.Options(0)
+	c.server.Profile, c.server.Kinds = *o.Server, setup.Scenario.FaultKinds()
+	c.server.Asked.SessionTimeout, c.server.ReplicaLag = loaded.SessionTimeout, time.Duration(o.Called.ReplicaLag)
+	if r.Scenario != "" {
+		c.named, c.expected = loaded, o.Plan.Expected()
+	}
+	r.Say("campaign of the profile %s on %s (%s)", o.Server.Name, setup.Driver, setup.Why)
+	if c.header, err = c.identify(ctx); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// Profile is that of the server.
+func (c *Campaign) Profile() chaos.Profile { return c.server.Profile }
+
+// ScenarioName is "" where each seed draws its own.
+func (c *Campaign) ScenarioName() string {
+	if c.named == nil {
+		return ""
+	}
+	return c.named.Name
+}
+
+// Run makes the runs that the journal in runs.Out lacks, until ctx ends, and sums up all within the
+// range of seeds. With an error it returns what was done until then, or nil if the journal could
+// not be opened.
+func (c *Campaign) Run(ctx context.Context, runs child.Runner, o Options) (*Ending, error) {
+	p := &profileRuns{Campaign: c, ctx: ctx, child: runs}
+	progress := o.Progress
+	o.Progress = func(t *Tally, last *Result) {
+		p.release = t.Release
+		progress(t, last)
+	}
+	return runSeeds(schedule{Options: o, dir: runs.Out, header: c.header, runner: p, now: time.Now, stopped: p.stopped})
+}
+
+// Reproduce is the command that repeats a group's first run, with the settings as its folder has
+// kept them. dir is the campaign's folder.
+func (c *Campaign) Reproduce(program []string, dir string, g *Group) []string {
+	r := c.request.Request
+	if r.Config != "" && g.Folder != "" {
+		r.Config = filepath.Join(dir, g.Folder, again.Settings)
+	}
+	return command(program, campaign.SeedFile(dir, g.Seed), g.Seed, r)
+}
+
+func command(program []string, file string, seed uint64, r launch.Request) []string {
+	return append(again.Run(program, []string{file}, r.Driver, seed, nil), serverFlags(r)...)
+}
+
+// serverFlags are the flags of `soak run` that say what a scenario's file does not.
+func serverFlags(r launch.Request) []string {
+	words := []string{"--profile", r.Profile}
+	for _, values := range []struct {
+		flag string
+		of   map[string]string
+	}{{"--set", r.Set}, {"--to", r.To}} {
+		for _, name := range slices.Sorted(maps.Keys(values.of)) {
+			words = append(words, values.flag, name+"="+values.of[name])
+		}
+	}
+	if r.Back {
+		words = append(words, "--back")
+	}
+	if r.Image != "" {
+		words = append(words, "--image", r.Image)
+	}
+	if r.Config != "" {
+		words = append(words, "--config", r.Config)
+	}
+	if r.Shape.SessionTimeout > 0 { // or the session of --config would count more
+		words = append(words, "--session-timeout", r.Shape.SessionTimeout.String())
+	}
+	return words
+}
+
+// place also returns the scenario as it was before it was adapted: each run adapts it again.
+func (c *Campaign) place(ctx context.Context, source launch.Source, say func(string, ...any)) (setup *launch.Setup, loaded *scenario.Scenario, err error) {
+	if setup, err = c.request.Load(source); err != nil {
+		return nil, nil, err
+	}
+	loaded, setup.Getenv, setup.Logf = setup.Scenario, c.request.Getenv, say
+	return setup, loaded, setup.Place(ctx)
+}
+
+func silent(string, ...any) {}
+
+// identify reads the server's files, the settings and the scenario as they are now.
+func (c *Campaign) identify(ctx context.Context) (h journal.Header, err error) {
+	setup, loaded, err := c.place(ctx, c.source, silent)
+	if err != nil {
+		return h, err
+	}
+	sums, err := setup.Digests(ctx)
+	info := version.Get()
+	h = journal.Header{
+		Version: info.Version, Commit: info.Commit, Scenario: journal.Drawn, Profile: setup.Options(0).Server.Name, Driver: setup.Driver,
+		ProfileSum: sums.Profile, ReleaseSum: sums.Release, SettingsSum: sums.Settings, Flags: shapingFlags(setup),
+	}
+	if c.named != nil {
+		h.Scenario = string(loaded.YAML())
+	} else if d := c.server.Asked.Duration; d > 0 {
+		h.Flags["duration"] = d.String()
+	}
+	return h, err
+}
+
+// shapingFlags are the flags that change what is run, and that no digest covers.
+func shapingFlags(s *launch.Setup) map[string]string {
+	flags := map[string]string{}
+	add := func(name string, given bool, value string) {
+		if given {
+			flags[name] = value
+		}
+	}
+	called := s.Options(0).Called // its paths are absolute
+	add("set", len(called.Set) > 0, scenario.SettingWords(called.Set))
+	add("to", len(called.To) > 0, scenario.SettingWords(called.To))
+	add("back", s.Back, "true")
+	add("client", s.Shape.Client != "", string(s.Shape.Client))
+	add("client-protocol", s.Shape.ClientProtocol != "", s.Shape.ClientProtocol)
+	add("nodes", s.Shape.Nodes > 0, fmt.Sprint(s.Shape.Nodes))
+	add("session-timeout", s.Shape.SessionTimeout > 0, s.Shape.SessionTimeout.String())
+	return flags
+}

@@ -1,0 +1,259 @@
+package servers
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/campaign"
+	"soak/campaign/child"
+	"soak/campaign/internal/journal"
+	"soak/campaign/swarm"
+	"soak/chaos/owner"
+	"soak/chaos/scenario"
+	"soak/checkers"
+	"soak/history"
+	"soak/internal/exitcode"
+	"soak/internal/hinted"
+	"soak/results"
+	"soak/results/again"
+	"soak/results/words"
+)
+
+// profileRuns makes the runs of one call of Campaign.Run, and looks after their folders.
+type profileRuns struct {
+	*Campaign
+	ctx     context.Context
+	child   child.Runner
+	release string // that earlier runs had; "": unknown
+}
+
+func (p *profileRuns) stopped() bool { return p.ctx.Err() != nil }
+
+// Plan implements runner.
+func (p *profileRuns) Plan(seed uint64, offers swarm.Offers) (*scenario.Scenario, time.Duration, error) {
+	if p.named != nil {
+		return p.named, p.expected, nil
+	}
+	p.server.Offers = offers
+	s := swarm.Draw(seed, p.server)
+	return s, s.Expected(), nil
+}
+
+// surveySeed is the seed of the survey's run.
+const surveySeed = 0
+
+// Survey implements runner.
+func (p *profileRuns) Survey() (none survey, err error) {
+	p.request.Say("starting the server once, to see what it offers")
+	_, s, err := p.place(p.ctx, swarm.Survey, silent)
+	if err != nil {
+		return none, err
+	}
+	file := filepath.Join(p.child.Out, "survey.yaml")
+	report, folder, err := p.runFile(p.ctx, file, surveySeed, s, s.Expected())
+	if err != nil && p.stopped() {
+		return none, errStopped
+	}
+	if err != nil {
+		return none, err
+	}
+	run, err := folder.Run()
+	switch {
+	case p.stopped():
+		err = errStopped
+	case err == nil && !again.Whole(run):
+		return none, exitcode.Wrap(exitcode.Harness, "starting the server", errors.New(cmp.Or(report.HarnessError, report.Sentence)), "the nodes' logs are in "+folder.Logs())
+	}
+	p.remove(file, nil)
+	if err != nil {
+		return none, err
+	}
+	found := survey{Release: run.Server.Version, Offers: swarm.OffersOf(run)}
+	if report.Outcome == checkers.Violated {
+		found.Violated = folder.Name()
+	}
+	p.request.Say("%s has %s", run.Server.Name(), found.Offers)
+	p.release = found.Release
+	return found, nil
+}
+
+// Run implements runner.
+func (p *profileRuns) Run(j job) (none Result, err error) {
+	now, err := p.identify(p.ctx)
+	if p.stopped() {
+		return none, errStopped
+	}
+	if err = cmp.Or(err, p.header.Admit(p.child.Out, now)); err != nil {
+		return none, err
+	}
+	if report, folder := p.uncounted(j); report != nil {
+		p.request.Say("seed %d was violated in a run that an interruption kept from the journal", j.Seed)
+		return p.result(report, folder)
+	}
+	p.request.Say("%s", jobWords(j))
+	ctx, cancel := context.WithTimeout(p.ctx, cmp.Or(j.Within, math.MaxInt64))
+	defer cancel()
+	report, folder, err := p.runFile(ctx, p.seedFile(j.Seed), j.Seed, j.Scenario, j.Needs)
+	// A server that does not start again makes its run late, so this is no rare way to end.
+	if report == nil {
+		if report, folder := p.uncounted(j); report != nil {
+			return p.result(report, folder)
+		}
+	}
+	switch refused, _ := errors.AsType[*exitcode.Error](err); {
+	case ctx.Err() != nil && (report == nil || report.Outcome == checkers.Inconclusive):
+		if !p.stopped() {
+			p.request.Note("the run of seed %d was interrupted, as --time is over; the same command makes it again", j.Seed)
+		}
+		return none, errStopped
+	case refused != nil && refused.Code == exitcode.Usage: // the next ones would fail in the same way
+		return none, err
+	case err != nil:
+		r := unjudgedResult(j.Seed, err)
+		r.Folder = p.unjudged(j)
+		return r, nil
+	}
+	return p.result(report, folder)
+}
+
+// jobWords say what a run is about to do.
+func jobWords(j job) string {
+	about := "about " + j.Needs.Round(time.Second).String()
+	if j.Repeat > 0 {
+		return fmt.Sprintf("seed %d again, %s", j.Seed, about)
+	}
+	s := j.Scenario
+	nodes := words.Plural(int64(s.Nodes), "node")
+	if s.Controllers > 0 {
+		nodes = words.Plural(int64(s.Nodes), "broker") + " and " + words.Plural(int64(s.Controllers), "controller")
+	}
+	var load []string
+	for _, w := range s.Workloads.Active() {
+		load = append(load, w.Name)
+	}
+	return fmt.Sprintf("seed %d, %s: %s; %s; %s", j.Seed, about, nodes, strings.Join(load, ", "), cmp.Or(strings.Join(s.FaultKinds(), ", "), "no faults"))
+}
+
+// unjudged names the folder of a run that gave no verdict: only its logs can say why.
+func (p *profileRuns) unjudged(j job) (newest string) {
+	entries, _ := results.List(p.child.Out) // Tidy reports a folder that cannot be listed
+	for _, x := range entries {
+		if run, err := x.Folder.Run(); err == nil && child.MadeFrom(run, p.seedFile(j.Seed)) && !slices.Contains(j.Kept, x.Folder.Name()) {
+			newest = max(newest, x.Folder.Name())
+		}
+	}
+	return newest
+}
+
+// uncounted finds a violated run of a job's seed that the journal lacks. Another run may well hold.
+// It judges runs that were killed before their verdict, unless the user is waiting for the end.
+func (p *profileRuns) uncounted(j job) (*checkers.Report, *results.Folder) {
+	entries, _ := results.List(p.child.Out) // Tidy reports a folder that cannot be listed
+	for _, x := range entries {
+		run, err := x.Folder.Run()
+		if err != nil || !child.MadeFrom(run, p.seedFile(j.Seed)) || slices.Contains(j.Kept, x.Folder.Name()) {
+			continue
+		}
+		report, _ := x.Folder.Report()
+		if report == nil && !p.stopped() && !owner.Alive(run.ID) {
+			report = p.judgeKilled(x.Folder)
+		}
+		if report != nil && report.Outcome == checkers.Violated {
+			return report, x.Folder
+		}
+	}
+	return nil, nil
+}
+
+// judgeKilled returns nil if the folder cannot be judged.
+func (p *profileRuns) judgeKilled(f *results.Folder) *checkers.Report {
+	if judged, _ := results.Judge(f); judged != nil {
+		return judged.Report
+	}
+	return nil
+}
+
+func (p *profileRuns) result(report *checkers.Report, folder *results.Folder) (none Result, err error) {
+	run, err := folder.Run()
+	if err != nil {
+		return none, err
+	}
+	var faults []history.Fault
+	if _, err := history.ReadFolder(folder.Path(), history.Handler{Fault: func(f *history.Fault) error {
+		faults = append(faults, *f)
+		return nil
+	}}); err != nil {
+		return none, err
+	}
+	r := judgedResult(run, report, faults)
+	r.Folder = folder.Name()
+	// A profile need not name its server's files, so the digest may have missed a new release.
+	if len(p.request.To) == 0 && r.Release != "" && p.release != "" && r.Release != p.release {
+		return none, journal.Refuse(p.child.Out, fmt.Sprintf("ran the release %s, and this is %s", p.release, r.Release))
+	}
+	return r, nil
+}
+
+// runFile runs a scenario from a file of the campaign's folder.
+func (p *profileRuns) runFile(ctx context.Context, file string, seed uint64, s *scenario.Scenario, needs time.Duration) (*checkers.Report, *results.Folder, error) {
+	text := fmt.Appendf(nil, "# Written by soak campaign, which removes it unless its run fails.\n%s", s.YAML())
+	if old, err := os.ReadFile(file); err == nil && (sameFile(file, p.request.Scenario) || len(old) > 0 && !bytes.Equal(old, text)) {
+		return nil, nil, hinted.New("the campaign would overwrite "+file, "move that file, or choose another folder with --out DIR")
+	}
+	if err := os.WriteFile(file, text, 0o644); err != nil {
+		return nil, nil, fmt.Errorf("writing the scenario of seed %d: %w", seed, err)
+	}
+	// A run bounds each of its phases. This is for one that hangs.
+	ctx, cancel := context.WithTimeout(ctx, 3*needs+10*time.Minute)
+	defer cancel()
+	last, folder, err := p.child.Run(ctx, command(nil, file, seed, p.request.Request), child.Grace, io.Discard)
+	if err != nil {
+		return nil, nil, err
+	}
+	return last.Report, folder, nil
+}
+
+func sameFile(a, b string) bool {
+	x, errA := os.Stat(a)
+	y, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(x, y)
+}
+
+func (p *profileRuns) seedFile(seed uint64) string { return campaign.SeedFile(p.child.Out, seed) }
+
+// Tidy implements runner.
+func (p *profileRuns) Tidy(seed uint64, keep []string) { p.remove(p.seedFile(seed), keep) }
+
+// remove takes away the runs that the campaign made from a file, also those that an interruption
+// left, and the file with the last of them. Evidence of a violation always stays.
+func (p *profileRuns) remove(file string, keep []string) {
+	entries, err := results.List(p.child.Out)
+	stays := len(keep) > 0
+	for _, x := range entries {
+		run, unread := x.Folder.Run()
+		if unread != nil || !child.MadeFrom(run, file) || slices.Contains(keep, x.Folder.Name()) {
+			continue
+		}
+		if x.Verdict == checkers.Violated.String() {
+			stays = true
+			continue
+		}
+		err = errors.Join(err, results.Remove(x.Folder))
+	}
+	if !stays {
+		err = errors.Join(err, os.Remove(file))
+	}
+	if err != nil {
+		p.request.Note("%v", err)
+	}
+}
