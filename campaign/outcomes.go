@@ -56,12 +56,13 @@ func (o Outcomes) String() string {
 	if o.Holds == 1 {
 		hold = "holds"
 	}
-	text := fmt.Sprintf("%d %s, %d violated, %d inconclusive", o.Holds, hold, o.Violated, o.Inconclusive)
+	n := func(seeds int) string { return words.Count(int64(seeds)) }
+	text := fmt.Sprintf("%s %s, %s violated, %s inconclusive", n(o.Holds), hold, n(o.Violated), n(o.Inconclusive))
 	if o.LeftOut > 0 {
-		text += fmt.Sprintf("; %d left out faults of the scenario", o.LeftOut)
+		text += fmt.Sprintf("; %s left out faults of the scenario", n(o.LeftOut))
 	}
 	if o.Excused > 0 {
-		text += fmt.Sprintf("; %d had anomalies excused", o.Excused)
+		text += fmt.Sprintf("; %s had anomalies excused", n(o.Excused))
 	}
 	return text
 }

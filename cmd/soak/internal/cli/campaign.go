@@ -1,10 +1,8 @@
 package cli
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,7 +17,6 @@ import (
 	"soak/cmd/soak/internal/metrics"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/hinted"
 	"soak/internal/shell"
 	"soak/internal/version"
 	"soak/results/again"
@@ -136,7 +133,7 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 	}
 	e.stop.counting(func() int { return t.Failed })
 	if err = errors.Join(err, pool.Close()); err != nil {
-		err = harness("the campaign stopped early", err, cmp.Or(hinted.Hint(err), "what was done is in "+filepath.Join(f.Dir, campaign.JournalFile)+"; the same command continues"))
+		err = harness("the campaign stopped early", err, resumeHint(f.Dir, err))
 	}
 	kept := campaign.Keep(e.stop.ctx, f.Options, t, e.childRuns(f.Dir))
 	e.campaignEnd(f, t, kept, took, e.stop.asked())
@@ -197,8 +194,8 @@ func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []campaign.K
 	case t.Outcomes().Holds == 0: // the exit code is 0 all the same
 		head = "NO VIOLATION"
 	}
-	e.printLine("%s  %s: %s; %s simulated in %s, %d faults, %s failed in %s, %d simulated twice",
-		head, show.Plural(int64(t.Seeds), "seed"), t.Outcomes(), long(t.Virtual), took.Round(time.Second), t.Faults, show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(kept)), "group"), t.Rechecked)
+	e.printLine("%s  %s: %s; %s simulated in %s, %s, %s simulated twice",
+		head, show.Plural(int64(t.Seeds), "seed"), t.Outcomes(), long(t.Virtual), took.Round(time.Second), findings(t.Faults, t.Failed, len(kept)), thousands(t.Rechecked))
 	e.campaignReasons(t.Shortfalls())
 	e.campaignExcuses(t.Outcomes())
 	if s := t.Snapshots; len(s) > 0 {
@@ -227,26 +224,11 @@ func (e *env) campaignReasons(reasons []*campaign.Shortfall) {
 			others += r.Seeds
 			continue
 		}
-		e.printLine("  %d inconclusive, as seed %d: %s: %s", r.Seeds, r.Seed, r.Checker, r.What)
+		e.printLine("  %s inconclusive, as seed %d: %s: %s", thousands(r.Seeds), r.Seed, r.Checker, r.What)
 	}
 	if others > 0 {
-		e.printLine("  %d inconclusive for rarer reasons, which --json lists", others)
+		e.printLine("  %s inconclusive for rarer reasons, which --json lists", thousands(others))
 	}
-}
-
-func (e *env) campaignExcuses(o campaign.Outcomes) {
-	if o.Excused > 0 {
-		e.printLine("seeds by excuse: %s", byChecker(o.ByExcuse))
-	}
-}
-
-// byChecker lists counts: "progress 2, recovery 1".
-func byChecker[K ~string](counts map[K]int) string {
-	var parts []string
-	for _, c := range slices.Sorted(maps.Keys(counts)) {
-		parts = append(parts, fmt.Sprintf("%s %d", c, counts[c]))
-	}
-	return strings.Join(parts, ", ")
 }
 
 func (e *env) campaignFailure(f *campaignFlags, k campaign.Kept) {
@@ -255,14 +237,9 @@ func (e *env) campaignFailure(f *campaignFlags, k campaign.Kept) {
 		at = fmt.Sprintf(", %s after the start", show.Seconds(time.Duration(k.At)))
 	}
 	e.print("\n%s broke first in %s\n", k.Checker, show.Plural(int64(k.Count), "seed"))
-	if len(k.Also) > 0 {
-		e.printLine("  seeds that also broke: %s", byChecker(k.Also))
-	}
+	e.alsoBroke(k.Also)
 	e.printLine("  shortest: seed %d, %s%s: %s", k.Seed, show.Plural(int64(k.Faults), "fault"), at, k.Signature())
-	e.printLine("  %s", k.Sentence)
-	if k.Sequel != "" {
-		e.printLine("  then %s", k.Sequel)
-	}
+	e.failureWords(k.Failure)
 	line := shell.Command(again.Run(e.program(), []string{campaign.SeedFile(f.Dir, k.Seed)}, run.Simulated, k.Seed, f.Bugs)...)
 	switch {
 	case k.Err != nil:

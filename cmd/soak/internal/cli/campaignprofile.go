@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"path/filepath"
 	"strings"
 	"time"
@@ -9,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/campaign"
 	"soak/campaign/servers"
 	"soak/chaos/profiles"
 	"soak/cmd/soak/internal/metrics"
@@ -122,9 +120,8 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	summary := profileSummary{env: e, campaign: c, Ending: end, took: time.Since(began), early: e.stop.asked() || err != nil}
 	summary.print()
 	if err != nil {
-		failed, _, hint := explain(err)
-		hint = cmp.Or(hint, "what was done is in "+filepath.Join(e.out, campaign.JournalFile)+"; the same command continues")
-		code = stronger(code, e.fail(exitcode.Wrap(failed, "the campaign stopped early", err, hint)))
+		failed, _, _ := explain(err)
+		code = stronger(code, e.fail(exitcode.Wrap(failed, "the campaign stopped early", err, resumeHint(e.out, err))))
 	}
 	return code, nil
 }

@@ -13,8 +13,6 @@ import (
 	"soak/internal/shell"
 )
 
-func count(n int, word string) string { return show.Plural(int64(n), word) }
-
 // profileProgress prints a line for a run, or says what the journal held.
 func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uint64, took time.Duration) {
 	if last == nil {
@@ -34,8 +32,8 @@ func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uin
 	if wanted > 0 {
 		seeds = fmt.Sprintf("%d of %d seeds", t.Seeds, wanted)
 	}
-	e.say("%s  seed %d: %s%s; %s, %d faults, %s failed in %s",
-		took.Round(time.Second), last.Seed, last.Outcome, why, seeds, t.AllFaults(), count(t.Failed, "seed"), count(len(t.Groups), "group"))
+	e.say("%s  seed %d: %s%s; %s, %s",
+		took.Round(time.Second), last.Seed, last.Outcome, why, seeds, findings(t.AllFaults(), t.Failed, len(t.Groups)))
 }
 
 // profileSummary is what came of a campaign on a profile.
@@ -77,8 +75,8 @@ func (s profileSummary) print() {
 		e.printJSON(s.object())
 		return
 	}
-	e.printLine("%s  %s on %s: %s; %s in %s, %d faults, %s failed in %s", s.head(), count(s.Seeds, "seed"), s.server(), s.Outcomes(),
-		count(s.AllRuns(), "run"), long(s.Took), s.AllFaults(), count(s.Failed, "seed"), count(len(s.Groups), "group"))
+	e.printLine("%s  %s on %s: %s; %s in %s, %s", s.head(), count(s.Seeds, "seed"), s.server(), s.Outcomes(),
+		count(s.AllRuns(), "run"), long(s.Took), findings(s.AllFaults(), s.Failed, len(s.Groups)))
 	if s.AllRuns() > 0 {
 		e.printLine("runs: %s", byChecker(s.outcomes()))
 	}
@@ -131,18 +129,13 @@ func (s profileSummary) printGroup(g *servers.Group) {
 	if len(g.Seeds) > 1 {
 		e.printLine("  seeds by place: %s", byChecker(g.Places))
 	}
-	if len(g.Also) > 0 {
-		e.printLine("  seeds that also broke: %s", byChecker(g.Also))
-	}
+	e.alsoBroke(g.Also)
 	often := fmt.Sprintf("showed in %d of %s", g.Shown, count(g.Runs, "run"))
 	if g.Unjudged > 0 {
 		often += fmt.Sprintf(", %d without a verdict", g.Unjudged)
 	}
 	e.printLine("  seed %d %s: %s", g.Seed, often, g.Signature())
-	e.printLine("  %s", g.Sentence)
-	if g.Sequel != "" {
-		e.printLine("  then %s", g.Sequel)
-	}
+	e.failureWords(g.Failure)
 	e.print("  explain: %s\n", shell.Command(append(e.program(), "explain", s.folder(g.Folder))...))
 	e.print("  reproduce: %s\n", shell.Command(s.campaign.Reproduce(s.env.program(), s.env.out, g)...))
 }
