@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"soak/campaign"
-	"soak/campaign/jobs"
+	"soak/campaign/internal/jobs"
 )
 
 // Seeds of one pod.

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"soak/campaign"
-	"soak/campaign/jobs"
-	"soak/campaign/jobs/jobstest"
+	"soak/campaign/internal/jobs"
+	"soak/campaign/internal/jobs/jobstest"
 )
 
 func TestMain(m *testing.M) {

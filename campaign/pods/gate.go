@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"soak/campaign/jobs"
+	"soak/campaign/internal/jobs"
 	"soak/results"
 	"soak/results/gate"
 )

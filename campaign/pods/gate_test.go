@@ -14,8 +14,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"soak/campaign/jobs"
-	"soak/campaign/jobs/jobstest"
+	"soak/campaign/internal/jobs"
+	"soak/campaign/internal/jobs/jobstest"
 	"soak/checkers"
 	"soak/history"
 	"soak/results"

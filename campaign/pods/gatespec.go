@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"soak/campaign/jobs"
+	"soak/campaign/internal/jobs"
 	"soak/checkers"
 	"soak/results"
 	"soak/results/again"

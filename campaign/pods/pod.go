@@ -11,7 +11,7 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/child"
-	"soak/campaign/jobs"
+	"soak/campaign/internal/jobs"
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/internal/version"

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"soak/campaign/jobs"
+	"soak/campaign/internal/jobs"
 	"soak/internal/kubectl"
 )
 

@@ -1,4 +1,4 @@
-// Package jobstest is a Kubernetes in memory, for the tests of jobs and podwork. It answers
+// Package jobstest is a Kubernetes in memory, for the tests of jobs and pods. It answers
 // kubectl's words, and follows a Job's failure policy. A pod runs to its end within one call of
 // Start.
 package jobstest

@@ -13,7 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"soak/campaign/jobs/jobstest"
+	"soak/campaign/internal/jobs/jobstest"
 	"soak/internal/kubectl"
 )
 
