@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"soak/campaign"
+	"soak/cmd/soak/internal/show"
 	"soak/internal/hinted"
 	"soak/results/words"
 )
