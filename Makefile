@@ -64,6 +64,10 @@ clients: ## Java's client, librdkafka, franz-go, kafka-go and kcat, on Soak's br
 suites: ## the tests of groups and transactions of franz-go and kafka-go themselves, on Soak's broker (a module of its own; needs port 9092)
 	tools/check.sh $@
 
+.PHONY: docs
+docs: ## write the manual's generated tables anew, from the code's tables
+	go test -p 1 -run '^TestManual' $$(git grep -l --untracked '"soak/internal/doctable"' '*_test.go' | sed 's|^|./|; s|/[^/]*$$||' | sort -u) -update
+
 pictures: build ## draw docs/pictures anew, on an idle machine (2 minutes; Linux with chromium)
 	cd e2e/browser && PICTURES=$(abspath docs/pictures) SOAK=$(abspath $(SOAK)) go test -count=1 -run Pictures .
 

@@ -1,21 +1,15 @@
 package measure
 
 import (
-	"fmt"
-	"os"
-	"strings"
 	"testing"
+
+	"soak/internal/doctable"
 )
 
-// People write these names into gate files: each is documented, with its own sentence.
-func TestEveryMeasureIsDocumented(t *testing.T) {
-	text, err := os.ReadFile("../../docs/compare.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+func TestManualListsTheMeasures(t *testing.T) {
+	table := doctable.New("measure", "unit", "better", "what", "sample")
 	for _, d := range List() {
-		if row := fmt.Sprintf("| `%s` | %s | %s | %s |", d.Name, d.Unit, d.Better, d.What); !strings.Contains(string(text), row) {
-			t.Errorf("docs/compare.md lacks the row %s", row)
-		}
+		table.Row(doctable.Code(d.Name), string(d.Unit), d.Better.String(), d.What, d.Sample)
 	}
+	doctable.Check(t, "docs/compare.md", "measures", table.String())
 }
