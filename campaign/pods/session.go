@@ -16,8 +16,8 @@ type Options struct {
 	Parallelism        int    // pods at a time
 	CPU, Memory        string // of each pod, as Kubernetes writes them
 
-	Note     func(format string, args ...any) // for what a person should know
-	Progress func(Status)                     // called after each look at a Job
+	Note     func(format string, args ...any) // for what a person should know; may be nil
+	Progress func(Status)                     // called after each look at a Job; may be nil
 }
 
 // Status is how far a Job is.
@@ -28,6 +28,9 @@ type Status struct {
 }
 
 func (o Options) jobs() jobs.Options {
+	if o.Note == nil {
+		o.Note = func(string, ...any) {}
+	}
 	return jobs.Options{Image: o.Image, Parallelism: o.Parallelism, CPU: o.CPU, Memory: o.Memory, Note: o.Note}
 }
 
@@ -72,6 +75,9 @@ func (o Options) open(ctx context.Context, work jobs.Work) (*Session, error) {
 	}
 	options := o.jobs()
 	options.Progress = func(s jobs.Status) {
+		if o.Progress == nil {
+			return
+		}
 		list := client.Line("get", "pods", "-l", "job-name="+s.Job)
 		o.Progress(Status{Job: s.Job, List: list, Running: s.Running, Waiting: s.Waiting, Done: s.Done, Of: s.Of})
 	}

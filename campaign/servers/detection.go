@@ -19,12 +19,13 @@ type Detection struct {
 	Scenario string // the name or file of DetectionOptions.Scenario
 	Driver   string
 	KeepAll  bool                             // or the folders of runs that found their bug are removed
-	Note     func(format string, args ...any) // for what a person should know
+	Note     func(format string, args ...any) // for what a person should know; may be nil
 }
 
 // Detect is campaign.Detect on real clusters of the reference broker. It sets o.Doer and o.Width:
 // two runs at a time would disturb each other.
 func Detect(ctx context.Context, runs child.Runner, d Detection, o campaign.DetectionOptions) (*campaign.Detection, error) {
+	d.Note = orSilent(d.Note)
 	// A run bounds each of its phases. This is for one that hangs.
 	limit := 3*o.Scenario.Expected() + 5*time.Minute
 	o.Doer, o.Width = &bugRuns{Detection: d, ctx: ctx, child: runs, limit: limit}, 1

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -24,6 +25,7 @@ type Request struct {
 	launch.Request
 	Scenario string // its name or file; "": each seed draws its own
 
+	// Each of these may be nil.
 	Getenv func(string) string
 	Say    func(format string, args ...any) // for progress
 	Note   func(format string, args ...any) // for what a person should know
@@ -42,6 +44,10 @@ type Campaign struct {
 
 // Prepare checks all that can be checked without a cluster.
 func Prepare(ctx context.Context, r Request) (*Campaign, error) {
+	r.Say, r.Note = orSilent(r.Say), orSilent(r.Note)
+	if r.Getenv == nil {
+		r.Getenv = os.Getenv
+	}
 	c := &Campaign{request: r, source: launch.Named(r.Scenario)}
 	first := c.source
 	if r.Scenario == "" {
@@ -88,7 +94,9 @@ func (c *Campaign) Run(ctx context.Context, runs child.Runner, o Options) (*Endi
 	progress := o.Progress
 	o.Progress = func(t *Tally, last *Result) {
 		p.release = t.Release
-		progress(t, last)
+		if progress != nil {
+			progress(t, last)
+		}
 	}
 	return runSeeds(schedule{Options: o, dir: runs.Out, header: c.header, runner: p, now: time.Now, stopped: p.stopped})
 }
@@ -143,6 +151,13 @@ func (c *Campaign) place(ctx context.Context, source launch.Source, say func(str
 }
 
 func silent(string, ...any) {}
+
+func orSilent(say func(string, ...any)) func(string, ...any) {
+	if say == nil {
+		return silent
+	}
+	return say
+}
 
 // identify reads the server's files, the settings and the scenario as they are now.
 func (c *Campaign) identify(ctx context.Context) (h journal.Header, err error) {
