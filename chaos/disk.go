@@ -27,16 +27,3 @@ func (c Config) WatchesSyncs() bool { return c.DiskFaults && c.Profile().losesTa
 
 // losesTails reports whether a power loss is brought about from outside, by cutting logs.
 func (p Profile) losesTails() bool { return p.Silent && p.Disk != nil && len(p.Disk.Logs) > 0 }
-
-// diskProblem says why the server cannot have a fault of its disk, "" if it can or if it is none.
-func (p Profile) diskProblem(k Kind) string {
-	switch {
-	case k.Name == DiskLoss && p.Disk == nil:
-		return "the profile has no section disk, which says what a node may lose"
-	case k.Name == PowerLoss && p.Silent && !p.losesTails():
-		return "the profile does not name the server's logs (disk: logs)"
-	case k.Name != PowerLoss && p.Silent && k.Shimmed:
-		return "only the reference broker has the fault shim that it takes"
-	}
-	return ""
-}

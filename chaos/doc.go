@@ -1,6 +1,7 @@
 // Package chaos names what can be run and what can be done to it: Cluster (a driver's nodes),
-// Profile (a server), Spec (a fault to inject) and the table of all kinds of fault. It also holds
-// what the real drivers share about reading a node's log. It starts nothing itself.
+// Profile (a server), Spec (a fault to inject) and the table of all kinds of fault, each with
+// what it needs of a cluster (Need). It also holds what the real drivers share about reading a
+// node's log. It starts nothing itself.
 //
 // The data's way through a run:
 //

@@ -89,6 +89,7 @@ type Kind struct {
 	Title string
 
 	Class   Class
+	Needs   Need // of a cluster, which decides where the kind can run
 	Links   Links
 	Targets Targets
 	Fields  []Field
@@ -101,20 +102,57 @@ type Kind struct {
 	Release Release
 	// Fate is what becomes of the requests that an Intercepting fault hits.
 	Fate history.Fate
-	// Shimmed faults are made by the node itself: see Config.DiskFaults.
-	Shimmed bool
 	// LosesUnsynced says that records may be lost which a node had not synced to its disk.
 	LosesUnsynced bool
-	// Turn is the kind's place in the order from which the simulator's seeds draw: 0 if the simulator
-	// cannot do it. It stays as it is for good, or a seed would draw another run.
+	// Turn is the kind's place in the order from which the simulator's seeds draw their schedules:
+	// 0 if it has none. It stays as it is for good, or a seed would draw another run.
 	Turn int
+	// HarderOnAll kinds are drawn for all nodes at once, too.
+	HarderOnAll bool
+	// Low and High bound how long such faults of the simulator's seeds last, so that something
+	// meets them.
+	Low, High time.Duration
+
+	// The rest follows from Needs, and the table does not state it.
+
+	// Shimmed faults are made by the reference broker itself: see Config.DiskFaults.
+	Shimmed bool
 	// Simulated kinds are of the simulator alone.
 	Simulated bool
 	// ByHand kinds hit only a user's own clients, so no scenario has them.
 	ByHand bool
-	// Low and High bound how long such faults of the simulator's seeds last, so that something
-	// meets them.
-	Low, High time.Duration
+}
+
+// completed fills in what follows from the needs.
+func completed(table []Kind) []Kind {
+	for i := range table {
+		k := &table[i]
+		k.Shimmed = k.Needs.Any(FaultShim | PowerSwitch)
+		k.Simulated = k.Needs.Any(VirtualTime)
+		k.ByHand = k.Needs.Any(ForeignTap)
+	}
+	return table
+}
+
+// Example is a fault of this kind for a cluster of three nodes, without its times, as the fields of
+// a scenario: "kind: slow-disk, target: n2, factor: 20". The tests of all kinds inject it.
+func (k Kind) Example() string {
+	target := "n2"
+	switch k.Targets {
+	case OnlyAll, UsuallyAll:
+		target = "all"
+	case Pair:
+		target = "n1+n2"
+	case Clients:
+		target = "clients"
+	}
+	text := "kind: " + k.Name + ", target: " + target
+	for _, f := range k.Fields {
+		if f.Example != "" {
+			text += ", " + f.Name + ": " + f.Example
+		}
+	}
+	return text
 }
 
 // Kinds lists all kinds, in the order of help.
@@ -171,7 +209,7 @@ func (k Kind) Lone() bool {
 
 // Away reports whether a fault of this kind separates its targets from everybody else, and does nothing
 // more.
-func (k Kind) Away() bool { return k.Class == Ending || k.Class == Freezing || k.Name == Partition }
+func (k Kind) Away() bool { return k.Class == Ending || k.Class == Freezing || k.Needs.Any(Isolation) }
 
 // TakesClients reports whether a fault of this kind may extend to the links between clients and its
 // targets.

@@ -21,9 +21,24 @@ func TestEveryKindIsDescribed(t *testing.T) {
 			t.Errorf("%s and %s have the same turn", k.Name, other)
 		}
 		turns[k.Turn] = k.Name
-		if k.Simulated && k.Turn == 0 {
-			t.Errorf("no driver can do %s", k.Name)
+		if k.Needs == 0 || k.Simulated && k.Needs.Any(RealNodes) {
+			t.Errorf("%s needs nothing, or what no cluster has", k.Name)
 		}
+		if k.Links&(ToOthers|ToTargets) != 0 != k.Needs.Any(Isolation|PeerLinks) {
+			t.Errorf("%s: the kinds that disturb links between nodes need PeerLinks, and no others", k.Name)
+		}
+	}
+}
+
+func TestAKindIsOfferedWhereAllItsNeedsAre(t *testing.T) {
+	can := Offering(KillSignal|Freezer|DataFolder).Without(Freezer, "").Without(DataFolder, "first").Without(KillSignal, "second")
+	for kind, want := range map[string]string{Pause: "", Kill: "second", DiskLoss: "first"} {
+		if why, known := can[kind]; !known || why != want || can.Has(kind) != (want == "") {
+			t.Errorf("%s: known %t, refused for %q, want %q", kind, known, why, want)
+		}
+	}
+	if _, known := can[RestartAll]; known || can.Has(RestartAll) {
+		t.Error("restart-all is offered with one of its two needs")
 	}
 }
 

@@ -242,20 +242,6 @@ func (p Profile) FillEnv(n NodeView) (map[string]string, error) {
 	return env, nil
 }
 
-// Bears is what can be done to nodes of the server, of all that a driver can do.
-func (p Profile) Bears(can Capabilities) Capabilities {
-	for kind, why := range can {
-		switch k := KindOf(kind); {
-		case why != "":
-		case p.diskProblem(k) != "":
-			can[kind] = p.diskProblem(k)
-		case p.Next == nil && k.Release != SameRelease:
-			can[kind] = "no other release of the server is named"
-		}
-	}
-	return can
-}
-
 // Profile is that of the configured server, or of the reference broker.
 func (c Config) Profile() Profile {
 	if c.Server != nil {

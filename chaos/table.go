@@ -105,7 +105,7 @@ const (
 
 // every makes the field of what is done again and again.
 func every(usual, low, high time.Duration) []Field {
-	return []Field{{Name: "every", Optional: true, Usual: usual, Low: low, High: high}}
+	return []Field{{Name: "every", Example: "300ms", Optional: true, Usual: usual, Low: low, High: high}}
 }
 
 func factor() []Field { return []Field{{Name: "factor", Example: "20"}} }
@@ -135,81 +135,81 @@ const (
 	restart   = 2 * time.Second
 )
 
-var kinds = []Kind{
+var kinds = completed([]Kind{
 	{
-		Name: Kill, Class: Ending, State: "killed", Turn: 1,
+		Name: Kill, Class: Ending, Needs: KillSignal, State: "killed", Turn: 1,
 		What: "SIGKILL; the node is started again on the same data",
 		Why:  "its session expires: others must take over its partitions, and it must come back with all that it acknowledged",
 	}, {
-		Name: Stop, Class: Ending, Asked: true, State: "stopped", Turn: 21,
+		Name: Stop, Class: Ending, Needs: StopSignal, Asked: true, State: "stopped", Turn: 21,
 		What: "SIGTERM; the node shuts down and is started again",
 		Why:  "it shuts down in order: it must hand over its partitions, and nothing may be lost",
 	}, {
-		Name: RestartAll, Class: Ending, State: "restarting", Targets: OnlyAll, Turn: 2,
+		Name: RestartAll, Class: Ending, Needs: KillSignal | OwnNodes, State: "restarting", Targets: OnlyAll, Turn: 2,
 		What: "SIGKILL of all nodes at once; all are started again",
 		Why:  "no node is left: only what the disks hold comes back",
 	}, {
-		Name: Rolling, Class: Cycling, State: "restarting", Targets: UsuallyAll, Turn: 22,
+		Name: Rolling, Class: Cycling, Needs: StopSignal | OwnNodes, State: "restarting", Targets: UsuallyAll, Turn: 22,
 		What:   "each node is stopped and started, one after the other (every: 2s at the earliest)",
 		Why:    "an upgrade: the cluster must serve throughout",
 		Fields: every(restart, 50*time.Millisecond, 2*time.Second),
 	}, {
-		Name: CrashLoop, Class: Cycling, State: "crash loop", Turn: 23,
+		Name: CrashLoop, Class: Cycling, Needs: KillSignal | OwnNodes, State: "crash loop", Turn: 23,
 		What:   "the node is killed and started, again and again (every: 500ms)",
 		Why:    "it dies soon after each start: the others must not suffer from that",
 		Fields: every(restart, 20*time.Millisecond, time.Second),
 	}, {
-		Name: Upgrade, Class: Ending, Asked: true, Release: NextRelease, State: "upgrading", Targets: UsuallyAll,
+		Name: Upgrade, Class: Ending, Needs: StopSignal | RealNodes | OtherRelease, Asked: true, Release: NextRelease, State: "upgrading", Targets: UsuallyAll,
 		What: "each node is stopped, and started with another release of its server on the same data (--to)",
 		Why:  "a new release: the cluster must serve throughout, and the new nodes must understand what the old ones wrote",
 	}, {
-		Name: Downgrade, Class: Ending, Asked: true, Release: FirstRelease, State: "downgrading", Targets: UsuallyAll,
+		Name: Downgrade, Class: Ending, Needs: StopSignal | RealNodes | OtherRelease, Asked: true, Release: FirstRelease, State: "downgrading", Targets: UsuallyAll,
 		What: "the same with the release that the node had at first (--back)",
 		Why:  "the way back: the old nodes must understand what the new ones wrote",
 	}, {
-		Name: Pause, Class: Freezing, State: "paused", Turn: 3,
+		Name: Pause, Class: Freezing, Needs: Freezer, State: "paused", Turn: 3,
 		What: "the node is suspended (SIGSTOP, freezer) and resumed",
 		Why:  "it resumes with outdated state: it must not act on that",
 	}, {
-		Name: Reassign, Title: "reassignment", Class: Moving, State: "replicas moving",
+		Name: Reassign, Title: "reassignment", Class: Moving, Needs: OwnNodes | ReplicaMoves, State: "replicas moving",
 		What:   "a profile's server moves replicas off the node and back, again and again (bytes_per_second: 1000)",
 		Why:    "replicas and leaders change under load: no record may be lost, and every move must complete",
 		Fields: []Field{{Name: "bytes_per_second", Optional: true}, {Name: "override", Optional: true}},
 	},
 
 	{
-		Name: Partition, Title: "network partition", Class: Cutting, State: "cut off", Links: ToOthers, Targets: NotAll, Turn: 4, Low: noticed, High: noticedAtMost,
+		Name: Partition, Title: "network partition", Class: Cutting, Needs: Isolation, State: "cut off", Links: ToOthers, Targets: NotAll, Turn: 4, Low: noticed, High: noticedAtMost,
 		What: "network partition: the node is cut off from the others; with clients: true from clients too",
 		Why:  "it runs on in isolation: the others must go on without it, and it must notice",
 	}, {
-		Name: OneWay, Title: "one-way network partition", Class: Cutting, State: "cut off one way", Links: ToOthers, Turn: 5, Low: noticed, High: noticedAtMost,
+		Name: OneWay, Title: "one-way network partition", Class: Cutting, Needs: LinkCuts | PeerLinks, State: "cut off one way", Links: ToOthers, Turn: 5, Low: noticed, High: noticedAtMost,
 		What:   "network partition in one direction: the node receives nothing (way: in), or nobody receives anything from it (way: out)",
 		Why:    "one direction still works: neither side may take the link for healthy",
 		Fields: []Field{{Name: "way", Example: WayIn}},
 	}, {
-		Name: Bridge, Class: Cutting, State: "one link cut", Links: ToTargets, Targets: Pair, Turn: 6, Low: noticed, High: noticedAtMost,
+		Name: Bridge, Class: Cutting, Needs: LinkCuts | PeerLinks, State: "one link cut", Links: ToTargets, Targets: Pair, Turn: 6, Low: noticed, High: noticedAtMost,
 		What: "two nodes cannot reach each other; all others reach both",
 		Why:  "two nodes disagree about which nodes are up: there must still be one leader",
 	}, {
-		Name: AllApart, Class: Cutting, State: "isolated", Links: ToTargets, Targets: OnlyAll, Turn: 24, Low: noticed, High: noticedAtMost,
+		Name: AllApart, Class: Cutting, Needs: LinkCuts | PeerLinks, State: "isolated", Links: ToTargets, Targets: OnlyAll, Turn: 24, Low: noticed, High: noticedAtMost,
 		What: "no node reaches any other",
 		Why:  "there is no majority: nothing may be acknowledged, and the cluster must recover afterwards",
 	}, {
-		Name: ClientsCut, Title: "network partition (clients only)", Class: Cutting, State: "cut off from clients", Links: ToClients, Turn: 25, Low: noticed, High: noticedAtMost,
+		Name: ClientsCut, Title: "network partition (clients only)", Class: Cutting, Needs: LinkCuts, State: "cut off from clients", Links: ToClients, Turn: 25, Low: noticed, High: noticedAtMost,
 		What: "clients cannot reach the node; all other nodes can",
 		Why:  "the cluster is healthy, but clients cannot reach the node: they must cope with that",
 	}, {
-		Name: Flapping, Title: "flapping network partition", Class: Cutting, State: "cut off repeatedly", Links: ToOthers, Turn: 7, Low: noticed, High: noticedAtMost,
+		Name: Flapping, Title: "flapping network partition", Class: Cutting, Needs: LinkCuts | PeerLinks, State: "cut off repeatedly", Links: ToOthers, Turn: 7, Low: noticed, High: noticedAtMost,
 		What:   "a network partition that comes and goes (every: 300ms)",
 		Why:    "the network partition comes and goes: no partition may stay without a leader",
 		Fields: every(reconnect, 50*time.Millisecond, 2*time.Second),
 	}, {
-		Name: Reset, Class: Resetting, State: "connections reset", Links: ToClients, Turn: 8,
+		Name: Reset, Class: Resetting, Needs: LinkResets, State: "connections reset", Links: ToClients, HarderOnAll: true, Turn: 8,
 		What:   "clients' connections are reset, again and again (every: 100ms)",
 		Why:    "connections break during requests: what is sent again must not be stored twice",
 		Fields: every(reconnect, 20*time.Millisecond, time.Second),
 	}, {
-		Name: Delay, Class: Shaping, State: "slow links", Links: ToOthers | ToTargets, Turn: 26, Low: noticed, High: noticedAtMost,
+		Name: Delay, Class: Shaping, Needs: LinkDelays | PeerLinks, State: "slow links", Links: ToOthers | ToTargets, Turn: 26, Low: noticed, High: noticedAtMost,
 		What:   "the node's links are slow (by: 50ms, jitter: 20ms)",
 		Why:    "messages are late: a slow node must not be taken for a dead one",
 		Fields: []Field{{Name: "by", Example: "50ms", Low: time.Millisecond, High: 300 * time.Millisecond}, {Name: "jitter", Optional: true}},
@@ -223,12 +223,12 @@ var kinds = []Kind{
 			return "", "", ""
 		},
 	}, {
-		Name: Bandwidth, Class: Shaping, State: "limited bandwidth", Links: ToOthers | ToTargets,
+		Name: Bandwidth, Class: Shaping, Needs: LinkRates | PeerLinks, State: "limited bandwidth", Links: ToOthers | ToTargets,
 		What:   "each link of the node has limited bandwidth (bytes_per_second: 20000)",
 		Why:    "followers fall behind: the ISR must show it",
 		Fields: []Field{{Name: "bytes_per_second", Example: "20000"}},
 	}, {
-		Name: Loss, Class: Losing, State: "losing packets", Links: ToOthers | ToTargets, Turn: 27, Low: noticed, High: noticedAtMost,
+		Name: Loss, Class: Losing, Needs: PacketDrops | PeerLinks, State: "losing packets", Links: ToOthers | ToTargets, Turn: 27, Low: noticed, High: noticedAtMost,
 		What:   "a share of the packets to the node is lost (ppm: 100000)",
 		Why:    "packets are sent again and arrive late: no node may be taken for dead too soon",
 		Fields: []Field{{Name: "ppm", Example: "100000", Some: []int{10_000, 50_000, 200_000}}},
@@ -241,47 +241,47 @@ var kinds = []Kind{
 	},
 
 	{
-		Name: PowerLoss, Class: Ending, State: "power lost", Shimmed: true, LosesUnsynced: true, Turn: 9,
+		Name: PowerLoss, Class: Ending, Needs: KillSignal | PowerSwitch, State: "power lost", LosesUnsynced: true, HarderOnAll: true, Turn: 9,
 		What: "power failure: data that was not synced is lost; the nodes are started again",
 		Why:  "data that was not synced is lost: what was acknowledged must survive",
 	}, {
-		Name: DiskLoss, Class: Ending, State: "disk lost",
+		Name: DiskLoss, Class: Ending, Needs: KillSignal | DataFolder, State: "disk lost",
 		What: "SIGKILL; the node is started again with an empty disk, but for what it needs as a raft voter",
 		Why:  "its records are gone: it must not lead before it has copied them again",
 	}, {
-		Name: DiskCrash, Class: Ending, State: "killed while writing", Simulated: true, Turn: 10, Low: called, High: calledAtMost,
+		Name: DiskCrash, Class: Ending, Needs: KillSignal | VirtualTime, State: "killed while writing", HarderOnAll: true, Turn: 10, Low: called, High: calledAtMost,
 		What: "SIGKILL in the middle of a disk operation",
 		Why:  "it dies in the middle of a write: the torn end of the log must be found and truncated",
 	}, {
-		Name: DiskFull, Class: Failing, State: "disk full", Shimmed: true, Turn: 11, Low: called, High: calledAtMost,
+		Name: DiskFull, Class: Failing, Needs: FaultShim, State: "disk full", Turn: 11, Low: called, High: calledAtMost,
 		What: "nothing more can be written; the node must stop",
 		Why:  "nothing more can be written: it must stop, and acknowledge nothing",
 	}, {
-		Name: SlowDisk, Class: Straining, State: "slow disk", Shimmed: true, Turn: 12, Low: noticed, High: noticedAtMost,
+		Name: SlowDisk, Class: Straining, Needs: FaultShim, State: "slow disk", Turn: 12, Low: noticed, High: noticedAtMost,
 		What:   "the disk is slow (factor: 20)",
 		Why:    "it is slow, not dead: the others must wait for it or drop it from the ISR",
 		Fields: factor(),
 	}, {
-		Name: WriteError, Class: Failing, State: "write error", Shimmed: true, Turn: 13, Low: called, High: calledAtMost,
+		Name: WriteError, Class: Failing, Needs: FaultShim, State: "write error", Turn: 13, Low: called, High: calledAtMost,
 		What: "writes fail; the node must stop",
 		Why:  "a write failed: it must stop",
 	}, {
-		Name: SyncError, Class: Failing, State: "fsync error", Shimmed: true, LosesUnsynced: true, Turn: 14, Low: called, High: calledAtMost,
+		Name: SyncError, Class: Failing, Needs: FaultShim, State: "fsync error", LosesUnsynced: true, Turn: 14, Low: called, High: calledAtMost,
 		What: "syncs fail; the node must stop",
 		Why:  "it cannot tell what is durable: it must stop",
 	}, {
-		Name: ReadError, Class: Straining, State: "read error", Shimmed: true, Turn: 15, Low: noticed, High: noticedAtMost,
+		Name: ReadError, Class: Straining, Needs: FaultShim, State: "read error", Turn: 15, Low: noticed, High: noticedAtMost,
 		What: "reads fail",
 		Why:  "a read failed: it must not take the log for empty",
 	}, {
-		Name: BitRot, Class: Rotting, State: "bit rot", Simulated: true, Turn: 16,
+		Name: BitRot, Class: Rotting, Needs: VirtualTime, State: "bit rot", Turn: 16,
 		What:   "a stored bit flips (files: segment, raft, snapshot, node); the node must notice",
 		Why:    "a stored bit has flipped: it must notice before a client gets wrong data",
 		Fields: []Field{{Name: "files", Example: FilesSegment}},
 	},
 
 	{
-		Name: ClockJump, Class: Shifting, State: "clock jumped", Simulated: true, Turn: 17,
+		Name: ClockJump, Class: Shifting, Needs: VirtualTime, State: "clock jumped", Turn: 17,
 		What:   "the node's clock jumps (by: -2s)",
 		Why:    "no guarantee may depend on the clock",
 		Fields: []Field{{Name: "by", Example: "-2s", Low: 100 * time.Millisecond, High: 4 * time.Second, Signs: []int{1, 1, -1}}},
@@ -292,7 +292,7 @@ var kinds = []Kind{
 			return "", "", ""
 		},
 	}, {
-		Name: ClockRate, Class: Shifting, State: "clock skew", Simulated: true, Turn: 18, Low: noticed, High: noticedAtMost,
+		Name: ClockRate, Class: Shifting, Needs: VirtualTime, State: "clock skew", Turn: 18, Low: noticed, High: noticedAtMost,
 		What:   "the node's clock is fast or slow (ppm: 20000)",
 		Why:    "no guarantee may depend on clocks that agree",
 		Fields: []Field{{Name: "ppm", Example: "20000", Some: []int{1000, 20_000, 100_000}, Signs: []int{-1, 1}}},
@@ -303,18 +303,18 @@ var kinds = []Kind{
 			return "", "", ""
 		},
 	}, {
-		Name: SlowNode, Class: Slowing, State: "slow", Turn: 19, Low: noticed, High: noticedAtMost,
+		Name: SlowNode, Class: Slowing, Needs: CPUQuota, State: "slow", Turn: 19, Low: noticed, High: noticedAtMost,
 		What:   "the node's processor is slow (factor: 50)",
 		Why:    "it answers late: it may lose its role as leader, and nothing else",
 		Fields: factor(),
 	}, {
-		Name: ClientCrash, Class: Crashing, Targets: Clients, Simulated: true, Turn: 20,
+		Name: ClientCrash, Class: Crashing, Needs: VirtualTime, Targets: Clients, Turn: 20,
 		What: "clients die and are replaced by new ones (target: produce-1, metadata-1, consume-1, autocreate, clients)",
 		Why:  "requests are left open: each must take full effect or none",
 	},
 
 	{
-		Name: RequestLate, Title: "late request", Class: Intercepting, Fate: history.FateLate, State: "late requests", Targets: UsuallyAll,
+		Name: RequestLate, Title: "late request", Class: Intercepting, Needs: Tap, Fate: history.FateLate, State: "late requests", Targets: UsuallyAll,
 		What:   "a request reaches the node after its client has given it up (request: EndTxn, by: 10ms, jitter: 1s, every: 1s)",
 		Why:    "the client has tried again and gone on: the old request must not undo or repeat anything",
 		Fields: ofRequests(Field{Name: "by", Example: "500ms"}, Field{Name: "jitter", Optional: true}),
@@ -330,27 +330,27 @@ var kinds = []Kind{
 			return "", "", ""
 		},
 	}, {
-		Name: RequestDrop, Title: "dropped request", Class: Intercepting, Fate: history.FateDropped, State: "requests dropped", Targets: UsuallyAll,
+		Name: RequestDrop, Title: "dropped request", Class: Intercepting, Needs: Tap, Fate: history.FateDropped, State: "requests dropped", Targets: UsuallyAll,
 		What:   "a request never reaches the node, and its connection breaks (request: OffsetCommit, every: 1s)",
 		Why:    "the client cannot tell whether it took effect: nothing may count on it",
 		Fields: ofRequests(),
 	}, {
-		Name: AnswerDrop, Title: "dropped answer", Class: Intercepting, Fate: history.FateAnswerDropped, State: "answers dropped", Targets: UsuallyAll,
+		Name: AnswerDrop, Title: "dropped answer", Class: Intercepting, Needs: Tap, Fate: history.FateAnswerDropped, State: "answers dropped", Targets: UsuallyAll,
 		What:   "the node carries a request out, and the connection breaks before the answer (request: Produce, every: 1s)",
 		Why:    "the client sends it again: it must not take effect twice",
 		Fields: ofRequests(),
 	}, {
-		Name: RequestDelay, Title: "delayed request", Class: Intercepting, Fate: history.FateDelayed, State: "requests delayed", Targets: UsuallyAll, ByHand: true,
+		Name: RequestDelay, Title: "delayed request", Class: Intercepting, Needs: ForeignTap, Fate: history.FateDelayed, State: "requests delayed", Targets: UsuallyAll,
 		What:   "a request of your own client waits on an open connection, until healed or for some time (request: OffsetCommit, by: 2s)",
 		Why:    "if the client dies meanwhile, the request is lost: nothing may count on it",
 		Fields: ofDelays(), Problem: delayProblem,
 	}, {
-		Name: AnswerDelay, Title: "delayed answer", Class: Intercepting, Fate: history.FateAnswerDelayed, State: "answers delayed", Targets: UsuallyAll, ByHand: true,
+		Name: AnswerDelay, Title: "delayed answer", Class: Intercepting, Needs: ForeignTap, Fate: history.FateAnswerDelayed, State: "answers delayed", Targets: UsuallyAll,
 		What:   "the node carries a request of your own client out, and the answer waits in the same way (request: OffsetCommit, by: 2s)",
 		Why:    "if the client dies meanwhile, the request has taken effect and the client never knew",
 		Fields: ofDelays(), Problem: delayProblem,
 	},
-}
+})
 
 // SlowPeriod is the time of which a SlowNode gets a part, again and again.
 const SlowPeriod = 100 * time.Millisecond

@@ -11,8 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"soak/chaos"
 	"soak/history"
 	"soak/internal/longtest"
+	"soak/run/launch"
 )
 
 // schedule is a scenario of brief faults, one every so many milliseconds.
@@ -57,21 +59,28 @@ func TestLongEveryKindOnEachDriver(t *testing.T) {
 	longtest.Mark(t)
 	t.Parallel()
 	const brief = ", for: 700ms, brief: true"
-	kinds := []string{
-		"kind: stop, target: follower", "kind: rolling-restart, every: 200ms", "kind: crash-loop, target: follower, every: 300ms", "kind: pause, target: follower",
-		"kind: partition-one-way, target: follower, way: in", "kind: partition-one-way, target: raft-leader, way: out, clients: true",
-		"kind: bridge, target: n1+n2", "kind: all-apart", "kind: partition-clients, target: raft-leader",
-		"kind: flapping-partition, target: follower, every: 200ms, clients: true", "kind: connection-reset, target: all, every: 200ms",
-		"kind: link-delay, target: raft-leader, by: 30ms, jitter: 10ms, clients: true", "kind: bandwidth, target: follower, bytes_per_second: 10000",
-		"kind: slow-node, target: raft-leader, factor: 10",
+	// Each kind is injected as its example, unless other forms show more.
+	variants := map[string][]string{
+		chaos.Stop: {"target: follower"}, chaos.Rolling: {"every: 200ms"}, chaos.CrashLoop: {"target: follower, every: 300ms"},
+		chaos.Pause: {"target: follower"}, chaos.ClientsCut: {"target: raft-leader"}, chaos.Reset: {"target: all, every: 200ms"},
+		chaos.OneWay:    {"target: follower, way: in", "target: raft-leader, way: out, clients: true"},
+		chaos.Flapping:  {"target: follower, every: 200ms, clients: true"},
+		chaos.Delay:     {"target: raft-leader, by: 30ms, jitter: 10ms, clients: true"},
+		chaos.Bandwidth: {"target: follower, bytes_per_second: 10000"},
+		chaos.Loss:      {"target: raft-leader, ppm: 100000, clients: true"},
+		chaos.SlowNode:  {"target: raft-leader, factor: 10"},
 	}
-	own := map[string][]string{
-		"docker": {"kind: packet-loss, target: raft-leader, ppm: 100000, clients: true"},
-	}
+	const elsewhere = chaos.FaultShim | chaos.PowerSwitch | chaos.DataFolder | chaos.Tap | chaos.ForeignTap
 	eachDriver(t, func(t *testing.T, driver string) {
-		all := append(append([]string(nil), kinds...), own[driver]...)
-		for i := range all {
-			all[i] += brief
+		var all []string
+		can := chaos.Config{}.Profile().Bears(launch.Capabilities(driver))
+		for _, kind := range can.Without(elsewhere, "faults of disks and requests have tests of their own").Kinds() {
+			for _, v := range variants[kind] {
+				all = append(all, "kind: "+kind+", "+v+brief)
+			}
+			if variants[kind] == nil && chaos.ReferenceLacks(kind) == "" {
+				all = append(all, chaos.KindOf(kind).Example()+brief)
+			}
 		}
 		r := soakUnlessStalled(t, "run", schedule(t, 1500, all...), "--driver", driver, "--seed", "1")
 		if r.exit != 0 {

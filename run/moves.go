@@ -12,7 +12,24 @@ import (
 )
 
 // A driver breaks nodes and links. Replicas are moved by requests to the server, so watched, which
-// only a started server with a profile has, adds that kind of fault.
+// only a started server with a profile has, adds such kinds of fault.
+
+// administrator brings a kind of fault about by admin requests.
+type administrator interface {
+	Inject(ctx context.Context, s chaos.Spec) ([]history.Evidence, error)
+	// Has reports whether the fault with this id is one of its own, and not healed.
+	Has(id int) bool
+	Probe(id int) []history.Evidence
+	Heal(ctx context.Context, id int) ([]history.Evidence, error)
+	Close()
+}
+
+// administrators are by kind of fault.
+func (r *Run) administrators(open func(...kgo.Opt) (*kgo.Client, error), brokers []connect.Broker) map[string]administrator {
+	return map[string]administrator{
+		chaos.Reassign: r.newMover(open, brokers),
+	}
+}
 
 // newMover moves the record topics. A steered run's user has made the topics that matter.
 func (r *Run) newMover(open func(...kgo.Opt) (*kgo.Client, error), brokers []connect.Broker) *reassign.Mover {
@@ -27,24 +44,28 @@ func (r *Run) newMover(open func(...kgo.Opt) (*kgo.Client, error), brokers []con
 
 // Inject implements chaos.Cluster.
 func (c *watched) Inject(ctx context.Context, s chaos.Spec) ([]history.Evidence, error) {
-	if chaos.Does(s.Kind, chaos.Moving) {
-		return c.mover.Inject(ctx, s)
+	if a := c.admins[s.Kind]; a != nil {
+		return a.Inject(ctx, s)
 	}
 	return c.Cluster.Inject(ctx, s)
 }
 
 // Probe implements chaos.Cluster.
 func (c *watched) Probe(ctx context.Context, id int) ([]history.Evidence, error) {
-	if c.mover.Has(id) {
-		return c.mover.Probe(id), nil
+	for _, a := range c.admins {
+		if a.Has(id) {
+			return a.Probe(id), nil
+		}
 	}
 	return c.Cluster.Probe(ctx, id)
 }
 
 // Heal implements chaos.Cluster.
 func (c *watched) Heal(ctx context.Context, id int) ([]history.Evidence, error) {
-	if c.mover.Has(id) {
-		return c.mover.Heal(ctx, id)
+	for _, a := range c.admins {
+		if a.Has(id) {
+			return a.Heal(ctx, id)
+		}
 	}
 	return c.Cluster.Heal(ctx, id)
 }

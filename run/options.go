@@ -89,8 +89,8 @@ func (r *Run) cannot(kind string) string {
 	switch {
 	case !known:
 		return "it does not know this fault"
-	case r.o.Server == nil && chaos.Does(kind, chaos.Moving):
-		return chaos.NoMoves
+	case r.o.Server == nil && chaos.ReferenceLacks(kind) != "":
+		return chaos.ReferenceLacks(kind)
 	case why == "" && r.home != "" && r.o.Image != "" && r.o.Server == nil && chaos.KindOf(kind).Shimmed:
 		return "the nodes were started with --image, and may lack what disk faults need"
 	}

@@ -12,7 +12,6 @@ import (
 	"soak/chaos"
 	"soak/chaos/kraft"
 	"soak/chaos/outside"
-	"soak/chaos/reassign"
 	"soak/history"
 )
 
@@ -24,8 +23,8 @@ type watched struct {
 	sink chaos.Sink
 	logf func(string, ...any)
 
-	settings *settingsReader // may be nil
-	mover    *reassign.Mover // from the start on
+	settings *settingsReader          // may be nil
+	admins   map[string]administrator // from the start on
 
 	mu    sync.Mutex // held by Start and Close: nothing is watched after the end
 	over  bool
@@ -88,7 +87,7 @@ func (c *watched) Start(ctx context.Context) error {
 	if c.over {
 		return nil
 	}
-	c.mover = c.run.newMover(open, brokers)
+	c.admins = c.run.administrators(open, brokers)
 	ctx, c.stop = context.WithCancel(context.Background())
 	if c.settings != nil {
 		c.polls.Go(func() { c.settings.followUpgrades(ctx, open, brokers) })
@@ -127,7 +126,9 @@ func (c *watched) Close(ctx context.Context) error {
 	c.over = true
 	if c.stop != nil {
 		c.stop()
-		c.mover.Close()
+		for _, a := range c.admins {
+			a.Close()
+		}
 		c.polls.Wait()
 	}
 	c.mu.Unlock()

@@ -11,8 +11,6 @@ import (
 // Faults that harm no node run beside an episode. They begin before it, in a healthy cluster: there
 // they are sure to have an effect, and so to be confirmed.
 
-var requestKinds = []string{chaos.RequestLate, chaos.RequestDrop, chaos.AnswerDrop}
-
 // beside has a fault begin some time before an episode, and last until its faults are healed.
 func beside(f scenario.Fault, lead time.Duration, e episode) episode {
 	out := episode{f}
@@ -56,7 +54,7 @@ func (d *drawer) amidRequests(r dice, kind string, e episode) episode {
 	}
 	f := scenario.Fault{Kind: kind, Target: scenario.TargetAll}
 	f.Request, f.Every = pick(r, requests...), pick(r, time.Second, 2*time.Second, 3*time.Second)
-	if kind == chaos.RequestLate {
+	if chaos.KindOf(kind).Fate == history.FateLate {
 		f.By, f.Jitter = 10*time.Millisecond+r.soon(6*time.Second), pick(r, 0, time.Second)
 	}
 	return beside(f, f.By+f.Jitter+3*time.Second, e) // a late request counts only if a broker answers it

@@ -10,18 +10,60 @@ import (
 	"soak/chaos/scenario"
 )
 
-// The kinds that are drawn. Every seed has one that takes a node away: without a failover, the
-// others find little.
-var (
-	awayKinds  = []string{chaos.Kill, chaos.Stop, chaos.Pause, chaos.Partition}
-	otherKinds = []string{
-		chaos.RestartAll, chaos.Rolling, chaos.CrashLoop, chaos.SlowNode,
-		chaos.OneWay, chaos.Bridge, chaos.AllApart, chaos.ClientsCut, chaos.Flapping, chaos.Reset, chaos.Delay, chaos.Bandwidth, chaos.Loss,
+// role is the part that a kind of fault plays in a drawn scenario.
+type role int
+
+const (
+	undrawn role = iota
+	// Every seed has a kind that takes a node away: without a failover, the others find little.
+	takesAway
+	hitsNodes
+	hitsLinks
+	// A server that does not sync what it acknowledges survives a loss only by its other replicas.
+	losesData
+	hitsRequests
+	movesReplicas
+)
+
+func roleOf(k chaos.Kind) role {
+	switch {
+	case k.Needs.Any(chaos.VirtualTime | chaos.FaultShim | chaos.OtherRelease | chaos.ForeignTap):
+		return undrawn // a campaign has one real server of one release, and only its own clients
+	case k.Needs.Any(chaos.DataFolder | chaos.PowerSwitch):
+		return losesData
+	case k.Needs.Any(chaos.Tap):
+		return hitsRequests
+	case k.Class == chaos.Moving:
+		return movesReplicas
+	case k.Away() && k.Targets != chaos.OnlyAll:
+		return takesAway
+	case k.Links != 0:
+		return hitsLinks
 	}
+	return hitsNodes
+}
+
+// playing lists the kinds of these roles: role by role, and each in the order of the table.
+func playing(roles ...role) (kinds []string) {
+	for _, r := range roles {
+		for _, k := range chaos.Kinds() {
+			if roleOf(k) == r {
+				kinds = append(kinds, k.Name)
+			}
+		}
+	}
+	return kinds
+}
+
+var (
+	awayKinds    = playing(takesAway)
+	otherKinds   = playing(hitsNodes, hitsLinks)
+	lossKinds    = playing(losesData)
+	requestKinds = playing(hitsRequests)
 )
 
 func allKinds() []string {
-	return slices.Concat(awayKinds, otherKinds, lossKinds, requestKinds, []string{chaos.Reassign})
+	return slices.Concat(awayKinds, otherKinds, lossKinds, requestKinds, playing(movesReplicas))
 }
 
 // Times of a server that is not made for tests.
@@ -38,7 +80,8 @@ const (
 func (d *drawer) usable(kinds []string) []string {
 	return slices.DeleteFunc(slices.Clone(kinds), func(kind string) bool {
 		// A link that is cut holds requests back, and passes them on when it is healed.
-		delays := scenario.Fault{Kind: kind}.Delays() || kind == chaos.ClientsCut
+		k := chaos.KindOf(kind)
+		delays := scenario.Fault{Kind: kind}.Delays() || k.Class == chaos.Cutting && k.Links&chaos.ToClients != 0
 		return !slices.Contains(d.Kinds, kind) || delays && d.tearable()
 	})
 }
@@ -56,31 +99,47 @@ func (d *drawer) fault(r dice, kind string) scenario.Fault {
 		f.Brief, f.For = true, scenario.Fixed(r.between(time.Second, d.s.SessionTimeout*3/2))
 	}
 	f.Clients = k.TakesClients() && r.one(3) && !d.tearable()
-	switch kind {
-	case chaos.CrashLoop: // it dies while it starts, or soon after
-		f.Every = r.whileStarting()
-		f.For = scenario.Fixed(f.Every*2 + time.Second)
-	case chaos.Rolling:
-		f.Every, f.For = 2*time.Second, scenario.Fixed(time.Duration(d.s.Nodes-1)*startTime)
-	case chaos.Flapping:
-		f.Every = r.between(500*time.Millisecond, d.s.SessionTimeout+time.Second)
-		f.For = scenario.Fixed(max(f.For.Fixed, 3*f.Every))
-	case chaos.Reset:
-		f.Every = r.between(200*time.Millisecond, 2*time.Second)
-	case chaos.OneWay:
-		f.Way = pick(r, chaos.WayIn, chaos.WayOut)
-	case chaos.Delay:
-		f.By = r.between(20*time.Millisecond, 800*time.Millisecond)
-		f.Jitter = pick(r, 0, f.By/2).Truncate(time.Millisecond)
-	case chaos.Bandwidth: // less than the load, so that data has to wait
-		p := d.s.Workloads.Produce
-		f.BytesPerSecond = int64(max(1000, p.Rate*p.ValueBytes/r.in(8, 16)))
-	case chaos.Loss:
-		f.PPM = pick[int64](r, 20_000, 100_000, 200_000)
-	case chaos.SlowNode:
-		f.Factor = pick[int64](r, 5, 10, 30)
+	for _, field := range k.Fields {
+		d.parameter(r, &f, field.Name)
 	}
 	return f
+}
+
+// parameter draws the value of a field.
+func (d *drawer) parameter(r dice, f *scenario.Fault, field string) {
+	switch field {
+	case "every":
+		d.pace(r, f)
+	case "way":
+		f.Way = pick(r, chaos.WayIn, chaos.WayOut)
+	case "by":
+		f.By = r.between(20*time.Millisecond, 800*time.Millisecond)
+	case "jitter":
+		f.Jitter = pick(r, 0, f.By/2).Truncate(time.Millisecond)
+	case "bytes_per_second": // less than the load, so that data has to wait
+		p := d.s.Workloads.Produce
+		f.BytesPerSecond = int64(max(1000, p.Rate*p.ValueBytes/r.in(8, 16)))
+	case "ppm":
+		f.PPM = pick[int64](r, 20_000, 100_000, 200_000)
+	case "factor":
+		f.Factor = pick[int64](r, 5, 10, 30)
+	}
+}
+
+// pace draws how often a fault repeats its step, and has it last for several steps.
+func (d *drawer) pace(r dice, f *scenario.Fault) {
+	switch k := chaos.KindOf(f.Kind); {
+	case k.Class == chaos.Cycling && k.Needs.Any(chaos.KillSignal): // it dies while it starts, or soon after
+		f.Every = r.whileStarting()
+		f.For = scenario.Fixed(f.Every*2 + time.Second)
+	case k.Class == chaos.Cycling: // one node after the other
+		f.Every, f.For = 2*time.Second, scenario.Fixed(time.Duration(d.s.Nodes-1)*startTime)
+	case k.Class == chaos.Cutting:
+		f.Every = r.between(500*time.Millisecond, d.s.SessionTimeout+time.Second)
+		f.For = scenario.Fixed(max(f.For.Fixed, 3*f.Every))
+	default:
+		f.Every = r.between(200*time.Millisecond, 2*time.Second)
+	}
 }
 
 // seesRaft reports whether a run knows who leads raft.

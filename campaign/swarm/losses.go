@@ -4,13 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 )
-
-// lossKinds take data from a node. A server that does not sync what it acknowledges survives them
-// only by its other replicas.
-var lossKinds = []string{chaos.PowerLoss, chaos.DiskLoss}
 
 // losing is the shape of a node that loses data, or nil if the seed's topics would not bear that.
 // Only one node does so, as the first fault in a healthy cluster. Another node may then fail while

@@ -8,29 +8,24 @@ type Broker struct {
 	Kill, Stop, Start, Pause, Resume string
 }
 
-// Kinds are the faults that the commands can bring about.
-func (b Broker) Kinds() []string {
-	var can []string
-	for _, kind := range []string{chaos.Kill, chaos.Stop, chaos.Pause} {
-		if b.command(kind) != "" {
-			can = append(can, kind)
-		}
-	}
-	return can
+// offers are the commands by what they offer.
+func (b Broker) offers() map[chaos.Need]string {
+	return map[chaos.Need]string{chaos.KillSignal: b.Kill, chaos.StopSignal: b.Stop, chaos.Freezer: b.Pause}
 }
 
-// command brings a kind of fault about.
-func (b Broker) command(kind string) string {
-	switch kind {
-	case chaos.Kill:
-		return b.Kill
-	case chaos.Stop:
-		return b.Stop
-	case chaos.Pause:
-		return b.Pause
+// Kinds are the faults that the commands can bring about.
+func (b Broker) Kinds() []string {
+	var offer chaos.Need
+	for need, command := range b.offers() {
+		if command != "" {
+			offer |= need
+		}
 	}
-	return ""
+	return chaos.Offering(offer).Kinds()
 }
+
+// command brings a kind of fault about. It is "" if the kind needs anything else.
+func (b Broker) command(kind string) string { return b.offers()[chaos.KindOf(kind).Needs] }
 
 // WayBack are the commands that have the broker run again, whatever was done to it, in their order.
 // The first ones may fail: a broker that is down cannot be resumed.

@@ -18,13 +18,8 @@ import (
 	"soak/history"
 )
 
-// Faults of containers that somebody else runs, by what they need: a container that comes back as
-// it was, nothing, or links of its own.
-var (
-	killing  = []string{chaos.Kill, chaos.Stop}
-	freezing = []string{chaos.Pause}
-	cutting  = []string{chaos.Partition}
-)
+// lentOffer is the most that a container offers which somebody else runs.
+const lentOffer = chaos.KillSignal | chaos.StopSignal | chaos.Freezer | chaos.Isolation
 
 // stopWithin is how long such a container has to end in order, unless it has a grace period of its
 // own: a broker hands over its partitions first.
@@ -92,13 +87,7 @@ func (unheard) Stats(history.NodeMetric) {}
 
 // Capabilities implements faults.Driver. What a single container bears, Container.Kinds says.
 func (b *Borrowed) Capabilities() chaos.Capabilities {
-	can := faults.Capabilities()
-	for kind := range can {
-		if !slices.Contains(slices.Concat(killing, freezing, cutting), kind) {
-			can[kind] = "not for containers of somebody else"
-		}
-	}
-	return can
+	return faults.Capabilities().Without(^lentOffer, "not for containers of somebody else")
 }
 
 // Members implements faults.Driver.
@@ -135,7 +124,7 @@ func (b *Borrowed) Links(s chaos.Spec, targets []faults.Node) (faults.Effect, er
 // else: then the fault has hit somebody whom nobody meant, and is undone at once.
 func (b *Borrowed) Inject(ctx context.Context, s chaos.Spec) ([]history.Evidence, error) {
 	evidence, err := b.cluster.Inject(ctx, s)
-	if err != nil || slices.Contains(cutting, s.Kind) {
+	if err != nil || chaos.Needs(s.Kind, chaos.Isolation) {
 		return evidence, err
 	}
 	for _, n := range b.lent {

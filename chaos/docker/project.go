@@ -238,20 +238,17 @@ func (c *Container) Kinds(advertised, uncut string) (kinds []string, why string)
 	if at, err := netip.ParseAddrPort(advertised); err == nil && slices.Contains(c.loose, at.Addr()) {
 		fragile = cmp.Or(fragile, "its broker advertises an address that it might lose")
 	}
+	offer := lentOffer
 	var not []string
+	lacks := func(need chaos.Need, why string) { offer, not = offer&^need, append(not, why) }
 	switch {
-	case fragile == "" && c.stop.kills():
-		kinds, not = append(kinds, chaos.Kill), append(not, "never stopped, as its stop signal or grace period makes that a kill")
-	case fragile == "":
-		kinds = append(kinds, killing...)
-	default:
-		not = append(not, "never killed, as "+fragile)
+	case fragile != "":
+		lacks(chaos.KillSignal|chaos.StopSignal, "never killed, as "+fragile)
+	case c.stop.kills():
+		lacks(chaos.StopSignal, "never stopped, as its stop signal or grace period makes that a kill")
 	}
-	kinds = append(kinds, freezing...)
-	if uncut = cmp.Or(c.shared, uncut); uncut == "" && len(c.networks) > 0 {
-		kinds = append(kinds, cutting...)
-	} else {
-		not = append(not, "never cut off, as "+cmp.Or(uncut, "it has no network"))
+	if uncut = cmp.Or(c.shared, uncut); uncut != "" || len(c.networks) == 0 {
+		lacks(chaos.Isolation, "never cut off, as "+cmp.Or(uncut, "it has no network"))
 	}
-	return kinds, strings.Join(not, "; ")
+	return chaos.Offering(offer).Kinds(), strings.Join(not, "; ")
 }

@@ -23,15 +23,18 @@ func NeedsKernel(kind string) bool {
 
 // whyNot is what the kernel has against the rules of a kind of fault, "" for nothing.
 func whyNot(t sidecar.Tried, kind string) string {
-	switch chaos.KindOf(kind).Class {
-	case chaos.Cutting:
-		return t.Drop
-	case chaos.Resetting:
-		return t.Reset
-	case chaos.Losing:
-		return t.Loss
-	case chaos.Shaping:
-		return t.Shape
+	for _, rules := range []struct {
+		serve   chaos.Need
+		refusal string
+	}{
+		{chaos.Isolation | chaos.LinkCuts, t.Drop},
+		{chaos.LinkResets, t.Reset},
+		{chaos.PacketDrops, t.Loss},
+		{chaos.LinkDelays | chaos.LinkRates, t.Shape},
+	} {
+		if rules.refusal != "" && chaos.Needs(kind, rules.serve) {
+			return rules.refusal
+		}
 	}
 	return ""
 }

@@ -134,44 +134,42 @@ func (e *Engine) targets(s chaos.Spec) ([]Node, error) {
 	return targets, nil
 }
 
-// effect is what a kind of fault does.
+// effect is what a kind of fault does. A kind that differs from its class comes before the classes.
 func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
-	k := chaos.KindOf(s.Kind)
-	if s.Kind == chaos.DiskLoss || s.Kind == chaos.PowerLoss && e.c.Slow { // other servers have no shim
+	switch k := chaos.KindOf(s.Kind); {
+	case k.Needs.Any(chaos.DataFolder), k.Needs.Any(chaos.PowerSwitch) && e.c.Slow: // other servers have no shim
 		return e.newLosing(s, targets)
-	}
-	if k.Shimmed {
+	case k.Shimmed:
 		return e.newDisks(s, targets)
-	}
-	switch k.Class {
-	case chaos.Ending:
-		if k.Release != chaos.SameRelease {
-			return newUpgrading(s, targets, e.c)
-		}
+	case k.Needs.Any(chaos.OtherRelease):
+		return newUpgrading(s, targets, e.c)
+
+	case k.Class == chaos.Ending:
 		return e.newEnding(s, targets)
-	case chaos.Cycling:
-		if e.c.Slow {
-			return newCycling(s, targets, chaos.Slower*stepLimit)
-		}
+	case k.Class == chaos.Cycling && e.c.Slow:
+		return newCycling(s, targets, chaos.Slower*stepLimit)
+	case k.Class == chaos.Cycling:
 		return newCycling(s, targets, stepLimit)
-	case chaos.Freezing:
+	case k.Class == chaos.Freezing:
 		return newFreezing(targets)
-	case chaos.Slowing:
+	case k.Class == chaos.Slowing:
 		return newSlowing(s, targets)
+	case k.Links != 0:
+		return e.c.Links(s, targets)
 	}
-	return e.c.Links(s, targets)
+	return nil, errors.New("no driver brings it about")
 }
 
+// offer is what a real cluster has that Soak has started. Package run adds the taps and the admin
+// requests to each. A driver, a machine or a server may lack some of it.
+const offer = chaos.KillSignal | chaos.StopSignal | chaos.Freezer | chaos.Isolation |
+	chaos.OwnNodes | chaos.RealNodes | chaos.CPUQuota | chaos.OtherRelease |
+	chaos.LinkCuts | chaos.LinkResets | chaos.LinkDelays | chaos.LinkRates | chaos.PacketDrops | chaos.PeerLinks |
+	chaos.FaultShim | chaos.DataFolder | chaos.PowerSwitch |
+	chaos.ReplicaMoves | chaos.Tap | chaos.ForeignTap
+
 // Capabilities are those of a driver with all that the engine needs.
-func Capabilities() chaos.Capabilities {
-	can := chaos.Capabilities{}
-	for _, k := range chaos.Kinds() {
-		if !k.Simulated {
-			can[k.Name] = ""
-		}
-	}
-	return can
-}
+func Capabilities() chaos.Capabilities { return chaos.Offering(offer) }
 
 func (e *Engine) find(id int) *fault {
 	e.mu.Lock()

@@ -12,7 +12,9 @@ import (
 )
 
 // Kinds are the faults of pods, in the order in which people read them.
-func Kinds() []string { return []string{chaos.Kill, chaos.Stop, chaos.Pause, chaos.Partition} }
+func Kinds() []string {
+	return chaos.Offering(chaos.KillSignal | chaos.StopSignal | chaos.Freezer | chaos.Isolation).Kinds()
+}
 
 // Refusal says why the pod does not allow a kind of fault; nil if it does. The API server is asked
 // by dry runs.

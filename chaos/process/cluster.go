@@ -118,22 +118,19 @@ func (c *cluster) Capabilities() chaos.Capabilities { return CapabilitiesOf(c.pr
 // CapabilitiesOf says what the driver can do to nodes of a server.
 func CapabilitiesOf(p chaos.Profile) chaos.Capabilities {
 	can := p.Bears(Capabilities())
-	for kind, why := range can {
-		if p.Silent && why == "" && chaos.KindOf(kind).Links&(chaos.ToOthers|chaos.ToTargets) != 0 {
-			can[kind] = callersHidden()
-		}
+	if !p.Silent {
+		return can
 	}
-	if p.Silent && can[chaos.PowerLoss] == "" && watchable() != nil {
-		can[chaos.PowerLoss] = "what the nodes sync cannot be seen: " + watchable().Error()
+	can.Without(chaos.Isolation|chaos.PeerLinks, callersHidden())
+	if can.Has(chaos.PowerLoss) && watchable() != nil {
+		can.Without(chaos.PowerSwitch, "what the nodes sync cannot be seen: "+watchable().Error())
 	}
 	return can
 }
 
 // Capabilities says what the driver can do on this machine.
 func Capabilities() chaos.Capabilities {
-	can := faults.Capabilities()
-	can[chaos.Loss] = "a proxy of TCP connections loses no bytes"
-	return can
+	return faults.Capabilities().Without(chaos.PacketDrops, "a proxy of TCP connections loses no bytes")
 }
 
 func (c *cluster) logf(format string, args ...any) {

@@ -29,6 +29,10 @@ const (
 	attachedBytes = attachedRate * 256
 )
 
+// attachedOffer is what an attached cluster offers to the faults of a scenario. Its brokers are
+// broken by its own run loop alone, within what their platform offers.
+const attachedOffer = chaos.Tap
+
 // attachedMetadata is the most that an attached cluster's controller is given to do.
 var attachedMetadata = Metadata{Rate: 2, Clients: 2, Names: 3}
 
@@ -92,8 +96,9 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 // attachRequestFaults keeps the faults of requests, which touch only Soak's own clients. They come
 // by time alone, and nodes of the scenario's own cluster mean nothing here.
 func (s *Scenario) attachRequestFaults(own *Scenario) (notes []string) {
+	can := chaos.Offering(attachedOffer)
 	for _, f := range own.byTime() {
-		if !f.OfRequests() {
+		if !can.Has(f.Kind) {
 			continue
 		}
 		f = f.Unaimed(s.ElectionInterval)

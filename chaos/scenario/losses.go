@@ -16,8 +16,9 @@ const notePowerLosses = "left out, as a server that does not sync what it acknow
 // whether there were others.
 func (s *Scenario) dropPowerLosses() bool {
 	before := len(s.Faults) + len(s.Mix.Kinds)
-	s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return f.Kind == chaos.PowerLoss && f.Target == TargetAll })
-	s.Mix.Kinds = slices.DeleteFunc(s.Mix.Kinds, func(kind string) bool { return kind == chaos.PowerLoss })
+	cutsPower := func(kind string) bool { return chaos.Needs(kind, chaos.PowerSwitch) }
+	s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return cutsPower(f.Kind) && f.Target == TargetAll })
+	s.Mix.Kinds = slices.DeleteFunc(s.Mix.Kinds, cutsPower)
 	return len(s.Faults)+len(s.Mix.Kinds) < before
 }
 
@@ -26,8 +27,9 @@ func (s *Scenario) dropPowerLosses() bool {
 // faults, as all faults of nodes.
 func (s *Scenario) refuseLosses() error {
 	kinds := s.FaultKinds()
-	other := func(kind string) bool { return kind != chaos.DiskLoss && kind != chaos.PowerLoss }
-	onlyLosses := slices.Contains(kinds, chaos.DiskLoss) && !slices.ContainsFunc(kinds, other)
+	erases := func(kind string) bool { return chaos.Needs(kind, chaos.DataFolder) }
+	other := func(kind string) bool { return !chaos.Needs(kind, chaos.DataFolder|chaos.PowerSwitch) }
+	onlyLosses := slices.ContainsFunc(kinds, erases) && !slices.ContainsFunc(kinds, other)
 	if !onlyLosses && !slices.Contains(s.Situations, history.LossyReplicaFirst) {
 		return nil
 	}

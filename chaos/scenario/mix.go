@@ -255,7 +255,7 @@ func (d *mixer) fill(at time.Duration) time.Duration {
 // lasting draws a fault that takes one node away for long, if the mix has such a kind.
 func (d *mixer) lasting(at time.Duration) (f Fault, can bool) {
 	kinds := slices.DeleteFunc(slices.Clone(d.m.Kinds), func(kind string) bool {
-		return kind != chaos.Pause && kind != chaos.Kill && kind != chaos.Partition
+		return !slices.Contains(chaos.Simple(), kind)
 	})
 	if len(kinds) == 0 {
 		return f, false

@@ -79,11 +79,13 @@ func (s *Scenario) moveBeside(group []Fault, rand *gen.Rand) []Fault {
 
 // refuseMoves keeps written reassignments from an attached cluster.
 func (s *Scenario) refuseMoves() error {
-	if !slices.ContainsFunc(s.Faults, func(f Fault) bool { return moves(f.Kind) }) {
+	i := slices.IndexFunc(s.Faults, func(f Fault) bool { return chaos.Needs(f.Kind, chaos.ReplicaMoves) })
+	if i < 0 {
 		return nil
 	}
+	kind := s.Faults[i].Kind
 	return &Error{
-		Msg:  "the scenario " + s.Name + " has the fault reassign, and Soak never moves replicas of an attached cluster",
-		Hint: "have Soak start the cluster with --profile kafka, or take a scenario without reassign",
+		Msg:  "the scenario " + s.Name + " has the fault " + kind + ", and Soak never moves replicas of an attached cluster",
+		Hint: "have Soak start the cluster with --profile kafka, or take a scenario without " + kind,
 	}
 }

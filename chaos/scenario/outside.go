@@ -42,8 +42,7 @@ func (s *Scenario) Outside(session time.Duration, can chaos.Capabilities) (*Scen
 	}
 	var left []string
 	cannot := func(kind string) bool {
-		why, known := can[kind]
-		if known && why == "" {
+		if can.Has(kind) {
 			return false
 		}
 		if !slices.Contains(left, kind) {

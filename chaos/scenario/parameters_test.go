@@ -11,51 +11,42 @@ import (
 	"soak/chaos"
 )
 
-// everyKind is one fault of each kind, as a person writes it.
-const everyKind = `
-faults:
+// spellings are faults as a person may write them, beside the examples of the table.
+const spellings = `
   - {kind: kill, target: raft-leader, at: 3s, for: 50ms, brief: true}
   - {kind: restart-all, at: 3s}
-  - {kind: pause, target: n1, at: 3s}
   - {kind: partition, target: n1+n3, at: 3s}
   - {kind: partition-one-way, target: follower, way: in, clients: true, at: 3s}
-  - {kind: stop, target: n2, at: 3s}
   - {kind: rolling-restart, every: 1s, at: 3s}
   - {kind: upgrade, at: 3s}
   - {kind: downgrade, target: n2, at: 3s}
   - {kind: reassign, target: n2, bytes_per_second: 1000, at: 3s}
-  - {kind: crash-loop, target: raft-leader, every: 500ms, at: 3s}
-  - {kind: bridge, target: n1+n2, at: 3s}
   - {kind: all-apart, at: 3s}
-  - {kind: partition-clients, target: n2, at: 3s}
   - {kind: link-delay, target: n2, by: 50ms, jitter: 20ms, clients: true, at: 3s}
-  - {kind: link-delay, target: n2, by: 50ms, at: 3s}
-  - {kind: bandwidth, target: n2, bytes_per_second: 20000, at: 3s}
-  - {kind: packet-loss, target: n2, ppm: 100000, at: 3s}
-  - {kind: flapping-partition, target: n2, every: 300ms, at: 3s}
   - {kind: connection-reset, target: all, every: 100ms, at: 3s}
   - {kind: power-loss, target: all, at: 3s}
-  - {kind: disk-loss, target: n2, at: 3s}
-  - {kind: disk-crash, target: n3, at: 3s}
-  - {kind: disk-full, target: n3, at: 3s}
-  - {kind: slow-disk, target: n3, factor: 20, at: 3s}
-  - {kind: write-error, target: n3, at: 3s}
-  - {kind: fsync-error, target: n3, at: 3s}
-  - {kind: read-error, target: n3, at: 3s}
   - {kind: bit-rot, target: n3, files: raft, at: 3s}
-  - {kind: clock-jump, target: n3, by: -2s, at: 3s}
   - {kind: clock-rate, target: n3, ppm: -20000, at: 3s}
-  - {kind: slow-node, target: n3, factor: 30, at: 3s}
   - {kind: client-crash, target: produce-2, at: 3s}
-  - {kind: client-crash, target: clients, at: 3s}
   - {kind: client-crash, target: consume-1, at: 3s}
   - {kind: request-late, request: Produce, by: 10s, jitter: 1s, every: 1s, at: 3s}
   - {kind: request-drop, request: Produce, target: n2, every: 1s, at: 3s}
   - {kind: answer-drop, request: Produce, at: 3s}
 `
 
+// everyKind is the section of a scenario with all kinds that a scenario may have.
+func everyKind() string {
+	text := "\nfaults:" + spellings
+	for _, k := range chaos.Kinds() {
+		if !k.ByHand {
+			text += "  - {" + k.Example() + ", at: 3s}\n"
+		}
+	}
+	return text
+}
+
 func TestEveryKindIsReadAndWritten(t *testing.T) {
-	s := written(t, "kinds.yaml", "sim: {latency_max: 2ms, drop_ppm: 500, wire: true, power_seed: 18446744073709551615}"+everyKind)
+	s := written(t, "kinds.yaml", "sim: {latency_max: 2ms, drop_ppm: 500, wire: true, power_seed: 18446744073709551615}"+everyKind())
 	again, err := Parse("again.yaml", s.YAML())
 	if err != nil {
 		t.Fatalf("%v\n%s", err, s.YAML())
@@ -63,7 +54,7 @@ func TestEveryKindIsReadAndWritten(t *testing.T) {
 	if diff := cmp.Diff(s, again); diff != "" {
 		t.Errorf("it reads differently (-first +read):\n%s", diff)
 	}
-	seen := []string{chaos.RequestDelay, chaos.AnswerDelay} // no scenario has them
+	seen := chaos.Offering(chaos.ForeignTap).Kinds() // no scenario has them
 	for _, f := range s.Faults {
 		if !slices.Contains(seen, f.Kind) {
 			seen = append(seen, f.Kind)

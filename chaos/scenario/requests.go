@@ -35,7 +35,7 @@ func (s *Scenario) OlderTransactions() bool {
 
 // Delays reports whether a client's request may reach a node after the client has given it up.
 func (f Fault) Delays() bool {
-	return f.Kind == chaos.RequestLate || chaos.Does(f.Kind, chaos.Freezing, chaos.Slowing, chaos.Shaping)
+	return chaos.KindOf(f.Kind).Fate == history.FateLate || chaos.Does(f.Kind, chaos.Freezing, chaos.Slowing, chaos.Shaping)
 }
 
 // MayTear reports whether the scenario's faults may tear a transaction on a correct broker.

@@ -31,15 +31,61 @@ type fault struct {
 	requests  *intercepting
 }
 
-// Capabilities says which kinds of fault the simulator can inject: those that seeds draw from.
-func Capabilities() chaos.Capabilities {
-	can := chaos.Capabilities{}
-	for _, kind := range append(swarmKinds(), requestKinds()...) {
-		can[kind] = ""
+// offer is what a simulated cluster has.
+const offer = chaos.KillSignal | chaos.StopSignal | chaos.Freezer | chaos.Isolation |
+	chaos.OwnNodes | chaos.VirtualTime | chaos.CPUQuota |
+	chaos.LinkCuts | chaos.LinkResets | chaos.LinkDelays | chaos.PacketDrops | chaos.PeerLinks |
+	chaos.FaultShim | chaos.DataFolder | chaos.PowerSwitch | chaos.Tap
+
+// Capabilities says which kinds of fault the simulator can inject.
+func Capabilities() chaos.Capabilities { return chaos.Offering(offer) }
+
+// effect is what a kind of fault does. inject calls prove once something has met the fault, and
+// heal calls over once its end was observed.
+type effect struct{ inject, heal func(*fault) }
+
+// effectOf chooses it. A kind that differs from its class comes before the classes.
+func (s *sim) effectOf(k chaos.Kind) (e effect, known bool) {
+	switch k.Name {
+	case chaos.Stop:
+		return s.keepDown(s.stopAll), true
+	case chaos.PowerLoss:
+		return s.keepDown(s.losePower), true
+	case chaos.DiskLoss:
+		return s.keepDown(s.loseDisks), true
+	case chaos.DiskCrash:
+		return s.keepDown(s.armCrash), true
+	case chaos.Rolling:
+		return effect{s.roll, s.overWhenRolled}, true
 	}
-	can[chaos.DiskLoss] = "" // it has no Turn, and comes on top of a schedule
-	return can
+	switch k.Class {
+	case chaos.Ending:
+		return s.keepDown(s.killAll), true
+	case chaos.Cycling:
+		return effect{s.crashLoop, s.endCrashLoop}, true
+	case chaos.Freezing:
+		return effect{s.pauseAll, s.resumeAll}, true
+	case chaos.Cutting, chaos.Shaping, chaos.Losing:
+		return effect{s.partition, s.mendLinks}, true
+	case chaos.Resetting:
+		return effect{s.resetEach, s.over}, true // connections are made anew
+	case chaos.Failing, chaos.Straining:
+		return effect{s.breakDisks, s.mendDisks}, true
+	case chaos.Rotting:
+		return effect{s.letRot, s.restoreFiles}, true
+	case chaos.Shifting:
+		return effect{s.changeClocks, s.restoreClocks}, true
+	case chaos.Slowing:
+		return effect{s.slowDown, s.speedUp}, true
+	case chaos.Crashing:
+		return effect{s.crashClients, s.restartClients}, true
+	case chaos.Intercepting:
+		return effect{armTap, s.passRequests}, true
+	}
+	return effect{heal: s.over}, false
 }
+
+func armTap(f *fault) { f.requests = &intercepting{spared: map[string]int64{}} }
 
 // proofLimit is how long a fault waits for something that meets it. Then it is given up, as on real
 // clusters.
@@ -50,35 +96,15 @@ func (s *sim) inject(spec chaos.Spec) {
 	f := &fault{spec: spec, keepsDown: s.loop.Status().Phase == runloop.PhaseLiveness}
 	s.faults[spec.ID] = f
 	s.active = append(s.active, f)
-	limit := proofLimit
-	switch chaos.KindOf(spec.Kind).Class {
-	case chaos.Ending:
-		if !s.strikeClosing(f) {
-			s.end(f)
-		}
-	case chaos.Cycling:
-		s.cycle(f)
-	case chaos.Freezing:
-		s.pauseAll(f)
-	case chaos.Cutting, chaos.Shaping, chaos.Losing:
-		s.partition(f)
-	case chaos.Resetting:
-		s.resetEach(f)
-	case chaos.Failing, chaos.Straining:
-		s.breakDisks(f)
-	case chaos.Rotting:
-		s.letRot(f)
-	case chaos.Shifting:
-		s.changeClocks(f)
-	case chaos.Slowing:
-		s.slowDown(f)
-	case chaos.Crashing:
-		s.crashClients(f)
-	case chaos.Intercepting:
-		f.requests, limit = &intercepting{spared: map[string]int64{}}, firstRequest
-	default:
+	e, known := s.effectOf(chaos.KindOf(spec.Kind))
+	if !known {
 		s.tellInjected(f, fmt.Errorf("the simulator has no fault %q", spec.Kind))
 		return
+	}
+	e.inject(f)
+	limit := proofLimit
+	if f.requests != nil {
+		limit = firstRequest
 	}
 	if !f.proven {
 		s.at(s.now+limit, func() {
@@ -137,38 +163,8 @@ func (s *sim) heal(id int) {
 	}
 	f.healed = true
 	s.active = slices.DeleteFunc(s.active, func(x *fault) bool { return x == f })
-	switch chaos.KindOf(f.spec.Kind).Class {
-	case chaos.Ending:
-		s.release(f)
-	case chaos.Cycling:
-		s.endCycle(f)
-	case chaos.Freezing:
-		for _, n := range f.struck {
-			n.resume()
-			f.see("after", fmt.Sprintf("n%d: running", n.id), 1, s.now)
-		}
-		s.over(f)
-	case chaos.Cutting, chaos.Shaping, chaos.Losing:
-		s.mendLinks(f)
-	case chaos.Failing, chaos.Straining:
-		s.mendDisks(f)
-	case chaos.Rotting:
-		s.restoreFiles(f)
-	case chaos.Shifting:
-		s.restoreClocks(f)
-	case chaos.Slowing:
-		for _, n := range f.struck {
-			n.slowBy /= f.spec.Factor
-			f.see("after", fmt.Sprintf("n%d: at its own speed", n.id), 1, s.now)
-		}
-		s.over(f)
-	case chaos.Crashing:
-		s.restartClients(f)
-	case chaos.Intercepting:
-		s.passRequests(f)
-	default: // connections are made anew
-		s.over(f)
-	}
+	e, _ := s.effectOf(chaos.KindOf(f.spec.Kind))
+	e.heal(f)
 }
 
 func (s *sim) over(f *fault) {
@@ -226,4 +222,12 @@ func (s *sim) slowDown(f *fault) {
 			}
 		}
 	}
+}
+
+func (s *sim) speedUp(f *fault) {
+	for _, n := range f.struck {
+		n.slowBy /= f.spec.Factor
+		f.see("after", fmt.Sprintf("n%d: at its own speed", n.id), 1, s.now)
+	}
+	s.over(f)
 }

@@ -1,7 +1,6 @@
 package sim_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -15,14 +14,14 @@ import (
 // TestEachKindBitesAndHeals: every kind of fault, alone, is confirmed and ends. It leaves a healthy
 // cluster that has broken no guarantee.
 func TestEachKindBitesAndHeals(t *testing.T) {
-	target := map[string]string{chaos.RestartAll: "all", chaos.Bridge: "n1+n2", chaos.Reset: "all", chaos.PowerLoss: "n1+n2", chaos.Rolling: "all", chaos.AllApart: "all", chaos.ClientCrash: "clients",
-		chaos.RequestLate: "all", chaos.RequestDrop: "all", chaos.AnswerDrop: "all"}
-	parameters := map[string]string{
-		chaos.OneWay: "way: out", chaos.Flapping: "every: 200ms", chaos.Reset: "every: 100ms", chaos.SlowDisk: "factor: 20", chaos.SlowNode: "factor: 50",
-		chaos.ClockJump: "by: -300ms", chaos.ClockRate: "ppm: 20000", chaos.BitRot: "files: raft", chaos.Rolling: "every: 500ms", chaos.CrashLoop: "every: 300ms",
-		chaos.Delay: "by: 30ms, jitter: 10ms", chaos.Loss: "ppm: 100000, clients: true",
-		chaos.RequestLate: "request: Produce, by: 300ms, every: 500ms", chaos.RequestDrop: "request: Fetch", chaos.AnswerDrop: "request: Produce",
+	// Each kind is injected as its example, unless another form shows more.
+	variants := map[string]string{
+		chaos.Reset: "target: all, every: 100ms", chaos.PowerLoss: "target: n1+n2", chaos.OneWay: "target: n2, way: out",
+		chaos.BitRot: "target: n2, files: raft", chaos.Delay: "target: n2, by: 30ms, jitter: 10ms",
+		chaos.Loss: "target: n2, ppm: 100000, clients: true", chaos.RequestDrop: "target: all, request: Fetch",
+		chaos.RequestLate: "target: all, request: Produce, by: 300ms, every: 500ms",
 	}
+	// What the evidence must say. A kind that is not named may say anything.
 	during := map[string]string{
 		chaos.Kill: "killed", chaos.RestartAll: "killed", chaos.Pause: "stopped", chaos.Partition: "dropped", chaos.OneWay: "n2→", chaos.Bridge: "dropped",
 		chaos.Flapping: "dropped", chaos.Reset: "connections reset", chaos.PowerLoss: "lost power", chaos.DiskCrash: "into a disk operation",
@@ -35,13 +34,13 @@ func TestEachKindBitesAndHeals(t *testing.T) {
 	}
 	for kind := range sim.Capabilities() {
 		t.Run(kind, func(t *testing.T) {
-			who := target[kind]
-			if who == "" {
-				who = "n2"
+			fault := chaos.KindOf(kind).Example()
+			if v := variants[kind]; v != "" {
+				fault = "kind: " + kind + ", " + v
 			}
 			text := "nodes: 3\nelection_interval: 1s\nduration: 12s\nsteady: 0\ntopics: [{name: orders, partitions: 2}]\n" +
 				"workloads: {produce: {rate: 40, batch: 2}, metadata: {rate: 4}, consume: {}}\nfaults:\n"
-			text += fmt.Sprintf("  - {kind: %s, target: %s, at: 4s, for: 2s, brief: true, overlap: true%s}\n", kind, who, field(parameters[kind]))
+			text += "  - {" + fault + ", at: 4s, for: 2s, brief: true, overlap: true}\n"
 			if kind == chaos.ReadError { // what was written lately is read from memory: a start reads the disk
 				text += "  - {kind: kill, target: n2, at: 4100ms, for: 100ms, brief: true, overlap: true}\n"
 			}
@@ -66,13 +65,6 @@ func TestEachKindBitesAndHeals(t *testing.T) {
 			t.Error("it is not in the record")
 		})
 	}
-}
-
-func field(f string) string {
-	if f == "" {
-		return ""
-	}
-	return ", " + f
 }
 
 func says(evidence []history.Evidence, phase, what string) bool {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"soak/broker/core"
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/vfs"
 )
@@ -17,37 +16,32 @@ func (s *sim) kill(n *node) {
 	s.exit(n, "killed", -1, true)
 }
 
-// end takes nodes down, until the fault is healed.
-func (s *sim) end(f *fault) {
-	switch f.spec.Kind {
-	case chaos.Stop:
-		s.stopAll(f)
-	case chaos.PowerLoss:
-		s.losePower(f)
-	case chaos.DiskLoss:
-		s.loseDisks(f)
-	case chaos.DiskCrash:
-		s.armCrash(f)
-	default:
-		s.killAll(f)
-	}
+// keepDown is the effect of a fault that takes nodes down by end, until it is healed.
+func (s *sim) keepDown(end func(*fault)) effect {
+	return effect{heal: s.release, inject: func(f *fault) {
+		if !s.strikeClosing(f) {
+			end(f)
+		}
+	}}
 }
 
-// cycle ends nodes and starts them, again and again.
-func (s *sim) cycle(f *fault) {
-	if f.spec.Kind == chaos.Rolling {
-		s.rollFrom(f, 0)
-		return
+func (s *sim) resumeAll(f *fault) {
+	for _, n := range f.struck {
+		n.resume()
+		f.see("after", fmt.Sprintf("n%d: running", n.id), 1, s.now)
 	}
+	s.over(f)
+}
+
+func (s *sim) roll(f *fault) { s.rollFrom(f, 0) }
+
+// crashLoop kills nodes and starts them, again and again.
+func (s *sim) crashLoop(f *fault) {
 	f.struck = s.targets(f)
 	s.crashEach(f)
 }
 
-func (s *sim) endCycle(f *fault) {
-	if f.spec.Kind == chaos.Rolling {
-		s.overWhenRolled(f)
-		return
-	}
+func (s *sim) endCrashLoop(f *fault) {
 	f.see("after", fmt.Sprintf("%d kills in all", f.kills), int64(f.kills), s.now)
 	s.overWhenUp(f)
 }

@@ -38,7 +38,9 @@ type hitRequest struct {
 	actors bool // an actor records what comes of it
 }
 
-func (h *hitRequest) late() bool { return h.by.spec.Kind == chaos.RequestLate }
+func (h *hitRequest) late() bool { return late(h.by.spec.Kind) }
+
+func late(kind string) bool { return chaos.KindOf(kind).Fate == history.FateLate }
 
 // intercept reports whether a fault keeps a request from its node, for now or for good.
 func (s *sim) intercept(o *simclient.Out, c clientConn, req *core.ClientRequest) bool {
@@ -47,11 +49,11 @@ func (s *sim) intercept(o *simclient.Out, c clientConn, req *core.ClientRequest)
 		return false
 	}
 	h := &hitRequest{by: f, conn: c, req: req, corr: o.Corr}
-	switch f.spec.Kind {
-	case chaos.AnswerDrop:
+	switch chaos.KindOf(f.spec.Kind).Fate {
+	case history.FateAnswerDropped:
 		s.hit = append(s.hit, h)
 		return false
-	case chaos.RequestLate:
+	case history.FateLate:
 		due := s.now + int64(f.spec.By) + spread(mix(s.seed, saltLate, uint64(c.id), uint64(s.now)), 0, f.spec.Jitter+1)
 		h.held, h.actors = true, s.clients.Befall(s.now, c.id, o.Corr, history.FateLate, due)
 		s.hit = append(s.hit, h)

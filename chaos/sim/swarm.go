@@ -242,7 +242,7 @@ func (d *draw) flush(r *gen.Rand) {
 	d.s.Flush = scenario.FlushNone
 	for i := range d.s.Faults {
 		f := &d.s.Faults[i]
-		if f.Kind == chaos.PowerLoss && (f.Target == scenario.TargetAll || strings.Contains(f.Target, "+")) {
+		if chaos.Needs(f.Kind, chaos.PowerSwitch) && (f.Target == scenario.TargetAll || strings.Contains(f.Target, "+")) {
 			f.Target = fmt.Sprintf("n%d", 1+r.Intn(d.s.Nodes))
 		}
 	}
@@ -341,7 +341,7 @@ func (d *draw) fault(kind string, at time.Duration) scenario.Fault {
 	for _, p := range k.Fields {
 		d.parameter(&f, p)
 	}
-	if kind == chaos.CrashLoop {
+	if k.Class == chaos.Cycling && k.Needs.Any(chaos.KillSignal) { // it kills more than once
 		f.For = scenario.Fixed(f.Every * time.Duration(d.in(2, 8)))
 	}
 	return f
@@ -403,11 +403,8 @@ func (d *draw) target(kind string) string {
 	case chaos.Pair:
 		return group
 	}
-	switch kind {
-	case chaos.PowerLoss, chaos.DiskCrash, chaos.Reset: // harder than the rest if all are hit
-		if d.one(4) {
-			return scenario.TargetAll
-		}
+	if chaos.KindOf(kind).HarderOnAll && d.one(4) {
+		return scenario.TargetAll
 	}
 	topic := d.s.Topics[d.Intn(len(d.s.Topics))]
 	leader := fmt.Sprintf("leader(%s-%d)", topic.Name, d.Intn(int(topic.Partitions)))

@@ -42,7 +42,7 @@ func (d *draw) aimAtCoordinators(r *draw) {
 	}
 	for i := range d.s.Faults {
 		f := &d.s.Faults[i]
-		single := f.Target != scenario.TargetAll && !strings.Contains(f.Target, "+") && f.Kind != chaos.ClientCrash
+		single := f.Target != scenario.TargetAll && !strings.Contains(f.Target, "+") && chaos.KindOf(f.Kind).Targets != chaos.Clients
 		if single && f.Overlap && f.When == "" && r.one(3) {
 			f.Target = string(pick(r, roles...))
 		}
@@ -50,9 +50,7 @@ func (d *draw) aimAtCoordinators(r *draw) {
 }
 
 // requestKinds are the faults of requests. They have no Turn, and come on top of a schedule.
-func requestKinds() []string {
-	return []string{chaos.RequestLate, chaos.RequestDrop, chaos.AnswerDrop}
-}
+func requestKinds() []string { return chaos.Offering(chaos.Tap).Kinds() }
 
 // requestFaults adds faults of requests to two thirds of the busy seeds with coordinators, and to
 // one in eight of the others. Kinds that were asked for come in every seed.
@@ -64,7 +62,7 @@ func (d *draw) requestFaults(r *draw, asked []string) {
 		}
 		kinds = requestKinds()
 		if d.s.OlderTransactions() {
-			kinds = slices.DeleteFunc(kinds, func(kind string) bool { return kind == chaos.RequestLate })
+			kinds = slices.DeleteFunc(kinds, late)
 		}
 	}
 	if len(kinds) == 0 {
@@ -76,7 +74,7 @@ func (d *draw) requestFaults(r *draw, asked []string) {
 		f := scenario.Fault{Kind: pick(r, kinds...), Target: scenario.TargetAll, Overlap: true, Brief: true}
 		f.At, f.For = scenario.Fixed(begin+r.part(end-begin)), scenario.Fixed(r.scaled(500*time.Millisecond, d.o.Length/6+time.Second))
 		f.Request, f.Every = pick(r, requests...), pick(r, 0, 300*time.Millisecond, time.Second, time.Second)
-		if f.Kind == chaos.RequestLate {
+		if late(f.Kind) {
 			f.By = r.scaled(10*time.Millisecond, 6*time.Second)
 			f.Jitter = pick(r, 0, f.By, time.Second)
 		}

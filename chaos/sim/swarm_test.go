@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/workloads/workload"
 )
@@ -61,7 +62,8 @@ func TestDrawnScenariosAreScenarios(t *testing.T) {
 			}
 		}
 	}
-	if len(kinds) != len(Capabilities()) || len(nodes) != 2 || len(segments) < 4 || len(intervals) < 4 {
+	drawn := slices.Concat(swarmKinds(), requestKinds(), []string{chaos.DiskLoss})
+	if len(kinds) != len(drawn) || len(nodes) != 2 || len(segments) < 4 || len(intervals) < 4 {
 		t.Errorf("too little varies: kinds %v, nodes %v, segments %v, intervals %v", kinds, nodes, segments, intervals)
 	}
 	if idempotent < seeds/3 || idempotent > 2*seeds/3 || lives < idempotent/2 {

@@ -10,10 +10,10 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/docker"
-	"soak/chaos/process"
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
 	"soak/results"
+	"soak/run"
 	"soak/workloads/gen"
 )
 
@@ -71,8 +71,10 @@ const tryTime = time.Minute
 // Runnable refuses a driver that cannot run the scenario here on the reference broker. Where only a
 // try tells, it is tried.
 func Runnable(ctx context.Context, driver string, plan *scenario.Scenario, say func(string, ...any)) error {
-	if slices.Contains(plan.FaultKinds(), chaos.Reassign) {
-		return problem("the scenario has the fault reassign, and "+chaos.NoMoves, "run it on a server that can, as with --profile kafka")
+	for _, kind := range plan.FaultKinds() {
+		if why := chaos.ReferenceLacks(kind); why != "" {
+			return problem("the scenario has the fault "+kind+", and "+why, "run it on a server that can, as with --profile kafka")
+		}
 	}
 	if err := Carries(driver, plan); err != nil {
 		return err
@@ -103,22 +105,19 @@ func Carries(driver string, plan *scenario.Scenario) error {
 // with the reason.
 func Abilities(can chaos.Capabilities) (able, unable []string) {
 	for _, k := range chaos.KindNames() {
-		if why, known := can[k]; known && why == "" {
-			able = append(able, k)
-		} else if known {
+		if why := can[k]; why != "" {
 			unable = append(unable, k+" ("+why+")")
 		}
 	}
-	return able, unable
+	return can.Kinds(), unable
 }
 
 // capable refuses a driver that cannot do what is asked: a fault is never silently left out.
 func capable(driver string, can chaos.Capabilities, kinds []string) error {
-	able, _ := Abilities(can)
 	for _, k := range kinds {
-		if !slices.Contains(able, k) {
+		if !can.Has(k) {
 			return problem(fmt.Sprintf("the driver %s cannot do the fault %s here: %s", driver, k, cmp.Or(can[k], "it does not know this fault")),
-				"it can do "+strings.Join(able, ", ")+"; soak faults shows what each driver can do")
+				"it can do "+strings.Join(can.Kinds(), ", ")+"; soak faults shows what each driver can do")
 		}
 	}
 	return nil
@@ -126,11 +125,8 @@ func capable(driver string, can chaos.Capabilities, kinds []string) error {
 
 // Capabilities is what a driver can do on this machine.
 func Capabilities(driver string) chaos.Capabilities {
-	switch driver {
-	case "docker":
-		return docker.Capabilities()
-	case "sim":
+	if driver == run.Simulated {
 		return sim.Capabilities()
 	}
-	return process.Capabilities()
+	return run.Capabilities(driver)
 }

@@ -48,9 +48,12 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 		}
 	}
 	s.leaveSettingsOut("the reference broker")
-	if s.Scenario.Mix.MovesBeside() {
-		s.Notes = append(s.Notes, "reassign is left out of the mix: "+chaos.NoMoves)
-		s.Scenario.LeftOut.Kinds = append(s.Scenario.LeftOut.Kinds, chaos.Reassign)
+	for _, kind := range chaos.KindNames() {
+		mix := s.Scenario.Mix
+		if why := chaos.ReferenceLacks(kind); why != "" && mix.MovesBeside() && slices.Contains(mix.Kinds, kind) {
+			s.Notes = append(s.Notes, kind+" is left out of the mix: "+why)
+			s.Scenario.LeftOut.Kinds = append(s.Scenario.LeftOut.Kinds, kind)
+		}
 	}
 	s.leaveThresholdsOut(chaos.Settings{})
 	if s.Driver, s.Why, err = ChooseDriver(ctx, s.Driver, s.Image, s.Getenv, docker.Available); err != nil {

@@ -1,0 +1,112 @@
+package chaos
+
+// Need is a set of things that a fault takes from a cluster. A kind states its needs in the table
+// (Kind.Needs). A kind of cluster states what it offers (Offering), and why it lacks something in
+// one place or with one server (Capabilities.Without). No other code lists what can run where.
+type Need uint32
+
+// Needs, which add up.
+const (
+	// Attached clusters may offer the first four, each for one plain action. A kind that does more
+	// with them also needs OwnNodes.
+
+	KillSignal Need = 1 << iota // a node can be killed, and comes back on its data
+	StopSignal                  // a node can be shut down in order, and comes back on its data
+	Freezer                     // a node can be suspended and resumed
+	Isolation                   // a node can be cut off from all other nodes
+
+	OwnNodes     // Soak has started the nodes, and may do with them what it likes
+	RealNodes    // nodes are programs that run in real time; the simulator's are not
+	VirtualTime  // nodes, clients and their clocks are simulated, and can be hit between any two steps
+	CPUQuota     // a node's processor time can be limited
+	OtherRelease // a node can be started with another release of its server
+
+	LinkCuts    // single links can be cut, in each direction
+	LinkResets  // connections can be reset
+	LinkDelays  // links can be made slow
+	LinkRates   // the bandwidth of links can be limited
+	PacketDrops // single packets can be dropped
+	PeerLinks   // a link between two nodes can be told from their other links
+
+	FaultShim   // the node itself makes its disk calls fail or wait
+	DataFolder  // it is known what a node's data folder holds, so that it can be emptied
+	PowerSwitch // what a node has not synced can be taken: by its fault shim, or by cutting its logs
+
+	ReplicaMoves // the server takes the admin requests that move replicas
+	Tap          // requests of Soak's own clients pass a tap
+	ForeignTap   // requests of a user's clients pass a tap
+)
+
+// Any reports whether the two sets have a need in common.
+func (n Need) Any(of Need) bool { return n&of != 0 }
+
+// Needs reports whether a kind of fault has one of these needs.
+func Needs(kind string, oneOf Need) bool { return KindOf(kind).Needs.Any(oneOf) }
+
+// Offering returns the capabilities of a cluster that offers so much: the kinds that need no more.
+func Offering(offer Need) Capabilities {
+	can := Capabilities{}
+	for _, k := range kinds {
+		if !k.Needs.Any(^offer) {
+			can[k.Name] = ""
+		}
+	}
+	return can
+}
+
+// Without refuses the kinds that have one of these needs, and returns c, which it has changed. A
+// kind keeps the first reason that it was refused for. An empty reason refuses nothing.
+func (c Capabilities) Without(lacking Need, why string) Capabilities {
+	for kind, earlier := range c {
+		if earlier == "" && Needs(kind, lacking) {
+			c[kind] = why
+		}
+	}
+	return c
+}
+
+// Has reports whether a fault of this kind can be injected.
+func (c Capabilities) Has(kind string) bool {
+	why, known := c[kind]
+	return known && why == ""
+}
+
+// Kinds lists the kinds that can be injected, in the order of the table.
+func (c Capabilities) Kinds() []string {
+	var names []string
+	for _, k := range kinds {
+		if c.Has(k.Name) {
+			names = append(names, k.Name)
+		}
+	}
+	return names
+}
+
+// Bears is what can be done to nodes of the server, of all that a driver can do.
+func (p Profile) Bears(can Capabilities) Capabilities {
+	if p.Disk == nil {
+		can.Without(DataFolder, "the profile has no section disk, which says what a node may lose")
+	}
+	if p.Silent {
+		can.Without(FaultShim, "only the reference broker has the fault shim that it takes")
+	}
+	if p.Silent && !p.losesTails() {
+		can.Without(PowerSwitch, "the profile does not name the server's logs (disk: logs)")
+	}
+	if p.Next == nil {
+		can.Without(OtherRelease, "no other release of the server is named")
+	}
+	return can
+}
+
+// NoMoves says why the reference broker has no faults of the class Moving.
+const NoMoves = "the reference broker cannot move replicas"
+
+// ReferenceLacks names the admin requests that a kind of fault needs and the reference broker does
+// not take, "" if there are none. Other servers are asked during the run: see ErrNotOffered.
+func ReferenceLacks(kind string) string {
+	if Needs(kind, ReplicaMoves) {
+		return NoMoves
+	}
+	return ""
+}
