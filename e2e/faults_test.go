@@ -14,7 +14,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/longtest"
-	"soak/run/launch"
+	soakrun "soak/run"
 )
 
 // schedule is a scenario of brief faults, one every so many milliseconds.
@@ -73,7 +73,7 @@ func TestLongEveryKindOnEachDriver(t *testing.T) {
 	const elsewhere = chaos.FaultShim | chaos.PowerSwitch | chaos.DataFolder | chaos.Tap | chaos.ForeignTap
 	eachDriver(t, func(t *testing.T, driver string) {
 		var all []string
-		can := chaos.Config{}.Profile().Bears(launch.Capabilities(driver))
+		can := chaos.Config{}.Profile().Bears(soakrun.Capabilities(driver))
 		for _, kind := range can.Without(elsewhere, "faults of disks and requests have tests of their own").Kinds() {
 			for _, v := range variants[kind] {
 				all = append(all, "kind: "+kind+", "+v+brief)

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/profiles/configfile"
+	"soak/chaos/profiles/internal/configfile"
 	"soak/history"
 	"soak/internal/yamlfile"
 	"soak/workloads/connect/properties"
@@ -196,3 +196,6 @@ func (l *Laid) Text() []byte {
 	}
 	return []byte(b.String() + l.differencesText())
 }
+
+// ConfigPaths splits the value of --config at its commas, unless a file has that very name.
+func ConfigPaths(list string) []string { return configfile.Paths(list) }

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/chaos/profiles/configfile"
+	"soak/chaos/profiles/internal/configfile"
 	"soak/history"
 	"soak/internal/yamlfile"
 )

@@ -3,7 +3,7 @@ package profiles
 import (
 	"encoding/json"
 
-	"soak/chaos/profiles/configfile"
+	"soak/chaos/profiles/internal/configfile"
 	"soak/history"
 	"soak/internal/yamlfile"
 )

@@ -62,7 +62,7 @@ func Tried(ctx context.Context, driver string, kinds []string, say func(string, 
 			return can
 		}
 	}
-	return Capabilities(driver)
+	return capabilities(driver)
 }
 
 // tryTime bounds that. The node image may have to be made first.
@@ -87,7 +87,7 @@ func Carries(driver string, plan *scenario.Scenario) error {
 	if err := plan.Simulable(); driver == "sim" && err != nil {
 		return err
 	}
-	if err := capable(driver, Capabilities(driver), plan.FaultKinds()); err != nil {
+	if err := capable(driver, capabilities(driver), plan.FaultKinds()); err != nil {
 		return err
 	}
 	if p := plan.Workloads.Produce; driver == "sim" && p.Rate > 0 && gen.BatchBytes(p.Batch, p.ValueBytes) > gen.MaxBatch {
@@ -101,17 +101,6 @@ func Carries(driver string, plan *scenario.Scenario) error {
 	return nil
 }
 
-// Abilities are the faults that a driver can bring about here, and those that it knows but cannot,
-// with the reason.
-func Abilities(can chaos.Capabilities) (able, unable []string) {
-	for _, k := range chaos.KindNames() {
-		if why := can[k]; why != "" {
-			unable = append(unable, k+" ("+why+")")
-		}
-	}
-	return can.Kinds(), unable
-}
-
 // capable refuses a driver that cannot do what is asked: a fault is never silently left out.
 func capable(driver string, can chaos.Capabilities, kinds []string) error {
 	for _, k := range kinds {
@@ -123,8 +112,8 @@ func capable(driver string, can chaos.Capabilities, kinds []string) error {
 	return nil
 }
 
-// Capabilities is what a driver can do on this machine.
-func Capabilities(driver string) chaos.Capabilities {
+// capabilities is what a driver can do on this machine.
+func capabilities(driver string) chaos.Capabilities {
 	if driver == run.Simulated {
 		return sim.Capabilities()
 	}

@@ -1,6 +1,6 @@
 // Package launch decides what a cluster that Soak starts is made of: its server's profile, the
-// user's settings, the driver, and the scenario that fits them. The command line, gates and
-// soaktest call it. It starts no cluster.
+// user's settings, the driver, and the scenario that fits them. The command line, gates,
+// campaigns on real servers and soaktest call it. It starts no cluster.
 //
 //	setup, err := launch.Request{Profile: "kafka"}.Load(launch.Named("takeover"))
 //	err = setup.Place(ctx)

@@ -54,7 +54,7 @@ func diagnose(ctx context.Context) []finding {
 		openFilesFinding(openFiles()),
 		dataFinding(os.TempDir()),
 	}
-	found = append(found, driverFinding("process", launch.Capabilities("process")))
+	found = append(found, driverFinding("process", run.Capabilities("process")))
 	found = append(found, engineFindings(ctx)...)
 	for _, k := range []struct{ option, module, what, use string }{
 		{"CONFIG_NF_TABLES", "nf_tables", "nftables", "network partitions of containers, where the engine uses this kernel"},
@@ -75,8 +75,13 @@ func openFilesFinding(n uint64) finding {
 
 // driverFinding says what faults a driver can bring about here.
 func driverFinding(driver string, can chaos.Capabilities) finding {
-	able, unable := launch.Abilities(can)
-	f := finding{What: "driver " + driver, State: "ok", Value: "faults: " + strings.Join(able, ", ")}
+	var unable []string
+	for _, kind := range chaos.KindNames() {
+		if why := can[kind]; why != "" {
+			unable = append(unable, kind+" ("+why+")")
+		}
+	}
+	f := finding{What: "driver " + driver, State: "ok", Value: "faults: " + strings.Join(can.Kinds(), ", ")}
 	if len(unable) > 0 {
 		f.Value += "; not here: " + strings.Join(unable, ", ")
 	}
@@ -90,7 +95,7 @@ func engineFindings(ctx context.Context) []finding {
 	}
 	can, err := docker.Try(ctx, silent)
 	if err != nil {
-		can = launch.Capabilities("docker")
+		can = run.Capabilities("docker")
 	}
 	driver := driverFinding("docker", can)
 	if err != nil {

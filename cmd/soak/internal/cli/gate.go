@@ -16,7 +16,6 @@ import (
 	"soak/campaign/child"
 	"soak/campaign/pods"
 	"soak/chaos/profiles"
-	"soak/chaos/profiles/configfile"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/hinted"
@@ -109,7 +108,7 @@ func (g *gateTask) request(entry *gate.Entry) launch.Request {
 		s.Profile = g.besideFile(s.Profile)
 	}
 	if s.Config != "" {
-		paths := configfile.Paths(g.besideFile(s.Config))
+		paths := profiles.ConfigPaths(g.besideFile(s.Config))
 		if len(paths) > 1 {
 			for i := range paths {
 				paths[i] = g.besideFile(paths[i])
