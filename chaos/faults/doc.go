@@ -8,6 +8,6 @@
 //
 // Files: node.go (what a driver lends), engine.go (one fault from its injection to its healing), and one
 // for each kind of effect: ending.go (nodes are killed or stopped), cycling.go (and started again, over
-// and over), freezing.go, slowing.go, disks.go, losing.go, upgrading.go. Links are cut and shaped by
-// the drivers.
+// and over), freezing.go, slowing.go, disks.go, losing.go, upgrading.go. Links are cut and
+// shaped by the drivers.
 package faults

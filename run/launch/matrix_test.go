@@ -69,8 +69,8 @@ func keptWhenAttached(t *testing.T, kind string) bool {
 	return err == nil && len(s.Faults) > 0
 }
 
-// A cell is y for yes, - for a kind that the cluster does not know, or one of refusals. The rows are
-// written by hand, so that they check the needs in the table. A new kind needs no row.
+// A cell is y for yes, - for a kind that the cluster does not know, or one of refusals. The rows
+// are written by hand, so that they check the needs in the table. A new kind needs no row.
 const matrix = `
 	                    sim process docker bare kafka upgraded commands compose pods attached
 	kill                y   y       y      y    y     y        y        y       y    -
@@ -136,8 +136,8 @@ func TestWhichClusterHasWhichFault(t *testing.T) {
 	}
 }
 
-// The injectors of attached clusters know four plain actions. They would do something else for a new
-// kind that asks for no more than these.
+// The injectors of attached clusters know four plain actions. They would do something else for a
+// new kind that asks for no more than these.
 func TestNoOtherKindBreaksAnAttachedCluster(t *testing.T) {
 	c := allClusters(t)
 	for _, kind := range slices.Concat(c.commands.Kinds(), c.compose.Kinds(), c.pods.Kinds()) {

@@ -1,7 +1,7 @@
 // Package platform reaches and breaks the brokers of an attached cluster: in the containers of a
 // Compose project, in pods, or by the user's shell commands. run.Prepare calls it, and the command
-// line opens an Endpoint to inspect a cluster. A platform knows nothing of guards and consent, which
-// are the same for all.
+// line opens an Endpoint to inspect a cluster. A platform knows nothing of guards and consent,
+// which are the same for all.
 //
 // A new platform implements Platform, gets a case in run.Target, and a tag in package undo.
 package platform
