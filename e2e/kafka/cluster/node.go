@@ -58,9 +58,16 @@ func (p *process) alive() bool {
 func (n *node) log() string      { return filepath.Join(n.dir, "log") }
 func (n *node) settings() string { return filepath.Join(n.dir, "server.properties") }
 
-// java prepares a command with flags for a machine of few cores: JVMs that compile less start sooner.
+// quickStart is for a machine of few cores: JVMs that compile less start sooner.
+var quickStart = []string{"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"}
+
+// java prepares a command whose JVM starts quickly.
 func java(ctx context.Context, jars, heap string, args ...string) *exec.Cmd {
-	return javaWith(ctx, jars, []string{"-Xmx" + heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"}, args...)
+	jvm := append([]string{"-Xmx" + heap}, quickStart...)
+	if _, err := os.Stat(jars + archiveSuffix); err == nil {
+		jvm = append(jvm, sharing(jars+archiveSuffix)...)
+	}
+	return javaWith(ctx, jars, jvm, args...)
 }
 
 func javaWith(ctx context.Context, jars string, jvm []string, args ...string) *exec.Cmd {
