@@ -10,6 +10,7 @@ import (
 
 // A cluster in containers or behind a tunnel often tells clients an address that only its own network knows.
 func TestAnAdvertisedAddressThatCannotBeReached(t *testing.T) {
+	besideAnother(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

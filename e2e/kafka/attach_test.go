@@ -40,6 +40,7 @@ type project struct{ *cluster.Project }
 // soak breaks the brokers of a Compose project that it did not start, and leaves the cluster and
 // the project's other container as they were. It does so even if it is killed.
 func TestSoakBreaksAProjectThatRuns(t *testing.T) {
+	besideAnother(t)
 	needDocker(t)
 	p := startProject(t)
 	r := &running{

@@ -9,6 +9,7 @@ import (
 
 // A killed run leaves its topic. `soak clean` removes it, and touches neither the owner's topics nor that of a live run.
 func TestCleaningUpAfterAKilledRun(t *testing.T) {
+	besideAnother(t)
 	c := start(t, cluster.Options{Brokers: 1, Topics: []cluster.Topic{{Name: "orders", Partitions: 3}},
 		Config: map[string]string{"transaction.state.log.replication.factor": "3"}})
 	fill(t, c, "orders")

@@ -25,6 +25,7 @@ faults:
 
 // Soak connects with the files that Kafka's own tools take: TLS with each kind of store, a client certificate, SASL.
 func TestConnectionsWithTheSettingsOfKafkasTools(t *testing.T) {
+	besideAnother(t)
 	c := start(t, cluster.Options{Brokers: 1, Config: map[string]string{"connections.max.reauth.ms": "5000"}, Security: cluster.Security{
 		SASL: true, ClientCertificates: true,
 		Users: map[string]string{"alice": clientPassword},

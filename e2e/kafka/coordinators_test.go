@@ -29,21 +29,20 @@ func (r *soakRun) heldBy(t *testing.T, checkers ...string) {
 	}
 }
 
-// onRelease starts a built-in scenario on processes of a release.
+// onRelease runs a built-in scenario on processes of a release.
 func onRelease(t *testing.T, version string, scenario ...string) *soakRun {
 	t.Helper()
 	dir := folder(t)
 	release(t, dir, "kafka", version)
-	return soakIn(t, dir, append([]string{"run", "--profile", "kafka", "--set", "home=kafka"}, scenario...)...)
+	return soakUnlessStarved(t, dir, append([]string{"run", "--profile", "kafka", "--set", "home=kafka"}, scenario...)...)
 }
 
-// inSeries runs a test so many times. With -coordinators and unless it is alone, -parallel says how
-// many at once.
+// inSeries runs a test so many times. Unless it is alone, -parallel says how many at once.
 func inSeries(t *testing.T, name string, times int, alone bool, test func(*testing.T)) {
 	for n := range times {
 		t.Run(fmt.Sprintf("%s-%d", name, n+1), func(t *testing.T) {
-			if *series && !alone {
-				t.Parallel()
+			if !alone {
+				besideAnother(t)
 			}
 			test(t)
 		})
@@ -51,6 +50,9 @@ func inSeries(t *testing.T, name string, times int, alone bool, test func(*testi
 }
 
 func TestGroupsAndTransactionsHold(t *testing.T) {
+	if !*series { // a series has runs that must be alone
+		t.Parallel()
+	}
 	versions := []string{*version}
 	if *series {
 		versions = []string{"4.3.1", "3.9.2"}
@@ -85,6 +87,9 @@ func duringARollingRestart(t *testing.T, scenario string) {
 
 // Each bug is found by the checker that is about it, and its control holds by the same.
 func TestBugsOfGroupsAndTransactions(t *testing.T) {
+	if !*series { // a series has runs that must be alone
+		t.Parallel()
+	}
 	for i, bug := range []struct {
 		name, version, command, checker, says string
 		control                               string // a release; "": that of the row before

@@ -13,6 +13,7 @@ import (
 
 // A server whose brokers are 0, 1 and 2, and that lets nobody read followers. It knows no newer requests than Kafka 2.4.
 func TestAServerThatIsNotKafka(t *testing.T) {
+	t.Parallel()
 	c, err := kfake.NewCluster(kfake.NumBrokers(3), kfake.MaxVersions(kversion.V2_4_0()))
 	if err != nil {
 		t.Fatal(err)
@@ -34,6 +35,7 @@ func TestAServerThatIsNotKafka(t *testing.T) {
 // A gate looks at a cluster that runs before its first run, and changes nothing there; then it
 // loads and watches it.
 func TestAGateOnAClusterThatRuns(t *testing.T) {
+	t.Parallel()
 	c, err := kfake.NewCluster(kfake.NumBrokers(3), kfake.ClusterID("mine"))
 	if err != nil {
 		t.Fatal(err)

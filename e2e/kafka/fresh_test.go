@@ -40,7 +40,7 @@ func fresh(t *testing.T, dir, scenario string, from ...string) *soakRun {
 	if err := os.WriteFile(filepath.Join(dir, "fresh.yaml"), []byte(scenario), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	return soakIn(t, dir, append([]string{"run", "fresh.yaml", "--profile", "kafka"}, from...)...)
+	return soakUnlessStarved(t, dir, append([]string{"run", "fresh.yaml", "--profile", "kafka"}, from...)...)
 }
 
 // holds waits for the end of a run in which clients must have lost nothing, and no node may have
@@ -74,6 +74,7 @@ faults:
 
 // A cluster that is configured well is blamed for nothing.
 func TestAFreshClusterOfKafka(t *testing.T) {
+	besideAnother(t)
 	run := onFreshNodes(t, `
 name: fresh
 election_interval: 2s
@@ -125,6 +126,7 @@ func needDocker(t *testing.T) {
 
 // Containers have a network of their own, in which nodes can be cut off from each other.
 func TestAFreshClusterOfKafkaInContainers(t *testing.T) {
+	besideAnother(t)
 	run := fresh(t, folder(t), `
 name: fresh
 controllers: 1
@@ -152,6 +154,7 @@ faults:
 // Where the topic allows unclean elections, brokers lead without the records of the one that was
 // alone.
 func TestAcknowledgedRecordsThatAFreshClusterLoses(t *testing.T) {
+	besideAnother(t)
 	run := onFreshNodes(t, aloneAtLast(`, min_insync_replicas: 1, configs: {unclean.leader.election.enable: "true"}`))
 	run.end(t)
 	if outcome, of := run.verdict(t); outcome != "violated" || of["acked-records"] != "violated" || of["epoch-monotonic"] != "holds" {
@@ -161,6 +164,7 @@ func TestAcknowledgedRecordsThatAFreshClusterLoses(t *testing.T) {
 
 // The same faults, and topics as the user's own settings make them.
 func TestSettingsThatLoseAcknowledgedRecords(t *testing.T) {
+	besideAnother(t)
 	const common = "node.id=7\nlisteners=SSL://:9092\nssl.keystore.password=hunter2\ndefault.replication.factor=5\n"
 	for name, c := range map[string]struct{ settings, want string }{
 		"that allow unclean elections": {unsafeSettings + timeouts(9), "violated"},
@@ -192,6 +196,7 @@ func TestSettingsThatLoseAcknowledgedRecords(t *testing.T) {
 }
 
 func TestASettingThatKafkaRefuses(t *testing.T) {
+	besideAnother(t)
 	file := filepath.Join(t.TempDir(), "server.properties")
 	if err := os.WriteFile(file, []byte("num.io.threads=many\n"), 0o644); err != nil {
 		t.Fatal(err)

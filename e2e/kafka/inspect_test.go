@@ -15,6 +15,7 @@ import (
 // A cluster can lose records in all the usual ways. soak inspect names them. Its printed commands, run by Kafka's own
 // tool, leave nothing to fix.
 func TestInspectedClusterIsSoundAfterTheFixes(t *testing.T) {
+	besideAnother(t)
 	c := start(t, cluster.Options{
 		Config: map[string]string{"unclean.leader.election.enable": "true", "min.insync.replicas": "1"},
 		Topics: []cluster.Topic{{Name: "orders", Partitions: 3}, {Name: "payments", Config: map[string]string{"min.insync.replicas": "3"}}},

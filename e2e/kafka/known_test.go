@@ -14,7 +14,7 @@ import (
 var known = flag.Bool("known", false, "find all known bugs of Kafka again, and hold with the releases that fixed them")
 
 // Bugs that Kafka has fixed are found in the last release that had them, and the first one without
-// holds under the same scenario.
+// holds under the same scenario. It runs alone: starvation would excuse the missing progress.
 func TestFixedBugsOfKafka(t *testing.T) {
 	for _, bug := range []struct {
 		name, scenario, checker, last, fixed string
@@ -52,7 +52,7 @@ func ofRelease(t *testing.T, version, scenario string) (string, map[string]strin
 	if err := os.Symlink(jars, filepath.Join(dir, "libs")); err != nil {
 		t.Fatal(err)
 	}
-	run := soakIn(t, dir, "run", scenario, "--profile", "kafka", "--set", "home=.")
+	run := soakUnlessStarved(t, dir, "run", scenario, "--profile", "kafka", "--set", "home=.")
 	run.end(t)
 	return run.verdict(t)
 }

@@ -23,6 +23,7 @@ faults:
 // An upgrade from Kafka 3 leaves transaction.version at 0. Brokers then still offer EndTxn 5, and
 // hang the transaction that it is sent for.
 func TestNoTransactionHangsAtLevelZero(t *testing.T) {
+	besideAnother(t)
 	if strings.HasPrefix(*version, "3.") {
 		t.Skip("transaction.version came with Kafka 4")
 	}

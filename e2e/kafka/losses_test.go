@@ -9,6 +9,7 @@ import (
 
 // One broker of three may lose its disk or its power, and no record is lost with it.
 func TestKafkaSurvivesALostDiskAndAPowerLoss(t *testing.T) {
+	besideAnother(t)
 	run := onFreshNodes(t, `
 name: losses
 controllers: 1

@@ -13,6 +13,7 @@ import (
 // A user with the permissions of docs/connecting.md, and no others, watches a restart over TLS. Its
 // password stays out of the run folder. Another one does so with groups and transactions.
 func TestAUserWithTheLeastPermissions(t *testing.T) {
+	besideAnother(t)
 	const password = "open-sesame-4711"
 	security := cluster.Security{TLS: true, SASL: true, Users: map[string]string{}}
 	for _, user := range []string{"soak", "topics", "inspector", "groups", "reader", "finder"} {

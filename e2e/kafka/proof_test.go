@@ -20,6 +20,7 @@ var record = flag.Bool("record", false, "record the histories in checkers/testda
 // Changed histories prove the checkers. This proves that the clients record what a broker got
 // wrong.
 func TestFalsifiedAnswersDoNotHold(t *testing.T) {
+	besideAnother(t)
 	c := start(t, cluster.Options{Version: *version, Brokers: 2, FromZero: true})
 	for _, x := range []struct {
 		name                   string
@@ -84,7 +85,7 @@ func (r *soakRun) prove(t *testing.T, flags ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"test", "-C", "../..", "-count=1", "./checkers", "-run", "^TestWhatHoldsOnKafkaCanFail$", "-history", dir}
+	args := []string{"test", "-C", "../..", "-count=1", "-vet=off", "./checkers", "-run", "^TestWhatHoldsOnKafkaCanFail$", "-history", dir}
 	if out, err := exec.CommandContext(t.Context(), "go", append(args, flags...)...).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}

@@ -28,6 +28,7 @@ func setQuotas(t *testing.T, c *cluster.Cluster, user string, quotas map[string]
 
 // The quotas allow a quarter of the default load. SASL sessions expire several times meanwhile.
 func TestQuotasAreNamedAndAccuseNobody(t *testing.T) {
+	besideAnother(t)
 	c := start(t, cluster.Options{
 		Brokers: 1, Security: cluster.Security{TLS: true, SASL: true},
 		Config: map[string]string{"connections.max.reauth.ms": "10000"},

@@ -8,6 +8,7 @@ import (
 // Three brokers have none to spare, so partitions shrink and grow. Both faults last until the kill
 // has met a move, however slow the machine is.
 func TestReplicasMoveWhileABrokerDies(t *testing.T) {
+	besideAnother(t)
 	run := onFreshNodes(t, `
 name: moving
 election_interval: 2s

@@ -32,6 +32,7 @@ func imageLike(t *testing.T, l cluster.Layout) string {
 // The layouts are those of the vendors' Dockerfiles. Each run also has settings in its vendor's
 // form, with a misspelt key.
 func TestImagesAndSettingsOfOtherVendors(t *testing.T) {
+	besideAnother(t)
 	for layout, settings := range map[cluster.Layout]string{
 		{Name: "confluent", Jars: "/usr/share/java/kafka", User: "appuser", Data: true}: "KAFKA_NUM_IO_THREADS=3\nKAFKA_UNCLEAN_LEADER_ELECTIONS_ENABLE=true\n",
 		{Name: "bitnami", Jars: "/opt/bitnami/kafka/libs", User: "1001"}:                "KAFKA_CFG_NUM_IO_THREADS=3\nKAFKA_CFG_UNCLEAN_LEADER_ELECTIONS_ENABLE=true\n",
@@ -65,6 +66,7 @@ func TestImagesAndSettingsOfOtherVendors(t *testing.T) {
 }
 
 func TestImagesThatCannotStart(t *testing.T) {
+	besideAnother(t)
 	for want, flags := range map[string][]string{
 		"apache/kafka-native has none": {"--image", imageLike(t, cluster.Layout{Name: "native", User: "appuser", NoJava: true})},
 		"hint: --set classpath=FOLDER": {"--image", imageOf(t, *version), "--set", "classpath=/elsewhere"},

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -22,11 +23,7 @@ import (
 // start gives a cluster that ends with the test. Without Java and Maven the test is skipped, but not in CI.
 func start(t *testing.T, options cluster.Options) *cluster.Cluster {
 	t.Helper()
-	for _, program := range []string{"java", "mvn"} {
-		if _, err := exec.LookPath(program); err != nil && os.Getenv("CI") != "true" {
-			t.Skipf("Apache Kafka needs Java and Maven: %v", err)
-		}
-	}
+	needJava(t)
 	options.Logf = t.Logf
 	c, err := cluster.Start(t.Context(), options)
 	if err != nil {
@@ -40,13 +37,21 @@ func start(t *testing.T, options cluster.Options) *cluster.Cluster {
 	return c
 }
 
+func needJava(t *testing.T) {
+	t.Helper()
+	for _, program := range []string{"java", "mvn"} {
+		if _, err := exec.LookPath(program); err != nil && os.Getenv("CI") != "true" {
+			t.Skipf("Apache Kafka needs Java and Maven: %v", err)
+		}
+	}
+}
+
+// programs is the folder of soak, and of the launcher of Java.
+var programs string
+
 // binary builds soak once.
 var binary = sync.OnceValues(func() (string, error) {
-	dir, err := os.MkdirTemp("", "soak-kafka-test-")
-	if err != nil {
-		return "", err
-	}
-	path := filepath.Join(dir, "soak")
+	path := filepath.Join(programs, "soak")
 	out, err := exec.Command("go", "build", "-C", "../..", "-o", path, "./cmd/soak").CombinedOutput()
 	if err != nil {
 		os.Stderr.Write(out)
@@ -59,10 +64,15 @@ func TestMain(m *testing.M) {
 	if os.Getenv(asDatabase) != "" {
 		database()
 	}
-	code := m.Run()
-	if path, err := binary(); err == nil {
-		os.RemoveAll(filepath.Dir(path))
+	var err error
+	if programs, err = os.MkdirTemp("", "soak-kafka-test-"); err != nil {
+		log.Fatal(err)
 	}
+	if cluster.WriteLauncher(programs) == nil { // without Java, the tests say what is missing
+		os.Setenv("PATH", programs+string(os.PathListSeparator)+os.Getenv("PATH"))
+	}
+	code := m.Run()
+	os.RemoveAll(programs)
 	os.Exit(code)
 }
 

@@ -11,6 +11,7 @@ import (
 
 // The recipe of docs/recipes.md.
 func TestAGoTestStartsKafka(t *testing.T) {
+	besideAnother(t)
 	dir := folder(t)
 	release(t, dir, "kafka", *version)
 	settings := filepath.Join(dir, "server.properties")

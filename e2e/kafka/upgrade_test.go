@@ -10,6 +10,7 @@ import (
 
 // Nodes of Kafka get another release under load, a controller of its own before them, and return.
 func TestAnUpgradeOfKafkaAndBack(t *testing.T) {
+	besideAnother(t)
 	dir := folder(t)
 	release(t, dir, "old", "4.2.0")
 	release(t, dir, "new", "4.3.1")
@@ -19,6 +20,7 @@ func TestAnUpgradeOfKafkaAndBack(t *testing.T) {
 
 // Containers do so on their volumes.
 func TestAnUpgradeOfKafkaInContainersAndBack(t *testing.T) {
+	besideAnother(t)
 	to := "image=" + imageOf(t, "4.3.1")
 	upgradedAndBack(t, folder(t), "3.9.2", "4.3.1", "--to "+to, "--image", imageOf(t, "3.9.2"), "--to", to)
 }

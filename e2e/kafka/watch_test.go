@@ -50,6 +50,7 @@ func fill(t *testing.T, c *cluster.Cluster, topic string) {
 
 // The owner restarts the brokers one after the other while soak watches, and ends the run with Ctrl-C.
 func TestARollingRestartHolds(t *testing.T) {
+	besideAnother(t)
 	often(t, cluster.Options{Topics: []cluster.Topic{{Name: "orders", Partitions: 3}}}, func(t *testing.T, c *cluster.Cluster) {
 		fill(t, c, "orders")
 		before := topics(t, c)
@@ -85,6 +86,7 @@ func TestARollingRestartHolds(t *testing.T) {
 // Two of three replicas die, the last one acknowledges alone, and then the others come back without it. This loses
 // records where the cluster allows unclean elections and a minimum of one replica in sync.
 func TestAcknowledgedRecordsThatKafkaLoses(t *testing.T) {
+	besideAnother(t)
 	unclean := map[string]string{"unclean.leader.election.enable": "true", "min.insync.replicas": "1"}
 	often(t, cluster.Options{Controllers: 1, Config: unclean}, func(t *testing.T, c *cluster.Cluster) {
 		run := soakIn(t, folder(t), "run", "--bootstrap", c.Addrs()[0], "--records", "plain")
@@ -115,6 +117,7 @@ func TestAcknowledgedRecordsThatKafkaLoses(t *testing.T) {
 }
 
 func TestNothingDisturbedIsInconclusive(t *testing.T) {
+	besideAnother(t)
 	c := start(t, cluster.Options{Brokers: 1})
 	run := soakIn(t, t.TempDir(), "run", "--bootstrap", c.Addrs()[0], "--duration", "12s")
 	if code := run.end(t); code != 3 || !strings.Contains(run.out.String(), "restart a broker while Soak watches") {

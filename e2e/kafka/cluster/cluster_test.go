@@ -85,11 +85,13 @@ func read(t *testing.T, client *kgo.Client, want int) map[string]int {
 
 // A killed broker comes back with the same address and data, and what was written meanwhile is there as well.
 func TestAClusterOutlivesItsBrokers(t *testing.T) {
+	t.Parallel()
 	for name, options := range map[string]cluster.Options{
 		"combined nodes":               {},
 		"3.9, controller of their own": {Version: "3.9.2", Controllers: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			options.Topics = []cluster.Topic{{Name: "orders", Partitions: 6}}
 			outlive(t, start(t, options))
 		})
@@ -126,6 +128,7 @@ func outlive(t *testing.T, c *cluster.Cluster) {
 }
 
 func TestUsersMayDoWhatACLsAllow(t *testing.T) {
+	t.Parallel()
 	c := start(t, cluster.Options{
 		Topics: []cluster.Topic{{Name: "orders"}},
 		Security: cluster.Security{
@@ -150,6 +153,7 @@ func TestUsersMayDoWhatACLsAllow(t *testing.T) {
 }
 
 func TestAFailedStartShowsWhatTheNodeLogged(t *testing.T) {
+	t.Parallel()
 	needJava(t)
 	c, err := cluster.Start(t.Context(), cluster.Options{Brokers: 1, Config: map[string]string{"metric.reporters": "no.such.Reporter"}})
 	if err == nil {

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // Image makes a container image of a Kafka version, without a registry, and names it. One that the engine has is
@@ -28,8 +29,13 @@ type Layout struct {
 	NoJava           bool
 }
 
+// importing keeps two tests from making the same image. The second would take the first one's name.
+var importing sync.Mutex
+
 // Image makes an image with the layout, as the function Image does.
 func (l Layout) Image(ctx context.Context, version string, logf func(string, ...any)) (string, error) {
+	importing.Lock()
+	defer importing.Unlock()
 	name := l.Name + "-for-tests:" + version
 	if exec.CommandContext(ctx, "docker", "image", "inspect", name).Run() == nil {
 		return name, nil

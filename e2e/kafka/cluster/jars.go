@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 )
 
 // DefaultVersion is what Options.Version means when it is empty.
@@ -21,6 +22,9 @@ var serverPom []byte
 
 //go:embed streams.xml
 var streamsPom []byte
+
+// copying is held while Maven runs: it does not lock its repository against another Maven.
+var copying sync.Mutex
 
 var versionPattern = regexp.MustCompile(`^[34]\.\d+\.\d+$`)
 
@@ -47,6 +51,11 @@ func cachedJars(ctx context.Context, pom []byte, version string, logf func(strin
 	root := filepath.Join(cache, "soak-kafka")
 	dir := filepath.Join(root, fmt.Sprintf("%s-%x", version, sha256.Sum256(pom))[:len(version)+9])
 	if _, err := os.Stat(dir); err == nil {
+		return dir, nil
+	}
+	copying.Lock()
+	defer copying.Unlock()
+	if _, err := os.Stat(dir); err == nil { // whoever held the lock has made it
 		return dir, nil
 	}
 	if err := os.MkdirAll(root, 0o755); err != nil {
