@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +14,18 @@ import (
 
 	"soakkafka/cluster"
 )
+
+// programs is the folder of what the tests build. go build links a program only once into it.
+var programs string
+
+func TestMain(m *testing.M) {
+	var err error
+	if programs, err = os.MkdirTemp("", "soak-clients-"); err != nil {
+		log.Fatal(err)
+	}
+	defer os.RemoveAll(programs)
+	m.Run()
+}
 
 // client is a program that uses a client library and prints what it sees. It is started with "check BOOTSTRAP TOPIC" or
 // "load BOOTSTRAP TOPIC SECONDS", Java's also with "idle BOOTSTRAP TOPIC", and librdkafka's with "fresh BOOTSTRAP".
@@ -34,7 +47,7 @@ func clients(t *testing.T) []client {
 	if err != nil {
 		t.Fatal(err)
 	}
-	goclient := filepath.Join(t.TempDir(), "goclient")
+	goclient := filepath.Join(programs, "goclient")
 	if out, err := exec.Command("go", "build", "-o", goclient, "./goclient").CombinedOutput(); err != nil {
 		t.Fatalf("building the Go clients: %v\n%s", err, out)
 	}

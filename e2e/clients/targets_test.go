@@ -28,7 +28,7 @@ func soak(t *testing.T, args ...string) target {
 	if err != nil {
 		t.Fatal(err)
 	}
-	binary := filepath.Join(dir, "program")
+	binary := filepath.Join(programs, "soak")
 	if out, err := exec.Command("go", "build", "-C", "../..", "-o", binary, "./cmd/soak").CombinedOutput(); err != nil {
 		t.Fatalf("building soak: %v\n%s", err, out)
 	}
