@@ -7,18 +7,20 @@ package longtest
 
 import (
 	"flag"
-	"strings"
+	"regexp"
 	"testing"
 )
 
-// Prefix begins the name of every long test. tools/check.sh finds them by it.
+// Prefix and a capital begin the name of every long test. tools/steps.sh finds them by that.
 const Prefix = "TestLong"
+
+var name = regexp.MustCompile("^" + Prefix + "[A-Z]")
 
 // Mark skips the test unless -run selected it, or -update is to renew what it compares with.
 func Mark(t testing.TB) {
 	t.Helper()
-	if !strings.HasPrefix(t.Name(), Prefix) {
-		t.Fatalf("the test's name must begin with %s, or CI would never run it", Prefix)
+	if !name.MatchString(t.Name()) {
+		t.Fatalf("the test's name must begin with %s and a capital, or CI would never run it", Prefix)
 	}
 	update := flag.Lookup("update")
 	updating := update != nil && update.Value.String() == "true"
