@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build image jobs pods release test browser kafka kubernetes known coordinators fresh broken attached clients suites pictures long containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
+.PHONY: help build image jobs pods release test browser kafka kubernetes known coordinators fresh broken attached clients suites pictures long simulations examples containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -53,10 +53,10 @@ fresh: ## the default run on Apache Kafka, N times each: processes, containers, 
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TheDefaultRun . -fresh -runs $(or $(N),3) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/fresh))
 
 broken: ## break a running Apache Kafka N times by containers and by commands, and kill the runner in each kind of fault (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
-	cd e2e/kafka && go test -count=1 -v -timeout 0 -run SoakBreaks . -kills kill,pause,partition -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/broken))
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run SoakBreaks . -kills kill,pause,partition -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/broken))
 
 attached: ## watch a real Apache Kafka: N rolling restarts must hold, N losses of records be found (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
-	cd e2e/kafka && go test -count=1 -v -timeout 0 -run 'RollingRestart|KafkaLoses' . -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/attached))
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run 'RollingRestart|KafkaLoses' . -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/attached))
 
 clients: ## Java's client, librdkafka, franz-go, kafka-go and kcat, on Soak's broker and on Apache Kafka; Kafka Streams on Soak's (a module of its own; needs Java and Maven)
 	tools/check.sh $@
@@ -72,6 +72,12 @@ pictures: build ## draw docs/pictures anew, on an idle machine (2 minutes; Linux
 	cd e2e/browser && PICTURES=$(abspath docs/pictures) SOAK=$(abspath $(SOAK)) go test -count=1 -run Pictures .
 
 long: ## the slow tests that go test ./... skips: every fault on processes, every bug and 1,000 stored seeds in the simulator
+	tools/check.sh simulations long
+
+simulations: ## those of the slow tests that start no cluster
+	tools/check.sh $@
+
+examples: ## the tests of the modules under examples/
 	tools/check.sh $@
 
 containers: ## the tests of package e2e again, on containers
@@ -80,7 +86,7 @@ containers: ## the tests of package e2e again, on containers
 race: ## the race detector on the concurrent packages and on one real run
 	tools/check.sh $@
 
-check: ## all that CI runs
+check: ## all that CI runs (40 minutes on two cores)
 	tools/check.sh
 
 lint: ## gofmt and staticcheck

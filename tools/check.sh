@@ -1,72 +1,118 @@
 #!/usr/bin/env bash
-# The checks of CI, one after the other: all, or those that are named. It installs nothing.
+# The checks of CI: all, or those that are named. It installs nothing.
 # usage: tools/check.sh [STEP...]
+#
+# Named steps run one after the other. The whole check follows the plan below, which is made for two
+# cores. tools/steps.sh says what each step does.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-steps=(lint vet apidiff test long containers race browser clients suites kafka kubernetes)
-modules=(. e2e/bench e2e/browser e2e/clients e2e/kafka e2e/kubernetes e2e/suites tools)
+# These steps only compute, and no test of theirs has a deadline. They run beside all others, on one
+# thread at the lowest priority, and so use the time in which clusters wait.
+background=(compile lint simulations vet apidiff)
+
+plan() {
+  lane idle "${background[@]}" &
+  local filler=$!
+  lane normal test long containers examples race kafka # each fills the machine, or starts two clusters
+  lane normal clients &
+  local beside=$!
+  lane normal kubernetes suites browser &
+  wait "$beside" $!
+  lane normal "${background[@]}" # those that have not begun yet
+  wait "$filler"
+}
+
+minutes=75 # then every step is ended, and fails
 
 work=$(mktemp -d)
+export CHECK_WORK=$work
 trap 'rm -rf "$work"' EXIT
-go build -C tools -o "$work/" honnef.co/go/tools/cmd/staticcheck gotest.tools/gotestsum || exit
 
-# tests MODULE ARGS...: go test, with what failed or was skipped at the end. -count=1, because many
-# tests build soak in a subprocess, of which Go's cache knows nothing.
-tests() {
-  (cd "$1" && "$work/gotestsum" --format standard-quiet --jsonfile "$(mktemp "$work/events.XXXXXX")" \
-    --raw-command -- go test -json -count=1 "${@:2}")
+# Each shell that starts jobs passes an interrupt on to them.
+end_jobs_on_interrupt() {
+  trap 'kill $(jobs -p) 2>/dev/null; wait; exit 130' INT TERM HUP
+}
+end_jobs_on_interrupt
+
+# start PRIORITY STEP starts a step as a job. timeout signals the step's whole process group.
+start() {
+  local command=(tools/steps.sh "$2") left=$((minutes * 60 - SECONDS))
+  ! command -v timeout >/dev/null || command=(timeout -k 20 $((left > 0 ? left : 1)) "${command[@]}")
+  if [ "$1" = idle ]; then
+    command=(env GOMAXPROCS=1 nice -n 19 "${command[@]}")
+    # Linux shares processors among sessions and containers first, whatever the nice value of a process.
+    [ ! -e /proc/self/autogroup ] ||
+      command=(setsid sh -c 'echo 19 >/proc/self/autogroup; exec "$@"' sh "${command[@]}")
+  fi
+  (trap - INT QUIT && exec "${command[@]}") </dev/null & # a job would ignore these, and tests send them
 }
 
-each_module() {
-  local module code=0
-  for module in "${modules[@]}"; do (cd "$module" && "$@") || code=1; done
-  return "$code"
+# step PRIORITY STEP runs a step, and adds its row to the table.
+step() {
+  local began=$SECONDS outcome
+  echo "== $2"
+  start "$1" "$2"
+  wait $!
+  case $? in
+  0) outcome=ok ;;
+  124 | 137) outcome="FAILED: out of time" ;;
+  *) outcome=FAILED ;;
+  esac
+  echo "== $2 took $((SECONDS - began)) s"
+  printf '%-12s %-8s %6d %6d  %s\n' "$2" "$1" "$began" $((SECONDS - began)) "$outcome" >>"$work/table"
 }
 
-step_lint() {
-  ! gofmt -l . | grep . || { echo "error: not formatted; run gofmt -w ." >&2; return 1; }
-  each_module "$work/staticcheck" ./...
+# lane PRIORITY STEP... runs those steps that no other lane has taken. It prints the output of each
+# in one piece.
+lane() {
+  end_jobs_on_interrupt
+  local name
+  for name in "${@:2}"; do
+    mkdir "$work/$name.taken" 2>/dev/null || continue
+    echo "== $name begins"
+    step "$1" "$name" >"$work/$name.log" 2>&1
+    until mkdir "$work/printing" 2>/dev/null; do sleep 0.1; done
+    cat "$work/$name.log"
+    rmdir "$work/printing"
+  done
 }
 
-step_vet() { each_module go vet ./... && GOOS=linux GOARCH=arm64 go vet ./... && GOOS=darwin GOARCH=arm64 go vet ./...; }
-step_apidiff() { tests tools ./... && tools/apidiff.sh; }
-step_test() { tests . -skip '^TestLong' ./...; } # they would only fill the list of skips
-step_long() { # see internal/longtest; naming the packages spares linking the others' tests
-  local packages
-  mapfile -t packages < <(go list -f '{{$dir := .Dir}}{{range .TestGoFiles}}{{$dir}}/{{.}}
-{{end}}{{range .XTestGoFiles}}{{$dir}}/{{.}}
-{{end}}' ./... | xargs -d '\n' grep -l '^func TestLong' | sed 's|/[^/]*$||' | sort -u)
-  tests . -p 1 -timeout 30m -run '^TestLong' "${packages[@]}" # -p 1: simulations would starve the clusters
+summary() {
+  local name failed
+  failed=$(awk '/FAILED/ { print $1 }' "$work/table" | xargs)
+  cat "$work"/events.* >"$work/all" 2>/dev/null
+  for name in $failed; do
+    [ ! -e "$work/$name.log" ] || { echo "== the end of $name" && tail -n 40 "$work/$name.log"; }
+  done
+  if [ -s "$work/all" ]; then
+    echo "== the slowest tests"
+    "$work/gotestsum" tool slowest --jsonfile "$work/all" --num 20
+  fi
+  echo "== the steps, in seconds"
+  printf '%-12s %-8s %6s %6s  %s\n' step priority began took outcome
+  sort -k 3n "$work/table"
+  echo "all steps took $SECONDS s${CHECK_AFTER:+, after $CHECK_AFTER}"
+  if [ -s "$work/all" ]; then
+    sed -n 's/.*"Action":"fail","Package":"\([^"]*\)","Test":"\([^"]*\)".*/FAIL \1 \2/p' "$work/all"
+    count() { grep -c "\"Action\":\"$1\".*\"Test\":" "$work/all"; }
+    echo "$(count pass) passed, $(count fail) failed, $(count skip) skipped"
+  fi
+  [ -z "$failed" ] || { echo "error: failed: $failed" >&2; return 1; }
 }
-step_containers() { tests . -timeout 30m ./e2e -run OnEachDriver -drivers docker; }
-step_browser() { tests e2e/browser ./...; }
-step_clients() { tests e2e/clients ./...; }
-step_suites() { tests e2e/suites -timeout 20m ./...; }
-step_kafka() { tests e2e/kafka -p 1 -timeout 60m ./...; } # -p 1: both of its packages start JVMs
-step_kubernetes() { tests e2e/kubernetes -timeout 20m ./...; }
 
-step_race() {
-  tests . -race ./broker ./broker/disk ./chaos ./chaos/{attached,commands,faults,guard,inspect,kraft,outside,runner,undo} \
-    ./chaos/{docker,process}/... ./cmd/soak/internal/{metrics,watch} ./history ./internal/{faultshim,kubectl,tap} ./chaos/{kubernetes,requests} \
-    ./workloads/... ./run/... &&
-    tests . ./e2e -run ACleanRunHolds -race-binary
-}
-
-[ $# -gt 0 ] || set -- "${steps[@]}"
-failed=()
-for step; do
-  declare -F "step_$step" >/dev/null || { echo "error: no step $step; steps: ${steps[*]}" >&2; exit 2; }
-  echo "== $step"
-  began=$SECONDS
-  "step_$step" || failed+=("$step")
-  echo "== $step took $((SECONDS - began)) s"
+steps=" $(tools/steps.sh | xargs) "
+for name; do
+  [[ $steps == *" $name "* ]] || { echo "error: no step $name; steps:$steps" >&2; exit 2; }
 done
-
-if cat "$work"/events.* >"$work/all" 2>/dev/null; then
-  echo "== the slowest tests"
-  "$work/gotestsum" tool slowest --jsonfile "$work/all" --num 20
-  count() { grep -c "\"Action\":\"$1\".*\"Test\":" "$work/all"; }
-  echo "$(count pass) passed, $(count fail) failed, $(count skip) skipped"
+go build -C tools -o "$work/" gotest.tools/gotestsum || exit
+if [ $# -gt 0 ]; then
+  for name; do step normal "$name"; done
+else
+  plan
+  for name in $steps; do
+    [ "$name" = build ] || grep -q "^$name " "$work/table" ||
+      printf '%-12s %-8s %6s %6s  %s\n' "$name" - - - "FAILED: it did not run" >>"$work/table"
+  done
 fi
-[ ${#failed[@]} = 0 ] || { echo "error: failed: ${failed[*]}" >&2; exit 1; }
+summary

@@ -1,0 +1,89 @@
+#!/usr/bin/env bash
+# What each step of tools/check.sh does. That script runs it, with a folder in CHECK_WORK.
+# Without a step, it lists them.
+set -uo pipefail
+cd "$(dirname "$0")/.."
+work=${CHECK_WORK:-}
+
+long='^TestLong[A-Z]' # see internal/longtest
+
+# The packages whose long tests only compute. Those of all others may start clusters.
+simulating='^soak/(campaign|(checkers|chaos/sim|internal/released)(/.*)?)$'
+
+# The packages for the race detector. Most are named without their parents, so that they can move.
+concurrent='^soak/(broker|broker/disk|chaos|history)$|/(attached|commands|docker|faults|faultshim|guard|inspect|kraft'
+concurrent+='|kubectl|kubernetes|metrics|outside|process|requests|run|runner|tap|undo|watch|workloads)(/|$)'
+
+# tests MODULE ARGS...: go test, with what failed or was skipped at the end. -count=1, because many
+# tests build soak in a subprocess, of which Go's cache knows nothing. Vet is a step of its own.
+tests() {
+  (cd "$1" && "$work/gotestsum" --format standard-quiet --jsonfile "$(mktemp "$work/events.XXXXXX")" \
+    --raw-command -- go test -json -count=1 -vet=off "${@:2}")
+}
+
+# thrifty COMMAND...: Go's tools need less processor time with more memory. Never for tests.
+thrifty() { GOGC=300 "$@"; }
+
+# compile ARGS... fills Go's cache with packages and their tests, and links nothing.
+compile() { thrifty go list -export -test -deps "$@" >/dev/null; }
+
+# modules lists them all, but for soaktest/beside: it has no go.sum, and a long test builds it.
+modules() {
+  find . -name go.mod -not -path '*/testdata/*' -not -path './soaktest/beside/*' | sed 's|/go.mod$||' | sort
+}
+
+each_module() {
+  local module code=0
+  for module in $(modules); do (cd "$module" && "$@") || code=1; done
+  return "$code"
+}
+
+# long_packages lists those that have long tests. Naming them spares linking the others' tests.
+long_packages() {
+  local package dir
+  go list -f '{{.ImportPath}} {{.Dir}}' ./... | while read -r package dir; do
+    ! grep -qs "^func ${long#^}" "$dir"/*_test.go || echo "$package"
+  done
+}
+
+race_packages() { go list ./... | grep -E "$concurrent"; }
+
+# Two steps only fill Go's cache: build for the first tests, while .ci/run installs, and compile for
+# the later ones, so that no compiler starves a cluster.
+step_build() { compile ./... && CGO_ENABLED=0 thrifty go build -o "$work/" ./cmd/soak ./cmd/broker; }
+step_compile() { compile -race $(race_packages) ./cmd/soak && each_module compile ./...; }
+
+step_lint() {
+  ! gofmt -l . | grep . || { echo "error: not formatted; run gofmt -w ." >&2; return 1; }
+  thrifty go build -C tools -o "$work/" honnef.co/go/tools/cmd/staticcheck && each_module thrifty "$work/staticcheck" ./...
+}
+
+step_vet() {
+  local vet=("$work/vet" -scannererr=false -sqlrowserr=false ./...) # these two are newer than go vet
+  each_module thrifty go vet ./... && thrifty go build -C tools -o "$work/" ./vet &&
+    GOOS=linux GOARCH=arm64 "${vet[@]}" && GOOS=darwin GOARCH=arm64 "${vet[@]}"
+}
+
+step_apidiff() { tests tools -timeout 60m ./... && thrifty tools/apidiff.sh; }
+step_test() { tests . -skip "$long" ./...; } # they would only fill the list of skips
+step_simulations() { tests . -timeout 60m -run "$long" $(long_packages | grep -E "$simulating"); }
+
+# Clusters of the reference broker mostly wait, so three run at once. -p 1 leaves the machine to a
+# test that does not call t.Parallel.
+step_long() { tests . -p 1 -parallel 3 -timeout 20m -run "$long" $(long_packages | grep -vE "$simulating"); }
+step_containers() { tests . -parallel 3 -timeout 20m ./e2e -run OnEachDriver -drivers docker; }
+
+step_examples() {
+  local module code=0
+  for module in $(modules | grep '^./examples/'); do tests "$module" ./... || code=1; done
+  return "$code"
+}
+
+step_race() { tests . -race $(race_packages) && tests . ./e2e -run ACleanRunHolds -race-binary; }
+step_browser() { tests e2e/browser ./...; }
+step_clients() { tests e2e/clients -timeout 20m ./...; }
+step_suites() { tests e2e/suites -timeout 20m ./...; }
+step_kafka() { tests e2e/kafka -p 1 -parallel 2 -timeout 40m ./...; } # -p 1: both of its packages start JVMs
+step_kubernetes() { tests e2e/kubernetes -timeout 20m ./...; }
+
+if [ $# = 0 ]; then compgen -A function step_ | cut -c 6-; else "step_$1"; fi
