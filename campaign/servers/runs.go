@@ -23,7 +23,6 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/exitcode"
-	"soak/internal/hinted"
 	"soak/results"
 	"soak/results/again"
 	"soak/results/words"
@@ -208,7 +207,7 @@ func (p *profileRuns) result(report *checkers.Report, folder *results.Folder) (n
 func (p *profileRuns) runFile(ctx context.Context, file string, seed uint64, s *scenario.Scenario, needs time.Duration) (*checkers.Report, *results.Folder, error) {
 	text := fmt.Appendf(nil, "# Written by soak campaign, which removes it unless its run fails.\n%s", s.YAML())
 	if old, err := os.ReadFile(file); err == nil && (sameFile(file, p.request.Scenario) || len(old) > 0 && !bytes.Equal(old, text)) {
-		return nil, nil, hinted.New("the campaign would overwrite "+file, "move that file, or choose another folder with --out DIR")
+		return nil, nil, exitcode.Wrap(exitcode.Usage, "the campaign would overwrite "+file, nil, "move that file, or choose another folder with --out DIR")
 	}
 	if err := os.WriteFile(file, text, 0o644); err != nil {
 		return nil, nil, fmt.Errorf("writing the scenario of seed %d: %w", seed, err)

@@ -35,9 +35,6 @@ func (p *Problem) Unwrap() error { return p.Err }
 // Advice returns the hint.
 func (p *Problem) Advice() string { return p.Hint }
 
-// New returns a Problem without a cause.
-func New(msg, hint string) error { return &Problem{Msg: msg, Hint: hint} }
-
 // Hint returns the hint of the outermost Error in err, or "". The outermost knows best what the
 // user asked for.
 func Hint(err error) string {

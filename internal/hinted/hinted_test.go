@@ -16,7 +16,7 @@ func TestTheOutermostHintCounts(t *testing.T) {
 		text, hint string
 	}{
 		{io.EOF, "EOF", ""},
-		{New("no file", "name one"), "no file", "name one"},
+		{&Problem{Msg: "no file", Hint: "name one"}, "no file", "name one"},
 		{fmt.Errorf("seed 1: %w", inner), "seed 1: reading: EOF", "inner"},
 		{errors.Join(io.EOF, inner), "EOF\nreading: EOF", "inner"},
 		{&refusal{Problem{Msg: "refused", Err: inner, Hint: "outer"}}, "refused: reading: EOF", "outer"},
