@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"soak/campaign/internal/journal"
-	"soak/campaign/swarm"
+	"soak/campaign/internal/swarm"
 	"soak/chaos/scenario"
 	"soak/results"
 )

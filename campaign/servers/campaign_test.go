@@ -15,7 +15,7 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/internal/journal"
-	"soak/campaign/swarm"
+	"soak/campaign/internal/swarm"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"

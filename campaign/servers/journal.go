@@ -5,7 +5,7 @@ import (
 	"os"
 
 	"soak/campaign/internal/journal"
-	"soak/campaign/swarm"
+	"soak/campaign/internal/swarm"
 	"soak/internal/hinted"
 )
 

@@ -12,7 +12,7 @@ import (
 	"soak/campaign"
 	"soak/campaign/child"
 	"soak/campaign/internal/journal"
-	"soak/campaign/swarm"
+	"soak/campaign/internal/swarm"
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/internal/version"

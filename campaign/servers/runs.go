@@ -17,7 +17,7 @@ import (
 	"soak/campaign"
 	"soak/campaign/child"
 	"soak/campaign/internal/journal"
-	"soak/campaign/swarm"
+	"soak/campaign/internal/swarm"
 	"soak/chaos/owner"
 	"soak/chaos/scenario"
 	"soak/checkers"

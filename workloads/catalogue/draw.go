@@ -15,7 +15,7 @@ import (
 )
 
 // Drawing draws the workloads of one seed, each by its own workload.Draw. Packages chaos/sim and
-// campaign/swarm call Coordinated, Extras and Others, once each.
+// campaign/internal/swarm call Coordinated, Extras and Others, once each.
 //
 // A workload has a random stream of its own, so it changes no seed that does not draw it. Only the
 // first five share their callers' streams: stored seeds depend on that.
