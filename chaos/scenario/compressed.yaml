@@ -1,7 +1,7 @@
 # KAFKA-15653: Kafka 3.6.0 now and then fails a compressed transactional write, without any fault. Two
 # threads of one broker must meet, so the run needs two idle cores, and spends little on replication.
 name: compressed
-description: many producers write compressed transactions to one broker, and none may fail; at last some answers are dropped
+description: 40 producers write compressed transactions to one broker, and none may fail; at last some responses are dropped
 nodes: 3
 controllers: 1
 election_interval: 2s

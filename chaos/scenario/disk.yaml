@@ -1,6 +1,6 @@
 # Disks that fill up, crawl, fail and forget: what was acknowledged must come back.
 name: disk
-description: 26 election intervals of 2 s in which disks are slow, full, failing and lost, and one node and then all lose their power
+description: a failed fsync, a slow disk, a full disk, two power losses and a lost disk
 nodes: 3
 election_interval: 2s
 session_timeout: 1s

@@ -1,7 +1,7 @@
 # KAFKA-14392: with Kafka 3.3.1, healthy brokers wait for the frozen controller, and no write is
 # acknowledged.
 name: frozen-leader
-description: the raft leader freezes for 40 s; the others must go on without it
+description: the active controller is paused for 40 s; the others must go on without it
 nodes: 3
 election_interval: 2s
 session_timeout: 3s

@@ -1,6 +1,6 @@
 # No fault at all: some systems lose acknowledged writes when nothing is wrong. What fails here fails everywhere.
 name: healthy
-description: 30 election intervals of 2 s without a fault
+description: no faults, since some systems lose acknowledged writes even then
 nodes: 3
 election_interval: 2s
 session_timeout: 1s

@@ -1,6 +1,6 @@
 # Deaths in every role, and in the orders that are known to find bugs.
 name: kill
-description: 30 election intervals of 2 s in which nodes are killed, in every role, one after the other and one upon the other
+description: kills in every role, also while followers lag, while the ISR shrinks and right after an election
 nodes: 3
 election_interval: 2s
 session_timeout: 1s

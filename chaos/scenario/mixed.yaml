@@ -1,6 +1,6 @@
 # What a pre-release gate runs with several seeds: each seed is another run.
 name: mixed
-description: 70 election intervals of 2 s; about every 11 s a new mix of faults from the seed, every other one aimed at a leader in a bad moment
+description: random faults about every 11 s; half of them strike leaders in bad moments
 nodes: 3
 election_interval: 2s
 session_timeout: 1s

@@ -1,6 +1,6 @@
 # A night at the interval at which the story's bug shipped. --duration makes it shorter; what it has to prove shrinks with it.
 name: nightly
-description: 8 hours at election intervals of 12 s; every 72 s a new mix of faults from the seed, one time in four none
+description: 8 hours of random faults, new ones every 72 s; with a profile, reassignments run during a third of them
 nodes: 3
 election_interval: 12s
 session_timeout: 6s

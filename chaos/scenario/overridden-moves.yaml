@@ -2,7 +2,7 @@
 # kafka-reassign-partitions.sh --additional. The controller then lists that replica as being added and as being removed.
 # The scenario reassign, which cancels such moves instead, is the control.
 name: overridden-moves
-description: moves of replicas get other targets while they are under way; each must complete
+description: reassignments get other targets while they are under way; each must complete
 nodes: 3
 election_interval: 2s
 session_timeout: 3s

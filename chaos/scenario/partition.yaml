@@ -1,6 +1,6 @@
 # Nodes that are alive and do not reach each other.
 name: partition
-description: 30 election intervals of 2 s in which nodes do not reach each other, the controller, followers, a pair, one way, all
+description: network partitions of every shape (one node, one way, a pair, all, flapping)
 nodes: 3
 election_interval: 2s
 session_timeout: 1s

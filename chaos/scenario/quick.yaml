@@ -4,7 +4,7 @@
 # It does not judge progress, that writes go on during a lasting fault. For that, one fault must last 16 s on its own, which
 # would take the time of four of these. recovery does judge how soon writes are back. The scenario frozen-leader judges progress.
 name: quick
-description: 30 election intervals of 2 s on three nodes; kills, pauses and a network partition strike while followers lag and elections are under way
+description: kills, pauses and a network partition strike while followers lag, an ISR changes or commits are slow
 nodes: 3
 election_interval: 2s
 session_timeout: 1s

@@ -2,7 +2,7 @@
 # seconds, so that the faults beside it meet replicas that are being added. With --nodes 3 no broker is spare: then
 # partitions shrink and grow.
 name: reassign
-description: replicas move between brokers while nodes are killed, paused and cut off
+description: reassignments between four brokers while nodes are killed, paused and cut off
 nodes: 4
 election_interval: 2s
 session_timeout: 3s

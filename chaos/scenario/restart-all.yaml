@@ -1,6 +1,6 @@
 # Every node dies at once, twice: what was acknowledged must come back from the disks, and one leader with it.
 name: restart-all
-description: 15 election intervals of 2 s in which all nodes are killed at once and started again, twice
+description: all nodes are killed at once, twice
 nodes: 3
 election_interval: 2s
 session_timeout: 1s

@@ -1,6 +1,6 @@
 # What an operator does on a good day: each node is stopped in order and started again, while clients go on.
 name: rolling
-description: 30 election intervals of 2 s with three rolling restarts, and stops of the controller and of a partition's leader
+description: three rolling restarts; orderly stops of the active controller and of a partition leader
 nodes: 3
 election_interval: 2s
 session_timeout: 1s

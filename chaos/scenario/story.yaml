@@ -1,6 +1,6 @@
 # The acceptance test that the bug behind this project would not have passed: well past several intervals of 12 s.
 name: story
-description: 10 election intervals of 12 s, the interval at which the bug shipped; the controller is killed, a follower is cut off
+description: the active controller is killed and a follower is cut off, at the election interval of 12 s with which the bug behind Soak shipped
 nodes: 3
 election_interval: 12s
 session_timeout: 6s

@@ -2,13 +2,13 @@ package situation
 
 import (
 	"iter"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"soak/history"
+	"soak/internal/doctable"
 )
 
 func at(seconds int64) int64 { return seconds * int64(time.Second) }
@@ -156,14 +156,14 @@ func TestSituationsAndTheirNearestMisses(t *testing.T) {
 	}
 }
 
-func TestTheManualDefinesEverySituation(t *testing.T) {
-	page, err := os.ReadFile("../../docs/scenarios.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+func TestManualDefinesTheSituations(t *testing.T) {
+	table := doctable.New("situation", "the history shows that", "it needs")
 	for _, d := range All() {
-		if row := "| `" + string(d.Name) + "` | " + d.Means; !strings.Contains(string(page), row) {
-			t.Errorf("docs/scenarios.md lacks the row %s", row)
+		means := d.Means
+		if d.Late {
+			means += ". No fault can wait for this"
 		}
+		table.Row(doctable.Code(d.Name), means, d.Needs)
 	}
+	doctable.Check(t, "docs/scenarios.md", "situations", table.String())
 }

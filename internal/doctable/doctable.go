@@ -15,7 +15,8 @@
 //	}
 //
 // The test fails if the page has another text. With the flag -update it writes the page instead.
-// `make docs` does that for all pages.
+// `make docs` does that for all pages. A column that the code cannot fill stays on the page: see
+// Notes.
 package doctable
 
 import (
@@ -58,20 +59,29 @@ func renew(path, block, text string, write bool) error {
 	if err != nil {
 		return err
 	}
-	const opening, end = "<!-- generated: ", "<!-- end -->\n"
-	begin := opening + block + " -->\n"
-	before, rest, _ := strings.Cut(string(page), begin)
-	old, after, closed := strings.Cut(rest, end)
+	before, old, after, err := cut(string(page), block)
 	switch {
-	case !closed || strings.Contains(old, opening) || strings.Contains(after, begin):
-		return fmt.Errorf("want the line %q once, and %q as the next marker", begin, end)
+	case err != nil:
+		return err
 	case old == text:
 		return nil
 	case write:
-		return os.WriteFile(path, []byte(before+begin+text+end+after), 0o644)
+		return os.WriteFile(path, []byte(before+text+after), 0o644)
 	}
 	diff := cmp.Diff(strings.Split(old, "\n"), strings.Split(text, "\n"))
-	return fmt.Errorf("the table %q is stale: run make docs, which overwrites edits by hand (-page +code):\n%s", block, diff)
+	return fmt.Errorf("the table %q is stale: run make docs (-page +code):\n%s", block, diff)
+}
+
+// cut splits a page around the text of a block. The markers go with the parts around it.
+func cut(page, block string) (before, text, after string, err error) {
+	const opening, end = "<!-- generated: ", "<!-- end -->\n"
+	begin := opening + block + " -->\n"
+	before, rest, _ := strings.Cut(page, begin)
+	text, after, closed := strings.Cut(rest, end)
+	if !closed || strings.Contains(text, opening) || strings.Contains(after, begin) {
+		return "", "", "", fmt.Errorf("want the line %q once, and %q as the next marker", begin, end)
+	}
+	return before + begin, text, end + after, nil
 }
 
 func moduleRoot() (string, error) {

@@ -51,3 +51,12 @@ func TestNoCellBreaksItsRow(t *testing.T) {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }
+
+func TestNotesAreReadAsTheyWereWritten(t *testing.T) {
+	table := New("flag", "default", "notes")
+	table.Row("`a|b`", "", "c|d")
+	row := notesOf(table.String())["`a|b`"]
+	if len(row) != 3 || row["default"] != "" || row["notes"] != "c|d" {
+		t.Errorf("got %q", row)
+	}
+}

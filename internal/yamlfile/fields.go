@@ -16,7 +16,10 @@ import (
 
 // Value is a field of one word, which parse reads. An *Error of parse may have a hint.
 func Value[T comparable](o *Object, name string, v *T, otherwise T, parse func(string) (T, error)) {
-	o.known = append(o.known, name)
+	o.declare(name)
+	if o.describing {
+		o.last().Default = fmt.Sprint(otherwise)
+	}
 	if !o.Reading() {
 		var zero T
 		if o.Whole || *v != zero || otherwise != zero {
@@ -34,7 +37,7 @@ func Value[T comparable](o *Object, name string, v *T, otherwise T, parse func(s
 
 // Values is a field that is a list of words.
 func Values[T any](o *Object, name string, list *[]T, parse func(string) (T, error)) {
-	o.known = append(o.known, name)
+	o.declare(name)
 	for _, n := range o.items(name) {
 		if got, ok := read(o, name, n, parse); ok {
 			*list = append(*list, got)
@@ -95,7 +98,11 @@ func (o *Object) items(name string) []ast.Node {
 
 // Object is a field that is an object. It is written if it is there.
 func (o *Object) Object(name string, there bool, fields func(*Object)) {
-	o.known = append(o.known, name)
+	o.declare(name)
+	if o.describing {
+		o.last().Fields = Describe(fields)
+		return
+	}
 	inner := &Object{What: o.within + name, within: o.within + name + ": "}
 	if n := o.get(name); n != nil {
 		o.file.object(n, inner, fields)
@@ -114,7 +121,15 @@ func (o *Object) Object(name string, there bool, fields func(*Object)) {
 // List is a field that is a list of objects, each of which is called one in errors, with its
 // number. A word in the place of an object stands for its first field.
 func List[T any](o *Object, name, one string, list *[]T, fields func(*Object, *T)) {
-	o.known = append(o.known, name)
+	o.declare(name)
+	if o.describing {
+		var item T
+		if len(*list) > 0 {
+			item = (*list)[0]
+		}
+		o.last().Fields = Describe(func(o *Object) { fields(o, &item) })
+		return
+	}
 	for i, n := range o.items(name) {
 		what := fmt.Sprintf("%s%s %d", o.within, one, i+1)
 		var item T
@@ -177,6 +192,7 @@ func Number[T int | int16 | int32 | int64](o *Object, name string, v *T, otherwi
 		}
 		return T(n), within(n, int64(low), int64(high))
 	})
+	describeBounds(o, low, high)
 }
 
 // Duration is a field that is a length of time within bounds.
@@ -188,6 +204,7 @@ func (o *Object) Duration(name string, v *time.Duration, otherwise, low, high ti
 		}
 		return d, within(d, low, high)
 	})
+	describeBounds(o, low, high)
 }
 
 func within[T cmp.Ordered](v, low, high T) error {
@@ -232,7 +249,7 @@ func (o *Object) Texts(name string, texts *map[string]string) {
 
 // Lists is a list of lists of words.
 func (o *Object) Lists(name string, lists *[][]string) {
-	o.known = append(o.known, name)
+	o.declare(name)
 	for _, n := range o.items(name) {
 		s, ok := n.(*ast.SequenceNode)
 		if !ok {

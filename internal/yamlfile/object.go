@@ -29,6 +29,9 @@ type Object struct {
 	within string   // goes before the names of objects in this one
 	known  []string // the fields so far
 	lines  []string // that are written so far
+
+	describing bool // see Describe; apart from that it is being written
+	described  []Field
 }
 
 // Read reads the text of a file. The root is called what in errors, each of which is an *Error.
