@@ -2,133 +2,149 @@ package cli
 
 import (
 	"bytes"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
+
+	"soak/internal/doctable"
 )
 
-// documented is what a page or a help text says of one flag.
-type documented struct{ written, byDefault string }
+// The tables of this page say what the help says. Their columns "see" and "notes" are written on
+// the page.
+const commandLinePage = "docs/command-line.md"
 
-// docs/command-line.md has every flag of every command, written as in the help texts and with the same default, and no other.
-func TestCommandLinePageHasTheFlagsThatThereAre(t *testing.T) {
-	text, err := os.ReadFile("../../../../docs/command-line.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	page := flagsOfPage(string(text))
-	for _, name := range commandsWithFlags() {
-		help := flagsOfHelp(t, name)
-		for flag, h := range help {
-			p, there := page[name][flag]
-			usual := flag == "--out" && h.byDefault == defaultOut || flag == "--jobs" // said once, and of this machine
-			switch {
-			case !there:
-				t.Errorf("soak %s: the page lacks %s", name, flag)
-			case p.written != h.written && p.written != shorthands[flag]:
-				t.Errorf("soak %s: the page writes %q, the help %q", name, p.written, h.written)
-			case h.byDefault != "" && p.byDefault != h.byDefault && !usual:
-				t.Errorf("soak %s: the page gives %s the default %q, the help %q", name, flag, p.byDefault, h.byDefault)
+func TestManualListsTheCommands(t *testing.T) {
+	root := (&env{}).commands()
+	notes := doctable.ReadNotes(t, commandLinePage, "commands")
+	table := doctable.New("command", "what it does", "common flags", "see")
+	for _, s := range helpSections[root.CommandPath()] {
+		table.Row("**"+s.heading+"**", "", "", "")
+		for _, c := range commandsOf(root, s.names) {
+			var common []string
+			for _, x := range flagItems(c.Flags()) {
+				if isCommon(c, x) {
+					common = append(common, flagName(x))
+				}
 			}
+			use, _, _ := strings.Cut(c.Use, " [FLAGS]")
+			use = doctable.Code(strings.TrimPrefix(c.Parent().CommandPath()+" "+use, "soak "))
+			table.Row(use, withCode(c.Short), doctable.Code(common...), notes[use]["see"])
 		}
-		for flag := range page[name] {
-			if _, there := help[flag]; !there {
-				t.Errorf("soak %s has no flag %s", name, flag)
-			}
-		}
-		delete(page, name)
 	}
-	for name := range page {
-		t.Errorf("there is no command %q", name)
-	}
+	doctable.Check(t, commandLinePage, "commands", table.String())
 }
 
-var shorthands = map[string]string{"--quiet": "-q", "--detach": "-d"}
-
-func commandsWithFlags() []string {
-	var list []string
+// A command whose help has headings has a table of its own. The others share one.
+func TestManualListsTheFlags(t *testing.T) {
 	root := (&env{}).commands()
-	for _, name := range names(root) {
-		if name != "cluster" && name != "broker" && name != "help" {
-			list = append(list, name)
+	shared := doctable.New("command", "flag", "default", "meaning")
+	for _, s := range helpSections[root.CommandPath()] {
+		for _, c := range commandsOf(root, s.names) {
+			if _, long := helpSections[c.CommandPath()]; long {
+				checkFlagTable(t, c)
+				continue
+			}
+			name := strings.TrimPrefix(c.CommandPath(), "soak ")
+			for _, x := range flagItems(c.Flags()) {
+				if !isCommon(c, x) {
+					shared.Row(append([]string{doctable.Code(name)}, flagCells(x)...)...)
+					name = ""
+				}
+			}
 		}
 	}
-	for _, name := range names(clusterCommand(&env{})) {
-		list = append(list, "cluster "+name)
+	doctable.Check(t, commandLinePage, "flags of other commands", shared.String())
+}
+
+func checkFlagTable(t *testing.T, c *cobra.Command) {
+	block := "flags of " + c.CommandPath()
+	notes := doctable.ReadNotes(t, commandLinePage, block)
+	head := []string{"flag", "default", "meaning"}
+	if c.Name() == "run" {
+		head = append(head, "notes")
+	}
+	table := doctable.New(head...)
+	items := map[string]item{}
+	for _, x := range flagItems(c.Flags()) {
+		items[x.name] = x
+	}
+	for _, s := range helpSections[c.CommandPath()] {
+		table.Row([]string{"**" + s.heading + "**", "", "", ""}[:len(head)]...)
+		for _, name := range s.names {
+			cells := flagCells(items[name])
+			table.Row(append(cells, notes[cells[0]]["notes"])[:len(head)]...)
+			delete(items, name)
+		}
+	}
+	for name := range items {
+		t.Errorf("%s --%s has no heading in helpSections", c.CommandPath(), name)
+	}
+	doctable.Check(t, commandLinePage, block, table.String())
+}
+
+// commandsOf gives the commands of these names. A group is replaced by the commands in it.
+func commandsOf(parent *cobra.Command, wanted []string) (list []*cobra.Command) {
+	for _, name := range wanted {
+		for _, c := range parent.Commands() {
+			switch {
+			case c.Name() != name:
+			case c.HasSubCommands():
+				list = append(list, commandsOf(c, names(c))...)
+			default:
+				list = append(list, c)
+			}
+		}
 	}
 	return list
 }
 
+// isCommon reports whether the page explains a flag once for all commands.
+func isCommon(c *cobra.Command, x item) bool {
+	return x.name == "json" || x.name == "quiet" || x.name == "out" && c.Flags().Lookup("out").DefValue == defaultOut
+}
+
+func flagName(x item) string {
+	if x.name == "quiet" {
+		return "-q"
+	}
+	return "--" + x.name
+}
+
 var (
-	helpLine    = regexp.MustCompile(`(?m)^ +(?:-\w, )?(--[a-z-]+)( \S+)?   .*$`)
-	helpDefault = regexp.MustCompile(`\(default \[?([^;)\]]+)`)
-	pageFlag    = regexp.MustCompile("`(--?[a-z][a-z-]*)((?: [^`]*)?)`(?: \\(`([^`]+)`\\))?")
+	helpDefault = regexp.MustCompile(` \(default:? \[?([^)\]]+)\]?\)`)
+	codeInHelp  = regexp.MustCompile(`((soak )?(run|list|broker) )?--[a-z][a-z-]*(=\w+| FILE)?|soak (bugs|checkers|run)|-d\b|KAFKA_\*`)
 )
 
-func flagsOfHelp(t *testing.T, name string) map[string]documented {
-	t.Helper()
-	var help, said bytes.Buffer
-	if code := Main(append(append([]string{"soak"}, strings.Fields(name)...), "--help"), &help, &said, noEnv); code != exitHolds {
-		t.Fatalf("soak %s --help: exit code %d: %s", name, code, said.String())
+// flagCells splits a flag's line of the help into flag, default and meaning.
+func flagCells(x item) []string {
+	byDefault := ""
+	if m := helpDefault.FindStringSubmatch(x.what); m != nil {
+		byDefault = m[1]
 	}
-	flags := map[string]documented{}
-	for _, m := range helpLine.FindAllStringSubmatch(help.String(), -1) {
-		d := documented{written: m[1] + m[2]}
-		if x := helpDefault.FindStringSubmatch(m[0]); x != nil {
-			d.byDefault = x[1]
-		}
-		flags[m[1]] = d
+	if x.name == "jobs" { // the help has the number of this machine
+		byDefault = "one a core"
 	}
-	return flags
+	return []string{doctable.Code(strings.TrimSpace(x.written)), withCode(byDefault), withCode(helpDefault.ReplaceAllString(x.what, ""))}
 }
 
-// escapedPipe stands for a pipe that does not end a cell.
-const escapedPipe = "\x00"
+func withCode(help string) string { return codeInHelp.ReplaceAllString(help, "`$0`") }
 
-// flagsOfPage gives the flags by command. In the first table and in that of soak cluster a row is a command; in that of soak run it is a flag.
-func flagsOfPage(text string) map[string]map[string]documented {
-	page := map[string]map[string]documented{}
-	section := ""
-	for line := range strings.SplitSeq(strings.ReplaceAll(text, `\|`, escapedPipe), "\n") {
-		if title, is := strings.CutPrefix(line, "## "); is {
-			section = title
-		}
-		cells := strings.Split(line, "|")
-		if len(cells) != 5 || !strings.HasPrefix(cells[1], " `") {
+func TestEveryCommandPrintsItsFlags(t *testing.T) {
+	root := (&env{}).commands()
+	for _, c := range commandsOf(root, names(root)) {
+		if c.Name() == "broker" || c.Name() == "help" { // they read their own arguments
 			continue
 		}
-		first := strings.Fields(strings.Trim(cells[1], " `"))[0]
-		switch section {
-		case "Commands":
-			if first != "run" && first != "cluster" && first != "broker" && first != "help" {
-				page[first] = flagsOfCell(cells[3])
-			}
-		case "soak cluster":
-			page["cluster "+first] = flagsOfCell(cells[3])
-		case "soak run":
-			if page["run"] == nil {
-				page["run"] = map[string]documented{}
-			}
-			for flag, d := range flagsOfCell(cells[1]) {
-				d.byDefault = strings.Trim(cells[2], " `")
-				page["run"][flag] = d
+		var help, said bytes.Buffer
+		if code := Main(append(strings.Fields(c.CommandPath()), "--help"), &help, &said, noEnv); code != exitHolds {
+			t.Errorf("%s --help: exit code %d: %s", c.CommandPath(), code, &said)
+		}
+		for _, x := range flagItems(c.Flags()) {
+			if !strings.Contains(help.String(), x.written) {
+				t.Errorf("%s --help lacks %s", c.CommandPath(), x.written)
 			}
 		}
 	}
-	return page
-}
-
-func flagsOfCell(cell string) map[string]documented {
-	flags := map[string]documented{}
-	for _, m := range pageFlag.FindAllStringSubmatch(cell, -1) {
-		name := m[1]
-		for long, short := range shorthands {
-			if name == short {
-				name = long
-			}
-		}
-		flags[name] = documented{written: m[1] + strings.ReplaceAll(m[2], escapedPipe, "|"), byDefault: m[3]}
-	}
-	return flags
 }
