@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"soak/checkers/internal/judge"
 	"soak/history"
 )
 
@@ -14,5 +15,5 @@ func judged(verdicts []Verdict) int {
 
 // attachedSentence is the verdict on an attached cluster that holds: how much could be judged belongs to it.
 func attachedSentence(run *history.Run, software string, verdicts []Verdict) string {
-	return fmt.Sprintf("%d of %d checkers could judge this cluster: %s, %s", judged(verdicts), len(verdicts), software, plural(int64(run.Nodes), "broker"))
+	return fmt.Sprintf("%d of %d checkers could judge this cluster: %s, %s", judged(verdicts), len(verdicts), software, judge.Plural(int64(run.Nodes), "broker"))
 }

@@ -10,13 +10,22 @@
 //   - A violation needs evidence. Something unknown never counts as one.
 //   - The zero outcome is Inconclusive. A checker that saw nothing, crashed or ran out of its budget
 //     never passes.
-//   - A checker reports every anomaly. One table excuses, and the verdict says what (excuse.go).
+//   - A checker reports every anomaly. One table excuses, and the verdict says what.
 //   - A checker sees only the history. It cannot know which driver ran or which bug was injected.
 //
-// Checkers share the index of the run (internal/index), which they can only read. It takes each
-// record before they see it. So a checker has a method for records only if it needs something else
-// of them. catalogue.go is the table of checkers, excuse_table.go that of excuses, and judge.go
-// makes the report. Each checker has one or more files of its own.
+// # Your own checker
+//
+// A [Rule] judges the operations of your own workload. [Register] adds it to the table, and every
+// report of a run with that workload then has its verdict.
+//
+// # Structure
+//
+// catalogue.go is the table of checkers. They live in families under internal/: records, liveness,
+// groups, txn, control, topics, resources and coverage. No family imports another. What they share
+// is in internal/judge: the read-only index of the run, the table of excuses, and the types of a
+// verdict. This package has aliases of these types. To see the fields of one:
+//
+//	go doc soak/checkers/internal/judge.Verdict
 //
 // Of Soak the package imports history, chaos for what a kind of fault does, and chaos/situation
 // for coverage. It starts nothing, and writes nothing but its temporary file. Package results
@@ -31,7 +40,7 @@
 // the same. If the file cannot be read back, there is an error and no verdict. Feeder, which
 // campaigns use, keeps everything in memory. So does Judge for a plain folder of up to 32 MB.
 //
-// Two checkers finish at a time, or one if a partition is very long (finish.go).
+// Two checkers finish at a time, or one if a partition is very long.
 //
 // So memory grows with the longest partition, not with the length of the run. Beside the evidence
 // of its first 1,000 violations, a checker keeps:

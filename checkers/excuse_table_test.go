@@ -8,16 +8,18 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"soak/checkers/internal/judge"
 )
 
 var update = flag.Bool("update", false, "write the tables of excuses into docs/checkers.md")
 
 func TestEachExcuseHasAPlaceAnEndAndKnownKinds(t *testing.T) {
-	known := slices.Concat(slices.Collect(maps.Values(factsOfKinds))...)
+	known := slices.Collect(maps.Keys(factsOfKinds()))
 	seen := map[Excuse]bool{}
-	for _, e := range excuseTable() {
-		all := slices.Concat(e.tolerated, e.inconclusive)
-		if seen[e.Excuse] || e.means == "" || e.place == "" || e.until == "" || len(all) == 0 {
+	for _, e := range judge.ExcuseTable() {
+		all := slices.Concat(e.Tolerated, e.Inconclusive)
+		if seen[e.Excuse] || e.Means == "" || e.Place == "" || e.Until == "" || len(all) == 0 {
 			t.Errorf("%s is there twice, or lacks its meaning, place, end or kinds", e.Excuse)
 		}
 		seen[e.Excuse] = true
@@ -32,22 +34,22 @@ func TestEachExcuseHasAPlaceAnEndAndKnownKinds(t *testing.T) {
 // A slow machine explains that something is late or has timed out. It explains no wrong answer.
 func TestASlowMachineExcusesOnlyLateness(t *testing.T) {
 	timed := []string{KindFailingInQuiet, KindNotPreferred}
-	for facts, kinds := range factsOfKinds {
+	for kind, facts := range factsOfKinds() {
 		if strings.Contains(facts, "bound") {
-			timed = append(timed, kinds...)
+			timed = append(timed, kind)
 		}
 	}
-	for _, e := range excuseTable() {
-		if !slices.Contains([]Excuse{excuseStall, excuseStarvation, excuseQuota, excuseWarmUp}, e.Excuse) {
+	for _, e := range judge.ExcuseTable() {
+		if !slices.Contains([]Excuse{judge.ExcuseStall, judge.ExcuseStarvation, judge.ExcuseQuota, judge.ExcuseWarmUp}, e.Excuse) {
 			continue
 		}
-		for _, kind := range slices.Concat(e.tolerated, e.inconclusive) {
+		for _, kind := range slices.Concat(e.Tolerated, e.Inconclusive) {
 			if !slices.Contains(timed, kind) {
 				t.Errorf("%s excuses %s, which has no bound in time", e.Excuse, kind)
 			}
 		}
-		if e.Excuse == excuseStarvation && e.tolerated != nil {
-			t.Errorf("a starved run proves nothing, but may hold with %q", e.tolerated)
+		if e.Excuse == judge.ExcuseStarvation && e.Tolerated != nil {
+			t.Errorf("a starved run proves nothing, but may hold with %q", e.Tolerated)
 		}
 	}
 }
@@ -77,9 +79,9 @@ func excusePage() string {
 	var b strings.Builder
 	b.WriteString("| excuse | evidence | place | ends when |\n|---|---|---|---|\n")
 	var kinds []string
-	for _, e := range excuseTable() {
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", e.Excuse, e.means, e.place, e.until)
-		kinds = slices.Concat(kinds, e.tolerated, e.inconclusive)
+	for _, e := range judge.ExcuseTable() {
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", e.Excuse, e.Means, e.Place, e.Until)
+		kinds = slices.Concat(kinds, e.Tolerated, e.Inconclusive)
 	}
 	b.WriteString("\n| kinds of anomaly | tolerated with | INCONCLUSIVE with |\n|---|---|---|\n")
 	var rows []string
@@ -89,8 +91,12 @@ func excusePage() string {
 			continue
 		}
 		by := map[Ruling][]string{}
-		for _, r := range rowsByKind()[kind] {
-			by[r.ruling] = append(by[r.ruling], "`"+string(r.excuse.Excuse)+"`")
+		for _, e := range judge.ExcuseTable() {
+			for ruling, of := range map[Ruling][]string{RulingTolerated: e.Tolerated, RulingInconclusive: e.Inconclusive} {
+				if slices.Contains(of, kind) {
+					by[ruling] = append(by[ruling], "`"+string(e.Excuse)+"`")
+				}
+			}
 		}
 		row := strings.Join(by[RulingTolerated], ", ") + " | " + strings.Join(by[RulingInconclusive], ", ")
 		if kindsOf[row] == nil {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"soak/checkers/internal/judgetest"
 	"soak/history"
 )
 
@@ -12,24 +13,24 @@ import (
 // as its folder.
 func TestAFeederReportsWhatTheFolderGives(t *testing.T) {
 	s := goodRun()
-	s.check(1, 2, history.RoleFollower)
-	s.op(misses(3000, 3001))
-	s.op(create(3002, 3003, "z"))
-	s.op(create(3004, 3005, "z"))
-	want, _, err := Judge(folder(t, s), &s.run)
+	s.Check(1, 2, history.RoleFollower)
+	s.Op(judgetest.Misses(3000, 3001))
+	s.Op(judgetest.Create(3002, 3003, "z"))
+	s.Op(judgetest.Create(3004, 3005, "z"))
+	want, _, err := Judge(folder(t, s), &s.Run)
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := NewFeeder(&s.run)
+	f := NewFeeder(&s.Run)
 	var early []string
-	for _, e := range s.events {
+	for _, e := range s.Events {
 		f.Event(e)
 	}
 	f.Violations(func(checker string, v *Violation) bool { early = append(early, checker+" "+v.Kind); return false })
-	for _, x := range s.faults {
+	for _, x := range s.Faults {
 		f.Fault(x)
 	}
-	for _, op := range s.ops {
+	for _, op := range s.Ops {
 		f.Operation(op)
 	}
 	got := f.Report()

@@ -9,28 +9,30 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"soak/checkers/internal/control"
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
 	"soak/history"
 )
 
 // folder writes a story as a run folder.
-func folder(t *testing.T, s *story) string {
+func folder(t *testing.T, s *judgetest.Story) string {
 	t.Helper()
 	dir := t.TempDir()
 	r, err := history.NewRecorder(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, e := range s.events {
+	for _, e := range s.Events {
 		r.Event(*e)
 	}
-	for _, op := range s.ops {
+	for _, op := range s.Ops {
 		r.Operation(op)
 	}
-	for _, f := range s.faults {
+	for _, f := range s.Faults {
 		r.Fault(*f)
 	}
 	if err := r.Close(); err != nil {
@@ -40,20 +42,20 @@ func folder(t *testing.T, s *story) string {
 }
 
 // goodRun is a run of a correct cluster. Every checker that it suffices for must hold.
-func goodRun() *story {
-	s := fullRun()
-	s.commit(2, 2, topicCommand("create_topic", "of-the-leader"), 1, 2)
-	for _, e := range s.events { // fullRun contains checks that coverage must not count; a correct run has none
+func goodRun() *judgetest.Story {
+	s := judgetest.FullRun()
+	s.Commit(2, 2, judgetest.TopicCommand("create_topic", "of-the-leader"), 1, 2)
+	for _, e := range s.Events { // FullRun contains checks that coverage must not count; a correct run has none
 		if c, ok := e.Body.(*history.LeaderCheck); ok && c.Role != history.RoleLeader {
 			e.Body = &history.Stall{Nanos: 1}
 		}
 	}
 	orders := history.PartitionChange{Topic: "orders", Leader: 2, ISR: []int32{1, 2}, Replicas: []int32{2, 1}}
-	a := s.enter(2, 2, changes(createTopicCommand, orders), 1, 2)
-	s.event(2, &history.Claim{What: "created", Key: "orders", Index: a.Index})
-	s.view(2, "leader", 2, 0, 0, 8, 8)
-	s.op(history.Operation{Client: "consume-1", Node: 2, Consume: &history.ConsumeOp{Topic: "orders", To: 8, High: 8, Spans: []history.Span{{Producer: 1, Incarnation: 1, Count: 8}}}})
-	for _, op := range s.ops {
+	a := s.Enter(2, 2, judgetest.Changes(judge.CreateTopicCommand, orders), 1, 2)
+	s.Event(2, &history.Claim{What: "created", Key: "orders", Index: a.Index})
+	s.View(2, "leader", 2, 0, 0, 8, 8)
+	s.Op(history.Operation{Client: "consume-1", Node: 2, Consume: &history.ConsumeOp{Topic: "orders", To: 8, High: 8, Spans: []history.Span{{Producer: 1, Incarnation: 1, Count: 8}}}})
+	for _, op := range s.Ops {
 		if op.Produce != nil {
 			op.Produce.Idempotent = true
 		}
@@ -62,7 +64,7 @@ func goodRun() *story {
 		}
 	}
 	// An early fault, with writes after its end.
-	s.faults = append([]*history.Fault{{ID: 4, Kind: "pause", Nodes: []int32{1}, Asked: 5, Effective: 6, HealAsked: 7, Healed: 8}}, s.faults...)
+	s.Faults = append([]*history.Fault{{ID: 4, Kind: "pause", Nodes: []int32{1}, Asked: 5, Effective: 6, HealAsked: 7, Healed: 8}}, s.Faults...)
 	return s
 }
 
@@ -71,7 +73,7 @@ var needMore = map[string]string{Progress: "not enough data", LatencyQuiet: "not
 
 func TestJudgeASoundRun(t *testing.T) {
 	s := goodRun()
-	r, pictures, err := Judge(folder(t, s), &s.run)
+	r, pictures, err := Judge(folder(t, s), &s.Run)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,14 +99,14 @@ func TestJudgeASoundRun(t *testing.T) {
 
 func TestTheSameFolderGivesTheSameBytes(t *testing.T) {
 	s := goodRun()
-	s.check(1, 2, history.RoleFollower)
-	s.op(misses(3000, 3001))
-	s.op(create(3002, 3003, "z"))
-	s.op(create(3004, 3005, "z"))
+	s.Check(1, 2, history.RoleFollower)
+	s.Op(judgetest.Misses(3000, 3001))
+	s.Op(judgetest.Create(3002, 3003, "z"))
+	s.Op(judgetest.Create(3004, 3005, "z"))
 	dir := folder(t, s)
 	var first []byte
 	for range 3 {
-		r, pictures, err := Judge(dir, &s.run)
+		r, pictures, err := Judge(dir, &s.Run)
 		if err != nil || len(pictures[PictureLinearizable]) == 0 {
 			t.Fatal(err, len(pictures))
 		}
@@ -128,28 +130,28 @@ func TestTheSameFolderGivesTheSameBytes(t *testing.T) {
 func TestTheWorstVerdictWins(t *testing.T) {
 	for _, c := range []struct {
 		name     string
-		more     func(s *story)
+		more     func(s *judgetest.Story)
 		outcome  Outcome
 		exit     int
 		sentence string
 	}{
-		{"violated", func(s *story) { s.check(1, 2, history.RoleFollower) }, Violated, 1, "single-leader-proposing: n1 ran a partition leader check"},
-		{"violated by two", func(s *story) {
-			s.event(1, &history.Propose{Term: 2, Role: history.RoleFollower, Outcome: history.ProposeRefused})
+		{"violated", func(s *judgetest.Story) { s.Check(1, 2, history.RoleFollower) }, Violated, 1, "single-leader-proposing: n1 ran a partition leader check"},
+		{"violated by two", func(s *judgetest.Story) {
+			s.Event(1, &history.Propose{Term: 2, Role: history.RoleFollower, Outcome: history.ProposeRefused})
 		}, Violated, 1, "; also zero-proposal-errors"},
-		{"violated over a harness error", func(s *story) {
-			s.check(1, 2, history.RoleFollower)
-			s.run.HarnessError = "disk full"
+		{"violated over a harness error", func(s *judgetest.Story) {
+			s.Check(1, 2, history.RoleFollower)
+			s.Run.HarnessError = "disk full"
 		}, Violated, 1, "single-leader"},
-		{"a harness error over inconclusive", func(s *story) { s.run.HarnessError = "disk full" }, Inconclusive, 4, "coverage: the harness failed: disk full"},
-		{"inconclusive", func(s *story) { s.run.Minimums.Intervals = 30 }, Inconclusive, 3, "coverage: intervals 10 of 30"},
-		{"inconclusive for many reasons", func(s *story) { s.run.Minimums.Intervals = 30; s.ops = nil }, Inconclusive, 3, "coverage: intervals 10 of 30"},
-		{"not judged counts for nothing", func(s *story) { s.run.Contract.Acks = 1 }, Holds, 0, fmt.Sprintf("%d checkers hold, %d not judged", len(ofEveryRun())-len(needMore)-2, 2+len(needMore))},
+		{"a harness error over inconclusive", func(s *judgetest.Story) { s.Run.HarnessError = "disk full" }, Inconclusive, 4, "coverage: the harness failed: disk full"},
+		{"inconclusive", func(s *judgetest.Story) { s.Run.Minimums.Intervals = 30 }, Inconclusive, 3, "coverage: intervals 10 of 30"},
+		{"inconclusive for many reasons", func(s *judgetest.Story) { s.Run.Minimums.Intervals = 30; s.Ops = nil }, Inconclusive, 3, "coverage: intervals 10 of 30"},
+		{"not judged counts for nothing", func(s *judgetest.Story) { s.Run.Contract.Acks = 1 }, Holds, 0, fmt.Sprintf("%d checkers hold, %d not judged", len(ofEveryRun())-len(needMore)-2, 2+len(needMore))},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := goodRun()
 			c.more(s)
-			r, _, err := Judge(folder(t, s), &s.run)
+			r, _, err := Judge(folder(t, s), &s.Run)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -167,13 +169,13 @@ func TestTheWorstVerdictWins(t *testing.T) {
 
 // faulty panics where a test tells it to.
 type faulty struct {
-	violations
+	judge.Base
 	event, finish, pictures, found bool
 }
 
 func (f *faulty) Event(*history.Event) {
 	if f.found {
-		f.violate(Violation{Kind: "k", Sentence: "something was found", Evidence: []string{"e"}})
+		f.Violate(Violation{Kind: "k", Sentence: "something was found", Evidence: []string{"e"}})
 	}
 	if f.event {
 		panic("an event it did not foresee")
@@ -184,7 +186,7 @@ func (f *faulty) Finish() Verdict {
 	if f.finish {
 		panic("no way to finish")
 	}
-	return f.verdict(1, "things", "fine", nil)
+	return f.Verdict(1, "things", "fine", nil)
 }
 
 func (f *faulty) Pictures() Pictures {
@@ -210,11 +212,10 @@ func TestACheckerThatCrashesIsInconclusiveAndHidesNoOther(t *testing.T) {
 		{"while drawing", faulty{pictures: true}, Holds, "fine", 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			c.broken.id = "faulty"
-			of := newShared(&s.run, nil)
-			c.broken.shared = of
-			other := &faulty{violations: violations{shared: of, id: "other"}}
-			r, pictures, err := judge(dir, of.intake(), []Checker{&c.broken, other, newSingleLeader(of)})
+			of := judgetest.NewShared(&s.Run, nil)
+			c.broken.Base = judgetest.AnyChecker("faulty", of)
+			other := &faulty{Base: judgetest.AnyChecker("other", of)}
+			r, pictures, err := judgeBy(dir, judgetest.IntakeOf(of), []Checker{&c.broken, other, control.SingleLeaderProposing.Make(of)})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -243,7 +244,7 @@ func TestJudgeReadsWhatIsNotWhole(t *testing.T) {
 	}
 	os.WriteFile(events, whole[:len(whole)-5], 0o600)
 	os.Remove(filepath.Join(dir, history.HistoryFile))
-	r, _, err := Judge(dir, &s.run)
+	r, _, err := Judge(dir, &s.Run)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -252,7 +253,7 @@ func TestJudgeReadsWhatIsNotWhole(t *testing.T) {
 	}
 	os.WriteFile(events, append([]byte("{edited\n"), whole...), 0o600)
 	var damage *history.DamageError
-	if _, _, err := Judge(dir, &s.run); !errors.As(err, &damage) || damage.Line != 1 {
+	if _, _, err := Judge(dir, &s.Run); !errors.As(err, &damage) || damage.Line != 1 {
 		t.Errorf("an edited line: %v", err)
 	}
 }
@@ -273,16 +274,16 @@ func TestAKilledRunnersHistoryAccusesNobody(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := goodRun()
-			s.op(misses(3000, 3001))
-			s.op(sees(3002, 3003, "z"))
-			s.op(sees(3004, 3005, "y"))                                                  // goodRun has one creation of unknown outcome, which explains one of the two answers
-			l := &ledgerStory{story: s, logs: map[int32][]record{2: {8: {producer: 5}}}} // the send of this record is missing too
+			s.Op(judgetest.Misses(3000, 3001))
+			s.Op(judgetest.Sees(3002, 3003, "z"))
+			s.Op(judgetest.Sees(3004, 3005, "y"))                                                            // goodRun has one creation of unknown outcome, which explains one of the two answers
+			l := &judgetest.LedgerStory{Story: s, Logs: map[int32][]judgetest.Record{2: {8: {Producer: 5}}}} // the send of this record is missing too
 			if c.outcome != Violated {
-				l.drain(2, 8, 9, 9, true)
-				l.drain(1, 8, 8, 9, true)
+				l.Drain(2, 8, 9, 9, true)
+				l.Drain(1, 8, 8, 9, true)
 			}
-			c.run(&s.run)
-			r, _, err := Judge(folder(t, s), &s.run)
+			c.run(&s.Run)
+			r, _, err := Judge(folder(t, s), &s.Run)
 			if err != nil || r.Outcome != c.outcome || r.ExitCode() != c.exit {
 				t.Errorf("%v; %s, exit %d: %s; want %s, exit %d", err, r.Outcome, r.ExitCode(), r.Sentence, c.outcome, c.exit)
 			}
@@ -302,7 +303,7 @@ func TestLiveCheckersAreThoseThatSaySo(t *testing.T) {
 	if d := cmp.Diff(want, live); d != "" {
 		t.Error(d)
 	}
-	for i, c := range newOn(newShared(&history.Run{}, nil)) {
+	for i, c := range newOn(judgetest.NewShared(&history.Run{}, nil)) {
 		info := List()[i]
 		if c.ID() != info.ID || info.What == "" || info.Live != live[info.ID] {
 			t.Errorf("%s is listed as %+v", c.ID(), info)
@@ -330,33 +331,5 @@ func TestOutcomesInText(t *testing.T) {
 	}
 	if _, err := Outcome(9).MarshalText(); err == nil {
 		t.Error("an unknown number was written")
-	}
-}
-
-// Checkers are judged one after the other. The memory of one must be free before the next begins.
-func TestWhatJudgingTookIsGivenBack(t *testing.T) {
-	s := newStory()
-	for i := range uint64(20) {
-		s.op(history.Operation{Client: "p", Produce: &history.ProduceOp{Topic: "orders", Producer: 1, Incarnation: 1, FirstSeq: i, Count: 1, Acks: -1, Acked: -1, Offsets: []int64{int64(i)}}})
-	}
-	of := alone(&s.run)
-	for _, op := range s.ops {
-		of.intake().operation(op)
-	}
-	order, late := newRecordOrder(of), newRecovery(of)
-	for _, c := range []Checker{order, late} {
-		g := guard{checker: c}
-		for _, op := range s.ops {
-			c.Operation(op)
-		}
-		if v := g.finish(time.Minute); g.why != "" {
-			t.Fatal(v.Reason)
-		}
-	}
-	if order.acked != nil || order.numbers[0] != nil {
-		t.Error("record-order keeps what it knew of its last partition")
-	}
-	if late.writes != nil || late.sent != nil {
-		t.Error("recovery keeps what it knew of its last partition")
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"soak/checkers/internal/index"
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
 	"soak/history"
 )
 
@@ -16,9 +18,9 @@ import (
 func longRun(c Checker, batches int) (records int64) {
 	const partitions, size, batchesPerSecond = 24, 5, 1000
 	next := make([]int64, partitions)
-	seqs := map[boot]uint64{}
+	seqs := map[judge.Boot]uint64{}
 	tell := func(node int32, at int64, b history.Body) {
-		life := boot{Node: node, Number: 1}
+		life := judge.Boot{Node: node, Number: 1}
 		seqs[life]++
 		c.Event(&history.Event{Node: node, Boot: 1, Seq: seqs[life], Time: at, Body: b})
 	}
@@ -65,14 +67,6 @@ func longRun(c Checker, batches int) (records int64) {
 	return records
 }
 
-func heap() int64 {
-	var m runtime.MemStats
-	runtime.GC()
-	runtime.GC()
-	runtime.ReadMemStats(&m)
-	return int64(m.HeapAlloc)
-}
-
 // BenchmarkMemory measures what each checker alone keeps in memory of a run that is judged from its
 // folder, in bytes a record. Checkers share most of this; `all` is what they keep together.
 //
@@ -82,49 +76,47 @@ func BenchmarkMemory(b *testing.B) {
 	for _, t := range []string{"orders0", "orders1"} {
 		run.RecordTopics = append(run.RecordTopics, history.TopicInfo{Name: t, Partitions: 12, Replicas: []int32{1, 2, 3}})
 	}
-	kept := func(b *testing.B, make func(*shared) Checker) {
+	kept := func(b *testing.B, make func(*judge.Shared) Checker) {
 		for range b.N {
-			before := heap()
+			before := judgetest.Heap()
 			s := spilling(b, run)
-			c := everyChecker{judgedAlone{everyChecker{}, s.intake()}, make(s)}
+			c := judgetest.EveryChecker{judge.SelfFed(judgetest.EveryChecker{}, judgetest.IntakeOf(s)), make(s)}
 			records := longRun(c, 200_000)
-			b.ReportMetric(float64(heap()-before)/float64(records), "B/record")
+			b.ReportMetric(float64(judgetest.Heap()-before)/float64(records), "B/record")
 			runtime.KeepAlive(c)
 		}
 	}
 	for _, e := range ofEveryRun() {
-		b.Run(e.ID, func(b *testing.B) { kept(b, e.make) })
+		b.Run(e.ID, func(b *testing.B) { kept(b, e.Make) })
 	}
-	b.Run("all", func(b *testing.B) { kept(b, func(s *shared) Checker { return everyChecker(newOn(s)) }) })
+	b.Run("all", func(b *testing.B) { kept(b, func(s *judge.Shared) Checker { return judgetest.EveryChecker(newOn(s)) }) })
 }
 
 // spilling is the shared data of checkers whose records wait in a spill.
-func spilling(b *testing.B, run *history.Run) *shared {
+func spilling(b *testing.B, run *history.Run) *judge.Shared {
 	// A low limit: what the spill holds in memory does not grow with the run.
-	s := newShared(run, &index.Storage{Dirs: []string{b.TempDir()}, Limit: 256 << 10})
-	b.Cleanup(s.intake().builder.Close)
+	s := judgetest.NewShared(run, &index.Storage{Dirs: []string{b.TempDir()}, Limit: 256 << 10})
+	b.Cleanup(judgetest.IntakeOf(s).Builder.Close)
 	return s
 }
 
-// everyChecker feeds all checkers as one.
-type everyChecker []Checker
-
-func (e everyChecker) ID() string                      { return "all" }
-func (e everyChecker) Fault(*history.Fault)            {}
-func (e everyChecker) Violations() []Violation         { return nil }
-func (e everyChecker) Finish() Verdict                 { return Verdict{} }
-func (e everyChecker) Event(x *history.Event)          { e.each(func(c Checker) { c.Event(x) }) }
-func (e everyChecker) Operation(op *history.Operation) { e.each(func(c Checker) { c.Operation(op) }) }
-func (e everyChecker) each(do func(Checker)) {
-	for _, c := range e {
-		do(c)
+// BenchmarkCheckers judges a run of a hundred thousand events. Reading it from its folder would
+// take longer.
+func BenchmarkCheckers(b *testing.B) {
+	s := judgetest.NewStory()
+	s.Run.RecordTopics = []history.TopicInfo{{Name: "orders", Partitions: 1, Replicas: []int32{1, 2, 3}}}
+	s.Run.SessionTimeout, s.Run.ElectionInterval, s.Run.Nodes = judgetest.Second, 2*judgetest.Second, 3
+	s.Created()
+	for i := range int32(20_000) {
+		s.Enter(1, 1, judgetest.Changes("change_isr", judgetest.Change(1, 0, i+1, 1, 2, 3)), 1, 2, 3)
+		s.View(1, "leader", 1, 0, i+1, int64(i), int64(i))
+		s.View(2, "follower", 1, 0, i+1, int64(i), int64(i))
 	}
-}
-
-func (e everyChecker) Metric(m *history.Metric) {
-	e.each(func(c Checker) {
-		if x, ok := c.(Metered); ok {
-			x.Metric(m)
-		}
-	})
+	for _, e := range ofEveryRun() {
+		b.Run(fmt.Sprintf("%s/%d", e.ID, len(s.Events)), func(b *testing.B) {
+			for b.Loop() {
+				judgetest.Feed(e.Make(judgetest.NewShared(&s.Run, nil)), s)
+			}
+		})
+	}
 }

@@ -1,28 +1,12 @@
 package checkers
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
 	"soak/history"
 )
-
-// mutation changes a recorded history into one that a broken cluster would have given. It changes
-// what is there, and adds no kind of record that Kafka does not give.
-type mutation struct {
-	name   string
-	kind   string // a pattern for the violation's kind; "": the checker must be inconclusive
-	change func(*story)
-}
-
-func (m mutation) noticed(v Verdict) bool {
-	if m.kind == "" {
-		return v.Outcome == Inconclusive && !strings.Contains(v.Reason, "crashed")
-	}
-	kind := regexp.MustCompile(m.kind)
-	return v.Outcome == Violated && slices.ContainsFunc(v.Violations, func(x Violation) bool { return kind.MatchString(x.Kind) })
-}
 
 // Mutations that fit only some clusters.
 const (
@@ -33,52 +17,52 @@ const (
 
 const serverError = "UNKNOWN_SERVER_ERROR (-1)"
 
-var mutations = map[string][]mutation{
+var mutations = map[string][]judgetest.Mutation{
 	LinearizableMetadata: {
-		{"every creation and deletion succeeds", KindNotLinearizable, eachOp(ofMetadataWorkload, func(op *history.Operation) { op.Meta.Code = codeNone })},
+		{Name: "every creation and deletion succeeds", Kind: KindNotLinearizable, Change: eachOp(judge.OfMetadataWorkload, func(op *history.Operation) { op.Meta.Code = 0 })},
 	},
 	AckedRecords: {
-		{"the logs lack records", lostPrefix, eachOp(isFinalRead, func(op *history.Operation) { op.Drain.Spans = op.Drain.Spans[:len(op.Drain.Spans)/2] })},
-		{"a replica refuses the final read", "", oneOp(isFinalRead, failWith("NOT_LEADER_FOR_PARTITION (6)"))},
+		{Name: "the logs lack records", Kind: "lost-", Change: eachOp(isFinalRead, func(op *history.Operation) { op.Drain.Spans = op.Drain.Spans[:len(op.Drain.Spans)/2] })},
+		{Name: "a replica refuses the final read", Kind: "", Change: oneOp(isFinalRead, judgetest.FailWith("NOT_LEADER_FOR_PARTITION (6)"))},
 	},
-	NoDuplicates: {{"records are stored again", KindDuplicate, eachOp(isFinalRead, storeAgain)}},
+	NoDuplicates: {{Name: "records are stored again", Kind: KindDuplicate, Change: eachOp(isFinalRead, storeAgain)}},
 	RecordOrder: {
-		{"a late write gets the first offsets", "real-time-order|nonmonotonic-send", oneOp(isAckedWrite, func(op *history.Operation) {
+		{Name: "a late write gets the first offsets", Kind: "real-time-order|nonmonotonic-send", Change: oneOp(isAckedWrite, func(op *history.Operation) {
 			for i := range op.Produce.Offsets {
 				op.Produce.Offsets[i] = int64(i)
 			}
 		})},
 	},
-	ReplicaAgreement: {{"a replica has other bytes", KindReplicasDiffer, oneOp(isFinalRead, func(op *history.Operation) { op.Drain.Stretches[0].Hash++ })}},
+	ReplicaAgreement: {{Name: "a replica has other bytes", Kind: KindReplicasDiffer, Change: oneOp(isFinalRead, func(op *history.Operation) { op.Drain.Stretches[0].Hash++ })}},
 	PhantomRead: {
-		{"a consumer gets another record", KindReadChanged, oneOp(isRead, func(op *history.Operation) { op.Consume.Spans[0].Seq++ })},
-		{"a consumer skips", KindReadSkipped, oneOp(isRead, func(op *history.Operation) { op.Consume.Spans = op.Consume.Spans[1:] })},
-		{"a consumer gets a corrupt batch", KindReadCorrupt, oneOp(isRead, func(op *history.Operation) {
+		{Name: "a consumer gets another record", Kind: KindReadChanged, Change: oneOp(isRead, func(op *history.Operation) { op.Consume.Spans[0].Seq++ })},
+		{Name: "a consumer skips", Kind: KindReadSkipped, Change: oneOp(isRead, func(op *history.Operation) { op.Consume.Spans = op.Consume.Spans[1:] })},
+		{Name: "a consumer gets a corrupt batch", Kind: KindReadCorrupt, Change: oneOp(isRead, func(op *history.Operation) {
 			op.Consume.Spans, op.Consume.Bad = nil, []history.BadRecord{{Offset: op.Consume.From, Why: "corrupt"}}
 		})},
-		{"consumers get only errors", "", eachOp(isFetch, failWith(serverError))},
-		{"one partition is never read", "", dropFetches(func(f *history.ConsumeOp) bool { return f.Partition == 0 })},
-		{"consumers stop for good", "", dropFetches(func(f *history.ConsumeOp) bool { return f.From > 20 })},
+		{Name: "consumers get only errors", Kind: "", Change: eachOp(isFetch, judgetest.FailWith(serverError))},
+		{Name: "one partition is never read", Kind: "", Change: judgetest.DropFetches(func(f *history.ConsumeOp) bool { return f.Partition == 0 })},
+		{Name: "consumers stop for good", Kind: "", Change: judgetest.DropFetches(func(f *history.ConsumeOp) bool { return f.From > 20 })},
 	},
 	HighWatermark: {
-		{"a leader shows a lower high watermark", KindStaleRead, eachOp(isRead, lowerHigh)},
-		{staleOnBrokerZero, KindStaleRead, eachOp(func(op *history.Operation) bool { return isRead(op) && op.Node == 0 }, lowerHigh)},
+		{Name: "a leader shows a lower high watermark", Kind: KindStaleRead, Change: eachOp(isRead, lowerHigh)},
+		{Name: staleOnBrokerZero, Kind: KindStaleRead, Change: eachOp(func(op *history.Operation) bool { return isRead(op) && op.Node == 0 }, lowerHigh)},
 	},
 	EpochMonotonic: {
-		{"a leader serves an old epoch", KindStaleEpochServed, eachOp(
+		{Name: "a leader serves an old epoch", Kind: KindStaleEpochServed, Change: eachOp(
 			func(op *history.Operation) bool { return op.Consume != nil && op.Consume.StaleEpoch },
 			func(op *history.Operation) { op.Error = "" })},
-		{twoLeadersSeen, KindEpochLeaders, eachEvent(func(b *history.PartitionSeen) { b.LeaderEpoch = 1 })},
-		{uncleanElection, KindLeaderOutside, eachEvent(func(a *history.Apply) {
+		{Name: twoLeadersSeen, Kind: KindEpochLeaders, Change: eachEvent(func(b *history.PartitionSeen) { b.LeaderEpoch = 1 })},
+		{Name: uncleanElection, Kind: KindLeaderOutside, Change: eachEvent(func(a *history.Apply) {
 			for i := range a.Changes {
 				a.Changes[i].ISR, a.Changes[i].Eligible = []int32{a.Changes[i].Leader}, nil
 			}
 		})},
 	},
 	Recovery: {
-		{"a failover takes two minutes", KindFailoverLate, slowFailover},
-		{"writes never come back", KindWriteLate, stopWrites},
-		{"replicas never get in sync again", KindISRLate, eachEvent(func(a *history.Apply) {
+		{Name: "a failover takes two minutes", Kind: KindFailoverLate, Change: slowFailover},
+		{Name: "writes never come back", Kind: KindWriteLate, Change: stopWrites},
+		{Name: "replicas never get in sync again", Kind: KindISRLate, Change: eachEvent(func(a *history.Apply) {
 			for i := range a.Changes {
 				if ch := &a.Changes[i]; ch.PartitionEpoch > 0 {
 					ch.ISR = []int32{ch.Leader}
@@ -86,28 +70,28 @@ var mutations = map[string][]mutation{
 			}
 		})},
 	},
-	Progress: {{"writes stop with the first fault", KindNoWrites, stopWrites}},
+	Progress: {{Name: "writes stop with the first fault", Kind: KindNoWrites, Change: stopWrites}},
 	ErrorsQuiet: {
-		{"writes are refused", KindFailingInQuiet, eachOp(isAckedWrite, failWith("UNSUPPORTED_COMPRESSION_TYPE (76)"))},
-		{"fetches are refused", KindFailingInQuiet, eachOp(isRead, failWith("KAFKA_STORAGE_ERROR (56)"))},
-		{"fetches meet an exception", KindUnexpected, eachOp(isRead, failWith(serverError))},
+		{Name: "writes are refused", Kind: KindFailingInQuiet, Change: eachOp(isAckedWrite, judgetest.FailWith("UNSUPPORTED_COMPRESSION_TYPE (76)"))},
+		{Name: "fetches are refused", Kind: KindFailingInQuiet, Change: eachOp(isRead, judgetest.FailWith("KAFKA_STORAGE_ERROR (56)"))},
+		{Name: "fetches meet an exception", Kind: KindUnexpected, Change: eachOp(isRead, judgetest.FailWith(serverError))},
 	},
-	NoCrash:  {{"nobody asked a node to exit", KindExit, eachEvent(func(b *history.Exit) { b.Asked = false })}},
-	Coverage: {{"nothing was disturbed", "", func(s *story) { s.faults = nil }}},
+	NoCrash:  {{Name: "nobody asked a node to exit", Kind: KindExit, Change: eachEvent(func(b *history.Exit) { b.Asked = false })}},
+	Coverage: {{Name: "nothing was disturbed", Kind: "", Change: func(s *judgetest.Story) { s.Faults = nil }}},
 
 	CommittedOffsets: {
-		{"groups lose their offsets", KindOffsetLost, forgetFinalOffsets},
-		{"groups have offsets that nobody committed", KindOffsetUncommitted, eachFinalOffset(func(o *history.GroupOffset) { o.Offset += 1000 })},
+		{Name: "groups lose their offsets", Kind: KindOffsetLost, Change: forgetFinalOffsets},
+		{Name: "groups have offsets that nobody committed", Kind: KindOffsetUncommitted, Change: eachFinalOffset(func(o *history.GroupOffset) { o.Offset += 1000 })},
 	},
-	OneOwner: {{"every member gets one partition", KindTwoOwners, assignToAll}},
+	OneOwner: {{Name: "every member gets one partition", Kind: KindTwoOwners, Change: assignToAll}},
 	MembersFenced: {
-		{"commits of old generations are accepted", KindStaleCommit, acceptRefusedCommits},
-		{"members join no generation", KindNoGeneration, eachPayload(func(_ *history.Operation, r *history.GroupRequestOp) { r.Generation = -1 })},
+		{Name: "commits of old generations are accepted", Kind: KindStaleCommit, Change: acceptRefusedCommits},
+		{Name: "members join no generation", Kind: KindNoGeneration, Change: eachPayload(func(_ *history.Operation, r *history.GroupRequestOp) { r.Generation = -1 })},
 	},
 	GroupDelivery: {
-		{"groups begin behind their first records", KindNotDelivered, dropFirstDeliveries},
-		{"a member gets records in the wrong order", KindDeliveryOrder, swapDeliveries},
-		{"members get other records under the right offsets", KindDeliveryWrong, eachPayload(func(_ *history.Operation, d *history.DeliveryOp) {
+		{Name: "groups begin behind their first records", Kind: KindNotDelivered, Change: dropFirstDeliveries},
+		{Name: "a member gets records in the wrong order", Kind: KindDeliveryOrder, Change: swapDeliveries},
+		{Name: "members get other records under the right offsets", Kind: KindDeliveryWrong, Change: eachPayload(func(_ *history.Operation, d *history.DeliveryOp) {
 			if d.Got == nil {
 				return
 			}
@@ -116,48 +100,48 @@ var mutations = map[string][]mutation{
 			}
 		})},
 	},
-	GroupProgress: {{"groups never commit to the end", KindGroupStuck, neverCatchUp}},
+	GroupProgress: {{Name: "groups never commit to the end", Kind: KindGroupStuck, Change: neverCatchUp}},
 	TxnAtomic: {
-		{"the logs lack committed transactions", KindCommitLost, eachTxnRead(inFinalRead, func(r *history.TxnReadOp) { r.Spans = nil })},
-		{"one partition lacks them", KindTorn, emptyPartitionZero},
-		{"aborted records are committed", KindAbortedVisible, showAborted(inFinalRead)},
-		{"a write is committed twice", KindTxnDuplicate, eachTxnRead(inFinalRead, repeatFirstSpan)},
-		{"the pipeline loses its offsets", KindTxnOffsetLost, forgetFinalOffsets},
+		{Name: "the logs lack committed transactions", Kind: KindCommitLost, Change: eachTxnRead(inFinalRead, func(r *history.TxnReadOp) { r.Spans = nil })},
+		{Name: "one partition lacks them", Kind: KindTorn, Change: emptyPartitionZero},
+		{Name: "aborted records are committed", Kind: KindAbortedVisible, Change: showAborted(inFinalRead)},
+		{Name: "a write is committed twice", Kind: KindTxnDuplicate, Change: eachTxnRead(inFinalRead, repeatFirstSpan)},
+		{Name: "the pipeline loses its offsets", Kind: KindTxnOffsetLost, Change: forgetFinalOffsets},
 	},
 	ReadCommitted: {
-		{"a consumer gets aborted records", KindAbortedRead, showAborted(inLiveReads)},
-		{"a consumer skips a transaction", KindCommitSkipped, skipFirstTxnRead},
-		{"records that were read vanish", KindCommittedGone, emptyPartitionZero},
+		{Name: "a consumer gets aborted records", Kind: KindAbortedRead, Change: showAborted(inLiveReads)},
+		{Name: "a consumer skips a transaction", Kind: KindCommitSkipped, Change: skipFirstTxnRead},
+		{Name: "records that were read vanish", Kind: KindCommittedGone, Change: emptyPartitionZero},
 	},
 	ProducersFenced: {
-		{"replaced producers commit", KindFencedCommit, acceptRefusedEnds},
-		{"epochs fall", KindProducerEpochBack, eachFinalSpan(func(s *history.TxnSpan) { s.Producer.Epoch = 1<<14 - s.Producer.Epoch })},
+		{Name: "replaced producers commit", Kind: KindFencedCommit, Change: acceptRefusedEnds},
+		{Name: "epochs fall", Kind: KindProducerEpochBack, Change: eachFinalSpan(func(s *history.TxnSpan) { s.Producer.Epoch = 1<<14 - s.Producer.Epoch })},
 	},
 	TxnHanging: {
-		{"the first transaction never ends", KindHanging, neverStable},
-		{"it ends only with the run", KindTxnOverdue, stableAtTheEnd},
+		{Name: "the first transaction never ends", Kind: KindHanging, Change: neverStable},
+		{Name: "it ends only with the run", Kind: KindTxnOverdue, Change: stableAtTheEnd},
 	},
 	ExactlyOnce: {
-		{"the output has the first records again and again", KindCopiedTwice, eachFinalSpan(func(s *history.TxnSpan) { s.Source = min(s.Source, 0) })},
-		{"the output lacks a partition's records", KindNotCopied, emptyPartitionZero},
-		{"records are committed without their offsets", KindCopiedAhead, forgetFinalOffsets},
+		{Name: "the output has the first records again and again", Kind: KindCopiedTwice, Change: eachFinalSpan(func(s *history.TxnSpan) { s.Source = min(s.Source, 0) })},
+		{Name: "the output lacks a partition's records", Kind: KindNotCopied, Change: emptyPartitionZero},
+		{Name: "records are committed without their offsets", Kind: KindCopiedAhead, Change: forgetFinalOffsets},
 	},
 	RecreatedTopics: {
-		{"a new topic has a record of the old one", KindRecordSurvived, keepFirstRecord},
-		{"a new topic goes on with old offsets", KindNotFromZero, eachStampedRecord(func(r *history.StampedRecord) { r.Offset += 10 })},
-		{"other records have the acknowledged offsets", KindIncarnationLost, eachStampedRecord(func(r *history.StampedRecord) { r.Number += 1000 })},
+		{Name: "a new topic has a record of the old one", Kind: KindRecordSurvived, Change: keepFirstRecord},
+		{Name: "a new topic goes on with old offsets", Kind: KindNotFromZero, Change: eachStampedRecord(func(r *history.StampedRecord) { r.Offset += 10 })},
+		{Name: "other records have the acknowledged offsets", Kind: KindIncarnationLost, Change: eachStampedRecord(func(r *history.StampedRecord) { r.Number += 1000 })},
 	},
 }
 
 func isFinalRead(op *history.Operation) bool  { return op.Drain != nil && len(op.Drain.Spans) > 0 }
 func isAckedWrite(op *history.Operation) bool { return op.Produce != nil && op.Outcome == history.OK }
 func isFetch(op *history.Operation) bool      { return op.Consume != nil }
-func isRead(op *history.Operation) bool       { return op.Consume != nil && gave(op) }
+func isRead(op *history.Operation) bool       { return op.Consume != nil && judge.GaveRecords(op) }
 
 // eachOp changes all operations of a kind.
-func eachOp(is func(*history.Operation) bool, change func(*history.Operation)) func(*story) {
-	return func(s *story) {
-		for _, op := range s.ops {
+func eachOp(is func(*history.Operation) bool, change func(*history.Operation)) func(*judgetest.Story) {
+	return func(s *judgetest.Story) {
+		for _, op := range s.Ops {
 			if is(op) {
 				change(op)
 			}
@@ -166,38 +150,20 @@ func eachOp(is func(*history.Operation) bool, change func(*history.Operation)) f
 }
 
 // oneOp changes the operation in the middle of those of a kind.
-func oneOp(is func(*history.Operation) bool, change func(*history.Operation)) func(*story) {
-	return func(s *story) {
-		if all := slices.DeleteFunc(slices.Clone(s.ops), func(op *history.Operation) bool { return !is(op) }); len(all) > 0 {
+func oneOp(is func(*history.Operation) bool, change func(*history.Operation)) func(*judgetest.Story) {
+	return func(s *judgetest.Story) {
+		if all := slices.DeleteFunc(slices.Clone(s.Ops), func(op *history.Operation) bool { return !is(op) }); len(all) > 0 {
 			change(all[len(all)/2])
 		}
 	}
 }
 
-func eachEvent[B history.Body](change func(B)) func(*story) {
-	return func(s *story) {
-		for _, e := range s.events {
+func eachEvent[B history.Body](change func(B)) func(*judgetest.Story) {
+	return func(s *judgetest.Story) {
+		for _, e := range s.Events {
 			if b, ok := e.Body.(B); ok {
 				change(b)
 			}
-		}
-	}
-}
-
-func dropFetches(is func(*history.ConsumeOp) bool) func(*story) {
-	return func(s *story) {
-		s.ops = slices.DeleteFunc(s.ops, func(op *history.Operation) bool { return op.Consume != nil && is(op.Consume) })
-	}
-}
-
-func failWith(code string) func(*history.Operation) {
-	return func(op *history.Operation) {
-		op.Outcome, op.Error = history.Failed, code
-		if f := op.Consume; f != nil {
-			f.To, f.High, f.Spans = f.From, -1, nil
-		}
-		if op.Produce != nil {
-			op.Outcome, op.Produce.Offsets = history.Unknown, nil
 		}
 	}
 }
@@ -216,32 +182,32 @@ func storeAgain(op *history.Operation) {
 	d.LogEnd, d.High = d.To, d.To
 }
 
-func stopWrites(s *story) {
-	eachOp(func(op *history.Operation) bool { return isAckedWrite(op) && op.Complete >= s.faults[0].Asked }, failWith("REQUEST_TIMED_OUT (7)"))(s)
+func stopWrites(s *judgetest.Story) {
+	eachOp(func(op *history.Operation) bool { return isAckedWrite(op) && op.Complete >= s.Faults[0].Asked }, judgetest.FailWith("REQUEST_TIMED_OUT (7)"))(s)
 }
 
 // slowFailover makes the first fault last two minutes longer, in which nothing happens.
-func slowFailover(s *story) {
-	first := s.faults[0]
+func slowFailover(s *judgetest.Story) {
+	first := s.Faults[0]
 	asked, effective := first.Asked, first.Effective
 	delay := func(times ...*int64) {
 		for _, at := range times {
 			if *at > asked {
-				*at += 120 * second
+				*at += 120 * judgetest.Second
 			}
 		}
 	}
-	for _, e := range s.events {
+	for _, e := range s.Events {
 		delay(&e.Time)
 	}
-	for _, op := range s.ops {
+	for _, op := range s.Ops {
 		delay(&op.Invoke, &op.Complete)
 	}
-	for _, f := range s.faults {
+	for _, f := range s.Faults {
 		delay(&f.Asked, &f.Effective, &f.HealAsked, &f.Healed)
 	}
-	for i := range s.run.Phases {
-		delay(&s.run.Phases[i].Start, &s.run.Phases[i].End)
+	for i := range s.Run.Phases {
+		delay(&s.Run.Phases[i].Start, &s.Run.Phases[i].End)
 	}
 	first.Effective = effective
 }

@@ -3,6 +3,7 @@ package checkers
 import (
 	"slices"
 
+	"soak/checkers/internal/judgetest"
 	"soak/history"
 )
 
@@ -10,9 +11,9 @@ import (
 // they fit any recording.
 
 // eachPayload visits the operations with one type of payload, in the order of the history.
-func eachPayload[P history.Payload](change func(*history.Operation, P)) func(*story) {
-	return func(s *story) {
-		for _, op := range s.ops {
+func eachPayload[P history.Payload](change func(*history.Operation, P)) func(*judgetest.Story) {
+	return func(s *judgetest.Story) {
+		for _, op := range s.Ops {
 			if p, ok := op.Payload().(P); ok {
 				change(op, p)
 			}
@@ -20,7 +21,7 @@ func eachPayload[P history.Payload](change func(*history.Operation, P)) func(*st
 	}
 }
 
-func eachFinalOffset(change func(*history.GroupOffset)) func(*story) {
+func eachFinalOffset(change func(*history.GroupOffset)) func(*judgetest.Story) {
 	return eachPayload(func(_ *history.Operation, f *history.OffsetFetchOp) {
 		for i := range f.Offsets {
 			if f.Final {
@@ -30,11 +31,11 @@ func eachFinalOffset(change func(*history.GroupOffset)) func(*story) {
 	})
 }
 
-func forgetFinalOffsets(s *story) {
+func forgetFinalOffsets(s *judgetest.Story) {
 	eachFinalOffset(func(o *history.GroupOffset) { o.Offset, o.Metadata = -1, "" })(s)
 }
 
-func assignToAll(s *story) {
+func assignToAll(s *judgetest.Story) {
 	var one []history.TopicPartition
 	eachPayload(func(op *history.Operation, a *history.AssignmentOp) {
 		if one == nil && len(a.Partitions) > 0 {
@@ -46,7 +47,7 @@ func assignToAll(s *story) {
 	})(s)
 }
 
-func acceptRefusedCommits(s *story) {
+func acceptRefusedCommits(s *judgetest.Story) {
 	eachPayload(func(op *history.Operation, c *history.OffsetCommitOp) {
 		if op.Outcome == history.Failed && c.Code != 0 {
 			op.Outcome, op.Error, c.Code = history.OK, "", 0
@@ -57,15 +58,15 @@ func acceptRefusedCommits(s *story) {
 	})(s)
 }
 
-func dropFirstDeliveries(s *story) {
-	s.ops = slices.DeleteFunc(s.ops, func(op *history.Operation) bool {
+func dropFirstDeliveries(s *judgetest.Story) {
+	s.Ops = slices.DeleteFunc(s.Ops, func(op *history.Operation) bool {
 		d, ok := op.Payload().(*history.DeliveryOp)
 		return ok && d.From < 10
 	})
 }
 
 // swapDeliveries exchanges the first two deliveries of a partition within one tenure.
-func swapDeliveries(s *story) {
+func swapDeliveries(s *judgetest.Story) {
 	type tenure struct {
 		client string
 		history.TopicPartition
@@ -82,7 +83,7 @@ func swapDeliveries(s *story) {
 }
 
 // neverCatchUp leaves each group one record behind, also after two minutes with new members.
-func neverCatchUp(s *story) {
+func neverCatchUp(s *judgetest.Story) {
 	var again []*history.Operation
 	eachPayload(func(op *history.Operation, e *history.GroupEndOp) {
 		if e.Replaced || len(e.Ends) == 0 {
@@ -92,13 +93,13 @@ func neverCatchUp(s *story) {
 		e.Behind[0].Offset--
 		next, end := *op, *e
 		end.Replaced = true
-		next.ID, next.Invoke, next.Complete, next.Tagged = op.ID+"0000", op.Complete, op.Complete+120*second, history.Tag(&end)
+		next.ID, next.Invoke, next.Complete, next.Tagged = op.ID+"0000", op.Complete, op.Complete+120*judgetest.Second, history.Tag(&end)
 		again = append(again, &next)
 	})(s)
 	if len(again) == 0 {
 		return
 	}
-	s.ops = append(slices.DeleteFunc(s.ops, func(op *history.Operation) bool { // members stay for that wait
+	s.Ops = append(slices.DeleteFunc(s.Ops, func(op *history.Operation) bool { // members stay for that wait
 		m, ok := op.Payload().(*history.MemberOp)
 		return ok && m.Change == history.MemberLeft && op.Invoke >= again[0].Invoke
 	}), again...)
@@ -112,7 +113,7 @@ const (
 	inLiveReads txnReads = false
 )
 
-func eachTxnRead(which txnReads, change func(*history.TxnReadOp)) func(*story) {
+func eachTxnRead(which txnReads, change func(*history.TxnReadOp)) func(*judgetest.Story) {
 	return eachPayload(func(_ *history.Operation, r *history.TxnReadOp) {
 		if txnReads(r.Final) == which && len(r.Spans) > 0 {
 			change(r)
@@ -120,7 +121,7 @@ func eachTxnRead(which txnReads, change func(*history.TxnReadOp)) func(*story) {
 	})
 }
 
-func eachFinalSpan(change func(*history.TxnSpan)) func(*story) {
+func eachFinalSpan(change func(*history.TxnSpan)) func(*judgetest.Story) {
 	return eachTxnRead(inFinalRead, func(r *history.TxnReadOp) {
 		for i := range r.Spans {
 			change(&r.Spans[i])
@@ -128,7 +129,7 @@ func eachFinalSpan(change func(*history.TxnSpan)) func(*story) {
 	})
 }
 
-func emptyPartitionZero(s *story) {
+func emptyPartitionZero(s *judgetest.Story) {
 	eachTxnRead(inFinalRead, func(r *history.TxnReadOp) {
 		if r.Partition == 0 {
 			r.Spans = nil
@@ -142,8 +143,8 @@ func repeatFirstSpan(r *history.TxnReadOp) {
 }
 
 // showAborted ends one read of each partition with a record of an aborted transaction.
-func showAborted(which txnReads) func(*story) {
-	return func(s *story) {
+func showAborted(which txnReads) func(*judgetest.Story) {
+	return func(s *judgetest.Story) {
 		aborted := map[history.TopicPartition]history.TxnSpan{}
 		eachPayload(func(_ *history.Operation, t *history.TransactionOp) {
 			for _, w := range t.Writes {
@@ -162,7 +163,7 @@ func showAborted(which txnReads) func(*story) {
 	}
 }
 
-func skipFirstTxnRead(s *story) {
+func skipFirstTxnRead(s *judgetest.Story) {
 	done := false
 	eachTxnRead(inLiveReads, func(r *history.TxnReadOp) {
 		if !done {
@@ -171,7 +172,7 @@ func skipFirstTxnRead(s *story) {
 	})(s)
 }
 
-func acceptRefusedEnds(s *story) {
+func acceptRefusedEnds(s *judgetest.Story) {
 	eachPayload(func(op *history.Operation, r *history.TxnRequestOp) {
 		if r.Request == history.RequestEndTxn && r.Commit && r.Code != 0 {
 			op.Outcome, op.Error, r.Code = history.OK, "", 0
@@ -181,11 +182,11 @@ func acceptRefusedEnds(s *story) {
 
 // stableAtTheEnd holds each last stable offset at 0 until the transactional ids are initialised
 // anew, which comes a minute later than it did.
-func stableAtTheEnd(s *story) {
+func stableAtTheEnd(s *judgetest.Story) {
 	var last *history.Operation
 	eachPayload(func(op *history.Operation, look *history.StableOffsetsOp) {
 		if look.Ended != 0 {
-			op.Invoke, op.Complete, look.Ended = op.Invoke+60*second, op.Complete+60*second, look.Ended+60*second
+			op.Invoke, op.Complete, look.Ended = op.Invoke+60*judgetest.Second, op.Complete+60*judgetest.Second, look.Ended+60*judgetest.Second
 			return
 		}
 		last = op
@@ -194,12 +195,12 @@ func stableAtTheEnd(s *story) {
 		}
 	})(s)
 	if last != nil {
-		last.Invoke, last.Complete = last.Invoke+59*second, last.Complete+59*second
+		last.Invoke, last.Complete = last.Invoke+59*judgetest.Second, last.Complete+59*judgetest.Second
 	}
 }
 
 // neverStable holds each last stable offset at 0, up to a last look that comes a minute later.
-func neverStable(s *story) {
+func neverStable(s *judgetest.Story) {
 	var last *history.Operation
 	eachPayload(func(op *history.Operation, look *history.StableOffsetsOp) {
 		last = op
@@ -208,11 +209,11 @@ func neverStable(s *story) {
 		}
 	})(s)
 	if last != nil {
-		last.Invoke, last.Complete = last.Invoke+60*second, last.Complete+60*second
+		last.Invoke, last.Complete = last.Invoke+60*judgetest.Second, last.Complete+60*judgetest.Second
 	}
 }
 
-func eachStampedRecord(change func(*history.StampedRecord)) func(*story) {
+func eachStampedRecord(change func(*history.StampedRecord)) func(*judgetest.Story) {
 	return eachPayload(func(_ *history.Operation, r *history.IncarnationReadOp) {
 		for i := range r.Records {
 			change(&r.Records[i])
@@ -221,7 +222,7 @@ func eachStampedRecord(change func(*history.StampedRecord)) func(*story) {
 }
 
 // keepFirstRecord begins each incarnation with the first record that was ever read.
-func keepFirstRecord(s *story) {
+func keepFirstRecord(s *judgetest.Story) {
 	var first *history.Stamp
 	eachStampedRecord(func(r *history.StampedRecord) {
 		if first == nil {

@@ -27,9 +27,9 @@ func TestTheManualSaysWhereEachCheckerApplies(t *testing.T) {
 		}
 		for i, runs := range targets {
 			want := " no "
-			if e.needs.in(runs[0]) {
+			if e.Needs.In(runs[0]) {
 				want = " yes "
-			} else if e.needs.in(runs[1]) || e.needs.records != nil && (runs[1].Attached == nil || e.needs.attached != nil) {
+			} else if e.Needs.In(runs[1]) || e.Needs.Records != nil && (runs[1].Attached == nil || e.Needs.Attached != nil) {
 				want = " with "
 			}
 			if !strings.HasPrefix(cells[3+i], want) {
@@ -42,19 +42,11 @@ func TestTheManualSaysWhereEachCheckerApplies(t *testing.T) {
 func TestNoCheckerHoldsOnAnEmptyHistory(t *testing.T) {
 	for _, name := range []string{"profile", "attached", "watched"} {
 		s := recorded(t, recordedDir+"/"+name)
-		s.ops, s.events = nil, nil
-		for _, v := range s.report().Verdicts {
+		s.Ops, s.Events = nil, nil
+		for _, v := range reportOf(s).Verdicts {
 			if v.Outcome == Holds {
 				t.Errorf("%s: %s holds: %s", name, v.Checker, v.Reason)
 			}
 		}
-	}
-}
-
-func TestKafkasFollowersMustBeReadable(t *testing.T) {
-	for logRead, want := range map[bool]Outcome{true: Inconclusive, false: NotApplicable} {
-		s, _ := readAlong()
-		s.run.Server, s.run.RecordTopics[0].LeadersOnly = &history.Server{MetadataLog: logRead}, true
-		wants(t, feed(newReplicaAgreement(alone(&s.run)), s), want, "read")
 	}
 }

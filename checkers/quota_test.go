@@ -5,27 +5,20 @@ import (
 	"testing"
 	"time"
 
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
 	"soak/history"
 )
 
-// throttleFailures has each failed write take some time, under a quota's wait.
-func (s *story) throttleFailures(took, wait time.Duration) {
-	for _, op := range s.ops {
-		if op.Outcome != history.OK {
-			op.Complete, op.Throttle = op.Invoke+int64(took), int64(wait)
-		}
-	}
-}
-
-func (s *story) quotaReport() (*Report, map[string]Verdict) {
-	f := NewFeeder(&s.run)
-	for _, x := range s.faults {
+func quotaReport(s *judgetest.Story) (*Report, map[string]Verdict) {
+	f := NewFeeder(&s.Run)
+	for _, x := range s.Faults {
 		f.Fault(x)
 	}
-	for _, op := range s.ops {
+	for _, op := range s.Ops {
 		f.Operation(op)
 	}
-	for _, e := range s.events {
+	for _, e := range s.Events {
 		f.Event(e)
 	}
 	r, of := f.Report(), map[string]Verdict{}
@@ -46,24 +39,24 @@ func TestAQuotaExcusesOnlyTheTimeOutsThatItCaused(t *testing.T) {
 		"refused while throttled":   {"KAFKA_STORAGE_ERROR (56)", 4 * time.Second, 5 * time.Second, Violated},
 		"hung up on after the wait": {"EOF", 50 * time.Millisecond, 40 * time.Millisecond, Violated},
 	} {
-		s := calmRun()
-		s.refuse(5, 0, 20*time.Second)
-		s.throttleFailures(tc.took, tc.wait)
-		for _, op := range s.ops {
+		s := judgetest.CalmRun()
+		s.Refuse(5, 0, 20*time.Second)
+		s.ThrottleFailures(tc.took, tc.wait)
+		for _, op := range s.Ops {
 			if op.Outcome != history.OK {
 				op.Error = tc.err
 			}
 		}
-		if _, of := s.quotaReport(); of[ErrorsQuiet].Outcome != tc.want {
+		if _, of := quotaReport(s); of[ErrorsQuiet].Outcome != tc.want {
 			t.Errorf("%s: %s (%s), want %s", name, of[ErrorsQuiet].Outcome, of[ErrorsQuiet].Reason, tc.want)
 		}
 	}
 }
 
 func TestOnlyTheQuotasOwnRefusalOfATopicChangeIsExcused(t *testing.T) {
-	for code, want := range map[int16]bool{codeThrottled: true, 41: false} {
+	for code, want := range map[int16]bool{judge.CodeThrottled: true, 41: false} {
 		op := &history.Operation{Outcome: history.Failed, Throttle: 1e9, Meta: &history.MetaOp{Code: code}}
-		if failedByQuota(op) != want {
+		if judge.FailedByQuota(op) != want {
 			t.Errorf("code %d: excused is %v", code, !want)
 		}
 	}
@@ -72,12 +65,12 @@ func TestOnlyTheQuotasOwnRefusalOfATopicChangeIsExcused(t *testing.T) {
 // One write a second fails, from the fault's begin to the end of the run.
 func TestTimeBoundsStopOnlyWhileAQuotaHoldsWritesBack(t *testing.T) {
 	for wait, accused := range map[time.Duration]bool{2 * time.Second: false, time.Millisecond: true} {
-		s := lastingFault()
-		s.faults[0].HealAsked -= 10e9
-		s.faults[0].Healed -= 10e9
-		s.mute(10, 60, "not acknowledged in time")
-		s.throttleFailures(time.Second, wait)
-		_, of := s.quotaReport()
+		s := judgetest.LastingFault()
+		s.Faults[0].HealAsked -= 10e9
+		s.Faults[0].Healed -= 10e9
+		s.Mute(10, 60, "not acknowledged in time")
+		s.ThrottleFailures(time.Second, wait)
+		_, of := quotaReport(s)
 		late := false
 		for _, v := range of[Recovery].Violations {
 			late = late || v.Kind == KindWriteLate
@@ -89,14 +82,14 @@ func TestTimeBoundsStopOnlyWhileAQuotaHoldsWritesBack(t *testing.T) {
 }
 
 func TestTheQuotaOfOnePartitionExcusesNoOther(t *testing.T) {
-	s := lastingFault()
-	s.mute(10, 60, "not acknowledged in time")
-	for _, op := range s.ops {
+	s := judgetest.LastingFault()
+	s.Mute(10, 60, "not acknowledged in time")
+	for _, op := range s.Ops {
 		if op.Produce.Partition == 0 {
 			op.Throttle = 2e9
 		}
 	}
-	if _, of := s.quotaReport(); of[Progress].Outcome != Violated {
+	if _, of := quotaReport(s); of[Progress].Outcome != Violated {
 		t.Errorf("%s: %s", of[Progress].Outcome, of[Progress].Reason)
 	}
 }
@@ -105,7 +98,7 @@ func TestTheVerdictNamesTheQuota(t *testing.T) {
 	for want, op := range map[string]*history.Operation{
 		"(producer_byte_rate): try --rate 15":              {Produce: &history.ProduceOp{Count: 300}},
 		"(consumer_byte_rate): lower --rate":               {Drain: &history.DrainOp{}},
-		"(controller_mutation_rate): leave out --metadata": {Meta: &history.MetaOp{Code: codeThrottled}},
+		"(controller_mutation_rate): leave out --metadata": {Meta: &history.MetaOp{Code: judge.CodeThrottled}},
 	} {
 		op.Outcome, op.Invoke, op.Complete, op.Throttle = history.OK, 1e9, 11e9, 1e6
 		f := NewFeeder(&history.Run{Attached: &history.Attached{}})

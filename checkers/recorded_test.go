@@ -8,6 +8,9 @@ import (
 	"slices"
 	"testing"
 
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
+	"soak/checkers/internal/resources"
 	"soak/history"
 )
 
@@ -29,13 +32,13 @@ func TestEveryCheckerCanFailOnKafka(t *testing.T) {
 	names := []string{"profile", "attached", "watched", ofCoordinators, ofRecreated}
 	unchanged := map[string]*Report{}
 	for _, name := range names {
-		if unchanged[name] = recorded(t, filepath.Join(recordedDir, name)).report(); unchanged[name].Outcome == Violated {
+		if unchanged[name] = reportOf(recorded(t, filepath.Join(recordedDir, name))); unchanged[name].Outcome == Violated {
 			t.Fatalf("%s is violated unchanged: %s", name, unchanged[name].Sentence)
 		}
 	}
 	for _, e := range catalogue() {
 		t.Run(e.ID, func(t *testing.T) {
-			if why, never := neverOnKafka(e.needs); never {
+			if why, never := neverOnKafka(e.Needs); never {
 				for name, r := range unchanged {
 					if v := verdictIn(r, e.ID); why == "" || v.Outcome != NotApplicable || v.Reason != why {
 						t.Errorf("it never judges Kafka because %q, but on %s it is %s: %s", why, name, v.Outcome, v.Reason)
@@ -64,11 +67,11 @@ func TestEveryCheckerCanFailOnKafka(t *testing.T) {
 
 // neverOnKafka reports whether no run on Kafka has some evidence, and why. A profile may name log
 // lines of proposals, but Kafka has none.
-func neverOnKafka(e *evidence) (why string, never bool) {
+func neverOnKafka(e *judge.Evidence) (why string, never bool) {
 	if e == nil {
 		return "", false
 	}
-	return e.lack, e.profile == nil && e.attached == nil || e == leaderChecks || e == refusedProposals
+	return e.Lack, e.Profile == nil && e.Attached == nil || e == judge.LeaderChecks || e == judge.RefusedProposals
 }
 
 // proveResources repeats the recorded faults and measurements, because a leak shows only after many
@@ -78,16 +81,16 @@ func proveResources(t *testing.T) {
 	repeated := func(leak int64) Verdict {
 		dir := filepath.Join(recordedDir, ofRecreated)
 		s, once := recorded(t, dir), recordedMetrics(t, dir)
-		faults := slices.DeleteFunc(s.faults, func(f *history.Fault) bool { return f.Healed == 0 })
-		length := once[len(once)-1].Time - once[0].Time + second
+		faults := slices.DeleteFunc(s.Faults, func(f *history.Fault) bool { return f.Healed == 0 })
+		length := once[len(once)-1].Time - once[0].Time + judgetest.Second
 		var metrics []*history.Metric
-		s.faults, s.ops = nil, nil
+		s.Faults, s.Ops = nil, nil
 		for round := range int64(rounds) {
 			by := round * length
 			for _, f := range faults {
 				x := *f
-				x.ID, x.Asked, x.Effective, x.HealAsked, x.Healed = len(s.faults)+1, x.Asked+by, x.Effective+by, x.HealAsked+by, x.Healed+by
-				s.faults = append(s.faults, &x)
+				x.ID, x.Asked, x.Effective, x.HealAsked, x.Healed = len(s.Faults)+1, x.Asked+by, x.Effective+by, x.HealAsked+by, x.Healed+by
+				s.Faults = append(s.Faults, &x)
 			}
 			for _, m := range once {
 				x := *m
@@ -99,12 +102,12 @@ func proveResources(t *testing.T) {
 				metrics = append(metrics, &x)
 			}
 		}
-		steady, end := s.run.Phase("steady"), metrics[len(metrics)-1].Time
-		s.run.Phases = []history.Phase{steady, {Name: "faults", Start: steady.End, End: end}, {Name: "drain", Start: end, End: end}}
-		return resourcesOf(s, metrics)
+		steady, end := s.Run.Phase("steady"), metrics[len(metrics)-1].Time
+		s.Run.Phases = []history.Phase{steady, {Name: "faults", Start: steady.End, End: end}, {Name: "drain", Start: end, End: end}}
+		return s.MeteredVerdict(resources.Resources, metrics)
 	}
-	wants(t, repeated(0), Holds, "faults left no sockets of ended connections")
-	if v := repeated(3); !(mutation{kind: KindLeak}).noticed(v) {
+	judgetest.Wants(t, repeated(0), Holds, "faults left no sockets of ended connections")
+	if v := repeated(3); !(judgetest.Mutation{Kind: KindLeak}).Noticed(v) {
 		t.Errorf("sockets stay with each round: %s: %s", v.Outcome, v.Reason)
 	}
 }
@@ -132,7 +135,7 @@ func TestWhatHoldsOnKafkaCanFail(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := filepath.Join(recordedDir, name)
-			if r := recorded(t, dir).report(); r.Outcome != Holds {
+			if r := reportOf(recorded(t, dir)); r.Outcome != Holds {
 				t.Fatalf("unchanged, it is %s: %s", r.Outcome, r.Sentence)
 			}
 			if missed := prove(t, dir); !slices.Equal(missed, spared) {
@@ -144,7 +147,7 @@ func TestWhatHoldsOnKafkaCanFail(t *testing.T) {
 
 // prove applies the mutations of each checker that holds, and returns those that it did not notice.
 func prove(t *testing.T, dir string) (missed []string) {
-	for _, v := range recorded(t, dir).report().Verdicts {
+	for _, v := range reportOf(recorded(t, dir)).Verdicts {
 		if v.Outcome == Holds {
 			missed = append(missed, proveChecker(t, dir, v.Checker, mutations[v.Checker])...)
 		}
@@ -153,16 +156,16 @@ func prove(t *testing.T, dir string) (missed []string) {
 }
 
 // proveChecker fails the test unless a mutation makes the checker fail.
-func proveChecker(t *testing.T, dir, id string, tries []mutation) (missed []string) {
+func proveChecker(t *testing.T, dir, id string, tries []judgetest.Mutation) (missed []string) {
 	proven := false
 	for _, m := range tries {
 		s := recorded(t, dir)
-		s.run.Version = "" // in runs of 0.2.0, a slow start excuses missed bounds
-		m.change(s)
-		got := verdictIn(s.report(), id)
-		t.Logf("%s, %s: %s: %s", id, m.name, got.Outcome, got.Reason)
-		if !m.noticed(got) {
-			missed = append(missed, m.name)
+		s.Run.Version = "" // in runs of 0.2.0, a slow start excuses missed bounds
+		m.Change(s)
+		got := verdictIn(reportOf(s), id)
+		t.Logf("%s, %s: %s: %s", id, m.Name, got.Outcome, got.Reason)
+		if !m.Noticed(got) {
+			missed = append(missed, m.Name)
 			continue
 		}
 		proven = proven || got.Outcome == Violated || id == Coverage // which never violates
@@ -179,10 +182,10 @@ func TestTheRecordedHistoriesLeaveNoCheckerOut(t *testing.T) {
 		held := map[string]bool{}
 		for _, name := range names {
 			s := recorded(t, filepath.Join(recordedDir, name))
-			r := s.report()
+			r := reportOf(s)
 			for _, e := range catalogue() {
 				// These histories have no metrics. proveResources makes resources fail.
-				if e.needs.in(&s.run) && e.ID != Resources {
+				if e.Needs.In(&s.Run) && e.ID != Resources {
 					held[e.ID] = held[e.ID] || verdictIn(r, e.ID).Outcome == Holds
 				}
 			}
@@ -203,35 +206,35 @@ func verdictIn(r *Report, id string) Verdict {
 	return Verdict{Checker: id, Outcome: NotApplicable}
 }
 
-func (s *story) report() *Report {
-	f := NewFeeder(&s.run)
-	for _, x := range s.faults {
+func reportOf(s *judgetest.Story) *Report {
+	f := NewFeeder(&s.Run)
+	for _, x := range s.Faults {
 		f.Fault(x)
 	}
-	for _, op := range s.ops {
+	for _, op := range s.Ops {
 		f.Operation(op)
 	}
-	for _, e := range s.events {
+	for _, e := range s.Events {
 		f.Event(e)
 	}
 	return f.Report()
 }
 
 // recorded reads a run folder without stalls and metrics: a busy machine would excuse mutations.
-func recorded(t *testing.T, dir string) *story {
+func recorded(t *testing.T, dir string) *judgetest.Story {
 	t.Helper()
 	run, err := history.ReadRun(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := newStory()
-	s.run = *run
+	s := judgetest.NewStory()
+	s.Run = *run
 	if _, err := history.ReadFolder(dir, history.Handler{
-		Fault:     func(f *history.Fault) error { s.faults = append(s.faults, f); return nil },
-		Operation: func(op *history.Operation) error { s.ops = append(s.ops, op); return nil },
+		Fault:     func(f *history.Fault) error { s.Faults = append(s.Faults, f); return nil },
+		Operation: func(op *history.Operation) error { s.Ops = append(s.Ops, op); return nil },
 		Event: func(e *history.Event) error {
 			if _, stall := e.Body.(*history.Stall); !stall {
-				s.events = append(s.events, e)
+				s.Events = append(s.Events, e)
 			}
 			return nil
 		},
@@ -254,8 +257,8 @@ func recordedMetrics(t *testing.T, dir string) (all []*history.Metric) {
 }
 
 // store writes a history compressed, and without what names the machine or its paths.
-func store(t *testing.T, s *story, metrics []*history.Metric, dir string) {
-	run := &s.run
+func store(t *testing.T, s *judgetest.Story, metrics []*history.Metric, dir string) {
+	run := &s.Run
 	run.Format, run.Command, run.Machine, run.Notes = history.FormatVersion, nil, history.Machine{}, nil
 	if run.Server != nil {
 		run.Server.Set = nil
@@ -269,16 +272,16 @@ func store(t *testing.T, s *story, metrics []*history.Metric, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range s.faults {
+	for _, f := range s.Faults {
 		for i := range f.Evidence {
 			f.Evidence[i].What = "" // may quote commands
 		}
 		r.Fault(*f)
 	}
-	for _, op := range s.ops {
+	for _, op := range s.Ops {
 		r.Operation(op)
 	}
-	for _, e := range s.events {
+	for _, e := range s.Events {
 		r.Event(*e)
 	}
 	for _, m := range metrics {

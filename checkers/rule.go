@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"soak/checkers/internal/judge"
 	"soak/history"
 )
 
@@ -27,7 +28,7 @@ type RuleEntry struct {
 }
 
 // registered are the checkers that Register has added to the table.
-var registered []entry
+var registered []*judge.Entry
 
 // Register adds a rule to the table of checkers, for a test. Call it before any run is judged.
 func Register(r RuleEntry) {
@@ -41,28 +42,24 @@ func Register(r RuleEntry) {
 }
 
 // entryOf is a rule's line in the table of checkers.
-func entryOf(r RuleEntry) entry {
-	return entry{r.Info, recordsOf(r.Needs), func(s *shared) Checker {
-		c := &ruleChecker{violations: violations{shared: s, id: r.ID}, holds: r.What}
-		c.rule = r.New(s.run, c.accuse)
+func entryOf(r RuleEntry) *judge.Entry {
+	return &judge.Entry{Info: r.Info, Needs: judge.RecordsOf(r.Needs), New: func(b judge.Base) Checker {
+		c := &ruleChecker{Base: b, holds: r.What}
+		c.rule = r.New(b.Run, c.accuse)
 		return c
 	}}
 }
 
 type ruleChecker struct {
-	violations
+	judge.Base
 	rule  Rule
 	holds string
 }
 
 func (c *ruleChecker) accuse(v Violation, by ...*history.Operation) {
-	if c.counted(v.Kind) {
-		return
+	if !c.Counted(v.Kind) {
+		c.ViolateBy(v, by...)
 	}
-	for _, op := range by {
-		v.Time, v.Operations, v.Evidence = op.Complete, append(v.Operations, op.ID), append(v.Evidence, opLine(op))
-	}
-	c.violate(v)
 }
 
 func (c *ruleChecker) Operation(op *history.Operation) { c.rule.Operation(op) }
@@ -70,31 +67,13 @@ func (c *ruleChecker) Operation(op *history.Operation) { c.rule.Operation(op) }
 func (c *ruleChecker) Finish() Verdict {
 	// What a rule finds at the end may rest on an operation's absence, which a cut file does not
 	// prove.
-	if c.historyCut() {
-		return c.verdict(0, "operations", "", []string{"operations are missing at the end of the history"})
+	if c.HistoryCut() {
+		return c.Verdict(0, "operations", "", []string{"operations are missing at the end of the history"})
 	}
 	var missing []string
 	checked := c.rule.Finish()
 	if checked == 0 {
 		missing = []string{"no operation could be checked"}
 	}
-	return c.verdict(checked, "operations", c.holds, missing)
-}
-
-// payloadCounts counts the operations that were ok, by the kinds of history's table.
-type payloadCounts map[history.PayloadKind]int64
-
-func (n payloadCounts) add(op *history.Operation) {
-	if op.Tagged != nil && op.Outcome == history.OK {
-		n[op.Payload().PayloadKind()]++
-	}
-}
-
-// rows are those of coverage.
-func (n payloadCounts) rows(run *history.Run) []Measure {
-	var out []Measure
-	for _, u := range run.Payloads {
-		out = append(out, Measure{Name: string(u.Kind) + " operations", Seen: n[u.Kind], Needed: u.Minimum})
-	}
-	return out
+	return c.Verdict(checked, "operations", c.holds, missing)
 }

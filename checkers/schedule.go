@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"soak/checkers/internal/judge"
 	"soak/history"
 )
 
@@ -18,7 +19,7 @@ func (r *Report) nameLeftOut(run *history.Run, faults []*history.Fault) {
 	}
 	var parts []string
 	if injected, of := run.Injected(faults); injected < of {
-		parts = append(parts, fmt.Sprintf("only %d of the scenario's %s", injected, plural(int64(of), "fault")))
+		parts = append(parts, fmt.Sprintf("only %d of the scenario's %s", injected, judge.Plural(int64(of), "fault")))
 	}
 	if kinds := run.Schedule.LeftOutKinds; len(kinds) > kindsNamed {
 		parts = append(parts, fmt.Sprintf("without %d kinds of the scenario's faults", len(kinds)))

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"soak/checkers/internal/judgetest"
 	"soak/history"
 )
 
@@ -18,9 +19,9 @@ func TestSettingsThatWereNotTested(t *testing.T) {
 		{history.SettingDifference{Kind: history.SettingUnknown, Key: "acme.audit"}, Holds, "; but acme.audit is unknown"},
 		{history.SettingDifference{Kind: history.SettingNotDefault, Key: "replicas", Wanted: "1", Tested: "3", Safer: true}, Holds, "; but replicas was 3 instead of 1"},
 	} {
-		s := attachedRun()
-		s.run.Server = &history.Server{Profile: "kafka", Differences: history.SettingDifferences{c.difference}}
-		r, _, err := Judge(folder(t, s), &s.run)
+		s := judgetest.AttachedRun()
+		s.Run.Server = &history.Server{Profile: "kafka", Differences: history.SettingDifferences{c.difference}}
+		r, _, err := Judge(folder(t, s), &s.Run)
 		if err != nil {
 			t.Fatal(err)
 		}

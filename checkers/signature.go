@@ -1,14 +1,5 @@
 package checkers
 
-import (
-	"slices"
-
-	"soak/history"
-)
-
-// WholeRun is the place of a violation that has no instant.
-const WholeRun = "the whole run"
-
 // unplaced is the place of a violation that was written by a version without places.
 const unplaced = "an unknown place"
 
@@ -53,34 +44,4 @@ func (r *Report) Findings() []Finding {
 		}
 	}
 	return out
-}
-
-// Unkept is the number of violations that were counted but not kept in the verdict.
-func (v *Verdict) Unkept() int64 {
-	for _, m := range v.Measures {
-		if m.Name == measureViolations {
-			return max(0, m.Seen-int64(len(v.Violations)))
-		}
-	}
-	return 0
-}
-
-// place says where in a run a violation happened: the kind of the last fault that was active, or
-// else the phase.
-func place(v *Violation, run *history.Run, faults []*history.Fault) string {
-	kind, began := "", int64(0)
-	for _, f := range faults {
-		if slices.Contains(v.Faults, f.ID) && f.Asked > began {
-			kind, began = f.Kind, f.Asked
-		}
-	}
-	if kind != "" {
-		return kind
-	}
-	for _, p := range run.Phases {
-		if v.Time >= p.Start && v.Time < p.End {
-			return p.Name
-		}
-	}
-	return WholeRun
 }

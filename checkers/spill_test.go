@@ -13,23 +13,25 @@ import (
 	"pgregory.net/rapid"
 
 	"soak/checkers/internal/index"
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
 	"soak/history"
 )
 
 // smallSpill uses its file after a few records, has small blocks, and compares a few offsets at a
 // time.
-func smallSpill(run *history.Run, dir string, file index.File) *shared {
-	s := newShared(run, &index.Storage{Dirs: []string{dir}, Limit: 200, Block: 100, File: file})
-	s.offsetsAtOnce, s.fetchesAtOnce = 16, 3
+func smallSpill(run *history.Run, dir string, file index.File) *judge.Shared {
+	s := judgetest.NewShared(run, &index.Storage{Dirs: []string{dir}, Limit: 200, Block: 100, File: file})
+	s.OffsetsAtOnce, s.FetchesAtOnce = 16, 3
 	return s
 }
 
 // brokenRun draws a history of sends, fetches and final reads with many violations.
-func brokenRun(t *rapid.T) *story {
-	s := newStory()
-	s.run.Nodes = 3
-	s.run.RecordTopics = []history.TopicInfo{{Name: "orders", Partitions: 2, Replicas: []int32{1, 2}}}
-	s.run.Contract.Idempotent = true
+func brokenRun(t *rapid.T) *judgetest.Story {
+	s := judgetest.NewStory()
+	s.Run.Nodes = 3
+	s.Run.RecordTopics = []history.TopicInfo{{Name: "orders", Partitions: 2, Replicas: []int32{1, 2}}}
+	s.Run.Contract.Idempotent = true
 	rare := func(what string) bool { return rapid.IntRange(0, 24).Draw(t, what) == 0 }
 	type put struct {
 		producer uint32
@@ -37,7 +39,7 @@ func brokenRun(t *rapid.T) *story {
 	}
 	log := map[int32][]put{}
 	next := map[put]uint64{}
-	s.run.Phases = []history.Phase{{Name: "start", Start: 1, End: 2}, {Name: "steady", Start: s.now, End: s.now + 1<<50}}
+	s.Run.Phases = []history.Phase{{Name: "start", Start: 1, End: 2}, {Name: "steady", Start: s.Now, End: s.Now + 1<<50}}
 	for range rapid.IntRange(1, 60).Draw(t, "operations") {
 		p, by := rapid.Int32Range(0, 1).Draw(t, "partition"), rapid.Uint32Range(1, 2).Draw(t, "producer")
 		if rapid.IntRange(0, 3).Draw(t, "fetch") == 0 && len(log[p]) > 0 {
@@ -49,7 +51,7 @@ func brokenRun(t *rapid.T) *story {
 			if rare("low") {
 				f.High--
 			}
-			s.op(history.Operation{Node: 1, Consume: f})
+			s.Op(history.Operation{Node: 1, Consume: f})
 			continue
 		}
 		count := rapid.Int32Range(1, 3).Draw(t, "count")
@@ -78,7 +80,7 @@ func brokenRun(t *rapid.T) *story {
 		case 9:
 			op.Outcome, op.Error = history.Failed, "NOT_LEADER_OR_FOLLOWER"
 		}
-		s.op(op)
+		s.Op(op)
 	}
 	for p := range int32(2) {
 		for node := int32(1); node <= 2; node++ {
@@ -97,12 +99,12 @@ func brokenRun(t *rapid.T) *story {
 					d.Spans = append(d.Spans, history.Span{Offset: int64(at), Producer: x.producer, Incarnation: 1, Seq: x.seq, Count: 1})
 				}
 				if d.To = int64(at) + 1; at%5 == 4 && at+1 < len(log[p]) {
-					s.op(history.Operation{Node: node, Drain: d})
+					s.Op(history.Operation{Node: node, Drain: d})
 					d = &history.DrainOp{Topic: "orders", Partition: p, Replica: node, From: d.To, High: d.High, LogEnd: d.LogEnd}
 				}
 			}
 			d.End = true
-			s.op(history.Operation{Node: node, Drain: d})
+			s.Op(history.Operation{Node: node, Drain: d})
 		}
 	}
 	return s
@@ -115,22 +117,22 @@ func TestASpilledRunIsJudgedAsOneInMemory(t *testing.T) {
 	kinds := map[string]bool{}
 	rapid.Check(t, func(t *rapid.T) {
 		s := brokenRun(t)
-		feed := func(of *shared) *Report {
-			f := newFeeder(of.intake(), newOn(of))
-			for _, op := range s.ops {
+		feed := func(of *judge.Shared) *Report {
+			f := newFeeder(judgetest.IntakeOf(of), newOn(of))
+			for _, op := range s.Ops {
 				f.Operation(op)
 			}
 			return f.Report()
 		}
-		want := feed(newShared(&s.run, nil))
-		for _, stretch := range []int64{auditStretch, 16} {
-			small := smallSpill(&s.run, dir, nil)
-			small.offsetsAtOnce = stretch
+		want := feed(judgetest.NewShared(&s.Run, nil))
+		for _, stretch := range []int64{judge.AuditStretch, 16} {
+			small := smallSpill(&s.Run, dir, nil)
+			small.OffsetsAtOnce = stretch
 			got := feed(small)
-			if small.intake().builder.Err() != nil {
-				t.Fatal(small.intake().builder.Err())
+			if judgetest.IntakeOf(small).Builder.Err() != nil {
+				t.Fatal(judgetest.IntakeOf(small).Builder.Err())
 			}
-			small.intake().builder.Close()
+			judgetest.IntakeOf(small).Builder.Close()
 			if d := cmp.Diff(want, got); d != "" {
 				t.Fatalf("%d offsets at a time: %s", stretch, d)
 			}
@@ -178,18 +180,18 @@ func TestADiskThatFillsUpChangesNoVerdict(t *testing.T) {
 	filled := 0
 	rapid.Check(t, func(t *rapid.T) {
 		s := brokenRun(t)
-		feed := func(of *shared) *Report {
-			f := newFeeder(of.intake(), newOn(of))
-			for _, op := range s.ops {
+		feed := func(of *judge.Shared) *Report {
+			f := newFeeder(judgetest.IntakeOf(of), newOn(of))
+			for _, op := range s.Ops {
 				f.Operation(op)
 			}
 			return f.Report()
 		}
 		disk := &smallDisk{room: rapid.IntRange(0, 3000).Draw(t, "room")}
-		small := smallSpill(&s.run, "", disk)
-		want, got := feed(newShared(&s.run, nil)), feed(small)
-		if small.intake().builder.Err() != nil {
-			t.Fatal(small.intake().builder.Err())
+		small := smallSpill(&s.Run, "", disk)
+		want, got := feed(judgetest.NewShared(&s.Run, nil)), feed(small)
+		if judgetest.IntakeOf(small).Builder.Err() != nil {
+			t.Fatal(judgetest.IntakeOf(small).Builder.Err())
 		}
 		if d := cmp.Diff(want, got); d != "" {
 			t.Fatalf("with room for %d bytes: %s", disk.room, d)
@@ -209,18 +211,18 @@ func TestNoRoomForWhatMustWait(t *testing.T) {
 	for _, missing := range []bool{false, true} {
 		s := goodRun()
 		if missing {
-			s.run.RecordTopics = append(s.run.RecordTopics, history.TopicInfo{Name: "gone", Partitions: 1, Replicas: []int32{1}})
-			s.op(history.Operation{Produce: &history.ProduceOp{Topic: "gone", Producer: 7, Incarnation: 1, Count: 1, Acks: -1, Acked: -1, Offsets: []int64{0}}})
-			s.op(history.Operation{Node: 1, Drain: &history.DrainOp{Topic: "gone", Replica: 1, End: true}})
+			s.Run.RecordTopics = append(s.Run.RecordTopics, history.TopicInfo{Name: "gone", Partitions: 1, Replicas: []int32{1}})
+			s.Op(history.Operation{Produce: &history.ProduceOp{Topic: "gone", Producer: 7, Incarnation: 1, Count: 1, Acks: -1, Acked: -1, Offsets: []int64{0}}})
+			s.Op(history.Operation{Node: 1, Drain: &history.DrainOp{Topic: "gone", Replica: 1, End: true}})
 		}
 		dir := folder(t, s)
-		want, _, err := Judge(dir, &s.run)
+		want, _, err := Judge(dir, &s.Run)
 		if err != nil || (want.Outcome == Violated) != missing {
 			t.Fatalf("%+v, %v", want, err)
 		}
-		same := func(of *shared) {
+		same := func(of *judge.Shared) {
 			t.Helper()
-			got, _, err := judgeOn(dir, of.intake())
+			got, _, err := judgeOn(dir, judgetest.IntakeOf(of))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -228,15 +230,15 @@ func TestNoRoomForWhatMustWait(t *testing.T) {
 				t.Error(d)
 			}
 		}
-		same(smallSpill(&s.run, filepath.Join(t.TempDir(), "nowhere"), nil))
-		same(smallSpill(&s.run, "", &smallDisk{})) // no room at all
+		same(smallSpill(&s.Run, filepath.Join(t.TempDir(), "nowhere"), nil))
+		same(smallSpill(&s.Run, "", &smallDisk{})) // no room at all
 
 		file, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		of := smallSpill(&s.run, "", file)
-		if _, _, err := judgeOn(dir, of.intake()); err == nil || !strings.Contains(err.Error(), "reading the records that wait to be judged") {
+		of := smallSpill(&s.Run, "", file)
+		if _, _, err := judgeOn(dir, judgetest.IntakeOf(of)); err == nil || !strings.Contains(err.Error(), "reading the records that wait to be judged") {
 			t.Errorf("%v", err)
 		}
 	}

@@ -13,9 +13,13 @@ import (
 
 func TestNoCheckerAsksForTheKindOfCluster(t *testing.T) {
 	questions := []string{"Outside", "LogRead", "Attached", "Server", "Driver"}
+	knowing := []string{"internal/judge/traits.go", "internal/judge/needs.go"}
 	files := token.NewFileSet()
-	err := filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
-		if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") || path == "traits.go" || path == "needs.go" {
+	err := filepath.WalkDir(".", func(path string, d fs.DirEntry, err error) error {
+		if err == nil && d.Name() == "judgetest" { // it builds runs of each kind
+			return filepath.SkipDir
+		}
+		if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") || slices.Contains(knowing, filepath.ToSlash(path)) {
 			return err
 		}
 		file, err := parser.ParseFile(files, path, nil, parser.SkipObjectResolution)

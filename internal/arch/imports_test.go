@@ -1,6 +1,7 @@
 package arch
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -42,6 +43,10 @@ var limits = []limit{
 		why: "simulated clients reach the broker by messages alone"},
 	{part: "checkers/…", only: []string{"history", "internal/…", "chaos", "chaos/situation", "checkers/…"},
 		why: "a checker sees only the history"},
+	{part: "checkers/internal/…", only: []string{"history", "internal/…", "chaos", "chaos/situation", "checkers/internal/judge", "checkers/internal/index"},
+		why: "families of checkers share only what judge publishes"},
+	{part: "checkers", never: []string{"checkers/internal/judgetest"},
+		why: "it is for tests"},
 	{part: "results/…", only: []string{"history", "internal/…", "chaos", "checkers", "results/…"},
 		why: "results come from the run folder alone"},
 }
@@ -89,7 +94,7 @@ func TestImportsGoOneWay(t *testing.T) {
 		}
 	}
 	for _, l := range limits {
-		if packages[strings.TrimSuffix(l.part, "/…")] == nil {
+		if !slices.ContainsFunc(slices.Collect(maps.Keys(packages)), func(pkg string) bool { return matches(l.part, pkg) }) {
 			t.Errorf("there is a limit for %s, which is no package", l.part)
 		}
 	}
@@ -102,6 +107,7 @@ func TestWrongImportsAreRefused(t *testing.T) {
 		{"broker", "workloads/protocol"}, {"chaos/process", "broker"}, {"chaos/runloop", "chaos/runner"},
 		{"workloads/gen", "workloads"}, {"results", "chaos/runloop"}, {"chaos", "workloads"}, {"workloads/protocol", "workloads"},
 		{"chaos/sim/simclient", "workloads"}, {"chaos/sim/simclient", "broker/core"}, {"nowhere", "history"},
+		{"checkers/internal/groups", "checkers/internal/records"}, {"checkers/internal/judge", "checkers/internal/txn"},
 	} {
 		if refused(c[0], c[1]) == "" {
 			t.Errorf("%s may import %s", c[0], c[1])

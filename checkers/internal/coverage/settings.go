@@ -1,0 +1,57 @@
+package coverage
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// untestedSettings lists the safety settings that the run did not test, each with what to do.
+func untestedSettings(run *history.Run) []string {
+	return slices.DeleteFunc(slices.Clone(judge.TraitsOf(run).Settings), func(d history.SettingDifference) bool { return !d.Decisive }).Lines()
+}
+
+// caveatsShown keeps the verdict to a line or two. The summary and the report have all.
+const caveatsShown = 4
+
+// SettingsCaveat ends the sentence of a run that holds with the settings that it may not hold for.
+// That sentence is all that -q and a gate's table show.
+func SettingsCaveat(run *history.Run) string {
+	var safer, others []string
+	for _, d := range judge.TraitsOf(run).Settings {
+		list := &others
+		if d.Safer {
+			list = &safer
+		}
+		if text := caveat(d); !d.Routine() && !slices.Contains(*list, text) {
+			*list = append(*list, text)
+		}
+	}
+	all := append(safer, others...)
+	if len(all) == 0 {
+		return ""
+	}
+	if more := len(all) - caveatsShown; more > 0 {
+		all = append(all[:caveatsShown], fmt.Sprintf("and %d more", more))
+	}
+	return "; but " + strings.Join(all, ", ")
+}
+
+func caveat(d history.SettingDifference) string {
+	switch d.Kind {
+	case history.SettingUnknown:
+		return d.Key + " is unknown"
+	case history.SettingDisputed:
+		return "your nodes differ in " + d.Key
+	case history.SettingOfController:
+		return "the controllers' settings were not given"
+	case history.SettingsDynamicOnly:
+		return "the static settings were not given"
+	case history.SettingsUnread:
+		return "the settings were not read back"
+	}
+	return fmt.Sprintf("%s was %s instead of %s", d.Key, d.Tested, d.Wanted)
+}

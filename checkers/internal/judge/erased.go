@@ -1,0 +1,161 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// A lost disk excuses nothing while another replica is in sync, or is eligible to lead. Only a
+// partition whose every such copy was destroyed is exempt, and only for the records sent until its
+// node was back.
+
+// erased lists those partitions.
+func (s *Shared) erased() map[Partition]Exemption {
+	e := erasures{exempt: map[Partition]Exemption{}}
+	for _, f := range s.Faults() {
+		if f.Kind == chaos.DiskLoss && f.Proven() {
+			e.faults = append(e.faults, f)
+		}
+	}
+	switch t := s.Traits(); {
+	case len(e.faults) == 0:
+	case t.NodeEvents:
+		e.byRegistrations(s)
+	case t.MetadataLog:
+		e.byStates(s)
+	default:
+		e.byReplicas(s)
+	}
+	return e.exempt
+}
+
+type erasures struct {
+	faults []*history.Fault
+	exempt map[Partition]Exemption
+}
+
+func (e *erasures) excuse(p Partition, f *history.Fault, until int64) {
+	x := e.exempt[p]
+	x.Why = cmp.Or(x.Why, fmt.Sprintf("no other replica of %s was in sync at fault %d, %s", p, f.ID, f.Plain()))
+	x.From, x.Until, x.Erased = min(cmp.Or(x.From, Never), f.Asked), max(x.Until, until), true
+	e.exempt[p] = x
+}
+
+// byRegistrations: a node leaves its ISRs with its first registration after the loss, unless it is
+// their last member. If clocks were changed, the first cannot be told from later ones.
+func (e *erasures) byRegistrations(s *Shared) {
+	trusted := s.MayTrustClocks()
+	isr := map[Partition][]int32{}
+	registered := map[int32]int64{} // when each node last registered
+	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
+		if id, is := registration(a); is {
+			before, now := registered[id], s.Entries().Time(a.Index)
+			registered[id] = now
+			if !trusted {
+				before, now = 0, math.MaxInt64
+			}
+			i := slices.IndexFunc(e.faults, func(f *history.Fault) bool {
+				return slices.Contains(f.Nodes, id) && f.Asked <= now && before <= cmp.Or(f.HealAsked, math.MaxInt64)
+			})
+			for p, members := range isr {
+				switch {
+				case i < 0 || !slices.Equal(members, []int32{id}):
+				case trusted:
+					e.excuse(p, e.faults[i], now)
+				default:
+					e.excuse(p, e.faults[i], s.servesAgain(p, id, e.faults))
+				}
+			}
+		}
+		for _, ch := range a.Changes {
+			isr[Partition{Topic: ch.Topic, Number: ch.Partition}] = ch.ISR
+		}
+	})
+}
+
+// registration is the broker that a committed entry has registered.
+func registration(a *history.Apply) (id int32, is bool) {
+	if a.Outcome != history.Applied || a.Command != "register_broker" {
+		return 0, false
+	}
+	_, err := fmt.Sscanf(a.Key, "broker-%d", &id)
+	return id, err == nil
+}
+
+// byStates looks for a committed state in which only nodes were left that had lost their disks and
+// were not back yet.
+func (e *erasures) byStates(s *Shared) {
+	type state struct {
+		since  int64
+		led    bool
+		copies []int32
+	}
+	states := map[Partition]state{}
+	ended := func(p Partition, st state, until int64) {
+		var last *history.Fault
+		for _, id := range st.copies {
+			i := slices.IndexFunc(e.faults, func(f *history.Fault) bool {
+				// To elect a node that is back without its records is the defect, and no excuse.
+				elected := st.led && f.HealAsked != 0 && st.since > f.HealAsked
+				return slices.Contains(f.Nodes, id) && !elected && f.Asked <= until && st.since <= cmp.Or(f.Healed, math.MaxInt64)
+			})
+			if i < 0 {
+				return
+			}
+			if f := e.faults[i]; last == nil || f.Asked > last.Asked {
+				last = f
+			}
+		}
+		if last != nil {
+			e.excuse(p, last, cmp.Or(last.Healed, math.MaxInt64))
+		}
+	}
+	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
+		for _, ch := range a.Changes {
+			p, now := Partition{Topic: ch.Topic, Number: ch.Partition}, s.Entries().Time(a.Index)
+			ended(p, states[p], now)
+			if states[p] = (state{now, ch.Leader >= 0, slices.Concat(ch.ISR, ch.Eligible)}); ch.Gone {
+				delete(states, p)
+			}
+		}
+	})
+	for p, st := range states {
+		ended(p, st, math.MaxInt64)
+	}
+}
+
+// byReplicas is for servers whose ISRs are not known for sure: one fault must hit every replica.
+func (e *erasures) byReplicas(s *Shared) {
+	for p := range s.Partitions() {
+		replicas := s.Drains().Replicas(p)
+		for _, f := range e.faults {
+			spared := len(replicas) == 0
+			for _, r := range replicas {
+				spared = spared || !slices.Contains(f.Nodes, r.Node)
+			}
+			if !spared {
+				e.excuse(p, f, cmp.Or(f.Healed, math.MaxInt64))
+			}
+		}
+	}
+}
+
+// findErasedCoordinator covers an anomaly that may follow from the loss of a coordinator's whole
+// log. It does not cover one that was complete before the loss, or that rests on later state only.
+func (s *Shared) findErasedCoordinator(a *Anomaly) (Grounds, bool) {
+	exempt := s.Exempt()
+	for _, p := range slices.SortedFunc(maps.Keys(exempt), Partition.Compare) {
+		x := exempt[p]
+		before := a.checker.Instant && a.Time != 0 && a.Time < x.From || a.overBefore(x.From)
+		if x.Erased && slices.Contains(a.checker.Logs, p.Topic) && !before && a.Written <= x.Until {
+			return Grounds{Place: p.String(), Window: Window{x.From, x.Until}, Why: "a coordinator has lost its log: " + x.Why}, true
+		}
+	}
+	return Grounds{}, false
+}

@@ -1,0 +1,258 @@
+package judge
+
+import (
+	"slices"
+	"sync"
+)
+
+// Excuse names a reason for which an anomaly may be no violation. docs/checkers.md lists them.
+type Excuse string
+
+// The excuses. The table below says what each means.
+const (
+	ExcuseUnsynced       Excuse = "unsynced-loss"
+	ExcuseDiskLoss       Excuse = "disk-loss"
+	ExcuseCoordinatorLog Excuse = "coordinator-log-lost"
+	ExcuseUnclean        Excuse = "unclean-elections"
+	ExcuseWeakAcks       Excuse = "weak-acks"
+	ExcuseRetention      Excuse = "retention"
+	ExcuseClocks         Excuse = "changed-clocks"
+	ExcuseHistoryCut     Excuse = "history-cut"
+	ExcuseQuota          Excuse = "quota"
+	ExcuseLeaderMove     Excuse = "leader-move"
+	ExcuseWarmUp         Excuse = "warm-up"
+	ExcuseDisturbed      Excuse = "disturbed-server"
+	ExcuseResent         Excuse = "resent-request"
+	ExcuseNewProducer    Excuse = "unknown-producer"
+	ExcuseDeposed        Excuse = "deposed-coordinator"
+	ExcuseUnknownBoot    Excuse = "unknown-boot"
+	ExcuseUnstableFetch  Excuse = "unstable-fetch"
+	ExcuseClient         Excuse = "client-fault"
+	ExcuseRecordsLost    Excuse = "records-lost"
+	ExcuseUnrecorded     Excuse = "unrecorded-attempts"
+	ExcuseUnknownCause   Excuse = "unknown-cause"
+	ExcuseInputLost      Excuse = "input-lost"
+	ExcuseFaultTime      Excuse = "time-of-faults"
+	ExcuseLittleCalm     Excuse = "too-little-calm"
+	ExcuseAbortInterval  Excuse = "unknown-abort-interval"
+	ExcuseHarness        Excuse = "harness-failure"
+	ExcuseUnhealed       Excuse = "not-healed"
+	ExcuseStall          Excuse = "stall"
+	ExcuseStarvation     Excuse = "cpu-starvation"
+)
+
+// kinds are kinds of anomaly: values of Violation.Kind.
+type kinds []string
+
+// excuseEntry is one excuse, with what it makes of each kind of anomaly.
+type excuseEntry struct {
+	Excuse
+	Means, Place, Until string // for the manual: its evidence, where it applies, and when it ends
+	// find looks for grounds that cover an anomaly. If it is nil, only a checker can plead them.
+	find func(*Shared, *Anomaly) (Grounds, bool)
+
+	Tolerated, Inconclusive kinds
+}
+
+// ExcuseTable is the only place that says what is excused. Of two excuses with the same ruling, the
+// first is named.
+func ExcuseTable() []excuseEntry {
+	lost := kinds{"lost-prefix", "lost-middle", "lost-tail", "lost-overwritten", "lost-truncated"}
+	reordered := kinds{KindSendOrder, KindRealTime, KindSequenceGap}
+	// What follows when a log loses its end, and its offsets are used again.
+	rewound := slices.Concat(lost, reordered, kinds{
+		KindReplicasDiffer, KindReadGone, KindReadChanged, KindReadSkipped, KindDeliveryWrong,
+		KindHighBack, KindStartBack, KindLeaderShort, KindIncarnationLost, KindIncarnationForked,
+	})
+	destroyed := slices.Concat(rewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck})
+	late := kinds{
+		KindFailoverLate, KindWriteLate, KindISRLate, KindAnswerLate, KindCoreNotServing, KindUnrecovered,
+		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindSlowInQuiet,
+	}
+	idle := kinds{KindNeverLed, KindNeverFollowed}
+	staleOffsets := kinds{KindOffsetLost, KindOffsetWentBack}
+	groupStalls := kinds{KindGroupStuck, KindGroupRefused, KindUnassigned}
+	ofGroups := slices.Concat(staleOffsets, groupStalls, kinds{
+		KindOffsetUncommitted, KindTwoOwners, KindStaleCommit, KindNotDelivered, KindDeliveryOrder,
+	})
+	ofTransactions := kinds{
+		KindTorn, KindCommitLost, KindAbortedVisible, KindTxnDuplicate, KindTxnOffsetLost, KindTxnOffsetAborted,
+		KindAbortedRead, KindEarlyRead, KindCommittedGone, KindFencedCommit,
+		KindProducerEpochBack, KindHanging, KindTxnOverdue, KindCopiedTwice, KindNotCopied, KindCopiedAhead,
+	}
+	miscopied := kinds{KindCopiedTwice, KindNotCopied, KindCopiedAhead}
+	// A log that loses records hides whether they were committed and delivered as they should be.
+	unseen := slices.Concat(miscopied, kinds{KindDeliveryOrder, KindTorn, KindCommitLost, KindCommittedGone, KindCommitSkipped, KindReaderStuck})
+	return []excuseEntry{
+		{
+			Excuse: ExcuseRetention, Means: "retention was allowed to delete the records, or the first copy of a duplicate",
+			Place: "a partition", Until: "the last deletion",
+			Tolerated: kinds{"lost-prefix", KindReadGone, KindNotDelivered, KindDuplicate, KindSendOrder}, Inconclusive: kinds{KindNotCopied},
+		},
+		{
+			Excuse: ExcuseUnsynced, Means: "with `flush: none`, the last in-sync replica lost what it had not synced",
+			Place: "a partition", Until: "that replica is back",
+			find: (*Shared).FindUnsynced, Tolerated: destroyed, Inconclusive: unseen,
+		},
+		{
+			Excuse: ExcuseDiskLoss, Means: "every replica that was in sync or eligible to lead lost its disk",
+			Place: "a partition", Until: "those replicas are back",
+			find: (*Shared).FindErased, Tolerated: destroyed, Inconclusive: unseen,
+		},
+		{
+			Excuse: ExcuseCoordinatorLog, Means: "the same happened to a partition of a coordinator's log",
+			Place: "that log", Until: "those replicas are back",
+			find: (*Shared).findErasedCoordinator, Inconclusive: slices.Concat(ofGroups, ofTransactions),
+		},
+		{
+			Excuse: ExcuseUnclean, Means: "the run's contract allows unclean elections",
+			Place: "a partition", Until: "the run ends",
+			find: (*Shared).findUnclean, Tolerated: rewound, Inconclusive: kinds{KindDeliveryOrder},
+		},
+		{
+			Excuse: ExcuseWeakAcks, Means: "the run's contract has no `acks=all`",
+			Place: "a partition", Until: "the run ends",
+			find: (*Shared).findWeakAcks, Tolerated: lost, Inconclusive: kinds{KindDeliveryOrder},
+		},
+		{
+			Excuse: ExcuseClocks, Means: "a fault changed clocks, and the leader's decision to delete is among missing events",
+			Place: "a partition", Until: "the deletion",
+			Inconclusive: kinds{KindRetainedTooShort},
+		},
+		{
+			Excuse: ExcuseHistoryCut, Means: "operations are missing at the end of the history",
+			Place: "the history", Until: "the run ends",
+			find: (*Shared).findHistoryCut, Inconclusive: kinds{
+				KindPhantom, KindTxnOffsetLost, KindTxnOffsetAborted, KindCommitSkipped, KindReaderStuck, KindTxnOverdue, KindCopiedAhead,
+			},
+		},
+		{
+			Excuse: ExcuseResent, Means: "a Kafka broker may send a topic operation to the controller twice",
+			Place: "a topic name", Until: "the last response",
+			Tolerated: kinds{KindNotLinearizable},
+		},
+		{
+			Excuse: ExcuseNewProducer, Means: "other servers accept any first sequence from a producer that they do not know",
+			Place: "a partition", Until: "the producer's first batch",
+			Tolerated: kinds{KindSequenceGap},
+		},
+		{
+			Excuse: ExcuseQuota, Means: "a broker asked the client to wait",
+			Place: "a partition, or a kind of operation", Until: "the wait ends",
+			Tolerated: kinds{KindWriteLate, KindNoWrites, KindStandstill, KindFailingInQuiet}, Inconclusive: kinds{KindReaderStuck},
+		},
+		{
+			Excuse: ExcuseLeaderMove, Means: "a former leader refused, at most 9 times",
+			Place: "a kind of operation", Until: "the last refusal",
+			Tolerated: kinds{KindFailingInQuiet},
+		},
+		{
+			Excuse: ExcuseWarmUp, Means: "another server is cold, or clients give up what they sent before",
+			Place: "a kind of operation", Until: "10 s into the load, or those batches are given up",
+			Tolerated: kinds{KindFailingInQuiet},
+		},
+		{
+			Excuse: ExcuseDisturbed, Means: "a coordinator, or a server other than Kafka that Soak started, has no better error code during a fault",
+			Place: "a node", Until: "quiet time begins",
+			Tolerated: kinds{KindUnexpected},
+		},
+		{
+			Excuse: ExcuseDeposed, Means: "a group's coordinator was replaced in the same boot, and may not know",
+			Place: "that node", Until: "a minute after its fault, or 30 s after a handover",
+			Tolerated: staleOffsets,
+		},
+		{
+			Excuse: ExcuseUnknownBoot, Means: "the same, but the node may have restarted meanwhile",
+			Place: "that node", Until: "the same",
+			Inconclusive: staleOffsets,
+		},
+		{
+			Excuse: ExcuseUnstableFetch, Means: "a fetch of offsets did not ask for `require_stable`",
+			Place: "a group", Until: "a minute after the latest commit and fault",
+			Tolerated: staleOffsets,
+		},
+		{
+			Excuse: ExcuseClient, Means: "no request of the members kept failing, and another group read the same partition",
+			Place: "those members", Until: "the group moves on",
+			Tolerated: kinds{KindGroupStuck},
+		},
+		{
+			Excuse: ExcuseRecordsLost, Means: "`acked-records` found lost records there, so offsets may have been used again",
+			Place: "a partition", Until: "the last lost record",
+			Inconclusive: kinds{KindDeliveryOrder},
+		},
+		{
+			Excuse: ExcuseUnrecorded, Means: "the run was cut short, so requests of its last 10 minutes may be unrecorded",
+			Place: "the history", Until: "the run ends",
+			Inconclusive: slices.Concat(staleOffsets, groupStalls, kinds{KindOffsetUncommitted, KindNotDelivered}),
+		},
+		{
+			Excuse: ExcuseInputLost, Means: "`acked-records` found that the pipeline's input lost records",
+			Place: "that partition", Until: "the run ends",
+			Inconclusive: miscopied,
+		},
+		{
+			Excuse: ExcuseFaultTime, Means: "the bound is kept without faults of nodes, short ISRs and stalls, and 10 s after each",
+			Place: "a partition", Until: "the last stable offset moves",
+			Tolerated: kinds{KindTxnOverdue},
+		},
+		{
+			Excuse: ExcuseLittleCalm, Means: "a consumer, a group or an abandoned transaction waited long, but too little of that time in a row was free of faults",
+			Place: "a partition, or a group", Until: "the wait ends",
+			Inconclusive: kinds{KindTxnOverdue, KindReaderStuck, KindGroupStuck},
+		},
+		{
+			Excuse: ExcuseAbortInterval, Means: "the brokers do not tell how often they look for timed-out transactions",
+			Place: "a partition", Until: "the last stable offset moves",
+			Tolerated: kinds{KindTxnOverdue},
+		},
+		{
+			Excuse: ExcuseHarness, Means: "Soak itself failed",
+			Place: "the run", Until: "the run ends",
+			find: (*Shared).findHarnessFailure, Inconclusive: slices.Concat(late, idle, kinds{KindFailingInQuiet}),
+		},
+		{
+			Excuse: ExcuseUnhealed, Means: "a fault was not healed, or something else that is named kept the cluster from recovering",
+			Place: "the cluster", Until: "the run ends",
+			Inconclusive: kinds{KindGroupStuck, KindUnrecovered},
+		},
+		{
+			Excuse: ExcuseStall, Means: "the machine, its disk or a node without a fault [stalled](troubleshooting.md#the-machine-stalls)",
+			Place: "the machine, or that node", Until: "the stall ends",
+			find: (*Shared).findStall, Tolerated: kinds{KindFailingInQuiet},
+			Inconclusive: slices.Concat(late, groupStalls, kinds{KindNotPreferred, KindIncarnationStuck}),
+		},
+		{
+			Excuse: ExcuseStarvation, Means: "the mean CPU pressure was 80 % or more while the time was lost",
+			Place: "the machine", Until: "the pressure falls",
+			find:         (*Shared).findStarvation,
+			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck}),
+		},
+		{
+			Excuse: ExcuseUnknownCause, Means: "a group stalled, and nothing shows whether the cluster or a client caused that",
+			Place: "a group", Until: "the group moves on",
+			Inconclusive: kinds{KindGroupStuck},
+		},
+	}
+}
+
+// excuseRow is one cell of the table.
+type excuseRow struct {
+	excuse *excuseEntry
+	ruling Ruling
+}
+
+// rowsByKind is the table, by kind of anomaly.
+var rowsByKind = sync.OnceValue(func() map[string][]excuseRow {
+	out, table := map[string][]excuseRow{}, ExcuseTable()
+	for i := range table {
+		e := &table[i]
+		for _, kind := range e.Tolerated {
+			out[kind] = append(out[kind], excuseRow{e, RulingTolerated})
+		}
+		for _, kind := range e.Inconclusive {
+			out[kind] = append(out[kind], excuseRow{e, RulingInconclusive})
+		}
+	}
+	return out
+})

@@ -1,0 +1,95 @@
+package judge
+
+import (
+	"fmt"
+	"time"
+
+	"soak/history"
+)
+
+// Facts are what a violation's sentence says, as data. A fact is absent if it does not apply to the
+// kind, or if the evidence does not show it. Verdicts of older versions have none.
+type Facts struct {
+	// AtFault are the nodes whose own action or answer broke the guarantee. Violation.Nodes also has
+	// those that only saw it. For a lost record it is the node that acknowledged it.
+	AtFault []int32 `json:"at_fault,omitempty"`
+	// Cause is the id of the fault that led to the violation. It need not be among Violation.Faults:
+	// a record is often lost by a kill that follows its acknowledgement.
+	Cause *int `json:"cause,omitempty"`
+
+	Group     string    `json:"group,omitempty"`
+	Topic     string    `json:"topic,omitempty"`
+	Partition *int32    `json:"partition,omitempty"`
+	Offsets   *Range    `json:"offsets,omitempty"`
+	Records   int64     `json:"records,omitempty"` // may be fewer than Offsets spans
+	Producer  *Producer `json:"producer,omitempty"`
+
+	Term        uint64 `json:"term,omitempty"`  // of raft
+	Index       uint64 `json:"index,omitempty"` // in the raft log
+	LeaderEpoch *int32 `json:"leader_epoch,omitempty"`
+
+	Bound time.Duration `json:"bound,omitempty"` // the time that was allowed
+	Took  time.Duration `json:"took,omitempty"`  // the time that was taken
+	// Unfinished says that the end was not seen, so Took is a lower bound.
+	Unfinished bool `json:"unfinished,omitempty"`
+
+	// Retried says that the acknowledgement answered a retry: the batch had been sent before.
+	Retried bool `json:"retried,omitempty"`
+
+	// Takeover is the first later leader whose log lacked the records.
+	Takeover *LogChange `json:"takeover,omitempty"`
+	// Truncation is the first replica that truncated the records.
+	Truncation *LogChange `json:"truncation,omitempty"`
+
+	// Transaction is the one that broke. The evidence has its requests.
+	Transaction *history.TxnID `json:"transaction,omitempty"`
+	// Request is the id of the late or unanswered attempt that is blamed for it.
+	Request string `json:"request,omitempty"`
+	// KnownFlaw names the flaw of Kafka's protocol that the evidence shows, such as FlawLateEndTxn.
+	KnownFlaw string `json:"known_flaw,omitempty"`
+}
+
+// Range is the offsets from First to Last, both included.
+type Range struct {
+	First int64 `json:"first"`
+	Last  int64 `json:"last"`
+}
+
+// Producer names records by their sender and their sequences, both ends included.
+type Producer struct {
+	ID          uint32 `json:"id"`
+	Incarnation uint32 `json:"incarnation"`
+	FirstSeq    uint64 `json:"first_seq"`
+	LastSeq     uint64 `json:"last_seq"`
+}
+
+// LogChange is a replica's state when it became the leader, or after it truncated its log.
+type LogChange struct {
+	Node        int32 `json:"node"`
+	Time        int64 `json:"time"` // Unix ns
+	LeaderEpoch int32 `json:"leader_epoch"`
+	LogEnd      int64 `json:"log_end"`
+}
+
+// Totals sum up all violations of a verdict, including those that it does not keep.
+type Totals struct {
+	Violations int64            `json:"violations"`
+	Kinds      map[string]int64 `json:"kinds"` // violations of each kind
+	Lost       Lost             `json:"lost,omitzero"`
+}
+
+// Lost sums up the acknowledged records that were lost.
+type Lost struct {
+	Records    int64    `json:"records"`
+	Partitions []string `json:"partitions"` // "orders-0", by topic and number
+	From       int64    `json:"from"`       // Unix ns: the first acknowledgement of a lost record
+	To         int64    `json:"to"`         // the last one
+}
+
+// Subject is the partition ("orders-0") or else the topic concerned; "" if there is none.
+func (f Facts) Subject() string {
+	if f.Partition == nil {
+		return f.Topic
+	}
+	return fmt.Sprintf("%s-%d", f.Topic, *f.Partition)
+}

@@ -1,0 +1,90 @@
+package judge
+
+import (
+	"slices"
+
+	"soak/history"
+)
+
+// Evidence is something that a checker needs beyond the clients' writes and reads. The reference
+// broker gives all of it.
+type Evidence struct {
+	Lack     string                  // why a run without it is not judged
+	Profile  func(*history.Run) bool // whether a run on a profile has it; nil: never
+	Attached func(*history.Run) bool // the same for an attached cluster
+	// Records are the kinds of operation that a workload must record. A run without that workload
+	// gets no verdict of the checker at all.
+	Records []history.PayloadKind
+}
+
+// RecordsOf is the evidence of a workload, which it gives on every kind of cluster.
+func RecordsOf(kinds ...history.PayloadKind) *Evidence {
+	return &Evidence{Profile: everyRun, Attached: everyRun, Records: kinds}
+}
+
+// RecordedIn reports whether a run has the workloads.
+func (e *Evidence) RecordedIn(run *history.Run) bool {
+	return e == nil || !slices.ContainsFunc(e.Records, func(k history.PayloadKind) bool { return !run.Records(k) })
+}
+
+const (
+	noProposals = "the brokers do not report their proposals"
+	noBounds    = "how fast this cluster must recover is not known; the longest outages were measured"
+)
+
+// What checkers may need.
+var (
+	LeaderChecks     = &Evidence{Lack: noProposals, Profile: logsLine("check")}
+	RefusedProposals = &Evidence{Lack: noProposals, Profile: logsLine("cannot_propose")}
+	TopicOperations  = &Evidence{
+		Lack:    "no topics were created and deleted under load (--metadata)",
+		Profile: everyRun, Attached: func(r *history.Run) bool { return r.Attached.Metadata },
+	}
+	AuditEvents    = &Evidence{Lack: "the brokers do not report their metadata"}
+	LeaderPolicy   = &Evidence{Lack: "which replica leads is the cluster's own choice"}
+	RecoveryBounds = &Evidence{Lack: noBounds, Profile: hasBounds}
+	OutageBounds   = &Evidence{
+		Lack:    noBounds,
+		Profile: hasBounds, Attached: func(r *history.Run) bool { return r.Attached.BrokenBy != "" && r.SessionTimeout > 0 },
+	}
+	LatencyBound = &Evidence{Lack: "how fast this cluster must be is not known; its latency was measured"}
+	NodeMetrics  = &Evidence{Lack: "the brokers do not report what they use", Profile: everyRun}
+	Incarnations = &Evidence{
+		Lack:    "topics are not recreated on a cluster that Soak did not start",
+		Profile: everyRun, Records: []history.PayloadKind{history.KindIncarnation},
+	}
+	ProcessExits = &Evidence{Lack: "brokers may be stopped by their owner", Profile: everyRun}
+)
+
+func everyRun(*history.Run) bool { return true }
+
+func logsLine(kind string) func(*history.Run) bool {
+	return func(r *history.Run) bool { return slices.Contains(r.Server.Logged, kind) }
+}
+
+func hasBounds(r *history.Run) bool {
+	return r.LogRead() && r.Server.Failover > 0 && r.Server.InSync > 0
+}
+
+// In reports whether a run has the evidence. Every run has nil.
+func (e *Evidence) In(run *history.Run) bool {
+	switch {
+	case !e.RecordedIn(run):
+		return false
+	case e == nil || !run.Outside():
+		return true
+	case run.Attached != nil:
+		return e.Attached != nil && e.Attached(run)
+	}
+	return e.Profile != nil && e.Profile(run)
+}
+
+// unseen stands for a checker whose evidence the run lacks.
+type unseen struct {
+	Base
+	why string
+}
+
+func (c *unseen) Finish() Verdict {
+	return Verdict{Checker: c.ID(), Outcome: NotApplicable, Reason: c.why}
+}

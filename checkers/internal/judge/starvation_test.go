@@ -1,0 +1,52 @@
+package judge_test
+
+import (
+	"testing"
+
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
+	"soak/checkers/internal/liveness"
+	"soak/history"
+)
+
+// The node needs a minute to start, and never gets in sync. Only the machine can excuse that.
+func TestAMissedBoundOnAStarvedMachine(t *testing.T) {
+	for _, c := range []struct {
+		name, version string
+		from, to      int64
+		percent       int
+		want          judge.Outcome
+	}{
+		{name: "idle", want: judge.Violated},
+		{name: "starved", to: 60, percent: 95, want: judge.Inconclusive},
+		{name: "busy", to: 60, percent: 60, want: judge.Violated},
+		{name: "starved during the start alone", from: -55, to: 8, percent: 100, want: judge.Violated},
+		{name: "stored without the measurement", version: judge.FirstOutside, want: judge.Inconclusive},
+	} {
+		s, at := judgetest.ForeignRun()
+		s.Run.Version = c.version
+		s.Faults = []*history.Fault{{ID: 1, Kind: "kill", Nodes: []int32{1}, Asked: at(-70), Effective: at(-70), HealAsked: at(-55), Healed: at(5)}}
+		s.ISR(at(5), "new", judge.CreateTopicCommand, 2, 2, 3)
+		if v := judgetest.Feed(liveness.Recovery.Make(judgetest.Pressed(&s.Run, at(c.from), at(c.to), c.percent)), s); v.Outcome != c.want {
+			t.Errorf("%s: %s, %s", c.name, v.Outcome, v.Reason)
+		}
+	}
+}
+
+// Writes time out from 30 s to 40 s.
+func TestErrorsOnAStarvedMachine(t *testing.T) {
+	for starvedUntil, want := range map[int64]judge.Outcome{0: judge.Violated, 30: judge.Violated, 45: judge.Inconclusive} {
+		s, at := judgetest.ForeignRun()
+		s.Run.Server, s.Run.Attached = nil, &history.Attached{}
+		for i := range int64(550) {
+			begin := at(0) + i*judge.NanosOfSecond/10
+			op := s.Op(history.Operation{Invoke: begin, Complete: begin + 1e6, Produce: &history.ProduceOp{Topic: "orders", Count: 1}})
+			if i/100 == 3 {
+				op.Outcome, op.Error = history.Unknown, "timed out"
+			}
+		}
+		if v := judgetest.Feed(liveness.ErrorsQuiet.Make(judgetest.Pressed(&s.Run, at(0), at(starvedUntil), 100)), s); v.Outcome != want {
+			t.Errorf("starved until %d s: %s, %s", starvedUntil, v.Outcome, v.Reason)
+		}
+	}
+}

@@ -1,0 +1,139 @@
+package judge
+
+import (
+	"strings"
+	"time"
+
+	"soak/chaos/situation"
+	"soak/history"
+)
+
+// Traits are the evidence that a run has, what its cluster may do, and its bounds. Only this file
+// and needs.go know the kinds of cluster. A new kind adds a method here, and changes no checker.
+type Traits struct {
+	// Evidence.
+	NodeEvents  bool // nodes report their checks, proposals, replicas and stalls
+	MetadataLog bool // Soak read the committed partition states from the server's metadata log
+	AlwaysRead  bool // consumers ran, even if the run does not state their number
+	KnownNeeds  bool // what a node needs for its peers, its partitions and its records is known
+	VirtualTime bool // no scheduler delays anything
+	startsTimed bool // Soak started the servers, so a slow start shows a busy machine
+
+	// What the cluster may do.
+	MayResend              bool // execute a topic operation twice (topics/resent.go)
+	AnyFirstSequence       bool // accept any sequence from a producer that it does not know
+	MayWarmUp              bool // fail operations at first, and while clients work off a fault's backlog
+	MayErrInFaults         bool // answer UNKNOWN_SERVER_ERROR while it is disturbed
+	MayRefuseFollowerReads bool
+	DedicatedControllers   bool     // nodes with ids above the brokers' are controllers
+	EveryNodeVotes         bool     // the nodes alone are the controllers' quorum
+	UncleanTopics          []string // topics with unclean elections
+
+	// How it was tested.
+	FaultsAwaitSync bool // a fault begins, and counts as healed, only when all replicas are in sync
+	OnlyWatched     bool // Soak was not allowed to inject faults
+	loadByFlags     bool // the user sets the load with --rate and --metadata
+	Settings        history.SettingDifferences
+
+	Bounds bounds
+}
+
+// bounds are the longest allowed times.
+type bounds struct {
+	Failover time.Duration // from the effect of a fault to another leader
+	Shrink   time.Duration // after that, until the ISR is rid of the faulty replica
+	Answer   time.Duration // from the commit that frees a waiting write to its answer
+	fullISR  time.Duration // from the end of a fault to the full ISR
+	Register time.Duration // the part of it for which a dead node's old session may keep it out
+	quiet    time.Duration // from the end of a fault to quiet time
+	Lag      time.Duration // for which a follower that kept its session may hold up writes
+}
+
+// Traits are derived at each call, because the run's description is complete only at its end.
+func (s *Shared) Traits() Traits { return TraitsOf(s.Run) }
+
+func TraitsOf(run *history.Run) Traits {
+	t := Traits{NodeEvents: true, KnownNeeds: !run.Outside(), MayRefuseFollowerReads: true, EveryNodeVotes: !run.Outside(), Bounds: referenceBounds(run)}
+	if run.Outside() {
+		t.NodeEvents, t.AnyFirstSequence, t.MayWarmUp, t.MayErrInFaults = false, true, true, true
+	}
+	t.VirtualTime = run.Driver == "sim"
+	session := time.Duration(run.SessionTimeout)
+	if run.Attached != nil {
+		t.ofAttached(run.Attached, session)
+	}
+	if run.Server != nil {
+		t.ofProfile(run.Server, session)
+	}
+	t.Bounds.quiet = t.Bounds.fullISR
+	if t.FaultsAwaitSync && !t.OnlyWatched {
+		t.Bounds.quiet = 2 * time.Second // the ISRs are full already
+	}
+	return t
+}
+
+// referenceBounds are those of the reference broker. Until the ISR is full, a session may expire
+// late, a replica may lag as long as allowed, the controller acts once an interval, and the replica
+// has to catch up.
+func referenceBounds(run *history.Run) bounds {
+	session, loss := time.Duration(run.SessionTimeout), lossSlack(run)
+	lag := max(session, time.Second)
+	return bounds{
+		Failover: max(session, RaftElections) + failoverSlack + loss,
+		Shrink:   lag,
+		Answer:   answerSlack + loss,
+		fullISR:  session + lag + time.Duration(run.ElectionInterval) + isrSlack + loss,
+	}
+}
+
+// lossSlack is the cost of a network that always loses messages: one lost request between nodes, or
+// two in a row if the loss is high.
+func lossSlack(run *history.Run) time.Duration {
+	switch ppm := run.Contract.LossPPM; {
+	case ppm == 0:
+		return 0
+	case ppm < seldomLost:
+		return requestLost
+	}
+	return 2 * requestLost
+}
+
+func (t *Traits) ofAttached(a *history.Attached, session time.Duration) {
+	t.AlwaysRead, t.FaultsAwaitSync, t.loadByFlags = true, true, true
+	t.MayResend = a.Software != "Redpanda" // any other server may be Kafka
+	t.OnlyWatched = a.BrokenBy == ""
+	t.Bounds.Failover = session + attachedSlack
+}
+
+func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
+	t.startsTimed, t.DedicatedControllers = true, true
+	t.UncleanTopics, t.Settings = s.Unclean, s.Differences
+	t.MayResend = t.MayResend || s.MetadataLog || strings.EqualFold(s.Software, "Kafka")
+	if s.MetadataLog { // only Apache Kafka has one, and its behaviour is known
+		t.MetadataLog, t.MayErrInFaults, t.MayRefuseFollowerReads = true, false, false
+	}
+	t.Bounds = bounds{
+		Failover: session + time.Duration(s.Failover), // a death shows when the session expires
+		Shrink:   0,                                   // fencing a broker removes it from all ISRs
+		fullISR:  session + time.Duration(s.InSync),   // it registers once its old session expired
+		Answer:   answerSlack + 500*time.Millisecond,  // a broker fetches the metadata log that often
+		Register: session,
+		Lag:      time.Duration(s.ReplicaLag) * 3 / 2, // Kafka checks twice in each lag time
+	}
+}
+
+// SituationBounds are the bounds by which the run loop brought situations about.
+func SituationBounds(run *history.Run) situation.Bounds {
+	return situation.BoundsOf(time.Duration(run.SessionTimeout), time.Duration(run.ElectionInterval), run.Server)
+}
+
+// Software names the server, unless it is the reference broker.
+func Software(run *history.Run) (name string, named bool) {
+	switch {
+	case run.Attached != nil:
+		return run.Attached.Software, true
+	case run.Server != nil:
+		return run.Server.Words(), true
+	}
+	return "", false
+}

@@ -1,0 +1,162 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// Exemption says why the records of a partition are no longer guaranteed, in a cluster that does
+// not sync records before it acknowledges them (`flush: none`). docs/checkers.md calls these
+// partitions exempt.
+//
+// An acknowledged record is then written on every member of the ISR, but synced on none. Killing a
+// process loses nothing. A broker that may have lost records leaves the ISR while another member
+// remains. One case is left: the last member comes back from a power loss, and leads with what its
+// disk has kept. From then on, earlier records of this partition are not guaranteed. All other
+// records are.
+//
+// This relies on the nodes' own events, which metadata-agreement and epoch-monotonic check.
+type Exemption struct {
+	Why    string
+	From   int64 // the first fault that may have cost records
+	Until  int64 // records that are sent later are guaranteed again
+	Erased bool  // by the loss of a disk, whatever was synced (erased.go)
+}
+
+// unsynced lists the exempt partitions. A registration counts only if the fault struck the node
+// since its last one. Others are normal restarts, which lose nothing. If clocks were changed, any
+// registration counts, and the clients' clock gives the end.
+func (s *Shared) unsynced() map[Partition]Exemption {
+	out := s.erased()
+	var losses []*history.Fault // faults that may have cost a node its unsynced records
+	for _, f := range s.Faults() {
+		if s.Run.Contract.Flush == "none" && f.Asked != 0 && chaos.KindOf(f.Kind).LosesUnsynced {
+			losses = append(losses, f)
+		}
+	}
+	if len(losses) == 0 {
+		return out
+	}
+	trusted := s.MayTrustClocks()
+	isr := map[Partition][]int32{}
+	registered := map[int32]int64{} // when each node last registered
+	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
+		if a.Outcome != history.Applied {
+			return
+		}
+		for _, ch := range a.Changes {
+			isr[Partition{Topic: ch.Topic, Number: ch.Partition}] = ch.ISR
+		}
+		id, is := registration(a)
+		if !is {
+			return
+		}
+		before, now := registered[id], s.Entries().Time(a.Index)
+		registered[id] = now
+		i := slices.IndexFunc(losses, func(f *history.Fault) bool {
+			return slices.Contains(f.Nodes, id) && (!trusted || f.Asked <= now && (f.Healed == 0 || f.Healed >= before))
+		})
+		if i < 0 {
+			return
+		}
+		for p, members := range isr {
+			if len(members) != 1 || members[0] != id {
+				continue
+			}
+			x := out[p]
+			if x.Why == "" {
+				x.Why = fmt.Sprintf("%s was the last in-sync replica of %s when it came back after fault %d, %s", NodeName(id), p, losses[i].ID, losses[i].Plain())
+			}
+			x.From = min(cmp.Or(x.From, Never), losses[i].Asked)
+			if trusted {
+				x.Until = max(x.Until, now)
+			} else {
+				x.Until = max(x.Until, s.servesAgain(p, id, losses))
+			}
+			out[p] = x
+		}
+	})
+	return out
+}
+
+// servesAgain is when a partition had first acknowledged a send that began after the last of a
+// node's losses was healed. The node had registered by then.
+func (s *Shared) servesAgain(p Partition, id int32, losses []*history.Fault) int64 {
+	var healed int64
+	for _, f := range losses {
+		if slices.Contains(f.Nodes, id) {
+			healed = max(healed, cmp.Or(f.Healed, Never))
+		}
+	}
+	first := int64(Never)
+	for _, op := range s.Operations().Sends(p).All() {
+		if HasOffsets(op) && op.Invoke > healed {
+			first = min(first, op.Complete)
+		}
+	}
+	return first
+}
+
+// MayRewind reports whether a partition may lose the end of its log, and use offsets again.
+func (s *Shared) MayRewind(p Partition) bool {
+	return s.Run.Contract.Unclean || s.Exempt()[p].Why != ""
+}
+
+func (s *Shared) FindUnsynced(a *Anomaly) (Grounds, bool) { return s.findExempt(a, false) }
+
+func (s *Shared) FindErased(a *Anomaly) (Grounds, bool) { return s.findExempt(a, true) }
+
+// findExempt covers an anomaly that rests on records which its partition may have lost, unless it
+// was over before the loss. If it names only a topic, any partition of that counts.
+func (s *Shared) findExempt(a *Anomaly, erased bool) (Grounds, bool) {
+	if a.Written == 0 {
+		return Grounds{}, false
+	}
+	var among []Partition
+	if n := a.Facts.Partition; n != nil {
+		among = []Partition{{Topic: a.Facts.Topic, Number: *n}}
+	} else {
+		among = slices.SortedFunc(maps.Keys(s.Exempt()), Partition.Compare)
+	}
+	for _, p := range among {
+		x := s.Exempt()[p]
+		if x.Why != "" && p.Topic == a.Facts.Topic && x.Erased == erased && a.Written <= x.Until && !a.overBefore(x.From) {
+			return Grounds{Place: p.String(), Window: Window{To: x.Until}, Why: s.Unclaimed([]Partition{p})}, true
+		}
+	}
+	return Grounds{}, false
+}
+
+// Unclaimed says in one sentence which partitions are exempt; "" if none is.
+func (s *Shared) Unclaimed(among []Partition) string {
+	exempt := s.Exempt()
+	var parts []Partition
+	for _, p := range among {
+		if exempt[p].Why != "" {
+			parts = append(parts, p)
+		}
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	slices.SortFunc(parts, Partition.Compare)
+	names := make([]string, len(parts))
+	for i, p := range parts {
+		names[i] = p.String()
+	}
+	text := strings.Join(names, ", ")
+	if len(names) > MaxListed {
+		text = fmt.Sprintf("%s and %d more", strings.Join(names[:MaxListed], ", "), len(names)-MaxListed)
+	}
+	first, because := exempt[parts[0]], "they were not synced"
+	if first.Erased {
+		because = "every copy in sync was destroyed"
+	}
+	return fmt.Sprintf("records of %s are exempt, because %s: %s", text, because, first.Why)
+}

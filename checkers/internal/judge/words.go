@@ -1,0 +1,84 @@
+package judge
+
+import (
+	"fmt"
+	"strings"
+
+	"soak/checkers/internal/index"
+	"soak/history"
+)
+
+// CoordinatorName is a node as the subject of a sentence.
+func CoordinatorName(id int32) string {
+	if id < 0 {
+		return "a coordinator"
+	}
+	return NodeName(id)
+}
+
+func FetchCount(n int64) string {
+	if n == 1 {
+		return "1 fetch"
+	}
+	return fmt.Sprintf("%d fetches", n)
+}
+
+// Clock writes an instant as a run's report does: in seconds since the beginning of the first
+// phase.
+func (s *Shared) Clock(at int64) string {
+	var begin int64
+	for _, p := range s.Run.Phases {
+		if p.Start != 0 && (begin == 0 || p.Start < begin) {
+			begin = p.Start
+		}
+	}
+	if begin == 0 {
+		return fmt.Sprintf("%.3f s (Unix time)", float64(at)/1e9)
+	}
+	return fmt.Sprintf("%.3f s", float64(at-begin)/1e9)
+}
+
+// MaxListed bounds the reasons in one sentence.
+const MaxListed = 5
+
+// Listed joins reasons to one sentence.
+func Listed(parts []string) string { return strings.Join(abridged(parts, MaxListed), "; ") }
+
+// abridged keeps the first parts, and counts the others.
+func abridged(parts []string, most int) []string {
+	if len(parts) <= most {
+		return parts
+	}
+	return append(parts[:most:most], fmt.Sprintf("and %d more", len(parts)-most))
+}
+
+func EventLine(e *history.Event) string { return string(history.AppendEvent(nil, e)) }
+
+func OperationLine(op *history.Operation) string { return index.OperationLine(op) }
+
+// NodeName is a node's name in sentences.
+func NodeName(id int32) string {
+	if id < 0 {
+		return "no node"
+	}
+	return fmt.Sprintf("n%d", id)
+}
+
+func NodeNames(ids []int32) string {
+	var names []string
+	for _, id := range ids {
+		names = append(names, NodeName(id))
+	}
+	if len(names) == 0 {
+		return "nobody"
+	}
+	return strings.Join(names, ", ")
+}
+
+// Plural is "1 record", "2 records".
+func Plural(n int64, what string) string {
+	if n == 1 {
+		return "1 " + what
+	}
+	return fmt.Sprintf("%d %ss", n, what)
+}

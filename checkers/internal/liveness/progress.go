@@ -1,0 +1,200 @@
+package liveness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// progressSlack is the time that clients may lose, beside what the cluster needs, while a fault
+// lasts. They may ask the faulty node first, and run into more than one time-out of 3 s. The
+// resulting bound is generous: in simulated faults of 22 s the longest time without a write was
+// below 3 s.
+const progressSlack = 2 * judge.ClientSlack
+
+// ProgressID is the id in verdicts.
+const ProgressID = "progress"
+
+// Progress is a line of the table of checkers.
+var Progress = &judge.Entry{
+	Info: judge.Info{
+		ID: ProgressID, Family: ProgressID,
+		Short: "a healthy majority accepts writes",
+		What:  "while a fault leaves a healthy majority, every partition keeps acknowledging writes",
+	},
+	Needs: judge.OutageBounds,
+	Kinds: judge.Kinds{
+		judge.KindNoWrites:   "partition bound took cause",
+		judge.KindStandstill: "partition bound took",
+	},
+	New: newProgress,
+}
+
+// progress checks that the healthy side keeps working. While a fault takes a minority of the nodes
+// away, every record partition keeps acknowledging writes. recovery judges how soon another node
+// leads; progress judges whether it then serves, as long as the fault lasts.
+type progress struct {
+	recovery // knows faults, stalls, writes and ISRs
+
+	slowest time.Duration
+	short   int64          // partitions in faults that were too short; those without attempts are counted in cut
+	calm    int64          // partitions judged in lulls (standstill.go)
+	told    []judge.Window // times without a write that were reported for the current partition
+}
+
+func newProgress(b judge.Base) judge.Checker {
+	c := &progress{recovery: *newRecovery(b)}
+	c.leading = nil // progress does not need to know who led
+	return c
+}
+
+// bound is the longest allowed time without a write: another leader is elected, a lagging replica
+// is removed from the ISR, and clients find the new leader.
+func (c *progress) bound() time.Duration {
+	b := c.Traits().Bounds
+	return b.Failover + b.Shrink + progressSlack
+}
+
+// boundOf is the bound for a fault. One that harms topics of others is healed early, and would always
+// be too short for the usual bound.
+func (c *progress) boundOf(f *history.Fault) time.Duration {
+	if slices.ContainsFunc(c.suffered, func(at int64) bool { return at >= f.Effective && at <= f.HealAsked }) {
+		return c.writeBound()
+	}
+	return c.bound()
+}
+
+// watched is the time in which only this fault was active. The time until its end is confirmed
+// belongs to it.
+func (c *progress) watched(f *history.Fault) judge.Window {
+	lasted := f.Effective + f.Lasted()
+	return judge.Window{From: f.Effective, To: min(lasted, c.undisturbed(f.Asked, f, history.PlainWrite()...))}
+}
+
+// judge looks for a time without an acknowledged write to one partition while a fault lasted.
+func (c *progress) judge(f *history.Fault, p judge.Partition, states []judge.ISRAt) {
+	w, bound := c.watched(f), c.boundOf(f)
+	full := c.Traits().FaultsAwaitSync && c.takesWrites(p.Topic, c.Topic(p.Topic).ReplicasOf(p.Number), f.Nodes)
+	for _, s := range states {
+		if s.Time <= f.Asked {
+			full = s.Full() && c.takesWrites(p.Topic, s.ISR, f.Nodes)
+		}
+	}
+	if !full { // the ISR was not full when the fault began, or the fault left too little of it
+		return
+	}
+	if w.To-w.From < int64(bound) {
+		c.short++
+		return
+	}
+	whole := true
+	for _, silence := range c.silences(w) {
+		switch took := silence.To - silence.From; {
+		case took <= int64(bound):
+			c.slowest = max(c.slowest, time.Duration(took))
+		case c.gap(f, p, silence, bound):
+			c.judged++
+			return
+		default:
+			whole = false
+		}
+	}
+	if !whole {
+		c.cut++
+		return
+	}
+	c.judged++
+}
+
+// takesWrites reports whether enough of a partition's replicas are left without the broken nodes.
+// With fewer replicas than nodes, a minority of the nodes may hold most of them.
+func (c *progress) takesWrites(topic string, replicas, broken []int32) bool {
+	left := 0
+	for _, id := range replicas {
+		left += judge.Btoi(!slices.Contains(broken, id))
+	}
+	return left >= max(1, cmp.Or(c.Topic(topic).MinISR, c.Run.Contract.MinISR))
+}
+
+// silences are the times between acknowledged writes in a window.
+func (c *progress) silences(w judge.Window) []judge.Window {
+	if len(c.acks) == 0 { // a night has hundreds of windows
+		c.acks = slices.Grow(c.acks, len(c.writes))
+		for i := range c.writes {
+			if op := &c.writes[i]; op.ok {
+				c.acks = append(c.acks, op.complete)
+			}
+		}
+		slices.Sort(c.acks)
+	}
+	first, _ := slices.BinarySearch(c.acks, w.From)
+	var out []judge.Window
+	for _, to := range c.acks[first:] {
+		if to > w.To {
+			break
+		}
+		out = append(out, judge.Window{From: w.From, To: to})
+		w.From = to
+	}
+	return append(out, w)
+}
+
+// gap reports a time without a write and returns true, if clients tried to write early enough. From
+// the first refusal on, too few replicas were in sync, which excuses the rest.
+func (c *progress) gap(f *history.Fault, p judge.Partition, g judge.Window, bound time.Duration) bool {
+	limit := g.From + int64(bound) - int64(progressSlack)
+	ops := c.from(g.From)
+	if i := slices.IndexFunc(ops, func(op write) bool { return op.refused }); i >= 0 {
+		g.To = min(g.To, ops[i].invoke)
+	}
+	if len(ops) == 0 || ops[0].invoke > limit || g.To-g.From <= int64(bound) {
+		return false
+	}
+	throttled := c.waits.Explain(p, g, bound)
+	if throttled == nil {
+		c.told = append(c.told, g)
+	}
+	took := time.Duration(g.To - g.From).Round(time.Millisecond)
+	facts := lateAfter(f, p, bound, g.From, g.To)
+	facts.Unfinished = !c.ackedAt(g.To)
+	c.late(judge.KindNoWrites, g.From, facts, f.Nodes,
+		fmt.Sprintf("%s: no write was acknowledged for %s, above %s, while %s left a majority healthy", p, took, bound, theFault(f)), []string{c.line(ops[0])}, throttled...)
+	return throttled == nil
+}
+
+// Finish implements Checker.
+func (c *progress) Finish() judge.Verdict {
+	c.sortLives()
+	if c.MayTrustClocks() {
+		calm, all := c.lulls(true), c.lulls(false)
+		for p := range c.Partitions() {
+			c.load(p)
+			states := c.States()[p]
+			c.told = c.told[:0]
+			for _, f := range c.Faults() {
+				if f.Proven() && (c.leavesMajority(f) || judge.MovesReplicas(f) && c.settled(f)) {
+					c.judge(f, p, states)
+				}
+			}
+			c.standstills(p, states, calm, all)
+		}
+	}
+	c.EarliestFirst()
+	v := c.Verdict(c.judged+c.calm, "partitions in lasting faults", fmt.Sprintf("writes went on in every partition while a majority was healthy, %s", judge.Plural(c.judged+c.calm, "time")), nil)
+	switch {
+	case v.Outcome != judge.Holds:
+	case !c.MayTrustClocks():
+		v.Outcome, v.Reason = judge.NotApplicable, "a fault changed clocks: the nodes' times cannot be compared"
+	case c.judged+c.calm == 0 && c.cut > 0:
+		v.Outcome, v.Reason = judge.NotApplicable, "not enough data: in no partition did clients try to write early and often enough in a lasting fault, or writes were refused because too few replicas were in sync"
+	case c.judged+c.calm == 0:
+		v.Outcome, v.Reason = judge.NotApplicable, fmt.Sprintf("not enough data: no fault that leaves a healthy majority lasted for %s on its own", c.bound())
+	}
+	v.Measures = append(v.Measures, judge.Measure{Name: "longest time without a write in a lasting fault", Seen: c.slowest.Milliseconds(), Unit: "ms"},
+		judge.Measure{Name: "partitions in faults too short to judge", Seen: c.short})
+	return v
+}

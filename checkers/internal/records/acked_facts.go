@@ -1,0 +1,83 @@
+package records
+
+import (
+	"cmp"
+
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// lostFacts are the facts of consecutive lost records of one producer.
+func (a *audit) lostFacts(run []loss) judge.Facts {
+	first, last := run[0], run[len(run)-1]
+	f := a.brokenAck(first.op, first.offset).At(first.offset, last.offset).SentBy(judge.ProducerOf(first.op.Produce).Sequences(first.seq, last.seq))
+	f.Records = int64(len(run))
+	if f.Takeover == nil && (first.class == "middle" || first.class == "prefix") {
+		f.Cause = nil // a failover loses the end of a log
+	}
+	return f
+}
+
+// conflictFacts are the facts of n consecutive offsets with two records each. If neither record was
+// acknowledged, nothing shows which replica is wrong.
+func (a *audit) conflictFacts(c conflict, n int) judge.Facts {
+	first, _ := c.inOrder()
+	f := judge.About(a.partition)
+	if first.from.acknowledged() {
+		f = a.brokenAck(first.from.op(), c.offset)
+		// Any replica may hold a wrong record although the acknowledgement was right.
+		if a.sends.producers[first.producer].flags(first.seq)&flagRead != 0 {
+			f.AtFault, f.Cause = nil, nil
+		}
+	}
+	return f.Span(c.offset, int64(n)).SentBy(first.producer.Sequences(first.seq, first.seq))
+}
+
+// brokenAck says who acknowledged a record that is not at its offset, and what happened to it.
+func (a *audit) brokenAck(op *history.Operation, offset int64) judge.Facts {
+	f, ack := judge.About(a.partition), a.acknowledgement(op)
+	f.Retried = op.Produce.Retried
+	f.Takeover, f.Truncation = a.fate(ack, offset)
+	if ack.known {
+		f.LeaderEpoch = new(ack.epoch)
+	}
+	if ack.node < 0 {
+		return f
+	}
+	// Where nodes report their takeovers and none lacked the record, no failover lost it.
+	if change := cmp.Or(f.Takeover, f.Truncation); change != nil || !ack.known || offset < 0 {
+		f.Cause = judge.DeposedBy(a.checker.Faults(), ack.node, op.Invoke, change)
+	}
+	return f.By(ack.node)
+}
+
+// fate finds who took over as leader with a log that ends below an acknowledged record, and who
+// truncated the record. Each is nil if no node reported it.
+func (a *audit) fate(ack acknowledgement, offset int64) (takeover, truncation *judge.LogChange) {
+	first := func(changes []judge.LogChange) (found *judge.LogChange) {
+		for _, c := range changes {
+			if offset >= 0 && ack.before(c.LeaderEpoch, c.Time) && c.LogEnd <= offset && (found == nil || c.Time < found.Time) {
+				found = new(c)
+			}
+		}
+		return found
+	}
+	return first(a.checker.tenures[a.partition]), first(a.sends.truncated)
+}
+
+// sumLosses adds the partition's losses, sorted by producer and sequence, to the verdict's totals.
+func (a *audit) sumLosses(losses []loss) {
+	if len(losses) == 0 {
+		return
+	}
+	sum := &a.checker.Totals.Lost
+	sum.Partitions = append(sum.Partitions, a.partition.String())
+	var last judge.RecordID
+	for i, l := range losses {
+		// A record that was sent again may have two acknowledgements.
+		if id := (judge.RecordID{Sender: judge.ProducerOf(l.op.Produce), Seq: l.seq}); i == 0 || id != last {
+			sum.Records, last = sum.Records+1, id
+		}
+		sum.From, sum.To = min(cmp.Or(sum.From, l.op.Complete), l.op.Complete), max(sum.To, l.op.Complete)
+	}
+}

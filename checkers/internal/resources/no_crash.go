@@ -1,0 +1,80 @@
+package resources
+
+import (
+	"fmt"
+
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// Kinds of violation of no-crash.
+const (
+	KindExit     = "unasked-exit"
+	KindPanic    = "panic"
+	KindFatal    = "fatal"
+	KindDataRace = "data-race"
+)
+
+// NoCrashID is the id in verdicts.
+const NoCrashID = "no-crash"
+
+// NoCrash is a line of the table of checkers.
+var NoCrash = &judge.Entry{
+	Info: judge.Info{
+		ID: NoCrashID, Family: NoCrashID, Live: true,
+		Short: "no node crashes",
+		What:  "no node panics, exits unexpectedly, or logs a fatal error or a data race",
+	},
+	Needs: judge.ProcessExits,
+	Kinds: judge.Kinds{
+		KindExit:     "at_fault",
+		KindPanic:    "at_fault",
+		KindFatal:    "at_fault",
+		KindDataRace: "at_fault",
+	},
+	New: newNoCrash,
+}
+
+// noCrash judges what the runner saw of the nodes' processes: unexpected exits, and lines of their
+// logs.
+type noCrash struct{ judge.Base }
+
+func newNoCrash(b judge.Base) judge.Checker { return &noCrash{b} }
+
+func (c *noCrash) Event(e *history.Event) {
+	switch b := e.Body.(type) {
+	case *history.Exit:
+		if !b.Asked {
+			sentence := fmt.Sprintf("n%d exited unexpectedly with code %d", b.Of, b.Code)
+			if b.Signal != "" {
+				sentence = fmt.Sprintf("n%d was unexpectedly ended by the signal %q", b.Of, b.Signal)
+			}
+			c.crashed(e, KindExit, b.Of, sentence)
+		}
+	case *history.LogLine:
+		switch b.What {
+		case "panic":
+			c.crashed(e, KindPanic, b.Of, fmt.Sprintf("n%d panicked: %s", b.Of, b.Line))
+		case "fatal":
+			c.crashed(e, KindFatal, b.Of, fmt.Sprintf("n%d logged a fatal error: %s", b.Of, b.Line))
+		case "data_race":
+			c.crashed(e, KindDataRace, b.Of, fmt.Sprintf("n%d reported a data race: %s", b.Of, b.Line))
+		}
+	}
+}
+
+func (c *noCrash) crashed(e *history.Event, kind string, of int32, sentence string) {
+	c.Report(kind, []int32{of}, judge.Facts{}.By(of), sentence, e)
+	if line, ok := e.Body.(*history.LogLine); ok {
+		c.Tally(kind, int64(line.Repeats))
+	}
+}
+
+func (c *noCrash) Finish() judge.Verdict {
+	n := int64(c.Events().BootsSeen())
+	var missing []string
+	if n == 0 {
+		missing = append(missing, "no node was seen to run")
+	}
+	return c.Verdict(n, "boots", fmt.Sprintf("no node crashed in %s", judge.Plural(n, "boot")), missing)
+}

@@ -1,0 +1,120 @@
+package txn
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"soak/checkers/internal/index"
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// noOffset is a group's offset before its first commit.
+const noOffset = -1
+
+// finalOffsets are the last final fetches of each group. Only a fetch with require_stable counts:
+// another may come before the markers of a committed transaction.
+type finalOffsets struct {
+	fetch  map[string]*history.Operation
+	offset map[groupInput]int64
+}
+
+// groupInput is a partition that a pipeline's group reads.
+type groupInput struct {
+	group string
+	history.TopicPartition
+}
+
+func (a groupInput) compare(b groupInput) int {
+	return cmp.Or(cmp.Compare(a.group, b.group), index.ComparePartitions(a.TopicPartition, b.TopicPartition))
+}
+
+func (f *finalOffsets) add(op *history.Operation) {
+	p, ok := op.Payload().(*history.OffsetFetchOp)
+	if !ok || !p.Final || !p.Stable || op.Outcome != history.OK {
+		return
+	}
+	if f.fetch == nil {
+		f.fetch, f.offset = map[string]*history.Operation{}, map[groupInput]int64{}
+	}
+	f.fetch[p.Group] = op
+	for _, o := range p.Offsets {
+		f.offset[groupInput{p.Group, o.TopicPartition}] = o.Offset
+	}
+}
+
+// of is noOffset for a partition that no answer names: a fetch of all offsets leaves those out.
+func (f *finalOffsets) of(in groupInput) int64 {
+	if offset, ok := f.offset[in]; ok {
+		return offset
+	}
+	return noOffset
+}
+
+func unfetched(group string) string {
+	return fmt.Sprintf("the final offsets of group %s could not be fetched", group)
+}
+
+// txnRegister is the transactions that speak for and against a final offset.
+type txnRegister struct {
+	source  *txn // the last that sent it, and may have committed
+	aborted *txn // the last that sent it, and did not commit
+	other   *txn // the last that committed another offset
+	instead int64
+}
+
+type txnRegisters map[groupInput]*txnRegister
+
+func (all txnRegisters) add(t *txn, effect history.TxnResult, final *finalOffsets) {
+	if t.Group == "" {
+		return
+	}
+	for _, o := range t.Offsets {
+		in := groupInput{t.Group, o.TopicPartition}
+		if all[in] == nil {
+			all[in] = new(txnRegister)
+		}
+		switch r, same := all[in], o.Offset == final.of(in); {
+		case same && effect == history.TxnAborted:
+			r.aborted = t
+		case same && (r.source == nil || t.op.Complete > r.source.op.Complete):
+			r.source = t
+		case !same && effect == history.TxnCommitted && (r.other == nil || t.op.Invoke > r.other.op.Invoke):
+			r.other, r.instead = t, o.Offset
+		}
+	}
+}
+
+// judgeOffsets returns what it lacks. Offsets are a register: of transactions that overlap, either
+// may be the last.
+func (c *txnAtomic) judgeOffsets(all txnRegisters) (missing []string) {
+	for _, in := range slices.SortedFunc(maps.Keys(all), groupInput.compare) {
+		r, final, fetch := all[in], c.offsets.of(in), c.offsets.fetch[in.group]
+		if fetch == nil {
+			missing = append(missing, unfetched(in.group))
+			continue
+		}
+		f := txnFinding{kind: judge.KindTxnOffsetAborted, facts: aboutPartition(in.TopicPartition).At(final, final), by: []*history.Operation{fetch}}
+		has := fmt.Sprintf("group %s has the offset %d for %s", in.group, final, in.TopicPartition)
+		if final == noOffset {
+			has = fmt.Sprintf("group %s has no offset for %s", in.group, in.TopicPartition)
+		}
+		switch {
+		case r.source == nil && r.aborted != nil:
+			f.sentence, f.explained = fmt.Sprintf("%s, from transaction %s, which did not commit", has, r.aborted.id), byCommit
+			if r.aborted.Result == history.TxnUnknown {
+				f.sentence, f.explained = fmt.Sprintf("%s, from transaction %s, whose records are not committed", has, r.aborted.id), byAbort
+			}
+			c.tell(r.aborted.id, f)
+		case r.source == nil && final != noOffset:
+			c.Report(f.kind, nil, f.facts, has+", which no transaction sent", fetch)
+		case r.other != nil && (r.source == nil || r.source.op.Complete < r.other.op.Invoke):
+			f.kind, f.explained = judge.KindTxnOffsetLost, byEither
+			f.sentence = fmt.Sprintf("%s, though transaction %s later committed its records with the offset %d", has, r.other.id, r.instead)
+			c.tell(r.other.id, f)
+		}
+	}
+	return slices.Compact(missing)
+}

@@ -1,0 +1,121 @@
+package checkers
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"soak/checkers/internal/coverage"
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// ReportFormat is the version of verdict.json.
+const ReportFormat = 1
+
+// Report is the judgement of a run: verdict.json.
+type Report struct {
+	Format       int       `json:"format"`
+	Run          string    `json:"run"`
+	Outcome      Outcome   `json:"outcome"`
+	Sentence     string    `json:"sentence"`
+	HarnessError string    `json:"harness_error,omitempty"` // why the harness failed
+	Verdicts     []Verdict `json:"verdicts"`
+	Notes        []string  `json:"notes,omitempty"`
+
+	// LeftOut is "" if the run had all faults of its scenario. Else it says what the run had:
+	// "only 2 of the scenario's 10 faults".
+	LeftOut string `json:"left_out,omitempty"`
+}
+
+// ExitCode of a command that judged the run: 1 violated, 4 the harness failed, 3 inconclusive, 0
+// holds. If several apply, the first in this order counts.
+func (r *Report) ExitCode() int {
+	switch {
+	case r.Outcome == Violated:
+		return 1
+	case r.HarnessError != "":
+		return 4
+	case r.Outcome == Holds:
+		return 0
+	}
+	return 3
+}
+
+// newReport sums up the verdicts of a run.
+func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report {
+	run := s.Run
+	r := &Report{Format: ReportFormat, Run: run.ID, HarnessError: run.HarnessError, Verdicts: verdicts}
+	r.Notes = append(append(r.Notes, run.Notes...), notes.Lines()...)
+	r.conclude()
+	if name, named := judge.Software(run); named && r.Outcome == Holds {
+		r.Sentence = attachedSentence(run, name, r.Verdicts) + coverage.SettingsCaveat(run)
+	}
+	r.nameLeftOut(run, s.Faults())
+	if r.Outcome != Violated { // there it would read as the cause
+		r.Sentence += judge.ExcusedWords(r.Verdicts)
+	}
+	r.nameQuotas(s)
+	return r
+}
+
+// nameQuotas adds throttling to a report. Its note comes first, because terminals show only a few.
+func (r *Report) nameQuotas(s *judge.Shared) {
+	note, short := s.Throttling()
+	if note == "" {
+		return
+	}
+	r.Notes = slices.Insert(r.Notes, 0, note)
+	if r.Outcome != Violated { // there it would read as the cause
+		r.Sentence += "; " + short
+	}
+}
+
+// conclude takes the worst outcome of all verdicts. NotApplicable does not count.
+func (r *Report) conclude() {
+	of := map[Outcome][]*Verdict{}
+	for i := range r.Verdicts {
+		v := &r.Verdicts[i]
+		of[v.Outcome] = append(of[v.Outcome], v)
+	}
+	switch {
+	case len(of[Violated]) > 0:
+		r.Outcome = Violated
+		r.Sentence = said(of[Violated])
+	case len(of[Inconclusive]) > 0:
+		r.Outcome = Inconclusive
+		// Coverage names what the run lacks. Other checkers are mostly inconclusive for the same
+		// reason.
+		for _, v := range of[Inconclusive] {
+			if v.Checker == Coverage {
+				of[Inconclusive] = []*Verdict{v}
+				break
+			}
+		}
+		r.Sentence = said(of[Inconclusive])
+	case len(of[Holds]) > 0:
+		r.Outcome = Holds
+		r.Sentence = fmt.Sprintf("%s hold", judge.Plural(int64(len(of[Holds])), "checker"))
+		if len(of[Holds]) == 1 {
+			r.Sentence = "1 checker holds"
+		}
+		if n := len(of[NotApplicable]); n > 0 {
+			r.Sentence += fmt.Sprintf(", %d not judged", n)
+		}
+	default:
+		r.Outcome, r.Sentence = Inconclusive, "no checker could judge the run"
+	}
+}
+
+// said is the reason of the first verdict, and the names of the other checkers with this outcome.
+func said(vs []*Verdict) string {
+	s := vs[0].Checker + ": " + vs[0].Reason
+	var others []string
+	for _, v := range vs[1:] {
+		others = append(others, v.Checker)
+	}
+	if len(others) > 0 {
+		s += "; also " + strings.Join(others, ", ")
+	}
+	return s
+}
