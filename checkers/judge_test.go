@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -304,8 +305,8 @@ func TestLiveCheckersAreThoseThatSaySo(t *testing.T) {
 		t.Error(d)
 	}
 	for i, c := range newOn(judgetest.NewShared(&history.Run{}, nil)) {
-		info := List()[i]
-		if c.ID() != info.ID || info.What == "" || info.Live != live[info.ID] {
+		info := ofEveryRun()[i].Info
+		if c.ID() != info.ID || !slices.Contains(List(), info) || info.What == "" || info.Live != live[info.ID] {
 			t.Errorf("%s is listed as %+v", c.ID(), info)
 		}
 		// A checker that saw nothing never passes.
