@@ -1,18 +1,14 @@
 package checkers
 
 import (
-	"flag"
-	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"soak/checkers/internal/judge"
+	"soak/internal/doctable"
 )
-
-var update = flag.Bool("update", false, "write the tables of excuses into docs/checkers.md")
 
 func TestEachExcuseHasAPlaceAnEndAndKnownKinds(t *testing.T) {
 	known := slices.Collect(maps.Keys(factsOfKinds()))
@@ -54,58 +50,39 @@ func TestASlowMachineExcusesOnlyLateness(t *testing.T) {
 	}
 }
 
-func TestTheManualHasTheTableOfExcuses(t *testing.T) {
-	const path, begin, end = "../docs/checkers.md", "<!-- generated: excuses -->\n", "<!-- end -->\n"
-	page, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, _ := strings.Cut(string(page), begin)
-	old, after, found := strings.Cut(rest, end)
-	switch now := excusePage(); {
-	case !found:
-		t.Fatalf("%s lacks %q and %q", path, begin, end)
-	case *update:
-		if err := os.WriteFile(path, []byte(before+begin+now+end+after), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	case old != now:
-		t.Errorf("%s is stale: run go test ./checkers -run TableOfExcuses -update", path)
-	}
-}
-
-// excusePage has one row for each excuse, and one for all kinds with the same rulings.
-func excusePage() string {
-	var b strings.Builder
-	b.WriteString("| excuse | evidence | place | ends when |\n|---|---|---|---|\n")
+// One table has a row for each excuse. The other has one for all kinds with the same rulings.
+func TestManualListsTheExcuses(t *testing.T) {
+	excuses := doctable.New("excuse", "evidence", "place", "ends when")
 	var kinds []string
 	for _, e := range judge.ExcuseTable() {
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", e.Excuse, e.Means, e.Place, e.Until)
+		excuses.Row(doctable.Code(e.Excuse), e.Means, e.Place, e.Until)
 		kinds = slices.Concat(kinds, e.Tolerated, e.Inconclusive)
 	}
-	b.WriteString("\n| kinds of anomaly | tolerated with | INCONCLUSIVE with |\n|---|---|---|\n")
-	var rows []string
-	kindsOf := map[string][]string{}
+	type row struct{ tolerated, inconclusive string }
+	var rows []row
+	kindsOf := map[row][]string{}
 	for i, kind := range kinds {
 		if slices.Contains(kinds[:i], kind) {
 			continue
 		}
-		by := map[Ruling][]string{}
+		var tolerated, inconclusive []Excuse
 		for _, e := range judge.ExcuseTable() {
-			for ruling, of := range map[Ruling][]string{RulingTolerated: e.Tolerated, RulingInconclusive: e.Inconclusive} {
-				if slices.Contains(of, kind) {
-					by[ruling] = append(by[ruling], "`"+string(e.Excuse)+"`")
-				}
+			if slices.Contains(e.Tolerated, kind) {
+				tolerated = append(tolerated, e.Excuse)
+			}
+			if slices.Contains(e.Inconclusive, kind) {
+				inconclusive = append(inconclusive, e.Excuse)
 			}
 		}
-		row := strings.Join(by[RulingTolerated], ", ") + " | " + strings.Join(by[RulingInconclusive], ", ")
-		if kindsOf[row] == nil {
-			rows = append(rows, row)
+		r := row{doctable.Code(tolerated...), doctable.Code(inconclusive...)}
+		if kindsOf[r] == nil {
+			rows = append(rows, r)
 		}
-		kindsOf[row] = append(kindsOf[row], "`"+kind+"`")
+		kindsOf[r] = append(kindsOf[r], kind)
 	}
-	for _, row := range rows {
-		fmt.Fprintf(&b, "| %s | %s |\n", strings.Join(kindsOf[row], ", "), row)
+	rulings := doctable.New("kinds of anomaly", "tolerated with", "INCONCLUSIVE with")
+	for _, r := range rows {
+		rulings.Row(doctable.Code(kindsOf[r]...), r.tolerated, r.inconclusive)
 	}
-	return b.String()
+	doctable.Check(t, manualPage, "excuses", excuses.String()+"\n"+rulings.String())
 }
