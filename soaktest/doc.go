@@ -23,7 +23,10 @@
 //   - Cluster.Bootstrap is where the test's own clients connect. With Cluster.Producer their records are judged with the rest.
 //   - Cluster.Fault can hit the coordinator of your group or transactional id, and delay or drop
 //     single requests of your clients. Fault.Wait returns at the hit: the moment to crash a client.
-//   - Run carries out a whole scenario, one of Soak's or the test's own YAML.
+//   - Run carries out a whole scenario, one of Soak's or the test's own YAML. With Options.Driver
+//     "sim" it does so in the simulator, where a seed repeats a run exactly.
+//   - A scenario can name a workload of your own, which your own checker judges. Register them in
+//     TestMain, as examples/workload does.
 //   - Check("acked-records", …) asks only these checkers to hold, for tests that give the others too little to judge. Judge returns the whole Result.
 //   - Options.Bugs injects historical bugs into the nodes, so that you can see the test fail.
 //

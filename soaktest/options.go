@@ -14,12 +14,15 @@ import (
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
 	"soak/history"
+	soak "soak/run"
 	"soak/run/launch"
 )
 
 // Options say what to start. The zero value is a good choice.
 type Options struct {
 	// Driver is "process" (child processes on loopback, the default) or "docker" (containers; a test should skip itself where no engine is).
+	// Run also takes "sim": the simulator, in virtual time. It replaces crypto/rand.Reader while it
+	// runs, so its test must not be parallel, nor have other goroutines at work.
 	Driver string
 	// Nodes is the size of the cluster, 3 to 9; 0: 3 of Start, the scenario's of Run.
 	Nodes int
@@ -156,8 +159,8 @@ func (o Options) setup(source launch.Source, shape scenario.Flags, logf func(str
 
 // check refuses what no scenario says.
 func (o Options) check() error {
-	if o.Driver != "" && o.Driver != "process" && o.Driver != "docker" {
-		return fmt.Errorf("unknown driver %q: want process or docker", o.Driver)
+	if o.Driver != "" && o.Driver != "process" && o.Driver != "docker" && o.Driver != soak.Simulated {
+		return fmt.Errorf("unknown driver %q: want process or docker, or sim for Run", o.Driver)
 	}
 	if known := history.LibraryNames(); o.Client != "" && !slices.Contains(known, o.Client) {
 		return fmt.Errorf("unknown client %q: want %s", o.Client, strings.Join(known, " or "))

@@ -30,6 +30,8 @@ type run struct {
 	server  *control.Server // nil where nobody can be served
 	keep    bool            // the folder stays whatever comes of the test
 
+	release func() // ends the run's turn
+
 	result *Result // of the test's goroutine
 }
 
@@ -37,7 +39,14 @@ type run struct {
 func begin(t testing.TB, o Options, source launch.Source, shape scenario.Flags, steered bool) *run {
 	t.Helper()
 	r := &run{t: t, o: o}
+	if steered && o.Driver == soak.Simulated {
+		t.Fatalf("soaktest: no client can connect to a simulated cluster: give Run a scenario, or Start another driver")
+	}
 	var err error
+	if r.release, err = takeTurn(t, o.Driver == soak.Simulated); err != nil {
+		t.Fatalf("soaktest: %v", err)
+	}
+	t.Cleanup(r.release)
 	if r.setup, err = o.setup(source, shape, r.logf); err != nil {
 		t.Fatalf("soaktest: %s", words(err))
 	}
@@ -140,6 +149,7 @@ func (r *run) serve() {
 // end waits until nothing of the run is left but its folder.
 func (r *run) end() {
 	<-r.session.Done()
+	defer r.release()
 	if r.server != nil {
 		if err := r.server.Close(nil); err != nil {
 			r.t.Logf("soaktest: %v", err)

@@ -1,4 +1,5 @@
-package workload_test
+// Package record is what the workload ends writes into a history.
+package record
 
 import (
 	"fmt"
@@ -13,12 +14,15 @@ const KindEnd history.PayloadKind = "end-offset"
 type EndOp struct {
 	Topic     string `json:"topic"`
 	Partition int32  `json:"partition"`
+	Epoch     int32  `json:"epoch"`           // a leader of another epoch refuses the request
 	Final     bool   `json:"final,omitempty"` // asked after the last write
 	End       int64  `json:"end"`
 }
 
+// PayloadKind implements history.Payload.
 func (*EndOp) PayloadKind() history.PayloadKind { return KindEnd }
 
+// Validate implements history.Payload.
 func (e *EndOp) Validate() error {
 	if e.Partition < 0 {
 		return fmt.Errorf("partition %d", e.Partition)
@@ -26,8 +30,10 @@ func (e *EndOp) Validate() error {
 	return nil
 }
 
+// Describe implements history.Payload.
 func (e *EndOp) Describe(*history.Operation) (asked, answered string) {
 	return fmt.Sprintf("asks where %s-%d ends", e.Topic, e.Partition), fmt.Sprintf("at offset %d", e.End)
 }
 
+// Class implements history.Payload.
 func (*EndOp) Class(*history.Operation) string { return "requests for end offsets" }

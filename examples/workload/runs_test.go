@@ -1,7 +1,4 @@
-// Package workload_test defines a workload with its records and its checker, and runs it on real
-// clusters. It is the example of "Add a workload" in CONTRIBUTING.md. It has a package of its own
-// because it adds to the tables of the whole process.
-package workload_test
+package ends_test
 
 import (
 	"context"
@@ -13,6 +10,9 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"example.org/ends"
+	"example.org/ends/record"
 
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
@@ -26,26 +26,28 @@ import (
 	"soak/workloads/workload"
 )
 
-func TestMain(m *testing.M) {
-	history.RegisterPayload(func() history.Payload { return new(EndOp) })
-	catalogue.Register(workload.Kind{Name: "ends", New: func() workload.Settings { return new(Settings) }, Attached: true})
-	checkers.Register(endOffsetsRule)
+// registerVariants adds two workloads that only these tests need.
+func registerVariants() {
+	catalogue.Register(workload.Kind{Name: "wrong-ends", New: func() workload.Settings { return wrongEnds{ends.Kind.New().(scripted)} }, Attached: true})
+	catalogue.Register(workload.Kind{Name: "unsafe-ends", New: ends.Kind.New})
+}
 
-	catalogue.Register(workload.Kind{Name: "wrong-ends", New: func() workload.Settings { return new(wrongEnds) }, Attached: true})
-	catalogue.Register(workload.Kind{Name: "unsafe-ends", New: func() workload.Settings { return new(Settings) }})
-	soaktest.Main(m)
+type scripted interface {
+	workload.Settings
+	workload.Recording
+	workload.Acting
 }
 
 // wrongEnds stands for a broker which answers that every partition is empty.
-type wrongEnds struct{ Settings }
+type wrongEnds struct{ scripted }
 
-func (w *wrongEnds) Actor(env *workload.Env) (workload.Actor, error) {
+func (w wrongEnds) Actor(env *workload.Env) (workload.Actor, error) {
 	wrong := *env
 	wrong.Record = func(op *history.Operation) {
-		op.Payload().(*EndOp).End = 0
+		op.Payload().(*record.EndOp).End = 0
 		env.Record(op)
 	}
-	return w.Settings.Actor(&wrong)
+	return w.scripted.Actor(&wrong)
 }
 
 func plan(t *testing.T, load string) *scenario.Scenario {
@@ -119,14 +121,15 @@ func holds(t *testing.T, r *run.Run) {
 	expect(t, report, checkers.AckedRecords, checkers.Holds)
 	var order []history.PayloadKind
 	for _, op := range operations(t, r) {
-		if end, is := op.Payload().(*EndOp); is && end.Final || op.Produce != nil || op.Drain != nil {
+		if end, is := op.Payload().(*record.EndOp); is && end.Final || op.Produce != nil || op.Drain != nil {
 			order = append(order, op.Payload().PayloadKind())
 		}
-		if p := op.Produce; p != nil && (p.Count != 2 || op.Library != history.FranzGo || (p.Topic == "orders") == (r.Desc.Attached != nil)) {
+		library := op.Library == history.FranzGo || r.Desc.Driver == run.Simulated
+		if p := op.Produce; p != nil && (p.Count != 2 || !library || (p.Topic == "orders") == (r.Desc.Attached != nil)) {
 			t.Fatalf("%s wrote %+v", op.Library, p)
 		}
 	}
-	if order = slices.Compact(order); !slices.Equal(order, []history.PayloadKind{"produce", KindEnd, "drain"}) {
+	if order = slices.Compact(order); !slices.Equal(order, []history.PayloadKind{"produce", record.KindEnd, "drain"}) {
 		t.Errorf("operations came in the order %v", order)
 	}
 }
@@ -209,9 +212,17 @@ func TestOnAnAttachedCluster(t *testing.T) {
 	}
 }
 
-func TestTheSimulatorRefusesIt(t *testing.T) {
-	_, err := run.New(run.Options{Plan: plan(t, correct), Driver: run.Simulated})
-	if err == nil || !strings.Contains(err.Error(), "the simulator cannot run the workload ends") {
+func TestOnASimulatedCluster(t *testing.T) {
+	r, err := run.New(run.Options{Plan: plan(t, correct), Driver: run.Simulated, Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	holds(t, r)
+}
+
+func TestTheSimulatorRefusesAWorkloadThatIsNotMeantForIt(t *testing.T) {
+	_, err := run.New(run.Options{Plan: plan(t, "unsafe-ends: {}"), Driver: run.Simulated})
+	if err == nil || !strings.Contains(err.Error(), "the simulator cannot run the workload unsafe-ends") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -240,7 +251,7 @@ func judgeAlone(t *testing.T, load string, ops ...*history.Operation) *checkers.
 }
 
 func TestFailedOperationsCountAsErrorsAndProveNothing(t *testing.T) {
-	failed := &history.Operation{ID: "e1", Invoke: 30e9, Complete: 31e9, Outcome: history.Failed, Tagged: history.Tag(&EndOp{Final: true})}
+	failed := &history.Operation{ID: "e1", Invoke: 30e9, Complete: 31e9, Outcome: history.Failed, Tagged: history.Tag(&record.EndOp{Final: true})}
 	report := judgeAlone(t, correct, slices.Repeat([]*history.Operation{failed}, 100)...)
 	expect(t, report, checkers.ErrorsQuiet, checkers.Violated)
 	expect(t, report, "end-offsets", checkers.Inconclusive)

@@ -1,0 +1,51 @@
+// Package ends is a workload that asks where partitions end, with its record and its checker. It
+// is a module of its own, as yours would be. README.md leads through it.
+package ends
+
+import (
+	"fmt"
+	"time"
+
+	"example.org/ends/internal/script"
+	"example.org/ends/record"
+
+	"soak/history"
+	"soak/workloads/lane"
+	"soak/workloads/lane/live"
+	"soak/workloads/workload"
+)
+
+// Kind is the workload's entry in the catalogue.
+var Kind = workload.Kind{
+	Name: "ends", New: func() workload.Settings { return new(settings) },
+	Simulated: true, Attached: true,
+}
+
+// settings are the entry ends of a scenario's workloads.
+type settings struct {
+	Every   time.Duration // 0: the workload is off
+	Minimum int64         // answers; a run with fewer is inconclusive
+}
+
+// Fields implements workload.Settings.
+func (s *settings) Fields(o *workload.Fields) {
+	o.Duration("every", &s.Every, time.Second, 0, time.Hour)
+	workload.Number(o, "minimum", &s.Minimum, 1, 1, 1<<40)
+}
+
+// On implements workload.Settings.
+func (s *settings) On() bool { return s.Every > 0 }
+
+// Explain implements workload.Settings.
+func (s *settings) Explain() string { return fmt.Sprintf("asks for all end offsets every %s", s.Every) }
+
+// Payloads implements workload.Recording.
+func (s *settings) Payloads() []history.PayloadUse {
+	return []history.PayloadUse{{Kind: record.KindEnd, Minimum: s.Minimum}}
+}
+
+// Lanes implements lane.Scripted.
+func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every) }
+
+// Actor implements workload.Acting.
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

@@ -1,0 +1,53 @@
+package ends_test
+
+import (
+	"slices"
+	"testing"
+
+	"example.org/ends"
+
+	"soak/checkers"
+	"soak/soaktest"
+)
+
+func TestMain(m *testing.M) {
+	ends.Register()
+	registerVariants()
+	soaktest.Main(m)
+}
+
+// failover cuts a partition's leader off from its peers, so that another node takes over.
+const failover = `
+name: failover
+election_interval: 500ms
+session_timeout: 2s
+intervals: 14
+steady: 3
+topics: [{name: orders, partitions: 3}]
+workloads:
+  produce: {rate: 100}
+  ends: {every: 100ms}
+faults: [{kind: partition, target: leader(orders-0), at: 3, for: 4s}]
+`
+
+func TestItHoldsInTheSimulator(t *testing.T) {
+	for seed := range uint64(3) {
+		soaktest.Run(t, failover, soaktest.Options{Driver: "sim", Seed: seed + 1}).Check("end-offsets")
+	}
+}
+
+func TestItHoldsOnProcesses(t *testing.T) {
+	t.Parallel()
+	soaktest.Run(t, failover, soaktest.Options{}).Check("end-offsets")
+}
+
+// With this bug, a leader reports records that no follower has. Its successor then ends earlier.
+func TestItFindsAHighWatermarkThatIsTooHigh(t *testing.T) {
+	for seed := range uint64(3) {
+		r := soaktest.Run(t, failover, soaktest.Options{Driver: "sim", Seed: seed + 1, Bugs: []string{"hw-is-leader-leo"}})
+		v := expect(t, r.Report, "end-offsets", checkers.Violated)
+		if !slices.ContainsFunc(v.Violations, func(v checkers.Violation) bool { return v.Kind == "end-went-back" }) {
+			t.Errorf("seed %d: it found only %+v", seed+1, v.Violations)
+		}
+	}
+}
