@@ -55,7 +55,7 @@ func kindsOf(empties ...func() Payload) (out []knownPayload) {
 	return out
 }
 
-// RegisterPayload adds a kind to the table, for a test. Call it before any run begins or is read.
+// RegisterPayload adds a kind of another module. Call it before any run begins or is read.
 func RegisterPayload(empty func() Payload) {
 	if kind := empty().PayloadKind(); kind == "" || kind.Known() {
 		panic(fmt.Sprintf("history: the kind of operation %q is empty or taken", kind))

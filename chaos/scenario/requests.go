@@ -45,6 +45,11 @@ func (s *Scenario) MayTear() bool {
 
 // Sends reports whether a fault can count on the load to send such a request.
 func (w Workloads) Sends(r history.Request) bool {
+	for _, c := range w.Active() {
+		if unforeseeable(c) { // a drawn fault would wait for the request in vain
+			w = w.Without(c.Name)
+		}
+	}
 	may, _ := w.sends(r)
 	return may
 }
@@ -102,13 +107,13 @@ func (w Workloads) sends(r history.Request) (may bool, hint string) {
 	case history.RequestAddPartitions, history.RequestEndTxn:
 		may, hint = transactions, ofTransactions.workload
 	case history.RequestAddOffsets, history.RequestTxnOffsetCommit:
-		return pipeline || w.unforeseeable(), "give the workload transactions a pipeline"
+		return pipeline || slices.ContainsFunc(w.Active(), unforeseeable), "give the workload transactions a pipeline"
 	case history.RequestOffsetCommit, history.RequestOffsetFetch:
 		may, hint = groups, ofGroups.workload
 	default:
 		may, hint = members, ofGroups.workload
 	}
-	return may || w.unforeseeable(), all.lacking(hint)
+	return may || slices.ContainsFunc(w.Active(), unforeseeable), all.lacking(hint)
 }
 
 // hasMembers reports whether the clients of a workload with this feature join groups.
@@ -120,6 +125,6 @@ func (w Workloads) hasMembers(f workload.Feature) bool {
 }
 
 // unforeseeable reports whether a workload has requests of its own, and does not say of what kind.
-func (w Workloads) unforeseeable() bool {
-	return slices.ContainsFunc(w.Active(), func(c workload.Configured) bool { return len(c.Payloads()) > 0 && len(c.Requires()) == 0 && !c.Extra })
+func unforeseeable(c workload.Configured) bool {
+	return len(c.Payloads()) > 0 && len(c.Requires()) == 0 && !c.Extra
 }

@@ -10,6 +10,7 @@ import (
 	"example.org/ends/record"
 
 	"soak/history"
+	"soak/workloads/gen"
 	"soak/workloads/lane"
 	"soak/workloads/lane/live"
 	"soak/workloads/workload"
@@ -19,6 +20,11 @@ import (
 var Kind = workload.Kind{
 	Name: "ends", New: func() workload.Settings { return new(settings) },
 	Simulated: true, Attached: true,
+	DrawSimulated: workload.Draw{Settings: draw}, // without OneIn: only for seeds that ask for it
+}
+
+func draw(r *gen.Rand, _ workload.Sketch) workload.Settings {
+	return &settings{Every: gen.Pick(r, 100*time.Millisecond, time.Second), Minimum: 1}
 }
 
 // settings are the entry ends of a scenario's workloads.

@@ -3,9 +3,12 @@ package ends_test
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"example.org/ends"
 
+	"soak/chaos"
+	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/soaktest"
 )
@@ -33,6 +36,17 @@ faults: [{kind: partition, target: leader(orders-0), at: 3, for: 4s}]
 func TestItHoldsInTheSimulator(t *testing.T) {
 	for seed := range uint64(3) {
 		soaktest.Run(t, failover, soaktest.Options{Driver: "sim", Seed: seed + 1}).Check("end-offsets")
+	}
+}
+
+func TestItHoldsInDrawnScenarios(t *testing.T) {
+	o := sim.SwarmOptions{
+		Length: 10 * time.Second, Nodes: 3, Workloads: []string{"ends"},
+		Kinds: []string{chaos.Kill, chaos.Pause, chaos.Partition}, // none destroys data
+	}
+	for seed := uint64(1); seed <= 10; seed++ {
+		drawn := sim.Draw(seed, o)
+		soaktest.Run(t, string(drawn.YAML()), soaktest.Options{Driver: "sim", Seed: seed}).Check("end-offsets")
 	}
 }
 

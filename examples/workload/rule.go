@@ -10,6 +10,8 @@ import (
 	"soak/history"
 )
 
+// A Rule sees operations, and no faults. So this one is only for scenarios that destroy no data:
+// after a disk-loss of the last copy, a correct broker ends earlier too.
 var endOffsetsRule = checkers.RuleEntry{
 	Info: checkers.Info{
 		ID: "end-offsets", Family: "records", Short: "partitions end behind their records",

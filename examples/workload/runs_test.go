@@ -16,6 +16,7 @@ import (
 
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
+	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
 	"soak/results/words"
@@ -224,6 +225,17 @@ func TestTheSimulatorRefusesAWorkloadThatIsNotMeantForIt(t *testing.T) {
 	_, err := run.New(run.Options{Plan: plan(t, "unsafe-ends: {}"), Driver: run.Simulated})
 	if err == nil || !strings.Contains(err.Error(), "the simulator cannot run the workload unsafe-ends") {
 		t.Errorf("got %v", err)
+	}
+}
+
+// It may send any request, so a drawn fault of requests cannot count on it.
+func TestItLeavesTheRestOfADrawnScenarioAlone(t *testing.T) {
+	for seed := range uint64(100) {
+		with := sim.Draw(seed, sim.SwarmOptions{Workloads: []string{"ends"}})
+		with.Workloads = with.Workloads.Without("ends")
+		if got, want := string(with.YAML()), string(sim.Draw(seed, sim.SwarmOptions{}).YAML()); got != want {
+			t.Fatalf("seed %d draws\n%s\nand without the workload\n%s", seed, got, want)
+		}
 	}
 }
 
