@@ -12,7 +12,7 @@ import (
 
 const manualPage = "docs/checkers.md"
 
-// Needs says whether a checker applies always, never or on a condition. The page words the condition.
+// Needs says whether a checker applies always, never or on a condition, which the page words.
 func TestManualSaysWhereEachCheckerApplies(t *testing.T) {
 	columns := []string{"reference broker", "[profile](profiles.md)", "attached cluster"}
 	// For each column, the runs with the least and with the most evidence.
