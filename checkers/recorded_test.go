@@ -26,10 +26,28 @@ const (
 	ofRecreated    = "recreated"
 )
 
+var ofPlainRecords = []string{"profile", "attached", "watched"}
+
+// recordedNames lists the histories. That of a new workload comes last, and needs no line here.
+func recordedNames(t *testing.T) []string {
+	t.Helper()
+	names := append(slices.Clone(ofPlainRecords), ofCoordinators, ofRecreated)
+	entries, err := os.ReadDir(recordedDir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range entries {
+		if e.IsDir() && !slices.Contains(names, e.Name()) {
+			names = append(names, e.Name())
+		}
+	}
+	return names
+}
+
 // Each checker fails on a history of real Kafka that was changed for it, and holds on the unchanged
 // one. Or the table of checkers says why it never judges Kafka.
 func TestEveryCheckerCanFailOnKafka(t *testing.T) {
-	names := []string{"profile", "attached", "watched", ofCoordinators, ofRecreated}
+	names := recordedNames(t)
 	unchanged := map[string]*Report{}
 	for _, name := range names {
 		if unchanged[name] = reportOf(recorded(t, filepath.Join(recordedDir, name))); unchanged[name].Outcome == Violated {
@@ -55,7 +73,7 @@ func TestEveryCheckerCanFailOnKafka(t *testing.T) {
 				t.Fatal("it holds on no recorded history; testdata/kafka/README.md says how to record one")
 			}
 			tries := mutations[e.ID]
-			if names[i] != ofCoordinators && names[i] != ofRecreated { // TestWhatHoldsOnKafkaCanFail has the rest
+			if slices.Contains(ofPlainRecords, names[i]) { // TestWhatHoldsOnKafkaCanFail has the rest
 				tries = tries[:min(1, len(tries))]
 			}
 			if missed := proveChecker(t, filepath.Join(recordedDir, names[i]), e.ID, tries); missed != nil {
@@ -116,7 +134,7 @@ func proveResources(t *testing.T) {
 // makes it fail. testdata/kafka/README.md says how the histories are recorded.
 func TestWhatHoldsOnKafkaCanFail(t *testing.T) {
 	if *freshHistory != "" {
-		if *storeAs != ofCoordinators && *storeAs != ofRecreated { // these need not prove the older checkers
+		if *storeAs == "" || slices.Contains(ofPlainRecords, *storeAs) { // others need not prove the older checkers
 			prove(t, *freshHistory)
 		}
 		if *storeAs != "" {
