@@ -184,7 +184,7 @@ func unproven(faults []*history.Fault) []string {
 		switch {
 		case f.Lapsed != 0:
 			text = fmt.Sprintf("fault %d, %s, ended before it was to be healed", f.ID, f.Plain())
-		case f.Kind == chaos.RequestLate && f.Proven() && slices.ContainsFunc(f.Evidence, func(e history.Evidence) bool { return e.Phase == "after" && e.Count == 0 }):
+		case chaos.KindOf(f.Kind).Fate == history.FateLate && f.Proven() && slices.ContainsFunc(f.Evidence, func(e history.Evidence) bool { return e.Phase == "after" && e.Count == 0 }):
 			text = fmt.Sprintf("fault %d, %s, held requests back, but no broker answered one of them", f.ID, f.Plain())
 		case f.Proven():
 			continue

@@ -237,7 +237,7 @@ func heldBy(s *judge.Shared, op *history.Operation) (id *int) {
 		return nil
 	}
 	for _, f := range s.Faults() {
-		if f.Kind != chaos.RequestLate || !judge.Touches(f, op.Invoke) {
+		if chaos.KindOf(f.Kind).Fate != history.FateLate || !judge.Touches(f, op.Invoke) {
 			continue
 		}
 		if id != nil {
