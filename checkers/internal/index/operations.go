@@ -59,11 +59,22 @@ func (r *Operations) Sends(p Partition) *OperationLog { return r.sent[p] }
 // Fetches holds the consumers' fetches of a partition. nil is an empty one.
 func (r *Operations) Fetches(p Partition) *OperationLog { return r.given[p] }
 
-// AllSends yields Sends of every partition, in any order.
-func (r *Operations) AllSends() iter.Seq2[Partition, *OperationLog] { return maps.All(r.sent) }
+// AllSends yields Sends of every partition, ascending.
+func (r *Operations) AllSends() iter.Seq2[Partition, *OperationLog] { return ascending(r.sent) }
 
-// AllFetches yields Fetches of every partition, in any order.
-func (r *Operations) AllFetches() iter.Seq2[Partition, *OperationLog] { return maps.All(r.given) }
+// AllFetches yields Fetches of every partition, ascending.
+func (r *Operations) AllFetches() iter.Seq2[Partition, *OperationLog] { return ascending(r.given) }
+
+// A checker keeps only its first violations, so the order decides what its verdict says.
+func ascending(logs map[Partition]*OperationLog) iter.Seq2[Partition, *OperationLog] {
+	return func(yield func(Partition, *OperationLog) bool) {
+		for _, p := range slices.SortedFunc(maps.Keys(logs), Partition.Compare) {
+			if !yield(p, logs[p]) {
+				return
+			}
+		}
+	}
+}
 
 // Written are the partitions with produce operations, ascending.
 func (r *Operations) Written() []Partition {

@@ -90,14 +90,18 @@ type fetched struct {
 func (c *highWatermark) staleReads() {
 	for p, t := range c.Operations().AllFetches() {
 		by := map[leaderOf][]fetched{}
+		var leaders []leaderOf // in the history's order, so that the same violations are kept
 		for i, op := range t.All() {
 			if f := op.Consume; shown(op) {
 				l := leaderOf{judge.Replica{Partition: p, Node: op.Node}, f.LeaderEpoch}
+				if by[l] == nil {
+					leaders = append(leaders, l)
+				}
 				by[l] = append(by[l], fetched{op.Invoke, op.Complete, f.High, int32(i)})
 			}
 		}
-		for _, reads := range by {
-			c.staleOf(t, reads)
+		for _, l := range leaders {
+			c.staleOf(t, by[l])
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"strings"
 	"testing"
 
 	"soak/checkers/internal/judge"
@@ -151,5 +152,23 @@ func TestHighWatermark(t *testing.T) {
 			c.tell(s)
 			judgetest.Wants(t, s.Verdict(HighWatermark), c.outcome, c.reason, c.kinds...)
 		})
+	}
+}
+
+// Only the first violations are kept. Which these are must not depend on a map's order.
+func TestTheSameStaleReadsAreKept(t *testing.T) {
+	s := judgetest.NewStory()
+	for partition := range int32(4) {
+		for epoch := range int32(4) {
+			s.FetchedBy(1, epoch, 8).Consume.Partition = partition
+			for range judge.MaxViolations {
+				s.FetchedBy(1, epoch, 7).Consume.Partition = partition
+			}
+		}
+	}
+	for range 3 {
+		if v := s.Verdict(HighWatermark); v.Outcome != judge.Violated || !strings.Contains(v.Reason, "orders-0 in epoch 0") {
+			t.Errorf("%s: %s", v.Outcome, v.Reason)
+		}
 	}
 }
