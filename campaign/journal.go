@@ -15,6 +15,21 @@ type Header struct {
 	Scenario string   `json:"scenario,omitempty"` // YAML that every seed runs; "": what it draws
 }
 
+func (h Header) stored() journal.Header {
+	return journal.Header{Version: h.Version, Commit: h.Commit, Bugs: h.Bugs, Scenario: h.Scenario}
+}
+
+// Done reports which of o's seeds the journal in o.Dir holds. It locks and changes nothing.
+func Done(o Options) (has func(seed uint64) bool, err error) {
+	done := &doneSet{above: map[uint64]bool{}, next: o.From}
+	return done.has, journal.Read(o.Dir, o.Header.stored(), func(a *Answer) error {
+		if o.inRange(a.Seed) {
+			done.add(a.Seed)
+		}
+		return nil
+	})
+}
+
 // Journal keeps the answers of a campaign, one line a seed, so that one that was interrupted goes on where it was.
 type Journal struct {
 	file *journal.Journal[Answer]
@@ -24,8 +39,7 @@ type Journal struct {
 // each. An incomplete last line is removed: its seed is run again. A *scenario.Error says that the
 // journal is damaged, is another campaign's, or is open already.
 func OpenJournal(dir string, h Header, each func(*Answer)) (*Journal, error) {
-	header := journal.Header{Version: h.Version, Commit: h.Commit, Bugs: h.Bugs, Scenario: h.Scenario}
-	file, err := journal.Open(dir, header, func(a *Answer) error {
+	file, err := journal.Open(dir, h.stored(), func(a *Answer) error {
 		each(a)
 		return nil
 	})

@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"os"
-	"path/filepath"
 	"time"
 
 	"soak/campaign"
@@ -77,21 +75,14 @@ func splitSeeds(o campaign.Options, perPod uint64, parallelism int) (*seedRanges
 	return c, err
 }
 
-func (c *seedRanges) begun() bool {
-	_, err := os.Stat(filepath.Join(c.o.Dir, campaign.JournalFile))
-	return err == nil
-}
-
-// units are those of which the journal lacks a seed. It creates no journal.
+// units are those of which the journal lacks a seed.
 func (c *seedRanges) units() (units []int, err error) {
-	if c.merger == nil && c.begun() {
-		if c.merger, err = campaign.Merge(c.o); err != nil {
-			return nil, err
-		}
-		defer func() { err, c.merger = c.merger.Close(), nil }()
+	has, err := campaign.Done(c.o)
+	if err != nil {
+		return nil, err
 	}
 	for unit := range int(c.spec.units()) {
-		if c.merger == nil || !c.Has(unit) {
+		if n, _ := c.count(unit, func(seed uint64) bool { return !has(seed) }); n > 0 {
 			units = append(units, unit)
 		}
 	}

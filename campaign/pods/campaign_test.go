@@ -126,6 +126,26 @@ func TestMissingSeedsAreNamedAndTheSameCommandDoesOnlyThem(t *testing.T) {
 	})
 }
 
+// --dry-run asks for them, and must not disturb a campaign that is under way.
+func TestMissingUnitsCanBeListedBesideACampaign(t *testing.T) {
+	o := options(t, 3)
+	c, err := splitSeeds(o, 1, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	running, err := campaign.Merge(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer running.Close()
+	if _, err := running.Add(everySeventhFails(o.From + 1)); err != nil {
+		t.Fatal(err)
+	}
+	if units, err := c.units(); err != nil || !slices.Equal(units, []int{0, 2}) {
+		t.Errorf("units %v, error %v", units, err)
+	}
+}
+
 func TestAFailureOfAnyAttemptStandsAlsoInTheJournal(t *testing.T) {
 	for _, failing := range []int{1, 2} {
 		synctest.Test(t, func(t *testing.T) {

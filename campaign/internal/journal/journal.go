@@ -16,6 +16,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -50,50 +51,68 @@ func Open[E any](dir string, h Header, each func(*E) error) (*Journal[E], error)
 	if err != nil {
 		return nil, err
 	}
-	j := New[E](f, h)
-	err = resume(f.File, func(n int, line []byte) error {
-		if n > 1 {
-			var e E
-			if err := json.Unmarshal(line, &e); err != nil {
-				return damaged(f.Name(), n, err)
-			}
-			return damaged(f.Name(), n, each(&e))
-		}
-		stored, err := readHeader(f.Name(), line)
-		if err != nil {
-			return err
-		}
-		j.header = nil
-		return stored.Admit(dir, h)
-	})
+	size, err := scan(f.File, h, each)
+	if err == nil {
+		err = f.Truncate(size)
+	}
+	if err == nil {
+		_, err = f.Seek(size, io.SeekStart)
+	}
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
+	}
+	j := New[E](f, h)
+	if size > 0 {
+		j.header = nil
 	}
 	return j, nil
 }
 
-// resume passes each complete line to each, numbered from 1. Then it removes an incomplete last
-// line, and leaves f at its end.
-func resume(f *os.File, each func(n int, line []byte) error) error {
-	r, size := bufio.NewReaderSize(f, 1<<16), int64(0)
+// Read passes each stored entry to each, as Open does. It locks and changes nothing, so a campaign
+// may be under way. A folder without a journal has no entries.
+func Read[E any](dir string, h Header, each func(*E) error) error {
+	f, err := os.Open(filepath.Join(dir, File))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("opening the campaign's journal: %w", err)
+	}
+	_, err = scan(f, h, each)
+	return errors.Join(err, f.Close())
+}
+
+// scan checks the header, passes each entry on, and returns the size of the complete lines.
+func scan[E any](f *os.File, h Header, each func(*E) error) (size int64, err error) {
+	r := bufio.NewReaderSize(f, 1<<16)
 	for n := 1; ; n++ {
 		line, err := r.ReadBytes('\n')
-		if errors.Is(err, io.EOF) {
-			break
+		switch {
+		case errors.Is(err, io.EOF):
+			return size, nil
+		case err != nil:
+		case n == 1:
+			err = admit(f.Name(), line, h)
+		default:
+			var e E
+			if err = json.Unmarshal(line, &e); err == nil {
+				err = each(&e)
+			}
+			err = damaged(f.Name(), n, err)
 		}
 		if err != nil {
-			return err
-		}
-		if err := each(n, line); err != nil {
-			return err
+			return 0, err
 		}
 		size += int64(len(line))
 	}
-	if err := f.Truncate(size); err != nil {
+}
+
+func admit(path string, firstLine []byte, h Header) error {
+	stored, err := readHeader(path, firstLine)
+	if err != nil {
 		return err
 	}
-	_, err := f.Seek(size, io.SeekStart)
-	return err
+	return stored.Admit(filepath.Dir(path), h)
 }
 
 // damaged is nil without a cause.
