@@ -162,7 +162,8 @@ func (l *link) answered(correlation uint32, rest []byte) (passes bool) {
 	if x == nil {
 		return true
 	}
-	if x.ofAnswer() && !x.fault.hitAnswer(x.client, l.addr) {
+	broken, _ := l.state() // then no client would notice a delay
+	if x.ofAnswer() && (broken && x.fate() == history.FateAnswerDelayed || !x.fault.hitAnswer(x.client, l.addr)) {
 		x.fault = nil
 	}
 	x.report(rest)

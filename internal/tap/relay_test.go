@@ -155,6 +155,21 @@ func TestARelaySendsALateRequestOnTheOldConnection(t *testing.T) {
 	}
 }
 
+func TestADelayIsNotSpentOnAClientThatIsCutOff(t *testing.T) {
+	tap, m, c, _ := site(t)
+	delay := tap.Begin(Rule{Fate: history.FateAnswerDelayed, Key: fetch, By: 1, Count: 1})
+	late := tap.Begin(Rule{Fate: history.FateLate, Key: produce, By: never, Count: 1})
+	c.send(fetch, "ahead")
+	ahead := m.next(t, "ahead")
+	c.send(produce, "late")
+	c.isReset()
+	ahead.answer()
+	ended := ending(t, late)
+	m.next(t, "late").answer()
+	await(t, ended, "the end")
+	wantHits(t, delay, 0)
+}
+
 // The fault begins within one request, and the next comes byte by byte.
 func TestARelayFindsRequestsHoweverTheyAreCut(t *testing.T) {
 	for _, cut := range []int{2, sizeBytes, 9} {
