@@ -149,6 +149,9 @@ func (e *erasures) byReplicas(s *Shared) {
 // findErasedCoordinator covers an anomaly that may follow from the loss of a coordinator's whole
 // log. It does not cover one that was complete before the loss, or that rests on later state only.
 func (s *Shared) findErasedCoordinator(a *Anomaly) (Grounds, bool) {
+	if a.checker == nil { // retention asks for several checkers at once; it rests on no coordinator
+		return Grounds{}, false
+	}
 	exempt := s.Exempt()
 	for _, p := range slices.SortedFunc(maps.Keys(exempt), Partition.Compare) {
 		x := exempt[p]
