@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build image jobs pods release test browser kafka kubernetes known coordinators fresh broken attached clients suites pictures long simulations examples containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
+.PHONY: help build image jobs pods release test browser kafka kubernetes variants known coordinators fresh broken attached clients suites pictures long simulations examples containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -42,6 +42,9 @@ pods: ## break Kafka on a real Kubernetes N times with each kind of fault; then 
 
 jobs: ## campaigns and gates in pods against one machine, with lost pods, and what a pod costs (SEEDS=300, PODS=30; needs the same)
 	cd e2e/kubernetes && go test -count=1 -v -timeout 0 -run TestJobs . -jobs -seeds $(or $(SEEDS),300) -pods $(or $(PODS),30)
+
+variants: ## the tests with Apache Kafka that repeat, in another setting, what one of CI shows (6 minutes)
+	cd e2e/kafka && go test -count=1 -v -timeout 1h -p 1 -parallel 1 -run 'UpgradeOfKafkaAndBack|AFreshClusterLoses|AGoTestStartsKafka|OutlivesItsBrokers' ./... -variants
 
 known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control; and a cluster with ZooKeeper (20 minutes)
 	cd e2e/kafka && go test -count=1 -v -timeout 1h -run 'FixedBugs|TheLastReplicaLoses|ControllerFreezes|ZooKeeper' . -known

@@ -71,7 +71,10 @@ step_simulations() { tests . -timeout 60m -run "$long" $(long_packages | grep -E
 # Clusters of the reference broker mostly wait, so three run at once. -p 1 leaves the machine to a
 # test that does not call t.Parallel.
 step_long() { tests . -p 1 -parallel 3 -timeout 20m -run "$long" $(long_packages | grep -vE "$simulating"); }
-step_containers() { tests . -parallel 3 -timeout 20m ./e2e -run OnEachDriver -drivers docker; }
+
+# The step test has the clean run on containers, and the story's bugs on processes. make accept has
+# both on both.
+step_containers() { tests . -parallel 3 -timeout 20m ./e2e -run OnEachDriver -skip 'ACleanRunHolds|TheStorysBugs' -drivers docker; }
 
 step_examples() {
   local module code=0
@@ -79,7 +82,12 @@ step_examples() {
   return "$code"
 }
 
-step_race() { tests . -race $(race_packages) && tests . ./e2e -run ACleanRunHolds -race-binary; }
+# The two skipped tests have one goroutine, and take over a minute with the detector.
+step_race() {
+  tests . -race -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb" $(race_packages) &&
+    tests . ./e2e -run ACleanRunHolds -race-binary
+}
+
 step_browser() { tests e2e/browser ./...; }
 step_clients() { tests e2e/clients -timeout 20m ./...; }
 step_suites() { tests e2e/suites -timeout 20m ./...; }

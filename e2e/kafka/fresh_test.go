@@ -154,6 +154,7 @@ faults:
 // Where the topic allows unclean elections, brokers lead without the records of the one that was
 // alone.
 func TestAcknowledgedRecordsThatAFreshClusterLoses(t *testing.T) {
+	variantOf(t, "TestSettingsThatLoseAcknowledgedRecords")
 	besideAnother(t)
 	run := onFreshNodes(t, aloneAtLast(`, min_insync_replicas: 1, configs: {unclean.leader.election.enable: "true"}`))
 	run.end(t)

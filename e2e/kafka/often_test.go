@@ -17,6 +17,16 @@ var (
 	keep    = flag.String("keep", "", "folder that keeps the results of all runs, an absolute path")
 )
 
+var variants = flag.Bool("variants", false, "also run the tests that repeat what others show, in another setting")
+
+// variantOf leaves a test to `make variants`, and names the tests that show the same in CI.
+func variantOf(t *testing.T, others string) {
+	t.Helper()
+	if !*variants {
+		t.Skipf("make variants runs it; it repeats %s", others)
+	}
+}
+
 // often lets the same happen again and again on one cluster. After a failure it takes a new one.
 func often(t *testing.T, options cluster.Options, story func(*testing.T, *cluster.Cluster)) {
 	t.Helper()

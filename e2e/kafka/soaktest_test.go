@@ -11,6 +11,7 @@ import (
 
 // The recipe of docs/recipes.md.
 func TestAGoTestStartsKafka(t *testing.T) {
+	variantOf(t, "TestAFreshClusterOfKafka, and TestGoTestsStartAProfile in e2e")
 	besideAnother(t)
 	dir := folder(t)
 	release(t, dir, "kafka", *version)

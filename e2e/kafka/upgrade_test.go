@@ -10,6 +10,7 @@ import (
 
 // Nodes of Kafka get another release under load, a controller of its own before them, and return.
 func TestAnUpgradeOfKafkaAndBack(t *testing.T) {
+	variantOf(t, "TestAnUpgradeOfKafkaInContainersAndBack")
 	besideAnother(t)
 	dir := folder(t)
 	release(t, dir, "old", "4.2.0")

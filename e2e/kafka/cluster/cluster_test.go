@@ -3,6 +3,7 @@ package cluster_test
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -16,6 +17,8 @@ import (
 
 	"soakkafka/cluster"
 )
+
+var variants = flag.Bool("variants", false, "also run the tests that repeat what others show")
 
 // needJava skips a test where Kafka cannot run. Only CI must have what it needs.
 func needJava(t *testing.T) {
@@ -85,6 +88,9 @@ func read(t *testing.T, client *kgo.Client, want int) map[string]int {
 
 // A killed broker comes back with the same address and data, and what was written meanwhile is there as well.
 func TestAClusterOutlivesItsBrokers(t *testing.T) {
+	if !*variants {
+		t.Skip("make variants runs it; it repeats TestARollingRestartHolds and TestAcknowledgedRecordsThatKafkaLoses")
+	}
 	t.Parallel()
 	for name, options := range map[string]cluster.Options{
 		"combined nodes":               {},
