@@ -14,11 +14,8 @@ background=(compile lint simulations vet apidiff)
 plan() {
   lane idle "${background[@]}" &
   local filler=$!
-  lane normal test long containers examples race kafka # each fills the machine, or starts two clusters
-  lane normal clients &
-  local beside=$!
-  lane normal kubernetes suites browser &
-  wait "$beside" $!
+  # Each of these fills both cores: two at once would only take twice as long each.
+  lane normal test long containers examples race kafka clients kubernetes suites browser
   lane normal "${background[@]}" # those that have not begun yet
   wait "$filler"
 }
