@@ -89,7 +89,7 @@ containers: ## the tests of package e2e again, on containers
 race: ## the race detector on the concurrent packages and on one real run
 	tools/check.sh $@
 
-check: ## all that CI runs (40 minutes on two cores)
+check: ## all that CI runs (nearly an hour on two cores)
 	tools/check.sh
 
 lint: ## gofmt and staticcheck
