@@ -105,6 +105,8 @@ func Message(b Body) (level, msg string) {
 			return "WARN", b.Endangered + " takes no writes"
 		}
 		msg = fmt.Sprintf("partitions with replicas that are not in sync: %d", b.Lagging)
+	case Detail:
+		msg = b.Words()
 	default:
 		panic(fmt.Sprintf("history: event body %T is of no known kind", b))
 	}

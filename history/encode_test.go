@@ -34,6 +34,18 @@ var bodies = map[string]*rapid.Generator[Body]{
 	"topics_seen":    body[TopicsSeen](),
 
 	"transition_seen": body[TransitionSeen](),
+
+	"isr_request":    body[ISRRequest](),
+	"truncation":     body[Truncation](),
+	"work":           body[Work](),
+	"coordinator":    body[CoordinatorChange](),
+	"group_change":   body[GroupChange](),
+	"member_removal": body[MemberRemoval](),
+	"group_state":    body[GroupState](),
+	"txn_state":      body[TxnState](),
+	"copies_seen":    body[CopiesSeen](),
+	"replica_seen":   body[ReplicaSeen](),
+	"raft_seen":      body[RaftSeen](),
 }
 
 func body[T any, P interface {

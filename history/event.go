@@ -10,7 +10,7 @@ type Event struct {
 	Body Body
 }
 
-// Body is the content of an event: exactly one of the types of this file, by pointer.
+// Body is the content of an event: one of the types of this file or a Detail, by pointer.
 type Body interface {
 	// Kind is the event's name in JSON ("role", "leader_check", …).
 	Kind() string
@@ -138,6 +138,10 @@ type PartitionChange struct {
 	// Adding and Removing are those of Replicas that a reassignment under way adds and removes.
 	Adding   []int32 `json:"adding,omitempty"`
 	Removing []int32 `json:"removing,omitempty"`
+
+	// Fenced are members of the ISR that Kafka's controller had fenced, once all of the change's batch
+	// was applied.
+	Fenced []int32 `json:"fenced,omitempty"`
 }
 
 // Moving reports whether a reassignment of the partition is under way.
@@ -216,7 +220,8 @@ const (
 // Session is a change in one node's session table.
 type Session struct {
 	Broker int32  `json:"broker"`
-	State  string `json:"state"` // "live" or "expired"
+	State  string `json:"state"`            // "live" or "expired"
+	Silent int64  `json:"silent,omitempty"` // of an expired one: ns since its last heartbeat, or since the start
 }
 
 // Claim is a statement that later evidence must bear out: "elected", "created", "isr_changed". It

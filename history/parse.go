@@ -12,11 +12,11 @@ import (
 var kinds = map[string]reflect.Type{}
 
 func init() {
-	for _, b := range []Body{
+	for _, b := range append([]Body{
 		&Started{}, &RoleChange{}, &LeaderCheck{}, &Propose{}, &Apply{}, &StateHash{}, &Snapshot{}, &Partition{}, &Session{},
 		&Claim{}, &Read{}, &Bug{}, &Exit{}, &LogLine{}, &Stall{}, &BrokerSeen{}, &PartitionSeen{}, &TopicsSeen{},
 		&TransitionSeen{},
-	} {
+	}, details()...) {
 		kinds[b.Kind()] = reflect.TypeOf(b).Elem()
 	}
 }

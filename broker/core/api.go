@@ -48,6 +48,9 @@ type Config struct {
 	// a small folder, and enough for a checker to name the entry that was one too many in a short run.
 	Repeats uint64
 
+	// TellCommits has a coordinator report a group at each commit of offsets, too.
+	TellCommits bool
+
 	Bugs bugs.Set
 
 	Spares *Spares // may be nil

@@ -11,6 +11,7 @@ import (
 // request is one client request under way. Handlers keep it and answer it once by Node.reply or by dropping its connection.
 type request struct {
 	*ClientRequest
+	waited
 	conn  *conn
 	done  bool
 	resp  kmsg.Response
@@ -39,6 +40,7 @@ func (n *Node) onRequest(in *ClientRequest) {
 	}
 	rq := &request{ClientRequest: in, conn: c}
 	c.queue = append(c.queue, rq)
+	n.work.awaits(rq)
 	n.dispatch(rq)
 }
 
@@ -51,6 +53,7 @@ func (n *Node) replyAt(rq *request, resp kmsg.Response, index uint64) {
 		return
 	}
 	rq.done, rq.resp, rq.index = true, resp, index
+	n.work.answered(rq)
 	if resp != nil {
 		resp.SetVersion(rq.Req.GetVersion())
 	}
@@ -75,6 +78,7 @@ func (n *Node) replyAt(rq *request, resp kmsg.Response, index uint64) {
 
 // closeConn ends a connection without an answer to rq: what Kafka does where no error code fits.
 func (n *Node) closeConn(rq *request) {
+	n.work.answered(rq)
 	c := rq.conn
 	if c.gone {
 		return

@@ -48,6 +48,7 @@ type Node struct {
 	leave    handOver
 	repl     replication
 	coord    coordination
+	work     work
 
 	bugHits map[bugs.Bug]uint64
 }
@@ -90,6 +91,7 @@ func New(cfg Config, boot Boot, now int64) (*Node, error) {
 // Step takes one input at time now (Unix ns, never before the last one's). Timers that are due fire first. What
 // follows from the input is collected by Ready.
 func (n *Node) Step(now int64, in Input) {
+	n.took(now, in)
 	n.advance(now)
 	switch in := in.(type) {
 	case Tick:
@@ -119,6 +121,7 @@ func (n *Node) Ready() Output {
 	n.coordinationReady()
 	n.replicationReady()
 	n.raftReady() // reads and ISR requests may have stepped raft
+	n.worked()
 	out := n.out
 	old := &n.given
 	n.out = Output{

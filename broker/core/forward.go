@@ -29,6 +29,7 @@ func (n *Node) initForwarder() {
 // controllerRequest hands a request to the raft leader, wherever it is, and calls done once. It is sent at most once: when
 // it may have reached the log and no answer comes, the result is ctlUnknown.
 func (n *Node) controllerRequest(req kmsg.Request, info ctlInfo, done func(ctlResult)) {
+	n.triedController(req, info)
 	if n.AmILeader() {
 		n.handleOnce(req, info, n.cfg.ID, done)
 		return

@@ -77,6 +77,7 @@ func (n *Node) alterISRs() {
 		if slices.Equal(want, r.state.ISR) && !r.alter.unsure {
 			continue
 		}
+		n.tellISR(r, want)
 		for _, id := range want {
 			if !slices.Contains(r.state.ISR, id) && !slices.Contains(r.adding, id) {
 				r.adding = append(r.adding, id)

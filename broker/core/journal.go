@@ -29,6 +29,7 @@ type growth struct {
 }
 
 func (s *shard) load() {
+	s.n.tried(try{what: "the load of the coordinator", part: s.r.id, a: int64(s.epoch)})
 	replay := &journal.Replay{}
 	if s.Injected(bugs.StaleCommitLoaded) && s.groups != nil && s.n.restarted() {
 		replay.Previous = map[string][]byte{}
@@ -76,12 +77,19 @@ func (s *shard) start(replay *journal.Replay) {
 		s.growth.baseBytes += len(e.Key) + len(e.Value)
 	}
 	s.started = true
+	loaded := s.change(true)
 	if err := s.machine.Start(state); err != nil {
 		s.started = false
 		s.n.fatal(fmt.Errorf("the journal %s: %w", s.r.name(), err))
-	} else if replay.Previous != nil {
+		return
+	}
+	if replay.Previous != nil {
 		s.groups.Rewind(replay.Previous)
 	}
+	if s.groups != nil {
+		s.groups.TellLoaded()
+	}
+	s.Tell(loaded)
 }
 
 // grown asks for a checkpoint when the log has grown by twice the state, so that checkpoints cost

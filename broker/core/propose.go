@@ -45,6 +45,9 @@ func (n *Node) propose(info ctlInfo, change meta.Change, done func(proposalResul
 		Command: cmd.Kind(), Key: change.Key(), Term: st.GetTerm(), Role: roleOf(st.RaftState), Leader: int32(st.Lead),
 		Attempt: cmd.Attempt, Outcome: history.ProposeAccepted, Op: cmd.Op, Via: cmd.Via, Cause: cmd.Cause,
 	}
+	if info.via == 0 {
+		n.tried(try{what: ev.Command, key: ev.Key})
+	}
 	leads := st.RaftState == raft.StateLeader
 	if !leads && n.cfg.Bugs.Has(bugs.ForwardHidesError) {
 		n.bugHit(bugs.ForwardHidesError)

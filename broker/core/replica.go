@@ -79,6 +79,7 @@ type replica struct {
 	followers   []follower // the other replicas, in the order of state.Replicas
 	adding      []int32    // may have become members of the ISR without our knowing; they count for the high watermark
 	alter       alterMark
+	toldISR     toldISR
 	waitHW      []*producePart   // acks=all, ascending target
 	waitDurable []*producePart   // acks=1, ascending target
 	waitOwn     []replicatedWait // markers and the coordinator, ascending target

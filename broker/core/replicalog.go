@@ -99,6 +99,7 @@ func (n *Node) appendLog(r *replica, data []byte, hs []batch.Header) {
 
 // truncateLog cuts the log's end. What is cut is never served again: the count of truncations tells reads that are under way.
 func (n *Node) truncateLog(r *replica, to int64) {
+	n.tellTruncation(r, to)
 	if !r.cutAt(to) {
 		return
 	}

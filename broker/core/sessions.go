@@ -126,7 +126,7 @@ func (n *Node) watchSessions() {
 		s := &n.sessions.peers[i]
 		if s.live && !n.sessionLive(s.id) {
 			s.live, expired = false, true
-			n.emit(&history.Session{Broker: s.id, State: "expired"})
+			n.emit(&history.Session{Broker: s.id, State: "expired", Silent: n.now - max(s.heard, n.sessions.booted)})
 		}
 	}
 	if expired {

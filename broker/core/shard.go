@@ -20,6 +20,7 @@ type shard struct {
 	groups       *group.Coordinator
 	transactions *txn.Coordinator
 
+	epoch           int32 // leader epoch
 	opened          int64 // when this node took the partition
 	started, closed bool
 	timers          map[uint64]*timer // by their order
@@ -31,10 +32,13 @@ func (n *Node) openShard(r *replica) {
 	if !journalTopic(r.topic.Name) {
 		return
 	}
-	s := &shard{n: n, r: r, opened: n.now, timers: map[uint64]*timer{}}
+	s := &shard{n: n, r: r, epoch: r.state.LeaderEpoch, opened: n.now, timers: map[uint64]*timer{}}
 	if r.topic.Name == GroupsTopic {
 		s.groups = group.New(s, n.topicID)
 		s.machine = s.groups
+		if n.cfg.TellCommits {
+			s.groups.TellCommits()
+		}
 	} else {
 		s.transactions = txn.New(s, txnCluster{n})
 		s.machine = s.transactions
@@ -52,6 +56,9 @@ func (n *Node) closeShard(r *replica) {
 	r.shard, s.closed = nil, true
 	cancelAll(s.timers)
 	s.machine.Close()
+	if s.started {
+		s.Tell(s.change(false))
+	}
 }
 
 // Now implements journal.Host.

@@ -54,6 +54,9 @@ type pendingCall struct {
 
 // call asks the leader of a partition, which may be this node. done is called once, later.
 func (n *Node) call(leaderOf PartitionID, c TxnCall, done func(number int32, code int16)) {
+	if c.Kind == TxnMark {
+		n.tried(try{what: "a transaction's marker", part: c.Part, a: c.ProducerID, b: int64(c.Marker.Number)})
+	}
 	p := n.state.Partition(leaderOf)
 	if p == nil || p.Leader == meta.NoLeader {
 		n.soon(func() { done(0, errCoordinatorUnavailable) })

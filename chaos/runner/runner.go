@@ -322,6 +322,9 @@ func (s *shell) event(e history.Event) {
 		s.record(e)
 	}
 	s.step(runloop.EventSeen{Event: e})
+	if _, is := e.Body.(history.Detail); is {
+		return // they grow with the load, so they are no sign of a flood
+	}
 	if s.events++; s.events%runloop.RecordedEvery == 0 {
 		s.step(runloop.Recorded{Events: s.events})
 	}

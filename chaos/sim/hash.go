@@ -15,9 +15,33 @@ import (
 // hasher folds everything that was observed into one number: every field of every record, in its
 // own type and in the order of its definition. Equal hashes mean equal events.jsonl, history.jsonl
 // and faults.jsonl, without writing them.
-type hasher struct{ sum uint64 }
+type hasher struct {
+	sum     uint64
+	details []skipped // by node
+}
 
-func (h *hasher) event(e *history.Event)          { hashEvent(h, unsafe.Pointer(e)) }
+// skipped counts the details of a node's boot.
+type skipped struct{ boot, count uint64 }
+
+// event leaves out a history.Detail, and numbers the other events as if there were none.
+func (h *hasher) event(e *history.Event) (hashed bool) {
+	for len(h.details) <= int(e.Node) {
+		h.details = append(h.details, skipped{})
+	}
+	d := &h.details[e.Node]
+	if d.boot != e.Boot {
+		*d = skipped{boot: e.Boot}
+	}
+	if _, is := e.Body.(history.Detail); is {
+		d.count++
+		return false
+	}
+	e.Seq -= d.count
+	hashEvent(h, unsafe.Pointer(e))
+	e.Seq += d.count
+	return true
+}
+
 func (h *hasher) operation(op *history.Operation) { hashOperation(h, unsafe.Pointer(op)) }
 func (h *hasher) fault(f *history.Fault)          { hashFault(h, unsafe.Pointer(f)) }
 
@@ -90,6 +114,7 @@ var later = map[string]fold{
 	"Eligible": namedNodes("eligible"),
 	"Adding":   namedNodes("adding"),
 	"Removing": namedNodes("removing"),
+	"Fenced":   namedNodes("fenced"),
 	"Observed": func(h *hasher, at unsafe.Pointer) {
 		if *(*bool)(at) {
 			h.word(1)
@@ -116,7 +141,7 @@ func namedNodes(name string) fold {
 
 // unhashed are fields that explain a record, and that runs with stored hashes would have filled.
 // Those runs keep their hashes only without them.
-var unhashed = map[string]bool{"ProduceOp.Retried": true, "ProduceOp.Sent": true, "StateHash.Fields": true}
+var unhashed = map[string]bool{"ProduceOp.Retried": true, "ProduceOp.Sent": true, "StateHash.Fields": true, "Session.Silent": true}
 
 // unhashedOperation is likewise the error of a read_committed consumer's fetch.
 func unhashedOperation(op *history.Operation) bool {

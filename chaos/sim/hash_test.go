@@ -31,6 +31,22 @@ func TestEveryFieldIsHashed(t *testing.T) {
 	fields(t, "fault", reflect.ValueOf(f).Elem(), func() uint64 { h := hasher{}; h.fault(f); return h.sum })
 }
 
+// Stored runs have no details, and must keep their hashes.
+func TestDetailsLeaveTheHashAsItWas(t *testing.T) {
+	sum := func(bodies ...history.Body) uint64 {
+		var h hasher
+		for boot := range uint64(2) {
+			for i, b := range bodies {
+				h.event(&history.Event{Node: 1, Boot: boot + 1, Seq: uint64(i + 1), Body: b})
+			}
+		}
+		return h.sum
+	}
+	if sum(&history.Started{}, &history.Work{}, &history.Claim{}, &history.Truncation{}) != sum(&history.Started{}, &history.Claim{}) {
+		t.Error("details change the hash")
+	}
+}
+
 // fields changes every field below v, one at a time and for good, and wants the hash to change each time.
 func fields(t *testing.T, at string, v reflect.Value, sum func() uint64) {
 	t.Helper()

@@ -176,7 +176,7 @@ func (s *sim) config(n *node) core.Config {
 	c := core.Config{
 		ID: n.id, Seed: s.seed, Boot: n.boot, Advertise: fmt.Sprintf("127.0.0.1:%d", 9090+n.id), Version: nodeVersion,
 		ElectionInterval: sc.ElectionInterval, SessionTimeout: sc.SessionTimeout, AutoCreate: true, Flush: sc.Flush, Bugs: s.o.Bugs,
-		RetentionCheck: sc.RetentionCheck, Repeats: s.o.Repeats, Spares: &s.spares,
+		RetentionCheck: sc.RetentionCheck, Repeats: s.o.Repeats, Spares: &s.spares, TellCommits: true,
 		SnapshotEntries: cmp.Or(sc.Thresholds.SnapshotEntries, s.mix.SnapshotEntries), TrailingEntries: sc.Thresholds.TrailingEntries,
 		FetchBytes: sc.Thresholds.FetchBytes, CacheBytes: sc.Thresholds.CacheBytes, MaxQueuedDiskBytes: sc.Thresholds.QueuedBytes,
 	}
@@ -284,11 +284,14 @@ func (s *sim) done(op *history.Operation) {
 
 // event takes an audit event of a node.
 func (s *sim) event(e *history.Event) {
-	s.audited++
-	s.hash.event(e)
+	hashed := s.hash.event(e)
 	if s.o.Observe != nil {
 		s.o.Observe(new(*e)) // the node uses e again
 	}
+	if !hashed {
+		return
+	}
+	s.audited++
 	if s.loop.Concerns(e) {
 		s.tell(runloop.EventSeen{Event: *e})
 	}

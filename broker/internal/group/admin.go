@@ -104,6 +104,7 @@ func (c *Coordinator) dissolve(g *group) {
 		c.drop(o)
 	}
 	delete(c.groups, g.id)
+	c.touch(g)
 	c.erase(groupKey(g.id))
 }
 

@@ -39,6 +39,7 @@ type Coordinator struct {
 	// What the current step has done.
 	entries []journal.Entry
 	answers []func(replicated bool)
+	audit   audit
 }
 
 // New returns a coordinator that waits for Start.
@@ -52,10 +53,11 @@ func (c *Coordinator) Start(entries []journal.Entry) error {
 		if err := c.load(e); err != nil {
 			return err
 		}
+		c.audit.touched = c.audit.touched[:0] // to load is no change
 	}
 	for _, g := range inOrder(c.groups) {
 		for _, m := range g.members {
-			m.owesSync = g.state == completing
+			m.owesSync, m.heard = g.state == completing, c.host.Now()
 			c.renewSession(g, m)
 		}
 		switch g.state {
@@ -123,6 +125,7 @@ func (c *Coordinator) flush() {
 		c.entries = nil
 		c.host.Append(entries...)
 	}
+	c.tellStep()
 }
 
 // finish ends a step.

@@ -65,7 +65,8 @@ type member struct {
 	owesSync bool
 	size     int // bytes without the assignment
 	expiry   timer
-	held     int // answers that wait for replication
+	heard    int64 // when it last gave a sign of life; only events read it
+	held     int   // answers that wait for replication
 
 	joining *parked[*kmsg.JoinGroupResponse]
 	syncing *parked[*kmsg.SyncGroupResponse]
@@ -90,12 +91,14 @@ func (c *Coordinator) ensure(id string) *group {
 // create makes and writes a group that does not exist.
 func (c *Coordinator) create(id string) *group {
 	g := c.ensure(id)
+	c.touch(g)
 	c.write(g.entry())
 	return g
 }
 
 // enter changes a group's state, and writes it.
 func (c *Coordinator) enter(g *group, s state) {
+	c.tellChange(g, s)
 	g.state, g.since = s, c.host.Now()
 	c.write(g.entry())
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
 )
 
 // Join answers a JoinGroup, usually when the group's next generation begins.
@@ -129,8 +131,9 @@ func (c *Coordinator) admit(g *group, m *member, protocolType string) {
 		c.write(g.entry())
 	}
 	c.add(g, m)
+	c.because(m.id, history.CauseJoined)
 	c.set(&m.expiry, firstJoinTimeout, func() {
-		c.remove(g, m)
+		c.expel(g, m, history.CauseFirstJoinTimeout)
 		c.rebalance(g)
 	})
 	c.rebalance(g)
@@ -149,6 +152,7 @@ func (c *Coordinator) rejoin(g *group, m *member, p profile, waiting *parked[*km
 		return
 	}
 	c.update(g, m, m.id, p)
+	c.because(m.id, history.CauseRejoined)
 	c.rebalance(g)
 }
 
@@ -158,6 +162,7 @@ func (c *Coordinator) replace(g *group, m *member, id string, p profile, waiting
 	c.release(m, errFencedInstance)
 	leader := g.leader
 	c.update(g, m, id, p)
+	c.because(m.id, history.CauseReplaced)
 	m.joining = waiting
 	if g.state != stable || g.elect() != g.protocol {
 		c.rebalance(g)

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
 )
 
 // add puts a member into its group. It does not write it.
@@ -16,6 +18,7 @@ func (c *Coordinator) add(g *group, m *member) {
 
 // update gives a member another id or profile, and writes it.
 func (c *Coordinator) update(g *group, m *member, id string, p profile) {
+	c.touch(g)
 	if id != m.id && !m.fresh {
 		c.erase(memberKey(g.id, m.id))
 	}
@@ -33,6 +36,7 @@ func (c *Coordinator) update(g *group, m *member, id string, p profile) {
 
 // assign gives a member its share, and writes it.
 func (c *Coordinator) assign(g *group, m *member, assignment []byte) {
+	c.touch(g)
 	c.memberBytes += len(assignment) - len(m.assignment)
 	m.assignment = slices.Clone(assignment) // the request's frame is not kept alive
 	c.write(m.entry(g))
@@ -78,7 +82,7 @@ func (c *Coordinator) renewSession(g *group, m *member) {
 			return
 		}
 		g.lostMember = true
-		c.remove(g, m)
+		c.expel(g, m, history.CauseSessionTimeout)
 		c.rebalance(g)
 	})
 }
@@ -86,9 +90,9 @@ func (c *Coordinator) renewSession(g *group, m *member) {
 // heardFrom renews a member's session now, and again when this step's answers leave.
 func (c *Coordinator) heardFrom(g *group, m *member) {
 	c.renewSession(g, m)
-	m.held++
+	m.held, m.heard = m.held+1, c.host.Now()
 	c.answer(func(bool) {
-		m.held--
+		m.held, m.heard = m.held-1, c.host.Now()
 		if !c.closed && m.expiry.cancel != nil { // else it was removed
 			c.renewSession(g, m)
 		}
@@ -120,6 +124,9 @@ func (c *Coordinator) Heartbeat(req *kmsg.HeartbeatRequest, done func(*kmsg.Hear
 	defer c.finish()
 	g := c.groups[req.Group]
 	m, code := g.current(req.MemberID, req.InstanceID, req.Generation)
+	if m != nil && validGroupID(req.Group) {
+		m.heard = c.host.Now()
+	}
 	switch {
 	case !validGroupID(req.Group):
 		code = errInvalidGroupID
@@ -155,7 +162,7 @@ func (c *Coordinator) Leave(req *kmsg.LeaveGroupRequest, done func(*kmsg.LeaveGr
 			code = errNone
 		}
 		if m != nil {
-			c.remove(g, m)
+			c.expel(g, m, history.CauseLeft)
 			removed = true
 		}
 		resp.Members = append(resp.Members, kmsg.LeaveGroupResponseMember{MemberID: l.MemberID, InstanceID: l.InstanceID, ErrorCode: code})

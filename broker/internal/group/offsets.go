@@ -43,6 +43,7 @@ func (c *Coordinator) live(o *offset) bool {
 
 // keep adds an offset to the state, instead of the one with its key. It does not write it.
 func (c *Coordinator) keep(g *group, o *offset) {
+	c.touchOffsets(g)
 	if old := g.replacedBy(o); old != nil {
 		c.forget(old)
 	}
@@ -69,6 +70,7 @@ func (g *group) replacedBy(o *offset) *offset {
 // forget undoes keep.
 func (c *Coordinator) forget(o *offset) {
 	g, at, size := c.groups[o.group], o.place(), o.size()
+	c.touchOffsets(g)
 	if p := o.producer; p != nil {
 		if g.pending[at] = slices.DeleteFunc(g.pending[at], func(other *offset) bool { return other == o }); len(g.pending[at]) == 0 {
 			delete(g.pending, at)
@@ -189,6 +191,7 @@ func (c *Coordinator) mayCommit(q commit) int16 {
 	case g.state == completing:
 		return errRebalanceInProgress
 	}
+	m.heard = c.host.Now()
 	c.heardFrom(g, m)
 	return errNone
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/broker/bugs"
+	"soak/history"
 )
 
 // rebalance has all members join again, unless they are doing so.
@@ -49,7 +50,7 @@ func (c *Coordinator) completeJoin(g *group) {
 	}
 	for _, m := range slices.Clone(g.members) {
 		if m.joining == nil && m.instance == nil {
-			c.remove(g, m)
+			c.expel(g, m, history.CauseRebalanceTimeout)
 		}
 	}
 	if len(g.members) == 0 {
@@ -90,7 +91,7 @@ func (c *Coordinator) awaitSyncs(g *group) {
 		before := len(g.members)
 		for _, m := range slices.Clone(g.members) {
 			if m.owesSync {
-				c.remove(g, m)
+				c.expel(g, m, history.CauseSyncTimeout)
 			}
 		}
 		if len(g.members) < before {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"soak/broker/bugs"
+	"soak/history"
 )
 
 // Entry sets a key, or deletes it if Value is nil. The last entry of a key is all that counts, so
@@ -39,6 +40,10 @@ type Host interface {
 	// at once if it is. Calls are answered in order. After 5 s done gets false: the entries may
 	// still be replicated later, so the state stays as it is.
 	Replicated(done func(ok bool))
+
+	// Place is where the log stands, for an event. Tell writes the event.
+	Place() history.Journal
+	Tell(history.Detail)
 
 	// Injected reports whether a bug is switched on, and Hit that it has changed a decision.
 	Injected(bugs.Bug) bool

@@ -19,6 +19,7 @@ import (
 	"soak/broker/internal/journal"
 	"soak/broker/meta"
 	"soak/broker/partlog/batch"
+	"soak/history"
 )
 
 // Limits of one coordinator.
@@ -89,6 +90,7 @@ func (c *Coordinator) Start(entries []journal.Entry) error {
 			return fmt.Errorf("transactional id %q: %w", e.Key, err)
 		}
 		c.ids[t.id] = t
+		c.tell(t, history.CauseLoaded)
 		switch {
 		case t.State == ongoing:
 			c.open++
@@ -132,6 +134,8 @@ func (c *Coordinator) all() []*transaction {
 func (c *Coordinator) store(t *transaction) {
 	t.Updated = c.host.Now()
 	c.host.Append(t.entry())
+	c.tell(t, t.cause)
+	t.cause = ""
 }
 
 // answer gives a code once the state that it rests on is replicated. That holds for errors too: a
@@ -155,6 +159,7 @@ func (c *Coordinator) expire() {
 		if t.State != ongoing && !t.State.prepared() && c.host.Now()-t.Updated > int64(IDExpiry) {
 			delete(c.ids, t.id)
 			c.host.Append(journal.Entry{Key: []byte(t.id)})
+			c.tell(t, "")
 		}
 	}
 	c.host.After(expiryCheck, c.expire)

@@ -7,6 +7,7 @@ import (
 
 	"soak/broker/bugs"
 	"soak/broker/meta"
+	"soak/history"
 )
 
 // Enlist adds partitions to a producer's transaction, which begins with the first. It answers the
@@ -96,6 +97,7 @@ func (c *Coordinator) watch(t *transaction) {
 			c.host.Hit(bugs.TimeoutWithoutMarkers)
 			t.parts = nil
 		}
+		t.cause = history.CauseTxnTimeout
 		c.fence(t, t.Producer) // it has no successor, so it may ask for the new epoch (KIP-588)
 	})
 }

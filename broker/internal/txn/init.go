@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"soak/broker/bugs"
+	"soak/history"
 )
 
 // Init is InitProducerId. A new instance names Nobody, and fences whoever had the id. A producer
@@ -46,6 +47,7 @@ func (c *Coordinator) init(id string, timeoutMillis int32, was Producer, spare i
 		c.host.Hit(bugs.SuccessorSharesEpoch)
 		c.give(t.Producer, done)
 	case t.State == ongoing:
+		t.cause = history.CauseReplaced
 		c.fence(t, was)
 		c.park(t, func() { again(spare) }, fail)
 	case t.Producer.Epoch < lastEpoch && t.Number < math.MaxInt32:

@@ -7,6 +7,7 @@ import (
 
 	"soak/broker/internal/journal"
 	"soak/broker/meta"
+	"soak/history"
 )
 
 // Producer is a producer id at one epoch.
@@ -65,6 +66,7 @@ type transaction struct {
 
 	unwatch func() // cancels the timeout of an ongoing one
 	parked  []*parked
+	cause   history.CoordinatorCause // of the next change, for its event
 }
 
 // check is the error for a producer that does not own the id. t may be nil.

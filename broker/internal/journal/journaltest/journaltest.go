@@ -10,6 +10,7 @@ import (
 
 	"soak/broker/bugs"
 	"soak/broker/internal/journal"
+	"soak/history"
 )
 
 // ReplicationTimeout is how long Replicated waits.
@@ -21,6 +22,7 @@ type Host struct {
 	Lagging    bool // Appends wait for Replicate
 	Unwritable bool
 	Bugs, Hits bugs.Set
+	Told       []history.Detail
 
 	now        int64
 	epoch, ids int
@@ -98,6 +100,14 @@ func (h *Host) answer(ok bool) {
 	w.cancel()
 	w.done(ok)
 }
+
+// Place implements journal.Host. An Append takes one offset.
+func (h *Host) Place() history.Journal {
+	return history.Journal{LeaderEpoch: int32(h.epoch), End: int64(len(h.log)), Replicated: int64(h.replicated)}
+}
+
+// Tell implements journal.Host.
+func (h *Host) Tell(d history.Detail) { h.Told = append(h.Told, d) }
 
 // Injected implements journal.Host.
 func (h *Host) Injected(b bugs.Bug) bool { return h.Bugs.Has(b) }

@@ -1,0 +1,65 @@
+package core
+
+import (
+	"slices"
+
+	"soak/history"
+)
+
+// The events that say what a replica or a coordinator decided by.
+
+func (r *replica) place() history.TopicPartition {
+	return history.TopicPartition{Topic: r.topic.Name, Partition: r.id.Partition}
+}
+
+// toldISR is the last request for a partition's ISR that was reported.
+type toldISR struct {
+	want  []int32
+	epoch int32
+	at    int64
+}
+
+// tellISR reports who is to join or leave. A retry is reported once a second.
+func (n *Node) tellISR(r *replica, want []int32) {
+	if t := r.toldISR; t.epoch == r.state.PartitionEpoch && slices.Equal(t.want, want) && n.now-t.at < int64(tellEvery) {
+		return
+	}
+	r.toldISR = toldISR{slices.Clone(want), r.state.PartitionEpoch, n.now}
+	for _, f := range r.followers {
+		joins := slices.Contains(want, f.id)
+		if joins == slices.Contains(r.state.ISR, f.id) {
+			continue
+		}
+		e := &history.ISRRequest{
+			TopicPartition: r.place(), LeaderEpoch: r.state.LeaderEpoch, PartitionEpoch: r.state.PartitionEpoch,
+			Replica: f.id, Joins: joins, ReplicaEnd: f.end, HighWatermark: r.hw, LogEnd: r.end, EpochStart: r.epochStart,
+		}
+		if !joins {
+			e.Behind = n.now - f.caughtUp
+		}
+		n.emit(e)
+	}
+}
+
+// tellTruncation reports a cut that is about to be made.
+func (n *Node) tellTruncation(r *replica, to int64) {
+	if to < r.end && r.topic != nil {
+		n.emit(&history.Truncation{
+			TopicPartition: r.place(), Leader: r.state.Leader, LeaderEpoch: r.state.LeaderEpoch,
+			To: to, CutEpoch: r.epochs.Before(to + 1), HighWatermark: r.hw, LogEnd: r.end,
+		})
+	}
+}
+
+// Place implements journal.Host.
+func (s *shard) Place() history.Journal {
+	return history.Journal{TopicPartition: s.r.place(), LeaderEpoch: s.epoch, End: s.r.end, Replicated: s.r.hw}
+}
+
+// Tell implements journal.Host.
+func (s *shard) Tell(d history.Detail) { s.n.emit(d) }
+
+// change is the event of a load or an unload at the present log end.
+func (s *shard) change(loaded bool) *history.CoordinatorChange {
+	return &history.CoordinatorChange{Journal: s.Place(), Loaded: loaded, Start: s.r.start, LastEpoch: s.r.epochs.Before(s.r.end)}
+}

@@ -1,0 +1,142 @@
+package history
+
+import (
+	"fmt"
+	"strings"
+)
+
+// The simulator sees every disk operation and every message. These events are what it makes of
+// them: they do not rest on what a node says of itself.
+
+// EpochStart is the offset of a leader epoch's first record in a log.
+type EpochStart struct {
+	Epoch int32 `json:"epoch"`
+	Start int64 `json:"start"`
+}
+
+// Commitment is a node's statement that a log is committed up to an offset.
+type Commitment struct {
+	End   int64  `json:"end"`
+	Epoch int32  `json:"epoch"` // leader epoch of the record before End, -1 if it is not known
+	By    int32  `json:"by"`
+	In    string `json:"in"` // the response that said so: "Produce", "Fetch", "OffsetCommit"
+}
+
+// Copy is a replica's log on its disk.
+type Copy struct {
+	Of     int32        `json:"of"`
+	Stored int64        `json:"stored"` // its end, as far as it is as durable as the run's contract asks
+	End    int64        `json:"end"`
+	Epochs []EpochStart `json:"epochs,omitempty"` // the last few. The first may have begun earlier
+	// Damage is the kind of fault that may have cost it records since it last served.
+	Damage string `json:"damage,omitempty"`
+	// Unregistered: it has started since that fault, and the controller may not know yet.
+	Unregistered bool `json:"unregistered,omitempty"`
+}
+
+// CopiesSeen are the logs of a partition's replicas at one instant. The simulator writes it when
+// the leader or the ISR changes, when a log is truncated, recovered or gets a new epoch, and when
+// other members of the ISR than before hold what is committed.
+type CopiesSeen struct {
+	TopicPartition
+	Cause       string     `json:"cause"` // "n2 joined the ISR"
+	Leader      int32      `json:"leader"`
+	LeaderEpoch int32      `json:"leader_epoch"`
+	ISR         []int32    `json:"isr,omitempty"`
+	Committed   Commitment `json:"committed,omitzero"`
+	Copies      []Copy     `json:"copies,omitempty"`
+}
+
+// Kind implements Body.
+func (*CopiesSeen) Kind() string { return "copies_seen" }
+
+// Words implements Detail.
+func (c *CopiesSeen) Words() string {
+	ends := make([]string, len(c.Copies))
+	for i, x := range c.Copies {
+		ends[i] = fmt.Sprintf("n%d %d", x.Of, x.Stored)
+	}
+	return fmt.Sprintf("%s: %s. It is committed up to offset %d, its ISR is %v, and the stored logs end at %s",
+		c.TopicPartition, c.Cause, c.Committed.End, c.ISR, strings.Join(ends, ", "))
+}
+
+// ProducerState is what a log says of one idempotent producer.
+type ProducerState struct {
+	ID           int64 `json:"id"`
+	Epoch        int16 `json:"epoch"`         // -1: it is not known
+	LastSequence int32 `json:"last_sequence"` // -1: it has no batch in this epoch
+	Remembered   int   `json:"remembered"`    // of its last five batches, those that count as duplicates
+	OpenAt       int64 `json:"open_at"`       // where its open transaction begins, -1 if there is none
+}
+
+// LogState is what follows from the batches of a log.
+type LogState struct {
+	End        int64           `json:"end"`
+	LastStable int64           `json:"last_stable"`
+	Aborted    int             `json:"aborted"` // transactions
+	Epochs     []EpochStart    `json:"epochs,omitempty"`
+	Producers  []ProducerState `json:"producers,omitempty"` // a few; first those that differ
+}
+
+// ReplicaSeen puts what a node believes of a replica beside what its log holds. The simulator looks
+// whenever the node reports the replica, and writes it at a change of role or if the two differ.
+type ReplicaSeen struct {
+	Of int32 `json:"of"`
+	TopicPartition
+	Cause         string   `json:"cause"` // of the node's Partition event
+	LeaderEpoch   int32    `json:"leader_epoch"`
+	HighWatermark int64    `json:"high_watermark"`
+	Believed      LogState `json:"believed"`
+	Logged        LogState `json:"logged"`
+}
+
+// Kind implements Body.
+func (*ReplicaSeen) Kind() string { return "replica_seen" }
+
+// Words implements Detail.
+func (r *ReplicaSeen) Words() string {
+	return fmt.Sprintf("n%d has %s up to offset %d, stable up to %d; by its log these are %d and %d",
+		r.Of, r.TopicPartition, r.Believed.End, r.Believed.LastStable, r.Logged.End, r.Logged.LastStable)
+}
+
+// RaftState is what a node must not forget of raft.
+type RaftState struct {
+	Term uint64 `json:"term"`
+	Vote int32  `json:"vote"` // 0: none
+	Last uint64 `json:"last"` // index of its last entry
+}
+
+// RaftAct is how a node shows its RaftState.
+type RaftAct string
+
+// The acts.
+const (
+	RaftVoted     RaftAct = "voted"     // it sent a vote, or asked for votes
+	RaftAppended  RaftAct = "appended"  // it acknowledged entries
+	RaftRecovered RaftAct = "recovered" // it read its disk at a start
+)
+
+// RaftSeen puts what a node shows of raft beside what it has synced. The simulator writes it for
+// each vote and each start, for the first acknowledgement of a term, and for the first that is ahead
+// of the disk.
+type RaftSeen struct {
+	Of     int32     `json:"of"`
+	Act    RaftAct   `json:"act"`
+	Shown  RaftState `json:"shown"`
+	Synced RaftState `json:"synced"`
+}
+
+// Kind implements Body.
+func (*RaftSeen) Kind() string { return "raft_seen" }
+
+// Words implements Detail.
+func (r *RaftSeen) Words() string {
+	did := fmt.Sprintf("starts with raft term %d, a vote for node %d and entries up to %d", r.Shown.Term, r.Shown.Vote, r.Shown.Last)
+	switch r.Act {
+	case RaftVoted:
+		did = fmt.Sprintf("votes for n%d in raft term %d", r.Shown.Vote, r.Shown.Term)
+	case RaftAppended:
+		did = fmt.Sprintf("acknowledges raft entry %d in term %d", r.Shown.Last, r.Shown.Term)
+	}
+	return fmt.Sprintf("n%d %s; it had synced term %d, a vote for node %d and entries up to %d", r.Of, did, r.Synced.Term, r.Synced.Vote, r.Synced.Last)
+}
