@@ -1,0 +1,56 @@
+package foreign
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// named are the quirks that Main knows.
+var named = map[string]Quirk{
+	"no-idempotence":     Without(kmsg.InitProducerID),
+	"no-groups":          Without(kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup),
+	"no-transactions":    Without(kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.TxnOffsetCommit, kmsg.EndTxn),
+	"old-api-versions":   ClosesFrom(kmsg.ApiVersions, 5),
+	"always-creates":     AlwaysCreates,
+	"one-replica":        Replicas(1),
+	"unreadable-create":  LayoutOf(kmsg.CreateTopics, 1, 2),
+	"stores-retries":     StoresRetries,
+	"one-batch-per-read": OneBatchAFetch,
+}
+
+// Main runs a broker behind the proxy in one process, so that a fault hits both. It returns the
+// exit code of broker, which is broker/cli.Main. The arguments are
+//
+//	QUIRK,QUIRK,… FRONT BACK BROKER-FLAGS…
+//
+// Clients connect to the address FRONT, and the broker listens on BACK.
+func Main(args []string, broker func(args []string, stdout, stderr io.Writer) int) int {
+	const usage = 2
+	if len(args) < 3 {
+		fmt.Fprintln(os.Stderr, "usage: QUIRK,QUIRK,… FRONT BACK BROKER-FLAGS…")
+		return usage
+	}
+	var quirks []Quirk
+	for _, name := range strings.FieldsFunc(args[0], func(r rune) bool { return r == ',' }) {
+		if named[name] == nil && name != "none" {
+			fmt.Fprintf(os.Stderr, "unknown quirk %q\n", name)
+			return usage
+		}
+		if named[name] != nil {
+			quirks = append(quirks, named[name])
+		}
+	}
+	l, err := net.Listen("tcp", args[1])
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return usage
+	}
+	defer l.Close()
+	go Serve(l, args[2], quirks...)
+	return broker(append([]string{"--listen", args[2]}, args[3:]...), os.Stdout, os.Stderr)
+}
