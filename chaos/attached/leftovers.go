@@ -71,9 +71,9 @@ func (l *Leftover) Remove(ctx context.Context, to *connect.Cluster) error {
 }
 
 // runTopic is the name of a topic that a run makes: the one of Plan, one that begins as Others
-// says, or a workload's own. The prefix alone is not enough: somebody may have copied a topic.
+// says, a probe's, or a workload's own. The prefix alone is not enough: a topic may be a copy.
 var runTopic = sync.OnceValue(func() *regexp.Regexp { // late, as other modules register workloads
-	ends := topicSuffix + `|-meta-[0-9]+`
+	ends := topicSuffix + `|-meta-[0-9]+|-probe-[0-9]+`
 	for _, k := range catalogue.Kinds() {
 		for _, name := range k.Topics {
 			ends += "|-" + regexp.QuoteMeta(name)

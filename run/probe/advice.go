@@ -1,0 +1,83 @@
+package probe
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientprotocol"
+)
+
+// runTimeout is how long a run's clients wait for a response, unless the profile says otherwise.
+const runTimeout = 3 * time.Second
+
+// advise finds the lines of a profile with which runs fit the server.
+func (p *prober) advise() {
+	a := &p.report.Abilities
+	suggest := func(why, format string, args ...any) {
+		p.report.Profile = append(p.report.Profile, Suggestion{fmt.Sprintf(format, args...), why})
+	}
+	if release, avoided := p.safestRelease(); release != "" {
+		a.Client = release
+		suggest("clients then avoid "+strings.Join(avoided, ", "), "client: %q", release)
+	}
+	if a.Replicas > 0 && a.Replicas < p.Replicas {
+		suggest("partitions get no more replicas", "replication: %d", a.Replicas)
+	}
+	if o := a.Idempotence.Outcome; o == NotOffered || o == Wrong {
+		suggest("it gives no producer id, so a retried write may be stored twice", "idempotence: false")
+	}
+	// The median leaves out the first writes to a cold server.
+	if slices.Sort(p.writes); len(p.writes) > 0 && p.writes[len(p.writes)/2] > runTimeout/3 {
+		usual := p.writes[len(p.writes)/2]
+		suggest(fmt.Sprintf("a write takes %v, and a run waits %v", usual.Round(100*time.Millisecond), runTimeout),
+			"timeouts: {request: %v}", (4*usual).Truncate(time.Second)+time.Second)
+	}
+}
+
+// safestRelease is the newest release whose clients meet the fewest flawed versions, and which they
+// avoid. It is "" if clients without a limit meet no more.
+func (p *prober) safestRelease() (release string, avoided []string) {
+	unlimited, _ := p.met("")
+	best := unlimited
+	for _, r := range clientprotocol.Releases() {
+		if met, possible := p.met(r); possible && len(met) < len(best) {
+			release, best = r, met
+		}
+	}
+	for _, v := range unlimited {
+		if !slices.ContainsFunc(best, func(still versionOf) bool { return still.key == v.key }) {
+			avoided = append(avoided, fmt.Sprintf("%s v%d", v.key.Name(), v.version))
+		}
+	}
+	return release, avoided
+}
+
+// met lists the flawed versions that a client of a release would send. It is not possible if the
+// server has no version of some request for that client.
+func (p *prober) met(release string) (flawed []versionOf, possible bool) {
+	newest := clientprotocol.Newest(release)
+	for _, key := range tested {
+		versions := p.versions(key, 0)
+		if len(versions) == 0 {
+			continue
+		}
+		v := versions[0]
+		if key == kmsg.ApiVersions { // a client sends it before it knows the server's
+			v = key.Request().MaxVersion()
+		}
+		if limit, limited := newest(int16(key)); limited {
+			v = min(v, limit)
+		}
+		if v < p.served[key].min {
+			return nil, false
+		}
+		if f := p.flaws[versionOf{key, v}]; f == misbehaves || f == unusable {
+			flawed = append(flawed, versionOf{key, v})
+		}
+	}
+	return flawed, true
+}

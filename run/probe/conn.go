@@ -1,0 +1,258 @@
+package probe
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"sort"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/workloads/connect"
+)
+
+// maxResponse is the default limit of Kafka's clients.
+const maxResponse = 100 << 20
+
+var formatter = kmsg.NewRequestFormatter(kmsg.FormatterClientID("soak"))
+
+// pool keeps idle connections. A connection carries one request at a time.
+type pool struct {
+	access connect.Access
+
+	mu   sync.Mutex
+	idle map[string][]*conn
+}
+
+type conn struct {
+	net.Conn
+	correlation int32 // of the last request
+}
+
+func newPool(a connect.Access) *pool {
+	if a.Dial == nil {
+		a.Dial = new(net.Dialer).DialContext
+	}
+	return &pool{access: a, idle: map[string][]*conn{}}
+}
+
+// take returns a connection on which the login is done.
+func (p *pool) take(ctx context.Context, addr string, timeout time.Duration) (*conn, error) {
+	p.mu.Lock()
+	if idle := p.idle[addr]; len(idle) > 0 {
+		defer p.mu.Unlock()
+		p.idle[addr] = idle[1:]
+		return idle[0], nil
+	}
+	p.mu.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	nc, err := p.access.Dial(ctx, "tcp", addr)
+	if err != nil {
+		return nil, untested("connecting to %s: %v", addr, err)
+	}
+	c := &conn{Conn: nc}
+	if p.access.Login == nil {
+		return c, nil
+	}
+	defer context.AfterFunc(ctx, func() { c.Close() })()
+	if err := c.login(ctx, addr, p.access.Login); err != nil {
+		c.Close()
+		return nil, untested("logging in at %s: %v", addr, err)
+	}
+	return c, nil
+}
+
+func (p *pool) put(addr string, c *conn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.idle[addr] = append(p.idle[addr], c)
+}
+
+// drop closes the idle connections to an address.
+func (p *pool) drop(addr string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, c := range p.idle[addr] {
+		c.Close()
+	}
+	delete(p.idle, addr)
+}
+
+// close is for when nobody uses the pool any more.
+func (p *pool) close() {
+	for addr := range p.idle {
+		p.drop(addr)
+	}
+}
+
+// exchange sends a request and reads its response. raw is the response after its length.
+func (p *pool) exchange(ctx context.Context, addr string, req kmsg.Request, timeout time.Duration) (resp kmsg.Response, raw []byte, err error) {
+	err = p.use(ctx, addr, timeout, func(ctx context.Context, c *conn) error {
+		resp, raw, err = c.exchange(ctx, req)
+		return err
+	})
+	return resp, raw, err
+}
+
+// use lends a connection for the timeout, or until shortly after the end of ctx.
+func (p *pool) use(ctx context.Context, addr string, timeout time.Duration, do func(context.Context, *conn) error) error {
+	c, err := p.take(ctx, addr, timeout)
+	if err != nil {
+		return err
+	}
+	lent, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(grace, cancel) })()
+	keep := context.AfterFunc(lent, func() { c.Close() })
+	err = do(lent, c)
+	open := keep()
+	switch f := found(err); {
+	case err == nil && open:
+		p.put(addr, c)
+		return nil
+	case f.closed && !open: // by the timeout
+		err = &finding{outcome: Wrong, why: fmt.Sprintf("no complete response within %v", timeout), silent: true, unusable: true}
+	}
+	c.Close()
+	return err
+}
+
+func (c *conn) exchange(ctx context.Context, req kmsg.Request) (kmsg.Response, []byte, error) {
+	if err := c.write(req); err != nil {
+		return nil, nil, err
+	}
+	raw, err := c.read()
+	if err != nil {
+		return nil, raw, err
+	}
+	// kmsg counts through as many tagged fields as garbage announces, which can take a minute.
+	var resp kmsg.Response
+	done, correlation, empty := make(chan error, 1), c.correlation, req.ResponseKind()
+	go func() {
+		var err error
+		resp, err = decode(empty, correlation, raw)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return resp, raw, err
+	case <-ctx.Done():
+		return nil, raw, unreadable("it announces more tagged fields than it has")
+	}
+}
+
+func (c *conn) write(req kmsg.Request) error {
+	c.correlation++
+	if _, err := c.Write(formatter.AppendRequest(nil, req, c.correlation)); err != nil {
+		return ended(err)
+	}
+	return nil
+}
+
+func (c *conn) read() ([]byte, error) {
+	var head [4]byte
+	if _, err := io.ReadFull(c, head[:]); err != nil {
+		return nil, ended(err)
+	}
+	size := int64(binary.BigEndian.Uint32(head[:]))
+	if size > maxResponse {
+		return head[:], unreadable("it announces %d bytes", size)
+	}
+	raw, err := io.ReadAll(io.LimitReader(c, size)) // takes memory only for what arrives
+	if int64(len(raw)) < size {
+		return raw, ended(err)
+	}
+	return raw, nil
+}
+
+func ended(err error) error {
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		return &finding{outcome: Wrong, why: "the connection timed out", silent: true}
+	}
+	return &finding{outcome: Wrong, why: "it closes the connection", closed: true, unusable: true}
+}
+
+// decode reads a response strictly: bytes that are left over show a layout of another version.
+func decode(resp kmsg.Response, correlation int32, raw []byte) (kmsg.Response, error) {
+	if len(raw) < 4 {
+		return nil, unreadable("it has no header")
+	}
+	if int32(binary.BigEndian.Uint32(raw)) != correlation {
+		return nil, unreadable("its correlation id is not that of the request")
+	}
+	body := raw[4:]
+	if kmsg.Key(resp.Key()) == kmsg.ApiVersions { // its header never has tags (KIP-511)
+		if len(body) >= 2 && int16(binary.BigEndian.Uint16(body)) == kerr.UnsupportedVersion.Code {
+			resp.SetVersion(0)
+		}
+	} else if resp.IsFlexible() {
+		var whole bool
+		if body, whole = afterTags(body); !whole {
+			return nil, unreadable("the tagged fields of its header are cut off")
+		}
+	}
+	if resp.ReadFrom(body) != nil {
+		return nil, unreadable("its bytes do not fit the fields of this version")
+	}
+	fits := func(n int) bool {
+		shorter := kmsg.ResponseForKey(resp.Key())
+		shorter.SetVersion(resp.GetVersion())
+		return shorter.ReadFrom(body[:n]) == nil
+	}
+	if len(body) > 0 && fits(len(body)-1) {
+		return nil, unreadable("%d bytes follow the last field of this version", len(body)-sort.Search(len(body), fits))
+	}
+	return resp, nil
+}
+
+// afterTags skips tagged fields.
+func afterTags(b []byte) (rest []byte, whole bool) {
+	whole = true
+	next := func() uint64 {
+		v, n := binary.Uvarint(b)
+		if whole = whole && n > 0; !whole {
+			return 0
+		}
+		b = b[n:]
+		return v
+	}
+	for count := next(); whole && count > 0; count-- {
+		next() // the tag
+		size := next()
+		if size > uint64(len(b)) {
+			return nil, false
+		}
+		b = b[size:]
+	}
+	return b, whole
+}
+
+// login uses the versions that every server with SaslAuthenticate has. Its errors leave out the
+// server's message, which may repeat a secret.
+func (c *conn) login(ctx context.Context, addr string, l *connect.Login) error {
+	resp, _, err := c.exchange(ctx, &kmsg.SASLHandshakeRequest{Version: 1, Mechanism: l.Mechanism})
+	if err == nil {
+		err = refusal(firstCode(resp))
+	}
+	if err != nil {
+		return err
+	}
+	session, message, err := l.Begin(ctx, addr)
+	for done := false; err == nil && (!done || len(message) > 0); {
+		if resp, _, err = c.exchange(ctx, &kmsg.SASLAuthenticateRequest{SASLAuthBytes: message}); err != nil {
+			return err
+		}
+		if err, message = refusal(firstCode(resp)), nil; err == nil && !done {
+			done, message, err = session.Challenge(resp.(*kmsg.SASLAuthenticateResponse).SASLAuthBytes)
+		}
+	}
+	return err
+}

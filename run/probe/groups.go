@@ -1,0 +1,356 @@
+package probe
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// Kinds of coordinator, as FindCoordinator numbers them.
+const (
+	ofGroups int8 = iota
+	ofTransactions
+)
+
+// coordinated is a group or a transactional id.
+type coordinated struct {
+	name string
+	kind int8
+}
+
+// route is the way to its coordinator.
+func (c coordinated) route(t *trial, again bool) (string, error) {
+	t.mu.Lock()
+	addr := t.coordinators[c]
+	t.mu.Unlock()
+	if addr != "" && !again {
+		return addr, nil
+	}
+	if c.kind == ofTransactions {
+		t.within[kmsg.FindCoordinator] = since(1) // version 0 knows only groups
+	}
+	req := kmsg.NewPtrFindCoordinatorRequest()
+	req.CoordinatorType, req.CoordinatorKey, req.CoordinatorKeys = c.kind, c.name, []string{c.name}
+	resp, err := ask[*kmsg.FindCoordinatorResponse](t, to(t.seed), req)
+	if has(err, kerr.CoordinatorNotAvailable) {
+		f := untested("%v; Kafka does that while it cannot create its internal topic, as with too few brokers", err)
+		f.lasted = true
+		return "", f
+	}
+	if err != nil {
+		return "", err
+	}
+	node, addr := resp.NodeID, hostPort(resp.Host, resp.Port)
+	if req.Version >= firstWithKeys {
+		if len(resp.Coordinators) != 1 || resp.Coordinators[0].Key != c.name {
+			return "", wrong("the response is not about the key of the request")
+		}
+		node, addr = resp.Coordinators[0].NodeID, hostPort(resp.Coordinators[0].Host, resp.Coordinators[0].Port)
+	}
+	if !slices.Contains(t.addresses(), addr) {
+		return "", wrong("it names broker %d at %s, an address that Metadata does not list", node, addr)
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.coordinators[c] = addr
+	return addr, nil
+}
+
+const (
+	firstWithKeys   = 4 // version of FindCoordinator that takes several
+	firstWithGroups = 8 // version of OffsetFetch that takes several
+)
+
+// session outlasts the checks that a member or a transaction waits for, in milliseconds.
+func (p *prober) session() int32 {
+	return int32(min(max(30*time.Second, 3*p.Timeout), 5*time.Minute).Milliseconds())
+}
+
+// member is the only member of its group, or a client that commits without joining.
+type member struct {
+	coordinated
+	topic      *topic
+	id         string
+	generation int32
+}
+
+func (p *prober) newGroup(tp *topic) *member {
+	return &member{coordinated: coordinated{p.newName("group"), ofGroups}, topic: tp, generation: -1}
+}
+
+// Kafka and others read these two, so they must be a real consumer's.
+const (
+	protocolType = "consumer"
+	assignor     = "range"
+)
+
+func (m *member) subscription() []byte {
+	return (&kmsg.ConsumerMemberMetadata{Topics: []string{m.topic.name}}).AppendTo(nil)
+}
+
+func (m *member) assignment() []byte {
+	a := kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: m.topic.name}}}
+	for i := range m.topic.partitions {
+		a.Topics[0].Partitions = append(a.Topics[0].Partitions, int32(i))
+	}
+	return a.AppendTo(nil)
+}
+
+// join makes a group with one member.
+func (t *trial) join(tp *topic) (*member, error) {
+	m := t.newGroup(tp)
+	t.made.groups.add(m)
+	req := kmsg.NewPtrJoinGroupRequest()
+	req.Group, req.ProtocolType, req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = m.name, protocolType, t.session(), t.session()
+	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: assignor, Metadata: m.subscription()}}
+	resp, err := ask[*kmsg.JoinGroupResponse](t, m.route, req)
+	if has(err, kerr.MemberIDRequired) {
+		m.id, req.MemberID = resp.MemberID, resp.MemberID
+		resp, err = ask[*kmsg.JoinGroupResponse](t, m.route, req)
+	}
+	if err != nil {
+		return nil, err
+	}
+	m.id, m.generation = resp.MemberID, resp.Generation
+	switch {
+	case m.id == "" || resp.LeaderID != m.id:
+		return nil, wrong("the only member is not the group's leader")
+	case resp.Protocol == nil || *resp.Protocol != assignor:
+		return nil, wrong("the group does not have the member's protocol")
+	case len(resp.Members) != 1 || resp.Members[0].MemberID != m.id:
+		return nil, wrong("the leader is not given the group's one member")
+	case !subscribes(resp.Members[0].ProtocolMetadata, tp.name):
+		return nil, wrong("the leader is not given the member's subscription")
+	}
+	return m, nil
+}
+
+// subscribes compares meanings, as a server may write the same subscription in other bytes.
+func subscribes(metadata []byte, topic string) bool {
+	var m kmsg.ConsumerMemberMetadata
+	return m.ReadFrom(metadata) == nil && slices.Equal(m.Topics, []string{topic})
+}
+
+func (t *trial) sync(m *member) error {
+	req := kmsg.NewPtrSyncGroupRequest()
+	req.Group, req.Generation, req.MemberID, req.ProtocolType, req.Protocol = m.name, m.generation, m.id, new(protocolType), new(assignor)
+	req.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{{MemberID: m.id, MemberAssignment: m.assignment()}}
+	resp, err := ask[*kmsg.SyncGroupResponse](t, m.route, req)
+	if err != nil {
+		return err
+	}
+	var got kmsg.ConsumerMemberAssignment
+	if got.ReadFrom(resp.MemberAssignment) != nil || !bytes.Equal((&kmsg.ConsumerMemberAssignment{Topics: got.Topics}).AppendTo(nil), m.assignment()) {
+		return wrong("the member is not given the assignment that the leader sent")
+	}
+	return nil
+}
+
+func (t *trial) heartbeat(m *member) error {
+	req := kmsg.NewPtrHeartbeatRequest()
+	req.Group, req.Generation, req.MemberID = m.name, m.generation, m.id
+	_, err := ask[*kmsg.HeartbeatResponse](t, m.route, req)
+	return err
+}
+
+func (t *trial) leave(m *member) error {
+	req := kmsg.NewPtrLeaveGroupRequest()
+	req.Group, req.MemberID, req.Members = m.name, m.id, []kmsg.LeaveGroupRequestMember{{MemberID: m.id}}
+	_, err := ask[*kmsg.LeaveGroupResponse](t, m.route, req)
+	if t.retried && has(err, kerr.UnknownMemberID) {
+		return nil
+	}
+	return err
+}
+
+func (t *trial) deleteGroup(m *member) error {
+	resp, err := ask[*kmsg.DeleteGroupsResponse](t, m.route, &kmsg.DeleteGroupsRequest{Groups: []string{m.name}})
+	if err == nil && (len(resp.Groups) != 1 || resp.Groups[0].Group != m.name) {
+		return wrong("the response is not about the group of the request")
+	}
+	return err
+}
+
+func (t *trial) commit(m *member, offset int64) error {
+	part := kmsg.NewOffsetCommitRequestTopicPartition()
+	part.Offset, part.Metadata = offset, new("")
+	req := kmsg.NewPtrOffsetCommitRequest()
+	req.Group, req.Generation, req.MemberID = m.name, m.generation, m.id
+	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: m.topic.name, TopicID: m.topic.id, Partitions: []kmsg.OffsetCommitRequestTopicPartition{part}}}
+	resp, err := ask[*kmsg.OffsetCommitResponse](t, m.route, req)
+	if err == nil && (len(resp.Topics) != 1 || !m.topic.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1) {
+		return wrong(otherPartition)
+	}
+	return inZooKeeper(req, err)
+}
+
+// inZooKeeper excuses version 0 of OffsetCommit and OffsetFetch, which Kafka 3 lists and refuses.
+func inZooKeeper(req kmsg.Request, err error) error {
+	if req.GetVersion() == 0 && has(err, kerr.UnsupportedVersion) {
+		return unoffered("the version keeps offsets in ZooKeeper; Kafka 3 without it refuses them too")
+	}
+	return err
+}
+
+// none is the offset of a partition without a commit.
+const none = -1
+
+// wantCommitted is nil if the group has this offset of partition 0.
+func (t *trial) wantCommitted(m *member, want int64) error {
+	group := kmsg.NewOffsetFetchRequestGroup()
+	group.Group, group.Topics = m.name, []kmsg.OffsetFetchRequestGroupTopic{{Topic: m.topic.name, TopicID: m.topic.id, Partitions: []int32{0}}}
+	req := kmsg.NewPtrOffsetFetchRequest()
+	req.Group, req.Topics, req.Groups = m.name, []kmsg.OffsetFetchRequestTopic{{Topic: m.topic.name, Partitions: []int32{0}}}, append(req.Groups, group)
+	resp, err := ask[*kmsg.OffsetFetchResponse](t, m.route, req)
+	if want == none && has(err, kerr.GroupIDNotFound) {
+		return nil
+	}
+	if err != nil {
+		return inZooKeeper(req, err)
+	}
+	var got int64
+	switch {
+	case req.Version < firstWithGroups && len(resp.Topics) == 1 && len(resp.Topics[0].Partitions) == 1:
+		got = resp.Topics[0].Partitions[0].Offset
+	case len(resp.Groups) == 1 && len(resp.Groups[0].Topics) == 1 && len(resp.Groups[0].Topics[0].Partitions) == 1:
+		got = resp.Groups[0].Topics[0].Partitions[0].Offset
+	default:
+		return wrong(otherPartition)
+	}
+	if got != want {
+		f := wrong("OffsetFetch gives %d instead of %d", got, want)
+		f.otherOffset = true
+		return f
+	}
+	return nil
+}
+
+var groupRequests = []kmsg.Key{kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.OffsetCommit, kmsg.OffsetFetch}
+
+// checkCoordinator reports whether groups have one.
+func (p *prober) checkCoordinator() bool {
+	c := check{area: Groups, name: "a group's coordinator", key: kmsg.FindCoordinator, kafka: "one of the brokers, with its advertised address"}
+	ability := &p.report.Abilities.Groups
+	if err := p.lacking(groupRequests...); err != nil || p.short {
+		*ability = p.conclude(c, err)
+		return false
+	}
+	find := func(t *trial) error {
+		_, err := p.newGroup(nil).route(t, true)
+		return err
+	}
+	if *ability = p.first(c, find); ability.Outcome != Works {
+		return false
+	}
+	p.each(c, find)
+	return true
+}
+
+func (p *prober) checkGroups(main *topic) {
+	if main == nil {
+		p.skip(noTopic, Groups)
+		return
+	}
+	var joined stock[*member]
+	c := check{area: Groups, name: "joining", key: kmsg.JoinGroup, kafka: "the only member is the leader, and gets its own subscription"}
+	p.report.Abilities.Groups = p.each(c, func(t *trial) error {
+		m, err := t.join(main)
+		if err == nil {
+			joined.add(m)
+		}
+		return err
+	})
+	m, have := joined.take()
+	if !have {
+		return
+	}
+	p.each(check{area: Groups, name: "the assignment", key: kmsg.SyncGroup, serial: true, kafka: "the assignment that the leader sent"}, func(t *trial) error {
+		return t.sync(m)
+	})
+	p.each(check{area: Groups, name: "a heartbeat", key: kmsg.Heartbeat, kafka: "no error"}, func(t *trial) error { return t.heartbeat(m) })
+	p.checkCommits(m)
+	p.checkLeaving(main, &joined)
+}
+
+func (p *prober) checkCommits(m *member) {
+	// The first commit is for the versions of OffsetFetch, which then bear out those of OffsetCommit.
+	offset := int64(1)
+	commit := check{area: Groups, name: "committing an offset", key: kmsg.OffsetCommit, serial: true, kafka: "no error; OffsetFetch then gives the offset"}
+	if p.first(commit, func(t *trial) error { return t.commit(m, offset) }).Outcome != Works {
+		return
+	}
+	a := p.each(check{area: Groups, name: "fetching an offset", key: kmsg.OffsetFetch, kafka: "the committed offset"}, func(t *trial) error {
+		return t.wantCommitted(m, offset)
+	})
+	if a.Outcome != Works {
+		return
+	}
+	p.each(commit, func(t *trial) error {
+		offset++
+		if err := t.commit(m, offset); err != nil {
+			return err
+		}
+		return t.wantCommitted(m, offset)
+	})
+	p.once(check{area: Groups, name: "a commit of another generation", key: kmsg.OffsetCommit, from: 1, kafka: "ILLEGAL_GENERATION"}, func(t *trial) error {
+		other := *m
+		other.generation += 5
+		return refusedWith(t.commit(&other, 0), "it accepts the commit", kerr.IllegalGeneration, kerr.UnknownMemberID, kerr.RebalanceInProgress)
+	})
+	alone := p.newGroup(m.topic)
+	p.once(check{area: Groups, name: "a partition without a commit", key: kmsg.OffsetFetch, from: 1, kafka: "the offset -1"}, func(t *trial) error {
+		return t.wantCommitted(alone, none)
+	})
+	p.once(check{area: Groups, name: "a commit without joining", key: kmsg.OffsetCommit, from: 1, kafka: commit.kafka}, func(t *trial) error {
+		p.made.groups.add(alone)
+		if err := t.commit(alone, 1); err != nil {
+			return err
+		}
+		return t.wantCommitted(alone, 1)
+	})
+}
+
+// checkLeaving deletes the groups that the versions of LeaveGroup have emptied.
+func (p *prober) checkLeaving(main *topic, joined *stock[*member]) {
+	var emptied stock[*member]
+	// An empty group without offsets may vanish by itself.
+	empty := func(t *trial) (*member, error) {
+		m, err := joined.takeOr(func() (*member, error) { return t.join(main) })
+		if err != nil {
+			return nil, needed("joining a group", err)
+		}
+		if t.sync(m) == nil {
+			t.commit(m, 1) // both have their own checks
+		}
+		return m, t.leave(m)
+	}
+	a := p.each(check{area: Groups, name: "leaving", key: kmsg.LeaveGroup, kafka: "no error; the member's next heartbeat gets UNKNOWN_MEMBER_ID"}, func(t *trial) error {
+		m, err := empty(t)
+		if err != nil {
+			return err
+		}
+		err = refusedWith(t.heartbeat(m), "the member still belongs to the group", kerr.UnknownMemberID, kerr.GroupIDNotFound, kerr.IllegalGeneration)
+		if err == nil {
+			m.id = ""
+			emptied.add(m)
+		}
+		return err
+	})
+	if a.Outcome != Works {
+		return
+	}
+	p.each(check{area: Groups, name: "deleting a group", key: kmsg.DeleteGroups, kafka: "no error; the group's offsets are gone"}, func(t *trial) error {
+		m, err := emptied.takeOr(func() (*member, error) { return empty(t) })
+		if err != nil {
+			return needed("emptying a group", err)
+		}
+		if err := t.deleteGroup(m); err != nil && !(t.retried && has(err, kerr.GroupIDNotFound)) {
+			return err
+		}
+		p.made.groups.forget(m)
+		return t.wantCommitted(m, none)
+	})
+}

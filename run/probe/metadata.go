@@ -1,0 +1,266 @@
+package probe
+
+import (
+	"net"
+	"slices"
+	"strconv"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// firstWithAutoFlag is the version of Metadata from which a client can forbid auto-creation.
+const firstWithAutoFlag = 4
+
+func hostPort(host string, port int32) string { return net.JoinHostPort(host, strconv.Itoa(int(port))) }
+
+func metadataOf(names ...string) *kmsg.MetadataRequest {
+	req := kmsg.NewPtrMetadataRequest()
+	req.Topics = []kmsg.MetadataRequestTopic{} // none; nil would be all
+	for _, name := range names {
+		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &name})
+	}
+	return req
+}
+
+// metadata always asks the same broker, so that what one response shows, the next shows too.
+func (t *trial) metadata(req *kmsg.MetadataRequest) (*kmsg.MetadataResponse, error) {
+	got, err := t.send(t.seed, req)
+	if err != nil {
+		return nil, err
+	}
+	resp := got.(*kmsg.MetadataResponse)
+	if err := refusal(resp.ErrorCode); err != nil {
+		return nil, err
+	}
+	if len(resp.Brokers) == 0 {
+		return nil, passing("it lists no broker")
+	}
+	brokers := map[int32]string{}
+	for _, b := range resp.Brokers {
+		if _, twice := brokers[b.NodeID]; twice {
+			return nil, wrong("it lists broker %d twice", b.NodeID)
+		}
+		if b.Host == "" || b.Port < 1 || b.Port > 65535 {
+			return nil, wrong("broker %d has no valid address", b.NodeID)
+		}
+		brokers[b.NodeID] = hostPort(b.Host, b.Port)
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.brokers == nil || req.Version > 0 {
+		t.brokers, t.controller = brokers, resp.ControllerID
+	}
+	return resp, nil
+}
+
+func (p *prober) address(broker int32) string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.brokers[broker]
+}
+
+func toController(t *trial, again bool) (string, error) {
+	if again {
+		if _, err := t.metadata(metadataOf()); err != nil {
+			return "", err
+		}
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if addr := t.brokers[t.controller]; addr != "" {
+		return addr, nil
+	}
+	return t.seed, nil
+}
+
+func (p *prober) checkBrokers() Ability {
+	c := check{area: Metadata, name: "the list of brokers", key: kmsg.Metadata, kafka: "each live broker, with its id and address"}
+	a := p.first(c, func(t *trial) error {
+		return t.poll(func() error {
+			_, err := t.metadata(metadataOf())
+			return err
+		})
+	})
+	if a.Outcome != Works {
+		return a
+	}
+	if c.name, c.aside = "all nodes in the list", true; p.Brokers > 0 {
+		p.attempt(c, anyVersion, func(t *trial) error {
+			return t.poll(func() error {
+				resp, err := t.metadata(metadataOf())
+				if err == nil && len(resp.Brokers) < p.Brokers {
+					return passing("it lists %d of the %d nodes", len(resp.Brokers), p.Brokers)
+				}
+				return err
+			})
+		})
+	}
+	p.report.Abilities.Brokers = len(p.addresses())
+	p.checkEachBroker()
+	return a
+}
+
+func topicIn(resp *kmsg.MetadataResponse, name string) *kmsg.MetadataResponseTopic {
+	i := slices.IndexFunc(resp.Topics, func(t kmsg.MetadataResponseTopic) bool { return t.Topic != nil && *t.Topic == name })
+	if i < 0 {
+		return nil
+	}
+	return &resp.Topics[i]
+}
+
+// lookUp describes a topic without creating it; nil if there is none.
+func (t *trial) lookUp(name string) (*kmsg.MetadataResponseTopic, error) {
+	req := metadataOf(name)
+	if v, _ := t.choose(kmsg.Metadata); t.listAll || v < firstWithAutoFlag {
+		req.Topics = nil
+	}
+	resp, err := t.metadata(req)
+	if err != nil {
+		return nil, err
+	}
+	described := topicIn(resp, name)
+	if described == nil || described.ErrorCode == kerr.UnknownTopicOrPartition.Code {
+		return nil, nil
+	}
+	return described, refusal(described.ErrorCode)
+}
+
+// askForMissing asks for topics that do not exist: in each version without auto-creation, and once
+// with it. A server may create them after its response, so later checks look for them.
+func (p *prober) askForMissing() (missing map[int16]string, auto string) {
+	missing = map[int16]string{}
+	var jobs []func()
+	poke := func(version int16, name string, create bool) {
+		jobs = append(jobs, func() {
+			req := metadataOf(name)
+			req.AllowAutoTopicCreation = create
+			p.begin(check{key: kmsg.Metadata}, version).metadata(req) // the later check meets the same failure
+		})
+	}
+	best, _ := p.begin(check{}, anyVersion).choose(kmsg.Metadata)
+	for _, v := range p.versions(kmsg.Metadata, firstWithAutoFlag) {
+		if v == best || !p.short && !p.undeletable {
+			missing[v] = p.newTopicName()
+			poke(v, missing[v], false)
+		}
+	}
+	auto = p.newTopicName()
+	poke(anyVersion, auto, true)
+	together(jobs...)
+	return missing, auto
+}
+
+func (p *prober) checkStillMissing(missing map[int16]string) {
+	c := check{area: Metadata, name: `a missing topic, with "do not auto-create"`, key: kmsg.Metadata, from: firstWithAutoFlag, aside: true,
+		kafka: "UNKNOWN_TOPIC_OR_PARTITION, and it creates nothing"}
+	if len(missing) == 0 {
+		p.conclude(c, unoffered("that needs version %d of Metadata", firstWithAutoFlag))
+		return
+	}
+	const created = `it ignores "do not auto-create": asking for the topic has created it`
+	var jobs []func()
+	for v, name := range missing {
+		jobs = append(jobs, func() {
+			p.attempt(c, v, func(t *trial) error {
+				return t.poll(func() error {
+					resp, err := t.metadata(metadataOf(name))
+					if err != nil {
+						return err
+					}
+					switch described := topicIn(resp, name); {
+					case described == nil:
+						return wrong("the response leaves the topic out")
+					case described.ErrorCode == kerr.UnknownTopicOrPartition.Code:
+						p.made.topics.forget(name)
+						return nil
+					case described.ErrorCode == 0 && len(described.Partitions) == 0:
+						return wrong("it gives no error for a topic that does not exist")
+					case described.ErrorCode == 0:
+						return wrong(created)
+					default:
+						return refusal(described.ErrorCode)
+					}
+				})
+			})
+		})
+	}
+	together(jobs...)
+	p.listAll = slices.ContainsFunc(p.resultsOf(c), func(r Result) bool { return r.Outcome == Wrong })
+	p.report.Abilities.AlwaysCreates = slices.ContainsFunc(p.resultsOf(c), func(r Result) bool { return r.Why == created })
+}
+
+func (p *prober) checkAutoCreated(name string) {
+	c := check{area: Create, name: "auto-creation", key: kmsg.Metadata, aside: true, kafka: "the topic exists soon after, if auto.create.topics.enable is on"}
+	f := p.attempt(c, anyVersion, func(t *trial) error {
+		return t.poll(func() error {
+			described, err := t.lookUp(name)
+			if err == nil && described == nil {
+				return unoffered("asking for a missing topic does not create it")
+			}
+			return err
+		})
+	})
+	p.report.Abilities.AutoCreation = Ability{f.outcome, f.why}
+}
+
+func (p *prober) checkDescription(main *topic) {
+	c := check{area: Metadata, name: "a topic's partitions and leaders", key: kmsg.Metadata,
+		kafka: "each partition once, with a leader that is a listed broker, a replica, and in sync"}
+	p.each(c, func(t *trial) error {
+		return t.poll(func() error {
+			resp, err := t.metadata(metadataOf(main.name))
+			if err != nil {
+				return err
+			}
+			described := topicIn(resp, main.name)
+			if described == nil {
+				return wrong("the response leaves the topic out")
+			}
+			if err := t.led(described); err != nil {
+				return err
+			}
+			return consistent(described, main.partitions)
+		})
+	})
+}
+
+// led is nil if each partition has a leader that clients can find.
+func (p *prober) led(described *kmsg.MetadataResponseTopic) error {
+	if err := refusal(described.ErrorCode); err != nil {
+		return err
+	}
+	if len(described.Partitions) == 0 {
+		return passing("the topic has no partition")
+	}
+	for _, part := range described.Partitions {
+		if part.ErrorCode != 0 && part.ErrorCode != kerr.ReplicaNotAvailable.Code { // which is about a follower
+			return refusal(part.ErrorCode)
+		}
+		if p.address(part.Leader) == "" {
+			return passing("a partition's leader is not among the brokers")
+		}
+	}
+	return nil
+}
+
+func consistent(described *kmsg.MetadataResponseTopic, partitions int) error {
+	if len(described.Partitions) != partitions {
+		return wrong("it lists %d partitions of %d", len(described.Partitions), partitions)
+	}
+	seen := map[int32]bool{}
+	for _, part := range described.Partitions {
+		switch {
+		case seen[part.Partition] || part.Partition < 0 || int(part.Partition) >= partitions:
+			return wrong("the partitions are not numbered from 0 on")
+		case !slices.Contains(part.Replicas, part.Leader):
+			return wrong("a partition's leader is not among its replicas")
+		case !slices.Contains(part.ISR, part.Leader):
+			return wrong("a partition's leader is not in its ISR")
+		case slices.ContainsFunc(part.ISR, func(id int32) bool { return !slices.Contains(part.Replicas, id) }):
+			return wrong("a partition's ISR has a broker that is no replica")
+		}
+		seen[part.Partition] = true
+	}
+	return nil
+}

@@ -1,0 +1,200 @@
+// Package probe finds out what a Kafka-protocol server offers, and what it answers wrongly. It
+// sends single requests in chosen versions, and compares the responses with those of Apache Kafka.
+//
+//	server := probe.Server{Bootstrap: []string{"localhost:9092"}, Prefix: "soak-1-"}
+//	report, err := probe.Full(ctx, server)
+//	for _, r := range report.Results {
+//		fmt.Println(r.Area, r.Check, r.Outcome)
+//	}
+//
+// `soak probe` calls [Full], and a run on a profile calls [Short]. The package injects no fault,
+// touches only what it has made, and removes that. It uses no client library, because those hide
+// what it looks for: they choose versions, retry, and skip bytes that they do not expect.
+package probe
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"soak/internal/hinted"
+	"soak/workloads/connect"
+)
+
+// DefaultTimeout is the default of Server.Timeout.
+const DefaultTimeout = 10 * time.Second
+
+// Server says what is probed.
+type Server struct {
+	Bootstrap []string       // HOST:PORT; the first that accepts a connection is asked
+	Access    connect.Access // the zero value is plain TCP
+	Prefix    string         // begins the name of all that the probe makes; nobody else may use it
+	Brokers   int            // how many the server must list; 0: any number
+	Replicas  int            // how many a topic should have; 0: three, as in the built-in scenarios
+
+	// Timeout is how long a response may take, and how long a retriable error may last.
+	Timeout time.Duration
+	// Logf is told what the probe is waiting for. It may be nil.
+	Logf func(format string, args ...any)
+}
+
+// Full tests each version of the requests that the server advertises. The error says that the
+// server cannot be reached, or that ctx has ended. The report is never nil: it names what is left.
+func Full(ctx context.Context, s Server) (*Report, error) { return probe(ctx, s, false) }
+
+// Short is Full for the Abilities alone. It stops at the newest version that works, and makes one
+// topic, or two by auto-creation. It takes the server's word for groups and transactions, because
+// Kafka creates its internal topics at their first use.
+func Short(ctx context.Context, s Server) (*Report, error) { return probe(ctx, s, true) }
+
+// prober is one probe of a server.
+type prober struct {
+	Server
+	short bool
+
+	ctx   context.Context // no request is sent after its end
+	conns *pool
+	made  made
+
+	// These are set before checks run side by side.
+	seed        string // the address that Metadata requests go to
+	served      served
+	current     bool // transaction.version=2 is finalized
+	replication int16
+	configs     bool // topics take min.insync.replicas
+	autoOnly    bool // topics come only by auto-creation
+	listAll     bool // asking for a topic by name may create it
+	noIDs       bool // Metadata gives no topic ids
+	undeletable bool
+
+	mu           sync.Mutex
+	report       Report
+	brokers      map[int32]string
+	controller   int32
+	coordinators map[coordinated]string
+	flaws        map[versionOf]flaw
+	writes       []time.Duration // how long each took
+	said         []string
+	written      int64 // number of the last write
+	clock        int64 // its time
+}
+
+// grace lets requests finish when the probe is interrupted. Otherwise a topic might be created
+// after its removal. A group's first member waits 3 s in Kafka.
+const grace = 4 * time.Second
+
+func probe(ctx context.Context, s Server, short bool) (*Report, error) {
+	s.Timeout, s.Replicas = cmp.Or(s.Timeout, DefaultTimeout), cmp.Or(s.Replicas, 3)
+	if s.Logf == nil {
+		s.Logf = func(string, ...any) {}
+	}
+	p := &prober{Server: s, short: short, ctx: ctx, conns: newPool(s.Access), coordinators: map[coordinated]string{}, flaws: map[versionOf]flaw{}}
+	defer p.conns.close()
+	if err := p.reach(); err != nil {
+		return &p.report, err
+	}
+	p.checkAll()
+	if ctx.Err() == nil {
+		p.advise()
+	}
+	p.removeAll()
+	p.report.Requests = map[string][2]int16{}
+	for key, s := range p.served {
+		if key.Request() != nil {
+			p.report.Requests[key.Name()] = [2]int16{s.min, s.max}
+		}
+	}
+	p.report.finish()
+	return &p.report, ctx.Err()
+}
+
+// reach finds the seed. A server that has just started may not listen yet.
+func (p *prober) reach() error {
+	err := p.begin(check{name: "a connection"}, anyVersion).poll(func() (err error) {
+		err = untested("no address is given")
+		for _, p.seed = range p.Bootstrap {
+			var c *conn
+			if c, err = p.conns.take(p.ctx, p.seed, p.Timeout); err == nil {
+				p.conns.put(p.seed, c)
+				return nil
+			}
+		}
+		return passing("%v", err)
+	})
+	if err != nil && p.ctx.Err() == nil {
+		return &hinted.Problem{Msg: "the server cannot be reached", Err: err, Hint: "check the address that it listens on"}
+	}
+	return err
+}
+
+func (p *prober) checkAll() {
+	if a := p.checkVersions(); a.Outcome != Works {
+		p.skip("no list of requests can be read", Metadata, Create, Write, Read, Offsets, Idempotence, Groups, Transactions, Delete)
+		return
+	}
+	if a := p.checkBrokers(); a.Outcome != Works {
+		p.skip("no list of brokers can be read", Create, Write, Read, Offsets, Idempotence, Groups, Transactions, Delete)
+		return
+	}
+	p.checkDeletingNothing()
+	missing, auto := p.askForMissing()
+	main := p.checkCreation(auto)
+	p.checkStillMissing(missing)
+	if main != nil {
+		p.noIDs = main.id == [16]byte{}
+		p.checkDescription(main)
+	}
+	together(
+		func() { p.checkUses(main) },
+		func() { p.checkCreationAndDeletion(main) },
+	)
+	p.checkAutoCreated(auto)
+}
+
+// checkUses checks what clients do with a topic. Idempotence and transactions come after the
+// records, as they need to know which versions of Produce and Fetch work.
+func (p *prober) checkUses(main *topic) {
+	together(
+		func() {
+			if p.checkCoordinator() {
+				p.checkGroups(main)
+			}
+		},
+		func() {
+			p.checkRecords(main)
+			together(func() { p.checkIdempotence(main) }, func() { p.checkTransactions(main) })
+		},
+	)
+}
+
+func together(jobs ...func()) {
+	var all sync.WaitGroup
+	for _, job := range jobs {
+		all.Go(job)
+	}
+	all.Wait()
+}
+
+// skip records that whole areas cannot be tested.
+func (p *prober) skip(why string, areas ...Area) {
+	for _, area := range areas {
+		p.record(Result{Area: area, Check: "all checks", Outcome: NotTested, Why: why})
+	}
+}
+
+func (p *prober) record(r Result) {
+	if p.ctx.Err() != nil { // an interrupted check says nothing about the server
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.report.add(r)
+}
+
+func (p *prober) note(format string, args ...any) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.report.Notes = append(p.report.Notes, fmt.Sprintf(format, args...))
+}

@@ -1,0 +1,397 @@
+package probe
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+const (
+	firstWithBatches   = 3 // version of Produce; older ones carry message sets
+	firstWithIsolation = 4 // version of Fetch; older ones give message sets
+
+	perWrite = 2 // records, so that a batch has an inside
+
+	allReplicas = -1 // acks
+)
+
+// producer is who writes a batch.
+type producer struct {
+	id            int64
+	epoch         int16
+	sequence      int32
+	transactional *string
+}
+
+var anonymous = producer{id: -1, epoch: -1, sequence: -1}
+
+// write is a batch of records. Its values say which write they belong to.
+type write struct {
+	by     producer
+	number int64
+	millis int64
+	offset int64 // of its first record, once that is acknowledged
+}
+
+// newWrite gives each write a later time than the one before, for the search by time.
+func (p *prober) newWrite(by producer) *write {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.written++
+	p.clock = max(p.clock+1, time.Now().UnixMilli())
+	return &write{by: by, number: p.written, millis: p.clock}
+}
+
+func (w *write) value(i int) string { return fmt.Sprintf("write %d, record %d", w.number, i) }
+
+func (w *write) end() int64 { return w.offset + perWrite }
+
+// Places in a record batch (KIP-98), and in a message of the formats before it.
+const (
+	afterLength      = 12
+	batchChecksumAt  = 17
+	batchAfterCRC    = 21
+	messageAfterCRC  = 16
+	transactionalBit = 0x10
+)
+
+func (w *write) batch() []byte {
+	b := kmsg.RecordBatch{
+		PartitionLeaderEpoch: -1, Magic: 2, LastOffsetDelta: perWrite - 1, FirstTimestamp: w.millis, MaxTimestamp: w.millis,
+		ProducerID: w.by.id, ProducerEpoch: w.by.epoch, FirstSequence: w.by.sequence, NumRecords: perWrite,
+	}
+	if w.by.transactional != nil {
+		b.Attributes = transactionalBit
+	}
+	for i := range perWrite {
+		r := kmsg.Record{OffsetDelta: int32(i), Key: []byte(w.value(i)), Value: []byte(w.value(i))} // a compacted topic needs keys
+		r.Length = int32(len(r.AppendTo(nil)) - 1)                                                  // the length 0 took one byte
+		b.Records = r.AppendTo(b.Records)
+	}
+	b.Length = int32(len(b.AppendTo(nil)) - afterLength)
+	raw := b.AppendTo(nil)
+	binary.BigEndian.PutUint32(raw[batchChecksumAt:], crc32.Checksum(raw[batchAfterCRC:], crc32.MakeTable(crc32.Castagnoli)))
+	return raw
+}
+
+// messageSet is the write in format 0, which all versions before record batches take.
+func (w *write) messageSet() (set []byte) {
+	for i := range perWrite {
+		m := kmsg.MessageV0{Offset: int64(i), Key: []byte(w.value(i)), Value: []byte(w.value(i))}
+		raw := m.AppendTo(nil)
+		m.MessageSize, m.CRC = int32(len(raw)-afterLength), int32(crc32.ChecksumIEEE(raw[messageAfterCRC:]))
+		set = m.AppendTo(set)
+	}
+	return set
+}
+
+func (t *trial) produceRequest(tp *topic, w *write, acks int16) *kmsg.ProduceRequest {
+	records := w.batch()
+	if t.oldProduce() {
+		records = w.messageSet()
+	}
+	req := kmsg.NewPtrProduceRequest()
+	req.Acks, req.TimeoutMillis, req.TransactionID = acks, t.millis(), w.by.transactional
+	req.Topics = []kmsg.ProduceRequestTopic{{Topic: tp.name, TopicID: tp.id, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: records}}}}
+	return req
+}
+
+func (t *trial) oldProduce() bool {
+	return t.check.key == kmsg.Produce && t.version != anyVersion && t.version < firstWithBatches
+}
+
+const otherPartition = "the response is not about the partition of the request"
+
+// about reports whether a response names the topic, in either way.
+func (tp *topic) about(name string, id [16]byte) bool {
+	return name == tp.name || name == "" && id == tp.id
+}
+
+func (t *trial) produce(tp *topic, w *write, acks int16) error {
+	resp, err := ask[*kmsg.ProduceResponse](t, tp.toLeader, t.produceRequest(tp, w, acks))
+	if err != nil {
+		return err
+	}
+	if len(resp.Topics) != 1 || !tp.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1 || resp.Topics[0].Partitions[0].Partition != 0 {
+		return wrong(otherPartition)
+	}
+	if w.offset = resp.Topics[0].Partitions[0].BaseOffset; w.offset < 0 {
+		return wrong("it acknowledges the write without an offset")
+	}
+	return nil
+}
+
+// fetched is the response to one Fetch.
+type fetched struct {
+	records       []*kgo.Record
+	next          int64 // to fetch from
+	highWatermark int64
+}
+
+// Isolation levels.
+const (
+	uncommitted int8 = iota
+	committed
+)
+
+func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) {
+	part := kmsg.NewFetchRequestTopicPartition()
+	part.FetchOffset, part.PartitionMaxBytes = offset, 1<<20
+	req := kmsg.NewPtrFetchRequest()
+	req.ReplicaID, req.MaxWaitMillis, req.MinBytes, req.MaxBytes, req.IsolationLevel, req.SessionEpoch = -1, 50, 1, 1<<20, isolation, -1
+	req.Topics = []kmsg.FetchRequestTopic{{Topic: tp.name, TopicID: tp.id, Partitions: []kmsg.FetchRequestTopicPartition{part}}}
+	resp, err := ask[*kmsg.FetchResponse](t, tp.toLeader, req)
+	if err != nil {
+		return fetched{}, err
+	}
+	if len(resp.Topics) != 1 || !tp.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1 || resp.Topics[0].Partitions[0].Partition != 0 {
+		return fetched{}, wrong(otherPartition)
+	}
+	how := kgo.ProcessFetchPartitionOpts{Offset: offset, IsolationLevel: kgo.ReadUncommitted()}
+	if isolation == committed {
+		how.IsolationLevel = kgo.ReadCommitted()
+	}
+	got, next := kgo.ProcessFetchPartition(how, &resp.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
+	if got.Err != nil {
+		return fetched{}, wrong("its records cannot be read: %v", got.Err)
+	}
+	if next > offset && next > got.HighWatermark {
+		return fetched{}, wrong("it returns records above its high watermark")
+	}
+	return fetched{got.Records, next, got.HighWatermark}, nil
+}
+
+// readTo reads from one offset until it has passed another. That may take many fetches.
+func (t *trial) readTo(tp *topic, from, end int64, isolation int8) (records []*kgo.Record, err error) {
+	for from < end && err == nil {
+		err = t.poll(func() error {
+			got, err := t.fetch(tp, from, isolation)
+			if has(err, kerr.OffsetOutOfRange) || err == nil && got.next <= from { // the high watermark may lag
+				return passing("acknowledged records do not come")
+			}
+			if err == nil {
+				records, from = append(records, got.records...), got.next
+			}
+			return err
+		})
+	}
+	return records, err
+}
+
+// holds is nil if the records have each record of a write at its offset, from an offset on.
+func holds(records []*kgo.Record, w *write, from int64) error {
+	for i := int(max(from-w.offset, 0)); i < perWrite; i++ {
+		at := slices.IndexFunc(records, func(r *kgo.Record) bool { return r.Offset == w.offset+int64(i) })
+		if at < 0 {
+			return wrong("the record that was acknowledged at offset %d is missing", w.offset+int64(i))
+		}
+		if r := records[at]; string(r.Value) != w.value(i) || string(r.Key) != w.value(i) {
+			return wrong("offset %d has the key %.40q and the value %.40q; both were written as %q", r.Offset, r.Key, r.Value, w.value(i))
+		}
+	}
+	return nil
+}
+
+// log is what was acknowledged in a partition.
+type log struct {
+	*topic
+	mu     sync.Mutex
+	writes []*write
+}
+
+// write appends a batch, and compares its offset with those of the others.
+func (l *log) write(t *trial, acks int16) error {
+	w := t.newWrite(anonymous)
+	if err := t.produce(l.topic, w, acks); err != nil {
+		return err
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if slices.ContainsFunc(l.writes, func(o *write) bool { return o.offset < w.end() && w.offset < o.end() }) {
+		return wrong("it acknowledges two writes at the same offset")
+	}
+	l.writes = append(l.writes, w)
+	return nil
+}
+
+// last is for when the writes are over.
+func (l *log) last() *write {
+	return slices.MaxFunc(l.writes, func(a, b *write) int { return cmp.Compare(a.offset, b.offset) })
+}
+
+func (p *prober) checkRecords(main *topic) {
+	if main == nil {
+		p.skip(noTopic, Write, Read, Offsets)
+		return
+	}
+	l := &log{topic: main}
+	p.checkWrites(l)
+	if len(l.writes) == 0 {
+		p.skip("no write was acknowledged", Read, Offsets)
+		return
+	}
+	p.checkOffsets(l, p.checkReads(l))
+}
+
+func (p *prober) checkWrites(l *log) {
+	c := check{area: Write, name: "records with acks=all", key: kmsg.Produce, kafka: "no error, and the next free offset"}
+	a := p.each(c, func(t *trial) error {
+		err := l.write(t, allReplicas)
+		if f := found(err); t.oldProduce() && f.outcome == Wrong && (f.closed || f.code != 0) {
+			return unoffered("it takes no message sets; Kafka 4 also lists these versions only for librdkafka")
+		}
+		if err == nil {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			p.writes = append(p.writes, t.tested.took)
+		}
+		return err
+	})
+	if a.Outcome != Works {
+		return
+	}
+	p.once(check{area: Write, name: "records with acks=0", key: kmsg.Produce, kafka: "no response; the next request gets its own"}, func(t *trial) error {
+		return t.produceUnanswered(l.topic)
+	})
+	p.once(check{area: Write, name: "records with acks=1", key: kmsg.Produce, kafka: c.kafka}, func(t *trial) error {
+		return l.write(t, 1)
+	})
+	// This one is the end of the log, whatever became of failed writes.
+	p.once(check{area: Write, name: "the order of offsets", key: kmsg.Produce, kafka: "an offset above all that it has acknowledged"}, func(t *trial) error {
+		before := l.last()
+		if err := l.write(t, allReplicas); err != nil || l.last() != before {
+			return err
+		}
+		return wrong("a later write gets a lower offset")
+	})
+}
+
+// produceUnanswered shows by a second request on the connection that the first got no response.
+func (t *trial) produceUnanswered(tp *topic) error {
+	req, next := t.produceRequest(tp, t.newWrite(anonymous), 0), apiVersions()
+	var err, errNext error
+	req.Version, err = t.choose(kmsg.Produce)
+	next.Version, errNext = t.choose(kmsg.ApiVersions)
+	leader, _ := tp.toLeader(t, false) // it asks nobody
+	if err := cmp.Or(err, errNext, t.ctx.Err()); err != nil {
+		return err
+	}
+	return t.conns.use(t.ctx, leader, t.Timeout, func(ctx context.Context, c *conn) error {
+		if err := c.write(req); err != nil {
+			return err
+		}
+		unanswered := c.correlation
+		_, raw, err := c.exchange(ctx, next)
+		if len(raw) >= 4 && int32(binary.BigEndian.Uint32(raw)) == unanswered {
+			t.saw(req, nil, raw, 0)
+			return wrong("it responds, and a client takes that for the response to its next request")
+		}
+		t.saw(req, nil, nil, 0)
+		return err
+	})
+}
+
+// checkReads returns the partition's records with their times; nil if they cannot be read.
+func (p *prober) checkReads(l *log) (all []*kgo.Record) {
+	end := l.last().end()
+	var reading sync.Mutex
+	c := check{area: Read, name: "all records", key: kmsg.Fetch, kafka: "each acknowledged record at its offset, below the high watermark"}
+	a := p.each(c, func(t *trial) error {
+		records, err := t.readTo(l.topic, 0, end, uncommitted)
+		if t.version < firstWithIsolation && has(err, kerr.UnsupportedVersion, kerr.UnsupportedForMessageFormat) {
+			return unoffered("it does not convert records to message sets; in Kafka that can be switched off too")
+		}
+		for _, w := range l.writes {
+			err = cmp.Or(err, holds(records, w, 0))
+		}
+		if err == nil && t.version >= firstWithIsolation {
+			reading.Lock()
+			defer reading.Unlock()
+			all = records
+		}
+		return err
+	})
+	if a.Outcome != Works {
+		return nil
+	}
+	p.once(check{area: Read, name: "from the middle of a batch", key: kmsg.Fetch, kafka: "the batch that has the offset"}, func(t *trial) error {
+		records, err := t.readTo(l.topic, end-1, end, uncommitted)
+		return cmp.Or(err, holds(records, l.last(), end-1))
+	})
+	p.once(check{area: Read, name: "at the end", key: kmsg.Fetch, kafka: "no error, no records, and the end as the high watermark"}, func(t *trial) error {
+		got, err := t.fetch(l.topic, end, uncommitted)
+		if err == nil && (len(got.records) > 0 || got.highWatermark != end) {
+			return wrong("the last acknowledged record is at %d, and the high watermark is %d", end-1, got.highWatermark)
+		}
+		return err
+	})
+	p.once(check{area: Read, name: "beyond the end", key: kmsg.Fetch, kafka: "OFFSET_OUT_OF_RANGE"}, func(t *trial) error {
+		_, err := t.fetch(l.topic, end+1000, uncommitted)
+		return refusedWith(err, "it gives no error, so a consumer would wait there", kerr.OffsetOutOfRange)
+	})
+	return all
+}
+
+// Times that ListOffsets takes for the ends of a log.
+const (
+	latest   = -1
+	earliest = -2
+)
+
+// wantOffset is nil if ListOffsets gives the offset for a time.
+func (t *trial) wantOffset(tp *topic, millis, want int64) error {
+	part := kmsg.NewListOffsetsRequestTopicPartition()
+	part.Timestamp, part.MaxNumOffsets = millis, 1
+	req := kmsg.NewPtrListOffsetsRequest()
+	req.ReplicaID, req.TimeoutMillis = -1, t.millis()
+	req.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: tp.name, Partitions: []kmsg.ListOffsetsRequestTopicPartition{part}}}
+	resp, err := ask[*kmsg.ListOffsetsResponse](t, tp.toLeader, req)
+	if err != nil {
+		return err
+	}
+	if len(resp.Topics) != 1 || resp.Topics[0].Topic != tp.name || len(resp.Topics[0].Partitions) != 1 || resp.Topics[0].Partitions[0].Partition != 0 {
+		return wrong(otherPartition)
+	}
+	got := resp.Topics[0].Partitions[0]
+	if req.Version == 0 {
+		if len(got.OldStyleOffsets) == 0 {
+			return wrong("it gives no offset")
+		}
+		got.Offset = got.OldStyleOffsets[0]
+	}
+	if got.Offset != want {
+		return wrong("it gives offset %d instead of %d", got.Offset, want)
+	}
+	return nil
+}
+
+func (p *prober) checkOffsets(l *log, records []*kgo.Record) {
+	c := check{area: Offsets, name: "the start and the end", key: kmsg.ListOffsets, kafka: "0, and the offset after the last acknowledged record"}
+	a := p.each(c, func(t *trial) error {
+		if err := t.wantOffset(l.topic, earliest, 0); err != nil {
+			return err
+		}
+		return t.wantOffset(l.topic, latest, l.last().end())
+	})
+	if a.Outcome != Works || len(records) == 0 {
+		return
+	}
+	// The times are those that were read, as a server may stamp records itself.
+	millis := records[len(records)-1].Timestamp.UnixMilli()
+	first := records[slices.IndexFunc(records, func(r *kgo.Record) bool { return r.Timestamp.UnixMilli() >= millis })]
+	p.once(check{area: Offsets, name: "by time", key: kmsg.ListOffsets, from: 1, kafka: "the first offset whose record has that time or a later one"}, func(t *trial) error {
+		if millis <= 0 {
+			return wrong("records are read without their time")
+		}
+		return t.wantOffset(l.topic, millis, first.Offset)
+	})
+}

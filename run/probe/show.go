@@ -1,0 +1,127 @@
+package probe
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// Bounds of what a report shows of a message.
+const (
+	shownItems = 3
+	shownBytes = 64
+)
+
+// firstCode is the first error code anywhere in a response; 0 if it has none. The probe asks for
+// one thing at a time, so it does not matter at which level a version keeps the code.
+func firstCode(resp kmsg.Response) int16 { return codeIn(reflect.ValueOf(resp).Elem()) }
+
+func codeIn(v reflect.Value) int16 {
+	var parts []reflect.Value
+	switch {
+	case v.Kind() == reflect.Struct:
+		if code := v.FieldByName("ErrorCode"); code.IsValid() && code.Int() != 0 {
+			return int16(code.Int())
+		}
+		for i := range v.NumField() {
+			parts = append(parts, v.Field(i))
+		}
+	case v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Struct:
+		for i := range v.Len() {
+			parts = append(parts, v.Index(i))
+		}
+	}
+	for _, part := range parts {
+		if code := codeIn(part); code != 0 {
+			return code
+		}
+	}
+	return 0
+}
+
+// showRequest shows only the fields that the request's version has.
+func showRequest(req kmsg.Request) string {
+	sent := kmsg.RequestForKey(req.Key())
+	sent.SetVersion(req.GetVersion())
+	if sent.ReadFrom(req.AppendTo(nil)) != nil {
+		sent = req
+	}
+	fields := show(reflect.ValueOf(sent))
+	if m, is := sent.(*kmsg.MetadataRequest); is && m.Version >= firstWithAutoFlag && !m.AllowAutoTopicCreation && len(m.Topics) > 0 {
+		fields = strings.TrimSuffix(fields, "}") + ", AllowAutoTopicCreation: false}"
+	}
+	return fmt.Sprintf("%s v%d %s", kmsg.NameForKey(req.Key()), req.GetVersion(), fields)
+}
+
+// showResponse shows the bytes of a response that cannot be read.
+func showResponse(resp kmsg.Response, raw []byte) string {
+	switch {
+	case resp != nil:
+		return show(reflect.ValueOf(resp))
+	case len(raw) > shownBytes:
+		return fmt.Sprintf("%d bytes: % x …", len(raw), raw[:shownBytes])
+	case len(raw) > 0:
+		return fmt.Sprintf("%d bytes: % x", len(raw), raw)
+	}
+	return "none"
+}
+
+// alwaysShown are the fields whose default says something.
+var alwaysShown = []string{"Partition", "Offset", "BaseOffset", "FetchOffset", "HighWatermark", "Acks", "Commit", "ApiKey", "MaxVersion", "Leader"}
+
+func show(v reflect.Value) string {
+	switch v.Kind() {
+	case reflect.Pointer:
+		if v.IsNil() {
+			return "null"
+		}
+		return show(v.Elem())
+	case reflect.String:
+		return fmt.Sprintf("%.200q", v.String())
+	case reflect.Array:
+		return fmt.Sprintf("%x", v.Interface())
+	case reflect.Slice:
+		return showList(v)
+	case reflect.Struct:
+		return showFields(v)
+	}
+	return fmt.Sprint(v.Interface())
+}
+
+func showList(v reflect.Value) string {
+	if v.Type().Elem().Kind() == reflect.Uint8 {
+		return fmt.Sprintf("%d bytes", v.Len())
+	}
+	var items []string
+	for i := range min(v.Len(), shownItems) {
+		items = append(items, show(v.Index(i)))
+	}
+	if v.Len() > shownItems {
+		items = append(items, fmt.Sprintf("and %d more", v.Len()-shownItems))
+	}
+	return "[" + strings.Join(items, ", ") + "]"
+}
+
+func showFields(v reflect.Value) string {
+	usual := reflect.New(v.Type())
+	if d, has := usual.Interface().(interface{ Default() }); has {
+		d.Default()
+	}
+	var fields []string
+	for i := range v.NumField() {
+		name, value := v.Type().Field(i).Name, v.Field(i)
+		switch {
+		case name == "Version" || name == "UnknownTags" || !value.CanInterface():
+		case value.Kind() == reflect.Slice && value.Len() == 0:
+		case reflect.DeepEqual(value.Interface(), usual.Elem().Field(i).Interface()) && !slices.Contains(alwaysShown, name):
+		case name == "ErrorCode":
+			fields = append(fields, name+": "+codeName(int16(value.Int())))
+		default:
+			fields = append(fields, name+": "+show(value))
+		}
+	}
+	return "{" + strings.Join(fields, ", ") + "}"
+}

@@ -1,0 +1,254 @@
+package probe
+
+import (
+	"slices"
+	"strconv"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/ctxtime"
+)
+
+// partitions are more than an auto-created topic has.
+const partitions = 2
+
+// topic is one that the probe has made. Records go to its partition 0.
+type topic struct {
+	name       string
+	id         [16]byte
+	partitions int
+	replicas   int
+
+	mu     sync.Mutex
+	leader string
+}
+
+// toLeader is a route.
+func (tp *topic) toLeader(t *trial, again bool) (string, error) {
+	if again {
+		if _, err := t.find(tp); err != nil {
+			return "", err
+		}
+	}
+	tp.mu.Lock()
+	defer tp.mu.Unlock()
+	return tp.leader, nil
+}
+
+// find looks for a topic's leader.
+func (t *trial) find(tp *topic) (*kmsg.MetadataResponseTopic, error) {
+	described, err := t.lookUp(tp.name)
+	if err != nil {
+		return nil, err
+	}
+	if described == nil {
+		return nil, passing("Metadata does not know the new topic")
+	}
+	if err := t.led(described); err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(described.Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return p.Partition == 0 })
+	if i < 0 {
+		return nil, wrong("the topic has no partition 0")
+	}
+	leader := t.address(described.Partitions[i].Leader)
+	tp.mu.Lock()
+	defer tp.mu.Unlock()
+	tp.leader = leader
+	return described, nil
+}
+
+// await waits until a new topic can be used.
+func (t *trial) await(name string) (*topic, error) {
+	tp := &topic{name: name}
+	return tp, t.poll(func() error {
+		described, err := t.find(tp)
+		if err == nil {
+			tp.id, tp.partitions, tp.replicas = described.TopicID, len(described.Partitions), len(described.Partitions[0].Replicas)
+		}
+		return err
+	})
+}
+
+// create sends CreateTopics, with the replication that the server has accepted.
+func (t *trial) create(name string) error {
+	rt := kmsg.NewCreateTopicsRequestTopic()
+	rt.Topic, rt.NumPartitions, rt.ReplicationFactor = name, partitions, t.replication
+	if t.configs { // the cluster's default may be above the number of replicas
+		rt.Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "min.insync.replicas", Value: new(strconv.Itoa(min(2, int(t.replication))))}}
+	}
+	req := kmsg.NewPtrCreateTopicsRequest()
+	req.Topics, req.TimeoutMillis = append(req.Topics, rt), t.millis()
+	resp, err := ask[*kmsg.CreateTopicsResponse](t, toController, req)
+	if err == nil && (len(resp.Topics) != 1 || resp.Topics[0].Topic != name) {
+		return wrong("the response is not about the topic of the request")
+	}
+	return err
+}
+
+// newTopic makes a topic that is ready for records.
+func (t *trial) newTopic() (*topic, error) {
+	name := t.newTopicName()
+	if t.autoOnly {
+		req := metadataOf(name)
+		req.AllowAutoTopicCreation = true
+		if _, err := t.metadata(req); err != nil {
+			return nil, err
+		}
+	} else if err := t.create(name); err != nil && !(t.retried && has(err, kerr.TopicAlreadyExists)) {
+		return nil, err
+	}
+	return t.await(name)
+}
+
+var creation = check{area: Create, name: "a new topic", key: kmsg.CreateTopics,
+	kafka: "no error; Metadata then lists the topic with the partitions of the request"}
+
+func complete(tp *topic) error {
+	if tp.partitions != partitions {
+		return wrong("the topic has %d partitions instead of %d", tp.partitions, partitions)
+	}
+	return nil
+}
+
+// checkCreation makes the topic for the other checks, with as many replicas as it can get. It
+// returns nil if there is no way to get a topic.
+func (p *prober) checkCreation(auto string) (main *topic) {
+	asked := int16(min(p.Replicas, p.report.Abilities.Brokers))
+	p.replication, p.configs = asked, true
+	var refused exchange
+	p.first(creation, func(t *trial) error {
+		for {
+			tp, err := t.newTopic()
+			switch {
+			case err == nil:
+				main = tp
+				return complete(tp)
+			case has(err, kerr.InvalidReplicationFactor) && p.replication > 1:
+				p.replication, refused = p.replication-1, t.last
+			case has(err, kerr.InvalidConfig, kerr.PolicyViolation) && p.configs:
+				p.configs = false
+			default:
+				return err
+			}
+		}
+	})
+	if main == nil {
+		return p.autoCreated(auto)
+	}
+	if !p.configs {
+		p.conclude(check{area: Create, name: "min.insync.replicas of a topic", key: kmsg.CreateTopics, kafka: "it takes the config"}, unoffered("it refuses the config"))
+	}
+	got := min(int(p.replication), max(main.replicas, 1))
+	p.report.Abilities.Replicas = got
+	r := Result{Area: Create, Check: "a replication factor of " + strconv.Itoa(p.Replicas), API: kmsg.CreateTopics.Name(), Outcome: NotOffered, Kafka: "as many replicas as asked for, up to the number of brokers"}
+	switch {
+	case got == p.Replicas:
+		r.Outcome = Works
+	case got < int(p.replication):
+		r.Why = "it accepts the replication factor " + strconv.Itoa(int(p.replication)) + ", and Metadata lists " + strconv.Itoa(got)
+	case got < int(asked):
+		r.Why, r.Request, r.Response = "it refuses a replication factor above "+strconv.Itoa(got), refused.request, refused.response
+	default:
+		r.Why = "the number of brokers is " + strconv.Itoa(got)
+	}
+	p.record(r)
+	return main
+}
+
+// autoCreated is the way to a topic where CreateTopics gives none.
+func (p *prober) autoCreated(name string) *topic {
+	t := p.begin(check{name: "an auto-created topic"}, anyVersion)
+	ctxtime.Sleep(p.ctx, stagger) // the server may create it after its response
+	if described, _ := t.lookUp(name); described == nil {
+		return nil
+	}
+	tp, err := t.await(name)
+	if err != nil {
+		return nil
+	}
+	p.autoOnly = true
+	p.report.Abilities.Replicas = min(p.Replicas, max(tp.replicas, 1))
+	return tp
+}
+
+// checkCreationAndDeletion deletes the topics that the versions of CreateTopics have made.
+func (p *prober) checkCreationAndDeletion(main *topic) {
+	if p.short {
+		return
+	}
+	var spare stock[*topic]
+	switch {
+	case main == nil:
+		p.skip(noTopic, Delete)
+		return
+	case p.autoOnly:
+	case p.undeletable:
+		p.note("older versions of CreateTopics were not tried, because their topics could not be deleted")
+	default:
+		p.each(creation, func(t *trial) error {
+			tp, err := t.newTopic()
+			if err != nil {
+				return err
+			}
+			spare.add(tp)
+			return complete(tp)
+		})
+	}
+	if !p.autoOnly {
+		p.once(check{area: Create, name: "a topic that exists", key: kmsg.CreateTopics, kafka: "TOPIC_ALREADY_EXISTS"}, func(t *trial) error {
+			return refusedWith(t.create(main.name), "it acknowledges the creation again", kerr.TopicAlreadyExists)
+		})
+	}
+	if p.undeletable {
+		return
+	}
+	p.each(check{area: Delete, name: "a topic", key: kmsg.DeleteTopics, kafka: "no error; Metadata then no longer lists the topic"}, func(t *trial) error {
+		tp, err := spare.takeOr(t.newTopic)
+		if err != nil {
+			return needed("creating a topic", err)
+		}
+		if err := t.delete(tp.name); err != nil && !(t.retried && has(err, kerr.UnknownTopicOrPartition)) {
+			return err
+		}
+		return t.poll(func() error {
+			described, err := t.lookUp(tp.name)
+			if described != nil {
+				return passing("Metadata lists the deleted topic")
+			}
+			if err == nil {
+				p.made.topics.forget(tp.name)
+			}
+			return err
+		})
+	})
+}
+
+const noTopic = "no topic can be created"
+
+// firstWithDisabled is the version of DeleteTopics from which Kafka says TOPIC_DELETION_DISABLED.
+const firstWithDisabled = 3
+
+func (t *trial) delete(name string) error {
+	req := kmsg.NewPtrDeleteTopicsRequest()
+	req.TopicNames, req.Topics, req.TimeoutMillis = []string{name}, []kmsg.DeleteTopicsRequestTopic{{Topic: &name}}, t.millis()
+	resp, err := ask[*kmsg.DeleteTopicsResponse](t, toController, req, kerr.UnknownTopicOrPartition)
+	switch {
+	case has(err, kerr.TopicDeletionDisabled) || has(err, kerr.InvalidRequest) && req.Version < firstWithDisabled:
+		return unoffered("deleting topics is switched off")
+	case err == nil && (len(resp.Topics) != 1 || resp.Topics[0].Topic == nil || *resp.Topics[0].Topic != name):
+		return wrong("the response is not about the topic of the request")
+	}
+	return err
+}
+
+// checkDeletingNothing comes before anything is created: where topics stay, the probe makes few.
+func (p *prober) checkDeletingNothing() {
+	c := check{area: Delete, name: "a missing topic", key: kmsg.DeleteTopics, aside: true, kafka: "UNKNOWN_TOPIC_OR_PARTITION"}
+	f := p.attempt(c, anyVersion, func(t *trial) error {
+		return refusedWith(t.delete(p.Prefix+"probe-0"), "it acknowledges the deletion", kerr.UnknownTopicOrPartition)
+	})
+	p.undeletable = f.outcome == NotOffered || f.outcome == NotTested
+}

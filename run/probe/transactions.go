@@ -1,0 +1,230 @@
+package probe
+
+import (
+	"cmp"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientprotocol"
+)
+
+// firstCurrent are the versions from which a request belongs to the current transaction protocol
+// (KIP-890). One transaction must not mix the two.
+var firstCurrent = map[kmsg.Key]int16{kmsg.Produce: 12, kmsg.TxnOffsetCommit: 5, kmsg.EndTxn: clientprotocol.OlderEndTxn + 1}
+
+// transaction is an open one.
+type transaction struct {
+	*trial
+	coordinated
+	by      producer
+	current bool // its protocol, in which partitions and groups join by their first write
+}
+
+// speaksCurrent reports whether clients use the current protocol with this server.
+func (p *prober) speaksCurrent() bool {
+	return p.current && p.served[kmsg.EndTxn].max >= firstCurrent[kmsg.EndTxn] && p.served[kmsg.Produce].max >= firstCurrent[kmsg.Produce]
+}
+
+// open begins a transaction with a new epoch, in the protocol of the request under test.
+func (t *trial) open(id string) (*transaction, error) {
+	x := &transaction{trial: t, coordinated: coordinated{id, ofTransactions}}
+	if first, differs := firstCurrent[t.check.key]; t.version == anyVersion {
+		x.current = t.speaksCurrent() && differs
+	} else if x.current = differs && t.version >= first; x.current && !t.speaksCurrent() {
+		return nil, unoffered("the version needs transaction.version=2, which is not finalized")
+	}
+	for key, first := range firstCurrent {
+		if x.current {
+			t.within[key] = since(first)
+		} else {
+			t.within[key] = span{t.within[key].min, first - 1}
+		}
+	}
+	t.made.open.add(id)
+	var err error
+	x.by, err = t.newProducer(&id)
+	return x, needed("getting a producer id", err)
+}
+
+func (x *transaction) addPartition(tp *topic) error {
+	req := kmsg.NewPtrAddPartitionsToTxnRequest()
+	req.TransactionalID, req.ProducerID, req.ProducerEpoch = x.name, x.by.id, x.by.epoch
+	req.Topics = []kmsg.AddPartitionsToTxnRequestTopic{{Topic: tp.name, Partitions: []int32{0}}}
+	resp, err := ask[*kmsg.AddPartitionsToTxnResponse](x.trial, x.route, req)
+	if err == nil && (len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1) {
+		return wrong(otherPartition)
+	}
+	return err
+}
+
+func (x *transaction) write(tp *topic) (*write, error) {
+	if !x.current {
+		if err := x.addPartition(tp); err != nil {
+			return nil, err
+		}
+	}
+	w := x.newWrite(x.by)
+	return w, x.produce(tp, w, allReplicas)
+}
+
+func (x *transaction) commitOffset(m *member, offset int64) error {
+	if !x.current {
+		add := &kmsg.AddOffsetsToTxnRequest{TransactionalID: x.name, ProducerID: x.by.id, ProducerEpoch: x.by.epoch, Group: m.name}
+		if _, err := ask[*kmsg.AddOffsetsToTxnResponse](x.trial, x.route, add); err != nil {
+			return err
+		}
+	}
+	part := kmsg.NewTxnOffsetCommitRequestTopicPartition()
+	part.Offset, part.Metadata = offset, new("")
+	req := kmsg.NewPtrTxnOffsetCommitRequest()
+	req.TransactionalID, req.Group, req.ProducerID, req.ProducerEpoch = x.name, m.name, x.by.id, x.by.epoch
+	req.Topics = []kmsg.TxnOffsetCommitRequestTopic{{Topic: m.topic.name, TopicID: m.topic.id, Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{part}}}
+	resp, err := ask[*kmsg.TxnOffsetCommitResponse](x.trial, m.route, req)
+	if err == nil && (len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1) {
+		return wrong(otherPartition)
+	}
+	return err
+}
+
+func (x *transaction) end(commit bool) error {
+	req := &kmsg.EndTxnRequest{TransactionalID: x.name, ProducerID: x.by.id, ProducerEpoch: x.by.epoch, Commit: commit}
+	resp, err := ask[*kmsg.EndTxnResponse](x.trial, x.route, req)
+	if err != nil {
+		return err
+	}
+	x.made.open.forget(x.name)
+	if x.current && resp.ProducerID == x.by.id && resp.ProducerEpoch <= x.by.epoch {
+		return wrong("the producer's epoch does not rise")
+	}
+	return nil
+}
+
+func (p *prober) checkTransactions(main *topic) {
+	c := check{area: Transactions, name: "a transactional id", key: kmsg.InitProducerID, aside: true, kafka: "a coordinator, which gives a producer id"}
+	ability := &p.report.Abilities.Transactions
+	if err := p.lacking(kmsg.FindCoordinator, kmsg.InitProducerID, kmsg.AddPartitionsToTxn, kmsg.EndTxn); err != nil || p.short {
+		*ability = p.conclude(c, err)
+		return
+	}
+	// No request removes a transactional id, so the checks share two, and take turns.
+	id := p.Prefix + "probe-records"
+	f := p.attempt(c, anyVersion, func(t *trial) error {
+		_, err := t.newProducer(&id)
+		return err
+	})
+	if *ability = (Ability{f.outcome, f.why}); f.outcome != Works {
+		return
+	}
+	p.note("transactional ids cannot be deleted; those that begin with %s expire by themselves", p.Prefix)
+	if main == nil {
+		p.skip(noTopic, Transactions)
+		return
+	}
+	together(
+		func() { p.checkTransactionalRecords(id) },
+		func() { p.checkTransactionalOffsets(p.Prefix+"probe-offsets", main) },
+	)
+}
+
+func (p *prober) checkTransactionalRecords(id string) {
+	commits := check{area: Transactions, name: "a commit", key: kmsg.EndTxn, serial: true, kafka: "no error; read_committed then gives the records"}
+	tp, err := p.begin(check{name: "a topic"}, anyVersion).newTopic()
+	if err != nil {
+		p.conclude(commits, needed("creating a topic", err))
+		return
+	}
+	// written runs the rest of a check on an open transaction with one write.
+	written := func(rest func(*transaction, *write) error) func(*trial) error {
+		return func(t *trial) error {
+			x, err := t.open(id)
+			if err != nil {
+				return err
+			}
+			w, err := x.write(tp)
+			if err != nil {
+				return err
+			}
+			return rest(x, w)
+		}
+	}
+	commit := written(func(x *transaction, w *write) error {
+		if err := x.end(true); err != nil {
+			return err
+		}
+		records, err := x.readTo(tp, w.offset, w.end(), committed)
+		return cmp.Or(err, holds(records, w, 0))
+	})
+	p.each(check{area: Transactions, name: "adding a partition", key: kmsg.AddPartitionsToTxn, serial: true, kafka: "no error; the partition then takes the transaction's records"},
+		written(func(x *transaction, _ *write) error {
+			x.end(false) // it has its own check
+			return nil
+		}))
+	if p.each(commits, commit).Outcome != Works {
+		return
+	}
+	p.once(check{area: Transactions, name: "an open transaction, and its abort", key: kmsg.EndTxn, kafka: "read_committed never gives the records"},
+		written(func(x *transaction, w *write) error { return x.hidden(tp, w) }))
+	p.once(check{area: Transactions, name: "a producer that was replaced", key: kmsg.EndTxn, kafka: "PRODUCER_FENCED, or INVALID_PRODUCER_EPOCH before version 2"},
+		written(func(x *transaction, _ *write) error {
+			if _, err := x.newProducer(&id); err != nil {
+				return err
+			}
+			x.made.open.forget(id)
+			return refusedWith(x.end(true), "it acknowledges the old producer's commit", kerr.ProducerFenced, kerr.InvalidProducerEpoch, kerr.InvalidProducerIDMapping, kerr.InvalidTxnState)
+		}))
+}
+
+// hidden aborts the transaction. Its write must not show before that, nor after.
+func (x *transaction) hidden(tp *topic, w *write) error {
+	got, err := x.fetch(tp, w.offset, committed)
+	if err == nil && len(got.records) > 0 {
+		return wrong("read_committed gives the records of an open transaction")
+	}
+	if err != nil {
+		return err
+	}
+	if err := x.end(false); err != nil {
+		return err
+	}
+	records, err := x.readTo(tp, w.offset, w.end(), committed)
+	if len(records) > 0 {
+		return wrong("read_committed gives the records of an aborted transaction")
+	}
+	return err
+}
+
+func (p *prober) checkTransactionalOffsets(id string, main *topic) {
+	const kafka = "no error; OffsetFetch gives the offset after the transaction's commit, and not before"
+	adding := check{area: Transactions, name: "adding a group", key: kmsg.AddOffsetsToTxn, serial: true, kafka: kafka}
+	if err := p.lacking(kmsg.AddOffsetsToTxn, kmsg.TxnOffsetCommit, kmsg.OffsetFetch); err != nil {
+		p.conclude(adding, err)
+		return
+	}
+	commit := func(t *trial) error {
+		x, err := t.open(id)
+		if err != nil {
+			return err
+		}
+		m := p.newGroup(main)
+		p.made.groups.add(m)
+		if err := x.commitOffset(m, 1); err != nil {
+			return err
+		}
+		if err := x.wantCommitted(m, none); err != nil {
+			return err
+		}
+		if err := x.end(true); err != nil {
+			return needed("the transaction's commit", err)
+		}
+		return t.poll(func() error {
+			err := x.wantCommitted(m, 1)
+			if found(err).otherOffset { // the marker follows the response
+				return passing("%v", err)
+			}
+			return err
+		})
+	}
+	p.each(check{area: Transactions, name: "committing an offset", key: kmsg.TxnOffsetCommit, serial: true, kafka: kafka}, commit)
+	p.each(adding, commit)
+}

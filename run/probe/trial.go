@@ -1,0 +1,196 @@
+package probe
+
+import (
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/ctxtime"
+)
+
+// anyVersion has a trial choose the newest version that works.
+const anyVersion = -1
+
+// trial is one check in one version. One goroutine uses it.
+type trial struct {
+	*prober
+	ctx     context.Context
+	check   check
+	version int16             // of the request under test
+	within  map[kmsg.Key]span // narrows the choice for other requests
+
+	last    exchange
+	tested  exchange // the last with the request under test
+	retried bool     // the last request was sent more than once, so it may have met its own effect
+}
+
+// exchange is a request and its response, as the report shows them.
+type exchange struct {
+	request, response string
+	version           int16
+	took              time.Duration
+}
+
+func (p *prober) begin(c check, version int16) *trial {
+	// Older versions of Produce take no record batches, and those of Fetch give none.
+	within := map[kmsg.Key]span{kmsg.Produce: since(firstWithBatches), kmsg.Fetch: since(firstWithIsolation)}
+	if c.from > 0 {
+		within[c.key] = since(c.from)
+	}
+	return &trial{prober: p, ctx: p.ctx, check: c, version: version, within: within}
+}
+
+func since(v int16) span { return span{v, math.MaxInt16} }
+
+// route finds the broker for a request. With again, the one that it gave before has refused.
+type route func(t *trial, again bool) (addr string, err error)
+
+func to(addr string) route { return func(*trial, bool) (string, error) { return addr, nil } }
+
+// ask sends a request until it gets no retriable error. Any error code of the response is a
+// finding. Those in final are not retried. The response is there whenever the server gave one.
+func ask[R kmsg.Response](t *trial, where route, req kmsg.Request, final ...*kerr.Error) (resp R, err error) {
+	again, retried := false, false
+	err = t.poll(func() error {
+		addr, err := where(t, again)
+		if err != nil {
+			return err
+		}
+		got, err := t.send(addr, req)
+		retried, again = retried || again || t.retried, true
+		if err != nil {
+			return err
+		}
+		resp = got.(R)
+		if err = refusal(firstCode(got)); has(err, final...) {
+			found(err).passing = false
+		}
+		return err
+	})
+	t.retried = retried
+	return resp, err
+}
+
+// sayAfter is when a wait is worth a word.
+const sayAfter = 3 * time.Second
+
+// poll tries until the finding is not a passing one, or has lasted for the timeout.
+func (t *trial) poll(try func() error) error {
+	began, said := time.Now(), false
+	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 200*time.Millisecond) {
+		err := try()
+		f := found(err)
+		if !f.passing {
+			return err
+		}
+		if time.Since(began) >= t.Timeout {
+			lasted := wrong("%s, still after %v", f.why, t.Timeout)
+			lasted.code, lasted.lasted = f.code, true
+			return lasted
+		}
+		if !said && time.Since(began) >= sayAfter {
+			said = true
+			t.sayOnce("waiting for " + t.check.name + ": " + f.why)
+		}
+		if err := ctxtime.Sleep(t.ctx, pause); err != nil {
+			return err
+		}
+	}
+}
+
+// sayOnce spares the user the same line for each version.
+func (p *prober) sayOnce(line string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !slices.Contains(p.said, line) {
+		p.said = append(p.said, line)
+		p.Logf("%s", line)
+	}
+}
+
+// lastByName are the last versions that name a topic. Later ones need its id.
+var lastByName = map[kmsg.Key]int16{kmsg.Produce: 12, kmsg.Fetch: 12, kmsg.OffsetCommit: 9, kmsg.OffsetFetch: 9, kmsg.TxnOffsetCommit: 5}
+
+func (p *prober) lacksID(v versionOf) bool {
+	last, byID := lastByName[v.key]
+	return byID && p.noIDs && v.version > last
+}
+
+// send has one request answered, whatever the error code. Unless the request is under test, it goes
+// to an older version where a newer one is unusable. That one's own check reports it.
+func (t *trial) send(addr string, req kmsg.Request) (kmsg.Response, error) {
+	key := kmsg.Key(req.Key())
+	if key == t.check.key && t.version != anyVersion {
+		if t.lacksID(versionOf{key, t.version}) {
+			return nil, unoffered("the version needs a topic's id, and Metadata gives none")
+		}
+		return t.sendIn(t.version, addr, req)
+	}
+	for {
+		v, err := t.choose(key)
+		if err != nil {
+			return nil, err
+		}
+		resp, err := t.sendIn(v, addr, req)
+		if _, none := t.choose(key); !found(err).unusable || found(err).silent || none != nil {
+			return resp, err
+		}
+	}
+}
+
+// choose is the newest version among those with the least flaw.
+func (t *trial) choose(key kmsg.Key) (int16, error) {
+	if err := t.lacking(key); err != nil {
+		return 0, err
+	}
+	allowed, narrowed := t.within[key]
+	versions := slices.DeleteFunc(t.versions(key, allowed.min), func(v int16) bool {
+		return narrowed && v > allowed.max || t.lacksID(versionOf{key, v})
+	})
+	if len(versions) == 0 {
+		return 0, unoffered("ApiVersions lists no version of %s that can do this", key.Name())
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	best := slices.MinFunc(versions, func(a, b int16) int { return int(t.flaws[versionOf{key, a}] - t.flaws[versionOf{key, b}]) })
+	if t.flaws[versionOf{key, best}] == unusable {
+		return 0, untested("no version of %s works", key.Name())
+	}
+	return best, nil
+}
+
+// sendIn tries a second connection if the first ends: an earlier request may be the reason.
+func (t *trial) sendIn(version int16, addr string, req kmsg.Request) (kmsg.Response, error) {
+	if err := t.ctx.Err(); err != nil {
+		return nil, err
+	}
+	req.SetVersion(version)
+	began := time.Now()
+	resp, raw, err := t.conns.exchange(t.ctx, addr, req, t.Timeout)
+	if t.retried = found(err).closed; t.retried {
+		t.conns.drop(addr)
+		first := err
+		if resp, raw, err = t.conns.exchange(t.ctx, addr, req, t.Timeout); found(err).outcome == NotTested {
+			err = wrong("%v, and then accepts no other", first)
+		}
+	}
+	t.saw(req, resp, raw, time.Since(began))
+	if found(err).unusable {
+		t.mark(versionOf{kmsg.Key(req.Key()), version}, unusable)
+	}
+	return resp, err
+}
+
+func (t *trial) saw(req kmsg.Request, resp kmsg.Response, raw []byte, took time.Duration) {
+	t.last = exchange{request: showRequest(req), response: showResponse(resp, raw), version: req.GetVersion(), took: took}
+	if kmsg.Key(req.Key()) == t.check.key {
+		t.tested = t.last
+	}
+}
+
+// millis is the timeout for a field of a request. It leaves the server time to say that it is over.
+func (p *prober) millis() int32 { return int32(p.Timeout.Milliseconds() * 4 / 5) }

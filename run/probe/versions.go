@@ -1,0 +1,142 @@
+package probe
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientprotocol"
+)
+
+// tested are the requests that the checks send.
+var tested = []kmsg.Key{
+	kmsg.ApiVersions, kmsg.Metadata, kmsg.CreateTopics, kmsg.Produce, kmsg.Fetch, kmsg.ListOffsets, kmsg.InitProducerID,
+	kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.LeaveGroup, kmsg.DeleteGroups,
+	kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.TxnOffsetCommit, kmsg.EndTxn, kmsg.DeleteTopics,
+}
+
+// firstWithFeatures is the version of ApiVersions from which it gives the finalized features.
+const firstWithFeatures = 3
+
+func apiVersions() *kmsg.ApiVersionsRequest {
+	req := kmsg.NewPtrApiVersionsRequest()
+	req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1" // Kafka refuses empty ones
+	return req
+}
+
+// servedIn leaves out the requests without a version: some servers list those as -1 to -1.
+func servedIn(resp *kmsg.ApiVersionsResponse) served {
+	s := served{}
+	for _, k := range resp.ApiKeys {
+		if k.MaxVersion >= max(k.MinVersion, 0) {
+			s[kmsg.Key(k.ApiKey)] = span{max(k.MinVersion, 0), k.MaxVersion}
+		}
+	}
+	return s
+}
+
+// checkVersions learns which requests the server advertises.
+func (p *prober) checkVersions() Ability {
+	p.report.Abilities.APIVersions = -1
+	list := check{area: Versions, name: "the list of requests", key: kmsg.ApiVersions, serial: true,
+		kafka: "no error, and the versions of each request, the same in each version of ApiVersions"}
+	var first served
+	listed := func(t *trial) error {
+		resp, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), apiVersions())
+		if err != nil {
+			return err
+		}
+		s := servedIn(resp)
+		switch {
+		case len(s) == 0:
+			return wrong("it lists no request")
+		case first == nil:
+			first = s
+		case !maps.Equal(s, first):
+			return wrong("it lists other versions than it did before")
+		}
+		p.current = p.current || t.version >= firstWithFeatures && clientprotocol.CurrentFinalized(resp)
+		return nil
+	}
+	// Every server must answer version 0. Clients begin with 3, so some servers know only that.
+	for _, v := range []int16{0, firstWithFeatures} {
+		if first == nil {
+			p.attempt(list, v, listed)
+		}
+	}
+	if first == nil {
+		return p.summary(list)
+	}
+	p.served = maps.Clone(first)
+	if _, listsItself := p.served[kmsg.ApiVersions]; !listsItself {
+		p.served[kmsg.ApiVersions] = span{}
+	}
+	p.each(list, listed)
+	p.checkNewerVersions()
+	for _, r := range p.report.Results {
+		if r.Outcome == Works {
+			p.report.Abilities.APIVersions = max(p.report.Abilities.APIVersions, min(slices.Max(r.Versions), apiVersions().MaxVersion()))
+		}
+	}
+	for _, key := range tested {
+		if known := key.Request().MaxVersion(); p.served[key].max > known && forClients[key] == 0 {
+			p.note("Soak knows %s up to version %d, and the server up to %d", key.Name(), known, p.served[key].max)
+		}
+	}
+	return p.summary(list)
+}
+
+// checkNewerVersions sends what a client sends first: its own newest version of ApiVersions.
+func (p *prober) checkNewerVersions() {
+	c := check{area: Versions, name: "a client that is newer than the server", key: kmsg.ApiVersions,
+		kafka: "UNSUPPORTED_VERSION in the layout of version 0, so that the client asks again (KIP-511)"}
+	own := p.served[kmsg.ApiVersions].max
+	if known := apiVersions().MaxVersion(); own > known {
+		return // it has more than any request that Soak can write
+	}
+	var jobs []func()
+	for v := own + 1; v <= max(own+1, apiVersions().MaxVersion()); v++ {
+		jobs = append(jobs, func() {
+			p.attempt(c, v, func(t *trial) error {
+				if _, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), apiVersions()); !has(err, kerr.UnsupportedVersion) {
+					return err // a proper response in the newer version serves the client too
+				}
+				return nil
+			})
+		})
+	}
+	together(jobs...)
+}
+
+// checkEachBroker keeps to what all brokers advertise: during an upgrade they differ.
+func (p *prober) checkEachBroker() {
+	c := check{area: Metadata, name: "each broker at its advertised address", key: kmsg.ApiVersions, aside: true, kafka: "each answers at the address that Metadata gives"}
+	addrs := p.addresses()
+	lists := make([]served, len(addrs))
+	var jobs []func()
+	for i, addr := range addrs {
+		jobs = append(jobs, func() {
+			p.attempt(c, anyVersion, func(t *trial) error {
+				resp, err := ask[*kmsg.ApiVersionsResponse](t, to(addr), apiVersions())
+				if err != nil {
+					return wrong("the broker at %s does not serve clients: %v", addr, err)
+				}
+				lists[i] = servedIn(resp)
+				return nil
+			})
+		})
+	}
+	together(jobs...)
+	for _, other := range lists {
+		for key, s := range p.served {
+			o, has := other[key]
+			if s = (span{max(s.min, o.min), min(s.max, o.max)}); has && s.min <= s.max {
+				p.served[key] = s
+			} else if other != nil && key != kmsg.ApiVersions {
+				delete(p.served, key)
+			}
+		}
+	}
+}
