@@ -116,6 +116,9 @@ func (n Narrator) Cause(v *checkers.Violation) string {
 	}
 	text := n.faultName(*v.Facts.Cause)
 	if f := n.fault(*v.Facts.Cause); f != nil {
+		if Afterwards(v, f) {
+			return ""
+		}
 		text += n.at(cmp.Or(f.Effective, f.Asked))
 	}
 	return text
@@ -129,7 +132,8 @@ const faultsNamed = 3
 
 func (n Narrator) around(v *checkers.Violation) string {
 	var active []string
-	for _, id := range v.Faults {
+	ids := n.Active(v)
+	for _, id := range ids {
 		if v.Facts.Cause == nil || id != *v.Facts.Cause {
 			active = append(active, n.faultName(id))
 		}
@@ -140,11 +144,14 @@ func (n Narrator) around(v *checkers.Violation) string {
 	switch {
 	case len(active) > 0:
 		return "during " + strings.Join(active, " and ")
-	case v.Time == 0 || v.Facts.Cause != nil:
+	case v.Time == 0 || n.Cause(v) != "":
 		return ""
 	}
 	if f := n.lastHealed(v.Time); f != nil {
 		return words.Length(v.Time-f.Healed) + " after the end of " + n.faultName(f.ID)
+	}
+	if len(ids) < len(v.Faults) {
+		return "no fault was active when the request was sent"
 	}
 	return "while no fault was active"
 }

@@ -338,6 +338,7 @@ func (c *collected) eventLine(line []byte) error {
 		kind, at = []byte(e.Body.Kind()), e.Time
 	}
 	c.seenLast = max(c.seenLast, at)
+	c.follow(kind, at, line)
 	told := slices.ContainsFunc(c.stories, func(s *story) bool { return s.wants(kind, at, line) })
 	if string(kind) == "apply" {
 		index := uint64(field(line, `,"index":`))

@@ -23,6 +23,7 @@
 //	logged.go    errors and warnings in the nodes' logs
 //	causes.go    violations that belong together
 //	story.go     violations, with all that happened around them; metadata.go and lost.go are of two kinds
+//	lineage.go   how a violation came about
 //	knowledge.go what a node knew when it gave an answer that cannot be true
 //	words.go     events and operations in words; faults.go and verdict.go say more
 //	svg.go       drawings; timeline.go, charts.go and the others draw with it

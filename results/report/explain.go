@@ -12,6 +12,7 @@ import (
 type Explanation struct {
 	Faults     []history.Fault
 	Background []string // sentences: who was in sync, what the node knew
+	Lineage    []Moment // how it came about: earlier changes of the same partition, group or transaction
 	Steps      []Moment
 	Log        []Moment
 	Notes      []string // what could not be read
@@ -46,7 +47,7 @@ func Explain(in Input) *Explanation {
 			return op.Drain == nil && op.ID != l.op.ID && (l.took == nil || op.ID != l.took.ID)
 		})
 	}
-	out := &Explanation{Faults: c.faults, Notes: c.Notes, Background: s.background()}
+	out := &Explanation{Faults: c.faults, Notes: c.Notes, Background: s.background(), Lineage: s.Lineage()}
 	room := explainedSteps
 	if s.ofTransaction() { // a request that is left out may be the one that matters
 		room = maxSteps

@@ -164,6 +164,7 @@ var partitionKey = regexp.MustCompile(`-\d+$`)
 // noise is in the lines that a node logs all the time. They are most, and so not decoded.
 var noise = []string{
 	`"event":"read"`, `"event":"state_hash"`, `"event":"apply"`, `"event":"claim"`, `"msg":"stats"`,
+	`"event":"work"`, `"event":"group_state"`, `"event":"txn_state"`,
 	`"cause":"periodic"`, `"cause":"` + history.CauseRetention + `"`,
 }
 

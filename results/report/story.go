@@ -7,6 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/results/internal/lineage"
 	"soak/results/narrate"
 )
 
@@ -29,6 +30,8 @@ type story struct {
 	Knew     *knowledge      // of the node that gave it, nil where it is not known who did
 
 	coordinated *coordinatedStory // of a group or of transactions, nil of others
+
+	lineage *lineage.Lineage
 
 	events     []*history.Event
 	operations []*history.Operation
@@ -63,7 +66,7 @@ func (c *collected) chooseStories() {
 func (c *collected) newStory(first finding) *story {
 	v := first.V
 	s := &story{
-		finding: first, c: c, lost: newLostStory(v), indexes: map[uint64]bool{},
+		finding: first, c: c, lost: newLostStory(v), lineage: c.lineageOf(v), indexes: map[uint64]bool{},
 		ids: map[string]bool{}, keys: map[string]bool{}, told: map[string]bool{}, cited: map[string]bool{},
 	}
 	for _, id := range v.Operations[:min(len(v.Operations), maxKeptByIDs)] {
@@ -205,6 +208,9 @@ func (s *story) concerns(e *history.Event) bool {
 
 // operation takes an operation that the violation names, or that is about the same at that time.
 func (s *story) operation(h opHead, whole func() (*history.Operation, error)) {
+	if h.tagged != nil && s.c.Run.Outside() {
+		s.lineage.Operation(h.tagged)
+	}
 	if s.ofTransaction() {
 		return
 	}
@@ -287,8 +293,11 @@ func (s *story) concern() concern { return concernOf(s.Checker, s.keys) }
 
 // During names the faults that were active, or the last before.
 func (s *story) During() string {
-	if faults := s.c.faultWords(s.V.Faults, s.concern()); faults != "" {
+	if faults := s.c.faultWords(s.c.Narrator().Active(s.V), s.concern()); faults != "" {
 		return "during " + faults
+	}
+	if len(s.V.Faults) > 0 {
+		return "no fault was active when the request was sent"
 	}
 	return s.c.noFaultWords(s.V.Time, s.concern())
 }

@@ -67,6 +67,11 @@ func Event(e *history.Event) string {
 		return fmt.Sprintf("%s stalled for %s", who, Length(b.Nanos))
 	case *history.Bug:
 		return fmt.Sprintf("on %s the injected bug %s has changed %s", who, b.Name, Plural(int64(b.Decisions), "decision"))
+	case history.Detail:
+		if e.Node == 0 { // the simulator saw it, and the words name the node
+			return b.Words()
+		}
+		return who + " " + b.Words()
 	}
 	_, words := history.Message(e.Body)
 	return who + " reports: " + words

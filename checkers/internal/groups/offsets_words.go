@@ -158,7 +158,7 @@ func (g *groupOffsets) accuse(s *offsetSuspect, partitions int64) {
 		v.Sentence = fmt.Sprintf("an acknowledged commit of group %s was lost: %s %s %s for %s at %s, but %s got %s",
 			g.name, judge.CoordinatorName(w.by.node), acked, w.offsetValue, p, c.Clock(by[0].Complete), asked, s.offsetValue)
 		v.Facts = v.Facts.By(judge.KnownNodes(by[0])...).At(w.offset, w.offset)
-		v.Facts.Cause = judge.DeposedBy(c.Faults(), w.by.node, w.call, &judge.LogChange{Time: s.ret})
+		v.Facts.Cause = judge.DeposedBy(c.Faults(), w.by.node, w.call, &judge.LogChange{Time: s.call})
 	case judge.KindOffsetWentBack:
 		v.Sentence = fmt.Sprintf("the offset of group %s for %s went back: %s got %s, which no order of the commits explains after earlier fetches",
 			g.name, p, asked, s.offsetValue)

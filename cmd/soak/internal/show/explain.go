@@ -34,6 +34,7 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 		s.labelled("at fault", words.Nodes(narrate.Earliest(broken[0]).Facts.AtFault)),
 		s.labelled("guarantee", narrate.Checker(broken[0].Checker).What),
 		s.labelled("background", x.Background...), excusedLines(s, r), s.labelled("note:", r.Notes...),
+		section(s, "How it came about", momentLines(s, x.Lineage)),
 		section(s, "Step by step (* marks the evidence)", momentLines(s, x.Steps)),
 		section(s, "What the nodes logged", log))
 }

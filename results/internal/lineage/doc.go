@@ -1,0 +1,9 @@
+// Package lineage goes back from a violation through the changes of the same partition, group or
+// transaction, however long before it they were: who led and why, who joined the ISR at which
+// offset, who loaded what, which session expired. Package report calls it, for the page and for
+// `soak explain`.
+//
+// It takes each record once, in the order of the run folder, and keeps a few changes of each sort:
+// the last before the evidence begins, the first after that, and the last before the violation.
+// So its memory does not grow with the run. It must not judge.
+package lineage

@@ -1,0 +1,239 @@
+package lineage
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"soak/checkers"
+	"soak/history"
+	"soak/results/narrate"
+	"soak/results/words"
+)
+
+// Link is one change that led to a violation.
+type Link struct {
+	At   int64
+	Text string
+
+	weight weight
+	nth    int // links of one instant keep the order of their records
+}
+
+// weight says which links stay if there are too many.
+type weight int
+
+const (
+	background weight = iota
+	useful
+	decisive
+)
+
+// sort is a sort of change. Each thread keeps the last few of its sort.
+type sort int
+
+const (
+	topicChanged sort = iota
+	leaderChanged
+	joinedISR
+	leftISR
+	truncated
+	restarted
+	logStartMoved
+	loaded
+	unloaded
+	memberRemoved
+	phaseChanged
+	controllerChanged
+	snapshotUsed
+	sessionExpired
+)
+
+// thread is the changes of one sort to one thing.
+type thread struct {
+	sort      sort
+	partition history.TopicPartition
+	node      int32
+	name      string
+}
+
+// depth is how many changes before the evidence a thread keeps.
+func (t thread) depth() int {
+	switch t.sort {
+	case leaderChanged, topicChanged, controllerChanged, memberRemoved:
+		return 2
+	case phaseChanged:
+		return 4
+	}
+	return 1
+}
+
+// kept is what remains of a thread.
+type kept struct {
+	before []*Link // the last ones before the evidence begins
+	first  *Link   // after that
+	last   []*Link // before the violation
+}
+
+// Lineage gathers the links of one violation.
+type Lineage struct {
+	subject
+	faults  []history.Fault
+	threads map[thread]*kept
+	noted   int
+
+	applied      uint64 // the last entry of the metadata log
+	places       map[history.TopicPartition]*place
+	coordinators map[history.Coordinator]*coordinator
+	silent       map[int32]int64 // how long each broker had been silent when its session last expired
+}
+
+// Of begins the lineage of a violation, whose evidence is these events and operations.
+func Of(v *checkers.Violation, events []*history.Event, ops []*history.Operation, faults []history.Fault) *Lineage {
+	l := &Lineage{
+		subject: subjectOf(v, events, ops), faults: faults, threads: map[thread]*kept{},
+		places: map[history.TopicPartition]*place{}, coordinators: map[history.Coordinator]*coordinator{}, silent: map[int32]int64{},
+	}
+	if l.group != "" {
+		l.coordinators[history.GroupCoordinator] = &coordinator{name: l.group, what: "group " + l.group}
+	}
+	if l.txnID != "" {
+		l.coordinators[history.TransactionCoordinator] = &coordinator{name: l.txnID, what: "transactional id " + l.txnID}
+	}
+	return l
+}
+
+// Shares reports whether two violations are about one partition, group or transactional id.
+func (l *Lineage) Shares(other *Lineage) bool {
+	return slices.ContainsFunc(other.partitions, l.has) || l.group != "" && l.group == other.group || l.txnID != "" && l.txnID == other.txnID
+}
+
+// Wants tells by an event's kind, time and line whether it is worth decoding.
+func (l *Lineage) Wants(kind []byte, at int64, line []byte) bool {
+	if at > l.until {
+		return false
+	}
+	names := func(name string) bool { return name != "" && bytes.Contains(line, []byte(name)) }
+	switch string(kind) {
+	case "started", "role", "session", "snapshot":
+		return true
+	case "coordinator":
+		return l.coordinated()
+	case "group_change", "member_removal", "group_state":
+		return names(l.group)
+	case "txn_state":
+		return names(l.txnID)
+	case "apply", "partition", "partition_seen", "isr_request", "truncation":
+		return names(l.topic) || len(l.partitions) > 1 && names(l.partitions[1].Topic) ||
+			l.group != "" && names(groupLogs) || l.txnID != "" && names(txnLogs)
+	}
+	return false
+}
+
+// Event takes the next event.
+func (l *Lineage) Event(e *history.Event) {
+	if e.Time > l.until {
+		return
+	}
+	l.partitionEvent(e)
+	l.coordinatorEvent(e)
+	l.clusterEvent(e)
+}
+
+// note adds a link to its thread.
+func (l *Lineage) note(t thread, at int64, w weight, text string) *Link {
+	k := l.threads[t]
+	if k == nil {
+		k = &kept{}
+		l.threads[t] = k
+	}
+	l.noted++
+	link := &Link{At: at, Text: text, weight: w, nth: l.noted}
+	newest := func(list []*Link) []*Link { return append(list[max(0, len(list)+1-t.depth()):], link) }
+	switch {
+	case at <= l.since:
+		k.before = newest(k.before)
+	case k.first == nil:
+		k.first = link
+	default:
+		k.last = newest(k.last)
+	}
+	return link
+}
+
+// ifInvolved weighs a change by whether the violation names its node.
+func (l *Lineage) ifInvolved(node int32) weight {
+	if slices.Contains(l.nodes, node) {
+		return decisive
+	}
+	return useful
+}
+
+// struck names the last fault that had hit a node by an instant: " (fault 2: kill of n1)". A fault
+// that began later is never named.
+func (l *Lineage) struck(node int32, at int64) string {
+	for i := range slices.Backward(l.faults) {
+		f := l.faults[i]
+		if f.Proven() && f.Request == "" && slices.Contains(f.Nodes, node) && f.Asked <= at && (f.Healed == 0 || at-f.Healed <= narrate.Aftermath) {
+			f.Target = "" // the role by which the node was chosen may have no part in this
+			return fmt.Sprintf(" (fault %d: %s)", f.ID, words.Fault(&f))
+		}
+	}
+	return ""
+}
+
+// Links are the changes that matter most, at most so many, in the order of time.
+func (l *Lineage) Links(most int) []Link {
+	var all []Link
+	for t, k := range l.threads {
+		// The log of a coordinator matters only if it is that of this group or id, and matters less.
+		indirect := t.partition.Topic != "" && !l.has(t.partition)
+		if indirect && !l.journals(t.partition) {
+			continue
+		}
+		for _, link := range slices.Concat(k.before, []*Link{k.first}, k.last) {
+			if link == nil {
+				continue
+			}
+			x := *link
+			if indirect {
+				x.weight--
+			}
+			all = append(all, x)
+		}
+	}
+	slices.SortFunc(all, func(a, b Link) int {
+		return cmp.Or(cmp.Compare(l.worth(b), l.worth(a)), cmp.Compare(l.distance(a), l.distance(b)), cmp.Compare(a.nth, b.nth))
+	})
+	all = all[:min(len(all), most)]
+	slices.SortFunc(all, func(a, b Link) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.nth, b.nth)) })
+	return all
+}
+
+// recent is how close to the evidence a change must be to count for more, in ns.
+const recent = 5e9
+
+func (l *Lineage) worth(link Link) weight {
+	if l.distance(link) < recent {
+		return link.weight + 1
+	}
+	return link.weight
+}
+
+// distance is to the nearer end of the evidence.
+func (l *Lineage) distance(link Link) int64 {
+	return min(max(l.since-link.At, link.At-l.since), l.until-link.At)
+}
+
+// The topics of the coordinators' logs.
+const (
+	groupLogs = "__consumer_offsets"
+	txnLogs   = "__transaction_state"
+)
+
+func nodeName(id int32) string { return fmt.Sprintf("n%d", id) }
+
+// spaced turns a name of the events, such as a command's, into words.
+func spaced(name string) string { return strings.ReplaceAll(name, "_", " ") }

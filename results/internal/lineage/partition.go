@@ -1,0 +1,246 @@
+package lineage
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"soak/history"
+	"soak/results/words"
+)
+
+// place is what is known of a partition so far.
+type place struct {
+	state    *history.PartitionChange // nil before its creation
+	elected  *Link                    // its last change of leader, until the new leader has reported its log
+	replicas map[int32]*history.Partition
+	requests map[int32]*history.ISRRequest // the last for each replica
+}
+
+// place is nil for a partition that has no part in the violation.
+func (l *Lineage) place(p history.TopicPartition) *place {
+	if !l.has(p) && (l.group == "" || p.Topic != groupLogs) && (l.txnID == "" || p.Topic != txnLogs) {
+		return nil
+	}
+	if l.places[p] == nil {
+		l.places[p] = &place{replicas: map[int32]*history.Partition{}, requests: map[int32]*history.ISRRequest{}}
+	}
+	return l.places[p]
+}
+
+func (l *Lineage) partitionEvent(e *history.Event) {
+	switch b := e.Body.(type) {
+	case *history.Apply:
+		l.entry(e.Time, b)
+	case *history.PartitionSeen:
+		l.change(e.Time, history.PartitionChange{Topic: b.Topic, Partition: b.Partition, Leader: b.Leader, LeaderEpoch: b.LeaderEpoch, ISR: b.ISR}, "")
+	case *history.Partition:
+		l.replica(e, b)
+	case *history.ISRRequest:
+		if at := l.place(b.TopicPartition); at != nil {
+			at.requests[b.Replica] = b
+		}
+	case *history.Truncation:
+		if l.place(b.TopicPartition) != nil {
+			l.note(thread{sort: truncated, partition: b.TopicPartition, node: e.Node}, e.Time, decisive, words.Event(e))
+		}
+	}
+}
+
+// entry takes an entry of the metadata log, as the first node applies it.
+func (l *Lineage) entry(at int64, a *history.Apply) {
+	if a.Index <= l.applied {
+		return
+	}
+	l.applied = a.Index
+	if a.Outcome != history.Applied {
+		return
+	}
+	// The first state of a partition tells of its topic's creation.
+	created := a.Command == "create_topic" && len(l.partitions) > 0 && l.threads[thread{sort: topicChanged}] == nil
+	if a.Key == l.topic && !created && !slices.ContainsFunc(a.Changes, l.goesOn) {
+		l.note(thread{sort: topicChanged}, at, useful, fmt.Sprintf("the controller commits entry %d: %s %s", a.Index, spaced(a.Command), a.Key))
+	}
+	for _, c := range a.Changes {
+		l.change(at, c, a.Cause)
+	}
+}
+
+// goesOn reports whether a change is of a partition that was there before and still is. Kafka's
+// entries have the topic as their key then, too.
+func (l *Lineage) goesOn(c history.PartitionChange) bool {
+	at := l.places[history.TopicPartition{Topic: c.Topic, Partition: c.Partition}]
+	return !c.Gone && (c.PartitionEpoch > 0 || at != nil && at.state != nil)
+}
+
+func (l *Lineage) change(when int64, now history.PartitionChange, cause string) {
+	p := history.TopicPartition{Topic: now.Topic, Partition: now.Partition}
+	at := l.place(p)
+	if at == nil {
+		return
+	}
+	if now.Gone {
+		delete(l.places, p)
+		return
+	}
+	was := at.state
+	at.state = &now
+	if was == nil {
+		at.elected = nil
+		l.note(thread{sort: leaderChanged, partition: p}, when, background, fmt.Sprintf("%s begins with the leader %s and the ISR %s", p, leaderName(now.Leader), isrWords(now.ISR)))
+		return
+	}
+	moved := now.Leader != was.Leader
+	if moved {
+		at.elected = l.note(thread{sort: leaderChanged, partition: p}, when, decisive, l.electionWords(when, p, was, &now, cause))
+	}
+	for _, id := range now.ISR {
+		if !slices.Contains(was.ISR, id) && !moved {
+			text := fmt.Sprintf("n%d joins the ISR of %s, which is now %s%s", id, p, isrWords(now.ISR), at.asked(id, true, was))
+			l.note(thread{sort: joinedISR, partition: p, node: id}, when, l.ifInvolved(id), text)
+		}
+	}
+	for _, id := range was.ISR {
+		if !slices.Contains(now.ISR, id) && (!moved || id != was.Leader) {
+			why := cmp.Or(at.asked(id, false, was), l.because(id, cause))
+			text := fmt.Sprintf("n%d leaves the ISR of %s, which is now %s%s%s", id, p, isrWords(now.ISR), why, l.struck(id, when))
+			l.note(thread{sort: leftISR, partition: p, node: id}, when, l.ifInvolved(id), text)
+		}
+	}
+}
+
+func (l *Lineage) electionWords(when int64, p history.TopicPartition, was, now *history.PartitionChange, cause string) string {
+	text := fmt.Sprintf("n%d becomes the leader of %s in epoch %d", now.Leader, p, now.LeaderEpoch)
+	switch {
+	case now.Leader < 0:
+		text = fmt.Sprintf("%s loses its leader n%d", p, was.Leader)
+	case was.Leader >= 0:
+		text += " in place of " + nodeName(was.Leader)
+	}
+	switch {
+	case cause == "rebalance":
+		text += ", as it is the preferred replica"
+	case cause == "elect_leaders":
+		text += ", as a client has asked"
+	case was.Leader >= 0:
+		text += l.because(was.Leader, cause) + l.struck(was.Leader, when)
+	}
+	text += ". The ISR was " + isrWords(was.ISR)
+	if now.Leader >= 0 && !slices.Contains(was.ISR, now.Leader) {
+		text += fmt.Sprintf(", without n%d", now.Leader)
+	}
+	if !slices.Equal(was.ISR, now.ISR) {
+		text += ", and is now " + isrWords(now.ISR)
+	}
+	return text
+}
+
+// because says why the controller took a role from a broker, as far as the entry tells.
+func (l *Lineage) because(id int32, cause string) string {
+	switch cause {
+	case "shutdown":
+		return fmt.Sprintf(", as n%d shuts down", id)
+	case "register":
+		return fmt.Sprintf(", as n%d has registered anew", id)
+	case history.CauseExpiry, history.CauseInterval, "elect":
+		if silent := l.silent[id]; silent > 0 {
+			return fmt.Sprintf(", as the session of n%d has expired after %s of silence", id, words.Length(silent))
+		}
+		return fmt.Sprintf(", as the controller takes n%d for down", id)
+	}
+	return ""
+}
+
+// asked gives what the leader decided by, if it had asked for this change of the ISR.
+func (at *place) asked(id int32, joins bool, was *history.PartitionChange) string {
+	r := at.requests[id]
+	if r == nil || r.Joins != joins {
+		return ""
+	}
+	delete(at.requests, id)
+	text := ""
+	switch {
+	case joins:
+		text = fmt.Sprintf(": its leader saw it at offset %d, with the high watermark at %d and leader epoch %d beginning at %d",
+			r.ReplicaEnd, r.HighWatermark, r.LeaderEpoch, r.EpochStart)
+	case r.PartitionEpoch != was.PartitionEpoch: // the controller has acted by itself
+		return ""
+	case r.ReplicaEnd < 0:
+		text = ": it had not fetched for " + words.Length(r.Behind)
+	default:
+		text = fmt.Sprintf(": its leader saw it at offset %d of %d, behind for %s", r.ReplicaEnd, r.LogEnd, words.Length(r.Behind))
+	}
+	if r.PartitionEpoch != was.PartitionEpoch {
+		text += fmt.Sprintf(". That request was made in partition epoch %d, not %d", r.PartitionEpoch, was.PartitionEpoch)
+	}
+	return text
+}
+
+// replica takes what a node reports of its log.
+func (l *Lineage) replica(e *history.Event, now *history.Partition) {
+	p := history.TopicPartition{Topic: now.Topic, Partition: now.Partition}
+	at := l.place(p)
+	if at == nil {
+		return
+	}
+	was := at.replicas[e.Node]
+	at.replicas[e.Node] = now
+	leads := now.Role == string(history.RoleLeader)
+	if leads && l.since == unknown && l.offset >= 0 && now.LogEnd > l.offset && l.has(p) {
+		l.since = e.Time
+	}
+	if leads && at.elected != nil && at.state.Leader == e.Node && at.state.LeaderEpoch == now.LeaderEpoch {
+		at.elected.Text += fmt.Sprintf(". n%d begins with %s", e.Node, logWords(now))
+		at.elected = nil
+	}
+	t := thread{partition: p, node: e.Node}
+	switch {
+	case was == nil:
+	case now.Cause == "boot":
+		t.sort = restarted
+		l.note(t, e.Time, l.ifInvolved(e.Node), fmt.Sprintf("n%d restarts%s, and recovers %s with %s. It had last reported %s",
+			e.Node, l.struck(e.Node, e.Time), p, logWords(now), logWords(was)))
+	case now.Cause == "truncation":
+		// Older brokers report only the state that follows.
+		if t.sort = truncated; !l.told(t, e.Time) {
+			l.note(t, e.Time, decisive, words.Event(e))
+		}
+	case now.LogStart != was.LogStart:
+		t.sort = logStartMoved
+		w := background
+		if now.Cause == history.CauseRestart || now.LogStart < was.LogStart || l.offset >= was.LogStart && l.offset < now.LogStart {
+			w = decisive
+		}
+		l.note(t, e.Time, w, fmt.Sprintf("n%d moves the start of %s from offset %d to %d%s", e.Node, p, was.LogStart, now.LogStart, startCauses[now.Cause]))
+	}
+}
+
+var startCauses = map[string]string{
+	history.CauseRetained: ", for retention",
+	history.CauseFollowed: ", as its leader did",
+	history.CauseDeleted:  ", for a client's DeleteRecords",
+	history.CauseRestart:  ", and gives up all of its log",
+}
+
+// told reports whether a thread has got a link in the last second.
+func (l *Lineage) told(t thread, at int64) bool {
+	k := l.threads[t]
+	return k != nil && slices.ContainsFunc(slices.Concat(k.before, []*Link{k.first}, k.last), func(x *Link) bool { return x != nil && at-x.At < 1e9 })
+}
+
+func logWords(p *history.Partition) string {
+	text := fmt.Sprintf("log end %d and high watermark %d", p.LogEnd, p.HighWatermark)
+	if p.LogStart > 0 {
+		text = fmt.Sprintf("log start %d, %s", p.LogStart, text)
+	}
+	return text
+}
+
+func isrWords(isr []int32) string { return cmp.Or(words.Nodes(isr), "empty") }
+
+func leaderName(id int32) string {
+	if id < 0 {
+		return "none"
+	}
+	return nodeName(id)
+}

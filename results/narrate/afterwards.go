@@ -1,0 +1,33 @@
+package narrate
+
+import (
+	"soak/checkers"
+	"soak/history"
+)
+
+// Afterwards reports whether a fault began only after the failing request was sent. It is then not
+// named as the cause, although it was active when the response came.
+//
+// A lost record and a missed deadline are no failure of one request: the fault that takes the
+// record's leader away comes after the write.
+func Afterwards(v *checkers.Violation, f *history.Fault) bool {
+	if IsLoss(v) || v.Facts.Bound > 0 || v.Facts.Takeover != nil || v.Facts.Truncation != nil {
+		return false
+	}
+	for _, line := range v.Evidence {
+		if op, err := history.ParseOperation([]byte(line)); err == nil && op.ID != "" && op.Complete == v.Time && op.Drain == nil {
+			return f.Asked > op.Invoke
+		}
+	}
+	return v.Time != 0 && f.Asked > v.Time
+}
+
+// Active are the ids of a violation's faults, without those that began afterwards.
+func (n Narrator) Active(v *checkers.Violation) (ids []int) {
+	for _, id := range v.Faults {
+		if f := n.fault(id); f == nil || !Afterwards(v, f) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}

@@ -1,0 +1,22 @@
+package narrate
+
+import (
+	"strings"
+	"testing"
+
+	"soak/checkers"
+	"soak/history"
+)
+
+func TestAFaultThatBeganAfterTheRequestIsNotBlamed(t *testing.T) {
+	request := `{"id":"c-1","node":1,"invoke":100,"complete":300,"outcome":"ok","consume":{"topic":"orders"}}`
+	for asked, blamed := range map[int64]bool{50: true, 200: false} {
+		n := Narrator{Run: &history.Run{}, Faults: []history.Fault{{ID: 7, Kind: "pause", Nodes: []int32{1}, Asked: asked, Effective: asked}}}
+		for _, facts := range []checkers.Facts{{}, {Cause: new(7)}} {
+			v := &checkers.Violation{Kind: "wrong", Time: 300, Faults: []int{7}, Evidence: []string{request}, Facts: facts}
+			if text := n.Violation(v); strings.Contains(text, "fault 7") != blamed {
+				t.Errorf("of a fault at %d it says: %s", asked, text)
+			}
+		}
+	}
+}

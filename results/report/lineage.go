@@ -1,0 +1,101 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+
+	"soak/checkers"
+	"soak/history"
+	"soak/results/internal/lineage"
+	"soak/results/narrate"
+)
+
+// Bounds of what tells how a violation came about.
+const (
+	maxLinks     = 10
+	maxForerun   = 3
+	forerunTried = 50 // violations of each checker
+)
+
+// lineageOf begins the lineage of a violation.
+func (c *collected) lineageOf(v *checkers.Violation) *lineage.Lineage {
+	var events []*history.Event
+	var ops []*history.Operation
+	for _, line := range v.Evidence {
+		if e, op := evidence(line); e != nil {
+			events = append(events, e)
+		} else if op != nil {
+			ops = append(ops, op)
+		}
+	}
+	return lineage.Of(v, events, ops, c.faults)
+}
+
+// follow gives an event to the lineages that want it.
+func (c *collected) follow(kind []byte, at int64, line []byte) {
+	var e history.Event
+	for _, s := range c.stories {
+		if !s.lineage.Wants(kind, at, line) {
+			continue
+		}
+		if e.Body == nil {
+			var known bool
+			if e, known, _ = history.ParseEvent(line); !known || e.Body == nil { // an error is counted where the lanes are read
+				return
+			}
+		}
+		s.lineage.Event(&e)
+	}
+}
+
+// Lineage is how the violation came about: the changes of what it is about, and the violations that
+// came before it. Those are marked as evidence.
+func (s *story) Lineage() []Moment {
+	links := s.lineage.Links(s.c.room(maxLinks, 4))
+	changes := len(links)
+	for _, f := range s.forerunners() {
+		links = append(links, lineage.Link{At: f.V.Time, Text: f.Checker + " is violated: " + narrate.Deed(f.V)})
+	}
+	order := make([]int, len(links))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(links[a].At, links[b].At) })
+	var out []Moment
+	for _, i := range order {
+		out = append(out, Moment{At: s.c.Clock(links[i].At), Text: links[i].Text, Evidence: i >= changes})
+	}
+	return out
+}
+
+// forerunners are what other checkers found no later in the same partition, group or transaction:
+// the first of each. The run's very first violation is always one, as all others may follow from it.
+func (s *story) forerunners() []finding {
+	var out []finding
+	var first *finding
+	for _, v := range s.c.broken() {
+		earliest := finding{v.Checker, narrate.Earliest(v)}
+		if first == nil || narrate.ByTime(earliest.V, first.V) < 0 {
+			first = &earliest
+		}
+		if v.Checker == s.Checker {
+			continue
+		}
+		var related *checkers.Violation
+		for i := range v.Violations[:min(len(v.Violations), forerunTried)] {
+			x := &v.Violations[i]
+			if x.Time != 0 && narrate.ByTime(x, cmp.Or(related, s.V)) <= 0 && s.lineage.Shares(s.c.lineageOf(x)) {
+				related = x
+			}
+		}
+		if related != nil {
+			out = append(out, finding{v.Checker, related})
+		}
+	}
+	if first != nil && first.Checker != s.Checker && narrate.ByTime(first.V, s.V) < 0 &&
+		!slices.ContainsFunc(out, func(f finding) bool { return f.Checker == first.Checker }) {
+		out = append(out, *first)
+	}
+	slices.SortStableFunc(out, func(a, b finding) int { return narrate.ByTime(a.V, b.V) })
+	return out[:min(len(out), maxForerun)]
+}
