@@ -263,6 +263,7 @@ func noNoise(s *shrinker) []change {
 		func(m *scenario.Sim) { m.Wire = false },
 		func(m *scenario.Sim) { m.CrashSites = false },
 		func(m *scenario.Sim) { m.Forgotten = false },
+		func(m *scenario.Sim) { m.Patient = false },
 	} {
 		out = append(out, func(c *scenario.Scenario) { reset(&c.Sim) })
 	}

@@ -61,7 +61,9 @@ func (l *Loop) planAims() {
 func (l *Loop) pinned(st *step) bool { return l.c.Exact && len(st.plan.Nodes) > 0 }
 
 // lurks reports whether an optional fault waits for its transition. It holds no other fault up.
-func (st *step) lurks() bool { return st.state == pending && st.plan.Optional && st.aim.seen == nil }
+func (st *step) lurks() bool {
+	return st.state == pending && st.plan.Optional && st.aim.at != "" && st.aim.seen == nil
+}
 
 // advanceAimed takes an aimed fault that is due from its transition to its injection.
 func (l *Loop) advanceAimed(st *step) {
@@ -128,10 +130,15 @@ func (l *Loop) miss(st *step, why string) {
 		return
 	}
 	st.state, st.aim.missed = over, true
+	if st.aim.at == "" {
+		l.run.Note("the optional fault %d met no %s, and was left out", st.fault.ID, st.fault.Request)
+		return
+	}
 	l.aims.missed = append(l.aims.missed, st.aim.at)
 }
 
-// cameTooLate takes a driver's answer that the target of an aimed fault had ended by itself.
+// cameTooLate takes a driver's answer that a fault has done nothing: the target of an aimed one had
+// ended by itself, or no request came.
 func (l *Loop) cameTooLate(st *step, err error) {
 	st.fault.Asked, st.fault.Nodes, st.fault.After = 0, nil, nil
 	l.status.FaultsAsked--
@@ -224,7 +231,7 @@ func (l *Loop) aimedNodes(st *step, s transition.Sighting) []int32 {
 // strikable reports whether an aimed fault can strike a node. Unlike other faults it can while the
 // node starts or shuts down, although the fault that has it do so is still under way.
 func (l *Loop) strikable(node int32, kind string) bool {
-	if node < 1 || int(node) > l.s.Nodes {
+	if node < 1 || int(node) > l.s.Nodes || node == l.lastCopy(kind) {
 		return false
 	}
 	// A real node of the reference broker must run to bring such a fault about, and to confirm its

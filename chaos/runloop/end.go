@@ -24,7 +24,9 @@ func (l *Loop) checkEnd() {
 	end := l.loadFrom + int64(l.s.Duration)
 	if l.s.Duration == 0 {
 		if l.run.Phase.Name == PhaseFaults && l.counted >= l.s.Intervals && l.faults.finished() {
-			l.endFaults()
+			if !l.working() {
+				l.endFaults()
+			}
 			return
 		}
 		end = max(l.loadFrom, l.concluded) + int64(l.longest())
@@ -45,7 +47,7 @@ func (l *Loop) checkEnd() {
 // longest is how long the load lasts at most if something is missing.
 func (l *Loop) longest() time.Duration {
 	longest := max(time.Duration(2*l.s.Intervals+10)*l.s.ElectionInterval, l.scheduled+10*time.Second)
-	if l.counted >= l.s.Intervals {
+	if l.counted >= l.s.Intervals || l.patient() {
 		longest = max(longest, l.scheduled+10*time.Second+time.Duration(len(l.s.Faults))*time.Duration(l.within(lateBy)))
 	}
 	return longest + l.waitingTime()

@@ -210,6 +210,7 @@ func (l *Loop) advancePending(st *step) {
 	if st.waiting == 0 {
 		st.waiting = l.now
 	}
+	l.waitForOthers(st)
 	if l.situations != nil && st.plan.Awaited() != "" && !st.fired {
 		if l.awaitStart(st); !st.fired {
 			return
@@ -294,6 +295,9 @@ func (l *Loop) resolve(st *step) []int32 {
 	}
 	if moves(kind) {
 		return l.movesOff(st)
+	}
+	if last := l.lastCopy(kind); last != 0 {
+		hit = append(hit, last)
 	}
 	return l.view.choose(st.target, kind, hit, l.rand)
 }
@@ -421,6 +425,13 @@ func (l *Loop) step(id int) *step {
 		return nil
 	}
 	return &l.faults.steps[id-1]
+}
+
+// Optional reports whether the run goes on without the fault with this id if a driver answers
+// chaos.ErrMissed.
+func (l *Loop) Optional(id int) bool {
+	st := l.step(id)
+	return st != nil && st.plan.Optional
 }
 
 func (l *Loop) faultInjected(in FaultInjected) {

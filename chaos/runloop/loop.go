@@ -103,6 +103,7 @@ type Loop struct {
 
 	situations *situations
 	aims       *aims
+	owed       []history.PayloadUse // what the workloads lack of their minimums, in a patient run
 
 	status Status
 }
@@ -139,6 +140,7 @@ func New(c Config) (*Loop, error) {
 	}
 	l.situations = l.newSituations()
 	l.planAims()
+	l.planWork()
 	// Checks the workloads' configuration now; the times are set when the load begins.
 	if _, err := l.newLoad(); err != nil {
 		return nil, fmt.Errorf("run loop: %w", err)
@@ -166,6 +168,7 @@ func (l *Loop) Step(now int64, in Input) {
 		l.opDone(in.Op)
 	case Acted:
 		l.view.coordinators.See(in.Op)
+		l.countWork(in.Op)
 	case FaultInjected:
 		l.faultInjected(in)
 	case FaultHealed:

@@ -38,6 +38,7 @@ type Sim struct {
 
 	CrashSites bool // a disk-crash waits for a call that creates, renames, removes or truncates a file
 	Forgotten  bool // the load's coordinators get requests of a client that they do not know
+	Patient    bool // faults wait for each other: see docs/simulator.md
 }
 
 // Bounds of the sim section: wide enough for any machine, narrow enough to catch a slip.
@@ -82,6 +83,7 @@ func (m *Sim) fields(o *yamlfile.Object, nodes int) {
 	o.Whole = false
 	o.Flag("crash_sites", &m.CrashSites)
 	o.Flag("forgotten", &m.Forgotten)
+	o.Flag("patient", &m.Patient)
 	for _, p := range []struct {
 		name      string
 		low, high time.Duration

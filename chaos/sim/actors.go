@@ -49,7 +49,7 @@ func (s *sim) acted(op *history.Operation) {
 		s.hash.operation(op)
 	}
 	s.observe(op)
-	if _, _, proves := op.Coordinated(); proves {
+	if _, _, proves := op.Coordinated(); proves || s.loop.Awaits(op) {
 		s.tell(runloop.Acted{Op: op})
 	}
 }

@@ -13,6 +13,20 @@ func (s *sim) crashClients(f *fault) {
 	f.crash = true
 	s.crashes++
 	s.strikeClients(f)
+	if s.mix.Patient {
+		s.strikeAgain(f)
+	}
+}
+
+// strikeAgain is for consumers, whose operations nobody starts: see noteStart.
+func (s *sim) strikeAgain(f *fault) {
+	const every = int64(100_000_000)
+	if f.crash {
+		s.at(s.now+every, func() {
+			s.strikeClients(f)
+			s.strikeAgain(f)
+		})
+	}
 }
 
 func (s *sim) strikeClients(f *fault) {

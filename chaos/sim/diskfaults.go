@@ -131,7 +131,7 @@ func (s *sim) rotOf(n *node, class string) (rotten, bool) {
 		}
 	}
 	switch {
-	case total == 0 && class == chaos.FilesSnapshot:
+	case total == 0 && (class == chaos.FilesSnapshot || class == chaos.FilesSegment && s.mix.Patient):
 		return s.rotOf(n, chaos.FilesRaft)
 	case total == 0:
 		return rotten{}, false

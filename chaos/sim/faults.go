@@ -91,8 +91,12 @@ func armTap(f *fault) { f.requests = &intercepting{spared: map[string]int64{}} }
 // clusters.
 const proofLimit = int64(5_000_000_000)
 
+// patientLimit replaces it with scenario.Sim.Patient: other faults may keep the cluster from all
+// work for long. The run loop waits 30 s for the answer.
+const patientLimit = int64(25_000_000_000)
+
 // inject injects a fault. The run loop gets its answer, as an input, once the effect was observed.
-func (s *sim) inject(spec chaos.Spec) {
+func (s *sim) inject(spec chaos.Spec, optional bool) {
 	f := &fault{spec: spec, keepsDown: s.loop.Status().Phase == runloop.PhaseLiveness}
 	s.faults[spec.ID] = f
 	s.active = append(s.active, f)
@@ -102,17 +106,28 @@ func (s *sim) inject(spec chaos.Spec) {
 		return
 	}
 	e.inject(f)
-	limit := proofLimit
-	if f.requests != nil {
-		limit = firstRequest
+	if f.proven {
+		return
 	}
-	if !f.proven {
-		s.at(s.now+limit, func() {
-			if !f.proven && !f.healed {
-				s.tellInjected(f, fmt.Errorf("nothing met it within %s", time.Duration(limit)))
+	if optional && f.requests != nil {
+		s.at(s.now+proofLimit, func() {
+			if f.requests.hit == 0 && !f.healed {
+				s.missRequests(f)
 			}
 		})
 	}
+	limit := proofLimit
+	switch {
+	case s.mix.Patient:
+		limit = patientLimit
+	case f.requests != nil:
+		limit = firstRequest
+	}
+	s.at(s.now+limit, func() {
+		if !f.proven && !f.healed {
+			s.tellInjected(f, fmt.Errorf("nothing met it within %s", time.Duration(limit)))
+		}
+	})
 }
 
 // targets are the nodes that a fault is asked for.

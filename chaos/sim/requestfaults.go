@@ -81,9 +81,25 @@ func (s *sim) hitBy(o *simclient.Out) *fault {
 }
 
 func (s *sim) countHit(f *fault) {
-	if f.requests.hit++; !f.proven {
-		s.prove(f, hits.SoFar(f.spec, 1), 1)
+	f.requests.hit++
+	s.proveByHits(f)
+}
+
+// proveByHits confirms a fault by its first hit. In a patient run a late request must have been
+// answered, too: one that no node got was only dropped.
+func (s *sim) proveByHits(f *fault) {
+	r := f.requests
+	if !f.proven && !f.healed && (!s.mix.Patient || !late(f.spec.Kind) || r.answered > 0) {
+		s.prove(f, hits.SoFar(f.spec, r.hit), r.hit)
 	}
+}
+
+// missRequests ends an optional fault that has hit no request, and so has done nothing.
+func (s *sim) missRequests(f *fault) {
+	f.healed = true
+	s.active = slices.DeleteFunc(s.active, func(x *fault) bool { return x == f })
+	s.hit = slices.DeleteFunc(s.hit, func(h *hitRequest) bool { return h.by == f })
+	s.tellInjected(f, chaos.ErrMissed)
 }
 
 // breakConn ends a connection for its client. The node's side stays open for a late request.
@@ -142,6 +158,7 @@ func (s *sim) interceptAnswer(conn simclient.Conn, corr int32, resp kmsg.Respons
 	switch open := slices.ContainsFunc(s.conns, func(c clientConn) bool { return c.id == conn }); {
 	case h.late():
 		h.by.requests.answered++
+		s.proveByHits(h.by)
 		s.closeUnlessLate(h.conn)
 	case !open:
 		return broken

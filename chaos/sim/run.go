@@ -236,8 +236,7 @@ func (s *sim) act(a runloop.Action) {
 			s.noteStart(a.Op)
 		}
 	case runloop.Inject:
-		spec := a.Spec
-		s.at(s.now, func() { s.inject(spec) })
+		s.at(s.now, func() { s.inject(a.Spec, s.loop.Optional(a.Spec.ID)) })
 	case runloop.Heal:
 		id := a.ID
 		s.at(s.now, func() { s.heal(id) })
