@@ -39,7 +39,7 @@ func (d *draw) diskLosses(seed uint64) {
 		return
 	}
 	begin, end := d.o.Length/6, d.o.Length*4/5
-	for range r.in(1, 2) {
+	for range r.in(1, 1+int(d.o.Length/DefaultLength)) { // an empty node needs time to get something to lose
 		f := r.fault(chaos.DiskLoss, begin+r.part(end-begin))
 		if t, _ := scenario.ParseTarget(f.Target); len(t.Nodes) > 1 {
 			f.Target = fmt.Sprintf("n%d", t.Nodes[0])

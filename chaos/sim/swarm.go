@@ -15,11 +15,11 @@ import (
 
 // SwarmOptions limit what Draw draws. Zero values leave everything to the seed.
 type SwarmOptions struct {
-	Length time.Duration // of the safety phase: load under faults; default 60 s
+	Length time.Duration // of the safety phase: load under faults; 0: the seed draws it
 	Nodes  int           // size of the cluster
 	Kinds  []string      // kinds of fault to draw from; nil: all that the simulator knows
-	Retain bool          // every seed has topics with retention, not one in ten
-	Many   bool          // every seed of three nodes has hundreds of partitions, not one in 25
+	Retain bool          // every seed has topics with retention, not one in five
+	Many   bool          // every seed of three nodes has hundreds of partitions, not one in 15
 	Aimed  bool          // every seed only kills leaders in moments that matter, and leaves its records to the kernel
 
 	// Workloads are those that every seed has, by name, if the simulator draws them at all.
@@ -34,8 +34,12 @@ type SwarmOptions struct {
 	Request history.Request
 }
 
-// DefaultLength is how long a drawn scenario injects faults.
+// DefaultLength is the longest that a seed draws for its faults.
 const DefaultLength = 60 * time.Second
+
+// usualLength is what most seeds draw. A seed's cost grows with its length and its load, and its
+// chance to show a bug mostly with its faults.
+const usualLength = 20 * time.Second
 
 // swarmKinds are the kinds that a seed draws from, in a fixed order. How often each is drawn, if at
 // all, is the seed's own.
@@ -59,13 +63,13 @@ func swarmKinds() []string {
 // healed, and the cluster must become healthy under load, within the bounds of the run loop's
 // recover phase.
 //
+// Faults wait for each other (scenario.Sim.Patient), and the first part lasts until all have come.
+//
 // The schedule stays within what the broker guarantees. Any number of nodes may lose power, and
 // their disks may refuse every call. Only disk-loss takes synced data, from one node at a time.
 func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	d := &draw{Rand: gen.NewRand(mix(seed, saltSwarm)), o: o}
-	if d.o.Length == 0 {
-		d.o.Length = DefaultLength
-	}
+	d.tempo(&draw{Rand: gen.NewRand(mix(seed, saltTempo))})
 	var ofRequests []string // that were asked for; nil: the seed decides
 	if d.o.Kinds == nil {
 		d.o.Kinds = swarmKinds()
@@ -78,12 +82,14 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 		Name:        fmt.Sprintf("swarm-%d", seed),
 		Description: fmt.Sprintf("drawn from seed %d", seed),
 		Nodes:       pick(d, 3, 3, 3, 5, 3, 3, 3, 3), // five cost three times as much
-		Duration:    d.o.Length,
 	}
 	if o.Nodes != 0 {
 		d.s.Nodes = o.Nodes
 	}
-	d.s.ElectionInterval = pick(d, 500*time.Millisecond, time.Second, 2*time.Second, 2*time.Second, 4*time.Second)
+	d.s.ElectionInterval = time.Duration(pick(d, 1, 1, 1, 2, 2, 2, 4)) * time.Second / 2
+	if d.o.Length >= DefaultLength {
+		d.s.ElectionInterval *= 2
+	}
 	d.s.SessionTimeout = max(500*time.Millisecond, pick(d, d.s.ElectionInterval/2, d.s.ElectionInterval/2, d.s.ElectionInterval*3/2))
 	d.load()
 	d.machine()
@@ -112,6 +118,7 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	}
 	d.transitions(seed)
 	d.moreClients(seed, load)
+	d.fit(&draw{Rand: gen.NewRand(mix(seed, saltFit))})
 	return d.s
 }
 
@@ -120,6 +127,10 @@ type draw struct {
 	*gen.Rand
 	o SwarmOptions
 	s *scenario.Scenario
+
+	count int           // of faults, before those that are added to the schedule
+	calm  time.Duration // of load after the faults
+	many  bool          // it has hundreds of partitions, if it has three nodes
 }
 
 // pick draws one of a few; what stands twice is drawn twice as often.
@@ -152,27 +163,35 @@ func (d *draw) load() {
 		}
 		d.s.Topics = append(d.s.Topics, t)
 	}
-	batch := pick(d, 1, 1, 3, 10)
-	w := &d.s.Workloads
-	w.Produce = scenario.Produce{
-		Rate: batch * pick(d, 5, 10, 10, 20, 20, 60), Producers: d.in(1, 4), Batch: batch, ValueBytes: pick(d, 64, 128, 512, 4096/batch),
+	// One of the three is large at most: their product is what a seed costs.
+	requests, batch, bytes := pick(d, 10, 10, 20), pick(d, 1, 1, 2, 3), pick(d, 64, 64, 128)
+	switch d.Intn(8) {
+	case 0:
+		requests, batch = 60, 1
+	case 1:
+		requests, batch = 10, 10
+	case 2:
+		requests, bytes = 10, pick(d, 512, 4096/batch)
 	}
-	if !d.one(4) {
-		w.Metadata = scenario.Metadata{Rate: pick(d, 2, 4, 10), Clients: d.in(2, 6), Names: d.in(1, 4)}
+	w := &d.s.Workloads
+	w.Produce = scenario.Produce{Rate: requests * batch, Producers: d.in(1, 4), Batch: batch, ValueBytes: bytes}
+	if !d.one(3) {
+		w.Metadata = scenario.Metadata{Rate: pick(d, 2, 2, 4, 4, 10), Clients: d.in(2, 6), Names: d.in(1, 4)}
 	}
 	if !d.one(3) {
-		w.Autocreate = scenario.Autocreate{PerMinute: pick(d, 10, 20, 60)}
+		w.Autocreate = scenario.Autocreate{PerMinute: pick(d, 15, 20, 40)}
 	}
 }
 
 func (d *draw) machine() {
 	m := scenario.DefaultSim
 	m.LatencyMax = pick(d, 200*time.Microsecond, 400*time.Microsecond, 2*time.Millisecond, 10*time.Millisecond, 30*time.Millisecond)
-	if d.one(3) {
-		m.SpikePPM, m.SpikeMax = int64(pick(d, 1000, 10_000, 50_000)), d.scaled(5*time.Millisecond, 500*time.Millisecond)
+	noisy := d.one(2) // such a machine is never quiet, and the bounds of recovery are wider
+	if noisy && d.one(2) {
+		m.SpikePPM, m.SpikeMax = int64(pick(d, 1000, 10_000, 50_000)), d.scaled(5*time.Millisecond, min(500*time.Millisecond, d.s.SessionTimeout/3))
 	}
 	share := func(most int) int64 {
-		if !d.one(3) {
+		if !noisy || d.one(2) {
 			return 0
 		}
 		return int64(d.in(100, most))
@@ -182,11 +201,11 @@ func (d *draw) machine() {
 	m.StartTime = pick(d, 5*time.Millisecond, 40*time.Millisecond, 400*time.Millisecond)
 	// A read ends with its segment, so segments of one batch each would make catching up take a round trip for each batch.
 	p := d.s.Workloads.Produce
-	if segment := pick(d, 0, 4<<10, 16<<10, 64<<10); segment > 0 {
+	if segment := pick(d, 0, 4<<10, 4<<10, 16<<10); segment > 0 {
 		m.SegmentBytes = int64(max(segment, 8*p.Batch*(p.ValueBytes+64)))
 		m.SyncMax = min(m.SyncMax, 5*time.Millisecond) // each round trip waits for the follower's disk
 	}
-	if d.one(8) {
+	if noisy && d.one(4) {
 		m.SlowNode, m.SlowFactor = int32(d.in(1, d.s.Nodes)), int64(pick(d, 3, 10))
 		m.SyncMax = min(m.SyncMax, 5*time.Millisecond) // or it could not keep up with the load at all
 		if m.SegmentBytes > 0 {                        // each new segment takes several syncs
@@ -195,8 +214,9 @@ func (d *draw) machine() {
 	}
 	m.ClockPPM = int64(pick(d, 0, 0, 100))
 	m.Readers = d.in(0, 3)
-	m.Wire = d.one(8)
+	m.Wire = d.one(8) && !d.many
 	m.PowerSeed = d.Uint64()
+	m.Patient = true
 	d.s.Sim = m
 }
 
@@ -204,18 +224,16 @@ func (d *draw) machine() {
 func (d *draw) schedule() {
 	var bag []string
 	for _, kind := range d.o.Kinds {
-		weight := pick(d, 0, 0, 0, 1, 2, 4)
-		for range weight {
+		for range d.weight(kind) {
 			bag = append(bag, kind)
 		}
 	}
-	count := int(int64(pick(d, 0, 6, 20, 25, 30, 40)) * int64(d.o.Length) / int64(DefaultLength))
-	if len(bag) == 0 || len(d.o.Kinds) == 0 {
+	if len(bag) == 0 {
 		return
 	}
-	begin, end := 2*time.Second, d.o.Length*9/10
-	at := begin
-	for len(d.s.Faults) < count {
+	begin, end := time.Second, d.o.Length*9/10
+	at, room, light := begin, d.o.Length*3/4, d.lightKinds(bag)
+	for len(d.s.Faults) < d.count {
 		burst := 1
 		if d.one(3) {
 			burst = d.in(2, 4)
@@ -225,11 +243,31 @@ func (d *draw) schedule() {
 			if burst == 1 {
 				at = begin + d.part(end-begin)
 			}
-			d.s.Faults = append(d.s.Faults, d.fault(bag[d.Intn(len(bag))], at))
+			f := d.fault(bag[d.Intn(len(bag))], at)
+			if d.outage(f) > room {
+				if len(light) == 0 {
+					d.count = 0
+					break
+				}
+				f = d.fault(pick(d, light...), at)
+			}
+			room -= d.outage(f)
+			d.s.Faults = append(d.s.Faults, f)
 			at += d.scaled(time.Millisecond, time.Second)
 		}
 	}
 	slices.SortStableFunc(d.s.Faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At.Fixed, b.At.Fixed) })
+}
+
+// weight draws how often the seed has a kind.
+func (d *draw) weight(kind string) int {
+	switch k := chaos.KindOf(kind); {
+	case k.Class == chaos.Shifting: // one such fault, and no bound of time is judged in the whole run
+		return pick(d, 0, 0, 0, 0, 0, 0, 0, 0, 2, 4)
+	case k.Targets != chaos.OnlyAll && k.Away(): // most bugs need a leader to change
+		return pick(d, 0, 0, 2, 4, 8)
+	}
+	return pick(d, 0, 0, 0, 1, 2, 4)
 }
 
 // flush leaves the records of a fifth of the seeds to the kernel. In these, one node loses power at
@@ -242,7 +280,7 @@ func (d *draw) flush(r *gen.Rand) {
 	d.s.Flush = scenario.FlushNone
 	for i := range d.s.Faults {
 		f := &d.s.Faults[i]
-		if chaos.Needs(f.Kind, chaos.PowerSwitch) && (f.Target == scenario.TargetAll || strings.Contains(f.Target, "+")) {
+		if chaos.KindOf(f.Kind).LosesUnsynced && (f.Target == scenario.TargetAll || strings.Contains(f.Target, "+")) {
 			f.Target = fmt.Sprintf("n%d", 1+r.Intn(d.s.Nodes))
 		}
 	}
@@ -250,7 +288,7 @@ func (d *draw) flush(r *gen.Rand) {
 
 // idempotence draws whether producers are idempotent, and for how long. It comes last: what was drawn before does not depend on it.
 func (d *draw) idempotence() {
-	if d.one(2) {
+	if d.Intn(5) < 3 {
 		p := &d.s.Workloads.Produce
 		p.Idempotent, p.Lifetime = true, pick(d, 0, time.Second, 3*time.Second, 3*time.Second, 10*time.Second)
 	}
@@ -263,11 +301,11 @@ func (d *draw) staleEpochs() {
 	}
 }
 
-// retention gives a tenth of the seeds topics that delete records by age, by size or by both. Times
+// retention gives a fifth of the seeds topics that delete records by age, by size or by both. Times
 // and segments are so small that much is deleted. A random stream of its own keeps the other seeds
 // as they are.
 func (d *draw) retention(r *draw) {
-	if !r.one(10) && !d.o.Retain {
+	if !r.one(5) && !d.o.Retain {
 		return
 	}
 	p := d.s.Workloads.Produce
@@ -285,7 +323,7 @@ func (d *draw) retention(r *draw) {
 		t.SegmentBytes = segment
 		how := r.Intn(3)
 		if how != 0 {
-			t.Retention = r.scaled(2*time.Second, 20*time.Second).Truncate(time.Millisecond)
+			t.Retention = r.scaled(2*time.Second, 12*time.Second).Truncate(time.Millisecond)
 		}
 		if how != 1 {
 			t.RetentionBytes = pick(r, 1, segment, 3*segment, 3*segment, 8*segment)
@@ -315,7 +353,7 @@ func (d *draw) aimed(r *draw) {
 	case !alone && r.one(3):
 		for range r.in(1, max(1, int(d.o.Length/(10*time.Second)))) {
 			for _, f := range aim(begin + r.part(end-begin)) {
-				f.Overlap = true
+				f.Overlap, f.Optional = true, f.When != "" // the others may leave no such moment
 				d.s.Faults = append(d.s.Faults, f)
 			}
 		}
@@ -329,15 +367,16 @@ func (d *draw) part(length time.Duration) time.Duration {
 }
 
 func (d *draw) fault(kind string, at time.Duration) scenario.Fault {
-	f := scenario.Fault{Kind: kind, Target: d.target(kind), At: scenario.Fixed(at), Overlap: true, Brief: !d.one(5)}
-	f.For = scenario.Fixed(d.scaled(10*time.Millisecond, 6*time.Second))
+	f := scenario.Fault{Kind: kind, Target: d.target(kind), At: scenario.Fixed(at), Overlap: true, Brief: !d.one(6) || !chaos.Lone(kind)}
 	k := chaos.KindOf(kind)
 	if k.TakesClients() {
 		f.Clients = d.one(3)
 	}
-	if k.High > 0 {
-		f.For = scenario.Fixed(d.scaled(k.Low, k.High))
+	low, high := cmp.Or(k.Low, 10*time.Millisecond), cmp.Or(k.High, 6*time.Second)
+	if !d.one(6) { // or the faults of a short run would leave no time to recover
+		high = min(high, 1200*time.Millisecond)
 	}
+	f.For = scenario.Fixed(d.scaled(low, max(low, min(high, d.o.Length/4))))
 	for _, p := range k.Fields {
 		d.parameter(&f, p)
 	}
@@ -364,6 +403,9 @@ func (d *draw) parameter(f *scenario.Fault, p chaos.Field) {
 		f.Jitter = pick(d, 0, f.By/4, f.By)
 	case "ppm":
 		f.PPM = int64(sign * pick(d, p.Some...))
+		if f.Kind == chaos.Loss { // a second has few packets, and one must be lost
+			f.PPM = max(f.PPM, 100_000)
+		}
 	case "factor":
 		usual, most := d.s.Sim.TurnMax, slowestTurn
 		if chaos.Does(f.Kind, chaos.Straining) {
@@ -425,11 +467,11 @@ func (d *draw) liveness() {
 	d.s.Liveness = scenario.Liveness{Core: t.Nodes, Others: pick(d, chaos.Kill, chaos.Kill, chaos.Partition, chaos.Pause)}
 }
 
-// idle adds partitions that rest most of the time to half of the seeds, and to one in 25 so many that hundreds change their leader at once.
+// idle adds partitions that rest most of the time to half of the seeds, and to one in 15 so many that hundreds change their leader at once.
 func (d *draw) idle(r *draw) {
 	t := scenario.Topic{Name: "archive", Partitions: int32(r.in(2, 12)), Replication: int16(d.s.Nodes), MinInsyncReplicas: 2}
 	t.Idle = r.scaled(2*time.Second, 10*time.Second).Truncate(time.Millisecond)
-	if many := r.one(25) || d.o.Many; many && d.s.Nodes == 3 {
+	if (d.many || d.o.Many) && d.s.Nodes == 3 {
 		t.Partitions, t.Idle = 240, 20*time.Second
 	} else if r.one(2) {
 		return

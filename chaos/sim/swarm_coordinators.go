@@ -18,6 +18,12 @@ const olderProtocol = "3.9"
 // coordinated draws the workloads that may need coordinators, and fits the faults to them. A random
 // stream of its own keeps the other seeds as they are.
 func (d *draw) coordinated(r *draw, load *catalogue.Drawing) {
+	// On top of the workloads' own chances. Half of the broker is there for these two.
+	for _, name := range []string{"groups", "transactions"} {
+		if r.one(3) && !d.o.Aimed {
+			load.Asked = append(load.Asked, name)
+		}
+	}
 	drawn, older := load.Coordinated(r.Rand)
 	d.add(append(drawn, load.Others()...))
 	transacts := slices.Contains(d.s.Workloads.Coordinators(), history.TransactionCoordinator)
@@ -70,13 +76,13 @@ func (d *draw) requestFaults(r *draw, asked []string) {
 	}
 	requests := d.requests()
 	begin, end := 2*time.Second, d.o.Length*4/5
-	for range r.in(1, max(1, int(d.o.Length/(8*time.Second)))) {
+	for range r.in(1, max(1, int(d.o.Length/(4*time.Second)))) {
 		f := scenario.Fault{Kind: pick(r, kinds...), Target: scenario.TargetAll, Overlap: true, Brief: true}
-		f.At, f.For = scenario.Fixed(begin+r.part(end-begin)), scenario.Fixed(r.scaled(500*time.Millisecond, d.o.Length/6+time.Second))
+		f.At, f.For = scenario.Fixed(begin+r.part(end-begin)), scenario.Fixed(r.scaled(500*time.Millisecond, d.o.Length/6+2*time.Second))
 		f.Request, f.Every = pick(r, requests...), pick(r, 0, 300*time.Millisecond, time.Second, time.Second)
 		if late(f.Kind) {
-			f.By = r.scaled(10*time.Millisecond, 6*time.Second)
-			f.Jitter = pick(r, 0, f.By, time.Second)
+			f.By = r.scaled(10*time.Millisecond, f.For.Fixed)
+			f.Jitter = pick(r, 0, f.By, 500*time.Millisecond)
 		}
 		d.s.Faults = append(d.s.Faults, f)
 	}

@@ -66,10 +66,10 @@ func TestDrawnScenariosAreScenarios(t *testing.T) {
 	if len(kinds) != len(drawn) || len(nodes) != 2 || len(segments) < 4 || len(intervals) < 4 {
 		t.Errorf("too little varies: kinds %v, nodes %v, segments %v, intervals %v", kinds, nodes, segments, intervals)
 	}
-	if idempotent < seeds/3 || idempotent > 2*seeds/3 || lives < idempotent/2 {
+	if idempotent < seeds/2 || idempotent > 3*seeds/4 || lives < idempotent/2 {
 		t.Errorf("of %d seeds %d have idempotent producers, %d that come and go", seeds, idempotent, lives)
 	}
-	if retain < seeds/20 || retain > seeds/5 {
+	if retain < seeds/8 || retain > seeds/3 {
 		t.Errorf("of %d seeds %d have topics with retention", seeds, retain)
 	}
 	if busy < seeds/2 || quiet < seeds/50 || wire < seeds/20 || cores < seeds/3 || cores > 2*seeds/3 {
@@ -139,8 +139,8 @@ func TestOnlyTheKindsAskedFor(t *testing.T) {
 				t.Errorf("seed %d has a fault at %s", seed, f.At)
 			}
 		}
-		if s.Nodes != 4 || s.Duration != 20*time.Second {
-			t.Errorf("seed %d: %d nodes, %s", seed, s.Nodes, s.Duration)
+		if s.Nodes != 4 || time.Duration(s.Intervals)*s.ElectionInterval > 20*time.Second {
+			t.Errorf("seed %d: %d nodes, %d intervals of %s", seed, s.Nodes, s.Intervals, s.ElectionInterval)
 		}
 	}
 }
@@ -168,9 +168,15 @@ func TestManyPartitionsOnlyAddATopic(t *testing.T) {
 			t.Fatalf("seed %d (-as it is +asked for):\n%s", seed, diff)
 		}
 	}
-	if anyway < 2 || anyway > 20 {
+	if anyway < 5 || anyway > 25 {
 		t.Errorf("%d of 200 seeds have many partitions anyway", anyway)
 	}
+}
+
+// death tells the faults of Scenario.Aim from those of Scenario.AimAtTransitions.
+func death(f scenario.Fault) bool {
+	moments := []string{scenario.WhenCatchingUp, scenario.WhenISRShrunk, scenario.WhenTopicCreated, scenario.WhenTopicDeleted}
+	return slices.Contains(moments, f.When) && f.After == (scenario.Delay{}) && !strings.HasPrefix(f.Target, "event-")
 }
 
 // Aimed faults come on top of what a seed draws. Some seeds have nothing else; others stay without any fault.
@@ -181,7 +187,7 @@ func TestSomeSeedsAim(t *testing.T) {
 	for seed := range uint64(seeds) {
 		aims, others := 0, 0
 		for _, f := range Draw(seed, SwarmOptions{}).Faults {
-			if f.AimedAt() != "" {
+			if f.AimedAt() != "" && !death(f) {
 				continue
 			}
 			if f.When == "" {

@@ -27,10 +27,20 @@ func (d *draw) transitions(seed uint64) {
 	p := d.s.AimAtTransitions(r.Rand, scenario.Aiming{Kinds: kinds, Simulated: true})
 	begin, end := 2*time.Second, d.o.Length*4/5
 	var groups []scenario.Fault
+	// A group may have to wait long for its transition, and the run would wait with it.
+	next := func(at time.Duration) ([]scenario.Fault, time.Duration) {
+		for range 4 {
+			faults, takes := p.Next(at)
+			if !slices.ContainsFunc(faults, func(f scenario.Fault) bool { return f.At.Fixed >= d.o.Length }) {
+				return faults, takes
+			}
+		}
+		return nil, 0
+	}
 	switch {
 	case r.one(5):
 		for at := begin; at < end; {
-			faults, takes := p.Next(at)
+			faults, takes := next(at)
 			if faults == nil {
 				return
 			}
@@ -38,8 +48,8 @@ func (d *draw) transitions(seed uint64) {
 		}
 		d.s.Faults = slices.DeleteFunc(d.s.Faults, func(f scenario.Fault) bool { return !f.OfRequests() })
 	case r.one(2):
-		for range r.in(1, max(1, int(d.o.Length/(8*time.Second)))) {
-			faults, _ := p.Next(begin + r.part(end-begin))
+		for range r.in(1, max(1, int(d.o.Length/(5*time.Second)))) {
+			faults, _ := next(begin + r.part(end-begin))
 			groups = append(groups, faults...)
 		}
 		for i := range groups {
