@@ -72,7 +72,11 @@ func (c *running) next() func() error {
 }
 
 func (c *running) run(seed uint64) error {
-	a, err := c.o.Doer.Do(Job{Seed: seed, Scenario: c.o.Scenario, Bugs: c.o.Bugs, Twice: Again(seed)})
+	j := Job{Seed: seed, Scenario: c.o.Scenario, Bugs: c.o.Bugs, Twice: Again(seed)}
+	if j.Scenario == "" { // the rest of a failed run would only show what came of the violation
+		j.Until = []Class{{}}
+	}
+	a, err := c.o.Doer.Do(j)
 	if err != nil {
 		return fmt.Errorf("seed %d: %w", seed, err)
 	}

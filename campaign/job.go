@@ -28,8 +28,8 @@ type Job struct {
 
 // Class is what kind of violation it is: a different one is another failure.
 type Class struct {
-	Checker string `json:"checker"`
-	Kind    string `json:"kind"` // of a Job.Until: "" for any
+	Checker string `json:"checker"` // of a Job.Until: "" for any
+	Kind    string `json:"kind"`    // of a Job.Until: "" for any
 }
 
 func (c Class) String() string { return c.Checker + "/" + c.Kind }
@@ -193,6 +193,9 @@ func simulate(j Job, watch func(record any), stop func() string) (*Answer, error
 	}
 	if search.found {
 		a.takeFound(judge)
+		if slices.Contains(j.Until, Class{}) {
+			a.ofCampaign(judge.Report())
+		}
 		return a, nil
 	}
 	a.take(judge.Report(), sim.Epoch)
@@ -242,7 +245,7 @@ func (s *search) stop() (why string) {
 		return ""
 	}
 	s.judge.Violations(func(checker string, v *checkers.Violation) bool {
-		s.found = slices.Contains(s.until, Class{checker, v.Kind}) || slices.Contains(s.until, Class{Checker: checker})
+		s.found = slices.ContainsFunc(s.until, func(c Class) bool { return c == Class{checker, v.Kind} || c == Class{Checker: checker} || c == Class{} })
 		return !s.found
 	})
 	if s.found {
@@ -259,6 +262,19 @@ func (a *Answer) takeFound(judge *checkers.Feeder) {
 		a.add(checker, v, sim.Epoch)
 		return true
 	})
+}
+
+// ofCampaign fits the answer of such a run to a campaign. Its groups need the places, which only a
+// report has. And the hash is not that of the whole run, which the campaign keeps.
+func (a *Answer) ofCampaign(r *checkers.Report) {
+	a.Hash = 0
+	for _, v := range r.Verdicts {
+		for _, x := range v.Violations {
+			if f := a.of(Class{v.Checker, x.Kind}); f != nil && f.Place == "" {
+				f.Place = x.Place
+			}
+		}
+	}
 }
 
 // decisions notes how many decisions an injected bug has changed.

@@ -10,6 +10,7 @@ import (
 
 	"soak/campaign/child"
 	"soak/chaos/scenario"
+	"soak/checkers"
 	"soak/results"
 	"soak/results/again"
 	"soak/run"
@@ -46,8 +47,15 @@ func (k *Kept) repeat(ctx context.Context, o Options, runs child.Runner) error {
 		return err
 	}
 	k.Folder = folder.Path()
+	if k.Hash == 0 { // the campaign's run ended at its violation
+		report, err := folder.Report()
+		if report != nil && report.Outcome != checkers.Violated {
+			k.Differs = fmt.Sprintf("seed %d, run again, was another run: it had no violation", k.Seed)
+		}
+		return err
+	}
 	run, err := folder.Run()
-	if err == nil && run.SimHash != k.Hash && k.Hash != 0 {
+	if err == nil && run.SimHash != k.Hash {
 		k.Differs = fmt.Sprintf("seed %d, run again, was another run: %016x, in the campaign %016x", k.Seed, run.SimHash, k.Hash)
 	}
 	return err

@@ -32,7 +32,8 @@ func simWorkerCommand(e *env) *cobra.Command {
 func (e *env) newPool(n int) *campaign.Pool {
 	return campaign.NewPool(n, func() *exec.Cmd {
 		cmd := exec.Command(self(), "sim-worker")
-		cmd.Env = append(os.Environ(), "GOMAXPROCS=2", "GOGC="+strconv.Itoa(simGC), "GOMEMLIMIT=220MiB")
+		// A simulation has one goroutine. A second processor only makes the collector dearer.
+		cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC="+strconv.Itoa(simGC), "GOMEMLIMIT=220MiB")
 		cmd.Stderr = e.stderr
 		ownGroup(cmd)
 		return cmd
