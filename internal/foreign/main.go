@@ -16,6 +16,7 @@ var named = map[string]Quirk{
 	"no-groups":          Without(kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup),
 	"no-transactions":    Without(kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.TxnOffsetCommit, kmsg.EndTxn),
 	"old-api-versions":   ClosesFrom(kmsg.ApiVersions, 5),
+	"closes-when-named":  ClosesWhenNamed,
 	"always-creates":     AlwaysCreates,
 	"one-replica":        Replicas(1),
 	"unreadable-create":  LayoutOf(kmsg.CreateTopics, 1, 2),

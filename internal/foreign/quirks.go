@@ -52,6 +52,15 @@ func ClosesFrom(key kmsg.Key, version int16) Quirk {
 	}
 }
 
+// ClosesWhenNamed closes the connection at an ApiVersions request that names the cluster, as one of
+// version 5 does to any broker but a seed. A server that reads it as version 4 does that.
+var ClosesWhenNamed Quirk = func(req kmsg.Request, next Handler) (kmsg.Response, error) {
+	if r, is := req.(*kmsg.ApiVersionsRequest); is && r.ClusterID != nil {
+		return nil, ErrClose
+	}
+	return next(req)
+}
+
 // AlwaysCreates ignores "do not auto-create". The broker must have auto-creation on.
 var AlwaysCreates = OnRequest(func(req *kmsg.MetadataRequest) { req.AllowAutoTopicCreation = true })
 

@@ -67,7 +67,7 @@ func (p *prober) met(release string) (flawed []versionOf, possible bool) {
 		}
 		v := versions[0]
 		if key == kmsg.ApiVersions { // a client sends it before it knows the server's
-			v = key.Request().MaxVersion()
+			v = p.newest(key)
 		}
 		if limit, limited := newest(int16(key)); limited {
 			v = min(v, limit)

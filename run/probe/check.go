@@ -18,6 +18,7 @@ type check struct {
 	kafka string   // what Apache Kafka answers
 
 	from   int16 // the oldest version for which the question makes sense
+	before int16 // the first for which it no longer does; 0: none
 	serial bool  // its versions share a state, so they never overlap
 	aside  bool  // a version that fails here still serves other checks
 }
@@ -51,13 +52,22 @@ func (p *prober) mark(v versionOf, f flaw) {
 // forClients are the last versions of requests whose later ones only brokers may send.
 var forClients = map[kmsg.Key]int16{kmsg.AddPartitionsToTxn: 3}
 
+// newest is the last version of a request that the probe may send.
+func (p *prober) newest(key kmsg.Key) int16 {
+	v := cmp.Or(forClients[key], key.Request().MaxVersion())
+	if limit, limited := p.limit(int16(key)); limited {
+		return min(v, limit)
+	}
+	return v
+}
+
 // versions lists those of a request that both the server and Soak know, the newest first.
 func (p *prober) versions(key kmsg.Key, from int16) (list []int16) {
 	s, offered := p.served[key]
 	if !offered {
 		return nil
 	}
-	for v := min(s.max, cmp.Or(forClients[key], key.Request().MaxVersion())); v >= max(s.min, from); v-- {
+	for v := min(s.max, p.newest(key)); v >= max(s.min, from); v-- {
 		list = append(list, v)
 	}
 	return list
@@ -109,14 +119,14 @@ func (p *prober) inTurn(c check, try func(*trial) error, untilWorks bool) Abilit
 	versions, silences := p.untried(c), 0
 	for i, v := range versions {
 		f := p.attempt(c, v, try)
-		if untilWorks && (f.outcome == Works || f.outcome == NotTested) {
+		if untilWorks && (f.outcome == Works || f.outcome == NotTested && !f.silent) {
 			break
 		}
 		if f.silent {
 			silences++
 		}
 		if rest := slices.Sorted(slices.Values(versions[i+1:])); len(rest) > 0 && (f.lasted || silences == 2) {
-			p.record(Result{Area: c.area, Check: c.name, API: c.key.Name(), Versions: rest, Outcome: NotTested, Why: "a newer version took the whole timeout"})
+			p.record(Result{Area: c.area, Check: c.name, API: c.key.Name(), Versions: rest, Outcome: NotTested, TimedOut: true, Why: "a newer version took the whole timeout"})
 			break
 		}
 	}
@@ -133,7 +143,7 @@ func (p *prober) once(c check, try func(*trial) error) {
 
 // untried lists the versions that a check has no result for. It records if none is offered.
 func (p *prober) untried(c check) []int16 {
-	versions := p.versions(c.key, c.from)
+	versions := slices.DeleteFunc(p.versions(c.key, c.from), func(v int16) bool { return c.before > 0 && v >= c.before })
 	if len(versions) == 0 {
 		p.conclude(c, cmp.Or(p.lacking(c.key), error(unoffered("ApiVersions lists no version of %s that can do this", c.key.Name()))))
 	}
@@ -157,7 +167,7 @@ func (p *prober) attempt(c check, version int16, try func(*trial) error) *findin
 	if f.outcome == Works || shown.request == "" {
 		shown = t.tested
 	}
-	r := Result{Area: c.area, Check: c.name, API: c.key.Name(), Outcome: f.outcome, Why: f.why, Request: shown.request, Response: shown.response, Kafka: c.kafka}
+	r := Result{Area: c.area, Check: c.name, API: c.key.Name(), Outcome: f.outcome, Why: f.why, TimedOut: f.silent || f.lasted, Request: shown.request, Response: shown.response, Kafka: c.kafka}
 	if version == anyVersion && t.tested.request != "" {
 		version = t.tested.version
 	}
@@ -192,12 +202,8 @@ func (p *prober) summary(c check) Ability {
 	return Ability{NotTested, "the probe was interrupted"}
 }
 
-// addresses are those of the brokers, in the order of their ids.
-func (p *prober) addresses() (list []string) {
+func (p *prober) brokerIDs() []int32 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, id := range slices.Sorted(maps.Keys(p.brokers)) {
-		list = append(list, p.brokers[id])
-	}
-	return list
+	return slices.Sorted(maps.Keys(p.brokers))
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"os"
@@ -25,7 +24,8 @@ var formatter = kmsg.NewRequestFormatter(kmsg.FormatterClientID("soak"))
 
 // pool keeps idle connections. A connection carries one request at a time.
 type pool struct {
-	access connect.Access
+	access   connect.Access
+	patience *patience
 
 	mu   sync.Mutex
 	idle map[string][]*conn
@@ -36,15 +36,15 @@ type conn struct {
 	correlation int32 // of the last request
 }
 
-func newPool(a connect.Access) *pool {
+func newPool(a connect.Access, p *patience) *pool {
 	if a.Dial == nil {
 		a.Dial = new(net.Dialer).DialContext
 	}
-	return &pool{access: a, idle: map[string][]*conn{}}
+	return &pool{access: a, patience: p, idle: map[string][]*conn{}}
 }
 
 // take returns a connection on which the login is done.
-func (p *pool) take(ctx context.Context, addr string, timeout time.Duration) (*conn, error) {
+func (p *pool) take(ctx context.Context, addr string) (*conn, error) {
 	p.mu.Lock()
 	if idle := p.idle[addr]; len(idle) > 0 {
 		defer p.mu.Unlock()
@@ -52,7 +52,7 @@ func (p *pool) take(ctx context.Context, addr string, timeout time.Duration) (*c
 		return idle[0], nil
 	}
 	p.mu.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := p.patience.bound(ctx)
 	defer cancel()
 	nc, err := p.access.Dial(ctx, "tcp", addr)
 	if err != nil {
@@ -94,21 +94,21 @@ func (p *pool) close() {
 }
 
 // exchange sends a request and reads its response. raw is the response after its length.
-func (p *pool) exchange(ctx context.Context, addr string, req kmsg.Request, timeout time.Duration) (resp kmsg.Response, raw []byte, err error) {
-	err = p.use(ctx, addr, timeout, func(ctx context.Context, c *conn) error {
+func (p *pool) exchange(ctx context.Context, addr string, req kmsg.Request) (resp kmsg.Response, raw []byte, err error) {
+	err = p.use(ctx, addr, func(ctx context.Context, c *conn) error {
 		resp, raw, err = c.exchange(ctx, req)
 		return err
 	})
 	return resp, raw, err
 }
 
-// use lends a connection for the timeout, or until shortly after the end of ctx.
-func (p *pool) use(ctx context.Context, addr string, timeout time.Duration, do func(context.Context, *conn) error) error {
-	c, err := p.take(ctx, addr, timeout)
+// use lends a connection while the patience lasts, or until shortly after the end of ctx.
+func (p *pool) use(ctx context.Context, addr string, do func(context.Context, *conn) error) error {
+	c, err := p.take(ctx, addr)
 	if err != nil {
 		return err
 	}
-	lent, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	lent, cancel := p.patience.bound(context.WithoutCancel(ctx))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(grace, cancel) })()
 	keep := context.AfterFunc(lent, func() { c.Close() })
@@ -119,7 +119,8 @@ func (p *pool) use(ctx context.Context, addr string, timeout time.Duration, do f
 		p.put(addr, c)
 		return nil
 	case f.closed && !open: // by the timeout
-		err = &finding{outcome: Wrong, why: fmt.Sprintf("no complete response within %v", timeout), silent: true, unusable: true}
+		f = p.patience.exhausted("no complete response in")
+		f.silent, f.unusable, err = true, f.outcome == Wrong, f
 	}
 	c.Close()
 	return err

@@ -50,7 +50,7 @@ func (c coordinated) route(t *trial, again bool) (string, error) {
 		}
 		node, addr = resp.Coordinators[0].NodeID, hostPort(resp.Coordinators[0].Host, resp.Coordinators[0].Port)
 	}
-	if !slices.Contains(t.addresses(), addr) {
+	if !slices.ContainsFunc(t.brokerIDs(), func(id int32) bool { return t.address(id) == addr }) {
 		return "", wrong("it names broker %d at %s, an address that Metadata does not list", node, addr)
 	}
 	t.mu.Lock()
@@ -66,7 +66,7 @@ const (
 
 // session outlasts the checks that a member or a transaction waits for, in milliseconds.
 func (p *prober) session() int32 {
-	return int32(min(max(30*time.Second, 3*p.Timeout), 5*time.Minute).Milliseconds())
+	return int32(min(max(30*time.Second, 2*longest*p.Timeout), 5*time.Minute).Milliseconds())
 }
 
 // member is the only member of its group, or a client that commits without joining.

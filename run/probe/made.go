@@ -104,13 +104,13 @@ func (p *prober) removeAll() {
 
 // removeEach takes one timeout at most, and reports what is left.
 func removeEach[T any](p *prober, items []T, remove func(*trial, T) (what string, err error)) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(p.ctx), p.Timeout)
+	ctx, cancel := p.patience.bound(context.WithoutCancel(p.ctx))
 	defer cancel()
 	var all errgroup.Group
 	all.SetLimit(8)
 	for _, item := range items {
 		all.Go(func() error {
-			t := p.begin(check{name: "the removal of what the probe made"}, anyVersion)
+			t := p.begin(check{}, anyVersion)
 			t.ctx = ctx
 			if what, err := remove(t, item); err != nil {
 				p.mu.Lock()

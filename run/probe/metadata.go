@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"net"
 	"slices"
 	"strconv"
@@ -51,6 +52,7 @@ func (t *trial) metadata(req *kmsg.MetadataRequest) (*kmsg.MetadataResponse, err
 	if t.brokers == nil || req.Version > 0 {
 		t.brokers, t.controller = brokers, resp.ControllerID
 	}
+	t.clusterID = cmp.Or(resp.ClusterID, t.clusterID)
 	return resp, nil
 }
 
@@ -96,7 +98,7 @@ func (p *prober) checkBrokers() Ability {
 			})
 		})
 	}
-	p.report.Abilities.Brokers = len(p.addresses())
+	p.report.Abilities.Brokers = len(p.brokerIDs())
 	p.checkEachBroker()
 	return a
 }
@@ -140,7 +142,7 @@ func (p *prober) askForMissing() (missing map[int16]string, auto string) {
 	}
 	best, _ := p.begin(check{}, anyVersion).choose(kmsg.Metadata)
 	for _, v := range p.versions(kmsg.Metadata, firstWithAutoFlag) {
-		if v == best || !p.short && !p.undeletable {
+		if v == best || !p.short && !p.frugal {
 			missing[v] = p.newTopicName()
 			poke(v, missing[v], false)
 		}

@@ -19,6 +19,7 @@ import (
 	"sync"
 	"time"
 
+	"soak/internal/clientprotocol"
 	"soak/internal/hinted"
 	"soak/workloads/connect"
 )
@@ -34,7 +35,12 @@ type Server struct {
 	Brokers   int            // how many the server must list; 0: any number
 	Replicas  int            // how many a topic should have; 0: three, as in the built-in scenarios
 
-	// Timeout is how long a response may take, and how long a retriable error may last.
+	// Limit is the release of Kafka whose requests are the newest to send, as "3.9"; "": none.
+	Limit string
+	// Disposable says that the server is removed afterwards, so the probe need not tidy it.
+	Disposable bool
+	// Timeout is how long a response may take, and how long a retriable error may last. For a
+	// server that is slow at other requests, the probe waits up to six times as long.
 	Timeout time.Duration
 	// Logf is told what the probe is waiting for. It may be nil.
 	Logf func(format string, args ...any)
@@ -53,10 +59,12 @@ func Short(ctx context.Context, s Server) (*Report, error) { return probe(ctx, s
 type prober struct {
 	Server
 	short bool
+	limit func(key int16) (int16, bool) // of Server.Limit
 
-	ctx   context.Context // no request is sent after its end
-	conns *pool
-	made  made
+	ctx      context.Context // no request is sent after its end
+	conns    *pool
+	patience *patience
+	made     made
 
 	// These are set before checks run side by side.
 	seed        string // the address that Metadata requests go to
@@ -68,10 +76,12 @@ type prober struct {
 	listAll     bool // asking for a topic by name may create it
 	noIDs       bool // Metadata gives no topic ids
 	undeletable bool
+	frugal      bool // topics would stay, so few are made
 
 	mu           sync.Mutex
 	report       Report
 	brokers      map[int32]string
+	clusterID    *string
 	controller   int32
 	coordinators map[coordinated]string
 	flaws        map[versionOf]flaw
@@ -90,16 +100,23 @@ func probe(ctx context.Context, s Server, short bool) (*Report, error) {
 	if s.Logf == nil {
 		s.Logf = func(string, ...any) {}
 	}
-	p := &prober{Server: s, short: short, ctx: ctx, conns: newPool(s.Access), coordinators: map[coordinated]string{}, flaws: map[versionOf]flaw{}}
+	p := &prober{Server: s, short: short, limit: clientprotocol.Newest(s.Limit), ctx: ctx, patience: &patience{timeout: s.Timeout}, coordinators: map[coordinated]string{}, flaws: map[versionOf]flaw{}}
+	p.conns = newPool(s.Access, p.patience)
 	defer p.conns.close()
+	if err := clientprotocol.Check(s.Limit); err != nil {
+		return &p.report, err
+	}
 	if err := p.reach(); err != nil {
 		return &p.report, err
 	}
 	p.checkAll()
+	p.report.Abilities.APIVersions = p.newestAPIVersions()
 	if ctx.Err() == nil {
 		p.advise()
 	}
-	p.removeAll()
+	if !s.Disposable {
+		p.removeAll()
+	}
 	p.report.Requests = map[string][2]int16{}
 	for key, s := range p.served {
 		if key.Request() != nil {
@@ -112,11 +129,11 @@ func probe(ctx context.Context, s Server, short bool) (*Report, error) {
 
 // reach finds the seed. A server that has just started may not listen yet.
 func (p *prober) reach() error {
-	err := p.begin(check{name: "a connection"}, anyVersion).poll(func() (err error) {
+	err := p.begin(check{}, anyVersion).poll(func() (err error) {
 		err = untested("no address is given")
 		for _, p.seed = range p.Bootstrap {
 			var c *conn
-			if c, err = p.conns.take(p.ctx, p.seed, p.Timeout); err == nil {
+			if c, err = p.conns.take(p.ctx, p.seed); err == nil {
 				p.conns.put(p.seed, c)
 				return nil
 			}
@@ -134,7 +151,8 @@ func (p *prober) checkAll() {
 		p.skip("no list of requests can be read", Metadata, Create, Write, Read, Offsets, Idempotence, Groups, Transactions, Delete)
 		return
 	}
-	if a := p.checkBrokers(); a.Outcome != Works {
+	a := p.checkBrokers()
+	if p.checkNewerVersions(); a.Outcome != Works {
 		p.skip("no list of brokers can be read", Create, Write, Read, Offsets, Idempotence, Groups, Transactions, Delete)
 		return
 	}

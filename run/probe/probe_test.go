@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -23,6 +24,7 @@ import (
 	"soak/chaos/ports"
 	"soak/internal/foreign"
 	"soak/internal/hinted"
+	"soak/workloads/connect"
 )
 
 // patient keeps a busy machine from looking like a silent server.
@@ -220,7 +222,7 @@ func TestFlawsAreNamed(t *testing.T) {
 	}{
 		"a young server": {
 			quirks: []foreign.Quirk{
-				foreign.ClosesFrom(kmsg.ApiVersions, 5), foreign.AlwaysCreates, foreign.LayoutOf(kmsg.CreateTopics, 1, 2),
+				foreign.ClosesWhenNamed, foreign.AlwaysCreates, foreign.LayoutOf(kmsg.CreateTopics, 1, 2),
 				foreign.Without(kmsg.InitProducerID), foreign.OneBatchAFetch,
 			},
 			wrong: []string{
@@ -246,6 +248,12 @@ func TestFlawsAreNamed(t *testing.T) {
 		"records and offsets are falsified": {
 			quirks: []foreign.Quirk{
 				foreign.StoresRetries,
+				instead(func(req *kmsg.ProduceRequest) kmsg.Response {
+					if req.Version != 1 {
+						return nil
+					}
+					return &kmsg.ProduceResponse{}
+				}),
 				fetchedPartitions(func(version int16, p *kmsg.FetchResponseTopicPartition) {
 					if p.AbortedTransactions = nil; version == 7 && len(p.RecordBatches) > 0 {
 						p.RecordBatches[len(p.RecordBatches)-2]++
@@ -270,7 +278,7 @@ func TestFlawsAreNamed(t *testing.T) {
 				}),
 			},
 			wrong: []string{
-				"acks=0, Produce [12]: it responds", "Fetch [7]: its records cannot be read", "Fetch [8]: it returns records above its high watermark",
+				"acks=0, Produce [12]: it responds", "old format, Produce [1]: the response is not about", "Fetch [7]: its records cannot be read", "Fetch [8]: it returns records above its high watermark",
 				"beyond the end, Fetch [17]: it gives no error", "ListOffsets [3]: it gives offset",
 				"a retried write, Produce [12]: the retry is acknowledged at offset 2, and the first attempt at 0", "a gap in the sequence, Produce [12]: it acknowledges",
 				"read_committed gives the records of an aborted transaction",
@@ -428,7 +436,7 @@ func TestASilentServerIsWrongAndAnAbsentOneIsAnError(t *testing.T) {
 	}
 	defer l.Close()
 	r, err := Full(t.Context(), Server{Bootstrap: []string{l.Addr().String()}, Timeout: time.Second})
-	if got := lines(r, Wrong); err != nil || len(got) != 1 || !strings.Contains(got[0], "no complete response within 1s") || r.Count(Works) > 0 {
+	if got := lines(r, Wrong); err != nil || len(got) != 1 || !strings.Contains(got[0], "no complete response in 1s") || r.Count(Works) > 0 {
 		t.Errorf("%q, %v", got, err)
 	}
 	if r.Abilities.Idempotence.Outcome != NotTested || len(r.Profile) > 0 {
@@ -439,6 +447,29 @@ func TestASilentServerIsWrongAndAnAbsentOneIsAnError(t *testing.T) {
 	if _, err := Full(t.Context(), absent); hinted.Hint(err) == "" {
 		t.Errorf("the error has no hint: %v", err)
 	}
+}
+
+// Kafka on a busy machine was once called wrong, because its writes took longer than the timeout.
+func TestATimeoutAccusesOnlyAServerThatIsOtherwiseQuick(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for _, c := range []struct {
+			slowest, waits time.Duration
+			want           Outcome
+		}{{time.Second, 10 * time.Second, Wrong}, {3 * time.Second, 24 * time.Second, NotTested}, {9 * time.Second, time.Minute, NotTested}} {
+			p := &patience{timeout: 10 * time.Second}
+			conns := newPool(connect.Access{Dial: func(context.Context, string, string) (net.Conn, error) {
+				client, server := net.Pipe()
+				go io.Copy(io.Discard, server)
+				return client, nil
+			}}, p)
+			time.AfterFunc(9*time.Second, func() { p.saw(c.slowest) }) // another check's request
+			began := time.Now()
+			_, _, err := conns.exchange(t.Context(), "silent:1", apiVersions())
+			if f := found(err); f.outcome != c.want || f.unusable != (c.want == Wrong) || time.Since(began) != c.waits {
+				t.Errorf("with a step of %v: %+v after %v", c.slowest, f, time.Since(began))
+			}
+		}
+	})
 }
 
 func FuzzTagsOfAHeader(f *testing.F) {

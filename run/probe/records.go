@@ -164,6 +164,9 @@ func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) 
 	if got.Err != nil {
 		return fetched{}, wrong("its records cannot be read: %v", got.Err)
 	}
+	if part := resp.Topics[0].Partitions[0]; next <= offset && offset < part.HighWatermark && len(part.RecordBatches) > 0 && isolation == uncommitted {
+		return fetched{}, wrong("its bytes have no record from the offset on, so a consumer stays there")
+	}
 	if next > offset && next > got.HighWatermark {
 		return fetched{}, wrong("it returns records above its high watermark")
 	}
@@ -239,16 +242,46 @@ func (p *prober) checkRecords(main *topic) {
 		p.skip("no write was acknowledged", Read, Offsets)
 		return
 	}
-	p.checkOffsets(l, p.checkReads(l))
+	records := p.checkReads(l)
+	p.checkOffsets(l, records)
+	if records != nil && !p.short {
+		p.checkMessageSets()
+	}
+}
+
+// checkMessageSets has a topic of its own: a server that takes them for batches spoils the log.
+func (p *prober) checkMessageSets() {
+	c := check{area: Write, name: "records in the old format", key: kmsg.Produce, before: firstWithBatches, serial: true,
+		kafka: "Kafka 3 converts them; Kafka 4 closes the connection"}
+	if p.served[kmsg.Produce].min >= firstWithBatches {
+		return
+	}
+	tp, err := p.begin(check{}, anyVersion).newTopic()
+	if err != nil {
+		p.conclude(c, needed("creating a topic", err))
+		return
+	}
+	p.each(c, func(t *trial) error {
+		w := t.newWrite(anonymous)
+		err := t.produce(tp, w, allReplicas)
+		if f := found(err); f.outcome == Wrong && (f.closed || f.code != 0) {
+			return unoffered("it refuses them, as Kafka 4 does, which lists these versions only for librdkafka")
+		}
+		if err != nil {
+			return err
+		}
+		records, err := t.readTo(tp, w.offset, w.end(), uncommitted)
+		if err = cmp.Or(err, holds(records, w, 0)); found(err).outcome == Wrong && !found(err).lasted {
+			return wrong("it acknowledges them, and Fetch does not give them back")
+		}
+		return err
+	})
 }
 
 func (p *prober) checkWrites(l *log) {
-	c := check{area: Write, name: "records with acks=all", key: kmsg.Produce, kafka: "no error, and the next free offset"}
+	c := check{area: Write, name: "records with acks=all", key: kmsg.Produce, from: firstWithBatches, kafka: "no error, and the next free offset"}
 	a := p.each(c, func(t *trial) error {
 		err := l.write(t, allReplicas)
-		if f := found(err); t.oldProduce() && f.outcome == Wrong && (f.closed || f.code != 0) {
-			return unoffered("it takes no message sets; Kafka 4 also lists these versions only for librdkafka")
-		}
 		if err == nil {
 			p.mu.Lock()
 			defer p.mu.Unlock()
@@ -285,7 +318,7 @@ func (t *trial) produceUnanswered(tp *topic) error {
 	if err := cmp.Or(err, errNext, t.ctx.Err()); err != nil {
 		return err
 	}
-	return t.conns.use(t.ctx, leader, t.Timeout, func(ctx context.Context, c *conn) error {
+	return t.conns.use(t.ctx, leader, func(ctx context.Context, c *conn) error {
 		if err := c.write(req); err != nil {
 			return err
 		}

@@ -32,7 +32,7 @@ const (
 	Works      Outcome = "works"
 	NotOffered Outcome = "not offered" // the server says so, in a way that clients understand
 	Wrong      Outcome = "wrong"
-	NotTested  Outcome = "not tested" // a permission is missing, or an earlier step has failed
+	NotTested  Outcome = "not tested" // a permission is missing, an earlier step has failed, or the server is slow
 )
 
 // Result is the outcome of one check, for all versions in which it was the same.
@@ -40,9 +40,10 @@ type Result struct {
 	Area     Area    `json:"area"`
 	Check    string  `json:"check"`
 	Outcome  Outcome `json:"outcome"`
-	API      string  `json:"api,omitempty"`      // the request under test, as "Produce"
-	Versions []int16 `json:"versions,omitempty"` // of that request, ascending
-	Why      string  `json:"why,omitempty"`      // for any outcome but Works
+	API      string  `json:"api,omitempty"`       // the request under test, as "Produce"
+	Versions []int16 `json:"versions,omitempty"`  // of that request, ascending
+	Why      string  `json:"why,omitempty"`       // for any outcome but Works
+	TimedOut bool    `json:"timed_out,omitempty"` // a longer Server.Timeout may change the outcome
 
 	// The exchange that decided, in the newest of the versions. Fields at their default are left out.
 	Request  string `json:"request,omitempty"`

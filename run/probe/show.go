@@ -2,6 +2,7 @@ package probe
 
 import (
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -117,6 +118,7 @@ func showFields(v reflect.Value) string {
 		case name == "Version" || name == "UnknownTags" || !value.CanInterface():
 		case value.Kind() == reflect.Slice && value.Len() == 0:
 		case reflect.DeepEqual(value.Interface(), usual.Elem().Field(i).Interface()) && !slices.Contains(alwaysShown, name):
+		case name == "HighWatermark" && value.Int() == math.MaxInt64: // a request's, for followers
 		case name == "ErrorCode":
 			fields = append(fields, name+": "+codeName(int16(value.Int())))
 		default:

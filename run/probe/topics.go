@@ -160,7 +160,7 @@ func (p *prober) checkCreation(auto string) (main *topic) {
 
 // autoCreated is the way to a topic where CreateTopics gives none.
 func (p *prober) autoCreated(name string) *topic {
-	t := p.begin(check{name: "an auto-created topic"}, anyVersion)
+	t := p.begin(check{}, anyVersion)
 	ctxtime.Sleep(p.ctx, stagger) // the server may create it after its response
 	if described, _ := t.lookUp(name); described == nil {
 		return nil
@@ -185,7 +185,7 @@ func (p *prober) checkCreationAndDeletion(main *topic) {
 		p.skip(noTopic, Delete)
 		return
 	case p.autoOnly:
-	case p.undeletable:
+	case p.frugal:
 		p.note("older versions of CreateTopics were not tried, because their topics could not be deleted")
 	default:
 		p.each(creation, func(t *trial) error {
@@ -251,4 +251,5 @@ func (p *prober) checkDeletingNothing() {
 		return refusedWith(t.delete(p.Prefix+"probe-0"), "it acknowledges the deletion", kerr.UnknownTopicOrPartition)
 	})
 	p.undeletable = f.outcome == NotOffered || f.outcome == NotTested
+	p.frugal = p.undeletable && !p.Disposable
 }

@@ -23,7 +23,7 @@ type transaction struct {
 
 // speaksCurrent reports whether clients use the current protocol with this server.
 func (p *prober) speaksCurrent() bool {
-	return p.current && p.served[kmsg.EndTxn].max >= firstCurrent[kmsg.EndTxn] && p.served[kmsg.Produce].max >= firstCurrent[kmsg.Produce]
+	return p.current && p.versions(kmsg.EndTxn, firstCurrent[kmsg.EndTxn]) != nil && p.versions(kmsg.Produce, firstCurrent[kmsg.Produce]) != nil
 }
 
 // open begins a transaction with a new epoch, in the protocol of the request under test.
@@ -116,7 +116,9 @@ func (p *prober) checkTransactions(main *topic) {
 	if *ability = (Ability{f.outcome, f.why}); f.outcome != Works {
 		return
 	}
-	p.note("transactional ids cannot be deleted; those that begin with %s expire by themselves", p.Prefix)
+	if !p.Disposable {
+		p.note("transactional ids cannot be deleted; those that begin with %s expire by themselves", p.Prefix)
+	}
 	if main == nil {
 		p.skip(noTopic, Transactions)
 		return
@@ -129,7 +131,7 @@ func (p *prober) checkTransactions(main *topic) {
 
 func (p *prober) checkTransactionalRecords(id string) {
 	commits := check{area: Transactions, name: "a commit", key: kmsg.EndTxn, serial: true, kafka: "no error; read_committed then gives the records"}
-	tp, err := p.begin(check{name: "a topic"}, anyVersion).newTopic()
+	tp, err := p.begin(check{}, anyVersion).newTopic()
 	if err != nil {
 		p.conclude(commits, needed("creating a topic", err))
 		return

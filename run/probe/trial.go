@@ -38,6 +38,9 @@ type exchange struct {
 func (p *prober) begin(c check, version int16) *trial {
 	// Older versions of Produce take no record batches, and those of Fetch give none.
 	within := map[kmsg.Key]span{kmsg.Produce: since(firstWithBatches), kmsg.Fetch: since(firstWithIsolation)}
+	if c.name == "" && version == anyVersion {
+		c.key = -1 // no request is under test
+	}
 	if c.from > 0 {
 		within[c.key] = since(c.from)
 	}
@@ -80,21 +83,24 @@ const sayAfter = 3 * time.Second
 
 // poll tries until the finding is not a passing one, or has lasted for the timeout.
 func (t *trial) poll(try func() error) error {
-	began, said := time.Now(), false
+	began, waited, said := time.Now(), false, false
 	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 200*time.Millisecond) {
 		err := try()
 		f := found(err)
-		if !f.passing {
+		if err == nil && waited {
+			t.patience.saw(time.Since(began))
+		}
+		if waited = true; !f.passing {
 			return err
 		}
-		if time.Since(began) >= t.Timeout {
-			lasted := wrong("%s, still after %v", f.why, t.Timeout)
+		if time.Since(began) >= t.patience.now() {
+			lasted := t.patience.exhausted(f.why + ", still after")
 			lasted.code, lasted.lasted = f.code, true
 			return lasted
 		}
 		if !said && time.Since(began) >= sayAfter {
 			said = true
-			t.sayOnce("waiting for " + t.check.name + ": " + f.why)
+			t.sayOnce("waiting: " + f.why)
 		}
 		if err := ctxtime.Sleep(t.ctx, pause); err != nil {
 			return err
@@ -170,15 +176,18 @@ func (t *trial) sendIn(version int16, addr string, req kmsg.Request) (kmsg.Respo
 	}
 	req.SetVersion(version)
 	began := time.Now()
-	resp, raw, err := t.conns.exchange(t.ctx, addr, req, t.Timeout)
+	resp, raw, err := t.conns.exchange(t.ctx, addr, req)
 	if t.retried = found(err).closed; t.retried {
 		t.conns.drop(addr)
 		first := err
-		if resp, raw, err = t.conns.exchange(t.ctx, addr, req, t.Timeout); found(err).outcome == NotTested {
+		if resp, raw, err = t.conns.exchange(t.ctx, addr, req); found(err).outcome == NotTested && !found(err).silent {
 			err = wrong("%v, and then accepts no other", first)
 		}
 	}
 	t.saw(req, resp, raw, time.Since(began))
+	if err == nil && kmsg.Key(req.Key()) != kmsg.JoinGroup { // which waits for more members
+		t.patience.saw(time.Since(began))
+	}
 	if found(err).unusable {
 		t.mark(versionOf{kmsg.Key(req.Key()), version}, unusable)
 	}
@@ -193,4 +202,4 @@ func (t *trial) saw(req kmsg.Request, resp kmsg.Response, raw []byte, took time.
 }
 
 // millis is the timeout for a field of a request. It leaves the server time to say that it is over.
-func (p *prober) millis() int32 { return int32(p.Timeout.Milliseconds() * 4 / 5) }
+func (p *prober) millis() int32 { return int32(p.patience.now().Milliseconds() * 4 / 5) }

@@ -39,7 +39,6 @@ func servedIn(resp *kmsg.ApiVersionsResponse) served {
 
 // checkVersions learns which requests the server advertises.
 func (p *prober) checkVersions() Ability {
-	p.report.Abilities.APIVersions = -1
 	list := check{area: Versions, name: "the list of requests", key: kmsg.ApiVersions, serial: true,
 		kafka: "no error, and the versions of each request, the same in each version of ApiVersions"}
 	var first served
@@ -74,12 +73,6 @@ func (p *prober) checkVersions() Ability {
 		p.served[kmsg.ApiVersions] = span{}
 	}
 	p.each(list, listed)
-	p.checkNewerVersions()
-	for _, r := range p.report.Results {
-		if r.Outcome == Works {
-			p.report.Abilities.APIVersions = max(p.report.Abilities.APIVersions, min(slices.Max(r.Versions), apiVersions().MaxVersion()))
-		}
-	}
 	for _, key := range tested {
 		if known := key.Request().MaxVersion(); p.served[key].max > known && forClients[key] == 0 {
 			p.note("Soak knows %s up to version %d, and the server up to %d", key.Name(), known, p.served[key].max)
@@ -96,30 +89,66 @@ func (p *prober) checkNewerVersions() {
 	if known := apiVersions().MaxVersion(); own > known {
 		return // it has more than any request that Soak can write
 	}
+	last := p.newest(kmsg.ApiVersions)
+	if p.Limit == "" {
+		last = max(last, own+1)
+	}
 	var jobs []func()
-	for v := own + 1; v <= max(own+1, apiVersions().MaxVersion()); v++ {
+	for v := own + 1; v <= last; v++ {
 		jobs = append(jobs, func() {
 			p.attempt(c, v, func(t *trial) error {
-				if _, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), apiVersions()); !has(err, kerr.UnsupportedVersion) {
-					return err // a proper response in the newer version serves the client too
+				// A proper response in the newer version serves the client too.
+				_, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), apiVersions())
+				if ids := p.brokerIDs(); len(ids) > 0 && (err == nil || has(err, kerr.UnsupportedVersion)) {
+					_, err = ask[*kmsg.ApiVersionsResponse](t, to(p.address(ids[0])), p.apiVersionsFor(ids[0]))
 				}
-				return nil
+				if has(err, kerr.UnsupportedVersion) {
+					return nil
+				}
+				return err
 			})
 		})
 	}
 	together(jobs...)
 }
 
+// apiVersionsFor names the broker, as clients do from version 5 on once they know it (KIP-1242). A
+// server that reads this as version 4 may stumble only over these bytes.
+func (p *prober) apiVersionsFor(broker int32) *kmsg.ApiVersionsRequest {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	req := apiVersions()
+	if p.clusterID != nil {
+		req.ClusterID, req.NodeID = p.clusterID, broker
+	}
+	return req
+}
+
+// newestAPIVersions is the newest that has worked, and that a client knows.
+func (p *prober) newestAPIVersions() int16 {
+	newest := int16(-1)
+	for _, r := range p.report.Results {
+		if r.Area == Versions && r.Outcome == Works {
+			newest = max(newest, min(slices.Max(r.Versions), apiVersions().MaxVersion()))
+		}
+	}
+	return newest
+}
+
 // checkEachBroker keeps to what all brokers advertise: during an upgrade they differ.
 func (p *prober) checkEachBroker() {
 	c := check{area: Metadata, name: "each broker at its advertised address", key: kmsg.ApiVersions, aside: true, kafka: "each answers at the address that Metadata gives"}
-	addrs := p.addresses()
-	lists := make([]served, len(addrs))
+	ids := p.brokerIDs()
+	lists := make([]served, len(ids))
 	var jobs []func()
-	for i, addr := range addrs {
+	for i, id := range ids {
+		addr := p.address(id)
 		jobs = append(jobs, func() {
 			p.attempt(c, anyVersion, func(t *trial) error {
-				resp, err := ask[*kmsg.ApiVersionsResponse](t, to(addr), apiVersions())
+				resp, err := ask[*kmsg.ApiVersionsResponse](t, to(addr), p.apiVersionsFor(id))
+				if found(err).silent {
+					return err
+				}
 				if err != nil {
 					return wrong("the broker at %s does not serve clients: %v", addr, err)
 				}

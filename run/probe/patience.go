@@ -1,0 +1,58 @@
+package probe
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+// A timeout alone cannot tell a wrong server from a slow one, or from a busy machine. So the probe
+// waits slowFactor times as long as the slowest step that has succeeded, up to longest timeouts.
+const (
+	slowFactor = 8
+	longest    = 6
+)
+
+// patience is how long the probe waits for a response, or for the end of a retriable error.
+type patience struct {
+	timeout time.Duration
+
+	mu      sync.Mutex
+	slowest time.Duration
+}
+
+// saw takes note of a step that has succeeded.
+func (p *patience) saw(took time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.slowest = max(p.slowest, took)
+}
+
+func (p *patience) now() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return min(max(p.timeout, (slowFactor*p.slowest).Truncate(time.Second)), longest*p.timeout)
+}
+
+// exhausted is the finding after a wait in vain. It accuses only a server that is otherwise quick.
+func (p *patience) exhausted(what string) *finding {
+	if p.now() > p.timeout {
+		return untested("%s more than %v; the server is slow at other requests too", what, p.timeout)
+	}
+	return wrong("%s %v", what, p.timeout)
+}
+
+// bound ends a context when the patience does, which may grow meanwhile.
+func (p *patience) bound(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	go func() {
+		defer cancel()
+		for began := time.Now(); time.Since(began) < p.now() && ctx.Err() == nil; {
+			select {
+			case <-time.After(p.now() - time.Since(began)):
+			case <-ctx.Done():
+			}
+		}
+	}()
+	return ctx, cancel
+}
