@@ -196,7 +196,7 @@ func (t Target) load() *Guest {
 }
 
 func (t Target) endpoint() platform.Endpoint {
-	return platform.Endpoint{Bootstrap: t.Bootstrap, Config: t.CommandConfig, Map: t.Map, Kubernetes: t.Kubernetes, Context: t.KubeContext}
+	return platform.Endpoint{Fallback: strings.Fields(t.ClientProtocol), Bootstrap: t.Bootstrap, Config: t.CommandConfig, Map: t.Map, Kubernetes: t.Kubernetes, Context: t.KubeContext}
 }
 
 // platform is nil for a cluster that is only watched.

@@ -17,6 +17,9 @@ type Endpoint struct {
 	Config    string   // client.properties
 	Map       []string // ID=HOST:PORT
 	Partial   bool     // some brokers may be unreachable
+	// ClientProtocol and Fallback are those of connect.Options.
+	ClientProtocol string
+	Fallback       []string
 	// Kubernetes is NAMESPACE/NAME of pods that the tunnel leads to, in Context.
 	Kubernetes, Context string
 	// Tunnel dials addresses that this machine cannot reach; nil: none is needed.
@@ -31,6 +34,7 @@ func (e Endpoint) Open(ctx context.Context, logf Logf) (*connect.Cluster, error)
 	}
 	return connect.Open(ctx, connect.Options{
 		Bootstrap: e.Bootstrap, Config: e.Config, Map: mapped, Partial: e.Partial, Reach: e.Tunnel,
+		ClientProtocol: e.ClientProtocol, Fallback: e.Fallback,
 		Found: func(brokers []connect.Broker) {
 			for _, l := range brokerLines(brokers) {
 				logf("%s", l)
@@ -56,6 +60,9 @@ func (e Endpoint) Flags() []string {
 	}
 	for _, m := range e.Map {
 		words = append(words, "--map", m)
+	}
+	if e.ClientProtocol != "" {
+		words = append(words, "--client-protocol", e.ClientProtocol)
 	}
 	return words
 }

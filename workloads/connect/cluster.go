@@ -36,6 +36,13 @@ type Options struct {
 
 	// Partial lets Open succeed if it reaches at least one broker. Cluster.Unreached has the others.
 	Partial bool
+
+	// ClientProtocol is a release of Kafka, as "3.9". The cluster's clients send no newer requests
+	// than it knows. "" = no limit.
+	ClientProtocol string
+	// Fallback are releases that Open tries in turn as ClientProtocol, but only if a broker fails
+	// at newer requests.
+	Fallback []string
 }
 
 // Broker is one broker of the cluster.
@@ -65,9 +72,8 @@ type Cluster struct {
 	versions map[int32]*kversion.Versions // of the requests that the brokers speak
 }
 
-// Open asks the bootstrap addresses for the cluster's brokers, and checks that each of them can be
-// reached at the address that it advertises. Its errors are of type *Problem.
-func Open(ctx context.Context, o Options) (*Cluster, error) {
+// open is Open without the fallback.
+func open(ctx context.Context, o Options) (*Cluster, error) {
 	o.Bootstrap = Addresses(o.Bootstrap)
 	if err := o.check(); err != nil {
 		return nil, err
@@ -76,7 +82,7 @@ func Open(ctx context.Context, o Options) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.reach = o.Reach
+	s.reach, s.protocolOf = o.Reach, o.ClientProtocol
 	c := &Cluster{options: o, security: s, brokers: map[int32]Broker{}, former: map[string]int32{}, versions: map[int32]*kversion.Versions{}}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

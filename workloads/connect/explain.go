@@ -26,6 +26,9 @@ func (c *Cluster) explain(ctx context.Context, to endpoint, err error) error {
 	}
 	p := c.security.refusal(err)
 	if p == nil {
+		p = c.security.tooNew(ctx, to)
+	}
+	if p == nil {
 		p = c.security.misfit(ctx, to, err)
 	}
 	if p == nil {

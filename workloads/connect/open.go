@@ -12,6 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"soak/internal/clientprotocol"
 )
 
 // check refuses options that cannot work, before anything is dialled.
@@ -22,6 +24,11 @@ func (o *Options) check() error {
 	for _, addr := range o.Bootstrap {
 		if why := badAddress(addr); why != "" {
 			return &Problem{Msg: fmt.Sprintf("%q is not HOST:PORT: %s", addr, why), Hint: "for example kafka-1:9092"}
+		}
+	}
+	for _, release := range append([]string{o.ClientProtocol}, o.Fallback...) {
+		if err := clientprotocol.Check(release); err != nil {
+			return &Problem{Msg: "the clients' protocol cannot be limited", Err: err, Hint: "for example --client-protocol 3.9"}
 		}
 	}
 	for id, addr := range o.Map {
@@ -114,8 +121,9 @@ func (c *Cluster) reachAll(ctx context.Context) error {
 				return
 			}
 			c.mu.Lock()
-			defer c.mu.Unlock()
 			c.versions[b.ID] = kversion.FromApiVersionsResponse(resp.(*kmsg.ApiVersionsResponse))
+			c.mu.Unlock()
+			errs[i] = c.takesItsName(ctx, b)
 		})
 	}
 	asked.Wait()
@@ -125,7 +133,7 @@ func (c *Cluster) reachAll(ctx context.Context) error {
 		if errs[i] == nil {
 			continue
 		}
-		if !enough {
+		if !enough || errors.Is(errs[i], errTooNew) {
 			return unreachable(b, errs[i])
 		}
 		c.unreached[b.ID] = errs[i]

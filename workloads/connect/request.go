@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/clientprotocol"
 	"soak/internal/operror"
 )
 
@@ -37,6 +38,7 @@ func newEndpoint(addr string, others ...string) endpoint {
 // options are those of franz-go clients that log in, on connections that dial makes.
 func (s *security) options(dial func(ctx context.Context, network, addr string) (net.Conn, error)) []kgo.Opt {
 	options := []kgo.Opt{kgo.ClientID(clientID), kgo.Dialer(dial)}
+	options = append(options, clientprotocol.Options(s.protocolOf)...)
 	if s.login != nil {
 		options = append(options, kgo.SASL(s.login))
 	}

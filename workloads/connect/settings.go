@@ -24,6 +24,8 @@ import (
 type security struct {
 	reach func(ctx context.Context, addr string) (net.Conn, error) // Options.Reach
 
+	protocolOf string // Options.ClientProtocol
+
 	file    string              // where the settings are; "" = there are none
 	encrypt *encryption         // nil = plain text
 	login   sasl.Mechanism      // nil = none
