@@ -226,6 +226,9 @@ func read(name string, text []byte) (chaos.Profile, error) {
 	if len(p.Ended) == 0 {
 		p.Ended = []int{0}
 	}
+	if err == nil {
+		err = checkNames(name, text, p)
+	}
 	return p, err
 }
 

@@ -1,0 +1,123 @@
+package profiles
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"soak/chaos"
+	"soak/internal/yamlfile"
+)
+
+// Node is what a profile starts for one node, with examples for its ports and folders.
+type Node struct {
+	Name    string            `json:"name"`
+	Prepare [][]string        `json:"prepare,omitempty"`
+	Command []string          `json:"command"`
+	Env     map[string]string `json:"env,omitempty"`
+	Files   map[string]string `json:"files,omitempty"` // by their paths
+}
+
+// Example checks a profile, and fills its templates for a cluster of child processes. It starts
+// nothing. A value that must be set, and is not, shows as <NAME>, and is listed in unset.
+func Example(name string, set map[string]string, nodes int) (list []Node, unset []string, err error) {
+	p, err := Read(name, set)
+	if err != nil {
+		return nil, nil, err
+	}
+	for name, value := range set {
+		p.Set[name] = absolute(value)
+	}
+	for _, name := range slices.Sorted(maps.Keys(p.Set)) {
+		if p.Set[name] == "" {
+			unset = append(unset, name)
+		}
+	}
+	if unset == nil {
+		if _, err := Load(name, set); err != nil && p.Image == "" { // what it needs may be in its image
+			return nil, nil, err
+		}
+	}
+	list, failed := fillAll(p, nodes)
+	if len(failed) == 0 {
+		return list, unset, nil
+	}
+	wrong := failed[0].explain(name, sourceOf(name), p)
+	if unset != nil {
+		wrong.Hint = cmp.Or(wrong.Hint, "it may need --set "+unset[0]+"=VALUE")
+	}
+	return nil, nil, wrong
+}
+
+// fillAll goes on after a failure, so that one which needs more nodes hides no wrong name.
+func fillAll(p chaos.Profile, nodes int) (list []Node, failed []failure) {
+	p.Set = maps.Clone(p.Set)
+	for name, value := range p.Set {
+		p.Set[name] = cmp.Or(value, "<"+name+">")
+	}
+	for id := range int32(nodes) {
+		view := exampleView(p, id+1, nodes)
+		fill := func(key string, texts ...string) (filled []string) {
+			for _, text := range texts {
+				word, err := p.Fill(text, view)
+				if err != nil {
+					failed = append(failed, failure{key, text, err})
+				}
+				filled = append(filled, word)
+			}
+			return filled
+		}
+		n := Node{Name: fmt.Sprint("n", view.ID), Command: fill("command", p.Command...), Env: map[string]string{}, Files: map[string]string{}}
+		for _, words := range p.Prepare {
+			n.Prepare = append(n.Prepare, fill("prepare", words...))
+		}
+		for _, name := range slices.Sorted(maps.Keys(p.Env)) {
+			n.Env[name] = fill("env", p.Env[name])[0]
+		}
+		for _, name := range slices.Sorted(maps.Keys(p.Files)) {
+			n.Files[view.Files+"/"+name] = fill("files", p.Files[name])[0]
+		}
+		fill("needs", p.Needs...)
+		fill("data", p.Data)
+		list = append(list, n)
+	}
+	return list, failed
+}
+
+// exampleView gives each node a hundred ports. As among processes, the addresses by which others
+// reach a node are not those that it binds.
+func exampleView(p chaos.Profile, id int32, nodes int) chaos.NodeView {
+	const bound, proxied = 20000, 30000
+	addresses := func(base int, of int32) map[string]string {
+		all := map[string]string{}
+		for i, name := range slices.Sorted(maps.Keys(p.Ports)) {
+			all[name] = "127.0.0.1:" + strconv.Itoa(base+100*int(of)+i)
+		}
+		return all
+	}
+	v := chaos.Config{RunID: "0123456789abcdef", Nodes: nodes, Server: &p, SessionTimeout: time.Second}.View(id)
+	v.Data = fmt.Sprint("/tmp/soak-example/n", id)
+	v.Files, v.Program, v.Listen = v.Data+"/files", "soak", addresses(bound, id)
+	for other := range int32(nodes) {
+		peer := addresses(proxied, other+1)
+		v.Nodes = append(v.Nodes, chaos.PeerView{ID: other + 1, Controller: true, Clients: peer[chaos.PortClient], Peer: peer})
+	}
+	v.Clients = v.Nodes[id-1].Clients
+	return v
+}
+
+// checkNames refuses a template that no cluster can fill. Other failures may depend on the number
+// of nodes or on a value, so they are left to the start.
+func checkNames(name string, text []byte, p chaos.Profile) error {
+	_, failed := fillAll(p, 3)
+	for _, f := range failed {
+		if f.certain() {
+			source, _ := yamlfile.Decode(text) // it was read before
+			return f.explain(name, source, p)
+		}
+	}
+	return nil
+}
