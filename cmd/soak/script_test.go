@@ -13,16 +13,21 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	broker "soak/broker/cli"
 	"soak/cmd/soak/internal/cli"
 	"soak/history"
+	"soak/internal/foreign"
 	"soak/internal/longtest"
 	"soak/internal/version"
 	"soak/results"
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"soak": main, "soakcode": soakcode})
+	testscript.Main(m, map[string]func(){"soak": main, "soakcode": soakcode, "foreign": foreignServer})
 }
+
+// foreignServer is the reference broker with the quirks of another server.
+func foreignServer() { os.Exit(foreign.Main(os.Args[1:], broker.Main)) }
 
 // soakcode runs soak, and itself fails unless it exits with the code that its first argument names.
 func soakcode() {

@@ -14,6 +14,10 @@ import (
 type bootstrapFlags struct {
 	run.Target
 	partial bool // some brokers may be unreachable
+
+	// As connect.Options has them, for open.
+	release  string
+	fallback []string
 }
 
 // add defines the flags. what says what the command does with the cluster: "inspect"; inPods, what
@@ -50,6 +54,7 @@ func (b *bootstrapFlags) check(fs *pflag.FlagSet) (err error) {
 // open connects to the cluster. The caller calls done, also after an error.
 func (b *bootstrapFlags) open(ctx context.Context, say platform.Logf) (to *connect.Cluster, done func(), err error) {
 	e := b.endpoint()
+	e.Fallback = b.fallback
 	if b.Kubernetes == "" {
 		to, err = e.Open(ctx, say)
 		return to, func() {}, err
@@ -62,5 +67,5 @@ func (b *bootstrapFlags) open(ctx context.Context, say platform.Logf) (to *conne
 }
 
 func (b *bootstrapFlags) endpoint() platform.Endpoint {
-	return platform.Endpoint{Bootstrap: b.Bootstrap, Config: b.CommandConfig, Map: b.Map, Partial: b.partial, Kubernetes: b.Kubernetes, Context: b.KubeContext}
+	return platform.Endpoint{Bootstrap: b.Bootstrap, Config: b.CommandConfig, Map: b.Map, Partial: b.partial, ClientProtocol: b.release, Kubernetes: b.Kubernetes, Context: b.KubeContext}
 }

@@ -31,6 +31,7 @@ func cleanCommand(e *env) *cobra.Command {
 		return exitHolds, e.clean()
 	})
 	to.add(c.Flags(), "remove the topics of killed runs from", "the same for")
+	protocolFlag(c.Flags(), &to.ClientProtocol)
 	c.Flags().StringVar(&to.Compose, "attach", "", "the same for the cluster in the containers of this Compose project")
 	return c
 }

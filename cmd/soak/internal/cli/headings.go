@@ -21,7 +21,7 @@ func under(heading, names string) section { return section{heading, strings.Fiel
 // helpSections sorts the commands or flags of the long help texts, by the command's path.
 var helpSections = map[string][]section{
 	"soak": {
-		under("test", "run inspect cluster campaign gate"),
+		under("test", "run inspect probe cluster campaign gate"),
 		under("investigate a run", "explain report replay shrink compare check"),
 		under("stored runs", "list export import prune"),
 		under("recover", "heal clean doctor"),
@@ -36,6 +36,11 @@ var helpSections = map[string][]section{
 		under("break a running cluster", "attach kubernetes context commands yes majority unguarded"),
 		under("length and clients", "duration client client-protocol"),
 		under("output", "out records metrics-addr json quiet"),
+	},
+	"soak probe": {
+		under("start a server", "profile set config driver image nodes logs"),
+		under("use a running server", "bootstrap command-config map kubernetes context"),
+		under("requests and output", "client-protocol timeout json"),
 	},
 	"soak campaign": {
 		under("seeds", "seeds from time"),

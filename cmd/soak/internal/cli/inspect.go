@@ -32,7 +32,7 @@ func inspectCommand(e *env) *cobra.Command {
 	c := e.command("inspect --bootstrap HOST:PORT [FLAGS]", "find out where a Kafka cluster can lose records or stop taking writes",
 		"Find out where a Kafka cluster can lose acknowledged records, or stop taking writes. Nothing in the cluster is changed.\n"+
 			"Exit codes: 0 nothing to fix, 1 something to fix, 2 wrong usage, or the cluster cannot be reached.", 0, 0, func(fs *pflag.FlagSet) (int, error) {
-			if err := b.check(fs); err != nil {
+			if err := cmp.Or(checkProtocol(b.release), b.check(fs)); err != nil {
 				return 0, err
 			}
 			if !b.Given() {
@@ -41,6 +41,7 @@ func inspectCommand(e *env) *cobra.Command {
 			return e.inspect(&b, moves)
 		})
 	b.add(c.Flags(), "inspect", "inspect")
+	protocolFlag(c.Flags(), &b.release)
 	e.jsonFlag(c, "print one JSON object, with all names")
 	c.Flags().StringVar(&moves, "reassignment", "", "write a file for kafka-reassign-partitions.sh that gives each partition three replicas")
 	return c

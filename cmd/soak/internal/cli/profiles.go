@@ -1,33 +1,117 @@
 package cli
 
 import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"soak/chaos/profiles"
+	"soak/internal/shell"
 )
 
 func profilesCommand(e *env) *cobra.Command {
-	c := e.command("profiles [NAME] [FLAGS]", "list the servers that soak run --profile starts, or print one's profile",
-		"List the servers that soak run --profile starts, or print one's profile as YAML: a file to start your own from.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
+	var set map[string]string
+	nodes := 0
+	c := e.command("profiles [NAME|FILE] [FLAGS]", "list the built-in profiles, print one, or check your own",
+		"List the servers that soak run --profile starts, or print one's profile as YAML: a file to start your own from.\n"+
+			"With a FILE, --set or --nodes: check the profile, and print each node's command. Nothing is started.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
+			filled := fs.Changed("set") || fs.Changed("nodes")
+			if fs.NArg() == 0 && filled {
+				return 0, usage("--set and --nodes need a profile", "soak profiles ./mine.yaml --set binary=./broker")
+			}
+			if fs.NArg() == 0 {
+				return e.listProfiles()
+			}
 			name := fs.Arg(0)
-			if fs.NArg() == 1 {
-				src, known := profiles.Source(name)
-				if !known {
-					return 0, usage("unknown profile "+quoted(name), didYouMean(name, profiles.Names(), "soak profiles lists them"))
-				}
+			src, builtIn := profiles.Source(name)
+			if builtIn && !filled {
 				return exitHolds, e.print("%s", src)
 			}
-			var entries []entry
-			for _, n := range profiles.Names() {
-				about, set := profiles.Describe(n)
-				entries = append(entries, entry{map[string]any{"name": n, "description": about, "set": set}, []string{n, about, "--set " + strings.Join(set, ", ")}})
+			if _, err := os.Stat(name); err != nil && !builtIn && !strings.ContainsAny(name, "./") {
+				return 0, usage("unknown profile "+quoted(name), didYouMean(name, profiles.Names(), "soak profiles lists them"))
 			}
-			return e.list(entries)
+			return exitHolds, e.checkProfile(name, set, nodes)
 		})
 	argument(c, profiles.Names())
+	c.Flags().StringToStringVar(&set, "set", nil, "a value of the profile's own; may be repeated")
+	c.Flags().IntVar(&nodes, "nodes", 3, "number of nodes, 1 to 9")
 	e.jsonFlag(c, "print one JSON object a line")
 	return c
+}
+
+func (e *env) listProfiles() (int, error) {
+	var entries []entry
+	for _, n := range profiles.Names() {
+		about, set := profiles.Describe(n)
+		entries = append(entries, entry{map[string]any{"name": n, "description": about, "set": set}, []string{n, about, "--set " + strings.Join(set, ", ")}})
+	}
+	return e.list(entries)
+}
+
+func checkNodes(nodes int) error {
+	if nodes < 1 || nodes > 9 {
+		return usage(fmt.Sprintf("--nodes %d: want 1 to 9", nodes), "leave it out for 3")
+	}
+	return nil
+}
+
+// checkProfile prints what a profile starts.
+func (e *env) checkProfile(name string, set map[string]string, nodes int) error {
+	if err := checkNodes(nodes); err != nil {
+		return err
+	}
+	list, unset, err := profiles.Example(name, set, nodes)
+	if err != nil {
+		return err
+	}
+	for _, n := range list {
+		if e.json {
+			e.printJSON(n)
+		} else {
+			e.printNode(n)
+		}
+	}
+	for _, value := range unset {
+		e.note("a run needs --set %s=VALUE", value)
+	}
+	if !e.json {
+		e.printText("%s is valid. Ports and folders are examples. Next: %s", name, shell.Command(probeOf(name, set, unset)...))
+	}
+	return e.broken
+}
+
+func probeOf(profile string, set map[string]string, unset []string) []string {
+	words := []string{"soak", "probe", "--profile", profile}
+	for _, name := range slices.Sorted(maps.Keys(set)) {
+		words = append(words, "--set", name+"="+set[name])
+	}
+	for _, name := range unset {
+		words = append(words, "--set", name+"=VALUE")
+	}
+	return words
+}
+
+func (e *env) printNode(n profiles.Node) {
+	st := e.style()
+	e.print("%s\n", st.Bold(n.Name))
+	line := func(label, text string) { e.print("  %-8s %s\n", label, st.Text(text)) }
+	for _, path := range slices.Sorted(maps.Keys(n.Files)) {
+		line("file", path)
+		for l := range strings.SplitSeq(n.Files[path], "\n") {
+			line("", "  "+l)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(n.Env)) {
+		line("env", name+"="+shell.Quote(n.Env[name]))
+	}
+	for _, words := range n.Prepare {
+		line("prepare", shell.Command(words...))
+	}
+	line("command", shell.Command(n.Command...))
+	e.print("\n")
 }

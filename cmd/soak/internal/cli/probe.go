@@ -1,0 +1,218 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"soak/chaos/attached"
+	"soak/chaos/owner"
+	"soak/chaos/profiles"
+	"soak/chaos/scenario"
+	"soak/cmd/soak/internal/show"
+	"soak/internal/clientprotocol"
+	"soak/results"
+	"soak/run"
+	"soak/run/launch"
+	"soak/run/probe"
+	"soak/workloads/connect"
+)
+
+// probeFlags are what `soak probe` was asked for.
+type probeFlags struct {
+	to      bootstrapFlags
+	start   launch.Request
+	nodes   int
+	logs    string
+	timeout time.Duration
+	release string
+}
+
+// probeStarts are the flags that say something of nodes that the probe starts.
+var probeStarts = []string{"profile", "set", "config", "driver", "image", "nodes", "logs"}
+
+func probeCommand(e *env) *cobra.Command {
+	f := &probeFlags{to: bootstrapFlags{partial: true, fallback: clientprotocol.Releases()}}
+	c := e.command("probe [FLAGS]", "find out in seconds what a server offers, and what it answers wrongly",
+		"Send each version of the common requests to a server, and compare the responses with those of Apache Kafka.\n"+
+			"No fault is injected. The probe creates topics and groups that begin with soak-, and removes them.\n"+
+			"Exit codes: 0 nothing is wrong, 1 something is, 2 wrong usage or no server, 3 not all could be tested or removed.", 0, 0, func(fs *pflag.FlagSet) (int, error) {
+			if err := f.check(fs); err != nil {
+				return 0, err
+			}
+			return e.probe(f)
+		})
+	c.Example = "examples:\n" +
+		"  soak probe --profile ./mine.yaml       start your server, and probe it\n" +
+		"  soak probe --bootstrap localhost:9092  probe a running server\n" +
+		"  soak probe                             probe the reference broker"
+	fs := c.Flags()
+	fs.StringVar(&f.start.Profile, "profile", "", "the server to start: a name that soak profiles lists, or a file (default: the reference broker)")
+	suggest(c, "profile", profiles.Names())
+	fs.StringToStringVar(&f.start.Set, "set", nil, "with --profile: a value of the profile's own; may be repeated")
+	fs.StringVar(&f.start.Config, "config", "", "with --profile: your broker settings, as for soak run")
+	fs.StringVar(&f.start.Driver, "driver", "auto", "where nodes run: docker, process, or auto (docker for a profile whose image it has, else process)")
+	choice(c, "driver", "driver", []string{"auto", "docker", "process"})
+	fs.StringVar(&f.start.Image, "image", "", "image that containers run (default: the profile's)")
+	fs.IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 9")
+	fs.StringVar(&f.logs, "logs", "", "keep the nodes' logs in this folder, under logs/")
+	f.to.add(fs, "probe", "probe")
+	protocolFlag(fs, &f.release)
+	fs.DurationVar(&f.timeout, "timeout", probe.DefaultTimeout, "how long a response may take, and a retriable error may last")
+	positive(fs, "timeout")
+	e.jsonFlag(c, "print one JSON object, with a request and its response for each result")
+	return c
+}
+
+// protocolFlag is --client-protocol for commands without a scenario.
+func protocolFlag(fs *pflag.FlagSet, release *string) {
+	fs.StringVar(release, "client-protocol", "", "send no newer requests than this release of Kafka knows, as 3.9 (default: the newest)")
+}
+
+func checkProtocol(release string) error {
+	if err := clientprotocol.Check(release); err != nil {
+		return usage("--client-protocol: "+err.Error(), "for example --client-protocol 3.9")
+	}
+	return nil
+}
+
+func (f *probeFlags) check(fs *pflag.FlagSet) error {
+	if err := cmp.Or(checkProtocol(f.release), f.to.check(fs)); err != nil {
+		return err
+	}
+	for _, name := range probeStarts {
+		switch {
+		case !fs.Changed(name):
+		case f.to.Given():
+			return usage("--"+name+" is for nodes that soak starts, and not for a running server", "leave it out, or leave out the server's address")
+		case fs.Lookup(name).Value.String() == "":
+			return usage("--"+name+" has an empty value", "add it; a variable that is not set gives nothing")
+		}
+	}
+	if f.timeout > time.Hour {
+		return usage(fmt.Sprintf("--timeout %v: want an hour at most", f.timeout), fmt.Sprint("leave it out for ", probe.DefaultTimeout))
+	}
+	return checkNodes(f.nodes)
+}
+
+func (e *env) probe(f *probeFlags) (int, error) {
+	e.stoppable("stopping: removing what the probe made (a second signal stops at once)")
+	s := probe.Server{Timeout: f.timeout, Limit: f.release, Logf: e.say}
+	do := e.probeStarted
+	if f.to.Given() {
+		do = e.probeRunning
+	}
+	report, err := do(f, s)
+	if e.stop.asked() {
+		if report != nil {
+			for _, left := range report.Left {
+				e.note("not removed: %s", left)
+			}
+		}
+		return e.stop.code(), nil
+	}
+	if report == nil || len(report.Results) == 0 {
+		return 0, err
+	}
+	code := exitHolds
+	if report.Count(probe.Wrong) > 0 {
+		code = exitViolated
+	} else if report.Count(probe.NotTested)+len(report.Left) > 0 {
+		code = exitInconclusive
+	}
+	if e.json {
+		e.printJSON(report)
+	} else {
+		e.printProbe(report)
+	}
+	return code, err
+}
+
+func (e *env) probeRunning(f *probeFlags, s probe.Server) (*probe.Report, error) {
+	cluster, done, err := f.to.open(e.stop.ctx, e.say)
+	defer done()
+	switch {
+	case err == nil:
+		s.Access = cluster.Access()
+		for _, b := range cluster.Brokers() {
+			if cluster.Unreached()[b.ID] == nil {
+				s.Bootstrap = append(s.Bootstrap, b.Advertised)
+			}
+		}
+	case garbles(err) && f.to.CommandConfig+f.to.Kubernetes == "" && len(f.to.Map) == 0:
+		s.Bootstrap = f.to.Bootstrap // no client gets along with it, and the probe can say why
+	default:
+		return nil, err
+	}
+	id := results.NewID()
+	// The lock only keeps soak clean away, so the probe also works without a state directory.
+	if lock, err := owner.Acquire(id); err == nil {
+		defer lock.Release()
+	}
+	e.stop.leaving("stopped at once; " + f.to.CleanCommand() + " removes what is left")
+	s.Prefix = attached.Prefix(id)
+	return probe.Full(e.stop.ctx, s)
+}
+
+// garbles reports whether a server took the connection, and failed for no known reason.
+func garbles(err error) bool {
+	p, is := errors.AsType[*connect.Problem](err)
+	op, network := errors.AsType[*net.OpError](err)
+	return is && p.Away && !(network && op.Op == "dial")
+}
+
+// probeShape has Kafka's own session, so that a busy machine does not take a node out.
+const probeShape = "name: probe\nelection_interval: 18s\nsession_timeout: 9s\ntopics: [{name: unused}]\n"
+
+func (e *env) probeStarted(f *probeFlags, s probe.Server) (*probe.Report, error) {
+	if f.start.Profile == "" && f.start.Image == "" && f.start.Driver == "auto" {
+		f.start.Driver = "process" // no fault needs a container
+	}
+	setup, err := f.start.Load(func(d scenario.Defaults) (*scenario.Scenario, error) {
+		return scenario.ParseBy("probe", []byte(probeShape), d)
+	})
+	if err != nil {
+		return nil, err
+	}
+	setup.Scenario.Nodes, setup.Getenv, setup.Logf = f.nodes, e.getenv, e.say
+	if err := setup.Place(e.stop.ctx); err != nil {
+		return nil, err
+	}
+	dir, done, err := logFolder(f.logs)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	e.cleanBefore(e.stop.ctx, setup.Driver, e.say)
+	e.say("starting %s of %s on %s", show.Plural(int64(f.nodes), "node"), cmp.Or(f.start.Profile, "the reference broker"), setup.Driver)
+	report, err := run.Probe(e.stop.ctx, setup.Options(newSeed()), dir, s)
+	if report != nil || err == nil {
+		return report, err
+	}
+	if refused := noImage(err, setup.Image); refused != nil {
+		return nil, refused
+	}
+	return nil, cmp.Or(setup.Refused(err), harness("the nodes did not start", err, "--logs DIR keeps their logs; soak profiles FILE prints their commands"))
+}
+
+// logFolder is the user's folder, or a temporary one that done removes.
+func logFolder(named string) (dir string, done func(), err error) {
+	if named == "" {
+		dir, err = os.MkdirTemp("", "soak-probe-")
+		return dir, func() { os.RemoveAll(dir) }, err
+	}
+	if dir, err = filepath.Abs(named); err == nil {
+		err = errors.Join(os.MkdirAll(dir, 0o755), os.Mkdir(filepath.Join(dir, "logs"), 0o755)) // older logs stay as they are
+	}
+	if err != nil {
+		return "", nil, usage("--logs: "+run.OneLine(err), "name a folder without logs/ in it")
+	}
+	return dir, func() {}, nil
+}
