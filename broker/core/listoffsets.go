@@ -16,7 +16,7 @@ import (
 const (
 	offsetsLatest        int64 = -1
 	offsetsEarliest      int64 = -2
-	offsetsMaxTimestamp  int64 = -3 // KIP-734: answered with the last offset of the batch that holds it
+	offsetsMaxTimestamp  int64 = -3 // KIP-734: the first record with the latest time
 	offsetsEarliestLocal int64 = -4 // KIP-405: everything is local
 )
 
@@ -157,6 +157,9 @@ func (s *timeScan) take(data []byte) bool {
 		} else if s.want == offsetsMaxTimestamp {
 			if h.MaxTimestamp > s.time {
 				s.offset, s.time, s.epoch = h.NextOffset()-1, h.MaxTimestamp, h.LeaderEpoch
+				if offset, _, err := batch.FirstSince(data[:h.Size], h, h.MaxTimestamp); err == nil { // else to the precision of a batch
+					s.offset = offset
+				}
 			}
 		} else if h.MaxTimestamp >= s.want {
 			s.offset, s.time, s.epoch = max(h.BaseOffset, s.r.start), h.BaseTimestamp, h.LeaderEpoch

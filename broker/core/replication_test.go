@@ -520,7 +520,7 @@ func TestListOffsets(t *testing.T) {
 		{"tiered", lead, -1, -5, errNone, -1},
 		{"a time that all have", lead, -1, 0, errNone, 0},
 		{"a time that none has", lead, -1, 1, errNone, -1},
-		{"newest time", lead, -1, offsetsMaxTimestamp, errNone, 1},
+		{"newest time: its first record, not the end of that batch (KAFKA-16310)", lead, -1, offsetsMaxTimestamp, errNone, 0},
 		{"not the leader", other, -1, offsetsLatest, errNotLeader, -1},
 		{"the debugging consumer at a follower", other, -2, offsetsLatest, errNone, 3},
 	} {
