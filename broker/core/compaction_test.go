@@ -431,3 +431,16 @@ func TestCompactedReplicasEqualTheModel(t *testing.T) {
 		})
 	}
 }
+
+// A replica that lost a reported tombstone with its power kept the deleted key for good: the others
+// had dropped the tombstone meanwhile.
+func TestCompactedLogsAreSyncedWhenOthersAreNot(t *testing.T) {
+	for policy, want := range map[string]bool{"compact": true, "delete": false} {
+		c, lead := newTopicCluster(t, func(x *Config) { x.Flush = FlushNone }, "cleanup.policy", policy)
+		n := c.nodes[lead].core
+		n.appendOwn(replicaOn(c, lead, "orders"), batchtest.Keyed(c.millis(), 0, "a"))
+		if ops := n.out.Disk; len(ops) != 1 || ops[0].Sync != want {
+			t.Errorf("with the policy %s the disk gets %+v", policy, ops)
+		}
+	}
+}

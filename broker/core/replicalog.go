@@ -81,7 +81,8 @@ func (l *replicaLog) truncateTo(epoch int32, end int64) int64 {
 func (n *Node) appendLog(r *replica, data []byte, hs []batch.Header) {
 	base, at := r.end, int64(0)
 	// Journals and markers are always synced: a transaction whose marker is lost stays open for ever.
-	sync := n.cfg.Flush == FlushSync || journalTopic(r.topic.Name)
+	// So are compacted logs: the others drop a tombstone once every replica has reported it.
+	sync := n.cfg.Flush == FlushSync || journalTopic(r.topic.Name) || policyOf(r.topic).compact
 	for _, h := range hs {
 		sync = sync || h.Control()
 		r.epochs.Begin(h.LeaderEpoch, h.BaseOffset)
