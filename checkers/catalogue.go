@@ -3,11 +3,13 @@ package checkers
 import (
 	"slices"
 
+	"soak/checkers/internal/admin"
 	"soak/checkers/internal/control"
 	"soak/checkers/internal/coverage"
 	"soak/checkers/internal/groups"
 	"soak/checkers/internal/index"
 	"soak/checkers/internal/judge"
+	"soak/checkers/internal/keyed"
 	"soak/checkers/internal/liveness"
 	"soak/checkers/internal/records"
 	"soak/checkers/internal/resources"
@@ -50,6 +52,8 @@ var shipped = []*judge.Entry{
 	txn.TxnHanging,
 	txn.ExactlyOnce,
 	topics.RecreatedTopics,
+	keyed.KeyedLogs,
+	admin.AdminState,
 }
 
 // catalogue is the table with the rules that Register has added.

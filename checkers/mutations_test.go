@@ -126,6 +126,24 @@ var mutations = map[string][]judgetest.Mutation{
 		{Name: "the output lacks a partition's records", Kind: KindNotCopied, Change: emptyPartitionZero},
 		{Name: "records are committed without their offsets", Kind: KindCopiedAhead, Change: forgetFinalOffsets},
 	},
+	KeyedLogs: {
+		{Name: "compaction removes every record", Kind: judge.KindKeyLost, Change: eachPayload(func(_ *history.Operation, r *history.KeyedReadOp) { r.Records = nil })},
+		{Name: "deleted records come back", Kind: judge.KindDeletedBack, Change: eachPayload(func(_ *history.Operation, r *history.KeyedReadOp) { r.Start = 0 })},
+		{Name: "ListOffsets gives the next offset", Kind: judge.KindOffsetWrong, Change: eachPayload(func(_ *history.Operation, q *history.KeyedLookupOp) {
+			if q.Lookup == history.LookupTime && q.Offset >= 0 {
+				q.Offset++
+			}
+		})},
+	},
+	AdminState: {
+		{Name: "groups forget everything", Kind: judge.KindCoordinatorStale, Change: eachPayload(func(_ *history.Operation, p *history.AdminOp) {
+			for i := range p.Saw {
+				if p.Object == history.AdminGroup {
+					p.Saw[i].Value = ""
+				}
+			}
+		})},
+	},
 	RecreatedTopics: {
 		{Name: "a new topic has a record of the old one", Kind: KindRecordSurvived, Change: keepFirstRecord},
 		{Name: "a new topic goes on with old offsets", Kind: KindNotFromZero, Change: eachStampedRecord(func(r *history.StampedRecord) { r.Offset += 10 })},

@@ -1,10 +1,12 @@
 package checkers
 
 import (
+	"soak/checkers/internal/admin"
 	"soak/checkers/internal/control"
 	"soak/checkers/internal/coverage"
 	"soak/checkers/internal/groups"
 	"soak/checkers/internal/judge"
+	"soak/checkers/internal/keyed"
 	"soak/checkers/internal/liveness"
 	"soak/checkers/internal/records"
 	"soak/checkers/internal/resources"
@@ -45,6 +47,8 @@ const (
 	TxnHanging            = txn.TxnHangingID
 	ExactlyOnce           = txn.ExactlyOnceID
 	RecreatedTopics       = topics.RecreatedTopicsID
+	KeyedLogs             = keyed.KeyedLogsID
+	AdminState            = admin.AdminStateID
 )
 
 // Measures of acked-records that are present only if retention deleted records.

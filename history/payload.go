@@ -40,6 +40,12 @@ var payloads = kindsOf(
 	func() Payload { return new(IncarnationOp) },
 	func() Payload { return new(IncarnationWriteOp) },
 	func() Payload { return new(IncarnationReadOp) },
+	func() Payload { return new(KeyedTopicOp) },
+	func() Payload { return new(KeyedWriteOp) },
+	func() Payload { return new(KeyedEndOp) },
+	func() Payload { return new(KeyedReadOp) },
+	func() Payload { return new(KeyedLookupOp) },
+	func() Payload { return new(AdminOp) },
 )
 
 // knownPayload is a line of the table.

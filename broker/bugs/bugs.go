@@ -64,6 +64,9 @@ const (
 	CommittedFetchStarved
 	RetryAppendedAfterRestart
 	PreviousBatchServed
+	AbortedRecordsCompact
+	DeleteRecordsInclusive
+	OffsetDeletionUnwritten
 )
 
 // Name is the bug's name for --bug.
@@ -128,6 +131,8 @@ const (
 	Transactions Workload = "transactions"
 	Pipeline     Workload = "pipeline" // of the workload transactions
 	Recreate     Workload = "recreate"
+	Keyed        Workload = "keyed"
+	Admin        Workload = "admin"
 )
 
 // Catalogue lists every bug in the order of the constants.
@@ -580,6 +585,33 @@ var Catalogue = []Entry{
 		May:       []string{"phantom-read"},
 		Workload:  Groups,
 		Scenario:  "groups",
+	},
+	{
+		Bug: AbortedRecordsCompact, Name: "aborted-records-compact",
+		Source:    "derived: a cleaner that reads no index of aborted transactions",
+		Mechanism: "compaction takes the records of aborted transactions for committed ones",
+		Trigger:   "a transaction writes a key of a compacted topic, and aborts",
+		Symptom:   "the key's last committed value is gone, and read_committed consumers get the aborted one",
+		Checkers:  []string{"keyed-logs"},
+		Workload:  Keyed,
+	},
+	{
+		Bug: DeleteRecordsInclusive, Name: "delete-records-inclusive",
+		Source:    "derived: a bound that is taken for the last offset to delete",
+		Mechanism: "DeleteRecords also deletes the record at the offset that it names",
+		Trigger:   "a client deletes a part of a log",
+		Symptom:   "one record more is gone than was asked for",
+		Checkers:  []string{"keyed-logs"},
+		Workload:  Keyed,
+	},
+	{
+		Bug: OffsetDeletionUnwritten, Name: "offset-deletion-unwritten",
+		Source:    "derived: a change of a coordinator's memory without its tombstone",
+		Mechanism: "OffsetDelete removes an offset from memory, and writes nothing to the coordinator's log",
+		Trigger:   "an offset is deleted, and then another node becomes the coordinator",
+		Symptom:   "the deleted offset is back",
+		Checkers:  []string{"admin-state"},
+		Workload:  Admin,
 	},
 }
 

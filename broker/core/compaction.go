@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/broker/bugs"
 	"soak/broker/internal/compact"
 	"soak/broker/partlog/batch"
 )
@@ -76,6 +77,10 @@ func (n *Node) cleaningPlan(r *replica) *compact.Plan {
 	}
 	p.Stable, p.Everywhere = r.lastStable(), r.everywhere()
 	p.Aborted = r.producers.Aborted(r.start, p.Stable)
+	if len(p.Aborted) > 0 && n.cfg.Bugs.Has(bugs.AbortedRecordsCompact) {
+		n.bugHit(bugs.AbortedRecordsCompact)
+		p.Aborted = nil
+	}
 	p.DeleteRetention, p.MinLag, p.MaxLag = number("delete.retention.ms"), number("min.compaction.lag.ms"), number("max.compaction.lag.ms")
 	ratio, set := r.topic.Config("min.cleanable.dirty.ratio")
 	if !set {

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/broker/api"
+	"soak/broker/bugs"
 	"soak/history"
 )
 
@@ -77,6 +78,9 @@ func (n *Node) floorAsked(topic string, q kmsg.DeleteRecordsRequestTopicPartitio
 		return r, r.hw, errNone
 	case q.Offset < 0 || q.Offset > r.hw:
 		return nil, 0, errOffsetOutOfRange
+	case r.start <= q.Offset && q.Offset < r.hw && n.cfg.Bugs.Has(bugs.DeleteRecordsInclusive):
+		n.bugHit(bugs.DeleteRecordsInclusive)
+		return r, q.Offset + 1, errNone
 	}
 	return r, max(q.Offset, r.start), errNone // after retention, followers may start earlier
 }

@@ -11,8 +11,10 @@ import (
 	"fmt"
 	"slices"
 
+	"soak/workloads/admin"
 	"soak/workloads/groups"
 	"soak/workloads/internal/actor"
+	"soak/workloads/keyed"
 	"soak/workloads/lane"
 	"soak/workloads/offsets"
 	"soak/workloads/recreate"
@@ -32,6 +34,8 @@ var kinds = []workload.Kind{
 	groups.Kind,
 	recreate.Kind,
 	sticky.Kind,
+	keyed.Kind,
+	admin.Kind,
 }
 
 // Kinds lists all workloads.

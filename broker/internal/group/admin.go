@@ -8,6 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/broker/bugs"
 )
 
 // groupType is what ListGroups calls every group here.
@@ -103,6 +105,9 @@ func (c *Coordinator) dissolve(g *group) {
 	for _, o := range inOrder(g.offsets) {
 		c.drop(o)
 	}
+	for _, key := range g.unerased {
+		c.erase(key)
+	}
 	delete(c.groups, g.id)
 	c.touch(g)
 	c.erase(groupKey(g.id))
@@ -110,7 +115,10 @@ func (c *Coordinator) dissolve(g *group) {
 
 // dropAll deletes a partition's offset, and as in Kafka those that are pending.
 func (c *Coordinator) dropAll(g *group, at place) {
-	if o := g.offsets[at]; o != nil {
+	if o := g.offsets[at]; o != nil && c.bug(bugs.OffsetDeletionUnwritten) {
+		c.forget(o)
+		g.unerased = append(g.unerased, o.key())
+	} else if o != nil {
 		c.drop(o)
 	}
 	for _, o := range slices.Clone(g.pending[at]) {

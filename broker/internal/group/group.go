@@ -35,7 +35,8 @@ type group struct {
 	invited map[string]*timer // ids given out with MEMBER_ID_REQUIRED; not stored
 	phase   timer             // ends the wait for joins or for syncs
 
-	lostMember bool // a session has ended; only an injected bug asks
+	lostMember bool     // a session has ended; only an injected bug asks
+	unerased   [][]byte // keys that an injected bug has left in the log; they must not outlive the group
 
 	offsets     map[place]*offset
 	pending     map[place][]*offset // of open transactions

@@ -26,6 +26,10 @@ const (
 	ExcuseNewProducer    Excuse = "unknown-producer"
 	ExcuseDeposed        Excuse = "deposed-coordinator"
 	ExcuseUnknownBoot    Excuse = "unknown-boot"
+	ExcuseLaggingRead    Excuse = "lagging-read"
+	ExcuseRemovalLost    Excuse = "unreplicated-removal"
+	ExcuseLazyStart      Excuse = "unsaved-log-start"
+	ExcuseOneSegment     Excuse = "one-segment-searched"
 	ExcuseUnstableFetch  Excuse = "unstable-fetch"
 	ExcuseClient         Excuse = "client-fault"
 	ExcuseRecordsLost    Excuse = "records-lost"
@@ -64,7 +68,7 @@ func ExcuseTable() []excuseEntry {
 		KindReplicasDiffer, KindReadGone, KindReadChanged, KindReadSkipped, KindDeliveryWrong,
 		KindHighBack, KindStartBack, KindLeaderShort, KindIncarnationLost, KindIncarnationForked,
 	})
-	destroyed := slices.Concat(rewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck})
+	destroyed := slices.Concat(rewound, keyedRewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck})
 	late := kinds{
 		KindFailoverLate, KindWriteLate, KindISRLate, KindAnswerLate, KindCoreNotServing, KindUnrecovered,
 		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindSlowInQuiet,
@@ -87,7 +91,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseRetention, Means: "retention was allowed to delete the records, or the first copy of a duplicate",
 			Place: "a partition", Until: "the last deletion",
-			Tolerated: kinds{"lost-prefix", KindReadGone, KindNotDelivered, KindDuplicate, KindSendOrder}, Inconclusive: kinds{KindNotCopied},
+			Tolerated: kinds{"lost-prefix", KindReadGone, KindNotDelivered, KindDuplicate, KindSendOrder, KindKeyDuplicate}, Inconclusive: kinds{KindNotCopied},
 		},
 		{
 			Excuse: ExcuseUnsynced, Means: "with `flush: none`, the last in-sync replica lost what it had not synced",
@@ -102,7 +106,9 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseCoordinatorLog, Means: "the same happened to a partition of a coordinator's log",
 			Place: "that log", Until: "those replicas are back",
-			find: (*Shared).findErasedCoordinator, Inconclusive: slices.Concat(ofGroups, ofTransactions),
+			find: (*Shared).findErasedCoordinator, Inconclusive: slices.Concat(ofGroups, ofTransactions, kinds{
+				KindCoordinatorStale, KindKeyLost, KindKeyAborted, KindKeyHanging,
+			}),
 		},
 		{
 			Excuse: ExcuseUnclean, Means: "the run's contract allows unclean elections",
@@ -124,6 +130,7 @@ func ExcuseTable() []excuseEntry {
 			Place: "the history", Until: "the run ends",
 			find: (*Shared).findHistoryCut, Inconclusive: kinds{
 				KindPhantom, KindTxnOffsetLost, KindTxnOffsetAborted, KindCommitSkipped, KindReaderStuck, KindTxnOverdue, KindCopiedAhead,
+				KindKeyPhantom, KindKeyLost, KindKeyAborted,
 			},
 		},
 		{
@@ -157,9 +164,9 @@ func ExcuseTable() []excuseEntry {
 			Tolerated: kinds{KindUnexpected},
 		},
 		{
-			Excuse: ExcuseDeposed, Means: "a group's coordinator was replaced in the same boot, and may not know",
-			Place: "that node", Until: "a minute after its fault, or 30 s after a handover",
-			Tolerated: staleOffsets,
+			Excuse: ExcuseDeposed, Means: "a coordinator was replaced in the same boot, and may not know",
+			Place: "that node", Until: "a minute after its fault, or 30 s after a handover. For `admin-state`: it acknowledges a change",
+			Tolerated: slices.Concat(staleOffsets, kinds{KindCoordinatorStale}),
 		},
 		{
 			Excuse: ExcuseUnknownBoot, Means: "the same, but the node may have restarted meanwhile",
@@ -170,6 +177,26 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseUnstableFetch, Means: "a fetch of offsets did not ask for `require_stable`",
 			Place: "a group", Until: "a minute after the latest commit and fault",
 			Tolerated: staleOffsets,
+		},
+		{
+			Excuse: ExcuseLaggingRead, Means: "another server describes topics and groups from copies that lag",
+			Place: "a topic, or a group", Until: "20 s after the load; for a group, its coordinator acknowledges a change",
+			Tolerated: kinds{KindTopicStale, KindCoordinatorStale},
+		},
+		{
+			Excuse: ExcuseRemovalLost, Means: "Kafka 3 acknowledges that a member, an offset or a group is gone before that is replicated",
+			Place: "a group", Until: "the same coordinator acknowledges another change",
+			Tolerated: kinds{KindCoordinatorStale},
+		},
+		{
+			Excuse: ExcuseLazyStart, Means: "Kafka saves a log's start once a minute, and a replica had a fault during or after DeleteRecords",
+			Place: "that replica", Until: "the run ends",
+			Tolerated: kinds{KindDeletedBack},
+		},
+		{
+			Excuse: ExcuseOneSegment, Means: "Kafka searches one segment for a timestamp, whose record may be removed or uncommitted",
+			Place: "a partition", Until: "the run ends",
+			Tolerated: kinds{KindTimeMissed},
 		},
 		{
 			Excuse: ExcuseClient, Means: "no request of the members kept failing, and another group read the same partition",
@@ -220,13 +247,13 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseStall, Means: "the machine, its disk or a node without a fault [stalled](troubleshooting.md#the-machine-stalls)",
 			Place: "the machine, or that node", Until: "the stall ends",
 			find: (*Shared).findStall, Tolerated: kinds{KindFailingInQuiet},
-			Inconclusive: slices.Concat(late, groupStalls, kinds{KindNotPreferred, KindIncarnationStuck}),
+			Inconclusive: slices.Concat(late, groupStalls, kinds{KindNotPreferred, KindIncarnationStuck, KindKeyHanging, KindNeverCompacted}),
 		},
 		{
 			Excuse: ExcuseStarvation, Means: "the mean CPU pressure was 80 % or more while the time was lost",
 			Place: "the machine", Until: "the pressure falls",
 			find:         (*Shared).findStarvation,
-			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck}),
+			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted}),
 		},
 		{
 			Excuse: ExcuseUnknownCause, Means: "a group stalled, and nothing shows whether the cluster or a client caused that",

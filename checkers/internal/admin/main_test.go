@@ -1,0 +1,9 @@
+package admin
+
+import (
+	"testing"
+
+	"soak/checkers/internal/judgetest"
+)
+
+func TestMain(m *testing.M) { judgetest.Main(m) }

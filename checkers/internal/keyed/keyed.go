@@ -1,0 +1,173 @@
+// Package keyed judges the workload keyed: compaction, DeleteRecords, and look-ups of offsets.
+//
+// Committed offsets never change. So all acknowledgements and reads together give one log for each
+// partition (log.go), with which each response is compared afterwards (reads.go, lookups.go).
+//
+// Package checkers lists its entry in the table. It must not import another family.
+package keyed
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// KeyedLogsID is the id in verdicts.
+const KeyedLogsID = "keyed-logs"
+
+// Kinds of violation that nothing excuses.
+const (
+	kindCorrupt     = "key-corrupt"      // a record is not as it was written
+	kindAccepted    = "invalid-accepted" // a batch that must be refused is in the log
+	kindUncommitted = "key-uncommitted"  // a consumer gets a record above the limit of its response
+	kindOldEpoch    = "old-epoch-served" // a node answers for an epoch that it knows to be over
+	kindNotHeld     = "fetch-not-held"   // a fetch that should wait comes back empty at once
+	kindNotWoken    = "fetch-not-woken"  // a fetch waits on, though it has got a record
+)
+
+const located = "at_fault partition"
+
+// KeyedLogs is a line of the table of checkers.
+var KeyedLogs = &judge.Entry{
+	Info: judge.Info{
+		ID: KeyedLogsID, Family: KeyedLogsID,
+		Short: "compaction keeps each key's last value",
+		What:  "compaction keeps each key's last value, DeleteRecords removes what it was asked to and no more, and look-ups of offsets agree with the log",
+	},
+	Needs: &judge.Evidence{
+		Lack:    "no topic is compacted on a cluster that Soak did not start",
+		Profile: func(*history.Run) bool { return true }, Records: []history.PayloadKind{history.KindKeyedTopic},
+	},
+	Kinds: judge.Kinds{
+		judge.KindKeyLost: located, judge.KindKeyRevived: located, judge.KindKeyForked: located, judge.KindKeyDuplicate: located,
+		judge.KindKeyPhantom: located, judge.KindKeyAborted: located, judge.KindDeletedBack: located, judge.KindOffsetWrong: located,
+		judge.KindTimeMissed: located, judge.KindProducerForgotten: located, judge.KindFetchStuck: located,
+		kindCorrupt: located, kindAccepted: located, kindUncommitted: located, kindOldEpoch: located, kindNotHeld: located,
+		kindNotWoken: located + " bound took", judge.KindKeyHanging: located + " bound took", judge.KindNeverCompacted: located + " bound took",
+	},
+	Logs: []string{judge.TransactionsLog},
+	New: func(b judge.Base) judge.Checker {
+		return &keyedLogs{Base: b, logs: map[judge.Partition]*log{}, ends: map[uint32]*history.Operation{}}
+	},
+}
+
+type keyedLogs struct {
+	judge.Base
+	creation *history.Operation
+	topic    *history.KeyedTopicOp
+	logs     map[judge.Partition]*log
+	ends     map[uint32]*history.Operation // by transaction
+	visible  map[uint32]bool               // transactions of which read_committed gave a record
+
+	reference, clocks bool // the server is the reference broker; no fault has changed a clock
+
+	responses, compacted, deletions int64
+}
+
+// Operation implements Checker.
+func (c *keyedLogs) Operation(op *history.Operation) {
+	if op.Tagged == nil {
+		return
+	}
+	switch p := op.Payload().(type) {
+	case *history.KeyedTopicOp:
+		c.creation, c.topic = op, p
+	case *history.KeyedEndOp:
+		c.ends[p.Txn] = op
+	case *history.KeyedWriteOp:
+		l := c.logOf(p.TopicPartition)
+		l.writes = append(l.writes, write{op, p})
+	case *history.KeyedReadOp:
+		l := c.logOf(p.TopicPartition)
+		l.reads = append(l.reads, read{op, p})
+	case *history.KeyedLookupOp:
+		l := c.logOf(p.TopicPartition)
+		l.lookups = append(l.lookups, lookup{op, p})
+	}
+}
+
+func (c *keyedLogs) logOf(at history.TopicPartition) *log {
+	p := judge.PartitionOf(at)
+	if c.logs[p] == nil {
+		c.logs[p] = &log{c: c, p: p, batches: map[uint32]*batch{}, at: map[int64]*entry{}, byKey: map[int32]*key{}, reported: map[finding]bool{}}
+	}
+	return c.logs[p]
+}
+
+// Finish implements Checker.
+func (c *keyedLogs) Finish() judge.Verdict {
+	c.reference, c.clocks, c.visible = c.Traits().NodeEvents, c.MayTrustClocks(), map[uint32]bool{}
+	var logs []*log
+	if c.topic != nil {
+		for _, p := range slices.SortedFunc(maps.Keys(c.logs), judge.Partition.Compare) {
+			logs = append(logs, c.logs[p])
+		}
+	}
+	for _, l := range logs { // what one partition shows of a transaction holds for all
+		l.build()
+	}
+	var missing []string
+	var records int64
+	for _, l := range logs {
+		l.judgeWrites()
+		l.judgeReads()
+		l.judgeLookups()
+		records += int64(len(l.entries))
+		if len(l.entries) > 0 && !slices.ContainsFunc(l.reads, func(r read) bool { return r.Pass > 0 && !r.Replica }) {
+			missing = append(missing, fmt.Sprintf("%s was not read to its end", l.p))
+		}
+	}
+	c.EarliestFirst()
+	holds := fmt.Sprintf("all responses agreed with %s, of which compaction removed %d, and with %s",
+		judge.Plural(records, "record"), c.compacted, judge.Plural(c.deletions, "deletion"))
+	v := c.Verdict(c.responses, "responses", holds, missing)
+	if v.Outcome == judge.Holds && records == 0 {
+		v.Outcome, v.Reason = judge.NotApplicable, "not enough data: no record with a key was acknowledged or read"
+	}
+	return v
+}
+
+// finding is what is reported once.
+type finding struct {
+	kind   string
+	offset int64
+}
+
+// anomaly is a wrong response, the last of the operations. It rests on the others, which may be
+// nil. It has no end: a log that is lost later uses its offsets again, and so seems to contradict
+// earlier responses.
+func (l *log) anomaly(kind string, offset int64, what string, by ...*history.Operation) judge.Anomaly {
+	by = slices.Compact(slices.DeleteFunc(by, func(op *history.Operation) bool { return op == nil }))
+	op, since := by[len(by)-1], by[0].Invoke
+	for _, earlier := range by {
+		since = min(since, earlier.Invoke)
+	}
+	v := judge.Violation{
+		Kind: kind, Nodes: []int32{op.Node}, Facts: judge.About(l.p).At(offset, offset).By(op.Node),
+		Sentence: fmt.Sprintf("%s on %s %s", l.p, judge.NodeName(op.Node), what),
+	}
+	return judge.Anomaly{Violation: judge.Evidenced(v, by...), Written: since, During: judge.Window{From: since, To: judge.Never}}
+}
+
+// report leaves out what was reported of the same offset, unless that was excused.
+func (l *log) report(a judge.Anomaly) {
+	f := finding{a.Kind, -1}
+	if a.Facts.Offsets != nil {
+		f.offset = a.Facts.Offsets.First
+	}
+	if !l.reported[f] {
+		l.reported[f] = l.c.Unexcused(a)
+		l.c.Suspect(a)
+	}
+}
+
+func (l *log) accuse(kind string, offset int64, what string, by ...*history.Operation) {
+	l.report(l.anomaly(kind, offset, what, by...))
+}
+
+func (l *log) grounds(e judge.Excuse, a judge.Anomaly, why string) judge.Grounds {
+	return judge.Grounds{Excuse: e, Place: l.p.String(), Window: a.During, Why: why}
+}

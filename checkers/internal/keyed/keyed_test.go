@@ -1,0 +1,204 @@
+package keyed
+
+import (
+	"testing"
+	"time"
+
+	"soak/chaos"
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
+	"soak/history"
+)
+
+var partition = history.TopicPartition{Topic: "keyed"}
+
+// story writes one record a batch. Batch n is at offset n, and has the timestamp n.
+type story struct {
+	*judgetest.Story
+	topic  *history.KeyedTopicOp
+	writes []*history.KeyedWriteOp
+}
+
+// newStory has the keys 1, 2, 1 and a tombstone of 2, which it reads in the end.
+func newStory() *story {
+	s := &story{Story: judgetest.NewStory(), topic: &history.KeyedTopicOp{Topic: "keyed", Compact: true, Tombstones: time.Hour}}
+	s.add(s.topic)
+	for _, key := range []int32{1, 2, 1, 2} {
+		s.write(key)
+	}
+	s.writes[3].Records[0].Tombstone = true
+	s.read(0, 1, 2, 3).Pass = 1
+	return s
+}
+
+func (s *story) add(p history.Payload) *history.Operation {
+	return s.Op(history.Operation{Node: 1, Tagged: history.Tag(p)})
+}
+
+func (s *story) write(key int32) *history.KeyedWriteOp {
+	n := int64(len(s.writes))
+	w := &history.KeyedWriteOp{
+		TopicPartition: partition, Batch: uint32(n), Records: []history.KeyedRecord{{Key: key, Time: n}},
+		Producer: history.ProducerEpoch{ID: 7}, Sequence: int32(n), Offset: n,
+	}
+	s.writes = append(s.writes, w)
+	s.add(w)
+	return w
+}
+
+// read covers the whole log, and gets these offsets.
+func (s *story) read(offsets ...int64) *history.KeyedReadOp {
+	end := int64(len(s.writes))
+	r := &history.KeyedReadOp{TopicPartition: partition, Next: end, Stable: end, High: end}
+	for _, o := range offsets {
+		r.Records = append(r.Records, history.KeyedSeen{Offset: o, Batch: uint32(o), KeyedRecord: s.writes[o].Records[0]})
+	}
+	s.add(r)
+	return r
+}
+
+func (s *story) lookUp(what history.Lookup, asked, offset int64) *history.KeyedLookupOp {
+	q := &history.KeyedLookupOp{TopicPartition: partition, Lookup: what, Asked: asked, Offset: offset, Time: offset}
+	s.add(q)
+	return q
+}
+
+func (s *story) onKafka() { s.Run.Server = &history.Server{Software: "Kafka"} }
+
+func (s *story) again(batch int, offset int64, code int16) {
+	w := *s.writes[batch]
+	w.Offset, w.Code = offset, code
+	if op := s.add(&w); code != 0 {
+		op.Outcome = history.Unknown
+	}
+}
+
+func TestWhatACorrectLogMayDo(t *testing.T) {
+	for name, change := range map[string]func(*story){
+		"replaced records go": func(s *story) { s.read(2, 3) },
+		"an old tombstone goes": func(s *story) {
+			s.Now += int64(time.Hour)
+			s.read(2)
+		},
+		"a deleted prefix goes": func(s *story) {
+			s.lookUp(history.LookupDelete, 3, 3)
+			s.lookUp(history.LookupEarliest, 0, 3)
+		},
+		"a deposed leader is behind": func(s *story) {
+			s.lookUp(history.LookupLatest, 0, 4).LeaderEpoch = 2
+			s.write(5)
+			s.lookUp(history.LookupLatest, 0, 5).LeaderEpoch = 2
+			s.lookUp(history.LookupLatest, 0, 4).LeaderEpoch = 1
+			s.Ops[len(s.Ops)-1].Node = 2
+		},
+		"look-ups find their records": func(s *story) {
+			s.lookUp(history.LookupTime, 2, 2)
+			s.lookUp(history.LookupTime, 9, -1)
+			s.lookUp(history.LookupMaxTime, 0, 3)
+			s.lookUp(history.LookupEpochEnd, 0, 4)
+			s.lookUp(history.LookupProducers, 0, 4).Producers = []history.KeyedProducer{{ProducerEpoch: history.ProducerEpoch{ID: 7}, Sequence: 3, Open: -1}}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStory()
+			change(s)
+			judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "all responses agreed")
+		})
+	}
+}
+
+func TestWhatItMustNot(t *testing.T) {
+	for _, c := range []struct {
+		kind, says string
+		change     func(*story)
+	}{
+		{judge.KindKeyLost, "lacks the record of key 1 at offset 2", func(s *story) { s.read(3) }},
+		{judge.KindKeyLost, "lacks the tombstone", func(s *story) { s.read(2) }},
+		{judge.KindKeyLost, "nobody has deleted", func(s *story) { s.topic.Compact = false; s.read(1, 2, 3) }},
+		{judge.KindKeyLost, "before the topic's configs allow", func(s *story) { s.topic.Lag = time.Minute; s.read(1, 2, 3) }},
+		{judge.KindKeyLost, "lacks the record of key 1 at offset 2", func(s *story) { s.write(1).Txn = 1; s.read(3, 4) }},
+		{judge.KindKeyLost, "starts at offset 3", func(s *story) { s.lookUp(history.LookupDelete, 2, 3) }},
+		{judge.KindKeyRevived, "keeps the record of key 2", func(s *story) {
+			s.Now += int64(time.Hour)
+			for pass := range 2 {
+				r := s.read(1, 2)
+				r.Replica, r.Pass = true, pass+1
+			}
+		}},
+		{judge.KindKeyAborted, "had not asked to commit", func(s *story) { s.write(5).Txn = 1; s.read(2, 3, 4).Committed = true }},
+		{judge.KindKeyDuplicate, "at offset 3 too", func(s *story) { s.again(3, 9, 0) }},
+		{judge.KindKeyForked, "where batch 3 was committed", func(s *story) { s.write(5).Offset = 3 }},
+		{judge.KindKeyPhantom, "was not sent there", func(s *story) { s.read(2, 3).Records[0].Batch = 9 }},
+		{kindCorrupt, "another key, timestamp or value", func(s *story) { s.read(2, 3).Records[0].Time++ }},
+		{kindAccepted, "though it is bad", func(s *story) { s.write(5).Invalid = "it is bad" }},
+		{kindUncommitted, "only below 3", func(s *story) { s.read(2, 3).High = 3 }},
+		{judge.KindFetchStuck, "gives nothing", func(s *story) { r := s.read(); r.First, r.Next = true, 0 }},
+		{kindNotHeld, "was to wait 1s", func(s *story) { r := s.read(); r.From, r.Empty, r.Wait = 4, true, time.Second }},
+		{kindOldEpoch, "after it has answered for 1", func(s *story) { s.read(2, 3).LeaderEpoch = 1; s.read(2, 3) }},
+		{judge.KindOffsetWrong, "which had been 4", func(s *story) { s.lookUp(history.LookupLatest, 0, 3) }},
+		{judge.KindOffsetWrong, "passes over", func(s *story) { s.lookUp(history.LookupTime, 2, 3) }},
+		{judge.KindOffsetWrong, "as its latest timestamp", func(s *story) { s.lookUp(history.LookupMaxTime, 0, 2) }},
+		{judge.KindOffsetWrong, "offset 2 is of epoch 0", func(s *story) { s.lookUp(history.LookupEpochEnd, 0, 2) }},
+		{judge.KindProducerForgotten, "does not list", func(s *story) { s.lookUp(history.LookupProducers, 0, 4) }},
+		{judge.KindProducerForgotten, "refuses sequence 3", func(s *story) { s.again(3, -1, codeOutOfOrder) }},
+		{judge.KindKeyHanging, "has a new epoch", func(s *story) {
+			s.add(&history.KeyedEndOp{})
+			s.Now += int64(finalBound)
+			s.write(5)
+			s.lookUp(history.LookupLatest, 0, 5).Final = true
+			q := s.lookUp(history.LookupLatest, 0, 4)
+			q.Final, q.Committed = true, true
+		}},
+		{judge.KindNeverCompacted, "still has the record of key 1", func(s *story) {
+			for pass := range 2 {
+				s.Now += int64(time.Minute)
+				r := s.read(0, 1, 2, 3)
+				r.Replica, r.Pass = true, pass+1
+			}
+		}},
+	} {
+		t.Run(c.says, func(t *testing.T) {
+			s := newStory()
+			c.change(s)
+			judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, c.says, c.kind)
+		})
+	}
+}
+
+func TestOnlyKafkaMayForgetADeletionAndOnlyInAFault(t *testing.T) {
+	s := newStory()
+	s.lookUp(history.LookupDelete, 2, 2)
+	s.Faults = []*history.Fault{{ID: 1, Kind: chaos.Kill, Nodes: []int32{1}, Asked: s.Tick(), Healed: s.Tick()}}
+	s.lookUp(history.LookupEarliest, 0, 0)
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "all below 2 was deleted", judge.KindDeletedBack)
+	s.onKafka()
+	judgetest.WantsExcused(t, s.Verdict(KeyedLogs), judge.Holds, "deleted-came-back by unsaved-log-start")
+	s.Faults[0].Nodes = []int32{2}
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "all below 2 was deleted", judge.KindDeletedBack)
+}
+
+func TestKafkaMayMissATimestampOnlyWhereRecordsAreRemoved(t *testing.T) {
+	s := newStory()
+	s.onKafka()
+	s.lookUp(history.LookupTime, 2, -1)
+	judgetest.WantsExcused(t, s.Verdict(KeyedLogs), judge.Holds, "timestamp-missed by one-segment-searched")
+	s.topic.Compact = false
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "finds no record", judge.KindTimeMissed)
+}
+
+func TestABatchMayBeStoredAgainOnlyOnceItIsDeleted(t *testing.T) {
+	for below, outcome := range map[int64]judge.Outcome{1: judge.Violated, 2: judge.Holds} {
+		s := newStory()
+		s.lookUp(history.LookupDelete, below, below)
+		s.again(1, 9, 0)
+		if v := s.Verdict(KeyedLogs); v.Outcome != outcome {
+			t.Errorf("after a deletion below %d: %s: %s", below, v.Outcome, v.Reason)
+		}
+	}
+}
+
+func TestWithoutAFinalReadNothingHolds(t *testing.T) {
+	s := newStory()
+	s.Ops = s.Ops[:len(s.Ops)-1]
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Inconclusive, "keyed-0 was not read to its end")
+}

@@ -1,0 +1,76 @@
+package keyed
+
+import (
+	"fmt"
+	"slices"
+
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// The codes by which a leader says that a sequence does not fit.
+const (
+	codeOutOfOrder      = 45
+	codeUnknownProducer = 59
+)
+
+// judgeWrites finds batches that were refused, though they were their producer's next, or one of
+// its last. A producer has one batch of a partition at a time without an acknowledgement.
+func (l *log) judgeWrites() {
+	last := map[history.ProducerEpoch]*batch{} // that is acknowledged
+	acked := map[uint32]bool{}
+	for _, w := range l.writes {
+		b := l.batches[w.Batch]
+		if w.op.Outcome == history.OK && !acked[w.Batch] {
+			acked[w.Batch], last[w.Producer] = true, b
+		}
+		known := last[w.Producer] // the batch that the leader must know
+		if acked[w.Batch] {
+			known = b
+		}
+		if w.Code != codeOutOfOrder && w.Code != codeUnknownProducer || known == nil || known.ack == nil || known.base < l.deletable(w.op.Complete) {
+			continue
+		}
+		// A deposed leader may lack it.
+		if known.ack.Node == w.op.Node || known.epoch >= 0 && known.epoch <= w.LeaderEpoch {
+			what := fmt.Sprintf("refuses sequence %d of %s with %s, though it has sequence %d at offset %d", w.Sequence, w.Producer, w.op.Error, known.Sequence, known.base)
+			l.accuse(judge.KindProducerForgotten, known.base, what, known.op, known.ack, w.op)
+		}
+	}
+}
+
+// producersBack is how many of the last records are searched for their producers.
+const producersBack = 200
+
+// judgeProducers compares each producer with its last batch below the high watermark.
+func (l *log) judgeProducers(q lookup) {
+	if l.struck(q.op.Node, judge.Window{From: q.op.Invoke, To: q.op.Complete}) != nil {
+		return // the node may have lost its log between the two requests
+	}
+	done, all := map[int64]bool{-1: true}, l.below(q.Offset)
+	for _, e := range slices.Backward(all[max(0, len(all)-producersBack):]) {
+		b := e.batch
+		if done[b.Producer.ID] || b.base < l.deletable(q.op.Complete) {
+			continue
+		}
+		done[b.Producer.ID] = true
+		wrong := func(what string) {
+			l.accuse(judge.KindProducerForgotten, b.base, fmt.Sprintf("%s, though it has sequence %d of %s at offset %d", what, b.Sequence, b.Producer, b.base), b.op, q.op)
+		}
+		i := slices.IndexFunc(q.Producers, func(p history.KeyedProducer) bool { return p.ID == b.Producer.ID })
+		if i < 0 {
+			wrong("does not list a producer")
+			continue
+		}
+		switch p := q.Producers[i]; {
+		case p.Epoch < b.Producer.Epoch || p.Epoch == b.Producer.Epoch && p.Sequence < b.Sequence+int32(len(b.Records))-1:
+			wrong(fmt.Sprintf("gives sequence %d of epoch %d as a producer's last", p.Sequence, p.Epoch))
+		case b.Txn == 0 && p.Open >= 0:
+			wrong(fmt.Sprintf("says that a producer without transactions has one open from offset %d", p.Open))
+		case l.open(e, q.op) && p.Open != l.firstOf(e).offset:
+			a := l.anomaly(judge.KindProducerForgotten, b.base, fmt.Sprintf("gives %d as the first offset of an open transaction, which began at %d", p.Open, l.firstOf(e).offset), b.op, q.op)
+			a.Written = l.c.creation.Invoke // a marker that was lost at any time leaves it open from earlier on
+			l.report(a)
+		}
+	}
+}

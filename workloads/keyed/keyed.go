@@ -1,0 +1,105 @@
+// Package keyed is the workload of a compacted topic. Plain, idempotent and transactional producers
+// write records with keys, and tombstones. Other clients read from any offset and any replica, look
+// up offsets, and delete the oldest records. The checker keyed-logs judges what they record. Only
+// package catalogue imports it.
+package keyed
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"soak/history"
+	"soak/internal/yamlfile"
+	"soak/workloads/gen"
+	"soak/workloads/keyed/internal/script"
+	"soak/workloads/lane"
+	"soak/workloads/lane/live"
+	"soak/workloads/workload"
+)
+
+// Kind is the workload's entry in the catalogue.
+var Kind = workload.Kind{
+	Name: "keyed", New: func() workload.Settings { return new(settings) },
+	Simulated: true, Extra: true,
+	DrawSimulated: workload.Draw{OneIn: 3, Settings: drawSimulated},
+	DrawReal:      workload.Draw{OneIn: 3, Settings: drawReal},
+}
+
+// kept is how long tombstones stay that no run outlasts.
+const kept = 30 * 24 * time.Hour
+
+func drawSimulated(r *gen.Rand, _ workload.Sketch) workload.Settings {
+	return &settings{
+		Partitions: int32(r.Between(1, 2)), Policy: gen.Pick(r, script.Compact, script.Both, script.Both, script.Both, script.Delete),
+		Every: gen.Pick(r, 300*time.Millisecond, 500*time.Millisecond), Segment: gen.Pick(r, time.Second, 3*time.Second),
+		Tombstones: gen.Pick(r, 100*time.Millisecond, time.Second, 6*time.Second, kept), Lag: gen.Pick(r, 0, 0, 0, 5*time.Second),
+		Transactions: !r.OneIn(3), Patience: gen.Pick(r, 2*time.Second, 7*time.Second, 15*time.Second),
+	}
+}
+
+// drawReal keeps tombstones and markers. A Kafka replica that is away for longer than they stay
+// keeps the records that they have deleted or aborted, which is no news.
+func drawReal(r *gen.Rand, sketch workload.Sketch) workload.Settings {
+	return &settings{
+		Partitions: int32(r.Between(1, 4)), Policy: gen.Pick(r, script.Compact, script.Both, script.Both, script.Delete),
+		Every: 300 * time.Millisecond, Segment: 4 * time.Second, Tombstones: kept, Lag: gen.Pick(r, 0, 0, 5*time.Second),
+		Transactions: slices.Contains(sketch.Used, workload.Transactions), Patience: gen.Pick(r, 7*time.Second, 15*time.Second),
+	}
+}
+
+// settings are the entry keyed of a scenario's workloads.
+type settings script.Config
+
+// Fields implements workload.Settings.
+func (s *settings) Fields(o *workload.Fields) {
+	workload.Number(o, "partitions", &s.Partitions, 2, 0, 64)
+	yamlfile.Value(o, "policy", &s.Policy, script.Both, parsePolicy)
+	o.Duration("every", &s.Every, 300*time.Millisecond, 10*time.Millisecond, time.Minute)
+	o.Duration("segment", &s.Segment, 3*time.Second, 100*time.Millisecond, 5*time.Second)
+	o.Duration("tombstones", &s.Tombstones, kept, time.Millisecond, kept)
+	o.Duration("lag", &s.Lag, 0, 0, 5*time.Second)
+	o.Flag("transactions", &s.Transactions)
+	o.Duration("patience", &s.Patience, 7*time.Second, time.Second, 30*time.Second)
+}
+
+func parsePolicy(word string) (script.Policy, error) {
+	if p := script.Policy(word); p == script.Compact || p == script.Delete || p == script.Both {
+		return p, nil
+	}
+	return "", &yamlfile.Error{Msg: fmt.Sprintf("unknown policy %q", word), Hint: "policy: compact, delete or both"}
+}
+
+// On implements workload.Settings.
+func (s *settings) On() bool { return s.Partitions > 0 }
+
+// Explain implements workload.Settings.
+func (s *settings) Explain() string {
+	line := fmt.Sprintf("records with keys in %d partitions, every %s", s.Partitions, s.Every)
+	if s.Policy != script.Delete {
+		line += "; they are compacted"
+	}
+	if s.Policy != script.Compact {
+		line += "; a client deletes the oldest"
+	}
+	return line
+}
+
+// Payloads implements workload.Recording. They have no minimum: a server may refuse the topic.
+func (*settings) Payloads() []history.PayloadUse {
+	return []history.PayloadUse{
+		{Kind: history.KindKeyedTopic}, {Kind: history.KindKeyedWrite}, {Kind: history.KindKeyedEnd},
+		{Kind: history.KindKeyedRead}, {Kind: history.KindKeyedLookup},
+	}
+}
+
+// Smaller implements workload.Shrinking.
+func (s *settings) Smaller() []workload.Settings {
+	return workload.Changed(s, func(s *settings) { s.Transactions = false }, func(s *settings) { s.Partitions = 1 })
+}
+
+// Lanes implements lane.Scripted.
+func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
+
+// Actor implements workload.Acting.
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }
