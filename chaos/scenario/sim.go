@@ -39,12 +39,16 @@ type Sim struct {
 	CrashSites bool // a disk-crash waits for a call that creates, renames, removes or truncates a file
 	Forgotten  bool // the load's coordinators get requests of a client that they do not know
 	Patient    bool // faults wait for each other: see docs/simulator.md
+
+	InFlight     int           // requests of a producer at a node; 0: five, which is also the most of an idempotent one
+	AdminTimeout time.Duration // of the first metadata client; 0: that of the others
 }
 
 // Bounds of the sim section: wide enough for any machine, narrow enough to catch a slip.
 const (
 	maxSimTime    = 10 * time.Second
 	maxSimShare   = 500_000
+	maxSimFlights = 64
 	minSimSegment = 4 << 10
 	maxSimClock   = 50_000 // ppm: 5 %, far beyond any quartz
 )
@@ -84,6 +88,8 @@ func (m *Sim) fields(o *yamlfile.Object, nodes int) {
 	o.Flag("crash_sites", &m.CrashSites)
 	o.Flag("forgotten", &m.Forgotten)
 	o.Flag("patient", &m.Patient)
+	yamlfile.Number(o, "in_flight", &m.InFlight, 0, 1, maxSimFlights)
+	length("admin_timeout", &m.AdminTimeout, 0)
 	for _, p := range []struct {
 		name      string
 		low, high time.Duration

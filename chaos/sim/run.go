@@ -189,6 +189,7 @@ func (s *sim) config(n *node) core.Config {
 // clientConfig is what the simulated clients need to know.
 func (s *sim) clientConfig() simclient.Config {
 	c := simclient.Config{Seed: s.seed, RunHash: s.o.RunHash, ValueBytes: s.o.Scenario.Workloads.Produce.ValueBytes, Readers: s.mix.Readers, StaleEpochs: s.o.Scenario.Workloads.Consume.StaleEpochs}
+	c.InFlight, c.Patience = s.mix.InFlight, s.mix.AdminTimeout
 	for id := 1; id < len(s.nodes); id++ {
 		c.Nodes = append(c.Nodes, int32(id))
 	}

@@ -148,7 +148,7 @@ func TestEveryAbilityOccursAndNoneAlways(t *testing.T) {
 	}
 	for _, name := range append(allKinds(),
 		"3 nodes", "4 nodes", "0 controllers", "1 controllers", "thresholds", "the server's thresholds", "client kafka-go", "client franz-go",
-		"idempotence", "metadata", "groups", "offsets", "transactions", "older transactions", "recreate", "sticky",
+		"idempotence", "metadata", "groups", "offsets", "transactions", "older transactions", "recreate", "sticky", "keyed", "admin",
 		"fewer replicas", "many partitions", "a dot", "retention",
 		"a long fault", "a brief fault", "an aimed fault", "an overlap", "a fault in a recovery",
 		string(history.NodeStarting), string(history.ISRJoined), string(history.LeaderReturned), string(history.BecameLeader),

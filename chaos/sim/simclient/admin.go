@@ -35,7 +35,8 @@ func (c *Clients) startAdmin(now int64, op *history.Operation) {
 		c.finish(now, op, history.Failed, err)
 		return
 	}
-	c.send(now, c.open(op.Node, nil), c.newTask(now, taskAdmin, op), req, op.ID, requestTimeout)
+	t := c.newTask(now, taskAdmin, op)
+	c.send(now, c.open(op.Node, nil), t, req, op.ID, c.timeoutOf(t))
 }
 
 func (c *Clients) adminAnswered(now int64, cn *conn, t *task, resp kmsg.Response, index uint64) {

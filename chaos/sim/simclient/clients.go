@@ -37,6 +37,8 @@ type Config struct {
 	InFlight    int     // requests in flight at most, of one producer at one node; 0: 5
 	Readers     int     // consumers that read along, see Read
 	StaleEpochs bool    // consumers also ask each new leader for the old epoch
+
+	Patience time.Duration // the timeout of the first metadata client; 0: that of the others
 }
 
 // Conn is a connection, by a number that the Clients choose and never use again. It begins with the first request on it.

@@ -9,6 +9,7 @@ import (
 
 	"soak/history"
 	"soak/internal/operror"
+	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
 
@@ -228,15 +229,21 @@ func (c *Clients) timedOut(now int64, t *task) {
 	// First the one that is late, so that operations end in the order in which they were sent.
 	c.meta.suspect(node, now)
 	id := cn.id
-	c.lost(now, node, t, fmt.Errorf("awaiting an answer from n%d: %s %v", node, operror.NoAnswer, c.timeoutOf(t.kind)), false)
+	c.lost(now, node, t, fmt.Errorf("awaiting an answer from n%d: %s %v", node, operror.NoAnswer, c.timeoutOf(t)), false)
 	if c.conns[id] == cn { // an idempotent producer that gives up closes all its connections
 		c.lose(now, cn, errGivenUp, false)
 	}
 }
 
-func (c *Clients) timeoutOf(k taskKind) time.Duration {
-	if k == taskCache || k == taskSession {
+// patientClient waits for Config.Patience. Others stay quick, as they have to find the new leaders.
+const patientClient = gen.MetadataClient + "-1"
+
+func (c *Clients) timeoutOf(t *task) time.Duration {
+	switch {
+	case t.kind == taskCache || t.kind == taskSession:
 		return metadataTimeout
+	case c.c.Patience > 0 && t.client() == patientClient:
+		return c.c.Patience
 	}
 	return requestTimeout
 }

@@ -139,7 +139,7 @@ func (c *Clients) pump(now int64, q *queue) {
 		return
 	}
 	next := int64(math.MaxInt64)
-	for _, t := range q.tasks[:min(len(q.tasks), c.c.InFlight)] {
+	for _, t := range q.tasks[:min(len(q.tasks), c.c.InFlight, defaultInFlight)] {
 		if t.state == stateFlying {
 			continue
 		}
