@@ -121,6 +121,9 @@ func (l *loop) turn(batch []entry) (time.Duration, error) {
 	for _, id := range out.Close {
 		l.conns.drop(id)
 	}
+	for _, limit := range out.Full {
+		l.warn("a coordinator is full, and refuses requests", errors.New(limit))
+	}
 	if out.Stopped {
 		l.stopped = true
 		if out.Kept != "" {

@@ -42,6 +42,11 @@ func (a *admin) Collect(ch chan<- prometheus.Metric) {
 		gauge("core_connections", "Connections with requests under way.", float64(s.Connections))
 		gauge("disk_operations", "Disk operations under way.", float64(s.DiskOps))
 		gauge("queued_bytes", "Bytes appended and not yet on disk.", float64(s.QueuedBytes))
+		gauge("groups", "Groups of this node's coordinators.", float64(s.Groups))
+		gauge("group_members", "Members of those groups.", float64(s.Members))
+		gauge("transactional_ids", "Transactional ids of this node's coordinators.", float64(s.TransactionalIDs))
+		gauge("open_transactions", "Transactions that are not complete.", float64(s.OpenTransactions))
+		total("coordinator_limit_refusals", "Requests that a coordinator refused at a limit; the log names it.", int64(s.RefusedAtLimits))
 		gauge("requests_waiting", "Requests of clients and of the node itself that wait for something.", float64(s.Waiting()))
 	}
 	gauge("heap_live_bytes", "Bytes that the last garbage collection found in use.", float64(usage.Read().HeapLive))

@@ -153,6 +153,8 @@ type Output struct {
 	Wake      time.Duration // the node wants a Tick after this long at the latest (relative to the time of the last Step)
 	Fatal     error         // the node must stop: a failed write, a broken invariant
 
+	Full []string // limits at which coordinators have refused requests; each comes once a minute at most
+
 	Stopped bool   // a Shutdown has been carried out: the node may be ended
 	Kept    string // with Stopped: why leaderships were not handed over, "" if they were
 }

@@ -18,6 +18,8 @@ import (
 // testCluster is three cores in virtual time with a reliable network of fixed latency and a disk that forgets nothing: the smallest
 // thing that runs the whole core. It is deterministic: the order of everything is (time, order of scheduling).
 type testCluster struct {
+	full []string // warnings of coordinators
+
 	t      testT
 	now    int64
 	queue  testQueue
@@ -126,6 +128,7 @@ func (c *testCluster) step(n *testNode, in Input) {
 
 func (c *testCluster) ready(n *testNode) {
 	out := n.core.Ready()
+	c.full = append(c.full, out.Full...)
 	if out.Fatal != nil {
 		c.t.Fatalf("n%d: fatal: %v", n.id, out.Fatal)
 	}

@@ -24,6 +24,7 @@ type coordination struct {
 	lastCall uint64
 	calls    map[uint64]*pendingCall // for look-ups only, never ranged over
 	creating []func()                // wait for the journals to be created
+	limits   limits
 }
 
 // soon runs f in the next Ready, when no handler is halfway through.

@@ -307,6 +307,13 @@ type Stats struct {
 	Connections      int    `json:"connections"`  // with requests under way
 	DiskOps          int    `json:"disk_ops"`     // under way
 	QueuedBytes      int64  `json:"queued_bytes"` // appended and not yet on disk
+
+	// Of all coordinators on this node.
+	Groups           int    `json:"groups"`
+	Members          int    `json:"members"`
+	TransactionalIDs int    `json:"transactional_ids"`
+	OpenTransactions int    `json:"open_transactions"`
+	RefusedAtLimits  uint64 `json:"refused_at_limits"` // requests, since the start
 }
 
 // Waiting is how many requests, of clients and of the node itself, wait for something. Each has a time-out: what stays for longer has been forgotten.
@@ -326,5 +333,6 @@ func (n *Node) Stats() Stats {
 		Connections: len(n.conns), DiskOps: len(n.disk),
 	}
 	n.replicationStats(&s)
+	n.coordinatorStats(&s)
 	return s
 }

@@ -31,7 +31,7 @@ func (c *Coordinator) join(req *kmsg.JoinGroupRequest, from Client, done func(*k
 	switch {
 	case g == nil && req.MemberID != "":
 		return errUnknownMember
-	case g == nil && len(c.groups) >= maxGroups:
+	case g == nil && c.noMoreGroups():
 		return errGroupMaxSize
 	case g == nil:
 		g = c.create(req.Group)
@@ -114,14 +114,15 @@ func profileOf(req *kmsg.JoinGroupRequest, from Client) profile {
 func (c *Coordinator) hasRoom(g *group, old *member, invited bool, size int) bool {
 	if old != nil {
 		size -= old.size
-	} else if !invited && (len(g.members)+len(g.invited) >= maxGroupMembers || c.members >= maxMembers) {
+	} else if !invited && (c.exceeds(len(g.members)+len(g.invited)+1, maxGroupMembers, "members of a group") ||
+		c.exceeds(c.members+1, maxMembers, "members of a coordinator")) {
 		return false
 	}
 	inGroup := size
 	for _, m := range g.members {
 		inGroup += m.size
 	}
-	return inGroup <= maxGroupMetadata && c.memberBytes+size <= maxMemberBytes
+	return !c.exceeds(inGroup, maxGroupMetadata, "bytes of a group's members") && !c.tooManyMemberBytes(size)
 }
 
 // admit adds a new member.

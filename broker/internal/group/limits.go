@@ -1,6 +1,10 @@
 package group
 
-import "time"
+import (
+	"time"
+
+	"soak/broker/internal/journal"
+)
 
 // Limits, as docs/broker.md states them. Bytes are those of the log's entries. The limits of one
 // group and one transaction keep every Append below journal.MaxAppend.
@@ -37,6 +41,25 @@ const (
 	producerRetention = time.Hour
 	firstJoinTimeout  = 5 * time.Minute // a new member may wait so long for its first generation
 )
+
+// exceeds reports whether an amount is above a limit. If so, the node is told which.
+func (c *Coordinator) exceeds(amount, most int, of string) bool {
+	if amount > most {
+		c.host.Full(journal.Limit{Of: of, Most: most})
+	}
+	return amount > most
+}
+
+func (c *Coordinator) noMoreGroups() bool {
+	return c.exceeds(len(c.groups)+1, maxGroups, "groups of a coordinator")
+}
+
+func (c *Coordinator) tooManyMemberBytes(more int) bool {
+	return c.exceeds(c.memberBytes+more, maxMemberBytes, "bytes of a coordinator's members")
+}
+
+// Size is what counts against the limits of groups and members.
+func (c *Coordinator) Size() (groups, members int) { return len(c.groups), c.members }
 
 func validGroupID(id string) bool { return id != "" && len(id) <= maxName }
 

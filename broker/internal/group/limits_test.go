@@ -61,6 +61,7 @@ func TestMembersAreLimited(t *testing.T) {
 		}
 		return code
 	}), maxGroupMembers)
+	equal(t, "limits", fmt.Sprint(w.host.Limits), "[{members of a group 1000}]")
 	equal(t, "who has an id", last.join().get().ErrorCode, errNone)
 
 	w = newWorld(t)
@@ -77,6 +78,7 @@ func TestGroupsAreLimited(t *testing.T) {
 		return (&client{w: w, group: fmt.Sprint(i), generation: -1}).commit(1)
 	}), maxGroups)
 	equal(t, "join", w.dynamic().join().get().ErrorCode, errGroupMaxSize)
+	equal(t, "limits", fmt.Sprint(w.host.Limits), "[{groups of a coordinator 10000} {groups of a coordinator 10000}]")
 	w.delete("0")
 	equal(t, "join", w.dynamic().join().get().ErrorCode, errNone)
 }
@@ -88,6 +90,7 @@ func TestAssignmentsAreLimited(t *testing.T) {
 	r := send(w, w.Sync, &kmsg.SyncGroupRequest{Group: "g", MemberID: a.id, Generation: a.generation,
 		GroupAssignment: []kmsg.SyncGroupRequestGroupAssignment{{MemberID: a.id, MemberAssignment: make([]byte, maxGroupAssignments+1)}}})
 	equal(t, "sync", r.get().ErrorCode, errUnknownServer)
+	equal(t, "limits", fmt.Sprint(w.host.Limits), "[{bytes of a group's assignments 1048576}]")
 	w.wantGroup("PreparingRebalance", 1)
 }
 
@@ -119,6 +122,8 @@ func TestOffsetsAreLimited(t *testing.T) {
 		a.group = fmt.Sprintf("%0*d", maxName, i/1000)
 		return commit(i)
 	}), maxOffsetBytes/each)
+	equal(t, "limits", fmt.Sprint(w.host.Limits), "[{bytes of a transaction's offsets 1048576} {bytes of a group's offsets 3145728} "+
+		"{bytes of a request's offsets 1048576} {bytes of a coordinator's offsets 16777216}]")
 	delete(w.topicIDs, "t")
 	w.host.Advance(firstSweep + sweepInterval)
 	equal(t, "groups after their topic is gone", len(w.groups), 0)

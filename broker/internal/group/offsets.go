@@ -213,10 +213,11 @@ func (c *Coordinator) store(q commit, offsets []*offset) bool {
 		}
 	}
 	switch {
-	case size > maxCommitBytes, c.offsetBytes+growth > maxOffsetBytes,
-		q.producer != nil && q.producer.bytes+growth > maxCommitBytes,
-		g == nil && len(c.groups) >= maxGroups,
-		g != nil && g.offsetBytes+growth > maxGroupOffsetBytes:
+	case c.exceeds(size, maxCommitBytes, "bytes of a request's offsets"),
+		c.exceeds(c.offsetBytes+growth, maxOffsetBytes, "bytes of a coordinator's offsets"),
+		q.producer != nil && c.exceeds(q.producer.bytes+growth, maxCommitBytes, "bytes of a transaction's offsets"),
+		g == nil && c.noMoreGroups(),
+		g != nil && c.exceeds(g.offsetBytes+growth, maxGroupOffsetBytes, "bytes of a group's offsets"):
 		return false
 	case g == nil:
 		g = c.create(q.group)

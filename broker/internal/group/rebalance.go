@@ -144,7 +144,7 @@ func (c *Coordinator) distribute(g *group, assignments []kmsg.SyncGroupRequestGr
 	for _, m := range g.members {
 		size, before = size+len(shares[m.id]), before+len(m.assignment)
 	}
-	if size > maxGroupAssignments || c.memberBytes+size-before > maxMemberBytes {
+	if c.exceeds(size, maxGroupAssignments, "bytes of a group's assignments") || c.tooManyMemberBytes(size-before) {
 		for _, m := range g.members {
 			c.release(m, errUnknownServer) // as Kafka, when the group's record is too large
 		}

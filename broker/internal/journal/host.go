@@ -21,6 +21,12 @@ type Entry struct{ Key, Value []byte }
 // MaxAppend bounds the keys and values of one Append, in bytes. It must fit into one fetch.
 const MaxAppend = 4 << 20
 
+// Limit is a bound of a coordinator's state, as the manual names it.
+type Limit struct {
+	Of   string // "groups of a coordinator"
+	Most int
+}
+
 // Host is the node of one coordinator. Once the coordinator is closed, no timer fires any more,
 // and whoever waits in Replicated gets false.
 type Host interface {
@@ -44,6 +50,9 @@ type Host interface {
 	// Place is where the log stands, for an event. Tell writes the event.
 	Place() history.Journal
 	Tell(history.Detail)
+
+	// Full reports that a request is refused at a limit. Its client gets only a bare code.
+	Full(Limit)
 
 	// Injected reports whether a bug is switched on, and Hit that it has changed a decision.
 	Injected(bugs.Bug) bool

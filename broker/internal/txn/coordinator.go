@@ -123,6 +123,15 @@ func (c *Coordinator) Close() {
 	}
 }
 
+// Size is what counts against MaxIDs and MaxOpen.
+func (c *Coordinator) Size() (ids, open int) { return len(c.ids), c.open }
+
+// full reports a limit, and returns the code for the request that has met it.
+func (c *Coordinator) full(of string, most int) int16 {
+	c.host.Full(journal.Limit{Of: of, Most: most})
+	return errPolicyViolation
+}
+
 func (c *Coordinator) all() []*transaction {
 	all := make([]*transaction, 0, len(c.ids))
 	for _, id := range slices.Sorted(maps.Keys(c.ids)) {

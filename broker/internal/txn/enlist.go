@@ -33,7 +33,7 @@ func (c *Coordinator) Enlist(id string, p Producer, parts []meta.PartitionID, do
 	case !c.host.Writable():
 		fail(errNotAvailable)
 	case t.State != ongoing && c.open >= MaxOpen:
-		fail(errPolicyViolation)
+		fail(c.full("open transactions of a coordinator", MaxOpen))
 	case t.State != ongoing && t.Number == math.MaxInt32:
 		fail(errIDMapping) // InitProducerId gives it another id
 	default:
@@ -59,7 +59,7 @@ func (c *Coordinator) union(had, more []meta.PartitionID) ([]meta.PartitionID, i
 			all = append(all, part)
 		}
 		if len(all) > MaxPartitions {
-			return nil, errPolicyViolation
+			return nil, c.full("partitions of a transaction", MaxPartitions)
 		}
 	}
 	return all, errNone

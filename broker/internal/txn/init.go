@@ -30,7 +30,7 @@ func (c *Coordinator) init(id string, timeoutMillis int32, was Producer, spare i
 	case !c.host.Writable():
 		fail(errNotAvailable)
 	case t == nil && len(c.ids) >= MaxIDs:
-		fail(errPolicyViolation)
+		fail(c.full("transactional ids of a coordinator", MaxIDs))
 	case t == nil && spare < 0:
 		c.withID(again, fail)
 	case t == nil:

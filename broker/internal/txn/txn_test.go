@@ -2,6 +2,7 @@ package txn
 
 import (
 	"bytes"
+	"fmt"
 	"math/rand/v2"
 	"reflect"
 	"strconv"
@@ -99,6 +100,9 @@ func TestLimitsAreRefusedWithKafkasErrors(t *testing.T) {
 	r.wantEnlist(errNone, id, last, many...)
 	r.wantEnlist(errPolicyViolation, id, last, MaxPartitions)
 	r.wantEnlist(errUnknownPartition, id, last, -1)
+	if got, want := fmt.Sprint(r.host.Limits), "[{transactional ids of a coordinator 10000} {open transactions of a coordinator 1000} {partitions of a transaction 1000}]"; got != want {
+		t.Errorf("the node is told of the limits %s", got)
+	}
 }
 
 func TestAnIDThatNobodyUsesExpires(t *testing.T) {

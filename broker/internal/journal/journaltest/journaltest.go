@@ -22,6 +22,7 @@ type Host struct {
 	Lagging    bool // Appends wait for Replicate
 	Unwritable bool
 	Bugs, Hits bugs.Set
+	Limits     []journal.Limit // at which it has refused
 	Told       []history.Detail
 
 	now        int64
@@ -105,6 +106,9 @@ func (h *Host) answer(ok bool) {
 func (h *Host) Place() history.Journal {
 	return history.Journal{LeaderEpoch: int32(h.epoch), End: int64(len(h.log)), Replicated: int64(h.replicated)}
 }
+
+// Full implements journal.Host.
+func (h *Host) Full(l journal.Limit) { h.Limits = append(h.Limits, l) }
 
 // Tell implements journal.Host.
 func (h *Host) Tell(d history.Detail) { h.Told = append(h.Told, d) }
