@@ -166,8 +166,8 @@ func TestElectLeadersElectsThePreferred(t *testing.T) {
 	if r := electLeaders(c, via, electPreferred, "orders", away); r.Topics[0].Partitions[0].ErrorCode != errElectionNotNeeded {
 		t.Errorf("again: code %d", r.Topics[0].Partitions[0].ErrorCode)
 	}
-	if r := electLeaders(c, via, 1, "orders", away); r.ErrorCode != errInvalidRequest {
-		t.Errorf("unclean: code %d", r.ErrorCode)
+	if r := electLeaders(c, via, 2, "orders", away); r.ErrorCode != errInvalidRequest {
+		t.Errorf("an unknown type: code %d", r.ErrorCode)
 	}
 	// All partitions: those that need it are in the answer, and no others.
 	need := 0

@@ -1,13 +1,13 @@
 package core
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/broker/internal/txn"
 	"soak/broker/meta"
 )
 
@@ -23,42 +23,67 @@ const (
 	configDelete kmsg.IncrementalAlterConfigOp = 1
 )
 
-// topicConfig is a configuration key that topics have, with its default and how its value is checked.
+// topicConfig is a configuration key that topics have.
 type topicConfig struct {
 	key, def string
-	valid    func(string) bool
+	configRule
+	doc string
 }
+
+// configRule says which values a key takes.
+type configRule struct {
+	kind  kmsg.ConfigType // as in Kafka
+	want  string
+	valid func(string) bool
+}
+
+const noEffect = "Stored, without effect: it only tunes Kafka's files."
 
 // topicConfigs are in ascending order. Retention is off where a topic does not ask for it: Kafka's seven days would be a surprise to tests.
 var topicConfigs = []topicConfig{
-	{"cleanup.policy", "delete", func(v string) bool { return parsePolicy(v) != cleanupPolicy{} }},
-	{"compression.type", "producer", only("producer")},
-	{"delete.retention.ms", "86400000", integerFrom(0)},
-	{"file.delete.delay.ms", "60000", integerFrom(0)},
-	{"index.interval.bytes", "4096", integerFrom(0)},
-	{"max.compaction.lag.ms", "9223372036854775807", integerFrom(1)},
-	{"max.message.bytes", "1048576", integerFrom(1)},
-	{"message.timestamp.type", "CreateTime", only("CreateTime")},
-	{"min.cleanable.dirty.ratio", "0.5", func(v string) bool { _, ok := parsePermille(v); return ok }},
-	{"min.compaction.lag.ms", "0", integerFrom(0)},
-	{"min.insync.replicas", "2", func(v string) bool { return integerFrom(1)(v) && len(v) <= 4 }},
-	{"retention.bytes", "-1", integerFrom(-1)},
-	{"retention.ms", "-1", integerFrom(-1)},
-	{"segment.bytes", "67108864", integerFrom(1 << 10)},
-	{"segment.index.bytes", "10485760", integerFrom(4)},
-	{"segment.jitter.ms", "0", integerFrom(0)},
-	{"segment.ms", "604800000", integerFrom(1)},
-	{"unclean.leader.election.enable", "false", only("false")},
+	{"cleanup.policy", "delete", policies, "Whether retention deletes old segments, compaction keeps each key's last record, or both."},
+	{"compression.type", "producer", only(kmsg.ConfigTypeString, "producer"), "Batches stay compressed as their producer sent them."},
+	{"delete.retention.ms", "86400000", longFrom(0), "How long compaction keeps a tombstone."},
+	{"file.delete.delay.ms", "60000", longFrom(0), noEffect},
+	{"index.interval.bytes", "4096", intFrom(0), noEffect},
+	{"max.compaction.lag.ms", "9223372036854775807", longFrom(1), "The age at which a record is compacted, whatever min.cleanable.dirty.ratio says."},
+	{"max.message.bytes", "1048576", intFrom(1), "The largest batch that a producer may write; above 8 MiB it has no effect."},
+	{"message.timestamp.type", "CreateTime", only(kmsg.ConfigTypeString, "CreateTime"), "Records keep the time that their producer gave them."},
+	{"min.cleanable.dirty.ratio", "0.5", ratio, "The share of a log that must be new before it is compacted."},
+	{"min.compaction.lag.ms", "0", longFrom(0), "How long a record is safe from compaction."},
+	{"min.insync.replicas", "2", replicaCount, "How many replicas must be in sync for a write with acks=all."},
+	{"retention.bytes", "-1", longFrom(-1), "The size of a partition beyond which its oldest segments are deleted; -1 for no limit."},
+	{"retention.ms", "-1", longFrom(-1), "The age at which a segment's records are deleted; -1 for no limit."},
+	{"segment.bytes", "67108864", intFrom(1 << 10), "The size at which a segment ends."},
+	{"segment.index.bytes", "10485760", intFrom(4), noEffect},
+	{"segment.jitter.ms", "0", longFrom(0), noEffect},
+	{"segment.ms", "604800000", longFrom(1), "The age at which a segment ends."},
+	{"unclean.leader.election.enable", "false", only(kmsg.ConfigTypeBoolean, "false"), "Only a replica that is in sync can become the leader."},
 }
 
-// only takes Kafka's own default, which tools write out, where the broker knows nothing else.
-func only(value string) func(string) bool { return func(v string) bool { return v == value } }
+var (
+	policies     = configRule{kmsg.ConfigTypeList, "delete, compact, or both", func(v string) bool { return parsePolicy(v) != cleanupPolicy{} }}
+	ratio        = configRule{kmsg.ConfigTypeDouble, "a number from 0 to 1", func(v string) bool { _, ok := parsePermille(v); return ok }}
+	replicaCount = configRule{kmsg.ConfigTypeInt, "a whole number from 1 to 9999", func(v string) bool { return intFrom(1).valid(v) && len(v) <= 4 }}
+)
 
-func integerFrom(low int64) func(string) bool {
-	return func(v string) bool {
+// only takes Kafka's own default, which tools write out, where the broker knows nothing else.
+func only(kind kmsg.ConfigType, value string) configRule {
+	return configRule{kind, value + ", the only value that this broker supports", func(v string) bool { return v == value }}
+}
+
+func longFrom(low int64) configRule {
+	return configRule{kmsg.ConfigTypeLong, fmt.Sprintf("a whole number from %d on", low), func(v string) bool {
 		i, err := strconv.ParseInt(v, 10, 64)
 		return err == nil && i >= low && strconv.FormatInt(i, 10) == v
-	}
+	}}
+}
+
+// intFrom is for keys that Kafka types as INT. Larger values are taken, too.
+func intFrom(low int64) configRule {
+	r := longFrom(low)
+	r.kind = kmsg.ConfigTypeInt
+	return r
 }
 
 // cleanupPolicy is a topic's cleanup.policy.
@@ -109,44 +134,17 @@ func parsePermille(v string) (int64, bool) {
 	return permille, err == nil && (permille < 1000 || permille == 1000 && strings.Trim(digits[point:], "0") == "")
 }
 
-func validConfig(key, value string) bool {
-	return slices.ContainsFunc(topicConfigs, func(c topicConfig) bool { return c.key == key && c.valid(value) })
-}
-
-// onDescribeConfigs answers DescribeConfigs v0 to v4 for topics, from linearizable state.
-func (n *Node) onDescribeConfigs(rq *request, req *kmsg.DescribeConfigsRequest) {
-	n.confirmedRead(rq, func(code int16, index uint64) {
-		resp := req.ResponseKind().(*kmsg.DescribeConfigsResponse)
-		for _, q := range req.Resources {
-			resp.Resources = append(resp.Resources, n.describeConfigs(q, code))
-		}
-		n.replyAt(rq, resp, index)
-	})
-}
-
-// asked reports whether a list of names asks for a configuration: no names ask for all.
-func asked(names []string, key string) bool { return len(names) == 0 || slices.Contains(names, key) }
-
-// brokerConfigs are what tools look up of a broker. They are the same on all, and cannot be changed.
-func (n *Node) brokerConfigs(names []string) []kmsg.DescribeConfigsResponseResourceConfig {
-	var out []kmsg.DescribeConfigsResponseResourceConfig
-	for _, c := range []struct{ key, value string }{
-		{"auto.create.topics.enable", strconv.FormatBool(n.cfg.AutoCreate)},
-		{"default.replication.factor", strconv.Itoa(n.defaultReplication())},
-		{"min.insync.replicas", defaultOf("min.insync.replicas")},
-		{"num.partitions", strconv.Itoa(defaultPartitions)},
-		{"transaction.abort.timed.out.transaction.cleanup.interval.ms", "1"}, // each has a timer of its own
-		{"transaction.max.timeout.ms", strconv.FormatInt(txn.MaxTimeout.Milliseconds(), 10)},
-		{"unclean.leader.election.enable", defaultOf("unclean.leader.election.enable")},
-	} {
-		if !asked(names, c.key) {
-			continue
-		}
-		rc := kmsg.NewDescribeConfigsResponseResourceConfig()
-		rc.Name, rc.Value, rc.Source, rc.ReadOnly = c.key, kmsg.StringPtr(c.value), kmsg.ConfigSource(sourceStatic), true
-		out = append(out, rc)
+// badConfig says why a topic cannot have a value, "" if it can. It cuts the client's words, as a
+// message must fit into a string of the protocol.
+func badConfig(key, value string) string {
+	i := slices.IndexFunc(topicConfigs, func(c topicConfig) bool { return c.key == key })
+	switch {
+	case i < 0:
+		return fmt.Sprintf("this broker has no topic config %.100q", key)
+	case !topicConfigs[i].valid(value):
+		return fmt.Sprintf("invalid value %.100q for %s: want %s", value, key, topicConfigs[i].want)
 	}
-	return out
+	return ""
 }
 
 func defaultOf(key string) string {
@@ -159,47 +157,13 @@ func numberOf(t *meta.Topic, key string) int64 {
 	return t.Number(key, def)
 }
 
-func (n *Node) describeConfigs(q kmsg.DescribeConfigsRequestResource, code int16) kmsg.DescribeConfigsResponseResource {
-	rr := kmsg.NewDescribeConfigsResponseResource()
-	rr.ResourceType, rr.ResourceName, rr.ErrorCode = q.ResourceType, q.ResourceName, code
-	if code != errNone {
-		return rr
-	}
-	switch int8(q.ResourceType) {
-	case resourceTopic:
-	case resourceBroker:
-		rr.Configs = n.brokerConfigs(q.ConfigNames)
-		return rr
-	default:
-		rr.ErrorCode = errInvalidRequest
-		return rr
-	}
-	t := n.state.Topic(q.ResourceName)
-	if t == nil {
-		rr.ErrorCode = errUnknownTopicOrPartition
-		return rr
-	}
-	for _, c := range topicConfigs {
-		if !asked(q.ConfigNames, c.key) {
-			continue
-		}
-		rc := kmsg.NewDescribeConfigsResponseResourceConfig()
-		rc.Name, rc.Value, rc.Source, rc.IsDefault = c.key, kmsg.StringPtr(c.def), kmsg.ConfigSource(sourceDefault), true
-		if v, ok := t.Config(c.key); ok {
-			rc.Value, rc.Source, rc.IsDefault = kmsg.StringPtr(v), kmsg.ConfigSource(sourceDynamic), false
-		}
-		rr.Configs = append(rr.Configs, rc)
-	}
-	return rr
-}
-
 // configChange sets a key of a configuration, or removes it.
 type configChange = kmsg.IncrementalAlterConfigsRequestResourceConfig
 
 func (c *ctlCall) incrementalAlterConfigs(req *kmsg.IncrementalAlterConfigsRequest) {
 	resp := c.resp.(*kmsg.IncrementalAlterConfigsResponse)
 	for i, r := range req.Resources {
-		c.alterTopic(int8(r.ResourceType), r.ResourceName, r.Configs, req.ValidateOnly, &resp.Resources[i].ErrorCode)
+		c.alterTopic(int8(r.ResourceType), r.ResourceName, r.Configs, req.ValidateOnly, &resp.Resources[i].ErrorCode, &resp.Resources[i].ErrorMessage)
 	}
 }
 
@@ -222,15 +186,16 @@ func (c *ctlCall) alterConfigs(req *kmsg.AlterConfigsRequest) {
 				add(&changes, configChange{Name: k.key, Op: configDelete})
 			}
 		}
-		c.alterTopic(int8(r.ResourceType), r.ResourceName, changes, req.ValidateOnly, &resp.Resources[i].ErrorCode)
+		c.alterTopic(int8(r.ResourceType), r.ResourceName, changes, req.ValidateOnly, &resp.Resources[i].ErrorCode, &resp.Resources[i].ErrorMessage)
 	}
 }
 
-func (c *ctlCall) alterTopic(resource int8, name string, changes []configChange, validateOnly bool, code *int16) {
-	alter, why := parseAlter(resource, name, changes)
+func (c *ctlCall) alterTopic(resource int8, name string, changes []configChange, validateOnly bool, code *int16, message **string) {
+	alter, refusal, why := parseAlter(resource, name, changes)
 	switch {
-	case why != errNone:
-		c.fail(code, why)
+	case refusal != errNone:
+		c.fail(code, refusal)
+		*message = &why
 	case validateOnly:
 		*code = errNotController // until the state is confirmed
 		c.linearizable(func() {
@@ -248,26 +213,27 @@ func (c *ctlCall) alterTopic(resource int8, name string, changes []configChange,
 	}
 }
 
-func parseAlter(resource int8, name string, changes []configChange) (*meta.AlterConfigs, int16) {
+func parseAlter(resource int8, name string, changes []configChange) (_ *meta.AlterConfigs, code int16, why string) {
 	if resource != resourceTopic {
-		return nil, errInvalidRequest
+		return nil, errInvalidRequest, "this broker can alter only the configs of topics"
 	}
-	if internalTopic(name) || !validTopicName(name) {
-		return nil, errInvalidTopic
+	if why := unchangeable(name); why != "" {
+		return nil, errInvalidTopic, why
 	}
 	a := &meta.AlterConfigs{Name: name}
 	for _, c := range changes {
-		switch c.Op {
-		case configSet:
-			if c.Value == nil || !validConfig(c.Name, *c.Value) {
-				return nil, errInvalidConfig
-			}
-			a.Set = append(a.Set, meta.Config{Key: c.Name, Value: *c.Value})
-		case configDelete:
+		switch {
+		case c.Op == configDelete:
 			a.Remove = append(a.Remove, c.Name)
+		case c.Op != configSet:
+			return nil, errInvalidRequest, fmt.Sprintf("this broker supports only SET and DELETE: set the whole value of %.100q", c.Name)
+		case c.Value == nil:
+			return nil, errInvalidConfig, fmt.Sprintf("%.100q cannot be set to null: use DELETE for its default", c.Name)
+		case badConfig(c.Name, *c.Value) != "":
+			return nil, errInvalidConfig, badConfig(c.Name, *c.Value)
 		default:
-			return nil, errInvalidRequest // append and subtract are not offered
+			a.Set = append(a.Set, meta.Config{Key: c.Name, Value: *c.Value})
 		}
 	}
-	return a, errNone
+	return a, errNone, ""
 }

@@ -22,7 +22,7 @@ func TestTopicConfigsOfStreamsAndCompaction(t *testing.T) {
 		{"delete.retention.ms", "-1", false},
 		{"message.timestamp.type", "LogAppendTime", false},
 	} {
-		if got := validConfig(tc.key, tc.value); got != tc.valid {
+		if got := badConfig(tc.key, tc.value) == ""; got != tc.valid {
 			t.Errorf("%s=%s: valid is %v", tc.key, tc.value, got)
 		}
 	}

@@ -56,7 +56,7 @@ func (n *Node) moreFor(req *kmsg.CreatePartitionsRequest, q *kmsg.CreatePartitio
 	case named > 1:
 		return nil, errInvalidRequest, "the request names the topic twice"
 	case !validTopicName(q.Topic) || internalTopic(q.Topic):
-		return nil, errInvalidTopic, ""
+		return nil, errInvalidTopic, unchangeable(q.Topic)
 	case t == nil:
 		return nil, errUnknownTopicOrPartition, ""
 	case int(q.Count) <= len(t.Partitions):

@@ -12,6 +12,9 @@ func (n *Node) onDescribeCluster(rq *request, req *kmsg.DescribeClusterRequest) 
 	answer := func(code int16, index uint64) {
 		resp := req.ResponseKind().(*kmsg.DescribeClusterResponse)
 		resp.ErrorCode, resp.ClusterID, resp.ControllerID = code, clusterID, -1
+		if code == errUnsupportedEndpoint {
+			resp.ErrorMessage = new("controllers have no listener of their own here: ask for the brokers")
+		}
 		if code == errNone {
 			if leader, known, _ := n.LeaderStatus(); known {
 				resp.ControllerID = leader

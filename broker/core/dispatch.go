@@ -39,7 +39,7 @@ func (n *Node) dispatch(rq *request) {
 	case *kmsg.CreatePartitionsRequest:
 		n.passOn(rq, "create_partitions")
 	case *kmsg.ElectLeadersRequest:
-		if req.ElectionType == electPreferred {
+		if req.ElectionType == electPreferred || req.ElectionType == electUnclean {
 			n.passOn(rq, "elect_leaders")
 		} else {
 			n.reply(rq, answerAll(req, errInvalidRequest))

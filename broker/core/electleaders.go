@@ -8,34 +8,42 @@ import (
 	"soak/broker/meta"
 )
 
-// ElectLeaders (key 43), versions 0 to 2: the preferred replica, Replicas[0], is to lead (KIP-183, KIP-460). Unclean elections are refused with
-// INVALID_REQUEST: there are none here. It goes the way of every change of leader: one SetPartitionLeader, by the controller.
+// ElectLeaders (key 43), versions 0 to 2: the preferred replica, Replicas[0], is to lead (KIP-183,
+// KIP-460). It goes the way of every change of leader: one SetPartitionLeader, by the controller.
+// An unclean election never elects anybody.
 
-const electPreferred int8 = 0
+const (
+	electPreferred int8 = 0
+	electUnclean   int8 = 1
+)
 
 // electLeaders judges at a ReadIndex what exists, and who leads. Topics nil means all partitions.
-// Then, as in Kafka, those whose preferred replica leads already are left out of the answer.
+// Then, as in Kafka, those that need no election are left out of the answer.
 func (c *ctlCall) electLeaders(req *kmsg.ElectLeadersRequest) {
 	resp := c.resp.(*kmsg.ElectLeadersResponse)
+	elect, needed := c.electPreferred, func(p *meta.Partition) bool { return p.Leader != p.Replicas[0] }
+	if req.ElectionType == electUnclean {
+		elect, needed = c.refuseUnclean, func(p *meta.Partition) bool { return p.Leader == meta.NoLeader }
+	}
 	c.linearizable(func() {
 		if req.Topics == nil {
-			resp.Topics = c.n.notPreferred()
+			resp.Topics = c.n.toElect(needed)
 		}
 		for ti := range resp.Topics {
 			t := &resp.Topics[ti]
 			for pi := range t.Partitions {
-				c.electPreferred(c.n.state.Topic(t.Topic), &t.Partitions[pi])
+				elect(c.n.state.Topic(t.Topic), &t.Partitions[pi])
 			}
 		}
 	})
 }
 
-// notPreferred lays out the answer for all partitions that their preferred replicas do not lead.
-func (n *Node) notPreferred() (topics []kmsg.ElectLeadersResponseTopic) {
+// toElect lays out the answer for all partitions that need an election.
+func (n *Node) toElect(needed func(*meta.Partition) bool) (topics []kmsg.ElectLeadersResponseTopic) {
 	for _, t := range n.state.Topics {
 		a := kmsg.ElectLeadersResponseTopic{Topic: t.Name}
-		for i, p := range t.Partitions {
-			if p.Leader != p.Replicas[0] {
+		for i := range t.Partitions {
+			if needed(t.Partition(int32(i))) {
 				add(&a.Partitions, kmsg.ElectLeadersResponseTopicPartition{Partition: int32(i)})
 			}
 		}
@@ -44,6 +52,19 @@ func (n *Node) notPreferred() (topics []kmsg.ElectLeadersResponseTopic) {
 		}
 	}
 	return topics
+}
+
+func (c *ctlCall) refuseUnclean(t *meta.Topic, a *kmsg.ElectLeadersResponseTopicPartition) {
+	switch p := t.Partition(a.Partition); {
+	case p == nil:
+		c.fail(&a.ErrorCode, errUnknownTopicOrPartition)
+	case p.Leader != meta.NoLeader:
+		c.fail(&a.ErrorCode, errElectionNotNeeded)
+		a.ErrorMessage = new("the partition has a leader")
+	default:
+		c.fail(&a.ErrorCode, errEligibleUnavailable)
+		a.ErrorMessage = new("this broker has no unclean elections: start a replica that is in the ISR")
+	}
 }
 
 // electPreferred has the preferred replica elected, unless it leads or cannot.

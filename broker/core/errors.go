@@ -28,6 +28,7 @@ const (
 	errInvalidRequest          int16 = 42
 	errUnsupportedForFormat    int16 = 43
 	errPreferredUnavailable    int16 = 80 // PREFERRED_LEADER_NOT_AVAILABLE
+	errEligibleUnavailable     int16 = 83 // ELIGIBLE_LEADERS_NOT_AVAILABLE
 	errElectionNotNeeded       int16 = 84
 	errUnsupportedEndpoint     int16 = 115
 	errFencedLeaderEpoch       int16 = 74

@@ -41,12 +41,16 @@ func (n *Node) replyCoordinators(rq *request, req *kmsg.FindCoordinatorRequest, 
 		if b == nil {
 			b = &meta.Broker{ID: -1, Port: -1}
 		}
-		return kmsg.FindCoordinatorResponseCoordinator{Key: key, NodeID: b.ID, Host: b.Host, Port: b.Port, ErrorCode: code}
+		c := kmsg.FindCoordinatorResponseCoordinator{Key: key, NodeID: b.ID, Host: b.Host, Port: b.Port, ErrorCode: code}
+		if code == errInvalidRequest {
+			c.ErrorMessage = new("this broker coordinates only classic groups and transactions")
+		}
+		return c
 	}
 	resp := req.ResponseKind().(*kmsg.FindCoordinatorResponse)
 	if req.Version < 4 {
 		c := answer(req.CoordinatorKey)
-		resp.NodeID, resp.Host, resp.Port, resp.ErrorCode = c.NodeID, c.Host, c.Port, c.ErrorCode
+		resp.NodeID, resp.Host, resp.Port, resp.ErrorCode, resp.ErrorMessage = c.NodeID, c.Host, c.Port, c.ErrorCode, c.ErrorMessage
 	}
 	for _, key := range req.CoordinatorKeys {
 		add(&resp.Coordinators, answer(key))

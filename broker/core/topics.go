@@ -143,14 +143,22 @@ func internalTopic(name string) bool {
 	return false
 }
 
+// unchangeable says why clients cannot create, change or delete a topic of a name; "" if they can.
+func unchangeable(name string) string {
+	switch {
+	case !validTopicName(name):
+		return "topic names are 1 to 249 of a-z A-Z 0-9 . _ -"
+	case internalTopic(name):
+		return "the name is kept for an internal topic"
+	}
+	return ""
+}
+
 // parseNewTopic checks a topic's form; what exists is no matter of form.
 func (n *Node) parseNewTopic(q *kmsg.CreateTopicsRequestTopic) (newTopic, int16, string) {
 	t := newTopic{name: q.Topic, partitions: q.NumPartitions, replication: int(q.ReplicationFactor)}
-	if !validTopicName(q.Topic) {
-		return t, errInvalidTopic, "topic names are 1 to 249 of a-z A-Z 0-9 . _ -"
-	}
-	if internalTopic(q.Topic) {
-		return t, errInvalidTopic, "the name is kept for an internal topic"
+	if why := unchangeable(q.Topic); why != "" {
+		return t, errInvalidTopic, why
 	}
 	if t.partitions == -1 {
 		t.partitions = defaultPartitions
@@ -185,8 +193,8 @@ func (n *Node) parseNewTopic(q *kmsg.CreateTopicsRequestTopic) (newTopic, int16,
 		if c.Value == nil {
 			continue
 		}
-		if !validConfig(c.Name, *c.Value) {
-			return t, errInvalidConfig, "unknown or invalid configuration " + c.Name
+		if why := badConfig(c.Name, *c.Value); why != "" {
+			return t, errInvalidConfig, why
 		}
 		t.configs = append(t.configs, meta.Config{Key: c.Name, Value: *c.Value})
 	}
@@ -309,8 +317,9 @@ func (c *ctlCall) deleteTopics() {
 		}
 		// An id that is unknown here is proposed all the same, so that its absence is said at an
 		// index.
-		if a.Topic != nil && (!validTopicName(*a.Topic) || internalTopic(*a.Topic)) {
+		if a.Topic != nil && unchangeable(*a.Topic) != "" {
 			c.fail(&a.ErrorCode, errInvalidTopic)
+			a.ErrorMessage = new(unchangeable(*a.Topic))
 			continue
 		}
 		c.propose(doomed, &a.ErrorCode, func(res meta.Result) {
