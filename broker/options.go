@@ -35,6 +35,7 @@ type Options struct {
 	InitialLeader    string        // "balanced" (default) or "raft-leader"
 	SnapshotEntries  int64         // raft entries from one snapshot of the metadata to the next, default 10,000
 	NoAutoCreate     bool          // a topic that does not exist stays so
+	NumPartitions    int32         // of a topic that names none, default 1
 	Flush            string        // "sync" (default): a record counts when it is on disk; "none": when it is written
 	RetentionCheck   time.Duration // how often a leader looks for segments that a topic's retention has ended, default 30 s
 	Bugs             bugs.Set
@@ -161,7 +162,7 @@ func (o Options) config(boot uint64) core.Config {
 		Advertise: o.Advertise, Version: o.Version,
 		ElectionInterval: o.ElectionInterval, SessionTimeout: o.SessionTimeout, ReplicaLag: o.ReplicaLag,
 		InitialLeader: o.InitialLeader, AutoCreate: !o.NoAutoCreate, Flush: o.Flush, SnapshotEntries: o.SnapshotEntries,
-		RetentionCheck: o.RetentionCheck, Bugs: o.Bugs,
+		Partitions: o.NumPartitions, RetentionCheck: o.RetentionCheck, Bugs: o.Bugs,
 		TrailingEntries: o.TrailingEntries, FetchBytes: o.FetchBytes, CacheBytes: o.CacheBytes, MaxQueuedDiskBytes: o.QueuedBytes,
 	}
 }

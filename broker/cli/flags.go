@@ -53,6 +53,7 @@ func newFlags() *flags {
 	s.Int64Var(&o.CacheBytes, "cache-bytes", 0, "size of a replica's newest batches that stay in memory (default 1 MiB)")
 	s.Int64Var(&o.QueuedBytes, "queued-bytes", 0, "size of what is on its way to the disk, beyond which writes wait (default 64 MiB)")
 	s.BoolVar(&o.NoAutoCreate, "no-auto-create", false, "do not create topics that a client merely asks for")
+	s.Int32Var(&o.NumPartitions, "num-partitions", 0, "partitions of an auto-created topic, or of one that names none (default 1)")
 	s.StringVar(&o.Flush, "flush", core.FlushSync, "sync: records are on disk before they count as replicated; none: they are left to the kernel, as Kafka does it")
 	s.DurationVar(&o.RetentionCheck, "retention-check", 0, "how often a leader checks its partitions' retention (default 30s)")
 	s.StringSliceVar(&f.bugs, "bug", nil, "inject a historical bug by its `NAME` (repeatable; soak bugs lists them)")

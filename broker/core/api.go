@@ -30,6 +30,7 @@ type Config struct {
 	InitialLeader    string        // "raft-leader" (default) or "balanced"
 
 	AutoCreate         bool
+	Partitions         int32 // of a topic that names none, default 1
 	MaxQueuedDiskBytes int64 // beyond it produce waits, default 64 MiB
 
 	RetentionCheck time.Duration // how often a leader looks for segments that retention has ended, default 30 s

@@ -20,6 +20,7 @@ func (c Config) Complete() (Config, error) {
 	c.TrailingEntries = cmp.Or(c.TrailingEntries, c.SnapshotEntries/4)
 	c.FetchBytes = min(cmp.Or(c.FetchBytes, peerPartitionBytes), maxFetchBytes)
 	c.CacheBytes = min(cmp.Or(c.CacheBytes, maxCacheReplica), maxCacheTotal)
+	c.Partitions = cmp.Or(c.Partitions, defaultPartitions)
 	c.Repeats = cmp.Or(c.Repeats, 64)
 	_, _, addrOK := splitHostPort(c.Advertise)
 	switch {
@@ -35,6 +36,8 @@ func (c Config) Complete() (Config, error) {
 		return c, fmt.Errorf("flush %q: must be %s or %s", c.Flush, FlushSync, FlushNone)
 	case c.InitialLeader != InitialLeaderRaft && c.InitialLeader != InitialLeaderBalanced:
 		return c, fmt.Errorf("initial leader %q: must be %s or %s", c.InitialLeader, InitialLeaderRaft, InitialLeaderBalanced)
+	case c.Partitions < 1 || c.Partitions > maxPartitionsOfTopic:
+		return c, fmt.Errorf("%d partitions of a topic: must be 1 to %d", c.Partitions, maxPartitionsOfTopic)
 	case c.SnapshotEntries < 1:
 		return c, fmt.Errorf("a snapshot every %d entries: must be at least 1", c.SnapshotEntries)
 	case min(c.TrailingEntries, c.FetchBytes, c.CacheBytes, c.MaxQueuedDiskBytes) < 0:

@@ -102,7 +102,7 @@ func (n *Node) brokerConfigs() []describedConfig {
 		static("auto.create.topics.enable", flag, strconv.FormatBool(n.cfg.AutoCreate), "Whether asking for a missing topic may create it."),
 		static("default.replication.factor", number, strconv.Itoa(n.defaultReplication()), "The replicas of a topic that names none."),
 		static("min.insync.replicas", number, defaultOf("min.insync.replicas"), "The default of the topic config."),
-		static("num.partitions", number, strconv.Itoa(defaultPartitions), "The partitions of a topic that names none."),
+		static("num.partitions", number, strconv.Itoa(int(n.cfg.Partitions)), "The partitions of a topic that names none."),
 		static("transaction.abort.timed.out.transaction.cleanup.interval.ms", number, "1", "Each transaction has a timer of its own."),
 		static("transaction.max.timeout.ms", number, strconv.FormatInt(txn.MaxTimeout.Milliseconds(), 10), "The longest timeout of a transaction."),
 		static("unclean.leader.election.enable", flag, defaultOf("unclean.leader.election.enable"), "The default of the topic config."),

@@ -108,7 +108,7 @@ func (n *Node) autoCreate(names []string, cause, op string, done func()) {
 	req.Version = req.MaxVersion()
 	for _, name := range names {
 		t := kmsg.NewCreateTopicsRequestTopic()
-		t.Topic, t.NumPartitions, t.ReplicationFactor = name, defaultPartitions, int16(n.defaultReplication())
+		t.Topic, t.NumPartitions, t.ReplicationFactor = name, n.cfg.Partitions, int16(n.defaultReplication())
 		req.Topics = append(req.Topics, t)
 	}
 	finish := func(r ctlResult) { n.whenAppliedOr(r.index, n.now+int64(forwardTimeout), done, done) }
@@ -161,7 +161,7 @@ func (n *Node) parseNewTopic(q *kmsg.CreateTopicsRequestTopic) (newTopic, int16,
 		return t, errInvalidTopic, why
 	}
 	if t.partitions == -1 {
-		t.partitions = defaultPartitions
+		t.partitions = n.cfg.Partitions
 	}
 	if t.replication == -1 {
 		t.replication = n.defaultReplication()
