@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -141,6 +142,9 @@ func (c *clientConn) next(cs *clients, r *bufio.Reader) (*core.ClientRequest, er
 	frame, err := wire.ReadFrame(r, size, func(more int) error {
 		if err := cs.inFlight.take(c.ctx, q, int64(more)); err != nil {
 			return err
+		}
+		if more >= hugeStep {
+			runtime.GC()
 		}
 		return c.expect(more)
 	})

@@ -35,6 +35,9 @@ const (
 	reservePart = 16
 	// readBuffer is how much is read of a connection at a time.
 	readBuffer = 16 << 10
+	// hugeStep is from which size a request's memory is taken only after a collection. The budget
+	// counts an answered request as gone, but Go would keep it until the heap has doubled.
+	hugeStep = 32 << 20
 	// decoders is how many requests are decoded at a time: one may take many times its size while it is.
 	decoders = 4
 )

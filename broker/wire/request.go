@@ -75,7 +75,11 @@ func ReadFrame(r *bufio.Reader, size int, room func(more int) error) ([]byte, er
 	}
 	var frame []byte
 	for len(frame) < size {
-		next := min(size, Growth*arrived)
+		// The steps count down from the size, so all that is outgrown is a seventh of it at most.
+		next := size
+		for next > Growth*arrived {
+			next = (next + Growth - 1) / Growth
+		}
 		if err := room(next - len(frame)); err != nil {
 			return nil, err
 		}
