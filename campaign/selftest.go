@@ -11,6 +11,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
+	"soak/checkers"
 	"soak/history"
 )
 
@@ -68,7 +69,7 @@ func (s *Selftest) OK() bool {
 // retention or many partitions, all runs draw topics that have them. If it needs records that are
 // left to the kernel, all runs do that and kill leaders while followers lack records. A bug of
 // groups or transactions gets that load in all runs. A bug that names a built-in scenario gets only
-// that one.
+// that one. One that makes a recovery late gets one fault at a time in two runs of three.
 func selftestJob(try int, planted []string) (j Job, what string) {
 	j = Job{Seed: uint64(try + 1), Bugs: planted}
 	builtIn := func(name string) (Job, string) {
@@ -90,6 +91,10 @@ func selftestJob(try int, planted []string) (j Job, what string) {
 		o.Many, o.Nodes, what = true, 3, "swarm with many partitions"
 	case bugs.Unsynced(planted):
 		o.Aimed, what = true, "swarm of aimed faults"
+	case slices.ContainsFunc(bugs.Catalogue, func(e bugs.Entry) bool {
+		return slices.Contains(planted, e.Name) && slices.Contains(e.Checkers, checkers.Recovery) && e.Needs == ""
+	}) && try%3 != 0:
+		o.Solo, what = true, "swarm of single faults"
 	case try%3 == 2:
 		return builtIn(scenario.Names()[0])
 	case len(needs) > 0:

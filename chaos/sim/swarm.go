@@ -22,6 +22,9 @@ type SwarmOptions struct {
 	Many   bool          // every seed of three nodes has hundreds of partitions, not one in 15
 	Aimed  bool          // every seed only kills leaders in moments that matter, and leaves its records to the kernel
 
+	// Solo gives every seed one fault at a time on a quiet machine, not one in ten.
+	Solo bool
+
 	// Workloads are those that every seed has, by name, if the simulator draws them at all.
 	Workloads []string
 	// Every seed has consumer groups, transactions, or transactions with a pipeline; not only some.
@@ -96,7 +99,7 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	// This has a random stream of its own: nothing else that a seed draws depends on it, so that
 	// stored seeds keep their meaning.
 	d.s.Sim.SnapshotEntries = pick(&draw{Rand: gen.NewRand(mix(seed, saltSnapshot))}, int64(0), 20, 50, 50, 200, 500)
-	if !o.Aimed {
+	if !o.Aimed && !d.solo {
 		d.schedule()
 	}
 	d.liveness()
@@ -106,7 +109,9 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	d.idle(&draw{Rand: gen.NewRand(mix(seed, saltIdle))})
 	d.rarePaths(seed)
 	d.staleEpochs()
-	d.aimed(&draw{Rand: gen.NewRand(mix(seed, saltAimed))})
+	if !d.solo {
+		d.aimed(&draw{Rand: gen.NewRand(mix(seed, saltAimed))})
+	}
 	if o.Kinds == nil && !o.Aimed {
 		d.diskLosses(seed)
 		d.crashSites(seed)
@@ -117,6 +122,9 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 		d.requestFaults(&draw{Rand: gen.NewRand(mix(seed, saltRequests))}, ofRequests)
 	}
 	d.transitions(seed)
+	if d.solo {
+		d.oneByOne(&draw{Rand: gen.NewRand(mix(seed, saltSolo)), o: d.o, s: d.s})
+	}
 	d.moreClients(seed, load)
 	d.fit(&draw{Rand: gen.NewRand(mix(seed, saltFit))})
 	return d.s
@@ -130,6 +138,7 @@ type draw struct {
 
 	count int           // of faults, before those that are added to the schedule
 	calm  time.Duration // of load after the faults
+	solo  bool          // its faults come one by one
 	many  bool          // it has hundreds of partitions, if it has three nodes
 }
 
@@ -186,7 +195,7 @@ func (d *draw) load() {
 func (d *draw) machine() {
 	m := scenario.DefaultSim
 	m.LatencyMax = pick(d, 200*time.Microsecond, 400*time.Microsecond, 2*time.Millisecond, 10*time.Millisecond, 30*time.Millisecond)
-	noisy := d.one(2) // such a machine is never quiet, and the bounds of recovery are wider
+	noisy := d.one(2) && !d.solo // such a machine is never quiet, and the bounds of recovery are wider
 	if noisy && d.one(2) {
 		m.SpikePPM, m.SpikeMax = int64(pick(d, 1000, 10_000, 50_000)), d.scaled(5*time.Millisecond, min(500*time.Millisecond, d.s.SessionTimeout/3))
 	}

@@ -14,6 +14,7 @@ import (
 
 const (
 	saltTempo = 0x74656d706f // "tempo"
+	saltSolo  = 0x736f6c6f   // "solo"
 	saltFit   = 0x666974     // "fit"
 )
 
@@ -23,7 +24,8 @@ const leastIntervals = 10
 // tempo draws how many faults come in how much time. Some bugs show only after a long time without
 // faults, or after a recovery that nothing disturbs: a few seeds are calm at the end, or long.
 func (d *draw) tempo(r *draw) {
-	d.count = pick(r, 0, 20, 28, 32, 32, 36, 40, 40)
+	d.count = pick(r, 0, 24, 32, 32, 36, 36, 40, 40, 44)
+	d.solo = r.one(10) && d.o.Kinds == nil && !d.o.Aimed || d.o.Solo
 	if d.many = r.one(15); d.many {
 		d.count = min(d.count, 8) // each start opens all their logs
 	}
@@ -38,6 +40,20 @@ func (d *draw) tempo(r *draw) {
 	default:
 		d.o.Length = usualLength
 		d.calm = pick(r, 0, 0, 0, 0, 0, 0, 0, 25*time.Second)
+	}
+}
+
+// oneByOne takes one node away at a time, until its session has expired. The bounds of failover
+// and of waiting writes are judged only where no second fault comes between.
+func (d *draw) oneByOne(r *draw) {
+	kinds := slices.DeleteFunc(slices.Clone(d.o.Kinds), func(kind string) bool {
+		return !slices.Contains(chaos.Simple(), kind) || d.s.OlderTransactions() && scenario.Fault{Kind: kind}.Delays()
+	})
+	for at := 2 * time.Second; at < d.o.Length && len(kinds) > 0; {
+		f := scenario.Fault{Kind: pick(r, kinds...), Target: fmt.Sprintf("n%d", r.in(1, d.s.Nodes)), At: scenario.Fixed(at)}
+		f.For = scenario.Fixed(d.s.SessionTimeout + raftElection + r.part(2*time.Second))
+		d.s.Faults = append(d.s.Faults, f)
+		at += d.s.Window(f, true) + time.Second + r.part(time.Second)
 	}
 }
 
