@@ -112,7 +112,7 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	if !d.solo {
 		d.aimed(&draw{Rand: gen.NewRand(mix(seed, saltAimed))})
 	}
-	if o.Kinds == nil && !o.Aimed {
+	if o.Kinds == nil && !o.Aimed && d.count > 0 {
 		d.diskLosses(seed)
 		d.crashSites(seed)
 	}

@@ -63,7 +63,7 @@ func requestKinds() []string { return chaos.Offering(chaos.Tap).Kinds() }
 func (d *draw) requestFaults(r *draw, asked []string) {
 	kinds, coordinated := asked, len(d.s.Workloads.Coordinators()) > 0
 	if asked == nil {
-		if len(d.s.Faults) == 0 || coordinated && r.one(3) || !coordinated && !r.one(8) {
+		if len(d.s.Faults) == 0 || d.count == 0 || coordinated && r.one(3) || !coordinated && !r.one(8) {
 			return
 		}
 		kinds = requestKinds()

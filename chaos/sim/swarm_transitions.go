@@ -17,7 +17,7 @@ const saltTransitions = 0x7472616e73 // "trans"
 // faults.
 func (d *draw) transitions(seed uint64) {
 	r := &draw{Rand: gen.NewRand(mix(seed, saltTransitions))}
-	if len(d.s.Faults) == 0 || d.o.Aimed {
+	if len(d.s.Faults) == 0 || d.count == 0 || d.o.Aimed {
 		return
 	}
 	kinds := d.o.Kinds
