@@ -134,11 +134,16 @@ func (c *ctlCall) part(code *int16, applied func(meta.Result)) func(proposalResu
 // fail puts an error into the answer to a part of which nothing is proposed.
 func (c *ctlCall) fail(code *int16, why int16) { *code, c.decided = why, true }
 
-// linearizable begins parts that are judged by the state at a ReadIndex.
+// linearizable begins parts that are judged by the state at a ReadIndex. A node that was deposed
+// meanwhile gets that from its successor, and must begin nothing.
 func (c *ctlCall) linearizable(begin func()) {
 	c.left++
 	c.n.linearizable(func() {
-		begin()
+		if c.n.AmILeader() && c.n.ownTermApplied() {
+			begin()
+		} else {
+			c.refused = true
+		}
 		c.settle()
 	}, func() {
 		c.refused = true
