@@ -172,6 +172,9 @@ func (g *group) commit(asMember bool) {
 		err = cmp.Or(err, varied.Code(p.ErrorCode))
 	}
 	g.committed = k.end(g.failed(err, refusals...), saw, refusals...) || g.committed
+	if asMember && varied.Is(err, kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.GroupIDNotFound, kerr.FencedInstanceID) {
+		g.member = "" // a coordinator that has lost the member must get a commit that it can take
+	}
 }
 
 func offsetFacts(partition int32, offset int64, metadata *string, epoch int32) facts {
