@@ -30,11 +30,11 @@ func (p *prober) advise() {
 	if o := a.Idempotence.Outcome; o == NotOffered || o == Wrong {
 		suggest("it gives no producer id, so a retried write may be stored twice", "idempotence: false")
 	}
-	// The median leaves out the first writes to a cold server.
-	if slices.Sort(p.writes); len(p.writes) > 0 && p.writes[len(p.writes)/2] > runTimeout/3 {
-		usual := p.writes[len(p.writes)/2]
-		suggest(fmt.Sprintf("a write takes %v, and a run waits %v", usual.Round(100*time.Millisecond), runTimeout),
-			"timeouts: {request: %v}", (4*usual).Truncate(time.Second)+time.Second)
+	// The quickest write says most: a cold server is slow only at its first ones.
+	if len(p.writes) > 0 && slices.Min(p.writes) > runTimeout/3 {
+		least := slices.Min(p.writes)
+		suggest(fmt.Sprintf("a write takes %v or more, and a run waits %v", least.Round(100*time.Millisecond), runTimeout),
+			"timeouts: {request: %v}", min((4*least).Truncate(time.Second)+time.Second, time.Minute))
 	}
 }
 

@@ -118,7 +118,7 @@ func (p *pool) use(ctx context.Context, addr string, do func(context.Context, *c
 	case err == nil && open:
 		p.put(addr, c)
 		return nil
-	case f.closed && !open: // by the timeout
+	case f.closed && lent.Err() != nil: // by the timeout
 		f = p.patience.exhausted("no complete response in")
 		f.silent, f.unusable, err = true, f.outcome == Wrong, f
 	}
@@ -146,7 +146,7 @@ func (c *conn) exchange(ctx context.Context, req kmsg.Request) (kmsg.Response, [
 	case err := <-done:
 		return resp, raw, err
 	case <-ctx.Done():
-		return nil, raw, unreadable("it announces more tagged fields than it has")
+		return nil, raw, ended(ctx.Err())
 	}
 }
 

@@ -148,9 +148,12 @@ func lines(r *Report, outcomes ...Outcome) (list []string) {
 	return list
 }
 
+// profile leaves out the line that depends on this machine's speed.
 func profile(r *Report) (list []string) {
 	for _, s := range r.Profile {
-		list = append(list, s.Line)
+		if !strings.HasPrefix(s.Line, "timeouts") {
+			list = append(list, s.Line)
+		}
 	}
 	return list
 }
@@ -470,6 +473,18 @@ func TestATimeoutAccusesOnlyAServerThatIsOtherwiseQuick(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestOnlyAServerWhoseWritesAreAllSlowGetsATimeout(t *testing.T) {
+	for want, writes := range map[string][]time.Duration{
+		"[]": {9 * time.Second, 9 * time.Second, 50 * time.Millisecond},
+		"[{timeouts: {request: 9s} a write takes 2s or more, and a run waits 3s}]": {5 * time.Second, 2 * time.Second},
+	} {
+		p := &prober{writes: writes}
+		if p.advise(); fmt.Sprint(p.report.Profile) != want {
+			t.Errorf("writes of %v: %v", writes, p.report.Profile)
+		}
+	}
 }
 
 func FuzzTagsOfAHeader(f *testing.F) {

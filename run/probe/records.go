@@ -217,6 +217,11 @@ func (l *log) write(t *trial, acks int16) error {
 	if err := t.produce(l.topic, w, acks); err != nil {
 		return err
 	}
+	if acks == allReplicas {
+		t.mu.Lock()
+		t.writes = append(t.writes, t.tested.took)
+		t.mu.Unlock()
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if slices.ContainsFunc(l.writes, func(o *write) bool { return o.offset < w.end() && w.offset < o.end() }) {
@@ -281,13 +286,7 @@ func (p *prober) checkMessageSets() {
 func (p *prober) checkWrites(l *log) {
 	c := check{area: Write, name: "records with acks=all", key: kmsg.Produce, from: firstWithBatches, kafka: "no error, and the next free offset"}
 	a := p.each(c, func(t *trial) error {
-		err := l.write(t, allReplicas)
-		if err == nil {
-			p.mu.Lock()
-			defer p.mu.Unlock()
-			p.writes = append(p.writes, t.tested.took)
-		}
-		return err
+		return l.write(t, allReplicas)
 	})
 	if a.Outcome != Works {
 		return

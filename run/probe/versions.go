@@ -146,7 +146,8 @@ func (p *prober) checkEachBroker() {
 		jobs = append(jobs, func() {
 			p.attempt(c, anyVersion, func(t *trial) error {
 				resp, err := ask[*kmsg.ApiVersionsResponse](t, to(addr), p.apiVersionsFor(id))
-				if found(err).silent {
+				// An attached server's address may be right, and only out of this machine's reach.
+				if f := found(err); f.silent || f.outcome == NotTested && !p.Disposable {
 					return err
 				}
 				if err != nil {
