@@ -84,6 +84,9 @@ func open(ctx context.Context, o Options) (*Cluster, error) {
 	}
 	s.reach, s.protocolOf = o.Reach, o.ClientProtocol
 	c := &Cluster{options: o, security: s, brokers: map[int32]Broker{}, former: map[string]int32{}, versions: map[int32]*kversion.Versions{}}
+	if err := s.firstToken(ctx); err != nil {
+		return nil, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	meta, err := c.bootstrap(ctx)
@@ -185,7 +188,9 @@ func (c *Cluster) dial(ctx context.Context, _, addr string) (net.Conn, error) {
 			return nil, fmt.Errorf("no broker of the cluster advertises %s", addr)
 		}
 	}
-	return c.security.dial(ctx, b.endpoint())
+	to := b.endpoint()
+	to.door = c.security.lockouts.doorOf(b.ID)
+	return c.security.dial(ctx, to)
 }
 
 // at finds the broker of an address. It may have moved since: an upgrade can give it another machine.

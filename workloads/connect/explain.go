@@ -70,6 +70,9 @@ func (s *security) refusedLogin(err error) *Problem {
 	if _, said, _ := strings.Cut(err.Error(), kerr.SaslAuthenticationFailed.Error()+": "); said != "" {
 		p.Err = errors.New(s.hide(said))
 	}
+	if s.tokens != nil {
+		p.Hint = "check the token's subject and the login's extensions; the broker's log has the reason"
+	}
 	if s.letters {
 		p.Hint += "; " + latin
 	}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 
@@ -29,6 +30,7 @@ type fakeBroker struct {
 	ln         net.Listener
 	encrypt    *tls.Config // nil = plain text
 	password   string      // that PLAIN wants of every user; "" = no login
+	token      string      // that OAUTHBEARER wants; "" = it is not offered
 }
 
 func newFakeCluster(t *testing.T, ids ...int32) *fakeCluster {
@@ -93,12 +95,12 @@ func (b *fakeBroker) set(change func(*fakeBroker)) {
 // serve answers until the client goes away or sends what is not understood.
 func (b *fakeBroker) serve(nc net.Conn) {
 	b.cluster.mu.Lock()
-	encrypt, password := b.encrypt, b.password
+	encrypt, password, token := b.encrypt, b.password, b.token
 	b.cluster.mu.Unlock()
 	if encrypt != nil {
 		nc = tls.Server(nc, encrypt)
 	}
-	known := password == ""
+	known := password == "" && token == ""
 	for {
 		req, corr, ok := readRequest(nc)
 		if !ok {
@@ -108,7 +110,15 @@ func (b *fakeBroker) serve(nc net.Conn) {
 		switch req := req.(type) {
 		case *kmsg.SASLHandshakeRequest:
 			resp = mechanismsAnswer(req.Mechanism, password != "")
+			if token != "" {
+				resp = &kmsg.SASLHandshakeResponse{SupportedMechanisms: []string{oauthBearer}}
+			}
 		case *kmsg.SASLAuthenticateRequest:
+			if token != "" {
+				known = strings.Contains(string(req.SASLAuthBytes), "\x01auth=Bearer "+token+"\x01")
+				resp = tokenAnswer(known)
+				break
+			}
 			known = string(req.SASLAuthBytes) == "\x00alice\x00"+password
 			resp = loginAnswer(known)
 		case *kmsg.MetadataRequest:
@@ -148,6 +158,15 @@ func mechanismsAnswer(wanted string, login bool) kmsg.Response {
 		fallthrough
 	default:
 		resp.SupportedMechanisms = []string{"PLAIN"}
+	}
+	return resp
+}
+
+// tokenAnswer refuses as Kafka does: by a challenge, and without an error code.
+func tokenAnswer(known bool) kmsg.Response {
+	resp := kmsg.NewPtrSASLAuthenticateResponse()
+	if !known {
+		resp.SASLAuthBytes = []byte(`{"status":"invalid_token"}`)
 	}
 	return resp
 }

@@ -22,6 +22,7 @@ const clientID = "soak"
 type endpoint struct {
 	addr  string
 	names []string
+	door  *door // nil: refusals are not watched
 }
 
 func newEndpoint(addr string, others ...string) endpoint {
@@ -55,7 +56,7 @@ func (s *security) connect(ctx context.Context, addr string) (net.Conn, error) {
 
 // dial makes a connection on which nothing was asked yet.
 func (s *security) dial(ctx context.Context, to endpoint) (net.Conn, error) {
-	nc, err := s.connect(ctx, to.addr)
+	nc, err := to.door.enter(ctx, func() (net.Conn, error) { return s.connect(ctx, to.addr) })
 	if err != nil || s.encrypt == nil {
 		return nc, err
 	}

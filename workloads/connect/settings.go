@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"soak/internal/nearest"
+	"soak/workloads/connect/internal/token"
 	"soak/workloads/connect/properties"
 )
 
@@ -29,8 +30,11 @@ type security struct {
 	file    string              // where the settings are; "" = there are none
 	encrypt *encryption         // nil = plain text
 	login   sasl.Mechanism      // nil = none
+	tokens  *token.Source       // of OAUTHBEARER; nil = another login
 	letters bool                // the user or the password has letters beyond ASCII
 	hide    func(string) string // removes the password from a text
+
+	lockouts *lockouts
 }
 
 // advise says where a setting belongs.
@@ -50,6 +54,7 @@ var supported = []string{
 	"ssl.truststore.location", "ssl.truststore.password", "ssl.truststore.type", "ssl.truststore.certificates",
 	"ssl.keystore.location", "ssl.keystore.password", "ssl.keystore.type", "ssl.keystore.key", "ssl.keystore.certificate.chain",
 	"ssl.key.password", "ssl.endpoint.identification.algorithm", "ssl.enabled.protocols",
+	tokenURL, tokenCommand,
 }
 
 // refuse reports settings by which other code would make the connection: Soak has no Java to run it.
@@ -73,7 +78,7 @@ func readSettings(path string) (map[string]string, error) {
 // readSecurity reads a client.properties.
 func readSecurity(path string) (*security, error) {
 	if path == "" {
-		return &security{hide: func(s string) string { return s }}, nil
+		return &security{hide: func(s string) string { return s }, lockouts: new(lockouts)}, nil
 	}
 	p, err := readSettings(path)
 	if err != nil {
@@ -96,7 +101,7 @@ func newSecurity(p map[string]string) (*security, error) {
 	if err := checkNames(p); err != nil {
 		return nil, err
 	}
-	s := &security{hide: hiding(p), letters: beyondASCII(p["sasl.jaas.config"] + p["sasl.username"] + p["sasl.password"])}
+	s := &security{hide: hiding(p), letters: beyondASCII(p["sasl.jaas.config"] + p["sasl.username"] + p["sasl.password"]), lockouts: new(lockouts)}
 	protocol := strings.ToUpper(cmp.Or(p["security.protocol"], "PLAINTEXT"))
 	if !slices.Contains([]string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, protocol) {
 		return nil, &Problem{Msg: fmt.Sprintf("security.protocol is %q", p["security.protocol"]), Hint: "Kafka knows PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL"}
@@ -107,10 +112,15 @@ func newSecurity(p map[string]string) (*security, error) {
 			return nil, err
 		}
 	}
-	if strings.HasPrefix(protocol, "SASL") {
-		if s.login, err = newLogin(p); err != nil {
-			return nil, err
-		}
+	switch {
+	case !strings.HasPrefix(protocol, "SASL"):
+	case strings.EqualFold(mechanismOf(p), oauthBearer):
+		err = s.logInByToken(p)
+	default:
+		s.login, err = newLogin(p)
+	}
+	if err != nil {
+		return nil, err
 	}
 	return s, nil
 }
@@ -146,15 +156,21 @@ func slip(key string) string {
 	return ""
 }
 
+func mechanismOf(p map[string]string) string {
+	return cmp.Or(p["sasl.mechanism"], p["sasl.mechanisms"])
+}
+
 // newLogin finds the SASL mechanism and its user.
 func newLogin(p map[string]string) (sasl.Mechanism, error) {
-	const offered = "Soak logs in with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512, or with a TLS client certificate: use a listener that takes one of them"
-	written := cmp.Or(p["sasl.mechanism"], p["sasl.mechanisms"])
+	const offered = "Soak logs in with PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER, or with a TLS client certificate: use a listener that takes one of them"
+	written := mechanismOf(p)
 	name := strings.ToUpper(written)
 	switch name {
 	case "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512":
 	case "":
 		return nil, &Problem{Msg: "sasl.mechanism is missing, and Kafka's default, GSSAPI (Kerberos), is not supported", Hint: offered}
+	case "AWS_MSK_IAM":
+		return nil, &Problem{Msg: "the sasl.mechanism AWS_MSK_IAM is not supported", Hint: "the same listener takes sasl.mechanism=OAUTHBEARER: " + byCommand}
 	default:
 		return nil, &Problem{Msg: fmt.Sprintf("the sasl.mechanism %s is not supported", written), Hint: offered}
 	}
