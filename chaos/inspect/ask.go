@@ -129,7 +129,7 @@ func (l *looker) listReassignments(ctx context.Context) (*kmsg.ListPartitionReas
 
 // askDefaults learns the settings of each broker.
 func (l *looker) askDefaults(ctx context.Context) {
-	names := slices.Concat(safetySettings, limitSettings, []string{longestTxn, admin.AllowEveryone})
+	names := slices.Concat(safetySettings, limitSettings, []string{longestTxn, admin.AllowEveryone, roles})
 	l.eachBroker(kmsg.DescribeConfigs, func(broker int32) {
 		r := kmsg.NewDescribeConfigsRequestResource()
 		r.ResourceType, r.ResourceName, r.ConfigNames = kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(broker)), names

@@ -59,6 +59,8 @@ func checks() []check {
 
 		{"none-to-spare", Stop, noneToSpare},
 		{"two-replicas", Stop, twoReplicas},
+		{"rack-stops", Stop, rackStops},
+		{"rack-quorum", Stop, rackQuorum},
 		{"limits-differ", Stop, limitsDiffer},
 		{"few-controllers", Stop, fewControllers},
 		{"disk-full", Stop, diskFull},

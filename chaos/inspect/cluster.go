@@ -25,6 +25,9 @@ type cluster struct {
 	headless bool           // the brokers reach no controller
 	moving   map[place]move // partitions under reassignment; nil: not readable
 	hanging  opened
+
+	controller settings                   // of the active controller, if it is no broker; nil: unknown
+	placed     map[int32]map[place]string // the disks of some replicas, by broker
 }
 
 // silent is a broker that the others take for one that is up, and that does not answer.

@@ -32,6 +32,9 @@ type fake struct {
 	newest   int16                    // version of all requests; 0: the newest
 	txns     []*fakeTxn
 
+	observers []int32 // of the controllers' quorum
+	validates int16   // replicas that the controller would give a topic; 0: the user may not ask
+
 	mu    sync.Mutex
 	asked map[kmsg.Key]int
 }
@@ -131,6 +134,9 @@ func (f *fake) ask(_ context.Context, broker int32, req kmsg.Request) (kmsg.Resp
 			v.ReplicaID, v.LastFetchTimestamp = id, at
 			p.CurrentVoters = append(p.CurrentVoters, v)
 		}
+		for _, id := range f.observers {
+			p.Observers = append(p.Observers, kmsg.DescribeQuorumResponseTopicPartitionReplicaState{ReplicaID: id, LastFetchTimestamp: f.voters[f.leader]})
+		}
 		resp.Topics = []kmsg.DescribeQuorumResponseTopic{{Topic: "__cluster_metadata", Partitions: []kmsg.DescribeQuorumResponseTopicPartition{p}}}
 		return resp, nil
 	case *kmsg.ListPartitionReassignmentsRequest:
@@ -149,6 +155,10 @@ func (f *fake) ask(_ context.Context, broker int32, req kmsg.Request) (kmsg.Resp
 		return resp, nil
 	case *kmsg.DescribeConfigsRequest:
 		return f.configs(broker, req, code), nil
+	case *kmsg.CreateTopicsRequest:
+		if req.ValidateOnly && f.validates > 0 {
+			return &kmsg.CreateTopicsResponse{Topics: []kmsg.CreateTopicsResponseTopic{{Topic: req.Topics[0].Topic, ReplicationFactor: f.validates}}}, nil
+		}
 	}
 	return nil, fmt.Errorf("an inspection must not send %T", req)
 }

@@ -43,7 +43,7 @@ func TestEachThingToFixIsFound(t *testing.T) {
 		{"no leader", func(f *fake) { f.topic("o", "4,5,6 ") },
 			lines{"no-leader", "1 partition has no leader", "Start brokers 4, 5, 6.", "Do not force an election"}},
 		{"writes refused", func(f *fake) { f.topic("o", "1,2,3 1") },
-			lines{"writes-refused", "1 partition refuses writes", "NOT_ENOUGH_REPLICAS"}},
+			lines{"writes-refused", "1 partition refuses writes", "NOT_ENOUGH_REPLICAS", "consumers get no new records"}},
 		{"disk failed", func(f *fake) {
 			f.dirs = []kmsg.DescribeLogDirsResponseDir{{Dir: "/data/2", ErrorCode: kerr.KafkaStorageError.Code}}
 		}, lines{"disk-failed", "broker 1: /data/2"}},
@@ -79,7 +79,7 @@ func TestEachThingToFixIsFound(t *testing.T) {
 		},
 			lines{"min-isr-topics", "1 for 2 topics", "First give a third replica to 1 topic with two"}},
 		{"one rack", func(f *fake) { f.racks("a", "a", "b"); f.topic("o", "1,2 1,2").own["o"] = settings{minISR: "1"} },
-			lines{"min-isr-topics one-rack", "1 partition has all replicas in one rack", "o-0"}},
+			lines{"min-isr-topics one-rack rack-quorum rack-stops", "1 partition has all replicas in one rack", "o-0"}},
 		{"offsets deleted", func(f *fake) { f.own[offsetsTopic] = settings{cleanup: "compact,delete"} },
 			lines{"offsets-deleted", offsetsTopic, "cleanup.policy=compact"}},
 		{"new topics", func(f *fake) { f.setAll(newReplicas, "1"); f.setAll(offsetCopies, "1"); f.setAll(transCopies, "1") },

@@ -25,7 +25,7 @@ const (
 )
 
 func forwarded(key int16) bool {
-	return key == int16(kmsg.DescribeQuorum) || key == int16(kmsg.ListPartitionReassignments)
+	return key == int16(kmsg.DescribeQuorum) || key == int16(kmsg.ListPartitionReassignments) || key == int16(kmsg.CreateTopics)
 }
 
 // Look asks the cluster's brokers, and judges their answers. It fails only if no broker lists the
@@ -100,17 +100,20 @@ func (l *looker) look(ctx context.Context) (*Report, error) {
 	asked.Wait()
 	l.askOpen(ctx) // reads the topics, which the parts above fill in
 	l.askHanging(ctx)
+	l.askController(ctx)
+	l.noteRelease()
+	l.c.noteTargets()
+	l.askPlaces(ctx)
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("inspecting the cluster: %w", err)
 	}
-	l.c.noteTargets()
 	if l.c.redpanda {
 		l.adaptToRedpanda()
 	}
 	return l.report(), nil
 }
 
-func (l *looker) report() *Report {
+func (l *looker) noteRelease() {
 	c := &l.c
 	for i, b := range c.brokers { // during an upgrade the oldest counts
 		var r release
@@ -118,6 +121,10 @@ func (l *looker) report() *Report {
 			c.release = r
 		}
 	}
+}
+
+func (l *looker) report() *Report {
+	c := &l.c
 	r := &Report{Redpanda: c.redpanda, Release: c.release.String(), Brokers: c.brokers, Away: append([]int32{}, c.away()...), Controller: l.controller, Topics: len(c.topics), Voters: []int32{}}
 	for _, t := range c.topics {
 		r.Partitions += len(t.partitions)
@@ -126,25 +133,15 @@ func (l *looker) report() *Report {
 		r.Controller, r.Voters, r.late = c.quorum.Leader, c.quorum.Voters, c.quorum.Late
 		l.separateControllers()
 	}
-	r.Findings, r.Moves = c.judge(), c.moves()
+	l.unknownRacks()
+	if unlisted := c.where(func(t *topic) bool { return t.replicas() == 0 }); len(unlisted) > 0 {
+		l.gap("the replicas of "+count(len(unlisted), "topic"), "the server lists none, so it alone knows how safe their records are", "")
+	}
+	r.Findings, r.Moves, r.Domains = c.judge(), c.moves(), c.domains()
 	slices.SortFunc(l.gaps, func(a, b Gap) int { return cmp.Compare(a.What, b.What) })
 	r.Gaps = append([]Gap{}, l.gaps...)
 	r.ACLWarning = c.aclWarning(r.Gaps)
 	return r
-}
-
-// separateControllers notes controllers that are no brokers. They have settings files of their own,
-// which clients cannot read.
-func (l *looker) separateControllers() {
-	var apart []int32
-	for _, v := range l.c.quorum.Voters {
-		if !slices.ContainsFunc(l.c.brokers, func(b Broker) bool { return b.ID == v }) && !slices.Contains(l.c.away(), v) {
-			apart = append(apart, v)
-		}
-	}
-	if len(apart) > 0 {
-		l.gap("the settings file of each controller ("+ids(apart)+")", "controllers answer no clients, and their values of "+unclean+" and "+newReplicas+" count", "")
-	}
 }
 
 func (l *looker) gap(what, why, needs string) {

@@ -24,7 +24,7 @@ func (c *cluster) uncleanIgnored() bool { return c.quorum != nil && c.release.be
 
 func uncleanDefault(c *cluster) *Finding {
 	on := c.brokerValues(unclean)["true"]
-	if len(on) == 0 || c.uncleanIgnored() {
+	if len(on) == 0 && c.controller[unclean] != "true" || c.uncleanIgnored() {
 		return nil
 	}
 	topics := c.where(func(t *topic) bool { return t.replicas() > 1 && c.inherits(t, unclean) })
@@ -56,7 +56,9 @@ func uncleanTopics(c *cluster) *Finding {
 // scope says which brokers have a default, if not all do, and how many topics it decides for.
 func (c *cluster) scope(on []int32, topics []string) string {
 	s := ""
-	if len(on) < len(c.defaults) {
+	if len(on) == 0 && c.controller != nil {
+		s = " on the controller"
+	} else if len(on) < len(c.defaults) {
 		s = " on " + brokers(on)
 	}
 	if len(topics) > 0 {
@@ -180,6 +182,9 @@ func newTopics(c *cluster) *Finding {
 		if on := c.brokerValues(s.name)["1"]; len(on) > 0 && (s.topic == "" || !exists(s.topic)) {
 			f.Details, f.Brokers = append(f.Details, s.name+"=1"), append(f.Brokers, on...)
 		}
+	}
+	if c.controller[newReplicas] == "1" && len(c.brokerValues(newReplicas)["1"]) == 0 {
+		f.Details = append(f.Details, fmt.Sprintf("%s=1 on controller %d", newReplicas, c.quorum.Leader))
 	}
 	if len(f.Details) == 0 {
 		return nil

@@ -51,12 +51,17 @@ func (c *cluster) moves() Reassignment {
 	for _, t := range c.topics {
 		for _, p := range t.partitions {
 			// If reassignments could not be listed, any replica out of sync may belong to one.
-			if _, moving := c.moving[place{t.name, p.id}]; moving || c.moving == nil && len(p.isr) < len(p.replicas) {
+			if _, moving := c.moving[place{t.name, p.id}]; moving || len(p.replicas) == 0 || c.moving == nil && len(p.isr) < len(p.replicas) {
 				continue
 			}
 			replicas := slices.Clone(p.replicas)
 			if len(replicas) >= enoughReplicas && m.racks.same(replicas) {
 				replicas = replicas[:len(replicas)-1]
+				if m.racks.count() >= enoughReplicas { // one in each rack, or the next finding follows
+					replicas = replicas[:len(replicas)-1]
+				}
+			} else if rack := c.crowded(&t, &p, m.racks); rack != "" {
+				replicas = m.racks.spread(replicas, rack)
 			}
 			for len(replicas) < max(enoughReplicas, len(p.replicas)) {
 				replicas = append(replicas, m.next(replicas))

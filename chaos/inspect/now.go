@@ -85,11 +85,8 @@ func noAnswer(c *cluster) *Finding {
 
 // tooFew reports whether a partition with a leader lacks the in-sync replicas that acks=all needs.
 func (c *cluster) tooFew(t *topic, p *partition) bool {
-	n, known := c.minISR(t)
-	if !c.release.before(3, 7) {
-		n = min(n, len(p.replicas)) // newer brokers never ask for more than there are
-	}
-	return known && p.leader >= 0 && len(p.isr) < n
+	_, known := c.minISR(t)
+	return known && p.leader >= 0 && len(p.replicas) > 0 && len(p.isr) < c.needs(t, p)
 }
 
 func writesRefused(c *cluster) *Finding {
@@ -103,7 +100,7 @@ func writesRefused(c *cluster) *Finding {
 	}
 	return &Finding{
 		Title:      have(len(places), "partition", "refuses writes", "refuse writes"),
-		Why:        "Fewer replicas are in sync than min.insync.replicas asks for, so producers with acks=all get NOT_ENOUGH_REPLICAS.",
+		Why:        "Fewer replicas are in sync than min.insync.replicas asks for, so " + c.refusedWrites() + ".",
 		Fix:        fix,
 		Partitions: places, Brokers: missing,
 	}

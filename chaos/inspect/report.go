@@ -20,6 +20,9 @@ type Report struct {
 	Findings   []Finding `json:"findings"` // the most dangerous first
 	Gaps       []Gap     `json:"gaps"`
 
+	// Domains are the racks, brokers and disks whose failure would do harm now.
+	Domains []Domain `json:"domains,omitempty"`
+
 	// ACLWarning is for whoever grants permissions: how that can lock others out. "": no warning.
 	ACLWarning string `json:"acl_warning,omitempty"`
 

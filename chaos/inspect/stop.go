@@ -1,6 +1,9 @@
 package inspect
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // These checks are about writes that can stop.
 
@@ -12,7 +15,9 @@ func (c *cluster) spareless(is func(replicas int) bool) []string {
 	})
 }
 
-const sparelessWhy = "If one broker is away, even for a restart, producers with acks=all get NOT_ENOUGH_REPLICAS."
+func (c *cluster) sparelessWhy() string {
+	return "If one broker is away, even for a restart, " + c.refusedWrites() + "."
+}
 
 func noneToSpare(c *cluster) *Finding {
 	topics := c.spareless(func(replicas int) bool { return replicas > 2 })
@@ -21,7 +26,7 @@ func noneToSpare(c *cluster) *Finding {
 	}
 	return &Finding{
 		Title:    have(len(topics), "topic", "needs", "need") + " all replicas for each write",
-		Why:      sparelessWhy,
+		Why:      c.sparelessWhy(),
 		Fix:      "Set " + minISR + " to 2." + strimziTopic,
 		Commands: alterTopic(topics[0], "--add-config "+minISR+"=2"),
 		Topics:   topics,
@@ -35,7 +40,7 @@ func twoReplicas(c *cluster) *Finding {
 	}
 	f := &Finding{
 		Title:  have(len(topics), "topic", "has", "have") + " two replicas, and each write needs both",
-		Why:    sparelessWhy,
+		Why:    c.sparelessWhy(),
 		Topics: topics,
 	}
 	if c.redpanda {
@@ -57,6 +62,14 @@ func fewControllers(c *cluster) *Finding {
 	}
 	if len(c.quorum.Voters) == 2 {
 		f.Title, f.Why = "there are only 2 controllers", "While one of them is away, no partition gets a new leader."
+	}
+	if observers := c.observing(); len(observers) > 0 {
+		f.Title = strings.Replace(f.Title, "controller", "voting controller", 1)
+		f.Details = []string{"observers, which have no vote: " + ids(observers)}
+		f.Fix = "Make each observer a voter. On its machine, run kafka-metadata-quorum.sh with its own settings file as --command-config, and add-controller."
+		if len(c.quorum.Voters)+len(observers) < 3 {
+			f.Fix += " Run three controllers in all."
+		}
 	}
 	return f
 }

@@ -20,6 +20,8 @@ type Quorum struct {
 	Leader int32
 	Voters []int32
 	Late   []int32 // voters that have stopped fetching from the leader
+
+	Observers []int32 // brokers, and controllers without a vote, that fetch from the leader
 }
 
 // Spare is how many more voters can fail before elections stop.
@@ -79,6 +81,11 @@ func quorumOf(p *kmsg.DescribeQuorumResponseTopicPartition) (q *Quorum, unheard 
 	for _, v := range p.CurrentVoters {
 		if newest >= 0 && v.ReplicaID != p.LeaderID && newest-v.LastFetchTimestamp > lateAfter.Milliseconds() {
 			q.Late, unheard = append(q.Late, v.ReplicaID), unheard || v.LastFetchTimestamp < 0
+		}
+	}
+	for _, o := range p.Observers {
+		if newest < 0 || newest-o.LastFetchTimestamp <= lateAfter.Milliseconds() {
+			q.Observers = append(q.Observers, o.ReplicaID)
 		}
 	}
 	slices.Sort(q.Voters)

@@ -148,6 +148,7 @@ func (e *env) printInspection(r *inspect.Report) error {
 			e.printFinding(f)
 		}
 	}
+	e.printDomains(r.Domains)
 	if len(r.Gaps) > 0 {
 		e.print("\n%s\n", st.Bold("not judged"))
 	}
@@ -164,6 +165,24 @@ func (e *env) printInspection(r *inspect.Report) error {
 	}
 	e.print("\n")
 	return e.printText("%s", r.Verdict())
+}
+
+// domainsShown is how many racks, how many brokers and how many disks get a line.
+const domainsShown = 6
+
+func (e *env) printDomains(domains []inspect.Domain) {
+	if len(domains) > 0 {
+		e.print("\n%s\n", e.style().Bold("if one rack, broker or disk fails now"))
+	}
+	nth := map[string]int{}
+	for _, d := range domains {
+		switch nth[d.Kind]++; {
+		case nth[d.Kind] <= domainsShown:
+			e.printText("  %s", d)
+		case nth[d.Kind] == domainsShown+1:
+			e.printText("  and more %ss: --json lists them all", d.Kind)
+		}
+	}
 }
 
 // printBrokers prints what the lines before, the brokers' addresses, do not say.

@@ -1,0 +1,101 @@
+package inspect
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"soak/chaos/internal/admin"
+	"soak/history"
+)
+
+// kafkaDefaults are those of the settings that decide how topics are replicated.
+var kafkaDefaults = settings{unclean: "false", minISR: "1", newReplicas: "1", offsetCopies: "3", transCopies: "3", transMinISR: "2"}
+
+// yourTopic stands for the topics that have no settings of their own.
+const yourTopic = "yours"
+
+// harms word a finding for one setting of a file. They are in the order of the checks.
+var harms = []struct {
+	kinds, topic  string // findings, and the topic that they must name; "": any
+	setting, harm string
+	fix, scenario string
+}{
+	{"unclean-default", "", unclean, "can lose acknowledged records", "set it to false", "stale-replica"},
+	{"one-replica", yourTopic, newReplicas, "leaves new topics one copy, which stops with its broker", "set it to 3", "rolling"},
+	{"one-replica", offsetsTopic, offsetCopies, "leaves committed offsets one copy, and groups stop with its broker", "set it to 3", "groups"},
+	{"one-replica", transTopic, transCopies, "leaves the state of transactions one copy, and they stop with its broker", "set it to 3", "transactions"},
+	{"min-isr-default", "", minISR, "can lose acknowledged records", "set it to 2, with three replicas", "last-replica"},
+	{"min-isr-topics", transTopic, transMinISR, "can lose the outcome of transactions", "set it to 2, with three replicas", ""},
+	{"none-to-spare two-replicas", yourTopic, minISR, "stops writes whenever a broker is away", "have three replicas, and a minimum of 2", "rolling"},
+	{"none-to-spare two-replicas", offsetsTopic, minISR, "stops offset commits whenever a broker is away", "keep it below " + offsetCopies, "groups"},
+	{"none-to-spare two-replicas", transTopic, transMinISR, "stops transactions whenever a broker is away", "keep it below " + transCopies, "transactions"},
+	{"few-controllers", "", voters, "stops all elections when one fails", "run three controllers", ""},
+}
+
+const voters = "controller.quorum.voters"
+
+// JudgeFile applies the checks to a healthy cluster of Apache Kafka with these settings, whose
+// topics have none of their own. controllers is how many vote; 0 if that is unknown.
+func JudgeFile(file map[string]string, controllers int) (found []history.UnsafeSetting) {
+	values := settings{}
+	for name, value := range kafkaDefaults {
+		values[name] = strings.ToLower(cmp.Or(file[name], value))
+	}
+	findings := clusterWith(values, controllers).judge()
+	for _, h := range harms {
+		i := slices.IndexFunc(findings, func(f Finding) bool {
+			return slices.Contains(strings.Fields(h.kinds), f.Kind) && (h.topic == "" || slices.Contains(f.Topics, h.topic))
+		})
+		if i < 0 {
+			continue
+		}
+		u := history.UnsafeSetting{
+			Kind: findings[i].Kind, Setting: h.setting + "=" + values[h.setting], Default: file[h.setting] == "", Harm: h.harm, Fix: h.fix, Scenario: h.scenario,
+		}
+		if h.setting == voters {
+			u.Setting, u.Default = voters+" with "+count(controllers, "controller"), false
+		}
+		found = append(found, u)
+	}
+	return found
+}
+
+// mostCopies bounds the cluster that is imagined for a file.
+const mostCopies = 100
+
+func clusterWith(values settings, controllers int) *cluster {
+	c := &cluster{defaults: map[int32]settings{}, moving: map[place]move{}}
+	nodes := func(n int) (ids []int32) {
+		for id := range int32(min(max(n, 1), mostCopies)) {
+			ids = append(ids, id+1)
+		}
+		return ids
+	}
+	size := enoughReplicas
+	for _, t := range []struct {
+		name, copies string
+		own          settings
+	}{
+		{offsetsTopic, offsetCopies, nil},
+		{transTopic, transCopies, settings{minISR: values[transMinISR], unclean: "false"}},
+		{yourTopic, newReplicas, nil},
+	} {
+		n, _ := strconv.Atoi(values[t.copies])
+		made := topic{name: t.name, settings: settings{minISR: values[minISR], unclean: values[unclean]}, own: map[string]bool{}}
+		for name, value := range t.own {
+			made.settings[name], made.own[name] = value, true
+		}
+		made.partitions = []partition{{leader: 1, replicas: nodes(n), isr: nodes(n)}}
+		c.topics, size = append(c.topics, made), max(size, n)
+	}
+	for _, id := range nodes(size) {
+		c.brokers, c.defaults[id] = append(c.brokers, Broker{ID: id}), values
+	}
+	if controllers > 0 {
+		c.quorum = &admin.Quorum{Leader: 1, Voters: nodes(controllers)}
+	}
+	c.noteTargets()
+	return c
+}
