@@ -26,6 +26,12 @@ type Report struct {
 	// LeftOut is "" if the run had all faults of its scenario. Else it says what the run had:
 	// "only 2 of the scenario's 10 faults".
 	LeftOut string `json:"left_out,omitempty"`
+
+	// Causes are in Sentence too. The first one explains the most.
+	Causes []Cause `json:"causes,omitempty"`
+	// Unsafe and Unexercised are about the user's file of settings.
+	Unsafe      []history.UnsafeSetting `json:"unsafe_settings,omitempty"`
+	Unexercised []history.Unexercised   `json:"unexercised_settings,omitempty"`
 }
 
 // ExitCode of a command that judged the run: 1 violated, 4 the harness failed, 3 inconclusive, 0
@@ -51,6 +57,8 @@ func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report
 	if name, named := judge.Software(run); named && r.Outcome == Holds {
 		r.Sentence = attachedSentence(run, name, r.Verdicts) + coverage.SettingsCaveat(run)
 	}
+	r.Unsafe, r.Unexercised = s.Traits().Unsafe, s.Traits().Unexercised
+	r.nameCauses(s)
 	r.nameLeftOut(run, s.Faults())
 	if r.Outcome != Violated { // there it would read as the cause
 		r.Sentence += judge.ExcusedWords(r.Verdicts)

@@ -13,6 +13,8 @@ type Attached struct {
 	Added    []string `json:"added,omitempty"`     // with BrokenBy: internal topics that Kafka created for the run
 
 	RequestFaults bool `json:"request_faults,omitempty"` // the run's scenario had faults for its own clients
+
+	Prefix string `json:"prefix,omitempty"` // the user's, before the "soak-" of the run's names
 }
 
 // Broker is a broker of an attached cluster.

@@ -292,6 +292,7 @@ type PartitionSeen struct {
 	LeaderEpoch int32   `json:"leader_epoch"`
 	ISR         []int32 `json:"isr,omitempty"`
 	Replicas    []int32 `json:"replicas,omitempty"`
+	Offline     []int32 `json:"offline,omitempty"` // replicas on a failed disk of a broker that is up
 }
 
 // TopicsSeen is what the brokers of such a cluster say of all its topics, while Soak breaks

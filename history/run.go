@@ -56,6 +56,8 @@ type Run struct {
 	Steered bool `json:"steered,omitempty"`
 	// Schedule is nil if the scenario has no faults, and in runs of versions before 0.4.0.
 	Schedule *Schedule `json:"schedule,omitempty"`
+	// Obstacles kept the run from testing something.
+	Obstacles []Obstacle `json:"obstacles,omitempty"`
 }
 
 // Outside reports whether the cluster is only seen from outside.

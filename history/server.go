@@ -35,6 +35,9 @@ type Server struct {
 	// that the run depends on. Differences are the ways in which the run did not test the file.
 	Effective   map[string]string  `json:"effective,omitempty"`
 	Differences SettingDifferences `json:"differences,omitempty"`
+	// Unsafe is what is wrong with the file, whatever the run has shown.
+	Unsafe      []UnsafeSetting `json:"unsafe,omitempty"`
+	Unexercised []Unexercised   `json:"unexercised,omitempty"`
 
 	// Unclean are the topics for which the user has switched unclean elections on, or AllTopics. Such an
 	// election is no violation then. Unlike with Contract.Unclean, the loss of a record still is.

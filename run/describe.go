@@ -20,7 +20,7 @@ func Describe(o Options) *history.Run {
 		Bugs: o.Bugs, Needs: bugs.Needs(o.Bugs), Minimums: s.Minimums, Contract: s.Contract(),
 		Readers: s.Workloads.Consume.Readers, Payloads: s.Workloads.Payloads(),
 		Situations: s.Situations, Duration: int64(s.Duration),
-		ClientProtocol: s.ClientProtocol, Steered: o.Steered, Schedule: s.Schedule(),
+		ClientProtocol: s.ClientProtocol, Steered: o.Steered, Schedule: s.Schedule(), Obstacles: o.Obstacles,
 	}
 	if o.Called != nil { // one description serves several runs, and each finds the version
 		called := *o.Called

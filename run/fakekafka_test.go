@@ -28,6 +28,10 @@ type answers struct {
 	coordinates      bool   // it knows the requests of groups and transactions
 	olderLevel       bool   // it has not finalized transaction.version=2, and ends the connection at EndTxn 5
 	internalReplicas string // what Kafka's internal topics would get; "": they exist
+
+	settings    map[string]string                               // of the brokers
+	newReplicas int16                                           // the controller's default
+	policy      func(kmsg.CreateTopicsRequestTopic) *kerr.Error // nil: none
 }
 
 // fakeKafka serves answers on loopback. Unlike kfake, it knows DescribeQuorum.
@@ -108,7 +112,9 @@ func (f *fakeKafka) answer(req kmsg.Request) kmsg.Response {
 	f.Lock()
 	defer f.Unlock()
 	resp, code := req.ResponseKind(), cmp.Or(f.errors[kmsg.Key(req.Key())], &kerr.Error{}).Code
-	f.asked = append(f.asked, kmsg.Key(req.Key()))
+	if create, is := req.(*kmsg.CreateTopicsRequest); !is || !create.ValidateOnly {
+		f.asked = append(f.asked, kmsg.Key(req.Key()))
+	}
 	switch resp := resp.(type) {
 	case *kmsg.FindCoordinatorResponse:
 		resp.ErrorCode = code
@@ -131,7 +137,7 @@ func (f *fakeKafka) answer(req kmsg.Request) kmsg.Response {
 			}
 		}
 		for key, newest := range map[kmsg.Key]int16{
-			kmsg.ApiVersions: 3, kmsg.Metadata: 7, kmsg.DescribeConfigs: 2, kmsg.CreateTopics: 4,
+			kmsg.ApiVersions: 3, kmsg.Metadata: 7, kmsg.DescribeConfigs: 2, kmsg.CreateTopics: 5,
 			kmsg.DeleteTopics: 3, kmsg.ListPartitionReassignments: 0, kmsg.DescribeQuorum: 1,
 		} {
 			if key != kmsg.DescribeQuorum || f.voters != nil {
@@ -149,6 +155,10 @@ func (f *fakeKafka) answer(req kmsg.Request) kmsg.Response {
 					{Name: "process.roles", Value: new(f.roles)}, {Name: "transaction.state.log.replication.factor", Value: new(f.internalReplicas)},
 				},
 			})
+			answer := &resp.Resources[len(resp.Resources)-1]
+			for name, value := range f.settings {
+				answer.Configs = append(answer.Configs, kmsg.DescribeConfigsResponseResourceConfig{Name: name, Value: &value})
+			}
 		}
 	case *kmsg.DescribeQuorumResponse:
 		resp.ErrorCode, resp.Topics = code, f.quorum()
@@ -158,7 +168,13 @@ func (f *fakeKafka) answer(req kmsg.Request) kmsg.Response {
 			Partitions: []kmsg.ListPartitionReassignmentsResponseTopicPartition{{Replicas: []int32{1, 0}, AddingReplicas: []int32{1}, RemovingReplicas: []int32{0}}},
 		}}
 	case *kmsg.CreateTopicsResponse:
-		resp.Topics = []kmsg.CreateTopicsResponseTopic{{Topic: req.(*kmsg.CreateTopicsRequest).Topics[0].Topic}}
+		for _, t := range req.(*kmsg.CreateTopicsRequest).Topics {
+			answer := kmsg.CreateTopicsResponseTopic{Topic: t.Topic, ReplicationFactor: f.newReplicas}
+			if f.policy != nil {
+				answer.ErrorCode = cmp.Or(f.policy(t), &kerr.Error{}).Code
+			}
+			resp.Topics = append(resp.Topics, answer)
+		}
 	case *kmsg.DeleteTopicsResponse:
 		resp.Topics = []kmsg.DeleteTopicsResponseTopic{{Topic: &req.(*kmsg.DeleteTopicsRequest).TopicNames[0], ErrorCode: code}}
 	}

@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"soak/chaos"
 	"soak/chaos/attached"
+	"soak/chaos/runloop"
 	"soak/chaos/runner"
 	"soak/chaos/scenario"
 	"soak/history"
@@ -41,7 +44,10 @@ type Guest struct {
 
 	KeepTopic bool // leave the run's topic in the cluster, which may be unable to delete it
 
-	breaks bool // Breaking is still to be planned
+	Rules attached.Rules // of the cluster's owner, for what the run creates
+
+	breaks  bool              // Breaking is still to be planned
+	outlook *attached.Outlook // nil: the cluster was not asked yet
 }
 
 // plan is the scenario that the run follows, with notes on what it takes of g.Scenario.
@@ -57,12 +63,29 @@ func (g *Guest) plan() (s *scenario.Scenario, notes []string, err error) {
 	switch {
 	case err != nil:
 		return nil, nil, err
+	case g.Rules.Check() != nil:
+		return nil, nil, g.Rules.Check()
 	case g.KeepTopic && s.Workloads.Metadata.Rate > 0:
 		return nil, nil, &scenario.Error{Msg: "keeping the topic and the workload metadata exclude each other: that load deletes topics", Hint: "leave one of them out"}
 	case s.Duration > attached.LongestRun:
 		return nil, nil, &scenario.Error{Msg: fmt.Sprintf("a run on an attached cluster lasts %s at most, not %s", attached.LongestRun, s.Duration), Hint: "give a shorter --duration"}
 	}
 	return s, notes, nil
+}
+
+// planTopic plans what a run creates, and refuses a load that the cluster does not offer, permit or
+// take.
+func (g *Guest) planTopic(ctx context.Context, run string, plan *scenario.Scenario) (topic attached.Topic, err error) {
+	if topic, err = g.Rules.Plan(ctx, g.To, run, g.Like); err != nil {
+		return topic, err
+	}
+	if topic.Uses, err = g.Rules.PlanUses(ctx, g.To, run, plan.Workloads, g.KeepTopic); err != nil {
+		return topic, err
+	}
+	if topic.Keep = g.KeepTopic; g.outlook == nil {
+		g.outlook, err = attached.Foresee(ctx, g.To, topic, plan.Workloads, plan.Duration)
+	}
+	return topic, err
 }
 
 // Load is what a run on an attached cluster will send, and for how long; 0: until it is ended.
@@ -95,22 +118,28 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 		addrs[b.ID] = b.Address
 	}
 	r.Desc.Nodes = len(addrs)
-	topic, err := attached.Plan(ctx, g.To, r.Desc.ID, g.Like)
+	topic, err := g.planTopic(ctx, r.Desc.ID, plan)
 	if err != nil {
 		return nil, topic, err
 	}
-	if topic.Uses, err = attached.PlanUses(ctx, g.To, r.Desc.ID, load, g.KeepTopic); err != nil {
-		return nil, topic, err
+	r.Desc.Attached.Prefix, r.Desc.Obstacles = strings.TrimSuffix(g.Rules.Prefix, attached.TopicPrefix), slices.Clone(g.outlook.Obstacles)
+	if plan.Duration == 0 && g.outlook.Longest < attached.LongestRun {
+		plan.Duration = g.outlook.Longest
+		r.Desc.Notes = append(r.Desc.Notes, fmt.Sprintf("the load lasts %s at most, as the topic's retention keeps no more", plan.Duration))
 	}
-	if topic.Keep = g.KeepTopic; topic.Keep {
+	if topic.Keep {
+		expiry := "after a day"
+		if _, own := g.Rules.Configs["retention.ms"]; own {
+			expiry = "by its retention.ms"
+		}
 		for _, name := range append([]string{topic.Name}, topic.Uses.Topics...) {
-			r.Desc.Notes = append(r.Desc.Notes, "the topic "+name+" stays in the cluster; its records expire after a day")
+			r.Desc.Notes = append(r.Desc.Notes, "the topic "+name+" stays in the cluster; its records expire "+expiry)
 		}
 	}
 	r.Desc.Notes = append(r.Desc.Notes, topic.Uses.Lasting()...)
 	others := ""
 	if r.Desc.Attached.Metadata {
-		others = attached.Others(r.Desc.ID)
+		others = topic.Scratch()
 	}
 	var breaks *attached.Breaks
 	if g.Breaking != nil {
@@ -134,6 +163,11 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	tap := tapFor(plan, g.Seed)
 	r.parts = parts{
 		loop: loop, load: load, length: plan.Duration,
+		obstacles: func(ctx context.Context) []history.Obstacle {
+			since := r.Desc.Phase(runloop.PhaseStart).Start // the connection may have served other runs
+			lockouts := slices.DeleteFunc(g.To.Lockouts(), func(o history.Obstacle) bool { return o.To < since })
+			return append(lockouts, loop.Obstacles(ctx, g.To)...)
+		},
 		cluster: func(sink chaos.Sink) (chaos.Cluster, error) {
 			if g.Breaking == nil {
 				c, err := attached.New(g.To, topic, nil, sink)

@@ -31,6 +31,8 @@ type Options struct {
 	Called *history.Server
 	Laid   []byte // the settings of the user's file that the nodes have, without secrets; nil: none
 
+	Obstacles []history.Obstacle // that are known before the run
+
 	// ID is the run's; "": a new one.
 	ID string
 	// Configure changes what the cluster is started with.

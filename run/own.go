@@ -155,6 +155,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 		settings.describe(r.Desc.Server) // an upgraded broker may answer after the last phase began
 	}
 	if r.loop == nil {
+		r.Desc.Obstacles = append(of.obstacles(ctx), r.Desc.Obstacles...)
 		if r.host != nil {
 			r.Desc.Attached.Differs, r.Desc.Attached.Compared = r.host.Differs()
 			r.Desc.Attached.Added = r.host.Added()

@@ -32,6 +32,7 @@ type Plan struct {
 	Warnings []string
 
 	added    []string // internal topics that Kafka will create
+	outlook  *attached.Outlook
 	consent  string
 	breaking *Breaking
 }
@@ -72,17 +73,23 @@ func ServeGuard() {
 // planLoad refuses a load that the cluster does not offer or permit, before anybody is asked for
 // consent.
 func (p *Plan) planLoad(ctx context.Context) error {
-	load, notes, err := p.target.load().plan()
+	g := p.target.load()
+	load, notes, err := g.plan()
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, assessWithin)
 	defer cancel()
-	uses, err := attached.PlanUses(ctx, p.Cluster, results.NewID(), load.Workloads, p.target.KeepTopic)
+	g.To = p.Cluster
+	topic, err := g.planTopic(ctx, results.NewID(), load)
 	if err != nil {
 		return unplanned("asking whether the cluster can take the load", err)
 	}
-	p.Notes, p.added = notes, uses.Missing
+	p.Notes, p.added, p.outlook = notes, topic.Uses.Missing, g.outlook
+	p.target.logf("%s", p.outlook.Topic)
+	for _, warning := range p.outlook.Warnings {
+		p.target.logf("warning: %s", warning)
+	}
 	return nil
 }
 
@@ -167,7 +174,7 @@ func (p *Plan) Attach(ctx context.Context) (*Run, attached.Topic, error) {
 		return nil, attached.Topic{}, &ConsentError{ClusterID: p.ClusterID, Given: p.consent}
 	}
 	g := p.target.load()
-	g.To, g.Risks, g.Breaking = p.Cluster, p.Risks, p.breaking
+	g.To, g.Risks, g.Breaking, g.outlook = p.Cluster, p.Risks, p.breaking, p.outlook
 	r, topic, err := Attach(ctx, *g)
 	if err != nil {
 		return nil, topic, unplanned("planning the run's topic", err)
@@ -183,6 +190,9 @@ func unplanned(doing string, err error) error {
 	}
 	if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
 		return &refusal.Problem
+	}
+	if p, is := errors.AsType[*results.Problem](err); is {
+		return p
 	}
 	return &results.Problem{Msg: doing, Err: err, Hint: "soak inspect shows what the cluster has, and what is wrong with it"}
 }

@@ -59,6 +59,8 @@ type parts struct {
 	clients func(addr func(int32) string) (runner.Clients, error)
 	load    scenario.Workloads
 	length  time.Duration // of the load on an attached cluster
+
+	obstacles func(context.Context) []history.Obstacle // that an attached run has met; for its end
 }
 
 // New prepares a run, and leaves no trace of it. An error says what is wrong with the scenario.

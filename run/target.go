@@ -46,6 +46,8 @@ type Target struct {
 	KeepTopic bool            // leave the run's topic in the cluster
 	Client    history.Library // of the plain producers
 
+	Rules attached.Rules // --prefix, --topic-config, --partitions and --replication-factor
+
 	ClientProtocol string // a release of Kafka, whose requests are the newest that clients send
 
 	Packed  bool                             // compress the records
@@ -143,7 +145,10 @@ func (t Target) checkGiven() error {
 	for _, option := range []struct {
 		flag string
 		set  bool
-	}{{"keep-topic", t.KeepTopic}, {"map", len(t.Map) > 0}, {"rate", t.Rate != 0}, {"like", t.Like != ""}, {"metadata", t.Metadata}} {
+	}{
+		{"keep-topic", t.KeepTopic}, {"map", len(t.Map) > 0}, {"rate", t.Rate != 0}, {"like", t.Like != ""}, {"metadata", t.Metadata},
+		{"prefix", t.Rules.Prefix != ""}, {"topic-config", len(t.Rules.Configs) > 0}, {"partitions", t.Rules.Partitions != 0}, {"replication-factor", t.Rules.Replicas != 0},
+	} {
 		if option.set && !t.Given() {
 			return problem("--"+option.flag+" is for an attached cluster", addBootstrap)
 		}
@@ -180,6 +185,9 @@ func (t Target) CleanCommand() string {
 	if t.Compose != "" {
 		words = append(words, "--attach", t.Compose)
 	}
+	if t.Rules.Prefix != "" {
+		words = append(words, "--prefix", t.Rules.Prefix)
+	}
 	return shell.Command(append(words, t.endpoint().Flags()...)...)
 }
 
@@ -191,7 +199,7 @@ func (t Target) load() *Guest {
 	return &Guest{
 		Scenario: t.Scenario, Duration: t.Duration, Rate: t.Rate, Metadata: t.Metadata, Client: t.Client,
 		Like: t.Like, KeepTopic: t.KeepTopic, Seed: t.Seed, Command: t.Command, Packed: t.Packed,
-		ClientProtocol: t.ClientProtocol, breaks: t.Breaks(),
+		ClientProtocol: t.ClientProtocol, Rules: t.Rules, breaks: t.Breaks(),
 	}
 }
 

@@ -211,6 +211,10 @@ func (l *Loop) advanceBreaking(more bool) {
 			b.fault.Healed = l.now
 			b.fault.Evidence = append(b.fault.Evidence, history.Evidence{Time: l.now, Phase: "after", What: b.recovered()})
 			l.settled()
+		case b.answered && len(l.view.failed(l.now)) > 0:
+			loop.AddError(&b.fault, "a disk has failed: "+why)
+			l.endBreaking("a disk has failed")
+			l.settled()
 		case l.now >= b.until:
 			loop.AddError(&b.fault, fmt.Sprintf("the cluster was not healthy %s after it: %s", time.Duration(recoverLimit), why))
 			l.endBreaking("the cluster does not recover from fault " + fmt.Sprint(b.fault.ID))

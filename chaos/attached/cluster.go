@@ -19,6 +19,7 @@ import (
 	"soak/chaos/outside"
 	"soak/chaos/owner"
 	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/workloads/connect"
 	"soak/workloads/workload"
 )
@@ -29,7 +30,11 @@ const Driver = "attached"
 // TopicPrefix begins the name of every topic that Soak makes in an attached cluster. A run's id follows.
 const TopicPrefix = "soak-"
 
-const topicSuffix = "-records"
+// What follows a run's id in the names of its topics.
+const (
+	records = "records"
+	scratch = "meta-" // and a number
+)
 
 // ErrRefused says that the run's topic could not be created, or not removed later: it exists, or the cluster does not allow it.
 var ErrRefused = errors.New("nothing was written")
@@ -43,7 +48,15 @@ type Topic struct {
 	Configs    map[string]string // of the topic; what is missing is the cluster's default
 	Keep       bool              // leave it in the cluster at the end, and those of Uses
 	Uses       Uses              // what else the load makes; PlanUses gives it
+
+	prefix string // Rules.Prefix
 }
+
+func (t *Topic) naming() naming { return Rules{Prefix: t.prefix}.naming() }
+
+// Scratch begins the names of the topics that the run creates and deletes all the time, where it is
+// asked to.
+func (t *Topic) Scratch() string { return t.naming().of(t.Run) + scratch }
 
 // Hand breaks brokers, and mends them. The methods are those of chaos.Cluster.
 type Hand interface {
@@ -119,12 +132,12 @@ func (c *Cluster) Start(ctx context.Context) error {
 	if c.closed {
 		return errors.New("the run has ended")
 	}
-	topics, err := listTopics(ctx, c.admin)
+	topics, err := c.topic.naming().listTopics(ctx, c.admin)
 	if err != nil {
 		return fmt.Errorf("listing the topics: %w", err)
 	}
 	if slices.Contains(topics[c.topic.Run].names, c.topic.Name) {
-		return fmt.Errorf("%w: %s: %w", ErrRefused, c.topic.Name, kerr.TopicAlreadyExists)
+		return c.topic.refusal(c.topic.Name, kerr.TopicAlreadyExists)
 	}
 	if err := c.removable(ctx, deletionEnabled); err != nil {
 		return err
@@ -135,12 +148,17 @@ func (c *Cluster) Start(ctx context.Context) error {
 	if err := owner.NoteTopic(c.topic.Run); err != nil {
 		return err
 	}
+	if c.topic.prefix != "" {
+		if err := owner.NotePrefix(c.topic.Run, c.topic.prefix); err != nil {
+			return err
+		}
+	}
 	// A request that is given up may still be carried out, after Close has found no topic to remove.
 	whole, cancel := context.WithTimeout(context.WithoutCancel(ctx), createWithin)
 	defer cancel()
 	err = c.create(whole)
 	if refused, answered := errors.AsType[*kerr.Error](err); err != nil && answered && refused != kerr.RequestTimedOut {
-		return errors.Join(fmt.Errorf("%w: %s: %w", ErrRefused, c.topic.Name, err), owner.ForgetTopic(c.topic.Run))
+		return errors.Join(c.topic.refusal(c.topic.Name, err), owner.ForgetTopic(c.topic.Run))
 	}
 	c.created = true // or it may still be
 	if err != nil {
@@ -148,6 +166,9 @@ func (c *Cluster) Start(ctx context.Context) error {
 	}
 	if err := c.removable(whole, mayRemove); err != nil {
 		return err
+	}
+	if err := allowed(whole, c.admin, c.topic.Name, kmsg.ACLOperationWrite, kmsg.ACLOperationRead); errors.Is(err, kerr.TopicAuthorizationFailed) {
+		return c.topic.refusal(c.topic.Name, errUnusable) // each write would fail, as if the cluster did
 	}
 	watch, stop := context.WithCancel(context.Background())
 	c.stop = stop
@@ -165,7 +186,7 @@ func (c *Cluster) removable(ctx context.Context, check func(context.Context, *kg
 		return nil
 	}
 	if err := check(ctx, c.admin, c.topic.Name); err != nil {
-		return fmt.Errorf("%w: %s: %w: %w", ErrRefused, c.topic.Name, ErrUndeletable, err)
+		return c.topic.refusal(c.topic.Name, fmt.Errorf("%w: %w", ErrUndeletable, err))
 	}
 	return nil
 }
@@ -212,7 +233,7 @@ func (t *Topic) configs() map[string]*string {
 func (c *Cluster) validate(ctx context.Context) error {
 	answers, _ := kadm.NewClient(c.admin).ValidateCreateTopics(ctx, c.topic.Partitions, c.topic.Replicas, c.topic.configs(), c.topic.Name)
 	if a := answers[c.topic.Name]; a.Err != nil && !kerr.IsRetriable(a.Err) {
-		return fmt.Errorf("%w: %s: %w: %s", ErrRefused, c.topic.Name, a.Err, cmp.Or(a.ErrMessage, "it would not be created"))
+		return c.topic.refusal(c.topic.Name, fmt.Errorf("%w: %s", a.Err, cmp.Or(a.ErrMessage, "it would not be created")))
 	}
 	return nil
 }
@@ -221,6 +242,10 @@ func (c *Cluster) create(ctx context.Context) error {
 	admin := kadm.NewClient(c.admin)
 	admin.SetTimeoutMillis(30_000)
 	made, err := admin.CreateTopic(ctx, c.topic.Partitions, c.topic.Replicas, c.topic.configs(), c.topic.Name)
+	// Validations count against controller_mutation_rate too. The client waits as it is asked to.
+	for errors.Is(err, kerr.ThrottlingQuotaExceeded) && ctxtime.Sleep(ctx, time.Second) == nil {
+		made, err = admin.CreateTopic(ctx, c.topic.Partitions, c.topic.Replicas, c.topic.configs(), c.topic.Name)
+	}
 	switch {
 	case errors.Is(err, kerr.TopicAlreadyExists): // the client has asked again, because the first answer was lost
 		return nil
@@ -346,7 +371,7 @@ func (c *Cluster) Close(ctx context.Context) error {
 
 // remove ends the run's transactions, and removes its groups and topics.
 func (c *Cluster) remove(ctx context.Context) error {
-	s, needs := newSweep(c.to, c.admin, c.topic.Run), c.topic.Uses.needs
+	s, needs := newSweep(c.to, c.admin, c.topic.naming(), c.topic.Run), c.topic.Uses.needs
 	s.groups = s.groups && slices.Contains(needs, workload.Groups)
 	s.transactions = s.transactions && slices.Contains(needs, workload.Transactions)
 	s.mayStay = c.topic.Keep
@@ -365,7 +390,7 @@ func (c *Cluster) removeTopics(ctx context.Context) error {
 	if c.topic.Keep {
 		return nil
 	}
-	topics, err := listTopics(ctx, c.admin)
+	topics, err := c.topic.naming().listTopics(ctx, c.admin)
 	if err != nil {
 		return fmt.Errorf("listing the topics: %w", err)
 	}

@@ -30,12 +30,17 @@ type Uses struct {
 }
 
 // Prefix begins the name of each topic, group and transactional id of a run.
-func Prefix(run string) string { return TopicPrefix + run + "-" }
+func Prefix(run string) string { return Rules{}.Names(run) }
 
 // PlanUses refuses a load that the cluster does not offer or permit, and changes nothing. With
 // keep, the user need not be able to delete groups.
 func PlanUses(ctx context.Context, to *connect.Cluster, run string, load scenario.Workloads, keep bool) (Uses, error) {
-	u := Uses{Names: workload.NamesOf(load.Active(), Prefix(run)), needs: coordinator.Needs(load.Active())}
+	return Rules{}.PlanUses(ctx, to, run, load, keep)
+}
+
+// PlanUses is the function of that name, with the rules' prefix.
+func (r Rules) PlanUses(ctx context.Context, to *connect.Cluster, run string, load scenario.Workloads, keep bool) (Uses, error) {
+	u := Uses{Names: workload.NamesOf(load.Active(), r.Names(run)), needs: coordinator.Needs(load.Active())}
 	if len(u.needs) == 0 {
 		return u, nil
 	}
@@ -50,7 +55,7 @@ func PlanUses(ctx context.Context, to *connect.Cluster, run string, load scenari
 		return u, fmt.Errorf("making a client: %w", err)
 	}
 	defer client.Close()
-	probe := coordinator.Probe{Client: client, Needs: u.needs, Prefix: Prefix(run)}
+	probe := coordinator.Probe{Client: client, Needs: u.needs, Prefix: r.Names(run)}
 	if err := probe.Permitted(ctx, !keep); err != nil {
 		return u, err
 	}
@@ -82,7 +87,7 @@ func (c *Cluster) awaitCoordinators(ctx context.Context) error {
 	if err := c.validate(ctx); err != nil {
 		return err
 	}
-	probe := coordinator.Probe{Client: c.admin, Needs: u.needs, Prefix: Prefix(c.topic.Run)}
+	probe := coordinator.Probe{Client: c.admin, Needs: u.needs, Prefix: c.topic.naming().of(c.topic.Run)}
 	if err := probe.Await(ctx, coordinatorWithin); err != nil {
 		return err
 	}

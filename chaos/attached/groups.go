@@ -12,7 +12,7 @@ import (
 
 // listGroups returns the groups of runs that the user may see, by the run's id. After an error it
 // still has those of the brokers that answered.
-func listGroups(ctx context.Context, client *kgo.Client) (found map[string][]kmsg.ListGroupsResponseGroup, failed error) {
+func (n naming) listGroups(ctx context.Context, client *kgo.Client) (found map[string][]kmsg.ListGroupsResponseGroup, failed error) {
 	found = map[string][]kmsg.ListGroupsResponseGroup{}
 	for _, shard := range client.RequestSharded(ctx, kmsg.NewPtrListGroupsRequest()) {
 		resp, _ := shard.Resp.(*kmsg.ListGroupsResponse)
@@ -24,7 +24,7 @@ func listGroups(ctx context.Context, client *kgo.Client) (found map[string][]kms
 			continue
 		}
 		for _, g := range resp.Groups {
-			if run := runOf(g.Group); run != "" {
+			if run := n.runOf(g.Group); run != "" {
 				found[run] = append(found[run], g)
 			}
 		}

@@ -6,9 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -16,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/chaos/owner"
-	"soak/workloads/catalogue"
 	"soak/workloads/connect"
 )
 
@@ -41,6 +38,8 @@ type Leftover struct {
 	Transactions []string // the transactional ids of those that are open
 
 	busy bool // a group has members, or a transaction is open
+
+	prefix string // Rules.Prefix
 }
 
 // ErrUnlisted says that runs may have left more groups or transactions than were found.
@@ -59,7 +58,7 @@ func (l *Leftover) Remove(ctx context.Context, to *connect.Cluster) error {
 		return fmt.Errorf("making a client: %w", err)
 	}
 	defer client.Close()
-	s := newSweep(to, client, l.Run)
+	s := newSweep(to, client, Rules{Prefix: l.prefix}.naming(), l.Run)
 	s.groups = s.groups && len(l.Groups)+len(l.Transactions) > 0
 	s.transactions = s.transactions && len(l.Transactions) > 0
 	return s.then(ctx, func(ctx context.Context) error {
@@ -70,30 +69,24 @@ func (l *Leftover) Remove(ctx context.Context, to *connect.Cluster) error {
 	})
 }
 
-// runTopic is the name of a topic that a run makes: the one of Plan, one that begins as Others
-// says, a probe's, or a workload's own. The prefix alone is not enough: a topic may be a copy.
-var runTopic = sync.OnceValue(func() *regexp.Regexp { // late, as other modules register workloads
-	ends := topicSuffix + `|-meta-[0-9]+|-probe-[0-9]+`
-	for _, k := range catalogue.Kinds() {
-		for _, name := range k.Topics {
-			ends += "|-" + regexp.QuoteMeta(name)
-		}
-	}
-	return regexp.MustCompile(`^` + TopicPrefix + `([0-9a-f]{16})(?:` + ends + `)$`)
-})
-
 // Leftovers lists the topics, groups and open transactions of runs in a cluster, and finds out
 // which runs are dead. It changes nothing, and takes a few seconds if there are topics of another
 // machine's run. With ErrUnlisted it still returns what it has found.
 func Leftovers(ctx context.Context, to *connect.Cluster) ([]Leftover, error) {
+	return Rules{}.Leftovers(ctx, to)
+}
+
+// Leftovers is the function of that name, for runs with the rules' prefix.
+func (r Rules) Leftovers(ctx context.Context, to *connect.Cluster) ([]Leftover, error) {
+	names := r.naming()
 	client, err := to.Client()
 	if err != nil {
 		return nil, fmt.Errorf("making a client: %w", err)
 	}
 	defer client.Close()
 	// The topics come second: a run that begins meanwhile has its topic before any group.
-	runs, unlisted := listCoordinated(ctx, newSweep(to, client, ""))
-	topics, err := listTopics(ctx, client)
+	runs, unlisted := listCoordinated(ctx, newSweep(to, client, names, ""))
+	topics, err := names.listTopics(ctx, client)
 	if err != nil {
 		return nil, fmt.Errorf("listing the topics: %w", err)
 	}
@@ -106,7 +99,7 @@ func Leftovers(ctx context.Context, to *connect.Cluster) ([]Leftover, error) {
 	firsts := map[string]sight{} // of runs that only a second look can tell from live ones
 	for _, run := range slices.Sorted(maps.Keys(runs)) {
 		l := runs[run]
-		l.Run = run
+		l.Run, l.prefix = run, r.Prefix
 		switch {
 		case owner.Alive(run):
 			l.Keep = "its run is under way on this machine"
@@ -119,12 +112,12 @@ func Leftovers(ctx context.Context, to *connect.Cluster) ([]Leftover, error) {
 		case l.busy:
 			l.Keep = "it is in use, or its members and transactions have not timed out yet"
 		case len(l.Groups) > 0:
-			l.Keep = unseen(ctx, client, TopicPrefix+run+topicSuffix)
+			l.Keep = unseen(ctx, client, names.of(run)+records)
 		}
 		found = append(found, l)
 	}
 	if len(firsts) > 0 {
-		if found, err = lookAgain(ctx, client, found, firsts); err != nil {
+		if found, err = lookAgain(ctx, client, names, found, firsts); err != nil {
 			return nil, err
 		}
 	}
@@ -138,7 +131,7 @@ func listCoordinated(ctx context.Context, s sweep) (map[string]Leftover, error) 
 	runs := map[string]Leftover{}
 	var failed error
 	if s.groups {
-		all, err := listGroups(ctx, s.client)
+		all, err := s.names.listGroups(ctx, s.client)
 		for run, groups := range all {
 			var l Leftover
 			for _, g := range groups { // before Kafka 2.6 the state is not listed
@@ -150,7 +143,7 @@ func listCoordinated(ctx context.Context, s sweep) (map[string]Leftover, error) 
 		failed = err
 	}
 	if s.transactions {
-		all, err := listOpen(ctx, s.client)
+		all, err := s.names.listOpen(ctx, s.client)
 		for run, open := range all {
 			l := runs[run]
 			for _, t := range open {
@@ -181,13 +174,13 @@ func unseen(ctx context.Context, client *kgo.Client, topic string) string {
 }
 
 // lookAgain keeps what belongs to runs that have written since the first look.
-func lookAgain(ctx context.Context, client *kgo.Client, found []Leftover, firsts map[string]sight) ([]Leftover, error) {
+func lookAgain(ctx context.Context, client *kgo.Client, names naming, found []Leftover, firsts map[string]sight) ([]Leftover, error) {
 	select {
 	case <-ctx.Done():
 		return nil, fmt.Errorf("watching the topics: %w", ctx.Err())
 	case <-time.After(listen):
 	}
-	topics, err := listTopics(ctx, client)
+	topics, err := names.listTopics(ctx, client)
 	if err != nil {
 		return nil, fmt.Errorf("listing the topics again: %w", err)
 	}

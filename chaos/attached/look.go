@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -19,7 +18,7 @@ type runTopics struct {
 }
 
 // listTopics returns the topics of runs, by the run's id.
-func listTopics(ctx context.Context, client *kgo.Client) (map[string]runTopics, error) {
+func (n naming) listTopics(ctx context.Context, client *kgo.Client) (map[string]runTopics, error) {
 	all, err := kadm.NewClient(client).ListTopics(ctx)
 	if err != nil {
 		return nil, err
@@ -27,16 +26,16 @@ func listTopics(ctx context.Context, client *kgo.Client) (map[string]runTopics, 
 	found := map[string]runTopics{}
 	for _, name := range all.Names() {
 		t := all[name]
-		m := runTopic().FindStringSubmatch(t.Topic)
-		if m == nil {
+		run := n.runOfTopic(t.Topic)
+		if run == "" {
 			continue
 		}
-		of := found[m[1]]
+		of := found[run]
 		of.names = append(of.names, t.Topic)
-		if strings.HasSuffix(t.Topic, topicSuffix) {
+		if t.Topic == n.of(run)+records {
 			of.records = &t
 		}
-		found[m[1]] = of
+		found[run] = of
 	}
 	return found, nil
 }

@@ -23,7 +23,7 @@ func TestOnlyTopicsOfRunsAreLookedAt(t *testing.T) {
 		"soak-0123456789abcdef-records\nmore": false,
 		"soak-orders-records":                 false,
 	} {
-		if runTopic().MatchString(name) != ours {
+		if (Rules{}.naming().runOfTopic(name) != "") != ours {
 			t.Errorf("%q is taken for a run's topic: %v", name, !ours)
 		}
 	}

@@ -72,6 +72,13 @@ type Loop struct {
 
 	coordinators loop.Coordinators
 	requests     []*requestFault
+	preparing    bool // a workload has not started yet
+
+	// As it was when the final read began.
+	finalRead bool
+	unread    map[replica]history.ObstacleKind
+	failed    map[replica]bool
+	away      map[int32]bool
 }
 
 var vocabulary = loop.Vocabulary[runloop.Action]{
@@ -96,7 +103,7 @@ func NewLoop(c Config) (*Loop, error) {
 }
 
 func (l *Loop) topics() []gen.Topic {
-	return []gen.Topic{{Name: l.c.Topic, Partitions: l.c.Partitions, Assigned: l.view.assigned()}}
+	return []gen.Topic{{Name: l.c.Topic, Partitions: l.c.Partitions, Assigned: l.view.assigned(l.unread)}}
 }
 
 // newLoad makes a load that begins now.
@@ -152,7 +159,9 @@ func (l *Loop) Step(now int64, in runloop.Input) {
 	case runloop.Acted:
 		l.coordinators.See(in.Op)
 	case runloop.ActorsStarted:
-		l.run.Final.Acting = true
+		l.run.Final.Acting, l.preparing = true, in.Preparing
+	case runloop.ActorsReady:
+		l.preparing = false
 	case runloop.ActorsFinished:
 		l.run.Final.Acting = false
 	case runloop.OpDone:
@@ -214,7 +223,7 @@ func (l *Loop) advanceStart() {
 		l.run.Enter(runloop.PhaseSteady, l.now)
 		l.loadFrom = l.now
 		l.view.watching = true
-		if len(l.c.Brokers) > 1 && len(l.view.partitions[0].Replicas) == 1 {
+		if l.view.unreplicated() {
 			l.run.Note("the run's topic has one replica, and stops with its broker; --like TOPIC makes it like one of yours")
 		}
 		l.run.Load, _ = l.newLoad() // the configuration has been checked
@@ -234,13 +243,18 @@ func (l *Loop) advanceRecover() {
 	if l.breaking != nil && l.now < l.breaking.ended+loadAfter || l.now < l.requestsHealed()+loadAfter {
 		return
 	}
-	if why := l.view.lacks(); why != "" {
+	failed := l.view.failed(l.now)
+	if why := l.view.lacksBut(failed); why != "" {
 		if l.now < l.run.Phase.Since+recoverLimit {
 			return
 		}
 		l.run.Note("the cluster was not healthy %s after the load was to end: %s", time.Duration(recoverLimit), why)
 	}
 	l.unbroken()
+	l.finalRead, l.unread, l.failed, l.away = true, l.view.unreadable(l.now), failed, map[int32]bool{}
+	for id := range l.view.silent {
+		l.away[id] = true
+	}
 	l.run.BeginFinalRead(l.now)
 }
 
@@ -267,8 +281,9 @@ func (l *Loop) Phases() []history.Phase { return l.run.Phase.All() }
 
 // Topics is the run's topic, with the replicas that the cluster chose, or the leaders if nobody may read followers.
 func (l *Loop) Topics() []history.TopicInfo {
-	t := history.TopicInfo{Name: l.c.Topic, Partitions: l.c.Partitions, Replicas: l.c.Brokers, Assigned: l.view.assigned()}
+	t := history.TopicInfo{Name: l.c.Topic, Partitions: l.c.Partitions, Replicas: l.c.Brokers, Assigned: l.view.assigned(l.unread)}
 	l.run.Final.Amend(&t)
+	t.LeadersOnly = t.LeadersOnly || l.view.unlisted()
 	return []history.TopicInfo{t}
 }
 

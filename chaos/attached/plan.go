@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -21,10 +22,18 @@ const (
 
 // ownConfigs are set on every topic of a run, whatever the cluster's defaults are: a record must still be there when it is read back.
 var ownConfigs = map[string]string{
-	"cleanup.policy":  "delete",
-	"retention.ms":    "86400000",
-	"retention.bytes": "-1",
+	cleanupPolicy:  "delete",
+	retentionTime:  "86400000",
+	retentionBytes: "-1",
 }
+
+// Settings of topics.
+const (
+	cleanupPolicy  = "cleanup.policy"
+	retentionTime  = "retention.ms"
+	retentionBytes = "retention.bytes"
+	minISR         = "min.insync.replicas"
+)
 
 // copied reports whether a setting of another topic is taken over. Throttles name that topic's replicas. Local retention, of
 // tiered storage, may not be longer than a run's retention.
@@ -33,13 +42,18 @@ func copied(name string) bool {
 }
 
 // Others begins the names of the topics that a run creates and deletes all the time, where it is asked to.
-func Others(run string) string { return TopicPrefix + run + "-meta-" }
+func Others(run string) string { return Prefix(run) + scratch }
 
 // Plan says what the run's topic is made like: as the cluster's defaults have it, or with the replicas and settings of a topic that exists.
 func Plan(ctx context.Context, to *connect.Cluster, run, like string) (Topic, error) {
+	return Rules{}.Plan(ctx, to, run, like)
+}
+
+// Plan is the function of that name. The rules count more than the topic that it is made like.
+func (r Rules) Plan(ctx context.Context, to *connect.Cluster, run, like string) (Topic, error) {
 	t := Topic{
-		Name: TopicPrefix + run + topicSuffix, Run: run, Replicas: -1, Configs: map[string]string{},
-		Partitions: int32(min(mostPartitions, partitionsPerBroker*len(to.Brokers()))),
+		Name: r.Names(run) + records, Run: run, Replicas: -1, Configs: map[string]string{}, prefix: r.Prefix,
+		Partitions: cmp.Or(r.Partitions, int32(min(mostPartitions, partitionsPerBroker*len(to.Brokers())))),
 	}
 	if like != "" {
 		if err := t.like(ctx, to, like); err != nil {
@@ -49,6 +63,9 @@ func Plan(ctx context.Context, to *connect.Cluster, run, like string) (Topic, er
 	for name, value := range ownConfigs {
 		t.Configs[name] = value
 	}
+	maps.Copy(t.Configs, r.Configs)
+	maps.DeleteFunc(t.Configs, func(name, value string) bool { _, ruled := r.Configs[name]; return ruled && value == "" })
+	t.Replicas = cmp.Or(r.Replicas, t.Replicas)
 	return t, nil
 }
 
@@ -70,7 +87,7 @@ func (t *Topic) like(ctx context.Context, to *connect.Cluster, name string) erro
 	if err != nil {
 		return err
 	}
-	t.Replicas = int16(replicas)
+	t.Replicas = cmp.Or(int16(replicas), -1) // some services list none
 	settings, err := kadm.NewClient(client).DescribeTopicConfigs(ctx, name)
 	if err != nil {
 		return err

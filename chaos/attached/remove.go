@@ -60,13 +60,19 @@ func deletionEnabled(ctx context.Context, admin *kgo.Client, topic string) error
 // mayRemove asks whether the user has the permission to delete a topic that was just created. Who lacks it should know
 // before the load begins, and not after hours. Servers that do not say are taken to allow it.
 func mayRemove(ctx context.Context, admin *kgo.Client, topic string) error {
+	return allowed(ctx, admin, topic, kmsg.ACLOperationDelete)
+}
+
+// allowed returns kerr.TopicAuthorizationFailed if the user lacks a permission on a new topic.
+func allowed(ctx context.Context, admin *kgo.Client, topic string, needs ...kmsg.ACLOperation) error {
 	for {
 		found, err := kadm.NewClient(admin).ListTopics(kadm.WithAuthorizedOps(ctx), topic)
 		if errors.Is(err, kerr.TopicAuthorizationFailed) {
 			return err
 		}
 		if err == nil && !errors.Is(found[topic].Err, kerr.UnknownTopicOrPartition) {
-			if allowed := found[topic].AuthorizedOperations; len(allowed) > 0 && !slices.Contains(allowed, kmsg.ACLOperationDelete) {
+			has := found[topic].AuthorizedOperations
+			if len(has) > 0 && slices.ContainsFunc(needs, func(op kmsg.ACLOperation) bool { return !slices.Contains(has, op) }) {
 				return kerr.TopicAuthorizationFailed
 			}
 			return nil

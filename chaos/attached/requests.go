@@ -46,7 +46,7 @@ func (l *Loop) advanceRequests() {
 		case r.over:
 		case r.stage == resting && ending:
 			l.giveUpRequests(r, "the load was over")
-		case r.stage == resting && (!blocked || r.plan.Overlap) && l.now >= l.loadFrom+int64(r.plan.At.In(l.c.Plan.ElectionInterval)):
+		case r.stage == resting && !l.preparing && (!blocked || r.plan.Overlap) && l.now >= l.loadFrom+int64(r.plan.At.In(l.c.Plan.ElectionInterval)):
 			l.injectRequests(r)
 		case r.stage == broken && (ending || l.now >= r.until):
 			l.healRequests(r)

@@ -28,6 +28,8 @@ type TopicState struct {
 	Partitions []PartitionState
 
 	raft bool // as on Redpanda, a partition needs a majority of its replicas, whatever MinISR is
+
+	holdsBack bool // below MinISR the high watermark stands still, as from Kafka 3.7 on (KIP-966)
 }
 
 // PartitionState is one of its partitions.
@@ -48,6 +50,7 @@ func Look(ctx context.Context, to *connect.Cluster) (*State, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listing the topics: %w", err)
 	}
+	s.noteRelease(to)
 	var names []string
 	for i := range s.Topics {
 		names = append(names, s.Topics[i].Name)
@@ -60,6 +63,14 @@ func Look(ctx context.Context, to *connect.Cluster) (*State, error) {
 		s.Topics[i].MinISR = least[s.Topics[i].Name]
 	}
 	return s, nil
+}
+
+// noteRelease takes a broker of an unknown release for a new one: that warns of more.
+func (s *State) noteRelease(to *connect.Cluster) {
+	holdsBack := !allBefore37(to)
+	for i := range s.Topics {
+		s.Topics[i].holdsBack = holdsBack
+	}
 }
 
 // listState asks a broker, or any, for all topics, without their settings.
@@ -96,7 +107,6 @@ type asker interface {
 // minISRs reads min.insync.replicas of topics. It is 0 where the server has no such setting. A
 // topic that cannot be read is missing, and unread says why.
 func minISRs(ctx context.Context, of asker, names []string) (least map[string]int, unread, err error) {
-	const setting = "min.insync.replicas"
 	least = map[string]int{}
 	if len(names) == 0 {
 		return least, nil, nil
@@ -104,7 +114,7 @@ func minISRs(ctx context.Context, of asker, names []string) (least map[string]in
 	req := kmsg.NewPtrDescribeConfigsRequest()
 	for _, name := range names {
 		topic := kmsg.NewDescribeConfigsRequestResource()
-		topic.ResourceType, topic.ResourceName, topic.ConfigNames = kmsg.ConfigResourceTypeTopic, name, []string{setting}
+		topic.ResourceType, topic.ResourceName, topic.ConfigNames = kmsg.ConfigResourceTypeTopic, name, []string{minISR}
 		req.Resources = append(req.Resources, topic)
 	}
 	resp, err := of.Request(ctx, req)
@@ -120,7 +130,7 @@ func minISRs(ctx context.Context, of asker, names []string) (least map[string]in
 		}
 		least[topic.ResourceName] = 0
 		for _, c := range topic.Configs {
-			if c.Name != setting || c.Value == nil {
+			if c.Name != minISR || c.Value == nil {
 				continue
 			}
 			if n, err := strconv.Atoi(*c.Value); err == nil {
@@ -132,7 +142,7 @@ func minISRs(ctx context.Context, of asker, names []string) (least map[string]in
 }
 
 // Own reports whether a run of Soak made the topic.
-func (t *TopicState) Own() bool { return runTopic().MatchString(t.Name) }
+func (t *TopicState) Own() bool { return ofAnyRun(t.Name) }
 
 // needs is how many replicas of a partition must be in sync for a write with acks=all.
 func (t *TopicState) needs(p *PartitionState) int {
@@ -163,7 +173,9 @@ func (t *TopicState) Suffers(away int) string {
 		case left <= 0, t.raft && left < t.needs(p):
 			return "can neither be written nor read"
 		case left < t.needs(p):
-			says = "takes no writes with acks=all"
+			if says = "takes no writes with acks=all"; t.holdsBack {
+				says += ", and consumers get no new records"
+			}
 		}
 	}
 	return says

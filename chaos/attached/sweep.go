@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"sync"
 	"time"
 
@@ -15,20 +14,10 @@ import (
 	"soak/workloads/connect"
 )
 
-// runName is the name of a run's group or transactional id.
-var runName = regexp.MustCompile(`^` + TopicPrefix + `([0-9a-f]{16})-.`)
-
-// runOf is the id of the run that a group or transactional id belongs to, "" for anybody else's.
-func runOf(name string) string {
-	if m := runName.FindStringSubmatch(name); m != nil {
-		return m[1]
-	}
-	return ""
-}
-
 // sweep removes what one run has made. It touches only names with that run's prefix.
 type sweep struct {
 	client               *kgo.Client
+	names                naming
 	run                  string
 	groups, transactions bool // look for them
 	mayStay              bool // groups that the user may not delete are accepted
@@ -36,8 +25,8 @@ type sweep struct {
 
 // newSweep looks for what the brokers can list. Before Kafka 3.0 they list no transactions: there
 // an open one ends by its time-out.
-func newSweep(to *connect.Cluster, client *kgo.Client, run string) sweep {
-	return sweep{client: client, run: run, groups: knows(to, kmsg.ListGroups), transactions: knows(to, kmsg.ListTransactions)}
+func newSweep(to *connect.Cluster, client *kgo.Client, names naming, run string) sweep {
+	return sweep{client: client, names: names, run: run, groups: knows(to, kmsg.ListGroups), transactions: knows(to, kmsg.ListTransactions)}
 }
 
 // then ends transactions and groups, and then calls removeTopics. It waits with that for half of
@@ -105,7 +94,7 @@ func untilGone(ctx context.Context, round func(context.Context) error) (last err
 
 // abortOpen returns nil once no transaction is listed as open.
 func (s sweep) abortOpen(ctx context.Context) error {
-	all, unlisted := listOpen(ctx, s.client)
+	all, unlisted := s.names.listOpen(ctx, s.client)
 	return errors.Join(unlisted, each(all[s.run], func(t kmsg.ListTransactionsResponseTransactionState) error {
 		if t.TransactionState == ongoing {
 			if err := fence(ctx, s.client, t.TransactionalID); err != nil {
@@ -117,7 +106,7 @@ func (s sweep) abortOpen(ctx context.Context) error {
 }
 
 func (s sweep) removeGroups(ctx context.Context) error {
-	all, unlisted := listGroups(ctx, s.client)
+	all, unlisted := s.names.listGroups(ctx, s.client)
 	return errors.Join(unlisted, each(all[s.run], func(g kmsg.ListGroupsResponseGroup) error {
 		return removeGroup(ctx, s.client, g.Group)
 	}))

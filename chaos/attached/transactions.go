@@ -14,7 +14,7 @@ const ongoing = "Ongoing"
 
 // listOpen returns the transactions of runs that have not ended, by the run's id. After an error it
 // still has those of the brokers that answered.
-func listOpen(ctx context.Context, client *kgo.Client) (found map[string][]kmsg.ListTransactionsResponseTransactionState, failed error) {
+func (n naming) listOpen(ctx context.Context, client *kgo.Client) (found map[string][]kmsg.ListTransactionsResponseTransactionState, failed error) {
 	found = map[string][]kmsg.ListTransactionsResponseTransactionState{}
 	req := kmsg.NewPtrListTransactionsRequest()
 	req.StateFilters = []string{ongoing, "PrepareCommit", "PrepareAbort", "PrepareEpochFence"}
@@ -28,7 +28,7 @@ func listOpen(ctx context.Context, client *kgo.Client) (found map[string][]kmsg.
 			continue
 		}
 		for _, t := range resp.TransactionStates {
-			if run := runOf(t.TransactionalID); run != "" {
+			if run := n.runOf(t.TransactionalID); run != "" {
 				found[run] = append(found[run], t)
 			}
 		}

@@ -21,6 +21,8 @@ type view struct {
 	partitions []*history.PartitionSeen
 	watching   bool // the load has begun: changes are disturbances
 
+	offline map[replica]int64 // on a failed disk: since when
+
 	ours []int32 // brokers that the run itself has broken: what follows from that is no disturbance of its own
 	open []*disturbance
 	told int // disturbances so far
@@ -37,7 +39,7 @@ type disturbance struct {
 }
 
 func newView(c Config) *view {
-	return &view{topic: c.Topic, brokers: c.Brokers, silent: map[int32]*history.Event{}, partitions: make([]*history.PartitionSeen, c.Partitions)}
+	return &view{topic: c.Topic, brokers: c.Brokers, silent: map[int32]*history.Event{}, offline: map[replica]int64{}, partitions: make([]*history.PartitionSeen, c.Partitions)}
 }
 
 func (v *view) event(e *history.Event) {
@@ -64,6 +66,7 @@ func (v *view) event(e *history.Event) {
 		}
 		old := v.partitions[b.Partition]
 		v.partitions[b.Partition] = b
+		v.noteOffline(e.Time, b)
 		if old != nil && (old.Leader != b.Leader || old.LeaderEpoch != b.LeaderEpoch || !slices.Equal(old.ISR, b.ISR)) {
 			v.moved(e, old, b)
 		}
@@ -208,33 +211,48 @@ func (v *view) inSync(broker int32) bool {
 func (v *view) ready() bool { return v.lacks() == "" }
 
 // lacks says what keeps the cluster from being whole, "" if nothing does.
-func (v *view) lacks() string {
+func (v *view) lacks() string { return v.lacksBut(nil) }
+
+// lacksBut does not count what follows from these failed replicas.
+func (v *view) lacksBut(failed map[replica]bool) string {
 	for _, id := range v.brokers {
 		if v.silent[id] != nil {
 			return fmt.Sprintf("broker %d does not answer", id)
 		}
 	}
 	for i, p := range v.partitions {
-		switch {
-		case p == nil:
+		if p == nil {
 			return fmt.Sprintf("no broker knows %s-%d", v.topic, i)
+		}
+		working := slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return failed[replica{p.Partition, id}] })
+		switch {
+		case len(working) == 0 && len(p.Replicas) > 0:
 		case p.Leader < 0:
 			return fmt.Sprintf("%s-%d has no leader", v.topic, i)
-		case len(p.ISR) < len(p.Replicas):
+		case len(p.ISR) < len(working):
 			return fmt.Sprintf("%s-%d has %d of %d replicas in sync", v.topic, i, len(p.ISR), len(p.Replicas))
 		}
 	}
 	return ""
 }
 
-// assigned is the replicas of each partition, nil before all are known.
-func (v *view) assigned() [][]int32 {
+// unlisted reports whether the server lists no replicas, as Azure Event Hubs is said to.
+func (v *view) unlisted() bool {
+	return !slices.ContainsFunc(v.partitions, func(p *history.PartitionSeen) bool { return p == nil || len(p.Replicas) > 0 })
+}
+
+// assigned is the replicas of each partition that are to be read, nil before all are known.
+func (v *view) assigned(unread map[replica]history.ObstacleKind) [][]int32 {
 	var out [][]int32
 	for _, p := range v.partitions {
 		if p == nil {
 			return nil
 		}
-		out = append(out, p.Replicas)
+		replicas := slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return unread[replica{p.Partition, id}] != "" })
+		if len(p.Replicas) == 0 {
+			replicas = []int32{p.Leader}
+		}
+		out = append(out, replicas)
 	}
 	return out
 }

@@ -13,6 +13,9 @@ func (l *Loop) objection() string {
 	if why := l.unwell(); why != "" {
 		return why
 	}
+	if l.preparing {
+		return "the workloads have not started"
+	}
 	return cmp.Or(l.breaking.topics.Blind, l.breaking.topics.Quorum)
 }
 

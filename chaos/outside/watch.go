@@ -109,6 +109,9 @@ func why(err error) string {
 	if op, ok := errors.AsType[*net.OpError](err); ok {
 		return op.Op + ": " + op.Err.Error()
 	}
+	if code, ok := errors.AsType[*kerr.Error](err); ok {
+		return code.Message // the broker's own text may quote a password or a token
+	}
 	return err.Error()
 }
 
@@ -125,17 +128,22 @@ func (s *sightings) answer(broker int32, resp *kmsg.MetadataResponse) {
 			continue
 		}
 		for j := range t.Partitions {
-			s.partition(broker, &t.Partitions[j])
+			s.partition(broker, &t.Partitions[j], resp.Brokers)
 		}
 	}
 }
 
 // partition takes what a broker says of a partition. Every broker answers from its own copy of the metadata, which may lag. So a later epoch
 // counts, and of one epoch the leader's own word, or that of any broker while the leader says nothing.
-func (s *sightings) partition(broker int32, p *kmsg.MetadataResponseTopicPartition) {
+func (s *sightings) partition(broker int32, p *kmsg.MetadataResponseTopicPartition, up []kmsg.MetadataResponseBroker) {
 	now := history.PartitionSeen{
 		Topic: s.topic, Partition: p.Partition, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch,
 		ISR: slices.Sorted(slices.Values(p.ISR)), Replicas: slices.Clone(p.Replicas),
+	}
+	for _, id := range p.OfflineReplicas { // it also lists those of brokers that are down
+		if slices.ContainsFunc(up, func(b kmsg.MetadataResponseBroker) bool { return b.NodeID == id }) {
+			now.Offline = append(now.Offline, id)
+		}
 	}
 	old, known := s.parts[p.Partition]
 	switch {
@@ -144,7 +152,8 @@ func (s *sightings) partition(broker int32, p *kmsg.MetadataResponseTopicPartiti
 		return
 	case now.LeaderEpoch == old.LeaderEpoch && broker != now.Leader && s.answers[now.Leader]:
 		return
-	case now.Leader == old.Leader && now.LeaderEpoch == old.LeaderEpoch && slices.Equal(now.ISR, old.ISR) && slices.Equal(now.Replicas, old.Replicas):
+	case now.Leader == old.Leader && now.LeaderEpoch == old.LeaderEpoch && slices.Equal(now.ISR, old.ISR) && slices.Equal(now.Replicas, old.Replicas) &&
+		slices.Equal(now.Offline, old.Offline):
 		return
 	}
 	s.parts[p.Partition] = now

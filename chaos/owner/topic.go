@@ -51,8 +51,10 @@ func ForgetTopic(id string) error {
 	if err != nil {
 		return err
 	}
-	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("forgetting the topic of run %s: %w", id, err)
+	for _, note := range []string{path + prefixSuffix, path} {
+		if err := os.Remove(note); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("forgetting the topic of run %s: %w", id, err)
+		}
 	}
 	return nil
 }

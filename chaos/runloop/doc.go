@@ -65,12 +65,18 @@ type FaultHealed struct {
 type EndNow struct{ Reason string }
 
 // ActorsStarted says that workloads run clients of their own. The final read then waits for them.
-type ActorsStarted struct{}
+type ActorsStarted struct {
+	Preparing bool // no fault may begin before ActorsReady
+}
+
+// ActorsReady says that the load of all workloads has begun.
+type ActorsReady struct{}
 
 // ActorsFinished answers FinishActors.
 type ActorsFinished struct{}
 
 func (ActorsStarted) isInput()  {}
+func (ActorsReady) isInput()    {}
 func (ActorsFinished) isInput() {}
 func (Tick) isInput()           {}
 func (ClusterStarted) isInput() {}

@@ -142,7 +142,7 @@ func (s *schedule) finished() bool {
 // that are due.
 func (l *Loop) advanceFaults() {
 	if l.run.Phase.Name == PhaseSteady {
-		if l.counted < l.s.Steady {
+		if l.counted < l.s.Steady || l.preparing {
 			return
 		}
 		l.run.Enter(PhaseFaults, l.now)

@@ -94,6 +94,8 @@ type Loop struct {
 
 	scheduled time.Duration // the scenario's ScheduleLength
 
+	preparing bool // a workload has not started yet
+
 	launched int64 // when ClusterStarted came, 0 before
 	view     view
 	polls    polls
@@ -161,7 +163,9 @@ func (l *Loop) Step(now int64, in Input) {
 	case EventSeen:
 		l.eventSeen(&in.Event)
 	case ActorsStarted:
-		l.run.Final.Acting = true
+		l.run.Final.Acting, l.preparing = true, in.Preparing
+	case ActorsReady:
+		l.preparing = false
 	case ActorsFinished:
 		l.run.Final.Acting = false
 	case OpDone:

@@ -22,6 +22,10 @@ const (
 	actorClose  = 30 * time.Second
 )
 
+// actorStart is how long faults wait for a workload's start. A cluster that keeps a workload from
+// starting must still be tested.
+const actorStart = 90 * time.Second
+
 // acted is an operation that an actor has recorded.
 type acted struct{ op *history.Operation }
 
@@ -36,6 +40,7 @@ type actors struct {
 	load, life    context.Context // of Run, and of Finish
 	stopLoad, end context.CancelFunc
 	mayFinish     chan struct{}
+	preparing     sync.WaitGroup // until the load has begun
 	working       sync.WaitGroup // until Finish has returned
 	open          sync.WaitGroup // until Close has returned
 
@@ -65,15 +70,40 @@ func (s *shell) startWorkloads() (acting bool) {
 		}
 		if settings, ok := c.Settings.(workload.Acting); ok {
 			acting = true
+			s.actors.preparing.Add(1)
 			s.actors.working.Add(1)
 			s.actors.open.Go(func() { s.actors.run(settings, env, func(err error) { s.workloadError(c.Name, err) }) })
 		}
 	}
+	if acting {
+		go s.awaitActors()
+	}
 	return acting
+}
+
+// awaitActors tells the loop when faults may begin.
+func (s *shell) awaitActors() {
+	if !waitFor(&s.actors.preparing, actorStart) {
+		s.in.put(noted(fmt.Sprintf("a workload had not started after %v, and faults waited no longer for it", actorStart)))
+	}
+	s.in.put(runloop.ActorsReady{})
+}
+
+// awaitStart returns once an actor's load has begun, or will not.
+func (a *actors) awaitStart(actor workload.Actor) {
+	if s, prepares := actor.(workload.Starting); prepares {
+		select {
+		case <-s.Started():
+		case <-a.load.Done():
+		}
+	}
 }
 
 func (s *shell) env(c workload.Configured) *workload.Env {
 	env := &workload.Env{Seed: s.o.Run.Seed, Topics: s.o.Loop.Topics(), Prefix: "soak-" + s.o.Run.ID + "-", Clients: s.clients, Now: s.now}
+	if a := s.o.Run.Attached; a != nil {
+		env.Prefix = a.Prefix + env.Prefix
+	}
 	env.RunHash, env.LaggingReads = s.o.Run.RunHash, s.o.Run.Outside()
 	env.Connector, _ = s.clients.(workload.Connector)
 	env.Note = func(format string, args ...any) { s.in.put(noted(fmt.Sprintf(format, args...))) }
@@ -116,9 +146,14 @@ func (a *actors) run(settings workload.Acting, env *workload.Env, report func(er
 	actor, err := settings.Actor(env)
 	if err != nil {
 		report(err)
+		a.preparing.Done()
 		a.working.Done()
 		return
 	}
+	go func() {
+		defer a.preparing.Done()
+		a.awaitStart(actor)
+	}()
 	report(a.work(actor))
 	a.working.Done()
 	<-a.life.Done() // cleaning up must not change what the final read finds

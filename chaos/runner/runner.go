@@ -355,7 +355,7 @@ func (s *shell) actAll() {
 	}
 	if s.announce {
 		s.announce = false
-		s.step(runloop.ActorsStarted{})
+		s.step(runloop.ActorsStarted{Preparing: true})
 	}
 }
 

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"path/filepath"
 	"slices"
@@ -36,6 +37,12 @@ type Running struct {
 
 	Kubernetes string // NAMESPACE/NAME of pods: their brokers are broken
 	Context    string // of the kubeconfig; "": the current one
+
+	// What the cluster's owner demands of names and topics.
+	Prefix      string
+	TopicConfig map[string]string
+	Partitions  int32
+	Replicas    int16
 }
 
 // Given reports whether there is such a cluster.
@@ -67,7 +74,7 @@ func (r *Running) Flags() []string {
 	for _, f := range [][2]string{
 		{"--attach", r.Attach}, {"--bootstrap", strings.Join(r.Bootstrap, ",")}, {"--nodes", r.Nodes}, {"--yes", r.Yes},
 		{"--command-config", r.Config}, {"--map", strings.Join(r.Map, ",")}, {"--like", r.Like},
-		{"--unguarded", strings.Join(r.Unguarded, ",")}, {"--kubernetes", r.Kubernetes}, {"--context", r.Context},
+		{"--unguarded", strings.Join(r.Unguarded, ",")}, {"--kubernetes", r.Kubernetes}, {"--context", r.Context}, {"--prefix", r.Prefix},
 	} {
 		if f[1] != "" {
 			words = append(words, f[:]...)
@@ -75,6 +82,15 @@ func (r *Running) Flags() []string {
 	}
 	if r.Rate != 0 {
 		words = append(words, "--rate", strconv.Itoa(r.Rate))
+	}
+	for _, key := range slices.Sorted(maps.Keys(r.TopicConfig)) {
+		words = append(words, "--topic-config", key+"="+r.TopicConfig[key])
+	}
+	if r.Partitions != 0 {
+		words = append(words, "--partitions", fmt.Sprint(r.Partitions))
+	}
+	if r.Replicas != 0 {
+		words = append(words, "--replication-factor", fmt.Sprint(r.Replicas))
 	}
 	if r.Metadata {
 		words = append(words, "--metadata")
@@ -104,7 +120,14 @@ func (r *Running) read(o *yamlfile.Object) {
 	o.Flag("metadata", &r.Metadata)
 	o.Flag("keep_topic", &r.KeepTopic)
 	yamlfile.Values(o, "unguarded", &r.Unguarded, text)
-	for _, name := range []string{"nodes", "yes", "majority", "map", "like", "rate", "metadata", "keep_topic", "unguarded", "context"} {
+	o.Text("prefix", &r.Prefix, "")
+	o.Texts("topic_config", &r.TopicConfig)
+	yamlfile.Number(o, "partitions", &r.Partitions, 0, 1, math.MaxInt32)
+	yamlfile.Number(o, "replication_factor", &r.Replicas, 0, 1, math.MaxInt16)
+	for _, name := range []string{
+		"nodes", "yes", "majority", "map", "like", "rate", "metadata", "keep_topic", "unguarded", "context",
+		"prefix", "topic_config", "partitions", "replication_factor",
+	} {
 		if o.Has(name) && !r.Given() {
 			o.Fail(name, "add bootstrap: HOST:PORT or attach: PROJECT, or leave it out", "%s is for an attached cluster, and the entry names none", name)
 		}

@@ -62,6 +62,14 @@ func (n Narrator) Advice(r *checkers.Report) []string {
 			out = append(out, text)
 		}
 	}
+	for _, c := range r.Causes {
+		if c.Remedy != "" {
+			add(c.Remedy)
+		}
+	}
+	if len(out) > 0 { // what else is missing follows from these
+		return out
+	}
 	for _, v := range With(r, checkers.Inconclusive) {
 		for _, m := range v.Measures {
 			switch {

@@ -59,7 +59,11 @@ func Count(v *checkers.Verdict) int64 { return int64(len(v.Violations)) + v.Unke
 // Headline is what follows the outcome: the first broken guarantee, and how much broke.
 func Headline(r *checkers.Report) string {
 	if broken := Broken(r); len(broken) > 0 {
-		return broken[0].Checker + ": " + Total(broken[0])
+		text := broken[0].Checker + ": " + Total(broken[0])
+		for _, c := range r.Causes {
+			text += "; " + c.What
+		}
+		return text
 	}
 	return r.Sentence
 }

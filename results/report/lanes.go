@@ -101,7 +101,7 @@ type partition struct {
 func (p partition) String() string { return fmt.Sprintf("%s-%d", p.topic, p.id) }
 
 // ownTopic begins the topics that a run makes in a cluster of somebody else.
-var ownTopic = regexp.MustCompile("^soak-[0-9a-f]{16}-")
+var ownTopic = regexp.MustCompile("^.*soak-[0-9a-f]{16}-")
 
 // label is its name in the margin of the timeline, which has no room for the run's id.
 func (p partition) label() string { return ownTopic.ReplaceAllString(p.String(), "") }

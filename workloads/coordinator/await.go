@@ -44,7 +44,7 @@ func (p Probe) await(ctx context.Context, need workload.Feature, within time.Dur
 		case err == nil:
 			return nil
 		case denied(err):
-			return &Refusal{hinted.Problem{Msg: fmt.Sprintf("the user may not use %s: %s", need, refused.Message), Hint: permissionsHint}}
+			return &Refusal{hinted.Problem{Msg: fmt.Sprintf("the user may not use %s: %s", need, refused.Message), Hint: p.permissionsHint()}}
 		case answered && !refused.Retriable && refused != kerr.ConcurrentTransactions && refused != kerr.UnknownServerError:
 			return &Refusal{hinted.Problem{
 				Msg:  fmt.Sprintf("the server refuses %s, which the scenario needs: %s", need, refused.Message),

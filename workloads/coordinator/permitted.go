@@ -13,7 +13,12 @@ import (
 	"soak/workloads/workload"
 )
 
-const permissionsHint = "allow that for the prefix soak-; docs/connecting.md has the commands"
+// permissionsHint names the prefix without the run's id.
+func (p Probe) permissionsHint() string {
+	const marker = "soak-"
+	own := p.Prefix[:max(0, strings.LastIndex(p.Prefix, marker))]
+	return "allow that for the prefix " + own + marker + " (docs/connecting.md has the commands), or name a prefix that you may use with --prefix"
+}
 
 // Permitted returns a *Refusal that names each permission that the user lacks. Without deleting,
 // groups may stay. It changes nothing: a broker checks permissions first, even if it is not the
@@ -48,7 +53,7 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 	if lacks == nil {
 		return ctx.Err()
 	}
-	return &Refusal{hinted.Problem{Msg: "the scenario needs permissions that the user lacks: " + strings.Join(lacks, ", "), Hint: permissionsHint}}
+	return &Refusal{hinted.Problem{Msg: "the scenario needs permissions that the user lacks: " + strings.Join(lacks, ", "), Hint: p.permissionsHint()}}
 }
 
 // olderEndTxn is sent in a version that suits every transaction.version.

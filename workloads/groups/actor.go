@@ -27,6 +27,7 @@ type actor struct {
 
 	watching     sync.WaitGroup
 	stopWatching context.CancelFunc
+	started      chan struct{}
 }
 
 // Actor implements workload.Acting.
@@ -38,7 +39,7 @@ func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &actor{settings: s, env: env, admin: admin, stopWatching: func() {}}, nil
+	return &actor{settings: s, env: env, admin: admin, stopWatching: func() {}, started: make(chan struct{})}, nil
 }
 
 // Run implements workload.Actor.
@@ -68,12 +69,16 @@ func (a *actor) Run(ctx context.Context) error {
 			return g.churn(ctx, g.Schedule(a.env.Seed))
 		})
 	}
+	close(a.started)
 	all.Go(func() error {
 		<-ctx.Done()
 		return nil
 	})
 	return all.Wait()
 }
+
+// Started implements workload.Starting.
+func (a *actor) Started() <-chan struct{} { return a.started }
 
 // plan asks the cluster which groups it can have. Its only error is that of ctx.
 func (a *actor) plan(ctx context.Context) error {

@@ -29,6 +29,7 @@ type actor struct {
 	life    context.Context // of all clients
 	end     context.CancelFunc
 	running sync.WaitGroup // readers and the watch of stable offsets
+	started chan struct{}
 
 	topics     []history.TopicInfo // that transactions write to
 	identities []*identity
@@ -42,7 +43,7 @@ func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
 	if len(env.Topics) == 0 {
 		return nil, errors.New("it needs a record topic, whose replicas and settings its own topics take")
 	}
-	a := &actor{Config: &s.Config, env: env, site: wire.NewSite(env)}
+	a := &actor{Config: &s.Config, env: env, site: wire.NewSite(env), started: make(chan struct{})}
 	client, err := a.site.Line(script.Admin).Client()
 	if err != nil {
 		return nil, err
@@ -81,11 +82,15 @@ func (a *actor) Run(ctx context.Context) error {
 	if a.pipeline != nil {
 		a.pipeline.start(ctx)
 	}
+	close(a.started)
 	<-ctx.Done()
 	defer time.AfterFunc(script.EndGrace, stop).Stop()
 	producers.Wait()
 	return nil
 }
+
+// Started implements workload.Starting.
+func (a *actor) Started() <-chan struct{} { return a.started }
 
 // Finish implements workload.Actor. What it cannot do in time is missing from the history, and
 // makes the run inconclusive.

@@ -49,6 +49,7 @@ func (c *attachedCoverage) Finish() judge.Verdict {
 	default:
 		missing = c.undisturbed()
 	}
+	missing = append(decisiveObstacles(c.Run), missing...)
 	found, rows := c.situations.search(), c.minimums()
 	missing = append(missing, untestedSettings(c.Run)...)
 	missing = append(missing, found.missing...)

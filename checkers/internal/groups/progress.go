@@ -295,6 +295,9 @@ func (c *groupProgress) slowMachine(w judge.Window, excepted []judge.Window, bou
 	if g, starved := c.Starvation(w); starved {
 		all = append(all, g)
 	}
+	if g, locked := c.LockedOut(w); locked {
+		all = append(all, g)
+	}
 	return all
 }
 

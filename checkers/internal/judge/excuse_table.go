@@ -41,6 +41,7 @@ const (
 	ExcuseAbortInterval  Excuse = "unknown-abort-interval"
 	ExcuseHarness        Excuse = "harness-failure"
 	ExcuseUnhealed       Excuse = "not-healed"
+	ExcuseLockout        Excuse = "lockout"
 	ExcuseStall          Excuse = "stall"
 	ExcuseStarvation     Excuse = "cpu-starvation"
 )
@@ -242,6 +243,12 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseUnhealed, Means: "a fault was not healed, or something else that is named kept the cluster from recovering",
 			Place: "the cluster", Until: "the run ends",
 			Inconclusive: kinds{KindGroupStuck, KindUnrecovered},
+		},
+		{
+			Excuse: ExcuseLockout, Means: "brokers [refused new connections or logins](connecting.md#limits), or no token could be had",
+			Place: "Soak's clients", Until: "the last refusal",
+			find:         (*Shared).findLockout,
+			Inconclusive: slices.Concat(groupStalls, kinds{KindWriteLate, KindNoWrites, KindStandstill, KindSlowInQuiet, KindFailingInQuiet, KindReaderStuck}),
 		},
 		{
 			Excuse: ExcuseStall, Means: "the machine, its disk or a node without a fault [stalled](troubleshooting.md#the-machine-stalls)",

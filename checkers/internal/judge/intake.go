@@ -16,7 +16,7 @@ type Intake struct {
 
 // NewIntake makes what the checkers of a run share, on the index that a builder fills.
 func NewIntake(run *history.Run, b *index.Builder) Intake {
-	s := &Shared{Index: b.Index(), Run: run, OffsetsAtOnce: AuditStretch, FetchesAtOnce: FetchesAtATime, own: map[any]any{}}
+	s := &Shared{Index: b.Index(), Run: run, OffsetsAtOnce: AuditStretch, FetchesAtOnce: FetchesAtATime, own: map[any]any{}, errors: errorCounts{}}
 	s.Exempt = sync.OnceValue(s.unsynced)
 	s.States = sync.OnceValue(s.isrs)
 	s.Retention = newRetained(s)
@@ -36,6 +36,9 @@ func (in Intake) Operation(op *history.Operation) {
 	in.Builder.Operation(op)
 	if !in.Builder.Live() {
 		in.Shared.quotas.add(op)
+		if mayRefuseLoad(in.Shared.Run) {
+			in.Shared.errors.add(op)
+		}
 	}
 }
 

@@ -15,6 +15,7 @@ type Shared struct {
 	*index.Index
 	Run    *history.Run
 	quotas quotas
+	errors errorCounts
 	notes  history.Notes
 
 	pressures []pressure // ascending

@@ -34,6 +34,8 @@ type Traits struct {
 	OnlyWatched     bool // Soak was not allowed to inject faults
 	loadByFlags     bool // the user sets the load with --rate and --metadata
 	Settings        history.SettingDifferences
+	Unsafe          []history.UnsafeSetting
+	Unexercised     []history.Unexercised
 
 	Bounds bounds
 }
@@ -48,6 +50,10 @@ type bounds struct {
 	quiet    time.Duration // from the end of a fault to quiet time
 	Lag      time.Duration // for which a follower that kept its session may hold up writes
 }
+
+// mayRefuseLoad: limits and policies can keep a whole workload from working. It is no field of
+// Traits, as it is asked for each operation.
+func mayRefuseLoad(run *history.Run) bool { return run.Outside() }
 
 // Traits are derived at each call, because the run's description is complete only at its end.
 func (s *Shared) Traits() Traits { return TraitsOf(s.Run) }
@@ -107,7 +113,7 @@ func (t *Traits) ofAttached(a *history.Attached, session time.Duration) {
 
 func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 	t.startsTimed, t.DedicatedControllers = true, true
-	t.UncleanTopics, t.Settings = s.Unclean, s.Differences
+	t.UncleanTopics, t.Settings, t.Unsafe, t.Unexercised = s.Unclean, s.Differences, s.Unsafe, s.Unexercised
 	t.MayResend = t.MayResend || s.MetadataLog || strings.EqualFold(s.Software, "Kafka")
 	if s.MetadataLog { // only Apache Kafka has one, and its behaviour is known
 		t.MetadataLog, t.MayErrInFaults, t.MayRefuseFollowerReads = true, false, false

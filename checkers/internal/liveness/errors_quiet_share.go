@@ -128,7 +128,10 @@ func (c *errorsQuiet) judgeShare(kind string, stalls []judge.StallWindow) (all, 
 		found = tooManyFailed(kind, s)
 		starved := s.apply(func(x *countedSecond) (g judge.Grounds, is bool) {
 			if x.failed > 0 {
-				if g, is = c.StarvedBefore(x.Window); is {
+				if g, is = c.LockedOut(x.Window); !is {
+					g, is = c.StarvedBefore(x.Window)
+				}
+				if is {
 					x.failed = 0
 				}
 			}

@@ -224,6 +224,9 @@ func (c *latencyQuiet) judge(what string, all timings, r ranked) {
 		op := x.op()
 		v.Operations, v.Evidence = append(v.Operations, op.ID), append(v.Evidence, judge.OperationLine(op))
 	}
+	if g, locked := c.LockedOut(judge.Window{From: r.p99.complete - r.p99.took, To: r.p99.complete}); locked {
+		pleas = append(pleas, g)
+	}
 	c.Suspect(judge.Anomaly{Violation: v}.Plead(pleas...))
 }
 

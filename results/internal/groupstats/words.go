@@ -10,7 +10,7 @@ import (
 )
 
 // ownName begins the names that a run gives in an attached cluster.
-var ownName = regexp.MustCompile("^soak-[0-9a-f]{16}-")
+var ownName = regexp.MustCompile("^.*soak-[0-9a-f]{16}-")
 
 // Label is the group's name without the run's id.
 func (g Group) Label() string { return ownName.ReplaceAllString(g.Name, "") }

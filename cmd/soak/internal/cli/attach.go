@@ -2,12 +2,9 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"os"
 	"strings"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/campaign/child"
 	"soak/chaos/attached"
@@ -84,7 +81,7 @@ func (t *task) sayPlan(r *run.Run, topic attached.Topic) {
 		t.say("%s", limitedClients(desc.ClientProtocol))
 	}
 	if desc.Attached.Metadata {
-		t.say("topics with one partition are created and deleted, two a second: %s...", attached.Others(desc.ID))
+		t.say("topics with one partition are created and deleted, two a second: %s...", topic.Scratch())
 	}
 	if like := t.flags.attach.Like; like != "" {
 		t.say("the topic is made like %s, with %s", like, show.Plural(int64(topic.Replicas), "replica"))
@@ -151,17 +148,4 @@ func (e *env) sayCommands(commands []string) {
 			e.say("  %s", strings.TrimRight(line, "\n"))
 		}
 	}
-}
-
-// refusedHint says what may help. Nothing was written to the cluster.
-func refusedHint(err error) string {
-	switch {
-	case errors.Is(err, attached.ErrUndeletable) && errors.Is(err, kerr.TopicAuthorizationFailed):
-		return "allow Delete on topics with the prefix soak- (docs/connecting.md); or --keep-topic accepts that the topic stays"
-	case errors.Is(err, attached.ErrUndeletable):
-		return "--keep-topic accepts that the topic stays; its records expire after a day"
-	case errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.ClusterAuthorizationFailed):
-		return "docs/connecting.md lists the permissions that Soak needs"
-	}
-	return "soak inspect shows what is wrong with the cluster; try again once all brokers are up"
 }

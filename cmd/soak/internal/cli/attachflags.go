@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -14,7 +15,8 @@ import (
 type attachFlags struct {
 	bootstrapFlags
 	unguarded []string
-	commands  string // the same as NodesFile, under a name with one meaning
+	configs   []string // KEY=VALUE
+	commands  string   // the same as NodesFile, under a name with one meaning
 }
 
 func (a *attachFlags) add(fs *pflag.FlagSet) {
@@ -28,6 +30,11 @@ func (a *attachFlags) add(fs *pflag.FlagSet) {
 	fs.BoolVar(&a.Metadata, "metadata", false, "create and delete small topics all the time, too")
 	fs.BoolVar(&a.KeepTopic, "keep-topic", false, "leave the run's topic in the cluster, for clusters that delete none")
 	fs.StringVar(&a.Like, "like", "", "make the run's topic like this one, with its replicas and settings")
+	fs.StringVar(&a.Rules.Prefix, "prefix", "", "begin the names of the run's topics, groups and transactional ids with this, as team. gives team.soak-RUN-records")
+	fs.StringArrayVar(&a.configs, "topic-config", nil, "a setting of the run's topics, as retention.ms=3600000; KEY= leaves it to the cluster; may be repeated")
+	fs.Int32Var(&a.Rules.Partitions, "partitions", 0, "partitions of the run's topic (default: two for each broker)")
+	fs.Int16Var(&a.Rules.Replicas, "replication-factor", 0, "replicas of the run's topics (default: the cluster's, or those of --like)")
+	positive(fs, "partitions", "replication-factor")
 }
 
 // ownCluster are the flags that say something of a cluster that Soak starts.
@@ -41,6 +48,9 @@ func (a *attachFlags) check(fs *pflag.FlagSet, shape scenario.Flags) (err error)
 		return err
 	}
 	if err := a.takeCommands(fs); err != nil {
+		return err
+	}
+	if a.Rules.Configs, err = topicConfigs(a.configs); err != nil {
 		return err
 	}
 	a.Unguarded = guards(a.unguarded)
@@ -84,6 +94,19 @@ func (a *attachFlags) takeCommands(fs *pflag.FlagSet) error {
 	}
 	a.NodesFile = a.commands
 	return nil
+}
+
+// topicConfigs reads the values of --topic-config. A value may hold commas, so each is one setting.
+func topicConfigs(pairs []string) (map[string]string, error) {
+	configs := map[string]string{}
+	for _, pair := range pairs {
+		key, value, found := strings.Cut(pair, "=")
+		if !found {
+			return nil, usage(fmt.Sprintf("--topic-config: %.50q is not KEY=VALUE", pair), "for example --topic-config retention.ms=3600000")
+		}
+		configs[strings.TrimSpace(key)] = strings.TrimSpace(value)
+	}
+	return configs, nil
 }
 
 // guards converts names, which the target checks.

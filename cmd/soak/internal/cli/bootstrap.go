@@ -44,6 +44,8 @@ func (b *bootstrapFlags) check(fs *pflag.FlagSet) (err error) {
 		return usage("--attach names no project", "add its name; a variable that is not set gives nothing")
 	case fs.Changed("kubernetes") && b.Kubernetes == "", fs.Changed("context") && b.KubeContext == "":
 		return usage("--kubernetes or --context has an empty value", "add it; a variable that is not set gives nothing")
+	case fs.Changed("prefix") && b.Rules.Prefix == "":
+		return usage("--prefix is empty", "add it; a variable that is not set gives nothing")
 	case fs.Changed("bootstrap") && len(connect.Addresses(b.Bootstrap)) == 0:
 		return usage("--bootstrap names no address", "add HOST:PORT; a variable that is not set gives nothing")
 	}

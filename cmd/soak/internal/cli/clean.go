@@ -33,6 +33,7 @@ func cleanCommand(e *env) *cobra.Command {
 	to.add(c.Flags(), "remove the topics of killed runs from", "the same for")
 	protocolFlag(c.Flags(), &to.ClientProtocol)
 	c.Flags().StringVar(&to.Compose, "attach", "", "the same for the cluster in the containers of this Compose project")
+	c.Flags().StringVar(&to.Rules.Prefix, "prefix", "", "also look for runs with this --prefix; those of this machine are found without it")
 	return c
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"soak/chaos/attached"
@@ -23,7 +25,7 @@ func (e *env) cleanTopics(of run.Target) error {
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(e.stop.ctx, time.Minute)
 	defer cancel()
-	found, unlisted := attached.Leftovers(ctx, c.Cluster)
+	found, unlisted := leftoversOf(ctx, c, of.Rules.Prefix)
 	if unlisted != nil && !errors.Is(unlisted, attached.ErrUnlisted) {
 		return harness("looking for topics of killed runs", unlisted, "try again")
 	}
@@ -58,4 +60,23 @@ func (e *env) cleanTopics(of run.Target) error {
 		e.print("nothing was left behind\n")
 	}
 	return nil
+}
+
+// leftoversOf looks under no prefix, the user's, and those that runs of this machine had.
+func leftoversOf(ctx context.Context, c *run.Connection, prefix string) (found []attached.Leftover, unlisted error) {
+	prefixes := append(owner.Prefixes(), "", prefix)
+	for i := range prefixes {
+		prefixes[i] = strings.TrimSuffix(prefixes[i], attached.TopicPrefix)
+	}
+	slices.Sort(prefixes)
+	for _, prefix := range slices.Compact(prefixes) {
+		some, err := attached.Rules{Prefix: prefix}.Leftovers(ctx, c.Cluster)
+		if err != nil && !errors.Is(err, attached.ErrUnlisted) {
+			return nil, err
+		}
+		if found = append(found, some...); err != nil {
+			unlisted = err
+		}
+	}
+	return found, unlisted
 }

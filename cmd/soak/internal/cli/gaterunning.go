@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/chaos/attached"
 	"soak/chaos/scenario"
 	"soak/results/gate"
 	"soak/run"
@@ -61,6 +62,7 @@ func targetOf(entry *gate.Entry) run.Target {
 		Consent: r.Yes, Majority: r.Majority, Unguarded: guards(split(r.Unguarded)),
 		Duration: entry.Duration, Rate: r.Rate, Like: r.Like, Metadata: r.Metadata, KeepTopic: r.KeepTopic, Client: entry.Client,
 		ClientProtocol: entry.ClientProtocol,
+		Rules:          attached.Rules{Prefix: r.Prefix, Configs: r.TopicConfig, Partitions: r.Partitions, Replicas: r.Replicas},
 	}
 }
 

@@ -33,6 +33,7 @@ var helpSections = map[string][]section{
 		under("start the reference broker (the default)", "bug election-interval"),
 		under("any cluster that soak starts", "driver image nodes session-timeout intervals seed repeat fail-fast"),
 		under("use a running cluster", "bootstrap command-config map like rate metadata keep-topic"),
+		under("follow its owner's rules", "prefix topic-config partitions replication-factor"),
 		under("break a running cluster", "attach kubernetes context commands yes majority unguarded"),
 		under("length and clients", "duration client client-protocol"),
 		under("output", "out records metrics-addr json quiet"),
@@ -50,6 +51,7 @@ var helpSections = map[string][]section{
 		under("output", "out metrics-addr json quiet"),
 	},
 	"soak gate": {
+		under("are my settings safe?", "config profile set image"),
 		under("output", "out json quiet"),
 		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory context namespace dry-run"),
 	},
@@ -75,7 +77,7 @@ var helpSections = map[string][]section{
 // scenarioSections sorts the built-in scenarios.
 var scenarioSections = []section{
 	under("general", "quick takeover healthy mixed nightly"),
-	under("one kind of fault", "kill partition restart-all rolling disk last-replica"),
+	under("one kind of fault", "kill partition restart-all rolling disk last-replica stale-replica"),
 	under("groups and transactions", "groups transactions"),
 	under("Kafka operations", "upgrade reassign"),
 	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index"),

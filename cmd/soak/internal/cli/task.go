@@ -19,6 +19,7 @@ import (
 	"soak/cmd/soak/internal/watch"
 	"soak/history"
 	"soak/internal/exitcode"
+	"soak/internal/hinted"
 	"soak/results"
 	"soak/run"
 	"soak/run/launch"
@@ -157,7 +158,7 @@ func (t *task) refused(err error) error {
 		return exitcode.Wrap(exitUsage, "the image does not support the scenario's faults", err,
 			"leave out the disk faults ("+strings.Join(run.DiskKinds(t.plan), ", ")+"), or --image")
 	case errors.Is(err, attached.ErrRefused):
-		return exitcode.Wrap(exitUsage, "the cluster refused the run's topic", err, refusedHint(err))
+		return exitcode.Wrap(exitUsage, "the cluster refused the run's topic", err, hinted.Hint(err))
 	}
 	var setup launch.Setup
 	if t.setup != nil {

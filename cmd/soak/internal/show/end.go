@@ -125,7 +125,7 @@ func runLines(s Style, e Ending) []string {
 		lines = slices.Concat(lines, groupLines(s, e.Facts.Groups), transactionLines(s, e.Facts.Transactions))
 	}
 	if e.Run.Server != nil {
-		lines = slices.Concat(lines, s.labelled("server", e.Run.Server.Words()), settingsLines(s, e.Run.Server))
+		lines = slices.Concat(lines, s.labelled("server", e.Run.Server.Words()), safetyLines(s, e.Run.Server), settingsLines(s, e.Run.Server))
 	}
 	if e.Facts != nil && len(e.Facts.Writers) > 0 {
 		lines = append(lines, s.labelled("clients", e.Facts.Writers.String())...)

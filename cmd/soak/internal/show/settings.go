@@ -11,6 +11,19 @@ import (
 // settingsShown leaves room for violations. The most important lines come first.
 const settingsShown = 4
 
+// safetyLines say what is wrong with the user's settings, and which of them the run could not test.
+func safetyLines(s Style, server *history.Server) []string {
+	var unsafe, idle []string
+	for _, u := range server.Unsafe {
+		unsafe = append(unsafe, u.String())
+	}
+	for _, u := range server.Unexercised {
+		u.Keys = []string{listed(u.Keys)}
+		idle = append(idle, u.String())
+	}
+	return append(s.labelled("unsafe", unsafe...), s.labelled("unexercised", idle...)...)
+}
+
 // settingsLines say where the run did not test the user's settings.
 func settingsLines(s Style, server *history.Server) []string {
 	var lines []string

@@ -64,7 +64,14 @@ const asideLength = 120
 func verdictLines(s Style, n narrate.Narrator, r *checkers.Report, most int) []string {
 	head, gaps := narrate.Headline(r), narrate.Gaps(r)
 	var named []string
-	if r.Outcome == checkers.Inconclusive && len(gaps) > 0 {
+	if r.Outcome == checkers.Inconclusive && len(r.Causes) > 0 && n.Run.HarnessError == "" && n.Run.Interrupted == "" {
+		var causes []string
+		for _, c := range r.Causes {
+			causes = append(causes, c.What)
+		}
+		head = strings.Join(causes, "; ")
+		gaps = slices.DeleteFunc(gaps, func(g narrate.Gap) bool { return slices.Contains(causes, g.What) })
+	} else if r.Outcome == checkers.Inconclusive && len(gaps) > 0 {
 		head, named, gaps = gaps[0].String(), gaps[0].Checkers, gaps[1:]
 		if r.LeftOut != "" {
 			head += "; " + r.LeftOut
@@ -80,6 +87,9 @@ func verdictLines(s Style, n narrate.Narrator, r *checkers.Report, most int) []s
 			lines = append(lines, s.labelled(l.Label, words.Shorten(l.Text, sentenceLength))...)
 		}
 		lines = append(lines, s.labelled("also broken", alsoBroken(broken[1:]))...)
+		for _, c := range r.Causes {
+			lines = append(lines, s.labelled("what to do", c.Remedy)...)
+		}
 		lines = append(lines, s.labelled("inconclusive", words.Shorten(strings.Join(gapTexts(gaps, nil, most), "; "), asideLength))...)
 	} else {
 		lines = append(lines, s.labelled("tested", narrate.Tested(r)...)...)

@@ -1,0 +1,165 @@
+package attached
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/workloads/connect"
+)
+
+// failedAfter is how long a replica must be listed as offline before nobody waits for it (ns). A
+// broker that returns may be listed as up a moment before its replicas are.
+const failedAfter = 10 * second
+
+// replica is a broker's copy of a partition of the run's topic.
+type replica struct{ partition, broker int32 }
+
+// noteOffline keeps since when replicas are on a failed disk.
+func (v *view) noteOffline(at int64, p *history.PartitionSeen) {
+	maps.DeleteFunc(v.offline, func(r replica, _ int64) bool {
+		return r.partition == p.Partition && !slices.Contains(p.Offline, r.broker)
+	})
+	for _, id := range p.Offline {
+		if r := (replica{p.Partition, id}); v.offline[r] == 0 {
+			v.offline[r] = at
+		}
+	}
+}
+
+// failed are the replicas that only a new disk brings back.
+func (v *view) failed(now int64) map[replica]bool {
+	all := map[replica]bool{}
+	for r, since := range v.offline {
+		if now >= since+failedAfter {
+			all[r] = true
+		}
+	}
+	return all
+}
+
+// unreadable are the replicas that the final read leaves out: those on a failed disk or a silent
+// broker. Their partition must have gone on without them. If it has not, they may hold the only
+// copy of a record, which would look lost.
+func (v *view) unreadable(now int64) map[replica]history.ObstacleKind {
+	out, failed := map[replica]history.ObstacleKind{}, v.failed(now)
+	for _, p := range v.partitions {
+		if p == nil || p.Leader < 0 || v.silent[p.Leader] != nil {
+			continue
+		}
+		for _, id := range p.Replicas {
+			switch r := (replica{p.Partition, id}); {
+			case id == p.Leader || slices.Contains(p.ISR, id):
+			case failed[r]:
+				out[r] = history.ObstacleDisk
+			case v.silent[id] != nil:
+				out[r] = history.ObstacleBrokerAway
+			}
+		}
+	}
+	return out
+}
+
+func oneReplica() history.Obstacle {
+	return history.Obstacle{
+		Kind: history.ObstacleOneReplica, What: "the run's topic has one replica, so no partition can fail over",
+		Remedy: "add --replication-factor 3, or --like TOPIC; the default is default.replication.factor of the controllers",
+	}
+}
+
+// Obstacles says what the cluster has kept the run from testing. It is for after the run, and
+// asks the brokers for the names of failed disks.
+func (l *Loop) Obstacles(ctx context.Context, to *connect.Cluster) []history.Obstacle {
+	var suspects []int32 // a disk may fail before the controller knows which replicas it holds
+	for _, id := range l.c.Brokers {
+		if l.finalRead && l.view.silent[id] == nil && !l.view.inSync(id) {
+			suspects = append(suspects, id)
+		}
+	}
+	return l.obstacles(failedDisks(ctx, to, suspects))
+}
+
+func (l *Loop) obstacles(disks map[int32][]string) (found []history.Obstacle) {
+	if !l.finalRead {
+		return nil
+	}
+	for _, id := range l.c.Brokers {
+		unread, offline := 0, false
+		for r := range l.unread {
+			if r.broker == id {
+				unread++
+			}
+		}
+		for r := range l.failed {
+			offline = offline || r.broker == id
+		}
+		judged := ""
+		if unread > 0 {
+			judged = fmt.Sprintf(", so the records are judged without its %s", plural(unread, "replica"))
+		}
+		switch {
+		case l.away[id]:
+			found = append(found, history.Obstacle{
+				Kind: history.ObstacleBrokerAway, What: fmt.Sprintf("broker %d did not come back%s", id, judged),
+				Remedy: fmt.Sprintf("start broker %d, or read its log; then run again", id),
+			})
+		case offline || len(disks[id]) > 0:
+			disk := "a disk"
+			if len(disks[id]) > 0 {
+				disk = "the disk " + strings.Join(disks[id], ", ")
+			}
+			found = append(found, history.Obstacle{
+				Kind: history.ObstacleDisk, What: fmt.Sprintf("%s of broker %d has failed%s", disk, id, judged),
+				Remedy: "replace the disk as soak inspect says, then run again",
+			})
+		}
+	}
+	if l.view.unreplicated() {
+		found = append(found, oneReplica())
+	}
+	return found
+}
+
+// unreplicated reports whether the topic has one replica, although there are brokers for more.
+func (v *view) unreplicated() bool {
+	return len(v.brokers) > 1 && v.partitions[0] != nil && len(v.partitions[0].Replicas) == 1
+}
+
+// disksWithin is short: the verdict waits, and needs no name.
+const disksWithin = 3 * time.Second
+
+// failedDisks lists the failed log directories of brokers, if the user may see them.
+func failedDisks(ctx context.Context, to *connect.Cluster, brokers []int32) map[int32][]string {
+	if len(brokers) == 0 || !knows(to, kmsg.DescribeLogDirs) {
+		return nil
+	}
+	client, err := to.Client()
+	if err != nil {
+		return nil
+	}
+	defer client.Close()
+	ctx, cancel := context.WithTimeout(ctx, disksWithin)
+	defer cancel()
+	failed := map[int32][]string{}
+	for _, id := range brokers {
+		req := kmsg.NewPtrDescribeLogDirsRequest()
+		req.Topics = []kmsg.DescribeLogDirsRequestTopic{} // the disks without what is on them
+		resp, err := req.RequestWith(ctx, client.Broker(int(id)))
+		if err != nil {
+			continue
+		}
+		for _, d := range resp.Dirs {
+			if d.ErrorCode == kerr.KafkaStorageError.Code {
+				failed[id] = append(failed[id], d.Dir)
+			}
+		}
+	}
+	return failed
+}

@@ -1,0 +1,65 @@
+package checkers
+
+import (
+	"strings"
+	"testing"
+
+	"soak/checkers/internal/judgetest"
+	"soak/history"
+)
+
+func TestTheCauseReachesTheHeadline(t *testing.T) {
+	meets := func(kind history.ObstacleKind, what string) func(*judgetest.Story) {
+		return func(s *judgetest.Story) {
+			from := s.Run.Phases[0].Start
+			s.Run.Obstacles = []history.Obstacle{{Kind: kind, What: what, From: from, To: from + 3600e9}}
+		}
+	}
+	lockout := meets(history.ObstacleLockout, "it limits connections")
+	for name, c := range map[string]struct {
+		more    func(*judgetest.Story)
+		outcome Outcome
+		says    string
+	}{
+		"a failed disk":      {meets(history.ObstacleDisk, "a disk has failed"), Holds, "; but a disk has failed"},
+		"one replica":        {meets(history.ObstacleOneReplica, "nothing can fail over"), Holds, "; but nothing can fail over"},
+		"a broker that left": {meets(history.ObstacleBrokerAway, "it did not come back"), Inconclusive, "it did not come back"},
+		"a lockout":          {lockout, Inconclusive, "it limits connections"},
+		"a lockout excuses no loss": {func(s *judgetest.Story) {
+			lockout(s)
+			for _, op := range s.Ops {
+				if d := op.Drain; d != nil {
+					d.Spans[0].Count, d.To, d.LogEnd, d.High, d.Stretches[0].To = 1100, 1100, 1100, 1100, 1100
+				}
+			}
+		}, Violated, "holds them in the end"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := judgetest.AttachedRun()
+			c.more(s)
+			r, _, err := Judge(folder(t, s), &s.Run)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if r.Outcome != c.outcome || !strings.Contains(r.Sentence, c.says) {
+				t.Errorf("%s: %s", r.Outcome, r.Sentence)
+			}
+		})
+	}
+}
+
+func TestAnErrorThatMostAttemptsGotIsNamed(t *testing.T) {
+	s := judgetest.AttachedRun()
+	for _, op := range s.Ops {
+		if op.Produce != nil {
+			op.Outcome, op.Error = history.Failed, "NOT_ENOUGH_REPLICAS (19)"
+		}
+	}
+	r, _, err := Judge(folder(t, s), &s.Run)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(r.Sentence, `writes got the error "NOT_ENOUGH_REPLICAS"`) || !strings.Contains(r.Causes[0].Remedy, "min.insync.replicas") {
+		t.Errorf("%s: %+v", r.Sentence, r.Causes)
+	}
+}

@@ -1,0 +1,54 @@
+package workload
+
+import (
+	"time"
+
+	"soak/workloads/gen"
+)
+
+// Demands are what a workload needs of the limits of brokers. A zero needs nothing.
+type Demands struct {
+	Connections int           // to one broker, at the most
+	BatchBytes  int           // of the largest batch of records, uncompressed
+	GroupSize   int           // members, with those that have crashed and are still listed
+	TxnTimeout  time.Duration // that its transactions ask for
+}
+
+// Demanding is implemented by Settings that a broker's limits can keep from working. A run on an
+// attached cluster compares them before it begins.
+type Demanding interface {
+	Demands() Demands
+}
+
+// DemandsOf sums up what workloads need together.
+func DemandsOf(active []Configured) (all Demands) {
+	for _, c := range active {
+		if s, ok := c.Settings.(Demanding); ok {
+			d := s.Demands()
+			all = Demands{
+				Connections: all.Connections + d.Connections, BatchBytes: max(all.BatchBytes, d.BatchBytes),
+				GroupSize: max(all.GroupSize, d.GroupSize), TxnTimeout: max(all.TxnTimeout, d.TxnTimeout),
+			}
+		}
+	}
+	return all
+}
+
+// BatchBytes is the size of a batch of so many records without keys.
+func BatchBytes(records, valueBytes int) int {
+	const header, aroundValue = 61, 12
+	return header + records*(valueBytes+aroundValue)
+}
+
+// Demands implements Demanding. A producer has a connection for writes and one for metadata.
+// Operations that wait for the same partition go into one batch.
+func (p *Produce) Demands() Demands {
+	const waiting = 4
+	return Demands{Connections: 2 * p.Producers, BatchBytes: min(BatchBytes(waiting*p.Batch, p.ValueBytes), gen.MaxBatch)}
+}
+
+// Demands implements Demanding.
+func (c *Consume) Demands() Demands { return Demands{Connections: c.Readers} }
+
+// Demands implements Demanding.
+func (m *Metadata) Demands() Demands { return Demands{Connections: m.Clients} }
