@@ -27,6 +27,8 @@ type Laid struct {
 	Changed []string
 	// Differences from the user's cluster that are known before a node starts.
 	Differences history.SettingDifferences
+	// Controllers is how many voters the file lists; 0: it lists none.
+	Controllers int
 
 	spec      chaos.Settings
 	providers map[string]string // who resolves references, without their own settings: these may be secret
@@ -50,6 +52,7 @@ const (
 	kafkaHeartbeat      = "broker.heartbeat.interval.ms"
 	kafkaSession        = "broker.session.timeout.ms"
 	kafkaDefaultSession = "9000"
+	kafkaVoters         = "controller.quorum.voters"
 )
 
 // Lay reads a user's settings of the server, and sorts out which the profile takes. lookup finds
@@ -70,6 +73,9 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 		return nil, err
 	}
 	l.noteGaps(nodes)
+	if voters := all[kafkaVoters]; !strings.Contains(voters, "$") { // a variable may stand for several
+		l.Controllers = strings.Count(voters, "@")
+	}
 	for _, n := range nodes {
 		l.noteLeftOut(n)
 		if err := l.readDifferences(n); err != nil {
@@ -153,6 +159,14 @@ func (l *Laid) resolve(all map[string]string, lookup func(string) (string, bool)
 		}
 	}
 	return nil
+}
+
+// Written returns the settings that were taken, with what their references stand for. Values may
+// be secret. After On, counts of replicas are those of the run.
+func (l *Laid) Written() map[string]string {
+	written := maps.Clone(l.values)
+	maps.DeleteFunc(written, func(key, _ string) bool { _, taken := l.Taken[key]; return !taken })
+	return written
 }
 
 // number is the value of a setting that has been checked, 0 without one.

@@ -74,6 +74,7 @@ const (
 	LeaderChanges         = "leader_changes"
 	Intervals             = "intervals"
 	Faults                = "faults"
+	UnsafeSettings        = "unsafe_settings"
 	NodeMemoryMax         = "node_memory_max"
 	NodeHeapMax           = "node_heap_max"
 	NodeGoroutines        = "node_goroutines_max"
@@ -119,6 +120,7 @@ var catalogue = []Definition{
 	{LeaderChanges, Count, Neither, "changes of the raft leader, as coverage counts them", ""},
 	{Intervals, Count, Neither, "election intervals that counted, as coverage counts them", ""},
 	{Faults, Count, Neither, "faults with evidence, as coverage counts them", ""},
+	{UnsafeSettings, Count, Lower, "what the rules of soak inspect find in the file of --config", ""},
 	{NodeMemoryMax, Bytes, Lower, "most resident memory of a node", window},
 	{NodeHeapMax, Bytes, Lower, "most memory of a node that its last garbage collection had found in use", window},
 	{NodeGoroutines, Count, Lower, "most goroutines of a node", window},

@@ -42,6 +42,10 @@ func Of(dir string, run *history.Run, rep *checkers.Report) (*Measures, error) {
 	r.transactions(m)
 	r.machines(m, notes)
 	counted(m, rep)
+	m.lack(true, "the run had no file of settings", UnsafeSettings)
+	if run.Server != nil && run.Server.Config != "" {
+		m.set(UnsafeSettings, float64(len(run.Server.Unsafe)))
+	}
 	if run.Outside() {
 		m.unreported()
 	}

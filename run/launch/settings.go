@@ -72,6 +72,7 @@ func (s *Setup) lay(p *chaos.Profile) error {
 	if s.settings == nil {
 		return nil
 	}
+	s.judgeSettings(p)
 	if err := s.settings.On(p, s.Scenario.Nodes); err != nil {
 		return err
 	}
@@ -82,6 +83,9 @@ func (s *Setup) lay(p *chaos.Profile) error {
 	}
 	for _, line := range s.settings.Words() {
 		s.Logf("%s", line)
+	}
+	for _, u := range s.called.Unsafe {
+		s.Logf("settings: unsafe: %s", u)
 	}
 	if risk := s.settings.Risk(); risk != "" {
 		s.Notes, s.called.Unclean = append(s.Notes, risk), []string{history.AllTopics}

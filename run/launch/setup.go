@@ -66,7 +66,7 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 func (s *Setup) Options(seed uint64) run.Options {
 	o := run.Options{
 		Seed: seed, Driver: s.Driver, Why: s.Why, Bugs: s.Bugs, Image: s.Image,
-		Server: s.server, Called: s.called, Notes: slices.Clone(s.Notes),
+		Server: s.server, Called: s.called, Notes: slices.Clone(s.Notes), Obstacles: s.fixedCoordinators(),
 	}
 	s.draw(&o)
 	if s.settings != nil {

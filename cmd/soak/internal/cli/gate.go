@@ -39,21 +39,25 @@ type gateTask struct {
 }
 
 func gateCommand(e *env) *cobra.Command {
-	on := &onFlags{}
-	c := e.command("gate FILE [FLAGS]", "run the scenarios of a gate file, and decide: passed or failed",
+	on, builtIn := &onFlags{}, &settingsGate{}
+	c := e.command("gate [FILE] [FLAGS]", "run the scenarios of a gate file, and decide: passed or failed",
 		"Run the scenarios that a gate file lists, one after the other or in pods on Kubernetes, and decide. Exit code: 0 passed, 1 violated or a threshold crossed, 3 inconclusive, "+
-			"4 the harness failed. Runs go into DIR; gate.json, index.html, junit.xml and summary.md into DIR/gates/TIME-NAME, and DIR/gates/latest points there.",
-		1, 1, func(fs *pflag.FlagSet) (int, error) {
+			"4 the harness failed. Runs go into DIR; gate.json, index.html, junit.xml and summary.md into DIR/gates/TIME-NAME, and DIR/gates/latest points there.\n"+
+			"With --config instead of a file, a built-in gate decides whether your broker settings are safe.",
+		0, 1, func(fs *pflag.FlagSet) (int, error) {
 			if err := exclusive(fs, "json", "quiet"); err != nil {
 				return 0, err
 			}
 			e.quiet = e.quiet || e.json
-			plan, err := gate.Load(fs.Arg(0), time.Now())
+			e.stoppable("stopping: the current run is healed and judged, then the gate (a second signal stops at once)")
+			plan, err := builtIn.load(e, fs)
+			if e.stop.asked() {
+				return e.stop.code(), nil
+			}
 			if err != nil {
 				return 0, err
 			}
 			g := &gateTask{env: e, plan: plan, files: map[*gate.Entry]string{}}
-			e.stoppable("stopping: the current run is healed and judged, then the gate (a second signal stops at once)")
 			scenarios, err := g.prepare()
 			if g.stop.asked() { // then err only says that questions were cut off
 				return g.stop.code(), nil
@@ -75,6 +79,7 @@ func gateCommand(e *env) *cobra.Command {
 	e.outFlag(c)
 	e.jsonFlag(c, "print one JSON object with the result")
 	e.quietFlag(c, "print the result only")
+	builtIn.add(c)
 	on.add(c, 2, false)
 	return c
 }

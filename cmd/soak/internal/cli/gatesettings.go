@@ -1,0 +1,66 @@
+package cli
+
+import (
+	"cmp"
+	"encoding/json"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"soak/chaos/profiles"
+	"soak/chaos/scenario"
+	"soak/results/gate"
+	"soak/results/measure"
+	"soak/run/launch"
+)
+
+// settingsGate are the flags of the built-in gate, which answers whether a user's settings are
+// safe.
+type settingsGate struct{ launch.Request }
+
+func (s *settingsGate) add(c *cobra.Command) {
+	fs := c.Flags()
+	fs.StringVar(&s.Config, "config", "", "instead of FILE: are these broker settings safe? Runs the scenarios that they call for")
+	fs.StringVar(&s.Profile, "profile", "", "with --config: what the nodes run (default: kafka)")
+	suggest(c, "profile", profiles.Names())
+	fs.StringToStringVar(&s.Set, "set", nil, "with --config: a value of the profile's own, as home=/opt/kafka; may be repeated")
+	fs.StringVar(&s.Image, "image", "", "with --config: image that containers run (default: the profile's)")
+}
+
+// load reads the gate file, or makes the built-in gate.
+func (s *settingsGate) load(e *env, fs *pflag.FlagSet) (*gate.Plan, error) {
+	builtIn := fs.Changed("config") || fs.Changed("profile") || fs.Changed("set") || fs.Changed("image")
+	switch {
+	case fs.NArg() == 1 && builtIn:
+		return nil, usage("--config, --profile, --set and --image are for the built-in gate, and a gate file is given", "write them into the file, or leave the file out")
+	case fs.NArg() == 1:
+		return gate.Load(fs.Arg(0), time.Now())
+	case s.Config == "":
+		return nil, usage("soak gate needs a gate file, or your settings", "soak gate release.yaml; or soak gate --config server.properties")
+	}
+	s.Profile = cmp.Or(s.Profile, "kafka")
+	setup, err := s.Load(launch.Named(scenario.Foreign()[0]))
+	if err != nil {
+		return nil, err
+	}
+	setup.Getenv, setup.Logf = e.getenv, e.say
+	if err := setup.Place(e.stop.ctx); err != nil {
+		return nil, err
+	}
+	scenarios := setup.CalledFor()
+	e.say("these settings call for: %s", strings.Join(scenarios, ", "))
+	// The threshold fails unsafe settings whose harm is an outage, or that no run has shown.
+	text, _ := json.Marshal(struct { // strings cannot fail
+		Drivers    []string          `json:"drivers"`
+		Profile    string            `json:"profile"`
+		Image      string            `json:"image,omitempty"`
+		Set        map[string]string `json:"set,omitempty"`
+		Config     string            `json:"config"`
+		Retry      int               `json:"retry_inconclusive"`
+		Thresholds map[string]string `json:"thresholds"`
+		Scenarios  []string          `json:"scenarios"`
+	}{[]string{setup.Driver}, s.Profile, s.Image, s.Set, s.Config, 1, map[string]string{measure.UnsafeSettings: "<1"}, scenarios})
+	return gate.Parse("settings", text, time.Now())
+}

@@ -1,0 +1,120 @@
+package launch
+
+import (
+	"maps"
+	"path"
+	"slices"
+
+	"soak/chaos"
+	"soak/chaos/inspect"
+	"soak/chaos/scenario"
+	"soak/history"
+	"soak/workloads/coordinator"
+	"soak/workloads/workload"
+)
+
+// occasion is something that a run must have for some settings to take effect.
+type occasion struct {
+	lacks, scenario string
+	keys            []string // patterns
+	has             func(*scenario.Scenario) bool
+}
+
+// occasions are tried in order. A setting without any acts on each record or each failover.
+var occasions = []occasion{
+	{"no share groups", "", []string{"group.share.*", "share.*"}, never},
+	{"no streams groups", "", []string{"group.streams.*"}, never},
+	{"no consumer groups", "groups", []string{"group.*", "offsets.*", "offset.metadata.*"}, needing(workload.Groups)},
+	{"no transactions", "transactions", []string{"transaction.*", "transactional.*", "add.partitions.to.txn.*"}, needing(workload.Transactions)},
+	{"no power loss", "last-replica", []string{"log.flush.interval.*", "log.flush.scheduler.*"}, injecting(chaos.PowerLoss)},
+	{"no orderly shutdown", "rolling", []string{"controlled.shutdown.*"}, injecting(chaos.Stop, chaos.Rolling, chaos.Upgrade)},
+	{"no reassignment", "reassign", []string{"*.throttled.rate", "replication.quota.*"}, injecting(chaos.Reassign)},
+	{"no move between disks", "", []string{"*alter.log.dirs.*"}, never},
+	{"no client with a quota", "", []string{"quota.*", "controller.quota.*"}, never},
+	{"no topic that was created by its first use", "", []string{"auto.create.topics.enable", "num.partitions"},
+		func(s *scenario.Scenario) bool { return s.Workloads.Autocreate.PerMinute > 0 }},
+	{"no deletion of a topic", "takeover", []string{"delete.topic.enable"}, func(s *scenario.Scenario) bool { return s.Workloads.Metadata.Rate > 0 }},
+	{"no check of compacted topics", "", []string{"log.cleaner.*"}, never},
+}
+
+func never(*scenario.Scenario) bool { return false }
+
+func needing(f workload.Feature) func(*scenario.Scenario) bool {
+	return func(s *scenario.Scenario) bool { return slices.Contains(coordinator.Needs(s.Workloads.Active()), f) }
+}
+
+func injecting(kinds ...string) func(*scenario.Scenario) bool {
+	return func(s *scenario.Scenario) bool {
+		return slices.ContainsFunc(s.FaultKinds(), func(kind string) bool { return slices.Contains(kinds, kind) })
+	}
+}
+
+// unexercised lists the settings that can have no effect on a scenario.
+func unexercised(settings map[string]string, s *scenario.Scenario) (found []history.Unexercised) {
+	left := slices.Sorted(maps.Keys(settings))
+	for _, o := range occasions {
+		u := history.Unexercised{Lacks: o.lacks, Scenario: o.scenario}
+		left = slices.DeleteFunc(left, func(key string) bool {
+			matches := slices.ContainsFunc(o.keys, func(pattern string) bool { is, _ := path.Match(pattern, key); return is })
+			if matches {
+				u.Keys = append(u.Keys, key)
+			}
+			return matches
+		})
+		if len(u.Keys) > 0 && !o.has(s) {
+			found = append(found, u)
+		}
+	}
+	return found
+}
+
+// judgeSettings applies the rules of `soak inspect` to the user's file as it is written, before
+// the run lowers anything to its number of nodes. The rules are for Kafka's settings.
+func (s *Setup) judgeSettings(p *chaos.Profile) {
+	if p.Settings.MinISR != "min.insync.replicas" {
+		return
+	}
+	s.called.Unsafe = inspect.JudgeFile(s.settings.Written(), s.settings.Controllers)
+	s.called.Unexercised = unexercised(s.settings.Taken, s.Scenario)
+}
+
+// fixedCoordinators are those that the user's file keeps from moving.
+func (s *Setup) fixedCoordinators() (found []history.Obstacle) {
+	if s.called == nil {
+		return nil
+	}
+	for _, u := range s.called.Unsafe {
+		kind, need := history.ObstacleGroupCoordinator, workload.Groups
+		if u.Scenario == "transactions" {
+			kind, need = history.ObstacleTxnCoordinator, workload.Transactions
+		}
+		if u.Kind == "one-replica" && (u.Scenario == "groups" || u.Scenario == "transactions") {
+			found = append(found, history.Obstacle{Kind: kind, What: "no coordinator of " + string(need) + " can move, with " + u.Setting, Remedy: u.Fix})
+		}
+	}
+	return found
+}
+
+// CalledFor lists the built-in scenarios that answer whether the user's settings are safe: the
+// setup's own, those that show the harm of its unsafe settings, and those that exercise the rest.
+// It is for after Place.
+func (s *Setup) CalledFor() []string {
+	names := []string{s.Scenario.Name}
+	add := func(name string) {
+		if name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	if s.called == nil {
+		return names
+	}
+	for _, u := range s.called.Unsafe {
+		if u.Kind != "one-replica" || !u.Default { // else the run's topics have a replica on every broker
+			add(u.Scenario)
+		}
+	}
+	for _, u := range s.called.Unexercised {
+		add(u.Scenario)
+	}
+	return names
+}
