@@ -40,7 +40,7 @@ var helpSections = map[string][]section{
 	},
 	"soak probe": {
 		under("start a server", "profile set config driver image nodes logs"),
-		under("use a running server", "bootstrap command-config map kubernetes context"),
+		under("use a running server", "bootstrap command-config map kubernetes context prefix"),
 		under("requests and output", "client-protocol timeout json"),
 	},
 	"soak campaign": {

@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/chaos/attached"
 	"soak/chaos/owner"
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
@@ -64,6 +63,7 @@ func probeCommand(e *env) *cobra.Command {
 	fs.IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 9")
 	fs.StringVar(&f.logs, "logs", "", "keep the nodes' logs in this folder, under logs/")
 	f.to.add(fs, "probe", "probe")
+	fs.StringVar(&f.to.Rules.Prefix, "prefix", "", "on a running server: begin the names of topics and groups with this, as for soak run")
 	protocolFlag(fs, &f.release)
 	fs.DurationVar(&f.timeout, "timeout", probe.DefaultTimeout, "how long a response may take, and a retriable error may last")
 	positive(fs, "timeout")
@@ -157,7 +157,7 @@ func (e *env) probeRunning(f *probeFlags, s probe.Server) (*probe.Report, error)
 		defer lock.Release()
 	}
 	e.stop.leaving("stopped at once; " + f.to.CleanCommand() + " removes what is left")
-	s.Prefix = attached.Prefix(id)
+	s.Prefix = f.to.Rules.Names(id)
 	return probe.Full(e.stop.ctx, s)
 }
 
