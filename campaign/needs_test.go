@@ -8,9 +8,9 @@ import (
 	"soak/run"
 )
 
-// A bug that only a loss of power shows is not cleared by a run of kills: quick, which holds without it, is inconclusive with it, though it was reached
-// with every append.
-func TestLongKillsProveNothingAboutFsync(t *testing.T) {
+// Kills lose nothing that was not synced, so no client sees this bug in quick. The simulator sees it
+// on the disks.
+func TestLongAMissingFsyncIsFoundWithoutALossOfPower(t *testing.T) {
 	longtest.Mark(t)
 	src, ok := scenario.Source(scenario.Names()[0])
 	if !ok {
@@ -21,13 +21,13 @@ func TestLongKillsProveNothingAboutFsync(t *testing.T) {
 		outcome string
 	}{
 		{nil, "holds"},
-		{[]string{"ack-before-fsync"}, "inconclusive"},
+		{[]string{"ack-before-fsync"}, "violated"},
 	} {
 		a, err := workers(t, 1).Do(Job{Seed: 1, Scenario: string(src), Bugs: c.bugs})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if a.Outcome != c.outcome || len(a.Failures) > 0 {
+		if a.Outcome != c.outcome || len(a.Failures) != len(c.bugs) || len(a.Failures) > 0 && a.Failures[0].Checker != "replication" {
 			t.Errorf("%v: %s, want %s: %+v", c.bugs, a.Outcome, c.outcome, a.Failures)
 		}
 		for _, b := range c.bugs {

@@ -8,6 +8,7 @@ import (
 	"soak/checkers/internal/coverage"
 	"soak/checkers/internal/groups"
 	"soak/checkers/internal/index"
+	"soak/checkers/internal/invariants"
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/keyed"
 	"soak/checkers/internal/liveness"
@@ -54,6 +55,10 @@ var shipped = []*judge.Entry{
 	topics.RecreatedTopics,
 	keyed.KeyedLogs,
 	admin.AdminState,
+	invariants.Replication,
+	invariants.RaftSafety,
+	invariants.CoordinatorState,
+	invariants.BoundedWork,
 }
 
 // catalogue is the table with the rules that Register has added.

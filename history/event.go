@@ -139,8 +139,8 @@ type PartitionChange struct {
 	Adding   []int32 `json:"adding,omitempty"`
 	Removing []int32 `json:"removing,omitempty"`
 
-	// Fenced are members of the ISR that Kafka's controller had fenced, once all of the change's batch
-	// was applied.
+	// Fenced are members of the ISR that Kafka's controller had fenced before the change. Other
+	// servers do not say.
 	Fenced []int32 `json:"fenced,omitempty"`
 }
 

@@ -67,6 +67,9 @@ const (
 	AbortedRecordsCompact
 	DeleteRecordsInclusive
 	OffsetDeletionUnwritten
+	VoteBeforeSync
+	AssignmentNotStored
+	ISRRetryWithoutPause
 )
 
 // Name is the bug's name for --bug.
@@ -144,6 +147,7 @@ var Catalogue = []Entry{
 		Trigger:   "none for the checks; a partition leader's session must expire for the proposals",
 		Symptom:   "every node runs partition leader checks; followers' proposals fail with \"Cannot propose\"",
 		Checkers:  []string{"single-leader-proposing", "zero-proposal-errors"},
+		May:       []string{"bounded-work"},
 	},
 	{
 		Bug: AutocreateGateHasLeader, Name: "autocreate-gate-has-leader",
@@ -168,7 +172,7 @@ var Catalogue = []Entry{
 		Trigger:   "a partition leader's session expires",
 		Symptom:   "entries whose proposer is not their term's leader; three SetPartitionLeader for one election",
 		Checkers:  []string{"single-leader-proposing"},
-		May:       []string{"zero-proposal-errors"},
+		May:       []string{"zero-proposal-errors", "replication", "bounded-work"},
 	},
 	{
 		Bug: CachedIsLeader, Name: "cached-is-leader",
@@ -177,7 +181,7 @@ var Catalogue = []Entry{
 		Trigger:   "the raft leader is paused past its election time-out",
 		Symptom:   "when it resumes it checks and proposes once more, though it is no longer raft's leader",
 		Checkers:  []string{"single-leader-proposing"},
-		May:       []string{"zero-proposal-errors", "epoch-monotonic", "latency-quiet"},
+		May:       []string{"zero-proposal-errors", "epoch-monotonic", "latency-quiet", "replication"},
 	},
 	{
 		Bug: SetLeaderNoCAS, Name: "set-leader-no-cas",
@@ -186,7 +190,7 @@ var Catalogue = []Entry{
 		Trigger:   "two elections of one partition under way, or an ISR change between a proposal and its application",
 		Symptom:   "late and duplicate elections win: one partition epoch is used twice",
 		Checkers:  []string{"epoch-monotonic"},
-		May:       []string{"single-leader-proposing", "acked-records", "claims", "record-order", "replica-agreement"},
+		May:       []string{"single-leader-proposing", "acked-records", "claims", "record-order", "replica-agreement", "replication"},
 	},
 	{
 		Bug: ElectISR0Blind, Name: "elect-isr0-blind",
@@ -195,6 +199,7 @@ var Catalogue = []Entry{
 		Trigger:   "the broker that is isr[0] dies for longer than two checks",
 		Symptom:   "the dead leader is elected again at every check; its partitions take no writes",
 		Checkers:  []string{"recovery", "balance"},
+		May:       []string{"replication", "bounded-work"},
 	},
 	{
 		Bug: ElectedBeforeCommit, Name: "elected-before-commit",
@@ -219,7 +224,7 @@ var Catalogue = []Entry{
 		Trigger:   "none",
 		Symptom:   "the nodes' metadata differ at the same index",
 		Checkers:  []string{"metadata-agreement"},
-		May:       []string{"linearizable-metadata", "balance", "epoch-monotonic", "claims", "recovery", "acked-records", "single-leader-proposing"},
+		May:       []string{"linearizable-metadata", "balance", "epoch-monotonic", "claims", "recovery", "acked-records", "single-leader-proposing", "replication"},
 	},
 	{
 		Bug: AcksBeforeReplication, Name: "acks-before-replication",
@@ -228,7 +233,7 @@ var Catalogue = []Entry{
 		Trigger:   "a partition's leader is killed or cut off",
 		Symptom:   "acknowledged records are gone, or their offsets hold others",
 		Checkers:  []string{"acked-records"},
-		May:       []string{"phantom-read", "record-order"},
+		May:       []string{"phantom-read", "record-order", "replication"},
 	},
 	{
 		Bug: HWIsLeaderLEO, Name: "hw-is-leader-leo",
@@ -237,7 +242,7 @@ var Catalogue = []Entry{
 		Trigger:   "a partition's leader is killed",
 		Symptom:   "consumers get records that vanish later, acknowledged ones among them",
 		Checkers:  []string{"phantom-read", "acked-records"},
-		May:       []string{"high-watermark", "record-order", "replica-agreement"},
+		May:       []string{"high-watermark", "record-order", "replica-agreement", "replication"},
 	},
 	{
 		Bug: ISRShrinkBeforeCommit, Name: "isr-shrink-before-commit",
@@ -246,7 +251,7 @@ var Catalogue = []Entry{
 		Trigger:   "a partition's leader is cut off from the others with a client beside it",
 		Symptom:   "it acknowledges alone what the next leader never had",
 		Checkers:  []string{"acked-records"},
-		May:       []string{"phantom-read", "high-watermark", "record-order", "replica-agreement"},
+		May:       []string{"phantom-read", "high-watermark", "record-order", "replica-agreement", "replication"},
 	},
 	{
 		Bug: SnapshotOmitsField, Name: "snapshot-omits-field",
@@ -255,7 +260,7 @@ var Catalogue = []Entry{
 		Trigger:   "a node restarts from a snapshot, or is sent one; in a short run the threshold must be low",
 		Symptom:   "its metadata differ from the others' at the same index",
 		Checkers:  []string{"metadata-agreement"},
-		May:       []string{"epoch-monotonic", "linearizable-metadata", "balance", "claims", "recovery", "acked-records", "phantom-read", "high-watermark", "single-leader-proposing", "no-crash", "replica-agreement"},
+		May:       []string{"epoch-monotonic", "linearizable-metadata", "balance", "claims", "recovery", "acked-records", "phantom-read", "high-watermark", "single-leader-proposing", "no-crash", "replica-agreement", "replication", "coordinator-state", "bounded-work"},
 	},
 	{
 		Bug: CompactBeforeSnapshotDurable, Name: "compact-before-snapshot-durable",
@@ -264,7 +269,7 @@ var Catalogue = []Entry{
 		Trigger:   "a loss of power after a snapshot",
 		Symptom:   "the node cannot start: what its log begins with is torn, and the entries that it covers are gone",
 		Checkers:  []string{"no-crash"},
-		May:       []string{"recovery"},
+		May:       []string{"recovery", "raft-safety"},
 		Needs:     "power-loss",
 	},
 	{
@@ -274,6 +279,7 @@ var Catalogue = []Entry{
 		Trigger:   "a partition's leader dies with requests in flight",
 		Symptom:   "what a producer sends again to the next leader is appended again",
 		Checkers:  []string{"no-duplicates"},
+		May:       []string{"replication"},
 	},
 	{
 		Bug: PIDCounterVolatile, Name: "pid-counter-volatile",
@@ -282,7 +288,7 @@ var Catalogue = []Entry{
 		Trigger:   "another controller, or a new boot of it, and then new producers",
 		Symptom:   "two producers have one id: the second one's records are taken for duplicates and acknowledged, but not stored",
 		Checkers:  []string{"acked-records"},
-		May:       []string{"record-order"},
+		May:       []string{"record-order", "coordinator-state"},
 	},
 	{
 		Bug: PipelinedReorder, Name: "pipelined-reorder",
@@ -299,7 +305,7 @@ var Catalogue = []Entry{
 		Trigger:   "a loss of power of several nodes, or of one that leads afterwards; killing processes does not show it, for the kernel keeps their records",
 		Symptom:   "acknowledged records are gone, or their offsets hold others",
 		Checkers:  []string{"acked-records"},
-		May:       []string{"phantom-read", "high-watermark", "record-order", "no-duplicates"},
+		May:       []string{"phantom-read", "high-watermark", "record-order", "no-duplicates", "replication"},
 		Needs:     "power-loss",
 	},
 	{
@@ -337,7 +343,7 @@ var Catalogue = []Entry{
 		Trigger:   "a topic with retention, and a follower that is behind when the leader checks it: because of load, a kill or a network partition",
 		Symptom:   "the log start lies above the high watermark: members of the ISR can never have what was removed",
 		Checkers:  []string{"high-watermark"},
-		May:       []string{"acked-records", "phantom-read", "replica-agreement", "recovery"},
+		May:       []string{"acked-records", "phantom-read", "replica-agreement", "recovery", "replication"},
 		Retains:   true,
 	},
 	{
@@ -357,7 +363,7 @@ var Catalogue = []Entry{
 		Trigger:   "a partition's leader changes, and a client fetches with the old epoch",
 		Symptom:   "the client reads on, and does not learn that the log may have been truncated",
 		Checkers:  []string{"epoch-monotonic"},
-		May:       []string{"high-watermark"},
+		May:       []string{"high-watermark", "replication"},
 	},
 	{
 		Bug: RoleChangeDropped, Name: "role-change-dropped",
@@ -366,7 +372,7 @@ var Catalogue = []Entry{
 		Trigger:   "a broker dies that leads more than 64 partitions, or as many leaderships move back to it",
 		Symptom:   "metadata name a leader that lives and never leads: its partitions take no writes until they change their leader again",
 		Checkers:  []string{"recovery"},
-		May:       []string{"progress", "balance", "latency-quiet"},
+		May:       []string{"progress", "balance", "latency-quiet", "replication"},
 
 		Partitions: 64,
 	},
@@ -395,7 +401,7 @@ var Catalogue = []Entry{
 		Trigger:   "with flush: none, a follower loses power and is back soon, nothing was written meanwhile, and the leader dies before the follower has caught up",
 		Symptom:   "the follower is elected without acknowledged records, and the others truncate them",
 		Checkers:  []string{"acked-records"},
-		May:       []string{"phantom-read", "high-watermark", "record-order", "no-duplicates", "replica-agreement"},
+		May:       []string{"phantom-read", "high-watermark", "record-order", "no-duplicates", "replica-agreement", "replication"},
 		Needs:     "power-loss",
 		Unsynced:  true,
 	},
@@ -438,7 +444,7 @@ var Catalogue = []Entry{
 		Trigger:   "a producer abandons its transaction",
 		Symptom:   "the last stable offset stays, and read_committed consumers stand still",
 		Checkers:  []string{"txn-hanging"},
-		May:       []string{"txn-atomic", "read-committed", "exactly-once", "committed-offsets", "group-delivery", "group-progress"},
+		May:       []string{"txn-atomic", "read-committed", "exactly-once", "committed-offsets", "group-delivery", "group-progress", "coordinator-state"},
 		Workload:  Transactions,
 	},
 	{
@@ -458,7 +464,7 @@ var Catalogue = []Entry{
 		Trigger:   "a group's coordinator is cut off from the other nodes, and members still reach it",
 		Symptom:   "the next coordinator has older offsets than were acknowledged",
 		Checkers:  []string{"committed-offsets"},
-		May:       []string{"members-fenced"},
+		May:       []string{"members-fenced", "replication"},
 		Needs:     "partition",
 		Workload:  Groups,
 	},
@@ -498,6 +504,7 @@ var Catalogue = []Entry{
 		Trigger:   "a member crashes or stalls, and the group keeps its coordinator afterwards",
 		Symptom:   "the group stays in PreparingRebalance and consumes nothing, even with new members",
 		Checkers:  []string{"group-progress"},
+		May:       []string{"coordinator-state", "bounded-work"},
 		Workload:  Groups,
 	},
 	{
@@ -524,6 +531,7 @@ var Catalogue = []Entry{
 		Trigger:   "a topic with records is deleted, and created again with another leader",
 		Symptom:   "the new topic begins with the old one's records",
 		Checkers:  []string{"recreated-topics"},
+		May:       []string{"replication"},
 		Workload:  Recreate,
 	},
 	{
@@ -533,6 +541,7 @@ var Catalogue = []Entry{
 		Trigger:   "a node restarts and coordinates a group, and a member fetches offsets before the next commit",
 		Symptom:   "OffsetFetch answers an older offset than was acknowledged",
 		Checkers:  []string{"committed-offsets"},
+		May:       []string{"coordinator-state"},
 		Workload:  Groups,
 		Scenario:  "groups",
 	},
@@ -543,6 +552,7 @@ var Catalogue = []Entry{
 		Trigger:   "a group gets another coordinator, and then rebalances",
 		Symptom:   "the group consumes nothing, and its members get no error",
 		Checkers:  []string{"group-progress"},
+		May:       []string{"bounded-work"},
 		Workload:  Groups,
 		Scenario:  "groups",
 	},
@@ -553,6 +563,7 @@ var Catalogue = []Entry{
 		Trigger:   "a producer abandons a transaction",
 		Symptom:   "the transaction holds back the last stable offset until another producer takes its id",
 		Checkers:  []string{"txn-hanging"},
+		May:       []string{"coordinator-state"},
 		Workload:  Transactions,
 		Scenario:  "transactions",
 	},
@@ -611,7 +622,34 @@ var Catalogue = []Entry{
 		Trigger:   "an offset is deleted, and then another node becomes the coordinator",
 		Symptom:   "the deleted offset is back",
 		Checkers:  []string{"admin-state"},
+		May:       []string{"coordinator-state"},
 		Workload:  Admin,
+	},
+	{
+		Bug: VoteBeforeSync, Name: "vote-before-sync",
+		Source:    "derived from raft's rule that term and vote are on stable storage before any message tells of them",
+		Mechanism: "a candidate asks for votes while its own term and vote are still being written",
+		Trigger:   "any raft election; harm needs a loss of power in that moment, and a second election in the same term",
+		Symptom:   "none for clients, until a node is elected twice in one term",
+		Checkers:  []string{"raft-safety"},
+	},
+	{
+		Bug: AssignmentNotStored, Name: "assignment-not-stored",
+		Source:    "derived: a change of a coordinator's memory that never reaches its log",
+		Mechanism: "a group's assignments are not written to the coordinator's log",
+		Trigger:   "a stable group gets another coordinator",
+		Symptom:   "DescribeGroups shows no assignments, and a member that syncs again gets none",
+		Checkers:  []string{"coordinator-state"},
+		May:       []string{"one-owner", "group-progress", "admin-state"},
+		Workload:  Groups,
+	},
+	{
+		Bug: ISRRetryWithoutPause, Name: "isr-retry-without-pause",
+		Source:    "derived: a backoff that is lost on one error path",
+		Mechanism: "a leader repeats a refused AlterPartition at once",
+		Trigger:   "a leader wants to change its ISR while the controller is unknown, or refuses",
+		Symptom:   "the node and the controller are busy with thousands of requests a second; clients see nothing wrong",
+		Checkers:  []string{"bounded-work"},
 	},
 }
 

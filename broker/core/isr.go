@@ -139,6 +139,11 @@ func (n *Node) altered(asked []askedISR, res ctlResult) {
 		}
 		r.alter.under, r.alter.notBefore = false, n.now+int64(alterRetry)
 		retry = true
+		if n.cfg.Bugs.Has(bugs.ISRRetryWithoutPause) {
+			n.bugHit(bugs.ISRRetryWithoutPause)
+			r.alter.notBefore, retry = 0, false
+			n.noteISR(r)
+		}
 		if code == errRequestTimedOut {
 			r.alter.unsure = true
 		} else if !r.alter.unsure {

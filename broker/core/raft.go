@@ -156,7 +156,9 @@ func (n *Node) raftReady() {
 		saves := slices.ContainsFunc(rd.Messages, func(m *pb.Message) bool { return m.GetTo() == raft.LocalAppendThread })
 		var votes []*pb.Message
 		for _, m := range rd.Messages {
-			if saves && m.GetType() == pb.MsgVote {
+			if saves && m.GetType() == pb.MsgVote && n.cfg.Bugs.Has(bugs.VoteBeforeSync) {
+				n.bugHit(bugs.VoteBeforeSync)
+			} else if saves && m.GetType() == pb.MsgVote {
 				votes = append(votes, m)
 				continue
 			}

@@ -40,6 +40,7 @@ type partitionID struct {
 type state struct {
 	names      map[topicID]string
 	partitions map[partitionID]*partition
+	fenced     map[int32]bool
 }
 
 // partition is its present state. Where the ISR is empty, an eligible replica may lead, and where there
@@ -57,7 +58,7 @@ func (p *partition) now() history.PartitionChange {
 }
 
 func newState() *state {
-	return &state{names: map[topicID]string{}, partitions: map[partitionID]*partition{}}
+	return &state{names: map[topicID]string{}, partitions: map[partitionID]*partition{}, fenced: map[int32]bool{}}
 }
 
 // change is what one record did to a topic. The zero value did nothing.
@@ -89,9 +90,14 @@ func (s *state) apply(value []byte) (change, error) {
 		c = s.alter(&b)
 	case removeTopicRecord:
 		c = s.remove(b.Uuid())
+	case registerBrokerRecord, unregisterBrokerRecord, fenceBrokerRecord, unfenceBrokerRecord, registrationChangeRecord:
+		s.fence(kind, &b)
 	}
 	if !b.Ok() {
 		return change{}, fmt.Errorf("a metadata record of type %d, version %d, ends too early", kind, version)
+	}
+	if c.command != deleteTopic {
+		s.noteFenced(c.after)
 	}
 	return c, nil
 }

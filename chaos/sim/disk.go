@@ -41,6 +41,7 @@ func (q *diskQueue) run() {
 	n.fs.Begin(n.s.now)
 	done := n.dir.Do(ops, func(files []vfs.File) error { return n.fs.SyncAll(files) })
 	at := n.fs.End()
+	n.witness.Executed(ops)
 	clear(ops)
 	q.waiting = ops[:0]
 	q.until = at
@@ -65,6 +66,7 @@ type commit struct {
 func (c *commit) happen() {
 	q, n := c.q, c.q.n
 	if n.life == c.life {
+		n.witness.Completed(c.done)
 		for i := range c.done {
 			n.receive(&c.done[i])
 		}
@@ -92,6 +94,7 @@ func (n *node) read(op core.DiskOp) {
 // disk says how long the calls of a node's file system take. None fails but by a fault.
 func (s *sim) disk(n *node) vfs.Drive {
 	return func(op vfs.Op, path string, bytes int) (takes int64, err error) {
+		n.witness.Called(op, path)
 		if n.crashIn != nil {
 			n.site.see(op, path, n.fs.End())
 		}

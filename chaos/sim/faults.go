@@ -105,6 +105,7 @@ func (s *sim) inject(spec chaos.Spec, optional bool) {
 		s.tellInjected(f, fmt.Errorf("the simulator has no fault %q", spec.Kind))
 		return
 	}
+	s.expose(f)
 	e.inject(f)
 	if f.proven {
 		return

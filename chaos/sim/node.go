@@ -7,6 +7,7 @@ import (
 	"soak/broker/core"
 	"soak/broker/disk"
 	"soak/chaos/scenario"
+	"soak/chaos/sim/internal/witness"
 	"soak/chaos/sim/simclient"
 	"soak/history"
 	"soak/internal/vfs"
@@ -51,6 +52,7 @@ type node struct {
 	slowBy   int64     // its processor takes so many times as long
 	slowDisk int64     // and its syncs
 	ppm      int64     // its clock's own rate
+	witness  *witness.Node
 	onTurn   func(took int64)
 }
 
@@ -80,6 +82,8 @@ func (n *node) start() error {
 		return fmt.Errorf("n%d cannot open its disk: %w", n.id, err)
 	}
 	n.dir, n.boot = dir, number
+	n.witness.Booted(boot, n.fs)
+	s.exposeAgain()
 	n.raft, n.logs = diskQueue{n: n}, diskQueue{n: n}
 	n.random = stream{seed: s.seed, node: uint64(n.id), boot: number}
 	life := n.life
@@ -163,6 +167,7 @@ func (n *node) turnDue() {
 	n.inbox, s.spareInbox = s.spareInbox, nil
 	for i, in := range inbox {
 		n.core.Step(local, in)
+		n.witness.Took(n.core, in)
 		inbox[i] = nil
 	}
 	s.spareInbox = inbox[:0] // two slices take turns, so that a turn needs no new one
@@ -191,6 +196,7 @@ func (n *node) carryOut(out *core.Output) {
 	for i := range out.Events {
 		s.event(&out.Events[i])
 	}
+	n.witness.Turned(n.core, out)
 	if out.Fatal != nil {
 		s.crashed(n, out.Fatal)
 		return

@@ -10,6 +10,7 @@ import (
 	"soak/broker/core"
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
+	"soak/chaos/sim/internal/witness"
 	"soak/chaos/sim/simclient"
 	"soak/history"
 	"soak/internal/vfs"
@@ -117,8 +118,10 @@ func Run(o Options) (*Result, error) {
 			*s.link(int32(from), int32(to)) = link{from: int32(from), to: int32(to)}
 		}
 	}
+	seen := witness.New(o.Scenario.Nodes, o.Scenario.Flush != scenario.FlushNone, func(d history.Detail) { s.observation(d) })
 	for id := 1; id < len(s.nodes); id++ {
 		s.nodes[id] = s.newNode(int32(id))
+		s.nodes[id].witness = seen.Node(int32(id))
 	}
 	defer s.rng.take()()
 	if plantedNondeterminism != nil {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/broker/bugs"
 	"soak/history"
 )
 
@@ -39,7 +40,9 @@ func (c *Coordinator) assign(g *group, m *member, assignment []byte) {
 	c.touch(g)
 	c.memberBytes += len(assignment) - len(m.assignment)
 	m.assignment = slices.Clone(assignment) // the request's frame is not kept alive
-	c.write(m.entry(g))
+	if !c.bug(bugs.AssignmentNotStored) {
+		c.write(m.entry(g))
+	}
 }
 
 // remove takes a member out. The caller rebalances.

@@ -32,6 +32,8 @@ var EpochMonotonic = &judge.Entry{
 		KindEpochLeaders:     "partition leader_epoch",
 		KindStaleApplied:     "partition leader_epoch index",
 		KindLeaderOutside:    "partition leader_epoch index",
+		kindFencedInISR:      "partition leader_epoch index",
+		kindISRUnasked:       "partition leader_epoch index",
 		KindEpochOfOldBoot:   "at_fault partition leader_epoch",
 		KindStaleEpochServed: "at_fault partition leader_epoch",
 	},
@@ -124,6 +126,7 @@ func (c *epochMonotonic) alongTheLog() {
 				known = false
 			}
 			c.leader(p, old, known, next)
+			c.members(p, old, known, next)
 			if known {
 				c.rises(p, old, next)
 			}

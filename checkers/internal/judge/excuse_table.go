@@ -69,7 +69,7 @@ func ExcuseTable() []excuseEntry {
 		KindReplicasDiffer, KindReadGone, KindReadChanged, KindReadSkipped, KindDeliveryWrong,
 		KindHighBack, KindStartBack, KindLeaderShort, KindIncarnationLost, KindIncarnationForked,
 	})
-	destroyed := slices.Concat(rewound, keyedRewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck})
+	destroyed := slices.Concat(rewound, keyedRewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck, KindLastCopyLost})
 	late := kinds{
 		KindFailoverLate, KindWriteLate, KindISRLate, KindAnswerLate, KindCoreNotServing, KindUnrecovered,
 		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindSlowInQuiet,

@@ -172,3 +172,7 @@ const (
 	KindIncarnationForked = "incarnation-forked" // two reads got different committed records
 	KindIncarnationStuck  = "incarnation-stuck"  // a topic that was created again takes no writes
 )
+
+// KindLastCopyLost is of replication: the only member of an ISR came back from a fault without
+// committed records.
+const KindLastCopyLost = "last-copy-lost"

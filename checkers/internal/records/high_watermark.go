@@ -34,6 +34,7 @@ var HighWatermark = &judge.Entry{
 		KindStartAbove:        "at_fault partition leader_epoch offsets",
 		judge.KindStartBack:   "at_fault partition leader_epoch offsets",
 		KindStaleRead:         "partition offsets",
+		kindHighUnderMin:      "at_fault partition leader_epoch offsets",
 	},
 	Aside: true,
 	New:   newHighWatermark,
@@ -44,7 +45,10 @@ var HighWatermark = &judge.Entry{
 // below it.
 type highWatermark struct {
 	judge.Base
-	parts map[judge.Lived]*epochHighs
+	parts        map[judge.Lived]*epochHighs
+	cuts         map[cutOf]*history.Event
+	altered      map[string]bool
+	keepsMinimum bool // the nodes report their work; some older releases let the high watermark rise
 
 	views, fetches int64
 	compared       int64 // fetches after one that showed a high watermark above 0
@@ -64,7 +68,7 @@ type epochHighs struct {
 }
 
 func newHighWatermark(b judge.Base) judge.Checker {
-	return &highWatermark{Base: b, parts: map[judge.Lived]*epochHighs{}}
+	return &highWatermark{Base: b, parts: map[judge.Lived]*epochHighs{}, cuts: map[cutOf]*history.Event{}, altered: map[string]bool{}}
 }
 
 func (c *highWatermark) Operation(op *history.Operation) {
@@ -132,6 +136,7 @@ func (c *highWatermark) staleOf(t *judge.OperationLog, reads []fetched) {
 
 func (c *highWatermark) replay(b judge.Boot) {
 	last, decided := map[judge.Lived]*history.Event{}, map[judge.Lived]*history.Event{}
+	found, whole := map[judge.Lived]int64{}, c.Events().Complete(b) // log ends at the start
 	c.Events().Walk(b, func(e *history.Event, applied uint64, gap bool) {
 		if gap {
 			clear(decided) // a later decision may be missing
@@ -146,7 +151,13 @@ func (c *highWatermark) replay(b judge.Boot) {
 			c.Report(KindHighBeyondEnd, []int32{e.Node}, judge.DoneBy(e).At(view.LogEnd, view.HighWatermark-1),
 				fmt.Sprintf("n%d showed the high watermark %d of %s above its log end %d", e.Node, view.HighWatermark, p.Partition, view.LogEnd), e)
 		}
-		if before := last[p]; before != nil && view.HighWatermark < before.Body.(*history.Partition).HighWatermark {
+		if last[p] == nil {
+			found[p] = view.LogEnd
+		}
+		if whole && c.keepsMinimum {
+			c.underMinISR(p.Partition, last[p], e, found[p])
+		}
+		if before := last[p]; !c.cutBelow(b, e, applied) && before != nil && view.HighWatermark < before.Body.(*history.Partition).HighWatermark {
 			c.wentBack(e, applied, judge.ShownBy(judge.KindHighBack, []int32{e.Node}, judge.DoneBy(e).At(view.HighWatermark, before.Body.(*history.Partition).HighWatermark-1),
 				fmt.Sprintf("the high watermark of %s on n%d went back from %d to %d within one boot (%s)",
 					p.Partition, e.Node, before.Body.(*history.Partition).HighWatermark, view.HighWatermark, view.Cause), before, e))

@@ -1,0 +1,46 @@
+package sim_test
+
+import (
+	"slices"
+	"testing"
+
+	"soak/broker/bugs"
+	"soak/chaos/scenario"
+	"soak/checkers"
+)
+
+// One kill of a node that leads and coordinates, and one pause, lose nothing with any of these bugs.
+// The invariants are broken all the same.
+func TestInvariantsShowBugsThatLoseNothing(t *testing.T) {
+	s, err := scenario.Parse("invariants.yaml", []byte(`
+election_interval: 1s
+session_timeout: 500ms
+intervals: 12
+steady: 4
+topics: [{name: orders, partitions: 3}]
+workloads:
+  produce: {rate: 20, producers: 2, idempotent: true}
+  groups: {}
+faults:
+  - {kind: rolling-restart, at: 1}
+  - {kind: partition, target: raft-leader, at: 9, for: 4s}
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for bug, want := range map[bugs.Bug]string{
+		bugs.AckBeforeFsync:             "replication/isr-lacks-committed",
+		bugs.NoProducerStateOnFollowers: "replication/producer-state-wrong",
+		bugs.VoteBeforeSync:             "raft-safety/ahead-of-disk",
+		bugs.AssignmentNotStored:        "coordinator-state/load-differs",
+		bugs.ISRRetryWithoutPause:       "bounded-work/retry-storm",
+	} {
+		t.Run(bug.Name(), func(t *testing.T) {
+			_, report, _ := judged(t, s, 1, bugs.Set(0).With(bug))
+			found := report.Findings()
+			if !slices.ContainsFunc(found, func(f checkers.Finding) bool { return f.Checker+"/"+f.Kind == want }) {
+				t.Errorf("got %v, want %s", found, want)
+			}
+		})
+	}
+}
