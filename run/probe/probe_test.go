@@ -475,6 +475,24 @@ func TestATimeoutAccusesOnlyAServerThatIsOtherwiseQuick(t *testing.T) {
 	})
 }
 
+func TestACoordinatorThatStartsMakesTheProbePatient(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for code, want := range map[*kerr.Error]Outcome{kerr.NotCoordinator: Works, kerr.NotLeaderForPartition: Wrong} {
+			p := &prober{Server: Server{Logf: t.Logf}, ctx: t.Context(), patience: &patience{timeout: 10 * time.Second}}
+			ready := time.Now().Add(30 * time.Second)
+			err := p.begin(check{}, anyVersion).poll(func() error {
+				if time.Now().Before(ready) {
+					return refusal(code.Code)
+				}
+				return nil
+			})
+			if found(err).outcome != want {
+				t.Errorf("after 30 s of %s: %v", code.Message, err)
+			}
+		}
+	})
+}
+
 func TestOnlyAServerWhoseWritesAreAllSlowGetsATimeout(t *testing.T) {
 	for want, writes := range map[string][]time.Duration{
 		"[]": {9 * time.Second, 9 * time.Second, 50 * time.Millisecond},

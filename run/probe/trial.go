@@ -87,7 +87,8 @@ func (t *trial) poll(try func() error) error {
 	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 200*time.Millisecond) {
 		err := try()
 		f := found(err)
-		if err == nil && waited {
+		// While Kafka creates a hundred internal partitions, all other changes wait behind them.
+		if waited && (err == nil || has(err, kerr.NotCoordinator, kerr.CoordinatorLoadInProgress)) {
 			t.patience.saw(time.Since(began))
 		}
 		if waited = true; !f.passing {
