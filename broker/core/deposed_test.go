@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// A controller that was deposed while it waited for its ReadIndex went on to propose, as a follower.
+// A controller that was deposed while it waited for its ReadIndex went on to propose.
 func TestADeposedControllerBeginsNothingAfterItsRead(t *testing.T) {
 	c, _ := newTopicCluster(t, nil)
 	n := c.nodes[1].core

@@ -46,6 +46,7 @@ type group struct {
 	member     string // "": it has none
 	instance   *string
 	generation int32
+	commits    int
 }
 
 func (c *client) keepGroups() {
@@ -114,9 +115,11 @@ func (g *group) change() {
 		g.deleteOffset()
 	case n < 8 && g.Rand.OneIn(2):
 		g.delete()
-	case n < 10 || g.member == "":
+	case n < 9:
 		g.join()
-	case n < 11:
+	case g.member == "":
+		g.deleteOffset()
+	case n < 10:
 		g.heartbeat()
 	default:
 		g.leave()
@@ -147,7 +150,7 @@ func (g *group) commit(asMember bool) {
 	}
 	t := kmsg.OffsetCommitRequestTopic{Topic: g.base}
 	some := g.Rand.Perm(cold)[:g.Rand.Between(1, cold)]
-	if g.Rand.OneIn(5) {
+	if g.commits++; g.commits%10 == 1 {
 		some = append(some, cold)
 	}
 	for _, n := range some {
