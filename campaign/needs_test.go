@@ -8,8 +8,8 @@ import (
 	"soak/run"
 )
 
-// Kills lose nothing that was not synced, so no client sees this bug in quick. The simulator sees it
-// on the disks.
+// Kills lose nothing that was not synced, so no client sees this bug in quick. The simulator sees
+// it on the disks.
 func TestLongAMissingFsyncIsFoundWithoutALossOfPower(t *testing.T) {
 	longtest.Mark(t)
 	src, ok := scenario.Source(scenario.Names()[0])

@@ -117,8 +117,8 @@ const (
 )
 
 // RaftSeen puts what a node shows of raft beside what it has synced. The simulator writes it for
-// each vote and each start, for the first acknowledgement of a term, and for the first that is ahead
-// of the disk.
+// each vote and each start, for the first acknowledgement of a term, and for the first that is
+// ahead of the disk.
 type RaftSeen struct {
 	Of     int32     `json:"of"`
 	Act    RaftAct   `json:"act"`

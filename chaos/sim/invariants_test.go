@@ -9,7 +9,7 @@ import (
 	"soak/checkers"
 )
 
-// One kill of a node that leads and coordinates, and one pause, lose nothing with any of these bugs.
+// A rolling restart and a network partition need not lose anything with these bugs.
 // The invariants are broken all the same.
 func TestInvariantsShowBugsThatLoseNothing(t *testing.T) {
 	s, err := scenario.Parse("invariants.yaml", []byte(`

@@ -7,8 +7,8 @@ import (
 	"soak/history"
 )
 
-// reported holds what has been reported. A broken invariant tends to stay broken, and shows in every
-// later event.
+// reported holds what has been reported. A broken invariant tends to stay broken, and shows in
+// every later event.
 type reported[K comparable] map[K]bool
 
 // first reports whether a key is new, and keeps it.

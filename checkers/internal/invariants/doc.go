@@ -1,4 +1,4 @@
-// Package invariants is the family of checkers that hold the protocol's own invariants at the moment
+// Package invariants is the family of checkers that hold the protocol's own invariants
 // when the state changes: of replication, of raft, of the coordinators, and of a node's work.
 // Package checkers calls it. It must share no code with the broker.
 //

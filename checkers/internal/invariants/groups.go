@@ -126,8 +126,8 @@ func (g *group) contradiction(b *history.GroupState, before *history.Event) stri
 	return ""
 }
 
-// sessions checks that no member outlasts its session. A node that stood still ends its sessions one
-// by one in the same instant, so it takes two reports.
+// sessions checks that no member outlasts its session. A node that stood still ends its sessions
+// one by one in the same instant, so it takes two reports.
 func (c *coordinators) sessions(r *reign, g *group, e *history.Event, b *history.GroupState) {
 	var still []silence
 	for _, m := range b.Members {

@@ -118,8 +118,8 @@ func (s *sessions) changed(e *history.Event, b *history.Session) {
 	s.expired[bootOf(e)] = list
 }
 
-// proposed keeps elections that replace a leader, and changes that leaders have asked for. A planned
-// move keeps its ISR.
+// proposed keeps elections that replace a leader, and changes that leaders have asked for. A
+// planned move keeps its ISR.
 func (s *sessions) proposed(e *history.Event, p *history.Propose) {
 	elects := p.Command == "set_partition_leader" && (p.Cause == "elect" || p.Cause == history.CauseExpiry || p.Cause == "shutdown")
 	if expired := s.expired[bootOf(e)]; len(expired) > 0 && p.Outcome == history.ProposeAccepted && (elects || p.Cause == "alter_partition") {

@@ -1,8 +1,8 @@
 // Package witness watches the disks and the messages of simulated nodes, and writes what it sees as
 // events: history.CopiesSeen, ReplicaSeen and RaftSeen. The simulator calls it.
 //
-// It reads batches and follows logs with code of its own, so that a defect of the broker cannot hide
-// in its evidence. There are too many facts to record all, so it chooses the moments that tell most.
+// It reads batches and follows logs with code of its own, so that no defect of the broker can hide
+// in its evidence. It cannot record all facts, so it chooses the moments that tell most.
 // It must not judge (checkers/internal/invariants does), and must not change what a node does.
 package witness
 
