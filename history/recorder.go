@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 
 	"github.com/klauspost/compress/zstd"
 )
@@ -19,6 +20,8 @@ const (
 	FaultsFile  = "faults.jsonl"
 	MetricsFile = "metrics.jsonl"
 	RunFile     = "run.json"
+	// TrafficFile is there only if the run had clients. Package traffic reads it.
+	TrafficFile = "traffic.jsonl"
 )
 
 // Compressed is what the name of a compressed file ends with.
@@ -30,6 +33,9 @@ const Compressed = ".zst"
 // kept, nothing is written to that file after it (a line behind a torn one would look like damage), and Err tells.
 type Recorder struct {
 	events, operations, faults, metrics *lines
+
+	traffic     atomic.Pointer[lines] // nil before its first line
+	openTraffic func() *lines
 }
 
 // NewRecorder creates the four files in dir, which it creates if need be. A file that is there already is
@@ -58,6 +64,14 @@ func newRecorder(dir string, packed bool) (*Recorder, error) {
 	if packed {
 		r.operations.pack = newPacker()
 	}
+	r.openTraffic = sync.OnceValue(func() *lines {
+		l, err := newLines(filepath.Join(dir, TrafficFile), packed)
+		if err != nil {
+			l = &lines{err: &writeError{TrafficFile, err}, closed: true}
+		}
+		r.traffic.Store(l)
+		return l
+	})
 	return r, nil
 }
 
@@ -78,6 +92,16 @@ func (r *Recorder) Fault(f Fault) { r.faults.json(&f) }
 
 // Metric records one second's measurements.
 func (r *Recorder) Metric(m Metric) { r.metrics.json(&m) }
+
+// Traffic records a line of package traffic.
+func (r *Recorder) Traffic(line []byte) {
+	l := r.openTraffic()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.err == nil {
+		l.write(line, nil)
+	}
+}
 
 // Err is the first write that failed, with the file's name, or nil.
 func (r *Recorder) Err() error {
@@ -113,7 +137,7 @@ func (r *Recorder) Close() error {
 
 func (r *Recorder) all() []*lines {
 	var out []*lines
-	for _, l := range []*lines{r.events, r.operations, r.faults, r.metrics} {
+	for _, l := range []*lines{r.events, r.operations, r.faults, r.metrics, r.traffic.Load()} {
 		if l != nil {
 			out = append(out, l)
 		}

@@ -182,7 +182,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 		clients: func(func(int32) string) (runner.Clients, error) {
 			return workloads.New(workloads.Config{
 				Addrs: addrs, Seed: r.Desc.Seed, RunHash: r.Desc.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: true,
-				Access: tap.access(g.To.Access()), Library: cmp.Or(plan.Client, history.KafkaGo), Options: clientprotocol.Options(plan.ClientProtocol),
+				Access: tap.access(r.watch(g.To.Access(), addrs)), Library: cmp.Or(plan.Client, history.KafkaGo), Options: clientprotocol.Options(plan.ClientProtocol),
 			})
 		},
 	}

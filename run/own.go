@@ -16,6 +16,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/clientprotocol"
+	"soak/internal/exchange"
 	"soak/workloads"
 	"soak/workloads/connect"
 )
@@ -72,7 +73,7 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 			produce := p.Workloads.Produce
 			return workloads.New(workloads.Config{
 				Addrs: of, Seed: d.Seed, RunHash: d.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: r.o.Server != nil,
-				Options: clientprotocol.Options(r.serverLimit(), p.ClientProtocol), Library: r.library(), Access: tap.access(access),
+				Options: clientprotocol.Options(r.serverLimit(), p.ClientProtocol), Library: r.library(), Access: tap.access(r.watch(access, of)),
 			})
 		},
 	}
@@ -120,6 +121,8 @@ func (r *Run) dir() string {
 func (r *Run) drive(ctx context.Context, h Hooks) error {
 	of := r.parts
 	r.logf = h.Logf
+	r.traffic = exchange.NewWatch(r.recordTraffic)
+	defer r.traffic.Close()
 	settings := newSettingsReader(r.o, h.Logf)
 	if of.loop == nil {
 		if err := r.newLoop(); err != nil { // whose time begins now

@@ -21,6 +21,7 @@ import (
 	"soak/chaos/runner"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/exchange"
 	"soak/results"
 	"soak/results/again"
 )
@@ -36,6 +37,9 @@ type Run struct {
 	parts parts
 	tap   tapped // of a cluster that the run starts
 	rec   *history.Recorder
+
+	traffic *exchange.Watch // while a real cluster runs
+
 	lock  *owner.Lock
 	began atomic.Bool // a start that nobody waits for any more may set it late
 

@@ -54,6 +54,7 @@ type node struct {
 	ppm      int64     // its clock's own rate
 	witness  *witness.Node
 	onTurn   func(took int64)
+	traffic  nodeTraffic
 }
 
 // alive reports whether there is a process: it runs, or is starting.
@@ -122,6 +123,7 @@ func (n *node) down() {
 	n.life++
 	n.starting, n.leaving, n.left, n.doomed = false, false, false, false
 	n.core, n.dir, n.inbox, n.due, n.wake, n.wakeSet = nil, nil, nil, false, 0, 0
+	n.endTraffic()
 	n.s.clientsLose(n)
 }
 
@@ -165,6 +167,7 @@ func (n *node) turnDue() {
 	n.core.Step(local, core.Tick{})
 	inbox := n.inbox
 	n.inbox, s.spareInbox = s.spareInbox, nil
+	n.recordInputs(local, inbox)
 	for i, in := range inbox {
 		n.core.Step(local, in)
 		n.witness.Took(n.core, in)
@@ -173,6 +176,7 @@ func (n *node) turnDue() {
 	s.spareInbox = inbox[:0] // two slices take turns, so that a turn needs no new one
 	out := n.core.Ready()
 	s.rng.current = nil
+	n.recordOutput(&out)
 	n.carryOut(&out)
 }
 

@@ -13,6 +13,8 @@ import (
 	"soak/chaos/sim/internal/witness"
 	"soak/chaos/sim/simclient"
 	"soak/history"
+	"soak/history/traffic"
+	"soak/internal/exchange"
 	"soak/internal/vfs"
 	"soak/workloads/gen"
 )
@@ -38,6 +40,9 @@ type Options struct {
 	// Observe is shown each *history.Event, *history.Operation and *history.Fault as it
 	// happens. It may keep an event, but no other pointer.
 	Observe func(record any)
+	// Traffic gets the records of what nodes are asked and answer, and may keep them. They are not
+	// part of the hash. It may be nil.
+	Traffic func(*traffic.Record)
 	// Status gets the state of the run once in a virtual second. It may be nil.
 	Status func(runloop.Status)
 	// Stop is asked between events whether to end at once; nil: never.
@@ -81,6 +86,7 @@ type sim struct {
 	conns      []clientConn
 	broken     []simclient.Conn // by a fault of requests, and their clients do not know yet
 	hit        []*hitRequest
+	exchanges  *exchange.Log // nil: nobody wants them
 
 	faults     map[int]*fault // for look-ups only
 	active     []*fault
@@ -111,6 +117,10 @@ func Run(o Options) (*Result, error) {
 	}
 	s := &sim{o: o, mix: m, loop: loop, faults: map[int]*fault{}, spareInbox: []core.Input{}}
 	s.seed, s.now = o.Seed, Epoch
+	if o.Traffic != nil {
+		s.exchanges = exchange.New(sampleEvery, o.Traffic)
+		defer func() { s.exchanges.Close(s.now) }()
+	}
 	s.links = make([]link, (o.Scenario.Nodes+1)*(o.Scenario.Nodes+1))
 	s.nodes = make([]*node, o.Scenario.Nodes+1)
 	for from := range s.nodes {

@@ -82,7 +82,7 @@ func (x *exchange) report(rest []byte) {
 // send does to a whole frame what the faults say, and keeps it. A fault that cuts the client off is
 // no error: on a real network, too, the write succeeds and the next read fails.
 func (l *link) send(frame []byte) error {
-	r, ok := parseRequest(frame)
+	r, ok := ParseRequest(frame)
 	if !ok {
 		return l.write(frame)
 	}

@@ -34,7 +34,7 @@ func echo() (Socket, <-chan string) {
 			if err != nil {
 				return
 			}
-			r, _ := parseRequest(frame)
+			r, _ := ParseRequest(frame)
 			got <- string(r.Rest)
 			received{r, its}.answer()
 		}

@@ -75,7 +75,7 @@ func (m *mock) read(c net.Conn) {
 		if err != nil {
 			return
 		}
-		r, _ := parseRequest(frame)
+		r, _ := ParseRequest(frame)
 		m.got <- received{r, c}
 	}
 }

@@ -34,7 +34,7 @@ type Observer func(*Request) func(Answer)
 
 // Observed shows the requests on the connections of dial to an observer. A nil dial is plain TCP.
 func Observed(dial Dial, o Observer) Dial {
-	dial = orPlain(dial)
+	dial = OrPlain(dial)
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
 		inner, err := dial(ctx, network, addr)
 		if err != nil {
@@ -49,8 +49,8 @@ func Observed(dial Dial, o Observer) Dial {
 	}
 }
 
-// parseRequest reads the header of a frame, which begins with its size.
-func parseRequest(frame []byte) (r Request, ok bool) {
+// ParseRequest reads the header of a frame, which begins with its size.
+func ParseRequest(frame []byte) (r Request, ok bool) {
 	const fixed = sizeBytes + 10
 	if len(frame) < fixed {
 		return r, false

@@ -4,7 +4,7 @@
 // A run with faults of requests puts Tap.Dial into its clients' access, above TLS. Workloads add
 // Observed, to record attempts. For anybody else's clients, a driver puts Tap.Relay into the proxy
 // in front of each node. One state machine, link, carries out the faults for both. The package
-// knows frames and request headers, and decodes no body.
+// knows frames and headers, and no type of request.
 package tap
 
 import (
@@ -25,7 +25,8 @@ type Dial = func(ctx context.Context, network, addr string) (net.Conn, error)
 // dialTimeout bounds a plain connection.
 const dialTimeout = time.Second
 
-func orPlain(dial Dial) Dial {
+// OrPlain makes a nil dial plain TCP.
+func OrPlain(dial Dial) Dial {
 	if dial == nil {
 		return (&net.Dialer{Timeout: dialTimeout}).DialContext
 	}
@@ -46,7 +47,7 @@ func New(seed uint64) *Tap { return &Tap{rand: rand.New(rand.NewPCG(seed, 0))} }
 
 // Dial subjects the connections of dial to the tap's faults. A nil dial is plain TCP.
 func (t *Tap) Dial(dial Dial) Dial {
-	dial = orPlain(dial)
+	dial = OrPlain(dial)
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
 		broker, err := dial(ctx, network, addr)
 		if err != nil {

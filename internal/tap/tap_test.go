@@ -340,14 +340,14 @@ func FuzzParseRequest(f *testing.F) {
 	f.Add(sized([]byte{0, 18, 0, 3, 0, 0, 0, 1, 0x7f, 0xff, 1}))
 	f.Add([]byte{0, 0})
 	f.Fuzz(func(t *testing.T, frame []byte) {
-		r, ok := parseRequest(frame)
+		r, ok := ParseRequest(frame)
 		if !ok {
 			return
 		}
 		if !bytes.Equal(frame[sizeBytes+10:], append([]byte(r.Client), r.Rest...)) {
 			t.Errorf("%q and %q are not what follows the header of %q", r.Client, r.Rest, frame)
 		}
-		again, ok := parseRequest(requestFrame(r.Key, r.correlation, r.Client, string(r.Rest)))
+		again, ok := ParseRequest(requestFrame(r.Key, r.correlation, r.Client, string(r.Rest)))
 		if !ok || again.Key != r.Key || again.correlation != r.correlation || again.Client != r.Client {
 			t.Errorf("%+v became %+v", r, again)
 		}

@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
@@ -20,7 +19,7 @@ func (l *Line) observe(r *tap.Request) func(tap.Answer) {
 	}
 	req := kmsg.RequestForKey(r.Key)
 	req.SetVersion(r.Version)
-	if !decode(req, r.Rest) {
+	if !tap.Decode(req, r.Rest) {
 		return nil // no broker reads it either
 	}
 	addr, invoke := r.Addr, l.site.env.Now()
@@ -30,7 +29,7 @@ func (l *Line) observe(r *tap.Request) func(tap.Answer) {
 		if a.Fate == history.FateLate {
 			e.Delivered = invoke + int64(a.Late)
 		}
-		if resp := req.ResponseKind(); a.Rest != nil && decode(resp, a.Rest) {
+		if resp := req.ResponseKind(); a.Rest != nil && tap.Decode(resp, a.Rest) {
 			e.Answer = resp
 		}
 		if m, ok := e.Answer.(*kmsg.MetadataResponse); ok {
@@ -49,21 +48,4 @@ func (l *Line) observeVersions(version int16) func(tap.Answer) {
 			l.current.Store(clientprotocol.CurrentFinalized(resp))
 		}
 	}
-}
-
-type message interface {
-	IsFlexible() bool
-	ReadFrom([]byte) error
-}
-
-// decode reads what follows the fixed part of a header.
-func decode(m message, rest []byte) bool {
-	b := kbin.Reader{Src: rest}
-	if m.IsFlexible() {
-		for n := b.Uvarint(); n > 0 && b.Ok(); n-- {
-			b.Uvarint()
-			b.Span(int(b.Uvarint()))
-		}
-	}
-	return b.Ok() && m.ReadFrom(b.Src) == nil
 }

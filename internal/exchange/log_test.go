@@ -1,0 +1,219 @@
+package exchange
+
+import (
+	"context"
+	"io"
+	"net"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/broker/api"
+	"soak/history/traffic"
+)
+
+type bench struct {
+	*Log
+	conn      *Conn
+	now       int64
+	exchanges []*traffic.Exchange
+	tally     traffic.Tally
+}
+
+func (b *bench) take(r *traffic.Record) {
+	if r.Exchange != nil {
+		b.exchanges = append(b.exchanges, r.Exchange)
+	} else {
+		b.tally.Matched, b.tally.Repeated = b.tally.Matched+r.Tally.Matched, b.tally.Repeated+r.Tally.Repeated
+	}
+}
+
+func newBench() *bench {
+	b := &bench{now: 1}
+	b.Log = New(time.Second, b.take)
+	b.conn = b.Open(2)
+	return b
+}
+
+// ask takes a millisecond, and returns what was recorded, nil if nothing.
+func (b *bench) ask(req kmsg.Request, resp kmsg.Response) *traffic.Exchange {
+	before := len(b.exchanges)
+	resp.SetVersion(req.GetVersion())
+	b.conn.Request(b.now, 1, "", req)
+	b.now += int64(time.Millisecond)
+	b.conn.Response(b.now, 1, resp)
+	if len(b.exchanges) == before {
+		return nil
+	}
+	return b.exchanges[before]
+}
+
+// fill gives each list of a message one element, and sets the error code of the given depth.
+func fill(v reflect.Value, depth int) (set bool) {
+	for i := range v.NumField() {
+		f, name := v.Field(i), v.Type().Field(i).Name
+		switch {
+		case name == "ErrorCode" && depth == 0:
+			f.SetInt(7)
+			set = true
+		case f.Kind() == reflect.Slice && f.Type().Elem().Kind() != reflect.Uint8:
+			f.Set(reflect.MakeSlice(f.Type(), 1, 1))
+			set = f.Index(0).Kind() == reflect.Struct && fill(f.Index(0), depth-1) || set
+		}
+	}
+	return set
+}
+
+func TestNoErrorOfAServedRequestEscapes(t *testing.T) {
+	for _, served := range api.Versions {
+		for version := served.Min; version <= served.Max; version++ {
+			for depth := range 3 {
+				req, made, resp := kmsg.RequestForKey(served.Key), kmsg.ResponseForKey(served.Key), kmsg.ResponseForKey(served.Key)
+				req.SetVersion(version)
+				made.SetVersion(version)
+				resp.SetVersion(version)
+				if p, ok := req.(*kmsg.ProduceRequest); ok {
+					p.Acks = -1
+				}
+				fill(reflect.ValueOf(made).Elem(), -1)
+				plain := made.AppendTo(nil)
+				fill(reflect.ValueOf(made).Elem(), depth)
+				if slices.Equal(plain, made.AppendTo(nil)) { // this version has no code there
+					continue
+				}
+				if err := resp.ReadFrom(made.AppendTo(nil)); err != nil {
+					t.Fatal(err)
+				}
+				if x := newBench().ask(req, resp); x == nil || x.OK() {
+					t.Errorf("%s v%d: the error at depth %d is not recorded", kmsg.NameForKey(served.Key), version, depth)
+				}
+			}
+		}
+	}
+}
+
+func batch(offset int64, sequence int32) []byte {
+	b := kmsg.RecordBatch{FirstOffset: offset, Magic: 2, Length: batchHead - batchBody, LastOffsetDelta: 1, ProducerID: 7, FirstSequence: sequence, NumRecords: 2}
+	return b.AppendTo(nil)
+}
+
+func write(sequence int32) *kmsg.ProduceRequest {
+	return &kmsg.ProduceRequest{Version: 9, Acks: -1, Topics: []kmsg.ProduceRequestTopic{{Topic: "orders", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch(0, sequence)}}}}}
+}
+
+func written(partitions ...kmsg.ProduceResponseTopicPartition) *kmsg.ProduceResponse {
+	return &kmsg.ProduceResponse{Topics: []kmsg.ProduceResponseTopic{{Topic: "orders", Partitions: partitions}}}
+}
+
+func TestPlainSuccessesAreCountedAndErrorsCarryWhatTheyProved(t *testing.T) {
+	b := newBench()
+	for i := range int32(100) {
+		b.ask(write(2*i), written(kmsg.ProduceResponseTopicPartition{BaseOffset: int64(2 * i)}))
+	}
+	var first *traffic.Exchange
+	for i := range 50 {
+		if x := b.ask(write(196), written(kmsg.ProduceResponseTopicPartition{ErrorCode: 45})); i == 0 {
+			first = x
+		}
+	}
+	b.Close(b.now)
+	if len(b.exchanges) != 2 || b.tally.Matched != 99 || b.tally.Repeated != 49 {
+		t.Errorf("%d exchanges, and %+v", len(b.exchanges), b.tally)
+	}
+	if it := first.Items[0]; it.Known.Sequence != 200 || it.Known.Offset != 198 || it.Known.Node != 2 || it.Batch.Later != 1 {
+		t.Errorf("the error has %+v", it)
+	}
+}
+
+func TestMismatches(t *testing.T) {
+	fetch := func(change func(*kmsg.FetchRequest, *kmsg.FetchResponseTopicPartition)) func(*bench) *traffic.Exchange {
+		q, a := kmsg.NewFetchRequestTopicPartition(), kmsg.NewFetchResponseTopicPartition()
+		q.FetchOffset, q.PartitionMaxBytes = 3, 200
+		a.HighWatermark, a.LastStableOffset, a.RecordBatches = 6, 6, slices.Concat(batch(2, 0), batch(4, 0))
+		req := &kmsg.FetchRequest{Version: 12, ReplicaID: -1, MaxBytes: 200, MinBytes: 1, MaxWaitMillis: 100, Topics: []kmsg.FetchRequestTopic{{Topic: "orders", Partitions: []kmsg.FetchRequestTopicPartition{q}}}}
+		change(req, &a)
+		return func(b *bench) *traffic.Exchange {
+			return b.ask(req, &kmsg.FetchResponse{Topics: []kmsg.FetchResponseTopic{{Topic: "orders", Partitions: []kmsg.FetchResponseTopicPartition{a}}}})
+		}
+	}
+	type request = *kmsg.FetchRequest
+	type answer = *kmsg.FetchResponseTopicPartition
+	produce := func(partitions ...kmsg.ProduceResponseTopicPartition) func(*bench) *traffic.Exchange {
+		return func(b *bench) *traffic.Exchange { return b.ask(write(0), written(partitions...)) }
+	}
+	none := kmsg.ProduceResponseTopicPartition{}
+	for want, ask := range map[string]func(*bench) *traffic.Exchange{
+		"":                           fetch(func(request, answer) {}),
+		"lacks orders-0":             produce(),
+		"has orders-0 twice":         produce(none, none),
+		"which was not asked for":    produce(none, kmsg.ProduceResponseTopicPartition{Partition: 1}),
+		"may be read only up to 4":   fetch(func(q request, a answer) { q.IsolationLevel, a.LastStableOffset = 1, 4 }),
+		"ends at offset 3, where 4":  fetch(func(q request, _ answer) { q.Topics[0].Partitions[0].FetchOffset = 4 }),
+		"where at most 100":          fetch(func(q request, _ answer) { q.MaxBytes = 100 }),
+		"below its log start 4":      fetch(func(_ request, a answer) { a.LogStartOffset = 4 }),
+		"has no record, although":    fetch(func(_ request, a answer) { a.RecordBatches = nil }),
+		"where it was to wait for 1": fetch(func(_ request, a answer) { a.RecordBatches, a.HighWatermark, a.LastStableOffset = nil, 3, 3 }),
+		"before that to an earlier Produce": func(b *bench) *traffic.Exchange {
+			b.conn.Request(b.now, 0, "", write(0))
+			return produce(none)(b)
+		},
+	} {
+		m := ask(newBench()).Mismatches
+		if want == "" && m != nil || want != "" && (len(m) != 1 || !strings.Contains(m[0].What, want)) {
+			t.Errorf("want %q, got %+v", want, m)
+		}
+	}
+}
+
+func TestAWatchFindsFramesInAnyPieces(t *testing.T) {
+	b := newBench()
+	w := NewWatch(b.take)
+	client, server := net.Pipe()
+	c, err := w.Dial(func(context.Context, string, string) (net.Conn, error) { return client, nil }, map[int32]string{3: "n3"})(t.Context(), "tcp", "n3")
+	if err != nil {
+		t.Fatal(err)
+	}
+	request := kmsg.NewRequestFormatter(kmsg.FormatterClientID("c")).AppendRequest(nil, &kmsg.HeartbeatRequest{Version: 4, Group: "g"}, 9)
+	body := (&kmsg.HeartbeatResponse{Version: 4, ErrorCode: 25}).AppendTo([]byte{0, 0, 0, 9, 0})
+	response := append(be.AppendUint32(nil, uint32(len(body))), body...)
+	go func() {
+		_, _ = io.CopyN(io.Discard, server, int64(2*len(request)))
+		for i := range response {
+			_, _ = server.Write(response[i : i+1])
+		}
+	}()
+	for piece := range slices.Chunk(slices.Concat(request, request), 7) {
+		if _, err := c.Write(piece); err != nil {
+			t.Fatal(err)
+		}
+	}
+	got := make([]byte, len(response))
+	if _, err := io.ReadFull(c, got); err != nil || !slices.Equal(got, response) {
+		t.Fatalf("the client got %v: %v", got, err)
+	}
+	c.Close()
+	w.Close()
+	if x := b.exchanges; len(x) != 2 || x[0].Code != 25 || x[0].Node != 3 || x[0].Group != "g" || x[0].Client != "c" || x[1].Ending != traffic.Abandoned {
+		t.Errorf("recorded: %+v", x)
+	}
+}
+
+func FuzzAWatchBearsAnyBytes(f *testing.F) {
+	fetch := kmsg.NewRequestFormatter().AppendRequest(nil, &kmsg.FetchRequest{Version: 4}, 0)
+	f.Add(fetch, []byte{0, 0, 0, 12, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0})
+	f.Add([]byte{0, 0, 0, 0, 255, 255, 255, 255}, []byte{0, 0, 0, 1, 1})
+	f.Fuzz(func(t *testing.T, requests, answers []byte) {
+		w := NewWatch(func(r *traffic.Record) { r.Line() })
+		c := &watched{watch: w, conn: w.log.Open(1)}
+		c.requests.Split(requests, c.request)
+		c.answers.Split(answers, c.response)
+		if w.Close(); len(c.conn.pending) > 0 {
+			t.Error("requests were left unrecorded")
+		}
+		batchesIn(answers)
+	})
+}

@@ -1,0 +1,126 @@
+package exchange
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"soak/history"
+	"soak/history/traffic"
+)
+
+// forgetAfter is how long a topic, a partition or a producer is remembered at least.
+const forgetAfter = int64(10 * time.Minute)
+
+// memory is what successes have shown. They are not kept, so an error carries it along.
+type memory struct {
+	topics     recent[[16]byte, string]
+	partitions recent[history.TopicPartition, partition]
+	producers  recent[producerKey, producer]
+	aged       int64
+}
+
+func newMemory() (m memory) {
+	m.age()
+	return m
+}
+
+func (m *memory) age() {
+	m.topics.age()
+	m.partitions.age()
+	m.producers.age()
+}
+
+func (m *memory) forget(now int64) {
+	if now-m.aged >= forgetAfter {
+		m.age()
+		m.aged = now
+	}
+}
+
+// recent forgets what was not used for two ages.
+type recent[K comparable, V any] struct{ young, old map[K]*V }
+
+func (r *recent[K, V]) age() { r.old, r.young = r.young, map[K]*V{} }
+
+func (r *recent[K, V]) of(key K) *V {
+	v := r.young[key]
+	if v == nil {
+		if v = r.old[key]; v == nil {
+			v = new(V)
+		}
+		r.young[key] = v
+	}
+	return v
+}
+
+func (m *memory) learn(id [16]byte, name string) {
+	if id != ([16]byte{}) && name != "" {
+		*m.topics.of(id) = name
+	}
+}
+
+func (m *memory) nameOf(id [16]byte) string {
+	if name := *m.topics.of(id); name != "" {
+		return name
+	}
+	return fmt.Sprintf("%x", id)
+}
+
+type partition struct {
+	committed            traffic.Known
+	nextWrite, nextFetch int64 // when the next samples are due
+}
+
+func (p *partition) commit(k *call, end int64) {
+	if p != nil && end >= p.committed.Offset {
+		p.committed = traffic.Known{Node: k.Node, Sent: k.Sent, Ended: k.Ended, Offset: end}
+	}
+}
+
+type producerKey struct {
+	id int64
+	in *partition
+}
+
+// inFlight is how many batches of a producer a broker remembers.
+const inFlight = 5
+
+// producer is an idempotent producer in one partition, in its highest epoch.
+type producer struct {
+	epoch int16
+	acked traffic.Known
+	sent  []int32 // the highest first sequences, ascending
+}
+
+// send returns what was acknowledged before a batch.
+func (p *producer) send(b *traffic.Batch) traffic.Known {
+	switch {
+	case b.Producer.Epoch < p.epoch:
+		return traffic.Known{}
+	case b.Producer.Epoch > p.epoch:
+		*p = producer{epoch: b.Producer.Epoch, sent: p.sent[:0]}
+	}
+	if i, again := slices.BinarySearch(p.sent, b.Sequence); !again {
+		if p.sent = slices.Insert(p.sent, i, b.Sequence); len(p.sent) > inFlight {
+			p.sent = slices.Delete(p.sent, 0, 1)
+		}
+	}
+	return p.acked
+}
+
+func (p *producer) acknowledge(k *call, b *traffic.Batch, offset int64) {
+	if next := b.Sequence + b.Records; p != nil && b.Producer.Epoch == p.epoch && next > p.acked.Sequence {
+		p.acked = traffic.Known{Node: k.Node, Sent: k.Sent, Ended: k.Ended, Offset: offset, Sequence: next}
+	}
+}
+
+// describe adds what the producer has sent behind a batch.
+func (p *producer) describe(b *traffic.Batch) {
+	b.Superseded = p.epoch > b.Producer.Epoch
+	for _, sequence := range p.sent {
+		if sequence > b.Sequence {
+			b.Later++
+		}
+	}
+}
