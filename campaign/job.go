@@ -174,7 +174,7 @@ func simulate(j Job, watch func(record any), stop func() string) (*Answer, error
 			judge.Fault(&c)
 		}
 	}
-	o.Stop = stop
+	o.Stop, o.Traffic = stop, judge.Traffic
 	search := &search{judge: judge, until: j.Until}
 	if len(j.Until) > 0 {
 		o.Stop = search.stop

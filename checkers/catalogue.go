@@ -14,6 +14,7 @@ import (
 	"soak/checkers/internal/liveness"
 	"soak/checkers/internal/records"
 	"soak/checkers/internal/resources"
+	"soak/checkers/internal/responses"
 	"soak/checkers/internal/topics"
 	"soak/checkers/internal/txn"
 	"soak/history"
@@ -59,6 +60,7 @@ var shipped = []*judge.Entry{
 	invariants.RaftSafety,
 	invariants.CoordinatorState,
 	invariants.BoundedWork,
+	responses.Responses,
 }
 
 // catalogue is the table with the rules that Register has added.

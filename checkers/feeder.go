@@ -4,6 +4,7 @@ import (
 	"soak/checkers/internal/index"
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/history/traffic"
 )
 
 // Feeder judges a run from records in memory, without a folder.
@@ -34,6 +35,9 @@ func (f *Feeder) Fault(x *history.Fault) { f.panel.Fault(x) }
 
 // Metric shows a second's measurements to those checkers that are Metered. They may keep the pointer.
 func (f *Feeder) Metric(m *history.Metric) { f.panel.Metric(m) }
+
+// Traffic takes a record of the clients' requests, and keeps it.
+func (f *Feeder) Traffic(r *traffic.Record) { f.panel.Traffic(r) }
 
 // Violations calls yield for each violation found so far, until yield returns false. Most checkers
 // find theirs only in Report.

@@ -31,6 +31,7 @@ func judgeOn(dir string, in judge.Intake) (*Report, Pictures, error) {
 
 func judgeBy(dir string, in judge.Intake, cs []Checker) (*Report, Pictures, error) {
 	f := newFeeder(in, cs)
+	in.TrafficIn(dir)
 	notes, err := history.ReadFolder(dir, history.Handler{
 		Fault:     func(r *history.Fault) error { f.Fault(r); return nil },
 		Operation: func(r *history.Operation) error { f.Operation(r); return nil },

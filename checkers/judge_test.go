@@ -71,7 +71,7 @@ func goodRun() *judgetest.Story {
 
 // needMore are the checkers that need a longer run.
 var needMore = map[string]string{Progress: "not enough data", LatencyQuiet: "not enough data", ErrorsQuiet: "not enough data", Resources: "do not report",
-	"replication": "no disk", "raft-safety": "no disk", "coordinator-state": "no coordinator", "bounded-work": "do not report"}
+	Responses: "not recorded", "replication": "no disk", "raft-safety": "no disk", "coordinator-state": "no coordinator", "bounded-work": "do not report"}
 
 func TestJudgeASoundRun(t *testing.T) {
 	s := goodRun()

@@ -7,6 +7,7 @@ import (
 	"soak/checkers/internal/liveness"
 	"soak/checkers/internal/records"
 	"soak/checkers/internal/resources"
+	"soak/checkers/internal/responses"
 	"soak/checkers/internal/topics"
 	"soak/checkers/internal/txn"
 )
@@ -266,4 +267,14 @@ const (
 	KindIncarnationLost   = judge.KindIncarnationLost   // another record has the offset of an acknowledged one
 	KindIncarnationForked = judge.KindIncarnationForked // two reads got different committed records
 	KindIncarnationStuck  = judge.KindIncarnationStuck  // a topic that was created again takes no writes
+)
+
+// Kinds of violation of responses.
+const (
+	KindUnlistedError   = responses.KindUnlisted   // Kafka never gives that code to that request
+	KindGroundlessError = judge.KindGroundless     // the history rules its reason out
+	KindFatalError      = judge.KindFatalError     // the same, and no retry gets a client past it
+	KindEndlessError    = responses.KindEndless    // it should have passed
+	KindNoResponse      = responses.KindNoResponse // a node that could answer did not
+	KindWrongResponse   = judge.KindWrongResponse  // it does not match its request
 )

@@ -144,6 +144,7 @@ var mutations = map[string][]judgetest.Mutation{
 			}
 		})},
 	},
+	Responses: mutationsOfResponses,
 	RecreatedTopics: {
 		{Name: "a new topic has a record of the old one", Kind: KindRecordSurvived, Change: keepFirstRecord},
 		{Name: "a new topic goes on with old offsets", Kind: KindNotFromZero, Change: eachStampedRecord(func(r *history.StampedRecord) { r.Offset += 10 })},

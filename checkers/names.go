@@ -10,6 +10,7 @@ import (
 	"soak/checkers/internal/liveness"
 	"soak/checkers/internal/records"
 	"soak/checkers/internal/resources"
+	"soak/checkers/internal/responses"
 	"soak/checkers/internal/topics"
 	"soak/checkers/internal/txn"
 )
@@ -49,6 +50,7 @@ const (
 	RecreatedTopics       = topics.RecreatedTopicsID
 	KeyedLogs             = keyed.KeyedLogsID
 	AdminState            = admin.AdminStateID
+	Responses             = responses.ID
 )
 
 // Measures of acked-records that are present only if retention deleted records.

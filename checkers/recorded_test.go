@@ -12,6 +12,7 @@ import (
 	"soak/checkers/internal/judgetest"
 	"soak/checkers/internal/resources"
 	"soak/history"
+	"soak/history/traffic"
 )
 
 var (
@@ -203,7 +204,8 @@ func TestTheRecordedHistoriesLeaveNoCheckerOut(t *testing.T) {
 			r := reportOf(s)
 			for _, e := range catalogue() {
 				// These histories have no metrics. proveResources makes resources fail.
-				if e.Needs.In(&s.Run) && e.ID != Resources {
+				// Those that were recorded before responses have no traffic.
+				if e.Needs.In(&s.Run) && e.ID != Resources && (e.ID != Responses || s.Traffic != nil) {
 					held[e.ID] = held[e.ID] || verdictIn(r, e.ID).Outcome == Holds
 				}
 			}
@@ -235,6 +237,9 @@ func reportOf(s *judgetest.Story) *Report {
 	for _, e := range s.Events {
 		f.Event(e)
 	}
+	for _, r := range s.Traffic {
+		f.Traffic(r)
+	}
 	return f.Report()
 }
 
@@ -257,6 +262,9 @@ func recorded(t *testing.T, dir string) *judgetest.Story {
 			return nil
 		},
 	}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := traffic.Read(dir, func(r *traffic.Record) { s.Traffic = append(s.Traffic, r) }); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -301,6 +309,9 @@ func store(t *testing.T, s *judgetest.Story, metrics []*history.Metric, dir stri
 	}
 	for _, e := range s.Events {
 		r.Event(*e)
+	}
+	for _, x := range s.Traffic {
+		r.Traffic(x.Line())
 	}
 	for _, m := range metrics {
 		r.Metric(*m)

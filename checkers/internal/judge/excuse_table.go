@@ -68,6 +68,7 @@ func ExcuseTable() []excuseEntry {
 	rewound := slices.Concat(lost, reordered, kinds{
 		KindReplicasDiffer, KindReadGone, KindReadChanged, KindReadSkipped, KindDeliveryWrong,
 		KindHighBack, KindStartBack, KindLeaderShort, KindIncarnationLost, KindIncarnationForked,
+		KindGroundless, KindFatalError, KindWrongResponse,
 	})
 	destroyed := slices.Concat(rewound, keyedRewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck, KindLastCopyLost})
 	late := kinds{

@@ -176,3 +176,10 @@ const (
 // KindLastCopyLost is of replication: the only member of an ISR came back from a fault without
 // committed records.
 const KindLastCopyLost = "last-copy-lost"
+
+// Kinds of responses.
+const (
+	KindGroundless    = "groundless-error"
+	KindFatalError    = "fatal-error"
+	KindWrongResponse = "wrong-response"
+)

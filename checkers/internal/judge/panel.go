@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"soak/history"
+	"soak/history/traffic"
 )
 
 // Panel feeds the checkers of one run, and gets their verdicts. One that crashes or takes too long
@@ -68,6 +69,9 @@ func (p *Panel) Fault(x *history.Fault) {
 	p.in.Fault(x)
 	p.each(func(c Checker) { c.Fault(x) })
 }
+
+// Traffic keeps a record for the checkers that walk them.
+func (p *Panel) Traffic(r *traffic.Record) { p.in.Traffic(r) }
 
 // Metric shows a second's measurements to the checkers that are Metered.
 func (p *Panel) Metric(m *history.Metric) {

@@ -47,6 +47,9 @@ func Undisturbed(run *history.Run, busy []Window, loadEnd, after int64) []Window
 
 func (s *Shared) ISRBound() time.Duration { return s.Traits().Bounds.fullISR }
 
+// Recovering is the time from the end of a fault to quiet time.
+func (s *Shared) Recovering() int64 { return int64(s.Traits().Bounds.quiet) }
+
 // LoadEnd is when the load stopped. From then on, nodes need not recover any more.
 func (s *Shared) LoadEnd() int64 {
 	isCut := slices.ContainsFunc(s.notes.Truncated, func(f string) bool { return strings.HasPrefix(f, history.EventsFile) })

@@ -19,6 +19,7 @@ type Shared struct {
 	notes  history.Notes
 
 	pressures []pressure // ascending
+	traffic   trafficSource
 
 	// How much of a spilled partition is compared at a time. Tests lower them.
 	OffsetsAtOnce int64

@@ -17,6 +17,8 @@ type Traits struct {
 	AlwaysRead  bool // consumers ran, even if the run does not state their number
 	KnownNeeds  bool // what a node needs for its peers, its partitions and its records is known
 	VirtualTime bool // no scheduler delays anything
+	OwnSetup    bool // Soak alone has configured and used a server whose behaviour it knows
+	SmallQueue  bool // the scenario lets few bytes wait for a node's disk
 	startsTimed bool // Soak started the servers, so a slow start shows a busy machine
 
 	// What the cluster may do.
@@ -71,6 +73,8 @@ func TraitsOf(run *history.Run) Traits {
 	if run.Server != nil {
 		t.ofProfile(run.Server, session)
 	}
+	t.OwnSetup = !run.Steered && (t.NodeEvents || t.MetadataLog && run.Server.Config == "")
+	t.SmallQueue = strings.Contains(run.ScenarioYAML, "queued_bytes")
 	t.Bounds.quiet = t.Bounds.fullISR
 	if t.FaultsAwaitSync && !t.OnlyWatched {
 		t.Bounds.quiet = 2 * time.Second // the ISRs are full already

@@ -6,19 +6,21 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/history/traffic"
 )
 
 // Story builds a history by hand, one record a call. Its clock moves a millisecond with each.
 type Story struct {
-	Run    history.Run
-	Events []*history.Event
-	Ops    []*history.Operation
-	Faults []*history.Fault
-	Now    int64
-	boots  map[int32]uint64
-	Seqs   map[judge.Boot]uint64
-	Index  uint64
-	tries  map[int32]uint64
+	Run     history.Run
+	Events  []*history.Event
+	Ops     []*history.Operation
+	Faults  []*history.Fault
+	Traffic []*traffic.Record
+	Now     int64
+	boots   map[int32]uint64
+	Seqs    map[judge.Boot]uint64
+	Index   uint64
+	tries   map[int32]uint64
 }
 
 // NewStory is an empty history of a run with acks=all.

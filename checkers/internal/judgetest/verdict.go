@@ -53,6 +53,9 @@ func Feed(c judge.Checker, s *Story, before ...judge.Checker) judge.Verdict {
 		IntakeOf(of).Event(e)
 		all.Event(e)
 	}
+	for _, r := range s.Traffic {
+		IntakeOf(of).Traffic(r)
+	}
 	for _, c := range before {
 		judge.Settled(c).Finish()
 	}

@@ -1,0 +1,343 @@
+package responses
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos"
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// The reasons of errors that concern a partition or a topic.
+
+// The times of ListOffsets that ask for a log's ends.
+const latest, earliest = -1, -2
+
+// standing is what the asked node may have believed of the item's partition. An id may be that of a
+// deleted topic of the same name.
+func (q *inquiry) standing() (states []state, sure bool) {
+	states, sure = q.believed(q.x.Node, q.partition(), q.during())
+	return states, sure && !(q.it.ByID && q.gone[q.it.Topic])
+}
+
+func (q *inquiry) absent() finding {
+	p := q.partition()
+	p.Number = max(p.Number, 0)
+	if q.it.Topic == "" || !q.logged {
+		return untold
+	}
+	// The controller may have answered, and may know more than the node.
+	believed, sure := q.believed(q.x.Node, p, q.during())
+	missing := slices.ContainsFunc(slices.Concat(believed, q.committed(p, q.during())), func(s state) bool { return !s.exists() })
+	return foundIf(missing || q.it.ByID && q.gone[q.it.Topic], "it existed throughout, and the node knew that").given(sure)
+}
+
+func (q *inquiry) notLeader() finding {
+	if !q.logged {
+		return untold
+	}
+	states, sure := q.standing()
+	// A log that was just cut is read again before it takes sequences.
+	logs, _ := q.logsOf(q.x.Node, q.partition(), q.since(q.x.Sent-2*second))
+	cut := slices.ContainsFunc(logs, func(v view) bool { return v.truncated && v.at >= q.x.Sent-2*second-q.slack })
+	if q.x.Replica {
+		holds := !slices.ContainsFunc(states, func(s state) bool { return !s.exists() || !slices.Contains(s.Replicas, q.x.Node) })
+		return foundIf(!holds || cut, "it held a replica throughout").given(sure && logs != nil)
+	}
+	if !leadsThroughout(q.x.Node, states) || cut {
+		return found
+	}
+	young := q.x.Is(kmsg.Produce) && q.it.Batch.Producer.ID >= 0 && q.struck(q.during(), onNode(q.x.Node, chaos.Straining, chaos.Freezing, chaos.Slowing))
+	return lacks("it led %s throughout, in epoch %d", q.partition(), states[0].LeaderEpoch).given(sure && !young)
+}
+
+func (q *inquiry) otherEpoch(sign int, words string) finding {
+	switch {
+	case q.it.Implied:
+		return untold
+	case q.it.LeaderEpoch == nil:
+		return lacks("the request names no leader epoch")
+	case !q.logged:
+		return untold
+	}
+	states, sure := q.standing()
+	if slices.ContainsFunc(states, func(s state) bool { return !s.exists() || cmp.Compare(s.LeaderEpoch, *q.it.LeaderEpoch) == sign }) {
+		return found
+	}
+	return lacks("its leader epoch %d is not %s than the request's, %d", states[0].LeaderEpoch, words, *q.it.LeaderEpoch).given(sure)
+}
+
+func (q *inquiry) newerEpoch() finding { return q.otherEpoch(1, "higher") }
+func (q *inquiry) olderEpoch() finding { return q.otherEpoch(-1, "lower") }
+
+// minISR is min.insync.replicas, 0 if it is not known.
+func (q *inquiry) minISR(s state) int {
+	const ofReferenceLogs = 2
+	if t := q.asCreated(s.Topic); t != nil {
+		return min(cmp.Or(t.MinISR, q.Run.Contract.MinISR), len(s.Replicas))
+	}
+	if isLog(s.Topic) && q.traits.NodeEvents && q.traits.OwnSetup {
+		return min(ofReferenceLogs, len(s.Replicas))
+	}
+	return 0
+}
+
+func (q *inquiry) mayBeShort(s state) bool {
+	return !s.exists() || len(s.ISR) < cmp.Or(q.minISR(s), len(s.Replicas))
+}
+
+func (q *inquiry) shortISR() finding {
+	if q.x.Acks != -1 {
+		return lacks("it asked for acks=%d", q.x.Acks)
+	}
+	if !q.logged {
+		return untold
+	}
+	states, sure := q.standing()
+	if slices.ContainsFunc(states, q.mayBeShort) {
+		return found
+	}
+	return lacks("the ISR was %s throughout", judge.NodeNames(states[0].ISR)).given(sure && (q.audited || q.asCreated(q.it.Topic) != nil))
+}
+
+func (q *inquiry) shortISROrUnverified() finding {
+	if q.x.TransactionalID == "" {
+		return q.shortISR()
+	}
+	return q.shortISR().or(q.passing()).endless()
+}
+
+func (q *inquiry) timedOut() finding {
+	if q.mayHavePassed(min(q.x.Timeout, int32(time.Minute.Milliseconds())), q.x.Sent, q.x.Ended) {
+		return found // whether it had to wait so long is judged as for any wait
+	}
+	sure := q.traits.NodeEvents || q.traits.MetadataLog && q.x.TransactionalID == ""
+	return lacks("only %v of its timeout of %d ms had passed", rounded(q.x.Ended-q.x.Sent), q.x.Timeout).given(sure)
+}
+
+func rounded(ns int64) time.Duration { return time.Duration(ns).Round(time.Millisecond) }
+
+func (q *inquiry) outsideLog() finding {
+	it, p := q.it, q.partition()
+	deletes := q.x.Is(kmsg.DeleteRecords)
+	switch {
+	case it.Implied:
+		return untold
+	case it.Asked < 0:
+		return foundIf(!deletes || it.Asked != latest, "it asked for the high watermark")
+	}
+	start, end := int64(judge.Never), int64(-1)
+	if q.keepsAll(p.Topic) || deletes {
+		start = 0
+	}
+	if logs, _ := q.logsOf(q.x.Node, p, q.during()); logs != nil {
+		if start, end = 0, judge.Never; deletes {
+			for _, v := range logs {
+				end = min(end, v.high)
+			}
+		} else {
+			for _, v := range logs {
+				start, end = max(start, v.start), min(end, v.end)
+			}
+		}
+	}
+	inside := lacks("offset %d lies in its log, which begins at %d and had reached %d", it.Asked, start, max(end, it.Known.Offset))
+	committed := it.Known.Ended != 0 && it.Asked <= it.Known.Offset && !q.x.Replica && q.asCreated(p.Topic) != nil
+	switch {
+	case it.Asked < start && start != judge.Never:
+		return found
+	case it.Asked < start:
+		return untold
+	case it.Asked <= end:
+		return inside
+	case committed:
+		return inside.restingOn(it.Known).given(q.knows(p, it.Known.Node, it.Known.Ended, true))
+	case q.x.Replica || deletes:
+		return untold
+	}
+	return found // nobody had been told of this offset
+}
+
+// newLeader: a leader cannot name its high watermark before that has reached its epoch's beginning.
+func (q *inquiry) newLeader() finding {
+	w := q.since(q.x.Sent - 2*second)
+	logs, _ := q.logsOf(q.x.Node, q.partition(), w)
+	if logs == nil {
+		return q.passing()
+	}
+	if slices.ContainsFunc(logs, func(v view) bool { return !v.leads || v.epoch != logs[0].epoch }) {
+		return found
+	}
+	all := q.nodes[q.x.Node].views[q.partition()]
+	since, _ := q.servingSince(q.x.Node, w)
+	begin := all[slices.IndexFunc(all, func(v view) bool { return v.at >= since && v.leads && v.epoch == logs[0].epoch })].end
+	if logs[0].high < begin {
+		return found
+	}
+	return lacks("its high watermark %d had passed the beginning of its epoch, %d", logs[0].high, begin).given(q.atWork(q.x.Node, w))
+}
+
+func (q *inquiry) diskFault() finding {
+	damages := func(f *history.Fault) bool { return f.Kind == chaos.DiskLoss || onNode(q.x.Node, chaos.Rotting)(f) }
+	if q.struck(q.during(), onNode(q.x.Node, chaos.Failing, chaos.Straining)) || q.struck(q.since(0), damages) {
+		return found
+	}
+	// A log that is deleted, or compacted, during a read may fail that read.
+	sure := q.asCreated(q.it.Topic) != nil && (q.traits.VirtualTime || q.calm(q.during()))
+	return lacks("no fault had touched its disk").given(sure)
+}
+
+func (q *inquiry) wrongBatch() finding {
+	const smallestLimit = 1_000_000 // below the defaults of max.message.bytes
+	return lacks("the batch is well-formed, and has %d bytes", q.it.Batch.Bytes).given(q.asCreated(q.it.Topic) != nil && q.it.Batch.Bytes < smallestLimit && q.x.Version >= 3)
+}
+
+// remembered is how many batches of a producer a broker knows again.
+const remembered = 5
+
+func (q *inquiry) sequenceGap() finding {
+	b, known, p := q.it.Batch, q.it.Known, q.partition()
+	// Records that are deleted take along what they said of their producer.
+	deleted := !q.keepsAll(p.Topic) && (q.it.LogStart < 0 || q.it.LogStart > known.Offset || q.it.LogStart > 0 && b.Later > 0)
+	switch {
+	case b.Producer.ID < 0:
+		return lacks("the batch has no producer id")
+	case b.Superseded || b.Later >= remembered || b.Sequence > known.Sequence:
+		return found
+	case q.asCreated(p.Topic) == nil && (!q.keepsProducers(p.Topic) || q.it.LogStart != 0):
+		return untold
+	case deleted && (b.Sequence > 0 || b.Later > 0):
+		return found
+	case b.Sequence == 0 && b.Later > 0 && q.traits.AnyFirstSequence:
+		return found // a later batch may have been the first that it saw
+	case known.Ended == 0:
+		return lacks("it is the first batch of its producer's epoch").given(q.audited || q.x.TransactionalID == "")
+	}
+	f := lacks("its sequence is %d, and %s had acknowledged this producer's records up to %d", b.Sequence, judge.NodeName(known.Node), known.Sequence-1)
+	return f.restingOn(known).given(q.knows(p, known.Node, known.Ended, true))
+}
+
+// keepsProducers: a server with unknown settings remembers a producer of a record topic for a run's
+// length, unless it deletes records.
+func (q *inquiry) keepsProducers(topic string) bool {
+	return q.Topic(topic) != nil && q.topics[topic] == nil && q.x.Ended-q.it.Known.Ended < 60*second
+}
+
+// servedRightly judges an item without an error by the state of the node that served it.
+func (q *inquiry) servedRightly() finding {
+	x := q.x
+	if !x.Is(kmsg.Produce, kmsg.Fetch, kmsg.ListOffsets, kmsg.OffsetForLeaderEpoch, kmsg.DeleteRecords) || q.it.Implied || x.Replica || q.blind {
+		return untold
+	}
+	if states, sure := q.standing(); sure && q.audited {
+		none := func(is func(state) bool) bool { return !slices.ContainsFunc(states, is) }
+		asked := q.it.LeaderEpoch
+		switch {
+		case none(func(s state) bool { return s.ledBy(x.Node) }):
+			return lacks("by its own metadata it did not lead that partition")
+		case asked != nil && none(func(s state) bool { return s.exists() && s.LeaderEpoch == *asked }):
+			return lacks("its leader epoch was not the request's, %d", *asked)
+		case x.Is(kmsg.Produce) && x.Acks == -1 && none(func(s state) bool { return !s.exists() || len(s.ISR) >= q.minISR(s) }):
+			return lacks("its ISR was %s, below min.insync.replicas", judge.NodeNames(states[0].ISR))
+		}
+	}
+	if x.Is(kmsg.ListOffsets) && (q.it.Asked == latest || q.it.Asked == earliest) {
+		return q.endOfLog()
+	}
+	return found
+}
+
+// endOfLog judges the offset that ListOffsets gave for an end.
+func (q *inquiry) endOfLog() finding {
+	it, p := q.it, q.partition()
+	end := func(v view) int64 { return v.high }
+	if it.Asked == earliest {
+		end = func(v view) int64 { return v.start }
+	}
+	logs, later := q.logsOf(q.x.Node, p, q.during())
+	sameTerm := func(v view) bool { return v.leads && v.epoch == logs[0].epoch }
+	if logs != nil && !slices.ContainsFunc(logs, func(v view) bool { return !sameTerm(v) }) {
+		if low := end(logs[0]); it.Got < low && (it.Asked == earliest || !q.x.Stable) {
+			return lacks("its offset %d lies below the %d that the node had reported before", it.Got, low)
+		}
+		if len(later) > 0 && sameTerm(later[0]) && it.Got > end(later[0]) {
+			return lacks("its offset %d lies above the %d that the node reported afterwards", it.Got, end(later[0]))
+		}
+	}
+	if it.Asked == latest && !q.x.Stable && it.Got < it.Known.Offset && q.asCreated(p.Topic) != nil {
+		f := lacks("its offset %d lies below the %d that %s had shown as committed", it.Got, it.Known.Offset, judge.NodeName(it.Known.Node))
+		return f.restingOn(it.Known).given(q.knows(p, it.Known.Node, it.Known.Ended, true))
+	}
+	return found
+}
+
+func (q *inquiry) leaderless() finding {
+	if q.it.Partition < 0 {
+		return q.absent().or(q.passing()) // it is being created
+	}
+	states, _ := q.standing()
+	if q.logged && slices.ContainsFunc(states, func(s state) bool { return !s.exists() || s.Leader < 0 }) {
+		return found
+	}
+	return q.passing()
+}
+
+func (q *inquiry) exists() finding {
+	p := judge.Partition{Topic: q.it.Topic}
+	if !q.logged {
+		return untold
+	}
+	there := slices.ContainsFunc(q.committed(p, q.during()), state.exists)
+	return foundIf(there, "no such topic existed").given(q.audited)
+}
+
+func (q *inquiry) wrongName() finding {
+	const longest = 249
+	name := q.it.Topic
+	odd := strings.ContainsFunc(name, func(r rune) bool {
+		return r != '-' && (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z')
+	}) // names with '.' and '_' may be internal, or collide
+	return foundIf(odd || name == "" || len(name) > longest, "the name is valid")
+}
+
+func (q *inquiry) wrongCount() finding {
+	const most = 1000
+	n := q.it.Asked
+	if q.x.Is(kmsg.CreateTopics) {
+		return foundIf(n == 0 || n < -1 || n > most, "the number of partitions is valid").given(q.traits.OwnSetup && n != -1)
+	}
+	if !q.logged {
+		return untold
+	}
+	last := judge.Partition{Topic: q.it.Topic, Number: int32(min(n, most) - 1)}
+	believed, _ := q.believed(q.x.Node, last, q.during())
+	had := slices.ContainsFunc(slices.Concat(believed, q.committed(last, q.during())), state.exists)
+	return foundIf(had || n < 1 || n > most, "the topic had fewer partitions").given(q.audited && q.traits.OwnSetup)
+}
+
+func (q *inquiry) tooFewNodes() finding {
+	if r := int(q.it.Replicas); r > q.Run.Nodes || q.x.Is(kmsg.CreateTopics) && (r == 0 || r < -1) {
+		return found
+	}
+	if !q.x.Is(kmsg.CreateTopics) || q.it.Replicas == -1 { // the default, or the client's own placement
+		return untold
+	}
+	return q.disturbed()
+}
+
+func (q *inquiry) preferredLeads() finding {
+	if !q.logged {
+		return untold
+	}
+	states := q.committed(q.partition(), q.during())
+	leads := slices.ContainsFunc(states, func(s state) bool { return !s.exists() || preferred(s) })
+	return foundIf(leads, "the preferred replica did not lead").given(q.audited)
+}
+
+// preferred reports whether no planned change of leader can be under way.
+func preferred(s state) bool { return len(s.Replicas) > 0 && s.Leader == s.Replicas[0] }

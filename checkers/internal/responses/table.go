@@ -1,0 +1,210 @@
+package responses
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history/traffic"
+)
+
+// The table follows Kafka's source: the classes of its responses, KafkaApis, ReplicaManager, both
+// coordinators, CoordinatorOperationExceptionHelper and the controller. A release shows in the
+// versions that it speaks, so a code that a release brought is listed from its version on.
+
+type (
+	requests []kmsg.Key
+	codes    []*kerr.Error
+)
+
+// row says what must be true for some errors of some requests.
+type row struct {
+	codes    codes
+	requests requests
+	from     int16  // the first version that may get them
+	means    string // for the manual
+	reason   func(*inquiry) finding
+}
+
+var (
+	ofReaders      = requests{kmsg.Fetch, kmsg.ListOffsets, kmsg.OffsetForLeaderEpoch}
+	ofLeaders      = slices.Concat(requests{kmsg.Produce}, ofReaders, requests{kmsg.DeleteRecords, kmsg.DescribeProducers})
+	ofMembers      = requests{kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.OffsetCommit, kmsg.TxnOffsetCommit}
+	ofGroups       = slices.Concat(ofMembers, requests{kmsg.OffsetFetch, kmsg.OffsetDelete, kmsg.DescribeGroups, kmsg.DeleteGroups, kmsg.ConsumerGroupHeartbeat})
+	ofTransactions = requests{kmsg.InitProducerID, kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.EndTxn}
+	ofProducers    = slices.Concat(requests{kmsg.Produce, kmsg.TxnOffsetCommit}, ofTransactions)
+	ofCoordinators = slices.Concat(ofGroups, ofTransactions, requests{kmsg.DescribeTransactions, kmsg.ListGroups, kmsg.ListTransactions})
+	ofConfigs      = requests{kmsg.DescribeConfigs, kmsg.AlterConfigs, kmsg.IncrementalAlterConfigs}
+	ofController   = slices.Concat(requests{kmsg.CreateTopics, kmsg.DeleteTopics, kmsg.CreatePartitions, kmsg.ElectLeaders}, ofConfigs)
+	ofCluster      = requests{kmsg.Metadata, kmsg.DescribeCluster, kmsg.FindCoordinator, kmsg.ApiVersions}
+	ofAll          = slices.Concat(ofLeaders, ofCoordinators, ofController, ofCluster)
+	ofTopics       = slices.Concat(ofLeaders, ofController, requests{kmsg.Metadata, kmsg.OffsetCommit, kmsg.TxnOffsetCommit, kmsg.OffsetFetch, kmsg.OffsetDelete, kmsg.AddPartitionsToTxn})
+)
+
+func notJudged(*inquiry) finding { return untold }
+
+// table is searched in order.
+func table() []row {
+	const (
+		disturbance = "a fault, or a change of a leader or an ISR; else it passes within seconds"
+		fencing     = "a newer epoch was asked for, or the transaction's timeout has passed"
+		unjudged    = "not judged"
+	)
+	produce, fetch, join := requests{kmsg.Produce}, requests{kmsg.Fetch}, requests{kmsg.JoinGroup}
+	return []row{
+		{codes{kerr.UnknownTopicOrPartition, kerr.UnknownTopicID}, ofTopics, 0, "it did not exist, or the node did not know it yet", (*inquiry).absent},
+		{codes{kerr.NotLeaderForPartition}, ofLeaders, 0, "the node did not lead it throughout, in one epoch", (*inquiry).notLeader},
+		{codes{kerr.FencedLeaderEpoch}, ofReaders, 0, "the node's leader epoch was higher than the request's", (*inquiry).newerEpoch},
+		{codes{kerr.UnknownLeaderEpoch}, ofReaders, 0, "it was lower", (*inquiry).olderEpoch},
+		{codes{kerr.NotEnoughReplicas}, produce, 0, "`acks=all` and a short ISR; or a transaction's coordinator cannot verify it for a moment", (*inquiry).shortISROrUnverified},
+		{codes{kerr.NotEnoughReplicasAfterAppend}, produce, 0, "`acks=all` and a short ISR", (*inquiry).shortISR},
+		{codes{kerr.RequestTimedOut}, requests{kmsg.Produce, kmsg.DeleteRecords}, 0, "the request's timeout has passed", (*inquiry).timedOut},
+		{codes{kerr.OffsetOutOfRange}, requests{kmsg.Fetch, kmsg.DeleteRecords}, 0, "the offset lay outside the log", (*inquiry).outsideLog},
+		{codes{kerr.OffsetNotAvailable}, ofReaders, 5, "the high watermark was below the beginning of the leader's epoch", (*inquiry).newLeader},
+		{codes{kerr.LeaderNotAvailable}, requests{kmsg.ListOffsets, kmsg.DeleteRecords}, 0, "the same", (*inquiry).newLeader},
+		{codes{kerr.LeaderNotAvailable}, requests{kmsg.Metadata}, 0, "the topic is new, or its leader is away", (*inquiry).leaderless},
+		{codes{kerr.KafkaStorageError}, ofLeaders, 0, "a fault of the node's disk", (*inquiry).diskFault},
+		{codes{kerr.CorruptMessage}, fetch, 0, "the same", (*inquiry).diskFault},
+		{
+			codes{kerr.CorruptMessage, kerr.InvalidRecord, kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.InvalidTimestamp, kerr.UnsupportedForMessageFormat},
+			produce, 0, "the topic's settings refuse the batch: never where Soak chose them", (*inquiry).wrongBatch,
+		},
+		{
+			codes{kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID}, produce, 0,
+			"the batch before it was not acknowledged, or is deleted; or five later ones were sent", (*inquiry).sequenceGap,
+		},
+
+		{codes{kerr.NotCoordinator}, ofCoordinators, 0, "the node did not lead the coordinator's log throughout, or was handing it over", (*inquiry).notCoordinator},
+		{codes{kerr.CoordinatorLoadInProgress}, ofCoordinators, 0, "it had led that log for only seconds", (*inquiry).loading},
+		{codes{kerr.CoordinatorNotAvailable}, ofCoordinators, 0, "that log changed its leader, had a short ISR, or took 5 s to replicate", (*inquiry).unavailable},
+		{codes{kerr.UnknownMemberID}, ofGroups, 0, "the member left or was replaced, or its session or rebalance timeout may have passed", (*inquiry).unknownMember},
+		{codes{kerr.IllegalGeneration}, ofMembers, 0, "the same, or it has joined another generation", (*inquiry).otherGeneration},
+		{codes{kerr.RebalanceInProgress}, ofMembers, 0, "a member joined or left, or may have timed out", (*inquiry).rebalancing},
+		{codes{kerr.FencedInstanceID}, ofMembers, 0, "another member joined as that instance", (*inquiry).replacedInstance},
+		{codes{kerr.MemberIDRequired}, join, 4, "it has neither a member id nor an instance id", (*inquiry).withoutID},
+		{codes{kerr.GroupIDNotFound}, ofGroups, 0, "the group may have had no member", (*inquiry).noGroup},
+		{codes{kerr.NonEmptyGroup, kerr.GroupSubscribedToTopic}, requests{kmsg.DeleteGroups, kmsg.OffsetDelete}, 0, "somebody has joined the group", (*inquiry).hasMembers},
+		{codes{kerr.UnstableOffsetCommit}, requests{kmsg.OffsetFetch}, 7, "`require_stable`, and a transaction with the group's offsets may be open", (*inquiry).pendingCommit},
+
+		{codes{kerr.ProducerFenced}, requests{kmsg.InitProducerID}, 4, fencing, (*inquiry).fenced},
+		{codes{kerr.ProducerFenced}, requests{kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.EndTxn, kmsg.TxnOffsetCommit}, 2, "the same", (*inquiry).fenced},
+		{codes{kerr.InvalidProducerEpoch, kerr.InvalidProducerIDMapping}, ofProducers, 0, "the same", (*inquiry).staleOrEnded},
+		{
+			codes{kerr.InvalidTxnState}, ofProducers, 0,
+			"the same; or the partition was not added, or another EndTxn has ended the transaction", (*inquiry).wrongState,
+		},
+		{codes{kerr.TransactionAbortable}, produce, 11, "the same", (*inquiry).wrongState},
+		{codes{kerr.TransactionAbortable}, slices.Concat(requests{kmsg.TxnOffsetCommit}, ofTransactions), 4, "the same", (*inquiry).wrongState},
+		{codes{kerr.ConcurrentTransactions}, ofProducers, 0, "the transaction before it is ending: that passes within seconds", (*inquiry).ending},
+		{codes{kerr.TransactionalIDNotFound}, requests{kmsg.DescribeTransactions}, 0, "the id had not been given an epoch", (*inquiry).noSuchID},
+		{codes{kerr.OperationNotAttempted}, requests{kmsg.AddPartitionsToTxn}, 0, "another partition of the request failed", (*inquiry).otherItemFailed},
+
+		{codes{kerr.TopicAlreadyExists}, requests{kmsg.CreateTopics}, 0, "the topic existed", (*inquiry).exists},
+		{codes{kerr.InvalidTopicException}, ofTopics, 0, "the name is invalid, or may be an internal one", (*inquiry).wrongName},
+		{codes{kerr.InvalidPartitions}, requests{kmsg.CreateTopics, kmsg.CreatePartitions}, 0, "the number is invalid, or the topic had as many", (*inquiry).wrongCount},
+		{
+			codes{kerr.InvalidReplicationFactor}, requests{kmsg.CreateTopics, kmsg.CreatePartitions, kmsg.Metadata}, 0,
+			"there are fewer nodes, or some may be away", (*inquiry).tooFewNodes,
+		},
+		{codes{kerr.ElectionNotNeeded}, requests{kmsg.ElectLeaders}, 0, "the preferred replica led", (*inquiry).preferredLeads},
+		{codes{kerr.NotController, kerr.RequestTimedOut}, slices.Concat(ofController, ofCluster), 0, disturbance, (*inquiry).disturbed},
+		{codes{kerr.CoordinatorNotAvailable}, requests{kmsg.FindCoordinator}, 0, "the same", (*inquiry).passing},
+		{codes{kerr.PreferredLeaderNotAvailable, kerr.EligibleLeadersNotAvailable}, requests{kmsg.ElectLeaders}, 0, "the same", (*inquiry).passing},
+		{codes{kerr.ReplicaNotAvailable, kerr.InconsistentTopicID, kerr.ListenerNotFound}, slices.Concat(ofReaders, requests{kmsg.Metadata}), 0, "the same", (*inquiry).disturbed},
+		{codes{kerr.RequestTimedOut, kerr.NetworkException}, slices.Concat(ofCoordinators, requests{kmsg.Produce, kmsg.ListOffsets}), 0, "the same", (*inquiry).disturbed},
+		{codes{kerr.UnknownServerError}, ofAll, 0, "a fault, on a server other than the reference broker", (*inquiry).exception},
+		{
+			codes{kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed, kerr.TransactionalIDAuthorizationFailed, kerr.ThrottlingQuotaExceeded},
+			ofAll, 0, "somebody else has set up the cluster, or the topic is an internal one", (*inquiry).forbidden,
+		},
+		{
+			codes{
+				kerr.InconsistentGroupProtocol, kerr.InvalidSessionTimeout, kerr.InvalidGroupID, kerr.GroupMaxSizeReached,
+				kerr.OffsetMetadataTooLarge, kerr.InvalidCommitOffsetSize, kerr.InvalidTransactionTimeout,
+			},
+			slices.Concat(ofGroups, requests{kmsg.InitProducerID}), 0, "a limit of the server: Soak keeps those of the reference broker", (*inquiry).beyondLimits,
+		},
+
+		{codes{kerr.UnsupportedVersion}, requests{kmsg.ApiVersions, kmsg.ListOffsets, kmsg.ConsumerGroupHeartbeat, kmsg.ElectLeaders}, 0, unjudged, notJudged},
+		{
+			codes{kerr.FetchSessionIDNotFound, kerr.InvalidFetchSessionEpoch, kerr.FetchSessionTopicIDError, kerr.UnsupportedCompressionType},
+			requests{kmsg.Fetch, kmsg.Produce}, 0, unjudged, notJudged,
+		},
+		{codes{kerr.DuplicateSequenceNumber}, produce, 0, unjudged, notJudged},
+		{
+			codes{kerr.FencedMemberEpoch, kerr.StaleMemberEpoch, kerr.UnreleasedInstanceID, kerr.UnsupportedAssignor, kerr.UnsupportedVersion},
+			requests{kmsg.ConsumerGroupHeartbeat, kmsg.OffsetCommit, kmsg.TxnOffsetCommit, kmsg.OffsetFetch}, 0, unjudged, notJudged,
+		},
+		{
+			codes{
+				kerr.InvalidRequest, kerr.InvalidConfig, kerr.InvalidReplicaAssignment, kerr.PolicyViolation, kerr.TopicDeletionDisabled,
+				kerr.ReassignmentInProgress, kerr.UnsupportedEndpointType, kerr.MismatchedEndpointType,
+			},
+			slices.Concat(ofController, ofCluster, requests{
+				kmsg.DeleteRecords, kmsg.ListOffsets, kmsg.OffsetFetch, kmsg.DescribeGroups, kmsg.DescribeTransactions, kmsg.ConsumerGroupHeartbeat,
+			}), 0, unjudged, notJudged,
+		},
+	}
+}
+
+type rowKey struct {
+	request kmsg.Key
+	code    int16
+}
+
+var rows = sync.OnceValue(func() map[rowKey]*row {
+	out, all := map[rowKey]*row{}, table()
+	for i := range slices.Backward(all) {
+		for _, request := range all[i].requests {
+			for _, e := range all[i].codes {
+				out[rowKey{request, e.Code}] = &all[i]
+			}
+		}
+	}
+	return out
+})
+
+// listed reports whether the table has a type of request.
+func listed(r traffic.Request) bool { return slices.Contains(ofAll, kmsg.Key(r)) }
+
+// reasonOf asks the table. Another server may have other codes for "try again".
+func (q *inquiry) reasonOf() finding {
+	x := q.x
+	if !listed(x.Request) {
+		return untold
+	}
+	r := rows()[rowKey{kmsg.Key(x.Request), q.code}]
+	if r != nil && x.Version >= r.from {
+		return r.reason(q).given(!q.blind)
+	}
+	f := lacks("Kafka never gives that to this request")
+	if r != nil {
+		f = lacks("clients know that only from version %d on", r.from)
+	}
+	f.kind = KindUnlisted
+	return f.given(q.traits.NodeEvents || fatal(q.code) && r == nil && q.traits.OwnSetup || q.calm(q.during()))
+}
+
+func (q *inquiry) exception() finding {
+	return lacks("no request of Soak's can cause that").given(q.traits.NodeEvents || q.calm(q.during()))
+}
+
+func (q *inquiry) forbidden() finding {
+	if isLog(q.it.Topic) {
+		return found
+	}
+	return lacks("the cluster has no ACLs and no quotas").given(q.traits.OwnSetup)
+}
+
+func (q *inquiry) beyondLimits() finding {
+	_, _, m := q.asker()
+	// A member that was admitted, or an id that was served, has shown that its requests are in order.
+	served := m != nil && m.generation > 0 && !q.x.Is(kmsg.OffsetCommit, kmsg.TxnOffsetCommit)
+	if q.x.Is(kmsg.InitProducerID) {
+		t := q.idOf(q.x.TransactionalID)
+		served = len(t.epochs) > 0 && t.shortestTimeout == t.longestTimeout
+	}
+	return lacks("it had accepted the same client before").given(served && q.traits.NodeEvents && q.traits.OwnSetup)
+}

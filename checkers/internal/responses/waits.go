@@ -1,0 +1,231 @@
+package responses
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/checkers/internal/judge"
+	"soak/history/traffic"
+)
+
+// Waits, mismatches, and the errors that only ask for patience.
+
+// replicationWait is how long a coordinator waits for its log: offsets.commit.timeout.ms.
+const replicationWait = 5 * second
+
+// ownWait is the time for which a request may wait in a healthy cluster.
+func (q *inquiry) ownWait() int64 {
+	switch x := q.x; {
+	case x.Is(kmsg.Fetch):
+		return int64(x.Timeout) * millisecond
+	case x.Is(kmsg.JoinGroup, kmsg.SyncGroup):
+		return int64(q.groupOf(x.Group).longestRebalance) * millisecond
+	}
+	return 0
+}
+
+// lastTimer is the time after which a node answers, whatever the other nodes do.
+func (q *inquiry) lastTimer() int64 {
+	const inTurn = 12 * second // it may wait for the controller, and then for something else
+	switch x := q.x; {
+	case x.Is(kmsg.Produce, kmsg.DeleteRecords, kmsg.Fetch):
+		return int64(x.Timeout) * millisecond
+	case x.Is(kmsg.ApiVersions, kmsg.ListOffsets, kmsg.OffsetForLeaderEpoch, kmsg.DescribeProducers):
+		return 0
+	case x.Is(ofGroups...) && !x.Is(kmsg.TxnOffsetCommit):
+		return q.ownWait() + replicationWait
+	case x.Is(ofController...):
+		return max(inTurn, int64(x.Timeout)*millisecond)
+	}
+	return inTurn
+}
+
+func (q *inquiry) judgeWait() {
+	x := q.x
+	if x.Ending == traffic.Closed && !q.blind {
+		q.accuse(KindNoResponse, untold, fmt.Sprintf("%s closed the connection instead of answering %s", q.node(), q.request()))
+		return
+	}
+	if x.Waited < q.ownWait()+second {
+		return
+	}
+	w := q.since(x.Ended - x.Waited)
+	waited, slack := x.Waited-q.drift(w), 2*second
+	if !q.traits.VirtualTime {
+		slack = 10 * second
+	}
+	var f finding
+	switch {
+	case q.blind || q.tally.Throttled > 0 || !listed(x.Request) || !q.atWork(x.Node, w):
+	case waited > q.lastTimer()+slack:
+		f = lacks("it had to answer after %v", rounded(q.lastTimer()))
+	case !q.traits.VirtualTime:
+	case waited > q.ownWait()+slack && q.calm(w):
+		f = lacks("no fault was in effect, and no leader or ISR changed")
+	default:
+		f = q.nothingToAwait(w)
+	}
+	if !f.lacking() {
+		q.unjudgedWaits++
+		return
+	}
+	q.accuse(KindNoResponse, f, fmt.Sprintf("%s left %s without a response for %v, although %s", q.node(), q.request(), rounded(x.Waited), f.why))
+}
+
+// nothingToAwait is for requests that wait only for the high watermark of their node's own logs.
+func (q *inquiry) nothingToAwait(w judge.Window) finding {
+	var logs []judge.Partition
+	switch x := q.x; {
+	case x.Is(kmsg.Produce) && x.TransactionalID == "" && !q.traits.SmallQueue:
+		for _, it := range x.Items {
+			logs = append(logs, judge.Partition{Topic: it.Topic, Number: it.Partition})
+		}
+	case x.Is(kmsg.Heartbeat, kmsg.OffsetCommit, kmsg.LeaveGroup, kmsg.OffsetDelete), x.Is(kmsg.OffsetFetch) && x.Group != "":
+		logs = append(logs, q.logOf(judge.OffsetsLog, x.Group))
+	case x.Is(kmsg.OffsetFetch) && len(x.Items) > 0:
+		for _, it := range x.Items {
+			logs = append(logs, q.logOf(judge.OffsetsLog, it.Key))
+		}
+	case x.Is(kmsg.EndTxn) && x.Version < 5:
+		logs = append(logs, q.logOf(judge.TransactionsLog, x.TransactionalID))
+	}
+	var free int64
+	for _, p := range logs {
+		free = max(free, q.replicatedAt(p, w))
+	}
+	if free == 0 || free > w.To-second/2 || q.drift(w) > second/10 {
+		return untold
+	}
+	return lacks("it led %s, whose high watermark had passed the request at %s", logs[0], q.Clock(free)).in(logs[0])
+}
+
+// replicatedAt is a time by which all that a leader had appended at the beginning of w was below its
+// high watermark, by its own account. It is Never if that is not known.
+func (q *inquiry) replicatedAt(p judge.Partition, w judge.Window) int64 {
+	const reportEvery = second + second/10 // a replica reports within that time if its log has moved
+	states, sure := q.believed(q.x.Node, p, w)
+	logs, _ := q.logsOf(q.x.Node, p, w)
+	if !sure || logs == nil || !leadsThroughout(q.x.Node, states) || !preferred(states[0]) {
+		return judge.Never
+	}
+	first := slices.IndexFunc(logs, func(v view) bool { return v.at > w.From+q.slack })
+	if first < 0 || logs[first].at > w.From+reportEvery {
+		if still := logs[cmp.Or(max(first, 0), len(logs))-1]; still.high == still.end && still.at < w.From-q.slack {
+			return w.From + reportEvery
+		}
+		return judge.Never
+	}
+	for _, v := range logs[first:] {
+		if v.high >= logs[first].end {
+			return v.at
+		}
+	}
+	return judge.Never
+}
+
+func (q *inquiry) judgeMismatches() {
+	for _, m := range q.x.Mismatches {
+		var binding bool
+		switch m.Kind {
+		case traffic.Unreadable, traffic.Unasked, traffic.Uncommitted:
+			binding = true
+		case traffic.WrongItems, traffic.WrongBounds, traffic.WrongFields: // clients bear with servers that are loose here
+			binding = q.traits.NodeEvents || q.traits.MetadataLog
+		case traffic.Withheld:
+			binding = q.traits.NodeEvents && q.asCreated(m.Topic) != nil // Kafka's new leader may, and so may compaction
+		case traffic.Early:
+			binding = q.traits.VirtualTime && !q.mayHavePassed(q.x.Timeout/2, q.x.Sent, q.x.Ended)
+		case traffic.SameEpoch:
+			binding = q.traits.NodeEvents // another server may run the older protocol
+		}
+		if !binding {
+			q.untold[fmt.Sprintf("%s of %s", m.Kind, q.x.Request)]++
+			continue
+		}
+		var f finding
+		if m.Topic != "" && m.Partition >= 0 {
+			f = f.in(judge.Partition{Topic: m.Topic, Number: m.Partition})
+		}
+		to := " to " + q.request()
+		if m.Kind == traffic.Unasked && q.x.Sent == q.x.Ended && q.x.Ending != "" {
+			to = ""
+		}
+		q.accuse(judge.KindWrongResponse, f, fmt.Sprintf("the response of %s%s %s", q.node(), to, m.What))
+	}
+}
+
+// streak is one error, again and again in steady time, without a success between.
+type streak struct {
+	first, last int64
+	code        int16
+	count       int
+}
+
+type streakKey struct {
+	request traffic.Request
+	of      string // a transactional id, a group or a topic
+	node    int32
+}
+
+func (q *inquiry) streakKey(it *traffic.Item) streakKey {
+	return streakKey{q.x.Request, cmp.Or(q.x.TransactionalID, q.x.Group, it.Key, it.Topic), q.x.Node}
+}
+
+func (q *inquiry) endStreak() {
+	if len(q.streaks) == 0 {
+		return
+	}
+	delete(q.streaks, q.streakKey(wholeResponse))
+	for i := range q.x.Items {
+		delete(q.streaks, q.streakKey(&q.x.Items[i]))
+	}
+}
+
+// passing is for an error that a healthy cluster may give for a moment.
+func (q *inquiry) passing() finding {
+	const gap, least = 3 * second, 3
+	limit := 15 * second
+	if q.traits.VirtualTime && len(q.Run.Noise) == 0 {
+		limit = 3 * second
+	}
+	key, x := q.streakKey(q.it), q.x
+	s := q.streaks[key]
+	if s.code != q.code || x.Sent-s.last > gap || !q.steady(q.since(s.first)) {
+		s = streak{first: x.Sent, code: q.code}
+	}
+	if !q.steady(q.during()) {
+		delete(q.streaks, key)
+		return q.unsteady()
+	}
+	s.last, s.count = x.Ended, s.count+1
+	if q.streaks[key] = s; s.last-s.first < limit || s.count < least {
+		return found
+	}
+	f := lacks("it had given that for %v, in which no fault was in effect, and no leader or ISR changed", rounded(s.last-s.first))
+	return f.endless()
+}
+
+func (f finding) endless() finding {
+	f.kind = KindEndless
+	return f
+}
+
+// unsteady is the finding in a time that was not steady, or of which that is not known.
+func (q *inquiry) unsteady() finding {
+	if !judge.Inside(q.faultless, q.during()) || q.logged && !judge.Inside(q.stable, q.during()) {
+		return found
+	}
+	return untold
+}
+
+// disturbed is for an error that needs a fault, or a change of a leader. A foreign server does part
+// of its work late, so it may give one for a moment.
+func (q *inquiry) disturbed() finding {
+	if q.traits.VirtualTime && q.calm(q.during()) {
+		return lacks("no fault was in effect, and no leader or ISR changed")
+	}
+	return q.passing()
+}
