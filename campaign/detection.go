@@ -133,7 +133,7 @@ func (d *BugRuns) Median() time.Duration {
 func Classify(b bugs.Entry, a *Answer) BugRun {
 	d := BugRun{Seed: a.Seed, Result: ResultOther, Violated: a.Outcome == "violated", Folder: a.Folder}
 	for _, f := range a.byTime() {
-		if (slices.Contains(b.Checkers, f.Checker) || slices.Contains(b.May, f.Checker)) && !slices.Contains(d.By, f.Checker) {
+		if mayReport(b, f.Checker) && !slices.Contains(d.By, f.Checker) {
 			if d.By == nil {
 				d.Result, d.At = ResultFound, cmp.Or(time.Duration(f.At), a.Virtual)
 			}

@@ -45,8 +45,13 @@ type Found struct {
 // those that must nor as those that may.
 func (f *Found) Unlisted() []string {
 	return slices.DeleteFunc(slices.Clone(f.By), func(c string) bool {
-		return slices.Contains(f.Bug.Checkers, c) || slices.Contains(f.Bug.May, c)
+		return mayReport(f.Bug, c)
 	})
+}
+
+// mayReport reports whether a checker is expected to find a bug. Any bug may show in a response.
+func mayReport(b bugs.Entry, checker string) bool {
+	return slices.Contains(b.Checkers, checker) || slices.Contains(b.May, checker) || b.Name != "" && checker == checkers.Responses
 }
 
 // Selftest is the result for all bugs.

@@ -70,6 +70,9 @@ const (
 	VoteBeforeSync
 	AssignmentNotStored
 	ISRRetryWithoutPause
+	TimeoutOnResign
+	EndRetryFenced
+	LoadExpiresMembers
 )
 
 // Name is the bug's name for --bug.
@@ -650,6 +653,35 @@ var Catalogue = []Entry{
 		Trigger:   "a leader wants to change its ISR while the controller is unknown, or refuses",
 		Symptom:   "the node and the controller are busy with thousands of requests a second; clients see nothing wrong",
 		Checkers:  []string{"bounded-work"},
+	},
+	{
+		Bug: TimeoutOnResign, Name: "timeout-on-resign",
+		Source:    "derived: one error code for every write that was not replicated",
+		Mechanism: "a leader that steps down answers its waiting writes with REQUEST_TIMED_OUT",
+		Trigger:   "a leader is replaced while writes wait for its followers",
+		Symptom:   "a timeout comes long before its time, and the client is not told to look for the leader",
+		Checkers:  []string{"responses"},
+	},
+	{
+		Bug: EndRetryFenced, Name: "end-retry-fenced",
+		Source:    "derived from KIP-890: a retry of EndTxn has the epoch that its first attempt has ended",
+		Mechanism: "the coordinator takes the retry of an EndTxn for the request of a replaced producer",
+		Trigger:   "the response to an EndTxn is lost",
+		Symptom:   "a producer without a successor gets PRODUCER_FENCED, and cannot learn that it has committed",
+		Checkers:  []string{"responses"},
+		May:       []string{"errors-quiet"},
+		Workload:  Transactions,
+		Scenario:  "transactions",
+	},
+	{
+		Bug: LoadExpiresMembers, Name: "load-expires-members",
+		Source:    "derived: a session that goes on from a time which was not stored",
+		Mechanism: "a coordinator that has loaded a group gives its members a hundredth of their sessions",
+		Trigger:   "a group gets another coordinator",
+		Symptom:   "living members get UNKNOWN_MEMBER_ID, and the group rebalances",
+		Checkers:  []string{"responses"},
+		Workload:  Groups,
+		Scenario:  "groups",
 	},
 }
 

@@ -203,6 +203,10 @@ func (n *Node) takeRole(r *replica) {
 func (n *Node) resign(r *replica, code int16) {
 	waits := slices.Concat(r.waitHW, r.waitDurable, r.takeAdmissions(), n.unhold(r))
 	r.waitHW, r.waitDurable = nil, nil
+	if len(waits) > 0 && code == errNotLeader && n.cfg.Bugs.Has(bugs.TimeoutOnResign) {
+		n.bugHit(bugs.TimeoutOnResign)
+		code = errRequestTimedOut
+	}
 	for _, p := range waits {
 		n.produceFailed(p, code)
 	}

@@ -29,3 +29,13 @@ func (c *Coordinator) Rewind(previous map[string][]byte) {
 		}
 	}
 }
+
+// shortenSession is the bug load-expires-members.
+func (c *Coordinator) shortenSession(g *group, m *member) {
+	if c.bug(bugs.LoadExpiresMembers) {
+		c.set(&m.expiry, millis(m.session)/100, func() {
+			c.remove(g, m)
+			c.rebalance(g)
+		})
+	}
+}

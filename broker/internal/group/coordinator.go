@@ -59,6 +59,7 @@ func (c *Coordinator) Start(entries []journal.Entry) error {
 		for _, m := range g.members {
 			m.owesSync, m.heard = g.state == completing, c.host.Now()
 			c.renewSession(g, m)
+			c.shortenSession(g, m)
 		}
 		switch g.state {
 		case preparing:

@@ -50,6 +50,9 @@ func (c *Coordinator) endAndBump(id string, p Producer, commit bool, spare int64
 	code := t.check(p)
 	repeated := code == errFenced && p == t.Previous && t.State.decided() && t.Producer.Epoch <= lastEpoch
 	switch {
+	case repeated && t.repeats(commit) == errNone && c.host.Injected(bugs.EndRetryFenced):
+		c.host.Hit(bugs.EndRetryFenced)
+		c.answer(code, fail)
 	case repeated && t.repeats(commit) == errNone:
 		c.give(t.Producer, done)
 	case repeated:

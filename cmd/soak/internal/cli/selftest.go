@@ -206,7 +206,7 @@ func selftestCell(x campaign.Found, checker string) string {
 			return "X"
 		}
 		return "-"
-	case did && slices.Contains(x.Bug.May, checker):
+	case did && !slices.Contains(x.Unlisted(), checker):
 		return "x"
 	case did:
 		return "?"
