@@ -81,6 +81,7 @@ type Exchange struct {
 	Acks    int16 `json:"acks,omitempty"`
 	Stable  bool  `json:"stable,omitempty"`  // read_committed, or require_stable
 	Replica bool  `json:"replica,omitempty"` // it reads any replica up to its log end
+	Unclean bool  `json:"unclean,omitempty"` // the type of an election
 
 	Group      string `json:"group,omitempty"`
 	Member     string `json:"member,omitempty"`

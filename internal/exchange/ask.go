@@ -185,7 +185,7 @@ func (k *call) askOfController(req kmsg.Request) {
 			k.add(ofTopic(t.Topic)).Asked = int64(t.Count)
 		}
 	case *kmsg.ElectLeadersRequest:
-		k.Timeout, k.open = req.TimeoutMillis, req.Topics == nil
+		k.Timeout, k.Unclean, k.open = req.TimeoutMillis, req.ElectionType != 0, req.Topics == nil
 		for _, t := range req.Topics {
 			k.addAll(ofTopic(t.Topic), t.Partitions)
 		}

@@ -335,7 +335,7 @@ func (q *inquiry) preferredLeads() finding {
 		return untold
 	}
 	states := q.committed(q.partition(), q.during())
-	leads := slices.ContainsFunc(states, func(s state) bool { return !s.exists() || preferred(s) })
+	leads := slices.ContainsFunc(states, func(s state) bool { return !s.exists() || preferred(s) || q.x.Unclean && s.Leader >= 0 })
 	return foundIf(leads, "the preferred replica did not lead").given(q.audited)
 }
 
