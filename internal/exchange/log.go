@@ -123,7 +123,8 @@ func (c *Conn) find(correlation int32) int {
 // Awaits reports whether a request waits for its response.
 func (c *Conn) Awaits(correlation int32) bool { return c.find(correlation) >= 0 }
 
-// Response takes a response, or nil if it could not be decoded. The caller may change it afterwards.
+// Response takes a response, or nil if it could not be decoded. The caller may change it
+// afterwards.
 func (c *Conn) Response(now int64, correlation int32, resp kmsg.Response) {
 	i := c.find(correlation)
 	if i < 0 {

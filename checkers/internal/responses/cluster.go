@@ -276,12 +276,14 @@ func (k *cluster) drift(w judge.Window) int64 {
 	return high - low + 2*k.slack
 }
 
-// mayHavePassed reports whether a node may have seen a timeout end, which it measures from an instant.
+// mayHavePassed reports whether a node may have seen a timeout end, which it measures from an
+// instant.
 func (k *cluster) mayHavePassed(millis int32, from, to int64) bool {
 	return to-from+k.drift(judge.Window{From: from, To: to}) >= int64(millis)*millisecond
 }
 
-// between lists the states of a partition from the last before a beginning to the last before an end.
+// between lists the states of a partition from the last before a beginning to the last before an
+// end.
 func (k *cluster) between(p judge.Partition, afterBegin, afterEnd func(state) bool) []state {
 	all := k.states[p]
 	from := sort.Search(len(all), func(i int) bool { return afterBegin(all[i]) })

@@ -1,5 +1,5 @@
-// Package responses holds the checker that asks of every response for its reason. The other checkers
-// list what must not happen. This one lists what may (table.go), and refuses the rest.
+// Package responses holds the checker that asks of every response for its reason. The other
+// checkers list what must not happen. This one lists what may (table.go), and refuses the rest.
 //
 // It walks the recorded traffic twice. The first walk collects all that may have caused an error,
 // since a cause can end after its effect. The second collects what successes prove, and judges.

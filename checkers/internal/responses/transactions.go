@@ -137,8 +137,8 @@ func (q *inquiry) learnOfProducer() {
 	}
 }
 
-// keeps reports whether the coordinator that was asked, or that the node had to ask, must have known
-// what was confirmed at an instant.
+// keeps reports whether the coordinator that was asked, or that the node had to ask, must have
+// known what was confirmed at an instant.
 func (q *inquiry) keeps(id string, e *epoch, at int64) bool {
 	p := q.logOf(judge.TransactionsLog, id)
 	return !q.MayRewind(p) && q.knows(p, e.node, at, !q.x.Is(kmsg.Produce, kmsg.TxnOffsetCommit))

@@ -102,8 +102,8 @@ func (q *inquiry) nothingToAwait(w judge.Window) finding {
 	return lacks("it led %s, whose high watermark had passed the request at %s", logs[0], q.Clock(free)).in(logs[0])
 }
 
-// replicatedAt is a time by which all that a leader had appended at the beginning of w was below its
-// high watermark, by its own account. It is Never if that is not known.
+// replicatedAt is a time by which all that a leader had appended at the beginning of w was below
+// its high watermark, by its own account. It is Never if that is not known.
 func (q *inquiry) replicatedAt(p judge.Partition, w judge.Window) int64 {
 	const reportEvery = second + second/10 // a replica reports within that time if its log has moved
 	states, sure := q.believed(q.x.Node, p, w)
