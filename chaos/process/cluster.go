@@ -62,6 +62,8 @@ type cluster struct {
 	linkFaults []*linkFault
 	closed     bool
 	closeErr   error
+
+	classes classes
 }
 
 // New prepares a cluster of child processes. It starts nothing. The lock of cfg.RunID is taken unless the caller holds it.
@@ -355,6 +357,9 @@ func (c *cluster) endAll(ctx context.Context) error {
 		}
 	}
 	patience := termTime
+	if onlyJava(live) { // Kafka would wait in vain for a controller, and its data is removed anyway
+		patience = 0
+	}
 	if deadline, ok := ctx.Deadline(); ok {
 		patience = min(patience, time.Until(deadline)/2) // the other half is for those that must be killed
 	}

@@ -28,6 +28,7 @@ func (c *cluster) command(n *node, log *os.File) (*exec.Cmd, error) {
 			return nil, err
 		}
 		first.SysProcAttr = attributes()
+		c.shareClasses(n, first)
 		c.starter.do(func() { err = first.Start() })
 		if err == nil {
 			err = first.Wait()
@@ -38,6 +39,10 @@ func (c *cluster) command(n *node, log *os.File) (*exec.Cmd, error) {
 	}
 	n.prepared = true
 	cmd, err := c.run(context.Background(), profile, profile.Command, view, log)
+	if err == nil {
+		c.listClasses(n, cmd)
+		c.shareClasses(n, cmd)
+	}
 	if err == nil && profile.Lifeline != "" {
 		cmd.Args = append(cmd.Args, profile.Lifeline, strconv.Itoa(lifelineFD))
 	}

@@ -131,6 +131,7 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 		cause := context.Cause(boot)
 		stop(nil)
 		if err == nil {
+			c.keepClasses(n)
 			return nil
 		}
 		tail := tailOf(n.log, p.from)

@@ -73,7 +73,7 @@ files:
     log4j.appender.out.layout=org.apache.log4j.PatternLayout
     log4j.appender.out.layout.ConversionPattern=[%d] %p %m (%c)%n
 prepare:
-  - ["{{.Set.java}}", -Xmx128m, -cp, "{{classpath .Set.home .Set.classpath}}", kafka.tools.StorageTool, format, --ignore-formatted, -t, "{{.Cluster}}", -c, "{{.Files}}/server.properties"]
+  - ["{{.Set.java}}", -Xmx128m, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -cp, "{{classpath .Set.home .Set.classpath}}", kafka.tools.StorageTool, format, --ignore-formatted, -t, "{{.Cluster}}", -c, "{{.Files}}/server.properties"]
 command:
   - "{{.Set.java}}"
   - "-Xmx{{.Set.heap}}"
