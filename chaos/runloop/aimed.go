@@ -294,6 +294,9 @@ func (l *Loop) keepFor(st *step) {
 			since = l.now
 		}
 	}
+	if l.patient() { // or two kept faults hold a majority down for as long as others come
+		since = min(since, st.fault.Effective+l.patience())
+	}
 	// Under a fault, a transition may need a new raft leader and then a session's end.
 	if l.now < since+l.patience()+int64(l.s.SessionTimeout) {
 		st.deadline = l.now + lookAgain
