@@ -89,7 +89,7 @@ type Fault struct {
 
 	// Of a fault whose When is a transition: see AimedAt.
 	After    Delay         // from the transition to the fault
-	Optional bool          // if the transition (in the simulator also: the request) does not come, the run goes on without the fault
+	Optional bool          // the run goes on without the fault if its transition or request does not come
 	Waited   time.Duration // in an executed schedule: from At to the transition
 
 	// In an executed schedule: what was chosen.

@@ -476,7 +476,8 @@ func (d *draw) liveness() {
 	d.s.Liveness = scenario.Liveness{Core: t.Nodes, Others: pick(d, chaos.Kill, chaos.Kill, chaos.Partition, chaos.Pause)}
 }
 
-// idle adds partitions that rest most of the time to half of the seeds, and to one in 15 so many that hundreds change their leader at once.
+// idle adds partitions that rest most of the time to half of the seeds, and to one in 15 so many
+// that hundreds change their leader at once.
 func (d *draw) idle(r *draw) {
 	t := scenario.Topic{Name: "archive", Partitions: int32(r.in(2, 12)), Replication: int16(d.s.Nodes), MinInsyncReplicas: 2}
 	t.Idle = r.scaled(2*time.Second, 10*time.Second).Truncate(time.Millisecond)
