@@ -1,6 +1,7 @@
 package gen
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -14,25 +15,29 @@ type DrainConfig struct {
 	Topics   []Topic
 	Replicas []int32 // nodes to read each partition from
 	Start    int64
+	Quiet    int64 // ns without any progress after which it gives up; 0: five seconds
 }
 
 const (
 	drainPerNode = 4             // pieces under way at one node: enough to keep it busy, few enough to leave it air
 	drainRetry   = 200_000_000   // ns between a piece that brought nothing and the next of the same replica
 	drainQuiet   = 5_000_000_000 // ns without any progress anywhere after which the drain gives up
-	// However steady its progress, a drain does not run for ever: ten minutes are some hundred times what the longest
-	// of the embedded scenarios needs.
+	// After ten minutes, only what was below a partition's first high watermark counts as progress.
+	// Logs that grow for ever must not keep the drain going.
 	drainLongest = 600_000_000_000
 )
 
 // Drain plans the final read: every partition of every topic on every replica, piece after piece from offset 0 without a gap,
 // until each replica was read to its log end and as far as the highest high watermark that any replica of that
 // partition has named. A replica that ended before that is read on from its own high watermark: what it held above may have been
-// cut. It gives up only when nothing has progressed for 5 s, not counting waits for a quota.
+// cut. It gives up only when nothing has progressed for DrainConfig.Quiet, not counting waits for a
+// quota.
 type Drain struct {
 	c          DrainConfig
 	cells      []drainCell
 	high       []int64 // highest high watermark seen, by partition
+	first      []int64 // the first one; 0 before
+	needed     int64   // when something below it was last read
 	busy       []int   // pieces under way, by position in c.Replicas
 	progressed int64   // when something last did
 	notBefore  []int64 // end of the wait that a node's quota asks for, by position in c.Replicas
@@ -69,7 +74,7 @@ func NewDrain(c DrainConfig) *Drain {
 				}
 				d.cells = append(d.cells, drainCell{topic: t.Name, partition: p, replica: node, part: len(d.high), node: i})
 			}
-			d.high = append(d.high, 0)
+			d.high, d.first = append(d.high, 0), append(d.first, 0)
 		}
 	}
 	return d
@@ -80,7 +85,8 @@ func (d *Drain) complete(c *drainCell) bool { return c.ended && c.to >= d.high[c
 
 // Next is what is to be read now, and when to ask again. It answers nothing once Finished.
 func (d *Drain) Next(now int64) (ops []*history.Operation, wake int64) {
-	wake = min(d.idleSince()+drainQuiet, d.c.Start+drainLongest)
+	quiet := cmp.Or(d.c.Quiet, drainQuiet)
+	wake = min(d.idleSince()+quiet, max(d.c.Start+drainLongest, d.needed+quiet))
 	if now >= wake {
 		d.gaveUp = true
 	}
@@ -152,8 +158,12 @@ func (d *Drain) Done(now int64, op *history.Operation) {
 	c.to, c.safe, c.furthest = piece.To, safe, max(c.furthest, piece.To)
 	c.ended, c.everEnded = piece.End, c.everEnded || piece.End
 	d.high[c.part] = max(d.high[c.part], piece.High)
+	d.first[c.part] = cmp.Or(d.first[c.part], max(0, piece.High))
 	if advanced {
 		d.progressed = max(d.progressed, now)
+	}
+	if advanced && piece.From < d.first[c.part] {
+		d.needed = max(d.needed, now)
 	}
 	if !advanced && !d.complete(c) {
 		c.notBefore = now + drainRetry // nothing there yet: a replica that is behind

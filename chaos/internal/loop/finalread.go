@@ -13,6 +13,7 @@ type FinalRead struct {
 	Brokers []int32
 	Topics  func() []gen.Topic // with their replicas; asked when the reading begins
 	Settle  int64              // how long operations in flight may take, ns
+	Quiet   int64              // see gen.DrainConfig
 
 	// FollowersMayRefuse accepts a server that lets nobody read followers, as Redpanda does.
 	FollowersMayRefuse bool
@@ -38,7 +39,7 @@ func (f *FinalRead) next(now, since int64, inFlight int) (ops []*history.Operati
 		return nil, never
 	}
 	if f.drain == nil {
-		f.drain = gen.NewDrain(gen.DrainConfig{Topics: f.Topics(), Replicas: f.Brokers, Start: now})
+		f.drain = gen.NewDrain(gen.DrainConfig{Topics: f.Topics(), Replicas: f.Brokers, Start: now, Quiet: f.Quiet})
 	}
 	ops, wake = f.drain.Next(now)
 	if f.finished() && f.drain.GaveUp() && !f.leadersOnly() {
