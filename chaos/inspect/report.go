@@ -107,11 +107,11 @@ func (r *Report) Risks() []string {
 
 // Size says what cluster it is, and how large.
 func (r *Report) Size() string {
-	kafka := "Kafka"
+	kafka := "an unknown server"
 	if r.Redpanda {
 		kafka = "Redpanda"
 	} else if r.Release != "" {
-		kafka += " " + r.Release
+		kafka = "Kafka " + r.Release
 	}
 	size := fmt.Sprintf("%s, %s", kafka, count(len(r.Brokers), "broker"))
 	if len(r.Away) > 0 {
