@@ -35,6 +35,9 @@ type Config struct {
 	Sink             Sink
 	Logf             func(format string, args ...any) // progress: "building the node image…"
 
+	// Waits is told what the start waits for. It may be nil.
+	Waits *Waits
+
 	// Relay is put into each connection from a client to a node, on the node's side of their link.
 	// It gets the socket to the node, and returns the one to use instead. nil: none.
 	Relay func(node int32, to Socket) Socket
@@ -49,7 +52,13 @@ type Socket interface {
 
 // RelayOf is Relay for one node, or nil.
 func (c Config) RelayOf(node int32) func(Socket) Socket {
-	if c.Relay == nil {
+	if gateway := c.Gateway(); gateway != 0 { // clients reach nothing else, and take it for each node
+		if node != gateway {
+			return nil
+		}
+		node = 1
+	}
+	if c.Relay == nil || c.Companion(node) != nil {
 		return nil
 	}
 	return func(to Socket) Socket { return c.Relay(node, to) }
@@ -79,6 +88,8 @@ type Spec struct {
 	Nodes   []int32
 	Clients bool   // faults of links (see TakesClients): those of clients to the targets too
 	Client  string // ClientCrash: name of the client, or gen.AllClients; Nodes is empty then
+	// Companion is the name of the one that is hit; Nodes is empty then.
+	Companion string
 	Parameters
 
 	// Aimed faults follow on a transition. Their node may be starting or shutting down because of
@@ -99,6 +110,7 @@ type Cluster interface {
 	Start(ctx context.Context) error
 
 	// Addr is the HOST:PORT at which the runner's clients reach a node's Kafka port: loopback only. It stays the same across restarts.
+	// Behind a gateway it is the gateway's, for any node.
 	Addr(node int32) string
 
 	// Inject brings the fault about and returns once its effect has been seen in the data path (or ctx ends: then the error

@@ -93,6 +93,15 @@ func (p Profile) Bears(can Capabilities) Capabilities {
 	if p.Silent && !p.losesTails() {
 		can.Without(PowerSwitch, "the profile does not name the server's logs (disk: logs)")
 	}
+	if p.Gateway() != nil {
+		can.Without(ReplicaMoves, "the gateway hides the replicas")
+	}
+	if alone := "the profile tells the nodes nothing of each other"; p.loners() {
+		can.Without(PeerLinks, alone)
+		if !p.hasStores() {
+			can.Without(Isolation, alone)
+		}
+	}
 	if p.Next == nil {
 		can.Without(OtherRelease, "no other release of the server is named")
 	}

@@ -77,6 +77,28 @@ type Profile struct {
 	// Next is the same server in another release, for upgrades; nil if there is none. Containers
 	// run its Image.
 	Next *Profile
+
+	// Replication is the most replicas that a partition gets, and Idempotence whether producers can
+	// be idempotent. With 0 and nil, a run asks the server.
+	Replication int
+	Idempotence *bool
+	// RequestTimeout is how long clients wait for a response, and ReadTimeout how long the final
+	// read may go without progress. 0: as for the reference broker.
+	RequestTimeout, ReadTimeout time.Duration
+	// Older is what holds only for older releases of the server.
+	Older Older
+
+	// Companions run beside the nodes. They start in this order, and a gateway is the last.
+	Companions []Companion
+	// Shared is where containers have the folder that all of them share.
+	Shared string
+}
+
+// Older is the part of a profile that holds unless the nodes log a version from Than on.
+type Older struct {
+	Than     string        // as "2.2.7"; "": there is no such part
+	Interval time.Duration // instead of Profile.Interval
+	Logged   []string      // what only the logs of these releases tell of
 }
 
 // Of is the profile of a release.
@@ -154,16 +176,26 @@ type NodeView struct {
 	Set        map[string]string
 	Cluster    string        // an id for all nodes, as Kafka wants it: 22 characters of base64url
 	Session    time.Duration // of a node
+
+	Shared     string                       // the folder that all nodes share
+	Companions map[string]map[string]string // by name and port: where a companion is reached
+	Gateway    string                       // the gateway's address for clients, if there is one
+
+	companion string // its name, if the view is a companion's own
 }
 
 // View is what the texts of a profile see of a node on every driver.
 func (c Config) View(id int32) NodeView {
 	var cluster [16]byte
 	copy(cluster[:], c.RunID)
-	return NodeView{
+	v := NodeView{
 		ID: id, Broker: int(id) <= c.Nodes, Controller: c.Controls(id),
 		Cluster: base64.RawURLEncoding.EncodeToString(cluster[:]), Session: max(c.SessionTimeout, c.Profile().Session),
 	}
+	if of := c.Companion(id); of != nil {
+		v.companion, v.Controller = of.Name, false
+	}
+	return v
 }
 
 // Controls reports whether a node may lead raft.
@@ -189,7 +221,7 @@ func (n NodeView) Peer() map[string]string {
 			return p.Peer
 		}
 	}
-	return nil
+	return n.Companions[n.companion]
 }
 
 // parts are for servers that want the host and the port of an address apart, or a class path.

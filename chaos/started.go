@@ -46,9 +46,29 @@ func StartAll(ctx context.Context, nodes int, start func(ctx context.Context, i 
 	return errors.Join(errs...)
 }
 
+// ProfileError is a start that failed in a way that a wrong profile explains: a command fails, a
+// node ends before it is up, or its log lacks the expected line.
+type ProfileError struct{ Err error }
+
+func (e *ProfileError) Error() string { return e.Err.Error() }
+func (e *ProfileError) Unwrap() error { return e.Err }
+
+// AwaitStart is WaitStarted for a node or a companion of the cluster. It tells Waits.
+func (c Config) AwaitStart(ctx context.Context, id int32, log *Collector, above uint64, answers func(context.Context) bool) error {
+	of := c.Companion(id)
+	p := c.Profile().For(of)
+	if of != nil && !of.IsGateway() { // it speaks another protocol
+		answers = nil
+	}
+	if p.Silent {
+		defer c.Waits.Begin("%s to log a line that matches %s", c.Name(id), p.started()).End()
+	}
+	return p.WaitStarted(ctx, log, above, answers)
+}
+
 // WaitStarted waits for a node's first boot after the number above. A silent server tells of it by a
 // line of its log, for which the profile's pattern may be wrong. So it is asked by answers, too: one
-// that answers clients must log its start soon.
+// that answers clients must log its start soon. answers may be nil.
 func (p Profile) WaitStarted(ctx context.Context, c *Collector, above uint64, answers func(context.Context) bool) error {
 	if !p.Silent {
 		_, err := c.WaitBoot(ctx, above)
@@ -70,13 +90,16 @@ func overdue(ctx context.Context, within time.Duration, answers func(context.Con
 	defer often.Stop()
 	var unsaid <-chan time.Time
 	for {
-		if unsaid == nil && answers(ctx) {
+		if unsaid == nil && answers != nil && answers(ctx) {
 			unsaid = time.After(within / 8)
 		}
 		select {
 		case <-unsaid:
-			return errors.New("it answers clients, and its log has no line")
+			return &ProfileError{errors.New("it answers clients, and its log has no line")}
 		case <-late:
+			if answers == nil {
+				return &ProfileError{fmt.Errorf("after %v its log has no line", within)}
+			}
 			return fmt.Errorf("it has not answered clients within %v, and its log has no line", within)
 		case <-ctx.Done():
 			return ctx.Err()

@@ -100,6 +100,9 @@ func (f *Fault) Plain() string {
 	if p, ok := strings.CutPrefix(target, "leader("); ok {
 		target = "the leader of " + strings.TrimSuffix(p, ")")
 	}
+	if name, ok := strings.CutPrefix(target, "companion("); ok {
+		target = "the companion " + strings.TrimSuffix(name, ")")
+	}
 	if role, name, named := strings.Cut(target, "-coordinator("); named {
 		target = "the " + role + " coordinator of " + strings.TrimSuffix(name, ")")
 	}
@@ -108,7 +111,7 @@ func (f *Fault) Plain() string {
 
 // plainTargets are the roles that a schedule names targets by.
 var plainTargets = map[string]string{
-	"raft-leader": "the raft leader", "follower": "a raft follower", "partition-leader": "the leader of a partition", "all": "all nodes",
+	"raft-leader": "the raft leader", "follower": "a raft follower", "partition-leader": "the leader of a partition", "all": "all nodes", "any": "any node",
 	"event-node": "the node of the transition", "event-leader": "the leader of the transition's partition",
 	string(GroupCoordinator): "the group coordinator", string(TransactionCoordinator): "the transaction coordinator",
 }

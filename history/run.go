@@ -49,6 +49,9 @@ type Run struct {
 	Server           *Server      `json:"server,omitempty"`          // what its nodes run; nil: the reference broker
 	Payloads         []PayloadUse `json:"payloads,omitempty"`        // the kinds in Operation.Tagged
 
+	// NotOffered is what the scenario asks for and the server lacks. The run went without it.
+	NotOffered []string `json:"not_offered,omitempty"`
+
 	// ClientProtocol is the release of Kafka whose requests were the newest that clients could send.
 	// "": the scenario set no limit.
 	ClientProtocol string `json:"client_protocol,omitempty"`
@@ -59,6 +62,9 @@ type Run struct {
 	// Obstacles kept the run from testing something.
 	Obstacles []Obstacle `json:"obstacles,omitempty"`
 }
+
+// Idempotence is how NotOffered names idempotent producers.
+const Idempotence = "idempotence"
 
 // Outside reports whether the cluster is only seen from outside.
 func (r *Run) Outside() bool { return r.Attached != nil || r.Server != nil }
@@ -82,9 +88,9 @@ func (r *Run) NodeIDs() []int32 {
 }
 
 // IsNode reports whether the id in an operation names a node. 0 stands for an unknown node, except
-// in an attached cluster with a broker 0.
+// in an attached cluster with a broker 0, and behind a gateway.
 func (r *Run) IsNode(id int32) bool {
-	return id > 0 || r.Attached != nil && slices.Contains(r.NodeIDs(), id)
+	return id > 0 || r.Attached != nil && slices.Contains(r.NodeIDs(), id) || r.Server != nil && r.Server.Gateway && id == GatewayNode
 }
 
 // Liveness is what came of a core of nodes that had to serve while the others stayed broken. Times are Unix ns.

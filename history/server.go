@@ -51,7 +51,35 @@ type Server struct {
 	InSync   int64 `json:"in_sync,omitempty"`
 	// ReplicaLag is how long a follower may lag before it leaves the ISR, in ns. 0: unknown.
 	ReplicaLag int64 `json:"replica_lag,omitempty"`
+	// RequestTimeout is how long clients waited for a response, in ns. It is 0 in runs of versions
+	// that judged no failover from what clients saw.
+	RequestTimeout int64 `json:"request_timeout,omitempty"`
+
+	// Replicas is the most that a partition gets; 0: one on each node.
+	Replicas int `json:"replicas,omitempty"`
+	// Companions are the programs that ran beside the nodes, by name.
+	Companions []string `json:"companions,omitempty"`
+	// Gateway: clients reached the nodes only through one. The records call it GatewayNode.
+	Gateway bool `json:"gateway,omitempty"`
 }
+
+// GatewayNode is the only broker that clients see behind a gateway, whatever id it gives itself.
+const GatewayNode int32 = 0
+
+// OneCopy reports whether partitions have no replicas that could take over. If such a server fails
+// over, it does so by shared storage.
+func (s *Server) OneCopy() bool { return s.Replicas == 1 || s.Gateway }
+
+// SeenByClients reports whether recovery is judged from responses alone, by the bound Failover.
+func (s *Server) SeenByClients() bool {
+	return !s.MetadataLog && s.Failover > 0 && s.RequestTimeout > 0
+}
+
+// usualTimeout is the request timeout that the checkers' bounds allow for, in ns.
+const usualTimeout = 3e9
+
+// Slowness is how much more time than usual a client may lose to its own timeouts, in ns.
+func (s *Server) Slowness() int64 { return 3 * max(0, s.RequestTimeout-usualTimeout) }
 
 // LogLevels are regular expressions that find the first line of an error or a warning. Without any,
 // the common formats of logs are recognised.
@@ -70,13 +98,17 @@ func (s *Server) Name() string {
 
 // Words say also by whose settings it ran: "Kafka 4.3.1, 12 settings of server.properties".
 func (s *Server) Words() string {
+	name := s.Name()
+	if s.Gateway {
+		name += fmt.Sprintf(" behind a gateway (n%d)", GatewayNode)
+	}
 	switch n := len(s.Settings); {
 	case s.Config == "":
-		return s.Name()
+		return name
 	case n == 1:
-		return s.Name() + ", 1 setting of " + s.files()
+		return name + ", 1 setting of " + s.files()
 	default:
-		return fmt.Sprintf("%s, %d settings of %s", s.Name(), n, s.files())
+		return fmt.Sprintf("%s, %d settings of %s", name, n, s.files())
 	}
 }
 

@@ -165,6 +165,9 @@ func (n *node) name() string {
 	if n.lent != nil {
 		return n.lent.Name
 	}
+	if n.companion != nil {
+		return n.companion.Name
+	}
 	return fmt.Sprintf("n%d", n.id)
 }
 

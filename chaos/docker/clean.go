@@ -138,7 +138,7 @@ func (e *engine) removeRun(ctx context.Context, run, domain string) (removed []s
 	}
 	var errs []error
 	var mu sync.Mutex
-	for _, part := range []string{partDisk, partPrepare, partMeter, partSidecar, "node"} {
+	for _, part := range []string{partDisk, partPrepare, partMeter, partSidecar, "node", partShared} {
 		var all sync.WaitGroup
 		for _, c := range containers.Items {
 			if c.Labels[labelPart] != part {

@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -73,7 +72,8 @@ type cluster struct {
 	subnet  netip.Prefix
 	network string      // its name
 	clock   *difference // at the start; nil if it is not known
-	nodes   []*node
+	nodes   []*node     // and companions, after them
+	shared  string      // the volume that all of them have; "": none
 
 	unmeasured chaos.Unmeasured
 
@@ -82,7 +82,7 @@ type cluster struct {
 	end     context.CancelFunc
 
 	trouble  sync.Mutex
-	troubles []error // what the engine did to the run, for Close to say
+	troubles []error // what the engine or a companion did to the run, for Close to say
 
 	mu         sync.Mutex
 	started    bool
@@ -132,7 +132,7 @@ func Capabilities() chaos.Capabilities {
 }
 
 func (c *cluster) Addr(id int32) string {
-	if n := c.node(id); n != nil {
+	if n := c.node(cmp.Or(c.cfg.Gateway(), id)); n != nil {
 		return n.clients()
 	}
 	return ""
@@ -185,10 +185,19 @@ func (c *cluster) Start(ctx context.Context) (err error) {
 	if err := os.MkdirAll(filepath.Join(c.cfg.Dir, "logs"), 0o755); err != nil {
 		return fmt.Errorf("making the folder of logs: %w", err)
 	}
+	if err := c.makeShared(ctx); err != nil {
+		return fmt.Errorf("making the shared folder: %w", err)
+	}
 	if err := c.makeNodes(ctx); err != nil {
 		return err
 	}
-	if err := chaos.StartAll(ctx, len(c.nodes), func(ctx context.Context, i int) error { return c.launch(ctx, c.nodes[i]) }); err != nil {
+	err = c.cfg.StartInOrder(ctx, func(ctx context.Context, id int32) error {
+		if err := c.launch(ctx, c.node(id)); err != nil {
+			return err
+		}
+		return c.setUp(ctx, c.node(id))
+	})
+	if err != nil {
 		return err
 	}
 	return c.reachable(ctx)
@@ -230,6 +239,9 @@ func (c *cluster) chooseImages(ctx context.Context) (err error) {
 
 // imageOf is what a node's next container runs.
 func (c *cluster) imageOf(n *node) string {
+	if n.companion != nil {
+		return cmp.Or(n.companion.Image, c.image)
+	}
 	if n.Release() == chaos.NextRelease && c.profile.Next != nil {
 		return c.profile.Next.Image
 	}
@@ -292,8 +304,8 @@ func (c *cluster) removeNetwork(ctx context.Context, name string) error {
 	return explain(ctx, err)
 }
 
-// size is how many nodes there are, with controllers of their own.
-func (c *cluster) size() int { return c.cfg.Nodes + c.cfg.Controllers }
+// size is how many nodes there are, with controllers of their own and companions.
+func (c *cluster) size() int { return c.cfg.Size() }
 
 // address is a node's fixed address in the run's network.
 func (c *cluster) address(id int32) netip.Addr {
@@ -327,8 +339,8 @@ func (c *cluster) makeNodes(ctx context.Context) error {
 	for i, p := range chosen {
 		id := int32(i + 1)
 		c.nodes = append(c.nodes, &node{
-			of: c, id: id, port: p, log: filepath.Join(c.cfg.Dir, "logs", "n"+strconv.Itoa(int(id))+".log"),
-			collector: chaos.NewCollector(id, c.profile.Log, c.cfg.Sink), wake: make(chan struct{}, 1),
+			of: c, id: id, companion: c.cfg.Companion(id), port: p, log: filepath.Join(c.cfg.Dir, "logs", c.cfg.Name(id)+".log"),
+			collector: c.cfg.Collector(id), wake: make(chan struct{}, 1),
 		})
 	}
 	for _, n := range c.nodes { // first, as each container is told the addresses of all
@@ -341,7 +353,7 @@ func (c *cluster) makeNodes(ctx context.Context) error {
 			return err
 		}
 		if err := c.create(ctx, n); err != nil {
-			return fmt.Errorf("creating the container of n%d: %w", n.id, err)
+			return fmt.Errorf("creating the container of %s: %w", n.name(), err)
 		}
 	}
 	return nil
@@ -365,8 +377,8 @@ func (c *cluster) close(ctx context.Context) error {
 	var errs []error
 	c.Abandon()
 	if c.engine != nil {
-		errs = append(errs, c.checkClock(ctx, clockTime), c.stopAll(ctx))
-		c.end() // followers and waiters
+		errs = append(errs, c.checkClock(ctx, clockTime), c.stopAll(ctx, c.servers()), c.stopAll(ctx, c.companions())) // nodes may need these to end
+		c.end()                                                                                                        // followers and waiters
 		var all sync.WaitGroup
 		var mu sync.Mutex
 		for _, n := range c.nodes {
@@ -383,7 +395,7 @@ func (c *cluster) close(ctx context.Context) error {
 				if err := complete(ctx, n); err != nil {
 					mu.Lock()
 					defer mu.Unlock()
-					errs = append(errs, fmt.Errorf("completing the log of n%d: %w", n.id, err))
+					errs = append(errs, fmt.Errorf("completing the log of %s: %w", n.name(), err))
 				}
 			})
 		}
@@ -413,14 +425,14 @@ func (c *cluster) close(ctx context.Context) error {
 }
 
 // stopAll asks every running node to end, and kills those that do not.
-func (c *cluster) stopAll(ctx context.Context) error {
+func (c *cluster) stopAll(ctx context.Context, nodes []*node) error {
 	patience := termTime
 	if deadline, ok := ctx.Deadline(); ok {
 		patience = min(patience, time.Until(deadline)/3) // logs and removal need the rest
 	}
-	errs := make([]error, len(c.nodes))
+	errs := make([]error, len(nodes))
 	var all sync.WaitGroup
-	for i, n := range c.nodes {
+	for i, n := range nodes {
 		all.Go(func() {
 			l, up := n.running()
 			if !up {

@@ -28,10 +28,11 @@ func (c *cluster) Members() []faults.Node {
 
 // Controllers implements faults.Driver.
 func (c *cluster) Controllers() []faults.Node {
-	return faults.Nodes(c.nodes[min(len(c.nodes), c.cfg.Nodes):])
+	return faults.Nodes(c.servers()[min(len(c.servers()), c.cfg.Nodes):])
 }
 
-func (n *node) ID() int32 { return n.id }
+func (n *node) ID() int32      { return n.id }
+func (n *node) Called() string { return n.of.cfg.Name(n.id) }
 
 func (n *node) Life() (faults.Life, bool) {
 	l, up := n.running()

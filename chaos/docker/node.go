@@ -37,6 +37,7 @@ type node struct {
 
 	of         *cluster
 	id         int32
+	companion  *chaos.Companion // nil for a node of the server
 	log        string
 	collector  *chaos.Collector
 	wake       chan struct{} // tells the follower that the container has been started
@@ -50,6 +51,7 @@ type node struct {
 	observed ports.Port    // of the controller, whose metadata log is read; zero if it is not
 	front    *front        // nil: clients come to port
 	prepared bool          // what comes before the first start has been done
+	files    []byte        // of the profile, as its container has them
 	made     chaos.Release // for which its newest container is
 
 	lent      *Container // of somebody else's node; nil: the run's own
@@ -138,7 +140,7 @@ func (c *cluster) create(ctx context.Context, n *node) error {
 	defer cancel()
 	program, arguments, env, err := c.command(n)
 	if err != nil {
-		return err
+		return &chaos.ProfileError{Err: err}
 	}
 	before := n.container()
 	n.prepared = before != nil
@@ -156,9 +158,9 @@ func (c *cluster) create(ctx context.Context, n *node) error {
 			ExposedPorts: exposed,
 			Networks:     []string{c.network},
 			NetworkAliases: map[string][]string{
-				c.network: {"n" + strconv.Itoa(int(n.id))},
+				c.network: {n.name()},
 			},
-			ConfigModifier: func(config *container.Config) { config.Hostname = "n" + strconv.Itoa(int(n.id)) },
+			ConfigModifier: func(config *container.Config) { config.Hostname = n.name() },
 			HostConfigModifier: func(host *container.HostConfig) {
 				host.CapDrop = []string{"ALL"}
 				host.SecurityOpt = []string{"no-new-privileges"}
@@ -171,7 +173,10 @@ func (c *cluster) create(ctx context.Context, n *node) error {
 				// A volume without a name, which goes with the last container that has it. What an
 				// engine lays containers' own files on may be many times as slow to sync:
 				// fuse-overlayfs took seconds on a busy machine.
-				host.Mounts = append(host.Mounts, mount.Mount{Type: mount.TypeVolume, Target: c.profile.Data})
+				host.Mounts = append(host.Mounts, mount.Mount{Type: mount.TypeVolume, Target: c.dataOf(n)})
+				if c.shared != "" {
+					host.Mounts = append(host.Mounts, mount.Mount{Type: mount.TypeVolume, Source: c.shared, Target: c.profile.Shared, VolumeOptions: &mount.VolumeOptions{NoCopy: true}})
+				}
 			},
 			EndpointSettingsModifier: func(settings map[string]*network.EndpointSettings) {
 				for _, s := range settings {
@@ -199,10 +204,10 @@ func (c *cluster) create(ctx context.Context, n *node) error {
 func (c *cluster) published(n *node) (exposed []string, bindings network.PortMap) {
 	bindings = network.PortMap{}
 	for name, at := range map[string]ports.Port{chaos.PortClient: n.port, chaos.PortController: n.observed} {
-		if at.Number == 0 {
+		if at.Number == 0 || n.companion != nil && !n.companion.IsGateway() {
 			continue
 		}
-		inside := strconv.Itoa(c.profile.Ports[name]) + "/tcp"
+		inside := strconv.Itoa(c.profile.For(n.companion).Ports[name]) + "/tcp"
 		exposed = append(exposed, inside)
 		bindings[network.MustParsePort(inside)] = []network.PortBinding{{
 			HostIP: netip.AddrFrom4([4]byte{127, 0, 0, 1}), HostPort: strconv.Itoa(at.Number),
@@ -215,7 +220,7 @@ func (c *cluster) published(n *node) (exposed []string, bindings network.PortMap
 func (n *node) chooseObserved() error {
 	n.observed.Release()
 	n.observed = ports.Port{}
-	if !n.of.profile.MetadataLog {
+	if !n.of.profile.MetadataLog || n.companion != nil {
 		return nil
 	}
 	chosen, err := ports.Choose(1)
@@ -241,17 +246,17 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 			return nil
 		}
 		if c.closing.Load() {
-			return fmt.Errorf("starting n%d: the cluster is closing", n.id)
+			return fmt.Errorf("starting %s: the cluster is closing", n.name())
 		}
 		l, err := c.startContainer(ctx, n)
 		if err != nil && try < portTries && (c.cfg.Port == 0 || n.front != nil) && n.collector.Boot() == 0 && portTaken(err.Error()) {
 			if err := c.movePort(ctx, n); err != nil {
-				return fmt.Errorf("starting n%d: %w", n.id, err)
+				return fmt.Errorf("starting %s: %w", n.name(), err)
 			}
 			continue
 		}
 		if err != nil {
-			return fmt.Errorf("starting n%d: %w", n.id, err)
+			return fmt.Errorf("starting %s: %w", n.name(), err)
 		}
 		if err := c.awaitBoot(ctx, n, l); err != nil {
 			return err
@@ -273,23 +278,23 @@ func (c *cluster) awaitBoot(ctx context.Context, n *node, l *life) error {
 		case <-boot.Done():
 		}
 	}()
-	err := c.profile.WaitStarted(boot, n.collector, l.boot, n.Answers)
+	err := c.cfg.AwaitStart(boot, n.id, n.collector, l.boot, n.Answers)
 	if err == nil {
 		return nil
 	}
 	select {
 	case <-l.ended:
 		if l.Expected() && l.Killed() {
-			return fmt.Errorf("starting n%d: %w", n.id, faults.ErrEndedByFault)
+			return fmt.Errorf("starting %s: %w", n.name(), faults.ErrEndedByFault)
 		}
-		err = fmt.Errorf("it ended (%s) before it was up", l.Status())
+		err = &chaos.ProfileError{Err: fmt.Errorf("it ended (%s) before it was up", l.Status())}
 	default:
 	}
 	if ctx.Err() != nil {
-		return fmt.Errorf("starting n%d: %w", n.id, err)
+		return fmt.Errorf("starting %s: %w", n.name(), err)
 	}
 	tail, tailErr := c.tail(ctx, n.container().ID)
-	return errors.Join(fmt.Errorf("starting n%d: %w; %w", n.id, err, c.profile.LastWords(tail)), tailErr)
+	return errors.Join(fmt.Errorf("starting %s: %w; %w", n.name(), err, c.profile.LastWords(tail)), tailErr)
 }
 
 // portTaken reports whether the engine refused to start because of the host port.
@@ -338,7 +343,7 @@ func (c *cluster) startContainer(ctx context.Context, n *node) (*life, error) {
 	}
 	if err := n.container().Start(call); err != nil {
 		n.front.refuse()
-		return nil, explain(call, err)
+		return nil, noProgram(explain(call, err))
 	}
 	n.mu.Lock()
 	first := n.current == nil
@@ -346,7 +351,7 @@ func (c *cluster) startContainer(ctx context.Context, n *node) (*life, error) {
 	n.mu.Unlock()
 	if first {
 		n.background.Go(func() { c.follow(n) })
-	} else {
+	} else if n.companion == nil {
 		c.Observe(&history.TransitionSeen{Of: n.id, What: history.NodeStarting})
 	}
 	select {
@@ -354,7 +359,7 @@ func (c *cluster) startContainer(ctx context.Context, n *node) (*life, error) {
 	default:
 	}
 	n.background.Go(func() { c.await(n, l) })
-	if c.profile.Silent {
+	if c.profile.Silent && n.companion == nil {
 		n.background.Go(func() { c.measure(n, l) })
 	}
 	return l, nil
@@ -418,10 +423,11 @@ func (c *cluster) gone(n *node, l *life, code int) {
 	// Flags that it does not know are the harness's fault: awaitBoot says so, and it is no crash.
 	usage := !asked && l.signal == "" && l.code == c.profile.Misused && n.collector.Boot() == l.boot && !bytes.Contains(tail, []byte("\ngoroutine "))
 	if !usage {
-		c.Observe(&history.Exit{Of: n.id, Code: l.code, Signal: l.signal, Asked: asked})
-		if !asked {
-			c.cfg.Logf("n%d ended unasked: %s", n.id, l.Status())
-			c.Observe(&history.LogLine{Of: n.id, What: "tail", Line: chaos.Tail(tail)})
+		exit := history.Exit{Of: n.id, Code: l.code, Signal: l.signal, Asked: asked || n.companion != nil && l.asked.Load()}
+		if err := c.cfg.Ended(exit, l.Status(), n.collector.Boot(), tail); err != nil {
+			c.trouble.Lock()
+			c.troubles = append(c.troubles, err)
+			c.trouble.Unlock()
 		}
 	}
 	close(l.ended)

@@ -25,9 +25,10 @@ func (c *cluster) cutsOf(s chaos.Spec, targets []*node) (cuts []*cut) {
 	for i, n := range targets {
 		var peers, spare []*node
 		for _, o := range c.nodes {
-			disturbed := s.Disturbs(n.id, o.id) || s.Disturbs(o.id, n.id)
+			disturbed := c.cfg.Disturbs(s, n.id, o.id) || c.cfg.Disturbs(s, o.id, n.id)
 			switch {
 			case o == n:
+			case o.companion.IsGateway() && s.Companion == "": // one of the clients
 			case disturbed && (chaos.Does(s.Kind, chaos.Losing) || !slices.Contains(targets[:i], o)):
 				peers = append(peers, o)
 			default: // not concerned, or by the rules at its own end
@@ -177,6 +178,17 @@ func (c *cluster) counted(ctx context.Context, k *cut, state string) error {
 	}
 }
 
+// silentLinks is how long a fault waits for packets on all its links, once one has some. Nodes with
+// shared storage have nothing to tell each other, and neither may the followers of one leader.
+const silentLinks = 2 * time.Second
+
+// since is how long the sidecar has been in its state.
+func (k *cut) since() time.Duration {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return time.Since(k.entered)
+}
+
 // missing names a link without packets that should have some, or "".
 func (c *cluster) missing(ctx context.Context, k *cut, r sidecar.Report) string {
 	if k.spec.Kind == chaos.Loss && r.State == sidecar.Dropping {
@@ -189,6 +201,9 @@ func (c *cluster) missing(ctx context.Context, k *cut, r sidecar.Report) string 
 	}
 	if k.node.lent != nil && k.carries(r) {
 		return "" // brokers without common partitions may have nothing to tell each other
+	}
+	if c.profile.Silent && k.carries(r) && k.since() > silentLinks {
+		return ""
 	}
 	for _, peer := range k.peers {
 		// A node that is down or frozen sends nothing, and a link that another fault cuts carries nothing.

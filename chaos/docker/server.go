@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"strconv"
+	"strings"
 
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
@@ -25,13 +26,13 @@ const partPrepare = "prepare"
 // view is what the texts of the profile see of a node. Others reach its ports at its fixed address.
 func (c *cluster) view(n *node) chaos.NodeView {
 	v := c.cfg.View(n.id)
-	v.Data, v.Files, v.Clients = c.profile.Data, filesFolder, n.clients()
+	v.Data, v.Files, v.Clients, v.Shared = c.dataOf(n), filesFolder, c.told(n), c.profile.Shared
 	for _, to := range c.nodes {
 		peer := map[string]string{}
-		for name, port := range c.profile.Ports {
+		for name, port := range c.profile.For(to.companion).Ports {
 			peer[name] = net.JoinHostPort(c.address(to.id).String(), strconv.Itoa(port))
 		}
-		v.Nodes = append(v.Nodes, chaos.PeerView{ID: to.id, Controller: c.cfg.Controls(to.id), Clients: to.clients(), Peer: peer})
+		c.cfg.Show(&v, to.id, c.told(to), peer)
 	}
 	v.Listen = v.Peer()
 	if !c.profile.Silent {
@@ -45,7 +46,7 @@ func (c *cluster) view(n *node) chaos.NodeView {
 
 // command is what a node's container runs. An image of the reference broker knows its program.
 func (c *cluster) command(n *node) (program, arguments []string, env map[string]string, err error) {
-	view, profile := c.view(n), c.profile.Of(n.Release())
+	view, profile := c.view(n), n.profile()
 	words, err := profile.FillAll(profile.Command, view)
 	if err != nil {
 		return nil, nil, nil, err
@@ -54,6 +55,9 @@ func (c *cluster) command(n *node) (program, arguments []string, env map[string]
 	if !c.profile.Silent {
 		return nil, words[1:], env, err
 	}
+	if n.companion != nil {
+		return words, nil, env, err
+	}
 	return c.watched(words), nil, env, err
 }
 
@@ -61,11 +65,11 @@ func (c *cluster) command(n *node) (program, arguments []string, env map[string]
 // the profile's commands for that.
 func (c *cluster) equip(ctx context.Context, n *node) error {
 	var files []imageFile
-	profile := c.profile.Of(n.Release())
+	profile := n.profile()
 	for name, text := range profile.Files {
 		content, err := profile.Fill(text, c.view(n))
 		if err != nil {
-			return err
+			return &chaos.ProfileError{Err: err}
 		}
 		files = append(files, imageFile{name: filesFolder[1:] + "/" + name, content: []byte(content)})
 	}
@@ -73,26 +77,45 @@ func (c *cluster) equip(ctx context.Context, n *node) error {
 	if err != nil {
 		return err
 	}
-	if !n.prepared && c.profile.Silent && c.profile.Data != "" {
-		if err := c.openVolume(ctx, n.container().ID); err != nil {
+	if !n.prepared && c.profile.Silent && c.dataOf(n) != "" {
+		if err := c.openVolume(ctx, n.container().ID, c.dataOf(n)); err != nil {
 			return err
 		}
 	}
-	for _, words := range c.profile.Prepare {
+	for _, words := range c.profile.For(n.companion).Prepare {
 		if n.prepared {
 			break
 		}
-		if err := c.runOnce(ctx, n, words, packed); err != nil {
-			return err
+		if words, err = c.profile.FillAll(words, c.view(n)); err != nil {
+			return &chaos.ProfileError{Err: err}
+		}
+		wait := c.cfg.Waits.Begin("the command of prepare for %s", n.name())
+		err = c.runOnce(ctx, n, words, packed, "none")
+		if wait.End(); errors.Is(err, errExit) {
+			err = &chaos.ProfileError{Err: err}
+		}
+		if err != nil {
+			return fmt.Errorf("preparing it with %s: %w", words, err)
 		}
 	}
-	n.prepared = true
-	return c.copyInto(ctx, n.container().ID, packed)
+	n.prepared, n.files = true, packed
+	return c.copyInto(ctx, n, n.container().ID, packed)
+}
+
+// errExit is a command that ran, and failed.
+var errExit = errors.New("exit code")
+
+// noProgram puts it down to the profile if the engine finds no such program in the image.
+func noProgram(err error) error {
+	if err != nil && strings.Contains(err.Error(), "exec: ") {
+		return &chaos.ProfileError{Err: err}
+	}
+	return err
 }
 
 // copyInto writes files into a container that does not run.
-func (c *cluster) copyInto(ctx context.Context, id string, packed []byte) error {
-	if len(c.profile.Files) == 0 {
+func (c *cluster) copyInto(ctx context.Context, n *node, id string, packed []byte) error {
+	if len(n.profile().Files) == 0 {
 		return nil
 	}
 	call, cancel := bounded(ctx)
@@ -105,40 +128,33 @@ func (c *cluster) copyInto(ctx context.Context, id string, packed []byte) error 
 }
 
 // runOnce runs a command on a node's volumes, in a container of its own with the same image and
-// user. It has no network, as the addresses there belong to the nodes.
-func (c *cluster) runOnce(ctx context.Context, n *node, words []string, files []byte) (err error) {
-	view := c.view(n)
-	words, err = c.profile.FillAll(words, view)
+// user. It has no address of its own, as those in the run's network belong to the nodes.
+func (c *cluster) runOnce(ctx context.Context, n *node, words []string, files []byte, network container.NetworkMode) error {
+	env, err := c.profile.For(n.companion).FillEnv(c.view(n))
 	if err != nil {
-		return err
+		return &chaos.ProfileError{Err: err}
 	}
-	env, err := c.profile.FillEnv(view)
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			err = fmt.Errorf("preparing it with %s: %w", words, err)
-		}
-	}()
 	labels := c.labels(partPrepare)
 	labels[labelNode] = strconv.Itoa(int(n.id))
 	config := &container.Config{Image: c.image, Entrypoint: words, Labels: labels}
+	if n.companion != nil {
+		config.Image = c.imageOf(n)
+	}
 	for name, value := range env {
 		config.Env = append(config.Env, name+"="+value)
 	}
 	made, err := c.engine.ContainerCreate(ctx, client.ContainerCreateOptions{Config: config, HostConfig: &container.HostConfig{
-		NetworkMode: "none", VolumesFrom: []string{n.container().ID}, CapDrop: []string{"ALL"}, SecurityOpt: []string{"no-new-privileges"}, LogConfig: wholeLogs(),
+		NetworkMode: network, VolumesFrom: []string{n.container().ID}, CapDrop: []string{"ALL"}, SecurityOpt: []string{"no-new-privileges"}, LogConfig: wholeLogs(),
 	}})
 	if err != nil {
 		return explain(ctx, err)
 	}
 	defer c.dispose(made.ID) // the volumes are the node's
-	if err := c.copyInto(ctx, made.ID, files); err != nil {
+	if err := c.copyInto(ctx, n, made.ID, files); err != nil {
 		return err
 	}
 	if _, err := c.engine.ContainerStart(ctx, made.ID, client.ContainerStartOptions{}); err != nil {
-		return explain(ctx, err)
+		return noProgram(explain(ctx, err))
 	}
 	code, err := c.waitExit(ctx, made.ID)
 	if err != nil {
@@ -146,7 +162,7 @@ func (c *cluster) runOnce(ctx context.Context, n *node, words []string, files []
 	}
 	if code != 0 {
 		tail, err := c.tail(ctx, made.ID)
-		return errors.Join(fmt.Errorf("exit code %d; %w", code, c.profile.LastWords(tail)), err)
+		return errors.Join(fmt.Errorf("%w %d; %w", errExit, code, c.profile.LastWords(tail)), err)
 	}
 	return nil
 }

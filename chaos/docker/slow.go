@@ -27,16 +27,18 @@ func slows(kind string) bool { return chaos.Does(kind, chaos.Shaping) }
 
 // slowed are the parts of such a fault, one a node.
 func (c *cluster) slowed(s chaos.Spec, targets []*node) (cuts []*cut) {
-	for _, n := range c.nodes {
+	for _, n := range c.servers() {
 		hit := slices.Contains(targets, n)
 		var peers []*node
-		for _, o := range c.nodes {
+		for _, o := range c.servers() {
 			if o != n && (hit || slices.Contains(targets, o)) {
 				peers = append(peers, o)
 			}
 		}
 		k := newCut(n, peers, s)
-		k.clients = s.Clients && hit
+		if k.clients = s.Clients && hit; k.clients {
+			k.spare = slices.DeleteFunc(slices.Clone(c.companions()), func(o *node) bool { return o.companion.IsGateway() })
+		}
 		if len(peers) > 0 || k.clients {
 			cuts = append(cuts, k)
 		}

@@ -37,7 +37,7 @@ func (f *ending) Inject(ctx context.Context) ([]history.Evidence, error) {
 			f.observe(&history.TransitionSeen{Of: h.ID(), What: history.ShuttingDown})
 		})
 		if err != nil && asked && f.taken.has(h.life) && over(h.life) && h.life.Killed() {
-			return []history.Evidence{Seen("during", 0, "n%d ended: another fault killed it while it shut down", h.ID())}, nil
+			return []history.Evidence{Seen("during", 0, "%s ended: another fault killed it while it shut down", nameOf(h))}, nil
 		}
 		if err != nil {
 			return nil, err
@@ -46,7 +46,7 @@ func (f *ending) Inject(ctx context.Context) ([]history.Evidence, error) {
 		if asked && !h.life.Killed() {
 			what = "ended by itself after " + stopSignal(h.life)
 		}
-		return []history.Evidence{Seen("during", 0, "n%d %s: %s", h.ID(), what, how)}, nil
+		return []history.Evidence{Seen("during", 0, "%s %s: %s", nameOf(h), what, how)}, nil
 	})
 	return append(evidence, during...), err
 }
@@ -67,7 +67,7 @@ func beforeEnd(ctx context.Context, hits []hit) (evidence []history.Evidence, er
 		if err != nil {
 			return evidence, err
 		}
-		evidence = append(evidence, Seen("before", int64(h.boot), "n%d, boot %d: %s", h.ID(), h.boot, s.Words))
+		evidence = append(evidence, Seen("before", int64(h.boot), "%s, boot %d: %s", nameOf(h), h.boot, s.Words))
 	}
 	return evidence, nil
 }
@@ -82,7 +82,7 @@ func end(ctx context.Context, n Node, l Life, kind string, stopping func()) (how
 	}
 	l.Expect()
 	if err := l.Signal(ctx, signal); err != nil {
-		return "", fmt.Errorf("sending %s to n%d: %w", name, n.ID(), err)
+		return "", fmt.Errorf("sending %s to %s: %w", name, nameOf(n), err)
 	}
 	if asked && stopping != nil {
 		stopping()
@@ -96,10 +96,10 @@ func end(ctx context.Context, n Node, l Life, kind string, stopping func()) (how
 	case <-late:
 		return force(ctx, n, l)
 	case <-ctx.Done():
-		return "", fmt.Errorf("no evidence that n%d ended: %w", n.ID(), ctx.Err())
+		return "", fmt.Errorf("no evidence that %s ended: %w", nameOf(n), ctx.Err())
 	}
 	if asked && !l.InOrder() || !asked && !l.Killed() {
-		return "", fmt.Errorf("n%d was to end by %s and ended of something else: %s", n.ID(), name, l.Status())
+		return "", fmt.Errorf("%s was to end by %s and ended of something else: %s", nameOf(n), name, l.Status())
 	}
 	return l.Status(), nil
 }
@@ -122,13 +122,13 @@ type Impatient interface {
 // force kills a node that did not stop in time, as service managers do.
 func force(ctx context.Context, n Node, l Life) (how string, err error) {
 	if err := l.Signal(ctx, syscall.SIGKILL); err != nil {
-		return "", fmt.Errorf("killing n%d, which did not stop: %w", n.ID(), err)
+		return "", fmt.Errorf("killing %s, which did not stop: %w", nameOf(n), err)
 	}
 	select {
 	case <-l.Ended():
 		return l.Status() + ", as it had not stopped in time", nil
 	case <-ctx.Done():
-		return "", fmt.Errorf("no evidence that n%d ended: %w", n.ID(), ctx.Err())
+		return "", fmt.Errorf("no evidence that %s ended: %w", nameOf(n), ctx.Err())
 	}
 }
 
@@ -170,7 +170,7 @@ func startAgain(ctx context.Context, hits []hit) ([]history.Evidence, error) {
 			select {
 			case <-h.life.Ended():
 			case <-ctx.Done():
-				return nil, fmt.Errorf("killing n%d, which did not stop: %w, %w", h.ID(), ctx.Err(), err)
+				return nil, fmt.Errorf("killing %s, which did not stop: %w, %w", nameOf(h), ctx.Err(), err)
 			}
 		}
 		switch err := h.Start(ctx); {
@@ -183,6 +183,6 @@ func startAgain(ctx context.Context, hits []hit) ([]history.Evidence, error) {
 		if err != nil {
 			return nil, err
 		}
-		return []history.Evidence{Seen("after", int64(boot), "n%d has started again: boot %d, was %d", h.ID(), boot, h.boot)}, nil
+		return []history.Evidence{Seen("after", int64(boot), "%s has started again: boot %d, was %d", nameOf(h), boot, h.boot)}, nil
 	})
 }

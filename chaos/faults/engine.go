@@ -85,6 +85,9 @@ func (e *Engine) prepare(s chaos.Spec) (*fault, error) {
 	if err != nil {
 		return nil, err
 	}
+	if s.Companion != "" {
+		s.Nodes = []int32{targets[0].ID()} // by which the driver finds its links
+	}
 	effectOf := e.effect
 	if s.Aimed {
 		effectOf = e.aimed
@@ -114,6 +117,9 @@ func (nothing) Abandon()                                           {}
 
 // targets resolves a fault's nodes; an empty or unknown target is an error, never a fault that does nothing.
 func (e *Engine) targets(s chaos.Spec) ([]Node, error) {
+	if s.Companion != "" {
+		return e.companion(s)
+	}
 	all := e.c.Members()
 	if chaos.KindOf(s.Kind).Targets == chaos.OnlyAll {
 		return all, nil
@@ -132,6 +138,16 @@ func (e *Engine) targets(s chaos.Spec) ([]Node, error) {
 		return nil, errors.New("it has no target")
 	}
 	return targets, nil
+}
+
+func (e *Engine) companion(s chaos.Spec) ([]Node, error) {
+	if !slices.Contains(chaos.CompanionKinds(), s.Kind) {
+		return nil, errors.New("it cannot hit a companion")
+	}
+	if of, has := e.c.Driver.(Accompanied); has && of.Companion(s.Companion) != nil {
+		return []Node{of.Companion(s.Companion)}, nil
+	}
+	return nil, fmt.Errorf("there is no companion %s", s.Companion)
 }
 
 // effect is what a kind of fault does. A kind that differs from its class comes before the classes.

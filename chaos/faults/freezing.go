@@ -24,9 +24,9 @@ func (f *freezing) Inject(ctx context.Context) (evidence []history.Evidence, err
 			return evidence, err
 		}
 		if s.Frozen {
-			return evidence, fmt.Errorf("n%d is paused already", h.ID())
+			return evidence, fmt.Errorf("%s is paused already", nameOf(h))
 		}
-		evidence = append(evidence, Seen("before", 0, "n%d: %s", h.ID(), s.Words))
+		evidence = append(evidence, Seen("before", 0, "%s: %s", nameOf(h), s.Words))
 	}
 	// All guards first, so that the nodes freeze at one time.
 	if _, err := Each(f.hits, func(h hit) ([]history.Evidence, error) { return nil, h.life.Guard(ctx) }); err != nil {
@@ -34,13 +34,13 @@ func (f *freezing) Inject(ctx context.Context) (evidence []history.Evidence, err
 	}
 	during, err := Each(f.hits, func(h hit) ([]history.Evidence, error) {
 		if err := h.life.Freeze(ctx); err != nil {
-			return nil, fmt.Errorf("pausing n%d: %w", h.ID(), err)
+			return nil, fmt.Errorf("pausing %s: %w", nameOf(h), err)
 		}
 		s, err := h.await(ctx, true)
 		if err != nil {
-			return nil, fmt.Errorf("pausing n%d: %w", h.ID(), err)
+			return nil, fmt.Errorf("pausing %s: %w", nameOf(h), err)
 		}
-		return []history.Evidence{Seen("during", 0, "n%d: %s", h.ID(), s.Words)}, nil
+		return []history.Evidence{Seen("during", 0, "%s: %s", nameOf(h), s.Words)}, nil
 	})
 	return append(evidence, during...), err
 }
@@ -59,16 +59,16 @@ func (f *freezing) Probe(ctx context.Context) ([]history.Evidence, error) {
 		case err != nil:
 			return nil, err
 		case !s.Frozen:
-			return nil, fmt.Errorf("n%d: %s: %w", h.ID(), s.Words, chaos.ErrLapsed)
+			return nil, fmt.Errorf("%s: %s: %w", nameOf(h), s.Words, chaos.ErrLapsed)
 		}
-		return []history.Evidence{Seen("during", 0, "n%d: %s", h.ID(), s.Words)}, nil
+		return []history.Evidence{Seen("during", 0, "%s: %s", nameOf(h), s.Words)}, nil
 	})
 }
 
 func (f *freezing) Release(ctx context.Context) error {
 	_, err := Each(f.hits, func(h hit) ([]history.Evidence, error) {
 		if err := h.life.Thaw(ctx); err != nil && h.present() {
-			return nil, fmt.Errorf("resuming n%d: %w", h.ID(), err)
+			return nil, fmt.Errorf("resuming %s: %w", nameOf(h), err)
 		}
 		return nil, nil
 	})
@@ -81,11 +81,11 @@ func (f *freezing) Heal(ctx context.Context) ([]history.Evidence, error) {
 		s, err := h.await(ctx, false)
 		switch {
 		case !h.present():
-			return []history.Evidence{Seen("after", 0, "the life of n%d that was paused has ended since", h.ID())}, nil
+			return []history.Evidence{Seen("after", 0, "the life of %s that was paused has ended since", nameOf(h))}, nil
 		case err != nil:
-			return nil, fmt.Errorf("resuming n%d: %w", h.ID(), err)
+			return nil, fmt.Errorf("resuming %s: %w", nameOf(h), err)
 		}
-		return []history.Evidence{Seen("after", 0, "n%d goes on: %s", h.ID(), s.Words)}, nil
+		return []history.Evidence{Seen("after", 0, "%s goes on: %s", nameOf(h), s.Words)}, nil
 	})
 	return evidence, errors.Join(err, seen)
 }

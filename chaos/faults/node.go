@@ -24,6 +24,23 @@ type Driver interface {
 	Observe(history.Body)
 }
 
+// Accompanied is a Driver whose cluster may have companions. Faults hit them like nodes.
+type Accompanied interface {
+	// Companion finds one by its name; nil if there is none.
+	Companion(name string) Node
+}
+
+// nameOf is what evidence calls a node. A companion has a name instead of a number.
+func nameOf(n Node) string {
+	if h, is := n.(hit); is {
+		n = h.Node
+	}
+	if named, is := n.(interface{ Called() string }); is {
+		return named.Called()
+	}
+	return fmt.Sprintf("n%d", n.ID())
+}
+
 // Node is a node over all its lives.
 type Node interface {
 	ID() int32
@@ -117,7 +134,7 @@ func hits(targets []Node) ([]hit, error) {
 	for _, n := range targets {
 		l, up := n.Life()
 		if !up {
-			return nil, fmt.Errorf("n%d is not running", n.ID())
+			return nil, fmt.Errorf("%s is not running", nameOf(n))
 		}
 		out = append(out, hit{n, l, l.Boot()})
 	}
@@ -133,9 +150,9 @@ func (h hit) present() bool {
 // down is evidence that the node has not been started since.
 func (h hit) down() ([]history.Evidence, error) {
 	if _, up := h.Life(); up {
-		return nil, fmt.Errorf("n%d runs: %w", h.ID(), chaos.ErrLapsed)
+		return nil, fmt.Errorf("%s runs: %w", nameOf(h), chaos.ErrLapsed)
 	}
-	return []history.Evidence{Seen("during", 0, "n%d is down", h.ID())}, nil
+	return []history.Evidence{Seen("during", 0, "%s is down", nameOf(h))}, nil
 }
 
 // lookEvery is how often a node is looked at while waiting for evidence.

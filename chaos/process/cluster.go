@@ -1,13 +1,13 @@
 package process
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -46,12 +46,14 @@ type cluster struct {
 	record     *owner.Record
 	folders    []string // made by this run
 
-	nodes   []*node
+	nodes   []*node      // and companions, after them
 	entries []ports.Port // where clients enter, by node
 	links   map[pair]*proxy.Proxy
 	callers callers
 
 	unmeasured chaos.Unmeasured
+	trouble    sync.Mutex
+	troubles   []error // companions that ended, for Close to say
 
 	closing atomic.Bool
 	open    context.Context // until Close
@@ -142,7 +144,7 @@ func (c *cluster) logf(format string, args ...any) {
 }
 
 func (c *cluster) Addr(id int32) string {
-	if n := c.node(id); n != nil {
+	if n := c.node(cmp.Or(c.cfg.Gateway(), id)); n != nil {
 		return n.client.Addr()
 	}
 	return ""
@@ -174,7 +176,12 @@ func (c *cluster) Start(ctx context.Context) error {
 	if err := c.prepare(); err != nil {
 		return fmt.Errorf("preparing %d nodes: %w", c.cfg.Nodes, err)
 	}
-	return chaos.StartAll(ctx, len(c.nodes), func(ctx context.Context, i int) error { return c.launch(ctx, c.nodes[i]) })
+	return c.cfg.StartInOrder(ctx, func(ctx context.Context, id int32) error {
+		if err := c.launch(ctx, c.node(id)); err != nil {
+			return err
+		}
+		return c.setUp(ctx, c.node(id))
+	})
 }
 
 // prepare makes all that nodes need: folders, ports, links and the pipe. Each thing is noted before it is made, so that
@@ -194,7 +201,7 @@ func (c *cluster) prepare() (err error) {
 	if logs, err = filepath.Abs(logs); err != nil {
 		return fmt.Errorf("finding the folder of logs: %w", err)
 	}
-	all := c.cfg.Nodes + c.cfg.Controllers
+	all := c.cfg.Size()
 	entries, err := ports.For(c.cfg.Port, all)
 	if err != nil {
 		return err
@@ -202,9 +209,8 @@ func (c *cluster) prepare() (err error) {
 	c.entries = entries
 	for id := int32(1); id <= int32(all); id++ {
 		n := &node{
-			of: c, id: id, data: filepath.Join(c.work, "n"+strconv.Itoa(int(id))),
-			log:       filepath.Join(c.rawLogs(logs), "n"+strconv.Itoa(int(id))+".log"),
-			collector: chaos.NewCollector(id, c.profile.Log, c.cfg.Sink),
+			of: c, id: id, companion: c.cfg.Companion(id), data: filepath.Join(c.work, c.cfg.Name(id)),
+			log: filepath.Join(c.rawLogs(logs), c.cfg.Name(id)+".log"), collector: c.cfg.Collector(id),
 		}
 		if err := c.choosePorts(n); err != nil {
 			return err
@@ -221,6 +227,9 @@ func (c *cluster) prepare() (err error) {
 		if err := c.followLog(n); err != nil {
 			return err
 		}
+	}
+	if err := c.makeShared(); err != nil {
+		return err
 	}
 	if err := c.watchSyncs(); err != nil {
 		return err
@@ -260,6 +269,7 @@ func (c *cluster) openLinks() error {
 func (c *cluster) view(n *node) chaos.NodeView {
 	v := c.cfg.View(n.id)
 	v.Program, v.Data, v.Files, v.Clients, v.Listen = c.executable, n.data, filepath.Join(n.data, filesFolder), n.client.Addr(), n.addresses()
+	v.Shared = c.shared()
 	for _, to := range c.nodes {
 		peer := to.addresses()
 		for port, d := range to.doors {
@@ -268,7 +278,7 @@ func (c *cluster) view(n *node) chaos.NodeView {
 		if l := c.links[pair{n.id, to.id}]; l != nil && to.doors == nil {
 			peer[chaos.PortPeer] = l.Addr()
 		}
-		v.Nodes = append(v.Nodes, chaos.PeerView{ID: to.id, Controller: c.cfg.Controls(to.id), Clients: to.client.Addr(), Peer: peer})
+		c.cfg.Show(&v, to.id, to.client.Addr(), peer)
 	}
 	return v
 }
@@ -296,8 +306,12 @@ func (c *cluster) close(ctx context.Context) error {
 	for _, n := range c.nodes {
 		n.Limit(ctx, 0) // it has no error here
 	}
-	errs := []error{c.endAll(ctx)}
+	// Nodes may need their companions to end in order.
+	errs := []error{errors.Join(c.endAll(ctx, c.servers()), c.endAll(ctx, c.companions()))}
 	left := errs[0] != nil
+	c.trouble.Lock()
+	errs = append(errs, c.troubles...)
+	c.trouble.Unlock()
 	for _, n := range c.nodes {
 		if n.follower != nil {
 			errs = append(errs, n.follower.finish())
@@ -343,17 +357,17 @@ func (c *cluster) close(ctx context.Context) error {
 }
 
 // endAll ends every process: asked first, then killed.
-func (c *cluster) endAll(ctx context.Context) error {
+func (c *cluster) endAll(ctx context.Context, nodes []*node) error {
 	var live []*process
 	var names []string
-	for _, n := range c.nodes {
+	for _, n := range nodes {
 		if p, ok := n.running(); ok {
 			p.asked.Store(true)
 			// Errors mean that it is ending already; a paused one reads SIGTERM only once it goes on.
 			terminate(p.cmd.Process)
 			resume(p.cmd.Process)
 			live = append(live, p)
-			names = append(names, fmt.Sprintf("n%d (pid %d)", n.id, p.ident.PID))
+			names = append(names, fmt.Sprintf("%s (pid %d)", n.name(), p.ident.PID))
 		}
 	}
 	patience := termTime

@@ -15,7 +15,7 @@ import (
 // command makes what starts a node: its files, what has to run before the first start, and the process
 // itself, which is not started yet.
 func (c *cluster) command(n *node, log *os.File) (*exec.Cmd, error) {
-	view, profile := c.view(n), c.profile.Of(n.Release())
+	view, profile := c.view(n), n.profile()
 	if err := writeFiles(profile, view); err != nil {
 		return nil, err
 	}
@@ -31,7 +31,9 @@ func (c *cluster) command(n *node, log *os.File) (*exec.Cmd, error) {
 		c.shareClasses(n, first)
 		c.starter.do(func() { err = first.Start() })
 		if err == nil {
+			wait := c.cfg.Waits.Begin("the command of prepare for %s (%s)", n.name(), filepath.Base(first.Path))
 			err = first.Wait()
+			wait.End()
 		}
 		if err != nil {
 			return nil, fmt.Errorf("preparing it with %s: %w; %w", first.Args, err, c.profile.LastWords(tailOf(n.log, 0)))
@@ -55,6 +57,11 @@ func (c *cluster) run(ctx context.Context, profile chaos.Profile, words []string
 	if err != nil {
 		return nil, err
 	}
+	return c.process(ctx, profile, words, view, log)
+}
+
+// process is run for words that are no templates.
+func (c *cluster) process(ctx context.Context, profile chaos.Profile, words []string, view chaos.NodeView, log *os.File) (*exec.Cmd, error) {
 	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = view.Data, log, log
 	cmd.Env = slices.Clone(c.environment)

@@ -64,6 +64,9 @@ func (c *cluster) reset(ctx context.Context, f *linkFault) (evidence []history.E
 	}
 	f.state.Unlock()
 	for _, l := range links {
+		if c.unused(l) { // it leads nowhere yet
+			continue
+		}
 		e, err := l.severed(ctx, func() { l.proxy.Reset() })
 		if err != nil {
 			return evidence, err
@@ -75,7 +78,7 @@ func (c *cluster) reset(ctx context.Context, f *linkFault) (evidence []history.E
 			l.proxy.Reset()
 		}
 	})
-	return evidence, nil
+	return evidence, c.awaitTraffic(ctx, links)
 }
 
 // severed opens connections as a client does until one is seen to be reset; now brings that about, where it is not nil.
@@ -147,6 +150,9 @@ func (c *cluster) disturb(ctx context.Context, f *linkFault) (evidence []history
 	f.shaped = links
 	f.state.Unlock()
 	more, err := c.slowed(ctx, f, links)
+	if err == nil {
+		err = c.awaitTraffic(ctx, links)
+	}
 	return append(evidence, more...), err
 }
 

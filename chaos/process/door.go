@@ -36,8 +36,8 @@ func (c *cluster) openDoors() error {
 	}
 	for _, to := range c.nodes {
 		to.doors = map[string]*door{}
-		for _, port := range slices.Sorted(maps.Keys(c.profile.Ports)) {
-			if port == chaos.PortClient {
+		for _, port := range slices.Sorted(maps.Keys(to.profile().Ports)) {
+			if port == chaos.PortClient && (to.companion == nil || to.companion.IsGateway()) {
 				if among {
 					clients := &door{of: c, to: to, port: port}
 					to.client.Divert(clients.leadNode)
@@ -46,7 +46,7 @@ func (c *cluster) openDoors() error {
 			}
 			l, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 			if err != nil {
-				return fmt.Errorf("opening the port at which others reach n%d: %w", to.id, err)
+				return fmt.Errorf("opening the port at which others reach %s: %w", to.name(), err)
 			}
 			d := &door{of: c, to: to, port: port, listener: l}
 			to.doors[port] = d
@@ -59,6 +59,9 @@ func (c *cluster) openDoors() error {
 // meetAsClients reports whether nodes are told where the others serve clients. If not, no node
 // calls at the port for clients, and nobody need be looked up there.
 func (c *cluster) meetAsClients() (bool, error) {
+	if len(c.companions()) > 0 { // the gateway calls there, and nodes may learn of each other from a store
+		return true, nil
+	}
 	const told = "told-host:told-port" // which templates can take apart
 	view := c.view(c.nodes[0])
 	for i := range view.Nodes {
@@ -99,7 +102,7 @@ func (d *door) accept() {
 func (d *door) lead(conn *net.TCPConn) {
 	from, open, err := d.of.caller(conn)
 	if err != nil {
-		d.of.logf("a connection to n%d is refused: %v", d.to.id, err)
+		d.of.logf("a connection to %s is refused: %v", d.to.name(), err)
 	}
 	if !open {
 		conn.SetLinger(0) // an error means that it is closed already

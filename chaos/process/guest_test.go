@@ -3,9 +3,11 @@ package process
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -42,6 +44,20 @@ func guest(args []string) error {
 			}
 		})
 	}
+	if book := os.Getenv("BOOK"); book != "" { // nodes also learn where the others listen
+		if err := os.WriteFile(filepath.Join(book, id), []byte(listen[2]), 0o600); err != nil {
+			return err
+		}
+		go func() {
+			for ; id == "1"; time.Sleep(20 * time.Millisecond) {
+				at, _ := os.ReadFile(filepath.Join(book, "2"))
+				if c, err := net.Dial("tcp4", string(at)); err == nil {
+					c.Write([]byte("x"))
+					io.Copy(io.Discard, c)
+				}
+			}
+		}()
+	}
 	for _, at := range reach {
 		if id == "3" && at == reach[4] {
 			continue // n3 has nothing to say to n2 at its port for peers
@@ -51,6 +67,9 @@ func guest(args []string) error {
 				if c, err := net.DialTimeout("tcp4", at, time.Second); err == nil {
 					for err == nil {
 						_, err = c.Write([]byte(id))
+						if os.Getenv("ONCE") != "" {
+							return
+						}
 						time.Sleep(20 * time.Millisecond)
 					}
 					c.Close()

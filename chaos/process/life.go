@@ -25,10 +25,11 @@ func (c *cluster) Members() []faults.Node {
 
 // Controllers implements faults.Driver.
 func (c *cluster) Controllers() []faults.Node {
-	return faults.Nodes(c.nodes[min(len(c.nodes), c.cfg.Nodes):])
+	return faults.Nodes(c.servers()[min(len(c.nodes), c.cfg.Nodes):])
 }
 
-func (n *node) ID() int32 { return n.id }
+func (n *node) ID() int32      { return n.id }
+func (n *node) Called() string { return n.name() }
 
 func (n *node) Life() (faults.Life, bool) {
 	p, up := n.running()

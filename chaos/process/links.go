@@ -3,6 +3,8 @@ package process
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -64,8 +66,13 @@ func (f *linkFault) Probe(ctx context.Context) (evidence []history.Evidence, err
 		add(l.shut())
 	}
 	if !f.settled {
+		if err := f.c.bypassed(slices.Concat(bare(f.held), f.reset, f.shaped)); err != nil {
+			errs = append(errs, fmt.Errorf("%w: %w", err, chaos.ErrLapsed))
+		}
 		for _, l := range f.reset {
-			add(f.stillReset(ctx, l))
+			if !f.c.unused(l) {
+				add(f.stillReset(ctx, l))
+			}
 		}
 		for _, l := range f.shaped {
 			add(l.stillSlow(f.spec))

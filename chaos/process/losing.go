@@ -22,7 +22,7 @@ func (c *cluster) watchSyncs() (err error) {
 		return nil
 	}
 	var dirs []string
-	for _, n := range c.nodes {
+	for _, n := range c.servers() {
 		dirs = append(dirs, n.data)
 	}
 	c.starter.do(func() { err = nodedisk.Watch(dirs...) })

@@ -31,6 +31,7 @@ type node struct {
 
 	of        *cluster
 	id        int32
+	companion *chaos.Companion // nil for a node of the server
 	data      string
 	log       string
 	client    *proxy.Proxy     // clients → node
@@ -70,7 +71,10 @@ type process struct {
 	gone bool // it accepts no connections any more; guarded by the node's mu
 }
 
-func (n *node) name() string { return fmt.Sprintf("n%d", n.id) }
+func (n *node) name() string { return n.of.cfg.Name(n.id) }
+
+// profile says how the node is started next.
+func (n *node) profile() chaos.Profile { return n.of.profile.Of(n.Release()).For(n.companion) }
 
 // running gives the node's process if it has not ended.
 func (n *node) running() (*process, bool) {
@@ -124,7 +128,7 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 			}
 		}()
 		client := n.addresses()[chaos.PortClient] // its own: clients are not let in yet
-		err := c.profile.WaitStarted(boot, n.collector, p.boot, func(ctx context.Context) bool { return ping.Answered(ctx, client) == nil })
+		err := c.cfg.AwaitStart(boot, n.id, n.collector, p.boot, func(ctx context.Context) bool { return ping.Answered(ctx, client) == nil })
 		if err == nil {
 			err = n.admit(boot, p)
 		}
@@ -137,17 +141,17 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 		tail := tailOf(n.log, p.from)
 		switch {
 		case ctx.Err() != nil:
-			return fmt.Errorf("starting n%d: %w", n.id, err)
+			return fmt.Errorf("starting %s: %w", n.name(), err)
 		case errors.Is(cause, errEnded) && p.Expected() && p.Killed():
-			return fmt.Errorf("starting n%d: %w", n.id, faults.ErrEndedByFault)
+			return fmt.Errorf("starting %s: %w", n.name(), faults.ErrEndedByFault)
 		case !errors.Is(cause, errEnded):
-			return fmt.Errorf("starting n%d: %w; %w", n.id, err, c.profile.LastWords(tail))
+			return fmt.Errorf("starting %s: %w; %w", n.name(), err, n.profile().LastWords(tail))
 		}
 		if ran || !portTaken(tail) || try == portTries || c.profile.Silent && n.doors == nil { // whose ports the others know
-			return fmt.Errorf("starting n%d: it ended (%s) before it was up; %w", n.id, p.Status(), c.profile.LastWords(tail))
+			return &chaos.ProfileError{Err: fmt.Errorf("starting %s: it ended (%s) before it was up; %w", n.name(), p.Status(), n.profile().LastWords(tail))}
 		}
 		if err := c.movePorts(n); err != nil {
-			return fmt.Errorf("starting n%d: %w", n.id, err)
+			return fmt.Errorf("starting %s: %w", n.name(), err)
 		}
 	}
 }
@@ -162,10 +166,10 @@ func panicked(tail []byte) bool { return bytes.Contains(tail, []byte("\ngoroutin
 
 // choosePorts gives a node ports that are free.
 func (c *cluster) choosePorts(n *node) error {
-	names := slices.Sorted(maps.Keys(c.profile.Ports))
+	names := slices.Sorted(maps.Keys(n.profile().Ports))
 	chosen, err := ports.Choose(len(names))
 	if err != nil {
-		return fmt.Errorf("choosing ports for n%d: %w", n.id, err)
+		return fmt.Errorf("choosing ports for %s: %w", n.name(), err)
 	}
 	n.releasePorts()
 	of := map[string]ports.Port{}
@@ -241,16 +245,16 @@ func (n *node) refuse(p *process) {
 func (c *cluster) spawn(n *node) (*process, error) {
 	log, err := appendTo(n.log)
 	if err != nil {
-		return nil, fmt.Errorf("starting n%d: %w", n.id, err)
+		return nil, fmt.Errorf("starting %s: %w", n.name(), err)
 	}
 	defer log.Close() // the child has its own
 	info, err := log.Stat()
 	if err != nil {
-		return nil, fmt.Errorf("starting n%d: %w", n.id, err)
+		return nil, fmt.Errorf("starting %s: %w", n.name(), err)
 	}
 	cmd, err := c.command(n, log)
 	if err != nil {
-		return nil, fmt.Errorf("starting n%d: %w", n.id, err)
+		return nil, &chaos.ProfileError{Err: fmt.Errorf("starting %s: %w", n.name(), err)}
 	}
 	cmd.ExtraFiles = []*os.File{c.ownerRead} // lifelineFD
 	cmd.SysProcAttr = attributes()
@@ -260,12 +264,12 @@ func (c *cluster) spawn(n *node) (*process, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if c.closing.Load() {
-		return nil, fmt.Errorf("starting n%d: the cluster is closing", n.id)
+		return nil, fmt.Errorf("starting %s: the cluster is closing", n.name())
 	}
 	n.collector.Begin()
 	c.starter.do(func() { err = cmd.Start() })
 	if err != nil {
-		return nil, fmt.Errorf("starting n%d: %w", n.id, err)
+		return nil, &chaos.ProfileError{Err: fmt.Errorf("starting %s: %w", n.name(), err)}
 	}
 	// It cannot be gone from the table of processes before it has been waited for.
 	p.ident, err = owner.Identify(cmd.Process.Pid)
@@ -275,15 +279,15 @@ func (c *cluster) spawn(n *node) (*process, error) {
 	if err != nil {
 		cmd.Process.Kill() // unrecorded, it must not live; Wait tells how it ended
 		cmd.Wait()
-		return nil, fmt.Errorf("recording n%d: %w", n.id, err)
+		return nil, fmt.Errorf("recording %s: %w", n.name(), err)
 	}
-	if n.current != nil {
+	if n.current != nil && n.companion == nil {
 		c.Observe(&history.TransitionSeen{Of: n.id, What: history.NodeStarting})
 	}
 	n.current = p
 	go c.await(n, p)
 	go n.admitLate(p)
-	if c.profile.Silent {
+	if c.profile.Silent && n.companion == nil {
 		go c.measure(n, p, n.ports[chaos.PortClient].Number)
 	}
 	return p, nil
@@ -304,13 +308,25 @@ func (c *cluster) await(n *node, p *process) {
 	// A port that was taken, or flags that it does not know, are the harness's fault: launch says so, and it is no crash.
 	harness := !asked && n.collector.Boot() == p.boot && (portTaken(tail) || p.signal == "" && p.code == c.profile.Misused && !panicked(tail))
 	if !harness {
-		c.Observe(&history.Exit{Of: n.id, Code: p.code, Signal: p.signal, Asked: asked})
-		if !asked {
-			c.logf("n%d ended unasked: %s", n.id, p.Status())
-			c.Observe(&history.LogLine{Of: n.id, What: "tail", Line: chaos.Tail(tail)})
+		exit := history.Exit{Of: n.id, Code: p.code, Signal: p.signal, Asked: asked || n.companion != nil && p.asked.Load()}
+		if err := c.cfg.Ended(exit, p.Status(), n.boots(p), tail); err != nil {
+			c.trouble.Lock()
+			c.troubles = append(c.troubles, err)
+			c.trouble.Unlock()
 		}
 	}
 	close(p.ended)
+}
+
+// boots counts the starts that the node has logged. The follower of its log may be a little behind
+// a first process that has ended.
+func (n *node) boots(p *process) uint64 {
+	if p.boot == 0 && n.of.profile.Silent && !p.asked.Load() {
+		ctx, cancel := context.WithTimeout(context.Background(), 5*pollEvery)
+		defer cancel()
+		n.collector.WaitBoot(ctx, 0) // an error means that it has not started
+	}
+	return n.collector.Boot()
 }
 
 // Observe implements faults.Driver.

@@ -24,6 +24,7 @@ type link struct {
 	proxy    *proxy.Proxy
 	way      proxy.Way // of the proxy's two
 	from, to *node     // from is nil for clients
+	guests   bool      // it is between programs of a profile: see traffic.go
 	since    proxy.Counters
 	at       time.Time // of since
 }
@@ -47,7 +48,7 @@ type cutLink struct {
 // send on connections that they have made themselves, so what the other sends to the one is a link of its own.
 func (c *cluster) between(from, to *node) link {
 	return link{
-		name: fmt.Sprintf("n%d→n%d", from.id, to.id), from: from, to: to, way: proxy.Both,
+		name: from.name() + "→" + to.name(), from: from, to: to, way: proxy.Both, guests: c.profile.Silent,
 		proxy: c.links[pair{from.id, to.id}],
 	}
 }
@@ -66,9 +67,12 @@ func (c *cluster) disturbed(s chaos.Spec) (links []*link) {
 	add := func(l link) { links = append(links, &l) }
 	for _, to := range c.nodes {
 		for _, from := range c.nodes {
-			if s.Disturbs(from.id, to.id) {
+			if c.cfg.Disturbs(s, from.id, to.id) {
 				add(c.between(from, to))
 			}
+		}
+		if to.companion != nil || c.cfg.Gateway() != 0 { // no client comes to it
+			continue
 		}
 		switch in, out := s.Disturbs(chaos.AnyClient, to.id), s.Disturbs(to.id, chaos.AnyClient); {
 		case in && out:
@@ -104,7 +108,7 @@ func (c *cluster) partition(ctx context.Context, f *linkFault) (evidence []histo
 	f.state.Unlock()
 
 	for _, l := range links {
-		for asked := false; ; {
+		for asked := false; !l.guests; {
 			if e, ok := l.blocked(); ok {
 				evidence = append(evidence, e)
 				break
@@ -119,6 +123,14 @@ func (c *cluster) partition(ctx context.Context, f *linkFault) (evidence []histo
 			if err := ctxtime.Sleep(ctx, lookEvery); err != nil {
 				return evidence, fmt.Errorf("no evidence that %s is cut: nothing was sent on it: %w", l.name, err)
 			}
+		}
+	}
+	if err := c.awaitTraffic(ctx, bare(links)); err != nil {
+		return evidence, err
+	}
+	for _, l := range links {
+		if e, ok := l.blocked(); ok && l.guests {
+			evidence = append(evidence, e)
 		}
 	}
 	if f.spec.Kind == chaos.Flapping {
@@ -137,12 +149,18 @@ func bare(cuts []*cutLink) (links []*link) {
 
 // before is the evidence that links work, of which at least one must be there.
 func (c *cluster) before(ctx context.Context, links []*link) ([]history.Evidence, error) {
+	if err := c.bypassed(links); err != nil {
+		return nil, err
+	}
 	evidence, err := c.flowing(ctx, links)
 	for i := range evidence {
 		evidence[i].Phase = "before"
 	}
 	if err == nil && len(evidence) == 0 {
 		err = errors.New("no link that it concerns has a running node at both ends")
+		if slices.ContainsFunc(links, (*link).expected) {
+			err = errUnused
+		}
 	}
 	return evidence, err
 }
@@ -201,7 +219,7 @@ func (f *linkFault) flap(links []*cutLink) {
 // blocked reports whether bytes have come to a held link and none has gone through.
 func (l *cutLink) blocked() (history.Evidence, bool) {
 	held, passed := l.proxy.Counters().Held(l.way)-l.since.Held(l.way), l.passed()
-	return faults.Seen("during", held, "%s: %d bytes held, %d forwarded", l.name, held, passed), held > 0 && passed == 0
+	return faults.Seen("during", held, "%s: %d bytes held, %d forwarded", l.name, held, passed), held > 0 && passed == 0 && (!l.guests || l.carried())
 }
 
 // shut is evidence that a link holds what comes, or nothing where nothing has come.

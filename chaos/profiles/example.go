@@ -2,7 +2,6 @@ package profiles
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -17,6 +16,7 @@ type Node struct {
 	Name    string            `json:"name"`
 	Prepare [][]string        `json:"prepare,omitempty"`
 	Command []string          `json:"command"`
+	Setup   [][]string        `json:"setup,omitempty"` // of a companion, after its start
 	Env     map[string]string `json:"env,omitempty"`
 	Files   map[string]string `json:"files,omitempty"` // by their paths
 }
@@ -58,21 +58,28 @@ func fillAll(p chaos.Profile, nodes int) (list []Node, failed []failure) {
 	for name, value := range p.Set {
 		p.Set[name] = cmp.Or(value, "<"+name+">")
 	}
-	for id := range int32(nodes) {
-		view := exampleView(p, id+1, nodes)
+	cluster := chaos.Config{RunID: "0123456789abcdef", Nodes: nodes, Server: &p, SessionTimeout: time.Second}
+	for id := int32(1); int(id) <= cluster.Size(); id++ {
+		view, of := exampleView(cluster, id), cluster.Companion(id)
+		p := p.For(of)
 		fill := func(key string, texts ...string) (filled []string) {
 			for _, text := range texts {
 				word, err := p.Fill(text, view)
 				if err != nil {
-					failed = append(failed, failure{key, text, err})
+					failed = append(failed, failure{section(of, key), text, err, of})
 				}
 				filled = append(filled, word)
 			}
 			return filled
 		}
-		n := Node{Name: fmt.Sprint("n", view.ID), Command: fill("command", p.Command...), Env: map[string]string{}, Files: map[string]string{}}
+		n := Node{Name: cluster.Name(id), Command: fill("command", p.Command...), Env: map[string]string{}, Files: map[string]string{}}
 		for _, words := range p.Prepare {
 			n.Prepare = append(n.Prepare, fill("prepare", words...))
+		}
+		if of != nil {
+			for _, words := range of.Setup {
+				n.Setup = append(n.Setup, fill("setup", words...))
+			}
 		}
 		for _, name := range slices.Sorted(maps.Keys(p.Env)) {
 			n.Env[name] = fill("env", p.Env[name])[0]
@@ -87,25 +94,35 @@ func fillAll(p chaos.Profile, nodes int) (list []Node, failed []failure) {
 	return list, failed
 }
 
+// section is the top-level key below which a text of a node or a companion stands.
+func section(of *chaos.Companion, key string) string {
+	switch {
+	case of == nil:
+		return key
+	case of.IsGateway():
+		return chaos.GatewayName
+	}
+	return "companions"
+}
+
 // exampleView gives each node a hundred ports. As among processes, the addresses by which others
 // reach a node are not those that it binds.
-func exampleView(p chaos.Profile, id int32, nodes int) chaos.NodeView {
+func exampleView(c chaos.Config, id int32) chaos.NodeView {
 	const bound, proxied = 20000, 30000
 	addresses := func(base int, of int32) map[string]string {
 		all := map[string]string{}
-		for i, name := range slices.Sorted(maps.Keys(p.Ports)) {
+		for i, name := range slices.Sorted(maps.Keys(c.Server.For(c.Companion(of)).Ports)) {
 			all[name] = "127.0.0.1:" + strconv.Itoa(base+100*int(of)+i)
 		}
 		return all
 	}
-	v := chaos.Config{RunID: "0123456789abcdef", Nodes: nodes, Server: &p, SessionTimeout: time.Second}.View(id)
-	v.Data = fmt.Sprint("/tmp/soak-example/n", id)
-	v.Files, v.Program, v.Listen = v.Data+"/files", "soak", addresses(bound, id)
-	for other := range int32(nodes) {
-		peer := addresses(proxied, other+1)
-		v.Nodes = append(v.Nodes, chaos.PeerView{ID: other + 1, Controller: true, Clients: peer[chaos.PortClient], Peer: peer})
+	v := c.View(id)
+	v.Data, v.Shared = "/tmp/soak-example/"+c.Name(id), "/tmp/soak-example/all-nodes/shared"
+	v.Files, v.Program, v.Listen, v.Clients = v.Data+"/files", "soak", addresses(bound, id), addresses(proxied, id)[chaos.PortClient]
+	for other := int32(1); int(other) <= c.Size(); other++ {
+		peer := addresses(proxied, other)
+		c.Show(&v, other, peer[chaos.PortClient], peer)
 	}
-	v.Clients = v.Nodes[id-1].Clients
 	return v
 }
 

@@ -174,6 +174,7 @@ func read(name string, text []byte) (chaos.Profile, error) {
 		o.Text("data", &p.Data, "/data")
 		o.Texts("image_set", &p.ImageSet)
 		yamlfile.Values(o, "needs", &p.Needs, word)
+		p.Ports = map[string]int{chaos.PortClient: 9092, chaos.PortPeer: 9093}
 		ports(o, &p)
 		o.Texts("files", &p.Files)
 		o.Lists("prepare", &p.Prepare)
@@ -204,6 +205,9 @@ func read(name string, text []byte) (chaos.Profile, error) {
 			o.Duration("failover", &p.Failover, 0, 0, time.Hour)
 			o.Duration("in_sync", &p.InSync, 0, 0, time.Hour)
 		})
+		abilities(o, &p)
+		o.Object("older", false, func(o *yamlfile.Object) { older(o, &p) })
+		companions(o, &p)
 		for name := range p.ImageSet {
 			if _, known := p.Set[name]; !known {
 				o.Fail("image_set", "", "image_set: set has no %q", name)
@@ -237,7 +241,6 @@ func word(text string) (string, error) { return text, nil }
 func ports(o *yamlfile.Object, p *chaos.Profile) {
 	texts := map[string]string{}
 	o.Texts("ports", &texts)
-	p.Ports = map[string]int{chaos.PortClient: 9092, chaos.PortPeer: 9093}
 	for name, text := range texts {
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 1 || n > 65535 {

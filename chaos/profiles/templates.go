@@ -21,6 +21,7 @@ import (
 type failure struct {
 	key, text string // of the profile
 	err       error
+	of        *chaos.Companion // whose text it is; nil: the nodes'
 }
 
 // text/template has its details only in the words of its errors.
@@ -56,6 +57,14 @@ func keysOf(expression string, p chaos.Profile) []string {
 	switch names := strings.Split(expression, "."); {
 	case slices.Contains(names, "Set"):
 		return append([]string{}, slices.Sorted(maps.Keys(p.Set))...)
+	case slices.Contains(names, "Companions"):
+		known := []string{}
+		for _, c := range p.Companions {
+			for _, port := range slices.Sorted(maps.Keys(c.Ports)) {
+				known = append(known, c.Name+"."+port)
+			}
+		}
+		return known
 	case slices.Contains(names, "Listen"), slices.Contains(names, "Peer"):
 		return append([]string{}, slices.Sorted(maps.Keys(p.Ports))...)
 	}
@@ -66,7 +75,9 @@ func keysOf(expression string, p chaos.Profile) []string {
 func fieldsOf[View any]() (names []string) {
 	t := reflect.TypeFor[View]()
 	for i := range t.NumField() {
-		names = append(names, t.Field(i).Name)
+		if t.Field(i).IsExported() {
+			names = append(names, t.Field(i).Name)
+		}
 	}
 	for i := range t.NumMethod() {
 		names = append(names, t.Method(i).Name)
@@ -77,6 +88,9 @@ func fieldsOf[View any]() (names []string) {
 // explain says where the template stands in the profile's source, and which names it could use.
 func (f failure) explain(file, source string, p chaos.Profile) *yamlfile.Error {
 	line, expression, why := f.parts()
+	if f.of != nil {
+		p.Ports = f.of.Ports
+	}
 	e := &yamlfile.Error{File: file, Msg: f.key + ": " + strings.TrimPrefix(expression+": "+why, ": ")}
 	e.Line, e.Col = locate(source, f.key, line, expression)
 	unknown := func(what, name, where string, known []string) {
@@ -99,6 +113,8 @@ func (f failure) explain(file, source string, p chaos.Profile) *yamlfile.Error {
 		key := "ports"
 		if strings.Contains(expression, ".Set.") {
 			key = "set"
+		} else if strings.Contains(expression, ".Companions.") {
+			key = "companions"
 		}
 		unknown("name "+expression, m[1], "add it to "+key+", which has: ", keysOf(expression, p))
 	} else if m := noFunction.FindStringSubmatch(why); m != nil {

@@ -100,6 +100,9 @@ func (c *conn) read(from chaos.Socket, f *flow) {
 		if n > 0 && !f.put(buf[:n]) {
 			return
 		}
+		if c.target != "" {
+			c.proxy.carried.Add(int64(n))
+		}
 		if err != nil {
 			f.end(err)
 			return

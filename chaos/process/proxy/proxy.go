@@ -49,6 +49,7 @@ type Counters struct {
 	HeldDown int64 // the same of the other direction
 	Reset    int64 // connections that the proxy reset, by Reset or after too long a hold
 	Taken    int64 // connections that Take was given
+	Carried  int64 // arrived on these, in both directions
 
 	// Of shapes; see Shape.
 	DwellUp   time.Duration // that the bytes last forwarded to the target had spent in the proxy
@@ -100,6 +101,7 @@ type Proxy struct {
 
 	ways                       [2]wayCounters // up, down
 	reset, taken, last, waited atomic.Int64
+	carried                    atomic.Int64
 
 	running sync.WaitGroup
 }
@@ -199,7 +201,7 @@ func (p *Proxy) Counters() Counters {
 	return Counters{
 		Up: p.ways[0].forwarded.Load(), Down: p.ways[1].forwarded.Load(), Last: p.last.Load(),
 		HeldUp: p.ways[0].held.Load(), HeldDown: p.ways[1].held.Load(),
-		Reset: p.reset.Load(), Taken: p.taken.Load(),
+		Reset: p.reset.Load(), Taken: p.taken.Load(), Carried: p.carried.Load(),
 		DwellUp: time.Duration(p.ways[0].dwell.Load()), DwellDown: time.Duration(p.ways[1].dwell.Load()), Waited: p.waited.Load(),
 	}
 }

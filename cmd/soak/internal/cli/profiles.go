@@ -113,5 +113,8 @@ func (e *env) printNode(n profiles.Node) {
 		line("prepare", shell.Command(words...))
 	}
 	line("command", shell.Command(n.Command...))
+	for _, words := range n.Setup {
+		line("setup", shell.Command(words...))
+	}
 	e.print("\n")
 }

@@ -1,0 +1,73 @@
+package process
+
+import (
+	"context"
+	"errors"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"soak/chaos"
+)
+
+// awaitLogged waits until a node's log has a text.
+func (f fixture) awaitLogged(t *testing.T, id int32, text string) {
+	t.Helper()
+	for f.ctx.Err() == nil {
+		if log, _ := os.ReadFile(f.node(id).log); strings.Contains(string(log), text) {
+			return
+		}
+		time.Sleep(lookEvery)
+	}
+	t.Fatalf("n%d has not logged %q", id, text)
+}
+
+// n1 has one more connection to n2, to the port at which that listens. No fault of their links can
+// be confirmed then, although the links carry the nodes' bytes.
+func TestAFaultOfALinkThatIsBypassedIsNotConfirmed(t *testing.T) {
+	f := buildGuests(t)
+	f.profile.Env["BOOK"] = t.TempDir()
+	if err := f.Start(f.ctx); err != nil {
+		t.Fatal(err)
+	}
+	f.awaitLogged(t, 2, "heard x")
+	for i, s := range []chaos.Spec{{Kind: chaos.Partition}, {Kind: chaos.Delay, Parameters: chaos.Parameters{By: time.Millisecond}}} {
+		s.ID, s.Nodes = i+1, []int32{2}
+		if _, err := f.Inject(f.ctx, s); err == nil || !strings.Contains(err.Error(), "n1 reaches n2 directly") || !strings.Contains(err.Error(), "{{.Peer.raft}}") {
+			t.Errorf("%s: %v", s.Kind, err)
+		}
+		f.Heal(f.ctx, s.ID) // nothing was done
+	}
+	f.inject(t, chaos.Spec{ID: 3, Kind: chaos.Partition, Nodes: []int32{3}})
+	f.heal(t, 3)
+}
+
+// The nodes have greeted each other over their links, and say no more there.
+func TestTheDriversOwnBytesConfirmNoPartition(t *testing.T) {
+	f := buildGuests(t)
+	f.profile.Env["ONCE"] = "1"
+	if err := f.Start(f.ctx); err != nil {
+		t.Fatal(err)
+	}
+	for _, from := range []string{"1", "2"} {
+		for _, port := range []string{"0", "1", "2"} {
+			f.awaitLogged(t, 1, "heard "+from+" at "+port)
+			f.awaitLogged(t, 2, "heard "+from+" at "+port)
+		}
+	}
+	ctx, cancel := context.WithCancel(f.ctx)
+	defer cancel()
+	go func() { // a question of the driver's, once the link is held
+		defer cancel()
+		l := f.between(f.node(1), f.node(2))
+		for l.proxy.Counters().HeldUp == 0 && ctx.Err() == nil {
+			ask(ctx, &l)()
+			time.Sleep(10 * lookEvery)
+		}
+		time.Sleep(10 * lookEvery)
+	}()
+	if evidence, err := f.Inject(ctx, chaos.Spec{ID: 1, Kind: chaos.Bridge, Nodes: []int32{1, 2}}); !errors.Is(err, errUnused) {
+		t.Errorf("%v, with the evidence %v", err, evidence)
+	}
+}

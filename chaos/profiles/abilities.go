@@ -1,0 +1,43 @@
+package profiles
+
+import (
+	"regexp"
+	"slices"
+	"time"
+
+	"soak/chaos"
+	"soak/internal/yamlfile"
+)
+
+// abilities reads what a run would otherwise ask the server, or assume.
+func abilities(o *yamlfile.Object, p *chaos.Profile) {
+	const mostNodes = 9
+	yamlfile.Number(o, "replication", &p.Replication, 0, 1, mostNodes)
+	var idempotence bool
+	if o.Flag("idempotence", &idempotence); o.Has("idempotence") {
+		p.Idempotence = &idempotence
+	}
+	o.Object("timeouts", false, func(o *yamlfile.Object) {
+		o.Duration("request", &p.RequestTimeout, 0, time.Second, time.Minute)
+		o.Duration("read", &p.ReadTimeout, 0, time.Second, 10*time.Minute)
+		o.Duration("start", &p.StartWithin, 0, time.Second, 4*time.Minute)
+	})
+}
+
+var version = regexp.MustCompile(`^\d+(\.\d+)*$`)
+
+// older reads what holds only for older releases. Its patterns join the others, as they find
+// nothing in the logs of newer ones.
+func older(o *yamlfile.Object, p *chaos.Profile) {
+	always := p.Logged()
+	o.Text("than", &p.Older.Than, "")
+	o.Duration("interval", &p.Older.Interval, 0, 0, time.Hour)
+	yamlfile.List(o, "log", "pattern", &p.Log, pattern)
+	p.Older.Logged = slices.DeleteFunc(p.Logged(), func(is string) bool { return slices.Contains(always, is) })
+	switch {
+	case !version.MatchString(p.Older.Than):
+		o.Fail("than", `than: "2.2.7"`, "than: %q is no version", p.Older.Than)
+	case !slices.Contains(always, "version"):
+		o.Fail("", `{is: version, match: 'version (?P<version>\S+)'}`, "no pattern of log says which release a node is")
+	}
+}
