@@ -26,6 +26,8 @@ type Report struct {
 	// LeftOut is "" if the run had all faults of its scenario. Else it says what the run had:
 	// "only 2 of the scenario's 10 faults".
 	LeftOut string `json:"left_out,omitempty"`
+	// NotOffered is what the scenario asks for and the server lacks. The run went without it.
+	NotOffered []string `json:"not_offered,omitempty"`
 
 	// Causes are in Sentence too. The first one explains the most.
 	Causes []Cause `json:"causes,omitempty"`
@@ -60,6 +62,9 @@ func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report
 	r.Unsafe, r.Unexercised = s.Traits().Unsafe, s.Traits().Unexercised
 	r.nameCauses(s)
 	r.nameLeftOut(run, s.Faults())
+	if r.NotOffered = run.NotOffered; len(r.NotOffered) > 0 && r.Outcome == Holds {
+		r.Sentence += "; not offered: " + strings.Join(r.NotOffered, ", ")
+	}
 	if r.Outcome != Violated { // there it would read as the cause
 		r.Sentence += judge.ExcusedWords(r.Verdicts)
 	}

@@ -36,7 +36,10 @@ func BoundsOf(session, interval time.Duration, server *history.Server) Bounds {
 		return Bounds{Rest: failover, Outage: outage, InSync: 2*session + interval + catchUpSlack, Silence: outage, Patience: outage + failover}
 	}
 	failover, lag := session+max(electionSlack, time.Duration(server.Failover)), time.Duration(server.ReplicaLag)
-	b := Bounds{Outage: failover + clientSlack, InSync: session + time.Duration(server.InSync)}
+	b := Bounds{Outage: failover + clientSlack + time.Duration(server.Slowness()), InSync: session + time.Duration(server.InSync)}
+	if server.SeenByClients() {
+		b.Rest = failover
+	}
 	shrunk := max(b.Outage, lag*3/2) // leaders look for lagging replicas twice in each lag time
 	if !server.MetadataLog {
 		shrunk = max(shrunk, defaultLag*3/2)

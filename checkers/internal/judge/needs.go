@@ -63,7 +63,7 @@ func logsLine(kind string) func(*history.Run) bool {
 }
 
 func hasBounds(r *history.Run) bool {
-	return r.LogRead() && r.Server.Failover > 0 && r.Server.InSync > 0
+	return r.LogRead() && r.Server.Failover > 0 && r.Server.InSync > 0 || r.Server.SeenByClients()
 }
 
 // In reports whether a run has the evidence. Every run has nil.

@@ -14,6 +14,7 @@ type Traits struct {
 	// Evidence.
 	NodeEvents  bool // nodes report their checks, proposals, replicas and stalls
 	MetadataLog bool // Soak read the committed partition states from the server's metadata log
+	ClientsOnly bool // failover is judged by the brokers' responses alone
 	AlwaysRead  bool // consumers ran, even if the run does not state their number
 	KnownNeeds  bool // what a node needs for its peers, its partitions and its records is known
 	VirtualTime bool // no scheduler delays anything
@@ -30,6 +31,9 @@ type Traits struct {
 	DedicatedControllers   bool     // nodes with ids above the brokers' are controllers
 	EveryNodeVotes         bool     // the nodes alone are the controllers' quorum
 	UncleanTopics          []string // topics with unclean elections
+	OneCopy                bool     // any node can take a partition over, although it has no replica of it
+	Gateway                bool     // responses do not show which node leads
+	MayLag                 bool     // leave replicas out of sync for any time
 
 	// How it was tested.
 	FaultsAwaitSync bool // a fault begins, and counts as healed, only when all replicas are in sync
@@ -51,6 +55,7 @@ type bounds struct {
 	Register time.Duration // the part of it for which a dead node's old session may keep it out
 	quiet    time.Duration // from the end of a fault to quiet time
 	Lag      time.Duration // for which a follower that kept its session may hold up writes
+	Client   time.Duration // what clients may lose beside ClientSlack, as their timeouts are longer
 }
 
 // mayRefuseLoad: limits and policies can keep a whole workload from working. It is no field of
@@ -129,6 +134,11 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 		Answer:   answerSlack + 500*time.Millisecond,  // a broker fetches the metadata log that often
 		Register: session,
 		Lag:      time.Duration(s.ReplicaLag) * 3 / 2, // Kafka checks twice in each lag time
+		Client:   time.Duration(s.Slowness()),
+	}
+	if s.SeenByClients() {
+		t.ClientsOnly, t.OneCopy, t.Gateway, t.MayLag = true, s.OneCopy(), s.Gateway, s.InSync == 0
+		t.Bounds.fullISR = max(t.Bounds.fullISR, t.Bounds.Failover)
 	}
 }
 

@@ -56,7 +56,7 @@ func newProgress(b judge.Base) judge.Checker {
 // is removed from the ISR, and clients find the new leader.
 func (c *progress) bound() time.Duration {
 	b := c.Traits().Bounds
-	return b.Failover + b.Shrink + progressSlack
+	return b.Failover + b.Shrink + progressSlack + b.Client
 }
 
 // boundOf is the bound for a fault. One that harms topics of others is healed early, and would always
@@ -79,6 +79,9 @@ func (c *progress) watched(f *history.Fault) judge.Window {
 func (c *progress) judge(f *history.Fault, p judge.Partition, states []judge.ISRAt) {
 	w, bound := c.watched(f), c.boundOf(f)
 	full := c.Traits().FaultsAwaitSync && c.takesWrites(p.Topic, c.Topic(p.Topic).ReplicasOf(p.Number), f.Nodes)
+	if c.Traits().ClientsOnly {
+		full = c.owesWrites(f, p)
+	}
 	for _, s := range states {
 		if s.Time <= f.Asked {
 			full = s.Full() && c.takesWrites(p.Topic, s.ISR, f.Nodes)
@@ -112,7 +115,7 @@ func (c *progress) judge(f *history.Fault, p judge.Partition, states []judge.ISR
 
 // takesWrites reports whether enough of a partition's replicas are left without the broken nodes.
 // With fewer replicas than nodes, a minority of the nodes may hold most of them.
-func (c *progress) takesWrites(topic string, replicas, broken []int32) bool {
+func (c *recovery) takesWrites(topic string, replicas, broken []int32) bool {
 	left := 0
 	for _, id := range replicas {
 		left += judge.Btoi(!slices.Contains(broken, id))

@@ -68,6 +68,8 @@ type recovery struct {
 	lastVote uint64          // the highest term with a candidate
 	won      map[uint64]bool // raft terms with a leader
 
+	named map[judge.Partition][]*history.Event // what brokers answered of each (recovery_seen.go)
+
 	stuckAtEnd bool // a reassignment was overdue, and never completed (recovery_moves.go)
 
 	judged, cut, failovers      int64
@@ -105,6 +107,8 @@ func (c *recovery) Event(e *history.Event) {
 	switch b := e.Body.(type) {
 	case *history.Exit, *history.Started:
 		c.lives = append(c.lives, e)
+	case *history.PartitionSeen:
+		c.seeNamed(e, b)
 	case *history.TopicsSeen:
 		if b.Endangered != "" {
 			c.suffered = append(c.suffered, e.Time)
@@ -164,7 +168,9 @@ func (c *recovery) line(w write) string { return judge.OperationLine(c.sent.At(i
 func (c *recovery) failoverBound() time.Duration { return c.Traits().Bounds.Failover }
 
 // writeBound is the longest allowed time from the end of a fault to the first acknowledged write.
-func (c *recovery) writeBound() time.Duration { return c.failoverBound() + judge.ClientSlack }
+func (c *recovery) writeBound() time.Duration {
+	return c.failoverBound() + judge.ClientSlack + c.Traits().Bounds.Client
+}
 
 // undisturbed is how long no other fault followed an instant: until the next fault, or the end of
 // the load. It is 0 if another fault was active at that instant. Faults of requests count only if
@@ -418,9 +424,12 @@ func (c *recovery) Finish() judge.Verdict {
 				if !f.Proven() || c.explained(f, idle[p]) {
 					continue
 				}
-				if c.Traits().MetadataLog {
+				switch t := c.Traits(); {
+				case t.MetadataLog:
 					c.loggedFailover(f, p, states)
-				} else {
+				case t.ClientsOnly:
+					c.seenFailover(f, p)
+				default:
 					c.failover(f, p, c.Topic(p.Topic).Replicas)
 				}
 				if f.Healed != 0 {

@@ -81,6 +81,9 @@ func (c *noDuplicates) Finish() judge.Verdict {
 	v := c.Verdict(c.sent, "records of idempotent producers", holds, missing)
 	if v.Outcome != judge.Violated && c.sent == 0 {
 		v.Outcome, v.Reason = judge.NotApplicable, "no producer was idempotent: others may write a record twice"
+		if slices.Contains(c.Run.NotOffered, history.Idempotence) {
+			v.Reason = "the server does not offer idempotence, so it may store a record twice"
+		}
 	}
 	if v.Outcome == judge.Holds && !slices.ContainsFunc(slices.Collect(maps.Keys(c.written)), c.readBack) {
 		v.Outcome, v.Reason = judge.NotApplicable, "the partitions that idempotent producers wrote to are empty or exempt"

@@ -98,7 +98,9 @@ func (c *linearizable) Finish() judge.Verdict {
 	c.since = time.Now()
 	var checked, overlapping, open int64
 	var missing []string
-	couldFail := !resends(c.Run)
+	// The reference broker takes every creation of the workload. Another server may refuse them
+	// all.
+	couldFail, existed := !resends(c.Run), c.Traits().NodeEvents
 	for _, name := range names {
 		ops := explainable(c.names[name].ops)
 		if c.HistoryCut() {
@@ -111,6 +113,7 @@ func (c *linearizable) Finish() judge.Verdict {
 		}
 		overlapping += judge.Overlaps(answeredTimes(ops))
 		couldFail = couldFail || refutable(ops)
+		existed = existed || slices.ContainsFunc(ops, showsTopic)
 		if why := c.name(name, ops); why != "" {
 			missing = append(missing, why)
 		}
@@ -132,11 +135,38 @@ func (c *linearizable) Finish() judge.Verdict {
 	case v.Outcome != judge.Holds:
 	case !couldFail:
 		v.Outcome, v.Reason = judge.NotApplicable, "too few topic operations succeeded to contradict each other"
+	case !existed:
+		v.Outcome, v.Reason = judge.NotApplicable, "no topic ever existed"+c.refusal()
 	}
 	v.Measures = append(v.Measures,
 		judge.Measure{Name: "topic names", Seen: int64(len(names))}, judge.Measure{Name: "overlapping pairs", Seen: overlapping},
 		judge.Measure{Name: "operations of unknown outcome", Seen: open})
 	return v
+}
+
+// showsTopic reports whether an answer says that the topic exists, or existed until then.
+func showsTopic(c metaCall) bool {
+	m := c.op.Meta
+	return !c.open && (m.Exists || m.Kind != history.MetaDescribe && m.Code == codeNone || m.Kind == history.MetaCreate && m.Code == codeAlreadyExists)
+}
+
+// refusal names the most frequent error of the creations, for the end of a sentence.
+func (c *linearizable) refusal() string {
+	counts, most := map[string]int64{}, ""
+	for _, name := range slices.Sorted(maps.Keys(c.names)) {
+		for _, op := range c.names[name].ops {
+			if op.Meta.Kind != history.MetaCreate || op.Error == "" {
+				continue
+			}
+			if counts[op.Error]++; counts[op.Error] > counts[most] {
+				most = op.Error
+			}
+		}
+	}
+	if most == "" {
+		return ""
+	}
+	return fmt.Sprintf(": %s got %s", judge.Plural(counts[most], "creation"), most)
 }
 
 // name judges one name. If it cannot, it returns the reason.

@@ -40,6 +40,8 @@ func End(w io.Writer, s Style, e Ending) error {
 	lines := append(verdictLines(s, n, e.Report, gapsShown), checkerLines(s, e.Report)...)
 	if e.Report.Outcome == checkers.Holds {
 		lines = append(lines, coverageLines(s, n, e.Report)...)
+	} else { // that headline names it
+		lines = append(lines, s.labelled("not offered", strings.Join(e.Report.NotOffered, ", "))...)
 	}
 	lines = slices.Concat(lines, excusedLines(s, e.Report), noteLines(s, e.Report), runLines(s, e), commandLines(s, e))
 	_, err := io.WriteString(w, strings.Join(lines, "\n")+"\n")

@@ -1,0 +1,105 @@
+package liveness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// This file judges the failover of a server without a metadata log. Its evidence is what clients
+// see: the leaders in Metadata responses, and acknowledgements.
+
+// askedWithin is how late a new leader may be seen. Each broker is asked four times a second.
+const askedWithin = time.Second
+
+func (c *recovery) seeNamed(e *history.Event, b *history.PartitionSeen) {
+	if c.Run.Server == nil {
+		return
+	}
+	if c.named == nil {
+		c.named = map[judge.Partition][]*history.Event{}
+	}
+	p := judge.Partition{Topic: b.Topic, Number: b.Partition}
+	c.named[p] = append(c.named[p], e)
+}
+
+// namedAt is what brokers last said of a partition before an instant, and what they said later.
+func (c *recovery) namedAt(p judge.Partition, at int64) (last *history.Event, later []*history.Event) {
+	for later = c.named[p]; len(later) > 0 && later[0].Time <= at; later = later[1:] {
+		last = later[0]
+	}
+	return last, later
+}
+
+// owesWrites reports whether a partition must take writes again while a fault lasts. It must if its
+// storage is shared, or if the fault spares enough of its ISR.
+func (c *recovery) owesWrites(f *history.Fault, p judge.Partition) bool {
+	last, _ := c.namedAt(p, f.Asked)
+	if last == nil {
+		return false
+	}
+	was := last.Body.(*history.PartitionSeen)
+	return was.Leader >= 0 && (c.Traits().OneCopy || c.takesWrites(p.Topic, was.ISR, f.Nodes))
+}
+
+// seenFailover judges a partition whose leader a fault has taken away. It has failed over once a
+// healthy node is named as its leader, or a write is acknowledged that began during the fault.
+// Behind a gateway any partition may have been the node's, and only writes show its return.
+func (c *recovery) seenFailover(f *history.Fault, p judge.Partition) {
+	if !c.leavesMajority(f) || !c.owesWrites(f, p) {
+		return
+	}
+	last, later := c.namedAt(p, f.Asked)
+	leader, bound := last.Body.(*history.PartitionSeen).Leader, c.failoverBound()+askedWithin
+	if c.Traits().Gateway {
+		bound = c.writeBound()
+	} else if !slices.Contains(f.Nodes, leader) {
+		return
+	}
+	limit := f.Effective + int64(bound)
+	until := min(c.undisturbed(f.Asked, f, history.PlainWrite()...), f.Effective+f.Lasted())
+	back, tried := c.servedAgain(f, later)
+	switch {
+	case back != 0 && back <= min(limit, until):
+		c.slowFailover = max(c.slowFailover, time.Duration(back-f.Effective))
+	case until < limit || c.Traits().Gateway && (tried == nil || tried.invoke > limit-int64(judge.ClientSlack)):
+		c.cut++
+		return
+	case c.Traits().Gateway:
+		c.late(judge.KindFailoverLate, f.Effective, lateAfter(f, p, bound, f.Effective, back), f.Nodes,
+			fmt.Sprintf("%s: no write was acknowledged within %s of %s", p, bound, theFault(f)),
+			[]string{c.line(*tried)}, c.waits.Explain(p, judge.Window{From: f.Effective, To: cmp.Or(back, until)}, bound)...)
+	default:
+		c.late(judge.KindFailoverLate, f.Effective, lateAfter(f, p, bound, f.Effective, back), []int32{leader},
+			fmt.Sprintf("%s: no healthy node took over from %s within %s of %s, and no write was acknowledged", p, judge.NodeName(leader), bound, theFault(f)),
+			[]string{judge.EventLine(last)})
+	}
+	c.judged++
+	c.failovers++
+}
+
+// servedAgain is when clients first saw that a partition does without the nodes of a fault, 0 if
+// never. tried is the first write that began during the fault.
+func (c *recovery) servedAgain(f *history.Fault, later []*history.Event) (at int64, tried *write) {
+	for _, e := range later {
+		if to := e.Body.(*history.PartitionSeen).Leader; to > 0 && !slices.Contains(f.Nodes, to) {
+			at = max(e.Time, f.Effective)
+			break
+		}
+	}
+	writes := c.from(f.Effective)
+	for i := range writes {
+		w := &writes[i]
+		if at != 0 && w.invoke > at {
+			break
+		}
+		if tried = cmp.Or(tried, w); w.ok && (at == 0 || w.complete < at) {
+			at = w.complete
+		}
+	}
+	return at, tried
+}
