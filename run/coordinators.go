@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -49,6 +50,7 @@ func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers 
 				return err
 			}
 		}
+		defer r.waits.Begin("the coordinators to work").End()
 		return probe.Await(ctx, coordinatorWithin)
 	}
 	if err := await(false, load.Required().Active()...); err != nil {
@@ -86,6 +88,9 @@ func (r *Run) describeSkipped() {
 		if note := fmt.Sprintf("the optional workload %s is left out: %s", name, (*lacks)[name]); !slices.Contains(r.Desc.Notes, note) {
 			r.Desc.Notes, r.Desc.Payloads = append(r.Desc.Notes, note), load.Payloads()
 			r.logf("%s", note)
+			if !strings.HasSuffix(note, coordinator.Tearable) {
+				r.Desc.NotOffered = append(r.Desc.NotOffered, name)
+			}
 		}
 	}
 }

@@ -98,11 +98,16 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	if err != nil {
 		return nil, attached.Topic{}, err
 	}
+	var notOffered []string
+	if plan.Workloads.Produce.Idempotent && !givesProducerIDs(g.To) {
+		plan.WithoutIdempotence()
+		notOffered, notes = []string{history.Idempotence}, append(notes, "not offered: idempotence; so producers send each record once")
+	}
 	load, produce := plan.Workloads, plan.Workloads.Produce
 	v := version.Get()
 	r := &Run{Desc: &history.Run{
 		Format: history.PlainFormat, Version: v.Version, Commit: v.Commit, Command: g.Command, Machine: Machine(), Seed: g.Seed,
-		Scenario: attached.Driver, Driver: attached.Driver, DriverWhy: "--bootstrap", Notes: notes,
+		Scenario: attached.Driver, Driver: attached.Driver, DriverWhy: "--bootstrap", Notes: notes, NotOffered: notOffered,
 		Readers: load.Consume.Readers, Minimums: plan.Minimums, Payloads: load.Payloads(), ClientProtocol: plan.ClientProtocol,
 		Contract: history.Contract{Acks: -1, Idempotent: produce.Idempotent, ValueBytes: produce.ValueBytes},
 		Attached: &history.Attached{Software: attached.Software(g.To), Metadata: load.Metadata.Rate > 0, Risks: g.Risks, RequestFaults: plan.HasRequestFaults()},

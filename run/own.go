@@ -33,7 +33,7 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 		RunID: d.ID, Nodes: p.Nodes, Controllers: p.Controllers, Dir: r.dir(), Work: Work(d.ID), Image: r.o.Image,
 		ElectionInterval: p.ElectionInterval, SessionTimeout: p.SessionTimeout, Flush: p.Flush, RetentionCheck: p.RetentionCheck,
 		Bugs: r.o.Bugs, Seed: d.Seed, ShortLogs: r.o.Packed, DiskFaults: r.o.Steered || len(DiskKinds(p)) > 0, Logf: h.Logf,
-		Server: r.o.Server, Thresholds: p.Thresholds,
+		Server: r.o.Server, Thresholds: p.Thresholds, Waits: &r.waits,
 	}
 	if r.o.Configure != nil {
 		r.o.Configure(&cfg)
@@ -47,8 +47,9 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 		loop: r.loop, load: p.Workloads,
 		cluster: func(sink chaos.Sink) (chaos.Cluster, error) {
 			cfg.Sink = sink
+			var ends earlyEnds
 			if r.o.Server != nil {
-				cfg.Sink = versions{sink, r, settings}
+				cfg.Sink = ends.watch(versions{sink, r, settings})
 			}
 			c, err := NewCluster(r.o.Driver, cfg)
 			if err != nil {
@@ -58,21 +59,22 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 				access.Dial = d.DialContext
 			}
 			if r.o.Server != nil {
-				c = &watched{Cluster: c, run: r, sink: sink, logf: h.Logf, settings: settings}
+				c = &watched{Cluster: c, run: r, sink: sink, logf: h.Logf, settings: settings, ends: &ends}
 			}
 			return tap.cluster(c, func() []connect.Broker { return startedBrokers(c, ids) }), nil
 		},
 		clients: func(addr func(int32) string) (runner.Clients, error) {
 			of := map[int32]string{}
 			var list []string
-			for _, n := range d.NodeIDs() {
+			for _, n := range r.brokerIDs() {
 				of[n] = addr(n)
 				list = append(list, of[n])
 			}
 			h.Started(list)
 			produce := p.Workloads.Produce
 			return workloads.New(workloads.Config{
-				Addrs: of, Seed: d.Seed, RunHash: d.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: r.o.Server != nil,
+				Addrs: of, Gateway: r.behindGateway(), Timeout: r.requestTimeout(),
+				Seed: d.Seed, RunHash: d.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: r.o.Server != nil,
 				Options: clientprotocol.Options(r.serverLimit(), p.ClientProtocol), Library: r.library(), Access: tap.access(r.watch(access, of)),
 			})
 		},
@@ -86,6 +88,9 @@ func (r *Run) options() []kgo.Opt { return clientprotocol.Options(r.serverLimit(
 func (r *Run) serverLimit() string {
 	if r.o.Server == nil {
 		return ""
+	}
+	if f := r.fitted.Load(); f != nil {
+		return f.client
 	}
 	return r.o.Server.Client
 }

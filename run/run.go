@@ -51,6 +51,9 @@ type Run struct {
 
 	lacks atomic.Pointer[map[string]string] // why a profile's server cannot have optional workloads, by their names
 
+	waits  chaos.Waits             // of the start
+	fitted atomic.Pointer[fitting] // to a profile's server, once it has started
+
 	version    atomic.Pointer[string] // of a server with a profile, as its log says
 	releasesMu sync.Mutex
 	releases   []string // that version names
@@ -83,10 +86,14 @@ func New(o Options) (*Run, error) {
 }
 
 func (r *Run) newLoop() (err error) {
-	r.loop, err = runloop.New(runloop.Config{
+	c := runloop.Config{
 		Scenario: r.o.Plan, Seed: r.o.Seed, RunHash: r.Desc.RunHash, Start: time.Now().UnixNano(), Steered: r.o.Steered, Endless: r.home != "", Outside: r.o.Server != nil,
 		Server: r.Desc.Server, PacketFilters: r.o.Driver == "docker",
-	})
+	}
+	if r.o.Server != nil {
+		c.Starting, c.Fitted, c.ReadTimeout = r.waits.String, r.describeFitted, r.o.Server.ReadTimeout
+	}
+	r.loop, err = runloop.New(c)
 	return err
 }
 

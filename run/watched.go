@@ -25,6 +25,7 @@ type watched struct {
 
 	settings *settingsReader          // may be nil
 	admins   map[string]administrator // from the start on
+	ends     *earlyEnds
 
 	mu    sync.Mutex // held by Start and Close: nothing is watched after the end
 	over  bool
@@ -71,9 +72,12 @@ func (c *watched) Start(ctx context.Context) error {
 	if err := c.Cluster.Start(ctx); err != nil {
 		return err
 	}
-	brokers := startedBrokers(c, c.run.Desc.NodeIDs())
+	brokers := startedBrokers(c, c.run.brokerIDs())
 	open := func(more ...kgo.Opt) (*kgo.Client, error) { return kgo.NewClient(append(more, c.run.options()...)...) }
-	if err := outside.Meet(ctx, open, brokers); err != nil {
+	if err := c.ends.cut(ctx, func(ctx context.Context) error { return c.run.meet(ctx, brokers) }); err != nil {
+		return err
+	}
+	if err := c.run.fit(ctx, brokers, c.logf); err != nil {
 		return err
 	}
 	if c.settings != nil {
@@ -100,8 +104,12 @@ func (c *watched) Start(ctx context.Context) error {
 		})
 		return nil
 	}
+	sink := c.sink
+	if c.run.behindGateway() {
+		sink = outside.BehindGateway(sink)
+	}
 	for _, t := range c.run.o.Plan.Topics {
-		outside.Watch(ctx, &c.polls, open, brokers, t.Name, c.sink)
+		outside.WatchNew(ctx, &c.polls, open, brokers, t.Name, sink)
 	}
 	return nil
 }

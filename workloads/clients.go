@@ -36,6 +36,8 @@ var errClosed = fmt.Errorf("%w: the workload clients are %s", errNotSent, operro
 type Config struct {
 	// Addrs is where each node's Kafka port is reached, HOST:PORT by node id. Required.
 	Addrs map[int32]string
+	// Gateway says that Addrs has only history.GatewayNode, which stands for every broker.
+	Gateway bool
 	// Access is how both libraries reach the cluster, with encryption and login.
 	Access connect.Access
 	// Library sends the writes of plain producers and auto-creating writers. "" means kafka-go, but
@@ -97,6 +99,7 @@ func New(cfg Config) (*Clients, error) {
 	c.leaders = newLeaders(func(ctx context.Context, node int32, req kmsg.Request) (kmsg.Response, error) {
 		return c.ask(ctx, c.shared, node, req, metadataTimeout)
 	})
+	c.leaders.gateway = cfg.Gateway
 	go c.leaders.follow(c.life, c.nodes)
 	return c, nil
 }
@@ -110,6 +113,10 @@ func (c *Config) values() protocol.Values {
 // choice open and the client made one. Invoke and Complete are the caller's. It returns when the answer is there, when ctx
 // ends, or when the client's own time-outs have passed; an operation cut off by ctx after it may have been sent is unknown.
 func (c *Clients) Do(ctx context.Context, op *history.Operation) {
+	if c.cfg.Gateway {
+		op.Node = history.GatewayNode
+		defer func() { op.Node = min(op.Node, history.GatewayNode) }() // franz-go knows it by its own id
+	}
 	if op.Node == 0 && (op.Meta != nil || op.Create != nil) {
 		op.Node = protocol.ChooseNode(op, c.nodes)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
 	"soak/internal/ctxtime"
 	"soak/internal/operror"
 	"soak/workloads/protocol"
@@ -40,6 +41,8 @@ type leading struct{ node, epoch int32 }
 type leaders struct {
 	ask    func(ctx context.Context, node int32, req kmsg.Request) (kmsg.Response, error)
 	wanted chan struct{} // holds a token while fresh metadata is asked for
+
+	gateway bool // see Config.Gateway
 
 	mu      sync.Mutex
 	topics  []string // those that were asked for
@@ -171,6 +174,9 @@ func (l *leaders) refresh(ctx context.Context, node int32) (lacking bool, err er
 	for _, t := range resp.(*kmsg.MetadataResponse).Topics {
 		lacking = lacking || t.ErrorCode != protocol.CodeNone
 		for _, p := range t.Partitions {
+			if l.gateway {
+				p.Leader = min(p.Leader, history.GatewayNode)
+			}
 			if p.Leader < 0 {
 				lacking = true
 			} else if t.Topic != nil {

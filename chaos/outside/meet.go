@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/chaos"
 	"soak/workloads/connect"
 )
 
@@ -45,7 +46,7 @@ func meet(ctx context.Context, open Open, brokers []connect.Broker, within time.
 	if who == nil {
 		return nil
 	}
-	return fmt.Errorf("the nodes are not one cluster after %v: %s; the likely cause is how the profile names a node's peers", within, strings.Join(who, ", "))
+	return &chaos.ProfileError{Err: fmt.Errorf("the nodes are not one cluster after %v: %s; the likely cause is how the profile names a node's peers", within, strings.Join(who, ", "))}
 }
 
 // notListed asks a broker until it has listed each of the others once, or ctx ends, and returns

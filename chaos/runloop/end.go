@@ -1,6 +1,7 @@
 package runloop
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -137,5 +138,10 @@ func (l *Loop) recoverBound() int64 {
 func (l *Loop) Unrecovered() string { return l.unrecovered }
 
 func (l *Loop) newFinalRead() loop.FinalRead {
-	return loop.FinalRead{Brokers: l.nodes(), Topics: l.recordTopics, Settle: l.within(settleLimit), FollowersMayRefuse: l.c.Outside}
+	f := loop.FinalRead{Brokers: l.brokers(), Topics: l.recordTopics, Settle: l.within(settleLimit), FollowersMayRefuse: l.c.Outside}
+	if s := l.c.Server; s != nil {
+		f.Settle += s.Slowness()
+		f.Quiet = cmp.Or(int64(l.c.ReadTimeout), s.RequestTimeout+2*second) // a piece may take a second more
+	}
+	return f
 }

@@ -231,6 +231,10 @@ func (l *Loop) advancePending(st *step) {
 		l.advanceClientCrash(st, limit)
 		return
 	}
+	if st.target.Companion != "" {
+		l.advanceCompanion(st, limit)
+		return
+	}
 	nodes := l.resolve(st)
 	switch {
 	case st.now && len(nodes) < max(1, len(st.target.Nodes)) && !l.electing(st.target):
@@ -319,6 +323,18 @@ func (l *Loop) advanceClientCrash(st *step, limit int64) {
 	}
 }
 
+// advanceCompanion asks for a fault on a companion, unless it has one already.
+func (l *Loop) advanceCompanion(st *step, limit int64) {
+	switch hit := slices.ContainsFunc(l.faults.open(), func(o step) bool { return o.underWay() && o.target.Companion == st.target.Companion }); {
+	case !hit:
+		l.inject(st, nil)
+	case st.now || l.now >= limit:
+		l.giveUp(st, fmt.Sprintf("never injected: %s had another fault", st.target.Companion))
+	default:
+		l.run.WakeAt(limit)
+	}
+}
+
 func (l *Loop) inject(st *step, nodes []int32) {
 	st.state = injecting
 	st.deadline = l.now + l.within(answerLimit)
@@ -334,7 +350,7 @@ func (l *Loop) inject(st *step, nodes []int32) {
 		f.Role = l.view.roleOf(nodes[0])
 	}
 	l.status.FaultsAsked++
-	l.run.Emit(Inject{Spec: chaos.Spec{ID: f.ID, Kind: f.Kind, Nodes: slices.Clone(nodes), Clients: f.Clients, Client: st.target.Client, Parameters: st.plan.Parameters, Aimed: st.aim.at != ""}})
+	l.run.Emit(Inject{Spec: chaos.Spec{ID: f.ID, Kind: f.Kind, Nodes: slices.Clone(nodes), Clients: f.Clients, Client: st.target.Client, Companion: st.target.Companion, Parameters: st.plan.Parameters, Aimed: st.aim.at != ""}})
 }
 
 // advanceActive heals active faults whose time is over, and gives up on answers that never come.

@@ -12,9 +12,17 @@ import (
 // newLoad makes a load that begins now.
 func (l *Loop) newLoad() (loop.Load, error) {
 	return loop.NewLoad(l.s.Workloads.Active(), workload.Site{
-		Seed: l.c.Seed, Start: l.now, Brokers: l.nodes(), Topics: l.recordTopics(), Followers: l.reachableFollowers,
-		ScratchPrefix: metadataPrefix(l.c), ScratchReplicas: int16(min(3, l.s.Nodes)), LaggingReads: l.c.Outside,
+		Seed: l.c.Seed, Start: l.now, Brokers: l.brokers(), Topics: l.recordTopics(), Followers: l.reachableFollowers,
+		ScratchPrefix: metadataPrefix(l.c), ScratchReplicas: l.scratchReplicas(), LaggingReads: l.c.Outside,
 	})
+}
+
+func (l *Loop) scratchReplicas() int16 {
+	most := min(3, l.s.Nodes)
+	if s := l.c.Server; s != nil && s.Replicas > 0 {
+		most = min(most, s.Replicas)
+	}
+	return int16(most)
 }
 
 // metadataPrefix begins the names of the metadata workload's topics, "" for its own choice. Servers

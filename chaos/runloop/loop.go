@@ -45,6 +45,13 @@ type Config struct {
 
 	// Server has the time-outs of such a cluster, by which faults wait for situations. May be nil.
 	Server *history.Server
+
+	// These are of such a cluster, too, and may be zero. Starting says what its start waits for.
+	// Fitted is asked once it has started, for a scenario that replaces the first one; nil keeps
+	// that. ReadTimeout is how long the final read may go without progress.
+	Starting    func() string
+	Fitted      func() *scenario.Scenario
+	ReadTimeout time.Duration
 }
 
 // Phases, in order. PhaseDone is a Status only: it is never entered.
@@ -134,6 +141,7 @@ func New(c Config) (*Loop, error) {
 	l.view = newView(c.Scenario)
 	l.view.anyTopic = c.Endless
 	l.view.raftUnseen = c.Server != nil && !slices.Contains(c.Server.Logged, "leader")
+	l.view.gateway = c.Server != nil && c.Server.Gateway
 	l.run = loop.Start(l.now, vocabulary, l.newFinalRead())
 	l.polls = newPolls(c.Scenario.Nodes)
 	l.setup = newSetup(c.Scenario, c.Outside)
@@ -211,7 +219,7 @@ func (l *Loop) Phases() []history.Phase { return l.run.Phase.All() }
 func (l *Loop) Topics() []history.TopicInfo {
 	var out []history.TopicInfo
 	for _, t := range l.s.Topics {
-		info := t.Info(l.nodes())
+		info := t.Info(l.brokers())
 		info.Assigned = l.assigned(t)
 		l.run.Final.Amend(&info)
 		out = append(out, info)
@@ -221,7 +229,7 @@ func (l *Loop) Topics() []history.TopicInfo {
 
 // assigned are the replicas of a topic's partitions, nil where each is on all nodes.
 func (l *Loop) assigned(t scenario.Topic) [][]int32 {
-	if int(t.Replication) >= l.s.Nodes && l.view.everywhere(t) {
+	if l.view.gateway || int(t.Replication) >= l.s.Nodes && l.view.everywhere(t) {
 		return nil
 	}
 	var out [][]int32
@@ -236,6 +244,14 @@ func (l *Loop) assigned(t scenario.Topic) [][]int32 {
 }
 
 func (l *Loop) nodes() []int32 { return l.view.all() }
+
+// brokers are the nodes as clients see them.
+func (l *Loop) brokers() []int32 {
+	if l.view.gateway {
+		return []int32{history.GatewayNode}
+	}
+	return l.nodes()
+}
 
 // stopCounting enters a phase in which no interval counts.
 func (l *Loop) stopCounting(next string) {
@@ -334,6 +350,9 @@ func (l *Loop) endNow(reason string) {
 	l.ended = reason
 	if reason == "" {
 		l.ended = "asked to end"
+	}
+	if what := l.waitsFor(); what != "" && l.c.Outside {
+		l.run.Problem = "the run was ended while its start waited for " + what
 	}
 	l.run.Load.Stop()
 	if l.run.Phase.Name != PhaseHeal {

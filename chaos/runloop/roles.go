@@ -20,12 +20,14 @@ func (v *view) choose(t scenario.Target, kind string, hit []int32, rand *gen.Ran
 			return nil
 		}
 		return v.all()
+	case scenario.TargetAny:
+		candidates = v.all()
 	case scenario.TargetRaftLeader:
 		candidates = []int32{v.leader}
 	case scenario.TargetFollower:
 		candidates = v.followers()
 	case scenario.TargetPartitionLeader:
-		if v.leader != 0 {
+		if v.leader != 0 || v.raftUnseen {
 			candidates = slices.DeleteFunc(v.leaders(), func(id int32) bool { return id == v.leader })
 		}
 	case scenario.TargetGroupCoordinator, scenario.TargetTransactionCoordinator:

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"soak/chaos/scenario"
@@ -27,6 +26,7 @@ type polls struct {
 	underWay []string // operation id, by node id
 	next     []int64  // when to ask again
 	answered []int64  // invoke time of the newest poll that was answered, 0 if none
+	failure  repeating
 }
 
 func newPolls(nodes int) polls {
@@ -64,6 +64,8 @@ func (p *polls) done(now int64, op *history.Operation) {
 	p.next[id] = now + pollEvery
 	if op.Outcome == history.OK {
 		p.answered[id] = op.Invoke
+	} else {
+		p.failure.add(now, op.Error)
 	}
 }
 
@@ -86,7 +88,11 @@ type setup struct {
 	underWay string // operation id
 	next     int64
 	lastErr  string
-	seenBy   int // (topic, node) pairs seen so far, topic by topic
+	failure  repeating // the same without the node
+	refused  bool      // no other node, and no later time, would answer differently
+	seenBy   int       // (topic, node) pairs seen so far, topic by topic
+
+	there int64 // since when all topics are; 0 before
 
 	apart   bool     // nodes may keep topics to themselves: some servers do
 	lacking int64    // since when a node does not know a topic that another has created, 0: it does
@@ -137,6 +143,8 @@ func (u *setup) done(now int64, op *history.Operation) {
 	}
 	u.underWay = ""
 	m := op.Meta
+	before := u.failure
+	u.failure, u.refused = repeating{}, false
 	switch {
 	case op.Outcome == history.OK && m.Kind == history.MetaCreate && (m.Code == 0 || m.Code == codeTopicExists):
 		if u.lacking == 0 {
@@ -153,6 +161,8 @@ func (u *setup) done(now int64, op *history.Operation) {
 			u.lacking = now
 		}
 		u.lastErr = fmt.Sprintf("%s of %s at n%d: %s %s (code %d)", m.Kind, m.Name, op.Node, op.Outcome, op.Error, m.Code)
+		u.failure, u.refused = before, m.Kind == history.MetaCreate && slices.Contains(refusals, m.Code)
+		u.failure.add(now, fmt.Sprintf("%s %s %d", m.Kind, m.Name, m.Code))
 		u.next = now + pollEvery
 		u.node++ // another node may know better
 	}
@@ -167,6 +177,9 @@ func (l *Loop) clusterStarted(in ClusterStarted) {
 		return
 	}
 	l.launched = l.now
+	if l.c.Fitted != nil {
+		l.refit(l.c.Fitted())
+	}
 }
 
 func (l *Loop) advanceStart() {
@@ -191,7 +204,9 @@ func (l *Loop) advanceStart() {
 	for _, op := range ops {
 		l.run.Emit(Invoke{Op: op})
 	}
-	switch {
+	switch hopeless := l.hopelessStart(); {
+	case hopeless != "":
+		l.run.GiveUp(l.now, hopeless)
 	case len(silent) == 0 && l.setup.finished() && l.view.led():
 		l.beginLoad()
 	case l.now >= l.launched+l.within(startLimit):
@@ -204,9 +219,11 @@ func (l *Loop) advanceStart() {
 func (l *Loop) notReady(silent []string) string {
 	switch {
 	case len(silent) > 0:
-		return "no answer from " + strings.Join(silent, ", ")
+		return "no answer from " + l.silentWords(silent)
 	case !l.setup.finished():
-		return "the record topics are not there: " + l.setup.lastErr
+		return "the record topics are not there: " + l.setupWords()
+	case l.c.Outside:
+		return "no leader is named for " + l.leaderless()
 	}
 	return "not every record partition has a leader in the nodes' audit events"
 }

@@ -15,6 +15,8 @@ type Status struct {
 	Intervals, Wanted         int           // interval checks counted, of those asked for or needed, whichever is more
 	RaftLeader                int32         // 0 if none is known
 	Term                      uint64
+	RaftUnseen                bool            // the server does not say who leads raft
+	Waiting                   string          // what the start waits for; "" after it
 	Active                    []history.Fault // being injected, in effect or being healed
 	InEffect                  []int           // ids of those that are injected
 	Acked, Failed, Unknown    int64           // records
@@ -49,6 +51,7 @@ func (l *Loop) Status() Status {
 	s.Phase, s.Now, s.Since = l.run.Phase.Name, l.now, time.Duration(l.now-l.c.Start)
 	s.Intervals, s.Wanted = l.counted, max(l.s.Intervals, l.s.Minimums.Intervals)
 	s.RaftLeader, s.Term = l.view.leader, l.view.leaderTerm
+	s.RaftUnseen, s.Waiting = l.view.raftUnseen, l.waitsFor()
 	s.Ends = map[int]int64{}
 	for i := range l.faults.steps {
 		if st := &l.faults.steps[i]; st.underWay() {

@@ -24,6 +24,9 @@ type view struct {
 	coordinators loop.Coordinators
 
 	raftUnseen bool // the server does not log who leads raft
+	gateway    bool // it leads all partitions, as history.GatewayNode
+
+	seenOf map[string]int32 // how many partitions brokers have named of each record topic
 
 	anyTopic bool   // partitions and order are those of all topics, which come and go
 	applied  uint64 // then: raft index of the last entry that was counted
@@ -201,6 +204,10 @@ func (v *view) apply(b *history.Apply) (shrunk bool) {
 
 // answered takes what brokers answer of a record partition, and reports whether its ISR lost a member.
 func (v *view) answered(b *history.PartitionSeen) (shrunk bool) {
+	if v.seenOf == nil {
+		v.seenOf = map[string]int32{}
+	}
+	v.seenOf[b.Topic] = max(v.seenOf[b.Topic], b.Partition+1)
 	key := partition{b.Topic, b.Partition}
 	old, ours := v.partitions[key]
 	if !ours {
@@ -243,7 +250,7 @@ func (v *view) follow(b *history.Apply) {
 // led reports whether every record partition has a leader.
 func (v *view) led() bool {
 	for _, p := range v.order {
-		if c := v.partitions[p]; c == nil || c.Leader < 1 {
+		if c := v.partitions[p]; c == nil || c.Leader < 1 && (!v.gateway || c.Leader != history.GatewayNode) {
 			return false
 		}
 	}

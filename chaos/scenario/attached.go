@@ -59,6 +59,9 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 	if err := s.refuseLosses(); err != nil {
 		return nil, nil, err
 	}
+	if _, err := s.Accompanied(nil); err != nil {
+		return nil, nil, err
+	}
 	c := s.clone()
 	c.Faults, c.Mix, c.Liveness, c.Situations, c.Sim = nil, Mix{}, Liveness{}, nil, Sim{}
 	c.Settings, c.Draw, c.Thresholds, c.ProfileThresholds = nil, Draw{}, chaos.Thresholds{}, nil

@@ -220,6 +220,10 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 		o.Fail("target", "", "target %q: %s", f.Target, msg)
 	}
 	switch k := chaos.KindOf(f.Kind); {
+	case t.Companion != "" && (!slices.Contains(chaos.CompanionKinds(), f.Kind) || f.Clients):
+		o.Fail("target", "kinds: "+strings.Join(chaos.CompanionKinds(), ", ")+", without clients", "this %s cannot hit a companion", f.Kind)
+	case t.Companion == eachCompanion && byHand:
+		o.Fail("target", "name one, as in companion:etcd", "a fault by hand hits one companion")
 	case k.Targets == chaos.OnlyAll && t.Role != TargetAll:
 		o.Fail("target", "leave target out", "%s has the target all", f.Kind)
 	case k.Targets == chaos.NotAll && t.Role == TargetAll:

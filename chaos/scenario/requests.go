@@ -24,6 +24,9 @@ func (s *Scenario) Simulable() error {
 			Hint: "use --profile kafka, or leave the fault out",
 		}
 	}
+	if _, err := s.Accompanied(nil); err != nil {
+		return err
+	}
 	return s.Workloads.Simulable()
 }
 

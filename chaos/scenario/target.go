@@ -15,6 +15,7 @@ const (
 	TargetFollower        = "follower"         // a node that is not the raft leader
 	TargetPartitionLeader = "partition-leader" // leads a record partition and is not the raft leader
 	TargetAll             = "all"
+	TargetAny             = "any" // a node that the seed chooses
 
 	// The node that has most recently proven to have the role, by acknowledging a write of the load.
 	TargetGroupCoordinator       = string(history.GroupCoordinator)
@@ -35,6 +36,7 @@ type Target struct {
 	Topic     string
 	Partition int32
 	Client    string // of the role "client": a client's name, or gen.AllClients
+	Companion string // of the role "companion": its name in the profile, or "*" for each in turn
 }
 
 // leaderOf begins the spelling of a partition's leader that a shell leaves alone: leader:orders-0.
@@ -45,15 +47,22 @@ func plainTarget(text string) string {
 	if partition, ok := strings.CutPrefix(text, leaderOf); ok {
 		return "leader(" + partition + ")"
 	}
+	if name, ok := strings.CutPrefix(text, targetCompanion+":"); ok {
+		return companionTarget(name)
+	}
 	return text
 }
 
 // ParseTarget reads a role such as "raft-leader" or "all", "leader(orders-0)" or "leader:orders-0",
-// "n2" or "n1+n3"; or a client: "produce-1", "metadata-2", "consume-1", "autocreate" or "clients".
+// "n2" or "n1+n3"; "companion:etcd" or "companions"; or a client: "produce-1", "metadata-2",
+// "consume-1", "autocreate" or "clients".
 func ParseTarget(text string) (Target, error) {
 	switch text {
-	case TargetRaftLeader, TargetFollower, TargetPartitionLeader, TargetAll, TargetGroupCoordinator, TargetTransactionCoordinator, TargetEventNode, TargetEventLeader:
+	case TargetRaftLeader, TargetFollower, TargetPartitionLeader, TargetAll, TargetGroupCoordinator, TargetTransactionCoordinator, TargetEventNode, TargetEventLeader, TargetAny:
 		return Target{Role: text}, nil
+	}
+	if name, is := namedCompanion(text); is {
+		return Target{Role: targetCompanion, Companion: name}, nil
 	}
 	if inner, ok := strings.CutPrefix(plainTarget(text), "leader("); ok {
 		inner, closed := strings.CutSuffix(inner, ")")

@@ -53,6 +53,8 @@ func (n Narrator) Advice(r *checkers.Report) []string {
 	switch {
 	case n.Run.HarnessError != "":
 		return []string{"fix what made the harness fail (soak doctor checks this machine), and run again"}
+	case n.Run.Server != nil && len(n.Run.Phases) > 0 && n.Run.Phase("steady").Name == "":
+		return []string{"the cluster never became ready: read the notes and the nodes' logs; soak probe tries the server in ten seconds"}
 	case n.Run.Interrupted != "":
 		return []string{"run again, to the end"}
 	}

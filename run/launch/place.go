@@ -46,17 +46,23 @@ func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, 
 	if image != "" {
 		missing = has(ctx, image)
 	}
+	lacking := image
+	for _, c := range p.Companions {
+		if missing == nil && c.Image != "" {
+			lacking, missing = c.Image, has(ctx, c.Image)
+		}
+	}
 	if missing == nil {
 		s.Image = image
 		s.Driver, s.Why = "docker", cmp.Or(s.Why, "the engine has "+image)
 		return profiles.ForImage(s.Profile, s.Set)
 	}
 	if s.Driver == "docker" {
-		return p, &results.Problem{Msg: "no image for the nodes", Err: missing, Hint: imageHint(missing, image)}
+		return p, &results.Problem{Msg: "no image for the nodes", Err: missing, Hint: imageHint(missing, lacking)}
 	}
 	p, err = profiles.Load(s.Profile, s.Set)
 	if err != nil {
-		hint := imageHint(missing, image)
+		hint := imageHint(missing, lacking)
 		if wrong := (*yamlfile.Error)(nil); errors.As(err, &wrong) {
 			hint += "; or " + wrong.Hint
 		}

@@ -12,12 +12,12 @@ import (
 	"soak/chaos/docker"
 	"soak/chaos/process"
 	"soak/chaos/profiles"
+	"soak/chaos/scenario"
 	"soak/history"
 	"soak/results"
+	"soak/run"
+	"soak/workloads"
 )
-
-// leastRounds is how often a run must see what the server does from time to time.
-const leastRounds = 10
 
 // useProfile reads the profile, chooses the driver, and adapts the scenario to both.
 func (s *Setup) useProfile(ctx context.Context) error {
@@ -36,7 +36,14 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	}
 	called := s.describe(p)
 	s.server, s.called = &p, called
+	if s.Scenario, err = s.Scenario.Accompanied(called.Companions); err != nil {
+		return err
+	}
+	had := len(s.Scenario.Faults)
 	s.Scenario, s.Notes = s.Scenario.Outside(p.Session, can)
+	if err := s.refuseUnfit(p, called, had); err != nil {
+		return err
+	}
 	unseen, err := s.Scenario.Watching(called)
 	if err != nil {
 		return err
@@ -45,8 +52,9 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	if !p.HasRoles() {
 		s.Scenario.Controllers = 0 // each would be one more broker, which holds replicas that nobody reads
 	}
-	if least := leastRounds * p.Interval; s.Scenario.Lengthen(least) {
-		s.Notes = append(s.Notes, fmt.Sprintf("made longer: %s are %d intervals of this server", least, leastRounds))
+	s.Notes = append(s.Notes, run.Lengthen(s.Scenario, p.Interval)...)
+	if p.Failover == 0 && !p.MetadataLog {
+		s.Notes = append(s.Notes, "outages are measured, and not judged: the profile has no times: {failover: …}")
 	}
 	for _, name := range slices.Sorted(maps.Keys(called.To)) {
 		s.Notes = append(s.Notes, fmt.Sprintf("the upgrade is from %s=%s to %s", name, cmp.Or(p.Set[name], s.Image), called.To[name]))
@@ -61,10 +69,28 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	return nil
 }
 
+// refuseUnfit refuses a scenario before anything starts, if the profile shows that it cannot test
+// the server. The run fits it once the server has said the rest.
+func (s *Setup) refuseUnfit(p chaos.Profile, called *history.Server, faults int) error {
+	if faults > 0 && len(s.Scenario.Faults)+len(s.Scenario.Mix.Kinds) == 0 && (len(p.Companions) > 0 || p.SharesFolder()) {
+		return problem(fmt.Sprintf("the scenario %s cannot test this server: %s", s.Scenario.Name, strings.Join(s.Notes, "; ")),
+			"soak run "+scenario.Foreign()[0]+" adapts to it")
+	}
+	_, err := s.Scenario.Fit(scenario.Offer{Server: called, NoIdempotence: p.Idempotence != nil && !*p.Idempotence})
+	return err
+}
+
 // describe is the server as the run's description has it.
 func (s *Setup) describe(p chaos.Profile) *history.Server {
 	called := &history.Server{
 		Profile: s.Profile, Set: map[string]string{}, Logged: p.Logged(), Levels: p.Levels, Software: p.Software, MetadataLog: p.MetadataLog, Failover: int64(p.Failover), InSync: int64(p.InSync),
+	}
+	called.RequestTimeout, called.Replicas = int64(cmp.Or(p.RequestTimeout, workloads.DefaultTimeout)), p.Replication
+	for _, c := range p.Companions {
+		called.Companions = append(called.Companions, c.Name)
+	}
+	if called.Gateway = p.Gateway() != nil; called.Gateway { // no more can be seen
+		called.Replicas = cmp.Or(p.Replication, 1)
 	}
 	for name := range s.Set {
 		called.Set[name] = p.Set[name]

@@ -42,6 +42,9 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 		}
 		return Carries(s.Driver, s.Scenario)
 	}
+	if _, err := s.Scenario.Accompanied(nil); err != nil {
+		return err
+	}
 	for _, b := range bugs.Catalogue {
 		if why := run.CannotShow(b, s.Scenario); why != "" && slices.Contains(s.Bugs, b.Name) {
 			s.Notes = append(s.Notes, fmt.Sprintf("this scenario cannot show the injected bug %s: %s", b.Name, why))
@@ -88,8 +91,18 @@ func (s *Setup) Refused(err error) error {
 	if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
 		return &refusal.Problem
 	}
-	if err == nil || s.server == nil || s.server.HintFor(err) == "" {
+	if err == nil || s.server == nil {
 		return nil
 	}
-	return &results.Problem{Msg: "the nodes cannot start", Err: err, Hint: s.server.HintFor(err)}
+	if unfit, is := errors.AsType[*scenario.Error](err); is {
+		return unfit
+	}
+	hint := s.server.HintFor(err)
+	if _, wrong := errors.AsType[*chaos.ProfileError](err); wrong && hint == "" {
+		hint = "check the profile: soak profiles " + s.Profile + " shows how the nodes are started"
+	}
+	if hint == "" {
+		return nil
+	}
+	return &results.Problem{Msg: "the nodes cannot start", Err: err, Hint: hint}
 }

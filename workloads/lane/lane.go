@@ -17,6 +17,7 @@ package lane
 import (
 	"errors"
 	"hash/crc32"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -53,8 +54,15 @@ func (s Site) Rand(name string) *gen.Rand {
 	return gen.NewRand(gen.NewRand(s.Seed).Uint64() ^ uint64(crc32.ChecksumIEEE([]byte(name))))
 }
 
-// Replicas is the replication factor of topics that lanes create.
-func (s Site) Replicas() int16 { return int16(min(3, len(s.Nodes))) }
+// Replicas is the replication factor of topics that lanes create. Another server whose record
+// topics all have one replica may offer no more.
+func (s Site) Replicas() int16 {
+	replicated := func(t history.TopicInfo) bool { return len(t.ReplicasOf(0)) != 1 }
+	if s.Foreign && len(s.Topics) > 0 && !slices.ContainsFunc(s.Topics, replicated) {
+		return 1
+	}
+	return int16(min(3, len(s.Nodes)))
+}
 
 // Stretch lengthens a time that suits the reference broker. Other servers take longer for each
 // topic, and forward topic operations one by one: those that were given up still block the rest.

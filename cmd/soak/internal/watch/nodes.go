@@ -53,7 +53,7 @@ func (n *nodeStates) row(s runloop.Status) string {
 		parts = append(parts, n.node(id, s))
 	}
 	text := "nodes    " + strings.Join(parts, "   ")
-	if s.RaftLeader == 0 {
+	if s.RaftLeader == 0 && !s.RaftUnseen {
 		text += "   no leader"
 	}
 	return text

@@ -257,10 +257,13 @@ func (w *Watch) redraw() {
 	columns, rows := show.Size(w.c.Stderr)
 	w.wipe()
 	w.columns = columns
-	if !w.c.Attached && columns >= boardColumns && rows >= boardRows {
+	if !w.c.Attached && w.status.Waiting == "" && columns >= boardColumns && rows >= boardRows {
 		w.drawn = w.board.draw(w.status, w.c.Style, columns, w.elapsed())
 	} else {
 		w.drawn = []string{w.c.Style.Text(show.Cut(w.clock()+"  "+w.line(), columns-1))}
+	}
+	if w.status.Waiting != "" { // its end is the error that repeats
+		w.drawn = show.Fold(w.c.Style.Text(w.clock()+"  "+w.line()), columns-1)
 	}
 	w.write(strings.Join(w.drawn, "\n"))
 }
@@ -273,6 +276,9 @@ func (w *Watch) progressJSON(now time.Time) {
 	s := w.status
 	w.lastRow, w.noLead = now, s.RaftLeader == 0
 	m := w.board.last()
+	if s.Waiting != "" {
+		w.json("waiting", map[string]any{"for": s.Waiting})
+	}
 	w.json("status", map[string]any{"phase": s.Phase, "intervals": s.Intervals, "wanted": s.Wanted,
 		"leader": s.RaftLeader, "term": s.Term, "acked": s.Acked, "failed": s.Failed, "unknown": s.Unknown,
 		"faults_asked": s.FaultsAsked, "faults_proven": s.FaultsProven, "violations": w.found,
@@ -289,6 +295,9 @@ func (w *Watch) line() string {
 // StatusLine says how a run stands: phase, intervals counted of asked, who leads, which fault is
 // active, throughput and errors of the last second, time left.
 func StatusLine(s runloop.Status, m history.Metric, violations int) string {
+	if s.Waiting != "" { // nobody knows how long that takes
+		return s.Phase + "  waiting for " + s.Waiting
+	}
 	parts := []string{s.Phase}
 	if s.Wanted > 0 {
 		parts = append(parts, fmt.Sprintf("%d/%d intervals", s.Intervals, s.Wanted))
@@ -297,7 +306,7 @@ func StatusLine(s runloop.Status, m history.Metric, violations int) string {
 	}
 	if s.RaftLeader != 0 {
 		parts = append(parts, fmt.Sprintf("n%d leads (term %d)", s.RaftLeader, s.Term))
-	} else {
+	} else if !s.RaftUnseen {
 		parts = append(parts, "no leader")
 	}
 	var active []string

@@ -1,0 +1,91 @@
+package scenario
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// Each built-in scenario asks a modest server for nothing that it lacks, or says why it cannot run.
+func TestEveryScenarioFitsOrSaysWhy(t *testing.T) {
+	for kind, server := range map[string]*history.Server{
+		"one replica": {Replicas: 1},
+		"a gateway":   {Replicas: 1, Gateway: true, Failover: 10e9, RequestTimeout: 3e9},
+	} {
+		var refused []string
+		for _, name := range All() {
+			s, err := builtIn(t, name).Accompanied([]string{"etcd"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			s, _ = s.Outside(0, chaos.Offering(^chaos.Need(0)))
+			if _, err := s.Watching(server); err != nil {
+				t.Fatal(err)
+			}
+			f, err := s.Drawn(1).Fit(Offer{Server: server, NoIdempotence: true})
+			if err != nil {
+				if refused = append(refused, name); !strings.Contains(err.Error(), "does not offer several replicas") {
+					t.Errorf("%s on %s: %v", name, kind, err)
+				}
+				continue
+			}
+			if _, err := Parse(name, f.YAML()); err != nil {
+				t.Errorf("%s on %s: %v", name, kind, err)
+			}
+			replicated := slices.ContainsFunc(f.Topics, func(t Topic) bool { return t.Replication > 1 })
+			unseen := slices.ContainsFunc(f.Faults, func(x Fault) bool { return x.Target == TargetRaftLeader || x.Until == history.Failover })
+			if replicated || unseen || f.Workloads.Produce.Idempotent || f.Minimums.LeaderFaults > 0 {
+				t.Errorf("%s on %s:\n%s", name, kind, f.YAML())
+			}
+		}
+		if !slices.Contains(refused, "last-replica") || slices.Contains(refused, "takeover") {
+			t.Errorf("%s refuses %v", kind, refused)
+		}
+	}
+}
+
+func TestAServerThatOffersAllChangesNoScenario(t *testing.T) {
+	for _, name := range All() {
+		s := builtIn(t, name)
+		f, err := s.Fit(Offer{Server: &history.Server{MetadataLog: true}})
+		if err != nil || f.NotOffered != nil || f.Notes != nil || string(f.YAML()) != string(s.YAML()) {
+			t.Errorf("%s: %v, notes %q", name, err, f.Notes)
+		}
+	}
+}
+
+func TestTakeoverBehindAGateway(t *testing.T) {
+	f, err := builtIn(t, "takeover").Fit(Offer{Server: &history.Server{Replicas: 1, Gateway: true}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	last := f.Faults[len(f.Faults)-1]
+	if len(f.Faults) != 4 || f.LeftOut.Faults != 1 || f.Minimums.Faults != 4 || last.For.Fixed < 15*time.Second ||
+		!slices.Equal(f.Situations, []history.Situation{history.LongOutage}) {
+		t.Errorf("%s", f.YAML())
+	}
+}
+
+func TestFaultsOnCompanions(t *testing.T) {
+	parse := func(fault string) (*Scenario, error) {
+		return Parse("s.yaml", []byte("topics: [orders]\nfaults: [{at: 1, "+fault+"}]"))
+	}
+	if _, err := parse("kind: disk-full, target: 'companion:etcd'"); err == nil || !strings.Contains(err.Error(), "cannot hit a companion") {
+		t.Error(err)
+	}
+	named, err := parse("kind: kill, target: 'companion:etcd'")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := named.Accompanied([]string{"s3"}); err == nil || named.Simulable() == nil {
+		t.Error("a cluster without etcd takes the scenario")
+	}
+	each, err := builtIn(t, "companions").Accompanied([]string{"etcd", "s3"})
+	if err != nil || len(each.Faults) != 7 || each.Faults[1].Target != "companion(s3)" {
+		t.Errorf("%v, %+v", err, each)
+	}
+}

@@ -1,0 +1,182 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos"
+	"soak/chaos/attached"
+	"soak/chaos/scenario"
+	"soak/history"
+	"soak/run/probe"
+	"soak/workloads/connect"
+)
+
+// fitting is a run's scenario and clients as they suit a profile's server. The start makes it, and
+// nobody changes it afterwards.
+type fitting struct {
+	scenario.Fitted
+	server history.Server
+	client string // the newest release whose requests clients send; "": any
+}
+
+// leastRounds is how often a run must see what the server does from time to time.
+const leastRounds = 10
+
+// Lengthen has a scenario last for ten of a server's intervals. It returns a note if it did not.
+func Lengthen(s *scenario.Scenario, interval time.Duration) (notes []string) {
+	if least := leastRounds * interval; s.Lengthen(least) {
+		notes = append(notes, fmt.Sprintf("made longer: %s are %d intervals of this server", least, leastRounds))
+	}
+	return notes
+}
+
+// fit asks a server that has just started what it offers, and adapts the run. What Apache Kafka
+// offers is known.
+func (r *Run) fit(ctx context.Context, brokers []connect.Broker, logf func(string, ...any)) error {
+	p := r.o.Server
+	if r.o.Called == nil {
+		return nil
+	}
+	f := &fitting{server: *r.o.Called, client: p.Client}
+	offer := scenario.Offer{Server: &f.server, NoIdempotence: p.Idempotence != nil && !*p.Idempotence}
+	var notes []string
+	if !p.MetadataLog {
+		report, err := r.probe(ctx, brokers)
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		if err != nil {
+			notes = append(notes, "the run takes the server for one that offers everything, as the probe failed: "+OneLine(err))
+		} else if err := f.learn(&offer, report, *p, r.wantedReplicas()); err != nil {
+			return err
+		}
+	}
+	var err error
+	if f.Fitted, err = r.o.Plan.Fit(offer); err != nil {
+		return err
+	}
+	if f.client != p.Client {
+		f.NotOffered = append(f.NotOffered, "requests newer than Kafka "+f.client)
+		notes = append(notes, fmt.Sprintf("the server answers some newer requests wrongly, so clients are limited as by client: %q (soak probe shows which)", f.client))
+	}
+	if v := r.version.Load(); p.Older.Than != "" && (v == nil || before(*v, p.Older.Than)) {
+		notes = append(notes, Lengthen(f.Scenario, p.Older.Interval)...)
+	} else {
+		f.server.Logged = slices.DeleteFunc(slices.Clone(f.server.Logged), func(is string) bool { return slices.Contains(p.Older.Logged, is) })
+	}
+	f.Notes = append(f.Notes, notes...)
+	for _, note := range f.Notes {
+		logf("note: %s", note)
+	}
+	r.fitted.Store(f)
+	return nil
+}
+
+func (r *Run) probe(ctx context.Context, brokers []connect.Broker) (*probe.Report, error) {
+	wait := r.waits.Begin("a short probe of what the server offers")
+	defer wait.End()
+	s := probe.Server{
+		Prefix: attached.Prefix(r.Desc.ID), Replicas: r.wantedReplicas(), Timeout: max(probe.DefaultTimeout, r.requestTimeout()),
+		Logf: func(format string, args ...any) { wait.Failed(fmt.Errorf(format, args...)) },
+	}
+	for _, b := range brokers {
+		s.Bootstrap = append(s.Bootstrap, b.Address)
+	}
+	return probe.Short(ctx, s)
+}
+
+// wantedReplicas is the most that a topic of the run would get.
+func (r *Run) wantedReplicas() int {
+	return min(r.o.Plan.Nodes, cmp.Or(r.o.Server.Replication, r.o.Plan.Nodes))
+}
+
+// learn adds what a probe has found. What the profile promises must be there: a gate would
+// otherwise go on holding after its server has lost an ability.
+func (f *fitting) learn(offer *scenario.Offer, report *probe.Report, p chaos.Profile, wanted int) error {
+	a := report.Abilities
+	broken := func(line, why string) error {
+		return &scenario.Error{Msg: fmt.Sprintf("the profile says %s, and %s", line, why), Hint: "soak probe shows the request and the response"}
+	}
+	if a.Replicas > 0 && a.Replicas < wanted && !f.server.Gateway {
+		if p.Replication > 0 { // no more were wanted
+			return broken(fmt.Sprintf("replication: %d", p.Replication), fmt.Sprintf("the server gives a partition %d", a.Replicas))
+		}
+		f.server.Replicas = a.Replicas
+	}
+	if o := a.Idempotence.Outcome; o == probe.NotOffered || o == probe.Wrong { // it gives no producer id
+		if p.Idempotence != nil && *p.Idempotence {
+			return broken("idempotence: true", "the server does not offer it: "+a.Idempotence.Why)
+		}
+		offer.NoIdempotence = true
+	}
+	_, deletes := report.Requests[kmsg.DeleteTopics.Name()]
+	offer.NoDeletion = len(report.Requests) > 0 && !deletes
+	f.client = cmp.Or(p.Client, a.Client)
+	return nil
+}
+
+// describeFitted puts the fitting into the run's description, and gives the loop its scenario. The
+// runner's goroutine calls it, which owns the description.
+func (r *Run) describeFitted() *scenario.Scenario {
+	f, d := r.fitted.Load(), r.Desc
+	if f == nil {
+		return nil
+	}
+	d.Server.Replicas, d.Server.Logged = f.server.Replicas, f.server.Logged
+	if len(f.Notes) == 0 {
+		return nil
+	}
+	s := f.Scenario
+	d.ScenarioYAML, d.Contract, d.Minimums, d.Situations = string(s.YAML()), s.Contract(), s.Minimums, s.Situations
+	d.Payloads, d.Schedule, d.Duration = s.Workloads.Payloads(), s.Schedule(), int64(s.Duration)
+	d.Notes, d.NotOffered = slices.Concat(d.Notes, f.Notes), slices.Clone(f.NotOffered)
+	return s
+}
+
+// before reports whether a version, as "2.2.3" or "2.2.3 to 2.3.0", is older than another one. One
+// that cannot be read is.
+func before(version, other string) bool {
+	numbers := func(text string) (all []int) {
+		for _, part := range strings.FieldsFunc(text, func(c rune) bool { return c < '0' || c > '9' }) {
+			n, _ := strconv.Atoi(part) // only its length can be wrong
+			all = append(all, n)
+		}
+		return all
+	}
+	return slices.Compare(numbers(version), numbers(other)) < 0
+}
+
+func (r *Run) behindGateway() bool { return r.o.Server != nil && r.o.Server.Gateway() != nil }
+
+// brokerIDs are the nodes as clients see them.
+func (r *Run) brokerIDs() []int32 {
+	if r.behindGateway() {
+		return []int32{history.GatewayNode}
+	}
+	return r.Desc.NodeIDs()
+}
+
+// requestTimeout is 0 for the clients' own.
+func (r *Run) requestTimeout() time.Duration {
+	if r.o.Server == nil {
+		return 0
+	}
+	return r.o.Server.RequestTimeout
+}
+
+// givesProducerIDs reports whether an attached cluster knows InitProducerId. Without it, franz-go
+// silently writes without idempotence, and still retries.
+func givesProducerIDs(to *connect.Cluster) bool {
+	return slices.ContainsFunc(to.Brokers(), func(b connect.Broker) bool {
+		newest, known := to.Version(b.ID, kmsg.InitProducerID)
+		return known && newest >= 0
+	})
+}
