@@ -35,6 +35,9 @@ func TestMain(m *testing.M) {
 	if release, is := strings.CutPrefix(filepath.Base(os.Args[0]), "chronik-"); is {
 		os.Exit(chronik(release, os.Args[1:]))
 	}
+	if len(os.Args) > 1 && parts[os.Args[1]] != nil {
+		os.Exit(parts[os.Args[1]](os.Args[2:]))
+	}
 	flag.Parse()
 	if *whole {
 		small = nil

@@ -58,12 +58,18 @@ func relay(client net.Conn, addr string, quirks []Quirk) {
 		return
 	}
 	defer broker.Close()
+	serve(client, func(req kmsg.Request, clientID string) (kmsg.Response, error) { return forward(broker, req, clientID) }, quirks)
+}
+
+// serve responds to a client until either side ends the connection.
+func serve(client net.Conn, behind func(req kmsg.Request, clientID string) (kmsg.Response, error), quirks []Quirk) {
+	defer client.Close()
 	for {
 		req, correlation, clientID, err := readRequest(client)
 		if err != nil {
 			return
 		}
-		handle := func(req kmsg.Request) (kmsg.Response, error) { return forward(broker, req, clientID) }
+		handle := func(req kmsg.Request) (kmsg.Response, error) { return behind(req, clientID) }
 		for _, quirk := range slices.Backward(quirks) {
 			next := handle
 			handle = func(req kmsg.Request) (kmsg.Response, error) { return quirk(req, next) }

@@ -1,0 +1,166 @@
+package e2e
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"soak/broker/cli"
+	"soak/history"
+	"soak/internal/foreign"
+	"soak/internal/longtest"
+)
+
+// parts are the programs of somebody else's server, as which this binary can start.
+var parts = map[string]func(args []string) int{
+	"quirky-node": func(args []string) int { return foreign.Main(args, cli.Main) },
+	"stored-node": storedNode,
+	"gateway": func(args []string) int {
+		l, err := net.Listen("tcp", args[0])
+		if err == nil {
+			fmt.Println("the gateway is open")
+			foreign.Gateway(l, args[1], strings.Fields(args[2]))
+		}
+		fmt.Println(err)
+		return 1
+	},
+	"etcd-put": func(args []string) int {
+		_, err := etcd(args[0], "put", `{"key":"c2V0dXA=","value":"ZG9uZQ=="}`) // setup: done
+		if err != nil {
+			fmt.Println(err)
+			return 1
+		}
+		return 0
+	},
+}
+
+// quirkyProfile is the reference broker behind a proxy with the quirks of --set quirks.
+const quirkyProfile = `
+name: quirky
+set: {binary: "", quirks: none, session: 1s}
+ports: {client: 9092, back: 9091, peer: 9093}
+command: ["{{.Set.binary}}", quirky-node, "{{.Set.quirks}}", "{{.Listen.client}}", "{{.Listen.back}}", --id, "{{.ID}}", --data, "{{.Data}}",
+  --admin-listen, "", --advertise, "{{.Clients}}", --peer-listen, "{{.Listen.peer}}", --election-interval, 500ms, --session-timeout, "{{.Set.session}}",
+  --peers, "{{range $i, $n := .Nodes}}{{if $i}},{{end}}{{$n.ID}}={{$n.Peer.peer}}{{end}}"]
+log: [{is: started, match: '"started"'}]
+`
+
+// runOn runs a scenario on a profile whose program is this binary.
+func runOn(t *testing.T, scenario, profile string, more ...string) result {
+	t.Helper()
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	args := []string{"run", file(t, "scenario.yaml", scenario), "--profile", file(t, "profile.yaml", profile), "--set", "binary=" + self}
+	return soakUnlessStalled(t, append(args, more...)...)
+}
+
+func file(t *testing.T, name, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func (r result) folder(t *testing.T) string {
+	t.Helper()
+	found, err := filepath.Glob(filepath.Join(r.dir, "[0-9]*"))
+	if err != nil || len(found) != 1 {
+		t.Fatalf("run folders: %v, %v\n%s", found, err, r.stderr)
+	}
+	return found[0]
+}
+
+func (r result) described(t *testing.T) *history.Run {
+	t.Helper()
+	run, err := history.ReadRun(r.folder(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run
+}
+
+// The scenario asks for three replicas, idempotence and the newest requests, and aims at a role
+// that the log does not show. The server has none of these, and creates any topic that it is asked
+// about.
+func TestLongARunFitsItsServer(t *testing.T) {
+	longtest.Mark(t)
+	t.Parallel()
+	r := runOn(t, `
+election_interval: 1s
+intervals: 10
+steady: 1
+topics: [{name: orders, partitions: 5}]
+workloads: {produce: {rate: 300, idempotent: true}, metadata: {}, consume: {}}
+faults:
+  - {kind: answer-drop, request: Produce, target: all, at: 2, for: 1s, brief: true}
+  - {kind: kill, target: raft-leader, at: 4, for: 1s, brief: true}
+`, strings.Replace(quirkyProfile, "quirks: none", "quirks: 'no-idempotence,one-replica,old-api-versions,always-creates'", 1))
+	run := r.described(t)
+	for _, want := range []string{"several replicas", history.Idempotence, "a log pattern for its controller", "requests newer than Kafka"} {
+		if !slices.ContainsFunc(run.NotOffered, func(is string) bool { return strings.HasPrefix(is, want) }) {
+			t.Errorf("not offered are %q, without %q", run.NotOffered, want)
+		}
+	}
+	if r.exit != 0 || r.outcomeOf("no-duplicates") != "not-applicable" || r.outcomeOf("linearizable-metadata") != "holds" {
+		r.fail(t, "the run does not hold as it should")
+	}
+	for _, want := range []string{"; not offered: several replicas, idempotence", "the server does not offer idempotence"} {
+		if !strings.Contains(r.stdout, want) {
+			t.Errorf("the verdict lacks %q:\n%s", want, tail(r.stdout, 1))
+		}
+	}
+	if strings.Contains(r.stderr, "no leader") {
+		t.Errorf("nobody knows who leads raft:\n%s", r.stderr)
+	}
+}
+
+const killOne = `
+election_interval: 1s
+session_timeout: 1s
+intervals: 10
+steady: 1
+topics: [{name: orders, partitions: 6}]
+workloads: {produce: {rate: 200}, consume: {}}
+faults: [{kind: kill, target: partition-leader, at: 3, for: 8s}]
+`
+
+func TestAWrongProfileIsAWrongUsage(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ old, new, want string }{
+		"a flag that the server rejects": {"--admin-listen", "--no-such-flag", "before it was up; its log ends: "},
+		"no such program":                {`["{{.Set.binary}}",`, `["{{.Set.binary}}-none",`, "no such file"},
+		"a promise that is not kept":     {"quirks: none, session: 1s}", "quirks: no-idempotence, session: 1s}\nidempotence: true", "the profile says idempotence: true"},
+		"a companion that ends":          {"log:", "companions: [{name: store, command: [sh, -c, 'echo no licence; exit 3'], started: up}]\nlog:", "starting store: it ended (exit code 3) before it was up; its log ends: no licence"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := runOn(t, killOne, strings.Replace(quirkyProfile, c.old, c.new, 1))
+			if said := r.stdout + r.stderr; r.exit != 2 || !strings.Contains(said, c.want) || strings.Contains(said, "no-crash") {
+				t.Errorf("exit %d, want 2 and %q:\n%s", r.exit, c.want, said)
+			}
+		})
+	}
+}
+
+// The brokers notice a death after their session, and the profile promises a failover within 4 s
+// beyond the scenario's 1 s.
+func TestLongFailoverIsJudgedByWhatClientsSee(t *testing.T) {
+	longtest.Mark(t)
+	for session, want := range map[string]string{"1s": "holds", "20s": "violated"} {
+		t.Run(session, func(t *testing.T) {
+			r := runOn(t, killOne, quirkyProfile+"times: {failover: 4s}\n", "--set", "session="+session)
+			late := strings.Contains(r.stdout, "no healthy node took over from n")
+			starved := late && r.outcomeOf("recovery") == "inconclusive" && strings.Contains(r.stdout, "the machine was starved meanwhile")
+			if late != (want == "violated") || r.outcomeOf("recovery") != want && !starved || strings.Contains(r.stdout, "no failover was judged") {
+				r.fail(t, "recovery must be: "+want)
+			}
+		})
+	}
+}
