@@ -57,6 +57,12 @@ func TestInspectedClusterIsSoundAfterTheFixes(t *testing.T) {
 	if code := run.end(t); code != 0 || !strings.HasSuffix(run.out.String(), "\nnothing to fix\n") {
 		t.Errorf("exit code %d, and the report does not end with its verdict", code)
 	}
+
+	// The probe shares this cluster, as a start costs more than it does.
+	run = soakIn(t, t.TempDir(), "probe", "--bootstrap", c.Addrs()[0], "--timeout", "1m")
+	if code := run.end(t); code != 0 || !strings.Contains(run.out.String(), "\nnothing wrong, ") {
+		t.Errorf("the probe finds fault with Kafka: exit code %d\n%s", code, run.out.String())
+	}
 }
 
 type finding struct {
