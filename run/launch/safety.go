@@ -34,7 +34,9 @@ var occasions = []occasion{
 	{"no topic that was created by its first use", "", []string{"auto.create.topics.enable", "num.partitions"},
 		func(s *scenario.Scenario) bool { return s.Workloads.Autocreate.PerMinute > 0 }},
 	{"no deletion of a topic", "takeover", []string{"delete.topic.enable"}, func(s *scenario.Scenario) bool { return s.Workloads.Metadata.Rate > 0 }},
-	{"no check of compacted topics", "", []string{"log.cleaner.*"}, never},
+	{"no check of compacted topics", "", []string{"log.cleaner.*"}, func(s *scenario.Scenario) bool {
+		return slices.ContainsFunc(s.Workloads.Active(), func(c workload.Configured) bool { return c.Name == "keyed" })
+	}},
 }
 
 func never(*scenario.Scenario) bool { return false }

@@ -12,7 +12,7 @@ func TestWhatAFileOfSettingsCallsFor(t *testing.T) {
 		"min.insync.replicas=1": "[last-replica] [] 0",
 		safe + "unclean.leader.election.enable=true": "[stale-replica] [] 0",
 		safe + "offsets.topic.replication.factor=1":  "[groups] [offsets.topic.replication.factor: the run had no consumer groups; try the scenario groups] 1",
-		safe + "log.cleaner.threads=2":               "[] [log.cleaner.threads: the run had no check of compacted topics] 0",
+		safe + "log.cleaner.enable=true":             "[] [log.cleaner.enable: the run had no check of compacted topics] 0",
 	} {
 		s, err := placed(t, Request{Profile: "kafka"}, "{}", file)
 		if err != nil {
