@@ -28,11 +28,12 @@ type call struct {
 	argument, flags uint32
 }
 
+// calls lack sync_file_range: it writes no metadata and flushes no disk's cache, so it promises
+// nothing after a power loss.
 func calls() []call {
 	all := []call{
 		{number: unix.SYS_FSYNC, name: "fsync", effect: ofDescriptor},
 		{number: unix.SYS_FDATASYNC, name: "fdatasync", effect: ofDescriptor},
-		{number: unix.SYS_SYNC_FILE_RANGE, name: "sync_file_range", effect: ofDescriptor},
 		{number: unix.SYS_MSYNC, name: "msync", effect: ofMapping, argument: 2, flags: unix.MS_SYNC},
 		{number: unix.SYS_SYNC, name: "sync"},
 		{number: unix.SYS_SYNCFS, name: "syncfs"},

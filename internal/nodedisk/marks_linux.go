@@ -15,7 +15,7 @@ import (
 
 // Extended attributes follow a file through renames, go with it, and outlive whoever set them.
 const (
-	syncedMark  = "user.soak.synced"  // of a file: its length at its last sync, in decimal
+	syncedMark  = "user.soak.synced"  // of a file: its written length at its last sync, in decimal
 	watchedMark = "user.soak.watched" // of a data folder: allSeen, or why syncs may have been missed
 
 	allSeen = "all"
@@ -27,7 +27,30 @@ func markSynced(path string) error {
 	if err != nil || !info.Mode().IsRegular() {
 		return err
 	}
-	return os.NewSyscallError("setxattr", unix.Setxattr(path, syncedMark, strconv.AppendInt(nil, info.Size(), 10), 0))
+	length := info.Size()
+	if f, err := os.Open(path); err == nil { // else all of it counts, so that too little is taken
+		length = writtenLength(f, length)
+		f.Close()
+	}
+	return os.NewSyscallError("setxattr", unix.Setxattr(path, syncedMark, strconv.AppendInt(nil, length, 10), 0))
+}
+
+// writtenLength is a file's size without a hole at its end, as preallocation leaves one. It is
+// rounded up to a block. Where the file system does not tell holes, it is the size.
+func writtenLength(f *os.File, size int64) (end int64) {
+	for end < size {
+		data, err := f.Seek(end, unix.SEEK_DATA)
+		if errors.Is(err, unix.ENXIO) {
+			return end
+		}
+		if err == nil {
+			end, err = f.Seek(data, unix.SEEK_HOLE)
+		}
+		if err != nil || end <= data {
+			break
+		}
+	}
+	return size
 }
 
 // markAllSynced does so for what was written to a folder while nobody watched.

@@ -1,6 +1,7 @@
 package nodedisk
 
 import (
+	"bytes"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -78,10 +79,18 @@ func cutTail(root *os.Root, name string, random *rand.Rand) (Tail, error) {
 		return tail, err
 	}
 	synced, err := syncedLength(f)
-	if err != nil || synced >= info.Size() {
+	if err != nil {
 		return tail, err
 	}
-	tail.Unsynced = info.Size() - synced
+	end := writtenLength(f, info.Size())
+	preallocated := end < info.Size()
+	if preallocated {
+		end, err = beforeZeros(f, synced, end)
+	}
+	if err != nil || synced >= end {
+		return tail, err
+	}
+	tail.Unsynced = end - synced
 	left := synced
 	if random.IntN(4) > 0 { // mostly the cut tears a batch
 		left += random.Int64N(tail.Unsynced/2 + 1)
@@ -89,6 +98,27 @@ func cutTail(root *os.Root, name string, random *rand.Rand) (Tail, error) {
 	if err := f.Truncate(left); err != nil {
 		return tail, err
 	}
-	tail.Taken = info.Size() - left
+	if preallocated { // it keeps its size, and has zeros for what was lost
+		if err := f.Truncate(info.Size()); err != nil {
+			return tail, err
+		}
+	}
+	tail.Taken = end - left
 	return tail, markSynced(f.Name()) // what has outlived a power loss is on the disk
+}
+
+// beforeZeros is the end of a part of a file without its last zeros: to cut these takes nothing.
+func beforeZeros(f *os.File, from, end int64) (int64, error) {
+	buffer := make([]byte, 64<<10)
+	for end > from {
+		part := buffer[:min(int64(len(buffer)), end-from)]
+		end -= int64(len(part))
+		if _, err := f.ReadAt(part, end); err != nil {
+			return 0, err
+		}
+		if data := bytes.TrimRight(part, "\x00"); len(data) > 0 {
+			return end + int64(len(data)), nil
+		}
+	}
+	return end, nil
 }

@@ -3,6 +3,7 @@
 package nodedisk
 
 import (
+	"bytes"
 	"errors"
 	"os"
 	"os/exec"
@@ -66,8 +67,11 @@ func TestOnlyBytesThatNoSyncCoveredAreTaken(t *testing.T) {
 		"never":     {neverSync, 0},
 		"fsync":     {(*os.File).Sync, 1000},
 		"fdatasync": {func(f *os.File) error { return unix.Fdatasync(int(f.Fd())) }, 1000},
-		"msync":     {syncMapped, 1000},
-		"child":     {func(f *os.File) error { return exec.Command("sync", f.Name()).Run() }, 1000},
+		"sync_file_range": {func(f *os.File) error {
+			return unix.SyncFileRange(int(f.Fd()), 0, 0, unix.SYNC_FILE_RANGE_WRITE_AND_WAIT)
+		}, 0},
+		"msync": {syncMapped, 1000},
+		"child": {func(f *os.File) error { return exec.Command("sync", f.Name()).Run() }, 1000},
 		"renamed": {func(f *os.File) error {
 			away := f.Name() + ".away"
 			return errors.Join(os.Rename(f.Name(), away), f.Sync(), os.Rename(away, f.Name()))
@@ -104,6 +108,42 @@ func TestOnlyBytesThatNoSyncCoveredAreTaken(t *testing.T) {
 	}
 	if again, err := CutTails(dir, []string{"*/*.log"}, []string{"votes"}, 8); err != nil || len(again) > 0 {
 		t.Errorf("a second power loss took %+v (%v) of what outlived the first", again, err)
+	}
+}
+
+// Kafka with log.preallocate gives a segment its full size before the first record.
+func TestAPreallocatedLogLosesRecordsAndNotItsZeros(t *testing.T) {
+	const size, synced, unsynced = 8 << 20, 256 << 10, 100_001
+	for seed := range uint64(4) {
+		dir := t.TempDir()
+		path, holes := filepath.Join(dir, "orders-0/0.log"), false
+		must(t, os.Mkdir(filepath.Dir(path), 0o755))
+		asServer(t, dir, func() error {
+			f, err := os.Create(path)
+			if err != nil {
+				return err
+			}
+			defer f.Close()
+			err = f.Truncate(size)
+			_, before := f.Write(bytes.Repeat([]byte{1}, synced))
+			err = errors.Join(err, before, f.Sync())
+			_, after := f.Write(bytes.Repeat([]byte{2}, unsynced))
+			hole, unknown := f.Seek(0, unix.SEEK_HOLE)
+			holes = unknown == nil && hole < size
+			return errors.Join(err, after)
+		})
+		if !holes {
+			t.Skip("the file system does not tell holes")
+		}
+		tails, err := CutTails(dir, []string{"*/*.log"}, nil, seed)
+		if err != nil || len(tails) != 1 || tails[0].Unsynced != unsynced || 2*tails[0].Taken < unsynced {
+			t.Fatalf("%+v, %v", tails, err)
+		}
+		left, err := os.ReadFile(path)
+		must(t, err)
+		if kept, rest := bytes.Count(left, []byte{1}), bytes.Count(left, []byte{2}); len(left) != size || kept != synced || int64(rest) != unsynced-tails[0].Taken {
+			t.Errorf("%+v: %d bytes are left, with %d synced and %d unsynced ones", tails[0], len(left), kept, rest)
+		}
 	}
 }
 

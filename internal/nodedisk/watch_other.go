@@ -15,3 +15,5 @@ func Watch(...string) error { return errNoWatch }
 func watched(string) error                 { return errNoWatch }
 func markSynced(string) error              { return errNoWatch }
 func syncedLength(*os.File) (int64, error) { return 0, errNoWatch }
+
+func writtenLength(_ *os.File, size int64) int64 { return size }
