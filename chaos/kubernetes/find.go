@@ -28,6 +28,8 @@ type Set struct {
 	Pods    []*Pod   // that may hold a broker
 	Others  []*Pod   // of the same cluster: controllers, operators, exporters
 	Beside  []string // names of the namespace's other pods
+
+	rest []*Pod // those of Beside that a broker may advertise
 }
 
 // NotFoundError says that a namespace has no such pods.
@@ -53,7 +55,7 @@ func sorted(k kubectl.Client, name string, all []*Pod) (*Set, error) {
 	s, known := &Set{Kubectl: k, Name: name}, map[string]bool{}
 	for _, p := range all {
 		labels, set := p.Metadata.Labels, ""
-		if kind, owner := p.controller(); kind == "StatefulSet" {
+		if kind, owner := p.controller(); kind == statefulSet {
 			set = owner
 		}
 		known[cmp.Or(labels[strimziCluster], set)] = true
@@ -64,6 +66,10 @@ func sorted(k kubectl.Client, name string, all []*Pod) (*Set, error) {
 			s.Others = append(s.Others, p)
 		default:
 			s.Beside = append(s.Beside, p.Name())
+			// A node's address also leads to node ports, and that of an ended pod is given away.
+			if !p.Spec.HostNetwork && p.Status.Phase != "Succeeded" && p.Status.Phase != "Failed" {
+				s.rest = append(s.rest, p)
+			}
 		}
 	}
 	if len(s.Pods) == 0 {
@@ -75,26 +81,61 @@ func sorted(k kubectl.Client, name string, all []*Pod) (*Set, error) {
 
 func (s *Set) String() string { return s.Kubectl.Namespace + "/" + s.Name }
 
-// At is the pod that a host names, by its address or as POD.SERVICE.NAMESPACE.svc; nil if none.
-func (s *Set) At(host string) *Pod {
+// At is the pod of the set that a host names: by its address, as POD.SERVICE.NAMESPACE.svc, or as
+// Strimzi's Service of one broker. It is nil if there is none.
+func (s *Set) At(host string) *Pod { return s.among(s.Pods, host) }
+
+// reached is as At, for all pods of the namespace: a cluster may be in several StatefulSets.
+func (s *Set) reached(host string) *Pod { return cmp.Or(s.At(host), s.among(s.rest, host)) }
+
+func (s *Set) among(pods []*Pod, host string) *Pod {
 	first, rest, _ := strings.Cut(host, ".")
 	second, _, _ := strings.Cut(rest, ".")
 	namespace, inside := namespaceOf(host)
 	if inside && namespace != s.Kubectl.Namespace {
 		return nil
 	}
-	for _, p := range s.Pods {
-		if p.hasAddress(host) || first == p.Name() && (inside || rest == "" || second == p.Spec.Subdomain || rest == s.Kubectl.Namespace) {
+	local := inside || rest == "" || rest == s.Kubectl.Namespace
+	for _, p := range pods {
+		if p.hasAddress(host) || first == p.Name() && (local || second == p.Spec.Subdomain) || local && s.servedBy(p, first) {
 			return p
 		}
 	}
 	return nil
 }
 
-// IsService reports whether a host is SERVICE.NAMESPACE.svc in the pods' namespace.
+// brokerService matches CLUSTER-POOL-LISTENER-ID, which Strimzi makes for the pod CLUSTER-POOL-ID.
+var brokerService = regexp.MustCompile(`^(.+)-[a-z0-9]+(-\d+)$`)
+
+func (s *Set) servedBy(p *Pod, service string) bool {
+	if p.Metadata.Labels[strimziCluster] != s.Name || s.Name == "" {
+		return false
+	}
+	m := brokerService.FindStringSubmatch(service)
+	isPod := func(other *Pod) bool { return other.Name() == service }
+	return m != nil && p.Name() == m[1]+m[2] && !slices.ContainsFunc(s.rest, isPod)
+}
+
+// likely are the pods that clients may be sent to at a port: those of the set, and those of the
+// same Helm release and chart.
+func (s *Set) likely(port int) []*Pod {
+	pods := slices.Clone(s.Pods)
+	for _, p := range s.rest {
+		same := func(label string) bool {
+			return p.Metadata.Labels[label] != "" && p.Metadata.Labels[label] == s.Pods[0].Metadata.Labels[label]
+		}
+		if same("app.kubernetes.io/instance") && same("app.kubernetes.io/name") && p.declares(port) {
+			pods = append(pods, p)
+		}
+	}
+	return pods
+}
+
+// IsService reports whether a host is SERVICE.NAMESPACE.svc in the pods' namespace, and leads to
+// no single pod.
 func (s *Set) IsService(host string) bool {
 	namespace, is := namespaceOf(host)
-	return is && namespace == s.Kubectl.Namespace && s.At(host) == nil
+	return is && namespace == s.Kubectl.Namespace && s.reached(host) == nil
 }
 
 // namespaceOf reads the namespace from the name of a Service, or of a pod behind one.
@@ -107,7 +148,7 @@ func namespaceOf(host string) (namespace string, is bool) {
 }
 
 // notForClients matches the names that Strimzi and the common charts give other ports.
-var notForClients = regexp.MustCompile(`ctrl|controller|raft|repl|agent|metric|jmx|prom|admin|rpc|http|schema`)
+var notForClients = regexp.MustCompile(`ctrl|ctlr|controller|raft|repl|inter-?broker|^kafka-internal$|agent|metric|jmx|prom|admin|rpc|http|schema`)
 
 // usualPort is tried first, and where pods declare no port.
 const usualPort = 9092

@@ -14,7 +14,8 @@ import (
 	"soak/internal/kubectl"
 )
 
-// Forwards dials the pods of a Set through port forwards, which follow restarts.
+// Forwards dials the pods of a Set, and others of its namespace that brokers advertise, through
+// port forwards that follow restarts.
 type Forwards struct {
 	// Direct has other addresses dialled from this machine. Without it they are refused: the user
 	// has named none, and an address from inside a cluster may be somebody else's out here.
@@ -68,7 +69,7 @@ func (f *Forwards) report(gap time.Time) {
 // client waits for a connection. It fails if none starts.
 func (f *Forwards) Open(ctx context.Context, number int) error {
 	var running []*Pod
-	for _, p := range f.pods().Pods {
+	for _, p := range f.pods().likely(number) {
 		if p.Running() {
 			running = append(running, p)
 		}
@@ -102,14 +103,14 @@ func (f *Forwards) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	case f.Direct:
 		return new(net.Dialer).DialContext(ctx, "tcp", addr)
 	}
-	return nil, &net.OpError{Op: "dial", Net: "tcp", Err: fmt.Errorf("%s names no pod of %s", host, f.pods())}
+	return nil, &net.OpError{Op: "dial", Net: "tcp", Err: fmt.Errorf("%s names no pod of %s, nor another of its namespace", host, f.pods())}
 }
 
 // Route gives the pod and the port to which an address is forwarded; "" if it is not.
 func (f *Forwards) Route(addr string) (pod string, number int) {
 	host, digits, _ := net.SplitHostPort(addr)
 	number, _ = strconv.Atoi(digits)
-	if p := f.pods().At(host); p != nil && number > 0 {
+	if p := f.pods().reached(host); p != nil && number > 0 {
 		return p.Name(), number
 	}
 	return "", 0

@@ -28,9 +28,10 @@ type Injector struct {
 	c          Config
 	ephemerals *ephemerals
 
-	mu     sync.Mutex
-	faults map[int]*fault // that are not healed
-	closed bool
+	mu      sync.Mutex
+	faults  map[int]*fault // that are not healed
+	closed  bool
+	changed error // a broker has come back with another image
 }
 
 // blow is a kind of fault on one broker.
@@ -87,6 +88,9 @@ func (in *Injector) begin(s chaos.Spec, stop context.CancelFunc) (*fault, error)
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
+	if in.changed != nil {
+		return nil, in.changed
+	}
 	if in.closed || len(in.faults) > 0 {
 		return nil, errors.New("another fault has not been healed, or the run is ending")
 	}
@@ -105,6 +109,9 @@ func (in *Injector) Inject(ctx context.Context, s chaos.Spec) ([]history.Evidenc
 	defer close(f.injected)
 	before, err := faults.Each(f.hits, func(h *hit) ([]history.Evidence, error) {
 		b, err := in.c.Brokers[h.id].again(ctx)
+		if err == nil {
+			err = in.c.Brokers[h.id].imageChanged(b.Pod)
+		}
 		if err == nil {
 			err = b.unsafe(ctx, s.Kind)
 		}
@@ -177,6 +184,7 @@ func (in *Injector) Heal(ctx context.Context, id int) ([]history.Evidence, error
 			return evidence, fmt.Errorf("pod %s: %w", h.broker.pod, err)
 		}
 		h.struck = false
+		evidence = append(evidence, in.compareImage(ctx, h)...)
 		return append(evidence, faults.Seen("after", 0, "broker %d answers again", h.id)), nil
 	})
 	if err == nil {
@@ -185,6 +193,24 @@ func (in *Injector) Heal(ctx context.Context, id int) ([]history.Evidence, error
 		delete(in.faults, id)
 	}
 	return evidence, err
+}
+
+// compareImage keeps all further faults from being injected if a broker has another image now.
+func (in *Injector) compareImage(ctx context.Context, h *hit) []history.Evidence {
+	ctx, cancel := context.WithTimeout(ctx, askWithin)
+	defer cancel()
+	now, err := getPod(ctx, h.broker.kubectl, h.broker.pod)
+	if err != nil {
+		return nil // it is compared again before its next fault
+	}
+	if err = in.c.Brokers[h.id].imageChanged(now); err == nil {
+		return nil
+	}
+	in.c.Logf("%v: nothing more is broken", err)
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.changed = err
+	return seen("after", 0, "%v", err)
 }
 
 // HealAll heals what is left.

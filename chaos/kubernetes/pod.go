@@ -16,6 +16,7 @@ type Pod struct {
 		RestartPolicy                   string
 		TerminationGracePeriodSeconds   int64
 		Containers, EphemeralContainers []container
+		InitContainers                  []container
 		Volumes                         []volume
 	}
 	Status struct {
@@ -42,7 +43,7 @@ type volume struct {
 }
 
 type containerStatus struct {
-	Name             string
+	Name, ImageID    string
 	RestartCount     int
 	State, LastState struct {
 		Waiting    *struct{ Reason, Message string }
@@ -71,6 +72,17 @@ func (p *Pod) controller() (kind, name string) {
 		}
 	}
 	return "", ""
+}
+
+func (p *Pod) declares(port int) bool {
+	for _, c := range p.Spec.Containers {
+		for _, declared := range c.Ports {
+			if declared.ContainerPort == port {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (p *Pod) hasAddress(ip string) bool {

@@ -35,9 +35,9 @@ func (b *Broker) Refusal(ctx context.Context, kind string) error {
 func (b *Broker) unsafe(ctx context.Context, kind string) error {
 	switch kind {
 	case chaos.Kill:
-		return cmp.Or(b.unsignalable(), b.lostByRestart(), b.notRestarted())
+		return cmp.Or(b.unsignalable(), b.lostByRestart(), b.pulledByRestart(), b.notRestarted(), b.rolledByOperator(ctx))
 	case chaos.Stop:
-		return cmp.Or(b.lostByEviction(ctx), b.notReplaced(ctx))
+		return cmp.Or(b.lostByEviction(ctx), b.pulledByEviction(), b.notReplaced(ctx))
 	case chaos.Pause:
 		return cmp.Or(b.unsignalable(), b.lostByProbe())
 	case chaos.Partition:
@@ -51,11 +51,20 @@ func (b *Broker) unsignalable() error {
 	case b.Pod.Spec.HostPID:
 		return errors.New("the pod shares the node's processes")
 	case b.process.pid <= 1:
-		return errors.New("the broker is process 1, which ignores SIGKILL and SIGSTOP from inside; start it under an init such as tini, or set shareProcessNamespace")
+		return errors.New("the broker is process 1, which ignores SIGKILL and SIGSTOP from inside; start it under an init such as tini, or set shareProcessNamespace" + b.sharingCommand())
 	case !b.process.signalable:
 		return errors.New("the container's user may not signal the broker")
 	}
 	return nil
+}
+
+// sharingCommand is for charts without a value for shareProcessNamespace, such as Bitnami's.
+func (b *Broker) sharingCommand() string {
+	kind, name := b.Pod.controller()
+	if kind != statefulSet {
+		return ""
+	}
+	return ", which restarts the brokers: " + b.kubectl.Line("patch", "statefulset", name, "--patch", `{"spec":{"template":{"spec":{"shareProcessNamespace":true}}}}`)
 }
 
 var errNoData = errors.New("soak cannot see where the broker keeps its data")
@@ -84,7 +93,7 @@ func (b *Broker) notRestarted() error {
 
 // lostByProbe minds that the kubelet restarts a container that fails its liveness probe.
 func (b *Broker) lostByProbe() error {
-	if err := b.lostByRestart(); err != nil && b.Probed() {
+	if err := cmp.Or(b.lostByRestart(), b.pulledByRestart()); err != nil && b.Probed() {
 		return fmt.Errorf("its liveness probe may restart the container: %w", err)
 	}
 	return nil
@@ -115,26 +124,6 @@ func (b *Broker) lostByEviction(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// notReplaced says why the pod would not come back as it is.
-func (b *Broker) notReplaced(ctx context.Context) error {
-	switch kind, name := b.Pod.controller(); kind {
-	case "StrimziPodSet":
-		return nil
-	case "StatefulSet":
-		var set struct {
-			Status struct{ UpdateRevision string }
-		}
-		if err := b.kubectl.JSON(ctx, nil, &set, "get", "statefulset", name); err != nil {
-			return err
-		}
-		if set.Status.UpdateRevision != b.Pod.Metadata.Labels["controller-revision-hash"] {
-			return errors.New("its StatefulSet has changed, and the pod would come back as another revision")
-		}
-		return nil
-	}
-	return errors.New("no StatefulSet or StrimziPodSet would make the pod again")
 }
 
 func (b *Broker) uncuttable() error {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -105,7 +106,8 @@ func (k *onKubernetes) Dial(ctx context.Context, e *Endpoint) (_ *connect.Cluste
 	if port, is := k.listener(named); is {
 		ports, named = []int{port}, nil
 	}
-	k.forwards.Direct = len(named)+len(e.Map) > 0
+	inside := k.set.Kubectl.Context == "" // there, the cluster's names mean what its brokers mean
+	k.forwards.Direct = len(named)+len(e.Map) > 0 || inside && len(e.Bootstrap) > 0
 	if len(named) > 0 {
 		if _, port := k.forwards.Route(named[0]); port != 0 {
 			_ = k.forwards.Open(ctx, port) // else dialling says why
@@ -126,12 +128,32 @@ func (k *onKubernetes) Dial(ctx context.Context, e *Endpoint) (_ *connect.Cluste
 			}
 			return k.cluster, nil
 		}
+		if refused := notLetIn(err, e.Config); refused != nil {
+			if len(ports) > 1 {
+				refused.Hint = strings.TrimPrefix(refused.Hint+"; --bootstrap POD:PORT chooses another listener", "; ")
+			}
+			return nil, refused
+		}
 		first = cmp.Or(first, err)
 	}
 	if failed, is := errors.AsType[*connect.Problem](first); is && failed.Away {
 		failed.Hint = fmt.Sprintf("soak tried the ports %v of the pods; name a listener with --bootstrap POD:PORT, or an address that works from here", ports)
 	}
 	return nil, first
+}
+
+// turnedAway matches what package connect says of a login or certificate that is wrong or missing.
+var turnedAway = regexp.MustCompile(`refused|wants a`)
+
+// notLetIn returns the problem of a listener that does not let the user in, or nil. No further port
+// is tried then: one that asks for nothing may be meant for the brokers alone. A listener that only
+// speaks another protocol than the user's settings is passed over.
+func notLetIn(err error, config string) *connect.Problem {
+	p, is := errors.AsType[*connect.Problem](err)
+	if is && !p.Away && (config == "" || turnedAway.MatchString(p.Msg)) {
+		return p
+	}
+	return nil
 }
 
 // listener reads the port of a bootstrap Service in the pods' namespace. Its name works only

@@ -202,7 +202,7 @@ func once(list []string, word string) []string {
 	return append(list, word)
 }
 
-// lasting says what the faults leave behind.
+// lasting says what the faults leave behind, and what the pods' return depends on.
 func (k *onKubernetes) lasting(can map[int32][]string) (lines []string) {
 	for _, kind := range kubernetes.Kinds() {
 		for _, id := range slices.Sorted(maps.Keys(can)) {
@@ -218,6 +218,9 @@ func (k *onKubernetes) lasting(can map[int32][]string) (lines []string) {
 				lines = once(lines, "a network partition leaves the entry of an ended ephemeral container in the pod, until the pod is replaced")
 			case k.brokers[id].Probed():
 				lines = once(lines, "a liveness probe may restart a paused broker; that fault then does not count")
+			}
+			for _, risk := range k.brokers[id].Risks(kind) {
+				lines = once(lines, risk)
 			}
 		}
 	}
