@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strconv"
 	"time"
 )
@@ -185,12 +186,24 @@ func (s *Session) manifest(name string, units []int) ([]byte, error) {
 	}}}
 	m.Spec = jobSpec{CompletionMode: "Indexed", Completions: len(units), Parallelism: min(s.options.Parallelism, len(units)), BackoffLimitPerIndex: retries, TTL: int(keptFor.Seconds())}
 	m.Spec.PodFailurePolicy.Rules = failureRules()
-	m.Spec.Template.Metadata.Labels = labels
+	m.Spec.Template.Metadata = withoutMesh(labels)
 	m.Spec.Template.Spec = podSpec{
 		RestartPolicy: "Never", NodeSelector: map[string]string{"kubernetes.io/os": "linux"},
 		Containers: []container{s.options.container(packed)}, Volumes: []volume{{Name: "scratch"}},
 	}
 	return json.Marshal(m)
+}
+
+// withoutMesh keeps service meshes from adding a proxy, with which a pod may never complete. The
+// pods need no network.
+func withoutMesh(labels map[string]string) metadata {
+	const istio = "sidecar.istio.io/inject" // older releases read it as an annotation
+	m := metadata{Labels: map[string]string{istio: "false", "kuma.io/sidecar-injection": "disabled"}, Annotations: map[string]string{
+		istio: "false", "linkerd.io/inject": "disabled", "consul.hashicorp.com/connect-inject": "false",
+		"appmesh.k8s.aws/sidecarInjectorWebhook": "disabled", "openservicemesh.io/sidecar-injection": "disabled",
+	}}
+	maps.Copy(m.Labels, labels)
+	return m
 }
 
 // container has no limit of CPU: throttling would disturb the timing of real brokers.

@@ -72,6 +72,16 @@ func (p *pod) state() states {
 	return states{}
 }
 
+// outliving names a container that still runs after Soak's has ended, "" if there is none.
+func (p *pod) outliving() string {
+	for _, c := range p.Status.ContainerStatuses {
+		if c.State.Running != nil && p.state().Terminated != nil {
+			return c.Name
+		}
+	}
+	return ""
+}
+
 func (p *pod) index() int {
 	index, err := strconv.Atoi(p.Metadata.Labels[indexLabel])
 	if err != nil {

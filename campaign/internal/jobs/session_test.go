@@ -276,6 +276,24 @@ func TestAJobWithoutPodsSaysWhyAndEnds(t *testing.T) {
 	})
 }
 
+func TestPodsOptOutOfMeshesAndAContainerThatOutlivesThemIsNamed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := &notebook{}
+		text, err := n.session(Work{}).manifest("job", []int{1})
+		var m manifest
+		if err := errors.Join(err, json.Unmarshal(text, &m)); err != nil {
+			t.Fatal(err)
+		}
+		if pod := m.Spec.Template.Metadata; pod.Labels["sidecar.istio.io/inject"] != "false" || pod.Annotations["linkerd.io/inject"] != "disabled" || pod.Labels[workLabel] != m.Metadata.Labels[workLabel] {
+			t.Errorf("the pods have %+v", pod)
+		}
+		err = n.do(t.Context(), &jobstest.Cluster{Start: func(p *jobstest.Pod) { serve(p, ours, Clean); p.Sidecar = "acme-proxy" }}, Work{})
+		if err != nil || !n.noted("container acme-proxy outlives") || !n.Has(3) || !n.Has(7) {
+			t.Errorf("%v, with the ends %v and the notes %q", err, n.ends, n.notes)
+		}
+	})
+}
+
 func TestFilesComeThroughTheLogOrWaitInThePod(t *testing.T) {
 	for _, size := range []int{mostInLog, mostInLog + 1} {
 		dir, file := t.TempDir(), noise(size)

@@ -20,6 +20,8 @@ const (
 	pullFor = 45 * time.Second
 	// silentFor is how long a Job may have no pod at all before its events are read.
 	silentFor = 5 * time.Second
+	// lingerFor is how long an added container may take to end after Soak's, before it is named.
+	lingerFor = 30 * time.Second
 	// lastLookWithin bounds the look that follows a signal.
 	lastLookWithin = 10 * time.Second
 	// mostPods ends an index whose pods are evicted for ever, perhaps because they fill a disk.
@@ -211,6 +213,10 @@ func (w *watch) mind(ctx context.Context, v view, before int) error {
 	var blocked *pod
 	for i := range v.pods {
 		p := &v.pods[i]
+		if name := p.outliving(); name != "" && time.Since(w.alive) >= lingerFor {
+			w.why = "the added container " + name + " outlives Soak's, so pods do not complete; turn its injection off, or make it a native sidecar"
+			w.noteOnce("outliving", "%s", w.why)
+		}
 		if p.ended() || p.Metadata.DeletionTimestamp != "" {
 			continue
 		}

@@ -40,6 +40,7 @@ type Pod struct {
 	Exit    int
 	Running bool
 	Waiting string // the reason
+	Sidecar string // not "": an added container that never ends
 	Gone    bool   // only the Job's status remembers it
 
 	job *Job
@@ -106,7 +107,7 @@ func (c *Cluster) advance(j *Job) object {
 			}
 		}
 		switch {
-		case c.Event != "" || last != nil && (last.Running || last.Waiting != ""):
+		case c.Event != "" || last != nil && (last.Running || last.Waiting != "" || last.Sidecar != ""):
 		case last != nil && last.Exit == 0:
 			completed = append(completed, strconv.Itoa(index))
 		case last != nil && (strings.HasPrefix(j.action(last.Exit), "Fail") || counted > j.manifest.Spec.BackoffLimitPerIndex):
@@ -128,10 +129,14 @@ func (p *Pod) object() object {
 	} else if p.Waiting != "" {
 		state = object{"waiting": object{"reason": p.Waiting}}
 	}
+	statuses := []object{{"name": "soak", "state": state}}
+	if p.Sidecar != "" {
+		statuses = append(statuses, object{"name": p.Sidecar, "state": object{"running": object{}}})
+	}
 	return object{
 		"metadata": kubectl.Meta{Name: p.name(), UID: p.name(), Labels: map[string]string{"batch.kubernetes.io/job-completion-index": strconv.Itoa(p.Index)},
 			Annotations: map[string]string{"batch.kubernetes.io/job-index-ignored-failure-count": strconv.Itoa(p.Try - 1)}},
-		"status": object{"containerStatuses": []object{{"name": "soak", "state": state}}},
+		"status": object{"containerStatuses": statuses},
 	}
 }
 
