@@ -5,10 +5,10 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build image jobs pods release test browser kafka kubernetes variants known coordinators fresh broken attached clients suites pictures long simulations examples containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
+.PHONY: help build image jobs pods pod-coordinators release test browser kafka kubernetes variants known coordinators fresh broken attached clients suites pictures long simulations examples containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
 
 help: ## list the targets
-	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## bin/soak, the one to use in scripts and CI, and bin/broker for the Dockerfile (Linux, the engine's architecture); both static
 	CGO_ENABLED=0 go build -trimpath -o $(SOAK) ./cmd/soak
@@ -39,6 +39,9 @@ kubernetes: ## the tests on a real Kubernetes (a module of its own; needs root, 
 
 pods: ## break Kafka on a real Kubernetes N times with each kind of fault; then a killed runner, broken forwards and other pods (half an hour; N=5; needs the same)
 	cd e2e/kubernetes && go test -count=1 -v -timeout 0 -run 'TestSoakBreaks|TestNoFault' . -broken -runs $(or $(N),5)
+
+pod-coordinators: ## groups and transactions, once each, on Kafka in pods that are broken (TIME=3m for each; needs the same)
+	cd e2e/kubernetes && go test -count=1 -v -timeout 0 -run TestGroupsAndTransactions . -coordinators -duration $(or $(TIME),3m)
 
 jobs: ## campaigns and gates in pods against one machine, with lost pods, and what a pod costs (SEEDS=300, PODS=30; needs the same)
 	cd e2e/kubernetes && go test -count=1 -v -timeout 0 -run TestJobs . -jobs -seeds $(or $(SEEDS),300) -pods $(or $(PODS),30)

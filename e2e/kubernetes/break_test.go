@@ -2,6 +2,7 @@ package kubernetes_test
 
 import (
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -20,6 +21,9 @@ import (
 var (
 	breakRuns = flag.Int("runs", 1, "runs with each kind of fault on the StatefulSet")
 	breakAll  = flag.Bool("broken", false, "also kill the runner, break its forwards, and try other kinds of pod")
+
+	coordinators    = flag.Bool("coordinators", false, "run groups and transactions on the StatefulSet")
+	coordinatorsFor = flag.Duration("duration", 3*time.Minute, "of each run with -coordinators")
 )
 
 var kinds = []string{"kill", "stop", "pause", "partition"}
@@ -159,7 +163,8 @@ func (k *target) pods(names ...string) string {
 func TestSoakBreaksAStatefulSet(t *testing.T) {
 	k := startTarget(t, "shop", fixtures.Shop{}.Manifest())
 	before, bystander := k.pods(), k.pods("bystander")
-	says(t, k.plan(t, k.user), "broker 1 runs in the pod shop-0: kill, stop, pause, partition", "left alone: bystander", "entry of an ended ephemeral container", "--yes "+k.id)
+	says(t, k.plan(t, k.user), "broker 1 runs in the pod shop-0: kill, stop, pause, partition", "left alone: bystander", "entry of an ended ephemeral container", "--yes "+k.id,
+		"can pull "+fixtures.KafkaImage)
 	if after := k.pods(); after != before {
 		t.Errorf("without consent, the pods went from\n%s\nto\n%s", before, after)
 	}
@@ -281,6 +286,41 @@ func TestSoakBreaksPodsLikeStrimzis(t *testing.T) {
 	r.untilHealed(t, kinds...)
 	r.holds(t)
 	says(t, r, "broker 0 runs in the pod orders-mixed-0: kill, stop, pause, partition", "left alone: orders-entity-operator")
+}
+
+// Each scenario must hold by the checkers that are about it: NOT JUDGED would not do.
+func TestGroupsAndTransactionsHoldInPods(t *testing.T) {
+	if !*coordinators {
+		t.Skip("make pod-coordinators runs it")
+	}
+	k := startTarget(t, "shop", fixtures.Shop{}.Manifest())
+	for scenario, checkers := range map[string][]string{
+		"groups":       {"committed-offsets", "one-owner", "group-delivery", "acked-records"},
+		"transactions": {"txn-atomic", "read-committed", "txn-hanging", "exactly-once", "acked-records"},
+	} {
+		t.Run(scenario, func(t *testing.T) {
+			r := startSoak(t, k.user, "run", scenario, "--kubernetes", k.name, "--yes", k.id, "--duration", coordinatorsFor.String(), "--seed", "1")
+			if code := r.wait(); code != 0 || !strings.Contains(r.output(), "HOLDS") {
+				t.Fatalf("exit code %d", code)
+			}
+			t.Log(r.output()[strings.LastIndex(r.output(), "HOLDS"):])
+			var verdict struct {
+				Verdicts []struct{ Checker, Outcome string }
+			}
+			text, err := os.ReadFile(filepath.Join(r.dir, "results", "latest", "verdict.json"))
+			if err := errors.Join(err, json.Unmarshal(text, &verdict)); err != nil {
+				t.Fatal(err)
+			}
+			for _, name := range checkers {
+				if !slices.Contains(verdict.Verdicts, struct{ Checker, Outcome string }{name, "holds"}) {
+					t.Errorf("%s does not hold: %v", name, verdict.Verdicts)
+				}
+			}
+			r = startSoak(t, k.user, "clean", "--kubernetes", k.name)
+			r.wait()
+			says(t, r, "nothing was left behind")
+		})
+	}
 }
 
 func TestNoFaultIsReplacedByAMilderOne(t *testing.T) {
