@@ -1,6 +1,7 @@
 package yamlfile
 
 import (
+	"maps"
 	"strings"
 	"testing"
 )
@@ -33,5 +34,59 @@ func TestInvisibleCharactersAreNamed(t *testing.T) {
 	}
 	if _, err := Documents("f", []byte("# a\u00a0b\na: 10\u00a0s\nb: |\n  \u00a0c\n")); err != nil {
 		t.Errorf("in comments and texts they are no error: %v", err)
+	}
+}
+
+func TestEveryFormOfYAMLIsRead(t *testing.T) {
+	for _, text := range []string{
+		"name: a\ncount: 5\nsure: true\n",
+		"name: 'a'\ncount: +5\nsure: TRUE\n",
+		"{\"name\":\"\\x61\",\"count\":5.0,\"sure\":true}",
+		"name: |-\n  a\ncount: 0x5\nsure: True\n",
+		"name: >\n  a\n\ncount: 0o5\nsure: yes\n",
+		"name:\n  a\ncount: 0b101\nsure: On\n",
+		"name:\ta # b\ncount: 50e-1\nsure: true\t# c\n",
+		"name: a\ncount: 0_5\nsure: true",
+		"name: !!str a\ncount: !!int 5\nsure: !!bool true\ntags: !!seq []\nwait: !!null\n",
+		"--- !!map\nname: a\ncount: !!int '5'\nsure: true\nwait: ~\n",
+		"%YAML 1.2\n---\nname: a\ncount: 5\nsure: true\n...\n",
+		"# b\n%YAML 1.1\n--- # c\nname: a\ncount: 5\nsure: yes\n---\n",
+		"--- {name: a, count: 5, sure: true,}\n",
+		"  name: a\n  count: 5\n  sure: true\n",
+		"? name\n: a\n\"count\": 5\n'sure' : true\n",
+		"x-key: &k name\n*k : a\n&c count: 5\nsure: true\n",
+		"x-base: &base\n  name: a\n  count: 4\n<<: *base\ncount: 5\nsure: true\n",
+		"x-a: &a {name: a}\nx-b: &b {<<: *a, count: &n !!int 5}\n<<: [*b, {sure: true}]\n",
+		"x-text: &t |\n  a\nname: *t\ncount: 5\nsure: true\n",
+		"x-none: &none\nname: a\ncount: 5\nsure: true\nwait: *none\n",
+		"{\n  name: a, # b\n  count: 5,\n  sure: true\n}\n",
+	} {
+		var x thing
+		var sure bool
+		err := Read("f", "it", []byte(text), func(o *Object) { x.fields(o); o.Flag("sure", &sure) })
+		if err != nil || x.name != "a" || x.count != 5 || !sure {
+			t.Errorf("%q: %+v, %v, %v", text, x, sure, err)
+		}
+	}
+	for _, text := range []string{"count: 1.7", "count: 1e99", "count: 0x", "count: .inf", "count: 10/2", "count: !acme 5", "sure: maybe", "x: 1"} {
+		if err := Read("f", "it", []byte(text), func(o *Object) { new(thing).fields(o); o.Flag("sure", new(bool)) }); err == nil {
+			t.Errorf("%q is accepted", text)
+		}
+	}
+	for text, want := range map[string]uint64{"010": 10, "0xff": 255, "1e3": 1000, "18446744073709551615": 1<<64 - 1} {
+		if seed, err := Seed(text); seed != want || err != nil {
+			t.Errorf("the seed %s is %d, %v", text, seed, err)
+		}
+	}
+}
+
+func TestValuesOfOtherToolsAreWhatTheyPassOn(t *testing.T) {
+	docs, err := Documents("f", []byte("a: 0x10\nb: 1_000\nc: TRUE\nd: no\ne: 'no'\nf: !!str 0x10\ng: 0.50\nh: !reset 2\n? i\n: 1\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := map[string]string{"a": "16", "b": "1000", "c": "true", "d": "false", "e": "no", "f": "0x10", "g": "0.50", "i": "1"}
+	if got, odd := docs[0].Texts(); odd != "" || !maps.Equal(got, want) {
+		t.Errorf("%v, %q", got, odd)
 	}
 }

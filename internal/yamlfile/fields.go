@@ -58,7 +58,7 @@ func word(n ast.Node) (text string, ok bool) {
 	switch v := n.(type) {
 	case *ast.LiteralNode:
 		return strings.TrimSpace(v.Value.Value), true
-	case *ast.StringNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode:
+	case *ast.StringNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
 		return n.GetToken().Value, true
 	}
 	return "", false
@@ -171,18 +171,13 @@ func (o *Object) Word(name string, v *string, known ...string) {
 
 // Flag is a field that is true or false.
 func (o *Object) Flag(name string, v *bool) {
-	Value(o, name, v, false, func(text string) (bool, error) {
-		if text != "true" && text != "false" {
-			return false, errors.New("want true or false")
-		}
-		return text == "true", nil
-	})
+	Value(o, name, v, false, Bool)
 }
 
 // Number is a field that is an integer within bounds.
 func Number[T int | int16 | int32 | int64](o *Object, name string, v *T, otherwise, low, high T) {
 	Value(o, name, v, otherwise, func(text string) (T, error) {
-		n, err := strconv.ParseInt(strings.ReplaceAll(text, "_", ""), 10, 64)
+		n, err := strconv.ParseInt(inDigits(text), 10, 64)
 		if err != nil {
 			hint := ""
 			if strings.Contains(name, "bytes") {
@@ -216,7 +211,7 @@ func within[T cmp.Ordered](v, low, high T) error {
 
 // Seed reads a seed, for Value and Values.
 func Seed(text string) (uint64, error) {
-	n, err := strconv.ParseUint(text, 10, 64)
+	n, err := strconv.ParseUint(inDigits(text), 10, 64)
 	if err != nil {
 		return 0, &Error{Msg: fmt.Sprintf("%q is not a whole number from 0 on", text), Hint: "a run prints its seed, as in 7"}
 	}
@@ -242,6 +237,9 @@ func (o *Object) Texts(name string, texts *map[string]string) {
 		for _, field := range slices.Sorted(maps.Keys(*texts)) {
 			text := (*texts)[field]
 			o.Text(field, &text, "")
+			if _, is := o.get(field).(*ast.IntegerNode); is && strings.ContainsAny(text, "_xob") {
+				text = inDigits(text) // a server would not read 1_000
+			}
 			(*texts)[field] = text
 		}
 	})

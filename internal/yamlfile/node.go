@@ -25,12 +25,9 @@ func Documents(name string, src []byte) ([]Node, error) {
 		return nil, f.err
 	}
 	var out []Node
-	for _, d := range tree.Docs {
-		if _, directive := d.Body.(*ast.DirectiveNode); directive || (Node{d.Body}).Null() {
-			continue
-		}
+	for _, body := range bodies(tree) {
 		r := resolver{file: f, anchors: map[string]ast.Node{}, untag: true}
-		out = append(out, Node{r.node(d.Body)})
+		out = append(out, Node{r.node(body)})
 	}
 	return out, f.err
 }
@@ -54,9 +51,9 @@ func (n Node) Items() []Node {
 	return out
 }
 
-// Text is a single value as it is written.
+// Text is a single value. Whole numbers, true and false have their plain form.
 func (n Node) Text() string {
-	text, _ := word(n.n)
+	text, _ := meant(n.n)
 	return text
 }
 
@@ -64,7 +61,7 @@ func (n Node) Text() string {
 func (n Node) Texts() (texts map[string]string, odd string) {
 	texts = map[string]string{}
 	for name, field := range n.Fields() {
-		text, ok := word(field.n)
+		text, ok := setting(field.n)
 		if _, empty := field.n.(*ast.NullNode); empty {
 			continue
 		}

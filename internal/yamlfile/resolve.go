@@ -2,6 +2,7 @@ package yamlfile
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/goccy/go-yaml/ast"
 )
@@ -15,7 +16,7 @@ type resolver struct {
 	*file
 	anchors map[string]ast.Node // in the order of the file: an alias names an earlier anchor
 	merged  int
-	untag   bool // drop tags, such as !!str and !override, which files of other tools have
+	untag   bool // also drop the tags of other tools, such as !override
 }
 
 func (r *resolver) node(n ast.Node) ast.Node {
@@ -33,9 +34,9 @@ func (r *resolver) node(n ast.Node) ast.Node {
 		}
 		return value
 	case *ast.TagNode:
-		if r.untag {
-			return r.node(n.Value)
-		}
+		return r.tagged(n)
+	case *ast.MappingKeyNode: // ? KEY
+		return r.node(n.Value)
 	case *ast.SequenceNode:
 		for i := range n.Values {
 			n.Values[i] = r.node(n.Values[i])
@@ -46,11 +47,30 @@ func (r *resolver) node(n ast.Node) ast.Node {
 	return n
 }
 
+// tagged drops YAML's own tags. The type of a value is that of its field.
+func (r *resolver) tagged(n *ast.TagNode) ast.Node {
+	switch tag := n.GetToken().Value; {
+	case n.Value == nil:
+		return ast.Null(n.GetToken())
+	case tag == "!!str":
+		return asText(r.node(n.Value))
+	case r.untag, slices.Contains([]string{"!!int", "!!float", "!!bool", "!!null", "!!seq", "!!map"}, tag):
+		return r.node(n.Value)
+	}
+	return n
+}
+
 // mapping resolves the values, and puts the fields of merge keys (<<) behind the mapping's own.
 func (r *resolver) mapping(m *ast.MappingNode) {
 	var own []*ast.MappingValueNode
 	var bases []ast.Node
 	for _, field := range m.Values {
+		if key, ok := r.node(field.Key).(ast.MapKeyNode); ok {
+			field.Key = key
+		}
+		if tag, is := field.Value.(*ast.TagNode); is && r.untag && tag.GetToken().Value == "!reset" {
+			continue // Compose removes such a field
+		}
 		if key := field.Key.GetToken().Value; oddKey.MatchString(key) {
 			// Else a line that is indented with them would silently leave its mapping.
 			r.failAt(field.Key, "", "a key has an invisible character")
@@ -67,6 +87,7 @@ func (r *resolver) mapping(m *ast.MappingNode) {
 		}
 	}
 	if bases == nil {
+		m.Values = own
 		return
 	}
 	known := map[string]bool{}

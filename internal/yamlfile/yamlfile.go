@@ -9,6 +9,7 @@ package yamlfile
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/goccy/go-yaml"
@@ -70,12 +71,17 @@ func (f *file) parse(src []byte) ast.Node {
 		f.syntax(text, err)
 		return nil
 	}
-	if len(tree.Docs) != 1 || tree.Docs[0].Body == nil {
+	all := bodies(tree)
+	if len(all) != 1 {
 		f.fail(1, 1, "", "want exactly one YAML document")
 		return nil
 	}
 	r := resolver{file: f, anchors: map[string]ast.Node{}}
-	return r.node(tree.Docs[0].Body)
+	root := r.node(all[0])
+	if m, ok := root.(*ast.MappingNode); ok { // as in Compose, x-NAME is a place for anchors
+		m.Values = slices.DeleteFunc(m.Values, func(field *ast.MappingValueNode) bool { return strings.HasPrefix(field.Key.GetToken().Value, "x-") })
+	}
+	return root
 }
 
 // syntax takes the place out of the YAML library's error. The library's own text has several lines.

@@ -23,38 +23,52 @@ var (
 	override        = regexp.MustCompile(`--override[\s=]+["']?([\w.-]+)=["']?([^\s"';]*)`)
 	startsWith      = regexp.MustCompile(`kafka-server-start(?:\.sh)?\s+(?:-daemon\s+)?["']?(/[^\s"';]+)`)
 	defaultName     = regexp.MustCompile(`^((?:docker-)?compose)\.ya?ml$`)
-	changesSettings = regexp.MustCompile(`(?m)^[^#\n]*(KAFKA_|env_file|--override)`)
+	changesSettings = regexp.MustCompile(`(?m)^[^#\n]*(KAFKA_|env_file|--override|extends:|include:)`)
 )
 
 // compose is a Compose file that is being read.
 type compose struct {
 	path   string
 	lookup lookupFunc
+	files  map[string]composeFile // by path: this one, and all that were opened with it
 }
 
 // compose returns the services that are brokers or controllers.
-func (r Reader) compose(path string, doc yamlfile.Node) ([]Node, error) {
-	services := doc.At("services").Fields()
-	if doc.Has("include") {
-		return nil, problem(path, flattenHint, "this Compose file includes others")
-	}
-	if len(services) > mostNodes {
-		return nil, problem(path, "", "it has more than %d services", mostNodes)
-	}
-	c := compose{path, r.Lookup}
+func (r Reader) compose(path string, file composeFile) ([]Node, error) {
+	c := compose{path, r.Lookup, map[string]composeFile{path: file}}
 	if other := c.overrideFile(); other != "" {
 		return nil, problem(path, flattenHint, "Compose lays %s over it, which has settings too", other)
 	}
+	nodes, err := c.project(map[string]bool{})
+	if nodes == nil && err == nil {
+		return nil, problem(path, "give the brokers' file of properties; or "+describeHint, "no service of this Compose file is a broker with KAFKA_* variables")
+	}
+	return nodes, err
+}
+
+// project returns the nodes of a file and of those that it includes, unless it was seen before.
+func (c compose) project(seen map[string]bool) ([]Node, error) {
+	if seen[filepath.Clean(c.path)] {
+		return nil, nil
+	}
+	seen[filepath.Clean(c.path)] = true
+	services := c.files[c.path].doc.At("services").Fields()
+	if len(services) > mostNodes {
+		return nil, problem(c.path, "", "it has more than %d services", mostNodes)
+	}
 	if info, err := os.Stat(c.beside(".env")); err == nil && !info.IsDir() {
-		defaults, err := c.envFile(".env", true)
+		defaults, err := c.envFile(".env", true, "")
 		if err != nil {
 			return nil, err
 		}
-		c.lookup = either(r.Lookup, defaults.lookup)
+		c.lookup = either(c.lookup, defaults.lookup)
 	}
-	var nodes []Node
+	nodes, err := c.included(seen)
+	if err != nil {
+		return nil, err
+	}
 	for _, name := range slices.Sorted(maps.Keys(services)) {
-		n, is, err := c.service(name, services[name])
+		n, is, err := c.service(name)
 		if err != nil {
 			return nil, err
 		}
@@ -62,8 +76,8 @@ func (r Reader) compose(path string, doc yamlfile.Node) ([]Node, error) {
 			nodes = append(nodes, n)
 		}
 	}
-	if nodes == nil {
-		return nil, problem(path, "give the brokers' file of properties; or "+describeHint, "no service of this Compose file is a broker with KAFKA_* variables")
+	if len(nodes) > mostNodes {
+		return nil, problem(c.path, "", "it has more than %d services", mostNodes)
 	}
 	return nodes, nil
 }
@@ -83,15 +97,15 @@ func (c compose) overrideFile() string {
 }
 
 // service reads one service, and reports whether it is a node of Kafka.
-func (c compose) service(name string, s yamlfile.Node) (Node, bool, error) {
-	if s.Has("extends") {
-		return Node{}, false, problem(c.path, flattenHint, "the service %s extends another one", name)
+func (c compose) service(name string) (Node, bool, error) {
+	d, err := c.definition(name, 0)
+	if err != nil {
+		return Node{}, false, err
 	}
-	image := cmp.Or(interpolate(s.At("image").Text(), c.lookup).text, s.At("image").Text())
-	vars, unread := c.envFiles(s.At("env_file"))
-	maps.Copy(vars, c.environment(s.At("environment")))
+	image, vars, unread := d.image, d.ofFiles, d.unread
+	maps.Copy(vars, d.own)
 	n := vars.node(name, image)
-	command := strings.Join(append(texts(s.At("entrypoint"), ""), texts(s.At("command"), "")...), " ")
+	command := strings.Join(slices.Concat(d.entrypoint, d.command), " ")
 	for _, m := range override.FindAllStringSubmatch(command, -1) {
 		// The container's shell resolves what Compose leaves.
 		v := interpolate(m[2], c.lookup)
@@ -104,7 +118,7 @@ func (c compose) service(name string, s yamlfile.Node) (Node, bool, error) {
 	if !isNode(n, image, command) && (unread == nil || !strings.Contains(name+image, "kafka")) {
 		return n, false, nil
 	}
-	if mountsSettings(s, command) {
+	if mountsSettings(d.mounts, command) {
 		return n, false, problem(c.path, "give that file; or "+describeHint, "the service %s takes settings from a mounted file", name)
 	}
 	if key := safetySettingIn(override.ReplaceAllString(command, "")); key != "" {
@@ -115,9 +129,9 @@ func (c compose) service(name string, s yamlfile.Node) (Node, bool, error) {
 
 // mountsSettings reports whether a service has a mount where images look for settings, or over the
 // file that its command starts Kafka with.
-func mountsSettings(s yamlfile.Node, command string) bool {
+func mountsSettings(mounts []string, command string) bool {
 	started := startsWith.FindStringSubmatch(command)
-	return slices.ContainsFunc(append(texts(s.At("volumes"), "target"), texts(s.At("configs"), "target")...), func(mount string) bool {
+	return slices.ContainsFunc(mounts, func(mount string) bool {
 		target := mount
 		if i := strings.LastIndex(mount, ":/"); i >= 0 { // SOURCE:TARGET:MODE
 			target, _, _ = strings.Cut(mount[i+1:], ":")
@@ -150,7 +164,15 @@ func (c compose) environment(env yamlfile.Node) variables {
 		set(name, field.Text(), !field.Null())
 	}
 	for _, item := range env.Items() {
-		set(strings.Cut(item.Text(), "="))
+		name, text, given := strings.Cut(item.Text(), "=")
+		if strings.Contains(name, "$") { // in a list, Compose interpolates names too
+			whole := interpolate(item.Text(), c.lookup)
+			if name, text, given = strings.Cut(whole.text, "="); given {
+				vars[strings.TrimSpace(name)] = value{text: text, from: whole.from}
+				continue
+			}
+		}
+		set(name, text, given)
 		for name := range item.Fields() {
 			vars[name] = value{err: errors.New("in a list, Compose wants NAME=value")}
 		}
@@ -169,7 +191,8 @@ func (c compose) envFiles(list yamlfile.Node) (variables, error) {
 		if name.text == "" {
 			continue
 		}
-		vars, err := c.envFile(name.text, entry.At("required").Text() != "false")
+		required, unsaid := yamlfile.Bool(interpolate(entry.At("required").Text(), c.lookup).text)
+		vars, err := c.envFile(name.text, required || unsaid != nil, entry.At("format").Text())
 		if err != nil {
 			return all, err
 		}
@@ -178,10 +201,19 @@ func (c compose) envFiles(list yamlfile.Node) (variables, error) {
 	return all, nil
 }
 
-func (c compose) envFile(name string, required bool) (variables, error) {
+func (c compose) envFile(name string, required bool, format string) (variables, error) {
 	raw, err := properties.ReadFile(c.beside(name))
 	if err != nil && (required || !errors.Is(err, fs.ErrNotExist)) {
 		return nil, problem(c.path, flattenHint, "env_file: %v", err)
+	}
+	if format == "raw" { // neither quotes nor $ mean anything
+		vars := variables{}
+		for line := range strings.Lines(decode(raw)) {
+			if key, text, is := strings.Cut(strings.TrimSpace(line), "="); is {
+				vars[key] = value{text: text}
+			}
+		}
+		return vars, nil
 	}
 	return parseEnv(c.beside(name), decode(raw), c.lookup)
 }

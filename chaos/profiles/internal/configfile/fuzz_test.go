@@ -23,7 +23,7 @@ func FuzzParse(f *testing.F) {
 	}
 	path := filepath.Join(f.TempDir(), "settings")
 	f.Fuzz(func(t *testing.T, text string) {
-		if strings.Contains(text, "env_file") {
+		if strings.Contains(text, "file") || strings.Contains(text, "include") {
 			return // it would open any file of this machine
 		}
 		_, err := Reader{Kind: "Kafka", At: "spec", Lookup: nothingSet}.parse(path, []byte(text))

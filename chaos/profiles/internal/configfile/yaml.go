@@ -37,7 +37,7 @@ func (r Reader) yaml(path string, raw []byte) ([]Node, error) {
 	case len(docs) > 1:
 		return nil, problem(path, "leave one of them; of a Compose file, "+flattenHint, "it holds %d documents, and none is a Kubernetes resource", len(docs))
 	case docs[0].Has("services"), docs[0].Has("include"):
-		return r.compose(path, docs[0])
+		return r.compose(path, composeFile{docs[0], mergeTag.MatchString(decode(raw))})
 	}
 	if n, is := flat(path, docs[0]); is {
 		return []Node{n}, nil
