@@ -1,6 +1,7 @@
 # Kafka rolls a segment whose index is full, but checks that only before an append. Since the fix of KAFKA-806, a
 # follower's append can add many entries. If they do not fit, it gives the partition up, and never is in sync again.
-# The default index is too large to fill. Kafka 3.7.1, which adds one entry at most, is the control.
+# By calculation, the default index fills within a segment of 1 GiB only if index.interval.bytes and the batches are
+# below about 1,200 bytes. Kafka 3.7.1, which adds one entry at most, is the control.
 name: full-index
 description: a follower catches up on a topic whose segments have small indexes
 nodes: 3

@@ -1,5 +1,5 @@
-# Kafka with KRaft never completes a move that is overridden while it adds a replica, as with
-# kafka-reassign-partitions.sh --additional. The controller then lists that replica as being added and as being removed.
+# Kafka with KRaft never completes a move that is overridden (kafka-reassign-partitions.sh --additional) by a target
+# that drops the replica being added, and adds no other. The controller then lists it as being added and as being removed.
 # The scenario reassign, which cancels such moves instead, is the control.
 name: overridden-moves
 description: reassignments get other targets while they are under way; each must complete
