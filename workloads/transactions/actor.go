@@ -127,8 +127,12 @@ func (a *actor) record(client string, invoke int64, p history.Payload) {
 
 // retry calls try, each time with a bound, until it succeeds or ctx ends.
 func retry(ctx context.Context, try func(context.Context) error) error {
+	return retryWithin(ctx, requestTimeout, try)
+}
+
+func retryWithin(ctx context.Context, each time.Duration, try func(context.Context) error) error {
 	for {
-		bounded, cancel := context.WithTimeout(ctx, requestTimeout)
+		bounded, cancel := context.WithTimeout(ctx, each)
 		err := try(bounded)
 		cancel()
 		if err == nil || !workload.Sleep(ctx, script.RetryPause) {

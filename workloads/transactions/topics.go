@@ -15,15 +15,20 @@ import (
 	"soak/workloads/workload"
 )
 
-// createLimit is how long the cluster may refuse to create the topics.
-const createLimit = 30 * time.Second
+const (
+	// createLimit is how long the cluster may refuse to create the topics.
+	createLimit = time.Minute
+	// createTry is for two requests, a login before each, and a controller that is busy creating
+	// the coordinators' topics.
+	createTry = 15 * time.Second
+)
 
 // createTopics gives the workload's topics the replicas and settings of the first record topic.
 func (a *actor) createTopics(load context.Context) error {
 	ctx, cancel := context.WithTimeout(load, createLimit)
 	defer cancel()
 	for _, t := range a.topics {
-		err := retry(ctx, func(ctx context.Context) error {
+		err := retryWithin(ctx, createTry, func(ctx context.Context) error {
 			settings, err := a.recordSettings(ctx)
 			if err == nil {
 				err = a.createTopic(ctx, t, settings)
