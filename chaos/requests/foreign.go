@@ -2,6 +2,7 @@ package requests
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"soak/chaos"
@@ -78,4 +79,12 @@ func (w *Waiting) Evidence() []history.Evidence {
 		all = append(all, history.Evidence{Time: time.Now().UnixNano(), Phase: "during", What: hits.SoFar(w.fault.spec, n) + " so far", Count: n})
 	}
 	return all
+}
+
+// Intercept shows the later connections of anybody's clients to an interceptor. nil ends that.
+func (f *Faults) Intercept(i tap.Interceptor) { f.foreign.Intercept(i) }
+
+// Clients lists the client ids that have connected through Relay, but for Soak's own.
+func (f *Faults) Clients() []tap.Client {
+	return slices.DeleteFunc(f.foreign.Clients(), func(c tap.Client) bool { return chaos.OwnClient(c.ID) })
 }

@@ -25,7 +25,7 @@ func usualEvery(kind string) time.Duration {
 
 // parameters names the fields that belong to some kinds alone.
 func (f *Fault) parameters(o *yamlfile.Object) {
-	o.Word("request", (*string)(&f.Request), requestNames()...)
+	o.Word("request", (*string)(&f.Request), requestNames(f.Foreign)...)
 	o.Word("way", &f.Way, ways...)
 	o.Duration("every", &f.Every, usualEvery(f.Kind), 10*time.Millisecond, maxInterval)
 	yamlfile.Number(o, "factor", &f.Factor, 0, 1, 1_000_000)

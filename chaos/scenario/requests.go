@@ -84,8 +84,12 @@ func (w Workloads) commits() bool {
 	})
 }
 
-func requestNames() []string {
+// requestNames lists what a fault can hit. A user's clients also send what no workload records.
+func requestNames(foreign bool) []string {
 	var names []string
+	if foreign {
+		names = []string{"Metadata", "ListOffsets"}
+	}
 	for _, r := range history.Requests() {
 		names = append(names, string(r))
 	}

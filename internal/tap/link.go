@@ -27,6 +27,7 @@ type link struct {
 	addr     string
 	tap      *Tap     // nil: no faults
 	observer Observer // may be nil
+	referee  Referee  // may be nil
 
 	// hangUp ends the client's side. It may be called again, but only once for a late request.
 	hangUp func(late bool)
@@ -55,6 +56,7 @@ type exchange struct {
 	wait        time.Duration // for which the fault is to hold it or its answer
 	late        time.Duration // for which it was held
 	done        func(Answer)  // may be nil
+	ruling      Ruling        // of the link's referee
 }
 
 func (x *exchange) fate() history.Fate {
@@ -91,6 +93,15 @@ func (l *link) send(frame []byte) error {
 	if l.observer != nil {
 		x.done = l.observer(&r)
 	}
+	if l.referee != nil {
+		if x.ruling = l.referee(&r); x.ruling.Drop {
+			l.cut(false)
+			return nil
+		}
+		if x.ruling.Respond != nil {
+			frame = standIn(r.correlation)
+		}
+	}
 	x.fault, x.wait = l.tap.match(&r)
 	switch fate := x.fate(); {
 	case fate == history.FateLate:
@@ -101,7 +112,7 @@ func (l *link) send(frame []byte) error {
 		x.report(nil)
 		l.cut(false)
 		return nil
-	case (x.done != nil || x.ofAnswer()) && !l.await(x):
+	case (x.done != nil || x.ofAnswer() || x.ruling.awaits()) && !l.await(x):
 		return l.reset()
 	}
 	return l.write(frame)
@@ -158,7 +169,11 @@ func (l *link) await(x *exchange) bool {
 // answered does to an answer what its fault says, and reports whether it goes on to the client.
 // rest follows the correlation id; only an observer needs it.
 func (l *link) answered(correlation uint32, rest []byte) (passes bool) {
-	x := l.take(correlation)
+	return l.settle(l.take(correlation), rest)
+}
+
+// settle is answered for an exchange that has been taken. It may be nil.
+func (l *link) settle(x *exchange, rest []byte) (passes bool) {
 	if x == nil {
 		return true
 	}

@@ -33,6 +33,9 @@ func (t *Tap) Relay(broker Socket, addr string) Socket {
 	r := &relay{Socket: broker, in: bufio.NewReaderSize(broker, readBuffer)}
 	r.link = newLink(broker, addr, t, r.interrupt)
 	r.change.L = &r.mu
+	if i := t.intercepting(); i != nil {
+		r.referee = i(addr, r.gone)
+	}
 	return r
 }
 
@@ -48,6 +51,9 @@ type relay struct {
 	reading sync.Mutex // Read holds it. Once the link is broken, these are discard's.
 	in      *bufio.Reader
 	answers frames
+	ruled   []byte // what Read has not yet returned of an answer that the referee has seen
+
+	greeting greeting // Write's
 
 	// Guarded by the link's mu.
 	change   sync.Cond
@@ -59,6 +65,7 @@ type relay struct {
 
 // Write implements net.Conn.
 func (r *relay) Write(p []byte) (done int, err error) {
+	r.greet(p)
 	for done < len(p) && err == nil {
 		var n int
 		if n, err = r.route(p[done:]); n == 0 && err == nil {
@@ -87,7 +94,7 @@ func (r *relay) route(p []byte) (direct int, err error) {
 	case r.broken:
 		return 0, net.ErrClosed
 	case r.pumping:
-	case !r.tap.active.Load():
+	case !r.tap.active.Load() && r.referee == nil:
 		return len(p), nil
 	case !r.requests.between():
 		ahead := r.requests
@@ -159,6 +166,9 @@ func (r *relay) next() []byte {
 func (r *relay) Read(p []byte) (int, error) {
 	r.reading.Lock()
 	defer r.reading.Unlock()
+	if r.referee != nil {
+		return r.readRuled(p)
+	}
 	if broken, _ := r.state(); broken {
 		return 0, net.ErrClosed
 	}

@@ -4,7 +4,7 @@
 // A run with faults of requests puts Tap.Dial into its clients' access, above TLS. Workloads add
 // Observed, to record attempts. For anybody else's clients, a driver puts Tap.Relay into the proxy
 // in front of each node. One state machine, link, carries out the faults for both. The package
-// knows frames and headers, and no type of request.
+// knows frames and headers, and no type of request: an Interceptor may.
 package tap
 
 import (
@@ -40,6 +40,9 @@ type Tap struct {
 	mu     sync.Mutex
 	faults []*Fault
 	rand   *rand.Rand
+
+	interceptor Interceptor // may be nil
+	clients     []*Client   // of relays, in the order of their first connection
 }
 
 // New returns a tap without faults. The seed draws the jitter.
