@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"soak/checkers/internal/admin"
+	"soak/checkers/internal/app"
 	"soak/checkers/internal/control"
 	"soak/checkers/internal/coverage"
 	"soak/checkers/internal/groups"
@@ -61,6 +62,9 @@ var shipped = []*judge.Entry{
 	invariants.CoordinatorState,
 	invariants.BoundedWork,
 	responses.Responses,
+	app.NoLoss,
+	app.NoDuplicates,
+	app.Coverage,
 }
 
 // catalogue is the table with the rules that Register has added.

@@ -33,7 +33,7 @@ func factsOfKinds() judge.Kinds {
 func TestEachCheckerHasItsOwnIDAndListsItsKinds(t *testing.T) {
 	seen, all := map[string]bool{}, factsOfKinds()
 	for _, e := range shipped {
-		if seen[e.ID] || len(e.Kinds) == 0 && e.ID != Coverage { // coverage accuses nobody
+		if seen[e.ID] || len(e.Kinds) == 0 && e.ID != Coverage && e.ID != AppCoverage { // coverage accuses nobody
 			t.Errorf("%s is there twice, or lists no kinds", e.ID)
 		}
 		seen[e.ID] = true

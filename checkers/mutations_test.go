@@ -25,7 +25,10 @@ var mutations = map[string][]judgetest.Mutation{
 		{Name: "the logs lack records", Kind: "lost-", Change: eachOp(isFinalRead, func(op *history.Operation) { op.Drain.Spans = op.Drain.Spans[:len(op.Drain.Spans)/2] })},
 		{Name: "a replica refuses the final read", Kind: "", Change: oneOp(isFinalRead, judgetest.FailWith("NOT_LEADER_FOR_PARTITION (6)"))},
 	},
-	NoDuplicates: {{Name: "records are stored again", Kind: KindDuplicate, Change: eachOp(isFinalRead, storeAgain)}},
+	AppNoLoss:       {{Name: "a record does not come out", Kind: KindAppLost, Change: loseAnOutput}},
+	AppNoDuplicates: {{Name: "a record comes out twice", Kind: KindAppRepeated, Change: repeatAnOutput}},
+	AppCoverage:     {{Name: "a fault does not hit", Kind: "", Change: missAFault}},
+	NoDuplicates:    {{Name: "records are stored again", Kind: KindDuplicate, Change: eachOp(isFinalRead, storeAgain)}},
 	RecordOrder: {
 		{Name: "a late write gets the first offsets", Kind: "real-time-order|nonmonotonic-send", Change: oneOp(isAckedWrite, func(op *history.Operation) {
 			for i := range op.Produce.Offsets {

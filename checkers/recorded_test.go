@@ -187,7 +187,7 @@ func proveChecker(t *testing.T, dir, id string, tries []judgetest.Mutation) (mis
 			missed = append(missed, m.Name)
 			continue
 		}
-		proven = proven || got.Outcome == Violated || id == Coverage // which never violates
+		proven = proven || got.Outcome == Violated || id == Coverage || id == AppCoverage // these never violate
 	}
 	if !proven {
 		t.Errorf("%s holds, and no mutation makes it fail", id)

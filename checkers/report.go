@@ -59,6 +59,9 @@ func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report
 	if name, named := judge.Software(run); named && r.Outcome == Holds {
 		r.Sentence = attachedSentence(run, name, r.Verdicts) + coverage.SettingsCaveat(run)
 	}
+	if run.App != nil && r.Outcome == Holds {
+		r.Sentence = appSentence(run.App, r.Verdicts)
+	}
 	r.Unsafe, r.Unexercised = s.Traits().Unsafe, s.Traits().Unexercised
 	r.nameCauses(s)
 	r.nameLeftOut(run, s.Faults())

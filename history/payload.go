@@ -26,6 +26,10 @@ type Payload interface {
 
 // payloads is the table of the kinds that have no field of their own in Operation.
 var payloads = kindsOf(
+	func() Payload { return new(AppInputOp) },
+	func() Payload { return new(AppOutputOp) },
+	func() Payload { return new(AppRequestOp) },
+	func() Payload { return new(AppEventOp) },
 	func() Payload { return new(MemberOp) },
 	func() Payload { return new(GroupRequestOp) },
 	func() Payload { return new(AssignmentOp) },

@@ -61,6 +61,8 @@ type Run struct {
 	Schedule *Schedule `json:"schedule,omitempty"`
 	// Obstacles kept the run from testing something.
 	Obstacles []Obstacle `json:"obstacles,omitempty"`
+	// App is the application that the run tests; nil: it tests the cluster.
+	App *App `json:"app,omitempty"`
 }
 
 // Idempotence is how NotOffered names idempotent producers.

@@ -10,6 +10,7 @@ import (
 	"soak/chaos/requests"
 	"soak/chaos/runloop"
 	"soak/history"
+	"soak/internal/tap"
 )
 
 // This file has a session's faults of requests, which wait for the user's clients.
@@ -80,4 +81,12 @@ func (s *Session) Ended() []history.Fault {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.SortedFunc(maps.Values(s.over), func(a, b history.Fault) int { return a.ID - b.ID })
+}
+
+// Clients lists the ids of the user's clients that have connected.
+func (s *Session) Clients() []tap.Client {
+	if s.r.tap.faults == nil {
+		return nil
+	}
+	return s.r.tap.faults.Clients()
 }

@@ -7,6 +7,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/workloads/app"
 )
 
 // Simulated is the driver of runs in virtual time.
@@ -32,6 +33,9 @@ type Options struct {
 	Laid   []byte // the settings of the user's file that the nodes have, without secrets; nil: none
 
 	Obstacles []history.Obstacle // that are known before the run
+
+	// App is the application that a steered run tests; nil: it tests the cluster.
+	App *app.Test
 
 	// ID is the run's; "": a new one.
 	ID string

@@ -145,7 +145,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 			r.began.Store(true)
 			return of.clients(addr)
 		},
-		Recorder: r.rec, Run: r.Desc, Dir: dir, Inputs: h.Inputs, End: h.End, Observe: h.Observe, Status: h.Status,
+		Recorder: r.recorder(), Run: r.Desc, Dir: dir, Inputs: h.Inputs, End: h.End, Observe: h.Observe, Status: h.Status,
 		Save: func() {
 			r.describeSkipped()
 			if v := r.version.Load(); v != nil && r.Desc.Server != nil {

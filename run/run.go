@@ -82,6 +82,9 @@ func New(o Options) (*Run, error) {
 	}
 	r := &Run{Desc: Describe(o), o: o, tap: o.tap()}
 	r.identify()
+	if o.App != nil {
+		o.App.Describe(r.Desc)
+	}
 	return r, r.newLoop()
 }
 
@@ -160,9 +163,12 @@ func (r *Run) Do(ctx context.Context, h Hooks) error {
 		return r.drive(ctx, h)
 	}
 	var err error
-	if r.o.Driver == Simulated {
+	switch {
+	case r.o.Driver == Simulated:
 		err = r.simulate(ctx, h)
-	} else {
+	case r.o.App != nil:
+		err = r.testApp(ctx, h)
+	default:
 		err = r.drive(ctx, h)
 	}
 	if err = errors.Join(err, r.rec.Close()); err != nil {
@@ -178,8 +184,8 @@ func (r *Run) Do(ctx context.Context, h Hooks) error {
 // Do returns.
 func (r *Run) Record(op *history.Operation) { r.rec.Operation(op) }
 
-// Began reports whether the cluster had started. A run that never began proves nothing, and may be
-// discarded.
+// Began reports whether the cluster had started, and the application that the run tests. A run that
+// never began proves nothing, and may be discarded.
 func (r *Run) Began() bool { return r.began.Load() }
 
 // Judge writes down what the run was, and has its records judged. Where the description cannot be

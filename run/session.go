@@ -38,6 +38,11 @@ type Session struct {
 
 // Begin starts a run for which Create or Keep has been called.
 func (r *Run) Begin(h Hooks) *Session {
+	return r.begin(h, func(ctx context.Context, h Hooks) error { return errors.Join(r.Do(ctx, h), r.Release()) })
+}
+
+// begin has do carry the run out, with the hooks that steer it.
+func (r *Run) begin(h Hooks, do func(context.Context, Hooks) error) *Session {
 	s := &Session{
 		r: r, inputs: make(chan runloop.Input), end: make(chan string, 1), done: make(chan struct{}),
 		changed: make(chan struct{}), over: map[int]history.Fault{},
@@ -63,7 +68,7 @@ func (r *Run) Begin(h Hooks) *Session {
 	}
 	go func() {
 		defer close(s.done)
-		s.err = errors.Join(r.Do(ctx, h), r.Release())
+		s.err = do(ctx, h)
 		stop()
 	}()
 	return s

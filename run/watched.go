@@ -73,7 +73,9 @@ func (c *watched) Start(ctx context.Context) error {
 		return err
 	}
 	brokers := startedBrokers(c, c.run.brokerIDs())
-	open := func(more ...kgo.Opt) (*kgo.Client, error) { return kgo.NewClient(append(more, c.run.options()...)...) }
+	open := func(more ...kgo.Opt) (*kgo.Client, error) {
+		return kgo.NewClient(append(append(more, kgo.ClientID("soak")), c.run.options()...)...)
+	}
 	if err := c.ends.cut(ctx, func(ctx context.Context) error { return c.run.meet(ctx, brokers) }); err != nil {
 		return err
 	}

@@ -25,6 +25,7 @@
 //     single requests of your clients. Fault.Wait returns at the hit: the moment to crash a client.
 //   - Run carries out a whole scenario, one of Soak's or the test's own YAML. With Options.Driver
 //     "sim" it does so in the simulator, where a seed repeats a run exactly.
+//   - RunApp tests whether your application, as a program, loses or repeats records.
 //   - A scenario can name a workload of your own, which your own checker judges. Register them in
 //     TestMain, as examples/workload does.
 //   - Check("acked-records", …) asks only these checkers to hold, for tests that give the others too little to judge. Judge returns the whole Result.

@@ -141,7 +141,7 @@ func (o Options) shape() scenario.Flags {
 }
 
 // setup decides what to start, as `soak run` does.
-func (o Options) setup(source launch.Source, shape scenario.Flags, logf func(string, ...any)) (*launch.Setup, error) {
+func (o Options) setup(load func(launch.Request) (*launch.Setup, error), shape scenario.Flags, logf func(string, ...any)) (*launch.Setup, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
@@ -149,7 +149,7 @@ func (o Options) setup(source launch.Source, shape scenario.Flags, logf func(str
 	if o.Profile == "" && o.Image == "" {
 		r.Driver = cmp.Or(r.Driver, "process")
 	}
-	s, err := r.Load(source)
+	s, err := load(r)
 	if err != nil {
 		return nil, err
 	}

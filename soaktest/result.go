@@ -66,7 +66,9 @@ func (r *Result) Check(names ...string) {
 		r.t.Logf("soaktest: the run's folder is kept: %s", r.Folder)
 		r.t.Logf("soaktest: read what happened with: soak explain %s", r.Folder)
 		r.t.Logf("soaktest: judge it again with: soak check %s", r.Folder)
-		r.t.Logf("soaktest: inject the same faults again with: %s", shell.Command(again.Words([]string{"soak"}, r.run, r.Folder, false)...))
+		if words := again.Words([]string{"soak"}, r.run, r.Folder, false); words != nil {
+			r.t.Logf("soaktest: inject the same faults again with: %s", shell.Command(words...))
+		}
 		return
 	}
 	r.t.Logf("soaktest: %s  %s", r.Report.Outcome, r.Report.Sentence)

@@ -38,6 +38,11 @@ type run struct {
 // begin starts a run, and has it ended and its folder removed with the test. Errors end the test.
 func begin(t testing.TB, o Options, source launch.Source, shape scenario.Flags, steered bool) *run {
 	t.Helper()
+	return beginLoaded(t, o, func(r launch.Request) (*launch.Setup, error) { return r.Load(source) }, shape, steered)
+}
+
+func beginLoaded(t testing.TB, o Options, load func(launch.Request) (*launch.Setup, error), shape scenario.Flags, steered bool) *run {
+	t.Helper()
 	r := &run{t: t, o: o}
 	if steered && o.Driver == soak.Simulated {
 		t.Fatalf("soaktest: no client can connect to a simulated cluster: give Run a scenario, or Start another driver")
@@ -47,7 +52,7 @@ func begin(t testing.TB, o Options, source launch.Source, shape scenario.Flags, 
 		t.Fatalf("soaktest: %v", err)
 	}
 	t.Cleanup(r.release)
-	if r.setup, err = o.setup(source, shape, r.logf); err != nil {
+	if r.setup, err = o.setup(load, shape, r.logf); err != nil {
 		t.Fatalf("soaktest: %s", words(err))
 	}
 	if err := r.prepare(steered); err != nil {
@@ -84,7 +89,7 @@ func (r *run) failIfRefused() {
 func (r *run) prepare(steered bool) (err error) {
 	r.cleanLeftovers()
 	o := r.setup.Options(r.o.seed())
-	r.plan, o.Command, o.Steered = o.Plan, os.Args, steered
+	r.plan, o.Command, o.Steered = o.Plan, os.Args, steered || o.App != nil
 	for _, note := range o.Notes {
 		r.logf("note: %s", note)
 	}

@@ -2,20 +2,8 @@ package soaktest
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
-)
-
-const (
-	createWithin = time.Minute
-	createAgain  = 20 * time.Millisecond
-	// ownReplicas is how many replicas a topic of the test has. No cluster has fewer nodes.
-	ownReplicas = 3
+	"soak/run/control"
 )
 
 // CreateTopic creates a topic for the test's own records, with three replicas, and returns once
@@ -24,68 +12,7 @@ const (
 // test.
 func (c *Cluster) CreateTopic(name string, partitions int) {
 	c.r.t.Helper()
-	if err := c.createTopic(name, partitions); err != nil {
+	if err := control.CreateTopic(context.Background(), c.Bootstrap(), name, partitions); err != nil {
 		c.r.t.Fatalf("soaktest: creating the topic %q: %v", name, err)
 	}
-}
-
-func (c *Cluster) createTopic(name string, partitions int) error {
-	if partitions < 1 || partitions > 256 {
-		return fmt.Errorf("%d partitions: want 1 to 256", partitions)
-	}
-	client, err := kgo.NewClient(kgo.SeedBrokers(c.Bootstrap()...), kgo.ClientID("soak-test"), kgo.DisableClientMetrics())
-	if err != nil {
-		return err
-	}
-	defer client.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), createWithin)
-	defer cancel()
-	req := kmsg.NewPtrCreateTopicsRequest()
-	req.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: name, NumPartitions: int32(partitions), ReplicationFactor: ownReplicas}}
-	resp, err := req.RequestWith(ctx, client)
-	if err != nil {
-		return err
-	}
-	for _, t := range resp.Topics {
-		if err := kerr.ErrorForCode(t.ErrorCode); err != nil {
-			return err
-		}
-	}
-	// The reference broker would move the leaders a little later, in the middle of the test. If this
-	// fails, it still does, and the wait below covers that.
-	elect := kmsg.NewPtrElectLeadersRequest()
-	elect.Topics = []kmsg.ElectLeadersRequestTopic{{Topic: name}}
-	for p := range int32(partitions) {
-		elect.Topics[0].Partitions = append(elect.Topics[0].Partitions, p)
-	}
-	_, _ = elect.RequestWith(ctx, client)
-	for _, b := range client.SeedBrokers() {
-		for err := led(ctx, b, name); err != nil; err = led(ctx, b, name) {
-			select {
-			case <-ctx.Done():
-				return fmt.Errorf("waiting for its leaders: %w", err)
-			case <-time.After(createAgain):
-			}
-		}
-	}
-	return nil
-}
-
-// led says why a broker does not name the preferred leader of each partition, nil if it does.
-func led(ctx context.Context, b *kgo.Broker, topic string) error {
-	req := kmsg.NewPtrMetadataRequest()
-	req.Topics, req.AllowAutoTopicCreation = []kmsg.MetadataRequestTopic{{Topic: &topic}}, false
-	resp, err := req.RequestWith(ctx, b)
-	if err != nil {
-		return err
-	}
-	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) == 0 {
-		return errors.New("a node does not know it")
-	}
-	for _, p := range resp.Topics[0].Partitions {
-		if len(p.Replicas) == 0 || p.Leader != p.Replicas[0] {
-			return fmt.Errorf("partition %d is not led by its first replica", p.Partition)
-		}
-	}
-	return nil
 }

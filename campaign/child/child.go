@@ -16,6 +16,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -41,7 +42,11 @@ type Runner struct {
 // ends without a verdict, the error is an *exitcode.Error with the run's own code and hint.
 func (r Runner) Run(ctx context.Context, words []string, grace time.Duration, progress io.Writer) (verdict Verdict, folder *results.Folder, err error) {
 	var out, said bytes.Buffer
-	cmd := exec.CommandContext(ctx, r.Program, append(words, "--out", r.Out, "--json")...)
+	flagsEnd := len(words)
+	if i := slices.Index(words, "--"); i >= 0 { // an application's command follows
+		flagsEnd = i
+	}
+	cmd := exec.CommandContext(ctx, r.Program, slices.Insert(slices.Clone(words), flagsEnd, "--out", r.Out, "--json")...)
 	cmd.Env = append(os.Environ(), Env+"=1")
 	cmd.Stdout, cmd.Stderr = &out, io.MultiWriter(progress, &said)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a terminal's signals reach this process alone

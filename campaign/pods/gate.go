@@ -19,6 +19,8 @@ func Unfit(j gate.Job) string {
 	switch {
 	case j.Entry.Running.Given():
 		return "its cluster is reached from here"
+	case j.Entry.App.Given():
+		return "the image does not have its application"
 	case j.Driver == "docker":
 		return "a pod has no Docker engine"
 	case len(j.Entry.Server.Flags()) > 0:

@@ -31,6 +31,9 @@ func Words(program []string, r *history.Run, folder string, violated bool) []str
 	if r.Attached != nil {
 		return attached(program, r, folder)
 	}
+	if r.App != nil {
+		return ofApp(program, r.Command)
+	}
 	if folder != "" && r.SimHash != 0 && Whole(r) {
 		return append(slices.Clone(program), "replay", folder) // the very same run, not only its schedule
 	}
@@ -88,6 +91,16 @@ func attached(program []string, r *history.Run, folder string) []string {
 		return words
 	}
 	return append(words, "--seed", fmt.Sprint(r.Seed))
+}
+
+// ofApp is the command that tested an application, nil if a Go test did.
+func ofApp(program, command []string) []string {
+	end := slices.Index(command, "--")
+	if end < 1 || !slices.Contains(command[1:end], "app") {
+		return nil
+	}
+	flags := slices.DeleteFunc(slices.Clone(command[1:end]), func(w string) bool { return slices.Contains([]string{"--json", "--quiet", "-q"}, w) })
+	return slices.Concat(program, flags, command[end:])
 }
 
 // scenarioAt is the index of the scenario in a command line of `soak run`, -1 without one.

@@ -28,6 +28,7 @@ type Plan struct {
 type Entry struct {
 	Scenario    string // a name, or a path as it is written in the file; what a cluster that runs already is called
 	Running     Running
+	App         App
 	Drivers     []string
 	Repetitions int
 	Seeds       []uint64 // one a repetition; none: a new one each

@@ -109,6 +109,7 @@ func (e *Entry) read(o *yamlfile.Object, common Entry) {
 	length(o, "duration", &e.Duration)
 	o.Object("minimums", false, func(o *yamlfile.Object) { minimums(o, &e.Minimums) })
 	e.Running.read(o)
+	o.Object("app", false, e.App.read)
 	e.Server.or(common.Server)
 	e.Client, e.ClientProtocol = cmp.Or(e.Client, common.Client), cmp.Or(e.ClientProtocol, common.ClientProtocol)
 	if !o.Has("drivers") {
@@ -128,6 +129,9 @@ func (e *Entry) read(o *yamlfile.Object, common Entry) {
 	e.Thresholds = append(e.Thresholds, own...)
 	if e.Running.Given() {
 		e.runs(o)
+	}
+	if o.Has("app") {
+		e.tests(o)
 	}
 	e.check(o)
 }

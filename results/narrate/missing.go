@@ -57,6 +57,8 @@ func (n Narrator) Advice(r *checkers.Report) []string {
 		return []string{"the cluster never became ready: read the notes and the nodes' logs; soak probe tries the server in ten seconds"}
 	case n.Run.Interrupted != "":
 		return []string{"run again, to the end"}
+	case n.Run.App != nil:
+		return []string{appAdvice(n.Run.App, r)}
 	}
 	var out []string
 	add := func(text string) {
@@ -108,7 +110,7 @@ func (n Narrator) IsSituation(m checkers.Measure) bool {
 // Tested are the situations that the run brought about.
 func Tested(r *checkers.Report) []string {
 	for _, v := range r.Verdicts {
-		if v.Checker == checkers.Coverage {
+		if v.Checker == checkers.Coverage || v.Checker == checkers.AppCoverage {
 			return v.Situations
 		}
 	}

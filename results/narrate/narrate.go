@@ -31,6 +31,9 @@ type Line struct{ Label, Text string }
 
 // Account tells a violation: what happened, when and where, and under which faults.
 func (n Narrator) Account(v *checkers.Violation) []Line {
+	if v.Facts.App != nil {
+		return n.appAccount(v)
+	}
 	lines := []Line{{"first", Deed(v)}, {"then", n.Sequel(v)}}
 	label := "requests"
 	for _, text := range n.Requests(v) {
@@ -42,6 +45,9 @@ func (n Narrator) Account(v *checkers.Violation) []Line {
 
 // Violation is the account on one line, for lists.
 func (n Narrator) Violation(v *checkers.Violation) string {
+	if v.Facts.App != nil {
+		return n.appViolation(v)
+	}
 	text := join("; ", Deed(v), n.Sequel(v))
 	if when := n.When(v); when != "" {
 		text += " (" + when + ")"

@@ -14,7 +14,7 @@ import (
 // cannot be replayed the audit events of that time.
 func (s *story) Closer() *command {
 	c := s.c
-	if s.V.Time == 0 || c.Dir == "" || s.V.Time < c.From {
+	if s.V.Time == 0 || c.Dir == "" || s.V.Time < c.From || c.Run.App != nil {
 		return nil
 	}
 	who, of, pattern := "all nodes", "", ""

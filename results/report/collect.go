@@ -47,6 +47,7 @@ type collected struct {
 	stories  []*story
 	squeeze  int // 1, 2, 4, …: the page shows only so small a part of what the bounds allow
 	sends    []*sends
+	app      appLanes
 	stats    groupstats.Stats
 	groups   map[string]*groupLanes // those that are drawn, by name
 
@@ -241,6 +242,9 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 			c.groupOperation(op)
 			c.stats.Take(op)
 		}
+	}
+	if h.tagged != nil && c.Run.App != nil {
+		c.appOperation(h.tagged)
 	}
 	for _, s := range c.stories {
 		s.operation(h, whole)

@@ -23,7 +23,7 @@ func (c *collected) Commands() []command {
 		what = "repeats the run"
 	}
 	out := []command{{line, what}}
-	if c.Report == nil || c.Report.Outcome != checkers.Violated || c.Dir == "" || c.Run.Server != nil { // which no simulator knows
+	if c.Report == nil || c.Report.Outcome != checkers.Violated || c.Dir == "" || c.Run.Server != nil || c.Run.App != nil { // which no simulator knows
 		return out
 	}
 	out = append(out, command{"soak shrink " + shell.Quote(c.Dir), "finds the fewest faults that still cause the violation"})

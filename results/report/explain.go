@@ -33,6 +33,9 @@ const (
 
 // Explain tells the first violation of a run. A run without one has only its faults.
 func Explain(in Input) *Explanation {
+	if in.Run != nil && in.Run.App != nil {
+		return explainApp(in)
+	}
 	if c := begin(in); len(c.broken()) == 0 {
 		return &Explanation{Faults: c.faults, Notes: c.Notes}
 	}

@@ -43,16 +43,21 @@ func (c *collected) Timeline() *timeline {
 	t.phases()
 	t.faults()
 	t.guarantees()
+	t.application()
 	t.title("nodes")
 	for _, n := range c.Nodes {
 		t.node(n)
 	}
 	t.raft()
-	t.checks()
+	if c.Run.App == nil {
+		t.checks()
+	}
 	t.partitions()
 	t.groups()
 	t.transactions()
-	t.measures()
+	if c.Run.App == nil { // else Soak has no load to measure
+		t.measures()
+	}
 	t.finish()
 	return t
 }

@@ -15,6 +15,9 @@ func (c *collected) Sentence() string {
 	if c.Report == nil {
 		return "This run has no verdict yet. It ended before the checkers could judge it."
 	}
+	if c.Run.App != nil {
+		return c.appSentence()
+	}
 	switch c.Report.Outcome {
 	case checkers.Violated:
 		sentence := c.Report.Sentence
@@ -56,6 +59,8 @@ func (c *collected) Because() []string {
 	switch {
 	case c.Report == nil:
 		return append(out, "To judge it, run soak check.")
+	case c.Report.Outcome == checkers.Violated && c.Run.App != nil:
+		return append(out, c.appBecause()...)
 	case c.Report.Outcome == checkers.Violated:
 		return append(out, c.circumstances(), c.lostInAll())
 	case c.Report.Outcome == checkers.Holds:

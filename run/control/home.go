@@ -40,8 +40,9 @@ type Info struct {
 	Bootstrap []string  `json:"bootstrap"` // HOST:PORT of n1, n2, …
 	Home      string    `json:"home"`
 	Bugs      []string  `json:"bugs,omitempty"`
-	Test      string    `json:"test,omitempty"` // the Go test whose cluster it is
-	Alive     bool      `json:"-"`              // its owner lives
+	Profile   string    `json:"profile,omitempty"` // what the nodes run; "": the reference broker
+	Test      string    `json:"test,omitempty"`    // the Go test whose cluster it is
+	Alive     bool      `json:"-"`                 // its owner lives
 }
 
 // homes is the folder of all homes.

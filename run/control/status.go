@@ -36,6 +36,9 @@ type Status struct {
 	Faults         []FaultStatus `json:"faults"`
 	// Ended are the last faults of requests that are over. One with a count ends by itself.
 	Ended []FaultStatus `json:"ended,omitempty"`
+
+	Groups  []GroupStatus  `json:"groups,omitempty"`
+	Clients []ClientStatus `json:"clients,omitempty"`
 }
 
 // NodeStatus is how a node stands.
@@ -121,6 +124,7 @@ func (s *Server) Status(ctx context.Context) Status {
 	}
 	all.Wait()
 	s.partitions(ctx, &st)
+	s.users(ctx, &st)
 	return st
 }
 

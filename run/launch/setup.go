@@ -14,6 +14,7 @@ import (
 	"soak/history"
 	"soak/results"
 	"soak/run"
+	"soak/workloads/app"
 	"soak/workloads/coordinator"
 )
 
@@ -30,6 +31,7 @@ type Setup struct {
 	server   *chaos.Profile  // nil: the reference broker
 	called   *history.Server // the same in the run's description
 	settings *profiles.Laid  // nil: the user has none
+	app      *app.Test       // nil: the cluster is tested
 }
 
 // Place chooses the driver, adapts the scenario to it and to the server, and refuses what cannot
@@ -72,6 +74,9 @@ func (s *Setup) Options(seed uint64) run.Options {
 		Server: s.server, Called: s.called, Notes: slices.Clone(s.Notes), Obstacles: s.fixedCoordinators(),
 	}
 	s.draw(&o)
+	if s.app != nil {
+		s.forApp(&o)
+	}
 	if s.settings != nil {
 		o.Laid = s.settings.Text()
 	}
@@ -87,6 +92,9 @@ func (s *Setup) Refused(err error) error {
 			hint = "change " + s.Config + ", or take a release that knows the setting"
 		}
 		return problem(refused.Error(), hint)
+	}
+	if refusal, is := errors.AsType[*app.StartError](err); is {
+		return refusal
 	}
 	if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
 		return &refusal.Problem

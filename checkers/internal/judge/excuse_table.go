@@ -35,6 +35,7 @@ const (
 	ExcuseRecordsLost    Excuse = "records-lost"
 	ExcuseUnrecorded     Excuse = "unrecorded-attempts"
 	ExcuseUnknownCause   Excuse = "unknown-cause"
+	ExcuseFilter         Excuse = "filter"
 	ExcuseInputLost      Excuse = "input-lost"
 	ExcuseFaultTime      Excuse = "time-of-faults"
 	ExcuseLittleCalm     Excuse = "too-little-calm"
@@ -216,9 +217,14 @@ func ExcuseTable() []excuseEntry {
 			Inconclusive: slices.Concat(staleOffsets, groupStalls, kinds{KindOffsetUncommitted, KindNotDelivered}),
 		},
 		{
-			Excuse: ExcuseInputLost, Means: "`acked-records` found that the pipeline's input lost records",
+			Excuse: ExcuseInputLost, Means: "the cluster lost records of a pipeline's or an application's input",
 			Place: "that partition", Until: "the run ends",
-			Inconclusive: miscopied,
+			Inconclusive: slices.Concat(miscopied, kinds{KindAppLost}),
+		},
+		{
+			Excuse: ExcuseFilter, Means: "an application never sent the record on, and skipped some record while no fault was near",
+			Place: "the application", Until: "the run ends",
+			Inconclusive: kinds{KindAppLost},
 		},
 		{
 			Excuse: ExcuseFaultTime, Means: "the bound is kept without faults of nodes, short ISRs and stalls, and 10 s after each",

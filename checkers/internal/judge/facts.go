@@ -47,6 +47,9 @@ type Facts struct {
 	Request string `json:"request,omitempty"`
 	// KnownFlaw names the flaw of Kafka's protocol that the evidence shows, such as FlawLateEndTxn.
 	KnownFlaw string `json:"known_flaw,omitempty"`
+
+	// App is set if a user's application broke its promise.
+	App *AppFacts `json:"app,omitempty"`
 }
 
 // Range is the offsets from First to Last, both included.

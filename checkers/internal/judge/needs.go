@@ -24,6 +24,9 @@ func RecordsOf(kinds ...history.PayloadKind) *Evidence {
 
 // RecordedIn reports whether a run has the workloads.
 func (e *Evidence) RecordedIn(run *history.Run) bool {
+	if run.App != nil && e != OfApp {
+		return false
+	}
 	return e == nil || !slices.ContainsFunc(e.Records, func(k history.PayloadKind) bool { return !run.Records(k) })
 }
 

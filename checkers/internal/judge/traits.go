@@ -60,7 +60,7 @@ type bounds struct {
 
 // mayRefuseLoad: limits and policies can keep a whole workload from working. It is no field of
 // Traits, as it is asked for each operation.
-func mayRefuseLoad(run *history.Run) bool { return run.Outside() }
+func mayRefuseLoad(run *history.Run) bool { return run.Outside() && run.App == nil }
 
 // Traits are derived at each call, because the run's description is complete only at its end.
 func (s *Shared) Traits() Traits { return TraitsOf(s.Run) }

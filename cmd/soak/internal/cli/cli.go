@@ -61,6 +61,7 @@ func (e *env) commands() *cobra.Command {
 		"  soak run                                             test the built-in reference broker; needs no Kafka\n" +
 		"  soak run --profile kafka --config server.properties  start Kafka with your settings, and break it\n" +
 		"  soak inspect --bootstrap kafka-1:9092                audit a running cluster, and change nothing\n" +
+		"  soak app --input in --output out -- ./my-consumer    test whether your application loses records\n" +
 		"  soak cluster up -d --port 9092                       start a cluster for your own clients\n\n" +
 		"soak COMMAND --help shows a command's flags. A RUN is a folder, the beginning of a run's id, or latest.\n" + exitCodes
 	root.SilenceErrors, root.SilenceUsage, root.CompletionOptions.DisableDefaultCmd = true, true, true
@@ -69,7 +70,7 @@ func (e *env) commands() *cobra.Command {
 	root.SetHelpFunc(e.help)
 	root.SetFlagErrorFunc(flagFailure)
 	root.AddCommand(
-		runCommand(e), inspectCommand(e), probeCommand(e), checkCommand(e), explainCommand(e), reportCommand(e), listCommand(e), compareCommand(e), gateCommand(e), pruneCommand(e),
+		runCommand(e), appCommand(e), inspectCommand(e), probeCommand(e), checkCommand(e), explainCommand(e), reportCommand(e), listCommand(e), compareCommand(e), gateCommand(e), pruneCommand(e),
 		exportCommand(e), importCommand(e), campaignCommand(e), replayCommand(e), shrinkCommand(e), selftestCommand(e), clusterCommand(e),
 		scenariosCommand(e), profilesCommand(e), faultsCommand(e), checkersCommand(e), bugsCommand(e), doctorCommand(e), healCommand(e), cleanCommand(e), completionCommand(e), versionCommand(e),
 	)

@@ -23,9 +23,9 @@ import (
 
 func clusterCommand(e *env) *cobra.Command {
 	const about = "start a cluster for your own clients, and inject faults by hand"
-	c := e.group("cluster up|status|fault|heal|down [FLAGS]", about, "Start a cluster for your own clients, and inject faults by hand.")
+	c := e.group("cluster up|topic|status|fault|heal|down [FLAGS]", about, "Start a cluster for your own clients, and inject faults by hand.")
 	c.Example = "soak cluster COMMAND --help shows a command's flags. An ID is the beginning of a cluster's id; it is needed where several are up."
-	c.AddCommand(clusterUpCommand(e), clusterStatusCommand(e), clusterFaultCommand(e), clusterHealCommand(e), clusterDownCommand(e))
+	c.AddCommand(clusterUpCommand(e), clusterTopicCommand(e), clusterStatusCommand(e), clusterFaultCommand(e), clusterHealCommand(e), clusterDownCommand(e))
 	return c
 }
 
@@ -67,7 +67,8 @@ func clusterUpCommand(e *env) *cobra.Command {
 	choice(c, "flush", "policy", []string{"sync", scenario.FlushNone})
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed (default: a new one, printed)")
 	bugFlag(c, &f.bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
-	fs.StringVar(&f.image, "image", "", "image of the reference broker, for the docker driver; others are not supported (default: made by soak)")
+	fs.StringVar(&f.image, "image", "", "image that containers run: of the profile's server, or else of the reference broker (default: the profile's, or made by soak)")
+	f.profileFlags(c)
 	e.jsonFlag(c, "print one JSON object once the cluster answers")
 	e.quietFlag(c, "print the bootstrap list only")
 	fs.StringVar(&f.owner, "owner", "", "")
@@ -83,6 +84,12 @@ func (f *upFlags) check(fs *pflag.FlagSet) error {
 	}
 	if f.driver == "sim" {
 		return usage("--driver sim has no cluster for your clients: its own are simulated too", "use --driver process, which needs nothing")
+	}
+	if f.profile != "" && (len(f.broker) > 0 || fs.Changed("flush") || fs.Changed("election-interval")) {
+		return usage("--flush, --election-interval and flags after -- are for the reference broker", "give the profile's server its settings with --config FILE")
+	}
+	if f.profile != "" && f.nodes < 3 {
+		return usage(fmt.Sprintf("--nodes %d: a profile's cluster has at least 3", f.nodes), "leave it out for 3")
 	}
 	if err := checkBrokerFlags(f.broker); err != nil {
 		return err
@@ -134,17 +141,18 @@ func (e *env) clusterUp(f *upFlags) (int, error) {
 // raise starts the cluster that this process owns: a run that is steered from outside, without a
 // load and without a record.
 func (e *env) raise(ctx context.Context, f *upFlags, shape *scenario.Scenario, id string, say func(line string)) (*control.Owned, error) {
-	driver, why, err := launch.ChooseDriver(ctx, f.driver, f.image, e.getenv, docker.Available)
-	if err != nil {
-		return nil, err
-	}
 	st := show.StyleOf(e.stderr, e.getenv)
 	logf := func(format string, args ...any) { say(st.Text(fmt.Sprintf(format, args...))) }
 	seed := f.seed
 	if !f.seedSet {
 		seed = newSeed()
 	}
-	logf("cluster %s on %s (%s), %s, election interval %s, seed %d", id, driver, why, show.Plural(int64(shape.Nodes), "node"), shape.ElectionInterval, seed)
+	o, setup, err := e.upOptions(ctx, f, shape, seed, logf)
+	if err != nil {
+		return nil, err
+	}
+	driver, what := o.Driver, cmp.Or(f.profile, "election interval "+shape.ElectionInterval.String())
+	logf("cluster %s on %s (%s), %s, %s, seed %d", id, driver, o.Why, show.Plural(int64(shape.Nodes), "node"), what, seed)
 	if len(f.bugs) > 0 {
 		logf("injected bugs: %s", strings.Join(f.bugs, ", "))
 	}
@@ -152,29 +160,47 @@ func (e *env) raise(ctx context.Context, f *upFlags, shape *scenario.Scenario, i
 	if err := portsFree(f.port, shape.Nodes); err != nil {
 		return nil, err
 	}
-	r, err := run.New(run.Options{
-		Plan: &scenario.Scenario{
-			Name: "cluster", Nodes: shape.Nodes, ElectionInterval: shape.ElectionInterval, SessionTimeout: shape.SessionTimeout, Flush: f.flush,
-		},
-		Driver: driver, Why: why, Seed: seed, Bugs: f.bugs, Image: f.image, Steered: true, ID: id,
-		Configure: func(c *chaos.Config) {
-			c.Untimed = true
-			c.InitialLeader = "balanced" // a leader that moves takes unreplicated records of acks=1 with it
-			c.Port, c.Flags = f.port, f.broker
-			c.DiskFaults = f.image == "" // somebody else's image may not have what they take
-		},
-	})
+	o.Steered, o.ID = true, id
+	o.Configure = func(c *chaos.Config) {
+		c.Untimed = true
+		c.InitialLeader = "balanced" // a leader that moves takes unreplicated records of acks=1 with it
+		c.Port, c.Flags = f.port, f.broker
+		c.DiskFaults = f.image == "" && f.profile == "" // somebody else's program may not have what they take
+	}
+	r, err := run.New(o)
 	if err != nil {
 		return nil, err
 	}
-	h, err := control.Up(ctx, r, control.Info{ID: id, Driver: driver, Nodes: shape.Nodes, Bugs: f.bugs}, logf)
+	h, err := control.Up(ctx, r, control.Info{ID: id, Driver: driver, Nodes: shape.Nodes, Bugs: f.bugs, Profile: f.profile}, logf)
 	if refused := noImage(err, f.image); refused != nil {
+		return nil, refused
+	}
+	if refused := setup.Refused(err); refused != nil {
 		return nil, refused
 	}
 	if err != nil {
 		return nil, harness("the cluster did not start", err, "soak doctor shows what this machine can do")
 	}
 	return h, nil
+}
+
+// upOptions says what the nodes run, and where.
+func (e *env) upOptions(ctx context.Context, f *upFlags, shape *scenario.Scenario, seed uint64, logf func(string, ...any)) (o run.Options, setup *launch.Setup, err error) {
+	plan := &scenario.Scenario{Name: "cluster", Nodes: shape.Nodes, ElectionInterval: shape.ElectionInterval, SessionTimeout: shape.SessionTimeout}
+	if f.profile == "" {
+		plan.Flush = f.flush
+		o = run.Options{Plan: plan, Seed: seed, Bugs: f.bugs, Image: f.image}
+		o.Driver, o.Why, err = launch.ChooseDriver(ctx, f.driver, f.image, e.getenv, docker.Available)
+		return o, &launch.Setup{}, err
+	}
+	if setup, err = f.request().Load(func(scenario.Defaults) (*scenario.Scenario, error) { return plan, nil }); err != nil {
+		return o, nil, err
+	}
+	setup.Getenv, setup.Logf = e.getenv, logf
+	if err := setup.Place(ctx); err != nil {
+		return o, nil, err
+	}
+	return setup.Options(seed), setup, nil
 }
 
 // printUp says where the cluster is.

@@ -60,8 +60,8 @@ func problem(doing string, err error) error {
 }
 
 func clusterStatusCommand(e *env) *cobra.Command {
-	const about = "Show a cluster's nodes, its raft leader, its partitions, and the active faults with their evidence."
-	c := e.command("status [ID] [FLAGS]", "show nodes, leaders and faults", about, 0, 1, e.clusterStatus)
+	const about = "Show a cluster's nodes, its raft leader, its partitions, its groups and clients, and the active faults with their evidence."
+	c := e.command("status [ID] [FLAGS]", "show nodes, leaders, groups, clients and faults", about, 0, 1, e.clusterStatus)
 	c.ValidArgsFunction = clusterIDs
 	e.jsonFlag(c, "print one JSON object")
 	return c
@@ -114,6 +114,8 @@ func (e *env) printStatus(s control.Status) {
 	}
 	e.table(rows)
 	e.printPartitions(s)
+	e.printGroups(s.Groups)
+	e.printClients(s.Clients)
 	if len(s.Faults) == 0 {
 		e.print("\nno fault is in effect\n")
 	}

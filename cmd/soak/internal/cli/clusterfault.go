@@ -61,7 +61,7 @@ func clusterFaultCommand(e *env) *cobra.Command {
 		fs.String(x.name, "", x.what)
 	}
 	suggest(c, "way", []string{chaos.WayIn, chaos.WayOut})
-	var requests []string
+	requests := []string{"Metadata", "ListOffsets"}
 	for _, r := range history.Requests() {
 		requests = append(requests, string(r))
 	}

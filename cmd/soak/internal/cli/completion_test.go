@@ -15,7 +15,7 @@ func TestComplete(t *testing.T) {
 	for line, want := range map[string]string{
 		"ru":                        "run",
 		"clus":                      "cluster",
-		"cluster ":                  "up status fault heal down",
+		"cluster ":                  "up topic status fault heal down",
 		"cluster fault par":         "partition partition-one-way partition-clients",
 		"cluster fault kill raft":   "raft-leader",
 		"cluster fault kill --fo":   "--for",

@@ -21,6 +21,8 @@ var valueWords = map[string]string{
 	"for": "DURATION", "every": "DURATION", "by": "DURATION", "jitter": "DURATION", "way": "in|out", "factor": "N", "ppm": "N", "bytes-per-second": "N",
 	"bootstrap": "HOST:PORT,...", "command-config": "FILE", "map": "ID=HOST:PORT", "like": "TOPIC", "attach": "PROJECT", "kubernetes": "NAMESPACE/NAME", "yes": "ID", "unguarded": "GUARD,...", "reassignment": "FILE", "profile": "NAME", "config": "FILE", "set": "NAME=VALUE",
 	"client-protocol": "RELEASE", "request": "TYPE", "client-id": "ID", "count": "N", "commands": "FILE", "prefix": "PREFIX", "topic-config": "KEY=VALUE",
+	"input": "TOPIC,...", "output": "TOPIC,...", "topic": "TOPIC,...", "sample": "FILE", "key": "TEXT", "read": "COMMAND", "write": "COMMAND", "kill": "COMMAND",
+	"expect": "PROMISE", "faults": "NAME,...", "error": "REQUEST=CODE",
 	"on": "PLACE", "runner-image": "IMAGE", "pod-cpu": "CORES", "pod-memory": "SIZE", "namespace": "NAME", "context": "NAME",
 }
 

@@ -93,9 +93,12 @@ func (g *gateTask) prepare() ([]*scenario.Scenario, error) {
 		entry := &g.plan.Entries[i]
 		var s *scenario.Scenario
 		var err error
-		if entry.Running.Given() {
+		switch {
+		case entry.Running.Given():
 			s, err = g.runs(entry)
-		} else {
+		case entry.App.Given():
+			err = g.testsApp(entry)
+		default:
 			s, err = g.starts(entry)
 		}
 		if err != nil {
@@ -232,6 +235,9 @@ func (g *gateTask) run(spread gate.Spread) (int, error) {
 // command is what makes a run, and how long it may take to end in order.
 func (g *gateTask) command(j gate.Job) ([]string, time.Duration) {
 	e := j.Entry
+	if e.App.Given() {
+		return slices.Concat([]string{"app", "--driver", j.Driver, "--seed", fmt.Sprint(j.Seed)}, e.Server.Flags(), e.App.Words()), child.Grace
+	}
 	if !e.Running.Given() {
 		return append(again.Run(nil, []string{g.files[e]}, j.Driver, j.Seed, e.Bugs), e.Server.Flags()...), child.Grace
 	}

@@ -21,7 +21,7 @@ func under(heading, names string) section { return section{heading, strings.Fiel
 // helpSections sorts the commands or flags of the long help texts, by the command's path.
 var helpSections = map[string][]section{
 	"soak": {
-		under("test", "run inspect probe cluster campaign gate"),
+		under("test", "run app inspect probe cluster campaign gate"),
 		under("investigate a run", "explain report replay shrink compare check"),
 		under("stored runs", "list export import prune"),
 		under("recover", "heal clean doctor"),
@@ -43,6 +43,13 @@ var helpSections = map[string][]section{
 		under("use a running server", "bootstrap command-config map kubernetes context prefix"),
 		under("requests and output", "client-protocol timeout json"),
 	},
+	"soak app": {
+		under("what goes in", "input sample key write"),
+		under("what comes out", "output read expect"),
+		under("faults", "faults error kill patience"),
+		under("cluster", "topic partitions port profile set config driver image"),
+		under("output", "out json quiet"),
+	},
 	"soak campaign": {
 		under("seeds", "seeds from time"),
 		under("in the simulator (the default)", "jobs bug"),
@@ -62,6 +69,7 @@ var helpSections = map[string][]section{
 	},
 	"soak cluster up": {
 		under("cluster", "detach driver image nodes port seed"),
+		under("Kafka, or another server", "profile set config"),
 		under("reference broker", "election-interval session-timeout flush bug"),
 		under("output", "json quiet"),
 	},

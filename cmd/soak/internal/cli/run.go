@@ -96,13 +96,19 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	e.jsonFlag(c, "print one JSON object a line; the last one is the verdict")
 	e.quietFlag(c, "print the verdict only")
 	f.attach.add(fs)
+	f.profileFlags(c)
+	fs.StringToStringVar(&f.to, "to", nil, "with the scenario upgrade: what --set is to be for the release that the nodes are upgraded to, or image=IMAGE for containers; may be repeated")
+	fs.BoolVar(&f.back, "back", false, "with --to: return to the first release afterwards, in the same way")
+	return c
+}
+
+// profileFlags say which server the nodes run.
+func (f *runFlags) profileFlags(c *cobra.Command) {
+	fs := c.Flags()
 	fs.StringVar(&f.profile, "profile", "", "what the nodes run instead of the reference broker: "+strings.Join(profiles.Names(), ", ")+", or a file that describes a server; in containers if Docker has its image, else on child processes")
 	suggest(c, "profile", profiles.Names())
 	fs.StringToStringVar(&f.set, "set", nil, "with --profile: a value of the profile's own, as home=/opt/kafka, an unpacked release; may be repeated")
 	fs.StringVar(&f.config, "config", "", "with --profile: your broker settings: server.properties, KAFKA_* variables, a Compose file, the output of kafka-configs, or Kubernetes resources; several files with commas")
-	fs.StringToStringVar(&f.to, "to", nil, "with the scenario upgrade: what --set is to be for the release that the nodes are upgraded to, or image=IMAGE for containers; may be repeated")
-	fs.BoolVar(&f.back, "back", false, "with --to: return to the first release afterwards, in the same way")
-	return c
 }
 
 // check refuses flags that do not go together.

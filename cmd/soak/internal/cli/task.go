@@ -126,6 +126,9 @@ func (t *task) carry(ctx context.Context, r *run.Run, h run.Hooks, hurry func())
 	h.Observe = func(record any) { w.Observe(record); t.metrics.Observe(record) }
 	h.Status = func(s runloop.Status) { w.Status(s); t.metrics.Status(s) }
 	h.Logf, h.Signal = w.Say, t.stop.reason
+	if r.Desc.App != nil { // its workload says what happens; the cluster has no load to show
+		h.Observe, h.Status, h.Logf = nil, nil, w.SayTimed
+	}
 	err := t.sparingly(func() error { return r.Do(ctx, h) })
 	t.stop.hurrying(nil) // from now on a second signal ends the judging
 	w.Close()

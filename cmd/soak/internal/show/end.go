@@ -44,6 +44,9 @@ func End(w io.Writer, s Style, e Ending) error {
 		lines = append(lines, s.labelled("not offered", strings.Join(e.Report.NotOffered, ", "))...)
 	}
 	lines = slices.Concat(lines, excusedLines(s, e.Report), noteLines(s, e.Report), runLines(s, e), commandLines(s, e))
+	if e.Run.App != nil {
+		lines = append(appLines(s, n, e.Report, gapsShown), commandLines(s, e)...)
+	}
 	_, err := io.WriteString(w, strings.Join(lines, "\n")+"\n")
 	if err != nil {
 		return fmt.Errorf("printing the end of the run: %w", err)

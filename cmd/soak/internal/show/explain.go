@@ -17,6 +17,9 @@ import (
 // Explanation is what `soak explain` prints: the verdict, then its first violation step by step.
 // Of a run without one, it lists the faults and what each checker saw.
 func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explanation) []string {
+	if run.App != nil {
+		return appExplanation(s, run, r, x)
+	}
 	n := narrate.Narrator{Run: run, Faults: x.Faults}
 	lines := verdictLines(s, n, r, math.MaxInt)
 	broken := narrate.Broken(r)

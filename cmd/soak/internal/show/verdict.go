@@ -72,7 +72,10 @@ func verdictLines(s Style, n narrate.Narrator, r *checkers.Report, most int) []s
 		head = strings.Join(causes, "; ")
 		gaps = slices.DeleteFunc(gaps, func(g narrate.Gap) bool { return slices.Contains(causes, g.What) })
 	} else if r.Outcome == checkers.Inconclusive && len(gaps) > 0 {
-		head, named, gaps = gaps[0].String(), gaps[0].Checkers, gaps[1:]
+		if head = gaps[0].String(); n.Run.App != nil {
+			head = gaps[0].What // all its checkers lack the same
+		}
+		named, gaps = gaps[0].Checkers, gaps[1:]
 		if r.LeftOut != "" {
 			head += "; " + r.LeftOut
 		}
@@ -90,8 +93,11 @@ func verdictLines(s Style, n narrate.Narrator, r *checkers.Report, most int) []s
 		for _, c := range r.Causes {
 			lines = append(lines, s.labelled("what to do", c.Remedy)...)
 		}
+		if n.Run.App != nil { // the faults that it was spared are listed
+			gaps = slices.DeleteFunc(gaps, func(g narrate.Gap) bool { return slices.Equal(g.Checkers, []string{checkers.AppCoverage}) })
+		}
 		lines = append(lines, s.labelled("inconclusive", words.Shorten(strings.Join(gapTexts(gaps, nil, most), "; "), asideLength))...)
-	} else {
+	} else if n.Run.App == nil {
 		lines = append(lines, s.labelled("tested", narrate.Tested(r)...)...)
 	}
 	// Coverage begins with why the run ended early.
@@ -125,6 +131,10 @@ func gapTexts(gaps []narrate.Gap, named []string, most int) (texts []string) {
 func alsoBroken(verdicts []*checkers.Verdict) string {
 	var out []string
 	for _, v := range verdicts {
+		if v.Violations[0].Facts.App != nil {
+			out = append(out, v.Checker+": "+v.Reason)
+			continue
+		}
 		out = append(out, fmt.Sprintf("%s (%s)", v.Checker, cmp.Or(narrate.Lost(v), Plural(narrate.Count(v), "violation"))))
 	}
 	return strings.Join(out, ", ")

@@ -161,6 +161,13 @@ func (w *Watch) Say(format string, args ...any) {
 	w.print(fmt.Sprintf(format, args...))
 }
 
+// SayTimed is Say with the time since the start.
+func (w *Watch) SayTimed(format string, args ...any) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.print(w.clock() + "  " + fmt.Sprintf(format, args...))
+}
+
 // Close wipes the board.
 func (w *Watch) Close() {
 	w.mu.Lock()

@@ -1,0 +1,132 @@
+package app
+
+import (
+	"fmt"
+	"slices"
+
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// steps are what happened to one record. They are sorted afterwards.
+type steps []judge.AppStep
+
+func (s *steps) add(at int64, format string, args ...any) {
+	*s = append(*s, judge.AppStep{Time: at, Text: fmt.Sprintf(format, args...)})
+}
+
+// lastSends keeps a story short: a client may retry hundreds of times.
+const lastSends = 2
+
+func (s *story) lossSteps(d damage) steps {
+	all := s.commonSteps(d, d.sends[max(0, len(d.sends)-lastSends):])
+	if c := s.firstCommit(d.token, 0, func(r request) bool { return r.Outcome != history.Failed }); c != nil && d.cause != skipsCommitted {
+		offset, _ := offsetOf(d.token, c.Offsets)
+		all.add(c.Invoke, "the application commits offset %d of %s, but offset %d is not in the output", offset, d.At.TopicPartition, d.At.Offset)
+	}
+	if e := s.endedWith(d.token); d.cause == answersEarly && e != nil {
+		all.ended(e)
+	}
+	for _, o := range d.outs {
+		if o.Copies < 0 {
+			all.add(o.Complete, "the record is gone from the sink")
+		} else {
+			all.out(o, "the record")
+		}
+	}
+	all.add(s.done.Invoke, "later records have come out, and the output is read to its end: the record is missing")
+	return all
+}
+
+func (s *story) repeatSteps(d damage) steps {
+	writes := d.writes(d.out.At.Topic, d.out.Complete)
+	all := s.commonSteps(d, writes[max(0, len(writes)-lastSends):])
+	if first := slices.IndexFunc(d.outs, func(o output) bool { return o.At.Topic == d.out.At.Topic }); d.outs[first] != *d.out {
+		all.out(d.outs[first], "the record")
+	}
+	all.out(*d.out, "the record again")
+	if d.restart != nil {
+		if c := s.firstCommit(d.token, d.restart.ended.Boot, func(r request) bool { return r.Outcome == history.Failed }); c != nil {
+			offset, _ := offsetOf(d.token, c.Offsets)
+			all.add(c.Invoke, "the application commits offset %d of %s; %s", offset, d.At.TopicPartition, fateOf(*c))
+		}
+	}
+	return all
+}
+
+// firstCommit finds one beyond a token. Boot 0 is any.
+func (s *story) firstCommit(t *token, boot int, is func(request) bool) *request {
+	for i, c := range s.commits {
+		if offset, has := offsetOf(t, c.Offsets); has && offset > t.At.Offset && (boot == 0 || c.Boot == boot) && is(c) {
+			return &s.commits[i]
+		}
+	}
+	return nil
+}
+
+func (s *story) commonSteps(d damage, sends []send) (all steps) {
+	if d.At.Topic == "" {
+		all.add(d.in.Invoke, "Soak hands the record to the application")
+		all.add(d.in.Complete, "the command of --write ends, with the outcome %s", d.in.Outcome)
+	} else {
+		all.add(d.in.Invoke, "Soak writes the record to %s, at offset %d", d.At.TopicPartition, d.At.Offset)
+	}
+	for _, x := range sends {
+		in := ""
+		if x.batch.Transactional {
+			in = " in a transaction"
+		}
+		all.add(x.Invoke, "the application sends it to %s%s; %s", x.batch.TopicPartition, in, fateOf(x.request))
+	}
+	if f := d.fault; f != nil {
+		what := f.Plain()
+		if len(f.Nodes) == 0 && len(f.Evidence) > 0 {
+			what = f.Kind + ": " + f.Evidence[0].What
+		}
+		all.add(f.Effective, "fault %d, %s", f.ID, what)
+	}
+	if r := d.restart; r != nil {
+		all.ended(r.ended)
+		committed := "it has no committed offset"
+		if offset, has := offsetOf(d.token, r.started.Offsets); has {
+			committed = fmt.Sprintf("its committed offset is %d", offset)
+		}
+		all.add(r.resumed.Invoke, "start %d of the application resumes %s at offset %d; %s", r.started.Boot, d.At.TopicPartition, r.from, committed)
+	}
+	return all
+}
+
+func (s *steps) ended(e *event) {
+	switch e.Change {
+	case history.AppKilled:
+		s.add(e.Invoke, "the application is killed")
+	case history.AppTerminated:
+		s.add(e.Invoke, "the application ends on SIGTERM (%s)", e.Detail)
+	default:
+		s.add(e.Invoke, "the application ends by itself (%s)", e.Detail)
+	}
+}
+
+func (s *steps) out(o output, what string) {
+	if o.At.Topic == history.AppSink {
+		s.add(o.Complete, "Soak finds %s in the sink", what)
+		return
+	}
+	s.add(o.Complete, "Soak reads %s from %s, at offset %d", what, o.At.TopicPartition, o.At.Offset)
+}
+
+func fateOf(r request) string {
+	switch {
+	case r.Fate == history.FateDropped:
+		return "the request is held, and never reaches a broker"
+	case r.Code != 0:
+		return "the response is " + r.Error
+	case r.Fate == history.FateAnswerDropped:
+		return "a broker takes it, but the response is lost"
+	case r.Outcome != history.OK:
+		return "no response comes"
+	case r.Fate == history.FateDelayed:
+		return "the request is held, and a broker acknowledges it later"
+	}
+	return "a broker acknowledges it"
+}

@@ -1,0 +1,28 @@
+package judge
+
+import "soak/history"
+
+// OfApp is the evidence of a run that tests an application. Such a run has no other checkers, as
+// Soak puts no load of its own on the cluster.
+var OfApp = &Evidence{Profile: everyRun, Records: []history.PayloadKind{history.KindAppEvent}}
+
+// Kinds of violation of an application's promise.
+const (
+	KindAppLost     = "record-lost"
+	KindAppRepeated = "record-repeated"
+)
+
+// AppFacts lead an application's developer from a violation to its fix. They are those of its first
+// record.
+type AppFacts struct {
+	Token  string    `json:"token"`
+	Steps  []AppStep `json:"steps"` // in the order of time
+	Reason string    `json:"reason"`
+	Remedy string    `json:"remedy"`
+}
+
+// AppStep is something that happened to that record.
+type AppStep struct {
+	Time int64  `json:"time"` // Unix ns
+	Text string `json:"text"`
+}

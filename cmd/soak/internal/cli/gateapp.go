@@ -1,0 +1,40 @@
+package cli
+
+import (
+	"time"
+
+	"soak/history"
+	"soak/results/gate"
+	"soak/workloads/app"
+)
+
+// appTakes is what a gate's time budget expects of an application's test.
+const appTakes = 2 * time.Minute
+
+// testsApp checks an entry with an application as its runs will. It starts nothing.
+func (g *gateTask) testsApp(entry *gate.Entry) error {
+	a := &entry.App
+	if a.Sample != "" {
+		a.Sample = g.besideFile(a.Sample)
+	}
+	test, err := app.New(app.Config{
+		Command: a.Command, Expect: history.Promise(a.Expect), Inputs: a.Inputs, Sample: a.Sample, Key: a.Key, Write: a.Write, Outputs: a.Outputs, Read: a.Read,
+		Topics: a.Topics, Partitions: a.Partitions, Port: a.Port, Faults: a.Faults, Errors: a.Errors, Kill: a.Kill, Patience: a.Patience,
+	})
+	if err != nil {
+		return err
+	}
+	entry.Expected = appTakes
+	request := g.request(entry)
+	for _, request.Driver = range entry.Drivers {
+		setup, err := request.LoadApp(test)
+		if err != nil {
+			return err
+		}
+		setup.Getenv = g.getenv
+		if err := setup.Place(g.stop.ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}

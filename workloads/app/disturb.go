@@ -1,0 +1,146 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"soak/history"
+	"soak/workloads/app/internal/traffic"
+)
+
+// This file has the faults that leave the application running.
+
+const (
+	responsesLost = 4 * time.Second
+	refusedFor    = 2 * time.Second
+	// failoverWithin is how long a node stays down if the output does not flow without it.
+	failoverWithin = 20 * time.Second
+)
+
+func (r *trial) loseResponse(a *attempt) error { return r.dropResponses(a, 0) }
+
+func (r *trial) loseResponses(a *attempt) error { return r.dropResponses(a, responsesLost) }
+
+// dropResponses drops that to the next write, and all others for a time.
+func (r *trial) dropResponses(a *attempt, length time.Duration) error {
+	chosen := false
+	confirm := sync.OnceFunc(func() { a.saw(1, "a broker's response to Produce is dropped, and the connection ends") })
+	end := r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
+		if len(q.Batches) == 0 || q.Acks == 0 || chosen && length == 0 {
+			return traffic.Action{}
+		}
+		chosen = true
+		return traffic.Action{DropResponse: true, Answered: func(bool) { confirm() }}
+	})
+	defer end()
+	if hit, err := r.await(r.requestWithin(), a.hit); !hit {
+		return err
+	}
+	return r.pause(length)
+}
+
+// refusals are the error codes for those requests that the application sends.
+func (r *trial) refusals(f traffic.Facts) map[history.Request]*kerr.Error {
+	all := maps.Clone(r.errors)
+	if len(all) == 0 {
+		all = map[history.Request]*kerr.Error{
+			history.RequestProduce: kerr.NotEnoughReplicas, history.RequestOffsetCommit: kerr.CoordinatorLoadInProgress,
+			history.RequestTxnOffsetCommit: kerr.CoordinatorLoadInProgress, history.RequestEndTxn: kerr.CoordinatorLoadInProgress,
+		}
+		if len(f.Writes) == 0 {
+			delete(all, history.RequestProduce) // it may write other things, and seldom
+		}
+	}
+	maps.DeleteFunc(all, func(request history.Request, _ *kerr.Error) bool { return !f.Sends(request) })
+	return all
+}
+
+// refuse gives each type of request its own time, from its first on: one that fails holds the
+// others up.
+func (r *trial) refuse(a *attempt) error {
+	codes := r.refusals(r.watch.Facts())
+	var mu sync.Mutex
+	first, last := map[history.Request]time.Time{}, time.Time{}
+	end := r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
+		mu.Lock()
+		defer mu.Unlock()
+		code := codes[q.Request]
+		if code != nil && first[q.Request].IsZero() {
+			last = time.Now()
+			first[q.Request] = last
+			a.saw(1, "%s gets %s", q.Request, code.Message)
+		}
+		if code == nil || time.Since(first[q.Request]) > refusedFor {
+			return traffic.Action{}
+		}
+		return traffic.Action{Refuse: code.Code}
+	})
+	defer end()
+	_, err := r.await(r.requestWithin()+time.Duration(len(codes))*refusedFor, func() bool {
+		mu.Lock()
+		defer mu.Unlock()
+		return len(first) == len(codes) && time.Since(last) > refusedFor
+	})
+	return err
+}
+
+func (r *trial) killCoordinator(a *attempt) error {
+	group := r.watch.Facts().Groups[0]
+	node, err := r.admin.coordinator(r.ctx, group)
+	if err != nil {
+		return err
+	}
+	return r.killNode(a, node, fmt.Sprintf("%s(%s)", history.GroupCoordinator, group))
+}
+
+// killLeader prefers a topic that the application writes, and a node that was not killed yet.
+func (r *trial) killLeader(a *attempt) error {
+	facts := r.watch.Facts()
+	spared := int32(-1)
+	if len(facts.Groups) > 0 {
+		spared, _ = r.admin.coordinator(r.ctx, facts.Groups[0]) // then any node will do
+	}
+	node, target := int32(-1), ""
+	if err := retry(r.ctx, "finding a leader", func(ctx context.Context) error {
+		all, err := r.admin.partitions(ctx, slices.Concat(r.c.Outputs, r.c.Inputs, r.c.Topics)...)
+		for _, p := range all {
+			if p.Leader > 0 && (node < 0 || node == spared && p.Leader != spared) {
+				node, target = p.Leader, fmt.Sprintf("leader(%s-%d)", p.Topic, p.Partition)
+			}
+		}
+		if err == nil && node < 0 {
+			return errors.New("no partition has one")
+		}
+		return err
+	}); err != nil {
+		return err
+	}
+	return r.killNode(a, node, target)
+}
+
+// killNode keeps a node down until the application works without it.
+func (r *trial) killNode(a *attempt, node int32, target string) error {
+	restart, err := r.env.KillNode(node)
+	if err != nil {
+		return err
+	}
+	mark := r.ledger.Last()
+	_, waited := r.await(failoverWithin, func() bool {
+		behind, _ := r.ledger.Behind(mark)
+		return len(behind) == 0
+	})
+	f, err := restart()
+	f.ID, f.Trigger, f.Target = a.fault.ID, a.fault.Trigger, target
+	a.fault = f // no goroutine of the proxy knows this attempt
+	if err := errors.Join(waited, err); err != nil {
+		return err
+	}
+	return r.admin.healthy(r.ctx)
+}

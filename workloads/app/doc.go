@@ -1,0 +1,20 @@
+// Package app is the workload that tests a user's application. It runs the program, writes records
+// with tokens, reads the output, and aims faults at the program's writes and commits.
+//
+//	test, err := app.New(app.Config{
+//		Command: argv, Inputs: []string{"orders"}, Outputs: []string{"invoices"},
+//	})
+//	test.Describe(run)
+//	described, err := test.Run(ctx, env, *run.App)
+//
+// Package run calls it. No scenario can name it, so a stored run never starts a command. It records
+// what happens, and the checkers of the family app judge that.
+//
+//	config.go     what the user asks for
+//	run.go        the phases: ready, calm, faults, done
+//	supervise.go  starting, killing and restarting the application
+//	faults.go     the table of faults; crashes.go and disturb.go bring them about
+//	feed.go       the input; follow.go reads the output
+//	admin.go      Soak's own requests about groups, transactions and leaders
+//	words.go      what the traffic showed, and why a test could not go on
+package app

@@ -1,0 +1,221 @@
+// Package ledger knows, while an application is tested, where each token is. Package app steers by
+// it: how fast to write, when output flows again, when to stop. It gives no verdict: checkers read
+// the history.
+//
+//	n := l.Next(lane, false)
+//	l.Written(n, offset)
+//	l.Out(n, 1)
+//
+// A lane is a partition of the input, or the command that hands tokens over.
+package ledger
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"soak/history"
+)
+
+const (
+	// quick is the latency below which the application can take a longer queue.
+	quick = 1500 * time.Millisecond
+	// burst is the distance of outputs that come in one batch.
+	burst = 10 * time.Millisecond
+)
+
+type entry struct {
+	lane    int
+	offset  int64 // -1 until it is known
+	began   time.Time
+	probe   bool
+	refused bool // its write failed
+	sent    bool // a Produce request with it has reached a broker
+	copies  int
+}
+
+// Ledger is safe for concurrent use. Tokens are numbered from 1, in the order of each lane.
+type Ledger struct {
+	Lanes []history.TopicPartition
+
+	mu      sync.Mutex
+	entries []entry
+	newest  []int       // by lane: the highest token that is out
+	moved   []time.Time // by lane: when any copy came out
+	normal  int         // copies of a token without faults; 0 until Calibrate
+	pace    Pace
+	first   time.Time // of any output
+	last    time.Time
+	outputs int
+}
+
+// Pace is how fast the application was without faults.
+type Pace struct {
+	Out     int           // tokens that came out, without probes
+	Quick   int           // those of them that did not queue for long
+	Latency time.Duration // the longest
+	Gap     time.Duration // the mean time between two outputs; 0: not known yet
+}
+
+// New returns an empty ledger.
+func New(lanes []history.TopicPartition) *Ledger {
+	return &Ledger{Lanes: lanes, newest: make([]int, len(lanes)), moved: make([]time.Time, len(lanes))}
+}
+
+// Next numbers a token that is about to be written.
+func (l *Ledger) Next(lane int, probe bool) int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.entries = append(l.entries, entry{lane: lane, offset: -1, began: time.Now(), probe: probe})
+	return len(l.entries)
+}
+
+// Last is the highest number so far.
+func (l *Ledger) Last() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.entries)
+}
+
+// change reports whether there is such a token: an application may write anything.
+func (l *Ledger) change(n int, do func(*entry)) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	known := n >= 1 && n <= len(l.entries)
+	if known {
+		do(&l.entries[n-1])
+	}
+	return known
+}
+
+// Written notes a write that succeeded.
+func (l *Ledger) Written(n int, offset int64) { l.change(n, func(e *entry) { e.offset = offset }) }
+
+// Refused notes a write that did not. Its token is not owed.
+func (l *Ledger) Refused(n int) { l.change(n, func(e *entry) { e.refused = true }) }
+
+// Sent notes that the application has sent a token on to a broker.
+func (l *Ledger) Sent(n int) { l.change(n, func(e *entry) { e.sent = true }) }
+
+// Out notes more or fewer copies in the output, and reports whether Soak has made this token.
+func (l *Ledger) Out(n, copies int) bool {
+	return l.change(n, func(e *entry) {
+		now, fresh := time.Now(), e.copies == 0
+		e.copies += copies
+		l.newest[e.lane], l.moved[e.lane] = max(l.newest[e.lane], n), now
+		if fresh && l.normal == 0 {
+			l.measure(e, now)
+		}
+	})
+}
+
+func (l *Ledger) measure(e *entry, now time.Time) {
+	if !e.probe {
+		took := now.Sub(e.began)
+		l.pace.Out++
+		l.pace.Latency = max(l.pace.Latency, took)
+		if took < quick || now.Sub(l.last) < burst {
+			l.pace.Quick++
+		}
+	}
+	if l.outputs++; l.outputs == 1 {
+		l.first = now
+	} else {
+		l.pace.Gap = max(1, now.Sub(l.first)/time.Duration(l.outputs-1))
+	}
+	l.last = now
+}
+
+// Calibrate ends the time without faults. The tokens up to mark show how many copies are normal.
+func (l *Ledger) Calibrate(mark int) (copies int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, e := range l.entries[:mark] {
+		if e.owed() && (copies == 0 || e.copies < copies) {
+			copies = e.copies
+		}
+	}
+	l.normal = max(1, copies)
+	return l.normal
+}
+
+// Pace is final after Calibrate.
+func (l *Ledger) Pace() Pace {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.pace
+}
+
+func (e *entry) owed() bool { return !e.probe && !e.refused }
+
+// Backlog counts the tokens that the application has not reached. Lost ones are not among them.
+func (l *Ledger) Backlog() (n int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for i := slices.Min(l.newest); i < len(l.entries); i++ {
+		if e := &l.entries[i]; !e.refused && i >= l.newest[e.lane] {
+			n++
+		}
+	}
+	return n
+}
+
+// Behind lists the lanes of which no token above mark is out, and when one of them last moved.
+func (l *Ledger) Behind(mark int) (lanes []int, moved time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for lane, newest := range l.newest {
+		if newest <= mark {
+			if lanes = append(lanes, lane); l.moved[lane].After(moved) {
+				moved = l.moved[lane]
+			}
+		}
+	}
+	return lanes, moved
+}
+
+// Newest returns the last token of a lane that was not refused; the zero value if there is none.
+func (l *Ledger) Newest(lane int) Token {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for i, e := range slices.Backward(l.entries) {
+		if e.lane == lane && !e.refused {
+			return l.token(i)
+		}
+	}
+	return Token{}
+}
+
+// Token is one that the ledger tells of.
+type Token struct {
+	Number    int
+	At        history.PartitionOffset // its Offset is -1 while it is being written
+	Began     time.Time
+	Sent      bool
+	Overtaken bool // a later token of its lane is out
+}
+
+func (l *Ledger) token(i int) Token {
+	e := &l.entries[i]
+	at := history.PartitionOffset{TopicPartition: l.Lanes[e.lane], Offset: e.offset}
+	return Token{Number: i + 1, At: at, Began: e.began, Sent: e.sent, Overtaken: l.newest[e.lane] > i+1}
+}
+
+// Missing lists the owed tokens above from and up to mark that are not out, or only in part.
+func (l *Ledger) Missing(from, mark int) (missing []Token) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for i := from; i < mark; i++ {
+		if e := &l.entries[i]; e.owed() && e.copies < max(1, l.normal) {
+			missing = append(missing, l.token(i))
+		}
+	}
+	return missing
+}
+
+// Repeated reports whether a token is out more often than is normal.
+func (l *Ledger) Repeated() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.ContainsFunc(l.entries, func(e entry) bool { return e.copies > l.normal })
+}

@@ -1,0 +1,140 @@
+package traffic
+
+import (
+	"encoding/binary"
+	"encoding/hex"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/decompress"
+	"soak/internal/tap"
+)
+
+// Request is one of the application's. Of a type that is not decoded, it has only the name.
+type Request struct {
+	history.AppRequestOp
+	// Advances is set if a commit moves an offset forward.
+	Advances bool
+
+	at    time.Time
+	key   kmsg.Key
+	group string
+	body  kmsg.Request // nil if it is not decoded
+}
+
+// Tokens lists those of a Produce request.
+func (r *Request) Tokens() (all []int) {
+	for _, b := range r.Batches {
+		all = append(all, b.Tokens...)
+	}
+	return all
+}
+
+// recorded is false for requests that tell nothing about a token.
+func (r *Request) recorded() bool { return len(r.Batches) > 0 || r.Advances || r.key == kmsg.EndTxn }
+
+var decoded = []kmsg.Key{
+	kmsg.Produce, kmsg.Fetch, kmsg.Metadata, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.JoinGroup, kmsg.Heartbeat,
+	kmsg.InitProducerID, kmsg.AddOffsetsToTxn, kmsg.EndTxn, kmsg.TxnOffsetCommit, kmsg.ConsumerGroupHeartbeat,
+}
+
+// decode leaves to the broker what it cannot read.
+func (w *Watch) decode(raw *tap.Request) *Request {
+	r := &Request{at: time.Now(), key: kmsg.Key(raw.Key)}
+	if r.Request = history.Request(r.key.Name()); !slices.Contains(decoded, r.key) {
+		return r
+	}
+	body := r.key.Request()
+	if body.SetVersion(raw.Version); raw.Version > body.MaxVersion() || body.ReadFrom(skipTags(raw.Rest, body.IsFlexible())) != nil {
+		r.Request = "unreadable " + r.Request // so that no fault aims at it
+		return r
+	}
+	r.body = body
+	commit := func(topic string, id [16]byte, partition int32, offset int64) {
+		at := history.TopicPartition{Topic: w.topic(topic, id), Partition: partition}
+		r.Offsets = append(r.Offsets, history.PartitionOffset{TopicPartition: at, Offset: offset})
+	}
+	switch b := body.(type) {
+	case *kmsg.ProduceRequest:
+		r.Acks = b.Acks
+		for _, t := range b.Topics {
+			for _, p := range t.Partitions {
+				r.Batches = append(r.Batches, w.batches(history.TopicPartition{Topic: w.topic(t.Topic, t.TopicID), Partition: p.Partition}, p.Records)...)
+			}
+		}
+	case *kmsg.OffsetCommitRequest:
+		r.group = b.Group
+		for _, t := range b.Topics {
+			for _, p := range t.Partitions {
+				commit(t.Topic, t.TopicID, p.Partition, p.Offset)
+			}
+		}
+	case *kmsg.TxnOffsetCommitRequest:
+		r.group = b.Group
+		for _, t := range b.Topics {
+			for _, p := range t.Partitions {
+				commit(t.Topic, t.TopicID, p.Partition, p.Offset)
+			}
+		}
+	case *kmsg.EndTxnRequest:
+		r.Abort = !b.Commit
+	case *kmsg.JoinGroupRequest:
+		r.group = b.Group
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		r.group = b.Group
+	}
+	return r
+}
+
+func (w *Watch) topic(name string, id [16]byte) string {
+	if name == "" {
+		if name = w.c.Topics[id]; name == "" {
+			return hex.EncodeToString(id[:])
+		}
+	}
+	return name
+}
+
+// skipTags passes the tagged fields of a header.
+func skipTags(rest []byte, flexible bool) []byte {
+	if !flexible {
+		return rest
+	}
+	b := kbin.Reader{Src: rest}
+	for n := b.Uvarint(); n > 0 && b.Ok(); n-- {
+		b.Uvarint()
+		b.Span(int(b.Uvarint()))
+	}
+	return b.Src
+}
+
+// The layout of a record batch.
+const (
+	lengthEnds    = 12 // behind the first offset and the length
+	codecBits     = 0x07
+	transactional = 0x10
+)
+
+// batches lists those with tokens. What is no batch of version 2 is searched as it is.
+func (w *Watch) batches(to history.TopicPartition, data []byte) (all []history.AppBatch) {
+	for len(data) > lengthEnds {
+		size := min(int64(len(data)), lengthEnds+int64(binary.BigEndian.Uint32(data[lengthEnds-4:])))
+		out, records := history.AppBatch{TopicPartition: to, Producer: -1}, data[:size]
+		var b kmsg.RecordBatch
+		if b.ReadFrom(records) == nil && b.Magic == 2 {
+			out.Producer, out.Epoch, out.Sequence, out.Transactional = b.ProducerID, b.ProducerEpoch, b.FirstSequence, b.Attributes&transactional != 0
+			if codec := int8(b.Attributes & codecBits); codec != 0 {
+				records, _ = decompress.Records(codec, b.Records) // the broker refuses it, too
+			}
+		}
+		if out.Tokens = slices.Compact(slices.Sorted(slices.Values(w.c.Tokens.Find(records)))); len(out.Tokens) > 0 {
+			all = append(all, out)
+		}
+		data = data[size:]
+	}
+	return all
+}

@@ -1,0 +1,91 @@
+package traffic
+
+import (
+	"cmp"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+)
+
+// Refusable are the requests to which a fault can respond with an error code.
+var Refusable = []history.Request{
+	history.RequestProduce, history.RequestOffsetCommit, history.RequestHeartbeat,
+	history.RequestAddOffsets, history.RequestTxnOffsetCommit, history.RequestEndTxn,
+}
+
+// codeOf returns the first error code of a response to the request.
+func (r *Request) codeOf(rest []byte) (code int16) {
+	resp := r.body.ResponseKind()
+	if resp.ReadFrom(skipTags(rest, resp.IsFlexible())) != nil {
+		return kerr.UnknownServerError.Code
+	}
+	switch resp := resp.(type) {
+	case *kmsg.ProduceResponse:
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				code = cmp.Or(code, p.ErrorCode)
+			}
+		}
+	case *kmsg.OffsetCommitResponse:
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				code = cmp.Or(code, p.ErrorCode)
+			}
+		}
+	case *kmsg.TxnOffsetCommitResponse:
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				code = cmp.Or(code, p.ErrorCode)
+			}
+		}
+	case *kmsg.EndTxnResponse:
+		code = resp.ErrorCode
+	}
+	return code
+}
+
+// refusal is a response with this code for every partition, from behind the correlation id.
+func (r *Request) refusal(code int16) []byte {
+	resp := r.body.ResponseKind()
+	switch resp := resp.(type) {
+	case *kmsg.ProduceResponse:
+		for _, t := range r.body.(*kmsg.ProduceRequest).Topics {
+			topic := kmsg.ProduceResponseTopic{Topic: t.Topic, TopicID: t.TopicID}
+			for _, p := range t.Partitions {
+				x := kmsg.NewProduceResponseTopicPartition()
+				x.Partition, x.ErrorCode, x.BaseOffset = p.Partition, code, -1
+				topic.Partitions = append(topic.Partitions, x)
+			}
+			resp.Topics = append(resp.Topics, topic)
+		}
+	case *kmsg.OffsetCommitResponse:
+		for _, t := range r.body.(*kmsg.OffsetCommitRequest).Topics {
+			topic := kmsg.OffsetCommitResponseTopic{Topic: t.Topic, TopicID: t.TopicID}
+			for _, p := range t.Partitions {
+				topic.Partitions = append(topic.Partitions, kmsg.OffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: code})
+			}
+			resp.Topics = append(resp.Topics, topic)
+		}
+	case *kmsg.TxnOffsetCommitResponse:
+		for _, t := range r.body.(*kmsg.TxnOffsetCommitRequest).Topics {
+			topic := kmsg.TxnOffsetCommitResponseTopic{Topic: t.Topic, TopicID: t.TopicID}
+			for _, p := range t.Partitions {
+				topic.Partitions = append(topic.Partitions, kmsg.TxnOffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: code})
+			}
+			resp.Topics = append(resp.Topics, topic)
+		}
+	case *kmsg.HeartbeatResponse:
+		resp.ErrorCode = code
+	case *kmsg.AddOffsetsToTxnResponse:
+		resp.ErrorCode = code
+	case *kmsg.EndTxnResponse:
+		resp.ErrorCode = code
+	}
+	var noTags []byte
+	if resp.IsFlexible() {
+		noTags = []byte{0}
+	}
+	return resp.AppendTo(noTags)
+}

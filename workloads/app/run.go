@@ -1,0 +1,402 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"soak/history"
+	"soak/internal/ctxtime"
+	"soak/internal/tap"
+	"soak/workloads/app/internal/child"
+	"soak/workloads/app/internal/ledger"
+	"soak/workloads/app/internal/token"
+	"soak/workloads/app/internal/traffic"
+)
+
+// Env is what a test has of its run. The cluster is up, and has the topics.
+type Env struct {
+	Brokers []string  // of n1, n2, …
+	Options []kgo.Opt // for the workload's own clients
+	Log     string    // the file for the application's output
+
+	Intercept func(tap.Interceptor) // the clients' later connections; nil ends that
+	// KillNode returns when the node is dead. restart returns when it runs again, with the evidence.
+	KillNode func(node int32) (restart func() (history.Fault, error), err error)
+
+	// These are called from any goroutine.
+	Record func(*history.Operation)
+	Fault  func(history.Fault)
+	Say    func(format string, args ...any)
+}
+
+// trial is a test under way. One goroutine steers it; the input, the output and the proxy have
+// their own, and share the ledger.
+type trial struct {
+	*Test
+	env   Env
+	ctx   context.Context
+	app   history.App
+	began time.Time
+	ops   atomic.Int64
+
+	tokens  token.Prefix
+	ledger  *ledger.Ledger
+	watch   *traffic.Watch
+	admin   *admin
+	log     *child.Log
+	feeder  *feeder
+	outputs *follower
+
+	supervisor
+	interval time.Duration // between commits; 0: it makes none
+	decided  int           // the application has dealt with the tokens up to this one
+}
+
+// Run tests the application, and returns its description with what was learnt. A test that cannot
+// go on is no error: the description says why. An application that does not start is a *StartError.
+func (t *Test) Run(ctx context.Context, env Env, described history.App) (history.App, error) {
+	r := &trial{Test: t, env: env, ctx: ctx, app: described, began: time.Now(), tokens: token.Prefix(described.TokenPrefix)}
+	var err error
+	if r.log, err = child.CreateLog(env.Log); err != nil {
+		return described, fmt.Errorf("creating the application's log: %w", err)
+	}
+	err = r.run()
+	if stop, is := errors.AsType[*gaveUp](err); is {
+		r.app.GaveUp, r.app.Advice, err = stop.why, stop.advice, nil
+		env.Say("giving up: %s", stop.why)
+	}
+	if ctx.Err() != nil {
+		err = nil // the run's description tells of the signal
+	}
+	return r.app, errors.Join(err, r.log.Close())
+}
+
+// gaveUp ends a test that has begun.
+type gaveUp struct{ why, advice string }
+
+func (g *gaveUp) Error() string { return g.why }
+
+func (r *trial) run() (err error) {
+	own := "soak-app-" + r.app.TokenPrefix
+	if r.admin, err = newAdmin(r.env, own); err != nil {
+		return err
+	}
+	defer r.admin.client.Close()
+	ids, err := r.admin.prepare(r.ctx)
+	if err != nil {
+		return err
+	}
+	r.ledger = ledger.New(r.lanes())
+	r.watch = traffic.New(traffic.Config{Own: own, Tokens: r.tokens, Topics: ids, Record: r.record, Sent: r.ledger.Sent})
+	r.env.Intercept(r.watch.Intercept)
+	defer r.env.Intercept(nil)
+	if r.outputs, err = r.follow(); err != nil {
+		return err
+	}
+	defer r.outputs.close()
+	if r.feeder, err = r.feed(); err != nil {
+		return err
+	}
+	defer r.feeder.close()
+	defer r.abandon()
+	for _, phase := range []func() error{r.ready, r.calm, r.inject} {
+		if err = phase(); err != nil {
+			break
+		}
+	}
+	if _, orderly := errors.AsType[*gaveUp](err); err == nil || orderly {
+		if ending := r.finish(); err == nil {
+			err = ending
+		}
+		r.warn()
+	}
+	return err
+}
+
+func (r *trial) lanes() (all []history.TopicPartition) {
+	for _, topic := range r.c.Inputs {
+		for p := range int32(r.c.Partitions) {
+			all = append(all, history.TopicPartition{Topic: topic, Partition: p})
+		}
+	}
+	if all == nil {
+		return []history.TopicPartition{{}}
+	}
+	return all
+}
+
+// record completes an operation now.
+func (r *trial) record(op *history.Operation) {
+	op.ID, op.Complete = fmt.Sprint("app.", r.ops.Add(1)), time.Now().UnixNano()
+	if op.Invoke == 0 {
+		op.Invoke = op.Complete
+	}
+	r.env.Record(op)
+}
+
+func (r *trial) event(e history.AppEventOp) {
+	r.record(&history.Operation{Outcome: history.OK, Tagged: history.Tag(&e)})
+}
+
+// fill puts the brokers' addresses into a user's command. They need no quotes.
+func (r *trial) fill(command string) string {
+	return strings.ReplaceAll(command, "{bootstrap}", strings.Join(r.env.Brokers, ","))
+}
+
+func (r *trial) environment() []string { return []string{r.fill("SOAK_BOOTSTRAP={bootstrap}")} }
+
+const (
+	look = 20 * time.Millisecond
+	// longest is how many times its patience a wait may last while the application makes progress.
+	longest = 5
+)
+
+// await reports whether something came about in time. Meanwhile it restarts an application that
+// exits.
+func (r *trial) await(within time.Duration, is func() bool) (bool, error) {
+	for end := time.Now().Add(within); ; {
+		if is() {
+			return true, nil
+		}
+		if err := r.supervise(); err != nil {
+			return false, err
+		}
+		if time.Now().After(end) {
+			return false, nil
+		}
+		if err := ctxtime.Sleep(r.ctx, look); err != nil {
+			return false, err
+		}
+	}
+}
+
+func (r *trial) pause(d time.Duration) error {
+	_, err := r.await(d, func() bool { return false })
+	return err
+}
+
+// flows waits until a token above mark has come out of every lane. It gives up when those that are
+// behind have not moved for so long.
+func (r *trial) flows(mark int, patience time.Duration) (flowing bool, err error) {
+	began := time.Now()
+	_, err = r.await(longest*patience, func() bool {
+		behind, moved := r.ledger.Behind(mark)
+		flowing = len(behind) == 0
+		if !r.wasReady && r.watch.Facts().Learnt.After(began) {
+			began = r.watch.Facts().Learnt // its start makes progress
+		}
+		return flowing || time.Since(began) > patience && time.Since(moved) > patience
+	})
+	return flowing, err
+}
+
+// ready starts the application, and waits for a probe from every lane.
+func (r *trial) ready() error {
+	if err := r.start(); err != nil {
+		return err
+	}
+	const soon = 15 * time.Second
+	flowing, err := r.flows(0, min(soon, r.c.Patience))
+	if err == nil && !flowing && r.c.Patience > soon {
+		r.env.Say("still waiting: %v", r.unready())
+		flowing, err = r.flows(0, r.c.Patience-soon)
+	}
+	if err == nil && !flowing {
+		return r.unready()
+	}
+	r.wasReady = flowing
+	return err
+}
+
+// Bounds of the calm phase. A filter that drops a fifth passes 20 tokens once in a hundred runs;
+// the checker then still finds those that it drops later.
+const (
+	calmTokens, slowTokens, fewestTokens = 60, 20, 6
+	slowCalm, longestCalm                = 8 * time.Second, 30 * time.Second
+
+	firstCommitWithin = 75 * time.Second // Kafka Connect commits once a minute
+	longInterval      = 10 * time.Second // is not waited for twice
+)
+
+// calm learns the application's pace, and makes sure that it loses nothing without faults.
+func (r *trial) calm() error {
+	r.env.Say("the application is ready; a calm phase comes first")
+	r.feeder.setMode(steady)
+	began := time.Now()
+	if _, err := r.await(longestCalm+r.c.Patience, func() bool {
+		n, took := r.ledger.Pace().Out, time.Since(began)
+		return n >= calmTokens || n >= slowTokens && took > slowCalm || n >= fewestTokens && took > longestCalm
+	}); err != nil {
+		return err
+	}
+	if err := r.firstCommits(); err != nil {
+		return err
+	}
+	mark := r.ledger.Last()
+	missing, settled, err := r.settle(mark, false)
+	if err != nil {
+		return err
+	}
+	if !settled {
+		return r.stalled("without any fault")
+	}
+	if err := r.pause(time.Second / 2); err != nil { // for a token's other copies
+		return err
+	}
+	r.event(history.AppEventOp{Change: history.AppCalm, Token: mark})
+	if len(missing) > 0 {
+		return &gaveUp{fmt.Sprintf("records are missing without any fault, as %s", r.app.Token(missing[0].Number)), adviceFilter}
+	}
+	r.describe(r.ledger.Calibrate(mark))
+	return nil
+}
+
+// firstCommits waits until every partition has a committed offset. Before that, a consumer that
+// starts at the end loses records in any crash. It also measures the time between commits.
+func (r *trial) firstCommits() error {
+	f := r.watch.Facts()
+	if len(f.Groups) == 0 && !f.Sends(history.RequestOffsetFetch) {
+		return nil
+	}
+	if f.Commits == 0 {
+		r.env.Say("waiting for the application's first commit")
+	}
+	if _, err := r.await(max(firstCommitWithin, r.c.Patience), func() bool {
+		f = r.watch.Facts()
+		measured := f.Commits >= 2 || f.Commits == 1 && (f.CommitGap > longInterval || time.Since(f.LastCommit) > 2*longInterval)
+		return measured && (len(r.c.Inputs) == 0 || len(r.polledCommits(f.Groups)) == len(r.ledger.Lanes))
+	}); err != nil {
+		return err
+	}
+	if f.Commits > 0 {
+		r.interval = max(f.CommitGap, time.Millisecond)
+	}
+	return nil
+}
+
+// polledCommits are the committed offsets of the input, for a loop. They may be a little old.
+func (r *trial) polledCommits(groups []string) []history.PartitionOffset {
+	return r.admin.polledCommits(r.ctx, groups, r.c.Inputs)
+}
+
+// passed reports whether the application has left a missing token behind. A commit alone does not
+// show that, as the record may be in work. Nor does a later output: a restart may bring it back.
+func (r *trial) passed(t ledger.Token, commits []history.PartitionOffset) bool {
+	return t.Overtaken && (t.At.Topic == "" || r.interval == 0 || covers(commits, t))
+}
+
+func covers(commits []history.PartitionOffset, t ledger.Token) bool {
+	return t.At.Offset >= 0 && slices.ContainsFunc(commits, func(c history.PartitionOffset) bool {
+		return c.TopicPartition == t.At.TopicPartition && c.Offset > t.At.Offset
+	})
+}
+
+// grace is how long a token that was left behind may still come: workers and retries change the
+// order.
+func (r *trial) grace() time.Duration {
+	return max(r.c.Patience/10, 3*time.Second, min(2*r.ledger.Pace().Latency, r.c.Patience))
+}
+
+// settle waits until each token up to mark is out, or has been left behind for a while. It returns
+// those that are missing. It gives up when nothing has changed for too long.
+func (r *trial) settle(mark int, committed bool) (missing []ledger.Token, settled bool, err error) {
+	type state struct{ missing, waiting int }
+	was, changed := state{}, time.Now()
+	_, err = r.await(longest*r.c.Patience+r.interval, func() bool {
+		if missing = r.ledger.Missing(0, mark); len(missing) == 0 {
+			settled = true
+			return true
+		}
+		now, commits := state{missing: len(missing)}, r.polledCommits(r.watch.Facts().Groups)
+		for _, t := range missing {
+			if !r.passed(t, commits) && (committed || !t.Overtaken) {
+				now.waiting++
+			}
+		}
+		if now != was {
+			was, changed = now, time.Now()
+		}
+		settled = now.waiting == 0 && time.Since(changed) > r.grace()
+		return settled || time.Since(changed) > r.c.Patience+r.interval
+	})
+	return missing, settled, err
+}
+
+// orRestart waits for something. If the application stalls, it gets one restart and another wait.
+func (r *trial) orRestart(when string, wait func() (bool, error)) error {
+	if came, err := wait(); came || err != nil {
+		return err
+	}
+	r.env.Say("the application has stalled %s: restarting it", when)
+	r.event(history.AppEventOp{Change: history.AppStalled, Boot: r.current.number, Detail: when})
+	if err := r.crash(nil, nil); err != nil {
+		return err
+	}
+	if came, err := wait(); err != nil {
+		return err
+	} else if came {
+		r.app.Warnings = append(r.app.Warnings, fmt.Sprintf("it stalled for %s %s, and went on only after a restart", r.c.Patience, when))
+		return nil
+	}
+	r.decide()
+	return r.stalled(when + ", and again after a restart")
+}
+
+// conclude waits until the application has dealt with all tokens so far.
+func (r *trial) conclude() error {
+	mark := r.ledger.Last()
+	return r.orRestart("before its last records", func() (bool, error) {
+		_, settled, err := r.settle(mark, true)
+		if settled {
+			r.decided = mark
+		}
+		return settled, err
+	})
+}
+
+// decide finds how far a stalled application has got. What waits behind that is not lost.
+func (r *trial) decide() {
+	commits := r.polledCommits(r.watch.Facts().Groups)
+	r.decided = r.ledger.Last()
+	for _, t := range r.ledger.Missing(0, r.decided) {
+		if !r.passed(t, commits) {
+			r.decided = t.Number - 1
+			return
+		}
+	}
+}
+
+// finish stops the application in order, so that it can flush, and reads its output to the end.
+func (r *trial) finish() error {
+	var stopping sync.WaitGroup
+	defer stopping.Wait()
+	stopping.Go(r.feeder.close)
+	if _, err := r.terminate(lastTerm); err != nil {
+		return err
+	}
+	if err := r.bury(); err != nil {
+		return err
+	}
+	if err := r.outputs.finish(); err != nil {
+		return &gaveUp{"the output could not be read to its end: " + err.Error(), "see the application's log, and run again"}
+	}
+	if r.decided == 0 {
+		return nil
+	}
+	if err := r.checkInput(r.ledger.Missing(0, r.decided)); err != nil {
+		return err
+	}
+	commits, err := r.admin.commits(r.ctx, r.watch.Facts().Groups, r.c.Inputs)
+	if err == nil {
+		r.event(history.AppEventOp{Change: history.AppDone, Token: r.decided, Offsets: commits})
+	}
+	return err
+}

@@ -1,0 +1,162 @@
+package app
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/history"
+	"soak/internal/hinted"
+)
+
+const (
+	adviceFilter = "if the application filters, give --sample a record that passes whatever its token is"
+	adviceLog    = "see " + history.AppLog + " in the run's folder"
+)
+
+// StartError says that the application did not start, or never reached the cluster.
+type StartError struct {
+	hinted.Problem
+	Lines []string // the last of its output
+}
+
+func (r *trial) cannotStart(why, hint string) error {
+	return &StartError{hinted.Problem{Msg: "the application cannot start: " + why, Hint: hint}, r.log.Last(shownLines)}
+}
+
+// unready says why no probe has come out of some lane.
+func (r *trial) unready() error {
+	f := r.watch.Facts()
+	_, refused := r.feeder.state()
+	behind, _ := r.ledger.Behind(0)
+	reads := slices.ContainsFunc(r.ledger.Lanes, func(p history.TopicPartition) bool { _, is := f.Resumed[p]; return is })
+	elsewhere := slices.DeleteFunc(slices.Clone(f.Writes), func(topic string) bool { return slices.Contains(r.c.Outputs, topic) })
+	switch {
+	case refused != nil && r.ledger.Newest(0).Number == 0:
+		return r.cannotStart("--write fails: "+refused.Error(), "it must exit with 0 once the application has accepted the token")
+	case len(f.Requests) == 0:
+		e := r.cannotStart("", "give it the addresses in SOAK_BOOTSTRAP or {bootstrap}, or the cluster its port with --port 9092; "+
+			"the cluster has no TLS, and a container needs --network host").(*StartError)
+		e.Msg = "the application has not connected to the cluster at " + strings.Join(r.env.Brokers, ",")
+		return e
+	case f.Sends("SASLHandshake"):
+		return r.cannotStart("it tries to log in, and the cluster has no SASL", "set security.protocol=PLAINTEXT for this test")
+	case len(r.c.Inputs) > 0 && !reads:
+		return &gaveUp{fmt.Sprintf("the application has connected, but does not read %s; it asked for %s", listed(r.c.Inputs), listed(f.Asked)),
+			"give --input the topic that it reads, or --patience more time; " + adviceLog}
+	case r.outputs.lastFailure() != nil:
+		return &gaveUp{r.outputs.lastFailure().Error(), "it must print all that the application has written, and exit with 0"}
+	case len(behind) < len(r.ledger.Lanes):
+		return &gaveUp{"no token of " + r.laneNames(behind) + " has come out", "if it reads only some partitions, give --partitions 1; " + adviceFilter}
+	case len(elsewhere) > 0 && len(elsewhere) == len(f.Writes):
+		return &gaveUp{fmt.Sprintf("the application writes the tokens to %s, and none has reached %s", listed(elsewhere), listed(r.app.Outputs)),
+			"give --output the topic that it writes"}
+	case len(f.Writes) > 0:
+		return &gaveUp{"the application sends tokens, but none is committed in " + listed(r.app.Outputs), "its writes may fail, or its transactions stay open; " + adviceLog}
+	}
+	return &gaveUp{"the application takes its input, but no token has reached " + listed(r.app.Outputs),
+		"give --sample a record that it accepts, with {token} in a field that it passes on; " + adviceLog}
+}
+
+// stalled is no loss: the records still wait in the input.
+func (r *trial) stalled(when string) error {
+	return &gaveUp{
+		fmt.Sprintf("the application stalled %s: for %s it did not get through its input. Records that wait there are not lost", when, r.c.Patience),
+		adviceLog + "; if it is only slow, give --patience more time",
+	}
+}
+
+func listed(names []string) string {
+	const most = 5
+	switch {
+	case len(names) == 0:
+		return "no topic"
+	case len(names) > most:
+		return fmt.Sprintf("%.300s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return fmt.Sprintf("%.300s", strings.Join(names, ", "))
+}
+
+func (r *trial) laneNames(lanes []int) string {
+	var names []string
+	for _, lane := range lanes {
+		names = append(names, r.ledger.Lanes[lane].String())
+	}
+	return listed(names)
+}
+
+// describe notes what the calm phase has shown.
+func (r *trial) describe(copies int) {
+	f, pace := r.watch.Facts(), r.ledger.Pace()
+	show := func(format string, args ...any) { r.app.Traffic = append(r.app.Traffic, fmt.Sprintf(format, args...)) }
+	warn := func(format string, args ...any) {
+		r.app.Warnings = append(r.app.Warnings, fmt.Sprintf(format, args...))
+	}
+	if len(f.Groups) > 0 {
+		show("group %s", listed(f.Groups))
+	}
+	switch {
+	case r.interval == 0 && len(r.c.Inputs) > 0:
+		show("no commits")
+	case r.interval > 0 && f.Sends(history.RequestTxnOffsetCommit):
+		show("commits in transactions, at most %s apart", round(r.interval))
+	case r.interval > 0:
+		show("commits at most %s apart", round(r.interval))
+	}
+	for _, acks := range f.Acks {
+		show("acks=%s", strings.Replace(fmt.Sprint(acks), "-1", "all", 1))
+	}
+	switch {
+	case len(f.Writes) == 0:
+		warn("Soak cannot hold the writes to a sink, so it can miss a commit that is only a moment too early")
+	case f.Plain:
+		show("no idempotence")
+	case f.Sends(history.RequestEndTxn):
+		show("transactions")
+	default:
+		show("idempotence")
+	}
+	if slices.ContainsFunc(f.Acks, func(acks int16) bool { return acks != -1 }) {
+		warn("without acks=all, a leader that fails takes its last records with it; this test seldom meets that moment")
+	}
+	if slices.ContainsFunc(r.ledger.Lanes, func(p history.TopicPartition) bool { return f.Resumed[p] > 0 }) && r.current.number == 1 {
+		warn("it starts at the end of a partition without a committed offset (auto.offset.reset=latest), so a crash before its first commit loses records")
+	}
+	if pace.Gap > 4*steadyPace && pace.Quick < pace.Out/2 {
+		warn("it is slow: a record takes about %s. Soak wrote less, so each fault met few records", round(pace.Gap))
+	}
+	if copies > 1 {
+		warn("without faults each token came out %d times; Soak takes that as normal, unless the records are equal", copies)
+	}
+	r.env.Say("no record is missing without faults; its traffic shows: %s", strings.Join(r.app.Traffic, ", "))
+}
+
+// warn notes what the faults have shown beside the records.
+func (r *trial) warn() {
+	f := r.watch.Facts()
+	if n := len(r.exits); n > 0 {
+		r.app.Warnings = append(r.app.Warnings, fmt.Sprintf("exits by itself: %d; the last with %s", n, r.exits[n-1]))
+	}
+	var waits []string
+	if r.evicted > 0 && r.current.number > 1 {
+		wait := "the group's session timeout"
+		if f.Session > 0 {
+			wait = round(f.Session) + " (session.timeout.ms)"
+		}
+		waits = append(waits, wait+" for the dead member, which Soak removed")
+	}
+	if len(f.TxnIDs) > r.firstIDs && r.firstIDs > 0 {
+		waits = append(waits, round(f.TxnTimeout)+" (transaction.timeout.ms) for the open transaction of its old transactional id, which Soak aborted")
+	}
+	if waits != nil {
+		r.app.Warnings = append(r.app.Warnings, "in production, a restart after a crash waits up to "+strings.Join(waits, ", and up to "))
+	}
+}
+
+func round(d time.Duration) string {
+	if d < 950*time.Millisecond {
+		return fmt.Sprintf("%d ms", max(1, d.Milliseconds()))
+	}
+	return strings.TrimSuffix(fmt.Sprintf("%.1f", d.Seconds()), ".0") + " s"
+}
