@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build image jobs pods pod-coordinators release test browser kafka kubernetes variants known coordinators fresh broken attached clients suites pictures long simulations examples containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
+.PHONY: help build image jobs pods pod-coordinators release test browser kafka kubernetes variants known coordinators fresh broken attached apps clients suites pictures long simulations examples containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -63,6 +63,9 @@ broken: ## break a running Apache Kafka N times by containers and by commands, a
 
 attached: ## watch a real Apache Kafka: N rolling restarts must hold, N losses of records be found (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run 'RollingRestart|KafkaLoses' . -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/attached))
+
+apps: ## soak app on FastStream, kafka-python, Kafka Streams, Connect and others, N times each (15 minutes for each N; N=1, OUT=DIR; needs Python with venv, Java and Maven)
+	cd e2e/apps && go test -count=1 -v -timeout 0 -parallel 3 . -runs $(or $(N),1) -keep $(abspath $(or $(OUT),results/apps))
 
 clients: ## Java's client, librdkafka, franz-go, kafka-go and kcat, on Soak's broker and on Apache Kafka; Kafka Streams on Soak's (a module of its own; needs Java and Maven)
 	tools/check.sh $@

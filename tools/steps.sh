@@ -76,9 +76,10 @@ step_long() { tests . -p 1 -parallel 3 -timeout 20m -run "$long" $(long_packages
 # both on both.
 step_containers() { tests . -parallel 3 -timeout 20m ./e2e -run OnEachDriver -skip 'ACleanRunHolds|TheStorysBugs' -drivers docker; }
 
+# The four applications of examples/app mostly wait.
 step_examples() {
   local module code=0
-  for module in $(modules | grep '^./examples/'); do tests "$module" ./... || code=1; done
+  for module in $(modules | grep '^./examples/'); do tests "$module" -parallel 4 ./... || code=1; done
   return "$code"
 }
 
