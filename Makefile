@@ -52,17 +52,17 @@ variants: ## the tests with Apache Kafka that repeat, in another setting, what o
 known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control; and a cluster with ZooKeeper (20 minutes)
 	cd e2e/kafka && go test -count=1 -v -timeout 1h -run 'FixedBugs|TheLastReplicaLoses|ControllerFreezes|ZooKeeper' . -known
 
-coordinators: ## groups and transactions on Apache Kafka 4.3.1 and 3.9, and their four bugs with controls, N times, two clusters at once (an hour; N=5, OUT=DIR)
+coordinators: ## groups and transactions on Apache Kafka 4.4.0 and 3.9, and their four bugs with controls, N times, two clusters at once (an hour; N=5, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run 'GroupsAndTransactions|AReadersPartitions' . -coordinators -runs $(or $(N),5) -keep $(abspath $(or $(OUT),results/coordinators))
 
 fresh: ## the default run on Apache Kafka, N times each: processes, containers, unsafe settings and their controls with three sessions (35 minutes for each N; N=3, VERSION=3.9.2, OUT=DIR)
-	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TheDefaultRun . -fresh -runs $(or $(N),3) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/fresh))
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TheDefaultRun . -fresh -runs $(or $(N),3) -kafka $(or $(VERSION),4.4.0) -keep $(abspath $(or $(OUT),results/fresh))
 
 broken: ## break a running Apache Kafka N times by containers and by commands, and kill the runner in each kind of fault (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
-	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run SoakBreaks . -kills kill,pause,partition -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/broken))
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run SoakBreaks . -kills kill,pause,partition -runs $(or $(N),10) -kafka $(or $(VERSION),4.4.0) -keep $(abspath $(or $(OUT),results/broken))
 
 attached: ## watch a real Apache Kafka: N rolling restarts must hold, N losses of records be found (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
-	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run 'RollingRestart|KafkaLoses' . -runs $(or $(N),10) -kafka $(or $(VERSION),4.3.1) -keep $(abspath $(or $(OUT),results/attached))
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run 'RollingRestart|KafkaLoses' . -runs $(or $(N),10) -kafka $(or $(VERSION),4.4.0) -keep $(abspath $(or $(OUT),results/attached))
 
 apps: ## soak app on FastStream, kafka-python, Kafka Streams, Connect and others, N times each (15 minutes for each N; N=1, OUT=DIR; needs Python with venv, Java and Maven)
 	cd e2e/apps && go test -count=1 -v -timeout 0 -parallel 3 . -runs $(or $(N),1) -keep $(abspath $(or $(OUT),results/apps))
@@ -121,9 +121,9 @@ campaign: build ## nightly: plant every bug in the simulator, then 100,000 seeds
 	$(SOAK) selftest
 	$(SOAK) campaign --seeds $(or $(SEEDS),100000) --from $(or $(FROM),1) --out $(or $(OUT),results/campaign)
 
-kafka-campaign: build ## a campaign on a release of Apache Kafka (TIME=1h, VERSION=4.3.1, OUT=DIR; goes on where it was; needs Java and Maven)
-	jars=$$(cd e2e/kafka && go run ./jars $(or $(VERSION),4.3.1)) && $(SOAK) campaign --profile kafka --set "home=$$jars" --set "classpath=$$jars" \
-	  --time $(or $(TIME),1h) --out $(or $(OUT),results/campaign-kafka-$(or $(VERSION),4.3.1))
+kafka-campaign: build ## a campaign on a release of Apache Kafka (TIME=1h, VERSION=4.4.0, OUT=DIR; goes on where it was; needs Java and Maven)
+	jars=$$(cd e2e/kafka && go run ./jars $(or $(VERSION),4.4.0)) && $(SOAK) campaign --profile kafka --set "home=$$jars" --set "classpath=$$jars" \
+	  --time $(or $(TIME),1h) --out $(or $(OUT),results/campaign-kafka-$(or $(VERSION),4.4.0))
 
 coverage: ## which statements of the broker 20 seeds of mixed and a campaign reach (10 minutes; SEEDS=1000, COMMIT=an older one, OUT=DIR)
 	tools/coverage.sh $(or $(OUT),results/coverage) $(or $(SEEDS),1000) $(COMMIT)

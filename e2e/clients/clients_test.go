@@ -15,6 +15,9 @@ import (
 	"soakkafka/cluster"
 )
 
+// javaRelease is that of Java's client and of Kafka Streams.
+const javaRelease = "4.3.1"
+
 // programs is the folder of what the tests build. go build links a program only once into it.
 var programs string
 
@@ -43,7 +46,7 @@ type client struct {
 func clients(t *testing.T) []client {
 	t.Helper()
 	need(t, "java", "mvn")
-	jars, err := cluster.Jars(t.Context(), cluster.DefaultVersion, t.Logf)
+	jars, err := cluster.Jars(t.Context(), javaRelease, t.Logf)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,7 @@ const (
 // Lines are written all the time, so each kill finds a transaction under way.
 func TestAStreamsWordCountIsExactAfterThreeKills(t *testing.T) {
 	need(t, "java", "mvn")
-	jars, err := cluster.StreamsJars(t.Context(), cluster.DefaultVersion, t.Logf)
+	jars, err := cluster.StreamsJars(t.Context(), javaRelease, t.Logf)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -55,7 +55,7 @@ func TestGroupsAndTransactionsHold(t *testing.T) {
 	}
 	versions := []string{*version}
 	if *series {
-		versions = []string{"4.3.1", "3.9.2"}
+		versions = []string{cluster.DefaultVersion, "3.9.2"}
 	}
 	for _, scenario := range []string{"groups", "transactions"} {
 		for _, v := range versions {

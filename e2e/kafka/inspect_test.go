@@ -84,7 +84,8 @@ func inspection(t *testing.T, c *cluster.Cluster) (code int, found []finding) {
 // configure is kafka-configs.sh.
 func configure(t *testing.T, args []string) {
 	t.Helper()
-	jars, err := cluster.Jars(t.Context(), cluster.DefaultVersion, t.Logf)
+	// From 4.4 on, the tool is not among the server's jars.
+	jars, err := cluster.Jars(t.Context(), "4.3.1", t.Logf)
 	if err != nil {
 		t.Fatal(err)
 	}

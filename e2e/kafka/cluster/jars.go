@@ -15,7 +15,7 @@ import (
 )
 
 // DefaultVersion is what Options.Version means when it is empty.
-const DefaultVersion = "4.3.1"
+const DefaultVersion = "4.4.0"
 
 //go:embed pom.xml
 var serverPom []byte
