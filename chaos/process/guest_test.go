@@ -107,7 +107,7 @@ func buildGuests(t *testing.T) fixture {
 	}
 	next := f.profile
 	next.Set = map[string]string{"release": "new"}
-	f.profile.Next = &next
+	f.profile.Next, f.cluster.cfg.Server = &next, &f.profile
 	return f
 }
 
