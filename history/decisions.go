@@ -16,7 +16,7 @@ type Detail interface {
 // details are all kinds of Detail.
 func details() []Body {
 	return []Body{
-		&ISRRequest{}, &Truncation{}, &Work{}, &CoordinatorChange{}, &GroupChange{}, &MemberRemoval{}, &GroupState{}, &TxnState{},
+		&ISRRequest{}, &ISRRefusal{}, &Compaction{}, &Truncation{}, &Work{}, &CoordinatorChange{}, &GroupChange{}, &MemberRemoval{}, &GroupState{}, &TxnState{},
 		&CopiesSeen{}, &ReplicaSeen{}, &RaftSeen{},
 	}
 }
@@ -50,6 +50,42 @@ func (r *ISRRequest) Words() string {
 		where = "it has not fetched"
 	}
 	return fmt.Sprintf("asks that n%d leave the ISR of %s: %s, and has been behind for %s", r.Replica, r.TopicPartition, where, millis(r.Behind))
+}
+
+// ISRRefusal says that a leader's ISRRequest has failed. One that fails again and again is reported
+// once a second.
+type ISRRefusal struct {
+	TopicPartition
+	Code int16 `json:"code"` // Kafka's error code
+}
+
+// Kind implements Body.
+func (*ISRRefusal) Kind() string { return "isr_refusal" }
+
+// Words implements Detail.
+func (r *ISRRefusal) Words() string {
+	return fmt.Sprintf("gets error %d for its request to change the ISR of %s", r.Code, r.TopicPartition)
+}
+
+// Compaction is a pass of compaction that has removed something from a replica's log.
+type Compaction struct {
+	TopicPartition
+	Below      int64   `json:"below"`      // nothing changed from this offset on
+	Everywhere int64   `json:"everywhere"` // up to where the node believed that every replica has the log
+	Replaced   int     `json:"replaced,omitempty"`
+	Tombstones int     `json:"tombstones,omitempty"`
+	Aborted    int     `json:"aborted,omitempty"`
+	Markers    int     `json:"markers,omitempty"`
+	Offsets    []int64 `json:"offsets,omitempty"` // the first that were removed; of an aborted batch its first
+}
+
+// Kind implements Body.
+func (*Compaction) Kind() string { return "compaction" }
+
+// Words implements Detail.
+func (c *Compaction) Words() string {
+	return fmt.Sprintf("compacts %s below offset %d, and removes records: %d replaced, %d tombstones, %d aborted, %d markers (it takes all replicas to have reached offset %d)",
+		c.TopicPartition, c.Below, c.Replaced, c.Tombstones, c.Aborted, c.Markers, c.Everywhere)
 }
 
 // Truncation is a follower's decision to cut its log, with its state before that.

@@ -36,6 +36,8 @@ var bodies = map[string]*rapid.Generator[Body]{
 	"transition_seen": body[TransitionSeen](),
 
 	"isr_request":    body[ISRRequest](),
+	"isr_refusal":    body[ISRRefusal](),
+	"compaction":     body[Compaction](),
 	"truncation":     body[Truncation](),
 	"work":           body[Work](),
 	"coordinator":    body[CoordinatorChange](),

@@ -125,6 +125,7 @@ type DiskDone struct {
 	More bool   // OpLogClean: the pass is not over
 
 	Producers *producers.Table // truncations: of the batches that are left, the core's from here on; nil: none
+	Removed   *compact.Removed // OpLogClean: by the pass that is over
 	Bugs      bugs.Set         // planted ones that changed how the operation was executed
 }
 

@@ -51,6 +51,9 @@ func (n *Node) cleanEach(todo []*replica) {
 // clean begins a pass by a plan, or goes on with it if that is nil, and calls done at its end.
 func (n *Node) clean(r *replica, plan *compact.Plan, done func()) {
 	truncations := r.truncations
+	if plan != nil {
+		r.cleanedEverywhere = plan.Everywhere
+	}
 	n.submit(DiskOp{Kind: OpLogClean, Part: r.id, Plan: plan}, func(d *DiskDone) {
 		switch {
 		case r.deleted:
@@ -60,6 +63,7 @@ func (n *Node) clean(r *replica, plan *compact.Plan, done func()) {
 		case d.More:
 			n.clean(r, &compact.Plan{}, done) // the policy has changed: this ends the pass
 		default:
+			n.tellCompaction(r, d)
 			if r.truncations == truncations {
 				r.compactedBelow(d.End)
 			}

@@ -41,6 +41,24 @@ func (n *Node) tellISR(r *replica, want []int32) {
 	}
 }
 
+// tellRefusal reports that a request for the ISR has failed, once a second at most.
+func (n *Node) tellRefusal(r *replica, code int16) {
+	if r.toldRefusal == 0 || n.now-r.toldRefusal >= int64(tellEvery) {
+		r.toldRefusal = n.now
+		n.emit(&history.ISRRefusal{TopicPartition: r.place(), Code: code})
+	}
+}
+
+// tellCompaction reports a pass that has removed something.
+func (n *Node) tellCompaction(r *replica, d *DiskDone) {
+	if x := d.Removed; x != nil && len(x.Offsets) > 0 {
+		n.emit(&history.Compaction{
+			TopicPartition: r.place(), Below: d.End, Everywhere: r.cleanedEverywhere,
+			Replaced: x.Replaced, Tombstones: x.Tombstones, Aborted: x.Aborted, Markers: x.Markers, Offsets: x.Offsets,
+		})
+	}
+}
+
 // tellTruncation reports a cut that is about to be made.
 func (n *Node) tellTruncation(r *replica, to int64) {
 	if to < r.end && r.topic != nil {

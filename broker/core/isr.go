@@ -137,6 +137,7 @@ func (n *Node) altered(asked []askedISR, res ctlResult) {
 		if code == errNone {
 			continue // committed: applying it here, soon, clears the mark
 		}
+		n.tellRefusal(r, code)
 		r.alter.under, r.alter.notBefore = false, n.now+int64(alterRetry)
 		retry = true
 		if n.cfg.Bugs.Has(bugs.ISRRetryWithoutPause) {

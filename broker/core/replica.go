@@ -74,18 +74,20 @@ type replica struct {
 	replicaLog
 
 	// as leader
-	epochStart  int64      // log end when this leader epoch began
-	found       int64      // log end when the node started, until a leader has told the high watermark
-	followers   []follower // the other replicas, in the order of state.Replicas
-	adding      []int32    // may have become members of the ISR without our knowing; they count for the high watermark
-	alter       alterMark
-	toldISR     toldISR
-	waitHW      []*producePart   // acks=all, ascending target
-	waitDurable []*producePart   // acks=1, ascending target
-	waitOwn     []replicatedWait // markers and the coordinator, ascending target
-	admissions  []*admission     // writes that wait for a transaction's coordinator
-	shard       *shard           // the coordinator, if the partition is a journal
-	held        *held            // its writes wait; nil: they do not
+	epochStart        int64      // log end when this leader epoch began
+	found             int64      // log end when the node started, until a leader has told the high watermark
+	followers         []follower // the other replicas, in the order of state.Replicas
+	adding            []int32    // may have become members of the ISR without our knowing; they count for the high watermark
+	alter             alterMark
+	toldISR           toldISR
+	toldRefusal       int64            // when a failed request for the ISR was last reported
+	cleanedEverywhere int64            // Everywhere of the pass of compaction that is under way
+	waitHW            []*producePart   // acks=all, ascending target
+	waitDurable       []*producePart   // acks=1, ascending target
+	waitOwn           []replicatedWait // markers and the coordinator, ascending target
+	admissions        []*admission     // writes that wait for a transaction's coordinator
+	shard             *shard           // the coordinator, if the partition is a journal
+	held              *held            // its writes wait; nil: they do not
 
 	// as follower
 	fetch            *fetcher

@@ -157,7 +157,10 @@ func (d *Dir) clean(op *core.DiskOp) core.DiskDone {
 	case op.Plan != nil:
 		done.More, done.Err = l.Clean(*op.Plan)
 	default:
-		done.End, done.More, done.Err = l.CleanOn()
+		removed := l.Removing()
+		if done.End, done.More, done.Err = l.CleanOn(); !done.More && removed != nil {
+			done.Removed = new(*removed)
+		}
 	}
 	return done
 }

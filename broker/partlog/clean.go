@@ -86,6 +86,14 @@ func (l *Log) cleanable(p *compact.Plan) (end int64, due bool) {
 	return end, end > from && (due || dirty*1000 > all*p.DirtyPermille)
 }
 
+// Removing counts what the pass that is under way removes; nil if there is none.
+func (l *Log) Removing() *compact.Removed {
+	if l.cleaner.pass == nil {
+		return nil
+	}
+	return l.cleaner.pass.Removed()
+}
+
 // CleanOn does the next step of the pass: it reads about Options.CleanBytes, or one batch. Once
 // more is false the pass is over, and no aborted record is left below clean.
 func (l *Log) CleanOn() (clean int64, more bool, err error) {

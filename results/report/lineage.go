@@ -35,6 +35,9 @@ func (c *collected) lineageOf(v *checkers.Violation) *lineage.Lineage {
 func (c *collected) follow(kind []byte, at int64, line []byte) {
 	var e history.Event
 	for _, s := range c.stories {
+		if string(kind) == "apply" {
+			s.lineage.Applied(int32(field(line, `"node":`)), uint64(field(line, `,"index":`)), at)
+		}
 		if !s.lineage.Wants(kind, at, line) {
 			continue
 		}
@@ -69,7 +72,7 @@ func (s *story) Lineage() []Moment {
 }
 
 // forerunners are what other checkers found no later in the same partition, group or transaction:
-// the first of each. The run's very first violation is always one, as all others may follow from it.
+// the first of each. The run's very first violation is always one: all others may follow from it.
 func (s *story) forerunners() []finding {
 	var out []finding
 	var first *finding

@@ -41,6 +41,23 @@ type Pass struct {
 	gap       gap
 	changes   int
 	leftovers Leftovers
+	removed   Removed
+}
+
+// Removed counts what a pass has removed, for the node's report.
+type Removed struct {
+	Replaced, Tombstones, Aborted, Markers int
+	Offsets                                []int64 // the first few; of an aborted batch its first
+}
+
+// maxRemovedOffsets keeps the report to a line.
+const maxRemovedOffsets = 100
+
+func (r *Removed) add(sort *int, n int, offset int64) {
+	*sort += n
+	if n > 0 && len(r.Offsets) < maxRemovedOffsets {
+		r.Offsets = append(r.Offsets, offset)
+	}
 }
 
 // gap is the run of removed batches that has not been written yet. It is empty if base == next.
@@ -69,6 +86,9 @@ func (p *Pass) End() int64 { return p.end }
 
 // Changes counts the batches that Rewrite has changed or removed.
 func (p *Pass) Changes() int { return p.changes }
+
+// Removed describes what Rewrite has removed so far.
+func (p *Pass) Removed() *Removed { return &p.removed }
 
 // Leftovers describes the batches rewritten so far.
 func (p *Pass) Leftovers() Leftovers { return p.leftovers }
@@ -165,6 +185,7 @@ func (p *Pass) marker(b []byte, h batch.Header) []byte {
 	case !stamped:
 		return batch.Stamped(b, h, p.newHorizon())
 	case p.expired(h):
+		p.removed.add(&p.removed.Markers, 1, h.BaseOffset)
 		return nil
 	}
 	p.keepUntilExpired(h)
@@ -182,11 +203,19 @@ func (p *Pass) records(b []byte, h batch.Header) (kept []byte, work int, err err
 	}
 	left, tombstones := int32(0), false
 	count := func(r batch.Record) {
-		if work += r.Size(); keep(r) {
+		switch work += r.Size(); {
+		case keep(r):
 			left, tombstones = left+1, tombstones || r.Tombstone
+		case r.Offset < p.start: // nobody could read it any more
+		case r.Tombstone && expired:
+			p.removed.add(&p.removed.Tombstones, 1, r.Offset)
+		default:
+			p.removed.add(&p.removed.Replaced, 1, r.Offset)
 		}
 	}
-	if !p.isAborted(h) && batch.Each(b, h, count) != nil {
+	if p.isAborted(h) {
+		p.removed.add(&p.removed.Aborted, int(h.Left()), h.BaseOffset)
+	} else if batch.Each(b, h, count) != nil {
 		left, tombstones = h.Left(), false
 	}
 	if left == 0 {

@@ -36,6 +36,9 @@ func (l *Lineage) coordinatorEvent(e *history.Event) {
 		}
 		return
 	}
+	if state, ok := e.Body.(*history.TxnState); ok && l.seeksTransaction() {
+		l.transaction(e, state)
+	}
 	name, txnID, log := coordinatedBy(e)
 	c := l.coordinators[history.GroupCoordinator]
 	if txnID != "" {
@@ -119,7 +122,7 @@ func (l *Lineage) Operation(op *history.Operation) {
 			return
 		}
 		l.note(thread{sort: loaded, name: c.what}, op.Complete, decisive+1,
-			fmt.Sprintf("n%d answers as the coordinator of %s. Before, that was n%d%s", op.Node, c.what, was.Node, l.struck(was.Node, op.Complete)))
+			fmt.Sprintf("n%d answers as the coordinator of %s. Before, that was n%d%s", op.Node, c.what, was.Node, l.struck(was.Node, op.Complete, hindering)))
 	}
 	c.answered = op
 }

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"soak/chaos"
 	"soak/checkers"
 	"soak/history"
-	"soak/results/narrate"
 	"soak/results/words"
 )
 
@@ -40,6 +40,7 @@ const (
 	joinedISR
 	leftISR
 	truncated
+	compacted
 	restarted
 	logStartMoved
 	loaded
@@ -87,7 +88,9 @@ type Lineage struct {
 	applied      uint64 // the last entry of the metadata log
 	places       map[history.TopicPartition]*place
 	coordinators map[history.Coordinator]*coordinator
-	silent       map[int32]int64 // how long each broker had been silent when its session last expired
+	progress     map[int32]progress        // of each node through the metadata log
+	open         map[string]*history.Event // transactions in the partition that have not ended
+	silent       map[int32]int64           // how long each broker had been silent when its session last expired
 }
 
 // Of begins the lineage of a violation, whose evidence is these events and operations.
@@ -95,6 +98,7 @@ func Of(v *checkers.Violation, events []*history.Event, ops []*history.Operation
 	l := &Lineage{
 		subject: subjectOf(v, events, ops), faults: faults, threads: map[thread]*kept{},
 		places: map[history.TopicPartition]*place{}, coordinators: map[history.Coordinator]*coordinator{}, silent: map[int32]int64{},
+		progress: map[int32]progress{}, open: map[string]*history.Event{},
 	}
 	if l.group != "" {
 		l.coordinators[history.GroupCoordinator] = &coordinator{name: l.group, what: "group " + l.group}
@@ -124,8 +128,8 @@ func (l *Lineage) Wants(kind []byte, at int64, line []byte) bool {
 	case "group_change", "member_removal", "group_state":
 		return names(l.group)
 	case "txn_state":
-		return names(l.txnID)
-	case "apply", "partition", "partition_seen", "isr_request", "truncation":
+		return names(l.txnID) || l.seeksTransaction()
+	case "apply", "partition", "partition_seen", "isr_request", "isr_refusal", "truncation", "compaction":
 		return names(l.topic) || len(l.partitions) > 1 && names(l.partitions[1].Topic) ||
 			l.group != "" && names(groupLogs) || l.txnID != "" && names(txnLogs)
 	}
@@ -171,14 +175,35 @@ func (l *Lineage) ifInvolved(node int32) weight {
 	return useful
 }
 
-// struck names the last fault that had hit a node by an instant: " (fault 2: kill of n1)". A fault
-// that began later is never named.
-func (l *Lineage) struck(node int32, at int64) string {
-	for i := range slices.Backward(l.faults) {
-		f := l.faults[i]
-		if f.Proven() && f.Request == "" && slices.Contains(f.Nodes, node) && f.Asked <= at && (f.Healed == 0 || at-f.Healed <= narrate.Aftermath) {
-			f.Target = "" // the role by which the node was chosen may have no part in this
-			return fmt.Sprintf(" (fault %d: %s)", f.ID, words.Fault(&f))
+// The faults that can restart a node, and those that can also keep it from its duties, the
+// likeliest first.
+var (
+	restarting = [][]chaos.Class{{chaos.Ending, chaos.Cycling, chaos.Failing, chaos.Rotting}}
+	hindering  = [][]chaos.Class{
+		append([]chaos.Class{chaos.Freezing, chaos.Cutting}, restarting[0]...),
+		{chaos.Slowing, chaos.Resetting, chaos.Losing, chaos.Shaping, chaos.Straining, chaos.Shifting},
+	}
+)
+
+// lingers is how long after its end a fault can still cost a node its session, in ns.
+const lingers = 3e9
+
+// struck names the last such fault that had hit a node by an instant: " (fault 2: kill of n1)". A
+// fault that began later is never named.
+func (l *Lineage) struck(node int32, at int64, by [][]chaos.Class) string {
+	for _, classes := range by {
+		var last *history.Fault
+		for i := range l.faults {
+			f := &l.faults[i]
+			if f.Proven() && f.Asked <= at && (f.Healed == 0 || at-f.Healed <= lingers) && slices.Contains(f.Nodes, node) &&
+				(f.Observed || slices.Contains(classes, chaos.KindOf(f.Kind).Class)) && (last == nil || f.Asked > last.Asked) {
+				last = f
+			}
+		}
+		if last != nil {
+			plain := *last
+			plain.Target = "" // the role by which the node was chosen may have no part in this
+			return fmt.Sprintf(" (fault %d: %s)", plain.ID, words.Fault(&plain))
 		}
 	}
 	return ""
@@ -186,7 +211,7 @@ func (l *Lineage) struck(node int32, at int64) string {
 
 // Links are the changes that matter most, at most so many, in the order of time.
 func (l *Lineage) Links(most int) []Link {
-	var all []Link
+	all := l.standing()
 	for t, k := range l.threads {
 		// The log of a coordinator matters only if it is that of this group or id, and matters less.
 		indirect := t.partition.Topic != "" && !l.has(t.partition)

@@ -116,3 +116,33 @@ func TestANightKeepsWhatSurroundsTheEvidence(t *testing.T) {
 		t.Errorf("links at %v s, want %v", times, want)
 	}
 }
+
+func TestItSaysWhatCameToAHalt(t *testing.T) {
+	v := inOrders(30)
+	v.Facts.Bound = 9e9
+	l := Of(v, nil, nil, nil)
+	l.Applied(3, 1, second)
+	l.Applied(1, 8, 29*second)
+	begin := entry(1, "", 0, 1, 1)
+	begin.Body.(*history.Apply).Changes[0].Replicas = []int32{1, 2, 3}
+	join := &history.ISRRequest{TopicPartition: orders, Replica: 2, Joins: true}
+	txn := func(id string, phase history.CoordinatedPhase) *history.TxnState {
+		return &history.TxnState{ID: id, Phase: phase, Partitions: []history.TopicPartition{orders}}
+	}
+	text := play(l, begin, event(5, 1, join), event(6, 1, &history.ISRRefusal{TopicPartition: orders, Code: 107}), event(8, 1, join),
+		event(9, 2, txn("stuck", history.PhasePrepareCommit)),
+		event(9, 2, txn("done", history.PhaseOngoing)), event(10, 2, txn("done", history.PhaseCompleteCommit)))
+	wants(t, text, []string{
+		"n3 applies raft entry 1, and none after it", "asks that n2 join", "It asks again for 3", "INELIGIBLE_REPLICA",
+		"transactional id stuck as PrepareCommit", "n3 is missing from the ISR of orders-0",
+	}, []string{"id done", "n2 is missing"})
+}
+
+func TestItNamesThePassThatRemovedTheRecord(t *testing.T) {
+	v := inOrders(30)
+	v.Facts.Offsets = &checkers.Range{First: 55, Last: 55}
+	text := play(Of(v, nil, nil, nil),
+		event(5, 2, &history.Compaction{TopicPartition: orders, Below: 60, Offsets: []int64{3, 55}}),
+		event(9, 2, &history.Compaction{TopicPartition: orders, Below: 90, Offsets: []int64{54, 56}}))
+	wants(t, text, []string{"n2 compacts orders-0 below offset 60", "Offset 55 is among them"}, []string{"offset 90"})
+}

@@ -14,7 +14,9 @@ type place struct {
 	state    *history.PartitionChange // nil before its creation
 	elected  *Link                    // its last change of leader, until the new leader has reported its log
 	replicas map[int32]*history.Partition
-	requests map[int32]*history.ISRRequest // the last for each replica
+	requests map[int32]*history.ISRRequest // the last for each replica, until it is granted
+	askedAt  map[int32][]int64             // when it was first and last made
+	refusal  *history.Event                // the last, since the ISR has changed
 }
 
 // place is nil for a partition that has no part in the violation.
@@ -23,7 +25,7 @@ func (l *Lineage) place(p history.TopicPartition) *place {
 		return nil
 	}
 	if l.places[p] == nil {
-		l.places[p] = &place{replicas: map[int32]*history.Partition{}, requests: map[int32]*history.ISRRequest{}}
+		l.places[p] = &place{replicas: map[int32]*history.Partition{}, requests: map[int32]*history.ISRRequest{}, askedAt: map[int32][]int64{}}
 	}
 	return l.places[p]
 }
@@ -38,8 +40,18 @@ func (l *Lineage) partitionEvent(e *history.Event) {
 		l.replica(e, b)
 	case *history.ISRRequest:
 		if at := l.place(b.TopicPartition); at != nil {
-			at.requests[b.Replica] = b
+			first := e.Time
+			if was := at.requests[b.Replica]; was != nil && was.Joins == b.Joins {
+				first = at.askedAt[b.Replica][0]
+			}
+			at.requests[b.Replica], at.askedAt[b.Replica] = b, []int64{first, e.Time}
 		}
+	case *history.ISRRefusal:
+		if at := l.place(b.TopicPartition); at != nil {
+			at.refusal = e
+		}
+	case *history.Compaction:
+		l.compaction(e, b)
 	case *history.Truncation:
 		if l.place(b.TopicPartition) != nil {
 			l.note(thread{sort: truncated, partition: b.TopicPartition, node: e.Node}, e.Time, decisive, words.Event(e))
@@ -91,7 +103,9 @@ func (l *Lineage) change(when int64, now history.PartitionChange, cause string) 
 		return
 	}
 	moved := now.Leader != was.Leader
+	at.refusal = nil
 	if moved {
+		clear(at.requests)
 		at.elected = l.note(thread{sort: leaderChanged, partition: p}, when, decisive, l.electionWords(when, p, was, &now, cause))
 	}
 	for _, id := range now.ISR {
@@ -103,7 +117,7 @@ func (l *Lineage) change(when int64, now history.PartitionChange, cause string) 
 	for _, id := range was.ISR {
 		if !slices.Contains(now.ISR, id) && (!moved || id != was.Leader) {
 			why := cmp.Or(at.asked(id, false, was), l.because(id, cause))
-			text := fmt.Sprintf("n%d leaves the ISR of %s, which is now %s%s%s", id, p, isrWords(now.ISR), why, l.struck(id, when))
+			text := fmt.Sprintf("n%d leaves the ISR of %s, which is now %s%s%s", id, p, isrWords(now.ISR), why, l.struck(id, when, hindering))
 			l.note(thread{sort: leftISR, partition: p, node: id}, when, l.ifInvolved(id), text)
 		}
 	}
@@ -123,7 +137,7 @@ func (l *Lineage) electionWords(when int64, p history.TopicPartition, was, now *
 	case cause == "elect_leaders":
 		text += ", as a client has asked"
 	case was.Leader >= 0:
-		text += l.because(was.Leader, cause) + l.struck(was.Leader, when)
+		text += l.because(was.Leader, cause) + l.struck(was.Leader, when, hindering)
 	}
 	text += ". The ISR was " + isrWords(was.ISR)
 	if now.Leader >= 0 && !slices.Contains(was.ISR, now.Leader) {
@@ -199,7 +213,7 @@ func (l *Lineage) replica(e *history.Event, now *history.Partition) {
 	case now.Cause == "boot":
 		t.sort = restarted
 		l.note(t, e.Time, l.ifInvolved(e.Node), fmt.Sprintf("n%d restarts%s, and recovers %s with %s. It had last reported %s",
-			e.Node, l.struck(e.Node, e.Time), p, logWords(now), logWords(was)))
+			e.Node, l.struck(e.Node, e.Time, restarting), p, logWords(now), logWords(was)))
 	case now.Cause == "truncation":
 		// Older brokers report only the state that follows.
 		if t.sort = truncated; !l.told(t, e.Time) {
@@ -212,6 +226,20 @@ func (l *Lineage) replica(e *history.Event, now *history.Partition) {
 			w = decisive
 		}
 		l.note(t, e.Time, w, fmt.Sprintf("n%d moves the start of %s from offset %d to %d%s", e.Node, p, was.LogStart, now.LogStart, startCauses[now.Cause]))
+	}
+}
+
+// compaction tells of the passes that removed the violation's offset, on any replica. Without an
+// offset, it tells of the last ones of the nodes involved.
+func (l *Lineage) compaction(e *history.Event, pass *history.Compaction) {
+	t := thread{sort: compacted, partition: pass.TopicPartition, node: e.Node}
+	i := slices.IndexFunc(pass.Offsets, func(offset int64) bool { return offset >= l.offset && offset <= l.lastOffset })
+	switch {
+	case !l.has(pass.TopicPartition):
+	case i >= 0:
+		l.note(t, e.Time, decisive+2, fmt.Sprintf("%s. Offset %d is among them", words.Event(e), pass.Offsets[i]))
+	case l.offset < 0 && l.ifInvolved(e.Node) == decisive:
+		l.note(t, e.Time, useful, words.Event(e))
 	}
 }
 

@@ -19,8 +19,10 @@ type subject struct {
 
 	// The evidence lies between since and until. If it is only the final read, since is unknown until
 	// a leader's log reaches offset.
-	since, until int64
-	offset       int64
+	since, until       int64
+	offset, lastOffset int64 // -1: none
+
+	overdue bool // something did not happen in time
 }
 
 const (
@@ -30,12 +32,12 @@ const (
 
 func subjectOf(v *checkers.Violation, events []*history.Event, ops []*history.Operation) subject {
 	f := v.Facts
-	s := subject{topic: f.Topic, group: f.Group, nodes: slices.Concat(f.AtFault, v.Nodes), since: unknown, until: cmp.Or(v.Time, unknown), offset: -1}
+	s := subject{topic: f.Topic, group: f.Group, nodes: slices.Concat(f.AtFault, v.Nodes), since: unknown, until: cmp.Or(v.Time, unknown), offset: -1, lastOffset: -1, overdue: f.Bound > 0}
 	if f.Partition != nil {
 		s.add(history.TopicPartition{Topic: f.Topic, Partition: *f.Partition})
 	}
 	if f.Offsets != nil {
-		s.offset = f.Offsets.First
+		s.offset, s.lastOffset = f.Offsets.First, f.Offsets.Last
 	}
 	for _, change := range []*checkers.LogChange{f.Takeover, f.Truncation} {
 		if change != nil {

@@ -40,6 +40,17 @@ func (c *client) probe() {
 	}
 }
 
+// monitor asks for the leaders and their latest offsets again and again, as a monitor of lag does.
+// So it meets a new leader before that knows its high watermark.
+func (c *client) monitor() {
+	for c.await() && c.Rest(c.config.Every/2) {
+		c.distrust()
+		if node, parts := c.some(); parts != nil {
+			c.record(c.lookUp(node, lookup{what: history.LookupLatest}, parts...))
+		}
+	}
+}
+
 // lookUpOne asks the leader, and returns nil if that fails. The caller records the operation.
 func (c *client) lookUpOne(p *part, what history.Lookup, committed bool) *history.Operation {
 	if node, known := c.leaderOf(p); known {

@@ -98,6 +98,7 @@ func Lanes(site lane.Site, config Config) (lanes []lane.Lane) {
 	}
 	add("keeper", (*client).keep)
 	add("reader", (*client).follow)
+	add("monitor", (*client).monitor)
 	write("writer", (*client).writePlain)
 	write("idempotent-writer", (*client).writeIdempotent)
 	if config.Transactions {
