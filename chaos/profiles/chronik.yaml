@@ -28,7 +28,7 @@ files:
     wal = "{{.Peer.wal}}"
     raft = "{{.Peer.raft}}"
     {{- end}}
-env: {RUST_LOG: info, NO_COLOR: "1", TOKIO_WORKER_THREADS: "16"}   # with two threads it stands still at its start
+env: {RUST_LOG: info, NO_COLOR: "1", CHRONIK_UNIFIED_API_BIND: 127.0.0.1, TOKIO_WORKER_THREADS: "16"}   # with two threads it stands still at its start
 command: ["{{.Set.binary}}", --data-dir, "{{.Data}}/data", start, --bind, 127.0.0.1, --config, "{{.Files}}/node.toml"]
 client: "3.5"   # its answer to newer clients, which versions it speaks, is malformed
 log:
