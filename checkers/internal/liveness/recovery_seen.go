@@ -70,7 +70,7 @@ func (c *recovery) seenFailover(f *history.Fault, p judge.Partition) {
 		c.cut++
 		return
 	case c.Traits().Gateway:
-		c.late(judge.KindFailoverLate, f.Effective, lateAfter(f, p, bound, f.Effective, back), f.Nodes,
+		c.late(judge.KindWriteLate, f.Effective, lateAfter(f, p, bound, f.Effective, back), f.Nodes,
 			fmt.Sprintf("%s: no write was acknowledged within %s of %s", p, bound, theFault(f)),
 			[]string{c.line(*tried)}, c.waits.Explain(p, judge.Window{From: f.Effective, To: cmp.Or(back, until)}, bound)...)
 	default:
