@@ -39,8 +39,8 @@ func (c *cluster) Companion(name string) faults.Node {
 	return nil
 }
 
-// profile says how the node is started next.
-func (n *node) profile() chaos.Profile { return n.of.profile.Of(n.Release()).For(n.companion) }
+// profileOf says how a node is started next.
+func (c *cluster) profileOf(n *node) chaos.Profile { return c.profile.Of(n.Release()).For(n.companion) }
 
 // dataOf is where a container has its own volume.
 func (c *cluster) dataOf(n *node) string { return c.profile.For(n.companion).Data }

@@ -46,7 +46,7 @@ func (c *cluster) view(n *node) chaos.NodeView {
 
 // command is what a node's container runs. An image of the reference broker knows its program.
 func (c *cluster) command(n *node) (program, arguments []string, env map[string]string, err error) {
-	view, profile := c.view(n), n.profile()
+	view, profile := c.view(n), c.profileOf(n)
 	words, err := profile.FillAll(profile.Command, view)
 	if err != nil {
 		return nil, nil, nil, err
@@ -65,7 +65,7 @@ func (c *cluster) command(n *node) (program, arguments []string, env map[string]
 // the profile's commands for that.
 func (c *cluster) equip(ctx context.Context, n *node) error {
 	var files []imageFile
-	profile := n.profile()
+	profile := c.profileOf(n)
 	for name, text := range profile.Files {
 		content, err := profile.Fill(text, c.view(n))
 		if err != nil {
@@ -115,7 +115,7 @@ func noProgram(err error) error {
 
 // copyInto writes files into a container that does not run.
 func (c *cluster) copyInto(ctx context.Context, n *node, id string, packed []byte) error {
-	if len(n.profile().Files) == 0 {
+	if len(c.profileOf(n).Files) == 0 {
 		return nil
 	}
 	call, cancel := bounded(ctx)
