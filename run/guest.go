@@ -101,7 +101,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	var notOffered []string
 	if plan.Workloads.Produce.Idempotent && !givesProducerIDs(g.To) {
 		plan.WithoutIdempotence()
-		notOffered, notes = []string{history.Idempotence}, append(notes, "not offered: idempotence; so producers send each record once")
+		notOffered = []string{history.Idempotence}
 	}
 	load, produce := plan.Workloads, plan.Workloads.Produce
 	v := version.Get()
