@@ -64,13 +64,16 @@ func (e *env) printGroups(groups []control.GroupStatus) {
 func (e *env) printClients(clients []control.ClientStatus) {
 	rows := [][]string{{"CLIENT ID", "CONNECTIONS"}}
 	for _, c := range clients {
+		if c.ID == "" && c.Connections == 0 {
+			continue // the status's own probe of the nodes has no id
+		}
 		open := fmt.Sprint(c.Connections)
 		if c.Connections == 0 {
-			open = fmt.Sprintf("none since %s", time.Since(c.Left).Round(time.Second))
+			open = fmt.Sprintf("none for %s", time.Since(c.Left).Round(time.Second))
 		}
 		rows = append(rows, []string{show.Cut(c.ID, 200), open})
 	}
-	if len(clients) > 0 {
+	if len(rows) > 1 {
 		e.print("\n")
 		e.table(rows)
 	}
