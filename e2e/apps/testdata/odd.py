@@ -23,7 +23,7 @@ while True:
         continue
     if how == "slow":
         time.sleep(1)
-    if how == "hangs" and order.offset() >= 150:
+    if how == "hangs" and order.offset() >= 70:
         time.sleep(3600)
     if how != "filter" or zlib.crc32(order.value()) % 5:
         producer.produce("invoices", order.value(), on_delivery=delivered)
