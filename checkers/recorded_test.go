@@ -59,6 +59,9 @@ func TestEveryCheckerCanFailOnKafka(t *testing.T) {
 		t.Run(e.ID, func(t *testing.T) {
 			if why, never := neverOnKafka(e.Needs); never {
 				for name, r := range unchanged {
+					if name == "app" {
+						continue // an application's run is judged by its own checkers alone
+					}
 					if v := verdictIn(r, e.ID); why == "" || v.Outcome != NotApplicable || v.Reason != why {
 						t.Errorf("it never judges Kafka because %q, but on %s it is %s: %s", why, name, v.Outcome, v.Reason)
 					}
