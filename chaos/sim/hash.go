@@ -17,20 +17,24 @@ import (
 // and faults.jsonl, without writing them.
 type hasher struct {
 	sum     uint64
-	details []skipped // by node
+	details []skipped // one for each node
 }
 
 // skipped counts the details of a node's boot.
-type skipped struct{ boot, count uint64 }
+type skipped struct {
+	node        int32
+	boot, count uint64
+}
 
 // event leaves out a history.Detail, and numbers the other events as if there were none.
 func (h *hasher) event(e *history.Event) (hashed bool) {
-	for len(h.details) <= int(e.Node) {
-		h.details = append(h.details, skipped{})
+	i := slices.IndexFunc(h.details, func(d skipped) bool { return d.node == e.Node })
+	if i < 0 {
+		i, h.details = len(h.details), append(h.details, skipped{node: e.Node})
 	}
-	d := &h.details[e.Node]
+	d := &h.details[i]
 	if d.boot != e.Boot {
-		*d = skipped{boot: e.Boot}
+		d.boot, d.count = e.Boot, 0
 	}
 	if _, is := e.Body.(history.Detail); is {
 		d.count++
