@@ -21,6 +21,9 @@ func TestFencedMembersAreNamed(t *testing.T) {
 		{"fenced", change(0, 1), []int32{2}},
 		{"in controlled shutdown", change(1, 1), []int32{2}},
 		{"unfenced", change(0, 0xff), nil},
+		{"fenced again", change(0, 1), []int32{2}},
+		{"a change that cannot be read, and may have unfenced it", change(0, 0xff)[:5], nil},
+		{"fenced after that", change(0, 1), []int32{2}},
 	} {
 		if _, err := s.apply(c.record); err != nil {
 			t.Fatal(err)

@@ -91,7 +91,12 @@ func (s *state) apply(value []byte) (change, error) {
 	case removeTopicRecord:
 		c = s.remove(b.Uuid())
 	case registerBrokerRecord, unregisterBrokerRecord, fenceBrokerRecord, unfenceBrokerRecord, registrationChangeRecord:
-		s.fence(kind, &b)
+		// The partitions do not depend on these. After one that cannot be read, no broker is known
+		// to be fenced.
+		if s.fence(kind, &b); !b.Ok() {
+			clear(s.fenced)
+		}
+		return change{}, nil
 	}
 	if !b.Ok() {
 		return change{}, fmt.Errorf("a metadata record of type %d, version %d, ends too early", kind, version)
