@@ -58,7 +58,7 @@ func guest(args []string) error {
 			}
 		}()
 	}
-	for _, at := range reach {
+	for i, at := range reach {
 		if id == "3" && at == reach[4] {
 			continue // n3 has nothing to say to n2 at its port for peers
 		}
@@ -67,8 +67,14 @@ func guest(args []string) error {
 				if c, err := net.DialTimeout("tcp4", at, time.Second); err == nil {
 					for err == nil {
 						_, err = c.Write([]byte(id))
-						if os.Getenv("ONCE") != "" {
-							return
+						// A door accepts before the node behind it listens, so only a reply shows that
+						// the greeting has arrived.
+						if err == nil && os.Getenv("ONCE") != "" {
+							if _, err = io.ReadFull(c, make([]byte, 5)); err == nil {
+								fmt.Printf("greeted %d at %d\n", i/3+1, i%3)
+								io.Copy(io.Discard, c)
+								return
+							}
 						}
 						time.Sleep(20 * time.Millisecond)
 					}

@@ -54,6 +54,8 @@ func TestTheDriversOwnBytesConfirmNoPartition(t *testing.T) {
 		for _, port := range []string{"0", "1", "2"} {
 			f.awaitLogged(t, 1, "heard "+from+" at "+port)
 			f.awaitLogged(t, 2, "heard "+from+" at "+port)
+			f.awaitLogged(t, 1, "greeted "+from+" at "+port) // no reply is on its way any more
+			f.awaitLogged(t, 2, "greeted "+from+" at "+port)
 		}
 	}
 	ctx, cancel := context.WithCancel(f.ctx)
