@@ -2,6 +2,7 @@ package responses
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"sort"
 	"time"
@@ -34,6 +35,7 @@ type cluster struct {
 	states map[judge.Partition][]state
 	sizes  map[string]int32 // the most partitions that each topic had
 	gone   map[string]bool  // topics that were deleted at some time
+	joined map[int32]int64  // when each reference broker first registered
 
 	faultless, stable []judge.Window
 }
@@ -77,6 +79,7 @@ func newCluster(c *checker, clocks []*traffic.Clock, whole bool) *cluster {
 		shared: c.Shared, traits: t, blind: !whole || c.HistoryCut() || c.Run.HarnessError != "",
 		slack: 500 * millisecond, settle: c.Recovering() + 2*second,
 		clocks: map[int32][]*traffic.Clock{}, nodes: map[int32]*nodeStory{}, states: map[judge.Partition][]state{}, sizes: map[string]int32{}, gone: map[string]bool{},
+		joined: map[int32]int64{},
 	}
 	switch {
 	case t.VirtualTime:
@@ -166,6 +169,12 @@ func (k *cluster) readEntries(times map[uint64]int64) (unrest []judge.Window) {
 	k.shared.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
 		k.logged = k.logged && a.Repeats == 0
 		last = max(last, cmp.Or(times[a.Index], k.shared.Entries().Time(a.Index)))
+		var id int32
+		if a.Outcome == history.Applied && a.Command == "register_broker" {
+			if _, err := fmt.Sscanf(a.Key, "broker-%d", &id); err == nil {
+				k.joined[id] = cmp.Or(k.joined[id], last)
+			}
+		}
 		for _, ch := range a.Changes {
 			p, now := judge.Partition{Topic: ch.Topic, Number: ch.Partition}, state{&ch, a.Index, last}
 			var old state
@@ -297,6 +306,13 @@ func (k *cluster) between(p judge.Partition, afterBegin, afterEnd func(state) bo
 // committed lists the states that were the newest at some instant of a time.
 func (k *cluster) committed(p judge.Partition, w judge.Window) []state {
 	return k.between(p, func(s state) bool { return s.at >= w.From-k.slack }, func(s state) bool { return s.at > w.To+k.slack })
+}
+
+// ledByNewcomer reports whether a partition had a leader during a time that had never registered.
+func (k *cluster) ledByNewcomer(p judge.Partition, w judge.Window) bool {
+	return len(k.joined) > 0 && slices.ContainsFunc(k.committed(p, w), func(s state) bool {
+		return s.exists() && s.Leader > 0 && cmp.Or(k.joined[s.Leader], judge.Never) >= w.From-k.slack
+	})
 }
 
 // believed lists the states that a node may have gone by during a time. If it is not sure, these

@@ -248,6 +248,25 @@ func TestAPassingErrorMustPass(t *testing.T) {
 	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "CONCURRENT_TRANSACTIONS", KindEndless)
 }
 
+func TestALeaderIsListedOnceItHasRegistered(t *testing.T) {
+	s := newStory()
+	registers := func(node int32) {
+		s.Index++
+		s.Event(1, &history.Apply{Index: s.Index, Outcome: history.Applied, Command: "register_broker", Key: fmt.Sprintf("broker-%d", node)})
+		s.wait(1)
+	}
+	unlisted := traffic.Exchange{Mismatches: []traffic.Mismatch{{Kind: traffic.WrongFields, Topic: "orders", What: "lacks the leader"}}}
+	s.asks(kmsg.Produce, nil, write, orders)
+	registers(2)
+	s.asks(kmsg.Metadata, nil, unlisted)
+	judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "the evidence cannot tell for 1 more")
+	registers(1)
+	judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "the evidence cannot tell for 1 more")
+	s.asks(kmsg.Metadata, nil, unlisted)
+	registers(1) // after a restart
+	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "lacks the leader", judge.KindWrongResponse)
+}
+
 func TestCodesOutsideTheTable(t *testing.T) {
 	s := newStory()
 	judgetest.Wants(t, s.Verdict(Responses), judge.NotApplicable, "not recorded")

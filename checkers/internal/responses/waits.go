@@ -134,7 +134,9 @@ func (q *inquiry) judgeMismatches() {
 			binding = true
 		case traffic.WrongItems, traffic.WrongBounds, traffic.WrongFields: // clients bear with servers that are loose here
 			// At the first start, the reference broker may name a leader that has not registered yet.
-			starting := q.x.Is(kmsg.Metadata) && m.Kind == traffic.WrongFields && q.x.Sent < cmp.Or(q.Run.Phase("steady").Start, judge.Never)
+			// The load does not wait for that.
+			starting := q.x.Is(kmsg.Metadata) && m.Kind == traffic.WrongFields && (q.x.Sent < cmp.Or(q.Run.Phase("steady").Start, judge.Never) ||
+				q.ledByNewcomer(judge.Partition{Topic: m.Topic, Number: m.Partition}, q.during()))
 			binding = (q.traits.NodeEvents || q.traits.MetadataLog) && !starting
 		case traffic.Withheld:
 			binding = q.traits.NodeEvents && q.asCreated(m.Topic) != nil // Kafka's new leader may, and so may compaction
