@@ -12,15 +12,16 @@ import (
 // and needs.go know the kinds of cluster. A new kind adds a method here, and changes no checker.
 type Traits struct {
 	// Evidence.
-	NodeEvents  bool // nodes report their checks, proposals, replicas and stalls
-	MetadataLog bool // Soak read the committed partition states from the server's metadata log
-	ClientsOnly bool // failover is judged by the brokers' responses alone
-	AlwaysRead  bool // consumers ran, even if the run does not state their number
-	KnownNeeds  bool // what a node needs for its peers, its partitions and its records is known
-	VirtualTime bool // no scheduler delays anything
-	OwnSetup    bool // Soak alone has configured and used a server whose behaviour it knows
-	SmallQueue  bool // the scenario lets few bytes wait for a node's disk
-	startsTimed bool // Soak started the servers, so a slow start shows a busy machine
+	NodeEvents   bool // nodes report their checks, proposals, replicas and stalls
+	MetadataLog  bool // Soak read the committed partition states from the server's metadata log
+	ClientsOnly  bool // failover is judged by the brokers' responses alone
+	NamedLeaders bool // those responses are kept, as ClientsOnly may be known only at the end
+	AlwaysRead   bool // consumers ran, even if the run does not state their number
+	KnownNeeds   bool // what a node needs for its peers, its partitions and its records is known
+	VirtualTime  bool // no scheduler delays anything
+	OwnSetup     bool // Soak alone has configured and used a server whose behaviour it knows
+	SmallQueue   bool // the scenario lets few bytes wait for a node's disk
+	startsTimed  bool // Soak started the servers, so a slow start shows a busy machine
 
 	// What the cluster may do.
 	MayResend              bool // execute a topic operation twice (topics/resent.go)
@@ -121,7 +122,7 @@ func (t *Traits) ofAttached(a *history.Attached, session time.Duration) {
 }
 
 func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
-	t.startsTimed, t.DedicatedControllers = true, true
+	t.startsTimed, t.DedicatedControllers, t.NamedLeaders = true, true, true
 	t.UncleanTopics, t.Settings, t.Unsafe, t.Unexercised = s.Unclean, s.Differences, s.Unsafe, s.Unexercised
 	t.MayResend = t.MayResend || s.MetadataLog || strings.EqualFold(s.Software, "Kafka")
 	if s.MetadataLog { // only Apache Kafka has one, and its behaviour is known

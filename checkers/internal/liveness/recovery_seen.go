@@ -17,7 +17,7 @@ import (
 const askedWithin = time.Second
 
 func (c *recovery) seeNamed(e *history.Event, b *history.PartitionSeen) {
-	if c.Run.Server == nil {
+	if !c.Traits().NamedLeaders {
 		return
 	}
 	if c.named == nil {
