@@ -5,6 +5,17 @@ import (
 	"soak/history"
 )
 
+// proofLag is how long a fault may act before its effect is seen, in ns.
+const proofLag = int64(1e9)
+
+// Began is when a fault began to act. That is long after it was asked for if its node was down.
+func Began(f *history.Fault) int64 {
+	if f.Observed {
+		return f.Asked
+	}
+	return max(f.Asked, f.Effective-proofLag)
+}
+
 // Afterwards reports whether a fault began only after the failing request was sent. It is then not
 // named as the cause, although it was active when the response came.
 //
@@ -16,16 +27,16 @@ func Afterwards(v *checkers.Violation, f *history.Fault) bool {
 	}
 	for _, line := range v.Evidence {
 		if op, err := history.ParseOperation([]byte(line)); err == nil && op.ID != "" && op.Complete == v.Time && op.Drain == nil {
-			return f.Asked > op.Invoke
+			return Began(f) > op.Invoke
 		}
 	}
-	return v.Time != 0 && f.Asked > v.Time
+	return v.Time != 0 && Began(f) > v.Time
 }
 
 // Active are the ids of a violation's faults, without those that began afterwards.
 func (n Narrator) Active(v *checkers.Violation) (ids []int) {
 	for _, id := range v.Faults {
-		if f := n.fault(id); f == nil || !Afterwards(v, f) {
+		if f := n.fault(id); f == nil || !Afterwards(v, f) && Began(f) <= v.Time {
 			ids = append(ids, id)
 		}
 	}

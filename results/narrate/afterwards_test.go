@@ -20,3 +20,12 @@ func TestAFaultThatBeganAfterTheRequestIsNotBlamed(t *testing.T) {
 		}
 	}
 }
+
+func TestAFaultThatWaitedForItsNodeWasNotActive(t *testing.T) {
+	n := Narrator{Run: &history.Run{}, Faults: []history.Fault{{ID: 7, Kind: "link-delay", Nodes: []int32{1}, Asked: 1e9, Effective: 30e9}}}
+	for at, active := range map[int64]bool{10e9: false, 31e9: true} {
+		if text := n.When(&checkers.Violation{Time: at, Faults: []int{7}}); strings.Contains(text, "fault 7") != active {
+			t.Errorf("at %d it says: %s", at, text)
+		}
+	}
+}

@@ -157,7 +157,7 @@ func (n Narrator) around(v *checkers.Violation) string {
 		return words.Length(v.Time-f.Healed) + " after the end of " + n.faultName(f.ID)
 	}
 	if len(ids) < len(v.Faults) {
-		return "no fault was active when the request was sent"
+		return "before any fault acted on it"
 	}
 	return "while no fault was active"
 }

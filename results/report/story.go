@@ -210,6 +210,10 @@ func (s *story) concerns(e *history.Event) bool {
 func (s *story) operation(h opHead, whole func() (*history.Operation, error)) {
 	if h.tagged != nil && s.c.Run.Outside() {
 		s.lineage.Operation(h.tagged)
+	} else if h.kind == "meta" && string(h.outcome) != string(history.OK) {
+		if op, err := whole(); err == nil {
+			s.lineage.Operation(op)
+		}
 	}
 	if s.ofTransaction() {
 		return
@@ -297,7 +301,7 @@ func (s *story) During() string {
 		return "during " + faults
 	}
 	if len(s.V.Faults) > 0 {
-		return "no fault was active when the request was sent"
+		return "before any fault acted on it"
 	}
 	return s.c.noFaultWords(s.V.Time, s.concern())
 }

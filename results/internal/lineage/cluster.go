@@ -1,6 +1,7 @@
 package lineage
 
 import (
+	"cmp"
 	"fmt"
 
 	"soak/history"
@@ -21,7 +22,10 @@ func (l *Lineage) clusterEvent(e *history.Event) {
 		if alone && b.Role == history.RoleLeader {
 			l.note(thread{sort: controllerChanged}, e.Time, useful, words.Event(e))
 		}
+	case *history.Exit:
+		l.down[b.Of] = true
 	case *history.Started:
+		l.down[e.Node] = false
 		if e.Boot > 1 && len(l.partitions) == 0 {
 			l.note(thread{sort: restarted, node: e.Node}, e.Time, l.ifInvolved(e.Node), fmt.Sprintf("n%d restarts%s", e.Node, l.struck(e.Node, e.Time, restarting)))
 		}
@@ -31,5 +35,18 @@ func (l *Lineage) clusterEvent(e *history.Event) {
 			l.note(thread{sort: snapshotUsed, node: e.Node}, e.Time, l.ifInvolved(e.Node),
 				fmt.Sprintf("n%d has %s a snapshot of the metadata up to raft entry %d", e.Node, b.What, b.Index))
 		}
+	}
+}
+
+// topicOperation tells of the last changes of the topic that their clients took for failed. One
+// that took effect all the same stands beside its entry.
+func (l *Lineage) topicOperation(op *history.Operation) {
+	m := op.Meta
+	if m.Name != l.topic || len(l.partitions) > 0 || op.Outcome == history.OK || m.Kind == history.MetaDescribe || m.Kind == history.MetaRead {
+		return
+	}
+	if at := cmp.Or(op.Complete, op.Invoke); at <= l.until {
+		asked, answered := words.Operation(op)
+		l.note(thread{sort: changeFailed}, at, decisive, fmt.Sprintf("%s to n%d: %s → %s", cmp.Or(op.Client, "a client"), op.Node, asked, answered))
 	}
 }

@@ -109,9 +109,13 @@ func sameState(a, b history.Body) bool {
 	return false
 }
 
-// Operation takes the next operation. On a server whose coordinators report nothing, only the
-// responses show that one has moved.
+// Operation takes the next operation on a topic. On a server whose coordinators report nothing, it
+// also takes the requests to them: only the responses show that one has moved.
 func (l *Lineage) Operation(op *history.Operation) {
+	if op.Meta != nil {
+		l.topicOperation(op)
+		return
+	}
 	role, name, ok := op.Coordinated()
 	c := l.coordinators[role]
 	if !ok || c == nil || c.name != name || op.Complete > l.until {

@@ -10,6 +10,7 @@ import (
 	"soak/chaos"
 	"soak/checkers"
 	"soak/history"
+	"soak/results/narrate"
 	"soak/results/words"
 )
 
@@ -36,6 +37,7 @@ type sort int
 
 const (
 	topicChanged sort = iota
+	changeFailed
 	leaderChanged
 	joinedISR
 	leftISR
@@ -63,7 +65,7 @@ type thread struct {
 // depth is how many changes before the evidence a thread keeps.
 func (t thread) depth() int {
 	switch t.sort {
-	case leaderChanged, topicChanged, controllerChanged, memberRemoved:
+	case leaderChanged, topicChanged, changeFailed, controllerChanged, memberRemoved:
 		return 2
 	case phaseChanged:
 		return 4
@@ -90,7 +92,8 @@ type Lineage struct {
 	coordinators map[history.Coordinator]*coordinator
 	progress     map[int32]progress        // of each node through the metadata log
 	open         map[string]*history.Event // transactions in the partition that have not ended
-	silent       map[int32]int64           // how long each broker had been silent when its session last expired
+	down         map[int32]bool
+	silent       map[int32]int64 // how long each broker had been silent when its session last expired
 }
 
 // Of begins the lineage of a violation, whose evidence is these events and operations.
@@ -98,7 +101,7 @@ func Of(v *checkers.Violation, events []*history.Event, ops []*history.Operation
 	l := &Lineage{
 		subject: subjectOf(v, events, ops), faults: faults, threads: map[thread]*kept{},
 		places: map[history.TopicPartition]*place{}, coordinators: map[history.Coordinator]*coordinator{}, silent: map[int32]int64{},
-		progress: map[int32]progress{}, open: map[string]*history.Event{},
+		progress: map[int32]progress{}, open: map[string]*history.Event{}, down: map[int32]bool{},
 	}
 	if l.group != "" {
 		l.coordinators[history.GroupCoordinator] = &coordinator{name: l.group, what: "group " + l.group}
@@ -116,12 +119,12 @@ func (l *Lineage) Shares(other *Lineage) bool {
 
 // Wants tells by an event's kind, time and line whether it is worth decoding.
 func (l *Lineage) Wants(kind []byte, at int64, line []byte) bool {
-	if at > l.until {
-		return false
-	}
 	names := func(name string) bool { return name != "" && bytes.Contains(line, []byte(name)) }
+	if at > l.until {
+		return l.offset >= 0 && string(kind) == "truncation" && names(l.topic)
+	}
 	switch string(kind) {
-	case "started", "role", "session", "snapshot":
+	case "started", "exit", "role", "session", "snapshot":
 		return true
 	case "coordinator":
 		return l.coordinated()
@@ -138,6 +141,11 @@ func (l *Lineage) Wants(kind []byte, at int64, line []byte) bool {
 
 // Event takes the next event.
 func (l *Lineage) Event(e *history.Event) {
+	if cut, ok := e.Body.(*history.Truncation); ok && l.has(cut.TopicPartition) && cut.To <= l.offset && l.offset < cut.LogEnd {
+		// A deposed leader cuts the offset only when it is back, which may be after the violation.
+		l.note(thread{sort: truncated, partition: cut.TopicPartition, node: e.Node}, e.Time, decisive+2, words.Event(e))
+		return
+	}
 	if e.Time > l.until {
 		return
 	}
@@ -195,7 +203,7 @@ func (l *Lineage) struck(node int32, at int64, by [][]chaos.Class) string {
 		var last *history.Fault
 		for i := range l.faults {
 			f := &l.faults[i]
-			if f.Proven() && f.Asked <= at && (f.Healed == 0 || at-f.Healed <= lingers) && slices.Contains(f.Nodes, node) &&
+			if f.Proven() && narrate.Began(f) <= at && (f.Healed == 0 || at-f.Healed <= lingers) && slices.Contains(f.Nodes, node) &&
 				(f.Observed || slices.Contains(classes, chaos.KindOf(f.Kind).Class)) && (last == nil || f.Asked > last.Asked) {
 				last = f
 			}
@@ -249,7 +257,7 @@ func (l *Lineage) worth(link Link) weight {
 
 // distance is to the nearer end of the evidence.
 func (l *Lineage) distance(link Link) int64 {
-	return min(max(l.since-link.At, link.At-l.since), l.until-link.At)
+	return min(max(l.since-link.At, link.At-l.since), max(l.until-link.At, link.At-l.until))
 }
 
 // The topics of the coordinators' logs.

@@ -146,3 +146,22 @@ func TestItNamesThePassThatRemovedTheRecord(t *testing.T) {
 		event(9, 2, &history.Compaction{TopicPartition: orders, Below: 90, Offsets: []int64{54, 56}}))
 	wants(t, text, []string{"n2 compacts orders-0 below offset 60", "Offset 55 is among them"}, []string{"offset 90"})
 }
+
+func TestTheCutOfTheOffsetIsToldEvenIfItCameLater(t *testing.T) {
+	v := inOrders(30)
+	v.Facts.Offsets = &checkers.Range{First: 55, Last: 55}
+	text := play(Of(v, nil, nil, nil),
+		event(40, 1, &history.Truncation{TopicPartition: orders, To: 50, LogEnd: 60}),
+		event(50, 2, &history.Truncation{TopicPartition: orders, To: 70, LogEnd: 80}))
+	wants(t, text, []string{"n1 cuts offsets 50 to 59"}, []string{"n2"})
+}
+
+func TestARefusedChangeStandsBesideItsEntry(t *testing.T) {
+	l := Of(&checkers.Violation{Time: 60 * second, Facts: checkers.Facts{Topic: "orders"}}, nil, nil, nil)
+	l.Operation(&history.Operation{
+		Node: 2, Invoke: second, Complete: 4 * second, Outcome: history.Failed, Error: "NOT_CONTROLLER",
+		Meta: &history.MetaOp{Kind: history.MetaCreate, Name: "orders"},
+	})
+	text := play(l, event(2, 1, &history.Apply{Index: 9, Command: "create_topic", Key: "orders", Outcome: history.Applied}))
+	wants(t, text, []string{"commits entry 9: create topic orders", "NOT_CONTROLLER"}, nil)
+}

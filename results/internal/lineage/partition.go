@@ -212,8 +212,12 @@ func (l *Lineage) replica(e *history.Event, now *history.Partition) {
 	case was == nil:
 	case now.Cause == "boot":
 		t.sort = restarted
-		l.note(t, e.Time, l.ifInvolved(e.Node), fmt.Sprintf("n%d restarts%s, and recovers %s with %s. It had last reported %s",
-			e.Node, l.struck(e.Node, e.Time, restarting), p, logWords(now), logWords(was)))
+		recovered := logWords(now)
+		if now.LogStart == 0 && was.LogStart > 0 {
+			recovered = "log start 0, " + recovered
+		}
+		l.note(t, e.Time, l.ifInvolved(e.Node), fmt.Sprintf("after its restart%s, n%d has %s with %s. It had last reported %s",
+			l.struck(e.Node, e.Time, restarting), e.Node, p, recovered, logWords(was)))
 	case now.Cause == "truncation":
 		// Older brokers report only the state that follows.
 		if t.sort = truncated; !l.told(t, e.Time) {
@@ -238,6 +242,9 @@ func (l *Lineage) compaction(e *history.Event, pass *history.Compaction) {
 	case !l.has(pass.TopicPartition):
 	case i >= 0:
 		l.note(t, e.Time, decisive+2, fmt.Sprintf("%s. Offset %d is among them", words.Event(e), pass.Offsets[i]))
+	case pass.Markers > 0 && l.ifInvolved(e.Node) == decisive && pass.Below > l.offset:
+		t.name = "markers" // a record is taken for aborted if the marker of its commit is gone
+		l.note(t, e.Time, decisive, words.Event(e))
 	case l.offset < 0 && l.ifInvolved(e.Node) == decisive:
 		l.note(t, e.Time, useful, words.Event(e))
 	}
