@@ -35,7 +35,9 @@ type Recorder struct {
 	events, operations, faults, metrics *lines
 
 	traffic     atomic.Pointer[lines] // nil before its first line
-	openTraffic func() *lines
+	trafficOnce sync.Once
+	dir         string
+	packed      bool
 }
 
 // NewRecorder creates the four files in dir, which it creates if need be. A file that is there already is
@@ -50,7 +52,7 @@ func newRecorder(dir string, packed bool) (*Recorder, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, fmt.Errorf("creating the run folder: %w", err)
 	}
-	r := &Recorder{}
+	r := &Recorder{dir: dir, packed: packed}
 	for _, f := range []struct {
 		name string
 		to   **lines
@@ -64,14 +66,6 @@ func newRecorder(dir string, packed bool) (*Recorder, error) {
 	if packed {
 		r.operations.pack = newPacker()
 	}
-	r.openTraffic = sync.OnceValue(func() *lines {
-		l, err := newLines(filepath.Join(dir, TrafficFile), packed)
-		if err != nil {
-			l = &lines{err: &writeError{TrafficFile, err}, closed: true}
-		}
-		r.traffic.Store(l)
-		return l
-	})
 	return r, nil
 }
 
@@ -95,12 +89,21 @@ func (r *Recorder) Metric(m Metric) { r.metrics.json(&m) }
 
 // Traffic records a line of package traffic.
 func (r *Recorder) Traffic(line []byte) {
-	l := r.openTraffic()
+	r.trafficOnce.Do(r.openTraffic)
+	l := r.traffic.Load()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.err == nil {
 		l.write(line, nil)
 	}
+}
+
+func (r *Recorder) openTraffic() {
+	l, err := newLines(filepath.Join(r.dir, TrafficFile), r.packed)
+	if err != nil {
+		l = &lines{err: &writeError{TrafficFile, err}, closed: true}
+	}
+	r.traffic.Store(l)
 }
 
 // Err is the first write that failed, with the file's name, or nil.

@@ -94,7 +94,8 @@ func (r *Run) newLoop() (err error) {
 		Server: r.Desc.Server, PacketFilters: r.o.Driver == "docker",
 	}
 	if r.o.Server != nil {
-		c.Starting, c.Fitted, c.ReadTimeout = r.waits.String, r.describeFitted, r.o.Server.ReadTimeout
+		c.Startup = &runloop.Startup{WaitsFor: r.waits.String, Fitted: r.describeFitted}
+		c.ReadTimeout = r.o.Server.ReadTimeout
 	}
 	r.loop, err = runloop.New(c)
 	return err

@@ -46,12 +46,20 @@ type Config struct {
 	// Server has the time-outs of such a cluster, by which faults wait for situations. May be nil.
 	Server *history.Server
 
-	// These are of such a cluster, too, and may be zero. Starting says what its start waits for.
-	// Fitted is asked once it has started, for a scenario that replaces the first one; nil keeps
-	// that. ReadTimeout is how long the final read may go without progress.
-	Starting    func() string
-	Fitted      func() *scenario.Scenario
+	// These are of such a cluster, too, and may be zero. ReadTimeout is how long the final read may
+	// go without progress.
+	Startup     *Startup
 	ReadTimeout time.Duration
+}
+
+// Startup answers the loop's questions about the start of a cluster whose nodes report nothing.
+type Startup struct {
+	// WaitsFor says what the start waits for.
+	WaitsFor func() string
+
+	// Fitted is asked once the cluster has started, for a scenario that replaces the first one; nil
+	// keeps that. It may be nil itself.
+	Fitted func() *scenario.Scenario
 }
 
 // Phases, in order. PhaseDone is a Status only: it is never entered.

@@ -61,10 +61,10 @@ func (l *Loop) waitsFor() string {
 	switch {
 	case l.run.Phase.Name != PhaseStart || !l.c.Outside:
 		return ""
-	case l.launched == 0 && l.c.Starting == nil:
+	case l.launched == 0 && l.c.Startup == nil:
 		return ""
 	case l.launched == 0:
-		return cmp.Or(l.c.Starting(), "the driver to start the nodes")
+		return cmp.Or(l.c.Startup.WaitsFor(), "the driver to start the nodes")
 	case len(l.polls.silent(0)) > 0:
 		return "a response of " + l.silentWords(l.polls.silent(0))
 	case !l.setup.finished():

@@ -14,7 +14,7 @@ func starting(t *testing.T, code int16, partitions int32) (l *Loop, waited strin
 	t.Helper()
 	s, err := scenario.Parse("s.yaml", []byte("topics: [{name: orders, partitions: 3}]"))
 	if err == nil {
-		l, err = New(Config{Scenario: s, Start: 1, Outside: true, Server: &history.Server{}, Starting: func() string { return "etcd" }})
+		l, err = New(Config{Scenario: s, Start: 1, Outside: true, Server: &history.Server{}, Startup: &Startup{WaitsFor: func() string { return "etcd" }}})
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -177,8 +177,8 @@ func (l *Loop) clusterStarted(in ClusterStarted) {
 		return
 	}
 	l.launched = l.now
-	if l.c.Fitted != nil {
-		l.refit(l.c.Fitted())
+	if s := l.c.Startup; s != nil && s.Fitted != nil {
+		l.refit(s.Fitted())
 	}
 }
 
