@@ -177,7 +177,8 @@ const (
 	Unreadable  MismatchKind = "unreadable"  // it cannot be decoded in the request's version
 	Unasked     MismatchKind = "unasked"     // no request waits for it, or it overtook another
 	WrongItems  MismatchKind = "items"       // one is missing, is there twice, or was not asked for
-	Uncommitted MismatchKind = "uncommitted" // it has records that the consumer must not see yet
+	Uncommitted MismatchKind = "uncommitted" // a later fetch shows that records were given too early
+	BeyondMarks MismatchKind = "marks"       // its records, or its last stable offset, pass its marks
 	WrongBounds MismatchKind = "bounds"      // offsets or sizes lie outside of what was asked
 	WrongFields MismatchKind = "fields"      // its fields contradict each other, or the request
 	Withheld    MismatchKind = "withheld"    // it shows that there are records, and has none

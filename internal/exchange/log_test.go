@@ -169,6 +169,46 @@ func TestMismatches(t *testing.T) {
 	}
 }
 
+func TestMarksMayBeOldButMustFollow(t *testing.T) {
+	old, early := []traffic.MismatchKind{traffic.BeyondMarks}, []traffic.MismatchKind{traffic.Uncommitted}
+	for name, c := range map[string]struct {
+		high, stable int64
+		epoch        int32
+		reconnects   bool
+		want         []traffic.MismatchKind
+	}{
+		"the marks follow":           {high: 6, stable: 6},
+		"one is newer than another":  {high: 4, stable: 6, want: old},
+		"the transaction stays open": {high: 6, stable: 4, want: early},
+		"a new leader epoch":         {high: 4, stable: 4, epoch: 1},
+		"the node may be new":        {high: 4, stable: 4, reconnects: true},
+	} {
+		b := newBench()
+		fetch := func(from int64, epoch int32, high, stable int64, records []byte) (kinds []traffic.MismatchKind) {
+			q, a := kmsg.NewFetchRequestTopicPartition(), kmsg.NewFetchResponseTopicPartition()
+			q.FetchOffset, q.CurrentLeaderEpoch, q.PartitionMaxBytes = from, epoch, 200
+			a.HighWatermark, a.LastStableOffset, a.RecordBatches = high, stable, records
+			b.now += int64(time.Second)
+			x := b.ask(
+				&kmsg.FetchRequest{Version: 12, ReplicaID: -1, IsolationLevel: readCommitted, MaxBytes: 200, Topics: []kmsg.FetchRequestTopic{{Topic: "orders", Partitions: []kmsg.FetchRequestTopicPartition{q}}}},
+				&kmsg.FetchResponse{Topics: []kmsg.FetchResponseTopic{{Topic: "orders", Partitions: []kmsg.FetchResponseTopicPartition{a}}}})
+			for _, m := range x.Mismatches {
+				kinds = append(kinds, m.Kind)
+			}
+			return kinds
+		}
+		if got := fetch(4, 0, 4, 4, batch(4, 0)); !slices.Equal(got, old) {
+			t.Errorf("%s: the first fetch has %v", name, got)
+		}
+		if c.reconnects {
+			b.conn = b.Open(2)
+		}
+		if got := fetch(6, c.epoch, c.high, c.stable, nil); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
 func TestAWatchFindsFramesInAnyPieces(t *testing.T) {
 	b := newBench()
 	w := NewWatch(b.take)

@@ -70,6 +70,23 @@ func (m *memory) nameOf(id [16]byte) string {
 type partition struct {
 	committed            traffic.Known
 	nextWrite, nextFetch int64 // when the next samples are due
+	advances             []advance
+}
+
+// advance is a batch that a consumer got beyond the limit which the response showed.
+type advance struct {
+	conn       uint64
+	at, offset int64
+	epoch      int32
+	stable     bool
+}
+
+// advance keeps the newest few, since a connection may end before its next fetch.
+func (p *partition) advance(a advance) {
+	const kept = 8
+	if p.advances = append(p.advances, a); len(p.advances) > kept {
+		p.advances = slices.Delete(p.advances, 0, 1)
+	}
 }
 
 func (p *partition) commit(k *call, end int64) {

@@ -2,6 +2,7 @@ package exchange
 
 import (
 	"encoding/binary"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -139,14 +140,35 @@ func (k *call) answerFetch(resp *kmsg.FetchResponse) {
 }
 
 func (k *call) compareCommitted(p *part, a *kmsg.FetchResponseTopicPartition, b batches, limit int64) {
+	k.confirm(p, limit)
 	switch {
-	case b.count > 0 && limit >= 0 && b.lastBase >= limit:
-		k.differs(traffic.Uncommitted, p, "has a batch at offset %d of %s, which may be read only up to %d", b.lastBase, p, limit)
-	case a.LastStableOffset > a.HighWatermark:
-		k.differs(traffic.WrongFields, p, "has the last stable offset %d of %s above its high watermark %d", a.LastStableOffset, p, a.HighWatermark)
 	case b.unordered:
 		k.differs(traffic.WrongBounds, p, "has batches of %s whose offsets do not ascend", p)
+	case b.count > 0 && limit >= 0 && b.lastBase >= limit:
+		k.differs(traffic.BeyondMarks, p, "has a batch at offset %d of %s, which may be read only up to %d", b.lastBase, p, limit)
+		if p.state != nil && p.epoch >= 0 {
+			p.state.advance(advance{conn: k.Conn, at: k.Ended, offset: b.lastBase, epoch: p.epoch, stable: k.Stable})
+		}
+	case a.LastStableOffset > a.HighWatermark:
+		k.differs(traffic.BeyondMarks, p, "has the last stable offset %d of %s above its high watermark %d", a.LastStableOffset, p, a.HighWatermark)
 	}
+}
+
+// confirm compares the limit of a fetch with a batch that an earlier one got beyond its own. Kafka
+// takes its marks one by one, and reads afterwards, so they may be old. But they do not fall on
+// one connection in one leader epoch.
+func (k *call) confirm(p *part, limit int64) {
+	if p.state == nil {
+		return
+	}
+	i := slices.IndexFunc(p.state.advances, func(a advance) bool { return a.conn == k.Conn && a.at <= k.Sent })
+	if i < 0 {
+		return
+	}
+	if a := p.state.advances[i]; a.epoch == p.epoch && a.stable == k.Stable && limit >= 0 && limit <= a.offset {
+		k.differs(traffic.Uncommitted, p, "lets %s be read only up to %d, after an earlier one had a batch at offset %d", p, limit, a.offset)
+	}
+	p.state.advances = slices.Delete(p.state.advances, i, i+1)
 }
 
 func (k *call) compareAsked(p *part, a *kmsg.FetchResponseTopicPartition, b batches) {

@@ -233,6 +233,11 @@ func (k *cluster) reachOf(f *history.Fault) judge.Window {
 	return judge.Window{From: f.Asked, To: f.Healed + k.settle}
 }
 
+// behindGateway reports whether the clients' one node stands for several.
+func (k *cluster) behindGateway() bool {
+	return k.shared.Run.Server != nil && k.shared.Run.Server.Gateway
+}
+
 // steady reports whether a time had no fault, no change of a leader or an ISR, and no stall.
 func (k *cluster) steady(w judge.Window) bool {
 	if !k.logged || !k.traits.OwnSetup || !judge.Inside(k.stable, w) {

@@ -130,8 +130,16 @@ func (q *inquiry) judgeMismatches() {
 	for _, m := range q.x.Mismatches {
 		var binding bool
 		switch m.Kind {
-		case traffic.Unreadable, traffic.Unasked, traffic.Uncommitted:
+		case traffic.Unreadable, traffic.Unasked:
 			binding = true
+		case traffic.BeyondMarks:
+			binding = q.traits.NodeEvents // Kafka takes the marks before it reads
+		case traffic.Uncommitted:
+			if q.traits.NodeEvents { // the earlier response was accused
+				continue
+			}
+			// A gateway keeps the connection when another node takes over.
+			binding = !q.behindGateway() || judge.Inside(q.faultless, q.during())
 		case traffic.WrongItems, traffic.WrongBounds, traffic.WrongFields: // clients bear with servers that are loose here
 			// At the first start, the reference broker may name a leader that has not registered yet.
 			// The load does not wait for that.
