@@ -186,6 +186,17 @@ func TestKafkaMayMissATimestampOnlyWhereRecordsAreRemoved(t *testing.T) {
 	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "finds no record", judge.KindTimeMissed)
 }
 
+func TestKafkaMayGiveNothingOnlyWhereCompactionLeftNothing(t *testing.T) {
+	s := newStory()
+	r := s.read()
+	r.First, r.Next, r.Committed, r.Stable = true, 0, true, 2
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "gives nothing", judge.KindFetchStuck)
+	s.onKafka()
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "all responses agreed")
+	r.Stable = 3
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "gives nothing", judge.KindFetchStuck)
+}
+
 func TestABatchMayBeStoredAgainOnlyOnceItIsDeleted(t *testing.T) {
 	for below, outcome := range map[int64]judge.Outcome{1: judge.Violated, 2: judge.Holds} {
 		s := newStory()

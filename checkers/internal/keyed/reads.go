@@ -63,7 +63,7 @@ func (l *log) judgeRecords(r read) {
 	switch {
 	case r.Damage != "":
 		l.accuse(kindCorrupt, r.Next, fmt.Sprintf("gives a batch at offset %d that cannot be read: %s", r.Next, r.Damage), r.op)
-	case r.First && !r.Replica && r.Next == r.From && r.From < limit && r.op.Throttle == 0:
+	case r.First && !r.Replica && r.Next == r.From && r.From < limit && r.op.Throttle == 0 && l.mustGive(r.From, limit, m):
 		l.accuse(judge.KindFetchStuck, r.From, fmt.Sprintf("gives nothing from offset %d on, though consumers may read up to %d", r.From, limit), r.op)
 	}
 	got := map[int64]bool{}
@@ -89,6 +89,13 @@ func (l *log) judgeRecords(r read) {
 			l.c.compacted++
 		}
 	}
+}
+
+// mustGive reports whether a fetch below its limit must have a batch. Kafka's compaction may
+// leave none there.
+func (l *log) mustGive(from, limit int64, m moment) bool {
+	return l.c.reference || !l.c.topic.Compact ||
+		slices.ContainsFunc(l.from(from), func(e *entry) bool { return e.offset < limit && !l.mayLack(e, m) })
 }
 
 func (l *log) lost(e *entry, op *history.Operation, verb string) {
