@@ -325,7 +325,10 @@ func (k *cluster) ledByNewcomer(p judge.Partition, w judge.Window) bool {
 func (k *cluster) believed(node int32, p judge.Partition, w judge.Window) (states []state, sure bool) {
 	n := k.nodes[node]
 	if !k.audited || n == nil {
-		return k.committed(p, w), !k.traits.NodeEvents && k.steady(w)
+		// Kafka promises no time in which a broker applies a change, and a slow disk holds that up.
+		const applying = 25 * second
+		old := len(k.committed(p, judge.Window{From: w.From - applying, To: w.To})) == 1
+		return k.committed(p, w), !k.traits.NodeEvents && old && k.steady(w)
 	}
 	// A snapshot is in force a while before its event says that it is durable, too.
 	const installing = 5 * second
@@ -411,7 +414,17 @@ func (q *inquiry) knows(p judge.Partition, node int32, at int64, direct bool) bo
 	case !direct:
 		return q.steady(q.since(at))
 	}
-	return node >= 0 && node == q.x.Node || q.logged && leadsThroughout(q.x.Node, q.committed(p, q.during()))
+	if q.logged { // a replica that a reassignment takes away and gives back begins empty
+		moved := func(s state) bool { return s.exists() && !slices.Contains(s.Replicas, node) }
+		return leadsThroughout(q.x.Node, q.committed(p, q.during())) || q.sameNode(node, at) && !slices.ContainsFunc(q.committed(p, q.since(at)), moved)
+	}
+	return q.sameNode(node, at)
+}
+
+// sameNode reports whether the node that was asked is one that answered at an earlier instant.
+// Behind a gateway, another may have taken over in a fault.
+func (q *inquiry) sameNode(node int32, at int64) bool {
+	return node >= 0 && node == q.x.Node && (!q.behindGateway() || judge.Inside(q.faultless, q.since(at)))
 }
 
 // act is a request that may have changed a coordinator's state.

@@ -3,8 +3,10 @@ package responses
 import (
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/chaos"
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
@@ -41,5 +43,81 @@ func TestOnlyTheReferenceBrokerShowsTheMarksOfItsRead(t *testing.T) {
 		judgetest.Wants(t, s.Verdict(Responses), judge.Holds, oneUntold)
 		s.mismatches(kmsg.Fetch, traffic.Uncommitted)
 		judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "is odd", judge.KindWrongResponse)
+	}
+}
+
+// Each response is a violation as it stands. With the doubt, it is not judged.
+func TestWhatOtherServersAreNotAccusedOf(t *testing.T) {
+	killed := func(s story) { s.fault(chaos.Kill, 2) }
+	behindGateway := func() story { return onServer(history.Server{Gateway: true}) }
+	attached := func() story {
+		s := onServer(history.Server{})
+		s.Run.Server, s.Run.Attached = nil, &history.Attached{BrokenBy: "kubernetes"}
+		return s
+	}
+	var known traffic.Known
+	var later int
+	shows := func(s story) {
+		known, later = traffic.Known{Node: 1, Sent: s.Now, Ended: s.Now, Offset: 9, Sequence: 4}, 0
+		s.wait(10)
+	}
+	movesAwayAndBack := func(s story) {
+		for i, replicas := range [][]int32{{2, 3}, {2, 3, 1}} {
+			s.Index++
+			s.Event(2, &history.Apply{Index: s.Index, Outcome: history.Applied, Changes: []history.PartitionChange{
+				{Topic: "orders", Leader: 2, LeaderEpoch: int32(1 + i), ISR: []int32{2, 3}, Replicas: replicas},
+			}})
+			s.wait(10)
+		}
+	}
+	outOfRange := func(s story) {
+		s.asks(kmsg.Fetch, kerr.OffsetOutOfRange, traffic.Exchange{}, traffic.Item{Topic: "orders", Asked: 7, Known: known})
+	}
+	for name, c := range map[string]struct {
+		on                  func() story
+		before, doubt, errs func(story)
+		kind                string
+	}{
+		"metadata of two images": {onKafka, nil, killed, func(s story) { s.mismatches(kmsg.Metadata, traffic.WrongFields) }, judge.KindWrongResponse},
+		"a code that is passed on": {
+			onKafka, nil, killed, func(s story) { s.asks(kmsg.InitProducerID, kerr.StaleBrokerEpoch, traffic.Exchange{}) }, KindUnlisted,
+		},
+		"a topic that is deleted": {
+			onKafka, nil, func(s story) { s.asks(kmsg.DeleteTopics, nil, traffic.Exchange{}, orders) },
+			func(s story) { s.asks(kmsg.Fetch, kerr.UnknownServerError, traffic.Exchange{}, orders) }, judge.KindFatalError,
+		},
+		"a broker that lags": {
+			onKafka, nil, func(s story) { s.commit(1, 1, []int32{1, 2, 3}, 2); s.wait(20) },
+			func(s story) { s.asks(kmsg.Produce, kerr.NotLeaderForPartition, write, orders) }, judge.KindGroundless,
+		},
+		"a replica that begins anew": {onKafka, shows, movesAwayAndBack, outOfRange, judge.KindFatalError},
+		"a batch before the last": {
+			onKafka, shows, func(story) { later = 1 },
+			func(s story) {
+				s.asks(kmsg.Produce, kerr.OutOfOrderSequenceNumber, write, traffic.Item{Topic: "orders", Batch: traffic.Batch{Sequence: 4, Later: later}, Known: known})
+			}, judge.KindFatalError,
+		},
+		"another node behind the gateway": {
+			behindGateway, func(s story) { s.inits(1) }, killed,
+			func(s story) { s.asks(kmsg.AddOffsetsToTxn, kerr.ProducerFenced, producer) }, judge.KindFatalError,
+		},
+		"faults that Soak does not know": {
+			attached, story.joins, func(s story) { s.Run.Attached.BrokenBy = "" },
+			func(s story) { s.asks(kmsg.Heartbeat, kerr.UnknownMemberID, fromM) }, judge.KindFatalError,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tell := func(steps ...func(story)) judge.Verdict {
+				s := c.on()
+				for _, step := range steps {
+					if step != nil {
+						step(s)
+					}
+				}
+				return s.Verdict(Responses)
+			}
+			judgetest.Wants(t, tell(c.before, c.errs), judge.Violated, "n1", c.kind)
+			judgetest.Wants(t, tell(c.before, c.doubt, c.errs), judge.Holds, oneUntold)
+		})
 	}
 }

@@ -206,8 +206,12 @@ func (q *inquiry) mustKnow(name string, m *member) bool {
 	case q.groupOf(name).modern || q.MayRewind(p):
 		return false
 	case !q.audited:
+		// Kafka confirms any heartbeat while it loads, and so does a deposed coordinator. Starvation
+		// moves coordinators too, and where Soak only watches, it does not know the faults.
 		w := q.since(m.heard)
-		return m.synced && m.node >= 0 && m.node == q.x.Node && judge.Inside(q.faultless, w) && (!q.logged || leadsThroughout(m.node, q.committed(p, w)))
+		_, starved := q.StarvedBefore(w)
+		undisturbed := judge.Inside(q.faultless, w) && !starved && !q.traits.OnlyWatched
+		return m.synced && q.sameNode(m.node, m.heard) && undisturbed && (!q.logged || leadsThroughout(m.node, q.committed(p, w)))
 	case m.generation == 0: // an id alone is not stored
 		states, _ := q.believed(q.x.Node, p, q.since(m.confirmed))
 		return m.node == q.x.Node && leadsThroughout(m.node, states) && !q.groupOf(name).deleted

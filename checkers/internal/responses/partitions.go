@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
@@ -194,7 +195,10 @@ func (q *inquiry) diskFault() finding {
 
 func (q *inquiry) wrongBatch() finding {
 	const smallestLimit = 1_000_000 // below the defaults of max.message.bytes
-	return lacks("the batch is well-formed, and has %d bytes", q.it.Batch.Bytes).given(q.asCreated(q.it.Topic) != nil && q.it.Batch.Bytes < smallestLimit && q.x.Version >= 3)
+	// A profile or a scenario may lower Kafka's limits, and a batch must fit into a segment there.
+	limited := !q.traits.NodeEvents && (q.code == kerr.MessageTooLarge.Code || q.code == kerr.RecordListTooLarge.Code)
+	f := lacks("the batch is well-formed, and has %d bytes", q.it.Batch.Bytes)
+	return f.given(q.asCreated(q.it.Topic) != nil && q.it.Batch.Bytes < smallestLimit && q.x.Version >= 3 && !limited)
 }
 
 // remembered is how many batches of a producer a broker knows again.
@@ -215,6 +219,8 @@ func (q *inquiry) sequenceGap() finding {
 		return found
 	case b.Sequence == 0 && b.Later > 0 && q.traits.AnyFirstSequence:
 		return found // a later batch may have been the first that it saw
+	case b.Later > 0 && !q.traits.NodeEvents:
+		return untold // Kafka's snapshots keep only a producer's last batch
 	case known.Ended == 0:
 		return lacks("it is the first batch of its producer's epoch").given(q.audited || q.x.TransactionalID == "")
 	}
@@ -246,7 +252,7 @@ func (q *inquiry) servedRightly() finding {
 			return lacks("its ISR was %s, below min.insync.replicas", judge.NodeNames(states[0].ISR))
 		}
 	}
-	if x.Is(kmsg.ListOffsets) && (q.it.Asked == latest || q.it.Asked == earliest) {
+	if x.Is(kmsg.ListOffsets) && x.Version > 0 && (q.it.Asked == latest || q.it.Asked == earliest) {
 		return q.endOfLog()
 	}
 	return found
@@ -302,7 +308,7 @@ func (q *inquiry) wrongName() finding {
 	odd := strings.ContainsFunc(name, func(r rune) bool {
 		return r != '-' && (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z')
 	}) // names with '.' and '_' may be internal, or collide
-	return foundIf(odd || name == "" || len(name) > longest, "the name is valid")
+	return foundIf(odd || name == "" || len(name) > longest, "the name is valid").given(q.traits.OwnSetup)
 }
 
 func (q *inquiry) wrongCount() finding {

@@ -169,7 +169,8 @@ var rows = sync.OnceValue(func() map[rowKey]*row {
 // listed reports whether the table has a type of request.
 func listed(r traffic.Request) bool { return slices.Contains(ofAll, kmsg.Key(r)) }
 
-// reasonOf asks the table. Another server may have other codes for "try again".
+// reasonOf asks the table. Another server may have other codes for "try again", and in a fault or
+// an upgrade Kafka passes on what it got from its controller or a coordinator.
 func (q *inquiry) reasonOf() finding {
 	x := q.x
 	if !listed(x.Request) {
@@ -184,11 +185,13 @@ func (q *inquiry) reasonOf() finding {
 		f = lacks("clients know that only from version %d on", r.from)
 	}
 	f.kind = KindUnlisted
-	return f.given(q.traits.NodeEvents || fatal(q.code) && r == nil && q.traits.OwnSetup || q.calm(q.during()))
+	return f.given(q.traits.NodeEvents || q.calm(q.during()))
 }
 
 func (q *inquiry) exception() finding {
-	return lacks("no request of Soak's can cause that").given(q.traits.NodeEvents || q.calm(q.during()))
+	// In Kafka, a request may meet the deletion or the compaction of its topic.
+	untouched := q.it.Topic == "" || q.asCreated(q.it.Topic) != nil
+	return lacks("no request of Soak's can cause that").given(q.traits.NodeEvents || untouched && q.calm(q.during()))
 }
 
 func (q *inquiry) forbidden() finding {

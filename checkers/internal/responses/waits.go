@@ -145,7 +145,9 @@ func (q *inquiry) judgeMismatches() {
 			// The load does not wait for that.
 			starting := q.x.Is(kmsg.Metadata) && m.Kind == traffic.WrongFields && (q.x.Sent < cmp.Or(q.Run.Phase("steady").Start, judge.Never) ||
 				q.ledByNewcomer(judge.Partition{Topic: m.Topic, Number: m.Partition}, q.during()))
-			binding = (q.traits.NodeEvents || q.traits.MetadataLog) && !starting
+			// Kafka takes the partitions from one image of its metadata, and the brokers from the next.
+			torn := q.x.Is(kmsg.Metadata) && !q.steady(q.during())
+			binding = (q.traits.NodeEvents || q.traits.MetadataLog && !torn) && !starting
 		case traffic.Withheld:
 			binding = q.traits.NodeEvents && q.asCreated(m.Topic) != nil // Kafka's new leader may, and so may compaction
 		case traffic.Early:
