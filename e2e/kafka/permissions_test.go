@@ -27,6 +27,7 @@ func TestAUserWithTheLeastPermissions(t *testing.T) {
 		}
 	}
 	allow("soak groups", "Create Delete Describe Read Write", "topic", "soak-*")
+	allow("topics inspector", "Create", "topic", "soak-*")
 	allow("groups", "DescribeConfigs", "topic", "soak-*")
 	allow("groups", "Read Delete", "group", "soak-*")
 	allow("groups", "Write", "transactional_id", "soak-*")
@@ -95,13 +96,15 @@ func TestAUserWithTheLeastPermissions(t *testing.T) {
 	}
 }
 
-// Only a user who sees all topics and the quorum gets as far as the question for consent.
+// Only a user who may create the run's topic, and sees all topics and the quorum, gets as far as
+// the question for consent.
 func blindGuardsRefuse(t *testing.T, c *cluster.Cluster) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "nodes.yaml"), []byte("stop: echo kubectl delete pod b\nstart: ''\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, try := range []struct{ user, unguarded, want string }{
+		{"reader", "", "the cluster refused the run's topic"},
 		{"soak", "", "allow Describe on all topics"},
 		{"topics", "", "allow Describe on the cluster"},
 		{"topics", "quorum", "warning: soak cannot see the controllers' quorum"},
