@@ -3,6 +3,7 @@ package kafka_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -87,7 +89,8 @@ func (p *running) isAsBefore(t *testing.T) {
 func (p *running) create(t *testing.T, name string, partitions int32, replicas int16, minISR int) {
 	t.Helper()
 	least := strconv.Itoa(minISR)
-	if _, err := p.admin.CreateTopic(t.Context(), partitions, replicas, map[string]*string{"min.insync.replicas": &least}, name); err != nil {
+	_, err := p.admin.CreateTopic(t.Context(), partitions, replicas, map[string]*string{"min.insync.replicas": &least}, name)
+	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) { // the client asks again after a slow response
 		t.Fatal(err)
 	}
 }
