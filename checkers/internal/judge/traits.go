@@ -34,6 +34,7 @@ type Traits struct {
 	UncleanTopics          []string // topics with unclean elections
 	OneCopy                bool     // any node can take a partition over, although it has no replica of it
 	Gateway                bool     // responses do not show which node leads
+	OneAddress             bool     // the clients' one node stands for several
 	MayLag                 bool     // leave replicas out of sync for any time
 
 	// How it was tested.
@@ -71,6 +72,7 @@ func TraitsOf(run *history.Run) Traits {
 	if run.Outside() {
 		t.NodeEvents, t.AnyFirstSequence, t.MayWarmUp, t.MayErrInFaults = false, true, true, true
 	}
+	t.OneAddress = run.Server != nil && run.Server.Gateway
 	t.VirtualTime = run.Driver == "sim"
 	session := time.Duration(run.SessionTimeout)
 	if run.Attached != nil {

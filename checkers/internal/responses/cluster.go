@@ -234,9 +234,7 @@ func (k *cluster) reachOf(f *history.Fault) judge.Window {
 }
 
 // behindGateway reports whether the clients' one node stands for several.
-func (k *cluster) behindGateway() bool {
-	return k.shared.Run.Server != nil && k.shared.Run.Server.Gateway
-}
+func (k *cluster) behindGateway() bool { return k.shared.Traits().OneAddress }
 
 // steady reports whether a time had no fault, no change of a leader or an ISR, and no stall.
 func (k *cluster) steady(w judge.Window) bool {
