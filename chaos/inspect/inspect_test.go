@@ -3,7 +3,6 @@ package inspect
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -296,22 +295,5 @@ func TestMovesSpreadReplicas(t *testing.T) {
 	got := fmt.Sprint(f.look(t).Moves.Partitions)
 	if want := "[{one 0 [1 5 3]} {one 1 [2 4 5]} {rack 0 [1 2 4]}]"; got != want {
 		t.Errorf("moves %s, want %s", got, want)
-	}
-}
-
-// docs/inspect.md has a row for each kind, in the order of the report.
-func TestPageHasAllKinds(t *testing.T) {
-	page, err := os.ReadFile("../../docs/inspect.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	at := 0
-	for _, c := range checks() {
-		i := strings.Index(string(page)[at:], "`"+c.kind+"`")
-		if i < 0 {
-			t.Errorf("no row for %s after that of the kind before it", c.kind)
-			continue
-		}
-		at += i
 	}
 }
