@@ -9,4 +9,7 @@
 // A broker that does not answer and a leader that moves are disturbances, whoever caused them. They
 // are recorded as faults that nobody injected (history.Fault.Observed), so that checkers and
 // reports treat their time as disturbed.
+//
+// Responses do not say which quota throttled them, so the verdict infers it from the request.
+// Quotas of bytes are tested on Apache Kafka, controller_mutation_rate only with built histories.
 package attached
