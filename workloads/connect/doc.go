@@ -12,4 +12,8 @@
 //
 // The package changes nothing in a cluster, and dials no address that neither the user nor the
 // cluster named. [Options.Found] shows what the cluster named before it is dialled.
+//
+// Unlike Kafka's tools, it replaces ${…} in a file without config.providers. Like them, it ignores
+// a prefix such as SASL_SSL:// in an address. For OAuth it knows the names of Java's clients, of
+// librdkafka and of Strimzi's library. Client credentials are tested against Kafka 4.4.0.
 package connect
