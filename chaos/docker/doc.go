@@ -9,4 +9,8 @@
 //
 // All that a run makes carries its id and the owner domain as labels (chaos/owner). Only things with these labels are ever
 // touched. Ryuk, testcontainers' own reaper, is off: its image may not be to be had, and Clean does its work.
+//
+// The run's subnet needs an address for each node and one more: a /28 holds 13 nodes. A guard that
+// does not say "ready" means that the program which uses this driver is not soak. A sidecar that
+// ends without having removed its rules means that the kernel refused a rule during the run.
 package docker
