@@ -8,7 +8,9 @@
 //	pool := campaign.NewPool(n, start)                 // worker processes, each with one run at a time
 //
 // Runs write no folder: records go from the simulator straight to the checkers. Equal hashes mean
-// equal runs, so `soak run` with the same seed and scenario repeats a failing run exactly.
+// equal runs, so `soak run` with the same seed and scenario repeats a failing run exactly. One
+// seed in twenty is simulated twice, and the hashes must be equal. A random scenario ends at the
+// first violation that a live checker finds, so it has no hash; its run folder has the whole run.
 //
 // Files: campaign.go (Run), journal.go (its progress on disk), tally.go (sums and groups), job.go
 // (one run), met.go (faults by state), worker.go (worker processes), shrink.go and passes.go

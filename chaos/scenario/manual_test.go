@@ -65,7 +65,7 @@ func TestManualListsTheFields(t *testing.T) {
 			return
 		}
 		if path != "workloads" { // each has a heading instead of a row
-			checkFieldTable(t, path, fields)
+			checkFieldTable(t, manualPage, path, fields)
 		}
 		for _, f := range fields {
 			list(strings.TrimPrefix(path+"."+f.Name, "scenario."), f.Fields)
@@ -86,21 +86,27 @@ var derived = map[string]struct{ byDefault, bounds string }{
 	"topics.min_insync_replicas":    {bounds: "1 to `replication`"},
 	"workloads.produce.value_bytes": {bounds: readable(fmt.Sprint(gen.HeaderSize)) + " to " + readable(fmt.Sprint(gen.MaxSent))},
 	"workloads.offsets.roaming":     {"a twelfth", "0 to `groups`"},
+	"sim.slow_node":                 {bounds: "0 to `nodes`"},
 	"minimums.intervals":            {byDefault: "the scenario's"},
 }
 
-func checkFieldTable(t *testing.T, path string, fields []yamlfile.Field) {
+func TestManualListsTheSimSettings(t *testing.T) {
+	fields := yamlfile.Describe(func(o *yamlfile.Object) { new(Sim).fields(o, 3) })
+	checkFieldTable(t, "docs/campaigns.md", "sim", fields)
+}
+
+func checkFieldTable(t *testing.T, page, path string, fields []yamlfile.Field) {
 	block := "fields of " + path
-	notes := doctable.ReadNotes(t, manualPage, block)
+	notes := doctable.ReadNotes(t, page, block)
 	table := doctable.New("field", "default", "bounds", "meaning")
 	for _, f := range fields {
 		row, d := notes[doctable.Code(f.Name)], derived[path+"."+f.Name]
 		if row["meaning"] == "" {
-			t.Errorf("%s, %s: after make docs, write the meaning of %s into its row", manualPage, block, f.Name)
+			t.Errorf("%s, %s: after make docs, write the meaning of %s into its row", page, block, f.Name)
 		}
 		table.Row(doctable.Code(f.Name), cmp.Or(d.byDefault, defaultOf(f, row["default"])), cmp.Or(d.bounds, boundsOf(f)), row["meaning"])
 	}
-	doctable.Check(t, manualPage, block, table.String())
+	doctable.Check(t, page, block, table.String())
 }
 
 // defaultOf keeps the page's words for a default of zero, such as "required" or "never". It keeps

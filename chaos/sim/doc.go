@@ -12,6 +12,13 @@
 // Latencies, message losses and slow disks are noise: a pure function of seed, place and time. So
 // removing a fault from a schedule leaves the noise as it was.
 //
+// [Draw] makes a random scenario: 3 or 5 nodes, a light load of any workloads, small limits of the
+// broker, and usually 20 s of faults that overlap. Outages take up to three quarters of that time.
+// Some seeds have one fault at a time on a machine without noise, or a calm end. The odds stand
+// beside each choice, in swarm*.go. Drawn scenarios are patient (scenario.Sim.Patient): a fault
+// waits 25 s for its confirmation, and one that destroys records spares the last in-sync replica of
+// the first replicated partition.
+//
 // Only one simulation may run in a process at a time. Raft draws its election time-outs from
 // crypto/rand.Reader, which Run replaces by streams keyed on (seed, node, boot, count). Whoever
 // calls Run draws nothing from there meanwhile.

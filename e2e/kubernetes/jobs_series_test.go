@@ -153,7 +153,7 @@ func TestJobsRefusals(t *testing.T) {
 	u := seriesUser(t)
 	args := []string{"campaign", "small.yaml", "--seeds", "1"}
 	stranger := *u
-	stranger.access = u.ns.WithRole(strings.NewReplacer("soak-jobs", "less", ", delete]", "]", "pods/log", "pods/status").Replace(jobsYAML(t, "soak-jobs.yaml")))
+	stranger.access = u.ns.WithRole(strings.NewReplacer("soak-jobs", "less", ", delete]", "]", "pods/log", "pods/status").Replace(recipe(t, "soak-jobs.yaml")))
 	u.ends(stranger.inPods(args...), 2, "you may not: delete jobs.batch, get pods/log")
 
 	of := func(commit string) string {
@@ -194,7 +194,7 @@ func TestJobsCronJobOfTheManual(t *testing.T) {
 	kubectl, _ := exec.LookPath("kubectl") // the cluster needs it
 	putText(t, "drivers: [sim]\nscenarios: [small.yaml]", u.dir, "gate.yaml")
 	u.ns.Kubectl("create", "configmap", "soak-nightly", "--from-file", u.dir)
-	u.ns.Apply(strings.ReplaceAll(jobsYAML(t, "nightly.yaml"), "IMAGE", runnerImage(t, soakBinary(t), kubectl)))
+	u.ns.Apply(strings.ReplaceAll(recipe(t, "soak-cronjob.yaml"), "IMAGE", runnerImage(t, soakBinary(t), kubectl)))
 	u.ns.Kubectl("create", "job", "tonight", "--from=cronjob/soak-nightly")
 	u.ns.Kubectl("wait", "--for=jsonpath={.status.conditions[0].type}", "--timeout=5m", "job/tonight")
 	log := u.ns.Kubectl("logs", "job/tonight")

@@ -44,6 +44,12 @@ func jobsYAML(t *testing.T, name string) string {
 	return block
 }
 
+// recipe is a file that the manual offers for copying.
+func recipe(t *testing.T, name string) string {
+	t.Helper()
+	return textOf(t, "../../docs/recipes", name)
+}
+
 func textOf(t *testing.T, path ...string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(path...))
@@ -107,7 +113,7 @@ func newJobsUser(t *testing.T) *jobsUser {
 	t.Helper()
 	u := &jobsUser{t: t, ns: kube(t).Namespace(t), dir: t.TempDir(), image: runnerImage(t, soakBinary(t))}
 	u.ns.Enforce("restricted")
-	u.access = u.ns.WithRole(jobsYAML(t, "soak-jobs.yaml"))
+	u.access = u.ns.WithRole(recipe(t, "soak-jobs.yaml"))
 	putText(t, smallScenario, u.dir, "small.yaml")
 	return u
 }
