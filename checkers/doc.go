@@ -13,6 +13,9 @@
 //   - A checker reports every anomaly. One table excuses, and the verdict says what.
 //   - A checker sees only the history. It cannot know which driver ran or which bug was injected.
 //
+// Each checker that can judge Apache Kafka is tested to fail there, on an altered history of Kafka
+// (testdata/kafka). In e2e/kafka, a proxy also falsifies a live cluster's responses to fetches.
+//
 // # Your own checker
 //
 // A [Rule] judges the operations of your own workload. [Register] adds it to the table, and every

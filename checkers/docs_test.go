@@ -1,11 +1,19 @@
 package checkers
 
 import (
+	"cmp"
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"soak/checkers/internal/judge"
 	"soak/history"
 	"soak/internal/doctable"
 )
@@ -14,16 +22,16 @@ const manualPage = "docs/checkers.md"
 
 // Needs says whether a checker applies always, never or on a condition, which the page words.
 func TestManualSaysWhereEachCheckerApplies(t *testing.T) {
-	columns := []string{"reference broker", "[profile](profiles.md)", "attached cluster"}
+	columns := []string{"fresh cluster", "attached cluster", "reference broker"}
 	// For each column, the runs with the least and with the most evidence.
 	targets := [][2]*history.Run{
-		{{}, {}},
 		{{Server: &history.Server{}}, {Server: &history.Server{Logged: []string{"check", "cannot_propose"}, MetadataLog: true, Failover: 1, InSync: 1}}},
 		{{Attached: &history.Attached{}}, {Attached: &history.Attached{Metadata: true, BrokenBy: "commands"}, SessionTimeout: 1}},
+		{{}, {}},
 	}
 	notes := doctable.ReadNotes(t, manualPage, "checkers")
 	table := doctable.New(append([]string{"checker", "guarantee"}, columns...)...)
-	for _, e := range catalogue() {
+	for _, e := range inOrderOfSections(t) {
 		name := fmt.Sprintf("[`%s`](#%[1]s)", e.ID)
 		if e.Live {
 			name += " *live*"
@@ -46,19 +54,76 @@ func TestManualSaysWhereEachCheckerApplies(t *testing.T) {
 	doctable.Check(t, manualPage, "checkers", table.String())
 }
 
-// The catalogue words each guarantee. The checker's section begins with it, word for word.
-func TestTheManualStatesEachGuarantee(t *testing.T) {
-	data, err := os.ReadFile("../" + manualPage)
+// inOrderOfSections lists the checkers as the page does: those that judge Kafka first.
+func inOrderOfSections(t *testing.T) []*judge.Entry {
+	page, err := os.ReadFile("../" + manualPage)
 	if err != nil {
 		t.Fatal(err)
 	}
-	page := strings.Join(strings.Fields(string(data)), " ")
-	for _, c := range catalogue() {
-		if c.What == "" || c.Family == "" || c.Short == "" || len(c.Short) > 42 {
-			t.Fatalf("%s needs What, Family, and a Short of at most 42 characters", c.ID)
+	section := func(e *judge.Entry) int { return strings.Index(string(page), "\n### "+e.ID+"\n") }
+	return slices.SortedFunc(slices.Values(shipped), func(a, b *judge.Entry) int { return section(a) - section(b) })
+}
+
+// A checker's section begins with its guarantee and its kinds of violation.
+func TestManualStatesEachGuaranteeAndKind(t *testing.T) {
+	meanings := kindMeanings(t)
+	for _, e := range shipped {
+		if e.What == "" || e.Family == "" || e.Short == "" || len(e.Short) > 42 {
+			t.Fatalf("%s needs What, Family, and a Short of at most 42 characters", e.ID)
 		}
-		if want := fmt.Sprintf("## %s %s%s.", c.ID, strings.ToUpper(c.What[:1]), c.What[1:]); !strings.Contains(page, want) {
-			t.Errorf("%s lacks: %s", manualPage, want)
+		text := strings.ToUpper(e.What[:1]) + e.What[1:] + ".\n"
+		kinds := doctable.New("kind", "what happened")
+		for _, kind := range slices.Sorted(maps.Keys(e.Kinds)) {
+			if meanings[kind] == "" {
+				t.Errorf("%s: declare %q as a constant Kind… or kind…, with what happened in a comment behind it", e.ID, kind)
+			}
+			kinds.Row(doctable.Code(kind), meanings[kind])
+		}
+		if len(e.Kinds) > 0 {
+			text += "\n" + kinds.String()
+		}
+		doctable.Check(t, manualPage, e.ID, text)
+	}
+}
+
+// kindMeanings reads the comment of each constant that declares a kind of violation. It stands
+// behind the constant, or above it as "KindName: what happened."
+func kindMeanings(t *testing.T) map[string]string {
+	files, err := filepath.Glob("internal/*/*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	meanings := map[string]string{}
+	for _, name := range files {
+		if strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments|parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, decl := range file.Decls {
+			if block, is := decl.(*ast.GenDecl); is && block.Tok == token.CONST {
+				addMeanings(meanings, block)
+			}
+		}
+	}
+	return meanings
+}
+
+func addMeanings(meanings map[string]string, block *ast.GenDecl) {
+	for _, spec := range block.Specs {
+		constant := spec.(*ast.ValueSpec)
+		name := constant.Names[0].Name
+		if len(constant.Values) != 1 || !strings.HasPrefix(strings.ToLower(name), "kind") {
+			continue
+		}
+		if kind, is := constant.Values[0].(*ast.BasicLit); is {
+			text := constant.Comment.Text()
+			if above, named := strings.CutPrefix(cmp.Or(constant.Doc, block.Doc).Text(), name+": "); named {
+				text = above
+			}
+			meanings[strings.Trim(kind.Value, `"`)] = strings.TrimSuffix(strings.Join(strings.Fields(text), " "), ".")
 		}
 	}
 }

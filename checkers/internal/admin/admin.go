@@ -18,7 +18,8 @@ import (
 // AdminStateID is the id in verdicts.
 const AdminStateID = "admin-state"
 
-// kindInvented is a value that no request has set.
+// kindInvented: a response has a value that no request set, or nodes disagree on the cluster's
+// id or on addresses.
 const kindInvented = "state-invented"
 
 // AdminState is a line of the table of checkers.

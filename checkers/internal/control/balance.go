@@ -11,8 +11,8 @@ import (
 
 // Kinds of violation of balance that nothing excuses.
 const (
-	KindPlacement      = "placement" // the preferred replicas of a new topic are not spread evenly over the live nodes
-	KindElectedTooMuch = "elected-too-often"
+	KindPlacement      = "placement"         // one live node is the preferred replica of at least 2 more partitions of a new topic than another node
+	KindElectedTooMuch = "elected-too-often" // a partition had more than 4 new leader epochs, plus 2 for each disturbance
 )
 
 const (

@@ -10,9 +10,9 @@ import (
 
 // Kinds of violation of claims.
 const (
-	KindClaimEarly  = "claim-before-commit" // the node had not applied the entry that it names
-	KindClaimUnborn = "claim-without-entry" // there is no such entry, or it has other content
-	KindAnswerUnfit = "answer-without-entry"
+	KindClaimEarly  = "claim-before-commit"  // a node reported a change before it had applied the entry, or named no entry
+	KindClaimUnborn = "claim-without-entry"  // the entry that a node named does not exist, or has other content
+	KindAnswerUnfit = "answer-without-entry" // a client got a successful response, but the entry has other content
 )
 
 // ClaimsID is the id in verdicts.

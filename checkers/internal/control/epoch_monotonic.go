@@ -10,11 +10,11 @@ import (
 
 // Kinds of violation of epoch-monotonic.
 const (
-	KindEpochBack      = "epoch-back"        // a leader or partition epoch went back, or a partition epoch did not rise
-	KindEpochLeaders   = "epoch-two-leaders" // one leader epoch has two leaders
-	KindStaleApplied   = "stale-applied"     // a command changed another partition epoch than it was made for
-	KindLeaderOutside  = "leader-outside-isr"
-	KindEpochOfOldBoot = "epoch-of-old-boot" // a restarted broker leads in an epoch of an earlier boot
+	KindEpochBack      = "epoch-back"         // a leader epoch went back, or a partition epoch did not rise with a change
+	KindEpochLeaders   = "epoch-two-leaders"  // two nodes led in one leader epoch, or a node led that was not elected
+	KindStaleApplied   = "stale-applied"      // a command changed a partition epoch that it was not made for
+	KindLeaderOutside  = "leader-outside-isr" // a leader is not in the ISR, or was elected from outside the ISR although unclean elections are off
+	KindEpochOfOldBoot = "epoch-of-old-boot"  // a restarted node led again in a leader epoch of its earlier boot
 )
 
 // EpochMonotonicID is the id in verdicts.

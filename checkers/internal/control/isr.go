@@ -10,8 +10,8 @@ import (
 
 // Kinds of violation of epoch-monotonic that concern the members of an ISR.
 const (
-	kindFencedInISR = "fenced-in-isr"
-	kindISRUnasked  = "isr-grown-unasked"
+	kindFencedInISR = "fenced-in-isr"     // Kafka's controller put a fenced broker into an ISR that has other members
+	kindISRUnasked  = "isr-grown-unasked" // a replica joined an ISR without a request of the leader
 )
 
 // members checks who is in an ISR after a committed change. Kafka keeps a fenced broker only as the

@@ -11,8 +11,8 @@ import (
 // Kinds of violation of metadata-agreement.
 const (
 	KindEntriesDiffer = "entries-differ" // two nodes applied different entries at one raft index
-	KindChangesDiffer = "changes-differ" // the same entry had different results; the hash covers all earlier results too
-	KindStatesDiffer  = "states-differ"  // the hashes of the whole state differ
+	KindChangesDiffer = "changes-differ" // two nodes applied the same entry with different results, then or at an earlier index
+	KindStatesDiffer  = "states-differ"  // two nodes have different hashes of their whole metadata
 )
 
 // MetadataAgreementID is the id in verdicts.

@@ -9,8 +9,8 @@ import (
 
 // Kinds of violation of zero-proposal-errors.
 const (
-	KindCannotPropose = "cannot-propose" // a node attempted a proposal without being raft leader
-	KindCannotLog     = "cannot-log"     // a node's log holds "Cannot propose"
+	KindCannotPropose = "cannot-propose" // a node attempted a proposal while it was not the raft leader
+	KindCannotLog     = "cannot-log"     // a node's log contains "Cannot propose", or the profile's pattern for it
 )
 
 // ZeroProposalErrorsID is the id in verdicts.

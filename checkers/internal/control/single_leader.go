@@ -13,11 +13,11 @@ import (
 
 // Kinds of violation of single-leader-proposing.
 const (
-	KindCheckByOther    = "check-by-non-leader"    // a leader check by a node that is not the term's raft leader
-	KindProposalByOther = "proposal-by-non-leader" // a proposal attempted by such a node
-	KindTwoLeaders      = "two-leaders"            // two nodes led, or acted as leader in, one term
-	KindForeignProposer = "foreign-proposer"       // a committed entry whose proposer is not the leader of its term
-	KindTwiceElected    = "elected-twice"          // two committed elections for one partition and partition epoch
+	KindCheckByOther    = "check-by-non-leader"    // a node ran a check of partition leaders, and was not the term's raft leader
+	KindProposalByOther = "proposal-by-non-leader" // a node attempted a proposal, and was not the term's raft leader
+	KindTwoLeaders      = "two-leaders"            // two nodes led one raft term, or acted as its leader
+	KindForeignProposer = "foreign-proposer"       // a committed entry was proposed by a node that did not lead the entry's term
+	KindTwiceElected    = "elected-twice"          // two elections for one partition epoch were committed, even if one was then refused
 )
 
 // familyLeadership is the Info.Family of the checkers that see one defect from several sides.

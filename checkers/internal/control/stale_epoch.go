@@ -8,8 +8,8 @@ import (
 	"soak/history"
 )
 
-// KindStaleEpochServed is a violation of epoch-monotonic: a leader answered a fetch for an older
-// leader epoch than its own.
+// KindStaleEpochServed: a leader served a consumer's fetch that named an older leader epoch than
+// its own.
 const KindStaleEpochServed = "stale-epoch-served"
 
 // MeasureStaleRefused counts fetches that consumers sent to be refused, and that were.

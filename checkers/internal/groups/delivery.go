@@ -13,7 +13,7 @@ import (
 
 // Kinds of violation of group-delivery that nothing excuses.
 const (
-	KindDeliveryCorrupt = "delivery-corrupt" // nobody wrote the record to that partition
+	KindDeliveryCorrupt = "delivery-corrupt" // a member got a record that nobody wrote to that partition
 )
 
 // GroupDeliveryID is the id in verdicts.

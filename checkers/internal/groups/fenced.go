@@ -12,8 +12,8 @@ import (
 
 // Kinds of violation of members-fenced that nothing excuses.
 const (
-	KindNoGeneration  = "joined-without-generation" // a commit in generation -1 is never fenced
-	KindUnknownMember = "unknown-member-accepted"
+	KindNoGeneration  = "joined-without-generation" // JoinGroup succeeded with a negative generation, in which no commit is fenced
+	KindUnknownMember = "unknown-member-accepted"   // a member's request succeeded in a group that does not exist
 )
 
 // recordedWithin is how much later than its answer an attempt may be recorded on a busy machine.

@@ -12,12 +12,12 @@ import (
 
 // Kinds of violation of coordinator-state.
 const (
-	kindLoadDiffers  = "load-differs"
-	kindGroupIllegal = "illegal-group-change"
-	kindTxnIllegal   = "illegal-txn-change"
-	kindTimerEarly   = "timeout-early"
-	kindTimerMissed  = "timeout-missed"
-	kindSharedID     = "producer-id-shared"
+	kindLoadDiffers  = "load-differs"         // a coordinator loaded another state than its predecessor had at that offset
+	kindGroupIllegal = "illegal-group-change" // a group had a transition or generation that Kafka's classic groups do not have, or members that do not fit its state
+	kindTxnIllegal   = "illegal-txn-change"   // a transaction made a transition that Kafka does not have, kept an epoch that had to rise, or lost partitions
+	kindTimerEarly   = "timeout-early"        // a session, rebalance or transaction was ended before its timeout, by the coordinator's clock
+	kindTimerMissed  = "timeout-missed"       // a session, rebalance or transaction outlasted its timeout, by the coordinator's clock
+	kindSharedID     = "producer-id-shared"   // two transactional ids had one producer id
 )
 
 // CoordinatorStateID is the id in verdicts.

@@ -9,10 +9,10 @@ import (
 
 // Kinds of violation of raft-safety.
 const (
-	kindVotedTwice    = "voted-twice"
-	kindAheadOfDisk   = "ahead-of-disk"
-	kindRaftForgotten = "raft-forgotten"
-	kindNoQuorum      = "led-without-quorum"
+	kindVotedTwice    = "voted-twice"        // a node voted for two nodes in one term, in any of its boots
+	kindAheadOfDisk   = "ahead-of-disk"      // a node sent a vote, or acknowledged an entry, that it had not synced
+	kindRaftForgotten = "raft-forgotten"     // a node started without a term, vote or entry that it had synced
+	kindNoQuorum      = "led-without-quorum" // a node led a term without the votes of a majority
 )
 
 // RaftSafetyID is the id in verdicts.

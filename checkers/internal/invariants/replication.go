@@ -11,14 +11,14 @@ import (
 
 // Kinds of violation of replication that nothing excuses.
 const (
-	kindISRLacks      = "isr-lacks-committed"
-	kindLogsMismatch  = "logs-mismatch"
-	kindEpochCache    = "epoch-cache-wrong"
-	kindProducerState = "producer-state-wrong"
-	kindLogEnd        = "log-end-wrong"
-	kindJoinedEarly   = "isr-joined-early"
-	kindDroppedEarly  = "dropped-early"
-	kindExpiredChosen = "expired-broker-chosen"
+	kindISRLacks      = "isr-lacks-committed"   // a member of the ISR lacked committed records, or had not synced them although it had to
+	kindLogsMismatch  = "logs-mismatch"         // two logs have records of one leader epoch, and differ before these records
+	kindEpochCache    = "epoch-cache-wrong"     // a node's leader epochs are not those of its log
+	kindProducerState = "producer-state-wrong"  // a node's producer state, aborted transactions or last stable offset do not follow from its log
+	kindLogEnd        = "log-end-wrong"         // a node's log end is not that of its log
+	kindJoinedEarly   = "isr-joined-early"      // a leader admitted a replica that was below the high watermark or the start of the leader's epoch
+	kindDroppedEarly  = "dropped-early"         // a replica or a session was dropped before its timeout, or in the simulator without any fault
+	kindExpiredChosen = "expired-broker-chosen" // the controller chose a broker for an ISR after it had ended that broker's session
 )
 
 // ReplicationID is the id in verdicts.

@@ -10,10 +10,10 @@ import (
 
 // Kinds of violation of bounded-work.
 const (
-	kindRetryStorm = "retry-storm"
-	kindSpinning   = "spinning"
-	kindAmplified  = "amplified"
-	kindForgotten  = "request-forgotten"
+	kindRetryStorm = "retry-storm"       // a node repeated one request of its own too often
+	kindSpinning   = "spinning"          // a node woke up too often without any input
+	kindAmplified  = "amplified"         // a node sent too many messages, or made too many disk operations, for its input
+	kindForgotten  = "request-forgotten" // a request got no response in time, whether its client still waited or not
 )
 
 // BoundedWorkID is the id in verdicts.

@@ -8,8 +8,8 @@ var OfApp = &Evidence{Profile: everyRun, Records: []history.PayloadKind{history.
 
 // Kinds of violation of an application's promise.
 const (
-	KindAppLost     = "record-lost"
-	KindAppRepeated = "record-repeated"
+	KindAppLost     = "record-lost"     // a record is missing in the application's output
+	KindAppRepeated = "record-repeated" // a record is in the application's output too often
 )
 
 // AppFacts lead an application's developer from a violation to its fix. They are those of its first

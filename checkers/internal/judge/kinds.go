@@ -5,181 +5,181 @@ package judge
 
 // Of linearizable-metadata.
 const (
-	KindNotLinearizable = "not-linearizable"
+	KindNotLinearizable = "not-linearizable" // no order of the operations on one topic name explains all their responses
 )
 
 // Of acked-records.
 const (
-	KindPhantom = "phantom" // no client sent it
-	// KindRetainedTooShort is records that were deleted from the start of a log before the topic's
-	// retention allowed it.
+	KindPhantom = "phantom" // the log holds a record that no client sent
+	// KindRetainedTooShort: records were deleted from the start of a log before the topic's retention
+	// allowed it.
 	KindRetainedTooShort = "retained-too-short"
 )
 
 // Of no-duplicates.
 const (
-	// KindDuplicate is a record of an idempotent producer that is in the log twice.
+	// KindDuplicate: a record of an idempotent producer is in the log twice.
 	KindDuplicate = "duplicate"
 )
 
 // Of record-order.
 const (
-	KindSendOrder   = "nonmonotonic-send" // of one producer's records in a partition, the later has the lower offset
-	KindRealTime    = "real-time-order"   // a record stands before one that was acknowledged before its send
-	KindSequenceGap = "sequence-gap"      // a batch is in the log without the one sent before it
+	KindSendOrder   = "nonmonotonic-send" // of two records of an idempotent producer in one partition, the later has the lower offset
+	KindRealTime    = "real-time-order"   // a record has a lower offset than one that was acknowledged before its send began
+	KindSequenceGap = "sequence-gap"      // a batch of an idempotent producer is in the log without the batch before it
 )
 
 // Of replica-agreement.
 const (
-	// KindReplicasDiffer is a range of offsets with different bytes on two replicas, below the high
+	// KindReplicasDiffer: two replicas hold different bytes in a range of offsets below the high
 	// watermarks of both.
 	KindReplicasDiffer = "replicas-differ"
 )
 
 // Of phantom-read.
 const (
-	KindReadSkipped = "read-skipped"      // a consumer was led past records that the final log holds
-	KindReadGone    = "read-then-gone"    // read below the high watermark, and on no replica in the end
-	KindReadChanged = "read-then-changed" // the final log has another record at that offset, or none
+	KindReadSkipped = "read-skipped"      // a response or a false log start led a consumer past records that the final log holds
+	KindReadGone    = "read-then-gone"    // a consumer read a record, and every replica now ends below its offset
+	KindReadChanged = "read-then-changed" // a consumer read a record, and the final log has another record at that offset, or none
 )
 
 // Of high-watermark.
 const (
-	KindHighBack    = "high-watermark-back" // it went back on one replica within one boot
-	KindLeaderShort = "leader-below-high"   // a later leader lacks records below it
-	KindStartBack   = "log-start-back"      // it went back on one replica within one boot
+	KindHighBack    = "high-watermark-back" // a replica's high watermark went back within one boot, or the replica truncated its log below it
+	KindLeaderShort = "leader-below-high"   // a leader's log ends below a high watermark of an earlier leader epoch
+	KindStartBack   = "log-start-back"      // a replica's log start went back within one boot
 )
 
 // Of balance.
 const (
-	KindNotPreferred = "not-preferred" // not led by the preferred replica for many quiet checks
+	KindNotPreferred = "not-preferred" // another replica than the preferred one led a partition through 5 fault-free leader checks in a row
 )
 
 // Of recovery.
 const (
-	// KindLeftOut is a replica that did not get in sync, although nothing kept it from that.
+	// KindLeftOut: a replica stayed out of the ISR, although it and the leader were healthy.
 	KindLeftOut       = "left-out"
-	KindNeverLed      = "never-led"      // it was elected, and never led
-	KindNeverFollowed = "never-followed" // another node was elected, and it never followed
-	KindFailoverLate  = "failover-late"  // the fault lasts, and no healthy node took over a partition in time
-	KindWriteLate     = "write-late"     // the fault ended, and no write was acknowledged in time
-	KindISRLate       = "isr-late"       // the fault ended, and the ISR was not full in time
-	// KindCoreNotServing: a majority of the nodes was healthy, and did not serve in time while the
-	// other nodes stayed broken.
+	KindNeverLed      = "never-led"      // a node applied its own election as a partition's leader, and never led the partition
+	KindNeverFollowed = "never-followed" // a node applied the election of another leader, and never followed that leader
+	KindFailoverLate  = "failover-late"  // a kill, pause or network partition hit a partition's leader, and no other node took over in time
+	KindWriteLate     = "write-late"     // a fault ended, and a partition acknowledged no write in time
+	KindISRLate       = "isr-late"       // a fault ended, and a partition's ISR was not full in time
+	// KindCoreNotServing: in the liveness phase, a healthy majority of the nodes did not serve in
+	// time while the other nodes stayed broken.
 	KindCoreNotServing = "core-not-serving"
-	// KindUnrecovered: all faults were over, and the cluster did not become healthy within the run.
+	// KindUnrecovered: the cluster was not healthy at the end of the run, or never became ready.
 	KindUnrecovered = "unrecovered"
-	// KindAnswerLate is a write that waited for a replica that is away. Then the ISR shrank, or
-	// another node became the leader, and the write still got no answer.
+	// KindAnswerLate: a write waited for an unavailable replica, and got no response in time after
+	// the ISR or the leader had changed.
 	KindAnswerLate = "answer-late"
-	KindMoveStuck  = "move-stuck" // it did not complete, though all nodes were healthy and no throttle was on
+	KindMoveStuck  = "move-stuck" // a reassignment did not complete, although all nodes were healthy and no throttle was on
 )
 
 // Of progress.
 const (
-	// KindNoWrites is a partition that acknowledged no write for too long during a fault, although a
-	// majority of the nodes was healthy.
+	// KindNoWrites: during one kill, pause, network partition or reassignment, a partition
+	// acknowledged no write for too long.
 	KindNoWrites = "no-writes"
-	// KindStandstill is a partition that acknowledges nothing, although a majority of the nodes and
-	// enough of its in-sync replicas are healthy.
+	// KindStandstill: a partition acknowledged no write for too long while nodes were down or cut
+	// off, and no fault began or ended.
 	KindStandstill = "standstill"
 )
 
 // Of latency-quiet.
 const (
-	// KindSlowInQuiet is a p99 above its bound in time without faults.
+	// KindSlowInQuiet: the p99 of writes or of reads was above 2 s in fault-free time.
 	KindSlowInQuiet = "slow-in-quiet"
 )
 
 // Of errors-quiet.
 const (
-	KindFailingInQuiet = "failing-in-quiet" // a share of failed operations that no fault explains
-	KindUnexpected     = "unexpected-error" // a server met an error that it has no code for
+	KindFailingInQuiet = "failing-in-quiet" // in fault-free time, more than 5 % of the operations of one kind failed or timed out
+	KindUnexpected     = "unexpected-error" // a server responded with UNKNOWN_SERVER_ERROR
 )
 
 // Of committed-offsets.
 const (
-	KindOffsetLost        = "offset-commit-lost"
-	KindOffsetWentBack    = "offset-went-back"
-	KindOffsetUncommitted = "offset-not-committed"
+	KindOffsetLost        = "offset-commit-lost"   // OffsetFetch returned an older value than that of an acknowledged commit
+	KindOffsetWentBack    = "offset-went-back"     // no order of the commits explains a fetch together with earlier fetches, although no acknowledged commit is missing
+	KindOffsetUncommitted = "offset-not-committed" // OffsetFetch returned a value that nobody had committed, or whose commit was refused or aborted
 )
 
 // Of one-owner.
 const (
-	KindTwoOwners = "two-owners"
+	KindTwoOwners = "two-owners" // two SyncGroup responses in one generation, or two KIP-848 assignments at one epoch, share a partition
 )
 
 // Of members-fenced.
 const (
-	KindStaleCommit = "stale-commit-accepted"
+	KindStaleCommit = "stale-commit-accepted" // a coordinator acknowledged a commit of an old generation
 )
 
 // Of group-delivery.
 const (
-	KindNotDelivered  = "not-delivered"
-	KindDeliveryOrder = "delivery-order"
-	KindDeliveryWrong = "delivery-wrong" // another record belongs at that offset, or none
+	KindNotDelivered  = "not-delivered"  // no member processed a record that lies below the group's final offset
+	KindDeliveryOrder = "delivery-order" // a member went back in a partition within one assignment
+	KindDeliveryWrong = "delivery-wrong" // a member got a record at an offset where the log has another record, or none
 )
 
 // Of group-progress.
 const (
-	KindGroupStuck   = "group-stuck"
-	KindGroupRefused = "group-refused"
-	KindUnassigned   = "partition-unassigned"
+	KindGroupStuck   = "group-stuck"          // a group did not advance in a partition, and neither did new members after healing
+	KindGroupRefused = "group-refused"        // a partition lagged while its group got no responses, only coordinator errors, or REBALANCE_IN_PROGRESS for every JoinGroup
+	KindUnassigned   = "partition-unassigned" // a KIP-848 coordinator gave a lagging partition to nobody, while members committed other partitions
 )
 
 // Of txn-atomic.
 const (
-	KindTorn             = "torn-transaction"   // some of its records are committed, and some are not
-	KindCommitLost       = "commit-lost"        // it was committed, and has no record
-	KindAbortedVisible   = "aborted-visible"    // it was aborted, and has records
-	KindTxnDuplicate     = "txn-duplicate"      // one of its records is there twice
-	KindTxnOffsetLost    = "txn-offset-lost"    // a committed transaction's offset did not count
-	KindTxnOffsetAborted = "txn-offset-aborted" // the group has an offset that no committed transaction sent
+	KindTorn             = "torn-transaction"   // the final read has some of a transaction's acknowledged records, but not all
+	KindCommitLost       = "commit-lost"        // the final read has no record of a committed transaction
+	KindAbortedVisible   = "aborted-visible"    // the final read has a record of an aborted transaction
+	KindTxnDuplicate     = "txn-duplicate"      // the final read has a transaction's record twice
+	KindTxnOffsetLost    = "txn-offset-lost"    // a pipeline's final offset is older than the offset of a committed transaction
+	KindTxnOffsetAborted = "txn-offset-aborted" // a pipeline's final offset belongs to no committed transaction
 )
 
 // Of read-committed.
 const (
-	KindAbortedRead   = "aborted-read"      // a record of a transaction that never asked to commit
-	KindEarlyRead     = "early-read"        // a record that was read before its commit was requested
-	KindCommittedGone = "committed-gone"    // a record that was read is not in the final read
+	KindAbortedRead   = "aborted-read"      // a consumer or the final read got a record of an aborted transaction
+	KindEarlyRead     = "early-read"        // a consumer got a record before its commit was requested
+	KindCommittedGone = "committed-gone"    // a consumer got a record that the final read lacks at that offset
 	KindCommitSkipped = "committed-skipped" // a consumer read past a committed record
-	KindReaderStuck   = "reader-stuck"      // a consumer stopped for good before committed records
+	KindReaderStuck   = "reader-stuck"      // a consumer did not get committed records in time, although the leader had them
 )
 
 // Of producers-fenced.
 const (
-	KindFencedCommit      = "fenced-commit"       // a replaced producer committed
-	KindProducerEpochBack = "producer-epoch-back" // a record follows one of a higher epoch
+	KindFencedCommit      = "fenced-commit"       // a commit took effect, although it was first requested after a successor's InitProducerId had succeeded
+	KindProducerEpochBack = "producer-epoch-back" // in the final read, a record follows a record with a higher epoch of the same producer id
 )
 
 // Of txn-hanging.
 const (
-	KindHanging    = "hanging-transaction" // open though every transactional id was initialised anew
-	KindTxnOverdue = "txn-overdue"         // open for longer than its timeout allows
+	KindHanging    = "hanging-transaction" // a transaction is open at the end, although every transactional id was initialised anew
+	KindTxnOverdue = "txn-overdue"         // the last stable offset stayed below a record for longer than the transaction timeout allows
 )
 
 // Of exactly-once.
 const (
 	KindCopiedTwice = "copied-twice" // an input record is in the committed output twice
-	KindNotCopied   = "not-copied"   // one below the committed offset is not there
-	KindCopiedAhead = "copied-ahead" // one at or above it is there, and would be copied again
+	KindNotCopied   = "not-copied"   // an input record below the group's final offset is not in the output
+	KindCopiedAhead = "copied-ahead" // an input record at or above the group's final offset is in the output
 )
 
 // Of recreated-topics.
 const (
-	KindIncarnationLost   = "incarnation-lost"   // another record has the offset of an acknowledged one
-	KindIncarnationForked = "incarnation-forked" // two reads got different committed records
-	KindIncarnationStuck  = "incarnation-stuck"  // a topic that was created again takes no writes
+	KindIncarnationLost   = "incarnation-lost"   // another record was acknowledged or committed at the offset of an acknowledged record
+	KindIncarnationForked = "incarnation-forked" // two reads got different records at one offset, both below the high watermark
+	KindIncarnationStuck  = "incarnation-stuck"  // for 25 s without faults, a topic could not be created, written, replicated, read back or deleted
 )
 
-// KindLastCopyLost is of replication: the only member of an ISR came back from a fault without
+// KindLastCopyLost: the only member of an ISR restarted after a fault, and its log then lacked
 // committed records.
 const KindLastCopyLost = "last-copy-lost"
 
 // Kinds of responses.
 const (
-	KindGroundless    = "groundless-error"
-	KindFatalError    = "fatal-error"
-	KindWrongResponse = "wrong-response"
+	KindGroundless    = "groundless-error" // the history rules out the reason for an error
+	KindFatalError    = "fatal-error"      // the history rules out the reason for an error, and no retry gets a client past that error
+	KindWrongResponse = "wrong-response"   // a response does not match its request, contradicts itself, is out of date, or came from a node that was not the leader
 )

@@ -2,25 +2,25 @@ package judge
 
 // Kinds of violation of keyed-logs that the table of excuses names.
 const (
-	KindKeyLost           = "key-lost"           // a record is gone, and nothing has replaced or deleted it
-	KindKeyRevived        = "key-revived"        // a replica keeps a value, and lacks what replaced it
+	KindKeyLost           = "key-lost"           // a record is gone without a replacement or deletion, or before delete.retention.ms or min.compaction.lag.ms allow
+	KindKeyRevived        = "key-revived"        // a replica keeps a value, and lacks the tombstone or record that replaced it
 	KindKeyForked         = "key-forked"         // one offset has two records
 	KindKeyDuplicate      = "key-duplicate"      // one batch has two offsets
-	KindKeyPhantom        = "key-phantom"        // a batch that nobody has sent
-	KindKeyAborted        = "key-aborted-read"   // read_committed gave a record before its commit
-	KindKeyHanging        = "key-hanging"        // a transaction stays open after a new epoch
-	KindNeverCompacted    = "never-compacted"    // replaced records stay
-	KindDeletedBack       = "deleted-came-back"  // a log starts below an acknowledged deletion
-	KindOffsetWrong       = "offset-wrong"       // a look-up contradicts the log
-	KindTimeMissed        = "timestamp-missed"   // a look-up by time finds nothing, though there is a record
-	KindProducerForgotten = "producer-forgotten" // a leader refuses or misdescribes a producer that its log has
-	KindFetchStuck        = "fetch-stuck"        // a fetch below the high watermark does not move on
+	KindKeyPhantom        = "key-phantom"        // the log has a batch that nobody sent
+	KindKeyAborted        = "key-aborted-read"   // a read_committed fetch got past a transaction that had not committed
+	KindKeyHanging        = "key-hanging"        // the last stable offset stays before a transaction that has ended
+	KindNeverCompacted    = "never-compacted"    // replaced records are never removed (reference broker only)
+	KindDeletedBack       = "deleted-came-back"  // a log starts below the offset of an acknowledged DeleteRecords
+	KindOffsetWrong       = "offset-wrong"       // ListOffsets or OffsetForLeaderEpoch contradicts the log
+	KindTimeMissed        = "timestamp-missed"   // a search by timestamp finds nothing, although the log has such a record
+	KindProducerForgotten = "producer-forgotten" // a leader refuses a producer's next or repeated batch, or DescribeProducers contradicts the log
+	KindFetchStuck        = "fetch-stuck"        // a fetch below the high watermark returns nothing
 )
 
 // Kinds of violation of admin-state that it names.
 const (
-	KindTopicStale       = "topic-stale"       // a topic shows what an acknowledged change has replaced
-	KindCoordinatorStale = "coordinator-stale" // a group or a transactional id does
+	KindTopicStale       = "topic-stale"       // a topic's partitions, configs or elected leader are described as before an acknowledged change
+	KindCoordinatorStale = "coordinator-stale" // a group or transactional id is described, or acts, as before an acknowledged change
 )
 
 // keyedRewound is what follows in keyed-logs when a partition loses records or markers.

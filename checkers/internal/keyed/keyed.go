@@ -21,11 +21,11 @@ const KeyedLogsID = "keyed-logs"
 // Kinds of violation that nothing excuses.
 const (
 	kindCorrupt     = "key-corrupt"      // a record is not as it was written
-	kindAccepted    = "invalid-accepted" // a batch that must be refused is in the log
-	kindUncommitted = "key-uncommitted"  // a consumer gets a record above the limit of its response
-	kindOldEpoch    = "old-epoch-served" // a node answers for an epoch that it knows to be over
-	kindNotHeld     = "fetch-not-held"   // a fetch that should wait comes back empty at once
-	kindNotWoken    = "fetch-not-woken"  // a fetch waits on, though it has got a record
+	kindAccepted    = "invalid-accepted" // the log has a batch that had to be refused
+	kindUncommitted = "key-uncommitted"  // a fetch returns a record beyond its high watermark or last stable offset (reference broker only)
+	kindOldEpoch    = "old-epoch-served" // a node responds for a leader epoch that it knows to be over
+	kindNotHeld     = "fetch-not-held"   // a fetch that should wait returns empty at once (reference broker only)
+	kindNotWoken    = "fetch-not-woken"  // a fetch keeps waiting although a record has arrived (reference broker only)
 )
 
 const located = "at_fault partition"

@@ -32,7 +32,7 @@ var ErrorsQuiet = &judge.Entry{
 	Info: judge.Info{
 		ID: ErrorsQuietID, Family: ErrorsQuietID,
 		Short: "operations fail only for a reason",
-		What:  "without faults, operations succeed, and no server ever answers that it met an unexpected error",
+		What:  "without faults, operations succeed, and no server ever reports an unexpected error",
 	},
 	Kinds: judge.Kinds{
 		judge.KindFailingInQuiet: "",

@@ -13,7 +13,7 @@ import (
 
 // Kinds of violation of recovery, for reassignments.
 const (
-	// KindMoveBelowMinISR: it removed a replica in sync, and too few were left to take writes.
+	// KindMoveBelowMinISR: a reassignment took the ISR below min.insync.replicas.
 	KindMoveBelowMinISR = "move-below-min-isr"
 )
 

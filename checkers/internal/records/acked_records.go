@@ -14,13 +14,22 @@ import (
 // Kinds of violation of acked-records that nothing excuses. Lost records have the kind "lost-" with
 // one of the classes prefix, middle, tail, overwritten and truncated.
 const (
-	KindInconsistent  = "inconsistent-offset" // one offset with two different records
-	KindCorrupt       = "corrupt"
-	KindMisrouted     = "misrouted"
-	KindForeign       = "foreign" // from another run, or not written by Soak
-	KindFailedVisible = "failed-but-visible"
-	KindHole          = "hole" // a replica has no record at an offset below its own high watermark
+	KindInconsistent  = "inconsistent-offset" // one offset has two different records, by their acknowledgements or on two replicas
+	KindCorrupt       = "corrupt"             // a record has a wrong checksum
+	KindMisrouted     = "misrouted"           // a record belongs to another partition
+	KindForeign       = "foreign"             // a record is from another run, or was not written by Soak
+	KindFailedVisible = "failed-but-visible"  // the log holds a record whose send certainly failed
+	KindHole          = "hole"                // a replica has no record at an offset below its own high watermark
 	lostPrefix        = "lost-"
+)
+
+// The kinds of a lost record.
+const (
+	kindLostPrefix      = "lost-prefix"      // an acknowledged record is missing, and the log starts after its offset
+	kindLostMiddle      = "lost-middle"      // an acknowledged record is missing, but later records exist
+	kindLostTail        = "lost-tail"        // an acknowledged record is missing, and the log ends before its offset
+	kindLostOverwritten = "lost-overwritten" // an acknowledged record is missing, and another record has its offset
+	kindLostTruncated   = "lost-truncated"   // an acknowledged record is missing, and a replica had truncated its log below that offset
 )
 
 // Measures of acked-records that are present only if retention deleted records.
@@ -43,11 +52,11 @@ var AckedRecords = &judge.Entry{
 		What:  "every acknowledged record is read back at its offset, unchanged, and nothing else is there",
 	},
 	Kinds: judge.Kinds{
-		"lost-prefix":              "partition offsets records producer",
-		"lost-middle":              "partition records producer",
-		"lost-tail":                "partition records producer",
-		"lost-overwritten":         "partition offsets records producer",
-		"lost-truncated":           "partition offsets records producer truncation",
+		kindLostPrefix:             "partition offsets records producer",
+		kindLostMiddle:             "partition records producer",
+		kindLostTail:               "partition records producer",
+		kindLostOverwritten:        "partition offsets records producer",
+		kindLostTruncated:          "partition offsets records producer truncation",
 		KindInconsistent:           "partition offsets records producer",
 		judge.KindPhantom:          "at_fault partition offsets records producer",
 		KindCorrupt:                "at_fault partition offsets records",

@@ -12,7 +12,7 @@ import (
 // Kinds of violation of phantom-read that only consumers see. The final read asks as a debugging
 // replica, so a broker may answer it correctly and consumers wrongly. Nothing excuses this one.
 const (
-	KindReadCorrupt = "read-corrupt" // a consumer got records or batches that nobody wrote
+	KindReadCorrupt = "read-corrupt" // a consumer got a wrong checksum, a foreign record, or bytes that are no batch
 )
 
 // corrupt reports a fetch with invalid contents. No fault and no election excuses that.

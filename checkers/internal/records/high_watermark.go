@@ -12,9 +12,9 @@ import (
 
 // Kinds of violation of high-watermark that nothing excuses.
 const (
-	KindHighBeyondEnd = "high-watermark-beyond-end" // it is above the replica's own log end
-	KindStartAbove    = "log-start-above-high"      // records above it were deleted from the start of the log
-	KindStaleRead     = "stale-read"                // a later fetch from the same leader and epoch got a lower one
+	KindHighBeyondEnd = "high-watermark-beyond-end" // a replica's high watermark is above its log end
+	KindStartAbove    = "log-start-above-high"      // records above the high watermark were deleted from the start of a log
+	KindStaleRead     = "stale-read"                // a leader returned a lower high watermark than it had returned before in the same epoch
 )
 
 // HighWatermarkID is the id in verdicts.

@@ -8,7 +8,8 @@ import (
 	"soak/history"
 )
 
-// kindHighUnderMin is a high watermark that rose while too few replicas were in sync.
+// kindHighUnderMin: a leader raised the high watermark while the ISR was below
+// min.insync.replicas.
 const kindHighUnderMin = "high-watermark-under-min-isr"
 
 // Event keeps the truncations below a high watermark, which may have risen since the replica's last

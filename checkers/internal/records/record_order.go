@@ -13,8 +13,8 @@ import (
 
 // Kinds of violation of record-order that nothing excuses.
 const (
-	KindAnswerOrder = "answers-disordered"  // an answer came after the answer to a later request on the same connection
-	KindWithinBatch = "disordered-in-batch" // of records sent together, the later has the lower offset
+	KindAnswerOrder = "answers-disordered"  // a response came after the response to a later request on the same connection (simulator only)
+	KindWithinBatch = "disordered-in-batch" // of two records sent together, the later has the lower offset
 )
 
 // RecordOrderID is the id in verdicts.
@@ -24,8 +24,8 @@ const RecordOrderID = "record-order"
 var RecordOrder = &judge.Entry{
 	Info: judge.Info{
 		ID: RecordOrderID, Family: familyRecords,
-		Short: "records and answers keep their order",
-		What:  "acknowledged records stand in the order in which they were sent, and answers come in the order of requests",
+		Short: "records and responses keep their order",
+		What:  "acknowledged records stand in the order in which they were sent, and responses come in the order of requests",
 	},
 	Kinds: judge.Kinds{
 		judge.KindSendOrder:   "partition offsets records producer",

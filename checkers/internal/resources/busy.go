@@ -10,7 +10,7 @@ import (
 	"soak/history"
 )
 
-// KindBusy is a node that takes much more processor time than its load explains.
+// KindBusy: a node took much more CPU time than its load explains.
 const KindBusy = "busy"
 
 // Every node stores every record topic, so healthy nodes take about the same: 0.02 cores without

@@ -12,7 +12,7 @@ import (
 	"soak/history"
 )
 
-// KindLeak is a resource that a node takes with one fault after the other, and does not give back.
+// KindLeak: faults left sockets, descriptors, threads or other resources behind in a node.
 const KindLeak = "leak"
 
 const (

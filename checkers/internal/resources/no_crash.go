@@ -9,10 +9,10 @@ import (
 
 // Kinds of violation of no-crash.
 const (
-	KindExit     = "unasked-exit"
-	KindPanic    = "panic"
-	KindFatal    = "fatal"
-	KindDataRace = "data-race"
+	KindExit     = "unasked-exit" // a node exited, and neither a fault nor the end of the run had asked for that
+	KindPanic    = "panic"        // a node's log contains a panic
+	KindFatal    = "fatal"        // a node's log contains a fatal error
+	KindDataRace = "data-race"    // a node's log contains a report of a data race
 )
 
 // NoCrashID is the id in verdicts.

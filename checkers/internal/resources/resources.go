@@ -13,8 +13,7 @@ import (
 	"soak/history"
 )
 
-// KindGrowth is a resource that a process uses more and more of, though the cluster stores no more
-// than before.
+// KindGrowth: a node used more and more of a resource, beyond what its stored data explains.
 const KindGrowth = "growth"
 
 const (

@@ -25,9 +25,9 @@ const ID = "responses"
 
 // Its kinds of violation, beside those that excuses name.
 const (
-	KindUnlisted   = "unlisted-error"
-	KindEndless    = "endless-error"
-	KindNoResponse = "no-response"
+	KindUnlisted   = "unlisted-error" // the table of reasons lacks the error code for that request and version
+	KindEndless    = "endless-error"  // a transient error lasted without a fault: for 15 s, or for 3 s in a simulation without noise
+	KindNoResponse = "no-response"    // a node without a fault closed the connection, or kept silent when it had nothing more to wait for
 )
 
 // Responses is a line of the table of checkers.

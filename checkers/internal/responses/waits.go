@@ -133,7 +133,7 @@ func (q *inquiry) judgeMismatches() {
 		case traffic.Unreadable, traffic.Unasked:
 			binding = true
 		case traffic.BeyondMarks:
-			binding = q.traits.NodeEvents // Kafka takes the marks before it reads
+			binding = q.traits.NodeEvents // Kafka takes the marks before it reads, so there only the next fetch accuses it (Uncommitted)
 		case traffic.Uncommitted:
 			if q.traits.NodeEvents { // the earlier response was accused
 				continue

@@ -39,7 +39,7 @@ var LinearizableMetadata = &judge.Entry{
 	Info: judge.Info{
 		ID: LinearizableMetadataID, Family: LinearizableMetadataID,
 		Short: "topic metadata is linearizable",
-		What:  "answers about topics are linearizable: some order of all operations explains every answer",
+		What:  "responses about topics are linearizable: some order of all operations explains every response",
 	},
 	Needs: judge.TopicOperations,
 	Kinds: judge.Kinds{

@@ -11,9 +11,9 @@ import (
 
 // Kinds of violation of recreated-topics that nothing excuses.
 const (
-	KindRecordSurvived = "record-survived" // it is in a later incarnation than the one that got it
-	KindOffsetSurvived = "offset-survived" // a group has the offset that it committed for an earlier incarnation
-	KindNotFromZero    = "not-from-zero"   // a log does not hold its own records at 0, 1, 2, …
+	KindRecordSurvived = "record-survived" // a replica holds a record of an earlier incarnation, even if above its high watermark
+	KindOffsetSurvived = "offset-survived" // a coordinator that knows the new incarnation still has an offset that was committed for an earlier one
+	KindNotFromZero    = "not-from-zero"   // a replica lacks offset 0, has a gap, or holds a record that nobody wrote there
 )
 
 // keptIncarnations is how many of a name are held in memory, for the sake of late answers.

@@ -10,8 +10,8 @@ import (
 
 // Kinds of violation of txn-atomic that nothing excuses.
 const (
-	KindTxnPhantom = "txn-phantom" // a record that no transaction wrote there
-	KindTxnCorrupt = "txn-corrupt" // a record that is not of this run, or was changed
+	KindTxnPhantom = "txn-phantom" // the final read has a record that no transaction wrote there
+	KindTxnCorrupt = "txn-corrupt" // the final read has a record that was changed, or is not of this run
 )
 
 // familyTransactions is the Info.Family of the checkers that see one defect from several sides.

@@ -13,7 +13,7 @@ import (
 
 // Kinds of violation of producers-fenced that nothing excuses.
 const (
-	KindUnknownProducer = "unknown-producer-accepted"
+	KindUnknownProducer = "unknown-producer-accepted" // a request succeeded for a transactional id that does not exist
 )
 
 // ProducersFencedID is the id in verdicts.

@@ -12,7 +12,7 @@ import (
 
 // Kinds of violation of read-committed that nothing excuses.
 const (
-	KindTxnReadCorrupt = "txn-read-corrupt" // a record that is not of this run, or was changed
+	KindTxnReadCorrupt = "txn-read-corrupt" // a consumer got a record that was changed, or is not of this run
 )
 
 // ReadCommittedID is the id in verdicts.
