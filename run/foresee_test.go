@@ -53,6 +53,11 @@ func TestAClusterIsAskedBeforeItIsLoaded(t *testing.T) {
 		{answers{}, nil, attached.Rules{Configs: values{"retention.ms": "60000"}}, false, "may delete records before they are read back"},
 		{answers{}, nil, attached.Rules{Configs: values{"retention.bytes": "1000"}}, false, "may delete records before they are read back"},
 		{answers{}, nil, attached.Rules{Configs: values{"retention.ms": ""}}, false, "cannot see the retention.ms"},
+		{answers{settings: values{"log.retention.hours": "168"}}, nil, attached.Rules{Configs: values{"retention.ms": ""}}, true, ""},
+		{answers{settings: values{"log.retention.hours": "168", "log.retention.minutes": "2"}}, nil, attached.Rules{Configs: values{"retention.ms": ""}}, false, "with retention.ms=120000"},
+		{answers{settings: values{"log.retention.ms": "-1", "log.retention.minutes": "2"}}, nil, attached.Rules{Configs: values{"retention.ms": ""}}, true, ""},
+		{answers{settings: values{"log.cleanup.policy": "compact"}}, nil, attached.Rules{}, true, ""},
+		{answers{settings: values{"log.cleanup.policy": "compact"}}, nil, attached.Rules{Configs: values{"cleanup.policy": ""}}, false, "have no keys"},
 	} {
 		c.cluster.coordinates = true
 		f, to := serveFake(t, c.cluster)

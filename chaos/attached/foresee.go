@@ -42,7 +42,7 @@ func Foresee(ctx context.Context, to *connect.Cluster, t Topic, load scenario.Wo
 		return nil, fmt.Errorf("making a client: %w", err)
 	}
 	defer client.Close()
-	f := &forecast{to: to, topic: t, load: load, brokers: readLimits(ctx, to, client)}
+	f := &forecast{to: to, topic: t, load: load, brokers: readDefaults(ctx, to, client)}
 	if err := cmp.Or(ctx.Err(), f.askController(ctx, client)); err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ type forecast struct {
 	to      *connect.Cluster
 	topic   Topic
 	load    scenario.Workloads
-	brokers limits
+	brokers defaults
 
 	replicas   int               // of the topic; 0: unknown
 	controller map[string]string // the settings that it would give the topic

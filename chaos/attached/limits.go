@@ -15,32 +15,42 @@ import (
 
 	"soak/internal/hinted"
 	"soak/workloads/connect"
+	"soak/workloads/limits"
 	"soak/workloads/workload"
 )
 
-// Settings of brokers that limit a load.
+// Settings of brokers, beside those of package limits.
 const (
-	perAddress     = "max.connections.per.ip"
-	someAddresses  = "max.connections.per.ip.overrides"
-	allConnections = "max.connections"
-	largestBatch   = "message.max.bytes"
-	largestGroup   = "group.max.size"
-	largestKIP848  = "group.consumer.max.size"
-	longestTxn     = "transaction.max.timeout.ms"
+	someAddresses = limits.PerAddress + ".overrides"
+	brokersPolicy = "log." + cleanupPolicy
+	brokersBytes  = "log." + retentionBytes
+	brokersTime   = "log." + retentionTime
 )
+
+// coarserTimes count in this order where brokersTime is not set.
+var coarserTimes = []struct {
+	setting string
+	unit    time.Duration
+}{{"log.retention.minutes", time.Minute}, {"log.retention.hours", time.Hour}}
 
 // ownConnections are those of the run beside its workloads: the watches, and the final read.
 const ownConnections = 8
 
-// limits are the settings of each broker that the user may read.
-type limits map[int32]map[string]string
+// defaults are the settings of each broker that the user may read.
+type defaults map[int32]map[string]string
 
-func readLimits(ctx context.Context, to *connect.Cluster, client *kgo.Client) limits {
-	all := limits{}
+func readDefaults(ctx context.Context, to *connect.Cluster, client *kgo.Client) defaults {
+	all := defaults{}
 	if !knows(to, kmsg.DescribeConfigs) {
 		return all
 	}
-	names := []string{perAddress, someAddresses, allConnections, largestBatch, largestGroup, largestKIP848, longestTxn, minISR, "log." + retentionBytes}
+	names := []string{someAddresses, minISR, brokersPolicy, brokersBytes, brokersTime}
+	for _, n := range limits.Of(workload.Demands{}) {
+		names = append(names, n.Setting)
+	}
+	for _, c := range coarserTimes {
+		names = append(names, c.setting)
+	}
 	for _, c := range coordinatorTopics {
 		names = append(names, c.setting)
 	}
@@ -65,6 +75,11 @@ func readLimits(ctx context.Context, to *connect.Cluster, client *kgo.Client) li
 				}
 			}
 		}
+		for _, c := range coarserTimes {
+			if n, err := strconv.ParseInt(values[c.setting], 10, 32); err == nil && values[brokersTime] == "" {
+				values[brokersTime] = strconv.FormatInt(n*c.unit.Milliseconds(), 10)
+			}
+		}
 		all[shard.Meta.NodeID] = values
 	}
 	return all
@@ -77,7 +92,7 @@ type limit struct {
 }
 
 // lowest is the strictest value of all brokers. A negative one is no limit.
-func (all limits) lowest(name string) (l limit, known bool) {
+func (all defaults) lowest(name string) (l limit, known bool) {
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		if n, err := strconv.ParseInt(all[id][name], 10, 64); err == nil && (!known || uint64(n) < uint64(l.value)) {
 			l, known = limit{id, n}, true
@@ -87,7 +102,7 @@ func (all limits) lowest(name string) (l limit, known bool) {
 }
 
 // mostOverridden is the highest limit that a broker has for a single address.
-func (all limits) mostOverridden(broker int32) (most int64) {
+func (all defaults) mostOverridden(broker int32) (most int64) {
 	for entry := range strings.SplitSeq(all[broker][someAddresses], ",") {
 		n, _ := strconv.ParseInt(strings.TrimSpace(entry[strings.LastIndexByte(entry, ':')+1:]), 10, 64)
 		most = max(most, n)
@@ -95,42 +110,52 @@ func (all limits) mostOverridden(broker int32) (most int64) {
 	return most
 }
 
-// checkLimits refuses a load that the brokers would turn away. It would look like their failure.
+// checkLimits refuses a load that the brokers would turn away.
 func (f *forecast) checkLimits(o *Outlook) error {
 	d := workload.DemandsOf(f.load.Active())
 	d.Connections += ownConnections
-	const fewer = "give the scenario's workloads fewer clients"
-	connections := fmt.Sprintf("opens up to %d connections to a broker", d.Connections)
-	members := fmt.Sprintf("has groups of up to %d members", d.GroupSize)
-	for _, c := range []struct {
-		setting    string
-		need       int64
-		does, hint string
-	}{
-		{perAddress, int64(d.Connections), connections, fewer},
-		{allConnections, int64(d.Connections), connections, fewer},
-		{largestGroup, int64(d.GroupSize), members, "give the scenario's groups fewer members"},
-		{largestKIP848, int64(d.GroupSize), members, "give the scenario's groups fewer members"},
-		{longestTxn, d.TxnTimeout.Milliseconds(), fmt.Sprintf("has transactions with a timeout of %s", d.TxnTimeout), "give the scenario's transactions a shorter timeout"},
-	} {
-		l, known := f.brokers.lowest(c.setting)
-		if !known || l.value < 0 || l.value >= c.need {
+	for _, n := range limits.Of(d) {
+		if n.Setting == limits.Batch {
+			if err := f.checkBatches(n); err != nil {
+				return err
+			}
 			continue
 		}
-		msg := fmt.Sprintf("the load %s, and %s is %d on broker %d", c.does, c.setting, l.value, l.broker)
-		if c.setting == perAddress && f.brokers.mostOverridden(l.broker) >= c.need { // brokers may see another address than this machine's
-			o.Warnings = append(o.Warnings, msg+": the run needs its address in "+someAddresses)
+		l, known := f.brokers.lowest(n.Setting)
+		if !known || !n.Exceeds(l.value) {
 			continue
 		}
-		return &hinted.Problem{Msg: msg, Hint: fmt.Sprintf("raise it to %d or more, or %s", c.need, c.hint)}
-	}
-	if n, known := f.number("max.message.bytes", largestBatch); known && n < int64(d.BatchBytes) {
-		return &hinted.Problem{
-			Msg:  fmt.Sprintf("the load writes batches of up to %d bytes, and the topic's max.message.bytes (the brokers' %s) is %d", d.BatchBytes, largestBatch, n),
-			Hint: fmt.Sprintf("add --topic-config max.message.bytes=%d, or give the scenario smaller batches", d.BatchBytes),
+		refusal := n.Refusal(l.value, fmt.Sprintf("on broker %d", l.broker))
+		if n.Setting != limits.PerAddress || n.Exceeds(f.brokers.mostOverridden(l.broker)) {
+			return refusal
 		}
+		// Brokers may see another address than this machine's.
+		o.Warnings = append(o.Warnings, fmt.Sprintf("%v: the run needs its address in %s", refusal, someAddresses))
 	}
 	return nil
+}
+
+func (f *forecast) checkBatches(n limits.Need) error {
+	value, known := f.number("max.message.bytes", n.Setting)
+	if !known || !n.Exceeds(value) {
+		return nil
+	}
+	return &hinted.Problem{
+		Msg:  fmt.Sprintf("the load writes batches of up to %d bytes, and the topic's max.message.bytes (the brokers' %s) is %d", n.Least, n.Setting, value),
+		Hint: fmt.Sprintf("add --topic-config max.message.bytes=%d, or give the scenario smaller batches", n.Least),
+	}
+}
+
+// compacts reports whether the topic would get a policy that wants keys. As with numbers, the
+// brokers' defaults count more than what the controller says.
+func (f *forecast) compacts() bool {
+	policies := f.topic.Configs[cleanupPolicy]
+	if policies == "" {
+		for _, values := range f.brokers {
+			policies += values[brokersPolicy]
+		}
+	}
+	return strings.Contains(cmp.Or(policies, f.controller[cleanupPolicy]), "compact")
 }
 
 // keptFor is how long the first record must stay after a load of this length: the cluster may
@@ -142,7 +167,7 @@ func keptFor(load time.Duration) time.Duration {
 // checkRetention refuses a topic that could delete records before they are read back. They would
 // look lost. An open-ended run is shortened instead.
 func (f *forecast) checkRetention(o *Outlook, length time.Duration) error {
-	if strings.Contains(cmp.Or(f.topic.Configs[cleanupPolicy], f.controller[cleanupPolicy]), "compact") {
+	if f.compacts() {
 		return &hinted.Problem{Msg: "the cluster's default " + cleanupPolicy + " compacts, and the run's records have no keys", Hint: "leave out --topic-config " + cleanupPolicy + "="}
 	}
 	o.Longest = LongestRun
@@ -150,8 +175,8 @@ func (f *forecast) checkRetention(o *Outlook, length time.Duration) error {
 		setting, ofBrokers string
 		need               func(load time.Duration) int64
 	}{
-		{retentionTime, "", func(load time.Duration) int64 { return keptFor(load).Milliseconds() }},
-		{retentionBytes, "log." + retentionBytes, func(load time.Duration) int64 { return int64(f.partitionRate() * LongestLoad(load).Seconds()) }},
+		{retentionTime, brokersTime, func(load time.Duration) int64 { return keptFor(load).Milliseconds() }},
+		{retentionBytes, brokersBytes, func(load time.Duration) int64 { return int64(f.partitionRate() * LongestLoad(load).Seconds()) }},
 	} {
 		kept, known := f.number(r.setting, r.ofBrokers)
 		least := r.need(cmp.Or(length, time.Minute))
