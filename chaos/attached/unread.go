@@ -77,13 +77,19 @@ func oneReplica() history.Obstacle {
 // Obstacles says what the cluster has kept the run from testing. It is for after the run, and
 // asks the brokers for the names of failed disks.
 func (l *Loop) Obstacles(ctx context.Context, to *connect.Cluster) []history.Obstacle {
-	var suspects []int32 // a disk may fail before the controller knows which replicas it holds
+	return l.obstacles(failedDisks(ctx, to, l.suspects()))
+}
+
+// suspects are the brokers that may have a failed disk. One may fail before the controller knows
+// which replicas it holds. And it may hold only those of other topics, for which faults wait.
+func (l *Loop) suspects() (ids []int32) {
+	othersLag := l.breaking != nil && l.breaking.topics != nil && l.breaking.topics.Lagging > 0
 	for _, id := range l.c.Brokers {
-		if l.finalRead && l.view.silent[id] == nil && !l.view.inSync(id) {
-			suspects = append(suspects, id)
+		if l.finalRead && l.view.silent[id] == nil && (othersLag || !l.view.inSync(id)) {
+			ids = append(ids, id)
 		}
 	}
-	return l.obstacles(failedDisks(ctx, to, suspects))
+	return ids
 }
 
 func (l *Loop) obstacles(disks map[int32][]string) (found []history.Obstacle) {

@@ -65,3 +65,18 @@ func TestNoFaultComesBeforeTheWorkloadsHaveStarted(t *testing.T) {
 		t.Error("no fault after they have started")
 	}
 }
+
+func TestADiskWithTheReplicasOfOthersIsNamed(t *testing.T) {
+	for lagging, asked := range []int{0, 3} {
+		b := newBreaker(t, 0, everything)
+		b.see(&history.TopicsSeen{Lagging: lagging, First: "orders-0"})
+		b.pass(3 * time.Second)
+		b.conclude(2 * time.Minute)
+		if got := b.l.suspects(); len(got) != asked {
+			t.Errorf("%d partitions of others lag, and the brokers %v are asked for their disks", lagging, got)
+		}
+		if found := fmt.Sprint(b.l.obstacles(map[int32][]string{5: {"/data/2"}})); !strings.Contains(found, "the disk /data/2 of broker 5 has failed") {
+			t.Error(found)
+		}
+	}
+}
