@@ -145,6 +145,7 @@ config:
   kept:
     - {why: addresses, keys: [listeners, "advertised.*", "listener.*", host.name, port, controller.listener.names, inter.broker.listener.name, control.plane.listener.name, early.start.listeners]}
     - {why: ids and roles, keys: [node.id, "broker.id*", broker.rack, reserved.broker.max.id, process.roles, controller.quorum.voters, "controller.quorum.bootstrap*", controller.quorum.auto.join.enable]}
+    - {why: "limits on connections, as all clients have one address", keys: ["max.connections*", max.connection.creation.rate]}
     - {why: folders, keys: [log.dir, log.dirs, metadata.log.dir]}
     - {why: encryption and login, keys: ["ssl.*", "sasl.*", "security.*", "authorizer.*", super.users, allow.everyone.if.no.acl.found, principal.builder.class, "password.*", "delegation.token.*", connections.max.reauth.ms]}
     - {why: "retention, as all records are read back", keys: ["log.retention.*", log.cleanup.policy]}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"soak/chaos"
 	"soak/chaos/inspect"
@@ -33,7 +34,7 @@ var occasions = []occasion{
 	{"no client with a quota", "", []string{"quota.*", "controller.quota.*"}, never},
 	{"no topic that was created by its first use", "", []string{"auto.create.topics.enable", "num.partitions"},
 		func(s *scenario.Scenario) bool { return s.Workloads.Autocreate.PerMinute > 0 }},
-	{"no deletion of a topic", "takeover", []string{"delete.topic.enable"}, func(s *scenario.Scenario) bool { return s.Workloads.Metadata.Rate > 0 }},
+	{"no deletion of a topic", "takeover", []string{deletion}, func(s *scenario.Scenario) bool { return s.Workloads.Metadata.Rate > 0 }},
 	{"no check of compacted topics", "", []string{"log.cleaner.*"}, func(s *scenario.Scenario) bool {
 		return slices.ContainsFunc(s.Workloads.Active(), func(c workload.Configured) bool { return c.Name == "keyed" })
 	}},
@@ -70,10 +71,13 @@ func unexercised(settings map[string]string, s *scenario.Scenario) (found []hist
 	return found
 }
 
-// judgeSettings applies the rules of `soak inspect` to the user's file as it is written, before
-// the run lowers anything to its number of nodes. The rules are for Kafka's settings.
+// hasRules reports whether the rules of `soak inspect` fit a server's settings: they are Kafka's.
+func hasRules(p *chaos.Profile) bool { return p.Settings.MinISR == "min.insync.replicas" }
+
+// judgeSettings applies those rules to the user's file as it is written, before the run lowers
+// anything to its number of nodes.
 func (s *Setup) judgeSettings(p *chaos.Profile) {
-	if p.Settings.MinISR != "min.insync.replicas" {
+	if !hasRules(p) {
 		return
 	}
 	s.called.Unsafe = inspect.JudgeFile(s.settings.Written(), s.settings.Controllers)
@@ -99,16 +103,16 @@ func (s *Setup) fixedCoordinators() (found []history.Obstacle) {
 
 // CalledFor lists the built-in scenarios that answer whether the user's settings are safe: the
 // setup's own, those that show the harm of its unsafe settings, and those that exercise the rest.
-// It is for after Place.
-func (s *Setup) CalledFor() []string {
+// It is for after Place, and refuses a server whose settings no rule can find unsafe.
+func (s *Setup) CalledFor() ([]string, error) {
+	if s.settings == nil || !hasRules(s.server) {
+		return nil, problem("soak has no rules for the settings of the profile "+s.Profile+", only for Kafka's", "soak run tests them in one scenario, and a gate file in several")
+	}
 	names := []string{s.Scenario.Name}
 	add := func(name string) {
 		if name != "" && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
-	}
-	if s.called == nil {
-		return names
 	}
 	for _, u := range s.called.Unsafe {
 		if u.Kind != "one-replica" || !u.Default { // else the run's topics have a replica on every broker
@@ -116,7 +120,9 @@ func (s *Setup) CalledFor() []string {
 		}
 	}
 	for _, u := range s.called.Unexercised {
-		add(u.Scenario)
+		if add(u.Scenario); u.Scenario == "" {
+			s.Logf("settings: no built-in scenario exercises %s", strings.Join(u.Keys, ", "))
+		}
 	}
-	return names
+	return names, nil
 }

@@ -2,6 +2,9 @@ package launch
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -18,8 +21,60 @@ func TestWhatAFileOfSettingsCallsFor(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := fmt.Sprint(s.CalledFor()[1:], s.called.Unexercised, len(s.fixedCoordinators())); got != want {
+		names, err := s.CalledFor()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(names[1:], s.called.Unexercised, len(s.fixedCoordinators())); got != want {
 			t.Errorf("%q: %s, want %s", file, got, want)
+		}
+	}
+}
+
+func TestSettingsWithoutRulesAreNotCalledSafe(t *testing.T) {
+	s, err := placed(t, Request{Profile: "kafka"}, "{}", "min.insync.replicas=1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.server.Settings.MinISR = "minimum_copies"
+	if names, err := s.CalledFor(); err == nil {
+		t.Errorf("it calls for %v", names)
+	}
+}
+
+func TestBrokersAreNotAccusedOfObeyingTheUsersSettings(t *testing.T) {
+	home := t.TempDir()
+	if err := os.Mkdir(filepath.Join(home, "libs"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		scenario, file string
+		refused        bool
+		says           string
+	}{
+		{"takeover", "delete.topic.enable=FALSE", false, "the workload metadata is left out"},
+		{"takeover", "delete.topic.enable=true", false, "metadata: true"},
+		{"recreated", "delete.topic.enable=false", true, "deletes topics"},
+		{"groups", "max.connections.per.ip=30", false, "[max.connections.per.ip]"},
+		{"groups", "group.max.size=3", true, "group.max.size is 3"},
+		{"groups", "group.max.size=4", false, ""},
+		{"takeover", "group.max.size=3", false, ""},
+		{"transactions", "transaction.max.timeout.ms=5000", true, "transaction.max.timeout.ms is 5000"},
+		{"takeover", "message.max.bytes=500", true, "message.max.bytes is 500"},
+	} {
+		r := Request{Profile: "kafka", Driver: "process", Set: map[string]string{"home": home}, Config: filepath.Join(home, "server.properties")}
+		if err := os.WriteFile(r.Config, []byte(c.file), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		s, err := r.Load(Named(c.scenario))
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = s.Place(t.Context())
+		deletes := s.Scenario.Workloads.Metadata.Rate > 0
+		said := fmt.Sprint(err, s.Notes, s.called.NotTaken, " metadata: ", deletes)
+		if (err != nil) != c.refused || !strings.Contains(said, c.says) || deletes && strings.Contains(said, "metadata is left out") {
+			t.Errorf("%s with %s: %s", c.scenario, c.file, said)
 		}
 	}
 }

@@ -73,6 +73,9 @@ func (s *Setup) lay(p *chaos.Profile) error {
 		return nil
 	}
 	s.judgeSettings(p)
+	if err := s.fitLoad(); err != nil {
+		return err
+	}
 	if err := s.settings.On(p, s.Scenario.Nodes); err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"encoding/json"
+	"os"
 	"strings"
 	"time"
 
@@ -40,6 +41,11 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet) (*gate.Plan, error) {
 	case s.Config == "":
 		return nil, usage("soak gate needs a gate file, or your settings", "soak gate release.yaml; or soak gate --config server.properties")
 	}
+	for _, path := range profiles.ConfigPaths(s.Config) {
+		if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
+			return nil, usage("--config "+path+" is no regular file, and each run of the gate reads it again", "save the settings to a file first")
+		}
+	}
 	s.Profile = cmp.Or(s.Profile, "kafka")
 	setup, err := s.Load(launch.Named(scenario.Foreign()[0]))
 	if err != nil {
@@ -49,7 +55,10 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet) (*gate.Plan, error) {
 	if err := setup.Place(e.stop.ctx); err != nil {
 		return nil, err
 	}
-	scenarios := setup.CalledFor()
+	scenarios, err := setup.CalledFor()
+	if err != nil {
+		return nil, err
+	}
 	e.say("these settings call for: %s", strings.Join(scenarios, ", "))
 	// The threshold fails unsafe settings whose harm is an outage, or that no run has shown.
 	text, _ := json.Marshal(struct { // strings cannot fail
