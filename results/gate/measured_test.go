@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -30,4 +31,32 @@ func measured(t *testing.T, p99 float64) *measure.Measures {
 		t.Fatal(err)
 	}
 	return m
+}
+
+func TestAGateNamesTheSettingsThatFailIt(t *testing.T) {
+	p, err := Parse("settings", []byte(`{drivers: [process], thresholds: {unsafe_settings: "<1"}, scenarios: [takeover]}`), today)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := holds.done(t, Job{Entry: &p.Entries[0]})
+	d.Report.Unsafe = []history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: "can lose acknowledged records"}}
+	d.Run.Server = &history.Server{Config: "server.properties", Unsafe: d.Report.Unsafe}
+	dir := t.TempDir()
+	rec, err := history.NewRecorder(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := rec.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if d.Measures, err = measure.Of(dir, d.Run, d.Report); err != nil {
+		t.Fatal(err)
+	}
+	r, err := p.Run(Options{
+		Do: func(Job) Done { return d }, Seed: func() uint64 { return 1 }, Now: func() time.Time { return today },
+		Stopped: func() string { return "" }, Save: func(*Result) error { return nil },
+	})
+	if err != nil || r.Exit != exitViolated || !strings.HasSuffix(r.Sentence, "; min.insync.replicas=1 can lose acknowledged records") {
+		t.Errorf("%+v, %v", r, err)
+	}
 }

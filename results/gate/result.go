@@ -290,6 +290,11 @@ func (a *Attempt) thresholds(e *Entry, d Done) {
 			use.Value, use.Outcome, use.Words = &v.Value, Holds, fmt.Sprintf("%s: %s", t.Words(), t.Measure.Unit.Format(v.Value))
 		default:
 			use.Value, use.Outcome, use.Words = &v.Value, Crossed, fmt.Sprintf("%s: it was %s", t.Words(), t.Measure.Unit.Format(v.Value))
+			if t.Measure.Name == measure.UnsafeSettings {
+				for _, u := range d.Report.Unsafe {
+					use.Words += "; " + u.Brief()
+				}
+			}
 		}
 		a.Thresholds = append(a.Thresholds, use)
 	}
