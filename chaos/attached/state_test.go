@@ -50,3 +50,13 @@ func TestWhatDiffers(t *testing.T) {
 		t.Errorf("it says %q and elects %v", says, elect)
 	}
 }
+
+func TestConsumersSufferWhereTheHighWatermarkStandsStill(t *testing.T) {
+	for _, holdsBack := range []bool{false, true} {
+		pair := topicOf("pair", 2, 1, 2)
+		pair.holdsBack = holdsBack
+		if says := pair.Suffers(1); strings.HasSuffix(says, "and consumers get no new records") != holdsBack {
+			t.Errorf("it stands still: %t; the topic %s", holdsBack, says)
+		}
+	}
+}

@@ -89,3 +89,12 @@ func TestAFileIsJudgedAsItsClusterWouldBe(t *testing.T) {
 		}
 	}
 }
+
+func TestReplicasThatTheServerDoesNotListAreAGap(t *testing.T) {
+	f := healthy().topic("hub", "1 1")
+	p := &f.topics[len(f.topics)-1].Partitions[0]
+	p.Replicas, p.ISR = nil, nil
+	if r := f.look(t); len(r.Findings) > 0 || !strings.Contains(fmt.Sprint(r.Gaps), "the replicas of 1 topic") {
+		t.Errorf("findings %+v, gaps %+v", r.Findings, r.Gaps)
+	}
+}

@@ -34,3 +34,20 @@ func TestATopicIsLeftByADeadRunOfThisMachine(t *testing.T) {
 	must(ForgetTopic("run"))
 	left(false, "the topic is gone")
 }
+
+func TestARunsPrefixIsKnownUntilItsTopicsAreGone(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	const id = "0123456789abcdef"
+	if err := NoteTopic(id); err != nil {
+		t.Fatal(err)
+	}
+	if err := NotePrefix(id, "team."); err != nil {
+		t.Fatal(err)
+	}
+	if all := Prefixes(); len(all) != 1 || all[0] != "team." {
+		t.Errorf("prefixes: %q", all)
+	}
+	if err := ForgetTopic(id); err != nil || len(Prefixes()) > 0 {
+		t.Errorf("%v, and the prefixes %q stay", err, Prefixes())
+	}
+}

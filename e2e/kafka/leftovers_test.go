@@ -229,3 +229,24 @@ func TestGroupsWithoutTheirTopics(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+// Another machine finds a run's groups by the user's prefix, and touches no other name with it.
+func TestCleaningUnderAPrefix(t *testing.T) {
+	server, _, owner := guest(t, kfake.SeedTopics(1, "orders"))
+	name := attached.Prefix(guestRun) + "eager"
+	var offsets kadm.Offsets
+	offsets.AddOffset("orders", 0, 0, -1)
+	for _, group := range []string{"other." + name, "team.orders", "team." + name} {
+		if err := kadm.NewClient(owner).CommitAllOffsets(t.Context(), group, offsets); err != nil {
+			t.Fatal(err)
+		}
+	}
+	clean := soakIn(t, t.TempDir(), "clean", "--prefix", "team.", "--bootstrap", server.ListenAddrs()[0])
+	if code := clean.end(t); code != 0 || clean.out.String() != "removed group team."+name+"\n" {
+		t.Errorf("exit code %d", code)
+	}
+	want := []string{"group other." + name + " Empty", "group team.orders Empty", "topic orders"}
+	if got := holdings(t, owner, ""); !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}

@@ -38,6 +38,23 @@ faults:
 	}
 }
 
+// Unclean elections lose records even with a minimum of two. The same file without them is the
+// control.
+func TestAStaleReplicaLeadsOnlyByAnUncleanElection(t *testing.T) {
+	if !*known {
+		t.Skip("it is for -known")
+	}
+	for unclean, want := range map[string]string{"true": "violated", "false": "holds"} {
+		t.Run(unclean, func(t *testing.T) {
+			run := onRelease(t, *version, "stale-replica", "--config", safeBut(t, "unclean.leader.election.enable="+unclean))
+			run.end(t)
+			if outcome, of := run.verdict(t); outcome != want || of["acked-records"] != want {
+				t.Errorf("%s %v", outcome, of)
+			}
+		})
+	}
+}
+
 // Eligible leader replicas (KIP-966) are what keeps records when the last replica loses its power.
 // A broker that syncs each write is the control: nothing that it acknowledged may be taken.
 func TestTheLastReplicaLosesItsPower(t *testing.T) {

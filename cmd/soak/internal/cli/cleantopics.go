@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"soak/chaos/attached"
@@ -64,13 +62,14 @@ func (e *env) cleanTopics(of run.Target) error {
 
 // leftoversOf looks under no prefix, the user's, and those that runs of this machine had.
 func leftoversOf(ctx context.Context, c *run.Connection, prefix string) (found []attached.Leftover, unlisted error) {
-	prefixes := append(owner.Prefixes(), "", prefix)
-	for i := range prefixes {
-		prefixes[i] = strings.TrimSuffix(prefixes[i], attached.TopicPrefix)
-	}
-	slices.Sort(prefixes)
-	for _, prefix := range slices.Compact(prefixes) {
-		some, err := attached.Rules{Prefix: prefix}.Leftovers(ctx, c.Cluster)
+	seen := map[string]bool{} // two prefixes may give the same names
+	for _, prefix := range append([]string{"", prefix}, owner.Prefixes()...) {
+		rules := attached.Rules{Prefix: prefix}
+		if seen[rules.Names("")] {
+			continue
+		}
+		seen[rules.Names("")] = true
+		some, err := rules.Leftovers(ctx, c.Cluster)
 		if err != nil && !errors.Is(err, attached.ErrUnlisted) {
 			return nil, err
 		}
