@@ -24,8 +24,9 @@ func TestARunInWhichKafkaLostRecords(t *testing.T) {
 	if shown == nil {
 		t.Fatalf("the README shows no verdict (%v)", err)
 	}
-	if got := soakIn(t, dir, "check", "086d9b35"); !strings.HasPrefix(got, string(shown[1])) {
-		t.Errorf("the README's verdict is stale; soak check prints:\n%s", got)
+	verdict := soakIn(t, dir, "check", "086d9b35")
+	if !strings.HasPrefix(verdict, string(shown[1])) {
+		t.Errorf("the README's verdict is stale; soak check prints:\n%s", verdict)
 	}
 
 	explained := soakIn(t, dir, "explain", "086d9b35")
@@ -36,6 +37,26 @@ func TestARunInWhichKafkaLostRecords(t *testing.T) {
 	} {
 		if !strings.Contains(explained, want) {
 			t.Errorf("no %q in\n%s", want, explained)
+		}
+	}
+
+	page, err := os.ReadFile("../../docs/results.md")
+	excerpts := regexp.MustCompile("(?s)```text\n(.*?)```").FindAllStringSubmatch(string(page), -1)
+	if len(excerpts) != 2 {
+		t.Fatalf("results.md shows %d excerpts, want the verdict and its explanation (%v)", len(excerpts), err)
+	}
+	wantExcerpt(t, excerpts[0][1], verdict)
+	wantExcerpt(t, excerpts[1][1], explained)
+}
+
+// wantExcerpt looks for an excerpt's lines in the output, in their order. […] stands for any text.
+func wantExcerpt(t *testing.T, excerpt, output string) {
+	t.Helper()
+	rest := output
+	for part := range strings.Lines(strings.ReplaceAll(excerpt, "[…]", "\n")) {
+		var found bool
+		if _, rest, found = strings.Cut(rest, strings.TrimSpace(part)); !found {
+			t.Fatalf("results.md is stale: no %q in its place in\n%s", part, output)
 		}
 	}
 }

@@ -14,6 +14,19 @@
 // cannot be drawn changes none of them. Package results calls it, beside every verdict and for
 // `soak report`.
 //
+// The page has these limits:
+//
+//   - The timeline shows four partitions: those with violations, else those that changed most. The
+//     others are folded. It holds eight groups, each with eight members at a time and 24 partitions.
+//     The table "Consumer groups" has every group.
+//   - The lanes of a group show what the coordinator assigned, not what a member believes.
+//   - A story has neither the followers' logs at the time of an acknowledgement, nor raft entries
+//     that a node had not applied. Most violations that only record-order found name no node.
+//   - Of the 500 groups of log lines that are kept for each level, it shows 100: errors first, then
+//     the most frequent. In packed runs, the reference broker's audit events are not among them.
+//
+// Its files are:
+//
 //	collect.go   one pass over the folder: what the drawings need; scan.go reads most of it
 //	cells.go     measurements by time; histograms of latency
 //	lanes.go     states over time: nodes, raft's leader, partitions
