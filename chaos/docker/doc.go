@@ -10,7 +10,9 @@
 // All that a run makes carries its id and the owner domain as labels (chaos/owner). Only things with these labels are ever
 // touched. Ryuk, testcontainers' own reaper, is off: its image may not be to be had, and Clean does its work.
 //
-// The run's subnet needs an address for each node and one more: a /28 holds 13 nodes. A guard that
-// does not say "ready" means that the program which uses this driver is not soak. A sidecar that
-// ends without having removed its rules means that the kernel refused a rule during the run.
+// The network is IPv4 only. Besides nftables, the kernel needs numgen or iptables' statistic to
+// lose packets, reject to reset connections, and nfnetlink_queue to delay them or to limit
+// bandwidth. Packets that would wait for bandwidth longer than a second are lost. About 40 KB of a
+// connection are in flight to a client, so a long delay on such a link also limits throughput. A
+// slow node stays slow if the runner is killed.
 package docker

@@ -11,4 +11,8 @@
 // let go, cancelled, or, if the fault asks for that, overridden by another.
 //
 // The package judges nothing. A move that does not complete stays as it is, for the checkers.
+//
+// A fault takes up to 24 partitions with about 128 MiB in all: of the record topics, and two of
+// each coordinator's topic. On a cluster of `soak cluster up` it takes the user's topics. Healing
+// waits up to 40 s for the replicas to be back, but not for a broker that is down.
 package reassign

@@ -11,4 +11,14 @@
 // kernel's list of dirty pages cannot tell that: the end of any container syncs the whole disk.
 //
 // Nothing outside the given folder is ever changed, wherever links in it lead.
+//
+// # Limits
+//
+// A seccomp filter reports fsync, fdatasync and msync. Nothing is taken from a server that uses
+// O_SYNC, O_DSYNC, RWF_SYNC, sync, syncfs, openat2, io_uring or asynchronous I/O. Syncs by other
+// programs, and a mount with the option sync, are not seen. In a container, what a node finds at
+// its start counts as synced.
+//
+// Only the newest file of each log is cut. Indexes, checkpoints, names and bytes that were
+// overwritten in place stay. A preallocated file keeps its size, and gets zeros for what it loses.
 package nodedisk

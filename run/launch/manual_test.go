@@ -45,5 +45,5 @@ func TestManualSaysWhichClusterCanHaveEachFault(t *testing.T) {
 	for _, cells := range rows {
 		table.Row(append([]string{doctable.Code(kinds[cells]...)}, cells[:]...)...)
 	}
-	doctable.Check(t, "docs/concepts.md", "faults", table.String())
+	doctable.Check(t, "docs/faults.md", "faults by kind of cluster", table.String())
 }
