@@ -75,7 +75,7 @@ func TestManualListsTheFields(t *testing.T) {
 }
 
 // withoutTable are the objects that the manual describes in other ways.
-var withoutTable = []string{"sim", "thresholds", "left_out"}
+var withoutTable = []string{"sim", "left_out"}
 
 // derived replaces the defaults and bounds that follow from other fields, or that a later check
 // narrows.
