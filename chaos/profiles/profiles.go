@@ -165,7 +165,19 @@ func dataFolder(p chaos.Profile, set map[string]string) (string, error) {
 // read takes a profile from its file.
 func read(name string, text []byte) (chaos.Profile, error) {
 	p := chaos.Profile{Silent: true, Misused: -1, Set: map[string]string{}}
-	err := yamlfile.Read(name, "the profile", text, func(o *yamlfile.Object) {
+	err := yamlfile.Read(name, "the profile", text, profileKeys(&p))
+	if len(p.Ended) == 0 {
+		p.Ended = []int{0}
+	}
+	if err == nil {
+		err = checkNames(name, text, p)
+	}
+	return p, err
+}
+
+// profileKeys names the keys of a profile, for reading a file and for the manual's table.
+func profileKeys(p *chaos.Profile) func(*yamlfile.Object) {
+	return func(o *yamlfile.Object) {
 		o.Text("name", &p.Name, "")
 		o.Text("description", &p.About, "")
 		o.Text("software", &p.Software, p.Name)
@@ -175,7 +187,7 @@ func read(name string, text []byte) (chaos.Profile, error) {
 		o.Texts("image_set", &p.ImageSet)
 		yamlfile.Values(o, "needs", &p.Needs, word)
 		p.Ports = map[string]int{chaos.PortClient: 9092, chaos.PortPeer: 9093}
-		ports(o, &p)
+		ports(o, p)
 		o.Texts("files", &p.Files)
 		o.Lists("prepare", &p.Prepare)
 		yamlfile.Values(o, "command", &p.Command, word)
@@ -194,7 +206,7 @@ func read(name string, text []byte) (chaos.Profile, error) {
 		})
 		yamlfile.List(o, "hints", "hint", &p.Hints, hint)
 		o.Object("config", false, func(o *yamlfile.Object) { settings(o, &p.Settings) })
-		o.Object("disk", false, func(o *yamlfile.Object) { disk(o, &p) })
+		o.Object("disk", false, func(o *yamlfile.Object) { disk(o, p) })
 		o.Text("client", &p.Client, "")
 		if p.Client != "" && kversion.FromString(p.Client) == nil {
 			o.Fail("client", "client: \"3.5\"", "client: %q is no release of Kafka", p.Client)
@@ -205,9 +217,9 @@ func read(name string, text []byte) (chaos.Profile, error) {
 			o.Duration("failover", &p.Failover, 0, 0, time.Hour)
 			o.Duration("in_sync", &p.InSync, 0, 0, time.Hour)
 		})
-		abilities(o, &p)
-		o.Object("older", false, func(o *yamlfile.Object) { older(o, &p) })
-		companions(o, &p)
+		abilities(o, p)
+		o.Object("older", false, func(o *yamlfile.Object) { older(o, p) })
+		companions(o, p)
 		for name := range p.ImageSet {
 			if _, known := p.Set[name]; !known {
 				o.Fail("image_set", "", "image_set: set has no %q", name)
@@ -226,14 +238,7 @@ func read(name string, text []byte) (chaos.Profile, error) {
 		if slices.Contains(logged, "check") && !slices.Contains(logged, "leader") {
 			o.Fail("log", "{is: leader, match: 'became leader at term (?P<term>\\d+)'}", "checks are judged by who leads, and no pattern says that")
 		}
-	})
-	if len(p.Ended) == 0 {
-		p.Ended = []int{0}
 	}
-	if err == nil {
-		err = checkNames(name, text, p)
-	}
-	return p, err
 }
 
 func word(text string) (string, error) { return text, nil }
