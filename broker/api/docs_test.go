@@ -2,29 +2,24 @@ package api
 
 import (
 	"fmt"
-	"os"
-	"regexp"
-	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/doctable"
 )
 
-// The page is where users look up what the broker speaks: its table is this package's, line by line.
-func TestTheDocumentedTableIsThisOne(t *testing.T) {
-	text, err := os.ReadFile("../../docs/broker.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var documented, want []string
-	for _, row := range regexp.MustCompile(`(?m)^\| \d+ \| \w+ \| \d+–\d+ \|`).FindAllString(string(text), -1) {
-		documented = append(documented, strings.ToLower(row)) // kmsg writes InitProducerID, Kafka InitProducerId
-	}
+// The page is where users look up what the broker speaks. Its notes are written there.
+func TestManualListsTheRequests(t *testing.T) {
+	const page, block = "docs/broker.md", "requests"
+	notes := doctable.ReadNotes(t, page, block)
+	table := doctable.New("key", "request", "versions", "notes")
 	for _, v := range Versions {
-		want = append(want, strings.ToLower(fmt.Sprintf("| %d | %s | %d–%d |", v.Key, kmsg.NameForKey(v.Key), v.Min, v.Max)))
+		key := strconv.Itoa(int(v.Key))
+		name := strings.Replace(kmsg.NameForKey(v.Key), "ProducerID", "ProducerId", 1) // as Kafka writes it
+		table.Row(key, name, fmt.Sprintf("%d–%d", v.Min, v.Max), notes[key]["notes"])
 	}
-	if !slices.Equal(documented, want) {
-		t.Errorf("docs/broker.md has\n%s\nwant\n%s", strings.Join(documented, "\n"), strings.Join(want, "\n"))
-	}
+	doctable.Check(t, page, block, table.String())
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Complete fills in the defaults (docs/broker.md lists them) and refuses what cannot work.
+// Complete fills in the defaults, and refuses what cannot work.
 func (c Config) Complete() (Config, error) {
 	c.ElectionInterval = cmp.Or(c.ElectionInterval, 12*time.Second)
 	c.SessionTimeout = cmp.Or(c.SessionTimeout, max(c.ElectionInterval/2, 500*time.Millisecond))
