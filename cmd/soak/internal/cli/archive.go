@@ -40,7 +40,7 @@ func exportCommand(e *env) *cobra.Command {
 		return exitHolds, e.print("%s: %s, %s in %s\n", name, e.style().Text(described(m)), measure.Bytes.Format(float64(size)), show.Plural(int64(len(m.Files)), "file"))
 	})
 	e.ofRuns(c)
-	c.Flags().StringVar(&to, "to", "", "the file (default: the folder's name with "+exportSuffix+", here)")
+	c.Flags().StringVar(&to, "to", "", "the file to write (default: the run folder's name with "+exportSuffix+", in the current folder)")
 	return c
 }
 

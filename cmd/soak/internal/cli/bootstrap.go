@@ -30,10 +30,10 @@ func (b *bootstrapFlags) add(fs *pflag.FlagSet, what, inPods string) {
 		}
 		return pflag.NormalizedName(name)
 	})
-	fs.StringVar(&b.CommandConfig, "command-config", "", "client.properties, as Kafka's own tools or kcat take it, for TLS and SASL")
+	fs.StringVar(&b.CommandConfig, "command-config", "", "client settings for TLS and SASL, in the format of Kafka's own tools or of kcat")
 	fs.StringVar(&b.Kubernetes, "kubernetes", "", inPods+" the Kafka cluster in the pods of this StatefulSet or Strimzi cluster, as kubectl reaches it")
 	fs.StringVar(&b.KubeContext, "context", "", "with --kubernetes: the context of the kubeconfig (default: the current one)")
-	fs.StringArrayVar(&b.Map, "map", nil, "with --bootstrap: dial this address for a broker id, instead of the one that it advertises")
+	fs.StringArrayVar(&b.Map, "map", nil, "with --bootstrap: connect to this broker at this address instead of its advertised one")
 }
 
 // check resolves the target. First it refuses flags with an empty value, which a target cannot tell

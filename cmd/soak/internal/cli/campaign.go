@@ -40,7 +40,7 @@ func campaignCommand(e *env) *cobra.Command {
 	c := e.command("campaign [SCENARIO|FILE] [FLAGS]", "run a range of seeds, simulated or on a real server, and group the failures",
 		"Simulate a range of seeds, judge each run, and group failures by the first guarantee broken.\n"+
 			"With --profile, each seed is a run on a fresh cluster of that server, and a new failure is repeated.\n"+
-			"Without a scenario each seed draws a random one. After Ctrl-C the same command continues where it stopped.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
+			"Without a scenario, each seed makes a random one. After Ctrl-C the same command continues where it stopped.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
 			f.named, f.real.Bugs, e.quiet = fs.Arg(0), f.Bugs, e.quiet || e.json
 			if err := f.real.check(fs, f.named); err != nil {
 				return 0, err
@@ -67,7 +67,7 @@ func campaignCommand(e *env) *cobra.Command {
 	c.Example = "examples:\n" +
 		"  soak campaign --seeds 1000                                     the reference broker, in virtual time\n" +
 		"  soak campaign --profile kafka --set home=/opt/kafka --time 1h  Apache Kafka, about 20 seeds\n" +
-		"  soak campaign --seeds 100000 --on kubernetes --parallelism 50 --runner-image IMAGE"
+		"  soak campaign --on kubernetes --runner-image IMAGE             simulate in pods on Kubernetes"
 	argument(c, scenario.All())
 	fs := c.Flags()
 	fs.Uint64Var(&f.Seeds, "seeds", 0, "number of seeds (default 1000; with --profile, 20; with --time, as many as there is time for)")

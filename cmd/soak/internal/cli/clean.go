@@ -30,10 +30,10 @@ func cleanCommand(e *env) *cobra.Command {
 		}
 		return exitHolds, e.clean()
 	})
-	to.add(c.Flags(), "remove the topics of killed runs from", "the same for")
+	to.add(c.Flags(), "remove the topics of killed runs from", "remove them from")
 	protocolFlag(c.Flags(), &to.ClientProtocol)
-	c.Flags().StringVar(&to.Compose, "attach", "", "the same for the cluster in the containers of this Compose project")
-	c.Flags().StringVar(&to.Rules.Prefix, "prefix", "", "also look for runs with this --prefix; those of this machine are found without it")
+	c.Flags().StringVar(&to.Compose, "attach", "", "remove them from the cluster in this Compose project")
+	c.Flags().StringVar(&to.Rules.Prefix, "prefix", "", "also clean up after runs with this --prefix; needed only for runs from another machine")
 	return c
 }
 

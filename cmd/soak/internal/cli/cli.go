@@ -59,8 +59,11 @@ func (e *env) commands() *cobra.Command {
 	root := e.group("soak COMMAND [ARGUMENTS] [FLAGS]", "", "soak injects faults into a Kafka-protocol cluster under load, and judges what the cluster did.")
 	root.Example = "examples:\n" +
 		"  soak run                                             test the built-in reference broker; needs no Kafka\n" +
+		"  soak campaign --seeds 100                            test it with 100 random scenarios in the simulator\n" +
 		"  soak run --profile kafka --config server.properties  start Kafka with your settings, and break it\n" +
+		"  soak run --profile ./mine.yaml                       start the server that you build, and break it\n" +
 		"  soak inspect --bootstrap kafka-1:9092                audit a running cluster, and change nothing\n" +
+		"  soak run --bootstrap kafka-1:9092                    test a running cluster while you restart its brokers\n" +
 		"  soak app --input in --output out -- ./my-consumer    test whether your application loses records\n" +
 		"  soak cluster up -d --port 9092                       start a cluster for your own clients\n\n" +
 		"soak COMMAND --help shows a command's flags. A RUN is a folder, the beginning of a run's id, or latest.\n" + exitCodes

@@ -54,22 +54,25 @@ func clusterUpCommand(e *env) *cobra.Command {
 			}
 			return e.clusterUp(f)
 		})
+	c.Example = "examples:\n" +
+		"  soak cluster up -d --port 9092      the reference broker, at localhost:9092\n" +
+		"  soak cluster up -d --profile kafka  Apache Kafka"
 	fs := c.Flags()
-	fs.BoolVarP(&f.background, "detach", "d", false, "run in the background, and return once the cluster answers")
+	fs.BoolVarP(&f.background, "detach", "d", false, "run in the background, and return once the cluster responds")
 	fs.StringVar(&f.driver, "driver", "auto", "where nodes run: docker (containers), process (child processes), auto (docker if its daemon responds, else process)")
 	choice(c, "driver", "driver", append([]string{"auto"}, drivers...))
 	fs.IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 9")
-	fs.IntVar(&f.port, "port", 0, "port of the first node; the next ones have the ports after it (default: any that are free)")
-	fs.DurationVar(&f.shape.ElectionInterval, "election-interval", 0, "period of the leader-election service (default 2s)")
+	fs.IntVar(&f.port, "port", 0, "client port of the first node; the other nodes get the following ports (default: any free ports)")
+	fs.DurationVar(&f.shape.ElectionInterval, "election-interval", 0, "time between the controller's checks of partition leaders (default 2s)")
 	fs.DurationVar(&f.shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default 1s)")
 	positive(fs, "election-interval", "session-timeout")
 	fs.StringVar(&f.flush, "flush", "sync", "when a record counts as written: sync (once it is on disk) or none (once the kernel has it)")
 	choice(c, "flush", "policy", []string{"sync", scenario.FlushNone})
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed (default: a new one, printed)")
 	bugFlag(c, &f.bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
-	fs.StringVar(&f.image, "image", "", "image that containers run: of the profile's server, or else of the reference broker (default: the profile's, or made by soak)")
+	fs.StringVar(&f.image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
 	f.profileFlags(c)
-	e.jsonFlag(c, "print one JSON object once the cluster answers")
+	e.jsonFlag(c, "print one JSON object once the cluster responds")
 	e.quietFlag(c, "print the bootstrap list only")
 	fs.StringVar(&f.owner, "owner", "", "")
 	fs.Lookup("owner").Hidden = true

@@ -25,10 +25,10 @@ var faultFields = []struct{ name, what string }{
 	{"jitter", "with --by: random extra delay, at most this"},
 	{"request", "faults of requests: the type to hit, such as Produce, OffsetCommit or EndTxn"},
 	{"client-id", "faults of requests: hit only the client with this id (default: any client)"},
-	{"count", "faults of requests: hit only so many, then end (default: all)"},
+	{"count", "faults of requests: end the fault after this many hits (default: all)"},
 	{"factor", "slow-disk, slow-node: how many times slower"},
 	{"ppm", "packet-loss: lost packets per million"},
-	{"bytes-per-second", "bandwidth: limit of each link, in each direction; reassign: the throttle of moves"},
+	{"bytes-per-second", "bandwidth: limit of each link, in each direction; reassign: the replication throttle"},
 }
 
 // flagHint writes the fields of a scenario that a hint shows as the command line takes them: "by:
@@ -56,7 +56,7 @@ func clusterFaultCommand(e *env) *cobra.Command {
 	fs := c.Flags()
 	fs.String("for", "", "how long it lasts: 5s, or \"2 intervals\"")
 	fs.Bool("clients", false, "link faults: also between clients and the target")
-	fs.Bool("override", false, "reassign: also override moves while they are under way")
+	fs.Bool("override", false, "reassign: also replace the targets of running reassignments")
 	for _, x := range faultFields {
 		fs.String(x.name, "", x.what)
 	}
@@ -74,7 +74,7 @@ func clusterFaultCommand(e *env) *cobra.Command {
 
 // clusterFlag adds --cluster.
 func clusterFlag(c *cobra.Command) {
-	c.Flags().String("cluster", "", "the beginning of the cluster's id, where several are up")
+	c.Flags().String("cluster", "", "the beginning of the cluster's id; needed if several clusters are up")
 	_ = c.RegisterFlagCompletionFunc("cluster", clusterIDs) // it is there
 }
 

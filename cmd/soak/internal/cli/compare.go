@@ -16,7 +16,7 @@ import (
 
 func compareCommand(e *env) *cobra.Command {
 	threshold, markdown := "", false
-	c := e.command("compare OLD NEW [FLAGS]", "compare two runs, or two sets of runs, by rank tests",
+	c := e.command("compare OLD NEW [FLAGS]", "compare the measures of two runs, or two sets of runs",
 		"Compare two runs, or two sets of runs: verdicts, findings, coverage, new errors in logs, and every measure by a rank test.\n"+
 			"A set is RUN,RUN,... or a folder of run folders. Exit code 1: something got worse; 3: data is missing, or the new side covered too little.",
 		2, 2, func(fs *pflag.FlagSet) (int, error) {
@@ -51,7 +51,7 @@ func compareCommand(e *env) *cobra.Command {
 			return code, e.comparison(r)
 		})
 	e.ofRuns(c)
-	c.Flags().StringVar(&threshold, "threshold", "10%", "by how much a measure may get worse: 10% or 0.1")
+	c.Flags().StringVar(&threshold, "threshold", "10%", "tolerance: by how much a measure may get worse, as 10% or 0.1")
 	c.Flags().BoolVar(&markdown, "markdown", false, "print Markdown")
 	e.jsonFlag(c, "print one JSON object")
 	e.quietFlag(c, "print the result in one line")

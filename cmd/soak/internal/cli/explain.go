@@ -13,7 +13,7 @@ import (
 )
 
 func explainCommand(e *env) *cobra.Command {
-	c := e.command("explain RUN [FLAGS]", "tell a run's first violation step by step",
+	c := e.command("explain RUN [FLAGS]", "show a run's first violation step by step",
 		"Tell the first violation of a stored run step by step, with what the nodes logged. For a run without one, list what is missing, "+
 			"the faults, and what each checker saw. No file changes. The exit code is 0 for any verdict.",
 		1, 1, func(fs *pflag.FlagSet) (int, error) {

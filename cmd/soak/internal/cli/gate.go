@@ -76,6 +76,10 @@ func gateCommand(e *env) *cobra.Command {
 			}
 			return g.run(gate.Spread{Started: time.Now()})
 		})
+	c.Example = "examples:\n" +
+		"  soak gate release.yaml                                       run a gate file on this machine\n" +
+		"  soak gate --config server.properties                         test your settings on fresh Kafka clusters\n" +
+		"  soak gate release.yaml --on kubernetes --runner-image IMAGE  run a gate file in pods"
 	e.outFlag(c)
 	e.jsonFlag(c, "print one JSON object with the result")
 	e.quietFlag(c, "print the result only")

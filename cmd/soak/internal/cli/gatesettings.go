@@ -23,11 +23,11 @@ type settingsGate struct{ launch.Request }
 
 func (s *settingsGate) add(c *cobra.Command) {
 	fs := c.Flags()
-	fs.StringVar(&s.Config, "config", "", "instead of FILE: are these broker settings safe? Runs the scenarios that they call for")
-	fs.StringVar(&s.Profile, "profile", "", "with --config: what the nodes run (default: kafka)")
+	fs.StringVar(&s.Config, "config", "", "test whether these broker settings are safe; soak chooses the scenarios")
+	fs.StringVar(&s.Profile, "profile", "", "with --config: the server to start (default: kafka)")
 	suggest(c, "profile", profiles.Names())
-	fs.StringToStringVar(&s.Set, "set", nil, "with --config: a value of the profile's own, as home=/opt/kafka; may be repeated")
-	fs.StringVar(&s.Image, "image", "", "with --config: image that containers run (default: the profile's)")
+	fs.StringToStringVar(&s.Set, "set", nil, "with --config: set a variable of the profile, such as home=/opt/kafka; may be repeated")
+	fs.StringVar(&s.Image, "image", "", "with --config: container image of the nodes (default: the profile's)")
 }
 
 // load reads the gate file, or makes the built-in gate.

@@ -33,7 +33,7 @@ var helpSections = map[string][]section{
 		under("start the reference broker (the default)", "bug election-interval"),
 		under("any cluster that soak starts", "driver image nodes session-timeout intervals seed repeat fail-fast"),
 		under("use a running cluster", "bootstrap command-config map like rate metadata keep-topic"),
-		under("follow its owner's rules", "prefix topic-config partitions replication-factor"),
+		under("fit a running cluster's rules for topics", "prefix topic-config partitions replication-factor"),
 		under("break a running cluster", "attach kubernetes context commands yes majority unguarded"),
 		under("length and clients", "duration client client-protocol"),
 		under("output", "out records metrics-addr json quiet"),
@@ -44,8 +44,8 @@ var helpSections = map[string][]section{
 		under("requests and output", "client-protocol timeout json"),
 	},
 	"soak app": {
-		under("what goes in", "input sample key write"),
-		under("what comes out", "output read expect"),
+		under("the application's input", "input sample key write"),
+		under("the application's output", "output read expect"),
 		under("faults", "faults error kill patience"),
 		under("cluster", "topic partitions port profile set config driver image"),
 		under("output", "out json quiet"),
@@ -58,9 +58,9 @@ var helpSections = map[string][]section{
 		under("output", "out metrics-addr json quiet"),
 	},
 	"soak gate": {
-		under("are my settings safe?", "config profile set image"),
-		under("output", "out json quiet"),
+		under("test your broker settings, without a gate file", "config profile set image"),
 		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory context namespace dry-run"),
+		under("output", "out json quiet"),
 	},
 	"soak selftest": {
 		under("search for bugs", "bug tries jobs"),

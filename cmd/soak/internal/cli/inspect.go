@@ -40,10 +40,14 @@ func inspectCommand(e *env) *cobra.Command {
 			}
 			return e.inspect(&b, moves)
 		})
+	c.Example = "examples:\n" +
+		"  soak inspect --bootstrap kafka-1:9092            one broker's address is enough\n" +
+		"  soak inspect --command-config client.properties  with TLS or SASL; the file has the address\n" +
+		"  soak inspect --kubernetes staging/shop           a StatefulSet or Strimzi cluster"
 	b.add(c.Flags(), "inspect", "inspect")
 	protocolFlag(c.Flags(), &b.release)
-	e.jsonFlag(c, "print one JSON object, with all names")
-	c.Flags().StringVar(&moves, "reassignment", "", "write a file for kafka-reassign-partitions.sh that gives each partition three replicas")
+	e.jsonFlag(c, "print one JSON object; its lists of names are not shortened")
+	c.Flags().StringVar(&moves, "reassignment", "", "write a plan for kafka-reassign-partitions.sh that gives each partition three replicas")
 	return c
 }
 

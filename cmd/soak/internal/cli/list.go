@@ -48,7 +48,7 @@ func listCommand(e *env) *cobra.Command {
 	choice(c, "verdict", "verdict", results.Verdicts())
 	fs.BoolVar(&f.bugs, "bugs", false, "only runs with injected bugs; --bugs=false: only runs without")
 	fs.IntVar(&f.filter.Last, "last", 0, "only the newest N runs")
-	fs.BoolVar(&f.strips, "strips", false, "print only the lines of scenarios")
+	fs.BoolVar(&f.strips, "strips", false, "print only the summary line of each scenario")
 	fs.IntVar(&f.findings, "findings", 0, "compare the findings of each scenario's newest run with the N runs before it: new, ongoing, resolved or unclear")
 	positive(fs, "last", "findings")
 	e.jsonFlag(c, "print one JSON object a line")

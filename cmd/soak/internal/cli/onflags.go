@@ -31,14 +31,14 @@ type onFlags struct {
 
 // add gives a command the flags. A pod has so many GiB for each core by default.
 func (f *onFlags) add(c *cobra.Command, gib int, seeds bool) {
-	c.Flags().StringVar(&f.on, "on", onLocal, "where the work is done: local, or kubernetes, in the pods of a Job")
+	c.Flags().StringVar(&f.on, "on", onLocal, "where to run: local, or kubernetes for the pods of a Job")
 	choice(c, "on", "place", []string{onLocal, onKubernetes})
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	fs.SortFlags = false
-	fs.StringVar(&f.Image, "runner-image", "", "image of this version of soak that the pods run")
-	fs.IntVar(&f.Parallelism, "parallelism", 10, "pods at a time")
+	fs.StringVar(&f.Image, "runner-image", "", "container image for the pods; it must hold this version of soak")
+	fs.IntVar(&f.Parallelism, "parallelism", 10, "number of pods that run at the same time")
 	if seeds {
-		fs.Uint64Var(&f.perPod, "seeds-per-pod", 0, "seeds of one pod (default: 500, or fewer to use all pods)")
+		fs.Uint64Var(&f.perPod, "seeds-per-pod", 0, "seeds per pod (default: 500, or fewer to use all pods)")
 		positive(fs, "seeds-per-pod")
 	}
 	fs.StringVar(&f.CPU, "pod-cpu", "1", "cores that a pod requests")

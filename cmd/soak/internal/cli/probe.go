@@ -39,7 +39,7 @@ var probeStarts = []string{"profile", "set", "config", "driver", "image", "nodes
 
 func probeCommand(e *env) *cobra.Command {
 	f := &probeFlags{to: bootstrapFlags{partial: true, fallback: clientprotocol.Releases()}}
-	c := e.command("probe [FLAGS]", "find out in seconds what a server offers, and what it answers wrongly",
+	c := e.command("probe [FLAGS]", "find out in seconds which requests a server supports, and which responses are wrong",
 		"Send each version of the common requests to a server, and compare the responses with those of Apache Kafka.\n"+
 			"No fault is injected. The probe creates topics and groups that begin with soak-, and removes them.\n"+
 			"Exit codes: 0 nothing is wrong, 1 something is, 2 wrong usage or no server, 3 not all could be tested or removed.", 0, 0, func(fs *pflag.FlagSet) (int, error) {
@@ -55,17 +55,17 @@ func probeCommand(e *env) *cobra.Command {
 	fs := c.Flags()
 	fs.StringVar(&f.start.Profile, "profile", "", "the server to start: a name that soak profiles lists, or a file (default: the reference broker)")
 	suggest(c, "profile", profiles.Names())
-	fs.StringToStringVar(&f.start.Set, "set", nil, "with --profile: a value of the profile's own; may be repeated")
+	fs.StringToStringVar(&f.start.Set, "set", nil, "with --profile: set a variable of the profile; may be repeated")
 	fs.StringVar(&f.start.Config, "config", "", "with --profile: your broker settings, as for soak run")
 	fs.StringVar(&f.start.Driver, "driver", "auto", "where nodes run: docker, process, or auto (docker for a profile whose image it has, else process)")
 	choice(c, "driver", "driver", []string{"auto", "docker", "process"})
-	fs.StringVar(&f.start.Image, "image", "", "image that containers run (default: the profile's)")
+	fs.StringVar(&f.start.Image, "image", "", "container image of the nodes (default: the profile's)")
 	fs.IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 9")
 	fs.StringVar(&f.logs, "logs", "", "keep the nodes' logs in this folder, under logs/")
 	f.to.add(fs, "probe", "probe")
-	fs.StringVar(&f.to.Rules.Prefix, "prefix", "", "on a running server: begin the names of topics and groups with this, as for soak run")
+	fs.StringVar(&f.to.Rules.Prefix, "prefix", "", "on a running server: prefix for the names of topics and groups")
 	protocolFlag(fs, &f.release)
-	fs.DurationVar(&f.timeout, "timeout", probe.DefaultTimeout, "how long a response may take, and a retriable error may last")
+	fs.DurationVar(&f.timeout, "timeout", probe.DefaultTimeout, "timeout for a response, and for retries after a retriable error")
 	positive(fs, "timeout")
 	e.jsonFlag(c, "print one JSON object, with a request and its response for each result")
 	return c
@@ -73,7 +73,7 @@ func probeCommand(e *env) *cobra.Command {
 
 // protocolFlag is --client-protocol for commands without a scenario.
 func protocolFlag(fs *pflag.FlagSet, release *string) {
-	fs.StringVar(release, "client-protocol", "", "send no newer requests than this release of Kafka knows, as 3.9 (default: the newest)")
+	fs.StringVar(release, "client-protocol", "", "use only the request versions of this Kafka release, such as 3.9 (default: the newest)")
 }
 
 func checkProtocol(release string) error {

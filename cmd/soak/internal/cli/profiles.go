@@ -38,7 +38,7 @@ func profilesCommand(e *env) *cobra.Command {
 			return exitHolds, e.checkProfile(name, set, nodes)
 		})
 	argument(c, profiles.Names())
-	c.Flags().StringToStringVar(&set, "set", nil, "a value of the profile's own; may be repeated")
+	c.Flags().StringToStringVar(&set, "set", nil, "set a variable of the profile; may be repeated")
 	c.Flags().IntVar(&nodes, "nodes", 3, "number of nodes, 1 to 9")
 	e.jsonFlag(c, "print one JSON object a line")
 	return c

@@ -49,7 +49,7 @@ type runFlags struct {
 func runCommand(e *env) *cobra.Command { return new(runFlags).command(e) }
 
 func (f *runFlags) command(e *env) *cobra.Command {
-	c := e.command("run [SCENARIO|FILE] [FLAGS]", "start a cluster, inject faults under load, and judge the result",
+	c := e.command("run [SCENARIO|FILE] [FLAGS]", "inject faults under load into a new or running cluster, and judge the result",
 		"Start a cluster or use a running one, inject faults under load, and judge what the cluster did.\n"+
 			"The scenario is a name (soak scenarios lists them; default "+scenario.Names()[0]+", with --profile "+scenario.Foreign()[0]+") or a YAML file.\n"+
 			"On a running cluster, a scenario gives only the load and the faults of requests, which hit soak's own clients.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
@@ -75,40 +75,40 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	fs := c.Flags()
 	fs.StringVar(&f.driver, "driver", "auto", "where nodes run: docker (containers), process (child processes), sim (simulated, in virtual time), auto (docker if its daemon responds, else process)")
 	choice(c, "driver", "driver", append([]string{"auto"}, drivers...))
-	fs.IntVar(&f.shape.Intervals, "intervals", 0, "end after this many counted election intervals (default: the scenario's)")
+	fs.IntVar(&f.shape.Intervals, "intervals", 0, "end after this many election intervals (default: the scenario's)")
 	fs.DurationVar(&f.shape.Duration, "duration", 0, "end after this long, counted from the end of the start phase (default: the scenario's)")
-	fs.DurationVar(&f.shape.ElectionInterval, "election-interval", 0, "period of the leader-election service (default: the scenario's)")
-	fs.DurationVar(&f.shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's); when breaking a running cluster: the one that it has")
+	fs.DurationVar(&f.shape.ElectionInterval, "election-interval", 0, "time between the controller's checks of partition leaders (default: the scenario's)")
+	fs.DurationVar(&f.shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's); when breaking a running cluster, give that cluster's value")
 	fs.Var(&nodesFlag{&f.shape.Nodes, &f.attach.NodesFile}, "nodes", "number of nodes, 3 to 9 (default: the scenario's); a FILE is the same as --commands FILE")
 	fs.StringVar((*string)(&f.shape.Client), "client", "", "library of non-idempotent producers and auto-creating writers: kafka-go or franz-go; idempotent producers always use franz-go (default: the scenario's, else kafka-go)")
 	choice(c, "client", "client", history.LibraryNames())
-	fs.StringVar(&f.shape.ClientProtocol, "client-protocol", "", "clients send no newer requests than this release of Kafka knows, as 3.9 (default: the scenario's, else the newest)")
-	fs.Uint64Var(&f.seed, "seed", 0, "random seed, also of the faults in a running cluster (default: a new one, printed)")
+	fs.StringVar(&f.shape.ClientProtocol, "client-protocol", "", "limit clients to the request versions of this Kafka release, such as 3.9 (default: the scenario's, else the newest)")
+	fs.Uint64Var(&f.seed, "seed", 0, "random seed; it also chooses the faults in a running cluster (default: a new one, printed)")
 	bugFlag(c, &f.bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
 	fs.BoolVar(&f.failFast, "fail-fast", false, "end at the first violation that a live checker finds (soak checkers); lost records are found only at the end")
 	fs.IntVar(&f.repeat, "repeat", 1, "number of runs, one after the other")
 	positive(fs, "intervals", "duration", "election-interval", "session-timeout", "repeat")
-	fs.StringVar(&f.image, "image", "", "image that containers run: of the profile's server, or else of the reference broker (default: the profile's, or made by soak)")
+	fs.StringVar(&f.image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
 	e.outFlag(c)
-	fs.StringVar(&f.records, "records", recordsAuto, "form of the run's records: plain (JSON lines), packed (compressed), auto (packed if the run is expected to take 15 minutes or longer)")
+	fs.StringVar(&f.records, "records", recordsAuto, "format of the recorded operations: plain (JSON lines), packed (compressed), auto (packed if the run is expected to take 15 minutes or longer)")
 	choice(c, "records", "form of records", []string{recordsAuto, recordsPlain, recordsPacked})
 	metricsFlag(fs, &f.metrics, "run")
 	e.jsonFlag(c, "print one JSON object a line; the last one is the verdict")
 	e.quietFlag(c, "print the verdict only")
 	f.attach.add(fs)
 	f.profileFlags(c)
-	fs.StringToStringVar(&f.to, "to", nil, "with the scenario upgrade: what --set is to be for the release that the nodes are upgraded to, or image=IMAGE for containers; may be repeated")
-	fs.BoolVar(&f.back, "back", false, "with --to: return to the first release afterwards, in the same way")
+	fs.StringToStringVar(&f.to, "to", nil, "with the scenario upgrade: the new release, as home=DIR or image=IMAGE; takes any variable of --set, and may be repeated")
+	fs.BoolVar(&f.back, "back", false, "with --to: downgrade to the first release afterwards")
 	return c
 }
 
 // profileFlags say which server the nodes run.
 func (f *runFlags) profileFlags(c *cobra.Command) {
 	fs := c.Flags()
-	fs.StringVar(&f.profile, "profile", "", "what the nodes run instead of the reference broker: "+strings.Join(profiles.Names(), ", ")+", or a file that describes a server; in containers if Docker has its image, else on child processes")
+	fs.StringVar(&f.profile, "profile", "", "start this server instead of the reference broker: "+strings.Join(profiles.Names(), ", ")+", or a profile file. It runs in containers if Docker has its image, else as child processes")
 	suggest(c, "profile", profiles.Names())
-	fs.StringToStringVar(&f.set, "set", nil, "with --profile: a value of the profile's own, as home=/opt/kafka, an unpacked release; may be repeated")
-	fs.StringVar(&f.config, "config", "", "with --profile: your broker settings: server.properties, KAFKA_* variables, a Compose file, the output of kafka-configs, or Kubernetes resources; several files with commas")
+	fs.StringToStringVar(&f.set, "set", nil, "with --profile: set a variable of the profile, such as home=/opt/kafka for an unpacked release; may be repeated")
+	fs.StringVar(&f.config, "config", "", "with --profile: your broker settings, as server.properties, KAFKA_* variables, a Compose file, the output of kafka-configs or Kubernetes resources; separate several files by commas")
 }
 
 // check refuses flags that do not go together.

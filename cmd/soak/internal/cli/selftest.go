@@ -35,7 +35,7 @@ type selftestFlags struct {
 
 func selftestCommand(e *env) *cobra.Command {
 	f := &selftestFlags{}
-	c := e.command("selftest [FLAGS]", "inject each bug that the simulator can show, and check that the checkers find it",
+	c := e.command("selftest [FLAGS]", "inject the known bugs in the simulator, and check that the checkers find them",
 		"Inject each bug that the simulator can show, and check that the checkers find it, and that they find nothing in the unmodified broker.\n"+
 			"Exit code 1 if a bug is not found by a checker that its entry names (soak bugs), or if a run of the unmodified broker fails.\n"+
 			"With --scenario: show how often this scenario finds each bug. Exit code 1 if it missed one, or if it found something in the unmodified broker.",
@@ -53,17 +53,20 @@ func selftestCommand(e *env) *cobra.Command {
 			}
 			return e.selftest(f, slices.DeleteFunc(entries, func(b bugs.Entry) bool { return b.RealOnly }))
 		})
+	c.Example = "examples:\n" +
+		"  soak selftest                            search for each bug with the scenarios that it needs\n" +
+		"  soak selftest --scenario kill --seeds 5  count how often one scenario finds each bug"
 	fs := c.Flags()
 	fs.StringVar(&f.scenario, "scenario", "", "run this scenario, by name or file, with each bug and each seed")
 	suggest(c, "scenario", scenario.Names())
-	fs.IntVar(&f.seeds, "seeds", 10, "with --scenario: number of seeds, a run each for every bug")
+	fs.IntVar(&f.seeds, "seeds", 10, "with --scenario: number of seeds to run for each bug")
 	fs.Uint64Var(&f.from, "from", 1, "with --scenario: the first seed")
 	fs.StringVar(&f.driver, "driver", run.Simulated, "with --scenario: where nodes run: sim, process, docker")
 	choice(c, "driver", "driver", drivers)
 	fs.StringVar(&e.out, "out", defaultOut, "with --scenario on real clusters: folder for the run folders; if given, those of runs that found their bug are kept, too")
 	fs.BoolVar(&f.markdown, "markdown", false, "with --scenario: print Markdown")
 	bugFlag(c, &f.bugs, "inject this bug (default: all)")
-	fs.IntVar(&f.tries, "tries", 60, "without --scenario: at most so many runs for each bug")
+	fs.IntVar(&f.tries, "tries", 60, "without --scenario: the most runs for each bug")
 	positive(fs, "tries")
 	jobsFlag(fs, &f.jobs)
 	e.jsonFlag(c, "print one JSON object a line; the last one is the verdict")
