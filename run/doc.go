@@ -14,4 +14,9 @@
 //	plan, err := run.Prepare(ctx, run.Target{Compose: "shop", Consent: "5L6g3nShT-eMCtK--X86sw"})
 //	defer plan.Close()
 //	r, topic, err := plan.Attach(ctx) // then Create, Do and Judge
+//	defer r.Release()                 // after Create
+//
+// A Target gets the same safety checks as the command line, and its Consent is the cluster's id.
+// Nothing changes in the cluster before Do. ServeGuard lets a watchdog process heal the faults if
+// the program is killed; soaktest.Main calls it.
 package run

@@ -13,8 +13,6 @@ import (
 	"soak/soaktest"
 )
 
-// The recipe begins.
-
 // commitsFirst has the bug: ReadMessage commits a record before it returns it.
 func commitsFirst(ctx context.Context, r *kafka.Reader, bill func(order string)) error {
 	m, err := r.ReadMessage(ctx)
@@ -64,6 +62,7 @@ func billedAroundACrash(t *testing.T, c *soaktest.Cluster, name string, consume 
 	}
 	bill := func(order string) { billed = append(billed, order) }
 
+	// The recipe begins.
 	held := c.Fault("answer-delay", "all", "request=OffsetCommit", "count=1")
 	first, crashed := kafka.NewReader(config), make(chan error, 1)
 	life, crash := context.WithCancel(t.Context())
@@ -73,6 +72,7 @@ func billedAroundACrash(t *testing.T, c *soaktest.Cluster, name string, consume 
 	<-crashed
 	held.Heal()
 	first.Close()
+	// The recipe ends.
 
 	second := kafka.NewReader(config)
 	defer second.Close()
@@ -84,8 +84,6 @@ func billedAroundACrash(t *testing.T, c *soaktest.Cluster, name string, consume 
 	return billed
 }
 
-// The recipe ends.
-
 func TestTheManualShowsThisRecipe(t *testing.T) {
 	source, err := os.ReadFile("recipe_test.go")
 	if err != nil {
@@ -95,9 +93,10 @@ func TestTheManualShowsThisRecipe(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, recipe, _ := strings.Cut(string(source), "// The recipe begins.\n\n")
-	recipe, _, _ = strings.Cut(recipe, "\n// The recipe ends.\n")
-	if !strings.Contains(string(page), "```go\n"+recipe+"```\n") {
+	_, recipe, _ := strings.Cut(string(source), "// The recipe begins.")
+	recipe, _, _ = strings.Cut(recipe, "// The recipe ends.")
+	recipe = strings.ReplaceAll(recipe, "\n\t", "\n")
+	if !strings.Contains(string(page), "```go"+recipe+"```\n") {
 		t.Errorf("docs/recipes.md does not show the recipe as it is here:\n%s", recipe)
 	}
 }

@@ -1,4 +1,5 @@
 # What must hold before a release: soak gate docs/recipes/release.yaml (docs/gate.md says what each line means).
+# It takes about four and a half hours, on the reference broker. For Kafka or your own server, add a profile and choose its scenarios.
 name: release
 drivers: [docker]
 repetitions: 3

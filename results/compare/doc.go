@@ -6,5 +6,25 @@
 // the other has not is missing, and missing data never passes. Differences of machine, driver or configuration come first in every
 // form of the result, since they explain more than any change of the program.
 //
+// A violation is resolved if its checker could judge every new run, and otherwise unclear.
+//
+// # JSON
+//
+// Soak's command prints a [JSON] with these fields:
+//
+//	type         "comparison"
+//	outcome      fine, inconclusive or worse; with sentence, exit and threshold
+//	old, new     runs (folders), verdicts (how many of each)
+//	differences  what, old, new
+//	findings     checker, kind, place, status, old and new (runs), sentence
+//	checkers     changed outcomes: checker, old, new, reason
+//	coverage     name, old, new (-1: not counted), needed
+//	logs         compared (both sides have logs), notes, and new: level, pattern, exception,
+//	             frame, cause, count, runs (new runs that have it), example, file
+//	measures     name, unit, better, old, new, change, p, effect, n, exact, status, why;
+//	             null is unknown
+//
+// # Callers
+//
 // It reads run folders and writes nothing. cmd/soak calls it; it imports results, results/measure, checkers and history.
 package compare

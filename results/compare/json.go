@@ -4,7 +4,7 @@ import (
 	"math"
 )
 
-// JSON is the result as an object for machines: documented in docs/compare.md.
+// JSON is the result as an object for machines: the package's doc lists its fields.
 type JSON struct {
 	Type        string           `json:"type"` // "comparison"
 	Outcome     string           `json:"outcome"`

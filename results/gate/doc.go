@@ -4,6 +4,12 @@
 // What it holds to: a violated run is never tried again, and one violation in any repetition fails the gate, however many others hold; only runs that
 // proved too little, or whose harness failed, may be tried again. Missing data never passes. A known failure counts again when its time is over.
 //
+// The files are renewed after each run. summary.md has at most 900 KiB. A failure to write
+// index.html does not change the exit code. junit.xml has a suite for each attempt, with a case for
+// each checker and threshold; a failed harness is an error there, and whatever else does not pass
+// is a failure. scenario-N-NAME.yaml is each scenario as it ran, with the gate's minimums and
+// length.
+//
 // It starts nothing itself: the caller makes the runs and hands back their folders. cmd/soak calls it; it imports results, results/measure, checkers and
 // history.
 package gate
