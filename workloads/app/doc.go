@@ -10,6 +10,9 @@
 // Package run calls it. No scenario can name it, so a stored run never starts a command. It records
 // what happens, and the checkers of the family app judge that.
 //
+// Its cluster is steered, and has no load of Soak's own. The workload rules on each request of the
+// program in the proxy in front of the nodes (internal/tap), and so aims its faults.
+//
 //	config.go     what the user asks for
 //	run.go        the phases: ready, calm, faults, done
 //	supervise.go  starting, killing and restarting the application
