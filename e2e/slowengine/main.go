@@ -1,6 +1,12 @@
 // Command slowengine makes a Docker engine slow: it listens on a Unix socket and passes everything on to the engine's own, each request after a
 // random delay. The streams of containers are left alone. With -ahead, the engine and the nodes of a run seem to have a clock that is so far ahead, as in
 // a virtual machine after sleep. DOCKER_HOST=unix://SOCKET then tells what the driver and its tests do on such a machine.
+//
+// The tests then need more than Go's ten minutes:
+//
+//	go run ./e2e/slowengine -socket /tmp/slow.sock -delay 400ms &
+//	DOCKER_HOST=unix:///tmp/slow.sock \
+//		go test -timeout 30m ./e2e -run OnEachDriver -drivers docker
 package main
 
 import (
