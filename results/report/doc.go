@@ -17,8 +17,8 @@
 // The page has these limits:
 //
 //   - The timeline shows four partitions: those with violations, else those that changed most. The
-//     others are folded. It holds eight groups, each with eight members at a time and 24 partitions.
-//     The table "Consumer groups" has every group.
+//     others are folded. It holds eight groups, each with eight members at a time and 24
+//     partitions. The table "Consumer groups" has every group.
 //   - The lanes of a group show what the coordinator assigned, not what a member believes.
 //   - A story has neither the followers' logs at the time of an acknowledgement, nor raft entries
 //     that a node had not applied. Most violations that only record-order found name no node.
