@@ -40,6 +40,7 @@ type fakeKafka struct {
 	answers
 	listed []kmsg.MetadataResponseBroker
 	asked  []kmsg.Key
+	named  []string // in Metadata requests
 }
 
 // got reports whether one of these requests was sent.
@@ -137,7 +138,7 @@ func (f *fakeKafka) answer(req kmsg.Request) kmsg.Response {
 			}
 		}
 		for key, newest := range map[kmsg.Key]int16{
-			kmsg.ApiVersions: 3, kmsg.Metadata: 7, kmsg.DescribeConfigs: 2, kmsg.CreateTopics: 5,
+			kmsg.ApiVersions: 3, kmsg.Metadata: 7, kmsg.ListOffsets: 1, kmsg.DescribeConfigs: 2, kmsg.CreateTopics: 5,
 			kmsg.DeleteTopics: 3, kmsg.ListPartitionReassignments: 0, kmsg.DescribeQuorum: 1,
 		} {
 			if key != kmsg.DescribeQuorum || f.voters != nil {
@@ -147,6 +148,9 @@ func (f *fakeKafka) answer(req kmsg.Request) kmsg.Response {
 	case *kmsg.MetadataResponse:
 		resp.ControllerID = 0
 		resp.Brokers, resp.ClusterID, resp.Topics = f.listed, new(f.id), f.topics(req.(*kmsg.MetadataRequest), code)
+	case *kmsg.ListOffsetsResponse: // it needs the permission of Metadata
+		code = cmp.Or(f.errors[kmsg.Metadata], kerr.UnknownTopicOrPartition).Code
+		resp.Topics = []kmsg.ListOffsetsResponseTopic{{Partitions: []kmsg.ListOffsetsResponseTopicPartition{{ErrorCode: code}}}}
 	case *kmsg.DescribeConfigsResponse:
 		for _, r := range req.(*kmsg.DescribeConfigsRequest).Resources {
 			resp.Resources = append(resp.Resources, kmsg.DescribeConfigsResponseResource{
@@ -191,6 +195,7 @@ func (f *fakeKafka) topics(req *kmsg.MetadataRequest, code int16) (topics []kmsg
 		req.Topics = []kmsg.MetadataRequestTopic{{Topic: new("orders")}}
 	}
 	for _, asked := range req.Topics {
+		f.named = append(f.named, *asked.Topic)
 		t := kmsg.MetadataResponseTopic{Topic: asked.Topic, Partitions: []kmsg.MetadataResponseTopicPartition{p}}
 		if !strings.HasPrefix(*t.Topic, "soak-") {
 			t.ErrorCode = code

@@ -30,7 +30,7 @@ func Assess(ctx context.Context, to *connect.Cluster, plan Breaks) (*Assessment,
 		return nil, fmt.Errorf("listing the topics: %w", err)
 	}
 	a.State.noteRelease(to)
-	topics := newTopicsSight(to).complete(ctx, client, a.State)
+	topics := newTopicsSight().complete(ctx, client, a.State)
 	quorum, unknown := askQuorum(ctx, to, client)
 	for _, blind := range []*Refusal{topics, unknown, catchUpBlind(to)} {
 		switch {

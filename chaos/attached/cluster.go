@@ -195,7 +195,7 @@ func (c *Cluster) removable(ctx context.Context, check func(context.Context, *kg
 func (c *Cluster) guard(ctx context.Context) error {
 	w := &topicsWatch{
 		client: c.admin, brokers: c.to.Brokers(), broken: &c.broken, sink: c.sink, breaks: cmp.Or(c.permit.Breaks, &Breaks{}),
-		sight: newTopicsSight(c.to), harm: harmWatch{expected: names(c.permit.Before.Sufferers(c.permit.AtOnce))},
+		sight: newTopicsSight(), harm: harmWatch{expected: names(c.permit.Before.Sufferers(c.permit.AtOnce))},
 	}
 	for _, name := range c.Added() { // the plan has announced them
 		w.harm.expected[name] = true

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/internal/admin"
@@ -76,9 +77,15 @@ func (t *Topic) like(ctx context.Context, to *connect.Cluster, name string) erro
 		return err
 	}
 	defer client.Close()
-	found, err := kadm.NewClient(client).ListTopics(ctx, name)
+	found, err := kadm.NewClient(client).ListTopicsWithInternal(ctx) // asking for a mistyped name may create it
 	if err != nil {
 		return err
+	}
+	if !found.Has(name) {
+		if hidden, _ := admin.Hidden(ctx, client, name); hidden {
+			return kerr.TopicAuthorizationFailed
+		}
+		return kerr.UnknownTopicOrPartition
 	}
 	if err := found[name].Err; err != nil {
 		return err

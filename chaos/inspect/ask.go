@@ -68,11 +68,6 @@ func (l *looker) askTopics(ctx context.Context) error {
 
 // askHidden finds out whether there may be topics that the user does not see.
 func (l *looker) askHidden(ctx context.Context) {
-	for _, b := range l.c.brokers {
-		if newest, ok := l.Version(b.ID, kmsg.Metadata); !ok || newest < admin.HiddenSince {
-			return
-		}
-	}
 	switch hidden, err := admin.TopicsHidden(ctx, requestFunc(l.anyBroker)); {
 	case err != nil:
 		l.gapOf(hiddenTopics, err, seeTopics)

@@ -27,7 +27,10 @@ func (f *fake) transactions(broker int32, req kmsg.Request, code int16) kmsg.Res
 	case *kmsg.ListOffsetsRequest:
 		resp := &kmsg.ListOffsetsResponse{}
 		for _, t := range req.Topics {
-			answer := kmsg.ListOffsetsResponseTopic{Topic: t.Topic}
+			answer, code := kmsg.ListOffsetsResponseTopic{Topic: t.Topic}, code
+			if e := f.refused[kmsg.Metadata]; e != nil && strings.HasPrefix(t.Topic, "no-such-") {
+				code = e.Code // it needs the same permission
+			}
 			for _, p := range t.Partitions {
 				end := int64(1000)
 				for _, txn := range f.txns {

@@ -244,13 +244,16 @@ func TestMissingPermissionsAreNamed(t *testing.T) {
 	}
 }
 
-// Before version 4 a question about a topic could create it.
-func TestNoTopicIsCreatedOnOldBrokers(t *testing.T) {
-	f := healthy()
-	f.newest = 3
-	f.look(t)
-	if n := f.asked[kmsg.Metadata]; n != 1 {
-		t.Errorf("Metadata was asked %d times, want once, for all topics", n)
+// A question about a topic may create it: before version 4, and on servers that ignore "do not
+// auto-create".
+func TestNoTopicIsCreatedByAQuestion(t *testing.T) {
+	for _, newest := range []int16{3, 0} {
+		f := healthy()
+		f.newest = newest
+		f.look(t)
+		if n := f.asked[kmsg.Metadata]; n != 1 {
+			t.Errorf("Metadata was asked %d times, want once, for all topics", n)
+		}
 	}
 }
 

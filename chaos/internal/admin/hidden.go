@@ -2,15 +2,12 @@ package admin
 
 import (
 	"context"
-	"slices"
+	"errors"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
-
-// HiddenSince is the version of Metadata that TopicsHidden needs. An older request could create
-// the topic that it asks for.
-const HiddenSince = 4
 
 // absentTopic must not begin with "soak": Soak's user usually has all rights on that prefix.
 const absentTopic = "no-such-topic-asked-for-by-soak"
@@ -18,14 +15,34 @@ const absentTopic = "no-such-topic-asked-for-by-soak"
 // TopicsHidden reports whether there may be topics that the user cannot see. Brokers leave them out
 // of a listing silently, but they refuse such a user a name that does not exist.
 func TopicsHidden(ctx context.Context, of kmsg.Requestor) (bool, error) {
-	req, name := kmsg.NewPtrMetadataRequest(), kmsg.NewMetadataRequestTopic()
-	name.Topic = kmsg.StringPtr(absentTopic)
-	req.Topics, req.AllowAutoTopicCreation = append(req.Topics, name), false
+	return Hidden(ctx, of, absentTopic)
+}
+
+// Hidden reports whether the user may not describe a topic, which need not exist. It asks for the
+// topic's end, which needs the same permission: some servers create any topic that a Metadata
+// request names, even if it says not to.
+func Hidden(ctx context.Context, of kmsg.Requestor, topic string) (hidden bool, err error) {
+	if client, is := of.(*kgo.Client); is { // it would look for the leader by such a request
+		err = errors.New("no broker is known")
+		for _, b := range client.DiscoveredBrokers() {
+			if hidden, err = Hidden(ctx, b, topic); err == nil {
+				break
+			}
+		}
+		return hidden, err
+	}
+	const latest = -1
+	req, first := kmsg.NewPtrListOffsetsRequest(), kmsg.NewListOffsetsRequestTopicPartition()
+	first.Timestamp = latest
+	req.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: topic, Partitions: []kmsg.ListOffsetsRequestTopicPartition{first}}}
 	resp, err := req.RequestWith(ctx, of)
 	if err != nil {
 		return false, err
 	}
-	return slices.ContainsFunc(resp.Topics, func(t kmsg.MetadataResponseTopic) bool {
-		return t.ErrorCode == kerr.TopicAuthorizationFailed.Code
-	}), nil
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			hidden = hidden || p.ErrorCode == kerr.TopicAuthorizationFailed.Code
+		}
+	}
+	return hidden, nil
 }
