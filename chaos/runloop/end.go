@@ -3,7 +3,6 @@ package runloop
 import (
 	"cmp"
 	"fmt"
-	"strings"
 	"time"
 
 	"soak/chaos"
@@ -103,10 +102,14 @@ func (l *Loop) advanceRecover() {
 	limit := l.run.Phase.Since + bound
 	switch {
 	case len(silent) == 0 && whole:
+	case l.now >= limit && len(silent) == 0 && l.mayLag() && l.view.led():
+		l.run.Note("%s at the end; that is not judged, as the profile has no times: {in_sync: …}", l.view.unhealthy())
 	case l.now >= limit:
 		what := l.view.unhealthy()
 		if len(silent) > 0 {
-			what = "no answer from " + strings.Join(silent, ", ")
+			what = "no answer from " + l.silentWords(silent)
+		} else if l.mayLag() {
+			what = "no leader is named for " + l.leaderless()
 		}
 		l.unrecovered = fmt.Sprintf("the cluster had not recovered %s after the last fault was healed: %s", time.Duration(bound), what)
 	default:
@@ -115,6 +118,12 @@ func (l *Loop) advanceRecover() {
 		return
 	}
 	l.run.BeginFinalRead(l.now)
+}
+
+// mayLag reports whether the server promises a failover, and nothing of its replicas.
+func (l *Loop) mayLag() bool {
+	s := l.c.Server
+	return s != nil && s.SeenByClients() && s.InSync == 0
 }
 
 // recoverBound is how long a cluster may take to become healthy: a session that expires late, the

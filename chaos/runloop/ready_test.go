@@ -65,3 +65,25 @@ func TestATopicThatExistsAlreadyMustHaveItsPartitions(t *testing.T) {
 		}
 	}
 }
+
+// The profile promises a failover, and no time until a replica is in sync.
+func TestOnlyLaggingReplicasAreLeftUnjudgedAtTheEnd(t *testing.T) {
+	for _, c := range []struct {
+		leader, silent int32
+		want           string
+	}{{1, 0, ""}, {1, 2, "no answer from n2"}, {-1, 0, "no leader is named for orders-0"}} {
+		l, _ := starting(t, 0, 3)
+		l.c.Server.Failover, l.c.Server.RequestTimeout = second, second
+		l.view.answered(&history.PartitionSeen{Topic: "orders", Leader: c.leader, ISR: []int32{1}, Replicas: []int32{1, 2, 3}})
+		l.run.Enter(PhaseRecover, l.now)
+		l.now += l.recoverBound()
+		for id := int32(1); id <= 3; id++ {
+			if l.polls.answered[id] = l.now; id == c.silent {
+				l.polls.answered[id] = 0
+			}
+		}
+		if l.advanceRecover(); !strings.HasSuffix(l.Unrecovered(), c.want) || (l.Unrecovered() == "") != (c.want == "") {
+			t.Errorf("got %q, want %q", l.Unrecovered(), c.want)
+		}
+	}
+}

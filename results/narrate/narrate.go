@@ -76,7 +76,7 @@ func Deed(v *checkers.Violation) string {
 		where = fmt.Sprintf(" (offsets %d to %d)", o.First, o.Last)
 	}
 	text := fmt.Sprintf("%s acknowledged %s of %s%s that %s lost",
-		words.Nodes(f.AtFault), words.Plural(f.Records, "record"), f.Subject(), where, byCount(f.Records, "was", "were"))
+		Nodes(v, f.AtFault), words.Plural(f.Records, "record"), f.Subject(), where, byCount(f.Records, "was", "were"))
 	if f.Retried {
 		text += "; the acknowledgement answered a retry"
 	}
@@ -110,7 +110,7 @@ func (n Narrator) When(v *checkers.Violation) string {
 		nodes = v.Facts.AtFault
 	}
 	if len(nodes) > 0 && !toldByFacts(v) {
-		where = "on " + words.Nodes(nodes)
+		where = "on " + Nodes(v, nodes)
 	}
 	return join(", ", when, where, n.around(v))
 }

@@ -79,9 +79,9 @@ func Total(v *checkers.Verdict) string {
 	text := fmt.Sprintf("%s of %q", words.Plural(Count(v), "violation"), Checker(v.Checker).Short)
 	nodes, all := atFault(v)
 	if !all {
-		return join(", some of them by ", text, words.Nodes(nodes))
+		return join(", some of them by ", text, Nodes(&v.Violations[0], nodes))
 	}
-	return join(", by ", text, words.Nodes(nodes))
+	return join(", by ", text, Nodes(&v.Violations[0], nodes))
 }
 
 // Lost says how many acknowledged records were lost; "" if none were, or the verdict has no totals.

@@ -48,6 +48,9 @@ type Facts struct {
 	// KnownFlaw names the flaw of Kafka's protocol that the evidence shows, such as FlawLateEndTxn.
 	KnownFlaw string `json:"known_flaw,omitempty"`
 
+	// Gateway says that the node 0 of this violation's run is a gateway.
+	Gateway bool `json:"gateway,omitempty"`
+
 	// App is set if a user's application broke its promise.
 	App *AppFacts `json:"app,omitempty"`
 }

@@ -110,6 +110,9 @@ func (p *Panel) Verdicts(notes history.Notes) []Verdict {
 	p.in.Incomplete(notes)
 	verdicts := p.finishAll()
 	for i := range verdicts {
+		if s.Traits().OneAddress && s.Run.Server != nil {
+			verdicts[i].callGateway()
+		}
 		for k := range verdicts[i].Violations {
 			v := &verdicts[i].Violations[k]
 			v.Place = place(v, s.Run, s.Faults())

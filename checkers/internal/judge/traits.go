@@ -33,9 +33,7 @@ type Traits struct {
 	EveryNodeVotes         bool     // the nodes alone are the controllers' quorum
 	UncleanTopics          []string // topics with unclean elections
 	OneCopy                bool     // any node can take a partition over, although it has no replica of it
-	Gateway                bool     // responses do not show which node leads
 	OneAddress             bool     // the clients' one node stands for several
-	MayLag                 bool     // leave replicas out of sync for any time
 
 	// How it was tested.
 	FaultsAwaitSync bool // a fault begins, and counts as healed, only when all replicas are in sync
@@ -140,7 +138,7 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 		Client:   time.Duration(s.Slowness()),
 	}
 	if s.SeenByClients() {
-		t.ClientsOnly, t.OneCopy, t.Gateway, t.MayLag = true, s.OneCopy(), s.Gateway, s.InSync == 0
+		t.ClientsOnly, t.OneCopy = true, s.OneCopy()
 		t.Bounds.fullISR = max(t.Bounds.fullISR, t.Bounds.Failover)
 	}
 }
@@ -156,7 +154,7 @@ func Software(run *history.Run) (name string, named bool) {
 	case run.Attached != nil:
 		return run.Attached.Software, true
 	case run.Server != nil:
-		return run.Server.Words(), true
+		return strings.Replace(run.Server.Words(), " (n0)", "", 1), true // verdicts name a gateway
 	}
 	return "", false
 }

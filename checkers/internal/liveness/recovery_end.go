@@ -30,7 +30,7 @@ func (c *recovery) liveness() {
 // recorded what was missing.
 func (c *recovery) atTheEnd() {
 	u := c.Run.Unrecovered
-	if u == nil || len(c.Run.Phases) == 0 || c.Traits().MayLag {
+	if u == nil || len(c.Run.Phases) == 0 {
 		return
 	}
 	wait := c.Run.Phases[len(c.Run.Phases)-1] // of a cluster that never became ready

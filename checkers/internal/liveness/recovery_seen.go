@@ -55,7 +55,7 @@ func (c *recovery) seenFailover(f *history.Fault, p judge.Partition) {
 	}
 	last, later := c.namedAt(p, f.Asked)
 	leader, bound := last.Body.(*history.PartitionSeen).Leader, c.failoverBound()+askedWithin
-	if c.Traits().Gateway {
+	if c.Traits().OneAddress {
 		bound = c.writeBound()
 	} else if !slices.Contains(f.Nodes, leader) {
 		return
@@ -66,10 +66,10 @@ func (c *recovery) seenFailover(f *history.Fault, p judge.Partition) {
 	switch {
 	case back != 0 && back <= min(limit, until):
 		c.slowFailover = max(c.slowFailover, time.Duration(back-f.Effective))
-	case until < limit || c.Traits().Gateway && (tried == nil || tried.invoke > limit-int64(judge.ClientSlack)):
+	case until < limit || c.Traits().OneAddress && (tried == nil || tried.invoke > limit-int64(judge.ClientSlack)):
 		c.cut++
 		return
-	case c.Traits().Gateway:
+	case c.Traits().OneAddress:
 		c.late(judge.KindWriteLate, f.Effective, lateAfter(f, p, bound, f.Effective, back), f.Nodes,
 			fmt.Sprintf("%s: no write was acknowledged within %s of %s", p, bound, theFault(f)),
 			[]string{c.line(*tried)}, c.waits.Explain(p, judge.Window{From: f.Effective, To: cmp.Or(back, until)}, bound)...)

@@ -34,7 +34,7 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 		log = s.hanging("  ", "The run's logs have nothing about it.")
 	}
 	return slices.Concat(lines,
-		s.labelled("at fault", words.Nodes(narrate.Earliest(broken[0]).Facts.AtFault)),
+		s.labelled("at fault", narrate.Nodes(narrate.Earliest(broken[0]), narrate.Earliest(broken[0]).Facts.AtFault)),
 		s.labelled("guarantee", narrate.Checker(broken[0].Checker).What),
 		s.labelled("background", x.Background...), excusedLines(s, r), s.labelled("note:", r.Notes...),
 		section(s, "How it came about", momentLines(s, x.Lineage)),
