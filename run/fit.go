@@ -46,7 +46,7 @@ func (r *Run) fit(ctx context.Context, brokers []connect.Broker, logf func(strin
 		return nil
 	}
 	f := &fitting{server: *r.o.Called, client: p.Client}
-	offer := scenario.Offer{Server: &f.server, NoIdempotence: p.Idempotence != nil && !*p.Idempotence}
+	offer := scenario.Offer{Server: &f.server, NoIdempotence: withoutIdempotence(*p)}
 	var notes []string
 	if !p.MetadataLog {
 		report, err := r.probe(ctx, brokers)
@@ -80,6 +80,8 @@ func (r *Run) fit(ctx context.Context, brokers []connect.Broker, logf func(strin
 	return nil
 }
 
+func withoutIdempotence(p chaos.Profile) bool { return p.Idempotence != nil && !*p.Idempotence }
+
 func (r *Run) probe(ctx context.Context, brokers []connect.Broker) (*probe.Report, error) {
 	wait := r.waits.Begin("a short probe of what the server offers")
 	defer wait.End()
@@ -111,14 +113,17 @@ func (f *fitting) learn(offer *scenario.Offer, report *probe.Report, p chaos.Pro
 		}
 		f.server.Replicas = a.Replicas
 	}
-	if o := a.Idempotence.Outcome; o == probe.NotOffered || o == probe.Wrong { // it gives no producer id
+	lacks := func(key kmsg.Key) bool { // which is known even if the probe got no further
+		_, has := report.Requests[key.Name()]
+		return len(report.Requests) > 0 && !has
+	}
+	if o := a.Idempotence.Outcome; o == probe.NotOffered || o == probe.Wrong || lacks(kmsg.InitProducerID) {
 		if p.Idempotence != nil && *p.Idempotence {
 			return broken("idempotence: true", "the server does not offer it: "+a.Idempotence.Why)
 		}
 		offer.NoIdempotence = true
 	}
-	_, deletes := report.Requests[kmsg.DeleteTopics.Name()]
-	offer.NoDeletion = len(report.Requests) > 0 && !deletes
+	offer.NoDeletion = lacks(kmsg.DeleteTopics)
 	f.client = cmp.Or(p.Client, a.Client)
 	return nil
 }

@@ -1,11 +1,58 @@
 package run
 
-import "testing"
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"soak/chaos"
+	"soak/chaos/attached"
+	"soak/chaos/scenario"
+	"soak/history"
+	"soak/run/probe"
+)
 
 func TestWhichVersionIsOlder(t *testing.T) {
 	for version, want := range map[string]bool{"2.2.2": true, "2.2.7": false, "2.10.4": false, "2.2.3 to 2.3.0": true, "unknown": true} {
 		if got := before(version, "2.2.7"); got != want {
 			t.Errorf("%s: %t", version, got)
 		}
+	}
+}
+
+// franz-go would write without idempotence, and its retries would count as duplicates.
+func TestAServerWithoutProducerIDsGetsPlainProducers(t *testing.T) {
+	early := &probe.Report{Requests: map[string][2]int16{"Produce": {3, 9}}} // it has ended before that check
+	var offer scenario.Offer
+	if err := new(fitting).learn(&offer, early, chaos.Profile{}, 3); err != nil || !offer.NoIdempotence {
+		t.Errorf("on a profile: %+v, %v", offer, err)
+	}
+	for _, offers := range []bool{false, true} {
+		_, to := serveFake(t, answers{coordinates: offers})
+		r, _, err := Attach(t.Context(), Guest{To: to, Rate: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.Desc.Contract.Idempotent != offers || slices.Contains(r.Desc.NotOffered, history.Idempotence) == offers {
+			t.Errorf("attached, with producer ids %t: %+v, not offered %q", offers, r.Desc.Contract, r.Desc.NotOffered)
+		}
+	}
+}
+
+// Some servers create any topic that a Metadata request names.
+func TestPlanningARunNamesNoMissingTopic(t *testing.T) {
+	server, to := serveFake(t, answers{voters: combined})
+	if _, _, err := attachKilling(t, to, attached.Breaks{}); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := Attach(t.Context(), Guest{To: to, Rate: 1, Like: "odrers"}); err == nil || !strings.Contains(err.Error(), kerr.UnknownTopicOrPartition.Message) {
+		t.Errorf("like a topic that is not there: %v", err)
+	}
+	server.Lock()
+	defer server.Unlock()
+	if missing := slices.DeleteFunc(server.named, func(name string) bool { return name == "orders" }); len(missing) > 0 {
+		t.Errorf("it has asked for %q", missing)
 	}
 }

@@ -51,6 +51,9 @@ func Probe(ctx context.Context, o Options, dir string, s probe.Server) (report *
 	}
 	s.Bootstrap = slices.Compact(s.Bootstrap) // a gateway has one address for all
 	s.Brokers, s.Prefix, s.Disposable = len(s.Bootstrap), attached.Prefix(id), true
+	if p := o.Server; p != nil {
+		s.Stated = probe.Stated{Client: p.Client, Replication: p.Replication, NoIdempotence: withoutIdempotence(*p), RequestTimeout: p.RequestTimeout}
+	}
 	return probe.Full(ctx, s)
 }
 

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,6 +15,14 @@ import (
 // runTimeout is how long a run's clients wait for a response, unless the profile says otherwise.
 const runTimeout = 3 * time.Second
 
+// Stated are the lines of a profile that a probe may suggest. The zero value has none.
+type Stated struct {
+	Client         string
+	Replication    int
+	NoIdempotence  bool
+	RequestTimeout time.Duration
+}
+
 // advise finds the lines of a profile with which runs fit the server.
 func (p *prober) advise() {
 	a := &p.report.Abilities
@@ -22,18 +31,22 @@ func (p *prober) advise() {
 	}
 	if release, avoided := p.safestRelease(); release != "" {
 		a.Client = release
-		suggest("clients then avoid "+strings.Join(avoided, ", "), "client: %q", release)
+		best, _ := p.met(release)
+		if now, possible := p.met(p.Stated.Client); p.Stated.Client == "" || !possible || len(now) > len(best) {
+			suggest("clients then avoid "+strings.Join(avoided, ", "), "client: %q", release)
+		}
 	}
-	if a.Replicas > 0 && a.Replicas < p.Replicas {
+	// A run has at least three nodes, however few were probed.
+	if a.Replicas > 0 && a.Replicas < min(cmp.Or(p.Stated.Replication, p.Replicas), p.Replicas, a.Brokers) {
 		suggest("partitions get no more replicas", "replication: %d", a.Replicas)
 	}
-	if o := a.Idempotence.Outcome; o == NotOffered || o == Wrong {
+	if o := a.Idempotence.Outcome; (o == NotOffered || o == Wrong) && !p.Stated.NoIdempotence {
 		suggest("it gives no producer id, so a retried write may be stored twice", "idempotence: false")
 	}
 	// The quickest write says most: a cold server is slow only at its first ones.
-	if len(p.writes) > 0 && slices.Min(p.writes) > runTimeout/3 {
+	if waits := cmp.Or(p.Stated.RequestTimeout, runTimeout); len(p.writes) > 0 && slices.Min(p.writes) > waits/3 && waits < time.Minute {
 		least := slices.Min(p.writes)
-		suggest(fmt.Sprintf("a write takes %v or more, and a run waits %v", least.Round(100*time.Millisecond), runTimeout),
+		suggest(fmt.Sprintf("a write takes %v or more, and a run waits %v", least.Round(100*time.Millisecond), waits),
 			"timeouts: {request: %v}", min((4*least).Truncate(time.Second)+time.Second, time.Minute))
 	}
 }

@@ -42,6 +42,8 @@ type Server struct {
 	// Timeout is how long a response may take, and how long a retriable error may last. For a
 	// server that is slow at other requests, the probe waits up to six times as long.
 	Timeout time.Duration
+	// Stated is what the server's profile says already. No line is suggested for it.
+	Stated Stated
 	// Logf is told what the probe is waiting for. It may be nil.
 	Logf func(format string, args ...any)
 }

@@ -234,7 +234,7 @@ func TestFlawsAreNamed(t *testing.T) {
 				"CreateTopics [1]: the response is unreadable: 2",
 			},
 			unoffered: []string{"idempotence, a producer id, InitProducerID []: ApiVersions does not list", "transactions, "},
-			profile:   []string{`client: "4.3"`, "replication: 1", "idempotence: false"},
+			profile:   []string{`client: "4.3"`, "idempotence: false"},
 		},
 		"the newest versions are broken": {
 			quirks: []foreign.Quirk{
@@ -246,7 +246,7 @@ func TestFlawsAreNamed(t *testing.T) {
 				"CreateTopics [7]: the response is unreadable", "all records, Fetch [16 17]: it closes",
 			},
 			unoffered: []string{"groups, a group's coordinator, FindCoordinator []: ApiVersions does not list JoinGroup"},
-			profile:   []string{`client: "2.7"`, "replication: 1"}, // CreateTopics 7 came with 2.8
+			profile:   []string{`client: "2.7"`}, // CreateTopics 7 came with 2.8
 		},
 		"records and offsets are falsified": {
 			quirks: []foreign.Quirk{
@@ -286,7 +286,6 @@ func TestFlawsAreNamed(t *testing.T) {
 				"a retried write, Produce [12]: the retry is acknowledged at offset 2, and the first attempt at 0", "a gap in the sequence, Produce [12]: it acknowledges",
 				"read_committed gives the records of an aborted transaction",
 			},
-			profile: []string{"replication: 1"},
 		},
 		"requests are acknowledged and dropped": {
 			quirks: []foreign.Quirk{
@@ -322,12 +321,10 @@ func TestFlawsAreNamed(t *testing.T) {
 				"CreateTopics [3]: the topic has 1 partitions instead of 2", "it acknowledges the creation again",
 				"OffsetCommit [4]: OffsetFetch gives 5 instead of 6", "LeaveGroup [1]: the member still belongs", "it acknowledges the old producer's commit",
 			},
-			profile: []string{"replication: 1"},
 		},
 		"topics come only by auto-creation": {
 			quirks:    []foreign.Quirk{foreign.Without(kmsg.CreateTopics, kmsg.FindCoordinator)},
 			unoffered: []string{"create, a new topic, CreateTopics []: ApiVersions does not list"},
-			profile:   []string{"replication: 1"},
 		},
 		"the user may not write": {
 			quirks: []foreign.Quirk{
@@ -337,7 +334,7 @@ func TestFlawsAreNamed(t *testing.T) {
 				}),
 			},
 			untested: []string{"the user lacks a permission: TOPIC_AUTHORIZATION_FAILED", "read, all checks", "offsets, all checks"},
-			profile:  []string{"replication: 1", "idempotence: false"},
+			profile:  []string{"idempotence: false"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -501,6 +498,28 @@ func TestOnlyAServerWhoseWritesAreAllSlowGetsATimeout(t *testing.T) {
 		p := &prober{writes: writes}
 		if p.advise(); fmt.Sprint(p.report.Profile) != want {
 			t.Errorf("writes of %v: %v", writes, p.report.Profile)
+		}
+	}
+}
+
+func TestNoLineIsSuggestedThatTheProfileHas(t *testing.T) {
+	lacking := Abilities{Brokers: 3, Replicas: 1, Idempotence: Ability{Outcome: NotOffered}}
+	all := []string{`client: "4.3"`, "replication: 1", "idempotence: false", "timeouts: {request: 9s}"}
+	for _, c := range []struct {
+		stated Stated
+		want   []string
+	}{
+		{Stated{}, all},
+		{Stated{Client: "4.4", Replication: 3, RequestTimeout: 4 * time.Second}, all},
+		{Stated{Client: "3.5", Replication: 1, NoIdempotence: true, RequestTimeout: 9 * time.Second}, nil},
+	} {
+		p := &prober{
+			Server: Server{Replicas: 3, Stated: c.stated}, report: Report{Abilities: lacking}, writes: []time.Duration{2 * time.Second},
+			limit: func(int16) (int16, bool) { return 0, false }, served: served{kmsg.ApiVersions: {min: 0, max: 4}},
+			flaws: map[versionOf]flaw{{kmsg.ApiVersions, 5}: misbehaves},
+		}
+		if p.advise(); !slices.EqualFunc(p.report.Profile, c.want, func(s Suggestion, line string) bool { return s.Line == line }) {
+			t.Errorf("with %+v: %q", c.stated, p.report.Profile)
 		}
 	}
 }
