@@ -211,3 +211,13 @@ func TestAClusterThatDoesNotComeUpLeavesNothing(t *testing.T) {
 		t.Errorf("left behind: %v", left)
 	}
 }
+
+func TestTheStatusOfNodesBehindAGateway(t *testing.T) {
+	state(t)
+	s := served(t, Info{ID: "aabbccdd00112244"})
+	defer s.Close(nil)
+	s.info.Bootstrap = s.info.Bootstrap[:1]
+	if nodes := s.Status(t.Context()).State; len(nodes) != 3 || nodes[2].Addr != s.info.Bootstrap[0] {
+		t.Errorf("%+v", nodes)
+	}
+}

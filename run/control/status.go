@@ -103,8 +103,8 @@ func (s *Server) stand(faults ...history.Fault) []FaultStatus {
 func (s *Server) Status(ctx context.Context) Status {
 	now := s.cluster.Status()
 	st := Status{Info: s.info, Leader: now.RaftLeader, Term: now.Term, Faults: s.stand(s.cluster.Active()...), Ended: s.stand(s.lastHitting()...)}
-	for i, known := range now.Nodes {
-		n := NodeStatus{Node: known.ID, Addr: s.info.Bootstrap[i], Role: known.Role, State: "up"}
+	for _, known := range now.Nodes {
+		n := NodeStatus{Node: known.ID, Addr: s.info.Bootstrap[s.entrance(known.ID)], Role: known.Role, State: "up"}
 		for _, f := range st.Faults {
 			if slices.Contains(f.Nodes, n.Node) && f.Request == "" { // that harms no node
 				n.Faults = append(n.Faults, f.ID)
@@ -127,6 +127,9 @@ func (s *Server) Status(ctx context.Context) Status {
 	s.users(ctx, &st)
 	return st
 }
+
+// entrance is the index of a node's address. A gateway has one for all.
+func (s *Server) entrance(node int32) int { return min(int(node), len(s.info.Bootstrap)) - 1 }
 
 // stateOf is what a fault of this kind makes of a node while it lasts; the down ones are seen by themselves.
 func stateOf(kind string) string {
@@ -189,7 +192,7 @@ func (s *Server) metadata(ctx context.Context, node int32) (*kmsg.MetadataRespon
 	if s.ask != nil {
 		return s.ask(ctx, node)
 	}
-	b := s.client.SeedBrokers()[node-1]
+	b := s.client.SeedBrokers()[s.entrance(node)]
 	r, err := b.Request(ctx, kmsg.NewPtrMetadataRequest())
 	if err != nil && ctx.Err() == nil { // the connection may be one of the node's last life
 		r, err = b.Request(ctx, kmsg.NewPtrMetadataRequest())
