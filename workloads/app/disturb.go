@@ -91,6 +91,9 @@ func (r *trial) refuse(a *attempt) error {
 	return err
 }
 
+// behindGateway reports whether one address stands for all nodes, whose roles are hidden then.
+func (r *trial) behindGateway() bool { return len(r.env.Brokers) == 1 }
+
 func (r *trial) killCoordinator(a *attempt) error {
 	group := r.watch.Facts().Groups[0]
 	node, err := r.admin.coordinator(r.ctx, group)
@@ -102,6 +105,9 @@ func (r *trial) killCoordinator(a *attempt) error {
 
 // killLeader prefers a topic that the application writes, and a node that was not killed yet.
 func (r *trial) killLeader(a *attempt) error {
+	if r.behindGateway() {
+		return r.killNode(a, 1, "any")
+	}
 	facts := r.watch.Facts()
 	spared := int32(-1)
 	if len(facts.Groups) > 0 {

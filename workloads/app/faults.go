@@ -97,7 +97,12 @@ func resumes(_ *trial, f traffic.Facts) string {
 	return unless(f.Sends(history.RequestOffsetFetch), "it sends no OffsetFetch")
 }
 
-func grouped(_ *trial, f traffic.Facts) string { return unless(len(f.Groups) > 0, "it has no group") }
+func grouped(r *trial, f traffic.Facts) string {
+	if r.behindGateway() {
+		return "the gateway hides the coordinator"
+	}
+	return unless(len(f.Groups) > 0, "it has no group")
+}
 
 func doubles(r *trial, f traffic.Facts) string {
 	if r.c.Kill != "" {

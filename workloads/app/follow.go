@@ -87,7 +87,7 @@ func (f *follower) finish() (err error) {
 }
 
 func (f *follower) found(out history.AppOutputOp) {
-	if f.ledger.Out(out.Token, out.Copies) {
+	if f.ledger.Out(out.Token, out.At.Topic, out.Copies) {
 		f.record(&history.Operation{Outcome: history.OK, Tagged: history.Tag(&out)})
 	}
 }

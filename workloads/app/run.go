@@ -94,7 +94,7 @@ func (r *trial) run() (err error) {
 	if err != nil {
 		return err
 	}
-	r.ledger = ledger.New(r.lanes())
+	r.ledger = ledger.New(r.lanes(), r.app.Outputs)
 	r.watch = traffic.New(traffic.Config{Own: own, Tokens: r.tokens, Topics: ids, Record: r.record, Sent: r.ledger.Sent})
 	r.env.Intercept(r.watch.Intercept)
 	defer r.env.Intercept(nil)
@@ -248,7 +248,7 @@ func (r *trial) calm() error {
 	if !settled {
 		return r.stalled("without any fault")
 	}
-	if err := r.pause(time.Second / 2); err != nil { // for a token's other copies
+	if err := r.otherCopies(mark, len(missing) == 0); err != nil {
 		return err
 	}
 	r.event(history.AppEventOp{Change: history.AppCalm, Token: mark})
@@ -257,6 +257,23 @@ func (r *trial) calm() error {
 	}
 	r.describe(r.ledger.Calibrate(mark))
 	return nil
+}
+
+// otherCopies waits for the further copies of the tokens up to mark. An output that is merely slow
+// would pass for one that gets only some records, and no loss would count there.
+func (r *trial) otherCopies(mark int, complete bool) error {
+	if err := r.pause(time.Second / 2); err != nil || !complete {
+		return err
+	}
+	was, changed := 0, time.Now()
+	_, err := r.await(r.c.Patience, func() bool {
+		even, copies := r.ledger.Even(mark)
+		if copies != was {
+			was, changed = copies, time.Now()
+		}
+		return even || time.Since(changed) > r.grace()
+	})
+	return err
 }
 
 // firstCommits waits until every partition has a committed offset. Before that, a consumer that

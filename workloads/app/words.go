@@ -104,6 +104,9 @@ func (r *trial) describe(copies int) {
 	case r.interval > 0:
 		show("commits at most %s apart", round(r.interval))
 	}
+	if r.interval == 0 && len(r.c.Inputs) > 0 && len(f.Groups) > 0 {
+		warn("it made no commit while Soak waited, so no fault was aimed at commits; if it commits seldom, give --patience more time")
+	}
 	for _, acks := range f.Acks {
 		show("acks=%s", strings.Replace(fmt.Sprint(acks), "-1", "all", 1))
 	}

@@ -270,3 +270,37 @@ func TestCoverageNeedsTheFaultsToHit(t *testing.T) {
 	s.Faults[0].Effective = 0
 	judgetest.Wants(t, s.Verdict(Coverage), judge.Inconclusive, "the fault hold did not hit")
 }
+
+// The record of the fault reaches invoices, and not audit.
+func TestASlowOutputIsNoneForDeadLetters(t *testing.T) {
+	for when, c := range map[string]struct {
+		outcome judge.Outcome
+		reason  string
+	}{
+		"in the calm phase": {judge.Violated, "1 record was lost"},
+		"after it":          {judge.Inconclusive, "audit got its records only after the calm phase"},
+		"never":             {judge.Holds, "audit gets only some of them"},
+	} {
+		s := newTrial(history.AtLeastOnce, 1)
+		s.Run.App.Outputs = []string{"invoices", "audit"}
+		audit := func(tokens ...int) {
+			for _, n := range tokens {
+				if when != "never" {
+					s.add(&history.AppOutputOp{Token: n, At: history.PartitionOffset{TopicPartition: history.TopicPartition{Topic: "audit"}}, Copies: 1}, history.OK)
+				}
+			}
+		}
+		if audit(1, 2, 3); when == "in the calm phase" {
+			s.event(history.AppEventOp{Change: history.AppCalm, Token: s.last})
+		}
+		s.fault("hold", func() {
+			s.out(s.write())
+			s.crash(4, 4)
+		})
+		s.end()
+		audit(s.last)
+		if v := s.Verdict(NoLoss); v.Outcome != c.outcome || !strings.Contains(v.Reason, c.reason) {
+			t.Errorf("%s: %s: %s", when, v.Outcome, v.Reason)
+		}
+	}
+}

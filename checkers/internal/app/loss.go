@@ -78,7 +78,29 @@ func (c *noLoss) Finish() judge.Verdict {
 		c.Suspect(a)
 	}
 	owed := c.owedUpTo(c.done)
-	return c.verdict(owed, convicted, "lost", fmt.Sprintf("all %d records are in the output", len(owed)), c.unfinished())
+	holds, missing := fmt.Sprintf("all %d records are in the output", len(owed)), c.unfinished()
+	for _, place := range c.app.Outputs {
+		switch lacking, late := c.lackedInCalm(place); {
+		case len(missing) > 0 || lacking == 0:
+		case 2*late > lacking:
+			missing = append(missing, fmt.Sprintf("%s got its records only after the calm phase, so a loss there would not show; raise --patience", place))
+		default:
+			holds += fmt.Sprintf("; %s gets only some of them, so one that it lacks is not counted", place)
+		}
+	}
+	return c.verdict(owed, convicted, "lost", holds, missing)
+}
+
+// lackedInCalm counts the tokens of the calm phase that an output did not have at its end, and
+// those of them that came later.
+func (s *story) lackedInCalm(place string) (lacking, late int) {
+	for _, t := range s.calmTokens() {
+		if t.count(place, func(o output) bool { return o.Complete <= s.calm.Complete }) == 0 {
+			lacking++
+			late += judge.Btoi(t.count(place, nil) > 0)
+		}
+	}
+	return lacking, late
 }
 
 // losses are the missing tokens that the application has dealt with. Later ones may still wait.

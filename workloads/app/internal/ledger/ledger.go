@@ -4,7 +4,7 @@
 //
 //	n := l.Next(lane, false)
 //	l.Written(n, offset)
-//	l.Out(n, 1)
+//	l.Out(n, "invoices", 1)
 //
 // A lane is a partition of the input, or the command that hands tokens over.
 package ledger
@@ -29,20 +29,25 @@ type entry struct {
 	offset  int64 // -1 until it is known
 	began   time.Time
 	probe   bool
-	refused bool // its write failed
-	sent    bool // a Produce request with it has reached a broker
-	copies  int
+	refused bool  // its write failed
+	sent    bool  // a Produce request with it has reached a broker
+	copies  []int // by output
 }
+
+// normal are the fewest and the most copies of a token in one output, without faults.
+type normal struct{ least, most int }
 
 // Ledger is safe for concurrent use. Tokens are numbered from 1, in the order of each lane.
 type Ledger struct {
 	Lanes []history.TopicPartition
 
+	places []string
+
 	mu      sync.Mutex
 	entries []entry
 	newest  []int       // by lane: the highest token that is out
 	moved   []time.Time // by lane: when any copy came out
-	normal  int         // copies of a token without faults; 0 until Calibrate
+	normal  []normal    // by output; nil until Calibrate
 	pace    Pace
 	first   time.Time // of any output
 	last    time.Time
@@ -58,15 +63,15 @@ type Pace struct {
 }
 
 // New returns an empty ledger.
-func New(lanes []history.TopicPartition) *Ledger {
-	return &Ledger{Lanes: lanes, newest: make([]int, len(lanes)), moved: make([]time.Time, len(lanes))}
+func New(lanes []history.TopicPartition, outputs []string) *Ledger {
+	return &Ledger{Lanes: lanes, places: outputs, newest: make([]int, len(lanes)), moved: make([]time.Time, len(lanes))}
 }
 
 // Next numbers a token that is about to be written.
 func (l *Ledger) Next(lane int, probe bool) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.entries = append(l.entries, entry{lane: lane, offset: -1, began: time.Now(), probe: probe})
+	l.entries = append(l.entries, entry{lane: lane, offset: -1, began: time.Now(), probe: probe, copies: make([]int, len(l.places))})
 	return len(l.entries)
 }
 
@@ -97,13 +102,13 @@ func (l *Ledger) Refused(n int) { l.change(n, func(e *entry) { e.refused = true 
 // Sent notes that the application has sent a token on to a broker.
 func (l *Ledger) Sent(n int) { l.change(n, func(e *entry) { e.sent = true }) }
 
-// Out notes more or fewer copies in the output, and reports whether Soak has made this token.
-func (l *Ledger) Out(n, copies int) bool {
+// Out notes more or fewer copies in an output, and reports whether Soak has made this token.
+func (l *Ledger) Out(n int, output string, copies int) bool {
 	return l.change(n, func(e *entry) {
-		now, fresh := time.Now(), e.copies == 0
-		e.copies += copies
+		now, fresh := time.Now(), slices.Max(e.copies) == 0
+		e.copies[slices.Index(l.places, output)] += copies
 		l.newest[e.lane], l.moved[e.lane] = max(l.newest[e.lane], n), now
-		if fresh && l.normal == 0 {
+		if fresh && l.normal == nil {
 			l.measure(e, now)
 		}
 	})
@@ -126,17 +131,42 @@ func (l *Ledger) measure(e *entry, now time.Time) {
 	l.last = now
 }
 
-// Calibrate ends the time without faults. The tokens up to mark show how many copies are normal.
+// spread finds how many copies the tokens up to mark have, and counts them all. It needs mu.
+func (l *Ledger) spread(mark int) (by []normal, all int) {
+	by = make([]normal, len(l.places))
+	for i := range by {
+		var counts []int
+		for _, e := range l.entries[:mark] {
+			if e.owed() {
+				counts, all = append(counts, e.copies[i]), all+e.copies[i]
+			}
+		}
+		if counts != nil {
+			by[i] = normal{slices.Min(counts), slices.Max(counts)}
+		}
+	}
+	return by, all
+}
+
+// Even reports whether each output has all tokens up to mark equally often. It also counts the
+// copies, which shows whether more are coming.
+func (l *Ledger) Even(mark int) (even bool, copies int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	by, copies := l.spread(mark)
+	return !slices.ContainsFunc(by, func(n normal) bool { return n.least == 0 || n.least != n.most }), copies
+}
+
+// Calibrate ends the time without faults. The tokens up to mark show how many copies are normal. It
+// returns the most that each has in one output.
 func (l *Ledger) Calibrate(mark int) (copies int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, e := range l.entries[:mark] {
-		if e.owed() && (copies == 0 || e.copies < copies) {
-			copies = e.copies
-		}
+	l.normal, _ = l.spread(mark)
+	for _, n := range l.normal {
+		copies = max(copies, n.least)
 	}
-	l.normal = max(1, copies)
-	return l.normal
+	return copies
 }
 
 // Pace is final after Calibrate.
@@ -206,16 +236,34 @@ func (l *Ledger) Missing(from, mark int) (missing []Token) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i := from; i < mark; i++ {
-		if e := &l.entries[i]; e.owed() && e.copies < max(1, l.normal) {
+		if e := &l.entries[i]; e.owed() && l.lacks(e) {
 			missing = append(missing, l.token(i))
 		}
 	}
 	return missing
 }
 
+// lacks follows the checker: an output that only some tokens reach is enough, and else each output
+// needs its normal copies. A duplicate in one does not make up for another.
+func (l *Ledger) lacks(e *entry) bool {
+	short := false
+	for i, n := range l.normal {
+		if n.least == 0 && e.copies[i] > 0 {
+			return false
+		}
+		short = short || e.copies[i] < n.least
+	}
+	return short || slices.Max(e.copies) == 0
+}
+
 // Repeated reports whether a token is out more often than is normal.
 func (l *Ledger) Repeated() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.ContainsFunc(l.entries, func(e entry) bool { return e.copies > l.normal })
+	for i, n := range l.normal {
+		if slices.ContainsFunc(l.entries, func(e entry) bool { return e.copies[i] > max(1, n.most) }) {
+			return true
+		}
+	}
+	return false
 }

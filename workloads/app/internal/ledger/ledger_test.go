@@ -9,12 +9,12 @@ import (
 
 // A lost token must not fill the backlog for ever, and one that waits must not look left behind.
 func TestOnlyALaterTokenOfItsLaneOvertakes(t *testing.T) {
-	l := New([]history.TopicPartition{{Topic: "orders"}, {Topic: "orders", Partition: 1}})
+	l := New([]history.TopicPartition{{Topic: "orders"}, {Topic: "orders", Partition: 1}}, []string{"a"})
 	for i := range 5 { // 1, 3 and 5 in lane 0
 		l.Written(l.Next(i%2, false), int64(i/2))
 	}
 	l.Refused(4)
-	if !l.Out(3, 1) || l.Out(6, 1) {
+	if !l.Out(3, "a", 1) || l.Out(6, "a", 1) {
 		t.Error("it must know token 3, and not token 6")
 	}
 	var overtaken, waiting []int
@@ -32,13 +32,29 @@ func TestOnlyALaterTokenOfItsLaneOvertakes(t *testing.T) {
 }
 
 func TestTheCalmPhaseSaysHowManyCopiesAreNormal(t *testing.T) {
-	l := New([]history.TopicPartition{{}})
-	l.Out(l.Next(0, false), 2)
+	l := New([]history.TopicPartition{{}}, []string{"a"})
+	l.Out(l.Next(0, false), "a", 2)
 	l.Calibrate(1)
 	n := l.Next(0, false)
 	for copies, want := range []struct{ missing, repeated bool }{{true, false}, {false, false}, {false, true}} {
-		if l.Out(n, 1); (len(l.Missing(0, n)) > 0) != want.missing || l.Repeated() != want.repeated {
+		if l.Out(n, "a", 1); (len(l.Missing(0, n)) > 0) != want.missing || l.Repeated() != want.repeated {
 			t.Errorf("with %d copies: missing %v, repeated %t", copies+1, l.Missing(0, n), l.Repeated())
 		}
+	}
+}
+
+func TestEachOutputCountsByItself(t *testing.T) {
+	l := New([]history.TopicPartition{{}}, []string{"quick", "slow"})
+	n := l.Next(0, false)
+	for i, output := range []string{"quick", "slow"} {
+		l.Out(n, output, 1)
+		if even, copies := l.Even(n); even != (output == "slow") || copies != i+1 {
+			t.Errorf("with the output %s: even %t, %d copies", output, even, copies)
+		}
+	}
+	l.Calibrate(n)
+	n = l.Next(0, false)
+	if l.Out(n, "quick", 2); len(l.Missing(0, n)) != 1 || !l.Repeated() {
+		t.Errorf("twice in one output, and not in the other: missing %v, repeated %t", l.Missing(0, n), l.Repeated())
 	}
 }
