@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,7 +16,7 @@ import (
 )
 
 // family starts a shell with a child of its own, and returns when both run.
-func family(t *testing.T, lastWill string) (*Group, *Process) {
+func family(t *testing.T, lastWill string, wrapper ...string) (*Group, *Process) {
 	t.Helper()
 	g, err := NewGroup(lastWill)
 	if err != nil {
@@ -23,7 +24,7 @@ func family(t *testing.T, lastWill string) (*Group, *Process) {
 	}
 	t.Cleanup(g.Close)
 	up := make(chan struct{})
-	p, err := g.Start([]string{"sh", "-c", "sleep 600 & echo up; wait"}, nil, func(r io.Reader) {
+	p, err := g.Start(append(wrapper, "sh", "-c", "sleep 600 & echo up; wait"), nil, func(r io.Reader) {
 		_, _ = bufio.NewReader(r).ReadString('\n')
 		close(up)
 		_, _ = io.Copy(io.Discard, r)
@@ -59,6 +60,17 @@ func TestTheGuardEndsAFrozenGroupWithoutSoak(t *testing.T) {
 	awaitSilence(t, p)
 	if _, err := os.Stat(will); err != nil {
 		t.Errorf("the last will was not carried out: %v", err)
+	}
+}
+
+func TestAWrapperWithAGroupOfItsOwnEndsToo(t *testing.T) {
+	if _, err := exec.LookPath("timeout"); err != nil {
+		t.Skip(err)
+	}
+	for _, end := range []func(*Group){(*Group).Close, func(g *Group) { g.lifeline.Close() }} {
+		g, p := family(t, "", "timeout", "600")
+		end(g)
+		awaitSilence(t, p)
 	}
 }
 

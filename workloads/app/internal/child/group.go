@@ -19,9 +19,12 @@ import (
 )
 
 // guardScript waits until its input ends, which happens however Soak ends. Then it runs its
-// argument, for 20 s at most, and kills its own process group.
+// argument, for 20 s at most, and kills its own process group. It first kills the group that the
+// last line of its input names, if any.
 const guardScript = `trap '' HUP INT TERM
-read -r _
+other=
+while read -r line; do other=$line; done
+if [ -n "$other" ]; then kill -s KILL -- "-$other" 2>/dev/null; fi
 if [ -n "$1" ]; then sh -c "$1" & last=$!; (sleep 20; kill -s KILL 0) & wait $last; fi
 kill -s KILL 0`
 
@@ -29,10 +32,13 @@ kill -s KILL 0`
 // moment is unguarded, and the group's id cannot pass to a stranger.
 type Group struct {
 	guard    *exec.Cmd
-	lifeline io.Closer
+	lifeline io.WriteCloser
 
 	mu     sync.Mutex
 	closed bool
+	// program is the process that Start has started, while it runs. Wrappers such as timeout and
+	// setsid make a group of their own, which then has this id.
+	program int
 }
 
 // NewGroup starts the guard. lastWill is a shell command for it to run if Soak dies, or "".
@@ -56,9 +62,32 @@ func (g *Group) Signal(s syscall.Signal) {
 	if g.closed {
 		return
 	}
-	_ = syscall.Kill(-g.guard.Process.Pid, s) // an error means that all are gone
+	g.signal(s)
 	if s == syscall.SIGSTOP {
 		_ = g.guard.Process.Signal(syscall.SIGCONT) // it must go on guarding
+	}
+}
+
+// signal needs mu. An error of kill means that there is no such group.
+func (g *Group) signal(s syscall.Signal) {
+	_ = syscall.Kill(-g.guard.Process.Pid, s)
+	if g.program != 0 {
+		_ = syscall.Kill(-g.program, s) // second, as it may be leaving the first group just now
+	}
+}
+
+// follow has the guard and the signals reach the program's own group, until the program ends.
+func (g *Group) follow(pid int) (ended func()) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.program = pid
+	_, _ = fmt.Fprintln(g.lifeline, pid) // an error means that the guard is gone
+	return func() {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		_ = syscall.Kill(-pid, syscall.SIGKILL) // later, the id may be a stranger's
+		g.program = 0
+		_, _ = fmt.Fprintln(g.lifeline)
 	}
 }
 
@@ -70,7 +99,7 @@ func (g *Group) Close() {
 		return
 	}
 	g.closed = true
-	_ = syscall.Kill(-g.guard.Process.Pid, syscall.SIGKILL)
+	g.signal(syscall.SIGKILL)
 	_ = g.guard.Wait() // it was killed, and that closes the lifeline
 }
 
@@ -86,8 +115,8 @@ type Process struct {
 // Status is "exit status 1" or "signal: killed". It is for after Exited.
 func (p *Process) Status() string { return p.state.String() }
 
-// Start runs a program without input. read gets its standard output and error, and must read them
-// to their end.
+// Start runs a program without input, one at a time. read gets its standard output and error, and
+// must read them to their end.
 func (g *Group) Start(argv, env []string, read func(io.Reader)) (*Process, error) {
 	return g.start(exec.Command(argv[0], argv[1:]...), env, read)
 }
@@ -109,8 +138,10 @@ func (g *Group) start(cmd *exec.Cmd, env []string, read func(io.Reader)) (*Proce
 	}
 	exited, silent := make(chan struct{}), make(chan struct{})
 	p := &Process{Exited: exited, Silent: silent}
+	ended := g.follow(cmd.Process.Pid)
 	go func() {
 		defer close(exited)
+		defer ended()
 		_ = cmd.Wait() // its state says more
 		p.state = cmd.ProcessState
 	}()
