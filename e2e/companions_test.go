@@ -95,6 +95,10 @@ faults:
 func TestLongCompanionsAndAGatewayOnEachDriver(t *testing.T) {
 	longtest.Mark(t)
 	t.Parallel()
+	scenario := file(t, "scenario.yaml", storedScenario)
+	if *whole {
+		scenario = "companions"
+	}
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -106,7 +110,7 @@ func TestLongCompanionsAndAGatewayOnEachDriver(t *testing.T) {
 		t.Skip("no etcd")
 	}
 	eachDriver(t, func(t *testing.T, driver string) {
-		args := []string{"run", file(t, "scenario.yaml", storedScenario), "--profile", file(t, "profile.yaml", storedProfile)}
+		args := []string{"run", scenario, "--profile", file(t, "profile.yaml", storedProfile)}
 		if driver == "docker" {
 			args = append(args, "--image", imageOf(t, map[string]string{"/server": self, "/etcd": store}))
 		} else {

@@ -26,7 +26,7 @@ import (
 var binary string
 
 // whole is what `make accept` sets.
-var whole = flag.Bool("whole", false, "make the runs of the clean broker and of the story's bugs in full length")
+var whole = flag.Bool("whole", false, "make the runs of the clean broker, of the story's bugs and of companions in full length")
 
 var race = flag.Bool("race-binary", false, "build soak with the race detector; such a binary does not run in containers")
 
