@@ -56,3 +56,22 @@ func TestPlanningARunNamesNoMissingTopic(t *testing.T) {
 		t.Errorf("it has asked for %q", missing)
 	}
 }
+
+func TestBreakingNodesBehindAGatewayNeedsAWaiver(t *testing.T) {
+	_, to := serveFake(t, answers{brokers: 1})
+	attach := func(waived ...attached.Guard) (*Run, error) {
+		plan := attached.Breaks{Can: map[int32][]string{1: {chaos.Kill}, 2: {chaos.Kill}}, Unguarded: waived}
+		r, _, err := Attach(t.Context(), Guest{To: to, Rate: 1, Breaking: &Breaking{Breaks: plan}})
+		return r, err
+	}
+	if _, err := attach(); err == nil || !strings.Contains(err.Error(), "--unguarded catch-up") {
+		t.Errorf("guarded: %v", err)
+	}
+	r, err := attach(attached.GuardCatchUp)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !slices.Contains(r.Desc.NotOffered, "a view behind the gateway") {
+		t.Errorf("not offered: %q", r.Desc.NotOffered)
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/runner"
 	"soak/chaos/scenario"
+	"soak/chaos/situation"
 	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/internal/version"
@@ -150,6 +151,9 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	if g.Breaking != nil {
 		if err := r.assess(ctx, g.Breaking, g.To); err != nil {
 			return nil, topic, err
+		}
+		if g.Breaking.BehindGateway(g.To) {
+			r.Desc.NotOffered = append(r.Desc.NotOffered, situation.GatewayView)
 		}
 		g.Breaking.Seed = g.Seed
 		if g.Breaking.SessionKnown {

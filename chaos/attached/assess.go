@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 
 	"soak/chaos/internal/admin"
 	"soak/workloads/connect"
@@ -32,7 +33,7 @@ func Assess(ctx context.Context, to *connect.Cluster, plan Breaks) (*Assessment,
 	a.State.noteRelease(to)
 	topics := newTopicsSight().complete(ctx, client, a.State)
 	quorum, unknown := askQuorum(ctx, to, client)
-	for _, blind := range []*Refusal{topics, unknown, catchUpBlind(to)} {
+	for _, blind := range []*Refusal{topics, unknown, plan.catchUpBlind(to)} {
 		switch {
 		case blind == nil:
 		case plan.waives(blind.Guard):
@@ -41,7 +42,7 @@ func Assess(ctx context.Context, to *connect.Cluster, plan Breaks) (*Assessment,
 			return nil, blind
 		}
 	}
-	a.Breaks.unseenCatchUp = catchUpBlind(to) != nil
+	a.Breaks.unseenCatchUp = plan.catchUpBlind(to) != nil
 	if err := a.keepQuorum(quorum, len(to.Brokers())); err != nil {
 		return nil, err
 	}
@@ -55,7 +56,18 @@ func (a *Assessment) warn(format string, args ...any) {
 	a.Warnings = append(a.Warnings, fmt.Sprintf(format, args...))
 }
 
-func catchUpBlind(to *connect.Cluster) *Refusal {
+// BehindGateway reports whether the nodes to break are none that the cluster shows.
+func (b *Breaks) BehindGateway(to *connect.Cluster) bool {
+	return len(b.Can) > 0 && !slices.ContainsFunc(to.Brokers(), func(shown connect.Broker) bool {
+		_, named := b.Can[shown.ID]
+		return named
+	})
+}
+
+func (b *Breaks) catchUpBlind(to *connect.Cluster) *Refusal {
+	if b.BehindGateway(to) {
+		return GuardCatchUp.blind("whether a node has caught up: the gateway hides it", "")
+	}
 	if !admin.IsRedpanda(to.ID()) {
 		return nil
 	}

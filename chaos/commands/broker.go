@@ -6,6 +6,9 @@ import "soak/chaos"
 type Broker struct {
 	ID                               int32
 	Kill, Stop, Start, Pause, Resume string
+
+	// Address is where a node behind a gateway serves clients; "" for any other broker.
+	Address string
 }
 
 // offers are the commands by what they offer.

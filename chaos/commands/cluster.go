@@ -45,7 +45,7 @@ type fault struct {
 
 // New makes a Cluster. It runs nothing yet.
 func New(c Config) *Cluster {
-	return &Cluster{brokers: c.Brokers, answers: c.Answers, faults: map[int]*fault{}}
+	return &Cluster{brokers: c.Brokers, answers: answering(c), faults: map[int]*fault{}}
 }
 
 // Inject implements chaos.Cluster. A broker that does not answer is not hit: it would prove

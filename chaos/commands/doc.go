@@ -11,5 +11,6 @@
 //
 // Files: file.go (the user's file), broker.go (the commands of one broker), run.go (one command),
 // cluster.go (faults from their injection to their healing), strike.go and revive.go (what is done
-// to one broker), asking.go (whether it answers), undo.go (for who cannot ask).
+// to one broker), asking.go (whether it answers), undo.go (for who cannot ask), gateway.go (nodes
+// that the cluster does not show).
 package commands

@@ -20,6 +20,8 @@ type File struct {
 	all    set // for every broker
 	own    map[int32]set
 	listed map[int32]yamlfile.Error // where the file names a broker
+
+	addresses map[int32]string // of nodes behind a gateway
 }
 
 // set is the commands of a file's object, by their names.
@@ -60,7 +62,7 @@ func load(file string) ([]byte, error) {
 }
 
 func read(name string, text []byte) (*File, error) {
-	f := &File{name: name, own: map[int32]set{}, listed: map[int32]yamlfile.Error{}}
+	f := &File{name: name, own: map[int32]set{}, listed: map[int32]yamlfile.Error{}, addresses: map[int32]string{}}
 	err := yamlfile.Read(name, "the commands", text, func(o *yamlfile.Object) {
 		f.all = commands(o)
 		o.Object("brokers", false, f.brokers)
@@ -86,6 +88,7 @@ func (f *File) brokers(o *yamlfile.Object) {
 		}
 		o.Object(name, false, func(o *yamlfile.Object) {
 			own := commands(o)
+			f.readAddress(int32(id), o)
 			f.own[int32(id)] = own
 			f.all.with(own).check(o)
 		})
@@ -170,16 +173,24 @@ func (s set) check(o *yamlfile.Object) {
 }
 
 // For gives the commands for the brokers of a cluster: for all of them, or for those alone that the
-// file names if it has no others.
-func (f *File) For(ids []int32) ([]Broker, error) {
+// file names if it has no others. If these have addresses, they are the nodes behind the one broker
+// of the cluster.
+func (f *File) For(ids []int32) (found []Broker, err error) {
+	if len(f.addresses) > 0 {
+		if ids, err = f.behindGateway(ids); err != nil {
+			return nil, err
+		}
+	}
 	for _, id := range slices.Sorted(maps.Keys(f.listed)) {
 		if !slices.Contains(ids, id) {
 			problem := f.listed[id]
 			problem.Msg, problem.Hint = fmt.Sprintf("the cluster has no broker %d", id), "it has "+list(ids)
+			if len(ids) == 1 {
+				problem.Hint += "; " + gatewayHint
+			}
 			return nil, &problem
 		}
 	}
-	var found []Broker
 	for _, id := range slices.Sorted(slices.Values(ids)) {
 		own, named := f.own[id]
 		if !named && !f.all.breaks() {
@@ -189,6 +200,7 @@ func (f *File) For(ids []int32) ([]Broker, error) {
 		if err != nil {
 			return nil, err
 		}
+		b.Address = f.addresses[id]
 		found = append(found, b)
 	}
 	if len(found) == 0 {

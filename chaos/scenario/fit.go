@@ -55,7 +55,7 @@ func (s *Scenario) Fit(o Offer) (Fitted, error) {
 // What a server may not offer.
 const (
 	lackReplicas    = "several replicas"
-	lackLeaders     = "a view behind the gateway"
+	lackLeaders     = situation.GatewayView
 	lackRaftLeader  = "a log pattern for its controller"
 	lackDeletion    = "deleting topics"
 	lackFailover    = "a bound for failover"

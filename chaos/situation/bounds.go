@@ -6,6 +6,9 @@ import (
 	"soak/history"
 )
 
+// GatewayView is how a run's NotOffered says that a gateway hid the nodes, and so their roles.
+const GatewayView = "a view behind the gateway"
+
 // Bounds are the times that situations depend on. They follow from the cluster's own time-outs.
 // A test in package checkers keeps each at least as long as the checkers' bound for the same thing.
 type Bounds struct {

@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -63,7 +64,7 @@ func (c *byCommands) Faults(_ context.Context, brokers []connect.Broker, _ int) 
 func (c *byCommands) Undo() undo.List {
 	l := undo.List{Dir: c.dir}
 	for _, b := range c.brokers {
-		l.Brokers = append(l.Brokers, undo.Broker{ID: b.ID, Target: undo.Commands, Resume: b.Resume, Start: b.Start, Address: c.addresses[b.ID]})
+		l.Brokers = append(l.Brokers, undo.Broker{ID: b.ID, Target: undo.Commands, Resume: b.Resume, Start: b.Start, Address: cmp.Or(b.Address, c.addresses[b.ID])})
 	}
 	return l
 }

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -70,7 +71,7 @@ func TraitsOf(run *history.Run) Traits {
 	if run.Outside() {
 		t.NodeEvents, t.AnyFirstSequence, t.MayWarmUp, t.MayErrInFaults = false, true, true, true
 	}
-	t.OneAddress = run.Server != nil && run.Server.Gateway
+	t.OneAddress = run.Server != nil && run.Server.Gateway || slices.Contains(run.NotOffered, situation.GatewayView)
 	t.VirtualTime = run.Driver == "sim"
 	session := time.Duration(run.SessionTimeout)
 	if run.Attached != nil {
@@ -82,7 +83,7 @@ func TraitsOf(run *history.Run) Traits {
 	t.OwnSetup = !run.Steered && (t.NodeEvents || t.MetadataLog && run.Server.Config == "")
 	t.SmallQueue = strings.Contains(run.ScenarioYAML, "queued_bytes")
 	t.Bounds.quiet = t.Bounds.fullISR
-	if t.FaultsAwaitSync && !t.OnlyWatched {
+	if t.FaultsAwaitSync && !t.OnlyWatched && !t.OneAddress {
 		t.Bounds.quiet = 2 * time.Second // the ISRs are full already
 	}
 	return t
