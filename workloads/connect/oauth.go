@@ -86,6 +86,12 @@ func (o oauthSettings) fetch() (token.Fetch, error) {
 }
 
 func (o oauthSettings) credentials(endpoint *url.URL) (_ token.Fetch, err error) {
+	// With client credentials instead, the run would be another user than the one that was meant.
+	for _, option := range []string{"oauth.refresh.token", "oauth.username"} {
+		if o.jaas[option] != "" {
+			return nil, &Problem{Msg: option + " asks for another grant than client credentials, which Soak does not have", Hint: byCommand}
+		}
+	}
 	c := token.Client{
 		Endpoint: endpoint,
 		ID:       cmp.Or(o.p[oauth+"client.credentials.client.id"], o.jaas["clientId"], o.jaas["oauth.client.id"], o.p[oauth+"client.id"]),

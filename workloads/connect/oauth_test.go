@@ -38,7 +38,11 @@ func TestLoginByToken(t *testing.T) {
 
 		"a wrong audience": {java(password, "billing"), `its audience ("billing")`, "expected.audience"},
 		"a wrong secret":   {java("guess", "kafka"), "status 401", "secret"},
-		"Java code":        {"sasl.login.callback.handler.class=a.Cloud", "Java code", tokenCommand},
+		"another grant": {
+			module + fmt.Sprintf(`oauth.token.endpoint.uri=%q oauth.client.id="soak" oauth.client.secret=%q oauth.username="alice";`, provider.URL, password),
+			"another grant", tokenCommand,
+		},
+		"Java code": {"sasl.login.callback.handler.class=a.Cloud", "Java code", tokenCommand},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cluster, err := Open(t.Context(), Options{
