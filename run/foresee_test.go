@@ -31,6 +31,16 @@ func TestAClusterIsAskedBeforeItIsLoaded(t *testing.T) {
 		}
 		return nil
 	}
+	transactions, err := scenario.Load("transactions")
+	if err != nil {
+		t.Fatal(err)
+	}
+	small := func(t kmsg.CreateTopicsRequestTopic) *kerr.Error {
+		if t.NumPartitions > 4 {
+			return kerr.PolicyViolation
+		}
+		return nil
+	}
 	bounded := values{"retention.bytes": "1000000000"}
 	for _, c := range []struct {
 		cluster  answers
@@ -50,6 +60,8 @@ func TestAClusterIsAskedBeforeItIsLoaded(t *testing.T) {
 		{answers{policy: policy}, nil, attached.Rules{Prefix: "team."}, false, "--topic-config KEY=VALUE"},
 		{answers{policy: policy}, nil, attached.Rules{Configs: bounded}, false, "add --prefix"},
 		{answers{policy: policy}, nil, attached.Rules{Prefix: "team.", Configs: bounded}, true, ""},
+		{answers{policy: small}, nil, attached.Rules{Partitions: 3}, true, ""},
+		{answers{policy: small}, transactions, attached.Rules{Partitions: 3}, false, "its workload asks for 6 partitions"},
 		{answers{}, nil, attached.Rules{Configs: values{"retention.ms": "60000"}}, false, "may delete records before they are read back"},
 		{answers{}, nil, attached.Rules{Configs: values{"retention.bytes": "1000"}}, false, "may delete records before they are read back"},
 		{answers{}, nil, attached.Rules{Configs: values{"retention.ms": ""}}, false, "cannot see the retention.ms"},

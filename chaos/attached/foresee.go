@@ -83,7 +83,7 @@ func (f *forecast) askController(ctx context.Context, client *kgo.Client) error 
 	defer cancel()
 	topics := []kmsg.CreateTopicsRequestTopic{t.request(t.Name, t.Partitions)}
 	for _, name := range t.Uses.Topics {
-		topics = append(topics, t.request(name, t.Partitions))
+		topics = append(topics, t.request(name, cmp.Or(t.Uses.Partitions[name], t.Partitions)))
 	}
 	if f.load.Metadata.Rate > 0 {
 		topics = append(topics, kmsg.CreateTopicsRequestTopic{Topic: t.Scratch() + "0", NumPartitions: 1, ReplicationFactor: -1})
@@ -101,8 +101,11 @@ func (f *forecast) askController(ctx context.Context, client *kgo.Client) error 
 		a := answers[asked.Topic]
 		if err := refusedBy(a); err != nil {
 			refusal := t.refusal(asked.Topic, err)
-			if asked.Topic == t.Scratch()+"0" {
+			switch {
+			case asked.Topic == t.Scratch()+"0":
 				refusal.hint = "leave out --metadata, or the scenario's workload metadata: its topics have one partition and the cluster's defaults"
+			case asked.NumPartitions != t.Partitions && !errors.Is(err, kerr.TopicAuthorizationFailed): // nothing else differs
+				refusal.hint = fmt.Sprintf("its workload asks for %d partitions: change that in a copy of the scenario (soak scenarios NAME)", asked.NumPartitions)
 			}
 			return &hinted.Problem{Msg: "the cluster refused the run's topic", Err: refusal, Hint: refusal.hint}
 		}

@@ -130,6 +130,7 @@ func (s *settings) Payloads() []history.PayloadUse {
 func (s *settings) Names(prefix string) (n workload.Names) {
 	if s.Producers > 0 {
 		n.Topics, n.TransactionalIDs = []string{prefix + script.TxnName}, []string{prefix + script.TxnName + "-…"}
+		n.Partitions = map[string]int32{prefix + script.TxnName: s.Partitions}
 	}
 	if s.Pipeline > 0 {
 		n.Topics, n.Groups = append(n.Topics, prefix+script.OutputName), []string{prefix + script.PipelineName}

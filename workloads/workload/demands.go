@@ -14,8 +14,8 @@ type Demands struct {
 	TxnTimeout  time.Duration // that its transactions ask for
 }
 
-// Demanding is implemented by Settings that a broker's limits can keep from working. A run on an
-// attached cluster compares them before it begins.
+// Demanding is implemented by Settings that a broker's limits can keep from working. A run compares
+// them with those of an attached cluster, or of the user's file of settings, before it begins.
 type Demanding interface {
 	Demands() Demands
 }

@@ -6,6 +6,8 @@ type Names struct {
 	Topics           []string // in full: they are removed by these names
 	Groups           []string
 	TransactionalIDs []string
+
+	Partitions map[string]int32 // of the topics that do not have as many as the record topic
 }
 
 // Naming is implemented by Settings that make such things. The plan of a run on an attached cluster
@@ -22,6 +24,12 @@ func NamesOf(active []Configured, prefix string) (all Names) {
 			all.Topics = append(all.Topics, own.Topics...)
 			all.Groups = append(all.Groups, own.Groups...)
 			all.TransactionalIDs = append(all.TransactionalIDs, own.TransactionalIDs...)
+			for topic, count := range own.Partitions {
+				if all.Partitions == nil {
+					all.Partitions = map[string]int32{}
+				}
+				all.Partitions[topic] = count
+			}
 		}
 	}
 	return all
