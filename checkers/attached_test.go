@@ -28,7 +28,11 @@ func TestJudgeAnAttachedCluster(t *testing.T) {
 			f := s.Faults[0]
 			f.Kind, f.Observed, f.Healed, f.Error = "kill", false, 0, "audit-0 lacks a replica in sync"
 			f.Evidence = []history.Evidence{{Phase: "during"}}
-		}, Inconclusive, "did not recover from fault 1"},
+		}, Inconclusive, "not seen to recover from fault 1"},
+		{"a killed broker whose start was never seen", func(s *judgetest.Story) {
+			f := s.Faults[0]
+			s.Run.Attached.BrokenBy, f.Kind, f.Observed, f.Healed = "containers of shop", "kill", false, 0
+		}, Inconclusive, "not seen to recover from fault 1"},
 		{"ended before the records were read", func(s *judgetest.Story) { s.Run.Interrupted = "SIGINT" }, Inconclusive, "before all records were read back: SIGINT"},
 		{"a replica that was not read", func(s *judgetest.Story) { s.Ops = s.Ops[:len(s.Ops)-1] }, Inconclusive, "orders-0 on n1002 was never read"},
 		{"records that are gone", func(s *judgetest.Story) {
@@ -110,7 +114,8 @@ func TestAServersRunWithoutTheEffectOfItsFaults(t *testing.T) {
 		fault        history.Fault
 		outcome      Outcome
 	}{
-		{"it took effect", "", history.Fault{Kind: "upgrade", Asked: 5, Effective: 6}, Holds},
+		{"it took effect", "", history.Fault{Kind: "upgrade", Asked: 5, Effective: 6, HealAsked: 7, Healed: 8}, Holds},
+		{"it never ended", "not seen to recover from fault 2", history.Fault{Kind: "kill", Asked: 5, Effective: 6}, Inconclusive},
 		{"it had none", "was not confirmed", history.Fault{Kind: "kill", Asked: 5}, Inconclusive},
 		{"it never began", "", history.Fault{Kind: "kill"}, Holds},
 		{"an upgrade that never began", "was not confirmed", history.Fault{Kind: "upgrade"}, Inconclusive},

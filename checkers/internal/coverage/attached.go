@@ -123,11 +123,5 @@ func (c *attachedCoverage) minimums() []judge.Measure {
 func (c *attachedCoverage) failedFaults() []string {
 	// Those that somebody else caused are proven by their being seen.
 	missing := unproven(slices.DeleteFunc(slices.Clone(c.Faults()), func(f *history.Fault) bool { return f.Observed || spared(f) }))
-	for _, f := range c.Faults() {
-		// No other checker sees the topics of others, which may be what never got well.
-		if c.Traits().FaultsAwaitSync && !f.Observed && f.Request == "" && f.Proven() && f.Healed == 0 && f.Error != "" {
-			missing = append(missing, fmt.Sprintf("the cluster did not recover from fault %d, %s: %s", f.ID, f.Plain(), f.Error))
-		}
-	}
-	return missing
+	return append(missing, unhealed(c.Faults())...)
 }

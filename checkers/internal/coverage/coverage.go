@@ -108,7 +108,7 @@ func (c *coverage) Finish() judge.Verdict {
 			missing = append(missing, fmt.Sprintf("%s %d of %d", m.Name, m.Seen, m.Needed))
 		}
 	}
-	missing = append(missing, unproven(c.Faults())...)
+	missing = slices.Concat(missing, unproven(c.Faults()), unhealed(c.Faults()))
 	unshown, lacks := c.unshown()
 	missing = append(missing, unshown...)
 	if c.Run.Minimums.AckedRecords > 0 && len(c.Drains().Wanted()) == 0 {
@@ -193,6 +193,18 @@ func unproven(faults []*history.Fault) []string {
 			text += ": " + f.Error
 		}
 		out = append(out, text)
+	}
+	return out
+}
+
+// unhealed names each of Soak's own faults whose end was not seen. For the checkers of time it
+// lasts until the run ends, so they have judged nothing after it, not even whether its nodes came
+// back. On an attached cluster, that end is when the topics of others are well again too.
+func unhealed(faults []*history.Fault) (out []string) {
+	for _, f := range faults {
+		if f.Proven() && f.Healed == 0 && !f.Observed {
+			out = append(out, strings.TrimSuffix(fmt.Sprintf("the cluster was not seen to recover from fault %d, %s: %s", f.ID, f.Plain(), f.Error), ": "))
+		}
 	}
 	return out
 }
