@@ -105,3 +105,26 @@ func TestAPartitionOfADeadBrokerHasNoLeader(t *testing.T) {
 		t.Errorf("%+v", p)
 	}
 }
+
+// At a cluster's first start, a broker's session begins before it has registered its address.
+func TestALeaderThatHasNotRegisteredIsNotNamed(t *testing.T) {
+	c := newTestCluster(t, 0, func(x *Config) { x.ElectionInterval, x.InitialLeader = time.Minute, InitialLeaderBalanced })
+	c.kill(3)
+	c.waitReady()
+	if r := createTopic(c, 1, "orders", 3); r.Topics[0].ErrorCode != errNone {
+		t.Fatalf("creating the topic: code %d", r.Topics[0].ErrorCode)
+	}
+	resp := describe(c, 1, "orders")
+	chosen := 0
+	for i, p := range resp.Topics[0].Partitions {
+		if c.nodes[1].core.state.Topic("orders").Partitions[i].Leader == 3 {
+			chosen++
+			if p.Leader != -1 || p.ErrorCode != errLeaderNotAvailable {
+				t.Errorf("%+v, with the brokers %+v", p, resp.Brokers)
+			}
+		}
+	}
+	if chosen == 0 {
+		t.Error("n3 leads nothing, so this shows nothing")
+	}
+}

@@ -58,7 +58,12 @@ func (n *Node) replyMetadata(rq *request, req *kmsg.MetadataRequest, tried map[s
 	if leader, known, _ := n.LeaderStatus(); known {
 		resp.ControllerID = leader
 	}
-	unlisted := n.unlisted()
+	unlisted := slices.Clip(n.unlisted())
+	for _, id := range n.cfg.Peers {
+		if n.state.Broker(id) == nil { // it has never registered, so the response has no address of it
+			unlisted = append(unlisted, id)
+		}
+	}
 	add := func(t *meta.Topic) { resp.Topics = append(resp.Topics, describeTopic(t, unlisted)) }
 	if req.Topics == nil || req.Version == 0 && len(req.Topics) == 0 {
 		for _, t := range n.state.Topics {
