@@ -42,6 +42,9 @@ type Sim struct {
 
 	InFlight     int           // requests of a producer at a node; 0: five, which is also the most of an idempotent one
 	AdminTimeout time.Duration // of the first metadata client; 0: that of the others
+
+	// CoordinatorTimeout is that of requests to coordinators in groups and transactions; 0: 3 s.
+	CoordinatorTimeout time.Duration
 }
 
 // Bounds of the sim section: wide enough for any machine, narrow enough to catch a slip.
@@ -90,6 +93,7 @@ func (m *Sim) fields(o *yamlfile.Object, nodes int) {
 	o.Flag("patient", &m.Patient)
 	yamlfile.Number(o, "in_flight", &m.InFlight, 0, 1, maxSimFlights)
 	length("admin_timeout", &m.AdminTimeout, 0)
+	length("coordinator_timeout", &m.CoordinatorTimeout, 0)
 	for _, p := range []struct {
 		name      string
 		low, high time.Duration

@@ -78,6 +78,9 @@ func (d *draw) habits(r *gen.Rand) {
 	case !has("transactions") || d.s.OlderTransactions() && release != "2.4":
 		d.s.ClientProtocol = release
 	}
+	if (has("groups") || has("transactions")) && r.OneIn(3) {
+		m.CoordinatorTimeout = 7 * time.Second // a coordinator gives up a write after 5 s
+	}
 	if has("keyed") { // each segment that comes or goes takes its syncs, behind which writes wait
 		m.SyncMax = min(m.SyncMax, 2*time.Millisecond)
 	}

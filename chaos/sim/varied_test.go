@@ -120,7 +120,8 @@ func TestSeedsDrawTheHabitsOfClients(t *testing.T) {
 		s := sim.Draw(seed, sim.SwarmOptions{})
 		for habit, has := range map[string]bool{
 			"patience": s.Sim.AdminTimeout > 0, "one in flight": s.Sim.InFlight == 1, "many in flight": s.Sim.InFlight > 5,
-			"release 2.4": s.ClientProtocol == "2.4", "release 3.3": s.ClientProtocol == "3.3",
+			"patience with coordinators": s.Sim.CoordinatorTimeout > 0,
+			"release 2.4":                s.ClientProtocol == "2.4", "release 3.3": s.ClientProtocol == "3.3",
 		} {
 			drawn[habit] = drawn[habit] || has
 		}

@@ -11,6 +11,8 @@
 package stage
 
 import (
+	"time"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
@@ -26,6 +28,8 @@ type Config struct {
 	Workloads []workload.Configured
 	// Forgetting are the coordinators that get requests from a client which they do not know.
 	Forgetting []history.Coordinator
+	// CoordinatorTimeout is that of requests to coordinators; 0: that of all others.
+	CoordinatorTimeout time.Duration
 
 	Nodes   []int32 // ascending
 	Seed    uint64
@@ -49,7 +53,9 @@ type Stage struct{ actors *actor.Stage }
 
 // Start begins the load.
 func Start(now int64, c Config, out Outlet) *Stage {
-	s := actor.NewStage(now, actor.Config{Nodes: c.Nodes, Seed: c.Seed, RunHash: c.RunHash, Topics: c.Topics, Version: c.Version}, out)
+	s := actor.NewStage(now, actor.Config{
+		Nodes: c.Nodes, Seed: c.Seed, RunHash: c.RunHash, Topics: c.Topics, Version: c.Version, CoordinatorTimeout: c.CoordinatorTimeout,
+	}, out)
 	for _, w := range c.Workloads {
 		if own, ok := w.Settings.(actor.Simulating); ok {
 			s.Start(own.Simulate(s.Env(w.Name)))

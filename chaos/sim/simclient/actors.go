@@ -1,6 +1,8 @@
 package simclient
 
 import (
+	"time"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
@@ -15,6 +17,8 @@ type Cast struct {
 	Topics    []history.TopicInfo // the record topics
 	// Forgetting are the coordinators that get requests from a client which they do not know.
 	Forgetting []history.Coordinator
+	// CoordinatorTimeout is that of requests to coordinators; 0: that of all others.
+	CoordinatorTimeout time.Duration
 	// Version is the version in which a request is sent, and whether that is below the broker's.
 	Version func(key int16) (version int16, limited bool)
 }
@@ -23,7 +27,7 @@ type Cast struct {
 func (c *Clients) StartActors(now int64, cast Cast) {
 	c.stage = stage.Start(now, stage.Config{
 		Workloads: cast.Workloads, Forgetting: cast.Forgetting, Topics: cast.Topics, Version: cast.Version,
-		Nodes: c.c.Nodes, Seed: c.c.Seed, Values: c.values, RunHash: c.c.RunHash,
+		Nodes: c.c.Nodes, Seed: c.c.Seed, Values: c.values, RunHash: c.c.RunHash, CoordinatorTimeout: cast.CoordinatorTimeout,
 	}, outlet{c})
 }
 

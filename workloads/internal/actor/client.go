@@ -106,8 +106,16 @@ func (c *Client) Version(key kmsg.Key) int16 {
 // request's version, and sends a copy. Wait is how long the node may hold the request, as a fetch
 // or a join. Without an error the answer has the request's type; it may hold error codes.
 func (c *Client) Send(node int32, req kmsg.Request, wait time.Duration) (kmsg.Response, error) {
+	return c.sendWithin(RequestTimeout, node, req, wait)
+}
+
+func (c *Client) sendWithin(timeout time.Duration, node int32, req kmsg.Request, wait time.Duration) (kmsg.Response, error) {
+	late := errNoAnswer
+	if timeout != RequestTimeout {
+		late = fmt.Errorf("%s %v", operror.NoAnswer, timeout)
+	}
 	req.SetVersion(c.Version(kmsg.Key(req.Key())))
-	return c.send(node, req, wait+RequestTimeout, errNoAnswer, attempt.Observed(req.Key()))
+	return c.send(node, req, wait+timeout, late, attempt.Observed(req.Key()))
 }
 
 // send uses no newer version than the request's, and gives up with the error late after the time

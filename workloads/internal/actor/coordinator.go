@@ -65,7 +65,7 @@ func (c *Client) ToCoordinator(key Key, req kmsg.Request, wait time.Duration) (k
 	if err != nil {
 		return nil, err
 	}
-	resp, err := c.Send(node, req, wait)
+	resp, err := c.sendWithin(cmp.Or(c.env.CoordinatorTimeout, RequestTimeout), node, req, wait)
 	if (err != nil || moved(Code(resp))) && c.coordinators[key] == node {
 		c.ForgetCoordinator(key)
 	}

@@ -55,6 +55,8 @@ type Config struct {
 	Topics []history.TopicInfo // the record topics
 	// RunHash is in the header of every value of the record topics.
 	RunHash uint64
+	// CoordinatorTimeout replaces RequestTimeout for requests to coordinators, unless it is 0.
+	CoordinatorTimeout time.Duration
 	// Version is the version in which a request is sent, and whether that is below the broker's.
 	Version func(key int16) (version int16, limited bool)
 }
