@@ -48,6 +48,8 @@ var bodies = map[string]*rapid.Generator[Body]{
 	"copies_seen":    body[CopiesSeen](),
 	"replica_seen":   body[ReplicaSeen](),
 	"raft_seen":      body[RaftSeen](),
+	"segment_seen":   body[SegmentSeen](),
+	"fetch_seen":     body[FetchSeen](),
 }
 
 func body[T any, P interface {

@@ -99,6 +99,51 @@ func (r *ReplicaSeen) Words() string {
 		r.Of, r.TopicPartition, r.Believed.End, r.Believed.LastStable, r.Logged.End, r.Logged.LastStable)
 }
 
+// SegmentSeen is the first segment of a leader's log, on a disk that has no deletion under way. The
+// simulator writes it once a second while the topic's retention lets the segment go.
+type SegmentSeen struct {
+	Of   int32  `json:"of"`
+	Boot uint64 `json:"of_boot"`
+	TopicPartition
+	LeaderEpoch int32 `json:"leader_epoch"`
+	Clock       int64 `json:"clock"` // the node's, Unix ns
+	Every       int64 `json:"every"` // ns between two of its checks of retention
+
+	Base   int64  `json:"base"`
+	End    int64  `json:"end"`    // not above the high watermark
+	Config string `json:"config"` // that lets it go: "retention.ms=2000"
+}
+
+// Kind implements Body.
+func (*SegmentSeen) Kind() string { return "segment_seen" }
+
+// Words implements Detail.
+func (s *SegmentSeen) Words() string {
+	return fmt.Sprintf("the leader n%d still has offsets %d to %d of %s, a segment that %s lets go", s.Of, s.Base, s.End-1, s.TopicPartition, s.Config)
+}
+
+// FetchSeen is a follower that got records in time for its latest fetch, and changed nothing in its
+// log. The simulator writes it from the second such response in a row on.
+type FetchSeen struct {
+	Of   int32  `json:"of"`
+	Boot uint64 `json:"of_boot"`
+	TopicPartition
+	Leader      int32 `json:"leader"`
+	LeaderEpoch int32 `json:"leader_epoch"`
+	First       int64 `json:"first"` // the offset at which the response's first batch begins
+	Start       int64 `json:"start"` // of the follower's log
+	End         int64 `json:"end"`
+}
+
+// Kind implements Body.
+func (*FetchSeen) Kind() string { return "fetch_seen" }
+
+// Words implements Detail.
+func (f *FetchSeen) Words() string {
+	return fmt.Sprintf("n%d gets %s from offset %d on from n%d, and stores nothing: its log starts at %d and ends at %d",
+		f.Of, f.TopicPartition, f.First, f.Leader, f.Start, f.End)
+}
+
 // RaftState is what a node must not forget of raft.
 type RaftState struct {
 	Term uint64 `json:"term"`

@@ -73,6 +73,8 @@ const (
 	TimeoutOnResign
 	EndRetryFenced
 	LoadExpiresMembers
+	RetentionNotResumed
+	StartInsideBatch
 )
 
 // Name is the bug's name for --bug.
@@ -682,6 +684,26 @@ var Catalogue = []Entry{
 		Checkers:  []string{"responses"},
 		Workload:  Groups,
 		Scenario:  "groups",
+	},
+	{
+		Bug: RetentionNotResumed, Name: "retention-not-resumed",
+		Source:    "derived: background work that only a node's first start sets going",
+		Mechanism: "a node that has restarted never checks retention",
+		Trigger:   "a restarted node leads a partition of a topic with retention",
+		Symptom:   "the log grows for as long as that node leads, and expired records stay readable",
+		Checkers:  []string{"bounded-work"},
+		Retains:   true,
+	},
+	{
+		Bug: StartInsideBatch, Name: "start-inside-batch",
+		Source:    "KAFKA-6975 (a follower could not fetch from a log start that was not a batch's)",
+		Mechanism: "a follower with an empty log refuses a batch that begins before its log start",
+		Trigger:   "DeleteRecords to an offset inside a batch, and a follower that has lost its disk",
+		Symptom:   "the follower copies nothing and stays out of the ISR, until the log start moves again",
+		Checkers:  []string{"replication"},
+		May:       []string{"keyed-logs"},
+		Needs:     "disk-loss",
+		Workload:  Keyed,
 	},
 }
 

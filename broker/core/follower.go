@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/broker/api"
+	"soak/broker/bugs"
 	"soak/broker/partlog/batch"
 )
 
@@ -181,6 +182,10 @@ func (n *Node) fetched(r *replica, a *kmsg.FetchResponseTopicPartition) {
 	n.retainUntil(r, a.LogStartOffset)
 	if len(a.RecordBatches) > 0 {
 		data, from := r.fitFetched(a.RecordBatches)
+		if from < r.end && n.cfg.Bugs.Has(bugs.StartInsideBatch) {
+			n.bugHit(bugs.StartInsideBatch)
+			from = r.end
+		}
 		hs, err := batch.ValidateStored(data)
 		if err != nil || !followOn(hs, from, r.epochs.Before(r.end), r.state.LeaderEpoch) {
 			n.fetchLater(r, 10*fetchRetry) // damaged on its way or in its leader's memory: never stored, asked for again

@@ -1,6 +1,8 @@
 package core
 
 import (
+	"time"
+
 	"soak/broker/meta"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/producers"
@@ -11,12 +13,18 @@ import (
 // Metadata is the applied state.
 func (n *Node) Metadata() *meta.State { return n.state }
 
+// RetentionCheck is how often the node is to check retention.
+func (n *Node) RetentionCheck() time.Duration { return n.cfg.RetentionCheck }
+
 // ReplicaState is what a node believes of one of its logs.
 type ReplicaState struct {
 	Start, End, HighWatermark, LastStable int64
 
 	Epochs    batch.Epochs
 	Producers *producers.Table // nil while a truncation is under way
+
+	Leads       bool
+	LeaderEpoch int32
 }
 
 // Replica is false if the node has none of the partition.
@@ -25,7 +33,7 @@ func (n *Node) Replica(id PartitionID) (ReplicaState, bool) {
 	if r == nil {
 		return ReplicaState{}, false
 	}
-	return ReplicaState{r.start, r.end, r.hw, r.lastStable(), r.epochs, r.producers}, true
+	return ReplicaState{r.start, r.end, r.hw, r.lastStable(), r.epochs, r.producers, r.role == replicaLeader, r.state.LeaderEpoch}, true
 }
 
 // JournalEnd is where the log of a group's or a transactional id's coordinator ends, and the leader

@@ -12,6 +12,10 @@ import (
 
 // checkRetention is the one timer of all partitions that this node leads.
 func (n *Node) checkRetention() {
+	if n.cfg.Bugs.Has(bugs.RetentionNotResumed) && n.cfg.Boot > 1 {
+		n.bugHit(bugs.RetentionNotResumed)
+		return
+	}
 	for _, r := range n.repl.order {
 		n.wakeCleaner(r) // a snapshot may have changed its topic's configs
 		if r.role != replicaLeader || !r.onDisk || r.end == r.start || !policyOf(r.topic).delete {

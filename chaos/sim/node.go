@@ -168,6 +168,7 @@ func (n *node) turnDue() {
 	inbox := n.inbox
 	n.inbox, s.spareInbox = s.spareInbox, nil
 	n.recordInputs(local, inbox)
+	n.witness.Turning(local, inbox)
 	for i, in := range inbox {
 		n.core.Step(local, in)
 		n.witness.Took(n.core, in)

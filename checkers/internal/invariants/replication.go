@@ -19,6 +19,7 @@ const (
 	kindJoinedEarly   = "isr-joined-early"      // a leader admitted a replica that was below the high watermark or the start of the leader's epoch
 	kindDroppedEarly  = "dropped-early"         // a replica or a session was dropped before its timeout, or in the simulator without any fault
 	kindExpiredChosen = "expired-broker-chosen" // the controller chose a broker for an ISR after it had ended that broker's session
+	kindFollowerStuck = "follower-stuck"        // a follower got records from its leader four times in a row, and stored nothing
 )
 
 // ReplicationID is the id in verdicts.
@@ -42,9 +43,12 @@ var Replication = &judge.Entry{
 		kindJoinedEarly:        "at_fault partition leader_epoch",
 		kindDroppedEarly:       "at_fault",
 		kindExpiredChosen:      "at_fault partition leader_epoch index",
+		kindFollowerStuck:      "partition leader_epoch",
 	},
 	New: func(b judge.Base) judge.Checker {
-		return &replication{Base: b, told: reported[finding]{}, decisions: map[judge.Replica]*history.Event{}, sessions: newSessions()}
+		return &replication{
+			Base: b, told: reported[finding]{}, decisions: map[judge.Replica]*history.Event{}, ignores: map[judge.Replica]ignoring{}, sessions: newSessions(),
+		}
 	},
 }
 
@@ -54,6 +58,7 @@ type replication struct {
 	judge.Base
 	told      reported[finding]
 	decisions map[judge.Replica]*history.Event // the last request to let it join, or its last truncation
+	ignores   map[judge.Replica]ignoring
 	sessions  sessions
 	drops     []drop
 	checked   int64
@@ -75,6 +80,9 @@ func (c *replication) Event(e *history.Event) {
 	case *history.ReplicaSeen:
 		c.checked++
 		c.believed(e, b)
+	case *history.FetchSeen:
+		c.checked++
+		c.ignored(e, b)
 	case *history.ISRRequest:
 		c.checked++
 		c.requested(e, b)

@@ -14,6 +14,8 @@ const (
 	kindSpinning   = "spinning"          // a node woke up too often without any input
 	kindAmplified  = "amplified"         // a node sent too many messages, or made too many disk operations, for its input
 	kindForgotten  = "request-forgotten" // a request got no response in time, whether its client still waited or not
+
+	kindRetentionStopped = "retention-stopped" // a leader kept a segment that retention by time or size lets go, beyond its next check
 )
 
 // BoundedWorkID is the id in verdicts.
@@ -27,8 +29,13 @@ var BoundedWork = &judge.Entry{
 		What:  "a node's steps, messages, disk operations and retries are bounded by its input, also during faults, and it responds to every request in the end",
 	},
 	Needs: judge.AuditEvents,
-	Kinds: judge.Kinds{kindRetryStorm: "at_fault", kindSpinning: "at_fault", kindAmplified: "at_fault", kindForgotten: "at_fault bound took"},
-	New:   func(b judge.Base) judge.Checker { return &boundedWork{Base: b, told: reported[workFinding]{}} },
+	Kinds: judge.Kinds{
+		kindRetryStorm: "at_fault", kindSpinning: "at_fault", kindAmplified: "at_fault", kindForgotten: "at_fault bound took",
+		kindRetentionStopped: "at_fault partition leader_epoch bound took",
+	},
+	New: func(b judge.Base) judge.Checker {
+		return &boundedWork{Base: b, told: reported[workFinding]{}, keeps: map[judge.Replica]keeping{}}
+	},
 }
 
 // The bounds of one second. They count what a node did, not how long that took, so no fault and no
@@ -51,6 +58,7 @@ const (
 type boundedWork struct {
 	judge.Base
 	told      reported[workFinding]
+	keeps     map[judge.Replica]keeping
 	rebalance int64 // the longest rebalance timeout so far
 	seconds   int64
 	retries   int64 // the most
@@ -69,6 +77,8 @@ func (c *boundedWork) Event(e *history.Event) {
 		for _, w := range b.Waiting {
 			c.waiting(e, w)
 		}
+	case *history.SegmentSeen:
+		c.kept(e, b)
 	case *history.GroupChange:
 		c.rebalance = max(c.rebalance, b.Timeout)
 	case *history.GroupState:

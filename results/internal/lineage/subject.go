@@ -103,6 +103,10 @@ func partitionOf(e *history.Event) (history.TopicPartition, bool) {
 		return b.TopicPartition, true
 	case *history.ReplicaSeen:
 		return b.TopicPartition, true
+	case *history.SegmentSeen:
+		return b.TopicPartition, true
+	case *history.FetchSeen:
+		return b.TopicPartition, true
 	}
 	return history.TopicPartition{}, false
 }

@@ -13,6 +13,10 @@ type log struct {
 	stored int64
 	epochs []history.EpochStart
 
+	newest    int64 // the latest timestamp of a batch, in ms
+	newestCut int64 // the same at the last cut. A segment may keep the time of what it has lost
+	offers    int   // responses with records since the last change
+
 	batches   []batch // of idempotent producers
 	producers []*producer
 	byID      map[int64]*producer // for look-ups only
@@ -68,6 +72,7 @@ func (l *log) add(data []byte) (newEpoch bool) {
 			l.batches = append(l.batches, b)
 			l.follow(b)
 		}
+		l.newest, l.offers = max(l.newest, int64(be.Uint64(data[35:]))), 0
 		l.end, data = b.offset+int64(b.records), data[size:]
 	}
 	return newEpoch
@@ -113,7 +118,7 @@ func (l *log) follow(b batch) {
 
 // cut removes everything from an offset on.
 func (l *log) cut(to int64) {
-	kept := log{end: min(l.end, to), stored: min(l.stored, to)}
+	kept := log{end: min(l.end, to), stored: min(l.stored, to), newest: l.newest, newestCut: l.newest}
 	kept.epochs = slices.DeleteFunc(l.epochs, func(e history.EpochStart) bool { return e.Start >= to })
 	kept.batches = slices.DeleteFunc(l.batches, func(b batch) bool { return b.offset >= to })
 	for _, b := range kept.batches {

@@ -150,6 +150,8 @@ func (n *Node) submitted(op *core.DiskOp) {
 		n.cut(r, 0)
 		r.end, r.stored = op.Offset, op.Offset
 		r.of.look(n.id, "gave up its log")
+	case core.OpLogRetain:
+		n.deleting = append(n.deleting, deletion{op.ID, op.Part})
 	case core.OpLogDelete:
 		r := n.replica(op.Part)
 		n.cut(r, 0)

@@ -1,5 +1,6 @@
 // Package witness watches the disks and the messages of simulated nodes, and writes what it sees as
-// events: history.CopiesSeen, ReplicaSeen and RaftSeen. The simulator calls it.
+// events: history.CopiesSeen, ReplicaSeen, RaftSeen, SegmentSeen and FetchSeen.
+// The simulator calls it.
 //
 // It reads batches and follows logs with code of its own, so that no defect of the broker can hide
 // in its evidence. It cannot record all facts, so it chooses the moments that tell most.
@@ -31,7 +32,7 @@ type Witness struct {
 func New(nodes int, synced bool, tell func(history.Detail)) *Witness {
 	w := &Witness{tell: tell, synced: synced, nodes: make([]*Node, nodes+1), topics: map[meta.TopicID]*topic{}, named: map[string]*topic{}}
 	for id := 1; id <= nodes; id++ {
-		w.nodes[id] = &Node{w: w, id: int32(id)}
+		w.nodes[id] = &Node{w: w, id: int32(id), fetches: make([]fetch, nodes+1)}
 	}
 	return w
 }
@@ -52,6 +53,12 @@ type Node struct {
 	unsynced []string // segments that the present disk operations have written and not synced
 	asked    []asked
 	raft     raft
+
+	fs       *vfs.Sim
+	now      int64      // its clock in the present turn
+	deleting []deletion // under way
+	fetches  []fetch    // the latest to each node, by id
+	offered  []offer    // in the present turn
 }
 
 // Exposed notes a fault that may cost the node what it has not synced, or everything.
@@ -63,7 +70,8 @@ func (n *Node) Exposed(kind string, erases bool) {
 
 // Booted takes a start, once the node has recovered its files.
 func (n *Node) Booted(boot core.Boot, fs *vfs.Sim) {
-	n.writes, n.unsynced, n.asked = nil, nil, nil
+	n.fs, n.writes, n.unsynced, n.asked, n.deleting, n.offered = fs, nil, nil, nil, nil, nil
+	clear(n.fetches)
 	n.raftRecovered(boot)
 	for _, l := range boot.Logs {
 		n.replica(l.ID)
@@ -98,14 +106,20 @@ func (n *Node) Turned(c *core.Node, out *core.Output) {
 		n.submitted(&out.Disk[i])
 	}
 	for i := range out.Events {
-		if p, is := out.Events[i].Body.(*history.Partition); is {
-			n.reported(c, p)
+		switch b := out.Events[i].Body.(type) {
+		case *history.Partition:
+			n.reported(c, b)
+		case *history.Work: // once a second
+			n.lookAtSegments(c, out.Events[i].Boot)
 		}
 	}
+	n.lookAtOffers(c)
 	for _, m := range out.Messages {
 		switch {
 		case m.Raft != nil:
 			n.raftSent(m.Raft)
+		case m.Fetch != nil:
+			n.fetches[m.To] = fetch{m.Fetch.Num, m.FromBoot, n.now}
 		case m.FetchResp != nil:
 			n.fetched(m.FetchResp.Resp)
 		}
@@ -164,6 +178,8 @@ func (n *Node) Completed(done []core.DiskDone) {
 			n.writes = slices.Delete(n.writes, 0, 1)
 		case d.ID == n.raft.awaited && d.Err == nil:
 			n.raft.completed()
+		case len(n.deleting) > 0:
+			n.deleting = slices.DeleteFunc(n.deleting, func(x deletion) bool { return x.id == d.ID })
 		}
 	}
 }
