@@ -50,6 +50,7 @@ var bodies = map[string]*rapid.Generator[Body]{
 	"raft_seen":      body[RaftSeen](),
 	"segment_seen":   body[SegmentSeen](),
 	"fetch_seen":     body[FetchSeen](),
+	"step_seen":      body[StepSeen](),
 }
 
 func body[T any, P interface {

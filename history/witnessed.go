@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -93,10 +94,49 @@ type ReplicaSeen struct {
 // Kind implements Body.
 func (*ReplicaSeen) Kind() string { return "replica_seen" }
 
-// Words implements Detail.
+// Words implements Detail. They tell the first difference, if there is one.
 func (r *ReplicaSeen) Words() string {
-	return fmt.Sprintf("n%d has %s up to offset %d, stable up to %d; by its log these are %d and %d",
-		r.Of, r.TopicPartition, r.Believed.End, r.Believed.LastStable, r.Logged.End, r.Logged.LastStable)
+	has, is := &r.Believed, &r.Logged
+	differs := func(what string, believed, logged any) string {
+		return fmt.Sprintf("n%d holds in memory for %s %s %v. By its log: %v", r.Of, r.TopicPartition, what, believed, logged)
+	}
+	switch {
+	case has.End != is.End:
+		return differs("the log end", has.End, is.End)
+	case !slices.Equal(has.Epochs, is.Epochs):
+		return differs("the leader epochs", epochStarts(has.Epochs), epochStarts(is.Epochs))
+	}
+	for i, p := range is.Producers[:min(len(is.Producers), len(has.Producers))] {
+		if has.Producers[i] != p {
+			return differs(fmt.Sprintf("producer %d as", p.ID), has.Producers[i].words(), p.words())
+		}
+	}
+	switch {
+	case has.LastStable != is.LastStable:
+		return differs("the last stable offset", has.LastStable, is.LastStable)
+	case has.Aborted != is.Aborted:
+		return differs("a count of aborted transactions of", has.Aborted, is.Aborted)
+	}
+	return fmt.Sprintf("n%d has %s up to offset %d, stable up to %d, as its log has", r.Of, r.TopicPartition, is.End, is.LastStable)
+}
+
+func epochStarts(epochs []EpochStart) string {
+	parts := make([]string, len(epochs))
+	for i, e := range epochs {
+		parts[i] = fmt.Sprintf("%d from offset %d", e.Epoch, e.Start)
+	}
+	return "(" + strings.Join(parts, ", ") + ")"
+}
+
+func (p ProducerState) words() string {
+	if p.Epoch < 0 {
+		return "unknown"
+	}
+	text := fmt.Sprintf("epoch %d, last sequence %d, %d batches remembered", p.Epoch, p.LastSequence, p.Remembered)
+	if p.OpenAt >= 0 {
+		text += fmt.Sprintf(", a transaction open since offset %d", p.OpenAt)
+	}
+	return text
 }
 
 // SegmentSeen is the first segment of a leader's log, on a disk that has no deletion under way. The

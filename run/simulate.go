@@ -39,7 +39,7 @@ func (r *Run) simulate(ctx context.Context, h Hooks) error {
 	cancelled := ctx.Done()
 	res, err := sim.Run(sim.Options{
 		Scenario: r.o.Plan, Seed: r.Desc.Seed, RunHash: r.Desc.RunHash, Bugs: set, Exact: r.o.Plan.Pinned(), Status: h.Status,
-		Traffic: r.recordTraffic,
+		Traffic: r.recordTraffic, Steps: true,
 		Observe: func(record any) {
 			switch x := record.(type) {
 			case *history.Event:

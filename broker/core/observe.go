@@ -3,6 +3,7 @@ package core
 import (
 	"time"
 
+	"soak/broker/internal/group"
 	"soak/broker/meta"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/producers"
@@ -44,4 +45,17 @@ func (n *Node) JournalEnd(topic, key string) (id PartitionID, end int64, epoch i
 		return id, 0, -1
 	}
 	return s.r.id, s.r.end, s.r.epochs.Before(s.r.end)
+}
+
+// HeldOffset is an offset that a coordinator holds for a group.
+type HeldOffset = group.Held
+
+// HeldOffsets is false unless this node has loaded the group's log.
+func (n *Node) HeldOffsets(id string) ([]HeldOffset, bool) {
+	journal, _ := n.journalOf(GroupsTopic, id)
+	r := n.repl.parts.get(journal)
+	if r == nil || r.shard == nil || !r.shard.started {
+		return nil, false
+	}
+	return r.shard.groups.Held(id), true
 }

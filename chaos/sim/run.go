@@ -43,6 +43,9 @@ type Options struct {
 	// Traffic gets the records of what nodes are asked and answer, and may keep them. They are not
 	// part of the hash. It may be nil.
 	Traffic func(*traffic.Record)
+	// Steps adds the events history.StepSeen, which explain a violation. They change neither the
+	// hash nor the verdict.
+	Steps bool
 	// Status gets the state of the run once in a virtual second. It may be nil.
 	Status func(runloop.Status)
 	// Stop is asked between events whether to end at once; nil: never.
@@ -129,6 +132,9 @@ func Run(o Options) (*Result, error) {
 		}
 	}
 	seen := witness.New(o.Scenario.Nodes, o.Scenario.Flush != scenario.FlushNone, func(d history.Detail) { s.observation(d) })
+	if o.Steps {
+		seen.TellSteps(func() int64 { return s.now }, o.Scenario.SessionTimeout)
+	}
 	for id := 1; id < len(s.nodes); id++ {
 		s.nodes[id] = s.newNode(int32(id))
 		s.nodes[id].witness = seen.Node(int32(id))

@@ -51,6 +51,7 @@ func (n *Node) reported(c *core.Node, view *history.Partition) {
 	}
 	differed := r.differs
 	r.looked, r.differs = r.end, !equal(&believed, &logged)
+	n.noteBelief(id, &believed, &logged, differed)
 	if r.differs && !differed || takesRole && r.end > 0 {
 		n.w.tell(&history.ReplicaSeen{
 			Of: n.id, TopicPartition: r.of.place(), Cause: view.Cause, LeaderEpoch: view.LeaderEpoch, HighWatermark: state.HighWatermark,

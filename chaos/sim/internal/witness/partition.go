@@ -103,6 +103,7 @@ func (p *partition) mustSync() bool {
 // committed takes a raft entry that no node had applied before. The state may hold later ones.
 func (w *Witness) committed(a *history.Apply, state *meta.State) {
 	w.applied = a.Index
+	w.noteEntry(a)
 	for i := range a.Changes {
 		ch := &a.Changes[i]
 		if ch.Gone {
@@ -123,6 +124,7 @@ func (w *Witness) committed(a *history.Apply, state *meta.State) {
 		isr, leader := p.isr, p.leader
 		p.leader, p.epoch, p.isr = now.Leader, now.LeaderEpoch, slices.Clone(now.ISR)
 		if joined := slices.IndexFunc(p.isr, func(id int32) bool { return !slices.Contains(isr, id) }); joined >= 0 {
+			w.noteJoined(p, p.isr[joined], leader, a)
 			p.look(p.isr[joined], "joined the ISR")
 		} else if p.leader != leader && p.leader != meta.NoLeader {
 			p.look(p.leader, "was elected")
@@ -184,6 +186,7 @@ func (n *Node) written(w write, d *core.DiskDone) {
 func (n *Node) serve(r *replica) {
 	r.serves = true
 	if p := r.of; r.damage != "" {
+		n.noteRegistered(r)
 		p.look(n.id, "registered")
 		if slices.Equal(p.isr, []int32{n.id}) {
 			p.committed, p.since, p.lacking = history.Commitment{}, p.epoch, 0

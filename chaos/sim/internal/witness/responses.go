@@ -24,6 +24,7 @@ type asked struct {
 
 // Took takes an input, directly after the node has.
 func (n *Node) Took(c *core.Node, in core.Input) {
+	n.noteInput(c, in)
 	switch in := in.(type) {
 	case core.ConnClosed:
 		n.asked = slices.DeleteFunc(n.asked, func(a asked) bool { return a.conn == in.Conn })

@@ -4,6 +4,7 @@
 //
 // It reads batches and follows logs with code of its own, so that no defect of the broker can hide
 // in its evidence. It cannot record all facts, so it chooses the moments that tell most.
+// For a run that is stored it also writes the nodes' steps in words (steps.go).
 // It must not judge (checkers/internal/invariants does), and must not change what a node does.
 package witness
 
@@ -26,6 +27,8 @@ type Witness struct {
 	topics  map[meta.TopicID]*topic // for look-ups only
 	named   map[string]*topic       // the latest of each name; for look-ups only
 	applied uint64                  // the highest raft index that any node has applied
+
+	scribe *scribe // nil unless steps are told
 }
 
 // New takes the number of nodes, and whether their records must be synced.
@@ -59,6 +62,8 @@ type Node struct {
 	deleting []deletion // under way
 	fetches  []fetch    // the latest to each node, by id
 	offered  []offer    // in the present turn
+
+	notes *nodeNotes // of this boot; nil unless steps are told
 }
 
 // Exposed notes a fault that may cost the node what it has not synced, or everything.
@@ -73,6 +78,7 @@ func (n *Node) Booted(boot core.Boot, fs *vfs.Sim) {
 	n.fs, n.writes, n.unsynced, n.asked, n.deleting, n.offered = fs, nil, nil, nil, nil, nil
 	clear(n.fetches)
 	n.raftRecovered(boot)
+	n.noteBoot(boot, fs)
 	for _, l := range boot.Logs {
 		n.replica(l.ID)
 	}
@@ -102,7 +108,9 @@ func (n *Node) Turned(c *core.Node, out *core.Output) {
 	if out.Fatal != nil {
 		return
 	}
+	n.noteViews(c, out)
 	for i := range out.Disk {
+		n.noteWrite(c, &out.Disk[i])
 		n.submitted(&out.Disk[i])
 	}
 	for i := range out.Events {
@@ -127,6 +135,7 @@ func (n *Node) Turned(c *core.Node, out *core.Output) {
 	for i := range out.Responses {
 		n.responded(&out.Responses[i])
 	}
+	n.noteTurn(c, out)
 }
 
 // Where and under which names a node keeps its logs.
@@ -171,6 +180,7 @@ func (n *Node) Executed(ops []core.DiskOp) {
 
 // Completed takes their completions, before the node does.
 func (n *Node) Completed(done []core.DiskDone) {
+	n.noteDone(done)
 	for i := range done {
 		switch d := &done[i]; {
 		case len(n.writes) > 0 && n.writes[0].id == d.ID:
