@@ -115,9 +115,10 @@ func (n Narrator) When(v *checkers.Violation) string {
 	return join(", ", when, where, n.around(v))
 }
 
-// Cause names the fault that led to a violation; "" if the checker found none.
+// Cause names the fault that led to a violation; "" if the checker found none. The fault from
+// which a deadline counts is not its cause: the cluster may have been stuck before that.
 func (n Narrator) Cause(v *checkers.Violation) string {
-	if v.Facts.Cause == nil {
+	if v.Facts.Cause == nil || v.Facts.Bound > 0 {
 		return ""
 	}
 	text := n.faultName(*v.Facts.Cause)
@@ -140,7 +141,7 @@ func (n Narrator) around(v *checkers.Violation) string {
 	var active []string
 	ids := n.Active(v)
 	for _, id := range ids {
-		if v.Facts.Cause == nil || id != *v.Facts.Cause {
+		if n.Cause(v) == "" || id != *v.Facts.Cause {
 			active = append(active, n.faultName(id))
 		}
 	}

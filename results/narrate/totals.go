@@ -76,7 +76,11 @@ func Total(v *checkers.Verdict) string {
 	if lost := Lost(v); lost != "" {
 		return lost
 	}
-	text := fmt.Sprintf("%s of %q", words.Plural(Count(v), "violation"), Checker(v.Checker).Short)
+	first, format := checkers.Promise(Earliest(v).Kind), "%s of %q"
+	if slices.ContainsFunc(v.Violations, func(x checkers.Violation) bool { return checkers.Promise(x.Kind) != first }) {
+		format = "%s, the first of %q"
+	}
+	text := fmt.Sprintf(format, words.Plural(Count(v), "violation"), cmp.Or(first, Checker(v.Checker).Short))
 	nodes, all := atFault(v)
 	if !all {
 		return join(", some of them by ", text, Nodes(&v.Violations[0], nodes))

@@ -151,14 +151,16 @@ func (g *groupOffsets) accuse(s *offsetSuspect, partitions int64) {
 	case judge.KindOffsetLost:
 		w := s.missed
 		by = g.citedCommit(w.by, p)
-		acked := "acknowledged"
+		acked, fate := "acknowledged", "was lost"
 		if w.by.txnEnd >= 0 {
 			acked = fmt.Sprintf("acknowledged, in the committed transaction %s,", w.by.txn)
+			fate = "was not shown" // it may still wait for its marker
+		} else {
+			v.Facts.Cause = judge.DeposedBy(c.Faults(), w.by.node, w.call, &judge.LogChange{Time: s.call})
 		}
-		v.Sentence = fmt.Sprintf("an acknowledged commit of group %s was lost: %s %s %s for %s at %s, but %s got %s",
-			g.name, judge.CoordinatorName(w.by.node), acked, w.offsetValue, p, c.Clock(by[0].Complete), asked, s.offsetValue)
+		v.Sentence = fmt.Sprintf("an acknowledged commit of group %s %s: %s %s %s for %s at %s, but %s got %s",
+			g.name, fate, judge.CoordinatorName(w.by.node), acked, w.offsetValue, p, c.Clock(by[0].Complete), asked, s.offsetValue)
 		v.Facts = v.Facts.By(judge.KnownNodes(by[0])...).At(w.offset, w.offset)
-		v.Facts.Cause = judge.DeposedBy(c.Faults(), w.by.node, w.call, &judge.LogChange{Time: s.call})
 	case judge.KindOffsetWentBack:
 		v.Sentence = fmt.Sprintf("the offset of group %s for %s went back: %s got %s, which no order of the commits explains after earlier fetches",
 			g.name, p, asked, s.offsetValue)

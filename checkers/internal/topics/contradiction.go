@@ -89,7 +89,7 @@ func contradicts(calls []metaCall, final metaCall, clock func(int64) string) con
 		}
 	default:
 		if d, ok := last(history.MetaDelete, ""); ok && !mayFollow(d, history.MetaCreate, "", "") {
-			return contradiction{[]metaCall{d}, acknowledged(d, "the topic's deletion") + ". Nobody had created it again"}
+			return contradiction{[]metaCall{d}, acknowledged(d, "the topic's deletion") + ". No later creation had succeeded, or had an unknown outcome"}
 		}
 	}
 	if m.Kind == history.MetaRead && !absent(m) {
