@@ -67,6 +67,8 @@ func collect(in Input) *collected {
 	c := begin(in)
 	c.span()
 	c.chooseStories()
+	c.suspect()
+	c.followTraffic()
 	c.states = newStates(c.topicsWanted())
 	c.findSends()
 	c.read(history.HistoryFile, c.operationLine)

@@ -4,12 +4,16 @@ import (
 	"fmt"
 	"slices"
 
+	"soak/checkers"
 	"soak/history"
+	"soak/results/narrate"
 )
 
 // Explanation is the first story of the report, in text. It leaves out what an injected bug says
 // of itself: the violation must be understood from what the nodes did.
 type Explanation struct {
+	Report     *checkers.Report // with the checker first whose violation is told
+	Origin     []narrate.Line   // the step that went wrong, and the violation at the other end
 	Faults     []history.Fault
 	Background []string // sentences: who was in sync, what the node knew
 	Lineage    []Moment // how it came about: earlier changes of the same partition, group or transaction
@@ -23,6 +27,7 @@ type Moment struct {
 	At       string // since the run's start
 	Text     string
 	Evidence bool // the verdict rests on it
+	Doubted  bool // the simulator has seen something that speaks against it
 }
 
 // An explanation is shorter than a story on the page, which has lanes to guide the eye.
@@ -39,6 +44,8 @@ func Explain(in Input) *Explanation {
 	if c := begin(in); len(c.broken()) == 0 {
 		return &Explanation{Faults: c.faults, Notes: c.Notes}
 	}
+	var origin []narrate.Line
+	in.Report, origin = upstreamFirst(in.Report)
 	c := collect(in)
 	s := c.stories[0]
 	s.events = slices.DeleteFunc(s.events, func(e *history.Event) bool {
@@ -50,14 +57,21 @@ func Explain(in Input) *Explanation {
 			return op.Drain == nil && op.ID != l.op.ID && (l.took == nil || op.ID != l.took.ID)
 		})
 	}
-	out := &Explanation{Faults: c.faults, Notes: c.Notes, Background: s.background(), Lineage: s.Lineage()}
+	if step, concerns := s.lineage.WentWrong(); step != nil {
+		label := "went wrong"
+		if !concerns {
+			label = "elsewhere"
+		}
+		origin = slices.Insert(origin, 0, narrate.Line{Label: label, Text: fmt.Sprintf("at %s, %s", c.Clock(step.At), step.Text)})
+	}
+	out := &Explanation{Report: in.Report, Origin: origin, Faults: c.faults, Notes: c.Notes, Background: s.background(), Lineage: s.Lineage()}
 	room := explainedSteps
 	if s.ofTransaction() { // a request that is left out may be the one that matters
 		room = maxSteps
 	}
 	steps, _ := s.steps(room)
 	for _, st := range steps {
-		out.Steps = append(out.Steps, Moment{c.Clock(st.at), st.Text, st.Evidence})
+		out.Steps = append(out.Steps, Moment{At: c.Clock(st.at), Text: st.Text, Evidence: st.Evidence})
 	}
 	lines := slices.DeleteFunc(s.Log.Lines, func(l logLine) bool { return l.event == "bug" })
 	for _, l := range s.closest(lines, explainedLines) {

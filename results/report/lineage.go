@@ -1,18 +1,20 @@
 package report
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
 	"soak/checkers"
 	"soak/history"
+	"soak/history/traffic"
 	"soak/results/internal/lineage"
 	"soak/results/narrate"
 )
 
 // Bounds of what tells how a violation came about.
 const (
-	maxLinks     = 10
+	maxLinks     = 12
 	maxForerun   = 3
 	forerunTried = 50 // violations of each checker
 )
@@ -29,6 +31,41 @@ func (c *collected) lineageOf(v *checkers.Violation) *lineage.Lineage {
 		}
 	}
 	return lineage.Of(v, events, ops, c.faults)
+}
+
+// suspect gives the lineages what they need before the events: the steps that the simulator has
+// doubted, which widen what they follow.
+func (c *collected) suspect() {
+	if len(c.stories) == 0 || c.Run.SimHash == 0 {
+		return
+	}
+	var doubted []*history.Event
+	_, _ = history.ReadLines(c.Dir, history.EventsFile, func(line []byte) error { // errors are noted when it is read again
+		if bytes.HasPrefix(line, []byte(`{"event":"step_seen"`)) && bytes.Contains(line, []byte(`,"but":`)) {
+			if e, known, _ := history.ParseEvent(line); known && e.Body != nil {
+				doubted = append(doubted, &e)
+			}
+		}
+		return nil
+	})
+	for _, s := range c.stories {
+		s.lineage.Suspect(doubted)
+	}
+}
+
+// followTraffic gives the clients' requests to the lineages that want them.
+func (c *collected) followTraffic() {
+	stories := slices.DeleteFunc(slices.Clone(c.stories), func(s *story) bool { return !s.lineage.WantsExchanges() })
+	if len(stories) == 0 {
+		return
+	}
+	_, _ = traffic.Read(c.Dir, func(r *traffic.Record) { // damage is the matter of the checker that reads it
+		for _, s := range stories {
+			if r.Exchange != nil {
+				s.lineage.Exchange(r.Exchange)
+			}
+		}
+	})
 }
 
 // follow gives an event to the lineages that want it.
@@ -66,7 +103,7 @@ func (s *story) Lineage() []Moment {
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(links[a].At, links[b].At) })
 	var out []Moment
 	for _, i := range order {
-		out = append(out, Moment{At: s.c.Clock(links[i].At), Text: links[i].Text, Evidence: i >= changes})
+		out = append(out, Moment{At: s.c.Clock(links[i].At), Text: links[i].Text, Evidence: i >= changes || links[i].Evidence, Doubted: links[i].Doubted})
 	}
 	return out
 }

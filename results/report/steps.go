@@ -250,7 +250,11 @@ func (s *story) operationSteps(op *history.Operation) []step {
 			}
 		case l.took != nil && op.ID == l.took.ID:
 			ask.rank = 0
-			answered += fmt.Sprintf(". Offset %d was acknowledged before, for %s", l.offset, l.record())
+			when := "was acknowledged before"
+			if op.Complete < l.op.Complete {
+				when = "will be acknowledged again"
+			}
+			answered += fmt.Sprintf(". Offset %d %s, for %s", l.offset, when, l.record())
 		case op.Drain != nil:
 			answered = cmp.Or(l.holds(op), answered)
 		}

@@ -3,6 +3,7 @@ package lineage
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"soak/history"
 	"soak/results/words"
@@ -11,7 +12,7 @@ import (
 // clusterEvent takes what happens to whole nodes. It leads to a violation of the metadata; for a
 // partition or a coordinator, their own threads tell what came of it.
 func (l *Lineage) clusterEvent(e *history.Event) {
-	alone := len(l.partitions) == 0 && !l.coordinated()
+	alone := l.alone()
 	switch b := e.Body.(type) {
 	case *history.Session:
 		l.silent[b.Broker] = b.Silent
@@ -19,7 +20,7 @@ func (l *Lineage) clusterEvent(e *history.Event) {
 			l.note(thread{sort: sessionExpired, node: b.Broker}, e.Time, background, words.Event(e)+l.struck(b.Broker, e.Time, hindering))
 		}
 	case *history.RoleChange:
-		if alone && b.Role == history.RoleLeader {
+		if (alone || l.overdue && !l.coordinated()) && b.Role == history.RoleLeader {
 			l.note(thread{sort: controllerChanged}, e.Time, useful, words.Event(e))
 		}
 	case *history.Exit:
@@ -31,8 +32,12 @@ func (l *Lineage) clusterEvent(e *history.Event) {
 		}
 	case *history.Snapshot:
 		l.Applied(e.Node, b.Index, e.Time)
-		if alone && b.What != history.SnapshotTaken {
-			l.note(thread{sort: snapshotUsed, node: e.Node}, e.Time, l.ifInvolved(e.Node),
+		if (alone || slices.Contains(l.nodes, e.Node) && b.What == history.SnapshotInstalled) && b.What != history.SnapshotTaken {
+			w := background
+			if alone {
+				w = l.ifInvolved(e.Node)
+			}
+			l.note(thread{sort: snapshotUsed, node: e.Node}, e.Time, w,
 				fmt.Sprintf("n%d has %s a snapshot of the metadata up to raft entry %d", e.Node, b.What, b.Index))
 		}
 	}

@@ -19,6 +19,9 @@ type Link struct {
 	At   int64
 	Text string
 
+	Doubted  bool // something speaks against this step
+	Evidence bool // the verdict rests on it
+
 	weight weight
 	nth    int // links of one instant keep the order of their records
 }
@@ -52,6 +55,9 @@ const (
 	controllerChanged
 	snapshotUsed
 	sessionExpired
+	stepped
+	steppedHere // at the violation's offset, or on its topic, group or id if it has no partition
+	requested
 )
 
 // thread is the changes of one sort to one thing.
@@ -67,7 +73,9 @@ func (t thread) depth() int {
 	switch t.sort {
 	case leaderChanged, topicChanged, changeFailed, controllerChanged, memberRemoved:
 		return 2
-	case phaseChanged:
+	case steppedHere:
+		return 3
+	case phaseChanged, requested:
 		return 4
 	}
 	return 1
@@ -87,6 +95,8 @@ type Lineage struct {
 	threads map[thread]*kept
 	noted   int
 
+	suspects []suspect
+
 	applied      uint64 // the last entry of the metadata log
 	places       map[history.TopicPartition]*place
 	coordinators map[history.Coordinator]*coordinator
@@ -103,13 +113,17 @@ func Of(v *checkers.Violation, events []*history.Event, ops []*history.Operation
 		places: map[history.TopicPartition]*place{}, coordinators: map[history.Coordinator]*coordinator{}, silent: map[int32]int64{},
 		progress: map[int32]progress{}, open: map[string]*history.Event{}, down: map[int32]bool{},
 	}
+	l.findCoordinators()
+	return l
+}
+
+func (l *Lineage) findCoordinators() {
 	if l.group != "" {
 		l.coordinators[history.GroupCoordinator] = &coordinator{name: l.group, what: "group " + l.group}
 	}
 	if l.txnID != "" {
 		l.coordinators[history.TransactionCoordinator] = &coordinator{name: l.txnID, what: "transactional id " + l.txnID}
 	}
-	return l
 }
 
 // Shares reports whether two violations are about one partition, group or transactional id.
@@ -130,13 +144,21 @@ func (l *Lineage) Wants(kind []byte, at int64, line []byte) bool {
 		return l.coordinated()
 	case "group_change", "member_removal", "group_state":
 		return names(l.group)
+	case "step_seen":
+		return l.namesPlace(line) || names(l.group) || names(l.txnID) || !names(`"topic":`)
 	case "txn_state":
 		return names(l.txnID) || l.seeksTransaction()
 	case "apply", "partition", "partition_seen", "isr_request", "isr_refusal", "truncation", "compaction":
-		return names(l.topic) || len(l.partitions) > 1 && names(l.partitions[1].Topic) ||
-			l.group != "" && names(groupLogs) || l.txnID != "" && names(txnLogs)
+		return l.namesPlace(line) || l.group != "" && names(groupLogs) || l.txnID != "" && names(txnLogs)
 	}
 	return false
+}
+
+func (l *Lineage) namesPlace(line []byte) bool {
+	return l.topic != "" && bytes.Contains(line, []byte(l.topic)) ||
+		slices.ContainsFunc(l.partitions, func(p history.TopicPartition) bool {
+			return p.Topic != l.topic && bytes.Contains(line, []byte(p.Topic))
+		})
 }
 
 // Event takes the next event.
@@ -148,6 +170,9 @@ func (l *Lineage) Event(e *history.Event) {
 	}
 	if e.Time > l.until {
 		return
+	}
+	if s, ok := e.Body.(*history.StepSeen); ok {
+		l.step(e, s)
 	}
 	l.partitionEvent(e)
 	l.coordinatorEvent(e)
@@ -217,7 +242,8 @@ func (l *Lineage) struck(node int32, at int64, by [][]chaos.Class) string {
 	return ""
 }
 
-// Links are the changes that matter most, at most so many, in the order of time.
+// Links are the changes that matter most, at most so many, in the order of time. The doubted steps,
+// and a response that is the evidence, come on top of that.
 func (l *Lineage) Links(most int) []Link {
 	all := l.standing()
 	for t, k := range l.threads {
@@ -241,6 +267,16 @@ func (l *Lineage) Links(most int) []Link {
 		return cmp.Or(cmp.Compare(l.worth(b), l.worth(a)), cmp.Compare(l.distance(a), l.distance(b)), cmp.Compare(a.nth, b.nth))
 	})
 	all = all[:min(len(all), most)]
+	for _, x := range l.suspects {
+		x.nth = l.noted
+		if x.bearing < underlies {
+			x.Text = "elsewhere, " + x.Text
+		}
+		all = append(all, x.Link)
+	}
+	if l.answer != nil {
+		all = append(all, Link{At: l.answer.Ended, Text: exchangeWords(l.answer), Evidence: true, nth: l.noted + 1})
+	}
 	slices.SortFunc(all, func(a, b Link) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.nth, b.nth)) })
 	return all
 }

@@ -2,11 +2,16 @@ package lineage
 
 import (
 	"cmp"
+	"encoding/json"
 	"math"
+	"regexp"
 	"slices"
+	"strconv"
+	"strings"
 
 	"soak/checkers"
 	"soak/history"
+	"soak/history/traffic"
 )
 
 // subject is what a violation is about, and when.
@@ -22,7 +27,12 @@ type subject struct {
 	since, until       int64
 	offset, lastOffset int64 // -1: none
 
-	overdue bool // something did not happen in time
+	latest int64 // of a step that may have to do with it
+
+	overdue    bool              // something did not happen in time
+	working    bool              // a node did too much
+	operations bool              // the evidence has some
+	answer     *traffic.Exchange // that is the evidence, nil if none is
 }
 
 const (
@@ -52,10 +62,40 @@ func subjectOf(v *checkers.Violation, events []*history.Event, ops []*history.Op
 		if op.Drain == nil {
 			s.since = min(s.since, op.Invoke)
 		}
+		s.latest, s.operations = max(s.latest, op.Complete), true
 		s.learnOperation(op)
+	}
+	for _, line := range v.Evidence {
+		if r := new(traffic.Record); strings.HasPrefix(line, `{"exchange":`) && json.Unmarshal([]byte(line), r) == nil && r.Exchange != nil {
+			s.answer, s.since, s.txnID = r.Exchange, min(s.since, r.Exchange.Sent), cmp.Or(s.txnID, r.Exchange.TransactionalID)
+		}
+	}
+	if s.latest = max(s.latest, s.until); s.overdue && s.until != unknown {
+		s.latest = max(s.latest, s.until+max(int64(f.Took), noticedAfter))
+	}
+	if s.alone() && s.topic == "" && (s.overdue || s.working) {
+		s.learnNames(v.Sentence)
 	}
 	return s
 }
+
+// noticedAfter is how long the simulator may take to tell that a step was left out, in ns.
+const noticedAfter = 6e9
+
+var partitionName = regexp.MustCompile(`([\w.-]+)-(\d+)\b`)
+
+// learnNames is for violations of the whole cluster or of a node's work. The run loop and the nodes
+// say only in words which partitions those are about.
+func (s *subject) learnNames(sentence string) {
+	for _, m := range partitionName.FindAllStringSubmatch(sentence, -1) {
+		if n, err := strconv.ParseInt(m[2], 10, 32); err == nil {
+			s.add(history.TopicPartition{Topic: m[1], Partition: int32(n)})
+		}
+	}
+}
+
+// alone reports whether it is about no partition, group or transaction.
+func (s *subject) alone() bool { return len(s.partitions) == 0 && !s.coordinated() }
 
 func (s *subject) add(p history.TopicPartition) {
 	if len(s.partitions) < maxPartitions && !s.has(p) {
@@ -71,6 +111,9 @@ func (s *subject) learnEvent(e *history.Event) {
 	if p, ok := partitionOf(e); ok {
 		s.add(p)
 	}
+	if _, is := e.Body.(*history.Work); is {
+		s.working = true
+	}
 	group, txnID, _ := coordinatedBy(e)
 	s.group, s.txnID = cmp.Or(s.group, group), cmp.Or(s.txnID, txnID)
 }
@@ -83,6 +126,10 @@ func (s *subject) learnOperation(op *history.Operation) {
 		s.add(history.TopicPartition{Topic: p.Topic, Partition: p.Partition})
 	case *history.MetaOp:
 		s.topic = cmp.Or(s.topic, p.Name)
+	case *history.AdminOp:
+		if p.Object == history.AdminTransaction {
+			s.txnID = cmp.Or(s.txnID, p.Name)
+		}
 	case *history.TransactionOp:
 		s.txnID = cmp.Or(s.txnID, p.TransactionalID)
 	case *history.TxnRequestOp:

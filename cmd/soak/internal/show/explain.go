@@ -1,6 +1,7 @@
 package show
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -20,6 +21,7 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 	if run.App != nil {
 		return appExplanation(s, run, r, x)
 	}
+	r = cmp.Or(x.Report, r)
 	n := narrate.Narrator{Run: run, Faults: x.Faults}
 	lines := verdictLines(s, n, r, math.MaxInt)
 	broken := narrate.Broken(r)
@@ -33,11 +35,18 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 	} else if len(log) == 0 {
 		log = s.hanging("  ", "The run's logs have nothing about it.")
 	}
+	for _, l := range x.Origin {
+		lines = append(lines, s.labelled(l.Label, l.Text)...)
+	}
+	title := "How it came about"
+	if slices.ContainsFunc(x.Lineage, func(m report.Moment) bool { return m.Doubted }) {
+		title += " (! marks a step that went wrong)"
+	}
 	return slices.Concat(lines,
 		s.labelled("at fault", narrate.Nodes(narrate.Earliest(broken[0]), narrate.Earliest(broken[0]).Facts.AtFault)),
 		s.labelled("guarantee", narrate.Checker(broken[0].Checker).What),
 		s.labelled("background", x.Background...), excusedLines(s, r), s.labelled("note:", r.Notes...),
-		section(s, "How it came about", momentLines(s, x.Lineage)),
+		section(s, title, momentLines(s, x.Lineage)),
 		section(s, "Step by step (* marks the evidence)", momentLines(s, x.Steps)),
 		section(s, "What the nodes logged", log))
 }
@@ -54,6 +63,8 @@ func momentLines(s Style, moments []report.Moment) (lines []string) {
 		mark := " "
 		if m.Evidence {
 			mark = s.Bad("*")
+		} else if m.Doubted {
+			mark = s.Bad("!")
 		}
 		lines = append(lines, s.hanging(fmt.Sprintf("%10s %s ", s.Text(m.At), mark), m.Text)...)
 	}
