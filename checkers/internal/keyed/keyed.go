@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"soak/checkers/internal/judge"
 	"soak/history"
@@ -22,6 +23,7 @@ const KeyedLogsID = "keyed-logs"
 const (
 	kindCorrupt     = "key-corrupt"      // a record is not as it was written
 	kindAccepted    = "invalid-accepted" // the log has a batch that had to be refused
+	kindRefused     = "valid-refused"    // a valid batch is refused as corrupt, invalid or too large
 	kindUncommitted = "key-uncommitted"  // a fetch returns a record beyond its high watermark or last stable offset (reference broker only)
 	kindOldEpoch    = "old-epoch-served" // a node responds for a leader epoch that it knows to be over
 	kindNotHeld     = "fetch-not-held"   // a fetch that should wait returns empty at once (reference broker only)
@@ -29,6 +31,14 @@ const (
 )
 
 const located = "at_fault partition"
+
+// Reads and look-ups are kept until the end, when the log is known. Past mostKept, only the final
+// ones are: the rest of the memory grows with the writes alone.
+const (
+	mostKept     = 256 << 20 // bytes
+	responseSize = 400
+	recordSize   = 64
+)
 
 // KeyedLogs is a line of the table of checkers.
 var KeyedLogs = &judge.Entry{
@@ -46,11 +56,11 @@ var KeyedLogs = &judge.Entry{
 		judge.KindKeyPhantom: located, judge.KindKeyAborted: located, judge.KindDeletedBack: located, judge.KindOffsetWrong: located,
 		judge.KindTimeMissed: located, judge.KindProducerForgotten: located, judge.KindFetchStuck: located,
 		kindCorrupt: located, kindAccepted: located, kindUncommitted: located, kindOldEpoch: located, kindNotHeld: located,
-		kindNotWoken: located + " bound took", judge.KindKeyHanging: located + " bound took", judge.KindNeverCompacted: located + " bound took",
+		kindRefused: located, kindNotWoken: located + " bound took", judge.KindKeyHanging: located + " bound took", judge.KindNeverCompacted: located + " bound took",
 	},
 	Logs: []string{judge.TransactionsLog},
 	New: func(b judge.Base) judge.Checker {
-		return &keyedLogs{Base: b, logs: map[judge.Partition]*log{}, ends: map[uint32]*history.Operation{}}
+		return &keyedLogs{Base: b, room: mostKept, logs: map[judge.Partition]*log{}, ends: map[uint32]*history.Operation{}}
 	},
 }
 
@@ -64,7 +74,22 @@ type keyedLogs struct {
 
 	reference, clocks bool // the server is the reference broker; no fault has changed a clock
 
+	room                            int // what is left of mostKept
 	responses, compacted, deletions int64
+
+	// What was not judged.
+	dropped, refusals, unscanned int64
+	unjudged                     []string
+}
+
+// keeps reports whether there is room for a response.
+func (c *keyedLogs) keeps(records int) bool {
+	if c.room <= 0 {
+		c.dropped++
+		return false
+	}
+	c.room -= responseSize + records*recordSize
+	return true
 }
 
 // Operation implements Checker.
@@ -81,11 +106,13 @@ func (c *keyedLogs) Operation(op *history.Operation) {
 		l := c.logOf(p.TopicPartition)
 		l.writes = append(l.writes, write{op, p})
 	case *history.KeyedReadOp:
-		l := c.logOf(p.TopicPartition)
-		l.reads = append(l.reads, read{op, p})
+		if l := c.logOf(p.TopicPartition); p.Pass > 0 || c.keeps(len(p.Records)) {
+			l.reads = append(l.reads, read{op, p})
+		}
 	case *history.KeyedLookupOp:
-		l := c.logOf(p.TopicPartition)
-		l.lookups = append(l.lookups, lookup{op, p})
+		if l := c.logOf(p.TopicPartition); p.Final || p.Lookup == history.LookupDelete || c.keeps(len(p.Producers)) {
+			l.lookups = append(l.lookups, lookup{op, p})
+		}
 	}
 }
 
@@ -127,7 +154,30 @@ func (c *keyedLogs) Finish() judge.Verdict {
 	if v.Outcome == judge.Holds && records == 0 {
 		v.Outcome, v.Reason = judge.NotApplicable, "not enough data: no record with a key was acknowledged or read"
 	}
+	if gaps := c.gaps(); v.Outcome == judge.Holds && len(gaps) > 0 {
+		v.Reason += "; not judged: " + strings.Join(gaps, "; ")
+	}
 	return v
+}
+
+// gaps are what a verdict that holds says nothing about.
+func (c *keyedLogs) gaps() (all []string) {
+	if c.topic != nil && c.topic.Compact && c.compacted == 0 {
+		all = append(all, "compaction, of which the final read saw nothing")
+	}
+	if c.unscanned > 0 {
+		all = append(all, judge.Plural(c.unscanned, "replica")+" whose final read did not reach the end")
+	}
+	if c.refusals > 0 {
+		all = append(all, judge.Plural(c.refusals, "refusal")+" of valid batches, for which the server may have its own rules")
+	}
+	if c.dropped > 0 {
+		all = append(all, fmt.Sprintf("%s after the first %d MiB", judge.Plural(c.dropped, "response"), mostKept>>20))
+	}
+	if len(c.unjudged) > 0 {
+		all = append(all, judge.Listed(c.unjudged))
+	}
+	return all
 }
 
 // finding is what is reported once.

@@ -1,6 +1,7 @@
 package keyed
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -212,4 +213,92 @@ func TestWithoutAFinalReadNothingHolds(t *testing.T) {
 	s := newStory()
 	s.Ops = s.Ops[:len(s.Ops)-1]
 	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Inconclusive, "keyed-0 was not read to its end")
+}
+
+// failsToDeleteAll is followed by a fetch, and a minute later by the record at offset 4.
+func (s *story) failsToDeleteAll(err string) {
+	s.lookUp(history.LookupDelete, -1, -1)
+	op := s.Ops[len(s.Ops)-1]
+	op.Outcome, op.Error = history.Unknown, err
+	s.read(2, 3)
+	s.Now += int64(time.Minute)
+	s.write(5)
+}
+
+func TestAFailedDeletionOfAllDoesNotReachLaterRecords(t *testing.T) {
+	for _, err := range []string{"REQUEST_TIMED_OUT (7)", "i/o timeout"} {
+		s := newStory()
+		s.failsToDeleteAll(err)
+		s.lookUp(history.LookupEarliest, 0, 4)
+		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "all responses agreed")
+		r := s.read()
+		r.From, r.Start = 4, 4
+		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "lacks the record of key 5", judge.KindKeyLost)
+	}
+}
+
+func TestOnlyADeletionWithoutAResponseMayComeLate(t *testing.T) {
+	late := func(err string) judge.Verdict {
+		s := newStory()
+		s.failsToDeleteAll(err)
+		s.lookUp(history.LookupEarliest, 0, 5)
+		return s.Verdict(KeyedLogs)
+	}
+	judgetest.Wants(t, late("i/o timeout"), judge.Holds, "losses in keyed-0 up to offset 4")
+	judgetest.Wants(t, late("REQUEST_TIMED_OUT (7)"), judge.Violated, "starts at offset 5", judge.KindKeyLost)
+}
+
+func TestAValidBatchIsNotCalledWrong(t *testing.T) {
+	for _, code := range []int16{codeCorrupt, codeTooLarge, codeInvalidTimestamp, codeInvalidRecord} {
+		s := newStory()
+		w := s.write(5)
+		w.Code, w.Offset, s.Ops[len(s.Ops)-1].Outcome = code, -1, history.Failed
+		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "though it is valid", kindRefused)
+		w.Invalid = "it is bad"
+		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "all responses agreed")
+		w.Invalid = ""
+		s.onKafka()
+		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "1 refusal of valid batches")
+		if s.Run.Server.MetadataLog = true; code != codeInvalidTimestamp {
+			judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "though it is valid", kindRefused)
+		}
+	}
+}
+
+func TestAVerdictSaysWhatWasNotSeen(t *testing.T) {
+	s := newStory()
+	s.Run.Nodes = 1
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "not judged: compaction, of which the final read saw nothing; 1 replica whose")
+	s.read(2, 3).Pass = 1
+	for pass := range 2 {
+		r := s.read(2, 3)
+		r.Replica, r.Pass = true, pass+1
+	}
+	if v := s.Verdict(KeyedLogs); v.Outcome != judge.Holds || strings.Contains(v.Reason, "not judged") {
+		t.Errorf("%s: %s", v.Outcome, v.Reason)
+	}
+}
+
+func TestPastItsLimitOnlyTheFinalReadIsJudged(t *testing.T) {
+	small := *KeyedLogs
+	small.New = func(b judge.Base) judge.Checker {
+		c := KeyedLogs.New(b).(*keyedLogs)
+		c.room = 1
+		return c
+	}
+	s := newStory()
+	s.read(2, 3)
+	lacking := s.read(3)
+	judgetest.Wants(t, s.Verdict(&small), judge.Holds, "1 response after the first 256 MiB")
+	lacking.Pass = 1
+	judgetest.Wants(t, s.Verdict(&small), judge.Violated, "lacks the record of key 1", judge.KindKeyLost)
+}
+
+func TestAnOpenTransactionIsFoundBehindOtherRecords(t *testing.T) {
+	s := newStory()
+	s.write(5).Txn = 1
+	s.write(6)
+	s.lookUp(history.LookupLatest, 0, 6).Committed = true
+	s.add(&history.KeyedEndOp{Txn: 1, Commit: true})
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "the transaction of offset 4 is open", judge.KindKeyAborted)
 }

@@ -41,7 +41,9 @@ type log struct {
 	batches map[uint32]*batch
 	at      map[int64]*entry
 	entries []*entry // the same, ascending
+	inTxns  []*entry // those of them that are in transactions
 	byKey   map[int32]*key
+	copies  []duplicate // they wait until the deletions are known
 
 	asked                 rising // below which offset records may have been deleted
 	highs, stables, start marks  // what a later leader must not fall behind
@@ -78,6 +80,13 @@ func (e *entry) String() string {
 	return fmt.Sprintf("the %s of key %d at offset %d", what, e.Key, e.offset)
 }
 
+// duplicate is a batch at a second offset.
+type duplicate struct {
+	judge.Anomaly
+	batch     *batch
+	first, at int64 // the lower offset; when both were known
+}
+
 // key has the records that may replace others.
 type key struct{ placed, loose []*entry }
 
@@ -89,12 +98,6 @@ func (l *log) key(k int32) *key {
 }
 
 func (l *log) build() {
-	for _, d := range l.lookups {
-		if d.Lookup == history.LookupDelete && d.op.Outcome != history.Failed {
-			l.asked = append(l.asked, mark{at: d.op.Invoke, value: d.bound(), op: d.op})
-		}
-	}
-	l.asked.settle()
 	for _, w := range l.writes {
 		if l.batches[w.Batch] == nil {
 			l.batches[w.Batch] = &batch{write: w, base: -1, epoch: -1}
@@ -118,7 +121,17 @@ func (l *log) build() {
 	latest := int64(0)
 	for _, e := range l.entries {
 		latest = max(latest, e.Time)
-		e.latest = latest
+		if e.latest = latest; e.batch.Txn != 0 {
+			l.inTxns = append(l.inTxns, e)
+		}
+	}
+	l.noteDeletions()
+	for _, d := range l.copies {
+		a := d.Anomaly
+		if d.batch.Producer.ID >= 0 && d.first < l.deletable(d.at) {
+			a = a.Plead(l.grounds(judge.ExcuseRetention, a, "DeleteRecords may have removed the first copy, and with it what the leader knew of the producer"))
+		}
+		l.report(a)
 	}
 	for _, w := range l.writes {
 		if b := l.batches[w.Batch]; b.loose && b.op == w.op {
@@ -128,17 +141,6 @@ func (l *log) build() {
 		}
 	}
 	l.noteMarks()
-}
-
-// bound is the offset below which a deletion may remove records.
-func (d lookup) bound() int64 {
-	switch {
-	case d.Asked >= 0:
-		return d.Asked
-	case d.op.Outcome == history.OK:
-		return d.Offset
-	}
-	return math.MaxInt64
 }
 
 // take learns from a record that was read.
@@ -177,12 +179,8 @@ func (l *log) place(b *batch, base int64, by *history.Operation) {
 	if b.base < 0 {
 		b.base = base
 	} else {
-		first := min(b.base, base)
 		a := l.anomaly(judge.KindKeyDuplicate, base, fmt.Sprintf("has batch %d at offset %d, and it is at offset %d too", b.Batch, base, b.base), b.op, b.ack, by)
-		if b.Producer.ID >= 0 && first < l.deletable(max(by.Complete, cmp.Or(b.ack, by).Complete)) {
-			a = a.Plead(l.grounds(judge.ExcuseRetention, a, "DeleteRecords may have removed the first copy, and with it what the leader knew of the producer"))
-		}
-		l.report(a)
+		l.copies = append(l.copies, duplicate{a, b, min(b.base, base), max(by.Complete, cmp.Or(b.ack, by).Complete)})
 	}
 	for i, r := range b.Records {
 		e := &entry{KeyedRecord: r, offset: base + int64(i), batch: b, index: int32(i), witness: by}
@@ -208,8 +206,10 @@ func (l *log) from(offset int64) []*entry {
 // below returns the entries below an offset.
 func (l *log) below(offset int64) []*entry { return l.entries[:len(l.entries)-len(l.from(offset))] }
 
-// deletable is the offset below which records may have been deleted by a time.
-func (l *log) deletable(at int64) int64 { return l.asked.before(at).value }
+// inTxnsBelow returns the entries of transactions below an offset.
+func (l *log) inTxnsBelow(offset int64) []*entry {
+	return l.inTxns[:sort.Search(len(l.inTxns), func(i int) bool { return l.inTxns[i].offset >= offset })]
+}
 
 // committed reports whether a batch surely counts: it is in no transaction, or in a committed one.
 func (l *log) committed(b *batch) bool {

@@ -67,14 +67,9 @@ func (l *log) judgeLatest(q lookup) {
 		return
 	}
 	// Only the last transaction can be open: one producer writes them all.
-	for _, e := range slices.Backward(l.below(q.Offset)) {
-		if e.batch.Txn == 0 {
-			continue
-		}
-		if l.open(e, q.op) {
-			l.accuse(judge.KindKeyAborted, e.offset, fmt.Sprintf("gives %d as its %s, while the transaction of offset %d is open", q.Offset, what, e.offset), e.batch.op, q.op)
-		}
-		return
+	if all := l.inTxnsBelow(q.Offset); len(all) > 0 && l.open(all[len(all)-1], q.op) {
+		e := all[len(all)-1]
+		l.accuse(judge.KindKeyAborted, e.offset, fmt.Sprintf("gives %d as its %s, while the transaction of offset %d is open", q.Offset, what, e.offset), e.batch.op, q.op)
 	}
 }
 
@@ -86,12 +81,11 @@ func (l *log) open(e *entry, op *history.Operation) bool {
 
 // firstOf is the first record of a record's transaction.
 func (l *log) firstOf(e *entry) *entry {
-	for _, earlier := range slices.Backward(l.below(e.offset)) {
-		if txn := earlier.batch.Txn; txn == e.batch.Txn {
-			e = earlier
-		} else if txn != 0 {
+	for _, earlier := range slices.Backward(l.inTxnsBelow(e.offset)) {
+		if earlier.batch.Txn != e.batch.Txn {
 			break
 		}
+		e = earlier
 	}
 	return e
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"soak/chaos"
 	"soak/checkers/internal/judge"
 	"soak/history"
 )
@@ -14,12 +15,39 @@ const (
 	codeUnknownProducer = 59
 )
 
+// The codes by which it says that the batch itself is wrong.
+const (
+	codeCorrupt          = 2
+	codeTooLarge         = 10
+	codeInvalidTimestamp = 32
+	codeInvalidRecord    = 87
+)
+
+// judgeRefusal finds a valid batch that is called wrong. A user's server may have rules of its own.
+// So may a profile of Kafka for timestamps, and some releases call a batch invalid if its
+// transaction is not open.
+func (l *log) judgeRefusal(w write) {
+	if w.Invalid != "" || !slices.Contains([]int16{codeCorrupt, codeTooLarge, codeInvalidTimestamp, codeInvalidRecord}, w.Code) {
+		return
+	}
+	damaged := slices.ContainsFunc(l.c.Faults(), func(f *history.Fault) bool {
+		return overlaps(f, judge.Window{To: w.op.Complete}) && (chaos.Does(f.Kind, chaos.Rotting) || chaos.Does(f.Kind, chaos.Failing))
+	})
+	doubtful := damaged || w.Code == codeInvalidTimestamp || w.Code == codeInvalidRecord && w.Txn != 0
+	if !l.c.Traits().OwnSetup || !l.c.reference && doubtful {
+		l.c.refusals++
+		return
+	}
+	l.accuse(kindRefused, -1, fmt.Sprintf("refuses batch %d with %s, though it is valid", w.Batch, w.op.Error), w.op)
+}
+
 // judgeWrites finds batches that were refused, though they were their producer's next, or one of
 // its last. A producer has one batch of a partition at a time without an acknowledgement.
 func (l *log) judgeWrites() {
 	last := map[history.ProducerEpoch]*batch{} // that is acknowledged
 	acked := map[uint32]bool{}
 	for _, w := range l.writes {
+		l.judgeRefusal(w)
 		b := l.batches[w.Batch]
 		if w.op.Outcome == history.OK && !acked[w.Batch] {
 			acked[w.Batch], last[w.Producer] = true, b

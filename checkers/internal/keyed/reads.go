@@ -46,12 +46,29 @@ func (l *log) judgeReads() {
 			passes[r.op.Node] = all
 		}
 	}
+	scanned := 0
 	for _, node := range slices.Sorted(maps.Keys(passes)) {
-		if all := passes[node]; len(all) >= 2 {
+		all := passes[node]
+		if len(all) >= 2 || !l.c.topic.Compact {
+			scanned++
+		}
+		if len(all) >= 2 {
 			l.judgeRevived(all[len(all)-2], all[len(all)-1])
 			l.judgeCompacted(all[0][0].op, all[len(all)-1])
 		}
 	}
+	if len(l.entries) > 0 {
+		l.c.unscanned += int64(max(0, l.c.replicas()-scanned))
+	}
+}
+
+// replicas is the replication factor that the workload asks for.
+func (c *keyedLogs) replicas() int {
+	topics, replicated := c.Run.RecordTopics, func(t history.TopicInfo) bool { return len(t.ReplicasOf(0)) != 1 }
+	if !c.reference && len(topics) > 0 && !slices.ContainsFunc(topics, replicated) {
+		return 1
+	}
+	return min(3, c.Run.Nodes)
 }
 
 // judgeRecords compares what a fetch covers with the log.
