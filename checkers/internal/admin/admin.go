@@ -42,11 +42,23 @@ var AdminState = &judge.Entry{
 // atOnce is the longest time in which no node loses a role and gets it back.
 const atOnce = int64(time.Second)
 
+// catchUp is how long another server's node may lag, if nothing disturbs it.
+const catchUp = int64(20 * time.Second)
+
 // adminState relies on the order of the history: an object has one request at a time.
 type adminState struct {
 	judge.Base
 	objects        map[name]*object
 	facts, changes int64
+	final          bool // a topic was described after the cluster had recovered
+	overdue        []overdue
+}
+
+// overdue is a stale description that has had its time. It waits until all faults are known: one
+// in the topic's life may have had an old request executed again.
+type overdue struct {
+	judge.Anomaly
+	life judge.Window
 }
 
 type name struct {
@@ -58,6 +70,7 @@ type object struct {
 	name
 	properties map[string]*register
 	changed    *history.Operation // the last acknowledged change
+	born, last int64              // when its first request began, and its last change ended
 	// held are stale responses of another node than that which acknowledged it. If this node
 	// acknowledges the next change, it was no deposed coordinator.
 	held []judge.Anomaly
@@ -70,6 +83,7 @@ type register struct {
 	pending  []string           // of changes with an unknown outcome
 	past     []string           // that acknowledged changes have replaced
 	unsaved  bool               // it was emptied, and its coordinator has acknowledged nothing since
+	lagging  bool               // a stale description was tolerated, and none has shown the value since
 	reported *history.Operation // the value of by that a violation names already
 }
 
@@ -99,9 +113,10 @@ func (c *adminState) Operation(op *history.Operation) {
 	key := name{p.Object, p.Name}
 	o := c.objects[key]
 	if o == nil {
-		o = &object{name: key, properties: map[string]*register{}}
+		o = &object{name: key, born: op.Invoke, properties: map[string]*register{}}
 		c.objects[key] = o
 	}
+	c.final = c.final || p.Final && p.Object == history.AdminTopic
 	for _, f := range p.Saw {
 		c.see(o, op, p, f)
 	}
@@ -112,6 +127,7 @@ func (c *adminState) Operation(op *history.Operation) {
 
 func (c *adminState) change(o *object, op *history.Operation, p *history.AdminOp) {
 	acked := op.Outcome == history.OK
+	o.last = op.Complete
 	c.release(o, func(a judge.Anomaly) bool { return acked && op.Node == a.Nodes[0] && op.Complete-a.Time < atOnce })
 	if acked && o.changed != nil && o.changed.Node == op.Node && op.Invoke-o.changed.Complete < 2*atOnce {
 		for _, r := range o.properties {
@@ -152,6 +168,10 @@ func grounds(e judge.Excuse, a judge.Anomaly, why string) judge.Grounds {
 	return judge.Grounds{Excuse: e, Place: judge.NodeName(a.Nodes[0]), Window: a.During, Why: why}
 }
 
+func lags(a judge.Anomaly) judge.Anomaly {
+	return a.Plead(grounds(judge.ExcuseLaggingRead, a, "it may not have learned of the change yet"))
+}
+
 func (c *adminState) see(o *object, op *history.Operation, p *history.AdminOp, f history.AdminFact) {
 	c.facts++
 	r := o.register(f.Property)
@@ -159,6 +179,7 @@ func (c *adminState) see(o *object, op *history.Operation, p *history.AdminOp, f
 		r.value, r.by = f.Value, op
 	}
 	if fits(f, r.value) || fits(f, r.pending...) {
+		r.lagging = r.lagging && f.Not
 		return
 	}
 	kind := judge.KindCoordinatorStale
@@ -174,8 +195,15 @@ func (c *adminState) see(o *object, op *history.Operation, p *history.AdminOp, f
 	justChanged := same && op.Complete-o.changed.Complete < atOnce
 	switch {
 	case kind == kindInvented:
-	case foreign && o.object == history.AdminTopic && !p.Final, foreign && o.object == history.AdminGroup && !justChanged:
-		a = a.Plead(grounds(judge.ExcuseLaggingRead, a, "it may not have learned of the change yet"))
+	case foreign && o.object == history.AdminTopic && !p.Final:
+		r.lagging = !strings.HasPrefix(f.Property, history.AdminLeader) // that is described only once
+		if r.lagging && op.Invoke-o.last >= catchUp {
+			c.overdue = append(c.overdue, overdue{a, judge.Window{From: o.born, To: op.Complete}})
+			return
+		}
+		a = lags(a)
+	case foreign && o.object == history.AdminGroup && !justChanged:
+		a = lags(a)
 	case foreign && o.object == history.AdminGroup && r.unsaved && r.by != o.changed:
 		a = a.Plead(grounds(judge.ExcuseRemovalLost, a, "another coordinator may have taken over before the removal was replicated"))
 	case o.object != history.AdminTopic && !same:
@@ -211,10 +239,50 @@ func (c *adminState) Finish() judge.Verdict {
 	for _, key := range slices.SortedFunc(maps.Keys(c.objects), func(a, b name) int { return cmp.Compare(a.name, b.name) }) {
 		c.release(c.objects[key], func(judge.Anomaly) bool { return false })
 	}
+	c.judgeOverdue()
 	c.EarliestFirst()
 	v := c.Verdict(c.facts, "described properties", fmt.Sprintf("all descriptions agreed with %s", judge.Plural(c.changes, "acknowledged change")), nil)
 	if v.Outcome == judge.Holds && (c.changes == 0 || c.facts == 0) {
 		v.Outcome, v.Reason = judge.NotApplicable, "not enough data: nothing was changed and described"
 	}
+	if v.Outcome != judge.Holds || c.Traits().NodeEvents {
+		return v
+	}
+	switch topics, behind := c.topics(); {
+	case behind > 0 && !c.final:
+		v.Outcome = judge.NotApplicable
+		v.Reason = fmt.Sprintf("not enough data: %s never showed the last change, and none was described after the cluster had recovered", judge.Plural(behind, "topic"))
+	case behind > 0:
+		v.Reason += fmt.Sprintf("; not judged: %s that never showed the last change", judge.Plural(behind, "topic"))
+	case topics > 0 && !c.final:
+		v.Reason += "; not judged: topics after the cluster had recovered"
+	}
 	return v
+}
+
+func (c *adminState) judgeOverdue() {
+	if len(c.overdue) == 0 {
+		return
+	}
+	quiet := c.Quiet()
+	for _, o := range c.overdue {
+		if slices.ContainsFunc(quiet, func(w judge.Window) bool { return w.From <= o.life.From && o.life.To <= w.To }) {
+			c.Suspect(o.Anomaly)
+		} else {
+			c.Suspect(lags(o.Anomaly))
+		}
+	}
+}
+
+// topics counts them, and those that were last seen to lag.
+func (c *adminState) topics() (all, behind int64) {
+	for _, o := range c.objects {
+		if o.object == history.AdminTopic {
+			all++
+		}
+		if slices.ContainsFunc(slices.Collect(maps.Values(o.properties)), func(r *register) bool { return r.lagging }) {
+			behind++
+		}
+	}
+	return all, behind
 }

@@ -3,6 +3,7 @@ package admin
 import (
 	"testing"
 
+	"soak/chaos"
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
@@ -54,7 +55,10 @@ func TestKafkaMayLagUntilTheEnd(t *testing.T) {
 	s := newStory(history.AdminTopic, true)
 	s.sets(1, "p", "a")
 	last := s.sees(2, "")
+	judgetest.WantsExcused(t, s.Verdict(AdminState), judge.NotApplicable, "topic-stale by lagging-read")
+	s.sees(2, "a")
 	judgetest.WantsExcused(t, s.Verdict(AdminState), judge.Holds, "topic-stale by lagging-read")
+	judgetest.Wants(t, s.Verdict(AdminState), judge.Holds, "not judged: topics after")
 	last.Final = true
 	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows p = none", judge.KindTopicStale)
 }
@@ -91,4 +95,34 @@ func TestAnEpochIsGivenOnce(t *testing.T) {
 	s.sets(1, history.AdminProducer, "producer 1, epoch 3")
 	s.sets(2, history.AdminProducer, "producer 1, epoch 3")
 	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "a second time", judge.KindCoordinatorStale)
+}
+
+func TestKafkaMustCatchUpUnlessATopicHasMetAFault(t *testing.T) {
+	s := newStory(history.AdminTopic, true)
+	s.Run.Phases = []history.Phase{{Name: "steady", Start: 1}, {Name: "drain", Start: 100 * catchUp}}
+	s.sets(1, "p", "a")
+	fault := &history.Fault{ID: 1, Kind: chaos.Kill, Nodes: []int32{1}, Asked: s.Tick(), Healed: s.Tick()}
+	s.Now += catchUp
+	s.sees(2, "")
+	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows p = none", judge.KindTopicStale)
+	s.Faults = []*history.Fault{fault}
+	judgetest.Wants(t, s.Verdict(AdminState), judge.NotApplicable, "1 topic never showed the last change")
+	other := s.sees(2, "")
+	other.Name, other.Final = "y", true
+	judgetest.Wants(t, s.Verdict(AdminState), judge.Holds, "not judged: 1 topic that never")
+}
+
+func TestAGroupHasAMemberOnlyIfOneMayHaveJoined(t *testing.T) {
+	for _, doubt := range []bool{false, true} {
+		s := newStory(history.AdminGroup, false)
+		s.sets(1, "p", "m1")
+		if s.sets(1, "p", ""); doubt {
+			s.sets(1, "p", history.AdminAny).Outcome = history.Unknown
+		}
+		if s.sees(1, "").Saw[0].Not = true; doubt {
+			judgetest.Wants(t, s.Verdict(AdminState), judge.Holds, "all descriptions agreed")
+		} else {
+			judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows p ≠ none", judge.KindCoordinatorStale)
+		}
+	}
 }

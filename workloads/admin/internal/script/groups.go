@@ -135,6 +135,15 @@ func (g *group) guarded(refusal *kerr.Error) (facts, []*kerr.Error) {
 	return facts{is(members, "")}, []*kerr.Error{refusal}
 }
 
+// refused records what a refusal shows that only a member can cause, if the client knows of none.
+func (g *group) refused(k *call, err error) {
+	if g.member == "" && varied.Is(err, kerr.NonEmptyGroup, kerr.GroupSubscribedToTopic) {
+		shown := g.begin(k.op.Node, k.req)
+		shown.op.Invoke = k.op.Invoke
+		shown.end(nil, facts{isNot(members, "")})
+	}
+}
+
 // commit may also move an offset back, as a tool does that resets a group.
 func (g *group) commit(asMember bool) {
 	const withEpochs, withInstances = 6, 7
@@ -205,6 +214,7 @@ func (g *group) deleteOffset() {
 	if k.end(g.failed(err, refusals...), saw, refusals...) {
 		g.committed = false
 	}
+	g.refused(k, err)
 }
 
 func (g *group) delete() {
@@ -219,6 +229,7 @@ func (g *group) delete() {
 	if k.end(g.failed(err, refusals...), saw, refusals...) {
 		g.committed = false
 	}
+	g.refused(k, err)
 }
 
 // unsure is what a change of members without an outcome may set. The group is given up after it.

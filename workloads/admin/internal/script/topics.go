@@ -32,7 +32,7 @@ const (
 	firstValue     = 3_600_000
 	topicChanges   = 24 // in the life of a topic
 	mostPartitions = 4
-	// catchUp is how long a node may lag after the load.
+	// catchUp is how long a node may lag, after the load or without a fault.
 	catchUp = 20 * time.Second
 )
 
@@ -56,13 +56,16 @@ func (c *client) keepTopics() {
 			t.change()
 			t.look(c.AnyNode())
 		}
+		if exists && c.Foreign && !c.LoadOver() {
+			t.lookPatiently(c.AnyNode())
+		}
 		if c.LoadOver() {
 			t.lookFinally()
 			return
 		}
 		for tries := 0; !t.delete() && tries < mostDoubts && c.Rest(pause); tries++ {
 		}
-		t.look(c.AnyNode())
+		t.lookPatiently(c.AnyNode())
 	}
 }
 
@@ -85,8 +88,12 @@ func (t *topic) change() {
 // ended is call.end, and notes what a node that has caught up must show.
 func (t *topic) ended(k *call, err error, saw facts, refusals ...*kerr.Error) bool {
 	for _, f := range k.Sets {
-		if t.expected[f.Property] = f.Value; err != nil || f.Value == history.AdminAny {
+		switch {
+		case err != nil && lane.Lost(err) == history.Failed: // it was not sent
+		case err != nil || f.Value == history.AdminAny:
 			delete(t.expected, f.Property)
+		default:
+			t.expected[f.Property] = f.Value
 		}
 	}
 	return k.end(err, saw, refusals...)
@@ -327,22 +334,37 @@ func (t *topic) describeConfigs(node int32) []*call {
 	return []*call{k}
 }
 
+// behind reports whether a response lacks an acknowledged change.
+func (t *topic) behind(k *call) bool {
+	return slices.ContainsFunc(k.Saw, func(f history.AdminFact) bool {
+		value, known := t.expected[f.Property]
+		return known && value != f.Value
+	})
+}
+
+// await describes until another server's node has caught up, has had its time, or rest says no.
+func (t *topic) await(node int32, since int64, rest func() bool) []*call {
+	for {
+		asked := t.Now()
+		calls := t.describe(node)
+		if !t.Foreign || t.doubts > 0 || !slices.ContainsFunc(calls, t.behind) || asked-since >= int64(catchUp) || !rest() {
+			return calls
+		}
+	}
+}
+
+// lookPatiently tells a change that was dropped from one that a node has not learned of yet.
+func (t *topic) lookPatiently(node int32) {
+	for _, k := range t.await(node, t.Now(), func() bool { return t.Rest(time.Second) }) {
+		t.Record(k.op)
+	}
+}
+
 // lookFinally asks each node, until it has caught up or has had its time.
 func (t *topic) lookFinally() {
-	behind := func(k *call) bool {
-		return slices.ContainsFunc(k.Saw, func(f history.AdminFact) bool {
-			value, known := t.expected[f.Property]
-			return known && value != f.Value
-		})
-	}
 	begin := t.Now()
 	for _, node := range t.Nodes {
-		calls := t.describe(node)
-		for t.Foreign && t.doubts == 0 && slices.ContainsFunc(calls, behind) && t.Now()-begin < int64(catchUp) {
-			t.Sleep(time.Second)
-			calls = t.describe(node)
-		}
-		for _, k := range calls {
+		for _, k := range t.await(node, begin, func() bool { t.Sleep(time.Second); return true }) {
 			k.Final = t.doubts == 0
 			t.Record(k.op)
 		}
