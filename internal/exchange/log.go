@@ -45,7 +45,7 @@ type Log struct {
 }
 
 // New makes a log that keeps one plain write and one plain fetch of each partition in every
-// interval. record may keep what it gets.
+// interval, for each node and each leader epoch that was asked for. record may keep what it gets.
 func New(interval time.Duration, record func(*traffic.Record)) *Log {
 	return &Log{record: record, sample: int64(interval), conns: map[uint64]*Conn{}, seen: map[repeat]bool{}, memory: newMemory()}
 }
@@ -274,13 +274,5 @@ func (k *call) isSample(p *part) bool {
 	if p.state == nil || k.Ending != "" || k.Code != 0 {
 		return false
 	}
-	next := &p.state.nextFetch
-	if k.Is(kmsg.Produce) {
-		next = &p.state.nextWrite
-	}
-	if k.Ended < *next {
-		return false
-	}
-	*next = k.Ended + k.log.sample
-	return true
+	return p.state.sample(source{node: k.Node, epoch: p.epoch, write: k.Is(kmsg.Produce), replica: k.Replica}, k.Ended, k.log.sample)
 }

@@ -129,6 +129,24 @@ func TestPlainSuccessesAreCountedAndErrorsCarryWhatTheyProved(t *testing.T) {
 	}
 }
 
+func TestEachNodeAndEpochHasItsOwnSamples(t *testing.T) {
+	b := newBench()
+	for _, node := range []int32{1, 2, 1, 2} {
+		b.conn = b.Open(node)
+		b.ask(write(0), written(kmsg.ProduceResponseTopicPartition{}))
+	}
+	if x := b.exchanges; len(x) != 2 || x[0].Node != 1 || x[1].Node != 2 {
+		t.Errorf("of two nodes' writes, these are kept: %+v", x)
+	}
+	for epoch := range int32(100) {
+		req := &kmsg.FetchRequest{Version: 12, Topics: []kmsg.FetchRequestTopic{{Topic: "orders", Partitions: []kmsg.FetchRequestTopicPartition{{CurrentLeaderEpoch: epoch}}}}}
+		b.ask(req, &kmsg.FetchResponse{Topics: []kmsg.FetchResponseTopic{{Topic: "orders", Partitions: []kmsg.FetchResponseTopicPartition{kmsg.NewFetchResponseTopicPartition()}}}})
+	}
+	if len(b.exchanges) != maxSamples {
+		t.Errorf("%d samples in one interval, want %d", len(b.exchanges), maxSamples)
+	}
+}
+
 func TestMismatches(t *testing.T) {
 	fetch := func(change func(*kmsg.FetchRequest, *kmsg.FetchResponseTopicPartition)) func(*bench) *traffic.Exchange {
 		q, a := kmsg.NewFetchRequestTopicPartition(), kmsg.NewFetchResponseTopicPartition()

@@ -68,9 +68,34 @@ func (m *memory) nameOf(id [16]byte) string {
 }
 
 type partition struct {
-	committed            traffic.Known
-	nextWrite, nextFetch int64 // when the next samples are due
-	advances             []advance
+	committed traffic.Known
+	samples   []sample // of the last interval
+	advances  []advance
+}
+
+// source is what one sample stands for. Were it the whole partition, the leader's successes would
+// hide those of a node that must not serve.
+type source struct {
+	node, epoch    int32
+	write, replica bool
+}
+
+type sample struct {
+	source
+	at int64
+}
+
+// maxSamples bounds those of a partition in one interval.
+const maxSamples = 16
+
+// sample reports whether a success is to be kept, and notes it then.
+func (p *partition) sample(of source, now, interval int64) bool {
+	p.samples = slices.DeleteFunc(p.samples, func(s sample) bool { return now-s.at >= interval })
+	if len(p.samples) == maxSamples || slices.ContainsFunc(p.samples, func(s sample) bool { return s.source == of }) {
+		return false
+	}
+	p.samples = append(p.samples, sample{of, now})
+	return true
 }
 
 // advance is a batch that a consumer got beyond the limit which the response showed.

@@ -23,12 +23,16 @@ const (
 type cluster struct {
 	shared *judge.Shared
 	traits judge.Traits
-	// blind: causes or faults may be missing from the history, so that none can be ruled out.
-	blind bool
+	// blindFrom is when causes may begin to be missing from the history, Never if it is whole.
+	blindFrom int64
+	// faultsMissing: a fault is recorded when it ends, so one that outlasted a cut may have begun
+	// at any time.
+	faultsMissing bool
 	// audited: it is known which entries each node had applied. logged: the entries are known.
 	audited, logged bool
 	slack           int64 // by which an event's time may be off, or a foreign node's metadata behind
 	settle          int64 // from the end of a fault until the cluster is itself again
+	lastEntry       int64
 
 	clocks map[int32][]*traffic.Clock
 	nodes  map[int32]*nodeStory
@@ -38,6 +42,8 @@ type cluster struct {
 	joined map[int32]int64  // when each reference broker first registered
 
 	faultless, stable []judge.Window
+	unharmed          []judge.Window // stable, but for faults of the links to clients
+	elections         []judge.Window // around changes of raft's roles
 }
 
 // state is a committed state of a partition. Without a change, the partition does not exist.
@@ -46,6 +52,8 @@ type state struct {
 	index uint64
 	at    int64 // when the first node applied it
 }
+
+func (s state) short() bool { return s.exists() && (s.Leader < 0 || len(s.ISR) < len(s.Replicas)) }
 
 func (s state) exists() bool          { return s.PartitionChange != nil && !s.Gone }
 func (s state) ledBy(node int32) bool { return s.exists() && s.Leader == node }
@@ -76,7 +84,7 @@ type view struct {
 func newCluster(c *checker, clocks []*traffic.Clock, whole bool) *cluster {
 	t := c.Traits()
 	k := &cluster{
-		shared: c.Shared, traits: t, blind: !whole || c.HistoryCut() || c.Run.HarnessError != "",
+		shared: c.Shared, traits: t, blindFrom: judge.Never, faultsMissing: !whole || c.HistoryCut(),
 		slack: 500 * millisecond, settle: c.Recovering() + 2*second,
 		clocks: map[int32][]*traffic.Clock{}, nodes: map[int32]*nodeStory{}, states: map[judge.Partition][]state{}, sizes: map[string]int32{}, gone: map[string]bool{},
 		joined: map[int32]int64{},
@@ -102,11 +110,37 @@ func newCluster(c *checker, clocks []*traffic.Clock, whole bool) *cluster {
 	k.audited = k.logged && t.NodeEvents
 	for _, e := range c.roles {
 		at := k.timeOf(e)
-		unrest = append(unrest, judge.Window{From: at - second - k.slack, To: at + 4*second})
+		k.elections = append(k.elections, judge.Window{From: at - second - k.slack, To: at + 4*second})
 	}
-	k.findCalm(unrest)
+	k.findCalm(append(unrest, k.elections...))
+	if k.faultsMissing || c.Run.HarnessError != "" {
+		k.blindFrom = k.lastWhole(c.lastEnded, c.groups)
+	}
 	return k
 }
+
+// lastWhole is the time up to which a run that broke off has all causes. A request is recorded when
+// it ends, so those are missing that still waited.
+func (k *cluster) lastWhole(end int64, groups map[string]*group) int64 {
+	margin := 15 * second
+	if !k.traits.VirtualTime {
+		margin += 60 * second
+	}
+	var joining int32
+	for _, g := range groups {
+		joining = max(joining, g.longestRebalance)
+	}
+	switch {
+	case k.traits.NodeEvents:
+		end = min(end, k.shared.LastEvent())
+	case k.logged: // nothing tells how far the metadata log was read beyond its last entry
+		end = min(end, k.lastEntry)
+	}
+	return end - margin - int64(joining)*millisecond
+}
+
+// blind reports whether the response lies so near to a cut that no cause can be ruled out.
+func (q *inquiry) blind() bool { return q.x.Ended >= q.blindFrom }
 
 // timeOf takes a simulated clock's lead off an event's time.
 func (k *cluster) timeOf(e *history.Event) int64 {
@@ -164,7 +198,6 @@ func isLog(topic string) bool { return topic == judge.OffsetsLog || topic == jud
 
 // readEntries returns the times around changes of leaders and ISRs, and those with a short ISR.
 func (k *cluster) readEntries(times map[uint64]int64) (unrest []judge.Window) {
-	short := func(s state) bool { return s.exists() && (s.Leader < 0 || len(s.ISR) < len(s.Replicas)) }
 	var last int64
 	k.shared.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
 		k.logged = k.logged && a.Repeats == 0
@@ -182,18 +215,19 @@ func (k *cluster) readEntries(times map[uint64]int64) (unrest []judge.Window) {
 				old = all[len(all)-1]
 			}
 			w := judge.Window{From: last - second - k.slack, To: last + 2*second + k.slack}
-			if short(old) {
+			if old.short() {
 				w.From = min(w.From, old.at)
 			}
-			if short(old) || old.exists() && now.exists() || isLog(p.Topic) {
+			if old.short() || old.exists() && now.exists() || isLog(p.Topic) {
 				unrest = append(unrest, w)
 			}
 			k.states[p], k.sizes[p.Topic] = append(k.states[p], now), max(k.sizes[p.Topic], p.Number+1)
 			k.gone[p.Topic] = k.gone[p.Topic] || ch.Gone
 		}
 	})
+	k.lastEntry = last
 	for _, all := range k.states {
-		if s := all[len(all)-1]; short(s) {
+		if s := all[len(all)-1]; s.short() {
 			unrest = append(unrest, judge.Window{From: s.at - second - k.slack})
 		}
 	}
@@ -203,16 +237,19 @@ func (k *cluster) readEntries(times map[uint64]int64) (unrest []judge.Window) {
 func (k *cluster) findCalm(unrest []judge.Window) {
 	run := k.shared.Run
 	all := judge.Window{From: run.Phase("steady").Start, To: judge.Never}
-	if all.From == 0 {
+	if all.From == 0 || k.faultsMissing {
 		return
 	}
 	if k.traits.MayWarmUp {
 		all.From += k.settle
 	}
-	var busy []judge.Window
+	var busy, harmed []judge.Window
 	for _, f := range k.shared.ClusterFaults() {
 		if f.Asked != 0 && !chaos.Does(f.Kind, chaos.Crashing) {
 			busy = append(busy, k.reachOf(f))
+			if !ofClientLinks(f) {
+				harmed = append(harmed, k.reachOf(f))
+			}
 		}
 	}
 	k.faultless = judge.Without([]judge.Window{all}, busy)
@@ -223,7 +260,11 @@ func (k *cluster) findCalm(unrest []judge.Window) {
 		unrest = append(unrest, judge.Window{From: p.Start, To: p.End})
 	}
 	k.stable = judge.Without(k.faultless, unrest)
+	k.unharmed = judge.Without([]judge.Window{all}, append(harmed, unrest...))
 }
+
+// ofClientLinks reports whether a fault leaves the nodes, and the links between them, alone.
+func ofClientLinks(f *history.Fault) bool { return chaos.KindOf(f.Kind).Links == chaos.ToClients }
 
 // reachOf is the time of a fault and of the recovery from it. It ends at 0 if it has no end.
 func (k *cluster) reachOf(f *history.Fault) judge.Window {
@@ -248,8 +289,13 @@ func (k *cluster) steady(w judge.Window) bool {
 // calm is steady on a machine without noise. Then nothing keeps a cluster from serving.
 func (k *cluster) calm(w judge.Window) bool { return len(k.shared.Run.Noise) == 0 && k.steady(w) }
 
-// struck reports whether a fault of which is holds reaches into a time.
+// struck reports whether a fault of which is holds may reach into a time.
 func (k *cluster) struck(w judge.Window, is func(*history.Fault) bool) bool {
+	return k.faultsMissing || k.seenStruck(w, is)
+}
+
+// seenStruck is struck for the faults that are recorded.
+func (k *cluster) seenStruck(w judge.Window, is func(*history.Fault) bool) bool {
 	return slices.ContainsFunc(k.shared.Faults(), func(f *history.Fault) bool {
 		r := k.reachOf(f)
 		return f.Asked != 0 && r.From <= w.To && (r.To == 0 || w.From <= r.To) && is(f)
@@ -447,35 +493,61 @@ func (a *act) is(x *traffic.Exchange) bool {
 // real one may read it only after a fault.
 func (c *checker) newAct(x *traffic.Exchange, linger int64) act {
 	a := act{conn: x.Conn, sent: x.Sent, until: x.Ended, request: x.Request, ok: x.OK()}
-	if x.Ending == "" || linger == 0 {
-		return a
-	}
-	a.until += linger
-	for _, f := range c.ClusterFaults() {
-		if f.Asked != 0 && f.Asked <= a.until && (x.Node < 0 || len(f.Nodes) == 0 || slices.Contains(f.Nodes, x.Node)) {
-			a.until = max(a.until, cmp.Or(f.Healed, judge.Never/2)+linger)
-		}
+	if x.Ending != "" && linger != 0 {
+		a.until = c.heldUntil(x, linger) + linger
 	}
 	return a
 }
 
-// acts are sorted by the time of their sending before they are asked.
-type acts struct {
-	all     []act
-	longest int64
+// heldUntil is the end of the faults that may have held up a request without a response.
+func (c *checker) heldUntil(x *traffic.Exchange, linger int64) int64 {
+	const catchUp = 6 * second // a node that is left alone for so long has worked off what waited
+	t := c.Traits()
+	held, onItsWay := x.Ended, x.Node < 0 || t.OneAddress
+	for _, f := range c.faults {
+		if f.Asked > max(x.Ended+linger, held+catchUp) {
+			break
+		}
+		over := f.Healed != 0 && f.Healed < x.Sent
+		switch {
+		case f.Asked == 0 || over || x.Node >= 0 && len(f.Nodes) > 0 && !slices.Contains(f.Nodes, x.Node):
+		case chaos.Does(f.Kind, chaos.Ending) && f.Asked >= x.Sent && f.Proven() && !onItsWay:
+			// The request ends with the node. What it had written shows when the log is read again.
+			return max(x.Ended, f.Effective, f.Healed)
+		case chaos.Does(f.Kind, chaos.Ending, chaos.Cycling, chaos.Resetting, chaos.Rotting, chaos.Crashing, chaos.Moving):
+			if f.Asked <= x.Ended+linger { // these hold nothing up, so they make no chain
+				held = max(held, f.Healed)
+			}
+		default:
+			held = max(held, cmp.Or(f.Healed, judge.Never/2))
+			// A link or a proxy keeps it beyond a kill. The simulator records it only at the node.
+			onItsWay = onItsWay || !t.VirtualTime && chaos.KindOf(f.Kind).Links != 0
+		}
+	}
+	return held
 }
 
-func (l *acts) add(a act) { l.all, l.longest = append(l.all, a), max(l.longest, a.until-a.sent) }
+// acts are sorted by the time of their sending before they are asked.
+type acts struct {
+	all   []act
+	reach []int64 // the latest until of each act and those before it
+}
+
+func (l *acts) add(a act) { l.all = append(l.all, a) }
 
 func (l *acts) sort() {
 	slices.SortStableFunc(l.all, func(a, b act) int { return cmp.Compare(a.sent, b.sent) })
+	l.reach = make([]int64, len(l.all))
+	for i := range l.all {
+		l.reach[i] = max(l.all[i].until, l.reach[max(i-1, 0)])
+	}
 }
 
 // any reports whether an act of which is holds may have taken effect during a time.
 func (l *acts) any(w judge.Window, is func(*act) bool) bool {
 	for i := sort.Search(len(l.all), func(i int) bool { return l.all[i].sent > w.To }) - 1; i >= 0; i-- {
 		a := &l.all[i]
-		if a.sent+l.longest < w.From {
+		if l.reach[i] < w.From {
 			break
 		}
 		if a.until >= w.From && is(a) {

@@ -367,7 +367,7 @@ func (q *inquiry) pendingCommit() finding {
 // ofCurrentGeneration refuses a success for a generation that the same coordinator has ended.
 func (q *inquiry) ofCurrentGeneration() finding {
 	x := q.x
-	if !x.Is(kmsg.Heartbeat, kmsg.SyncGroup) || q.blind {
+	if !x.Is(kmsg.Heartbeat, kmsg.SyncGroup) || q.blind() {
 		return untold
 	}
 	name, g, m := q.asker()

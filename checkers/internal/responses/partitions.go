@@ -237,7 +237,7 @@ func (q *inquiry) keepsProducers(topic string) bool {
 // servedRightly judges an item without an error by the state of the node that served it.
 func (q *inquiry) servedRightly() finding {
 	x := q.x
-	if !x.Is(kmsg.Produce, kmsg.Fetch, kmsg.ListOffsets, kmsg.OffsetForLeaderEpoch, kmsg.DeleteRecords) || q.it.Implied || x.Replica || q.blind {
+	if !x.Is(kmsg.Produce, kmsg.Fetch, kmsg.ListOffsets, kmsg.OffsetForLeaderEpoch, kmsg.DeleteRecords) || q.it.Implied || x.Replica || q.blind() {
 		return untold
 	}
 	if states, sure := q.standing(); sure && q.audited {
@@ -324,6 +324,28 @@ func (q *inquiry) wrongCount() finding {
 	believed, _ := q.believed(q.x.Node, last, q.during())
 	had := slices.ContainsFunc(slices.Concat(believed, q.committed(last, q.during())), state.exists)
 	return foundIf(had || n < 1 || n > most, "the topic had fewer partitions").given(q.audited && q.traits.OwnSetup)
+}
+
+// invalid is for the codes that blame the request. No workload builds such a request on purpose.
+func (q *inquiry) invalid() finding {
+	x, it, named := q.x, q.it, 0
+	for _, other := range x.Items {
+		if other.Key == it.Key && other.Topic == it.Topic && other.Partition == it.Partition {
+			named++
+		}
+	}
+	f := lacks("Soak had built the request to be valid, and the cluster has no policies")
+	switch {
+	case named > 1 && q.code == kerr.InvalidRequest.Code:
+		return found
+	case !q.traits.OwnSetup || isLog(it.Topic) || x.Is(ofConfigs...) && it.Topic == "":
+		return untold // servers differ in what else has configs
+	case x.Is(kmsg.CreateTopics) && q.code == kerr.InvalidConfig.Code:
+		// A scenario may give record topics any configs, and Kafka's bounds differ by release.
+		return f.given(q.traits.NodeEvents && q.Topic(it.Topic) == nil && x.Sent >= cmp.Or(q.Run.Phase("steady").Start, judge.Never))
+	}
+	administers := it.Topic != "" && (x.Is(ofController...) || x.Is(kmsg.DeleteRecords))
+	return f.given(q.traits.NodeEvents || administers && q.calm(q.during()))
 }
 
 func (q *inquiry) tooFewNodes() finding {

@@ -27,7 +27,7 @@ const ID = "responses"
 const (
 	KindUnlisted   = "unlisted-error" // the table of reasons lacks the error code for that request and version
 	KindEndless    = "endless-error"  // a transient error lasted without a fault: for 15 s, or for 3 s in a simulation without noise
-	KindNoResponse = "no-response"    // a node without a fault closed the connection, or kept silent when it had nothing more to wait for
+	KindNoResponse = "no-response"    // a node without a fault kept silent when it had nothing more to wait for, or a simulated node closed the connection
 )
 
 // Responses is a line of the table of checkers.
@@ -53,6 +53,9 @@ type checker struct {
 	judge.Base
 	starts map[judge.Boot]int64 // on the node's clock
 	roles  []*history.Event     // changes of raft's roles
+	faults []*history.Fault     // of the cluster, the earliest first
+
+	lastEnded int64 // of all exchanges
 
 	*cluster
 	groups  map[string]*group
@@ -64,6 +67,7 @@ type checker struct {
 	matched, explained int64
 	untold             map[string]int64 // errors that were not judged, by request and code
 	unjudgedWaits      int64
+	unanswered         int64 // requests without a response, of which nobody is accused
 }
 
 func (c *checker) Event(e *history.Event) {
@@ -79,6 +83,7 @@ func (c *checker) Finish() judge.Verdict {
 	var clocks []*traffic.Clock
 	var exchanges int64
 	virtual := c.Traits().VirtualTime
+	c.faults = slices.SortedStableFunc(slices.Values(c.ClusterFaults()), func(a, b *history.Fault) int { return cmp.Compare(a.Asked, b.Asked) })
 	whole, err := c.WalkTraffic(func(r *traffic.Record) {
 		switch {
 		case r.Clock != nil:
@@ -87,8 +92,10 @@ func (c *checker) Finish() judge.Verdict {
 			c.tally.Matched += r.Tally.Matched
 			c.tally.Repeated += r.Tally.Repeated
 			c.tally.Throttled += r.Tally.Throttled
+			c.unanswered += r.Tally.Unanswered
 		case r.Exchange != nil:
 			exchanges++
+			c.lastEnded = max(c.lastEnded, r.Exchange.Ended)
 			c.collect(r.Exchange, virtual)
 		}
 	})
@@ -121,13 +128,21 @@ func (c *checker) verdict() judge.Verdict {
 	if untold > 0 {
 		holds += fmt.Sprintf("; the evidence cannot tell for %d more", untold)
 	}
-	v := c.Verdict(matched+c.explained, "responses", holds, nil)
+	if c.unanswered > 0 {
+		holds += fmt.Sprintf("; %s got no response", judge.Plural(c.unanswered, "request"))
+	}
+	var missing []string
+	if c.blindFrom != judge.Never {
+		missing = []string{"the run or its record broke off, so the last responses cannot be judged"}
+	}
+	v := c.Verdict(matched+c.explained, "responses", holds, missing)
 	if v.Outcome == judge.Holds && v.Checked == 0 {
 		v.Outcome, v.Reason = judge.NotApplicable, "no response could be judged"
 	}
 	v.Measures = append(v.Measures,
 		judge.Measure{Name: "errors with a reason", Seen: c.explained}, judge.Measure{Name: "errors not judged", Seen: untold},
-		judge.Measure{Name: "repeated errors, only counted", Seen: c.tally.Repeated}, judge.Measure{Name: "long waits not judged", Seen: c.unjudgedWaits})
+		judge.Measure{Name: "repeated errors, only counted", Seen: c.tally.Repeated}, judge.Measure{Name: "long waits not judged", Seen: c.unjudgedWaits},
+		judge.Measure{Name: "requests without a response, not judged", Seen: c.unanswered})
 	const listed = 5
 	most := slices.SortedFunc(maps.Keys(c.untold), func(a, b string) int { return cmp.Or(cmp.Compare(c.untold[b], c.untold[a]), cmp.Compare(a, b)) })
 	for _, name := range most[:min(listed, len(most))] {
@@ -205,6 +220,8 @@ type inquiry struct {
 	x    *traffic.Exchange
 	it   *traffic.Item
 	code int16
+
+	accused bool // of anything in this exchange, be it excused later
 }
 
 var wholeResponse = &traffic.Item{Partition: -1}
@@ -227,10 +244,12 @@ func (q *inquiry) node() string {
 
 func (c *checker) judge(x *traffic.Exchange) {
 	q := &inquiry{checker: c, x: x, it: wholeResponse}
-	before := c.Totals.Violations
 	q.judgeWait()
 	q.judgeMismatches()
 	if x.Ending != "" {
+		if !q.accused {
+			c.unanswered++
+		}
 		return
 	}
 	if x.Code != 0 {
@@ -248,7 +267,7 @@ func (c *checker) judge(x *traffic.Exchange) {
 	if q.it, q.code = wholeResponse, 0; x.OK() {
 		q.judgeSuccess(q.ofCurrentGeneration())
 		q.judgeSuccess(q.grantsAnew())
-		if c.Totals.Violations == before {
+		if !q.accused && len(x.Mismatches) == 0 && !q.blind() {
 			c.matched++
 		}
 		q.endStreak()
@@ -299,6 +318,7 @@ func (q *inquiry) request() string {
 }
 
 func (q *inquiry) accuse(kind string, f finding, sentence string) {
+	q.accused = true
 	facts := judge.Facts{Topic: q.it.Topic}
 	if f.about != nil {
 		facts = judge.About(*f.about)

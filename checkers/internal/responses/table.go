@@ -126,6 +126,12 @@ func table() []row {
 			},
 			slices.Concat(ofGroups, requests{kmsg.InitProducerID}), 0, "a limit of the server: Soak keeps those of the reference broker", (*inquiry).beyondLimits,
 		},
+		{
+			codes{kerr.InvalidRequest, kerr.InvalidConfig, kerr.PolicyViolation},
+			slices.Concat(ofController, requests{
+				kmsg.DeleteRecords, kmsg.ListOffsets, kmsg.OffsetFetch, kmsg.DescribeGroups, kmsg.DescribeTransactions, kmsg.FindCoordinator, kmsg.DescribeCluster,
+			}), 0, "it names an item twice, or somebody else chose the configs or set up the cluster", (*inquiry).invalid,
+		},
 
 		{codes{kerr.UnsupportedVersion}, requests{kmsg.ApiVersions, kmsg.ListOffsets, kmsg.ConsumerGroupHeartbeat, kmsg.ElectLeaders}, 0, unjudged, notJudged},
 		{
@@ -137,9 +143,10 @@ func table() []row {
 			codes{kerr.FencedMemberEpoch, kerr.StaleMemberEpoch, kerr.UnreleasedInstanceID, kerr.UnsupportedAssignor, kerr.UnsupportedVersion},
 			requests{kmsg.ConsumerGroupHeartbeat, kmsg.OffsetCommit, kmsg.TxnOffsetCommit, kmsg.OffsetFetch}, 0, unjudged, notJudged,
 		},
+		{codes{kerr.InvalidRequest, kerr.InvalidConfig, kerr.PolicyViolation}, requests{kmsg.Metadata, kmsg.ApiVersions, kmsg.ConsumerGroupHeartbeat}, 0, unjudged, notJudged},
 		{
 			codes{
-				kerr.InvalidRequest, kerr.InvalidConfig, kerr.InvalidReplicaAssignment, kerr.PolicyViolation, kerr.TopicDeletionDisabled,
+				kerr.InvalidReplicaAssignment, kerr.TopicDeletionDisabled,
 				kerr.ReassignmentInProgress, kerr.UnsupportedEndpointType, kerr.MismatchedEndpointType,
 			},
 			slices.Concat(ofController, ofCluster, requests{
@@ -178,7 +185,7 @@ func (q *inquiry) reasonOf() finding {
 	}
 	r := rows()[rowKey{kmsg.Key(x.Request), q.code}]
 	if r != nil && x.Version >= r.from {
-		return r.reason(q).given(!q.blind)
+		return r.reason(q).given(!q.blind())
 	}
 	f := lacks("Kafka never gives that to this request")
 	if r != nil {

@@ -241,7 +241,7 @@ func (q *inquiry) otherItemFailed() finding {
 // grantsAnew refuses an epoch for a new instance that an earlier one has had.
 func (q *inquiry) grantsAnew() finding {
 	x := q.x
-	if !x.Is(kmsg.InitProducerID) || x.TransactionalID == "" || x.Granted == nil || x.Producer.ID >= 0 || q.blind {
+	if !x.Is(kmsg.InitProducerID) || x.TransactionalID == "" || x.Granted == nil || x.Producer.ID >= 0 || q.blind() {
 		return untold
 	}
 	for _, e := range slices.Backward(q.idOf(x.TransactionalID).epochs) {

@@ -7,7 +7,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/chaos"
 	"soak/checkers/internal/judge"
+	"soak/history"
 	"soak/history/traffic"
 )
 
@@ -45,7 +47,7 @@ func (q *inquiry) lastTimer() int64 {
 
 func (q *inquiry) judgeWait() {
 	x := q.x
-	if x.Ending == traffic.Closed && !q.blind {
+	if x.Ending == traffic.Closed && !q.blind() {
 		q.accuse(KindNoResponse, untold, fmt.Sprintf("%s closed the connection instead of answering %s", q.node(), q.request()))
 		return
 	}
@@ -59,7 +61,7 @@ func (q *inquiry) judgeWait() {
 	}
 	var f finding
 	switch {
-	case q.blind || q.tally.Throttled > 0 || !listed(x.Request) || !q.atWork(x.Node, w):
+	case q.blind() || q.tally.Throttled > 0 || !listed(x.Request) || !q.atWork(x.Node, w):
 	case waited > q.lastTimer()+slack:
 		f = lacks("it had to answer after %v", rounded(q.lastTimer()))
 	case !q.traits.VirtualTime:
@@ -227,19 +229,60 @@ func (f finding) endless() finding {
 	return f
 }
 
-// unsteady is the finding in a time that was not steady, or of which that is not known.
+// unsteady is the finding in a time that was not steady, or of which that is not known. Only what
+// can touch the node, the controller or a log that the request needs is a reason.
 func (q *inquiry) unsteady() finding {
-	if !judge.Inside(q.faultless, q.during()) || q.logged && !judge.Inside(q.stable, q.during()) {
+	w, nodes := q.during(), []int32{q.x.Node}
+	if w.From < q.Run.Phase("steady").Start || slices.ContainsFunc(q.elections, func(e judge.Window) bool { return e.From <= w.To && w.From <= e.To }) {
+		return found
+	}
+	for _, p := range q.logsConcerned() {
+		states := q.committed(p, judge.Window{From: w.From - 2*second, To: w.To + second})
+		if len(states) > 1 || states[0].short() {
+			return found
+		}
+		if states[0].exists() {
+			nodes = append(nodes, states[0].Replicas...)
+		}
+	}
+	touches := func(f *history.Fault) bool {
+		if f.Request != "" || chaos.Does(f.Kind, chaos.Crashing) || ofClientLinks(f) {
+			return false
+		}
+		return f.OnRaftLeader || len(f.Nodes) == 0 || slices.ContainsFunc(nodes, func(n int32) bool { return slices.Contains(f.Nodes, n) })
+	}
+	if q.seenStruck(w, touches) {
 		return found
 	}
 	return untold
 }
 
+// logsConcerned lists the partitions on whose state the item depends.
+func (q *inquiry) logsConcerned() (logs []judge.Partition) {
+	if q.it.Topic != "" {
+		logs = append(logs, judge.Partition{Topic: q.it.Topic, Number: max(q.it.Partition, 0)})
+	}
+	if q.x.TransactionalID != "" {
+		logs = append(logs, q.logOf(judge.TransactionsLog, q.x.TransactionalID))
+	}
+	if p, is := q.coordinatorLog(); is {
+		logs = append(logs, p)
+	}
+	if q.x.Is(kmsg.FindCoordinator) && q.it.Key != "" { // the type of the key is not recorded
+		logs = append(logs, q.logOf(judge.OffsetsLog, q.it.Key), q.logOf(judge.TransactionsLog, q.it.Key))
+	}
+	return logs
+}
+
 // disturbed is for an error that needs a fault, or a change of a leader. A foreign server does part
 // of its work late, so it may give one for a moment.
 func (q *inquiry) disturbed() finding {
-	if q.traits.VirtualTime && q.calm(q.during()) {
+	switch w := q.during(); {
+	case !q.traits.VirtualTime:
+	case q.calm(w):
 		return lacks("no fault was in effect, and no leader or ISR changed")
+	case q.logged && q.traits.OwnSetup && len(q.Run.Noise) == 0 && !q.traits.SmallQueue && judge.Inside(q.unharmed, w):
+		return lacks("faults had touched only the links to clients, and no leader or ISR changed")
 	}
 	return q.passing()
 }
