@@ -304,8 +304,8 @@ var kinds = completed([]Kind{
 		},
 	}, {
 		Name: SlowNode, Class: Slowing, Needs: CPUQuota, State: "slow", Turn: 19, Low: noticed, High: noticedAtMost,
-		What:   "the node's processor is slow (factor: 50)",
-		Why:    "it answers late: it may lose its role as leader, and nothing else",
+		What:   "the node's CPU is slow (factor: 50)",
+		Why:    "it responds late: it may lose its role as leader, and nothing else",
 		Fields: factor(),
 	}, {
 		Name: ClientCrash, Class: Crashing, Needs: VirtualTime, Targets: Clients, Turn: 20,
@@ -336,7 +336,7 @@ var kinds = completed([]Kind{
 		Fields: ofRequests(),
 	}, {
 		Name: AnswerDrop, Title: "dropped answer", Class: Intercepting, Needs: Tap, Fate: history.FateAnswerDropped, State: "answers dropped", Targets: UsuallyAll,
-		What:   "the node carries a request out, and the connection breaks before the answer (request: Produce, every: 1s)",
+		What:   "the node carries a request out, and the connection breaks before the response (request: Produce, every: 1s)",
 		Why:    "the client sends it again: it must not take effect twice",
 		Fields: ofRequests(),
 	}, {
@@ -346,7 +346,7 @@ var kinds = completed([]Kind{
 		Fields: ofDelays(), Problem: delayProblem,
 	}, {
 		Name: AnswerDelay, Title: "delayed answer", Class: Intercepting, Needs: ForeignTap, Fate: history.FateAnswerDelayed, State: "answers delayed", Targets: UsuallyAll,
-		What:   "the node carries a request of your own client out, and the answer waits in the same way (request: OffsetCommit, by: 2s)",
+		What:   "the node carries a request of your own client out, and the response waits in the same way (request: OffsetCommit, by: 2s)",
 		Why:    "if the client dies meanwhile, the request has taken effect and the client never knew",
 		Fields: ofDelays(), Problem: delayProblem,
 	},

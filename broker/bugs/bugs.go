@@ -394,7 +394,7 @@ var Catalogue = []Entry{
 		Source:    "goftp/server #7 (its loop went on at the end of a connection); Mosquitto #2807",
 		Mechanism: "a connection that its client closes before a write is answered is read on, and has its end read again and again, for ever",
 		Trigger:   "a client that gives up a write and closes its connection: the broker is paused, cut off or slow",
-		Symptom:   "the node takes all the processor time that it gets, also when it has next to nothing to do",
+		Symptom:   "the node takes all the CPU time that it gets, also when it has next to nothing to do",
 		Checkers:  []string{"resources"},
 		May:       []string{"latency-quiet", "recovery", "progress", "balance"},
 		RealOnly:  true,

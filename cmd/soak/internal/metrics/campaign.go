@@ -83,7 +83,7 @@ func (c *Campaign) Collect(ch chan<- prometheus.Metric) {
 	}
 	for i, bytes := range workers {
 		if bytes > 0 {
-			ch <- gauge("soak_campaign_worker_memory_bytes", "Resident memory of a worker process, as of its last answer. Absent before that.", bytes, "worker", strconv.Itoa(i+1))
+			ch <- gauge("soak_campaign_worker_memory_bytes", "Resident memory of a worker process, as of its last result. Absent before that.", bytes, "worker", strconv.Itoa(i+1))
 		}
 	}
 	c.mu.Lock()

@@ -123,7 +123,7 @@ func (s *Server) Collect(ch chan<- prometheus.Metric) {
 		ch <- gauge("soak_run_node_open_descriptors", "Open file descriptors of the node.", n.Descriptors, "node", node)
 		ch <- gauge("soak_run_node_disk_bytes", "Bytes in the node's data directory.", n.Disk, "node", node)
 		if n.Cores > 0 {
-			ch <- gauge("soak_run_node_cores", "Processor time that the node took in its last second, in cores. Absent where it has not measured since.", n.Cores, "node", node)
+			ch <- gauge("soak_run_node_cores", "CPU time that the node took in its last second, in cores. Absent where it has not measured since.", n.Cores, "node", node)
 		}
 	}
 }
