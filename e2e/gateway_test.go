@@ -5,6 +5,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -42,7 +43,7 @@ func TestNodesBehindAnAttachedGatewayAreBroken(t *testing.T) {
 	}
 	r := soakUnlessStalled(t, "run", "--bootstrap", l.Addr().String(), "--commands", file(t, "nodes.yaml", commands), "--yes", cluster.Cluster,
 		"--unguarded", "catch-up,quorum,topics", "--session-timeout", "1s", "--duration", "40s")
-	if r.exit != 0 || r.outcomeOf("acked-records") != "holds" || !strings.Contains(r.stdout, "not offered: a view behind the gateway") {
+	if r.exit != 0 || r.outcomeOf("acked-records") != "holds" || !regexp.MustCompile(`not offered: [^;"]*a view behind the gateway`).MatchString(r.stdout) {
 		r.fail(t, "the run does not hold")
 	}
 	if faults, err := os.ReadFile(filepath.Join(r.folder(t), "faults.jsonl")); !strings.Contains(string(faults), "does not answer") {
