@@ -67,7 +67,7 @@ func Explain(in Input) *Explanation {
 	out := &Explanation{Report: in.Report, Origin: origin, Faults: c.faults, Notes: c.Notes, Background: s.background(), Lineage: s.Lineage()}
 	room := explainedSteps
 	if s.ofTransaction() { // a request that is left out may be the one that matters
-		room = maxSteps
+		room = min(maxSteps, len(s.V.Evidence)+explainedSteps/2+1)
 	}
 	steps, _ := s.steps(room)
 	for _, st := range steps {

@@ -229,7 +229,11 @@ func (l *Lineage) replica(e *history.Event, now *history.Partition) {
 		if now.Cause == history.CauseRestart || now.LogStart < was.LogStart || l.offset >= was.LogStart && l.offset < now.LogStart {
 			w = decisive
 		}
-		l.note(t, e.Time, w, fmt.Sprintf("n%d moves the start of %s from offset %d to %d%s", e.Node, p, was.LogStart, now.LogStart, startCauses[now.Cause]))
+		why := startCauses[now.Cause]
+		if leads && now.LogStart > was.LogStart && (p.Topic == groupLogs || p.Topic == txnLogs) {
+			w, why = decisive, ": a checkpoint of its coordinator's state replaces those entries"
+		}
+		l.note(t, e.Time, w, fmt.Sprintf("n%d moves the start of %s from offset %d to %d%s", e.Node, p, was.LogStart, now.LogStart, why))
 	}
 }
 

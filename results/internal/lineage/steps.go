@@ -16,8 +16,8 @@ type bearing int
 
 const (
 	unrelated bearing = iota
-	sameNode
-	underlies // it is about the whole cluster, or a coordinator's log
+	nearby            // on its node, or in its topic
+	underlies         // it is about the whole cluster, or a coordinator's log
 	sameSubject
 	samePlace // its group or transaction, in its partition
 	sameOffset
@@ -37,8 +37,8 @@ func (l *Lineage) bearingOf(s *history.StepSeen) bearing {
 		return underlies
 	case l.alone() && l.topic == "", s.Partition < 0 && s.Group == "" && slices.Contains(l.nodes, s.Of):
 		return underlies
-	case slices.Contains(l.nodes, s.Of):
-		return sameNode
+	case slices.Contains(l.nodes, s.Of), s.Topic == l.topic && s.Topic != "":
+		return nearby
 	}
 	return unrelated
 }

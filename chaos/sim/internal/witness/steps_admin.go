@@ -132,6 +132,7 @@ func (w *Witness) noteEntry(a *history.Apply) {
 		}
 	}
 	if best == nil {
+		w.repeated(a)
 		return
 	}
 	best.entry, best.maybe = a.Index, slices.ContainsFunc(w.scribe.changes[a.Key], func(c *change) bool {
@@ -141,6 +142,17 @@ func (w *Witness) noteEntry(a *history.Apply) {
 		n := w.nodes[best.node]
 		n.step("admin", "has answered %s, which it took %s before, with %s", best.words, n.since(best.at), codeWords(best.code)).onTopic(best.topic).
 			though("that promises no effect, and the request now takes effect as raft entry %d", a.Index)
+	}
+}
+
+// repeated takes an entry for which no request is left.
+func (w *Witness) repeated(a *history.Apply) {
+	for _, c := range slices.Backward(w.scribe.changes[a.Key]) {
+		if c.node == a.Via && c.cause == a.Cause && c.op == a.Op && w.has(a.Proposer) && w.scribe.now()-c.at < underWay {
+			w.nodes[a.Proposer].step("admin", "(the controller) carries out %s, which came by n%d, as raft entry %d", c.words, c.node, a.Index).onTopic(c.topic).
+				though("that request has taken effect already, as entry %d", c.entry)
+			return
+		}
 	}
 }
 

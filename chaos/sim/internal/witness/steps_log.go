@@ -34,6 +34,11 @@ type copyNotes struct {
 
 	cutTo, cutAt int64 // its last truncation
 
+	cutting int // truncations under way
+
+	asked   *history.ISRRequest // its last as the leader
+	askedAt int64
+
 	following following
 	followers []followerNotes // by node
 	uncleaned []byte          // the log before a pass of compaction
@@ -161,7 +166,7 @@ func (n *Node) recovered(boot core.Boot, before *nodeNotes) {
 		for _, data := range n.notes.fs.Peek(logsDir+r.of.folder(), segmentSuffix) {
 			eachBatch(data, func(h header.Header, _ []byte) { k.heads = append(k.heads, head{h, n.instant()}) })
 		}
-		if was == nil || was.place.Topic == "" || len(was.heads) == 0 && was.floor == 0 || len(r.of.isr) == 0 || n.erased {
+		if was == nil || was.place.Topic == "" || len(was.heads) == 0 && was.floor == 0 || len(r.of.isr) == 0 || n.erased || was.cutting > 0 {
 			continue
 		}
 		s := n.step("recovery", "restarts, and recovers %s with log start %d and log end %d", was.place, l.Start, l.End).in(was.place)
@@ -170,6 +175,8 @@ func (n *Node) recovered(boot core.Boot, before *nodeNotes) {
 			s.at(l.Start, was.floor).though("DeleteRecords had moved its start to offset %d before the restart", was.floor)
 		case l.End < r.stored && (n.exposed == "" || r.of.mustSync()):
 			s.at(l.End, r.stored-1).though("it had stored it up to offset %d", r.stored)
+		case l.End > r.end && was.cutAt != 0:
+			s.at(r.end, l.End-1).though("it had truncated it to offset %d, %s before, and its log ended at %d: what it cut is back", was.cutTo, n.since(was.cutAt), r.end)
 		case len(k.heads) > 0 && k.heads[len(k.heads)-1].NextOffset() != l.End && l.End > l.Start:
 			s.though("its files end at offset %d", k.heads[len(k.heads)-1].NextOffset())
 		}
@@ -182,6 +189,10 @@ func (n *Node) noteWrite(c *core.Node, op *core.DiskOp) {
 		return
 	}
 	k := n.copyOf(op.Part)
+	if op.Kind == core.OpLogTruncate || op.Kind == core.OpLogRestart || op.Kind == core.OpLogDelete {
+		k.cutting++
+		n.notes.onDone[op.ID] = func(*core.DiskDone) { k.cutting-- }
+	}
 	switch op.Kind {
 	case core.OpLogAppend:
 		k.wrote = n.notes.turn

@@ -313,12 +313,15 @@ func (r read) ofConsumer(c *core.Node, end int64, empty bool) {
 	if r.req.IsolationLevel == 1 {
 		limit = a.LastStableOffset
 	}
+	first, gives := firstBatch(a.RecordBatches)
 	switch next := k.batchAt(from); {
 	case !k.leads():
 		r.step("it serves it").though("it is %s in leader epoch %d", k.view.Role, k.view.LeaderEpoch)
 	case stable != a.LastStableOffset && stable >= state.Start:
 		r.step("the last stable offset is %d, at the high watermark %d", a.LastStableOffset, a.HighWatermark).at(min(stable, a.LastStableOffset), max(stable, a.LastStableOffset)).
 			though("by the transactions in its log it is %d", stable)
+	case gives && first.BaseOffset > from && next != nil && !next.Control() && !compacted(c, k):
+		r.step("its first batch begins at offset %d", first.BaseOffset).at(from, first.BaseOffset-1).though("its log has a batch from offset %d on, which it leaves out", next.BaseOffset)
 	case empty && from < limit && next != nil:
 		r.step("no records and no error").though("consumers may read up to offset %d. The next batch has %d bytes, and the fetch's limits are %d for the partition and %d in all. A first batch is given whatever its size",
 			limit, next.Size, r.q.PartitionMaxBytes, r.req.MaxBytes)

@@ -69,7 +69,6 @@ type followerNotes struct {
 	request   *history.ISRRequest // the last about it
 	askedAt   int64
 	askedBoot uint64
-	refusal   int16
 	refusals  int
 	overdue   int // seconds in which the ISR should have changed, and no request was made
 }
@@ -264,7 +263,7 @@ func (n *Node) askedISR(c *core.Node, r *history.ISRRequest) {
 	if f.request == nil || f.request.PartitionEpoch != r.PartitionEpoch {
 		f.refusals = 0
 	}
-	f.request, f.askedAt, f.refusal = r, n.instant(), 0
+	f.request, f.askedAt, k.asked, k.askedAt = r, n.instant(), r, n.instant()
 	if other := n.w.nodes[r.Replica].notes; other != nil {
 		f.askedBoot = other.boot
 	}
@@ -280,7 +279,7 @@ func (n *Node) refusedISR(c *core.Node, r *history.ISRRefusal) {
 		if f.request == nil {
 			continue
 		}
-		if f.refusal = r.Code; controller == nil || r.Code != kerr.IneligibleReplica.Code || !f.request.Joins || !controller.hears(int32(id)) {
+		if controller == nil || r.Code != kerr.IneligibleReplica.Code || !f.request.Joins || !controller.hears(int32(id)) {
 			f.refusals = 0
 		} else if f.refusals++; f.refusals == 3 {
 			other := n.w.nodes[id]
@@ -360,17 +359,15 @@ func (n *Node) watchFollower(k *copyNotes, id int32, member bool) {
 	if f.overdue != patience {
 		return
 	}
-	last := ""
-	for other, x := range k.followers {
-		if x.request != nil && x.refusal != 0 {
-			last = fmt.Sprintf(". Its last AlterPartition, about n%d, was %s before and failed with %s. It has sent none since", other, n.since(x.askedAt), codeWords(x.refusal))
-		}
+	last := n.w.nodes[id].leftWords()
+	if r := k.asked; r != nil && r.PartitionEpoch == k.view.PartitionEpoch {
+		last = fmt.Sprintf(". Its last AlterPartition for it, about %s before, failed or timed out, and it has not sent another since", n.since(k.askedAt))
 	}
 	if member {
 		n.step("isr", "does not ask that n%d leave the ISR of %s", id, k.place).in(k.place).
 			though("that has been behind for %s, at offset %d of %d%s", n.since(max(f.fits, k.tookAt)), n.w.logOf(id, k.id).stored, end, last)
 	} else {
 		n.step("isr", "does not ask that n%d join the ISR of %s", id, k.place).in(k.place).
-			though("that has kept up for %d s, and is at offset %d of %d%s%s", patience-1, f.offset, end, last, n.w.nodes[id].leftWords())
+			though("that has kept up for %d s, and is at offset %d of %d%s", patience-1, f.offset, end, last)
 	}
 }

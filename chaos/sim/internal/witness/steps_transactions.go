@@ -204,7 +204,6 @@ func (n *Node) watchTransactions(c *core.Node) {
 			continue
 		}
 		state, _ := c.Replica(k.id)
-		owed := slices.IndexFunc(t.parts, func(p *txnPart) bool { return !p.confirmed && slices.Contains(t.state.Partitions, p.TopicPartition) })
 		if t.idle++; state.HighWatermark < t.state.End || !n.current() || slices.ContainsFunc(t.state.Partitions, func(p history.TopicPartition) bool { return !writable(c, p) }) || !writable(c, k.place) {
 			t.idle = 0
 		}
@@ -215,14 +214,12 @@ func (n *Node) watchTransactions(c *core.Node) {
 		if t.state.Cause == history.CauseLoaded {
 			how = "loaded"
 		}
-		s := n.step("completion", "has %s the transaction of %s as %s, %s before, and neither asks for its markers nor completes it", how, t.state.ID, t.state.Phase, n.since(t.storedAt)).by(t.state.ProducerID)
-		last := ""
-		if owed >= 0 {
-			p := t.parts[owed]
-			s.in(p.TopicPartition).at(p.first, p.first)
-			last = p.last
+		for _, p := range t.parts {
+			if !p.confirmed && slices.Contains(t.state.Partitions, p.TopicPartition) {
+				n.step("completion", "has %s the transaction of %s as %s, %s before, and neither asks for its marker in %s nor completes it", how, t.state.ID, t.state.Phase, n.since(t.storedAt), p.TopicPartition).
+					in(p.TopicPartition).at(p.first, p.first).by(t.state.ProducerID).though("that state is replicated, and all its partitions have leaders%s", p.last)
+			}
 		}
-		s.though("that state is replicated, and its partitions %v have leaders%s", t.state.Partitions, last)
 	}
 }
 
