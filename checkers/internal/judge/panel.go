@@ -110,7 +110,7 @@ func (p *Panel) Verdicts(notes history.Notes) []Verdict {
 	p.in.Incomplete(notes)
 	verdicts := p.finishAll()
 	for i := range verdicts {
-		if s.Traits().OneAddress && s.Run.Server != nil {
+		if s.Traits().NodesBehindGateway {
 			verdicts[i].callGateway()
 		}
 		for k := range verdicts[i].Violations {

@@ -35,6 +35,7 @@ type Traits struct {
 	UncleanTopics          []string // topics with unclean elections
 	OneCopy                bool     // any node can take a partition over, although it has no replica of it
 	OneAddress             bool     // the clients' one node stands for several
+	NodesBehindGateway     bool     // and those have numbers of their own, as Soak started them
 
 	// How it was tested.
 	FaultsAwaitSync bool // a fault begins, and counts as healed, only when all replicas are in sync
@@ -72,6 +73,7 @@ func TraitsOf(run *history.Run) Traits {
 		t.NodeEvents, t.AnyFirstSequence, t.MayWarmUp, t.MayErrInFaults = false, true, true, true
 	}
 	t.OneAddress = run.Server != nil && run.Server.Gateway || slices.Contains(run.NotOffered, situation.GatewayView)
+	t.NodesBehindGateway = t.OneAddress && run.Server != nil
 	t.VirtualTime = run.Driver == "sim"
 	session := time.Duration(run.SessionTimeout)
 	if run.Attached != nil {
