@@ -47,7 +47,7 @@ var limits = []limit{
 		why: "families of checkers share only what judge publishes"},
 	{part: "checkers", never: []string{"checkers/internal/judgetest"},
 		why: "it is for tests"},
-	{part: "results/…", only: []string{"history", "internal/…", "chaos", "checkers", "results/…"},
+	{part: "results/…", only: []string{"history/…", "internal/…", "chaos", "checkers", "results/…"},
 		why: "results come from the run folder alone"},
 }
 
