@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"time"
 
 	"soak/checkers"
 	"soak/results/narrate"
@@ -23,11 +24,18 @@ func upstreamFirst(r *checkers.Report) (_ *checkers.Report, other []narrate.Line
 	switch {
 	case first == harm:
 		return r, nil
-	case narrate.IsLoss(narrate.Earliest(harm)):
+	case narrate.IsLoss(narrate.Earliest(harm)), sameResponse(first, harm):
 		return r, line("before that", first)
 	}
 	led := *r
 	led.Verdicts = slices.DeleteFunc(slices.Clone(r.Verdicts), func(v checkers.Verdict) bool { return v.Checker == first.Checker })
 	led.Verdicts = slices.Insert(led.Verdicts, 0, *first)
 	return &led, line("later", harm)
+}
+
+// sameResponse says whether a wrong response and the harm are one event, seen on the wire and by the
+// client. The harm then knows more: which records, of which partition.
+func sameResponse(first, harm *checkers.Verdict) bool {
+	a, b := narrate.Earliest(first).Time, narrate.Earliest(harm).Time
+	return first.Checker == "responses" && b != 0 && time.Duration(b-a) < time.Millisecond
 }

@@ -2,6 +2,7 @@ package report
 
 import (
 	"testing"
+	"time"
 
 	"soak/checkers"
 	"soak/results/narrate"
@@ -22,6 +23,18 @@ func TestTheEarliestViolationLeadsUnlessRecordsWereLost(t *testing.T) {
 		r, other := upstreamFirst(stored)
 		if len(r.Verdicts) != 2 || r.Verdicts[0].Checker != want.leads || len(other) != 1 || other[0] != want.other || stored.Verdicts[0].Checker != "symptom" {
 			t.Errorf("%s: %s leads, beside %v", kind, r.Verdicts[0].Checker, other)
+		}
+	}
+}
+
+func TestAResponseLeadsUnlessItIsTheHarmItself(t *testing.T) {
+	for later, want := range map[time.Duration]string{100 * time.Microsecond: "symptom", 50 * time.Millisecond: "responses"} {
+		r, _ := upstreamFirst(&checkers.Report{Verdicts: []checkers.Verdict{
+			{Checker: "symptom", Outcome: checkers.Violated, Violations: []checkers.Violation{{Time: 1 + int64(later)}}},
+			{Checker: "responses", Outcome: checkers.Violated, Violations: []checkers.Violation{{Time: 1}}},
+		}})
+		if got := r.Verdicts[0].Checker; got != want {
+			t.Errorf("the harm is %v later: %s leads, want %s", later, got, want)
 		}
 	}
 }
