@@ -2,10 +2,12 @@ package kafka_test
 
 import (
 	"encoding/json"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -47,14 +49,23 @@ func TestInspectedClusterIsSoundAfterTheFixes(t *testing.T) {
 			}
 		}
 	}
-	for end := time.Now().Add(time.Minute); code != 0 && time.Now().Before(end); time.Sleep(time.Second) {
+	// The brokers have this machine's disk. If it is nearly full, that must be the one finding left.
+	var left []finding
+	wantCode, verdict := 0, "\nnothing to fix\n"
+	if nearlyFull(t) {
+		left, wantCode, verdict = []finding{{Kind: "disk-full"}}, 1, "\n1 thing to fix: 1 can stop writes\n"
+	}
+	fixed := func() bool {
+		return code == wantCode && slices.EqualFunc(found, left, func(a, b finding) bool { return a.Kind == b.Kind })
+	}
+	for end := time.Now().Add(time.Minute); !fixed() && time.Now().Before(end); time.Sleep(time.Second) {
 		code, found = inspection(t, c) // until the replicas of broker 3 have caught up
 	}
-	if code != 0 || len(found) > 0 {
+	if !fixed() {
 		t.Errorf("after the fixes: exit code %d, %v", code, found)
 	}
 	run := soakIn(t, t.TempDir(), "inspect", "--bootstrap", c.Addrs()[0])
-	if code := run.end(t); code != 0 || !strings.HasSuffix(run.out.String(), "\nnothing to fix\n") {
+	if code := run.end(t); code != wantCode || !strings.HasSuffix(run.out.String(), verdict) {
 		t.Errorf("exit code %d, and the report does not end with its verdict", code)
 	}
 
@@ -63,6 +74,16 @@ func TestInspectedClusterIsSoundAfterTheFixes(t *testing.T) {
 	if code := run.end(t); code != 0 || !strings.Contains(run.out.String(), "\nnothing wrong, ") {
 		t.Errorf("the probe finds fault with Kafka: exit code %d\n%s", code, run.out.String())
 	}
+}
+
+// nearlyFull says whether the disk of the brokers' folders has less than a tenth left.
+func nearlyFull(t *testing.T) bool {
+	t.Helper()
+	var disk syscall.Statfs_t
+	if err := syscall.Statfs(os.TempDir(), &disk); err != nil {
+		t.Fatal(err)
+	}
+	return disk.Bavail*10 < disk.Blocks
 }
 
 type finding struct {
