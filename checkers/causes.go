@@ -25,7 +25,11 @@ func (r *Report) nameCauses(s *judge.Shared) {
 		}
 	}
 	if e, found := s.CommonestError(); found && r.Outcome != Holds && !slices.Contains(named, history.ObstacleLockout) {
-		common := Cause{fmt.Sprintf("%d of %d %s got the error %q", e.Got, e.All, e.Of, e.Error), remedyOf(e.Error)}
+		share := fmt.Sprint(e.Got)
+		if e.All > 0 {
+			share = fmt.Sprintf("%d of %d", e.Got, e.All)
+		}
+		common := Cause{fmt.Sprintf("%s %s got the error %q", share, e.Of, e.Error), remedyOf(e.Error)}
 		at := slices.IndexFunc(named, func(k history.ObstacleKind) bool { return k != history.ObstacleDisk && k != history.ObstacleBrokerAway })
 		if at < 0 {
 			at = len(named)

@@ -1,6 +1,7 @@
 package checkers
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -61,5 +62,28 @@ func TestAnErrorThatMostAttemptsGotIsNamed(t *testing.T) {
 	}
 	if !strings.Contains(r.Sentence, `writes got the error "NOT_ENOUGH_REPLICAS"`) || !strings.Contains(r.Causes[0].Remedy, "min.insync.replicas") {
 		t.Errorf("%s: %+v", r.Sentence, r.Causes)
+	}
+}
+
+// The history has no FindCoordinator that worked, so a few failures are not all of them.
+func TestFailedLookupsAreNamedOnlyIfTheyLast(t *testing.T) {
+	for seconds, want := range map[int64]string{5: "", 600: "600 FindCoordinator requests got the error"} {
+		s := judgetest.AttachedRun()
+		s.Run.Obstacles = []history.Obstacle{{Kind: history.ObstacleBrokerAway, What: "it did not come back"}}
+		for i := range seconds {
+			at := s.Run.Phase("steady").Start + i*1e9
+			op := &history.Operation{ID: fmt.Sprint("groups.", i), Client: "g", Node: 1, Invoke: at, Complete: at + 1, Outcome: history.Unknown, Error: "COORDINATOR_NOT_AVAILABLE (15)"}
+			op.Tagged = &history.Tagged{Payload: &history.GroupRequestOp{
+				Attempt: history.Attempt{Request: history.RequestFindCoordinator}, Membership: history.Membership{Group: "g"},
+			}}
+			s.Ops = append(s.Ops, op)
+		}
+		r, _, err := Judge(folder(t, s), &s.Run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if named := strings.Contains(r.Sentence, "FindCoordinator"); named != (want != "") || !strings.Contains(r.Sentence, want) || strings.Contains(r.Sentence, "600 of") {
+			t.Errorf("after %d s of failures: %s", seconds, r.Sentence)
+		}
 	}
 }

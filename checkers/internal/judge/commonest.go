@@ -13,13 +13,16 @@ import (
 type CommonError struct {
 	Of       string // "writes", "JoinGroup requests"
 	Error    string // its class, as operror has it
-	Got, All int64
+	Got, All int64  // All is 0 where only failures are recorded
 }
 
 // routineErrors are steps of a protocol, which a working client meets all the time.
 var routineErrors = []string{
 	"MEMBER_ID_REQUIRED", "REBALANCE_IN_PROGRESS", "CONCURRENT_TRANSACTIONS", "UNSTABLE_OFFSET_COMMIT", "no error given", "other errors",
 }
+
+// onlyFailures are the requests of which the history has no successes.
+var onlyFailures = []history.Request{history.RequestFindCoordinator, history.RequestHeartbeat, history.RequestGroupHeartbeat}
 
 // fewestFailures are needed to call an error common.
 const fewestFailures = 5
@@ -78,13 +81,16 @@ func (s *Shared) CommonestError() (commonest CommonError, found bool) {
 	from := s.Run.Phase("steady").Start
 	load := (cmp.Or(s.Run.Phase("drain").Start, s.LastAnswer()) - from) / NanosOfSecond
 	for _, kind := range slices.Sorted(maps.Keys(s.errors)) {
-		o := s.errors[kind]
+		o, whole := s.errors[kind], !slices.Contains(onlyFailures, history.Request(kind))
 		for class, f := range o.failed { // only one can have the majority
-			lasting := o.ok == 0 || 2*f.seconds >= load
+			lasting := whole && o.ok == 0 || 2*f.seconds >= load
 			if f.count >= fewestFailures && 2*f.count > o.all && lasting && f.count > commonest.Got && !slices.Contains(routineErrors, class) {
 				commonest, found = CommonError{Of: kind, Error: class, Got: f.count, All: o.all}, true
 			}
 		}
+	}
+	if slices.Contains(onlyFailures, history.Request(commonest.Of)) {
+		commonest.All = 0
 	}
 	if found && commonest.Of != "writes" && commonest.Of != "fetches" {
 		commonest.Of += " requests"
