@@ -105,6 +105,11 @@ func (r *reader) fetch(ctx context.Context, from *kgo.Client) (answer, error) {
 	}
 	p := &resp.Topics[0].Partitions[0]
 	if p.CurrentLeader.LeaderEpoch > r.epoch {
+		if p.CurrentLeader.LeaderID < 0 {
+			// Before Kafka 4.0, a controller that is cut off raises its epoch again and again. The
+			// leader would refuse a request with that epoch.
+			return another, nil
+		}
 		r.epoch = p.CurrentLeader.LeaderEpoch
 		return goesOn, nil // with it, the same node may answer
 	}

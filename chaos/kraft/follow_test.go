@@ -77,6 +77,7 @@ func (c *controller) serve(conn net.Conn) {
 				panic(err)
 			}
 			p := kmsg.NewFetchResponseTopicPartition()
+			p.CurrentLeader.LeaderID = 1
 			c.answer(&req.Topics[0].Partitions[0], &p)
 			topic := kmsg.NewFetchResponseTopic()
 			topic.TopicID, topic.Partitions = metadataTopic, []kmsg.FetchResponseTopicPartition{p}
@@ -92,11 +93,14 @@ func (c *controller) serve(conn net.Conn) {
 }
 
 // A leader that is cut off still answers, with an entry that will never be committed. The new one has
-// another in its place.
+// another in its place. A candidate that is cut off has an epoch that nobody else knows.
 func TestTheLogIsReadFromWhoCommits(t *testing.T) {
 	old := startController(t, func(_ *kmsg.FetchRequestTopicPartition, with *kmsg.FetchResponseTopicPartition) {
 		with.CurrentLeader.LeaderEpoch, with.HighWatermark = 1, 0
 		with.RecordBatches = batchtest.Make(0, 1, string(topic("lost", topicID{1})))
+	})
+	candidate := startController(t, func(_ *kmsg.FetchRequestTopicPartition, with *kmsg.FetchResponseTopicPartition) {
+		with.CurrentLeader.LeaderID, with.CurrentLeader.LeaderEpoch, with.ErrorCode = -1, 9, kerr.FencedLeaderEpoch.Code
 	})
 	now := startController(t, func(asked *kmsg.FetchRequestTopicPartition, with *kmsg.FetchResponseTopicPartition) {
 		with.CurrentLeader.LeaderEpoch = 2
@@ -114,7 +118,7 @@ func TestTheLogIsReadFromWhoCommits(t *testing.T) {
 	defer cancel()
 	var seen *history.Apply
 	Follow(ctx, Config{
-		Controllers: []string{old.Addr().String(), now.Addr().String()}, Logf: t.Logf,
+		Controllers: []string{old.Addr().String(), candidate.Addr().String(), now.Addr().String()}, Logf: t.Logf,
 		Committed: func(a *history.Apply) {
 			seen = a
 			cancel()
