@@ -460,7 +460,10 @@ func (q *inquiry) knows(p judge.Partition, node int32, at int64, direct bool) bo
 	}
 	if q.logged { // a replica that a reassignment takes away and gives back begins empty
 		moved := func(s state) bool { return s.exists() && !slices.Contains(s.Replicas, node) }
-		return leadsThroughout(q.x.Node, q.committed(p, q.during())) || q.sameNode(node, at) && !slices.ContainsFunc(q.committed(p, q.since(at)), moved)
+		// Entries are dated when they are read. If the log does not have the other node as the
+		// leader that it was, it was read late, and the asked node only seems to have led.
+		upToDate := slices.ContainsFunc(q.committed(p, judge.Window{From: at, To: at}), func(s state) bool { return s.ledBy(node) })
+		return upToDate && leadsThroughout(q.x.Node, q.committed(p, q.during())) || q.sameNode(node, at) && !slices.ContainsFunc(q.committed(p, q.since(at)), moved)
 	}
 	return q.sameNode(node, at)
 }
@@ -561,6 +564,7 @@ func (c *checker) sortCauses() {
 	for _, g := range c.groups {
 		g.acts.sort()
 		g.commits.sort()
+		g.plainCommits.sort()
 	}
 	for _, t := range c.ids {
 		t.inits.sort()

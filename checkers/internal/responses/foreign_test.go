@@ -121,3 +121,39 @@ func TestWhatOtherServersAreNotAccusedOf(t *testing.T) {
 		})
 	}
 }
+
+func TestACommitInFlightIsUnstableOnOtherServers(t *testing.T) {
+	tell := func(s story, committer string, after int64) judge.Verdict {
+		s.asks(kmsg.OffsetCommit, nil, traffic.Exchange{Group: committer, Generation: -1}, orders)
+		s.Now += after
+		s.asks(kmsg.OffsetFetch, kerr.UnstableOffsetCommit, traffic.Exchange{Version: 7, Group: "g", Stable: true}, orders)
+		return s.Verdict(Responses)
+	}
+	const why = "no transaction had ever sent offsets"
+	judgetest.Wants(t, tell(onKafka(), "g", 0), judge.Holds, "")
+	judgetest.Wants(t, tell(onKafka(), "g", 2*second), judge.Violated, why, judge.KindGroundless)
+	judgetest.Wants(t, tell(onKafka(), "other", 0), judge.Violated, why, judge.KindGroundless)
+	judgetest.Wants(t, tell(newStory(), "g", 0), judge.Violated, why, judge.KindGroundless)
+}
+
+// A leader that was cut off does not know what its successor acknowledged. If the entry that deposed
+// it is read late, it only seems to have led.
+func TestALogThatIsReadLateAccusesNoDeposedLeader(t *testing.T) {
+	tell := func(shownByPredecessor bool) judge.Verdict {
+		s := onKafka()
+		if shownByPredecessor {
+			s.commit(2, 1, []int32{1, 2, 3}, 2)
+		}
+		known := traffic.Known{Node: 2, Sent: s.Now, Ended: s.Now, Offset: 9}
+		if shownByPredecessor {
+			s.commit(1, 2, []int32{1, 2, 3}, 2)
+		}
+		s.wait(10)
+		s.asks(kmsg.Fetch, kerr.OffsetOutOfRange, traffic.Exchange{}, traffic.Item{Topic: "orders", Asked: 7, Known: known})
+		s.wait(20)
+		s.commit(2, 3, []int32{2, 3}, 2)
+		return s.Verdict(Responses)
+	}
+	judgetest.Wants(t, tell(false), judge.Holds, oneUntold)
+	judgetest.Wants(t, tell(true), judge.Violated, "lies in its log", judge.KindFatalError)
+}

@@ -77,8 +77,9 @@ func (q *inquiry) unavailable() finding {
 // group is a classic consumer group.
 type group struct {
 	// From the first walk.
-	acts             acts               // joins, leaves, and syncs without a success
-	commits          acts               // of transactions
+	acts             acts // joins, leaves, and syncs without a success
+	commits          acts // of transactions
+	plainCommits     acts
 	rosters          map[int32][]string // the members of each generation, as its leaders were told
 	longestRebalance int32
 	deleted          bool // somebody has asked for that
@@ -119,7 +120,7 @@ func (c *checker) collectOfGroup(x *traffic.Exchange, virtual bool) {
 			c.groupOf(it.Key).deleted = true
 		}
 	}
-	if !x.Is(kmsg.JoinGroup, kmsg.LeaveGroup, kmsg.SyncGroup, kmsg.ConsumerGroupHeartbeat, kmsg.TxnOffsetCommit) {
+	if !x.Is(kmsg.JoinGroup, kmsg.LeaveGroup, kmsg.SyncGroup, kmsg.ConsumerGroupHeartbeat, kmsg.OffsetCommit, kmsg.TxnOffsetCommit) {
 		return
 	}
 	linger := 60 * second
@@ -133,6 +134,8 @@ func (c *checker) collectOfGroup(x *traffic.Exchange, virtual bool) {
 		g.modern = true
 	case x.Is(kmsg.TxnOffsetCommit):
 		g.commits.add(a)
+	case x.Is(kmsg.OffsetCommit):
+		g.plainCommits.add(a)
 	case x.Is(kmsg.JoinGroup):
 		if j := x.Joined; j != nil && a.ok {
 			a.member, a.generation = j.Member, j.Generation
@@ -355,6 +358,10 @@ func (q *inquiry) pendingCommit() finding {
 	}
 	open := q.since(q.x.Sent - int64(longest)*millisecond - 5*second)
 	switch {
+	case !q.traits.NodeEvents && g.plainCommits.any(q.since(q.x.Sent-second), every):
+		// Before Kafka 4.0, any commit is pending until it is replicated
+		// (GroupMetadata.hasPendingOffsetCommitsForTopicPartition).
+		return found
 	case !g.commits.any(q.since(0), every):
 		return lacks("no transaction had ever sent offsets of that group").given(q.traits.OwnSetup)
 	case g.commits.any(open, every):

@@ -86,7 +86,7 @@ func table() []row {
 		{codes{kerr.MemberIDRequired}, join, 4, "it has neither a member id nor an instance id", (*inquiry).withoutID},
 		{codes{kerr.GroupIDNotFound}, ofGroups, 0, "the group may have had no member", (*inquiry).noGroup},
 		{codes{kerr.NonEmptyGroup, kerr.GroupSubscribedToTopic}, requests{kmsg.DeleteGroups, kmsg.OffsetDelete}, 0, "somebody has joined the group", (*inquiry).hasMembers},
-		{codes{kerr.UnstableOffsetCommit}, requests{kmsg.OffsetFetch}, 7, "`require_stable`, and a transaction with the group's offsets may be open", (*inquiry).pendingCommit},
+		{codes{kerr.UnstableOffsetCommit}, requests{kmsg.OffsetFetch}, 7, "`require_stable`, and a transaction with the group's offsets may be open; on other servers also a commit in flight", (*inquiry).pendingCommit},
 
 		{codes{kerr.ProducerFenced}, requests{kmsg.InitProducerID}, 4, fencing, (*inquiry).fenced},
 		{codes{kerr.ProducerFenced}, requests{kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.EndTxn, kmsg.TxnOffsetCommit}, 2, "the same", (*inquiry).fenced},
