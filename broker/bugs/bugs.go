@@ -75,6 +75,7 @@ const (
 	LoadExpiresMembers
 	RetentionNotResumed
 	StartInsideBatch
+	ResubscriptionIgnored
 )
 
 // Name is the bug's name for --bug.
@@ -704,6 +705,16 @@ var Catalogue = []Entry{
 		May:       []string{"keyed-logs"},
 		Needs:     "disk-loss",
 		Workload:  Keyed,
+	},
+	{
+		Bug: ResubscriptionIgnored, Name: "resubscription-ignored",
+		Source:    "derived: a comparison of protocols that leaves out their metadata",
+		Mechanism: "the coordinator takes a JoinGroup with another subscription for a repeated one",
+		Trigger:   "a member of a stable group, other than its leader, changes its subscription",
+		Symptom:   "no rebalance starts, and nobody is assigned the partitions of the new topics",
+		Checkers:  []string{"responses"},
+		May:       []string{"group-progress"},
+		Workload:  Admin,
 	},
 }
 

@@ -88,6 +88,8 @@ type Exchange struct {
 	Instance   string `json:"instance,omitempty"`
 	Generation int32  `json:"generation,omitempty"`
 	Session    int32  `json:"session,omitempty"` // ms
+	// Protocols are those that a JoinGroup offers, in its order.
+	Protocols []Protocol `json:"protocols,omitempty"`
 
 	TransactionalID string                `json:"transactional_id,omitempty"`
 	Producer        history.ProducerEpoch `json:"producer,omitzero"`
@@ -107,6 +109,12 @@ func (x *Exchange) Is(keys ...kmsg.Key) bool { return slices.Contains(keys, kmsg
 // OK reports whether it was answered without any error.
 func (x *Exchange) OK() bool {
 	return x.Ending == "" && x.Code == 0 && !slices.ContainsFunc(x.Items, func(it Item) bool { return it.Code != 0 })
+}
+
+// Protocol is an assignor with a member's metadata for it, such as its subscription.
+type Protocol struct {
+	Name     string `json:"name"`
+	Metadata uint32 `json:"metadata"` // its CRC-32
 }
 
 // Joined is the response to a JoinGroup.

@@ -157,14 +157,17 @@ func (k *call) answerJoin(resp *kmsg.JoinGroupResponse) {
 	for _, m := range resp.Members {
 		k.Joined.Members = append(k.Joined.Members, m.MemberID)
 	}
-	switch leads := resp.LeaderID == resp.MemberID; {
+	chosen, own := text(resp.Protocol), slices.Index(k.Joined.Members, resp.MemberID)
+	switch assigns := resp.LeaderID == resp.MemberID && !resp.SkipAssignment; {
 	case k.Code != 0:
 	case resp.MemberID == "" || k.Member != "" && resp.MemberID != k.Member:
 		k.differs(traffic.WrongFields, nil, "is for the member %q, not for %q", resp.MemberID, k.Member)
-	case !slices.Contains(k.protocols, text(resp.Protocol)):
-		k.differs(traffic.WrongFields, nil, "has the protocol %q, which the member did not offer", text(resp.Protocol))
-	case leads && !resp.SkipAssignment && !slices.Contains(k.Joined.Members, resp.MemberID):
+	case !slices.ContainsFunc(k.Protocols, func(p traffic.Protocol) bool { return p.Name == chosen }):
+		k.differs(traffic.WrongFields, nil, "has the protocol %q, which the member did not offer", chosen)
+	case assigns && own < 0:
 		k.differs(traffic.WrongFields, nil, "makes %q the leader, and does not list it among the members", resp.MemberID)
+	case assigns && !slices.Contains(k.Protocols, protocolOf(chosen, resp.Members[own].ProtocolMetadata)):
+		k.differs(traffic.WrongFields, nil, "lists the leader %q with another subscription than it has sent", resp.MemberID)
 	}
 }
 

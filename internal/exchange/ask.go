@@ -1,9 +1,12 @@
 package exchange
 
 import (
+	"hash/crc32"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/history/traffic"
 )
 
 // ask notes what a request asks.
@@ -55,6 +58,10 @@ func (k *call) from(group, member string, instance *string, generation int32) {
 	k.Group, k.Member, k.Instance, k.Generation = group, member, text(instance), generation
 }
 
+func protocolOf(name string, metadata []byte) traffic.Protocol {
+	return traffic.Protocol{Name: name, Metadata: crc32.ChecksumIEEE(metadata)}
+}
+
 func (k *call) askOfGroups(req kmsg.Request) {
 	switch req := req.(type) {
 	case *kmsg.JoinGroupRequest:
@@ -63,7 +70,7 @@ func (k *call) askOfGroups(req kmsg.Request) {
 			k.Timeout = k.Session
 		}
 		for _, p := range req.Protocols {
-			k.protocols = append(k.protocols, p.Name)
+			k.Protocols = append(k.Protocols, protocolOf(p.Name, p.Metadata))
 		}
 	case *kmsg.SyncGroupRequest:
 		k.from(req.Group, req.MemberID, req.InstanceID, req.Generation)

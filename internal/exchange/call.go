@@ -19,8 +19,7 @@ type call struct {
 	open    bool // the response may have items that were not named
 	partial bool // and may lack some that were
 
-	minBytes, maxBytes int32    // of a fetch
-	protocols          []string // of a JoinGroup
+	minBytes, maxBytes int32 // of a fetch
 }
 
 // part is an item with what only the comparison needs.

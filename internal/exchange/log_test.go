@@ -275,3 +275,16 @@ func FuzzAWatchBearsAnyBytes(f *testing.F) {
 		batchesIn(answers)
 	})
 }
+
+func TestALeaderGetsItsOwnSubscriptionBack(t *testing.T) {
+	req := &kmsg.JoinGroupRequest{Version: 9, Protocols: []kmsg.JoinGroupRequestProtocol{{Name: "sticky", Metadata: []byte("a")}, {Name: "range", Metadata: []byte("b")}}}
+	for listed, mismatches := range map[string]int{"b": 0, "a": 1, "": 1} {
+		x := newBench().ask(req, &kmsg.JoinGroupResponse{
+			MemberID: "m", LeaderID: "m", Protocol: new("range"),
+			Members: []kmsg.JoinGroupResponseMember{{MemberID: "other"}, {MemberID: "m", ProtocolMetadata: []byte(listed)}},
+		})
+		if len(x.Mismatches) != mismatches || len(x.Protocols) != 2 {
+			t.Errorf("listed with %q: %+v", listed, x)
+		}
+	}
+}

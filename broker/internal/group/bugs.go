@@ -1,6 +1,8 @@
 package group
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kbin"
 
 	"soak/broker/bugs"
@@ -38,4 +40,10 @@ func (c *Coordinator) shortenSession(g *group, m *member) {
 			c.rebalance(g)
 		})
 	}
+}
+
+// overlooksMetadata is the bug resubscription-ignored.
+func (c *Coordinator) overlooksMetadata(m *member, p *profile) bool {
+	sameName := func(a, b protocol) bool { return a.name == b.name }
+	return slices.EqualFunc(m.protocols, p.protocols, sameName) && c.bug(bugs.ResubscriptionIgnored)
 }

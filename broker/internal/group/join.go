@@ -147,7 +147,7 @@ func (c *Coordinator) rejoin(g *group, m *member, p profile, waiting *parked[*km
 		c.release(m, errRebalanceInProgress) // the client has given that request up
 	}
 	m.joining = waiting
-	if m.sameProtocols(&p) && (g.state == completing || g.state == stable && m.id != g.leader) {
+	if (g.state == completing || g.state == stable && m.id != g.leader) && (m.sameProtocols(&p) || c.overlooksMetadata(m, &p)) {
 		c.heardFrom(g, m)
 		c.answerJoin(m, g.joined(m))
 		return

@@ -96,10 +96,12 @@ type group struct {
 type member struct {
 	id, instance       string
 	session, rebalance int32
-	born               int64 // the sending of the request that got the id
-	generation         int32 // 0: it has only been given an id
-	joined             int64 // the sending of the request that got the generation
-	synced             bool
+	born               int64              // the sending of the request that got the id
+	generation         int32              // 0: it has only been given an id
+	joined             int64              // the sending of the request that got the generation
+	offered            []traffic.Protocol // by that request
+	granted            int64              // its end
+	leads, synced      bool
 	node               int32
 	heard, confirmed   int64 // its session was renewed in between
 	settled            int64 // no rebalance was under way then; 0: not known
@@ -184,6 +186,7 @@ func (q *inquiry) learnOfMember() {
 		m.session, m.rebalance = min(m.session, x.Session), min(m.rebalance, x.Timeout)
 		if !invited {
 			m.generation, m.joined, m.synced = x.Joined.Generation, x.Sent, false
+			m.offered, m.granted, m.leads = x.Protocols, x.Ended, len(x.Joined.Members) > 0
 			g.newest.generation, g.newest.node, g.newest.at = m.generation, x.Node, x.Ended
 		}
 	}
@@ -384,4 +387,37 @@ func (q *inquiry) ofCurrentGeneration() finding {
 	}
 	f := lacks("it is of generation %d, and the node had begun generation %d", x.Generation, n.generation)
 	return f.in(q.logOf(judge.OffsetsLog, name)).given(q.mustKnow(name, &member{node: n.node, heard: n.at, confirmed: n.at, generation: n.generation, synced: q.logged}))
+}
+
+// startsRebalance refuses a member's own generation as the response to a JoinGroup that must end
+// it: one with other protocols or metadata, or that of a stable group's leader. A static member
+// that restarts has no member id, and starts none.
+func (q *inquiry) startsRebalance() finding {
+	x := q.x
+	if !x.Is(kmsg.JoinGroup) || x.Joined == nil {
+		return untold
+	}
+	name, _, m := q.asker()
+	if m == nil || m.generation == 0 || x.Joined.Generation > m.generation {
+		return found
+	}
+	var f finding
+	switch {
+	case m.leads && m.synced:
+		f = lacks("it leads the stable generation %d, so its JoinGroup must start a rebalance; it got generation %d", m.generation, x.Joined.Generation)
+	case !slices.Equal(x.Protocols, m.offered):
+		f = lacks("it has changed its subscription or its assignors since it joined generation %d, which must start a rebalance; it got generation %d", m.generation, x.Joined.Generation)
+	default:
+		return found
+	}
+	// Kafka stores only the chosen protocol, so that alone is no change to a coordinator that has
+	// loaded the group.
+	asLoaded := !q.audited && len(x.Protocols) == 1 && len(m.offered) > 1 && slices.Contains(m.offered, x.Protocols[0])
+	then := *m
+	then.heard, then.confirmed = m.joined, m.granted
+	if asLoaded || m.granted > x.Sent || q.blind() || !q.mustKnow(name, &then) {
+		q.untold["no rebalance after JoinGroup"]++
+		return untold
+	}
+	return f.in(q.logOf(judge.OffsetsLog, name))
 }

@@ -251,27 +251,40 @@ func (g *group) oldest(withInstances int16) int16 {
 	return withInstances
 }
 
-// join joins, joins again, or has a static member restart. That one keeps its assignment.
-func (g *group) join() {
+func (g *group) joinRequest(subscription kmsg.ConsumerMemberMetadata, assignors ...string) *kmsg.JoinGroupRequest {
 	req := kmsg.NewPtrJoinGroupRequest()
 	req.Version, req.Group, req.InstanceID, req.ProtocolType = g.Version(kmsg.JoinGroup, max(1, g.oldest(5)), 9), g.name, g.instance, "consumer"
 	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(session.Milliseconds()), int32(rebalance.Milliseconds())
-	subscription := kmsg.ConsumerMemberMetadata{Topics: []string{g.base}}
-	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}}
-	if g.instance == nil || g.Rand.OneIn(2) {
-		req.MemberID = g.member
+	for _, name := range assignors {
+		req.Protocols = append(req.Protocols, kmsg.JoinGroupRequestProtocol{Name: name, Metadata: subscription.AppendTo(nil)})
 	}
-	k, wait := g.begin(g.Node, req), rebalance+g.Wait()
+	return req
+}
+
+// sendJoin asks again if it is given a member id.
+func (g *group) sendJoin(req *kmsg.JoinGroupRequest) (*kmsg.JoinGroupResponse, error) {
+	wait := rebalance + g.Wait()
 	resp, err := varied.Send[kmsg.JoinGroupResponse](g.Client, g.Node, req, wait)
 	if resp.ErrorCode == kerr.MemberIDRequired.Code {
 		req.MemberID = resp.MemberID
 		resp, err = varied.Send[kmsg.JoinGroupResponse](g.Client, g.Node, req, wait)
 	}
+	return resp, cmp.Or(err, varied.Code(resp.ErrorCode))
+}
+
+// join joins, joins again, or has a static member restart. That one keeps its assignment.
+func (g *group) join() {
+	req := g.joinRequest(kmsg.ConsumerMemberMetadata{Topics: []string{g.base}}, "range")
+	if g.instance == nil || g.Rand.OneIn(2) {
+		req.MemberID = g.member
+	}
+	k := g.begin(g.Node, req)
+	resp, err := g.sendJoin(req)
 	sets, anew := facts{is(members, resp.MemberID)}, g.member == "" || resp.Generation != g.generation
 	if anew {
 		sets = append(sets, is(state, history.AdminAny), is(assignment, history.AdminAny))
 	}
-	if g.changedMembers(k, cmp.Or(err, varied.Code(resp.ErrorCode)), nil, sets...) {
+	if g.changedMembers(k, err, nil, sets...) {
 		g.member, g.generation = resp.MemberID, resp.Generation
 		g.sync(anew)
 	}
@@ -284,11 +297,15 @@ func assignmentOf(raw []byte) history.AdminFact {
 	return is(assignment, fmt.Sprintf("%08x", crc32.ChecksumIEEE(raw)))
 }
 
-func (g *group) sync(assign bool) {
-	req := &kmsg.SyncGroupRequest{
+func (g *group) syncRequest(assignor *string) *kmsg.SyncGroupRequest {
+	return &kmsg.SyncGroupRequest{
 		Version: g.Version(kmsg.SyncGroup, g.oldest(3), 5), Group: g.name, Generation: g.generation, MemberID: g.member, InstanceID: g.instance,
-		ProtocolType: new("consumer"), Protocol: new("range"),
+		ProtocolType: new("consumer"), Protocol: assignor,
 	}
+}
+
+func (g *group) sync(assign bool) {
+	req := g.syncRequest(new("range"))
 	var sets facts
 	if assign {
 		own := kmsg.ConsumerMemberAssignment{UserData: fmt.Append(nil, g.fresh())}
@@ -302,18 +319,26 @@ func (g *group) sync(assign bool) {
 	}
 }
 
+func (g *group) heartbeatRequest() *kmsg.HeartbeatRequest {
+	return &kmsg.HeartbeatRequest{Version: g.Version(kmsg.Heartbeat, g.oldest(3), 4), Group: g.name, Generation: g.generation, MemberID: g.member, InstanceID: g.instance}
+}
+
 func (g *group) heartbeat() {
-	req := &kmsg.HeartbeatRequest{Version: g.Version(kmsg.Heartbeat, g.oldest(3), 4), Group: g.name, Generation: g.generation, MemberID: g.member, InstanceID: g.instance}
+	req := g.heartbeatRequest()
 	k := g.begin(g.Node, req)
 	resp, err := varied.Send[kmsg.HeartbeatResponse](g.Client, g.Node, req, g.Wait())
 	k.end(g.failed(cmp.Or(err, varied.Code(resp.ErrorCode))), facts{is(members, g.member)})
 }
 
-func (g *group) leave() {
-	req := &kmsg.LeaveGroupRequest{
+func (g *group) leaveRequest() *kmsg.LeaveGroupRequest {
+	return &kmsg.LeaveGroupRequest{
 		Version: g.Version(kmsg.LeaveGroup, g.oldest(3), 5), Group: g.name, MemberID: g.member,
 		Members: []kmsg.LeaveGroupRequestMember{{MemberID: g.member, InstanceID: g.instance}},
 	}
+}
+
+func (g *group) leave() {
+	req := g.leaveRequest()
 	k := g.begin(g.Node, req)
 	resp, err := varied.Send[kmsg.LeaveGroupResponse](g.Client, g.Node, req, g.Wait())
 	err = cmp.Or(err, varied.Code(resp.ErrorCode))

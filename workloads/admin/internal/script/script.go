@@ -65,6 +65,8 @@ func Lanes(site lane.Site, config Config) (lanes []lane.Lane) {
 	add("topics", history.AdminTopic, (*client).keepTopics)
 	if config.Groups {
 		add("groups", history.AdminGroup, (*client).keepGroups)
+		add("member-1", history.AdminGroup, func(c *client) { c.subscribe(false) })
+		add("member-2", history.AdminGroup, func(c *client) { c.subscribe(c.Rand.OneIn(2)) })
 	}
 	if config.Transactions {
 		add("transactions", history.AdminTransaction, (*client).keepTransactions)
