@@ -76,6 +76,7 @@ const (
 	RetentionNotResumed
 	StartInsideBatch
 	ResubscriptionIgnored
+	RetentionIgnoresPolicy
 )
 
 // Name is the bug's name for --bug.
@@ -715,6 +716,15 @@ var Catalogue = []Entry{
 		Checkers:  []string{"responses"},
 		May:       []string{"group-progress"},
 		Workload:  Admin,
+	},
+	{
+		Bug: RetentionIgnoresPolicy, Name: "retention-ignores-policy",
+		Source:    "derived: a check of retention that does not ask for cleanup.policy",
+		Mechanism: "retention.ms and retention.bytes also apply to a topic that is only compacted",
+		Trigger:   "a topic with cleanup.policy=compact is older or larger than its retention",
+		Symptom:   "the log start moves, and the last values of keys are gone",
+		Checkers:  []string{"keyed-logs"},
+		Workload:  Keyed,
 	},
 }
 

@@ -18,7 +18,7 @@ func (n *Node) checkRetention() {
 	}
 	for _, r := range n.repl.order {
 		n.wakeCleaner(r) // a snapshot may have changed its topic's configs
-		if r.role != replicaLeader || !r.onDisk || r.end == r.start || !policyOf(r.topic).delete {
+		if r.role != replicaLeader || !r.onDisk || r.end == r.start || !policyOf(r.topic).delete && !n.ignoresPolicy(r) {
 			continue
 		}
 		keep := Retention{Below: r.hw, Bytes: r.topic.Number("retention.bytes", -1)}
@@ -35,6 +35,15 @@ func (n *Node) checkRetention() {
 		}
 	}
 	n.after(n.cfg.RetentionCheck, n.checkRetention)
+}
+
+// ignoresPolicy is the bug retention-ignores-policy.
+func (n *Node) ignoresPolicy(r *replica) bool {
+	if !n.cfg.Bugs.Has(bugs.RetentionIgnoresPolicy) || r.topic.Number("retention.ms", -1) < 0 && r.topic.Number("retention.bytes", -1) < 0 {
+		return false
+	}
+	n.bugHit(bugs.RetentionIgnoresPolicy)
+	return true
 }
 
 // retainUntil follows the leader's log start: what is older goes here as well, as far as whole segments of it are below both.

@@ -3,6 +3,7 @@ package sim_test
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -39,6 +40,7 @@ faults:
 
 const (
 	keyedClients = "keyed: {transactions: true, tombstones: 1s, segment: 1s, every: 200ms}"
+	compactOnly  = "keyed: {policy: compact, segment: 1s, every: 200ms}"
 	adminClients = "admin: {groups: true, transactions: true, every: 100ms}"
 )
 
@@ -99,6 +101,7 @@ func TestTheVariedClientsFindTheirBugs(t *testing.T) {
 	}{
 		{bugs.AbortedRecordsCompact, keyedClients, checkers.KeyedLogs, "key-lost"},
 		{bugs.DeleteRecordsInclusive, keyedClients, checkers.KeyedLogs, "key-lost"},
+		{bugs.RetentionIgnoresPolicy, compactOnly, checkers.KeyedLogs, "key-lost"},
 		{bugs.OffsetDeletionUnwritten, adminClients, checkers.AdminState, "coordinator-stale"},
 	} {
 		t.Run(c.bug.Name(), func(t *testing.T) {
@@ -111,6 +114,15 @@ func TestTheVariedClientsFindTheirBugs(t *testing.T) {
 			}
 			t.Errorf("%s finds no %s in %d seeds", c.checker, c.kind, seeds)
 		})
+	}
+}
+
+func TestATopicThatIsOnlyCompactedOutlastsItsRetention(t *testing.T) {
+	s := variedClients(t, compactOnly)
+	s.RetentionCheck = time.Second
+	r, report, _ := judged(t, s, 1)
+	if clean(t, s, 1, r, report); verdictOf(report, checkers.KeyedLogs).Outcome != checkers.Holds {
+		t.Errorf("%+v", verdictOf(report, checkers.KeyedLogs))
 	}
 }
 

@@ -135,12 +135,15 @@ func (c *client) keep() {
 // configs leave it to compaction and DeleteRecords alone to remove records.
 func (c *client) configs() []string {
 	millis := func(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }
-	policy := string(c.config.Policy)
-	if c.config.Policy == Both {
+	policy, retention := string(c.config.Policy), "-1"
+	switch c.config.Policy {
+	case Both:
 		policy = "compact,delete"
+	case Compact:
+		retention = "1000" // ms and bytes, which this policy must ignore
 	}
 	return []string{
-		"cleanup.policy", policy, "retention.ms", "-1", "retention.bytes", "-1",
+		"cleanup.policy", policy, "retention.ms", retention, "retention.bytes", retention,
 		"segment.ms", millis(c.config.Segment), "min.cleanable.dirty.ratio", "0",
 		"delete.retention.ms", millis(c.config.Tombstones), "min.compaction.lag.ms", millis(c.config.Lag),
 		"min.insync.replicas", strconv.Itoa(int(min(2, c.Replicas()))), "unclean.leader.election.enable", "false",
