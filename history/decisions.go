@@ -17,7 +17,7 @@ type Detail interface {
 func details() []Body {
 	return []Body{
 		&ISRRequest{}, &ISRRefusal{}, &Compaction{}, &Truncation{}, &Work{}, &CoordinatorChange{}, &GroupChange{}, &MemberRemoval{}, &GroupState{}, &TxnState{},
-		&CopiesSeen{}, &ReplicaSeen{}, &RaftSeen{}, &SegmentSeen{}, &FetchSeen{}, &StepSeen{},
+		&CopiesSeen{}, &ReplicaSeen{}, &RaftSeen{}, &SegmentSeen{}, &FetchSeen{}, &EpochEndSeen{}, &StepSeen{},
 	}
 }
 

@@ -49,6 +49,7 @@ var bodies = map[string]*rapid.Generator[Body]{
 	"replica_seen":   body[ReplicaSeen](),
 	"raft_seen":      body[RaftSeen](),
 	"segment_seen":   body[SegmentSeen](),
+	"epoch_end_seen": body[EpochEndSeen](),
 	"fetch_seen":     body[FetchSeen](),
 	"step_seen":      body[StepSeen](),
 }

@@ -184,6 +184,34 @@ func (f *FetchSeen) Words() string {
 		f.Of, f.TopicPartition, f.First, f.Leader, f.Start, f.End)
 }
 
+// EpochEndSeen puts a leader's response to OffsetForLeaderEpoch beside its log. The simulator
+// writes it for each partition without an error.
+type EpochEndSeen struct {
+	Of int32 `json:"of"`
+	TopicPartition
+	LeaderEpoch int32 `json:"leader_epoch"` // in which the node leads
+	Asked       int32 `json:"asked"`
+	Epoch       int32 `json:"epoch"`  // in the response
+	Offset      int64 `json:"offset"` // in the response
+
+	Start     int64 `json:"start"`
+	EndBefore int64 `json:"end_before"` // when the request came
+	End       int64 `json:"end"`
+	// Epochs are the last with records up to Asked, and the first after it.
+	Epochs []EpochStart `json:"epochs,omitempty"`
+	// Changed: the node's role, leader epoch or log start changed between request and response.
+	Changed bool `json:"changed,omitempty"`
+}
+
+// Kind implements Body.
+func (*EpochEndSeen) Kind() string { return "epoch_end_seen" }
+
+// Words implements Detail.
+func (s *EpochEndSeen) Words() string {
+	return fmt.Sprintf("n%d is asked where leader epoch %d of %s ends, and gives epoch %d and offset %d; its log has the epochs %s there, and ends at %d",
+		s.Of, s.Asked, s.TopicPartition, s.Epoch, s.Offset, epochStarts(s.Epochs), s.End)
+}
+
 // RaftState is what a node must not forget of raft.
 type RaftState struct {
 	Term uint64 `json:"term"`

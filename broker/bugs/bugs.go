@@ -77,6 +77,7 @@ const (
 	StartInsideBatch
 	ResubscriptionIgnored
 	RetentionIgnoresPolicy
+	AskedEpochEchoed
 )
 
 // Name is the bug's name for --bug.
@@ -724,6 +725,15 @@ var Catalogue = []Entry{
 		Trigger:   "a topic with cleanup.policy=compact is older or larger than its retention",
 		Symptom:   "the log start moves, and the last values of keys are gone",
 		Checkers:  []string{"keyed-logs"},
+		Workload:  Keyed,
+	},
+	{
+		Bug: AskedEpochEchoed, Name: "asked-epoch-echoed",
+		Source:    "derived from KIP-279: the response names the largest epoch that the leader has, up to the asked one",
+		Mechanism: "OffsetForLeaderEpoch gives the epoch that was asked for, even if the leader's log never had it",
+		Trigger:   "a client asks for a leader epoch of which no record is left",
+		Symptom:   "a consumer that has read truncated records of that epoch may not notice the truncation",
+		Checkers:  []string{"replication"},
 		Workload:  Keyed,
 	},
 }

@@ -1,6 +1,10 @@
 package core
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/broker/bugs"
+)
 
 // OffsetForLeaderEpoch (key 23), versions 0 to 4, from the leader: where a leader epoch ends in its log, so that a consumer finds out
 // whether what it has read was truncated (KIP-101, KIP-279, KIP-320). An epoch that the leader does not know yet is answered with -1.
@@ -18,6 +22,10 @@ func (n *Node) onOffsetForLeaderEpoch(rq *request, req *kmsg.OffsetForLeaderEpoc
 			r, code := n.leaderOf(t, q.Partition, q.CurrentLeaderEpoch, false)
 			if a.ErrorCode = code; code == errNone {
 				a.LeaderEpoch, a.EndOffset = r.endOf(q.LeaderEpoch)
+				if n.cfg.Bugs.Has(bugs.AskedEpochEchoed) && a.LeaderEpoch >= 0 && a.LeaderEpoch != q.LeaderEpoch {
+					n.bugHit(bugs.AskedEpochEchoed)
+					a.LeaderEpoch = q.LeaderEpoch
+				}
 			}
 			at.Partitions = append(at.Partitions, a)
 		}

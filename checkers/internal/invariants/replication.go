@@ -14,6 +14,7 @@ const (
 	kindISRLacks      = "isr-lacks-committed"   // a member of the ISR lacked committed records, or had not synced them although it had to
 	kindLogsMismatch  = "logs-mismatch"         // two logs have records of one leader epoch, and differ before these records
 	kindEpochCache    = "epoch-cache-wrong"     // a node's leader epochs are not those of its log
+	kindEpochEnd      = "epoch-end-wrong"       // a response to OffsetForLeaderEpoch does not follow from the leader's log
 	kindProducerState = "producer-state-wrong"  // a node's producer state, aborted transactions or last stable offset do not follow from its log
 	kindLogEnd        = "log-end-wrong"         // a node's log end is not that of its log
 	kindJoinedEarly   = "isr-joined-early"      // a leader admitted a replica that was below the high watermark or the start of the leader's epoch
@@ -38,6 +39,7 @@ var Replication = &judge.Entry{
 		judge.KindLastCopyLost: "partition leader_epoch offsets",
 		kindLogsMismatch:       "partition leader_epoch offsets",
 		kindEpochCache:         "at_fault partition leader_epoch",
+		kindEpochEnd:           "at_fault partition leader_epoch",
 		kindProducerState:      "at_fault partition leader_epoch",
 		kindLogEnd:             "at_fault partition leader_epoch",
 		kindJoinedEarly:        "at_fault partition leader_epoch",
@@ -62,6 +64,8 @@ type replication struct {
 	sessions  sessions
 	drops     []drop
 	checked   int64
+
+	unjudgedEnds int64
 }
 
 // finding is a broken invariant of one replica.
@@ -83,6 +87,8 @@ func (c *replication) Event(e *history.Event) {
 	case *history.FetchSeen:
 		c.checked++
 		c.ignored(e, b)
+	case *history.EpochEndSeen:
+		c.toldEpochEnd(e, b)
 	case *history.ISRRequest:
 		c.checked++
 		c.requested(e, b)
@@ -239,6 +245,9 @@ func (c *replication) Finish() judge.Verdict {
 	holds := fmt.Sprintf("%s to change an ISR kept its rules", judge.Plural(c.checked, "request"))
 	if c.Traits().VirtualTime {
 		holds = fmt.Sprintf("every ISR held what was committed, and logs matched, in %s", judge.Plural(c.checked, "state"))
+	}
+	if c.unjudgedEnds > 0 {
+		holds += fmt.Sprintf("; not judged: %s to OffsetForLeaderEpoch, as the replica changed meanwhile", judge.Plural(c.unjudgedEnds, "response"))
 	}
 	return verdict(&c.Base, c.checked, "states and requests", holds, "no disk was observed, and no leader reported a change of its ISR")
 }

@@ -78,8 +78,8 @@ type keyedLogs struct {
 	responses, compacted, deletions int64
 
 	// What was not judged.
-	dropped, refusals, unscanned int64
-	unjudged                     []string
+	dropped, refusals, unscanned, epochEnds int64
+	unjudged                                []string
 }
 
 // keeps reports whether there is room for a response.
@@ -170,6 +170,9 @@ func (c *keyedLogs) gaps() (all []string) {
 	}
 	if c.refusals > 0 {
 		all = append(all, judge.Plural(c.refusals, "refusal")+" of valid batches, for which the server may have its own rules")
+	}
+	if c.epochEnds > 0 {
+		all = append(all, judge.Plural(c.epochEnds, "response")+" to OffsetForLeaderEpoch, beyond what the records show")
 	}
 	if c.dropped > 0 {
 		all = append(all, fmt.Sprintf("%s after the first %d MiB", judge.Plural(c.dropped, "response"), mostKept>>20))

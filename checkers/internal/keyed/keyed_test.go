@@ -92,6 +92,7 @@ func TestWhatACorrectLogMayDo(t *testing.T) {
 			s.lookUp(history.LookupLatest, 0, 4).LeaderEpoch = 1
 			s.Ops[len(s.Ops)-1].Node = 2
 		},
+		"a future epoch has no end": func(s *story) { s.lookUp(history.LookupEpochEnd, 1, -1).Epoch = -1 },
 		"look-ups find their records": func(s *story) {
 			s.lookUp(history.LookupTime, 2, 2)
 			s.lookUp(history.LookupTime, 9, -1)
@@ -139,6 +140,7 @@ func TestWhatItMustNot(t *testing.T) {
 		{judge.KindOffsetWrong, "which had been 4", func(s *story) { s.lookUp(history.LookupLatest, 0, 3) }},
 		{judge.KindOffsetWrong, "passes over", func(s *story) { s.lookUp(history.LookupTime, 2, 3) }},
 		{judge.KindOffsetWrong, "as its latest timestamp", func(s *story) { s.lookUp(history.LookupMaxTime, 0, 2) }},
+		{judge.KindOffsetWrong, "as the leader in epoch 0", func(s *story) { s.lookUp(history.LookupEpochEnd, 0, -1).Epoch = -1 }},
 		{judge.KindOffsetWrong, "offset 2 is of epoch 0", func(s *story) { s.lookUp(history.LookupEpochEnd, 0, 2) }},
 		{judge.KindProducerForgotten, "does not list", func(s *story) { s.lookUp(history.LookupProducers, 0, 4) }},
 		{judge.KindProducerForgotten, "refuses sequence 3", func(s *story) { s.again(3, -1, codeOutOfOrder) }},

@@ -173,6 +173,12 @@ func (l *log) judgeMaxTime(q lookup) {
 // judgeEpochEnd looks at the records on both sides of the end. A replica that has copied a
 // compacted log knows only the epochs of the records that were left.
 func (l *log) judgeEpochEnd(q lookup) {
+	if !l.c.Traits().VirtualTime { // there, the checker replication has the leader's log
+		l.c.epochEnds++
+	}
+	if q.Offset < 0 && q.LeaderEpoch >= 0 && q.Asked > int64(q.LeaderEpoch) {
+		return // that epoch has not begun
+	}
 	m := l.readable(q)
 	wrong := func(why string, e *entry) {
 		what := fmt.Sprintf("says that leader epoch %d ends at offset %d, when asked for epoch %d", q.Epoch, q.Offset, q.Asked)

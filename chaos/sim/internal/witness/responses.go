@@ -12,7 +12,7 @@ import (
 // A response says that a log is committed if it acknowledges a write with acks=all, shows a high
 // watermark, or is a coordinator's success.
 
-// asked is a request whose success will say so.
+// asked is a request whose success will say so, or an OffsetForLeaderEpoch.
 type asked struct {
 	conn core.ConnID
 	corr int32
@@ -20,6 +20,8 @@ type asked struct {
 	journal *partition // nil: it is a write of records
 	end     int64
 	epoch   int32
+
+	epochs []epochAsked
 }
 
 // Took takes an input, directly after the node has.
@@ -31,9 +33,11 @@ func (n *Node) Took(c *core.Node, in core.Input) {
 	case *core.ClientRequest:
 		if req, is := in.Req.(*kmsg.ProduceRequest); is && req.Acks == -1 {
 			n.asked = append(n.asked, asked{conn: in.Conn, corr: in.Corr})
+		} else if req, is := in.Req.(*kmsg.OffsetForLeaderEpochRequest); is && req.Version > 0 { // v0 gives no epoch
+			n.asked = append(n.asked, asked{conn: in.Conn, corr: in.Corr, epochs: epochsAsked(c, req)})
 		} else if topic, key := coordinated(in.Req); topic != "" {
 			if id, end, epoch := c.JournalEnd(topic, key); end > 0 {
-				n.asked = append(n.asked, asked{in.Conn, in.Corr, n.w.partition(id), end, epoch})
+				n.asked = append(n.asked, asked{conn: in.Conn, corr: in.Corr, journal: n.w.partition(id), end: end, epoch: epoch})
 			}
 		}
 	}
@@ -83,7 +87,7 @@ func succeeded(resp kmsg.Response) bool {
 	return false
 }
 
-func (n *Node) responded(r *core.Response) {
+func (n *Node) responded(c *core.Node, r *core.Response) {
 	if resp, is := r.Kmsg.(*kmsg.FetchResponse); is {
 		n.fetched(resp)
 		return
@@ -96,6 +100,8 @@ func (n *Node) responded(r *core.Response) {
 	n.asked = slices.Delete(n.asked, i, i+1)
 	if resp, is := r.Kmsg.(*kmsg.ProduceResponse); is {
 		n.produced(resp)
+	} else if resp, is := r.Kmsg.(*kmsg.OffsetForLeaderEpochResponse); is {
+		n.toldEpochEnds(c, a.epochs, resp)
 	} else if a.journal != nil && succeeded(r.Kmsg) {
 		a.journal.commit(history.Commitment{End: a.end, Epoch: a.epoch, By: n.id, In: kmsg.NameForKey(r.Kmsg.Key())})
 	}

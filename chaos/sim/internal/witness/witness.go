@@ -1,5 +1,5 @@
 // Package witness watches the disks and the messages of simulated nodes, and writes what it sees as
-// events: history.CopiesSeen, ReplicaSeen, RaftSeen, SegmentSeen and FetchSeen.
+// events: history.CopiesSeen, ReplicaSeen, RaftSeen, SegmentSeen, FetchSeen and EpochEndSeen.
 // The simulator calls it.
 //
 // It reads batches and follows logs with code of its own, so that no defect of the broker can hide
@@ -133,7 +133,7 @@ func (n *Node) Turned(c *core.Node, out *core.Output) {
 		}
 	}
 	for i := range out.Responses {
-		n.responded(&out.Responses[i])
+		n.responded(c, &out.Responses[i])
 	}
 	n.noteTurn(c, out)
 }

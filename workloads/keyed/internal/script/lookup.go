@@ -127,13 +127,16 @@ func (c *client) timestamp(what history.Lookup) int64 {
 	return c.Now()/1e6 - int64(c.Rand.Intn(gen.Pick(c.Rand, 2*disorder, 10*disorder, 40*disorder)))
 }
 
-// epochEnds asks where any leader epoch so far ends.
+// epochEnds asks where any leader epoch so far ends, or the next.
 func (c *client) epochEnds(node int32, stale bool, parts []*part) {
 	const withEpochs = 2
 	t := kmsg.OffsetForLeaderEpochRequestTopic{Topic: c.name}
 	for _, p := range parts {
 		epoch := c.epochOf(p, stale)
 		asked := max(0, epoch-int32(c.Rand.Intn(gen.Pick(c.Rand, 3, 10))))
+		if c.Rand.OneIn(8) {
+			asked = epoch + 1
+		}
 		t.Partitions = append(t.Partitions, kmsg.OffsetForLeaderEpochRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: epoch, LeaderEpoch: asked})
 	}
 	req := &kmsg.OffsetForLeaderEpochRequest{Version: c.Version(kmsg.OffsetForLeaderEpoch, withEpochs, 4), ReplicaID: -1, Topics: []kmsg.OffsetForLeaderEpochRequestTopic{t}}
