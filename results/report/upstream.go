@@ -33,8 +33,8 @@ func upstreamFirst(r *checkers.Report) (_ *checkers.Report, other []narrate.Line
 	return &led, line("later", harm)
 }
 
-// sameResponse says whether a wrong response and the harm are one event, seen on the wire and by the
-// client. The harm then knows more: which records, of which partition.
+// sameResponse says whether a wrong response and the harm are one event, seen on the wire and by
+// the client. The harm then knows more: which records, of which partition.
 func sameResponse(first, harm *checkers.Verdict) bool {
 	a, b := narrate.Earliest(first).Time, narrate.Earliest(harm).Time
 	return first.Checker == "responses" && b != 0 && time.Duration(b-a) < time.Millisecond

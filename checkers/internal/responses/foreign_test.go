@@ -136,8 +136,8 @@ func TestACommitInFlightIsUnstableOnOtherServers(t *testing.T) {
 	judgetest.Wants(t, tell(newStory(), "g", 0), judge.Violated, why, judge.KindGroundless)
 }
 
-// A leader that was cut off does not know what its successor acknowledged. If the entry that deposed
-// it is read late, it only seems to have led.
+// A leader that was cut off does not know what its successor acknowledged. If the entry that
+// deposed it is read late, it only seems to have led.
 func TestALogThatIsReadLateAccusesNoDeposedLeader(t *testing.T) {
 	tell := func(shownByPredecessor bool) judge.Verdict {
 		s := onKafka()
