@@ -13,6 +13,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"soak/history"
 )
 
 // A runner that is killed in the middle of a fault leaves nothing behind that `soak clean` does not remove, and a
@@ -131,6 +133,9 @@ func startRun(t *testing.T, env []string, args ...string) *background {
 		if b.cmd.ProcessState == nil {
 			b.interrupt(t)
 		}
+		if t.Failed() {
+			b.report(t)
+		}
 	})
 	eventually(t, patience, "the run folder with its run.json", func() bool {
 		found, _ := filepath.Glob(filepath.Join(b.out, "*", "run.json"))
@@ -141,6 +146,25 @@ func startRun(t *testing.T, env []string, args ...string) *background {
 		return b.id != ""
 	})
 	return b
+}
+
+// report logs the progress that the test has not read, and the run's faults: its folder goes with
+// the test.
+func (b *background) report(t *testing.T) {
+	for range len(b.lines) {
+		t.Log(<-b.lines)
+	}
+	files, _ := filepath.Glob(filepath.Join(b.out, "[0-9]*", history.FaultsFile))
+	for _, file := range files {
+		_, _ = history.ReadLines(filepath.Dir(file), history.FaultsFile, func(line []byte) error {
+			var f history.Fault
+			if json.Unmarshal(line, &f) == nil {
+				f.Evidence = nil
+				t.Logf("%+v", f)
+			}
+			return nil
+		})
+	}
 }
 
 // waitFor waits for a line of progress that tells of an active fault.
