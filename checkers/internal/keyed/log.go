@@ -190,7 +190,11 @@ func (l *log) place(b *batch, base int64, by *history.Operation) {
 		case old.batch == b && old.index == e.index:
 			continue
 		default:
-			a := l.anomaly(judge.KindKeyForked, base, fmt.Sprintf("has batch %d at offset %d, where batch %d was committed", b.Batch, e.offset, old.batch.Batch), old.witness, by)
+			what := fmt.Sprintf("has batch %d at offset %d, where batch %d was committed", b.Batch, e.offset, old.batch.Batch)
+			if old.batch == b {
+				what = fmt.Sprintf("says that batch %d begins at offset %d, but it was committed from offset %d on", b.Batch, base, old.offset-int64(old.index))
+			}
+			a := l.anomaly(judge.KindKeyForked, base, what, old.witness, by)
 			a.Written = min(old.batch.op.Invoke, b.op.Invoke)
 			l.report(a)
 		}

@@ -27,6 +27,8 @@ type copyNotes struct {
 	tookAt   int64
 	ledFrom  int64
 	high     int64 // the highest high watermark that it has shown since
+	heldAt   int64 // a high watermark that it could have raised
+	heldFor  int   // in seconds
 
 	rebuilt   string // why it has read its log anew since its state last agreed with that
 	rebuiltAt int64

@@ -331,9 +331,11 @@ const patience = 5
 func (n *Node) watchCopies(c *core.Node) {
 	for _, k := range n.notes.copies {
 		p := c.Metadata().Partition(k.id)
-		if _, has := c.Replica(k.id); !has || p == nil {
+		state, has := c.Replica(k.id)
+		if !has || p == nil {
 			continue
 		}
+		n.watchHigh(k, state.HighWatermark, p.ISR, writable(c, k.place))
 		g := &k.following
 		if g.idle++; !k.follows() || k.view.Leader == meta.NoLeader || len(n.writes) > 0 || len(n.notes.onDone) > 0 {
 			g.idle = 0
@@ -347,6 +349,32 @@ func (n *Node) watchCopies(c *core.Node) {
 			}
 		}
 	}
+}
+
+// watchHigh tells of a leader whose high watermark stays below what its whole ISR has.
+func (n *Node) watchHigh(k *copyNotes, high int64, isr []int32, writable bool) {
+	all := n.w.logOf(n.id, k.id).stored
+	for _, id := range isr {
+		if id != n.id && n.w.has(id) {
+			all = min(all, k.followers[id].offset)
+		}
+	}
+	// A replica that is about to join counts too.
+	joining := k.asked != nil && k.asked.Joins && k.asked.PartitionEpoch == k.view.PartitionEpoch
+	if k.heldFor++; !k.leads() || !writable || joining || all <= high || high != k.heldAt {
+		k.heldFor, k.heldAt = 0, high
+	}
+	if k.heldFor != patience {
+		return
+	}
+	outside := ""
+	for id, f := range k.followers {
+		if f.at != 0 && f.offset == high && !slices.Contains(isr, int32(id)) {
+			outside = fmt.Sprintf(". It seems to wait for n%d, which last fetched from that offset, and is not in the ISR", id)
+		}
+	}
+	n.step("high watermark", "has left the high watermark of %s at %d for %d s", k.place, high, patience).in(k.place).at(high, all-1).
+		though("all of the ISR (%s) has the offsets below %d%s", nodeWords(isr), all, outside)
 }
 
 func (n *Node) watchFollower(k *copyNotes, id int32, member bool) {
