@@ -565,6 +565,7 @@ func (c *checker) sortCauses() {
 		g.acts.sort()
 		g.commits.sort()
 		g.plainCommits.sort()
+		g.syncs.sort()
 	}
 	for _, t := range c.ids {
 		t.inits.sort()

@@ -78,6 +78,7 @@ func (q *inquiry) unavailable() finding {
 type group struct {
 	// From the first walk.
 	acts             acts // joins, leaves, and syncs without a success
+	syncs            acts // with a success
 	commits          acts // of transactions
 	plainCommits     acts
 	rosters          map[int32][]string // the members of each generation, as its leaders were told
@@ -152,6 +153,8 @@ func (c *checker) collectOfGroup(x *traffic.Exchange, virtual bool) {
 		}
 	case x.Is(kmsg.LeaveGroup) || !a.ok:
 		g.acts.add(a)
+	default:
+		g.syncs.add(a)
 	}
 }
 
@@ -295,7 +298,9 @@ func (q *inquiry) rebalancing() finding {
 		sameGeneration := a.of(kmsg.JoinGroup) && a.ok && a.generation <= m.generation
 		return !a.is(x) && !sameGeneration && (!a.of(kmsg.SyncGroup) || a.member == m.id && x.Is(kmsg.SyncGroup))
 	}
-	if g.acts.any(q.since(from), stirs) {
+	// A member's second SyncGroup takes the place of one that still waits.
+	replaces := func(a *act) bool { return x.Is(kmsg.SyncGroup) && a.member == m.id }
+	if g.acts.any(q.since(from), stirs) || g.syncs.any(q.during(), replaces) {
 		return found
 	}
 	roster := g.rosters[m.generation]

@@ -3,6 +3,7 @@ package responses
 import (
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/checkers/internal/judge"
@@ -62,6 +63,32 @@ func TestAJoinWithNewsStartsARebalance(t *testing.T) {
 				judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "matched their requests")
 			} else {
 				judgetest.Wants(t, s.Verdict(Responses), judge.Violated, c.wrong, judge.KindWrongResponse)
+			}
+		})
+	}
+}
+
+func TestASecondSyncReplacesOneThatWaits(t *testing.T) {
+	for name, c := range map[string]struct {
+		member   string
+		overlaps bool
+		want     judge.Outcome
+	}{
+		"its own":          {"m", true, judge.Holds},
+		"its own, later":   {"m", false, judge.Violated},
+		"another member's": {"other", true, judge.Violated},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStory()
+			s.asks(kmsg.JoinGroup, nil, traffic.Exchange{Group: "g", Session: 6000, Timeout: 60_000, Joined: &traffic.Joined{Member: "m", Generation: 4, Members: []string{"m"}}})
+			waiting := fromM
+			waiting.Waited = second
+			if s.asks(kmsg.SyncGroup, kerr.RebalanceInProgress, waiting); c.overlaps {
+				s.Now -= second / 2
+			}
+			s.asks(kmsg.SyncGroup, nil, traffic.Exchange{Group: "g", Conn: 2, Member: c.member, Generation: 4, Waited: second})
+			if got := s.Verdict(Responses); got.Outcome != c.want {
+				t.Errorf("got %+v", got)
 			}
 		})
 	}
