@@ -31,6 +31,8 @@ type testCluster struct {
 	lose   func(*PeerMessage) bool
 	jitter func() int64 // ns that a message takes longer than testLatency
 	slow   func() int64 // ns that a disk operation takes longer than testLatency
+
+	removal int64 // ns between the removal of segments and its completion
 }
 
 // testT is what the cluster needs of a *testing.T or a *rapid.T.
@@ -137,8 +139,13 @@ func (c *testCluster) ready(n *testNode) {
 	for _, op := range out.Disk {
 		n.diskFree = max(n.diskFree, c.now+testLatency+c.slow()) // in the order given
 		c.at(n.diskFree-c.now, func() {
-			if n.gen == gen { // what had not reached the disk when its node died is lost
-				c.step(n, n.disk.do(op))
+			if n.gen != gen { // what had not reached the disk when its node died is lost
+				return
+			}
+			if done := n.disk.do(op); op.Kind == OpLogRetain && c.removal > 0 {
+				c.at(c.removal, func() { c.step(n, done) })
+			} else {
+				c.step(n, done)
 			}
 		})
 	}
@@ -374,6 +381,10 @@ func (d *testDisk) do(op DiskOp) *DiskDone {
 	case OpLogDelete:
 		delete(d.logs, op.Part)
 	case OpLogRead:
+		if start := d.log(op.Part).start; op.Offset < start {
+			done.Err = fmt.Errorf("read at %d of a log that starts at %d", op.Offset, start)
+			return done
+		}
 		for _, b := range d.log(op.Part).batches {
 			if b.next > op.Offset && (len(done.Data) == 0 || len(done.Data)+len(b.data) <= int(op.Max)) {
 				done.Data = append(done.Data, b.data...)

@@ -450,7 +450,7 @@ func (c *fetchCall) bound(maxBytes int) {
 func (n *Node) coldRead(c *fetchCall, p *fetchPart, from, limit int64, most int) {
 	r, truncations, passes, epoch := p.r, p.r.truncations, p.r.passes, p.r.state.LeaderEpoch
 	c.reads++
-	n.submit(DiskOp{Kind: OpLogRead, Part: r.id, Offset: from, Max: int32(most)}, func(d *DiskDone) {
+	n.readLog(r, from, int32(most), func(d *DiskDone) {
 		c.reads--
 		code := n.fetchError(c, p)
 		switch {

@@ -114,7 +114,7 @@ func (n *Node) scanTimes(s *timeScan, done func(code int16)) {
 		done(errNone)
 		return
 	}
-	n.submit(DiskOp{Kind: OpLogRead, Part: s.r.id, Offset: s.at, Max: listRead}, func(d *DiskDone) {
+	n.readLog(s.r, s.at, listRead, func(d *DiskDone) {
 		switch {
 		case s.r.deleted:
 			done(errUnknownTopicOrPartition)

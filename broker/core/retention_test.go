@@ -114,6 +114,21 @@ func TestRetentionByAge(t *testing.T) {
 	}
 }
 
+func TestAReadOfASegmentThatIsBeingRemoved(t *testing.T) {
+	c := newTestCluster(t, 0, func(x *Config) { quick(x); x.CacheBytes = 1 })
+	c.waitReady()
+	produceNow(c, configured(c, "orders", "retention.ms", "10000"), "orders", "a", "b")
+	c.run(6 * time.Second)
+	lead := part(c, "orders").Leader
+	produceNow(c, lead, "orders", "c")
+	c.removal = int64(200 * time.Millisecond)
+	r := replicaAt(c, lead, "orders")
+	c.until(10*time.Second, "the removal", func() bool { return c.nodes[lead].disk.log(r.id).start > r.start })
+	if a := fetch(c, lead, "orders", -1, 0); a.ErrorCode != errOffsetOutOfRange || a.LogStartOffset != 2 {
+		t.Errorf("code %d, log start %d", a.ErrorCode, a.LogStartOffset)
+	}
+}
+
 func TestRetentionBySize(t *testing.T) {
 	c := newTestCluster(t, 0, quick)
 	c.waitReady()
