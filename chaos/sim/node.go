@@ -106,6 +106,7 @@ func (n *node) start() error {
 
 func (n *node) up(boot core.Boot) {
 	s := n.s
+	n.witness.Up()
 	cfg := s.config(n)
 	s.rng.current = &n.random
 	c, err := core.New(cfg, boot, n.clock.at(s.now))

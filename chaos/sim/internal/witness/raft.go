@@ -58,8 +58,17 @@ func (n *Node) raftRecovered(boot core.Boot) {
 	if had.Term > 0 {
 		n.w.tell(&history.RaftSeen{Of: n.id, Act: history.RaftRecovered, Shown: found, Synced: had})
 	}
-	n.raft = raft{written: found, synced: found, safe: found.Last}
+	// A killed node may find more than it had synced. That is safe only once its start, which syncs
+	// it, has ended.
+	kept := found
+	if kept.Last = min(found.Last, had.Last); found.Term > had.Term || found.Term == had.Term && had.Vote == 0 {
+		kept.Term, kept.Vote = had.Term, had.Vote
+	}
+	n.raft = raft{written: found, synced: kept, safe: kept.Last}
 }
+
+// Up takes the end of a start.
+func (n *Node) Up() { n.raft.completed() }
 
 func (n *Node) raftSent(m *pb.Message) {
 	r, shown, act := &n.raft, history.RaftState{Term: m.GetTerm()}, history.RaftVoted
