@@ -139,7 +139,11 @@ func (t *topic) create(validate bool) bool {
 func (t *topic) createAgain() {
 	node, wait := t.AnyNode(), t.Wait()
 	req := t.createRequest(false, wait)
-	k := t.begin(node, req, is(partitions, "1"), is(replication, fmt.Sprint(t.Replicas())), is(topicID, history.AdminAny))
+	sets := facts{is(partitions, "1"), is(replication, fmt.Sprint(t.Replicas())), is(topicID, history.AdminAny)}
+	for _, name := range configs {
+		sets = append(sets, is(name, ""))
+	}
+	k := t.begin(node, req, sets...)
 	_, err := t.sendCreate(node, req, wait)
 	k.end(err, facts{is(partitions, "")}, kerr.TopicAlreadyExists)
 }
