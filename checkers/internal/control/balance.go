@@ -54,6 +54,7 @@ var Balance = &judge.Entry{
 type balance struct {
 	judge.Base
 	members []int32
+	clocks  judge.Clocks
 
 	snapshots []uint64 // indexes of the snapshots that replaced some node's state
 
@@ -204,7 +205,7 @@ func (l *controllerLife) check(e *history.Event, b *history.LeaderCheck) {
 	l.checks++
 	before := l.last
 	l.last = e
-	quiet := !l.restless && before != nil && before.Body.(*history.LeaderCheck).Term == b.Term && len(l.members) > 0 && !l.faulty(before.Time, e.Time)
+	quiet := !l.restless && before != nil && before.Body.(*history.LeaderCheck).Term == b.Term && len(l.members) > 0 && !l.faulty(l.clocks.TimeOf(before), l.clocks.TimeOf(e))
 	l.restless = false
 	for _, dead := range l.expired {
 		quiet = quiet && !dead
@@ -284,6 +285,7 @@ func (c *balance) elections() {
 
 func (c *balance) Finish() judge.Verdict {
 	slices.Sort(c.members)
+	c.clocks = c.ReadClocks()
 	c.disturbances += int64(len(c.Leaders().Terms()) + len(c.Stalls()))
 	c.restored = c.Entries().PartitionsAt(c.snapshots)
 	for _, b := range c.Events().Boots() {

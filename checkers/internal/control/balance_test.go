@@ -6,6 +6,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
+	"soak/history/traffic"
 )
 
 func TestBalanceInQuiet(t *testing.T) {
@@ -18,6 +19,12 @@ func TestBalanceInQuiet(t *testing.T) {
 		for range n {
 			s.Interval(1, 1)
 		}
+	}
+	// ahead ends a long fault now, by the clock of n1.
+	ahead := func(s *judgetest.Story, seconds int64) {
+		s.Now += 100 * judgetest.Second
+		s.Faults = append(s.Faults, &history.Fault{ID: 1, Kind: "clock-jump", Asked: 1, Effective: 2, Healed: s.Now})
+		s.Traffic = append(s.Traffic, &traffic.Record{Clock: &traffic.Clock{Node: 1, Boot: 1, Ahead: seconds * judgetest.Second}})
 	}
 	for _, c := range []struct {
 		name    string
@@ -91,6 +98,8 @@ func TestBalanceInQuiet(t *testing.T) {
 			s.Faults = append(s.Faults, &history.Fault{ID: 1, Kind: "delay", Asked: s.Now, Effective: s.Now + 1})
 			checks(s, 20)
 		}, judge.Holds, "", nil},
+		{"under a fault, by a clock that is ahead", func(s *judgetest.Story) { away(s); ahead(s, 100); checks(s, 20) }, judge.Holds, "", nil},
+		{"after a fault, by a clock that is ahead", func(s *judgetest.Story) { away(s); ahead(s, 10); checks(s, 20) }, judge.Violated, "5 quiet checks", []string{judge.KindNotPreferred}},
 		{"topics come and go", func(s *judgetest.Story) {
 			for range 6 {
 				s.Deleted(1, 2, 3)

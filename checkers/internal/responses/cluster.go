@@ -34,7 +34,7 @@ type cluster struct {
 	settle          int64 // from the end of a fault until the cluster is itself again
 	lastEntry       int64
 
-	clocks map[int32][]*traffic.Clock
+	clocks judge.Clocks
 	nodes  map[int32]*nodeStory
 	states map[judge.Partition][]state
 	sizes  map[string]int32 // the most partitions that each topic had
@@ -86,7 +86,7 @@ func newCluster(c *checker, clocks []*traffic.Clock, whole bool) *cluster {
 	k := &cluster{
 		shared: c.Shared, traits: t, blindFrom: judge.Never, faultsMissing: !whole || c.HistoryCut(),
 		slack: 500 * millisecond, settle: c.Recovering() + 2*second,
-		clocks: map[int32][]*traffic.Clock{}, nodes: map[int32]*nodeStory{}, states: map[judge.Partition][]state{}, sizes: map[string]int32{}, gone: map[string]bool{},
+		clocks: judge.Clocks{}, nodes: map[int32]*nodeStory{}, states: map[judge.Partition][]state{}, sizes: map[string]int32{}, gone: map[string]bool{},
 		joined: map[int32]int64{},
 	}
 	switch {
@@ -96,7 +96,7 @@ func newCluster(c *checker, clocks []*traffic.Clock, whole bool) *cluster {
 		k.slack, k.settle = 5*second, max(k.settle, 15*second)
 	}
 	for _, clock := range clocks {
-		k.clocks[clock.Node] = append(k.clocks[clock.Node], clock)
+		k.clocks.Add(clock)
 	}
 	k.logged = (t.NodeEvents || t.MetadataLog) && len(c.Events().Gaps()) == 0
 	times := map[uint64]int64{}
@@ -109,7 +109,7 @@ func newCluster(c *checker, clocks []*traffic.Clock, whole bool) *cluster {
 	k.logged = k.logged && len(k.states) > 0
 	k.audited = k.logged && t.NodeEvents
 	for _, e := range c.roles {
-		at := k.timeOf(e)
+		at := k.clocks.TimeOf(e)
 		k.elections = append(k.elections, judge.Window{From: at - second - k.slack, To: at + 4*second})
 	}
 	k.findCalm(append(unrest, k.elections...))
@@ -142,16 +142,6 @@ func (k *cluster) lastWhole(end int64, groups map[string]*group) int64 {
 // blind reports whether the response lies so near to a cut that no cause can be ruled out.
 func (q *inquiry) blind() bool { return q.x.Ended >= q.blindFrom }
 
-// timeOf takes a simulated clock's lead off an event's time.
-func (k *cluster) timeOf(e *history.Event) int64 {
-	all := k.clocks[e.Node]
-	i := sort.Search(len(all), func(i int) bool { return cmp.Or(cmp.Compare(all[i].Boot, e.Boot), cmp.Compare(all[i].Seq, e.Seq)) > 0 })
-	if i == 0 {
-		return e.Time
-	}
-	return e.Time - all[i-1].Ahead
-}
-
 func (k *cluster) readBoot(b judge.Boot, starts map[judge.Boot]int64, times map[uint64]int64) {
 	n := k.nodes[b.Node]
 	if n == nil {
@@ -162,7 +152,7 @@ func (k *cluster) readBoot(b judge.Boot, starts map[judge.Boot]int64, times map[
 	// A boot that was killed before it applied anything has only its first event.
 	for other, at := range starts {
 		if other.Node == b.Node && other.Number >= b.Number {
-			n.boots = append(n.boots, boot{k.timeOf(&history.Event{Node: b.Node, Boot: other.Number, Seq: 1, Time: at}), judge.Never})
+			n.boots = append(n.boots, boot{k.clocks.TimeOf(&history.Event{Node: b.Node, Boot: other.Number, Seq: 1, Time: at}), judge.Never})
 			if other == b {
 				this = n.boots[len(n.boots)-1]
 			}
@@ -173,15 +163,15 @@ func (k *cluster) readBoot(b judge.Boot, starts map[judge.Boot]int64, times map[
 	k.shared.Events().Walk(b, func(e *history.Event, _ uint64, _ bool) {
 		switch body := e.Body.(type) {
 		case *history.Apply:
-			at := k.timeOf(e)
+			at := k.clocks.TimeOf(e)
 			n.applied = append(n.applied, applied{at: at, index: body.Index})
 			times[body.Index] = min(at, cmp.Or(times[body.Index], at))
 		case *history.Snapshot:
 			if index, replaced := judge.ReplacedBySnapshot(e); replaced {
-				n.applied = append(n.applied, applied{k.timeOf(e), index, true})
+				n.applied = append(n.applied, applied{k.clocks.TimeOf(e), index, true})
 			}
 		case *history.Partition:
-			p, at := judge.Partition{Topic: body.Topic, Number: body.Partition}, k.timeOf(e)
+			p, at := judge.Partition{Topic: body.Topic, Number: body.Partition}, k.clocks.TimeOf(e)
 			this.serves = min(this.serves, at)
 			n.views[p] = append(n.views[p], view{
 				at: at, high: body.HighWatermark, end: body.LogEnd, start: body.LogStart, epoch: body.LeaderEpoch,
