@@ -152,6 +152,8 @@ func partitionOf(e *history.Event) (history.TopicPartition, bool) {
 		return b.TopicPartition, true
 	case *history.SegmentSeen:
 		return b.TopicPartition, true
+	case *history.EpochEndSeen:
+		return b.TopicPartition, true
 	case *history.FetchSeen:
 		return b.TopicPartition, true
 	}
