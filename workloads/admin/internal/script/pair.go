@@ -68,6 +68,9 @@ func (s *subscriber) answered(err error) {
 	if varied.Is(err, kerr.UnknownMemberID, kerr.FencedInstanceID) {
 		s.member = ""
 	}
+	if varied.Is(err, kerr.InconsistentGroupProtocol) { // Kafka loads only the chosen assignor
+		s.assignors = []string{"range", "roundrobin"}
+	}
 	s.synced = s.failed(err, kerr.RebalanceInProgress) == nil
 }
 

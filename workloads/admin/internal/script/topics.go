@@ -139,11 +139,7 @@ func (t *topic) create(validate bool) bool {
 func (t *topic) createAgain() {
 	node, wait := t.AnyNode(), t.Wait()
 	req := t.createRequest(false, wait)
-	sets := facts{is(partitions, "1"), is(replication, fmt.Sprint(t.Replicas())), is(topicID, history.AdminAny)}
-	for _, name := range configs {
-		sets = append(sets, is(name, ""))
-	}
-	k := t.begin(node, req, sets...)
+	k := t.begin(node, req, is(partitions, "1"), is(replication, fmt.Sprint(t.Replicas())), is(topicID, history.AdminAny))
 	_, err := t.sendCreate(node, req, wait)
 	k.end(err, facts{is(partitions, "")}, kerr.TopicAlreadyExists)
 }
@@ -157,7 +153,11 @@ func (t *topic) delete() bool {
 	} else {
 		req.Topics = []kmsg.DeleteTopicsRequestTopic{{Topic: new(t.name)}}
 	}
-	k := t.begin(node, req, is(partitions, ""), is(replication, ""), is(topicID, ""))
+	sets := facts{is(partitions, ""), is(replication, ""), is(topicID, "")}
+	for _, name := range configs { // a late CreateTopics may bring the topic back with others
+		sets = append(sets, is(name, history.AdminAny))
+	}
+	k := t.begin(node, req, sets...)
 	resp, err := varied.Send[kmsg.DeleteTopicsResponse](t.Client, node, req, wait)
 	_, err = one(resp.Topics, err, func(a kmsg.DeleteTopicsResponseTopic) int16 { return a.ErrorCode })
 	return t.ended(k, err, nil) || varied.Is(err, kerr.UnknownTopicOrPartition)
