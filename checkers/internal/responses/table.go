@@ -81,7 +81,7 @@ func table() []row {
 		{codes{kerr.CoordinatorNotAvailable}, ofCoordinators, 0, "that log changed its leader, had a short ISR, or took 5 s to replicate", (*inquiry).unavailable},
 		{codes{kerr.UnknownMemberID}, ofGroups, 0, "the member left or was replaced, or its session or rebalance timeout may have passed", (*inquiry).unknownMember},
 		{codes{kerr.IllegalGeneration}, ofMembers, 0, "the same, or it has joined another generation", (*inquiry).otherGeneration},
-		{codes{kerr.RebalanceInProgress}, ofMembers, 0, "a member joined or left, or may have timed out", (*inquiry).rebalancing},
+		{codes{kerr.RebalanceInProgress}, ofMembers, 0, "a member joined, left or may have timed out, or a second SyncGroup replaced this one", (*inquiry).rebalancing},
 		{codes{kerr.FencedInstanceID}, ofMembers, 0, "another member joined as that instance", (*inquiry).replacedInstance},
 		{codes{kerr.MemberIDRequired}, join, 4, "it has neither a member id nor an instance id", (*inquiry).withoutID},
 		{codes{kerr.GroupIDNotFound}, ofGroups, 0, "the group may have had no member", (*inquiry).noGroup},
