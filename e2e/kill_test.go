@@ -13,8 +13,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"soak/history"
 )
 
 // A runner that is killed in the middle of a fault leaves nothing behind that `soak clean` does not remove, and a
@@ -154,16 +152,9 @@ func (b *background) report(t *testing.T) {
 	for range len(b.lines) {
 		t.Log(<-b.lines)
 	}
-	files, _ := filepath.Glob(filepath.Join(b.out, "[0-9]*", history.FaultsFile))
-	for _, file := range files {
-		_, _ = history.ReadLines(filepath.Dir(file), history.FaultsFile, func(line []byte) error {
-			var f history.Fault
-			if json.Unmarshal(line, &f) == nil {
-				f.Evidence = nil
-				t.Logf("%+v", f)
-			}
-			return nil
-		})
+	for _, f := range faultsOf(t, b.out) {
+		f.Evidence = nil
+		t.Logf("%+v", f)
 	}
 }
 

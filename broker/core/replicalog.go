@@ -2,6 +2,7 @@ package core
 
 import (
 	"slices"
+	"time"
 
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/producers"
@@ -197,4 +198,28 @@ func trimBatches(data []byte, from, limit int64) []byte {
 		return nil
 	}
 	return data[begin:at:at]
+}
+
+// removalPoll is how often a failed read asks whether a removal of segments has ended.
+const removalPoll = 5 * time.Millisecond
+
+// readLog reads from disk. Reads pass writes, so one can fail on a segment that is removed before
+// the disk has reported the new log start. Such a read ends when that is known.
+func (n *Node) readLog(r *replica, from int64, most int32, done func(*DiskDone)) {
+	n.submit(DiskOp{Kind: OpLogRead, Part: r.id, Offset: from, Max: most}, func(d *DiskDone) {
+		if d.Err == nil {
+			done(d)
+			return
+		}
+		failed := DiskDone{ID: d.ID, Err: d.Err}
+		var settle func()
+		settle = func() {
+			if !r.deleted && from >= r.start && (r.retaining || r.floorAsked > r.floor) {
+				n.after(removalPoll, settle)
+			} else {
+				done(&failed)
+			}
+		}
+		settle()
+	})
 }

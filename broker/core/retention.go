@@ -1,8 +1,6 @@
 package core
 
 import (
-	"time"
-
 	"soak/broker/bugs"
 	"soak/broker/partlog/producers"
 	"soak/history"
@@ -66,30 +64,6 @@ func (n *Node) retain(r *replica, keep Retention, cause string) {
 			n.touch(r)
 			n.tell(r, cause)
 		}
-	})
-}
-
-// removalPoll is how often a failed read asks whether a removal of segments has ended.
-const removalPoll = 5 * time.Millisecond
-
-// readLog reads from disk. Reads pass writes, so one can fail on a segment that is removed before
-// the disk has reported the new log start. Such a read ends when that is known.
-func (n *Node) readLog(r *replica, from int64, most int32, done func(*DiskDone)) {
-	n.submit(DiskOp{Kind: OpLogRead, Part: r.id, Offset: from, Max: most}, func(d *DiskDone) {
-		if d.Err == nil {
-			done(d)
-			return
-		}
-		failed := DiskDone{ID: d.ID, Err: d.Err}
-		var settle func()
-		settle = func() {
-			if !r.deleted && from >= r.start && (r.retaining || r.floorAsked > r.floor) {
-				n.after(removalPoll, settle)
-			} else {
-				done(&failed)
-			}
-		}
-		settle()
 	})
 }
 

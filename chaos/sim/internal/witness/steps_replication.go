@@ -351,8 +351,9 @@ func (n *Node) watchCopies(c *core.Node) {
 	}
 }
 
-// watchHigh tells of a leader whose high watermark stays below what its whole ISR has.
-func (n *Node) watchHigh(k *copyNotes, high int64, isr []int32, writable bool) {
+// watchHigh tells of a leader whose high watermark stays below what its whole ISR has. It may
+// do so while the ISR has not enough members.
+func (n *Node) watchHigh(k *copyNotes, high int64, isr []int32, enough bool) {
 	all := n.w.logOf(n.id, k.id).stored
 	for _, id := range isr {
 		if id != n.id && n.w.has(id) {
@@ -361,7 +362,7 @@ func (n *Node) watchHigh(k *copyNotes, high int64, isr []int32, writable bool) {
 	}
 	// A replica that is about to join counts too.
 	joining := k.asked != nil && k.asked.Joins && k.asked.PartitionEpoch == k.view.PartitionEpoch
-	if k.heldFor++; !k.leads() || !writable || joining || all <= high || high != k.heldAt {
+	if k.heldFor++; !k.leads() || !enough || joining || all <= high || high != k.heldAt {
 		k.heldFor, k.heldAt = 0, high
 	}
 	if k.heldFor != patience {
