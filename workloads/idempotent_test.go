@@ -82,20 +82,22 @@ func TestAnIdempotentProducerSendsAgainWithItsSequence(t *testing.T) {
 			c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}, RunHash: testRun})
 			var retried []string
 			for i := range 3 {
-				op := idempotentOp(fmt.Sprint("p", i), 1, 1, 0, uint64(i*2), 2)
+				// One record, so one batch. The client may split two, and this leader does not check
+				// sequences: it would append the second while it refuses the first.
+				op := idempotentOp(fmt.Sprint("p", i), 1, 1, 0, uint64(i), 1)
 				c.Do(t.Context(), op)
 				if op.Produce.Retried {
 					retried = append(retried, op.ID)
 				}
-				if op.Outcome != history.OK || !slices.Equal(op.Produce.Offsets, []int64{logStart + int64(2*i), logStart + int64(2*i) + 1}) {
+				if op.Outcome != history.OK || !slices.Equal(op.Produce.Offsets, []int64{logStart + int64(i)}) {
 					t.Fatalf("%s: %q (%s), offsets %v", op.ID, op.Outcome, op.Error, op.Produce.Offsets)
 				}
 				if i > 0 && op.Node != 1 { // before the first, the client knew no leader
 					t.Errorf("%s was answered by node %d, want 1", op.ID, op.Node)
 				}
 			}
-			if len(retried) != 1 {
-				t.Errorf("%v are recorded as retried, want one operation", retried)
+			if !slices.Equal(retried, []string{"p1"}) {
+				t.Errorf("%v are recorded as retried, want p1", retried)
 			}
 			hs := heads(b)
 			var sequences []int32
@@ -105,9 +107,8 @@ func TestAnIdempotentProducerSendsAgainWithItsSequence(t *testing.T) {
 			if got := l.attempts(); got != len(hs) {
 				t.Errorf("%d attempts with %d batches", got, len(hs))
 			}
-			// The two records of an operation may go in batches of their own, where the client is slow to take the second.
-			if different := slices.Compact(slices.Clone(sequences)); !slices.IsSorted(sequences) || len(different) != len(sequences)-1 {
-				t.Errorf("sequences %v, want them in order, and one that was sent twice", sequences)
+			if want := []int32{0, 1, 1, 2}; !slices.Equal(sequences, want) {
+				t.Errorf("sequences %v, want %v", sequences, want)
 			}
 			for _, h := range hs {
 				if h.producer != 100 {
