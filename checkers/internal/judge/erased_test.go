@@ -129,17 +129,20 @@ func TestALossByTheLastReplicasPowerIsAViolationThatNamesItsCause(t *testing.T) 
 	for _, c := range []struct {
 		name   string
 		isr    []int32
-		leader int32 // afterwards
+		later  []int32 // while the power is off
+		leader int32   // afterwards
 		named  bool
 	}{
-		{"the last one leads again", []int32{2}, 2, true},
-		{"another one leads", []int32{2}, 3, false},
-		{"it was not the last one", []int32{2, 3}, 2, false},
+		{"the last one leads again", []int32{2}, []int32{2}, 2, true},
+		{"another one leads", []int32{2}, []int32{2}, 3, false},
+		{"it was not the last one", []int32{2, 3}, []int32{2, 3}, 2, false},
+		{"the live ones are fenced before it", []int32{1, 2, 3}, []int32{2}, 2, true},
+		{"a live one is the last", []int32{1, 2, 3}, []int32{3}, 3, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			v := losingTwo(&history.Server{MetadataLog: true}, func(s *judgetest.LedgerStory) {
 				s.InSync(2, c.isr)
-				s.Strikes(chaos.PowerLoss, []int32{2}, func() { s.InSync(-1, c.isr) }, func() { s.InSync(c.leader, []int32{c.leader}) })
+				s.Strikes(chaos.PowerLoss, []int32{2}, func() { s.InSync(-1, c.later) }, func() { s.InSync(c.leader, []int32{c.leader}) })
 			})
 			judgetest.Wants(t, v, judge.Violated, "acknowledged 2 records of orders-0", "lost-tail")
 			for _, x := range v.Violations {

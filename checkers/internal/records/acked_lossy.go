@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -20,22 +21,44 @@ func (a *audit) lossyLeader(op *history.Operation) *history.Fault {
 	if !a.checker.Traits().MetadataLog {
 		return nil
 	}
+	states := a.checker.States()[a.partition]
 	for _, f := range a.checker.Faults() {
 		if f.Kind != chaos.PowerLoss || !f.Proven() || f.Effective < op.Complete {
 			continue
 		}
-		states := a.checker.States()[a.partition]
-		after := slices.IndexFunc(states, func(st judge.ISRAt) bool { return st.Time > f.Asked })
-		if after < 1 || len(states[after-1].ISR) != 1 {
+		alone := leftAlone(states, f)
+		if alone < 0 {
 			continue
 		}
-		last := states[after-1].ISR[0]
-		led := slices.IndexFunc(states[after:], func(st judge.ISRAt) bool { return st.Leader >= 0 })
-		if slices.Contains(f.Nodes, last) && led >= 0 && states[after+led].Leader == last {
+		later := states[alone+1:]
+		led := slices.IndexFunc(later, func(st judge.ISRAt) bool { return st.Leader >= 0 && st.Time > f.Asked })
+		if led >= 0 && later[led].Leader == states[alone].ISR[0] {
 			return f
 		}
 	}
 	return nil
+}
+
+// leftAlone is the index of the state in which a fault's node is the only replica in sync; -1 if
+// there is none. That may come about after the fault has begun: until a dead broker's session
+// expires, the controller may fence the live ones.
+func leftAlone(states []judge.ISRAt, f *history.Fault) int {
+	after := slices.IndexFunc(states, func(st judge.ISRAt) bool { return st.Time > f.Asked })
+	if after < 1 {
+		return -1
+	}
+	struck := func(id int32) bool { return slices.Contains(f.Nodes, id) }
+	for i := after - 1; i < len(states) && states[i].Time <= cmp.Or(f.Healed, judge.Never); i++ {
+		switch isr := states[i].ISR; {
+		case !slices.ContainsFunc(isr, struck):
+			return -1
+		case len(isr) == 1:
+			return i
+		case !states[i].Survives(f): // no other replica has kept the records
+			return -1
+		}
+	}
+	return -1
 }
 
 // blameLossyLeader names that cause in the violation of a lost record.

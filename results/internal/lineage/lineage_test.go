@@ -165,3 +165,16 @@ func TestARefusedChangeStandsBesideItsEntry(t *testing.T) {
 	text := play(l, event(2, 1, &history.Apply{Index: 9, Command: "create_topic", Key: "orders", Outcome: history.Applied}))
 	wants(t, text, []string{"commits entry 9: create topic orders", "NOT_CONTROLLER"}, nil)
 }
+
+func TestALossIsFollowedToTheEndOfItsCause(t *testing.T) {
+	faults := []history.Fault{{ID: 1, Kind: "power-loss", Nodes: []int32{2}, Asked: 99 * second, Effective: 100 * second, Healed: 127 * second}}
+	lost := inOrders(30)
+	lost.Kind, lost.Facts.Cause = "lost-overwritten", new(1)
+	events := []*history.Event{
+		entry(15, "", 0, 1, 1, 2, 3), entry(103, "", 0, 2, 2), entry(107, "", 0, -1, 2), entry(128, "", 0, 2, 2), entry(200, "", 0, 3, 2, 3),
+	}
+	wants(t, play(Of(lost, nil, nil, faults), events...),
+		[]string{"orders-0 loses its leader n2", "fault 1", "n2 becomes the leader"}, []string{"n3 becomes"})
+	lost.Kind = "phantom-read"
+	wants(t, play(Of(lost, nil, nil, faults), events...), []string{"orders-0 begins"}, []string{"fault 1"})
+}
