@@ -74,6 +74,14 @@ const (
 // sync leads again after a power loss, although it has lost records that the others still have.
 const FlawLastReplica = records.FlawLastReplica
 
+// FlawLatestOffset is a race in Kafka by which a new leader gives a latest offset below its
+// predecessor's, although KIP-207 promises that it waits.
+const FlawLatestOffset = keyed.FlawLatestOffset
+
+// FlawUnloadedGroup is a race in Kafka before 4.0, by which a coordinator that resigns responds to
+// OffsetFetch with no offsets and no error.
+const FlawUnloadedGroup = groups.FlawUnloadedGroup
+
 // FlawLateEndTxn is the known flaw of EndTxn before version 5: the request does not say which
 // transaction it ends, so a late one ends the producer's next transaction.
 const FlawLateEndTxn = txn.FlawLateEndTxn

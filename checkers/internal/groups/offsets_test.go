@@ -49,6 +49,35 @@ func sequential(steps ...string) func(groupStory) {
 	}
 }
 
+func TestNoOffsetsNameKafkasRaceOnlyWhereItFits(t *testing.T) {
+	for _, c := range []struct {
+		name, version string
+		story         func(groupStory)
+		flaw          string
+	}{
+		{"gone for a moment", "3.9.2", sequential("c10", "f-1", "c20", "F20"), FlawUnloadedGroup},
+		{"a later release", "4.0.0", sequential("c10", "f-1", "c20", "F20"), ""},
+		{"an older offset", "3.9.2", sequential("c10", "c20", "f10", "c30", "F30"), ""},
+		{"gone in the end", "3.9.2", sequential("c10", "F-1"), ""},
+		{"gone at another node", "3.9.2", func(s groupStory) {
+			s.commits(1, 1, 10, history.OK)
+			fetchIn(s.fetches(2, 2, -1)).Stable = true
+			s.fetchesLast(2, 10)
+		}, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := newGroupStory()
+			s.Run.Server = &history.Server{MetadataLog: true, Version: c.version}
+			c.story(s)
+			v := s.judgedBy(CommittedOffsets.Make)
+			judgetest.Wants(t, v, judge.Violated, "was lost", judge.KindOffsetLost)
+			if got := v.Violations[0].Facts.KnownFlaw; got != c.flaw {
+				t.Errorf("known flaw %q, want %q", got, c.flaw)
+			}
+		})
+	}
+}
+
 func TestCommittedOffsetsAreARegister(t *testing.T) {
 	judgeOffsetCases(t, []groupCase{
 		{"a lower commit moves the offset back", sequential("f-1", "c20", "f20", "c10", "f10", "F10"), judge.Holds, "1 group", ""},

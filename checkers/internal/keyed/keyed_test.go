@@ -168,6 +168,31 @@ func TestWhatItMustNot(t *testing.T) {
 	}
 }
 
+func TestALatestOffsetThatGoesBackNamesKafkasRaceOnlyAtANewLeader(t *testing.T) {
+	for _, c := range []struct {
+		name  string
+		kafka bool
+		node  int32 // n1 has shown the higher offset
+		flaw  string
+	}{
+		{"a new leader", true, 2, FlawLatestOffset},
+		{"the same leader", true, 1, ""},
+		{"another server", false, 2, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := newStory()
+			s.Run.Server = &history.Server{MetadataLog: c.kafka}
+			s.lookUp(history.LookupLatest, 0, 3).LeaderEpoch = 1
+			s.Ops[len(s.Ops)-1].Node = c.node
+			v := s.Verdict(KeyedLogs)
+			judgetest.Wants(t, v, judge.Violated, "which had been 4", judge.KindOffsetWrong)
+			if got := v.Violations[0].Facts.KnownFlaw; got != c.flaw {
+				t.Errorf("known flaw %q, want %q", got, c.flaw)
+			}
+		})
+	}
+}
+
 func TestOnlyKafkaMayForgetADeletionAndOnlyInAFault(t *testing.T) {
 	s := newStory()
 	s.lookUp(history.LookupDelete, 2, 2)

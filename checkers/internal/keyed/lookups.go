@@ -55,13 +55,30 @@ func (l *log) readable(q lookup) mark {
 	return mark{}
 }
 
+// FlawLatestOffset is a race in Kafka's Partition.fetchOffsetForTimestamp. It reads the high
+// watermark once for the response, and again for the check of KIP-207 that the new leader has
+// caught up. If a follower's fetch comes between the two, the stale offset passes the check.
+const FlawLatestOffset = "KIP-207"
+
+// catchesUp reports whether a look-up of the latest offset is behind other nodes only: its own node
+// has not yet shown a higher high watermark.
+func (l *log) catchesUp(q lookup) bool {
+	return q.Lookup == history.LookupLatest && !q.Final && !slices.ContainsFunc(l.highs, func(s sourceMarks) bool {
+		return s.node == q.op.Node && s.before(q.op.Invoke).value > q.Offset
+	})
+}
+
 func (l *log) judgeLatest(q lookup) {
 	what := "high watermark"
 	if q.Committed {
 		what = "last stable offset"
 	}
 	if m := l.readable(q); q.Offset < m.value {
-		l.accuse(judge.KindOffsetWrong, q.Offset, fmt.Sprintf("gives %d as its %s, which had been %d", q.Offset, what, m.value), m.op, q.op)
+		a := l.anomaly(judge.KindOffsetWrong, q.Offset, fmt.Sprintf("gives %d as its %s, which had been %d", q.Offset, what, m.value), m.op, q.op)
+		if l.c.Traits().MetadataLog && l.catchesUp(q) {
+			a.Facts.KnownFlaw = FlawLatestOffset
+		}
+		l.report(a)
 	}
 	if !q.Committed {
 		return

@@ -118,8 +118,8 @@ func Of(v *checkers.Violation, events []*history.Event, ops []*history.Operation
 	return l
 }
 
-// reachCause follows a lost record to the end of the fault that is blamed for it. A server that does
-// not report its logs leaves no other sign of when the record went.
+// reachCause follows a lost record to the end of the fault that is blamed for it. A server that
+// does not report its logs leaves no other sign of when the record went.
 func (l *Lineage) reachCause(v *checkers.Violation) {
 	facts := v.Facts
 	if !narrate.IsLoss(v) || facts.Cause == nil || facts.Takeover != nil || facts.Truncation != nil {
