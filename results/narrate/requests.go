@@ -17,7 +17,7 @@ var flaws = map[string]string{
 		"so the others cut their logs to its shorter one. Protection needs eligible leader replicas (eligible.leader.replicas.version=1, " +
 		"on Kafka 4.0 or newer) with min.insync.replicas of 2 or more, or log.flush.interval.messages=1",
 	checkers.FlawLatestOffset: "like a rare race in Kafka's ListOffsets (KIP-207): a new leader whose high watermark catches up " +
-		"during the request responds with the old one. No record is lost, and no setting prevents it",
+		"during the request responds with the old one. The race itself loses no record, and no setting prevents it",
 	checkers.FlawUnloadedGroup: "like a rare race in Kafka's group coordinator before 4.0: if it unloads a group during OffsetFetch, " +
 		"it responds with no offsets. A consumer then follows auto.offset.reset. Look for \"Unloading group metadata\" in the node's log",
 	checkers.FlawLateEndTxn: "a flaw of Kafka's protocol (KAFKA-17754): before version 5, EndTxn does not say which transaction it ends. " +

@@ -53,13 +53,13 @@ type offsetRegister struct {
 	judged   []offsetRead // they decide which of some concurrent commits came last
 
 	lastAcked, lastFinal int64
-	suspected            map[suspicion]bool
+	suspected            map[suspicion]*offsetSuspect
 }
 
 func newOffsetRegister(g *groupOffsets, p judge.Partition) *offsetRegister {
 	return &offsetRegister{
 		group: g, Partition: p, partitions: 1, writes: []offsetWrite{{offsetValue: neverCommitted, call: -1, ret: -1}},
-		doubtful: map[offsetValue]doubtful{}, retired: map[int32]offsetWrite{}, suspected: map[suspicion]bool{},
+		doubtful: map[offsetValue]doubtful{}, retired: map[int32]offsetWrite{}, suspected: map[suspicion]*offsetSuspect{},
 	}
 }
 

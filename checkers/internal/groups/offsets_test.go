@@ -58,6 +58,7 @@ func TestNoOffsetsNameKafkasRaceOnlyWhereItFits(t *testing.T) {
 		{"gone for a moment", "3.9.2", sequential("c10", "f-1", "c20", "F20"), FlawUnloadedGroup},
 		{"a later release", "4.0.0", sequential("c10", "f-1", "c20", "F20"), ""},
 		{"an older offset", "3.9.2", sequential("c10", "c20", "f10", "c30", "F30"), ""},
+		{"gone for good", "3.9.2", sequential("c10", "f-1", "F-1"), ""},
 		{"gone in the end", "3.9.2", sequential("c10", "F-1"), ""},
 		{"gone at another node", "3.9.2", func(s groupStory) {
 			s.commits(1, 1, 10, history.OK)

@@ -24,6 +24,7 @@ type offsetSuspect struct {
 	offsetRead
 	missed   offsetWrite  // an acknowledged commit that it should show; by is nil without one
 	previous *offsetFetch // the last that got another value, if known
+	repeated bool         // a later fetch got the same
 
 	// stale are grounds for an old value. They count if that was committed, and is not older than own.
 	stale []judge.Grounds
@@ -56,10 +57,12 @@ func (r *offsetRegister) suspect(read offsetRead) {
 	if s.stale != nil {
 		key.missed = s.own.by
 	}
-	if !r.suspected[key] {
-		r.suspected[key] = true
-		r.group.suspects = append(r.group.suspects, s)
+	if first := r.suspected[key]; first != nil {
+		first.repeated = true
+		return
 	}
+	r.suspected[key] = s
+	r.group.suspects = append(r.group.suspects, s)
 }
 
 // explain finds the commits of the suspects' values, and reports one anomaly for each fetch and
@@ -200,10 +203,10 @@ func (g *groupOffsets) accuse(s *offsetSuspect, partitions int64) {
 const FlawUnloadedGroup = "unloaded-group"
 
 // likeUnloading reports whether a lost commit looks like that race: the node that acknowledged the
-// commit knows no offset at all, while the run goes on.
+// commit knows no offset at all, for one fetch only.
 func (s *offsetSuspect) likeUnloading(server *history.Server) bool {
 	return server != nil && server.MetadataLog && strings.HasPrefix(server.Version, "3.") &&
-		s.offsetValue == neverCommitted && s.node == s.missed.by.node && !s.final
+		s.offsetValue == neverCommitted && s.node == s.missed.by.node && !s.final && !s.repeated
 }
 
 func (s *offsetSuspect) whyInvalid() string {

@@ -1,6 +1,7 @@
 package judge_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -151,5 +152,37 @@ func TestALossByTheLastReplicasPowerIsAViolationThatNamesItsCause(t *testing.T) 
 				}
 			}
 		})
+	}
+}
+
+func TestAPowerLossIsNoCauseOfARecordThatWasReplacedBeforeIt(t *testing.T) {
+	for _, before := range []bool{true, false} {
+		s := judgetest.NewLedgerStory()
+		s.Run.Server = &history.Server{MetadataLog: true}
+		s.Created()
+		s.Send(1, 5)
+		replace := func() {
+			for n := range s.Logs {
+				s.Logs[n] = s.Logs[n][:4]
+			}
+			s.Send(2, 1)
+		}
+		if before {
+			replace()
+		}
+		n2 := []int32{2}
+		s.InSync(2, n2)
+		s.Strikes(chaos.PowerLoss, n2, func() { s.InSync(-1, n2) }, func() { s.InSync(2, n2) })
+		if !before {
+			replace()
+		}
+		s.DrainAll()
+		v := s.Verdict(records.AckedRecords)
+		judgetest.Wants(t, v, judge.Violated, "", append([]string{"lost-overwritten"}, slices.Repeat([]string{records.KindInconsistent}, 4)...)...)
+		for _, x := range v.Violations {
+			if named := x.Facts.KnownFlaw == records.FlawLastReplica; named == before {
+				t.Errorf("replaced before the fault: %v; known flaw %q: %s", before, x.Facts.KnownFlaw, x.Sentence)
+			}
+		}
 	}
 }

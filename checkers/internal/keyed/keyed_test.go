@@ -193,6 +193,21 @@ func TestALatestOffsetThatGoesBackNamesKafkasRaceOnlyAtANewLeader(t *testing.T) 
 	}
 }
 
+func TestANewLeaderThatLacksRecordsIsNotKafkasRace(t *testing.T) {
+	s := newStory()
+	s.Run.Server = &history.Server{MetadataLog: true}
+	s.lookUp(history.LookupLatest, 0, 3).LeaderEpoch = 1
+	s.Ops[len(s.Ops)-1].Node = 2
+	s.write(5).Offset = 3
+	v := s.Verdict(KeyedLogs)
+	judgetest.Wants(t, v, judge.Violated, "", judge.KindOffsetWrong, judge.KindKeyForked)
+	for _, x := range v.Violations {
+		if x.Facts.KnownFlaw != "" {
+			t.Errorf("known flaw %q: %s", x.Facts.KnownFlaw, x.Sentence)
+		}
+	}
+}
+
 func TestOnlyKafkaMayForgetADeletionAndOnlyInAFault(t *testing.T) {
 	s := newStory()
 	s.lookUp(history.LookupDelete, 2, 2)

@@ -68,6 +68,16 @@ func (l *log) catchesUp(q lookup) bool {
 	})
 }
 
+// lostRecords reports whether writes or reads have shown that the log lost its end, excused or not.
+func (l *log) lostRecords() bool {
+	for f := range l.reported {
+		if f.kind == judge.KindKeyLost || f.kind == judge.KindKeyForked {
+			return true
+		}
+	}
+	return false
+}
+
 func (l *log) judgeLatest(q lookup) {
 	what := "high watermark"
 	if q.Committed {
@@ -75,7 +85,7 @@ func (l *log) judgeLatest(q lookup) {
 	}
 	if m := l.readable(q); q.Offset < m.value {
 		a := l.anomaly(judge.KindOffsetWrong, q.Offset, fmt.Sprintf("gives %d as its %s, which had been %d", q.Offset, what, m.value), m.op, q.op)
-		if l.c.Traits().MetadataLog && l.catchesUp(q) {
+		if l.c.Traits().MetadataLog && l.catchesUp(q) && !l.lostRecords() {
 			a.Facts.KnownFlaw = FlawLatestOffset
 		}
 		l.report(a)

@@ -311,8 +311,8 @@ func (a *audit) reportConflicts() {
 		first, n := run[0], len(run)
 		v := judge.Violation{Kind: KindInconsistent, Sentence: a.conflictSentence(first, n), Time: first.at(), Nodes: first.blame(a.checker.Run)}
 		v.Facts = a.conflictFacts(first, n)
-		if older, _ := first.inOrder(); len(v.Facts.AtFault) > 0 { // its acknowledgement was broken
-			a.blameLossyLeader(&v, older.from.op())
+		if older, _ := first.inOrder(); older.from.acknowledged() && !a.wasRead(older) {
+			a.blameLossyLeader(&v, older.from.op(), a.replacedAt(first.offset))
 		}
 		for _, s := range []source{first.first.from, first.second.from} {
 			cite(&v, s, first.offset)

@@ -26,11 +26,16 @@ func (a *audit) conflictFacts(c conflict, n int) judge.Facts {
 	if first.from.acknowledged() {
 		f = a.brokenAck(first.from.op(), c.offset)
 		// Any replica may hold a wrong record although the acknowledgement was right.
-		if a.sends.producers[first.producer].flags(first.seq)&flagRead != 0 {
+		if a.wasRead(first) {
 			f.AtFault, f.Cause = nil, nil
 		}
 	}
 	return f.Span(c.offset, int64(n)).SentBy(first.producer.Sequences(first.seq, first.seq))
+}
+
+// wasRead reports whether the final read found a record on any replica.
+func (a *audit) wasRead(v value) bool {
+	return a.sends.producers[v.producer].flags(v.seq)&flagRead != 0
 }
 
 // brokenAck says who acknowledged a record that is not at its offset, and what happened to it.

@@ -15,15 +15,15 @@ import (
 const FlawLastReplica = "KIP-966"
 
 // lossyLeader finds the power loss that struck the partition's last replica in sync after a record
-// was acknowledged, if that replica was then the first to lead. It is nil for the reference broker,
-// whose own events explain a loss.
-func (a *audit) lossyLeader(op *history.Operation) *history.Fault {
+// was acknowledged and before it was known to be gone, if that replica was then the first to lead.
+// It is nil for the reference broker, whose own events explain a loss.
+func (a *audit) lossyLeader(op *history.Operation, gone int64) *history.Fault {
 	if !a.checker.Traits().MetadataLog {
 		return nil
 	}
 	states := a.checker.States()[a.partition]
 	for _, f := range a.checker.Faults() {
-		if f.Kind != chaos.PowerLoss || !f.Proven() || f.Effective < op.Complete {
+		if f.Kind != chaos.PowerLoss || !f.Proven() || f.Effective < op.Complete || f.Asked > gone {
 			continue
 		}
 		alone := leftAlone(states, f)
@@ -62,9 +62,20 @@ func leftAlone(states []judge.ISRAt, f *history.Fault) int {
 }
 
 // blameLossyLeader names that cause in the violation of a lost record.
-func (a *audit) blameLossyLeader(v *judge.Violation, op *history.Operation) {
-	if f := a.lossyLeader(op); f != nil {
+func (a *audit) blameLossyLeader(v *judge.Violation, op *history.Operation, gone int64) {
+	if f := a.lossyLeader(op, gone); f != nil {
 		v.Facts.Cause, v.Facts.KnownFlaw = new(f.ID), FlawLastReplica
 		v.Sentence += fmt.Sprintf(". The last replica in sync lost its power (fault %d, %s), and led again without what it had not synced", f.ID, f.Plain())
 	}
+}
+
+// replacedAt is when a second record was acknowledged at an offset; Never if none was.
+func (a *audit) replacedAt(offset int64) int64 {
+	at := int64(judge.Never)
+	for _, c := range a.conflicts {
+		if c.offset == offset && c.first.from.acknowledged() && c.second.from.acknowledged() {
+			at = min(at, c.at())
+		}
+	}
+	return at
 }
