@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"soak/checkers/internal/judge"
 	"soak/history"
@@ -165,7 +164,7 @@ func (g *groupOffsets) accuse(s *offsetSuspect, partitions int64) {
 		v.Sentence = fmt.Sprintf("an acknowledged commit of group %s %s: %s %s %s for %s at %s, but %s got %s",
 			g.name, fate, judge.CoordinatorName(w.by.node), acked, w.offsetValue, p, c.Clock(by[0].Complete), asked, s.offsetValue)
 		v.Facts = v.Facts.By(judge.KnownNodes(by[0])...).At(w.offset, w.offset)
-		if v.Facts.Cause == nil && s.likeUnloading(c.Run.Server) {
+		if v.Facts.Cause == nil && c.Traits().OldGroups && s.likeUnloading() {
 			v.Facts.KnownFlaw = FlawUnloadedGroup
 		}
 	case judge.KindOffsetWentBack:
@@ -204,9 +203,8 @@ const FlawUnloadedGroup = "unloaded-group"
 
 // likeUnloading reports whether a lost commit looks like that race: the node that acknowledged the
 // commit knows no offset at all, for one fetch only.
-func (s *offsetSuspect) likeUnloading(server *history.Server) bool {
-	return server != nil && server.MetadataLog && strings.HasPrefix(server.Version, "3.") &&
-		s.offsetValue == neverCommitted && s.node == s.missed.by.node && !s.final && !s.repeated
+func (s *offsetSuspect) likeUnloading() bool {
+	return s.offsetValue == neverCommitted && s.node == s.missed.by.node && !s.final && !s.repeated
 }
 
 func (s *offsetSuspect) whyInvalid() string {

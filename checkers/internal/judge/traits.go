@@ -22,6 +22,7 @@ type Traits struct {
 	VirtualTime  bool // no scheduler delays anything
 	OwnSetup     bool // Soak alone has configured and used a server whose behaviour it knows
 	SmallQueue   bool // the scenario lets few bytes wait for a node's disk
+	OldGroups    bool // the group coordinator is the one that Kafka had before 4.0
 	startsTimed  bool // Soak started the servers, so a slow start shows a busy machine
 
 	// What the cluster may do.
@@ -130,6 +131,7 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 	t.MayResend = t.MayResend || s.MetadataLog || strings.EqualFold(s.Software, "Kafka")
 	if s.MetadataLog { // only Apache Kafka has one, and its behaviour is known
 		t.MetadataLog, t.MayErrInFaults, t.MayRefuseFollowerReads = true, false, false
+		t.OldGroups = strings.HasPrefix(s.Version, "3.")
 	}
 	t.Bounds = bounds{
 		Failover: session + time.Duration(s.Failover), // a death shows when the session expires
