@@ -9,10 +9,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
@@ -127,7 +127,10 @@ func gateOf(t *testing.T, soak string) string {
 	return filepath.Join(dir, "results", "gates", "latest", "index.html")
 }
 
-// watched is what a terminal shows of a run on real nodes while the raft leader is cut off from the others and from clients.
+// succeeded matches a whole board on which a node is cut off, and leads no more.
+var succeeded = regexp.MustCompile(`(?s)○ n\d cut off.*─╳─.*no violation so far`)
+
+// watched is what a terminal shows of a run on real nodes while the former raft leader is cut off.
 func watched(t *testing.T, soak string) [][]cell {
 	t.Helper()
 	// script runs a command in a terminal of its own.
@@ -146,7 +149,6 @@ func watched(t *testing.T, soak string) [][]cell {
 	}
 	var written strings.Builder
 	var shown [][]cell
-	since := time.Time{}
 	for buf := make([]byte, 64<<10); ; {
 		n, err := out.Read(buf)
 		if written.Write(buf[:n]); err != nil {
@@ -156,12 +158,7 @@ func watched(t *testing.T, soak string) [][]cell {
 			continue // its end
 		}
 		screen := readScreen(written.String())
-		switch {
-		case !strings.Contains(textOf(screen), "clients ─╳─"):
-			since = time.Time{}
-		case since.IsZero():
-			since = time.Now()
-		case time.Since(since) > 1500*time.Millisecond:
+		if succeeded.MatchString(textOf(screen)) {
 			shown = screen
 			if _, err := keys.Write([]byte{3}); err != nil { // Ctrl-C: the run heals its faults and ends
 				t.Error(err)
@@ -170,7 +167,7 @@ func watched(t *testing.T, soak string) [][]cell {
 	}
 	_ = cmd.Wait() // an interrupted run has an exit code of its own
 	if shown == nil {
-		t.Fatalf("the run never cut the raft leader off from clients:\n%s", textOf(readScreen(written.String())))
+		t.Fatalf("the run never showed the former raft leader cut off:\n%s", textOf(readScreen(written.String())))
 	}
 	return shown
 }

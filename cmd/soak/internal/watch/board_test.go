@@ -46,6 +46,19 @@ func boardOf(t *testing.T, style show.Style) string {
 	return s.text()
 }
 
+func TestBoardShowsClientsCutOffOnlyIfTheyAre(t *testing.T) {
+	w, c, stderr, _, _ := setup(show.Style{Terminal: true, Colour: true}, nil)
+	st := feed(w)
+	st.Active[0].Clients = false
+	c.t = c.t.Add(61 * time.Second)
+	w.Status(st)
+	s := newScreen(t, 80)
+	s.write(stderr.String())
+	if text := s.text(); !strings.Contains(text, "n1 ─╳─ n3   n2 ─╳─ n3") || strings.Contains(text, "clients") {
+		t.Errorf("want only the links between nodes cut:\n%s", text)
+	}
+}
+
 func TestBoard(t *testing.T) {
 	for _, tc := range []struct {
 		name  string

@@ -8,7 +8,6 @@ import (
 	"soak/chaos"
 	"soak/chaos/runloop"
 	"soak/history"
-	"soak/results/words"
 )
 
 // nodeStates is what is known of the nodes from what they and the runner said.
@@ -97,13 +96,17 @@ const (
 // linkMarks draw the links that are not healthy.
 var linkMarks = [...]string{slowed: "─~─", oneWay: "─◂╳", cut: "─╳─"}
 
-// links names the links that are not healthy: between nodes, and of clients, which 0 stands for.
+// links names the links that are not healthy: between nodes, and of clients.
 func (n *nodeStates) links(active []history.Fault) string {
 	var broken []string
-	for _, a := range append(slices.Clone(n.ids), 0) {
+	for _, a := range append(slices.Clone(n.ids), chaos.AnyClient) {
+		from := fmt.Sprintf("n%d", a)
+		if a == chaos.AnyClient {
+			from = "clients"
+		}
 		for _, b := range n.ids {
 			if l := link(a, b, active); a < b && l != healthy {
-				broken = append(broken, fmt.Sprintf("%s %s n%d", words.NodeOr(a, "clients"), linkMarks[l], b))
+				broken = append(broken, fmt.Sprintf("%s %s n%d", from, linkMarks[l], b))
 			}
 		}
 	}
@@ -122,7 +125,7 @@ func link(a, b int32, active []history.Fault) linkState {
 	return worst
 }
 
-// linkUnder is what a confirmed fault does to the link of a and b; 0 stands for clients.
+// linkUnder is what a confirmed fault does to the link of a and b; a may be chaos.AnyClient.
 func linkUnder(f *history.Fault, a, b int32) linkState {
 	disturbs := chaos.Spec{Kind: f.Kind, Nodes: f.Nodes, Clients: f.Clients}.Disturbs
 	switch both := disturbs(a, b) || disturbs(b, a); {
