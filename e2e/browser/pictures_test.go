@@ -33,7 +33,7 @@ func TestPictures(t *testing.T) {
 		idle(t)
 		board = screenPage(t, watched(t, soak))
 		timeline = reportOf(t, soak, "--seed", "3", "--bug", "hw-is-leader-leo")
-		story = reportOf(t, soak, "--seed", "3", "--bug", "cached-is-leader")
+		story = reportOf(t, soak, "--seed", "3", "--bug", "acks-before-replication")
 		gate = gateOf(t, soak)
 	}
 	for _, p := range []struct {
@@ -42,7 +42,7 @@ func TestPictures(t *testing.T) {
 	}{
 		{"live-160", board, "pre", "pre", 800},
 		{"report-timeline", timeline, "#timeline", "#timeline-section .legend", 800},
-		{"report-story", story, "#violation-1", "#violation-1 .sequence", 800},
+		{"report-story", story, "#violation-1", "#violation-1 .lineage", 800},
 		{"gate", gate, "header", "#gate-runs", 960},
 	} {
 		shot := open(t, p.file, view{width: p.width, height: 900}).picture(p.from, p.to)
