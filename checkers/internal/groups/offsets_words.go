@@ -164,7 +164,7 @@ func (g *groupOffsets) accuse(s *offsetSuspect, partitions int64) {
 		v.Sentence = fmt.Sprintf("an acknowledged commit of group %s %s: %s %s %s for %s at %s, but %s got %s",
 			g.name, fate, judge.CoordinatorName(w.by.node), acked, w.offsetValue, p, c.Clock(by[0].Complete), asked, s.offsetValue)
 		v.Facts = v.Facts.By(judge.KnownNodes(by[0])...).At(w.offset, w.offset)
-		if v.Facts.Cause == nil && c.Traits().OldGroups && s.likeUnloading() {
+		if v.Facts.Cause == nil && c.Traits().OldGroupCoordinator && s.likeUnloading() {
 			v.Facts.KnownFlaw = FlawUnloadedGroup
 		}
 	case judge.KindOffsetWentBack:

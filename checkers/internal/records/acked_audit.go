@@ -312,7 +312,7 @@ func (a *audit) reportConflicts() {
 		v := judge.Violation{Kind: KindInconsistent, Sentence: a.conflictSentence(first, n), Time: first.at(), Nodes: first.blame(a.checker.Run)}
 		v.Facts = a.conflictFacts(first, n)
 		if older, _ := first.inOrder(); older.from.acknowledged() && !a.wasRead(older) {
-			a.blameLossyLeader(&v, older.from.op(), a.replacedAt(first.offset))
+			a.blameLossyLeader(&v, older.from.op(), first.offset)
 		}
 		for _, s := range []source{first.first.from, first.second.from} {
 			cite(&v, s, first.offset)

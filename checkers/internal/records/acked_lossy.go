@@ -17,11 +17,11 @@ const FlawLastReplica = "KIP-966"
 // lossyLeader finds the power loss that struck the partition's last replica in sync after a record
 // was acknowledged and before it was known to be gone, if that replica was then the first to lead.
 // It is nil for the reference broker, whose own events explain a loss.
-func (a *audit) lossyLeader(op *history.Operation, gone int64) *history.Fault {
+func (a *audit) lossyLeader(op *history.Operation, offset int64) *history.Fault {
 	if !a.checker.Traits().MetadataLog {
 		return nil
 	}
-	states := a.checker.States()[a.partition]
+	states, gone := a.checker.States()[a.partition], a.replacedAt(offset)
 	for _, f := range a.checker.Faults() {
 		if f.Kind != chaos.PowerLoss || !f.Proven() || f.Effective < op.Complete || f.Asked > gone {
 			continue
@@ -31,7 +31,7 @@ func (a *audit) lossyLeader(op *history.Operation, gone int64) *history.Fault {
 			continue
 		}
 		later := states[alone+1:]
-		led := slices.IndexFunc(later, func(st judge.ISRAt) bool { return st.Leader >= 0 && st.Time > f.Asked })
+		led := slices.IndexFunc(later, func(st judge.ISRAt) bool { return st.Leader >= 0 })
 		if led >= 0 && later[led].Leader == states[alone].ISR[0] {
 			return f
 		}
@@ -62,8 +62,8 @@ func leftAlone(states []judge.ISRAt, f *history.Fault) int {
 }
 
 // blameLossyLeader names that cause in the violation of a lost record.
-func (a *audit) blameLossyLeader(v *judge.Violation, op *history.Operation, gone int64) {
-	if f := a.lossyLeader(op, gone); f != nil {
+func (a *audit) blameLossyLeader(v *judge.Violation, op *history.Operation, offset int64) {
+	if f := a.lossyLeader(op, offset); f != nil {
 		v.Facts.Cause, v.Facts.KnownFlaw = new(f.ID), FlawLastReplica
 		v.Sentence += fmt.Sprintf(". The last replica in sync lost its power (fault %d, %s), and led again without what it had not synced", f.ID, f.Plain())
 	}

@@ -245,7 +245,7 @@ func (a *audit) lost(run []loss, count int64) {
 			v.Evidence = append(v.Evidence, shown.Evidence...)
 		}
 	}
-	a.blameLossyLeader(&v, first.op, a.replacedAt(first.offset))
+	a.blameLossyLeader(&v, first.op, first.offset)
 	a.checker.Suspect(judge.Anomaly{Violation: v, Written: run[len(run)-1].op.Invoke, Count: count})
 }
 
