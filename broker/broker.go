@@ -86,10 +86,13 @@ func run(ctx context.Context, o Options, p parts) error {
 	if o.Bugs.Has(bugs.SocketLeak) {
 		s.peers.leakSockets(func() { s.in.put(entry{in: core.BugHit{Bug: bugs.SocketLeak}}) })
 	}
+	if o.Bugs.Has(bugs.PeerSendBlocks) {
+		s.peers.blockOnSilence(ctx, func() { s.in.put(entry{in: core.BugHit{Bug: bugs.PeerSendBlocks}}) })
+	}
 	s.peerPort = newPeerPort(o, number, s.in, log)
 	s.disks = startDisks(dir, p.sync, func(d *core.DiskDone) { s.in.put(entry{in: d}) })
 	s.loop = &loop{
-		node: n, in: s.in, now: now, events: out, disk: s.disks, peers: s.peers, conns: s.clients,
+		node: n, in: s.in, now: now, events: out, disk: s.disks, peers: s.peers, conns: s.clients, blackBox: o.BlackBox,
 		warn: func(msg string, err error) { log.Warn(msg, "error", err.Error()) },
 	}
 	for _, cut := range dir.Cuts() {
@@ -125,8 +128,10 @@ func (s *shell) run(ctx context.Context) error {
 		side.Go(func() { s.peerPort.serve(s.ports.peers) })
 		side.Go(func() { s.peers.run(inner) })
 	}
-	side.Go(func() { watchUsage(inner, s.o.Data, s.ports.clients.Addr(), s.loop.stats, s.log) })
-	side.Go(func() { watchStalls(inner, time.Now, s.log) })
+	if !s.o.BlackBox {
+		side.Go(func() { watchUsage(inner, s.o.Data, s.ports.clients.Addr(), s.loop.stats, s.log) })
+		side.Go(func() { watchStalls(inner, time.Now, s.log) })
+	}
 	var server *http.Server
 	if s.ports.admin != nil {
 		a := &admin{stats: s.loop.stats, clients: s.clients, peers: s.peers, faults: s.faults}

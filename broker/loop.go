@@ -10,6 +10,7 @@ import (
 	"soak/broker/core"
 	"soak/broker/wire"
 	"soak/history"
+	"soak/internal/plainlog"
 )
 
 // node is the core as the loop drives it.
@@ -38,8 +39,9 @@ type loop struct {
 	}
 	warn func(msg string, err error)
 
-	lines   []byte
-	stopped bool // the core may be ended
+	blackBox bool
+	lines    []byte
+	stopped  bool // the core may be ended
 }
 
 // ErrAtOnce, as the cause of the end of Run's context, has the node end without handing over what it leads.
@@ -94,7 +96,11 @@ func (l *loop) turn(batch []entry) (time.Duration, error) {
 	if len(out.Events) > 0 {
 		l.lines = l.lines[:0]
 		for i := range out.Events {
-			l.lines = append(history.AppendLogLine(l.lines, &out.Events[i]), '\n')
+			if l.blackBox {
+				l.lines = plainlog.Append(l.lines, &out.Events[i])
+			} else {
+				l.lines = append(history.AppendLogLine(l.lines, &out.Events[i]), '\n')
+			}
 		}
 		if _, err := l.events.Write(l.lines); err != nil {
 			return 0, fmt.Errorf("writing audit events: %w", err)
@@ -116,6 +122,9 @@ func (l *loop) turn(batch []entry) (time.Duration, error) {
 	}
 	for i := range out.Responses {
 		r := &out.Responses[i]
+		if l.blackBox {
+			r.Index = 0
+		}
 		l.conns.answer(r.Conn, wire.AppendResponse(nil, r))
 	}
 	for _, id := range out.Close {

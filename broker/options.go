@@ -57,6 +57,9 @@ type Options struct {
 	// less: one client alone must not keep the others from being read. A larger request is read when it is the only one.
 	MaxConnectionBytes int64
 
+	// BlackBox leaves out what other servers lack: audit events, measurements and raft indexes.
+	BlackBox bool
+
 	Stdout io.Writer // events and log, one line of JSON each
 	FS     vfs.FS    // default the operating system's
 }

@@ -41,6 +41,7 @@ func silence(session time.Duration) time.Duration {
 // peers send messages to the other nodes.
 type peers struct {
 	senders map[int32]*sender
+	blocks  func(*sender) // nil without the injected bug peer-send-blocks
 }
 
 func newPeers(o Options, boot uint64, log *slog.Logger) *peers {
@@ -72,9 +73,24 @@ func (p *peers) leakSockets(hit func()) {
 	}
 }
 
+// blockOnSilence injects the bug peer-send-blocks, until ctx ends.
+func (p *peers) blockOnSilence(ctx context.Context, hit func()) {
+	p.blocks = func(s *sender) {
+		if s.silent.Load() {
+			go hit() // the loop itself takes it
+		}
+		for s.silent.Load() && ctx.Err() == nil {
+			time.Sleep(minBackoff)
+		}
+	}
+}
+
 // send queues a frame for a node, and keeps it. It never waits: what finds no room is dropped.
 func (p *peers) send(to int32, frame []byte) {
 	if s := p.senders[to]; s != nil {
+		if p.blocks != nil {
+			p.blocks(s)
+		}
 		s.put(frame)
 	}
 }
@@ -102,6 +118,7 @@ type sender struct {
 	onSilence func(net.Conn)
 
 	dropped atomic.Int64
+	silent  atomic.Bool // the last connection, or the last attempt at one, timed out
 
 	wake   chan struct{}
 	mu     sync.Mutex
@@ -143,8 +160,10 @@ func (s *sender) run(ctx context.Context) {
 		if err == nil {
 			s.log.Info("peer connected", "address", s.addr)
 			backoff, said = minBackoff, ""
+			s.silent.Store(false)
 			err = s.feed(ctx, c)
 		}
+		s.silent.Store(errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, context.DeadlineExceeded))
 		s.dropped.Add(int64(len(s.take())))
 		if ctx.Err() != nil {
 			return

@@ -6,10 +6,7 @@
 package bugs
 
 import (
-	"fmt"
-	"math"
 	"slices"
-	"strings"
 )
 
 // Bug names one of them.
@@ -78,30 +75,17 @@ const (
 	ResubscriptionIgnored
 	RetentionIgnoresPolicy
 	AskedEpochEchoed
+	FetchAboveHW
+	DeleteTopicsIgnored
+	FollowerUnknownError
+	FirstTopicOnly
+	SequenceWhenDurable
+	PeerSendBlocks
+	ReadWithoutBarrier
 )
 
 // Name is the bug's name for --bug.
 func (b Bug) Name() string { return Catalogue[b].Name }
-
-// Set is a set of bugs. The zero value is the unmodified broker.
-type Set uint64
-
-// Has reports whether b is switched on.
-func (s Set) Has(b Bug) bool { return s&(1<<b) != 0 }
-
-// With returns s with b switched on.
-func (s Set) With(b Bug) Set { return s | 1<<b }
-
-// Names of the bugs that are on, in catalogue order.
-func (s Set) Names() []string {
-	var out []string
-	for _, e := range Catalogue {
-		if s.Has(e.Bug) {
-			out = append(out, e.Name)
-		}
-	}
-	return out
-}
 
 // Entry documents one bug.
 type Entry struct {
@@ -131,6 +115,8 @@ type Entry struct {
 	OlderProtocol bool
 	// Scenario is a built-in scenario that must find the bug; "" if the selftest draws scenarios.
 	Scenario string
+	// Hidden says why no client can tell this broker from a correct server; "" if one can.
+	Hidden string
 }
 
 // Workload is load that a bug needs.
@@ -156,6 +142,7 @@ var Catalogue = []Entry{
 		Symptom:   "every node runs partition leader checks; followers' proposals fail with \"Cannot propose\"",
 		Checkers:  []string{"single-leader-proposing", "zero-proposal-errors"},
 		May:       []string{"bounded-work"},
+		Hidden:    "raft refuses the followers' proposals, and the leader's own succeed; only the log shows it",
 	},
 	{
 		Bug: AutocreateGateHasLeader, Name: "autocreate-gate-has-leader",
@@ -172,6 +159,7 @@ var Catalogue = []Entry{
 		Trigger:   "the first start of a cluster",
 		Symptom:   "followers propose __meta in the first moments and fail with \"Cannot propose\"",
 		Checkers:  []string{"single-leader-proposing", "zero-proposal-errors"},
+		Hidden:    "raft refuses the followers' proposals, and the leader's own succeed; only the log shows it",
 	},
 	{
 		Bug: ForwardHidesError, Name: "forward-hides-error",
@@ -181,6 +169,7 @@ var Catalogue = []Entry{
 		Symptom:   "entries whose proposer is not their term's leader; three SetPartitionLeader for one election",
 		Checkers:  []string{"single-leader-proposing"},
 		May:       []string{"zero-proposal-errors", "replication", "bounded-work"},
+		Hidden:    "of the three elections one applies, and the others are refused; only the log shows it",
 	},
 	{
 		Bug: CachedIsLeader, Name: "cached-is-leader",
@@ -190,6 +179,7 @@ var Catalogue = []Entry{
 		Symptom:   "when it resumes it checks and proposes once more, though it is no longer raft's leader",
 		Checkers:  []string{"single-leader-proposing"},
 		May:       []string{"zero-proposal-errors", "epoch-monotonic", "latency-quiet", "replication"},
+		Hidden:    "raft drops the deposed leader's proposal; only the log shows it",
 	},
 	{
 		Bug: SetLeaderNoCAS, Name: "set-leader-no-cas",
@@ -216,6 +206,7 @@ var Catalogue = []Entry{
 		Trigger:   "the raft leader is cut off around a check",
 		Symptom:   "claims without a committed entry",
 		Checkers:  []string{"claims"},
+		Hidden:    "it changes a log line, and no response",
 	},
 	{
 		Bug: ConcentrateLeaders, Name: "concentrate-leaders",
@@ -224,6 +215,7 @@ var Catalogue = []Entry{
 		Trigger:   "none",
 		Symptom:   "the controller ends up leading everything",
 		Checkers:  []string{"balance"},
+		Hidden:    "the protocol lets a cluster choose any in-sync replica as the leader",
 	},
 	{
 		Bug: ApplyUsesLocalState, Name: "apply-uses-local-state",
@@ -343,6 +335,7 @@ var Catalogue = []Entry{
 		Checkers:  []string{"resources"},
 		May:       []string{"recovery", "balance", "progress"},
 		RealOnly:  true,
+		Hidden:    "the forgotten request still times out for its client; the node only keeps some memory",
 	},
 	{
 		Bug: RetentionAboveHW, Name: "retention-above-hw",
@@ -401,6 +394,7 @@ var Catalogue = []Entry{
 		Checkers:  []string{"resources"},
 		May:       []string{"latency-quiet", "recovery", "progress", "balance"},
 		RealOnly:  true,
+		Hidden:    "it costs CPU time, and changes no response",
 	},
 	{
 		Bug: StaleISRJoin, Name: "stale-isr-join",
@@ -523,6 +517,7 @@ var Catalogue = []Entry{
 		Symptom:   "a node has one more socket for each peer that it lost, until it runs out of descriptors",
 		Checkers:  []string{"resources"},
 		RealOnly:  true,
+		Hidden:    "it changes no response until the node runs out of descriptors, after thousands of faults",
 	},
 	{
 		Bug: ShrinkWithoutWakeup, Name: "shrink-without-wakeup",
@@ -640,6 +635,7 @@ var Catalogue = []Entry{
 		Trigger:   "any raft election; harm needs a loss of power in that moment, and a second election in the same term",
 		Symptom:   "none for clients, until a node is elected twice in one term",
 		Checkers:  []string{"raft-safety"},
+		Hidden:    "it changes the order of a sync and a message between nodes, and no response",
 	},
 	{
 		Bug: AssignmentNotStored, Name: "assignment-not-stored",
@@ -658,6 +654,7 @@ var Catalogue = []Entry{
 		Trigger:   "a leader wants to change its ISR while the controller is unknown, or refuses",
 		Symptom:   "the node and the controller are busy with thousands of requests a second; clients see nothing wrong",
 		Checkers:  []string{"bounded-work"},
+		Hidden:    "it adds requests between nodes, and changes no response",
 	},
 	{
 		Bug: TimeoutOnResign, Name: "timeout-on-resign",
@@ -736,6 +733,71 @@ var Catalogue = []Entry{
 		Checkers:  []string{"replication"},
 		Workload:  Keyed,
 	},
+	{
+		Bug: FetchAboveHW, Name: "fetch-above-hw",
+		Source:    "derived: one read path for followers and consumers",
+		Mechanism: "a consumer's fetch reads up to the log end, not only up to the high watermark",
+		Trigger:   "a consumer at the log's end; harm needs a leader that is killed or cut off",
+		Symptom:   "consumers get records that vanish later",
+		Checkers:  []string{"phantom-read"},
+		May:       []string{"keyed-logs", "group-delivery", "recreated-topics"},
+	},
+	{
+		Bug: DeleteTopicsIgnored, Name: "delete-topics-ignored",
+		Source:    "derived: a handler that is a stub",
+		Mechanism: "DeleteTopics succeeds for a topic that exists, and deletes nothing",
+		Trigger:   "a client deletes a topic",
+		Symptom:   "the topic is still described, and cannot be created again",
+		Checkers:  []string{"linearizable-metadata"},
+		May:       []string{"claims", "admin-state", "recreated-topics"},
+	},
+	{
+		Bug: FollowerUnknownError, Name: "follower-unknown-error",
+		Source:    "derived: an internal error without a code of its own",
+		Mechanism: "a follower refuses a write with UNKNOWN_SERVER_ERROR instead of NOT_LEADER_OR_FOLLOWER",
+		Trigger:   "a client with old metadata writes to a follower",
+		Symptom:   "the client gives the write up, and does not look for the leader",
+		Checkers:  []string{"errors-quiet", "responses"},
+		May:       []string{"recovery", "progress"},
+	},
+	{
+		Bug: FirstTopicOnly, Name: "first-topic-only",
+		Source:    "derived: a handler that was only tried with one item a request",
+		Mechanism: "CreateTopics creates its first topic, and reports success for all",
+		Trigger:   "a request with several topics",
+		Symptom:   "an acknowledged topic does not exist",
+		Checkers:  []string{"admin-state"},
+		Workload:  Admin,
+	},
+	{
+		Bug: SequenceWhenDurable, Name: "sequence-when-durable",
+		Source:    "derived: producer state that is updated when a write completes",
+		Mechanism: "a producer's sequence advances only when its batch is on disk",
+		Trigger:   "an idempotent producer's next batch, or its retry, comes while the disk writes the last one",
+		Symptom:   "a batch that is in order gets OUT_OF_ORDER_SEQUENCE_NUMBER, and a retry is appended again",
+		Checkers:  []string{"responses", "no-duplicates"},
+		May:       []string{"errors-quiet", "record-order", "keyed-logs"},
+	},
+	{
+		Bug: PeerSendBlocks, Name: "peer-send-blocks",
+		Source:    "derived: a raft loop that writes to its peers' sockets itself",
+		Mechanism: "the loop waits until a silent peer takes its message",
+		Trigger:   "a node is paused or cut off; a dead one refuses the connection, and does no harm",
+		Symptom:   "the healthy majority serves nobody until that node is back",
+		Checkers:  []string{"recovery", "progress"},
+		RealOnly:  true,
+	},
+	{
+		Bug: ReadWithoutBarrier, Name: "read-without-barrier",
+		Source:    "Jepsen etcd 0.4.1 and Consul: reads from a node's own state were stale",
+		Mechanism: "a node describes topics from its own copy of the metadata, without asking raft whether that is current",
+		Trigger:   "a node is cut off, the others change a topic, and a client reads it there",
+		Symptom:   "a read misses a change that was acknowledged before",
+		Checkers:  []string{"linearizable-metadata"},
+		May:       []string{"admin-state", "recreated-topics"},
+		Scenario:  "quick",
+		Hidden:    "Kafka describes topics from copies that lag, too; only the reference broker promises more",
+	},
 }
 
 // Retaining reports whether one of the named bugs shows only where a topic has retention.
@@ -763,19 +825,4 @@ func Needs(names []string) []string {
 	}
 	slices.Sort(out)
 	return out
-}
-
-// Parse turns names into a set. An unknown name is an error that tells the known ones.
-func Parse(names []string) (Set, error) {
-	var s Set
-	for _, n := range names {
-		i := slices.IndexFunc(Catalogue, func(e Entry) bool { return e.Name == n })
-		if i < 0 {
-			known := Set(math.MaxUint64).Names()
-			slices.Sort(known)
-			return 0, fmt.Errorf("unknown bug %q (known: %s)", n, strings.Join(known, ", "))
-		}
-		s = s.With(Catalogue[i].Bug)
-	}
-	return s, nil
 }

@@ -57,6 +57,7 @@ func newFlags() *flags {
 	s.StringVar(&o.Flush, "flush", core.FlushSync, "sync: records are on disk before they count as replicated; none: they are left to the kernel, as Kafka does it")
 	s.DurationVar(&o.RetentionCheck, "retention-check", 0, "how often a leader checks its partitions' retention (default 30s)")
 	s.StringSliceVar(&f.bugs, "bug", nil, "inject a historical bug by its `NAME` (repeatable; soak bugs lists them)")
+	s.BoolVar(&o.BlackBox, "black-box", false, "log plain messages instead of audit events and measurements, and tell clients no raft index")
 	s.Uint64Var(&f.seed, "seed", 0, "seed of every random value (default: a random one)")
 	s.StringVar(&o.AdminListen, "admin-listen", "127.0.0.1:9644", "HOST:PORT of health, status, metrics and profiles; empty: none")
 	s.BoolVar(&o.FaultShim, "fault-shim", false, "let the admin server inject disk faults and power loss: for tests alone")

@@ -53,6 +53,7 @@ type fetchCall struct {
 	timer timer
 	due   bool // MaxWait is over
 	dirty bool // an injected bug has it read past the last stable offset
+	eager bool // another has it read past the high watermark
 	reads int  // cold reads under way
 }
 
@@ -76,6 +77,7 @@ func (n *Node) newFetch(kind fetchKind, req *kmsg.FetchRequest) *fetchCall {
 		}
 	}
 	c.kind, c.req = kind, req
+	c.eager = kind == fetchConsumer && n.injected(bugs.FetchAboveHW)
 	return c
 }
 
@@ -271,7 +273,7 @@ func (c *fetchCall) limit(r *replica) int64 {
 	if c.committed() && !c.dirty {
 		return r.lastStable()
 	}
-	if c.kind == fetchConsumer {
+	if c.kind == fetchConsumer && !c.eager {
 		return r.hw
 	}
 	return r.end

@@ -34,6 +34,12 @@ func (n *Node) judge(r *replica, h batch.Header) (first producers.Batch, duplica
 		n.bugHit(bugs.RetryAppendedAfterRestart)
 		return first, false, errNone
 	}
+	switch {
+	case verdict == producers.Append && h.BaseSequence > 0 && n.lagsBehindDisk(r, h.ProducerID):
+		verdict = producers.Gap
+	case verdict == producers.Duplicate && first.End() > r.durable && n.injected(bugs.SequenceWhenDurable):
+		verdict = producers.Append
+	}
 	switch verdict {
 	case producers.Duplicate:
 		return first, true, errNone

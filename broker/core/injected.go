@@ -14,6 +14,26 @@ import (
 // healthy at its end, and only a checker of the time between can see the stall.
 const joinSilence = 200 * time.Second
 
+// injected reports whether a bug is on, and then counts the decision as changed.
+func (n *Node) injected(b bugs.Bug) bool {
+	on := n.cfg.Bugs.Has(b)
+	if on {
+		n.bugHit(b)
+	}
+	return on
+}
+
+// lagsBehindDisk is the bug sequence-when-durable: a batch of the producer does not count yet.
+func (n *Node) lagsBehindDisk(r *replica, producer int64) bool {
+	return n.cfg.Bugs.Has(bugs.SequenceWhenDurable) && slices.ContainsFunc(r.cache.batches, func(b cachedBatch) bool {
+		if b.next <= r.durable {
+			return false
+		}
+		h, err := batch.ParseHeader(b.data)
+		return err == nil && h.ProducerID == producer && !h.Control() && n.injected(bugs.SequenceWhenDurable)
+	})
+}
+
 // restarted reports whether the node has run on its data directory before.
 func (n *Node) restarted() bool { return n.cfg.Boot > 1 }
 

@@ -148,6 +148,9 @@ func (n *Node) tryProduce(p *producePart) int16 {
 	if code != errNone {
 		return code
 	}
+	if r.role != replicaLeader && n.injected(bugs.FollowerUnknownError) {
+		return errUnknownServer
+	}
 	if r.role != replicaLeader {
 		return errNotLeader
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"soak/broker/bugs"
+
 	"go.etcd.io/raft/v3"
 )
 
@@ -40,6 +42,10 @@ func (r *reads) waiting() int {
 // linearizable calls ok once this node's applied state holds everything that was committed when it was called, or fail if that
 // is not confirmed in time.
 func (n *Node) linearizable(ok, fail func()) {
+	if n.repl.active && n.injected(bugs.ReadWithoutBarrier) {
+		ok()
+		return
+	}
 	n.reads.fresh = append(n.reads.fresh, &read{deadline: n.now + int64(readTimeout), ok: ok, fail: fail})
 }
 

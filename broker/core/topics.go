@@ -271,6 +271,10 @@ func (c *ctlCall) createTopics(req *kmsg.CreateTopicsRequest) {
 			c.fail(&a.ErrorCode, code)
 			continue
 		}
+		if i > 0 && !internalTopic(t.name) && c.n.injected(bugs.FirstTopicOnly) {
+			a.TopicID, a.NumPartitions, a.ReplicationFactor, a.Configs = create.ID, t.partitions, int16(t.replication), createdConfigs(t.configs)
+			continue
+		}
 		info := c.info
 		if t.assignment != nil {
 			info.cause = history.CausePlacedByClient
@@ -320,6 +324,10 @@ func (c *ctlCall) deleteTopics() {
 		if a.Topic != nil && unchangeable(*a.Topic) != "" {
 			c.fail(&a.ErrorCode, errInvalidTopic)
 			a.ErrorMessage = new(unchangeable(*a.Topic))
+			continue
+		}
+		if t := c.n.state.Topic(doomed.Name); t != nil && c.n.injected(bugs.DeleteTopicsIgnored) {
+			a.TopicID, c.decided = t.ID, true
 			continue
 		}
 		c.propose(doomed, &a.ErrorCode, func(res meta.Result) {

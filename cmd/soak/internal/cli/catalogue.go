@@ -140,7 +140,7 @@ func bugsCommand(e *env) *cobra.Command {
 		var entries []entry
 		for _, b := range bugs.Catalogue {
 			object := map[string]any{"name": b.Name, "source": b.Source, "mechanism": b.Mechanism, "trigger": b.Trigger,
-				"symptom": b.Symptom, "checkers": b.Checkers, "may": b.May}
+				"symptom": b.Symptom, "checkers": b.Checkers, "may": b.May, "hidden": b.Hidden}
 			if b.Name == fs.Arg(0) && e.json {
 				return exitHolds, e.printJSON(object)
 			} else if b.Name == fs.Arg(0) {
@@ -163,6 +163,9 @@ func (e *env) explainBug(b bugs.Entry) error {
 		{"symptom", b.Symptom}, {"found by", strings.Join(b.Checkers, ", ")}}
 	if len(b.May) > 0 {
 		rows = append(rows, []string{"may find it", strings.Join(b.May, ", ")})
+	}
+	if b.Hidden != "" {
+		rows = append(rows, []string{"no client sees it", b.Hidden})
 	}
 	return e.table(rows)
 }
