@@ -18,6 +18,7 @@ type DetectionOptions struct {
 	From      uint64 // the first seed
 	Seeds     int
 	Simulated bool // runs are simulated: bugs that only real processes show are left out
+	BlackBox  bool // any violation finds the bug, as only the unmodified broker must hold
 	Doer      Doer
 	Width     int // runs at a time
 	Stop      <-chan struct{}
@@ -130,10 +131,12 @@ func (d *BugRuns) Median() time.Duration {
 
 // Classify says what a run tells of the bug that was injected into it. An entry without a name
 // stands for the unmodified broker.
-func Classify(b bugs.Entry, a *Answer) BugRun {
+func Classify(b bugs.Entry, a *Answer) BugRun { return classify(b, a, false) }
+
+func classify(b bugs.Entry, a *Answer, anyChecker bool) BugRun {
 	d := BugRun{Seed: a.Seed, Result: ResultOther, Violated: a.Outcome == "violated", Folder: a.Folder}
 	for _, f := range a.byTime() {
-		if mayReport(b, f.Checker) && !slices.Contains(d.By, f.Checker) {
+		if (mayReport(b, f.Checker) || anyChecker && b.Name != "" && f.Checker != Harness) && !slices.Contains(d.By, f.Checker) {
 			if d.By == nil {
 				d.Result, d.At = ResultFound, cmp.Or(time.Duration(f.At), a.Virtual)
 			}
@@ -177,6 +180,9 @@ func (a *Answer) byTime() []Failure {
 func (o *DetectionOptions) cannotShow(b bugs.Entry, seed uint64) string {
 	if o.Simulated && b.RealOnly {
 		return "needs real processes"
+	}
+	if o.BlackBox { // it needs other load than the catalogue names
+		return ""
 	}
 	return run.CannotShow(b, o.Scenario.Drawn(seed))
 }
@@ -237,7 +243,7 @@ func (d *detector) run(row *BugRuns, seed uint64) error {
 		if err != nil {
 			return err
 		}
-		x = Classify(row.Bug, a)
+		x = classify(row.Bug, a, d.o.BlackBox)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -6,8 +6,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"soak/broker/bugs"
@@ -17,7 +19,7 @@ import (
 
 // simulate runs the scenario in virtual time and records it.
 func (r *Run) simulate(ctx context.Context, h Hooks) error {
-	set, err := bugs.Parse(r.o.Bugs)
+	set, err := bugs.Parse(r.o.injected())
 	if err != nil {
 		return err
 	}
@@ -32,14 +34,16 @@ func (r *Run) simulate(ctx context.Context, h Hooks) error {
 	events := newEventWriter(func(batch []history.Event) error {
 		for i := range batch {
 			r.rec.Event(batch[i])
-			logs.event(&batch[i])
+			if r.o.Server == nil {
+				logs.event(&batch[i])
+			}
 		}
 		return r.rec.Err()
 	})
 	cancelled := ctx.Done()
 	res, err := sim.Run(sim.Options{
 		Scenario: r.o.Plan, Seed: r.Desc.Seed, RunHash: r.Desc.RunHash, Bugs: set, Exact: r.o.Plan.Pinned(), Status: h.Status,
-		Traffic: r.recordTraffic, Steps: true,
+		Traffic: r.recordTraffic, Steps: true, BlackBox: r.blackBox(logs),
 		Observe: func(record any) {
 			switch x := record.(type) {
 			case *history.Event:
@@ -82,6 +86,27 @@ func (r *Run) simulate(ctx context.Context, h Hooks) error {
 	r.Desc.Interrupted = cmp.Or(h.Signal(), r.Desc.Interrupted)
 	r.Desc.Notes = append(r.Desc.Notes, fmt.Sprintf("simulated %v in virtual time, hash %016x", res.Virtual.Round(time.Millisecond), res.Hash))
 	return errors.Join(err, r.Folder.WriteSchedule(res.Executed.YAML()))
+}
+
+// injected are the bugs of the nodes. Those of a black box are a variable of its profile, where no
+// checker looks.
+func (o Options) injected() []string {
+	if o.Server != nil && o.Server.Set["bug"] != "none" {
+		return strings.Split(o.Server.Set["bug"], ",")
+	}
+	return o.Bugs
+}
+
+// blackBox is nil unless the run has a profile.
+func (r *Run) blackBox(logs *nodeLogs) *sim.BlackBox {
+	if r.o.Server == nil {
+		return nil
+	}
+	b := &sim.BlackBox{Server: r.Desc.Server, Patterns: r.o.Server.Log}
+	if len(logs.out) > 0 {
+		b.Logs = func(node int32) io.Writer { return logs.out[node-1] }
+	}
+	return b
 }
 
 // TakeSimulated adds to a run's description what its simulation tells beside the records.

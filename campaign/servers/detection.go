@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 	"time"
 
 	"soak/campaign"
 	"soak/campaign/child"
+	"soak/chaos/profiles"
 	"soak/internal/exitcode"
 	"soak/results"
 	"soak/results/again"
@@ -22,13 +24,16 @@ type Detection struct {
 	Note     func(format string, args ...any) // for what a person should know; may be nil
 }
 
-// Detect is campaign.Detect on real clusters of the reference broker. It sets o.Doer and o.Width:
-// two runs at a time would disturb each other.
+// Detect is campaign.Detect on real clusters of the reference broker. It sets o.Doer. Runs at a
+// time disturb each other, so o.Width counts only for a black box, whose bounds are wider.
 func Detect(ctx context.Context, runs child.Runner, d Detection, o campaign.DetectionOptions) (*campaign.Detection, error) {
 	d.Note = orSilent(d.Note)
 	// A run bounds each of its phases. This is for one that hangs.
 	limit := 3*o.Scenario.Expected() + 5*time.Minute
-	o.Doer, o.Width = &bugRuns{Detection: d, ctx: ctx, child: runs, limit: limit}, 1
+	o.Doer = &bugRuns{Detection: d, ctx: ctx, child: runs, limit: limit, blackBox: o.BlackBox}
+	if !o.BlackBox || o.Width < 1 {
+		o.Width = 1
+	}
 	progress := o.Progress
 	o.Progress = func(p campaign.Progress) {
 		if progress != nil {
@@ -51,10 +56,11 @@ func Detect(ctx context.Context, runs child.Runner, d Detection, o campaign.Dete
 // bugRuns does the jobs of a detection.
 type bugRuns struct {
 	Detection
-	ctx   context.Context
-	child child.Runner
-	limit time.Duration // for one run
-	mute  int           // runs without a verdict since the last one with one
+	ctx      context.Context
+	child    child.Runner
+	limit    time.Duration // for one run
+	blackBox bool
+	mute     atomic.Int32 // runs without a verdict since the last one with one
 }
 
 // mostMute is how many runs in a row may end without a verdict before the rest is given up.
@@ -66,6 +72,9 @@ func (r *bugRuns) Do(j campaign.Job) (*campaign.Answer, error) {
 	if len(j.Bugs) > 0 {
 		words = append(words, "--fail-fast")
 	}
+	if r.blackBox {
+		words = append(words, "--profile", profiles.BlackBox)
+	}
 	ctx, cancel := context.WithTimeout(r.ctx, r.limit)
 	defer cancel()
 	last, folder, err := r.child.Run(ctx, words, child.Grace, io.Discard)
@@ -76,14 +85,14 @@ func (r *bugRuns) Do(j campaign.Job) (*campaign.Answer, error) {
 		err = fmt.Errorf("the run was ended after %s", r.limit)
 	}
 	if err != nil {
-		if r.mute++; r.mute >= mostMute {
+		if r.mute.Add(1) >= mostMute {
 			return nil, err
 		}
 		r.Note("%v", err)
 		failed := campaign.Failure{Class: campaign.Class{Checker: campaign.Harness, Kind: "no-verdict"}, Sentence: err.Error()}
 		return &campaign.Answer{Seed: j.Seed, Folder: last.Folder, Failures: []campaign.Failure{failed}}, nil
 	}
-	r.mute = 0
+	r.mute.Store(0)
 	run, err := folder.Run()
 	if err != nil {
 		return nil, err

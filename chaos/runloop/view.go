@@ -85,7 +85,7 @@ func (l *Loop) Concerns(e *history.Event) bool {
 		return true
 	}
 	switch e.Body.(type) {
-	case *history.Started, *history.Exit, *history.RoleChange, *history.LeaderCheck, *history.Apply:
+	case *history.Started, *history.Exit, *history.RoleChange, *history.LeaderCheck, *history.Apply, *history.PartitionSeen:
 		return true
 	case *history.Partition:
 		// There are many. A run in which no fault waits for them must not depend on them: runs of

@@ -24,6 +24,7 @@ func (s *sim) startActors() {
 	limit := clientprotocol.Newest(sc.ClientProtocol)
 	s.clients.StartActors(s.now, simclient.Cast{
 		Workloads: sc.Workloads.Active(), Topics: s.loop.Topics(), Forgetting: forgetting, CoordinatorTimeout: sc.Sim.CoordinatorTimeout,
+		Foreign: s.outside != nil,
 		Version: func(key int16) (version int16, limited bool) {
 			served, _ := api.Find(key)
 			if newest, ok := limit(key); ok && newest < served.Max {

@@ -5,6 +5,7 @@ import (
 
 	"soak/broker/core"
 	"soak/chaos/sim/simclient"
+	"soak/history/traffic"
 )
 
 // clientConn is a connection of a simulated client to a node.
@@ -67,10 +68,11 @@ func (s *sim) clientSends(o *simclient.Out) {
 		s.conns = append(s.conns, clientConn{id: o.Conn, node: n, life: n.life})
 		i = len(s.conns) - 1
 	}
+	req := &core.ClientRequest{Conn: core.ConnID(o.Conn), Corr: o.Corr, Req: o.Req, Op: o.Op}
 	if s.taken(l) {
+		s.outside.request(s.conns[i], req)
 		return // the client's own time-out ends it
 	}
-	req := &core.ClientRequest{Conn: core.ConnID(o.Conn), Corr: o.Corr, Req: o.Req, Op: o.Op}
 	if s.mix.Wire {
 		req = s.requestThroughWire(req)
 	}
@@ -85,6 +87,9 @@ func (s *sim) clientSends(o *simclient.Out) {
 
 // carry has a request arrive, behind all that was sent on its link before.
 func (s *sim) carry(l *link, c clientConn, req *core.ClientRequest) {
+	if c.id < firstPollConn {
+		s.outside.request(c, req)
+	}
 	l.passed++
 	l.last = max(s.now+s.latency(l), l.last+1)
 	s.deliver(l.last, c.node, c.life, req)
@@ -94,6 +99,9 @@ func (s *sim) carry(l *link, c clientConn, req *core.ClientRequest) {
 func (s *sim) answer(n *node, r *core.Response) {
 	if r.Kmsg == nil {
 		return
+	}
+	if s.outside != nil {
+		r.Index = 0
 	}
 	l := s.link(n.id, 0)
 	if s.taken(l) {
@@ -113,6 +121,7 @@ func (s *sim) answer(n *node, r *core.Response) {
 // closed informs a node that one of its connections has ended, after all that was sent on it: a
 // core must not hear of that connection again.
 func (s *sim) closed(c clientConn, after int64) {
+	s.outside.end(c.id, traffic.Abandoned)
 	l := s.link(0, c.node.id)
 	l.last = max(s.now+after, l.last+1)
 	s.deliver(l.last, c.node, c.life, core.ConnClosed{Conn: core.ConnID(c.id)})
@@ -124,6 +133,7 @@ func (s *sim) resetConn(id simclient.Conn) {
 		if c.id != id {
 			return false
 		}
+		s.outside.end(id, traffic.Broken)
 		s.closed(c, 1)
 		return true
 	})
@@ -144,6 +154,7 @@ func (s *sim) lose(which func(clientConn) bool) {
 		return false
 	})
 	for _, id := range gone {
+		s.outside.end(id, traffic.Broken)
 		s.at(s.now+int64(s.mix.LatencyMin), func() { s.clients.Closed(s.now, id); s.pumpClients() })
 	}
 }

@@ -52,7 +52,7 @@ type arrival struct {
 
 func (a *arrival) happen() {
 	s := a.s
-	if !s.interceptAnswer(a.conn, a.corr, a.resp) {
+	if !s.outside.response(a) && !s.interceptAnswer(a.conn, a.corr, a.resp) {
 		kept := s.clients.KeepsAnswers(a.conn)
 		s.clients.Answer(s.now, a.conn, a.corr, a.resp, a.index)
 		if fetched, is := a.resp.(*kmsg.FetchResponse); is && !kept {

@@ -86,6 +86,7 @@ var (
 		reflect.TypeFor[history.Started](), reflect.TypeFor[history.Bug](), reflect.TypeFor[history.Exit](),
 		reflect.TypeFor[history.LogLine](), reflect.TypeFor[history.Stall](), reflect.TypeFor[history.Snapshot](),
 		reflect.TypeFor[history.TransitionSeen](),
+		reflect.TypeFor[history.BrokerSeen](), reflect.TypeFor[history.PartitionSeen](),
 	}
 	parts = []reflect.Type{
 		reflect.TypeFor[history.ProduceOp](), reflect.TypeFor[history.MetaOp](), reflect.TypeFor[history.AutoCreateOp](),

@@ -78,7 +78,7 @@ func (n *node) start() error {
 	s.noteDisk(n)
 	if err != nil {
 		if bug, ok := disk.Planted(err); ok { // there is no core to report it
-			s.observation(&history.Bug{Name: bug.Name(), Decisions: 1})
+			s.insight(&history.Bug{Name: bug.Name(), Decisions: 1})
 		}
 		return fmt.Errorf("n%d cannot open its disk: %w", n.id, err)
 	}
@@ -107,6 +107,9 @@ func (n *node) start() error {
 func (n *node) up(boot core.Boot) {
 	s := n.s
 	n.witness.Up()
+	if s.outside != nil {
+		s.outside.collectors[n.id].Begin()
+	}
 	cfg := s.config(n)
 	s.rng.current = &n.random
 	c, err := core.New(cfg, boot, n.clock.at(s.now))
@@ -200,7 +203,11 @@ func (n *node) carryOut(out *core.Output) {
 		n.onTurn = nil
 	}
 	for i := range out.Events {
-		s.event(&out.Events[i])
+		if s.outside != nil {
+			s.outside.log(&out.Events[i])
+		} else {
+			s.event(&out.Events[i])
+		}
 	}
 	n.witness.Turned(n.core, out)
 	if out.Fatal != nil {

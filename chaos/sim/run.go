@@ -46,6 +46,8 @@ type Options struct {
 	// Steps adds the events history.StepSeen, which explain a violation. They change neither the
 	// hash nor the verdict.
 	Steps bool
+	// BlackBox hides all that only the reference broker or the simulator can tell. It may be nil.
+	BlackBox *BlackBox
 	// Status gets the state of the run once in a virtual second. It may be nil.
 	Status func(runloop.Status)
 	// Stop is asked between events whether to end at once; nil: never.
@@ -90,6 +92,7 @@ type sim struct {
 	broken     []simclient.Conn // by a fault of requests, and their clients do not know yet
 	hit        []*hitRequest
 	exchanges  *exchange.Log // nil: nobody wants them
+	outside    *outsideView  // nil: no black box
 
 	faults     map[int]*fault // for look-ups only
 	active     []*fault
@@ -114,7 +117,11 @@ func Run(o Options) (*Result, error) {
 	if o.Limit == 0 {
 		o.Limit = time.Hour
 	}
-	loop, err := runloop.New(runloop.Config{Scenario: o.Scenario, Seed: o.Seed, RunHash: o.RunHash, Start: Epoch, Exact: o.Exact, Simulated: true})
+	config := runloop.Config{Scenario: o.Scenario, Seed: o.Seed, RunHash: o.RunHash, Start: Epoch, Exact: o.Exact, Simulated: true}
+	if o.BlackBox != nil {
+		config.Outside, config.Server, o.Steps = true, o.BlackBox.Server, false
+	}
+	loop, err := runloop.New(config)
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +129,7 @@ func Run(o Options) (*Result, error) {
 	s.seed, s.now = o.Seed, Epoch
 	if o.Traffic != nil {
 		s.exchanges = exchange.New(sampleEvery, o.Traffic)
-		defer func() { s.exchanges.Close(s.now) }()
+		defer func(l *exchange.Log) { l.Close(s.now) }(s.exchanges)
 	}
 	s.links = make([]link, (o.Scenario.Nodes+1)*(o.Scenario.Nodes+1))
 	s.nodes = make([]*node, o.Scenario.Nodes+1)
@@ -131,13 +138,16 @@ func Run(o Options) (*Result, error) {
 			*s.link(int32(from), int32(to)) = link{from: int32(from), to: int32(to)}
 		}
 	}
-	seen := witness.New(o.Scenario.Nodes, o.Scenario.Flush != scenario.FlushNone, func(d history.Detail) { s.observation(d) })
+	seen := witness.New(o.Scenario.Nodes, o.Scenario.Flush != scenario.FlushNone, func(d history.Detail) { s.insight(d) })
 	if o.Steps {
 		seen.TellSteps(func() int64 { return s.now }, o.Scenario.SessionTimeout)
 	}
 	for id := 1; id < len(s.nodes); id++ {
 		s.nodes[id] = s.newNode(int32(id))
 		s.nodes[id].witness = seen.Node(int32(id))
+	}
+	if o.BlackBox != nil {
+		s.lookFromOutside()
 	}
 	defer s.rng.take()()
 	if plantedNondeterminism != nil {
@@ -202,12 +212,16 @@ func (s *sim) config(n *node) core.Config {
 	for id := 1; id < len(s.nodes); id++ {
 		c.Peers = append(c.Peers, int32(id))
 	}
+	if s.outside != nil {
+		asInProfile(&c)
+	}
 	return c
 }
 
 // clientConfig is what the simulated clients need to know.
 func (s *sim) clientConfig() simclient.Config {
 	c := simclient.Config{Seed: s.seed, RunHash: s.o.RunHash, ValueBytes: s.o.Scenario.Workloads.Produce.ValueBytes, Readers: s.mix.Readers, StaleEpochs: s.o.Scenario.Workloads.Consume.StaleEpochs}
+	c.StaleEpochs = c.StaleEpochs || s.outside != nil // as real consumers do
 	c.InFlight, c.Patience = s.mix.InFlight, s.mix.AdminTimeout
 	for id := 1; id < len(s.nodes); id++ {
 		c.Nodes = append(c.Nodes, int32(id))
@@ -323,6 +337,13 @@ func (s *sim) event(e *history.Event) {
 func (s *sim) observation(b history.Body) {
 	s.observed++
 	s.event(&history.Event{Node: 0, Boot: 1, Seq: s.observed, Time: s.now, Body: b})
+}
+
+// insight is an observation that no runner of a real cluster could make.
+func (s *sim) insight(b history.Body) {
+	if s.outside == nil {
+		s.observation(b)
+	}
 }
 
 func (s *sim) observe(record any) {

@@ -34,7 +34,7 @@ func Words(program []string, r *history.Run, folder string, violated bool) []str
 	if r.App != nil {
 		return ofApp(program, r.Command)
 	}
-	if folder != "" && r.SimHash != 0 && Whole(r) {
+	if folder != "" && r.SimHash != 0 && r.Server == nil && Whole(r) {
 		return append(slices.Clone(program), "replay", folder) // the very same run, not only its schedule
 	}
 	asked, known := askedFor(r.Command)

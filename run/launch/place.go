@@ -6,18 +6,24 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
+	"soak/broker/bugs"
 	"soak/chaos"
 	"soak/chaos/docker"
 	"soak/chaos/profiles"
 	"soak/internal/yamlfile"
 	"soak/results"
+	"soak/run"
 )
 
 // placeProfile chooses the driver, and reads the profile for it. What the user says decides: an
 // image, a driver, or a value that names something on this machine. Else it is containers if the
 // engine has the image, and processes if this machine has what the server needs.
 func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, image string) error) (chaos.Profile, error) {
+	if s.Profile == profiles.BlackBox && s.Driver != "docker" && s.Image == "" {
+		return s.placeBlackBox()
+	}
 	p, err := profiles.Read(s.Profile, s.Set)
 	if err != nil {
 		return p, err
@@ -70,6 +76,29 @@ func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, 
 	}
 	s.Driver, s.Why = "process", missing.Error()
 	return p, nil
+}
+
+// placeBlackBox moves the bugs into a variable of the profile, so that the run does not know them.
+func (s *Setup) placeBlackBox() (chaos.Profile, error) {
+	set := map[string]string{}
+	maps.Copy(set, s.Set)
+	if len(s.Bugs) > 0 {
+		set["bug"] = strings.Join(s.Bugs, ",")
+	}
+	if names := set["bug"]; names != "" && names != "none" {
+		if _, err := bugs.Parse(strings.Split(names, ",")); err != nil {
+			return chaos.Profile{}, problem(err.Error(), "soak bugs lists them")
+		}
+	}
+	s.Set, s.Bugs, s.Why = set, nil, "as asked"
+	if s.Driver != run.Simulated && s.Driver != "process" {
+		s.Driver, s.Why = "process", errNoImage.Error()
+	}
+	p, err := profiles.Load(s.Profile, s.Set)
+	if err == nil && set["soak"] == "" && s.Program != "" {
+		p.Set["soak"] = s.Program
+	}
+	return p, err
 }
 
 var errNoImage = errors.New("the profile names no image")

@@ -31,7 +31,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 		}
 	}
 	can := process.CapabilitiesOf(p)
-	if s.Driver == "docker" {
+	if s.Driver != "process" {
 		can = p.Bears(Tried(ctx, s.Driver, s.Scenario.FaultKinds(), s.Logf))
 	}
 	called := s.describe(p)

@@ -28,6 +28,7 @@ type Request struct {
 	Set     map[string]string // values of the profile
 	Config  string            // files with the user's settings of the server
 	To      map[string]string // values that an upgrade changes
+	Program string            // the file of soak, for the profile black-box; "": the one in PATH
 	Back    bool              // the upgrade is undone
 }
 
@@ -68,7 +69,7 @@ func (r Request) Load(source Source) (*Setup, error) {
 // Check refuses options for the nodes' program that do not go together, or have no effect.
 func (r Request) Check() error {
 	switch {
-	case r.Profile != "" && (len(r.Bugs) > 0 || r.Driver == "sim"):
+	case r.Profile != "" && r.Profile != profiles.BlackBox && (len(r.Bugs) > 0 || r.Driver == "sim"):
 		return problem("--profile starts a real server, which has no bugs to inject and cannot be simulated", "leave out --bug, and --driver sim")
 	case len(r.Set) > 0 && r.Profile == "":
 		return problem("--set belongs to --profile", "name one: "+strings.Join(profiles.Names(), ", "))

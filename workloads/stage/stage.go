@@ -30,6 +30,8 @@ type Config struct {
 	Forgetting []history.Coordinator
 	// CoordinatorTimeout is that of requests to coordinators; 0: that of all others.
 	CoordinatorTimeout time.Duration
+	// Foreign has clients treat the nodes as another server's: see lane.Site.
+	Foreign bool
 
 	Nodes   []int32 // ascending
 	Seed    uint64
@@ -60,7 +62,7 @@ func Start(now int64, c Config, out Outlet) *Stage {
 		if own, ok := w.Settings.(actor.Simulating); ok {
 			s.Start(own.Simulate(s.Env(w.Name)))
 		} else if script, ok := w.Settings.(lane.Scripted); ok {
-			s.Start(actor.Lanes(s.Env(w.Name), script, c.Values))
+			s.Start(actor.Lanes(s.Env(w.Name), script, c.Values, c.Foreign))
 		}
 	}
 	if len(c.Forgetting) > 0 && len(c.Topics) > 0 {

@@ -1,7 +1,6 @@
-package outside
+package sighting
 
 import (
-	"errors"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -28,7 +27,7 @@ func metadata(leader, epoch int32, isr ...int32) *kmsg.MetadataResponse {
 // Each broker answers from its own copy of the metadata. One that lags must not look like a change back and forth.
 func TestOnlyChangesAreTold(t *testing.T) {
 	var seen events
-	s := newSightings("soak-1-records", &seen)
+	s := New("soak-1-records", &seen)
 	told := func(want int, what string) {
 		t.Helper()
 		if len(seen) != want {
@@ -36,19 +35,19 @@ func TestOnlyChangesAreTold(t *testing.T) {
 		}
 		seen = nil
 	}
-	s.answer(1, metadata(1, 4, 1, 2, 3))
+	s.Answer(1, metadata(1, 4, 1, 2, 3))
 	told(2, "the first answer: a broker and a partition")
-	s.answer(2, metadata(1, 4, 3, 2, 1))
+	s.Answer(2, metadata(1, 4, 3, 2, 1))
 	told(1, "another broker says the same")
-	s.answer(1, metadata(1, 4, 1, 2))
+	s.Answer(1, metadata(1, 4, 1, 2))
 	told(1, "the leader says that a replica has left the ISR")
-	s.answer(2, metadata(1, 4, 1, 2, 3))
+	s.Answer(2, metadata(1, 4, 1, 2, 3))
 	told(0, "another broker does not know yet")
-	s.answer(2, metadata(2, 5, 2))
+	s.Answer(2, metadata(2, 5, 2))
 	told(1, "another broker knows of a new leader")
-	s.answer(1, metadata(1, 4, 1, 2))
+	s.Answer(1, metadata(1, 4, 1, 2))
 	told(0, "the old leader does not")
-	s.silent(1, errors.New("refused"))
-	s.silent(1, errors.New("refused"))
+	s.Silent(1, "refused")
+	s.Silent(1, "refused")
 	told(1, "a broker ceases to answer, once")
 }

@@ -13,6 +13,8 @@ import (
 // Cast is what actors need to know of a run. Actors are the clients of the workloads that run loops
 // of their own. Crash leaves them alone: their workloads crash them.
 type Cast struct {
+	// Foreign has clients treat the nodes as another server's: see lane.Site.
+	Foreign   bool
 	Workloads []workload.Configured
 	Topics    []history.TopicInfo // the record topics
 	// Forgetting are the coordinators that get requests from a client which they do not know.
@@ -26,7 +28,7 @@ type Cast struct {
 // StartActors is called at most once, when the load begins.
 func (c *Clients) StartActors(now int64, cast Cast) {
 	c.stage = stage.Start(now, stage.Config{
-		Workloads: cast.Workloads, Forgetting: cast.Forgetting, Topics: cast.Topics, Version: cast.Version,
+		Workloads: cast.Workloads, Forgetting: cast.Forgetting, Topics: cast.Topics, Version: cast.Version, Foreign: cast.Foreign,
 		Nodes: c.c.Nodes, Seed: c.c.Seed, Values: c.values, RunHash: c.c.RunHash, CoordinatorTimeout: cast.CoordinatorTimeout,
 	}, outlet{c})
 }

@@ -75,7 +75,7 @@ func TraitsOf(run *history.Run) Traits {
 	}
 	t.OneAddress = run.Server != nil && run.Server.Gateway || slices.Contains(run.NotOffered, situation.GatewayView)
 	t.NodesBehindGateway = t.OneAddress && run.Server != nil
-	t.VirtualTime = run.Driver == "sim"
+	t.VirtualTime = run.Driver == "sim" && !run.Outside() // a black box is judged like a real server
 	session := time.Duration(run.SessionTimeout)
 	if run.Attached != nil {
 		t.ofAttached(run.Attached, session)

@@ -22,8 +22,8 @@ type lanes struct {
 }
 
 // Lanes makes the actor of such a workload. The values are those of the record topics.
-func Lanes(env *Env, script lane.Scripted, values protocol.Values) Actor {
-	return &lanes{env: env, lanes: script.Lanes(lane.Site{Seed: env.Seed, Prefix: Prefix, Nodes: env.Nodes, Topics: env.Topics, Values: values})}
+func Lanes(env *Env, script lane.Scripted, values protocol.Values, foreign bool) Actor {
+	return &lanes{env: env, lanes: script.Lanes(lane.Site{Seed: env.Seed, Prefix: Prefix, Nodes: env.Nodes, Topics: env.Topics, Values: values, Foreign: foreign})}
 }
 
 // Run implements Actor.

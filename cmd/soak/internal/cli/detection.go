@@ -27,6 +27,8 @@ func (f *selftestFlags) checkDetection(fs *pflag.FlagSet) error {
 	switch {
 	case f.seeds < 1 || f.seeds > mostSeeds:
 		return usage(fmt.Sprintf("--seeds %d: want 1 to %d", f.seeds, mostSeeds), "leave it out for 10")
+	case f.blackBox && f.driver == "docker":
+		return usage("--black-box runs in the simulator or as processes", "use --driver process")
 	case fs.Changed("tries"):
 		return usage("--tries is for selftest without --scenario", "--seeds says how many runs each bug has")
 	}
@@ -39,12 +41,13 @@ func (e *env) detection(f *selftestFlags, entries []bugs.Entry) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := launch.Runnable(context.Background(), f.driver, plan, silent); err != nil {
+	if err := launch.Runnable(context.Background(), f.driver, plan, silent); err != nil && !f.blackBox { // a profile adapts the scenario
 		return 0, err
 	}
 	e.quiet = e.quiet || e.json
 	e.stoppable("ending after the runs under way (once more to stop at once)")
 	o := campaign.DetectionOptions{Scenario: plan, Bugs: entries, From: f.from, Seeds: f.seeds, Simulated: f.driver == run.Simulated, Stop: e.stop.ctx.Done()}
+	o.BlackBox, o.Width = f.blackBox, f.jobs
 	began := time.Now()
 	d, err := e.detect(f, o)
 	if d == nil {
@@ -62,11 +65,11 @@ func (e *env) detection(f *selftestFlags, entries []bugs.Entry) (int, error) {
 // detect does the runs: in worker processes of the simulator, or one after the other on a real
 // cluster.
 func (e *env) detect(f *selftestFlags, o campaign.DetectionOptions) (*campaign.Detection, error) {
-	if !o.Simulated {
+	if !o.Simulated || o.BlackBox {
 		return e.detectForReal(f, o)
 	}
 	pool := e.newPool(f.jobs)
-	o.Doer, o.Width = pool, f.jobs
+	o.Doer = pool
 	began, due := time.Now(), seldom()
 	o.Progress = func(p campaign.Progress) {
 		if took := time.Since(began); due(took) {
@@ -83,7 +86,15 @@ func (e *env) detectForReal(f *selftestFlags, o campaign.DetectionOptions) (*cam
 		return nil, err
 	}
 	e.stop.calm("stopping: the current run is healed and judged (a second signal stops at once)")
-	e.say("%d runs, about %s each; bugs that the scenario cannot show are left out", o.Seeds*(len(o.Bugs)+1), show.Seconds(o.Scenario.Expected().Round(time.Second)))
+	runs, each := o.Seeds*(len(o.Bugs)+1), show.Seconds(o.Scenario.Expected().Round(time.Second))
+	switch {
+	case o.BlackBox && o.Simulated:
+		e.say("%d simulated runs of the black-box broker, %d at a time", runs, o.Width)
+	case o.BlackBox:
+		e.say("%d runs of the black-box broker, about %s each, %d at a time", runs, each, o.Width)
+	default:
+		e.say("%d runs, about %s each; bugs that the scenario cannot show are left out", runs, each)
+	}
 	o.Progress = e.tellBugRun
 	return servers.Detect(e.stop.ctx, e.childRuns(e.out), servers.Detection{Scenario: f.scenario, Driver: f.driver, KeepAll: f.keep, Note: e.note}, o)
 }

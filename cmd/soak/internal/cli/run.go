@@ -146,9 +146,10 @@ func (f *runFlags) checkClient() error {
 
 // request is what the flags say of a cluster that Soak starts.
 func (f *runFlags) request() launch.Request {
+	program, _ := os.Executable() // without it, soak is looked for in PATH
 	return launch.Request{
 		Shape: f.shape, Driver: f.driver, Image: f.image, Bugs: f.bugs,
-		Profile: f.profile, Set: f.set, Config: f.config, To: f.to, Back: f.back,
+		Profile: f.profile, Set: f.set, Config: f.config, To: f.to, Back: f.back, Program: program,
 	}
 }
 

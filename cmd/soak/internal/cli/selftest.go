@@ -25,7 +25,8 @@ type selftestFlags struct {
 	tries  int
 	jobs   int
 
-	// With --scenario only.
+	// With --scenario or --black-box only.
+	blackBox bool
 	scenario string
 	seeds    int
 	from     uint64
@@ -38,11 +39,15 @@ func selftestCommand(e *env) *cobra.Command {
 	c := e.command("selftest [FLAGS]", "inject the known bugs in the simulator, and check that the checkers find them",
 		"Inject each bug that the simulator can show, and check that the checkers find it, and that they find nothing in the unmodified broker.\n"+
 			"Exit code 1 if a bug is not found by a checker that its entry names (soak bugs), or if a run of the unmodified broker fails.\n"+
-			"With --scenario: show how often this scenario finds each bug. Exit code 1 if it missed one, or if it found something in the unmodified broker.",
+			"With --scenario: show how often this scenario finds each bug. Exit code 1 if it missed one, or if it found something in the unmodified broker.\n"+
+			"With --black-box: the same by the evidence that any server gives. It takes the flags of --scenario, and by default makes one run of "+scenario.Foreign()[0]+" for each bug that clients can see.",
 		0, 0, func(fs *pflag.FlagSet) (int, error) {
 			f.keep = fs.Changed("out")
 			entries := slices.DeleteFunc(slices.Clone(bugs.Catalogue), func(b bugs.Entry) bool { return len(f.bugs) > 0 && !slices.Contains(f.bugs, b.Name) })
-			if fs.Changed("scenario") {
+			if f.blackBox {
+				entries = f.fromOutside(fs, entries)
+			}
+			if fs.Changed("scenario") || f.blackBox {
 				if err := f.checkDetection(fs); err != nil {
 					return 0, err
 				}
@@ -55,10 +60,12 @@ func selftestCommand(e *env) *cobra.Command {
 		})
 	c.Example = "examples:\n" +
 		"  soak selftest                            search for each bug with the scenarios that it needs\n" +
-		"  soak selftest --scenario kill --seeds 5  count how often one scenario finds each bug"
+		"  soak selftest --scenario kill --seeds 5  count how often one scenario finds each bug\n" +
+		"  soak selftest --black-box                count the bugs that Soak finds without audit events"
 	fs := c.Flags()
 	fs.StringVar(&f.scenario, "scenario", "", "run this scenario, by name or file, with each bug and each seed")
 	suggest(c, "scenario", scenario.Names())
+	fs.BoolVar(&f.blackBox, "black-box", false, "judge the broker like another server: by its responses, the faults and its log's text")
 	fs.IntVar(&f.seeds, "seeds", 10, "with --scenario: number of seeds to run for each bug")
 	fs.Uint64Var(&f.from, "from", 1, "with --scenario: the first seed")
 	fs.StringVar(&f.driver, "driver", run.Simulated, "with --scenario: where nodes run: sim, process, docker")
@@ -72,6 +79,18 @@ func selftestCommand(e *env) *cobra.Command {
 	e.jsonFlag(c, "print one JSON object a line; the last one is the verdict")
 	e.quietFlag(c, "print the verdict only")
 	return c
+}
+
+// fromOutside sets the defaults of --black-box. It leaves out the bugs that no client can see,
+// unless the user has named them.
+func (f *selftestFlags) fromOutside(fs *pflag.FlagSet, entries []bugs.Entry) []bugs.Entry {
+	if !fs.Changed("scenario") {
+		f.scenario = scenario.Foreign()[0]
+	}
+	if !fs.Changed("seeds") {
+		f.seeds = 1
+	}
+	return slices.DeleteFunc(entries, func(b bugs.Entry) bool { return b.Hidden != "" && len(f.bugs) == 0 })
 }
 
 // check refuses what only the form with --scenario can do.
