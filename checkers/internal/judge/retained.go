@@ -141,9 +141,13 @@ func (c *retained) movesOf(r Replica) []move {
 			}
 		}
 	}
+	// Nothing is written during the final read, but only its last piece knows the log end.
+	for _, x := range c.Drains().Pieces(r) {
+		end = max(end, x.LogEnd, x.High, x.To)
+	}
 	for _, x := range c.Drains().Pieces(r) {
 		if x.LogStart > start {
-			out = append(out, move{Replica: r, from: start, to: x.LogStart, at: x.Complete, end: max(end, x.LogEnd, x.To), read: x})
+			out = append(out, move{Replica: r, from: start, to: x.LogStart, at: x.Complete, end: end, read: x})
 			start = x.LogStart
 		}
 	}

@@ -373,3 +373,18 @@ func TestRetentionOfAnExemptPartition(t *testing.T) {
 		}
 	}
 }
+
+// The topic must keep four of its ten records, and the first piece of the final read has only one.
+func TestRetentionBySizeOfALogThatIsReadInPieces(t *testing.T) {
+	for start, want := range map[int64]judge.Outcome{6: judge.Holds, 7: judge.Violated} {
+		s := judgetest.RetentionStory(0, 800)
+		for n := int32(1); n <= 3; n++ {
+			first := s.Drain(n, start, start+1, 10, false).Drain
+			first.From, first.LogStart = 0, start
+			s.Drain(n, start+1, 10, 10, true).Drain.LogStart = start
+		}
+		if v := s.Verdict(records.AckedRecords); v.Outcome != want {
+			t.Errorf("a log that starts at %d is %s: %s", start, v.Outcome, v.Reason)
+		}
+	}
+}
