@@ -161,6 +161,7 @@ func newShell(o Options) *shell {
 	base := time.Now()
 	s := &shell{o: o, in: newInbox(), actors: newActors(), now: func() int64 { return base.UnixNano() + int64(time.Since(base)) }}
 	s.win.start, s.cpu.files = s.now(), pressureFiles
+	s.cpu.percent(0) // the first second needs a reading to be compared with
 	s.faults.byID = make(map[int]*activeFault)
 	return s
 }

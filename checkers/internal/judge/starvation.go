@@ -28,8 +28,12 @@ func (s *Shared) notePressure(m *history.Metric) {
 	}
 }
 
-// meanPressure counts time without a measurement as idle.
+// meanPressure leaves out the time before the run, of which nothing is known. Within the run, time
+// without a measurement counts as idle.
 func (s *Shared) meanPressure(w Window) int64 {
+	if len(s.Run.Phases) > 0 && s.Run.Phases[0].Start < w.To {
+		w.From = max(w.From, s.Run.Phases[0].Start)
+	}
 	first, _ := slices.BinarySearchFunc(s.pressures, w.From, func(p pressure, at int64) int { return cmp.Compare(p.To, at) })
 	var sum int64
 	for _, p := range s.pressures[first:] {

@@ -50,3 +50,24 @@ func TestErrorsOnAStarvedMachine(t *testing.T) {
 		}
 	}
 }
+
+// An operation takes from 1 s to 3 s after a run's start, or from 31 s to 33 s.
+func TestStarvationInARunsFirstSeconds(t *testing.T) {
+	for _, c := range []struct {
+		name            string
+		begin, from, to int64
+		percent         int
+		want            bool
+	}{
+		{"starved from the start", 1, 0, 3, 95, true},
+		{"busy from the start", 1, 0, 3, 60, false},
+		{"a peak at the start", 1, 2, 3, 100, false},
+		{"a peak later", 31, 30, 33, 100, false},
+	} {
+		s, at := judgetest.ForeignRun()
+		shared := judgetest.Pressed(&s.Run, at(c.from), at(c.to), c.percent)
+		if _, got := shared.StarvedBefore(judge.Window{From: at(c.begin), To: at(c.begin + 2)}); got != c.want {
+			t.Errorf("%s: starved is %v", c.name, got)
+		}
+	}
+}
