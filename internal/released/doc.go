@@ -27,6 +27,13 @@
 //	profiles/        the built-in ones
 //	*.yaml           a gate, and the executed schedule of groups
 //
+// testdata/0.4.0 has runs with traffic.jsonl:
+//
+//	runs/*.tar.zst   keyed and admin (sim) hold, and undeleted has an injected bug. companions ran
+//	                 under profile.yaml. app is an application that loses records
+//	scenarios/       those of the runs, and hashes.txt
+//	gate.yaml        a gate with a known failure, that profile and an application
+//
 // A stored run keeps its outcomes and findings, except for those in corrected_test.go.
 //
 // tools/apidiff.sh holds the exported names to those of the last release.

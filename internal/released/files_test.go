@@ -164,3 +164,31 @@ func TestCopiesOfBuiltInProfilesStartTheProgramThatIsSet(t *testing.T) {
 		}
 	}
 }
+
+func TestTheGateFileAsksForAProfileAndAnApplication(t *testing.T) {
+	now := time.Date(2026, 12, 28, 0, 0, 0, 0, time.UTC)
+	p, err := gate.Load(filepath.Join(fourth, "gate.yaml"), now)
+	if err != nil || len(p.Entries) != 3 {
+		t.Fatalf("%+v, %v", p, err)
+	}
+	if e := p.Entries[1]; filepath.Base(e.Server.Profile) != "profile.yaml" {
+		t.Errorf("the profile's entry is %+v", e)
+	}
+	want := gate.App{Command: []string{"faulty"}, Inputs: []string{"orders"}, Outputs: []string{"invoices"}, Faults: []string{"hold"}, Expect: "exactly-once"}
+	if d := cmp.Diff(want.Words(), p.Entries[2].App.Words()); d != "" {
+		t.Error(d)
+	}
+	knows(t, p.Known, open(t, fourth, "undeleted"), now)
+}
+
+func TestTheProfileKeepsItsCompanion(t *testing.T) {
+	p, err := profiles.ForImage(filepath.Join(fourth, "profile.yaml"), nil)
+	if err != nil || len(p.Companions) != 1 || !p.SharesFolder() {
+		t.Fatalf("%+v, %v", p, err)
+	}
+	store := p.Companions[0]
+	command, err := store.FillAll(store.Command, chaos.NodeView{Data: "/data", Listen: map[string]string{"client": "127.0.0.1:8000"}})
+	if err != nil || store.Name != "store" || len(store.Setup) != 1 || !strings.HasSuffix(strings.Join(command, " "), "/data --bind 127.0.0.1 8000") {
+		t.Errorf("%+v has the command %q, %v", store, command, err)
+	}
+}

@@ -23,6 +23,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
+	"soak/history/traffic"
 	"soak/internal/longtest"
 	"soak/results"
 	"soak/results/gate"
@@ -35,6 +36,7 @@ const (
 	first  = "testdata/0.1.0" // 54da534
 	second = "testdata/0.2.0" // acf2643
 	third  = "testdata/0.3.0" // de97e712
+	fourth = "testdata/0.4.0" // 2cf6c3bc
 )
 
 // stored is a run as the release left it.
@@ -45,6 +47,7 @@ type stored struct {
 	outcome                             checkers.Outcome
 	findings                            []string // without their places, which the stored verdict has
 	events, operations, faults, metrics int
+	traffic                             int
 }
 
 var runs = []stored{
@@ -73,6 +76,13 @@ var runs = []stored{
 	{release: third, scenario: "small-both", name: "both-violated", driver: "process", format: 3, outcome: checkers.Violated, events: 1823, operations: 1957, faults: 3, metrics: 53, findings: []string{
 		"committed-offsets/offset-not-committed", "group-delivery/not-delivered", "txn-atomic/txn-offset-aborted",
 		"read-committed/early-read", "read-committed/aborted-read", "exactly-once/not-copied"}},
+	{release: fourth, scenario: "small-keyed", name: "keyed", driver: "sim", format: 3, outcome: checkers.Holds, events: 1295, operations: 639, faults: 2, traffic: 736},
+	{release: fourth, scenario: "small-admin", name: "admin", driver: "sim", format: 3, outcome: checkers.Holds, events: 1455, operations: 442, faults: 2, traffic: 616},
+	{release: fourth, scenario: "small-admin", name: "undeleted", driver: "sim", format: 3, outcome: checkers.Violated, events: 1455, operations: 442, faults: 2, traffic: 616, findings: []string{
+		"admin-state/coordinator-stale", "coordinator-state/load-differs"}},
+	{release: fourth, scenario: "small-companions", name: "companions", driver: "process", format: 1, outcome: checkers.Holds, events: 434, operations: 130, faults: 2, metrics: 29, traffic: 87},
+	{release: fourth, scenario: "app", name: "app", driver: "process", format: 3, outcome: checkers.Violated, events: 345, operations: 1015, faults: 1, metrics: 24, traffic: 20, findings: []string{
+		"app-no-loss/record-lost"}},
 }
 
 func open(t *testing.T, release, name string) *results.Folder {
@@ -108,6 +118,9 @@ func TestStoredRunsOpenWholeAndAreJudgedAlike(t *testing.T) {
 			if err != nil || len(notes.Lines()) > 0 {
 				t.Fatalf("reading its records: %v, %v", err, notes.Lines())
 			}
+			if _, err := traffic.Read(f.Path(), func(*traffic.Record) { got.traffic++ }); err != nil {
+				t.Fatal(err)
+			}
 			run, err := history.ReadRun(f.Path())
 			if err != nil {
 				t.Fatal(err)
@@ -121,7 +134,7 @@ func TestStoredRunsOpenWholeAndAreJudgedAlike(t *testing.T) {
 				t.Errorf("its stored verdict is not today's; if it was wrong, add it to corrections (-listed +got):\n%s", d)
 			}
 			keepsItsCheckers(t, f, c.Report)
-			if facts, err := f.Facts(run); err != nil || facts.Acked == 0 || len(facts.Faults) != want.faults {
+			if facts, err := f.Facts(run); err != nil || facts.Acked == 0 && run.App == nil || len(facts.Faults) != want.faults {
 				t.Errorf("its report would say %+v, %v", facts, err)
 			}
 			got.driver, got.format, got.outcome = run.Driver, run.Format, c.Report.Outcome
@@ -232,6 +245,7 @@ func TestLongTheSimulatorBehavesAsItDid(t *testing.T) {
 	longtest.Mark(t)
 	t.Run("0.1.0", func(t *testing.T) { sameHashes(t, first, 1000, 1) })
 	t.Run("0.3.0", func(t *testing.T) { sameHashes(t, third, 15, 1) })
+	t.Run("0.4.0", func(t *testing.T) { sameHashes(t, fourth, 6, 1) })
 }
 
 // A change of behaviour nearly always shows in a sample.
@@ -241,6 +255,7 @@ func TestTheSimulatorBehavesAsItDidInASample(t *testing.T) {
 	}
 	sameHashes(t, first, 1000, 23)
 	sameHashes(t, third, 15, 8)
+	sameHashes(t, fourth, 6, 3)
 }
 
 // sameHashes simulates every nth of the stored seeds.
