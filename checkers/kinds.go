@@ -177,9 +177,9 @@ const (
 
 // Kinds of violation of no-crash.
 const (
-	KindExit     = resources.KindExit
+	KindExit     = judge.KindExit
 	KindPanic    = resources.KindPanic
-	KindFatal    = resources.KindFatal
+	KindFatal    = judge.KindFatal
 	KindDataRace = resources.KindDataRace
 )
 

@@ -79,7 +79,7 @@ var mutations = map[string][]judgetest.Mutation{
 		{Name: "fetches are refused", Kind: KindFailingInQuiet, Change: eachOp(isRead, judgetest.FailWith("KAFKA_STORAGE_ERROR (56)"))},
 		{Name: "fetches meet an exception", Kind: KindUnexpected, Change: eachOp(isRead, judgetest.FailWith(serverError))},
 	},
-	NoCrash:  {{Name: "nobody asked a node to exit", Kind: KindExit, Change: eachEvent(func(b *history.Exit) { b.Asked = false })}},
+	NoCrash:  {{Name: "nobody asked a node to exit", Kind: KindExit, Change: exitsUnderLoad}},
 	Coverage: {{Name: "nothing was disturbed", Kind: "", Change: func(s *judgetest.Story) { s.Faults = nil }}},
 
 	CommittedOffsets: {

@@ -139,6 +139,9 @@ type excusedSum struct {
 
 // Suspect reports an anomaly.
 func (l *Base) Suspect(a Anomaly) {
+	if g, is := l.inShutdown(a.Time); is {
+		a = a.Plead(g)
+	}
 	a.checker = l.entry
 	if !l.rulings.fed && slices.ContainsFunc(rowsByKind()[a.Kind], func(r excuseRow) bool { return r.excuse.find != nil }) {
 		if len(l.rulings.waiting) == MaxWaiting {

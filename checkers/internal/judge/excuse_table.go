@@ -41,6 +41,7 @@ const (
 	ExcuseLittleCalm     Excuse = "too-little-calm"
 	ExcuseAbortInterval  Excuse = "unknown-abort-interval"
 	ExcuseHarness        Excuse = "harness-failure"
+	ExcuseShutdown       Excuse = "shutdown"
 	ExcuseUnhealed       Excuse = "not-healed"
 	ExcuseLockout        Excuse = "lockout"
 	ExcuseStall          Excuse = "stall"
@@ -245,6 +246,11 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseHarness, Means: "Soak itself failed",
 			Place: "the run", Until: "the run ends",
 			find: (*Shared).findHarnessFailure, Inconclusive: slices.Concat(late, idle, kinds{KindFailingInQuiet}),
+		},
+		{
+			Excuse: ExcuseShutdown, Means: "the run was over, and Soak was closing its clients and stopping all nodes",
+			Place: "the cluster", Until: "the run ends",
+			Tolerated: kinds{KindExit, KindFatal, KindUnexpected},
 		},
 		{
 			Excuse: ExcuseUnhealed, Means: "a fault was not healed, or something else that is named kept the cluster from recovering",

@@ -8,6 +8,12 @@ const (
 	KindNotLinearizable = "not-linearizable" // no order of the operations on one topic name explains all their responses
 )
 
+// Of no-crash.
+const (
+	KindExit  = "unasked-exit" // a node exited, and neither a fault nor the end of the run had asked for that
+	KindFatal = "fatal"        // a node's log contains a fatal error
+)
+
 // Of acked-records.
 const (
 	KindPhantom = "phantom" // the log holds a record that no client sent

@@ -54,9 +54,9 @@ func (s *Shared) Recovering() int64 { return int64(s.Traits().Bounds.quiet) }
 func (s *Shared) LoadEnd() int64 {
 	isCut := slices.ContainsFunc(s.notes.Truncated, func(f string) bool { return strings.HasPrefix(f, history.EventsFile) })
 	if isCut || s.HistoryCut() {
-		return min(s.LastEvent(), s.LastAnswer()) - int64(cutMargin)
+		return min(s.stopped(), min(s.LastEvent(), s.LastAnswer())-int64(cutMargin))
 	}
-	return cmp.Or(s.Run.Phase("drain").Start, s.LastEvent())
+	return cmp.Or(s.Run.Phase("drain").Start, min(s.stopped(), s.LastEvent()))
 }
 
 // MayTrustClocks reports whether times of different nodes can be compared: no fault changed their

@@ -19,6 +19,7 @@ func (in Intake) TrafficIn(dir string) { in.Shared.traffic.dir = dir }
 
 // WalkTraffic visits all records in their order. whole is false if the last ones are missing.
 func (s *Shared) WalkTraffic(visit func(*traffic.Record)) (whole bool, err error) {
+	visit = upTo(s.shutdown(), visit)
 	if s.traffic.dir != "" {
 		return traffic.Read(s.traffic.dir, visit)
 	}

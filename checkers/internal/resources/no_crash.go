@@ -9,10 +9,8 @@ import (
 
 // Kinds of violation of no-crash.
 const (
-	KindExit     = "unasked-exit" // a node exited, and neither a fault nor the end of the run had asked for that
-	KindPanic    = "panic"        // a node's log contains a panic
-	KindFatal    = "fatal"        // a node's log contains a fatal error
-	KindDataRace = "data-race"    // a node's log contains a report of a data race
+	KindPanic    = "panic"     // a node's log contains a panic
+	KindDataRace = "data-race" // a node's log contains a report of a data race
 )
 
 // NoCrashID is the id in verdicts.
@@ -27,10 +25,10 @@ var NoCrash = &judge.Entry{
 	},
 	Needs: judge.ProcessExits,
 	Kinds: judge.Kinds{
-		KindExit:     "at_fault",
-		KindPanic:    "at_fault",
-		KindFatal:    "at_fault",
-		KindDataRace: "at_fault",
+		judge.KindExit:  "at_fault",
+		KindPanic:       "at_fault",
+		judge.KindFatal: "at_fault",
+		KindDataRace:    "at_fault",
 	},
 	New: newNoCrash,
 }
@@ -49,14 +47,14 @@ func (c *noCrash) Event(e *history.Event) {
 			if b.Signal != "" {
 				sentence = fmt.Sprintf("n%d was unexpectedly ended by the signal %q", b.Of, b.Signal)
 			}
-			c.crashed(e, KindExit, b.Of, sentence)
+			c.crashed(e, judge.KindExit, b.Of, sentence)
 		}
 	case *history.LogLine:
 		switch b.What {
 		case "panic":
 			c.crashed(e, KindPanic, b.Of, fmt.Sprintf("n%d panicked: %s", b.Of, b.Line))
 		case "fatal":
-			c.crashed(e, KindFatal, b.Of, fmt.Sprintf("n%d logged a fatal error: %s", b.Of, b.Line))
+			c.crashed(e, judge.KindFatal, b.Of, fmt.Sprintf("n%d logged a fatal error: %s", b.Of, b.Line))
 		case "data_race":
 			c.crashed(e, KindDataRace, b.Of, fmt.Sprintf("n%d reported a data race: %s", b.Of, b.Line))
 		}
@@ -64,8 +62,9 @@ func (c *noCrash) Event(e *history.Event) {
 }
 
 func (c *noCrash) crashed(e *history.Event, kind string, of int32, sentence string) {
+	before := c.Totals.Violations
 	c.Report(kind, []int32{of}, judge.Facts{}.By(of), sentence, e)
-	if line, ok := e.Body.(*history.LogLine); ok {
+	if line, ok := e.Body.(*history.LogLine); ok && c.Totals.Violations > before { // or it was excused
 		c.Tally(kind, int64(line.Repeats))
 	}
 }
