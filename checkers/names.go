@@ -72,19 +72,19 @@ const (
 
 // FlawLastReplica is the known flaw of ISRs without eligible leader replicas: the last replica in
 // sync leads again after a power loss, although it has lost records that the others still have.
-const FlawLastReplica = records.FlawLastReplica
+const FlawLastReplica = "KIP-966"
 
 // FlawLatestOffset is a race in Kafka by which a new leader gives a latest offset below its
 // predecessor's, although KIP-207 promises that it waits.
-const FlawLatestOffset = keyed.FlawLatestOffset
+const FlawLatestOffset = "KIP-207"
 
 // FlawUnloadedGroup is a race in Kafka before 4.0, by which a coordinator that resigns responds to
 // OffsetFetch with no offsets and no error.
-const FlawUnloadedGroup = groups.FlawUnloadedGroup
+const FlawUnloadedGroup = "unloaded-group"
 
 // FlawLateEndTxn is the known flaw of EndTxn before version 5: the request does not say which
 // transaction it ends, so a late one ends the producer's next transaction.
-const FlawLateEndTxn = txn.FlawLateEndTxn
+const FlawLateEndTxn = "KAFKA-17754"
 
 // PictureLinearizable is the file name of the picture that shows a violation.
 const PictureLinearizable = topics.PictureLinearizable

@@ -28,6 +28,8 @@ type Report struct {
 	LeftOut string `json:"left_out,omitempty"`
 	// NotOffered is what the scenario asks for and the server lacks. The run went without it.
 	NotOffered []string `json:"not_offered,omitempty"`
+	// Avoided is what the run left out because it provokes known bugs, with their ids.
+	Avoided []string `json:"avoided,omitempty"`
 
 	// Causes are in Sentence too. The first one explains the most.
 	Causes []Cause `json:"causes,omitempty"`
@@ -67,6 +69,9 @@ func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report
 	r.nameLeftOut(run, s.Faults())
 	if r.NotOffered = run.NotOffered; len(r.NotOffered) > 0 && r.Outcome == Holds {
 		r.Sentence += "; not offered: " + strings.Join(r.NotOffered, ", ")
+	}
+	if r.Avoided = run.Avoided; len(r.Avoided) > 0 && r.Outcome == Holds {
+		r.Sentence += "; left out for known bugs: " + strings.Join(r.Avoided, ", ")
 	}
 	if r.Outcome != Violated { // there it would read as the cause
 		r.Sentence += judge.ExcusedWords(r.Verdicts)

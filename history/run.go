@@ -51,6 +51,8 @@ type Run struct {
 
 	// NotOffered is what the scenario asks for and the server lacks. The run went without it.
 	NotOffered []string `json:"not_offered,omitempty"`
+	// Avoided is what the run left out because it provokes known bugs, with their ids.
+	Avoided []string `json:"avoided,omitempty"`
 
 	// ClientProtocol is the release of Kafka whose requests were the newest that clients could send.
 	// "": the scenario set no limit.

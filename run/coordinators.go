@@ -45,7 +45,8 @@ func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers 
 		if err := probe.Offered(ctx, server); err != nil {
 			return err
 		}
-		if optional { // a gate that never asked for transactions must not fail for their known flaw
+		// A gate that never asked for transactions must not fail for their known flaw.
+		if optional && !r.o.Plan.AvoidKnownBugs {
 			if err := probe.Untearable(ctx, server); err != nil {
 				return err
 			}
@@ -82,9 +83,8 @@ func (r *Run) describeSkipped() {
 	if lacks == nil {
 		return
 	}
-	load := r.o.Plan.Workloads
+	load := r.load(r.o.Plan.Workloads)
 	for _, name := range slices.Sorted(maps.Keys(*lacks)) {
-		load = load.Without(name)
 		if note := fmt.Sprintf("the optional workload %s is left out: %s", name, (*lacks)[name]); !slices.Contains(r.Desc.Notes, note) {
 			r.Desc.Notes, r.Desc.Payloads = append(r.Desc.Notes, note), load.Payloads()
 			r.logf("%s", note)

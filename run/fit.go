@@ -25,6 +25,8 @@ type fitting struct {
 	scenario.Fitted
 	server history.Server
 	client string // the newest release whose requests clients send; "": any
+
+	avoided []string // for known bugs
 }
 
 // leastRounds is how often a run must see what the server does from time to time.
@@ -143,6 +145,7 @@ func (r *Run) describeFitted() *scenario.Scenario {
 	d.ScenarioYAML, d.Contract, d.Minimums, d.Situations = string(s.YAML()), s.Contract(), s.Minimums, s.Situations
 	d.Payloads, d.Schedule, d.Duration = s.Workloads.Payloads(), s.Schedule(), int64(s.Duration)
 	d.Notes, d.NotOffered = slices.Concat(d.Notes, f.Notes), slices.Clone(f.NotOffered)
+	d.Avoided = f.avoided
 	return s
 }
 

@@ -140,7 +140,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 	}
 	dir := r.dir()
 	err := runner.Run(ctx, runner.Options{
-		Loop: of.loop, NewCluster: of.cluster, Workloads: of.load, Skips: r.skips,
+		Loop: of.loop, NewCluster: of.cluster, Workloads: of.load, Skips: r.skips, Fit: r.load,
 		NewClients: func(addr func(int32) string) (runner.Clients, error) {
 			r.began.Store(true)
 			return of.clients(addr)

@@ -88,6 +88,9 @@ func (c *watched) Start(ctx context.Context) error {
 	if err := c.run.awaitCoordinators(ctx, open, brokers); err != nil {
 		return err
 	}
+	if err := c.run.avoidKnownBugs(ctx, open, brokers, c.logf); err != nil {
+		return err
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.over {

@@ -57,6 +57,9 @@ func newActors() *actors {
 // startWorkloads is called once, when the load begins. It reports whether there are actors.
 func (s *shell) startWorkloads() (acting bool) {
 	w := s.o.Workloads
+	if s.o.Fit != nil {
+		w = s.o.Fit(w)
+	}
 	w.Consume.Readers = cmp.Or(s.o.Readers, w.Consume.Readers)
 	for _, c := range w.Active() {
 		if s.o.Skips != nil && s.o.Skips(c.Name) {

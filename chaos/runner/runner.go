@@ -61,6 +61,8 @@ type Options struct {
 	Run *history.Run
 	// Skips is asked when the load begins whether to leave out a workload's actor. May be nil.
 	Skips func(workload string) bool
+	// Fit adapts Workloads to the server when the load begins. May be nil.
+	Fit func(scenario.Workloads) scenario.Workloads
 	// Dir is the run's folder, whose disk is probed for stalls. Empty: the disk is not probed.
 	Dir string
 	// Save is called after Run's description has grown by a phase, so that whoever writes it down leaves what a killed runner knew. May be nil.

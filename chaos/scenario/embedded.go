@@ -22,7 +22,7 @@ var names = []string{
 }
 
 // foreign are those that are written for servers with a profile; the first is their default.
-var foreign = []string{"takeover", "last-replica", "stale-replica", "upgrade", "recreated", "frozen-leader", "compressed", "lost-commits", "reassign", "overridden-moves", "full-index", "companions"}
+var foreign = []string{"takeover", "last-replica", "stale-replica", "upgrade", "recreated", "frozen-leader", "compressed", "lost-commits", "reassign", "overridden-moves", "full-index", "max-timestamp", "late-copies", "companions"}
 
 // Names lists the embedded scenarios, the default first.
 func Names() []string { return append([]string(nil), names...) }
@@ -61,7 +61,11 @@ func Load(nameOrPath string) (*Scenario, error) { return LoadBy(nameOrPath, Defa
 // LoadBy does so for a server with other defaults.
 func LoadBy(nameOrPath string, d Defaults) (*Scenario, error) {
 	if src, ok := Source(nameOrPath); ok {
-		return parse(nameOrPath+".yaml", src, d)
+		s, err := parse(nameOrPath+".yaml", src, d)
+		if err == nil && nameOrPath == "full" { // the default run must hold on every release
+			s.AvoidKnownBugs = true
+		}
+		return s, err
 	}
 	info, err := os.Stat(nameOrPath)
 	switch {

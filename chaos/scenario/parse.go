@@ -76,6 +76,7 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 		s.settle(o)
 	}
 	o.Texts("settings", &s.Settings)
+	o.Flag("avoid_known_bugs", &s.AvoidKnownBugs)
 	s.drawFields(o)
 	yamlfile.List(o, "topics", "topic", &s.Topics, func(o *yamlfile.Object, t *Topic) { s.topic(o, t, d) })
 	o.Object("workloads", s.Workloads != Workloads{}, s.Workloads.fields)

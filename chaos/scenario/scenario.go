@@ -61,6 +61,9 @@ type Scenario struct {
 	// Situations are what the scenario exists for: the history must show each of them.
 	Situations []history.Situation
 
+	// AvoidKnownBugs has a run on a profile leave out what provokes them: see Avoid.
+	AvoidKnownBugs bool
+
 	LeftOut LeftOut
 }
 

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -38,6 +39,26 @@ func TestFixedBugsOfKafka(t *testing.T) {
 		if !*known {
 			break // one shows in every run of the tests that such bugs are found
 		}
+	}
+}
+
+// The verdict names these bugs. The control of one without a fix is the newer transaction protocol.
+func TestNamedBugsOfKafka(t *testing.T) {
+	if !*known {
+		t.Skip("it is for -known")
+	}
+	for _, bug := range []struct{ id, scenario, checker, release, control string }{
+		{"KAFKA-16310", "max-timestamp", "keyed-logs", "3.7.2", "3.9.2"},
+		{"late-copy", "late-copies", "responses", "3.9.2", "4.4.0"},
+	} {
+		t.Run(bug.id, func(t *testing.T) {
+			run := onRelease(t, bug.release, bug.scenario)
+			run.end(t)
+			if _, of := run.verdict(t); of[bug.checker] != "violated" || !strings.Contains(run.read("verdict.json"), `"known_flaw": "`+bug.id+`"`) {
+				t.Errorf("%s: want %s violated, and the bug named: %v", bug.release, bug.checker, of)
+			}
+			onRelease(t, bug.control, bug.scenario).heldBy(t, bug.checker)
+		})
 	}
 }
 

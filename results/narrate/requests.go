@@ -8,25 +8,13 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/history/kafkabugs"
 	"soak/results/words"
 )
 
-// flaws explain the known flaws of the protocol, and say what protects against each.
-var flaws = map[string]string{
-	checkers.FlawLastReplica: "a flaw of Kafka's replication (KIP-966): the last replica in sync lost its power and led again, " +
-		"so the others cut their logs to its shorter one. Protection needs eligible leader replicas (eligible.leader.replicas.version=1, " +
-		"on Kafka 4.0 or newer) with min.insync.replicas of 2 or more, or log.flush.interval.messages=1",
-	checkers.FlawLatestOffset: "like a rare race in Kafka's ListOffsets (KIP-207): a new leader whose high watermark catches up " +
-		"during the request responds with the old one. The race itself loses no record, and no setting prevents it",
-	checkers.FlawUnloadedGroup: "like a rare race in Kafka's group coordinator before 4.0: if it unloads a group during OffsetFetch, " +
-		"it responds with no offsets. A consumer then follows auto.offset.reset. Look for \"Unloading group metadata\" in the node's log",
-	checkers.FlawLateEndTxn: "a flaw of Kafka's protocol (KAFKA-17754): before version 5, EndTxn does not say which transaction it ends. " +
-		"Protection needs both transaction.version=2, on Kafka 4.0 or newer, and clients that send EndTxn v5; librdkafka 2.16 does not",
-}
-
 // Known says which known flaw a violation is, and what protects against it; "" if it is none.
 func Known(v *checkers.Violation) string {
-	return cmp.Or(flaws[v.Facts.KnownFlaw], v.Facts.KnownFlaw)
+	return kafkabugs.Explain(v.Facts.KnownFlaw)
 }
 
 // Blame says what a request did, if it is the one that a violation blames.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/history/kafkabugs"
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
 	"soak/workloads/keyed/internal/script"
@@ -61,6 +62,7 @@ func (s *settings) Fields(o *workload.Fields) {
 	o.Duration("lag", &s.Lag, 0, 0, 5*time.Second)
 	o.Flag("transactions", &s.Transactions)
 	o.Duration("patience", &s.Patience, 7*time.Second, time.Second, 30*time.Second)
+	o.Flag("no_max_timestamp", &s.NoMaxTimestamp)
 }
 
 func parsePolicy(word string) (script.Policy, error) {
@@ -103,3 +105,15 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site,
 
 // Actor implements workload.Acting.
 func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }
+
+// Avoid implements workload.Avoiding.
+func (s *settings) Avoid(t kafkabugs.Trigger) workload.Settings {
+	c := *s
+	switch t {
+	case kafkabugs.MaxTimestamp:
+		c.NoMaxTimestamp = true
+	case kafkabugs.LateWrites, kafkabugs.CompressedTransactions:
+		c.Transactions = false
+	}
+	return &c
+}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/history/kafkabugs"
 	"soak/workloads/gen"
 	"soak/workloads/lane"
 	"soak/workloads/lane/live"
@@ -75,3 +76,12 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site,
 
 // Actor implements workload.Acting.
 func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }
+
+// Avoid implements workload.Avoiding.
+func (s *settings) Avoid(t kafkabugs.Trigger) workload.Settings {
+	c := *s
+	if t == kafkabugs.Recreation {
+		c.Topics = 0
+	}
+	return &c
+}

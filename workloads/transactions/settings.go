@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
+	"soak/history/kafkabugs"
 	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )
@@ -148,4 +149,13 @@ func (s *settings) MostPerSecond() (records, bytes float64) {
 	pauses := s.Writes/s.Together() + 1
 	records = float64(s.Producers*s.Writes*s.Batch) / (float64(pauses) * s.Pause.Seconds())
 	return records, records * float64(s.ValueBytes)
+}
+
+// Avoid implements workload.Avoiding.
+func (s *settings) Avoid(t kafkabugs.Trigger) workload.Settings {
+	c := *s
+	if t == kafkabugs.CompressedTransactions {
+		c.Compression = []script.Codec{"none"}
+	}
+	return &c
 }

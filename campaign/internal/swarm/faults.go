@@ -79,10 +79,7 @@ const (
 // usable are those of the kinds that the server can have, and that cannot tear its transactions.
 func (d *drawer) usable(kinds []string) []string {
 	return slices.DeleteFunc(slices.Clone(kinds), func(kind string) bool {
-		// A link that is cut holds requests back, and passes them on when it is healed.
-		k := chaos.KindOf(kind)
-		delays := scenario.Fault{Kind: kind}.Delays() || k.Class == chaos.Cutting && k.Links&chaos.ToClients != 0
-		return !slices.Contains(d.Kinds, kind) || delays && d.tearable()
+		return !slices.Contains(d.Kinds, kind) || scenario.Fault{Kind: kind}.HoldsRequests() && d.tearable()
 	})
 }
 

@@ -5,7 +5,8 @@
 //	s := swarm.Draw(7, swarm.Server{Profile: p, Kinds: kinds, Offers: offers})
 //
 // It must not draw what a correct server does not survive, or what shows a known flaw of Kafka's
-// protocol. It starts nothing: the same seed and Server give the same scenario.
+// protocol. Each run leaves out what provokes the known bugs of its release. The package starts
+// nothing: the same seed and Server give the same scenario.
 package swarm
 
 import (
@@ -47,6 +48,7 @@ const (
 func Draw(seed uint64, server Server) *scenario.Scenario {
 	d := &drawer{Server: server, seed: seed, s: server.base(fmt.Sprintf("swarm-%d", seed))}
 	d.s.Description = fmt.Sprintf("drawn from seed %d for the profile %s", seed, server.Profile.Name)
+	d.s.AvoidKnownBugs = true
 	d.cluster(d.stream("cluster"))
 	d.topics(d.stream("topics"))
 	d.load(d.stream("load"))

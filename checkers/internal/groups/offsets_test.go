@@ -55,7 +55,7 @@ func TestNoOffsetsNameKafkasRaceOnlyWhereItFits(t *testing.T) {
 		story         func(groupStory)
 		flaw          string
 	}{
-		{"gone for a moment", "3.9.2", sequential("c10", "f-1", "c20", "F20"), FlawUnloadedGroup},
+		{"gone for a moment", "3.9.2", sequential("c10", "f-1", "c20", "F20"), "unloaded-group"},
 		{"a later release", "4.0.0", sequential("c10", "f-1", "c20", "F20"), ""},
 		{"an older offset", "3.9.2", sequential("c10", "c20", "f10", "c30", "F30"), ""},
 		{"gone for good", "3.9.2", sequential("c10", "f-1", "F-1"), ""},

@@ -164,9 +164,6 @@ func (g *groupOffsets) accuse(s *offsetSuspect, partitions int64) {
 		v.Sentence = fmt.Sprintf("an acknowledged commit of group %s %s: %s %s %s for %s at %s, but %s got %s",
 			g.name, fate, judge.CoordinatorName(w.by.node), acked, w.offsetValue, p, c.Clock(by[0].Complete), asked, s.offsetValue)
 		v.Facts = v.Facts.By(judge.KnownNodes(by[0])...).At(w.offset, w.offset)
-		if v.Facts.Cause == nil && c.Traits().OldGroupCoordinator && s.likeUnloading() {
-			v.Facts.KnownFlaw = FlawUnloadedGroup
-		}
 	case judge.KindOffsetWentBack:
 		v.Sentence = fmt.Sprintf("the offset of group %s for %s went back: %s got %s, which no order of the commits explains after earlier fetches",
 			g.name, p, asked, s.offsetValue)
@@ -193,18 +190,13 @@ func (g *groupOffsets) accuse(s *offsetSuspect, partitions int64) {
 	if !s.final || v.Kind == judge.KindOffsetUncommitted {
 		a = a.Plead(unrecorded(c.Shared, s.ret)...)
 	}
+	if !s.final && !s.repeated {
+		c.Observe(judge.WrongOnce, a.Violation)
+	}
+	if v.Kind == judge.KindOffsetLost && s.offsetValue == neverCommitted && s.node == s.missed.by.node {
+		c.Observe(judge.BlankAtCommitter, a.Violation)
+	}
 	c.Suspect(a)
-}
-
-// FlawUnloadedGroup is a race in the group coordinator that Kafka had before 4.0. OffsetFetch
-// checks that the broker owns the group, and then looks the group up without a lock. If it was
-// unloaded in between, the response has no offsets and no error.
-const FlawUnloadedGroup = "unloaded-group"
-
-// likeUnloading reports whether a lost commit looks like that race: the node that acknowledged the
-// commit knows no offset at all, for one fetch only.
-func (s *offsetSuspect) likeUnloading() bool {
-	return s.offsetValue == neverCommitted && s.node == s.missed.by.node && !s.final && !s.repeated
 }
 
 func (s *offsetSuspect) whyInvalid() string {

@@ -147,7 +147,7 @@ func TestALossByTheLastReplicasPowerIsAViolationThatNamesItsCause(t *testing.T) 
 			})
 			judgetest.Wants(t, v, judge.Violated, "acknowledged 2 records of orders-0", "lost-tail")
 			for _, x := range v.Violations {
-				if (x.Facts.KnownFlaw == records.FlawLastReplica) != c.named || strings.Contains(x.Sentence, "The last replica in sync lost its power (fault 1") != c.named {
+				if (x.Facts.KnownFlaw == "KIP-966") != c.named || strings.Contains(x.Sentence, "The last replica in sync lost its power (fault 1") != c.named {
 					t.Errorf("known flaw %q: %s", x.Facts.KnownFlaw, x.Sentence)
 				}
 			}
@@ -180,7 +180,7 @@ func TestAPowerLossIsNoCauseOfARecordThatWasReplacedBeforeIt(t *testing.T) {
 		v := s.Verdict(records.AckedRecords)
 		judgetest.Wants(t, v, judge.Violated, "", append([]string{"lost-overwritten"}, slices.Repeat([]string{records.KindInconsistent}, 4)...)...)
 		for _, x := range v.Violations {
-			if named := x.Facts.KnownFlaw == records.FlawLastReplica; named == before {
+			if named := x.Facts.KnownFlaw == "KIP-966"; named == before {
 				t.Errorf("replaced before the fault: %v; known flaw %q: %s", before, x.Facts.KnownFlaw, x.Sentence)
 			}
 		}

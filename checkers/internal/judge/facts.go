@@ -45,7 +45,7 @@ type Facts struct {
 	Transaction *history.TxnID `json:"transaction,omitempty"`
 	// Request is the id of the late or unanswered attempt that is blamed for it.
 	Request string `json:"request,omitempty"`
-	// KnownFlaw names the flaw of Kafka's protocol that the evidence shows, such as FlawLateEndTxn.
+	// KnownFlaw is the id of the bug in package kafkabugs whose sign the evidence shows.
 	KnownFlaw string `json:"known_flaw,omitempty"`
 
 	// Gateway says that the node 0 of this violation's run is a gateway.

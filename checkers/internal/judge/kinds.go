@@ -1,6 +1,6 @@
 package judge
 
-// These are the kinds of violation that the table of excuses names. A kind that nothing excuses is
+// These are the kinds of violation that the table of excuses or a sign names. Any other kind is
 // declared beside its checker.
 
 // Of linearizable-metadata.
@@ -16,6 +16,8 @@ const (
 
 // Of acked-records.
 const (
+	KindInconsistent = "inconsistent-offset" // one offset has two different records, by their acknowledgements or on two replicas
+
 	KindPhantom = "phantom" // the log holds a record that no client sent
 	// KindRetainedTooShort: records were deleted from the start of a log before the topic's retention
 	// allowed it.
@@ -79,6 +81,8 @@ const (
 	// the ISR or the leader had changed.
 	KindAnswerLate = "answer-late"
 	KindMoveStuck  = "move-stuck" // a reassignment did not complete, although all nodes were healthy and no throttle was on
+	// KindMoveBelowMinISR: a reassignment took the ISR below min.insync.replicas.
+	KindMoveBelowMinISR = "move-below-min-isr"
 )
 
 // Of progress.

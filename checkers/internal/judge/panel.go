@@ -109,6 +109,7 @@ func (p *Panel) Verdicts(notes history.Notes) []Verdict {
 	}
 	p.in.Incomplete(notes)
 	verdicts := p.finishAll()
+	s.NameKnown(verdicts)
 	for i := range verdicts {
 		if s.Traits().NodesBehindGateway {
 			verdicts[i].callGateway()

@@ -29,6 +29,8 @@ type Shared struct {
 	Exempt    func() map[Partition]Exemption // partitions whose records are not guaranteed
 	States    func() map[Partition][]ISRAt
 
+	observed observations
+
 	lost atomic.Pointer[Lost]
 	own  map[any]any // by the nil pointer of its type
 }

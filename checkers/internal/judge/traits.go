@@ -30,7 +30,6 @@ type Traits struct {
 	MayWarmUp              bool // fail operations at first, and while clients work off a fault's backlog
 	MayErrInFaults         bool // answer UNKNOWN_SERVER_ERROR while it is disturbed
 	MayRefuseFollowerReads bool
-	OldGroupCoordinator    bool     // the one that Kafka had before 4.0
 	DedicatedControllers   bool     // nodes with ids above the brokers' are controllers
 	EveryNodeVotes         bool     // the nodes alone are the controllers' quorum
 	UncleanTopics          []string // topics with unclean elections
@@ -131,7 +130,6 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 	t.MayResend = t.MayResend || s.MetadataLog || strings.EqualFold(s.Software, "Kafka")
 	if s.MetadataLog { // only Apache Kafka has one, and its behaviour is known
 		t.MetadataLog, t.MayErrInFaults, t.MayRefuseFollowerReads = true, false, false
-		t.OldGroupCoordinator = strings.HasPrefix(s.Version, "3.")
 	}
 	t.Bounds = bounds{
 		Failover: session + time.Duration(s.Failover), // a death shows when the session expires

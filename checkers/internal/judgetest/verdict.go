@@ -59,7 +59,9 @@ func Feed(c judge.Checker, s *Story, before ...judge.Checker) judge.Verdict {
 	for _, c := range before {
 		judge.Settled(c).Finish()
 	}
-	return judge.Settled(c).Finish()
+	v := judge.Settled(c).Finish()
+	of.NameKnown([]judge.Verdict{v})
+	return v
 }
 
 // Wants checks an outcome, the kinds of the violations in order, and a part of the reason.

@@ -175,7 +175,7 @@ func TestALatestOffsetThatGoesBackNamesKafkasRaceOnlyAtANewLeader(t *testing.T) 
 		node  int32 // n1 has shown the higher offset
 		flaw  string
 	}{
-		{"a new leader", true, 2, FlawLatestOffset},
+		{"a new leader", true, 2, "KIP-207"},
 		{"the same leader", true, 1, ""},
 		{"another server", false, 2, ""},
 	} {

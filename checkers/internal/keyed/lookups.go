@@ -55,11 +55,6 @@ func (l *log) readable(q lookup) mark {
 	return mark{}
 }
 
-// FlawLatestOffset is a race in Kafka's Partition.fetchOffsetForTimestamp. It reads the high
-// watermark once for the response, and again for the check of KIP-207 that the new leader has
-// caught up. If a follower's fetch comes between the two, the stale offset passes the check.
-const FlawLatestOffset = "KIP-207"
-
 // catchesUp reports whether a look-up of the latest offset is behind other nodes only: its own node
 // has not yet shown a higher high watermark.
 func (l *log) catchesUp(q lookup) bool {
@@ -85,8 +80,8 @@ func (l *log) judgeLatest(q lookup) {
 	}
 	if m := l.readable(q); q.Offset < m.value {
 		a := l.anomaly(judge.KindOffsetWrong, q.Offset, fmt.Sprintf("gives %d as its %s, which had been %d", q.Offset, what, m.value), m.op, q.op)
-		if l.c.Traits().MetadataLog && l.catchesUp(q) && !l.lostRecords() {
-			a.Facts.KnownFlaw = FlawLatestOffset
+		if l.catchesUp(q) && !l.lostRecords() {
+			l.c.Observe(judge.BehindOthersOnly, a.Violation)
 		}
 		l.report(a)
 	}

@@ -13,8 +13,7 @@ import (
 
 // Kinds of violation of recovery, for reassignments.
 const (
-	// KindMoveBelowMinISR: a reassignment took the ISR below min.insync.replicas.
-	KindMoveBelowMinISR = "move-below-min-isr"
+	KindMoveBelowMinISR = judge.KindMoveBelowMinISR
 )
 
 // copyRate is how many bytes a second a new replica copies at least. Others copy beside it.

@@ -10,10 +10,6 @@ import (
 	"soak/history"
 )
 
-// FlawLastReplica is the known flaw of ISRs without eligible leader replicas: the last replica in
-// sync leads again after a power loss, although it has lost records that the others still have.
-const FlawLastReplica = "KIP-966"
-
 // lossyLeader finds the power loss that struck the partition's last replica in sync after a record
 // was acknowledged and before it was known to be gone, if that replica was then the first to lead.
 // It is nil for the reference broker, whose own events explain a loss.
@@ -64,7 +60,8 @@ func leftAlone(states []judge.ISRAt, f *history.Fault) int {
 // blameLossyLeader names that cause in the violation of a lost record.
 func (a *audit) blameLossyLeader(v *judge.Violation, op *history.Operation, offset int64) {
 	if f := a.lossyLeader(op, offset); f != nil {
-		v.Facts.Cause, v.Facts.KnownFlaw = new(f.ID), FlawLastReplica
+		v.Facts.Cause = new(f.ID)
+		a.checker.Observe(judge.LedAfterPowerLoss, *v)
 		v.Sentence += fmt.Sprintf(". The last replica in sync lost its power (fault %d, %s), and led again without what it had not synced", f.ID, f.Plain())
 	}
 }

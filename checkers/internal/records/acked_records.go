@@ -14,12 +14,12 @@ import (
 // Kinds of violation of acked-records that nothing excuses. Lost records have the kind "lost-" with
 // one of the classes prefix, middle, tail, overwritten and truncated.
 const (
-	KindInconsistent  = "inconsistent-offset" // one offset has two different records, by their acknowledgements or on two replicas
-	KindCorrupt       = "corrupt"             // a record has a wrong checksum
-	KindMisrouted     = "misrouted"           // a record belongs to another partition
-	KindForeign       = "foreign"             // a record is from another run, or was not written by Soak
-	KindFailedVisible = "failed-but-visible"  // the log holds a record whose send certainly failed
-	KindHole          = "hole"                // a replica has no record at an offset below its own high watermark
+	KindInconsistent  = judge.KindInconsistent
+	KindCorrupt       = "corrupt"            // a record has a wrong checksum
+	KindMisrouted     = "misrouted"          // a record belongs to another partition
+	KindForeign       = "foreign"            // a record is from another run, or was not written by Soak
+	KindFailedVisible = "failed-but-visible" // the log holds a record whose send certainly failed
+	KindHole          = "hole"               // a replica has no record at an offset below its own high watermark
 	lostPrefix        = "lost-"
 )
 

@@ -12,10 +12,6 @@ import (
 	"soak/history"
 )
 
-// FlawLateEndTxn is the known flaw of EndTxn before version 5: the request does not say which
-// transaction it ends, so a late one ends the producer's next transaction.
-const FlawLateEndTxn = "KAFKA-17754"
-
 const (
 	// safeEndTxn is the version from which a producer's epoch rises with each transaction.
 	safeEndTxn = 5
@@ -80,7 +76,7 @@ func (c *txnChecker) tell(id history.TxnID, f txnFinding) (violates bool) {
 		if late := c.lateEnd(whole, attempts, f); late != nil {
 			cited, earlier = append(cited, late), index.TxnOf(late)
 			a.Sentence += "; " + lateEndWords(late)
-			a.Facts.KnownFlaw, a.Facts.Request, a.Facts.Cause = FlawLateEndTxn, late.ID, heldBy(c.Shared, late)
+			a.Facts.Request, a.Facts.Cause = late.ID, heldBy(c.Shared, late)
 		} else if late := lateWrite(whole, attempts, f); late != nil {
 			cited = append(cited, late)
 			a.Sentence += fmt.Sprintf("; its write (Produce v%d) arrived %s late, after the transaction had ended", late.Attempt().Version, lateness(late))

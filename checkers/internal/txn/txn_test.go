@@ -494,7 +494,7 @@ func TestALateEndTxnIsNamedOnlyIfItExplainsTheViolation(t *testing.T) {
 				t.Fatalf("%+v", v)
 			}
 			x := v.Violations[0]
-			if known := x.Facts.KnownFlaw == FlawLateEndTxn; known != (c.says != "") || !strings.Contains(x.Sentence, c.says) {
+			if known := x.Facts.KnownFlaw == "KAFKA-17754"; known != (c.says != "") || !strings.Contains(x.Sentence, c.says) {
 				t.Errorf("known flaw %q: %s", x.Facts.KnownFlaw, x.Sentence)
 			}
 			if c.change != nil {

@@ -88,7 +88,7 @@ var scenarioSections = []section{
 	under("one kind of fault", "kill partition restart-all rolling disk last-replica stale-replica companions"),
 	under("groups and transactions", "groups transactions"),
 	under("Kafka operations", "upgrade reassign"),
-	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index"),
+	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index max-timestamp late-copies"),
 }
 
 // item is a line of a list: a command, a flag or a scenario. written is its name as the list shows

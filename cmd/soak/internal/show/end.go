@@ -42,6 +42,7 @@ func End(w io.Writer, s Style, e Ending) error {
 		lines = append(lines, coverageLines(s, n, e.Report)...)
 	} else { // that headline names it
 		lines = append(lines, s.labelled("not offered", strings.Join(e.Report.NotOffered, ", "))...)
+		lines = append(lines, s.labelled("avoided", strings.Join(e.Report.Avoided, ", "))...)
 	}
 	lines = slices.Concat(lines, excusedLines(s, e.Report), noteLines(s, e.Report), runLines(s, e), commandLines(s, e))
 	if e.Run.App != nil {

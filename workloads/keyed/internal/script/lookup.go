@@ -30,6 +30,9 @@ func (c *client) probe() {
 		c.readSomewhere(node, parts)
 	case n < 15:
 		l.what = gen.Pick(c.Rand, history.LookupEarliest, history.LookupLatest, history.LookupLatest, history.LookupTime, history.LookupTime, history.LookupMaxTime)
+		if l.what == history.LookupMaxTime && c.config.NoMaxTimestamp {
+			l.what = history.LookupTime
+		}
 		c.record(c.lookUp(node, l, parts...))
 	case n < 17:
 		c.epochEnds(node, l.stale, parts)

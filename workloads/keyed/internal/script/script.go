@@ -35,6 +35,8 @@ type Config struct {
 	Lag          time.Duration // min.compaction.lag.ms
 	Transactions bool
 	Patience     time.Duration
+
+	NoMaxTimestamp bool // nobody looks it up
 }
 
 const (

@@ -1,0 +1,152 @@
+package scenario
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"soak/chaos"
+	"soak/history"
+	"soak/history/kafkabugs"
+	"soak/workloads/workload"
+)
+
+// Avoid returns the scenario without what provokes the known bugs of a server, and says what it
+// has left out for which bugs. It changes only a scenario with AvoidKnownBugs. Faults of a mix must
+// have been drawn. older says that the server has only the older transaction protocol.
+func (s *Scenario) Avoid(server *history.Server, older bool) (_ *Scenario, avoided []string) {
+	if !s.AvoidKnownBugs {
+		return s, nil
+	}
+	var triggers []kafkabugs.Trigger
+	bugs := map[kafkabugs.Trigger][]string{}
+	for _, b := range kafkabugs.Of(server) {
+		for _, t := range b.Triggers {
+			if bugs[t] = append(bugs[t], b.ID); len(bugs[t]) == 1 {
+				triggers = append(triggers, t)
+			}
+		}
+	}
+	s = s.clone()
+	for _, t := range triggers {
+		before := s.YAML()
+		if s.avoid(t, older); !bytes.Equal(before, s.YAML()) {
+			avoided = append(avoided, fmt.Sprintf("%s (%s)", t, strings.Join(bugs[t], ", ")))
+		}
+	}
+	return s, avoided
+}
+
+func (s *Scenario) avoid(t kafkabugs.Trigger, older bool) {
+	switch t {
+	case kafkabugs.OlderDelays:
+		if s.OlderTransactions() || older && s.Workloads.uses(workload.Transactions) {
+			s.avoidDelays()
+		}
+	case kafkabugs.LateWrites: // some workloads speak the older protocol to every server
+		if !slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Delays() && f.Request == history.RequestProduce }) {
+			return
+		}
+	case kafkabugs.SilentController:
+		if s.Controllers == 0 { // any node may be the active one
+			s.replaceFaults(chaos.Kill, func(f Fault) bool {
+				return chaos.Does(f.Kind, chaos.Freezing, chaos.Cutting) && chaos.KindOf(f.Kind).Links != chaos.ToClients
+			})
+		}
+	case kafkabugs.Recreation:
+		if s.Workloads.Metadata.Rate > 0 {
+			s.Workloads.Metadata, s.Minimums.MetaOps, s.Minimums.MetaOverlaps = Metadata{}, 0, 0
+			s.dropFaults(func(f Fault) bool { why, _ := s.whenProblem(f); return why != "" })
+		}
+		s.dropSituations(history.TopicRecreated, history.RecreatedRejoin)
+	case kafkabugs.Moves:
+		s.dropFaults(func(f Fault) bool { return chaos.Does(f.Kind, chaos.Moving) })
+		s.dropSituations(history.MoveDisturbed)
+	case kafkabugs.OverriddenMoves:
+		for i := range s.Faults {
+			s.Faults[i].Override = false
+		}
+	case kafkabugs.KillsAtCreation:
+		s.dropFaults(func(f Fault) bool {
+			aimed := f.When == WhenTopicCreated || f.AimedAt() == history.CreatingReplicas
+			return aimed && chaos.Does(f.Kind, chaos.Ending, chaos.Cycling)
+		})
+	}
+	for _, c := range s.Workloads.Active() {
+		if settings, can := c.Settings.(workload.Avoiding); can {
+			s.Workloads = s.Workloads.With(c.Name, settings.Avoid(t))
+		}
+	}
+}
+
+// avoidDelays keeps the transactions, and changes the faults. A network partition that spares the
+// clients deposes a living node as a pause does, and holds none of their requests back.
+func (s *Scenario) avoidDelays() {
+	instead := chaos.Kill
+	if slices.Contains(s.FaultKinds(), chaos.Partition) { // so the driver can do it
+		instead = chaos.Partition
+	}
+	s.replaceFaults(instead, Fault.HoldsRequests)
+	for i := range s.Faults {
+		s.Faults[i].Clients = false
+	}
+}
+
+// HoldsRequests reports whether a fault delays requests, or cuts the clients' links, which pass
+// them on when they are healed.
+func (f Fault) HoldsRequests() bool {
+	k := chaos.KindOf(f.Kind)
+	return f.Delays() || k.Class == chaos.Cutting && k.Links&chaos.ToClients != 0
+}
+
+// replaceFaults gives another kind to such faults as take nodes away, so that their failovers still
+// happen. It drops the others.
+func (s *Scenario) replaceFaults(kind string, such func(Fault) bool) {
+	for i := range s.Faults {
+		if f := &s.Faults[i]; such(*f) && chaos.KindOf(f.Kind).Away() {
+			f.Kind, f.Parameters, f.Clients = kind, chaos.Parameters{}, false
+			if t, _ := ParseTarget(f.Target); t.Role == TargetAll || t.Companion != "" || len(t.Nodes) > 1 {
+				f.Kind = chaos.Kill
+			}
+		}
+	}
+	s.dropFaults(such)
+}
+
+// dropFaults also lowers the minimums that counted on such faults.
+func (s *Scenario) dropFaults(such func(Fault) bool) {
+	var kept []Fault
+	m, first := &s.Minimums, false
+	lower := func(n *int, counted bool) {
+		if counted {
+			*n = max(0, *n-1)
+		}
+	}
+	for _, f := range s.Faults {
+		// A fault that waits for an effect of the one before it goes with that.
+		if such(f) || first && f.Overlap && f.When != "" {
+			first = first || !f.Overlap
+			lower(&m.Faults, !f.Optional)
+			lower(&m.LongFaults, !f.Optional && !f.Brief)
+			lower(&m.LeaderFaults, f.onRaftLeader())
+			lower(&m.LeaderChanges, f.onRaftLeader())
+			continue
+		}
+		// The first of overlapping faults waits for a healthy cluster.
+		f.Overlap, first = f.Overlap && !first, false
+		kept = append(kept, f)
+	}
+	s.Faults = kept
+}
+
+func (s *Scenario) dropSituations(names ...history.Situation) {
+	gone := func(name history.Situation) bool { return slices.Contains(names, name) }
+	s.Situations = slices.DeleteFunc(s.Situations, gone)
+	s.dropFaults(func(f Fault) bool { return gone(f.Awaited()) })
+	for i := range s.Faults {
+		if gone(s.Faults[i].Until) {
+			s.Faults[i].Until = ""
+		}
+	}
+}

@@ -1,0 +1,281 @@
+package judge
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf16"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos"
+	"soak/history"
+	"soak/history/kafkabugs"
+	"soak/history/traffic"
+)
+
+// signs look at a violation's facts and evidence, and never at its checker. Each is narrow: a
+// wrong name makes a user dismiss a new bug.
+var signs = map[kafkabugs.Sign]func(exhibit) bool{
+	kafkabugs.DottedTopicFails:    exhibit.dottedTopicFails,
+	kafkabugs.WaitsForController:  exhibit.waitsForController,
+	kafkabugs.RecreatedLeftOut:    exhibit.recreatedLeftOut,
+	kafkabugs.LateWriteStays:      exhibit.lateWriteStays,
+	kafkabugs.CompressedFails:     exhibit.compressedFails,
+	kafkabugs.MoveShrinksISR:      func(x exhibit) bool { return x.is(KindMoveBelowMinISR) },
+	kafkabugs.MaxTimestampWrong:   exhibit.maxTimestampWrong,
+	kafkabugs.LogManagerFails:     exhibit.logManagerFails,
+	kafkabugs.LateEndTxn:          func(x exhibit) bool { return x.blames(history.RequestEndTxn) },
+	kafkabugs.DeposedAcknowledges: exhibit.deposedAcknowledges,
+	kafkabugs.LossyLeader:         func(x exhibit) bool { return x.losesRecords() && x.has(LedAfterPowerLoss) },
+	kafkabugs.RefusedAfterCopy:    exhibit.refusedAfterCopy,
+	kafkabugs.AddedAndRemoved:     exhibit.addedAndRemoved,
+	kafkabugs.SmallIndexLeftOut:   func(x exhibit) bool { return x.is(KindLeftOut, KindISRLate) && smallIndex(x.in.Run) },
+	kafkabugs.NewLeaderBehind:     exhibit.newLeaderBehind,
+	kafkabugs.BlankOnce:           func(x exhibit) bool { return x.wrongOnce() && x.Facts.Cause == nil && x.has(BlankAtCommitter) },
+	kafkabugs.BriefCoordinator:    exhibit.briefCoordinator,
+}
+
+func (x exhibit) dottedTopicFails() bool {
+	deleted := func(topic string) bool {
+		return strings.ContainsAny(topic, "._") && slices.ContainsFunc(x.in.changes()[topic], func(c ISRAt) bool { return c.Gone })
+	}
+	return x.operation(func(op *history.Operation) bool {
+		step, _ := op.Payload().(*history.IncarnationOp)
+		return strings.Contains(op.Error, kerr.UnknownServerError.Message) &&
+			(op.Meta != nil && op.Meta.Kind == history.MetaCreate && deleted(op.Meta.Name) || step != nil && step.Step == history.StepCreate && deleted(step.Topic))
+	}) || x.item(func(e *traffic.Exchange, it traffic.Item) bool {
+		return e.Is(kmsg.CreateTopics) && it.Code == kerr.UnknownServerError.Code && deleted(it.Topic)
+	})
+}
+
+// silences reports whether a fault leaves its nodes alive, and without a word to the others.
+func silences(f *history.Fault) bool { return chaos.Does(f.Kind, chaos.Freezing, chaos.Cutting) }
+
+func (x exhibit) waitsForController() bool {
+	return x.is(KindNoWrites, KindStandstill, KindFailoverLate, KindLeftOut) &&
+		x.after(func(f *history.Fault) bool { return f.OnRaftLeader && silences(f) && Touches(f, x.Time) })
+}
+
+func (x exhibit) recreatedLeftOut() bool {
+	return x.is(KindLeftOut, KindIncarnationStuck) && x.after(func(f *history.Fault) bool {
+		states := x.in.changes()[x.Facts.Topic]
+		gone := slices.IndexFunc(states, func(c ISRAt) bool { return c.Gone && Touches(f, c.Time) })
+		if gone < 0 || !chaos.Does(f.Kind, chaos.Ending, chaos.Cycling) {
+			return false
+		}
+		out := map[int32][]int32{} // of each partition, when the violation was found
+		for _, c := range states[gone:] {
+			if c.Time <= x.Time {
+				out[c.Partition] = Except(c.Replicas, c.ISR)
+			}
+		}
+		for _, nodes := range out {
+			if slices.ContainsFunc(nodes, func(n int32) bool {
+				return slices.Contains(f.Nodes, n) && (len(x.Nodes) == 0 || slices.Contains(x.Nodes, n))
+			}) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+// blames reports whether a late request of this type broke the violation's transaction.
+func (x exhibit) blames(r history.Request) bool {
+	return x.Facts.Request != "" && x.operation(func(op *history.Operation) bool {
+		return op.ID == x.Facts.Request && op.Attempt() != nil && op.Attempt().Request == r
+	})
+}
+
+func (x exhibit) lateWriteStays() bool {
+	return x.blames(history.RequestProduce) || x.is(KindHanging, KindTxnOverdue, KindKeyHanging) &&
+		x.after(func(f *history.Fault) bool { return f.Kind == chaos.RequestLate && f.Request == history.RequestProduce })
+}
+
+func (x exhibit) compressedFails() bool {
+	fails := func(code int16) bool { return code == kerr.UnknownServerError.Code || code == kerr.InvalidRecord.Code }
+	// of reports whether a violation is about such a write of a transactional id; "": of any.
+	of := func(x exhibit, id string) bool {
+		return x.is(KindUnexpected) && x.operation(func(op *history.Operation) bool {
+			r, is := op.Payload().(*history.TxnRequestOp)
+			if !is || r.Request != history.RequestProduce || !fails(r.Code) || id != "" && id != r.TransactionalID {
+				return false
+			}
+			whole := x.in.Transactions().Transaction(r.Txn)
+			return whole != nil && whole.Payload().(*history.TransactionOp).Compression != ""
+		})
+	}
+	return of(x, "") || x.item(func(e *traffic.Exchange, it traffic.Item) bool { // which names no codec
+		return e.Is(kmsg.Produce) && e.TransactionalID != "" && fails(it.Code) && x.beside(func(y exhibit) bool { return of(y, e.TransactionalID) })
+	})
+}
+
+// maxTimestampWrong needs the right timestamp: no cited record has a later one.
+func (x exhibit) maxTimestampWrong() bool {
+	return x.is(KindOffsetWrong) && x.operation(func(op *history.Operation) bool {
+		q, is := op.Payload().(*history.KeyedLookupOp)
+		return is && q.Lookup == history.LookupMaxTime && op.Complete == x.Time && !x.operation(func(op *history.Operation) bool {
+			w, is := op.Payload().(*history.KeyedWriteOp)
+			return is && slices.ContainsFunc(w.Records, func(r history.KeyedRecord) bool { return r.Time > q.Time })
+		})
+	})
+}
+
+// logManagerFails rules out the other known causes of that line: the log names the exception only
+// on the next one.
+func (x exhibit) logManagerFails() bool {
+	hit := func(f *history.Fault) bool { return len(x.Nodes) == 1 && slices.Contains(f.Nodes, x.Nodes[0]) }
+	return strings.Contains(x.Sentence, "Error starting LogManager") && !smallIndex(x.in.Run) &&
+		x.after(func(f *history.Fault) bool { return hit(f) && chaos.Does(f.Kind, chaos.Ending, chaos.Cycling) }) &&
+		!x.after(func(f *history.Fault) bool { return hit(f) && chaos.Does(f.Kind, chaos.Rotting) })
+}
+
+func (x exhibit) deposedAcknowledges() bool {
+	return x.is(KindOffsetLost) && x.Facts.Cause != nil && x.after(func(f *history.Fault) bool {
+		return f.ID == *x.Facts.Cause && silences(f) && x.operation(func(op *history.Operation) bool {
+			return op.Attempt() != nil && op.Attempt().Request == history.RequestOffsetCommit && op.Complete >= f.Asked
+		})
+	})
+}
+
+func (x exhibit) losesRecords() bool {
+	return strings.HasPrefix(x.Kind, "lost-") || x.is(KindInconsistent, KindReadGone, KindReadChanged, KindKeyLost, KindKeyForked)
+}
+
+// copyKey is what a broker keeps the state of a verification for.
+type copyKey struct {
+	node      int32
+	partition Partition
+	producer  history.ProducerEpoch
+}
+
+type refusedCopy struct {
+	sequence int32
+	sent     int64
+}
+
+// refusedCopies are the batches that were refused because their transaction was not open.
+// While it is ending, Kafka says NOT_ENOUGH_REPLICAS.
+func (s *Shared) refusedCopies() map[copyKey][]refusedCopy {
+	notOpen := []int16{kerr.InvalidTxnState.Code, kerr.TransactionAbortable.Code, kerr.InvalidRecord.Code, kerr.NotEnoughReplicas.Code}
+	out := map[copyKey][]refusedCopy{}
+	_, _ = s.WalkTraffic(func(r *traffic.Record) { // the checker responses reports a damaged file
+		if e := r.Exchange; e != nil && e.Is(kmsg.Produce) && e.TransactionalID != "" {
+			for _, it := range e.Items {
+				if key := keyOfCopy(e, it); slices.Contains(notOpen, it.Code) {
+					out[key] = append(out[key], refusedCopy{it.Batch.Sequence, e.Sent})
+				}
+			}
+		}
+	})
+	return out
+}
+
+func keyOfCopy(e *traffic.Exchange, it traffic.Item) copyKey {
+	return copyKey{e.Node, Partition{Topic: it.Topic, Number: it.Partition}, it.Batch.Producer}
+}
+
+// refusedAfterCopy needs a copy that came after the last acknowledged batch was sent: an append
+// clears the state.
+func (x exhibit) refusedAfterCopy() bool {
+	follows := func(code int16, key copyKey, sequence int32, since int64) bool {
+		return code == kerr.OutOfOrderSequenceNumber.Code && slices.ContainsFunc(x.in.refusedCopies()[key], func(c refusedCopy) bool {
+			return c.sequence < sequence && since <= c.sent && c.sent <= x.Time
+		})
+	}
+	var acked int64
+	return x.is(KindFatalError, KindGroundless) && x.item(func(e *traffic.Exchange, it traffic.Item) bool {
+		return follows(it.Code, keyOfCopy(e, it), it.Batch.Sequence, it.Known.Sent)
+	}) || x.is(KindProducerForgotten) && x.operation(func(op *history.Operation) bool {
+		if op.Outcome == history.OK {
+			acked = op.Invoke
+		}
+		w, is := op.Payload().(*history.KeyedWriteOp)
+		return is && follows(w.Code, copyKey{op.Node, PartitionOf(w.TopicPartition), w.Producer}, w.Sequence, acked)
+	})
+}
+
+func (x exhibit) addedAndRemoved() bool {
+	if !x.is(KindMoveStuck) || x.Facts.Partition == nil {
+		return false
+	}
+	for _, c := range slices.Backward(x.in.changes()[x.Facts.Topic]) {
+		if c.Partition == *x.Facts.Partition && c.Time <= x.Time {
+			return len(Except(c.Adding, GoalOf(c.PartitionChange))) > 0
+		}
+	}
+	return false
+}
+
+var indexSize = regexp.MustCompile(`(?:segment\.index|log\.index\.size\.max)\.bytes\W+(\d+)`)
+
+// smallIndex reports whether the scenario or the user has made indexes so small that they fill.
+func smallIndex(run *history.Run) bool {
+	return slices.ContainsFunc(indexSize.FindAllStringSubmatch(fmt.Sprint(run.ScenarioYAML, run.Server.Settings), -1), func(m []string) bool {
+		size, err := strconv.Atoi(m[1])
+		return err == nil && size <= 64<<10
+	})
+}
+
+// briefly is how long a new leader may take to catch up, or to load its groups.
+const briefly = int64(5 * time.Second)
+
+func (x exhibit) newLeaderBehind() bool {
+	const latest = -1
+	behind := x.is(KindOffsetWrong) && x.has(BehindOthersOnly) || x.is(KindWrongResponse) && x.item(func(e *traffic.Exchange, it traffic.Item) bool {
+		return e.Is(kmsg.ListOffsets) && it.Asked == latest && it.Code == 0 && it.Got < it.Known.Offset && it.Known.Node != e.Node &&
+			slices.ContainsFunc(x.terms(it.Topic, it.Partition, e.Node), func(w Window) bool { return near(w.From, x.Time) })
+	})
+	return behind && !x.beside(func(y exhibit) bool { return y.losesRecords() && y.Facts.Subject() == x.Facts.Subject() })
+}
+
+// near allows for both orders, as Soak reads the metadata log no sooner than the brokers do.
+func near(a, b int64) bool { return max(a, b)-min(a, b) <= briefly }
+
+// terms are the times in which a node led a partition.
+func (x exhibit) terms(topic string, partition, node int32) (out []Window) {
+	leads := false
+	for _, c := range x.in.changes()[topic] {
+		if c.Partition != partition || leads == (c.Leader == node) {
+			continue
+		}
+		if leads = !leads; leads {
+			out = append(out, Window{From: c.Time, To: Never})
+		} else {
+			out[len(out)-1].To = c.Time
+		}
+	}
+	return out
+}
+
+func (x exhibit) wrongOnce() bool {
+	return x.is(KindOffsetLost, KindOffsetWentBack) && x.has(WrongOnce)
+}
+
+func (x exhibit) briefCoordinator() bool {
+	if !x.wrongOnce() || len(x.Nodes) == 0 {
+		return false
+	}
+	var size int32
+	for _, c := range x.in.changes()[OffsetsLog] {
+		size = max(size, c.Partition+1)
+	}
+	asked := x.Nodes[len(x.Nodes)-1]
+	return slices.ContainsFunc(x.terms(OffsetsLog, LogPartition(x.Facts.Group, size), asked), func(w Window) bool {
+		return near(w.From, w.To) && near(w.To, x.Time)
+	})
+}
+
+// LogPartition is the partition of a coordinator's log that has a key, as Kafka computes it.
+func LogPartition(key string, partitions int32) int32 {
+	var hash int32
+	for _, unit := range utf16.Encode([]rune(key)) {
+		hash = 31*hash + int32(unit)
+	}
+	return max(hash, -hash, 0) % max(partitions, 1)
+}

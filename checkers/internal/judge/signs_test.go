@@ -1,0 +1,186 @@
+package judge_test
+
+import (
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos"
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
+	"soak/history"
+	"soak/history/traffic"
+)
+
+// signStory makes one violation. If near is set, it lacks one thing of its bug's sign.
+type signStory struct {
+	*judgetest.Story
+	near     bool
+	observed []judge.Circumstance
+}
+
+func either[T any](s *signStory, sign, near T) T {
+	if s.near {
+		return near
+	}
+	return sign
+}
+
+var signed = history.TopicPartition{Topic: "a.b"}
+
+func (s *signStory) violation(kind string, by ...*history.Operation) judge.Violation {
+	return judge.Evidenced(judge.Violation{Kind: kind, Time: s.Tick(), Nodes: []int32{1}, Facts: judge.About(judge.PartitionOf(signed)).At(5, 5)}, by...)
+}
+
+func (s *signStory) does(p history.Payload) *history.Operation {
+	return s.Op(history.Operation{Client: "c", Node: 1, Outcome: history.Unknown, Tagged: history.Tag(p)})
+}
+
+func (s *signStory) fault(kind string) *history.Fault {
+	f := &history.Fault{ID: 1, Kind: kind, Nodes: []int32{1}, Asked: s.Tick(), Effective: s.Tick()}
+	s.Faults = append(s.Faults, f)
+	return f
+}
+
+func (s *signStory) changes(topic string, c history.PartitionChange) {
+	c.Topic = topic
+	s.Enter(2, 1, history.Apply{Changes: []history.PartitionChange{c}}, 2)
+}
+
+// responds records a response of n1, and returns it as a violation.
+func (s *signStory) responds(kind string, key kmsg.Key, it traffic.Item) judge.Violation {
+	it.Topic = signed.Topic
+	r := &traffic.Record{Exchange: &traffic.Exchange{Request: traffic.Request(key), Node: 1, TransactionalID: "t", Sent: s.Tick(), Items: []traffic.Item{it}}}
+	s.Traffic = append(s.Traffic, r)
+	v := s.violation(kind)
+	v.Evidence = []string{string(r.Line())}
+	return v
+}
+
+func (s *signStory) refusesCopy(epoch int16) {
+	s.responds("", kmsg.Produce, traffic.Item{Code: kerr.InvalidTxnState.Code, Batch: traffic.Batch{Producer: history.ProducerEpoch{Epoch: epoch}, Sequence: 1}})
+}
+
+// finding is a checker that has found one violation.
+type finding struct {
+	judge.Base
+	violation judge.Violation
+}
+
+func (c *finding) Finish() judge.Verdict {
+	return judge.Verdict{Outcome: judge.Violated, Violations: []judge.Violation{c.violation}}
+}
+
+var signCases = []struct {
+	id, has, lacks string // lacks is "" if all releases have it
+	story          func(*signStory) judge.Violation
+}{
+	{"KAFKA-14337", "3.3.1", "3.3.2", func(s *signStory) judge.Violation {
+		s.changes("a.b", history.PartitionChange{Gone: !s.near})
+		return s.violation(judge.KindUnexpected, s.Op(history.Operation{
+			Outcome: history.Unknown, Error: kerr.UnknownServerError.Error(), Meta: &history.MetaOp{Kind: history.MetaCreate, Name: "a.b"},
+		}))
+	}},
+	{"KAFKA-14392", "3.3.1", "3.3.2", func(s *signStory) judge.Violation {
+		s.fault(chaos.Pause).OnRaftLeader = !s.near
+		return s.violation(judge.KindNoWrites)
+	}},
+	{"KAFKA-14616", "3.6.2", "3.7.0", func(s *signStory) judge.Violation {
+		s.fault(chaos.Stop)
+		s.changes("a.b", history.PartitionChange{Gone: !s.near})
+		s.changes("a.b", history.PartitionChange{Replicas: []int32{1, 2}, ISR: []int32{2}})
+		return s.violation(judge.KindLeftOut)
+	}},
+	{"KAFKA-14884", "3.5.2", "3.6.0", func(s *signStory) judge.Violation {
+		s.fault(either(s, chaos.RequestLate, chaos.AnswerDrop)).Request = history.RequestProduce
+		return s.violation(judge.KindHanging)
+	}},
+	{"KAFKA-15653", "3.6.0", "3.6.1", func(s *signStory) judge.Violation {
+		id := history.TxnID{Producer: 1, Number: 1}
+		write := s.does(&history.TxnRequestOp{Attempt: history.Attempt{Request: history.RequestProduce, Code: -1}, TransactionalID: "t", Txn: id})
+		s.does(&history.TransactionOp{Txn: id, TransactionalID: "t", Compression: either(s, "lz4", "")})
+		return s.violation(judge.KindUnexpected, write)
+	}},
+	{"KAFKA-15665", "3.7.2", "3.8.0", func(s *signStory) judge.Violation {
+		return s.violation(either(s, judge.KindMoveBelowMinISR, judge.KindMoveStuck))
+	}},
+	{"KAFKA-16310", "3.7.2", "3.8.0", func(s *signStory) judge.Violation {
+		return s.violation(judge.KindOffsetWrong, s.does(&history.KeyedLookupOp{Lookup: either(s, history.LookupMaxTime, history.LookupTime)}))
+	}},
+	{"KAFKA-16310", "3.3.2", "4.4.0", func(s *signStory) judge.Violation {
+		write := s.does(&history.KeyedWriteOp{Records: []history.KeyedRecord{{Time: either[int64](s, 7, 8)}, {Time: 6}}})
+		return s.violation(judge.KindOffsetWrong, write, s.does(&history.KeyedLookupOp{Lookup: history.LookupMaxTime, Time: 7}))
+	}},
+	{"KAFKA-16814", "3.7.0", "3.7.1", func(s *signStory) judge.Violation {
+		s.fault(chaos.Kill)
+		s.Run.ScenarioYAML = either(s, "", `configs: {segment.index.bytes: "1024"}`)
+		v := s.violation("fatal")
+		v.Sentence = "Encountered fatal fault: Error starting LogManager"
+		return v
+	}},
+	{"KAFKA-20634", "4.3.0", "4.3.1", func(s *signStory) judge.Violation {
+		f := s.fault(either(s, chaos.Partition, chaos.Kill))
+		v := s.violation(judge.KindOffsetLost, s.does(&history.OffsetCommitOp{Attempt: history.Attempt{Request: history.RequestOffsetCommit}}))
+		v.Facts.Cause = &f.ID
+		return v
+	}},
+	{"KIP-966", "3.9.2", "", func(s *signStory) judge.Violation {
+		s.observed = []judge.Circumstance{judge.LedAfterPowerLoss}
+		return s.violation(either(s, judge.KindReadChanged, judge.KindDuplicate))
+	}},
+	{"late-copy", "3.9.2", "3.5.2", func(s *signStory) judge.Violation {
+		s.refusesCopy(0)
+		appended := traffic.Known{Sent: either(s, 1, s.Tick())}
+		return s.responds(judge.KindFatalError, kmsg.Produce, traffic.Item{Code: kerr.OutOfOrderSequenceNumber.Code, Batch: traffic.Batch{Sequence: 2}, Known: appended})
+	}},
+	{"late-copy", "4.4.0", "3.5.2", func(s *signStory) judge.Violation {
+		s.refusesCopy(either[int16](s, 0, 1))
+		return s.violation(judge.KindProducerForgotten, s.does(&history.KeyedWriteOp{TopicPartition: signed, Sequence: 2, Code: kerr.OutOfOrderSequenceNumber.Code}))
+	}},
+	{"overridden-move", "4.3.1", "", func(s *signStory) judge.Violation {
+		s.changes("a.b", history.PartitionChange{Replicas: []int32{1, 2}, Adding: []int32{1}, Removing: []int32{either[int32](s, 1, 2)}})
+		return s.violation(judge.KindMoveStuck)
+	}},
+	{"full-index", "4.3.1", "3.7.1", func(s *signStory) judge.Violation {
+		s.Run.Server.Settings = map[string]string{"log.index.size.max.bytes": either(s, "1024", "10485760")}
+		return s.violation(judge.KindLeftOut)
+	}},
+	{"KIP-207", "4.4.0", "", func(s *signStory) judge.Violation {
+		s.changes("a.b", history.PartitionChange{Leader: 1})
+		s.Now += either(s, 0, 10*judgetest.Second)
+		return s.responds(judge.KindWrongResponse, kmsg.ListOffsets, traffic.Item{Asked: -1, Got: 3, Known: traffic.Known{Node: 2, Offset: 4}})
+	}},
+	{"half-loaded-group", "3.9.2", "4.0.0", func(s *signStory) judge.Violation {
+		s.changes(judge.OffsetsLog, history.PartitionChange{Leader: 1})
+		s.Now += either(s, 0, 10*judgetest.Second)
+		s.changes(judge.OffsetsLog, history.PartitionChange{Leader: 2})
+		s.observed = []judge.Circumstance{judge.WrongOnce}
+		return s.violation(judge.KindOffsetLost)
+	}},
+}
+
+func TestABugIsNamedOnlyByItsSignAndInItsReleases(t *testing.T) {
+	for _, c := range signCases {
+		t.Run(c.id, func(t *testing.T) {
+			check := func(what string, server history.Server, near bool, want string) {
+				s := &signStory{Story: judgetest.NewStory(), near: near}
+				s.Run.Server, s.Run.Nodes = &server, 3
+				found, of := c.story(s), judgetest.Alone(&s.Run)
+				for _, circumstance := range s.observed {
+					of.Observe(circumstance, found)
+				}
+				v := judgetest.Feed(&finding{judgetest.AnyChecker("any", of), found}, s.Story)
+				if got := v.Violations[0].Facts.KnownFlaw; got != want {
+					t.Errorf("%s is named %q, want %q", what, got, want)
+				}
+			}
+			check("its sign", history.Server{MetadataLog: true, Version: c.has}, false, c.id)
+			check("the nearest other violation", history.Server{MetadataLog: true, Version: c.has}, true, "")
+			check("another server's", history.Server{Software: "Other", Version: c.has}, false, "")
+			if c.lacks != "" {
+				check("another release's", history.Server{MetadataLog: true, Version: c.lacks}, false, "")
+			}
+		})
+	}
+}

@@ -1,0 +1,85 @@
+// Package kafkabugs is the table of Apache Kafka's known bugs: which releases have each, by what
+// sign a violation shows it, and what provokes it. The checkers name violations by it, package
+// scenario keeps runs from provoking the bugs, and docs/kafka-bugs.md lists them.
+//
+//	for _, b := range kafkabugs.Of(run.Server) {
+//		fmt.Println(b.ID, b.What)
+//	}
+//
+// It must not excuse anything: a violation with a name is still a violation.
+package kafkabugs
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"soak/history"
+)
+
+// Bug is a line of the table.
+type Bug struct {
+	ID       string // its ticket, or a name if it has none; verdicts store it
+	What     string
+	Sign     Sign
+	Triggers []Trigger // none: any failover may provoke it
+
+	from, fixed release // zero: all earlier releases have it, or all later ones
+	kraft       bool    // clusters with ZooKeeper do not have it
+	protocol    bool    // it is a flaw of the protocol, so every correct server has it
+	scenario    string  // the arguments of soak run that provoke it
+	words       string  // replace those of Explain
+}
+
+// Of lists the bugs that a profile's server surely has. After an upgrade, both releases must have
+// them. Any other server has only the flaws of the protocol. So has nil, which stands for the
+// reference broker, or for an attached cluster: that may only imitate Kafka.
+func Of(server *history.Server) []Bug {
+	return slices.DeleteFunc(slices.Clone(table), func(b Bug) bool { return !b.protocol && !b.in(server) })
+}
+
+func (b Bug) in(s *history.Server) bool {
+	if s == nil || !s.MetadataLog && (b.kraft || !strings.EqualFold(s.Software, "Kafka")) {
+		return false
+	}
+	if b.from == (release{}) && b.fixed == (release{}) {
+		return true
+	}
+	for version := range strings.SplitSeq(s.Version, " to ") {
+		r, known := parseRelease(version)
+		if !known || r.before(b.from) || b.fixed != (release{}) && !r.before(b.fixed) {
+			return false
+		}
+	}
+	return true
+}
+
+// Explain completes "This is …" for a bug's id. An id that the table lacks stands for itself.
+func Explain(id string) string {
+	i := slices.IndexFunc(table, func(b Bug) bool { return b.ID == id })
+	if i < 0 {
+		return id
+	}
+	b := table[i]
+	if b.words != "" {
+		return b.words
+	}
+	words := fmt.Sprintf("like a known bug of Kafka (%s): %s", b.ID, b.What)
+	if b.fixed != (release{}) {
+		words += fmt.Sprintf(". It is fixed in %s", b.fixed)
+	}
+	return words
+}
+
+// release is the major, minor and patch number of Apache Kafka.
+type release [3]int
+
+// parseRelease refuses a version with a suffix: vendors have their own numbers and fixes.
+func parseRelease(version string) (r release, known bool) {
+	_, err := fmt.Sscanf(version, "%d.%d.%d", &r[0], &r[1], &r[2])
+	return r, err == nil && r.String() == version
+}
+
+func (r release) String() string { return fmt.Sprintf("%d.%d.%d", r[0], r[1], r[2]) }
+
+func (r release) before(other release) bool { return slices.Compare(r[:], other[:]) < 0 }

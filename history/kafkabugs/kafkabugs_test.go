@@ -1,0 +1,93 @@
+package kafkabugs
+
+import (
+	"cmp"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"soak/history"
+	"soak/internal/doctable"
+)
+
+func TestOnlyItsReleasesHaveABug(t *testing.T) {
+	kraft := func(version string) *history.Server { return &history.Server{MetadataLog: true, Version: version} }
+	for _, c := range []struct {
+		id     string
+		server *history.Server
+		has    bool
+	}{
+		{"KAFKA-15653", kraft("3.5.2"), false},
+		{"KAFKA-15653", kraft("3.6.0"), true},
+		{"KAFKA-15653", kraft("3.6.1"), false},
+		{"KAFKA-16310", kraft("3.10.0"), false},
+		{"KAFKA-16310", kraft("3.6.2 to 3.7.2"), true},
+		{"KAFKA-16310", kraft("3.7.2 to 3.8.0"), false},
+		{"KAFKA-14884", kraft(""), false},
+		{"late-copy", kraft("7.5.0-ccs"), false},
+		{"KIP-207", kraft(""), true},
+		{"KAFKA-16310", &history.Server{Software: "Kafka", Version: "3.6.2"}, true},
+		{"KAFKA-14616", &history.Server{Software: "Kafka", Version: "3.6.2"}, false},
+	} {
+		if has := slices.ContainsFunc(Of(c.server), func(b Bug) bool { return b.ID == c.id }); has != c.has {
+			t.Errorf("%s in %q: %t", c.id, c.server.Version, has)
+		}
+	}
+	for _, other := range []*history.Server{nil, {Software: "Other", Version: "3.6.0"}} {
+		if bugs := Of(other); len(bugs) != 1 || !bugs[0].protocol {
+			t.Errorf("%+v has %v", other, bugs)
+		}
+	}
+}
+
+func TestExplainNamesTheFix(t *testing.T) {
+	for id, want := range map[string]string{"KAFKA-16310": "It is fixed in 3.8.0", "of-a-later-soak": "of-a-later-soak"} {
+		if got := Explain(id); !strings.HasSuffix(got, want) {
+			t.Errorf("%s: %q", id, got)
+		}
+	}
+}
+
+func (b Bug) releases() string {
+	var parts []string
+	if b.protocol {
+		return "any server"
+	}
+	if b.from != (release{}) {
+		parts = append(parts, "from "+b.from.String())
+	}
+	if b.fixed != (release{}) {
+		parts = append(parts, "before "+b.fixed.String())
+	}
+	if b.kraft {
+		parts = append(parts, "with KRaft")
+	}
+	return cmp.Or(strings.Join(parts, ", "), "all")
+}
+
+func TestManualListsTheBugs(t *testing.T) {
+	const page = "docs/kafka-bugs.md"
+	bugs := doctable.New("bug", "what happens", "releases", "sign", "left out")
+	runs, notes := doctable.New("bug", "scenario", "found in", "control"), doctable.ReadNotes(t, page, "reproductions")
+	for _, b := range table {
+		var triggers []string
+		for _, trigger := range b.Triggers {
+			triggers = append(triggers, string(trigger))
+		}
+		bugs.Row(b.ID, b.What, b.releases(), string(b.Sign), strings.Join(triggers, "; "))
+		scenario := "none"
+		if b.scenario != "" {
+			scenario = doctable.Code(b.scenario)
+			if _, err := os.Stat("../../chaos/scenario/" + strings.Fields(b.scenario)[0] + ".yaml"); err != nil {
+				t.Errorf("%s: %v", b.ID, err)
+			}
+		}
+		if notes[b.ID]["found in"] == "" {
+			t.Errorf("%s: after make docs, write into the row of %s where it was found", page, b.ID)
+		}
+		runs.Row(b.ID, scenario, notes[b.ID]["found in"], notes[b.ID]["control"])
+	}
+	doctable.Check(t, page, "bugs", bugs.String())
+	doctable.Check(t, page, "reproductions", runs.String())
+}

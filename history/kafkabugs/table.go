@@ -1,0 +1,142 @@
+package kafkabugs
+
+// Sign is what the evidence of a violation must show. Its value is its words in the manual.
+// checkers/internal/judge/signs.go recognises each.
+type Sign string
+
+// The signs.
+const (
+	DottedTopicFails    Sign = "UNKNOWN_SERVER_ERROR for creating such a topic"
+	WaitsForController  Sign = "writes stop while the active controller is frozen or cut off"
+	RecreatedLeftOut    Sign = "a replica of a topic that was deleted in its node's absence stays out of sync"
+	LateWriteStays      Sign = "a transaction hangs after late writes, or such a write is read"
+	CompressedFails     Sign = "UNKNOWN_SERVER_ERROR or INVALID_RECORD for a write of a compressed transaction"
+	MoveShrinksISR      Sign = "the reassignment ends with too few replicas in sync"
+	MaxTimestampWrong   Sign = "the offset or epoch in the response is not that of the timestamp's record"
+	LogManagerFails     Sign = "`Error starting LogManager` after a kill"
+	LateEndTxn          Sign = "an earlier transaction's EndTxn arrived during the broken one"
+	DeposedAcknowledges Sign = "the coordinator of the lost commit was frozen or cut off"
+	LossyLeader         Sign = "the records were lost in that power loss"
+	RefusedAfterCopy    Sign = "OUT_OF_ORDER_SEQUENCE_NUMBER from the broker that refused the copy, in the same epoch"
+	AddedAndRemoved     Sign = "the replica is listed as being added and as being removed"
+	SmallIndexLeftOut   Sign = "a replica stays out of sync, and indexes have at most 64 KiB"
+	NewLeaderBehind     Sign = "only another broker had shown a higher offset, and no record is lost"
+	BlankOnce           Sign = "the broker that acknowledged the commit gives no offset, once"
+	BriefCoordinator    Sign = "one wrong response, from a broker that has just led the group's log for under 5 s"
+)
+
+// Trigger is what a run can leave out so that it does not provoke a bug. Its value is its words in
+// verdicts and in the manual. chaos/scenario/avoid.go takes each out of a scenario.
+type Trigger string
+
+// The triggers.
+const (
+	Recreation             Trigger = "topics that are created again"
+	SilentController       Trigger = "pauses and network partitions of controllers"
+	OlderDelays            Trigger = "faults that delay requests of the older transaction protocol"
+	LateWrites             Trigger = "late writes in transactions of the older protocol"
+	CompressedTransactions Trigger = "compressed transactions"
+	Moves                  Trigger = "reassignments"
+	OverriddenMoves        Trigger = "new targets for reassignments"
+	MaxTimestamp           Trigger = "look-ups of the maximum timestamp"
+	KillsAtCreation        Trigger = "kills aimed at new replicas"
+)
+
+// table is searched in its order, and the first bug with a violation's sign names it.
+var table = []Bug{
+	{
+		ID: "KAFKA-17754", protocol: true, scenario: "late-requests",
+		What: "a late EndTxn of the older protocol ends the next transaction",
+		Sign: LateEndTxn, Triggers: []Trigger{OlderDelays},
+		words: "a flaw of Kafka's protocol (KAFKA-17754): before version 5, EndTxn does not say which transaction it ends. " +
+			"Protection needs both transaction.version=2, on Kafka 4.0 or newer, and clients that send EndTxn v5; librdkafka 2.16 does not",
+	},
+	{
+		ID: "KAFKA-14337", from: release{3, 3, 0}, fixed: release{3, 3, 2}, kraft: true, scenario: "recreated",
+		What: "a deleted topic with a dot in its name cannot be created again",
+		Sign: DottedTopicFails, Triggers: []Trigger{Recreation},
+	},
+	{
+		ID: "KAFKA-14392", from: release{3, 3, 0}, fixed: release{3, 3, 2}, kraft: true, scenario: "frozen-leader",
+		What: "healthy brokers wait for a frozen controller, and acknowledge no write",
+		Sign: WaitsForController, Triggers: []Trigger{SilentController},
+	},
+	{
+		ID: "KAFKA-14616", from: release{3, 3, 0}, fixed: release{3, 7, 0}, kraft: true, scenario: "recreated",
+		What: "a broker never gets its replica of a topic that was recreated while the broker was down",
+		Sign: RecreatedLeftOut, Triggers: []Trigger{Recreation},
+	},
+	{
+		ID: "KAFKA-14884", fixed: release{3, 6, 0}, scenario: "late-writes",
+		What: "a late write opens a transaction that hangs",
+		Sign: LateWriteStays, Triggers: []Trigger{OlderDelays, LateWrites},
+	},
+	{
+		ID: "KAFKA-15653", from: release{3, 6, 0}, fixed: release{3, 6, 1}, scenario: "compressed",
+		What: "compressed transactional writes fail without any fault",
+		Sign: CompressedFails, Triggers: []Trigger{CompressedTransactions},
+	},
+	{
+		ID: "KAFKA-15665", fixed: release{3, 8, 0}, kraft: true, scenario: "reassign --nodes 3 --seed 2",
+		What: "a reassignment removes an in-sync replica while another is down",
+		Sign: MoveShrinksISR, Triggers: []Trigger{Moves},
+	},
+	{
+		ID: "KAFKA-16310", from: release{3, 0, 0}, fixed: release{3, 8, 0}, scenario: "max-timestamp",
+		What: "a look-up of the maximum timestamp gives a wrong offset or leader epoch",
+		Sign: MaxTimestampWrong, Triggers: []Trigger{MaxTimestamp},
+	},
+	{
+		ID: "KAFKA-16814", from: release{3, 7, 0}, fixed: release{3, 7, 1}, kraft: true,
+		What: "a broker that is killed while it creates a replica never starts again",
+		Sign: LogManagerFails, Triggers: []Trigger{KillsAtCreation},
+	},
+	{
+		ID: "KAFKA-20634", from: release{4, 0, 0}, fixed: release{4, 3, 1}, scenario: "lost-commits",
+		What: "a former coordinator acknowledges offset commits that are then lost",
+		Sign: DeposedAcknowledges,
+	},
+	{
+		ID: "KIP-966", scenario: "last-replica",
+		What: "without eligible leader replicas, the last replica in sync leads again after a power loss",
+		Sign: LossyLeader,
+		words: "a flaw of Kafka's replication (KIP-966): the last replica in sync lost its power and led again, " +
+			"so the others cut their logs to its shorter one. Protection needs eligible leader replicas (eligible.leader.replicas.version=1, " +
+			"on Kafka 4.0 or newer) with min.insync.replicas of 2 or more, or log.flush.interval.messages=1",
+	},
+	{
+		ID: "late-copy", from: release{3, 6, 0}, scenario: "late-copies --client-protocol 3.9",
+		What: "after the late copy of a write in the older transaction protocol, a broker refuses the producer's next writes",
+		Sign: RefusedAfterCopy, Triggers: []Trigger{LateWrites},
+	},
+	{
+		ID: "overridden-move", kraft: true, scenario: "overridden-moves",
+		What: "a reassignment never completes if a new target drops the replica being added, and adds no other",
+		Sign: AddedAndRemoved, Triggers: []Trigger{OverriddenMoves},
+	},
+	{
+		// It came with the fix of KAFKA-806. This is the oldest release in which it was seen.
+		ID: "full-index", from: release{3, 9, 2}, scenario: "full-index",
+		What: "with a small segment.index.bytes, a follower that catches up overflows its time index, and stops replicating",
+		Sign: SmallIndexLeftOut,
+	},
+	{
+		ID:   "KIP-207",
+		What: "a new leader gives a latest offset that goes back",
+		Sign: NewLeaderBehind,
+		words: "like a rare race in Kafka's ListOffsets (KIP-207): a new leader whose high watermark catches up " +
+			"during the request responds with the old one. The race itself loses no record, and no setting prevents it",
+	},
+	{
+		ID: "unloaded-group", fixed: release{4, 0, 0},
+		What: "a coordinator that resigns responds with no committed offsets",
+		Sign: BlankOnce,
+		words: "like a rare race in Kafka's group coordinator before 4.0: if it unloads a group during OffsetFetch, " +
+			"it responds with no offsets. A consumer then follows auto.offset.reset. Look for \"Unloading group metadata\" in the node's log",
+	},
+	{
+		ID: "half-loaded-group", fixed: release{4, 0, 0},
+		What: "a coordinator that loses its leadership while it loads responds with no offsets, or with old ones",
+		Sign: BriefCoordinator,
+	},
+}

@@ -1,0 +1,66 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"soak/chaos/outside"
+	"soak/chaos/scenario"
+	"soak/workloads/connect"
+	"soak/workloads/coordinator"
+)
+
+// avoidKnownBugs takes what provokes them out of the fitted scenario, if that asks for it. Only a
+// server that has started shows its release.
+func (r *Run) avoidKnownBugs(ctx context.Context, open outside.Open, brokers []connect.Broker, logf func(string, ...any)) error {
+	fitted := r.fitted.Load()
+	if fitted == nil || !fitted.AvoidKnownBugs {
+		return nil
+	}
+	older, err := hasOlderTransactions(ctx, open, brokers, r.load(fitted.Workloads))
+	if err != nil {
+		return err
+	}
+	f := *fitted
+	if v := r.version.Load(); v != nil {
+		f.server.Version = *v
+	}
+	f.Scenario, f.avoided = f.Avoid(&f.server, older)
+	for _, what := range f.avoided {
+		note := "left out for a known bug: " + what
+		f.Notes = append(f.Notes, note)
+		logf("note: %s", note)
+	}
+	r.fitted.Store(&f)
+	return nil
+}
+
+// hasOlderTransactions reports whether the load's transactions will run, and in the older protocol.
+func hasOlderTransactions(ctx context.Context, open outside.Open, brokers []connect.Broker, load scenario.Workloads) (bool, error) {
+	client, err := open(kgo.SeedBrokers(brokers[0].Address), kgo.DisableClientMetrics())
+	if err != nil {
+		return false, fmt.Errorf("making a client to ask for the transaction protocol: %w", err)
+	}
+	defer client.Close()
+	err = coordinator.Probe{Client: client, Needs: coordinator.Needs(load.Active())}.Untearable(ctx, "the server")
+	if _, older := errors.AsType[*coordinator.Refusal](err); older {
+		return true, nil
+	}
+	return false, err
+}
+
+// load is what the clients do once the server has started.
+func (r *Run) load(planned scenario.Workloads) scenario.Workloads {
+	if f := r.fitted.Load(); f != nil {
+		planned = f.Workloads
+	}
+	for _, c := range planned.Optional() {
+		if r.skips(c.Name) {
+			planned = planned.Without(c.Name)
+		}
+	}
+	return planned
+}
