@@ -61,11 +61,7 @@ func Load(nameOrPath string) (*Scenario, error) { return LoadBy(nameOrPath, Defa
 // LoadBy does so for a server with other defaults.
 func LoadBy(nameOrPath string, d Defaults) (*Scenario, error) {
 	if src, ok := Source(nameOrPath); ok {
-		s, err := parse(nameOrPath+".yaml", src, d)
-		if err == nil && nameOrPath == "full" { // the default run must hold on every release
-			s.AvoidKnownBugs = true
-		}
-		return s, err
+		return parse(nameOrPath+".yaml", src, d)
 	}
 	info, err := os.Stat(nameOrPath)
 	switch {
