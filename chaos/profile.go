@@ -82,6 +82,9 @@ type Profile struct {
 	// be idempotent. With 0 and nil, a run asks the server.
 	Replication int
 	Idempotence *bool
+	// SharedStorage says whether a node can make a record durable without the others. With nil, it
+	// can if it has a companion or the shared folder.
+	SharedStorage *bool
 	// RequestTimeout is how long clients wait for a response, and ReadTimeout how long the final
 	// read may go without progress. 0: as for the reference broker.
 	RequestTimeout, ReadTimeout time.Duration

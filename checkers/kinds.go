@@ -271,10 +271,10 @@ const (
 
 // Kinds of violation of responses.
 const (
-	KindUnlistedError   = responses.KindUnlisted   // Kafka never gives that code to that request
+	KindUnlistedError   = judge.KindUnlisted       // Kafka never gives that code to that request
 	KindGroundlessError = judge.KindGroundless     // the history rules its reason out
 	KindFatalError      = judge.KindFatalError     // the same, and no retry gets a client past it
-	KindEndlessError    = responses.KindEndless    // it should have passed
+	KindEndlessError    = judge.KindEndless        // it should have passed
 	KindNoResponse      = responses.KindNoResponse // a node that could answer did not
 	KindWrongResponse   = judge.KindWrongResponse  // it does not match its request
 )

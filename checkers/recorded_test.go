@@ -182,7 +182,10 @@ func proveChecker(t *testing.T, dir, id string, tries []judgetest.Mutation) (mis
 	proven := false
 	for _, m := range tries {
 		s := recorded(t, dir)
-		s.Run.Version = "" // in runs of 0.2.0, a slow start excuses missed bounds
+		s.Run.Version = ""   // in runs of 0.2.0, a slow start excuses missed bounds
+		if id != Responses { // its own test has the settings
+			withHarmlessConfig(s) // settings can only excuse, so this is the harder case
+		}
 		m.Change(s)
 		got := verdictIn(reportOf(s), id)
 		t.Logf("%s, %s: %s: %s", id, m.Name, got.Outcome, got.Reason)

@@ -188,6 +188,7 @@ type Contract struct {
 	Transactions bool   `json:"transactions,omitempty"`
 	ValueBytes   int    `json:"value_bytes,omitempty"` // of each record that the workload produces; 0: not known
 	LossPPM      int64  `json:"loss_ppm,omitempty"`    // messages that the simulated network loses by itself, in millionths
+	SmallQueue   bool   `json:"small_queue,omitempty"` // few bytes may wait for a node's disk, so writes may be held up
 }
 
 // Minimums are what the run must have seen to prove anything. 0 means not asked for.

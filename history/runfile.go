@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 )
 
 // ErrNewerFormat is returned for a run folder written by a newer version of Soak.
@@ -87,5 +88,8 @@ func ReadRun(dir string) (*Run, error) {
 		return nil, fmt.Errorf("reading %s: %w: %w", filepath.Join(dir, RunFile), ErrNotARun, err)
 	}
 	run.upgradeHistoryCut()
+	if run.Version == "0.4.0" { // it has this only in its scenario; older ones have no use for it
+		run.Contract.SmallQueue = strings.Contains(run.ScenarioYAML, "queued_bytes:")
+	}
 	return &run, nil
 }

@@ -61,6 +61,8 @@ type Server struct {
 	Companions []string `json:"companions,omitempty"`
 	// Gateway: clients reached the nodes only through one. The records call it GatewayNode.
 	Gateway bool `json:"gateway,omitempty"`
+	// SharedStorage is nil if the profile does not say: see SharesStorage.
+	SharedStorage *bool `json:"shared_storage,omitempty"`
 }
 
 // GatewayNode is the only broker that clients see behind a gateway, whatever id it gives itself.
@@ -69,6 +71,15 @@ const GatewayNode int32 = 0
 // OneCopy reports whether partitions have no replicas that could take over. If such a server fails
 // over, it does so by shared storage.
 func (s *Server) OneCopy() bool { return s.Replicas == 1 || s.Gateway }
+
+// SharesStorage reports whether a node can make a record durable without the other nodes. Unless
+// the profile says so, any companion may be such a store.
+func (s *Server) SharesStorage() bool {
+	if s.SharedStorage != nil {
+		return *s.SharedStorage
+	}
+	return len(s.Companions) > 0
+}
 
 // SeenByClients reports whether recovery is judged from responses alone, by the bound Failover.
 func (s *Server) SeenByClients() bool {

@@ -17,6 +17,10 @@ func abilities(o *yamlfile.Object, p *chaos.Profile) {
 	if o.Flag("idempotence", &idempotence); o.Has("idempotence") {
 		p.Idempotence = &idempotence
 	}
+	var shared bool
+	if o.Flag("shared_storage", &shared); o.Has("shared_storage") {
+		p.SharedStorage = &shared
+	}
 	o.Object("timeouts", false, func(o *yamlfile.Object) {
 		o.Duration("request", &p.RequestTimeout, 0, time.Second, time.Minute)
 		o.Duration("read", &p.ReadTimeout, 0, time.Second, 10*time.Minute)

@@ -139,7 +139,8 @@ type Item struct {
 	Asked    int64 `json:"asked,omitempty"`
 	Replicas int16 `json:"replicas,omitempty"` // of a new topic
 	Batch    Batch `json:"batch,omitzero"`
-	// Known is the most that earlier responses had confirmed when the request was sent.
+	// Known is the most that earlier responses had confirmed when the request was sent. For a refused
+	// batch, earlier requests on its connection count too: a node takes them in their order.
 	Known Known `json:"known,omitzero"`
 
 	Code     int16 `json:"code,omitempty"`
@@ -157,6 +158,8 @@ type Batch struct {
 	Later int `json:"later,omitempty"`
 	// Superseded: the producer had written to the partition in a higher epoch by then.
 	Superseded bool `json:"superseded,omitempty"`
+	// Once: no other copy of it had been sent by then. If false, that is not known.
+	Once bool `json:"once,omitempty"`
 }
 
 // Known is a response that proves something of a partition. For a write, it acknowledged the

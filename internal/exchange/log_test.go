@@ -288,3 +288,26 @@ func TestALeaderGetsItsOwnSubscriptionBack(t *testing.T) {
 		}
 	}
 }
+
+func TestARefusalCarriesWhatBecameOfTheBatchesBeforeItOnItsConnection(t *testing.T) {
+	refused := func(sameConnection bool, copies int) traffic.Item {
+		b := newBench()
+		first := b.conn
+		if !sameConnection {
+			first = b.Open(2)
+		}
+		first.Request(1, 1, "", write(0))
+		for i := range copies {
+			b.conn.Request(2, int32(2+i), "", write(2))
+		}
+		first.Response(3, 1, written(kmsg.ProduceResponseTopicPartition{}))
+		b.conn.Response(4, 2, written(kmsg.ProduceResponseTopicPartition{ErrorCode: 45}))
+		return b.exchanges[len(b.exchanges)-1].Items[0]
+	}
+	if it := refused(true, 1); it.Known.Sequence != 2 || !it.Batch.Once {
+		t.Errorf("the only copy, behind an acknowledged batch: %+v", it)
+	}
+	if it := refused(false, 2); it.Known.Sequence != 0 || it.Batch.Once {
+		t.Errorf("one of two copies, which may have overtaken the batch before it: %+v", it)
+	}
+}

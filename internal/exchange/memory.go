@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -132,7 +133,13 @@ const inFlight = 5
 type producer struct {
 	epoch int16
 	acked traffic.Known
-	sent  []int32 // the highest first sequences, ascending
+	conn  uint64      // that had the acknowledgement
+	sent  []sentBatch // those with the highest sequences, ascending
+}
+
+type sentBatch struct {
+	sequence int32
+	again    bool
 }
 
 // send returns what was acknowledged before a batch.
@@ -143,25 +150,33 @@ func (p *producer) send(b *traffic.Batch) traffic.Known {
 	case b.Producer.Epoch > p.epoch:
 		*p = producer{epoch: b.Producer.Epoch, sent: p.sent[:0]}
 	}
-	if i, again := slices.BinarySearch(p.sent, b.Sequence); !again {
-		if p.sent = slices.Insert(p.sent, i, b.Sequence); len(p.sent) > inFlight {
-			p.sent = slices.Delete(p.sent, 0, 1)
-		}
+	if i, again := slices.BinarySearchFunc(p.sent, b.Sequence, func(s sentBatch, n int32) int { return cmp.Compare(s.sequence, n) }); again {
+		p.sent[i].again = true
+	} else if p.sent = slices.Insert(p.sent, i, sentBatch{sequence: b.Sequence}); len(p.sent) > inFlight {
+		p.sent = slices.Delete(p.sent, 0, 1)
 	}
 	return p.acked
 }
 
 func (p *producer) acknowledge(k *call, b *traffic.Batch, offset int64) {
 	if next := b.Sequence + b.Records; p != nil && b.Producer.Epoch == p.epoch && next > p.acked.Sequence {
-		p.acked = traffic.Known{Node: k.Node, Sent: k.Sent, Ended: k.Ended, Offset: offset, Sequence: next}
+		p.conn, p.acked = k.Conn, traffic.Known{Node: k.Node, Sent: k.Sent, Ended: k.Ended, Offset: offset, Sequence: next}
+	}
+}
+
+// refuse notes what became of the batches that were in flight before one on its connection.
+func (p *producer) refuse(k *call, it *traffic.Item) {
+	if p != nil && p.epoch == it.Batch.Producer.Epoch && p.conn == k.Conn {
+		it.Known = p.acked
 	}
 }
 
 // describe adds what the producer has sent behind a batch.
 func (p *producer) describe(b *traffic.Batch) {
 	b.Superseded = p.epoch > b.Producer.Epoch
-	for _, sequence := range p.sent {
-		if sequence > b.Sequence {
+	for _, s := range p.sent {
+		b.Once = b.Once || s == sentBatch{sequence: b.Sequence} && !b.Superseded
+		if s.sequence > b.Sequence {
 			b.Later++
 		}
 	}

@@ -67,7 +67,9 @@ func (k *call) answerProduce(resp *kmsg.ProduceResponse) {
 			p := k.got(ofPartition(t.Topic, a.Partition).by(t.TopicID, k.Version >= 13), a.ErrorCode)
 			p.Got, p.LogStart = a.BaseOffset, a.LogStartOffset
 			switch {
-			case a.ErrorCode != 0 || p.Implied:
+			case p.Implied:
+			case a.ErrorCode != 0:
+				p.producer.refuse(k, &p.Item)
 			case a.BaseOffset < 0:
 				k.differs(traffic.WrongFields, p, "acknowledges a write to %s without an offset", p)
 			case k.Acks == -1:

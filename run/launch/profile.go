@@ -89,6 +89,9 @@ func (s *Setup) describe(p chaos.Profile) *history.Server {
 	for _, c := range p.Companions {
 		called.Companions = append(called.Companions, c.Name)
 	}
+	if called.SharedStorage = p.SharedStorage; p.SharedStorage == nil && p.SharesFolder() {
+		called.SharedStorage = new(true)
+	}
 	if called.Gateway = p.Gateway() != nil; called.Gateway { // no more can be seen
 		called.Replicas = cmp.Or(p.Replication, 1)
 	}

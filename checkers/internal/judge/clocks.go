@@ -26,8 +26,16 @@ func (c Clocks) TimeOf(e *history.Event) int64 {
 
 // ReadClocks is empty unless a fault has changed a clock.
 func (s *Shared) ReadClocks() Clocks {
+	if s.MayTrustClocks() {
+		return Clocks{}
+	}
+	return s.Timeline().clocks
+}
+
+// readClocks also has the milliseconds by which simulated clocks drift without a fault.
+func (s *Shared) readClocks() Clocks {
 	clocks := Clocks{}
-	if !s.MayTrustClocks() {
+	if s.Traits().VirtualTime || !s.MayTrustClocks() {
 		_, _ = s.WalkTraffic(func(r *traffic.Record) { // responses reports damaged traffic
 			if r.Clock != nil {
 				clocks.Add(r.Clock)

@@ -16,6 +16,7 @@
 //   - The index (internal/index) takes each record before any checker sees it, and they can only
 //     read it. So a checker has a method for records only if it needs something else of them.
 //   - [Traits] and [Evidence] say what the run can show. Nothing else knows the kinds of cluster.
+//   - The [Timeline] says who was up, reachable, leading and in sync. [Calm] is fault-free time.
 //   - One table rules on every anomaly: excuse.go and excuse_table.go.
 //   - published.go has all that one checker can learn of another.
 //

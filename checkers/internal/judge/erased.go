@@ -51,36 +51,21 @@ func (e *erasures) excuse(p Partition, f *history.Fault, until int64) {
 // their last member. If clocks were changed, the first cannot be told from later ones.
 func (e *erasures) byRegistrations(s *Shared) {
 	trusted := s.MayTrustClocks()
-	isr := map[Partition][]int32{}
-	registered := map[int32]int64{} // when each node last registered
-	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
-		if id, is := registration(a); is {
-			before, now := registered[id], s.Entries().Time(a.Index)
-			registered[id] = now
-			if !trusted {
-				before, now = 0, math.MaxInt64
-			}
-			i := slices.IndexFunc(e.faults, func(f *history.Fault) bool {
-				return slices.Contains(f.Nodes, id) && f.Asked <= now && before <= cmp.Or(f.HealAsked, math.MaxInt64)
-			})
-			for p, members := range isr {
-				switch {
-				case i < 0 || !slices.Equal(members, []int32{id}):
-				case trusted:
-					e.excuse(p, e.faults[i], now)
-				default:
-					e.excuse(p, e.faults[i], s.servesAgain(p, id, e.faults))
-				}
-			}
+	for _, r := range s.Timeline().registrations {
+		i := slices.IndexFunc(e.faults, func(f *history.Fault) bool {
+			return slices.Contains(f.Nodes, r.node) && (!trusted || f.Asked <= r.at && r.before <= cmp.Or(f.HealAsked, Never))
+		})
+		if i < 0 {
+			continue
 		}
-		for _, ch := range a.Changes {
-			isr[Partition{Topic: ch.Topic, Number: ch.Partition}] = ch.ISR
+		for _, p := range s.Timeline().aloneInSync(r.node, r.index-1) {
+			e.excuse(p, e.faults[i], s.backAt(p, r, e.faults))
 		}
-	})
+	}
 }
 
-// registration is the broker that a committed entry has registered.
-func registration(a *history.Apply) (id int32, is bool) {
+// registeredBy is the broker that a committed entry has registered.
+func registeredBy(a *history.Apply) (id int32, is bool) {
 	if a.Outcome != history.Applied || a.Command != "register_broker" {
 		return 0, false
 	}
@@ -91,19 +76,13 @@ func registration(a *history.Apply) (id int32, is bool) {
 // byStates looks for a committed state in which only nodes were left that had lost their disks and
 // were not back yet.
 func (e *erasures) byStates(s *Shared) {
-	type state struct {
-		since  int64
-		led    bool
-		copies []int32
-	}
-	states := map[Partition]state{}
-	ended := func(p Partition, st state, until int64) {
+	ended := func(p Partition, st ISRAt, until int64) {
 		var last *history.Fault
-		for _, id := range st.copies {
+		for _, id := range slices.Concat(st.ISR, st.Eligible) {
 			i := slices.IndexFunc(e.faults, func(f *history.Fault) bool {
 				// To elect a node that is back without its records is the defect, and no excuse.
-				elected := st.led && f.HealAsked != 0 && st.since > f.HealAsked
-				return slices.Contains(f.Nodes, id) && !elected && f.Asked <= until && st.since <= cmp.Or(f.Healed, math.MaxInt64)
+				elected := st.Leader >= 0 && f.HealAsked != 0 && st.Time > f.HealAsked
+				return slices.Contains(f.Nodes, id) && !elected && f.Asked <= until && st.Time <= cmp.Or(f.Healed, math.MaxInt64)
 			})
 			if i < 0 {
 				return
@@ -116,17 +95,16 @@ func (e *erasures) byStates(s *Shared) {
 			e.excuse(p, last, cmp.Or(last.Healed, math.MaxInt64))
 		}
 	}
-	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
-		for _, ch := range a.Changes {
-			p, now := Partition{Topic: ch.Topic, Number: ch.Partition}, s.Entries().Time(a.Index)
-			ended(p, states[p], now)
-			if states[p] = (state{now, ch.Leader >= 0, slices.Concat(ch.ISR, ch.Eligible)}); ch.Gone {
-				delete(states, p)
+	for p, states := range s.Timeline().Logs() {
+		for i, st := range states {
+			until := int64(Never)
+			if i+1 < len(states) {
+				until = states[i+1].Time
+			}
+			if !st.Gone {
+				ended(p, st, until)
 			}
 		}
-	})
-	for p, st := range states {
-		ended(p, st, math.MaxInt64)
 	}
 }
 

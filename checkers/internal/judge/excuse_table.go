@@ -40,6 +40,13 @@ const (
 	ExcuseFaultTime      Excuse = "time-of-faults"
 	ExcuseLittleCalm     Excuse = "too-little-calm"
 	ExcuseAbortInterval  Excuse = "unknown-abort-interval"
+	ExcuseSetting        Excuse = "setting"
+	ExcuseUnseenState    Excuse = "unseen-state"
+	ExcuseUnsteady       Excuse = "unsteady-cluster"
+	ExcuseChangedTopic   Excuse = "changed-topic"
+	ExcuseOtherClients   Excuse = "other-clients"
+	ExcuseServersDiffer  Excuse = "servers-differ"
+	ExcuseSharedStorage  Excuse = "shared-storage"
 	ExcuseHarness        Excuse = "harness-failure"
 	ExcuseShutdown       Excuse = "shutdown"
 	ExcuseUnhealed       Excuse = "not-healed"
@@ -91,6 +98,8 @@ func ExcuseTable() []excuseEntry {
 	miscopied := kinds{KindCopiedTwice, KindNotCopied, KindCopiedAhead}
 	// A log that loses records hides whether they were committed and delivered as they should be.
 	unseen := slices.Concat(miscopied, kinds{KindDeliveryOrder, KindTorn, KindCommitLost, KindCommittedGone, KindCommitSkipped, KindReaderStuck})
+	refusals := kinds{KindGroundless, KindFatalError, KindEndless}
+	responses := slices.Concat(refusals, kinds{KindUnlisted, KindWrongResponse})
 	return []excuseEntry{
 		{
 			Excuse: ExcuseRetention, Means: "retention was allowed to delete the records, or the first copy of a duplicate",
@@ -215,7 +224,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseUnrecorded, Means: "the run was cut short, so requests of its last 10 minutes may be unrecorded",
 			Place: "the history", Until: "the run ends",
-			Inconclusive: slices.Concat(staleOffsets, groupStalls, kinds{KindOffsetUncommitted, KindNotDelivered}),
+			Inconclusive: slices.Concat(staleOffsets, groupStalls, refusals, kinds{KindOffsetUncommitted, KindNotDelivered}),
 		},
 		{
 			Excuse: ExcuseInputLost, Means: "the cluster lost records of a pipeline's or an application's input",
@@ -241,6 +250,41 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseAbortInterval, Means: "the brokers do not tell how often they look for timed-out transactions",
 			Place: "a partition", Until: "the last stable offset moves",
 			Tolerated: kinds{KindTxnOverdue},
+		},
+		{
+			Excuse: ExcuseSetting, Means: "a [setting that can cause this error code](#settings-that-cause-errors) is set, or the settings are not known",
+			Place: "a node, or a partition", Until: "the last such response",
+			Tolerated: slices.Concat(refusals, kinds{KindValidRefused}),
+		},
+		{
+			Excuse: ExcuseUnseenState, Means: "the node need not have known better: its metadata may lag, or it may have been deposed",
+			Place: "a node", Until: "the last such response",
+			Tolerated: slices.Concat(refusals, kinds{KindWrongResponse}),
+		},
+		{
+			Excuse: ExcuseUnsteady, Means: "a start, a fault, a stall or a change of leader was near, and can cause this response",
+			Place: "a node", Until: "the last such response",
+			Tolerated: responses,
+		},
+		{
+			Excuse: ExcuseChangedTopic, Means: "the topic may have been deleted, altered or compacted",
+			Place: "a node", Until: "the last such response",
+			Tolerated: slices.Concat(refusals, kinds{KindWrongResponse}),
+		},
+		{
+			Excuse: ExcuseOtherClients, Means: "a Go test's own clients may have used the group",
+			Place: "a node", Until: "the last such response",
+			Tolerated: kinds{KindGroundless, KindFatalError},
+		},
+		{
+			Excuse: ExcuseServersDiffer, Means: "the reference broker never gives this response, but Kafka or another server does, and clients cope",
+			Place: "a node, or a partition", Until: "the last such response",
+			Tolerated: slices.Concat(responses, kinds{KindValidRefused}),
+		},
+		{
+			Excuse: ExcuseSharedStorage, Means: "the profile has [shared storage](profiles.md#shared-storage-and-gateways)",
+			Place: "a partition", Until: "the last such write",
+			Tolerated: kinds{KindUnreplicated},
 		},
 		{
 			Excuse: ExcuseHarness, Means: "Soak itself failed",

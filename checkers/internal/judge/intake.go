@@ -18,7 +18,7 @@ type Intake struct {
 func NewIntake(run *history.Run, b *index.Builder) Intake {
 	s := &Shared{Index: b.Index(), Run: run, OffsetsAtOnce: AuditStretch, FetchesAtOnce: FetchesAtATime, own: map[any]any{}, errors: errorCounts{}}
 	s.Exempt = sync.OnceValue(s.unsynced)
-	s.States = sync.OnceValue(s.isrs)
+	s.Timeline = sync.OnceValue(s.newTimeline)
 	s.Retention = newRetained(s)
 	return Intake{s, b}
 }
@@ -29,6 +29,7 @@ func (in Intake) Event(e *history.Event) {
 	in.Builder.Event(e)
 	if !in.Builder.Live() {
 		in.Shared.Retention.see(e)
+		in.Shared.seeForTimeline(e)
 	}
 }
 

@@ -189,6 +189,9 @@ const KindLastCopyLost = "last-copy-lost"
 
 // Kinds of responses.
 const (
+	KindUnlisted      = "unlisted-error"   // the table of reasons lacks the error code for that request and version
+	KindEndless       = "endless-error"    // a transient error lasted without a fault: for 15 s, or for 3 s in a simulation without noise
+	KindUnreplicated  = "unreplicated-ack" // a write with `acks=all` was acknowledged while confirmed faults kept it from `min.insync.replicas` nodes
 	KindGroundless    = "groundless-error" // the history rules out the reason for an error
 	KindFatalError    = "fatal-error"      // the history rules out the reason for an error, and no retry gets a client past that error
 	KindWrongResponse = "wrong-response"   // a response does not match its request, contradicts itself, is out of date, or came from a node that was not the leader

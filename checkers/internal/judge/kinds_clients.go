@@ -15,6 +15,7 @@ const (
 	KindTimeMissed        = "timestamp-missed"   // a search by timestamp finds nothing, although the log has such a record
 	KindProducerForgotten = "producer-forgotten" // a leader refuses a producer's next or repeated batch, or DescribeProducers contradicts the log
 	KindFetchStuck        = "fetch-stuck"        // a fetch below the high watermark returns nothing
+	KindValidRefused      = "valid-refused"      // a valid batch is refused as corrupt, invalid or too large
 )
 
 // Kinds of violation of admin-state that it names.

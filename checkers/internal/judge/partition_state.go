@@ -24,35 +24,28 @@ type Change struct {
 const causeAlterPartition = "alter_partition"
 
 // ISRAt is a committed state of a partition, with the earliest time at which a node had applied it.
+// Without a change, the partition does not exist yet.
 type ISRAt struct {
 	*history.PartitionChange
-	Index uint64
-	Time  int64
-	Asked bool // by the partition's leader
+	Index   uint64
+	Time    int64 // by that node's clock, so no event that follows from it is earlier
+	Asked   bool  // by the partition's leader
+	Created bool  // with its topic
+
+	at int64 // Time on the runner's clock
 }
 
-func (s *ISRAt) Full() bool { return len(s.ISR) == len(s.Replicas) }
+func (s ISRAt) Full() bool { return len(s.ISR) == len(s.Replicas) }
 
-// isrs are the states of the record partitions in the order of the raft log. Their times never
-// decrease.
-func (s *Shared) isrs() map[Partition][]ISRAt {
-	out := map[Partition][]ISRAt{}
-	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
-		for i := range a.Changes {
-			ch := &a.Changes[i]
-			p := Partition{Topic: ch.Topic, Number: ch.Partition}
-			if !s.IsRecord(p) {
-				continue
-			}
-			next := ISRAt{ch, a.Index, s.Entries().Time(a.Index), a.Cause == causeAlterPartition}
-			if n := len(out[p]); n > 0 {
-				next.Time = max(next.Time, out[p][n-1].Time)
-			}
-			out[p] = append(out[p], next)
-		}
-	})
-	return out
-}
+func (s ISRAt) Exists() bool { return s.PartitionChange != nil && !s.Gone }
+
+func (s ISRAt) LedBy(node int32) bool { return s.Exists() && s.Leader == node }
+
+// Short reports whether the partition lacks its leader, or a replica in its ISR.
+func (s ISRAt) Short() bool { return s.Exists() && (s.Leader < 0 || len(s.ISR) < len(s.Replicas)) }
+
+// IsCoordinatorLog reports whether a topic is the log of a coordinator.
+func IsCoordinatorLog(topic string) bool { return topic == OffsetsLog || topic == TransactionsLog }
 
 // IsRecord reports whether the run writes records to a partition.
 func (s *Shared) IsRecord(p Partition) bool {
@@ -61,7 +54,7 @@ func (s *Shared) IsRecord(p Partition) bool {
 }
 
 // Survives reports whether a fault spares a member of the ISR.
-func (s *ISRAt) Survives(f *history.Fault) bool {
+func (s ISRAt) Survives(f *history.Fault) bool {
 	return slices.ContainsFunc(s.ISR, func(id int32) bool { return !slices.Contains(f.Nodes, id) })
 }
 

@@ -9,46 +9,7 @@ import (
 	"soak/history"
 )
 
-// QuietTime is the time under load without faults. It leaves out the time after each fault
-// (`after`, in ns), and the liveness phase.
-func QuietTime(run *history.Run, faults []*history.Fault, loadEnd, after int64) []Window {
-	return Undisturbed(run, FaultTimes(faults), loadEnd, after)
-}
-
-// FaultTimes are the periods of faults. One that has not ended has no end.
-func FaultTimes(faults []*history.Fault) []Window {
-	var out []Window
-	for _, f := range faults {
-		if f.Asked != 0 {
-			out = append(out, Window{f.Asked, f.Healed})
-		}
-	}
-	return out
-}
-
-// Undisturbed is the time under load without these disturbances, and without the time after each
-// (`after`, in ns). It leaves out the liveness phase as well.
-func Undisturbed(run *history.Run, busy []Window, loadEnd, after int64) []Window {
-	whole := Window{run.Phase("steady").Start, loadEnd}
-	if whole.From == 0 {
-		return nil
-	}
-	busy = slices.Clone(busy)
-	if p := run.Phase("liveness"); p.Name != "" {
-		busy = append(busy, Window{p.Start, p.End})
-	}
-	for i, b := range busy {
-		if b.To != 0 {
-			busy[i].To += after
-		}
-	}
-	return Without([]Window{whole}, busy)
-}
-
 func (s *Shared) ISRBound() time.Duration { return s.Traits().Bounds.fullISR }
-
-// Recovering is the time from the end of a fault to quiet time.
-func (s *Shared) Recovering() int64 { return int64(s.Traits().Bounds.quiet) }
 
 // LoadEnd is when the load stopped. From then on, nodes need not recover any more.
 func (s *Shared) LoadEnd() int64 {
@@ -69,19 +30,17 @@ func (s *Shared) Quiet() []Window { return s.QuietFor(history.Requests()...) }
 
 // QuietFor is the quiet time of a client that sends only these requests.
 func (s *Shared) QuietFor(requests ...history.Request) []Window {
-	if len(s.Run.Noise) > 0 {
-		return nil
-	}
-	return Undisturbed(s.Run, append(FaultTimes(s.Hindering(requests...)), s.Shrunk()...), s.LoadEnd(), int64(s.Traits().Bounds.quiet))
+	return s.Calm(ForClients).Sending(requests...).Until(s.LoadEnd())
 }
 
-// Shrunk are the times in which a foreign cluster lacked a replica in an ISR. How long it takes to
+// shrunk are the times in which a foreign cluster lacked a replica in an ISR. How long it takes to
 // be itself again is its own affair, which recovery judges.
-func (s *Shared) Shrunk() (out []Window) {
+func (s *Shared) shrunk() (out []Window) {
 	if !s.Traits().MetadataLog {
 		return nil
 	}
-	for _, states := range s.States() {
+	for p := range s.Partitions() {
+		states := s.Timeline().Log(p)
 		for i, at := range states {
 			if at.Full() {
 				continue

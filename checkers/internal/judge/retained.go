@@ -254,7 +254,7 @@ func (c *partitionRetention) eraOf(m move) era {
 		return c.eraAt(m.at)
 	}
 	// A leader that was cut off goes on deleting from its old log.
-	at, states := m.decided.Time, c.States()[c.Partition]
+	at, states := m.decided.Time, c.Timeline().Log(c.Partition)
 	epoch := m.decided.Body.(*history.Partition).LeaderEpoch
 	if i := sort.Search(len(states), func(i int) bool { return states[i].LeaderEpoch > epoch }); i < len(states) {
 		at = min(at, states[i].Time)

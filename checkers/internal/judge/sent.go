@@ -80,13 +80,11 @@ func (s *Shared) ReachedBeforeLoss(p Partition) (end int64) {
 // InEpoch is a time at which a leader reported something, or the end of its epoch if that was
 // earlier. A leader that was paused or cut off may speak of its old log long after that.
 func (s *Shared) InEpoch(p Lived, epoch int32, at int64) int64 {
-	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
-		for _, ch := range a.Changes {
-			if ch.Topic == p.Topic && ch.Partition == p.Number && ch.LeaderEpoch > epoch && s.Events().TopicLife(p.Topic, a.Index) == p.Life {
-				at = min(at, s.Entries().Time(a.Index))
-			}
+	for _, st := range s.Timeline().Log(p.Partition) {
+		if st.LeaderEpoch > epoch && s.Events().TopicLife(p.Topic, st.Index) == p.Life {
+			at = min(at, st.Time)
 		}
-	})
+	}
 	return at
 }
 

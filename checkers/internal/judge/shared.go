@@ -18,8 +18,9 @@ type Shared struct {
 	errors errorCounts
 	notes  history.Notes
 
-	pressures []pressure // ascending
-	traffic   trafficSource
+	pressures  []pressure // ascending
+	traffic    trafficSource
+	milestones []*history.Event // for the timeline
 
 	// How much of a spilled partition is compared at a time. Tests lower them.
 	OffsetsAtOnce int64
@@ -27,7 +28,7 @@ type Shared struct {
 
 	Retention *retained
 	Exempt    func() map[Partition]Exemption // partitions whose records are not guaranteed
-	States    func() map[Partition][]ISRAt
+	Timeline  func() *Timeline
 
 	observed observations
 

@@ -20,16 +20,31 @@ type Traits struct {
 	AlwaysRead   bool // consumers ran, even if the run does not state their number
 	KnownNeeds   bool // what a node needs for its peers, its partitions and its records is known
 	VirtualTime  bool // no scheduler delays anything
-	OwnSetup     bool // Soak alone has configured and used a server whose behaviour it knows
 	SmallQueue   bool // the scenario lets few bytes wait for a node's disk
 	startsTimed  bool // Soak started the servers, so a slow start shows a busy machine
+
+	// Who has a hand in the cluster.
+	OwnCluster    bool                 // Soak started it on this machine, and nobody else changes it
+	OtherClients  bool                 // clients whose requests are not recorded may use the run's topics and groups
+	KnownServer   bool                 // the reference broker or Apache Kafka: its choice of error codes is known
+	KnownSettings bool                 // its settings are its defaults, but for those below
+	settings      [2]map[string]string // the user's and the scenario's
+	cutsAllPorts  bool                 // no port is left for the nodes to reach each other in a network partition
 
 	// What the cluster may do.
 	MayResend              bool // execute a topic operation twice (topics/resent.go)
 	AnyFirstSequence       bool // accept any sequence from a producer that it does not know
 	MayWarmUp              bool // fail operations at first, and while clients work off a fault's backlog
 	MayErrInFaults         bool // answer UNKNOWN_SERVER_ERROR while it is disturbed
+	MayReadPastMarks       bool // take a fetch's high watermark before it reads the records
+	MayFetchNothing        bool // end a fetch early and empty, at a segment's end or where compaction was
+	MaySaveStartLate       bool // forget in a fault that records were deleted
+	MaySearchOneSegment    bool // miss a timestamp whose record is removed or uncommitted
+	MayCompactLate         bool // leave a log uncompacted for a whole run
+	MayRefuseBatches       bool // call a batch invalid for its size, its timestamp or its ended transaction
+	MayLimitReplicas       bool // keep one copy of each partition
 	MayRefuseFollowerReads bool
+	SharedStorage          bool     // a record is durable without other nodes
 	DedicatedControllers   bool     // nodes with ids above the brokers' are controllers
 	EveryNodeVotes         bool     // the nodes alone are the controllers' quorum
 	UncleanTopics          []string // topics with unclean elections
@@ -71,6 +86,8 @@ func TraitsOf(run *history.Run) Traits {
 	t := Traits{NodeEvents: true, KnownNeeds: !run.Outside(), MayRefuseFollowerReads: true, EveryNodeVotes: !run.Outside(), Bounds: referenceBounds(run)}
 	if run.Outside() {
 		t.NodeEvents, t.AnyFirstSequence, t.MayWarmUp, t.MayErrInFaults = false, true, true, true
+		t.MayReadPastMarks, t.MayFetchNothing, t.MaySaveStartLate, t.MaySearchOneSegment = true, true, true, true
+		t.MayCompactLate, t.MayRefuseBatches, t.MayLimitReplicas = true, true, true
 	}
 	t.OneAddress = run.Server != nil && run.Server.Gateway || slices.Contains(run.NotOffered, situation.GatewayView)
 	t.NodesBehindGateway = t.OneAddress && run.Server != nil
@@ -82,8 +99,11 @@ func TraitsOf(run *history.Run) Traits {
 	if run.Server != nil {
 		t.ofProfile(run.Server, session)
 	}
-	t.OwnSetup = !run.Steered && (t.NodeEvents || t.MetadataLog && run.Server.Config == "")
-	t.SmallQueue = strings.Contains(run.ScenarioYAML, "queued_bytes")
+	t.OtherClients, t.OwnCluster, t.KnownServer = run.Steered, !run.Steered && run.Attached == nil, t.NodeEvents || t.MetadataLog
+	t.KnownSettings = t.KnownServer && t.OwnCluster
+	// The proxies of processes take a node for a client if it uses another's client port.
+	t.cutsAllPorts = run.Attached == nil && (t.KnownServer || run.Driver != "process")
+	t.SmallQueue = run.Contract.SmallQueue
 	t.Bounds.quiet = t.Bounds.fullISR
 	if t.FaultsAwaitSync && !t.OnlyWatched && !t.OneAddress {
 		t.Bounds.quiet = 2 * time.Second // the ISRs are full already
@@ -127,6 +147,7 @@ func (t *Traits) ofAttached(a *history.Attached, session time.Duration) {
 func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 	t.startsTimed, t.DedicatedControllers, t.NamedLeaders = true, true, true
 	t.UncleanTopics, t.Settings, t.Unsafe, t.Unexercised = s.Unclean, s.Differences, s.Unsafe, s.Unexercised
+	t.settings, t.SharedStorage = [2]map[string]string{s.Settings, s.Tuned}, s.SharesStorage()
 	t.MayResend = t.MayResend || s.MetadataLog || strings.EqualFold(s.Software, "Kafka")
 	if s.MetadataLog { // only Apache Kafka has one, and its behaviour is known
 		t.MetadataLog, t.MayErrInFaults, t.MayRefuseFollowerReads = true, false, false

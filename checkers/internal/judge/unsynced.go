@@ -44,53 +44,34 @@ func (s *Shared) unsynced() map[Partition]Exemption {
 		return out
 	}
 	trusted := s.MayTrustClocks()
-	isr := map[Partition][]int32{}
-	registered := map[int32]int64{} // when each node last registered
-	s.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
-		if a.Outcome != history.Applied {
-			return
-		}
-		for _, ch := range a.Changes {
-			isr[Partition{Topic: ch.Topic, Number: ch.Partition}] = ch.ISR
-		}
-		id, is := registration(a)
-		if !is {
-			return
-		}
-		before, now := registered[id], s.Entries().Time(a.Index)
-		registered[id] = now
+	for _, r := range s.Timeline().registrations {
 		i := slices.IndexFunc(losses, func(f *history.Fault) bool {
-			return slices.Contains(f.Nodes, id) && (!trusted || f.Asked <= now && (f.Healed == 0 || f.Healed >= before))
+			return slices.Contains(f.Nodes, r.node) && (!trusted || Overlapping(f, Window{r.before, r.at}))
 		})
 		if i < 0 {
-			return
+			continue
 		}
-		for p, members := range isr {
-			if len(members) != 1 || members[0] != id {
-				continue
-			}
+		for _, p := range s.Timeline().aloneInSync(r.node, r.index) {
 			x := out[p]
 			if x.Why == "" {
-				x.Why = fmt.Sprintf("%s was the last in-sync replica of %s when it came back after fault %d, %s", NodeName(id), p, losses[i].ID, losses[i].Plain())
+				x.Why = fmt.Sprintf("%s was the last in-sync replica of %s when it came back after fault %d, %s", NodeName(r.node), p, losses[i].ID, losses[i].Plain())
 			}
-			x.From = min(cmp.Or(x.From, Never), losses[i].Asked)
-			if trusted {
-				x.Until = max(x.Until, now)
-			} else {
-				x.Until = max(x.Until, s.servesAgain(p, id, losses))
-			}
+			x.From, x.Until = min(cmp.Or(x.From, Never), losses[i].Asked), max(x.Until, s.backAt(p, r, losses))
 			out[p] = x
 		}
-	})
+	}
 	return out
 }
 
-// servesAgain is when a partition had first acknowledged a send that began after the last of a
-// node's losses was healed. The node had registered by then.
-func (s *Shared) servesAgain(p Partition, id int32, losses []*history.Fault) int64 {
+// backAt is a time by which a node had registered. If clocks were changed, that is when a partition
+// first acknowledged a send that began after the last of the node's losses was healed.
+func (s *Shared) backAt(p Partition, r registration, losses []*history.Fault) int64 {
+	if s.MayTrustClocks() {
+		return r.at
+	}
 	var healed int64
 	for _, f := range losses {
-		if slices.Contains(f.Nodes, id) {
+		if slices.Contains(f.Nodes, r.node) {
 			healed = max(healed, cmp.Or(f.Healed, Never))
 		}
 	}

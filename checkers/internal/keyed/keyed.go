@@ -23,7 +23,6 @@ const KeyedLogsID = "keyed-logs"
 const (
 	kindCorrupt     = "key-corrupt"      // a record is not as it was written
 	kindAccepted    = "invalid-accepted" // the log has a batch that had to be refused
-	kindRefused     = "valid-refused"    // a valid batch is refused as corrupt, invalid or too large
 	kindUncommitted = "key-uncommitted"  // a fetch returns a record beyond its high watermark or last stable offset (reference broker only)
 	kindOldEpoch    = "old-epoch-served" // a node responds for a leader epoch that it knows to be over
 	kindNotHeld     = "fetch-not-held"   // a fetch that should wait returns empty at once (reference broker only)
@@ -56,7 +55,7 @@ var KeyedLogs = &judge.Entry{
 		judge.KindKeyPhantom: located, judge.KindKeyAborted: located, judge.KindDeletedBack: located, judge.KindOffsetWrong: located,
 		judge.KindTimeMissed: located, judge.KindProducerForgotten: located, judge.KindFetchStuck: located,
 		kindCorrupt: located, kindAccepted: located, kindUncommitted: located, kindOldEpoch: located, kindNotHeld: located,
-		kindRefused: located, kindNotWoken: located + " bound took", judge.KindKeyHanging: located + " bound took", judge.KindNeverCompacted: located + " bound took",
+		judge.KindValidRefused: located, kindNotWoken: located + " bound took", judge.KindKeyHanging: located + " bound took", judge.KindNeverCompacted: located + " bound took",
 	},
 	Logs: []string{judge.TransactionsLog},
 	New: func(b judge.Base) judge.Checker {
@@ -72,14 +71,15 @@ type keyedLogs struct {
 	ends     map[uint32]*history.Operation // by transaction
 	visible  map[uint32]bool               // transactions of which read_committed gave a record
 
-	reference, clocks bool // the server is the reference broker; no fault has changed a clock
+	traits judge.Traits
+	clocks bool // no fault has changed a clock
 
 	room                            int // what is left of mostKept
 	responses, compacted, deletions int64
 
 	// What was not judged.
-	dropped, refusals, unscanned, epochEnds int64
-	unjudged                                []string
+	dropped, unscanned, epochEnds int64
+	unjudged                      []string
 }
 
 // keeps reports whether there is room for a response.
@@ -126,7 +126,7 @@ func (c *keyedLogs) logOf(at history.TopicPartition) *log {
 
 // Finish implements Checker.
 func (c *keyedLogs) Finish() judge.Verdict {
-	c.reference, c.clocks, c.visible = c.Traits().NodeEvents, c.MayTrustClocks(), map[uint32]bool{}
+	c.traits, c.clocks, c.visible = c.Traits(), c.MayTrustClocks(), map[uint32]bool{}
 	var logs []*log
 	if c.topic != nil {
 		for _, p := range slices.SortedFunc(maps.Keys(c.logs), judge.Partition.Compare) {
@@ -167,9 +167,6 @@ func (c *keyedLogs) gaps() (all []string) {
 	}
 	if c.unscanned > 0 {
 		all = append(all, judge.Plural(c.unscanned, "replica")+" whose final read did not reach the end")
-	}
-	if c.refusals > 0 {
-		all = append(all, judge.Plural(c.refusals, "refusal")+" of valid batches, for which the server may have its own rules")
 	}
 	if c.epochEnds > 0 {
 		all = append(all, judge.Plural(c.epochEnds, "response")+" to OffsetForLeaderEpoch, beyond what the records show")

@@ -295,14 +295,18 @@ func TestAValidBatchIsNotCalledWrong(t *testing.T) {
 		s := newStory()
 		w := s.write(5)
 		w.Code, w.Offset, s.Ops[len(s.Ops)-1].Outcome = code, -1, history.Failed
-		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "though it is valid", kindRefused)
+		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "though it is valid", judge.KindValidRefused)
 		w.Invalid = "it is bad"
 		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "all responses agreed")
 		w.Invalid = ""
 		s.onKafka()
-		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "1 refusal of valid batches")
+		if code == codeCorrupt { // no setting causes it
+			judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "though it is valid", judge.KindValidRefused)
+		} else {
+			judgetest.WantsExcused(t, s.Verdict(KeyedLogs), judge.Holds, "valid-refused by setting")
+		}
 		if s.Run.Server.MetadataLog = true; code != codeInvalidTimestamp {
-			judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "though it is valid", kindRefused)
+			judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "though it is valid", judge.KindValidRefused)
 		}
 	}
 }

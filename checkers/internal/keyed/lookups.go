@@ -159,7 +159,7 @@ func (l *log) judgeNotFound(q lookup) {
 		return
 	}
 	a := l.anomaly(judge.KindTimeMissed, e.offset, fmt.Sprintf("finds no record from timestamp %d on, though it has %s", q.Asked, e), e.batch.op, m.op, q.op)
-	if !l.c.reference && (q.Lookup == history.LookupMaxTime || l.c.topic.Compact || l.deletable(q.op.Complete) > 0) {
+	if l.c.traits.MaySearchOneSegment && (q.Lookup == history.LookupMaxTime || l.c.topic.Compact || l.deletable(q.op.Complete) > 0) {
 		a = a.Plead(l.grounds(judge.ExcuseOneSegment, a, "the record that it looked for may have been removed, or not committed yet"))
 	}
 	l.report(a)

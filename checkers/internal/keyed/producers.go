@@ -31,14 +31,16 @@ func (l *log) judgeRefusal(w write) {
 		return
 	}
 	damaged := slices.ContainsFunc(l.c.Faults(), func(f *history.Fault) bool {
-		return overlaps(f, judge.Window{To: w.op.Complete}) && (chaos.Does(f.Kind, chaos.Rotting) || chaos.Does(f.Kind, chaos.Failing))
+		return judge.Overlapping(f, judge.Window{To: w.op.Complete}) && (chaos.Does(f.Kind, chaos.Rotting) || chaos.Does(f.Kind, chaos.Failing))
 	})
 	doubtful := damaged || w.Code == codeInvalidTimestamp || w.Code == codeInvalidRecord && w.Txn != 0
-	if !l.c.Traits().OwnSetup || !l.c.reference && doubtful {
-		l.c.refusals++
-		return
+	a := l.anomaly(judge.KindValidRefused, -1, fmt.Sprintf("refuses batch %d with %s, though it is valid", w.Batch, w.op.Error), w.op)
+	if why := l.c.traits.SettingBehind(w.Code, false); why != "" {
+		a = a.Plead(l.grounds(judge.ExcuseSetting, a, why))
+	} else if doubtful && l.c.traits.MayRefuseBatches {
+		a = a.Plead(l.grounds(judge.ExcuseServersDiffer, a, "the server may say that of a damaged log, a timestamp or an ended transaction"))
 	}
-	l.accuse(kindRefused, -1, fmt.Sprintf("refuses batch %d with %s, though it is valid", w.Batch, w.op.Error), w.op)
+	l.report(a)
 }
 
 // judgeWrites finds batches that were refused, though they were their producer's next, or one of

@@ -1,7 +1,6 @@
 package keyed
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -65,7 +64,7 @@ func (l *log) judgeReads() {
 // replicas is the replication factor that the workload asks for.
 func (c *keyedLogs) replicas() int {
 	topics, replicated := c.Run.RecordTopics, func(t history.TopicInfo) bool { return len(t.ReplicasOf(0)) != 1 }
-	if !c.reference && len(topics) > 0 && !slices.ContainsFunc(topics, replicated) {
+	if c.traits.MayLimitReplicas && len(topics) > 0 && !slices.ContainsFunc(topics, replicated) {
 		return 1
 	}
 	return min(3, c.Run.Nodes)
@@ -87,7 +86,7 @@ func (l *log) judgeRecords(r read) {
 	for _, s := range r.Records {
 		got[s.Offset] = true
 		// Kafka takes the limits that it tells before it reads.
-		if s.Offset >= limit && l.c.reference {
+		if s.Offset >= limit && !l.c.traits.MayReadPastMarks {
 			l.accuse(kindUncommitted, s.Offset, fmt.Sprintf("gives offset %d, though consumers may read only below %d", s.Offset, limit), r.op)
 		}
 		if b := l.batches[s.Batch]; b != nil && r.Committed && !l.mayCount(b, m.at) {
@@ -111,7 +110,7 @@ func (l *log) judgeRecords(r read) {
 // mustGive reports whether a fetch below its limit must have a batch. Kafka's compaction may
 // leave none there.
 func (l *log) mustGive(from, limit int64, m moment) bool {
-	return l.c.reference || !l.c.topic.Compact ||
+	return !l.c.traits.MayFetchNothing || !l.c.topic.Compact ||
 		slices.ContainsFunc(l.from(from), func(e *entry) bool { return e.offset < limit && !l.mayLack(e, m) })
 }
 
@@ -145,7 +144,7 @@ func (l *log) judgeNotBelowStart(op *history.Operation, epoch int32, final bool,
 		return
 	}
 	a := l.anomaly(judge.KindDeletedBack, floor.value, fmt.Sprintf("has offset %d, though all below %d was deleted", first, floor.value), floor.op, op)
-	if f := l.struck(op.Node, judge.Window{From: floor.op.Invoke, To: op.Complete}); f != nil && !l.c.reference {
+	if f := l.struck(op.Node, judge.Window{From: floor.op.Invoke, To: op.Complete}); f != nil && l.c.traits.MaySaveStartLate {
 		a = a.Plead(l.grounds(judge.ExcuseLazyStart, a, fmt.Sprintf("it may have lost or missed the deletion by fault %d, %s", f.ID, f.Plain())))
 	}
 	l.report(a)
@@ -154,15 +153,11 @@ func (l *log) judgeNotBelowStart(op *history.Operation, epoch int32, final bool,
 // struck is a fault that may have ended a node or cut it off within a time, nil if there is none.
 func (l *log) struck(node int32, w judge.Window) *history.Fault {
 	for _, f := range l.c.Faults() {
-		if overlaps(f, w) && slices.Contains(f.Nodes, node) && judge.Deposes(f) {
+		if judge.Overlapping(f, w) && slices.Contains(f.Nodes, node) && judge.Deposes(f) {
 			return f
 		}
 	}
 	return nil
-}
-
-func overlaps(f *history.Fault, w judge.Window) bool {
-	return f.Asked != 0 && f.Asked <= w.To && cmp.Or(f.Healed, judge.Never) >= w.From
 }
 
 func (l *log) judgeEpoch(op *history.Operation, epoch int32) {
@@ -173,7 +168,7 @@ func (l *log) judgeEpoch(op *history.Operation, epoch int32) {
 
 // judgeWait is for the reference broker. Kafka also answers early when a segment has ended.
 func (l *log) judgeWait(r read) {
-	if r.Wait == 0 || !l.c.reference || !l.c.clocks {
+	if r.Wait == 0 || l.c.traits.MayFetchNothing || !l.c.clocks {
 		return
 	}
 	if took := time.Duration(r.op.Complete - r.op.Invoke); r.Empty && took < r.Wait/2 {
@@ -185,7 +180,7 @@ func (l *log) judgeWait(r read) {
 	}
 	during := judge.Window{From: r.op.Invoke - int64(calm), To: r.op.Complete}
 	late := r.op.Complete - max(r.op.Invoke, e.batch.ack.Complete)
-	if late > int64(wakeBound) && !slices.ContainsFunc(l.c.Faults(), func(f *history.Fault) bool { return overlaps(f, during) }) {
+	if late > int64(wakeBound) && !slices.ContainsFunc(l.c.Faults(), func(f *history.Fault) bool { return judge.Overlapping(f, during) }) {
 		a := l.anomaly(kindNotWoken, -1, fmt.Sprintf("lets a fetch wait on for %s after it has acknowledged offset %d", time.Duration(late).Round(time.Millisecond), r.From), e.batch.ack, r.op)
 		a.Facts = a.Facts.Missed(wakeBound, late)
 		l.report(a)
@@ -238,7 +233,7 @@ func (l *log) judgeRevived(before, pass []read) {
 // judgeCompacted is for the reference broker, which compacts within seconds.
 func (l *log) judgeCompacted(first *history.Operation, pass []read) {
 	waited := pass[0].op.Invoke - first.Invoke
-	if !l.c.reference || !l.c.clocks || !l.c.topic.Compact || waited < int64(finalBound) {
+	if l.c.traits.MayCompactLate || !l.c.clocks || !l.c.topic.Compact || waited < int64(finalBound) {
 		return
 	}
 	earlier := map[int32]sighting{}

@@ -176,7 +176,7 @@ func (c *progress) Finish() judge.Verdict {
 		calm, all := c.lulls(true), c.lulls(false)
 		for p := range c.Partitions() {
 			c.load(p)
-			states := c.States()[p]
+			states := c.Timeline().Log(p)
 			c.told = c.told[:0]
 			for _, f := range c.Faults() {
 				if f.Proven() && (c.leavesMajority(f) || judge.MovesReplicas(f) && c.settled(f)) {

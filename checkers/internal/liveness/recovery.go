@@ -176,21 +176,11 @@ func (c *recovery) writeBound() time.Duration {
 // the load. It is 0 if another fault was active at that instant. Faults of requests count only if
 // they hit those that the evidence depends on.
 func (c *recovery) undisturbed(from int64, than *history.Fault, evidence ...history.Request) int64 {
-	return c.undisturbedBy(c.Faults(), from, than, evidence...)
+	return c.calmBut(than).Sending(evidence...).Lasts(from, c.LoadEnd())
 }
 
-func (c *recovery) undisturbedBy(faults []*history.Fault, from int64, than *history.Fault, evidence ...history.Request) int64 {
-	until := c.LoadEnd()
-	for _, f := range faults {
-		switch {
-		case f == than || f.Asked == 0 || !f.Hinders(evidence...):
-		case f.Asked <= from && (f.Healed == 0 || f.Healed > from):
-			return 0
-		case f.Asked > from:
-			until = min(until, f.Asked)
-		}
-	}
-	return until
+func (c *recovery) calmBut(own *history.Fault) judge.Calm {
+	return c.Calm(judge.ForBounds).Ignoring(func(f *history.Fault) bool { return f == own })
 }
 
 // theFault names a fault in sentences.
@@ -256,7 +246,7 @@ func (c *recovery) shrunkTo(f *history.Fault, p judge.Partition, view *history.P
 		until = min(until, f.HealAsked)
 	}
 	var last judge.ISRAt
-	for _, s := range c.States()[p] {
+	for _, s := range c.Timeline().Log(p) {
 		if s.Time <= until && s.LeaderEpoch == view.LeaderEpoch && s.PartitionEpoch > view.PartitionEpoch &&
 			(last.PartitionChange == nil || s.PartitionEpoch > last.PartitionEpoch) {
 			last = s
@@ -418,7 +408,7 @@ func (c *recovery) Finish() judge.Verdict {
 		var slow []slowWrite
 		for p := range c.Partitions() {
 			c.load(p)
-			states := c.States()[p]
+			states := c.Timeline().Log(p)
 			slow = append(slow, c.slowWrites(p, states)...)
 			for _, f := range c.WriteFaults() {
 				if !f.Proven() || c.explained(f, idle[p]) {

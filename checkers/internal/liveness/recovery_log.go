@@ -18,7 +18,7 @@ func (c *recovery) loggedFailover(f *history.Fault, p judge.Partition, states []
 		return
 	}
 	bound := c.failoverBound()
-	limit, alone := f.Effective+int64(bound), c.undisturbedBy(withoutMoves(c.Faults()), f.Asked, f, history.PlainWrite()...)
+	limit, alone := f.Effective+int64(bound), c.calmBut(f).Ignoring(judge.MovesReplicas).Sending(history.PlainWrite()...).Lasts(f.Asked, c.LoadEnd())
 	// A leader that is cut off from its followers may shrink the ISR to itself.
 	heirless := slices.ContainsFunc(after, func(s judge.ISRAt) bool {
 		return s.Time <= limit && s.Leader == before.Leader && !s.Survives(f)
@@ -79,8 +79,9 @@ func splitAt(states []judge.ISRAt, at int64) (now *judge.ISRAt, later []judge.IS
 
 // allInSync reports whether the ISRs of all record partitions were full at an instant.
 func allInSync(s *judge.Shared, at int64) bool {
-	for _, states := range s.States() {
-		if now, _ := splitAt(states, at); now == nil || !now.Full() {
+	for p := range s.Partitions() {
+		states := s.Timeline().Log(p)
+		if now, _ := splitAt(states, at); states != nil && (now == nil || !now.Full()) {
 			return false
 		}
 	}

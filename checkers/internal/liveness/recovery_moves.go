@@ -83,17 +83,15 @@ func (c *recovery) completes(p judge.Partition, m reassignment, until int64) (la
 	if until-m.since <= int64(bound) {
 		return false
 	}
-	busy := c.down(c.Run.NodeIDs()...)
-	for _, f := range c.ClusterFaults() {
-		switch {
-		case f.Asked == 0:
-		case judge.MovesReplicas(f) && f.Healed != 0: // its healing lifts the throttle, and then waits for the moves
+	// The healing of a move lifts the throttle, and then waits for the moves.
+	lifted := func(f *history.Fault) bool { return judge.MovesReplicas(f) && f.Healed != 0 }
+	busy := c.Timeline().Down(c.Run.NodeIDs()...)
+	for _, f := range c.Faults() {
+		if lifted(f) {
 			busy = append(busy, judge.Window{From: f.Asked, To: f.HealAsked})
-		default:
-			busy = append(busy, judge.Window{From: f.Asked, To: f.Healed})
 		}
 	}
-	for _, w := range judge.Undisturbed(c.Run, busy, c.LoadEnd(), 0) {
+	for _, w := range c.Calm(judge.ForBounds).Ignoring(lifted).Besides(busy...).Until(c.LoadEnd()) {
 		if w = (judge.Window{From: max(w.From, m.since), To: min(w.To, until)}); w.To-w.From > int64(bound) {
 			c.judged++
 			c.stuckMove(p, m.last, w, bound)

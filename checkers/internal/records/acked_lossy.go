@@ -17,7 +17,7 @@ func (a *audit) lossyLeader(op *history.Operation, offset int64) *history.Fault 
 	if !a.checker.Traits().MetadataLog {
 		return nil
 	}
-	states, gone := a.checker.States()[a.partition], a.replacedAt(offset)
+	states, gone := a.checker.Timeline().Log(a.partition), a.replacedAt(offset)
 	for _, f := range a.checker.Faults() {
 		if f.Kind != chaos.PowerLoss || !f.Proven() || f.Effective < op.Complete || f.Asked > gone {
 			continue

@@ -210,13 +210,11 @@ func (c *highWatermark) wentBack(e *history.Event, applied uint64, v judge.Viola
 	p := judge.Partition{Topic: view.Topic, Number: view.Partition}
 	if (view.Cause == "truncation" || view.Cause == history.CauseRestart) && c.MayRewind(p) {
 		found.Written = 1
-		c.Entries().InOrder(func(_ *history.Event, a *history.Apply) {
-			for _, ch := range a.Changes {
-				if a.Index <= applied && ch.Topic == p.Topic && ch.Partition == p.Number && slices.Contains(ch.ISR, e.Node) {
-					found.Written = c.RunnersTime(c.Entries().Time(a.Index))
-				}
+		for _, st := range c.Timeline().Log(p) {
+			if st.Index <= applied && slices.Contains(st.ISR, e.Node) {
+				found.Written = c.RunnersTime(st.Time)
 			}
-		})
+		}
 	}
 	c.Suspect(found)
 }

@@ -50,8 +50,8 @@ func (c *highWatermark) cutBelow(b judge.Boot, e *history.Event, applied uint64)
 // underMinISR checks that a leader's high watermark stands while fewer replicas are in sync than
 // min.insync.replicas (KIP-966). It may reach what the node had at its start, as it is not stored.
 func (c *highWatermark) underMinISR(p judge.Partition, before, e *history.Event, found int64) {
-	topic, states := c.Topic(p.Topic), c.States()[p]
-	if before == nil || len(states) == 0 || c.altered[p.Topic] {
+	topic, states := c.Topic(p.Topic), c.Timeline().Log(p)
+	if before == nil || !c.IsRecord(p) || len(states) == 0 || c.altered[p.Topic] {
 		return
 	}
 	was, view := before.Body.(*history.Partition), e.Body.(*history.Partition)

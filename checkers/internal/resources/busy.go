@@ -32,8 +32,6 @@ const (
 	// therefore looks usual. busyPerRecord is three times what a record takes in a request of its own.
 	busyMost      = 1.0
 	busyPerRecord = 200e-6 // cores for one record a second
-	// busyAfter is the age that a measurement may have, with the second that it covers.
-	busyAfter = 2 * time.Second
 )
 
 // processor collects what is needed to judge the processor time of nodes.
@@ -91,14 +89,14 @@ func (p *processor) caughtUp(f judge.Window) int64 {
 }
 
 // judge looks at the time in which the load alone gives nodes work.
-func (p *processor) judge(run *history.Run, faults []*history.Fault, loadEnd int64) *busyNodes {
-	disturbed := judge.FaultTimes(faults)
+func (p *processor) judge(faultless judge.Calm, loadEnd int64) *busyNodes {
+	disturbed := faultless.Disturbances()
 	for i, f := range disturbed {
 		if f.To != 0 {
 			disturbed[i].To = p.caughtUp(f)
 		}
 	}
-	calm := judge.Undisturbed(run, disturbed, loadEnd, int64(busyAfter))
+	calm := faultless.Besides(disturbed...).Until(loadEnd)
 	b := &busyNodes{last: map[judge.Boot][]busySecond{}, spells: map[judge.Boot]*spell{}}
 	for i := range p.seconds {
 		if s := &p.seconds[i]; judge.Covered(&calm, s.time) {

@@ -16,9 +16,6 @@ import (
 const KindLeak = "leak"
 
 const (
-	// leakSettle is left out after each fault. Connections are made again meanwhile, and a
-	// measurement is up to a second old when it is recorded.
-	leakSettle = 1500 * time.Millisecond
 	// leakSamples is the lowest number of measurements between two faults that gives a level.
 	leakSamples = 2
 	// leakFaults is how many faults must leave something behind, in all boots of all nodes.
@@ -219,7 +216,7 @@ type comparison struct {
 // judgeLeaks compares what each boot held before faults with what it held after their healing.
 func (c *resources) judgeLeaks() (judged comparison) {
 	// The final read counts: the load may end as soon as the last fault is healed.
-	rests := judge.QuietTime(c.Run, c.Faults(), cmp.Or(c.Run.Phase("drain").End, c.last), int64(leakSettle))
+	rests := c.Calm(judge.ForLeaks).Until(cmp.Or(c.Run.Phase("drain").End, c.last))
 	boots := slices.SortedFunc(maps.Keys(c.samples), judge.Boot.Compare)
 	for _, h := range heldCountsOf(c.Traits(), c.Run.Nodes) {
 		levels, compared := map[judge.Boot][]level{}, 0

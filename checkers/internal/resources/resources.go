@@ -227,8 +227,7 @@ func (c *resources) loadEnd() int64 { return cmp.Or(c.Run.Phase("drain").Start, 
 
 // quiet is the time without faults, and without the time after each fault in which nodes settle.
 func (c *resources) quiet() []judge.Window {
-	lag := max(c.Run.SessionTimeout, int64(time.Second))
-	return judge.QuietTime(c.Run, c.Faults(), c.loadEnd(), c.Run.SessionTimeout+lag+int64(judge.ClientSlack))
+	return c.Calm(judge.ForGrowth).Until(c.loadEnd())
 }
 
 // warmed are a boot's samples in quiet time, without its first minute.
@@ -371,7 +370,7 @@ func (c *resources) Finish() judge.Verdict {
 		}
 		c.lives += int64(judge.Btoi(enough))
 	}
-	busy := c.processor.judge(c.Run, c.Faults(), c.loadEnd())
+	busy := c.processor.judge(c.Calm(judge.ForProcessors), c.loadEnd())
 	for _, x := range busy.found {
 		c.Violate(x.violation(c.Clock))
 	}

@@ -80,7 +80,7 @@ func TestWhatOtherServersAreNotAccusedOf(t *testing.T) {
 	}{
 		"metadata of two images": {onKafka, nil, killed, func(s story) { s.mismatches(kmsg.Metadata, traffic.WrongFields) }, judge.KindWrongResponse},
 		"a code that is passed on": {
-			onKafka, nil, killed, func(s story) { s.asks(kmsg.InitProducerID, kerr.StaleBrokerEpoch, traffic.Exchange{}) }, KindUnlisted,
+			onKafka, nil, killed, func(s story) { s.asks(kmsg.InitProducerID, kerr.StaleBrokerEpoch, traffic.Exchange{}) }, judge.KindUnlisted,
 		},
 		"a topic that is deleted": {
 			onKafka, nil, func(s story) { s.asks(kmsg.DeleteTopics, nil, traffic.Exchange{}, orders) },

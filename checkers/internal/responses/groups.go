@@ -30,24 +30,52 @@ func (q *inquiry) coordinatorLog() (p judge.Partition, is bool) {
 // inOffice lacks a reason if the node coordinated from an instant on, and was not handing over.
 func (q *inquiry) inOffice(from int64) (finding, []state) {
 	p, is := q.coordinatorLog()
-	if !is || !q.logged {
+	switch {
+	case !is:
 		return q.disturbed(), nil
+	case !q.logged:
+		return q.unseenOffice(), nil
 	}
 	states, sure := q.believed(q.x.Node, p, q.since(from))
 	if !leadsThroughout(q.x.Node, states) {
 		return found, nil
 	}
 	if !q.audited {
+		if q.meansOffice() {
+			if f := q.deniesRole(); f.lacking() {
+				return f, nil
+			}
+		}
 		return q.passing(), nil
 	}
 	stops := q.struck(q.during(), onNode(q.x.Node, chaos.Ending, chaos.Cycling))
 	f := lacks("it had led %s since %s, in epoch %d", p, q.Clock(from), states[0].LeaderEpoch).in(p)
-	return f.given(sure && !stops), states
+	return f.given(sure, unseenState).given(!stops, unsteadyCluster), states
+}
+
+// meansOffice reports whether the error can only say that the node does not coordinate. Else it may
+// stand for a timeout, a busy transaction, or the error of a controller or another coordinator.
+func (q *inquiry) meansOffice() bool {
+	quick := !q.mayHavePassed(int32(replicationWait/millisecond), q.x.Sent, q.x.Ended)
+	return quick && !q.x.Is(kmsg.TxnOffsetCommit) && (q.code == kerr.NotCoordinator.Code || q.x.Is(ofGroups...))
+}
+
+// unseenOffice is inOffice by responses alone. A node that does not coordinate may say so for ever.
+func (q *inquiry) unseenOffice() finding {
+	if q.meansOffice() {
+		if f := q.deniesRole(); f.lacking() || q.code == kerr.NotCoordinator.Code {
+			return f
+		}
+	}
+	if sole, _ := q.soleHolder(); q.code == kerr.NotCoordinator.Code || sole != nil && sole.node != q.x.Node {
+		return found
+	}
+	return q.passing()
 }
 
 func (q *inquiry) notCoordinator() finding {
 	f, states := q.inOffice(q.x.Sent)
-	return f.given(states == nil || preferred(states[0]) || q.traits.VirtualTime && q.calm(q.during()))
+	return f.given(states == nil || preferred(states[0]) || q.traits.VirtualTime && q.calm(q.during()), unsteadyCluster)
 }
 
 func (q *inquiry) loading() finding {
@@ -59,7 +87,7 @@ func (q *inquiry) loading() finding {
 	}
 	from := q.x.Sent - 3*second
 	f, states := q.inOffice(from)
-	return f.given(states == nil || q.atWork(q.x.Node, q.since(from)) && !q.struck(q.since(0), onNode(q.x.Node, chaos.Rotting)))
+	return f.given(states == nil || q.atWork(q.x.Node, q.since(from)) && !q.struck(q.since(0), onNode(q.x.Node, chaos.Rotting)), unsteadyCluster)
 }
 
 func (q *inquiry) unavailable() finding {
@@ -71,7 +99,7 @@ func (q *inquiry) unavailable() finding {
 		return found
 	}
 	f.why += ", with the ISR " + judge.NodeNames(states[0].ISR)
-	return f.given(!q.traits.SmallQueue && q.atWork(q.x.Node, q.during()))
+	return f.given(!q.traits.SmallQueue && q.atWork(q.x.Node, q.during()), unsteadyCluster)
 }
 
 // group is a classic consumer group.
@@ -173,7 +201,7 @@ func (q *inquiry) learnOfMember() {
 		id = x.Joined.Member
 	}
 	m := g.members[id]
-	if q.audited && !leadsThroughout(x.Node, q.committed(q.logOf(judge.OffsetsLog, x.Group), q.since(x.Ended))) {
+	if q.audited && !leadsThroughout(x.Node, q.Committed(q.logOf(judge.OffsetsLog, x.Group), q.since(x.Ended))) {
 		if x.Joined != nil {
 			delete(g.members, id)
 		}
@@ -220,7 +248,7 @@ func (q *inquiry) mustKnow(name string, m *member) bool {
 		w := q.since(m.heard)
 		_, starved := q.StarvedBefore(w)
 		undisturbed := judge.Inside(q.faultless, w) && !starved && !q.traits.OnlyWatched
-		return m.synced && q.sameNode(m.node, m.heard) && undisturbed && (!q.logged || leadsThroughout(m.node, q.committed(p, w)))
+		return m.synced && q.sameNode(m.node, m.heard) && undisturbed && (!q.logged || leadsThroughout(m.node, q.Committed(p, w)))
 	case m.generation == 0: // an id alone is not stored
 		states, _ := q.believed(q.x.Node, p, q.since(m.confirmed))
 		return m.node == q.x.Node && leadsThroughout(m.node, states) && !q.groupOf(name).deleted
@@ -245,7 +273,7 @@ func (q *inquiry) mayBeOut(name string, m *member) finding {
 		return found
 	}
 	f := lacks("%s had confirmed member %s %v before, whose session lasts %d ms, and it had not left", judge.NodeName(m.node), m.id, rounded(at-m.heard), m.session)
-	return f.in(q.logOf(judge.OffsetsLog, name)).given(q.mustKnow(name, m))
+	return f.in(q.logOf(judge.OffsetsLog, name)).given(q.mustKnow(name, m), unseenState)
 }
 
 func (q *inquiry) asker() (name string, g *group, m *member) {
@@ -306,11 +334,13 @@ func (q *inquiry) rebalancing() finding {
 	roster := g.rosters[m.generation]
 	f := lacks("no member had joined or left since %s, and no session can have expired", q.Clock(from)).in(q.logOf(judge.OffsetsLog, name))
 	for _, id := range roster {
-		if other := q.mayBeOut(name, g.members[id]); !other.lacking() {
+		other := q.mayBeOut(name, g.members[id])
+		if !other.suspect() {
 			return other
 		}
+		f = f.given(other.lacking(), other.doubt)
 	}
-	return f.given(slices.Contains(roster, m.id) && q.logged)
+	return f.given(slices.Contains(roster, m.id) && (q.logged || q.traits.OwnCluster && q.calm(q.since(from))), unseenState)
 }
 
 func (q *inquiry) replacedInstance() finding {
@@ -324,7 +354,7 @@ func (q *inquiry) replacedInstance() finding {
 	}
 	other := func(a *act) bool { return a.of(kmsg.JoinGroup) && a.instance == instance && a.member != m.id }
 	f := foundIf(g.acts.any(q.since(m.born), other), "no other member had joined as "+instance)
-	return f.in(q.logOf(judge.OffsetsLog, name)).given(q.mustKnow(name, m))
+	return f.in(q.logOf(judge.OffsetsLog, name)).given(q.mustKnow(name, m), unseenState)
 }
 
 func (q *inquiry) withoutID() finding {
@@ -342,7 +372,7 @@ func (q *inquiry) noGroup() finding {
 	if last == nil || last.confirmed >= q.x.Sent {
 		return untold
 	}
-	if f := q.mayBeOut(name, last); f.lacking() {
+	if f := q.mayBeOut(name, last); f.suspect() {
 		return f
 	}
 	return untold
@@ -351,7 +381,7 @@ func (q *inquiry) noGroup() finding {
 func (q *inquiry) hasMembers() finding {
 	g := q.groupOf(cmp.Or(q.x.Group, q.it.Key))
 	joined := g.modern || g.acts.any(q.since(0), func(a *act) bool { return a.of(kmsg.JoinGroup) })
-	return foundIf(joined, "nobody had ever joined it").given(q.traits.OwnSetup)
+	return foundIf(joined, "nobody had ever joined it").given(!q.traits.OtherClients, otherClients)
 }
 
 func (q *inquiry) pendingCommit() finding {
@@ -371,12 +401,12 @@ func (q *inquiry) pendingCommit() finding {
 		// (GroupMetadata.hasPendingOffsetCommitsForTopicPartition).
 		return found
 	case !g.commits.any(q.since(0), every):
-		return lacks("no transaction had ever sent offsets of that group").given(q.traits.OwnSetup)
+		return lacks("no transaction had ever sent offsets of that group").given(!q.traits.OtherClients, otherClients).given(q.traits.KnownServer || q.calm(q.during()), unsteadyCluster)
 	case g.commits.any(open, every):
 		return found
 	}
 	f := lacks("every transaction with offsets of that group had ended or timed out by %s", q.Clock(q.x.Sent-5*second))
-	return f.endless().given(q.traits.VirtualTime && q.calm(q.since(q.x.Sent-5*second)) && q.drift(open) < second)
+	return f.endless().given(q.traits.VirtualTime, unseenState).given(q.calm(q.since(q.x.Sent-5*second)) && q.Drift(open) < second, unsteadyCluster)
 }
 
 // ofCurrentGeneration refuses a success for a generation that the same coordinator has ended.
@@ -391,7 +421,7 @@ func (q *inquiry) ofCurrentGeneration() finding {
 		return found
 	}
 	f := lacks("it is of generation %d, and the node had begun generation %d", x.Generation, n.generation)
-	return f.in(q.logOf(judge.OffsetsLog, name)).given(q.mustKnow(name, &member{node: n.node, heard: n.at, confirmed: n.at, generation: n.generation, synced: q.logged}))
+	return f.in(q.logOf(judge.OffsetsLog, name)).given(q.mustKnow(name, &member{node: n.node, heard: n.at, confirmed: n.at, generation: n.generation, synced: q.logged || q.traits.OwnCluster && q.calm(q.since(n.at))}), unseenState)
 }
 
 // startsRebalance refuses a member's own generation as the response to a JoinGroup that must end
@@ -420,9 +450,6 @@ func (q *inquiry) startsRebalance() finding {
 	asLoaded := !q.audited && len(x.Protocols) == 1 && len(m.offered) > 1 && slices.Contains(m.offered, x.Protocols[0])
 	then := *m
 	then.heard, then.confirmed = m.joined, m.granted
-	if asLoaded || m.granted > x.Sent || q.blind() || !q.mustKnow(name, &then) {
-		q.untold["no rebalance after JoinGroup"]++
-		return untold
-	}
-	return f.in(q.logOf(judge.OffsetsLog, name))
+	f = f.in(q.logOf(judge.OffsetsLog, name)).given(!asLoaded, serversDiffer)
+	return f.given(m.granted <= x.Sent && !q.blind() && q.mustKnow(name, &then), unseenState)
 }

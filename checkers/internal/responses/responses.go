@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/checkers/internal/judge"
 	"soak/history"
@@ -25,9 +24,7 @@ const ID = "responses"
 
 // Its kinds of violation, beside those that excuses name.
 const (
-	KindUnlisted   = "unlisted-error" // the table of reasons lacks the error code for that request and version
-	KindEndless    = "endless-error"  // a transient error lasted without a fault: for 15 s, or for 3 s in a simulation without noise
-	KindNoResponse = "no-response"    // a node without a fault kept silent when it had nothing more to wait for, or a simulated node closed the connection
+	KindNoResponse = "no-response" // a node without a fault kept silent when it had nothing more to wait for, or a simulated node closed the connection
 )
 
 // Responses is a line of the table of checkers.
@@ -38,56 +35,53 @@ var Responses = &judge.Entry{
 		What:  "every error has a reason in the history, and every success matches its request",
 	},
 	Kinds: judge.Kinds{
-		KindUnlisted: "", KindEndless: "", KindNoResponse: "",
+		judge.KindUnreplicated: "partition", judge.KindUnlisted: "", judge.KindEndless: "", KindNoResponse: "",
 		judge.KindGroundless: "", judge.KindFatalError: "", judge.KindWrongResponse: "",
 	},
 	New: func(b judge.Base) judge.Checker {
 		return &checker{
-			Base: b, starts: map[judge.Boot]int64{}, groups: map[string]*group{}, ids: map[string]*transactional{},
+			Base: b, groups: map[string]*group{}, ids: map[string]*transactional{},
 			topics: map[string]*topicUse{}, streaks: map[streakKey]streak{}, untold: map[string]int64{},
+			holders: map[role][]*holder{}, epochs: map[judge.Partition]int32{}, fromZero: map[judge.Partition]int64{}, accepted: map[streakKey]bool{},
 		}
 	},
 }
 
 type checker struct {
 	judge.Base
-	starts map[judge.Boot]int64 // on the node's clock
-	roles  []*history.Event     // changes of raft's roles
-	faults []*history.Fault     // of the cluster, the earliest first
+	traits judge.Traits
+	faults []*history.Fault // of the cluster, the earliest first
 
 	lastEnded int64 // of all exchanges
 
-	*cluster
-	groups  map[string]*group
-	ids     map[string]*transactional
-	topics  map[string]*topicUse
-	streaks map[streakKey]streak
-	tally   traffic.Tally
+	evidence
+	fromZero map[judge.Partition]int64 // when a response last showed a log start of 0
+	holders  map[role][]*holder
+	epochs   map[judge.Partition]int32 // the highest leader epoch that was served
+	accepted map[streakKey]bool        // by any node, so far
+	groups   map[string]*group
+	ids      map[string]*transactional
+	topics   map[string]*topicUse
+	streaks  map[streakKey]streak
+	tally    traffic.Tally
 
 	matched, explained int64
-	untold             map[string]int64 // errors that were not judged, by request and code
+	untold             map[string]int64 // what was excused or not judged, by request and code
+	untoldErrors       int64            // of those, the errors
+	negotiations       int64            // of the explained errors, those that begin a connection and prove nothing
 	unjudgedWaits      int64
 	unanswered         int64 // requests without a response, of which nobody is accused
 }
 
-func (c *checker) Event(e *history.Event) {
-	switch e.Body.(type) {
-	case *history.Started:
-		c.starts[judge.Boot{Node: e.Node, Number: e.Boot}] = e.Time
-	case *history.RoleChange:
-		c.roles = append(c.roles, e)
-	}
-}
-
 func (c *checker) Finish() judge.Verdict {
-	var clocks []*traffic.Clock
 	var exchanges int64
-	virtual := c.Traits().VirtualTime
+	c.traits = c.Traits()
+	for _, t := range c.Run.RecordTopics {
+		c.useOf(t.Name)
+	}
 	c.faults = slices.SortedStableFunc(slices.Values(c.ClusterFaults()), func(a, b *history.Fault) int { return cmp.Compare(a.Asked, b.Asked) })
 	whole, err := c.WalkTraffic(func(r *traffic.Record) {
 		switch {
-		case r.Clock != nil:
-			clocks = append(clocks, r.Clock)
 		case r.Tally != nil:
 			c.tally.Matched += r.Tally.Matched
 			c.tally.Repeated += r.Tally.Repeated
@@ -96,11 +90,12 @@ func (c *checker) Finish() judge.Verdict {
 		case r.Exchange != nil:
 			exchanges++
 			c.lastEnded = max(c.lastEnded, r.Exchange.Ended)
-			c.collect(r.Exchange, virtual)
+			c.collect(r.Exchange)
 		}
 	})
 	if err == nil && exchanges > 0 {
-		c.cluster = newCluster(c, clocks, whole)
+		c.weighEvidence(whole)
+		c.judgeAcks()
 		c.sortCauses()
 		_, err = c.WalkTraffic(func(r *traffic.Record) {
 			if r.Exchange != nil {
@@ -116,6 +111,9 @@ func (c *checker) Finish() judge.Verdict {
 	}
 	return c.verdict()
 }
+
+// manyUntold is from how many unjudged errors on the checker holds only if it has judged as many.
+const manyUntold = 20
 
 func (c *checker) verdict() judge.Verdict {
 	c.EarliestFirst()
@@ -136,82 +134,24 @@ func (c *checker) verdict() judge.Verdict {
 		missing = []string{"the run or its record broke off, so the last responses cannot be judged"}
 	}
 	v := c.Verdict(matched+c.explained, "responses", holds, missing)
-	if v.Outcome == judge.Holds && v.Checked == 0 {
+	most := slices.SortedFunc(maps.Keys(c.untold), func(a, b string) int { return cmp.Or(cmp.Compare(c.untold[b], c.untold[a]), cmp.Compare(a, b)) })
+	switch judged := c.explained - c.negotiations; {
+	case v.Outcome != judge.Holds:
+	case v.Checked == 0:
 		v.Outcome, v.Reason = judge.NotApplicable, "no response could be judged"
+	case c.untoldErrors >= manyUntold && c.untoldErrors > judged:
+		v.Outcome = judge.NotApplicable
+		v.Reason = fmt.Sprintf("not enough data: only %d of %d errors could be judged; most often not judged: %s", judged, judged+c.untoldErrors, most[0])
 	}
 	v.Measures = append(v.Measures,
 		judge.Measure{Name: "errors with a reason", Seen: c.explained}, judge.Measure{Name: "errors not judged", Seen: untold},
 		judge.Measure{Name: "repeated errors, only counted", Seen: c.tally.Repeated}, judge.Measure{Name: "long waits not judged", Seen: c.unjudgedWaits},
 		judge.Measure{Name: "requests without a response, not judged", Seen: c.unanswered})
 	const listed = 5
-	most := slices.SortedFunc(maps.Keys(c.untold), func(a, b string) int { return cmp.Or(cmp.Compare(c.untold[b], c.untold[a]), cmp.Compare(a, b)) })
 	for _, name := range most[:min(listed, len(most))] {
 		v.Measures = append(v.Measures, judge.Measure{Name: "not judged: " + name, Seen: c.untold[name]})
 	}
 	return v
-}
-
-// finding is what the evidence says of one response.
-type finding struct {
-	ruling ruling
-	kind   string // if the code does not decide it
-	why    string // goes on from "although"
-	about  *judge.Partition
-	// written is when the records were sent whose loss would explain it, 0 if none would.
-	written int64
-}
-
-type ruling int
-
-const (
-	cannotTell ruling = iota
-	hasReason
-	lacksReason
-)
-
-var untold, found = finding{}, finding{ruling: hasReason}
-
-func lacks(format string, args ...any) finding {
-	return finding{ruling: lacksReason, why: fmt.Sprintf(format, args...)}
-}
-
-func foundIf(is bool, otherwise string) finding {
-	if is {
-		return found
-	}
-	return finding{ruling: lacksReason, why: otherwise}
-}
-
-func (f finding) lacking() bool { return f.ruling == lacksReason }
-
-// given withdraws an accusation if its evidence is not sure.
-func (f finding) given(sure bool) finding {
-	if f.lacking() && !sure {
-		return untold
-	}
-	return f
-}
-
-// or is for two reasons of which one will do.
-func (f finding) or(other finding) finding {
-	switch {
-	case f.ruling == hasReason || other.ruling == hasReason:
-		return found
-	case f.lacking() && other.lacking():
-		f.why += ", and " + other.why
-		return f
-	}
-	return untold
-}
-
-func (f finding) in(p judge.Partition) finding {
-	f.about = &p
-	return f
-}
-
-func (f finding) restingOn(k traffic.Known) finding {
-	f.written = k.Sent
-	return f
 }
 
 // inquiry is one code of a response. The item is empty if the code is that of the whole.
@@ -272,13 +212,18 @@ func (c *checker) judge(x *traffic.Exchange) {
 			c.matched++
 		}
 		q.endStreak()
+		q.noteAccepted()
 	}
+	c.eachHolder(x, func(h *holder) { h.served = max(h.served, x.Sent) })
 	q.learnOfMember()
 	q.learnOfProducer()
 }
 
 func (q *inquiry) judgeSuccess(f finding) {
-	if f.lacking() {
+	if f.ruling == doubted {
+		q.untold[fmt.Sprintf("success of %s", q.x.Request)]++
+	}
+	if f.suspect() {
 		q.accuse(judge.KindWrongResponse, f, fmt.Sprintf("%s served %s, although %s", q.node(), q.request(), f.why))
 	}
 }
@@ -289,9 +234,11 @@ func (q *inquiry) judgeError(it *traffic.Item, code int16) {
 	switch f.ruling {
 	case hasReason:
 		q.explained++
-	case cannotTell:
+	case cannotTell, doubted:
+		q.untoldErrors++
 		q.untold[fmt.Sprintf("%s to %s", codeName(code), q.x.Request)]++
-	case lacksReason:
+	}
+	if f.suspect() {
 		kind := judge.KindGroundless
 		if fatal(code) {
 			kind = judge.KindFatalError
@@ -335,10 +282,16 @@ func (q *inquiry) accuse(kind string, f finding, sentence string) {
 	if shown.Items = nil; q.it != wholeResponse {
 		shown.Items = []traffic.Item{*q.it}
 	}
-	q.Suspect(judge.Anomaly{During: q.during(), Written: f.written, Violation: judge.Violation{
+	a := judge.Anomaly{During: q.during(), Written: f.written, Violation: judge.Violation{
 		Kind: kind, Sentence: sentence, Time: q.x.Ended, Nodes: nodes, Facts: facts.By(nodes...),
-		Evidence: []string{string((&traffic.Record{Exchange: &shown}).Line())},
-	}})
+	}}
+	if f.ruling == doubted {
+		a = a.Plead(judge.Grounds{Excuse: f.doubt.excuse, Place: q.node(), Window: q.during(), Why: f.doubt.why})
+	}
+	if !q.ExcusedAgain(a) {
+		a.Evidence = []string{string((&traffic.Record{Exchange: &shown}).Line())}
+		q.Suspect(a)
+	}
 }
 
 // codeName is Kafka's present name of a code.
@@ -363,39 +316,9 @@ func fatal(code int16) bool {
 }
 
 // collect is the first walk.
-func (c *checker) collect(x *traffic.Exchange, virtual bool) {
-	c.collectOfGroup(x, virtual)
-	c.collectOfProducer(x, virtual)
-	creates := x.Is(kmsg.CreateTopics)
-	if !creates && !x.Is(kmsg.DeleteRecords, kmsg.AlterConfigs, kmsg.IncrementalAlterConfigs, kmsg.DeleteTopics) {
-		return
-	}
-	for i := range x.Items {
-		topic := x.Items[i].Topic
-		if c.Topic(topic) == nil || creates {
-			continue
-		}
-		if c.topics[topic] == nil {
-			c.topics[topic] = &topicUse{}
-		}
-		u := c.topics[topic]
-		u.trimmed, u.altered = true, u.altered || !x.Is(kmsg.DeleteRecords)
-	}
-}
-
-// topicUse is what admin requests may have done to a record topic.
-type topicUse struct{ trimmed, altered bool }
-
-// asCreated describes a record topic whose settings are known, nil for any other.
-func (c *checker) asCreated(topic string) *history.TopicInfo {
-	if u := c.topics[topic]; !c.traits.OwnSetup || u != nil && u.altered {
-		return nil
-	}
-	return c.Topic(topic)
-}
-
-// keepsAll reports whether the logs of a topic surely begin at 0.
-func (c *checker) keepsAll(topic string) bool {
-	t := c.asCreated(topic)
-	return t != nil && t.KeepsAll() && c.topics[topic] == nil
+func (c *checker) collect(x *traffic.Exchange) {
+	c.collectOfGroup(x, c.traits.VirtualTime)
+	c.collectOfProducer(x, c.traits.VirtualTime)
+	c.collectOfTopics(x)
+	c.collectOfRoles(x)
 }

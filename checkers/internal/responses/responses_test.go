@@ -245,7 +245,7 @@ func TestAPassingErrorMustPass(t *testing.T) {
 	}
 	judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "3 errors had a reason")
 	s.asks(kmsg.AddOffsetsToTxn, kerr.ConcurrentTransactions, producer)
-	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "CONCURRENT_TRANSACTIONS", KindEndless)
+	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "CONCURRENT_TRANSACTIONS", judge.KindEndless)
 }
 
 func TestALeaderIsListedOnceItHasRegistered(t *testing.T) {
@@ -272,7 +272,7 @@ func TestCodesOutsideTheTable(t *testing.T) {
 	judgetest.Wants(t, s.Verdict(Responses), judge.NotApplicable, "not recorded")
 	s.asks(kmsg.Heartbeat, kerr.NotLeaderForPartition, fromM)
 	s.asks(kmsg.EndTxn, kerr.ProducerFenced, traffic.Exchange{Version: 1})
-	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "Kafka never gives that", KindUnlisted, KindUnlisted)
+	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "Kafka never gives that", judge.KindUnlisted, judge.KindUnlisted)
 }
 
 func TestWithoutEvidenceNobodyIsAccused(t *testing.T) {
@@ -295,4 +295,16 @@ func TestLostRecordsExcuseOnlyWhatRestsOnThem(t *testing.T) {
 	judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "excused: 1 × fatal-error")
 	s.asks(kmsg.Produce, kerr.NotLeaderForPartition, write, orders)
 	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "it led orders-0 throughout", judge.KindGroundless)
+}
+
+// Simulated clocks drift without any fault.
+func TestAnEventIsDatedByTheRunnersClock(t *testing.T) {
+	s := newStory()
+	s.asks(kmsg.Produce, kerr.NotLeaderForPartition, write, orders)
+	lead := &traffic.Clock{Time: s.Now, Node: 1, Boot: 1, Seq: s.Seqs[judge.Boot{Node: 1, Number: 1}] + 1, Ahead: 10 * millisecond}
+	s.Now += lead.Ahead
+	s.commit(2, 1, []int32{1, 2}, 1)
+	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "it led orders-0 throughout", judge.KindGroundless)
+	s.Traffic = append(s.Traffic, &traffic.Record{Clock: lead})
+	judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "1 error had a reason")
 }

@@ -1,12 +1,14 @@
 package responses
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/checkers/internal/judge"
 	"soak/history/traffic"
 )
 
@@ -73,7 +75,7 @@ func table() []row {
 		},
 		{
 			codes{kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID}, produce, 0,
-			"the batch before it was not acknowledged, or is deleted; or five later ones were sent", (*inquiry).sequenceGap,
+			"the batch before it may not have arrived, or is deleted; or five later ones were sent", (*inquiry).sequenceGap,
 		},
 
 		{codes{kerr.NotCoordinator}, ofCoordinators, 0, "the node did not lead the coordinator's log throughout, or was handing it over", (*inquiry).notCoordinator},
@@ -114,10 +116,10 @@ func table() []row {
 		{codes{kerr.PreferredLeaderNotAvailable, kerr.EligibleLeadersNotAvailable}, requests{kmsg.ElectLeaders}, 0, "the same", (*inquiry).passing},
 		{codes{kerr.ReplicaNotAvailable, kerr.InconsistentTopicID, kerr.ListenerNotFound}, slices.Concat(ofReaders, requests{kmsg.Metadata}), 0, "the same", (*inquiry).disturbed},
 		{codes{kerr.RequestTimedOut, kerr.NetworkException}, slices.Concat(ofCoordinators, requests{kmsg.Produce, kmsg.ListOffsets}), 0, "the same", (*inquiry).disturbed},
-		{codes{kerr.UnknownServerError}, ofAll, 0, "a fault, on a server other than the reference broker", (*inquiry).exception},
+		{codes{kerr.UnknownServerError}, ofAll, 0, "a fault that concerns the request, on a server other than the reference broker", (*inquiry).exception},
 		{
 			codes{kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed, kerr.TransactionalIDAuthorizationFailed, kerr.ThrottlingQuotaExceeded},
-			ofAll, 0, "somebody else has set up the cluster, or the topic is an internal one", (*inquiry).forbidden,
+			ofAll, 0, "a setting, or the topic is an internal one", (*inquiry).forbidden,
 		},
 		{
 			codes{
@@ -130,10 +132,11 @@ func table() []row {
 			codes{kerr.InvalidRequest, kerr.InvalidConfig, kerr.PolicyViolation},
 			slices.Concat(ofController, requests{
 				kmsg.DeleteRecords, kmsg.ListOffsets, kmsg.OffsetFetch, kmsg.DescribeGroups, kmsg.DescribeTransactions, kmsg.FindCoordinator, kmsg.DescribeCluster,
-			}), 0, "it names an item twice, or somebody else chose the configs or set up the cluster", (*inquiry).invalid,
+			}), 0, "it names an item twice, or a setting forbids it", (*inquiry).invalid,
 		},
+		{codes{kerr.UnsupportedVersion}, requests{kmsg.ApiVersions}, 1, "the client has tried its newest version first", (*inquiry).negotiating},
 
-		{codes{kerr.UnsupportedVersion}, requests{kmsg.ApiVersions, kmsg.ListOffsets, kmsg.ConsumerGroupHeartbeat, kmsg.ElectLeaders}, 0, unjudged, notJudged},
+		{codes{kerr.UnsupportedVersion}, requests{kmsg.ListOffsets, kmsg.ConsumerGroupHeartbeat, kmsg.ElectLeaders}, 0, unjudged, notJudged},
 		{
 			codes{kerr.FetchSessionIDNotFound, kerr.InvalidFetchSessionEpoch, kerr.FetchSessionTopicIDError, kerr.UnsupportedCompressionType},
 			requests{kmsg.Fetch, kmsg.Produce}, 0, unjudged, notJudged,
@@ -185,27 +188,59 @@ func (q *inquiry) reasonOf() finding {
 	}
 	r := rows()[rowKey{kmsg.Key(x.Request), q.code}]
 	if r != nil && x.Version >= r.from {
-		return r.reason(q).given(!q.blind())
+		return q.unlessSetting(r.reason(q)).given(!q.blind(), brokenOff)
 	}
 	f := lacks("Kafka never gives that to this request")
 	if r != nil {
 		f = lacks("clients know that only from version %d on", r.from)
 	}
-	f.kind = KindUnlisted
-	return f.given(q.traits.NodeEvents || q.calm(q.during()))
+	f.kind = judge.KindUnlisted
+	return q.unlessDisturbed(f.given(q.traits.KnownServer || fatal(q.code) && q.code != kerr.UnsupportedVersion.Code, serversDiffer), q.calm(q.during()))
+}
+
+// unlessSetting pleads a setting that can cause the code.
+func (q *inquiry) unlessSetting(f finding) finding {
+	if !f.lacking() {
+		return f
+	}
+	const namesInvalid = 8 // before that version, a record without a key is "corrupt" in a compacted topic
+	code := q.code
+	if code == kerr.CorruptMessage.Code && q.x.Is(kmsg.Produce) && q.x.Version < namesInvalid {
+		code = kerr.InvalidRecord.Code
+	}
+	why := q.traits.SettingBehind(code, q.accepted[q.askedOf(q.it)])
+	return f.given(why == "", doubt{judge.ExcuseSetting, why})
+}
+
+// askedOf is what requests have in common that the same settings apply to.
+func (q *inquiry) askedOf(it *traffic.Item) streakKey {
+	return streakKey{request: q.x.Request, of: cmp.Or(q.x.Group, it.Topic, q.x.TransactionalID, it.Key)}
+}
+
+func (q *inquiry) noteAccepted() {
+	q.accepted[q.askedOf(wholeResponse)] = true
+	for i := range q.x.Items {
+		q.accepted[q.askedOf(&q.x.Items[i])] = true
+	}
 }
 
 func (q *inquiry) exception() finding {
 	// In Kafka, a request may meet the deletion or the compaction of its topic.
-	untouched := q.it.Topic == "" || q.asCreated(q.it.Topic) != nil
-	return lacks("no request of Soak's can cause that").given(q.traits.NodeEvents || untouched && q.calm(q.during()))
+	untouched := q.it.Topic == "" || q.plain(q.it.Topic)
+	f := lacks("no request of Soak's can cause that").given(q.traits.NodeEvents || untouched, changedTopic)
+	return q.unlessDisturbed(f, q.healthy(q.during()))
+}
+
+func (q *inquiry) negotiating() finding {
+	q.negotiations++
+	return found
 }
 
 func (q *inquiry) forbidden() finding {
-	if isLog(q.it.Topic) {
+	if judge.IsCoordinatorLog(q.it.Topic) {
 		return found
 	}
-	return lacks("the cluster has no ACLs and no quotas").given(q.traits.OwnSetup)
+	return lacks("Soak has set no ACL and no quota")
 }
 
 func (q *inquiry) beyondLimits() finding {
@@ -216,5 +251,8 @@ func (q *inquiry) beyondLimits() finding {
 		t := q.idOf(q.x.TransactionalID)
 		served = len(t.epochs) > 0 && t.shortestTimeout == t.longestTimeout
 	}
-	return lacks("it had accepted the same client before").given(served && q.traits.NodeEvents && q.traits.OwnSetup)
+	if !served {
+		return untold
+	}
+	return q.unlessSetting(lacks("it had accepted the same client before")).given(q.traits.NodeEvents, serversDiffer)
 }

@@ -153,14 +153,14 @@ func (q *inquiry) fenced() finding {
 		if !x.Is(kmsg.Produce) {
 			return lacks("it names no transactional id")
 		}
-		return foundIf(q.it.Batch.Superseded, "the producer had used no higher epoch").given(q.Topic(q.it.Topic) != nil)
+		return foundIf(q.it.Batch.Superseded, "the producer had used no higher epoch").given(q.Topic(q.it.Topic) != nil || q.asCreated(q.it.Topic), changedTopic)
 	}
 	t := q.idOf(x.TransactionalID)
 	e := t.epochOf(x.Producer)
 	if e == nil {
 		if x.Producer.ID < 0 { // a new instance, which another has overtaken
 			other := t.inits.any(q.during(), func(a *act) bool { return !a.is(x) })
-			return foundIf(other, "it names no epoch").given(q.audited)
+			return foundIf(other, "it names no epoch").given(q.audited, unseenState)
 		}
 		return found
 	}
@@ -175,7 +175,7 @@ func (q *inquiry) fenced() finding {
 		return found
 	}
 	f := lacks("it got that epoch at %s, nobody had asked for a newer one, and its timeout of %d ms had not passed", q.Clock(e.granted), t.shortestTimeout)
-	return f.in(q.logOf(judge.TransactionsLog, x.TransactionalID)).given(q.keeps(x.TransactionalID, e, e.granted))
+	return f.in(q.logOf(judge.TransactionsLog, x.TransactionalID)).given(q.keeps(x.TransactionalID, e, e.granted), unseenState)
 }
 
 // wrongState lacks a reason if the request fits the transaction that its producer surely had.
@@ -184,7 +184,7 @@ func (q *inquiry) wrongState() finding {
 	f := q.fenced()
 	t := q.idOf(x.TransactionalID)
 	e := t.epochOf(x.Producer)
-	if !f.lacking() || e == nil || x.Is(kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.InitProducerID) {
+	if !f.suspect() || e == nil || x.Is(kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.InitProducerID) {
 		return f
 	}
 	from := e.asked
@@ -207,7 +207,7 @@ func (q *inquiry) wrongState() finding {
 	f.why += "; nothing else had ended its transaction"
 	// Kafka refuses an EndTxn that meets its own earlier attempt half done.
 	again := !q.audited && t.ends.any(q.since(from), func(a *act) bool { return !a.is(x) }) && !q.steady(q.since(from))
-	return f.given(!again && q.keeps(x.TransactionalID, e, max(e.granted, e.wroteEnd)))
+	return f.given(!again, unsteadyCluster).given(q.keeps(x.TransactionalID, e, max(e.granted, e.wroteEnd)), unseenState)
 }
 
 // staleOrEnded is for INVALID_PRODUCER_EPOCH, which a write also gets if its transaction is over.
@@ -231,7 +231,7 @@ func (q *inquiry) noSuchID() finding {
 		return found
 	}
 	e := t.epochs[0]
-	return lacks("it was given %s at %s", e.ProducerEpoch, q.Clock(e.granted)).in(q.logOf(judge.TransactionsLog, q.it.Key)).given(q.keeps(q.it.Key, e, e.granted))
+	return lacks("it was given %s at %s", e.ProducerEpoch, q.Clock(e.granted)).in(q.logOf(judge.TransactionsLog, q.it.Key)).given(q.keeps(q.it.Key, e, e.granted), unseenState)
 }
 
 func (q *inquiry) otherItemFailed() finding {
@@ -247,7 +247,7 @@ func (q *inquiry) grantsAnew() finding {
 	for _, e := range slices.Backward(q.idOf(x.TransactionalID).epochs) {
 		if e.granted < x.Sent && !newer(*x.Granted, e.ProducerEpoch) {
 			f := lacks("it gave %s, and %s had been given at %s", x.Granted, e.ProducerEpoch, q.Clock(e.granted))
-			return f.in(q.logOf(judge.TransactionsLog, x.TransactionalID)).given(q.keeps(x.TransactionalID, e, e.granted))
+			return f.in(q.logOf(judge.TransactionsLog, x.TransactionalID)).given(q.keeps(x.TransactionalID, e, e.granted), unseenState)
 		}
 	}
 	return found

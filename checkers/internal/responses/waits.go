@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
@@ -55,13 +56,14 @@ func (q *inquiry) judgeWait() {
 		return
 	}
 	w := q.since(x.Ended - x.Waited)
-	waited, slack := x.Waited-q.drift(w), 2*second
+	waited, slack := x.Waited-q.Drift(w), 2*second
 	if !q.traits.VirtualTime {
-		slack = 10 * second
+		slack = 10*second + int64(q.traits.Bounds.Client)
 	}
 	var f finding
 	switch {
 	case q.blind() || q.tally.Throttled > 0 || !listed(x.Request) || !q.atWork(x.Node, w):
+	case !q.traits.OwnCluster && !q.traits.VirtualTime: // the network between may have lost the connection
 	case waited > q.lastTimer()+slack:
 		f = lacks("it had to answer after %v", rounded(q.lastTimer()))
 	case !q.traits.VirtualTime:
@@ -98,7 +100,7 @@ func (q *inquiry) nothingToAwait(w judge.Window) finding {
 	for _, p := range logs {
 		free = max(free, q.replicatedAt(p, w))
 	}
-	if free == 0 || free > w.To-second/2 || q.drift(w) > second/10 {
+	if free == 0 || free > w.To-second/2 || q.Drift(w) > second/10 {
 		return untold
 	}
 	return lacks("it led %s, whose high watermark had passed the request at %s", logs[0], q.Clock(free)).in(logs[0])
@@ -109,20 +111,20 @@ func (q *inquiry) nothingToAwait(w judge.Window) finding {
 func (q *inquiry) replicatedAt(p judge.Partition, w judge.Window) int64 {
 	const reportEvery = second + second/10 // a replica reports within that time if its log has moved
 	states, sure := q.believed(q.x.Node, p, w)
-	logs, _ := q.logsOf(q.x.Node, p, w)
+	logs, _ := q.Views(q.x.Node, p, w)
 	if !sure || logs == nil || !leadsThroughout(q.x.Node, states) || !preferred(states[0]) {
 		return judge.Never
 	}
-	first := slices.IndexFunc(logs, func(v view) bool { return v.at > w.From+q.slack })
-	if first < 0 || logs[first].at > w.From+reportEvery {
-		if still := logs[cmp.Or(max(first, 0), len(logs))-1]; still.high == still.end && still.at < w.From-q.slack {
+	first := slices.IndexFunc(logs, func(v judge.View) bool { return v.Time > w.From+q.Slack })
+	if first < 0 || logs[first].Time > w.From+reportEvery {
+		if still := logs[cmp.Or(max(first, 0), len(logs))-1]; still.High == still.End && still.Time < w.From-q.Slack {
 			return w.From + reportEvery
 		}
 		return judge.Never
 	}
 	for _, v := range logs[first:] {
-		if v.high >= logs[first].end {
-			return v.at
+		if v.High >= logs[first].End {
+			return v.Time
 		}
 	}
 	return judge.Never
@@ -130,38 +132,16 @@ func (q *inquiry) replicatedAt(p judge.Partition, w judge.Window) int64 {
 
 func (q *inquiry) judgeMismatches() {
 	for _, m := range q.x.Mismatches {
-		var binding bool
-		switch m.Kind {
-		case traffic.Unreadable, traffic.Unasked:
-			binding = true
-		case traffic.BeyondMarks:
-			binding = q.traits.NodeEvents // Kafka takes the marks before it reads, so there only the next fetch accuses it (Uncommitted)
-		case traffic.Uncommitted:
-			if q.traits.NodeEvents { // the earlier response was accused
-				continue
-			}
-			// A gateway keeps the connection when another node takes over.
-			binding = !q.behindGateway() || judge.Inside(q.faultless, q.during())
-		case traffic.WrongItems, traffic.WrongBounds, traffic.WrongFields: // clients bear with servers that are loose here
-			// At the first start, the reference broker may name a leader that has not registered yet.
-			// The load does not wait for that.
-			starting := q.x.Is(kmsg.Metadata) && m.Kind == traffic.WrongFields && (q.x.Sent < cmp.Or(q.Run.Phase("steady").Start, judge.Never) ||
-				q.ledByNewcomer(judge.Partition{Topic: m.Topic, Number: m.Partition}, q.during()))
-			// Kafka takes the partitions from one image of its metadata, and the brokers from the next.
-			torn := q.x.Is(kmsg.Metadata) && !q.steady(q.during())
-			binding = (q.traits.NodeEvents || q.traits.MetadataLog && !torn) && !starting
-		case traffic.Withheld:
-			binding = q.traits.NodeEvents && q.asCreated(m.Topic) != nil // Kafka's new leader may, and so may compaction
-		case traffic.Early:
-			binding = q.traits.VirtualTime && !q.mayHavePassed(q.x.Timeout/2, q.x.Sent, q.x.Ended)
-		case traffic.SameEpoch:
-			binding = q.traits.NodeEvents // another server may run the older protocol
-		}
-		if !binding {
-			q.untold[fmt.Sprintf("%s of %s", m.Kind, q.x.Request)]++
+		if m.Kind == traffic.Uncommitted && !q.traits.MayReadPastMarks { // the earlier response was accused
 			continue
 		}
-		var f finding
+		f := q.binding(m)
+		if !f.lacking() {
+			q.untold[fmt.Sprintf("%s of %s", m.Kind, q.x.Request)]++
+		}
+		if !f.suspect() {
+			continue
+		}
 		if m.Topic != "" && m.Partition >= 0 {
 			f = f.in(judge.Partition{Topic: m.Topic, Number: m.Partition})
 		}
@@ -171,6 +151,38 @@ func (q *inquiry) judgeMismatches() {
 		}
 		q.accuse(judge.KindWrongResponse, f, fmt.Sprintf("the response of %s%s %s", q.node(), to, m.What))
 	}
+}
+
+// binding lacks a reason if the server must not differ from the request in this way.
+func (q *inquiry) binding(m traffic.Mismatch) finding {
+	f, t := finding{ruling: lacksReason}, &q.traits
+	switch m.Kind {
+	case traffic.Unreadable, traffic.Unasked:
+		return f
+	case traffic.BeyondMarks: // then only the next fetch accuses it (Uncommitted)
+		return f.given(!t.MayReadPastMarks, serversDiffer)
+	case traffic.Uncommitted: // a gateway keeps the connection when another node takes over
+		return f.given(!t.OneAddress || judge.Inside(q.faultless, q.during()), unsteadyCluster)
+	case traffic.WrongItems, traffic.WrongBounds, traffic.WrongFields:
+		// Clients bear with servers that are loose here. But they must learn what became of a
+		// change, and they truncate or seek by the end of an epoch.
+		vital := m.Kind == traffic.WrongItems && q.x.Is(kmsg.Produce, kmsg.OffsetCommit, kmsg.TxnOffsetCommit, kmsg.AddPartitionsToTxn, kmsg.CreateTopics) ||
+			m.Kind == traffic.WrongBounds && q.x.Is(kmsg.OffsetForLeaderEpoch, kmsg.DeleteRecords)
+		// At the first start, the reference broker may name a leader that has not registered yet.
+		// The load does not wait for that.
+		starting := q.x.Is(kmsg.Metadata) && m.Kind == traffic.WrongFields && (q.x.Sent < cmp.Or(q.Run.Phase("steady").Start, judge.Never) ||
+			q.LedByNewcomer(judge.Partition{Topic: m.Topic, Number: m.Partition}, q.during()))
+		// Kafka takes the partitions from one image of its metadata, and the brokers from the next.
+		torn := q.x.Is(kmsg.Metadata) && !t.NodeEvents && !q.steady(q.during())
+		return f.given(t.KnownServer || vital, serversDiffer).given(!starting && !torn, unsteadyCluster)
+	case traffic.Withheld:
+		return f.given(!t.MayFetchNothing, serversDiffer).given(q.plain(m.Topic), changedTopic)
+	case traffic.Early:
+		return f.given(!t.MayFetchNothing, serversDiffer).given(t.VirtualTime && !q.mayHavePassed(q.x.Timeout/2, q.x.Sent, q.x.Ended), unseenState)
+	case traffic.SameEpoch: // another server may run the older protocol
+		return f.given(t.NodeEvents, serversDiffer)
+	}
+	return untold
 }
 
 // streak is one error, again and again in steady time, without a success between.
@@ -221,11 +233,14 @@ func (q *inquiry) passing() finding {
 		return found
 	}
 	f := lacks("it had given that for %v, in which no fault was in effect, and no leader or ISR changed", rounded(s.last-s.first))
+	if !q.logged { // a node may leave the controller's requests to the controller
+		f = f.given(q.it.Topic == "" || q.asCreated(q.it.Topic), changedTopic).given(q.code != kerr.NotController.Code, serversDiffer)
+	}
 	return f.endless()
 }
 
 func (f finding) endless() finding {
-	f.kind = KindEndless
+	f.kind = judge.KindEndless
 	return f
 }
 
@@ -233,15 +248,18 @@ func (f finding) endless() finding {
 // can touch the node, the controller or a log that the request needs is a reason.
 func (q *inquiry) unsteady() finding {
 	w, nodes := q.during(), []int32{q.x.Node}
-	if w.From < q.Run.Phase("steady").Start || slices.ContainsFunc(q.elections, func(e judge.Window) bool { return e.From <= w.To && w.From <= e.To }) {
+	if w.From < q.Run.Phase("steady").Start || slices.ContainsFunc(q.Elections, func(e judge.Window) bool { return e.From <= w.To && w.From <= e.To }) {
 		return found
 	}
+	if q.Source == judge.Polled && !q.traits.OtherClients && !judge.Inside(q.unmoved, w) {
+		return found // polls show neither the controller nor most logs, so any disturbance may concern them
+	}
 	for _, p := range q.logsConcerned() {
-		states := q.committed(p, judge.Window{From: w.From - 2*second, To: w.To + second})
-		if len(states) > 1 || states[0].short() {
+		states := q.Committed(p, judge.Window{From: w.From - 2*second, To: w.To + second})
+		if len(states) > 1 || states[0].Short() {
 			return found
 		}
-		if states[0].exists() {
+		if states[0].Exists() {
 			nodes = append(nodes, states[0].Replicas...)
 		}
 	}
@@ -251,7 +269,7 @@ func (q *inquiry) unsteady() finding {
 		}
 		return f.OnRaftLeader || len(f.Nodes) == 0 || slices.ContainsFunc(nodes, func(n int32) bool { return slices.Contains(f.Nodes, n) })
 	}
-	if q.seenStruck(w, touches) {
+	if q.Struck(w, touches) {
 		return found
 	}
 	return untold
@@ -281,7 +299,7 @@ func (q *inquiry) disturbed() finding {
 	case !q.traits.VirtualTime:
 	case q.calm(w):
 		return lacks("no fault was in effect, and no leader or ISR changed")
-	case q.logged && q.traits.OwnSetup && len(q.Run.Noise) == 0 && !q.traits.SmallQueue && judge.Inside(q.unharmed, w):
+	case len(q.Run.Noise) == 0 && !q.traits.SmallQueue && judge.Inside(q.unharmed, w):
 		return lacks("faults had touched only the links to clients, and no leader or ISR changed")
 	}
 	return q.passing()

@@ -1,7 +1,6 @@
 package topics
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
@@ -60,7 +59,7 @@ func (c *recreatedTopics) stuck() {
 // longestCalm is the longest time of an operation without faults, less some times.
 func (c *recreatedTopics) longestCalm(op *history.Operation, less []judge.Window) (longest judge.Window, took int64) {
 	calm := c.Quiet()
-	if end := c.Run.Phase("drain").Start; end != 0 && c.healedAt(end) {
+	if end := c.Run.Phase("drain").Start; end != 0 && c.Calm(judge.ForBounds).Sending(history.Requests()...).Lasts(end, judge.Never) == judge.Never {
 		if n := len(calm); n > 0 && calm[n-1].To >= end {
 			calm[n-1].To = max(end, op.Complete)
 		} else {
@@ -74,14 +73,4 @@ func (c *recreatedTopics) longestCalm(op *history.Operation, less []judge.Window
 		}
 	}
 	return longest, took
-}
-
-// healedAt reports whether no fault lasted beyond an instant.
-func (c *recreatedTopics) healedAt(at int64) bool {
-	for _, w := range judge.FaultTimes(c.Faults()) {
-		if cmp.Or(w.To, at+1) > at {
-			return false
-		}
-	}
-	return true
 }

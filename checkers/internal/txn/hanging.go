@@ -13,9 +13,7 @@ import (
 	"soak/history"
 )
 
-// txnRecovery is how long a coordinator may take to load its state and write markers, after a
-// fault, a timeout or the end of a transaction.
-const txnRecovery = 10 * time.Second
+const txnRecovery = judge.CoordinatorRecovery
 
 const (
 	// txnFailover is what a coordinator needs of that at least, after a fault.
@@ -131,8 +129,10 @@ func (c *txnHanging) bound() time.Duration { return time.Duration(c.timeout+c.ab
 // Finish implements Checker.
 func (c *txnHanging) Finish() judge.Verdict {
 	var missing []string
-	faults := c.nodeFaults()
-	disturbed := slices.Concat(faults, c.Shrunk(), c.StallTimes())
+	// Faults of single requests keep no coordinator from its work.
+	ofRequests := func(f *history.Fault) bool { return chaos.Does(f.Kind, chaos.Intercepting) }
+	faults := c.Calm(judge.ForBounds).Ignoring(ofRequests).Disturbances()
+	disturbed := c.Calm(judge.ForCoordinators).Ignoring(ofRequests).Disturbances()
 	for _, x := range c.abandoned.All {
 		if c.abort == 0 && c.outlived(x, disturbed) {
 			missing = append(missing, fmt.Sprintf("%s was abandoned and never timed out, and the brokers do not tell how soon it must", x.ID))
@@ -166,14 +166,6 @@ func (c *txnHanging) Finish() judge.Verdict {
 		holds = "no transaction was open at the end; how soon this cluster must abort one that timed out is not known"
 	}
 	return c.verdict(c.looks, "last stable offsets", holds, missing)
-}
-
-// nodeFaults are the times of all faults but those of single requests, which keep no coordinator
-// from its work.
-func (c *txnHanging) nodeFaults() []judge.Window {
-	return judge.FaultTimes(slices.DeleteFunc(slices.Clone(c.Faults()), func(f *history.Fault) bool {
-		return chaos.Does(f.Kind, chaos.Intercepting)
-	}))
 }
 
 // workTime is how much of a time the cluster had for its work: what the disturbances leave, without

@@ -16,8 +16,6 @@ const (
 	// keptLooks bounds the looks at a partition that are kept. A consumer that has stopped for good
 	// stands still during the last ones.
 	keptLooks = 256
-	// readerRecovery is how long a consumer may wait, after a fault, for a fetch that it sent before.
-	readerRecovery = 3 * time.Second
 	// pausedAfter is how many seconds without faults a consumer may wait if it then reads on. It is
 	// above StuckAfter, since a client may lose several time-outs and still recover by itself.
 	pausedAfter = 30
@@ -165,14 +163,6 @@ func (c *readCommitted) offered(at *readerPosition, unread sighting, within []ju
 	return int64(len(served)), during
 }
 
-// calm is the time in which nothing but the broker can keep a consumer from its records.
-func (c *readCommitted) calm(end int64) []judge.Window {
-	if len(c.Run.Noise) > 0 {
-		return nil
-	}
-	return judge.Without(judge.Undisturbed(c.Run, judge.FaultTimes(c.Hindering(history.RequestFetch)), end, int64(readerRecovery)), c.StallTimes())
-}
-
 // stuck reports a consumer that waited too long. The final read got its records, and the leader
 // offered them all the while. Nothing speaks against the client, so the stall is the cluster's.
 func (c *readCommitted) stuck(at *readerPosition, unread sighting) bool {
@@ -180,7 +170,7 @@ func (c *readCommitted) stuck(at *readerPosition, unread sighting) bool {
 	if waited <= judge.StuckAfter {
 		return false
 	}
-	first, calm := max(unread.Offset, at.Next), c.calm(during.To)
+	first, calm := max(unread.Offset, at.Next), c.Calm(judge.ForReaders).Until(during.To)
 	f := txnFinding{
 		kind: judge.KindReaderStuck, facts: aboutPartition(unread.in).At(first, first).Overdue(judge.StuckAfter*time.Second, waited*judge.NanosOfSecond),
 		at: during.From, during: during, by: []*history.Operation{unread.op}, pleas: c.passedBeforeLoss(unread.in, at.Client, unread.Offset),
@@ -211,7 +201,7 @@ func (c *readCommitted) paused(p readerPause) {
 		}
 		return int64(len(served))
 	}
-	calm := c.calm(p.ended.Complete)
+	calm := c.Calm(judge.ForReaders).Until(p.ended.Complete)
 	waited := seconds(calm)
 	if waited <= pausedAfter {
 		return

@@ -1,0 +1,72 @@
+package judge
+
+import (
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+)
+
+// SettingRule names the broker settings that can cause some error codes. A setting excuses no other
+// code.
+type SettingRule struct {
+	Codes []*kerr.Error
+	Names []string // as Kafka calls them, with * for any text
+	// Constant: such a setting refuses all of a client's requests of a type, or none.
+	Constant bool
+	// Rare: it is not presumed of a server whose settings are unknown.
+	Rare bool
+}
+
+// SettingRules is the table of those settings.
+func SettingRules() []SettingRule {
+	type codes = []*kerr.Error
+	type names = []string
+	return []SettingRule{
+		{Codes: codes{kerr.MessageTooLarge, kerr.RecordListTooLarge}, Names: names{"message.max.bytes", "log.segment.bytes", "compression.*"}},
+		{Codes: codes{kerr.InvalidTimestamp}, Names: names{"log.message.timestamp.*"}},
+		{Codes: codes{kerr.InvalidRecord, kerr.UnsupportedForMessageFormat}, Names: names{"log.cleanup.policy", "log.message.format.version"}, Constant: true},
+		{
+			Codes: codes{kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed, kerr.TransactionalIDAuthorizationFailed},
+			Names: names{"authorizer.*"}, Constant: true,
+		},
+		{Codes: codes{kerr.ThrottlingQuotaExceeded}, Names: names{"*quota*"}},
+		{Codes: codes{kerr.PolicyViolation, kerr.InvalidRequest, kerr.InvalidTopicException, kerr.InvalidPartitions}, Names: names{"*.policy.class.name"}},
+		{Codes: codes{kerr.InvalidConfig}, Names: names{"*.policy.class.name", "log.cleaner.*.lag.ms", "remote.log.*"}},
+		{Codes: codes{kerr.InvalidReplicationFactor}, Names: names{"*.policy.class.name", "*.replication.factor"}},
+		{
+			Codes: codes{kerr.CoordinatorNotAvailable}, Constant: true,
+			Names: names{"offsets.topic.replication.factor", "transaction.state.log.replication.factor", "transaction.state.log.min.isr", "min.insync.replicas"},
+		},
+		{Codes: codes{kerr.CoordinatorNotAvailable}, Names: names{"offsets.commit.timeout.ms"}, Rare: true},
+		{Codes: codes{kerr.InvalidSessionTimeout}, Names: names{"group.*.session.timeout.ms"}},
+		{Codes: codes{kerr.GroupMaxSizeReached}, Names: names{"group.*max.size"}},
+		{Codes: codes{kerr.InconsistentGroupProtocol}, Names: names{"group.consumer.migration.policy", "group.coordinator.rebalance.protocols"}},
+		{Codes: codes{kerr.OffsetMetadataTooLarge, kerr.InvalidCommitOffsetSize}, Names: names{"offset.metadata.max.bytes", "message.max.bytes"}},
+		{Codes: codes{kerr.InvalidTransactionTimeout}, Names: names{"transaction.max.timeout.ms"}},
+		{Codes: codes{kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID}, Names: names{"producer.id.expiration.ms"}, Rare: true},
+		{Codes: codes{kerr.InvalidProducerIDMapping, kerr.TransactionalIDNotFound}, Names: names{"transactional.id.expiration.ms"}, Rare: true},
+	}
+}
+
+// SettingBehind says which setting may have caused an error code, "" if none can. accepted says
+// that the server has accepted the same request before.
+func (t *Traits) SettingBehind(code int16, accepted bool) (why string) {
+	for _, r := range SettingRules() {
+		if !slices.Contains(r.Codes, kerr.TypedErrorForCode(code)) || r.Constant && accepted && t.OwnCluster {
+			continue
+		}
+		for _, settings := range t.settings {
+			for _, name := range slices.Sorted(maps.Keys(settings)) {
+				if slices.ContainsFunc(r.Names, func(pattern string) bool { is, _ := path.Match(pattern, name); return is }) {
+					return "the setting " + name + " can cause that"
+				}
+			}
+		}
+		if !t.KnownSettings && !r.Rare {
+			return "the server's settings are not known, and one like " + r.Names[0] + " can cause that"
+		}
+	}
+	return ""
+}

@@ -1,0 +1,83 @@
+package judge
+
+import (
+	"cmp"
+	"slices"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// The part of the timeline that follows from Soak's own faults. A fault may have had an effect from
+// its request until the cluster has recovered. It surely had one only from its confirmation until
+// the request to heal it. The first excuses a server, and the second is evidence against it.
+
+// Struck reports whether a fault of which is holds, or the recovery from it, may reach into a time.
+func (t *Timeline) Struck(w Window, is func(*history.Fault) bool) bool {
+	return slices.ContainsFunc(t.s.Faults(), func(f *history.Fault) bool {
+		return Overlapping(f, Window{w.From - t.settle, w.To}) && is(f)
+	})
+}
+
+// Overlapping reports whether a fault may have been in effect at some instant of a time.
+func Overlapping(f *history.Fault, w Window) bool {
+	return f.Asked != 0 && f.Asked <= w.To && cmp.Or(f.Healed, Never) >= w.From
+}
+
+// outage is the time in which a fault surely kept its nodes from the others.
+type outage struct {
+	Window
+	fault *history.Fault
+}
+
+func (t *Timeline) readOutages() (out []outage) {
+	for _, f := range t.s.Faults() {
+		stops := slices.Contains([]string{chaos.Kill, chaos.Stop, chaos.Pause, chaos.PowerLoss, chaos.DiskLoss}, f.Kind)
+		cuts := (f.Kind == chaos.Partition || f.Kind == chaos.AllApart) && t.traits.cutsAllPorts
+		if !f.Proven() || f.Observed || !stops && !cuts {
+			continue
+		}
+		w := Window{f.Effective, f.Effective + f.Lasted()}
+		for _, other := range t.s.Faults() {
+			// Two faults of one node may heal each other.
+			if other != f && Overlapping(other, w) && len(Except(f.Nodes, other.Nodes)) < len(f.Nodes) && chaos.Clash(f.Kind, other.Kind) {
+				w.To = min(w.To, other.Asked)
+			}
+		}
+		if w.From < w.To {
+			out = append(out, outage{w, f})
+		}
+	}
+	return out
+}
+
+// Unreachable is a confirmed fault that kept a peer from all that a node sent, throughout a time.
+// It is nil if there is none. With a node of -1, only a peer that is down or frozen counts.
+func (t *Timeline) Unreachable(peer, node int32, w Window) *history.Fault {
+	for _, o := range t.outages() {
+		if w.From < o.From || o.To < w.To || peer == node {
+			continue
+		}
+		hit := slices.Contains(o.fault.Nodes, peer)
+		switch o.fault.Kind {
+		case chaos.Partition:
+			hit = node >= 0 && hit != slices.Contains(o.fault.Nodes, node)
+		case chaos.AllApart:
+			hit = node >= 0
+		}
+		if hit {
+			return o.fault
+		}
+	}
+	return nil
+}
+
+// Outages are the times in which Unreachable may find a fault. They are disjoint and ascending.
+func (t *Timeline) Outages() []Window {
+	var all []Window
+	for _, o := range t.outages() {
+		all = append(all, o.Window)
+	}
+	always := []Window{{1, Never}}
+	return Without(always, Without(always, all))
+}

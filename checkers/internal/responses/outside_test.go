@@ -1,0 +1,203 @@
+package responses
+
+import (
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos"
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
+	"soak/history"
+	"soak/history/traffic"
+	"soak/internal/doctable"
+)
+
+// What is found in a server without audit events and without a metadata log.
+
+// blackBox is such a server, whose brokers say that n1 leads orders-0.
+func blackBox() story {
+	s := newStory()
+	s.Run.Driver, s.Run.Server, s.Events = "docker", &history.Server{}, nil
+	s.polled(1, 0, 1, 2, 3)
+	s.wait(60)
+	s.asks(kmsg.Produce, nil, write, orders)
+	return s
+}
+
+func (s story) polled(leader, epoch int32, isr ...int32) {
+	s.Event(0, &history.PartitionSeen{Topic: "orders", Leader: leader, LeaderEpoch: epoch, ISR: isr, Replicas: []int32{1, 2, 3}})
+}
+
+func to(node int32, x traffic.Exchange) traffic.Exchange {
+	x.Node = node
+	return x
+}
+
+func TestALoneReplicaMustNotAcknowledge(t *testing.T) {
+	cutOff := func(s story, op *history.Operation) {
+		s.Faults[0].Kind, s.Faults[0].Nodes, s.Faults, op.Client = chaos.Partition, []int32{1}, s.Faults[:1], "sticky-1"
+	}
+	for name, c := range map[string]struct {
+		change   func(story, *history.Operation)
+		violated bool
+		excused  []string
+	}{
+		"both followers are away": {change: func(story, *history.Operation) {}, violated: true},
+		"the leader is cut off":   {change: cutOff, violated: true},
+		"a companion that stores nothing": {violated: true, change: func(s story, _ *history.Operation) {
+			s.Run.Server.Companions, s.Run.Server.SharedStorage = []string{"etcd"}, new(false)
+		}},
+		"the client port is open": {change: func(s story, op *history.Operation) { cutOff(s, op); s.Run.Driver = "process" }},
+		"one follower is left":    {change: func(s story, _ *history.Operation) { s.Faults = s.Faults[:1] }},
+		"a fault is unconfirmed":  {change: func(s story, _ *history.Operation) { s.Faults[1].Effective = 0 }},
+		"a fault has lapsed":      {change: func(s story, op *history.Operation) { s.Faults[1].Lapsed = op.Invoke }},
+		"it is being healed":      {change: func(s story, op *history.Operation) { s.Faults[1].HealAsked = op.Invoke }},
+		"it was sent before":      {change: func(s story, op *history.Operation) { op.Invoke = s.Faults[1].Asked }},
+		"acks=1":                  {change: func(_ story, op *history.Operation) { op.Produce.Acks = 1 }},
+		"one replica suffices":    {change: func(s story, _ *history.Operation) { s.Run.RecordTopics[0].MinISR = 1 }},
+		"shared storage": {
+			change: func(s story, _ *history.Operation) { s.Run.Server.SharedStorage = new(true) }, excused: []string{"unreplicated-ack by shared-storage"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := blackBox()
+			s.fault(chaos.Kill, 2)
+			s.fault(chaos.Pause, 3)
+			op := s.Op(history.Operation{Node: 1, Produce: &history.ProduceOp{Topic: "orders", Count: 1, Acks: -1, Offsets: []int64{0}}})
+			for _, f := range s.Faults {
+				f.HealAsked, f.Healed = s.Tick(), s.Tick()
+			}
+			if c.change(s, op); c.violated {
+				judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "needs 2 replicas", judge.KindUnreplicated)
+			} else {
+				judgetest.WantsExcused(t, s.Verdict(Responses), judge.Holds, c.excused...)
+			}
+		})
+	}
+}
+
+func TestANewLeaderKnowsItsProducers(t *testing.T) {
+	for _, topic := range []string{"orders", "of-another-workload"} {
+		tell := func(before func(story), code *kerr.Error, b traffic.Batch) judge.Verdict {
+			s := blackBox()
+			before(s)
+			s.asks(kmsg.Produce, nil, write, traffic.Item{Topic: topic})
+			known := traffic.Known{Node: 1, Sent: s.Now, Ended: s.Now, Sequence: 4}
+			s.fault(chaos.Kill, 1)
+			s.wait(2)
+			s.asks(kmsg.Produce, code, to(2, write), traffic.Item{Topic: topic, Batch: b, Known: known})
+			s.polled(2, 1, 2, 3)
+			return s.Verdict(Responses)
+		}
+		follows, cutOff := func(story) {}, func(s story) { s.fault(chaos.Partition, 2) }
+		const why = "n1 had acknowledged"
+		judgetest.Wants(t, tell(follows, kerr.OutOfOrderSequenceNumber, traffic.Batch{Sequence: 4}), judge.Violated, why, judge.KindFatalError)
+		judgetest.WantsExcused(t, tell(cutOff, kerr.OutOfOrderSequenceNumber, traffic.Batch{Sequence: 4}), judge.Holds, "fatal-error by unseen-state")
+		judgetest.WantsExcused(t, tell(follows, kerr.OutOfOrderSequenceNumber, traffic.Batch{Sequence: 6}), judge.Holds)
+		judgetest.Wants(t, tell(follows, kerr.UnknownProducerID, traffic.Batch{Sequence: 6}), judge.Violated, why, judge.KindFatalError)
+		judgetest.WantsExcused(t, tell(follows, kerr.OutOfOrderSequenceNumber, traffic.Batch{Sequence: 4, Later: 1}), judge.Holds, "fatal-error by servers-differ")
+		judgetest.Wants(t, tell(follows, kerr.OutOfOrderSequenceNumber, traffic.Batch{Sequence: 4, Later: 1, Once: true}), judge.Violated, why, judge.KindFatalError)
+	}
+}
+
+func TestAHealthyNodeMeetsNoUnknownError(t *testing.T) {
+	tell := func(asked int32, paused ...int32) judge.Verdict {
+		s := blackBox()
+		for _, node := range paused {
+			s.fault(chaos.Pause, node)
+		}
+		s.asks(kmsg.Produce, kerr.UnknownServerError, to(asked, write), orders)
+		return s.Verdict(Responses)
+	}
+	judgetest.Wants(t, tell(1), judge.Violated, "UNKNOWN_SERVER_ERROR", judge.KindFatalError)
+	judgetest.Wants(t, tell(2, 3), judge.Violated, "NOT_LEADER_OR_FOLLOWER was due", judge.KindFatalError)
+	for _, v := range []judge.Verdict{tell(1, 3), tell(2, 2), tell(2, 1)} {
+		judgetest.WantsExcused(t, v, judge.Holds, "fatal-error by unsteady-cluster")
+	}
+}
+
+func TestOnlyTheWrongNodeDeniesARoleAgainAndAgain(t *testing.T) {
+	for key, c := range map[kmsg.Key]struct {
+		x    traffic.Exchange
+		code *kerr.Error
+	}{kmsg.OffsetCommit: {fromM, kerr.NotCoordinator}, kmsg.Produce: {write, kerr.NotLeaderForPartition}} {
+		tell := func(refuser int32, times int) judge.Verdict {
+			s, it := blackBox(), traffic.Item{Topic: "other"}
+			s.asks(key, nil, c.x, it)
+			for range times {
+				s.asks(key, c.code, to(refuser, c.x), it)
+				s.wait(2)
+				s.asks(key, nil, c.x, it)
+			}
+			return s.Verdict(Responses)
+		}
+		judgetest.Wants(t, tell(2, 30), judge.Holds, "30 errors had a reason")
+		judgetest.WantsExcused(t, tell(1, 2), judge.Holds, "groundless-error by unseen-state")
+		judgetest.Wants(t, tell(1, 3), judge.Violated, "it alone served", judge.KindGroundless)
+	}
+}
+
+func TestASettingExcusesOnlyItsCodes(t *testing.T) {
+	tell := func(s story, code *kerr.Error) judge.Verdict {
+		s.asks(kmsg.Produce, code, traffic.Exchange{Version: 9, Acks: -1}, orders)
+		return s.Verdict(Responses)
+	}
+	with := func(name string) story {
+		return onServer(history.Server{MetadataLog: true, Config: "server.properties", Settings: map[string]string{name: "1"}})
+	}
+	attached := func() story {
+		s := blackBox()
+		s.Run.Server, s.Run.Attached = nil, &history.Attached{}
+		return s
+	}
+	const strict = "log.message.timestamp.before.max.ms"
+	for _, v := range []judge.Verdict{tell(with(strict), kerr.InvalidTimestamp), tell(blackBox(), kerr.InvalidTimestamp), tell(attached(), kerr.TopicAuthorizationFailed)} {
+		judgetest.WantsExcused(t, v, judge.Holds, "fatal-error by setting")
+	}
+	judgetest.Wants(t, tell(with("num.io.threads"), kerr.InvalidTimestamp), judge.Violated, "well-formed", judge.KindFatalError)
+	judgetest.Wants(t, tell(with(strict), kerr.CorruptMessage), judge.Violated, "well-formed", judge.KindGroundless)
+	judgetest.Wants(t, tell(attached(), kerr.CorruptMessage), judge.Violated, "well-formed", judge.KindGroundless)
+	// It has taken such a write before, and nobody changes its ACLs.
+	judgetest.Wants(t, tell(blackBox(), kerr.TopicAuthorizationFailed), judge.Violated, "no ACL", judge.KindFatalError)
+}
+
+func TestOtherClientsExcuseOnlyWhatTheyCanCause(t *testing.T) {
+	s := onKafka()
+	s.asks(kmsg.DeleteGroups, kerr.NonEmptyGroup, traffic.Exchange{}, traffic.Item{Key: "g", Partition: -1})
+	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "nobody had ever joined", judge.KindFatalError)
+	s.Run.Steered = true
+	judgetest.WantsExcused(t, s.Verdict(Responses), judge.Holds, "fatal-error by other-clients")
+}
+
+func TestItDoesNotHoldIfFewErrorsWereJudged(t *testing.T) {
+	s := blackBox()
+	for range manyUntold {
+		s.asks(kmsg.CreateTopics, kerr.ThrottlingQuotaExceeded, traffic.Exchange{}, orders)
+	}
+	judgetest.Wants(t, s.Verdict(Responses), judge.NotApplicable, "only 0 of 20 errors could be judged; most often not judged: THROTTLING_QUOTA_EXCEEDED")
+	for range manyUntold {
+		s.asks(kmsg.Produce, kerr.NotLeaderForPartition, to(2, write), orders)
+	}
+	judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "20 errors had a reason")
+}
+
+func TestManualListsTheSettings(t *testing.T) {
+	page := doctable.New("error", "settings", "presumed if the settings are unknown")
+	for _, r := range judge.SettingRules() {
+		var errors []string
+		for _, e := range r.Codes {
+			errors = append(errors, codeName(e.Code))
+		}
+		presumed := "yes"
+		switch {
+		case r.Rare:
+			presumed = "no"
+		case r.Constant:
+			presumed = "until a cluster that Soak started accepts such a request"
+		}
+		page.Row(doctable.Code(errors...), doctable.Code(r.Names...), presumed)
+	}
+	doctable.Check(t, "docs/checkers.md", "settings", page.String())
+}
