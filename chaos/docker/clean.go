@@ -127,9 +127,23 @@ func (e *engine) removeContainer(ctx context.Context, c container.Summary) error
 	return explain(call, err)
 }
 
-// removeRun removes all that carries a run's labels. What uses nodes' volumes and namespaces goes
-// first, then nodes, then the network.
+// removeRun removes all that carries a run's labels, and looks again until nothing is left. The
+// engine finishes creating a container even if the runner that asked for it has been killed, and
+// lists it only then.
 func (e *engine) removeRun(ctx context.Context, run, domain string) (removed []string, err error) {
+	const mostSweeps = 5
+	for range mostSweeps {
+		more, err := e.sweep(ctx, run, domain)
+		if removed = append(removed, more...); len(more) == 0 || err != nil {
+			return removed, err
+		}
+	}
+	return removed, errors.New("the engine keeps listing more of the run")
+}
+
+// sweep removes what the engine lists of a run now. What uses nodes' volumes and namespaces goes
+// first, then nodes, then the network.
+func (e *engine) sweep(ctx context.Context, run, domain string) (removed []string, err error) {
 	call, cancel := bounded(ctx)
 	defer cancel()
 	containers, err := e.ContainerList(call, client.ContainerListOptions{All: true, Filters: ours(domain, run)})

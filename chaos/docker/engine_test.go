@@ -92,7 +92,7 @@ func (f *fakeEngine) matches(r *http.Request, all []map[string]any) []map[string
 	found := []map[string]any{}
 	for _, thing := range all {
 		labels := thing["Labels"].(map[string]string)
-		ok := true
+		ok := !f.hasRemoved(thing["Id"].(string))
 		for l := range filters["label"] {
 			k, v, exact := strings.Cut(l, "=")
 			have, there := labels[k]
@@ -103,6 +103,12 @@ func (f *fakeEngine) matches(r *http.Request, all []map[string]any) []map[string
 		}
 	}
 	return found
+}
+
+func (f *fakeEngine) hasRemoved(id string) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.ContainsFunc(f.removed, func(path string) bool { return strings.HasSuffix(path, "/"+id) })
 }
 
 func (f *fakeEngine) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -191,6 +197,27 @@ func TestCleanRemovesOnlyWhatLostItsOwner(t *testing.T) {
 	}
 	if s, n := slices.Index(f.removed, "/containers/sidecar-of-dead"), slices.Index(f.removed, "/containers/node-of-dead"); s > n {
 		t.Error("the node went before the sidecar in its namespace")
+	}
+}
+
+// A runner orders a spare sidecar a second after each fault of links, and may be killed just then.
+func TestCleanRemovesWhatTheEngineWasStillCreating(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	of := func(part string) map[string]any {
+		return map[string]any{"Id": part, "Labels": map[string]string{labelRun: "dead", labelOwner: "here", labelPart: part}}
+	}
+	f := &fakeEngine{t: t, containers: []map[string]any{of("node")}}
+	var turn sync.Mutex
+	e := answering(t, func(w http.ResponseWriter, r *http.Request) {
+		turn.Lock()
+		defer turn.Unlock()
+		if r.Method == http.MethodDelete && len(f.containers) == 1 {
+			f.containers = append(f.containers, of(partSidecar))
+		}
+		f.ServeHTTP(w, r)
+	})
+	if removed, err := e.clean(t.Context(), "here", t.Logf); err != nil || !f.hasRemoved(partSidecar) {
+		t.Errorf("removed %q, %v", removed, err)
 	}
 }
 
