@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"soak/history"
@@ -30,6 +31,8 @@ type Collector struct {
 	node     int32
 	patterns []LogPattern
 	sink     Sink
+
+	mayRefuse atomic.Bool
 
 	mu      sync.Mutex
 	partial []byte
@@ -208,6 +211,8 @@ func (c *Collector) line(line []byte, cut, again bool) {
 			}
 		case slices.Contains(inferred, p.Is):
 			c.infer(p, line)
+		case p.Is == "fatal" && c.mayRefuse.Load():
+			c.tell(diskFault, line)
 		default:
 			c.tell(p.Is, line)
 		}

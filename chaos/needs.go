@@ -35,6 +35,8 @@ const (
 	ReplicaMoves // the server takes the admin requests that move replicas
 	Tap          // requests of Soak's own clients pass a tap
 	ForeignTap   // requests of a user's clients pass a tap
+
+	LogFiles // it is known which files hold a node's records, so that they can be damaged
 )
 
 // Any reports whether the two sets have a need in common.
@@ -91,7 +93,7 @@ func (p Profile) Bears(can Capabilities) Capabilities {
 		can.Without(FaultShim, "only the reference broker has the fault shim that it takes")
 	}
 	if p.Silent && !p.losesTails() {
-		can.Without(PowerSwitch, "the profile does not name the server's logs (disk: logs)")
+		can.Without(PowerSwitch|LogFiles, "the profile does not name the server's logs (disk: logs)")
 	}
 	if p.Gateway() != nil {
 		can.Without(ReplicaMoves, "the gateway hides the replicas")

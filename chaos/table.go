@@ -274,7 +274,7 @@ var kinds = completed([]Kind{
 		What: "reads fail",
 		Why:  "a read failed: it must not take the log for empty",
 	}, {
-		Name: BitRot, Class: Rotting, Needs: VirtualTime, State: "bit rot", Turn: 16,
+		Name: BitRot, Class: Rotting, Needs: KillSignal | LogFiles, State: "bit rot", Turn: 16,
 		What:   "a stored bit flips (files: segment, raft, snapshot, node); the node must notice",
 		Why:    "a stored bit has flipped: it must notice before a client gets wrong data",
 		Fields: []Field{{Name: "files", Example: FilesSegment}},

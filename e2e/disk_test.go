@@ -40,8 +40,9 @@ func TestLongDisksBreakOnEachDriver(t *testing.T) {
 		"process": {
 			"kind: slow-disk, factor: 20, target: follower", "kind: disk-full, target: partition-leader", "kind: write-error, target: follower",
 			"kind: fsync-error, target: raft-leader", "kind: read-error, target: follower", "kind: power-loss, target: raft-leader", "kind: power-loss, target: all",
+			"kind: bit-rot, target: partition-leader, files: segment",
 		},
-		"docker": {"kind: slow-disk, factor: 20, target: follower", "kind: fsync-error, target: raft-leader", "kind: power-loss, target: all"},
+		"docker": {"kind: slow-disk, factor: 20, target: follower", "kind: fsync-error, target: raft-leader", "kind: power-loss, target: all", "kind: bit-rot, target: follower, files: segment"},
 	}
 	eachDriver(t, func(t *testing.T, driver string) {
 		faults := kinds[driver]

@@ -417,7 +417,7 @@ func (c *cluster) gone(n *node, l *life, code int) {
 	if err != nil {
 		tail = nil // the engine has it no more; the exit is said all the same
 	}
-	l.byFault = l.code == 1 && c.profile.StoppedByFault(tail)
+	l.byFault = l.code == 1 && c.profile.StoppedByFault(tail) || n.collector.Refused(l.code, tail)
 	// Asked for is what a signal or an orderly end brought about, or a disk that a fault broke: a panic that came first is still a panic.
 	asked := l.byFault || c.endedByEngine(n, l) || l.asked.Load() && (l.signal == "killed" || l.signal == "terminated" || l.InOrder())
 	// Flags that it does not know are the harness's fault: awaitBoot says so, and it is no crash.

@@ -33,6 +33,8 @@ type Config struct {
 	Seed  uint64 // chooses what a loss of power leaves
 	Disks bool   // the nodes were started with their fault shim
 	Slow  bool   // they run another server than the reference broker: see chaos.Slower
+
+	Disk *chaos.Disk // of that server; may be nil
 }
 
 // Engine carries out faults. It is safe for concurrent use.
@@ -155,6 +157,8 @@ func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
 	switch k := chaos.KindOf(s.Kind); {
 	case k.Needs.Any(chaos.DataFolder), k.Needs.Any(chaos.PowerSwitch) && e.c.Slow: // other servers have no shim
 		return e.newLosing(s, targets)
+	case k.Class == chaos.Rotting:
+		return e.newRotting(s, targets)
 	case k.Shimmed:
 		return e.newDisks(s, targets)
 	case k.Needs.Any(chaos.OtherRelease):
@@ -181,7 +185,7 @@ func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
 const offer = chaos.KillSignal | chaos.StopSignal | chaos.Freezer | chaos.Isolation |
 	chaos.OwnNodes | chaos.RealNodes | chaos.CPUQuota | chaos.OtherRelease |
 	chaos.LinkCuts | chaos.LinkResets | chaos.LinkDelays | chaos.LinkRates | chaos.PacketDrops | chaos.PeerLinks |
-	chaos.FaultShim | chaos.DataFolder | chaos.PowerSwitch |
+	chaos.FaultShim | chaos.DataFolder | chaos.PowerSwitch | chaos.LogFiles |
 	chaos.ReplicaMoves | chaos.Tap | chaos.ForeignTap
 
 // Capabilities are those of a driver with all that the engine needs.
@@ -249,7 +253,7 @@ func Order(kind string) int {
 		return 0
 	case chaos.Failing, chaos.Straining:
 		return 2
-	case chaos.Ending, chaos.Cycling:
+	case chaos.Ending, chaos.Cycling, chaos.Rotting:
 		return 3
 	}
 	return 1 // links

@@ -32,6 +32,9 @@ func (c *cluster) watchSyncs() (err error) {
 	return nil
 }
 
+// MayRefuse is for faults that start the node on damaged data.
+func (n *node) MayRefuse(may bool) { n.collector.MayRefuse(may) }
+
 // Lose implements faults.Stored.
 func (n *node) Lose(_ context.Context, job nodedisk.Job) (nodedisk.Loss, error) {
 	n.life.Lock()

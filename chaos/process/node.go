@@ -302,7 +302,7 @@ func (c *cluster) await(n *node, p *process) {
 		c.logf("%v", err)
 	}
 	tail := tailOf(n.log, p.from)
-	p.byFault = p.code == 1 && c.stoppedByFault(n.log, p.from)
+	p.byFault = p.code == 1 && c.stoppedByFault(n.log, p.from) || n.collector.Refused(p.code, tail)
 	// Asked for is what a signal or an orderly end brought about, or a disk that a fault broke: a panic that came first is still a panic.
 	asked := p.byFault || p.asked.Load() && (p.signal == "killed" || p.signal == "terminated" || p.InOrder())
 	// A port that was taken, or flags that it does not know, are the harness's fault: launch says so, and it is no crash.

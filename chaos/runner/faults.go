@@ -99,6 +99,9 @@ func (s *shell) inject(spec chaos.Spec) {
 	s.faults.byID[spec.ID] = &activeFault{kind: spec.Kind}
 	go func() {
 		within := s.patience(faultTimeout)
+		if chaos.Does(spec.Kind, chaos.Rotting) { // a kill, work on the disk, and a start
+			within = s.patience(rollTimeout)
+		}
 		stopper, stops := s.cluster.(chaos.Stopper)
 		if stops {
 			within += stopper.GracePeriod(spec)
@@ -118,7 +121,7 @@ func (s *shell) heal(id int) {
 	look, patience := false, faultTimeout
 	if a := s.faults.byID[id]; a != nil {
 		look, a.effective = a.effective && !s.ending, false
-		if a.kind == chaos.Rolling {
+		if a.kind == chaos.Rolling || chaos.Does(a.kind, chaos.Rotting) {
 			patience = rollTimeout
 		}
 	}

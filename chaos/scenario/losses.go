@@ -22,6 +22,14 @@ func (s *Scenario) dropPowerLosses() bool {
 	return len(s.Faults)+len(s.Mix.Kinds) < before
 }
 
+// dropUnnamedFiles leaves out the bit rot of files that no profile names, and reports whether there
+// was any.
+func (s *Scenario) dropUnnamedFiles() bool {
+	before := len(s.Faults)
+	s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return f.Kind == chaos.BitRot && f.Files != chaos.FilesSegment })
+	return len(s.Faults) < before
+}
+
 // refuseLosses refuses a scenario on an attached cluster if it exists to destroy data. Its load
 // alone would hold, and seem to answer the scenario's question. Other scenarios only lose such
 // faults, as all faults of nodes.

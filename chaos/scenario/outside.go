@@ -52,6 +52,9 @@ func (s *Scenario) Outside(session time.Duration, can chaos.Capabilities) (*Scen
 	}
 	c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool { return cannot(f.Kind) })
 	c.Mix.Kinds = slices.DeleteFunc(slices.Clone(c.Mix.Kinds), cannot)
+	if c.dropUnnamedFiles() {
+		left = append(left, chaos.BitRot+" of other files than segments")
+	}
 	unsafe := c.dropPowerLosses()
 	if len(c.Mix.Kinds) == 0 {
 		c.Mix = Mix{}

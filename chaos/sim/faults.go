@@ -35,7 +35,7 @@ type fault struct {
 const offer = chaos.KillSignal | chaos.StopSignal | chaos.Freezer | chaos.Isolation |
 	chaos.OwnNodes | chaos.VirtualTime | chaos.CPUQuota |
 	chaos.LinkCuts | chaos.LinkResets | chaos.LinkDelays | chaos.PacketDrops | chaos.PeerLinks |
-	chaos.FaultShim | chaos.DataFolder | chaos.PowerSwitch | chaos.Tap
+	chaos.FaultShim | chaos.DataFolder | chaos.PowerSwitch | chaos.LogFiles | chaos.Tap
 
 // Capabilities says which kinds of fault the simulator can inject.
 func Capabilities() chaos.Capabilities { return chaos.Offering(offer) }

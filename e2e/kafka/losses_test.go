@@ -38,6 +38,28 @@ faults:
 	}
 }
 
+// Kafka truncates the segment at the damaged batch, and copies the rest from the new leader.
+func TestKafkaRepairsAFlippedBit(t *testing.T) {
+	besideAnother(t)
+	run := onFreshNodes(t, `
+name: rot
+controllers: 1
+election_interval: 2s
+intervals: 7
+steady: 2
+topics: [{name: orders, partitions: 3}]
+workloads: {produce: {rate: 100, producers: 2, batch: 5}, consume: {readers: 1}}
+faults:
+  - {kind: bit-rot, target: n2, files: segment, at: 5, for: 1s, brief: true}
+`)
+	run.holds(t)
+	for file, want := range map[string]string{"faults.jsonl": "n2 has started with the flipped bit", "logs/n2.log": "Found invalid messages"} {
+		if !strings.Contains(run.read(file), want) {
+			t.Errorf("%s does not say %q", file, want)
+		}
+	}
+}
+
 // Unclean elections lose records even with a minimum of two. The same file without them is the
 // control.
 func TestAStaleReplicaLeadsOnlyByAnUncleanElection(t *testing.T) {

@@ -23,19 +23,30 @@ type Job struct {
 	Erase bool     `json:"erase"`
 	Logs  []string `json:"logs"`
 	Seed  uint64   `json:"seed"`
+	// With Rot, the job only flips a bit. With Restore, it only flips that one back.
+	Rot     *Rot  `json:"rot,omitempty"`
+	Restore *Flip `json:"restore,omitempty"`
 }
 
 // Loss is what a Job took.
 type Loss struct {
 	Erased Erased `json:"erased"`
 	Tails  []Tail `json:"tails"`
+
+	Flipped  Flip `json:"flipped,omitzero"`
+	Restored bool `json:"restored,omitempty"` // false: the damage was gone
 }
 
 // Do carries the job out.
 func (j Job) Do() (loss Loss, err error) {
-	if j.Erase {
+	switch {
+	case j.Rot != nil:
+		loss.Flipped, err = j.Rot.flip(j.Dir, j.Seed)
+	case j.Restore != nil:
+		loss.Restored, err = j.Restore.restore(j.Dir)
+	case j.Erase:
 		loss.Erased, err = Erase(j.Dir, j.Keep)
-	} else {
+	default:
 		loss.Tails, err = CutTails(j.Dir, j.Logs, j.Keep, j.Seed)
 	}
 	return loss, err

@@ -1,6 +1,6 @@
-// Package nodedisk takes data from the folder of a node that is down: all of it, or what its server
-// has not synced. It needs nothing of the server. The process driver calls it directly, and the
-// docker driver through the command "disk" in a container.
+// Package nodedisk takes data from the folder of a node that is down: all of it, what its server
+// has not synced, or one bit. It needs nothing of the server. The process driver calls it directly,
+// and the docker driver through the command "disk" in a container.
 //
 //	err := nodedisk.Watch(dir) // on the thread that then starts the server
 //	…                          // the server runs, and is killed

@@ -51,7 +51,16 @@ func CutTails(dir string, patterns, keep []string, seed uint64) (tails []Tail, e
 // newestFiles lists the last file of each log. Cutting an older one would leave a hole, not a
 // shorter log.
 func newestFiles(fsys fs.FS, patterns, keep []string) ([]string, error) {
+	names, err := matchingFiles(fsys, patterns, keep)
 	newest := map[string]string{}
+	for _, name := range names {
+		newest[path.Dir(name)] = max(newest[path.Dir(name)], name)
+	}
+	return slices.Sorted(maps.Values(newest)), err
+}
+
+// matchingFiles lists the regular files of the patterns, without those at or below a path to keep.
+func matchingFiles(fsys fs.FS, patterns, keep []string) (files []string, err error) {
 	for _, pattern := range patterns {
 		names, err := fs.Glob(fsys, pattern)
 		if err != nil {
@@ -60,11 +69,11 @@ func newestFiles(fsys fs.FS, patterns, keep []string) ([]string, error) {
 		for _, name := range names {
 			kept := slices.ContainsFunc(keep, func(k string) bool { return strings.HasPrefix(name+"/", k+"/") })
 			if info, err := fs.Lstat(fsys, name); !kept && err == nil && info.Mode().IsRegular() {
-				newest[path.Dir(name)] = max(newest[path.Dir(name)], name)
+				files = append(files, name)
 			}
 		}
 	}
-	return slices.Sorted(maps.Values(newest)), nil
+	return files, nil
 }
 
 func cutTail(root *os.Root, name string, random *rand.Rand) (Tail, error) {

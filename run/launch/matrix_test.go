@@ -100,7 +100,7 @@ const matrix = `
 	write-error         y   y       y      shim shim  shim     -        -       -    -
 	fsync-error         y   y       y      shim shim  shim     -        -       -    -
 	read-error          y   y       y      shim shim  shim     -        -       -    -
-	bit-rot             y   -       -      -    -     -        -        -       -    -
+	bit-rot             y   y       y      logs y     y        -        -       -    -
 	clock-jump          y   -       -      -    -     -        -        -       -    -
 	clock-rate          y   -       -      -    -     -        -        -       -    -
 	slow-node           y   y       y      y    y     y        -        -       -    -

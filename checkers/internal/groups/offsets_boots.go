@@ -33,7 +33,7 @@ func (c *committedOffsets) booted(node int32, at int64) (since int64) {
 		switch class := chaos.KindOf(f.Kind).Class; {
 		case class == chaos.Ending && f.HealAsked != 0 && f.HealAsked <= at:
 			since = max(since, f.HealAsked)
-		case class == chaos.Cycling && f.Healed != 0 && f.Healed <= at:
+		case class == chaos.Cycling && f.Healed != 0 && f.Healed <= at, class == chaos.Rotting && f.Effective <= at:
 			since = max(since, f.Asked)
 		}
 	}

@@ -15,11 +15,20 @@ import (
 // partition whose every such copy was destroyed is exempt, and only for the records sent until its
 // node was back.
 
+// Erases reports whether a fault has taken records from its nodes, synced or not. Apache Kafka
+// truncates a log at a flipped bit. The reference broker refuses to start instead, unless the bit is
+// in what it had not synced. The simulator flips no such bit.
+func (s *Shared) Erases(f *history.Fault) bool {
+	t := s.Traits()
+	truncates := !t.NodeEvents || !t.VirtualTime && s.Run.Contract.Flush == "none"
+	return f.Proven() && (f.Kind == chaos.DiskLoss || f.Kind == chaos.BitRot && truncates)
+}
+
 // erased lists those partitions.
 func (s *Shared) erased() map[Partition]Exemption {
 	e := erasures{exempt: map[Partition]Exemption{}}
 	for _, f := range s.Faults() {
-		if f.Kind == chaos.DiskLoss && f.Proven() {
+		if s.Erases(f) {
 			e.faults = append(e.faults, f)
 		}
 	}

@@ -186,3 +186,25 @@ func TestAPowerLossIsNoCauseOfARecordThatWasReplacedBeforeIt(t *testing.T) {
 		}
 	}
 }
+
+func TestAFlippedBitExcusesOnlyTheLastReplicaOfAServerThatTruncates(t *testing.T) {
+	kafka := &history.Server{MetadataLog: true}
+	for _, c := range []struct {
+		name   string
+		server *history.Server
+		isr    []int32
+		want   judge.Outcome
+	}{
+		{"Kafka's last replica", kafka, []int32{2}, judge.Holds},
+		{"another was in sync", kafka, []int32{2, 3}, judge.Violated},
+		{"the reference broker must refuse to start", nil, []int32{2}, judge.Violated},
+	} {
+		v := losingTwo(c.server, func(s *judgetest.LedgerStory) {
+			s.InSync(2, c.isr)
+			s.Strikes(chaos.BitRot, []int32{2}, func() { s.Registers(2) }, judgetest.Idly)
+		})
+		if (v.Outcome == judge.Violated) != (c.want == judge.Violated) {
+			t.Errorf("%s: %s, %s", c.name, v.Outcome, v.Reason)
+		}
+	}
+}

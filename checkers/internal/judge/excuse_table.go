@@ -112,7 +112,7 @@ func ExcuseTable() []excuseEntry {
 			find: (*Shared).FindUnsynced, Tolerated: destroyed, Inconclusive: unseen,
 		},
 		{
-			Excuse: ExcuseDiskLoss, Means: "every replica that was in sync or eligible to lead lost its disk",
+			Excuse: ExcuseDiskLoss, Means: "every replica that was in sync or eligible to lead lost its disk, or may have truncated its log at a flipped bit",
 			Place: "a partition", Until: "those replicas are back",
 			find: (*Shared).FindErased, Tolerated: destroyed, Inconclusive: unseen,
 		},

@@ -27,6 +27,7 @@ var faultFields = []struct{ name, what string }{
 	{"client-id", "faults of requests: hit only the client with this id (default: any client)"},
 	{"count", "faults of requests: end the fault after this many hits (default: all)"},
 	{"factor", "slow-disk, slow-node: how many times slower"},
+	{"files", "bit-rot: the kind of file to damage: segment, raft, snapshot or node"},
 	{"ppm", "packet-loss: lost packets per million"},
 	{"bytes-per-second", "bandwidth: limit of each link, in each direction; reassign: the replication throttle"},
 }

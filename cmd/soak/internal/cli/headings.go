@@ -76,7 +76,7 @@ var helpSections = map[string][]section{
 	"soak cluster fault": {
 		under("any fault", "for cluster"),
 		under("timing", "every by jitter"),
-		under("faults of nodes, disks and links", "clients way factor ppm bytes-per-second override"),
+		under("faults of nodes, disks and links", "clients way factor files ppm bytes-per-second override"),
 		under("faults of requests", "request client-id count wait"),
 		under("output", "json"),
 	},
