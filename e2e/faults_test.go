@@ -254,6 +254,8 @@ func TestFaultsEndWithTheirRunnerOnEachDriver(t *testing.T) {
 			}
 			env := append(os.Environ(), "XDG_STATE_HOME="+t.TempDir())
 			b := startRun(t, env, schedule(t, 100, g...), "--driver", driver, "--seed", "1")
+			// The faults last a minute. Building the image and starting the nodes are no part of that.
+			eventually(t, patience, "its first fault to be in effect", func() bool { return b.inEffect.Load() > 0 })
 			eventually(t, time.Minute, "its faults to be in effect", func() bool { return int(b.inEffect.Load()) == len(g) })
 			if !held(t, driver, b.id) {
 				t.Fatalf("nothing holds the cluster up, with %d faults in effect", len(g))
