@@ -19,8 +19,8 @@ type damageable interface {
 	MayRefuse(bool)
 }
 
-// rotting kills nodes, flips one stored bit of each, and starts them. A node must repair the damage,
-// or stop. Healing restores the bit of one that has stopped, as from a backup, and starts it.
+// rotting kills nodes, flips one stored bit of each, and starts them. A node must repair the
+// damage, or stop. Healing restores the bit of one that has stopped, and starts it.
 type rotting struct {
 	ending
 	seed  uint64

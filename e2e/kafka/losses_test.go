@@ -40,7 +40,9 @@ faults:
 
 // Kafka truncates the segment at the damaged batch, and copies the rest from the new leader.
 func TestKafkaRepairsAFlippedBit(t *testing.T) {
-	besideAnother(t)
+	if !*known {
+		t.Skip("it is for -known")
+	}
 	run := onFreshNodes(t, `
 name: rot
 controllers: 1

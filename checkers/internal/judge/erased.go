@@ -16,8 +16,8 @@ import (
 // node was back.
 
 // Erases reports whether a fault has taken records from its nodes, synced or not. Apache Kafka
-// truncates a log at a flipped bit. The reference broker refuses to start instead, unless the bit is
-// in what it had not synced. The simulator flips no such bit.
+// truncates a log at a flipped bit. The reference broker refuses to start instead, unless the bit
+// is in what it had not synced. The simulator flips no such bit.
 func (s *Shared) Erases(f *history.Fault) bool {
 	t := s.Traits()
 	truncates := !t.NodeEvents || !t.VirtualTime && s.Run.Contract.Flush == "none"
