@@ -50,7 +50,7 @@ variants: ## the tests with Apache Kafka that repeat, in another setting, what o
 	cd e2e/kafka && go test -count=1 -v -timeout 1h -p 1 -parallel 1 -run 'UpgradeOfKafkaAndBack|AFreshClusterLoses|AGoTestStartsKafka|OutlivesItsBrokers|ATeamWithOAuth|Obstacle' ./... -variants
 
 known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control; and a cluster with ZooKeeper (20 minutes)
-	cd e2e/kafka && go test -count=1 -v -timeout 1h -run 'FixedBugs|NamedBugs|TheLastReplicaLoses|AStaleReplica|ControllerFreezes|ZooKeeper' . -known
+	cd e2e/kafka && go test -count=1 -v -timeout 1h -run 'FixedBugs|NamedBugs|TheLastReplicaLoses|AStaleReplica|AFlippedBit|ControllerFreezes|ZooKeeper' . -known
 
 coordinators: ## groups and transactions on Apache Kafka 4.4.0 and 3.9, and their four bugs with controls, N times, two clusters at once (an hour; N=5, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run 'GroupsAndTransactions|AReadersPartitions' . -coordinators -runs $(or $(N),5) -keep $(abspath $(or $(OUT),results/coordinators))

@@ -182,7 +182,7 @@ func (q *inquiry) knows(p judge.Partition, node int32, at int64, direct bool) bo
 		return sure && newest.Exists() && !slices.ContainsFunc(now, func(s state) bool { return !s.Exists() || s.LeaderEpoch < newest.LeaderEpoch })
 	}
 	destroys := func(f *history.Fault) bool {
-		return f.Kind == chaos.DiskLoss || chaos.KindOf(f.Kind).LosesUnsynced || len(q.traits.UncleanTopics) > 0 && judge.Deposes(f) ||
+		return f.Kind == chaos.DiskLoss || q.Erases(f) || chaos.KindOf(f.Kind).LosesUnsynced || len(q.traits.UncleanTopics) > 0 && judge.Deposes(f) ||
 			!q.logged && judge.MovesReplicas(f)
 	}
 	// A replica that a reassignment takes away and gives back begins empty.
