@@ -139,8 +139,8 @@ type Item struct {
 	Asked    int64 `json:"asked,omitempty"`
 	Replicas int16 `json:"replicas,omitempty"` // of a new topic
 	Batch    Batch `json:"batch,omitzero"`
-	// Known is the most that earlier responses had confirmed when the request was sent. For a refused
-	// batch, earlier requests on its connection count too: a node takes them in their order.
+	// Known is the most that earlier responses had confirmed when the request was sent. For a
+	// refused batch, earlier requests on its connection count too: a node takes them in order.
 	Known Known `json:"known,omitzero"`
 
 	Code     int16 `json:"code,omitempty"`

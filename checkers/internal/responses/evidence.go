@@ -215,8 +215,9 @@ func (q *inquiry) succeeded(p judge.Partition, node int32, at int64) bool {
 		before := judge.Window{From: at - q.Slack, To: at}
 		return q.traits.OwnCluster && len(q.Run.Noise) == 0 && !q.Struck(then, touches) && judge.StallIn(q.stalls, before) == nil && !q.starved(then)
 	}
+	// States may be seen late on a starved machine, and a deposed leader often serves an old end.
 	was := q.LastSeen(p, at)
-	return !judge.IsCoordinatorLog(p.Topic) && was.LedBy(node) && slices.Contains(was.ISR, asked) &&
+	return (q.x.Is(kmsg.Produce) || !q.logged && !q.starved(then)) && was.LedBy(node) && slices.Contains(was.ISR, asked) &&
 		!slices.ContainsFunc(q.Faults(), func(f *history.Fault) bool { return judge.Overlapping(f, then) && touches(f) }) &&
 		slices.ContainsFunc(q.Committed(p, q.during()), func(s state) bool { return s.Time > at && s.LedBy(asked) })
 }

@@ -265,7 +265,7 @@ func (q *inquiry) sequenceGap() finding {
 	f := lacks("its sequence is %d, and %s had acknowledged this producer's records up to %d", b.Sequence, judge.NodeName(known.Node), known.Sequence-1)
 	f = f.restingOn(known).given(q.plain(p.Topic), changedTopic)
 	f = f.given(q.traits.KnownSettings || q.x.Ended-known.Ended < 60*second, unknownSetting("the time after which producers expire"))
-	// Kafka's snapshots keep only a producer's last batch. It loads one when it starts or truncates.
+	// Kafka's snapshots keep only a producer's last batch. A start or a truncation loads one.
 	f = f.given(!overtaken || forgets || q.traits.NodeEvents || q.healthy(q.since(q.Run.Phase("steady").Start)), serversDiffer)
 	return f.given(q.knows(p, known.Node, known.Ended, true), unseenState)
 }
