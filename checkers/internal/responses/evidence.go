@@ -3,7 +3,6 @@ package responses
 import (
 	"slices"
 	"time"
-	"unicode/utf16"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -159,11 +158,7 @@ func leadsThroughout(node int32, states []state) bool {
 // logOf is the partition of a coordinator's log that has a key, as Kafka computes it. Its number
 // is 0 if the log is not known.
 func (c *checker) logOf(topic, key string) judge.Partition {
-	var hash int32
-	for _, unit := range utf16.Encode([]rune(key)) {
-		hash = 31*hash + int32(unit)
-	}
-	return judge.Partition{Topic: topic, Number: max(hash, -hash, 0) % max(c.PartitionCount(topic), 1)}
+	return judge.Partition{Topic: topic, Number: judge.LogPartition(key, c.PartitionCount(topic))}
 }
 
 // sameNode reports whether the node that was asked is one that answered at an earlier instant.
