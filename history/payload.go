@@ -50,6 +50,11 @@ var payloads = kindsOf(
 	func() Payload { return new(KeyedReadOp) },
 	func() Payload { return new(KeyedLookupOp) },
 	func() Payload { return new(AdminOp) },
+	func() Payload { return new(ProducerIDOp) },
+	func() Payload { return new(SequencedOp) },
+	func() Payload { return new(AgedWriteOp) },
+	func() Payload { return new(LogRangeOp) },
+	func() Payload { return new(CensusOp) },
 )
 
 // knownPayload is a line of the table.

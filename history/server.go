@@ -51,6 +51,8 @@ type Server struct {
 	InSync   int64 `json:"in_sync,omitempty"`
 	// ReplicaLag is how long a follower may lag before it leaves the ISR, in ns. 0: unknown.
 	ReplicaLag int64 `json:"replica_lag,omitempty"`
+	// Retention is how soon it deletes an expired segment, in ns. 0: it promises nothing.
+	Retention int64 `json:"retention,omitempty"`
 	// RequestTimeout is how long clients waited for a response, in ns. It is 0 in runs of versions
 	// that judged no failover from what clients saw.
 	RequestTimeout int64 `json:"request_timeout,omitempty"`

@@ -46,6 +46,7 @@ type settings script.Config
 func (s *settings) Fields(o *workload.Fields) {
 	o.Duration("every", &s.Every, 500*time.Millisecond, 0, 10*time.Second)
 	o.Flag("groups", &s.Groups)
+	o.Flag("quiet_groups", &s.QuietGroups)
 	o.Flag("transactions", &s.Transactions)
 	o.Duration("patience", &s.Patience, 7*time.Second, time.Second, 30*time.Second)
 	if s.Every > 0 && s.Every < 10*time.Millisecond {
@@ -59,7 +60,7 @@ func (s *settings) On() bool { return s.Every > 0 }
 // Explain implements workload.Settings.
 func (s *settings) Explain() string {
 	what := "topics"
-	if s.Groups {
+	if s.Groups || s.QuietGroups {
 		what += ", groups"
 	}
 	if s.Transactions {
@@ -75,7 +76,7 @@ func (*settings) Payloads() []history.PayloadUse {
 
 // Smaller implements workload.Shrinking.
 func (s *settings) Smaller() []workload.Settings {
-	return workload.Changed(s, func(s *settings) { s.Groups = false }, func(s *settings) { s.Transactions = false })
+	return workload.Changed(s, func(s *settings) { s.Groups, s.QuietGroups = false, false }, func(s *settings) { s.Transactions = false })
 }
 
 // Lanes implements lane.Scripted.

@@ -12,12 +12,15 @@ import (
 	"slices"
 
 	"soak/workloads/admin"
+	"soak/workloads/census"
 	"soak/workloads/groups"
 	"soak/workloads/internal/actor"
 	"soak/workloads/keyed"
 	"soak/workloads/lane"
 	"soak/workloads/offsets"
 	"soak/workloads/recreate"
+	"soak/workloads/retention"
+	"soak/workloads/retries"
 	"soak/workloads/sticky"
 	"soak/workloads/transactions"
 	"soak/workloads/workload"
@@ -36,6 +39,9 @@ var kinds = []workload.Kind{
 	sticky.Kind,
 	keyed.Kind,
 	admin.Kind,
+	retries.Kind,
+	retention.Kind,
+	census.Kind,
 }
 
 // Kinds lists all workloads.

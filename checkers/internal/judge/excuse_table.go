@@ -23,6 +23,7 @@ const (
 	ExcuseWarmUp         Excuse = "warm-up"
 	ExcuseDisturbed      Excuse = "disturbed-server"
 	ExcuseResent         Excuse = "resent-request"
+	ExcuseDeposedLeader  Excuse = "deposed-leader"
 	ExcuseNewProducer    Excuse = "unknown-producer"
 	ExcuseDeposed        Excuse = "deposed-coordinator"
 	ExcuseUnknownBoot    Excuse = "unknown-boot"
@@ -74,7 +75,7 @@ func ExcuseTable() []excuseEntry {
 	lost := kinds{"lost-prefix", "lost-middle", "lost-tail", "lost-overwritten", "lost-truncated"}
 	reordered := kinds{KindSendOrder, KindRealTime, KindSequenceGap}
 	// What follows when a log loses its end, and its offsets are used again.
-	rewound := slices.Concat(lost, reordered, kinds{
+	rewound := slices.Concat(lost, reordered, producerRewound, kinds{
 		KindReplicasDiffer, KindReadGone, KindReadChanged, KindReadSkipped, KindDeliveryWrong,
 		KindHighBack, KindStartBack, KindLeaderShort, KindIncarnationLost, KindIncarnationForked,
 		KindGroundless, KindFatalError, KindWrongResponse,
@@ -84,6 +85,7 @@ func ExcuseTable() []excuseEntry {
 		KindFailoverLate, KindWriteLate, KindISRLate, KindAnswerLate, KindCoreNotServing, KindUnrecovered,
 		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindSlowInQuiet,
 	}
+	late = append(late, unsettled...)
 	idle := kinds{KindNeverLed, KindNeverFollowed}
 	staleOffsets := kinds{KindOffsetLost, KindOffsetWentBack}
 	groupStalls := kinds{KindGroupStuck, KindGroupRefused, KindUnassigned}
@@ -150,6 +152,11 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseResent, Means: "a Kafka broker may send a topic operation to the controller twice",
 			Place: "a topic name", Until: "the last response",
 			Tolerated: kinds{KindNotLinearizable},
+		},
+		{
+			Excuse: ExcuseDeposedLeader, Means: "another node had acknowledged the producer's last batch, and this one did not acknowledge the next",
+			Place: "that node", Until: "its response",
+			Tolerated: kinds{KindSequenceRefused},
 		},
 		{
 			Excuse: ExcuseNewProducer, Means: "other servers accept any first sequence from a producer that they do not know",

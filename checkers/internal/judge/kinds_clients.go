@@ -29,3 +29,32 @@ var keyedRewound = kinds{
 	KindKeyLost, KindKeyRevived, KindKeyForked, KindKeyDuplicate, KindKeyAborted, KindKeyHanging, KindNeverCompacted,
 	KindDeletedBack, KindOffsetWrong, KindTimeMissed, KindProducerForgotten,
 }
+
+// Kinds of violation of producer-state that it names.
+const (
+	KindRetryAppended   = "retry-appended"   // two attempts at one batch were acknowledged at different offsets
+	KindBatchDropped    = "batch-dropped"    // a new batch was taken for a duplicate, or got the offset of an earlier one
+	KindSequenceIgnored = "sequence-ignored" // a batch was accepted after a gap, or in a producer epoch that was over
+	KindSequenceRefused = "sequence-refused" // a producer's next batch, its last one, or the first of its next epoch was refused
+	KindRetryUnanswered = "retry-unanswered" // one attempt at a batch timed out, long after the same node had acknowledged another
+)
+
+// Kinds of violation of log-retention that it names.
+const (
+	KindDeletedEarly = "deleted-early" // a log starts after a record that had not expired, or whose topic is only compacted
+	KindExpiredKept  = "expired-kept"  // a log of expired records kept its start for longer than the profile's times.retention
+)
+
+// Kinds of violation of convergence that it names.
+const (
+	KindTopicMissing   = "topic-missing"   // a node lacks an acknowledged topic or some of its partitions, or only other nodes auto-create topics
+	KindViewsDiffer    = "views-differ"    // two nodes name different leaders, leader epochs or replicas
+	KindNotServed      = "not-served"      // a partition has no leader, or its leader refuses ListOffsets
+	KindReplicaMissing = "replica-missing" // a replica is not back in the ISR
+)
+
+// producerRewound is what follows in producer-state and log-retention when a partition loses records.
+var producerRewound = kinds{KindRetryAppended, KindBatchDropped, KindSequenceIgnored, KindSequenceRefused, KindDeletedEarly}
+
+// unsettled is what these three checkers report if a cluster is too slow.
+var unsettled = kinds{KindRetryUnanswered, KindExpiredKept, KindTopicMissing, KindViewsDiffer, KindNotServed, KindReplicaMissing}

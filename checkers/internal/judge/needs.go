@@ -22,6 +22,11 @@ func RecordsOf(kinds ...history.PayloadKind) *Evidence {
 	return &Evidence{Profile: everyRun, Attached: everyRun, Records: kinds}
 }
 
+// OwnTopics is the evidence of a workload that runs only on clusters that Soak starts.
+func OwnTopics(kinds ...history.PayloadKind) *Evidence {
+	return &Evidence{Lack: "its workload does not run on a cluster that Soak did not start", Profile: everyRun, Records: kinds}
+}
+
 // RecordedIn reports whether a run has the workloads.
 func (e *Evidence) RecordedIn(run *history.Run) bool {
 	if run.App != nil && e != OfApp {

@@ -45,6 +45,7 @@ type Traits struct {
 	MayLimitReplicas       bool // keep one copy of each partition
 	MayRefuseFollowerReads bool
 	SharedStorage          bool     // a record is durable without other nodes
+	MayLag                 bool     // keep a healthy replica out of the ISR for any time
 	DedicatedControllers   bool     // nodes with ids above the brokers' are controllers
 	EveryNodeVotes         bool     // the nodes alone are the controllers' quorum
 	UncleanTopics          []string // topics with unclean elections
@@ -72,6 +73,7 @@ type bounds struct {
 	Register time.Duration // the part of it for which a dead node's old session may keep it out
 	quiet    time.Duration // from the end of a fault to quiet time
 	Lag      time.Duration // for which a follower that kept its session may hold up writes
+	Expiry   time.Duration // until an expired segment is deleted; 0: unknown
 	Client   time.Duration // what clients may lose beside ClientSlack, as their timeouts are longer
 }
 
@@ -148,6 +150,7 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 	t.startsTimed, t.DedicatedControllers, t.NamedLeaders = true, true, true
 	t.UncleanTopics, t.Settings, t.Unsafe, t.Unexercised = s.Unclean, s.Differences, s.Unsafe, s.Unexercised
 	t.settings, t.SharedStorage = [2]map[string]string{s.Settings, s.Tuned}, s.SharesStorage()
+	t.MayLag = s.InSync == 0
 	t.MayResend = t.MayResend || s.MetadataLog || strings.EqualFold(s.Software, "Kafka")
 	if s.MetadataLog { // only Apache Kafka has one, and its behaviour is known
 		t.MetadataLog, t.MayErrInFaults, t.MayRefuseFollowerReads = true, false, false
@@ -159,6 +162,7 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 		Answer:   answerSlack + 500*time.Millisecond,  // a broker fetches the metadata log that often
 		Register: session,
 		Lag:      time.Duration(s.ReplicaLag) * 3 / 2, // Kafka checks twice in each lag time
+		Expiry:   time.Duration(s.Retention),
 		Client:   time.Duration(s.Slowness()),
 	}
 	if s.SeenByClients() {

@@ -1,5 +1,5 @@
 // Package varied makes a lane's requests as varied as those of real clients: each gets a version
-// and a timeout of its own. The workloads keyed and admin call it. It must not record or judge.
+// and a timeout of its own. The scripted workloads call it. It must not judge.
 package varied
 
 import (

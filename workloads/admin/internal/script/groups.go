@@ -47,6 +47,7 @@ type group struct {
 	instance   *string
 	generation int32
 	commits    int
+	only       []int // the partitions that commits and deletions name; nil: they draw some
 }
 
 func (c *client) keepGroups() {
@@ -162,6 +163,9 @@ func (g *group) commit(asMember bool) {
 	if g.commits++; g.commits%10 == 1 {
 		some = append(some, cold)
 	}
+	if g.only != nil {
+		some = g.only
+	}
 	for _, n := range some {
 		p := kmsg.NewOffsetCommitRequestTopicPartition()
 		p.Partition, p.Offset, p.LeaderEpoch, p.Metadata = int32(n), gen.Pick(g.Rand, 0, int64(g.Rand.Intn(1000)), 1<<40), int32(g.Rand.Intn(3))-1, new(fmt.Sprint("m", g.fresh()))
@@ -203,6 +207,9 @@ func offsetFacts(partition int32, offset int64, metadata *string, epoch int32) f
 // deleteOffset may end a group that has no other: servers differ in when they do that.
 func (g *group) deleteOffset() {
 	partition := gen.Pick[int32](g.Rand, 0, cold, cold)
+	if g.only != nil {
+		partition = int32(g.only[0])
+	}
 	req := &kmsg.OffsetDeleteRequest{Version: g.Version(kmsg.OffsetDelete, 0, 0), Group: g.name, Topics: []kmsg.OffsetDeleteRequestTopic{
 		{Topic: g.base, Partitions: []kmsg.OffsetDeleteRequestTopicPartition{{Partition: partition}}},
 	}}

@@ -26,6 +26,7 @@ import (
 type Config struct {
 	Every                time.Duration // between the changes of one object; 0: the workload is off
 	Groups, Transactions bool
+	QuietGroups          bool
 	Patience             time.Duration
 }
 
@@ -67,6 +68,9 @@ func Lanes(site lane.Site, config Config) (lanes []lane.Lane) {
 		add("groups", history.AdminGroup, (*client).keepGroups)
 		add("member-1", history.AdminGroup, func(c *client) { c.subscribe(false) })
 		add("member-2", history.AdminGroup, func(c *client) { c.subscribe(c.Rand.OneIn(2)) })
+	}
+	if config.QuietGroups {
+		add("quiet-group", history.AdminGroup, (*client).keepQuietGroup)
 	}
 	if config.Transactions {
 		add("transactions", history.AdminTransaction, (*client).keepTransactions)

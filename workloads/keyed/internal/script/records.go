@@ -3,13 +3,13 @@ package script
 import (
 	"bytes"
 	"encoding/binary"
-	"hash/crc32"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/workloads/internal/varied"
 )
 
 // Why a batch must be refused.
@@ -23,7 +23,6 @@ const (
 const idHeader = "id"
 
 var (
-	castagnoli   = crc32.MakeTable(crc32.Castagnoli)
 	decompressor = kgo.DefaultDecompressor()
 	// Older versions of Produce and Fetch know these codecs. The error is for unknown ones.
 	snappy, _ = kgo.DefaultCompressor(kgo.SnappyCompression())
@@ -60,7 +59,7 @@ func encode(w *history.KeyedWriteOp) []byte {
 		b.MaxTimestamp = max(b.MaxTimestamp, r.Time)
 		b.Records = appendRecord(b.Records, w, int32(i))
 	}
-	const transactional, crcAt, covered = 0x10, 17, 21
+	const transactional = 0x10
 	if w.Txn != 0 {
 		b.Attributes |= transactional
 	}
@@ -72,15 +71,10 @@ func encode(w *history.KeyedWriteOp) []byte {
 		packed, codec := compressor.Compress(new(bytes.Buffer), b.Records)
 		b.Records, b.Attributes = packed, b.Attributes|int16(codec)
 	}
-	const headerBehindLength = 49
-	b.Length = int32(headerBehindLength + len(b.Records))
-	raw := b.AppendTo(nil)
-	sum := crc32.Checksum(raw[covered:], castagnoli)
 	if w.Invalid == damaged {
-		sum++
+		return varied.Seal(b, 1)
 	}
-	binary.BigEndian.PutUint32(raw[crcAt:], sum)
-	return raw
+	return varied.Seal(b, 0)
 }
 
 func appendRecord(dst []byte, w *history.KeyedWriteOp, index int32) []byte {
@@ -98,8 +92,7 @@ func appendRecord(dst []byte, w *history.KeyedWriteOp, index int32) []byte {
 	case last && w.Invalid == tooLarge:
 		r.Value = make([]byte, largestBatch)
 	}
-	r.Length = int32(len(r.AppendTo(nil)) - 1) // the length 0 has taken one byte
-	return r.AppendTo(dst)
+	return varied.AppendRecord(dst, r)
 }
 
 // seen describes a record of a response.

@@ -122,7 +122,7 @@ func (c *client) keep() {
 	if !c.Ensure(c.name, c.config.Partitions, c.configs()...) {
 		return
 	}
-	c.done(op, &history.KeyedTopicOp{Topic: c.name, Compact: c.config.Policy != Delete, Tombstones: c.config.Tombstones, Lag: c.config.Lag})
+	c.Succeed(op, &history.KeyedTopicOp{Topic: c.name, Compact: c.config.Policy != Delete, Tombstones: c.config.Tombstones, Lag: c.config.Lag})
 	for c.ready = true; c.Rest(c.config.Every / 2); {
 		c.probe()
 	}
@@ -151,12 +151,6 @@ func (c *client) configs() []string {
 		"min.insync.replicas", strconv.Itoa(int(min(2, c.Replicas()))), "unclean.leader.election.enable", "false",
 		"max.message.bytes", strconv.Itoa(largestBatch), "message.timestamp.type", "CreateTime", "compression.type", "producer",
 	}
-}
-
-// done records a success.
-func (c *client) done(op *history.Operation, p history.Payload) {
-	op.Outcome, op.Error, op.Tagged = history.OK, "", history.Tag(p)
-	lane.End(c, op)
 }
 
 // view asks any node for the leaders, if the client's idea of them is old or has failed.

@@ -214,7 +214,7 @@ func (c *client) writeTransactions() {
 	c.retry(func() bool {
 		fenced := fence()
 		if fenced {
-			c.done(op, &history.KeyedEndOp{Topic: c.name})
+			c.Succeed(op, &history.KeyedEndOp{Topic: c.name})
 		}
 		return fenced
 	})

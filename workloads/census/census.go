@@ -1,0 +1,54 @@
+// Package census is the workload of topics that nobody uses. It creates them early, and asks every
+// node about them after the load. No later request has repaired what a fault did to them. The
+// checker convergence judges what it records. Only package catalogue imports it.
+package census
+
+import (
+	"fmt"
+	"time"
+
+	"soak/history"
+	"soak/workloads/census/internal/script"
+	"soak/workloads/lane"
+	"soak/workloads/lane/live"
+	"soak/workloads/workload"
+)
+
+// Kind is the workload's entry in the catalogue.
+var Kind = workload.Kind{Name: "census", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
+
+// settings are the entry census of a scenario's workloads.
+type settings struct {
+	Partitions int32         // of its widest topic
+	Patience   time.Duration // after the load, until the nodes must agree
+}
+
+// Fields implements workload.Settings.
+func (s *settings) Fields(o *workload.Fields) {
+	workload.Number(o, "partitions", &s.Partitions, 12, 1, 256)
+	o.Duration("patience", &s.Patience, 20*time.Second, time.Second, 30*time.Second)
+}
+
+// On implements workload.Settings.
+func (*settings) On() bool { return true }
+
+// Explain implements workload.Settings.
+func (s *settings) Explain() string {
+	return fmt.Sprintf("idle topics of up to %d partitions, on which all nodes must agree after the load", s.Partitions)
+}
+
+// Payloads implements workload.Recording. They have no minimum: a server may refuse the topics.
+func (*settings) Payloads() []history.PayloadUse {
+	return []history.PayloadUse{{Kind: history.KindCensus}}
+}
+
+// Smaller implements workload.Shrinking. The workload can only be left out.
+func (*settings) Smaller() []workload.Settings { return nil }
+
+// Lanes implements lane.Scripted.
+func (s *settings) Lanes(site lane.Site) []lane.Lane {
+	return script.Lanes(site, s.Partitions, s.Patience)
+}
+
+// Actor implements workload.Acting.
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

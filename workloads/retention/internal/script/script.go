@@ -1,0 +1,96 @@
+// Package script is what the real and the simulated clients of the workload retention do. It
+// records, and must not judge.
+package script
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/workloads/internal/varied"
+	"soak/workloads/lane"
+)
+
+const (
+	retention  = history.AgingRetention
+	expiredAge = retention + time.Hour
+	patience   = 4 * time.Second
+)
+
+// topic has one sort of records.
+type topic struct {
+	name       string
+	fate       history.Aging
+	policy     string
+	partitions int32
+	ready      bool
+}
+
+// Lanes are a writer and a watcher for each partition. A write that waits for a
+// follower must not keep the watcher from seeing what retention does meanwhile.
+func Lanes(site lane.Site, every time.Duration) (lanes []lane.Lane) {
+	team := &varied.Team{Site: site, Patience: patience}
+	for _, t := range []*topic{
+		{fate: history.AgingExpired, policy: "delete", partitions: int32(len(site.Nodes))},
+		{fate: history.AgingYoung, policy: "delete", partitions: 1},
+		{fate: history.AgingCompacted, policy: "compact", partitions: 1},
+	} {
+		t.name = site.Prefix + "retention." + string(t.fate)
+		for _, leader := range varied.Leaders(t.name, t.partitions) {
+			name := fmt.Sprintf("retention-%s-%d", t.fate, leader.Partition)
+			lanes = append(lanes,
+				team.Lane(name, func(c *varied.Client) { t.write(c, *leader, every) }),
+				team.Lane(name+"-watcher", func(c *varied.Client) { t.watch(c, *leader, every) }))
+		}
+	}
+	return lanes
+}
+
+func (t *topic) write(c *varied.Client, to varied.Leader, every time.Duration) {
+	if to.Partition == 0 {
+		configs := append(c.Safe(), "cleanup.policy", t.policy, "retention.ms", fmt.Sprint(retention.Milliseconds()), "retention.bytes", "-1")
+		t.ready = c.Ensure(t.name, t.partitions, configs...)
+	}
+	for key := 0; c.Rest(every); key++ {
+		if !t.ready || !c.Locate(&to) {
+			continue
+		}
+		op := lane.Begin(c, c.Name, to.Node)
+		send := func(age time.Duration) (kmsg.ProduceResponseTopicPartition, error) {
+			a, err := c.Produce(to.Node, to.TopicPartition, varied.Batch(varied.Plain, (c.Now()-int64(age))/1e6, strconv.Itoa(key)))
+			return a, cmp.Or(err, varied.Code(a.ErrorCode))
+		}
+		a, err := send(expiredAge)
+		if err == nil && t.fate == history.AgingYoung {
+			a, err = send(0)
+		}
+		switch to.Known = err == nil; {
+		case varied.Is(err, kerr.InvalidTimestamp), err == nil && a.LogAppendTime > 0:
+			c.Note("%s is left out: the server takes no old timestamps", c.Name)
+			return
+		case err == nil:
+			c.Succeed(op, &history.AgedWriteOp{TopicPartition: to.TopicPartition, Offset: a.BaseOffset, Fate: t.fate})
+		}
+	}
+}
+
+func (t *topic) watch(c *varied.Client, of varied.Leader, every time.Duration) {
+	for c.Rest(every) {
+		if !t.ready || !c.Locate(&of) {
+			continue
+		}
+		op, seen := lane.Begin(c, c.Name, of.Node), &history.LogRangeOp{TopicPartition: of.TopicPartition}
+		var err error
+		if seen.Start, err = c.ListOffset(of.Node, of.TopicPartition, varied.Earliest); err == nil {
+			seen.High, err = c.ListOffset(of.Node, of.TopicPartition, varied.Latest)
+		}
+		if of.Known = err == nil; of.Known {
+			c.Succeed(op, seen)
+		}
+	}
+}

@@ -1,0 +1,50 @@
+// Package retention is the workload of records with old timestamps. They expire as they are written,
+// so a run of minutes tests retention without a short retention.ms or small segments. The checker
+// log-retention judges what it records. Only package catalogue imports it.
+package retention
+
+import (
+	"fmt"
+	"time"
+
+	"soak/history"
+	"soak/workloads/lane"
+	"soak/workloads/lane/live"
+	"soak/workloads/retention/internal/script"
+	"soak/workloads/workload"
+)
+
+// Kind is the workload's entry in the catalogue.
+var Kind = workload.Kind{Name: "retention", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
+
+// settings are the entry retention of a scenario's workloads.
+type settings struct {
+	Every time.Duration // between the writes to one partition
+}
+
+// Fields implements workload.Settings.
+func (s *settings) Fields(o *workload.Fields) {
+	o.Duration("every", &s.Every, time.Second, 10*time.Millisecond, time.Minute)
+}
+
+// On implements workload.Settings.
+func (*settings) On() bool { return true }
+
+// Explain implements workload.Settings.
+func (s *settings) Explain() string {
+	return fmt.Sprintf("records that have expired already, beside others that must stay, every %s", s.Every)
+}
+
+// Payloads implements workload.Recording. They have no minimum: a server may refuse the topics.
+func (*settings) Payloads() []history.PayloadUse {
+	return []history.PayloadUse{{Kind: history.KindAgedWrite}, {Kind: history.KindLogRange}}
+}
+
+// Smaller implements workload.Shrinking. The workload can only be left out.
+func (*settings) Smaller() []workload.Settings { return nil }
+
+// Lanes implements lane.Scripted.
+func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every) }
+
+// Actor implements workload.Acting.
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

@@ -1,0 +1,50 @@
+// Package retries is the workload of idempotent producers that do on purpose what faults make
+// others do by chance: resend, skip a batch, raise their epoch, or ask the wrong node. The checker
+// producer-state judges what they record. Only package catalogue imports it.
+package retries
+
+import (
+	"fmt"
+	"time"
+
+	"soak/history"
+	"soak/workloads/lane"
+	"soak/workloads/lane/live"
+	"soak/workloads/retries/internal/script"
+	"soak/workloads/workload"
+)
+
+// Kind is the workload's entry in the catalogue.
+var Kind = workload.Kind{Name: "retries", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
+
+// settings are the entry retries of a scenario's workloads.
+type settings struct {
+	Every time.Duration // between the writes of one producer
+}
+
+// Fields implements workload.Settings.
+func (s *settings) Fields(o *workload.Fields) {
+	o.Duration("every", &s.Every, 400*time.Millisecond, 10*time.Millisecond, time.Minute)
+}
+
+// On implements workload.Settings.
+func (*settings) On() bool { return true }
+
+// Explain implements workload.Settings.
+func (s *settings) Explain() string {
+	return fmt.Sprintf("idempotent producers resend batches, raise their epochs and ask the wrong node, every %s", s.Every)
+}
+
+// Payloads implements workload.Recording. They have no minimum: a server may refuse the topics.
+func (*settings) Payloads() []history.PayloadUse {
+	return []history.PayloadUse{{Kind: history.KindProducerID}, {Kind: history.KindSequenced}}
+}
+
+// Smaller implements workload.Shrinking. The workload can only be left out.
+func (*settings) Smaller() []workload.Settings { return nil }
+
+// Lanes implements lane.Scripted.
+func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every) }
+
+// Actor implements workload.Acting.
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }
