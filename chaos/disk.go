@@ -9,6 +9,9 @@ type Disk struct {
 	// Votes are the files and folders that a raft voter must never lose: its identity, votes and
 	// log. Raft guarantees nothing about a voter that forgets them.
 	Votes []string
+	// Synced is the server's promise to sync what it acknowledges. It must then survive a power
+	// loss of all nodes.
+	Synced bool
 }
 
 // referenceDisk needs no Logs, as the broker's fault shim takes its power.
@@ -21,6 +24,18 @@ func (c Config) Kept(id int32) []string {
 	}
 	return nil
 }
+
+// Spared is what a node keeps when its disk is erased, or else when it loses power. A server that
+// syncs has no unsynced byte to rely on, among its votes or elsewhere.
+func (c Config) Spared(id int32, erased bool) []string {
+	if !erased && c.Profile().Syncs() {
+		return nil
+	}
+	return c.Kept(id)
+}
+
+// Syncs reports whether the profile promises Disk.Synced.
+func (p Profile) Syncs() bool { return p.Disk != nil && p.Disk.Synced }
 
 // WatchesSyncs reports whether the driver must see what nodes sync, so that they can lose power.
 func (c Config) WatchesSyncs() bool { return c.DiskFaults && c.Profile().losesTails() }

@@ -53,6 +53,10 @@ type Profile struct {
 	Levels history.LogLevels
 	// Hints say what helps when the first start fails.
 	Hints []StartHint
+	// Lag is how long a follower may lag before it leaves the ISR, and Retention how soon an expired
+	// segment is deleted. 0: unknown.
+	Lag, Retention time.Duration
+
 	// Silent servers report no events: what Soak knows of them it sees from outside.
 	Silent bool
 	// Software is how people call the server: "Kafka".

@@ -75,7 +75,7 @@ func (n *node) Lose(ctx context.Context, job nodedisk.Job) (loss nodedisk.Loss, 
 		return loss, errors.New("it runs again")
 	}
 	c := n.of
-	job.Dir, job.Logs, job.Keep = c.view(n).Data, c.profile.Disk.Logs, c.cfg.Kept(n.id)
+	job.Dir, job.Logs, job.Keep = c.view(n).Data, c.profile.Disk.Logs, c.cfg.Spared(n.id, job.Erase)
 	if job.Erase && len(job.Keep) == 0 {
 		n.prepared = false
 	}

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/internal/nodedisk"
 )
 
@@ -22,7 +24,30 @@ type Stored interface {
 // losing kills nodes and takes their disks, or what they had not synced. Healing starts them.
 type losing struct {
 	ending
-	seed uint64
+	seed   uint64
+	synced bool // the server promises that, so it may have nothing to lose
+}
+
+// syncHolder is a node whose syncs can be kept from beginning.
+type syncHolder interface{ HoldSyncs() (release func()) }
+
+// lastWrites is how long a disk hangs before the power fails. A server that syncs each write at
+// once would otherwise almost never be met in the middle of one.
+const lastWrites = 300 * time.Millisecond
+
+// end kills the nodes.
+func (f *losing) end(ctx context.Context) ([]history.Evidence, error) {
+	if f.synced && f.kind == chaos.PowerLoss {
+		for _, h := range f.hits {
+			if n, can := h.Node.(syncHolder); can {
+				defer n.HoldSyncs()()
+			}
+		}
+		if err := ctxtime.Sleep(ctx, lastWrites); err != nil {
+			return nil, err
+		}
+	}
+	return f.ending.Inject(ctx)
 }
 
 func (e *Engine) newLosing(s chaos.Spec, targets []Node) (Effect, error) {
@@ -32,11 +57,11 @@ func (e *Engine) newLosing(s chaos.Spec, targets []Node) (Effect, error) {
 		}
 	}
 	hits, err := hits(targets)
-	return &losing{ending{kind: s.Kind, hits: hits, observe: e.c.Observe, taken: &e.taken}, e.c.Seed + uint64(s.ID)<<8}, err
+	return &losing{ending{kind: s.Kind, hits: hits, observe: e.c.Observe, taken: &e.taken}, e.c.Seed + uint64(s.ID)<<8, e.c.Disk != nil && e.c.Disk.Synced}, err
 }
 
 func (f *losing) Inject(ctx context.Context) ([]history.Evidence, error) {
-	evidence, err := f.ending.Inject(ctx)
+	evidence, err := f.end(ctx)
 	if err != nil {
 		return evidence, err
 	}
@@ -48,6 +73,8 @@ func (f *losing) Inject(ctx context.Context) ([]history.Evidence, error) {
 			return nil, fmt.Errorf("taking data from n%d: %w", h.ID(), err)
 		case job.Erase:
 			return erased(h.ID(), loss.Erased)
+		case f.synced && len(loss.Tails) == 0:
+			return []history.Evidence{Seen("during", 0, "n%d lost its power, and had synced all its logs", h.ID())}, nil
 		}
 		return tailsTaken(h.ID(), loss.Tails)
 	})

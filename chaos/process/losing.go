@@ -42,10 +42,13 @@ func (n *node) Lose(_ context.Context, job nodedisk.Job) (nodedisk.Loss, error) 
 	if _, up := n.running(); up {
 		return nodedisk.Loss{}, errors.New("it runs again")
 	}
-	kept := n.of.cfg.Kept(n.id)
+	kept := n.of.cfg.Spared(n.id, job.Erase)
 	job.Dir, job.Logs, job.Keep = n.data, n.of.profile.Disk.Logs, slices.Concat(kept, []string{marker, filesFolder})
 	if job.Erase && len(kept) == 0 {
 		n.prepared = false
 	}
 	return job.Do()
 }
+
+// HoldSyncs has a power loss meet the node in the middle of its writes.
+func (n *node) HoldSyncs() (release func()) { return nodedisk.HoldSyncs(n.data) }

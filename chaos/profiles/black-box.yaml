@@ -19,8 +19,9 @@ log:
   - {is: refused, match: 'Cannot propose'}
   - {is: fatal, match: '"msg":"fatal"'}
 disk:
-  logs: ["logs/*/*.log"]
+  logs: ["logs/*/*.log", "raft/*.snap"]
   votes: [node.json, raft]
-times: {failover: 5s, in_sync: 10s}
+  synced: true
+times: {failover: 5s, in_sync: 5s, lag: 3s, retention: 5s}
 replication: 3
 idempotence: true

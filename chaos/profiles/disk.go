@@ -19,6 +19,7 @@ func disk(o *yamlfile.Object, p *chaos.Profile) {
 		return insideData(text)
 	})
 	yamlfile.Values(o, "votes", &p.Disk.Votes, insideData)
+	o.Flag("synced", &p.Disk.Synced)
 	if p.MetadataLog && len(p.Disk.Votes) == 0 {
 		o.Fail("votes", "votes: [log/meta.properties, log/__cluster_metadata-0]", "votes is missing: a controller must not lose its metadata log")
 	}

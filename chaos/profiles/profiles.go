@@ -219,6 +219,8 @@ func profileKeys(p *chaos.Profile) func(*yamlfile.Object) {
 			o.Duration("interval", &p.Interval, 0, 0, time.Hour)
 			o.Duration("failover", &p.Failover, 0, 0, time.Hour)
 			o.Duration("in_sync", &p.InSync, 0, 0, time.Hour)
+			o.Duration("lag", &p.Lag, 0, 0, time.Hour)
+			o.Duration("retention", &p.Retention, 0, 0, time.Hour)
 		})
 		abilities(o, p)
 		o.Object("older", false, func(o *yamlfile.Object) { older(o, p) })

@@ -29,8 +29,13 @@ const (
 // brought about. A node's session is at least as long as the server bears. Faults that wait for an
 // event which such a server does not report come at their time.
 func (s *Scenario) Outside(session time.Duration, can chaos.Capabilities) (*Scenario, []string) {
+	return s.ForProfile(chaos.Profile{Session: session}, can)
+}
+
+// ForProfile is Outside for a profile, which may promise to survive every power loss.
+func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenario, []string) {
 	c := s.clone()
-	c.SessionTimeout = max(c.SessionTimeout, session)
+	c.SessionTimeout = max(c.SessionTimeout, p.Session)
 	c.Workloads.Autocreate, c.Workloads.Consume.StaleEpochs = Autocreate{}, false
 	if c.Workloads.Metadata.Rate > 0 {
 		c.Workloads.Metadata = outsideMetadata
@@ -55,7 +60,7 @@ func (s *Scenario) Outside(session time.Duration, can chaos.Capabilities) (*Scen
 	if c.dropUnnamedFiles() {
 		left = append(left, chaos.BitRot+" of other files than segments")
 	}
-	unsafe := c.dropPowerLosses()
+	unsafe := !p.Syncs() && c.dropPowerLosses()
 	if len(c.Mix.Kinds) == 0 {
 		c.Mix = Mix{}
 	} else {

@@ -1,6 +1,7 @@
 package situation
 
 import (
+	"cmp"
 	"time"
 
 	"soak/history"
@@ -45,7 +46,7 @@ func BoundsOf(session, interval time.Duration, server *history.Server) Bounds {
 	}
 	shrunk := max(b.Outage, lag*3/2) // leaders look for lagging replicas twice in each lag time
 	if !server.MetadataLog {
-		shrunk = max(shrunk, defaultLag*3/2)
+		shrunk = max(shrunk, cmp.Or(lag, defaultLag)*3/2)
 		b.Silence = shrunk
 	}
 	b.Patience = shrunk + failover

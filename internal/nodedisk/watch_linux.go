@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/sys/unix"
 )
@@ -84,6 +85,8 @@ func (w *watcher) missed(why error) {
 // server is killed during it.
 func (w *watcher) serve() {
 	defer unix.Close(w.listener) // from then on the calls fail, and none waits for ever
+	var held sync.WaitGroup
+	defer held.Wait()
 	for {
 		ready := []unix.PollFd{{Fd: int32(w.listener), Events: unix.POLLIN}}
 		if _, err := unix.Poll(ready, -1); errors.Is(err, unix.EINTR) {
@@ -94,18 +97,40 @@ func (w *watcher) serve() {
 		}
 		var n notification
 		err := ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_RECV, &n)
-		if err == nil {
-			// A caller that was killed meanwhile has synced nothing.
-			if why := w.note(&n); why != nil && !errors.Is(ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_ID_VALID, &n.id), unix.ENOENT) {
-				w.missed(why)
-			}
-			err = ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_SEND, &response{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE})
+		if released := w.holdOn(&n); err == nil && released != nil {
+			held.Go(func() {
+				<-released
+				_ = w.pass(&n) // the loop meets any error of the listener, too
+			})
+		} else if err == nil {
+			err = w.pass(&n)
 		}
 		if err != nil && !errors.Is(err, unix.ENOENT) { // ENOENT: a signal has ended the call
 			w.missed(fmt.Errorf("the watch of syncs has ended: %w", err))
 			return
 		}
 	}
+}
+
+// pass notes a call, and lets it go on. A caller that was killed meanwhile has synced nothing.
+func (w *watcher) pass(n *notification) error {
+	if why := w.note(n); why != nil && !errors.Is(ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_ID_VALID, &n.id), unix.ENOENT) {
+		w.missed(why)
+	}
+	return ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_SEND, &response{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE})
+}
+
+// holdOn is what a call must wait for, nil if it need not.
+func (w *watcher) holdOn(n *notification) (released <-chan struct{}) {
+	if !slices.ContainsFunc(w.calls, func(c call) bool { return c.number == n.number && c.effect == ofDescriptor }) {
+		return nil
+	}
+	for dir, hold := range holds.Range {
+		if path, _ := os.Readlink(fmt.Sprintf("/proc/%d/fd/%d", n.thread, int32(n.arguments[0]))); strings.HasPrefix(path, dir.(string)+"/") {
+			return hold.(chan struct{})
+		}
+	}
+	return nil
 }
 
 func (w *watcher) note(n *notification) error {

@@ -40,7 +40,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 		return err
 	}
 	had := len(s.Scenario.Faults)
-	s.Scenario, s.Notes = s.Scenario.Outside(p.Session, can)
+	s.Scenario, s.Notes = s.Scenario.ForProfile(p, can)
 	if err := s.refuseUnfit(p, called, had); err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	if err := s.lay(&p); err != nil {
 		return err
 	}
-	called.ReplicaLag = int64(profiles.ReplicaLag(p))
+	called.ReplicaLag = int64(cmp.Or(profiles.ReplicaLag(p), p.Lag))
 	return nil
 }
 
@@ -84,6 +84,7 @@ func (s *Setup) refuseUnfit(p chaos.Profile, called *history.Server, faults int)
 func (s *Setup) describe(p chaos.Profile) *history.Server {
 	called := &history.Server{
 		Profile: s.Profile, Set: map[string]string{}, Logged: p.Logged(), Levels: p.Levels, Software: p.Software, MetadataLog: p.MetadataLog, Failover: int64(p.Failover), InSync: int64(p.InSync),
+		Retention: int64(p.Retention),
 	}
 	called.RequestTimeout, called.Replicas = int64(cmp.Or(p.RequestTimeout, workloads.DefaultTimeout)), p.Replication
 	for _, c := range p.Companions {
