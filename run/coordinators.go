@@ -26,7 +26,7 @@ const coordinatorWithin = time.Minute
 // creates its internal topics meanwhile, so that no fault meets their creation. An optional
 // workload is left out instead.
 func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers []connect.Broker) error {
-	load := r.o.Plan.Workloads
+	load := r.load(r.o.Plan.Workloads)
 	if len(coordinator.Needs(load.Active())) == 0 {
 		return nil
 	}
@@ -67,6 +67,11 @@ func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers 
 		}
 	}
 	r.lacks.Store(&lacks)
+	if fitted := r.fitted.Load(); fitted != nil && fitted.Adapt {
+		f := *fitted
+		f.Scenario = f.WithoutWorkloads(slices.Sorted(maps.Keys(lacks))...)
+		r.fitted.Store(&f)
+	}
 	return nil
 }
 

@@ -138,13 +138,13 @@ func (r *Run) describeFitted() *scenario.Scenario {
 		return nil
 	}
 	d.Server.Replicas, d.Server.Logged = f.server.Replicas, f.server.Logged
-	if len(f.Notes) == 0 {
+	if len(f.Notes) == 0 && !f.Adapt {
 		return nil
 	}
 	s := f.Scenario
 	d.ScenarioYAML, d.Contract, d.Minimums, d.Situations = string(s.YAML()), s.Contract(), s.Minimums, s.Situations
 	d.Payloads, d.Schedule, d.Duration = s.Workloads.Payloads(), s.Schedule(), int64(s.Duration)
-	d.Notes, d.NotOffered = slices.Concat(d.Notes, f.Notes), slices.Clone(f.NotOffered)
+	d.Notes, d.NotOffered = slices.Concat(d.Notes, f.Notes), slices.Concat(d.NotOffered, f.NotOffered)
 	d.Avoided = f.avoided
 	return s
 }

@@ -78,6 +78,9 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 	}
 	c.noteLeftOut(s)
 	c.attachMinimums(s)
+	if c.Adapt {
+		c.followLoad()
+	}
 	// A failover has to wait for somebody to restart a broker, which no schedule foresees.
 	if m := c.Minimums; len(c.Faults) > 0 && !f.Breaks && m.GroupFailovers+m.TxnFailovers == 0 {
 		c.Duration = cmp.Or(c.Duration, c.requestsLength())
@@ -101,7 +104,7 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 func (s *Scenario) attachRequestFaults(own *Scenario) (notes []string) {
 	can := chaos.Offering(attachedOffer)
 	for _, f := range own.byTime() {
-		if !can.Has(f.Kind) {
+		if sent, _ := s.Workloads.sends(f.Request); !can.Has(f.Kind) || own.Adapt && !sent {
 			continue
 		}
 		f = f.Unaimed(s.ElectionInterval)

@@ -29,6 +29,10 @@ type Fitted struct {
 // nothing is left of what the scenario exists for.
 func (s *Scenario) Fit(o Offer) (Fitted, error) {
 	f := &fitter{Fitted: Fitted{Scenario: s.clone()}, Offer: o}
+	if s.Adapt {
+		f.adapt()
+	}
+	certain := f.certainFaults()
 	f.topics()
 	f.load()
 	f.targets()
@@ -42,7 +46,7 @@ func (s *Scenario) Fit(o Offer) (Fitted, error) {
 			Hint: "soak run " + foreign[0] + " adapts to it; soak probe shows what it offers",
 		}
 	}
-	lost := s.certainFaults() - f.certainFaults()
+	lost := certain - f.certainFaults()
 	m := &f.Minimums
 	m.Faults, m.LongFaults = max(0, m.Faults-lost), max(0, m.LongFaults-lost)
 	f.LeftOut.Faults += lost

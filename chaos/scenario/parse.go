@@ -76,6 +76,7 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 		s.settle(o)
 	}
 	o.Texts("settings", &s.Settings)
+	o.Flag("adapt", &s.Adapt)
 	o.Flag("avoid_known_bugs", &s.AvoidKnownBugs)
 	s.drawFields(o)
 	yamlfile.List(o, "topics", "topic", &s.Topics, func(o *yamlfile.Object, t *Topic) { s.topic(o, t, d) })
@@ -244,7 +245,7 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 	f.checkWaiting(o)
 	f.checkAim(o, byHand)
 	f.checkParameters(o)
-	if may, hint := s.Workloads.sends(f.Request); f.Request != "" && !may && !byHand {
+	if may, hint := s.certain().sends(f.Request); f.Request != "" && !may && !byHand {
 		o.Fail("request", hint, "request: no workload of the scenario sends %s", f.Request)
 	}
 }
@@ -268,9 +269,9 @@ func (s *Scenario) targetProblem(t Target) string {
 		}
 		return "no record topic has that partition"
 	case TargetGroupCoordinator:
-		return ofGroups.unused(s.Workloads)
+		return ofGroups.unused(s.certain())
 	case TargetTransactionCoordinator:
-		return ofTransactions.unused(s.Workloads)
+		return ofTransactions.unused(s.certain())
 	case targetClient:
 		return s.clientProblem(t.Client)
 	}
@@ -322,7 +323,7 @@ func (s *Scenario) minimums(o *yamlfile.Object) {
 	o.Whole = false
 	of := func(c coordinator, name string, n *int) {
 		yamlfile.Number(o, name, n, 0, 0, maxMinimum)
-		if why := c.unused(s.Workloads); o.Reading() && *n > 0 && why != "" {
+		if why := c.unused(s.certain()); o.Reading() && *n > 0 && why != "" {
 			o.Fail(name, "", "%s: %s", name, why)
 		}
 	}

@@ -61,6 +61,9 @@ type Scenario struct {
 	// Situations are what the scenario exists for: the history must show each of them.
 	Situations []history.Situation
 
+	// Adapt has a run on a profile leave out the workloads and faults that its server or the user's
+	// settings rule out.
+	Adapt bool
 	// AvoidKnownBugs has a run on a profile leave out what provokes them: see Avoid.
 	AvoidKnownBugs bool
 

@@ -1,4 +1,4 @@
-# The default for servers with a profile (--profile). Each death hands partitions to other replicas. The
+# Records alone, on a server with a profile (--profile). Each death hands partitions to other replicas. The
 # last one shows unclean elections: the only replica in sync dies, and the others come back first.
 name: takeover
 description: leaders are paused, killed and cut off; at last the only replica in sync dies, and the others come back first

@@ -26,6 +26,9 @@ var switchedOff = []struct {
 // fitLoad leaves out the workloads that the user's settings forbid, and refuses a load that is
 // beyond their limits. The brokers would be accused of obeying them.
 func (s *Setup) fitLoad() error {
+	if s.Scenario.Adapt {
+		s.adaptLoad()
+	}
 	written, plan := s.settings.Written(), s.Scenario
 	off := func(setting string) bool { return strings.EqualFold(written[setting], "false") }
 	if off(deletion) && slices.Contains(plan.Situations, history.TopicRecreated) {
@@ -42,12 +45,45 @@ func (s *Setup) fitLoad() error {
 			}
 		}
 	}
+	return s.beyondLimits(plan.Workloads.Active()...)
+}
+
+// beyondLimits is the refusal of workloads that need more than the user's settings allow, or nil.
+func (s *Setup) beyondLimits(load ...workload.Configured) error {
+	written, plan := s.settings.Written(), s.Scenario
 	ownBatches := slices.ContainsFunc(plan.Topics, func(t scenario.Topic) bool { return t.More["max.message.bytes"] != "" })
-	for _, n := range limits.Of(workload.DemandsOf(plan.Workloads.Active())) {
+	for _, n := range limits.Of(workload.DemandsOf(load)) {
 		value, err := strconv.ParseInt(written[n.Setting], 10, 64)
 		if err == nil && n.Exceeds(value) && (n.Setting != limits.Batch || !ownBatches) {
 			return n.Refusal(value, "in "+s.Config)
 		}
 	}
 	return nil
+}
+
+// adaptLoad leaves out what would make the run refuse the settings, or end without a verdict.
+func (s *Setup) adaptLoad() {
+	fixed := s.fixedCoordinators()
+	for _, c := range s.Scenario.Workloads.Optional() {
+		why := ""
+		if err := s.beyondLimits(c); err != nil {
+			why = err.Error()
+		}
+		for _, o := range fixed {
+			if o.Kind == history.ObstacleGroupCoordinator || slices.Contains(c.Requires(), workload.Transactions) {
+				why = o.What
+			}
+		}
+		if why != "" {
+			s.Scenario = s.Scenario.WithoutWorkloads(c.Name)
+			s.Notes = append(s.Notes, fmt.Sprintf("the workload %s is left out: %s", c.Name, why))
+		}
+	}
+	if len(fixed) > 0 || s.settings.Replication() == 1 {
+		s.Scenario = s.Scenario.KeepingDisks()
+		s.Notes = append(s.Notes, "no node loses its disk, as the settings give some topics one replica")
+	}
+	if hasRules(s.server) {
+		s.called.Unexercised = unexercised(s.settings.Taken, s.Scenario)
+	}
 }

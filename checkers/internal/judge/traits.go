@@ -74,6 +74,7 @@ type bounds struct {
 	quiet    time.Duration // from the end of a fault to quiet time
 	Lag      time.Duration // for which a follower that kept its session may hold up writes
 	Expiry   time.Duration // until an expired segment is deleted; 0: unknown
+	CatchUp  time.Duration // that the profile gives a replica which is back
 	Client   time.Duration // what clients may lose beside ClientSlack, as their timeouts are longer
 }
 
@@ -163,6 +164,7 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 		Register: session,
 		Lag:      time.Duration(s.ReplicaLag) * 3 / 2, // Kafka checks twice in each lag time
 		Expiry:   time.Duration(s.Retention),
+		CatchUp:  time.Duration(s.InSync),
 		Client:   time.Duration(s.Slowness()),
 	}
 	if s.SeenByClients() {

@@ -94,7 +94,7 @@ func (c *convergence) judgeTopic(t census) {
 	for _, v := range t.Views {
 		for n := range v.Partitions {
 			at := judge.Partition{Topic: t.Topic, Number: int32(n)}
-			if kind, did := c.judgePartition(at, v, t.Views[0]); kind != "" {
+			if kind, did := c.judgePartition(t, at, v); kind != "" {
 				c.accuse(t, kind, judge.About(at), v.Node, did)
 				return
 			}
@@ -102,7 +102,8 @@ func (c *convergence) judgeTopic(t census) {
 	}
 }
 
-func (c *convergence) judgePartition(at judge.Partition, v, first history.TopicView) (kind, did string) {
+func (c *convergence) judgePartition(t census, at judge.Partition, v history.TopicView) (kind, did string) {
+	first := t.Views[0]
 	words := func(p history.PartitionView) string {
 		return fmt.Sprintf("leader %d in epoch %d and replicas %v", p.Leader, p.LeaderEpoch, p.Replicas)
 	}
@@ -116,10 +117,15 @@ func (c *convergence) judgePartition(at judge.Partition, v, first history.TopicV
 		return judge.KindNotServed, fmt.Sprintf("names no leader of %s", at)
 	case p.Refusal != "":
 		return judge.KindNotServed, fmt.Sprintf("names itself as the leader of %s, and refuses ListOffsets with %s", at, p.Refusal)
-	case p.Leader == v.Node && p.InSync < len(p.Replicas) && !c.Traits().MayLag:
+	case p.Leader == v.Node && p.InSync < len(p.Replicas) && c.overdue(t):
 		return judge.KindReplicaMissing, fmt.Sprintf("leads %s with %d of %d replicas in sync", at, p.InSync, len(p.Replicas))
 	}
 	return "", ""
+}
+
+// overdue reports whether replicas have had the time that their server asks for.
+func (c *convergence) overdue(t census) bool {
+	return !c.Traits().MayLag && t.op.Complete-t.op.Invoke >= int64(c.Traits().Bounds.CatchUp)
 }
 
 func (c *convergence) accuse(t census, kind string, facts judge.Facts, node int32, did string) {

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/chaos/profiles"
-	"soak/chaos/scenario"
 	"soak/results/gate"
 	"soak/results/measure"
 	"soak/run/launch"
@@ -47,7 +46,7 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet) (*gate.Plan, error) {
 		}
 	}
 	s.Profile = cmp.Or(s.Profile, "kafka")
-	setup, err := s.Load(launch.Named(scenario.Foreign()[0]))
+	setup, err := s.Load(launch.Named(recordsAlone)) // the settings call for the rest
 	if err != nil {
 		return nil, err
 	}

@@ -84,7 +84,7 @@ var helpSections = map[string][]section{
 
 // scenarioSections sorts the built-in scenarios.
 var scenarioSections = []section{
-	under("general", "quick takeover healthy mixed nightly"),
+	under("general", "quick full takeover healthy mixed nightly"),
 	under("one kind of fault", "kill partition restart-all rolling disk last-replica stale-replica companions"),
 	under("groups and transactions", "groups transactions"),
 	under("Kafka operations", "upgrade reassign"),

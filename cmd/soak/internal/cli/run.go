@@ -116,7 +116,7 @@ func (f *runFlags) check(fs *pflag.FlagSet) error {
 	f.seedSet = fs.Changed("seed")
 	f.scenario = scenario.Names()[0]
 	if f.profile != "" {
-		f.scenario = scenario.Foreign()[0]
+		f.scenario = defaultOfProfiles(f.shape)
 	}
 	if fs.NArg() == 1 {
 		f.scenario = fs.Arg(0)
@@ -131,6 +131,18 @@ func (f *runFlags) check(fs *pflag.FlagSet) error {
 		return usage("--metrics-addr is for real clusters: a simulated run is over in seconds", "leave it out; soak campaign has the flag too")
 	}
 	return cmp.Or(f.checkClient(), f.attach.check(fs, f.shape), f.request().Check(), exclusive(fs, "json", "quiet"))
+}
+
+// recordsAlone is the scenario for profiles that takes two minutes, and bears being shortened.
+const recordsAlone = "takeover"
+
+// defaultOfProfiles is full, unless the user leaves it too little time on a slow server.
+func defaultOfProfiles(asked scenario.Flags) string {
+	const intervals, duration = 76, 5 * time.Minute
+	if 0 < asked.Intervals && asked.Intervals < intervals || 0 < asked.Duration && asked.Duration < duration {
+		return recordsAlone
+	}
+	return scenario.Foreign()[0]
 }
 
 // checkClient refuses a list of clients, and a client that the run would not use.

@@ -1,0 +1,41 @@
+# The default for servers with a profile (--profile): every workload that the server can run, and one
+# fault of each sort. The load is light, as most bugs need a certain request, not many requests.
+name: full
+description: all that the server offers, while nodes are paused, cut off and killed, and lose responses, a disk and power
+nodes: 3
+controllers: 1
+election_interval: 2s
+session_timeout: 3s
+intervals: 76
+steady: 12   # errors-quiet leaves out the first 10 s, and the scripted clients begin then
+adapt: true
+avoid_known_bugs: true
+topics: [{name: orders, partitions: 6}]
+workloads:
+  produce: {rate: 120, producers: 4, batch: 3, value_bytes: 128, idempotent: true, lifetime: 30s}
+  metadata: {rate: 1, clients: 2, names: 10}
+  consume: {readers: 1}
+  groups: {flavours: [eager, cooperative, kip-848], change_every: 4s, optional: true}
+  # The first time-out is due, and is judged, before the first fault.
+  transactions: {producers: 3, partitions: 3, pause: 150ms, timeout: 5s, fence_every: 12s, abandon_every: 40s, abandon_first: 1s, pipeline: 1, optional: true}
+  recreate: {topics: 1}
+  sticky: {every: 500ms}
+  keyed: {transactions: true}
+  admin: {groups: true, quiet_groups: true, transactions: true}
+  retries: {}
+  retention: {}
+  census: {partitions: 36}
+faults:
+  - {kind: pause, target: n1, at: 12, until: long_outage}
+  # Clients still reach it, so for a while groups have two coordinators, and partitions two leaders.
+  - {kind: partition, target: group-coordinator, at: 24, for: 8s}
+  - {kind: answer-drop, request: EndTxn, every: 2s, at: 29, for: 4s, brief: true}
+  - {kind: answer-drop, request: Produce, every: 2s, at: 29, for: 4s, brief: true, overlap: true}
+  - {kind: disk-loss, target: n3, at: 32, for: 5s}
+  # n1 goes on alone if min.insync.replicas lets it. It dies, too, and the others come back first.
+  - {kind: kill, target: n2+n3, at: 37, until: last_replica_down}
+  - {kind: kill, target: n1, at: 37, when: last_replica, until: stale_replica_first, overlap: true}
+  # Only for a server that promises to sync. The calm after it shows what no restart has resumed.
+  - {kind: power-loss, target: all, at: 56, for: 1s, brief: true}
+situations: [failover, long_outage, last_replica, last_replica_down, stale_replica_first]
+minimums: {faults: 8, acked_records: 3000, rebalances: 5, group_failovers: 1, aborts: 5, txn_failovers: 1}
