@@ -24,7 +24,7 @@ workloads:
   autocreate: {per_minute: 60}
   consume: {readers: 2, stale_epochs: true}
   recreate: {topics: 3}
-  sticky: {}
+  sticky: {readers: true}
   groups: {flavours: [eager], topics: 1, members: 2, change_every: 10s, session: 2s, optional: true}
 faults:
   # A partition's leader dies while its followers lag: what it acknowledged too early is lost.

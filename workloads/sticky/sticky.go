@@ -31,12 +31,14 @@ func draw(r *gen.Rand, _ workload.Sketch) workload.Settings {
 
 // settings are the entry sticky of a scenario's workloads.
 type settings struct {
-	Every time.Duration // between the writes of one client; 0: the workload is off
+	Every   time.Duration // between the writes of one client; 0: the workload is off
+	Readers bool
 }
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
 	o.Duration("every", &s.Every, 250*time.Millisecond, 0, time.Minute)
+	o.Flag("readers", &s.Readers)
 	if s.Every > 0 && s.Every < 10*time.Millisecond {
 		o.Fail("every", "every: 10ms is the least", "every: %s would leave the nodes no time for other clients", s.Every)
 	}
@@ -56,7 +58,7 @@ func (s *settings) Smaller() []workload.Settings {
 }
 
 // Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every) }
+func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every, s.Readers) }
 
 // Actor implements workload.Acting.
 func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

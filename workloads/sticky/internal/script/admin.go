@@ -30,6 +30,9 @@ type admin struct {
 	changes int // of this name
 	exists  bool
 	retired []retired
+	// readAt is the node at which it reads its changes back; 0: where it makes them. A node that is
+	// cut off acknowledges no change, so only another node's can show that its reads are stale.
+	readAt int32
 }
 
 // retired is a name that is used no more, and whose topic may exist.
@@ -59,7 +62,7 @@ func (a *admin) change(c lane.Client) bool {
 	switch {
 	case !a.exists:
 		m.Kind, m.Partitions, m.Replication = history.MetaCreate, 1, a.Replicas()
-	case !a.Foreign && a.rand.Intn(4) > 0:
+	case a.readAt != 0, !a.Foreign && a.rand.Intn(4) > 0:
 		m.Kind, m.Config, m.Value = history.MetaWrite, configKey, strconv.Itoa(firstValue+a.ops)
 	}
 	outcome := a.ask(c, m)
@@ -70,6 +73,9 @@ func (a *admin) change(c lane.Client) bool {
 	}
 	// A creation or deletion without an outcome may take effect at any time, and would explain
 	// every later answer.
+	if a.readAt != 0 && outcome == history.Unknown {
+		a.changes += nameChanges / 5 // it is quick enough to collect more of these than the search bears
+	}
 	if a.changes++; a.changes >= nameChanges || outcome == history.Unknown && m.Kind != history.MetaWrite {
 		a.retired, a.topic = append(a.retired, retired{topic: a.topic}), ""
 	}
@@ -102,6 +108,9 @@ func (a *admin) remove(c lane.Client) bool {
 
 func (a *admin) ask(c lane.Client, m history.MetaOp) history.Outcome {
 	op := a.begin(c)
+	if a.readAt != 0 && m.Kind == history.MetaRead {
+		op.Node = a.readAt
+	}
 	m.Owner, op.Meta = "sticky", &m
 	req, err := protocol.MetaRequest(op, a.limit())
 	if err != nil {

@@ -42,13 +42,13 @@ type client struct {
 }
 
 // Lanes are the clients of all nodes.
-func Lanes(site lane.Site, every time.Duration) (lanes []lane.Lane) {
+func Lanes(site lane.Site, every time.Duration, readers bool) (lanes []lane.Lane) {
 	changeEvery := 3 * every
 	if site.Foreign { // each change creates or deletes replicas
 		changeEvery = 20 * every
 	}
 	producer := uint32(firstProducer)
-	for _, node := range site.Nodes {
+	for i, node := range site.Nodes {
 		newClient := func(job string, t temper, pause time.Duration) client {
 			name := fmt.Sprintf("%sn%d-%s-%s", history.StickyClient, node, t.word, job)
 			return client{Site: site, temper: t, node: node, name: name, rand: site.Rand(name), pause: pause}
@@ -60,6 +60,11 @@ func Lanes(site lane.Site, every time.Duration) (lanes []lane.Lane) {
 			w := &writer{client: newClient("writer", t, every), led: led, producer: producer, next: map[history.TopicPartition]uint64{}}
 			a := &admin{client: newClient("admin", t, changeEvery)}
 			lanes = append(lanes, lane.Lane{Client: w.name, Run: w.run}, lane.Lane{Client: a.name, Run: a.run})
+		}
+		if readers && !site.Foreign { // other servers' reads may lag
+			r := &admin{client: newClient("reader", tempers[0], every), readAt: node}
+			r.node = site.Nodes[(i+1)%len(site.Nodes)]
+			lanes = append(lanes, lane.Lane{Client: r.name, Run: r.run})
 		}
 	}
 	return lanes
@@ -89,7 +94,7 @@ func (s *client) limit() time.Duration {
 
 // send returns the answer, or settles the operation and returns nil.
 func (s *client) send(c lane.Client, op *history.Operation, req kmsg.Request) kmsg.Response {
-	resp, err := c.Ask(s.node, req, s.limit())
+	resp, err := c.Ask(op.Node, req, s.limit())
 	if err != nil {
 		protocol.Settle(op, lane.Lost(err), err)
 		s.down = s.down || op.Outcome == history.Failed
