@@ -10,7 +10,7 @@ ports: {client: 9092, peer: 9093}
 command: ["{{.Set.soak}}", broker, --black-box, --id, "{{.ID}}", --data, "{{.Data}}", --admin-listen, "",
   --listen, "{{.Listen.client}}", --advertise, "{{.Clients}}", --peer-listen, "{{.Listen.peer}}",
   --peers, "{{range $i, $n := .Nodes}}{{if $i}},{{end}}{{$n.ID}}={{$n.Peer.peer}}{{end}}",
-  --session-timeout, "{{.Session}}", --election-interval=500ms, --retention-check=500ms, --snapshot-entries=40,
+  --session-timeout, "{{.Session}}", --election-interval=500ms, --retention-check=500ms, --snapshot-entries=100,
   '--bug={{if ne .Set.bug "none"}}{{.Set.bug}}{{end}}']
 log:
   - {is: started, match: 'started version'}

@@ -6,36 +6,35 @@ nodes: 3
 controllers: 1
 election_interval: 2s
 session_timeout: 3s
-intervals: 76
+intervals: 72   # the calm at the end shows what no restart has resumed
 steady: 12   # errors-quiet leaves out the first 10 s, and the scripted clients begin then
 adapt: true
 avoid_known_bugs: true
 topics: [{name: orders, partitions: 6}]
 workloads:
-  produce: {rate: 120, producers: 4, batch: 3, value_bytes: 128, idempotent: true, lifetime: 30s}
+  produce: {rate: 60, producers: 4, batch: 4, value_bytes: 128, idempotent: true, lifetime: 30s}
   metadata: {rate: 1, clients: 2, names: 10}
   consume: {readers: 1}
-  groups: {flavours: [eager, cooperative, kip-848], change_every: 4s, optional: true}
+  groups: {flavours: [eager, cooperative, kip-848], members: 2, change_every: 5s, optional: true}
   # The first time-out is due, and is judged, before the first fault.
-  transactions: {producers: 3, partitions: 3, pause: 150ms, timeout: 5s, fence_every: 12s, abandon_every: 40s, abandon_first: 1s, pipeline: 1, optional: true}
-  recreate: {topics: 1}
-  sticky: {every: 500ms}
-  keyed: {transactions: true}
+  transactions: {producers: 3, partitions: 3, pause: 300ms, timeout: 5s, fence_every: 12s, abandon_every: 40s, abandon_first: 1s, pipeline: 1, optional: true}
+  recreate: {topics: 1, life: 4s}
+  sticky: {every: 1s}
+  keyed: {every: 600ms, transactions: true}
   admin: {groups: true, quiet_groups: true, transactions: true}
-  retries: {}
-  retention: {}
-  census: {partitions: 36}
+  retries: {every: 600ms}
+  retention: {every: 1500ms}
+  census: {partitions: 64}
 faults:
   - {kind: pause, target: n1, at: 12, until: long_outage}
   # Clients still reach it, so for a while groups have two coordinators, and partitions two leaders.
-  - {kind: partition, target: group-coordinator, at: 24, for: 8s}
+  - {kind: partition, target: group-coordinator, at: 24, for: 9s}
   - {kind: answer-drop, request: EndTxn, every: 2s, at: 29, for: 4s, brief: true}
   - {kind: answer-drop, request: Produce, every: 2s, at: 29, for: 4s, brief: true, overlap: true}
   - {kind: disk-loss, target: n3, at: 32, for: 5s}
+  - {kind: power-loss, target: all, at: 37, for: 1s, brief: true}   # only for a server that promises to sync
   # n1 goes on alone if min.insync.replicas lets it. It dies, too, and the others come back first.
-  - {kind: kill, target: n2+n3, at: 37, until: last_replica_down}
-  - {kind: kill, target: n1, at: 37, when: last_replica, until: stale_replica_first, overlap: true}
-  # Only for a server that promises to sync. The calm after it shows what no restart has resumed.
-  - {kind: power-loss, target: all, at: 56, for: 1s, brief: true}
+  - {kind: kill, target: n2+n3, at: 42, until: last_replica_down}
+  - {kind: kill, target: n1, at: 42, when: last_replica, until: stale_replica_first, overlap: true}
 situations: [failover, long_outage, last_replica, last_replica_down, stale_replica_first]
-minimums: {faults: 8, acked_records: 3000, rebalances: 5, group_failovers: 1, aborts: 5, txn_failovers: 1}
+minimums: {faults: 8, acked_records: 1500, rebalances: 5, group_failovers: 1, aborts: 5, txn_failovers: 1}

@@ -61,7 +61,7 @@ func (s *sim) lookFromOutside() {
 
 // asInProfile sets what the command of the profile black-box sets.
 func asInProfile(c *core.Config) {
-	c.ElectionInterval, c.RetentionCheck, c.SnapshotEntries = 500*time.Millisecond, 500*time.Millisecond, 40
+	c.ElectionInterval, c.RetentionCheck, c.SnapshotEntries = 500*time.Millisecond, 500*time.Millisecond, 100
 	c.InitialLeader = core.InitialLeaderBalanced
 }
 

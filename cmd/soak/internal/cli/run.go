@@ -138,7 +138,7 @@ const recordsAlone = "takeover"
 
 // defaultOfProfiles is full, unless the user leaves it too little time on a slow server.
 func defaultOfProfiles(asked scenario.Flags) string {
-	const intervals, duration = 76, 5 * time.Minute
+	const intervals, duration = 72, 5 * time.Minute
 	if 0 < asked.Intervals && asked.Intervals < intervals || 0 < asked.Duration && asked.Duration < duration {
 		return recordsAlone
 	}

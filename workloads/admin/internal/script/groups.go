@@ -90,6 +90,10 @@ func (g *group) live() {
 			g.look()
 		}
 	}
+	g.retire()
+}
+
+func (g *group) retire() {
 	if g.member != "" && g.Known {
 		g.leave()
 	}

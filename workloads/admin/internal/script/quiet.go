@@ -8,25 +8,56 @@ import (
 	"soak/workloads/internal/varied"
 )
 
-// keepQuietGroup gives a group one state of each sort, and then leaves these alone: an offset that
-// has replaced another, a deleted offset, and a member with its assignment. A busy group would
-// overwrite them before anybody saw what a new coordinator has loaded.
-func (c *client) keepQuietGroup() {
+// A quiet group gets one state of each sort: an offset that has replaced another, a deleted offset,
+// and a member with its assignment. Its client then leaves these alone. In a busy group they would
+// be overwritten before anybody saw what a new coordinator has loaded.
+
+// habit is how a client treats its quiet group.
+type habit struct {
+	name   string
+	rests  int // between two visits, in units of Config.Every
+	visits int           // until it takes a new group; 0: it never does
+	turns  int           // the partitions that its visits commit in turn
+}
+
+var habits = []habit{
+	{name: "silent", rests: 80, turns: 1},          // its state is old, and its member seldom heard
+	{name: "young", rests: 3, visits: 2, turns: 1}, // its state is newer than any checkpoint
+	{name: "steady", rests: 2, turns: 2},           // a commit waits at each coordinator that is cut off
+}
+
+func (c *client) keepQuietGroup(h habit) {
 	if !c.Serves(kmsg.FindCoordinator, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.DescribeGroups) || !c.Ensure(c.base, basePartitions) {
 		return
 	}
-	for n := 1; c.Rest(c.every); n++ {
-		c.name, c.doubts = fmt.Sprintf("%sadmin.quiet%d.Aa", c.Prefix, n), 0
+	for n := 1; !c.LoadOver(); n++ {
+		c.name, c.doubts = fmt.Sprintf("%sadmin.%s%d.Aa", c.Prefix, h.name, n), 0
 		g := &group{client: c, Coordinator: varied.Coordinator{Key: c.name}}
-		for going := g.furnish(); going; {
-			going = g.Rest(2 * g.every)
-			// Only a coordinator in office can acknowledge the commit, so what it shows then counts.
-			if g.only = []int{0}; g.Find(&g.Coordinator) {
-				g.commit(g.member != "")
-			}
-			if g.Known {
-				g.look()
-			}
+		if !g.furnish() {
+			c.Rest(2 * c.every)
+			continue
+		}
+		for visit, going := 0, true; going && (h.visits == 0 || visit < h.visits); visit++ {
+			going = g.Rest(time.Duration(h.rests) * g.every)
+			g.visit(visit % h.turns)
+		}
+		g.retire()
+	}
+}
+
+// visit commits one partition, and looks at the rest. Only a coordinator in office can acknowledge
+// the commit, so what it shows then counts.
+func (g *group) visit(partition int) {
+	for afterLoad := 0; afterLoad < mostDoubts; {
+		if g.only = []int{partition}; g.Find(&g.Coordinator) {
+			g.commit(g.member != "")
+		}
+		if g.Known {
+			g.look()
+			return
+		}
+		if !g.Rest(g.every) {
+			afterLoad++
 		}
 	}
 }

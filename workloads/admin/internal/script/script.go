@@ -70,7 +70,9 @@ func Lanes(site lane.Site, config Config) (lanes []lane.Lane) {
 		add("member-2", history.AdminGroup, func(c *client) { c.subscribe(c.Rand.OneIn(2)) })
 	}
 	if config.QuietGroups {
-		add("quiet-group", history.AdminGroup, (*client).keepQuietGroup)
+		for _, h := range habits {
+			add(h.name+"-group", history.AdminGroup, func(c *client) { c.keepQuietGroup(h) })
+		}
 	}
 	if config.Transactions {
 		add("transactions", history.AdminTransaction, (*client).keepTransactions)
