@@ -2,6 +2,7 @@ package script
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -16,30 +17,40 @@ import (
 type habit struct {
 	name   string
 	rests  int // between two visits, in units of Config.Every
-	visits int           // until it takes a new group; 0: it never does
-	turns  int           // the partitions that its visits commit in turn
+	visits int // until it takes a new group; 0: it never does
+	turns  int // the partitions that its visits commit in turn
 }
 
 var habits = []habit{
 	{name: "silent", rests: 80, turns: 1},          // its state is old, and its member seldom heard
 	{name: "young", rests: 3, visits: 2, turns: 1}, // its state is newer than any checkpoint
-	{name: "steady", rests: 2, turns: 2},           // a commit waits at each coordinator that is cut off
+	{name: "steady", rests: 3, turns: 2},           // a commit waits at each coordinator that is cut off
 }
 
-func (c *client) keepQuietGroup(h habit) {
+// mostNames bounds the search for a group that a node coordinates. It may coordinate none.
+const mostNames = 12
+
+// keepQuietGroup begins with a group of one node, so that each coordinator has one. The first
+// node's client makes do with any group.
+func (c *client) keepQuietGroup(h habit, node int32) {
 	if !c.Serves(kmsg.FindCoordinator, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.DescribeGroups) || !c.Ensure(c.base, basePartitions) {
 		return
 	}
 	for n := 1; !c.LoadOver(); n++ {
-		c.name, c.doubts = fmt.Sprintf("%sadmin.%s%d.Aa", c.Prefix, h.name, n), 0
+		c.name, c.doubts = fmt.Sprintf("%sadmin.%s.n%d.%d.Aa", c.Prefix, h.name, node, n), 0
 		g := &group{client: c, Coordinator: varied.Coordinator{Key: c.name}}
+		if elsewhere := h.visits == 0 && g.Find(&g.Coordinator) && g.Node != node; elsewhere && n < mostNames {
+			continue
+		} else if elsewhere && node != c.Nodes[0] {
+			return
+		}
 		if !g.furnish() {
 			c.Rest(2 * c.every)
 			continue
 		}
 		for visit, going := 0, true; going && (h.visits == 0 || visit < h.visits); visit++ {
 			going = g.Rest(time.Duration(h.rests) * g.every)
-			g.visit(visit % h.turns)
+			g.visit(visit%h.turns, time.Duration(h.rests)*g.every/2)
 		}
 		g.retire()
 	}
@@ -47,7 +58,7 @@ func (c *client) keepQuietGroup(h habit) {
 
 // visit commits one partition, and looks at the rest. Only a coordinator in office can acknowledge
 // the commit, so what it shows then counts.
-func (g *group) visit(partition int) {
+func (g *group) visit(partition int, pause time.Duration) {
 	for afterLoad := 0; afterLoad < mostDoubts; {
 		if g.only = []int{partition}; g.Find(&g.Coordinator) {
 			g.commit(g.member != "")
@@ -56,7 +67,7 @@ func (g *group) visit(partition int) {
 			g.look()
 			return
 		}
-		if !g.Rest(g.every) {
+		if !g.Rest(pause) {
 			afterLoad++
 		}
 	}

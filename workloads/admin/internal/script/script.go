@@ -71,7 +71,11 @@ func Lanes(site lane.Site, config Config) (lanes []lane.Lane) {
 	}
 	if config.QuietGroups {
 		for _, h := range habits {
-			add(h.name+"-group", history.AdminGroup, func(c *client) { c.keepQuietGroup(h) })
+			for i, node := range site.Nodes {
+				if i == 0 || h.visits == 0 { // new groups spread by themselves
+					add(fmt.Sprintf("%s-group-%d", h.name, node), history.AdminGroup, func(c *client) { c.keepQuietGroup(h, node) })
+				}
+			}
 		}
 	}
 	if config.Transactions {
