@@ -739,8 +739,8 @@ var Catalogue = []Entry{
 		Mechanism: "a consumer's fetch reads up to the log end, not only up to the high watermark",
 		Trigger:   "a consumer at the log's end; harm needs a leader that is killed or cut off",
 		Symptom:   "consumers get records that vanish later",
-		Checkers:  []string{"phantom-read"},
-		May:       []string{"keyed-logs", "group-delivery", "recreated-topics"},
+		Checkers:  []string{"responses"},
+		May:       []string{"phantom-read", "keyed-logs", "group-delivery", "recreated-topics"},
 	},
 	{
 		Bug: DeleteTopicsIgnored, Name: "delete-topics-ignored",

@@ -7,12 +7,12 @@ controllers: 1
 election_interval: 2s
 session_timeout: 3s
 intervals: 72   # the calm at the end shows what no restart has resumed
-steady: 12   # errors-quiet leaves out the first 10 s, and the scripted clients begin then
+steady: 12   # errors-quiet leaves out the first 10 s, and then needs 100 writes of each producer
 adapt: true
 avoid_known_bugs: true
 topics: [{name: orders, partitions: 6}]
 workloads:
-  produce: {rate: 60, producers: 4, batch: 4, value_bytes: 128, idempotent: true, lifetime: 30s}
+  produce: {rate: 64, producers: 4, batch: 2, value_bytes: 128, idempotent: true, lifetime: 30s}
   metadata: {rate: 1, clients: 2, names: 10}
   consume: {readers: 1}
   groups: {flavours: [eager, cooperative, kip-848], members: 2, change_every: 5s, optional: true}
@@ -22,7 +22,7 @@ workloads:
   sticky: {every: 1s}
   keyed: {every: 600ms, transactions: true}
   admin: {groups: true, quiet_groups: true, transactions: true}
-  retries: {every: 600ms}
+  retries: {every: 800ms}
   retention: {every: 1500ms}
   census: {partitions: 64}
 faults:

@@ -6,6 +6,7 @@
 package script
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"time"
@@ -36,7 +37,6 @@ type producer struct {
 	next          int32
 	pending, last *batch // not acknowledged yet; acknowledged last
 	fenced        *batch // the next one of the epoch before
-	ackedBy       int32
 	twin          twin
 }
 
@@ -99,23 +99,25 @@ func (p *producer) step() {
 	if p.ID < 0 || !p.Locate(p.Leader) {
 		return
 	}
-	switch n := p.Rand.Intn(12); {
-	case p.pending != nil:
-		p.write(p.Node, p.pending)
-	case p.last == nil:
-		p.write(p.Node, p.begin())
-	case p.Node != p.ackedBy || n < 4: // a new leader must know the batch from its log
-		p.write(p.Node, p.last)
-	case n < 5:
+	if p.pending == nil && p.last == nil {
+		p.begin()
+	}
+	// The last batch is sent again before each new one. So it is mostly this retry that meets a
+	// fault, and then the next leader, which must know the batch from its log.
+	if b := cmp.Or(p.pending, p.last); !p.write(p.Node, b) {
+		return
+	}
+	switch n := p.Rand.Intn(8); {
+	case n < 1:
 		p.write(gen.Pick(p.Rand, p.Nodes...), p.begin())
-	case n < 6:
+	case n < 2:
 		p.write(p.Node, p.batchAt(p.next+gap))
-	case n < 7 && p.fenced != nil:
+	case n < 3 && p.fenced != nil:
 		p.write(p.Node, p.fenced)
 		p.fenced = nil
-	case n < 7:
+	case n < 3:
 		p.raiseEpoch()
-	case n < 10:
+	case n < 6:
 		p.writeTwice()
 	default:
 		p.write(p.Node, p.begin())
@@ -145,12 +147,13 @@ func (p *producer) raiseEpoch() {
 	}
 }
 
-func (p *producer) write(node int32, b *batch) {
+func (p *producer) write(node int32, b *batch) (acked bool) {
 	err := attempt(p.Client, node, b)
 	refused := varied.Is(err, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID, kerr.InvalidProducerEpoch)
 	switch due := b == p.pending || b == p.last; {
 	case due && (err == nil || varied.Is(err, kerr.DuplicateSequenceNumber)):
-		p.pending, p.last, p.ackedBy = nil, b, node
+		p.pending, p.last = nil, b
+		return true
 	case due && refused:
 		// An acknowledgement right after it shows that the refusal was not a deposed leader's.
 		first := p.last == nil
@@ -160,6 +163,7 @@ func (p *producer) write(node int32, b *batch) {
 	case err != nil && !refused:
 		p.Known = false
 	}
+	return false
 }
 
 // writeTwice is a retry that overtakes its original: both wait for the same replication. Nothing
