@@ -121,6 +121,11 @@ campaign: build ## nightly: plant every bug in the simulator, then 100,000 seeds
 	$(SOAK) selftest
 	$(SOAK) campaign --seeds $(or $(SEEDS),100000) --from $(or $(FROM),1) --out $(or $(OUT),results/campaign)
 
+.PHONY: black-box
+black-box: build ## the default run of profiles on the black-box broker as processes: N times unmodified, then with each bug that clients can see (90 minutes; N=10, JOBS=3)
+	$(SOAK) run --profile black-box --quiet --repeat $(or $(N),10)
+	$(SOAK) selftest --black-box --driver process --jobs $(or $(JOBS),3)
+
 kafka-campaign: build ## a campaign on a release of Apache Kafka (TIME=1h, VERSION=4.4.0, OUT=DIR; goes on where it was; needs Java and Maven)
 	jars=$$(cd e2e/kafka && go run ./jars $(or $(VERSION),4.4.0)) && $(SOAK) campaign --profile kafka --set "home=$$jars" --set "classpath=$$jars" \
 	  --time $(or $(TIME),1h) --out $(or $(OUT),results/campaign-kafka-$(or $(VERSION),4.4.0))

@@ -164,3 +164,16 @@ func TestLongFailoverIsJudgedByWhatClientsSee(t *testing.T) {
 		})
 	}
 }
+
+// Only a power loss in the middle of a write tears a log that is synced at once.
+func TestLongAPowerLossMeetsAServerThatSyncs(t *testing.T) {
+	longtest.Mark(t)
+	t.Parallel()
+	scenario := file(t, "scenario.yaml", strings.Replace(killOne, "kill, target: partition-leader, at: 3, for: 8s", "power-loss, target: all, at: 6, for: 1s, brief: true", 1))
+	if r := soakUnlessStalled(t, "run", scenario, "--profile", "black-box"); r.exit != 0 {
+		r.fail(t, "the unmodified broker does not hold")
+	}
+	if r := soakUnlessStalled(t, "run", scenario, "--profile", "black-box", "--bug", "torn-tail-fatal", "--fail-fast"); r.outcomeOf("no-crash") != "violated" {
+		r.fail(t, "no log was torn")
+	}
+}

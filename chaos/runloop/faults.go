@@ -276,7 +276,7 @@ func (l *Loop) quiet(st *step, due int64) bool {
 		return false
 	}
 	if l.view.whole() {
-		return true
+		return !l.awaitsSurvivor(st, max(due, l.faults.lastOver))
 	}
 	limit := max(due, l.faults.lastOver) + l.within(wholeLimit)
 	if l.now < limit {

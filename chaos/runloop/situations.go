@@ -125,3 +125,16 @@ func (l *Loop) waitingTime() (all time.Duration) {
 	}
 	return all
 }
+
+// awaitsSurvivor reports whether a fault that leaves one replica alone should wait until that node
+// leads a partition again. Without dedicated controllers nobody could elect it afterwards, and no
+// write would reach it.
+func (l *Loop) awaitsSurvivor(st *step, since int64) bool {
+	spared := func(id int32) bool { return !slices.Contains(st.target.Nodes, id) }
+	limit := since + wholeLimit
+	if !l.c.Outside || l.s.Controllers > 0 || st.plan.Until != history.LastReplicaDown || l.now >= limit || slices.ContainsFunc(l.view.leaders(), spared) {
+		return false
+	}
+	l.run.WakeAt(limit)
+	return true
+}

@@ -17,7 +17,7 @@ workloads:
   consume: {readers: 1}
   groups: {flavours: [eager, cooperative, kip-848], members: 2, change_every: 5s, optional: true}
   # The first time-out is due, and is judged, before the first fault.
-  transactions: {producers: 3, partitions: 3, pause: 300ms, timeout: 5s, fence_every: 12s, abandon_every: 40s, abandon_first: 1s, pipeline: 1, optional: true}
+  transactions: {producers: 3, partitions: 3, pause: 200ms, timeout: 5s, fence_every: 12s, abandon_every: 40s, abandon_first: 1s, pipeline: 1, optional: true}
   recreate: {topics: 1, life: 4s}
   sticky: {every: 1s}
   keyed: {every: 600ms, transactions: true}
@@ -29,7 +29,7 @@ faults:
   - {kind: pause, target: n1, at: 12, until: long_outage}
   # Clients still reach it, so for a while groups have two coordinators, and partitions two leaders.
   - {kind: partition, target: group-coordinator, at: 24, for: 9s}
-  - {kind: answer-drop, request: EndTxn, every: 2s, at: 29, for: 4s, brief: true}
+  - {kind: answer-drop, request: EndTxn, every: 2s, at: 29, for: 5s, brief: true}
   - {kind: answer-drop, request: Produce, every: 2s, at: 29, for: 4s, brief: true, overlap: true}
   - {kind: disk-loss, target: n3, at: 32, for: 5s}
   - {kind: power-loss, target: all, at: 37, for: 1s, brief: true}   # only for a server that promises to sync

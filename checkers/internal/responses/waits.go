@@ -179,8 +179,8 @@ func (q *inquiry) binding(m traffic.Mismatch) finding {
 		return f.given(!t.MayFetchNothing, serversDiffer).given(q.plain(m.Topic), changedTopic)
 	case traffic.Early:
 		return f.given(!t.MayFetchNothing, serversDiffer).given(t.VirtualTime && !q.mayHavePassed(q.x.Timeout/2, q.x.Sent, q.x.Ended), unseenState)
-	case traffic.SameEpoch: // another server may run the older protocol
-		return f.given(t.NodeEvents, serversDiffer)
+	case traffic.SameEpoch: // clients send that version only to a server that announces the newer protocol
+		return f
 	}
 	return untold
 }

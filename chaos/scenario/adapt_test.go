@@ -1,0 +1,45 @@
+package scenario
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+func TestFullAdaptsToAServerThatOffersLittle(t *testing.T) {
+	fitted, err := builtIn(t, "full").Fit(Offer{Server: &history.Server{Replicas: 1}, NoIdempotence: true, NoDeletion: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := fitted.WithoutWorkloads("groups")
+	var names []string
+	for _, c := range s.Workloads.Active() {
+		names = append(names, c.Name)
+	}
+	if got := strings.Join(names, " "); got != "produce consume retention census" {
+		t.Errorf("the workloads are %s", got)
+	}
+	if slices.Contains(s.FaultKinds(), chaos.DiskLoss) || s.Minimums.Faults != len(s.Faults) || s.LeftOut.Faults+len(s.Faults) != len(builtIn(t, "full").Faults) {
+		t.Errorf("the faults do not fit:\n%s", s.YAML())
+	}
+	// The parser refuses each fault and minimum whose workload is missing.
+	if _, err := Parse("schedule.yaml", s.YAML()); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestOnlyAServerThatSyncsLosesAllItsPower(t *testing.T) {
+	can := chaos.Capabilities{}
+	for _, kind := range chaos.KindNames() {
+		can[kind] = ""
+	}
+	for _, synced := range []bool{false, true} {
+		s, _ := builtIn(t, "full").ForProfile(chaos.Profile{Disk: &chaos.Disk{Synced: synced}}, can)
+		if slices.Contains(s.FaultKinds(), chaos.PowerLoss) != synced {
+			t.Errorf("synced: %v gives %v", synced, s.FaultKinds())
+		}
+	}
+}
