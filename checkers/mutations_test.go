@@ -138,6 +138,12 @@ var mutations = map[string][]judgetest.Mutation{
 			}
 		})},
 	},
+	"producer-state": {{Name: "retries are appended again", Kind: judge.KindRetryAppended,
+		Change: eachPayload(func(op *history.Operation, p *history.SequencedOp) { p.Offset = op.Complete })}},
+	"log-retention": {{Name: "retention deletes everything", Kind: judge.KindDeletedEarly,
+		Change: eachPayload(func(_ *history.Operation, p *history.LogRangeOp) { p.Start = p.High })}},
+	"convergence": {{Name: "a node has lost the idle topics", Kind: judge.KindTopicMissing,
+		Change: eachPayload(func(_ *history.Operation, p *history.CensusOp) { p.Views[0].Partitions = nil })}},
 	AdminState: {
 		{Name: "groups forget everything", Kind: judge.KindCoordinatorStale, Change: eachPayload(func(_ *history.Operation, p *history.AdminOp) {
 			for i := range p.Saw {
