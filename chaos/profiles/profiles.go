@@ -26,7 +26,7 @@ import (
 //go:embed *.yaml
 var files embed.FS
 
-// BlackBox is the profile of the reference broker. It alone takes injected bugs, and can be simulated.
+// BlackBox is the profile of the reference broker. It alone takes bugs, and can be simulated.
 const BlackBox = "black-box"
 
 // Names lists the built-in profiles.

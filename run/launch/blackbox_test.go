@@ -40,10 +40,10 @@ func briefly(scenario.Defaults) (*scenario.Scenario, error) {
 	return scenario.Parse("brief.yaml", []byte(`
 election_interval: 1s
 session_timeout: 1s
-intervals: 24
+intervals: 32
 topics: [{name: orders, partitions: 3}]
 workloads: {produce: {rate: 80, batch: 10}, metadata: {}, retries: {}, retention: {}, census: {partitions: 2, patience: 6s}}
-faults: [{kind: disk-loss, target: raft-leader, at: 15, for: 4s}]
+faults: [{kind: disk-loss, target: raft-leader, at: 22, for: 4s}]
 `))
 }
 

@@ -1,4 +1,4 @@
-// Package retention is the workload of records with old timestamps. They expire as they are written,
+// Package retention is the workload of records with old timestamps. They have expired already,
 // so a run of minutes tests retention without a short retention.ms or small segments. The checker
 // log-retention judges what it records. Only package catalogue imports it.
 package retention

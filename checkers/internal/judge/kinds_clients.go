@@ -53,7 +53,7 @@ const (
 	KindReplicaMissing = "replica-missing" // a replica is not back in the ISR
 )
 
-// producerRewound is what follows in producer-state and log-retention when a partition loses records.
+// producerRewound follows in producer-state and log-retention when a partition loses records.
 var producerRewound = kinds{KindRetryAppended, KindBatchDropped, KindSequenceIgnored, KindSequenceRefused, KindDeletedEarly}
 
 // unsettled is what these three checkers report if a cluster is too slow.

@@ -13,7 +13,7 @@ import (
 // NameKnown names the violations that have the sign of a bug that the run's server is known to
 // have. It changes no outcome. Call it once all checkers have finished.
 func (s *Shared) NameKnown(verdicts []Verdict) {
-	bugs := kafkabugs.Of(s.Run.Server)
+	bugs := knownBugs(s.Run)
 	run := &inquest{Shared: s, verdicts: verdicts, refusedCopies: sync.OnceValue(s.refusedCopies), changes: sync.OnceValue(s.changesByTopic)}
 	for _, verdict := range verdicts {
 		for i := range verdict.Violations {

@@ -216,7 +216,7 @@ var indexSize = regexp.MustCompile(`(?:segment\.index|log\.index\.size\.max)\.by
 
 // smallIndex reports whether the scenario or the user has made indexes so small that they fill.
 func smallIndex(run *history.Run) bool {
-	return slices.ContainsFunc(indexSize.FindAllStringSubmatch(fmt.Sprint(run.ScenarioYAML, run.Server.Settings), -1), func(m []string) bool {
+	return slices.ContainsFunc(indexSize.FindAllStringSubmatch(fmt.Sprint(run.ScenarioYAML, TraitsOf(run).settings), -1), func(m []string) bool {
 		size, err := strconv.Atoi(m[1])
 		return err == nil && size <= 64<<10
 	})

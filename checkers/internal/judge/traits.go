@@ -7,6 +7,7 @@ import (
 
 	"soak/chaos/situation"
 	"soak/history"
+	"soak/history/kafkabugs"
 )
 
 // Traits are the evidence that a run has, what its cluster may do, and its bounds. Only this file
@@ -177,6 +178,9 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 func SituationBounds(run *history.Run) situation.Bounds {
 	return situation.BoundsOf(time.Duration(run.SessionTimeout), time.Duration(run.ElectionInterval), run.Server)
 }
+
+// knownBugs are those that the run's server has in its release.
+func knownBugs(run *history.Run) []kafkabugs.Bug { return kafkabugs.Of(run.Server) }
 
 // Software names the server, unless it is the reference broker.
 func Software(run *history.Run) (name string, named bool) {

@@ -18,7 +18,7 @@ var LogRetention = &judge.Entry{
 		What:  "retention deletes expired records, and none that is young, uncommitted, or in a topic that is only compacted",
 	},
 	Needs: judge.OwnTopics(history.KindLogRange),
-	Kinds: judge.Kinds{kindStartBeyondHigh: "at_fault partition", judge.KindDeletedEarly: "at_fault partition", judge.KindExpiredKept: "at_fault partition"},
+	Kinds: judge.Kinds{kindStartBeyondHigh: "at_fault partition", judge.KindDeletedEarly: "at_fault partition", judge.KindExpiredKept: "at_fault partition bound"},
 	New:   func(b judge.Base) judge.Checker { return &logRetention{Base: b, logs: map[judge.Partition]*agedLog{}} },
 }
 
@@ -120,7 +120,7 @@ func (c *logRetention) judgeStalls(bound time.Duration) {
 			if w = w.Within(judge.Window{From: s.first.Complete, To: s.last.Invoke}); w.Length() > int64(bound) {
 				did := fmt.Sprintf("kept the expired record at offset %d for %s without a fault; the bound is %s", aged(s.write).Offset, time.Duration(w.Length()).Round(time.Millisecond), bound)
 				a := retentionAnomaly(judge.KindExpiredKept, s.at, did, s.write, s.first, s.last)
-				a.During = w
+				a.During, a.Facts = w, a.Facts.Overdue(bound, w.Length())
 				c.Suspect(a)
 				break
 			}

@@ -12,7 +12,7 @@ import (
 func agedStory(fate history.Aging, start, high int64) *judgetest.Story {
 	s, at := judgetest.NewStory(), history.TopicPartition{Topic: "aged"}
 	s.Run.Server = &history.Server{Software: "mine"}
-	s.Run.Phases = []history.Phase{{Name: "steady", Start: s.Now, End: s.Now + 60*judgetest.Second}}
+	s.Run.Phases = []history.Phase{{Name: "steady", Start: s.Now, End: s.Now + 60*judgetest.Second}, {Name: "drain", Start: s.Now + 60*judgetest.Second}}
 	s.Op(history.Operation{Node: 1, Tagged: history.Tag(&history.AgedWriteOp{TopicPartition: at, Offset: 1, Fate: fate})})
 	for range 2 {
 		s.Now += 20 * judgetest.Second

@@ -18,13 +18,13 @@ const kindIDReused = "producer-id-reused" // two new producers got the same id
 var ProducerState = &judge.Entry{
 	Info: judge.Info{
 		ID: "producer-state", Family: "producer-state",
-		Short: "every leader knows each producer's sequence",
+		Short: "leaders know each producer's sequence",
 		What:  "every leader takes an idempotent producer's next batch once, and no batch out of order or of an old epoch",
 	},
 	Needs: judge.OwnTopics(history.KindSequenced),
 	Kinds: judge.Kinds{
 		kindIDReused: "at_fault", judge.KindRetryAppended: "at_fault partition", judge.KindBatchDropped: "at_fault partition",
-		judge.KindSequenceIgnored: "at_fault partition", judge.KindSequenceRefused: "at_fault partition", judge.KindRetryUnanswered: "at_fault partition",
+		judge.KindSequenceIgnored: "at_fault partition", judge.KindSequenceRefused: "at_fault partition", judge.KindRetryUnanswered: "at_fault partition bound",
 	},
 	New: func(b judge.Base) judge.Checker {
 		return &producerState{Base: b, ids: map[int64]*history.Operation{}, logs: map[judge.Partition]*soleProducer{}}
@@ -117,7 +117,9 @@ func (c *producerState) attempt(l *soleProducer, s sequenced) {
 		}
 	case kerr.RequestTimedOut.Code:
 		if s.repeats(l.last) && s.op.Node == l.last.op.Node && s.op.Invoke < l.last.op.Complete && s.op.Complete-l.last.op.Complete > bothAnswered {
-			c.unanswered = append(c.unanswered, l.anomaly(judge.KindRetryUnanswered, s, fmt.Sprintf("let an attempt at %s time out", s)))
+			a := l.anomaly(judge.KindRetryUnanswered, s, fmt.Sprintf("let an attempt at %s time out", s))
+			a.Facts = a.Facts.Overdue(time.Duration(bothAnswered), s.op.Complete-l.last.op.Complete)
+			c.unanswered = append(c.unanswered, a)
 		}
 	}
 }

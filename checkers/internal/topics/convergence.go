@@ -13,13 +13,13 @@ import (
 var Convergence = &judge.Entry{
 	Info: judge.Info{
 		ID: "convergence", Family: "convergence",
-		Short: "idle topics are healthy on all nodes in the end",
+		Short: "idle topics end healthy on all nodes",
 		What:  "after the load, all nodes describe idle topics alike, and each partition has a serving leader and a full ISR",
 	},
 	Needs: judge.OwnTopics(history.KindCensus),
 	Kinds: judge.Kinds{
-		judge.KindTopicMissing: "at_fault topic", judge.KindViewsDiffer: "at_fault partition",
-		judge.KindNotServed: "at_fault partition", judge.KindReplicaMissing: "at_fault partition",
+		judge.KindTopicMissing: "at_fault topic bound", judge.KindViewsDiffer: "at_fault partition bound",
+		judge.KindNotServed: "at_fault partition bound", judge.KindReplicaMissing: "at_fault partition bound",
 	},
 	New: func(b judge.Base) judge.Checker { return &convergence{Base: b} },
 }
@@ -130,7 +130,11 @@ func (c *convergence) overdue(t census) bool {
 
 func (c *convergence) accuse(t census, kind string, facts judge.Facts, node int32, did string) {
 	waited := judge.Window{From: t.op.Invoke, To: t.op.Complete}
-	v := judge.Violation{Kind: kind, Nodes: []int32{node}, Facts: facts.By(node)}
-	v.Sentence = fmt.Sprintf("%s after the load, %s %s", time.Duration(waited.Length()).Round(time.Second), judge.NodeName(node), did)
+	patience := time.Duration(waited.Length()).Truncate(time.Second)
+	v := judge.Violation{Kind: kind, Nodes: []int32{node}, Facts: facts.By(node).Overdue(patience, waited.Length())}
+	v.Sentence = fmt.Sprintf("%s after the load, %s %s", patience, judge.NodeName(node), did)
+	if t.Partitions > 0 && !t.Known() && len(t.Views) == c.Run.Nodes {
+		waited = judge.Window{} // no slow machine explains that every node has lost a topic
+	}
 	c.Suspect(judge.Anomaly{Violation: judge.Evidenced(v, t.op), During: waited})
 }

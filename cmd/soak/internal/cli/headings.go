@@ -64,7 +64,7 @@ var helpSections = map[string][]section{
 	},
 	"soak selftest": {
 		under("search for bugs", "bug tries jobs"),
-		under("measure one scenario", "scenario seeds from driver out markdown"),
+		under("measure one scenario", "scenario black-box seeds from driver out markdown"),
 		under("output", "json quiet"),
 	},
 	"soak cluster up": {

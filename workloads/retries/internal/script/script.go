@@ -9,13 +9,13 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
@@ -109,7 +109,7 @@ func (p *producer) step() {
 	}
 	switch n := p.Rand.Intn(8); {
 	case n < 1:
-		p.write(gen.Pick(p.Rand, p.Nodes...), p.begin())
+		p.write(p.follower(), p.begin())
 	case n < 2:
 		p.write(p.Node, p.batchAt(p.next+gap))
 	case n < 3 && p.fenced != nil:
@@ -122,6 +122,12 @@ func (p *producer) step() {
 	default:
 		p.write(p.Node, p.begin())
 	}
+}
+
+// follower is another node than the leader, if there is one.
+func (p *producer) follower() int32 {
+	others := max(1, len(p.Nodes)-1)
+	return p.Nodes[(slices.Index(p.Nodes, p.Node)+1+p.Rand.Intn(others))%len(p.Nodes)]
 }
 
 func (p *producer) batchAt(sequence int32) *batch {
