@@ -86,7 +86,7 @@ func TestWhatAForeignServerCannotHave(t *testing.T) {
 	can := mine().Capabilities()
 	for kind, why := range can {
 		k := chaos.KindOf(kind)
-		if lacks := k.Shimmed || kind == chaos.DiskLoss || k.Release != chaos.SameRelease; lacks != (why != "") {
+		if lacks := k.Shimmed || kind == chaos.DiskLoss || kind == chaos.BitRot || k.Release != chaos.SameRelease; lacks != (why != "") {
 			t.Errorf("%s: %q", kind, why)
 		}
 	}

@@ -130,9 +130,9 @@ func (c *convergence) overdue(t census) bool {
 
 func (c *convergence) accuse(t census, kind string, facts judge.Facts, node int32, did string) {
 	waited := judge.Window{From: t.op.Invoke, To: t.op.Complete}
-	patience := time.Duration(waited.Length()).Truncate(time.Second)
+	patience := time.Duration(waited.Length())
 	v := judge.Violation{Kind: kind, Nodes: []int32{node}, Facts: facts.By(node).Overdue(patience, waited.Length())}
-	v.Sentence = fmt.Sprintf("%s after the load, %s %s", patience, judge.NodeName(node), did)
+	v.Sentence = fmt.Sprintf("%s after the load, %s %s", patience.Truncate(time.Second), judge.NodeName(node), did)
 	if t.Partitions > 0 && !t.Known() && len(t.Views) == c.Run.Nodes {
 		waited = judge.Window{} // no slow machine explains that every node has lost a topic
 	}
