@@ -89,6 +89,8 @@ type Profile struct {
 	// SharedStorage says whether a node can make a record durable without the others. With nil, it
 	// can if it has a companion or the shared folder.
 	SharedStorage *bool
+	// Exact: the server promises Kafka's error codes and fields, also where clients cope with others.
+	Exact bool
 	// RequestTimeout is how long clients wait for a response, and ReadTimeout how long the final
 	// read may go without progress. 0: as for the reference broker.
 	RequestTimeout, ReadTimeout time.Duration

@@ -65,6 +65,8 @@ type Server struct {
 	Gateway bool `json:"gateway,omitempty"`
 	// SharedStorage is nil if the profile does not say: see SharesStorage.
 	SharedStorage *bool `json:"shared_storage,omitempty"`
+	// Exact: it promises Kafka's error codes and fields, also where clients cope with others.
+	Exact bool `json:"exact,omitempty"`
 }
 
 // GatewayNode is the only broker that clients see behind a gateway, whatever id it gives itself.

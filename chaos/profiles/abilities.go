@@ -21,6 +21,7 @@ func abilities(o *yamlfile.Object, p *chaos.Profile) {
 	if o.Flag("shared_storage", &shared); o.Has("shared_storage") {
 		p.SharedStorage = &shared
 	}
+	o.Flag("exact", &p.Exact)
 	o.Object("timeouts", false, func(o *yamlfile.Object) {
 		o.Duration("request", &p.RequestTimeout, 0, time.Second, time.Minute)
 		o.Duration("read", &p.ReadTimeout, 0, time.Second, 10*time.Minute)

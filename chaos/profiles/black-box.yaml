@@ -25,3 +25,4 @@ disk:
 times: {failover: 5s, in_sync: 5s, lag: 3s, retention: 5s}
 replication: 3
 idempotence: true
+exact: true

@@ -15,12 +15,12 @@ workloads:
   produce: {rate: 64, producers: 4, batch: 2, value_bytes: 128, idempotent: true, lifetime: 30s}
   metadata: {rate: 1, clients: 2, names: 10}
   consume: {readers: 1}
-  groups: {flavours: [eager, cooperative, kip-848], members: 2, change_every: 5s, optional: true}
+  groups: {flavours: [eager, cooperative, kip-848], members: 3, change_every: 5s, optional: true}
   # The first time-out is due, and is judged, before the first fault.
   transactions: {producers: 3, partitions: 3, pause: 200ms, timeout: 5s, fence_every: 12s, abandon_every: 40s, abandon_first: 1s, pipeline: 1, optional: true}
   recreate: {topics: 1, life: 4s}
   sticky: {every: 1s}
-  keyed: {every: 600ms, transactions: true}
+  keyed: {partitions: 3, every: 600ms, transactions: true, all_epochs: true}
   admin: {groups: true, quiet_groups: true, transactions: true}
   retries: {every: 800ms}
   retention: {every: 1500ms}

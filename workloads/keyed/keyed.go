@@ -62,6 +62,7 @@ func (s *settings) Fields(o *workload.Fields) {
 	o.Duration("lag", &s.Lag, 0, 0, 5*time.Second)
 	o.Flag("transactions", &s.Transactions)
 	o.Duration("patience", &s.Patience, 7*time.Second, time.Second, 30*time.Second)
+	o.Flag("all_epochs", &s.AllEpochs)
 	o.Flag("no_max_timestamp", &s.NoMaxTimestamp)
 }
 

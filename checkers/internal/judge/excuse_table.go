@@ -284,9 +284,9 @@ func ExcuseTable() []excuseEntry {
 			Tolerated: kinds{KindGroundless, KindFatalError},
 		},
 		{
-			Excuse: ExcuseServersDiffer, Means: "the reference broker never gives this response, but Kafka or another server does, and clients cope",
+			Excuse: ExcuseServersDiffer, Means: "the reference broker never gives this response, but Kafka or another server does, and clients cope. A profile with `exact` gets it only where Kafka does",
 			Place: "a node, or a partition", Until: "the last such response",
-			Tolerated: slices.Concat(responses, kinds{KindValidRefused}),
+			Tolerated: slices.Concat(responses, kinds{KindValidRefused, KindOffsetWrong}),
 		},
 		{
 			Excuse: ExcuseSharedStorage, Means: "the profile has [shared storage](profiles.md#shared-storage-and-gateways)",

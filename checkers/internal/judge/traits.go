@@ -27,7 +27,8 @@ type Traits struct {
 	// Who has a hand in the cluster.
 	OwnCluster    bool                 // Soak started it on this machine, and nobody else changes it
 	OtherClients  bool                 // clients whose requests are not recorded may use the run's topics and groups
-	KnownServer   bool                 // the reference broker or Apache Kafka: its choice of error codes is known
+	KnownServer   bool                 // the reference broker or Apache Kafka: its behaviour is known
+	Exact         bool                 // it is one of these, or promises Kafka's error codes and fields
 	KnownSettings bool                 // its settings are its defaults, but for those below
 	settings      [2]map[string]string // the user's and the scenario's
 	cutsAllPorts  bool                 // no port is left for the nodes to reach each other in a network partition
@@ -104,7 +105,7 @@ func TraitsOf(run *history.Run) Traits {
 		t.ofProfile(run.Server, session)
 	}
 	t.OtherClients, t.OwnCluster, t.KnownServer = run.Steered, !run.Steered && run.Attached == nil, t.NodeEvents || t.MetadataLog
-	t.KnownSettings = t.KnownServer && t.OwnCluster
+	t.KnownSettings, t.Exact = t.KnownServer && t.OwnCluster, t.KnownServer || run.Server != nil && run.Server.Exact
 	// The proxies of processes take a node for a client if it uses another's client port.
 	t.cutsAllPorts = run.Attached == nil && (t.KnownServer || run.Driver != "process")
 	t.SmallQueue = run.Contract.SmallQueue

@@ -168,6 +168,33 @@ func TestWhatItMustNot(t *testing.T) {
 	}
 }
 
+func TestOnlyAnExactServerMustSkipEpochsWithoutRecords(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		exact    bool
+		named    int32 // when asked for epoch 1, of which the log has no record
+		violated bool
+	}{
+		{"it names the epoch that it has", true, 0, false},
+		{"it repeats the asked one", true, 1, true},
+		{"any server may", false, 1, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := newStory()
+			s.Run.Server = &history.Server{Exact: c.exact}
+			q := s.lookUp(history.LookupEpochEnd, 1, 4)
+			q.LeaderEpoch, q.Epoch = 2, c.named
+			if c.violated {
+				judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "has no record of that epoch", judge.KindOffsetWrong)
+				return
+			}
+			judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "")
+			q.Offset = 2 // the excuse does not cover a wrong end
+			judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "offset 2 is of epoch 0", judge.KindOffsetWrong)
+		})
+	}
+}
+
 func TestALatestOffsetThatGoesBackNamesKafkasRaceOnlyAtANewLeader(t *testing.T) {
 	for _, c := range []struct {
 		name  string

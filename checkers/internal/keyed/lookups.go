@@ -234,4 +234,23 @@ func (l *log) judgeEpochEnd(q lookup) {
 			return
 		}
 	}
+	if last := l.at[q.Offset-1]; last != nil && dated(last) && last.batch.epoch < q.Epoch && q.Epoch < q.LeaderEpoch && q.Offset <= m.value {
+		l.judgeEmptyEpoch(q, last)
+	}
+}
+
+// judgeEmptyEpoch refuses a past epoch in which the log has no record: the response must name the
+// largest one that it has (KIP-279). Kafka repeats the asked epoch only if it has no older record.
+func (l *log) judgeEmptyEpoch(q lookup, last *entry) {
+	kept := func(e *entry) bool { return !l.mayLack(e, moment{at: q.op.Complete}) }
+	if !slices.ContainsFunc(l.below(q.Offset), kept) {
+		return
+	}
+	what := fmt.Sprintf("says that leader epoch %d ends at offset %d, although its log has no record of that epoch: offset %d is of epoch %d",
+		q.Epoch, q.Offset, last.offset, last.batch.epoch)
+	a := l.anomaly(judge.KindOffsetWrong, q.Offset, what, last.batch.op, q.op)
+	if !l.c.Traits().Exact {
+		a = a.Plead(l.grounds(judge.ExcuseServersDiffer, a, "a server with a raft log for each partition has epochs without records"))
+	}
+	l.report(a)
 }

@@ -201,3 +201,12 @@ func TestManualListsTheSettings(t *testing.T) {
 	}
 	doctable.Check(t, "docs/checkers.md", "settings", page.String())
 }
+
+func TestOnlyAnExactServerMustAwaitATimeout(t *testing.T) {
+	s, x := blackBox(), write
+	x.Waited = 2 * second
+	s.asks(kmsg.Produce, kerr.RequestTimedOut, x, orders)
+	judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "")
+	s.Run.Server.Exact = true
+	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "of its timeout of 3000 ms", judge.KindGroundless)
+}

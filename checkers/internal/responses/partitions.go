@@ -143,7 +143,7 @@ func (q *inquiry) timedOut() finding {
 	}
 	// Another server may have shorter timeouts of its own, or say that of a peer that is away.
 	atOnce := q.x.Ended-q.x.Sent < second && q.healthy(q.during()) && q.plain(q.it.Topic)
-	sure := q.traits.NodeEvents || (q.traits.KnownServer || atOnce) && q.x.TransactionalID == ""
+	sure := q.traits.NodeEvents || (q.traits.Exact || atOnce) && q.x.TransactionalID == ""
 	return lacks("only %v of its timeout of %d ms had passed", rounded(q.x.Ended-q.x.Sent), q.x.Timeout).given(sure, serversDiffer)
 }
 

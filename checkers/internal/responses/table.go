@@ -195,7 +195,7 @@ func (q *inquiry) reasonOf() finding {
 		f = lacks("clients know that only from version %d on", r.from)
 	}
 	f.kind = judge.KindUnlisted
-	return q.unlessDisturbed(f.given(q.traits.KnownServer || fatal(q.code) && q.code != kerr.UnsupportedVersion.Code, serversDiffer), q.calm(q.during()))
+	return q.unlessDisturbed(f.given(q.traits.Exact || fatal(q.code) && q.code != kerr.UnsupportedVersion.Code, serversDiffer), q.calm(q.during()))
 }
 
 // unlessSetting pleads a setting that can cause the code.

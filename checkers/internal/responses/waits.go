@@ -174,7 +174,7 @@ func (q *inquiry) binding(m traffic.Mismatch) finding {
 			q.LedByNewcomer(judge.Partition{Topic: m.Topic, Number: m.Partition}, q.during()))
 		// Kafka takes the partitions from one image of its metadata, and the brokers from the next.
 		torn := q.x.Is(kmsg.Metadata) && !t.NodeEvents && !q.steady(q.during())
-		return f.given(t.KnownServer || vital, serversDiffer).given(!starting && !torn, unsteadyCluster)
+		return f.given(t.Exact || vital, serversDiffer).given(!starting && !torn, unsteadyCluster)
 	case traffic.Withheld:
 		return f.given(!t.MayFetchNothing, serversDiffer).given(q.plain(m.Topic), changedTopic)
 	case traffic.Early:

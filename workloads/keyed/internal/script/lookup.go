@@ -132,7 +132,6 @@ func (c *client) timestamp(what history.Lookup) int64 {
 
 // epochEnds asks where any leader epoch so far ends, or the next.
 func (c *client) epochEnds(node int32, stale bool, parts []*part) {
-	const withEpochs = 2
 	t := kmsg.OffsetForLeaderEpochRequestTopic{Topic: c.name}
 	for _, p := range parts {
 		epoch := c.epochOf(p, stale)
@@ -142,9 +141,26 @@ func (c *client) epochEnds(node int32, stale bool, parts []*part) {
 		}
 		t.Partitions = append(t.Partitions, kmsg.OffsetForLeaderEpochRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: epoch, LeaderEpoch: asked})
 	}
+	c.askEpochEnds(node, t, parts)
+}
+
+// allEpochEnds asks for each of the last leader epochs. Faults leave some of them without records.
+func (c *client) allEpochEnds(p *part) {
+	const most = 32
+	node, known := c.leaderOf(p)
+	current := c.epochOf(p, false)
+	for asked := max(0, current-most); known && asked <= current && c.Serves(kmsg.OffsetForLeaderEpoch); asked++ {
+		q := kmsg.OffsetForLeaderEpochRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: current, LeaderEpoch: asked}
+		known = c.askEpochEnds(node, kmsg.OffsetForLeaderEpochRequestTopic{Topic: c.name, Partitions: []kmsg.OffsetForLeaderEpochRequestTopicPartition{q}}, []*part{p})
+	}
+}
+
+// askEpochEnds reports whether the node has responded.
+func (c *client) askEpochEnds(node int32, t kmsg.OffsetForLeaderEpochRequestTopic, parts []*part) bool {
+	const withEpochs = 2
 	req := &kmsg.OffsetForLeaderEpochRequest{Version: c.Version(kmsg.OffsetForLeaderEpoch, withEpochs, 4), ReplicaID: -1, Topics: []kmsg.OffsetForLeaderEpochRequestTopic{t}}
 	invoke := c.Now()
-	resp, _ := varied.Send[kmsg.OffsetForLeaderEpochResponse](c.Client, node, req, c.Wait())
+	resp, err := varied.Send[kmsg.OffsetForLeaderEpochResponse](c.Client, node, req, c.Wait())
 	for _, rt := range resp.Topics {
 		for _, a := range rt.Partitions {
 			if i := slices.IndexFunc(parts, func(p *part) bool { return p.Partition == a.Partition }); i >= 0 && a.ErrorCode == protocol.CodeNone {
@@ -155,6 +171,7 @@ func (c *client) epochEnds(node int32, stale bool, parts []*part) {
 			}
 		}
 	}
+	return err == nil
 }
 
 // producers asks for the high watermark first. That tells which batches the node surely has.

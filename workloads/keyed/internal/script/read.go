@@ -255,6 +255,9 @@ func (c *client) readFinally(p *part) {
 		node, known := c.leaderOf(p)
 		return known && c.scan(p, node, fetch{committed: true}, offset(stable), 1) != nil
 	})
+	if c.config.AllEpochs {
+		c.allEpochEnds(p)
+	}
 	for _, node := range c.leaders[p.Partition].replicas {
 		if slices.Contains(c.Nodes, node) {
 			c.readReplica(p, node, offset(high))

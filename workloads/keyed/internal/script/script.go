@@ -36,6 +36,7 @@ type Config struct {
 	Transactions bool
 	Patience     time.Duration
 
+	AllEpochs      bool // the final read asks where each leader epoch ends
 	NoMaxTimestamp bool // nobody looks it up
 }
 
