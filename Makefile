@@ -126,6 +126,11 @@ black-box: build ## the default run of profiles on the black-box broker as proce
 	$(SOAK) run --profile black-box --quiet --repeat $(or $(N),10)
 	$(SOAK) selftest --black-box --driver process --jobs $(or $(JOBS),3)
 
+.PHONY: identities
+identities: build ## how many failures each bug gives in five failing seeds, and which bugs share one; also as a black box (half an hour; SEEDS=5)
+	$(SOAK) selftest --black-box --quiet --seeds $(or $(SEEDS),5) --out results/identities || [ $$? = 1 ]
+	go test ./campaign -count=1 -v -timeout 0 -run OneBugIsOneFailure -identities -identities-of $(abspath results/identities)
+
 kafka-campaign: build ## a campaign on a release of Apache Kafka (TIME=1h, VERSION=4.4.0, OUT=DIR; goes on where it was; needs Java and Maven)
 	jars=$$(cd e2e/kafka && go run ./jars $(or $(VERSION),4.4.0)) && $(SOAK) campaign --profile kafka --set "home=$$jars" --set "classpath=$$jars" \
 	  --time $(or $(TIME),1h) --out $(or $(OUT),results/campaign-kafka-$(or $(VERSION),4.4.0))

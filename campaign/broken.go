@@ -3,60 +3,56 @@ package campaign
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
+
+	"soak/checkers"
 )
 
-// Broken is the runs in which one guarantee broke first. One bug breaks several guarantees in many
-// ways and places, but mostly begins with the same one.
+// Broken is the runs that have one failure, by its identity.
 type Broken struct {
-	Group                // the shortest of these runs, and their number
-	Also  map[string]int // by checker: the runs in which it found a violation too
+	Group                // the shortest of these runs with the failure's root, and their number
+	Also  map[string]int // by checker: the runs in which it found a consequence
 }
 
-// Broken groups the failed runs by the first guarantee that broke, the most frequent first.
+// Broken lists the failures, the most frequent first. A run with several counts for each.
 func (t *Tally) Broken() []*Broken {
 	return slices.SortedFunc(maps.Values(t.broken), func(a, b *Broken) int {
-		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Checker, b.Checker))
+		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Identity, b.Identity))
 	})
 }
 
-// groupByFirst counts a run under its earliest violation. A failure of Soak itself is no
-// consequence of a violation, so it always has a group of its own.
-func (t *Tally) groupByFirst(a *Answer) {
-	var violations []Failure
-	for _, f := range a.Failures {
-		if f.Checker == Simulation || f.Checker == Determinism || f.Checker == Harness {
-			t.countBroken(f, a)
-		} else {
-			violations = append(violations, f)
-		}
+// Identify groups what one run has found as checkers.Report.Failures does. It gives the root of
+// each failure with its Identity, and the other checkers that found a part of it.
+func Identify(found []Failure) (roots []Failure, also [][]string) {
+	var r checkers.Report
+	for _, f := range found { // a verdict for each, so that the root can be found again
+		v := checkers.Violation{Kind: f.Kind, Time: f.At, Facts: checkers.Facts{Symptom: f.Symptom}}
+		r.Verdicts = append(r.Verdicts, checkers.Verdict{Checker: f.Checker, Violations: []checkers.Violation{v}})
 	}
-	if len(violations) == 0 {
-		return
+	for _, f := range r.Failures() {
+		root := found[slices.IndexFunc(r.Verdicts, func(v checkers.Verdict) bool { return &v.Violations[0] == f.Root.Violation })]
+		root.Identity = f.ID
+		roots = append(roots, root)
+		also = append(also, slices.DeleteFunc(f.Checkers, func(c string) bool { return c == root.Checker }))
 	}
-	first := slices.MinFunc(violations, func(x, y Failure) int {
-		return cmp.Compare(cmp.Or(x.At, math.MaxInt64), cmp.Or(y.At, math.MaxInt64))
-	})
-	b, counted := t.countBroken(first, a), map[string]bool{first.Checker: true}
-	for _, f := range violations {
-		if !counted[f.Checker] {
-			counted[f.Checker] = true
-			b.Also[f.Checker]++
-		}
-	}
+	return roots, also
 }
 
-func (t *Tally) countBroken(f Failure, a *Answer) *Broken {
-	g := Group{Failure: f, Seed: a.Seed, Hash: a.Hash, Faults: a.Faults, Virtual: a.Virtual}
-	b := t.broken[f.Checker]
-	if b == nil {
-		b = &Broken{Group: g, Also: map[string]int{}}
-		t.broken[f.Checker] = b
+func (t *Tally) groupByIdentity(a *Answer) {
+	roots, also := Identify(a.Failures)
+	for i, f := range roots {
+		g := Group{Failure: f, Seed: a.Seed, Hash: a.Hash, Faults: a.Faults, Virtual: a.Virtual}
+		b := t.broken[f.Identity]
+		if b == nil {
+			b = &Broken{Group: g, Also: map[string]int{}}
+			t.broken[f.Identity] = b
+		}
+		if g.Count = b.Count; g.cost(&b.Group) < 0 {
+			b.Group = g
+		}
+		b.Count++
+		for _, checker := range also[i] {
+			b.Also[checker]++
+		}
 	}
-	if g.Count = b.Count; g.cost(&b.Group) < 0 {
-		b.Group = g
-	}
-	b.Count++
-	return b
 }

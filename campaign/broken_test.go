@@ -6,22 +6,23 @@ import (
 	"testing"
 )
 
-func TestRunsAreGroupedByTheFirstGuaranteeBroken(t *testing.T) {
+func TestRunsAreGroupedByTheirFailures(t *testing.T) {
 	f := func(checker, kind string, at int64) Failure { return Failure{Class: Class{checker, kind}, At: at} }
+	const order, acked = "record-order", "acked-records"
 	tally := NewTally(nil)
 	for _, a := range []*Answer{
-		{Seed: 1, Faults: 5, Failures: []Failure{f("order", "a", 9), f("order", "b", 8), f("acked", "a", 7)}},
-		{Seed: 2, Faults: 4, Failures: []Failure{f("order", "a", 0), f("acked", "b", 20), f("acked", "c", 30)}},
-		{Seed: 3, Faults: 1, Failures: []Failure{f("acked", "a", 2), f("order", "a", 1), f(Determinism, "a", 0)}},
+		{Seed: 1, Faults: 5, Failures: []Failure{f(order, "real-time-order", 9), f(order, "nonmonotonic-send", 8), f(acked, "lost-tail", 7)}},
+		{Seed: 2, Faults: 4, Failures: []Failure{f(order, "real-time-order", 0), f(acked, "lost-middle", 20), f("balance", "placement", 30)}},
+		{Seed: 3, Faults: 9, Failures: []Failure{f(acked, "lost-tail", 2), f(order, "real-time-order", 1), f(Determinism, "a", 0)}},
 		{Seed: 4},
 	} {
 		tally.Add(a)
 	}
 	var got []string
 	for _, b := range tally.Broken() {
-		got = append(got, fmt.Sprintf("%s: %d, seed %d, %v", b.Class, b.Count, b.Seed, b.Also))
+		got = append(got, fmt.Sprintf("%s: %d, seed %d, %v", b.Identity, b.Count, b.Seed, b.Also))
 	}
-	want := []string{"acked/b: 2, seed 2, map[order:2]", Determinism + "/a: 1, seed 3, map[]", "order/a: 1, seed 3, map[acked:1]"}
+	want := []string{"records-lost: 3, seed 2, map[record-order:3]", Determinism + "/a: 1, seed 3, map[]", "placement: 1, seed 2, map[]"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -49,9 +49,13 @@ type Failure struct {
 	Sentence string `json:"sentence"`         // in plain words
 	Sequel   string `json:"sequel,omitempty"` // what became of lost records
 	At       int64  `json:"at,omitempty"`     // ns from the beginning of the run, 0 if it has no instant
+
+	Symptom string `json:"symptom,omitempty"` // as in checkers.Facts
+	// Identity is that of the checkers.Failure which it belongs to. Only Identify sets it.
+	Identity string `json:"-"`
 }
 
-// Signature groups failures: class and place.
+// Signature is its class and place.
 func (f Failure) Signature() string {
 	return checkers.Signature{Checker: f.Checker, Kind: f.Kind, Place: f.Place}.String()
 }
@@ -324,16 +328,21 @@ func (a *Answer) take(r *checkers.Report, began int64) {
 	}
 }
 
-// add keeps a violation, if it is the first of its class.
+// add keeps a violation, if it is the earliest of its class and symptom.
 func (a *Answer) add(checker string, v *checkers.Violation, began int64) {
 	c := Class{checker, v.Kind}
-	if a.Has(c) {
+	known := slices.IndexFunc(a.Failures, func(f Failure) bool { return f.Class == c && f.Symptom == v.Facts.Symptom })
+	if known >= 0 && (v.Time == 0 || a.Failures[known].At != 0 && a.Failures[known].At <= max(1, v.Time-began)) {
 		return
 	}
 	n := narrate.Narrator{Run: &history.Run{Phases: []history.Phase{{Start: began}}}}
-	f := Failure{Class: c, Place: v.Place, Sentence: narrate.Deed(v), Sequel: n.Sequel(v)}
+	f := Failure{Class: c, Place: v.Place, Sentence: narrate.Deed(v), Sequel: n.Sequel(v), Symptom: v.Facts.Symptom}
 	if v.Time != 0 {
 		f.At = max(1, v.Time-began)
+	}
+	if known >= 0 {
+		a.Failures[known] = f
+		return
 	}
 	a.Failures = append(a.Failures, f)
 }

@@ -28,7 +28,7 @@ type Tally struct {
 	Inconclusive             map[string]int // by checker: runs that it could not judge
 	Judged                   int            // runs that every checker could judge, but for coverage
 	groups                   map[string]*Group
-	broken                   map[string]*Broken // by checker
+	broken                   map[string]*Broken // by identity
 	reasons                  map[Gap]*Shortfall // by the sort of gap
 	caveats                  Outcomes
 }
@@ -73,7 +73,7 @@ func (t *Tally) addFailures(a *Answer) {
 	for _, f := range a.Failures {
 		t.group(f, a)
 	}
-	t.groupByFirst(a)
+	t.groupByIdentity(a)
 }
 
 // Unjudged reports whether each run had a checker that could not judge it: they prove nothing together.

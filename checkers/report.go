@@ -31,6 +31,9 @@ type Report struct {
 	// Avoided is what the run left out because it provokes known bugs, with their ids.
 	Avoided []string `json:"avoided,omitempty"`
 
+	// Throttled says in a few words that a quota made the load lighter; "" if none did.
+	Throttled string `json:"throttled,omitempty"`
+
 	// Causes are in Sentence too. The first one explains the most.
 	Causes []Cause `json:"causes,omitempty"`
 	// Unsafe and Unexercised are about the user's file of settings.
@@ -86,7 +89,7 @@ func (r *Report) nameQuotas(s *judge.Shared) {
 	if note == "" {
 		return
 	}
-	r.Notes = slices.Insert(r.Notes, 0, note)
+	r.Notes, r.Throttled = slices.Insert(r.Notes, 0, note), short
 	if r.Outcome != Violated { // there it would read as the cause
 		r.Sentence += "; " + short
 	}

@@ -3,9 +3,8 @@ package checkers
 // unplaced is the place of a violation that was written by a version without places.
 const unplaced = "an unknown place"
 
-// Signature names a kind of failure, so that failures of many runs can be grouped and compared:
-// which checker found it, its kind, and where in the run it happened. Campaigns, lists, comparisons
-// and gates all group failures by it.
+// Signature names violations by their checker, their kind, and where in the run they happened. Gate
+// files and flags may name them so. One defect has many signatures: see [Failure].
 type Signature struct {
 	Checker string `json:"checker"`
 	Kind    string `json:"kind"`

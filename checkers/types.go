@@ -58,6 +58,7 @@ type Violation = judge.Violation
 //	Term, Index, LeaderEpoch         in which raft entry or epoch
 //	Bound, Took, Unfinished          the time that was allowed, and the time that was taken
 //	Retried, Takeover, Truncation    how records were lost
+//	Symptom                          what tells defects of one kind apart: "Produce INVALID_RECORD"
 //	Transaction, Request, KnownFlaw  which transaction broke, and why
 //
 // The methods By, At, Span, SentBy, InEpoch, Missed and Overdue each return a copy with more facts.

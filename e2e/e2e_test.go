@@ -38,6 +38,7 @@ func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && parts[os.Args[1]] != nil {
 		os.Exit(parts[os.Args[1]](os.Args[2:]))
 	}
+	os.Setenv("SOAK_VERBOSE", "1") // the tests read the whole verdict
 	flag.Parse()
 	if *whole {
 		small = nil

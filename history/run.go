@@ -49,6 +49,12 @@ type Run struct {
 	Server           *Server      `json:"server,omitempty"`          // what its nodes run; nil: the reference broker
 	Payloads         []PayloadUse `json:"payloads,omitempty"`        // the kinds in Operation.Tagged
 
+	// Checksum is the SHA-256 of what the nodes ran: the image, or the program with the files that it
+	// needs. It is "" for an attached cluster.
+	Checksum string `json:"checksum,omitempty"`
+	// Label is the user's name for what was tested, such as a commit.
+	Label string `json:"label,omitempty"`
+
 	// NotOffered is what the scenario asks for and the server lacks. The run went without it.
 	NotOffered []string `json:"not_offered,omitempty"`
 	// Avoided is what the run left out because it provokes known bugs, with their ids.

@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"sync"
+	"time"
 
 	"soak/checkers"
 	"soak/history"
@@ -212,7 +213,7 @@ func (f *Folder) writeOutputs(run *history.Run, rep *checkers.Report, pictures c
 	if err != nil {
 		all, facts, errs = nil, &report.Facts{Faults: facts.Faults}, append(errs, err)
 	}
-	junit, err := EncodeSuites(suiteOf(run, rep, facts.Faults))
+	junit, err := EncodeSuites(suiteOf(run, rep, facts.Faults, time.Duration(facts.Outage.Length())))
 	if err == nil {
 		err = f.write(JUnitFile, junit)
 	}

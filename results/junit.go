@@ -27,6 +27,7 @@ type Suite struct {
 	Time      string `xml:"time,attr"`
 	Timestamp string `xml:"timestamp,attr,omitempty"`
 	Cases     []Case `xml:"testcase"`
+	Output    string `xml:"system-out,omitempty"` // the run's summary
 }
 
 // Case is a test case.
@@ -57,9 +58,9 @@ func JUnit(run *history.Run, rep *checkers.Report) ([]byte, error) {
 }
 
 // SuiteOf is the test suite of one verdict.
-func SuiteOf(run *history.Run, rep *checkers.Report) Suite { return suiteOf(run, rep, nil) }
+func SuiteOf(run *history.Run, rep *checkers.Report) Suite { return suiteOf(run, rep, nil, 0) }
 
-func suiteOf(run *history.Run, rep *checkers.Report, faults []history.Fault) Suite {
+func suiteOf(run *history.Run, rep *checkers.Report, faults []history.Fault, outage time.Duration) Suite {
 	start, end := Span(run)
 	s := Suite{
 		Name: "soak " + run.Scenario + " on " + run.Driver,
@@ -70,7 +71,8 @@ func suiteOf(run *history.Run, rep *checkers.Report, faults []history.Fault) Sui
 	}
 	class := "soak." + run.Scenario + "." + run.Driver
 	n := narrate.Narrator{Run: run, Faults: faults}
-	for _, v := range rep.Verdicts {
+	s.Output = n.Summary(rep, outage).Text()
+	for _, v := range narrate.ByHarm(rep).Verdicts {
 		c := Case{Name: v.Checker, Class: class}
 		for _, x := range v.Excused {
 			c.Output += "excused: " + n.Excusal(x) + "\n"

@@ -13,6 +13,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/shell"
 )
 
 // Open finds the run that ref names under parent: "latest", a path, or the beginning of a run's id
@@ -26,7 +27,11 @@ func Open(parent, ref string) (*Folder, error) {
 	}
 	if st, err := os.Stat(ref); err == nil {
 		if !st.IsDir() {
-			return nil, &Problem{Msg: ref + " is a file, not a run folder", Hint: "name the folder that holds it"}
+			hint := "name the folder that holds it"
+			if strings.HasSuffix(ref, ".zst") || strings.HasSuffix(ref, ".zip") {
+				hint = "unpack an export first: soak import " + shell.Quote(ref)
+			}
+			return nil, &Problem{Msg: ref + " is a file, not a run folder", Hint: hint}
 		}
 		return openPath(filepath.Clean(ref))
 	}
@@ -133,7 +138,7 @@ type Entry struct {
 
 	HarnessFailed bool // and nothing was violated
 
-	settings string // the user's of the server
+	subject Subject
 }
 
 // List gives the runs under parent, newest first, with what is wrong with half-written folders.
@@ -157,8 +162,8 @@ func entry(f *Folder) Entry {
 		return e
 	}
 	e.Run, e.Scenario, e.Driver, e.Seed, e.Bugs = run.ID, run.Scenario, run.Driver, run.Seed, run.Bugs
-	if run.Server != nil {
-		e.Server, e.settings = run.Server.Words(), strings.Join(run.Server.Lines(), "\n")
+	if e.subject = SubjectOf(run); run.Server != nil {
+		e.Server = run.Server.Words()
 	}
 	if e.Time.IsZero() && len(run.Phases) > 0 {
 		e.Time = time.Unix(0, run.Phases[0].Start).UTC()
@@ -172,3 +177,16 @@ func entry(f *Folder) Entry {
 	e.HarnessFailed = rep.HarnessError != "" && rep.Outcome != checkers.Violated
 	return e
 }
+
+// Folders gives the run folders under parent, newest first, without reading them.
+func Folders(parent string) ([]*Folder, error) {
+	names, err := runNames(parent)
+	var out []*Folder
+	for _, name := range names {
+		out = append(out, &Folder{path: filepath.Join(parent, name)})
+	}
+	return out, err
+}
+
+// Began is when the run was begun, by its folder's name; zero if that does not say.
+func (f *Folder) Began() time.Time { return timeOf(f.Name()) }

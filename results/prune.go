@@ -31,9 +31,10 @@ type Pruned struct {
 }
 
 // Prune removes the runs under parent beyond the newest of each strip, as Strips groups them.
-// Violated runs stay unless they are asked for; a run that is under way, that was not judged or
-// that cannot be read stays: nobody knows what it holds. The answer is in the order of the list,
-// newest first; an error is of the last removal that failed, with what was done before it.
+// Violated runs stay unless they are asked for, and so does a strip's newest run that held. A run
+// that is under way, that was not judged or that cannot be read stays: nobody knows what it holds.
+// The answer is in the order of the list, newest first; an error is of the last removal that
+// failed, with what was done before it.
 func Prune(parent string, o PruneOptions) ([]Pruned, error) {
 	entries, err := List(parent)
 	if err != nil {
@@ -45,18 +46,25 @@ func Prune(parent string, o PruneOptions) ([]Pruned, error) {
 		}
 	}
 	var out []Pruned
-	newer := map[string]int{}
+	newer, good := map[string]int{}, map[string]bool{}
 	for _, e := range entries {
 		if o.Scenario != "" && e.Scenario != o.Scenario {
 			continue
 		}
+		lastGood := false
 		if e.Scenario != "" {
 			key := e.strip()
+			if e.Mark() == MarkHolds && !good[key] {
+				good[key], lastGood = true, true
+			}
 			if newer[key]++; newer[key] <= o.Keep {
 				continue
 			}
 		}
 		p := Pruned{Entry: e, Left: o.stays(e)}
+		if lastGood && p.Left == "" {
+			p.Left = "the last run that held: the baseline for later ones"
+		}
 		if p.Bytes, err = size(e.Folder); err != nil {
 			return out, err
 		}

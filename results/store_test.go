@@ -170,7 +170,7 @@ func TestStripsOfServers(t *testing.T) {
 		t.Fatal(err)
 	}
 	strips := Strips(entries)
-	if len(strips) != 4 || len(strips[0].Entries) != 2 || strips[0].Server != "Kafka 4.3.1, 1 setting of server.properties" || strips[3].Server != "" {
+	if len(strips) != 3 || len(strips[0].Entries) != 3 || strips[0].Server != "Kafka 4.3.1, 1 setting of server.properties" || strips[2].Server != "" {
 		t.Errorf("the strips are %+v", strips)
 	}
 }

@@ -8,13 +8,13 @@ import (
 	"soak/checkers"
 )
 
-// Strip is the runs of one scenario on one driver, of the same server and with the same planted bugs: what they came to,
-// and how often they were violated.
+// Strip is the runs of one scenario on one driver, of the same Subject and with the same injected
+// bugs: what they came to, and how often they were violated.
 type Strip struct {
 	Scenario string
 	Driver   string
 	Bugs     []string
-	Server   string  // as an Entry has it
+	Server   string  // as the newest Entry has it
 	Entries  []Entry // newest first
 }
 
@@ -40,7 +40,7 @@ func Strips(entries []Entry) []Strip {
 
 // strip names the strip that a run belongs to.
 func (e *Entry) strip() string {
-	return e.Scenario + "\x00" + e.Driver + "\x00" + e.Server + "\x00" + e.settings + "\x00" + strings.Join(e.Bugs, "\x00")
+	return e.Scenario + "\x00" + e.Driver + "\x00" + e.subject.Name + "\x00" + e.subject.Settings + "\x00" + strings.Join(e.Bugs, "\x00")
 }
 
 // Marks of a strip.
@@ -112,6 +112,27 @@ func Wilson(k, n int) Rate {
 		r.High = 1
 	}
 	return r
+}
+
+// CleanRunsNeeded is how many runs in a row must lack a failure before it counts as gone, if it has
+// shown in so many of the runs before. A failure that is still there stays away for that long with
+// a chance below 5 %. The rate is uncertain too, so one seen once takes 20 runs, and one seen 9
+// times of 9 takes 2.
+func CleanRunsNeeded(shown, of int) int {
+	// The rate has a beta distribution. The first sighting only began the count, so it is left out.
+	hits, misses := float64(max(shown, 1)), float64(max(of-shown, 0)+1)
+	clean := 0
+	for chance := 1.0; chance >= 0.05-1e-12; clean++ {
+		chance *= (misses + float64(clean)) / (hits + misses + float64(clean))
+	}
+	return clean
+}
+
+// Flaky reports whether the runs went from holding to violated and back, in either order. One
+// change is a regression or a fix.
+func (s *Strip) Flaky() bool {
+	marks := slices.DeleteFunc([]rune(s.Marks(len(s.Entries))), func(m rune) bool { return m != MarkHolds && m != MarkViolated })
+	return len(slices.Compact(marks)) > 2
 }
 
 // Filter says which runs of a list are wanted. Zero values want all.

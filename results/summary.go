@@ -21,13 +21,14 @@ var summarySource string
 
 var summaryTemplate = template.Must(template.New("summary").Funcs(template.FuncMap{
 	"duration": func(ns int64) time.Duration { return time.Duration(ns) }, "md": MarkdownText,
-	"headline": narrate.Headline, "total": narrate.Total,
+	"total": narrate.Total,
 }).Parse(summarySource))
 
 // summary is what a summary is made of.
 type summary struct {
 	Run          *history.Run
 	Report       *checkers.Report
+	Short        narrate.Summary
 	Faults       []history.Fault
 	Violations   []violation
 	More         int // violations that are left out
@@ -63,7 +64,8 @@ func summarise(run *history.Run, rep *checkers.Report, facts *report.Facts, logg
 	s.Logged = logged[:min(len(logged), summaryLogged)]
 	s.MoreLogged = len(logged) - len(s.Logged)
 	n := narrate.Narrator{Run: run, Faults: facts.Faults}
-	for _, v := range rep.Verdicts {
+	s.Short = n.Summary(rep, time.Duration(facts.Outage.Length()))
+	for _, v := range narrate.ByHarm(rep).Verdicts {
 		for i, x := range v.Violations {
 			s.Violations = append(s.Violations, violation{Checker: v.Checker, Kind: x.Kind, Text: n.Violation(&x)})
 			if i == 0 {

@@ -52,7 +52,7 @@ type gateRuns struct {
 }
 
 func splitGate(plan *gate.Plan, scenarios []Scenario, out string) (*gateRuns, error) {
-	g := &gateRuns{plan: plan, all: plan.Jobs(), spec: gateSpec{Name: plan.Name, Budget: plan.Budget}, out: out, records: map[int][]runRecord{}}
+	g := &gateRuns{plan: plan, all: plan.Jobs(), spec: gateSpec{Name: plan.Name, Label: plan.Label, Budget: plan.Budget}, out: out, records: map[int][]runRecord{}}
 	for i := range plan.Entries {
 		e := &plan.Entries[i]
 		spec := entrySpec{Drivers: e.Drivers, Repetitions: e.Repetitions}

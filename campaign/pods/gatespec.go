@@ -22,6 +22,7 @@ import (
 // one in position u%N of Plan.Jobs.
 type gateSpec struct {
 	Name    string
+	Label   string `json:",omitempty"`
 	Budget  time.Duration
 	Entries []entrySpec
 }
@@ -112,7 +113,11 @@ func doRun(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
 		}
 	}
 	began := time.Now()
-	folder, err := t.run(again.Run(nil, []string{file}, r.driver, r.seed, r.Bugs), p)
+	words := again.Run(nil, []string{file}, r.driver, r.seed, r.Bugs)
+	if s.Label != "" {
+		words = append(words, "--label="+s.Label)
+	}
+	folder, err := t.run(words, p)
 	rec, whole := r.record(folder, err, time.Since(began))
 	// A violation on real processes may not show again, so it stands even in a run that was cut off.
 	if ctx.Err() != nil && !whole && (!rec.Violated || r.driver == simulated) {

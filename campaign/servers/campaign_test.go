@@ -98,7 +98,8 @@ func (f *fake) want(t *testing.T, seeds ...uint64) {
 func violated(checkers ...string) Result {
 	r := Result{Outcome: Violated}
 	for _, c := range checkers {
-		r.Failures = append(r.Failures, campaign.Failure{Class: campaign.Class{Checker: c, Kind: "k"}, Place: "kill"})
+		checker, kind, _ := strings.Cut(c, "/")
+		r.Failures = append(r.Failures, campaign.Failure{Class: campaign.Class{Checker: checker, Kind: cmp.Or(kind, "k")}, Place: "kill"})
 	}
 	return r
 }
@@ -108,8 +109,8 @@ func inconclusive(what string) Result {
 }
 
 func TestANewFailureIsRepeatedAndAKnownOneIsNot(t *testing.T) {
-	loss := violated("acked-records", "recovery")
-	f := newFake(map[uint64][]Result{2: {loss, inconclusive("faults 1 of 2"), loss, loss}, 3: {loss}, 4: {violated("recovery", "acked-records")}})
+	loss := violated("acked-records/lost-tail", "recovery/write-late")
+	f := newFake(map[uint64][]Result{2: {loss, inconclusive("faults 1 of 2"), loss, loss}, 3: {loss}, 4: {violated("recovery/isr-late", "acked-records/lost-middle")}})
 	end := f.campaign(t, t.TempDir(), 5, 0)
 	f.want(t, 1, 2, 2, 2, 2, 3, 4, 5)
 	if len(end.Groups) != 1 || end.Seeds != 5 || end.Failed != 3 || end.AllFaults() != 16 {

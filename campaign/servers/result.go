@@ -78,8 +78,9 @@ func failures(run *history.Run, report *checkers.Report) []campaign.Failure {
 	return found
 }
 
-func (r *Result) has(c campaign.Class) bool {
-	return slices.ContainsFunc(r.Failures, func(f campaign.Failure) bool { return f.Class == c })
+func (r *Result) has(identity string) bool {
+	roots, _ := campaign.Identify(r.Failures)
+	return slices.ContainsFunc(roots, func(f campaign.Failure) bool { return f.Identity == identity })
 }
 
 func (r *Result) judged() bool { return r.Outcome == Held || r.Outcome == Violated }

@@ -8,7 +8,7 @@ import (
 	"soak/campaign"
 )
 
-// Group is the seeds whose runs failed in one way: the same checker and kind of violation.
+// Group is the seeds whose runs have one failure, by its identity.
 type Group struct {
 	campaign.Failure        // as the first run showed it
 	Seed             uint64 // of that run; the only seed that is repeated for this group
@@ -44,11 +44,10 @@ type Tally struct {
 	ViolatedSurvey string // the folder of the first start, if that broke a guarantee without faults
 
 	bySeed map[uint64][]*Result
-	seen   map[campaign.Class]bool
 }
 
 func newTally() *Tally {
-	return &Tally{Runs: map[Outcome]int{}, Faults: map[string]int{}, bySeed: map[uint64][]*Result{}, seen: map[campaign.Class]bool{}}
+	return &Tally{Runs: map[Outcome]int{}, Faults: map[string]int{}, bySeed: map[uint64][]*Result{}}
 }
 
 // Judged reports whether any run has a verdict. Without one, the campaign proves nothing.
@@ -115,48 +114,31 @@ func (t *Tally) add(r *Result) {
 	}
 }
 
-// group counts a failed run under one of its violations. One bug breaks several guarantees, so
-// mostly that is the earliest. A class that no run has shown yet comes first: a frequent bug must
-// not hide a new one.
+// group counts a failed run under each of its failures.
 func (t *Tally) group(r *Result) {
-	i := slices.IndexFunc(r.Failures, func(f campaign.Failure) bool { return !t.seen[f.Class] })
-	if i < 0 {
-		i = slices.IndexFunc(r.Failures, func(f campaign.Failure) bool { return t.groupOf(f.Class) != nil })
-	}
-	lead := r.Failures[max(i, 0)]
-	for _, f := range r.Failures {
-		t.seen[f.Class] = true
-	}
-	g := t.groupOf(lead.Class)
-	if g == nil {
-		g = &Group{Failure: lead, Seed: r.Seed, Folder: r.Folder, Places: map[string]int{}, Also: map[string]int{}}
-		t.Groups = append(t.Groups, g)
-	}
-	if slices.Contains(g.Seeds, r.Seed) {
-		return
-	}
-	g.Seeds = append(g.Seeds, r.Seed)
-	g.Places[lead.Place]++
-	counted := map[string]bool{lead.Checker: true}
-	for _, f := range r.Failures {
-		if !counted[f.Checker] {
-			counted[f.Checker] = true
-			g.Also[f.Checker]++
+	roots, also := campaign.Identify(r.Failures)
+	for i, root := range roots {
+		at := slices.IndexFunc(t.Groups, func(g *Group) bool { return g.Identity == root.Identity })
+		if at < 0 {
+			at = len(t.Groups)
+			t.Groups = append(t.Groups, &Group{Failure: root, Seed: r.Seed, Folder: r.Folder, Places: map[string]int{}, Also: map[string]int{}})
+		}
+		g := t.Groups[at]
+		if slices.Contains(g.Seeds, r.Seed) {
+			continue
+		}
+		g.Seeds = append(g.Seeds, r.Seed)
+		g.Places[root.Place]++
+		for _, checker := range also[i] {
+			g.Also[checker]++
 		}
 	}
-}
-
-func (t *Tally) groupOf(c campaign.Class) *Group {
-	if i := slices.IndexFunc(t.Groups, func(g *Group) bool { return g.Class == c }); i >= 0 {
-		return t.Groups[i]
-	}
-	return nil
 }
 
 func (g *Group) count(runs []*Result) {
 	g.Runs, g.Shown, g.Unjudged = len(runs), 0, 0
 	for _, r := range runs {
-		if r.has(g.Class) {
+		if r.has(g.Identity) {
 			g.Shown++
 		} else if !r.judged() {
 			g.Unjudged++

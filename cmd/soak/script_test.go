@@ -52,6 +52,7 @@ func scripts(t *testing.T, dir string) {
 		Dir: dir,
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("XDG_STATE_HOME", e.WorkDir+"/state")
+			e.Setenv("SOAK_VERBOSE", "1") // summary.txt tests the default
 			released, err := filepath.Abs("../../internal/released/testdata")
 			if err != nil {
 				return err
@@ -105,7 +106,7 @@ func paste(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	cmd := exec.Command("sh", "-c", found[1])
 	cmd.Dir = ts.MkAbs(".")
-	cmd.Env = append(os.Environ(), "PATH="+ts.Getenv("PATH"), "XDG_STATE_HOME="+ts.Getenv("XDG_STATE_HOME"))
+	cmd.Env = append(os.Environ(), "PATH="+ts.Getenv("PATH"), "XDG_STATE_HOME="+ts.Getenv("XDG_STATE_HOME"), "SOAK_VERBOSE="+ts.Getenv("SOAK_VERBOSE"))
 	out, err := cmd.CombinedOutput()
 	fmt.Fprintf(ts.Stdout(), "$ %s\n%s%v\n", found[1], out, err)
 }

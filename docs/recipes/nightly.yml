@@ -1,9 +1,14 @@
-# A nightly run as a GitHub Actions workflow: .github/workflows/soak.yml. The commands are tested, the workflow as a whole is not.
+# Tests your server every night. Put it into your server's repository, as .github/workflows/soak.yml.
+# Write soak.yaml, the profile of your server, and set the repository variable SOAK_REPOSITORY to
+# OWNER/NAME of your copy of Soak.
 name: soak
 on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+concurrency: soak # two runs at once would each save a history without the other
+permissions:
+  contents: read
 
 jobs:
   nightly:
@@ -11,25 +16,52 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
+      - uses: actions/checkout@v5
+        with:
+          repository: ${{ vars.SOAK_REPOSITORY }}
+          path: .soak
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
-      - name: Build
-        run: make build
+          go-version-file: .soak/go.mod
+          cache-dependency-path: .soak/go.sum
+      - name: Build Soak
+        run: |
+          CGO_ENABLED=0 go build -C .soak -o "$RUNNER_TEMP/bin/soak" ./cmd/soak
+          echo "$RUNNER_TEMP/bin" >> "$GITHUB_PATH"
+      - name: Build your server
+        run: make
+      - name: Fetch the earlier nights
+        uses: actions/cache/restore@v4
+        with:
+          path: results/runs.jsonl
+          key: soak-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: soak-
       - name: Soak for an hour
         # exec: a cancelled job sends its signals to this process alone, and Soak has seven seconds to heal and judge.
         run: |
-          rm -f results/latest # on a runner that keeps its folder, the summary could be yesterday's
-          exec bin/soak run nightly --driver docker --duration 1h -q
-      - name: Show the verdict
+          rm -f results/latest run.tar.zst # on a runner that keeps its folder, they could be yesterday's
+          exec soak run nightly --profile ./soak.yaml --driver process --duration 1h --label "${GITHUB_SHA:0:12}" -q
+      - name: Show the verdict and the failures
         if: always()
-        run: cat results/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
+        run: |
+          soak list --failures | sed 's/^/    /' >> "$GITHUB_STEP_SUMMARY"
+          cat results/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
+      - name: Keep this night
+        if: always()
+        uses: actions/cache/save@v4
+        with:
+          path: results/runs.jsonl
+          key: soak-${{ github.run_id }}-${{ github.run_attempt }}
       - name: Pack the run
         if: always()
-        run: bin/soak export latest --to run.tar.zst
+        run: soak export latest --to run.tar.zst
       - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: soak-run
-          path: run.tar.zst
+          path: |
+            run.tar.zst
+            results/index.html
+            results/runs.jsonl
+            results/2*/report.html
           retention-days: 30

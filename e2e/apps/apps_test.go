@@ -26,6 +26,7 @@ var (
 var work string
 
 func TestMain(m *testing.M) {
+	os.Setenv("SOAK_VERBOSE", "1") // the tests read the whole verdict
 	var err error
 	if work, err = os.MkdirTemp("", "soak-apps-"); err != nil {
 		fmt.Println(err)

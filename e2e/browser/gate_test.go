@@ -43,7 +43,7 @@ func gatePage(t *testing.T, name string) string {
 		if outcome != gate.NotRun {
 			first := gate.Attempt{Folder: filepath.Join(parent, "20260314T110000Z-quick-0b"+fmt.Sprint(i)), Seed: 3, Seconds: 12, Outcome: gate.Inconclusive, Why: "too few intervals", Retried: true}
 			last := gate.Attempt{Folder: run, Seed: 4792803782000994, Seconds: 61.5, Outcome: outcome, Why: rep.Why, Measures: map[string]float64{"latency_p99": 0.25, "node_memory_max": 64 << 20},
-				Findings:   []gate.FindingUse{{Signature: "no-crash/panic @ " + name, Checker: "no-crash", Count: 1, Sentence: name}},
+				Failures:   []gate.FailureUse{{ID: "panic:" + name, Violations: 1, Sentence: name}},
 				Thresholds: []gate.ThresholdUse{{Measure: "latency_p99", Threshold: "<1ms", Outcome: gate.Crossed, Words: "latency_p99 <1ms: it was 250 ms " + name}}}
 			rep.Attempts = []gate.Attempt{first, last}
 		}

@@ -64,6 +64,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(asDatabase) != "" {
 		database()
 	}
+	os.Setenv("SOAK_VERBOSE", "1") // the tests read the whole verdict
 	var err error
 	if programs, err = os.MkdirTemp("", "soak-kafka-test-"); err != nil {
 		log.Fatal(err)

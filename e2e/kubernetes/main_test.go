@@ -45,6 +45,7 @@ var (
 
 func TestMain(m *testing.M) {
 	cluster.Serve()
+	os.Setenv("SOAK_VERBOSE", "1") // the tests read the whole verdict
 	var err error
 	if scratch, err = os.MkdirTemp("", "soak-tests-"); err != nil {
 		fmt.Fprintln(os.Stderr, err)

@@ -161,7 +161,7 @@ func Whole(r *history.Run) bool {
 // without a value.
 var (
 	shaping = []string{"intervals", "duration", "election-interval", "session-timeout", "nodes", "image", "client", "client-protocol"}
-	plain   = []string{"fail-fast", "json", "quiet", "metadata", "back", "majority", "keep-topic"}
+	plain   = []string{"fail-fast", "json", "quiet", "verbose", "metadata", "back", "majority", "keep-topic"}
 )
 
 // askedFor takes scenario and shaping flags from a recorded command line: the scenario first, each flag

@@ -72,6 +72,7 @@ type Row struct {
 	Status  Status
 	Why     string // of statuses that need words
 
+	beyond    bool    // the value has changed by more than the threshold
 	corrected float64 // p after Holm's correction
 	least     float64 // the smallest p that so few samples could give at all, corrected in the same way
 }
@@ -214,6 +215,7 @@ func (r *Row) decide(threshold float64) {
 		return
 	}
 	worse := r.Change
+	r.beyond = math.Abs(r.Change) > threshold
 	if r.Measure.Better == measure.Higher {
 		worse = -worse
 	}

@@ -138,10 +138,10 @@ func TestCompare(t *testing.T) {
 		{name: "a disk that was probed before", old: with(func(s *shape) { s.disk = 4e5 }), now: usual, want: Fine, status: map[string]Status{measure.DiskSyncMax: Apart}},
 		{name: "too short to tell", old: usual, now: with(func(s *shape) { s.latency, s.seconds = 3*time.Millisecond, 10 }), want: Inconclusive,
 			status: map[string]Status{measure.LatencyP50: Undecided}, sentence: "undecided"},
-		{name: "violated now", old: usual, now: with(func(s *shape) { s.verdict = crashed("kill") }), want: Worse, sentence: "new: no-crash/panic @ kill"},
+		{name: "violated now", old: usual, now: with(func(s *shape) { s.verdict = crashed("kill") }), want: Worse, sentence: "new: panic"},
 		{name: "violated before", old: with(func(s *shape) { s.verdict = crashed("kill") }), now: usual, want: Fine, sentence: "no regression"},
 		{name: "violated as before", old: with(func(s *shape) { s.verdict = crashed("kill") }), now: with(func(s *shape) { s.verdict = crashed("kill") }), want: Fine, sentence: "no regression"},
-		{name: "violated in another place", old: with(func(s *shape) { s.verdict = crashed("kill") }), now: with(func(s *shape) { s.verdict = crashed("steady") }), want: Worse, sentence: "panic @ steady"},
+		{name: "violated in another place", old: with(func(s *shape) { s.verdict = crashed("kill") }), now: with(func(s *shape) { s.verdict = crashed("steady") }), want: Fine, sentence: "no regression"},
 		{name: "proves too little now", old: usual, now: with(func(s *shape) {
 			s.verdict = []checkers.Verdict{{Checker: checkers.NoCrash, Outcome: checkers.Inconclusive}, coverageOf(10)}
 		}), want: Inconclusive, sentence: "the new side is inconclusive"},

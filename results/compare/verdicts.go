@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"soak/checkers"
+	"soak/results"
 	"soak/results/narrate"
 )
 
@@ -24,9 +25,11 @@ type CheckerChange struct {
 	Reason  string           `json:"reason"` // of the new side
 }
 
-// FindingChange is a kind of failure and whether it is there on the sides.
+// FindingChange is a failure and whether it is there on the sides.
 type FindingChange struct {
-	checkers.Signature
+	checkers.Signature // of its root, in the first run that has it
+
+	Failure  string        `json:"failure"` // its identity
 	Status   FindingStatus `json:"status"`
 	Old      int           `json:"old"` // runs that have it
 	New      int           `json:"new"`
@@ -40,7 +43,7 @@ const (
 	New      FindingStatus = "new"
 	Ongoing  FindingStatus = "ongoing"
 	Resolved FindingStatus = "resolved"
-	Unclear  FindingStatus = "unclear" // not seen again, by runs that could not have told
+	Unclear  FindingStatus = "unclear" // not seen again, by too few runs or by runs that could not have told
 )
 
 // CoverageChange is one count of coverage on both sides: of several runs, the lowest.
@@ -111,56 +114,56 @@ func worst(checker string, runs []*Run) (o checkers.Outcome, why string, known b
 	return o, why, known
 }
 
-// Findings compares the failures of earlier and later runs by their signatures: new ones first, then those that stayed, then those that are gone.
-// Gone is only what later runs looked for and did not find: where the checker that found it held in no later run, it is unclear. nil reports are of
-// runs that were not judged.
+// Findings compares the failures of earlier and later runs: new ones first, then those that stayed,
+// then those that are gone. Gone is only what later runs looked for and did not find. If some
+// earlier runs lacked it too, that takes enough runs for its rate. nil reports are of runs that
+// were not judged.
 func Findings(earlier, later []*checkers.Report) []FindingChange {
-	var order []checkers.Signature
-	seen := map[checkers.Signature]*FindingChange{}
+	var out []FindingChange
 	count := func(reps []*checkers.Report, add func(*FindingChange)) {
 		for _, rep := range reps {
 			if rep == nil {
 				continue
 			}
-			for _, f := range narrate.Findings(rep) {
-				if seen[f.Signature] == nil {
-					seen[f.Signature] = &FindingChange{Signature: f.Signature, Sentence: f.Sentence}
-					order = append(order, f.Signature)
+			for _, f := range rep.Failures() {
+				i := slices.IndexFunc(out, func(c FindingChange) bool { return c.Failure == f.ID })
+				if i < 0 {
+					i, out = len(out), append(out, FindingChange{Signature: f.Root.Signature(), Failure: f.ID, Sentence: narrate.Deed(f.Worst.Violation)})
 				}
-				add(seen[f.Signature])
+				add(&out[i])
 			}
 		}
 	}
 	count(later, func(f *FindingChange) { f.New++ })
 	count(earlier, func(f *FindingChange) { f.Old++ })
-	var out []FindingChange
-	for _, s := range order {
-		f := seen[s]
-		switch {
+	for i := range out {
+		f := &out[i]
+		tries := f.Old + holding(f.Checker, earlier)
+		switch clean := holding(f.Checker, later); {
 		case f.New > 0 && f.Old > 0:
 			f.Status = Ongoing
 		case f.New > 0:
 			f.Status = New
-		case held(s.Checker, later):
+		case clean > 0 && clean == len(later) && (f.Old == tries || clean >= results.CleanRunsNeeded(f.Old, tries)):
 			f.Status = Resolved
 		default:
 			f.Status = Unclear
 		}
-		out = append(out, *f)
 	}
 	rank := []FindingStatus{New, Ongoing, Unclear, Resolved}
 	slices.SortStableFunc(out, func(a, b FindingChange) int { return slices.Index(rank, a.Status) - slices.Index(rank, b.Status) })
 	return out
 }
 
-// held reports whether a checker could judge every one of the runs, each held or violated for another reason.
-func held(checker string, reps []*checkers.Report) bool {
-	judged := func(rep *checkers.Report) bool {
-		return rep != nil && slices.ContainsFunc(rep.Verdicts, func(v checkers.Verdict) bool {
-			return v.Checker == checker && (v.Outcome == checkers.Holds || v.Outcome == checkers.Violated)
-		})
+// holding counts the runs in which a checker holds. Where it is violated for another reason, that
+// failure may hide the one in question.
+func holding(checker string, reps []*checkers.Report) (runs int) {
+	for _, rep := range reps {
+		if rep != nil && slices.ContainsFunc(rep.Verdicts, func(v checkers.Verdict) bool { return v.Checker == checker && v.Outcome == checkers.Holds }) {
+			runs++
+		}
 	}
-	return len(reps) > 0 && !slices.ContainsFunc(reps, func(rep *checkers.Report) bool { return !judged(rep) })
+	return runs
 }
 
 func coverage(old, now []*Run) []CoverageChange {

@@ -62,6 +62,9 @@ func pWords(p float64) string {
 }
 
 func (r *Row) statusWords() string {
+	if r.Status == Same && r.beyond {
+		return "not significant"
+	}
 	switch r.Status {
 	case Same, Improved, Shown, Apart:
 		return string(r.Status)
@@ -91,7 +94,7 @@ func (r *Result) Sentence() string {
 	}
 	for _, f := range r.Verdicts.Findings {
 		if f.Status == New {
-			parts = append(parts, "new: "+f.Signature.String())
+			parts = append(parts, "new: "+f.Failure)
 		}
 	}
 	if r.Verdicts.New["violated"] > 0 && r.Verdicts.Old["violated"] == 0 && len(parts) == 0 {
@@ -138,5 +141,5 @@ func (r *Result) Sides() (old, now string) { return sideWords(r.Old), sideWords(
 
 // Said is a finding in a line.
 func (f *FindingChange) Said() string {
-	return fmt.Sprintf("%s  %s  (%d old, %d new): %s", f.Status, f.Signature, f.Old, f.New, f.Sentence)
+	return fmt.Sprintf("%s  %s  (%d old, %d new): %s", f.Status, f.Failure, f.Old, f.New, f.Sentence)
 }

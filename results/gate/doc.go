@@ -10,6 +10,6 @@
 // is a failure. scenario-N-NAME.yaml is each scenario as it ran, with the gate's minimums and
 // length.
 //
-// It starts nothing itself: the caller makes the runs and hands back their folders. cmd/soak calls it; it imports results, results/measure, checkers and
-// history.
+// It starts nothing itself: the caller makes the runs and hands back their folders.
+// cmd/soak calls it; it imports results, results/compare, results/measure, checkers and history.
 package gate

@@ -383,7 +383,7 @@ func TestKnownFailureBeyondWhatIsKept(t *testing.T) {
 	e := &Entry{Scenario: "quick"}
 	d := known.done(t, Job{Entry: e})
 	d.Report.Verdicts[0].Measures = []checkers.Measure{{Name: "violations", Seen: 5}}
-	if a := p.assess(e, d, today); a.Outcome != Violated || !strings.Contains(a.Why, "4 violations more") {
+	if a := p.assess(e, d, today); a.Outcome != Violated || !strings.Contains(a.Why, "more violations than the verdict stores") {
 		t.Errorf("%s: %s", a.Outcome, a.Why)
 	}
 }
@@ -427,7 +427,7 @@ func TestSummaryStaysSmall(t *testing.T) {
 	r := &Result{Name: "big"}
 	for i := range 20_000 {
 		r.Repetitions = append(r.Repetitions, Repetition{Scenario: "quick", Driver: "sim", Number: i + 1, Of: 20_000, Outcome: Violated, Why: strings.Repeat("why ", 40),
-			Attempts: []Attempt{{Outcome: Violated, Findings: []FindingUse{{Signature: fmt.Sprint("no-crash/panic @ ", i), Sentence: strings.Repeat("é", 300)}}}}})
+			Attempts: []Attempt{{Outcome: Violated, Failures: []FailureUse{{ID: fmt.Sprint("panic:", i%500), Sentence: strings.Repeat("é", 300)}}}}})
 	}
 	for i := range 3000 {
 		r.Known = append(r.Known, KnownUse{Known: Known{Checker: "no-crash", Kind: fmt.Sprint(i), Owner: "anna", Why: strings.Repeat("w", 300)}})
@@ -436,7 +436,7 @@ func TestSummaryStaysSmall(t *testing.T) {
 	if len(got) > 900<<10 || len(got) < 500<<10 {
 		t.Errorf("it takes %d bytes", len(got))
 	}
-	for _, want := range []string{"repetitions more, in gate.json", "more, in gate.json", "## Violations by signature"} {
+	for _, want := range []string{"repetitions more, in gate.json", "more, in gate.json", "## To accept these failures"} {
 		if !strings.Contains(string(got), want) {
 			t.Errorf("it does not say %q", want)
 		}

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"fmt"
+	"slices"
 
 	"soak/results"
 )
@@ -23,7 +24,26 @@ func (r *Result) JUnit() ([]byte, error) {
 			suites = append(suites, s)
 		}
 	}
+	if len(r.Comparisons) > 0 {
+		suites = append(suites, r.baselineSuite())
+	}
 	return results.EncodeSuites(suites...)
+}
+
+func (r *Result) baselineSuite() results.Suite {
+	s := results.Suite{Name: "baseline " + r.Baseline, Time: "0.000"}
+	for _, c := range r.Comparisons {
+		x := results.Case{Name: c.Name, Class: "soak.baseline"}
+		switch c.Outcome {
+		case Regression:
+			x.Failure = &results.CaseProblem{Type: Regression, Message: c.Why}
+		case NoData:
+			x.Failure = &results.CaseProblem{Type: Inconclusive, Message: c.Why}
+		}
+		s.Cases = append(s.Cases, x)
+	}
+	s.Count()
+	return s
 }
 
 // class is the class of an attempt's cases. Build servers keep one case of a class and name, so each repetition has its
@@ -109,10 +129,8 @@ func (a *Attempt) explained(checker string) string {
 		}
 		known = f.Known
 	}
-	for i := range a.report.Verdicts {
-		if v := &a.report.Verdicts[i]; v.Checker == checker && v.Unkept() > 0 {
-			return ""
-		}
+	if slices.Contains(a.unsure, checker) {
+		return ""
 	}
 	return known
 }

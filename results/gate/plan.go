@@ -20,7 +20,12 @@ type Plan struct {
 	Entries []Entry
 	Known   []Known
 
-	budgetLine int // in the file
+	Label    string    // of all runs, as --label
+	Baseline *Baseline // nil: none
+	Warnings []string  // about what in the file can have no effect
+
+	budgetLine int    // in the file
+	part       string // what OnlyFailed has left
 }
 
 // Entry is one scenario, on each of its drivers, as often as it is asked for; or a cluster that
@@ -44,6 +49,8 @@ type Entry struct {
 
 	Expected time.Duration // of one run; the caller fills it in
 	Line     int           // in the file
+
+	position int // among the file's entries, from 1
 }
 
 // Runs is how many repetitions the entry asks for, over its drivers.
@@ -95,8 +102,14 @@ func parseThreshold(d measure.Definition, text string) (Threshold, error) {
 	return t, fmt.Errorf("%q does not begin with <, <=, > or >=", text)
 }
 
-// Known is a failure that somebody answers for, until a day.
+// Known is a failure that somebody answers for, until a day. It names the failure's identity, or
+// else a signature.
 type Known struct {
+	Failure       string `json:"failure,omitempty"`
+	Scenario      string `json:"scenario,omitempty"`       // "": in any
+	MaxLost       *int64 `json:"max_lost,omitempty"`       // records in one run; nil: any number
+	MaxViolations int64  `json:"max_violations,omitempty"` // in one run; 0: any number
+
 	Checker string    `json:"checker"`
 	Kind    string    `json:"kind"`
 	Place   string    `json:"place,omitempty"` // "": in any place
@@ -107,6 +120,9 @@ type Known struct {
 
 // Signature is what it matches, as people write it.
 func (k *Known) Signature() string {
+	if k.Failure != "" {
+		return k.Failure
+	}
 	if k.Place == "" {
 		return k.Checker + "/" + k.Kind
 	}
@@ -120,7 +136,11 @@ func (k *Known) Matches(s checkers.Signature, now time.Time) bool {
 
 // Words says who answers for it.
 func (k *Known) Words() string {
-	words := fmt.Sprintf("known failure %s, owner %s, accepted until %s", k.Signature(), k.Owner, lastDay(k.Until))
+	name := k.Signature()
+	if k.Scenario != "" {
+		name += " in " + k.Scenario
+	}
+	words := fmt.Sprintf("known failure %s, owner %s, accepted until %s", name, k.Owner, lastDay(k.Until))
 	if k.Why != "" {
 		words += ": " + k.Why
 	}

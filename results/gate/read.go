@@ -71,7 +71,21 @@ func (p *Plan) read(o *yamlfile.Object, now time.Time) {
 	if len(p.Entries) == 0 {
 		o.Fail("scenarios", "scenarios: [quick]", "scenarios: want at least one")
 	}
-	yamlfile.List(o, "known_failures", "known failure", &p.Known, func(o *yamlfile.Object, k *Known) { k.read(o, now) })
+	var scenarios []string
+	for i := range p.Entries {
+		p.Entries[i].position, scenarios = i+1, append(scenarios, p.Entries[i].Scenario)
+	}
+	yamlfile.List(o, "known_failures", "known failure", &p.Known, func(o *yamlfile.Object, k *Known) {
+		k.read(o, now)
+		if k.Scenario != "" && !slices.Contains(scenarios, k.Scenario) {
+			o.Fail("scenario", "the gate has "+strings.Join(slices.Compact(scenarios), ", "), "the gate has no scenario %q", k.Scenario)
+		}
+		// Released files with such a signature were taken, so they still are.
+		if kinds := checkers.KindsOf(k.Checker); len(kinds) > 0 && !slices.Contains(kinds, k.Kind) {
+			p.Warnings = append(p.Warnings, fmt.Sprintf("%s:%d: %s has no kind %q, so this entry accepts nothing; it has %s",
+				p.File, o.Line("signature"), k.Checker, k.Kind, strings.Join(kinds, ", ")))
+		}
+	})
 }
 
 // shared reads what a file may say for all scenarios, and for one.
@@ -212,12 +226,41 @@ func minimums(o *yamlfile.Object, m *history.Minimums) {
 
 func (k *Known) read(o *yamlfile.Object, now time.Time) {
 	var signature, expires string
+	o.Text("failure", &k.Failure, "")
 	o.Text("signature", &signature, "")
+	o.Text("scenario", &k.Scenario, "")
+	var maxLost int64
+	if yamlfile.Number(o, "max_lost", &maxLost, 0, 0, maxMinimum); o.Has("max_lost") {
+		k.MaxLost = &maxLost
+	}
+	yamlfile.Number(o, "max_violations", &k.MaxViolations, 0, 1, maxMinimum)
 	o.Text("owner", &k.Owner, "")
 	o.Text("expires", &expires, "")
 	o.Text("why", &k.Why, "")
+	switch {
+	case k.Failure == "":
+		k.readSignature(o, signature)
+	case signature != "":
+		o.Fail("signature", "keep failure, which covers the signatures of its consequences too", "it has both a failure and a signature")
+	default:
+		k.checkFailure(o)
+	}
+	if k.Owner == "" {
+		o.Fail("", "owner: who answers for it", "it has no owner")
+	}
+	day, err := time.Parse(time.DateOnly, expires)
+	k.Until = day.AddDate(0, 0, 1)
+	switch {
+	case err != nil:
+		o.Fail("expires", "expires: 2026-12-31", "expires: want a day")
+	case !now.Before(k.Until):
+		o.Fail("expires", "fix the failure, or let its owner set another day", "%s expired on %s (owner: %s)", k.Signature(), expires, k.Owner)
+	}
+}
+
+func (k *Known) readSignature(o *yamlfile.Object, signature string) {
 	if err := k.parse(signature); err != nil {
-		o.Fail("signature", "signature: no-crash/panic @ kill, as soak list --findings and verdicts show it; without a place it matches any", "%v", err)
+		o.Fail("signature", "failure: records-lost, as a failed gate prints it; or signature: no-crash/panic @ kill", "%v", err)
 		return
 	}
 	var ids []string
@@ -231,15 +274,21 @@ func (k *Known) read(o *yamlfile.Object, now time.Time) {
 		}
 		o.Fail("signature", hint, "unknown checker %q", k.Checker)
 	}
-	if k.Owner == "" {
-		o.Fail("", "owner: who answers for it", "it has no owner")
+}
+
+func (k *Known) checkFailure(o *yamlfile.Object) {
+	name, _, _ := strings.Cut(k.Failure, ":")
+	names := checkers.FailureNames()
+	checker, _, placed := strings.Cut(name, "/")
+	ofRule := placed && len(checkers.KindsOf(checker)) == 0
+	if slices.Contains(names, name) || ofRule {
+		return
 	}
-	day, err := time.Parse(time.DateOnly, expires)
-	k.Until = day.AddDate(0, 0, 1)
-	switch {
-	case err != nil:
-		o.Fail("expires", "expires: 2026-12-31", "expires: want a day")
-	case !now.Before(k.Until):
-		o.Fail("expires", "fix the failure, or let its owner set another day", "%s expired on %s (owner: %s)", k.Signature(), expires, k.Owner)
+	hint := "copy it from the failed gate, or from soak list --failures"
+	if near := nearest.Word(name, names); placed {
+		hint = "that is a signature: write signature instead of failure"
+	} else if near != "" {
+		hint = fmt.Sprintf("did you mean %q?", near)
 	}
+	o.Fail("failure", hint, "unknown failure %q", name)
 }

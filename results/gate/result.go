@@ -50,12 +50,18 @@ type Result struct {
 	Interrupted string       `json:"interrupted,omitempty"` // the signal that ended it early
 	Repetitions []Repetition `json:"repetitions"`
 	Known       []KnownUse   `json:"known_failures,omitempty"`
+
+	Build       string       `json:"label,omitempty"` // Plan.Label
+	Part        string       `json:"part,omitempty"`  // says that only some repetitions were asked for
+	Baseline    string       `json:"baseline,omitempty"`
+	Comparisons []Comparison `json:"comparisons,omitempty"` // with the baseline
 }
 
 // KnownUse is a known failure and how many runs showed it.
 type KnownUse struct {
 	Known
-	Runs int `json:"runs"`
+	Runs int   `json:"runs"`
+	Lost int64 `json:"lost,omitempty"` // records, in all of them
 }
 
 // Repetition is one of the runs that the file asks for, with every attempt at it.
@@ -72,6 +78,8 @@ type Repetition struct {
 
 	Client         history.Library `json:"client,omitempty"` // "": the gate file chose none
 	ClientProtocol string          `json:"client_protocol,omitempty"`
+
+	Entry int `json:"entry,omitempty"` // its position in the file's scenarios, from 1
 }
 
 // Name is the scenario, with the server and the client that the gate file chose.
@@ -141,6 +149,7 @@ type Attempt struct {
 	Outcome    string             `json:"outcome"`
 	Why        string             `json:"why"`
 	Retried    bool               `json:"retried,omitempty"` // another attempt followed, and this one does not count
+	Failures   []FailureUse       `json:"failures,omitempty"`
 	Findings   []FindingUse       `json:"findings,omitempty"`
 	Thresholds []ThresholdUse     `json:"thresholds,omitempty"`
 	Measures   map[string]float64 `json:"measures,omitempty"` // those that are known
@@ -149,7 +158,8 @@ type Attempt struct {
 
 	run    *history.Run
 	report *checkers.Report
-	short  string // what the gate file asks for, and the run's own coverage does not
+	unsure []string // checkers with too many violations to accept them
+	short  string   // what the gate file asks for, and the run's own coverage does not
 }
 
 // FindingUse is a finding of an attempt.
@@ -195,7 +205,7 @@ func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 		return a
 	}
 	a.LeftOut, a.Excused = d.Report.LeftOut, narrate.Excuses(d.Report)
-	p.findings(&a, d.Report, now)
+	p.accept(&a, e.Scenario, d.Report, now)
 	if a.Outcome, a.Why = a.verdict(d.Report); d.Trouble != "" && a.Outcome != Violated {
 		a.Outcome, a.Why = Harness, d.Trouble // a run whose records cannot be read has not passed
 	}
@@ -206,27 +216,16 @@ func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 	return a
 }
 
-func (p *Plan) findings(a *Attempt, rep *checkers.Report, now time.Time) {
-	for _, f := range narrate.Findings(rep) {
-		use := FindingUse{Signature: f.Signature.String(), Checker: f.Checker, Count: f.Count, Sentence: f.Sentence}
-		for i := range p.Known {
-			if p.Known[i].Matches(f.Signature, now) {
-				use.Known = p.Known[i].Words()
-				break
-			}
-		}
-		a.Findings = append(a.Findings, use)
-	}
-}
-
 // verdict is the outcome before any threshold.
 func (a *Attempt) verdict(rep *checkers.Report) (outcome, why string) {
-	why = rep.Sentence
+	if why = rep.Sentence; a.run != nil && rep.Outcome == checkers.Holds {
+		why = narrate.Narrator{Run: a.run}.Summary(rep, 0).OneLine()
+	}
 	if rep.Outcome == checkers.Violated {
 		if new := a.unknown(rep); new != "" {
 			return Violated, new
 		}
-		outcome, why = KnownFailure, a.Findings[0].Known
+		outcome, why = KnownFailure, a.Failures[0].Known
 	}
 	var open []string // what else could not be judged
 	for _, v := range rep.Verdicts {
@@ -249,20 +248,14 @@ func (a *Attempt) verdict(rep *checkers.Report) (outcome, why string) {
 	return Inconclusive, why
 }
 
-// unknown says why known failures do not explain the violations, "" if they do. Of a checker that found more than its verdict keeps, the rest cannot be
-// looked at, and so is not known.
+// unknown names the worst failure that no entry accepts, "" if there is none.
 func (a *Attempt) unknown(rep *checkers.Report) string {
-	if len(a.Findings) == 0 {
+	if len(a.Failures) == 0 {
 		return rep.Sentence
 	}
-	for _, f := range a.Findings {
+	for _, f := range a.Failures {
 		if f.Known == "" {
-			return f.Signature + ": " + f.Sentence
-		}
-	}
-	for i := range rep.Verdicts {
-		if n := rep.Verdicts[i].Unkept(); n > 0 {
-			return fmt.Sprintf("%s: %d violations more than the verdict stores, so they may not all be known failures", rep.Verdicts[i].Checker, n)
+			return f.Words() + "; " + f.Sentence
 		}
 	}
 	return ""
@@ -342,7 +335,7 @@ func (r *Repetition) conclude() {
 // exitOf is what a repetition means for the gate.
 func exitOf(outcome string) int {
 	switch outcome {
-	case Violated, Crossed:
+	case Violated, Crossed, Regression:
 		return exitViolated
 	case Harness:
 		return exitHarness
@@ -394,6 +387,11 @@ func (r *Result) sum() {
 			r.Exit = code
 		}
 	}
+	for _, c := range r.Comparisons {
+		if code := exitOf(c.Outcome); slices.Index(rank, code) > slices.Index(rank, r.Exit) {
+			r.Exit = code
+		}
+	}
 	r.Outcome = map[int]string{exitHolds: "passed", exitViolated: "failed", exitHarness: "harness-failed", exitInconclusive: "inconclusive"}[r.Exit]
 	r.Sentence = r.counts()
 	if first := r.firstFailure(); first != "" {
@@ -410,10 +408,16 @@ func (r *Result) counts() string {
 		}
 	}
 	text := strings.Join(parts, ", ")
+	if r.Part != "" {
+		text += "; " + r.Part
+	}
+	if accepted := r.accepted(); accepted != "" {
+		text += "; accepted: " + accepted
+	}
 	if n := r.runs(func(a *Attempt) bool { return a.LeftOut != "" }); n > 0 {
 		text += "; " + words.Plural(n, "run") + " left out faults of the scenario"
 	}
-	if n := r.runs(func(a *Attempt) bool { return len(a.Excused) > 0 }); n > 0 {
+	if n := r.runs(func(a *Attempt) bool { return slices.ContainsFunc(a.Excused, narrate.Weakens) }); n > 0 {
 		text += "; " + words.Plural(n, "run") + " had anomalies excused"
 	}
 	return text
@@ -436,5 +440,28 @@ func (r *Result) firstFailure() string {
 			return x.Words() + ": " + x.Why
 		}
 	}
+	for _, c := range r.Comparisons {
+		if exitOf(c.Outcome) == r.Exit && r.Exit != exitHolds {
+			return c.Name + " against the baseline: " + c.Why
+		}
+	}
 	return ""
+}
+
+// Short is the gate in a few lines, for the terminal and the top of its page and of summary.md.
+func (r *Result) Short() (headline string, lines []narrate.Line) {
+	for _, f := range r.Failures() {
+		label := "failure"
+		if f.Known != "" {
+			label = "accepted"
+		}
+		lines = append(lines, narrate.Line{Label: label, Text: fmt.Sprintf("%s; in %s of %s", f.Words(), words.Plural(int64(f.Runs), "run"), strings.Join(f.Scenarios, ", "))})
+	}
+	if first := r.firstFailure(); first != "" && (len(lines) == 0 || lines[0].Label == "accepted") {
+		lines = slices.Insert(lines, 0, narrate.Line{Label: "first", Text: first})
+	}
+	for _, c := range r.Comparisons {
+		lines = append(lines, narrate.Line{Label: "baseline", Text: c.Name + ": " + c.Why})
+	}
+	return r.counts(), lines
 }

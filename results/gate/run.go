@@ -2,7 +2,6 @@ package gate
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"soak/history"
@@ -78,16 +77,7 @@ func (p *Plan) mayNot(r *Result, e *Entry, o Options) string {
 
 func (p *Plan) save(r *Result, o Options) error {
 	r.Ended = o.Now().UTC()
-	for i := range r.Known {
-		r.Known[i].Runs = 0
-		for k := range r.Repetitions {
-			for _, a := range r.Repetitions[k].Attempts {
-				if slices.ContainsFunc(a.Findings, func(f FindingUse) bool { return f.Known == r.Known[i].Words() }) {
-					r.Known[i].Runs++
-				}
-			}
-		}
-	}
+	r.countKnown()
 	r.sum()
 	return o.Save(r)
 }

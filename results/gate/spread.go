@@ -47,7 +47,7 @@ func (j Job) repetition() Repetition {
 	e := j.Entry
 	return Repetition{
 		Scenario: e.Scenario, Driver: j.Driver, Bugs: e.Bugs, Server: e.Server.Words(), Client: e.clientOn(j.Driver), ClientProtocol: e.ClientProtocol,
-		Number: j.Number, Of: e.Repetitions, Outcome: NotRun, Why: "not started yet",
+		Entry: e.position, Number: j.Number, Of: e.Repetitions, Outcome: NotRun, Why: "not started yet",
 	}
 }
 
@@ -80,7 +80,7 @@ func (p *Plan) CheckSpreadBudget(s Spread) error {
 // RunSpread is Run with the same rules, but s makes the runs that it takes: all first attempts
 // together, then the second ones. An error is of s.Do or of Save.
 func (p *Plan) RunSpread(o Options, s Spread) (*Result, error) {
-	r := &Result{Format: Format, Name: p.Name, File: p.File, Started: s.Started.UTC(), Version: o.Version}
+	r := &Result{Format: Format, Name: p.Name, File: p.File, Started: s.Started.UTC(), Version: o.Version, Build: p.Label, Part: p.part}
 	for _, k := range p.Known {
 		r.Known = append(r.Known, KnownUse{Known: k})
 	}
@@ -118,7 +118,9 @@ func (p *Plan) RunSpread(o Options, s Spread) (*Result, error) {
 			return r, err
 		}
 	}
-	r.Interrupted = o.Stopped()
+	if r.Interrupted = o.Stopped(); p.Baseline != nil && r.Interrupted == "" {
+		r.compareWith(p.Baseline)
+	}
 	return r, p.save(r, o)
 }
 

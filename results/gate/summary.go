@@ -11,17 +11,26 @@ import (
 // summaryLimit is below what build servers show of a page (1 MiB), with room for what they put around it.
 const summaryLimit = 900 << 10
 
+// summaryLines bounds the lines above the table.
+const summaryLines = 30
+
 // Summary is the gate in Markdown, for a build server's page. It never takes more than 900 KiB: rows that do not fit are counted.
 func (r *Result) Summary() []byte {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "# Gate %s: %s\n\n%s\n\n", cell(r.Name), strings.ToUpper(r.Outcome), cell(r.Sentence))
+	headline, lines := r.Short()
+	fmt.Fprintf(&b, "# Gate %s: %s\n\n%s\n\n", cell(r.Name), strings.ToUpper(r.Outcome), cell(headline))
+	for i, l := range lines[:min(len(lines), summaryLines)] {
+		if fmt.Fprintf(&b, "- **%s** %s\n", l.Label, cell(l.Text)); i == min(len(lines), summaryLines)-1 {
+			b.WriteString("\n")
+		}
+	}
 	if r.Interrupted != "" {
 		fmt.Fprintf(&b, "The gate was ended early by %s.\n\n", cell(r.Interrupted))
 	}
 	b.WriteString("| scenario | driver | repetition | outcome | reason | seed | run |\n|---|---|---|---|---|---|---|\n")
 	r.table(&b, summaryLimit/2)
 	if len(r.Known) > 0 {
-		b.WriteString("\n## Known failures\n\n| signature | owner | accepted until | runs with it | reason |\n|---|---|---|---|---|\n")
+		b.WriteString("\n## Known failures\n\n| failure | owner | accepted until | runs with it | reason |\n|---|---|---|---|---|\n")
 		for i, k := range r.Known {
 			if b.Len() > summaryLimit*6/10 {
 				fmt.Fprintf(&b, "\nand %d more, in gate.json\n", len(r.Known)-i)
@@ -30,7 +39,12 @@ func (r *Result) Summary() []byte {
 			fmt.Fprintf(&b, "| %s | %s | %s | %d | %s |\n", cell(k.Signature()), cell(k.Owner), lastDay(k.Until), k.Runs, cell(k.Known.Why))
 		}
 	}
-	r.findings(&b, summaryLimit*9/10)
+	if entries := r.Entries(); entries != "" {
+		b.WriteString("\n## To accept these failures\n\n")
+		for line := range strings.Lines(entries) {
+			b.WriteString("    " + line)
+		}
+	}
 	if b.Len() > summaryLimit { // one cell alone may be that long
 		b.Truncate(summaryLimit - 100)
 		return append(bytes.ToValidUTF8(b.Bytes(), nil), "\n\n(cut here: gate.json has the rest)\n"...)
@@ -61,24 +75,6 @@ func (r *Result) table(b *bytes.Buffer, limit int) {
 	}
 	if left > 0 {
 		fmt.Fprintf(b, "\nand %d repetitions more, in gate.json\n", left)
-	}
-}
-
-// findings lists what was found, each signature once.
-func (r *Result) findings(b *bytes.Buffer, limit int) {
-	for i, f := range r.Found() {
-		if i == 0 {
-			b.WriteString("\n## Violations by signature\n\n| signature | runs | known failure | first violation |\n|---|---|---|---|\n")
-		}
-		if b.Len() > limit {
-			b.WriteString("\nand more, in gate.json\n")
-			return
-		}
-		known := "no"
-		if f.Known != "" {
-			known = "yes"
-		}
-		fmt.Fprintf(b, "| %s | %d | %s | %s |\n", cell(f.Signature), f.Runs, known, cell(f.Sentence))
 	}
 }
 

@@ -9,12 +9,12 @@ import (
 	"soak/results/narrate"
 )
 
-// near is how close in time violations of one family must lie to be told as one cause.
+// near is how close in time violations of one failure must lie to be told as one cause.
 const near = int64(10e9)
 
 // cause is violations that belong together, by time and partition. One is told, the others counted.
 type cause struct {
-	family   string
+	failure  int   // its position among the run's failures
 	from, to int64 // of those that have a time before the final read
 	keys     map[string]bool
 	list     []finding
@@ -37,21 +37,25 @@ func (c *collected) causes() []*cause {
 		}
 	}
 	var out []*cause
+	var failures []checkers.Failure
+	if c.Report != nil {
+		failures = c.Report.Failures()
+	}
 	for _, v := range c.verdicts() {
-		family := narrate.Checker(v.Checker).Family
 		var list []*checkers.Violation
 		for i := range v.Violations {
 			list = append(list, &v.Violations[i])
 		}
 		slices.SortStableFunc(list, narrate.ByTime)
 		for _, x := range list {
+			failure := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.Has(v.Checker, x) })
 			key, late := violationKey(x), x.Time == 0 || x.Time >= drain
 			i := slices.IndexFunc(out, func(k *cause) bool {
-				return k.family == family && (late && k.keys[key] || !late && k.from != 0 && x.Time >= k.from-near && x.Time <= k.to+near)
+				return k.failure == failure && (late && k.keys[key] || !late && k.from != 0 && x.Time >= k.from-near && x.Time <= k.to+near)
 			})
 			if i < 0 {
 				i = len(out)
-				out = append(out, &cause{family: family, keys: map[string]bool{}})
+				out = append(out, &cause{failure: failure, keys: map[string]bool{}})
 			}
 			k := out[i]
 			k.list = append(k.list, finding{v.Checker, x})

@@ -45,7 +45,7 @@ func Explain(in Input) *Explanation {
 		return &Explanation{Faults: c.faults, Notes: c.Notes}
 	}
 	var origin []narrate.Line
-	in.Report, origin = upstreamFirst(in.Report)
+	in.Report, origin = upstreamFirst(narrate.ByHarm(in.Report))
 	c := collect(in)
 	s := c.stories[0]
 	s.events = slices.DeleteFunc(s.events, func(e *history.Event) bool {

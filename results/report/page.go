@@ -55,6 +55,7 @@ func Draw(in Input) (out []byte, err error) {
 			out, err = nil, fmt.Errorf("drawing the report: %v", r)
 		}
 	}()
+	in.Report = narrate.ByHarm(in.Report)
 	return collect(in).page()
 }
 

@@ -4,11 +4,20 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 
 	"soak/checkers"
 	"soak/results/narrate"
 	"soak/results/words"
 )
+
+// Summary is the head of the page.
+func (c *collected) Summary() narrate.Summary {
+	if c.Report == nil {
+		return narrate.Summary{Headline: "This run has no verdict yet."}
+	}
+	return c.Narrator().Summary(c.Report, time.Duration(c.outages.longest().Length()))
+}
 
 // Sentence is the verdict for somebody who knows nothing of the checkers.
 func (c *collected) Sentence() string {

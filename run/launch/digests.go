@@ -61,18 +61,32 @@ func digest(text string) string {
 	return hex.EncodeToString(sum[:digestBytes])
 }
 
-// listRelease writes a line for each file. It goes one folder deep: jars lie side by side, and a
-// server's own folder may hold data that changes.
+// listRelease writes a line for each file.
 func listRelease(w io.Writer, p chaos.Profile) error {
 	paths, err := p.FillAll(p.Needs, chaos.NodeView{})
 	if err != nil {
 		return err
 	}
-	if name, err := p.Fill(p.Command[0], chaos.NodeView{}); err == nil && len(paths) == 0 {
-		if program, err := exec.LookPath(name); err == nil { // else the run says what is missing
-			paths = append(paths, program)
+	if len(paths) == 0 {
+		paths = programOf(p)
+	}
+	eachFile(paths, func(file string, size int64) { fmt.Fprintln(w, filepath.Base(file), size) })
+	return nil
+}
+
+// programOf is the file that starts a node. If there is none, the run says what is missing.
+func programOf(p chaos.Profile) []string {
+	if name, err := p.Fill(p.Command[0], chaos.NodeView{}); err == nil {
+		if program, err := exec.LookPath(name); err == nil {
+			return []string{program}
 		}
 	}
+	return nil
+}
+
+// eachFile goes one folder deep: jars lie side by side, and a server's own folder may hold data
+// that changes.
+func eachFile(paths []string, do func(file string, size int64)) {
 	for _, path := range paths {
 		files := []string{path}
 		entries, _ := os.ReadDir(path) // a file has none
@@ -81,9 +95,8 @@ func listRelease(w io.Writer, p chaos.Profile) error {
 		}
 		for _, file := range files {
 			if info, err := os.Stat(file); err == nil && info.Mode()&fs.ModeType == 0 {
-				fmt.Fprintln(w, filepath.Base(file), info.Size())
+				do(file, info.Size())
 			}
 		}
 	}
-	return nil
 }

@@ -218,7 +218,7 @@ func (c *adminState) see(o *object, op *history.Operation, p *history.AdminOp, f
 }
 
 func (o *object) anomaly(kind string, r *register, op *history.Operation, what string) judge.Anomaly {
-	var facts judge.Facts
+	facts := judge.Facts{Symptom: op.Payload().(*history.AdminOp).Request}
 	switch o.object {
 	case history.AdminTopic:
 		facts.Topic = o.name.name

@@ -3,6 +3,7 @@ package invariants
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"soak/chaos"
 	"soak/checkers/internal/judge"
@@ -49,7 +50,8 @@ var Replication = &judge.Entry{
 	},
 	New: func(b judge.Base) judge.Checker {
 		return &replication{
-			Base: b, told: reported[finding]{}, decisions: map[judge.Replica]*history.Event{}, ignores: map[judge.Replica]ignoring{}, sessions: newSessions(),
+			Base: b, told: reported[finding]{}, decisions: map[judge.Replica]*history.Event{}, leaving: map[judge.Replica]int32{},
+			ignores: map[judge.Replica]ignoring{}, sessions: newSessions(),
 		}
 	},
 }
@@ -60,6 +62,7 @@ type replication struct {
 	judge.Base
 	told      reported[finding]
 	decisions map[judge.Replica]*history.Event // the last request to let it join, or its last truncation
+	leaving   map[judge.Replica]int32          // the leader that has last asked to remove it, until it joins
 	ignores   map[judge.Replica]ignoring
 	sessions  sessions
 	drops     []drop
@@ -92,6 +95,11 @@ func (c *replication) Event(e *history.Event) {
 	case *history.ISRRequest:
 		c.checked++
 		c.requested(e, b)
+		if at := (judge.Replica{Partition: partitionOf(b.TopicPartition), Node: b.Replica}); b.Joins {
+			delete(c.leaving, at)
+		} else {
+			c.leaving[at] = e.Node
+		}
 	case *history.Truncation:
 		c.decisions[judge.Replica{Partition: partitionOf(b.TopicPartition), Node: e.Node}] = e
 	case *history.Session:
@@ -123,6 +131,7 @@ func (c *replication) complete(e *history.Event, s *history.CopiesSeen) {
 		sentence := fmt.Sprintf("n%d was in the ISR of %s (%s) without what is committed: n%d had responded to %s for offset %d, but n%d %s. This came about when %s",
 			id, s.TopicPartition, judge.NodeNames(s.ISR), s.Committed.By, s.Committed.In, s.Committed.End-1, id, lacks, s.Cause)
 		a := judge.Anomaly{Violation: shown(kind, id, about(s.TopicPartition).InEpoch(s.LeaderEpoch).At(first, s.Committed.End-1), sentence, c.decisions[at], e)}
+		a.Facts.Symptom = c.howItLacks(s, at)
 		if kind == judge.KindLastCopyLost {
 			excuse := judge.ExcuseUnsynced
 			if x.Damage == chaos.DiskLoss {
@@ -135,6 +144,21 @@ func (c *replication) complete(e *history.Event, s *history.CopiesSeen) {
 		}
 		c.Suspect(a)
 	}
+}
+
+// howItLacks names the step of the protocol that failed. It is "" if the leader simply did not wait
+// for a follower.
+func (c *replication) howItLacks(s *history.CopiesSeen, at judge.Replica) string {
+	leader := slices.IndexFunc(s.Copies, func(x history.Copy) bool { return x.Of == s.Committed.By })
+	switch by, asked := c.leaving[at]; {
+	case asked && by == s.Committed.By:
+		return "while leaving"
+	case !strings.HasSuffix(s.Cause, s.Committed.In):
+		return "on joining"
+	case leader >= 0 && s.Copies[leader].Stored < s.Committed.End:
+		return "leader unsynced"
+	}
+	return ""
 }
 
 // lack says how a copy falls short of a commitment, and from which offset on; "" if it does not.

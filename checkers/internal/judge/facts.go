@@ -41,6 +41,10 @@ type Facts struct {
 	// Truncation is the first replica that truncated the records.
 	Truncation *LogChange `json:"truncation,omitempty"`
 
+	// Symptom tells different defects of one kind apart, in words that are the same in every run:
+	// a request with its error code, or the beginning of a panic's message.
+	Symptom string `json:"symptom,omitempty"`
+
 	// Transaction is the one that broke. The evidence has its requests.
 	Transaction *history.TxnID `json:"transaction,omitempty"`
 	// Request is the id of the late or unanswered attempt that is blamed for it.

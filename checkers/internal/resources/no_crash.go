@@ -2,6 +2,9 @@ package resources
 
 import (
 	"fmt"
+	"slices"
+	"strings"
+	"unicode"
 
 	"soak/checkers/internal/judge"
 	"soak/history"
@@ -63,10 +66,27 @@ func (c *noCrash) Event(e *history.Event) {
 
 func (c *noCrash) crashed(e *history.Event, kind string, of int32, sentence string) {
 	before := c.Totals.Violations
-	c.Report(kind, []int32{of}, judge.Facts{}.By(of), sentence, e)
-	if line, ok := e.Body.(*history.LogLine); ok && c.Totals.Violations > before { // or it was excused
+	facts := judge.Facts{}.By(of)
+	line, logged := e.Body.(*history.LogLine)
+	if logged {
+		facts.Symptom = plainWords(line.Line)
+	}
+	c.Report(kind, []int32{of}, facts, sentence, e)
+	if logged && c.Totals.Violations > before { // or it was excused
 		c.Tally(kind, int64(line.Repeats))
 	}
+}
+
+// symptomWords is enough to tell messages apart, and mostly ends before the data that they quote.
+const symptomWords = 12
+
+// plainWords begins a log line without its times, ids, paths and other values.
+func plainWords(line string) string {
+	words := strings.FieldsFunc(line, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`"',;:=()[]{}`, r) })
+	words = slices.DeleteFunc(words, func(word string) bool {
+		return len(word) > 40 || strings.ContainsFunc(strings.TrimRight(word, ".!"), func(r rune) bool { return !unicode.IsLetter(r) })
+	})
+	return strings.Join(words[:min(len(words), symptomWords)], " ")
 }
 
 func (c *noCrash) Finish() judge.Verdict {

@@ -273,7 +273,10 @@ func (q *inquiry) accuse(kind string, f finding, sentence string) {
 	} else if q.it.Topic != "" && q.it.Partition >= 0 {
 		facts = judge.About(q.partition())
 	}
-	facts.Group = q.x.Group
+	facts.Group, facts.Symptom = q.x.Group, q.x.Request.String()
+	if q.code != 0 {
+		facts.Symptom += " " + codeName(q.code)
+	}
 	var nodes []int32
 	if q.x.Node >= 0 {
 		nodes = []int32{q.x.Node}

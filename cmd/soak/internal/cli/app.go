@@ -68,6 +68,8 @@ func appCommand(e *env) *cobra.Command {
 	e.outFlag(c)
 	e.jsonFlag(c, "print one JSON object a line; the last one is the verdict")
 	e.quietFlag(c, "print the verdict only")
+	e.verboseFlag(c)
+	labelFlag(c, &f.label)
 	return c
 }
 

@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"archive/zip"
 	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,6 +16,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/internal/shell"
 	"soak/results"
+	"soak/results/gate"
 	"soak/results/measure"
 )
 
@@ -22,8 +25,15 @@ const exportSuffix = ".tar.zst"
 
 func exportCommand(e *env) *cobra.Command {
 	to := ""
-	const about = "Write a run as one file, to attach to an issue or to copy to another machine. soak import reads it."
-	c := e.command("export RUN [FLAGS]", "write a run as one file", about, 1, 1, func(fs *pflag.FlagSet) (int, error) {
+	const about = "Write a run as one file, to attach to an issue or to copy to another machine. soak import reads it.\n" +
+		"A gate becomes a zip file with its runs; unzipped, its page leads to their reports."
+	c := e.command("export RUN|GATE [FLAGS]", "write a run or a gate as one file", about, 1, 1, func(fs *pflag.FlagSet) (int, error) {
+		if g, err := gate.Open(e.out, fs.Arg(0)); !errors.Is(err, gate.ErrNoGate) {
+			if err != nil {
+				return 0, err
+			}
+			return exitHolds, e.exportGate(g, cmp.Or(to, filepath.Base(g.Dir)+".zip"))
+		}
 		folders, err := e.open(fs.Args())
 		if err != nil {
 			return 0, err
@@ -42,6 +52,36 @@ func exportCommand(e *env) *cobra.Command {
 	e.ofRuns(c)
 	c.Flags().StringVar(&to, "to", "", "the file to write (default: the run folder's name with "+exportSuffix+", in the current folder)")
 	return c
+}
+
+func (e *env) exportGate(g *gate.Stored, name string) error {
+	file, err := newFile(name, "--to")
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(g.Export(file), file.Close()); err != nil {
+		return errors.Join(err, os.Remove(name))
+	}
+	return e.print("%s: %s\n", name, e.style().Text(describedGate(g)))
+}
+
+func describedGate(g *gate.Stored) string {
+	return fmt.Sprintf("gate %s, %s, with %s", g.Name, g.Outcome, show.Plural(int64(len(g.Folders())), "run"))
+}
+
+// importGate gives gate.ErrNoGate for any other file.
+func (e *env) importGate(name string, limit int64) error {
+	z, err := zip.OpenReader(name)
+	if err != nil {
+		return gate.ErrNoGate
+	}
+	defer z.Close()
+	g, err := gate.Import(e.out, &z.Reader, limit)
+	if err != nil {
+		return err
+	}
+	e.print("%s: %s\n", g.Dir, e.style().Text(describedGate(g)))
+	return e.print("explain: %s\n", shell.Command(append(e.program(), "explain", g.Dir)...))
 }
 
 // newFile makes a file that a flag names. One that is there may be of use to somebody.
@@ -89,9 +129,12 @@ const importLimit = 32 << 30
 
 func importCommand(e *env) *cobra.Command {
 	limit := int64(0)
-	c := e.command("import FILE [FLAGS]", "unpack an exported run",
-		"Unpack an exported run into the folder of stored runs. Names, sizes and hashes are checked; a run that is there already is refused.\n"+
+	c := e.command("import FILE [FLAGS]", "unpack an exported run or gate",
+		"Unpack an exported run or gate into the folder of stored runs. Names, sizes and hashes are checked; a run that is there already is refused.\n"+
 			"FILE may be a zip file around the export, as GitHub hands it out.", 1, 1, func(fs *pflag.FlagSet) (int, error) {
+			if err := e.importGate(fs.Arg(0), limit); !errors.Is(err, gate.ErrNoGate) {
+				return exitHolds, err
+			}
 			file, err := openExport(fs.Arg(0))
 			if err != nil {
 				return 0, err

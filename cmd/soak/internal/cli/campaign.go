@@ -236,7 +236,7 @@ func (e *env) campaignFailure(f *campaignFlags, k campaign.Kept) {
 	if k.At > 0 {
 		at = fmt.Sprintf(", %s after the start", show.Seconds(time.Duration(k.At)))
 	}
-	e.print("\n%s broke first in %s\n", k.Checker, show.Plural(int64(k.Count), "seed"))
+	e.print("\n%s in %s\n", e.style().Text(k.Identity), show.Plural(int64(k.Count), "seed"))
 	e.alsoBroke(k.Also)
 	e.printLine("  shortest: seed %d, %s%s: %s", k.Seed, show.Plural(int64(k.Faults), "fault"), at, k.Signature())
 	e.failureWords(k.Failure)
@@ -320,7 +320,7 @@ func hyphenated(head []string) [][]string {
 func (e *env) campaignJSON(t *campaign.Tally, kept []campaign.Kept, took time.Duration, missing pods.Missing) {
 	failures := []map[string]any{}
 	for _, k := range kept {
-		failures = append(failures, map[string]any{"checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "sequel": k.Sequel, "seed": k.Seed, "seed_text": seedText(k.Seed), "count": k.Count,
+		failures = append(failures, map[string]any{"failure": k.Identity, "checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "sequel": k.Sequel, "seed": k.Seed, "seed_text": seedText(k.Seed), "count": k.Count,
 			"also": k.Also, "folder": k.Folder, "nondeterminism": k.Differs})
 	}
 	reasons := []map[string]any{}

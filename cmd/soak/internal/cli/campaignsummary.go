@@ -23,7 +23,8 @@ func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uin
 	}
 	why := last.Gap.What
 	if len(last.Failures) > 0 {
-		why = last.Failures[0].Signature()
+		roots, _ := campaign.Identify(last.Failures)
+		why = roots[0].Identity
 	}
 	if why != "" {
 		why = " (" + show.Cut(why, 160) + ")"
@@ -125,7 +126,7 @@ func (s profileSummary) printGroup(g *servers.Group) {
 		seeds = append(seeds, "…")
 	}
 	e.print("\n")
-	e.printLine("%s in %s: %s", g.Class, count(len(g.Seeds), "seed"), strings.Join(seeds, ", "))
+	e.printLine("%s in %s: %s", g.Identity, count(len(g.Seeds), "seed"), strings.Join(seeds, ", "))
 	if len(g.Seeds) > 1 {
 		e.printLine("  seeds by place: %s", byChecker(g.Places))
 	}
@@ -167,6 +168,7 @@ type reasonJSON struct {
 }
 
 type groupJSON struct {
+	Failure   string         `json:"failure"`
 	Checker   string         `json:"checker"`
 	Kind      string         `json:"kind"`
 	Place     string         `json:"place"`
@@ -195,7 +197,7 @@ func (s profileSummary) object() profileCampaignJSON {
 	}
 	for _, g := range s.Groups {
 		o.Failures = append(o.Failures, groupJSON{
-			Checker: g.Checker, Kind: g.Kind, Place: g.Place, Sentence: g.Sentence, Sequel: g.Sequel, Seed: g.Seed, SeedText: seedText(g.Seed),
+			Failure: g.Identity, Checker: g.Checker, Kind: g.Kind, Place: g.Place, Sentence: g.Sentence, Sequel: g.Sequel, Seed: g.Seed, SeedText: seedText(g.Seed),
 			Count: len(g.Seeds), Also: g.Also, Folder: s.folder(g.Folder), Runs: g.Runs, Shown: g.Shown, Unjudged: g.Unjudged,
 			Reproduce: shell.Command(s.campaign.Reproduce(s.env.program(), s.env.out, g)...),
 		})

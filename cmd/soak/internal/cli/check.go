@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -15,6 +16,7 @@ import (
 	"soak/internal/version"
 	"soak/results"
 	"soak/results/again"
+	"soak/results/narrate"
 	"soak/results/report"
 )
 
@@ -42,6 +44,7 @@ func checkCommand(e *env) *cobra.Command {
 	e.ofRuns(c)
 	e.jsonFlag(c, "one JSON object a line, a verdict for each run")
 	e.quietFlag(c, "the verdicts only")
+	e.verboseFlag(c)
 	return c
 }
 
@@ -121,13 +124,17 @@ func stronger(a, b int) int {
 // ending prints a judged run as the flags ask for it.
 func (e *env) ending(f *results.Folder, run *history.Run, j *results.Judged, code int) {
 	r, facts := j.Report, j.Facts
-	st := e.style()
+	st, verbose := e.style(), e.verbose || e.getenv(verboseVariable) == "1"
 	switch {
 	case e.json:
 		e.printJSON(child.Verdict{Type: "verdict", Exit: code, Folder: f.Path(), Report: r})
 		return
-	case e.quiet:
+	case e.quiet && verbose:
 		e.print("%s\n", show.Headline(st, r))
+		return
+	case e.quiet:
+		n := narrate.Narrator{Run: run, Faults: report.ReadFaults(f.Path())}
+		e.print("%s\n", show.OneLine(st, n.Summary(r, 0), f.Path()))
 		return
 	}
 	if facts == nil {
@@ -138,5 +145,11 @@ func (e *env) ending(f *results.Folder, run *history.Run, j *results.Judged, cod
 	}
 	again := again.Words(e.program(), run, f.Path(), r.Outcome == checkers.Violated)
 	explain := append(e.program(), "explain", f.Path())
-	e.wrote(show.End(e.stdout, st, show.Ending{Run: run, Report: r, Facts: facts, Folder: f.Path(), Reproduce: again, Explain: explain}))
+	end := show.Ending{Run: run, Report: r, Facts: facts, Folder: f.Path(), Reproduce: again, Explain: explain}
+	if verbose {
+		e.wrote(show.End(e.stdout, st, end))
+		return
+	}
+	summary := narrate.Narrator{Run: run, Faults: facts.Faults}.Summary(r, time.Duration(facts.Outage.Length()))
+	e.print("%s\n", strings.Join(show.Summary(st, summary, end), "\n"))
 }

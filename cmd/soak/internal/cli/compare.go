@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,13 +13,14 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/results"
 	"soak/results/compare"
+	"soak/results/gate"
 )
 
 func compareCommand(e *env) *cobra.Command {
 	threshold, markdown := "", false
-	c := e.command("compare OLD NEW [FLAGS]", "compare the measures of two runs, or two sets of runs",
+	c := e.command("compare OLD NEW [FLAGS]", "compare two runs, sets of runs, or gates",
 		"Compare two runs, or two sets of runs: verdicts, findings, coverage, new errors in logs, and every measure by a rank test.\n"+
-			"A set is RUN,RUN,... or a folder of run folders. Exit code 1: something got worse; 3: data is missing, or the new side covered too little.",
+			"A set is RUN,RUN,... or a folder of run folders. A gate is compared scenario by scenario.\nExit code 1: something got worse; 3: data is missing, or the new side covered too little.",
 		2, 2, func(fs *pflag.FlagSet) (int, error) {
 			if err := exclusive(fs, "markdown", "json", "quiet"); err != nil {
 				return 0, err
@@ -27,28 +29,7 @@ func compareCommand(e *env) *cobra.Command {
 			if err != nil {
 				return 0, usage("--threshold "+threshold+": "+err.Error(), "write it as 10% or 0.1")
 			}
-			old, err := loadSide(e.out, fs.Arg(0))
-			if err != nil {
-				return 0, err
-			}
-			now, err := loadSide(e.out, fs.Arg(1))
-			if err != nil {
-				return 0, err
-			}
-			if both := shared(old, now); both != "" {
-				e.note("run %s is on both sides, and does not differ from itself", both)
-			}
-			r := compare.Compare(old, now, compare.Options{Threshold: limit})
-			code := map[compare.Outcome]int{compare.Fine: exitHolds, compare.Inconclusive: exitInconclusive, compare.Worse: exitViolated}[r.Outcome()]
-			switch {
-			case e.json:
-				return code, e.printJSON(r.JSON(code))
-			case markdown:
-				return code, e.print("%s", r.Markdown())
-			case e.quiet:
-				return code, e.print("%s\n", e.style().Text(r.Sentence()))
-			}
-			return code, e.comparison(r)
+			return e.compareSides(fs.Arg(0), fs.Arg(1), limit, markdown)
 		})
 	e.ofRuns(c)
 	c.Flags().StringVar(&threshold, "threshold", "10%", "tolerance: by how much a measure may get worse, as 10% or 0.1")
@@ -56,6 +37,84 @@ func compareCommand(e *env) *cobra.Command {
 	e.jsonFlag(c, "print one JSON object")
 	e.quietFlag(c, "print the result in one line")
 	return c
+}
+
+// compareSides compares all runs of the sides at once, or those of a gate scenario by scenario.
+func (e *env) compareSides(oldRef, newRef string, limit float64, markdown bool) (int, error) {
+	old, oldGate, err := loadSets(e.out, oldRef)
+	if err != nil {
+		return 0, err
+	}
+	now, newGate, err := loadSets(e.out, newRef)
+	if err != nil {
+		return 0, err
+	}
+	if !oldGate && !newGate {
+		return e.compareRuns(old[0].Runs, now[0].Runs, limit, markdown)
+	}
+	if !oldGate {
+		old = gate.Sets(old[0].Runs)
+	} else if !newGate {
+		now = gate.Sets(now[0].Runs)
+	}
+	code := exitHolds
+	for _, set := range slices.Concat(now, old) {
+		named := func(s gate.Set) bool { return s.Name == set.Name }
+		if !slices.ContainsFunc(old, named) || !slices.ContainsFunc(now, named) {
+			e.note("%s is on one side only", set.Name)
+			code = stronger(code, exitInconclusive)
+		}
+	}
+	for _, set := range now {
+		i := slices.IndexFunc(old, func(s gate.Set) bool { return s.Name == set.Name })
+		switch {
+		case i < 0:
+			continue
+		case e.quiet:
+			e.print("%s: ", e.style().Text(set.Name))
+		case !e.json && !markdown:
+			e.print("\n%s\n", e.style().Bold(set.Name))
+		}
+		c, err := e.compareRuns(old[i].Runs, set.Runs, limit, markdown)
+		if err != nil {
+			return 0, err
+		}
+		code = stronger(code, c)
+	}
+	return code, nil
+}
+
+// loadSets reads a gate's sets. Other runs are one set without a name.
+func loadSets(parent, ref string) (sets []gate.Set, isGate bool, err error) {
+	g, err := gate.Open(parent, ref)
+	if errors.Is(err, gate.ErrNoGate) {
+		runs, err := loadSide(parent, ref)
+		return []gate.Set{{Runs: runs}}, false, err
+	}
+	if err == nil {
+		sets, err = g.Sets()
+	}
+	if err == nil && len(sets) == 0 {
+		err = usage("the gate "+g.Dir+" has made no run", "name another one")
+	}
+	return sets, true, err
+}
+
+func (e *env) compareRuns(old, now []*compare.Run, limit float64, markdown bool) (int, error) {
+	if both := shared(old, now); both != "" {
+		e.note("run %s is on both sides, and does not differ from itself", both)
+	}
+	r := compare.Compare(old, now, compare.Options{Threshold: limit})
+	code := map[compare.Outcome]int{compare.Fine: exitHolds, compare.Inconclusive: exitInconclusive, compare.Worse: exitViolated}[r.Outcome()]
+	switch {
+	case e.json:
+		return code, e.printJSON(r.JSON(code))
+	case markdown:
+		return code, e.print("%s", r.Markdown())
+	case e.quiet:
+		return code, e.print("%s\n", e.style().Text(r.Sentence()))
+	}
+	return code, e.comparison(r)
 }
 
 // shared is a run that both sides have, "" if there is none.

@@ -1,33 +1,72 @@
 package cli
 
 import (
+	"cmp"
+	"errors"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/checkers"
 	"soak/cmd/soak/internal/show"
+	"soak/history"
 	"soak/internal/shell"
 	"soak/results"
+	"soak/results/gate"
+	"soak/results/narrate"
 	"soak/results/report"
 )
 
 func explainCommand(e *env) *cobra.Command {
-	c := e.command("explain RUN [FLAGS]", "show a run's first violation step by step",
-		"Tell the first violation of a stored run step by step, with what the nodes logged. For a run without one, list what is missing, "+
+	failure := ""
+	c := e.command("explain RUN|GATE [FLAGS]", "show a run's worst failure step by step",
+		"Tell the worst failure of a stored run or gate step by step, with what the nodes logged. For a run without one, list what is missing, "+
 			"the faults, and what each checker saw. No file changes. The exit code is 0 for any verdict.",
 		1, 1, func(fs *pflag.FlagSet) (int, error) {
+			if g, err := gate.Open(e.out, fs.Arg(0)); !errors.Is(err, gate.ErrNoGate) {
+				if err != nil {
+					return 0, err
+				}
+				return exitHolds, e.explainGate(g, failure)
+			}
 			f, err := results.Open(e.out, fs.Arg(0))
 			if err != nil {
 				return 0, err
 			}
-			return exitHolds, e.explainRun(f)
+			return exitHolds, e.explainRun(f, failure)
 		})
 	e.ofRuns(c)
+	c.Flags().StringVar(&failure, "failure", "", "tell this failure instead, by the name that the verdict gives it")
 	return c
 }
 
-func (e *env) explainRun(f *results.Folder) error {
+// explainGate sums a gate up, and explains the run that matters most.
+func (e *env) explainGate(g *gate.Stored, failure string) error {
+	folder := g.Worst()
+	if failure != "" {
+		all := g.Failures()
+		i := slices.IndexFunc(all, func(f gate.Failure) bool { return f.ID == failure })
+		if i < 0 {
+			return usage("the gate has no failure "+quoted(failure), "leave out --failure to see those that it has")
+		}
+		folder = all[i].Folder
+	} else if all := g.Failures(); len(all) > 0 && all[0].Folder == folder {
+		failure = all[0].ID // the run's worst may be a known one
+	}
+	if err := e.print("%s\n", strings.Join(show.Gate(e.style(), g.Result), "\n")); err != nil || folder == "" {
+		return err
+	}
+	f, err := g.Run(folder)
+	if err != nil {
+		return err
+	}
+	e.print("\n%s\n", e.style().Bold("The run "+f.Path()))
+	return e.explainRun(f, failure)
+}
+
+func (e *env) explainRun(f *results.Folder, failure string) error {
 	run, err := ended(f)
 	if err != nil {
 		return err
@@ -40,9 +79,38 @@ func (e *env) explainRun(f *results.Folder) error {
 	if err != nil {
 		return usage(f.Path()+": "+err.Error(), "remove "+results.VerdictFile+", and judge the run again: "+check)
 	}
+	r, others, err := oneFailure(run, r, failure)
+	if err != nil {
+		return err
+	}
 	x := report.Explain(report.Input{Dir: f.Path(), Run: run, Report: r})
 	for _, note := range x.Notes {
 		e.note("%s", note)
 	}
-	return e.print("%s\n", strings.Join(show.Explanation(e.style(), run, r, x), "\n"))
+	lines := show.Explanation(e.style(), run, r, x)
+	if len(others) > 0 {
+		lines = append(lines, "", e.style().Bold("Other failures of this run"))
+	}
+	for _, o := range others {
+		command := shell.Command(append(e.program(), "explain", f.Path(), "--failure", o.ID)...)
+		lines = append(lines, e.style().Text("  "+narrate.Damage(o.Lost, o.Violations)+": "+command))
+	}
+	return e.print("%s\n", strings.Join(lines, "\n"))
+}
+
+// oneFailure leaves of a report the named failure, or else the worst. An application's explanation
+// has room for all.
+func oneFailure(run *history.Run, r *checkers.Report, name string) (_ *checkers.Report, others []checkers.Failure, _ error) {
+	all := r.Failures()
+	if name == "" && (len(all) < 2 || run.App != nil) {
+		return r, nil, nil
+	}
+	var names []string
+	for i, f := range all {
+		if name == "" || f.ID == name {
+			return narrate.Only(r, &f), slices.Delete(all, i, i+1), nil
+		}
+		names = append(names, f.ID)
+	}
+	return nil, nil, usage("the run has no failure "+quoted(name), didYouMean(name, names, "it has "+cmp.Or(strings.Join(names, ", "), "none")))
 }

@@ -23,6 +23,7 @@ var valueWords = map[string]string{
 	"client-protocol": "RELEASE", "request": "TYPE", "client-id": "ID", "count": "N", "commands": "FILE", "prefix": "PREFIX", "topic-config": "KEY=VALUE",
 	"input": "TOPIC,...", "output": "TOPIC,...", "topic": "TOPIC,...", "sample": "FILE", "key": "TEXT", "read": "COMMAND", "write": "COMMAND", "kill": "COMMAND",
 	"expect": "PROMISE", "faults": "NAME,...", "error": "REQUEST=CODE",
+	"label": "TEXT", "baseline": "GATE|RUNS", "failed": "GATE", "failure": "NAME",
 	"on": "PLACE", "runner-image": "IMAGE", "pod-cpu": "CORES", "pod-memory": "SIZE", "namespace": "NAME", "context": "NAME",
 }
 
@@ -179,6 +180,9 @@ func flagFailure(c *cobra.Command, err error) error {
 		var known []string
 		c.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, "--"+f.Name) })
 		written := "--" + missing.GetSpecifiedName()
+		if written == "--time" && slices.Contains(known, "--duration") { // as campaigns call it
+			return usage("unknown flag "+written, "did you mean --duration? "+hint)
+		}
 		return usage("unknown flag "+written, didYouMean(written, known, hint))
 	case errors.As(err, &bad):
 		return usage(fmt.Sprintf("--%s: %q is not %s", bad.GetFlag().Name, bad.GetValue(), wanted(bad.GetFlag().Value.Type())), hint)

@@ -19,6 +19,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/hinted"
+	"soak/internal/shell"
 	"soak/internal/version"
 	"soak/results/again"
 	"soak/results/gate"
@@ -39,7 +40,7 @@ type gateTask struct {
 }
 
 func gateCommand(e *env) *cobra.Command {
-	on, builtIn := &onFlags{}, &settingsGate{}
+	on, builtIn, earlier := &onFlags{}, &settingsGate{}, &earlierGate{}
 	c := e.command("gate [FILE] [FLAGS]", "run the scenarios of a gate file, and decide: passed or failed",
 		"Run the scenarios that a gate file lists, one after the other or in pods on Kubernetes, and decide. Exit code: 0 passed, 1 violated or a threshold crossed, 3 inconclusive, "+
 			"4 the harness failed. Runs go into DIR; gate.json, index.html, junit.xml and summary.md into DIR/gates/TIME-NAME, and DIR/gates/latest points there.\n"+
@@ -54,8 +55,14 @@ func gateCommand(e *env) *cobra.Command {
 			if e.stop.asked() {
 				return e.stop.code(), nil
 			}
+			if err == nil {
+				err = earlier.apply(e, plan)
+			}
 			if err != nil {
 				return 0, err
+			}
+			for _, warning := range plan.Warnings {
+				e.note("%s", warning)
 			}
 			g := &gateTask{env: e, plan: plan, files: map[*gate.Entry]string{}}
 			scenarios, err := g.prepare()
@@ -83,6 +90,7 @@ func gateCommand(e *env) *cobra.Command {
 	e.outFlag(c)
 	e.jsonFlag(c, "print one JSON object with the result")
 	e.quietFlag(c, "print the result only")
+	earlier.add(c)
 	builtIn.add(c)
 	on.add(c, 2, false)
 	return c
@@ -219,6 +227,7 @@ func (g *gateTask) run(spread gate.Spread) (int, error) {
 	if beside != nil {
 		g.note("%v", beside)
 	}
+	g.renewHistory(afterGate)
 	code := g.stop.or(r.Exit)
 	hint := "free some space; the runs' own folders have their verdicts"
 	if pods.Refused(err) {
@@ -267,6 +276,9 @@ func (g *gateTask) once(j gate.Job) gate.Done {
 		progress = io.Discard
 	}
 	words, within := g.command(j)
+	if g.plan.Label != "" {
+		words = slices.Insert(words, cmp.Or(max(0, slices.Index(words, "--")), len(words)), "--label="+g.plan.Label)
+	}
 	began := time.Now()
 	last, folder, err := g.childRuns(g.out).Run(g.stop.ctx, words, within, progress)
 	took := time.Since(began)
@@ -274,7 +286,7 @@ func (g *gateTask) once(j gate.Job) gate.Done {
 		return gate.Done{Seed: j.Seed, Took: took, Folder: last.Folder, Trouble: err.Error()}
 	}
 	if !g.quiet {
-		g.print("%s\n", g.style().Text(fmt.Sprintf("%s%s: %s", j.Words, seed, narrate.Headline(last.Report))))
+		g.print("%s\n", g.style().Text(fmt.Sprintf("%s%s: %s", j.Words, seed, narrate.Headline(narrate.ByHarm(last.Report)))))
 	}
 	return gate.Read(folder, j.Seed, took)
 }
@@ -288,9 +300,8 @@ func attemptWords(j gate.Job) string {
 
 // printResult tells a person what came of the gate.
 func (g *gateTask) printResult(r *gate.Result) error {
-	headline := strings.ToUpper(r.Outcome) + "  " + show.Cut(r.Sentence, 400)
 	if g.quiet {
-		return g.printText("%s", headline)
+		return g.printText("%s  %s", strings.ToUpper(r.Outcome), show.Cut(r.Sentence, 400))
 	}
 	rows := [][]string{{"SCENARIO", "DRIVER", "REPETITION", "OUTCOME", "WHY"}}
 	for i := range r.Repetitions {
@@ -316,6 +327,25 @@ func (g *gateTask) printResult(r *gate.Result) error {
 		}
 		g.printText("%s; %s", k.Words(), seen)
 	}
-	g.printText("%s", headline)
-	return g.print("folder:  %s\n", g.dir)
+	for line := range strings.Lines(r.Entries()) {
+		if !strings.HasPrefix(line, " ") {
+			g.printText("to accept the failures below, add to %s:", g.plan.File)
+		}
+		g.print("%s\n", g.style().Text(strings.TrimSuffix(line, "\n")))
+	}
+	g.print("%s\n", strings.Join(show.Gate(g.style(), r), "\n"))
+	command := func(label string, words ...string) {
+		g.print("%-13s%s\n", label, g.style().Text(shell.Command(slices.Concat(g.program(), words)...)))
+	}
+	if worst := r.Worst(); worst != "" && r.Exit != exitHolds {
+		command("explain:", "explain", worst)
+	}
+	if r.Exit != exitHolds && isFile(g.plan.File) {
+		words := []string{"gate", g.plan.File, "--failed", g.dir}
+		if g.out != defaultOut {
+			words = append(words, "--out", g.out)
+		}
+		command("repeat:", words...)
+	}
+	return g.print("report       %s\nfolder:      %s\n", filepath.Join(g.dir, gate.PageFile), g.dir)
 }

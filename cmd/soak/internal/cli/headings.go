@@ -36,7 +36,7 @@ var helpSections = map[string][]section{
 		under("fit a running cluster's rules for topics", "prefix topic-config partitions replication-factor"),
 		under("break a running cluster", "attach kubernetes context commands yes majority unguarded"),
 		under("length and clients", "duration client client-protocol"),
-		under("output", "out records metrics-addr json quiet"),
+		under("output", "out label records metrics-addr json quiet verbose"),
 	},
 	"soak probe": {
 		under("start a server", "profile set config driver image nodes logs"),
@@ -48,7 +48,7 @@ var helpSections = map[string][]section{
 		under("the application's output", "output read expect"),
 		under("faults", "faults error kill patience"),
 		under("cluster", "topic partitions port profile set config driver image"),
-		under("output", "out json quiet"),
+		under("output", "out label json quiet verbose"),
 	},
 	"soak campaign": {
 		under("seeds", "seeds from time"),
@@ -58,9 +58,10 @@ var helpSections = map[string][]section{
 		under("output", "out metrics-addr json quiet"),
 	},
 	"soak gate": {
+		under("build on an earlier gate", "baseline threshold failed"),
 		under("test your broker settings, without a gate file", "config profile set image"),
 		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory context namespace dry-run"),
-		under("output", "out json quiet"),
+		under("output", "out label json quiet"),
 	},
 	"soak selftest": {
 		under("search for bugs", "bug tries jobs"),

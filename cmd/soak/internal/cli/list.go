@@ -24,6 +24,7 @@ type listFlags struct {
 	filter   results.Filter
 	bugs     bool
 	strips   bool
+	failures bool
 	findings int // against how many earlier runs; 0: not asked for
 }
 
@@ -31,10 +32,14 @@ func listCommand(e *env) *cobra.Command {
 	f := &listFlags{}
 	c := e.command("list [FLAGS]", "list the stored runs, newest first, and each scenario's verdicts",
 		"List the stored runs, newest first, and under them each scenario with a strip of its verdicts (oldest to newest: . holds, V violated, "+
-			"? inconclusive, ! the harness failed, - not judged) and how often it was violated, with a 95 % interval.",
+			"? inconclusive, ! the harness failed, - not judged) and how often it was violated, with a 95 % interval.\n"+
+			"With --failures: each failure once, over all runs, also the pruned ones. DIR/index.html shows the same, and is renewed.",
 		0, 0, func(fs *pflag.FlagSet) (int, error) {
 			if fs.Changed("bugs") {
 				f.filter.Bugs = &f.bugs
+			}
+			if f.failures {
+				return exitHolds, e.listFailures(fs, f.filter)
 			}
 			return exitHolds, e.listRuns(f)
 		})
@@ -49,7 +54,8 @@ func listCommand(e *env) *cobra.Command {
 	fs.BoolVar(&f.bugs, "bugs", false, "only runs with injected bugs; --bugs=false: only runs without")
 	fs.IntVar(&f.filter.Last, "last", 0, "only the newest N runs")
 	fs.BoolVar(&f.strips, "strips", false, "print only the summary line of each scenario")
-	fs.IntVar(&f.findings, "findings", 0, "compare the findings of each scenario's newest run with the N runs before it: new, ongoing, resolved or unclear")
+	fs.BoolVar(&f.failures, "failures", false, "list failures instead of runs: since when, how often, how harmful; and measures that have changed")
+	fs.IntVar(&f.findings, "findings", 0, "compare the failures of each scenario's newest run with the N runs before it: new, ongoing, resolved or unclear")
 	positive(fs, "last", "findings")
 	e.jsonFlag(c, "print one JSON object a line")
 	return c
@@ -107,7 +113,7 @@ func (e *env) runTable(runs []results.Entry) error {
 }
 
 func (e *env) stripTable(strips []results.Strip) error {
-	rows := [][]string{{"SCENARIO", "DRIVER", "RUNS", "VIOLATED", "LATEST IS RIGHT", "BUGS"}}
+	rows := [][]string{{"SCENARIO", "DRIVER", "RUNS", "VIOLATED", "OLD TO NEW", "BUGS"}}
 	for _, s := range strips {
 		rows = append(rows, []string{s.Scenario, s.Driver, show.Count(int64(len(s.Entries))), flakeWords(&s), s.Marks(stripWidth), strings.Join(s.Bugs, ",")})
 	}
@@ -141,7 +147,7 @@ func flakeWords(s *results.Strip) string {
 	}
 	r := results.Wilson(k, n)
 	words := fmt.Sprintf("%d of %d, %.0f-%.0f %%", k, n, 100*r.Low, 100*r.High)
-	if k > 0 && k < n {
+	if s.Flaky() {
 		words += ", flaky"
 	}
 	return words
@@ -193,7 +199,7 @@ func (e *env) listJSON(f *listFlags, runs []results.Entry, strips []results.Stri
 		if f.findings > 0 {
 			var found []map[string]any
 			for _, c := range findingsOf(s, f.findings) {
-				found = append(found, map[string]any{"checker": c.Signature.Checker, "kind": c.Signature.Kind, "place": c.Signature.Place, "status": c.Status,
+				found = append(found, map[string]any{"failure": c.Failure, "checker": c.Signature.Checker, "kind": c.Signature.Kind, "place": c.Signature.Place, "status": c.Status,
 					"before": c.Old, "sentence": c.Sentence})
 			}
 			line["newest"], line["findings"] = s.Entries[0].ID, found

@@ -14,6 +14,8 @@ import (
 type output struct {
 	json  bool
 	quiet bool
+
+	verbose bool
 }
 
 func (o *output) jsonFlag(c *cobra.Command, help string) {
@@ -22,6 +24,13 @@ func (o *output) jsonFlag(c *cobra.Command, help string) {
 
 func (o *output) quietFlag(c *cobra.Command, help string) {
 	c.Flags().BoolVarP(&o.quiet, "quiet", "q", false, help)
+}
+
+// verboseVariable makes --verbose the default, for scripts that read those lines.
+const verboseVariable = "SOAK_VERBOSE"
+
+func (e *env) verboseFlag(c *cobra.Command) {
+	c.Flags().BoolVarP(&e.verbose, "verbose", "v", false, "print the whole verdict, not its summary; "+verboseVariable+"=1 does the same")
 }
 
 func (e *env) style() show.Style { return show.StyleOf(e.stdout, e.getenv) }

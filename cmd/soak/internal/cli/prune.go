@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"math"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -8,6 +10,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/results"
+	"soak/results/ledger"
 	"soak/results/measure"
 )
 
@@ -15,7 +18,7 @@ func pruneCommand(e *env) *cobra.Command {
 	o := results.PruneOptions{UnderWay: owner.Alive}
 	c := e.command("prune --keep N [FLAGS]", "remove old runs, but no violated ones",
 		"Remove stored runs beyond the newest N of each scenario, driver and set of injected bugs. Violated runs stay unless --violated is given.\n"+
-			"Runs that are under way, were not judged or cannot be read always stay.", 0, 0, func(*pflag.FlagSet) (int, error) { return exitHolds, e.prune(o) })
+			"The last run that held always stays, and so do runs that are under way, were not judged or cannot be read. soak list --failures keeps counting the removed ones.", 0, 0, func(*pflag.FlagSet) (int, error) { return exitHolds, e.prune(o) })
 	e.outFlag(c)
 	fs := c.Flags()
 	fs.IntVar(&o.Keep, "keep", 0, "how many of the newest runs to keep, for each line of soak list --strips")
@@ -34,6 +37,12 @@ func (e *env) prune(o results.PruneOptions) error {
 	removed, freed := "removed", "freed"
 	if o.DryRun {
 		removed, freed = "would remove", "would free"
+	}
+	if !o.DryRun {
+		if _, err := ledger.Renew(e.out, ledger.Options{Patience: math.MaxInt64, UnderWay: owner.Alive}); err != nil {
+			e.note("%v", err) // a full disk is when people prune
+		}
+		defer func() { _, _ = ledger.Renew(e.out, ledger.Options{UnderWay: owner.Alive}) }() // for its links; trouble was told above
 	}
 	pruned, err := results.Prune(e.out, o)
 	var bytes, gone, left int64

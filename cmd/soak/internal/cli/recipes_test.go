@@ -16,10 +16,10 @@ func TestRecipesSayWhatThereIs(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatal(files, err)
 	}
-	command := regexp.MustCompile(`(?m)(?:bin/|^ *)soak ([a-z]+)([^#\n` + "`" + `]*)`)
+	command := regexp.MustCompile(`(?m)(?:bin/|^ *|exec |run: )soak ([a-z]+)([^#\n` + "`" + `]*)`)
 	flag := regexp.MustCompile(`(?:^|\s)(--?[a-z][a-z-]*)`)
 	seen := 0
-	for _, f := range append(files, "../../../../docs/recipes.md") {
+	for _, f := range append(files, "../../../../docs/recipes.md", "../../../../docs/nightly.md") {
 		text, err := os.ReadFile(f)
 		if err != nil {
 			t.Fatal(err)

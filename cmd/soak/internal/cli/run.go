@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -43,6 +44,7 @@ type runFlags struct {
 	to       map[string]string // the same for an upgrade
 	back     bool              // and it is undone
 	metrics  string            // where the Prometheus endpoint listens, "" for none
+	label    string
 	attach   attachFlags
 }
 
@@ -95,6 +97,8 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	metricsFlag(fs, &f.metrics, "run")
 	e.jsonFlag(c, "print one JSON object a line; the last one is the verdict")
 	e.quietFlag(c, "print the verdict only")
+	e.verboseFlag(c)
+	labelFlag(c, &f.label)
 	f.attach.add(fs)
 	f.profileFlags(c)
 	fs.StringToStringVar(&f.to, "to", nil, "with the scenario upgrade: the new release, as home=DIR or image=IMAGE; takes any variable of --set, and may be repeated")
@@ -120,6 +124,12 @@ func (f *runFlags) check(fs *pflag.FlagSet) error {
 	}
 	if fs.NArg() == 1 {
 		f.scenario = fs.Arg(0)
+	}
+	if _, builtIn := scenario.Source(f.scenario); !builtIn && slices.Contains(profiles.Names(), f.scenario) && !isFile(f.scenario) {
+		return usage(f.scenario+" is a profile, not a scenario", "soak run --profile "+f.scenario)
+	}
+	if hint := mistaken(f.scenario); hint != "" {
+		return usage(f.scenario+" is no scenario", hint)
 	}
 	if fs.Changed("config") && f.config == "" {
 		return usage("--config names no file", "soak run --profile kafka --config server.properties")

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/campaign/child"
 	"soak/chaos/attached"
 	"soak/chaos/docker"
 	"soak/chaos/runloop"
@@ -105,6 +106,9 @@ func partitions(s *scenario.Scenario) int {
 // carry has a run carried out while a person watches, and judges it. A refused one leaves no folder.
 // A second signal calls hurry, which may be nil.
 func (t *task) carry(ctx context.Context, r *run.Run, h run.Hooks, hurry func()) (outcome, error) {
+	if r.Desc.Label = t.flags.label; t.setup != nil {
+		r.Desc.Checksum = t.setup.Checksum(ctx) // now: the next build may come before the run ends
+	}
 	if err := r.Create(t.out); err != nil {
 		if none := (*run.NoOwnerError)(nil); errors.As(err, &none) {
 			err = harness("starting the run", err, "the state directory must be writable: $XDG_STATE_HOME/soak, or ~/.local/state/soak")
@@ -227,5 +231,8 @@ func (t *task) judge(r *run.Run) (outcome, error) {
 		t.note("the injected bug was reached, but no checker found it in this run: try another seed or more faults (soak selftest shows runs that find it)")
 	}
 	t.ending(r.Folder, r.Desc, j, code)
+	if t.getenv(child.Env) == "" { // a gate does it once, and a campaign has its own journal
+		t.renewHistory(afterRun)
+	}
 	return outcome{exit: code, verdict: j.Report.Outcome}, t.broken
 }

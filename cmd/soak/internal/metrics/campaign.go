@@ -38,7 +38,7 @@ func (c *Campaign) Progress(t *campaign.Tally, done uint64, took time.Duration) 
 	for _, g := range groups {
 		failures[g.Checker] += g.Count
 	}
-	c.show(append(seedMetrics(t.Seeds, t.Failed, len(groups), t.Faults, failures),
+	c.show(append(seedMetrics(t.Seeds, t.Failed, len(t.Broken()), t.Faults, failures),
 		counter("soak_campaign_seeds_rechecked_total", "Seeds that were simulated twice, and had to come out the same.", t.Rechecked),
 		counter("soak_campaign_simulated_seconds_total", "Virtual time of all runs.", t.Virtual.Seconds()),
 		counter("soak_campaign_events_total", "Events of all runs.", t.Events),
@@ -52,7 +52,7 @@ func seedMetrics(seeds, failed, groups, faults int, failures map[string]int) []p
 	now := []prometheus.Metric{
 		counter("soak_campaign_seeds_total", "Seeds done, with those that an earlier call had done.", seeds),
 		counter("soak_campaign_seeds_failed_total", "Seeds whose run violated something.", failed),
-		gauge("soak_campaign_failure_kinds", "Different signatures among the failures.", groups),
+		gauge("soak_campaign_failure_kinds", "Different failures, by their identity.", groups),
 		counter("soak_campaign_faults_total", "Faults injected in all runs.", faults),
 	}
 	for checker, n := range failures {

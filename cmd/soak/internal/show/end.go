@@ -30,10 +30,11 @@ type Ending struct {
 // gapsShown bounds what the end lists of the gaps of one checker.
 const gapsShown = 2
 
-// End prints the end of a run: the verdict with its reasons, what was done to the cluster, and the
-// commands to type next. It counts the checkers; `soak explain` and the run folder list them.
+// End prints the end of a run for --verbose: the verdict with its reasons, what was done to the
+// cluster, and the commands to type next. It counts the checkers; `soak explain` lists them.
 func End(w io.Writer, s Style, e Ending) error {
 	n := narrate.Narrator{Run: e.Run}
+	e.Report = narrate.ByHarm(e.Report)
 	if e.Facts != nil {
 		n.Faults = e.Facts.Faults
 	}
@@ -55,7 +56,7 @@ func End(w io.Writer, s Style, e Ending) error {
 	return nil
 }
 
-// Headline is the verdict in one line, as -q prints it.
+// Headline is the verdict's own sentence, as -q prints it with --verbose.
 func Headline(s Style, r *checkers.Report) string {
 	return s.outcome(r.Outcome) + s.Text(r.Sentence)
 }

@@ -21,9 +21,15 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 	if run.App != nil {
 		return appExplanation(s, run, r, x)
 	}
+	worst := narrate.ByHarm(r)
 	r = cmp.Or(x.Report, r)
 	n := narrate.Narrator{Run: run, Faults: x.Faults}
 	lines := verdictLines(s, n, r, math.MaxInt)
+	if failures := r.Failures(); len(failures) > 0 { // the headline is the verdict's, whichever violation is told
+		f, told := failures[0], s.hanging(s.outcome(r.Outcome), narrate.Headline(r))
+		lines = slices.Concat(s.hanging(s.outcome(r.Outcome), narrate.Headline(worst)),
+			s.labelled("failure", f.ID+": "+narrate.Damage(f.Lost, f.Violations)), lines[len(told):])
+	}
 	broken := narrate.Broken(r)
 	if len(broken) == 0 {
 		return slices.Concat(lines, coverageLines(s, n, r), s.labelled("note:", r.Notes...),

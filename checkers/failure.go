@@ -1,0 +1,235 @@
+package checkers
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judge/defect"
+)
+
+// Harm ranks failures by what they do to a cluster's users.
+type Harm int
+
+// Harms, from the least.
+const (
+	HarmOutage    Harm = defect.Outage    // something is slow, or does not serve
+	HarmProtocol  Harm = defect.Protocol  // a wrong response, or a broken invariant
+	HarmCrash     Harm = defect.Crash     // a node ends
+	HarmWrongData Harm = defect.WrongData // duplicates, a wrong order, or what nobody may see
+	HarmLoss      Harm = defect.Loss      // something acknowledged is gone
+)
+
+var harmNames = []string{"", "outage", "protocol", "crash", "wrong-data", "loss"}
+
+// String is the harm as JSON has it.
+func (h Harm) String() string { return harmNames[max(0, min(h, HarmLoss))] }
+
+// MarshalText implements encoding.TextMarshaler.
+func (h Harm) MarshalText() ([]byte, error) { return []byte(h.String()), nil }
+
+// UnmarshalText reads the harm of a newer version as none.
+func (h *Harm) UnmarshalText(text []byte) error {
+	*h = Harm(max(0, slices.Index(harmNames, string(text))))
+	return nil
+}
+
+// Sighting is a violation with the checker that found it.
+type Sighting struct {
+	Checker string
+	*Violation
+}
+
+// Signature of the violation.
+func (s Sighting) Signature() Signature {
+	return Signature{s.Checker, s.Kind, cmp.Or(s.Place, unplaced)}
+}
+
+// Failure is a root violation with its consequences. Runs with the same defect have the same ID,
+// whatever faults they had.
+type Failure struct {
+	ID          string // "records-lost", "fatal-error:UNKNOWN_SERVER_ERROR"; of a Rule, "checker/kind"
+	Harm        Harm
+	Root, Worst Sighting // the earliest of the root's kinds, and the earliest of the most harmful
+	Checkers    []string // that found a part of it, the most harmful first
+	Violations  int64
+	Lost        int64 // acknowledged records
+	// Unsure says that it has violations which the verdict did not keep, and which may have other
+	// symptoms.
+	Unsure bool
+
+	parts []partKey
+}
+
+// Has reports whether a violation of the report belongs to the failure.
+func (f *Failure) Has(checker string, v *Violation) bool {
+	return slices.Contains(f.parts, partKey{checker, v.Kind, v.Facts.Symptom})
+}
+
+type partKey struct{ checker, kind, symptom string }
+
+// part is the violations of one kind and symptom.
+type part struct {
+	partKey
+	defect.Defect
+	id          string
+	first       *Violation
+	count, lost int64
+	unsure      bool
+}
+
+func (p *part) began() int64 { return cmp.Or(p.first.Time, math.MaxInt64) }
+
+// defectOf knows the kinds of the shipped checkers. A Rule's kind explains nothing, and nothing
+// explains it.
+func defectOf(key partKey) defect.Defect {
+	d, known := defect.Of(key.kind, key.symptom)
+	if !known || !slices.ContainsFunc(shipped, func(e *judge.Entry) bool { return e.ID == key.checker }) {
+		return defect.Unknown(key.checker + "/" + key.kind)
+	}
+	return d
+}
+
+func (r *Report) parts() (all []*part) {
+	for i := range r.Verdicts {
+		v := &r.Verdicts[i]
+		from, kept := len(all), map[string]int64{}
+		for k := range v.Violations {
+			x := &v.Violations[k]
+			key := partKey{v.Checker, x.Kind, x.Facts.Symptom}
+			at := slices.IndexFunc(all[from:], func(p *part) bool { return p.partKey == key })
+			if at < 0 {
+				at, all = len(all)-from, append(all, newPart(key, x))
+			}
+			p := all[from+at]
+			if p.count, kept[x.Kind] = p.count+1, kept[x.Kind]+1; x.Time != 0 && x.Time < p.began() {
+				p.first = x
+			}
+		}
+		all = append(all, addUnkept(v, all[from:], kept)...)
+		if at := slices.IndexFunc(all[from:], func(p *part) bool { return strings.HasPrefix(p.kind, "lost-") }); at >= 0 {
+			all[from+at].lost = v.Totals.Lost.Records
+		}
+	}
+	return all
+}
+
+func newPart(key partKey, first *Violation) *part {
+	p := &part{partKey: key, Defect: defectOf(key), first: first}
+	if p.id = p.Name; key.symptom != "" && p.Symptoms != defect.Ignored {
+		symptom := key.symptom
+		if _, code, isError := strings.Cut(symptom, " "); isError && key.checker == Responses {
+			symptom = code // one wrong belief gives the same error to many requests
+		}
+		p.id += ":" + strings.ReplaceAll(symptom, " ", "-")
+	}
+	return p
+}
+
+// addUnkept counts the violations that a verdict has only in its totals. A kind that it has kept
+// nothing of is a new part.
+func addUnkept(v *Verdict, parts []*part, kept map[string]int64) (more []*part) {
+	if len(parts) > 0 && len(v.Totals.Kinds) == 0 && v.Unkept() > 0 { // an older verdict has no totals
+		parts[0].count, parts[0].unsure = parts[0].count+v.Unkept(), true
+	}
+	for _, kind := range slices.Sorted(maps.Keys(v.Totals.Kinds)) {
+		n := v.Totals.Kinds[kind] - kept[kind]
+		if n <= 0 || len(parts) == 0 {
+			continue
+		}
+		var p *part
+		if at := slices.IndexFunc(parts, func(p *part) bool { return p.kind == kind }); at >= 0 {
+			p = parts[at]
+		} else {
+			sentence := fmt.Sprintf("%s of the kind %s, beyond those that the verdict keeps", judge.Plural(n, "violation"), kind)
+			p = newPart(partKey{checker: v.Checker, kind: kind}, &Violation{Kind: kind, Sentence: sentence})
+			more = append(more, p)
+		}
+		p.count, p.unsure = p.count+n, p.Symptoms == defect.Each
+	}
+	return more
+}
+
+// Failures groups the violations, the most harmful failure first. A violation belongs to the first
+// failure that can have caused it. Any other is a root.
+func (r *Report) Failures() []Failure {
+	parts := r.parts()
+	slices.SortStableFunc(parts, func(a, b *part) int { return cmp.Or(cmp.Compare(a.Depth, b.Depth), cmp.Compare(a.began(), b.began())) })
+	var groups [][]*part // the root first
+	for _, p := range parts {
+		at := slices.IndexFunc(groups, func(g []*part) bool { return slices.ContainsFunc(g, p.same) })
+		if at < 0 {
+			at = slices.IndexFunc(groups, func(g []*part) bool { return slices.ContainsFunc(g, p.follows) })
+		}
+		if at < 0 {
+			at, groups = len(groups), append(groups, nil)
+		}
+		groups[at] = append(groups[at], p)
+	}
+	var out []Failure
+	for _, g := range groups {
+		out = append(out, r.failureOf(g))
+	}
+	slices.SortStableFunc(out, func(a, b Failure) int { return cmp.Or(cmp.Compare(b.Harm, a.Harm), cmp.Compare(b.Lost, a.Lost)) })
+	return out
+}
+
+func (p *part) same(q *part) bool {
+	return p.id == q.id || p.Name == q.Name && p.Symptoms == defect.First
+}
+
+// lateCause is how much later than its effect a cause may show.
+const lateCause = int64(30 * time.Second)
+
+// follows asks for the order in time only of outages and crashes, which show when they happen.
+// Wrong data is often seen much later than its effects, or has the time of its write.
+func (p *part) follows(q *part) bool {
+	timed := (p.Harm == defect.Outage || p.Harm == defect.Crash) && q.first.Time != 0
+	return q.Causes(p.Defect) && (!timed || q.began()-lateCause <= p.began())
+}
+
+func (r *Report) failureOf(parts []*part) Failure {
+	root := parts[0]
+	f := Failure{ID: root.id, Root: Sighting{root.checker, root.first}}
+	order := func(p *part) int {
+		return slices.IndexFunc(r.Verdicts, func(v Verdict) bool { return v.Checker == p.checker })
+	}
+	slices.SortStableFunc(parts, func(a, b *part) int {
+		return cmp.Or(cmp.Compare(b.Harm, a.Harm), cmp.Compare(order(a), order(b)), cmp.Compare(a.began(), b.began()))
+	})
+	f.Harm, f.Worst = Harm(parts[0].Harm), Sighting{parts[0].checker, parts[0].first}
+	if root.id == parts[0].id {
+		f.Root = f.Worst
+	}
+	for _, p := range parts {
+		f.Violations, f.Lost, f.Unsure, f.parts = f.Violations+p.count, f.Lost+p.lost, f.Unsure || p.unsure, append(f.parts, p.partKey)
+		if !slices.Contains(f.Checkers, p.checker) {
+			f.Checkers = append(f.Checkers, p.checker)
+		}
+	}
+	return f
+}
+
+// FailureNames are the identities that failures of the shipped checkers can have, without symptoms.
+func FailureNames() (names []string) {
+	for _, e := range shipped {
+		for kind := range e.Kinds {
+			names = append(names, defectOf(partKey{checker: e.ID, kind: kind}).Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// KindsOf lists the kinds of violation of a shipped checker; nil for any other.
+func KindsOf(checker string) []string {
+	if i := slices.IndexFunc(shipped, func(e *judge.Entry) bool { return e.ID == checker }); i >= 0 {
+		return slices.Sorted(maps.Keys(shipped[i].Kinds))
+	}
+	return nil
+}

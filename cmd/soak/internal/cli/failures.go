@@ -1,0 +1,180 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"soak/chaos/owner"
+	"soak/checkers"
+	"soak/cmd/soak/internal/show"
+	"soak/results"
+	"soak/results/ledger"
+)
+
+// maxLabel is in characters.
+const maxLabel = 200
+
+// labelFlag adds --label.
+func labelFlag(c *cobra.Command, label *string) {
+	c.Flags().StringVar(label, "label", "", "name the build that is tested, such as by its commit; lists and index.html show it")
+	f := c.Flags().Lookup("label")
+	f.Value = checked{f.Value, func(text string) error {
+		*label = strings.TrimSpace(text)
+		if !utf8.ValidString(text) || utf8.RuneCountInString(text) > maxLabel || strings.ContainsFunc(*label, unicode.IsControl) {
+			return usage(fmt.Sprintf("--label takes one line of at most %d characters", maxLabel), `--label "$(git describe --always)"`)
+		}
+		return nil
+	}}
+}
+
+// How long commands read older runs for the history's measures.
+const (
+	afterRun  = 0
+	afterGate = time.Minute // its own runs are not read yet
+	onRequest = 20 * time.Second
+)
+
+// renewHistory never changes what came of a command.
+func (e *env) renewHistory(patience time.Duration) {
+	if _, err := ledger.Renew(e.out, ledger.Options{Patience: patience, UnderWay: owner.Alive}); err != nil {
+		e.note("%v", err)
+	}
+}
+
+func (e *env) listFailures(fs *pflag.FlagSet, filter results.Filter) error {
+	for _, name := range []string{"verdict", "last", "strips", "findings"} {
+		if fs.Changed(name) {
+			return usage("--"+name+" and --failures exclude each other", "leave out one of them")
+		}
+	}
+	book, err := ledger.Renew(e.out, ledger.Options{Patience: onRequest, UnderWay: owner.Alive})
+	if book == nil {
+		return err
+	}
+	if err != nil {
+		e.note("%v", err)
+	}
+	for _, p := range book.Problems {
+		e.note("skipped %s: %s", filepath.Join(e.out, p.Name), p.Why)
+	}
+	if book.Unmeasured > 0 {
+		e.note("the measures of %s are not read yet; the same command reads more", count(book.Unmeasured, "run"))
+	}
+	book.Runs = slices.DeleteFunc(book.Runs, func(r *ledger.Run) bool {
+		return len(filter.Take([]results.Entry{{Scenario: r.Scenario, Driver: r.Driver, Bugs: r.Bugs}})) == 0
+	})
+	failures := book.Failures()
+	if e.json {
+		for i := range failures {
+			e.printJSON(e.failureLine(book, &failures[i]))
+		}
+		return e.broken
+	}
+	if len(failures) == 0 {
+		e.print("no failure in %s under %s\n", count(len(book.Runs), "run"), e.out)
+	}
+	e.failureTables(failures)
+	e.printChanges(book)
+	if page := filepath.Join(e.out, ledger.PageFile); isFile(page) {
+		e.print("\nreport  %s\n", page)
+	}
+	return e.broken
+}
+
+// failureTables prints a table for each server.
+func (e *env) failureTables(failures []ledger.Failure) {
+	for first := true; len(failures) > 0; first = false {
+		server := failures[0].Last.Subject()
+		rows := [][]string{{"FAILURE", "STATUS", "RATE", "FIRST SEEN", "LAST SEEN", "LAST GOOD", "WORST DAMAGE"}}
+		failures = slices.DeleteFunc(failures, func(f ledger.Failure) bool {
+			if f.Last.Subject() != server {
+				return false
+			}
+			good, status := "none", string(f.Status)
+			if f.LastGood != nil {
+				good = cmp.Or(show.Cut(f.GoodBuild(), 24), f.LastGood.Day())
+			}
+			if f.Progress() != "" {
+				status += fmt.Sprintf(", %d/%d clean", f.Clean, f.CleanNeeded)
+			}
+			rows = append(rows, []string{f.ID, status, f.Rate(), f.First.Day(), f.Last.Day(), good, f.Damage()})
+			return true
+		})
+		if !first {
+			e.print("\n")
+		}
+		e.print("%s\n", e.style().Bold(server))
+		e.table(rows)
+	}
+}
+
+func (e *env) printChanges(book *ledger.Book) {
+	for _, s := range book.Series() {
+		for i, c := range s.Changes() {
+			if i == 0 {
+				e.print("\n%s\n", e.style().Bold(s.Name()))
+			}
+			e.printText("  %s", c)
+		}
+	}
+}
+
+// failureJSON is a line of soak list --failures --json.
+type failureJSON struct {
+	Type        string        `json:"type"`
+	ID          string        `json:"id"`
+	Status      ledger.Status `json:"status"`
+	Harm        checkers.Harm `json:"harm"`
+	Server      string        `json:"server"`
+	Scenarios   []string      `json:"scenarios"`
+	Sentence    string        `json:"sentence"`
+	First       *seenJSON     `json:"first_seen"`
+	Last        *seenJSON     `json:"last_seen"`
+	LastGood    *seenJSON     `json:"last_good"`
+	Shown       int           `json:"shown"`
+	Of          int           `json:"of"`
+	Clean       int           `json:"clean"`
+	CleanNeeded int           `json:"clean_needed"`
+	Lost        int64         `json:"lost"`
+	Violations  int64         `json:"violations"`
+}
+
+type seenJSON struct {
+	Run    string    `json:"run"`
+	Time   time.Time `json:"time"`
+	Folder string    `json:"folder,omitempty"` // if it is still there
+	ledger.Build
+}
+
+func (e *env) failureLine(book *ledger.Book, f *ledger.Failure) failureJSON {
+	seen := func(r *ledger.Run) *seenJSON {
+		if r == nil {
+			return nil
+		}
+		s := &seenJSON{Run: r.ID, Time: r.Time, Build: r.Build}
+		if book.Stored(r) {
+			s.Folder = filepath.Join(e.out, r.Folder)
+		}
+		return s
+	}
+	return failureJSON{
+		Type: "failure", ID: f.ID, Status: f.Status, Harm: f.Harm, Server: f.Last.Subject(), Scenarios: f.Scenarios, Sentence: f.Sentence,
+		First: seen(f.First), Last: seen(f.Last), LastGood: seen(f.LastGood),
+		Shown: f.Shown, Of: f.Of, Clean: f.Clean, CleanNeeded: f.CleanNeeded, Lost: f.Lost, Violations: f.Violations,
+	}
+}
+
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}

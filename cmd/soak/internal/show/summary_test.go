@@ -1,0 +1,73 @@
+package show_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"soak/checkers"
+	"soak/cmd/soak/internal/show"
+	"soak/history"
+	"soak/results/narrate"
+)
+
+func summaryOf(run *history.Run, r *checkers.Report) []string {
+	const folder = "results/20260314T150926Z-nightly-5eed0123"
+	sum := narrate.Narrator{Run: run, Faults: exampleFacts().Faults}.Summary(r, 4700*time.Millisecond)
+	return show.Summary(show.Style{Columns: 80}, sum, show.Ending{
+		Folder: folder, Explain: []string{"soak", "explain", folder}, Reproduce: []string{"soak", "run", folder + "/schedule.yaml", strings.Repeat("x", 150)},
+	})
+}
+
+func screenRows(lines []string) (rows int) {
+	for _, line := range lines {
+		rows += (show.Columns(line) + 79) / 80
+	}
+	return rows
+}
+
+func excusing(v checkers.Verdict, kind string, by checkers.Excuse, n int64) checkers.Verdict {
+	v.Excused = append(v.Excused, checkers.Excused{Kind: kind, Excuse: by, Ruling: checkers.RulingTolerated, Count: n})
+	return v
+}
+
+func TestHoldsSaysWhatWasLostAndFitsTwelveRows(t *testing.T) {
+	long := strings.Repeat("a long text ", 40)
+	acked := excusing(holds(checkers.AckedRecords, 39473, "acknowledged records"), "lost-prefix", "retention", 8205)
+	r := &checkers.Report{Outcome: checkers.Holds, Verdicts: []checkers.Verdict{acked, holds(checkers.NoDuplicates, 1, ""), holds(checkers.TxnAtomic, 7, "")}}
+	text := strings.Join(summaryOf(exampleRun(), r), "\n")
+	if !strings.HasPrefix(text, "HOLDS  reference broker, 3 nodes as processes: 2 faults\nrecords      39,473 acknowledged, 0 lost, 0 duplicated\n") ||
+		strings.Contains(text, "retention") || !strings.Contains(text, "disk faults") {
+		t.Errorf("got\n%s", text)
+	}
+
+	r.Verdicts[0] = excusing(acked, "lost-tail", "unsynced-loss", 19)
+	r.LeftOut, r.Throttled, r.Notes, r.NotOffered, r.Avoided = "only 2 of the scenario's 10 faults", "throttled "+long, []string{long}, []string{long}, []string{"KAFKA-1"}
+	r.Unsafe = []history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: long}}
+	lines := summaryOf(exampleRun(), r)
+	text = strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
+	for _, want := range []string{"only 2 of the scenario's 10 faults; 19 lost records excused", "throttled", "min.insync.replicas=1", "19 by unsynced-loss", "not offered", "report.html"} {
+		if !strings.Contains(text, want) || strings.Contains(text, " 0 lost") || screenRows(lines) > 12 {
+			t.Errorf("want %q in 12 rows:\n%s", want, strings.Join(lines, "\n"))
+		}
+	}
+}
+
+func TestViolatedBeginsWithTheWorstAndFitsTwentyRows(t *testing.T) {
+	long := strings.Repeat("a long text ", 60)
+	r := &checkers.Report{Outcome: checkers.Violated, Unsafe: []history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: long}}}
+	for _, class := range []string{
+		"linearizable-metadata/not-linearizable", "epoch-monotonic/stale-epoch-served", "no-crash/panic", "balance/placement", "resources/leak", "acked-records/lost-tail",
+	} {
+		checker, kind, _ := strings.Cut(class, "/")
+		r.Verdicts = append(r.Verdicts, checkers.Verdict{Checker: checker, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: kind, Sentence: long, Time: at(9)}}})
+	}
+	r.Verdicts[5].Totals.Lost = checkers.Lost{Records: 6375, Partitions: []string{"orders-0"}}
+	run := exampleRun()
+	run.HarnessError = long
+	lines := summaryOf(run, r)
+	if lines[0] != "VIOLATED  acked-records: 6,375 acknowledged records of 1 partition were lost" || !strings.HasPrefix(lines[1], "setting      min.insync") ||
+		!strings.Contains(strings.Join(lines, "\n"), "2 other failures") || screenRows(lines) > 20 {
+		t.Errorf("%d rows:\n%s", screenRows(lines), strings.Join(lines, "\n"))
+	}
+}

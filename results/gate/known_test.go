@@ -1,0 +1,90 @@
+package gate
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"soak/checkers"
+)
+
+// losing is a run that lost records, which also shows as a wrong order.
+func losing(records int64, place string, more ...checkers.Verdict) *checkers.Report {
+	return &checkers.Report{Outcome: checkers.Violated, Verdicts: append([]checkers.Verdict{
+		{Checker: checkers.AckedRecords, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: "lost-tail", Place: place, Sentence: "gone"}},
+			Totals: checkers.Totals{Violations: 1, Lost: checkers.Lost{Records: records}}},
+		{Checker: checkers.RecordOrder, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: checkers.KindRealTime, Place: place}}},
+	}, more...)}
+}
+
+func gateOf(t *testing.T, known string, reports ...*checkers.Report) *Result {
+	t.Helper()
+	p, err := Parse("g.yaml", []byte("drivers: [sim]\nscenarios: [kill, partition]\n"+known), today)
+	if err != nil {
+		t.Fatal(err)
+	}
+	made := 0
+	r, err := p.Run(Options{
+		Do:   func(j Job) Done { made++; return Done{Seed: j.Seed, Report: reports[(made-1)%len(reports)]} },
+		Seed: func() uint64 { return uint64(made + 7) }, Now: func() time.Time { return today }, Stopped: func() string { return "" }, Save: func(*Result) error { return nil },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func TestOneEntryAcceptsOneFailure(t *testing.T) {
+	entries := gateOf(t, "", losing(6, "kill"), losing(56, "pause")).Entries()
+	if strings.Count(entries, "\n") != 2 || !strings.Contains(entries, "{failure: records-lost, max_lost: 1000,") {
+		t.Fatalf("the gate prints\n%s", entries)
+	}
+	crash := checkers.Verdict{Checker: checkers.NoCrash, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: checkers.KindPanic}}}
+	for _, c := range []struct {
+		known  string
+		report *checkers.Report
+		exit   int
+		says   string
+	}{
+		{entries, losing(80, "bridge"), 0, "accepted: records-lost in 2 runs (at worst 80 records lost, 2 violations)"},
+		{entries, losing(1001, "kill"), 1, "1,001 records lost, 2 violations; max_lost is 1000"},
+		{entries, losing(1, "kill", crash), 1, "kill on sim, repetition 1 of 1: panic: 1 violation"},
+		{strings.Replace(entries, "max_lost: 1000", "scenario: kill", 1), losing(1, "kill"), 1, "partition on sim, repetition 1 of 1: records-lost: 1 record lost, 2 violations; it is accepted only in kill"},
+		{strings.Replace(entries, "max_lost: 1000", "max_violations: 1", 1), losing(1, "kill"), 1, "max_violations is 1"},
+		{"known_failures: [{signature: acked-records/lost-tail, owner: a, expires: 2030-01-01}]", losing(1, "kill"), 1, "violated 2 of 2"},
+		{"known_failures: [{signature: acked-records/lost-tail, owner: a, expires: 2030-01-01}, {signature: record-order/real-time-order @ kill, owner: a, expires: 2030-01-01}]",
+			losing(80, "kill"), 0, "80 records lost"},
+	} {
+		if r := gateOf(t, c.known, c.report); r.Exit != c.exit || !strings.Contains(r.Sentence, c.says) {
+			t.Errorf("%s\nexit %d: %s\nwant %d: %s", c.known, r.Exit, r.Sentence, c.exit, c.says)
+		}
+	}
+}
+
+func TestAMisspeltEntryIsNamed(t *testing.T) {
+	parse := func(entry string) (*Plan, error) {
+		return Parse("g.yaml", []byte("drivers: [sim]\nscenarios: [kill]\nknown_failures: [{"+entry+", owner: a, expires: 2030-01-01}]"), today)
+	}
+	for entry, says := range map[string]string{
+		"failure: records-lots": "unknown failure", "failure: no-crash/panic": "unknown failure", "failure: panic, scenario: kil": "no scenario",
+		"failure: panic, signature: no-crash/panic": "both", "failure: panic, max_lost: -1": "not between",
+	} {
+		if _, err := parse(entry); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("%s: %v", entry, err)
+		}
+	}
+	if p, err := parse("signature: no-crash/panik"); err != nil || len(p.Warnings) != 1 {
+		t.Errorf("a released file must still be taken, with a warning: %v", err)
+	}
+}
+
+func TestOnlyWhatFailedIsRepeated(t *testing.T) {
+	earlier := &Stored{Result: gateOf(t, "", &checkers.Report{Outcome: checkers.Holds}, losing(1, "kill"))}
+	p, err := Parse("g.yaml", []byte("drivers: [sim]\nscenarios: [kill, partition]"), today)
+	if err == nil {
+		err = p.OnlyFailed(earlier, func() uint64 { return 1 })
+	}
+	if err != nil || len(p.Jobs()) != 1 || p.Entries[0].Scenario != "partition" || p.Entries[0].Seeds[0] != earlier.Repetitions[1].Attempts[0].Seed {
+		t.Errorf("%+v, %v", p, err)
+	}
+}

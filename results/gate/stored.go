@@ -1,0 +1,126 @@
+package gate
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"soak/results"
+)
+
+// Stored is a gate that has run.
+type Stored struct {
+	*Result
+	Dir string // its folder, without links
+}
+
+// ErrNoGate says that a name is not that of a gate's folder.
+var ErrNoGate = errors.New("no gate")
+
+// Open reads the gate that ref names: its folder, also below parent, as "gates/latest". Any other
+// error than ErrNoGate is a *results.Problem.
+func Open(parent, ref string) (*Stored, error) {
+	if filepath.Base(ref) == ResultFile {
+		ref = filepath.Dir(ref)
+	}
+	for _, dir := range []string{ref, filepath.Join(parent, ref)} {
+		text, err := os.ReadFile(filepath.Join(dir, ResultFile))
+		if err != nil || ref == "" {
+			continue
+		}
+		s := &Stored{Result: new(Result), Dir: dir}
+		if real, err := filepath.EvalSymlinks(dir); err == nil {
+			s.Dir = real
+		}
+		if err := json.Unmarshal(text, s.Result); err != nil {
+			return nil, &results.Problem{Msg: "reading " + filepath.Join(dir, ResultFile), Err: err, Hint: "restore the file, or name the gate's runs instead"}
+		}
+		if s.Format > Format {
+			return nil, &results.Problem{Msg: fmt.Sprintf("%s has format %d", filepath.Join(dir, ResultFile), s.Format), Hint: "use the version of soak that wrote it, or a newer one"}
+		}
+		return s, nil
+	}
+	return nil, ErrNoGate
+}
+
+// Run opens the folder of an attempt. It lies beside the folder of gates, wherever both were moved.
+func (s *Stored) Run(folder string) (*results.Folder, error) {
+	parent := filepath.Join(s.Dir, "..", "..")
+	path := filepath.Join(parent, filepath.Base(folder))
+	if _, err := os.Stat(path); err != nil {
+		return nil, &results.Problem{Msg: fmt.Sprintf("the gate's run %s is not in %s", filepath.Base(folder), parent),
+			Hint: "it was pruned, or the gate was copied alone; soak export packs a gate with its runs"}
+	}
+	return results.Open(parent, path)
+}
+
+// Folders are those that the gate's attempts have left.
+func (r *Result) Folders() (all []string) {
+	for _, x := range r.rows() {
+		if x.Attempt != nil && x.Attempt.Folder != "" {
+			all = append(all, x.Attempt.Folder)
+		}
+	}
+	return all
+}
+
+// Worst is the folder of the run that says most about why the gate did not pass; "" if none does.
+func (r *Result) Worst() string {
+	if all := r.Failures(); len(all) > 0 && (all[0].Known == "" || r.Exit == exitHolds) {
+		return all[0].Folder
+	}
+	for _, x := range r.rows() {
+		if x.Attempt != nil && !x.again && r.Exit != exitHolds && exitOf(x.Outcome) == r.Exit {
+			return x.Attempt.Folder
+		}
+	}
+	return ""
+}
+
+// OnlyFailed leaves of the plan the repetitions that did not pass in an earlier gate, with their
+// seeds. Those that never ran get a new seed, unless the file has one.
+func (p *Plan) OnlyFailed(earlier *Stored, newSeed func() uint64) error {
+	var left []Entry
+	jobs, repeated := p.Jobs(), 0
+	for i := range earlier.Repetitions {
+		rep := &earlier.Repetitions[i]
+		if exitOf(rep.Outcome) == exitHolds && !slices.ContainsFunc(earlier.Comparisons, func(c Comparison) bool { return c.Outcome != Holds && slices.Contains(c.Repetitions, i) }) {
+			continue
+		}
+		at := slices.IndexFunc(jobs, rep.isOf)
+		if at < 0 {
+			return &results.Problem{Msg: fmt.Sprintf("%s no longer has the entry %s on %s", p.File, rep.Name(), rep.Driver), Hint: "run the whole gate"}
+		}
+		e := *jobs[at].Entry
+		seed := newSeed()
+		if n := len(rep.Attempts); n > 0 {
+			seed = rep.Attempts[n-1].Seed
+		} else if rep.Number >= 1 && rep.Number <= len(e.Seeds) && rep.Of == e.Repetitions {
+			seed = e.Seeds[rep.Number-1]
+		}
+		if n := len(left); n == 0 || left[n-1].position != e.position || left[n-1].Drivers[0] != rep.Driver {
+			e.Drivers, e.Repetitions, e.Seeds = []string{rep.Driver}, 0, nil
+			left = append(left, e)
+		}
+		last := &left[len(left)-1]
+		last.Repetitions, last.Seeds, repeated = last.Repetitions+1, append(last.Seeds, seed), repeated+1
+	}
+	if repeated == 0 {
+		return &results.Problem{Msg: "every repetition passed in " + earlier.Dir, Hint: "leave out --failed to run the whole gate"}
+	}
+	p.Entries = left
+	p.part = fmt.Sprintf("only %d of the gate's %d repetitions, which had not passed", repeated, len(jobs))
+	return nil
+}
+
+// isOf reports whether the job's entry made the repetition. The server may be another by now: that
+// is how a fix is tried.
+func (r *Repetition) isOf(j Job) bool {
+	if r.Entry == 0 { // an older gate.json
+		return new(j.repetition()).Name() == r.Name() && j.Driver == r.Driver
+	}
+	return j.Entry.position == r.Entry && j.Entry.Scenario == r.Scenario && j.Driver == r.Driver
+}

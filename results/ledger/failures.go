@@ -1,0 +1,156 @@
+package ledger
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"soak/checkers"
+	"soak/results"
+	"soak/results/narrate"
+	"soak/results/words"
+)
+
+// Status says whether a failure is still there.
+type Status string
+
+// Statuses.
+const (
+	New  Status = "new"  // only the newest run has it
+	Open Status = "open" // too few runs have lacked it since
+	Back Status = "back" // open, after it was gone
+	Gone Status = "gone"
+)
+
+// Failure is one failure of one server, over all runs.
+type Failure struct {
+	ID        string
+	Status    Status
+	Harm      checkers.Harm
+	Sentence  string   // of its last sighting
+	Scenarios []string // that have shown it; only their runs count below
+
+	First, Last *Run // that showed it; First is since it came back
+	// LastGood is the newest run before First that lacked it, of another build if there is one. It is
+	// nil if no run did.
+	LastGood *Run
+
+	Shown, Of          int   // runs that showed it, of those from First on that could have
+	Clean, CleanNeeded int   // runs that have lacked it since Last, and how many must
+	Lost, Violations   int64 // the most in one run
+}
+
+// Rate is how often it showed: "4 of 17".
+func (f *Failure) Rate() string { return fmt.Sprintf("%d of %d", f.Shown, f.Of) }
+
+// Damage is the worst that it did in one run.
+func (f *Failure) Damage() string {
+	if f.Lost > 0 {
+		return words.Plural(f.Lost, "record") + " lost"
+	}
+	return narrate.Damage(0, f.Violations)
+}
+
+// Progress says how far it is from being gone; "" if the newest run that could tell has it.
+func (f *Failure) Progress() string {
+	if f.Clean == 0 || f.Status == Gone {
+		return ""
+	}
+	return fmt.Sprintf("%d of %d clean runs", f.Clean, f.CleanNeeded)
+}
+
+// GoodBuild names the build of LastGood; "" unless it is known to be another than that of First.
+func (f *Failure) GoodBuild() string {
+	if f.LastGood == nil || f.LastGood.Build == f.First.Build {
+		return ""
+	}
+	return f.LastGood.Build.String()
+}
+
+// Failures lists each failure once: those that are not gone first, then the most harmful, then the
+// one that was seen last.
+func (b *Book) Failures() []Failure {
+	type key struct{ subject, id string }
+	var order []key
+	seenIn, ofSubject := map[key]map[string]bool{}, map[string][]*Run{}
+	series := make(map[*Run]string, len(b.Runs))
+	for _, r := range b.Runs {
+		subject := r.subject()
+		ofSubject[subject], series[r] = append(ofSubject[subject], r), r.series()
+		for _, s := range r.Failures {
+			k := key{subject, s.ID}
+			if seenIn[k] == nil {
+				seenIn[k], order = map[string]bool{}, append(order, k)
+			}
+			seenIn[k][series[r]] = true
+		}
+	}
+	var out []Failure
+	for _, k := range order {
+		runs := slices.DeleteFunc(slices.Clone(ofSubject[k.subject]), func(r *Run) bool { return !seenIn[k][series[r]] })
+		out = append(out, follow(k.id, runs))
+	}
+	gone := map[Status]int{Gone: 1}
+	slices.SortStableFunc(out, func(x, y Failure) int {
+		return cmp.Or(gone[x.Status]-gone[y.Status], cmp.Compare(y.Harm, x.Harm), y.Last.Time.Compare(x.Last.Time))
+	})
+	return out
+}
+
+// follow goes through the runs of the series in which a failure has shown.
+func follow(id string, runs []*Run) Failure {
+	f := Failure{ID: id, Status: Open}
+	first := slices.IndexFunc(runs, func(r *Run) bool { return r.sighting(id) != nil })
+	checker := runs[first].sighting(id).Checker
+	var clean []*Run // since the last sighting
+	unlucky := 0     // runs of the first bad build that lacked it before it showed
+	needed := func() int { return results.CleanRunsNeeded(f.Shown, f.Of+unlucky) }
+	for _, r := range runs {
+		s := r.sighting(id)
+		if s == nil {
+			if r.clears(checker) {
+				clean = append(clean, r)
+			}
+			continue
+		}
+		// A build that had the failure has not been fixed, however long it was lucky.
+		if back := f.Last != nil && len(clean) > 0 && clean[len(clean)-1].Build != f.Last.Build && len(clean) >= needed(); back || f.Last == nil {
+			f = Failure{ID: id, Status: Open, Scenarios: f.Scenarios, First: r}
+			if f.LastGood, unlucky = lastGood(clean, r.Build); back {
+				f.Status = Back
+			}
+			clean = nil
+		}
+		f.Last, f.Sentence, f.Harm = r, s.Sentence, max(f.Harm, s.Harm)
+		f.Shown, f.Of, clean = f.Shown+1, f.Of+len(clean)+1, nil
+		f.Lost, f.Violations = max(f.Lost, s.Lost), max(f.Violations, s.Violations)
+		if !slices.Contains(f.Scenarios, r.Scenario) {
+			f.Scenarios = append(f.Scenarios, r.Scenario)
+		}
+	}
+	f.Clean, f.CleanNeeded = len(clean), needed()
+	switch {
+	case f.Clean >= f.CleanNeeded:
+		f.Status = Gone
+		return f // later runs say nothing about its rate
+	case f.Status == Open && f.First == runs[len(runs)-1]:
+		f.Status = New
+	}
+	f.Of += f.Clean
+	return f
+}
+
+// lastGood is the newest of the clean runs with another build than the bad one, or else the newest.
+// It also counts the runs of the bad build behind it, if builds are known.
+func lastGood(clean []*Run, bad Build) (good *Run, ofBad int) {
+	for _, r := range slices.Backward(clean) {
+		if r.Build != bad || bad == (Build{}) {
+			return r, ofBad
+		}
+		ofBad++
+	}
+	if len(clean) == 0 {
+		return nil, 0
+	}
+	return clean[len(clean)-1], ofBad
+}

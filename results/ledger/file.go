@@ -1,0 +1,158 @@
+package ledger
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"soak/history"
+	"soak/internal/yamlfile"
+)
+
+// Names of the files beside the run folders.
+const (
+	File     = "runs.jsonl"
+	PageFile = "index.html"
+)
+
+// maxFile is room for some 400,000 runs.
+const maxFile = 256 << 20
+
+// file is runs.jsonl as it was read. Lines are only ever added, and a second line of a run counts
+// only if it brings the measures. So files of several machines can be joined with cat.
+type file struct {
+	runs     map[string]*Run // by the folder's name, which has the run's time and id
+	size     int64
+	open     bool // the last line has no end
+	wide     bool // it was saved as UTF-16
+	text     string
+	problems []Problem
+}
+
+func read(parent string) (*file, error) {
+	path := filepath.Join(parent, File)
+	f := &file{runs: map[string]*Run{}}
+	info, err := os.Stat(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return f, nil
+	case err != nil:
+		return nil, err
+	case !info.Mode().IsRegular() || info.Size() > maxFile:
+		return nil, fmt.Errorf("%s is no regular file of at most %d MiB", path, maxFile>>20)
+	}
+	src, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	f.size, f.text = int64(len(src)), string(src)
+	if f.wide = bytes.HasPrefix(src, []byte("\xff\xfe")) || bytes.HasPrefix(src, []byte("\xfe\xff")); f.wide {
+		if f.text, err = yamlfile.Decode(src); err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+	}
+	f.parse()
+	return f, nil
+}
+
+func (f *file) parse() {
+	f.open = f.text != "" && !strings.HasSuffix(f.text, "\n")
+	number, bad, first := 0, 0, ""
+	for line := range strings.Lines(f.text) {
+		number++
+		if line = strings.Trim(line, "\ufeff \t\r\n"); line == "" {
+			continue
+		}
+		r := new(Run)
+		err := json.Unmarshal([]byte(line), r)
+		switch {
+		case r.Format > format:
+			err = errors.New("a newer version of Soak wrote it")
+		case err == nil && (r.Folder == "" || r.Format < 1):
+			err = errors.New("it describes no run")
+		}
+		if err == nil {
+			f.take(r)
+		} else if bad++; bad == 1 {
+			first = fmt.Sprintf("line %d: %v", number, err)
+		}
+	}
+	if bad > 1 {
+		first += fmt.Sprintf("; and %d more lines", bad-1)
+	}
+	if bad > 0 {
+		f.problems = append(f.problems, Problem{File, first})
+	}
+}
+
+// take reports whether the line adds something.
+func (f *file) take(r *Run) bool {
+	if old := f.runs[r.Folder]; old != nil && (old.Measures != nil || r.Measures == nil) {
+		return false
+	}
+	f.runs[r.Folder] = r
+	return true
+}
+
+// add appends lines. The caller has the lock.
+func (f *file) add(parent string, runs []Run) error {
+	var b bytes.Buffer
+	enc := json.NewEncoder(&b)
+	for i := range runs {
+		if f.take(&runs[i]) {
+			if err := enc.Encode(&runs[i]); err != nil {
+				return err
+			}
+		}
+	}
+	if b.Len() == 0 {
+		return nil
+	}
+	lines := b.String()
+	if f.open {
+		lines = "\n" + lines
+	}
+	path := filepath.Join(parent, File)
+	if f.wide {
+		return history.WriteFileAtomic(path, []byte(f.text+lines))
+	}
+	out, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	if err != nil {
+		return err
+	}
+	_, err = out.WriteString(lines)
+	return errors.Join(err, out.Sync(), out.Close())
+}
+
+// changed reports whether another process has written since the file was read.
+func (f *file) changed(parent string) bool {
+	info, err := os.Stat(filepath.Join(parent, File))
+	return err == nil && info.Size() != f.size
+}
+
+// lockPatience is far longer than anybody needs the lock, unless that process is stopped.
+const lockPatience = 20 * time.Second
+
+// lock takes the folder for this process, until unlock or the process's end.
+func lock(parent string) (unlock func(), err error) {
+	dir, err := os.Open(parent)
+	if err != nil {
+		return nil, err
+	}
+	for began := time.Now(); ; time.Sleep(10 * time.Millisecond) {
+		// A file system without locks still appends whole lines, and replaces the page as a whole.
+		if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); !errors.Is(err, syscall.EWOULDBLOCK) {
+			return func() { _ = dir.Close() }, nil // nothing was written to it
+		}
+		if time.Since(began) > lockPatience {
+			return nil, errors.Join(fmt.Errorf("another process has held the lock on %s for %s", parent, lockPatience), dir.Close())
+		}
+	}
+}

@@ -1,0 +1,148 @@
+package ledger
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"soak/checkers"
+	"soak/history"
+	"soak/results"
+	"soak/results/compare"
+	"soak/results/measure"
+	"soak/results/narrate"
+	"soak/results/words"
+)
+
+// format is the version of a line.
+const format = 1
+
+// Run is what stays of a run: a line of runs.jsonl.
+type Run struct {
+	Format   int             `json:"format"`
+	ID       string          `json:"id"`
+	Folder   string          `json:"folder"` // its name
+	Time     time.Time       `json:"time"`
+	Scenario string          `json:"scenario"`
+	Driver   string          `json:"driver"`
+	Server   results.Subject `json:"server"`
+	Bugs     []string        `json:"bugs,omitempty"`
+	Build    Build           `json:"build,omitzero"`
+	Verdict  string          `json:"verdict"` // as compare.OutcomeOf names it
+	// Open are the checkers that were violated or inconclusive. They prove no failure absent.
+	Open     []string   `json:"open,omitempty"`
+	Failures []Sighting `json:"failures,omitempty"`
+	// Measures is nil while the run's records have not been read.
+	Measures map[string]float64 `json:"measures"`
+}
+
+// Build tells which build of its server a run tested.
+type Build struct {
+	Label    string `json:"label,omitempty"`
+	Version  string `json:"version,omitempty"`
+	Checksum string `json:"checksum,omitempty"` // its beginning
+}
+
+// String is the most telling of its names; "" if it has none.
+func (b Build) String() string {
+	return cmp.Or(b.Label, strings.TrimSpace(b.Version+" "+b.Checksum))
+}
+
+const checksumDigits = 12
+
+// Sighting is a failure in one run.
+type Sighting struct {
+	ID         string        `json:"id"`
+	Checker    string        `json:"checker"` // of its root
+	Harm       checkers.Harm `json:"harm"`
+	Lost       int64         `json:"lost,omitempty"`
+	Violations int64         `json:"violations"`
+	Sentence   string        `json:"sentence"`
+}
+
+// sentenceLength keeps the file small.
+const sentenceLength = 200
+
+func runOf(f *results.Folder, run *history.Run, rep *checkers.Report) Run {
+	r := Run{
+		Format: format, ID: cmp.Or(run.ID, f.Name()), Folder: f.Name(), Time: f.Began(), Scenario: run.Scenario, Driver: run.Driver,
+		Server: results.SubjectOf(run), Bugs: run.Bugs, Verdict: compare.OutcomeOf(rep),
+		Build: Build{Label: run.Label, Checksum: run.Checksum[:min(len(run.Checksum), checksumDigits)]},
+	}
+	if start, _ := results.Span(run); r.Time.IsZero() {
+		r.Time = time.Unix(0, start).UTC().Truncate(time.Second)
+	}
+	if run.Server != nil {
+		r.Build.Version = run.Server.Version
+	} else if run.Attached != nil {
+		r.Build.Version = run.Attached.Software
+	}
+	for _, v := range rep.Verdicts {
+		if v.Outcome == checkers.Violated || v.Outcome == checkers.Inconclusive {
+			r.Open = append(r.Open, v.Checker)
+		}
+	}
+	for _, x := range rep.Failures() {
+		r.Failures = append(r.Failures, Sighting{x.ID, x.Root.Checker, x.Harm, x.Lost, x.Violations, words.Shorten(narrate.Deed(x.Worst.Violation), sentenceLength)})
+	}
+	if run.Interrupted != "" || run.HarnessError != "" { // a part of a run would bend the curves
+		r.Measures = map[string]float64{}
+	}
+	return r
+}
+
+// followed are the measures that the ledger keeps.
+var followed = []string{
+	measure.AckedPerSecond, measure.LatencyP50, measure.LatencyP99, measure.ErrorShare, measure.LongestOutage, measure.NodeMemoryMax,
+}
+
+// measure reads all records of the run. Damaged ones leave it without measures.
+func (r *Run) measure(f *results.Folder, run *history.Run) error {
+	r.Measures = map[string]float64{}
+	m, err := measure.Of(f.Path(), run, nil)
+	if err != nil {
+		return fmt.Errorf("its measures are left out: %w", err)
+	}
+	for _, name := range followed {
+		if v := m.Value(name); v.Known {
+			r.Measures[name], _ = strconv.ParseFloat(strconv.FormatFloat(v.Value, 'g', 4, 64), 64) // it was just written
+		}
+	}
+	return nil
+}
+
+// subject is the same for the runs in which a failure is the same failure.
+func (r *Run) subject() string {
+	return r.Server.Name + "\x00" + r.Server.Settings + "\x00" + strings.Join(r.Bugs, "\x00")
+}
+
+// series is the same for the runs whose rates and measures can be compared.
+func (r *Run) series() string { return r.subject() + "\x00" + r.Scenario + "\x00" + r.Driver }
+
+// Subject names the server for people.
+func (r *Run) Subject() string {
+	name := r.Server.Name
+	if r.Server.Settings != "" {
+		name += ", setup " + r.Server.Settings
+	}
+	if len(r.Bugs) > 0 {
+		name += " with " + strings.Join(r.Bugs, ", ")
+	}
+	return name
+}
+
+func (r *Run) sighting(id string) *Sighting {
+	if i := slices.IndexFunc(r.Failures, func(s Sighting) bool { return s.ID == id }); i >= 0 {
+		return &r.Failures[i]
+	}
+	return nil
+}
+
+// clears reports whether the run could have shown a failure of this checker, and did not.
+func (r *Run) clears(checker string) bool {
+	complete := r.Verdict == "holds" || r.Verdict == "violated" && !slices.Contains(r.Open, checkers.Coverage)
+	return complete && !slices.Contains(r.Open, checker)
+}

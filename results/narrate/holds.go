@@ -1,0 +1,185 @@
+package narrate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/chaos"
+	"soak/checkers"
+	"soak/history"
+	"soak/results/words"
+)
+
+// Weakens reports whether an excuse takes something from a verdict. Retention does not: the topic
+// asked for it.
+func Weakens(e checkers.Excuse) bool { return e != "retention" }
+
+// holds says what held, and what that leaves open.
+func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
+	s.Headline = join("; ", n.tested(r), r.LeftOut)
+	if lost := excusedLosses(r); lost > 0 {
+		s.Headline += "; " + words.Plural(lost, "lost record") + " excused"
+	}
+	for _, c := range r.Causes {
+		s.add(Caveat, "but", c.What)
+	}
+	s.add(Caveat, "but", r.Throttled)
+	s.add(Caveat, "unsafe", n.riskySettings(r))
+	if n.Run.App != nil {
+		n.appHolds(s, r)
+		return
+	}
+	s.add(Main, "records", records(r))
+	s.add(Main, "metadata", metadata(r))
+	s.add(Main, "coordinators", coordinators(r))
+	if outage > 0 {
+		s.add(Main, "recovery", "longest write outage "+words.Length(int64(outage)))
+	}
+	s.add(Caveat, "excused", excuses(r))
+	s.add(Caveat, "left out", join("; ", prefixed("not offered: ", r.NotOffered), prefixed("known bugs: ", r.Avoided)))
+	s.add(Caveat, "settings", n.untestedSettings(r))
+	if a := n.Run.Attached; a != nil {
+		s.add(Caveat, "cluster", prefixed("not as before: ", a.Differs))
+	}
+	s.add(Main, "not tested", strings.Join(n.untested(r), ", "))
+	if len(r.Notes) > 0 && n.Run.SimHash == 0 { // a simulation always notes its hash
+		s.add(Detail, "note", r.Notes[0])
+	}
+}
+
+func (n Narrator) appHolds(s *Summary, r *checkers.Report) {
+	s.add(Main, "promise", r.Sentence)
+	for _, v := range With(r, checkers.NotApplicable) {
+		s.add(Main, "not judged", v.Reason)
+	}
+	for _, l := range AppFaults(n.Run.App, r) {
+		s.add(Main, l.Label, l.Text)
+	}
+	s.add(Caveat, "warning", strings.Join(n.Run.App.Warnings, "; "))
+}
+
+func prefixed(prefix string, list []string) string {
+	if len(list) == 0 {
+		return ""
+	}
+	return prefix + strings.Join(list, ", ")
+}
+
+func held(r *checkers.Report, checker string) bool {
+	return verdictOf(r, checker).Outcome == checkers.Holds
+}
+
+// ifHeld is a claim that only a checker that holds can make.
+func ifHeld(r *checkers.Report, checker, claim string) string {
+	if !held(r, checker) {
+		return ""
+	}
+	return claim
+}
+
+func checked(r *checkers.Report, checker, what string) string {
+	return words.Plural(verdictOf(r, checker).Checked, what)
+}
+
+func excusedLosses(r *checkers.Report) (records int64) {
+	for _, x := range verdictOf(r, checkers.AckedRecords).Excused {
+		if Weakens(x.Excuse) && strings.HasPrefix(x.Kind, "lost-") {
+			records += x.Count
+		}
+	}
+	return records
+}
+
+func records(r *checkers.Report) string {
+	v := verdictOf(r, checkers.AckedRecords)
+	lost, twice := "0 lost", ifHeld(r, checkers.NoDuplicates, "0 duplicated")
+	if n := excusedLosses(r); n > 0 {
+		lost = words.Count(n) + " lost with an excuse"
+	}
+	if slices.ContainsFunc(verdictOf(r, checkers.NoDuplicates).Excused, func(x checkers.Excused) bool { return Weakens(x.Excuse) }) {
+		twice = "duplicates with an excuse"
+	} else if n := measured(v, "duplicates"); n > 0 {
+		twice = words.Count(n) + " duplicated lawfully"
+	}
+	acked := cmp.Or(measured(v, "records acknowledged"), v.Checked)
+	return ifHeld(r, checkers.AckedRecords, join(", ", words.Count(acked)+" acknowledged", lost, twice))
+}
+
+func metadata(r *checkers.Report) string {
+	return join(", ",
+		ifHeld(r, checkers.SingleLeaderProposing, "only the leader proposed"),
+		ifHeld(r, checkers.ZeroProposalErrors, "0 proposal errors"),
+		ifHeld(r, checkers.LinearizableMetadata, checked(r, checkers.LinearizableMetadata, "operation")+" linearizable"))
+}
+
+func coordinators(r *checkers.Report) string {
+	return join(", ",
+		ifHeld(r, checkers.GroupDelivery, "groups missed no record"),
+		ifHeld(r, checkers.TxnAtomic, checked(r, checkers.TxnAtomic, "transaction")+" atomic"))
+}
+
+// excuses counts the anomalies of each excuse, the most frequent first.
+func excuses(r *checkers.Report) string {
+	counts := map[checkers.Excuse]int64{}
+	for _, x := range AllExcused(r) {
+		counts[x.Excuse] += x.Count
+	}
+	names := slices.DeleteFunc(Excuses(r), func(e checkers.Excuse) bool { return !Weakens(e) })
+	slices.SortStableFunc(names, func(a, b checkers.Excuse) int { return cmp.Compare(counts[b], counts[a]) })
+	var parts []string
+	for _, name := range names {
+		parts = append(parts, words.Count(counts[name])+" by "+string(name))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (n Narrator) untestedSettings(r *checkers.Report) string {
+	var idle []string
+	for _, u := range r.Unexercised {
+		idle = append(idle, u.Keys...)
+	}
+	if n.Run.Server == nil {
+		return prefixed("not exercised: ", idle)
+	}
+	differences := slices.DeleteFunc(slices.Clone(n.Run.Server.Differences), history.SettingDifference.Routine)
+	return join("; ", append(differences.Lines(), prefixed("not exercised: ", idle))...)
+}
+
+// subjects are what a reader would take for tested, with the checker that judges it.
+var subjects = []struct{ name, checker string }{
+	{"records", checkers.AckedRecords}, {"idempotence", checkers.NoDuplicates}, {"groups", checkers.GroupDelivery},
+	{"transactions", checkers.TxnAtomic}, {"topic operations", checkers.LinearizableMetadata},
+	{"recovery times", checkers.Recovery}, {"error codes", checkers.Responses},
+}
+
+var sortsOfFaults = []struct {
+	name string
+	is   func(chaos.Kind) bool
+}{
+	{"crashes", func(k chaos.Kind) bool { return k.Class == chaos.Ending || k.Class == chaos.Cycling }},
+	{"network faults", func(k chaos.Kind) bool {
+		return slices.Contains([]chaos.Class{chaos.Cutting, chaos.Resetting, chaos.Losing, chaos.Shaping}, k.Class)
+	}},
+	{"disk faults", func(k chaos.Kind) bool {
+		return k.LosesUnsynced || slices.Contains([]chaos.Class{chaos.Failing, chaos.Straining, chaos.Rotting}, k.Class)
+	}},
+}
+
+func (n Narrator) untested(r *checkers.Report) (names []string) {
+	for _, s := range subjects {
+		if !held(r, s.checker) && !slices.Contains(r.NotOffered, s.name) {
+			names = append(names, s.name)
+		}
+	}
+	if a := n.Run.Attached; a != nil && a.BrokenBy == "" || n.Faults == nil && measured(verdictOf(r, checkers.Coverage), "faults") > 0 {
+		return names // the kinds of the faults are not known
+	}
+	for _, sort := range sortsOfFaults {
+		if !slices.ContainsFunc(n.Faults, func(f history.Fault) bool { return f.Proven() && sort.is(chaos.KindOf(f.Kind)) }) {
+			names = append(names, sort.name)
+		}
+	}
+	return names
+}

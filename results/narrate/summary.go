@@ -1,0 +1,217 @@
+package narrate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/checkers"
+	"soak/results/words"
+)
+
+// Summary is a verdict in a few lines. The terminal, summary.md, JUnit and the report begin with
+// it, and add only their own links.
+type Summary struct {
+	Outcome  checkers.Outcome
+	Headline string
+	Rows     []Row
+}
+
+// Row is a line of a summary.
+type Row struct {
+	Line
+	Weight Weight
+}
+
+// Weight says what becomes of a row where room is short.
+type Weight int
+
+// Weights, from the row that goes first.
+const (
+	Detail Weight = iota // may be left out
+	Main                 // may be shortened
+	Caveat               // changes what the verdict means, so it stands even in one line
+)
+
+// Summary sums a run up. outage is the longest time without an acknowledged write, 0 if unknown.
+func (n Narrator) Summary(r *checkers.Report, outage time.Duration) Summary {
+	r = ByHarm(r)
+	s := Summary{Outcome: r.Outcome}
+	switch r.Outcome {
+	case checkers.Holds:
+		n.holds(&s, r, outage)
+	case checkers.Violated:
+		n.violated(&s, r)
+	default:
+		n.inconclusive(&s, r)
+	}
+	s.add(Caveat, "harness", n.Run.HarnessError)
+	s.add(Caveat, "ended by", n.Run.Interrupted)
+	return s
+}
+
+// add leaves an empty text out, and one that the headline has.
+func (s *Summary) add(w Weight, label, text string) {
+	if text != "" && (w == Main || !strings.Contains(s.Headline, text)) {
+		s.Rows = append(s.Rows, Row{Line{label, text}, w})
+	}
+}
+
+// caveatLength bounds a caveat in OneLine.
+const caveatLength = 160
+
+// OneLine is the headline with the caveats.
+func (s Summary) OneLine() string {
+	parts := []string{s.Headline}
+	for _, row := range s.Rows {
+		if row.Weight == Caveat {
+			parts = append(parts, join(": ", row.Label, words.Shorten(row.Text, caveatLength)))
+		}
+	}
+	return strings.Join(parts, "; ")
+}
+
+// Text is the whole summary as plain lines.
+func (s Summary) Text() string {
+	text := s.Outcome.String() + "  " + s.Headline + "\n"
+	for _, row := range s.Rows {
+		text += row.Label + strings.Repeat(" ", max(1, 13-len(row.Label))) + row.Text + "\n"
+	}
+	return text
+}
+
+// failuresShown bounds the failures of a summary.
+const failuresShown = 4
+
+func (n Narrator) violated(s *Summary, r *checkers.Report) {
+	s.Headline = Headline(r)
+	failures := r.Failures()
+	if len(failures) > 0 && failures[0].Harm == checkers.HarmLoss {
+		s.add(Caveat, "setting", n.riskySettings(r))
+	}
+	for i, f := range failures[:min(len(failures), failuresShown)] {
+		text := f.ID + ": " + Damage(f.Lost, f.Violations)
+		if i > 0 {
+			s.add(Caveat, "also", text)
+			continue
+		}
+		if len(f.Checkers) > 1 {
+			text += " of " + words.Plural(int64(len(f.Checkers)), "checker")
+		}
+		s.add(Main, "failure", text)
+		n.tell(s, f)
+	}
+	if more := len(failures) - failuresShown; more > 0 {
+		s.add(Caveat, "also", words.Plural(int64(more), "other failure"))
+	}
+	for _, c := range r.Causes {
+		s.add(Main, "what to do", c.Remedy)
+	}
+	s.add(Main, "tested", n.tested(r))
+}
+
+// tell adds a failure's worst violation, and its root if that is another one.
+func (n Narrator) tell(s *Summary, f checkers.Failure) {
+	weight := Main
+	for _, l := range n.Account(f.Worst.Violation) {
+		switch l.Label {
+		case "requests", "events":
+			weight = Detail
+		case "": // continues them
+		default:
+			weight = Main
+		}
+		s.add(weight, l.Label, l.Text)
+	}
+	if f.Root != f.Worst {
+		s.add(Main, "root", f.Root.Checker+": "+Deed(f.Root.Violation))
+	}
+}
+
+// riskySettings are those by which the cluster may lose acknowledged records.
+func (n Narrator) riskySettings(r *checkers.Report) string {
+	const unclean = "unclean.leader.election.enable"
+	var all []string
+	for _, u := range r.Unsafe {
+		all = append(all, u.Brief())
+	}
+	named := slices.ContainsFunc(all, func(text string) bool { return strings.Contains(text, unclean) })
+	if server := n.Run.Server; server != nil && len(server.Unclean) > 0 && !named {
+		all = append(all, unclean+"=true can lose acknowledged records")
+	}
+	if n.Run.Attached != nil {
+		all = append(all, n.Run.Attached.Risks...)
+	}
+	return strings.Join(all, "; ")
+}
+
+// gapsShown bounds what a summary lists as missing.
+const gapsShown = 3
+
+func (n Narrator) inconclusive(s *Summary, r *checkers.Report) {
+	var missing []string
+	if n.Run.HarnessError == "" && n.Run.Interrupted == "" {
+		for _, c := range r.Causes {
+			missing = append(missing, c.What)
+		}
+	}
+	for _, gap := range Gaps(r) {
+		if n.Run.App != nil && !slices.Contains(missing, gap.What) { // all its checkers lack the same
+			missing = append(missing, gap.What)
+		} else if !slices.Contains(missing, gap.What) {
+			missing = append(missing, gap.String())
+		}
+	}
+	if len(missing) == 0 {
+		missing = []string{r.Sentence}
+	}
+	s.Headline, missing = join("; ", missing[0], r.LeftOut), missing[1:]
+	if more := len(missing) - gapsShown; more > 0 {
+		missing = append(missing[:gapsShown], "and "+words.Count(int64(more))+" more")
+	}
+	s.add(Main, "also missing", strings.Join(missing, "; "))
+	s.add(Main, "what to do", strings.Join(n.Advice(r), "; "))
+	s.add(Main, "tested", n.tested(r))
+}
+
+// tested names the server, and what was done to it.
+func (n Narrator) tested(r *checkers.Report) string {
+	var proven int64
+	for i := range n.Faults {
+		if n.Faults[i].Proven() {
+			proven++
+		}
+	}
+	intervals := measured(verdictOf(r, checkers.Coverage), "intervals")
+	if n.Faults == nil { // the caller has only the verdict
+		coverage := verdictOf(r, checkers.Coverage)
+		proven = cmp.Or(measured(coverage, "faults"), measured(coverage, checkers.RowDisturbances))
+	}
+	done := words.Plural(proven, "fault")
+	switch {
+	case n.Run.Attached != nil:
+		done = words.Plural(proven, "disturbance")
+	case intervals > 0 && !n.Run.Outside() && n.Run.App == nil:
+		done += " in " + words.Plural(intervals, "election interval")
+	}
+	if len(n.Run.Bugs) > 0 {
+		done += "; injected: " + strings.Join(n.Run.Bugs, ", ")
+	}
+	return Subject(n.Run) + ": " + done
+}
+
+// verdictOf a checker that the run lacks is one that did not judge.
+func verdictOf(r *checkers.Report, checker string) *checkers.Verdict {
+	if i := slices.IndexFunc(r.Verdicts, func(v checkers.Verdict) bool { return v.Checker == checker }); i >= 0 {
+		return &r.Verdicts[i]
+	}
+	return &checkers.Verdict{Outcome: checkers.NotApplicable}
+}
+
+func measured(v *checkers.Verdict, name string) int64 {
+	if i := slices.IndexFunc(v.Measures, func(m checkers.Measure) bool { return m.Name == name }); i >= 0 {
+		return v.Measures[i].Seen
+	}
+	return 0
+}
