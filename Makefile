@@ -78,7 +78,8 @@ docs: ## write the manual's generated tables anew, from the code's tables
 	go test -p 1 -run '^TestManual' $$(git grep -l --untracked '"soak/internal/doctable"' '*_test.go' | sed 's|^|./|; s|/[^/]*$$||' | sort -u) -update
 
 pictures: build ## draw docs/pictures anew, on an idle machine (2 minutes; Linux with chromium)
-	cd e2e/browser && PICTURES=$(abspath docs/pictures) SOAK=$(abspath $(SOAK)) go test -count=1 -run Pictures .
+	export NIGHTS=$$(mktemp -d) && trap 'rm -r "$$NIGHTS"' EXIT && go test -count=1 ./cmd/soak -run TwoBugsInTwentyNights && \
+	  cd e2e/browser && PICTURES=$(abspath docs/pictures) SOAK=$(abspath $(SOAK)) go test -count=1 -run Pictures .
 
 long: ## the slow tests that go test ./... skips: every fault on processes, every bug and 1,000 stored seeds in the simulator
 	tools/check.sh simulations long

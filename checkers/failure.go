@@ -59,6 +59,8 @@ type Failure struct {
 	Checkers    []string // that found a part of it, the most harmful first
 	Violations  int64
 	Lost        int64 // acknowledged records
+	// Losses are Lost, and all else that is gone: transactions, offsets, an application's records.
+	Losses int64
 	// Unsure says that it has violations which the verdict did not keep, and which may have other
 	// symptoms.
 	Unsure bool
@@ -80,6 +82,7 @@ type part struct {
 	id          string
 	first       *Violation
 	count, lost int64
+	records     int64 // beyond the first of each violation
 	unsure      bool
 }
 
@@ -107,6 +110,7 @@ func (r *Report) parts() (all []*part) {
 				at, all = len(all)-from, append(all, newPart(key, x))
 			}
 			p := all[from+at]
+			p.records += max(0, x.Facts.Records-1)
 			if p.count, kept[x.Kind] = p.count+1, kept[x.Kind]+1; x.Time != 0 && x.Time < p.began() {
 				p.first = x
 			}
@@ -208,6 +212,9 @@ func (r *Report) failureOf(parts []*part) Failure {
 	}
 	for _, p := range parts {
 		f.Violations, f.Lost, f.Unsure, f.parts = f.Violations+p.count, f.Lost+p.lost, f.Unsure || p.unsure, append(f.parts, p.partKey)
+		if f.Losses += p.lost; p.Harm == defect.Loss && !strings.HasPrefix(p.kind, "lost-") {
+			f.Losses += p.count + p.records
+		}
 		if !slices.Contains(f.Checkers, p.checker) {
 			f.Checkers = append(f.Checkers, p.checker)
 		}

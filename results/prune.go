@@ -20,6 +20,7 @@ type PruneOptions struct {
 	Scenario string // of this scenario alone; "": of all
 	Violated bool   // violated runs too: they are evidence, and otherwise stay
 	UnderWay func(id string) bool
+	Baseline func(folder string) bool // by its name: a run of the last gate that passed; may be nil
 	DryRun   bool
 }
 
@@ -89,6 +90,8 @@ func (o *PruneOptions) stays(e Entry) string {
 		return "it is under way"
 	case e.Problem != "":
 		return e.Problem
+	case o.Baseline != nil && o.Baseline(e.Folder.Name()):
+		return "of the last gate that passed: the baseline for later ones"
 	case e.Verdict == checkers.Violated.String() && !o.Violated:
 		return "violated: evidence stays (--violated removes it too)"
 	}

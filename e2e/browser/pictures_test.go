@@ -18,23 +18,23 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// The pages under docs show these pictures. `make pictures` makes the runs and draws them. Without its two variables, the test draws stored data and keeps
+// The pages under docs show these pictures. `make pictures` makes the runs and draws them. Without its variables, the test draws stored data and keeps
 // nothing.
 //
 // GitHub shows a picture about 850 pixels wide: pages of such widths keep their texts readable there.
 func TestPictures(t *testing.T) {
 	dir, soak := os.Getenv("PICTURES"), os.Getenv("SOAK")
-	timeline, story, gate, board := "", "", "", ""
+	timeline, story, gate, board, nights := "", "", "", "", ""
 	if dir == "" {
 		dir = t.TempDir()
-		timeline = report(t, "violated")
+		timeline, nights = report(t, "violated"), historyPage(t, "nightly")
 		story, gate, board = timeline, gatePage(t, "release"), screenPage(t, readScreen("\x1b[1mfaults\x1b[0m  3/30\nnodes\n"))
 	} else {
 		idle(t)
 		board = screenPage(t, watched(t, soak))
 		timeline = reportOf(t, soak, "--seed", "3", "--bug", "hw-is-leader-leo")
 		story = reportOf(t, soak, "--seed", "3", "--bug", "acks-before-replication")
-		gate = gateOf(t, soak)
+		gate, nights = gateOf(t, soak), filepath.Join(os.Getenv("NIGHTS"), "results", "index.html")
 	}
 	for _, p := range []struct {
 		name, file, from, to string
@@ -44,6 +44,7 @@ func TestPictures(t *testing.T) {
 		{"report-timeline", timeline, "#timeline", "#timeline-section .legend", 800},
 		{"report-story", story, "#violation-1", "#violation-1 .lineage", 800},
 		{"gate", gate, "header", "#gate-runs", 960},
+		{"history", nights, "header", ".series", 1100},
 	} {
 		shot := open(t, p.file, view{width: p.width, height: 900}).picture(p.from, p.to)
 		small, err := fewColours(shot)

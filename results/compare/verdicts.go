@@ -34,6 +34,11 @@ type FindingChange struct {
 	Old      int           `json:"old"` // runs that have it
 	New      int           `json:"new"`
 	Sentence string        `json:"sentence"`
+	// Graver says that an ongoing failure now loses or falsifies data, as it did not before.
+	Graver bool `json:"graver,omitempty"`
+
+	harm [2]checkers.Harm // the worst of the old runs, and of the new ones
+	lost [2]int64
 }
 
 // FindingStatus says whether a finding came, went or stayed.
@@ -120,7 +125,7 @@ func worst(checker string, runs []*Run) (o checkers.Outcome, why string, known b
 // were not judged.
 func Findings(earlier, later []*checkers.Report) []FindingChange {
 	var out []FindingChange
-	count := func(reps []*checkers.Report, add func(*FindingChange)) {
+	count := func(reps []*checkers.Report, side int, add func(*FindingChange)) {
 		for _, rep := range reps {
 			if rep == nil {
 				continue
@@ -130,18 +135,21 @@ func Findings(earlier, later []*checkers.Report) []FindingChange {
 				if i < 0 {
 					i, out = len(out), append(out, FindingChange{Signature: f.Root.Signature(), Failure: f.ID, Sentence: narrate.Deed(f.Worst.Violation)})
 				}
-				add(&out[i])
+				c := &out[i]
+				c.harm[side], c.lost[side] = max(c.harm[side], f.Harm), max(c.lost[side], f.Lost)
+				add(c)
 			}
 		}
 	}
-	count(later, func(f *FindingChange) { f.New++ })
-	count(earlier, func(f *FindingChange) { f.Old++ })
+	count(later, 1, func(f *FindingChange) { f.New++ })
+	count(earlier, 0, func(f *FindingChange) { f.Old++ })
 	for i := range out {
 		f := &out[i]
 		tries := f.Old + holding(f.Checker, earlier)
 		switch clean := holding(f.Checker, later); {
 		case f.New > 0 && f.Old > 0:
 			f.Status = Ongoing
+			f.Graver = f.harm[1] > max(f.harm[0], checkers.HarmCrash) || f.lost[0] == 0 && f.lost[1] > 0
 		case f.New > 0:
 			f.Status = New
 		case clean > 0 && clean == len(later) && (f.Old == tries || clean >= results.CleanRunsNeeded(f.Old, tries)):
@@ -200,7 +208,7 @@ func coverage(old, now []*Run) []CoverageChange {
 // proved too little is inconclusive.
 func (v *Verdicts) outcome() Outcome {
 	for _, f := range v.Findings {
-		if f.Status == New {
+		if f.Status == New || f.Graver {
 			return Worse
 		}
 	}

@@ -95,6 +95,8 @@ func (r *Result) Sentence() string {
 	for _, f := range r.Verdicts.Findings {
 		if f.Status == New {
 			parts = append(parts, "new: "+f.Failure)
+		} else if f.Graver {
+			parts = append(parts, f.Failure+" does more harm: "+f.harm[1].String())
 		}
 	}
 	if r.Verdicts.New["violated"] > 0 && r.Verdicts.Old["violated"] == 0 && len(parts) == 0 {

@@ -73,7 +73,8 @@ func zipFile(z *zip.Writer, name, from string) error {
 // for any other zip file.
 func Import(parent string, z *zip.Reader, limit int64) (*Stored, error) {
 	found, _ := fs.Glob(z, foldersDir+"/*/"+ResultFile) // the pattern is well-formed
-	if len(found) != 1 {
+	runs, _ := fs.Glob(z, "*"+runSuffix)                // so is this one
+	if len(found) != 1 || len(runs) == 0 {
 		return nil, ErrNoGate
 	}
 	own := path.Dir(found[0])
@@ -81,7 +82,6 @@ func Import(parent string, z *zip.Reader, limit int64) (*Stored, error) {
 	if _, err := os.Lstat(dir); err == nil || path.Base(own) == results.Latest {
 		return nil, &results.Problem{Msg: "the gate is there already: " + dir, Hint: "remove that one first, or import into another place with --out DIR"}
 	}
-	runs, _ := fs.Glob(z, "*"+runSuffix) // so is this one
 	for _, name := range runs {
 		if _, err := os.Stat(filepath.Join(parent, strings.TrimSuffix(name, runSuffix))); err == nil {
 			continue

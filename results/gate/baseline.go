@@ -1,8 +1,8 @@
 package gate
 
 import (
+	"fmt"
 	"slices"
-	"strings"
 
 	"soak/results"
 	"soak/results/compare"
@@ -16,31 +16,48 @@ type Set struct {
 	Name string // "kill on docker (franz-go)"
 	Runs []*compare.Run
 
+	plain       string // the name without the client, which only a gate knows
+	entry       int    // as Repetition.Entry
 	repetitions []int
 }
 
 // Sets sorts runs by their scenario and driver.
 func Sets(runs []*compare.Run) (sets []Set) {
 	for _, r := range runs {
-		sets = addTo(sets, r, "", -1)
+		sets = addTo(sets, r, &Repetition{}, -1)
 	}
 	return sets
 }
 
-func addTo(sets []Set, r *compare.Run, client string, repetition int) []Set {
-	name := r.Run.Scenario + " on " + r.Run.Driver
+// addTo keeps the entries of a gate apart: alike ones are numbered.
+func addTo(sets []Set, r *compare.Run, of *Repetition, repetition int) []Set {
+	plain := r.Run.Scenario + " on " + r.Run.Driver
 	if r.Run.Outside() || r.Run.App != nil {
-		name += ", " + results.SubjectOf(r.Run).Name
+		plain += ", " + results.SubjectOf(r.Run).Name
 	}
-	if client = strings.TrimSpace(client + " " + r.Run.ClientProtocol); client != "" {
-		name += " (" + client + ")"
+	if r.Run.ClientProtocol != "" {
+		plain += ", protocol of " + r.Run.ClientProtocol
 	}
-	i := slices.IndexFunc(sets, func(s Set) bool { return s.Name == name })
-	if i < 0 {
-		i, sets = len(sets), append(sets, Set{Name: name})
+	first := plain
+	if of.Client != "" {
+		first += " (" + string(of.Client) + ")"
 	}
-	sets[i].Runs, sets[i].repetitions = append(sets[i].Runs, r), append(sets[i].repetitions, repetition)
-	return sets
+	for n, name := 2, first; ; n, name = n+1, fmt.Sprintf("%s #%d", first, n) {
+		i := slices.IndexFunc(sets, func(s Set) bool { return s.Name == name })
+		if i < 0 {
+			i, sets = len(sets), append(sets, Set{Name: name, plain: plain, entry: of.Entry})
+		}
+		if s := &sets[i]; s.entry == of.Entry {
+			s.Runs, s.repetitions = append(s.Runs, r), append(s.repetitions, repetition)
+			return sets
+		}
+	}
+}
+
+// Matches reports whether two sets can be compared.
+func (s Set) Matches(other Set) bool {
+	ofNoGate := s.repetitions[0] < 0 || other.repetitions[0] < 0
+	return s.Name == other.Name || ofNoGate && s.plain == other.plain
 }
 
 // Sets reads the last attempt of each repetition.
@@ -59,7 +76,7 @@ func (r *Result) sets(open func(folder string) (*results.Folder, error)) (sets [
 		if err != nil {
 			return nil, err
 		}
-		sets = addTo(sets, run, string(rep.Client), i)
+		sets = addTo(sets, run, &rep, i)
 	}
 	return sets, nil
 }
@@ -88,7 +105,7 @@ func (r *Result) compareWith(b *Baseline) {
 	}
 	for _, set := range sets {
 		c := Comparison{Name: set.Name, Outcome: NoData, Why: "the baseline has no such runs", Repetitions: set.repetitions}
-		if i := slices.IndexFunc(b.Sets, func(s Set) bool { return s.Name == set.Name }); i >= 0 {
+		if i := slices.IndexFunc(b.Sets, set.Matches); i >= 0 {
 			found := compare.Compare(b.Sets[i].Runs, set.Runs, compare.Options{Threshold: b.Threshold})
 			found.Verdicts = compare.Verdicts{}
 			c.Outcome = map[compare.Outcome]string{compare.Fine: Holds, compare.Inconclusive: NoData, compare.Worse: Regression}[found.Outcome()]

@@ -18,6 +18,7 @@ type FailureUse struct {
 	ID         string        `json:"id"`
 	Harm       checkers.Harm `json:"harm"`
 	Lost       int64         `json:"lost,omitempty"`
+	Losses     int64         `json:"losses,omitempty"` // what max_lost limits
 	Violations int64         `json:"violations"`
 	Sentence   string        `json:"sentence"`
 	Known      string        `json:"known,omitempty"`   // who answers for it; "": it fails the gate
@@ -40,7 +41,7 @@ func (k *Known) beyond(scenario string, f *checkers.Failure) string {
 	switch {
 	case k.Scenario != "" && k.Scenario != scenario:
 		return "it is accepted only in " + k.Scenario
-	case k.MaxLost != nil && f.Lost > *k.MaxLost:
+	case k.MaxLost != nil && f.Losses > *k.MaxLost:
 		return fmt.Sprintf("max_lost is %d", *k.MaxLost)
 	case k.MaxViolations > 0 && f.Violations > k.MaxViolations:
 		return fmt.Sprintf("max_violations is %d", k.MaxViolations)
@@ -53,7 +54,7 @@ func (k *Known) beyond(scenario string, f *checkers.Failure) string {
 func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now time.Time) {
 	accepted := map[checkers.Signature]string{} // "" once a violation of it is not
 	for _, f := range rep.Failures() {
-		use := FailureUse{ID: f.ID, Harm: f.Harm, Lost: f.Lost, Violations: f.Violations, Sentence: narrate.Deed(f.Worst.Violation)}
+		use := FailureUse{ID: f.ID, Harm: f.Harm, Lost: f.Lost, Losses: f.Losses, Violations: f.Violations, Sentence: narrate.Deed(f.Worst.Violation)}
 		find := func(names func(*Known) bool) string {
 			for i := range p.Known {
 				if k := &p.Known[i]; names(k) {
@@ -67,6 +68,9 @@ func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now tim
 			return ""
 		}
 		whole, all := find(func(k *Known) bool { return k.Failure == f.ID && now.Before(k.Until) }), true
+		if whole != "" {
+			use.by = []string{whole}
+		}
 		for _, v := range narrate.Broken(narrate.Only(rep, &f)) {
 			for i := range v.Violations {
 				s, by := checkers.Sighting{Checker: v.Checker, Violation: &v.Violations[i]}.Signature(), whole
@@ -82,7 +86,7 @@ func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now tim
 			}
 		}
 		switch {
-		case !all:
+		case !all || len(use.by) == 0:
 		case f.Unsure || whole == "" && slices.ContainsFunc(rep.Verdicts, func(v checkers.Verdict) bool { return v.Unkept() > 0 && slices.Contains(f.Checkers, v.Checker) }):
 			use.Refused = "there are more violations than the verdict stores, so they may not all be known failures"
 		default:
@@ -142,7 +146,7 @@ func (r *Result) Failures() []Failure {
 				i, out = len(out), append(out, Failure{})
 			}
 			o := &out[i]
-			if o.Runs++; o.Runs == 1 || cmp.Or(cmp.Compare(f.Lost, o.Lost), cmp.Compare(f.Harm, o.Harm)) > 0 {
+			if o.Runs++; o.Runs == 1 || cmp.Or(cmp.Compare(f.Losses, o.Losses), cmp.Compare(f.Harm, o.Harm)) > 0 {
 				o.FailureUse, o.Folder = f, x.Attempt.Folder
 			}
 			if !slices.Contains(o.Scenarios, x.Scenario) {
@@ -161,7 +165,7 @@ func (r *Result) accepted() string {
 	var parts []string
 	for _, f := range r.Failures() {
 		if f.Known != "" {
-			parts = append(parts, fmt.Sprintf("%s in %s (at worst %s)", f.ID, words.Plural(int64(f.Runs), "run"), narrate.Damage(f.Lost, f.Violations)))
+			parts = append(parts, fmt.Sprintf("%s in %s (at worst %s; harm: %s)", f.ID, words.Plural(int64(f.Runs), "run"), narrate.Damage(f.Lost, f.Violations), f.Harm))
 		}
 	}
 	return strings.Join(parts, ", ")
@@ -178,8 +182,8 @@ func (r *Result) Entries() string {
 		if f.Known != "" {
 			continue
 		}
-		limit := min(f.Lost, 1)
-		for limit < 10*f.Lost {
+		limit := min(f.Losses, 1)
+		for limit < 10*f.Losses {
 			limit *= 10
 		}
 		id := f.ID

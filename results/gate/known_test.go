@@ -46,7 +46,7 @@ func TestOneEntryAcceptsOneFailure(t *testing.T) {
 		exit   int
 		says   string
 	}{
-		{entries, losing(80, "bridge"), 0, "accepted: records-lost in 2 runs (at worst 80 records lost, 2 violations)"},
+		{entries, losing(80, "bridge"), 0, "accepted: records-lost in 2 runs (at worst 80 records lost, 2 violations; harm: loss)"},
 		{entries, losing(1001, "kill"), 1, "1,001 records lost, 2 violations; max_lost is 1000"},
 		{entries, losing(1, "kill", crash), 1, "kill on sim, repetition 1 of 1: panic: 1 violation"},
 		{strings.Replace(entries, "max_lost: 1000", "scenario: kill", 1), losing(1, "kill"), 1, "partition on sim, repetition 1 of 1: records-lost: 1 record lost, 2 violations; it is accepted only in kill"},
@@ -86,5 +86,33 @@ func TestOnlyWhatFailedIsRepeated(t *testing.T) {
 	}
 	if err != nil || len(p.Jobs()) != 1 || p.Entries[0].Scenario != "partition" || p.Entries[0].Seeds[0] != earlier.Repetitions[1].Attempts[0].Seed {
 		t.Errorf("%+v, %v", p, err)
+	}
+}
+
+func TestMaxLostLimitsEveryLoss(t *testing.T) {
+	app := func(records int64) *checkers.Report {
+		v := checkers.Violation{Kind: "record-lost", Facts: checkers.Facts{Records: records}}
+		return &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{{Checker: "app-no-loss", Outcome: checkers.Violated, Violations: []checkers.Violation{v}}}}
+	}
+	entries := gateOf(t, "", app(1)).Entries()
+	if few, many := gateOf(t, entries, app(3)), gateOf(t, entries, app(50_000)); few.Exit != 0 || many.Exit != 1 {
+		t.Errorf("with\n%s3 records give %s, and 50,000 give %s", entries, few.Outcome, many.Outcome)
+	}
+}
+
+func TestAFailureThatTheVerdictOnlyCountsCanBeAccepted(t *testing.T) {
+	rep := losing(1, "kill")
+	rep.Verdicts[0].Totals.Kinds = map[string]int64{"lost-tail": 1, "corrupt": 4}
+	entries := gateOf(t, "", rep).Entries()
+	if r := gateOf(t, entries, rep); r.Exit != 0 || !strings.Contains(r.Sentence, "records-corrupt") {
+		t.Errorf("%s%s", entries, r.Sentence)
+	}
+}
+
+func TestARegressionIsNotRepeatedWithoutItsBaseline(t *testing.T) {
+	earlier := &Stored{Result: gateOf(t, "", &checkers.Report{Outcome: checkers.Holds})}
+	earlier.Comparisons = []Comparison{{Outcome: Regression, Repetitions: []int{0}}}
+	if err := new(Plan).OnlyFailed(earlier, nil); err == nil || !strings.Contains(err.Error(), "baseline") {
+		t.Error(err)
 	}
 }

@@ -83,6 +83,9 @@ func (r *Result) Worst() string {
 // OnlyFailed leaves of the plan the repetitions that did not pass in an earlier gate, with their
 // seeds. Those that never ran get a new seed, unless the file has one.
 func (p *Plan) OnlyFailed(earlier *Stored, newSeed func() uint64) error {
+	if p.Baseline == nil && slices.ContainsFunc(earlier.Comparisons, func(c Comparison) bool { return c.Outcome != Holds }) {
+		return &results.Problem{Msg: earlier.Dir + " did not pass against its baseline, so a repetition needs one too", Hint: "add --baseline " + earlier.Baseline}
+	}
 	var left []Entry
 	jobs, repeated := p.Jobs(), 0
 	for i := range earlier.Repetitions {
@@ -90,9 +93,9 @@ func (p *Plan) OnlyFailed(earlier *Stored, newSeed func() uint64) error {
 		if exitOf(rep.Outcome) == exitHolds && !slices.ContainsFunc(earlier.Comparisons, func(c Comparison) bool { return c.Outcome != Holds && slices.Contains(c.Repetitions, i) }) {
 			continue
 		}
-		at := slices.IndexFunc(jobs, rep.isOf)
+		at := rep.among(jobs)
 		if at < 0 {
-			return &results.Problem{Msg: fmt.Sprintf("%s no longer has the entry %s on %s", p.File, rep.Name(), rep.Driver), Hint: "run the whole gate"}
+			return &results.Problem{Msg: fmt.Sprintf("%s has no single entry that is %s on %s", p.File, rep.Name(), rep.Driver), Hint: "run the whole gate"}
 		}
 		e := *jobs[at].Entry
 		seed := newSeed()
@@ -116,11 +119,36 @@ func (p *Plan) OnlyFailed(earlier *Stored, newSeed func() uint64) error {
 	return nil
 }
 
-// isOf reports whether the job's entry made the repetition. The server may be another by now: that
-// is how a fix is tried.
-func (r *Repetition) isOf(j Job) bool {
-	if r.Entry == 0 { // an older gate.json
-		return new(j.repetition()).Name() == r.Name() && j.Driver == r.Driver
+// among finds a job of the entry that made the repetition; -1 if that is not certain. The entry's
+// server may be another by now, as that is how a fix is tried. It only tells alike entries apart.
+func (r *Repetition) among(jobs []Job) int {
+	var left []int
+	for i, j := range jobs {
+		if j.Number == 1 && j.Entry.Scenario == r.Scenario && j.Driver == r.Driver {
+			left = append(left, i)
+		}
 	}
-	return j.Entry.position == r.Entry && j.Entry.Scenario == r.Scenario && j.Driver == r.Driver
+	for _, differs := range []func(now Repetition) bool{
+		func(now Repetition) bool { return now.Name() != r.Name() || !slices.Equal(now.Bugs, r.Bugs) },
+		func(now Repetition) bool { return now.Entry != r.Entry },
+	} {
+		if len(left) > 1 {
+			left = slices.DeleteFunc(left, func(i int) bool { return differs(jobs[i].repetition()) })
+		}
+	}
+	if len(left) != 1 {
+		return -1
+	}
+	return left[0]
+}
+
+// LastPassed is the newest gate under parent that passed as a whole; nil if none did.
+func LastPassed(parent string) *Stored {
+	all, _ := os.ReadDir(filepath.Join(parent, foldersDir)) // without the folder there is no gate
+	for _, dir := range slices.Backward(all) {
+		if s, err := Open(parent, filepath.Join(parent, foldersDir, dir.Name())); err == nil && dir.IsDir() && s.Exit == exitHolds && s.Part == "" {
+			return s
+		}
+	}
+	return nil
 }

@@ -3,6 +3,7 @@ package ledger
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"soak/checkers"
@@ -88,7 +89,16 @@ func (b *Book) Failures() []Failure {
 	var out []Failure
 	for _, k := range order {
 		runs := slices.DeleteFunc(slices.Clone(ofSubject[k.subject]), func(r *Run) bool { return !seenIn[k][series[r]] })
-		out = append(out, follow(k.id, runs))
+		f := follow(k.id, runs)
+		for _, one := range slices.Sorted(maps.Keys(seenIn[k])) { // clean runs of one scenario say nothing of another
+			if f.Status != Gone || len(seenIn[k]) == 1 {
+				break
+			}
+			if there := follow(k.id, slices.DeleteFunc(slices.Clone(runs), func(r *Run) bool { return series[r] != one })); there.Status != Gone {
+				f.Status, f.Clean, f.CleanNeeded = Open, there.Clean, there.CleanNeeded
+			}
+		}
+		out = append(out, f)
 	}
 	gone := map[Status]int{Gone: 1}
 	slices.SortStableFunc(out, func(x, y Failure) int {
@@ -105,15 +115,21 @@ func follow(id string, runs []*Run) Failure {
 	var clean []*Run // since the last sighting
 	unlucky := 0     // runs of the first bad build that lacked it before it showed
 	needed := func() int { return results.CleanRunsNeeded(f.Shown, f.Of+unlucky) }
+	// A build from before the failure has not fixed it, as when somebody bisects.
+	older := map[Build]bool{}
+	for _, r := range runs[:first] {
+		older[r.Build] = r.Build != Build{}
+	}
 	for _, r := range runs {
 		s := r.sighting(id)
 		if s == nil {
-			if r.clears(checker) {
+			if r.clears(checker, runs[first]) && (f.Last == nil || !older[r.Build]) {
 				clean = append(clean, r)
 			}
 			continue
 		}
-		// A build that had the failure has not been fixed, however long it was lucky.
+		delete(older, r.Build)
+		// If the same build shows it again, it was rare, and never gone.
 		if back := f.Last != nil && len(clean) > 0 && clean[len(clean)-1].Build != f.Last.Build && len(clean) >= needed(); back || f.Last == nil {
 			f = Failure{ID: id, Status: Open, Scenarios: f.Scenarios, First: r}
 			if f.LastGood, unlucky = lastGood(clean, r.Build); back {

@@ -26,11 +26,11 @@ var firstNight = time.Date(2026, 3, 1, 2, 0, 0, 0, time.UTC)
 func nights(verdicts string) *Book {
 	b := &Book{}
 	for i, letter := range verdicts {
-		r := &Run{Format: format, ID: fmt.Sprint(i + 1), Folder: fmt.Sprint("night-", i+1), Time: firstNight.AddDate(0, 0, i), Scenario: "nightly", Verdict: "holds",
+		r := &Run{Format: format, ID: fmt.Sprint(i + 1), Folder: fmt.Sprint("night-", i+1), Time: firstNight.AddDate(0, 0, i), Scenario: "nightly", Verdict: "holds", Held: "acked-records coverage",
 			Build: Build{Label: fmt.Sprint("b", i+1)}, Measures: map[string]float64{}}
 		switch letter {
 		case 'V', 'o':
-			r.Verdict, r.Open = "violated", []string{checkers.AckedRecords}
+			r.Verdict, r.Held = "violated", checkers.Coverage
 			r.Failures = []Sighting{{ID: map[rune]string{'V': "records-lost", 'o': "zz-other"}[letter], Checker: checkers.AckedRecords, Harm: checkers.HarmLoss, Lost: int64(i)}}
 		case '?':
 			r.Verdict = "inconclusive"
@@ -68,6 +68,23 @@ func TestABuildThatFailedIsNoGoodBuild(t *testing.T) {
 	}
 	if f := b.Failures()[0]; f.GoodBuild() != "b2" || f.CleanNeeded <= results.CleanRunsNeeded(1, 1) {
 		t.Errorf("the last good build is %q, and %d clean runs suffice for a failure that its build showed once in three", f.GoodBuild(), f.CleanNeeded)
+	}
+}
+
+func TestCleanRunsThatProveNothingDoNotCount(t *testing.T) {
+	for name, spoil := range map[string]func(r *Run){
+		"an older build":   func(r *Run) { r.Build.Label = "b1" },
+		"not judged":       func(r *Run) { r.Held = checkers.Coverage },
+		"fewer faults":     func(r *Run) { r.LeftOut = "only 2 of 10" },
+		"another scenario": func(r *Run) { r.Scenario = "quick" },
+	} {
+		b := nights(".VVVVVVVVVV...")
+		for _, r := range b.Runs[10:] {
+			spoil(r)
+		}
+		if b.Runs[10].Build.Label = "b11"; b.Failures()[0].Status != Open {
+			t.Errorf("%s: it is %s", name, b.Failures()[0].Status)
+		}
 	}
 }
 

@@ -57,7 +57,7 @@ func Renew(parent string, o Options) (*Book, error) {
 			f.take(&fresh[i])
 		}
 		b.fill(f)
-		return b, fmt.Errorf("renewing %s: %w", filepath.Join(parent, PageFile), err)
+		return b, fmt.Errorf("renewing the history in %s: %w", parent, err)
 	}
 	return b, nil
 }
@@ -83,14 +83,20 @@ func (b *Book) write(parent string, f *file, fresh []Run) error {
 	b.Problems = append(f.problems, b.Problems...)
 	b.fill(f)
 	page, err := b.page()
+	if err == nil && !ours(filepath.Join(parent, PageFile)) {
+		err = errors.New("the file is not Soak's, and stays as it is")
+	}
+	if err == nil {
+		err = history.WriteFileAtomic(filepath.Join(parent, PageFile), page)
+	}
 	if err != nil {
-		return err
+		return fmt.Errorf("%w: %w", ErrPage, err)
 	}
-	if !ours(filepath.Join(parent, PageFile)) {
-		return errors.New("the file is not Soak's, and stays as it is")
-	}
-	return history.WriteFileAtomic(filepath.Join(parent, PageFile), page)
+	return nil
 }
+
+// ErrPage says that the runs were recorded, and only the page failed.
+var ErrPage = errors.New(PageFile + " was not written")
 
 // ours reports whether a page may be replaced: --out may name a folder with other files.
 func ours(path string) bool {

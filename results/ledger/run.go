@@ -31,9 +31,10 @@ type Run struct {
 	Server   results.Subject `json:"server"`
 	Bugs     []string        `json:"bugs,omitempty"`
 	Build    Build           `json:"build,omitzero"`
-	Verdict  string          `json:"verdict"` // as compare.OutcomeOf names it
-	// Open are the checkers that were violated or inconclusive. They prove no failure absent.
-	Open     []string   `json:"open,omitempty"`
+	Verdict  string          `json:"verdict"`            // as compare.OutcomeOf names it
+	LeftOut  string          `json:"left_out,omitempty"` // as in its verdict
+	// Held are the checkers that hold, with spaces between them. Only they show a failure absent.
+	Held     string     `json:"held,omitempty"`
 	Failures []Sighting `json:"failures,omitempty"`
 	// Measures is nil while the run's records have not been read.
 	Measures map[string]float64 `json:"measures"`
@@ -80,11 +81,11 @@ func runOf(f *results.Folder, run *history.Run, rep *checkers.Report) Run {
 	} else if run.Attached != nil {
 		r.Build.Version = run.Attached.Software
 	}
-	for _, v := range rep.Verdicts {
-		if v.Outcome == checkers.Violated || v.Outcome == checkers.Inconclusive {
-			r.Open = append(r.Open, v.Checker)
-		}
+	var held []string
+	for _, v := range narrate.With(rep, checkers.Holds) {
+		held = append(held, v.Checker)
 	}
+	r.Held, r.LeftOut = strings.Join(held, " "), rep.LeftOut
 	for _, x := range rep.Failures() {
 		r.Failures = append(r.Failures, Sighting{x.ID, x.Root.Checker, x.Harm, x.Lost, x.Violations, words.Shorten(narrate.Deed(x.Worst.Violation), sentenceLength)})
 	}
@@ -141,8 +142,9 @@ func (r *Run) sighting(id string) *Sighting {
 	return nil
 }
 
-// clears reports whether the run could have shown a failure of this checker, and did not.
-func (r *Run) clears(checker string) bool {
-	complete := r.Verdict == "holds" || r.Verdict == "violated" && !slices.Contains(r.Open, checkers.Coverage)
-	return complete && !slices.Contains(r.Open, checker)
+// clears reports whether the run could have shown what this checker found in another, and did not.
+func (r *Run) clears(checker string, failed *Run) bool {
+	held := func(checker string) bool { return strings.Contains(" "+r.Held+" ", " "+checker+" ") }
+	complete := r.Verdict == "holds" || r.Verdict == "violated" && (held(checkers.Coverage) || held(checkers.AppCoverage))
+	return complete && held(checker) && (r.LeftOut == "" || r.LeftOut == failed.LeftOut)
 }

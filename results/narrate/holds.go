@@ -43,7 +43,11 @@ func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
 	if a := n.Run.Attached; a != nil {
 		s.add(Caveat, "cluster", prefixed("not as before: ", a.Differs))
 	}
-	s.add(Main, "not tested", strings.Join(n.untested(r), ", "))
+	untested := Limit
+	if !held(r, checkers.AckedRecords) {
+		untested = Caveat
+	}
+	s.add(untested, "not tested", strings.Join(n.untested(r), ", "))
 	if len(r.Notes) > 0 && n.Run.SimHash == 0 { // a simulation always notes its hash
 		s.add(Detail, "note", r.Notes[0])
 	}

@@ -30,7 +30,8 @@ type Weight int
 // Weights, from the row that goes first.
 const (
 	Detail Weight = iota // may be left out
-	Main                 // may be shortened
+	Main                 // may be shortened, and left out at last
+	Limit                // may be shortened
 	Caveat               // changes what the verdict means, so it stands even in one line
 )
 
@@ -53,7 +54,7 @@ func (n Narrator) Summary(r *checkers.Report, outage time.Duration) Summary {
 
 // add leaves an empty text out, and one that the headline has.
 func (s *Summary) add(w Weight, label, text string) {
-	if text != "" && (w == Main || !strings.Contains(s.Headline, text)) {
+	if text != "" && (w == Main || w == Limit || !strings.Contains(s.Headline, text)) {
 		s.Rows = append(s.Rows, Row{Line{label, text}, w})
 	}
 }

@@ -76,6 +76,9 @@ func (e *env) importGate(name string, limit int64) error {
 		return gate.ErrNoGate
 	}
 	defer z.Close()
+	if len(z.File) == 1 && strings.HasSuffix(z.File[0].Name, ".zip") { // as GitHub hands an artifact out
+		return usage(name+" holds another zip file, "+quoted(z.File[0].Name), "unzip it, and import that one")
+	}
 	g, err := gate.Import(e.out, &z.Reader, limit)
 	if err != nil {
 		return err
@@ -131,7 +134,7 @@ func importCommand(e *env) *cobra.Command {
 	limit := int64(0)
 	c := e.command("import FILE [FLAGS]", "unpack an exported run or gate",
 		"Unpack an exported run or gate into the folder of stored runs. Names, sizes and hashes are checked; a run that is there already is refused.\n"+
-			"FILE may be a zip file around the export, as GitHub hands it out.", 1, 1, func(fs *pflag.FlagSet) (int, error) {
+			"FILE may be a zip file around a run's export, as GitHub hands it out.", 1, 1, func(fs *pflag.FlagSet) (int, error) {
 			if err := e.importGate(fs.Arg(0), limit); !errors.Is(err, gate.ErrNoGate) {
 				return exitHolds, err
 			}

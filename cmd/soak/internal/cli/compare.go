@@ -59,21 +59,20 @@ func (e *env) compareSides(oldRef, newRef string, limit float64, markdown bool) 
 	}
 	code := exitHolds
 	for _, set := range slices.Concat(now, old) {
-		named := func(s gate.Set) bool { return s.Name == set.Name }
-		if !slices.ContainsFunc(old, named) || !slices.ContainsFunc(now, named) {
+		if !slices.ContainsFunc(old, set.Matches) || !slices.ContainsFunc(now, set.Matches) {
 			e.note("%s is on one side only", set.Name)
 			code = stronger(code, exitInconclusive)
 		}
 	}
 	for _, set := range now {
-		i := slices.IndexFunc(old, func(s gate.Set) bool { return s.Name == set.Name })
+		i := slices.IndexFunc(old, set.Matches)
 		switch {
 		case i < 0:
 			continue
 		case e.quiet:
 			e.print("%s: ", e.style().Text(set.Name))
 		case !e.json && !markdown:
-			e.print("\n%s\n", e.style().Bold(set.Name))
+			e.print("\n%s\n", e.heading(set.Name))
 		}
 		c, err := e.compareRuns(old[i].Runs, set.Runs, limit, markdown)
 		if err != nil {

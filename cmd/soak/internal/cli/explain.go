@@ -62,7 +62,7 @@ func (e *env) explainGate(g *gate.Stored, failure string) error {
 	if err != nil {
 		return err
 	}
-	e.print("\n%s\n", e.style().Bold("The run "+f.Path()))
+	e.print("\n%s\n", e.heading("The run "+f.Path()))
 	return e.explainRun(f, failure)
 }
 
@@ -89,7 +89,7 @@ func (e *env) explainRun(f *results.Folder, failure string) error {
 	}
 	lines := show.Explanation(e.style(), run, r, x)
 	if len(others) > 0 {
-		lines = append(lines, "", e.style().Bold("Other failures of this run"))
+		lines = append(lines, "", e.heading("Other failures of this run"))
 	}
 	for _, o := range others {
 		command := shell.Command(append(e.program(), "explain", f.Path(), "--failure", o.ID)...)

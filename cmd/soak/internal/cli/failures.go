@@ -93,36 +93,50 @@ func (e *env) listFailures(fs *pflag.FlagSet, filter results.Filter) error {
 
 // failureTables prints a table for each server.
 func (e *env) failureTables(failures []ledger.Failure) {
-	for first := true; len(failures) > 0; first = false {
-		server := failures[0].Last.Subject()
-		rows := [][]string{{"FAILURE", "STATUS", "RATE", "FIRST SEEN", "LAST SEEN", "LAST GOOD", "WORST DAMAGE"}}
-		failures = slices.DeleteFunc(failures, func(f ledger.Failure) bool {
-			if f.Last.Subject() != server {
-				return false
-			}
-			good, status := "none", string(f.Status)
-			if f.LastGood != nil {
-				good = cmp.Or(show.Cut(f.GoodBuild(), 24), f.LastGood.Day())
-			}
-			if f.Progress() != "" {
-				status += fmt.Sprintf(", %d/%d clean", f.Clean, f.CleanNeeded)
-			}
-			rows = append(rows, []string{f.ID, status, f.Rate(), f.First.Day(), f.Last.Day(), good, f.Damage()})
-			return true
-		})
-		if !first {
+	var servers []string
+	of := map[string][]ledger.Failure{}
+	for _, f := range failures {
+		server := f.Last.Subject()
+		if of[server] = append(of[server], f); len(of[server]) == 1 {
+			servers = append(servers, server)
+		}
+	}
+	for i, server := range servers {
+		if i > 0 {
 			e.print("\n")
 		}
-		e.print("%s\n", e.style().Bold(server))
-		e.table(rows)
+		e.print("%s\n", e.heading(server))
+		rows := [][]string{{"FAILURE", "STATUS", "RATE", "FIRST SEEN", "LAST SEEN", "LAST GOOD", "WORST DAMAGE"}}
+		for _, f := range of[server] {
+			rows = append(rows, failureRow(f))
+		}
+		if show.Fits(e.style(), rows) {
+			e.table(rows)
+			continue
+		}
+		for _, row := range rows[1:] {
+			e.printText("%s: %s; at worst %s", row[0], row[1], row[6])
+			e.printText("  in %s runs, from %s to %s; last good: %s", row[2], row[3], row[4], row[5])
+		}
 	}
+}
+
+func failureRow(f ledger.Failure) []string {
+	good, status := "none", string(f.Status)
+	if f.LastGood != nil {
+		good = cmp.Or(show.Cut(f.GoodBuild(), 24), f.LastGood.Day())
+	}
+	if f.Progress() != "" {
+		status += fmt.Sprintf(", %d/%d clean", f.Clean, f.CleanNeeded)
+	}
+	return []string{f.ID, status, f.Rate(), f.First.Day(), f.Last.Day(), good, f.Damage()}
 }
 
 func (e *env) printChanges(book *ledger.Book) {
 	for _, s := range book.Series() {
 		for i, c := range s.Changes() {
 			if i == 0 {
-				e.print("\n%s\n", e.style().Bold(s.Name()))
+				e.print("\n%s\n", e.heading(s.Name()))
 			}
 			e.printText("  %s", c)
 		}

@@ -342,6 +342,9 @@ func (g *gateTask) printResult(r *gate.Result) error {
 	}
 	if r.Exit != exitHolds && isFile(g.plan.File) {
 		words := []string{"gate", g.plan.File, "--failed", g.dir}
+		if b := g.plan.Baseline; b != nil {
+			words = append(words, "--baseline", b.Name, "--threshold", fmt.Sprint(b.Threshold))
+		}
 		if g.out != defaultOut {
 			words = append(words, "--out", g.out)
 		}

@@ -34,7 +34,11 @@ func (f *earlierGate) apply(e *env, plan *gate.Plan) error {
 		if !isGate {
 			sets = gate.Sets(sets[0].Runs)
 		}
-		plan.Baseline = &gate.Baseline{Name: f.baseline, Sets: sets, Threshold: limit}
+		name := f.baseline
+		if g, err := gate.Open(e.out, name); err == nil {
+			name = g.Dir // gates/latest will soon be another
+		}
+		plan.Baseline = &gate.Baseline{Name: name, Sets: sets, Threshold: limit}
 	}
 	if f.failed == "" {
 		return nil

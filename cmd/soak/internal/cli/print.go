@@ -35,6 +35,8 @@ func (e *env) verboseFlag(c *cobra.Command) {
 
 func (e *env) style() show.Style { return show.StyleOf(e.stdout, e.getenv) }
 
+func (e *env) heading(text string) string { return e.style().Bold(e.style().Text(text)) }
+
 // wrote keeps the first error of writing to standard output, and gives it. It ends the command in
 // the end, so most callers need not look at it.
 func (e *env) wrote(err error) error {

@@ -1,7 +1,11 @@
 package cli
 
 import (
+	"errors"
 	"math"
+	"path/filepath"
+	"slices"
+	"syscall"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -10,6 +14,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/results"
+	"soak/results/gate"
 	"soak/results/ledger"
 	"soak/results/measure"
 )
@@ -18,7 +23,7 @@ func pruneCommand(e *env) *cobra.Command {
 	o := results.PruneOptions{UnderWay: owner.Alive}
 	c := e.command("prune --keep N [FLAGS]", "remove old runs, but no violated ones",
 		"Remove stored runs beyond the newest N of each scenario, driver and set of injected bugs. Violated runs stay unless --violated is given.\n"+
-			"The last run that held always stays, and so do runs that are under way, were not judged or cannot be read. soak list --failures keeps counting the removed ones.", 0, 0, func(*pflag.FlagSet) (int, error) { return exitHolds, e.prune(o) })
+			"The last run that held and the last gate that passed always stay, and so do runs that are under way, were not judged or cannot be read. soak list --failures keeps counting the removed ones.", 0, 0, func(*pflag.FlagSet) (int, error) { return exitHolds, e.prune(o) })
 	e.outFlag(c)
 	fs := c.Flags()
 	fs.IntVar(&o.Keep, "keep", 0, "how many of the newest runs to keep, for each line of soak list --strips")
@@ -39,10 +44,18 @@ func (e *env) prune(o results.PruneOptions) error {
 		removed, freed = "would remove", "would free"
 	}
 	if !o.DryRun {
-		if _, err := ledger.Renew(e.out, ledger.Options{Patience: math.MaxInt64, UnderWay: owner.Alive}); err != nil {
-			e.note("%v", err) // a full disk is when people prune
+		_, err := ledger.Renew(e.out, ledger.Options{Patience: math.MaxInt64, UnderWay: owner.Alive})
+		if errors.Is(err, ledger.ErrPage) || errors.Is(err, syscall.ENOSPC) { // a full disk is when people prune
+			e.note("%v", err)
+		} else if err != nil {
+			return harness("recording the runs before they are removed", err, "nothing was removed; repair or move "+ledger.File+", and try again")
 		}
 		defer func() { _, _ = ledger.Renew(e.out, ledger.Options{UnderWay: owner.Alive}) }() // for its links; trouble was told above
+	}
+	if g := gate.LastPassed(e.out); g != nil {
+		o.Baseline = func(name string) bool {
+			return slices.ContainsFunc(g.Folders(), func(folder string) bool { return filepath.Base(folder) == name })
+		}
 	}
 	pruned, err := results.Prune(e.out, o)
 	var bytes, gone, left int64
