@@ -123,6 +123,9 @@ func (n Narrator) tell(s *Summary, f checkers.Failure) {
 		default:
 			weight = Main
 		}
+		if l.Label == "when" && IsLoss(f.Worst.Violation) && f.Worst.Time != 0 { // its cause comes later
+			l.Text = "acknowledged " + l.Text
+		}
 		s.add(weight, l.Label, l.Text)
 	}
 	if f.Root != f.Worst {

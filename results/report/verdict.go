@@ -96,7 +96,9 @@ func (c *collected) circumstances() string {
 		return ""
 	}
 	var parts []string
-	if when := c.Narrator().When(first.V); when != "" {
+	if when := c.Narrator().When(first.V); when != "" && narrate.IsLoss(first.V) { // its cause comes later
+		parts = append(parts, "The acknowledgement came "+when+".")
+	} else if when != "" {
 		parts = append(parts, "It happened "+when+".")
 	}
 	if cause := c.Narrator().Cause(first.V); cause != "" {
