@@ -123,9 +123,9 @@ campaign: build ## nightly: plant every bug in the simulator, then 100,000 seeds
 	$(SOAK) campaign --seeds $(or $(SEEDS),100000) --from $(or $(FROM),1) --out $(or $(OUT),results/campaign)
 
 .PHONY: black-box
-black-box: build ## the default run of profiles on the black-box broker as processes: N times unmodified, then with each bug that clients can see (90 minutes; N=10, JOBS=3)
+black-box: build ## the default run of profiles on the black-box broker as processes: N times unmodified, then with each bug that clients can see (two hours; N=10, JOBS=2)
 	$(SOAK) run --profile black-box --quiet --repeat $(or $(N),10)
-	$(SOAK) selftest --black-box --driver process --jobs $(or $(JOBS),3)
+	$(SOAK) selftest --black-box --driver process --jobs $(or $(JOBS),2)
 
 .PHONY: identities
 identities: build ## how many failures each bug gives in five failing seeds, and which bugs share one; also as a black box (half an hour; SEEDS=5)

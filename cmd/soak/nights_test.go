@@ -136,8 +136,8 @@ func TestLongAGateAcceptsOneBugAndNoOther(t *testing.T) {
 	}
 }
 
-// Two nights of the recipe, each in a new checkout. The server is the black-box broker, and the hour
-// is simulated and short.
+// Two nights of the recipe, each in a new checkout. The server is the black-box broker, and the
+// hour is simulated and short.
 func TestLongTheNightlyWorkflowCarriesItsHistory(t *testing.T) {
 	longtest.Mark(t)
 	t.Parallel()

@@ -18,8 +18,8 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// The pages under docs show these pictures. `make pictures` makes the runs and draws them. Without its variables, the test draws stored data and keeps
-// nothing.
+// The pages under docs show these pictures. `make pictures` makes the runs and draws them.
+// Without its variables, the test draws stored data and keeps nothing.
 //
 // GitHub shows a picture about 850 pixels wide: pages of such widths keep their texts readable there.
 func TestPictures(t *testing.T) {
