@@ -70,8 +70,10 @@ func (t *Tally) addFailures(a *Answer) {
 	if len(a.Failures) > 0 {
 		t.Failed++
 	}
-	for _, f := range a.Failures {
-		t.group(f, a)
+	for i, f := range a.Failures {
+		if !slices.ContainsFunc(a.Failures[:i], func(g Failure) bool { return g.Signature() == f.Signature() }) {
+			t.group(f, a)
+		}
 	}
 	t.groupByIdentity(a)
 }
