@@ -26,7 +26,7 @@ var firstNight = time.Date(2026, 3, 1, 2, 0, 0, 0, time.UTC)
 func nights(verdicts string) *Book {
 	b := &Book{}
 	for i, letter := range verdicts {
-		r := &Run{Format: format, ID: fmt.Sprint(i + 1), Folder: fmt.Sprint("night-", i+1), Time: firstNight.AddDate(0, 0, i), Scenario: "nightly", Verdict: "holds", Held: "acked-records coverage",
+		r := &Run{Format: format, ID: fmt.Sprint(i + 1), Folder: fmt.Sprint("night-", i+1), Time: firstNight.AddDate(0, 0, i), Scenario: "nightly", Seconds: 3600, Partial: true, Verdict: "holds", Held: "acked-records coverage",
 			Build: Build{Label: fmt.Sprint("b", i+1)}, Measures: map[string]float64{}}
 		switch letter {
 		case 'V', 'o':
@@ -75,7 +75,7 @@ func TestCleanRunsThatProveNothingDoNotCount(t *testing.T) {
 	for name, spoil := range map[string]func(r *Run){
 		"an older build":   func(r *Run) { r.Build.Label = "b1" },
 		"not judged":       func(r *Run) { r.Held = checkers.Coverage },
-		"fewer faults":     func(r *Run) { r.LeftOut = "only 2 of 10" },
+		"fewer faults":     func(r *Run) { r.Seconds = 60 },
 		"another scenario": func(r *Run) { r.Scenario = "quick" },
 	} {
 		b := nights(".VVVVVVVVVV...")

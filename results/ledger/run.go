@@ -31,8 +31,9 @@ type Run struct {
 	Server   results.Subject `json:"server"`
 	Bugs     []string        `json:"bugs,omitempty"`
 	Build    Build           `json:"build,omitzero"`
-	Verdict  string          `json:"verdict"`            // as compare.OutcomeOf names it
-	LeftOut  string          `json:"left_out,omitempty"` // as in its verdict
+	Verdict  string          `json:"verdict"` // as compare.OutcomeOf names it
+	Seconds  int64           `json:"seconds"`
+	Partial  bool            `json:"partial,omitempty"` // it had only some of its scenario's faults
 	// Held are the checkers that hold, with spaces between them. Only they show a failure absent.
 	Held     string     `json:"held,omitempty"`
 	Failures []Sighting `json:"failures,omitempty"`
@@ -73,7 +74,8 @@ func runOf(f *results.Folder, run *history.Run, rep *checkers.Report) Run {
 		Server: results.SubjectOf(run), Bugs: run.Bugs, Verdict: compare.OutcomeOf(rep),
 		Build: Build{Label: run.Label, Checksum: run.Checksum[:min(len(run.Checksum), checksumDigits)]},
 	}
-	if start, _ := results.Span(run); r.Time.IsZero() {
+	start, end := results.Span(run)
+	if r.Seconds = int64(time.Duration(end - start).Seconds()); r.Time.IsZero() {
 		r.Time = time.Unix(0, start).UTC().Truncate(time.Second)
 	}
 	if run.Server != nil {
@@ -85,7 +87,7 @@ func runOf(f *results.Folder, run *history.Run, rep *checkers.Report) Run {
 	for _, v := range narrate.With(rep, checkers.Holds) {
 		held = append(held, v.Checker)
 	}
-	r.Held, r.LeftOut = strings.Join(held, " "), rep.LeftOut
+	r.Held, r.Partial = strings.Join(held, " "), rep.LeftOut != ""
 	for _, x := range rep.Failures() {
 		r.Failures = append(r.Failures, Sighting{x.ID, x.Root.Checker, x.Harm, x.Lost, x.Violations, words.Shorten(narrate.Deed(x.Worst.Violation), sentenceLength)})
 	}
@@ -146,5 +148,6 @@ func (r *Run) sighting(id string) *Sighting {
 func (r *Run) clears(checker string, failed *Run) bool {
 	held := func(checker string) bool { return strings.Contains(" "+r.Held+" ", " "+checker+" ") }
 	complete := r.Verdict == "holds" || r.Verdict == "violated" && (held(checkers.Coverage) || held(checkers.AppCoverage))
-	return complete && held(checker) && (r.LeftOut == "" || r.LeftOut == failed.LeftOut)
+	// An hour of an eight-hour scenario is as good as another hour, and a minute is not.
+	return complete && held(checker) && (!r.Partial || 5*r.Seconds >= 4*failed.Seconds)
 }
