@@ -109,7 +109,7 @@ const (
 //	ID      its name in verdicts
 //	What    its guarantee, in one sentence
 //	Short   the guarantee as a label of at most 42 characters
-//	Family  the same for checkers that see one defect from several sides; else the ID
+//	Family  the same for related checkers, else the ID; violations are grouped by [Failure] instead
 //	Live    whether it can judge during a run
 type Info = judge.Info
 

@@ -125,7 +125,7 @@ func worst(checker string, runs []*Run) (o checkers.Outcome, why string, known b
 // were not judged.
 func Findings(earlier, later []*checkers.Report) []FindingChange {
 	var out []FindingChange
-	count := func(reps []*checkers.Report, side int, add func(*FindingChange)) {
+	count := func(reps []*checkers.Report, side int) {
 		for _, rep := range reps {
 			if rep == nil {
 				continue
@@ -137,12 +137,16 @@ func Findings(earlier, later []*checkers.Report) []FindingChange {
 				}
 				c := &out[i]
 				c.harm[side], c.lost[side] = max(c.harm[side], f.Harm), max(c.lost[side], f.Lost)
-				add(c)
+				if side == 0 {
+					c.Old++
+				} else {
+					c.New++
+				}
 			}
 		}
 	}
-	count(later, 1, func(f *FindingChange) { f.New++ })
-	count(earlier, 0, func(f *FindingChange) { f.Old++ })
+	count(later, 1)
+	count(earlier, 0)
 	for i := range out {
 		f := &out[i]
 		tries := f.Old + holding(f.Checker, earlier)

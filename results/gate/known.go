@@ -102,22 +102,15 @@ func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now tim
 	}
 }
 
-// countKnown sums up what each entry has accepted.
+// countKnown counts the runs in which each entry has accepted something.
 func (r *Result) countKnown() {
+	rows := r.rows()
 	for i := range r.Known {
 		k := &r.Known[i]
-		k.Runs, k.Lost = 0, 0
-		for _, x := range r.rows() {
-			if x.Attempt == nil {
-				continue
-			}
-			seen := false
-			for _, f := range x.Attempt.Failures {
-				if slices.Contains(f.by, k.Words()) {
-					seen, k.Lost = true, k.Lost+f.Lost
-				}
-			}
-			if seen {
+		entry := k.Words()
+		k.Runs = 0
+		for _, x := range rows {
+			if x.Attempt != nil && slices.ContainsFunc(x.Attempt.Failures, func(f FailureUse) bool { return slices.Contains(f.by, entry) }) {
 				k.Runs++
 			}
 		}

@@ -60,8 +60,7 @@ type Result struct {
 // KnownUse is a known failure and how many runs showed it.
 type KnownUse struct {
 	Known
-	Runs int   `json:"runs"`
-	Lost int64 `json:"lost,omitempty"` // records, in all of them
+	Runs int `json:"runs"`
 }
 
 // Repetition is one of the runs that the file asks for, with every attempt at it.

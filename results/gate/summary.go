@@ -85,6 +85,8 @@ type Found struct {
 }
 
 // Found lists the findings of all attempts by signature, in the order in which they came.
+//
+// Deprecated: one failure has many signatures. Use Failures.
 func (r *Result) Found() []Found {
 	var out []Found
 	at := map[string]int{}

@@ -3,15 +3,10 @@ package cli
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
-	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"soak/chaos/owner"
@@ -20,22 +15,6 @@ import (
 	"soak/results"
 	"soak/results/ledger"
 )
-
-// maxLabel is in characters.
-const maxLabel = 200
-
-// labelFlag adds --label.
-func labelFlag(c *cobra.Command, label *string) {
-	c.Flags().StringVar(label, "label", "", "name the build that is tested, such as by its commit; lists and index.html show it")
-	f := c.Flags().Lookup("label")
-	f.Value = checked{f.Value, func(text string) error {
-		*label = strings.TrimSpace(text)
-		if !utf8.ValidString(text) || utf8.RuneCountInString(text) > maxLabel || strings.ContainsFunc(*label, unicode.IsControl) {
-			return usage(fmt.Sprintf("--label takes one line of at most %d characters", maxLabel), `--label "$(git describe --always)"`)
-		}
-		return nil
-	}}
-}
 
 // How long commands read older runs for the history's measures.
 const (
@@ -186,9 +165,4 @@ func (e *env) failureLine(book *ledger.Book, f *ledger.Failure) failureJSON {
 		First: seen(f.First), Last: seen(f.Last), LastGood: seen(f.LastGood),
 		Shown: f.Shown, Of: f.Of, Clean: f.Clean, CleanNeeded: f.CleanNeeded, Lost: f.Lost, Violations: f.Violations,
 	}
-}
-
-func isFile(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
 }

@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -94,6 +96,22 @@ func positive(fs *pflag.FlagSet, names ...string) {
 func jobsFlag(fs *pflag.FlagSet, jobs *int) {
 	fs.IntVar(jobs, "jobs", runtime.NumCPU(), "number of worker processes")
 	positive(fs, "jobs")
+}
+
+// maxLabel is in characters.
+const maxLabel = 200
+
+// labelFlag adds --label.
+func labelFlag(c *cobra.Command, label *string) {
+	c.Flags().StringVar(label, "label", "", "name the build that is tested, such as by its commit; lists and index.html show it")
+	f := c.Flags().Lookup("label")
+	f.Value = checked{f.Value, func(text string) error {
+		*label = strings.TrimSpace(text)
+		if !utf8.ValidString(text) || utf8.RuneCountInString(text) > maxLabel || strings.ContainsFunc(*label, unicode.IsControl) {
+			return usage(fmt.Sprintf("--label takes one line of at most %d characters", maxLabel), `--label "$(git describe --always)"`)
+		}
+		return nil
+	}}
 }
 
 // choice has a flag refuse all but these words, and shells complete them.

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"os"
+
 	"github.com/spf13/cobra"
 
 	"soak/chaos/owner"
@@ -42,4 +44,9 @@ func ended(f *results.Folder) (*history.Run, error) {
 		err = usage(f.Path()+" is still being written: its run goes on", "wait for its end, or interrupt it")
 	}
 	return run, err
+}
+
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
 }
