@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -47,11 +46,15 @@ func (e *env) explainGate(g *gate.Stored, failure string) error {
 	folder := g.Worst()
 	if failure != "" {
 		all := g.Failures()
-		i := slices.IndexFunc(all, func(f gate.Failure) bool { return f.ID == failure })
-		if i < 0 {
-			return usage("the gate has no failure "+quoted(failure), "leave out --failure to see those that it has")
+		var ids []string
+		for _, f := range all {
+			ids = append(ids, f.ID)
 		}
-		folder = all[i].Folder
+		i, err := failureIndex("gate", ids, failure)
+		if err != nil {
+			return err
+		}
+		folder, failure = all[i].Folder, all[i].ID
 	} else if all := g.Failures(); len(all) > 0 && all[0].Folder == folder {
 		failure = all[0].ID // the run's worst may be a known one
 	}
@@ -105,12 +108,9 @@ func oneFailure(run *history.Run, r *checkers.Report, name string) (_ *checkers.
 	if name == "" && (len(all) < 2 || run.App != nil) {
 		return r, nil, nil
 	}
-	var names []string
-	for i, f := range all {
-		if name == "" || f.ID == name {
-			return narrate.Only(r, &f), slices.Delete(all, i, i+1), nil
-		}
-		names = append(names, f.ID)
+	f, err := chooseFailure(r, name)
+	if err != nil {
+		return nil, nil, err
 	}
-	return nil, nil, usage("the run has no failure "+quoted(name), didYouMean(name, names, "it has "+cmp.Or(strings.Join(names, ", "), "none")))
+	return narrate.Only(r, f), slices.DeleteFunc(all, func(o checkers.Failure) bool { return o.ID == f.ID }), nil
 }

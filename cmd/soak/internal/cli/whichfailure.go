@@ -1,0 +1,44 @@
+package cli
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"soak/checkers"
+)
+
+// chooseFailure resolves --failure: a position from 1 among the verdict's failures, or an identity.
+// Without the flag it chooses the worst failure, which is nil if the run has none.
+func chooseFailure(r *checkers.Report, which string) (*checkers.Failure, error) {
+	all := r.Failures()
+	if which == "" && len(all) == 0 {
+		return nil, nil
+	}
+	var ids []string
+	for _, f := range all {
+		ids = append(ids, f.ID)
+	}
+	i, err := failureIndex("run", ids, cmp.Or(which, "1"))
+	if err != nil {
+		return nil, err
+	}
+	return &all[i], nil
+}
+
+// failureIndex finds a position or an identity among the failures of a run or of a gate.
+func failureIndex(owner string, ids []string, which string) (int, error) {
+	if i := slices.Index(ids, which); i >= 0 {
+		return i, nil
+	}
+	if n, err := strconv.Atoi(which); err == nil && n >= 1 && n <= len(ids) {
+		return n - 1, nil
+	}
+	var numbered []string
+	for i, id := range ids {
+		numbered = append(numbered, strconv.Itoa(i+1)+" ("+id+")")
+	}
+	has := "it has " + cmp.Or(strings.Join(numbered, ", "), "none")
+	return 0, usage("the "+owner+" has no failure "+quoted(which), didYouMean(which, ids, has))
+}
