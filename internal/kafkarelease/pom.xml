@@ -1,9 +1,9 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Apache Kafka's server with a logger. jars.go copies all of it into a cache folder. -->
+<!-- Apache Kafka's server with a logger. maven.go copies all of it into a cache folder. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>soak</groupId>
-  <artifactId>kafka-for-tests</artifactId>
+  <artifactId>kafka-release</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
   <properties>

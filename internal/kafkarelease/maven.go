@@ -1,0 +1,131 @@
+package kafkarelease
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	_ "embed"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"soak/internal/hinted"
+)
+
+//go:embed pom.xml
+var serverPom []byte
+
+// Hints for a machine that lacks a program.
+const (
+	InstallMaven = "install Maven (Debian: apt-get install maven)"
+	InstallJava  = "install Java 17 or newer (Debian: apt-get install default-jre-headless)"
+)
+
+const (
+	maven         = "mvn"
+	withoutMaven  = "download the release's .tgz, and give it as home=FILE"
+	progressEvery = 5 * time.Second
+)
+
+// Fetch returns a folder whose libs has the jars of a release's server. Only the first call for a
+// release needs Maven and the network.
+func Fetch(ctx context.Context, version string, logf func(string, ...any)) (home string, err error) {
+	return FetchPom(ctx, serverPom, version, logf)
+}
+
+// FetchPom is Fetch for the dependencies of a pom that has the property kafka.version.
+func FetchPom(ctx context.Context, pom []byte, version string, logf func(string, ...any)) (home string, err error) {
+	if err := Check(version); err != nil {
+		return "", err
+	}
+	return cached(ctx, version+suffixOf(pom), logf, func(draft string) error {
+		if !HasMaven() {
+			return &hinted.Problem{Msg: "Maven fetches Kafka " + version + ", and mvn is not in PATH", Hint: InstallMaven + "; or " + withoutMaven}
+		}
+		logf("fetching Kafka %s with Maven, once, into %s", version, filepath.Dir(draft))
+		return copyJars(ctx, pom, draft, version, logf)
+	})
+}
+
+// suffixOf makes a changed pom take effect.
+func suffixOf(pom []byte) string {
+	sum := sha256.Sum256(pom)
+	return fmt.Sprintf("-%x", sum[:4])
+}
+
+// HasMaven reports whether Maven is installed.
+func HasMaven() bool {
+	_, err := exec.LookPath(maven)
+	return err == nil
+}
+
+// Fetched lists the releases for which Fetch needs no Maven.
+func Fetched() (versions []string) {
+	root, _ := Cache() // without a cache there are none
+	entries, _ := os.ReadDir(root)
+	for _, e := range entries {
+		if version, is := strings.CutSuffix(e.Name(), suffixOf(serverPom)); is && filled(filepath.Join(root, e.Name())) {
+			versions = append(versions, version)
+		}
+	}
+	return versions
+}
+
+func copyJars(ctx context.Context, pom []byte, draft, version string, logf func(string, ...any)) error {
+	if err := os.WriteFile(filepath.Join(draft, "pom.xml"), pom, 0o644); err != nil {
+		return cacheProblem(err)
+	}
+	log, err := os.Create(filepath.Join(draft, "maven.log"))
+	if err != nil {
+		return cacheProblem(err)
+	}
+	defer log.Close()
+	output := func() []byte {
+		text, _ := os.ReadFile(log.Name()) // without it, messages only lack details
+		return text
+	}
+	// Without -U, Maven remembers for a day that a release was missing.
+	cmd := exec.CommandContext(ctx, maven, "-B", "-U", "dependency:copy-dependencies", "-DincludeScope=runtime",
+		"-DoutputDirectory="+filepath.Join(draft, Libs), "-Dkafka.version="+version)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = draft, log, log
+	ended := make(chan error, 1)
+	go func() { ended <- cmd.Run() }()
+	for began := time.Now(); ; {
+		select {
+		case <-time.After(progressEvery):
+			logf("fetching Kafka %s for %v; files downloaded: %d", version, time.Since(began).Round(time.Second), bytes.Count(output(), []byte("Downloaded from")))
+		case err := <-ended:
+			if err == nil && filled(draft) && !lostPom.Match(output()) {
+				return nil
+			}
+			return cmp.Or(ctx.Err(), mavenProblem(version, output(), err))
+		}
+	}
+}
+
+var (
+	// Maven only warns of this, and succeeds without the dependencies of that artifact.
+	lostPom    = regexp.MustCompile(`The POM for org\.apache\.kafka:\S+ is (missing|invalid)`)
+	noRelease  = regexp.MustCompile(`Could not find artifact org\.apache\.kafka:kafka_`)
+	firstError = regexp.MustCompile(`\[ERROR\] +\S.*`)
+)
+
+// mavenProblem takes the reason from Maven's output. err is nil if Maven claimed success.
+func mavenProblem(version string, output []byte, err error) error {
+	if noRelease.Match(output) {
+		return &hinted.Problem{Msg: "Maven's repository has no Kafka " + version, Hint: Listed}
+	}
+	why := cmp.Or(string(lostPom.Find(output)), "it copied no jars of Kafka")
+	if err != nil {
+		why = cmp.Or(string(firstError.Find(output)), strings.Join(strings.Fields(string(output)), " "), err.Error())
+	}
+	return &hinted.Problem{
+		Msg:  fmt.Sprintf("fetching Kafka %s with Maven: %.600s", version, strings.TrimPrefix(why, "[ERROR] ")),
+		Hint: "check the network, and the mirror or proxy in ~/.m2/settings.xml; or " + withoutMaven,
+	}
+}
