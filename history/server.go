@@ -15,6 +15,9 @@ type Server struct {
 	Set     map[string]string `json:"set,omitempty"` // what the user set in it
 	To      map[string]string `json:"to,omitempty"`  // what an upgrade sets instead
 
+	// Release is the release of Kafka that Soak fetched for --release. Set has no path for it.
+	Release string `json:"release,omitempty"`
+
 	// Logged is what the nodes' logs tell of: "leader", "check", "cannot_propose", ….
 	Logged []string `json:"logged,omitempty"`
 	// Levels say how errors and warnings look in those logs, if the profile says so.

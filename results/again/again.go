@@ -123,6 +123,9 @@ func server(r *history.Run, folder string) []string {
 		return nil
 	}
 	words := []string{"--profile", r.Server.Profile}
+	if r.Server.Release != "" {
+		words = append(words, "--release", r.Server.Release)
+	}
 	for _, name := range slices.Sorted(maps.Keys(r.Server.Set)) {
 		words = append(words, "--set", name+"="+r.Server.Set[name])
 	}

@@ -18,7 +18,7 @@ func (r Request) LoadApp(test *app.Test) (*Setup, error) {
 	if r.Driver == run.Simulated {
 		return nil, problem("no application can connect to a simulated cluster", "leave the driver out")
 	}
-	if r.Profile == "" && r.Image == "" {
+	if r.implied().Profile == "" && r.Image == "" {
 		r.Driver = cmp.Or(r.Driver, "process")
 	}
 	s, err := r.Load(func(d scenario.Defaults) (*scenario.Scenario, error) {

@@ -12,6 +12,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/docker"
 	"soak/chaos/profiles"
+	"soak/internal/kafkarelease"
 	"soak/internal/yamlfile"
 	"soak/results"
 	"soak/run"
@@ -28,7 +29,15 @@ func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, 
 	if err != nil {
 		return p, err
 	}
+	if next, named := s.nextRelease(p); named {
+		if err := checkVersion(p, "--to release", next, "--to", s.To); err != nil {
+			return p, err
+		}
+	}
 	image := cmp.Or(s.Image, p.Image)
+	if s.Release != "" {
+		image = kafkarelease.Image(s.Release)
+	}
 	here := slices.DeleteFunc(slices.Sorted(maps.Keys(s.Set)), func(name string) bool { return p.ImageSet[name] == "" })
 	switch {
 	case s.Driver == "process":
@@ -40,9 +49,29 @@ func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, 
 	case s.To[toImage] != "":
 		s.Driver, s.Why = "docker", image+", as --to names an image"
 	}
-	if s.Driver == "process" {
-		return profiles.Load(s.Profile, s.Set)
+	if s.Release != "" {
+		if err := s.placeRelease(ctx, p, has); err != nil {
+			return p, err
+		}
 	}
+	if s.Driver == "process" {
+		return s.forProcesses(ctx, p)
+	}
+	return s.placeImage(ctx, p, image, has)
+}
+
+// forProcesses reads the profile again, with the values that child processes need.
+func (s *Setup) forProcesses(ctx context.Context, p chaos.Profile) (chaos.Profile, error) {
+	set, err := s.withJars(ctx, p, s.Release, s.Set)
+	if err != nil {
+		return p, err
+	}
+	return profiles.Load(s.Profile, set)
+}
+
+// placeImage takes containers if the engine has all images. If the driver is still open, it falls
+// back on processes.
+func (s *Setup) placeImage(ctx context.Context, p chaos.Profile, image string, has imageCheck) (chaos.Profile, error) {
 	if s.Driver == "docker" {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, engineTime) // nothing else will do, so a slow engine is waited for
@@ -66,7 +95,7 @@ func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, 
 	if s.Driver == "docker" {
 		return p, &results.Problem{Msg: "no image for the nodes", Err: missing, Hint: imageHint(missing, lacking)}
 	}
-	p, err = profiles.Load(s.Profile, s.Set)
+	p, err := s.forProcesses(ctx, p)
 	if err != nil {
 		hint := imageHint(missing, lacking)
 		if wrong := (*yamlfile.Error)(nil); errors.As(err, &wrong) {

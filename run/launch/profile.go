@@ -14,6 +14,7 @@ import (
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/kafkarelease"
 	"soak/results"
 	"soak/run"
 	"soak/workloads"
@@ -57,7 +58,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 		s.Notes = append(s.Notes, "outages are measured, and not judged: the profile has no times: {failover: …}")
 	}
 	for _, name := range slices.Sorted(maps.Keys(called.To)) {
-		s.Notes = append(s.Notes, fmt.Sprintf("the upgrade is from %s=%s to %s", name, cmp.Or(p.Set[name], s.Image), called.To[name]))
+		s.Notes = append(s.Notes, fmt.Sprintf("the upgrade is from %s to %s", s.upgradedFrom(p, name), called.To[name]))
 	}
 	if err := s.tune(&p); err != nil {
 		return err
@@ -67,6 +68,18 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	}
 	called.ReplicaLag = int64(cmp.Or(profiles.ReplicaLag(p), p.Lag))
 	return nil
+}
+
+// upgradedFrom is what a value of --to replaces.
+func (s *Setup) upgradedFrom(p chaos.Profile, name string) string {
+	_, variable := p.Set[name]
+	switch {
+	case s.Release != "" && (!variable || name == setHome):
+		return s.Release
+	case !variable && name == toRelease:
+		return cmp.Or(s.Image, s.called.Set[setHome], p.Set[setHome])
+	}
+	return name + "=" + cmp.Or(s.called.Set[name], p.Set[name], s.Image)
 }
 
 // refuseUnfit refuses a scenario before anything starts, if the profile shows that it cannot test
@@ -83,7 +96,7 @@ func (s *Setup) refuseUnfit(p chaos.Profile, called *history.Server, faults int)
 // describe is the server as the run's description has it.
 func (s *Setup) describe(p chaos.Profile) *history.Server {
 	called := &history.Server{
-		Profile: s.Profile, Set: map[string]string{}, Logged: p.Logged(), Levels: p.Levels, Software: p.Software, MetadataLog: p.MetadataLog, Failover: int64(p.Failover), InSync: int64(p.InSync),
+		Profile: s.Profile, Release: s.Release, Set: map[string]string{}, Logged: p.Logged(), Levels: p.Levels, Software: p.Software, MetadataLog: p.MetadataLog, Failover: int64(p.Failover), InSync: int64(p.InSync),
 		Retention: int64(p.Retention), Exact: p.Exact,
 	}
 	called.RequestTimeout, called.Replicas = int64(cmp.Or(p.RequestTimeout, workloads.DefaultTimeout)), p.Replication
@@ -97,12 +110,12 @@ func (s *Setup) describe(p chaos.Profile) *history.Server {
 		called.Replicas = cmp.Or(p.Replication, 1)
 	}
 	for name := range s.Set {
-		called.Set[name] = p.Set[name]
+		called.Set[name] = recorded(p, name, s.Set[name])
 	}
 	if p.Next != nil {
 		called.To = map[string]string{}
 		for name := range s.To {
-			called.To[name] = cmp.Or(p.Next.Set[name], s.To[name])
+			called.To[name] = recorded(*p.Next, name, s.To[name])
 		}
 	}
 	for _, topic := range s.Scenario.Topics {
@@ -124,6 +137,14 @@ func (s *Setup) upgrade(ctx context.Context, p *chaos.Profile, has func(ctx cont
 		set = map[string]string{}
 	}
 	maps.Copy(set, s.To)
+	release, named := s.nextRelease(*p)
+	if named {
+		delete(set, toRelease)
+		delete(set, setHome) // these two say where the first release is
+		delete(set, setClasspath)
+	} else if _, moves := s.To[setHome]; !moves {
+		release = s.Release
+	}
 	image := ""
 	if s.Driver == "process" && s.To[toImage] != "" {
 		return problem("--to image is for containers, and the nodes are child processes", "--to home=NEW; or containers: --image OLD --to image=NEW")
@@ -136,10 +157,24 @@ func (s *Setup) upgrade(ctx context.Context, p *chaos.Profile, has func(ctx cont
 			}
 		}
 		image = cmp.Or(s.To[toImage], s.Image)
+		if named {
+			image = kafkarelease.Image(release)
+			if err := s.pull(ctx, release, has); err != nil {
+				return err
+			}
+		}
 		if err := has(ctx, image); err != nil {
 			return &results.Problem{Msg: "no image to upgrade to", Err: err, Hint: imageHint(err, image)}
 		}
 		delete(set, toImage)
+	} else {
+		plain, err := profiles.Read(s.Profile, set) // p has the values of the first release
+		if err == nil {
+			set, err = s.withJars(ctx, plain, release, set)
+		}
+		if err != nil {
+			return err
+		}
 	}
 	next, err := profiles.ForUpgrade(s.Profile, set, image)
 	if err == nil {

@@ -25,6 +25,7 @@ type Request struct {
 	Bugs   []string
 
 	Profile string            // name or file; "": the reference broker
+	Release string            // of Kafka, which Place fetches; it implies the profile kafka
 	Set     map[string]string // values of the profile
 	Config  string            // files with the user's settings of the server
 	To      map[string]string // values that an upgrade changes
@@ -46,7 +47,7 @@ func (r Request) Load(source Source) (*Setup, error) {
 	if err := r.Check(); err != nil {
 		return nil, err
 	}
-	s := &Setup{Request: r, Getenv: os.Getenv, Logf: func(string, ...any) {}}
+	s := &Setup{Request: r.implied(), Getenv: os.Getenv, Logf: func(string, ...any) {}}
 	defaults, err := s.readSettings()
 	if err != nil {
 		return nil, err
@@ -63,11 +64,12 @@ func (r Request) Load(source Source) (*Setup, error) {
 		}
 		s.Scenario.SessionTimeout = cmp.Or(r.Shape.SessionTimeout, s.settings.Session(), s.Scenario.SessionTimeout)
 	}
-	return s, r.checkUpgrade(s.Scenario)
+	return s, s.checkUpgrade(s.Scenario)
 }
 
 // Check refuses options for the nodes' program that do not go together, or have no effect.
 func (r Request) Check() error {
+	r = r.implied()
 	switch {
 	case r.Profile != "" && r.Profile != profiles.BlackBox && (len(r.Bugs) > 0 || r.Driver == "sim"):
 		return problem("--profile starts a real server, which has no bugs to inject and cannot be simulated", "leave out --bug, and --driver sim")
@@ -80,7 +82,7 @@ func (r Request) Check() error {
 	case r.Image != "" && len(r.Bugs) > 0:
 		return problem("--bug and --image exclude each other: bugs are injected into the image that soak makes itself", "leave out one of them")
 	}
-	return nil
+	return r.checkRelease()
 }
 
 // checkUpgrade refuses an upgrade to nothing, and a release that no fault starts.

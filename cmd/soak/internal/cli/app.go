@@ -101,7 +101,7 @@ func (e *env) app(f *runFlags, config app.Config) (int, error) {
 	if err := portsFree(config.Port, o.Plan.Nodes); err != nil {
 		return 0, err
 	}
-	e.say("starting %s with %s, on %s", cmp.Or(f.profile, "the reference cluster"), show.Plural(int64(o.Plan.Nodes), "node"), t.driver)
+	e.say("starting %s with %s, on %s", cmp.Or(setup.Profile, "the reference cluster"), show.Plural(int64(o.Plan.Nodes), "node"), t.driver)
 	ended, err := t.carry(e.stop.ctx, r, run.Hooks{}, nil)
 	if refused, is := errors.AsType[*app.StartError](err); is && len(refused.Lines) > 0 {
 		st := show.StyleOf(e.stderr, e.getenv)

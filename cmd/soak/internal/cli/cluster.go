@@ -88,6 +88,7 @@ func (f *upFlags) check(fs *pflag.FlagSet) error {
 	if f.driver == "sim" {
 		return usage("--driver sim has no cluster for your clients: its own are simulated too", "use --driver process, which needs nothing")
 	}
+	f.profile = impliedProfile(f.profile, f.release)
 	if f.profile != "" && (len(f.broker) > 0 || fs.Changed("flush") || fs.Changed("election-interval")) {
 		return usage("--flush, --election-interval and flags after -- are for the reference broker", "give the profile's server its settings with --config FILE")
 	}

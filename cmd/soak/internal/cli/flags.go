@@ -21,7 +21,7 @@ var valueWords = map[string]string{
 	"out": "DIR", "to": "FILE", "bug": "NAME", "client": "NAME", "driver": "DRIVER", "scenario": "NAME", "verdict": "VERDICT", "image": "IMAGE", "records": "FORM", "flush": "POLICY",
 	"metrics-addr": "HOST:PORT", "class": "CHECKER/KIND", "trace": "KIND,...", "threshold": "SHARE", "cluster": "ID", "seed": "SEED", "from": "SEED",
 	"for": "DURATION", "every": "DURATION", "by": "DURATION", "jitter": "DURATION", "way": "in|out", "factor": "N", "files": "KIND", "ppm": "N", "bytes-per-second": "N",
-	"bootstrap": "HOST:PORT,...", "command-config": "FILE", "map": "ID=HOST:PORT", "like": "TOPIC", "attach": "PROJECT", "kubernetes": "NAMESPACE/NAME", "yes": "ID", "unguarded": "GUARD,...", "reassignment": "FILE", "logs": "DIR", "profile": "NAME", "config": "FILE", "set": "NAME=VALUE",
+	"bootstrap": "HOST:PORT,...", "command-config": "FILE", "map": "ID=HOST:PORT", "like": "TOPIC", "release": "VERSION", "attach": "PROJECT", "kubernetes": "NAMESPACE/NAME", "yes": "ID", "unguarded": "GUARD,...", "reassignment": "FILE", "logs": "DIR", "profile": "NAME", "config": "FILE", "set": "NAME=VALUE",
 	"client-protocol": "RELEASE", "request": "TYPE", "client-id": "ID", "count": "N", "commands": "FILE", "prefix": "PREFIX", "topic-config": "KEY=VALUE",
 	"input": "TOPIC,...", "output": "TOPIC,...", "topic": "TOPIC,...", "sample": "FILE", "key": "TEXT", "read": "COMMAND", "write": "COMMAND", "kill": "COMMAND",
 	"expect": "PROMISE", "faults": "NAME,...", "error": "REQUEST=CODE",

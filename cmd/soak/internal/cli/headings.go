@@ -29,7 +29,7 @@ var helpSections = map[string][]section{
 		under("other", "selftest broker completion version help"),
 	},
 	"soak run": {
-		under("start Kafka, or another server", "profile set config to back"),
+		under("start Kafka, or another server", "release profile set config to back"),
 		under("start the reference broker (the default)", "bug election-interval"),
 		under("any cluster that soak starts", "driver image nodes session-timeout intervals seed repeat fail-fast"),
 		under("use a running cluster", "bootstrap command-config map like rate metadata keep-topic"),
@@ -47,7 +47,7 @@ var helpSections = map[string][]section{
 		under("the application's input", "input sample key write"),
 		under("the application's output", "output read expect"),
 		under("faults", "faults error kill patience"),
-		under("cluster", "topic partitions port profile set config driver image"),
+		under("cluster", "topic partitions port release profile set config driver image"),
 		under("output", "out label json quiet verbose"),
 	},
 	"soak campaign": {
@@ -70,7 +70,7 @@ var helpSections = map[string][]section{
 	},
 	"soak cluster up": {
 		under("cluster", "detach driver image nodes port seed"),
-		under("Kafka, or another server", "profile set config"),
+		under("Kafka, or another server", "release profile set config"),
 		under("reference broker", "election-interval session-timeout flush bug"),
 		under("output", "json quiet"),
 	},

@@ -39,6 +39,7 @@ type runFlags struct {
 	repeat   int
 	records  string
 	profile  string
+	release  string            // of Kafka
 	set      map[string]string // names of the profile's own
 	config   string            // the user's own settings of the server
 	to       map[string]string // the same for an upgrade
@@ -101,7 +102,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	labelFlag(c, &f.label)
 	f.attach.add(fs)
 	f.profileFlags(c)
-	fs.StringToStringVar(&f.to, "to", nil, "with the scenario upgrade: the new release, as home=DIR or image=IMAGE; takes any variable of --set, and may be repeated")
+	toFlag(fs, &f.to, "with the scenario upgrade: the new release, as 4.4.0, home=DIR or image=IMAGE; takes any variable of --set, and may be repeated")
 	fs.BoolVar(&f.back, "back", false, "with --to: downgrade to the first release afterwards")
 	return c
 }
@@ -111,7 +112,8 @@ func (f *runFlags) profileFlags(c *cobra.Command) {
 	fs := c.Flags()
 	fs.StringVar(&f.profile, "profile", "", "start this server instead of the reference broker: "+strings.Join(profiles.Names(), ", ")+", or a profile file. It runs in containers if Docker has its image, else as child processes")
 	suggest(c, "profile", profiles.Names())
-	fs.StringToStringVar(&f.set, "set", nil, "with --profile: set a variable of the profile, such as home=/opt/kafka for an unpacked release; may be repeated")
+	releaseFlag(fs, &f.release)
+	fs.StringToStringVar(&f.set, "set", nil, "with --profile: set a variable of the profile, such as home=/opt/kafka for a release of your own, unpacked or as .tgz; may be repeated")
 	fs.StringVar(&f.config, "config", "", "with --profile: your broker settings, as server.properties, KAFKA_* variables, a Compose file, the output of kafka-configs or Kubernetes resources; separate several files by commas")
 }
 
@@ -119,7 +121,7 @@ func (f *runFlags) profileFlags(c *cobra.Command) {
 func (f *runFlags) check(fs *pflag.FlagSet) error {
 	f.seedSet = fs.Changed("seed")
 	f.scenario = scenario.Names()[0]
-	if f.profile != "" {
+	if f.profile = impliedProfile(f.profile, f.release); f.profile != "" {
 		f.scenario = defaultOfProfiles(f.shape)
 	}
 	if fs.NArg() == 1 {
@@ -171,7 +173,7 @@ func (f *runFlags) request() launch.Request {
 	program, _ := os.Executable() // without it, soak is looked for in PATH
 	return launch.Request{
 		Shape: f.shape, Driver: f.driver, Image: f.image, Bugs: f.bugs,
-		Profile: f.profile, Set: f.set, Config: f.config, To: f.to, Back: f.back, Program: program,
+		Profile: f.profile, Release: f.release, Set: f.set, Config: f.config, To: f.to, Back: f.back, Program: program,
 	}
 }
 

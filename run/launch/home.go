@@ -1,0 +1,66 @@
+package launch
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"soak/chaos"
+	"soak/internal/kafkarelease"
+)
+
+// This file finds the jars for Kafka's child processes.
+
+// Variables of the profile kafka.
+const (
+	setHome      = "home"
+	setClasspath = "classpath"
+	setJava      = "java"
+)
+
+// isKafka reports whether a profile is the built-in one of Kafka, or made from it.
+func isKafka(p chaos.Profile) bool {
+	_, hasHome := p.Set[setHome]
+	return hasHome && strings.EqualFold(p.Software, "Kafka")
+}
+
+// withJars returns the user's values, with home as a folder that the profile can start. It fetches
+// the release if there is one, and unpacks an archive.
+func (s *Setup) withJars(ctx context.Context, p chaos.Profile, release string, given map[string]string) (set map[string]string, err error) {
+	if !isKafka(p) {
+		return given, nil
+	}
+	set = map[string]string{}
+	maps.Copy(set, given)
+	switch home := set[setHome]; {
+	case release != "":
+		if err := lacksJava(p, set); err != nil {
+			return nil, err
+		}
+		set[setHome], err = kafkarelease.Fetch(ctx, release, s.Logf)
+	case isFile(home):
+		set[setHome], err = kafkarelease.Unpack(ctx, home, s.Logf)
+	case cmp.Or(set[setClasspath], p.Set[setClasspath]) == kafkarelease.Libs && kafkarelease.IsLibs(home) && !kafkarelease.IsLibs(filepath.Join(home, kafkarelease.Libs)):
+		set[setClasspath], err = filepath.Abs(home)
+	}
+	return set, err
+}
+
+// recorded is a user's value as a run's description has it. An archive is named itself, because
+// its folder in the cache means nothing on another machine.
+func recorded(p chaos.Profile, name, given string) string {
+	if name == setHome && isKafka(p) && isFile(given) {
+		if path, err := filepath.Abs(given); err == nil {
+			return path
+		}
+	}
+	return cmp.Or(p.Set[name], given)
+}
+
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}

@@ -1,0 +1,171 @@
+package launch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os/exec"
+	"slices"
+	"strings"
+
+	"soak/chaos"
+	"soak/chaos/docker"
+	"soak/chaos/profiles"
+	"soak/internal/hinted"
+	"soak/internal/kafkarelease"
+)
+
+// This file checks the releases of Kafka that a request names, and chooses where they run.
+
+// toRelease is the name that --to has for a release.
+const toRelease = "release"
+
+// imageCheck is docker.HasImage, or a test's stand-in.
+type imageCheck = func(ctx context.Context, image string) error
+
+// implied gives a release its profile.
+func (r Request) implied() Request {
+	if r.Release != "" {
+		r.Profile = cmp.Or(r.Profile, kafkarelease.Profile)
+	}
+	return r
+}
+
+// nextRelease is the release that --to names. A profile's own variable of that name comes first.
+func (r Request) nextRelease(p chaos.Profile) (version string, named bool) {
+	if _, own := p.Set[toRelease]; own {
+		return "", false
+	}
+	version, named = r.To[toRelease]
+	return version, named
+}
+
+// checkRelease refuses a --release that cannot be started, or that other flags contradict.
+func (r Request) checkRelease() error {
+	if r.Release == "" {
+		return nil
+	}
+	if r.Image != "" && r.Image != kafkarelease.Image(r.Release) { // a placed request has that one
+		return twoKafkas("--release", "--image")
+	}
+	p, err := profiles.Read(r.Profile, nil)
+	if err != nil {
+		return err
+	}
+	return checkVersion(p, "--release", r.Release, "--set", r.Set)
+}
+
+// checkVersion takes the flag that names the version, and the flag that gives the other values.
+func checkVersion(p chaos.Profile, flag, version, valuesFlag string, values map[string]string) error {
+	if !isKafka(p) {
+		return problem(fmt.Sprintf("%s fetches Apache Kafka, and the profile %s starts another server", flag, p.Name),
+			"name its build with "+valuesFlag+" or an image; a profile of Kafka has software: Kafka, and the variable home")
+	}
+	for _, name := range []string{setHome, setClasspath, toImage} {
+		if _, given := values[name]; given {
+			return twoKafkas(flag, valuesFlag+" "+name)
+		}
+	}
+	if err := kafkarelease.Check(version); err != nil {
+		return &hinted.Problem{Msg: flag, Err: err, Hint: hinted.Hint(err)}
+	}
+	if kafkarelease.Before(version, 3, 3) {
+		return problem(fmt.Sprintf("%s: soak starts Kafka 3.3 or newer, and %s is older", flag, version), "start that cluster yourself, and test it with --bootstrap or --attach")
+	}
+	return nil
+}
+
+func twoKafkas(a, b string) error {
+	return problem(a+" and "+b+" exclude each other: both say which Kafka to start", "leave out one of them")
+}
+
+// placeRelease completes the choice of a driver for --release, and pulls the image if it is needed.
+func (s *Setup) placeRelease(ctx context.Context, p chaos.Profile, has imageCheck) error {
+	if s.Driver != "process" && s.Driver != "docker" {
+		if err := s.chooseForRelease(ctx, p, has); err != nil {
+			return err
+		}
+	}
+	if s.Driver == "docker" {
+		return s.pull(ctx, s.Release, has)
+	}
+	return nil
+}
+
+// chooseForRelease prefers images that the engine has, then processes, and pulls last: the jars
+// are a fraction of an image.
+func (s *Setup) chooseForRelease(ctx context.Context, p chaos.Profile, has imageCheck) error {
+	for _, name := range slices.Sorted(maps.Keys(s.To)) {
+		if p.ImageSet[name] != "" {
+			s.Driver, s.Why = "process", "--to "+name+" is on this machine"
+			return nil
+		}
+	}
+	image, versions := kafkarelease.Image(s.Release), []string{s.Release}
+	noImage := has(ctx, image)
+	if next, named := s.nextRelease(p); named {
+		if versions = append(versions, next); noImage == nil {
+			noImage = has(ctx, kafkarelease.Image(next))
+		}
+	}
+	switch lack := cmp.Or(lacksJava(p, s.Set), lacksMaven(versions)); {
+	case noImage == nil:
+		s.Driver, s.Why = "docker", "the engine has "+image
+	case lack == nil:
+		s.Driver, s.Why = "process", noImage.Error()
+	case slices.ContainsFunc(versions, beforeImages):
+		return lack
+	case errors.Is(noImage, docker.ErrNotThere):
+		s.Driver, s.Why = "docker", image+"; "+lack.Error()
+	default:
+		return &hinted.Problem{Msg: "nothing to start Kafka " + s.Release + " with", Err: errors.Join(lack, noImage), Hint: hinted.Hint(lack) + "; or start the Docker engine"}
+	}
+	return nil
+}
+
+func lacksJava(p chaos.Profile, set map[string]string) error {
+	java := cmp.Or(set[setJava], p.Set[setJava])
+	if _, err := exec.LookPath(java); java != "" && err != nil {
+		return problem("child processes need Java, and the program "+java+" was not found", kafkarelease.InstallJava+", or name it with --set java=FILE")
+	}
+	return nil
+}
+
+func lacksMaven(versions []string) error {
+	for _, version := range versions {
+		if !kafkarelease.HasMaven() && !slices.Contains(kafkarelease.Fetched(), version) {
+			return problem("child processes need Maven to fetch Kafka "+version+", and mvn is not in PATH", kafkarelease.InstallMaven)
+		}
+	}
+	return nil
+}
+
+// beforeImages reports whether a release is older than Apache's first image.
+func beforeImages(version string) bool { return kafkarelease.Before(version, 3, 7) }
+
+// pull gets a release's official image, unless the engine has it.
+func (s *Setup) pull(ctx context.Context, version string, has imageCheck) error {
+	const processes = "--driver process, which needs Java and Maven"
+	image := kafkarelease.Image(version)
+	asking, cancel := context.WithTimeout(ctx, engineTime)
+	defer cancel()
+	switch missing := has(asking, image); {
+	case missing == nil:
+		return nil
+	case !errors.Is(missing, docker.ErrNotThere):
+		return &hinted.Problem{Msg: "no containers for Kafka " + version, Err: missing, Hint: "start the Docker engine; or use " + processes}
+	case beforeImages(version):
+		return problem("Kafka "+version+" has no official image: they begin with 3.7.0", "use "+processes)
+	}
+	err := docker.Pull(ctx, image, s.Logf)
+	if err == nil || ctx.Err() != nil {
+		return err
+	}
+	hint := "docker pull " + image + " also uses your login; or use " + processes
+	if strings.Contains(err.Error(), "manifest unknown") || strings.Contains(err.Error(), "not found") {
+		hint = kafkarelease.Listed
+	}
+	return &hinted.Problem{Msg: "pulling " + image, Err: err, Hint: hint}
+}
