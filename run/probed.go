@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -28,28 +30,16 @@ func Probe(ctx context.Context, o Options, dir string, s probe.Server) (report *
 		return nil, &NoOwnerError{err}
 	}
 	defer func() { err = errors.Join(err, lock.Release()) }()
-	c, err := NewCluster(o.Driver, chaos.Config{
+	nodes := &probedNodes{driver: o.Driver, config: chaos.Config{
 		RunID: id, Nodes: o.Plan.Nodes, Dir: dir, Work: Work(id), Image: o.Image, Server: o.Server, Seed: o.Seed,
 		ElectionInterval: o.Plan.ElectionInterval, SessionTimeout: o.Plan.SessionTimeout, InitialLeader: "balanced",
-		Untimed: true, Sink: unrecorded{}, Logf: Hooks{Logf: s.Logf}.withDefaults().Logf,
-	})
-	if err != nil {
+		Untimed: true, Logf: Hooks{Logf: s.Logf}.withDefaults().Logf,
+	}}
+	defer func() { err = errors.Join(err, nodes.close(ctx)) }()
+	if s.Bootstrap, err = nodes.start(ctx); err != nil {
 		return nil, err
 	}
-	defer func() {
-		stop, cancel := context.WithTimeout(context.WithoutCancel(ctx), probeStop)
-		defer cancel()
-		if failed := c.Close(stop); failed != nil {
-			err = errors.Join(err, fmt.Errorf("removing the nodes: %w", failed))
-		}
-	}()
-	if err := c.Start(ctx); err != nil {
-		return nil, err
-	}
-	for node := range int32(o.Plan.Nodes) {
-		s.Bootstrap = append(s.Bootstrap, c.Addr(node+1))
-	}
-	s.Bootstrap = slices.Compact(s.Bootstrap) // a gateway has one address for all
+	s.Nodes = nodes
 	s.Brokers, s.Prefix, s.Disposable = len(s.Bootstrap), attached.Prefix(id), true
 	if p := o.Server; p != nil {
 		s.Stated = probe.Stated{Client: p.Client, Replication: p.Replication, NoIdempotence: withoutIdempotence(*p), RequestTimeout: p.RequestTimeout}
@@ -57,8 +47,76 @@ func Probe(ctx context.Context, o Options, dir string, s probe.Server) (report *
 	return probe.Full(ctx, s)
 }
 
-// unrecorded is the sink of nodes that nobody judges by their events.
-type unrecorded struct{}
+// probedNodes implements probe.Nodes.
+type probedNodes struct {
+	driver string
+	config chaos.Config
 
-func (unrecorded) Event(history.Event)      {}
-func (unrecorded) Stats(history.NodeMetric) {}
+	cluster chaos.Cluster // nil: none is to be removed
+	running context.Context
+	crashes int
+}
+
+func (n *probedNodes) start(ctx context.Context) (addrs []string, err error) {
+	running, end := context.WithCancelCause(context.Background())
+	n.running, n.config.Sink = running, firstEnd(end)
+	c, err := NewCluster(n.driver, n.config)
+	if err != nil {
+		return nil, err
+	}
+	n.cluster = c
+	if err := c.Start(ctx); err != nil {
+		return nil, err
+	}
+	for node := range int32(n.config.Nodes) {
+		addrs = append(addrs, c.Addr(node+1))
+	}
+	return slices.Compact(addrs), nil // a gateway has one address for all
+}
+
+func (n *probedNodes) close(ctx context.Context) error {
+	c := n.cluster
+	if n.cluster = nil; c == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), probeStop)
+	defer cancel()
+	if err := c.Close(ctx); err != nil {
+		return fmt.Errorf("removing the nodes: %w", err)
+	}
+	return nil
+}
+
+func (n *probedNodes) Running() context.Context { return n.running }
+
+// Restart keeps the logs so far in logs/crash-N.
+func (n *probedNodes) Restart(ctx context.Context) ([]string, error) {
+	if err := n.close(ctx); err != nil {
+		return nil, err
+	}
+	n.crashes++
+	logs := filepath.Join(n.config.Dir, "logs")
+	kept := filepath.Join(logs, fmt.Sprint("crash-", n.crashes))
+	files, err := os.ReadDir(logs)
+	err = errors.Join(err, os.Mkdir(kept, 0o755))
+	for _, f := range files {
+		if !f.IsDir() {
+			err = errors.Join(err, os.Rename(filepath.Join(logs, f.Name()), filepath.Join(kept, f.Name())))
+		}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("keeping the logs of the crash: %w", err)
+	}
+	return n.start(ctx)
+}
+
+// firstEnd is the sink of nodes that nobody judges by their events. It is called when one ends.
+type firstEnd context.CancelCauseFunc
+
+func (end firstEnd) Event(e history.Event) {
+	if l, is := e.Body.(*history.LogLine); is && l.What == "tail" {
+		end(fmt.Errorf("the log of n%d ends: %s", l.Of, l.Line))
+	}
+}
+
+func (firstEnd) Stats(history.NodeMetric) {}

@@ -119,7 +119,7 @@ func (p *prober) inTurn(c check, try func(*trial) error, untilWorks bool) Abilit
 	versions, silences := p.untried(c), 0
 	for i, v := range versions {
 		f := p.attempt(c, v, try)
-		if untilWorks && (f.outcome == Works || f.outcome == NotTested && !f.silent) {
+		if untilWorks && (f.outcome == Works || f.outcome == NotTested && !f.silent && !f.crashes) {
 			break
 		}
 		if f.silent {
@@ -162,7 +162,10 @@ func (p *prober) conclude(c check, err error) Ability {
 
 func (p *prober) attempt(c check, version int16, try func(*trial) error) *finding {
 	t := p.begin(c, version)
-	f := found(try(t))
+	f := found(t.explain(try(t)))
+	if f.reported {
+		return f
+	}
 	shown := t.last
 	if f.outcome == Works || shown.request == "" {
 		shown = t.tested
@@ -199,7 +202,7 @@ func (p *prober) summary(c check) Ability {
 			return Ability{o, results[i].Why}
 		}
 	}
-	return Ability{NotTested, "the probe was interrupted"}
+	return Ability{NotTested, "the probe was interrupted, or a node has crashed"}
 }
 
 func (p *prober) brokerIDs() []int32 {

@@ -56,7 +56,9 @@ func (p *pool) take(ctx context.Context, addr string) (*conn, error) {
 	defer cancel()
 	nc, err := p.access.Dial(ctx, "tcp", addr)
 	if err != nil {
-		return nil, untested("connecting to %s: %v", addr, err)
+		f := untested("connecting to %s: %v", addr, err)
+		f.unsent = ctx.Err() == nil
+		return nil, f
 	}
 	c := &conn{Conn: nc}
 	if p.access.Login == nil {
@@ -65,7 +67,9 @@ func (p *pool) take(ctx context.Context, addr string) (*conn, error) {
 	defer context.AfterFunc(ctx, func() { c.Close() })()
 	if err := c.login(ctx, addr, p.access.Login); err != nil {
 		c.Close()
-		return nil, untested("logging in at %s: %v", addr, err)
+		f := untested("logging in at %s: %v", addr, err)
+		f.unsent = found(err).closed && ctx.Err() == nil
+		return nil, f
 	}
 	return c, nil
 }

@@ -18,7 +18,11 @@ type finding struct {
 	silent   bool // no response came
 	closed   bool // the server ended the connection
 	unusable bool // no client can use this version of the request
+	unsent   bool // no connection was made
+	crashes  bool // the request was held back, as it has crashed a node
+	reported bool // that crash is the result of this check
 
+	vanished    bool // the start of the log is gone, as after retention
 	otherOffset bool // OffsetFetch has answered, but not with the expected offset
 }
 
@@ -44,6 +48,8 @@ func unreadable(format string, args ...any) *finding {
 func unoffered(format string, args ...any) *finding {
 	return &finding{outcome: NotOffered, why: fmt.Sprintf(format, args...)}
 }
+
+func differs(why string) *finding { return &finding{outcome: Differs, why: why} }
 
 func untested(format string, args ...any) *finding {
 	return &finding{outcome: NotTested, why: fmt.Sprintf(format, args...)}

@@ -2,6 +2,7 @@ package probe
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"time"
 
@@ -36,7 +37,7 @@ func (c coordinated) route(t *trial, again bool) (string, error) {
 	req.CoordinatorType, req.CoordinatorKey, req.CoordinatorKeys = c.kind, c.name, []string{c.name}
 	resp, err := ask[*kmsg.FindCoordinatorResponse](t, to(t.seed), req)
 	if has(err, kerr.CoordinatorNotAvailable) {
-		f := untested("%v; Kafka does that while it cannot create its internal topic, as with too few brokers", err)
+		f := untested("%v; %s", err, cmp.Or(t.coordinatorsNeed(), "Kafka does that while it cannot create its internal topic, as with too few brokers"))
 		f.lasted = true
 		return "", f
 	}
@@ -64,17 +65,21 @@ const (
 	firstWithGroups = 8 // version of OffsetFetch that takes several
 )
 
-// session outlasts the checks that a member or a transaction waits for, in milliseconds.
-func (p *prober) session() int32 {
-	return int32(min(max(30*time.Second, 2*longest*p.Timeout), 5*time.Minute).Milliseconds())
-}
-
 // member is the only member of its group, or a client that commits without joining.
 type member struct {
 	coordinated
 	topic      *topic
 	id         string
 	generation int32
+	session    lease
+}
+
+// route also tells the trial that it depends on the member's session.
+func (m *member) route(t *trial, again bool) (string, error) {
+	if m.session.length > 0 {
+		t.lease = m.session
+	}
+	return m.coordinated.route(t, again)
 }
 
 func (p *prober) newGroup(tp *topic) *member {
@@ -104,17 +109,22 @@ func (t *trial) join(tp *topic) (*member, error) {
 	m := t.newGroup(tp)
 	t.made.groups.add(m)
 	req := kmsg.NewPtrJoinGroupRequest()
-	req.Group, req.ProtocolType, req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = m.name, protocolType, t.session(), t.session()
+	req.Group, req.ProtocolType, req.RebalanceTimeoutMillis = m.name, protocolType, int32(t.ample().Milliseconds())
 	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: assignor, Metadata: m.subscription()}}
-	resp, err := ask[*kmsg.JoinGroupResponse](t, m.route, req)
-	if has(err, kerr.MemberIDRequired) {
-		m.id, req.MemberID = resp.MemberID, resp.MemberID
+	var resp *kmsg.JoinGroupResponse
+	err := t.withTimeout(sessions, func(millis int32) (err error) {
+		req.SessionTimeoutMillis = millis
 		resp, err = ask[*kmsg.JoinGroupResponse](t, m.route, req)
-	}
+		if has(err, kerr.MemberIDRequired) {
+			m.id, req.MemberID = resp.MemberID, resp.MemberID
+			resp, err = ask[*kmsg.JoinGroupResponse](t, m.route, req)
+		}
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
-	m.id, m.generation = resp.MemberID, resp.Generation
+	m.id, m.generation, m.session = resp.MemberID, resp.Generation, t.lease
 	switch {
 	case m.id == "" || resp.LeaderID != m.id:
 		return nil, wrong("the only member is not the group's leader")
@@ -174,15 +184,21 @@ func (t *trial) deleteGroup(m *member) error {
 	return err
 }
 
-func (t *trial) commit(m *member, offset int64) error {
+func (t *trial) commit(m *member, offset int64) error { return t.commitWith(m, offset, "") }
+
+func (t *trial) commitWith(m *member, offset int64, metadata string) error {
 	part := kmsg.NewOffsetCommitRequestTopicPartition()
-	part.Offset, part.Metadata = offset, new("")
+	part.Offset, part.Metadata = offset, &metadata
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Group, req.Generation, req.MemberID = m.name, m.generation, m.id
 	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: m.topic.name, TopicID: m.topic.id, Partitions: []kmsg.OffsetCommitRequestTopicPartition{part}}}
 	resp, err := ask[*kmsg.OffsetCommitResponse](t, m.route, req)
 	if err == nil && (len(resp.Topics) != 1 || !m.topic.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1) {
 		return wrong(otherPartition)
+	}
+	// With ZooKeeper, version 0 has a store of its own.
+	if t.within[kmsg.OffsetFetch] = since(1); req.Version == 0 && t.served[kmsg.OffsetFetch].min == 0 {
+		t.within[kmsg.OffsetFetch] = span{}
 	}
 	return inZooKeeper(req, err)
 }
@@ -200,32 +216,41 @@ const none = -1
 
 // wantCommitted is nil if the group has this offset of partition 0.
 func (t *trial) wantCommitted(m *member, want int64) error {
+	_, err := t.committedWith(m, want)
+	return err
+}
+
+// committedWith is wantCommitted, and also returns the commit's metadata.
+func (t *trial) committedWith(m *member, want int64) (string, error) {
 	group := kmsg.NewOffsetFetchRequestGroup()
 	group.Group, group.Topics = m.name, []kmsg.OffsetFetchRequestGroupTopic{{Topic: m.topic.name, TopicID: m.topic.id, Partitions: []int32{0}}}
 	req := kmsg.NewPtrOffsetFetchRequest()
 	req.Group, req.Topics, req.Groups = m.name, []kmsg.OffsetFetchRequestTopic{{Topic: m.topic.name, Partitions: []int32{0}}}, append(req.Groups, group)
 	resp, err := ask[*kmsg.OffsetFetchResponse](t, m.route, req)
 	if want == none && has(err, kerr.GroupIDNotFound) {
-		return nil
+		return "", nil
 	}
 	if err != nil {
-		return inZooKeeper(req, err)
+		return "", inZooKeeper(req, err)
 	}
 	var got int64
+	var metadata *string
 	switch {
 	case req.Version < firstWithGroups && len(resp.Topics) == 1 && len(resp.Topics[0].Partitions) == 1:
-		got = resp.Topics[0].Partitions[0].Offset
+		part := resp.Topics[0].Partitions[0]
+		got, metadata = part.Offset, part.Metadata
 	case len(resp.Groups) == 1 && len(resp.Groups[0].Topics) == 1 && len(resp.Groups[0].Topics[0].Partitions) == 1:
-		got = resp.Groups[0].Topics[0].Partitions[0].Offset
+		part := resp.Groups[0].Topics[0].Partitions[0]
+		got, metadata = part.Offset, part.Metadata
 	default:
-		return wrong(otherPartition)
+		return "", wrong(otherPartition)
 	}
 	if got != want {
 		f := wrong("OffsetFetch gives %d instead of %d", got, want)
 		f.otherOffset = true
-		return f
+		return "", f
 	}
-	return nil
+	return *cmp.Or(metadata, new("")), nil
 }
 
 var groupRequests = []kmsg.Key{kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.OffsetCommit, kmsg.OffsetFetch}
@@ -242,7 +267,7 @@ func (p *prober) checkCoordinator() bool {
 		_, err := p.newGroup(nil).route(t, true)
 		return err
 	}
-	if *ability = p.first(c, find); ability.Outcome != Works {
+	if *ability = p.first(c, find); !p.passed(c, *ability) {
 		return false
 	}
 	p.each(c, find)
@@ -257,6 +282,9 @@ func (p *prober) checkGroups(main *topic) {
 	var joined stock[*member]
 	c := check{area: Groups, name: "joining", key: kmsg.JoinGroup, kafka: "the only member is the leader, and gets its own subscription"}
 	p.report.Abilities.Groups = p.each(c, func(t *trial) error {
+		if delay := p.joinDelay(); delay > longestJoinDelay {
+			return untested("%s is %d, longer than the probe waits", joinDelay, delay.Milliseconds())
+		}
 		m, err := t.join(main)
 		if err == nil {
 			joined.add(m)
@@ -264,7 +292,7 @@ func (p *prober) checkGroups(main *topic) {
 		return err
 	})
 	m, have := joined.take()
-	if !have {
+	if !p.passed(c, p.report.Abilities.Groups) || !have {
 		return
 	}
 	p.each(check{area: Groups, name: "the assignment", key: kmsg.SyncGroup, serial: true, kafka: "the assignment that the leader sent"}, func(t *trial) error {
@@ -279,13 +307,21 @@ func (p *prober) checkCommits(m *member) {
 	// The first commit is for the versions of OffsetFetch, which then bear out those of OffsetCommit.
 	offset := int64(1)
 	commit := check{area: Groups, name: "committing an offset", key: kmsg.OffsetCommit, serial: true, kafka: "no error; OffsetFetch then gives the offset"}
-	if p.first(commit, func(t *trial) error { return t.commit(m, offset) }).Outcome != Works {
+	if p.survey.ZooKeeper() && p.served[kmsg.OffsetCommit].min == 0 && !p.Disposable && !p.Keep {
+		commit.from = 1
+		p.note("OffsetCommit v0 was not sent, as no request removes its offset from ZooKeeper; --keep-topic sends it")
+	}
+	if !p.passed(commit, p.first(commit, func(t *trial) error { return t.commit(m, offset) })) {
 		return
 	}
-	a := p.each(check{area: Groups, name: "fetching an offset", key: kmsg.OffsetFetch, kafka: "the committed offset"}, func(t *trial) error {
+	fetch := check{area: Groups, name: "fetching an offset", key: kmsg.OffsetFetch, kafka: "the committed offset"}
+	a := p.each(fetch, func(t *trial) error {
+		if t.version == 0 && t.wantCommitted(m, none) == nil { // it need not see the commits of other versions
+			return nil
+		}
 		return t.wantCommitted(m, offset)
 	})
-	if a.Outcome != Works {
+	if !p.passed(fetch, a) {
 		return
 	}
 	p.each(commit, func(t *trial) error {
@@ -295,6 +331,7 @@ func (p *prober) checkCommits(m *member) {
 		}
 		return t.wantCommitted(m, offset)
 	})
+	p.checkCommitMetadata(m, offset+1)
 	p.once(check{area: Groups, name: "a commit of another generation", key: kmsg.OffsetCommit, from: 1, kafka: "ILLEGAL_GENERATION"}, func(t *trial) error {
 		other := *m
 		other.generation += 5
@@ -319,6 +356,9 @@ func (p *prober) checkLeaving(main *topic, joined *stock[*member]) {
 	// An empty group without offsets may vanish by itself.
 	empty := func(t *trial) (*member, error) {
 		m, err := joined.takeOr(func() (*member, error) { return t.join(main) })
+		if err == nil && time.Since(m.session.from) > m.session.length/2 { // it has sent no heartbeat
+			m, err = t.join(main)
+		}
 		if err != nil {
 			return nil, needed("joining a group", err)
 		}
@@ -327,7 +367,8 @@ func (p *prober) checkLeaving(main *topic, joined *stock[*member]) {
 		}
 		return m, t.leave(m)
 	}
-	a := p.each(check{area: Groups, name: "leaving", key: kmsg.LeaveGroup, kafka: "no error; the member's next heartbeat gets UNKNOWN_MEMBER_ID"}, func(t *trial) error {
+	leaving := check{area: Groups, name: "leaving", key: kmsg.LeaveGroup, kafka: "no error; the member's next heartbeat gets UNKNOWN_MEMBER_ID"}
+	a := p.each(leaving, func(t *trial) error {
 		m, err := empty(t)
 		if err != nil {
 			return err
@@ -339,7 +380,7 @@ func (p *prober) checkLeaving(main *topic, joined *stock[*member]) {
 		}
 		return err
 	})
-	if a.Outcome != Works {
+	if !p.passed(leaving, a) {
 		return
 	}
 	p.each(check{area: Groups, name: "deleting a group", key: kmsg.DeleteGroups, kafka: "no error; the group's offsets are gone"}, func(t *trial) error {

@@ -1,7 +1,9 @@
 package probe
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -10,13 +12,17 @@ import (
 // newProducer gets a producer id. With a transactional id, it aborts the open transaction.
 func (t *trial) newProducer(transactional *string) (producer, error) {
 	req := kmsg.NewPtrInitProducerIDRequest()
-	// A transaction that a killed probe leaves open ends after this time.
-	req.TransactionalID, req.TransactionTimeoutMillis = transactional, t.session()
+	req.TransactionalID = transactional
 	where := to(t.seed)
 	if transactional != nil {
 		where = coordinated{*transactional, ofTransactions}.route
 	}
-	resp, err := ask[*kmsg.InitProducerIDResponse](t, where, req)
+	var resp *kmsg.InitProducerIDResponse
+	err := t.withTimeout(transactionTimes, func(millis int32) (err error) {
+		req.TransactionTimeoutMillis = millis // which ends a transaction that a killed probe leaves open
+		resp, err = ask[*kmsg.InitProducerIDResponse](t, where, req)
+		return err
+	})
 	if err != nil {
 		return producer{}, err
 	}
@@ -42,7 +48,7 @@ func (p *prober) checkIdempotence(main *topic) {
 		ids = append(ids, by.id)
 		return nil
 	})
-	if a := &p.report.Abilities.Idempotence; a.Outcome != Works {
+	if a := &p.report.Abilities.Idempotence; !p.passed(c, *a) {
 		if slow { // that may pass, so nobody should switch idempotence off for it
 			a.Outcome = NotTested
 		}
@@ -50,6 +56,7 @@ func (p *prober) checkIdempotence(main *topic) {
 	}
 	var tp *topic
 	var by producer
+	remembered := p.producerLease()
 	p.once(check{area: Idempotence, name: "a retried write", key: kmsg.Produce, kafka: "the offset of the first attempt; the records are stored once"}, func(t *trial) (err error) {
 		if main == nil {
 			return untested(noTopic)
@@ -61,6 +68,7 @@ func (p *prober) checkIdempotence(main *topic) {
 		if by, err = t.newProducer(nil); err != nil {
 			return needed("getting a producer id", err)
 		}
+		t.lease = remembered
 		w := t.newWrite(by)
 		if err := t.produce(own, w, allReplicas); err != nil {
 			return err
@@ -72,8 +80,47 @@ func (p *prober) checkIdempotence(main *topic) {
 		return
 	}
 	p.once(check{area: Idempotence, name: "a gap in the sequence", key: kmsg.Produce, kafka: "OUT_OF_ORDER_SEQUENCE_NUMBER"}, func(t *trial) error {
-		by.sequence = 100
+		by := by
+		by.sequence, t.lease = 100, remembered
 		return refusedWith(t.produce(tp, t.newWrite(by), allReplicas), "it acknowledges the write, so a lost one goes unnoticed", kerr.OutOfOrderSequenceNumber)
+	})
+	p.checkEpochs(tp, by, remembered)
+}
+
+// producerLease is the time from now on for which a partition knows a producer.
+func (p *prober) producerLease() lease {
+	const setting = "producer.id.expiration.ms"
+	v, _ := p.survey.Lowest(setting)
+	return lease{bounds{most: setting}, time.Now(), time.Duration(max(v.Number, 0)) * time.Millisecond}
+}
+
+// checkEpochs does what a client does after a write whose outcome it does not know (KIP-360). The
+// producer has written two batches.
+func (p *prober) checkEpochs(tp *topic, by producer, remembered lease) {
+	raised := false
+	p.once(check{area: Idempotence, name: "a new epoch", key: kmsg.Produce, kafka: "the sequence begins at 0 again, and the records are stored"}, func(t *trial) error {
+		w := t.newWrite(producer{id: by.id, epoch: by.epoch + 1})
+		err := t.produce(tp, w, allReplicas)
+		if has(err, kerr.DuplicateSequenceNumber) || err == nil && w.offset < 2*perWrite {
+			return wrong("it takes new records for a retry from the old epoch, so they are lost")
+		}
+		if raised = err == nil; !raised {
+			return err
+		}
+		records, err := t.readTo(tp, w.offset, w.end(), uncommitted)
+		return cmp.Or(needed("reading", err), holds(records, w, 0))
+	})
+	if !raised {
+		return
+	}
+	p.once(check{area: Idempotence, name: "an old epoch", key: kmsg.Produce, kafka: "INVALID_PRODUCER_EPOCH"}, func(t *trial) error {
+		by.sequence, t.lease = 2*perWrite, remembered
+		switch err := t.produce(tp, t.newWrite(by), allReplicas); {
+		case has(err, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID):
+			return differs("it refuses the write with " + codeName(found(err).code))
+		default:
+			return refusedWith(err, "it acknowledges the write, so a late one lands behind newer ones", kerr.InvalidProducerEpoch, kerr.ProducerFenced)
+		}
 	})
 }
 

@@ -41,7 +41,8 @@ func (s *stock[T]) take() (item T, have bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if have = len(s.items) > 0; have {
-		item, s.items = s.items[0], s.items[1:]
+		last := len(s.items) - 1 // the newest member has most of its session left
+		item, s.items = s.items[last], s.items[:last]
 	}
 	return item, have
 }

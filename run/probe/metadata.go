@@ -5,6 +5,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -89,18 +90,40 @@ func (p *prober) checkBrokers() Ability {
 	}
 	if c.name, c.aside = "all nodes in the list", true; p.Brokers > 0 {
 		p.attempt(c, anyVersion, func(t *trial) error {
-			return t.poll(func() error {
-				resp, err := t.metadata(metadataOf())
-				if err == nil && len(resp.Brokers) < p.Brokers {
-					return passing("it lists %d of the %d nodes", len(resp.Brokers), p.Brokers)
-				}
-				return err
-			})
+			return t.poll(t.allNodesListed)
 		})
 	}
 	p.report.Abilities.Brokers = len(p.brokerIDs())
 	p.checkEachBroker()
 	return a
+}
+
+// allNodesListed demands what the start of a run does: each node lists all. A node is known by its
+// port, as a host has many names, or else by its number.
+func (t *trial) allNodesListed() error {
+	if _, err := t.metadata(metadataOf()); err != nil {
+		return err
+	}
+	for i, addr := range t.Bootstrap {
+		got, err := t.send(addr, metadataOf())
+		if err != nil {
+			found(err).passing = found(err).unsent // it may not listen yet
+			return err
+		}
+		listed := got.(*kmsg.MetadataResponse).Brokers
+		if n := min(len(listed), len(t.brokerIDs())); n < t.Brokers {
+			return passing("it lists %d of the %d nodes", n, t.Brokers)
+		}
+		for j, other := range t.Bootstrap {
+			is := func(b kmsg.MetadataResponseBroker) bool {
+				return int(b.NodeID) == j+1 || strings.HasSuffix(other, hostPort("", b.Port))
+			}
+			if j != i && !slices.ContainsFunc(listed, is) {
+				return passing("n%d lists no broker at %s, the address of n%d; the ids are %v", i+1, other, j+1, t.brokerIDs())
+			}
+		}
+	}
+	return nil
 }
 
 func topicIn(resp *kmsg.MetadataResponse, name string) *kmsg.MetadataResponseTopic {
@@ -128,34 +151,39 @@ func (t *trial) lookUp(name string) (*kmsg.MetadataResponseTopic, error) {
 	return described, refusal(described.ErrorCode)
 }
 
+var (
+	stillMissing = check{area: Metadata, name: `a missing topic, with "do not auto-create"`, key: kmsg.Metadata, from: firstWithAutoFlag, aside: true,
+		kafka: "UNKNOWN_TOPIC_OR_PARTITION, and it creates nothing"}
+	autoCreation = check{area: Create, name: "auto-creation", key: kmsg.Metadata, aside: true, kafka: "the topic exists soon after, if auto.create.topics.enable is on"}
+)
+
 // askForMissing asks for topics that do not exist: in each version without auto-creation, and once
 // with it. A server may create them after its response, so later checks look for them.
 func (p *prober) askForMissing() (missing map[int16]string, auto string) {
 	missing = map[int16]string{}
 	var jobs []func()
-	poke := func(version int16, name string, create bool) {
+	poke := func(c check, version int16, name string) {
 		jobs = append(jobs, func() {
 			req := metadataOf(name)
-			req.AllowAutoTopicCreation = create
-			p.begin(check{key: kmsg.Metadata}, version).metadata(req) // the later check meets the same failure
+			req.AllowAutoTopicCreation = c == autoCreation
+			p.begin(c, version).metadata(req) // the later check meets the same failure
 		})
 	}
 	best, _ := p.begin(check{}, anyVersion).choose(kmsg.Metadata)
 	for _, v := range p.versions(kmsg.Metadata, firstWithAutoFlag) {
 		if v == best || !p.short && !p.frugal {
 			missing[v] = p.newTopicName()
-			poke(v, missing[v], false)
+			poke(stillMissing, v, missing[v])
 		}
 	}
 	auto = p.newTopicName()
-	poke(anyVersion, auto, true)
+	poke(autoCreation, anyVersion, auto)
 	together(jobs...)
 	return missing, auto
 }
 
 func (p *prober) checkStillMissing(missing map[int16]string) {
-	c := check{area: Metadata, name: `a missing topic, with "do not auto-create"`, key: kmsg.Metadata, from: firstWithAutoFlag, aside: true,
-		kafka: "UNKNOWN_TOPIC_OR_PARTITION, and it creates nothing"}
+	c := stillMissing
 	if len(missing) == 0 {
 		p.conclude(c, unoffered("that needs version %d of Metadata", firstWithAutoFlag))
 		return
@@ -193,8 +221,7 @@ func (p *prober) checkStillMissing(missing map[int16]string) {
 }
 
 func (p *prober) checkAutoCreated(name string) {
-	c := check{area: Create, name: "auto-creation", key: kmsg.Metadata, aside: true, kafka: "the topic exists soon after, if auto.create.topics.enable is on"}
-	f := p.attempt(c, anyVersion, func(t *trial) error {
+	f := p.attempt(autoCreation, anyVersion, func(t *trial) error {
 		return t.poll(func() error {
 			described, err := t.lookUp(name)
 			if err == nil && described == nil {

@@ -15,10 +15,25 @@ const (
 
 // patience is how long the probe waits for a response, or for the end of a retriable error.
 type patience struct {
-	timeout time.Duration
-
 	mu      sync.Mutex
+	timeout time.Duration
 	slowest time.Duration
+	quota   string // that has throttled a request; "": none has
+}
+
+// extend adds a wait that the server's settings demand.
+func (p *patience) extend(by time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.timeout += by
+}
+
+// throttle takes note of a quota, and reports whether that is news.
+func (p *patience) throttle(quota string) (first bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	first, p.quota = p.quota == "", quota
+	return first
 }
 
 // saw takes note of a step that has succeeded.
@@ -31,12 +46,21 @@ func (p *patience) saw(took time.Duration) {
 func (p *patience) now() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.quota != "" {
+		return longest * p.timeout
+	}
 	return min(max(p.timeout, (slowFactor*p.slowest).Truncate(time.Second)), longest*p.timeout)
 }
 
 // exhausted is the finding after a wait in vain. It accuses only a server that is otherwise quick.
 func (p *patience) exhausted(what string) *finding {
-	if p.now() > p.timeout {
+	waited := p.now()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.quota != "" {
+		return untested("%s %v; %s", what, waited, p.quota)
+	}
+	if waited > p.timeout {
 		return untested("%s more than %v; the server is slow at other requests too", what, p.timeout)
 	}
 	return wrong("%s %v", what, p.timeout)

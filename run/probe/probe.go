@@ -16,11 +16,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"soak/internal/clientprotocol"
 	"soak/internal/hinted"
+	"soak/internal/survey"
 	"soak/workloads/connect"
 )
 
@@ -39,6 +41,12 @@ type Server struct {
 	Limit string
 	// Disposable says that the server is removed afterwards, so the probe need not tidy it.
 	Disposable bool
+	// Keep lets Full go on where it cannot remove what it creates.
+	Keep bool
+	// Nodes are started again after a crash, to find the request that caused it. It may be nil.
+	Nodes Nodes
+	// TopicSettings are tried on a topic each. The survey lists those that are refused.
+	TopicSettings []map[string]string
 	// Timeout is how long a response may take, and how long a retriable error may last. For a
 	// server that is slow at other requests, the probe waits up to six times as long.
 	Timeout time.Duration
@@ -49,7 +57,8 @@ type Server struct {
 }
 
 // Full tests each version of the requests that the server advertises. The error says that the
-// server cannot be reached, or that ctx has ended. The report is never nil: it names what is left.
+// server cannot be reached, that topics would stay, or that ctx has ended. The report is never nil:
+// it names what is left.
 func Full(ctx context.Context, s Server) (*Report, error) { return probe(ctx, s, false) }
 
 // Short is Full for the Abilities alone. It stops at the newest version that works, and makes one
@@ -64,6 +73,10 @@ type prober struct {
 	limit func(key int16) (int16, bool) // of Server.Limit
 
 	ctx      context.Context // no request is sent after its end
+	stop     context.CancelCauseFunc
+	started  time.Time
+	crashes  crashes
+	flights  flights
 	conns    *pool
 	patience *patience
 	made     made
@@ -71,7 +84,8 @@ type prober struct {
 	// These are set before checks run side by side.
 	seed        string // the address that Metadata requests go to
 	served      served
-	current     bool // transaction.version=2 is finalized
+	survey      survey.Survey
+	overrides   map[string]string // of the cluster's defaults, in each topic
 	replication int16
 	configs     bool // topics take min.insync.replicas
 	autoOnly    bool // topics come only by auto-creation
@@ -102,31 +116,79 @@ func probe(ctx context.Context, s Server, short bool) (*Report, error) {
 	if s.Logf == nil {
 		s.Logf = func(string, ...any) {}
 	}
-	p := &prober{Server: s, short: short, limit: clientprotocol.Newest(s.Limit), ctx: ctx, patience: &patience{timeout: s.Timeout}, coordinators: map[coordinated]string{}, flaws: map[versionOf]flaw{}}
-	p.conns = newPool(s.Access, p.patience)
-	defer p.conns.close()
 	if err := clientprotocol.Check(s.Limit); err != nil {
+		return &Report{}, err
+	}
+	var all crashes
+	for {
+		p := newProber(s, short, all)
+		c, err := p.run(ctx)
+		if c != nil {
+			all = append(all, c)
+		}
+		if c != nil && err == nil && s.Nodes != nil && len(all) <= mostRestarts {
+			s.Logf("%s; starting the nodes again", c.result(true).Why)
+			if s.Bootstrap, err = s.Nodes.Restart(ctx); err == nil {
+				continue
+			}
+		}
+		all.report(&p.report, s.Nodes != nil)
+		if c != nil {
+			p.report.Cut = c.result(s.Nodes != nil).Why
+			p.report.add(Result{Area: Metadata, Check: "the other checks of all areas", Outcome: NotTested, Why: "a node is away"})
+		}
+		p.report.finish()
 		return &p.report, err
 	}
-	if err := p.reach(); err != nil {
-		return &p.report, err
+}
+
+func newProber(s Server, short bool, earlier crashes) *prober {
+	p := &prober{
+		Server: s, short: short, limit: clientprotocol.Newest(s.Limit), started: time.Now(), crashes: earlier,
+		patience: &patience{timeout: s.Timeout}, coordinators: map[coordinated]string{}, flaws: map[versionOf]flaw{},
 	}
-	p.checkAll()
+	p.conns = newPool(s.Access, p.patience)
+	return p
+}
+
+// run makes the checks on one start of the server, until a node crashes.
+func (p *prober) run(ctx context.Context) (*crash, error) {
+	defer p.conns.close()
+	p.ctx, p.stop = context.WithCancelCause(ctx)
+	defer p.stop(nil)
+	if p.Nodes != nil {
+		defer context.AfterFunc(p.Nodes.Running(), func() { p.lose("") })()
+	}
+	err := p.reach()
+	if err == nil {
+		err = p.checkAll()
+	}
+	c := p.crashed()
+	if err != nil {
+		p.report.Results = nil
+		if c != nil { // before any request
+			err = &hinted.Problem{Msg: c.log, Hint: "check how the nodes are started"}
+		}
+		return nil, err
+	}
 	p.report.Abilities.APIVersions = p.newestAPIVersions()
 	if ctx.Err() == nil {
 		p.advise()
 	}
-	if !s.Disposable {
+	if c != nil { // another broker must take the removals
+		p.seed = cmp.Or(append(slices.DeleteFunc(p.flights.nodes.all(), func(addr string) bool { return addr == c.addr }), p.seed)...)
+		p.controller = -1
+	}
+	if !p.Disposable {
 		p.removeAll()
 	}
-	p.report.Requests = map[string][2]int16{}
+	p.report.Survey, p.report.Requests = &p.survey, map[string][2]int16{}
 	for key, s := range p.served {
 		if key.Request() != nil {
 			p.report.Requests[key.Name()] = [2]int16{s.min, s.max}
 		}
 	}
-	p.report.finish()
-	return &p.report, ctx.Err()
+	return c, ctx.Err()
 }
 
 // reach finds the seed. A server that has just started may not listen yet.
@@ -148,15 +210,18 @@ func (p *prober) reach() error {
 	return err
 }
 
-func (p *prober) checkAll() {
+func (p *prober) checkAll() error {
 	if a := p.checkVersions(); a.Outcome != Works {
 		p.skip("no list of requests can be read", Metadata, Create, Write, Read, Offsets, Idempotence, Groups, Transactions, Delete)
-		return
+		return nil
 	}
 	a := p.checkBrokers()
 	if p.checkNewerVersions(); a.Outcome != Works {
 		p.skip("no list of brokers can be read", Create, Write, Read, Offsets, Idempotence, Groups, Transactions, Delete)
-		return
+		return nil
+	}
+	if err := p.takeSurvey(); err != nil {
+		return err
 	}
 	p.checkDeletingNothing()
 	missing, auto := p.askForMissing()
@@ -165,12 +230,15 @@ func (p *prober) checkAll() {
 	if main != nil {
 		p.noIDs = main.id == [16]byte{}
 		p.checkDescription(main)
+		p.checkLeaderEpochs(main)
+		p.checkTopicSettings()
 	}
 	together(
 		func() { p.checkUses(main) },
 		func() { p.checkCreationAndDeletion(main) },
 	)
 	p.checkAutoCreated(auto)
+	return nil
 }
 
 // checkUses checks what clients do with a topic. Idempotence and transactions come after the
@@ -202,6 +270,14 @@ func (p *prober) skip(why string, areas ...Area) {
 	for _, area := range areas {
 		p.record(Result{Area: area, Check: "all checks", Outcome: NotTested, Why: why})
 	}
+}
+
+// passed reports whether the checks that build on one can follow. If not, the report says so.
+func (p *prober) passed(c check, a Ability) bool {
+	if a.Outcome == Wrong || a.Outcome == NotTested {
+		p.record(Result{Area: c.area, Check: "further checks", Outcome: NotTested, Why: fmt.Sprintf("they build on %q", c.name)})
+	}
+	return a.Outcome == Works
 }
 
 func (p *prober) record(r Result) {

@@ -284,7 +284,8 @@ func TestFlawsAreNamed(t *testing.T) {
 				"acks=0, Produce [12]: it responds", "old format, Produce [1]: the response is not about", "Fetch [7]: its records cannot be read", "Fetch [8]: it returns records above its high watermark",
 				"beyond the end, Fetch [17]: it gives no error", "ListOffsets [3]: it gives offset",
 				"a retried write, Produce [12]: the retry is acknowledged at offset 2, and the first attempt at 0", "a gap in the sequence, Produce [12]: it acknowledges",
-				"read_committed gives the records of an aborted transaction",
+				"an old epoch, Produce [12]: it acknowledges",
+				"read_committed gives the records of an aborted transaction", "a replaced producer, EndTxn [5]: read_committed gives them",
 			},
 		},
 		"requests are acknowledged and dropped": {
@@ -333,7 +334,7 @@ func TestFlawsAreNamed(t *testing.T) {
 					resp.Topics[0].Partitions[0].ErrorCode = kerr.TopicAuthorizationFailed.Code
 				}),
 			},
-			untested: []string{"the user lacks a permission: TOPIC_AUTHORIZATION_FAILED", "read, all checks", "offsets, all checks"},
+			untested: []string{"the user lacks a permission: TOPIC_AUTHORIZATION_FAILED", "write, further checks", "read, all checks", "offsets, all checks"},
 			profile:  []string{"idempotence: false"},
 		},
 	} {
@@ -413,6 +414,7 @@ func TestAnInterruptedProbeRemovesWhatItMade(t *testing.T) {
 func TestWhatCannotBeRemovedIsNamed(t *testing.T) {
 	t.Parallel()
 	c := start(t, 1, foreign.Without(kmsg.DeleteTopics, kmsg.DeleteGroups, kmsg.EndTxn))
+	c.Keep = true
 	r := c.full(t)
 	if bad := lines(r, Wrong, NotTested); len(bad) > 0 {
 		t.Errorf("%q", bad)

@@ -16,8 +16,10 @@ import (
 )
 
 const (
-	firstWithBatches   = 3 // version of Produce; older ones carry message sets
-	firstWithIsolation = 4 // version of Fetch; older ones give message sets
+	firstWithBatches   = 3  // version of Produce; older ones carry message sets
+	firstWithIsolation = 4  // version of Fetch; older ones give message sets
+	firstWithTimes     = 2  // version of Fetch; older ones give format 0
+	firstWithZstd      = 10 // version of Fetch
 
 	perWrite = 2 // records, so that a batch has an inside
 
@@ -40,6 +42,8 @@ type write struct {
 	number int64
 	millis int64
 	offset int64 // of its first record, once that is acknowledged
+
+	keyless bool
 }
 
 // newWrite gives each write a later time than the one before, for the search by time.
@@ -58,6 +62,7 @@ func (w *write) end() int64 { return w.offset + perWrite }
 // Places in a record batch (KIP-98), and in a message of the formats before it.
 const (
 	afterLength      = 12
+	formatAt         = 16
 	batchChecksumAt  = 17
 	batchAfterCRC    = 21
 	messageAfterCRC  = 16
@@ -74,7 +79,10 @@ func (w *write) batch() []byte {
 	}
 	for i := range perWrite {
 		r := kmsg.Record{OffsetDelta: int32(i), Key: []byte(w.value(i)), Value: []byte(w.value(i))} // a compacted topic needs keys
-		r.Length = int32(len(r.AppendTo(nil)) - 1)                                                  // the length 0 took one byte
+		if w.keyless {
+			r.Key = nil
+		}
+		r.Length = int32(len(r.AppendTo(nil)) - 1) // the length 0 took one byte
 		b.Records = r.AppendTo(b.Records)
 	}
 	b.Length = int32(len(b.AppendTo(nil)) - afterLength)
@@ -156,6 +164,9 @@ func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) 
 	if len(resp.Topics) != 1 || !tp.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1 || resp.Topics[0].Partitions[0].Partition != 0 {
 		return fetched{}, wrong(otherPartition)
 	}
+	if err := readableIn(req.Version, resp.Topics[0].Partitions[0].RecordBatches); err != nil {
+		return fetched{}, err
+	}
 	how := kgo.ProcessFetchPartitionOpts{Offset: offset, IsolationLevel: kgo.ReadUncommitted()}
 	if isolation == committed {
 		how.IsolationLevel = kgo.ReadCommitted()
@@ -173,13 +184,26 @@ func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) 
 	return fetched{got.Records, next, got.HighWatermark}, nil
 }
 
+// readableIn is nil if the clients of a version of Fetch know the format. franz-go reads any.
+func readableIn(version int16, records []byte) error {
+	if version >= firstWithIsolation || len(records) <= formatAt {
+		return nil
+	}
+	if format := records[formatAt]; format > 1 || format == 1 && version < firstWithTimes {
+		return wrong("it gives records in format %d, which clients of this version cannot read", format)
+	}
+	return nil
+}
+
 // readTo reads from one offset until it has passed another. That may take many fetches.
 func (t *trial) readTo(tp *topic, from, end int64, isolation int8) (records []*kgo.Record, err error) {
 	for from < end && err == nil {
 		err = t.poll(func() error {
 			got, err := t.fetch(tp, from, isolation)
 			if has(err, kerr.OffsetOutOfRange) || err == nil && got.next <= from { // the high watermark may lag
-				return passing("acknowledged records do not come")
+				f := passing("acknowledged records do not come")
+				f.vanished = err != nil
+				return f
 			}
 			if err == nil {
 				records, from = append(records, got.records...), got.next
@@ -209,7 +233,12 @@ type log struct {
 	*topic
 	mu     sync.Mutex
 	writes []*write
+
+	// unsure is set if the latest write has failed. The log may then go on after the known writes.
+	unsure bool
 }
+
+const unknownEnd = "the end of the log is not known, as the last write got no offset or a wrong one"
 
 // write appends a batch, and compares its offset with those of the others.
 func (l *log) write(t *trial, acks int16) error {
@@ -251,6 +280,7 @@ func (p *prober) checkRecords(main *topic) {
 	p.checkOffsets(l, records)
 	if records != nil && !p.short {
 		p.checkMessageSets()
+		p.checkKeyless()
 	}
 }
 
@@ -288,7 +318,7 @@ func (p *prober) checkWrites(l *log) {
 	a := p.each(c, func(t *trial) error {
 		return l.write(t, allReplicas)
 	})
-	if a.Outcome != Works {
+	if !p.passed(c, a) {
 		return
 	}
 	p.once(check{area: Write, name: "records with acks=0", key: kmsg.Produce, kafka: "no response; the next request gets its own"}, func(t *trial) error {
@@ -298,9 +328,11 @@ func (p *prober) checkWrites(l *log) {
 		return l.write(t, 1)
 	})
 	// This one is the end of the log, whatever became of failed writes.
+	l.unsure = !p.short
 	p.once(check{area: Write, name: "the order of offsets", key: kmsg.Produce, kafka: "an offset above all that it has acknowledged"}, func(t *trial) error {
 		before := l.last()
 		if err := l.write(t, allReplicas); err != nil || l.last() != before {
+			l.unsure = err != nil
 			return err
 		}
 		return wrong("a later write gets a lower offset")
@@ -317,7 +349,7 @@ func (t *trial) produceUnanswered(tp *topic) error {
 	if err := cmp.Or(err, errNext, t.ctx.Err()); err != nil {
 		return err
 	}
-	return t.conns.use(t.ctx, leader, func(ctx context.Context, c *conn) error {
+	both := func(ctx context.Context, c *conn) error {
 		if err := c.write(req); err != nil {
 			return err
 		}
@@ -329,7 +361,8 @@ func (t *trial) produceUnanswered(tp *topic) error {
 		}
 		t.saw(req, nil, nil, 0)
 		return err
-	})
+	}
+	return t.fly(leader, req, func() error { return t.conns.use(t.ctx, leader, both) })
 }
 
 // checkReads returns the partition's records with their times; nil if they cannot be read.
@@ -340,7 +373,10 @@ func (p *prober) checkReads(l *log) (all []*kgo.Record) {
 	a := p.each(c, func(t *trial) error {
 		records, err := t.readTo(l.topic, 0, end, uncommitted)
 		if t.version < firstWithIsolation && has(err, kerr.UnsupportedVersion, kerr.UnsupportedForMessageFormat) {
-			return unoffered("it does not convert records to message sets; in Kafka that can be switched off too")
+			return unoffered("it does not convert records to message sets; in Kafka, message.downconversion.enable switches that off")
+		}
+		if t.version < firstWithZstd && has(err, kerr.UnsupportedCompressionType) && (p.survey.Has("compression.type", "zstd") || p.unseen("compression.type") != "") {
+			return unoffered("with compression.type=zstd, Kafka refuses these versions too")
 		}
 		for _, w := range l.writes {
 			err = cmp.Or(err, holds(records, w, 0))
@@ -352,7 +388,7 @@ func (p *prober) checkReads(l *log) (all []*kgo.Record) {
 		}
 		return err
 	})
-	if a.Outcome != Works {
+	if !p.passed(c, a) {
 		return nil
 	}
 	p.once(check{area: Read, name: "from the middle of a batch", key: kmsg.Fetch, kafka: "the batch that has the offset"}, func(t *trial) error {
@@ -360,6 +396,9 @@ func (p *prober) checkReads(l *log) (all []*kgo.Record) {
 		return cmp.Or(err, holds(records, l.last(), end-1))
 	})
 	p.once(check{area: Read, name: "at the end", key: kmsg.Fetch, kafka: "no error, no records, and the end as the high watermark"}, func(t *trial) error {
+		if l.unsure {
+			return untested(unknownEnd)
+		}
 		got, err := t.fetch(l.topic, end, uncommitted)
 		if err == nil && (len(got.records) > 0 || got.highWatermark != end) {
 			return wrong("the last acknowledged record is at %d, and the high watermark is %d", end-1, got.highWatermark)
@@ -401,7 +440,9 @@ func (t *trial) wantOffset(tp *topic, millis, want int64) error {
 		got.Offset = got.OldStyleOffsets[0]
 	}
 	if got.Offset != want {
-		return wrong("it gives offset %d instead of %d", got.Offset, want)
+		f := wrong("it gives offset %d instead of %d", got.Offset, want)
+		f.vanished = millis != latest && (got.Offset > want || got.Offset == none)
+		return f
 	}
 	return nil
 }
@@ -412,9 +453,12 @@ func (p *prober) checkOffsets(l *log, records []*kgo.Record) {
 		if err := t.wantOffset(l.topic, earliest, 0); err != nil {
 			return err
 		}
+		if l.unsure {
+			return untested(unknownEnd)
+		}
 		return t.wantOffset(l.topic, latest, l.last().end())
 	})
-	if a.Outcome != Works || len(records) == 0 {
+	if !p.passed(c, a) || len(records) == 0 {
 		return
 	}
 	// The times are those that were read, as a server may stamp records itself.

@@ -3,6 +3,8 @@ package probe
 import (
 	"cmp"
 	"slices"
+
+	"soak/internal/survey"
 )
 
 // Area is a group of checks.
@@ -31,8 +33,9 @@ type Outcome string
 const (
 	Works      Outcome = "works"
 	NotOffered Outcome = "not offered" // the server says so, in a way that clients understand
+	Differs    Outcome = "differs"     // from Kafka, in a way that harms no record and no offset
 	Wrong      Outcome = "wrong"
-	NotTested  Outcome = "not tested" // a permission is missing, an earlier step has failed, or the server is slow
+	NotTested  Outcome = "not tested" // for a permission, a setting, a failed step, or a slow server
 )
 
 // Result is the outcome of one check, for all versions in which it was the same.
@@ -49,6 +52,7 @@ type Result struct {
 	Request  string `json:"request,omitempty"`
 	Response string `json:"response,omitempty"`
 	Kafka    string `json:"kafka,omitempty"` // what Apache Kafka answers
+	Log      string `json:"log,omitempty"`   // the end of that of a node that has crashed
 }
 
 // Ability says whether clients can begin to use a feature. It Works even if a later check finds the
@@ -93,6 +97,10 @@ type Report struct {
 
 	// Requests are the oldest and the newest version that all brokers advertise, by kmsg's name.
 	Requests map[string][2]int16 `json:"requests"`
+	// Survey is what the server says of itself.
+	Survey *survey.Survey `json:"survey,omitempty"`
+	// Cut says why the checks have ended early; "" if they have not.
+	Cut string `json:"cut,omitempty"`
 }
 
 // Count is the number of results with an outcome.

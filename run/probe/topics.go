@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"sync"
@@ -9,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/ctxtime"
+	"soak/internal/survey"
 )
 
 // partitions are more than an auto-created topic has.
@@ -20,6 +22,7 @@ type topic struct {
 	id         [16]byte
 	partitions int
 	replicas   int
+	created    kmsg.CreateTopicsResponseTopic
 
 	mu     sync.Mutex
 	leader string
@@ -73,23 +76,35 @@ func (t *trial) await(name string) (*topic, error) {
 }
 
 // create sends CreateTopics, with the replication that the server has accepted.
-func (t *trial) create(name string) error {
+func (t *trial) create(name string, own map[string]string) (none kmsg.CreateTopicsResponseTopic, err error) {
 	rt := kmsg.NewCreateTopicsRequestTopic()
 	rt.Topic, rt.NumPartitions, rt.ReplicationFactor = name, partitions, t.replication
 	if t.configs { // the cluster's default may be above the number of replicas
-		rt.Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "min.insync.replicas", Value: new(strconv.Itoa(min(2, int(t.replication))))}}
+		rt.Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "min.insync.replicas", Value: new(t.minISR())}}
+	}
+	for _, settings := range []map[string]string{t.overrides, own} {
+		for _, key := range slices.Sorted(maps.Keys(settings)) {
+			rt.Configs = append(rt.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: key, Value: new(settings[key])})
+		}
 	}
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Topics, req.TimeoutMillis = append(req.Topics, rt), t.millis()
 	resp, err := ask[*kmsg.CreateTopicsResponse](t, toController, req)
-	if err == nil && (len(resp.Topics) != 1 || resp.Topics[0].Topic != name) {
-		return wrong("the response is not about the topic of the request")
+	if err != nil {
+		return none, err
 	}
-	return err
+	if len(resp.Topics) != 1 || resp.Topics[0].Topic != name {
+		return none, wrong("the response is not about the topic of the request")
+	}
+	return resp.Topics[0], nil
 }
 
+func (p *prober) minISR() string { return strconv.Itoa(min(2, int(p.replication))) }
+
 // newTopic makes a topic that is ready for records.
-func (t *trial) newTopic() (*topic, error) {
+func (t *trial) newTopic() (*topic, error) { return t.newTopicWith(nil) }
+
+func (t *trial) newTopicWith(settings map[string]string) (*topic, error) {
 	name := t.newTopicName()
 	if t.autoOnly {
 		req := metadataOf(name)
@@ -97,10 +112,15 @@ func (t *trial) newTopic() (*topic, error) {
 		if _, err := t.metadata(req); err != nil {
 			return nil, err
 		}
-	} else if err := t.create(name); err != nil && !(t.retried && has(err, kerr.TopicAlreadyExists)) {
+		return t.await(name)
+	}
+	created, err := t.create(name, settings)
+	if err != nil && !(t.retried && has(err, kerr.TopicAlreadyExists)) {
 		return nil, err
 	}
-	return t.await(name)
+	tp, err := t.await(name)
+	tp.created = created
+	return tp, err
 }
 
 var creation = check{area: Create, name: "a new topic", key: kmsg.CreateTopics,
@@ -117,17 +137,24 @@ func complete(tp *topic) error {
 // returns nil if there is no way to get a topic.
 func (p *prober) checkCreation(auto string) (main *topic) {
 	asked := int16(min(p.Replicas, p.report.Abilities.Brokers))
-	p.replication, p.configs = asked, true
+	p.replication, p.configs, p.overrides = asked, true, p.neededOverrides()
 	var refused exchange
 	p.first(creation, func(t *trial) error {
 		for {
 			tp, err := t.newTopic()
 			switch {
 			case err == nil:
+				// A user who may not read the brokers' settings learns the defaults only here.
+				if p.survey.SawTopic(tp.created); p.overrides != nil && len(p.neededOverrides()) > len(p.overrides) {
+					p.overrides = p.neededOverrides()
+					continue
+				}
 				main = tp
 				return complete(tp)
 			case has(err, kerr.InvalidReplicationFactor) && p.replication > 1:
 				p.replication, refused = p.replication-1, t.last
+			case has(err, kerr.InvalidConfig, kerr.PolicyViolation) && len(p.overrides) > 0:
+				p.overrides = nil
 			case has(err, kerr.InvalidConfig, kerr.PolicyViolation) && p.configs:
 				p.configs = false
 			default:
@@ -136,7 +163,11 @@ func (p *prober) checkCreation(auto string) (main *topic) {
 		}
 	})
 	if main == nil {
+		p.overrides = nil
 		return p.autoCreated(auto)
+	}
+	for name, value := range p.overrides {
+		p.note("the probe's topics have %s=%s, as the cluster's default is too low for its checks", name, value)
 	}
 	if !p.configs {
 		p.conclude(check{area: Create, name: "min.insync.replicas of a topic", key: kmsg.CreateTopics, kafka: "it takes the config"}, unoffered("it refuses the config"))
@@ -199,8 +230,12 @@ func (p *prober) checkCreationAndDeletion(main *topic) {
 	}
 	if !p.autoOnly {
 		p.once(check{area: Create, name: "a topic that exists", key: kmsg.CreateTopics, kafka: "TOPIC_ALREADY_EXISTS"}, func(t *trial) error {
-			return refusedWith(t.create(main.name), "it acknowledges the creation again", kerr.TopicAlreadyExists)
+			_, err := t.create(main.name, nil)
+			return refusedWith(err, "it acknowledges the creation again", kerr.TopicAlreadyExists)
 		})
+	}
+	if p.survey.Deletion == survey.DeletionDenied {
+		p.skip(string(p.survey.Deletion), Delete)
 	}
 	if p.undeletable {
 		return
@@ -237,19 +272,16 @@ func (t *trial) delete(name string) error {
 	resp, err := ask[*kmsg.DeleteTopicsResponse](t, toController, req, kerr.UnknownTopicOrPartition)
 	switch {
 	case has(err, kerr.TopicDeletionDisabled) || has(err, kerr.InvalidRequest) && req.Version < firstWithDisabled:
-		return unoffered("deleting topics is switched off")
+		return unoffered("deleting topics is switched off by delete.topic.enable")
 	case err == nil && (len(resp.Topics) != 1 || resp.Topics[0].Topic == nil || *resp.Topics[0].Topic != name):
 		return wrong("the response is not about the topic of the request")
 	}
 	return err
 }
 
-// checkDeletingNothing comes before anything is created: where topics stay, the probe makes few.
 func (p *prober) checkDeletingNothing() {
 	c := check{area: Delete, name: "a missing topic", key: kmsg.DeleteTopics, aside: true, kafka: "UNKNOWN_TOPIC_OR_PARTITION"}
-	f := p.attempt(c, anyVersion, func(t *trial) error {
-		return refusedWith(t.delete(p.Prefix+"probe-0"), "it acknowledges the deletion", kerr.UnknownTopicOrPartition)
+	p.attempt(c, anyVersion, func(t *trial) error {
+		return refusedWith(t.delete(p.missingTopic()), "it acknowledges the deletion", kerr.UnknownTopicOrPartition)
 	})
-	p.undeletable = f.outcome == NotOffered || f.outcome == NotTested
-	p.frugal = p.undeletable && !p.Disposable
 }

@@ -2,8 +2,10 @@ package probe
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientprotocol"
@@ -23,7 +25,7 @@ type transaction struct {
 
 // speaksCurrent reports whether clients use the current protocol with this server.
 func (p *prober) speaksCurrent() bool {
-	return p.current && p.versions(kmsg.EndTxn, firstCurrent[kmsg.EndTxn]) != nil && p.versions(kmsg.Produce, firstCurrent[kmsg.Produce]) != nil
+	return p.survey.CurrentTransactions() && p.versions(kmsg.EndTxn, firstCurrent[kmsg.EndTxn]) != nil && p.versions(kmsg.Produce, firstCurrent[kmsg.Produce]) != nil
 }
 
 // open begins a transaction with a new epoch, in the protocol of the request under test.
@@ -113,7 +115,7 @@ func (p *prober) checkTransactions(main *topic) {
 		_, err := t.newProducer(&id)
 		return err
 	})
-	if *ability = (Ability{f.outcome, f.why}); f.outcome != Works {
+	if *ability = (Ability{f.outcome, f.why}); !p.passed(c, *ability) {
 		return
 	}
 	if !p.Disposable {
@@ -162,7 +164,7 @@ func (p *prober) checkTransactionalRecords(id string) {
 			x.end(false) // it has its own check
 			return nil
 		}))
-	if p.each(commits, commit).Outcome != Works {
+	if !p.passed(commits, p.each(commits, commit)) {
 		return
 	}
 	p.once(check{area: Transactions, name: "an open transaction, and its abort", key: kmsg.EndTxn, kafka: "read_committed never gives the records"},
@@ -175,6 +177,28 @@ func (p *prober) checkTransactionalRecords(id string) {
 			x.made.open.forget(id)
 			return refusedWith(x.end(true), "it acknowledges the old producer's commit", kerr.ProducerFenced, kerr.InvalidProducerEpoch, kerr.InvalidProducerIDMapping, kerr.InvalidTxnState)
 		}))
+	p.once(check{area: Transactions, name: "the records of a replaced producer", key: kmsg.EndTxn, kafka: "they are aborted, so read_committed gives only those of its successor"},
+		written(func(x *transaction, w *write) error { return x.replaced(tp, w) }))
+}
+
+// replaced has a successor commit a transaction of its own, which must not take this one's write.
+func (x *transaction) replaced(tp *topic, old *write) error {
+	next, err := x.open(x.name)
+	if err != nil {
+		return err
+	}
+	w, err := next.write(tp)
+	if err != nil {
+		return err
+	}
+	if err := next.end(true); err != nil {
+		return err
+	}
+	records, err := x.readTo(tp, old.offset, w.end(), committed)
+	if slices.ContainsFunc(records, func(r *kgo.Record) bool { return string(r.Value) == old.value(0) }) {
+		return wrong("read_committed gives them, although nobody has committed them")
+	}
+	return cmp.Or(err, holds(records, w, 0))
 }
 
 // hidden aborts the transaction. Its write must not show before that, nor after.

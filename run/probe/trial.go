@@ -22,6 +22,8 @@ type trial struct {
 	check   check
 	version int16             // of the request under test
 	within  map[kmsg.Key]span // narrows the choice for other requests
+	began   time.Time
+	lease   lease
 
 	last    exchange
 	tested  exchange // the last with the request under test
@@ -44,7 +46,7 @@ func (p *prober) begin(c check, version int16) *trial {
 	if c.from > 0 {
 		within[c.key] = since(c.from)
 	}
-	return &trial{prober: p, ctx: p.ctx, check: c, version: version, within: within}
+	return &trial{prober: p, ctx: p.ctx, check: c, version: version, within: within, began: time.Now()}
 }
 
 func since(v int16) span { return span{v, math.MaxInt16} }
@@ -69,6 +71,9 @@ func ask[R kmsg.Response](t *trial, where route, req kmsg.Request, final ...*ker
 			return err
 		}
 		resp = got.(R)
+		if err := t.throttled(got); err != nil {
+			return err
+		}
 		if err = refusal(firstCode(got)); has(err, final...) {
 			found(err).passing = false
 		}
@@ -96,7 +101,7 @@ func (t *trial) poll(try func() error) error {
 		}
 		if time.Since(began) >= t.patience.now() {
 			lasted := t.patience.exhausted(f.why + ", still after")
-			lasted.code, lasted.lasted = f.code, true
+			lasted.code, lasted.vanished, lasted.lasted = f.code, f.vanished, true
 			return lasted
 		}
 		if !said && time.Since(began) >= sayAfter {
@@ -170,21 +175,13 @@ func (t *trial) choose(key kmsg.Key) (int16, error) {
 	return best, nil
 }
 
-// sendIn tries a second connection if the first ends: an earlier request may be the reason.
 func (t *trial) sendIn(version int16, addr string, req kmsg.Request) (kmsg.Response, error) {
 	if err := t.ctx.Err(); err != nil {
 		return nil, err
 	}
 	req.SetVersion(version)
 	began := time.Now()
-	resp, raw, err := t.conns.exchange(t.ctx, addr, req)
-	if t.retried = found(err).closed; t.retried {
-		t.conns.drop(addr)
-		first := err
-		if resp, raw, err = t.conns.exchange(t.ctx, addr, req); found(err).outcome == NotTested && !found(err).silent {
-			err = wrong("%v, and then accepts no other", first)
-		}
-	}
+	resp, raw, err := t.deliver(addr, req)
 	t.saw(req, resp, raw, time.Since(began))
 	if err == nil && kmsg.Key(req.Key()) != kmsg.JoinGroup { // which waits for more members
 		t.patience.saw(time.Since(began))

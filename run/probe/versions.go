@@ -6,8 +6,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"soak/internal/clientprotocol"
 )
 
 // tested are the requests that the checks send.
@@ -56,13 +54,13 @@ func (p *prober) checkVersions() Ability {
 		case !maps.Equal(s, first):
 			return wrong("it lists other versions than it did before")
 		}
-		p.current = p.current || t.version >= firstWithFeatures && clientprotocol.CurrentFinalized(resp)
 		return nil
 	}
 	// Every server must answer version 0. Clients begin with 3, so some servers know only that.
 	for _, v := range []int16{0, firstWithFeatures} {
 		if first == nil {
 			p.attempt(list, v, listed)
+			p.survey.NoVersionZero = v > 0
 		}
 	}
 	if first == nil {

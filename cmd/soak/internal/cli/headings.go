@@ -40,7 +40,7 @@ var helpSections = map[string][]section{
 	},
 	"soak probe": {
 		under("start a server", "profile set config driver image nodes logs"),
-		under("use a running server", "bootstrap command-config map kubernetes context prefix"),
+		under("use a running server", "bootstrap command-config map kubernetes context prefix keep-topic"),
 		under("requests and output", "client-protocol timeout json"),
 	},
 	"soak app": {

@@ -64,6 +64,7 @@ func probeCommand(e *env) *cobra.Command {
 	fs.StringVar(&f.logs, "logs", "", "keep the nodes' logs in this folder, under logs/")
 	f.to.add(fs, "probe", "probe")
 	fs.StringVar(&f.to.Rules.Prefix, "prefix", "", "on a running server: prefix for the names of topics and groups")
+	fs.BoolVar(&f.to.KeepTopic, "keep-topic", false, "on a running server: go on even if the probe's topics cannot be deleted")
 	protocolFlag(fs, &f.release)
 	fs.DurationVar(&f.timeout, "timeout", probe.DefaultTimeout, "timeout for a response, and for retries after a retriable error")
 	positive(fs, "timeout")
@@ -104,7 +105,7 @@ func (f *probeFlags) check(fs *pflag.FlagSet) error {
 
 func (e *env) probe(f *probeFlags) (int, error) {
 	e.stoppable("stopping: removing what the probe made (a second signal stops at once)")
-	s := probe.Server{Timeout: f.timeout, Limit: f.release, Logf: e.say}
+	s := probe.Server{Timeout: f.timeout, Limit: f.release, Keep: f.to.KeepTopic, Logf: e.say}
 	do := e.probeStarted
 	if f.to.Given() {
 		do = e.probeRunning

@@ -26,7 +26,11 @@ func (e *env) printProbe(r *probe.Report) {
 			continue
 		}
 		e.print("\n%s  %s\n", st.Bad("wrong"), st.Text(string(x.Area)+": "+checkWords(x)))
-		e.table([][]string{{"  problem", st.Text(x.Why)}, {"  request", st.Text(x.Request)}, {"  response", st.Text(x.Response)}, {"  Kafka", x.Kafka}})
+		evidence := [][]string{{"  problem", st.Text(x.Why)}, {"  request", st.Text(x.Request)}, {"  response", st.Text(x.Response)}, {"  Kafka", x.Kafka}}
+		if x.Log != "" {
+			evidence = append(evidence, []string{"  log", st.Text(x.Log)})
+		}
+		e.table(evidence)
 	}
 	if len(r.Profile) > 0 {
 		e.print("\n%s\n", st.Bold("lines for the profile"))
@@ -51,6 +55,9 @@ func (e *env) printProbe(r *probe.Report) {
 		} else if o == probe.Wrong {
 			counts = append(counts, "nothing wrong")
 		}
+	}
+	if n := r.Count(probe.Differs); n > 0 {
+		counts = append(counts, fmt.Sprintf("%d different from Kafka", n))
 	}
 	e.printText("%s; %d of %d results work", strings.Join(counts, ", "), r.Count(probe.Works), len(r.Results))
 }
