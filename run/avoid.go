@@ -20,7 +20,7 @@ func (r *Run) avoidKnownBugs(ctx context.Context, open outside.Open, brokers []c
 	if fitted == nil || !fitted.AvoidKnownBugs {
 		return nil
 	}
-	older, err := hasOlderTransactions(ctx, open, brokers, r.load(fitted.Workloads))
+	older, err := r.hasOlderTransactions(ctx, open, brokers, r.load(fitted.Workloads))
 	if err != nil {
 		return err
 	}
@@ -39,13 +39,13 @@ func (r *Run) avoidKnownBugs(ctx context.Context, open outside.Open, brokers []c
 }
 
 // hasOlderTransactions reports whether the load's transactions will run, and in the older protocol.
-func hasOlderTransactions(ctx context.Context, open outside.Open, brokers []connect.Broker, load scenario.Workloads) (bool, error) {
+func (r *Run) hasOlderTransactions(ctx context.Context, open outside.Open, brokers []connect.Broker, load scenario.Workloads) (bool, error) {
 	client, err := open(kgo.SeedBrokers(brokers[0].Address), kgo.DisableClientMetrics())
 	if err != nil {
 		return false, fmt.Errorf("making a client to ask for the transaction protocol: %w", err)
 	}
 	defer client.Close()
-	err = coordinator.Probe{Client: client, Needs: coordinator.Needs(load.Active())}.Untearable(ctx, "the server")
+	err = coordinator.Probe{Client: client, Survey: r.survey.Load(), Needs: coordinator.Needs(load.Active())}.Untearable(ctx, "the server")
 	if _, older := errors.AsType[*coordinator.Refusal](err); older {
 		return true, nil
 	}

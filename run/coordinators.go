@@ -30,18 +30,14 @@ func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers 
 	if len(coordinator.Needs(load.Active())) == 0 {
 		return nil
 	}
-	var addrs []string
-	for _, b := range brokers {
-		addrs = append(addrs, b.Address)
-	}
-	client, err := open(kgo.SeedBrokers(addrs...), kgo.DisableClientMetrics())
+	client, err := open(kgo.SeedBrokers(addresses(brokers)...), kgo.DisableClientMetrics())
 	if err != nil {
 		return fmt.Errorf("making a client to find the coordinators: %w", err)
 	}
 	defer client.Close()
 	server := "the server of the profile " + r.o.Server.Name
 	await := func(optional bool, workloads ...workload.Configured) error {
-		probe := coordinator.Probe{Client: client, Needs: coordinator.Needs(workloads), Prefix: attached.Prefix(r.Desc.ID)}
+		probe := coordinator.Probe{Client: client, Survey: r.survey.Load(), Needs: coordinator.Needs(workloads), Prefix: attached.Prefix(r.Desc.ID)}
 		if err := probe.Offered(ctx, server); err != nil {
 			return err
 		}

@@ -25,10 +25,10 @@
 //  1. chaos/profiles reads how the server is started, and adds the user's settings.
 //  2. Scenario.Outside leaves out the load and faults that this server cannot have. The run's
 //     notes name those faults, and the minimums that were lowered.
-//  3. The driver starts the companions, the nodes and the gateway. A short probe asks what the
-//     server offers, and Scenario.Fit adapts the plan. internal/readback asks which settings took
-//     effect. workloads/coordinator waits for the coordinators that the workloads need; an optional
-//     workload is left out if the server has none.
+//  3. The driver starts the companions, the nodes and the gateway. A survey and a short probe ask
+//     what the server offers, and Scenario.Fit adapts the plan. internal/readback asks which
+//     settings took effect. workloads/coordinator waits for the coordinators that the workloads
+//     need; an optional workload is left out if the server has none.
 //  4. chaos/runloop chooses its targets by what chaos/outside and chaos/kraft observe.
 //
 // # An attached run

@@ -27,6 +27,7 @@ type answers struct {
 
 	coordinates      bool   // it knows the requests of groups and transactions
 	olderLevel       bool   // it has not finalized transaction.version=2, and ends the connection at EndTxn 5
+	garblesZero      bool   // it answers ApiVersions v0 in the layout of v3
 	internalReplicas string // what Kafka's internal topics would get; "": they exist
 
 	settings    map[string]string                               // of the brokers
@@ -128,6 +129,9 @@ func (f *fakeKafka) answer(req kmsg.Request) kmsg.Response {
 	case *kmsg.EndTxnResponse:
 		resp.ErrorCode = code
 	case *kmsg.ApiVersionsResponse:
+		if f.garblesZero && resp.Version == 0 {
+			resp.Version = 3
+		}
 		if !f.olderLevel {
 			resp.FinalizedFeaturesEpoch = 1
 			resp.FinalizedFeatures = []kmsg.ApiVersionsResponseFinalizedFeature{{Name: "transaction.version", MaxVersionLevel: 2}}

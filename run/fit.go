@@ -15,6 +15,7 @@ import (
 	"soak/chaos/attached"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/survey"
 	"soak/run/probe"
 	"soak/workloads/connect"
 )
@@ -40,8 +41,7 @@ func Lengthen(s *scenario.Scenario, interval time.Duration) (notes []string) {
 	return notes
 }
 
-// fit asks a server that has just started what it offers, and adapts the run. What Apache Kafka
-// offers is known.
+// fit asks a server that has just started what it offers, and adapts the run.
 func (r *Run) fit(ctx context.Context, brokers []connect.Broker, logf func(string, ...any)) error {
 	p := r.o.Server
 	if r.o.Called == nil {
@@ -50,19 +50,25 @@ func (r *Run) fit(ctx context.Context, brokers []connect.Broker, logf func(strin
 	f := &fitting{server: *r.o.Called, client: p.Client}
 	offer := scenario.Offer{Server: &f.server, NoIdempotence: withoutIdempotence(*p)}
 	var notes []string
-	if !p.MetadataLog {
-		report, err := r.probe(ctx, brokers)
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		if err != nil {
-			notes = append(notes, "the run takes the server for one that offers everything, as the probe failed: "+OneLine(err))
-		} else if err := f.learn(&offer, report, *p, r.wantedReplicas()); err != nil {
-			return err
-		}
+	report, err := r.ask(ctx, brokers)
+	if ctx.Err() != nil {
+		return ctx.Err()
 	}
-	var err error
+	if err != nil {
+		notes = append(notes, "the run takes the server for one that offers everything, as the probe failed: "+OneLine(err))
+		report = &probe.Report{Survey: new(survey.Survey)}
+	}
+	if report.Cut != "" {
+		notes = append(notes, "the probe has ended early: "+report.Cut)
+	}
+	r.survey.Store(report.Survey)
+	if err := cmp.Or(r.keepSurvey(), f.learn(&offer, report, *p, r.wantedReplicas()), offerBy(report.Survey, &offer, r.o.Plan.Topics)); err != nil {
+		return err
+	}
 	if f.Fitted, err = r.o.Plan.Fit(offer); err != nil {
+		return err
+	}
+	if err := f.follow(report.Survey); err != nil {
 		return err
 	}
 	if f.client != p.Client {
@@ -84,15 +90,18 @@ func (r *Run) fit(ctx context.Context, brokers []connect.Broker, logf func(strin
 
 func withoutIdempotence(p chaos.Profile) bool { return p.Idempotence != nil && !*p.Idempotence }
 
-func (r *Run) probe(ctx context.Context, brokers []connect.Broker) (*probe.Report, error) {
+// ask surveys the server. Unless that is Apache Kafka, a short probe also tries what it says.
+func (r *Run) ask(ctx context.Context, brokers []connect.Broker) (*probe.Report, error) {
+	if r.o.Server.MetadataLog {
+		s, err := r.surveyKafka(ctx, brokers)
+		return &probe.Report{Survey: s}, err
+	}
 	wait := r.waits.Begin("a short probe of what the server offers")
 	defer wait.End()
 	s := probe.Server{
+		Bootstrap: addresses(brokers), TopicSettings: r.topicSettings(),
 		Prefix: attached.Prefix(r.Desc.ID), Replicas: r.wantedReplicas(), Timeout: max(probe.DefaultTimeout, r.requestTimeout()),
 		Logf: func(format string, args ...any) { wait.Failed(fmt.Errorf(format, args...)) },
-	}
-	for _, b := range brokers {
-		s.Bootstrap = append(s.Bootstrap, b.Address)
 	}
 	return probe.Short(ctx, s)
 }

@@ -186,8 +186,11 @@ func TestKeepTopicRunsWhereNothingCanBeDeleted(t *testing.T) {
 	_, to := serveFake(t, failing(kmsg.DeleteTopics, kerr.TopicDeletionDisabled))
 	for keep, want := range map[bool]error{false: attached.ErrUndeletable, true: nil} {
 		r, _, err := Attach(t.Context(), Guest{To: to, Rate: 1, KeepTopic: keep})
-		if err != nil {
-			t.Fatal(err)
+		if !errors.Is(err, want) {
+			t.Fatalf("keep %t: %v", keep, err)
+		}
+		if !keep {
+			continue
 		}
 		c, err := r.parts.cluster(objections(nil))
 		if err != nil {

@@ -19,6 +19,7 @@ import (
 	"soak/internal/version"
 	"soak/workloads"
 	"soak/workloads/connect"
+	"soak/workloads/workload"
 )
 
 // Guest says how to load and watch a cluster that runs already.
@@ -75,7 +76,7 @@ func (g *Guest) plan() (s *scenario.Scenario, notes []string, err error) {
 }
 
 // planTopic plans what a run creates, and refuses a load that the cluster does not offer, permit or
-// take.
+// take. It fits the plan's clients to the cluster.
 func (g *Guest) planTopic(ctx context.Context, run string, plan *scenario.Scenario) (topic attached.Topic, err error) {
 	if topic, err = g.Rules.Plan(ctx, g.To, run, g.Like); err != nil {
 		return topic, err
@@ -85,6 +86,10 @@ func (g *Guest) planTopic(ctx context.Context, run string, plan *scenario.Scenar
 	}
 	if topic.Keep = g.KeepTopic; g.outlook == nil {
 		g.outlook, err = attached.Foresee(ctx, g.To, topic, plan.Workloads, plan.Duration)
+	}
+	if err == nil && g.outlook.Survey.NoVersionZero {
+		plan.WithoutKafkaGo()
+		topic.Uses.Names = workload.NamesOf(plan.Workloads.Active(), g.Rules.Names(run))
 	}
 	return topic, err
 }
@@ -127,6 +132,9 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	topic, err := g.planTopic(ctx, r.Desc.ID, plan)
 	if err != nil {
 		return nil, topic, err
+	}
+	if r.survey.Store(g.outlook.Survey); g.outlook.Survey.NoVersionZero {
+		load, r.Desc.Notes = plan.Workloads, append(r.Desc.Notes, withoutKafkaGo)
 	}
 	r.Desc.Attached.Prefix, r.Desc.Obstacles = strings.TrimSuffix(g.Rules.Prefix, attached.TopicPrefix), slices.Clone(g.outlook.Obstacles)
 	if plan.Duration == 0 && g.outlook.Longest < attached.LongestRun {

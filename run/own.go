@@ -97,6 +97,9 @@ func (r *Run) serverLimit() string {
 
 // library writes for plain producers. Only franz-go can keep to a server's limit.
 func (r *Run) library() history.Library {
+	if f := r.fitted.Load(); f != nil && f.Client != "" {
+		return f.Client
+	}
 	if r.serverLimit() != "" {
 		return cmp.Or(r.o.Plan.Client, history.FranzGo)
 	}

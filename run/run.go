@@ -22,6 +22,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/exchange"
+	"soak/internal/survey"
 	"soak/results"
 	"soak/results/again"
 )
@@ -46,6 +47,8 @@ type Run struct {
 	wayBack []string                         // commands that undo what is broken in a guest's cluster
 	logf    func(format string, args ...any) // Hooks.Logf, while Do runs
 	host    *attached.Cluster                // which the run breaks; nil: none
+
+	survey atomic.Pointer[survey.Survey] // nil for the reference broker, and before the start
 
 	loadFrom *scenario.Scenario // that the user gave an attached run; nil: none
 
@@ -129,6 +132,9 @@ func (r *Run) Create(parent string) (err error) {
 		if err := os.WriteFile(filepath.Join(r.Folder.Path(), again.Scenario), r.loadFrom.YAML(), 0o644); err != nil {
 			return errors.Join(err, r.Folder.Discard(), r.Release())
 		}
+	}
+	if err := r.keepSurvey(); err != nil {
+		return errors.Join(err, r.Folder.Discard(), r.Release())
 	}
 	open := history.NewRecorder
 	if r.Desc.Format == history.FormatVersion {

@@ -18,6 +18,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/hinted"
+	"soak/internal/survey"
 	"soak/workloads/connect"
 	"soak/workloads/workload"
 )
@@ -28,6 +29,7 @@ type Outlook struct {
 	Warnings  []string           // for whoever has to agree
 	Obstacles []history.Obstacle // coordinators that cannot move
 	Longest   time.Duration      // load whose records the topic's retention keeps until they are read
+	Survey    *survey.Survey     // on which all this rests
 }
 
 // foreseeWithin bounds each question. What gets no answer is left to the run.
@@ -42,11 +44,18 @@ func Foresee(ctx context.Context, to *connect.Cluster, t Topic, load scenario.Wo
 		return nil, fmt.Errorf("making a client: %w", err)
 	}
 	defer client.Close()
-	f := &forecast{to: to, topic: t, load: load, brokers: readDefaults(ctx, to, client)}
-	if err := cmp.Or(ctx.Err(), f.askController(ctx, client)); err != nil {
+	f := &forecast{to: to, topic: t, load: load}
+	if f.survey, err = takeSurvey(ctx, to, client, t); err != nil {
 		return nil, err
 	}
-	o := &Outlook{Topic: f.words()}
+	// Some servers create a topic that they are only to validate.
+	if err := f.checkDeletion(survey.DeletionMissing, survey.DeletionOff); err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(f.askController(ctx, client), f.checkDeletion(survey.DeletionDenied), f.checkFormat()); err != nil {
+		return nil, err
+	}
+	o := &Outlook{Topic: f.words(), Survey: f.survey}
 	if err := cmp.Or(f.checkMinimum(), f.checkLimits(o), f.checkRetention(o, length)); err != nil {
 		return nil, err
 	}
@@ -62,20 +71,20 @@ func Foresee(ctx context.Context, to *connect.Cluster, t Topic, load scenario.Wo
 
 // forecast is what is known of a run before it begins.
 type forecast struct {
-	to      *connect.Cluster
-	topic   Topic
-	load    scenario.Workloads
-	brokers defaults
+	to     *connect.Cluster
+	topic  Topic
+	load   scenario.Workloads
+	survey *survey.Survey
 
-	replicas   int               // of the topic; 0: unknown
-	controller map[string]string // the settings that it would give the topic
+	replicas int // of the topic; 0: unknown
+
 }
 
 // askController has the run's topics validated. Only that shows a policy, or the defaults of a
 // dedicated controller.
 func (f *forecast) askController(ctx context.Context, client *kgo.Client) error {
 	t := &f.topic
-	f.replicas, f.controller = max(0, int(t.Replicas)), map[string]string{}
+	f.replicas = max(0, int(t.Replicas))
 	if newest, _ := f.to.Version(f.to.Brokers()[0].ID, kmsg.CreateTopics); newest < admin.ValidateSince {
 		return nil
 	}
@@ -112,7 +121,7 @@ func (f *forecast) askController(ctx context.Context, client *kgo.Client) error 
 	}
 	if a := answers[t.Name]; a.ErrorCode == 0 {
 		f.replicas = max(f.replicas, int(a.ReplicationFactor))
-		f.controller = admin.Validated(a)
+		f.survey.SawTopic(a)
 	}
 	return nil
 }
@@ -139,16 +148,13 @@ func (t *Topic) request(name string, partitions int32) kmsg.CreateTopicsRequestT
 
 // number is a setting of the topic: its own, else the brokers' default, which they apply, else
 // what the controller says.
-func (f *forecast) number(ofTopic, ofBrokers string) (n int64, known bool) {
+func (f *forecast) number(ofTopic string) (n int64, known bool) {
 	if own, set := f.topic.Configs[ofTopic]; set {
 		n, err := strconv.ParseInt(own, 10, 64)
 		return n, err == nil
 	}
-	if l, known := f.brokers.lowest(ofBrokers); known {
-		return l.value, true
-	}
-	n, err := strconv.ParseInt(f.controller[ofTopic], 10, 64)
-	return n, err == nil
+	v, known := f.survey.Lowest(ofTopic)
+	return v.Number, known
 }
 
 func (f *forecast) words() string {
@@ -157,7 +163,7 @@ func (f *forecast) words() string {
 		replicas = plural(f.replicas, "replica")
 	}
 	least := "the cluster's default " + minISR
-	n, known := f.number(minISR, minISR)
+	n, known := f.number(minISR)
 	if known {
 		least = fmt.Sprintf("%s=%d", minISR, n)
 	}
@@ -171,7 +177,7 @@ func (f *forecast) words() string {
 // checkMinimum refuses a topic that would take no write. From Kafka 3.7 on, brokers never ask for
 // more replicas than there are.
 func (f *forecast) checkMinimum() error {
-	n, _ := f.number(minISR, minISR)
+	n, _ := f.number(minISR)
 	if f.replicas == 0 || n <= int64(f.replicas) || !allBefore37(f.to) {
 		return nil
 	}
@@ -200,14 +206,14 @@ func (f *forecast) fixedCoordinators(ctx context.Context, client *kgo.Client) (f
 		}
 		o := history.Obstacle{Kind: c.kind}
 		replicas, seen := mostReplicas(ctx, client, c.topic)
-		setting, _ := f.brokers.lowest(c.setting)
+		setting, _ := f.survey.Lowest(c.setting)
 		switch cannot := "no coordinator of " + string(c.need) + " can move: "; {
 		case len(f.to.Brokers()) == 1:
 			o.What, o.Remedy = cannot+"the cluster has one broker", "test a cluster of three brokers, with "+c.setting+"=3"
 		case seen && replicas == 1:
 			o.What = fmt.Sprintf("%s%s has one replica, as %s was 1 when it was created", cannot, c.topic, c.setting)
 			o.Remedy = "give " + c.topic + " three replicas: soak inspect --reassignment FILE writes the plan"
-		case !seen && setting.value == 1:
+		case !seen && setting.Number == 1:
 			o.What, o.Remedy = cannot+c.setting+" is 1", "set it to 3, and give "+c.topic+" three replicas if it exists"
 		default:
 			continue

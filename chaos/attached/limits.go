@@ -2,108 +2,25 @@ package attached
 
 import (
 	"cmp"
-	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"soak/internal/hinted"
-	"soak/workloads/connect"
+	"soak/internal/survey"
 	"soak/workloads/limits"
 	"soak/workloads/workload"
 )
 
-// Settings of brokers, beside those of package limits.
-const (
-	someAddresses = limits.PerAddress + ".overrides"
-	brokersPolicy = "log." + cleanupPolicy
-	brokersBytes  = "log." + retentionBytes
-	brokersTime   = "log." + retentionTime
-)
-
-// coarserTimes count in this order where brokersTime is not set.
-var coarserTimes = []struct {
-	setting string
-	unit    time.Duration
-}{{"log.retention.minutes", time.Minute}, {"log.retention.hours", time.Hour}}
+const someAddresses = limits.PerAddress + ".overrides"
 
 // ownConnections are those of the run beside its workloads: the watches, and the final read.
 const ownConnections = 8
 
-// defaults are the settings of each broker that the user may read.
-type defaults map[int32]map[string]string
-
-func readDefaults(ctx context.Context, to *connect.Cluster, client *kgo.Client) defaults {
-	all := defaults{}
-	if !knows(to, kmsg.DescribeConfigs) {
-		return all
-	}
-	names := []string{someAddresses, minISR, brokersPolicy, brokersBytes, brokersTime}
-	for _, n := range limits.Of(workload.Demands{}) {
-		names = append(names, n.Setting)
-	}
-	for _, c := range coarserTimes {
-		names = append(names, c.setting)
-	}
-	for _, c := range coordinatorTopics {
-		names = append(names, c.setting)
-	}
-	req := kmsg.NewPtrDescribeConfigsRequest()
-	for _, b := range to.Brokers() {
-		req.Resources = append(req.Resources, kmsg.DescribeConfigsRequestResource{
-			ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(b.ID)), ConfigNames: names,
-		})
-	}
-	ctx, cancel := context.WithTimeout(ctx, foreseeWithin)
-	defer cancel()
-	for _, shard := range client.RequestSharded(ctx, req) {
-		resp, _ := shard.Resp.(*kmsg.DescribeConfigsResponse)
-		if shard.Err != nil || resp == nil {
-			continue
-		}
-		values := map[string]string{}
-		for _, r := range resp.Resources {
-			for _, c := range r.Configs {
-				if r.ErrorCode == 0 && c.Value != nil {
-					values[c.Name] = strings.TrimSpace(*c.Value)
-				}
-			}
-		}
-		for _, c := range coarserTimes {
-			if n, err := strconv.ParseInt(values[c.setting], 10, 32); err == nil && values[brokersTime] == "" {
-				values[brokersTime] = strconv.FormatInt(n*c.unit.Milliseconds(), 10)
-			}
-		}
-		all[shard.Meta.NodeID] = values
-	}
-	return all
-}
-
-// limit is a broker's value of a setting.
-type limit struct {
-	broker int32
-	value  int64
-}
-
-// lowest is the strictest value of all brokers. A negative one is no limit.
-func (all defaults) lowest(name string) (l limit, known bool) {
-	for _, id := range slices.Sorted(maps.Keys(all)) {
-		if n, err := strconv.ParseInt(all[id][name], 10, 64); err == nil && (!known || uint64(n) < uint64(l.value)) {
-			l, known = limit{id, n}, true
-		}
-	}
-	return l, known
-}
-
 // mostOverridden is the highest limit that a broker has for a single address.
-func (all defaults) mostOverridden(broker int32) (most int64) {
-	for entry := range strings.SplitSeq(all[broker][someAddresses], ",") {
+func mostOverridden(b survey.Broker) (most int64) {
+	for entry := range strings.SplitSeq(b.Settings[someAddresses], ",") {
 		n, _ := strconv.ParseInt(strings.TrimSpace(entry[strings.LastIndexByte(entry, ':')+1:]), 10, 64)
 		most = max(most, n)
 	}
@@ -121,12 +38,12 @@ func (f *forecast) checkLimits(o *Outlook) error {
 			}
 			continue
 		}
-		l, known := f.brokers.lowest(n.Setting)
-		if !known || !n.Exceeds(l.value) {
+		l, known := f.survey.Lowest(n.Setting)
+		if !known || !n.Exceeds(l.Number) {
 			continue
 		}
-		refusal := n.Refusal(l.value, fmt.Sprintf("on broker %d", l.broker))
-		if n.Setting != limits.PerAddress || n.Exceeds(f.brokers.mostOverridden(l.broker)) {
+		refusal := n.Refusal(l.Number, fmt.Sprintf("on broker %d", l.Broker.ID))
+		if n.Setting != limits.PerAddress || n.Exceeds(mostOverridden(l.Broker)) {
 			return refusal
 		}
 		// Brokers may see another address than this machine's.
@@ -136,7 +53,7 @@ func (f *forecast) checkLimits(o *Outlook) error {
 }
 
 func (f *forecast) checkBatches(n limits.Need) error {
-	value, known := f.number("max.message.bytes", n.Setting)
+	value, known := f.number("max.message.bytes")
 	if !known || !n.Exceeds(value) {
 		return nil
 	}
@@ -146,16 +63,12 @@ func (f *forecast) checkBatches(n limits.Need) error {
 	}
 }
 
-// compacts reports whether the topic would get a policy that wants keys. As with numbers, the
-// brokers' defaults count more than what the controller says.
+// compacts reports whether the topic would get a policy that wants keys.
 func (f *forecast) compacts() bool {
-	policies := f.topic.Configs[cleanupPolicy]
-	if policies == "" {
-		for _, values := range f.brokers {
-			policies += values[brokersPolicy]
-		}
+	if own := f.topic.Configs[cleanupPolicy]; own != "" {
+		return strings.Contains(own, "compact")
 	}
-	return strings.Contains(cmp.Or(policies, f.controller[cleanupPolicy]), "compact")
+	return f.survey.Has(cleanupPolicy, "compact")
 }
 
 // keptFor is how long the first record must stay after a load of this length: the cluster may
@@ -172,13 +85,13 @@ func (f *forecast) checkRetention(o *Outlook, length time.Duration) error {
 	}
 	o.Longest = LongestRun
 	for _, r := range []struct {
-		setting, ofBrokers string
-		need               func(load time.Duration) int64
+		setting string
+		need    func(load time.Duration) int64
 	}{
-		{retentionTime, brokersTime, func(load time.Duration) int64 { return keptFor(load).Milliseconds() }},
-		{retentionBytes, brokersBytes, func(load time.Duration) int64 { return int64(f.partitionRate() * LongestLoad(load).Seconds()) }},
+		{retentionTime, func(load time.Duration) int64 { return keptFor(load).Milliseconds() }},
+		{retentionBytes, func(load time.Duration) int64 { return int64(f.partitionRate() * LongestLoad(load).Seconds()) }},
 	} {
-		kept, known := f.number(r.setting, r.ofBrokers)
+		kept, known := f.number(r.setting)
 		least := r.need(cmp.Or(length, time.Minute))
 		switch {
 		case !known:

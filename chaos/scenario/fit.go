@@ -16,6 +16,8 @@ type Offer struct {
 	Server        *history.Server
 	NoIdempotence bool
 	NoDeletion    bool // of topics
+	NoCompaction  bool
+	NoRetention   string // the NAME=VALUE of a topic's retention or segments that is refused
 }
 
 // Fitted is a scenario that asks no more than its server offers.
@@ -32,6 +34,7 @@ func (s *Scenario) Fit(o Offer) (Fitted, error) {
 	if s.Adapt {
 		f.adapt()
 	}
+	f.settings()
 	certain := f.certainFaults()
 	f.topics()
 	f.load()

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/hinted"
+	"soak/internal/survey"
 	"soak/workloads/workload"
 )
 
@@ -80,7 +80,7 @@ func (p Probe) try(ctx context.Context, need workload.Feature) error {
 		begin.TransactionalID, begin.TransactionTimeoutMillis = new(p.name()), 1000
 		req = begin
 	}
-	resp, err := ask(ctx, p.Client.Broker(int(node)), req)
+	resp, err := survey.ByClient(p.Client)(ctx, node, req)
 	if err != nil {
 		return err
 	}
@@ -112,37 +112,16 @@ func (p Probe) enoughBrokers(ctx context.Context, need workload.Feature) error {
 	if err != nil || len(meta.Brokers) == 0 || len(meta.Topics) != 1 || meta.Topics[0].ErrorCode != kerr.UnknownTopicOrPartition.Code {
 		return nil
 	}
-	least := 0 // any broker may be the one that has the topic created
-	for i, b := range meta.Brokers {
-		if n := p.setting(ctx, b.NodeID, f.replicas); i == 0 || n < least {
-			least = n
-		}
-		if least <= len(meta.Brokers) {
-			return nil
-		}
+	s, err := p.surveyed(ctx, "the server")
+	if err != nil {
+		return nil
+	}
+	least, _ := s.Lowest(f.replicas) // any broker may be the one that has the topic created
+	if len(s.Values(f.replicas)) < len(meta.Brokers) || least.Number <= int64(len(meta.Brokers)) {
+		return nil
 	}
 	return &Refusal{hinted.Problem{
-		Msg:  fmt.Sprintf("the server cannot coordinate %s: %s needs %d brokers, and the cluster has %d", need, f.topic, least, len(meta.Brokers)),
+		Msg:  fmt.Sprintf("the server cannot coordinate %s: %s needs %d brokers, and the cluster has %d", need, f.topic, least.Number, len(meta.Brokers)),
 		Hint: "start more brokers, or lower their " + f.replicas,
 	}}
-}
-
-// setting is a number in a broker's settings, 0 if it cannot be read.
-func (p Probe) setting(ctx context.Context, broker int32, name string) (n int) {
-	req := kmsg.NewPtrDescribeConfigsRequest()
-	req.Resources = []kmsg.DescribeConfigsRequestResource{{
-		ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(broker)), ConfigNames: []string{name},
-	}}
-	resp, err := ask(ctx, p.Client.Broker(int(broker)), req)
-	if err != nil {
-		return 0
-	}
-	for _, r := range resp.(*kmsg.DescribeConfigsResponse).Resources {
-		for _, c := range r.Configs {
-			if c.Name == name && c.Value != nil {
-				n, _ = strconv.Atoi(*c.Value)
-			}
-		}
-	}
-	return n
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -14,6 +13,7 @@ import (
 
 	"soak/internal/clientprotocol"
 	"soak/internal/hinted"
+	"soak/internal/survey"
 	"soak/workloads/workload"
 )
 
@@ -22,39 +22,26 @@ type Probe struct {
 	Client *kgo.Client
 	Needs  []workload.Feature
 	Prefix string // of the run's groups and transactional ids
-}
 
-// answerWithin bounds one request, so that a broker that stands still does not use up all time.
-const answerWithin = 10 * time.Second
+	Survey *survey.Survey // of the server; nil: one is taken when it is needed
+}
 
 // name is a group that never exists, and a transactional id without any transaction.
 func (p Probe) name() string { return p.Prefix + "probe" }
 
 // anyBroker sends a request to one broker, and not to the coordinator that franz-go would look for.
 // It tries the next broker if there is no answer.
-func (p Probe) anyBroker(ctx context.Context, req kmsg.Request) (resp kmsg.Response, err error) {
-	for _, b := range p.Client.SeedBrokers() {
-		if resp, err = ask(ctx, b, req); err == nil {
-			break
-		}
-	}
-	return resp, err
-}
-
-func ask(ctx context.Context, b *kgo.Broker, req kmsg.Request) (kmsg.Response, error) {
-	ctx, cancel := context.WithTimeout(ctx, answerWithin)
-	defer cancel()
-	return b.Request(ctx, req)
+func (p Probe) anyBroker(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+	return survey.ByClient(p.Client)(ctx, survey.AnyBroker, req)
 }
 
 // Offered returns a *Refusal if the server does not know the requests of a feature.
 func (p Probe) Offered(ctx context.Context, server string) error {
-	resp, err := p.versions(ctx, server)
+	s, err := p.surveyed(ctx, server)
 	if err != nil {
 		return err
 	}
-	versions := kversion.FromApiVersionsResponse(resp)
-	return Offered(server, p.Needs, func(key kmsg.Key) bool { return versions.HasKey(int16(key)) })
+	return Offered(server, p.Needs, s.Knows)
 }
 
 // Tearable ends the refusal of Untearable.
@@ -66,32 +53,30 @@ func (p Probe) Untearable(ctx context.Context, server string) error {
 	if !slices.Contains(p.Needs, workload.Transactions) {
 		return nil
 	}
-	resp, err := p.versions(ctx, server)
+	s, err := p.surveyed(ctx, server)
 	if err != nil {
 		return err
 	}
-	newest, _ := kversion.FromApiVersionsResponse(resp).LookupMaxKeyVersion(int16(kmsg.EndTxn))
+	newest := s.Newest(kmsg.EndTxn)
 	if limit, ok := p.Client.OptValue(kgo.MaxVersions).(*kversion.Versions); ok && limit != nil {
 		allowed, _ := limit.LookupMaxKeyVersion(int16(kmsg.EndTxn))
 		newest = min(newest, allowed)
 	}
-	if newest <= clientprotocol.OlderEndTxn || !clientprotocol.CurrentFinalized(resp) {
+	if newest <= clientprotocol.OlderEndTxn || !s.CurrentTransactions() {
 		return &Refusal{hinted.Problem{Msg: server + " " + Tearable}}
 	}
 	return nil
 }
 
-func (p Probe) versions(ctx context.Context, server string) (*kmsg.ApiVersionsResponse, error) {
-	req := kmsg.NewPtrApiVersionsRequest()
-	req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1"
-	resp, err := p.anyBroker(ctx, req)
-	if err == nil {
-		err = kerr.ErrorForCode(resp.(*kmsg.ApiVersionsResponse).ErrorCode)
+func (p Probe) surveyed(ctx context.Context, server string) (*survey.Survey, error) {
+	if p.Survey != nil && p.Survey.Requests != nil {
+		return p.Survey, nil
 	}
+	s, err := survey.Take(ctx, survey.ByClient(p.Client))
 	if err != nil {
-		return nil, fmt.Errorf("asking which requests %s knows: %w", server, err)
+		return nil, fmt.Errorf("surveying %s: %w", server, err)
 	}
-	return resp.(*kmsg.ApiVersionsResponse), nil
+	return s, nil
 }
 
 // Topics are the internal topics that Await may have Kafka create. Missing ones do not exist yet.

@@ -112,6 +112,16 @@ func (s *settings) group(f flavour, topics []history.TopicInfo) script.Group {
 	}
 }
 
+// WithoutKafkaGo returns a copy for a server that this library cannot talk to.
+func (s *settings) WithoutKafkaGo() workload.Settings {
+	c := *s
+	c.Flavours = slices.DeleteFunc(slices.Clone(s.chosen()), func(f flavour) bool { return f == flavourKafkaGo })
+	if len(c.Flavours) == 0 {
+		c.Flavours = []flavour{flavourEager}
+	}
+	return &c
+}
+
 // On implements workload.Settings.
 func (s *settings) On() bool { return s.Members > 0 }
 
