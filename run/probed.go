@@ -1,11 +1,13 @@
 package run
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"time"
 
@@ -59,7 +61,7 @@ type probedNodes struct {
 
 func (n *probedNodes) start(ctx context.Context) (addrs []string, err error) {
 	running, end := context.WithCancelCause(context.Background())
-	n.running, n.config.Sink = running, firstEnd(end)
+	n.running, n.config.Sink = running, firstEnd{end, filepath.Join(n.config.Dir, "logs")}
 	c, err := NewCluster(n.driver, n.config)
 	if err != nil {
 		return nil, err
@@ -110,13 +112,34 @@ func (n *probedNodes) Restart(ctx context.Context) ([]string, error) {
 	return n.start(ctx)
 }
 
-// firstEnd is the sink of nodes that nobody judges by their events. It is called when one ends.
-type firstEnd context.CancelCauseFunc
+// firstEnd is the sink of nodes that nobody judges by their events. It waits for one to end.
+type firstEnd struct {
+	end  context.CancelCauseFunc
+	logs string
+}
 
-func (end firstEnd) Event(e history.Event) {
+func (s firstEnd) Event(e history.Event) {
 	if l, is := e.Body.(*history.LogLine); is && l.What == "tail" {
-		end(fmt.Errorf("the log of n%d ends: %s", l.Of, l.Line))
+		s.end(fmt.Errorf("the log of n%d ends: %s%s", l.Of, s.panicOf(l.Of), l.Line))
 	}
 }
 
 func (firstEnd) Stats(history.NodeMetric) {}
+
+// panicLine is how programs in Go, Rust and Java begin a stack trace.
+var panicLine = regexp.MustCompile(`^(panic: |fatal error: |thread .* panicked at|Exception in thread)`)
+
+// panicOf is the line that a long stack trace pushes out of the log's end; "" if there is none.
+func (s firstEnd) panicOf(node int32) (line string) {
+	f, err := os.Open(filepath.Join(s.logs, fmt.Sprintf("n%d.log", node)))
+	if err != nil {
+		return ""
+	}
+	defer f.Close()
+	for lines := bufio.NewScanner(f); lines.Scan(); {
+		if panicLine.Match(lines.Bytes()) {
+			line = fmt.Sprintf("%.300s … ", lines.Text())
+		}
+	}
+	return line
+}

@@ -12,6 +12,9 @@ import (
 
 // named are the quirks that Main knows.
 var named = map[string]Quirk{
+	"panics":             OnRequest(panicAtVersionNine),
+	"no-segment-bytes":   WithoutSetting("segment.bytes"),
+	"no-version-zero":    LayoutOf(kmsg.ApiVersions, 0, 3),
 	"no-idempotence":     Without(kmsg.InitProducerID),
 	"no-groups":          Without(kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup),
 	"no-transactions":    Without(kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.TxnOffsetCommit, kmsg.EndTxn),
@@ -22,6 +25,12 @@ var named = map[string]Quirk{
 	"unreadable-create":  LayoutOf(kmsg.CreateTopics, 1, 2),
 	"stores-retries":     StoresRetries,
 	"one-batch-per-read": OneBatchAFetch,
+}
+
+func panicAtVersionNine(req *kmsg.MetadataRequest) {
+	if req.Version == 9 {
+		panic("a version that nobody has tried")
+	}
 }
 
 // Main runs a broker behind the proxy in one process, so that a fault hits both. It returns the

@@ -66,15 +66,26 @@ var AlwaysCreates = OnRequest(func(req *kmsg.MetadataRequest) { req.AllowAutoTop
 
 // Replicas refuses to create topics if one of them has more replicas.
 func Replicas(most int16) Quirk {
+	return refusesTopics(kerr.InvalidReplicationFactor, func(t kmsg.CreateTopicsRequestTopic) bool { return t.ReplicationFactor > most })
+}
+
+// WithoutSetting refuses to create topics if one of them has this setting.
+func WithoutSetting(name string) Quirk {
+	return refusesTopics(kerr.InvalidConfig, func(t kmsg.CreateTopicsRequestTopic) bool {
+		return slices.ContainsFunc(t.Configs, func(c kmsg.CreateTopicsRequestTopicConfig) bool { return c.Name == name })
+	})
+}
+
+func refusesTopics(with *kerr.Error, such func(kmsg.CreateTopicsRequestTopic) bool) Quirk {
 	return func(req kmsg.Request, next Handler) (kmsg.Response, error) {
 		create, is := req.(*kmsg.CreateTopicsRequest)
-		if !is || !slices.ContainsFunc(create.Topics, func(t kmsg.CreateTopicsRequestTopic) bool { return t.ReplicationFactor > most }) {
+		if !is || !slices.ContainsFunc(create.Topics, such) {
 			return next(req)
 		}
 		resp := req.ResponseKind().(*kmsg.CreateTopicsResponse)
 		for _, t := range create.Topics {
 			refused := kmsg.NewCreateTopicsResponseTopic()
-			refused.Topic, refused.ErrorCode = t.Topic, kerr.InvalidReplicationFactor.Code
+			refused.Topic, refused.ErrorCode = t.Topic, with.Code
 			resp.Topics = append(resp.Topics, refused)
 		}
 		return resp, nil

@@ -155,13 +155,10 @@ func (s *Survey) AskTopic(ctx context.Context, from Source, t Trial, settings ma
 	}
 	for _, name := range names {
 		if why := refusal(name); why != "" {
-			s.Refuses(name, settings[name], why)
+			put(&s.Refused, name+"="+settings[name], why)
 		}
 	}
 }
-
-// Refuses adds a topic's setting to Refused.
-func (s *Survey) Refuses(name, value, why string) { put(&s.Refused, name+"="+value, why) }
 
 func create(ctx context.Context, from Source, controller int32, req *kmsg.CreateTopicsRequest) (refusal string, err error) {
 	resp, err := ask[*kmsg.CreateTopicsResponse](ctx, from, controller, req)

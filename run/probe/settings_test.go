@@ -52,14 +52,6 @@ func timeoutsUpTo(millis int32) []foreign.Quirk {
 	}
 }
 
-func refusingSetting(name string) foreign.Quirk {
-	return onlyIf(func(r *kmsg.CreateTopicsRequest) bool {
-		return slices.ContainsFunc(r.Topics[0].Configs, func(c kmsg.CreateTopicsRequestTopicConfig) bool { return c.Name == name })
-	}, func(r *kmsg.CreateTopicsRequest) kmsg.Response {
-		return &kmsg.CreateTopicsResponse{Topics: []kmsg.CreateTopicsResponseTopic{{Topic: r.Topics[0].Topic, ErrorCode: kerr.InvalidConfig.Code}}}
-	})
-}
-
 func produced(change func(*kmsg.ProduceResponseTopicPartition)) foreign.Quirk {
 	return foreign.OnResponse(func(resp *kmsg.ProduceResponse) { change(&resp.Topics[0].Partitions[0]) })
 }
@@ -153,11 +145,11 @@ func TestOnlyWhatNoSettingExplainsIsWrong(t *testing.T) {
 		"empty fetches":             {quirks: quirks{recordsOnly, emptyFetches(0)}, wrong: []string{otherPartition}, untested: []string{"read, further"}},
 		"a short retention":         {quirks: quirks{recordsOnly, showing("log.retention.minutes=1")}, says: "topics have retention.ms=1800000"},
 		"a small limit that stays": {
-			quirks:   quirks{recordsOnly, tooLarge, showing("message.max.bytes=100"), refusingSetting("max.message.bytes")},
+			quirks:   quirks{recordsOnly, tooLarge, showing("message.max.bytes=100"), foreign.WithoutSetting("max.message.bytes")},
 			untested: append([]string{"max.message.bytes is 100"}, noWrites...),
 		},
 		"a large limit":     {quirks: quirks{recordsOnly, tooLarge, showing("message.max.bytes=2000")}, wrong: []string{"MESSAGE_TOO_LARGE"}, untested: noWrites},
-		"a refused setting": {quirks: quirks{recordsOnly, refusingSetting("segment.bytes")}, says: "it refuses segment.bytes=1048576: INVALID_CONFIG"},
+		"a refused setting": {quirks: quirks{recordsOnly, foreign.WithoutSetting("segment.bytes")}, says: "it refuses segment.bytes=1048576: INVALID_CONFIG"},
 		"harmless differences": {
 			quirks: quirks{
 				foreign.OnRequest(func(r *kmsg.OffsetCommitRequest) { r.Topics[0].Partitions[0].Metadata = nil }),
