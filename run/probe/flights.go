@@ -20,8 +20,8 @@ type flight struct {
 // flights keeps track of the requests on their way. A closed connection says little by itself:
 // another request may have crashed the node, or used its last connection.
 type flights struct {
-	turn     sync.RWMutex // a request that is sent alone has it for writing
-	oneByOne bool         // set before checks run side by side
+	turn  sync.RWMutex  // a request that is sent alone has it for writing
+	slots chan struct{} // bounds the connections; nil: the server has no low limit
 
 	open     stock[*flight]
 	nodes    stock[string]    // addresses that have responded
@@ -51,6 +51,10 @@ func (t *trial) fly(addr string, req kmsg.Request, send func() error) (err error
 	if err := t.crashes.forbid(f); err != nil {
 		return err
 	}
+	if fs.slots != nil {
+		fs.slots <- struct{}{}
+		defer func() { <-fs.slots }()
+	}
 	defer fs.open.forget(f)
 	cut := func() bool {
 		if err = t.ctx.Err(); err != nil {
@@ -68,7 +72,7 @@ func (t *trial) fly(addr string, req kmsg.Request, send func() error) (err error
 		return found(err).closed
 	}
 	searching := len(t.crashes) > 0
-	if !fs.oneByOne && !searching {
+	if !searching {
 		fs.turn.RLock()
 		again := cut()
 		if fs.turn.RUnlock(); !again {

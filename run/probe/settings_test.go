@@ -165,7 +165,7 @@ func TestOnlyWhatNoSettingExplainsIsWrong(t *testing.T) {
 			differs: []string{"leader epochs", "no key, on a compacted topic", "a commit's metadata"},
 		},
 		"wrong offsets say nothing of ListOffsets": {
-			quirks:   quirks{recordsOnly, showing("max.connections=9"), produced(func(p *kmsg.ProduceResponseTopicPartition) { p.BaseOffset = 0 })},
+			quirks:   quirks{recordsOnly, showing("max.connections=2"), produced(func(p *kmsg.ProduceResponseTopicPartition) { p.BaseOffset = 0 })},
 			wrong:    []string{"acks=all", "acks=1", "the order of offsets"},
 			untested: []string{"at the end", "the start and the end", "offsets, further"},
 		},

@@ -48,7 +48,12 @@ func (p *prober) takeSurvey() error {
 	if !p.Disposable && !p.short {
 		p.survey.AskPermission(p.ctx, p.source, p.missingTopic())
 	}
-	p.flights.oneByOne = p.below("max.connections", fewConnections) || p.below("max.connections.per.ip", fewConnections)
+	most := int64(fewConnections)
+	for _, setting := range []string{"max.connections", "max.connections.per.ip"} {
+		if v, _ := p.survey.Lowest(setting); v.Number > 0 && v.Number < most { // 0: only overrides count
+			most, p.flights.slots = v.Number, make(chan struct{}, max(v.Number/2, 1)) // half is left to others
+		}
+	}
 	if delay := p.joinDelay(); delay > p.Timeout/2 && delay <= longestJoinDelay && !p.short {
 		p.patience.extend(delay)
 	}
