@@ -133,7 +133,7 @@ identities: build ## how many failures each bug gives in five failing seeds, and
 	go test ./campaign -count=1 -v -timeout 0 -run OneBugIsOneFailure -identities -identities-of $(abspath results/identities)
 
 kafka-campaign: build ## a campaign on a release of Apache Kafka (TIME=1h, VERSION=4.4.0, OUT=DIR; goes on where it was; needs Java and Maven)
-	jars=$$(cd e2e/kafka && go run ./jars $(or $(VERSION),4.4.0)) && $(SOAK) campaign --profile kafka --set "home=$$jars" --set "classpath=$$jars" \
+	$(SOAK) campaign --release $(or $(VERSION),4.4.0) --driver process \
 	  --time $(or $(TIME),1h) --out $(or $(OUT),results/campaign-kafka-$(or $(VERSION),4.4.0))
 
 coverage: ## which statements of the broker 20 seeds of mixed and a campaign reach (10 minutes; SEEDS=1000, COMMIT=an older one, OUT=DIR)

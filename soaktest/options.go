@@ -47,6 +47,9 @@ type Options struct {
 	// profiles, or a file. Without Driver, they are containers if the engine has the profile's image
 	// and Set names nothing on this machine, else processes.
 	Profile string
+	// Release is a release of Apache Kafka, such as "4.4.0", and implies that profile. The first test
+	// fetches its jars with Maven, or pulls its image.
+	Release string
 	// Set holds values of the profile: {"home": "/opt/kafka"} is an unpacked release.
 	Set map[string]string
 	// Config is a file with your own settings of that server, such as Kafka's server.properties.
@@ -54,6 +57,7 @@ type Options struct {
 	// Image is what containers run; "": the profile's, or the reference broker.
 	Image string
 	// To holds what Set becomes in a scenario that upgrades the nodes, of Run alone.
+	// {"release": "4.4.0"} names a release of Kafka.
 	To map[string]string
 
 	// Topics are what records are written to and read back from, of Start alone; nil: one of 6 partitions, called records.
@@ -145,8 +149,8 @@ func (o Options) setup(load func(launch.Request) (*launch.Setup, error), shape s
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	r := launch.Request{Shape: shape, Driver: o.Driver, Image: o.Image, Bugs: o.Bugs, Profile: o.Profile, Set: o.Set, Config: o.Config, To: o.To}
-	if o.Profile == "" && o.Image == "" {
+	r := launch.Request{Shape: shape, Driver: o.Driver, Image: o.Image, Bugs: o.Bugs, Profile: o.Profile, Release: o.Release, Set: o.Set, Config: o.Config, To: o.To}
+	if o.Profile == "" && o.Release == "" && o.Image == "" {
 		r.Driver = cmp.Or(r.Driver, "process")
 	}
 	s, err := load(r)

@@ -61,7 +61,7 @@ func Prepare(ctx context.Context, r Request) (*Campaign, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.request.Driver, c.request.Image = setup.Driver, setup.Image
+	c.request.Profile, c.request.Driver, c.request.Image = setup.Profile, setup.Driver, setup.Image
 	o := setup.Options(0)
 	c.server.Profile, c.server.Kinds = *o.Server, setup.Scenario.FaultKinds()
 	c.server.Asked.SessionTimeout, c.server.ReplicaLag = loaded.SessionTimeout, time.Duration(o.Called.ReplicaLag)
@@ -129,7 +129,9 @@ func serverFlags(r launch.Request) []string {
 	if r.Back {
 		words = append(words, "--back")
 	}
-	if r.Image != "" {
+	if r.Release != "" { // it names the image too
+		words = append(words, "--release", r.Release)
+	} else if r.Image != "" {
 		words = append(words, "--image", r.Image)
 	}
 	if r.Config != "" {
@@ -188,6 +190,7 @@ func shapingFlags(s *launch.Setup) map[string]string {
 		}
 	}
 	called := s.Options(0).Called // its paths are absolute
+	add("release", s.Release != "", s.Release)
 	add("set", len(called.Set) > 0, scenario.SettingWords(called.Set))
 	add("to", len(called.To) > 0, scenario.SettingWords(called.To))
 	add("back", s.Back, "true")

@@ -3,11 +3,11 @@
 # Texts are Go templates; docs/profiles.md says what they may name.
 name: kafka
 software: Kafka
-description: Apache Kafka 3.3 to 4.x, from an image or an unpacked release with Java 17 or newer
+description: Apache Kafka 3.3 to 4.x, by --release, from an image, or from your download
 image: apache/kafka:4.3.1
 data: "{{.Set.data}}"
 set:
-  home: ""       # an unpacked release, or a folder whose libs/ has Kafka's jars
+  home: ""       # a release's .tgz, its unpacked folder, or its libs; --release fills it in
   classpath: libs   # folders of jars, with colons between them; relative ones are under home
   data: /var/lib/kafka/data   # where a container has its volume
   java: java
@@ -181,7 +181,8 @@ log:
   - {is: closing_logs, match: 'ReplicaAlterLogDirsManager on broker \d+\] shutdown completed|Shutting down\. \(\S*\.LogManager\)'}
 # What helps when the first start fails with such an error.
 hints:
+  - {match: 'UnsupportedClassVersionError', hint: "this Java is too old: install Java 17 or newer, or name it with --set java=FILE"}
   - {match: 'Could not find or load main class', hint: "--set classpath=FOLDER names the folder with Kafka's jars"}
-  - {match: 'executable file not found|exec: .*no such file', hint: "--set java=FILE names the Java program; apache/kafka-native has none, so take apache/kafka of the same release"}
+  - {match: 'executable file not found|exec: .*no such file', hint: "Kafka needs Java 17 or newer, and --set java=FILE names the Java program; apache/kafka-native has none, so take apache/kafka of the same release"}
   - {match: 'AccessDeniedException|Permission denied', hint: "in containers, --set data=/soak-data names a folder that the image's user can reach"}
 times: {session: 3s, failover: 10s, in_sync: 15s}

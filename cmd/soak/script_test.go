@@ -60,7 +60,7 @@ func scripts(t *testing.T, dir string) {
 			e.Setenv("RELEASED", released)
 			return nil
 		},
-		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"mkrun": mkrun, "scrape": scrape, "paste": paste},
+		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"mkrun": mkrun, "scrape": scrape, "paste": paste, "engine": engine},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 	})

@@ -1,10 +1,13 @@
 package gate
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
 
+	"soak/internal/hinted"
+	"soak/internal/kafkarelease"
 	"soak/internal/yamlfile"
 )
 
@@ -12,6 +15,7 @@ import (
 // The zero value is the reference broker.
 type Server struct {
 	Profile string
+	Release string // of Kafka
 	Image   string
 	Set     map[string]string
 	Config  string // the user's own settings of it
@@ -19,6 +23,10 @@ type Server struct {
 
 func (s *Server) read(o *yamlfile.Object) {
 	o.Text("profile", &s.Profile, "")
+	o.Text("release", &s.Release, "")
+	if err := kafkarelease.Check(s.Release); o.Has("release") && err != nil {
+		o.Fail("release", hinted.Hint(err), "release: %v", err)
+	}
 	o.Text("image", &s.Image, "")
 	o.Texts("set", &s.Set)
 	o.Text("config", &s.Config, "")
@@ -26,17 +34,29 @@ func (s *Server) read(o *yamlfile.Object) {
 
 // or takes what s does not say from what holds for all. Another profile has nothing in common with it.
 func (s *Server) or(common Server) {
+	if common.Profile == "" && cmp.Or(s.Release, common.Release) != "" {
+		common.Profile = kafkarelease.Profile
+	}
 	if s.Profile != "" && s.Profile != common.Profile {
 		return
 	}
 	s.Profile = common.Profile
+	// A release, an image and a home each say which Kafka to start, so the entry's choice counts.
+	common.Set = maps.Clone(common.Set)
+	if s.Release != "" {
+		common.Image = ""
+		delete(common.Set, "home")
+		delete(common.Set, "classpath")
+	} else if s.Image == "" && s.Set["home"] == "" {
+		s.Release = common.Release
+	}
 	if s.Image == "" {
 		s.Image = common.Image
 	}
 	if s.Config == "" {
 		s.Config = common.Config
 	}
-	set := maps.Clone(common.Set)
+	set := common.Set
 	if set == nil {
 		set = map[string]string{}
 	}
@@ -53,6 +73,7 @@ func (s *Server) Flags() []string {
 		}
 	}
 	add("--profile", s.Profile)
+	add("--release", s.Release)
 	add("--image", s.Image)
 	for _, name := range slices.Sorted(maps.Keys(s.Set)) {
 		add("--set", name+"="+s.Set[name])
@@ -63,7 +84,7 @@ func (s *Server) Flags() []string {
 
 // Words tell it from other servers in the same gate.
 func (s *Server) Words() string {
-	words := []string{s.Profile, s.Image}
+	words := []string{s.Profile, s.Release, s.Image}
 	for _, name := range slices.Sorted(maps.Keys(s.Set)) {
 		words = append(words, name+"="+s.Set[name])
 	}

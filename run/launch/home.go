@@ -3,13 +3,16 @@ package launch
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"soak/chaos"
+	"soak/chaos/profiles"
 	"soak/internal/kafkarelease"
+	"soak/internal/yamlfile"
 )
 
 // This file finds the jars for Kafka's child processes.
@@ -25,6 +28,16 @@ const (
 func isKafka(p chaos.Profile) bool {
 	_, hasHome := p.Set[setHome]
 	return hasHome && strings.EqualFold(p.Software, "Kafka")
+}
+
+// Values is Set as child processes get it. For that it fetches the release, or unpacks the archive.
+func (r Request) Values(ctx context.Context, logf func(string, ...any)) (map[string]string, error) {
+	s := &Setup{Request: r.implied(), Logf: logf}
+	p, err := profiles.Read(s.Profile, s.Set)
+	if err = cmp.Or(err, s.Check()); err != nil {
+		return nil, err
+	}
+	return s.withJars(ctx, p, s.Release, s.Set)
 }
 
 // withJars returns the user's values, with home as a folder that the profile can start. It fetches
@@ -47,6 +60,19 @@ func (s *Setup) withJars(ctx context.Context, p chaos.Profile, release string, g
 		set[setClasspath], err = filepath.Abs(home)
 	}
 	return set, err
+}
+
+// explainHome says what home takes, if Kafka's profile was refused and home has no jars. It takes
+// the flags that name a release and a value.
+func explainHome(p chaos.Profile, err error, releaseFlag, valuesFlag string) error {
+	refusal, is := errors.AsType[*yamlfile.Error](err)
+	if !is || !isKafka(p) || p.Set[setClasspath] != kafkarelease.Libs {
+		return err
+	}
+	if _, missing := os.Stat(filepath.Join(p.Set[setHome], kafkarelease.Libs)); strings.Contains(refusal.Hint, valuesFlag) && (p.Set[setHome] == "" || missing != nil) {
+		refusal.Hint = releaseFlag + " " + kafkarelease.Example + " fetches Kafka; " + valuesFlag + " home=PATH takes a release's .tgz, its unpacked folder, or its libs"
+	}
+	return err
 }
 
 // recorded is a user's value as a run's description has it. An archive is named itself, because

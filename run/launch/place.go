@@ -57,6 +57,9 @@ func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, 
 	if s.Driver == "process" {
 		return s.forProcesses(ctx, p)
 	}
+	if s.Driver == "docker" && isKafka(p) && isFile(s.Set[setHome]) {
+		return p, problem("--set home="+s.Set[setHome]+" is a file on this machine, and the nodes are containers", "--driver process unpacks it; for containers, use --release or --image instead")
+	}
 	return s.placeImage(ctx, p, image, has)
 }
 
@@ -66,7 +69,8 @@ func (s *Setup) forProcesses(ctx context.Context, p chaos.Profile) (chaos.Profil
 	if err != nil {
 		return p, err
 	}
-	return profiles.Load(s.Profile, set)
+	p, err = profiles.Load(s.Profile, set)
+	return p, explainHome(p, err, "--release", "--set")
 }
 
 // placeImage takes containers if the engine has all images. If the driver is still open, it falls

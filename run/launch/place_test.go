@@ -73,7 +73,7 @@ func TestWhereTheNodesOfAProfileRun(t *testing.T) {
 		"processes without anything": {driver: "process", problem: "needs a value for home", hint: "--set home="},
 		"another image":              {image: "mine:1", problem: "does not have the image mine:1", hint: "docker pull mine:1"},
 		"containers, no engine":      {driver: "docker", engine: silent, problem: "does not answer", hint: "start the Docker engine"},
-		"nothing is there":           {engine: docker.ErrNotThere, problem: "nothing to start the nodes from", hint: "docker pull apache/kafka:4.3.1; or --set home="},
+		"nothing is there":           {engine: docker.ErrNotThere, problem: "nothing to start the nodes from", hint: "docker pull apache/kafka:4.3.1; or --release 4.4.0 fetches Kafka; --set home="},
 		"an unknown setting":         {set: map[string]string{"hoem": home}, problem: "nothing to set", hint: "home"},
 	} {
 		t.Run(name, func(t *testing.T) {

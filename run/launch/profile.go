@@ -180,5 +180,8 @@ func (s *Setup) upgrade(ctx context.Context, p *chaos.Profile, has func(ctx cont
 	if err == nil {
 		p.Next = &next
 	}
+	if image == "" {
+		return explainHome(next, err, "--to", "--to")
+	}
 	return err
 }

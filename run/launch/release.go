@@ -161,7 +161,7 @@ func (s *Setup) pull(ctx context.Context, version string, has imageCheck) error 
 	}
 	err := docker.Pull(ctx, image, s.Logf)
 	if err == nil || ctx.Err() != nil {
-		return err
+		return ctx.Err()
 	}
 	hint := "docker pull " + image + " also uses your login; or use " + processes
 	if strings.Contains(err.Error(), "manifest unknown") || strings.Contains(err.Error(), "not found") {

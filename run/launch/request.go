@@ -89,9 +89,9 @@ func (r Request) Check() error {
 func (r Request) checkUpgrade(plan *scenario.Scenario) error {
 	switch to := len(r.To) > 0; {
 	case plan.Upgrades() && r.Profile == "":
-		return problem("the scenario "+plan.Name+" starts nodes with another release, and the reference broker has one", "soak run upgrade --profile kafka --set home=OLD --to home=NEW")
+		return problem("the scenario "+plan.Name+" starts nodes with another release, and the reference broker has one", "soak run upgrade --release 4.3.1 --to 4.4.0")
 	case plan.Upgrades() && !to:
-		return problem("the scenario "+plan.Name+" starts nodes with another release, and none is named", "--to home=DIR; in containers --to image=IMAGE")
+		return problem("the scenario "+plan.Name+" starts nodes with another release, and none is named", "--to 4.4.0, or --to home=DIR; in containers --to image=IMAGE")
 	case to && !plan.Upgrades():
 		return problem("--to: the scenario "+plan.Name+" upgrades nothing", "soak run upgrade; or add a fault of the kind upgrade")
 	}

@@ -66,7 +66,7 @@ func campaignCommand(e *env) *cobra.Command {
 		})
 	c.Example = "examples:\n" +
 		"  soak campaign --seeds 1000                                     the reference broker, in virtual time\n" +
-		"  soak campaign --profile kafka --set home=/opt/kafka --time 1h  Apache Kafka, about 20 seeds\n" +
+		"  soak campaign --release 4.4.0 --time 1h                        Apache Kafka, about 20 seeds\n" +
 		"  soak campaign --on kubernetes --runner-image IMAGE             simulate in pods on Kubernetes"
 	argument(c, scenario.All())
 	fs := c.Flags()

@@ -31,6 +31,7 @@ func (f *profileFlags) add(c *cobra.Command) {
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	fs.SortFlags = false
 	fs.StringVar(&f.Profile, "profile", "", "run real clusters of this server instead of the simulator: "+strings.Join(profiles.Names(), ", ")+", or a profile file; the other flags of this group need it")
+	releaseFlag(fs, &f.Release)
 	fs.IntVar(&f.repeat, "repeat", 2, "extra runs of a seed with a new failure, to see how often it fails")
 	fs.StringToStringVar(&f.Set, "set", nil, "set a variable of the profile, such as home=/opt/kafka; may be repeated")
 	fs.StringVar(&f.Image, "image", "", "container image of the nodes (default: the profile's)")
@@ -41,7 +42,7 @@ func (f *profileFlags) add(c *cobra.Command) {
 	fs.IntVar(&f.Shape.Nodes, "nodes", 0, "number of brokers, 3 to 9 (default: the scenario's, or random)")
 	fs.DurationVar(&f.Shape.Duration, "duration", 0, "length of a named scenario's load, or of the faults in a random scenario (default: the scenario's, or 80s)")
 	fs.DurationVar(&f.Shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's, or 3s)")
-	fs.StringToStringVar(&f.To, "to", nil, "with the scenario upgrade: the new release, as for soak run")
+	toFlag(fs, &f.To, "with the scenario upgrade: the new release, as for soak run")
 	fs.BoolVar(&f.Back, "back", false, "with --to: downgrade to the first release afterwards")
 	fs.VisitAll(func(flag *pflag.Flag) { f.names = append(f.names, flag.Name) })
 	c.Flags().AddFlagSet(fs)
@@ -53,7 +54,7 @@ func (f *profileFlags) add(c *cobra.Command) {
 
 // check refuses flags that do not go together. named is the scenario, if there is one.
 func (f *profileFlags) check(fs *pflag.FlagSet, named string) error {
-	if f.Profile == "" {
+	if f.Profile = impliedProfile(f.Profile, f.Release); f.Profile == "" {
 		for _, name := range f.names {
 			if fs.Changed(name) && (name != "driver" || f.Driver != "sim") {
 				return usage("--"+name+" needs a profile: without one, a campaign is simulated", "soak campaign --profile kafka, or leave it out")
@@ -71,7 +72,7 @@ func (f *profileFlags) check(fs *pflag.FlagSet, named string) error {
 	case f.Back && len(f.To) == 0:
 		return usage("--back belongs to --to", "name the release to come back from: --to home=DIR")
 	case len(f.To) > 0 && named == "":
-		return usage("--to: seeds draw no upgrades", "soak campaign upgrade --profile kafka --set home=OLD --to home=NEW")
+		return usage("--to: seeds draw no upgrades", "soak campaign upgrade --release 4.3.1 --to 4.4.0")
 	case named == "" && f.Shape.Duration > longestDrawn:
 		return usage("--duration: a seed draws faults for "+longestDrawn.String()+" at most", "--time says how long the whole campaign may take")
 	}

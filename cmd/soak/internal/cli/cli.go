@@ -3,6 +3,8 @@
 package cli
 
 import (
+	"context"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -118,6 +120,9 @@ func Main(args []string, stdout, stderr io.Writer, getenv func(string) string) i
 	err := root.Execute()
 	if err == nil {
 		err = e.broken
+	}
+	if e.stop != nil && e.stop.asked() && errors.Is(err, context.Canceled) { // as during a download
+		return e.stop.code()
 	}
 	if err != nil {
 		return e.fail(err)

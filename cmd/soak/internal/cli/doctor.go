@@ -30,7 +30,7 @@ type finding struct {
 }
 
 func doctorCommand(e *env) *cobra.Command {
-	const about = "Show what this machine can do: drivers, their faults, limits."
+	const about = "Show what this machine can do: drivers, their faults, limits, and what Kafka needs."
 	c := e.command("doctor [FLAGS]", "show what this machine can do", about, 0, 0, func(*pflag.FlagSet) (int, error) {
 		ctx, cancel := context.WithTimeout(context.Background(), 15*time.Second)
 		defer cancel()
@@ -55,6 +55,7 @@ func diagnose(ctx context.Context) []finding {
 		dataFinding(os.TempDir()),
 	}
 	found = append(found, driverFinding("process", run.Capabilities("process")))
+	found = append(found, kafkaFindings(ctx)...)
 	found = append(found, engineFindings(ctx)...)
 	for _, k := range []struct{ option, module, what, use string }{
 		{"CONFIG_NF_TABLES", "nf_tables", "nftables", "network partitions of containers, where the engine uses this kernel"},

@@ -138,13 +138,13 @@ func (g *gateTask) request(entry *gate.Entry) launch.Request {
 	}
 	for name, value := range s.Set {
 		beside := g.besideFile(value)
-		if info, err := os.Stat(beside); err == nil && (info.IsDir() || strings.ContainsRune(value, filepath.Separator)) {
+		if info, err := os.Stat(beside); err == nil && (info.IsDir() || name == "home" || strings.ContainsRune(value, filepath.Separator)) {
 			s.Set[name] = beside // else it is a word, as 512m
 		}
 	}
 	return launch.Request{
 		Shape: scenario.Flags{Intervals: entry.Intervals, Duration: entry.Duration, Client: entry.Client, ClientProtocol: entry.ClientProtocol},
-		Bugs:  entry.Bugs, Profile: s.Profile, Image: s.Image, Set: s.Set, Config: s.Config,
+		Bugs:  entry.Bugs, Profile: s.Profile, Release: s.Release, Image: s.Image, Set: s.Set, Config: s.Config,
 	}
 }
 
@@ -157,7 +157,7 @@ func (g *gateTask) starts(entry *gate.Entry) (s *scenario.Scenario, err error) {
 		if err = cmp.Or(err, checkBugs(entry.Bugs)); err != nil {
 			return nil, err
 		}
-		s, setup.Getenv = setup.Scenario, g.getenv
+		s, setup.Getenv, setup.Logf = setup.Scenario, g.getenv, g.say
 		s.Minimums = gate.Raise(s.Minimums, entry.Minimums)
 		if err := setup.Place(g.stop.ctx); err != nil {
 			return nil, err

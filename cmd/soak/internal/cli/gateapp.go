@@ -31,7 +31,7 @@ func (g *gateTask) testsApp(entry *gate.Entry) error {
 		if err != nil {
 			return err
 		}
-		setup.Getenv = g.getenv
+		setup.Getenv, setup.Logf = g.getenv, g.say
 		if err := setup.Place(g.stop.ctx); err != nil {
 			return err
 		}

@@ -25,16 +25,18 @@ func (s *settingsGate) add(c *cobra.Command) {
 	fs.StringVar(&s.Config, "config", "", "test whether these broker settings are safe; soak chooses the scenarios")
 	fs.StringVar(&s.Profile, "profile", "", "with --config: the server to start (default: kafka)")
 	suggest(c, "profile", profiles.Names())
+	releaseFlag(fs, &s.Release)
+	fs.Lookup("release").Usage = "with --config: the release of Apache Kafka to start, as for soak run"
 	fs.StringToStringVar(&s.Set, "set", nil, "with --config: set a variable of the profile, such as home=/opt/kafka; may be repeated")
 	fs.StringVar(&s.Image, "image", "", "with --config: container image of the nodes (default: the profile's)")
 }
 
 // load reads the gate file, or makes the built-in gate.
 func (s *settingsGate) load(e *env, fs *pflag.FlagSet) (*gate.Plan, error) {
-	builtIn := fs.Changed("config") || fs.Changed("profile") || fs.Changed("set") || fs.Changed("image")
+	builtIn := fs.Changed("config") || fs.Changed("profile") || fs.Changed("release") || fs.Changed("set") || fs.Changed("image")
 	switch {
 	case fs.NArg() == 1 && builtIn:
-		return nil, usage("--config, --profile, --set and --image are for the built-in gate, and a gate file is given", "write them into the file, or leave the file out")
+		return nil, usage("--config, --release, --profile, --set and --image are for the built-in gate, and a gate file is given", "write them into the file, or leave the file out")
 	case fs.NArg() == 1:
 		return gate.Load(fs.Arg(0), time.Now())
 	case s.Config == "":
@@ -63,12 +65,13 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet) (*gate.Plan, error) {
 	text, _ := json.Marshal(struct { // strings cannot fail
 		Drivers    []string          `json:"drivers"`
 		Profile    string            `json:"profile"`
+		Release    string            `json:"release,omitempty"`
 		Image      string            `json:"image,omitempty"`
 		Set        map[string]string `json:"set,omitempty"`
 		Config     string            `json:"config"`
 		Retry      int               `json:"retry_inconclusive"`
 		Thresholds map[string]string `json:"thresholds"`
 		Scenarios  []string          `json:"scenarios"`
-	}{[]string{setup.Driver}, s.Profile, s.Image, s.Set, s.Config, 1, map[string]string{measure.UnsafeSettings: "<1"}, scenarios})
+	}{[]string{setup.Driver}, s.Profile, s.Release, s.Image, s.Set, s.Config, 1, map[string]string{measure.UnsafeSettings: "<1"}, scenarios})
 	return gate.Parse("settings", text, time.Now())
 }

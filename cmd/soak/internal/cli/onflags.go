@@ -73,6 +73,8 @@ func (f *onFlags) check(fs *pflag.FlagSet) error {
 		return usage("--jobs is for this machine", "a pod has one worker for each core of --pod-cpu")
 	case fs.Changed("profile"):
 		return usage("--on kubernetes is for simulated campaigns: the image does not have the profile's server", "leave out one of --on and --profile")
+	case fs.Changed("release"):
+		return usage("--on kubernetes is for simulated campaigns: the image does not have Kafka", "leave out one of --on and --release")
 	}
 	return f.Check()
 }

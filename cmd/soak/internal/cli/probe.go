@@ -35,7 +35,7 @@ type probeFlags struct {
 }
 
 // probeStarts are the flags that say something of nodes that the probe starts.
-var probeStarts = []string{"profile", "set", "config", "driver", "image", "nodes", "logs"}
+var probeStarts = []string{"profile", "release", "set", "config", "driver", "image", "nodes", "logs"}
 
 func probeCommand(e *env) *cobra.Command {
 	f := &probeFlags{to: bootstrapFlags{partial: true, fallback: clientprotocol.Releases()}}
@@ -55,6 +55,7 @@ func probeCommand(e *env) *cobra.Command {
 	fs := c.Flags()
 	fs.StringVar(&f.start.Profile, "profile", "", "the server to start: a name that soak profiles lists, or a file (default: the reference broker)")
 	suggest(c, "profile", profiles.Names())
+	releaseFlag(fs, &f.start.Release)
 	fs.StringToStringVar(&f.start.Set, "set", nil, "with --profile: set a variable of the profile; may be repeated")
 	fs.StringVar(&f.start.Config, "config", "", "with --profile: your broker settings, as for soak run")
 	fs.StringVar(&f.start.Driver, "driver", "auto", "where nodes run: docker, process, or auto (docker for a profile whose image it has, else process)")
@@ -172,6 +173,7 @@ func garbles(err error) bool {
 const probeShape = "name: probe\nelection_interval: 18s\nsession_timeout: 9s\ntopics: [{name: unused}]\n"
 
 func (e *env) probeStarted(f *probeFlags, s probe.Server) (*probe.Report, error) {
+	f.start.Profile = impliedProfile(f.start.Profile, f.start.Release)
 	if f.start.Profile == "" && f.start.Image == "" && f.start.Driver == "auto" {
 		f.start.Driver = "process" // no fault needs a container
 	}

@@ -12,22 +12,23 @@ import (
 
 	"soak/chaos/profiles"
 	"soak/internal/shell"
+	"soak/run/launch"
 )
 
 func profilesCommand(e *env) *cobra.Command {
-	var set map[string]string
+	var r launch.Request
 	nodes := 0
 	c := e.command("profiles [NAME|FILE] [FLAGS]", "list the built-in profiles, print one, or check your own",
 		"List the servers that soak run --profile starts, or print one's profile as YAML: a file to start your own from.\n"+
-			"With a FILE, --set or --nodes: check the profile, and print each node's command. Nothing is started.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
-			filled := fs.Changed("set") || fs.Changed("nodes")
-			if fs.NArg() == 0 && filled {
+			"With a FILE, --release, --set or --nodes: check the profile, and print each node's command. Nothing is started.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
+			filled := fs.Changed("set") || fs.Changed("nodes") || r.Release != ""
+			name := impliedProfile(fs.Arg(0), r.Release)
+			if name == "" && filled {
 				return 0, usage("--set and --nodes need a profile", "soak profiles ./mine.yaml --set binary=./broker")
 			}
-			if fs.NArg() == 0 {
+			if name == "" {
 				return e.listProfiles()
 			}
-			name := fs.Arg(0)
 			src, builtIn := profiles.Source(name)
 			if builtIn && !filled {
 				return exitHolds, e.print("%s", src)
@@ -35,10 +36,13 @@ func profilesCommand(e *env) *cobra.Command {
 			if _, err := os.Stat(name); err != nil && !builtIn && !strings.ContainsAny(name, "./") {
 				return 0, usage("unknown profile "+quoted(name), didYouMean(name, profiles.Names(), "soak profiles lists them"))
 			}
-			return exitHolds, e.checkProfile(name, set, nodes)
+			r.Profile = name
+			return exitHolds, e.checkProfile(r, nodes)
 		})
 	argument(c, profiles.Names())
-	c.Flags().StringToStringVar(&set, "set", nil, "set a variable of the profile; may be repeated")
+	releaseFlag(c.Flags(), &r.Release)
+	c.Flags().Lookup("release").Usage = "fetch the jars of this release of Apache Kafka, and print the commands for them"
+	c.Flags().StringToStringVar(&r.Set, "set", nil, "set a variable of the profile; may be repeated")
 	c.Flags().IntVar(&nodes, "nodes", 3, "number of nodes, 1 to 9")
 	e.jsonFlag(c, "print one JSON object a line")
 	return c
@@ -61,11 +65,16 @@ func checkNodes(nodes int) error {
 }
 
 // checkProfile prints what a profile starts.
-func (e *env) checkProfile(name string, set map[string]string, nodes int) error {
+func (e *env) checkProfile(r launch.Request, nodes int) error {
 	if err := checkNodes(nodes); err != nil {
 		return err
 	}
-	list, unset, err := profiles.Example(name, set, nodes)
+	e.stoppable("stopping")
+	set, err := r.Values(e.stop.ctx, e.say)
+	if err != nil {
+		return err
+	}
+	list, unset, err := profiles.Example(r.Profile, set, nodes)
 	if err != nil {
 		return err
 	}
@@ -80,15 +89,18 @@ func (e *env) checkProfile(name string, set map[string]string, nodes int) error 
 		e.note("a run needs --set %s=VALUE", value)
 	}
 	if !e.json {
-		e.printText("%s is valid. Ports and folders are examples. Next: %s", name, shell.Command(probeOf(name, set, unset)...))
+		e.printText("%s is valid. Ports and folders are examples. Next: %s", r.Profile, shell.Command(probeOf(r, unset)...))
 	}
 	return e.broken
 }
 
-func probeOf(profile string, set map[string]string, unset []string) []string {
-	words := []string{"soak", "probe", "--profile", profile}
-	for _, name := range slices.Sorted(maps.Keys(set)) {
-		words = append(words, "--set", name+"="+set[name])
+func probeOf(r launch.Request, unset []string) []string {
+	words := []string{"soak", "probe", "--profile", r.Profile}
+	if r.Release != "" {
+		words = append(words, "--release", r.Release)
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.Set)) {
+		words = append(words, "--set", name+"="+r.Set[name])
 	}
 	for _, name := range unset {
 		words = append(words, "--set", name+"=VALUE")

@@ -67,6 +67,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	c.Example = "examples:\n" +
 		"  soak run                                               the reference broker and the scenario quick, about 90 s\n" +
 		"  soak run transactions --driver sim                     the reference broker, simulated in seconds\n" +
+		"  soak run --release 4.4.0                               a fresh cluster of this Kafka release, which soak fetches\n" +
 		"  soak run --profile kafka --config server.properties    a fresh Kafka cluster with your settings\n" +
 		"  soak run --profile ./mine.yaml                         a fresh cluster of your own server\n" +
 		"  soak run --bootstrap kafka-1:9092                      a running cluster: watch while you restart its brokers\n" +
