@@ -95,7 +95,7 @@ func (a *actor) plan(ctx context.Context) error {
 			g.Session, err = a.sessionOfKIP848(ctx, g.name)
 		} else {
 			if classic == nil {
-				classic = sync.OnceValues(func() (time.Duration, error) { return a.sessionOfClassic(ctx, g.name) })
+				classic = sync.OnceValues(func() (time.Duration, error) { return a.sessionOfClassic(ctx) })
 			}
 			g.Session, err = classic()
 		}
@@ -111,9 +111,9 @@ func (a *actor) plan(ctx context.Context) error {
 }
 
 // sessionOfClassic is 0 if the classic groups are left out.
-func (a *actor) sessionOfClassic(ctx context.Context, group string) (time.Duration, error) {
+func (a *actor) sessionOfClassic(ctx context.Context) (time.Duration, error) {
 	wanted := a.settings.Session
-	session, err := classicSession(ctx, a.admin, group, wanted)
+	session, err := classicSession(ctx, a.admin, a.env.Prefix+trialGroup, wanted)
 	switch {
 	case err != nil:
 	case session == 0:
@@ -129,7 +129,7 @@ func (a *actor) sessionOfKIP848(ctx context.Context, group string) (time.Duratio
 	why := "the clients are limited to an older protocol"
 	if !limited(a.admin) {
 		var err error
-		if why, err = lacksKIP848(ctx, a.admin, group); err != nil {
+		if why, err = lacksKIP848(ctx, a.admin, a.env.Prefix+trialGroup); err != nil {
 			return 0, err
 		}
 	}

@@ -17,6 +17,9 @@ import (
 const (
 	// stranger is a member id that no group knows, so a request with it changes nothing.
 	stranger = "soak-probe"
+	// trialGroup is no group of the load. A server may keep something of a request that it refuses,
+	// such as its protocol, and would then refuse the real members.
+	trialGroup = "trial"
 	// usualSession is Kafka's default for KIP-848.
 	usualSession = 45 * time.Second
 	retryAfter   = 200 * time.Millisecond
