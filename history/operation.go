@@ -59,6 +59,25 @@ type ProduceOp struct {
 	// Sent is when a plain producer's request left the client, in Unix ns. It is recorded only for
 	// a slow answer: see NoteWait.
 	Sent int64 `json:"sent,omitempty"`
+	// Wire is an idempotent producer's last attempt. A plain success has none: see TrimWire.
+	Wire *ProduceWire `json:"wire,omitempty"`
+}
+
+// ProduceWire is a batch as the server saw it. The producer and the sequences of a ProduceOp are
+// Soak's own, and stand only in the records' values.
+type ProduceWire struct {
+	Producer ProducerEpoch `json:"producer"`
+	Sequence int32         `json:"sequence"` // of the batch, which may begin with earlier records
+	// Code is that of the last response. A client may take an error for success.
+	Code int16 `json:"code,omitempty"`
+}
+
+// TrimWire drops Wire from an acknowledged write, unless it had an error, was retried, or began a
+// raised epoch. The other writes are nearly all, and must fit into packs.
+func (p *ProduceOp) TrimWire() {
+	if w := p.Wire; w != nil && w.Code == 0 && !p.Retried && (w.Producer.Epoch == 0 || w.Sequence > 0) {
+		p.Wire = nil
+	}
 }
 
 // slowAnswer is half a second, in ns. Faster answers are nearly all, and miss no deadline.

@@ -162,7 +162,7 @@ func plain(op *Operation) bool {
 	}
 	switch p, c := op.Produce, op.Consume; {
 	case p != nil:
-		if p.Disordered || p.Retried || p.Sent != 0 || p.Count < 1 || len(p.Offsets) != int(p.Count) || p.FirstSeq > 1<<62 {
+		if p.Disordered || p.Retried || p.Sent != 0 || p.Wire != nil || p.Count < 1 || len(p.Offsets) != int(p.Count) || p.FirstSeq > 1<<62 {
 			return false
 		}
 		for i, o := range p.Offsets {

@@ -22,7 +22,9 @@ func (p *ProduceOp) Describe(op *Operation) (asked, answered string) {
 	}
 	asked = fmt.Sprintf("sends %d %s to %s%s-%d, sequences %d to %d of producer %d.%d%s", p.Count, records, to, p.Topic, p.Partition,
 		p.FirstSeq, p.FirstSeq+uint64(max(p.Count, 1))-1, p.Producer, p.Incarnation, unknown)
-	if n := len(p.Offsets); n > 0 {
+	if n := len(p.Offsets); n > 0 && p.Offsets[0] < 0 {
+		return asked, fmt.Sprintf("the write to %s-%d counts as acknowledged, but has no offset", p.Topic, p.Partition)
+	} else if n > 0 {
 		return asked, fmt.Sprintf("%s acknowledges offsets %d to %d of %s-%d", node, p.Offsets[0], p.Offsets[n-1], p.Topic, p.Partition)
 	}
 	return asked, "ok"

@@ -49,6 +49,7 @@ func (p *producers) client(k producerKey) (*kgo.Client, error) {
 	c, err := p.clients.client(
 		kgo.ClientID(fmt.Sprintf("soak-produce-%d", k.producer)),
 		kgo.WithCompressor(countingCompressor{compressor, &p.attempts}),
+		p.attempts.dialLike(p.clients.shared),
 		kgo.ProducerLinger(0),
 		kgo.WithHooks(p.waitsOf(k.producer)),
 		kgo.ProducerBatchMaxBytes(gen.MaxBatch+4), // franz-go also counts the four bytes before a batch
@@ -140,7 +141,9 @@ func (p *producers) deliver(ctx context.Context, k producerKey, op *history.Oper
 		return
 	}
 	defer func() {
-		op.Produce.Retried = p.attempts.end(d.records) > 1
+		if p.attempts.end(d.records, op.Produce); op.Outcome == history.OK {
+			op.Produce.TrimWire()
+		}
 		if leader, _, err := c.PartitionLeader(op.Produce.Topic, op.Produce.Partition); err == nil {
 			op.Throttle = int64(waited(leader))
 		}

@@ -146,7 +146,9 @@ func namedNodes(name string) fold {
 
 // unhashed are fields that explain a record, and that runs with stored hashes would have filled.
 // Those runs keep their hashes only without them.
-var unhashed = map[string]bool{"ProduceOp.Retried": true, "ProduceOp.Sent": true, "StateHash.Fields": true, "Session.Silent": true}
+var unhashed = map[string]bool{
+	"ProduceOp.Retried": true, "ProduceOp.Sent": true, "ProduceOp.Wire": true, "StateHash.Fields": true, "Session.Silent": true,
+}
 
 // unhashedOperation is likewise the error of a read_committed consumer's fetch.
 func unhashedOperation(op *history.Operation) bool {

@@ -30,8 +30,11 @@ type Sequence struct {
 	First    int32 // of the batch's records
 }
 
-// IdempotentProduceRequest is the same with a sequence.
+// IdempotentProduceRequest is the same with a sequence, which it notes in the operation.
 func IdempotentProduceRequest(op *history.Operation, v *Values, now int64, timeout time.Duration, s Sequence) kmsg.Request {
+	if p := op.Produce; p.Wire == nil { // a retry is the same batch
+		p.Wire = &history.ProduceWire{Producer: history.ProducerEpoch{ID: s.Producer, Epoch: s.Epoch}, Sequence: s.First}
+	}
 	return produceRequest([]*history.Operation{op}, v, now, timeout, &s)
 }
 
@@ -112,6 +115,10 @@ func ProduceAnswer(op *history.Operation, resp kmsg.Response) (code int16) {
 	if rt, is := resp.(*kmsg.ProduceResponse); !is || !ok || rt.Topics[0].Topic != p.Topic || rt.Topics[0].Partitions[0].Partition != p.Partition {
 		Settle(op, history.Unknown, ErrNotAnswered)
 		return CodeNone
+	}
+	if p.Wire != nil {
+		p.Wire.Code = code
+		p.TrimWire()
 	}
 	if code != CodeNone {
 		Settle(op, ProduceOutcome(code), &BrokerError{code})

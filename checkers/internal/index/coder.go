@@ -195,6 +195,17 @@ func (c *coder) sent(p *history.ProduceOp) {
 	number(c, &p.Acks)
 	number(c, &p.Acked)
 	c.offsets(p.Acked, &p.Offsets)
+	wired := p.Wire != nil
+	if c.flag(&wired); !wired {
+		return
+	}
+	if c.reads {
+		p.Wire = new(history.ProduceWire)
+	}
+	number(c, &p.Wire.Producer.ID)
+	number(c, &p.Wire.Producer.Epoch)
+	number(c, &p.Wire.Sequence)
+	number(c, &p.Wire.Code)
 }
 
 // offsets codes the offsets of records that were sent together: as runs, because nearly all follow
