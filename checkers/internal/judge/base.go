@@ -106,6 +106,7 @@ func (l *Base) Violations() []Violation {
 	}
 	for ; l.attached < len(l.Found); l.attached++ {
 		v := &l.Found[l.attached]
+		blameRot(v, l.Faults())
 		v.Faults = nil
 		for _, f := range l.Faults() {
 			if Touches(f, v.Time) {

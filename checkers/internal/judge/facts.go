@@ -44,6 +44,8 @@ type Facts struct {
 	// Symptom tells different defects of one kind apart, in words that are the same in every run:
 	// a request with its error code, or the beginning of a panic's message.
 	Symptom string `json:"symptom,omitempty"`
+	// Due is the error code that a correct server would have given instead, if only one would do.
+	Due string `json:"due,omitempty"`
 
 	// Transaction is the one that broke. The evidence has its requests.
 	Transaction *history.TxnID `json:"transaction,omitempty"`

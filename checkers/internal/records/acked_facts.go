@@ -2,6 +2,7 @@ package records
 
 import (
 	"cmp"
+	"slices"
 
 	"soak/checkers/internal/judge"
 	"soak/history"
@@ -14,6 +15,12 @@ func (a *audit) lostFacts(run []loss) judge.Facts {
 	f.Records = int64(len(run))
 	if f.Takeover == nil && (first.class == "middle" || first.class == "prefix") {
 		f.Cause = nil // a failover loses the end of a log
+	}
+	if w := first.op.Produce.Wire; w != nil && w.Code != 0 {
+		f.Cause = nil // nothing shows that the server ever stored it
+	}
+	if i := slices.IndexFunc(a.strangers, func(s unexpectedRecord) bool { return s.kind == KindCorrupt && s.offset == first.offset }); i >= 0 {
+		f.Cause = judge.RottedBy(a.checker.Faults(), []int32{a.strangers[i].from.node}, f.Subject(), 0)
 	}
 	return f
 }

@@ -113,6 +113,9 @@ func TestAHealthyNodeMeetsNoUnknownError(t *testing.T) {
 	}
 	judgetest.Wants(t, tell(1), judge.Violated, "UNKNOWN_SERVER_ERROR", judge.KindFatalError)
 	judgetest.Wants(t, tell(2, 3), judge.Violated, "NOT_LEADER_OR_FOLLOWER was due", judge.KindFatalError)
+	if due := tell(2, 3).Violations[0].Facts.Due; due != "NOT_LEADER_OR_FOLLOWER" {
+		t.Errorf("by the facts, %q was due", due)
+	}
 	for _, v := range []judge.Verdict{tell(1, 3), tell(2, 2), tell(2, 1)} {
 		judgetest.WantsExcused(t, v, judge.Holds, "fatal-error by unsteady-cluster")
 	}

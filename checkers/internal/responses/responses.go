@@ -273,7 +273,7 @@ func (q *inquiry) accuse(kind string, f finding, sentence string) {
 	} else if q.it.Topic != "" && q.it.Partition >= 0 {
 		facts = judge.About(q.partition())
 	}
-	facts.Group, facts.Symptom = q.x.Group, q.x.Request.String()
+	facts.Group, facts.Symptom, facts.Due = q.x.Group, q.x.Request.String(), f.due
 	if q.code != 0 {
 		facts.Symptom += " " + codeName(q.code)
 	}

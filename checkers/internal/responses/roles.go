@@ -185,8 +185,8 @@ func (q *inquiry) due() string {
 
 // unlessDisturbed is for an error that a foreign server may give for lack of a better one.
 func (q *inquiry) unlessDisturbed(f finding, undisturbed bool) finding {
-	if code := q.due(); code != "" {
-		f.why += ", and " + code + " was due"
+	if f.due = q.due(); f.due != "" {
+		f.why += ", and " + f.due + " was due"
 		return f
 	}
 	return f.given(q.traits.NodeEvents || undisturbed, unsteadyCluster)
