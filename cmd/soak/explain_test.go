@@ -40,7 +40,7 @@ func TestExplainNamesTheFaultyNodeAndWhatItDid(t *testing.T) {
 		{"startup-gate-has-leader", "NODE tried to propose", "NODE .* tries to propose"},
 		{"elected-before-commit", `NODE claimed "elected"`, "NODE reports: .*elected"},
 		{"acks-before-replication", `NODE acknowledged .* lost\n(.*\n)+cause .*partition of NODE`, "NODE acknowledges .* although its high watermark"},
-		{"isr-shrink-before-commit", `NODE acknowledged .* lost\nthen .*NODE truncated.*\n(.*\n)+background +When NODE .* no longer an in-sync replica`, "NODE acknowledges offsets"},
+		{"isr-shrink-before-commit", `NODE acknowledged .* lost\nwhen .*\nthen .*NODE truncated.*\n(.*\n)*background +When NODE .* no longer an in-sync replica`, "NODE acknowledges offsets"},
 		{"pipelined-reorder", `.* after that to a later request .*\nwhen .* on NODE`, "NODE acknowledges offsets"},
 	} {
 		t.Run(c.bug, func(t *testing.T) {

@@ -42,7 +42,7 @@ func TestPictures(t *testing.T) {
 	}{
 		{"live-160", board, "pre", "pre", 800},
 		{"report-timeline", timeline, "#timeline", "#timeline-section .legend", 800},
-		{"report-story", story, "#violation-1", "#violation-1 .lineage", 800},
+		{"report-story", story, "#violation-1", "#violation-1 .inferred", 800},
 		{"gate", gate, "header", "#gate-runs", 960},
 		{"history", nights, "header", ".series", 1100},
 	} {

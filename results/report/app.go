@@ -179,9 +179,19 @@ func (c *collected) appLog(most int) (lines []Moment) {
 	return lines
 }
 
-// explainApp leaves the steps to the violations, which carry them.
+// explainApp takes the steps from the violation, which carries them.
 func explainApp(in Input) *Explanation {
 	c := begin(in)
 	c.span()
-	return &Explanation{Faults: c.faults, Notes: c.Notes, Log: c.appLog(appLogExplained)}
+	x := &Explanation{Report: in.Report, Faults: c.faults, Notes: c.Notes, Log: c.appLog(appLogExplained)}
+	if first := c.first(); first != nil {
+		x.Observed, x.Expected = stated(labelled("first", narrate.Deed(first.V))), stated(labelled("guarantee", narrate.Checker(first.Checker).What))
+		if a := first.V.Facts.App; a != nil {
+			x.Inferred = stated(labelled("cause", a.Reason), labelled("remedy", a.Remedy))
+			for _, st := range a.Steps {
+				x.Steps = append(x.Steps, Moment{At: c.Clock(st.Time), Text: st.Text})
+			}
+		}
+	}
+	return x
 }

@@ -74,6 +74,9 @@ func collect(in Input) *collected {
 	c.read(history.HistoryFile, c.operationLine)
 	for _, s := range c.stories {
 		s.findWindow()
+		if _, to := s.reach(); c.Run.Outside() {
+			s.lineage.FollowLeaders(to)
+		}
 	}
 	c.read(history.EventsFile, c.eventLine)
 	c.read(history.MetricsFile, c.metricLine)

@@ -2,13 +2,11 @@ package report
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
 	"soak/checkers"
 	"soak/history"
-	"soak/results/words"
 )
 
 // coordinatedStory is what the story of a group or of transactions is about. Coordinators emit no
@@ -111,28 +109,24 @@ func (s *story) takesCoordinated(op *history.Operation) bool {
 	return cmp.Or(op.Complete, op.Invoke) >= s.from && op.Invoke <= s.to
 }
 
-// contextStep gives one row to an operation that the verdict does not rest on.
-func (s *story) contextStep(op *history.Operation) step {
-	k, plain := s.coordinated, *op
-	plain.Library = "" // it is the same in every row
-	asked, answered := words.Operation(&plain)
-	st := step{at: op.Invoke, from: clientLane, to: clientLane, id: op.ID, rank: 2, failed: op.Outcome != history.OK,
-		Text: fmt.Sprintf("%s: %s → %s", cmp.Or(op.Client, "a client"), asked, answered)}
-	if op.Attempt() != nil && s.c.Run.IsNode(op.Node) {
-		st.to = op.Node
-	}
-	switch op.Payload().(type) {
-	case *history.DeliveryOp, *history.OffsetFetchOp, *history.GroupRequestOp: // there are many
-		st.rank = 3
+// rankOf ranks an operation that the verdict does not rest on.
+func (k *coordinatedStory) rankOf(op *history.Operation) rank {
+	if k.commit != nil && k.commit.ID == op.ID {
+		return essential
 	}
 	if k.txns[txnOf(op)] {
-		st.rank = 1
+		return important
 	}
-	if k.commit != nil && k.commit.ID == op.ID {
-		st.rank = 0
+	switch op.Payload().(type) {
+	case *history.DeliveryOp, *history.OffsetFetchOp, *history.GroupRequestOp:
+		return frequent
 	}
-	return st
+	return ordinary
 }
+
+// ofTransaction reports whether the story is that of one transaction. Its evidence then holds all
+// that it tells of clients, and each read is cut down to the records concerned.
+func (s *story) ofTransaction() bool { return s.V.Facts.Transaction != nil }
 
 // ofCoordinators reports whether a partition is one of a coordinator's log.
 func ofCoordinators(partition string) bool {
@@ -141,23 +135,6 @@ func ofCoordinators(partition string) bool {
 
 // starting reports whether the cluster was not ready yet at an instant.
 func (c *collected) starting(at int64) bool { return at <= c.Run.Phase("start").End }
-
-// coordinatedEvent says of some events whether they concern a group or a transaction. Raft's
-// elections do only by their result, and the cluster's start does not at all.
-func (s *story) coordinatedEvent(e *history.Event) (concerns, decided bool) {
-	if s.c.starting(e.Time) && !s.c.starting(s.at()) {
-		return false, true
-	}
-	switch b := e.Body.(type) {
-	case *history.RoleChange:
-		return b.Role == history.RoleLeader, true
-	case *history.Apply: // a coordinator moves with the leader of its log
-		if ofCoordinators(b.Key) {
-			return e.Node == b.Proposer, true
-		}
-	}
-	return false, false
-}
 
 // coordinatedLog keeps the lines about the story's partitions, those of nodes that become
 // coordinators, those that name the group, and warnings.

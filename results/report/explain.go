@@ -12,14 +12,20 @@ import (
 // Explanation is the first story of the report, in text. It leaves out what an injected bug says
 // of itself: the violation must be understood from what the nodes did.
 type Explanation struct {
-	Report     *checkers.Report // with the checker first whose violation is told
-	Origin     []narrate.Line   // the step that went wrong, and the violation at the other end
-	Faults     []history.Fault
-	Background []string // sentences: who was in sync, what the node knew
-	Lineage    []Moment // how it came about: earlier changes of the same partition, group or transaction
-	Steps      []Moment
-	Log        []Moment
-	Notes      []string // what could not be read
+	Report *checkers.Report // with the checker first whose violation is told
+	Faults []history.Fault
+
+	Observed []narrate.Line // what the records show
+	Expected []narrate.Line // what a correct server would have done
+	Inferred []narrate.Line // what Soak concludes; it may be wrong
+	Steps    []Moment       // all that led to the violation and shows it, in the order of time
+	Log      []Moment
+	Notes    []string // what could not be read
+
+	// These repeat parts of the above.
+	Origin     []narrate.Line // the step that went wrong, and the violation at the other end
+	Background []string       // sentences: who was in sync, what the node knew
+	Lineage    []Moment       // the steps that change the same partition, group or transaction
 }
 
 // Moment is a step of an explanation, or a line of a log.
@@ -57,21 +63,27 @@ func Explain(in Input) *Explanation {
 			return op.Drain == nil && op.ID != l.op.ID && (l.took == nil || op.ID != l.took.ID)
 		})
 	}
-	if step, concerns := s.lineage.WentWrong(); step != nil {
-		label := "went wrong"
-		if !concerns {
-			label = "elsewhere"
-		}
-		origin = slices.Insert(origin, 0, narrate.Line{Label: label, Text: fmt.Sprintf("at %s, %s", c.Clock(step.At), step.Text)})
+	out := &Explanation{
+		Report: in.Report, Faults: c.faults, Notes: c.Notes, Expected: s.Expected(), Inferred: s.Inferred(),
+		Observed: slices.Concat(stated(labelled("first", narrate.Deed(s.V)), labelled("when", c.Narrator().When(s.V))), s.Observed(), origin),
+		Origin:   append(stated(s.wentWrong()), origin...), Background: s.background(),
 	}
-	out := &Explanation{Report: in.Report, Origin: origin, Faults: c.faults, Notes: c.Notes, Background: s.background(), Lineage: s.Lineage()}
+	if s.Knew != nil { // the page has a section for it
+		label := "background"
+		for _, text := range out.Background {
+			out.Observed, label = append(out.Observed, labelled(label, text)), ""
+		}
+	}
 	room := explainedSteps
 	if s.ofTransaction() { // a request that is left out may be the one that matters
 		room = min(maxSteps, len(s.V.Evidence)+explainedSteps/2+1)
 	}
 	steps, _ := s.steps(room)
 	for _, st := range steps {
-		out.Steps = append(out.Steps, Moment{At: c.Clock(st.at), Text: st.Text, Evidence: st.Evidence})
+		m := Moment{At: c.Clock(st.at), Text: st.Text, Evidence: st.Evidence, Doubted: st.Doubted}
+		if out.Steps = append(out.Steps, m); st.rank == traced {
+			out.Lineage = append(out.Lineage, m)
+		}
 	}
 	lines := slices.DeleteFunc(s.Log.Lines, func(l logLine) bool { return l.event == "bug" })
 	for _, l := range s.closest(lines, explainedLines) {

@@ -88,24 +88,23 @@ func (c *collected) follow(kind []byte, at int64, line []byte) {
 	}
 }
 
-// Lineage is how the violation came about: the changes of what it is about, and the violations that
-// came before it. Those are marked as evidence.
-func (s *story) Lineage() []Moment {
-	links := s.lineage.Links(s.c.room(maxLinks, 4))
-	changes := len(links)
-	for _, f := range s.forerunners() {
-		links = append(links, lineage.Link{At: f.V.Time, Text: f.Checker + " is violated: " + narrate.Deed(f.V)})
+func linkStep(l lineage.Link) step {
+	at := placeOf(l.Event)
+	return step{at: l.At, from: at, to: at, rank: traced, failed: l.Doubted, Text: l.Text, Evidence: l.Evidence, Doubted: l.Doubted}
+}
+
+// placeOf is the node on which a link is drawn. A committed entry is of the whole cluster.
+func placeOf(e *history.Event) int32 {
+	if e == nil {
+		return nowhere
 	}
-	order := make([]int, len(links))
-	for i := range order {
-		order[i] = i
+	switch b := e.Body.(type) {
+	case *history.StepSeen:
+		return cmp.Or(b.Of, nowhere)
+	case *history.Apply:
+		return nowhere
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(links[a].At, links[b].At) })
-	var out []Moment
-	for _, i := range order {
-		out = append(out, Moment{At: s.c.Clock(links[i].At), Text: links[i].Text, Evidence: i >= changes || links[i].Evidence, Doubted: links[i].Doubted})
-	}
-	return out
+	return cmp.Or(e.Node, nowhere)
 }
 
 // forerunners are what other checkers found no later in the same partition, group or transaction:

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/secret"
 	"soak/results/internal/serverlog"
 	"soak/results/words"
 )
@@ -34,6 +35,7 @@ const (
 	logAfter    = int64(500e6)
 	logAround   = int64(250e6) // beside what became of lost records
 	maxLogLines = 40           // of a story
+	maxLogText  = 600          // characters of a line with its fields
 	maxLogKept  = 4000         // while reading
 )
 
@@ -126,8 +128,8 @@ type excerpt struct {
 // logs reports whether the story shows what was logged at an instant: when it was violated, and
 // when what became of lost records.
 func (s *story) logs(at int64) bool {
-	near := func(e *history.Event) bool { return e != nil && at >= e.Time-logAround && at <= e.Time+logAround }
-	return at >= s.at()-logBefore && at <= s.at()+logAfter || s.lost != nil && (near(s.lost.led) || near(s.lost.cut))
+	near := func(t int64) bool { return at >= t-logAround && at <= t+logAround }
+	return at >= s.at()-logBefore && at <= s.at()+logAfter || s.lost != nil && slices.ContainsFunc(s.lost.fate, near)
 }
 
 var nodeName = regexp.MustCompile(`\bn\d+\b`)
@@ -186,15 +188,31 @@ func readLogLine(line []byte, at int64, node int32) (logLine, bool) {
 		l.rank = 1
 	}
 	parts := []string{text("level"), text("msg")}
-	if l.event == "" { // an event's message says it all
-		for _, k := range []string{"peer", "error", "address", "topic", "partition", "client"} {
-			if v, ok := fields[k]; ok {
-				parts = append(parts, fmt.Sprintf("%s=%v", k, v))
-			}
-		}
+	if _, audit, _ := history.ParseEvent(line); !audit { // an audit event's message says it all
+		parts = append(parts, logFields(line)...)
 	} else if e := text("error"); e != "" && e != text("msg") {
 		parts = append(parts, "error="+e)
 	}
-	l.Text = words.Shorten(strings.TrimSpace(strings.Join(parts, " ")), 300)
+	l.Text = words.Shorten(strings.TrimSpace(strings.Join(parts, " ")), maxLogText)
 	return l, true
+}
+
+// logFields are a JSON line's other fields, in its own order. Values stay as they were written: as
+// floats, large offsets and ids would lose digits.
+func logFields(line []byte) (fields []string) {
+	d := json.NewDecoder(bytes.NewReader(line))
+	_, _ = d.Token() // the brace of a line that has been decoded before
+	for d.More() {
+		key, _ := d.Token()
+		var raw json.RawMessage
+		if d.Decode(&raw) != nil {
+			break
+		}
+		value := string(raw)
+		isText := json.Unmarshal(raw, &value) == nil
+		if name, _ := key.(string); !isText || name != "time" && name != "level" && name != "msg" {
+			fields = append(fields, secret.Field(name, value))
+		}
+	}
+	return fields
 }

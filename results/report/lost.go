@@ -12,25 +12,21 @@ import (
 	"soak/results/words"
 )
 
-// lostStory is what a story of lost records has to show besides what happened close to them: who
-// took over without them, who cut them off, and the first send that was given an offset of theirs.
-// All of that may be many seconds later.
+// lostStory is what the clients saw of lost records: the send that lost the first, and the next
+// send that was given its offset. The lineage tells what the nodes did with it.
 type lostStory struct {
 	partition partition
 	op        *history.Operation // the first send that lost records
 	offset    int64              // of the first lost record; -1: the client was not told
 	seq       uint64             // of that record
 
-	took     *history.Operation
-	led, cut *history.Event
-	said     []*history.Event // the partition's states by the word of whom acknowledged it
+	took *history.Operation
+	fate []int64          // when a node led without it, and when one cut it off
+	said []*history.Event // the partition's states by the word of whom acknowledged it
 }
 
-// Bounds of what a story of lost records looks for.
-const (
-	maxSaid  = 256
-	cutAfter = int64(10e9) // beyond the first cut found by so much, an earlier one is not looked for: nodes' events are nearly in the order of time
-)
+// maxSaid bounds the states that are kept of the node that acknowledged.
+const maxSaid = 256
 
 // newLostStory reads the first lost record off a violation; nil if it is of another kind.
 func newLostStory(v *checkers.Violation) *lostStory {
@@ -48,31 +44,24 @@ func newLostStory(v *checkers.Violation) *lostStory {
 	if i := int(l.seq - op.Produce.FirstSeq); i < len(op.Produce.Offsets) {
 		l.offset = op.Produce.Offsets[i]
 	}
+	for _, change := range []*checkers.LogChange{v.Facts.Takeover, v.Facts.Truncation} {
+		if change != nil {
+			l.fate = append(l.fate, change.Time)
+		}
+	}
 	return l
 }
 
-// wants reports whether states at an instant may still tell what became of the records.
-func (l *lostStory) wants(kind []byte, at int64) bool {
-	return string(kind) == "partition" && at >= l.op.Invoke-before && (l.led == nil || l.cut == nil || at <= max(l.led.Time, l.cut.Time)+cutAfter)
+// wants reports whether a state may tell the high watermark at an acknowledgement.
+func (l *lostStory) wants(kind []byte, at int64, line []byte) bool {
+	return string(kind) == "partition" && at >= l.op.Invoke-before && len(l.said) < maxSaid && int32(field(line, `"node":`)) == l.op.Node
 }
 
 // event takes a state of the partition.
 func (l *lostStory) event(e *history.Event) {
 	b, ok := e.Body.(*history.Partition)
-	if !ok || l.partition != (partition{b.Topic, b.Partition}) {
-		return
-	}
-	if e.Node == l.op.Node && b.Role == "leader" && len(l.said) < maxSaid {
+	if ok && l.partition == (partition{b.Topic, b.Partition}) && e.Node == l.op.Node && b.Role == "leader" && len(l.said) < maxSaid {
 		l.said = append(l.said, e)
-	}
-	if l.offset < 0 || e.Time < l.op.Invoke || b.LogEnd > l.offset {
-		return
-	}
-	if b.Cause == "truncation" && (l.cut == nil || e.Time < l.cut.Time) {
-		l.cut = e
-	}
-	if b.Role == "leader" && e.Node != l.op.Node && (l.led == nil || e.Time < l.led.Time) {
-		l.led = e
 	}
 }
 
@@ -95,24 +84,13 @@ func (l *lostStory) operation(h opHead, whole func() (*history.Operation, error)
 // until is the last instant that the story must reach.
 func (l *lostStory) until() int64 {
 	at := int64(0)
-	if l.cut != nil {
-		at = l.cut.Time
+	for _, t := range l.fate {
+		at = max(at, t)
 	}
 	if l.took != nil {
 		at = max(at, l.took.Complete)
 	}
 	return at
-}
-
-// means says what an event meant to the records, and whether it meant anything.
-func (l *lostStory) means(e *history.Event) (words string, matters bool) {
-	switch {
-	case sameEvent(e, l.led):
-		return fmt.Sprintf(". It leads although its log lacks %s, at offset %d", l.record(), l.offset), true
-	case sameEvent(e, l.cut):
-		return fmt.Sprintf(". That deletes %s, at offset %d", l.record(), l.offset), true
-	}
-	return "", false
 }
 
 // record names the first lost record.
@@ -218,7 +196,7 @@ func (s *story) Lost() string {
 	}
 	n := s.V.Facts.Records
 	if sends == 0 || n == 0 {
-		return strings.TrimSpace(all + " " + s.inSync())
+		return all
 	}
 	text := fmt.Sprintf("%s This story is about %s, acknowledged in %s %s.", all,
 		words.Plural(n, "record"), words.Plural(sends, "write"), span.words(s.c))
@@ -226,12 +204,15 @@ func (s *story) Lost() string {
 		text += fmt.Sprintf(" They have %s of the %s offsets from %d to %d. Other offsets belong to other writes.",
 			words.Count(n), words.Count(o.Last-o.First+1), o.First, o.Last)
 	}
-	return strings.TrimSpace(text + " " + s.inSync())
+	return strings.TrimSpace(text)
 }
 
 // inSync says which replicas had to hold the first lost record; "" if that is not known.
 func (s *story) inSync() string {
 	if s.lost == nil || s.lost.op.Produce.Acks != -1 {
+		return ""
+	}
+	if w := s.lost.op.Produce.Wire; w != nil && w.Code != 0 { // replication has no part in it
 		return ""
 	}
 	isr := s.c.states.placings[s.lost.partition].at(s.lost.op.Complete).isr

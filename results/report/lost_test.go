@@ -74,6 +74,9 @@ func lose(t *testing.T) Input {
 	r.Operation(&drain)
 	v.Evidence = append(v.Evidence, string(opLine(t, &drain)))
 	v.Facts = checkers.Facts{AtFault: []int32{3}, Topic: "orders", Partition: new(int32(0)), Records: 10, Offsets: &checkers.Range{First: 100, Last: 114}}
+	v.Facts.Producer = &checkers.Producer{ID: 1, Incarnation: 1, FirstSeq: 10, LastSeq: 19}
+	v.Facts.Takeover = &checkers.LogChange{Node: 1, Time: base + 22*second, LeaderEpoch: 2, LogEnd: 100}
+	v.Facts.Truncation = &checkers.LogChange{Node: 3, Time: base + 33*second, LeaderEpoch: 2, LogEnd: 100}
 	other := v
 	other.Facts.Records, other.Facts.Offsets = 5, &checkers.Range{First: 105, Last: 109}
 	totals := checkers.Totals{Violations: 2, Lost: checkers.Lost{Records: 15, Partitions: []string{"orders-0"}, From: v.Time, To: v.Time + second}}
@@ -178,7 +181,10 @@ func TestAllThatWasLostIsTold(t *testing.T) {
 	if n := strings.Count(page, all); n != 2 {
 		t.Errorf("%q stands %d times, want at the top and in the story", all, n)
 	}
-	if want := "This story is about 10 records, acknowledged in 2 writes from 20.010 s to 21.010 s. They have 10 of the 15 offsets from 100 to 114. Other offsets belong to other writes. When the first record was acknowledged, the in-sync replicas of orders-0 were n1, n2, n3. With acks=all, each of them must hold a record before it is acknowledged."; !strings.Contains(page, want) {
+	if want := "This story is about 10 records, acknowledged in 2 writes from 20.010 s to 21.010 s. They have 10 of the 15 offsets from 100 to 114. Other offsets belong to other writes."; !strings.Contains(page, want) {
+		t.Errorf("the page does not say %q", want)
+	}
+	if want := "When the first record was acknowledged, the in-sync replicas of orders-0 were n1, n2, n3. With acks=all, each of them must hold a record before it is acknowledged."; !strings.Contains(page, want) {
 		t.Errorf("the page does not say %q", want)
 	}
 	if n := strings.Count(page, "<td>n3 acknowledged 5 records"); n != 1 {
@@ -251,7 +257,7 @@ func TestTheLogOfALossReachesTheCut(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(in.Dir, "logs", "n3.log"), []byte(line), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if page := draw(t, in); !strings.Contains(page, "<td>INFO cut back to 100</td>") {
+	if page := draw(t, in); !strings.Contains(page, "<td>INFO cut back to 100 ") {
 		t.Error("the log does not tell of the cut")
 	}
 }

@@ -3,20 +3,22 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"html/template"
 	"slices"
+	"strings"
 
 	"soak/checkers"
 	"soak/history"
+	"soak/results/internal/lineage"
+	"soak/results/narrate"
 	"soak/results/words"
 )
 
 // step is one row of a story: something that happened at one place, or went from one to another.
 type step struct {
 	at       int64
-	nth      int    // in the story
-	from, to int32  // nodes, clientLane, or nowhere; equal: it happened there
-	rank     int    // lower is kept longer where there are too many
+	nth      int   // in the story
+	from, to int32 // nodes, clientLane, or nowhere; equal: it happened there
+	rank     rank
 	id       string // of an operation
 	answer   bool   // of a message: drawn as one that goes back
 	failed   bool   // of a message: it did not arrive, or its answer was not ok
@@ -24,6 +26,7 @@ type step struct {
 	Text     string
 	Fault    bool
 	Evidence bool // the verdict rests on it
+	Doubted  bool // the simulator has seen something that speaks against it
 	Aside    bool // it only surrounds what went wrong
 }
 
@@ -33,75 +36,38 @@ const (
 	clientLane = int32(-2)
 )
 
-// maxSteps bounds the rows of a story.
-const maxSteps = 48
+// rank says which steps stay where there are too many: the lower ones.
+type rank int
 
-// sequence is a story's steps, in order.
-type sequence struct {
-	s       *story
-	Rows    []row
-	LeftOut int // for want of room
-}
+const (
+	traced    rank = iota // the lineage has chosen it
+	essential             // the violation cannot be understood without it
+	important
+	ordinary
+	frequent
+	incidental
+)
 
-// row is a step as it stands on the page.
-type row struct {
-	step
-	At      string
-	Gap     int64  // since the row before, if it is worth telling
-	ID      string // of an operation that the violation names
-	Drawing template.HTML
-}
-
-// Steps are what happened.
-func (s *story) Steps() sequence {
-	steps, leftOut := s.steps(s.c.room(maxSteps, 12))
-	out := sequence{s: s, LeftOut: leftOut}
-	digits, led := digitsOf(steps, s.c.From), s.Partitions()
-	for i, st := range steps {
-		r := row{step: st, At: s.c.ClockTo(st.at, digits), Drawing: s.c.drawStep(st, led)}
-		if slices.Contains(s.V.Operations, st.id) {
-			r.ID = st.id
-		}
-		if i > 0 && st.at-steps[i-1].at >= 250e6 {
-			r.Gap = st.at - steps[i-1].at
-		}
-		out.Rows = append(out.Rows, r)
-	}
-	return out
-}
-
-// digitsOf is how many digits tell a story's rows apart, from three to six.
-func digitsOf(steps []step, from int64) int {
-	digits := 3
-	for i := 1; i < len(steps); i++ {
-		for digits < 6 && steps[i].at != steps[i-1].at && secondsTo(steps[i].at-from, digits) == secondsTo(steps[i-1].at-from, digits) {
-			digits++
-		}
-	}
-	return digits
-}
-
-// steps are as many as there is room for, and how many are left out.
+// steps are the one list that terminal, page and Markdown show: the lineage, and as many of the
+// records around the violation as there is room for.
 func (s *story) steps(room int) (out []step, leftOut int) {
 	// In this order within an instant: a node that is let go on does so after the fault's end.
 	for i := range s.c.faults {
 		out = append(out, s.faultSteps(&s.c.faults[i])...)
 	}
-	out = append(out, s.leaderSteps()...)
-	leftOut = s.cut
-	for _, e := range s.events {
-		if s.dropsEvent(e) {
-			leftOut++
-			continue
-		}
-		out = append(out, s.eventStep(e))
-	}
+	links := s.lineage.Links(s.c.room(maxLinks, 4))
+	events, dropped := s.eventSteps(links)
+	out, leftOut, room = append(out, events...), s.cut+dropped, room+len(links)
 	for _, op := range s.operations {
 		if s.drops(op) {
 			leftOut++
 			continue
 		}
 		out = append(out, s.operationSteps(op)...)
+	}
+	for _, f := range s.forerunners() {
+		text := f.Checker + " is violated: " + narrate.Deed(f.V)
+		out, room = append(out, step{at: f.V.Time, from: nowhere, to: nowhere, rank: traced, Text: text, Evidence: true}), room+1
 	}
 	slices.SortStableFunc(out, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	for i := range out {
@@ -118,21 +84,33 @@ func (s *story) steps(room int) (out []step, leftOut int) {
 	return out, leftOut
 }
 
-// leaderSteps are the changes of leader and ISR on a server that emits no events of its own. They
-// begin with the state that held before.
-func (s *story) leaderSteps() (out []step) {
-	if !s.c.Run.Outside() {
-		return nil
-	}
-	from, to := s.reach()
-	for _, p := range s.Partitions() {
-		for _, x := range s.c.placed(p) {
-			if x.to >= from && x.from <= to {
-				out = append(out, step{at: x.from, from: nowhere, to: nowhere, rank: 1, Text: x.title})
+// eventSteps tell each event once. They keep the nodes' own order within an instant.
+func (s *story) eventSteps(links []lineage.Link) (out []step, leftOut int) {
+	for _, e := range s.events {
+		st := s.eventStep(e)
+		i := slices.IndexFunc(links, func(l lineage.Link) bool { return l.At == e.Time && sameEvent(l.Event, e) })
+		if i >= 0 { // the link takes the event's place, unless both say something of their own
+			link := linkStep(links[i])
+			links = slices.Delete(links, i, i+1)
+			if strings.HasPrefix(st.Text, link.Text) {
+				link.Text = st.Text
 			}
+			if st.rank == essential && !strings.HasPrefix(link.Text, st.Text) {
+				out = append(out, st)
+			} else {
+				link.Evidence = st.Evidence
+			}
+			out = append(out, link)
+		} else if s.dropsEvent(e) {
+			leftOut++
+		} else {
+			out = append(out, st)
 		}
 	}
-	return out
+	for _, l := range links {
+		out = append(out, linkStep(l))
+	}
+	return out, leftOut
 }
 
 // distance weighs what comes after an instant double: causes come before.
@@ -140,20 +118,20 @@ func distance(t, at int64) int64 { return max(at-t, 2*(t-at)) }
 
 // eventStep is an event at its place, with what it means to the story.
 func (s *story) eventStep(e *history.Event) step {
-	st := step{at: e.Time, from: e.Node, to: e.Node, Text: words.Event(e), rank: 2, Evidence: s.told[string(history.AppendEvent(nil, e))]}
+	st := step{at: e.Time, from: e.Node, to: e.Node, Text: words.Event(e), rank: ordinary, Evidence: s.told[string(history.AppendEvent(nil, e))]}
 	if e.Node == 0 { // the runner, not a broker 0
 		st.from, st.to = clientLane, clientLane
 	}
 	switch b := e.Body.(type) {
 	case *history.Started, *history.Bug:
-		st.rank = 1
+		st.rank = important
 	case *history.RoleChange:
 		if b.Role == history.RoleLeader || b.Role == history.RoleFollower {
-			st.rank = 1
+			st.rank = important
 		}
 	case *history.LeaderCheck:
 		if b.Role != history.RoleLeader {
-			st.failed, st.rank = true, 1
+			st.failed, st.rank = true, important
 		}
 	case *history.Propose:
 		st.failed = b.Outcome != history.ProposeAccepted
@@ -175,14 +153,14 @@ func (s *story) eventStep(e *history.Event) step {
 		}
 	case *history.Partition:
 		if b.Cause == "truncation" {
-			st.rank = 1
+			st.rank = important
 		}
 	case *history.Exit:
-		st.from, st.to, st.rank = b.Of, b.Of, 1
+		st.from, st.to, st.rank = b.Of, b.Of, important
 	case *history.LogLine:
-		st.from, st.to, st.rank = b.Of, b.Of, 1
+		st.from, st.to, st.rank = b.Of, b.Of, important
 	case *history.Stall:
-		st.rank = 1
+		st.rank = important
 		if b.What == history.StallDisk || e.Node == 0 {
 			st.from, st.to = nowhere, nowhere
 		}
@@ -190,11 +168,9 @@ func (s *story) eventStep(e *history.Event) step {
 	more, matters := "", false
 	if s.Knew != nil {
 		more, matters = s.Knew.means(e)
-	} else if s.lost != nil {
-		more, matters = s.lost.means(e)
 	}
 	if matters || st.Evidence {
-		st.rank = 0
+		st.rank = essential
 	}
 	st.Text += more
 	return st
@@ -212,11 +188,11 @@ func difference(a *history.Apply) string {
 // operationSteps are a request and its answer.
 func (s *story) operationSteps(op *history.Operation) []step {
 	if s.ofTransaction() {
-		return s.transactionSteps(op)
+		return s.briefSteps(op, essential, true)
 	}
-	if s.coordinated != nil && op.Tagged != nil {
-		if op = s.coordinated.narrowed(op); !s.ids[op.ID] {
-			return []step{s.contextStep(op)}
+	if k := s.coordinated; k != nil && op.Tagged != nil {
+		if op = k.narrowed(op); !s.ids[op.ID] {
+			return s.briefSteps(op, k.rankOf(op), false)
 		}
 	}
 	asked, answered := words.Operation(op)
@@ -229,16 +205,16 @@ func (s *story) operationSteps(op *history.Operation) []step {
 		asks = who + ": "
 	}
 	// Where the client library chose the node, it is not recorded: then from and to are the clients.
-	ask := step{at: op.Invoke, from: clientLane, to: op.Node, Text: asks + asked, rank: 3, Aside: s.aside(op), id: op.ID}
+	ask := step{at: op.Invoke, from: clientLane, to: op.Node, Text: asks + asked, rank: frequent, Aside: s.aside(op), id: op.ID}
 	ask.Evidence = s.cited[op.ID] && !ask.Aside
 	if s.coordinated != nil { // plain reads and writes matter less than the coordinator's requests
-		ask.rank = 4
+		ask.rank = incidental
 	}
 	if s.ids[op.ID] && (s.metadata == nil || !s.metadata.ok || s.metadata.inside[op.ID]) {
-		ask.rank = 1
+		ask.rank = important
 	}
 	if ask.Evidence {
-		ask.rank = 0
+		ask.rank = essential
 	}
 	failed := op.Outcome != history.OK
 	if l := s.lost; l != nil {
@@ -249,7 +225,7 @@ func (s *story) operationSteps(op *history.Operation) []step {
 				answered, failed = answered+" "+above, true
 			}
 		case l.took != nil && op.ID == l.took.ID:
-			ask.rank = 0
+			ask.rank = essential
 			when := "was acknowledged before"
 			if op.Complete < l.op.Complete {
 				when = "will be acknowledged again"
@@ -271,6 +247,37 @@ func (s *story) operationSteps(op *history.Operation) []step {
 	return []step{ask, answer}
 }
 
+// briefSteps give a request and its answer one row, as groups and transactions have many. A late
+// request has two: when it was sent, and when the broker got it.
+func (s *story) briefSteps(op *history.Operation, r rank, evidence bool) []step {
+	plain := *op
+	plain.Library = "" // it is the same in every row
+	asked, answered := words.Operation(&plain)
+	if blame := narrate.Blame(s.V, op); blame != "" {
+		answered += ". " + blame
+	}
+	who, a := cmp.Or(op.Client, "a client"), op.Attempt()
+	st := step{at: op.Invoke, from: clientLane, to: clientLane, id: op.ID, rank: r, failed: op.Outcome != history.OK, Evidence: evidence,
+		Text: fmt.Sprintf("%s: %s → %s", who, asked, answered)}
+	if t, whole := op.Payload().(*history.TransactionOp); whole && evidence {
+		st.Text = fmt.Sprintf("%s: %s. Its outcome for the client: %s", who, asked, t.Result)
+	}
+	if a == nil && evidence { // an outcome or a read follows the requests that it sums up
+		st.at, st.failed = op.Complete, false
+	}
+	if a != nil && s.c.Run.IsNode(op.Node) {
+		st.to = op.Node
+	}
+	if a == nil || a.Fate != history.FateLate {
+		return []step{st}
+	}
+	held := st
+	held.to, held.failed = clientLane, true
+	held.Text = fmt.Sprintf("%s sends %s v%d. It is held back, and the client's connection breaks", who, a.Request, a.Version)
+	st.at = a.Delivered
+	return []step{held, st}
+}
+
 // faultSteps are the beginning and the end of a fault that is active in the story's time, however
 // long before that it began, or that the violation names.
 func (s *story) faultSteps(f *history.Fault) []step {
@@ -278,10 +285,10 @@ func (s *story) faultSteps(f *history.Fault) []step {
 	if !f.Proven() || !named && (f.Effective > s.to || f.Healed != 0 && f.Healed < s.from) {
 		return nil
 	}
-	begin := step{at: f.Effective, from: nowhere, to: nowhere, Fault: true, rank: 1}
+	begin := step{at: f.Effective, from: nowhere, to: nowhere, Fault: true, rank: important}
 	begin.Text = fmt.Sprintf("fault %d begins: %s", f.ID, s.c.says(f, s.concern()))
 	if named {
-		begin.rank = 0
+		begin.rank = essential
 	}
 	if len(f.Nodes) > 0 {
 		begin.from, begin.to = f.Nodes[0], f.Nodes[0]
@@ -300,62 +307,4 @@ func (s *story) faultSteps(f *history.Fault) []step {
 	end := begin
 	end.at, end.Text = f.Healed, fmt.Sprintf("fault %d ends: %s", f.ID, words.Fault(f))
 	return []step{begin, end}
-}
-
-// drawStep draws a row's lanes: what each node was then, and what happened.
-func (c *collected) drawStep(st step, led []partition) template.HTML {
-	var out svg
-	x := func(place int32) percent { // of the clients, or of a node
-		return percent((float64(slices.Index(c.Nodes, place)) + 1.5) / float64(len(c.Nodes)+1) * 100)
-	}
-	lane := func(class string, place int32) { out.upright(class, x(place), 0, "100%") }
-	out.open("svg", "class", "row", "width", "100%", "height", "100%", "aria-hidden", "true")
-	lane("life clients", clientLane)
-	for _, node := range c.Nodes {
-		if c.states.leads[node].at(st.at) != 0 {
-			lane("leads", node)
-		}
-		lane("life "+c.stateAt(node, st.at), node)
-		if slices.ContainsFunc(led, func(p partition) bool { return c.states.placings[p].at(st.at).ledBy(node) }) {
-			lane("pleads", node)
-		}
-	}
-	class, shape := "msg", circle
-	if st.failed {
-		class, shape = class+" failed", cross
-	}
-	if st.answer {
-		class += " answer"
-	}
-	if st.Evidence {
-		class += " cited"
-	}
-	const middle = 14
-	switch {
-	case st.from == nowhere && st.to == nowhere:
-	case st.Fault:
-		out.symbol("at fault", x(st.from), middle, square, "")
-	case x(st.from) == x(st.to):
-		out.symbol("at "+class, x(st.from), middle, shape, "")
-	default:
-		out.empty("line", "class", class, "x1", x(st.from), "x2", x(st.to), "y1", middle, "y2", middle)
-		shape = toRight
-		if x(st.to) < x(st.from) {
-			shape = toLeft
-		}
-		out.symbol("head "+class, x(st.to), middle, shape, "")
-	}
-	out.close("svg")
-	return out.html()
-}
-
-// stateAt is a node's state at an instant, as the class of its drawing.
-func (c *collected) stateAt(node int32, at int64) string {
-	class := "up"
-	for _, s := range c.statesOf[node] {
-		if s.from <= at && at < s.to {
-			class = s.class
-		}
-	}
-	return class
 }

@@ -151,7 +151,7 @@ func (s *story) about(e *history.Event) {
 
 // wants reports whether an event may belong to the story, before all of it is read.
 func (s *story) wants(kind []byte, at int64, line []byte) bool {
-	return at >= s.from && at <= s.to && string(kind) != "state_hash" || s.lost != nil && s.lost.wants(kind, at) ||
+	return at >= s.from && at <= s.to && string(kind) != "state_hash" || s.lost != nil && s.lost.wants(kind, at, line) ||
 		s.Knew != nil && s.Knew.wants(kind, line)
 }
 
@@ -174,15 +174,20 @@ func (s *story) event(e *history.Event) {
 }
 
 func (s *story) concerns(e *history.Event) bool {
-	if s.coordinated != nil {
-		if concerns, decided := s.coordinatedEvent(e); decided {
-			return concerns
-		}
+	// To a partition or a coordinator, the first start and the course of elections are noise.
+	ofData := s.coordinated != nil || s.V.Facts.Partition != nil && !s.concern().without
+	starting := s.c.starting(e.Time) && !s.c.starting(s.at())
+	if starting && s.coordinated != nil {
+		return false
 	}
 	leadership := s.Checker == checkers.SingleLeaderProposing || s.Checker == checkers.ZeroProposalErrors
 	about := s.keys[keyOfEvent(e)]
 	switch b := e.Body.(type) {
-	case *history.RoleChange, *history.Started, *history.Exit, *history.LogLine, *history.Stall:
+	case *history.RoleChange:
+		return !ofData || !starting && (b.Role == history.RoleLeader || s.coordinated == nil && slices.Contains(s.V.Nodes, e.Node))
+	case *history.Started:
+		return !ofData || !starting
+	case *history.Exit, *history.LogLine, *history.Stall:
 		return true
 	case *history.Session:
 		return b.State == "expired"
@@ -193,6 +198,9 @@ func (s *story) concerns(e *history.Event) bool {
 	case *history.Propose:
 		return about || leadership && b.Outcome != history.ProposeAccepted
 	case *history.Apply:
+		if s.coordinated != nil && ofCoordinators(b.Key) { // a coordinator moves with its log's leader
+			return e.Node == b.Proposer
+		}
 		return about || s.indexes[b.Index]
 	case *history.Claim:
 		return about || s.indexes[b.Index]
@@ -246,11 +254,8 @@ func (s *story) takes(h opHead) bool {
 // settle brings what was gathered into order, each record once.
 func (s *story) settle() {
 	var more []*history.Event
-	if s.lost != nil {
-		more = []*history.Event{s.lost.led, s.lost.cut}
-		if s.lost.took != nil {
-			s.operations = append(s.operations, s.lost.took)
-		}
+	if s.lost != nil && s.lost.took != nil {
+		s.operations = append(s.operations, s.lost.took)
 	}
 	if k := s.coordinated; k != nil && k.commit != nil {
 		s.operations = append(s.operations, k.commit)
@@ -302,6 +307,9 @@ func (s *story) During() string {
 	}
 	if len(s.V.Faults) > 0 {
 		return "before any fault acted on it"
+	}
+	if s.c.Narrator().Cause(s.V) != "" { // the last fault would be taken for it
+		return "no fault was active"
 	}
 	return s.c.noFaultWords(s.V.Time, s.concern())
 }

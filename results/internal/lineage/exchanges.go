@@ -2,6 +2,7 @@ package lineage
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -14,12 +15,53 @@ import (
 )
 
 // WantsExchanges reports whether the requests to a coordinator are missing from the violation's
-// evidence, so that the recorded traffic must tell them.
-func (l *Lineage) WantsExchanges() bool { return l.coordinated() && !l.operations }
+// evidence, or the other topics of a request. The recorded traffic must tell them then.
+func (l *Lineage) WantsExchanges() bool {
+	return l.coordinated() && !l.operations || len(l.changes) > 0
+}
+
+// Wire are the requests that the verdict rests on, as they passed between client and node.
+func (l *Lineage) Wire() []Link { return l.wire }
+
+func (l *Lineage) cite(x *traffic.Exchange) {
+	l.wire = append(l.wire, Link{At: x.Ended, Text: exchangeWords(x), Evidence: true, nth: math.MaxInt})
+}
+
+// carries reports whether a request has made a change that is evidence. The two records have
+// clocks of their own, so only the request's middle must lie within the operation.
+func (l *Lineage) carries(x *traffic.Exchange) bool {
+	middle := x.Sent + (x.Ended-x.Sent)/2
+	return slices.ContainsFunc(l.changes, func(op *history.Operation) bool {
+		p := op.Payload().(*history.AdminOp)
+		return op.Invoke <= middle && middle <= op.Complete && p.Request == x.Request.String() &&
+			slices.ContainsFunc(x.Items, func(it traffic.Item) bool { return it.Topic == p.Name })
+	})
+}
+
+// severalTopics reports whether a request is about more than one whole topic.
+func severalTopics(x *traffic.Exchange) bool {
+	return len(x.Items) > 1 && !slices.ContainsFunc(x.Items, func(it traffic.Item) bool { return it.Topic == "" || it.Partition >= 0 })
+}
+
+// topicWords name each topic with its own code: a server may serve only the first.
+func topicWords(items []traffic.Item) (asked, answered string) {
+	var names, codes []string
+	for _, it := range items {
+		code := "ok"
+		if it.Code != 0 {
+			code = kerr.TypedErrorForCode(it.Code).Message
+		}
+		names, codes = append(names, it.Topic), append(codes, code+" for "+it.Topic)
+	}
+	return fmt.Sprintf("%d topics in one request: %s", len(items), strings.Join(names, ", ")), strings.Join(codes, ", ")
+}
 
 // Exchange takes the next request of a client.
 func (l *Lineage) Exchange(x *traffic.Exchange) {
-	if x.Ended > l.until || l.answer != nil && x.Conn == l.answer.Conn && x.Sent == l.answer.Sent {
+	if severalTopics(x) && l.carries(x) {
+		l.cite(x)
+	}
+	if l.operations || x.Ended > l.until || l.answer != nil && x.Conn == l.answer.Conn && x.Sent == l.answer.Sent {
 		return
 	}
 	names := func(key string) bool {
@@ -77,6 +119,10 @@ func exchangeWords(x *traffic.Exchange) string {
 		answer = fmt.Sprintf("member %s in generation %d", x.Joined.Member, x.Joined.Generation)
 	case x.Granted != nil:
 		answer = x.Granted.String()
+	}
+	if severalTopics(x) && x.Ending == "" && x.Code == 0 {
+		asked = make([]string, 1)
+		asked[0], answer = topicWords(x.Items)
 	}
 	to := ""
 	if x.Node >= 0 {

@@ -18,6 +18,8 @@ import (
 type Link struct {
 	At   int64
 	Text string
+	// Event is the one that it words, nil if it rests on none or on several.
+	Event *history.Event
 
 	Doubted  bool // something speaks against this step
 	Evidence bool // the verdict rests on it
@@ -95,7 +97,12 @@ type Lineage struct {
 	threads map[thread]*kept
 	noted   int
 
+	horizon int64          // changes of leader and ISR are followed until then, even past the violation
+	reading *history.Event // the event that is being taken
+
 	suspects []suspect
+	fate     []*Link // who led without a lost record, and who cut it off
+	wire     []Link  // the evidence as it passed between client and node
 
 	applied      uint64 // the last entry of the metadata log
 	places       map[history.TopicPartition]*place
@@ -115,6 +122,9 @@ func Of(v *checkers.Violation, events []*history.Event, ops []*history.Operation
 	}
 	l.findCoordinators()
 	l.reachCause(v)
+	if l.answer != nil {
+		l.cite(l.answer)
+	}
 	return l
 }
 
@@ -128,6 +138,14 @@ func (l *Lineage) reachCause(v *checkers.Violation) {
 	if i := slices.IndexFunc(l.faults, func(f history.Fault) bool { return f.ID == *facts.Cause }); i >= 0 {
 		f := &l.faults[i]
 		l.until, l.nodes = max(l.until, max(f.Effective, f.Healed)+lingers), append(l.nodes, f.Nodes...)
+	}
+}
+
+// FollowLeaders goes on past the violation, for a server whose changes are seen late. A missed
+// deadline needs the state at its own time.
+func (l *Lineage) FollowLeaders(until int64) {
+	if !l.overdue {
+		l.horizon = until
 	}
 }
 
@@ -148,6 +166,9 @@ func (l *Lineage) Shares(other *Lineage) bool {
 // Wants tells by an event's kind, time and line whether it is worth decoding.
 func (l *Lineage) Wants(kind []byte, at int64, line []byte) bool {
 	names := func(name string) bool { return name != "" && bytes.Contains(line, []byte(name)) }
+	if at > l.until && at <= l.horizon && (string(kind) == "apply" || string(kind) == "partition_seen") {
+		return l.namesPlace(line)
+	}
 	if at > l.until {
 		return l.offset >= 0 && string(kind) == "truncation" && names(l.topic)
 	}
@@ -177,12 +198,17 @@ func (l *Lineage) namesPlace(line []byte) bool {
 
 // Event takes the next event.
 func (l *Lineage) Event(e *history.Event) {
+	l.reading = e
+	defer func() { l.reading = nil }()
 	if cut, ok := e.Body.(*history.Truncation); ok && l.has(cut.TopicPartition) && cut.To <= l.offset && l.offset < cut.LogEnd {
 		// A deposed leader cuts the offset only when it is back, which may be after the violation.
 		l.note(thread{sort: truncated, partition: cut.TopicPartition, node: e.Node}, e.Time, decisive+2, words.Event(e))
 		return
 	}
 	if e.Time > l.until {
+		if e.Time <= l.horizon {
+			l.partitionEvent(e)
+		}
 		return
 	}
 	if s, ok := e.Body.(*history.StepSeen); ok {
@@ -201,7 +227,7 @@ func (l *Lineage) note(t thread, at int64, w weight, text string) *Link {
 		l.threads[t] = k
 	}
 	l.noted++
-	link := &Link{At: at, Text: text, weight: w, nth: l.noted}
+	link := &Link{At: at, Text: text, Event: l.reading, weight: w, nth: l.noted}
 	newest := func(list []*Link) []*Link { return append(list[max(0, len(list)+1-t.depth()):], link) }
 	switch {
 	case at <= l.since:
@@ -257,7 +283,7 @@ func (l *Lineage) struck(node int32, at int64, by [][]chaos.Class) string {
 }
 
 // Links are the changes that matter most, at most so many, in the order of time. The doubted steps,
-// and a response that is the evidence, come on top of that.
+// the fate of a lost record and the requests that are evidence come on top of that.
 func (l *Lineage) Links(most int) []Link {
 	all := l.standing()
 	for t, k := range l.threads {
@@ -267,7 +293,7 @@ func (l *Lineage) Links(most int) []Link {
 			continue
 		}
 		for _, link := range slices.Concat(k.before, []*Link{k.first}, k.last) {
-			if link == nil {
+			if link == nil || slices.Contains(l.fate, link) {
 				continue
 			}
 			x := *link
@@ -288,9 +314,10 @@ func (l *Lineage) Links(most int) []Link {
 		}
 		all = append(all, x.Link)
 	}
-	if l.answer != nil {
-		all = append(all, Link{At: l.answer.Ended, Text: exchangeWords(l.answer), Evidence: true, nth: l.noted + 1})
+	for _, link := range l.fate {
+		all = append(all, *link)
 	}
+	all = append(all, l.wire...)
 	slices.SortFunc(all, func(a, b Link) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.nth, b.nth)) })
 	return all
 }

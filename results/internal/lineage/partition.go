@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"soak/checkers"
 	"soak/history"
 	"soak/results/words"
 )
@@ -203,12 +204,21 @@ func (l *Lineage) replica(e *history.Event, now *history.Partition) {
 	if leads && l.since == unknown && l.offset >= 0 && now.LogEnd > l.offset && l.has(p) {
 		l.since = e.Time
 	}
+	var elected *Link
 	if leads && at.elected != nil && at.state.Leader == e.Node && at.state.LeaderEpoch == now.LeaderEpoch {
 		at.elected.Text += fmt.Sprintf(". n%d begins with %s", e.Node, logWords(now))
-		at.elected = nil
+		elected, at.elected = at.elected, nil
+	}
+	if leads && l.has(p) && reports(e, now, l.facts.Takeover) {
+		l.seal(elected, e, "It leads although its log lacks")
+		l.facts.Takeover = nil
 	}
 	t := thread{partition: p, node: e.Node}
 	switch {
+	case now.Cause == "truncation" && l.has(p) && reports(e, now, l.facts.Truncation):
+		t.sort = truncated
+		l.seal(l.told(t, e.Time), e, "That deletes")
+		l.facts.Truncation = nil
 	case was == nil:
 	case now.Cause == "boot":
 		t.sort = restarted
@@ -220,7 +230,7 @@ func (l *Lineage) replica(e *history.Event, now *history.Partition) {
 			l.struck(e.Node, e.Time, restarting), e.Node, p, recovered, logWords(was)))
 	case now.Cause == "truncation":
 		// Older brokers report only the state that follows.
-		if t.sort = truncated; !l.told(t, e.Time) {
+		if t.sort = truncated; l.told(t, e.Time) == nil {
 			l.note(t, e.Time, decisive, words.Event(e))
 		}
 	case now.LogStart != was.LogStart:
@@ -261,10 +271,37 @@ var startCauses = map[string]string{
 	history.CauseRestart:  ", and gives up all of its log",
 }
 
-// told reports whether a thread has got a link in the last second.
-func (l *Lineage) told(t thread, at int64) bool {
-	k := l.threads[t]
-	return k != nil && slices.ContainsFunc(slices.Concat(k.before, []*Link{k.first}, k.last), func(x *Link) bool { return x != nil && at-x.At < 1e9 })
+// told is the newest link that a thread has got in the last second, nil if there is none.
+func (l *Lineage) told(t thread, at int64) (newest *Link) {
+	if k := l.threads[t]; k != nil {
+		for _, x := range slices.Concat(k.before, []*Link{k.first}, k.last) {
+			if x != nil && at-x.At < 1e9 {
+				newest = x
+			}
+		}
+	}
+	return newest
+}
+
+// reports is true of the event in which a checker has found a change.
+func reports(e *history.Event, state *history.Partition, c *checkers.LogChange) bool {
+	return c != nil && c.Node == e.Node && c.Time == e.Time && c.LogEnd == state.LogEnd
+}
+
+// seal adds what a change did to the lost record, and keeps its link whatever follows. Without a
+// link, the event makes one.
+func (l *Lineage) seal(link *Link, e *history.Event, did string) {
+	if link == nil {
+		l.noted++
+		link = &Link{Text: words.Event(e), nth: l.noted}
+	}
+	record := "the record"
+	if p := l.facts.Producer; p != nil {
+		record = fmt.Sprintf("producer %d.%d sequence %d,", p.ID, p.Incarnation, p.FirstSeq)
+	}
+	link.At, link.Event = e.Time, e
+	link.Text += fmt.Sprintf(". %s %s at offset %d", did, record, l.offset)
+	l.fate = append(l.fate, link)
 }
 
 func logWords(p *history.Partition) string {

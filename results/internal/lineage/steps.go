@@ -60,7 +60,7 @@ func (l *Lineage) Suspect(doubted []*history.Event) {
 	var all []suspect
 	for _, e := range doubted {
 		s := e.Body.(*history.StepSeen)
-		x := suspect{Link{At: e.Time, Text: words.Event(e), Doubted: true}, s, l.bearingOf(s), e.Time > l.until && !l.overdue}
+		x := suspect{Link{At: e.Time, Text: words.Event(e), Event: e, Doubted: true}, s, l.bearingOf(s), e.Time > l.until && !l.overdue}
 		if e.Time <= l.latest && (!x.late || x.bearing >= sameSubject) {
 			all = append(all, x)
 		}

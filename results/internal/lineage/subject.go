@@ -27,12 +27,15 @@ type subject struct {
 	since, until       int64
 	offset, lastOffset int64 // -1: none
 
+	facts checkers.Facts
+
 	latest int64 // of a step that may have to do with it
 
-	overdue    bool              // something did not happen in time
-	working    bool              // a node did too much
-	operations bool              // the evidence has some
-	answer     *traffic.Exchange // that is the evidence, nil if none is
+	overdue    bool                 // something did not happen in time
+	working    bool                 // a node did too much
+	operations bool                 // the evidence has some
+	changes    []*history.Operation // those of them that change the topic
+	answer     *traffic.Exchange    // that is the evidence, nil if none is
 }
 
 const (
@@ -42,7 +45,7 @@ const (
 
 func subjectOf(v *checkers.Violation, events []*history.Event, ops []*history.Operation) subject {
 	f := v.Facts
-	s := subject{topic: f.Topic, group: f.Group, nodes: slices.Concat(f.AtFault, v.Nodes), since: unknown, until: cmp.Or(v.Time, unknown), offset: -1, lastOffset: -1, overdue: f.Bound > 0}
+	s := subject{facts: f, topic: f.Topic, group: f.Group, nodes: slices.Concat(f.AtFault, v.Nodes), since: unknown, until: cmp.Or(v.Time, unknown), offset: -1, lastOffset: -1, overdue: f.Bound > 0}
 	if f.Partition != nil {
 		s.add(history.TopicPartition{Topic: f.Topic, Partition: *f.Partition})
 	}
@@ -129,6 +132,9 @@ func (s *subject) learnOperation(op *history.Operation) {
 	case *history.AdminOp:
 		if p.Object == history.AdminTransaction {
 			s.txnID = cmp.Or(s.txnID, p.Name)
+		}
+		if p.Object == history.AdminTopic && len(p.Sets) > 0 {
+			s.changes = append(s.changes, op)
 		}
 	case *history.TransactionOp:
 		s.txnID = cmp.Or(s.txnID, p.TransactionalID)

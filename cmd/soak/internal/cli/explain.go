@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
@@ -19,30 +20,34 @@ import (
 )
 
 func explainCommand(e *env) *cobra.Command {
-	failure := ""
+	failure, markdown := "", false
 	c := e.command("explain RUN|GATE [FLAGS]", "show a run's worst failure step by step",
 		"Tell the worst failure of a stored run or gate step by step, with what the nodes logged. For a run without one, list what is missing, "+
-			"the faults, and what each checker saw. No file changes. The exit code is 0 for any verdict.",
+			"the faults, and what each checker saw. No file changes. The exit code is 0 for any verdict, but --markdown needs a failure.",
 		1, 1, func(fs *pflag.FlagSet) (int, error) {
 			if g, err := gate.Open(e.out, fs.Arg(0)); !errors.Is(err, gate.ErrNoGate) {
 				if err != nil {
 					return 0, err
 				}
-				return exitHolds, e.explainGate(g, failure)
+				return exitHolds, e.explainGate(g, failure, markdown)
 			}
 			f, err := results.Open(e.out, fs.Arg(0))
 			if err != nil {
 				return 0, err
 			}
+			if markdown {
+				return exitHolds, e.bugReport(f, failure)
+			}
 			return exitHolds, e.explainRun(f, failure)
 		})
 	e.ofRuns(c)
-	c.Flags().StringVar(&failure, "failure", "", "tell this failure instead, by the name that the verdict gives it")
+	c.Flags().StringVar(&failure, "failure", "", "tell this failure instead, by its name or its position in the verdict, from 1")
+	c.Flags().BoolVar(&markdown, "markdown", false, "print a bug report to paste: versions, settings, steps, expected and actual result")
 	return c
 }
 
 // explainGate sums a gate up, and explains the run that matters most.
-func (e *env) explainGate(g *gate.Stored, failure string) error {
+func (e *env) explainGate(g *gate.Stored, failure string, markdown bool) error {
 	folder := g.Worst()
 	if failure != "" {
 		all := g.Failures()
@@ -58,6 +63,16 @@ func (e *env) explainGate(g *gate.Stored, failure string) error {
 	} else if all := g.Failures(); len(all) > 0 && all[0].Folder == folder {
 		failure = all[0].ID // the run's worst may be a known one
 	}
+	if markdown {
+		if folder == "" {
+			return nothingToReport("the gate")
+		}
+		f, err := g.Run(folder)
+		if err != nil {
+			return err
+		}
+		return e.bugReport(f, failure)
+	}
 	if err := e.print("%s\n", strings.Join(show.Gate(e.style(), g.Result), "\n")); err != nil || folder == "" {
 		return err
 	}
@@ -70,27 +85,15 @@ func (e *env) explainGate(g *gate.Stored, failure string) error {
 }
 
 func (e *env) explainRun(f *results.Folder, failure string) error {
-	run, err := ended(f)
+	run, r, err := e.toExplain(f)
 	if err != nil {
 		return err
-	}
-	check := shell.Command(append(e.program(), "check", f.Path())...)
-	if !f.HasReport() {
-		return usage(f.Path()+" has no verdict yet", "judge it first: "+check)
-	}
-	r, err := f.ReportWithFacts(run)
-	if err != nil {
-		return usage(f.Path()+": "+err.Error(), "remove "+results.VerdictFile+", and judge the run again: "+check)
 	}
 	r, others, err := oneFailure(run, r, failure)
 	if err != nil {
 		return err
 	}
-	x := report.Explain(report.Input{Dir: f.Path(), Run: run, Report: r})
-	for _, note := range x.Notes {
-		e.note("%s", note)
-	}
-	lines := show.Explanation(e.style(), run, r, x)
+	lines := show.Explanation(e.style(), run, r, e.explanation(f, run, r))
 	if len(others) > 0 {
 		lines = append(lines, "", e.heading("Other failures of this run"))
 	}
@@ -113,4 +116,56 @@ func oneFailure(run *history.Run, r *checkers.Report, name string) (_ *checkers.
 		return nil, nil, err
 	}
 	return narrate.Only(r, f), slices.DeleteFunc(all, func(o checkers.Failure) bool { return o.ID == f.ID }), nil
+}
+
+func (e *env) bugReport(f *results.Folder, which string) error {
+	run, r, err := e.toExplain(f)
+	if err != nil {
+		return err
+	}
+	failure, err := chooseFailure(r, which)
+	if err != nil {
+		return err
+	}
+	if failure == nil {
+		return nothingToReport(f.Path())
+	}
+	var load []narrate.Line
+	// A scenario may have workloads of the user's own program. The report then goes without them.
+	if s, err := scenario.Parse(history.RunFile, []byte(run.ScenarioYAML)); err == nil && run.ScenarioYAML != "" {
+		for _, w := range s.Workloads.Active() {
+			load = append(load, narrate.Line{Label: w.Name, Text: w.Settings.Explain()})
+		}
+	}
+	r = narrate.Only(r, failure)
+	return e.print("%s", show.BugReport(run, r, failure, e.explanation(f, run, r), load))
+}
+
+func nothingToReport(what string) error {
+	return usage(what+" has no failure to report", "leave out --markdown to see its verdict")
+}
+
+// toExplain reads a run that has been judged.
+func (e *env) toExplain(f *results.Folder) (*history.Run, *checkers.Report, error) {
+	run, err := ended(f)
+	if err != nil {
+		return nil, nil, err
+	}
+	check := shell.Command(append(e.program(), "check", f.Path())...)
+	if !f.HasReport() {
+		return nil, nil, usage(f.Path()+" has no verdict yet", "judge it first: "+check)
+	}
+	r, err := f.ReportWithFacts(run)
+	if err != nil {
+		return nil, nil, usage(f.Path()+": "+err.Error(), "remove "+results.VerdictFile+", and judge the run again: "+check)
+	}
+	return run, r, nil
+}
+
+func (e *env) explanation(f *results.Folder, run *history.Run, r *checkers.Report) *report.Explanation {
+	x := report.Explain(report.Input{Dir: f.Path(), Run: run, Report: r})
+	for _, note := range x.Notes {
+		e.note("%s", note)
+	}
+	return x
 }

@@ -24,15 +24,9 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 	worst := narrate.ByHarm(r)
 	r = cmp.Or(x.Report, r)
 	n := narrate.Narrator{Run: run, Faults: x.Faults}
-	lines := verdictLines(s, n, r, math.MaxInt)
-	if failures := r.Failures(); len(failures) > 0 { // the headline is the verdict's, whichever violation is told
-		f, told := failures[0], s.hanging(s.outcome(r.Outcome), narrate.Headline(r))
-		lines = slices.Concat(s.hanging(s.outcome(r.Outcome), narrate.Headline(worst)),
-			s.labelled("failure", f.ID+": "+narrate.Damage(f.Lost, f.Violations)), lines[len(told):])
-	}
-	broken := narrate.Broken(r)
-	if len(broken) == 0 {
-		return slices.Concat(lines, coverageLines(s, n, r), s.labelled("note:", r.Notes...),
+	failures := r.Failures()
+	if len(failures) == 0 {
+		return slices.Concat(verdictLines(s, n, r, math.MaxInt), coverageLines(s, n, r), s.labelled("note:", r.Notes...),
 			excusedSection(s, n, r), section(s, "Faults", faultTable(s, run, x.Faults)), section(s, "Checkers", checkerTable(s, r)))
 	}
 	log := momentLines(s, x.Log)
@@ -41,20 +35,20 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 	} else if len(log) == 0 {
 		log = s.hanging("  ", "The run's logs have nothing about it.")
 	}
-	for _, l := range x.Origin {
-		lines = append(lines, s.labelled(l.Label, l.Text)...)
-	}
-	title := "How it came about"
-	if slices.ContainsFunc(x.Lineage, func(m report.Moment) bool { return m.Doubted }) {
-		title += " (! marks a step that went wrong)"
-	}
-	return slices.Concat(lines,
-		s.labelled("at fault", narrate.Nodes(narrate.Earliest(broken[0]), narrate.Earliest(broken[0]).Facts.AtFault)),
-		s.labelled("guarantee", narrate.Checker(broken[0].Checker).What),
-		s.labelled("background", x.Background...), excusedLines(s, r), s.labelled("note:", r.Notes...),
-		section(s, title, momentLines(s, x.Lineage)),
-		section(s, "Step by step (* marks the evidence)", momentLines(s, x.Steps)),
+	f := failures[0]
+	return slices.Concat(s.hanging(s.outcome(r.Outcome), narrate.Headline(worst)), // whichever violation is told
+		s.labelled("failure", f.ID+": "+narrate.Damage(f.Lost, f.Violations)), s.account(x.Observed), s.account(x.Expected),
+		besideLines(s, run, r, math.MaxInt), earlyEndLines(s, run), excusedLines(s, r), s.labelled("note:", r.Notes...),
+		section(s, "What Soak infers", s.account(x.Inferred)),
+		section(s, stepsTitle(x.Steps), momentLines(s, x.Steps)),
 		section(s, "What the nodes logged", log))
+}
+
+func stepsTitle(steps []report.Moment) string {
+	if slices.ContainsFunc(steps, func(m report.Moment) bool { return m.Doubted }) {
+		return "Step by step (* marks the evidence, ! a step that went wrong)"
+	}
+	return "Step by step (* marks the evidence)"
 }
 
 func section(s Style, title string, lines []string) []string {
@@ -83,25 +77,28 @@ const faultsListed = 30
 func faultTable(s Style, run *history.Run, faults []history.Fault) []string {
 	var moments []report.Moment
 	for i := range faults[:min(len(faults), faultsListed)] {
-		f := &faults[i]
-		m := report.Moment{At: "never", Text: fmt.Sprintf("fault %d: %s", f.ID, words.Fault(f))}
-		if at, ok := results.SinceStart(run, f.Asked); ok {
-			m.At = fmt.Sprintf("%.1f s", at.Seconds())
-		}
-		if aim := f.AimWords(); aim != "" {
-			m.Text += ", " + aim
-		}
-		if !f.Proven() {
-			m.Text += ", not confirmed"
-		} else if f.Length() > 0 {
-			m.Text += ", for " + Seconds(f.Length())
-		}
-		moments = append(moments, m)
+		moments = append(moments, faultMoment(run, &faults[i]))
 	}
 	if more := len(faults) - faultsListed; more > 0 {
 		moments = append(moments, report.Moment{Text: fmt.Sprintf("and %d more, in %s", more, results.SummaryFile)})
 	}
 	return momentLines(s, moments)
+}
+
+func faultMoment(run *history.Run, f *history.Fault) report.Moment {
+	m := report.Moment{At: "never", Text: fmt.Sprintf("fault %d: %s", f.ID, words.Fault(f))}
+	if at, ok := results.SinceStart(run, f.Asked); ok {
+		m.At = fmt.Sprintf("%.1f s", at.Seconds())
+	}
+	if aim := f.AimWords(); aim != "" {
+		m.Text += ", " + aim
+	}
+	if !f.Proven() {
+		m.Text += ", not confirmed"
+	} else if f.Length() > 0 {
+		m.Text += ", for " + Seconds(f.Length())
+	}
+	return m
 }
 
 func checkerTable(s Style, r *checkers.Report) []string {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"soak/checkers"
+	"soak/history"
 	"soak/results/narrate"
 	"soak/results/words"
 )
@@ -86,17 +87,8 @@ func verdictLines(s Style, n narrate.Narrator, r *checkers.Report, most int) []s
 		lines = append(lines, s.labelled("what to do", n.Advice(r)...)...)
 	}
 	if broken := narrate.Broken(r); len(broken) > 0 {
-		for _, l := range n.Account(narrate.Earliest(broken[0])) {
-			lines = append(lines, s.labelled(l.Label, words.Shorten(l.Text, sentenceLength))...)
-		}
-		lines = append(lines, s.labelled("also broken", alsoBroken(broken[1:]))...)
-		for _, c := range r.Causes {
-			lines = append(lines, s.labelled("what to do", c.Remedy)...)
-		}
-		if n.Run.App != nil { // the faults that it was spared are listed
-			gaps = slices.DeleteFunc(gaps, func(g narrate.Gap) bool { return slices.Equal(g.Checkers, []string{checkers.AppCoverage}) })
-		}
-		lines = append(lines, s.labelled("inconclusive", words.Shorten(strings.Join(gapTexts(gaps, nil, most), "; "), asideLength))...)
+		lines = append(lines, s.account(n.Account(narrate.Earliest(broken[0])))...)
+		lines = append(lines, besideLines(s, n.Run, r, most)...)
 	} else if n.Run.App == nil {
 		lines = append(lines, s.labelled("tested", narrate.Tested(r)...)...)
 	}
@@ -104,7 +96,31 @@ func verdictLines(s Style, n narrate.Narrator, r *checkers.Report, most int) []s
 	if slices.Contains(named, checkers.Coverage) {
 		return lines
 	}
-	return slices.Concat(lines, s.labelled("harness", words.Shorten(n.Run.HarnessError, sentenceLength)), s.labelled("ended by", n.Run.Interrupted))
+	return append(lines, earlyEndLines(s, n.Run)...)
+}
+
+func (s Style) account(account []narrate.Line) (lines []string) {
+	for _, l := range account {
+		lines = append(lines, s.labelled(l.Label, words.Shorten(l.Text, sentenceLength))...)
+	}
+	return lines
+}
+
+// besideLines are what a violated run has beside its first violation.
+func besideLines(s Style, run *history.Run, r *checkers.Report, most int) (lines []string) {
+	broken, gaps := narrate.Broken(r), narrate.Gaps(r)
+	lines = append(lines, s.labelled("also broken", alsoBroken(broken[1:]))...)
+	for _, c := range r.Causes {
+		lines = append(lines, s.labelled("what to do", c.Remedy)...)
+	}
+	if run.App != nil { // the faults that it was spared are listed
+		gaps = slices.DeleteFunc(gaps, func(g narrate.Gap) bool { return slices.Equal(g.Checkers, []string{checkers.AppCoverage}) })
+	}
+	return append(lines, s.labelled("inconclusive", words.Shorten(strings.Join(gapTexts(gaps, nil, most), "; "), asideLength))...)
+}
+
+func earlyEndLines(s Style, run *history.Run) []string {
+	return append(s.labelled("harness", words.Shorten(run.HarnessError, sentenceLength)), s.labelled("ended by", run.Interrupted)...)
 }
 
 // gapTexts name the checkers only where they differ from those named before.
