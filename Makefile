@@ -127,6 +127,11 @@ black-box: build ## the default run of profiles on the black-box broker as proce
 	$(SOAK) run --profile black-box --quiet --repeat $(or $(N),10)
 	$(SOAK) selftest --black-box --driver process --jobs $(or $(JOBS),2)
 
+.PHONY: reproductions
+shrunk := acks-before-replication isr-shrink-before-commit commit-acked-unreplicated timeout-without-markers no-prod-state-on-followers stale-epoch-served
+reproductions: build ## shrink six bugs of the black box, a long run and a loss on Kafka; bisect; repeat KAFKA-20634 from its archive (two hours; PARTS="late bisect unsafe release", OUT=DIR)
+	tools/reproductions.sh $(or $(OUT),results/reproductions) $(or $(PARTS),$(shrunk) late bisect unsafe release)
+
 .PHONY: identities
 identities: build ## how many failures each bug gives in five failing seeds, and which bugs share one; also as a black box (half an hour; SEEDS=5)
 	$(SOAK) selftest --black-box --quiet --seeds $(or $(SEEDS),5) --out results/identities || [ $$? = 1 ]

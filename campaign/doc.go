@@ -14,6 +14,7 @@
 //
 // Files: campaign.go (Run), journal.go (its progress on disk), tally.go (sums and groups), job.go
 // (one run), met.go (faults by state), worker.go (worker processes), shrink.go and passes.go
-// (Shrink), story.go (a shrunk run as text), selftest.go (RunSelftest), detection.go (Detect),
+// (Shrink), realshrink.go and realpasses.go (Shrink on a real cluster),
+// story.go (a shrunk run as text), selftest.go (RunSelftest), detection.go (Detect),
 // trace.go (Trace), merge.go (answers into the journal, each seed once), keep.go (Keep).
 package campaign

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"soak/campaign/internal/excerpt"
 	"soak/chaos/scenario"
 	"soak/history"
 )
@@ -26,6 +27,9 @@ type ShrinkOptions struct {
 	Now   func() time.Time
 	Stop  <-chan struct{}
 	Say   func(format string, args ...any) // progress
+
+	// Real is set by package reproduce, whose Doer starts real clusters. There is one plan then.
+	Real *excerpt.Source
 }
 
 // Shrunk is the smallest run found.
@@ -38,6 +42,7 @@ type Shrunk struct {
 	From    int  // faults of the plan that was given
 	Tries   int  // runs
 	Minimal bool // without any one fault, or anything else that the passes can remove, it does not fail
+	Rate    Rate // on a real cluster
 }
 
 // ErrDoesNotFail is returned where no given plan fails with the class.
@@ -47,6 +52,9 @@ var ErrDoesNotFail = errors.New("the simulated run does not fail in this way")
 // count. When the time is over it returns the smallest so far, which is then not marked as minimal.
 func Shrink(o ShrinkOptions) (*Shrunk, error) {
 	s := &shrinker{o: o, until: o.Now().Add(o.Time), seen: map[string]bool{}}
+	if o.Real != nil {
+		return s.onCluster()
+	}
 	for _, p := range o.Plans {
 		p = p.WithFaults(p.Faults)
 		p.LeftOut = scenario.LeftOut{} // what is left of it is a scenario of its own
@@ -77,6 +85,12 @@ type shrinker struct {
 	from  int
 	tries int
 	seen  map[string]bool // plans that were tried, by their YAML
+
+	// On a real cluster:
+	rate    Rate              // of best; zero until a plan has failed
+	runs    map[string]uint64 // of each plan
+	doing   string            // the pass
+	hurried bool              // a cut was left out for lack of time
 }
 
 // over reports whether the search is to end.
@@ -85,61 +99,83 @@ func (s *shrinker) over() bool { return closed(s.o.Stop) || !s.o.Now().Before(s.
 // first takes the first change after which the plan still fails with the class. The result does not
 // depend on how many are tried at a time.
 func (s *shrinker) first(changes []change) (bool, error) {
-	for group := range slices.Chunk(changes, max(1, s.o.Width)) {
+	var plans []*scenario.Scenario
+	for i, f := range changes {
 		if s.over() {
+			s.hurried = true
 			return false, nil
 		}
-		var plans []*scenario.Scenario
-		for _, f := range group {
-			// A shrunk run need not cover anything else: it has no minimums.
-			c := s.best.WithFaults(s.best.Faults)
-			c.Minimums, c.Situations = history.Minimums{}, nil
-			f(c)
-			if !c.HasRetention() {
-				c.RetentionCheck = 0 // or the scenario would be refused
-			}
-			if !c.MayTear() || s.best.MayTear() { // or a correct broker might fail in the same way
-				plans = append(plans, c)
-			}
+		// A simulated run need not cover anything else: it has no minimums.
+		c := s.best.WithFaults(s.best.Faults)
+		c.Minimums, c.Situations = history.Minimums{}, nil
+		f(c)
+		if !c.HasRetention() {
+			c.RetentionCheck = 0 // or the scenario would be refused
+		}
+		sound := !c.MayTear() || s.best.MayTear() // or a correct broker might fail in the same way
+		if sound && !s.seen[string(c.YAML())] && (s.o.Real == nil || s.affords(c)) {
+			plans = append(plans, c)
+		}
+		if len(plans) < s.o.Width && i < len(changes)-1 {
+			continue
 		}
 		if ok, err := s.try(plans...); ok || err != nil {
 			return ok, err
 		}
+		plans = nil
 	}
 	return false, nil
 }
 
 // try runs plans at the same time, each once in the whole search. The first that fails with the
-// class becomes the best one.
+// class becomes the best one; on a real cluster, once that is confirmed.
 func (s *shrinker) try(plans ...*scenario.Scenario) (bool, error) {
 	plans = slices.DeleteFunc(plans, func(c *scenario.Scenario) bool {
 		key := string(c.YAML())
 		known := s.seen[key]
 		s.seen[key] = true
+		if !known && s.o.Real != nil {
+			s.o.Say("%s: trying %s", s.doing, size(c))
+		}
 		return known
 	})
-	s.tries += len(plans)
-	answers := make([]*Answer, len(plans))
-	var g errgroup.Group
-	for i, c := range plans {
-		g.Go(func() (err error) {
-			answers[i], err = s.o.Doer.Do(Job{Seed: s.o.Seed, Scenario: string(c.YAML()), Bugs: s.o.Bugs, Until: []Class{s.o.Class}})
-			if refused := (*Refused)(nil); errors.As(err, &refused) {
-				return nil // no valid scenario
-			}
-			return err
-		})
-	}
-	if err := g.Wait(); err != nil {
-		return false, err
-	}
-	for i, a := range answers {
-		if f := a.of(s.o.Class); f != nil {
+	answers, err := s.run(plans)
+	for i := 0; i < len(answers) && err == nil; i++ {
+		f := answers[i].of(s.o.Class)
+		ok := f != nil
+		if ok && s.o.Real != nil {
+			ok, err = s.confirm(plans[i], answers[i])
+		}
+		if ok {
 			s.best, s.fail = plans[i], *f
 			return true, nil
 		}
 	}
-	return false, nil
+	return false, err
+}
+
+// run answers nil for a plan that is no valid scenario. On a real cluster each run of a plan has the
+// next seed, as a gate will not have the same one either.
+func (s *shrinker) run(plans []*scenario.Scenario) ([]*Answer, error) {
+	s.tries += len(plans)
+	answers := make([]*Answer, len(plans))
+	var g errgroup.Group
+	g.SetLimit(max(1, s.o.Width))
+	for i, c := range plans {
+		j := Job{Seed: s.o.Seed, Scenario: string(c.YAML()), Bugs: s.o.Bugs, Until: []Class{s.o.Class}}
+		if s.o.Real != nil {
+			j.Seed += s.runs[j.Scenario]
+			s.runs[j.Scenario]++
+		}
+		g.Go(func() (err error) {
+			answers[i], err = s.o.Doer.Do(j)
+			if refused := (*Refused)(nil); errors.As(err, &refused) {
+				return nil
+			}
+			return err
+		})
+	}
+	return answers, g.Wait()
 }
 
 // all does the passes until none of them finds anything, or the time is over.

@@ -19,6 +19,7 @@ import (
 // the environment are templates of a NodeView.
 type Profile struct {
 	Name, About string
+	Source      string // the text of its file; "" for a built-in one
 	// Command is a node's program and its arguments, without a shell. Prepare are commands that run
 	// once before the first start, Files are written for each node at each start.
 	Command []string

@@ -49,6 +49,8 @@ type Run struct {
 	Server           *Server      `json:"server,omitempty"`          // what its nodes run; nil: the reference broker
 	Payloads         []PayloadUse `json:"payloads,omitempty"`        // the kinds in Operation.Tagged
 
+	// Image is that of the nodes; "" without containers, and for the one that Soak builds.
+	Image string `json:"image,omitempty"`
 	// Checksum is the SHA-256 of what the nodes ran: the image, or the program with the files that it
 	// needs. It is "" for an attached cluster.
 	Checksum string `json:"checksum,omitempty"`

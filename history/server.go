@@ -18,6 +18,10 @@ type Server struct {
 	// Release is the release of Kafka that Soak fetched for --release. Set has no path for it.
 	Release string `json:"release,omitempty"`
 
+	// Relative has the paths among Set and To that lay below the working folder, as seen from there.
+	// Another checkout has its own build at those.
+	Relative map[string]string `json:"relative,omitempty"`
+
 	// Logged is what the nodes' logs tell of: "leader", "check", "cannot_propose", ….
 	Logged []string `json:"logged,omitempty"`
 	// Levels say how errors and warnings look in those logs, if the profile says so.

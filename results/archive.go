@@ -12,9 +12,12 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
+
+	"soak/results/again"
 )
 
 // An export is a tar archive, compressed by zstd. Its first entry is a manifest that names every
@@ -114,6 +117,9 @@ func (f *Folder) manifest() (*Manifest, error) {
 		m.Verdict, m.Sentence = string(text), rep.Sentence
 	}
 	err = f.eachFile(func(name string, _ fs.DirEntry) error {
+		if strings.HasPrefix(name, again.Tries+"/") { // runs of their own
+			return nil
+		}
 		h := sha256.New()
 		size, err := f.copyTo(h, name)
 		m.Files = append(m.Files, ManifestItem{Name: name, Size: size, SHA256: hex.EncodeToString(h.Sum(nil))})

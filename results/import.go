@@ -15,6 +15,8 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
+
+	"soak/results/again"
 )
 
 // importing is what a folder is called until all that it holds has been checked.
@@ -162,7 +164,7 @@ func unpack(t *tar.Reader, m *Manifest, dir, final string) (*Folder, error) {
 	if run.ID != m.Run {
 		return nil, damaged("it says that it holds the run %s, and holds %s", m.Run, run.ID)
 	}
-	if err := os.MkdirAll(f.Logs(), 0o755); err != nil {
+	if err := errors.Join(os.MkdirAll(f.Logs(), 0o755), os.MkdirAll(filepath.Join(dir, again.Imported), 0o755)); err != nil {
 		return nil, fmt.Errorf("unpacking: %w", err)
 	}
 	if err := os.Chmod(dir, 0o755); err != nil { // MkdirTemp makes it private

@@ -21,10 +21,12 @@ func Describe(o Options) *history.Run {
 		Readers: s.Workloads.Consume.Readers, Payloads: s.Workloads.Payloads(),
 		Situations: s.Situations, Duration: int64(s.Duration),
 		ClientProtocol: s.ClientProtocol, Steered: o.Steered, Schedule: s.Schedule(), Obstacles: o.Obstacles,
+		Image: o.Image,
 	}
 	if o.Called != nil { // one description serves several runs, and each finds the version
 		called := *o.Called
 		d.Server = &called
+		makePortable(d)
 	}
 	if o.Packed {
 		d.Format = history.FormatVersion

@@ -175,7 +175,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 	}
 	r.Desc.Interrupted = cmp.Or(h.Signal(), r.Desc.Interrupted)
 	r.Desc.Unrecovered = unrecovered(r.loop.Unrecovered(), r.o.Plan, r.o.Driver)
-	return errors.Join(err, r.Folder.WriteSchedule(r.loop.Executed().YAML()))
+	return errors.Join(err, r.storeSchedule(r.loop.Executed()))
 }
 
 // Problem is why the run could not go its way, "" if it could.

@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -23,7 +22,6 @@ import (
 	"soak/history"
 	"soak/internal/exchange"
 	"soak/results"
-	"soak/results/again"
 )
 
 // Run is one run: New or Attach, Create, Do, Judge, Release.
@@ -120,15 +118,8 @@ func (r *Run) Create(parent string) (err error) {
 	if r.Folder, err = results.Create(parent, r.Desc.Scenario, r.Desc); err != nil {
 		return errors.Join(err, r.Release())
 	}
-	if r.o.Laid != nil {
-		if err := r.Folder.WriteSettings(r.o.Laid); err != nil {
-			return errors.Join(err, r.Folder.Discard(), r.Release())
-		}
-	}
-	if r.loadFrom != nil {
-		if err := os.WriteFile(filepath.Join(r.Folder.Path(), again.Scenario), r.loadFrom.YAML(), 0o644); err != nil {
-			return errors.Join(err, r.Folder.Discard(), r.Release())
-		}
+	if err := r.storeInputs(); err != nil {
+		return errors.Join(err, r.Folder.Discard(), r.Release())
 	}
 	open := history.NewRecorder
 	if r.Desc.Format == history.FormatVersion {

@@ -85,7 +85,7 @@ func (r *Run) simulate(ctx context.Context, h Hooks) error {
 	TakeSimulated(r.Desc, r.o, res)
 	r.Desc.Interrupted = cmp.Or(h.Signal(), r.Desc.Interrupted)
 	r.Desc.Notes = append(r.Desc.Notes, fmt.Sprintf("simulated %v in virtual time, hash %016x", res.Virtual.Round(time.Millisecond), res.Hash))
-	return errors.Join(err, r.Folder.WriteSchedule(res.Executed.YAML()))
+	return errors.Join(err, r.storeSchedule(res.Executed))
 }
 
 // injected are the bugs of the nodes. Those of a black box are a variable of its profile, where no

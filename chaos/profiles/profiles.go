@@ -146,6 +146,9 @@ func Read(name string, set map[string]string) (chaos.Profile, error) {
 			return p, &yamlfile.Error{Msg: fmt.Sprintf("the profile %s has nothing to set that is called %q", p.Name, name), Hint: "it has " + strings.Join(slices.Sorted(maps.Keys(p.Set)), ", ")}
 		}
 	}
+	if !is {
+		p.Source, _ = yamlfile.Decode(text) // it has just been read
+	}
 	p.Data, err = dataFolder(p, set)
 	return p, err
 }

@@ -303,6 +303,13 @@ func (l *Loop) resolve(st *step) []int32 {
 	if last := l.lastCopy(kind); last != 0 {
 		hit = append(hit, last)
 	}
+	if len(st.plan.Nodes) == 1 && len(st.target.Nodes) == 0 && !l.c.Simulated {
+		// An executed schedule hits the same node again, if that has the role.
+		others := slices.DeleteFunc(l.view.all(), func(id int32) bool { return id == st.plan.Nodes[0] })
+		if same := l.view.choose(st.target, kind, append(others, hit...), l.rand); same != nil {
+			return same
+		}
+	}
 	return l.view.choose(st.target, kind, hit, l.rand)
 }
 

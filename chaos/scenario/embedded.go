@@ -77,7 +77,7 @@ func LoadBy(nameOrPath string, d Defaults) (*Scenario, error) {
 	case err != nil:
 		return nil, &Error{Msg: fmt.Sprintf("reading the scenario: %v", err), Hint: "give the path of a YAML file that can be read"}
 	case !info.Mode().IsRegular():
-		return nil, &Error{File: nameOrPath, Msg: "not a file", Hint: "of a run folder, give its schedule.yaml"}
+		return nil, &Error{File: nameOrPath, Msg: "not a file", Hint: "soak reproduce FOLDER repeats a run that failed"}
 	case info.Size() > maxFile:
 		return nil, &Error{File: nameOrPath, Msg: fmt.Sprintf("%d bytes are more than a scenario may have (%d)", info.Size(), maxFile)}
 	}

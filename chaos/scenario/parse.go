@@ -61,6 +61,8 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	o.Text("name", &s.Name, s.Name)
 	o.Text("description", &s.Description, "")
 	o.Whole = false
+	o.Text("server", &s.Server, "")
+	o.Flag("own_settings", &s.OwnSettings)
 	yamlfile.Number(o, "nodes", &s.Nodes, 3, minNodes, maxNodes)
 	yamlfile.Number(o, "controllers", &s.Controllers, 0, 0, 5)
 	o.Duration("election_interval", &s.ElectionInterval, 12*time.Second, minInterval, maxInterval)

@@ -67,6 +67,11 @@ type Scenario struct {
 	// AvoidKnownBugs has a run on a profile leave out what provokes them: see Avoid.
 	AvoidKnownBugs bool
 
+	// Server is the name of the profile that an executed or shrunk schedule was made on; "": none.
+	// OwnSettings says that this server had a user's settings.
+	Server      string
+	OwnSettings bool
+
 	LeftOut LeftOut
 }
 

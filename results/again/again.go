@@ -22,6 +22,28 @@ const Scenario = "scenario.yaml"
 // them. The user's own file may have changed since.
 const Settings = "server.properties"
 
+// Profile is the file of a run folder that holds the user's own profile, without its secrets.
+const Profile = "profile.yaml"
+
+// Sample is the file of a run folder that holds the value of an application's input records.
+const Sample = "sample"
+
+// Tries is the folder within a run's that holds the runs of soak reproduce and soak shrink.
+const Tries = "tries"
+
+// Imported is an empty folder that marks an imported run. No export has or removes it.
+const Imported = ".imported"
+
+// Reproduce is the command that a verdict prints. It is that of Words, unless soak reproduce can look
+// for the run's failure: it cannot bring an attached cluster, or the clients of a Go test.
+func Reproduce(program []string, r *history.Run, folder string, violated bool) []string {
+	repeatable := r.ScenarioYAML != "" && !r.Steered || r.App != nil && ofApp(program, r.Command) != nil
+	if violated && folder != "" && r.Attached == nil && repeatable {
+		return append(slices.Clone(program), "reproduce", folder)
+	}
+	return Words(program, r, folder, violated)
+}
+
 // Words are the command that does a run again, nil if none can. folder is the run's, "" if the command
 // is for another machine. A violation need not be waited out.
 //

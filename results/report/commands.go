@@ -11,24 +11,25 @@ type command struct{ Line, What string }
 
 // Commands are those to type next: the run again, and the least that a failure takes.
 func (c *collected) Commands() []command {
-	line := shell.Command(c.reproduce()...)
-	if line == "" {
+	words := c.reproduce()
+	if words == nil {
 		return nil
 	}
-	what := "repeats the run with the same faults; the timing varies"
-	switch {
+	violated := c.Report != nil && c.Report.Outcome == checkers.Violated
+	var out []command
+	if failure := again.Reproduce([]string{"soak"}, c.Run, c.Dir, violated); failure[1] == "reproduce" {
+		out = append(out, command{shell.Command(failure...), "looks for the same failure again, in this build or another"})
+	}
+	if violated && c.Dir != "" && c.Run.Attached == nil && c.Run.App == nil {
+		out = append(out, command{"soak shrink " + shell.Quote(c.Dir), "finds the fewest faults that still cause the violation"})
+	}
+	switch line := shell.Command(words...); {
 	case c.replays():
-		what = "repeats the run exactly; add --trace all to see each event"
+		return append(out, command{line, "repeats the run exactly; add --trace all to see each event"})
 	case c.Run.Driver == "sim":
-		what = "repeats the run"
-	}
-	out := []command{{line, what}}
-	if c.Report == nil || c.Report.Outcome != checkers.Violated || c.Dir == "" || c.Run.Server != nil || c.Run.App != nil { // which no simulator knows
-		return out
-	}
-	out = append(out, command{"soak shrink " + shell.Quote(c.Dir), "finds the fewest faults that still cause the violation"})
-	if c.Run.Driver != "sim" {
-		out[1].What = "finds the fewest faults that still cause the violation, in the simulator if it knows them all"
+		return append(out, command{line, "repeats the run"})
+	case len(out) == 0 || c.Run.Steered && c.Run.App == nil:
+		return append(out, command{line, "repeats the run with the same faults; the timing varies"})
 	}
 	return out
 }

@@ -49,7 +49,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.Notes = append(s.Notes, unseen...)
+	s.Notes = slices.Concat(s.Notes, unseen, s.otherServer(p))
 	if !p.HasRoles() {
 		s.Scenario.Controllers = 0 // each would be one more broker, which holds replicas that nobody reads
 	}
@@ -80,6 +80,17 @@ func (s *Setup) upgradedFrom(p chaos.Profile, name string) string {
 		return cmp.Or(s.Image, s.called.Set[setHome], p.Set[setHome])
 	}
 	return name + "=" + cmp.Or(s.called.Set[name], p.Set[name], s.Image)
+}
+
+// otherServer notes that a schedule runs on something else than it was made on.
+func (s *Setup) otherServer(p chaos.Profile) (notes []string) {
+	if made := s.Scenario.Server; made != "" && made != p.Name {
+		notes = append(notes, fmt.Sprintf("this schedule was made on the server %q, and runs on %q", made, p.Name))
+	}
+	if s.Scenario.OwnSettings && s.Config == "" {
+		notes = append(notes, "this schedule was made with settings of --config, and runs without them")
+	}
+	return notes
 }
 
 // refuseUnfit refuses a scenario before anything starts, if the profile shows that it cannot test

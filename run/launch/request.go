@@ -55,6 +55,9 @@ func (r Request) Load(source Source) (*Setup, error) {
 	if s.Scenario, err = source(defaults); err != nil {
 		return nil, err
 	}
+	if err := s.Scenario.ForReference(); err != nil && s.Profile == "" {
+		return nil, err
+	}
 	if s.Scenario, err = s.Scenario.Resolve(r.Shape); err != nil {
 		return nil, err
 	}

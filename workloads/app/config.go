@@ -18,7 +18,7 @@ import (
 
 	"soak/history"
 	"soak/internal/hinted"
-	"soak/workloads/app/internal/child"
+	"soak/internal/secret"
 	"soak/workloads/app/internal/token"
 	"soak/workloads/app/internal/traffic"
 )
@@ -61,6 +61,7 @@ const (
 type Test struct {
 	c          Config
 	key, value token.Sample
+	sample     []byte // as its file has it
 	errors     map[history.Request]*kerr.Error
 }
 
@@ -177,6 +178,7 @@ func (t *Test) readSample() (err error) {
 		if src, err = readAtMost(t.c.Sample, maxSample); err != nil {
 			return &hinted.Problem{Msg: "reading --sample", Err: err, Hint: "name a file with the value of one input record"}
 		}
+		t.sample = src
 	}
 	t.value, err = token.ParseSample(src)
 	if errors.Is(err, token.ErrNoPlaceholder) && strings.Contains(string(t.key), token.Fixed) {
@@ -201,6 +203,9 @@ func readAtMost(path string, most int64) ([]byte, error) {
 	return data, err
 }
 
+// Sample is the content of the sample's file; nil without one.
+func (t *Test) Sample() []byte { return t.sample }
+
 // Cluster says what the test needs of its cluster: the topics, the partitions of each, and the
 // first node's port or 0.
 func (t *Test) Cluster() (topics []string, partitions, port int) {
@@ -211,13 +216,13 @@ func (t *Test) Cluster() (topics []string, partitions, port int) {
 // in its command line.
 func (t *Test) Describe(run *history.Run) {
 	a := &history.App{
-		Command: child.HideAll(t.c.Command), Promise: t.c.Expect, Inputs: t.c.Inputs, Outputs: slices.Clone(t.c.Outputs),
+		Command: secret.HideAll(t.c.Command), Promise: t.c.Expect, Inputs: t.c.Inputs, Outputs: slices.Clone(t.c.Outputs),
 		TokenPrefix: string(token.PrefixOf(run.ID)),
 	}
 	if t.c.Read != "" {
 		a.Outputs = append(a.Outputs, history.AppSink)
 	}
-	run.App, run.Command = a, child.HideAll(run.Command)
+	run.App, run.Command = a, secret.HideAll(run.Command)
 	for _, kind := range []history.PayloadKind{history.KindAppInput, history.KindAppOutput, history.KindAppRequest, history.KindAppEvent} {
 		run.Payloads = append(run.Payloads, history.PayloadUse{Kind: kind})
 	}

@@ -70,21 +70,30 @@ func describedGate(g *gate.Stored) string {
 }
 
 // importGate gives gate.ErrNoGate for any other file.
-func (e *env) importGate(name string, limit int64) error {
+func (e *env) importGate(name string, limit int64) (*gate.Stored, error) {
 	z, err := zip.OpenReader(name)
 	if err != nil {
-		return gate.ErrNoGate
+		return nil, gate.ErrNoGate
 	}
 	defer z.Close()
 	if len(z.File) == 1 && strings.HasSuffix(z.File[0].Name, ".zip") { // as GitHub hands an artifact out
-		return usage(name+" holds another zip file, "+quoted(z.File[0].Name), "unzip it, and import that one")
+		return nil, usage(name+" holds another zip file, "+quoted(z.File[0].Name), "unzip it, and import that one")
 	}
-	g, err := gate.Import(e.out, &z.Reader, limit)
+	return gate.Import(e.out, &z.Reader, limit)
+}
+
+// importRun makes the run the latest, as the next command is about it.
+func (e *env) importRun(name string, limit int64) (*results.Folder, *results.Manifest, error) {
+	file, err := openExport(name)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
-	e.print("%s: %s\n", g.Dir, e.style().Text(describedGate(g)))
-	return e.print("explain: %s\n", shell.Command(append(e.program(), "explain", g.Dir)...))
+	defer file.Close()
+	f, m, err := results.Import(e.out, file, limit)
+	if err != nil {
+		return nil, m, err
+	}
+	return f, m, f.MakeLatest()
 }
 
 // newFile makes a file that a flag names. One that is there may be of use to somebody.
@@ -133,17 +142,15 @@ const importLimit = 32 << 30
 func importCommand(e *env) *cobra.Command {
 	limit := int64(0)
 	c := e.command("import FILE [FLAGS]", "unpack an exported run or gate",
-		"Unpack an exported run or gate into the folder of stored runs. Names, sizes and hashes are checked; a run that is there already is refused.\n"+
+		"Unpack an exported run or gate into the folder of stored runs; a run becomes latest. Names, sizes and hashes are checked; a run that is there already is refused.\n"+
 			"FILE may be a zip file around a run's export, as GitHub hands it out.", 1, 1, func(fs *pflag.FlagSet) (int, error) {
-			if err := e.importGate(fs.Arg(0), limit); !errors.Is(err, gate.ErrNoGate) {
-				return exitHolds, err
-			}
-			file, err := openExport(fs.Arg(0))
-			if err != nil {
+			if g, err := e.importGate(fs.Arg(0), limit); err == nil {
+				e.print("%s: %s\n", g.Dir, e.style().Text(describedGate(g)))
+				return exitHolds, e.print("explain: %s\n", shell.Command(append(e.program(), "explain", g.Dir)...))
+			} else if !errors.Is(err, gate.ErrNoGate) {
 				return 0, err
 			}
-			defer file.Close()
-			f, m, err := results.Import(e.out, file, limit)
+			f, m, err := e.importRun(fs.Arg(0), limit)
 			if err != nil {
 				return 0, err
 			}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -247,7 +248,7 @@ func (e *env) campaignFailure(f *campaignFlags, k campaign.Kept) {
 	case k.Differs != "":
 		e.print("  nondeterminism: %s\n  reproduce: %s\n", k.Differs, line)
 	case k.Folder != "":
-		e.print("  reproduce: %s\n  shrink: %s\n", line, shell.Command(append(e.program(), "shrink", k.Folder)...))
+		e.print("  reproduce: %s\n  shrink: %s\n", cmp.Or(e.reproducing(k.Folder, k.Class), line), shell.Command(append(e.program(), "shrink", k.Folder)...))
 	default:
 		words := append(e.program(), "campaign")
 		if f.named != "" {

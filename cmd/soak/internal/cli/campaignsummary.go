@@ -138,7 +138,7 @@ func (s profileSummary) printGroup(g *servers.Group) {
 	e.printLine("  seed %d %s: %s", g.Seed, often, g.Signature())
 	e.failureWords(g.Failure)
 	e.print("  explain: %s\n", shell.Command(append(e.program(), "explain", s.folder(g.Folder))...))
-	e.print("  reproduce: %s\n", shell.Command(s.campaign.Reproduce(s.env.program(), s.env.out, g)...))
+	e.print("  reproduce: %s\n", s.reproducing(g))
 }
 
 // profileCampaignJSON has the names of the simulator's campaign for what both have.
@@ -199,8 +199,16 @@ func (s profileSummary) object() profileCampaignJSON {
 		o.Failures = append(o.Failures, groupJSON{
 			Failure: g.Identity, Checker: g.Checker, Kind: g.Kind, Place: g.Place, Sentence: g.Sentence, Sequel: g.Sequel, Seed: g.Seed, SeedText: seedText(g.Seed),
 			Count: len(g.Seeds), Also: g.Also, Folder: s.folder(g.Folder), Runs: g.Runs, Shown: g.Shown, Unjudged: g.Unjudged,
-			Reproduce: shell.Command(s.campaign.Reproduce(s.env.program(), s.env.out, g)...),
+			Reproduce: s.reproducing(g),
 		})
 	}
 	return o
+}
+
+// reproducing repeats a group's seed if no folder has its failure.
+func (s profileSummary) reproducing(g *servers.Group) string {
+	if line := s.env.reproducing(filepath.Join(s.env.out, g.Folder), g.Class); line != "" {
+		return line
+	}
+	return shell.Command(s.campaign.Reproduce(s.env.program(), s.env.out, g)...)
 }

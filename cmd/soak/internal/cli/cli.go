@@ -76,7 +76,7 @@ func (e *env) commands() *cobra.Command {
 	root.SetFlagErrorFunc(flagFailure)
 	root.AddCommand(
 		runCommand(e), appCommand(e), inspectCommand(e), probeCommand(e), checkCommand(e), explainCommand(e), reportCommand(e), listCommand(e), compareCommand(e), gateCommand(e), pruneCommand(e),
-		exportCommand(e), importCommand(e), campaignCommand(e), replayCommand(e), shrinkCommand(e), selftestCommand(e), clusterCommand(e),
+		exportCommand(e), importCommand(e), campaignCommand(e), reproduceCommand(e), replayCommand(e), shrinkCommand(e), selftestCommand(e), clusterCommand(e),
 		scenariosCommand(e), profilesCommand(e), faultsCommand(e), checkersCommand(e), bugsCommand(e), doctorCommand(e), healCommand(e), cleanCommand(e), completionCommand(e), versionCommand(e),
 	)
 	broker := e.inner("broker", func(args []string, _ io.Reader, stdout, stderr io.Writer) int { return cli.Main(args, stdout, stderr) })
@@ -123,6 +123,10 @@ func Main(args []string, stdout, stderr io.Writer, getenv func(string) string) i
 	}
 	if e.stop != nil && e.stop.asked() && errors.Is(err, context.Canceled) { // as during a download
 		return e.stop.code()
+	}
+	if err != nil && slices.Contains(e.words, "--bisect") && e.words[0] == "reproduce" {
+		e.fail(err)
+		return exitAbort // a misspelt flag must not pass for a bad commit
 	}
 	if err != nil {
 		return e.fail(err)

@@ -78,7 +78,15 @@ func (e *env) askConsent(missing *run.ConsentError) error {
 	case !term.IsTerminal(int(os.Stdin.Fd())):
 		return usage(missing.Error()+", and there is no terminal to ask", "add --yes "+id)
 	}
-	fmt.Fprint(e.stderr, "Break these brokers? Type yes: ")
+	if e.typesYes("Break these brokers?") {
+		return nil
+	}
+	return usage("nothing was broken", "type yes next time, or add --yes "+id)
+}
+
+// typesYes asks the person at the terminal.
+func (e *env) typesYes(question string) bool {
+	fmt.Fprint(e.stderr, question+" Type yes: ")
 	answer := make(chan string, 1)
 	go func() {
 		line, _ := bufio.NewReader(os.Stdin).ReadString('\n') // an error is no yes
@@ -86,10 +94,8 @@ func (e *env) askConsent(missing *run.ConsentError) error {
 	}()
 	select {
 	case word := <-answer:
-		if word == "yes" {
-			return nil
-		}
+		return word == "yes"
 	case <-e.stop.ctx.Done():
+		return false
 	}
-	return usage("nothing was broken", "type yes next time, or add --yes "+id)
 }

@@ -24,13 +24,11 @@ func TestNoSimulationOfAnotherServer(t *testing.T) {
 	if err := history.WriteRun(dir, r); err != nil {
 		t.Fatal(err)
 	}
-	for _, command := range []string{"replay", "shrink"} {
-		var out, said bytes.Buffer
-		code := Main([]string{"soak", command, dir}, &out, &said, noEnv)
-		for _, want := range []string{"ran on Kafka 4.3.1", "soak run takeover --driver process --seed 7 --profile kafka --set home=/opt/kafka"} {
-			if code != exitUsage || !strings.Contains(said.String(), want) {
-				t.Errorf("soak %s: exit code %d, %s lacks %s", command, code, &said, want)
-			}
+	var out, said bytes.Buffer
+	code := Main([]string{"soak", "replay", dir}, &out, &said, noEnv)
+	for _, want := range []string{"ran on Kafka 4.3.1", "soak run takeover --driver process --seed 7 --profile kafka --set home=/opt/kafka"} {
+		if code != exitUsage || !strings.Contains(said.String(), want) {
+			t.Errorf("exit code %d, %s lacks %s", code, &said, want)
 		}
 	}
 }

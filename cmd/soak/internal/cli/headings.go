@@ -22,7 +22,7 @@ func under(heading, names string) section { return section{heading, strings.Fiel
 var helpSections = map[string][]section{
 	"soak": {
 		under("test", "run app inspect probe cluster campaign gate"),
-		under("investigate a run", "explain report replay shrink compare check"),
+		under("investigate a run", "explain report reproduce shrink replay compare check"),
 		under("stored runs", "list export import prune"),
 		under("recover", "heal clean doctor"),
 		under("look up", "scenarios faults checkers profiles bugs"),
@@ -62,6 +62,17 @@ var helpSections = map[string][]section{
 		under("test your broker settings, without a gate file", "config profile release set image"),
 		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory context namespace dry-run"),
 		under("output", "out label json quiet"),
+	},
+	"soak reproduce": {
+		under("tries", "failure times jobs whole bisect yes"),
+		under("another server or build", "profile set config release image to driver bug"),
+		under("an application's paths and secrets", "read write kill sample"),
+		under("output", "out json quiet"),
+	},
+	"soak shrink": {
+		under("search", "failure class time jobs yes"),
+		under("another server or build", "profile set config release image to driver bug"),
+		under("output", "out quiet"),
 	},
 	"soak selftest": {
 		under("search for bugs", "bug tries jobs"),

@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign"
+	"soak/campaign/reproduce"
+	"soak/internal/shell"
 	"soak/results/again"
 	"soak/run"
 	"soak/run/launch"
@@ -111,6 +113,12 @@ func (e *env) replay(f *replayFlags, s *source) (int, error) {
 	case s.older() && s.found(a):
 		return code, e.print("the same outcome, with all recorded findings: %s %s; but another version's run is not the same bit for bit\n", length, how)
 	}
+	if s.violated() && len(a.Failures) == 0 {
+		if a.Outcome != "holds" {
+			code = exitInconclusive
+		}
+		return code, e.print("the violation is gone: %s %s; %s says what that proves\n", length, how, shell.Command(append(e.program(), "reproduce", s.name)...))
+	}
 	what := fmt.Sprintf("not the same run: hash %016x, recorded %016x", a.Hash, s.Hash)
 	if s.older() {
 		return 0, usage(what+"; "+s.words(), s.checkout())
@@ -129,6 +137,9 @@ func (e *env) replayReal(f *replayFlags, s *source) (int, error) {
 	}
 	words := again.Run(e.args[:1], []string{file}, f.driver, s.Seed, s.Bugs)
 	if s.run != nil && s.run.Server != nil {
+		if err := reproduce.Own(s.folder, s.run); err != nil {
+			return 0, err
+		}
 		r := *s.run
 		r.Driver, r.Seed, r.Bugs = f.driver, s.Seed, s.Bugs
 		words = again.Words(e.args[:1], &r, s.folder.Path(), false)

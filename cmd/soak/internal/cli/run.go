@@ -36,6 +36,7 @@ type runFlags struct {
 	seedSet  bool
 	bugs     []string
 	failFast bool
+	failOn   string // checker/kind: --fail-fast for that alone
 	repeat   int
 	records  string
 	profile  string
@@ -90,7 +91,9 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed; it also chooses the faults in a running cluster (default: a new one, printed)")
 	bugFlag(c, &f.bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
 	fs.BoolVar(&f.failFast, "fail-fast", false, "end at the first violation that a live checker finds (soak checkers); lost records are found only at the end")
-	fs.IntVar(&f.repeat, "repeat", 1, "number of runs, one after the other")
+	fs.StringVar(&f.failOn, "fail-on", "", "") // soak reproduce gives it to each try
+	fs.Lookup("fail-on").Hidden = true
+	fs.IntVar(&f.repeat, "repeat", 1, "number of runs, one after the other; with --fail-fast, until one is violated")
 	positive(fs, "intervals", "duration", "election-interval", "session-timeout", "repeat")
 	fs.StringVar(&f.image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
 	e.outFlag(c)
@@ -195,6 +198,9 @@ func load(nameOrPath string, asked scenario.Flags) (*scenario.Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := plan.ForReference(); err != nil {
+		return nil, err
+	}
 	return plan.Resolve(asked)
 }
 
@@ -269,7 +275,7 @@ func (t *task) repeat(once func(nth int) (outcome, error)) (int, error) {
 		done++
 		counts[o.verdict]++
 		code = stronger(code, o.exit)
-		if o.exit == exitInterrupt || o.exit == exitTerminate {
+		if o.exit == exitInterrupt || o.exit == exitTerminate || t.flags.failFast && o.exit == exitViolated {
 			break
 		}
 	}

@@ -1,9 +1,12 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"runtime"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,50 +14,105 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign"
+	"soak/campaign/reproduce"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
 	"soak/internal/exitcode"
 	"soak/internal/shell"
+	"soak/results"
 	"soak/run"
 	"soak/run/launch"
 )
 
+// shrinkFlags are what `soak shrink` was asked for.
+type shrinkFlags struct {
+	caseFlags
+	time  time.Duration
+	jobs  int
+	class string
+}
+
 func shrinkCommand(e *env) *cobra.Command {
-	o, wanted := campaign.ShrinkOptions{}, ""
-	c := e.command("shrink RUN [FLAGS]", "find the smallest schedule that fails in the same way",
-		"Simulate a stored run again and again to find the smallest schedule that fails in the same way. It is written into the run folder as a scenario for "+
-			"every driver ("+campaign.ShrunkFile+"), as a story ("+campaign.StoryFile+") and as a Go test ("+campaign.TestFile+").", 1, 1, func(fs *pflag.FlagSet) (int, error) {
-			s, err := openSource(e.out, fs.Arg(0))
+	f := &shrinkFlags{}
+	c := e.command("shrink RUN|ARCHIVE [FLAGS]", "find a short scenario that fails in the same way",
+		"Repeat a violated run with ever fewer faults, as long as it fails in the same way. The result is "+campaign.ShrunkFile+" in the run folder.\n"+
+			"A profile's server runs for real, and the same command resumes after Ctrl-C. The reference broker is simulated if it fails there too; "+
+			"that also gives a story ("+campaign.StoryFile+") and a Go test ("+campaign.TestFile+").", 1, 1, func(fs *pflag.FlagSet) (int, error) {
+			if err := exclusive(fs, "failure", "class"); err != nil {
+				return 0, err
+			}
+			ref := fs.Arg(0)
+			if filepath.Base(ref) == history.RunFile {
+				ref = filepath.Dir(ref)
+			}
+			folder, err := e.openOrImport(ref)
 			if err != nil {
 				return 0, err
 			}
-			if s.folder == nil {
-				return 0, usage(s.name+" is a file, not a run", "soak run "+s.name+" --driver sim makes a run of it; shrink that")
-			}
-			if err := e.simulable(s); err != nil {
-				return 0, err
-			}
-			if o.Class, err = classOf(s, wanted); err != nil {
-				return 0, err
-			}
-			return exitHolds, e.shrink(o, s)
+			return e.shrink(folder, f, slices.ContainsFunc(serverChanges, fs.Changed) || f.Driver != "" && f.Driver != run.Simulated)
 		})
 	fs := c.Flags()
-	fs.DurationVar(&o.Time, "time", time.Minute, "stop after this long, with the smallest schedule so far")
-	positive(fs, "time")
-	fs.StringVar(&wanted, "class", "", "the violation that must remain (default: the first of the verdict)")
-	jobsFlag(fs, &o.Width)
+	fs.DurationVar(&f.time, "time", 0, "stop after this long, with the shortest scenario so far (default: 10m, in the simulator 1m)")
+	fs.IntVar(&f.jobs, "jobs", 0, "number of runs at a time (default: 2 to 4 real clusters, or a simulation for each core)")
+	positive(fs, "time", "jobs")
+	fs.StringVar(&f.class, "class", "", "in the simulator: the violation that must remain, as CHECKER/KIND (default: the first of the verdict)")
+	f.add(c)
 	e.ofRuns(c)
 	e.quietFlag(c, "no progress")
 	return c
 }
 
+// shrink takes the simulator where that can stand for the run's server.
+func (e *env) shrink(folder *results.Folder, f *shrinkFlags, elsewhere bool) (int, error) {
+	r, err := folder.Run()
+	if err != nil {
+		return 0, err
+	}
+	e.stoppable("stopping with the smallest schedule so far (a second signal stops at once)")
+	if !elsewhere && !r.Outside() && r.App == nil && (r.Image == "" || f.Driver == run.Simulated) {
+		err := e.shrinkSimulated(folder, f)
+		if !errors.Is(err, campaign.ErrDoesNotFail) || r.Driver == run.Simulated || f.Driver != "" || f.class != "" {
+			return exitHolds, err
+		}
+		e.say("the simulator does not show this failure, so real clusters are started")
+	}
+	if f.class != "" {
+		return 0, usage("--class is for the simulator", "--failure chooses among the failures of any run")
+	}
+	c, err := e.openCase(folder, &f.caseFlags)
+	if err != nil {
+		return 0, err
+	}
+	small, err := c.Shrink(e.stop.ctx, reproduce.Options{
+		Runner: e.childRuns(""), Say: e.say, Budget: cmp.Or(f.time, 10*time.Minute), Jobs: cmp.Or(f.jobs, min(max(2, runtime.NumCPU()/2), 4)),
+	})
+	if err != nil {
+		return e.stop.or(e.fail(err)), nil
+	}
+	for _, line := range small.Lines {
+		e.print("%s\n", e.style().Text(line))
+	}
+	e.print("\nscenario:  %s\n", small.File)
+	if small.Folder != "" {
+		e.print("explain:   %s\n", shell.Command(append(e.program(), "explain", small.Folder)...))
+	}
+	words := append(e.program(), "reproduce", folder.Path())
+	return e.stop.or(exitHolds), e.print("reproduce: %s\n", shell.Command(append(words, f.words()...)...))
+}
+
 // classOf is the class of violation to keep: what was asked for, or the first of the verdict.
-func classOf(s *source, asked string) (campaign.Class, error) {
+func classOf(s *source, asked, failure string) (campaign.Class, error) {
 	rep, err := s.folder.Report()
 	if err != nil {
 		return campaign.Class{}, usage(fmt.Sprintf("%s has no verdict: %v", s.name, err), "soak check "+s.name+" judges it")
+	}
+	if failure != "" {
+		f, err := chooseFailure(rep, failure)
+		if err != nil {
+			return campaign.Class{}, err
+		}
+		return campaign.Class{Checker: f.Root.Checker, Kind: f.Root.Kind}, nil
 	}
 	var there []string
 	for _, f := range campaign.Judged(s.run, rep).Failures {
@@ -72,7 +130,15 @@ func classOf(s *source, asked string) (campaign.Class, error) {
 	return campaign.Class{}, usage("the run has no violation of the class "+quoted(asked), didYouMean(asked, there, "it has "+strings.Join(there, ", ")))
 }
 
-func (e *env) shrink(o campaign.ShrinkOptions, s *source) error {
+func (e *env) shrinkSimulated(folder *results.Folder, f *shrinkFlags) error {
+	s, err := openSource("", filepath.Join(folder.Path(), history.RunFile))
+	if err != nil {
+		return err
+	}
+	o := campaign.ShrinkOptions{Time: cmp.Or(f.time, time.Minute), Width: cmp.Or(f.jobs, runtime.NumCPU())}
+	if o.Class, err = classOf(s, f.class, f.failure); err != nil {
+		return err
+	}
 	o.Plans = []*scenario.Scenario{s.plan}
 	if s.folder.HasSchedule() {
 		if executed, err := scenario.Load(s.folder.Schedule()); err == nil {
@@ -82,10 +148,9 @@ func (e *env) shrink(o campaign.ShrinkOptions, s *source) error {
 		}
 	}
 	if err := launch.Carries(run.Simulated, s.plan); err != nil {
-		return s.other(err)
+		return exitcode.Wrap(exitUsage, err.Error(), campaign.ErrDoesNotFail, "--driver process starts real clusters")
 	}
 	pool := e.newPool(o.Width)
-	e.stoppable("stopping with the smallest schedule so far (a second signal stops at once)")
 	began := time.Now()
 	o.Seed, o.Bugs, o.Doer, o.Now, o.Stop, o.Say = s.Seed, s.Bugs, pool, time.Now, e.stop.ctx.Done(), e.say
 	small, err := campaign.Shrink(o)

@@ -83,6 +83,9 @@ func sourceFile(path string) (*source, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := plan.ForReference(); err != nil {
+		return nil, err
+	}
 	src, err := os.ReadFile(path)
 	if err != nil {
 		return nil, usage(fmt.Sprintf("reading %s: %v", path, err), "give a file that can be read")
@@ -115,6 +118,15 @@ func (s *source) found(a *campaign.Answer) bool {
 	}
 	recorded := campaign.Judged(s.run, r)
 	return recorded.Outcome == a.Outcome && !slices.ContainsFunc(recorded.Failures, func(f campaign.Failure) bool { return !a.Has(f.Class) })
+}
+
+// violated reports whether the recorded run has a failure.
+func (s *source) violated() bool {
+	if s.folder == nil {
+		return false
+	}
+	r, err := s.folder.Report()
+	return err == nil && len(r.Failures()) > 0
 }
 
 // words say which version it was.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"soak/campaign/child"
+	"soak/campaign/reproduce"
 	"soak/chaos/attached"
 	"soak/chaos/docker"
 	"soak/chaos/runloop"
@@ -116,7 +117,8 @@ func (t *task) carry(ctx context.Context, r *run.Run, h run.Hooks, hurry func())
 		return outcome{}, err
 	}
 	defer r.Release()
-	end := make(chan string, 1) // asked for once
+	_ = reproduce.MadeHere(r.Folder, r.Desc) // otherwise soak reproduce asks
+	end := make(chan string, 1)              // asked for once
 	w := t.watch(r.Desc, func(reason string) { end <- reason })
 	h.End = end
 	if hurry != nil {
@@ -193,6 +195,8 @@ func (t *task) watch(desc *history.Run, end func(reason string)) *watch.Watch {
 	}
 	if t.flags.failFast {
 		c.Fatal = fatal(t.flags.bugs)
+	} else if class := t.flags.failOn; class != "" {
+		c.Fatal = func(checker string, v checkers.Violation) bool { return checker+"/"+v.Kind == class }
 	}
 	if t.json {
 		c.JSON = watch.NewJSON(t.stdout)

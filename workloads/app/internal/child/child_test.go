@@ -114,11 +114,3 @@ func TestALongLogKeepsItsBeginningAndItsEnd(t *testing.T) {
 		t.Errorf("%d lines, beginning with %.100q", len(lines), lines[:3])
 	}
 }
-
-func TestPasswordsAreHidden(t *testing.T) {
-	got := HideAll([]string{"psql postgres://me:pw@db/x", "PGPASSWORD=pw psql", "--api-key", "pw", `{"client_secret": "pw"}`, "./emit token={token}", "--token", "{token}"})
-	want := []string{"psql postgres://me:***@db/x", "PGPASSWORD=*** psql", "--api-key", "***", `{"client_secret": "***"}`, "./emit token={token}", "--token", "{token}"}
-	if !slices.Equal(got, want) {
-		t.Errorf("got  %q\nwant %q", got, want)
-	}
-}

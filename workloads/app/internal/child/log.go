@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"soak/internal/secret"
 )
 
 // Bounds of a log. The file has its beginning and its last lines.
@@ -133,43 +135,7 @@ func plain(text string) string {
 		}
 		return r
 	}, colours.ReplaceAllString(strings.ToValidUTF8(text, "?"), ""))
-	return Hide(strings.TrimRight(text, " \t"))
-}
-
-const secretName = `[\w.-]*(?:password|passwd|secret|api[_.-]?key|access[_.-]?key|[_.-]token)[\w.-]*`
-
-var (
-	secrets = []*regexp.Regexp{
-		regexp.MustCompile(`(://[^/:@\s]*:)[^@\s]+(@)`),
-		regexp.MustCompile(`(?i)(` + secretName + `["']?\s?[=:]\s?["']?|--` + secretName + ` +|\bBearer +)[^\s"'&;{$][^\s"'&;]*()`),
-	}
-	secretFlag = regexp.MustCompile(`(?i)^--` + secretName + `$`)
-	suspicious = []string{"://", "passw", "secret", "key", "token", "bearer"}
-)
-
-// Hide replaces what looks like a password: in a URL, or behind a name that says so.
-func Hide(text string) string {
-	lower := strings.ToLower(text)
-	for _, word := range suspicious { // the patterns are slow
-		if strings.Contains(lower, word) {
-			for _, s := range secrets {
-				text = s.ReplaceAllString(text, "${1}***${2}")
-			}
-			break
-		}
-	}
-	return text
-}
-
-// HideAll is Hide for the words of a command.
-func HideAll(words []string) (hidden []string) {
-	for i, w := range words {
-		if i > 0 && secretFlag.MatchString(words[i-1]) {
-			w = "***"
-		}
-		hidden = append(hidden, Hide(w))
-	}
-	return hidden
+	return secret.Hide(strings.TrimRight(text, " \t"))
 }
 
 // lastWords keeps the end of what a short command says.

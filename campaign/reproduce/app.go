@@ -1,0 +1,77 @@
+package reproduce
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"soak/internal/secret"
+	"soak/internal/shell"
+	"soak/results/again"
+)
+
+// notOfApp are the flags of soak app that say which server to start, and what to print.
+var (
+	notOfApp     = []string{"profile", "set", "config", "release", "image", "driver", "seed", "out", "label"}
+	withoutValue = []string{"json", "quiet", "verbose"}
+)
+
+// chooseApp takes an application's test from the run's command line.
+func (c *Case) chooseApp(ch Changes) error {
+	if c.run.App == nil {
+		if len(ch.Command)+len(ch.AppFlags) > 0 {
+			return problem("leave out the command, --read, --write, --kill and --sample", "%s tested no application", c.folder.Path())
+		}
+		return nil
+	}
+	end := slices.Index(c.run.Command, "--")
+	if end < 1 || !slices.Contains(c.run.Command[1:end], "app") {
+		return problem("run that test again", "a Go test made %s, and only the test knows how to start its application", c.folder.Path())
+	}
+	c.altered = true // no checksum covers an application
+	for _, flag := range appFlags(c.run.Command[1:end]) {
+		name, value := flag[0], flag[1]
+		switch _, given := ch.AppFlags[name]; {
+		case given:
+			continue
+		case strings.Contains(value, secret.Mask):
+			return problem("--"+name+" VALUE", "the run had a secret in --%s, and did not keep it", name)
+		case name == "sample" && exists(c.file(again.Sample)):
+			value = c.file(again.Sample)
+		case slices.Contains([]string{"read", "write", "kill", "sample"}, name):
+			c.foreign = append(c.foreign, shell.Command("--"+name, value))
+		}
+		c.app = append(c.app, "--"+name+"="+value)
+	}
+	for _, name := range slices.Sorted(maps.Keys(ch.AppFlags)) {
+		c.app = append(c.app, "--"+name+"="+ch.AppFlags[name])
+	}
+	command := ch.Command
+	if len(command) == 0 {
+		if command = c.run.Command[end+1:]; strings.Contains(strings.Join(command, " "), secret.Mask) {
+			return problem("give it last, behind --", "the application's command had a secret, and the run did not keep it: %s", shell.Command(command...))
+		}
+		c.foreign = append(c.foreign, "application: "+shell.Command(command...))
+	}
+	c.app = slices.Concat(c.app, []string{"--"}, command)
+	return nil
+}
+
+// appFlags are names and values, in their order.
+func appFlags(words []string) (flags [][2]string) {
+	for i := 0; i < len(words); i++ {
+		long, is := strings.CutPrefix(words[i], "--")
+		name, value, inOne := strings.Cut(long, "=")
+		if !is || slices.Contains(withoutValue, name) {
+			continue
+		}
+		if !inOne && i+1 < len(words) {
+			i++
+			value = words[i]
+		}
+		if !slices.Contains(notOfApp, name) {
+			flags = append(flags, [2]string{name, value})
+		}
+	}
+	return flags
+}

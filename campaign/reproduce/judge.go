@@ -1,0 +1,133 @@
+package reproduce
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"soak/chaos/scenario"
+	"soak/checkers"
+	"soak/history"
+	"soak/results/again"
+	"soak/results/narrate"
+)
+
+// judged is what a try has left.
+type judged struct {
+	plan   *scenario.Scenario // nil for an application
+	run    *history.Run
+	report *checkers.Report
+	faults []history.Fault
+}
+
+func (c *Case) judge(t judged) (Outcome, string) {
+	var others []string
+	for _, f := range t.report.Failures() {
+		if f.ID == c.failure.ID {
+			return Shown, narrate.Deed(f.Root.Violation)
+		}
+		others = append(others, f.ID)
+	}
+	if others != nil {
+		return Other, strings.Join(others, ", ")
+	}
+	if why := cmp.Or(t.report.HarnessError, c.uncovered(t), c.unjudged(t), c.unstruck(t), c.unloaded(t)); why != "" {
+		return Undecided, why
+	}
+	return Clean, ""
+}
+
+func verdictOf(r *checkers.Report, checker string) checkers.Verdict {
+	if i := slices.IndexFunc(r.Verdicts, func(v checkers.Verdict) bool { return v.Checker == checker }); i >= 0 {
+		return r.Verdicts[i]
+	}
+	return checkers.Verdict{Checker: checker, Outcome: checkers.NotApplicable, Reason: "the run did not have its workload"}
+}
+
+// unjudged says which checker of the failure could not have found it.
+func (c *Case) unjudged(t judged) string {
+	for _, checker := range c.failure.Checkers {
+		v := verdictOf(t.report, checker)
+		if v.Outcome == checkers.Inconclusive || v.Outcome != checkers.Holds && checker == c.failure.Root.Checker {
+			return checker + ": " + v.Reason
+		}
+		for _, x := range v.Excused {
+			if x.Kind == c.failure.Root.Kind && x.Ruling == checkers.RulingInconclusive {
+				return checker + ": " + x.Why
+			}
+		}
+	}
+	return ""
+}
+
+// uncovered says what a try has missed. A minimum that the failed run missed too does not count, if
+// the try got nearly as far: the failure did not need it.
+func (c *Case) uncovered(t judged) string {
+	if t.report.Outcome == checkers.Holds {
+		return ""
+	}
+	now, then := verdictOf(t.report, checkers.Coverage), verdictOf(c.report, checkers.Coverage)
+	if t.run.App != nil || !again.Whole(t.run) || now.Outcome == checkers.Holds {
+		return t.report.Sentence
+	}
+	missing := slices.Clone(now.Missing)
+	if missing == nil {
+		missing = []string{now.Reason}
+	}
+	for _, m := range now.Measures {
+		if slices.ContainsFunc(then.Measures, func(o checkers.Measure) bool { return o.Name == m.Name && o.Seen < o.Needed && 10*m.Seen >= 9*o.Seen }) {
+			missing = slices.DeleteFunc(missing, func(text string) bool {
+				return text == fmt.Sprintf("%s %d of %d", m.Name, m.Seen, m.Needed) || m.Name == "disturbances" && text == "nothing was disturbed"
+			})
+		}
+	}
+	return strings.Join(missing, "; ")
+}
+
+// unstruck names a fault that the try should have had. A run holds without those that its server or
+// driver cannot have, and without an optional one.
+func (c *Case) unstruck(t judged) string {
+	if s := t.run.Schedule; s != nil && t.plan != nil && s.LeftOut > t.plan.LeftOut.Faults {
+		return "the run had " + t.report.LeftOut
+	}
+	root := c.failure.Root
+	for _, f := range c.faults {
+		named := slices.Contains(root.Faults, f.ID) || root.Facts.Cause != nil && *root.Facts.Cause == f.ID
+		planned := t.plan == nil || slices.Contains(t.plan.FaultKinds(), f.Kind)
+		if named && planned && f.Proven() && !slices.ContainsFunc(t.faults, func(o history.Fault) bool { return o.Kind == f.Kind && o.Proven() }) {
+			return "the failure came with a " + f.Kind + ", and the run had none"
+		}
+	}
+	return ""
+}
+
+// unloaded names what the server no longer offers. A run holds without that, too.
+func (c *Case) unloaded(t judged) string {
+	for _, what := range t.run.NotOffered {
+		if !slices.Contains(c.run.NotOffered, what) {
+			return "this server does not offer " + what
+		}
+	}
+	return ""
+}
+
+// lacks says what would keep a try from holding without the failure. What the failed run lacked too
+// is put down to the failure, and so is an early end.
+func (c *Case) lacks(t judged) string {
+	if !again.Whole(t.run) {
+		return ""
+	}
+	then := verdictOf(c.report, checkers.Coverage)
+	for _, m := range verdictOf(t.report, checkers.Coverage).Measures {
+		if m.Seen < m.Needed && !slices.ContainsFunc(then.Measures, func(o checkers.Measure) bool { return o.Name == m.Name && o.Seen == 0 }) {
+			return fmt.Sprintf("%s %d of %d", m.Name, m.Seen, m.Needed)
+		}
+	}
+	for _, v := range t.report.Verdicts {
+		if v.Outcome == checkers.Inconclusive && verdictOf(c.report, v.Checker).Outcome == checkers.Holds {
+			return v.Checker + ": " + v.Reason
+		}
+	}
+	return ""
+}

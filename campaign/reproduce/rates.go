@@ -1,0 +1,81 @@
+package reproduce
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"os"
+)
+
+// ratesFile has a line for each series of tries on a build with the failure. It is exported with the run.
+const ratesFile = "rates.jsonl"
+
+// series is such a line.
+type series struct {
+	Failure  string `json:"failure"`
+	Scenario string `json:"scenario"`         // whole, window, or the digest of a shrunk scenario's file
+	Shrunk   bool   `json:"shrunk,omitempty"` // by soak shrink, which gives the same runs when it resumes
+	Shown    int    `json:"shown"`
+	Runs     int    `json:"runs"`
+}
+
+func (c *Case) record(s series) error {
+	s.Failure = c.failure.ID
+	file, err := os.OpenFile(c.file(ratesFile), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	return errors.Join(json.NewEncoder(file).Encode(s), file.Close())
+}
+
+// rate is how often a scenario has shown the failure. The stored run does not count: it is here
+// because it failed.
+type rate struct{ shown, runs int }
+
+// rateOf skips damaged lines. That only asks for more tries.
+func (c *Case) rateOf(scenario string) (sum rate) {
+	text, _ := os.ReadFile(c.file(ratesFile))
+	var shrunk series
+	for line := range bytes.Lines(text) {
+		var s series
+		switch err := json.Unmarshal(line, &s); {
+		case err != nil || s.Failure != c.failure.ID || s.Scenario != scenario || s.Shown < 0 || s.Shown > s.Runs || s.Runs > MostTimes:
+		case s.Shrunk:
+			shrunk = s
+		default:
+			sum = rate{sum.shown + s.Shown, sum.runs + s.Runs}
+		}
+	}
+	return rate{sum.shown + shrunk.Shown, sum.runs + shrunk.Runs}
+}
+
+// MostTimes bounds Options.Times.
+const MostTimes = 1000
+
+const (
+	doubt           = 0.05 // the chance of a miss that the default number of tries leaves
+	unmeasuredTries = 5
+	mostTries       = 20
+)
+
+// miss is the chance that a build with the failure gives so many clean runs. It allows for the few
+// runs that the rate rests on, by Laplace's rule of succession.
+func (r rate) miss(clean int) float64 {
+	chance := 1.0
+	for i := range clean {
+		chance *= float64(r.runs-r.shown+1+i) / float64(r.runs+2+i)
+	}
+	return chance
+}
+
+// tries is how many clean runs make a miss unlikely.
+func (r rate) tries() int {
+	if r.runs == 0 {
+		return unmeasuredTries
+	}
+	n := 1
+	for n < mostTries && r.miss(n) > doubt {
+		n++
+	}
+	return n
+}

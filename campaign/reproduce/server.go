@@ -1,0 +1,233 @@
+package reproduce
+
+import (
+	"cmp"
+	"encoding/csv"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/broker/bugs"
+	"soak/chaos"
+	"soak/chaos/profiles"
+	"soak/history"
+	"soak/internal/kafkarelease"
+	"soak/internal/secret"
+	"soak/results/again"
+	"soak/run"
+	"soak/run/launch"
+)
+
+// chooseServer lays the user's changes over the run's server.
+func (c *Case) chooseServer(ch Changes) error {
+	r := &c.server
+	*r = launch.Request{
+		Profile: ch.Profile, Config: ch.Config, Image: ch.Image, Release: ch.Release, Driver: ch.Driver,
+		Set: map[string]string{}, To: map[string]string{}, Bugs: ch.Bugs,
+	}
+	maps.Copy(r.Set, ch.Set)
+	maps.Copy(r.To, ch.To)
+	c.altered = ch.Profile != "" || ch.Config != "" || ch.Bugs != nil
+	switch was := c.run.Server; {
+	case was != nil:
+		return c.inherit(was, ch)
+	case ch.Profile != "" || ch.Release != "": // instead of the reference broker
+		r.Profile = cmp.Or(ch.Profile, kafkarelease.Profile)
+	case ch.Image == "":
+		if ch.Bugs == nil {
+			r.Bugs = c.run.Bugs
+		}
+		c.inheritPlace("")
+	}
+	return nil
+}
+
+// inheritPlace takes the run's driver and image. Without an image of its own, any driver will do
+// for containers.
+func (c *Case) inheritPlace(usual string) {
+	r, image := &c.server, imageOf(c.run)
+	if c.run.Driver != "docker" {
+		r.Driver = cmp.Or(r.Driver, c.run.Driver)
+	} else if (r.Driver == "" || r.Driver == "docker") && r.Release == "" && image != "" {
+		if r.Image = image; image != usual {
+			c.foreign = append(c.foreign, "image: "+image)
+		}
+	}
+}
+
+// imageOf also knows older runs, which have it only in their command.
+func imageOf(r *history.Run) string {
+	for i, word := range r.Command {
+		if image, is := strings.CutPrefix(word, "--image="); is {
+			return cmp.Or(r.Image, image)
+		} else if word == "--image" && i+1 < len(r.Command) {
+			return cmp.Or(r.Image, r.Command[i+1])
+		} else if word == "--" {
+			break
+		}
+	}
+	return r.Image
+}
+
+func (c *Case) inherit(was *history.Server, ch Changes) error {
+	r := &c.server
+	p, err := c.inheritProfile(was)
+	if err != nil {
+		return err
+	}
+	// A flag that says where the server is makes all that the run said about that void.
+	moved := ch.Release != "" || ch.Image != "" || p.Software != cmp.Or(was.Software, p.Software)
+	for name, value := range ch.Set {
+		moved = moved || p.ImageSet[name] != "" && (p.Set[name] == "" || c.run.Driver == "docker" && exists(value))
+		c.altered = c.altered || !exists(value) && value != was.Set[name] && was.Set[name] != secret.Mask
+	}
+	if !moved {
+		r.Release = was.Release
+		c.inheritPlace(p.Image)
+	}
+	if r.Driver == run.Simulated && r.Profile != profiles.BlackBox {
+		r.Driver = ch.Driver
+	}
+	set := maps.Clone(was.Set)
+	maps.DeleteFunc(set, func(name, _ string) bool {
+		_, known := p.Set[name]
+		located := p.ImageSet[name] != "" || name == "data"
+		return !known || located && (moved || ch.Driver != "" && ch.Driver != c.run.Driver) || name == "bug" && ch.Bugs != nil
+	})
+	if err := c.inheritValues("--set", r.Set, set); err != nil {
+		return err
+	}
+	if len(ch.To) == 0 {
+		if err := c.inheritValues("--to", r.To, was.To); err != nil {
+			return err
+		}
+	}
+	return c.inheritSettings(was, p)
+}
+
+// inheritProfile prefers the run's copy of a file, which cannot have changed since.
+func (c *Case) inheritProfile(was *history.Server) (chaos.Profile, error) {
+	r := &c.server
+	if _, builtIn := profiles.Source(was.Profile); builtIn || r.Profile != "" {
+		r.Profile = cmp.Or(r.Profile, was.Profile)
+		return profiles.Read(r.Profile, nil)
+	}
+	if r.Profile = c.file(again.Profile); !exists(r.Profile) {
+		r.Profile = was.Profile
+	}
+	if info, err := os.Stat(r.Profile); err != nil || !info.Mode().IsRegular() {
+		return chaos.Profile{}, problem("--profile FILE", "the run does not hold its profile, and %s is not on this machine", was.Profile)
+	}
+	p, err := profiles.Read(r.Profile, nil)
+	if err != nil {
+		return p, err
+	}
+	c.foreign = append(c.foreign, "profile:\n"+p.Source)
+	hidden, hint := strings.Count(p.Source, secret.Placeholder), "--profile FILE"
+	for _, name := range slices.Sorted(maps.Keys(p.Set)) {
+		if n := strings.Count(p.Set[name], secret.Placeholder); r.Set[name] != "" || was.Set[name] != "" {
+			hidden -= n
+		} else if n > 0 {
+			hint = "--set " + name + "=VALUE, or --profile FILE"
+		}
+	}
+	if hidden == 0 {
+		return p, nil
+	}
+	if info, err := os.Stat(was.Profile); err == nil && info.Mode().IsRegular() {
+		if own, err := profiles.Read(was.Profile, nil); err == nil && secret.HideInYAML(own.Source) == p.Source && c.madeHere() {
+			r.Profile = was.Profile
+			return own, nil
+		}
+	}
+	return p, problem(hint, "the profile %s has secrets, which a run does not keep", was.Profile)
+}
+
+// inheritValues adds the run's values to those of a flag. A path below the run's working folder is
+// looked for below this one first: that is the build under test.
+func (c *Case) inheritValues(flag string, values, stored map[string]string) error {
+	for _, name := range slices.Sorted(maps.Keys(stored)) {
+		value := stored[name]
+		_, given := values[name]
+		switch here := c.run.Server.Relative[value]; {
+		case given:
+			continue
+		case value == secret.Mask:
+			return problem(flag+" "+name+"=VALUE", "the run had a secret as %s, and did not keep it", name)
+		case here != "" && exists(here):
+			value = here
+		case filepath.IsAbs(value) && c.run.Driver != "docker" && !exists(strings.Split(value, ":")[0]):
+			hint := flag + " " + name + "=PATH"
+			if version := c.run.Server.Version; c.run.Server.Software == "Kafka" && kafkarelease.Check(version) == nil {
+				hint = "--release " + version + ", or " + hint
+			}
+			return problem(hint, "the run had %s=%s, which is not on this machine", name, cmp.Or(here, value))
+		}
+		if values[name] = value; !c.harmless(name, value) {
+			c.foreign = append(c.foreign, flag+" "+name+"="+value)
+		}
+	}
+	return nil
+}
+
+// harmless values only choose among what Soak brings or fetches itself.
+func (c *Case) harmless(name, value string) bool {
+	if name == "bug" && c.server.Profile == profiles.BlackBox {
+		_, err := bugs.Parse(strings.Split(value, ","))
+		return err == nil || value == "none"
+	}
+	return name == "release" && kafkarelease.Check(value) == nil
+}
+
+func (c *Case) inheritSettings(was *history.Server, p chaos.Profile) error {
+	r := &c.server
+	if r.Config != "" || was.Config == "" || p.Settings.File == "" {
+		return nil
+	}
+	r.Config, r.Shape.SessionTimeout = c.file(again.Settings), time.Duration(c.run.SessionTimeout)
+	text, err := os.ReadFile(r.Config)
+	if err != nil {
+		return problem("--config FILE", "the run had the settings of %s, and does not hold them", was.Config)
+	}
+	if strings.ContainsAny(string(text), `$\`) { // a reference reads this machine's files or variables
+		c.foreign = append(c.foreign, "settings:\n"+string(text))
+	}
+	return nil
+}
+
+// flagsOf a request, each as one word, so that no value can pass for a flag.
+func flagsOf(r launch.Request) (words []string) {
+	add := func(flag, value string) {
+		if value != "" {
+			words = append(words, "--"+flag+"="+value)
+		}
+	}
+	add("driver", r.Driver)
+	add("profile", r.Profile)
+	add("release", r.Release)
+	add("image", r.Image)
+	add("config", r.Config)
+	for _, bug := range r.Bugs {
+		add("bug", bug)
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.Set)) {
+		add("set", pair(name, r.Set[name]))
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.To)) {
+		add("to", pair(name, r.To[name]))
+	}
+	return words
+}
+
+// pair is NAME=VALUE as such a flag reads it: as CSV, if there is a second equals sign.
+func pair(name, value string) string {
+	if !strings.Contains(value, "=") {
+		return name + "=" + value
+	}
+	var line strings.Builder
+	_ = csv.NewWriter(&line).WriteAll([][]string{{name + "=" + value}}) // a builder takes all
+	return strings.TrimSuffix(line.String(), "\n")
+}

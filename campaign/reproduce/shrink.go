@@ -1,0 +1,219 @@
+package reproduce
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"soak/campaign"
+	"soak/campaign/internal/excerpt"
+	"soak/campaign/internal/journal"
+	"soak/chaos/profiles"
+	"soak/chaos/scenario"
+	"soak/checkers"
+	"soak/history"
+	"soak/internal/exitcode"
+	"soak/results/again"
+	"soak/results/words"
+	"soak/run"
+)
+
+// Shrunk is the short scenario that Shrink has written.
+type Shrunk struct {
+	File   string
+	Lines  []string // its size, rate and faults; the file begins with them
+	Folder string   // of a run of it that failed; may be ""
+}
+
+// shrunkFile is shrunk.yaml for a run's first failure, and shrunk-2.yaml for its second.
+func (c *Case) shrunkFile() string {
+	if i := slices.IndexFunc(c.report.Failures(), func(f checkers.Failure) bool { return f.ID == c.failure.ID }); i > 0 {
+		return c.file(fmt.Sprintf("shrunk-%d.yaml", i+1))
+	}
+	return c.file(campaign.ShrunkFile)
+}
+
+// Shrink looks for a short scenario with the same failure. When ctx or the budget ends, it writes the
+// best so far. The next call for the same build goes on from there.
+func (c *Case) Shrink(ctx context.Context, o Options) (*Shrunk, error) {
+	if c.app != nil {
+		return nil, problem("soak explain names the fault, and soak app --faults NAME injects only that", "an application's test has no schedule to shrink")
+	}
+	plan, err := c.schedule()
+	if err != nil {
+		return nil, err
+	}
+	checksum, err := c.prepare(ctx, plan, o)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, o.Budget)
+	defer cancel()
+	d, err := c.openCluster(ctx, checksum, o)
+	if err != nil {
+		return nil, err
+	}
+	defer d.journal.Close()
+	o.Say("shrinking %s, for at most %s, with %s at a time", size(plan), o.Budget, words.Plural(int64(o.Jobs), "cluster"))
+	small, err := campaign.Shrink(campaign.ShrinkOptions{
+		Plans: []*scenario.Scenario{plan}, Real: c.excerpts(plan), Seed: c.run.Seed, Class: campaign.Class{Kind: c.failure.ID},
+		Doer: d, Width: o.Jobs, Time: o.Budget, Now: time.Now, Stop: ctx.Done(), Say: d.say,
+	})
+	if errors.Is(err, campaign.ErrDoesNotFail) {
+		return nil, exitcode.Wrap(exitcode.Inconclusive, fmt.Sprintf("no short scenario has shown %s twice, in %s", c.failure.ID, words.Plural(int64(len(d.done)), "run")), nil,
+			"the same command goes on, and a longer --time tries more of the schedule; soak reproduce --whole tells whether this build has the failure")
+	}
+	if err != nil {
+		return nil, err
+	}
+	return c.write(plan, small, d.keepOnly(small.Plan))
+}
+
+// schedule is the executed one, for the server of the tries.
+func (c *Case) schedule() (*scenario.Scenario, error) {
+	p, err := c.executed()
+	if err != nil {
+		return nil, err
+	}
+	for i := range p.Faults {
+		if c.server.Driver == run.Simulated { // which would not look at roles and situations
+			p.Faults[i].Nodes = nil
+		}
+	}
+	if c.server.Profile == "" {
+		return p, nil
+	}
+	profile, err := profiles.Read(c.server.Profile, nil)
+	p.Server, p.OwnSettings = profile.Name, c.server.Config != ""
+	return p, err
+}
+
+func (c *Case) write(from *scenario.Scenario, small *campaign.Shrunk, folder string) (*Shrunk, error) {
+	r := small.Rate
+	lines := []string{fmt.Sprintf("%s: %s became %s, which fail in %d of %d runs", oneLine(c.failure.ID), size(from), size(small.Plan), r.Shown, r.Runs)}
+	for _, fault := range small.Plan.FaultLines() {
+		lines = append(lines, "  "+oneLine(fault))
+	}
+	if excerpt.Calm(small.Plan) && len(small.Plan.Faults) > 0 {
+		lines = append(lines, "It needs none of the run's faults. The short pause is there because an undisturbed run cannot hold.")
+	}
+	lines = append(lines, "Then "+oneLine(small.Failure.Sentence)+".", fmt.Sprintf("A run that fails takes up to %s, with its start and its verdict.", r.Took.Round(time.Second)))
+	if r.Lacks != "" {
+		lines = append(lines, "Without the failure it may be INCONCLUSIVE: "+oneLine(r.Lacks)+".")
+	}
+	text := "# " + strings.Join(lines, "\n# ") + "\n" + string(small.Plan.YAML())
+	if err := history.WriteFileAtomic(c.shrunkFile(), []byte(text)); err != nil {
+		return nil, err
+	}
+	if !small.Minimal {
+		lines = append(lines, "Not every cut was tried: the same command goes on from here.")
+	}
+	return &Shrunk{c.shrunkFile(), lines, folder}, c.record(series{Scenario: digest(text), Shrunk: true, Shown: r.Shown, Runs: r.Runs})
+}
+
+// cluster does the shrinker's jobs on real clusters. The search is deterministic but for their
+// outcomes, so it resumes by being given those of the journal again.
+type cluster struct {
+	*Case
+	ctx   context.Context
+	o     Options
+	began time.Time
+
+	mu      sync.Mutex
+	journal *journal.Journal[entry]
+	done    []entry
+}
+
+// entry is a line of the journal.
+type entry struct {
+	Try
+	Plan  string `json:"plan"` // its digest
+	Lacks string `json:"lacks,omitempty"`
+}
+
+// openCluster has a journal for each failure and build.
+func (c *Case) openCluster(ctx context.Context, checksum string, o Options) (d *cluster, err error) {
+	r := c.server
+	for _, file := range []*string{&r.Profile, &r.Config} { // the run has several names, such as latest
+		text, _ := os.ReadFile(*file)
+		*file = cmp.Or(string(text), *file)
+	}
+	d = &cluster{Case: c, ctx: ctx, o: o, began: time.Now()}
+	dir := c.file(again.Tries, "shrink-"+digest(append(flagsOf(r), checksum, c.failure.ID)...)[:8])
+	d.journal, err = journal.Open(dir, journal.Header{}, func(e *entry) error { d.done = append(d.done, *e); return nil })
+	if len(d.done) > 0 {
+		o.Say("resuming after %s", words.Plural(int64(len(d.done)), "run"))
+	}
+	return d, err
+}
+
+func (d *cluster) say(format string, args ...any) {
+	d.o.Say("%6s  %s", time.Since(d.began).Round(time.Second), fmt.Sprintf(format, args...))
+}
+
+// Do implements campaign.Doer.
+func (d *cluster) Do(j campaign.Job) (*campaign.Answer, error) {
+	e, known := d.stored(j)
+	if !known {
+		plan, err := scenario.Parse(campaign.ShrunkFile, []byte(j.Scenario))
+		if err != nil {
+			return nil, &campaign.Refused{Msg: err.Error()}
+		}
+		t, err := d.try(d.ctx, plan, j.Seed, d.o)
+		if err != nil {
+			return nil, err
+		}
+		e = entry{t, digest(j.Scenario), t.lacks}
+		if err := d.store(e, plan); err != nil {
+			return nil, err
+		}
+	}
+	a := &campaign.Answer{Seed: j.Seed, Virtual: e.Took}
+	if e.Outcome == Shown {
+		a.Failures = []campaign.Failure{{Class: j.Until[0], Sentence: e.Why}}
+	}
+	if e.Lacks != "" {
+		a.Lacks = []string{e.Lacks}
+	}
+	return a, nil
+}
+
+func (d *cluster) stored(j campaign.Job) (entry, bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	plan := digest(j.Scenario)
+	if i := slices.IndexFunc(d.done, func(e entry) bool { return e.Plan == plan && e.Seed == j.Seed }); i >= 0 {
+		return d.done[i], true
+	}
+	return entry{}, false
+}
+
+// store keeps the folder of each plan's first failure.
+func (d *cluster) store(e entry, plan *scenario.Scenario) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if e.Outcome != Shown || slices.ContainsFunc(d.done, func(o entry) bool { return o.Plan == e.Plan && o.Folder != "" }) {
+		d.discard(&e.Try)
+	}
+	d.done = append(d.done, e)
+	d.say("  run %d, %s: %s", len(d.done), size(plan), e.Try)
+	return d.journal.Add(&e)
+}
+
+// keepOnly removes the folders of all other plans, and returns this one's.
+func (d *cluster) keepOnly(p *scenario.Scenario) (folder string) {
+	for _, e := range d.done {
+		if e.Plan != digest(string(p.YAML())) {
+			d.discard(&e.Try)
+		} else if path := d.pathOf(e.Try); path != "" {
+			folder = path
+		}
+	}
+	return folder
+}

@@ -1,0 +1,152 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"soak/campaign/reproduce"
+	"soak/chaos/profiles"
+	"soak/cmd/soak/internal/show"
+	"soak/internal/secret"
+	"soak/internal/shell"
+	"soak/results"
+	"soak/results/again"
+	"soak/results/gate"
+)
+
+// caseFlags say which failure reproduce and shrink look for, and where.
+type caseFlags struct {
+	reproduce.Changes
+	failure string
+	yes     bool
+}
+
+// serverChanges are the flags that ask for another server than the run's.
+var serverChanges = []string{"profile", "set", "config", "image", "release", "to", "bug"}
+
+func (f *caseFlags) add(c *cobra.Command) {
+	fs := c.Flags()
+	fs.StringVar(&f.failure, "failure", "", "the failure to look for, by its name or its position (default: the worst)")
+	fs.StringVar(&f.Profile, "profile", "", "start this profile (default: the run's own copy)")
+	suggest(c, "profile", profiles.Names())
+	fs.StringToStringVar(&f.Set, "set", nil, "replace a variable of the profile, such as a path or a secret; may be repeated")
+	fs.StringVar(&f.Config, "config", "", "replace the run's broker settings")
+	fs.StringVar(&f.Image, "image", "", "start this container image")
+	fs.StringVar(&f.Release, "release", "", "start this release of Apache Kafka, such as 4.4.0")
+	toFlag(fs, &f.To, "replace the new release of an upgrade, as a VERSION, home=DIR or image=IMAGE")
+	fs.StringVar(&f.Driver, "driver", "", "where nodes run: docker, process or sim (default: as in the run)")
+	choice(c, "driver", "driver", drivers)
+	fs.StringArrayVar(&f.Bugs, "bug", nil, "replace the run's injected bugs; none for the unmodified broker")
+	suggest(c, "bug", append(bugNames(), "none"))
+	fs.BoolVar(&f.yes, "yes", false, "agree to start the commands of a run from elsewhere")
+}
+
+// words are the flags again, without secrets, for the next command.
+func (f *caseFlags) words() (words []string) {
+	add := func(flag, value string) {
+		if value != "" {
+			words = append(words, "--"+flag, value)
+		}
+	}
+	add("failure", f.failure)
+	add("profile", f.Profile)
+	add("config", f.Config)
+	add("image", f.Image)
+	add("release", f.Release)
+	add("driver", f.Driver)
+	for _, bug := range f.Bugs {
+		add("bug", bug)
+	}
+	for _, name := range slices.Sorted(maps.Keys(f.Set)) {
+		add("set", name+"="+f.Set[name])
+	}
+	for _, name := range slices.Sorted(maps.Keys(f.To)) {
+		add("to", name+"="+f.To[name])
+	}
+	return secret.HideAll(words)
+}
+
+// openOrImport finds a run. It imports an archive, unless that has been done. Of a gate it takes the
+// worst run.
+func (e *env) openOrImport(ref string) (*results.Folder, error) {
+	if !isFile(ref) {
+		if g, err := gate.Open(e.out, ref); err == nil && g.Worst() != "" {
+			return g.Run(g.Worst())
+		}
+		return results.Open(e.out, ref)
+	}
+	if strings.HasSuffix(ref, ".yaml") || strings.HasSuffix(ref, ".json") {
+		return nil, usage(ref+" is a file, not a run", "name the run's folder; soak run makes a run of a scenario")
+	}
+	if g, err := e.importGate(ref, importLimit); !errors.Is(err, gate.ErrNoGate) {
+		if err != nil {
+			return nil, err
+		}
+		return e.openOrImport(g.Dir)
+	}
+	f, m, err := e.importRun(ref, importLimit)
+	if err == nil {
+		e.say("imported as %s", f.Path())
+	} else if m != nil && m.Run != "" {
+		stored, _ := results.List(e.out) // the import's error stands
+		if i := slices.IndexFunc(stored, func(x results.Entry) bool { return x.Run == m.Run }); i >= 0 {
+			e.say("it is there already: %s", stored[i].Folder.Path())
+			return stored[i].Folder, stored[i].Folder.MakeLatest()
+		}
+	}
+	return f, err
+}
+
+// openCase chooses the failure, and gets consent. Signals must be taken already.
+func (e *env) openCase(folder *results.Folder, f *caseFlags) (*reproduce.Case, error) {
+	run, err := ended(folder)
+	if err != nil {
+		return nil, err
+	}
+	report, err := folder.Report()
+	if err != nil {
+		return nil, usage(fmt.Sprintf("%s has no verdict: %v", folder.Path(), err), shell.Command("soak", "check", folder.Path())+" judges it")
+	}
+	failure, err := chooseFailure(report, f.failure)
+	if err != nil {
+		return nil, err
+	}
+	if failure == nil {
+		hint := "soak list shows the runs and their verdicts"
+		if words := again.Words(e.program(), run, folder.Path(), false); words != nil {
+			hint = shell.Command(words...) + " runs it again"
+		}
+		return nil, usage(folder.Path()+" has no failure to look for", hint)
+	}
+	f.Bugs = slices.DeleteFunc(f.Bugs, func(name string) bool { return name == "none" })
+	if err := checkBugs(f.Bugs); err != nil {
+		return nil, err
+	}
+	c, err := reproduce.Open(folder, failure, f.Changes)
+	if err != nil {
+		return nil, err
+	}
+	return c, e.agreeToCommands(c, f.yes)
+}
+
+func (e *env) agreeToCommands(c *reproduce.Case, yes bool) error {
+	lines := c.Foreign()
+	if lines == nil {
+		return nil
+	}
+	fmt.Fprintln(e.stderr, "This run comes from elsewhere. Repeating it starts these commands, with your rights:")
+	for _, line := range lines {
+		fmt.Fprintln(e.stderr, "  | "+show.StyleOf(e.stderr, e.getenv).Text(line))
+	}
+	if yes || term.IsTerminal(int(os.Stdin.Fd())) && e.typesYes("Start them?") {
+		return c.Consent()
+	}
+	return usage("nobody has agreed to the run's commands; nothing was started", "read them, and add --yes; or replace them by flags, such as --profile and --set")
+}
