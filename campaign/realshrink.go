@@ -22,9 +22,9 @@ type Rate struct {
 func (r Rate) steady() bool { return 5*r.Shown >= 4*r.Runs }
 
 const (
-	confirmations = 3 // runs of a cut before it is kept
-	measurements  = 5 // new runs of the result, as those that chose it flatter it
-	guessRounds   = 3
+	confirmations = 3   // runs of a cut before it is kept
+	measurements  = 5   // new runs of the result, as those that chose it flatter it
+	guessRounds   = 100 // the time ends them first
 )
 
 // onCluster is the search where a run may miss. It does each pass once.
@@ -46,7 +46,8 @@ func (s *shrinker) search() error {
 			return nil
 		}
 		clear(s.seen)
-		if _, err := s.step(guessing); err != nil {
+		before := s.tries
+		if _, err := s.step(guessing); err != nil || s.tries == before {
 			return err
 		}
 	}
@@ -90,6 +91,10 @@ func size(p *scenario.Scenario) string {
 // affords reports whether there is time to try a plan, to confirm it, and to measure the result.
 // Without a result yet, the last does not count.
 func (s *shrinker) affords(p *scenario.Scenario) bool {
+	text := string(p.YAML())
+	if d, resumes := s.o.Doer.(interface{ Knows(Job) bool }); resumes && d.Knows(Job{Seed: s.o.Seed + s.runs[text], Scenario: text}) {
+		return true
+	}
 	rounds := func(runs int) time.Duration { return time.Duration((runs-1)/max(1, s.o.Width) + 1) }
 	needs := excerpt.Length(p) * (1 + rounds(confirmations-1))
 	if s.rate.Runs > 0 {

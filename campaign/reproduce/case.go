@@ -18,6 +18,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"soak/campaign/internal/excerpt"
 	"soak/chaos/scenario"
@@ -50,10 +51,12 @@ type Case struct {
 	failure *checkers.Failure
 	faults  []history.Fault
 
-	server  launch.Request
-	app     []string // flags and command of soak app
-	altered bool     // something differs from the run that no checksum shows
-	foreign []string // what will be started because the folder says so
+	server   launch.Request
+	app      []string // flags and command of soak app
+	altered  bool     // something differs from the run that no checksum shows
+	settings string   // the digest of the user's, if they replace the run's
+	asStored bool     // no flag replaces anything
+	foreign  []string // what will be started because the folder says so
 }
 
 // Open reads what repeats a run. It starts nothing.
@@ -72,6 +75,8 @@ func Open(folder *results.Folder, failure *checkers.Failure, changes Changes) (c
 		}
 		return nil, problem(hint, "%s ran on an attached cluster, which Soak cannot start again", folder.Path())
 	}
+	c.asStored = changes.Profile+changes.Config+changes.Image+changes.Release+changes.Driver == "" &&
+		len(changes.Set)+len(changes.To)+len(changes.Command)+len(changes.AppFlags) == 0 && changes.Bugs == nil
 	if err := cmp.Or(c.chooseServer(changes), c.chooseApp(changes)); err != nil {
 		return nil, err
 	}
@@ -93,6 +98,18 @@ func digest(parts ...string) string {
 	return hex.EncodeToString(sum[:16])
 }
 
+// contentOf digests files with commas between them. A name that is no file stands for itself.
+func contentOf(names string) string {
+	parts := strings.Split(names, ",")
+	for i, name := range parts {
+		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Size() < 1<<24 {
+			text, _ := os.ReadFile(name) // the run says what is wrong with it
+			parts[i] = string(text)
+		}
+	}
+	return digest(parts...)
+}
+
 // exact reports whether a try is the stored run itself, as long as the broker is the same.
 func (c *Case) exact() bool { return c.run.Driver == run.Simulated && c.server.Driver == run.Simulated }
 
@@ -104,13 +121,30 @@ func (c *Case) planned() (*scenario.Scenario, error) {
 	return c.fixed(scenario.Parse(c.file(history.RunFile)+" (scenario_yaml)", []byte(c.run.ScenarioYAML)))
 }
 
-// executed is the schedule as it happened. The end of a run that was cut short has cut its last
-// faults, too, so they get their planned lengths.
+// executed is the schedule as it happened. A fault that an early end of the run cut short gets the
+// longest time that the scenario gave its kind.
 func (c *Case) executed() (*scenario.Scenario, error) {
-	if !c.folder.HasSchedule() || !again.Whole(c.run) && !c.run.Steered {
+	if !c.folder.HasSchedule() {
 		return c.planned()
 	}
-	return c.fixed(scenario.Load(c.folder.Schedule()))
+	p, err := c.fixed(scenario.Load(c.folder.Schedule()))
+	if err != nil || again.Whole(c.run) {
+		return p, err
+	}
+	planned, err := c.planned()
+	if err != nil {
+		return nil, err
+	}
+	const confirming = 2 * time.Second // which no fault's time includes
+	end, interval := time.Duration(c.run.Phase("faults").End-c.run.Phase("start").End)-confirming, p.ElectionInterval
+	for i, f := range p.Faults {
+		for _, o := range planned.Faults {
+			if o.Kind == f.Kind && f.Nodes != nil && f.At.In(interval)+f.Waited+f.For.In(interval) >= end && o.For.In(interval) > p.Faults[i].For.In(interval) {
+				p.Faults[i].For = o.For
+			}
+		}
+	}
+	return p, nil
 }
 
 // fixed keeps a plan from avoiding the known bugs of another release: the failure may be one of them.

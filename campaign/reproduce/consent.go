@@ -2,6 +2,7 @@ package reproduce
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -9,6 +10,8 @@ import (
 
 	"soak/chaos/owner"
 	"soak/history"
+	"soak/internal/secret"
+	"soak/internal/shell"
 	"soak/results"
 	"soak/results/again"
 )
@@ -35,7 +38,7 @@ func remembered(key string) bool {
 
 // commandsOf digests all that says what a run starts.
 func commandsOf(folder *results.Folder, r *history.Run) string {
-	parts := []string{imageOf(r)}
+	parts := []string{r.Driver, imageOf(r)}
 	if s := r.Server; s != nil {
 		parts = append(parts, s.Profile, fmt.Sprintf("%q %q %q", s.Set, s.To, s.Relative))
 	}
@@ -55,17 +58,21 @@ func MadeHere(folder *results.Folder, r *history.Run) error { return remember(co
 // Own refuses an imported run whose commands this user has never started. It is for soak replay,
 // which must go on taking the user's older runs without a question.
 func Own(folder *results.Folder, r *history.Run) error {
-	if !exists(filepath.Join(folder.Path(), again.Imported)) || remembered(commandsOf(folder, r)) {
-		return nil
+	hint := "soak reproduce takes --set, and asks; or read and run: " + shell.Command(again.Words([]string{"soak"}, r, folder.Path(), false)...)
+	switch {
+	case slices.Contains(slices.Collect(maps.Values(r.Server.Set)), secret.Mask):
+		return problem(hint, "%s had a secret among its variables, and did not keep it", folder.Path())
+	case exists(filepath.Join(folder.Path(), again.Imported)) && !remembered(commandsOf(folder, r)):
+		return problem(hint, "%s was imported, and would start somebody else's commands", folder.Path())
 	}
-	return problem("soak reproduce shows its commands, and asks", "%s was imported, and would start somebody else's commands", folder.Path())
+	return nil
 }
 
 func (c *Case) madeHere() bool { return remembered(commandsOf(c.folder, c.run)) }
 
 // Foreign are the lines that show somebody else's commands; nil if none needs consent.
 func (c *Case) Foreign() (lines []string) {
-	if c.madeHere() || remembered(digest(c.foreign...)) {
+	if c.madeHere() || remembered(digest(append(c.foreign, c.run.Driver)...)) {
 		return nil
 	}
 	for _, text := range c.foreign {
@@ -75,4 +82,9 @@ func (c *Case) Foreign() (lines []string) {
 }
 
 // Consent allows those commands, from now on.
-func (c *Case) Consent() error { return remember(digest(c.foreign...)) }
+func (c *Case) Consent() error {
+	if c.asStored {
+		return MadeHere(c.folder, c.run)
+	}
+	return remember(digest(append(c.foreign, c.run.Driver)...))
+}

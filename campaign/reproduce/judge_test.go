@@ -76,6 +76,7 @@ func TestTriesEndOnceTheyDecide(t *testing.T) {
 		{search{wanted: 2, known: rate{5, 5}}, "cuc", Clean, "2 of 3"},
 		{search{wanted: 5}, "ccccc", Clean, "less than 46 %"},
 		{search{wanted: 1, sameBuild: true}, "c", Clean, "no fix"},
+		{search{wanted: 1, sameBuild: true, o: Options{First: true}}, "c", Undecided, "no fix"},
 		{search{wanted: 5}, "cos", Shown, "1 of 3"},
 		{search{wanted: 3, o: Options{Times: 3}}, "scs", Shown, "2 of 3"},
 		{search{wanted: 3, o: Options{Times: 3, First: true}}, "s", Shown, "1 of 1"},

@@ -13,14 +13,15 @@ const ratesFile = "rates.jsonl"
 // series is such a line.
 type series struct {
 	Failure  string `json:"failure"`
-	Scenario string `json:"scenario"`         // whole, window, or the digest of a shrunk scenario's file
-	Shrunk   bool   `json:"shrunk,omitempty"` // by soak shrink, which gives the same runs when it resumes
+	Scenario string `json:"scenario"`           // whole, window, or the digest of a shrunk scenario's file
+	Settings string `json:"settings,omitempty"` // other ones than the run's, for which alone it counts
+	Shrunk   bool   `json:"shrunk,omitempty"`   // by soak shrink, which gives the same runs when it resumes
 	Shown    int    `json:"shown"`
 	Runs     int    `json:"runs"`
 }
 
 func (c *Case) record(s series) error {
-	s.Failure = c.failure.ID
+	s.Failure, s.Settings = c.failure.ID, c.settings
 	file, err := os.OpenFile(c.file(ratesFile), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err
@@ -40,6 +41,7 @@ func (c *Case) rateOf(scenario string) (sum rate) {
 		var s series
 		switch err := json.Unmarshal(line, &s); {
 		case err != nil || s.Failure != c.failure.ID || s.Scenario != scenario || s.Shown < 0 || s.Shown > s.Runs || s.Runs > MostTimes:
+		case s.Settings != "" && s.Settings != c.settings:
 		case s.Shrunk:
 			shrunk = s
 		default:
@@ -67,6 +69,8 @@ func (r rate) miss(clean int) float64 {
 	}
 	return chance
 }
+
+func (r rate) rulesOut(clean int) bool { return r.shown > 0 && r.miss(clean) <= doubt }
 
 // tries is how many clean runs make a miss unlikely.
 func (r rate) tries() int {

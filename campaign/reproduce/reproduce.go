@@ -69,6 +69,7 @@ func (c *Case) choose(o Options) (choice, error) {
 			p, err := scenario.Parse(c.shrunkFile(), text)
 			return choice{p, key, "the shrunk scenario"}, err
 		}
+		o.Say("%s is left aside: in this form it has not shown the failure on this kind of cluster", c.shrunkFile())
 	}
 	if c.exact() {
 		p, err := c.planned()
@@ -109,9 +110,7 @@ func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
 	s := &search{Result: Result{Failure: c.failure.ID, Scenario: chosen.what}, o: o, key: chosen.key, known: c.rateOf(chosen.key), wanted: o.Times}
 	s.exact, s.sameBuild = c.exact() && s.key == whole, checksum != "" && checksum == c.run.Checksum && !c.altered && !c.exact()
 	if o.Times == 0 {
-		if s.wanted = s.known.tries(); s.exact {
-			s.wanted = 1
-		}
+		s.wanted = s.known.tries()
 	}
 	if chosen.plan != nil {
 		s.Scenario += ", " + size(chosen.plan)
@@ -124,13 +123,25 @@ func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
 		return nil, err
 	}
 	s.conclude(err != nil)
-	// Only a build with the failure measures its rate. A bisection may rebuild what no checksum covers.
-	if shown, clean := s.count(Shown), s.count(Clean); !s.exact && (shown > 0 || clean > 0 && s.sameBuild && !o.First) {
-		if err := c.record(series{Scenario: s.key, Shown: shown, Runs: shown + clean}); err != nil {
+	if measured := s.measured(); measured.Runs > 0 {
+		if err := c.record(measured); err != nil {
 			o.Say("the rate is not kept: %v", err)
 		}
 	}
 	return &s.Result, nil
+}
+
+// measured is what the tries add to the rate. Only a build with the failure counts, and a checksum
+// may not cover the fix: so misses do not count in a bisection, or against a rate that rules them out.
+func (s *search) measured() series {
+	shown, clean := s.count(Shown), s.count(Clean)
+	if shown == 0 && (!s.sameBuild || s.o.First || s.known.rulesOut(clean)) {
+		return series{}
+	}
+	if s.exact && s.Tries[0].Outcome == Shown { // that is the stored run once more
+		shown--
+	}
+	return series{Scenario: s.key, Shown: shown, Runs: shown + clean}
 }
 
 // round makes n tries at once, and keeps the folder of the first with each outcome.
@@ -167,7 +178,7 @@ func (s *search) more() int {
 	switch {
 	case s.count(Shown) > 0 && (s.o.Times == 0 || s.o.First):
 		return 0
-	case s.o.Times > 0 || s.exact:
+	case s.o.Times > 0:
 		return s.wanted - len(s.Tries)
 	case len(s.Tries)-clean > spareTries || s.count(Other) == spareTries:
 		return 0
@@ -195,7 +206,9 @@ func (s *search) conclude(stopped bool) {
 	case s.key == window && s.known.shown == 0:
 		s.Sentence = "no failure in " + of(Clean)
 		s.Proves = "nothing, as this part of the run has never shown it: use soak shrink on the build that failed, or --whole"
-	case s.known.runs > 0 && s.known.shown == 0 && !s.sameBuild:
+	case s.sameBuild && s.o.First && !s.known.rulesOut(clean):
+		s.Sentence, s.Proves = "no failure in "+of(Clean), s.proof(clean)
+	case s.known.runs > 0 && s.known.shown == 0 && !s.sameBuild && !s.exact:
 		s.Sentence = "no failure in " + of(Clean)
 		s.Proves = fmt.Sprintf("nothing, as the build that failed gave %s too: use soak shrink on that build", words.Plural(int64(s.known.runs), "clean run"))
 	default:
@@ -207,10 +220,10 @@ func (s *search) proof(clean int) string {
 	percent := func(chance float64) int { return int(math.Ceil(100 * chance)) }
 	runs := words.Plural(int64(clean), "clean run")
 	switch {
-	case s.exact && clean == 1:
-		return "that the violation is gone from this seed. A changed broker has other timings, so try more seeds with --times 20"
+	case s.exact && s.known.shown == 0:
+		return "that the violation is gone from " + words.Plural(int64(clean), "seed") + ". A changed broker has other timings, so a rare race needs more: use --times, or soak campaign"
 	case s.sameBuild:
-		return "no fix: the server has the checksum of the build that failed. The failure is rare here; soak shrink may make it likelier"
+		return "no fix, as the server has the checksum of the build that failed. If it is another build, name its files in the profile's needs"
 	case s.known.runs == 0:
 		return fmt.Sprintf("with 95 %% confidence, that it shows in less than %d %% of all runs. Its rate was never measured: use --times 5 on the build that failed",
 			percent(1-math.Pow(doubt, 1/float64(clean))))

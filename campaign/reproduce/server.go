@@ -31,6 +31,9 @@ func (c *Case) chooseServer(ch Changes) error {
 	maps.Copy(r.Set, ch.Set)
 	maps.Copy(r.To, ch.To)
 	c.altered = ch.Profile != "" || ch.Config != "" || ch.Bugs != nil
+	if ch.Config != "" {
+		c.settings = contentOf(ch.Config)
+	}
 	switch was := c.run.Server; {
 	case was != nil:
 		return c.inherit(was, ch)
@@ -40,15 +43,19 @@ func (c *Case) chooseServer(ch Changes) error {
 		if ch.Bugs == nil {
 			r.Bugs = c.run.Bugs
 		}
-		c.inheritPlace("")
+		return c.inheritPlace("")
 	}
 	return nil
 }
 
 // inheritPlace takes the run's driver and image. Without an image of its own, any driver will do
 // for containers.
-func (c *Case) inheritPlace(usual string) {
+func (c *Case) inheritPlace(usual string) error {
 	r, image := &c.server, imageOf(c.run)
+	anywhere := r.Release != "" || r.Profile == "" && image == ""
+	if r.Driver != "" && (r.Driver == "docker") != (c.run.Driver == "docker") && !anywhere {
+		return problem("name the build too, by --release, --image or --set", "the run was on %s, and --driver %s would start another build", c.run.Driver, r.Driver)
+	}
 	if c.run.Driver != "docker" {
 		r.Driver = cmp.Or(r.Driver, c.run.Driver)
 	} else if (r.Driver == "" || r.Driver == "docker") && r.Release == "" && image != "" {
@@ -56,6 +63,7 @@ func (c *Case) inheritPlace(usual string) {
 			c.foreign = append(c.foreign, "image: "+image)
 		}
 	}
+	return nil
 }
 
 // imageOf also knows older runs, which have it only in their command.
@@ -81,12 +89,14 @@ func (c *Case) inherit(was *history.Server, ch Changes) error {
 	// A flag that says where the server is makes all that the run said about that void.
 	moved := ch.Release != "" || ch.Image != "" || p.Software != cmp.Or(was.Software, p.Software)
 	for name, value := range ch.Set {
-		moved = moved || p.ImageSet[name] != "" && (p.Set[name] == "" || c.run.Driver == "docker" && exists(value))
+		moved = moved || ch.Driver != "" && exists(value) || p.ImageSet[name] != "" && (p.Set[name] == "" || c.run.Driver == "docker" && exists(value))
 		c.altered = c.altered || !exists(value) && value != was.Set[name] && was.Set[name] != secret.Mask
 	}
 	if !moved {
 		r.Release = was.Release
-		c.inheritPlace(p.Image)
+		if err := c.inheritPlace(p.Image); err != nil {
+			return err
+		}
 	}
 	if r.Driver == run.Simulated && r.Profile != profiles.BlackBox {
 		r.Driver = ch.Driver

@@ -60,6 +60,7 @@ func TestFlagsReplaceWhatARunSays(t *testing.T) {
 		asks    bool
 	}{
 		"a missing path": {run: kafka, want: "--release 4.3.0, or --set home=PATH"},
+		"another driver": {run: kafka, changes: Changes{Driver: "docker"}, want: "name the build too, by --release, --image or --set"},
 		"a release":      {run: kafka, changes: Changes{Release: "4.3.1"}, want: "--profile=kafka --release=4.3.1"},
 		"an image":       {run: kafka, changes: Changes{Image: "k:1"}, want: "--profile=kafka --image=k:1"},
 		"a home":         {run: on(history.Server{Profile: "kafka", Release: "4.3.0"}), changes: Changes{Set: set{"home": "."}}, want: "--profile=kafka --set=home=."},

@@ -1,11 +1,9 @@
 package reproduce
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -65,8 +63,8 @@ func (c *Case) Shrink(ctx context.Context, o Options) (*Shrunk, error) {
 		Plans: []*scenario.Scenario{plan}, Real: c.excerpts(plan), Seed: c.run.Seed, Class: campaign.Class{Kind: c.failure.ID},
 		Doer: d, Width: o.Jobs, Time: o.Budget, Now: time.Now, Stop: ctx.Done(), Say: d.say,
 	})
-	if errors.Is(err, campaign.ErrDoesNotFail) {
-		return nil, exitcode.Wrap(exitcode.Inconclusive, fmt.Sprintf("no short scenario has shown %s twice, in %s", c.failure.ID, words.Plural(int64(len(d.done)), "run")), nil,
+	if errors.Is(err, campaign.ErrDoesNotFail) || err == nil && small.Rate.Shown == 0 {
+		return nil, exitcode.Wrap(exitcode.Inconclusive, fmt.Sprintf("no short scenario has shown %s reliably, in %s", c.failure.ID, words.Plural(int64(len(d.done)), "run")), nil,
 			"the same command goes on, and a longer --time tries more of the schedule; soak reproduce --whole tells whether this build has the failure")
 	}
 	if err != nil {
@@ -140,10 +138,7 @@ type entry struct {
 // openCluster has a journal for each failure and build.
 func (c *Case) openCluster(ctx context.Context, checksum string, o Options) (d *cluster, err error) {
 	r := c.server
-	for _, file := range []*string{&r.Profile, &r.Config} { // the run has several names, such as latest
-		text, _ := os.ReadFile(*file)
-		*file = cmp.Or(string(text), *file)
-	}
+	r.Profile, r.Config = contentOf(r.Profile), contentOf(r.Config) // the run has several names, such as latest
 	d = &cluster{Case: c, ctx: ctx, o: o, began: time.Now()}
 	dir := c.file(again.Tries, "shrink-"+digest(append(flagsOf(r), checksum, c.failure.ID)...)[:8])
 	d.journal, err = journal.Open(dir, journal.Header{}, func(e *entry) error { d.done = append(d.done, *e); return nil })
@@ -184,6 +179,9 @@ func (d *cluster) Do(j campaign.Job) (*campaign.Answer, error) {
 	return a, nil
 }
 
+// Knows tells the shrinker that a job costs no time.
+func (d *cluster) Knows(j campaign.Job) bool { _, known := d.stored(j); return known }
+
 func (d *cluster) stored(j campaign.Job) (entry, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -203,6 +201,9 @@ func (d *cluster) store(e entry, plan *scenario.Scenario) error {
 	}
 	d.done = append(d.done, e)
 	d.say("  run %d, %s: %s", len(d.done), size(plan), e.Try)
+	if !e.judged { // the next call tries it again
+		return nil
+	}
 	return d.journal.Add(&e)
 }
 

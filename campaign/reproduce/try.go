@@ -12,9 +12,9 @@ import (
 
 	"soak/campaign/child"
 	"soak/chaos/scenario"
-	"soak/checkers"
 	"soak/history"
 	"soak/internal/exitcode"
+	"soak/internal/secret"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/results/again"
@@ -54,7 +54,8 @@ type Try struct {
 	Took    time.Duration `json:"took"`
 	Folder  string        `json:"folder,omitempty"`
 
-	lacks string // why it would not have held without the failure
+	lacks  string // why it would not have held without the failure
+	judged bool   // the harness did its part
 }
 
 func (t Try) String() string {
@@ -85,7 +86,9 @@ func (c *Case) prepare(ctx context.Context, p *scenario.Scenario, o Options) (ch
 		}
 		c.server.Driver, checksum = setup.Driver, setup.Checksum(ctx)
 	}
-	o.Say("looking for %s with %s", c.failure.ID, shell.Command(slices.Concat(flagsOf(c.server), c.app)...))
+	shown := c.server
+	shown.Set, shown.To = secret.HideValues(shown.Set), secret.HideValues(shown.To)
+	o.Say("looking for %s with %s", c.failure.ID, shell.Command(append(flagsOf(shown), secret.HideAll(c.app)...)...))
 	return checksum, nil
 }
 
@@ -123,7 +126,7 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 		return t, err
 	}
 	t.Outcome, t.Why = c.judge(now)
-	t.Folder, t.lacks = folder.Path(), c.lacks(now)
+	t.Folder, t.lacks, t.judged = folder.Path(), c.lacks(now), now.report.HarnessError == "" || t.Outcome == Shown
 	return t, nil
 }
 
@@ -136,8 +139,7 @@ func (c *Case) runWords(p *scenario.Scenario, file string, seed uint64) []string
 	if session := r.Shape.SessionTimeout; session > 0 { // or that of the settings would count
 		words = append(words, "--session-timeout="+session.String())
 	}
-	// Crashes differ by symptoms, which the flag does not know.
-	if root := c.failure.Root; root.Checker != checkers.NoCrash {
+	if root := c.failure.Root; root.Facts.Symptom == "" { // another symptom may be another failure
 		words = append(words, "--fail-on="+root.Checker+"/"+root.Kind)
 	}
 	return words

@@ -113,11 +113,11 @@ func (e *env) replay(f *replayFlags, s *source) (int, error) {
 	case s.older() && s.found(a):
 		return code, e.print("the same outcome, with all recorded findings: %s %s; but another version's run is not the same bit for bit\n", length, how)
 	}
-	if s.violated() && len(a.Failures) == 0 {
+	if s.violated() && len(a.Failures) == 0 && len(s.Bugs) == 0 {
 		if a.Outcome != "holds" {
 			code = exitInconclusive
 		}
-		return code, e.print("the violation is gone: %s %s; %s says what that proves\n", length, how, shell.Command(append(e.program(), "reproduce", s.name)...))
+		return code, e.print("the violation is gone from this seed: %s %s; %s says what that proves\n", length, how, shell.Command(append(e.program(), "reproduce", s.name)...))
 	}
 	what := fmt.Sprintf("not the same run: hash %016x, recorded %016x", a.Hash, s.Hash)
 	if s.older() {

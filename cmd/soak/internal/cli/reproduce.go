@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"soak/campaign/reproduce"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/exitcode"
 	"soak/internal/shell"
 	"soak/results"
 )
@@ -26,7 +28,7 @@ func reproduceCommand(e *env) *cobra.Command {
 	f, o := &caseFlags{}, reproduce.Options{}
 	c := e.command("reproduce RUN|ARCHIVE [FLAGS] [-- COMMAND...]", "look for a run's failure again, in this build or another",
 		"Repeat a violated run, and look for the same failure. It uses the run's own server, settings and faults, unless flags replace them.\n"+
-			"After soak shrink it runs the short scenario. A COMMAND replaces that of an application.", 1, -1, func(fs *pflag.FlagSet) (int, error) {
+			"After soak shrink on real clusters, it runs the short scenario. A COMMAND replaces that of an application.", 1, -1, func(fs *pflag.FlagSet) (int, error) {
 			if fs.NArg() > 1 && fs.ArgsLenAtDash() != 1 {
 				return 0, usage("soak reproduce does not take "+quoted(fs.Arg(1)), "name one run; an application's command goes behind --")
 			}
@@ -88,8 +90,10 @@ func (e *env) reproduce(ref string, f *caseFlags, o reproduce.Options) (int, err
 	}
 	o.Runner, o.Say = e.childRuns(""), e.say
 	r, err := c.Reproduce(e.stop.ctx, o)
-	if err != nil {
+	if _, ofTry := errors.AsType[*exitcode.Error](err); ofTry {
 		return failed(err, exitSkip)
+	} else if err != nil {
+		return failed(err, exitAbort)
 	}
 	word, code := "UNDECIDED", exitInconclusive
 	switch {

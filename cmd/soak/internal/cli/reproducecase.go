@@ -39,7 +39,7 @@ func (f *caseFlags) add(c *cobra.Command) {
 	fs.StringToStringVar(&f.Set, "set", nil, "replace a variable of the profile, such as a path or a secret; may be repeated")
 	fs.StringVar(&f.Config, "config", "", "replace the run's broker settings")
 	fs.StringVar(&f.Image, "image", "", "start this container image")
-	fs.StringVar(&f.Release, "release", "", "start this release of Apache Kafka, such as 4.4.0")
+	releaseFlag(fs, &f.Release)
 	toFlag(fs, &f.To, "replace the new release of an upgrade, as a VERSION, home=DIR or image=IMAGE")
 	fs.StringVar(&f.Driver, "driver", "", "where nodes run: docker, process or sim (default: as in the run)")
 	choice(c, "driver", "driver", drivers)
@@ -65,12 +65,12 @@ func (f *caseFlags) words() (words []string) {
 		add("bug", bug)
 	}
 	for _, name := range slices.Sorted(maps.Keys(f.Set)) {
-		add("set", name+"="+f.Set[name])
+		add("set", name+"="+secret.HideValues(f.Set)[name])
 	}
 	for _, name := range slices.Sorted(maps.Keys(f.To)) {
-		add("to", name+"="+f.To[name])
+		add("to", name+"="+secret.HideValues(f.To)[name])
 	}
-	return secret.HideAll(words)
+	return words
 }
 
 // openOrImport finds a run. It imports an archive, unless that has been done. Of a gate it takes the
