@@ -21,6 +21,10 @@ type judged struct {
 	faults []history.Fault
 }
 
+func (t judged) reached(s history.Situation) bool {
+	return slices.ContainsFunc(verdictOf(t.report, checkers.Coverage).Measures, func(m checkers.Measure) bool { return m.Name == string(s) && m.Seen > 0 })
+}
+
 func (c *Case) judge(t judged) (Outcome, string) {
 	var others []string
 	for _, f := range t.report.Failures() {
@@ -115,17 +119,20 @@ func (c *Case) unloaded(t judged) string {
 // lacks says what would keep a try from holding without the failure. What the failed run lacked too
 // is put down to the failure, and so is an early end.
 func (c *Case) lacks(t judged) string {
-	if !again.Whole(t.run) {
+	if !again.Whole(t.run) || t.plan == nil {
 		return ""
 	}
 	then := verdictOf(c.report, checkers.Coverage)
 	for _, m := range verdictOf(t.report, checkers.Coverage).Measures {
+		if m.Name == string(history.Failover) && !slices.ContainsFunc(t.plan.Faults, func(f scenario.Fault) bool { return f.Until == history.Failover }) {
+			continue // see cluster.Do
+		}
 		if m.Seen < m.Needed && !slices.ContainsFunc(then.Measures, func(o checkers.Measure) bool { return o.Name == m.Name && o.Seen == 0 }) {
 			return fmt.Sprintf("%s %d of %d", m.Name, m.Seen, m.Needed)
 		}
 	}
 	for _, v := range t.report.Verdicts {
-		if v.Outcome == checkers.Inconclusive && verdictOf(c.report, v.Checker).Outcome == checkers.Holds {
+		if v.Checker != checkers.Coverage && v.Outcome == checkers.Inconclusive && verdictOf(c.report, v.Checker).Outcome == checkers.Holds {
 			return v.Checker + ": " + v.Reason
 		}
 	}

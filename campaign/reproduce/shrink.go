@@ -70,7 +70,11 @@ func (c *Case) Shrink(ctx context.Context, o Options) (*Shrunk, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.write(plan, small, d.keepOnly(small.Plan))
+	folder := d.keepOnly(small.Plan)
+	if d.alwaysFailedOver(small.Plan) { // a slower build must not hold because the fault was too short for it
+		small.Plan.Situations = append(small.Plan.Situations, history.Failover)
+	}
+	return c.write(plan, small, folder)
 }
 
 // schedule is the executed one, for the server of the tries.
@@ -131,8 +135,9 @@ type cluster struct {
 // entry is a line of the journal.
 type entry struct {
 	Try
-	Plan  string `json:"plan"` // its digest
-	Lacks string `json:"lacks,omitempty"`
+	Plan     string `json:"plan"` // its digest
+	Lacks    string `json:"lacks,omitempty"`
+	Failover bool   `json:"failover,omitempty"`
 }
 
 // openCluster has a journal for each failure and build.
@@ -160,11 +165,14 @@ func (d *cluster) Do(j campaign.Job) (*campaign.Answer, error) {
 		if err != nil {
 			return nil, &campaign.Refused{Msg: err.Error()}
 		}
+		if s := d.run.Server; !excerpt.Calm(plan) && (s == nil || !s.OneCopy()) {
+			plan.Situations = append(plan.Situations, history.Failover) // only to have it looked for
+		}
 		t, err := d.try(d.ctx, plan, j.Seed, d.o)
 		if err != nil {
 			return nil, err
 		}
-		e = entry{t, digest(j.Scenario), t.lacks}
+		e = entry{t, digest(j.Scenario), t.lacks, t.failover}
 		if err := d.store(e, plan); err != nil {
 			return nil, err
 		}
@@ -217,4 +225,9 @@ func (d *cluster) keepOnly(p *scenario.Scenario) (folder string) {
 		}
 	}
 	return folder
+}
+
+func (d *cluster) alwaysFailedOver(p *scenario.Scenario) bool {
+	plan := digest(string(p.YAML()))
+	return !slices.ContainsFunc(d.done, func(e entry) bool { return e.Plan == plan && e.Outcome == Shown && !e.Failover })
 }

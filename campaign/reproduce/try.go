@@ -54,8 +54,9 @@ type Try struct {
 	Took    time.Duration `json:"took"`
 	Folder  string        `json:"folder,omitempty"`
 
-	lacks  string // why it would not have held without the failure
-	judged bool   // the harness did its part
+	lacks    string // why it would not have held without the failure
+	failover bool   // a partition got another leader; known only if the plan names that situation
+	judged   bool   // the harness did its part
 }
 
 func (t Try) String() string {
@@ -126,6 +127,7 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 		return t, err
 	}
 	t.Outcome, t.Why = c.judge(now)
+	t.failover = now.reached(history.Failover)
 	t.Folder, t.lacks, t.judged = folder.Path(), c.lacks(now), now.report.HarnessError == "" || t.Outcome == Shown
 	return t, nil
 }

@@ -128,6 +128,9 @@ func (s *Setup) placeBlackBox() (chaos.Profile, error) {
 		s.Driver, s.Why = "process", errNoImage.Error()
 	}
 	p, err := profiles.Load(s.Profile, s.Set)
+	if err == nil && set["bug"] != "" {
+		p.Set["bug"] = set["bug"] // no path, even if a folder has that name
+	}
 	if err == nil && set["soak"] == "" && s.Program != "" {
 		p.Set["soak"] = s.Program
 	}
