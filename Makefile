@@ -127,13 +127,18 @@ black-box: build ## the default run of profiles on the black-box broker as proce
 	$(SOAK) run --profile black-box --quiet --repeat $(or $(N),10)
 	$(SOAK) selftest --black-box --driver process --jobs $(or $(JOBS),2)
 
+.PHONY: reproductions
+shrunk := acks-before-replication isr-shrink-before-commit commit-acked-unreplicated timeout-without-markers no-prod-state-on-followers stale-epoch-served
+reproductions: build ## shrink six bugs of the black box, a long run and a loss on Kafka; bisect; repeat KAFKA-20634 from its archive (two hours; PARTS="late bisect unsafe release", OUT=DIR)
+	tools/reproductions.sh $(or $(OUT),results/reproductions) $(or $(PARTS),$(shrunk) late bisect unsafe release)
+
 .PHONY: identities
 identities: build ## how many failures each bug gives in five failing seeds, and which bugs share one; also as a black box (half an hour; SEEDS=5)
 	$(SOAK) selftest --black-box --quiet --seeds $(or $(SEEDS),5) --out results/identities || [ $$? = 1 ]
 	go test ./campaign -count=1 -v -timeout 0 -run OneBugIsOneFailure -identities -identities-of $(abspath results/identities)
 
 kafka-campaign: build ## a campaign on a release of Apache Kafka (TIME=1h, VERSION=4.4.0, OUT=DIR; goes on where it was; needs Java and Maven)
-	jars=$$(cd e2e/kafka && go run ./jars $(or $(VERSION),4.4.0)) && $(SOAK) campaign --profile kafka --set "home=$$jars" --set "classpath=$$jars" \
+	$(SOAK) campaign --release $(or $(VERSION),4.4.0) --driver process \
 	  --time $(or $(TIME),1h) --out $(or $(OUT),results/campaign-kafka-$(or $(VERSION),4.4.0))
 
 coverage: ## which statements of the broker 20 seeds of mixed and a campaign reach (10 minutes; SEEDS=1000, COMMIT=an older one, OUT=DIR)

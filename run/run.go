@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -24,7 +23,6 @@ import (
 	"soak/internal/exchange"
 	"soak/internal/survey"
 	"soak/results"
-	"soak/results/again"
 )
 
 // Run is one run: New or Attach, Create, Do, Judge, Release.
@@ -123,15 +121,8 @@ func (r *Run) Create(parent string) (err error) {
 	if r.Folder, err = results.Create(parent, r.Desc.Scenario, r.Desc); err != nil {
 		return errors.Join(err, r.Release())
 	}
-	if r.o.Laid != nil {
-		if err := r.Folder.WriteSettings(r.o.Laid); err != nil {
-			return errors.Join(err, r.Folder.Discard(), r.Release())
-		}
-	}
-	if r.loadFrom != nil {
-		if err := os.WriteFile(filepath.Join(r.Folder.Path(), again.Scenario), r.loadFrom.YAML(), 0o644); err != nil {
-			return errors.Join(err, r.Folder.Discard(), r.Release())
-		}
+	if err := r.storeInputs(); err != nil {
+		return errors.Join(err, r.Folder.Discard(), r.Release())
 	}
 	if err := r.keepSurvey(); err != nil {
 		return errors.Join(err, r.Folder.Discard(), r.Release())

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -66,7 +67,7 @@ func campaignCommand(e *env) *cobra.Command {
 		})
 	c.Example = "examples:\n" +
 		"  soak campaign --seeds 1000                                     the reference broker, in virtual time\n" +
-		"  soak campaign --profile kafka --set home=/opt/kafka --time 1h  Apache Kafka, about 20 seeds\n" +
+		"  soak campaign --release 4.4.0 --time 1h                        Apache Kafka, about 20 seeds\n" +
 		"  soak campaign --on kubernetes --runner-image IMAGE             simulate in pods on Kubernetes"
 	argument(c, scenario.All())
 	fs := c.Flags()
@@ -247,7 +248,7 @@ func (e *env) campaignFailure(f *campaignFlags, k campaign.Kept) {
 	case k.Differs != "":
 		e.print("  nondeterminism: %s\n  reproduce: %s\n", k.Differs, line)
 	case k.Folder != "":
-		e.print("  reproduce: %s\n  shrink: %s\n", line, shell.Command(append(e.program(), "shrink", k.Folder)...))
+		e.print("  reproduce: %s\n  shrink: %s\n", cmp.Or(e.reproducing(k.Folder, k.Class), line), shell.Command(append(e.program(), "shrink", k.Folder)...))
 	default:
 		words := append(e.program(), "campaign")
 		if f.named != "" {

@@ -22,14 +22,14 @@ func under(heading, names string) section { return section{heading, strings.Fiel
 var helpSections = map[string][]section{
 	"soak": {
 		under("test", "run app inspect probe cluster campaign gate"),
-		under("investigate a run", "explain report replay shrink compare check"),
+		under("investigate a run", "explain report reproduce shrink replay compare check"),
 		under("stored runs", "list export import prune"),
 		under("recover", "heal clean doctor"),
 		under("look up", "scenarios faults checkers profiles bugs"),
 		under("other", "selftest broker completion version help"),
 	},
 	"soak run": {
-		under("start Kafka, or another server", "release profile set config to back"),
+		under("start Kafka, or another server", "profile release set config to back"),
 		under("start the reference broker (the default)", "bug election-interval"),
 		under("any cluster that soak starts", "driver image nodes session-timeout intervals seed repeat fail-fast"),
 		under("use a running cluster", "bootstrap command-config map like rate metadata keep-topic"),
@@ -39,7 +39,7 @@ var helpSections = map[string][]section{
 		under("output", "out label records metrics-addr json quiet verbose"),
 	},
 	"soak probe": {
-		under("start a server", "profile set config driver image nodes logs"),
+		under("start a server", "profile release set config driver image nodes logs"),
 		under("use a running server", "bootstrap command-config map kubernetes context prefix keep-topic"),
 		under("requests and output", "client-protocol timeout json"),
 	},
@@ -47,21 +47,32 @@ var helpSections = map[string][]section{
 		under("the application's input", "input sample key write"),
 		under("the application's output", "output read expect"),
 		under("faults", "faults error kill patience"),
-		under("cluster", "topic partitions port release profile set config driver image"),
+		under("cluster", "topic partitions port profile release set config driver image"),
 		under("output", "out label json quiet verbose"),
 	},
 	"soak campaign": {
 		under("seeds", "seeds from time"),
 		under("in the simulator (the default)", "jobs bug"),
-		under("on Kafka, or another server", "profile set image config driver nodes duration session-timeout client client-protocol to back repeat"),
+		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back repeat"),
 		under("in pods on Kubernetes", "on runner-image parallelism seeds-per-pod pod-cpu pod-memory context namespace dry-run"),
 		under("output", "out metrics-addr json quiet"),
 	},
 	"soak gate": {
 		under("build on an earlier gate", "baseline threshold failed"),
-		under("test your broker settings, without a gate file", "config profile set image"),
+		under("test your broker settings, without a gate file", "config profile release set image"),
 		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory context namespace dry-run"),
 		under("output", "out label json quiet"),
+	},
+	"soak reproduce": {
+		under("tries", "failure times jobs whole bisect yes"),
+		under("another server or build", "profile set config release image to driver bug"),
+		under("an application's paths and secrets", "read write kill sample"),
+		under("output", "out json quiet"),
+	},
+	"soak shrink": {
+		under("search", "failure class time jobs yes"),
+		under("another server or build", "profile set config release image to driver bug"),
+		under("output", "out quiet"),
 	},
 	"soak selftest": {
 		under("search for bugs", "bug tries jobs"),
@@ -70,7 +81,7 @@ var helpSections = map[string][]section{
 	},
 	"soak cluster up": {
 		under("cluster", "detach driver image nodes port seed"),
-		under("Kafka, or another server", "release profile set config"),
+		under("Kafka, or another server", "profile release set config"),
 		under("reference broker", "election-interval session-timeout flush bug"),
 		under("output", "json quiet"),
 	},
