@@ -55,6 +55,11 @@ known: ## find fixed bugs of Kafka again in the releases that had them, with the
 coordinators: ## groups and transactions on Apache Kafka 4.4.0 and 3.9, and their four bugs with controls, N times, two clusters at once (an hour; N=5, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run 'GroupsAndTransactions|AReadersPartitions' . -coordinators -runs $(or $(N),5) -keep $(abspath $(or $(OUT),results/coordinators))
 
+.PHONY: drawn
+drawn: ## the probe and all workloads on Apache Kafka with drawn settings, without faults (SEEDS=1-30 or 4,17; JOBS=2, BROKERS=1, TIME=10s, PROGRAM=a built soak, OUT=DIR)
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel $(or $(JOBS),2) -run DrawnConfigurations . -drawn $(or $(SEEDS),1-30) \
+	  -brokers $(or $(BROKERS),1) -load $(or $(TIME),10s) -soak '$(abspath $(PROGRAM))' -keep $(abspath $(or $(OUT),results/drawn))
+
 fresh: ## the default run on Apache Kafka, N times each: processes, containers, unsafe settings and their controls with three sessions (35 minutes for each N; N=3, VERSION=3.9.2, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TheDefaultRun . -fresh -runs $(or $(N),3) -kafka $(or $(VERSION),4.4.0) -keep $(abspath $(or $(OUT),results/fresh))
 

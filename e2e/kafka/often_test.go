@@ -52,10 +52,15 @@ func often(t *testing.T, options cluster.Options, story func(*testing.T, *cluste
 // folder is where soak runs, and its results go.
 func folder(t *testing.T) string {
 	t.Helper()
+	return folderOf(t, *version)
+}
+
+func folderOf(t *testing.T, release string) string {
+	t.Helper()
 	if *keep == "" {
 		return t.TempDir()
 	}
-	parent := filepath.Join(*keep, *version, filepath.Dir(t.Name()))
+	parent := filepath.Join(*keep, release, filepath.Dir(t.Name()))
 	if err := os.MkdirAll(parent, 0o755); err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"log"
 	"os"
@@ -49,8 +50,13 @@ func needJava(t *testing.T) {
 // programs is the folder of soak, and of the launcher of Java.
 var programs string
 
+var prebuilt = flag.String("soak", "", "the program to test, an absolute path; by default it is built")
+
 // binary builds soak once.
 var binary = sync.OnceValues(func() (string, error) {
+	if *prebuilt != "" {
+		return *prebuilt, nil
+	}
 	path := filepath.Join(programs, "soak")
 	out, err := exec.Command("go", "build", "-C", "../..", "-o", path, "./cmd/soak").CombinedOutput()
 	if err != nil {
