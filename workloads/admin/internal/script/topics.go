@@ -103,12 +103,12 @@ func (t *topic) value() *string { return new(strconv.Itoa(firstValue + t.fresh()
 
 // mayHaveSet tells the client's values from a broker's. DescribeConfigs v0 has no source, and
 // Kafka 3.9 does not mark every inherited value as a default.
-func mayHaveSet(value *string) bool {
+func (c *client) mayHaveSet(value *string) bool {
 	if value == nil {
 		return false
 	}
 	n, err := strconv.Atoi(*value)
-	return err == nil && n > firstValue && n < 2*firstValue
+	return err == nil && n > firstValue && n <= firstValue+c.values
 }
 
 // createRequest has a second topic, which must be refused and must not harm the first.
@@ -331,7 +331,7 @@ func (t *topic) describeConfigs(node int32) []*call {
 	for _, name := range configs {
 		f := is(name, "missing")
 		for _, told := range a.Configs {
-			own := told.Source == kmsg.ConfigSourceDynamicTopicConfig || req.Version == 0 && !told.IsDefault && mayHaveSet(told.Value)
+			own := told.Source == kmsg.ConfigSourceDynamicTopicConfig || req.Version == 0 && !told.IsDefault && t.mayHaveSet(told.Value)
 			switch {
 			case told.Name != name:
 			case own && told.Value != nil:
