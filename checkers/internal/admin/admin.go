@@ -52,6 +52,9 @@ type adminState struct {
 	facts, changes int64
 	final          bool // a topic was described after the cluster had recovered
 	overdue        []overdue
+
+	// Of committed offsets, so far.
+	keepsMetadata, keepsEpochs, lackedEpoch bool
 }
 
 // overdue is a stale description that has had its time. It waits until all faults are known: one
@@ -175,6 +178,7 @@ func lags(a judge.Anomaly) judge.Anomaly {
 func (c *adminState) see(o *object, op *history.Operation, p *history.AdminOp, f history.AdminFact) {
 	c.facts++
 	r := o.register(f.Property)
+	f = c.completed(f, r)
 	if o.object == history.AdminCluster && r.by == nil {
 		r.value, r.by = f.Value, op
 	}
@@ -240,6 +244,9 @@ func (c *adminState) Finish() judge.Verdict {
 		c.release(c.objects[key], func(judge.Anomaly) bool { return false })
 	}
 	c.judgeOverdue()
+	if c.lackedEpoch && !c.keepsEpochs {
+		c.Differ("OffsetFetch does not return a commit's leader epoch")
+	}
 	c.EarliestFirst()
 	v := c.Verdict(c.facts, "described properties", fmt.Sprintf("all descriptions agreed with %s", judge.Plural(c.changes, "acknowledged change")), nil)
 	if v.Outcome == judge.Holds && (c.changes == 0 || c.facts == 0) {

@@ -126,3 +126,19 @@ func TestAGroupHasAMemberOnlyIfOneMayHaveJoined(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOffsetIsJudgedWithoutItsMetadataAndEpoch(t *testing.T) {
+	s := newStory(history.AdminGroup, true)
+	s.sets(1, ofOffset, "7 (m1)")
+	s.sets(1, ofOffset, "70 (m2)")
+	s.sets(1, ofEpoch, "1")
+	saw := []history.AdminFact{{Property: ofOffset, Value: "70 ()"}, {Property: ofEpoch}}
+	s.add(1, history.AdminOp{Saw: saw})
+	judgetest.Wants(t, s.Verdict(AdminState), judge.Holds, "metadata; OffsetFetch does not return a commit's leader epoch")
+	saw[0].Value = "7 ()"
+	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "= 7 ", judge.KindCoordinatorStale)
+	saw[0].Value = "8 ()"
+	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "= 8 ", kindInvented)
+	saw[0].Value, s.Run.Server.Exact = "70 (m2)", true
+	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, ofEpoch, judge.KindCoordinatorStale)
+}

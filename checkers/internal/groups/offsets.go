@@ -98,6 +98,8 @@ type groupOffsets struct {
 	horizons []int64
 	service  service
 	acked    bool
+	// dropsMetadata: a fetch had shorter metadata than any commit. bare: so only offsets count.
+	dropsMetadata, bare bool
 
 	// Partitions with the same history share the register of the first, which alone is listed.
 	registers map[judge.Partition]*offsetRegister
@@ -120,6 +122,7 @@ func (g *groupOffsets) survey() {
 		outcome history.Outcome
 	}
 	seed, histories := maphash.MakeSeed(), map[judge.Partition]uint64{}
+	shortestSent, shortestGot := math.MaxInt, math.MaxInt // metadata
 	for record, op := range g.log.All() {
 		if record%g.checker.settleEvery == 0 {
 			g.horizons = append(g.horizons, op.Invoke)
@@ -134,7 +137,16 @@ func (g *groupOffsets) survey() {
 		for _, o := range offsetsOf(op) {
 			p := judge.PartitionOf(o.TopicPartition)
 			histories[p] = maphash.Comparable(seed, step{histories[p], record, valueOf(o), o.Outcome})
+			if _, commits := op.Payload().(*history.OffsetCommitOp); commits {
+				shortestSent = min(shortestSent, len(o.Metadata))
+			} else if offsetOK(o) && o.Offset >= 0 {
+				shortestGot = min(shortestGot, len(o.Metadata))
+			}
 		}
+	}
+	g.dropsMetadata = shortestGot < shortestSent && shortestSent < math.MaxInt
+	if g.bare = g.dropsMetadata && !g.checker.Traits().Exact; g.bare {
+		g.checker.Differ("OffsetFetch does not return all of a commit's metadata, so only offsets were compared")
 	}
 	g.horizons = append(g.horizons, math.MaxInt64)
 	for i := len(g.horizons) - 2; i >= 0; i-- {
@@ -186,7 +198,7 @@ func (g *groupOffsets) fetch(record int, op *history.Operation, p *history.Offse
 	f := &offsetFetch{record: record, node: op.Node, call: op.Invoke, ret: op.Complete, final: p.Final, plain: !p.Stable && !p.Final}
 	for _, o := range p.Offsets {
 		if r := g.registers[judge.PartitionOf(o.TopicPartition)]; r != nil && offsetOK(o) {
-			r.read(offsetRead{valueOf(o), f})
+			r.read(offsetRead{g.valueOf(o), f})
 			c.fetched += r.partitions
 		}
 	}

@@ -25,6 +25,13 @@ func valueOf(o history.GroupOffset) offsetValue {
 	return offsetValue{o.Offset, o.Metadata}
 }
 
+func (g *groupOffsets) valueOf(o history.GroupOffset) offsetValue {
+	if g.bare {
+		o.Metadata = ""
+	}
+	return valueOf(o)
+}
+
 // commitAttempt is what the partitions of one attempt share.
 type commitAttempt struct {
 	record  int // its number among the group's operations
@@ -108,7 +115,7 @@ func (s *commitStream) pass(c heldCommit, atBest history.Outcome) {
 			if o.Outcome == history.OK || atBest == history.Failed {
 				o.Outcome = atBest
 			}
-			s.write(r, offsetWrite{valueOf(o), c.call, c.ret, c.commitAttempt}, o.Outcome)
+			s.write(r, offsetWrite{s.group.valueOf(o), c.call, c.ret, c.commitAttempt}, o.Outcome)
 		}
 	}
 }

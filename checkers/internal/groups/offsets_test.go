@@ -422,3 +422,19 @@ func TestTheRegisterAgreesWithASearchOfTheWholeHistory(t *testing.T) {
 		t.Errorf("the histories are one-sided: %v", seen)
 	}
 }
+
+func TestOffsetsAreJudgedWithoutTheirMetadata(t *testing.T) {
+	fetching := func(offset int64, metadata string, exact bool) judge.Verdict {
+		s := newGroupStory()
+		s.Run.Server = &history.Server{Exact: exact}
+		commitIn(s.commits(1, 1, 10, history.OK)).Offsets[0].Metadata = "first"
+		commitIn(s.commits(2, 1, 20, history.OK)).Offsets[0].Metadata = "second"
+		fetchIn(s.fetchesLast(1, offset)).Offsets[0].Metadata = metadata
+		return s.judgedBy(CommittedOffsets.Make)
+	}
+	judgetest.Wants(t, fetching(20, "", false), judge.Holds, "differs from Kafka: OffsetFetch")
+	judgetest.Wants(t, fetching(20, "sec", false), judge.Holds, "differs from Kafka: OffsetFetch")
+	judgetest.Wants(t, fetching(10, "", false), judge.Violated, "was lost", judge.KindOffsetLost)
+	judgetest.Wants(t, fetching(15, "", false), judge.Violated, "nobody had committed", judge.KindOffsetUncommitted)
+	judgetest.Wants(t, fetching(20, "", true), judge.Violated, `with the metadata ""`, judge.KindOffsetUncommitted)
+}

@@ -171,7 +171,7 @@ func (g *groupOffsets) accuse(s *offsetSuspect, partitions int64) {
 			by = append(by, g.cited(s.previous.record, p))
 		}
 	default:
-		v.Sentence = fmt.Sprintf("%s gave group %s %s for %s, %s", asked, g.name, s.offsetValue, p, s.whyInvalid())
+		v.Sentence = fmt.Sprintf("%s gave group %s %s for %s, %s", asked, g.name, s.offsetValue, p, s.whyInvalid(g))
 		if s.invalid != nil {
 			by = g.citedCommit(s.invalid, p)
 		}
@@ -199,8 +199,10 @@ func (g *groupOffsets) accuse(s *offsetSuspect, partitions int64) {
 	c.Suspect(a)
 }
 
-func (s *offsetSuspect) whyInvalid() string {
+func (s *offsetSuspect) whyInvalid(g *groupOffsets) string {
 	switch a := s.invalid; {
+	case a == nil && g.dropsMetadata && !g.bare:
+		return fmt.Sprintf("which nobody had committed with the metadata %q", s.metadata)
 	case a == nil:
 		return "which nobody had committed"
 	case a.aborted:

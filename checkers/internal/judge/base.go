@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"soak/history"
 )
@@ -25,6 +26,8 @@ type Base struct {
 	rulings  rulings
 	attached int // how many violations of Found have their faults set
 	among    int // of how many faults
+
+	differences []string
 }
 
 // ID implements Checker.
@@ -138,6 +141,9 @@ func (l *Base) Verdict(checked int64, what, holds string, missing []string) Verd
 	default:
 		v.Outcome, v.Reason = Holds, holds+toleratedWords(v.Excused)
 	}
+	if len(l.differences) > 0 {
+		v.Reason += "; differs from Kafka: " + strings.Join(l.differences, "; ")
+	}
 	return v
 }
 
@@ -164,4 +170,12 @@ func (l *Base) SortViolations(by func(a, b Violation) int) {
 // EarliestFirst is for checkers that do not judge in the order of time.
 func (l *Base) EarliestFirst() {
 	l.SortViolations(func(a, b Violation) int { return cmp.Compare(a.Time, b.Time) })
+}
+
+// Differ notes a harmless way in which a server that is not Exact differs from Kafka. The verdict
+// names it once. The checker must still judge the guarantee behind it.
+func (l *Base) Differ(how string) {
+	if !slices.Contains(l.differences, how) {
+		l.differences = append(l.differences, how)
+	}
 }

@@ -59,7 +59,7 @@ var KeyedLogs = &judge.Entry{
 	},
 	Logs: []string{judge.TransactionsLog},
 	New: func(b judge.Base) judge.Checker {
-		return &keyedLogs{Base: b, room: mostKept, logs: map[judge.Partition]*log{}, ends: map[uint32]*history.Operation{}}
+		return &keyedLogs{Base: b, room: mostKept, enforced: map[string]bool{}, logs: map[judge.Partition]*log{}, ends: map[uint32]*history.Operation{}}
 	},
 }
 
@@ -70,6 +70,7 @@ type keyedLogs struct {
 	logs     map[judge.Partition]*log
 	ends     map[uint32]*history.Operation // by transaction
 	visible  map[uint32]bool               // transactions of which read_committed gave a record
+	enforced map[string]bool               // the flaws for which a batch was refused
 
 	traits judge.Traits
 	clocks bool // no fault has changed a clock
@@ -105,6 +106,9 @@ func (c *keyedLogs) Operation(op *history.Operation) {
 	case *history.KeyedWriteOp:
 		l := c.logOf(p.TopicPartition)
 		l.writes = append(l.writes, write{op, p})
+		if callsInvalid(p.Code) {
+			c.enforced[p.Invalid] = true
+		}
 	case *history.KeyedReadOp:
 		if l := c.logOf(p.TopicPartition); p.Pass > 0 || c.keeps(len(p.Records)) {
 			l.reads = append(l.reads, read{op, p})
@@ -134,6 +138,7 @@ func (c *keyedLogs) Finish() judge.Verdict {
 		}
 	}
 	for _, l := range logs { // what one partition shows of a transaction holds for all
+		l.admit()
 		l.build()
 	}
 	var missing []string

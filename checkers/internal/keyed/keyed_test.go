@@ -375,3 +375,32 @@ func TestAnOpenTransactionIsFoundBehindOtherRecords(t *testing.T) {
 	s.add(&history.KeyedEndOp{Txn: 1, Commit: true})
 	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "the transaction of offset 4 is open", judge.KindKeyAborted)
 }
+
+func TestHarmlessDifferencesHideNoLoss(t *testing.T) {
+	for flaw, rule := range leniencies {
+		lenient := func() *story {
+			s := newStory()
+			s.Run.Server = new(history.Server)
+			s.write(1).Invalid = flaw
+			s.read(2, 3, 4).Records[2].Bad = rule.bad
+			return s
+		}
+		s := lenient()
+		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "differs from Kafka: "+rule.difference)
+		s.read(3)
+		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "lacks the record of key 1", judge.KindKeyLost)
+
+		s = lenient()
+		s.Run.Server.Exact = true
+		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, flaw, kindAccepted, kindCorrupt)
+		s = lenient()
+		s.again(4, -1, codeInvalidRecord) // so it has the rule
+		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, flaw, kindAccepted, kindCorrupt)
+	}
+	s := newStory()
+	s.Run.Server, s.topic.Lag = new(history.Server), time.Minute
+	s.read(2, 3)
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "does not wait for min.compaction.lag.ms")
+	s.read(3)
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "lacks the record of key 1", judge.KindKeyLost)
+}

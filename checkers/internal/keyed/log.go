@@ -251,12 +251,17 @@ func (l *log) mayLack(e *entry, m moment) bool {
 	switch {
 	case e.offset < l.deletable(m.at), !l.committed(e.batch) && (t.Compact || m.committed):
 		return true
-	case !t.Compact || !l.over(t.Lag, e.Time*int64(time.Millisecond), m.at):
+	case !t.Compact || l.c.traits.Exact && l.young(e, m):
 		return false
 	}
 	expired := func(x *entry) bool { return x.Tombstone && l.over(t.Tombstones, x.batch.op.Invoke, m.at) }
 	k := l.key(e.Key)
-	return expired(e) ||
+	return expired(e) || e.keyless() ||
 		slices.ContainsFunc(k.placed, func(x *entry) bool { return x.offset > e.offset && l.mayCount(x.batch, m.at) }) ||
 		slices.ContainsFunc(k.loose, func(x *entry) bool { return l.mayCount(x.batch, m.at) && (!m.final || expired(x)) })
+}
+
+// young reports whether min.compaction.lag.ms protects a record. Not every server has that setting.
+func (l *log) young(e *entry, m moment) bool {
+	return !l.over(l.c.topic.Lag, e.Time*int64(time.Millisecond), m.at)
 }

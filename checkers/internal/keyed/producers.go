@@ -23,11 +23,15 @@ const (
 	codeInvalidRecord    = 87
 )
 
+func callsInvalid(code int16) bool {
+	return slices.Contains([]int16{codeCorrupt, codeTooLarge, codeInvalidTimestamp, codeInvalidRecord}, code)
+}
+
 // judgeRefusal finds a valid batch that is called wrong. A user's server may have rules of its own.
 // So may a profile of Kafka for timestamps, and some releases call a batch invalid if its
 // transaction is not open.
 func (l *log) judgeRefusal(w write) {
-	if w.Invalid != "" || !slices.Contains([]int16{codeCorrupt, codeTooLarge, codeInvalidTimestamp, codeInvalidRecord}, w.Code) {
+	if w.Invalid != "" || !callsInvalid(w.Code) {
 		return
 	}
 	damaged := slices.ContainsFunc(l.c.Faults(), func(f *history.Fault) bool {

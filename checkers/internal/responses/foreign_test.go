@@ -157,3 +157,17 @@ func TestALogThatIsReadLateAccusesNoDeposedLeader(t *testing.T) {
 	judgetest.Wants(t, tell(false), judge.Holds, oneUntold)
 	judgetest.Wants(t, tell(true), judge.Violated, "lies in its log", judge.KindFatalError)
 }
+
+func TestADisturbedCoordinatorMayCallAStateInvalid(t *testing.T) {
+	refused := func(exact, fault bool) judge.Verdict {
+		s := onServer(history.Server{Exact: exact})
+		if s.inits(1); fault {
+			s.fault(chaos.Pause, 2)
+		}
+		s.asks(kmsg.AddOffsetsToTxn, kerr.InvalidTxnState, producer)
+		return s.Verdict(Responses)
+	}
+	judgetest.WantsExcused(t, refused(false, true), judge.Holds, "fatal-error by unsteady-cluster")
+	judgetest.Wants(t, refused(false, false), judge.Violated, "INVALID_TXN_STATE", judge.KindFatalError)
+	judgetest.Wants(t, refused(true, true), judge.Violated, "INVALID_TXN_STATE", judge.KindFatalError)
+}

@@ -184,7 +184,12 @@ func (q *inquiry) wrongState() finding {
 	f := q.fenced()
 	t := q.idOf(x.TransactionalID)
 	e := t.epochOf(x.Producer)
-	if !f.suspect() || e == nil || x.Is(kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.InitProducerID) {
+	if x.Is(kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.InitProducerID) {
+		// Redpanda says this whenever it cannot store the change. The producer aborts, and loses nothing.
+		disturbed := q.struck(q.during(), func(f *history.Fault) bool { return f.Request == "" && !ofClientLinks(f) })
+		return f.given(q.traits.Exact || !disturbed, unsteadyCluster)
+	}
+	if !f.suspect() || e == nil {
 		return f
 	}
 	from := e.asked
