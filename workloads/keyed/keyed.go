@@ -118,3 +118,6 @@ func (s *settings) Avoid(t kafkabugs.Trigger) workload.Settings {
 	}
 	return &c
 }
+
+// Demands implements workload.Demanding.
+func (*settings) Demands() workload.Demands { return workload.Demands{Idempotent: true} }

@@ -11,6 +11,7 @@ package limits
 
 import (
 	"fmt"
+	"time"
 
 	"soak/internal/hinted"
 	"soak/workloads/workload"
@@ -38,10 +39,20 @@ func Of(d workload.Demands) []Need {
 	members := func(setting string) Need {
 		return Need{setting, int64(d.GroupSize), fmt.Sprintf("has groups of up to %d members", d.GroupSize), "groups fewer members"}
 	}
+	remembered := func(setting string, needed bool, who string) Need {
+		n := Need{setting, 0, "has " + who + " that brokers must remember for a minute", "load no " + who}
+		if needed {
+			n.Least = time.Minute.Milliseconds() // a retry after a fault would else be stored twice
+		}
+		return n
+	}
 	return []Need{
 		connections(PerAddress), connections("max.connections"), members("group.max.size"), members("group.consumer.max.size"),
 		{"transaction.max.timeout.ms", d.TxnTimeout.Milliseconds(), fmt.Sprintf("has transactions with a timeout of %s", d.TxnTimeout), "transactions a shorter timeout"},
 		{Batch, int64(d.BatchBytes), fmt.Sprintf("writes batches of up to %d bytes", d.BatchBytes), "producers smaller batches"},
+		{"offset.metadata.max.bytes", int64(d.CommitBytes), fmt.Sprintf("commits offsets with up to %d bytes of metadata", d.CommitBytes), "load no groups"},
+		remembered("producer.id.expiration.ms", d.Idempotent, "idempotent producers"),
+		remembered("transactional.id.expiration.ms", d.TxnTimeout > 0, "transactions"),
 	}
 }
 

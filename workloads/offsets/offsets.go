@@ -74,3 +74,6 @@ func (s *settings) Payloads() []history.PayloadUse {
 
 // Requires implements workload.Requiring.
 func (*settings) Requires() []workload.Feature { return []workload.Feature{workload.Groups} }
+
+// Demands implements workload.Demanding.
+func (*settings) Demands() workload.Demands { return workload.Demands{CommitBytes: 32} }

@@ -48,3 +48,6 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site,
 
 // Actor implements workload.Acting.
 func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }
+
+// Demands implements workload.Demanding.
+func (*settings) Demands() workload.Demands { return workload.Demands{Idempotent: true} }

@@ -12,6 +12,9 @@ type Demands struct {
 	BatchBytes  int           // of the largest batch of records, uncompressed
 	GroupSize   int           // members, with those that have crashed and are still listed
 	TxnTimeout  time.Duration // that its transactions ask for
+
+	CommitBytes int  // of the metadata of a committed offset
+	Idempotent  bool // brokers must remember its producers
 }
 
 // Demanding is implemented by Settings that a broker's limits can keep from working. A run compares
@@ -28,6 +31,7 @@ func DemandsOf(active []Configured) (all Demands) {
 			all = Demands{
 				Connections: all.Connections + d.Connections, BatchBytes: max(all.BatchBytes, d.BatchBytes),
 				GroupSize: max(all.GroupSize, d.GroupSize), TxnTimeout: max(all.TxnTimeout, d.TxnTimeout),
+				CommitBytes: max(all.CommitBytes, d.CommitBytes), Idempotent: all.Idempotent || d.Idempotent,
 			}
 		}
 	}
@@ -44,7 +48,7 @@ func BatchBytes(records, valueBytes int) int {
 // Operations that wait for the same partition go into one batch.
 func (p *Produce) Demands() Demands {
 	const waiting = 4
-	return Demands{Connections: 2 * p.Producers, BatchBytes: min(BatchBytes(waiting*p.Batch, p.ValueBytes), gen.MaxBatch)}
+	return Demands{Connections: 2 * p.Producers, BatchBytes: min(BatchBytes(waiting*p.Batch, p.ValueBytes), gen.MaxBatch), Idempotent: p.Idempotent}
 }
 
 // Demands implements Demanding.
