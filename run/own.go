@@ -17,6 +17,7 @@ import (
 	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/internal/exchange"
+	"soak/internal/tap"
 	"soak/workloads"
 	"soak/workloads/connect"
 )
@@ -82,7 +83,9 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 }
 
 // options keep clients to the requests that the server can answer.
-func (r *Run) options() []kgo.Opt { return clientprotocol.Options(r.serverLimit()) }
+func (r *Run) options() []kgo.Opt {
+	return append(clientprotocol.Options(r.serverLimit()), tap.FranzDialer(nil))
+}
 
 // serverLimit is the newest release whose requests the server can answer; "": any.
 func (r *Run) serverLimit() string {

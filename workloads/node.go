@@ -15,6 +15,7 @@ import (
 
 	"soak/history"
 	"soak/internal/operror"
+	"soak/internal/tap"
 	"soak/workloads/internal/kafkago"
 	"soak/workloads/protocol"
 )
@@ -38,7 +39,7 @@ func (c *Clients) FranzOptions() []kgo.Opt {
 		kgo.SeedBrokers(seeds...),
 		kgo.ClientID("soak"),
 		kgo.WithContext(c.life),
-		kgo.Dialer((&net.Dialer{Timeout: dialTimeout}).DialContext),
+		tap.FranzDialer((&net.Dialer{Timeout: dialTimeout}).DialContext),
 		kgo.AlwaysRetryEOF(), // a node that hangs up may be dying, and another takes over
 		kgo.MetadataMinAge(metadataAge),
 		kgo.RetryBackoffFn(func(int) time.Duration { return sendBackoff }),

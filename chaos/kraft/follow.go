@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/history"
+	"soak/internal/decompress"
+	"soak/internal/tap"
 )
 
 // Config says where to read, and who wants to know.
@@ -56,7 +58,7 @@ func Follow(ctx context.Context, c Config) {
 	versions.SetMaxKeyVersion(int16(kmsg.Metadata), -1)
 	var clients []*kgo.Client
 	for _, addr := range c.Controllers {
-		client, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.DisableClientMetrics(), kgo.RequestRetries(0), kgo.MaxVersions(versions))
+		client, err := kgo.NewClient(tap.FranzDialer(nil), kgo.SeedBrokers(addr), kgo.DisableClientMetrics(), kgo.RequestRetries(0), kgo.MaxVersions(versions))
 		if err != nil {
 			c.Logf("the metadata log cannot be read from %s: %v", addr, err)
 			continue
@@ -153,7 +155,7 @@ func (r *reader) take(p *kmsg.FetchResponseTopicPartition) error {
 		open = nil
 	}
 	defer flush()
-	batch, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{KeepControlRecords: true, Offset: r.next}, p, kgo.DefaultDecompressor(), nil)
+	batch, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{KeepControlRecords: true, Offset: r.next}, p, decompress.Franz{}, nil)
 	for _, record := range batch.Records {
 		if record.Offset >= p.HighWatermark {
 			break

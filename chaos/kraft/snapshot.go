@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/decompress"
 )
 
 // causeSnapshot marks a change that stands for entries which the controllers had already dropped.
@@ -81,7 +82,7 @@ func (r *reader) download(ctx context.Context, from *kgo.Client, id snapshotID) 
 func stateOf(snapshot []byte) (*state, error) {
 	batches := kmsg.NewFetchResponseTopicPartition()
 	batches.RecordBatches = snapshot
-	read, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{KeepControlRecords: true}, &batches, kgo.DefaultDecompressor(), nil)
+	read, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{KeepControlRecords: true}, &batches, decompress.Franz{}, nil)
 	if read.Err != nil {
 		return nil, read.Err
 	}

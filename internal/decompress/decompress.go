@@ -39,3 +39,11 @@ func Records(codec int8, data []byte) ([]byte, error) {
 	}
 	return data, nil
 }
+
+// Franz is Records for kgo.ProcessFetchPartition.
+type Franz struct{}
+
+// Decompress implements kgo.Decompressor.
+func (Franz) Decompress(data []byte, codec kgo.CompressionCodecType) ([]byte, error) {
+	return Records(int8(codec), data)
+}

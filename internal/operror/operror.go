@@ -17,10 +17,14 @@ const (
 	ClientCrashed = "crashed"
 	Throttled     = "throttled"
 	IDAbandoned   = "given up"
+	Unreadable    = "unreadable response"
+	ClientLimit   = "a limit of Soak's client"
 )
 
 // classes are tried in order. The literal markers are those of Go's standard library.
 var classes = []struct{ marker, class string }{
+	{ClientLimit, ClientLimit},
+	{Unreadable, Unreadable},
 	{"connection refused", "connection refused"},
 	{"reset by peer", "connection reset"},
 	{"timeout", "no answer in time"},

@@ -1,6 +1,11 @@
 package tap
 
-import "github.com/twmb/franz-go/pkg/kbin"
+import (
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/bounded"
+)
 
 // keptFrame bounds the memory that a Splitter keeps between frames.
 const keptFrame = 1 << 20
@@ -55,6 +60,9 @@ type Message interface {
 
 // Decode reads what follows the fixed part of a header.
 func Decode(m Message, rest []byte) bool {
+	if r, is := m.(kmsg.Response); is && bounded.Response(kmsg.Key(r.Key()), r.GetVersion(), rest) != nil {
+		return false
+	}
 	b := kbin.Reader{Src: rest}
 	if m.IsFlexible() {
 		for n := b.Uvarint(); n > 0 && b.Ok(); n-- {

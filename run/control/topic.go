@@ -9,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/tap"
 )
 
 const (
@@ -23,7 +25,7 @@ func CreateTopic(ctx context.Context, bootstrap []string, name string, partition
 	if partitions < 1 || partitions > 256 {
 		return fmt.Errorf("%d partitions: want 1 to 256", partitions)
 	}
-	client, err := kgo.NewClient(kgo.SeedBrokers(bootstrap...), kgo.ClientID("soak-cluster"), kgo.DisableClientMetrics())
+	client, err := kgo.NewClient(tap.FranzDialer(nil), kgo.SeedBrokers(bootstrap...), kgo.ClientID("soak-cluster"), kgo.DisableClientMetrics())
 	if err != nil {
 		return err
 	}

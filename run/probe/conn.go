@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/bounded"
 	"soak/workloads/connect"
 )
 
@@ -204,7 +205,9 @@ func decode(resp kmsg.Response, correlation int32, raw []byte) (kmsg.Response, e
 			return nil, unreadable("the tagged fields of its header are cut off")
 		}
 	}
-	if resp.ReadFrom(body) != nil {
+	if err := bounded.FranzGo.Response(kmsg.Key(resp.Key()), resp.GetVersion(), raw[4:]); bounded.IsLimit(err) {
+		return nil, &finding{outcome: NotTested, why: "its response was not read: " + err.Error()}
+	} else if err != nil || resp.ReadFrom(body) != nil {
 		return nil, unreadable("its bytes do not fit the fields of this version")
 	}
 	fits := func(n int) bool {

@@ -13,6 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/decompress"
 )
 
 const (
@@ -171,7 +173,7 @@ func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) 
 	if isolation == committed {
 		how.IsolationLevel = kgo.ReadCommitted()
 	}
-	got, next := kgo.ProcessFetchPartition(how, &resp.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
+	got, next := kgo.ProcessFetchPartition(how, &resp.Topics[0].Partitions[0], decompress.Franz{}, nil)
 	if got.Err != nil {
 		return fetched{}, wrong("its records cannot be read: %v", got.Err)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
+	"soak/internal/tap"
 )
 
 const (
@@ -35,7 +36,7 @@ type admin struct {
 }
 
 func newAdmin(env Env, clientID string) (*admin, error) {
-	a := &admin{options: slices.Clip(append(slices.Clone(env.Options),
+	a := &admin{options: slices.Clip(append(append([]kgo.Opt{tap.FranzDialer(nil)}, env.Options...),
 		kgo.SeedBrokers(env.Brokers...), kgo.ClientID(clientID), kgo.DisableClientMetrics(), kgo.MetadataMinAge(adminAgain),
 		kgo.RetryBackoffFn(func(int) time.Duration { return adminAgain }),
 	))}

@@ -6,6 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl"
+
+	"soak/internal/tap"
 )
 
 // Access is what any client library needs to reach a cluster. The zero value is plain TCP without
@@ -45,7 +47,7 @@ func (c *Cluster) Access() Access {
 func (a Access) FranzOptions() []kgo.Opt {
 	var options []kgo.Opt
 	if a.Dial != nil {
-		options = append(options, kgo.Dialer(a.Dial))
+		options = append(options, tap.FranzDialer(a.Dial))
 	}
 	if a.Login != nil {
 		options = append(options, kgo.SASL(franzLogin{a.Login}))

@@ -13,6 +13,7 @@ import (
 
 	"soak/internal/clientprotocol"
 	"soak/internal/operror"
+	"soak/internal/tap"
 )
 
 // clientID is how Soak's requests are called in the cluster's logs, metrics and quotas.
@@ -38,7 +39,7 @@ func newEndpoint(addr string, others ...string) endpoint {
 
 // options are those of franz-go clients that log in, on connections that dial makes.
 func (s *security) options(dial func(ctx context.Context, network, addr string) (net.Conn, error)) []kgo.Opt {
-	options := []kgo.Opt{kgo.ClientID(clientID), kgo.Dialer(dial)}
+	options := []kgo.Opt{kgo.ClientID(clientID), tap.FranzDialer(dial)}
 	options = append(options, clientprotocol.Options(s.protocolOf)...)
 	if s.login != nil {
 		options = append(options, kgo.SASL(s.login))

@@ -9,6 +9,8 @@ import (
 	"github.com/segmentio/kafka-go"
 
 	"soak/history"
+	"soak/internal/bounded"
+	"soak/internal/tap"
 	"soak/workloads/workload"
 )
 
@@ -21,7 +23,7 @@ type reader struct {
 func newReader(m *member) consumer {
 	g := m.group
 	addrs, access := g.env.Access()
-	dialer := &kafka.Dialer{ClientID: m.line.ClientID(), DialFunc: m.line.Dial, Timeout: 10 * time.Second}
+	dialer := &kafka.Dialer{ClientID: m.line.ClientID(), DialFunc: tap.Guarded(m.line.Dial, bounded.KafkaGo), Timeout: 10 * time.Second}
 	if access.Login != nil {
 		dialer.SASLMechanism = mechanism{access.Login}
 	}

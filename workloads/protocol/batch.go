@@ -9,12 +9,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/decompress"
+	"soak/internal/operror"
 )
 
 // Layout of a record batch of magic 2 (KIP-98), in bytes from its start.
 const (
 	batchLengthAt   = 8  // int32: what follows this field
 	batchPrefix     = 12 // base offset and length
+	batchMagicAt    = 16
 	batchCRCAt      = 17 // uint32, CRC32C of everything from the attributes on
 	batchAttrsAt    = 21
 	batchProducerAt = 43 // int64, then epoch int16 and first sequence int32
@@ -104,10 +106,13 @@ type Visitor interface {
 }
 
 // ReadBatches walks the batches of a fetch. A batch cut off at the end is passed over, as brokers may send one. The error says
-// that what follows is no batch.
+// that what follows is no batch, or is beyond a limit of this client.
 func ReadBatches(b []byte, v Visitor) error {
 	for len(b) >= batchPrefix {
 		length := int64(int32(binary.BigEndian.Uint32(b[batchLengthAt:])))
+		if isOldMessage(b, length) {
+			return fmt.Errorf("records of format %d, as message.format.version below 0.11 gives: reading only format 2 is %w", b[batchMagicAt], errClientLimit)
+		}
 		if length < batchHeaderSize-batchPrefix {
 			return fmt.Errorf("a batch of length %d, less than its header", length)
 		}
@@ -136,6 +141,17 @@ func ReadBatches(b []byte, v Visitor) error {
 		v.End(one, batch.FirstOffset, last)
 	}
 	return nil
+}
+
+// errClientLimit marks bytes that may be in order, although Soak cannot read them.
+var errClientLimit = errors.New(operror.ClientLimit)
+
+// isOldMessage reports whether b begins with a message of format 0 or 1. The checksum tells it from
+// a batch whose magic is damaged.
+func isOldMessage(b []byte, length int64) bool {
+	end := batchPrefix + length
+	return end > batchMagicAt && end <= int64(len(b)) && b[batchMagicAt] < 2 &&
+		crc32.ChecksumIEEE(b[batchMagicAt:end]) == binary.BigEndian.Uint32(b[batchPrefix:])
 }
 
 // isMarker reports whether a whole batch is a marker of a transaction. The checksum covers the

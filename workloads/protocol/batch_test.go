@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"hash/crc32"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -203,5 +204,19 @@ func TestTheSizeOfABatchIsKnownBefore(t *testing.T) {
 	}
 	if got := gen.BatchBytes(1, gen.MaxSent); got != gen.MaxBatch {
 		t.Errorf("the largest value that can be sent makes a batch of %d bytes, want %d", got, gen.MaxBatch)
+	}
+}
+
+func TestAnOldFormatIsTheClientsLimitAndDamageIsNot(t *testing.T) {
+	old := (&kmsg.MessageV1{MessageSize: 23, Magic: 1, Value: []byte("v")}).AppendTo(nil)
+	binary.BigEndian.PutUint32(old[batchPrefix:], crc32.ChecksumIEEE(old[batchMagicAt:]))
+	damaged := AppendBatch(nil, 0, []byte("v"))
+	damaged[batchMagicAt] = 0
+	for high, batches := range map[int64][]byte{-1: old, 1: damaged} {
+		op := &history.Operation{Consume: new(history.ConsumeOp)}
+		ConsumeAnswer(op, &kmsg.FetchResponseTopicPartition{HighWatermark: 1, RecordBatches: batches}, 0)
+		if op.Outcome != history.Failed || op.Consume.High != high || strings.Contains(op.Error, "message.format.version") != (high < 0) {
+			t.Errorf("got %s with the high watermark %d, want %d: %s", op.Outcome, op.Consume.High, high, op.Error)
+		}
 	}
 }

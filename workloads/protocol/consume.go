@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -44,6 +45,9 @@ func ConsumeAnswer(op *history.Operation, resp *kmsg.FetchResponseTopicPartition
 	c.High = resp.HighWatermark
 	r := reader{runHash: runHash, hash: gen.PartitionHash(c.Topic, c.Partition), to: &c.To, spans: &c.Spans, bad: &c.Bad}
 	if err := ReadBatches(resp.RecordBatches, &r); err != nil {
+		if errors.Is(err, errClientLimit) {
+			c.High = -1 // a failed fetch that has one is judged as corrupt
+		}
 		Settle(op, history.Failed, err)
 		return CodeNone
 	}

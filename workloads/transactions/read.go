@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/decompress"
 	"soak/workloads/transactions/internal/script"
 )
 
@@ -72,7 +73,7 @@ func (a *actor) fetch(ctx context.Context, client *kgo.Client, p history.TopicPa
 		return nil, 0, errors.New("the answer lacks the partition")
 	}
 	options := kgo.ProcessFetchPartitionOpts{Offset: from, IsolationLevel: kgo.ReadCommitted(), Topic: p.Topic, Partition: p.Partition}
-	got, next := kgo.ProcessFetchPartition(options, &resp.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
+	got, next := kgo.ProcessFetchPartition(options, &resp.Topics[0].Partitions[0], decompress.Franz{}, nil)
 	if got.Err == nil && next <= from {
 		got.Err = errors.New("the leader sends no records")
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/decompress"
 	"soak/workloads/protocol"
 )
 
@@ -24,7 +25,7 @@ type Fetched struct {
 	Records []*kgo.Record
 }
 
-var decompressor = kgo.DefaultDecompressor()
+var decompressor = decompress.Franz{}
 
 // Fetch makes one attempt at the node that Leader has named for these partitions. It returns those
 // that were answered without an error. franz-go's own code reads the batches, so aborted records

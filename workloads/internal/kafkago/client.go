@@ -14,11 +14,12 @@ package kafkago
 import (
 	"context"
 	"errors"
-	"net"
 	"slices"
 	"sync"
 	"time"
 
+	"soak/internal/bounded"
+	"soak/internal/tap"
 	"soak/workloads/connect"
 )
 
@@ -44,9 +45,7 @@ type Client struct {
 
 // New returns a client whose connections close when life ends. timeout bounds each call.
 func New(life context.Context, access connect.Access, timeout time.Duration) *Client {
-	if access.Dial == nil {
-		access.Dial = new(net.Dialer).DialContext
-	}
+	access.Dial = tap.Guarded(access.Dial, bounded.KafkaGo)
 	return &Client{life: life, access: access, timeout: timeout, idle: map[string][]*conn{}}
 }
 

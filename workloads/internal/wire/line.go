@@ -42,7 +42,9 @@ func (s *Site) Line(name string) *Line {
 func (l *Line) ClientID() string { return "soak-" + l.Name() }
 
 // Options put a franz-go client on the line. They go behind those of the run.
-func (l *Line) Options() []kgo.Opt { return []kgo.Opt{kgo.Dialer(l.Dial), kgo.ClientID(l.ClientID())} }
+func (l *Line) Options() []kgo.Opt {
+	return []kgo.Opt{tap.FranzDialer(l.Dial), kgo.ClientID(l.ClientID())}
+}
 
 // Client makes a franz-go client on the line. The caller closes it.
 func (l *Line) Client(options ...kgo.Opt) (*kgo.Client, error) {

@@ -1,9 +1,11 @@
 package wire
 
 import (
+	"bytes"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/bounded"
 	"soak/internal/clientprotocol"
 	"soak/internal/tap"
 	"soak/workloads/internal/attempt"
@@ -44,7 +46,8 @@ func (l *Line) observeVersions(version int16) func(tap.Answer) {
 	return func(a tap.Answer) {
 		resp := kmsg.NewPtrApiVersionsResponse()
 		resp.Version = version
-		if resp.ReadFrom(a.Rest) == nil && resp.ErrorCode == 0 { // its header never has tags
+		succeeded := bytes.HasPrefix(a.Rest, []byte{0, 0})
+		if succeeded && bounded.Response(kmsg.ApiVersions, version, a.Rest) == nil && resp.ReadFrom(a.Rest) == nil { // its header never has tags
 			l.current.Store(clientprotocol.CurrentFinalized(resp))
 		}
 	}

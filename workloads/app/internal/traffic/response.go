@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/tap"
 )
 
 // Refusable are the requests to which a fault can respond with an error code.
@@ -18,7 +19,7 @@ var Refusable = []history.Request{
 // codeOf returns the first error code of a response to the request.
 func (r *Request) codeOf(rest []byte) (code int16) {
 	resp := r.body.ResponseKind()
-	if resp.ReadFrom(skipTags(rest, resp.IsFlexible())) != nil {
+	if !tap.Decode(resp, rest) {
 		return kerr.UnknownServerError.Code
 	}
 	switch resp := resp.(type) {

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/decompress"
 	"soak/workloads/internal/varied"
 )
 
@@ -23,7 +24,7 @@ const (
 const idHeader = "id"
 
 var (
-	decompressor = kgo.DefaultDecompressor()
+	decompressor = decompress.Franz{}
 	// Older versions of Produce and Fetch know these codecs. The error is for unknown ones.
 	snappy, _ = kgo.DefaultCompressor(kgo.SnappyCompression())
 	gzip, _   = kgo.DefaultCompressor(kgo.GzipCompression())
