@@ -14,10 +14,11 @@ import (
 // is known, and cannot, explains nothing.
 func (t *trial) explain(err error) error {
 	f := found(err)
-	if f.outcome != Wrong {
+	cause := cmp.Or(f.step, f)
+	if cause.outcome != Wrong {
 		return err
 	}
-	why := cmp.Or(t.settingBehind(f), t.lease.expiredAt(f), t.retentionBehind(f))
+	why := cmp.Or(t.settingBehind(cause), t.lease.expiredAt(cause), t.retentionBehind(cause))
 	if why == "" {
 		return err
 	}

@@ -11,7 +11,8 @@ import (
 type finding struct {
 	outcome Outcome
 	why     string
-	code    int16 // of the response, if that is the reason
+	code    int16    // of the response, if that is the reason
+	step    *finding // of a step that only prepared the check
 
 	passing  bool // a retry may end it
 	lasted   bool // it was passing, and has lasted for the whole timeout
@@ -69,7 +70,7 @@ func found(err error) *finding {
 // needed is for a step that only prepares a check. Its failure is not that of the check.
 func needed(step string, err error) error {
 	if f := found(err); f.outcome == Wrong {
-		return &finding{outcome: NotTested, why: step + " failed: " + f.why, lasted: f.lasted, silent: f.silent}
+		return &finding{outcome: NotTested, why: step + " failed: " + f.why, lasted: f.lasted, silent: f.silent, step: f}
 	}
 	return err
 }

@@ -333,6 +333,9 @@ func (p *prober) checkCommits(m *member) {
 	})
 	p.checkCommitMetadata(m, offset+1)
 	p.once(check{area: Groups, name: "a commit of another generation", key: kmsg.OffsetCommit, from: 1, kafka: "ILLEGAL_GENERATION"}, func(t *trial) error {
+		if err := t.heartbeat(m); has(err, kerr.UnknownMemberID) { // any commit would be refused
+			return needed("staying in the group", err)
+		}
 		other := *m
 		other.generation += 5
 		return refusedWith(t.commit(&other, 0), "it accepts the commit", kerr.IllegalGeneration, kerr.UnknownMemberID, kerr.RebalanceInProgress)
