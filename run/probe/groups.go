@@ -226,8 +226,12 @@ func (t *trial) committedWith(m *member, want int64) (string, error) {
 	group.Group, group.Topics = m.name, []kmsg.OffsetFetchRequestGroupTopic{{Topic: m.topic.name, TopicID: m.topic.id, Partitions: []int32{0}}}
 	req := kmsg.NewPtrOffsetFetchRequest()
 	req.Group, req.Topics, req.Groups = m.name, []kmsg.OffsetFetchRequestTopic{{Topic: m.topic.name, Partitions: []int32{0}}}, append(req.Groups, group)
-	resp, err := ask[*kmsg.OffsetFetchResponse](t, m.route, req)
-	if want == none && has(err, kerr.GroupIDNotFound) {
+	absent := []*kerr.Error{kerr.GroupIDNotFound}
+	if t.check.key == kmsg.OffsetFetch && t.version == 0 { // which says so for what ZooKeeper lacks
+		absent = append(absent, kerr.UnknownTopicOrPartition)
+	}
+	resp, err := ask[*kmsg.OffsetFetchResponse](t, m.route, req, absent...)
+	if want == none && has(err, absent...) {
 		return "", nil
 	}
 	if err != nil {

@@ -95,7 +95,11 @@ func zooKeeper(keeps bool) []foreign.Quirk {
 			return &kmsg.OffsetCommitResponse{Topics: []kmsg.OffsetCommitResponseTopic{{Topic: r.Topics[0].Topic, Partitions: make([]kmsg.OffsetCommitResponseTopicPartition, 1)}}}
 		}),
 		onlyIf(func(r *kmsg.OffsetFetchRequest) bool { return r.Version == 0 }, func(*kmsg.OffsetFetchRequest) kmsg.Response {
-			return &kmsg.OffsetFetchResponse{Topics: []kmsg.OffsetFetchResponseTopic{{Partitions: []kmsg.OffsetFetchResponseTopicPartition{{Offset: stored.Load()}}}}}
+			p := kmsg.OffsetFetchResponseTopicPartition{Offset: stored.Load()}
+			if keeps && p.Offset == none {
+				p.ErrorCode = kerr.UnknownTopicOrPartition.Code
+			}
+			return &kmsg.OffsetFetchResponse{Topics: []kmsg.OffsetFetchResponseTopic{{Partitions: []kmsg.OffsetFetchResponseTopicPartition{p}}}}
 		}),
 		servedAs(kmsg.OffsetCommit, 2),
 	}
