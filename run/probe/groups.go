@@ -114,10 +114,17 @@ func (t *trial) join(tp *topic) (*member, error) {
 	var resp *kmsg.JoinGroupResponse
 	err := t.withTimeout(sessions, func(millis int32) (err error) {
 		req.SessionTimeoutMillis = millis
-		resp, err = ask[*kmsg.JoinGroupResponse](t, m.route, req)
-		if has(err, kerr.MemberIDRequired) {
+		// Each offsets.retention.check.interval.ms, Kafka removes the groups without a member. It then
+		// forgets an id that it has just given out, and clients begin anew.
+		for range 4 {
+			req.MemberID = ""
+			if resp, err = ask[*kmsg.JoinGroupResponse](t, m.route, req); !has(err, kerr.MemberIDRequired) {
+				break
+			}
 			m.id, req.MemberID = resp.MemberID, resp.MemberID
-			resp, err = ask[*kmsg.JoinGroupResponse](t, m.route, req)
+			if resp, err = ask[*kmsg.JoinGroupResponse](t, m.route, req); !has(err, kerr.UnknownMemberID) {
+				break
+			}
 		}
 		return err
 	})

@@ -37,6 +37,19 @@ func onlyIf[R kmsg.Request](holds func(R) bool, refusal func(R) kmsg.Response) f
 	})
 }
 
+// forgetsIDs invites each member in version 4, and then refuses so many of them.
+func forgetsIDs(times int32) foreign.Quirk {
+	var refused atomic.Int32
+	return onlyIf(func(r *kmsg.JoinGroupRequest) bool { return r.Version == 4 && refused.Load() < times },
+		func(r *kmsg.JoinGroupRequest) kmsg.Response {
+			if r.MemberID == "" {
+				return &kmsg.JoinGroupResponse{ErrorCode: kerr.MemberIDRequired.Code, MemberID: "m"}
+			}
+			refused.Add(1)
+			return &kmsg.JoinGroupResponse{ErrorCode: kerr.UnknownMemberID.Code}
+		})
+}
+
 func timeoutsUpTo(millis int32) []foreign.Quirk {
 	return []foreign.Quirk{
 		onlyIf(func(r *kmsg.JoinGroupRequest) bool { return r.SessionTimeoutMillis > millis },
@@ -133,6 +146,8 @@ func TestOnlyWhatNoSettingExplainsIsWrong(t *testing.T) {
 	}{
 		"short timeouts":         {quirks: append(timeoutsUpTo(59_000), shown)},
 		"short, hidden timeouts": {quirks: append(timeoutsUpTo(59_000), showing())},
+		"a forgotten member id":  {quirks: quirks{forgetsIDs(1)}},
+		"no member id is kept":   {quirks: quirks{forgetsIDs(1000)}, wrong: []string{"UNKNOWN_MEMBER_ID"}},
 		"no timeout fits": {
 			quirks:   append(timeoutsUpTo(1), showing()),
 			untested: []string{"group.max.session.timeout.ms can cause that", "groups, further", "transaction.max.timeout.ms can cause that", "transactions, further"},
