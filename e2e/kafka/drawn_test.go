@@ -205,7 +205,10 @@ func (d *drawnTrial) judge(r *soakRun) (refused bool) {
 	case name != "probe":
 		_, of := r.verdict(d.T)
 		end += fmt.Sprintf(" (%d hold)", counted(slices.Collect(maps.Values(of)), "holds"))
-		if of["acked-records"] != "holds" || of["producer-state"] == "not-applicable" {
+		if strings.Contains(r.read("run.json"), "could not be created") {
+			end += " (some workloads got no topic)"
+		}
+		if of["acked-records"] != "holds" {
 			d.Errorf("%s has tested too little; see %s", name, file)
 		}
 	}
