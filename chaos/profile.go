@@ -8,11 +8,11 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"text/template"
 	"time"
 
 	"soak/history"
+	"soak/internal/userfile"
 )
 
 // Profile is all that a driver must know of the server that its nodes run. Texts of commands, files and
@@ -247,15 +247,11 @@ var parts = template.FuncMap{
 // Fill puts a node into a text of the profile.
 func (p Profile) Fill(text string, n NodeView) (string, error) {
 	n.Set = p.Set
-	t, err := template.New("text").Option("missingkey=error").Funcs(parts).Parse(text)
-	var b strings.Builder
-	if err == nil {
-		err = t.Execute(&b, n)
-	}
+	filled, err := userfile.Fill(template.New("text").Option("missingkey=error").Funcs(parts), text, n)
 	if err != nil {
 		return "", fmt.Errorf("the profile %s: %w", p.Name, err)
 	}
-	return b.String(), nil
+	return filled, nil
 }
 
 // FillAll does so with the words of a command.

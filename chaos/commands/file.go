@@ -3,14 +3,13 @@ package commands
 import (
 	"errors"
 	"fmt"
-	"io"
 	"maps"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"text/template"
 
+	"soak/internal/userfile"
 	"soak/internal/yamlfile"
 )
 
@@ -29,8 +28,8 @@ type set map[string]command
 
 // command is a template, and where it stands.
 type command struct {
-	*template.Template
-	at yamlfile.Error
+	text string
+	at   yamlfile.Error
 }
 
 // view is what a command can name.
@@ -41,24 +40,11 @@ const maxFile = 1 << 20
 
 // Read reads a file. Each error is a *yamlfile.Error.
 func Read(file string) (*File, error) {
-	text, err := load(file)
+	text, err := userfile.ReadFile(file, maxFile)
 	if err != nil {
-		return nil, &yamlfile.Error{File: file, Msg: err.Error()}
+		return nil, &yamlfile.Error{File: file, Msg: errors.Unwrap(err).Error()}
 	}
 	return read(file, text)
-}
-
-func load(file string) ([]byte, error) {
-	f, err := os.Open(file)
-	if err != nil {
-		return nil, errors.Unwrap(err) // the name is told anyway
-	}
-	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, maxFile+1))
-	if err == nil && len(text) > maxFile {
-		err = fmt.Errorf("it has more than %d bytes: these are no commands", maxFile)
-	}
-	return text, err
 }
 
 func read(name string, text []byte) (*File, error) {
@@ -108,11 +94,9 @@ func commands(o *yamlfile.Object) set {
 		if !o.Has(name) {
 			continue
 		}
-		c := command{template.New(name), o.Mark(name)}
 		// A shell would take the line ends of Windows for a part of the last word.
-		if _, err := c.Parse(strings.ReplaceAll(text, "\r", "")); err != nil {
-			o.Fail(name, templateHint, "%s: %s", name, words(err))
-		} else if _, err := c.fill(1); err != nil {
+		c := command{strings.ReplaceAll(text, "\r", ""), o.Mark(name)}
+		if _, err := c.fill(1); err != nil {
 			o.Fail(name, templateHint, "%s: %s", name, words(err))
 		}
 		s[name] = c
@@ -136,12 +120,8 @@ func words(err error) string {
 
 // fill gives the command for a broker; "" if there is none.
 func (c command) fill(id int32) (string, error) {
-	if c.Template == nil {
-		return "", nil
-	}
-	var b strings.Builder
-	err := c.Execute(&b, view{id})
-	return strings.TrimSpace(b.String()), err
+	text, err := userfile.Fill(template.New("command"), c.text, view{id})
+	return strings.TrimSpace(text), err
 }
 
 // with lays a broker's own commands over those for every broker.

@@ -2,12 +2,15 @@ package profiles
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"time"
 
 	"soak/chaos"
+	"soak/internal/userfile"
 	"soak/internal/yamlfile"
 )
 
@@ -52,6 +55,9 @@ func Example(name string, set map[string]string, nodes int) (list []Node, unset 
 	return nil, nil, wrong
 }
 
+// mostFilled bounds the texts of all nodes together.
+const mostFilled = 64 << 20
+
 // fillAll goes on after a failure, so that one which needs more nodes hides no wrong name.
 func fillAll(p chaos.Profile, nodes int) (list []Node, failed []failure) {
 	p.Set = maps.Clone(p.Set)
@@ -59,13 +65,20 @@ func fillAll(p chaos.Profile, nodes int) (list []Node, failed []failure) {
 		p.Set[name] = cmp.Or(value, "<"+name+">")
 	}
 	cluster := chaos.Config{RunID: "0123456789abcdef", Nodes: nodes, Server: &p, SessionTimeout: time.Second}
+	size, began, stopped := 0, time.Now(), false
 	for id := int32(1); int(id) <= cluster.Size(); id++ {
 		view, of := exampleView(cluster, id), cluster.Companion(id)
 		p := p.For(of)
 		fill := func(key string, texts ...string) (filled []string) {
 			for _, text := range texts {
+				if stopped {
+					return texts
+				}
 				word, err := p.Fill(text, view)
-				if err != nil {
+				if size += len(word); size > mostFilled || time.Since(began) > userfile.FillWithin {
+					err = fmt.Errorf("%w: with the others, it takes more than %d MiB or %s", userfile.ErrTemplate, mostFilled>>20, userfile.FillWithin)
+				}
+				if stopped = errors.Is(err, userfile.ErrTemplate); err != nil {
 					failed = append(failed, failure{section(of, key), text, err, of})
 				}
 				filled = append(filled, word)

@@ -20,6 +20,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/userfile"
 	"soak/internal/yamlfile"
 )
 
@@ -123,18 +124,13 @@ func Read(name string, set map[string]string) (chaos.Profile, error) {
 	builtIn, is := Source(name)
 	text := []byte(builtIn)
 	if !is {
-		info, err := os.Stat(name)
-		if err == nil && info.Size() > maxFile {
-			err = fmt.Errorf("it has %d bytes: that is no profile", info.Size())
-		}
-		if err == nil {
-			text, err = os.ReadFile(name)
-		}
+		var err error
+		text, err = userfile.ReadFile(name, maxFile)
 		if errors.Is(err, fs.ErrNotExist) {
 			return chaos.Profile{}, &yamlfile.Error{Msg: fmt.Sprintf("no profile and no file is called %q", name), Hint: "profiles: " + strings.Join(Names(), ", ") + "; or the path of a YAML file"}
 		}
 		if err != nil {
-			return chaos.Profile{}, &yamlfile.Error{File: name, Msg: err.Error()}
+			return chaos.Profile{}, &yamlfile.Error{File: name, Msg: errors.Unwrap(err).Error()}
 		}
 	}
 	p, err := read(name, text)

@@ -101,3 +101,16 @@ func TestProfilesCanBeFilled(t *testing.T) {
 		}
 	}
 }
+
+func TestEndlessProfilesAreRefused(t *testing.T) {
+	if _, err := Read("/dev/zero", nil); err == nil || !strings.Contains(err.Error(), "more than 1048576 bytes") {
+		t.Error(err)
+	}
+	large := `"{{range 3000}}` + strings.Repeat("x", 1000) + `{{end}}", `
+	for _, words := range []string{`"{{range 2000000000}}x{{end}}", `, strings.Repeat(large, 30)} {
+		_, err := read("p.yaml", []byte("name: p\nlog: [{is: started, match: up}]\ncommand: ["+words+"x]"))
+		if err == nil || !strings.Contains(err.Error(), "p.yaml:3:") || !strings.Contains(err.Error(), "passes a limit") {
+			t.Error(err)
+		}
+	}
+}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"reflect"
 	"regexp"
 	"slices"
@@ -14,6 +13,7 @@ import (
 
 	"soak/chaos"
 	"soak/internal/nearest"
+	"soak/internal/userfile"
 	"soak/internal/yamlfile"
 )
 
@@ -45,11 +45,11 @@ func (f failure) parts() (line, expression, why string) {
 	return strings.TrimSpace(lines[min(max(number, 1), len(lines))-1]), m[2], m[3]
 }
 
-// certain reports whether the template has a wrong name, or is none.
+// certain reports whether the template has a wrong name, passes a limit, or is none.
 func (f failure) certain() bool {
 	_, expression, why := f.parts()
 	_, executing := errors.AsType[template.ExecError](f.err)
-	return !executing || noField.MatchString(why) || noKey.MatchString(why) && keysOf(expression, chaos.Profile{}) != nil
+	return !executing || errors.Is(f.err, userfile.ErrTemplate) || noField.MatchString(why) || noKey.MatchString(why) && keysOf(expression, chaos.Profile{}) != nil
 }
 
 // keysOf are the names that the map in an expression has; nil if it is none of the known maps.
@@ -143,7 +143,7 @@ func sourceOf(name string) string {
 	if text, builtIn := Source(name); builtIn {
 		return text
 	}
-	raw, _ := os.ReadFile(name) // without it, an error only lacks its line
+	raw, _ := userfile.ReadFile(name, maxFile) // without it, an error only lacks its line
 	text, _ := yamlfile.Decode(raw)
 	return text
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"soak/internal/nearest"
+	"soak/internal/userfile"
 )
 
 //go:embed *.yaml
@@ -81,7 +82,7 @@ func LoadBy(nameOrPath string, d Defaults) (*Scenario, error) {
 	case info.Size() > maxFile:
 		return nil, &Error{File: nameOrPath, Msg: fmt.Sprintf("%d bytes are more than a scenario may have (%d)", info.Size(), maxFile)}
 	}
-	src, err := os.ReadFile(nameOrPath)
+	src, err := userfile.ReadFile(nameOrPath, maxFile)
 	if err != nil {
 		return nil, &Error{Msg: fmt.Sprintf("reading the scenario: %v", err), Hint: "give the path of a YAML file that can be read"}
 	}

@@ -20,6 +20,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/guard"
 	"soak/chaos/owner"
+	"soak/internal/userfile"
 )
 
 // File is the list's name in a run folder.
@@ -123,10 +124,13 @@ func (b *Book) write() error {
 // somebody else.
 var ErrNothing = errors.New("the run broke no cluster of somebody else")
 
+// maxFile is far above the commands for any cluster.
+const maxFile = 16 << 20
+
 // Read reads the list of a run folder.
 func Read(folder string) (*Book, error) {
 	b := &Book{file: filepath.Join(folder, File)}
-	text, err := os.ReadFile(b.file)
+	text, err := userfile.ReadFile(b.file, maxFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, ErrNothing
 	}

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/parser"
 )
 
 // Node is a place in a file of somebody else's making, whose other fields are of no interest. The
@@ -14,18 +13,8 @@ type Node struct{ n ast.Node }
 // Documents gives the documents of a file, without those that are empty. An error is an *Error.
 func Documents(name string, src []byte) ([]Node, error) {
 	f := &file{name: name}
-	text := f.decode(src)
-	if f.err != nil {
-		return nil, f.err
-	}
-	f.text = text
-	tree, err := parser.ParseBytes(withoutEmptyDocuments(text), 0)
-	if err != nil {
-		f.syntax(text, err)
-		return nil, f.err
-	}
 	var out []Node
-	for _, body := range bodies(tree) {
+	for _, body := range f.documents(src) {
 		r := resolver{file: f, anchors: map[string]ast.Node{}, untag: true}
 		out = append(out, Node{r.node(body)})
 	}

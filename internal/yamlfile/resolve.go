@@ -32,6 +32,10 @@ func (r *resolver) node(n ast.Node) ast.Node {
 			r.failAt(n, "", fmt.Sprintf("*%s: no anchor &%s stands before it", name, name))
 			return n
 		}
+		if !r.charge(value) {
+			r.failAt(n, "", fmt.Sprintf("aliases bring more than %d MiB into the file", mostAliased>>20))
+			return n
+		}
 		return value
 	case *ast.TagNode:
 		return r.tagged(n)

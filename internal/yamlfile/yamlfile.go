@@ -14,7 +14,6 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/parser"
 )
 
 // Error is what is wrong with a file, and where. Line and Col count from 1; Line is 0 where no line
@@ -45,6 +44,8 @@ type file struct {
 	name string
 	text []byte // decoded
 	err  error
+
+	aliased int // see charge
 }
 
 func (f *file) fail(line, col int, hint, msg string) {
@@ -61,17 +62,7 @@ func (f *file) fail(line, col int, hint, msg string) {
 // parse gives the one document of a file, without anchors, aliases and merge keys: each stands for
 // what it names.
 func (f *file) parse(src []byte) ast.Node {
-	text := f.decode(src)
-	if f.err != nil {
-		return nil
-	}
-	f.text = text
-	tree, err := parser.ParseBytes(withoutEmptyDocuments(text), 0)
-	if err != nil {
-		f.syntax(text, err)
-		return nil
-	}
-	all := bodies(tree)
+	all := f.documents(src)
 	if len(all) != 1 {
 		f.fail(1, 1, "", "want exactly one YAML document")
 		return nil

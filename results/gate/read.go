@@ -15,6 +15,7 @@ import (
 	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/internal/nearest"
+	"soak/internal/userfile"
 	"soak/internal/yamlfile"
 	"soak/results"
 	"soak/results/measure"
@@ -40,9 +41,9 @@ const manual = "docs/gate.md shows a gate file"
 func Load(path string, now time.Time) (*Plan, error) {
 	info, err := os.Stat(path)
 	if err == nil && (!info.Mode().IsRegular() || info.Size() > maxFile) {
-		return nil, &results.Problem{Msg: path + " is no gate file", Hint: manual}
+		return nil, &results.Problem{Msg: fmt.Sprintf("%s is no gate file: want a regular file of at most %d MiB", path, maxFile>>20), Hint: manual}
 	}
-	src, err := os.ReadFile(path)
+	src, err := userfile.ReadFile(path, maxFile)
 	if err != nil {
 		return nil, &results.Problem{Msg: "reading the gate file", Err: err, Hint: manual}
 	}

@@ -7,9 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"strings"
 
+	"soak/internal/userfile"
 	"soak/workloads/connect/stores"
 )
 
@@ -62,10 +62,13 @@ func newEncryption(p map[string]string) (*encryption, error) {
 	return e, nil
 }
 
+// maxStore is far above the 200 KiB of all public certificate authorities.
+const maxStore = 16 << 20
+
 // storeOf returns what a store holds: a file, or text in the settings themselves. from says which.
 func storeOf(p map[string]string, location, inline string) (data []byte, from string, err error) {
 	if path := p[location]; path != "" {
-		data, err = os.ReadFile(path)
+		data, err = userfile.ReadFile(path, maxStore)
 		if err != nil {
 			p := &Problem{Msg: location + " cannot be read", Err: err, Hint: "a relative path counts from the working directory"}
 			if beyondASCII(path) {

@@ -12,11 +12,11 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"strconv"
 	"strings"
 	"unicode/utf16"
+
+	"soak/internal/userfile"
 )
 
 // maxSize refuses what is no property file, before it fills the memory.
@@ -40,18 +40,7 @@ func Read(path string, lookup func(name string) (string, bool)) (map[string]stri
 }
 
 // ReadFile gives the text of a file that is small enough to be one of properties.
-func ReadFile(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, maxSize+1))
-	if len(text) > maxSize {
-		return nil, fmt.Errorf("%s has more than %d bytes: it is no property file", path, maxSize)
-	}
-	return text, err
-}
+func ReadFile(path string) ([]byte, error) { return userfile.ReadFile(path, maxSize) }
 
 // Parse returns the properties that a text defines. Of two with the same key the last counts. Blanks
 // around values are removed, as Kafka does.

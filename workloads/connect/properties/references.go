@@ -24,6 +24,7 @@ var providerClasses = map[string]string{
 // config.providers.NAME.class; without that they are called env, file and directory. What no provider
 // is called stays as it is: it may be part of a password.
 func Resolve(p map[string]string, lookup func(string) (string, bool)) error {
+	size := 0
 	for _, key := range slices.Sorted(maps.Keys(p)) {
 		if strings.HasPrefix(key, "config.providers") {
 			continue
@@ -32,14 +33,17 @@ func Resolve(p map[string]string, lookup func(string) (string, bool)) error {
 		p[key] = trim(reference.ReplaceAllStringFunc(p[key], func(whole string) string {
 			part := reference.FindStringSubmatch(whole)
 			kind, err := kindOf(p, part[1])
-			if err == nil && kind == "" {
+			if failed != nil || err == nil && kind == "" {
 				return whole
 			}
 			var found string
 			if err == nil {
 				found, err = provide(kind, part[2], part[3], lookup)
 			}
-			if err != nil && failed == nil {
+			if size += len(found); size > maxSize {
+				err = fmt.Errorf("references bring more than %d bytes into the file", maxSize)
+			}
+			if err != nil {
 				failed = fmt.Errorf("%s: %w", key, err)
 			}
 			return found

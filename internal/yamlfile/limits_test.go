@@ -1,0 +1,29 @@
+package yamlfile
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestSmallFilesThatWouldTakeMuchMemoryAreRefused(t *testing.T) {
+	times := strings.Repeat
+	multiplying := "a0: &a0 x\n"
+	for i := range 12 {
+		multiplying += fmt.Sprintf("a%d: &a%[1]d [%sx]\n", i+1, times(fmt.Sprintf("*a%d, ", i), 9))
+	}
+	for _, c := range [][2]string{
+		{times("[", 200), "levels deep"},
+		{times("- ", 200) + "x", "levels deep"},
+		{times("1,", mostSigns+1), "commas"},
+		{times("k: 1\n", mostFields+1), "fields"},
+		{times("k", 100_000) + ":\n" + times("- 1\n", 2000), "keys are too long"},
+		{times("---\na\n", mostFields+1), "documents"},
+		{multiplying, "aliases"},
+		{"a:\n" + times("- b: {c: [1]}\n  d:\n    e: 1\n", 200), "<nil>"},
+	} {
+		if _, err := Documents("f", []byte(c[0])); !strings.Contains(fmt.Sprint(err), c[1]) {
+			t.Errorf("%.30q: %.200v, want %s", c[0], err, c[1])
+		}
+	}
+}
