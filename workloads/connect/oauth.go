@@ -21,10 +21,9 @@ const (
 	byCommand    = "set " + tokenCommand + " to a command that prints a token (docs/connecting.md)"
 )
 
-// tokenClasses are the Java classes whose work Soak does itself, without their packages. The
-// last is Strimzi's.
+// tokenClasses are the Java classes whose work Soak does itself, without their packages.
 var tokenClasses = []string{
-	"OAuthBearerLoginCallbackHandler", "DefaultJwtRetriever", "ClientCredentialsJwtRetriever", "FileJwtRetriever", "JaasClientOauthLoginCallbackHandler",
+	"OAuthBearerLoginCallbackHandler", "DefaultJwtRetriever", "ClientCredentialsJwtRetriever", "FileJwtRetriever", strimziHandler,
 }
 
 // oauthSettings are a client's settings, and the options of its login module. Java's clients,
@@ -40,6 +39,9 @@ func (s *security) logInByToken(p map[string]string) error {
 			return &Problem{Msg: "sasl.jaas.config cannot be read", Hint: `write it as org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId="ID" clientSecret="SECRET";`}
 		}
 		o.jaas = module.options
+	}
+	if o.ofStrimzi() {
+		o.jaas = withStrimziVariables(o.jaas)
 	}
 	fetch, err := o.fetch()
 	if err != nil {
@@ -87,7 +89,7 @@ func (o oauthSettings) fetch() (token.Fetch, error) {
 
 func (o oauthSettings) credentials(endpoint *url.URL) (_ token.Fetch, err error) {
 	// With client credentials instead, the run would be another user than the one that was meant.
-	for _, option := range []string{"oauth.refresh.token", "oauth.username"} {
+	for _, option := range otherGrants {
 		if o.jaas[option] != "" {
 			return nil, &Problem{Msg: option + " asks for another grant than client credentials, which Soak does not have", Hint: byCommand}
 		}
@@ -96,10 +98,16 @@ func (o oauthSettings) credentials(endpoint *url.URL) (_ token.Fetch, err error)
 		Endpoint: endpoint,
 		ID:       cmp.Or(o.p[oauth+"client.credentials.client.id"], o.jaas["clientId"], o.jaas["oauth.client.id"], o.p[oauth+"client.id"]),
 		Secret:   cmp.Or(o.p[oauth+"client.credentials.client.secret"], o.jaas["clientSecret"], o.jaas["oauth.client.secret"], o.p[oauth+"client.secret"]),
-		Scope:    cmp.Or(o.p[oauth+"scope"], o.jaas["scope"], o.jaas["oauth.scope"]),
+		Scope:    cmp.Or(o.p[oauth+"scope"], o.jaas["scope"]),
+		Grant:    o.jaas["oauth.client.credentials.grant.type"],
 		Audience: o.jaas["oauth.audience"],
 		Encode:   strings.EqualFold(o.p[oauth+"header.urlencode"], "true"),
 	}
+	// Java's client sends a scope as it is written, so people encode it themselves.
+	if decoded, err := url.QueryUnescape(c.Scope); err == nil && !c.Encode {
+		c.Scope = decoded
+	}
+	c.Scope = cmp.Or(c.Scope, o.jaas["oauth.scope"])
 	if c.ID == "" || c.Secret == "" {
 		return nil, &Problem{
 			Msg:  "the client's id or secret for the token endpoint is missing",

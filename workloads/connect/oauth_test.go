@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 )
 
@@ -39,7 +40,7 @@ func TestLoginByToken(t *testing.T) {
 		"a wrong audience": {java(password, "billing"), `its audience ("billing")`, "expected.audience"},
 		"a wrong secret":   {java("guess", "kafka"), "status 401", "secret"},
 		"another grant": {
-			module + fmt.Sprintf(`oauth.token.endpoint.uri=%q oauth.client.id="soak" oauth.client.secret=%q oauth.username="alice";`, provider.URL, password),
+			module + fmt.Sprintf(`oauth.token.endpoint.uri=%q oauth.client.id="soak" oauth.client.secret=%q oauth.password.grant.username="alice";`, provider.URL, password),
 			"another grant", tokenCommand,
 		},
 		"Java code": {"sasl.login.callback.handler.class=a.Cloud", "Java code", tokenCommand},
@@ -57,5 +58,39 @@ func TestLoginByToken(t *testing.T) {
 				t.Errorf("a secret is in %s", shown)
 			}
 		})
+	}
+}
+
+func TestTheTokenEndpointIsAskedAsByJavaAndStrimzi(t *testing.T) {
+	var asked atomic.Int32
+	provider := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if asked.Add(1) == 1 {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+		_, secret, _ := r.BasicAuth()
+		fmt.Fprintf(w, `{"id_token":"%s,%s,%s"}`, secret, r.FormValue("grant_type"), strings.ReplaceAll(r.FormValue("scope"), " ", "_"))
+	}))
+	defer provider.Close()
+	t.Setenv("OAUTH_CLIENT_SECRET", "variable")
+	for options, want := range map[string]string{
+		`clientId="a" clientSecret="file" scope="a%20b"`:                     "file,client_credentials,a_b",
+		`clientId="a" clientSecret="file" scope="a b"`:                       "file,client_credentials,a_b",
+		`oauth.client.id="a" oauth.client.secret="file" oauth.scope="a%20b"`: "variable,client_credentials,a%20b",
+		`oauth.client.id="a" oauth.client.credentials.grant.type="own"`:      "variable,own,",
+		`oauth.client.id="a" oauth.refresh.token.location="file"`:            "another grant",
+	} {
+		var s security
+		err := s.logInByToken(map[string]string{tokenURL: provider.URL, "sasl.jaas.config": "a.OAuthBearerLoginModule required " + options + ";"})
+		got := fmt.Sprint(err)
+		if err == nil {
+			token, err := s.tokens.Get(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			got = token.Secret()
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: %s, want %s", options, got, want)
+		}
 	}
 }

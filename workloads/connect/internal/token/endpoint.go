@@ -1,6 +1,7 @@
 package token
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/base64"
@@ -11,8 +12,11 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"time"
 
+	"soak/internal/ctxtime"
 	"soak/internal/hinted"
 )
 
@@ -21,6 +25,7 @@ type Client struct {
 	Endpoint        *url.URL
 	ID, Secret      string
 	Scope, Audience string // "": not asked for
+	Grant           string // the provider's own name for the grant; "": the RFC's
 	// Encode has id and secret form-encoded in the header, as the RFC demands. Kafka's clients do
 	// that only if they are told to.
 	Encode bool
@@ -35,9 +40,17 @@ func FromEndpoint(c Client) Fetch {
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	name := "the token endpoint " + (&url.URL{Scheme: c.Endpoint.Scheme, Host: c.Endpoint.Host, Path: c.Endpoint.Path}).String()
+	var asked atomic.Bool
 	return func(ctx context.Context) (Token, error) {
 		began := time.Now()
 		status, body, err := c.post(ctx, web)
+		// Without a first token no run starts. A Source repeats later fetches by itself.
+		if !asked.Swap(true) {
+			for pause := firstRetry; passing(status, err) && pause <= lastRetry && ctxtime.Sleep(ctx, pause) == nil; pause *= 2 {
+				began = time.Now()
+				status, body, err = c.post(ctx, web)
+			}
+		}
 		switch {
 		case err != nil:
 			return Token{}, &hinted.Problem{Msg: name + " cannot be reached", Err: err, Hint: unreachedHint(err)}
@@ -52,6 +65,15 @@ func FromEndpoint(c Client) Fetch {
 	}
 }
 
+// The pauses between attempts double as in Java's client, and add up to six seconds.
+const firstRetry, lastRetry = 100 * time.Millisecond, 3200 * time.Millisecond
+
+// passing reports whether a failure is that of a busy provider, not of wrong settings.
+func passing(status int, err error) bool {
+	return status >= http.StatusInternalServerError || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout ||
+		errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET)
+}
+
 func (c Client) basic() string {
 	id, secret := c.ID, c.Secret
 	if c.Encode {
@@ -61,7 +83,7 @@ func (c Client) basic() string {
 }
 
 func (c Client) post(ctx context.Context, web *http.Client) (status int, body []byte, err error) {
-	form := url.Values{"grant_type": {"client_credentials"}}
+	form := url.Values{"grant_type": {cmp.Or(c.Grant, "client_credentials")}}
 	for name, value := range map[string]string{"scope": c.Scope, "audience": c.Audience} {
 		if value != "" {
 			form.Set(name, value)

@@ -10,6 +10,7 @@ package token
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -42,16 +43,13 @@ func parse(text []byte, now time.Time) (Token, error) {
 			OAuth     string      `json:"access_token"`
 			Azure     string      `json:"accessToken"`
 			Plain     string      `json:"token"`
+			Identity  string      `json:"id_token"`
 			ExpiresIn json.Number `json:"expires_in"` // some servers quote it
 		}
 		if json.Unmarshal(text, &o) != nil { // its error may quote the text
 			return Token{}, errNoToken
 		}
-		for _, secret = range []string{o.OAuth, o.Azure, o.Plain} {
-			if secret != "" {
-				break
-			}
-		}
+		secret = cmp.Or(o.OAuth, o.Azure, o.Plain, o.Identity)
 		lasts, _ = o.ExpiresIn.Float64()
 	}
 	if secret == "" || strings.ContainsFunc(secret, func(r rune) bool { return r <= ' ' || r > '~' }) {
