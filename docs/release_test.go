@@ -28,6 +28,7 @@ func TestArchivesHoldThePagesThatAreCited(t *testing.T) {
 			cited[file] = "README.md"
 		}
 	}
+	cited["examples/app/python/faulty.py"] = "docs/your-app.md"
 	for page, by := range cited {
 		if !slices.Contains(held, page) {
 			t.Errorf("%s names %s, which a release archive does not hold", by, page)
@@ -81,7 +82,7 @@ func archivedFiles(t *testing.T) (files []string) {
 	cmd := exec.Command("sh", "-ec", `
 		mkdir tools && cat >tools/release.sh
 		printf %s "$2" >tools/go && chmod +x tools/go
-		ln -s "$1"/*.md "$1"/LICENSE "$1"/docs "$1"/internal .
+		ln -s "$1"/*.md "$1"/LICENSE "$1"/docs "$1"/examples "$1"/internal .
 		PATH=$PWD/tools:$PATH sh tools/release.sh >/dev/null
 		tar -tzf dist/*-linux-amd64.tar.gz`, "sh", root, emptyGo)
 	cmd.Dir, cmd.Stdin = t.TempDir(), strings.NewReader(string(script))
