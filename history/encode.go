@@ -89,6 +89,9 @@ func Message(b Body) (level, msg string) {
 		}
 		return "WARN", fmt.Sprintf("stalled for %s", time.Duration(b.Nanos))
 	case *BrokerSeen:
+		if b.Retired {
+			return "INFO", fmt.Sprintf("broker %d is retired", b.Of)
+		}
 		if !b.Answers {
 			return "WARN", fmt.Sprintf("broker %d does not answer", b.Of)
 		}

@@ -282,6 +282,8 @@ type BrokerSeen struct {
 	Of      int32  `json:"of"`
 	Answers bool   `json:"answers"`
 	Error   string `json:"error,omitempty"` // why it does not
+	// Retired: no other broker lists it, and no topic that Soak can see has a replica on it.
+	Retired bool `json:"retired,omitempty"`
 }
 
 // PartitionSeen is what the brokers of such a cluster say of a partition. The runner writes it when that changes. Leader -1: none.

@@ -38,6 +38,8 @@ type Fault struct {
 	// Observed: nobody asked Soak for it. Somebody else disturbed the cluster, and Soak saw that. Asked is then when the cluster was last seen
 	// without the disturbance, and HealAsked when it was last seen with it.
 	Observed bool `json:"observed,omitempty"`
+	// Retired: the broker that was away had no replicas left, so nobody waited for it.
+	Retired bool `json:"retired,omitempty"`
 }
 
 // Proven reports whether the fault's effect was seen in the data path.
@@ -77,6 +79,9 @@ const (
 
 // observedWords say what was observed.
 func (f *Fault) observedWords() string {
+	if f.Retired && len(f.Nodes) == 1 {
+		return fmt.Sprintf("broker %d retired", f.Nodes[0])
+	}
 	if f.Kind == BrokerAway && len(f.Nodes) == 1 {
 		return fmt.Sprintf("broker %d away", f.Nodes[0])
 	}

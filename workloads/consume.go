@@ -54,10 +54,7 @@ func (c *Clients) Read(ctx context.Context, topics []history.TopicInfo, n int, n
 			panic(err)
 		}
 		defer client.Close()
-		for _, node := range c.nodes {
-			l := &fetchLane{of: x, node: node, client: client}
-			running.Go(func() { l.run(ctx) })
-		}
+		running.Go(func() { x.run(ctx, client) })
 	}
 	running.Wait()
 }
@@ -72,6 +69,29 @@ type consumer struct {
 	mu    sync.Mutex
 	made  int // operations
 	parts []*consumed
+}
+
+// run starts a lane to each node that comes to lead a partition. Brokers may join during a run.
+func (x *consumer) run(ctx context.Context, client *kgo.Client) {
+	var lanes sync.WaitGroup
+	defer lanes.Wait()
+	for started := map[int32]bool{}; ctx.Err() == nil; {
+		changed := x.c.leaders.next()
+		for _, p := range x.parts {
+			led, known := x.c.leaders.of(p.place)
+			if !known || started[led.node] {
+				continue
+			}
+			if _, listed := x.c.leaders.advertised(led.node); listed || slices.Contains(x.c.nodes, led.node) {
+				started[led.node] = true
+				lanes.Go(func() { (&fetchLane{of: x, node: led.node, client: client}).run(ctx) })
+			}
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
 }
 
 // consumed is a partition as one consumer reads it. read belongs to the lane that has asked for it.

@@ -172,7 +172,7 @@ func (c *Cluster) Start(ctx context.Context) error {
 	}
 	watch, stop := context.WithCancel(context.Background())
 	c.stop = stop
-	outside.Watch(watch, &c.polls, c.to.Client, c.to.Brokers(), c.topic.Name, c.sink)
+	outside.Follow(watch, &c.polls, c.to.Client, c.to.Brokers(), c.topic.Name, c.sink)
 	if c.permit == nil {
 		return nil
 	}

@@ -142,6 +142,9 @@ func (l *Loop) Step(now int64, in runloop.Input) {
 		}
 	case runloop.EventSeen:
 		l.view.event(&in.Event)
+		if b, is := in.Event.Body.(*history.BrokerSeen); is {
+			l.followMembers(b)
+		}
 		if l.breaking != nil {
 			switch b := in.Event.Body.(type) {
 			case *history.TopicsSeen:
@@ -255,6 +258,7 @@ func (l *Loop) advanceRecover() {
 	for id := range l.view.silent {
 		l.away[id] = true
 	}
+	l.run.Final.Brokers = l.view.holders()
 	l.run.BeginFinalRead(l.now)
 }
 

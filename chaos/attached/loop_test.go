@@ -278,3 +278,29 @@ func TestABrokenPortForwardIsNoDisturbance(t *testing.T) {
 		}
 	}
 }
+
+func TestABrokerIsReplacedDuringAWatch(t *testing.T) {
+	for name, c := range map[string]struct {
+		then []*history.BrokerSeen
+		ends bool
+	}{
+		"retired":              {[]*history.BrokerSeen{{Of: 1001, Retired: true}}, true},
+		"only away":            {nil, false},
+		"back, and away again": {[]*history.BrokerSeen{{Of: 1001, Retired: true}, {Of: 1001, Answers: true}, {Of: 1001}}, false},
+		"the new one is away":  {[]*history.BrokerSeen{{Of: 1001, Retired: true}, {Of: 7}}, false},
+	} {
+		r := newRun(t, 0)
+		r.pass(3 * time.Second)
+		r.see(&history.BrokerSeen{Of: 7, Answers: true})
+		r.see(&history.PartitionSeen{Topic: "soak-1-records", Partition: 1, Leader: 5, LeaderEpoch: 2, ISR: []int32{5, 7}, Replicas: []int32{5, 7}})
+		r.see(&history.BrokerSeen{Of: 1001, Error: "refused"})
+		for _, b := range c.then {
+			r.see(b)
+		}
+		r.l.Step(r.now, runloop.Conclude{})
+		r.pass(20 * time.Second)
+		if r.done != c.ends || c.ends && (!r.reads[7] || r.reads[1001] || len(r.l.obstacles(nil)) > 0 || r.faults[0].Words() != "broker 1001 retired") {
+			t.Errorf("%s: ended %t, read %v, obstacles %v, faults %v", name, r.done, r.reads, r.l.obstacles(nil), r.faults)
+		}
+	}
+}

@@ -59,7 +59,7 @@ func (v *view) unreadable(now int64) map[replica]history.ObstacleKind {
 			case id == p.Leader || slices.Contains(p.ISR, id):
 			case failed[r]:
 				out[r] = history.ObstacleDisk
-			case v.silent[id] != nil:
+			case v.silent[id] != nil && slices.Contains(v.brokers, id):
 				out[r] = history.ObstacleBrokerAway
 			}
 		}
@@ -84,7 +84,7 @@ func (l *Loop) Obstacles(ctx context.Context, to *connect.Cluster) []history.Obs
 // which replicas it holds. And it may hold only those of other topics, for which faults wait.
 func (l *Loop) suspects() (ids []int32) {
 	othersLag := l.breaking != nil && l.breaking.topics != nil && l.breaking.topics.Lagging > 0
-	for _, id := range l.c.Brokers {
+	for _, id := range l.view.brokers {
 		if l.finalRead && l.view.silent[id] == nil && (othersLag || !l.view.inSync(id)) {
 			ids = append(ids, id)
 		}
@@ -96,7 +96,7 @@ func (l *Loop) obstacles(disks map[int32][]string) (found []history.Obstacle) {
 	if !l.finalRead {
 		return nil
 	}
-	for _, id := range l.c.Brokers {
+	for _, id := range l.view.brokers {
 		unread, offline := 0, false
 		for r := range l.unread {
 			if r.broker == id {

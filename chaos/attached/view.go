@@ -101,7 +101,7 @@ func (v *view) start(at int64) *disturbance {
 func (v *view) answers(e *history.Event, broker int32) {
 	if d := v.of(history.BrokerAway, broker); d != nil {
 		d.back, d.changed = e.Time, e.Time
-		d.f.HealAsked = e.Time
+		d.f.HealAsked, d.f.Retired = e.Time, false
 		d.say(e.Time, "after", "answers again")
 	}
 }
@@ -112,7 +112,7 @@ func (v *view) moved(e *history.Event, old, b *history.PartitionSeen) {
 		return
 	}
 	for _, d := range v.open {
-		if d.f.Kind == history.BrokerAway {
+		if d.f.Kind == history.BrokerAway && !d.f.Retired {
 			d.changed, d.shown = e.Time, true
 			return
 		}
@@ -196,7 +196,9 @@ func (v *view) closeAll(now int64) []history.Fault {
 func (v *view) active() []history.Fault {
 	var out []history.Fault
 	for _, d := range v.open {
-		out = append(out, loop.Snapshot(d.f))
+		if !d.f.Retired {
+			out = append(out, loop.Snapshot(d.f))
+		}
 	}
 	return out
 }

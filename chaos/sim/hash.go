@@ -125,6 +125,7 @@ var later = map[string]fold{
 			h.word(1)
 		}
 	},
+	"Retired": func(*hasher, unsafe.Pointer) {}, // only on attached clusters
 	"Gaps": func(h *hasher, at unsafe.Pointer) {
 		for _, g := range *(*[]history.SequenceGap)(at) {
 			h.text("gap")

@@ -27,12 +27,13 @@ type Topic struct {
 
 	mu      sync.Mutex
 	answers map[int32]bool
+	retired map[int32]bool
 	parts   map[int32]history.PartitionSeen
 }
 
 // New watches one topic.
 func New(topic string, sink chaos.Sink) *Topic {
-	return &Topic{topic: topic, sink: sink, answers: map[int32]bool{}, parts: map[int32]history.PartitionSeen{}}
+	return &Topic{topic: topic, sink: sink, answers: map[int32]bool{}, retired: map[int32]bool{}, parts: map[int32]history.PartitionSeen{}}
 }
 
 // Silent takes a poll without a response.
@@ -46,12 +47,30 @@ func (s *Topic) Silent(broker int32, why string) {
 	s.sink.Event(history.Event{Body: &history.BrokerSeen{Of: broker, Error: why}})
 }
 
+// Missed reports whether a broker is silent, and not known to be retired.
+func (s *Topic) Missed(broker int32) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	answers, known := s.answers[broker]
+	return known && !answers && !s.retired[broker]
+}
+
+// Retire takes the news that the cluster no longer needs a broker, unless that has answered since.
+func (s *Topic) Retire(broker int32) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.answers[broker] {
+		s.retired[broker] = true
+		s.sink.Event(history.Event{Body: &history.BrokerSeen{Of: broker, Retired: true}})
+	}
+}
+
 // Answer takes the response to a poll.
 func (s *Topic) Answer(broker int32, resp *kmsg.MetadataResponse) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.answers[broker] {
-		s.answers[broker] = true
+		s.answers[broker], s.retired[broker] = true, false
 		s.sink.Event(history.Event{Body: &history.BrokerSeen{Of: broker, Answers: true}})
 	}
 	for i := range resp.Topics {

@@ -67,7 +67,7 @@ func disturbed(faults []history.Fault) string {
 		lengths = append(lengths, away(f))
 		at := 0
 		for j := range faults {
-			if o := &faults[j]; o.Kind == history.BrokerAway && o.Effective <= f.Effective && (o.HealAsked == 0 || f.Effective < o.HealAsked) {
+			if o := &faults[j]; o.Kind == history.BrokerAway && !o.Retired && o.Effective <= f.Effective && (o.HealAsked == 0 || f.Effective < o.HealAsked) {
 				at++
 			}
 		}
@@ -93,6 +93,9 @@ func disturbed(faults []history.Fault) string {
 }
 
 func away(f *history.Fault) string {
+	if f.Retired {
+		return "retired"
+	}
 	if f.HealAsked == 0 {
 		return "not back"
 	}

@@ -47,6 +47,8 @@ func attachedLine(s runloop.Status, m history.Metric, violations int) string {
 func observed(f *history.Fault) string {
 	length := show.Seconds(f.Length().Round(100 * time.Millisecond))
 	switch {
+	case f.Retired:
+		return f.Words()
 	case f.Healed == 0:
 		return f.Words() + ", and the run ended first"
 	case f.Kind == history.BrokerAway:
