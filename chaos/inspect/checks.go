@@ -27,6 +27,13 @@ const (
 	transTopic   = "__transaction_state"
 )
 
+// replicaCounts are the settings by which topics are created, and their harm with too few brokers.
+var replicaCounts = []struct{ name, topic, unmet string }{
+	{newReplicas, "", "lets no topic be created with the default replicas"},
+	{offsetCopies, offsetsTopic, "lets no consumer group start"},
+	{transCopies, transTopic, "lets no transaction begin"},
+}
+
 // check looks for one kind of finding. look returns nil if there is nothing to fix, or if what it
 // needs is not known.
 type check struct {
@@ -62,6 +69,7 @@ func checks() []check {
 		{"rack-stops", Stop, rackStops},
 		{"rack-quorum", Stop, rackQuorum},
 		{"limits-differ", Stop, limitsDiffer},
+		{"few-brokers", Stop, fewBrokers},
 		{"few-controllers", Stop, fewControllers},
 		{"disk-full", Stop, diskFull},
 		{"throttled", Stop, throttled},

@@ -144,6 +144,10 @@ func (c *cluster) defaultMinISR() (n int, known bool) {
 	return n, known
 }
 
+func (c *cluster) exists(name string) bool {
+	return slices.ContainsFunc(c.topics, func(t topic) bool { return t.name == name })
+}
+
 // where lists the topics for which a check says yes.
 func (c *cluster) where(is func(t *topic) bool) []string {
 	var names []string

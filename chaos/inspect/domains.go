@@ -26,7 +26,7 @@ type Domain struct {
 func (d Domain) String() string {
 	var harms []string
 	if len(d.Lost) > 0 {
-		harms = append(harms, have(len(d.Lost), "partition", "loses its only complete copy", "lose their only complete copy"))
+		harms = append(harms, have(len(d.Lost), "partition", "loses its only in-sync replica", "lose their only in-sync replica"))
 	}
 	if len(d.Stopped) > 0 {
 		harms = append(harms, have(len(d.Stopped), "partition", "refuses writes", "refuse writes"))

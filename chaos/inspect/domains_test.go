@@ -27,9 +27,9 @@ func TestWhatOneFailureWouldDo(t *testing.T) {
 	}}}
 	for want, f := range map[string]*fake{
 		"[]": inRacks("a", "b", "c", "a", "b").topic("o", "1,2,3 1,2,3"),
-		"[rack a: 1 partition refuses writes rack b: 1 partition refuses writes]":                                            inRacks("a", "b", "a", "b", "a").topic("o", "1,2,3 1,2,3", "2,3,4 2,3,4"),
-		"[broker 1: 1 partition refuses writes broker 2: 1 partition refuses writes]":                                        healthy().topic("o", "1,2,3 1,2"),
-		"[broker 1: 1 partition loses its only complete copy disk /b of broker 1: 1 partition loses its only complete copy]": disks,
+		"[rack a: 1 partition refuses writes rack b: 1 partition refuses writes]":                                                inRacks("a", "b", "a", "b", "a").topic("o", "1,2,3 1,2,3", "2,3,4 2,3,4"),
+		"[broker 1: 1 partition refuses writes broker 2: 1 partition refuses writes]":                                            healthy().topic("o", "1,2,3 1,2"),
+		"[broker 1: 1 partition loses its only in-sync replica disk /b of broker 1: 1 partition loses its only in-sync replica]": disks,
 	} {
 		if got := fmt.Sprint(f.look(t).Domains); got != want {
 			t.Errorf("%s, want %s", got, want)
@@ -62,6 +62,14 @@ func TestControllersThatOnlyObserveAreNamed(t *testing.T) {
 	f.voters, f.observers = map[int32]int64{2: 1}, []int32{1, 3, 8, 9}
 	r := f.look(t)
 	if text := fmt.Sprint(r.Findings); !strings.Contains(text, "8, 9") || !strings.Contains(text, "add-controller") {
+		t.Error(text)
+	}
+}
+
+func TestARetiredBrokerIsNoController(t *testing.T) {
+	f := healthy()
+	f.voters, f.observers, f.observerAge = map[int32]int64{2: 60_000}, []int32{4}, 3000
+	if text := fmt.Sprint(f.look(t).Findings); strings.Contains(text, "observer") {
 		t.Error(text)
 	}
 }

@@ -32,8 +32,9 @@ type fake struct {
 	newest   int16                    // version of all requests; 0: the newest
 	txns     []*fakeTxn
 
-	observers []int32 // of the controllers' quorum
-	validates int16   // replicas that the controller would give a topic; 0: the user may not ask
+	observers   []int32 // of the controllers' quorum
+	observerAge int64   // of their last fetch, in ms
+	validates   int16   // replicas that the controller would give a topic; 0: the user may not ask
 
 	mu    sync.Mutex
 	asked map[kmsg.Key]int
@@ -135,7 +136,7 @@ func (f *fake) ask(_ context.Context, broker int32, req kmsg.Request) (kmsg.Resp
 			p.CurrentVoters = append(p.CurrentVoters, v)
 		}
 		for _, id := range f.observers {
-			p.Observers = append(p.Observers, kmsg.DescribeQuorumResponseTopicPartitionReplicaState{ReplicaID: id, LastFetchTimestamp: f.voters[f.leader]})
+			p.Observers = append(p.Observers, kmsg.DescribeQuorumResponseTopicPartitionReplicaState{ReplicaID: id, LastFetchTimestamp: f.voters[f.leader] - f.observerAge})
 		}
 		resp.Topics = []kmsg.DescribeQuorumResponseTopic{{Topic: "__cluster_metadata", Partitions: []kmsg.DescribeQuorumResponseTopicPartition{p}}}
 		return resp, nil

@@ -96,6 +96,8 @@ func TestEachThingToFixIsFound(t *testing.T) {
 			lines{"none-to-spare", "1 topic needs all replicas for each write", "orders"}},
 		{"two replicas", func(f *fake) { f.topic("o", "1,2 1,2") },
 			lines{"two-replicas", "1 topic has two replicas, and each write needs both"}},
+		{"few brokers", func(f *fake) { f.setAll(transCopies, "4"); f.setAll(offsetCopies, "4") }, // __consumer_offsets exists
+			lines{"few-brokers", "factor=4 with 3 brokers lets no transaction begin"}},
 		{"one controller", func(f *fake) { f.voters = map[int32]int64{2: 1} },
 			lines{"few-controllers", "there is only 1 controller", "the only copy of the cluster's metadata"}},
 		{"throttle left", func(f *fake) { f.own["orders"] = settings{throttledTo: "0:1"} },

@@ -170,16 +170,13 @@ func offsetsDeleted(c *cluster) *Finding {
 
 // newTopics looks at the topics that do not exist yet.
 func newTopics(c *cluster) *Finding {
-	exists := func(name string) bool {
-		return slices.ContainsFunc(c.topics, func(t topic) bool { return t.name == name })
-	}
 	f := &Finding{
 		Title: "new topics get one replica",
 		Why:   "That is so for each topic whose creator does not ask for more. Its records have a single copy.",
 		Fix:   "Set this to 3 in server.properties of all brokers and controllers. Then restart them one by one.",
 	}
-	for _, s := range []struct{ name, topic string }{{newReplicas, ""}, {offsetCopies, offsetsTopic}, {transCopies, transTopic}} {
-		if on := c.brokerValues(s.name)["1"]; len(on) > 0 && (s.topic == "" || !exists(s.topic)) {
+	for _, s := range replicaCounts {
+		if on := c.brokerValues(s.name)["1"]; len(on) > 0 && !c.exists(s.topic) {
 			f.Details, f.Brokers = append(f.Details, s.name+"=1"), append(f.Brokers, on...)
 		}
 	}

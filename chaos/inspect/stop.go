@@ -2,6 +2,9 @@ package inspect
 
 import (
 	"fmt"
+	"maps"
+	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -66,10 +69,37 @@ func fewControllers(c *cluster) *Finding {
 	if observers := c.observing(); len(observers) > 0 {
 		f.Title = strings.Replace(f.Title, "controller", "voting controller", 1)
 		f.Details = []string{"observers, which have no vote: " + ids(observers)}
-		f.Fix = "Make each observer a voter. On its machine, run kafka-metadata-quorum.sh with its own settings file as --command-config, and add-controller."
+		f.Fix = "Make each observer a voter, unless it is a broker that starts or stops. On its machine, run kafka-metadata-quorum.sh with its own settings file as --command-config, and add-controller."
 		if len(c.quorum.Voters)+len(observers) < 3 {
 			f.Fix += " Run three controllers in all."
 		}
+	}
+	return f
+}
+
+// fewBrokers looks at the topics that do not exist yet, and cannot be created.
+func fewBrokers(c *cluster) *Finding {
+	nodes := c.away()
+	for _, s := range c.silent {
+		nodes = append(nodes, s.id)
+	}
+	size := len(c.brokers) + len(sorted(nodes))
+	f := &Finding{
+		Title: "new topics need more replicas than there are brokers",
+		Why:   "Kafka does not create such a topic, not even its own.",
+		Fix:   fmt.Sprintf("Run more brokers. Or set this to %d in server.properties of all nodes, and restart them.", size),
+	}
+	for _, s := range replicaCounts {
+		values := c.brokerValues(s.name)
+		for _, value := range slices.Sorted(maps.Keys(values)) {
+			if n, _ := strconv.Atoi(value); n > size && !c.exists(s.topic) {
+				f.Details = append(f.Details, fmt.Sprintf("%s=%d with %s %s", s.name, n, count(size, "broker"), s.unmet))
+				f.Brokers = sorted(append(f.Brokers, values[value]...))
+			}
+		}
+	}
+	if len(f.Details) == 0 {
+		return nil
 	}
 	return f
 }

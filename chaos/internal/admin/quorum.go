@@ -13,6 +13,7 @@ import (
 const (
 	lateAfter       = 10 * time.Second // voters fetch from their leader several times a second
 	firstFetchAfter = 2 * time.Second  // a new leader may not have heard from a voter for this long
+	goneAfter       = 2 * time.Second  // the leader lists a retired broker as an observer for minutes
 )
 
 // Quorum is the state of the controllers.
@@ -84,7 +85,7 @@ func quorumOf(p *kmsg.DescribeQuorumResponseTopicPartition) (q *Quorum, unheard 
 		}
 	}
 	for _, o := range p.Observers {
-		if newest < 0 || newest-o.LastFetchTimestamp <= lateAfter.Milliseconds() {
+		if newest < 0 || newest-o.LastFetchTimestamp <= goneAfter.Milliseconds() {
 			q.Observers = append(q.Observers, o.ReplicaID)
 		}
 	}
