@@ -76,8 +76,8 @@ type forecast struct {
 	load   scenario.Workloads
 	survey *survey.Survey
 
-	replicas int // of the topic; 0: unknown
-
+	replicas   int   // of the topic; 0: unknown
+	unanswered error // why the controller has validated nothing
 }
 
 // askController has the run's topics validated. Only that shows a policy, or the defaults of a
@@ -86,6 +86,7 @@ func (f *forecast) askController(ctx context.Context, client *kgo.Client) error 
 	t := &f.topic
 	f.replicas = max(0, int(t.Replicas))
 	if newest, _ := f.to.Version(f.to.Brokers()[0].ID, kmsg.CreateTopics); newest < admin.ValidateSince {
+		f.unanswered = kerr.UnsupportedVersion
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, foreseeWithin)
@@ -98,7 +99,7 @@ func (f *forecast) askController(ctx context.Context, client *kgo.Client) error 
 		topics = append(topics, kmsg.CreateTopicsRequestTopic{Topic: t.Scratch() + "0", NumPartitions: 1, ReplicationFactor: -1})
 	}
 	answers, err := admin.Validate(ctx, client, topics...)
-	if err != nil {
+	if f.unanswered = cmp.Or(err, kerr.ErrorForCode(answers[t.Name].ErrorCode)); err != nil {
 		return nil
 	}
 	if made, _ := t.naming().listTopics(ctx, client); len(made[t.Run].names) > 0 { // by a server that ignores the flag
@@ -168,10 +169,16 @@ func (f *forecast) words() string {
 		least = fmt.Sprintf("%s=%d", minISR, n)
 	}
 	text := fmt.Sprintf("the run's topic gets %s, %s and %s", plural(int(f.topic.Partitions), "partition"), replicas, least)
-	if !known || f.replicas == 0 {
-		text += fmt.Sprintf("; the cluster does not show its defaults, which takes DescribeConfigs on topics with the prefix %s", f.topic.naming())
+	const hidden = "; the cluster does not show its defaults, "
+	switch {
+	case known && f.replicas > 0:
+		return text
+	case errors.Is(f.unanswered, kerr.ThrottlingQuotaExceeded):
+		return text + hidden + "as your quota controller_mutation_rate is used up"
+	case f.unanswered != nil:
+		return text + hidden + "as it did not validate the topic"
 	}
-	return text
+	return fmt.Sprintf("%s%swhich takes DescribeConfigs on topics with the prefix %s", text, hidden, f.topic.naming())
 }
 
 // checkMinimum refuses a topic that would take no write. From Kafka 3.7 on, brokers never ask for
