@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -39,7 +40,7 @@ func TestAGateNamesTheSettingsThatFailIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	d := holds.done(t, Job{Entry: &p.Entries[0]})
-	d.Report.Unsafe = []history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: "can lose acknowledged records"}}
+	d.Report.Unsafe = []history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: "can lose acknowledged records", Fix: "set it to 2"}}
 	d.Run.Server = &history.Server{Config: "server.properties", Unsafe: d.Report.Unsafe}
 	dir := t.TempDir()
 	rec, err := history.NewRecorder(dir)
@@ -56,7 +57,18 @@ func TestAGateNamesTheSettingsThatFailIt(t *testing.T) {
 		Do: func(Job) Done { return d }, Seed: func() uint64 { return 1 }, Now: func() time.Time { return today },
 		Stopped: func() string { return "" }, Save: func(*Result) error { return nil },
 	})
-	if err != nil || r.Exit != exitViolated || !strings.HasSuffix(r.Sentence, "; min.insync.replicas=1 can lose acknowledged records") {
-		t.Errorf("%+v, %v", r, err)
+	const advice = "min.insync.replicas=1 can lose acknowledged records: set it to 2"
+	if err != nil || r.Exit != exitViolated || r.Sentence != "unsafe 1 of 1; "+advice {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	lost := &r.Repetitions[0]
+	lost.Outcome, lost.Attempts[0].Failures = Violated, make([]FailureUse, 1)
+	lost.Attempts[0].Failures[0].Lost = 4355
+	r.sum()
+	_, lines := r.Short()
+	for _, text := range []string{r.Sentence, fmt.Sprint(lines)} {
+		if !strings.Contains(text, "4,355") || !strings.Contains(text, advice) {
+			t.Error(text)
+		}
 	}
 }

@@ -119,7 +119,7 @@ func (x row) Shown() string {
 	if x.again {
 		return x.Outcome + ", tried again"
 	}
-	return x.Outcome
+	return x.OutcomeWord()
 }
 
 // rows are those of all tables: the last attempt of a repetition speaks for it.
@@ -282,10 +282,8 @@ func (a *Attempt) thresholds(e *Entry, d Done) {
 			use.Value, use.Outcome, use.Words = &v.Value, Holds, fmt.Sprintf("%s: %s", t.Words(), t.Measure.Unit.Format(v.Value))
 		default:
 			use.Value, use.Outcome, use.Words = &v.Value, Crossed, fmt.Sprintf("%s: it was %s", t.Words(), t.Measure.Unit.Format(v.Value))
-			if t.Measure.Name == measure.UnsafeSettings {
-				for _, u := range d.Report.Unsafe {
-					use.Words += "; " + u.Brief()
-				}
+			if t.Measure.Name == measure.UnsafeSettings && len(d.Report.Unsafe) > 0 {
+				use.Words = unsafeWords(d.Report.Unsafe)
 			}
 		}
 		a.Thresholds = append(a.Thresholds, use)
@@ -393,6 +391,12 @@ func (r *Result) sum() {
 	}
 	r.Outcome = map[int]string{exitHolds: "passed", exitViolated: "failed", exitHarness: "harness-failed", exitInconclusive: "inconclusive"}[r.Exit]
 	r.Sentence = r.counts()
+	if unsafe := r.unsafeSettings(); unsafe != nil {
+		for _, f := range r.Failures() {
+			r.Sentence += "; " + f.Words()
+		}
+		r.Sentence += "; " + strings.Join(unsafe, "; ")
+	}
 	if first := r.firstFailure(); first != "" {
 		r.Sentence += "; first: " + first
 	}
@@ -401,8 +405,12 @@ func (r *Result) sum() {
 // counts says how many repetitions had each outcome, and how many of them prove less than it says.
 func (r *Result) counts() string {
 	var parts []string
-	for _, o := range outcomes {
-		if n := r.Count(o); n > 0 {
+	shown := map[string]int{}
+	for i := range r.Repetitions {
+		shown[r.Repetitions[i].OutcomeWord()]++
+	}
+	for _, o := range slices.Insert(slices.Clone(outcomes), 1, unsafeWord) {
+		if n := shown[o]; n > 0 {
 			parts = append(parts, fmt.Sprintf("%s %d of %d", o, n, len(r.Repetitions)))
 		}
 	}
@@ -433,9 +441,10 @@ func (r *Result) runs(such func(*Attempt) bool) (n int64) {
 }
 
 // firstFailure describes the first repetition with the gate's exit code, "" if the gate passed.
+// Unsafe settings are told apart.
 func (r *Result) firstFailure() string {
 	for i := range r.Repetitions {
-		if x := &r.Repetitions[i]; exitOf(x.Outcome) == r.Exit && r.Exit != exitHolds {
+		if x := &r.Repetitions[i]; exitOf(x.Outcome) == r.Exit && r.Exit != exitHolds && x.OutcomeWord() != unsafeWord {
 			return x.Words() + ": " + x.Why
 		}
 	}
@@ -458,6 +467,9 @@ func (r *Result) Short() (headline string, lines []narrate.Line) {
 	}
 	if first := r.firstFailure(); first != "" && (len(lines) == 0 || lines[0].Label == "accepted") {
 		lines = slices.Insert(lines, 0, narrate.Line{Label: "first", Text: first})
+	}
+	for _, text := range r.unsafeSettings() {
+		lines = append(lines, narrate.Line{Label: unsafeWord, Text: text})
 	}
 	for _, c := range r.Comparisons {
 		lines = append(lines, narrate.Line{Label: "baseline", Text: c.Name + ": " + c.Why})

@@ -306,7 +306,7 @@ func (g *gateTask) printResult(r *gate.Result) error {
 	rows := [][]string{{"SCENARIO", "DRIVER", "REPETITION", "OUTCOME", "WHY"}}
 	for i := range r.Repetitions {
 		rep := &r.Repetitions[i]
-		outcome := rep.Outcome
+		outcome := rep.OutcomeWord()
 		if label := r.Label(rep); label != "" {
 			outcome += " (" + label + ")"
 		}
