@@ -22,6 +22,7 @@ const (
 	SettingDisputed     SettingKind = "disputed"     // the user's nodes differ; Tested is the value of the node Detail
 	SettingOfController SettingKind = "controller"   // controllers decide Key, and their settings were not given
 	SettingsDynamicOnly SettingKind = "dynamic_only" // the file lacks the brokers' static settings
+	SettingUnset        SettingKind = "unset"        // the value of Key is not in the files; Detail says why
 	SettingsUnread      SettingKind = "unread"       // a broker did not report its settings; Detail is the error
 )
 
@@ -77,6 +78,8 @@ func (d SettingDifference) frame() settingFrame {
 		return settingFrame{before: "your nodes differ; tested with "}
 	case SettingOfController:
 		return settingFrame{"your controllers' settings are missing, and may override ", "; give both files: --config BROKER,CONTROLLER"}
+	case SettingUnset:
+		return settingFrame{before: "not tested, as the value is unknown here: "}
 	case SettingsDynamicOnly:
 		return settingFrame{before: "the file lists only dynamic settings; add --all to kafka-configs to test the static ones too"}
 	case SettingsUnread:
@@ -101,6 +104,8 @@ func (d SettingDifference) item() string {
 		return fmt.Sprintf("%s=%s instead of %s for the topic %s", key, d.Tested, d.Wanted, d.Detail)
 	case SettingDisputed:
 		return fmt.Sprintf("%s=%s as on %s", key, cmp.Or(d.Tested, "(not set)"), d.Detail)
+	case SettingUnset:
+		return key + " (" + d.Detail + ")"
 	case SettingsUnread:
 		return d.Detail
 	}

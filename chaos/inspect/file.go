@@ -55,9 +55,45 @@ func JudgeFile(file map[string]string, controllers int) (found []history.UnsafeS
 			Kind: findings[i].Kind, Setting: h.setting + "=" + values[h.setting], Default: file[h.setting] == "", Harm: h.harm, Fix: h.fix, Scenario: h.scenario,
 		}
 		if h.setting == voters {
-			u.Setting, u.Default = voters+" with "+count(controllers, "controller"), false
+			u.Setting, u.Default = "a quorum of "+count(controllers, "controller"), false
 		}
 		found = append(found, u)
+	}
+	return found
+}
+
+// Deployment is what a user's files say about their cluster of Apache Kafka.
+type Deployment struct {
+	Nodes                []map[string]string // the settings of each
+	Brokers, Controllers int                 // 0: unknown
+	Ephemeral            []string            // the nodes whose data ends with their pods
+}
+
+// Judge applies [JudgeFile] to each node, and adds what follows from their number and storage.
+func (d Deployment) Judge() (found []history.UnsafeSetting) {
+	add := func(u history.UnsafeSetting) {
+		if !slices.ContainsFunc(found, func(old history.UnsafeSetting) bool { return old.Setting == u.Setting && old.Harm == u.Harm }) {
+			found = append(found, u)
+		}
+	}
+	if len(d.Ephemeral) > 0 {
+		add(history.UnsafeSetting{
+			Kind: "ephemeral-storage", Setting: "the ephemeral storage of " + strings.Join(d.Ephemeral, ", "),
+			Harm: "loses a node's data with its pod", Fix: "use persistent volumes",
+		})
+	}
+	for _, file := range d.Nodes {
+		for _, u := range JudgeFile(file, d.Controllers) {
+			add(u)
+		}
+		for _, s := range replicaCounts {
+			if n, _ := strconv.Atoi(cmp.Or(file[s.name], kafkaDefaults[s.name])); d.Brokers > 0 && n > d.Brokers {
+				add(history.UnsafeSetting{
+					Kind: "few-brokers", Setting: s.name + "=" + strconv.Itoa(n), Default: file[s.name] == "",
+					Harm: "with " + count(d.Brokers, "broker") + " " + s.unmet, Fix: "run " + count(n, "broker"),
+				})
+			}
+		}
 	}
 	return found
 }

@@ -27,9 +27,13 @@ type Laid struct {
 	Changed []string
 	// Differences from the user's cluster that are known before a node starts.
 	Differences history.SettingDifferences
-	// Controllers is how many voters the file lists; 0: it lists none.
-	Controllers int
+	// Brokers and Controllers are how many the user's cluster has; 0: the files do not show it.
+	Brokers, Controllers int
+	// Ephemeral names the pools of nodes whose data ends with their pods.
+	Ephemeral []string
 
+	nodes     []configfile.Node
+	fitting   int // brokers that would spare as many as the user's, if the run's do not
 	spec      chaos.Settings
 	providers map[string]string // who resolves references, without their own settings: these may be secret
 	values    map[string]string // of all that the nodes get, with what references stand for
@@ -52,7 +56,6 @@ const (
 	kafkaHeartbeat      = "broker.heartbeat.interval.ms"
 	kafkaSession        = "broker.session.timeout.ms"
 	kafkaDefaultSession = "9000"
-	kafkaVoters         = "controller.quorum.voters"
 )
 
 // Lay reads a user's settings of the server, and sorts out which the profile takes. lookup finds
@@ -67,15 +70,13 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 	if err != nil {
 		return nil, err
 	}
-	l := &Laid{File: path, Taken: map[string]string{}, Unsaid: map[string]string{}, spec: p.Settings, providers: map[string]string{}}
+	l := &Laid{File: path, Taken: map[string]string{}, Unsaid: map[string]string{}, nodes: nodes, spec: p.Settings, providers: map[string]string{}}
 	all, err := l.merge(nodes)
 	if err != nil {
 		return nil, err
 	}
 	l.noteGaps(nodes)
-	if voters := all[kafkaVoters]; !strings.Contains(voters, "$") { // a variable may stand for several
-		l.Controllers = strings.Count(voters, "@")
-	}
+	l.countNodes()
 	for _, n := range nodes {
 		l.noteLeftOut(n)
 		if err := l.readDifferences(n); err != nil {
@@ -187,13 +188,7 @@ func (l *Laid) Session() time.Duration {
 
 // On lays the settings over those of the profile, for a cluster of so many nodes.
 func (l *Laid) On(p *chaos.Profile, nodes int) error {
-	for _, key := range l.spec.Copies {
-		if n := l.number(key); n > nodes {
-			l.Changed = append(l.Changed, fmt.Sprintf("%s %d to %d", key, n, nodes))
-			l.differ(history.SettingDifference{Kind: history.SettingReplaced, Key: key, Wanted: strconv.Itoa(n), Tested: strconv.Itoa(nodes)})
-			l.values[key], l.Taken[key] = strconv.Itoa(nodes), strconv.Itoa(nodes)
-		}
-	}
+	l.scale(nodes)
 	values := maps.Clone(l.values)
 	delete(values, l.spec.Session) // the profile has it from the run
 	return overlay(p, values)

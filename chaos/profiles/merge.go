@@ -2,6 +2,7 @@ package profiles
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -17,6 +18,7 @@ import (
 func (l *Laid) merge(nodes []configfile.Node) (map[string]string, error) {
 	all := map[string]string{}
 	for _, n := range nodes {
+		l.dropUnset(n)
 		maps.Copy(all, n.Settings)
 	}
 	for _, key := range slices.Sorted(maps.Keys(all)) {
@@ -43,6 +45,24 @@ func (l *Laid) merge(nodes []configfile.Node) (map[string]string, error) {
 	return all, nil
 }
 
+// dropUnset removes the settings whose variables this machine lacks, as Compose only warns of them.
+// Those that decide about safety stay, and are refused.
+func (l *Laid) dropUnset(n configfile.Node) {
+	for _, key := range slices.Sorted(maps.Keys(n.Unresolved)) {
+		why, unset := errors.AsType[configfile.Unset](n.Unresolved[key])
+		if unset && !l.counts(key) && key != l.spec.Unclean && l.refuses(key, "") == "" {
+			delete(n.Settings, key)
+			delete(n.Unresolved, key)
+			l.differ(history.SettingDifference{Kind: history.SettingUnset, Key: key, Detail: why.Error()})
+		}
+	}
+}
+
+// counts reports whether a setting is a number of replicas.
+func (l *Laid) counts(key string) bool {
+	return key == l.spec.MinISR || key == l.spec.Replication || slices.Contains(l.spec.Copies, key)
+}
+
 // deciders are the nodes whose value of a setting can count in the user's cluster.
 func (l *Laid) deciders(key string, nodes []configfile.Node) []configfile.Node {
 	decides := func(n configfile.Node) bool {
@@ -55,7 +75,8 @@ func (l *Laid) deciders(key string, nodes []configfile.Node) []configfile.Node {
 			// Both create topics.
 			return true
 		}
-		return n.Broker() && n.Settings[key] != ""
+		// Brokers create Kafka's own topics, whatever a controller's file says.
+		return n.Broker() && (n.Settings[key] != "" || l.counts(key))
 	}
 	if some := slices.DeleteFunc(slices.Clone(nodes), func(n configfile.Node) bool { return !decides(n) }); len(some) > 0 {
 		return some
@@ -71,9 +92,11 @@ func (l *Laid) safety(key string, n configfile.Node) int {
 	switch {
 	case key == l.spec.Unclean && !strings.EqualFold(value, "false"):
 		return -1
-	case value != "" && (key == l.spec.MinISR || key == l.spec.Replication):
+	case value != "" && l.counts(key):
 		count, _ := strconv.Atoi(value) // what is no number comes first, and is refused later
-		return count
+		return 2 * count
+	case key == l.spec.Replication:
+		return 2*1 + 1 // the default is one replica; a node that says so comes first
 	case !said:
 		return math.MaxInt
 	}
@@ -117,6 +140,9 @@ func (l *Laid) noteGaps(nodes []configfile.Node) {
 func (l *Laid) noteLeftOut(n configfile.Node) {
 	for _, name := range n.Topics {
 		l.leave("safety settings of single topics", name)
+	}
+	for _, name := range n.Secrets {
+		l.differ(history.SettingDifference{Kind: history.SettingUnset, Key: "the Secret " + name, Detail: "it may hold settings"})
 	}
 	for _, name := range n.Others {
 		l.leave("variables that are no settings", name)

@@ -44,6 +44,9 @@ func (l *Laid) Words() []string {
 	if l.Changed != nil {
 		out = append(out, "settings: changed, as the run has no more nodes: "+strings.Join(l.Changed, ", "))
 	}
+	if l.fitting > 0 {
+		out = append(out, fmt.Sprintf("settings: yours spare more brokers than this run can; soak run --nodes %d tests that", l.fitting))
+	}
 	return out
 }
 

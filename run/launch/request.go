@@ -65,6 +65,9 @@ func (r Request) Load(source Source) (*Setup, error) {
 		if r.Shape.Nodes > 0 {
 			s.Scenario = s.Scenario.CopiesBy(defaults)
 		}
+		if err := s.scaleTopics(source, defaults); err != nil {
+			return nil, err
+		}
 		s.Scenario.SessionTimeout = cmp.Or(r.Shape.SessionTimeout, s.settings.Session(), s.Scenario.SessionTimeout)
 	}
 	return s, s.checkUpgrade(s.Scenario)

@@ -31,6 +31,13 @@ var occasions = []occasion{
 	{"no orderly shutdown", "rolling", []string{"controlled.shutdown.*"}, injecting(chaos.Stop, chaos.Rolling, chaos.Upgrade)},
 	{"no reassignment", "reassign", []string{"*.throttled.rate", "replication.quota.*"}, injecting(chaos.Reassign)},
 	{"no move between disks", "", []string{"*alter.log.dirs.*"}, never},
+	{"no failed log directory", "", []string{"log.dir.failure.*"}, never},
+	{"no consumer in a rack", "", []string{"replica.selector.*"}, never},
+	{"no tiered storage", "", []string{"remote.*", "log.remote.*"}, func(s *scenario.Scenario) bool {
+		return slices.ContainsFunc(s.Topics, func(t scenario.Topic) bool { return strings.EqualFold(t.More["remote.storage.enable"], "true") })
+	}},
+	{"no login", "", []string{"connection.failed.authentication.*"}, never},
+	{"no reader of metrics", "", []string{"metric.*", "metrics.*", "kafka.metrics.*", "telemetry.*"}, never},
 	{"no client with a quota", "", []string{"quota.*", "controller.quota.*"}, never},
 	{"no topic that was created by its first use", "", []string{"auto.create.topics.enable", "num.partitions"},
 		func(s *scenario.Scenario) bool { return s.Workloads.Autocreate.PerMinute > 0 }},
@@ -80,7 +87,8 @@ func (s *Setup) judgeSettings(p *chaos.Profile) {
 	if !hasRules(p) {
 		return
 	}
-	s.called.Unsafe = inspect.JudgeFile(s.settings.Written(), s.settings.Controllers)
+	l := s.settings
+	s.called.Unsafe = inspect.Deployment{Nodes: l.OfEachNode(), Brokers: l.Brokers, Controllers: l.Controllers, Ephemeral: l.Ephemeral}.Judge()
 	s.called.Unexercised = unexercised(s.settings.Taken, s.Scenario)
 }
 

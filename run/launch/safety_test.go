@@ -13,9 +13,11 @@ func TestWhatAFileOfSettingsCallsFor(t *testing.T) {
 	for file, want := range map[string]string{ // scenarios, unexercised settings, obstacles
 		safe:                    "[] [] 0",
 		"min.insync.replicas=1": "[last-replica] [] 0",
-		safe + "unclean.leader.election.enable=true": "[stale-replica] [] 0",
-		safe + "offsets.topic.replication.factor=1":  "[groups] [offsets.topic.replication.factor: the run had no consumer groups; try the scenario groups] 1",
-		safe + "log.cleaner.enable=true":             "[] [log.cleaner.enable: the run had no check of compacted topics] 0",
+		safe + "unclean.leader.election.enable=true":       "[stale-replica] [] 0",
+		safe + "offsets.topic.replication.factor=1":        "[groups] [offsets.topic.replication.factor: the run had no consumer groups; try the scenario groups] 1",
+		safe + "log.cleaner.enable=true":                   "[] [log.cleaner.enable: the run had no check of compacted topics] 0",
+		safe + "remote.fetch.max.wait.ms=9":                "[] [remote.fetch.max.wait.ms: the run had no tiered storage] 0",
+		safe + "replica.selector.class=org.apache.kafka.A": "[] [replica.selector.class: the run had no consumer in a rack] 0",
 	} {
 		s, err := placed(t, Request{Profile: "kafka"}, "{}", file)
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"strings"
 
 	"soak/chaos"
 	"soak/chaos/profiles"
@@ -24,6 +25,25 @@ func (s *Setup) readSettings() (none scenario.Defaults, err error) {
 		return none, err
 	}
 	return scenario.Defaults{MinISR: s.settings.MinISR(), Replication: s.settings.Replication()}, nil
+}
+
+// scaleTopics gives the topics that inherit the user's minimum of in-sync replicas the one that
+// tolerates the same on the run's nodes.
+func (s *Setup) scaleTopics(source Source, d scenario.Defaults) error {
+	if d.MinISR <= 2 { // it is never scaled
+		return nil
+	}
+	// A topic inherits if another default changes it.
+	other, err := source(scenario.Defaults{MinISR: 1, Replication: d.Replication})
+	if err != nil {
+		return err
+	}
+	for i := range min(len(other.Topics), len(s.Scenario.Topics)) {
+		if t := &s.Scenario.Topics[i]; other.Topics[i].MinInsyncReplicas < t.MinInsyncReplicas {
+			t.MinInsyncReplicas = int16(s.settings.MinISROn(int(t.Replication)))
+		}
+	}
+	return nil
 }
 
 // tune puts the scenario's settings over those of the profile, except where the user has some.
@@ -89,6 +109,9 @@ func (s *Setup) lay(p *chaos.Profile) error {
 	}
 	for _, u := range s.called.Unsafe {
 		s.Logf("settings: unsafe: %s", u)
+	}
+	if unshown := s.settings.Unshown(); unshown != nil && hasRules(p) {
+		s.Logf("settings: not judged, as the files do not show it: %s", strings.Join(unshown, ", "))
 	}
 	if risk := s.settings.Risk(); risk != "" {
 		s.Notes, s.called.Unclean = append(s.Notes, risk), []string{history.AllTopics}

@@ -63,6 +63,8 @@ func caveat(d history.SettingDifference) string {
 		return "your nodes differ in " + d.Key
 	case history.SettingOfController:
 		return "the controllers' settings were not given"
+	case history.SettingUnset:
+		return d.Key + " was not given"
 	case history.SettingsDynamicOnly:
 		return "the static settings were not given"
 	case history.SettingsUnread:

@@ -124,6 +124,9 @@ func (c compose) service(name string) (Node, bool, error) {
 	if key := safetySettingIn(override.ReplaceAllString(command, "")); key != "" {
 		return n, false, problem(c.path, "move it to environment; or "+describeHint, "the command of the service %s sets %s in a way that cannot be read", name, key)
 	}
+	if n.Settings[roles] != "" { // only a quorum shows whether other hosts have more nodes
+		n.Pools = n.pool(interpolate(cmp.Or(d.replicas, "1"), c.lookup).text, 0)
+	}
 	return n, true, unread
 }
 

@@ -80,7 +80,7 @@ func (c compose) included(seen map[string]bool) (nodes []Node, err error) {
 
 // definition is a service with all that it has from those that it extends.
 type definition struct {
-	image               string
+	image, replicas     string
 	entrypoint, command []string
 	mounts              []string
 	ofFiles, own        variables // of env_file, and of environment, which wins
@@ -96,6 +96,7 @@ func (c compose) definition(name string, depth int) (d definition, err error) {
 		return d, err
 	}
 	d.image = cmp.Or(interpolate(s.At("image").Text(), c.lookup).text, s.At("image").Text(), d.image)
+	d.replicas = cmp.Or(s.At("deploy.replicas").Text(), s.At("scale").Text(), d.replicas)
 	if s.Has("entrypoint") {
 		d.entrypoint = texts(s.At("entrypoint"), "")
 	}

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"soak/internal/yamlfile"
@@ -38,7 +39,42 @@ type Node struct {
 	Live, DynamicOnly bool
 	// Remarks are the comments that follow RemarkPrefix in a file of properties.
 	Remarks []string
+	// Pools are the machines that have these settings; nil if the file does not say how many.
+	Pools []Pool
+	// Secrets are those of Kubernetes that may hold more settings. They are never read.
+	Secrets []string
 }
+
+// Pool is a number of like machines.
+type Pool struct {
+	Name               string
+	Size               int
+	Broker, Controller bool // a controller of KRaft
+	Storage            Storage
+}
+
+// Storage says whether data outlives a pod. The zero value is unknown.
+type Storage int
+
+// The known kinds of storage.
+const (
+	Persistent Storage = iota + 1
+	Ephemeral
+)
+
+// pool is so many machines with the node's roles; nil if size is no number.
+func (n Node) pool(size string, storage Storage) []Pool {
+	count, err := strconv.ParseUint(size, 10, 16)
+	if err != nil || n.Unresolved[roles] != nil {
+		return nil
+	}
+	return []Pool{{n.Name, int(count), n.Broker(), strings.Contains(n.Settings[roles], "controller"), storage}}
+}
+
+// Unset is the error of a value that the cluster has from somewhere else than the files.
+type Unset string
+
+func (u Unset) Error() string { return string(u) }
 
 // RemarkPrefix begins the comments that Soak writes into a file of properties for itself.
 const RemarkPrefix = "#soak-difference:"

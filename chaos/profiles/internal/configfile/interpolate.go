@@ -65,7 +65,7 @@ func substitute(name, operator, word string, lookup lookupFunc) value {
 	case operator == "+":
 		return value{}
 	case !set:
-		return value{err: fmt.Errorf("the environment variable %s is not set", name)}
+		return value{err: Unset("the environment variable " + name + " is not set")}
 	}
 	return value{text: text, from: []string{name}}
 }

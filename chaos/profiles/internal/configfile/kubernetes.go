@@ -1,0 +1,129 @@
+package configfile
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"soak/internal/yamlfile"
+	"soak/workloads/connect/properties"
+)
+
+// kubernetes reads the operator's resource, or else the brokers' pods, or else ConfigMaps.
+func (r Reader) kubernetes(path string, byKind map[string][]yamlfile.Node) ([]Node, error) {
+	if found := byKind[r.Kind]; found != nil {
+		return r.resource(path, found, byKind["KafkaTopic"], byKind["KafkaNodePool"])
+	}
+	if nodes, err := brokerPods(path, byKind); nodes != nil || err != nil {
+		return nodes, err
+	}
+	// A pod's variables and start scripts may override any ConfigMap.
+	if byKind["StatefulSet"] == nil && byKind["Deployment"] == nil && byKind["Pod"] == nil {
+		if nodes, err := configMaps(path, byKind["ConfigMap"]); nodes != nil || err != nil {
+			return nodes, err
+		}
+	}
+	return nil, problem(path, "give the brokers' ConfigMap alone, or their file of properties; or in a broker's pod: "+describeHint,
+		"it holds no resource of the kind %s, only %s", cmp.Or(r.Kind, "that has settings"), strings.Join(slices.Sorted(maps.Keys(byKind)), ", "))
+}
+
+func resourceName(resource yamlfile.Node) string {
+	return cmp.Or(resource.At("metadata.name").Text(), "one without a name")
+}
+
+func (r Reader) resource(path string, found, topics, pools []yamlfile.Node) ([]Node, error) {
+	var names []string
+	for _, resource := range found {
+		names = append(names, resourceName(resource))
+	}
+	hint := fmt.Sprintf("a resource of the kind %s has its settings at %s", r.Kind, r.At)
+	all, odd := found[0].At(r.At).Texts()
+	switch {
+	case len(found) > 1:
+		return nil, problem(path, "leave one of them", "it holds %d resources of the kind %s: %s", len(found), r.Kind, strings.Join(names, ", "))
+	case len(all) == 0 && (found[0].Has("spec.configOverrides") || strings.Contains(found[0].At("apiVersion").Text(), "confluent.io")):
+		return nil, problem(path, "copy spec.configOverrides.server into a file of properties; or, with the operator's own settings: "+describeHint,
+			"%s is a resource of Confluent's operator, which adds settings that the file does not show", names[0])
+	case odd != "":
+		return nil, problem(path, hint, "%s: %s is not a single value", r.At, odd)
+	case len(all) == 0:
+		return nil, problem(path, hint, "%s has no settings at %s", names[0], r.At)
+	}
+	return []Node{{Name: names[0], Settings: all, Topics: withOwnSafety(topics), Pools: strimziPools(found[0], pools)}}, nil
+}
+
+// strimziPools reads the node pools of a cluster. Without any, its own resource has the brokers.
+func strimziPools(cluster yamlfile.Node, resources []yamlfile.Node) (pools []Pool) {
+	for _, r := range resources {
+		if of := r.At("metadata.labels").Fields()["strimzi.io/cluster"].Text(); of != "" && of != resourceName(cluster) {
+			continue
+		}
+		n := Node{Name: resourceName(r), Settings: map[string]string{roles: strings.Join(texts(r.At("spec.roles"), ""), ",")}}
+		pool := n.pool(r.At("spec.replicas").Text(), strimziStorage(r.At("spec.storage")))
+		if pool == nil {
+			return nil
+		}
+		pools = append(pools, pool...)
+	}
+	if pools != nil || cluster.At("metadata.annotations").Fields()["strimzi.io/node-pools"].Text() == "enabled" {
+		return pools
+	}
+	return Node{Name: resourceName(cluster)}.pool(cluster.At("spec.kafka.replicas").Text(), strimziStorage(cluster.At("spec.kafka.storage")))
+}
+
+func strimziStorage(storage yamlfile.Node) Storage {
+	switch types := append(texts(storage.At("volumes"), "type"), storage.At("type").Text()); {
+	case slices.Contains(types, "ephemeral"):
+		return Ephemeral
+	case slices.Contains(types, "persistent-claim"):
+		return Persistent
+	}
+	return 0
+}
+
+// withOwnSafety names the topic resources of Strimzi that override the brokers' safety settings.
+func withOwnSafety(topics []yamlfile.Node) (names []string) {
+	for _, topic := range topics {
+		keys := slices.Collect(maps.Keys(topic.At("spec.config").Fields()))
+		few := slices.Contains([]string{"1", "2"}, topic.At("spec.replicas").Text())
+		if few || slices.ContainsFunc(keys, func(key string) bool { return safetySettingIn(key+"=") != "" }) {
+			names = append(names, resourceName(topic))
+		}
+	}
+	return names
+}
+
+// configMaps reads the files of properties that ConfigMaps hold, or the entries of the only one.
+func configMaps(path string, all []yamlfile.Node) ([]Node, error) {
+	if len(all) > mostNodes {
+		return nil, problem(path, "leave those of the brokers", "it has more than %d ConfigMaps", mostNodes)
+	}
+	var files, entries []Node
+	for _, m := range all {
+		data, before := m.At("data").Fields(), len(files)
+		for _, file := range slices.Sorted(maps.Keys(data)) {
+			name := resourceName(m) + "/" + file
+			if !settingsFile.MatchString(file) {
+				if key := safetySettingIn(data[file].Text()); key != "" {
+					return nil, problem(path, "give the brokers' file of properties; or "+describeHint, "%s sets %s, and only a pod says whether brokers read it", name, key)
+				}
+				continue
+			}
+			settings, err := properties.Parse([]byte(data[file].Text()))
+			if err != nil {
+				return nil, problem(path, "", "%s: %v", name, err)
+			}
+			files = append(files, Node{Name: name, Settings: settings})
+		}
+		if n, is := flat(resourceName(m), m.At("data")); is && len(files) == before {
+			entries = append(entries, n)
+		}
+	}
+	nodes := append(entries, files...)
+	if len(entries) > 0 && len(nodes) > 1 {
+		return nil, problem(path, "leave one of them; or "+describeHint, "the ConfigMaps %s and %s both hold settings, and only a pod says how they combine", nodes[0].Name, nodes[1].Name)
+	}
+	return nodes, nil
+}
