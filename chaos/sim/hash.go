@@ -125,7 +125,11 @@ var later = map[string]fold{
 			h.word(1)
 		}
 	},
-	"Retired": func(*hasher, unsafe.Pointer) {}, // only on attached clusters
+	"Retired": func(h *hasher, at unsafe.Pointer) {
+		if *(*bool)(at) {
+			h.text("retired")
+		}
+	},
 	"Gaps": func(h *hasher, at unsafe.Pointer) {
 		for _, g := range *(*[]history.SequenceGap)(at) {
 			h.text("gap")
