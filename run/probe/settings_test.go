@@ -163,6 +163,7 @@ func TestOnlyWhatNoSettingExplainsIsWrong(t *testing.T) {
 		"a quota":                   {quirks: quirks{recordsOnly, emptyFetches(1)}, says: "a quota throttles the probe: request_percentage"},
 		"empty fetches":             {quirks: quirks{recordsOnly, emptyFetches(0)}, wrong: []string{otherPartition}, untested: []string{"read, further"}},
 		"a short retention":         {quirks: quirks{recordsOnly, showing("log.retention.minutes=1")}, says: "topics have retention.ms=1800000"},
+		"an old format":             {quirks: quirks{showing("log.message.format.version=0.10.2")}, untested: []string{"with log.message.format.version=0.10.2"}},
 		"a small limit that stays": {
 			quirks:   quirks{recordsOnly, tooLarge, showing("message.max.bytes=100"), foreign.WithoutSetting("max.message.bytes")},
 			untested: append([]string{"max.message.bytes is 100"}, noWrites...),

@@ -227,6 +227,10 @@ func (p *prober) checkTransactionalOffsets(id string, main *topic) {
 		p.conclude(adding, err)
 		return
 	}
+	if old := p.survey.OldFormat(nil); old != "" { // Kafka then never answers TxnOffsetCommit
+		p.conclude(adding, untested("with %s, no transaction can commit an offset", old))
+		return
+	}
 	commit := func(t *trial) error {
 		x, err := t.open(id)
 		if err != nil {
