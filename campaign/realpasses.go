@@ -123,8 +123,8 @@ func longer(s *shrinker) (out []change) {
 	return out
 }
 
-// moreOften gives a failure that needs luck more chances: its faults hit the role that their node had
-// in the run, or come again, or meet the whole load.
+// moreOften gives a failure that needs luck more chances: its faults hit the role that their node
+// had in the run, or come again, or meet the whole load.
 func moreOften(s *shrinker) (out []change) {
 	in := excerpt.FrameOf(s.best)
 	if excerpt.Calm(s.best) {

@@ -154,8 +154,8 @@ func (s *shrinker) try(plans ...*scenario.Scenario) (bool, error) {
 	return false, err
 }
 
-// run answers nil for a plan that is no valid scenario. On a real cluster each run of a plan has the
-// next seed, as a gate will not have the same one either.
+// run answers nil for a plan that is no valid scenario. On a real cluster each run of a plan has
+// the next seed, as a gate will not have the same one either.
 func (s *shrinker) run(plans []*scenario.Scenario) ([]*Answer, error) {
 	s.tries += len(plans)
 	answers := make([]*Answer, len(plans))

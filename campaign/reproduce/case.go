@@ -147,7 +147,8 @@ func (c *Case) executed() (*scenario.Scenario, error) {
 	return p, nil
 }
 
-// fixed keeps a plan from avoiding the known bugs of another release: the failure may be one of them.
+// fixed keeps a plan from avoiding the known bugs of another release: the failure may be one of
+// them.
 func (c *Case) fixed(p *scenario.Scenario, err error) (*scenario.Scenario, error) {
 	if err == nil {
 		p.AvoidKnownBugs = false

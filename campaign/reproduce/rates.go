@@ -7,7 +7,8 @@ import (
 	"os"
 )
 
-// ratesFile has a line for each series of tries on a build with the failure. It is exported with the run.
+// ratesFile has a line for each series of tries on a build with the failure. It is exported with
+// the run.
 const ratesFile = "rates.jsonl"
 
 // series is such a line.

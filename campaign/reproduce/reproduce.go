@@ -97,7 +97,8 @@ type search struct {
 	sameBuild bool
 }
 
-// Reproduce tries until the failure is decided. When ctx ends, it returns what the tries so far show.
+// Reproduce tries until the failure is decided. When ctx ends, it returns what the tries so far
+// show.
 func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
 	chosen, err := c.choose(o)
 	if err != nil {
@@ -132,7 +133,8 @@ func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
 }
 
 // measured is what the tries add to the rate. Only a build with the failure counts, and a checksum
-// may not cover the fix: so misses do not count in a bisection, or against a rate that rules them out.
+// may not cover the fix: so misses do not count in a bisection, or against a rate that rules them
+// out.
 func (s *search) measured() series {
 	shown, clean := s.count(Shown), s.count(Clean)
 	if shown == 0 && (!s.sameBuild || s.o.First || s.known.rulesOut(clean)) {

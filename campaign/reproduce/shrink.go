@@ -37,8 +37,8 @@ func (c *Case) shrunkFile() string {
 	return c.file(campaign.ShrunkFile)
 }
 
-// Shrink looks for a short scenario with the same failure. When ctx or the budget ends, it writes the
-// best so far. The next call for the same build goes on from there.
+// Shrink looks for a short scenario with the same failure. When ctx or the budget ends, it writes
+// the best so far. The next call for the same build goes on from there.
 func (c *Case) Shrink(ctx context.Context, o Options) (*Shrunk, error) {
 	if c.app != nil {
 		return nil, problem("soak explain names the fault, and soak app --faults NAME injects only that", "an application's test has no schedule to shrink")

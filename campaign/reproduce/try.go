@@ -64,7 +64,8 @@ func (t Try) String() string {
 	return fmt.Sprintf("%s (%s)", words[t.Outcome], t.Took.Round(time.Second))
 }
 
-// prepare refuses at once what no try could start, fetches a release, and returns the build's checksum.
+// prepare refuses at once what no try could start, fetches a release, and returns the build's
+// checksum.
 func (c *Case) prepare(ctx context.Context, p *scenario.Scenario, o Options) (checksum string, err error) {
 	if c.Foreign() != nil {
 		return "", problem("add --yes", "nobody has agreed to the run's commands")

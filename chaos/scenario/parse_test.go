@@ -156,7 +156,7 @@ func TestLoad(t *testing.T) {
 	if err != nil || s.Name != "mine" {
 		t.Errorf("a file without a name: %+v, %v", s, err)
 	}
-	for word, hint := range map[string]string{"quik": `did you mean "quick"?`, "nothing-like-it": "scenarios: quick, story", dir: "schedule.yaml"} {
+	for word, hint := range map[string]string{"quik": `did you mean "quick"?`, "nothing-like-it": "scenarios: quick, story", dir: "soak reproduce"} {
 		var e *Error
 		if _, err := Load(word); !errors.As(err, &e) || !strings.Contains(e.Hint, hint) {
 			t.Errorf("%s: got %v, hint %q missing", word, err, hint)

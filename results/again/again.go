@@ -34,8 +34,8 @@ const Tries = "tries"
 // Imported is an empty folder that marks an imported run. No export has or removes it.
 const Imported = ".imported"
 
-// Reproduce is the command that a verdict prints. It is that of Words, unless soak reproduce can look
-// for the run's failure: it cannot bring an attached cluster, or the clients of a Go test.
+// Reproduce is the command that a verdict prints. It is that of Words, unless soak reproduce can
+// look for the run's failure: it cannot bring an attached cluster, or the clients of a Go test.
 func Reproduce(program []string, r *history.Run, folder string, violated bool) []string {
 	repeatable := r.ScenarioYAML != "" && !r.Steered || r.App != nil && ofApp(program, r.Command) != nil
 	if violated && folder != "" && r.Attached == nil && repeatable {

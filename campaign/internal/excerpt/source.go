@@ -1,5 +1,5 @@
 // Package excerpt cuts short scenarios out of a failed run on a real cluster. The shrinker tries
-// them, and soak reproduce takes one in place of a whole night. It runs nothing.
+// them, and soak reproduce takes one instead of a whole night. It runs nothing.
 //
 //	source := excerpt.Of(schedule, run, faults, violations)
 //	plans := source.Guesses() // the likeliest first
@@ -81,8 +81,8 @@ func (s *Source) episodeAt(at time.Duration) int {
 	return len(s.episodes) - 1
 }
 
-// workloadsIn guesses from ids, clients and topics, which carry their workload's name. A wrong guess
-// costs one try.
+// workloadsIn guesses from ids, clients and topics, which carry their workload's name. A wrong
+// guess costs one try.
 func workloadsIn(v *checkers.Violation, load scenario.Workloads) map[string]bool {
 	words := append(slices.Clone(v.Operations), v.Facts.Topic, v.Facts.Group)
 	for _, line := range v.Evidence {

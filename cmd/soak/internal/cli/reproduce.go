@@ -131,7 +131,8 @@ func (e *env) printReproduced(word string, r *reproduce.Result) error {
 	return e.broken
 }
 
-// reproducing is the command for the failure that has violations of a class; "" if the folder has none.
+// reproducing is the command for the failure that has violations of a class; "" if the folder has
+// none.
 func (e *env) reproducing(path string, class campaign.Class) string {
 	folder, err := results.Open("", path)
 	if err != nil {

@@ -73,8 +73,8 @@ func (f *caseFlags) words() (words []string) {
 	return words
 }
 
-// openOrImport finds a run. It imports an archive, unless that has been done. Of a gate it takes the
-// worst run.
+// openOrImport finds a run. It imports an archive, unless that has been done. Of a gate it takes
+// the worst run.
 func (e *env) openOrImport(ref string) (*results.Folder, error) {
 	if !isFile(ref) {
 		if g, err := gate.Open(e.out, ref); err == nil && g.Worst() != "" {
