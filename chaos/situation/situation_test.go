@@ -167,3 +167,26 @@ func TestManualDefinesTheSituations(t *testing.T) {
 	}
 	doctable.Check(t, "docs/scenarios.md", "situations", table.String())
 }
+
+func TestOnlyABrokerThatExistsTakesOver(t *testing.T) {
+	for leader, want := range map[int32]bool{0: false, 2: true, 4: false} {
+		s := newScript()
+		f := s.kill(10, 30, 1)
+		s.Event(&history.Event{Time: at(20), Body: &history.PartitionSeen{Topic: "orders", Leader: leader}})
+		if sentence, got := s.failover(f); got != want {
+			t.Errorf("leader %d: %v, %q", leader, got, sentence)
+		}
+	}
+}
+
+func TestALeaderOfBeforeTheFaultsWasNotElected(t *testing.T) {
+	for named, want := range map[int64]bool{5: false, 40: true} {
+		s := newScript()
+		s.applied = 0 // its brokers are polled
+		s.lastDies(50)
+		s.Event(&history.Event{Time: at(named), Body: &history.PartitionSeen{Topic: "orders", Leader: 2, Replicas: []int32{1, 2, 3}}})
+		if sentence, got := s.staleReplicaFirst(s.Faults[1]); got != want {
+			t.Errorf("named at %d s: %v, %q", named, got, sentence)
+		}
+	}
+}

@@ -62,7 +62,11 @@ func (t *Timeline) Event(e *history.Event) {
 			t.elections = append(t.elections, election{e.Time, e.Node})
 		}
 	case *history.PartitionSeen:
-		t.change(Partition{b.Topic, b.Partition}, state{since: e.Time, leader: b.Leader, replicas: b.Replicas}, b.ISR)
+		leader := b.Leader
+		if leader < 1 || int(leader) > t.Nodes { // some servers name a broker that does not exist
+			leader = -1
+		}
+		t.change(Partition{b.Topic, b.Partition}, state{since: e.Time, leader: leader, replicas: b.Replicas}, b.ISR)
 	case *history.Apply:
 		if b.Outcome != history.Applied || b.Index <= t.applied {
 			return

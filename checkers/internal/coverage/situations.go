@@ -21,7 +21,7 @@ type situations struct {
 
 func (s *situations) see(e *history.Event) {
 	if len(s.of.Run.Situations) > 0 {
-		s.timeline.Topics = s.of.Run.RecordTopics
+		s.timeline.Nodes, s.timeline.Topics = s.of.Run.Nodes, s.of.Run.RecordTopics
 		s.timeline.Event(e)
 	}
 }

@@ -86,7 +86,7 @@ func (c *recovery) seenFailover(f *history.Fault, p judge.Partition) {
 // never. tried is the first write that began during the fault.
 func (c *recovery) servedAgain(f *history.Fault, later []*history.Event) (at int64, tried *write) {
 	for _, e := range later {
-		if to := e.Body.(*history.PartitionSeen).Leader; to > 0 && !slices.Contains(f.Nodes, to) {
+		if to := e.Body.(*history.PartitionSeen).Leader; to > 0 && int(to) <= c.Run.Nodes && !slices.Contains(f.Nodes, to) {
 			at = max(e.Time, f.Effective)
 			break
 		}
