@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/scenario"
+	"soak/internal/ctxtime"
 	"soak/workloads/connect"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"
@@ -91,8 +92,21 @@ func (c *Cluster) awaitCoordinators(ctx context.Context) error {
 	if err := probe.Await(ctx, coordinatorWithin); err != nil {
 		return err
 	}
-	c.added.Store(&u.Missing)
+	c.added.Store(new(created(ctx, u.Missing, probe.Topics)))
 	return nil
+}
+
+// created lists those of the missing topics that exist now. Some servers coordinate without any.
+// It looks several times, as the broker that responds may lag.
+func created(ctx context.Context, missing []string, look func(context.Context) (missing, hidden []string, err error)) []string {
+	const looks, every = 8, 250 * time.Millisecond
+	still := missing
+	for i := 0; i < looks && len(still) > 0 && (i == 0 || ctxtime.Sleep(ctx, every) == nil); i++ {
+		if now, _, err := look(ctx); err == nil {
+			still = now
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(missing), func(name string) bool { return slices.Contains(still, name) })
 }
 
 // Added lists the internal topics that Kafka has created for the run.

@@ -1,6 +1,8 @@
 package narrate
 
 import (
+	"slices"
+
 	"soak/checkers"
 	"soak/history"
 )
@@ -9,11 +11,20 @@ import (
 const proofLag = int64(1e9)
 
 // Began is when a fault began to act. That is long after it was asked for if its node was down.
+// A node that was seen at work has been hit from then on, however long the confirmation took: that
+// of a pause may wait for a request to time out.
 func Began(f *history.Fault) int64 {
 	if f.Observed {
 		return f.Asked
 	}
-	return max(f.Asked, f.Effective-proofLag)
+	began := f.Effective - proofLag
+	for _, e := range slices.Backward(f.Evidence) {
+		if e.Phase == "before" && f.Request == "" { // a fault of requests acts only when one comes
+			began = min(began, e.Time)
+			break
+		}
+	}
+	return max(f.Asked, began)
 }
 
 // Afterwards reports whether a fault began only after the failing request was sent. It is then not

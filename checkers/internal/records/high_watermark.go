@@ -51,6 +51,7 @@ type highWatermark struct {
 	keepsMinimum bool // the nodes report their work; some older releases let the high watermark rise
 
 	views, fetches int64
+	epochless      int64 // fetches from a leader whose epoch is unknown
 	compared       int64 // fetches after one that showed a high watermark above 0
 }
 
@@ -74,6 +75,8 @@ func newHighWatermark(b judge.Base) judge.Checker {
 func (c *highWatermark) Operation(op *history.Operation) {
 	if op.Consume != nil && shown(op) {
 		c.fetches++
+	} else if op.Consume != nil && op.Outcome == history.OK && op.Consume.LeaderEpoch < 0 {
+		c.epochless++
 	}
 }
 
@@ -284,6 +287,9 @@ func (c *highWatermark) Finish() judge.Verdict {
 	v := c.Verdict(c.views+c.fetches, "states and fetches", holds, c.EventGaps())
 	if c.Totals.Violations == 0 && c.views+c.compared == 0 {
 		v.Outcome, v.Reason = judge.NotApplicable, "the nodes do not report the states of their replicas, and no leader showed consumers a high watermark twice"
+		if c.fetches == 0 && c.epochless > 0 {
+			v.Reason = "the server names no leader epochs, and only the high watermarks of one epoch can be compared"
+		}
 	}
 	v.Measures = append(v.Measures, judge.Measure{Name: "partitions watched", Seen: int64(len(c.parts))}, judge.Measure{Name: "fetches of consumers", Seen: c.fetches})
 	return v

@@ -139,6 +139,10 @@ func TestHighWatermark(t *testing.T) {
 			s.FetchedBy(1, -1, 9)
 			s.FetchedBy(1, -1, 5)
 		}, judge.NotApplicable, "twice", nil},
+		{"a server without leader epochs", func(s *judgetest.Story) {
+			s.FetchedBy(1, -1, 5)
+			s.FetchedBy(1, -1, 9)
+		}, judge.NotApplicable, "no leader epochs", nil},
 		{"a gap", func(s *judgetest.Story) {
 			s.Seqs[judge.Boot{Node: 2, Number: 1}]++
 			s.View(2, "follower", 1, 0, 0, 5, 9)
