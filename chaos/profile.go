@@ -83,6 +83,8 @@ type Profile struct {
 	// run its Image.
 	Next *Profile
 
+	// Nodes is the most that a cluster of the server has; 0: any number.
+	Nodes int
 	// Replication is the most replicas that a partition gets, and Idempotence whether producers can
 	// be idempotent. With 0 and nil, a run asks the server.
 	Replication int

@@ -24,7 +24,8 @@ type Options struct {
 	// Run also takes "sim": the simulator, in virtual time. It replaces crypto/rand.Reader while it
 	// runs, so its test must not be parallel, nor have other goroutines at work.
 	Driver string
-	// Nodes is the size of the cluster, 3 to 9; 0: 3 of Start, the scenario's of Run.
+	// Nodes is the size of the cluster, 3 to 9, or from 1 with a Profile; 0: 3 of Start, the
+	// scenario's of Run.
 	Nodes int
 	// ElectionInterval is the period of the leader-election service, 100 ms to 1 h; 0: 1 s of Start, the scenario's of Run.
 	ElectionInterval time.Duration

@@ -12,6 +12,7 @@ import (
 // abilities reads what a run would otherwise ask the server, or assume.
 func abilities(o *yamlfile.Object, p *chaos.Profile) {
 	const mostNodes = 9
+	yamlfile.Number(o, "nodes", &p.Nodes, 0, 1, mostNodes)
 	yamlfile.Number(o, "replication", &p.Replication, 0, 1, mostNodes)
 	var idempotence bool
 	if o.Flag("idempotence", &idempotence); o.Has("idempotence") {

@@ -44,7 +44,7 @@ func Example(name string, set map[string]string, nodes int) (list []Node, unset 
 			return nil, nil, err
 		}
 	}
-	list, failed := fillAll(p, nodes)
+	list, failed := fillAll(p, min(nodes, cmp.Or(p.Nodes, nodes)))
 	if len(failed) == 0 {
 		return list, unset, nil
 	}

@@ -40,3 +40,15 @@ func TestSetupOfNodesThatShareNoTopics(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyASingleReplicaDoesWithoutItsMinimum(t *testing.T) {
+	for replicas, want := range map[int16]int{1: 0, 2: 1} {
+		u := newSetup(&scenario.Scenario{Nodes: 2, Topics: []scenario.Topic{{Name: "a", Replication: replicas}}}, true)
+		op := u.ask(1)
+		op.Outcome, op.Meta.Code = history.Failed, codeInvalidConfig
+		u.done(1, op)
+		if got := u.ask(second).Meta.Configs; len(got) != want {
+			t.Errorf("%d replicas: %v", replicas, got)
+		}
+	}
+}

@@ -92,6 +92,9 @@ type setup struct {
 	refused  bool      // no other node, and no later time, would answer differently
 	seenBy   int       // (topic, node) pairs seen so far, topic by topic
 
+	// A server without replication may not know the minimum ISR, which one replica does not need.
+	withoutMinimum bool
+
 	there int64 // since when all topics are; 0 before
 
 	apart   bool     // nodes may keep topics to themselves: some servers do
@@ -122,6 +125,9 @@ func (u *setup) ask(now int64) *history.Operation {
 			op.Meta = creation(t)
 		}
 	}
+	if u.withoutMinimum && op.Meta.Replication == 1 {
+		delete(op.Meta.Configs, "min.insync.replicas")
+	}
 	u.ops++
 	u.underWay = op.ID
 	return op
@@ -136,6 +142,8 @@ func creation(t scenario.Topic) *history.MetaOp {
 
 // codeTopicExists answers a repeated creation if the first one succeeded after all.
 const codeTopicExists = 36
+
+const codeInvalidConfig = 40
 
 func (u *setup) done(now int64, op *history.Operation) {
 	if op.ID != u.underWay {
@@ -160,6 +168,7 @@ func (u *setup) done(now int64, op *history.Operation) {
 		if op.Outcome == history.OK && m.Kind == history.MetaDescribe && u.lacking == 0 {
 			u.lacking = now
 		}
+		u.withoutMinimum = u.withoutMinimum || m.Code == codeInvalidConfig
 		u.lastErr = fmt.Sprintf("%s of %s at n%d: %s %s (code %d)", m.Kind, m.Name, op.Node, op.Outcome, op.Error, m.Code)
 		u.failure, u.refused = before, m.Kind == history.MetaCreate && slices.Contains(refusals, m.Code)
 		u.failure.add(now, fmt.Sprintf("%s %s %d", m.Kind, m.Name, m.Code))

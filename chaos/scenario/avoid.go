@@ -84,7 +84,7 @@ func (s *Scenario) avoid(t kafkabugs.Trigger, older bool) {
 // clients deposes a living node as a pause does, and holds none of their requests back.
 func (s *Scenario) avoidDelays() {
 	instead := chaos.Kill
-	if slices.Contains(s.FaultKinds(), chaos.Partition) { // so the driver can do it
+	if s.Nodes > 1 && slices.Contains(s.FaultKinds(), chaos.Partition) { // so the driver can do it
 		instead = chaos.Partition
 	}
 	s.replaceFaults(instead, Fault.HoldsRequests)

@@ -35,6 +35,9 @@ func (s *Scenario) Fit(o Offer) (Fitted, error) {
 		f.adapt()
 	}
 	f.settings()
+	if s.Small() {
+		f.withoutFailover()
+	}
 	certain := f.certainFaults()
 	f.topics()
 	f.load()
@@ -43,7 +46,9 @@ func (s *Scenario) Fit(o Offer) (Fitted, error) {
 	if f.NotOffered == nil {
 		return f.Fitted, nil
 	}
-	if len(s.Situations) > 0 && len(f.Situations) == 0 || len(s.Faults) > 0 && len(f.Faults) == 0 {
+	// The faults of a failover still test whether a small cluster keeps its records.
+	durability := s.Small() && slices.ContainsFunc(s.Situations, needsMajority)
+	if len(s.Situations) > 0 && len(f.Situations) == 0 && !durability || len(s.Faults) > 0 && len(f.Faults) == 0 {
 		return Fitted{}, &Error{
 			Msg:  fmt.Sprintf("the scenario %s cannot test this server, which does not offer %s", s.Name, strings.Join(f.NotOffered, ", ")),
 			Hint: "soak run " + foreign[0] + " adapts to it; soak probe shows what it offers",
@@ -61,6 +66,7 @@ func (s *Scenario) Fit(o Offer) (Fitted, error) {
 
 // What a server may not offer.
 const (
+	lackMajority    = "failover"
 	lackReplicas    = "several replicas"
 	lackLeaders     = situation.GatewayView
 	lackRaftLeader  = "a log pattern for its controller"

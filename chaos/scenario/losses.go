@@ -12,12 +12,14 @@ import (
 const notePowerLosses = "left out, as a server that does not sync what it acknowledges need not survive them: " +
 	"power losses of all nodes, and those of a mix, which may hit the last replica in sync"
 
+const noteOnlyPower = "left out, as the profile does not promise disk: {synced: true}: power losses of the only node"
+
 // dropPowerLosses keeps only the power losses that a scenario aims at some nodes, and reports
 // whether there were others.
 func (s *Scenario) dropPowerLosses() bool {
 	before := len(s.Faults) + len(s.Mix.Kinds)
 	cutsPower := func(kind string) bool { return chaos.Needs(kind, chaos.PowerSwitch) }
-	s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return cutsPower(f.Kind) && f.Target == TargetAll })
+	s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return cutsPower(f.Kind) && (f.Target == TargetAll || s.Nodes == 1) })
 	s.Mix.Kinds = slices.DeleteFunc(s.Mix.Kinds, cutsPower)
 	return len(s.Faults)+len(s.Mix.Kinds) < before
 }

@@ -47,7 +47,7 @@ func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenari
 	}
 	var left []string
 	cannot := func(kind string) bool {
-		if can.Has(kind) {
+		if can.Has(kind) && c.hasRoomFor(kind) {
 			return false
 		}
 		if !slices.Contains(left, kind) {
@@ -79,7 +79,9 @@ func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenari
 	if left != nil {
 		notes = append(notes, fmt.Sprintf("left out, as this server and driver cannot have them: %s", strings.Join(left, ", ")))
 	}
-	if unsafe {
+	if unsafe && c.Nodes == 1 {
+		notes = append(notes, noteOnlyPower)
+	} else if unsafe {
 		notes = append(notes, notePowerLosses)
 	}
 	if note := c.fitMinimums(s); note != "" {

@@ -22,7 +22,7 @@ import (
 // Bounds of what a scenario may ask for: wide enough for a soak of weeks, narrow enough to catch a
 // slip.
 const (
-	minNodes, maxNodes = 3, 9
+	minNodes, maxNodes = 1, 9
 	minInterval        = 100 * time.Millisecond
 	maxInterval        = time.Hour
 	minSession         = 500 * time.Millisecond

@@ -97,7 +97,7 @@ func TestErrorsSayWhere(t *testing.T) {
 		{"clients of a kill", "    at: 3.3", "    at: 3.3\n    clients: true", 10, 14, "clients belongs to a fault of links", ""},
 		{"isolating all", "kind: kill\n    target: raft-leader", "kind: partition\n    target: all", 8, 13, "leaves nobody", ""},
 		{"not a number", "nodes: 3", "nodes: three", 2, 8, `nodes: "three" is not a whole number`, ""},
-		{"out of range", "nodes: 3", "nodes: 2", 2, 8, "nodes: 2 is not between 3 and 9", ""},
+		{"out of range", "nodes: 3", "nodes: 0", 2, 8, "nodes: 0 is not between 1 and 9", ""},
 		{"not a duration", "nodes: 3", "election_interval: 2", 2, 20, `"2" is not a duration`, "write it as in 2s"},
 		{"does not fit", "nodes: 3", "intervals: 10\nduration: 15s", 3, 11, "10 intervals of 12s do not fit into 15s", ""},
 		{"duplicate field", "nodes: 3", "nodes: 3\nnodes: 4", 3, 1, "already defined", ""},

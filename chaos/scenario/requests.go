@@ -18,6 +18,9 @@ func (s *Scenario) HasRequestFaults() bool { return slices.ContainsFunc(s.Faults
 
 // Simulable returns an *Error if the simulator lacks the clients of a workload or of a fault.
 func (s *Scenario) Simulable() error {
+	if s.Small() {
+		return &Error{Msg: fmt.Sprintf("nodes: %d: a simulated cluster has %d nodes or more", s.Nodes, fullNodes), Hint: "a real server with a --profile may have fewer"}
+	}
 	if slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Request == history.RequestGroupHeartbeat }) {
 		return &Error{
 			Msg:  fmt.Sprintf("simulated clients send no %s: the reference broker lacks KIP-848", history.RequestGroupHeartbeat),

@@ -155,6 +155,9 @@ func (c *Scenario) shape(f Flags) *Error {
 			}
 			c.Topics[i].MinInsyncReplicas = min(c.Topics[i].MinInsyncReplicas, int16(f.Nodes))
 		}
+		if c.Small() && f.Nodes < own {
+			c.shrink()
+		}
 	}
 	if msg := c.coreProblem(); msg != "" {
 		return &Error{Msg: fmt.Sprintf("liveness: core: %s: %s", NodesTarget(c.Liveness.Core), msg), Hint: "leave out --nodes or change the scenario's core"}

@@ -126,7 +126,7 @@ func TestFlagsThatCannotBe(t *testing.T) {
 		{Flags{Duration: -time.Second}, "--duration -1s"},
 		{Flags{ElectionInterval: time.Millisecond}, "--election-interval 1ms"},
 		{Flags{SessionTimeout: time.Millisecond}, "--session-timeout 1ms"},
-		{Flags{Nodes: 2}, "--nodes 2"},
+		{Flags{Nodes: 10}, "--nodes 10"},
 	} {
 		quick, _ := Load("quick")
 		var e *Error

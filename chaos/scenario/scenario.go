@@ -23,7 +23,7 @@ import (
 type Scenario struct {
 	Name             string
 	Description      string
-	Nodes            int           // ids are 1..Nodes; 3 to 9
+	Nodes            int           // ids are 1..Nodes; 1 to 9, but see Small
 	Controllers      int           // controllers of their own, which no fault hits; 0: each node is one as well
 	ElectionInterval time.Duration // period of the leader-election service
 	SessionTimeout   time.Duration // of a broker's session; at least 500 ms

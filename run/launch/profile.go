@@ -60,6 +60,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(called.To)) {
 		s.Notes = append(s.Notes, fmt.Sprintf("the upgrade is from %s to %s", s.upgradedFrom(p, name), called.To[name]))
 	}
+	lowerCopies(&p, s.Scenario.Nodes)
 	if err := s.tune(&p); err != nil {
 		return err
 	}
@@ -96,11 +97,13 @@ func (s *Setup) otherServer(p chaos.Profile) (notes []string) {
 // refuseUnfit refuses a scenario before anything starts, if the profile shows that it cannot test
 // the server. The run fits it once the server has said the rest.
 func (s *Setup) refuseUnfit(p chaos.Profile, called *history.Server, faults int) error {
-	if faults > 0 && len(s.Scenario.Faults)+len(s.Scenario.Mix.Kinds) == 0 && (len(p.Companions) > 0 || p.SharesFolder()) {
+	if faults > 0 && len(s.Scenario.Faults)+len(s.Scenario.Mix.Kinds) == 0 && (len(p.Companions) > 0 || p.SharesFolder() || s.Scenario.Small()) {
 		return problem(fmt.Sprintf("the scenario %s cannot test this server: %s", s.Scenario.Name, strings.Join(s.Notes, "; ")),
 			"soak run "+scenario.Foreign()[0]+" adapts to it")
 	}
-	_, err := s.Scenario.Fit(scenario.Offer{Server: called, NoIdempotence: p.Idempotence != nil && !*p.Idempotence})
+	atBest := *called // only its start shows whether a gateway hides the brokers
+	atBest.Gateway, atBest.Replicas = false, p.Replication
+	_, err := s.Scenario.Fit(scenario.Offer{Server: &atBest, NoIdempotence: p.Idempotence != nil && !*p.Idempotence})
 	return err
 }
 
@@ -117,7 +120,7 @@ func (s *Setup) describe(p chaos.Profile) *history.Server {
 	if called.SharedStorage = p.SharedStorage; p.SharedStorage == nil && p.SharesFolder() {
 		called.SharedStorage = new(true)
 	}
-	if called.Gateway = p.Gateway() != nil; called.Gateway { // no more can be seen
+	if called.Gateway = p.Gateway() != nil; called.Gateway { // unless it shows the brokers
 		called.Replicas = cmp.Or(p.Replication, 1)
 	}
 	for name := range s.Set {

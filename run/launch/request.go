@@ -58,11 +58,11 @@ func (r Request) Load(source Source) (*Setup, error) {
 	if err := s.Scenario.ForReference(); err != nil && s.Profile == "" {
 		return nil, err
 	}
-	if s.Scenario, err = s.Scenario.Resolve(r.Shape); err != nil {
+	if err := s.resolve(); err != nil {
 		return nil, err
 	}
 	if s.settings != nil {
-		if r.Shape.Nodes > 0 {
+		if s.Shape.Nodes > 0 {
 			s.Scenario = s.Scenario.CopiesBy(defaults)
 		}
 		if err := s.scaleTopics(source, defaults); err != nil {

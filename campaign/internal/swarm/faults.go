@@ -132,7 +132,7 @@ func (d *drawer) pace(r dice, f *scenario.Fault) {
 		f.Every = r.whileStarting()
 		f.For = scenario.Fixed(f.Every*2 + time.Second)
 	case k.Class == chaos.Cycling: // one node after the other
-		f.Every, f.For = 2*time.Second, scenario.Fixed(time.Duration(d.s.Nodes-1)*startTime)
+		f.Every, f.For = 2*time.Second, scenario.Fixed(time.Duration(max(1, d.s.Nodes-1))*startTime)
 	case k.Class == chaos.Cutting:
 		f.Every = r.between(500*time.Millisecond, d.s.SessionTimeout+time.Second)
 		f.For = scenario.Fixed(max(f.For.Fixed, 3*f.Every))

@@ -17,7 +17,7 @@ const olderProtocol = "3.9"
 // cluster draws the nodes. No fault hits a controller of its own, so one is enough.
 func (d *drawer) cluster(r dice) {
 	nodes, apart := pick(r, 3, 3, 4), r.one(2)
-	d.s.Nodes = cmp.Or(d.Asked.Nodes, nodes)
+	d.s.Nodes = cmp.Or(d.Asked.Nodes, min(nodes, cmp.Or(d.Profile.Nodes, nodes)))
 	if apart && d.Profile.HasRoles() {
 		d.s.Controllers = 1
 	}

@@ -9,10 +9,10 @@ import (
 
 // losing is the shape of a node that loses data, or nil if the seed's topics would not bear that.
 // Only one node does so, as the first fault in a healthy cluster. Another node may then fail while
-// it catches up, but keeps its data.
+// it catches up, but keeps its data. A single node has such kinds only if it promises to sync.
 func (d *drawer) losing(r dice) shape {
 	losses := some(r, r.in(1, 2), d.usable(lossKinds))
-	if len(losses) == 0 || slices.ContainsFunc(d.s.Topics, func(t scenario.Topic) bool { return t.MinInsyncReplicas < 2 }) {
+	if len(losses) == 0 || d.s.Nodes > 1 && slices.ContainsFunc(d.s.Topics, func(t scenario.Topic) bool { return t.MinInsyncReplicas < 2 }) {
 		return nil
 	}
 	return func(d *drawer, r dice, kinds []string) episode {

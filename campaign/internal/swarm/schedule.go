@@ -125,7 +125,7 @@ func (r dice) whileStarting() time.Duration { return r.between(startTime/2, star
 // that is free, or both are named.
 func (d *drawer) pair(r dice, kinds []string) episode {
 	ofOneNode := func(k chaos.Kind) bool { return k.Targets == chaos.SomeNodes || k.Targets == chaos.NotAll }
-	if kinds = only(kinds, ofOneNode); len(kinds) == 0 {
+	if kinds = only(kinds, ofOneNode); len(kinds) == 0 || d.s.Small() {
 		return nil
 	}
 	first, second := d.fault(r, pick(r, kinds...)), d.fault(r, pick(r, kinds...))

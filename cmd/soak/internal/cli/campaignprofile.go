@@ -39,7 +39,7 @@ func (f *profileFlags) add(c *cobra.Command) {
 	fs.StringVar(&f.Driver, "driver", "auto", "where nodes run: docker, process, or auto (docker if it has the image)")
 	fs.StringVar((*string)(&f.Shape.Client), "client", "", "library of non-idempotent producers: kafka-go or franz-go (default: the scenario's, or random)")
 	fs.StringVar(&f.Shape.ClientProtocol, "client-protocol", "", "limit clients to the request versions of this Kafka release, such as 3.9")
-	fs.IntVar(&f.Shape.Nodes, "nodes", 0, "number of brokers, 3 to 9 (default: the scenario's, or random)")
+	fs.IntVar(&f.Shape.Nodes, "nodes", 0, "number of brokers, 1 to 9 (default: the scenario's, or random)")
 	fs.DurationVar(&f.Shape.Duration, "duration", 0, "length of a named scenario's load, or of the faults in a random scenario (default: the scenario's, or 80s)")
 	fs.DurationVar(&f.Shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's, or 3s)")
 	toFlag(fs, &f.To, "with the scenario upgrade: the new release, as for soak run")

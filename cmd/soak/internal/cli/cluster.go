@@ -200,6 +200,7 @@ func (e *env) upOptions(ctx context.Context, f *upFlags, shape *scenario.Scenari
 	if setup, err = f.request().Load(func(scenario.Defaults) (*scenario.Scenario, error) { return plan, nil }); err != nil {
 		return o, nil, err
 	}
+	shape.Nodes = setup.Scenario.Nodes // the profile may limit them
 	setup.Getenv, setup.Logf = e.getenv, logf
 	if err := setup.Place(ctx); err != nil {
 		return o, nil, err

@@ -184,6 +184,7 @@ func (e *env) probeStarted(f *probeFlags, s probe.Server) (*probe.Report, error)
 	if err != nil {
 		return nil, err
 	}
+	f.nodes = min(f.nodes, cmp.Or(setup.Shape.Nodes, f.nodes)) // the profile may limit them
 	setup.Scenario.Nodes, setup.Getenv, setup.Logf = f.nodes, e.getenv, e.say
 	if err := setup.Place(e.stop.ctx); err != nil {
 		return nil, err

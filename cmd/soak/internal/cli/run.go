@@ -84,7 +84,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	fs.DurationVar(&f.shape.Duration, "duration", 0, "end after this long, counted from the end of the start phase (default: the scenario's)")
 	fs.DurationVar(&f.shape.ElectionInterval, "election-interval", 0, "time between the controller's checks of partition leaders (default: the scenario's)")
 	fs.DurationVar(&f.shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's); when breaking a running cluster, give that cluster's value")
-	fs.Var(&nodesFlag{&f.shape.Nodes, &f.attach.NodesFile}, "nodes", "number of nodes, 3 to 9 (default: the scenario's); a FILE is the same as --commands FILE")
+	fs.Var(&nodesFlag{&f.shape.Nodes, &f.attach.NodesFile}, "nodes", "number of nodes, 3 to 9, or from 1 with a profile (default: the scenario's); a FILE is the same as --commands FILE")
 	fs.StringVar((*string)(&f.shape.Client), "client", "", "library of non-idempotent producers and auto-creating writers: kafka-go or franz-go; idempotent producers always use franz-go (default: the scenario's, else kafka-go)")
 	choice(c, "client", "client", history.LibraryNames())
 	fs.StringVar(&f.shape.ClientProtocol, "client-protocol", "", "limit clients to the request versions of this Kafka release, such as 3.9 (default: the scenario's, else the newest)")

@@ -33,6 +33,8 @@ type keeper struct {
 	*client
 	first bool // it speaks for the workload in the run's notes
 	gone  [][16]byte
+
+	unreplicated bool // the server has refused the settings of replication, for a single replica
 }
 
 func (k *keeper) run() {
@@ -149,6 +151,10 @@ func (k *keeper) create() error {
 			"unclean.leader.election.enable": "false",
 		},
 	}}
+	if k.unreplicated {
+		delete(op.Meta.Configs, "min.insync.replicas")
+		delete(op.Meta.Configs, "unclean.leader.election.enable")
+	}
 	req, err := protocol.MetaRequest(op, k.wait)
 	if err != nil {
 		return err
@@ -163,6 +169,7 @@ func (k *keeper) create() error {
 	}
 	id, code := answers[0].TopicID, answers[0].ErrorCode
 	if code != protocol.CodeNone && code != protocol.CodeTopicExists {
+		k.unreplicated = k.unreplicated || code == protocol.CodeInvalidConfig && k.Replicas() == 1
 		return &protocol.BrokerError{Code: code}
 	}
 	if code != protocol.CodeNone || id == [16]byte{} {

@@ -1,0 +1,39 @@
+package launch
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"soak/chaos/profiles"
+	"soak/chaos/scenario"
+)
+
+func TestAProfileLimitsItsNodes(t *testing.T) {
+	profile := filepath.Join(t.TempDir(), "single.yaml")
+	if err := os.WriteFile(profile, []byte("{name: single, nodes: 1, command: [sh], log: [{is: started, match: up}]}"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if s, err := (Request{Profile: profile}).Load(Named("full")); err != nil || s.Scenario.Nodes != 1 {
+		t.Errorf("without a flag: %v", err)
+	}
+	for profile, want := range map[string]string{profile: "the profile says nodes: 1", "": "3 to 9 nodes"} {
+		if _, err := (Request{Profile: profile, Shape: scenario.Flags{Nodes: 2}}).Load(Named("full")); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+func TestOneBrokerOfKafkaHasCoordinators(t *testing.T) {
+	p, err := profiles.Read("kafka", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lowerCopies(&p, 1)
+	for _, want := range []string{"offsets.topic.replication.factor=1", "transaction.state.log.min.isr=1", "transaction.state.log.num.partitions=3"} {
+		if !strings.Contains(p.Files[p.Settings.File], want) {
+			t.Errorf("the settings lack %s", want)
+		}
+	}
+}
