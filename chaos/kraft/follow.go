@@ -58,7 +58,7 @@ func Follow(ctx context.Context, c Config) {
 	versions.SetMaxKeyVersion(int16(kmsg.Metadata), -1)
 	var clients []*kgo.Client
 	for _, addr := range c.Controllers {
-		client, err := kgo.NewClient(tap.FranzDialer(nil), kgo.SeedBrokers(addr), kgo.DisableClientMetrics(), kgo.RequestRetries(0), kgo.MaxVersions(versions))
+		client, err := kgo.NewClient(tap.FranzDialer(nil), kgo.SeedBrokers(addr), kgo.WithContext(ctx), kgo.DisableClientMetrics(), kgo.RequestRetries(0), kgo.MaxVersions(versions))
 		if err != nil {
 			c.Logf("the metadata log cannot be read from %s: %v", addr, err)
 			continue

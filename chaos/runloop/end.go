@@ -99,6 +99,9 @@ func (l *Loop) advanceRecover() {
 	silent := l.polls.silent(since)
 	whole := l.view.whole()
 	bound := l.recoverBound()
+	if len(l.crashes) > 0 { // only the others can recover
+		bound = recoverLimit
+	}
 	limit := l.run.Phase.Since + bound
 	switch {
 	case len(silent) == 0 && whole:
@@ -110,6 +113,9 @@ func (l *Loop) advanceRecover() {
 			what = "no answer from " + l.silentWords(silent)
 		} else if l.mayLag() {
 			what = "no leader is named for " + l.leaderless()
+		}
+		if len(l.crashes) > 0 {
+			what += ", after " + l.crashes[0].String()
 		}
 		l.unrecovered = fmt.Sprintf("the cluster had not recovered %s after the last fault was healed: %s", time.Duration(bound), what)
 	default:

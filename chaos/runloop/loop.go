@@ -117,6 +117,7 @@ type Loop struct {
 	setup    setup
 	faults   schedule
 	core     core
+	crashes  []crash
 
 	situations *situations
 	aims       *aims
@@ -285,6 +286,7 @@ func (l *Loop) advance() {
 			l.run.SendLoad(l.now)
 			l.advanceFaults()
 			l.checkEnd()
+			l.checkCrashes()
 		case PhaseLiveness:
 			l.run.SendLoad(l.now)
 			l.advanceLiveness()
@@ -309,6 +311,10 @@ func (l *Loop) eventSeen(e *history.Event) {
 	if b, ok := e.Body.(*history.LogLine); ok {
 		l.logLine(b)
 	}
+	if b, ok := e.Body.(*history.BrokerSeen); ok && !l.c.Simulated { // whose stored runs must repeat
+		l.view.polled(b)
+	}
+	l.seeCrash(e)
 	if l.situations != nil {
 		l.situations.Event(e)
 	}

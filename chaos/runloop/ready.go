@@ -41,6 +41,8 @@ func (r *repeating) add(now int64, text string) {
 // refit replaces the scenario before anything of it has been done. It has the same nodes and
 // topics.
 func (l *Loop) refit(s *scenario.Scenario) {
+	l.view.gateway = l.c.Server != nil && l.c.Server.Gateway // it may have shown the brokers
+	l.run.Final.Brokers = l.brokers()
 	if s == nil {
 		return
 	}
@@ -94,7 +96,7 @@ func (l *Loop) setupWords() string {
 // leaderless names a record partition without a leader.
 func (l *Loop) leaderless() string {
 	for _, p := range l.view.order {
-		if c := l.view.partitions[p]; c == nil || c.Leader < 0 || c.Leader == 0 && !l.view.gateway {
+		if !l.view.hasLeader(p) {
 			return fmt.Sprintf("%s-%d", p.topic, p.id)
 		}
 	}

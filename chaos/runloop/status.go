@@ -17,11 +17,12 @@ type Status struct {
 	Term                      uint64
 	RaftUnseen                bool            // the server does not say who leads raft
 	Waiting                   string          // what the start waits for; "" after it
+	Overdue                   string          // what holds the run up beyond its estimate; "" if nothing does
 	Active                    []history.Fault // being injected, in effect or being healed
 	InEffect                  []int           // ids of those that are injected
 	Acked, Failed, Unknown    int64           // records
 	MetaOps                   int64           // operations of the metadata workload that were answered
-	Left                      time.Duration   // estimate until Finished
+	Left                      time.Duration   // estimate until Finished; 0: there is none
 	FaultsAsked, FaultsProven int
 	CutShort                  string // what the cluster did to have the run ended early, "" if nothing
 	Nodes                     []NodeStatus
@@ -68,30 +69,6 @@ func (l *Loop) Status() Status {
 	for _, id := range l.nodes() {
 		s.Nodes = append(s.Nodes, NodeStatus{ID: id, Down: l.view.down[id], Role: l.view.roleOf(id)})
 	}
-	s.Left = l.left()
+	s.Left, s.Overdue = l.outlook()
 	return s
-}
-
-// left estimates what is still to come, as scenario.Expected does for a whole run.
-func (l *Loop) left() time.Duration {
-	const toRecover, toDrain = 3 * time.Second, 3 * time.Second
-	switch l.run.Phase.Name {
-	case PhaseStart:
-		return l.s.Expected()
-	case PhaseSteady, PhaseFaults:
-		elapsed := time.Duration(l.now - l.loadFrom)
-		if l.s.Duration > 0 {
-			return max(0, l.s.Duration-elapsed) + toRecover + toDrain
-		}
-		load := time.Duration(max(0, l.s.Intervals-l.counted)) * l.s.ElectionInterval
-		if !l.faults.finished() {
-			load = max(load, l.s.ScheduleLength()-elapsed)
-		}
-		return load + toRecover + toDrain
-	case PhaseLiveness, PhaseHeal, PhaseRecover:
-		return toRecover + toDrain
-	case PhaseDrain:
-		return toDrain
-	}
-	return 0
 }

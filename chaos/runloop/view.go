@@ -26,6 +26,9 @@ type view struct {
 	raftUnseen bool // the server does not log who leads raft
 	gateway    bool // it leads all partitions, as history.GatewayNode
 
+	// mute are the brokers whose last poll had no response. What they said before may be stale.
+	mute []int32
+
 	seenOf map[string]int32 // how many partitions brokers have named of each record topic
 
 	anyTopic bool   // partitions and order are those of all topics, which come and go
@@ -219,6 +222,12 @@ func (v *view) answered(b *history.PartitionSeen) (shrunk bool) {
 	return old != nil && len(b.ISR) < len(old.ISR)
 }
 
+func (v *view) polled(b *history.BrokerSeen) {
+	if v.mute = slices.DeleteFunc(v.mute, func(id int32) bool { return id == b.Of }); !b.Answers {
+		v.mute = append(v.mute, b.Of)
+	}
+}
+
 // maxPartitions bounds what is kept of topics that no scenario limits.
 const maxPartitions = 100_000
 
@@ -247,10 +256,16 @@ func (v *view) follow(b *history.Apply) {
 	}
 }
 
+// hasLeader reports whether a broker that exists leads a partition.
+func (v *view) hasLeader(p partition) bool {
+	c := v.partitions[p]
+	return c != nil && (c.Leader >= 1 && int(c.Leader) <= v.nodes || v.gateway && c.Leader == history.GatewayNode)
+}
+
 // led reports whether every record partition has a leader.
 func (v *view) led() bool {
 	for _, p := range v.order {
-		if c := v.partitions[p]; c == nil || c.Leader < 1 && (!v.gateway || c.Leader != history.GatewayNode) {
+		if !v.hasLeader(p) {
 			return false
 		}
 	}
@@ -260,7 +275,7 @@ func (v *view) led() bool {
 // whole reports whether the cluster is healthy: all nodes up, a raft leader, and every record
 // partition led, with all its replicas in the ISR.
 func (v *view) whole() bool {
-	if v.leader == 0 && !v.raftUnseen || slices.Contains(v.down, true) || !v.led() {
+	if v.leader == 0 && !v.raftUnseen || slices.Contains(v.down, true) || len(v.mute) > 0 || !v.led() {
 		return false
 	}
 	for _, p := range v.order {

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"fmt"
 	"time"
 
 	"soak/history"
@@ -67,6 +68,17 @@ func (f *FinalRead) done(now int64, op *history.Operation) {
 
 // finished reports whether every replica was read or given up.
 func (f *FinalRead) finished() bool { return f.drain != nil && f.drain.Finished() }
+
+// WaitsFor completes "waiting for …".
+func (f *FinalRead) WaitsFor() string {
+	switch {
+	case !f.settled:
+		return "the last operations to end"
+	case f.drain == nil:
+		return "the workloads' final reads"
+	}
+	return fmt.Sprintf("the final read of replicas, %d to go", f.drain.Left())
+}
 
 // Amend reduces a topic's replicas to its leaders, if the followers refused to be read.
 func (f *FinalRead) Amend(t *history.TopicInfo) {

@@ -49,6 +49,9 @@ func (b *board) draw(s runloop.Status, style show.Style, columns int, elapsed ti
 	columns--
 	wide := columns+1 >= wideColumns
 	lines := []string{b.head(s, elapsed)}
+	if s.Overdue != "" {
+		lines = append(lines, "waiting  for "+s.Overdue)
+	}
 	nodes, links := b.nodes.row(s), b.nodes.links(s.Active)
 	if wide {
 		lines = append(lines, beside(nodes, "links  "+links, columns))
@@ -85,7 +88,7 @@ func beside(a, b string, columns int) string {
 
 func (b *board) head(s runloop.Status, elapsed time.Duration) string {
 	text := fmt.Sprintf("%-8s", s.Phase)
-	if s.Wanted > 0 {
+	if countsUp(s) {
 		text += " " + bar(float64(s.Intervals)/float64(s.Wanted), 20) + fmt.Sprintf(" %d/%d intervals", s.Intervals, s.Wanted)
 	} else {
 		text += " " + show.Plural(int64(s.Intervals), "interval")

@@ -5,6 +5,7 @@
 package watch
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -283,8 +284,8 @@ func (w *Watch) progressJSON(now time.Time) {
 	s := w.status
 	w.lastRow, w.noLead = now, s.RaftLeader == 0
 	m := w.board.last()
-	if s.Waiting != "" {
-		w.json("waiting", map[string]any{"for": s.Waiting})
+	if what := cmp.Or(s.Waiting, s.Overdue); what != "" {
+		w.json("waiting", map[string]any{"for": what})
 	}
 	w.json("status", map[string]any{"phase": s.Phase, "intervals": s.Intervals, "wanted": s.Wanted,
 		"leader": s.RaftLeader, "term": s.Term, "acked": s.Acked, "failed": s.Failed, "unknown": s.Unknown,
@@ -306,7 +307,10 @@ func StatusLine(s runloop.Status, m history.Metric, violations int) string {
 		return s.Phase + "  waiting for " + s.Waiting
 	}
 	parts := []string{s.Phase}
-	if s.Wanted > 0 {
+	if s.Overdue != "" { // first, as a narrow terminal cuts the end off
+		parts = append(parts, "waiting for "+s.Overdue)
+	}
+	if countsUp(s) {
 		parts = append(parts, fmt.Sprintf("%d/%d intervals", s.Intervals, s.Wanted))
 	} else {
 		parts = append(parts, show.Plural(int64(s.Intervals), "interval"))
@@ -326,6 +330,9 @@ func StatusLine(s runloop.Status, m history.Metric, violations int) string {
 	parts = append(parts, strings.Join(active, " + "), throughput(m))
 	return lineOf(parts, s, violations)
 }
+
+// countsUp reports whether the run is still on its way to a number of intervals.
+func countsUp(s runloop.Status) bool { return s.Wanted > 0 && s.Intervals <= s.Wanted }
 
 // lineOf ends a line of status with what was violated, and the time left.
 func lineOf(parts []string, s runloop.Status, violations int) string {

@@ -1,0 +1,129 @@
+package runloop
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+const (
+	// What the last phases usually take, as scenario.Expected has it.
+	toRecover, toDrain = 3 * time.Second, 3 * time.Second
+	// worthTelling is the length from which on a wait is named.
+	worthTelling = 5 * second
+)
+
+// outlook estimates the rest of the run, and completes "waiting for …" if something is overdue. An
+// estimate that has stopped falling is none, so it is 0 then.
+func (l *Loop) outlook() (left time.Duration, overdue string) {
+	spent := time.Duration(l.now - l.run.Phase.Since)
+	switch l.run.Phase.Name {
+	case PhaseStart:
+		if spent < time.Duration(2*worthTelling) {
+			return l.s.Expected(), ""
+		}
+		return 0, "the cluster to start"
+	case PhaseSteady, PhaseFaults:
+		return l.loadOutlook()
+	case PhaseLiveness, PhaseHeal, PhaseRecover:
+		switch {
+		case spent < toRecover:
+			return toRecover + toDrain - spent, ""
+		case l.run.Phase.Name == PhaseLiveness:
+			return 0, "the core to serve"
+		case l.run.Phase.Name == PhaseHeal:
+			return 0, l.awaitedFault(0)
+		}
+		if silent := l.polls.silent(l.run.Phase.Since - 1); len(silent) > 0 {
+			return 0, "a response of " + l.silentWords(silent)
+		}
+		return 0, l.awaitedHealth()
+	case PhaseDrain:
+		if spent < toDrain {
+			return toDrain - spent, ""
+		}
+		return 0, l.run.Final.WaitsFor()
+	}
+	return 0, ""
+}
+
+func (l *Loop) loadOutlook() (left time.Duration, overdue string) {
+	elapsed := time.Duration(l.now - l.loadFrom)
+	load := time.Duration(l.s.Intervals-l.counted) * l.s.ElectionInterval
+	switch {
+	case l.s.Duration > 0:
+		load = l.s.Duration - elapsed
+	case load > 0 && !l.c.Outside && l.now > max(l.lastHit, l.loadFrom)+int64(l.s.ElectionInterval)+worthTelling:
+		return 0, "a raft leader's next check"
+	case !l.faults.finished():
+		load = max(load, l.scheduled-elapsed)
+	}
+	switch {
+	case l.preparing && l.counted > l.s.Steady:
+		return 0, "the workloads to start"
+	case load > 0:
+		return load + toRecover + toDrain, l.awaitedFault(worthTelling)
+	case l.held():
+		return 0, ""
+	}
+	return 0, l.awaitedFault(0)
+}
+
+// awaitedFault says what the schedule has been waiting for, for so long at least; "" if nothing.
+func (l *Loop) awaitedFault(least int64) (what string) {
+	open := l.faults.open()
+	for i := range open {
+		st := &open[i]
+		switch f := &st.fault; {
+		case st.state == injecting && l.now >= f.Asked+least:
+			return fmt.Sprintf("the effect of fault %d", f.ID)
+		case st.state == healing && l.now >= f.HealAsked+least:
+			if down := slices.IndexFunc(f.Nodes, func(id int32) bool { return int(id) < len(l.view.down) && l.view.down[id] }); down >= 0 {
+				return fmt.Sprintf("n%d to start", f.Nodes[down])
+			}
+			return fmt.Sprintf("fault %d to be healed", f.ID)
+		case what != "": // a driver's silence explains more than these
+		case st.state == active && least == 0 && st.plan.Until != "" && !st.released:
+			what = fmt.Sprintf("fault %d to bring about %s", f.ID, st.plan.Until)
+		case st.state == active && least == 0:
+			what = fmt.Sprintf("the end of fault %d", f.ID)
+		case st.state == pending && !l.faults.busy() && l.now >= max(l.dueAt(st), l.faults.lastOver)+least:
+			what = fmt.Sprintf("%s before fault %d", l.awaitedBefore(st), f.ID)
+		}
+	}
+	return what
+}
+
+func (l *Loop) awaitedBefore(st *step) string {
+	switch {
+	case !l.view.whole():
+		return l.awaitedHealth()
+	case st.plan.When != "" && !st.fired:
+		return st.plan.When
+	case st.waiting != 0:
+		return "a node to be " + st.plan.Target
+	}
+	return "the cluster to settle"
+}
+
+// awaitedHealth names the first thing that keeps the cluster from being healthy.
+func (l *Loop) awaitedHealth() string {
+	v := &l.view
+	switch down := slices.Index(v.down, true); {
+	case down >= 0:
+		return fmt.Sprintf("n%d to start", down)
+	case v.leader == 0 && !v.raftUnseen:
+		return "a raft leader"
+	case len(v.mute) > 0:
+		return "a response of " + l.silentWords([]string{fmt.Sprint("n", v.mute[0])})
+	case !v.led():
+		return "a leader of " + l.leaderless()
+	}
+	for _, p := range v.order {
+		c := v.partitions[p]
+		if out := slices.IndexFunc(c.Replicas, func(id int32) bool { return !slices.Contains(c.ISR, id) }); out >= 0 {
+			return fmt.Sprintf("n%d to join the ISR of %s-%d", c.Replicas[out], p.topic, p.id)
+		}
+	}
+	return "a reassignment to complete"
+}
