@@ -19,6 +19,7 @@ import (
 var parts = map[string]func(args []string) int{
 	"quirky-node": func(args []string) int { return foreign.Main(args, cli.Main) },
 	"stored-node": storedNode,
+	"port-proxy":  portProxy,
 	"gateway": func(args []string) int {
 		l, err := net.Listen("tcp", args[0])
 		if err == nil {

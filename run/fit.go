@@ -49,7 +49,7 @@ func (r *Run) fit(ctx context.Context, brokers []connect.Broker, logf func(strin
 	}
 	f := &fitting{server: *r.o.Called, client: p.Client}
 	offer := scenario.Offer{Server: &f.server, NoIdempotence: withoutIdempotence(*p)}
-	var notes []string
+	notes := r.layout().describe(&f.server, p)
 	report, err := r.ask(ctx, brokers)
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -147,6 +147,7 @@ func (r *Run) describeFitted() *scenario.Scenario {
 		return nil
 	}
 	d.Server.Replicas, d.Server.Logged = f.server.Replicas, f.server.Logged
+	d.Server.Gateway, d.Server.SharedStorage = f.server.Gateway, f.server.SharedStorage
 	if len(f.Notes) == 0 && !f.Adapt {
 		return nil
 	}
@@ -171,7 +172,10 @@ func before(version, other string) bool {
 	return slices.Compare(numbers(version), numbers(other)) < 0
 }
 
-func (r *Run) behindGateway() bool { return r.o.Server != nil && r.o.Server.Gateway() != nil }
+// behindGateway reports whether one address stands for all nodes.
+func (r *Run) behindGateway() bool {
+	return r.o.Server != nil && r.o.Server.Gateway() != nil && r.layout().ports == nil
+}
 
 // brokerIDs are the nodes as clients see them.
 func (r *Run) brokerIDs() []int32 {

@@ -4,29 +4,144 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/chaos"
-	"soak/chaos/outside"
 	"soak/history"
 	"soak/internal/clientprotocol"
-	"soak/workloads/connect"
+	"soak/internal/roster"
+	"soak/internal/tap"
+	"soak/run/internal/renumber"
 )
 
-// cautiousClient is a release whose requests every server knows. Some hang up on newer ones.
-const cautiousClient = "2.4"
+// layout is how a profile's server shows its nodes to clients. The start finds it out. The zero
+// value has each node under its own number and address, or all of them behind one gateway.
+type layout struct {
+	ids   []int32 // of the brokers, in the order of the nodes
+	table renumber.Table
+	ports *roster.Ports // of a gateway that shows each broker
+}
 
-// meet waits until the nodes of a profile's server are one cluster. A gateway hides that.
-func (r *Run) meet(ctx context.Context, brokers []connect.Broker) error {
-	if r.behindGateway() {
+func (r *Run) layout() layout {
+	if l := r.met.Load(); l != nil {
+		return *l
+	}
+	return layout{}
+}
+
+// dial lets clients find each node by its number. It returns next if they do so anyway.
+func (l layout) dial(next tap.Dial) tap.Dial {
+	if l.ports != nil {
+		next = l.ports.Dial(next)
+	}
+	return l.table.Dial(next)
+}
+
+// describe corrects what the profile alone has suggested, and returns notes on it.
+func (l layout) describe(s *history.Server, p *chaos.Profile) (notes []string) {
+	if l.ports != nil {
+		s.Gateway, s.Replicas = false, p.Replication
+		if s.SharedStorage == nil && len(p.Companions) == 1 { // such a gateway is no store
+			s.SharedStorage = new(false)
+		}
+		notes = append(notes, "the gateway shows each broker at a port of its own, so leaders and replicas are judged")
+	}
+	if l.table.Changes() {
+		var words []string
+		for i, id := range l.ids {
+			words = append(words, fmt.Sprintf("n%d is broker %d", i+1, id))
+		}
+		notes = append(notes, strings.Join(words, ", ")+"; only the nodes' logs and the survey have such ids")
+	}
+	return notes
+}
+
+// direct is a cluster whose nodes can be reached past a gateway.
+type direct interface{ NodeAddrs(id int32) []string }
+
+// nodesOf is nil if only the gateway can be reached.
+func (r *Run) nodesOf(c chaos.Cluster) (nodes []roster.Node) {
+	for id := int32(1); int(id) <= r.o.Plan.Nodes; id++ {
+		if d, is := c.(direct); is {
+			nodes = append(nodes, roster.Node{Number: id, Addrs: d.NodeAddrs(id)})
+		} else if r.o.Server.Gateway() == nil {
+			nodes = append(nodes, roster.Node{Number: id, Addrs: []string{c.Addr(id)}})
+		}
+	}
+	return nodes
+}
+
+// asking begins with a release whose requests nearly every server knows: some hang up on newer
+// ones. Others can read only older ones, or only their newest.
+func (r *Run) asking() roster.Ask {
+	var clients []roster.Open
+	for _, release := range []string{"2.4", "1.0", ""} {
+		clients = append(clients, func(more ...kgo.Opt) (*kgo.Client, error) {
+			return kgo.NewClient(append(append(more, kgo.ClientID("soak"), tap.FranzDialer(nil)), clientprotocol.Options(r.serverLimit(), release)...)...)
+		})
+	}
+	return roster.Asking(clients...)
+}
+
+// meet waits until the nodes of a profile's server are one cluster, and learns its layout. A
+// gateway may hide both.
+func (r *Run) meet(ctx context.Context, c chaos.Cluster) error {
+	l, err := r.findLayout(ctx, c)
+	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case err != nil:
+		return &chaos.ProfileError{Err: err}
+	}
+	r.met.Store(&l)
+	return nil
+}
+
+func (r *Run) findLayout(ctx context.Context, c chaos.Cluster) (l layout, err error) {
+	wait := r.waits.Begin("each node to list all others in its Metadata response")
+	defer wait.End()
+	ask := func(ctx context.Context, addr string) (roster.Listing, error) {
+		listed, err := r.asking()(ctx, addr)
+		if err != nil {
+			wait.Failed(err)
+		}
+		return listed, err
+	}
+	nodes, gateway := r.nodesOf(c), r.o.Server.Gateway() != nil
+	switch {
+	case !gateway:
+	case !roster.Shows(ctx, ask, c.Addr(1), nodes):
+		return l, nil
+	case nodes == nil:
+		return l, errors.New("the gateway shows each broker at a port of its own, and its container publishes one: use --driver process")
+	case r.o.App != nil:
+		return l, errors.New("the gateway shows each broker at a port of its own, where Soak cannot see the application's requests: leave it out")
+	}
+	if l.ids, err = roster.Meet(ctx, ask, nodes, roster.MeetTime); err != nil {
+		return l, err
+	}
+	if l.table = renumber.Of(l.ids); l.table.Changes() && r.o.Server.MetadataLog {
+		return l, fmt.Errorf("observe: metadata-log needs the broker ids of {{.ID}}, and the nodes have %v", l.ids)
+	}
+	if gateway {
+		l.ports, err = roster.AwaitPorts(ctx, ask, c.Addr(1), nodes, l.ids)
+	}
+	return l, err
+}
+
+// stillHidden refuses a gateway that has begun to show its brokers only after the meeting. The run
+// would send all requests to one of them, and accuse it.
+func (r *Run) stillHidden(ctx context.Context, c chaos.Cluster) error {
+	if !r.behindGateway() {
 		return nil
 	}
-	defer r.waits.Begin("each node to list all others in its Metadata response").End()
-	return outside.Meet(ctx, func(more ...kgo.Opt) (*kgo.Client, error) {
-		return kgo.NewClient(append(more, clientprotocol.Options(r.serverLimit(), cautiousClient)...)...)
-	}, brokers)
+	if listed, _ := r.asking()(ctx, c.Addr(1)); listed.Several() {
+		return &chaos.ProfileError{Err: fmt.Errorf("the gateway listed one address at first, and now %s: started must match only once a node has joined", listed)}
+	}
+	return nil
 }
 
 // earlyEnds sees a node end that has just logged its start. Nothing has been asked of it yet, so

@@ -72,6 +72,7 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 				list = append(list, of[n])
 			}
 			h.Started(list)
+			access.Dial = r.layout().dial(access.Dial)
 			produce := p.Workloads.Produce
 			return workloads.New(workloads.Config{
 				Addrs: of, Gateway: r.behindGateway(), Timeout: r.requestTimeout(),
@@ -82,9 +83,9 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 	}
 }
 
-// options keep clients to the requests that the server can answer.
+// options keep clients to the requests that the server can answer, and to its layout.
 func (r *Run) options() []kgo.Opt {
-	return append(clientprotocol.Options(r.serverLimit()), tap.FranzDialer(nil))
+	return append(clientprotocol.Options(r.serverLimit()), tap.FranzDialer(r.layout().dial(nil)))
 }
 
 // serverLimit is the newest release whose requests the server can answer; "": any.

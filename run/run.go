@@ -53,6 +53,7 @@ type Run struct {
 	lacks atomic.Pointer[map[string]string] // why a profile's server cannot have optional workloads, by their names
 
 	waits  chaos.Waits             // of the start
+	met    atomic.Pointer[layout]  // of a profile's server, once its nodes have met
 	fitted atomic.Pointer[fitting] // to a profile's server, once it has started
 
 	version    atomic.Pointer[string] // of a server with a profile, as its log says

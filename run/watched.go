@@ -68,17 +68,25 @@ func (c *watched) DataDir() string {
 	return c.run.dir()
 }
 
+// Addr implements chaos.Cluster.
+func (c *watched) Addr(node int32) string {
+	if p := c.run.layout().ports; p != nil && node >= 1 && int(node) <= len(p.Addrs) {
+		return p.Addrs[node-1]
+	}
+	return c.Cluster.Addr(node)
+}
+
 func (c *watched) Start(ctx context.Context) error {
 	if err := c.Cluster.Start(ctx); err != nil {
 		return err
 	}
-	brokers := startedBrokers(c, c.run.brokerIDs())
 	open := func(more ...kgo.Opt) (*kgo.Client, error) {
 		return kgo.NewClient(append(append(more, kgo.ClientID("soak")), c.run.options()...)...)
 	}
-	if err := c.ends.cut(ctx, func(ctx context.Context) error { return c.run.meet(ctx, brokers) }); err != nil {
+	if err := c.ends.cut(ctx, func(ctx context.Context) error { return c.run.meet(ctx, c.Cluster) }); err != nil {
 		return err
 	}
+	brokers := startedBrokers(c, c.run.brokerIDs())
 	if err := c.run.fit(ctx, brokers, c.logf); err != nil {
 		return err
 	}
@@ -89,6 +97,9 @@ func (c *watched) Start(ctx context.Context) error {
 		return err
 	}
 	if err := c.run.avoidKnownBugs(ctx, open, brokers, c.logf); err != nil {
+		return err
+	}
+	if err := c.run.stillHidden(ctx, c.Cluster); err != nil {
 		return err
 	}
 	c.mu.Lock()
@@ -142,8 +153,8 @@ func (c *watched) Close(ctx context.Context) error {
 		for _, a := range c.admins {
 			a.Close()
 		}
-		c.polls.Wait()
 	}
 	c.mu.Unlock()
+	defer c.polls.Wait() // afterwards, as a poll may hang on a node until that has ended
 	return c.Cluster.Close(ctx)
 }

@@ -38,9 +38,10 @@ func (c *cluster) openDoors() error {
 		to.doors = map[string]*door{}
 		for _, port := range slices.Sorted(maps.Keys(to.profile().Ports)) {
 			if port == chaos.PortClient && (to.companion == nil || to.companion.IsGateway()) {
-				if among {
-					clients := &door{of: c, to: to, port: port}
+				if clients := (&door{of: c, to: to, port: port}); among {
 					to.client.Divert(clients.leadNode)
+				} else if c.cfg.Gateway() != 0 && to.companion == nil {
+					to.client.Divert(clients.leadGateway)
 				}
 				continue
 			}
@@ -59,8 +60,8 @@ func (c *cluster) openDoors() error {
 // meetAsClients reports whether nodes are told where the others serve clients. If not, no node
 // calls at the port for clients, and nobody need be looked up there.
 func (c *cluster) meetAsClients() (bool, error) {
-	if len(c.companions()) > 0 { // the gateway calls there, and nodes may learn of each other from a store
-		return true, nil
+	if all := c.companions(); len(all) > 0 && (!all[0].companion.IsGateway() || c.profile.SharesFolder()) {
+		return true, nil // nodes may learn of each other from a store
 	}
 	const told = "told-host:told-port" // which templates can take apart
 	view := c.view(c.nodes[0])
@@ -121,11 +122,18 @@ func (d *door) leadNode(conn *net.TCPConn) bool {
 	return from != stranger
 }
 
+// leadGateway takes each caller for the gateway. A proxy connects once for each connection of a
+// client. Looking all these up would queue them for seconds after a fault.
+func (d *door) leadGateway(conn *net.TCPConn) bool {
+	d.of.links[pair{d.of.cfg.Gateway(), d.to.id}].Take(conn, d.to.addresses()[d.port])
+	return true
+}
+
 // caller finds the node that has made a connection.
 func (c *cluster) caller(conn *net.TCPConn) (id int32, open bool, err error) {
 	of := map[int]int32{}
 	var pids []int
-	for _, n := range c.nodes {
+	for _, n := range slices.Backward(c.nodes) { // a gateway is the last, and calls most often
 		if p, up := n.running(); up {
 			of[p.ident.PID] = n.id
 			pids = append(pids, p.ident.PID)

@@ -176,6 +176,7 @@ func lags(a judge.Anomaly) judge.Anomaly {
 }
 
 func (c *adminState) see(o *object, op *history.Operation, p *history.AdminOp, f history.AdminFact) {
+	f = c.byRequest(o, p, f)
 	c.facts++
 	r := o.register(f.Property)
 	f = c.completed(f, r)
