@@ -51,6 +51,9 @@ type Case struct {
 	failure *checkers.Failure
 	faults  []history.Fault
 
+	// roots are other identities that count as the failure: shrinking has found that they cause it.
+	roots []string
+
 	server   launch.Request
 	app      []string // flags and command of soak app
 	altered  bool     // something differs from the run that no checksum shows

@@ -28,7 +28,7 @@ func (t judged) reached(s history.Situation) bool {
 func (c *Case) judge(t judged) (Outcome, string) {
 	var others []string
 	for _, f := range t.report.Failures() {
-		if f.ID == c.failure.ID {
+		if f.ID == c.failure.ID || slices.Contains(c.roots, f.ID) {
 			return Shown, narrate.Deed(f.Root.Violation)
 		}
 		others = append(others, f.ID)
@@ -40,6 +40,18 @@ func (c *Case) judge(t judged) (Outcome, string) {
 		return Undecided, why
 	}
 	return Clean, ""
+}
+
+// deeper is the failure of a try that has the stored run's root among its consequences; nil if
+// there is none. That run may have seen only a weak sign of its bug.
+func (c *Case) deeper(t judged) *checkers.Failure {
+	for _, f := range t.report.Failures() {
+		known := slices.ContainsFunc(c.report.Failures(), func(o checkers.Failure) bool { return o.ID == f.ID })
+		if !known && f.Has(c.failure.Root.Checker, c.failure.Root.Violation) {
+			return &f
+		}
+	}
+	return nil
 }
 
 func verdictOf(r *checkers.Report, checker string) checkers.Verdict {

@@ -95,3 +95,19 @@ func TestTriesEndOnceTheyDecide(t *testing.T) {
 		}
 	}
 }
+
+func TestADeeperRootCountsOnlyOnceShrinkingHasSeenIt(t *testing.T) {
+	c := &Case{report: lossReport(), failure: &lossReport().Failures()[0]}
+	try := judged{report: lossReport()}
+	try.report.Verdicts[1] = checkers.Verdict{Checker: checkers.Responses, Violations: []checkers.Violation{{Kind: "unreplicated-ack"}}}
+	if got, _ := c.judge(try); got != Other || c.deeper(try) == nil {
+		t.Fatalf("%s, caused by %v", got, c.deeper(try))
+	}
+	c.roots = []string{c.deeper(try).ID}
+	if got, _ := c.judge(try); got != Shown {
+		t.Errorf("%s, although %v causes it", got, c.roots)
+	}
+	if try.report.Verdicts[0].Violations = nil; c.deeper(try) != nil {
+		t.Error("a failure without the run's violation is taken for its cause")
+	}
+}

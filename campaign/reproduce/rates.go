@@ -13,12 +13,13 @@ const ratesFile = "rates.jsonl"
 
 // series is such a line.
 type series struct {
-	Failure  string `json:"failure"`
-	Scenario string `json:"scenario"`           // whole, window, or the digest of a shrunk scenario's file
-	Settings string `json:"settings,omitempty"` // other ones than the run's, for which alone it counts
-	Shrunk   bool   `json:"shrunk,omitempty"`   // by soak shrink, which gives the same runs when it resumes
-	Shown    int    `json:"shown"`
-	Runs     int    `json:"runs"`
+	Failure  string   `json:"failure"`
+	Scenario string   `json:"scenario"`           // whole, window, or the digest of a shrunk scenario's file
+	Settings string   `json:"settings,omitempty"` // other ones than the run's, for which alone it counts
+	Shrunk   bool     `json:"shrunk,omitempty"`   // by soak shrink, which gives the same runs when it resumes
+	Roots    []string `json:"roots,omitempty"`    // identities that counted as the failure
+	Shown    int      `json:"shown"`
+	Runs     int      `json:"runs"`
 }
 
 func (c *Case) record(s series) error {
@@ -35,7 +36,7 @@ func (c *Case) record(s series) error {
 type rate struct{ shown, runs int }
 
 // rateOf skips damaged lines. That only asks for more tries.
-func (c *Case) rateOf(scenario string) (sum rate) {
+func (c *Case) rateOf(scenario string) (sum rate, roots []string) {
 	text, _ := os.ReadFile(c.file(ratesFile))
 	var shrunk series
 	for line := range bytes.Lines(text) {
@@ -49,7 +50,7 @@ func (c *Case) rateOf(scenario string) (sum rate) {
 			sum = rate{sum.shown + s.Shown, sum.runs + s.Runs}
 		}
 	}
-	return rate{sum.shown + shrunk.Shown, sum.runs + shrunk.Runs}
+	return rate{sum.shown + shrunk.Shown, sum.runs + shrunk.Runs}, shrunk.Roots
 }
 
 // MostTimes bounds Options.Times.

@@ -65,7 +65,8 @@ func (c *Case) choose(o Options) (choice, error) {
 		return choice{nil, whole, "the application's test"}, nil
 	}
 	if text, err := os.ReadFile(c.shrunkFile()); err == nil && !o.Whole {
-		if key := digest(string(text)); c.rateOf(key).shown > 0 {
+		key := digest(string(text))
+		if known, _ := c.rateOf(key); known.shown > 0 {
 			p, err := scenario.Parse(c.shrunkFile(), text)
 			return choice{p, key, "the shrunk scenario"}, err
 		}
@@ -108,7 +109,8 @@ func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &search{Result: Result{Failure: c.failure.ID, Scenario: chosen.what}, o: o, key: chosen.key, known: c.rateOf(chosen.key), wanted: o.Times}
+	s := &search{Result: Result{Failure: c.failure.ID, Scenario: chosen.what}, o: o, key: chosen.key, wanted: o.Times}
+	s.known, c.roots = c.rateOf(s.key)
 	s.exact, s.sameBuild = c.exact() && s.key == whole, checksum != "" && checksum == c.run.Checksum && !c.altered && !c.exact()
 	if o.Times == 0 {
 		s.wanted = s.known.tries()

@@ -6,18 +6,15 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"soak/campaign"
 	"soak/campaign/internal/excerpt"
-	"soak/campaign/internal/journal"
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/exitcode"
-	"soak/results/again"
 	"soak/results/words"
 	"soak/run"
 )
@@ -70,6 +67,7 @@ func (c *Case) Shrink(ctx context.Context, o Options) (*Shrunk, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.roots = d.deeperRoots()
 	folder := d.keepOnly(small.Plan)
 	if d.alwaysFailedOver(small.Plan) { // a slower build must not hold because the fault was too short for it
 		small.Plan.Situations = append(small.Plan.Situations, history.Failover)
@@ -106,6 +104,9 @@ func (c *Case) write(from *scenario.Scenario, small *campaign.Shrunk, folder str
 		lines = append(lines, "It needs none of the run's faults. The short pause is there because an undisturbed run cannot hold.")
 	}
 	lines = append(lines, "Then "+oneLine(small.Failure.Sentence)+".", fmt.Sprintf("A run that fails takes up to %s, with its start and its verdict.", r.Took.Round(time.Second)))
+	if c.roots != nil {
+		lines = append(lines, "Some runs showed its cause, "+oneLine(strings.Join(c.roots, " or "))+", which counts as the same failure.")
+	}
 	if r.Lacks != "" {
 		lines = append(lines, "Without the failure it may be INCONCLUSIVE: "+oneLine(r.Lacks)+".")
 	}
@@ -116,118 +117,5 @@ func (c *Case) write(from *scenario.Scenario, small *campaign.Shrunk, folder str
 	if !small.Minimal {
 		lines = append(lines, "Not every cut was tried: the same command goes on from here.")
 	}
-	return &Shrunk{c.shrunkFile(), lines, folder}, c.record(series{Scenario: digest(text), Shrunk: true, Shown: r.Shown, Runs: r.Runs})
-}
-
-// cluster does the shrinker's jobs on real clusters. The search is deterministic but for their
-// outcomes, so it resumes by being given those of the journal again.
-type cluster struct {
-	*Case
-	ctx   context.Context
-	o     Options
-	began time.Time
-
-	mu      sync.Mutex
-	journal *journal.Journal[entry]
-	done    []entry
-}
-
-// entry is a line of the journal.
-type entry struct {
-	Try
-	Plan     string `json:"plan"` // its digest
-	Lacks    string `json:"lacks,omitempty"`
-	Failover bool   `json:"failover,omitempty"`
-}
-
-// openCluster has a journal for each failure and build.
-func (c *Case) openCluster(ctx context.Context, checksum string, o Options) (d *cluster, err error) {
-	r := c.server
-	r.Profile, r.Config = contentOf(r.Profile), contentOf(r.Config) // the run has several names, such as latest
-	d = &cluster{Case: c, ctx: ctx, o: o, began: time.Now()}
-	dir := c.file(again.Tries, "shrink-"+digest(append(flagsOf(r), checksum, c.failure.ID)...)[:8])
-	d.journal, err = journal.Open(dir, journal.Header{}, func(e *entry) error { d.done = append(d.done, *e); return nil })
-	if len(d.done) > 0 {
-		o.Say("resuming after %s", words.Plural(int64(len(d.done)), "run"))
-	}
-	return d, err
-}
-
-func (d *cluster) say(format string, args ...any) {
-	d.o.Say("%6s  %s", time.Since(d.began).Round(time.Second), fmt.Sprintf(format, args...))
-}
-
-// Do implements campaign.Doer.
-func (d *cluster) Do(j campaign.Job) (*campaign.Answer, error) {
-	e, known := d.stored(j)
-	if !known {
-		plan, err := scenario.Parse(campaign.ShrunkFile, []byte(j.Scenario))
-		if err != nil {
-			return nil, &campaign.Refused{Msg: err.Error()}
-		}
-		if s := d.run.Server; !excerpt.Calm(plan) && (s == nil || !s.OneCopy()) {
-			plan.Situations = append(plan.Situations, history.Failover) // only to have it looked for
-		}
-		t, err := d.try(d.ctx, plan, j.Seed, d.o)
-		if err != nil {
-			return nil, err
-		}
-		e = entry{t, digest(j.Scenario), t.lacks, t.failover}
-		if err := d.store(e, plan); err != nil {
-			return nil, err
-		}
-	}
-	a := &campaign.Answer{Seed: j.Seed, Virtual: e.Took}
-	if e.Outcome == Shown {
-		a.Failures = []campaign.Failure{{Class: j.Until[0], Sentence: e.Why}}
-	}
-	if e.Lacks != "" {
-		a.Lacks = []string{e.Lacks}
-	}
-	return a, nil
-}
-
-// Knows tells the shrinker that a job costs no time.
-func (d *cluster) Knows(j campaign.Job) bool { _, known := d.stored(j); return known }
-
-func (d *cluster) stored(j campaign.Job) (entry, bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	plan := digest(j.Scenario)
-	if i := slices.IndexFunc(d.done, func(e entry) bool { return e.Plan == plan && e.Seed == j.Seed }); i >= 0 {
-		return d.done[i], true
-	}
-	return entry{}, false
-}
-
-// store keeps the folder of each plan's first failure.
-func (d *cluster) store(e entry, plan *scenario.Scenario) error {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if e.Outcome != Shown || slices.ContainsFunc(d.done, func(o entry) bool { return o.Plan == e.Plan && o.Folder != "" }) {
-		d.discard(&e.Try)
-	}
-	d.done = append(d.done, e)
-	d.say("  run %d, %s: %s", len(d.done), size(plan), e.Try)
-	if !e.judged { // the next call tries it again
-		return nil
-	}
-	return d.journal.Add(&e)
-}
-
-// keepOnly removes the folders of all other plans, and returns this one's.
-func (d *cluster) keepOnly(p *scenario.Scenario) (folder string) {
-	for _, e := range d.done {
-		if e.Plan != digest(string(p.YAML())) {
-			d.discard(&e.Try)
-		} else if path := d.pathOf(e.Try); path != "" {
-			folder = path
-		}
-	}
-	return folder
-}
-
-func (d *cluster) alwaysFailedOver(p *scenario.Scenario) bool {
-	plan := digest(string(p.YAML()))
-	return !slices.ContainsFunc(d.done, func(e entry) bool { return e.Plan == plan && e.Outcome == Shown && !e.Failover })
+	return &Shrunk{c.shrunkFile(), lines, folder}, c.record(series{Scenario: digest(text), Shrunk: true, Roots: c.roots, Shown: r.Shown, Runs: r.Runs})
 }

@@ -12,6 +12,7 @@ import (
 
 	"soak/campaign/child"
 	"soak/chaos/scenario"
+	"soak/checkers"
 	"soak/history"
 	"soak/internal/exitcode"
 	"soak/internal/secret"
@@ -54,9 +55,11 @@ type Try struct {
 	Took    time.Duration `json:"took"`
 	Folder  string        `json:"folder,omitempty"`
 
-	lacks    string // why it would not have held without the failure
-	failover bool   // a partition got another leader; known only if the plan names that situation
-	judged   bool   // the harness did its part
+	lacks    string            // why it would not have held without the failure
+	failover bool              // a partition got another leader; known only if the plan names that situation
+	deeper   *checkers.Failure // see Case.deeper
+	others   []checkers.Failure
+	judged   bool // the harness did its part
 }
 
 func (t Try) String() string {
@@ -128,7 +131,7 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 		return t, err
 	}
 	t.Outcome, t.Why = c.judge(now)
-	t.failover = now.reached(history.Failover)
+	t.failover, t.deeper, t.others = now.reached(history.Failover), c.deeper(now), now.report.Failures()
 	t.Folder, t.lacks, t.judged = folder.Path(), c.lacks(now), now.report.HarnessError == "" || t.Outcome == Shown
 	return t, nil
 }

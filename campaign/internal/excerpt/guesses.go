@@ -26,6 +26,9 @@ func (s *Source) Guesses() (all []*scenario.Scenario) {
 	last := -1
 	if n := len(root.episodes); n > 0 {
 		last = root.episodes[n-1]
+		if before := root.episodes[0] - 1; before >= 0 { // its damage may have been seen during the next fault
+			all = append(all, s.cut([]int{before}, Frame{shortLead, 2 * shortTail}, gap))
+		}
 		all = append(all, s.cut(slices.Repeat(root.episodes, 3), s.frame(root, shortLead), gap))
 	}
 	all = append(all, s.cut(root.episodes, roomy, gap))
