@@ -24,6 +24,9 @@ func (r *Report) nameCauses(s *judge.Shared) {
 			r.Causes, named = append(r.Causes, Cause{o.What, o.Remedy}), append(named, o.Kind)
 		}
 	}
+	if r.Outcome == Holds && slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool { return f.Retired }) {
+		r.Causes = append(r.Causes, Cause{"a broker was retired, and no later time was judged as fault-free", "watch the new cluster in a run of its own"})
+	}
 	if e, found := s.CommonestError(); found && r.Outcome != Holds && !slices.Contains(named, history.ObstacleLockout) {
 		share := fmt.Sprint(e.Got)
 		if e.All > 0 {

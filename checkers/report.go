@@ -76,6 +76,11 @@ func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report
 	if r.Avoided = run.Avoided; len(r.Avoided) > 0 && r.Outcome == Holds {
 		r.Sentence += "; left out for known bugs: " + strings.Join(r.Avoided, ", ")
 	}
+	for _, v := range r.Verdicts {
+		if len(v.Differences) > 0 && r.Outcome == Holds {
+			r.Sentence += "; differs from Kafka: " + strings.Join(v.Differences, "; ")
+		}
+	}
 	if r.Outcome != Violated { // there it would read as the cause
 		r.Sentence += judge.ExcusedWords(r.Verdicts)
 	}

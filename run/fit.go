@@ -65,6 +65,9 @@ func (r *Run) fit(ctx context.Context, brokers []connect.Broker, logf func(strin
 	if err := cmp.Or(r.keepSurvey(), f.learn(&offer, report, *p, r.wantedReplicas()), offerBy(report.Survey, &offer, r.o.Plan.Topics)); err != nil {
 		return err
 	}
+	if p.Retention > 0 && strings.HasPrefix(offer.NoRetention, "retention.ms=") {
+		return &scenario.Error{Msg: "the profile has times: {retention: …}, and the server refuses " + offer.NoRetention, Hint: "fix the server, or remove that promise"}
+	}
 	if f.Fitted, err = r.o.Plan.Fit(offer); err != nil {
 		return err
 	}

@@ -93,7 +93,7 @@ func offerBy(s *survey.Survey, offer *scenario.Offer, topics []scenario.Topic) e
 func (f *fitting) follow(s *survey.Survey) error {
 	if s.NoVersionZero {
 		f.WithoutKafkaGo()
-		f.Notes = append(f.Notes, withoutKafkaGo)
+		f.Notes, f.NotOffered = append(f.Notes, withoutKafkaGo), append(f.NotOffered, "ApiVersions v0, for kafka-go")
 	}
 	for _, c := range f.Workloads.Optional() {
 		if err := f.beyondLimits(s, c); err != nil {

@@ -39,7 +39,8 @@ func (f *forecast) checkLimits(o *Outlook) error {
 			continue
 		}
 		l, known := f.survey.Lowest(n.Setting)
-		if !known || !n.Exceeds(l.Number) {
+		lacking := l.Number == 0 && strings.HasSuffix(n.Setting, ".expiration.ms") // Kafka allows no 0
+		if !known || lacking || !n.Exceeds(l.Number) {
 			continue
 		}
 		refusal := n.Refusal(l.Number, fmt.Sprintf("on broker %d", l.Broker.ID))

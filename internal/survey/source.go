@@ -47,7 +47,11 @@ func (s *Survey) AskVersionZero(ctx context.Context, open func(...kgo.Opt) (*kgo
 		return fmt.Errorf("making a client: %w", err)
 	}
 	defer client.Close()
-	_, err = askVersions(ctx, ByClient(client), AnyBroker)
+	for range 3 { // one lost connection says nothing about the response
+		if _, err = askVersions(ctx, ByClient(client), AnyBroker); err == nil {
+			break
+		}
+	}
 	s.NoVersionZero = err != nil
 	return ctx.Err()
 }

@@ -38,6 +38,11 @@ func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
 		s.add(Main, "recovery", "longest write outage "+words.Length(int64(outage)))
 	}
 	s.add(Caveat, "excused", excuses(r))
+	var differences []string
+	for _, v := range r.Verdicts {
+		differences = append(differences, v.Differences...)
+	}
+	s.add(Caveat, "unlike Kafka", strings.Join(differences, "; "))
 	s.add(Caveat, "left out", join("; ", prefixed("not offered: ", r.NotOffered), prefixed("known bugs: ", r.Avoided)))
 	s.add(Caveat, "settings", n.untestedSettings(r))
 	if a := n.Run.Attached; a != nil {

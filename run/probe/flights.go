@@ -38,7 +38,11 @@ const (
 func (t *trial) deliver(addr string, req kmsg.Request) (resp kmsg.Response, raw []byte, err error) {
 	t.retried = false
 	send := func() error {
+		began := time.Now() // the wait for its turn is not the server's
 		resp, raw, err = t.conns.exchange(t.ctx, addr, req)
+		if err == nil && kmsg.Key(req.Key()) != kmsg.JoinGroup { // which waits for more members
+			t.patience.saw(time.Since(began))
+		}
 		return err
 	}
 	failure := t.fly(addr, req, send)

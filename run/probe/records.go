@@ -377,8 +377,13 @@ func (p *prober) checkReads(l *log) (all []*kgo.Record) {
 		if t.version < firstWithIsolation && has(err, kerr.UnsupportedVersion, kerr.UnsupportedForMessageFormat) {
 			return unoffered("it does not convert records to message sets; in Kafka, message.downconversion.enable switches that off")
 		}
-		if t.version < firstWithZstd && has(err, kerr.UnsupportedCompressionType) && (p.survey.Has("compression.type", "zstd") || p.unseen("compression.type") != "") {
-			return unoffered("with compression.type=zstd, Kafka refuses these versions too")
+		if t.version < firstWithZstd && has(err, kerr.UnsupportedCompressionType) {
+			if p.survey.Has("compression.type", "zstd") {
+				return unoffered("with compression.type=zstd, Kafka refuses these versions too")
+			}
+			if why := p.unseen("compression.type"); why != "" {
+				return untested("UNSUPPORTED_COMPRESSION_TYPE; %s", why)
+			}
 		}
 		for _, w := range l.writes {
 			err = cmp.Or(err, holds(records, w, 0))

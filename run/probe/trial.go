@@ -183,9 +183,6 @@ func (t *trial) sendIn(version int16, addr string, req kmsg.Request) (kmsg.Respo
 	began := time.Now()
 	resp, raw, err := t.deliver(addr, req)
 	t.saw(req, resp, raw, time.Since(began))
-	if err == nil && kmsg.Key(req.Key()) != kmsg.JoinGroup { // which waits for more members
-		t.patience.saw(time.Since(began))
-	}
 	if found(err).unusable {
 		t.mark(versionOf{kmsg.Key(req.Key()), version}, unusable)
 	}

@@ -196,7 +196,8 @@ type reader struct {
 func (r *trial) read(topics []string, take func(*kgo.Record)) (*reader, error) {
 	// Markers are kept so that the position reaches the end behind a transaction.
 	client, err := kgo.NewClient(append(r.admin.options, kgo.ConsumeTopics(topics...), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
-		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords(), kgo.FetchMaxWait(pollEvery))...)
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords(), kgo.FetchMaxWait(pollEvery),
+		kgo.FetchMaxBytes(4<<20))...) // a backlog must stay within the bound on decompressed responses
 	if err != nil {
 		return nil, fmt.Errorf("making a consumer of %v: %w", topics, err)
 	}

@@ -122,7 +122,7 @@ func (g *groupOffsets) survey() {
 		outcome history.Outcome
 	}
 	seed, histories := maphash.MakeSeed(), map[judge.Partition]uint64{}
-	shortestSent, shortestGot := math.MaxInt, math.MaxInt // metadata
+	shortestSent, shortestGot, longestGot := math.MaxInt, math.MaxInt, 0 // metadata
 	for record, op := range g.log.All() {
 		if record%g.checker.settleEvery == 0 {
 			g.horizons = append(g.horizons, op.Invoke)
@@ -140,12 +140,13 @@ func (g *groupOffsets) survey() {
 			if _, commits := op.Payload().(*history.OffsetCommitOp); commits {
 				shortestSent = min(shortestSent, len(o.Metadata))
 			} else if offsetOK(o) && o.Offset >= 0 {
-				shortestGot = min(shortestGot, len(o.Metadata))
+				shortestGot, longestGot = min(shortestGot, len(o.Metadata)), max(longestGot, len(o.Metadata))
 			}
 		}
 	}
 	g.dropsMetadata = shortestGot < shortestSent && shortestSent < math.MaxInt
-	if g.bare = g.dropsMetadata && !g.checker.Traits().Exact; g.bare {
+	// A server that has once returned it all does not differ from Kafka: it has lost something.
+	if g.bare = g.dropsMetadata && longestGot < shortestSent && !g.checker.Traits().Exact; g.bare {
 		g.checker.Differ("OffsetFetch does not return all of a commit's metadata, so only offsets were compared")
 	}
 	g.horizons = append(g.horizons, math.MaxInt64)

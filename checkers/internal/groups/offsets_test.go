@@ -438,3 +438,12 @@ func TestOffsetsAreJudgedWithoutTheirMetadata(t *testing.T) {
 	judgetest.Wants(t, fetching(15, "", false), judge.Violated, "nobody had committed", judge.KindOffsetUncommitted)
 	judgetest.Wants(t, fetching(20, "", true), judge.Violated, `with the metadata ""`, judge.KindOffsetUncommitted)
 }
+
+func TestMetadataThatWasKeptMustStay(t *testing.T) {
+	s := newGroupStory()
+	s.Run.Server = &history.Server{}
+	commitIn(s.commits(1, 1, 10, history.OK)).Offsets[0].Metadata = "first"
+	fetchIn(s.fetchesLast(1, 10)).Offsets[0].Metadata = "first"
+	s.fetchesLast(2, 10)
+	judgetest.Wants(t, s.judgedBy(CommittedOffsets.Make), judge.Violated, `with the metadata ""`, judge.KindOffsetUncommitted)
+}

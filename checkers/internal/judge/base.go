@@ -141,7 +141,7 @@ func (l *Base) Verdict(checked int64, what, holds string, missing []string) Verd
 	default:
 		v.Outcome, v.Reason = Holds, holds+toleratedWords(v.Excused)
 	}
-	if len(l.differences) > 0 {
+	if v.Differences = l.differences; len(l.differences) > 0 {
 		v.Reason += "; differs from Kafka: " + strings.Join(l.differences, "; ")
 	}
 	return v

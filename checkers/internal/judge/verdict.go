@@ -84,6 +84,8 @@ type Verdict struct {
 	Totals      Totals      `json:"totals,omitzero"`
 	// Excused are the anomalies that the checker found, and that are no violations.
 	Excused []Excused `json:"excused,omitempty"`
+	// Differences from Kafka that do no harm. The guarantee was judged all the same.
+	Differences []string `json:"differences,omitempty"`
 
 	// Missing lists what an inconclusive checker lacks, if that is more than one thing.
 	Missing []string `json:"missing,omitempty"`

@@ -137,14 +137,16 @@ func (t *translation) frame(frame, rest []byte, m message, translate func(messag
 	if !tap.Decode(m, rest) {
 		return frame
 	}
+	read := len(m.AppendTo(nil))
 	if translate(m); !t.changed {
 		return frame
 	}
 	out := slices.Clone(frame[:len(frame)-len(rest)])
 	if m.IsFlexible() {
 		out = append(out, 0) // the protocol defines no tags of headers
+		read++
 	}
-	out = m.AppendTo(out)
+	out = append(m.AppendTo(out), rest[min(read, len(rest)):]...) // surplus bytes are a defect to be seen
 	binary.BigEndian.PutUint32(out, uint32(len(out)-sizeBytes))
 	return out
 }
