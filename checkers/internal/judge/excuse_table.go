@@ -286,7 +286,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseServersDiffer, Means: "the reference broker never gives this response, but Kafka or another server does, and clients cope. A profile with `exact` gets it only where Kafka does",
 			Place: "a node, or a partition", Until: "the last such response",
-			Tolerated: slices.Concat(responses, kinds{KindValidRefused, KindOffsetWrong}),
+			Tolerated: slices.Concat(responses, kinds{KindValidRefused, KindOffsetWrong, KindTwoOwners}),
 		},
 		{
 			Excuse: ExcuseSharedStorage, Means: "the profile has [shared storage](profiles.md#shared-storage-and-gateways)",
