@@ -103,10 +103,8 @@ func (d *cluster) stored(j campaign.Job) (entry, bool) {
 func (d *cluster) store(e *entry, plan *scenario.Scenario) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for _, f := range e.others {
-		if e.Outcome == Other && (e.deeper != nil && e.deeper.ID == f.ID || slices.Contains(d.deeperRoots(), f.ID)) {
-			e.Outcome, e.Root, e.Why = Shown, f.ID, narrate.Deed(f.Root.Violation)
-		}
+	if f := e.deeper; f != nil && e.Outcome == Other {
+		e.Outcome, e.Root, e.Why = Shown, f.ID, narrate.Deed(f.Root.Violation)
 	}
 	if e.Outcome == Undecided && e.judged { // a cut need not reach anything
 		e.Outcome, e.Why = Clean, ""
@@ -139,8 +137,8 @@ func (d *cluster) alwaysFailedOver(p *scenario.Scenario) bool {
 	return !slices.ContainsFunc(d.done, func(e entry) bool { return e.Plan == plan && e.Outcome == Shown && !e.Failover })
 }
 
-// deeperRoots are the failures that have caused this one in a try. Only shrinking may learn them,
-// as it runs on a build with the failure: in another build, they may be another bug.
+// deeperRoots are the failures that stood for this one in a try. Only shrinking may learn them, as
+// it runs on a build with the failure: in another build, they may be another bug.
 func (d *cluster) deeperRoots() (roots []string) {
 	for _, e := range d.done {
 		if e.Root != "" && !slices.Contains(roots, e.Root) {

@@ -42,12 +42,18 @@ func (c *Case) judge(t judged) (Outcome, string) {
 	return Clean, ""
 }
 
-// deeper is the failure of a try that has the stored run's root among its consequences; nil if
-// there is none. That run may have seen only a weak sign of its bug.
+// deeper is a failure of a try that would have the stored run's root among its consequences; nil if
+// there is none. That run may have seen only a weak and rare sign of its bug. An outage is no such
+// sign, as nearly everything can cause one.
 func (c *Case) deeper(t judged) *checkers.Failure {
-	for _, f := range t.report.Failures() {
+	root := c.failure.Root
+	both := checkers.Report{Verdicts: append(slices.Clone(t.report.Verdicts), checkers.Verdict{Checker: root.Checker, Violations: []checkers.Violation{*root.Violation}})}
+	if c.failure.Harm == checkers.HarmOutage {
+		both = *t.report
+	}
+	for _, f := range both.Failures() {
 		known := slices.ContainsFunc(c.report.Failures(), func(o checkers.Failure) bool { return o.ID == f.ID })
-		if !known && f.Has(c.failure.Root.Checker, c.failure.Root.Violation) {
+		if !known && f.Has(root.Checker, root.Violation) {
 			return &f
 		}
 	}

@@ -107,7 +107,10 @@ func TestADeeperRootCountsOnlyOnceShrinkingHasSeenIt(t *testing.T) {
 	if got, _ := c.judge(try); got != Shown {
 		t.Errorf("%s, although %v causes it", got, c.roots)
 	}
-	if try.report.Verdicts[0].Violations = nil; c.deeper(try) != nil {
-		t.Error("a failure without the run's violation is taken for its cause")
+	if try.report.Verdicts[0].Violations = nil; c.deeper(try) == nil {
+		t.Error("the cause counts only together with its rare effect")
+	}
+	if try.report.Verdicts[1].Violations[0].Kind = "stale-epoch-served"; c.deeper(try) != nil {
+		t.Error("a failure that cannot cause a loss is taken for its cause")
 	}
 }

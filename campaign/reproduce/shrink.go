@@ -105,7 +105,7 @@ func (c *Case) write(from *scenario.Scenario, small *campaign.Shrunk, folder str
 	}
 	lines = append(lines, "Then "+oneLine(small.Failure.Sentence)+".", fmt.Sprintf("A run that fails takes up to %s, with its start and its verdict.", r.Took.Round(time.Second)))
 	if c.roots != nil {
-		lines = append(lines, "Some runs showed its cause, "+oneLine(strings.Join(c.roots, " or "))+", which counts as the same failure.")
+		lines = append(lines, "Runs showed "+oneLine(strings.Join(c.roots, " or "))+", which can cause it, and counts as the same failure. After the fix, try --whole too.")
 	}
 	if r.Lacks != "" {
 		lines = append(lines, "Without the failure it may be INCONCLUSIVE: "+oneLine(r.Lacks)+".")

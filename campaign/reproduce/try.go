@@ -58,8 +58,7 @@ type Try struct {
 	lacks    string            // why it would not have held without the failure
 	failover bool              // a partition got another leader; known only if the plan names that situation
 	deeper   *checkers.Failure // see Case.deeper
-	others   []checkers.Failure
-	judged   bool // the harness did its part
+	judged   bool              // the harness did its part
 }
 
 func (t Try) String() string {
@@ -131,7 +130,7 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 		return t, err
 	}
 	t.Outcome, t.Why = c.judge(now)
-	t.failover, t.deeper, t.others = now.reached(history.Failover), c.deeper(now), now.report.Failures()
+	t.failover, t.deeper = now.reached(history.Failover), c.deeper(now)
 	t.Folder, t.lacks, t.judged = folder.Path(), c.lacks(now), now.report.HarnessError == "" || t.Outcome == Shown
 	return t, nil
 }
