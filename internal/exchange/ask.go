@@ -1,6 +1,8 @@
 package exchange
 
 import (
+	"slices"
+
 	"hash/crc32"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -119,6 +121,7 @@ func (k *call) askOffsetFetch(req *kmsg.OffsetFetchRequest) {
 	}
 	for _, g := range req.Groups {
 		k.open = k.open || g.Topics == nil
+		k.repeats = k.repeats || k.open && slices.ContainsFunc(k.parts, func(p part) bool { return p.Key == g.Group })
 		k.add(ofKey(g.Group))
 		for _, t := range g.Topics {
 			k.addAll(ofTopic(t.Topic).by(t.TopicID, req.Version >= 10).of(g.Group), t.Partitions)

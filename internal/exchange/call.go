@@ -17,6 +17,7 @@ type call struct {
 	next        int // the part that is likely to be answered next
 
 	open    bool // the response may have items that were not named
+	repeats bool // it asks for all offsets of one group several times, and so gets each several times
 	partial bool // and may lack some that were
 
 	minBytes, maxBytes int32 // of a fetch
@@ -94,6 +95,11 @@ func (k *call) follow(p *part) {
 
 // got takes the code of an item of the response, and returns what was asked of it.
 func (k *call) got(n name, code int16) *part {
+	for i := len(k.parts) - 1; k.repeats && i >= 0 && k.parts[i].Implied; i-- {
+		if p := &k.parts[i]; p.is(n) && p.Code == code {
+			return p
+		}
+	}
 	twice := false
 	for i := range k.parts {
 		at := (k.next + i) % len(k.parts)
@@ -105,7 +111,7 @@ func (k *call) got(n name, code int16) *part {
 		}
 	}
 	p := k.implied(n, code)
-	if twice {
+	if twice && !k.repeats {
 		k.differs(traffic.WrongItems, p, "has %s twice", p)
 	} else if !k.open {
 		k.differs(traffic.WrongItems, p, "has %s, which was not asked for", p)

@@ -311,3 +311,15 @@ func TestARefusalCarriesWhatBecameOfTheBatchesBeforeItOnItsConnection(t *testing
 		t.Errorf("one of two copies, which may have overtaken the batch before it: %+v", it)
 	}
 }
+
+func TestAGroupThatIsAskedForTwiceComesTwice(t *testing.T) {
+	topic := kmsg.OffsetFetchResponseGroupTopic{Topic: "orders", Partitions: []kmsg.OffsetFetchResponseGroupTopicPartition{{}}}
+	group := kmsg.OffsetFetchResponseGroup{Group: "g", Topics: []kmsg.OffsetFetchResponseGroupTopic{topic}}
+	for asked, wrong := range map[int]bool{1: true, 2: false} {
+		req := &kmsg.OffsetFetchRequest{Version: 9, Groups: slices.Repeat([]kmsg.OffsetFetchRequestGroup{{Group: "g"}}, asked)}
+		x := newBench().ask(req, &kmsg.OffsetFetchResponse{Version: 9, Groups: []kmsg.OffsetFetchResponseGroup{group, group}})
+		if got := x != nil && len(x.Mismatches) > 0; got != wrong {
+			t.Errorf("asked for %d times: %+v", asked, x)
+		}
+	}
+}

@@ -1,19 +1,14 @@
 package transactions
 
-import (
-	"soak/workloads/transactions/internal/script"
-	"soak/workloads/workload"
-)
+import "soak/workloads/workload"
 
 // Demands implements workload.Demanding. Each client has a connection for metadata, and one for
 // each of writes, fetches, its group and its transactions, as far as it has these.
 func (s *settings) Demands() workload.Demands {
 	const admin, memberID = 2, 128
-	const libraryBatch = 1_000_012 // franz-go makes no larger one
-	copied := min(s.Pipeline, 1) * min(workload.BatchBytes(script.PollRecords, s.ValueBytes), libraryBatch)
 	return workload.Demands{
 		Connections: admin + 3*s.Producers + 2*s.Readers + 5*s.Pipeline,
-		BatchBytes:  max(workload.BatchBytes(s.Batch, s.ValueBytes), copied), GroupSize: s.Pipeline, TxnTimeout: s.Timeout,
+		BatchBytes:  workload.BatchBytes(s.Batch, s.ValueBytes), GroupSize: s.Pipeline, TxnTimeout: s.Timeout,
 		CommitBytes: min(s.Pipeline, 1) * memberID, Idempotent: true,
 	}
 }
