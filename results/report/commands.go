@@ -23,15 +23,14 @@ func (c *collected) Commands() []command {
 	if violated && c.Dir != "" && c.Run.Attached == nil && c.Run.App == nil {
 		out = append(out, command{"soak shrink " + shell.Quote(c.Dir), "finds the fewest faults that still cause the violation"})
 	}
-	switch line := shell.Command(words...); {
+	what := "repeats the run with the same faults; the timing varies"
+	switch {
 	case c.replays():
-		return append(out, command{line, "repeats the run exactly; add --trace all to see each event"})
+		what = "repeats the run exactly; add --trace all to see each event"
 	case c.Run.Driver == "sim":
-		return append(out, command{line, "repeats the run"})
-	case len(out) == 0 || c.Run.Steered && c.Run.App == nil:
-		return append(out, command{line, "repeats the run with the same faults; the timing varies"})
+		what = "repeats the run"
 	}
-	return out
+	return append(out, command{shell.Command(words...), what})
 }
 
 // reproduce is the command that does the run again, nil if there is none.
