@@ -216,6 +216,7 @@ func fetchedPartitions(change func(version int16, p *kmsg.FetchResponseTopicPart
 // Each server has several flaws that do not hide each other. want has a part of each line that is
 // not "works", in the report's order; no other line may be wrong or untested.
 func TestFlawsAreNamed(t *testing.T) {
+	var lagged atomic.Bool // one old high watermark is no flaw
 	t.Parallel()
 	for name, c := range map[string]struct {
 		quirks          []foreign.Quirk
@@ -261,7 +262,7 @@ func TestFlawsAreNamed(t *testing.T) {
 					if p.AbortedTransactions = nil; version == 7 && len(p.RecordBatches) > 0 {
 						p.RecordBatches[len(p.RecordBatches)-2]++
 					}
-					if version == 8 {
+					if version == 8 || version == 9 && !lagged.Swap(true) {
 						p.HighWatermark--
 					}
 					if p.ErrorCode == kerr.OffsetOutOfRange.Code {

@@ -153,7 +153,21 @@ const (
 	committed
 )
 
+// fetch allows for a high watermark that is a moment older than its records, as Kafka reads it
+// first. The next response must have caught up.
 func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) {
+	got, err := t.fetchOnce(tp, offset, isolation)
+	if err != nil || got.next <= max(offset, got.highWatermark) {
+		return got, err
+	}
+	later, err := t.fetchOnce(tp, offset, isolation)
+	if got.highWatermark = later.highWatermark; err == nil && got.next > got.highWatermark {
+		return fetched{}, wrong("it returns records above its high watermark")
+	}
+	return got, err
+}
+
+func (t *trial) fetchOnce(tp *topic, offset int64, isolation int8) (fetched, error) {
 	part := kmsg.NewFetchRequestTopicPartition()
 	part.FetchOffset, part.PartitionMaxBytes = offset, 1<<20
 	req := kmsg.NewPtrFetchRequest()
@@ -179,9 +193,6 @@ func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) 
 	}
 	if part := resp.Topics[0].Partitions[0]; next <= offset && offset < part.HighWatermark && len(part.RecordBatches) > 0 && isolation == uncommitted {
 		return fetched{}, wrong("its bytes have no record from the offset on, so a consumer stays there")
-	}
-	if next > offset && next > got.HighWatermark {
-		return fetched{}, wrong("it returns records above its high watermark")
 	}
 	return fetched{got.Records, next, got.HighWatermark}, nil
 }
