@@ -327,7 +327,7 @@ func (p *prober) checkCommits(m *member) {
 	}
 	fetch := check{area: Groups, name: "fetching an offset", key: kmsg.OffsetFetch, kafka: "the committed offset"}
 	a := p.each(fetch, func(t *trial) error {
-		if t.version == 0 && p.survey.ZooKeeper() && t.wantCommitted(m, none) == nil { // it need not see the commits of other versions
+		if t.version == 0 && p.served[kmsg.OffsetCommit].min == 0 && t.wantCommitted(m, none) == nil { // it need not see the commits of other versions
 			return nil
 		}
 		return t.wantCommitted(m, offset)
