@@ -216,7 +216,7 @@ func (s *search) conclude(stopped bool) {
 		s.Sentence = "no failure in " + of(Clean)
 		s.Proves = fmt.Sprintf("nothing, as the build that failed gave %s too: use soak shrink on that build", words.Plural(int64(s.known.runs), "clean run"))
 	default:
-		s.Outcome, s.Sentence, s.Proves = Clean, "its situation was reached in "+of(Clean)+", and it did not show", s.proof(clean)
+		s.Outcome, s.Sentence, s.Proves = Clean, "its situation was reached in "+of(Clean), s.proof(clean)
 	}
 }
 

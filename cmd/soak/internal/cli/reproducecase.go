@@ -141,7 +141,7 @@ func (e *env) agreeToCommands(c *reproduce.Case, yes bool) error {
 	if lines == nil {
 		return nil
 	}
-	fmt.Fprintln(e.stderr, "This run comes from elsewhere. Repeating it starts these commands, with your rights:")
+	fmt.Fprintln(e.stderr, "This run comes from elsewhere. It starts these commands, with your rights:")
 	for _, line := range lines {
 		fmt.Fprintln(e.stderr, "  | "+show.StyleOf(e.stderr, e.getenv).Text(line))
 	}
