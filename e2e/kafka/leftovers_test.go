@@ -169,7 +169,8 @@ func TestGroupsGoAtAnyEnd(t *testing.T) {
 			server, _, owner := guest(t)
 			run := runLoad(t, briskLoad, "--bootstrap", server.ListenAddrs()[0], fmt.Sprint("--keep-topic=", keep))
 			prefix := run.prefix(t)
-			run.until(t, "there are groups", func() bool { return counted(holdings(t, owner, prefix), "group ") == 7 }) // kfake keeps that of the trial requests, too
+			// kfake keeps the group of the trial requests, too.
+			run.until(t, "there are groups", func() bool { return counted(holdings(t, owner, prefix), "group ") == 7 })
 			server.ControlKey(int16(kmsg.Fetch), func(kmsg.Request) (kmsg.Response, error, bool) { // the final read cannot end
 				server.KeepControl()
 				return nil, context.Canceled, true
