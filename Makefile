@@ -8,7 +8,7 @@ ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/nul
 .PHONY: help build image jobs pods pod-coordinators release test browser kafka kubernetes variants known coordinators fresh broken attached apps clients suites pictures long simulations examples containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
 
 help: ## list the targets
-	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## bin/soak, the one to use in scripts and CI, and bin/broker for the Dockerfile (Linux, the engine's architecture); both static
 	CGO_ENABLED=0 go build -trimpath -o $(SOAK) ./cmd/soak
@@ -54,6 +54,10 @@ known: ## find fixed bugs of Kafka again in the releases that had them, with the
 
 coordinators: ## groups and transactions on Apache Kafka 4.4.0 and 3.9, and their four bugs with controls, N times, two clusters at once (an hour; N=5, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run 'GroupsAndTransactions|AReadersPartitions' . -coordinators -runs $(or $(N),5) -keep $(abspath $(or $(OUT),results/coordinators))
+
+.PHONY: kafka4
+kafka4: ## the bugs of tiered storage, share groups and failed log directories, with their controls, N times (20 minutes for each N; N=3, BUG=KAFKA-20732, OUT=DIR)
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -run 'BugsOfNewerFeatures/$(BUG)' . -features -runs $(or $(N),3) -keep $(abspath $(or $(OUT),results/kafka4))
 
 .PHONY: drawn
 drawn: ## the probe and all workloads on Apache Kafka with drawn settings, without faults (SEEDS=1-30 or 4,17; JOBS=2, BROKERS=1, TIME=10s, PROGRAM=a built soak, OUT=DIR)

@@ -1,0 +1,38 @@
+package kafka_test
+
+import (
+	"flag"
+	"strings"
+	"testing"
+)
+
+var features = flag.Bool("features", false, "find the bugs of Kafka's newer features, each with its control, -runs times")
+
+// featureBugs are found by a built-in scenario in one release, and are fixed in the control.
+var featureBugs = []struct{ id, scenario, checker, release, control string }{
+	{"KAFKA-20732", "tiered", "tiered-logs", "4.3.1", "4.4.0"},
+	{"KAFKA-17801", "tiered-aborts", "read-committed", "3.9.0", "3.9.1"},
+	{"KAFKA-16234", "log-dirs", "no-crash", "3.7.0", "3.7.1"},
+}
+
+// The verdict names each bug, and its control holds.
+func TestBugsOfNewerFeatures(t *testing.T) {
+	if !*features {
+		t.Skip("it is for -features")
+	}
+	on := func(t *testing.T, release, scenario string) *soakRun {
+		return soakUnlessStarved(t, folder(t), "run", scenario, "--release", release, "--driver", "process")
+	}
+	for _, bug := range featureBugs {
+		inSeries(t, bug.id, *runs, true, func(t *testing.T) {
+			run := on(t, bug.release, bug.scenario)
+			run.end(t)
+			if _, of := run.verdict(t); of[bug.checker] != "violated" || !strings.Contains(run.read("verdict.json"), `"known_flaw": "`+bug.id+`"`) {
+				t.Errorf("%s: want %s violated, and the bug named: %v", bug.release, bug.checker, of)
+			}
+		})
+		inSeries(t, bug.id+"-control", *runs, true, func(t *testing.T) {
+			on(t, bug.control, bug.scenario).heldBy(t, bug.checker)
+		})
+	}
+}
