@@ -73,8 +73,8 @@ broken: ## break a running Apache Kafka N times by containers and by commands, a
 attached: ## watch a real Apache Kafka: N rolling restarts must hold, N losses of records be found (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run 'RollingRestart|KafkaLoses' . -runs $(or $(N),10) -kafka $(or $(VERSION),4.4.0) -keep $(abspath $(or $(OUT),results/attached))
 
-apps: ## soak app on FastStream, kafka-python, Kafka Streams, Connect and others, N times each (15 minutes for each N; N=1, OUT=DIR; needs Python with venv, Java and Maven)
-	cd e2e/apps && go test -count=1 -v -timeout 0 -parallel 3 . -runs $(or $(N),1) -keep $(abspath $(or $(OUT),results/apps))
+apps: ## soak app on faulty services and their correct twins, and on FastStream, Kafka Streams, Connect and others, N times each (over an hour for each N; N=1, JOBS=3, ROWS=a regexp, OUT=DIR; needs PostgreSQL, Python with venv, Node.js, a JDK and Maven)
+	cd e2e/apps && go test -count=1 -v -timeout 0 -parallel $(or $(JOBS),3) -run 'TestApplications/$(ROWS)' . -runs $(or $(N),1) -keep $(abspath $(or $(OUT),results/apps))
 
 clients: ## Java's client, librdkafka, franz-go, kafka-go and kcat, on Soak's broker and on Apache Kafka; Kafka Streams on Soak's (a module of its own; needs Java and Maven)
 	tools/check.sh $@

@@ -1,169 +1,121 @@
-// Package apps_test runs soak app on applications whose faults are known, each with a control. It
-// is `make apps`, and no part of CI, where examples/app runs.
+// Package apps_test runs soak app on applications whose faults are known, each with a control.
+// TestEachFault is part of CI. TestApplications takes hours, and is `make apps`. One of its rows:
+//
+//	go test -v -timeout 0 -run 'Applications/^workers$' . -runs 1 -work /tmp/apps -keep /tmp/runs
 package apps_test
 
 import (
 	"flag"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 )
 
 var (
-	runs  = flag.Int("runs", 1, "how often each application is tested")
-	keep  = flag.String("keep", "", "the folder for the runs (default: a temporary one)")
-	kafka = flag.String("kafka", "4.4.0", "the release of Apache Kafka")
+	runs     = flag.Int("runs", 0, "how often TestApplications tests each application")
+	keep     = flag.String("keep", "", "the folder for the runs (default: a temporary one)")
+	kafka    = flag.String("kafka", "4.4.0", "the release of Apache Kafka")
+	prebuilt = flag.String("soak", "", "the soak program (default: it is built)")
+	reuse    = flag.String("work", "", "the folder for what the tests build and install (default: a temporary one)")
 )
 
 // work holds what the tests build and install.
 var work string
 
 func TestMain(m *testing.M) {
-	os.Setenv("SOAK_VERBOSE", "1") // the tests read the whole verdict
+	flag.Parse()
 	var err error
-	if work, err = os.MkdirTemp("", "soak-apps-"); err != nil {
+	if *reuse == "" {
+		work, err = os.MkdirTemp("", "soak-apps-")
+		defer os.RemoveAll(work)
+	} else if work, err = filepath.Abs(*reuse); err == nil {
+		err = os.MkdirAll(work, 0o755)
+	}
+	if err != nil {
 		fmt.Println(err)
 		os.Exit(1)
 	}
-	defer os.RemoveAll(work)
+	os.Setenv("SOAK_VERBOSE", "1") // the tests read the whole verdict
+	os.Setenv("PYTHONDONTWRITEBYTECODE", "1")
+	os.Setenv("NODE_PATH", work+"/node/node_modules")
+	defer func() { stopPostgres() }()
 	m.Run()
-}
-
-var (
-	preparing sync.Mutex
-	prepared  = map[string]string{}
-)
-
-// prepare runs a command once for all tests, and returns what it printed.
-func prepare(t *testing.T, command ...string) string {
-	t.Helper()
-	preparing.Lock()
-	defer preparing.Unlock()
-	key := strings.Join(command, " ")
-	if _, done := prepared[key]; !done {
-		cmd := exec.Command(command[0], command[1:]...)
-		cmd.Stderr = os.Stderr
-		out, err := cmd.Output()
-		if err != nil {
-			t.Fatalf("%s: %v\n%s", key, err, out)
-		}
-		prepared[key] = strings.TrimSpace(string(out))
-	}
-	return prepared[key]
-}
-
-// command makes the words behind the flags that all rows share.
-type command func(t *testing.T) []string
-
-func python(requirement, script string, args ...string) command {
-	return func(t *testing.T) []string {
-		env := filepath.Join(work, regexp.MustCompile(`\W`).ReplaceAllString(requirement, "-"))
-		prepare(t, "python3", "-m", "venv", env)
-		prepare(t, env+"/bin/pip", "install", "-q", "--disable-pip-version-check", requirement)
-		return append([]string{"--", env + "/bin/python", script}, args...)
-	}
-}
-
-func confluent(script string, args ...string) command {
-	return python("confluent-kafka", script, args...)
-}
-
-func jars(t *testing.T) string {
-	prepare(t, "mvn", "-q", "-B", "-f", "testdata/pom.xml", "dependency:copy-dependencies", "-DincludeScope=runtime", "-DoutputDirectory="+work+"/jars")
-	return work + "/jars"
-}
-
-func streams(t *testing.T) []string {
-	return []string{"--", "java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", jars(t) + "/*", "testdata/Copy.java", t.TempDir()}
-}
-
-func connect(t *testing.T) []string {
-	dir := t.TempDir()
-	return []string{"--read", "cat '" + dir + "/sink'", "--", "testdata/connect.sh", jars(t), dir}
-}
-
-func onKafka(c command) command {
-	return func(t *testing.T) []string {
-		home := prepare(t, "go", "run", "-C", "../kafka", "./jars", *kafka)
-		return append([]string{"--profile", "kafka", "--set", "home=" + home, "--set", "classpath=" + home}, c(t)...)
-	}
-}
-
-func service(args ...string) command {
-	return func(t *testing.T) []string {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		_, port, _ := net.SplitHostPort(l.Addr().String())
-		return append([]string{"--write", "curl -fsS http://" + l.Addr().String() + "/{token}"}, confluent("testdata/service.py", append([]string{port}, args...)...)(t)...)
-	}
 }
 
 const (
 	copies = "--input orders --output invoices"
 	once   = " --expect exactly-once"
 
-	examples = "../../examples/app/python/"
-
-	holds    = `(?m)^HOLDS`
-	lost     = `(?ms)^VIOLATED  app-no-loss.*^cause +`
-	repeated = `(?ms)^VIOLATED  app-no-duplicates.*^cause +`
-	ahead    = lost + "it committed the offset before"
+	holds     = `(?m)^HOLDS`
+	lost      = `(?ms)^VIOLATED  app-no-loss`
+	repeated  = `(?ms)^VIOLATED  app-no-duplicates`
+	reordered = `(?ms)^VIOLATED  app-order`
+	cause     = `.*^cause +`
 )
 
-// A fixed release is tested under the fault that finds the bug. FastStream 0.6.3 has another one,
-// which the fault ahead may find.
-var rows = []struct {
+// row is an application, and the verdict that it must get.
+type row struct {
 	name, flags string
 	command     command
-	want        string
-}{
-	{"confluent", copies, confluent(examples + "faulty.py"), ahead},
-	{"confluent-fixed", copies, confluent(examples + "fixed.py"), holds},
-	{"confluent-on-kafka", copies, onKafka(confluent(examples + "faulty.py")), ahead},
-	{"confluent-fixed-on-kafka", copies, onKafka(confluent(examples + "fixed.py")), holds},
-	{"faststream-0.6.2", copies, python("faststream[confluent]==0.6.2", "testdata/stream.py"), ahead},
-	{"faststream-0.6.3", copies + " --faults hold", python("faststream[confluent]==0.6.3", "testdata/stream.py"), holds},
-	{"kafka-python-2.2.8", copies, python("kafka-python==2.2.8", "testdata/kafka_python.py"), lost + "it resumed beyond its committed offset"},
-	{"kafka-python-2.2.9", copies + " --faults slow-offsets", python("kafka-python==2.2.9", "testdata/kafka_python.py"), holds},
-	{"connect-exactly-once", "--input orders" + once, connect, repeated + "it wrote the record to the sink"},
-	{"connect", "--input orders", connect, holds},
-	{"offsets-outside", copies + once, confluent("testdata/transactions.py", "outside"), repeated + "its transaction committed the record but not the offset"},
-	{"offsets-inside", copies + once, confluent("testdata/transactions.py"), holds},
-	{"streams", copies + once, streams, holds},
-	{"service", "--output events", service(), lost + "it accepted the record before"},
-	{"service-fixed", "--output events", service("flush"), holds},
-	{"filter", copies, confluent("testdata/odd.py", "filter"), `(?m)^INCONCLUSIVE.*A filter looks like loss`},
-	{"slow", copies, confluent("testdata/odd.py", "slow"), `(?ms)^HOLDS.*it is slow`},
-	{"hangs", copies + " --patience 20s", confluent("testdata/odd.py", "hangs"), `(?m)^INCONCLUSIVE.*stalled`},
+	want        string // a regular expression for the verdict
+	remedy      string // one for a part of its remedy; "" accepts any, or none
+}
+
+// run tests the row's application, and returns the run folder. What Soak printed is beside it.
+func (r row) run(t *testing.T) (folder string) {
+	out := t.TempDir()
+	if *keep != "" {
+		err := os.MkdirAll(*keep, 0o755)
+		if err == nil {
+			out, err = os.MkdirTemp(*keep, r.name+"-")
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	output, err := os.Create(filepath.Join(out, "output.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer output.Close()
+	cmd := exec.Command(soak(t), slices.Concat([]string{"app", "--out", out}, strings.Fields(r.flags), r.command(t))...)
+	cmd.Stdout, cmd.Stderr = output, output
+	began := time.Now()
+	ended := cmd.Run()
+	t.Logf("took %s: %s", time.Since(began).Round(time.Second), output.Name())
+	said, err := os.ReadFile(output.Name())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !regexp.MustCompile(r.want).Match(said) {
+		t.Errorf("%v; want %s in:\n%s", ended, r.want, said)
+	} else if r.remedy != "" && !regexp.MustCompile(r.remedy).MatchString(remedies(said)) {
+		t.Errorf("want a remedy with %s in:\n%s", r.remedy, said)
+	}
+	return filepath.Join(out, "latest")
+}
+
+// remedies are those of a verdict, as one line.
+func remedies(verdict []byte) string {
+	found := regexp.MustCompile(`(?m)^remedy .*(\n  +.*)*`).FindAllString(string(verdict), -1)
+	return strings.Join(strings.Fields(strings.Join(found, " ")), " ")
 }
 
 func TestApplications(t *testing.T) {
-	soak := filepath.Join(work, "soak")
-	prepare(t, "go", "build", "-C", "../..", "-o", soak, "./cmd/soak")
-	for _, row := range rows {
-		for n := range *runs {
-			t.Run(fmt.Sprint(row.name, "/", n+1), func(t *testing.T) {
+	if *runs == 0 {
+		t.Skip("this is make apps")
+	}
+	for n := range *runs {
+		for _, r := range slices.Concat(pairs, frameworks) {
+			t.Run(fmt.Sprint(r.name, "/", n+1), func(t *testing.T) {
 				t.Parallel()
-				out := *keep
-				if out == "" {
-					out = t.TempDir()
-				}
-				args := append(append([]string{"app", "--out", out}, strings.Fields(row.flags)...), row.command(t)...)
-				began := time.Now()
-				said, err := exec.Command(soak, args...).CombinedOutput()
-				if t.Logf("took %s", time.Since(began).Round(time.Second)); !regexp.MustCompile(row.want).Match(said) {
-					t.Errorf("%v; want %s in:\n%s", err, row.want, said)
-				}
+				r.run(t)
 			})
 		}
 	}

@@ -1,0 +1,56 @@
+package apps_test
+
+const (
+	py      = "testdata/python/"
+	samples = "testdata/samples/"
+
+	databaseExample = "../../examples/app-database/"
+
+	sink        = "--input orders"
+	priced      = " --sample " + samples + "order.json"
+	avro        = sink + " --sample " + samples + "order.avro"
+	ordered     = copies + " --keys 6 --ordered"
+	twice       = copies + " --instances 2"
+	deadLetters = copies + priced + " --invalid " + samples + "invalid.json --dead-letters orders-dlq"
+	joins       = "--input orders,payments --output shipments --join --key {token}" +
+		" --sample orders=" + samples + "order.json --sample payments=" + samples + "payment.json"
+)
+
+// pairs are ordinary services, most as a faulty program and its correct twin. The flags describe
+// the application, and never name a fault: Soak must find the bug without a hint.
+var pairs = []row{
+	{"shutdown", copies, kafkajs("shutdown.js"), lost, ""},
+	{"shutdown-fixed", copies, kafkajs("shutdown.js", "fixed"), holds, ""},
+	{"error-handler", sink, withDatabase("bills", spring("Sink")), lost, ""},
+	{"error-handler-fixed", sink, withDatabase("bills", spring("Sink", "fixed")), holds, ""},
+	{"workers", copies, golang("workers"), lost, ""},
+	{"workers-fixed", copies, golang("workers", "fixed"), holds, ""},
+	{"read-message", sink, withDatabase("bills", golang("read-message")), lost, ""},
+	{"read-message-fixed", sink, withDatabase("bills", golang("read-message", "fixed")), holds, ""},
+	{"marker", sink + once, withDatabase("ledger", kafkajs("marker.js")), lost, ""},
+	{"marker-fixed", sink + once, withDatabase("ledger", kafkajs("marker.js", "fixed")), holds, ""},
+	{"dual-write", copies, withDatabase("bills", confluent(py+"dual_write.py")), lost, ""},
+	{"dual-write-fixed", copies, withDatabase("bills", confluent(py+"dual_write.py", "fixed")), holds, ""},
+	{"batcher", twice, confluent(py + "batcher.py"), lost, ""},
+	{"batcher-fixed", twice, confluent(py+"batcher.py", "fixed"), holds, ""},
+	{"dead-letters", deadLetters, confluent(py + "dead_letters.py"), lost, ""},
+	{"dead-letters-fixed", deadLetters, confluent(py+"dead_letters.py", "fixed"), holds, ""},
+	{"own-offsets", sink + once, withDatabase("ledger", confluent(py+"own_offsets.py")), repeated, ""},
+	{"own-offsets-fixed", sink + once, withDatabase("ledger", confluent(py+"own_offsets.py", "fixed")), holds, ""},
+	{"concurrent", ordered, kafkajs("concurrent.js"), reordered, ""},
+	{"concurrent-fixed", ordered, kafkajs("concurrent.js", "fixed"), holds, ""},
+	{"avro-sink", avro, withDatabase("bills", confluent(py+"avro_sink.py")), lost, ""},
+	{"avro-sink-fixed", avro, withDatabase("bills", confluent(py+"avro_sink.py", "fixed")), holds, ""},
+	{"charge", sink + once, withPayments(golang("charge")), repeated, ""},
+	{"charge-fixed", sink + once, withPayments(golang("charge", "fixed")), holds, ""},
+	{"database-example", sink, withDatabase("bills", confluent(databaseExample+"faulty.py")), lost, ""},
+	{"database-example-fixed", sink, withDatabase("bills", confluent(databaseExample+"fixed.py")), holds, ""},
+
+	// These are correct, but easy to accuse or hard to feed.
+	{"leases", copies, withDatabase("bills", confluent(py+"dual_write.py", "fixed", "leases")), holds, ""},
+	{"two-phase", copies + once, withFolder(golang("two-phase")), holds, ""},
+	{"uuid", sink + once + " --sample " + samples + "event.json", withDatabase("events", confluent(py+"uuid_sink.py")), holds, ""},
+	{"join", joins, withDatabase("", confluent(py+"join.py")), holds, ""},
+	{"type-header", copies + priced + " --header __TypeId__=order", spring("Typed"), holds, ""},
+	{"health-port", twice, golang("health", "127.0.0.1:{port}"), holds, ""},
+}
