@@ -35,7 +35,7 @@ manual() {
   cp README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md "$1/"
   cp -R docs/*.md docs/pictures docs/recipes "$1/docs/"
   # The examples that the pages run, without what somebody has built or run in their folders.
-  find examples/app examples/workload -name results -prune -o -name '.*' -prune -o -type f \
+  find examples/app examples/app-database examples/workload -name results -prune -o -name '.*' -prune -o -type f \
     \( -name '*.go' -o -name '*.py' -o -name README.md -o -name 'go.*' \) -print | tar -cf - -T - | tar -C "$1" -xf -
 }
 
