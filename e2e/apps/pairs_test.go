@@ -46,6 +46,18 @@ var pairs = []row{
 	{"database-example", sink, withDatabase("bills", confluent(databaseExample+"faulty.py")), lost, ""},
 	{"database-example-fixed", sink, withDatabase("bills", confluent(databaseExample+"fixed.py")), holds, ""},
 
+	// No fault was designed for these. Each program cites the report that it follows.
+	{"uncommitted", sink, withDatabase("bills", golang("uncommitted")), lost, ""},
+	{"uncommitted-fixed", sink, withDatabase("bills", golang("uncommitted", "fixed")), holds, ""},
+	{"off-by-one", copies + once, confluent(py + "off_by_one.py"), repeated, ""},
+	{"off-by-one-fixed", copies + once, confluent(py+"off_by_one.py", "fixed"), holds, ""},
+	{"cursor", twice, withDatabase("", confluent(py+"cursor.py")), lost, ""},
+	{"cursor-fixed", twice, withDatabase("", confluent(py+"cursor.py", "fixed")), holds, ""},
+	{"retries", ordered, confluent(py + "retries.py"), reordered, ""},
+	{"retries-fixed", ordered, confluent(py+"retries.py", "fixed"), holds, ""},
+	{"unfenced", twice + once, spring("Unfenced"), repeated, ""},
+	{"unfenced-fixed", twice + once, spring("Unfenced", "fixed"), holds, ""},
+
 	// These are correct, but easy to accuse or hard to feed.
 	{"leases", copies, withDatabase("bills", confluent(py+"dual_write.py", "fixed", "leases")), holds, ""},
 	{"two-phase", copies + once, withFolder(golang("two-phase")), holds, ""},

@@ -1,5 +1,5 @@
 // Command services is the test applications that are written in Go. They are one program, so that
-// the tests link only once. Each reads the topic orders, and exits at an error.
+// the tests link only once. Each reads the topic orders. Most exit at an error.
 //
 //	services NAME [fixed] [ADDRESS]
 //
@@ -38,6 +38,7 @@ var services = map[string]func(service, context.Context){
 	"read-message": service.readMessage,
 	"transact":     service.transact,
 	"two-phase":    service.twoPhase,
+	"uncommitted":  service.uncommitted,
 	"workers":      service.workers,
 }
 
