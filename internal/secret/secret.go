@@ -1,47 +1,50 @@
-// Package secret finds passwords by their names, so that run folders can be shared. It cannot find
-// one that stands alone.
+// Package secret finds passwords by their names and places, so that run folders can be shared. A
+// Set remembers those of a command, and then also finds them where they stand alone.
+//
+//	s := secret.Find(os.Args, os.Environ())
+//	fmt.Println(s.Hide(line))
 package secret
 
 import (
-	"regexp"
+	"cmp"
+	"slices"
 	"strings"
 )
 
 // Mask stands for a secret in a command or a log.
 const Mask = "***"
 
-const secretName = `[\w.-]*(?:password|passwd|secret|api[_.-]?key|access[_.-]?key|[_.-]token)[\w.-]*`
-
-var (
-	secrets = []*regexp.Regexp{
-		regexp.MustCompile(`(://[^/:@\s]*:)[^@\s]+(@)`),
-		regexp.MustCompile(`(?i)(` + secretName + `["']?\s?[=:]\s?["']?|--` + secretName + ` +|\bBearer +)[^\s"'&;{$][^\s"'&;]*()`),
-	}
-	secretFlag = regexp.MustCompile(`(?i)^--` + secretName + `$`)
-	suspicious = []string{"://", "passw", "secret", "key", "token", "bearer"}
-)
-
-// Hide replaces what looks like a password: in a URL, or behind a name that says so.
+// Hide replaces what looks like a password: in a URL, or behind a name that says so. A value named
+// only "token" stays, as it may be the token of a record.
 func Hide(text string) string {
-	lower := strings.ToLower(text)
-	for _, word := range suspicious { // the patterns are slow
-		if strings.Contains(lower, word) {
-			for _, s := range secrets {
-				text = s.ReplaceAllString(text, "${1}"+Mask+"${2}")
-			}
-			break
-		}
-	}
-	return text
+	return masked(text, finder{}.inText(text), 0, len(text))
 }
 
 // HideAll is Hide for the words of a command.
-func HideAll(words []string) (hidden []string) {
-	for i, w := range words {
-		if i > 0 && secretFlag.MatchString(words[i-1]) {
-			w = Mask
-		}
-		hidden = append(hidden, Hide(w))
+func HideAll(words []string) []string { return Find(words, nil).HideAll(words) }
+
+// span is the place of a secret in a text.
+type span struct {
+	from, to int
+	value    string // without the quotes and escapes of a shell
+	user     string // whose password it is, if the text says so
+}
+
+// masked is text[from:to] with one Mask for each stretch of secrets.
+func masked(text string, spans []span, from, to int) string {
+	if len(spans) == 0 {
+		return text[from:to]
 	}
-	return hidden
+	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.from, b.from) })
+	var out strings.Builder
+	for _, s := range spans {
+		if s.to <= from || s.from >= to {
+			continue
+		}
+		if s.from > from || out.Len() == 0 {
+			out.WriteString(text[from:max(from, s.from)] + Mask)
+		}
+		from = min(s.to, to)
+	}
+	return out.String() + text[from:to]
 }

@@ -7,8 +7,8 @@ import (
 )
 
 func TestPasswordsAreHidden(t *testing.T) {
-	got := HideAll([]string{"psql postgres://me:pw@db/x", "PGPASSWORD=pw psql", "--api-key", "pw", `{"client_secret": "pw"}`, "./emit token={token}", "--token", "{token}"})
-	want := []string{"psql postgres://me:***@db/x", "PGPASSWORD=*** psql", "--api-key", "***", `{"client_secret": "***"}`, "./emit token={token}", "--token", "{token}"}
+	got := HideAll([]string{"psql postgres://me:pw@db/x", "--read", "PGPASSWORD=pw psql", "--api-key", "pw", `{"client_secret": "pw"}`, "./emit token={token}", "--token", "{token}"})
+	want := []string{"psql postgres://me:***@db/x", "--read", "PGPASSWORD=*** psql", "--api-key", "***", `{"client_secret": "***"}`, "./emit token={token}", "--token", "{token}"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got  %q\nwant %q", got, want)
 	}
