@@ -23,7 +23,7 @@ func (r *Run) storeInputs() error {
 	if p := r.o.Server; p != nil && p.Source != "" {
 		files[again.Profile] = []byte(secret.HideInYAML(p.Source))
 	}
-	if a := r.o.App; a != nil && secret.Hide(string(a.Sample())) == string(a.Sample()) {
+	if a := r.o.App; a != nil {
 		files[again.Sample] = a.Sample()
 	}
 	for name, data := range files {

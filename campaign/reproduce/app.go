@@ -16,6 +16,9 @@ var (
 	withoutValue = []string{"json", "quiet", "verbose"}
 )
 
+// replaceable are those that soak reproduce has too: they name commands and files.
+var replaceable = []string{"read", "write", "kill", "sample"}
+
 // chooseApp takes an application's test from the run's command line.
 func (c *Case) chooseApp(ch Changes) error {
 	if c.run.App == nil {
@@ -34,11 +37,13 @@ func (c *Case) chooseApp(ch Changes) error {
 		switch _, given := ch.AppFlags[name]; {
 		case given:
 			continue
+		case strings.Contains(value, secret.Mask) && !slices.Contains(replaceable, name):
+			return problem("run soak app again, with the secret instead of "+secret.Mask, "the run had a secret in %s, and did not keep it", shell.Command("--"+name, value))
 		case strings.Contains(value, secret.Mask):
-			return problem("--"+name+" VALUE", "the run had a secret in --%s, and did not keep it", name)
+			return problem("--"+name+" VALUE", "the run had a secret in --%s, and did not keep it: %s", name, shell.Command(value))
 		case name == "sample" && exists(c.file(again.Sample)):
 			value = c.file(again.Sample)
-		case slices.Contains([]string{"read", "write", "kill", "sample"}, name):
+		case slices.Contains(replaceable, name):
 			c.foreign = append(c.foreign, shell.Command("--"+name, value))
 		}
 		c.app = append(c.app, "--"+name+"="+value)

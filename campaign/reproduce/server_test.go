@@ -72,6 +72,8 @@ func TestFlagsReplaceWhatARunSays(t *testing.T) {
 		"a secret":       {run: mine, profile: secret.HideInYAML(ownProfile), want: "--set token=VALUE, or --profile FILE"},
 		"a secret, given": {run: mine, profile: secret.HideInYAML(ownProfile), changes: Changes{Set: set{"token": "t"}},
 			want: "--driver=process --profile=RUN/profile.yaml --set=binary=./broker --set=token=t", asks: true},
+		"a secret in another flag": {run: history.Run{Driver: "process", App: &history.App{}, Command: strings.Fields("soak app --key pwd=*** -- ./app")},
+			want: "run soak app again, with the secret instead of ***"},
 		"an application's secret": {run: app, want: "give it last, behind --"},
 		"an application":          {run: app, changes: Changes{Command: []string{"./fixed"}}, want: "--driver=process --input=in --read=cat -- ./fixed", asks: true},
 	} {

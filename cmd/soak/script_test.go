@@ -23,7 +23,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"soak": main, "soakcode": soakcode, "foreign": foreignServer})
+	testscript.Main(m, map[string]func(){"soak": main, "soakcode": soakcode, "foreign": foreignServer, "talkative": talkative})
 }
 
 // foreignServer is the reference broker with the quirks of another server.

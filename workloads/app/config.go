@@ -63,6 +63,7 @@ type Test struct {
 	key, value token.Sample
 	sample     []byte // as its file has it
 	errors     map[history.Request]*kerr.Error
+	secrets    *secret.Set // known from Describe on
 }
 
 func problem(hint, format string, args ...any) error {
@@ -74,7 +75,7 @@ func New(c Config) (*Test, error) {
 	c.Expect, c.Partitions, c.Patience = cmp.Or(c.Expect, history.AtLeastOnce), cmp.Or(c.Partitions, defaultPartitions), cmp.Or(c.Patience, time.Minute)
 	t := &Test{c: c}
 	if err := cmp.Or(c.checkEnds(), c.checkTopics(), c.checkFaults(), t.readErrors(), t.readSample(), c.checkCommand()); err != nil {
-		return nil, err
+		return nil, t.hideError(err)
 	}
 	return t, nil
 }
@@ -203,8 +204,8 @@ func readAtMost(path string, most int64) ([]byte, error) {
 	return data, err
 }
 
-// Sample is the content of the sample's file; nil without one.
-func (t *Test) Sample() []byte { return t.sample }
+// Sample is the content of the sample's file; nil without one, or if it holds a secret.
+func (t *Test) Sample() []byte { return t.shareable(t.sample) }
 
 // Cluster says what the test needs of its cluster: the topics, the partitions of each, and the
 // first node's port or 0.
@@ -216,13 +217,14 @@ func (t *Test) Cluster() (topics []string, partitions, port int) {
 // in its command line.
 func (t *Test) Describe(run *history.Run) {
 	a := &history.App{
-		Command: secret.HideAll(t.c.Command), Promise: t.c.Expect, Inputs: t.c.Inputs, Outputs: slices.Clone(t.c.Outputs),
+		Promise: t.c.Expect, Inputs: t.c.Inputs, Outputs: slices.Clone(t.c.Outputs),
 		TokenPrefix: string(token.PrefixOf(run.ID)),
 	}
 	if t.c.Read != "" {
 		a.Outputs = append(a.Outputs, history.AppSink)
 	}
-	run.App, run.Command = a, secret.HideAll(run.Command)
+	run.App = a
+	t.hideSecrets(run)
 	for _, kind := range []history.PayloadKind{history.KindAppInput, history.KindAppOutput, history.KindAppRequest, history.KindAppEvent} {
 		run.Payloads = append(run.Payloads, history.PayloadUse{Kind: kind})
 	}

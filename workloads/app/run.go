@@ -63,9 +63,10 @@ type trial struct {
 // Run tests the application, and returns its description with what was learnt. A test that cannot
 // go on is no error: the description says why. An application that does not start is a *StartError.
 func (t *Test) Run(ctx context.Context, env Env, described history.App) (history.App, error) {
+	env = t.hiding(env)
 	r := &trial{Test: t, env: env, ctx: ctx, app: described, began: time.Now(), tokens: token.Prefix(described.TokenPrefix)}
 	var err error
-	if r.log, err = child.CreateLog(env.Log); err != nil {
+	if r.log, err = child.CreateLog(env.Log, t.secrets); err != nil {
 		return described, fmt.Errorf("creating the application's log: %w", err)
 	}
 	err = r.run()
@@ -76,7 +77,7 @@ func (t *Test) Run(ctx context.Context, env Env, described history.App) (history
 	if ctx.Err() != nil {
 		err = nil // the run's description tells of the signal
 	}
-	return r.app, errors.Join(err, r.log.Close())
+	return t.withoutSecrets(r.app), t.hideError(errors.Join(err, r.log.Close()))
 }
 
 // gaveUp ends a test that has begun.

@@ -92,7 +92,7 @@ func TestAShellCommandFailsWithItsLastWordsOrIsKilled(t *testing.T) {
 
 func TestALongLogKeepsItsBeginningAndItsEnd(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "logs", "app.log")
-	l, err := CreateLog(path)
+	l, err := CreateLog(path, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,6 +20,8 @@ const (
 	maxHead = 16 << 20
 	maxLine = 2 << 10
 	maxTail = 2000
+	// maxRead is how much of a line is searched for secrets, as the cut may go through one.
+	maxRead = 8 << 10
 	// A program that logs without end is read at this many lines a second, once the head is full. It
 	// would otherwise take the processor from the cluster.
 	floodRate = 20_000
@@ -32,6 +34,8 @@ type line struct {
 
 // Log is the output of all boots of an application. It is safe for concurrent use.
 type Log struct {
+	secrets *secret.Set
+
 	mu      sync.Mutex
 	file    *os.File
 	err     error
@@ -41,18 +45,18 @@ type Log struct {
 	inHead  int
 }
 
-// CreateLog makes the file, and its folder.
-func CreateLog(path string) (*Log, error) {
+// CreateLog makes the file, and its folder. No line of the log has one of the secrets.
+func CreateLog(path string, secrets *secret.Set) (*Log, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return nil, err
 	}
 	file, err := os.Create(path)
-	return &Log{file: file}, err
+	return &Log{secrets: secrets, file: file}, err
 }
 
 // Follow adds the lines of r until it ends. The rest of a long line is left out.
 func (l *Log) Follow(r io.Reader) {
-	in, rest := bufio.NewReaderSize(r, maxLine), false
+	in, rest := bufio.NewReaderSize(r, maxRead), false
 	for n := 1; ; n++ {
 		text, err := in.ReadSlice('\n')
 		if len(text) > 0 && !rest {
@@ -92,7 +96,7 @@ func (l *Log) add(text string) {
 func (l *Log) write(x line) {
 	if l.err == nil {
 		var n int
-		n, l.err = fmt.Fprintln(l.file, x.at.UTC().Format("2006-01-02T15:04:05.000Z"), plain(x.text))
+		n, l.err = fmt.Fprintln(l.file, x.at.UTC().Format("2006-01-02T15:04:05.000Z"), l.shown(x))
 		l.written += n
 	}
 }
@@ -102,7 +106,7 @@ func (l *Log) Last(n int) (texts []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i := l.lines - 1; i >= max(0, l.lines-maxTail) && len(texts) < n; i-- {
-		if text := plain(l.tail[i%maxTail].text); text != "" && !strings.HasPrefix(text, ownLine) {
+		if text := l.shown(l.tail[i%maxTail]); text != "" && !strings.HasPrefix(text, ownLine) {
 			texts = append([]string{text}, texts...)
 		}
 	}
@@ -125,9 +129,14 @@ func (l *Log) Close() error {
 	return err
 }
 
+func (l *Log) shown(x line) string {
+	text := plain(x.text)
+	return strings.ToValidUTF8(l.secrets.Excerpt(text, 0, min(len(text), maxLine)), "")
+}
+
 var colours = regexp.MustCompile("\x1b\\[[0-9;?]*[A-Za-z]")
 
-// plain makes a line harmless for a terminal, and hides its passwords.
+// plain makes a line harmless for a terminal.
 func plain(text string) string {
 	text = strings.Map(func(r rune) rune {
 		if r < ' ' && r != '\t' || r >= 0x7f && r < 0xa0 {
@@ -135,7 +144,7 @@ func plain(text string) string {
 		}
 		return r
 	}, colours.ReplaceAllString(strings.ToValidUTF8(text, "?"), ""))
-	return secret.Hide(strings.TrimRight(text, " \t"))
+	return strings.TrimRight(text, " \t")
 }
 
 // lastWords keeps the end of what a short command says.
@@ -145,20 +154,27 @@ type lastWords struct {
 }
 
 func (w *lastWords) Write(p []byte) (int, error) {
-	const most = 300
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.text = append(w.text, p[max(0, len(p)-most):]...)
-	w.text = w.text[max(0, len(w.text)-most):]
+	w.text = append(w.text, p[max(0, len(p)-maxRead):]...)
+	w.text = w.text[max(0, len(w.text)-maxRead):]
 	return len(p), nil
 }
 
 // String is ": " and the words, or "".
 func (w *lastWords) String() string {
+	const most = 300
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if text := plain(strings.Join(strings.Fields(string(w.text)), " ")); text != "" {
-		return ": " + text
+	text := secret.Hide(plain(strings.Join(strings.Fields(string(w.text)), " ")))
+	if len(text) > most {
+		// The caller hides secrets by their values, and would not know the end of one.
+		if _, text, _ = strings.Cut(text[len(text)-most-1:], " "); text == "" {
+			text = "…"
+		}
 	}
-	return ""
+	if text == "" {
+		return ""
+	}
+	return ": " + text
 }
