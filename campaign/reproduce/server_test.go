@@ -59,6 +59,8 @@ func TestFlagsReplaceWhatARunSays(t *testing.T) {
 		want    string // the flags, or the error's hint
 		asks    bool
 	}{
+		"an attached cluster": {run: history.Run{Attached: &history.Attached{}}, want: "watch the cluster again while you repeat what disturbed it"},
+
 		"a missing path": {run: kafka, want: "--release 4.3.0, or --set home=PATH"},
 		"another driver": {run: kafka, changes: Changes{Driver: "docker"}, want: "name the build too, by --release, --image or --set"},
 		"a release":      {run: kafka, changes: Changes{Release: "4.3.1"}, want: "--profile=kafka --release=4.3.1"},
