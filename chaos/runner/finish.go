@@ -123,6 +123,6 @@ func bounded(d time.Duration, fn func(context.Context) error) error {
 	case err := <-done:
 		return err
 	case <-guard.C:
-		return fmt.Errorf("no answer after %v", d+overrun)
+		return fmt.Errorf("no answer after %v", (d + overrun).Round(time.Millisecond))
 	}
 }
