@@ -14,6 +14,7 @@ const (
 	MoveShrinksISR      Sign = "the reassignment ends with too few replicas in sync"
 	MaxTimestampWrong   Sign = "the offset or epoch in the response is not that of the timestamp's record"
 	LogManagerFails     Sign = "`Error starting LogManager` after a kill"
+	RenouncingFails     Sign = "the fatal fault `exception while renouncing leadership`"
 	LateEndTxn          Sign = "an earlier transaction's EndTxn arrived during the broken one"
 	DeposedAcknowledges Sign = "the coordinator of the lost commit was frozen or cut off"
 	LossyLeader         Sign = "the records were lost in that power loss"
@@ -70,6 +71,12 @@ var table = []Bug{
 		ID: "KAFKA-14884", fixed: release{3, 6, 0}, scenario: "late-writes",
 		What: "a late write opens a transaction that hangs",
 		Sign: LateWriteStays, Triggers: []Trigger{OlderDelays, LateWrites},
+	},
+	{
+		// This is the oldest release whose source was read.
+		ID: "KAFKA-14946", from: release{3, 3, 1}, fixed: release{3, 4, 1}, kraft: true,
+		What: "an active controller that is deposed crashes with a NullPointerException",
+		Sign: RenouncingFails,
 	},
 	{
 		ID: "KAFKA-15653", from: release{3, 6, 0}, fixed: release{3, 6, 1}, scenario: "compressed",

@@ -29,6 +29,7 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.MoveShrinksISR:      func(x exhibit) bool { return x.is(KindMoveBelowMinISR) },
 	kafkabugs.MaxTimestampWrong:   exhibit.maxTimestampWrong,
 	kafkabugs.LogManagerFails:     exhibit.logManagerFails,
+	kafkabugs.RenouncingFails:     exhibit.renouncingFails,
 	kafkabugs.LateEndTxn:          func(x exhibit) bool { return x.blames(history.RequestEndTxn) },
 	kafkabugs.DeposedAcknowledges: exhibit.deposedAcknowledges,
 	kafkabugs.LossyLeader:         func(x exhibit) bool { return x.losesRecords() && x.has(LedAfterPowerLoss) },
@@ -133,6 +134,10 @@ func (x exhibit) logManagerFails() bool {
 	return strings.Contains(x.Sentence, "Error starting LogManager") && !smallIndex(x.in.Run) &&
 		x.after(func(f *history.Fault) bool { return hit(f) && chaos.Does(f.Kind, chaos.Ending, chaos.Cycling) }) &&
 		!x.after(func(f *history.Fault) bool { return hit(f) && chaos.Does(f.Kind, chaos.Rotting) })
+}
+
+func (x exhibit) renouncingFails() bool {
+	return x.is(KindFatal) && strings.Contains(x.Sentence, "exception while renouncing leadership")
 }
 
 func (x exhibit) deposedAcknowledges() bool {

@@ -119,6 +119,11 @@ var signCases = []struct {
 		v.Sentence = "Encountered fatal fault: Error starting LogManager"
 		return v
 	}},
+	{"KAFKA-14946", "3.4.0", "3.4.1", func(s *signStory) judge.Violation {
+		v := s.violation(judge.KindFatal)
+		v.Sentence = "Encountered fatal fault: exception while " + either(s, "renouncing", "claiming") + " leadership"
+		return v
+	}},
 	{"KAFKA-20634", "4.3.0", "4.3.1", func(s *signStory) judge.Violation {
 		f := s.fault(either(s, chaos.Partition, chaos.Kill))
 		v := s.violation(judge.KindOffsetLost, s.does(&history.OffsetCommitOp{Attempt: history.Attempt{Request: history.RequestOffsetCommit}}))
