@@ -278,6 +278,7 @@ func (l *Loop) advance() {
 	for {
 		phase := l.run.Phase.Name
 		l.run.Wake = math.MaxInt64
+		l.keepOutlookFresh()
 		switch phase {
 		case PhaseStart:
 			l.advanceStart()

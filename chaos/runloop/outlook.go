@@ -47,6 +47,14 @@ func (l *Loop) outlook() (left time.Duration, overdue string) {
 	return 0, ""
 }
 
+// keepOutlookFresh asks for a tick each second. The loop learns the time only from its inputs, and
+// a wait may have none. Simulated runs must repeat with the ticks that they had.
+func (l *Loop) keepOutlookFresh() {
+	if !l.c.Simulated {
+		l.run.WakeAt(l.now + second)
+	}
+}
+
 func (l *Loop) loadOutlook() (left time.Duration, overdue string) {
 	elapsed := time.Duration(l.now - l.loadFrom)
 	load := time.Duration(l.s.Intervals-l.counted) * l.s.ElectionInterval

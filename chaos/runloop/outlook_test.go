@@ -30,6 +30,31 @@ func TestTheTimeLeftNeverStandsStill(t *testing.T) {
 	}
 }
 
+// Nothing reaches the loop while a workload waits for a transaction that hangs.
+func TestAWaitWithoutInputsIsNamed(t *testing.T) {
+	f := newFake(t, resolved(t, "healthy", scenario.Flags{Intervals: 10}), 1)
+	f.after(second, func() { f.step(ActorsStarted{}) })
+	var waited string
+	f.at = func(now int64, f *fake) {
+		s := f.loop.Status()
+		if now-s.Now > second {
+			t.Fatalf("%v left for %v", s.Left, time.Duration(now-s.Now))
+		}
+		if s.Phase == PhaseDrain && waited == "" {
+			waited = "nothing"
+			f.queue = nil
+			f.after(2*worthTelling, func() {
+				waited = f.loop.Status().Overdue
+				f.step(ActorsFinished{})
+			})
+		}
+	}
+	f.run(10 * time.Minute)
+	if waited != "the workloads' final reads" {
+		t.Errorf("it waited for %q", waited)
+	}
+}
+
 // After the restart of all nodes, nobody has said yet that the leaders of before are gone.
 func TestABrokerThatDoesNotRespondIsWaitedFor(t *testing.T) {
 	l, _ := starting(t, 0, 3)
