@@ -67,6 +67,7 @@ var shipped = []*judge.Entry{
 	responses.Responses,
 	app.NoLoss,
 	app.NoDuplicates,
+	app.Order,
 	app.Coverage,
 }
 

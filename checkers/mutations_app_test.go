@@ -34,4 +34,12 @@ func loseAnOutput(s *judgetest.Story) {
 
 func repeatAnOutput(s *judgetest.Story) { s.Ops = append(s.Ops, new(*lastOwed(s))) }
 
+func reverseTheOutput(s *judgetest.Story) {
+	for _, op := range s.Ops {
+		if out, is := op.Payload().(*history.AppOutputOp); is {
+			out.At.Offset = 1<<20 - out.At.Offset
+		}
+	}
+}
+
 func missAFault(s *judgetest.Story) { s.Faults[0].Effective = 0 }

@@ -3,6 +3,7 @@ package checkers
 import (
 	"slices"
 
+	"soak/checkers/internal/app"
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
@@ -27,6 +28,7 @@ var mutations = map[string][]judgetest.Mutation{
 	},
 	AppNoLoss:       {{Name: "a record does not come out", Kind: KindAppLost, Change: loseAnOutput}},
 	AppNoDuplicates: {{Name: "a record comes out twice", Kind: KindAppRepeated, Change: repeatAnOutput}},
+	app.OrderID:     {{Name: "the output is in reverse order", Kind: judge.KindAppReordered, Change: reverseTheOutput}},
 	AppCoverage:     {{Name: "a fault does not hit", Kind: "", Change: missAFault}},
 	NoDuplicates:    {{Name: "records are stored again", Kind: KindDuplicate, Change: eachOp(isFinalRead, storeAgain)}},
 	RecordOrder: {

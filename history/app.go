@@ -1,9 +1,11 @@
 package history
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 )
 
 // Promise is what an application says of its delivery.
@@ -24,6 +26,13 @@ type App struct {
 	Inputs      []string `json:"inputs,omitempty"` // topics; none: a command hands the tokens over
 	Outputs     []string `json:"outputs"`          // topics, and AppSink
 	TokenPrefix string   `json:"token_prefix"`
+	// UUIDPrefix begins the tokens if the input has them only in the form of a UUID.
+	UUIDPrefix   string   `json:"uuid_prefix,omitempty"`
+	DeadLetters  string   `json:"dead_letters,omitempty"` // one of Outputs
+	Dependencies []string `json:"dependencies,omitempty"` // their names
+	Instances    int      `json:"instances,omitempty"`    // 0: one
+	Ordered      bool     `json:"ordered,omitempty"`      // it promises order by key
+	Chosen       bool     `json:"chosen,omitempty"`       // the user has named the faults
 
 	// The rest is known when the run has ended.
 	Faults   []AppFault `json:"faults,omitempty"`   // all that were planned, in order
@@ -41,12 +50,16 @@ const AppSink = "the sink"
 const AppLog = "logs/app.log"
 
 // Token is the text of the token with this number.
-func (a *App) Token(number int) string { return fmt.Sprintf("%s%06d", a.TokenPrefix, number) }
+func (a *App) Token(number int) string {
+	return fmt.Sprintf("%s%06d", cmp.Or(a.UUIDPrefix, a.TokenPrefix), number)
+}
 
 // AppFault is a fault that was planned for an application.
 type AppFault struct {
 	Name string `json:"name"`
 	ID   int    `json:"id,omitempty"` // of its Fault; 0: it was not tried
+	// Target tells apart the faults of one name, as "write 2 to db".
+	Target string `json:"target,omitempty"`
 	// Missed says why it was not tried, or did not hit.
 	Missed string `json:"missed,omitempty"`
 	// Needed is set if the run proves too little without a hit.
@@ -59,6 +72,7 @@ const (
 	KindAppOutput  PayloadKind = "app-output"
 	KindAppRequest PayloadKind = "app-request"
 	KindAppEvent   PayloadKind = "app-event"
+	KindAppWrite   PayloadKind = "app-write"
 )
 
 // AppInputOp is a token that Soak gave the application. Only one that is ok is owed.
@@ -66,8 +80,13 @@ type AppInputOp struct {
 	Token int `json:"token"`
 	// At is its place in an input topic. Without a topic, a command handed it over.
 	At PartitionOffset `json:"at,omitzero"`
-	// Probe is set before the application is known to be ready. It may skip such a token.
+	// Probe is set if the application may skip the token: it is not known to be ready, or the
+	// record is invalid and has no place to go.
 	Probe bool `json:"probe,omitempty"`
+	// Sample numbers the user's samples from 0. Each may take its own way through the application.
+	Sample  int  `json:"sample,omitempty"`
+	Invalid bool `json:"invalid,omitempty"`
+	Key     int  `json:"key,omitempty"` // from 1, if keys repeat
 }
 
 // PayloadKind implements Payload.
@@ -89,12 +108,15 @@ func (p *AppInputOp) Describe(*Operation) (asked, answered string) {
 
 // AppOutputOp is a token that Soak found in the application's output.
 type AppOutputOp struct {
-	Token int             `json:"token"`
-	At    PartitionOffset `json:"at"` // of a sink, only its Topic: AppSink
+	Token int `json:"token"`
+	// At has the Topic AppSink for a sink. If order is judged, Offset is the token's rank there.
+	At PartitionOffset `json:"at"`
 	// Copies is 1 for a record. Of a sink it is the change since the last read, and may be negative.
 	Copies int `json:"copies"`
 	// Same is set if an earlier record of the topic has this token, key and value.
 	Same bool `json:"same,omitempty"`
+	// Key is a checksum of the record's key, if order is judged.
+	Key uint32 `json:"key,omitempty"`
 }
 
 // PayloadKind implements Payload.
@@ -167,14 +189,39 @@ func (p *AppRequestOp) Describe(*Operation) (asked, answered string) {
 	return asked, "ok"
 }
 
+// AppWriteOp is what the application sent to a dependency before it got a response, if that had
+// tokens. It is ok if a response came, whatever that said, and failed if a fault held it.
+type AppWriteOp struct {
+	Dependency string `json:"dependency"`
+	Tokens     []int  `json:"tokens"`
+	Fault      int    `json:"fault,omitempty"` // that hit it
+	Fate       Fate   `json:"fate,omitempty"`
+}
+
+// PayloadKind implements Payload.
+func (*AppWriteOp) PayloadKind() PayloadKind { return KindAppWrite }
+
+// Validate implements Payload.
+func (p *AppWriteOp) Validate() error { return checkTokens(p.Tokens...) }
+
+// Class implements Payload.
+func (*AppWriteOp) Class(*Operation) string { return "" }
+
+// Describe implements Payload.
+func (p *AppWriteOp) Describe(*Operation) (asked, answered string) {
+	return fmt.Sprintf("the application sends the tokens %v to %s", p.Tokens, p.Dependency), "a response"
+}
+
 // AppChange is a step in the test of an application.
 type AppChange string
 
 // What happens to the application's processes.
 const (
-	AppStarted    AppChange = "started" // Offsets are those that its groups have committed
-	AppResumed    AppChange = "resumed" // Offsets has the first that it fetched of a partition
+	AppStarted    AppChange = "started"  // Offsets are those that its groups have committed
+	AppResumed    AppChange = "resumed"  // Offsets has the first that it fetched of a partition
+	AppRejoined   AppChange = "rejoined" // in a rebalance; Offsets: its commit just before
 	AppKilled     AppChange = "killed"
+	AppSignalled  AppChange = "signalled"  // SIGTERM was sent
 	AppTerminated AppChange = "terminated" // by SIGTERM
 	AppExited     AppChange = "exited"     // by itself
 	AppFrozen     AppChange = "frozen"
@@ -187,10 +234,17 @@ const (
 	// AppCalm ends the time without faults. Token is the last that it judges.
 	AppCalm AppChange = "calm"
 	// AppDone says that the application has dealt with every token up to Token, and that its output
-	// was read to the end. Offsets are the committed ones.
+	// was read to the end. Offsets are the committed ones. Missing tokens were awaited for Waited.
 	AppDone AppChange = "done"
 	// AppInputLost says that the input topic no longer has Token.
 	AppInputLost AppChange = "input-lost"
+	// AppInputRepeated says that an input topic has Token more than once.
+	AppInputRepeated AppChange = "input-repeated"
+	// AppInputJoined says that Token is in further inputs too, at Offsets.
+	AppInputJoined AppChange = "input-joined"
+	// AppCommitsAborted says that the application tried to commit a transaction of Producer, which
+	// Soak had aborted. Detail is the transactional id.
+	AppCommitsAborted AppChange = "commits-aborted"
 )
 
 // AppEventOp is such a step.
@@ -200,6 +254,11 @@ type AppEventOp struct {
 	Token   int               `json:"token,omitempty"`
 	Offsets []PartitionOffset `json:"offsets,omitempty"`
 	Detail  string            `json:"detail,omitempty"`
+
+	// Committed is what OffsetFetch told the application before it resumed.
+	Committed []PartitionOffset `json:"committed,omitempty"`
+	Waited    time.Duration     `json:"waited,omitempty"`
+	Producer  int64             `json:"producer,omitempty"`
 }
 
 // PayloadKind implements Payload.

@@ -30,6 +30,7 @@ var payloads = kindsOf(
 	func() Payload { return new(AppOutputOp) },
 	func() Payload { return new(AppRequestOp) },
 	func() Payload { return new(AppEventOp) },
+	func() Payload { return new(AppWriteOp) },
 	func() Payload { return new(MemberOp) },
 	func() Payload { return new(GroupRequestOp) },
 	func() Payload { return new(AssignmentOp) },

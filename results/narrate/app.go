@@ -24,7 +24,10 @@ func (n Narrator) appAccount(v *checkers.Violation) []Line {
 	for _, s := range n.Steps(v) {
 		lines, label = append(lines, Line{label, join("  ", s.Label, s.Text)}), ""
 	}
-	return append(lines, Line{"cause", v.Facts.App.Reason}, Line{"remedy", v.Facts.App.Remedy})
+	if lines = append(lines, Line{"cause", v.Facts.App.Reason}); v.Facts.App.Remedy != "" {
+		lines = append(lines, Line{"remedy", v.Facts.App.Remedy})
+	}
+	return lines
 }
 
 // appViolation is the same on one line.
@@ -33,7 +36,7 @@ func (n Narrator) appViolation(v *checkers.Violation) string {
 	if fault := n.Cause(v); fault != "" {
 		text += ", by " + fault
 	}
-	return text + ". Cause: " + v.Facts.App.Reason + ". Remedy: " + v.Facts.App.Remedy
+	return join(". Remedy: ", text+". Cause: "+v.Facts.App.Reason, v.Facts.App.Remedy)
 }
 
 // AppFaults says what became of the faults that were planned for an application.
@@ -43,8 +46,15 @@ func AppFaults(a *history.App, r *checkers.Report) []Line {
 		names := map[string][]string{}
 		for _, f := range a.Faults {
 			if f.Missed != "" && is(f) {
-				if names[f.Missed] = append(names[f.Missed], f.Name); len(names[f.Missed]) == 1 {
+				name := f.Name
+				if f.ID != 0 { // others of its name may have hit
+					name = join(" of ", name, f.Target)
+				}
+				if names[f.Missed] == nil {
 					reasons = append(reasons, f.Missed)
+				}
+				if !slices.Contains(names[f.Missed], name) {
+					names[f.Missed] = append(names[f.Missed], name)
 				}
 			}
 		}
@@ -67,6 +77,8 @@ func appAdvice(a *history.App, r *checkers.Report) string {
 		return a.Advice
 	case slices.ContainsFunc(AllExcused(r), func(x Excused) bool { return x.Excuse == checkers.ExcuseFilter }):
 		return "if the application filters, give --sample a record that passes whatever its token is; else it drops records by itself"
+	case a.Dependencies == nil && slices.ContainsFunc(a.Faults, func(f history.AppFault) bool { return f.Needed && strings.HasPrefix(f.Name, "dependency-") }):
+		return "name the sink's server with --dependency; for a file, --faults sigkill,sigterm tests what can be tested"
 	}
 	return "see " + history.AppLog + " in the run's folder; --faults chooses other faults"
 }

@@ -57,8 +57,8 @@ func (a *appLanes) event(c *collected, at int64, e *history.AppEventOp) {
 		}
 		fallthrough
 	case history.AppThawed:
-		if n := len(a.frozen); n > 0 {
-			a.frozen[n-1].to = cmp.Or(a.frozen[n-1].to, at)
+		for i := range a.frozen { // instances are frozen together
+			a.frozen[i].to = cmp.Or(a.frozen[i].to, at)
 		}
 	}
 }
@@ -121,7 +121,11 @@ func (c *collected) appSentence() string {
 // appBecause is the cause and the remedy of the first violation.
 func (c *collected) appBecause() []string {
 	if first := c.first(); first != nil && first.V.Facts.App != nil {
-		return []string{"Cause: " + first.V.Facts.App.Reason + ".", "Remedy: " + first.V.Facts.App.Remedy + "."}
+		a := first.V.Facts.App
+		if a.Remedy == "" {
+			return []string{"Cause: " + a.Reason + "."}
+		}
+		return []string{"Cause: " + a.Reason + ".", "Remedy: " + a.Remedy + "."}
 	}
 	return nil
 }
@@ -131,6 +135,12 @@ func (c *collected) AppFacts() []narrate.Line {
 	a := c.Run.App
 	lines := []narrate.Line{{Label: "command", Text: shell.Command(a.Command...)}, {Label: "promise", Text: string(a.Promise)},
 		{Label: "input", Text: cmp.Or(strings.Join(a.Inputs, ", "), "the command of --write")}, {Label: "output", Text: strings.Join(a.Outputs, ", ")}}
+	if len(a.Dependencies) > 0 {
+		lines = append(lines, narrate.Line{Label: "dependencies", Text: strings.Join(a.Dependencies, ", ")})
+	}
+	if a.Instances > 1 {
+		lines = append(lines, narrate.Line{Label: "instances", Text: fmt.Sprint(a.Instances)})
+	}
 	if c.Report != nil {
 		lines = append(lines, narrate.AppFaults(a, c.Report)...)
 	}

@@ -21,6 +21,7 @@ var (
 type trial struct {
 	*judgetest.Story
 	last, boot int
+	sink       bool
 }
 
 // newTrial has had its calm phase, in which each of three tokens came out so often.
@@ -64,7 +65,11 @@ func (s *trial) write() int {
 }
 
 func (s *trial) out(n int) {
-	s.add(&history.AppOutputOp{Token: n, At: history.PartitionOffset{TopicPartition: invoices}, Copies: 1}, history.OK)
+	to := history.PartitionOffset{TopicPartition: invoices}
+	if s.sink {
+		to.Topic = history.AppSink
+	}
+	s.add(&history.AppOutputOp{Token: n, At: to, Copies: 1}, history.OK)
 }
 
 func (s *trial) send(n int, o history.Outcome, change func(*history.AppRequestOp)) {
@@ -279,7 +284,7 @@ func TestASlowOutputIsNoneForDeadLetters(t *testing.T) {
 	}{
 		"in the calm phase": {judge.Violated, "1 record was lost"},
 		"after it":          {judge.Inconclusive, "audit got its records only after the calm phase"},
-		"never":             {judge.Holds, "audit gets only some of them"},
+		"never":             {judge.Holds, "audit got none of them, so that path is untested"},
 	} {
 		s := newTrial(history.AtLeastOnce, 1)
 		s.Run.App.Outputs = []string{"invoices", "audit"}

@@ -30,21 +30,26 @@ func (c *coverage) Finish() judge.Verdict {
 	c.settle()
 	missing, lost, repeated := c.unfinished(), c.losses(), c.repetitions()
 	ended := len(missing) == 0
-	var hit, untried []string
+	var names, untried []string
+	hits, total := map[string][]*history.Fault{}, 0
 	for _, planned := range c.app.Faults {
 		i := slices.IndexFunc(c.Faults(), func(f *history.Fault) bool { return f.ID == planned.ID && f.Proven() })
 		switch {
-		case i >= 0:
-			hit = append(hit, c.outcomeOf(planned.Name, c.Faults()[i], lost, repeated))
-			if planned.Needed && planned.Missed != "" && ended {
-				missing = append(missing, fmt.Sprintf("the fault %s did not hit: %s", planned.Name, planned.Missed))
+		case i >= 0 && (planned.Missed == "" || !ended): // a test that gives up names its reason there
+			if hits[planned.Name] = append(hits[planned.Name], c.Faults()[i]); len(hits[planned.Name]) == 1 {
+				names = append(names, planned.Name)
 			}
+			total++
 		case !planned.Needed || !ended:
-		case planned.ID == 0:
-			untried = append(untried, planned.Name)
-		default:
+		case planned.ID != 0:
 			missing = append(missing, fmt.Sprintf("the fault %s did not hit: %s", planned.Name, planned.Missed))
+		case !slices.Contains(untried, planned.Name):
+			untried = append(untried, planned.Name)
 		}
+	}
+	var hit []string
+	for _, name := range names {
+		hit = append(hit, outcomeOf(name, hits[name], lost, repeated))
 	}
 	if len(untried) > 0 {
 		missing = append(missing, "faults that were not tried: "+strings.Join(untried, ", "))
@@ -52,16 +57,26 @@ func (c *coverage) Finish() judge.Verdict {
 	if len(hit) == 0 && len(missing) == 0 {
 		missing = append(missing, "no fault hit the application")
 	}
-	v := c.Verdict(int64(len(c.app.Faults)), "faults", judge.Plural(int64(len(hit)), "fault")+" hit the application", missing)
+	holds := judge.Plural(int64(total), "fault") + " hit the application"
+	switch {
+	case c.app.Chosen:
+		holds += ", and only those of --faults were tried"
+	case slices.Contains(c.app.Outputs, history.AppSink) && c.app.Dependencies == nil:
+		holds += ", but none was aimed at its writes to the sink"
+	}
+	v := c.Verdict(int64(len(c.app.Faults)), "faults", holds, missing)
 	v.Situations = hit
 	return v
 }
 
-// outcomeOf is "hold: 3 lost, 12 repeated", or the name alone.
-func (c *coverage) outcomeOf(name string, f *history.Fault, lost, repeated []damage) string {
+// outcomeOf is "hold: 3 lost, 12 repeated", or "dependency-kill (4 times)", or the name alone.
+func outcomeOf(name string, faults []*history.Fault, lost, repeated []damage) string {
+	if len(faults) > 1 {
+		name += fmt.Sprintf(" (%d times)", len(faults))
+	}
 	between := ": "
 	for i, all := range [][]damage{lost, repeated} {
-		if n := records(slices.DeleteFunc(slices.Clone(all), func(d damage) bool { return d.fault != f })); n > 0 {
+		if n := records(slices.DeleteFunc(slices.Clone(all), func(d damage) bool { return !slices.Contains(faults, d.fault) })); n > 0 {
 			name, between = fmt.Sprintf("%s%s%d %s", name, between, n, []string{"lost", "repeated"}[i]), ", "
 		}
 	}

@@ -9,7 +9,8 @@ import (
 	"soak/history"
 )
 
-// cause is why a record was lost or repeated, and what to do about it.
+// cause is why a record was lost or repeated, and what to do about it. Without evidence for a
+// remedy, it has none.
 type cause struct{ reason, remedy string }
 
 // damage is one record that was lost, or repeated once.
@@ -21,9 +22,10 @@ type damage struct {
 	restart *restart // through which it came about; may be nil
 	out     *output  // the copy too many
 
-	// Of a loss. unexplained: no fault shows why. intended: the application tried to send it on.
-	unexplained, intended bool
-	plea                  judge.Grounds // the zero value: none
+	commit *request // the first beyond a lost record; may be nil
+
+	unexplained bool          // no fault shows why it was lost
+	plea        judge.Grounds // the zero value: none
 }
 
 // grouped puts the damage of one fault and one cause together, in the order of time.
@@ -40,6 +42,18 @@ func grouped(all []damage) (groups [][]damage) {
 	}
 	slices.SortStableFunc(groups, func(a, b []damage) int { return cmp.Compare(a[0].at, b[0].at) })
 	return groups
+}
+
+// accuse reports each group, and returns the damage that no excuse covers.
+func (s *story) accuse(kind, harm string, all []damage, steps func(damage) steps) (convicted []damage) {
+	for _, group := range grouped(all) {
+		a := judge.Anomaly{Violation: s.violation(kind, harm, group, steps(group[0])), Count: int64(len(group))}.Plead(group[0].plea)
+		if s.Unexcused(a) {
+			convicted = append(convicted, group...)
+		}
+		s.Suspect(a)
+	}
+	return convicted
 }
 
 // records counts the different ones.

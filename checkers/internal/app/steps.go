@@ -20,12 +20,24 @@ const lastSends = 2
 
 func (s *story) lossSteps(d damage) steps {
 	all := s.commonSteps(d, d.sends[max(0, len(d.sends)-lastSends):])
-	if c := s.firstCommit(d.token, 0, func(r request) bool { return r.Outcome != history.Failed }); c != nil && d.cause != skipsCommitted {
+	if c := d.commit; c != nil && d.cause != skipsCommitted {
 		offset, _ := offsetOf(d.token, c.Offsets)
 		all.add(c.Invoke, "the application commits offset %d of %s, but offset %d is not in the output", offset, d.At.TopicPartition, d.At.Offset)
 	}
-	if e := s.endedWith(d.token); d.cause == answersEarly && e != nil {
-		all.ended(e)
+	switch d.cause {
+	case answersEarly, neverAgain:
+		if e := s.endedWith(d.token); e != nil {
+			all.ended(e, s.app.Instances > 1)
+		}
+	case commitAtShutdown:
+		all.add(s.shutdownAt(d.commit.Invoke).Invoke, "the application gets SIGTERM")
+	case commitAtRevoke:
+		all.add(s.rejoinAfter(d.token, d.commit).Invoke, "it joins its group again, in a rebalance")
+	case dropsInRebalance:
+		all.add(s.rebalanceAround(d.token).Invoke, "the application joins its group again, in a rebalance")
+	case commitPastUnfinished:
+		later, at := s.finishedBefore(d.token, d.commit)
+		all.add(at, "its write of the later record at offset %d is acknowledged", later.At.Offset)
 	}
 	for _, o := range d.outs {
 		if o.Copies < 0 {
@@ -34,8 +46,16 @@ func (s *story) lossSteps(d damage) steps {
 			all.out(o, "the record")
 		}
 	}
-	all.add(s.done.Invoke, "later records have come out, and the output is read to its end: the record is missing")
+	all.add(s.done.Invoke, "later records have come out%s, and the output is read to its end: the record is missing", s.waited(", Soak has waited %s without faults"))
 	return all
+}
+
+// waited words the wait for late records; "" in a history that does not have it.
+func (s *story) waited(format string) string {
+	if s.done == nil || s.done.Waited == 0 {
+		return ""
+	}
+	return fmt.Sprintf(format, fmt.Sprintf("%.0f s", s.done.Waited.Seconds()))
 }
 
 func (s *story) repeatSteps(d damage) steps {
@@ -45,7 +65,7 @@ func (s *story) repeatSteps(d damage) steps {
 		all.out(d.outs[first], "the record")
 	}
 	all.out(*d.out, "the record again")
-	if d.restart != nil {
+	if d.restart != nil && d.restart.ended != nil {
 		if c := s.firstCommit(d.token, d.restart.ended.Boot, func(r request) bool { return r.Outcome == history.Failed }); c != nil {
 			offset, _ := offsetOf(d.token, c.Offsets)
 			all.add(c.Invoke, "the application commits offset %d of %s; %s", offset, d.At.TopicPartition, fateOf(*c))
@@ -78,6 +98,11 @@ func (s *story) commonSteps(d damage, sends []send) (all steps) {
 		}
 		all.add(x.Invoke, "the application sends it to %s%s; %s", x.batch.TopicPartition, in, fateOf(x.request))
 	}
+	for i, x := range d.stores {
+		if i == 0 || i == len(d.stores)-1 || x.Fate != "" && i > len(d.stores)-2*lastSends {
+			all.add(x.Invoke, "the application sends it to %s; %s", x.Dependency, fateOfStore(x))
+		}
+	}
 	if f := d.fault; f != nil {
 		what := f.Plain()
 		if len(f.Nodes) == 0 && len(f.Evidence) > 0 {
@@ -86,24 +111,34 @@ func (s *story) commonSteps(d damage, sends []send) (all steps) {
 		all.add(f.Effective, "fault %d, %s", f.ID, what)
 	}
 	if r := d.restart; r != nil {
-		all.ended(r.ended)
-		committed := "it has no committed offset"
-		if offset, has := offsetOf(d.token, r.started.Offsets); has {
-			committed = fmt.Sprintf("its committed offset is %d", offset)
+		who := "the application"
+		if r.ended != nil {
+			all.ended(r.ended, s.app.Instances > 1)
 		}
-		all.add(r.resumed.Invoke, "start %d of the application resumes %s at offset %d; %s", r.started.Boot, d.At.TopicPartition, r.from, committed)
+		if s.app.Instances <= 1 && r.ended != nil {
+			who = fmt.Sprintf("start %d of the application", r.resumed.Boot)
+		}
+		committed := "it has no committed offset"
+		if r.committed >= 0 {
+			committed = fmt.Sprintf("its committed offset is %d", r.committed)
+		}
+		all.add(r.resumed.Invoke, "%s resumes %s at offset %d; %s", who, d.At.TopicPartition, r.from, committed)
 	}
 	return all
 }
 
-func (s *steps) ended(e *event) {
+func (s *steps) ended(e *event, several bool) {
+	who := "the application"
+	if several {
+		who = "an instance"
+	}
 	switch e.Change {
 	case history.AppKilled:
-		s.add(e.Invoke, "the application is killed")
+		s.add(e.Invoke, "%s is killed", who)
 	case history.AppTerminated:
-		s.add(e.Invoke, "the application ends on SIGTERM (%s)", e.Detail)
+		s.add(e.Invoke, "%s ends on SIGTERM (%s)", who, e.Detail)
 	default:
-		s.add(e.Invoke, "the application ends by itself (%s)", e.Detail)
+		s.add(e.Invoke, "%s ends by itself (%s)", who, e.Detail)
 	}
 }
 
@@ -113,6 +148,18 @@ func (s *steps) out(o output, what string) {
 		return
 	}
 	s.add(o.Complete, "Soak reads %s from %s, at offset %d", what, o.At.TopicPartition, o.At.Offset)
+}
+
+func fateOfStore(x store) string {
+	switch {
+	case x.Fate == history.FateDropped:
+		return "the write is held, and never arrives"
+	case x.Fate == history.FateAnswerDropped:
+		return "the write arrives, but its response is lost"
+	case x.Outcome != history.OK:
+		return "no response comes"
+	}
+	return "a response comes"
 }
 
 func fateOf(r request) string {

@@ -17,23 +17,29 @@ type story struct {
 	boots   map[int]*boot
 	commits []request    // and ends of transactions
 	failing map[int]bool // faults that made requests fail
+	events  []*event     // of its processes and groups, in the order of time
 	calm    *event
 	done    *event
 
 	// Known after settle.
 	app      history.App
 	ordered  []*token // that Soak has written, by number
-	normal   map[string]copies
+	normal   map[way]copies
+	placed   map[history.PartitionOffset]*token
 	latency  int64 // the longest without faults
 	reorders bool  // a record was overtaken without faults
 }
 
 type token struct {
 	history.AppInputOp
-	in        *history.Operation
-	sends     []send
-	outs      []output
-	inputLost bool
+	in     *history.Operation
+	sends  []send
+	outs   []output
+	stores []store
+	halves []history.PartitionOffset // its places in the other inputs of a join
+	before *token                    // in its partition; nil for the first
+	// What the cluster has done to it in the input.
+	inputLost, inputRepeated bool
 	// overtaken is when a later token of its partition first left the application; 0: never.
 	overtaken int64
 }
@@ -49,6 +55,12 @@ type send struct {
 	batch *history.AppBatch
 }
 
+// store is a write with a token to a dependency.
+type store struct {
+	*history.Operation
+	*history.AppWriteOp
+}
+
 type output struct {
 	*history.Operation
 	*history.AppOutputOp
@@ -60,9 +72,12 @@ type event struct {
 }
 
 // boot is one start of the application. Its events are nil if they are not in the history.
-type boot struct {
-	started, ended *event
-	resumed        map[history.TopicPartition]*event
+type boot struct{ started, ended *event }
+
+// way leads from one of the user's samples to one output.
+type way struct {
+	sample int
+	place  string
 }
 
 // copies are the fewest and the most that a token had in one output, without faults.
@@ -81,7 +96,7 @@ func (s *story) token(n int) *token {
 
 func (s *story) boot(n int) *boot {
 	if s.boots[n] == nil {
-		s.boots[n] = &boot{resumed: map[history.TopicPartition]*event{}}
+		s.boots[n] = &boot{}
 	}
 	return s.boots[n]
 }
@@ -105,27 +120,35 @@ func (s *story) Operation(op *history.Operation) {
 				t.sends = append(t.sends, send{request{op, p}, &p.Batches[i]})
 			}
 		}
+	case *history.AppWriteOp:
+		for _, n := range p.Tokens {
+			t := s.token(n)
+			t.stores = append(t.stores, store{op, p})
+		}
 	case *history.AppEventOp:
 		s.event(&event{op, p})
 	}
 }
 
 func (s *story) event(e *event) {
+	if e.Token == 0 {
+		s.events = append(s.events, e)
+	}
 	switch e.Change {
 	case history.AppStarted:
 		s.boot(e.Boot).started = e
 	case history.AppKilled, history.AppTerminated, history.AppExited:
 		s.boot(e.Boot).ended = e
-	case history.AppResumed:
-		for _, at := range e.Offsets {
-			s.boot(e.Boot).resumed[at.TopicPartition] = e
-		}
 	case history.AppCalm:
 		s.calm = e
 	case history.AppDone:
 		s.done = e
 	case history.AppInputLost:
 		s.token(e.Token).inputLost = true
+	case history.AppInputRepeated:
+		s.token(e.Token).inputRepeated = true
+	case history.AppInputJoined:
+		s.token(e.Token).halves = e.Offsets
 	}
 }
 
@@ -135,8 +158,15 @@ func (s *story) settle() {
 		s.app = *s.Run.App
 	}
 	slices.SortStableFunc(s.commits, func(a, b request) int { return cmp.Compare(a.Invoke, b.Invoke) })
+	slices.SortStableFunc(s.events, func(a, b *event) int { return cmp.Compare(a.Invoke, b.Invoke) })
+	s.placed = map[history.PartitionOffset]*token{}
+	last := map[history.TopicPartition]*token{}
 	for _, n := range slices.Sorted(maps.Keys(s.tokens)) {
 		if t := s.tokens[n]; t.in != nil {
+			if t.in.Outcome == history.OK {
+				s.placed[t.At], t.before, last[t.At.TopicPartition] = t, last[t.At.TopicPartition], t
+			}
+			slices.SortStableFunc(t.stores, func(a, b store) int { return cmp.Compare(a.Invoke, b.Invoke) })
 			slices.SortStableFunc(t.sends, func(a, b send) int { return cmp.Compare(a.Invoke, b.Invoke) })
 			s.ordered = append(s.ordered, t)
 		}
@@ -148,15 +178,15 @@ func (s *story) settle() {
 			later[t.At.TopicPartition] = min(left, cmp.Or(t.overtaken, left))
 		}
 	}
-	s.normal = map[string]copies{}
+	s.normal = map[way]copies{}
 	for _, t := range s.calmTokens() {
 		for _, place := range s.app.Outputs {
 			n := t.count(place, func(o output) bool { return o.Complete <= s.calm.Complete && !o.Same })
-			c, known := s.normal[place]
+			c, known := s.normal[way{t.Sample, place}]
 			if !known {
 				c.least = n
 			}
-			s.normal[place] = copies{min(c.least, n), max(c.most, n)}
+			s.normal[way{t.Sample, place}] = copies{min(c.least, n), max(c.most, n)}
 		}
 		if len(t.outs) > 0 {
 			s.latency = max(s.latency, t.outs[0].Complete-t.in.Invoke)
@@ -200,12 +230,15 @@ func (s *story) owedUpTo(e *event) (all []*token) {
 
 func (s *story) calmTokens() []*token { return s.owedUpTo(s.calm) }
 
+// usual is how often the tokens of the same sample were in an output, without faults.
+func (s *story) usual(t *token, place string) copies { return s.normal[way{t.Sample, place}] }
+
 // missing reports whether a token is in no output, or lacks a copy that all had without faults. An
 // output that not all of these reached may be one for dead letters, and then it is enough.
 func (s *story) missing(t *token) bool {
 	anywhere, short := false, false
 	for _, place := range s.app.Outputs {
-		n, least := t.count(place, nil), s.normal[place].least
+		n, least := t.count(place, nil), s.usual(t, place).least
 		if n > 0 && least == 0 {
 			return false
 		}
@@ -259,27 +292,4 @@ func offsetOf(t *token, offsets []history.PartitionOffset) (offset int64, has bo
 		return 0, false
 	}
 	return offsets[i].Offset, true
-}
-
-// restart is an end of the application, and where the next boot began to read a partition.
-type restart struct {
-	ended, started, resumed *event
-	from                    int64
-}
-
-// restarts lists those that came after a token was written, in order.
-func (s *story) restarts(t *token) (all []restart) {
-	var ended *event // of the last boot that has read the partition
-	for _, n := range slices.Sorted(maps.Keys(s.boots)) {
-		b := s.boots[n]
-		resumed := b.resumed[t.At.TopicPartition]
-		if resumed == nil || b.started == nil {
-			continue
-		}
-		if from, _ := offsetOf(t, resumed.Offsets); ended != nil && resumed.Invoke > t.in.Invoke {
-			all = append(all, restart{ended, b.started, resumed, from})
-		}
-		ended = b.ended
-	}
-	return all
 }

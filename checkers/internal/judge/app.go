@@ -8,8 +8,9 @@ var OfApp = &Evidence{Profile: everyRun, Records: []history.PayloadKind{history.
 
 // Kinds of violation of an application's promise.
 const (
-	KindAppLost     = "record-lost"     // a record is missing in the application's output
-	KindAppRepeated = "record-repeated" // a record is in the application's output too often
+	KindAppLost      = "record-lost"      // a record is missing in the application's output
+	KindAppRepeated  = "record-repeated"  // a record is in the application's output too often
+	KindAppReordered = "record-reordered" // a record is in the application's output behind a later one of its key
 )
 
 // AppFacts lead an application's developer from a violation to its fix. They are those of its first
@@ -18,7 +19,7 @@ type AppFacts struct {
 	Token  string    `json:"token"`
 	Steps  []AppStep `json:"steps"` // in the order of time
 	Reason string    `json:"reason"`
-	Remedy string    `json:"remedy"`
+	Remedy string    `json:"remedy"` // "": the evidence suggests none
 }
 
 // AppStep is something that happened to that record.

@@ -37,6 +37,8 @@ const (
 	ExcuseUnrecorded     Excuse = "unrecorded-attempts"
 	ExcuseUnknownCause   Excuse = "unknown-cause"
 	ExcuseFilter         Excuse = "filter"
+	ExcuseSoakAborted    Excuse = "aborted-by-soak"
+	ExcuseServerRepeats  Excuse = "server-duplicate"
 	ExcuseInputLost      Excuse = "input-lost"
 	ExcuseFaultTime      Excuse = "time-of-faults"
 	ExcuseLittleCalm     Excuse = "too-little-calm"
@@ -242,6 +244,16 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseFilter, Means: "an application never sent the record on, and skipped some record while no fault was near",
 			Place: "the application", Until: "the run ends",
 			Inconclusive: kinds{KindAppLost},
+		},
+		{
+			Excuse: ExcuseSoakAborted, Means: "an application tried to commit a transaction that Soak had aborted after a kill",
+			Place: "that transaction", Until: "the run ends",
+			Inconclusive: kinds{KindAppLost},
+		},
+		{
+			Excuse: ExcuseServerRepeats, Means: "the cluster stored an application's input, or a retry of its idempotent producer, twice",
+			Place: "that record", Until: "the run ends",
+			Inconclusive: kinds{KindAppRepeated},
 		},
 		{
 			Excuse: ExcuseFaultTime, Means: "the bound is kept without faults of nodes, short ISRs and stalls, and 10 s after each",

@@ -135,5 +135,5 @@ var table = []row{
 	{"", "not-preferred placement never-compacted fetch-not-held fetch-not-woken amplified busy growth leak", Outage, none, none, Ignored},
 
 	{"", "record-lost", Loss, none, none, Ignored},
-	{"", "record-repeated", WrongData, none, none, Ignored},
+	{"", "record-repeated record-reordered", WrongData, none, none, Ignored},
 }
