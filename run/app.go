@@ -6,9 +6,13 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"soak/chaos"
+	"soak/chaos/ports"
+	"soak/chaos/process/proxy"
 	"soak/chaos/runloop"
 	"soak/chaos/runner"
 	"soak/history"
+	"soak/internal/tap"
 	"soak/workloads/app"
 )
 
@@ -54,7 +58,46 @@ func (r *Run) appEnv(s *Session, h Hooks) app.Env {
 			f, err := s.Break(map[string]string{"kind": "kill", "target": fmt.Sprintf("n%d", node)}, false)
 			return func() (history.Fault, error) { return s.Heal(f.ID) }, err
 		},
+		Proxy: openLink, FreePort: freePort,
 	}
+}
+
+// dependencyLink keeps its port reserved, as the proxy closes it during an outage.
+type dependencyLink struct {
+	*proxy.Proxy
+	port ports.Port
+}
+
+func (l dependencyLink) Close() error {
+	defer l.port.Release()
+	return l.Proxy.Close()
+}
+
+func openLink(port int, target string, wrap func(tap.Socket) tap.Socket) (app.Link, error) {
+	chosen, err := ports.For(port, 1)
+	if err != nil {
+		return nil, err
+	}
+	l := dependencyLink{port: chosen[0]}
+	if l.Proxy, err = proxy.On(l.port.Number, target); err != nil {
+		l.port.Release()
+		return nil, err
+	}
+	l.Wrap(func(s chaos.Socket) chaos.Socket { return wrap(s) })
+	if err := l.Serve(); err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
+	return l, nil
+}
+
+// freePort does not reserve it: not every server sets SO_REUSEADDR.
+func freePort() (int, error) {
+	chosen, err := ports.Choose(1)
+	if err != nil {
+		return 0, err
+	}
+	chosen[0].Release()
+	return chosen[0].Number, nil
 }
 
 // recorder takes what the runner records. An application's workload numbers and records all faults

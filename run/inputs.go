@@ -24,7 +24,12 @@ func (r *Run) storeInputs() error {
 		files[again.Profile] = []byte(secret.HideInYAML(p.Source))
 	}
 	if a := r.o.App; a != nil {
-		files[again.Sample] = a.Sample()
+		valid, invalid := a.Samples()
+		for flag, contents := range map[string][][]byte{again.Sample: valid, "invalid": invalid} {
+			for use, content := range contents {
+				files[again.FileOf(flag, use)] = content
+			}
+		}
 	}
 	for name, data := range files {
 		if data == nil {

@@ -14,6 +14,8 @@ import (
 var (
 	notOfApp     = []string{"profile", "set", "config", "release", "image", "driver", "seed", "out", "label"}
 	withoutValue = []string{"json", "quiet", "verbose"}
+	// switches are those of the test that need no value.
+	switches = []string{"join", "ordered"}
 )
 
 // replaceable are those that soak reproduce has too: they name commands and files.
@@ -32,8 +34,11 @@ func (c *Case) chooseApp(ch Changes) error {
 		return problem("run that test again", "a Go test made %s, and only the test knows how to start its application", c.folder.Path())
 	}
 	c.altered = true // no checksum covers an application
+	uses := map[string]int{}
 	for _, flag := range appFlags(c.run.Command[1:end]) {
 		name, value := flag[0], flag[1]
+		stored := c.file(again.FileOf(name, uses[name]))
+		uses[name]++
 		switch _, given := ch.AppFlags[name]; {
 		case given:
 			continue
@@ -41,9 +46,12 @@ func (c *Case) chooseApp(ch Changes) error {
 			return problem("run soak app again, with the secret instead of "+secret.Mask, "the run had a secret in %s, and did not keep it", shell.Command("--"+name, value))
 		case strings.Contains(value, secret.Mask):
 			return problem("--"+name+" VALUE", "the run had a secret in --%s, and did not keep it: %s", name, shell.Command(value))
-		case name == "sample" && exists(c.file(again.Sample)):
-			value = c.file(again.Sample)
-		case slices.Contains(replaceable, name):
+		case (name == "sample" || name == "invalid") && exists(stored):
+			if topic, _, has := strings.Cut(value, "="); has && slices.Contains(c.run.App.Inputs, topic) {
+				stored = topic + "=" + stored
+			}
+			value = stored
+		case slices.Contains(replaceable, name), name == "invalid", name == "dependency":
 			c.foreign = append(c.foreign, shell.Command("--"+name, value))
 		}
 		c.app = append(c.app, "--"+name+"="+value)
@@ -70,7 +78,9 @@ func appFlags(words []string) (flags [][2]string) {
 		if !is || slices.Contains(withoutValue, name) {
 			continue
 		}
-		if !inOne && i+1 < len(words) {
+		if !inOne && slices.Contains(switches, name) {
+			value = "true"
+		} else if !inOne && i+1 < len(words) {
 			i++
 			value = words[i]
 		}

@@ -44,7 +44,7 @@ func inEachLanguage(t *testing.T, name string, faults []string, check func(*test
 			t.Parallel()
 			check(t, soaktest.RunApp(t, app.Config{
 				Command: command(t, name), Inputs: []string{"orders"}, Outputs: []string{"invoices"}, Faults: faults,
-				Patience: 2 * time.Minute, // build servers are busy
+				Patience: 90 * time.Second, // build servers are busy
 			}, soaktest.Options{}))
 		})
 	}

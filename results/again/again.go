@@ -28,6 +28,15 @@ const Profile = "profile.yaml"
 // Sample is the file of a run folder that holds the value of an application's input records.
 const Sample = "sample"
 
+// FileOf is the file of a run folder that holds what a use of --sample or --invalid named. Uses
+// count from 0.
+func FileOf(flag string, use int) string {
+	if use == 0 {
+		return flag
+	}
+	return fmt.Sprint(flag, "-", use+1)
+}
+
 // Tries is the folder within a run's that holds the runs of soak reproduce and soak shrink.
 const Tries = "tries"
 

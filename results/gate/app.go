@@ -23,6 +23,13 @@ type App struct {
 	Errors                  map[string]string
 	Partitions, Port        int
 	Patience                time.Duration
+
+	Samples, Invalid      []string // Samples are those after the first
+	Headers, Dependencies map[string]string
+	DeadLetters           string
+	Keys, Instances       int
+	Join, Ordered         bool
+	Outage                time.Duration
 }
 
 // Given reports whether there is such an application.
@@ -35,7 +42,19 @@ func (a *App) read(o *yamlfile.Object) {
 	yamlfile.Values(o, "output", &a.Outputs, text)
 	yamlfile.Values(o, "topic", &a.Topics, text)
 	yamlfile.Values(o, "faults", &a.Faults, text)
-	o.Text("sample", &a.Sample, "")
+	samples := a.samples()
+	if yamlfile.Values(o, "sample", &samples, text); len(samples) > 0 {
+		a.Sample, a.Samples = samples[0], slices.Concat(samples[1:])
+	}
+	yamlfile.Values(o, "invalid", &a.Invalid, text)
+	o.Texts("header", &a.Headers)
+	o.Texts("dependency", &a.Dependencies)
+	o.Text("dead_letters", &a.DeadLetters, "")
+	yamlfile.Number(o, "keys", &a.Keys, 0, 1, math.MaxInt)
+	yamlfile.Number(o, "instances", &a.Instances, 0, 1, math.MaxInt)
+	o.Flag("join", &a.Join)
+	o.Flag("ordered", &a.Ordered)
+	length(o, "outage", &a.Outage)
 	o.Text("key", &a.Key, "")
 	o.Text("read", &a.Read, "")
 	o.Text("write", &a.Write, "")
@@ -45,6 +64,13 @@ func (a *App) read(o *yamlfile.Object) {
 	yamlfile.Number(o, "partitions", &a.Partitions, 0, 1, math.MaxInt)
 	yamlfile.Number(o, "port", &a.Port, 0, 1, math.MaxUint16)
 	length(o, "patience", &a.Patience)
+}
+
+func (a *App) samples() []string {
+	if a.Sample == "" {
+		return a.Samples
+	}
+	return slices.Concat([]string{a.Sample}, a.Samples)
 }
 
 // Words are the flags of `soak app`, and behind them the command.
@@ -58,14 +84,32 @@ func (a *App) Words() (words []string) {
 		{"input", strings.Join(a.Inputs, ",")}, {"output", strings.Join(a.Outputs, ",")}, {"topic", strings.Join(a.Topics, ",")},
 		{"sample", a.Sample}, {"read", a.Read}, {"write", a.Write}, {"kill", a.Kill}, {"expect", a.Expect},
 		{"faults", strings.Join(a.Faults, ",")}, {"partitions", fmt.Sprint(a.Partitions)}, {"port", fmt.Sprint(a.Port)}, {"patience", a.Patience.String()},
+		{"dead-letters", a.DeadLetters}, {"keys", fmt.Sprint(a.Keys)}, {"instances", fmt.Sprint(a.Instances)}, {"outage", a.Outage.String()},
 	} {
 		add(f[0], f[1])
 	}
 	if a.Key != "" { // which may be 0
 		words = append(words, "--key="+a.Key)
 	}
-	for _, request := range slices.Sorted(maps.Keys(a.Errors)) {
-		add("error", request+"="+a.Errors[request])
+	for _, file := range a.Samples {
+		add("sample", file)
+	}
+	for _, file := range a.Invalid {
+		add("invalid", file)
+	}
+	pairs := func(flag string, values map[string]string) {
+		for _, name := range slices.Sorted(maps.Keys(values)) {
+			add(flag, name+"="+values[name])
+		}
+	}
+	pairs("error", a.Errors)
+	pairs("header", a.Headers)
+	pairs("dependency", a.Dependencies)
+	if a.Join {
+		words = append(words, "--join")
+	}
+	if a.Ordered {
+		words = append(words, "--ordered")
 	}
 	return slices.Concat(words, []string{"--"}, a.Command)
 }

@@ -16,6 +16,7 @@ import (
 	"soak/history"
 	"soak/internal/ctxtime"
 	"soak/internal/tap"
+	"soak/workloads/app/internal/traffic"
 )
 
 const (
@@ -30,6 +31,7 @@ type admin struct {
 	*kadm.Client
 	client  *kgo.Client
 	options []kgo.Opt // of any client of the workload
+	made    time.Time // the client
 
 	polled   []history.PartitionOffset
 	polledAt time.Time
@@ -40,22 +42,40 @@ func newAdmin(env Env, clientID string) (*admin, error) {
 		kgo.SeedBrokers(env.Brokers...), kgo.ClientID(clientID), kgo.DisableClientMetrics(), kgo.MetadataMinAge(adminAgain),
 		kgo.RetryBackoffFn(func(int) time.Duration { return adminAgain }),
 	))}
-	var err error
-	if a.client, err = kgo.NewClient(a.options...); err != nil {
+	if err := a.connect(); err != nil {
 		return nil, fmt.Errorf("making a client: %w", err)
 	}
-	a.Client = kadm.NewClient(a.client)
 	return a, nil
 }
 
+func (a *admin) connect() error {
+	client, err := kgo.NewClient(a.options...)
+	if err == nil {
+		a.client, a.Client, a.made = client, kadm.NewClient(client), time.Now()
+	}
+	return err
+}
+
+func (a *admin) close() { a.client.Close() }
+
+// round is one try of a step. After a failure the next has a new client: franz-go keeps asking a
+// coordinator that it cannot dial.
+func (a *admin) round(ctx context.Context, step func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, adminRound)
+	defer cancel()
+	err := step(ctx)
+	if old := a.client; err != nil && time.Since(a.made) > time.Second && a.connect() == nil {
+		old.Close()
+	}
+	return err
+}
+
 // retry repeats a step until it succeeds.
-func retry(ctx context.Context, doing string, step func(context.Context) error) error {
+func (a *admin) retry(ctx context.Context, doing string, step func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, adminWithin)
 	defer cancel()
 	for {
-		round, cancel := context.WithTimeout(ctx, adminRound)
-		err := step(round)
-		cancel()
+		err := a.round(ctx, step)
 		if err == nil {
 			return nil
 		}
@@ -72,7 +92,7 @@ func (a *admin) prepare(ctx context.Context) (map[[16]byte]string, error) {
 	defer cancel()
 	_, _ = a.FetchOffsets(first, "soak-app") // a server without groups may still do
 	names := map[[16]byte]string{}
-	return names, retry(ctx, "listing the topics", func(ctx context.Context) error {
+	return names, a.retry(ctx, "listing the topics", func(ctx context.Context) error {
 		m, err := a.Metadata(ctx)
 		for name, t := range m.Topics {
 			names[t.ID] = name
@@ -83,7 +103,7 @@ func (a *admin) prepare(ctx context.Context) (map[[16]byte]string, error) {
 
 // commits returns the committed offsets of some topics. Of several groups, the lowest counts.
 func (a *admin) commits(ctx context.Context, groups, topics []string) (all []history.PartitionOffset, err error) {
-	err = retry(ctx, "fetching the application's offsets", func(ctx context.Context) error {
+	err = a.retry(ctx, "fetching the application's offsets", func(ctx context.Context) error {
 		all, err = a.fetchCommits(ctx, groups, topics)
 		return err
 	})
@@ -93,11 +113,13 @@ func (a *admin) commits(ctx context.Context, groups, topics []string) (all []his
 // polledCommits is commits for a loop. It asks seldom, and keeps the last answer if that fails.
 func (a *admin) polledCommits(ctx context.Context, groups, topics []string) []history.PartitionOffset {
 	if time.Since(a.polledAt) > pollEvery {
-		ctx, cancel := context.WithTimeout(ctx, adminRound)
-		defer cancel()
-		if all, err := a.fetchCommits(ctx, groups, topics); err == nil {
-			a.polled = all
-		}
+		_ = a.round(ctx, func(ctx context.Context) error {
+			all, err := a.fetchCommits(ctx, groups, topics)
+			if err == nil {
+				a.polled = all
+			}
+			return err
+		})
 		a.polledAt = time.Now()
 	}
 	return a.polled
@@ -121,29 +143,64 @@ func (a *admin) fetchCommits(ctx context.Context, groups, topics []string) (all 
 	return slices.CompactFunc(all, func(a, b history.PartitionOffset) bool { return a.TopicPartition == b.TopicPartition }), nil
 }
 
-// evict removes all members of the groups, and counts them.
-func (a *admin) evict(ctx context.Context, groups []string) (evicted int, err error) {
-	for _, group := range groups {
-		if err := retry(ctx, "removing the dead members of the group "+group, func(ctx context.Context) error {
-			members, err := a.members(ctx, group)
-			if err != nil || len(members) == 0 {
-				return err
-			}
-			evicted += len(members)
-			leave := kmsg.NewPtrLeaveGroupRequest()
-			leave.Group, leave.Members, leave.MemberID = group, members, members[0].MemberID
-			if _, err := leave.RequestWith(ctx, a.client); err != nil {
-				return err
-			}
-			if members, err = a.members(ctx, group); len(members) > 0 {
-				return errors.New("it still has members")
-			}
-			return err
-		}); err != nil {
-			return evicted, err
-		}
+// evict removes those members of a classic group, or of one of KIP-848, that are dead. It counts
+// them.
+func (a *admin) evict(ctx context.Context, group string, dead func(id string) bool) (evicted int, err error) {
+	find := func(ctx context.Context) ([]kmsg.LeaveGroupRequestMember, error) {
+		all, err := a.members(ctx, group)
+		return slices.DeleteFunc(all, func(m kmsg.LeaveGroupRequestMember) bool { return !dead(m.MemberID) }), err
 	}
-	return evicted, nil
+	err = a.retry(ctx, "removing the dead members of the group "+group, func(ctx context.Context) error {
+		members, err := find(ctx)
+		if err != nil || len(members) == 0 {
+			return err
+		}
+		evicted += len(members)
+		leave := kmsg.NewPtrLeaveGroupRequest()
+		leave.Group, leave.Members, leave.MemberID = group, members, members[0].MemberID
+		if _, err := leave.RequestWith(ctx, a.client); err != nil {
+			return err
+		}
+		if members, err = find(ctx); len(members) > 0 {
+			return errors.New("it still has members")
+		}
+		return err
+	})
+	return evicted, err
+}
+
+// leaveAs sends the last heartbeat of a dead member of a streams group or a share group. These
+// know no LeaveGroup.
+func (a *admin) leaveAs(ctx context.Context, m traffic.Member) error {
+	const leaving = -1 // as the member's epoch
+	return a.retry(ctx, "removing a dead member of the group "+m.Group, func(ctx context.Context) error {
+		found := a.FindGroupCoordinators(ctx, m.Group)[m.Group]
+		if found.Err != nil {
+			return found.Err
+		}
+		coordinator, code := a.client.Broker(int(found.NodeID)), int16(0)
+		if m.Heartbeat == kmsg.ShareGroupHeartbeat {
+			req := kmsg.NewPtrShareGroupHeartbeatRequest()
+			req.GroupID, req.MemberID, req.MemberEpoch = m.Group, m.ID, leaving
+			resp, err := req.RequestWith(ctx, coordinator)
+			if err != nil {
+				return err
+			}
+			code = resp.ErrorCode
+		} else {
+			req := kmsg.NewPtrStreamsGroupHeartbeatRequest()
+			req.Group, req.MemberID, req.InstanceID, req.MemberEpoch = m.Group, m.ID, m.Instance, leaving
+			resp, err := req.RequestWith(ctx, coordinator)
+			if err != nil {
+				return err
+			}
+			code = resp.ErrorCode
+		}
+		if err := kerr.ErrorForCode(code); kerr.IsRetriable(err) {
+			return err
+		}
+		return nil // after any other error it has left already, or its session ends it
+	})
 }
 
 // members lists those of a classic group, or of one of KIP-848.
@@ -165,26 +222,25 @@ func (a *admin) members(ctx context.Context, group string) (all []kmsg.LeaveGrou
 	return all, nil
 }
 
-// fence ends the open transactions of these ids, as their next producers would.
-func (a *admin) fence(ctx context.Context, ids []string) error {
-	for _, id := range ids {
-		if err := retry(ctx, "fencing the transactional id "+id, func(ctx context.Context) error {
-			req := kmsg.NewPtrInitProducerIDRequest()
-			req.TransactionalID, req.TransactionTimeoutMillis = &id, int32(adminRound.Milliseconds())
-			resp, err := req.RequestWith(ctx, a.client)
-			if err != nil {
-				return err
-			}
-			return kerr.ErrorForCode(resp.ErrorCode)
-		}); err != nil {
+// fence ends the open transaction of an id, as its next producer would. Before each try it asks
+// whether that is still wanted.
+func (a *admin) fence(ctx context.Context, id string, wanted func(id string) bool) error {
+	return a.retry(ctx, "fencing the transactional id "+id, func(ctx context.Context) error {
+		if !wanted(id) {
+			return nil
+		}
+		req := kmsg.NewPtrInitProducerIDRequest()
+		req.TransactionalID, req.TransactionTimeoutMillis = &id, int32(adminRound.Milliseconds())
+		resp, err := req.RequestWith(ctx, a.client)
+		if err != nil {
 			return err
 		}
-	}
-	return nil
+		return kerr.ErrorForCode(resp.ErrorCode)
+	})
 }
 
 func (a *admin) coordinator(ctx context.Context, group string) (node int32, err error) {
-	err = retry(ctx, "finding the coordinator of the group "+group, func(ctx context.Context) error {
+	err = a.retry(ctx, "finding the coordinator of the group "+group, func(ctx context.Context) error {
 		found := a.FindGroupCoordinators(ctx, group)[group]
 		node = found.NodeID
 		return found.Err
@@ -206,7 +262,7 @@ func (a *admin) partitions(ctx context.Context, topics ...string) (all []kadm.Pa
 
 // healthy waits until all replicas are in sync, and has the preferred ones lead again.
 func (a *admin) healthy(ctx context.Context) error {
-	return retry(ctx, "waiting for the cluster to recover", func(ctx context.Context) error {
+	return a.retry(ctx, "waiting for the cluster to recover", func(ctx context.Context) error {
 		all, err := a.partitions(ctx)
 		moved := kadm.TopicsSet{}
 		for _, p := range all {

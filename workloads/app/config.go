@@ -2,11 +2,8 @@ package app
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io"
 	"maps"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -26,7 +23,8 @@ import (
 // Config says what to test. Errors call its fields by the flags of `soak app`.
 //
 // Command gets the brokers' addresses in SOAK_BOOTSTRAP, and for {bootstrap} in its words. So do
-// Read, Write and Kill, which are shell commands.
+// Read, Write and Kill, which are shell commands. The same goes for {port} and {instance}, and for
+// the names of the dependencies.
 type Config struct {
 	Command []string
 	Expect  history.Promise // "": at least once
@@ -36,8 +34,22 @@ type Config struct {
 	Key    string   // of each input record, which may have {token} too; "": null
 	Write  string   // instead of Inputs: hands it {token}, which is owed if the command succeeds
 
-	Outputs []string // topics that it writes
-	Read    string   // prints all that it has written to a sink
+	Samples []string          // further files, which take turns; TOPIC=FILE is for one input
+	Invalid []string          // the same for records that it cannot process: every fifth
+	Headers map[string]string // of each input record, which may have {token} too
+	Keys    int               // that repeat, each on one partition; 0: they do not
+	Join    bool              // each token goes to every input
+
+	Outputs     []string // topics that it writes
+	Read        string   // prints all that it has written to a sink
+	DeadLetters string   // the topic for the records that it gives up
+	Ordered     bool     // the records of a key keep their order
+
+	// Dependencies are the servers that it uses, as {"db": "localhost:5432"}. It reaches them through
+	// a proxy, whose port may come first: "15432:localhost:5432".
+	Dependencies map[string]string
+	Outage       time.Duration // of a dependency; 0: 20 s
+	Instances    int           // that run together; 0: one
 
 	Topics     []string // others that it needs
 	Partitions int      // of each topic; 0: 3
@@ -53,17 +65,18 @@ const (
 	defaultPartitions = 3
 	maxPartitions     = 12 // each must be seen to flow after each fault
 	maxTopics         = 16
-	maxSample         = 512 << 10
-	defaultSample     = `{"id":"` + token.Short + `"}`
+	maxInstances      = 8
+	// defaultOutage outlasts five attempts whose pauses double from a second.
+	defaultOutage = 20 * time.Second
 )
 
 // Test is a Config that has been checked.
 type Test struct {
-	c          Config
-	key, value token.Sample
-	sample     []byte // as its file has it
-	errors     map[history.Request]*kerr.Error
-	secrets    *secret.Set // known from Describe on
+	c       Config
+	input   input
+	servers []server
+	errors  map[history.Request]*kerr.Error
+	secrets *secret.Set // known from Describe on
 }
 
 func problem(hint, format string, args ...any) error {
@@ -73,9 +86,15 @@ func problem(hint, format string, args ...any) error {
 // New checks the configuration, and reads its sample. It starts nothing.
 func New(c Config) (*Test, error) {
 	c.Expect, c.Partitions, c.Patience = cmp.Or(c.Expect, history.AtLeastOnce), cmp.Or(c.Partitions, defaultPartitions), cmp.Or(c.Patience, time.Minute)
+	c.Outage, c.Instances = cmp.Or(c.Outage, defaultOutage), cmp.Or(c.Instances, 1)
+	if c.DeadLetters != "" && !slices.Contains(c.Outputs, c.DeadLetters) {
+		c.Outputs = append(slices.Clip(c.Outputs), c.DeadLetters)
+	}
 	t := &Test{c: c}
-	if err := cmp.Or(c.checkEnds(), c.checkTopics(), c.checkFaults(), t.readErrors(), t.readSample(), c.checkCommand()); err != nil {
-		return nil, t.hideError(err)
+	for _, check := range []func() error{c.checkEnds, c.checkTopics, c.checkFaults, t.readErrors, t.readInput, t.readServers, c.checkCommand} {
+		if err := check(); err != nil {
+			return nil, t.hideError(err)
+		}
 	}
 	return t, nil
 }
@@ -86,14 +105,20 @@ func (c *Config) checkEnds() error {
 		return problem("one of at-least-once, exactly-once, at-most-once", "--expect: unknown promise %q", c.Expect)
 	case len(c.Inputs) == 0 && c.Write == "":
 		return problem("--input TOPIC; or --write 'COMMAND {token}' if it only produces", "the application has no input")
-	case len(c.Outputs) == 0 && c.Read == "":
+	case !slices.ContainsFunc(c.Outputs, func(topic string) bool { return topic != c.DeadLetters }) && c.Read == "":
 		return problem("--output TOPIC; or --read COMMAND, which prints a file or a table", "the application has no output")
 	case c.Write != "" && (len(c.Inputs) > 0 || c.Sample != "" || c.Key != ""):
 		return problem("leave out one or the other; --topic creates other topics", "--write makes the input, so it excludes --input, --sample and --key")
-	case c.Write != "" && !strings.Contains(c.Write, token.Short):
+	case c.Write != "" && (len(c.Samples)+len(c.Invalid)+len(c.Headers) > 0 || c.Join):
+		return problem("leave out one or the other", "--write makes the input, so it excludes --sample, --invalid, --header and --join")
+	case c.Write != "" && !token.Text(c.Write).HasToken():
 		return problem("--write './emit {token}'", "--write has no {token}")
 	case c.Patience < time.Second || c.Patience > time.Hour:
 		return problem("leave it out for 1m", "--patience %s: want 1s to 1h", c.Patience)
+	case c.Outage < time.Second || c.Outage > time.Hour:
+		return problem("leave it out for 20s", "--outage %s: want 1s to 1h", c.Outage)
+	case c.Instances < 1 || c.Instances > maxInstances:
+		return problem("two are enough for most bugs", "--instances %d: want 1 to %d", c.Instances, maxInstances)
 	}
 	return nil
 }
@@ -148,8 +173,14 @@ func (c *Config) checkCommand() error {
 	if c.Kill == "" && slices.Contains([]string{"docker", "podman", "nerdctl", "docker-compose"}, engine) {
 		return problem("give the container a name, and add --kill '"+strings.TrimSuffix(engine, "-compose")+" rm -f NAME'", "SIGKILL of %s leaves its container running", engine)
 	}
+	if c.Kill != "" && c.Instances > 1 && !strings.Contains(c.Kill, instancePlaceholder) && !strings.Contains(c.Kill, "SOAK_INSTANCE") {
+		return problem("name each container billing-{instance}, in the command and in --kill", "--kill must kill one instance, and has no {instance}")
+	}
 	return nil
 }
+
+// renamedErrors has the older names, which franz-go uses, by those of Kafka's documentation.
+var renamedErrors = map[string]string{"NOT_LEADER_OR_FOLLOWER": kerr.NotLeaderForPartition.Message}
 
 func (t *Test) readErrors() error {
 	t.errors = map[history.Request]*kerr.Error{}
@@ -159,7 +190,7 @@ func (t *Test) readErrors() error {
 			return problem(fmt.Sprint("one of ", traffic.Refusable), "--error: Soak cannot refuse a request %q", request)
 		}
 		for code := range int16(256) {
-			if e := kerr.TypedErrorForCode(code); e != nil && e.Message == name && e.Retriable {
+			if e := kerr.TypedErrorForCode(code); e != nil && e.Message == cmp.Or(renamedErrors[name], name) && e.Retriable {
 				t.errors[history.Request(request)] = e
 			}
 		}
@@ -169,43 +200,6 @@ func (t *Test) readErrors() error {
 	}
 	return nil
 }
-
-func (t *Test) readSample() (err error) {
-	if t.c.Key != "" {
-		t.key = token.Sample(strings.ReplaceAll(t.c.Key, token.Short, token.Fixed))
-	}
-	src := []byte(defaultSample)
-	if t.c.Sample != "" {
-		if src, err = readAtMost(t.c.Sample, maxSample); err != nil {
-			return &hinted.Problem{Msg: "reading --sample", Err: err, Hint: "name a file with the value of one input record"}
-		}
-		t.sample = src
-	}
-	t.value, err = token.ParseSample(src)
-	if errors.Is(err, token.ErrNoPlaceholder) && strings.Contains(string(t.key), token.Fixed) {
-		t.value, err = src, nil
-	}
-	if err != nil {
-		return problem("write {token} into a field that reaches the output; in Avro or Protobuf, write "+token.Fixed, "--sample %s: %v", t.c.Sample, err)
-	}
-	return nil
-}
-
-func readAtMost(path string, most int64) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, most+1))
-	if int64(len(data)) > most {
-		err = fmt.Errorf("%s is larger than %d KiB", path, most>>10)
-	}
-	return data, err
-}
-
-// Sample is the content of the sample's file; nil without one, or if it holds a secret.
-func (t *Test) Sample() []byte { return t.shareable(t.sample) }
 
 // Cluster says what the test needs of its cluster: the topics, the partitions of each, and the
 // first node's port or 0.
@@ -218,7 +212,14 @@ func (t *Test) Cluster() (topics []string, partitions, port int) {
 func (t *Test) Describe(run *history.Run) {
 	a := &history.App{
 		Promise: t.c.Expect, Inputs: t.c.Inputs, Outputs: slices.Clone(t.c.Outputs),
-		TokenPrefix: string(token.PrefixOf(run.ID)),
+		TokenPrefix: string(token.PrefixOf(run.ID)), DeadLetters: t.c.DeadLetters, Ordered: t.c.Ordered, Chosen: len(t.c.Faults) > 0,
+		Dependencies: slices.Sorted(maps.Keys(t.c.Dependencies)),
+	}
+	if t.input.onlyUUIDs {
+		a.UUIDPrefix = token.PrefixOf(run.ID).UUID()
+	}
+	if t.c.Instances > 1 {
+		a.Instances = t.c.Instances
 	}
 	if t.c.Read != "" {
 		a.Outputs = append(a.Outputs, history.AppSink)
@@ -227,5 +228,8 @@ func (t *Test) Describe(run *history.Run) {
 	t.hideSecrets(run)
 	for _, kind := range []history.PayloadKind{history.KindAppInput, history.KindAppOutput, history.KindAppRequest, history.KindAppEvent} {
 		run.Payloads = append(run.Payloads, history.PayloadUse{Kind: kind})
+	}
+	if len(t.servers) > 0 {
+		run.Payloads = append(run.Payloads, history.PayloadUse{Kind: history.KindAppWrite})
 	}
 }

@@ -2,11 +2,13 @@ package app
 
 import (
 	"slices"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
 
 	"soak/history"
+	"soak/workloads/app/internal/dependency"
 	"soak/workloads/app/internal/ledger"
 	"soak/workloads/app/internal/traffic"
 )
@@ -14,13 +16,10 @@ import (
 // This file has the faults that end the application's process.
 
 const (
-	// leastHold is above the usual 5 s of automatic commits, which may hide among manual ones.
-	leastHold    = 6 * time.Second
-	longestHold  = 20 * time.Second // below the usual request timeouts
-	producerHold = 2 * time.Second
-	aheadArmed   = 8 * time.Second
-	offsetsLate  = 3 * time.Second
-	zombieLives  = 3 * time.Second
+	aheadArmed  = 8 * time.Second
+	offsetsLate = 3 * time.Second
+	signalTaken = 300 * time.Millisecond
+	burstWithin = 5 * time.Second
 	// respondWithin bounds the wait for the response to a request that is delivered.
 	respondWithin = 5 * time.Second
 )
@@ -35,9 +34,9 @@ func lasting(q *traffic.Request) bool {
 	return slices.Contains([]history.Request{history.RequestProduce, history.RequestOffsetCommit, history.RequestTxnOffsetCommit, history.RequestEndTxn}, q.Request)
 }
 
-// unsent returns a function that finds a token which a commit covers, and which no broker has got.
-// Tokens that earlier faults have lost do not count.
-func (r *trial) unsent() func(*traffic.Request) (ledger.Token, bool) {
+// tooEarly returns a function that finds a token which a commit covers, and which is not written
+// yet. Tokens that earlier faults have lost do not count.
+func (r *trial) tooEarly(unwritten func(ledger.Token) bool) func(*traffic.Request) (ledger.Token, bool) {
 	from := r.ledger.Last()
 	for _, t := range slices.Backward(r.ledger.Missing(0, from)) {
 		if t.Overtaken {
@@ -48,7 +47,7 @@ func (r *trial) unsent() func(*traffic.Request) (ledger.Token, bool) {
 	return func(q *traffic.Request) (ledger.Token, bool) {
 		if q.Request == history.RequestOffsetCommit {
 			for _, t := range r.ledger.Missing(from, r.ledger.Last()) {
-				if !t.Sent && covers(q.Offsets, t) {
+				if unwritten(t) && covers(q.Offsets, t) {
 					return t, true
 				}
 			}
@@ -57,65 +56,18 @@ func (r *trial) unsent() func(*traffic.Request) (ledger.Token, bool) {
 	}
 }
 
-// hold keeps writes from the brokers until the application commits beyond them, or has had its
-// chance to.
-func (r *trial) hold(a *attempt) error {
-	length, facts := producerHold, r.watch.Facts()
-	if r.interval > 0 {
-		length = min(max(leastHold, r.interval*5/4+time.Second), longestHold, max(facts.WriteTimeout*4/5, leastHold))
-	}
-	if r.interval > length-time.Second { // begin shortly before the next commit
-		due := r.interval - time.Since(facts.LastCommit)%r.interval
-		if due < length/4 {
-			due += r.interval
-		}
-		if err := r.pause(due - length/2); err != nil {
-			return err
-		}
-	}
-	var ahead atomic.Bool
-	unsent := r.unsent()
-	end := r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
-		if q.Request == history.RequestProduce {
-			if !a.hit() && len(q.Batches) > 0 {
-				a.saw(1, "a Produce request with %s is held, and so are all later ones", r.app.Token(q.Tokens()[0]))
-			}
-			return traffic.Action{Hold: a.hit()}
-		}
-		if t, is := unsent(q); is && a.hit() {
-			return traffic.Action{Answered: func(ok bool) {
-				if ok && !ahead.Swap(true) {
-					a.saw(1, "an OffsetCommit covers %s, which no broker has got", r.app.Token(t.Number))
-				}
-			}}
-		}
-		return traffic.Action{}
-	})
-	defer end()
-	if hit, err := r.await(r.requestWithin(), a.hit); !hit {
-		return err
-	}
-	if _, err := r.await(length, ahead.Load); err != nil {
-		return err
-	}
-	return r.crash(a, end)
-}
-
 // crashAt kills the application at the first request that is the one. The proxy freezes it there,
 // and holds its later requests, so that it does not matter how long the kill takes.
 func (r *trial) crashAt(a *attempt, within time.Duration, deliver bool, is func(*traffic.Request) bool) error {
 	var done atomic.Bool
-	var aimed atomic.Pointer[boot] // supervision may restart it
-	aimed.Store(r.current)
 	end := r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
-		switch b := aimed.Load(); {
+		switch {
 		case a.hit():
 			return traffic.Action{Hold: lasting(q)}
-		case q.Boot != b.number || !is(q):
+		case !r.runs(q.Boot) || !is(q):
 			return traffic.Action{}
-		default:
-			b.group.Signal(syscall.SIGSTOP)
 		}
+		r.signal(syscall.SIGSTOP)
 		if !deliver {
 			a.saw(1, "an %s is kept from the broker", q.Request)
 			done.Store(true)
@@ -125,18 +77,20 @@ func (r *trial) crashAt(a *attempt, within time.Duration, deliver bool, is func(
 		return traffic.Action{HoldResponse: true, Answered: func(bool) { done.Store(true) }}
 	})
 	defer end()
-	_, err := r.await(within, func() bool {
-		aimed.Store(r.current)
-		return a.hit()
-	})
-	if !a.hit() {
-		end() // a hit in this instant has frozen it, so look again
-	}
-	if err != nil || !a.hit() {
+	if hit, err := r.awaitHit(a, within, end); !hit {
 		return err
 	}
 	r.until(respondWithin, done.Load)
 	return r.crash(a, end)
+}
+
+// awaitHit is for a fault that freezes the application. It ends the aim if nothing has come.
+func (r *trial) awaitHit(a *attempt, within time.Duration, end func()) (bool, error) {
+	_, err := r.await(within, a.hit)
+	if !a.hit() {
+		end() // a hit in this instant has frozen it, so look again
+	}
+	return err == nil && a.hit(), err
 }
 
 func advancingCommit(q *traffic.Request) bool {
@@ -160,14 +114,14 @@ func (r *trial) afterEnd(a *attempt) error {
 // ahead needs many commits: a race in a client may put one in a hundred ahead.
 func (r *trial) ahead(a *attempt) error {
 	r.feeder.setMode(busy)
-	unsent := r.unsent()
+	unsent := r.tooEarly(func(t ledger.Token) bool { return !t.Sent })
 	return r.crashAt(a, max(aheadArmed, r.interval+time.Second), true, func(q *traffic.Request) bool {
 		_, is := unsent(q)
 		return is
 	})
 }
 
-// afterCommit is all that can be aimed at a sink, whose writes no proxy sees.
+// afterCommit can be aimed at a sink whose writes no proxy sees.
 func (r *trial) afterCommit(a *attempt) error {
 	r.feeder.setMode(busy)
 	if err := r.pause(time.Second); err != nil {
@@ -213,66 +167,49 @@ func (r *trial) slowOffsets(a *attempt) error {
 	return err
 }
 
+// sigterm comes in the middle of a burst of input, so that the application has a batch in hand.
 func (r *trial) sigterm(a *attempt) error {
-	a.saw(1, "SIGTERM is sent to the process group")
-	how, err := r.terminate(termWithin)
+	middle := r.feeder.burst()
+	signal := sync.OnceFunc(func() {
+		a.saw(1, "SIGTERM is sent to the process group")
+		r.askToEnd(r.running())
+	})
+	// The write waits until the application has had time to take the signal.
+	var due atomic.Bool
+	reached := func(tokens []int) bool {
+		is := slices.ContainsFunc(tokens, func(n int) bool { return n >= middle }) && !due.Swap(true)
+		if is {
+			signal()
+		}
+		return is
+	}
+	ends := []func(){r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
+		if reached(q.Tokens()) {
+			return traffic.Action{DelayResponse: signalTaken}
+		}
+		return traffic.Action{}
+	})}
+	for _, l := range r.links {
+		ends = append(ends, l.Aim(a.fault.ID, func(w dependency.Write) dependency.Action {
+			if reached(w.Tokens) {
+				return dependency.Action{Delay: signalTaken}
+			}
+			return dependency.Action{}
+		}))
+	}
+	defer func() {
+		for _, end := range ends {
+			end()
+		}
+	}()
+	progress := r.ledger.Progress()
+	blind := len(r.watch.Facts().Writes) == 0 && !slices.ContainsFunc(r.links, func(l link) bool { return l.Facts().Tokens })
+	r.until(min(r.requestWithin(), burstWithin), func() bool { return due.Load() || blind && r.ledger.Progress() > progress })
+	signal()
+	how, err := r.terminate(r.running(), termWithin)
 	if err != nil {
 		return err
 	}
 	a.saw(1, "the application has ended: %s", how)
 	return r.restart()
-}
-
-// zombie lets a member that has lost its partitions go on with the work in its hands.
-func (r *trial) zombie(a *attempt) error {
-	old, produces := r.current, len(r.watch.Facts().Writes) > 0
-	freeze := func() {
-		old.group.Signal(syscall.SIGSTOP)
-		a.saw(1, "the application is frozen with SIGSTOP")
-		r.event(history.AppEventOp{Change: history.AppFrozen, Boot: old.number})
-	}
-	end := r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
-		if q.Boot == old.number && len(q.Batches) > 0 && !a.hit() {
-			freeze()
-		}
-		return traffic.Action{Hold: q.Boot == old.number && a.hit() && lasting(q)}
-	})
-	defer end()
-	r.manual = true
-	defer func() { r.manual = false }()
-	if !produces {
-		freeze()
-	}
-	if !r.until(r.requestWithin(), a.hit) {
-		if end(); !a.hit() {
-			return r.ctx.Err()
-		}
-	}
-	mark := r.ledger.Last()
-	if err := r.evict(); err != nil {
-		return err
-	}
-	if err := r.start(); err != nil {
-		return err
-	}
-	// The old copy's open transaction may hide the output, so writes count as well.
-	second := r.current
-	works := func() bool {
-		behind, _ := r.ledger.Behind(mark)
-		return r.watch.Facts().Writer == second.number || len(behind) < len(r.ledger.Lanes) && !produces
-	}
-	switch r.until(r.c.Patience/2, func() bool { return works() || closed(second.process.Exited) }); {
-	case works():
-		r.until(time.Second, func() bool { return false }) // for its other partitions
-		a.saw(1, "a second copy has taken over, and the first goes on with SIGCONT")
-		r.event(history.AppEventOp{Change: history.AppThawed, Boot: old.number})
-		end()
-		old.group.Signal(syscall.SIGCONT)
-		r.until(zombieLives, func() bool { return false })
-	case closed(second.process.Exited):
-		a.missed = "a second copy cannot run beside the first: it ended with " + second.process.Status()
-	default:
-		a.missed = "no second copy took over"
-	}
-	return r.crash(a, end)
 }

@@ -114,7 +114,7 @@ func (r *trial) killLeader(a *attempt) error {
 		spared, _ = r.admin.coordinator(r.ctx, facts.Groups[0]) // then any node will do
 	}
 	node, target := int32(-1), ""
-	if err := retry(r.ctx, "finding a leader", func(ctx context.Context) error {
+	if err := r.admin.retry(r.ctx, "finding a leader", func(ctx context.Context) error {
 		all, err := r.admin.partitions(ctx, slices.Concat(r.c.Outputs, r.c.Inputs, r.c.Topics)...)
 		for _, p := range all {
 			if p.Leader > 0 && (node < 0 || node == spared && p.Leader != spared) {
@@ -138,15 +138,17 @@ func (r *trial) killNode(a *attempt, node int32, target string) error {
 		return err
 	}
 	mark := r.ledger.Last()
-	_, waited := r.await(failoverWithin, func() bool {
-		behind, _ := r.ledger.Behind(mark)
-		return len(behind) == 0
-	})
+	r.nodeDown = true
+	_, waited := r.await(failoverWithin, r.flowsBeyond(mark))
+	r.nodeDown = false
 	f, err := restart()
 	f.ID, f.Trigger, f.Target = a.fault.ID, a.fault.Trigger, target
 	a.fault = f // no goroutine of the proxy knows this attempt
 	if err := errors.Join(waited, err); err != nil {
 		return err
 	}
-	return r.admin.healthy(r.ctx)
+	if err := r.admin.healthy(r.ctx); err != nil || !r.unburied {
+		return err
+	}
+	return r.bury()
 }

@@ -13,11 +13,14 @@
 // Its cluster is steered, and has no load of Soak's own. The workload rules on each request of the
 // program in the proxy in front of the nodes (internal/tap), and so aims its faults.
 //
-//	config.go     what the user asks for
-//	run.go        the phases: ready, calm, faults, done
-//	supervise.go  starting, killing and restarting the application
-//	faults.go     the table of faults; crashes.go and disturb.go bring them about
-//	feed.go       the input; follow.go reads the output
-//	admin.go      Soak's own requests about groups, transactions and leaders
-//	words.go      what the traffic showed, and why a test could not go on
+//	config.go        what the user asks for; input.go has the records, placeholders.go the commands
+//	run.go           the phases: ready, calm, faults, done
+//	settle.go        when a missing record counts as lost
+//	supervise.go     starting, killing and restarting the application
+//	bury.go          the shortcuts after a kill: dead members and open transactions
+//	faults.go        the table of faults; inject.go plans and records them
+//	holds.go, crashes.go, disturb.go, dependencies.go and instances.go bring them about
+//	feed.go          writes the input; follow.go reads the output
+//	admin.go         Soak's own requests about groups, transactions and leaders
+//	words.go         what the traffic showed, and why a test could not go on
 package app

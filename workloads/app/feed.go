@@ -1,9 +1,11 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"strings"
+	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -35,6 +37,8 @@ const (
 	probeAgain  = 4 * time.Second
 	writeWithin = 30 * time.Second
 	maxTokens   = 200_000
+	// joinLag is how far a join's other inputs are behind the first, so that a kill falls between.
+	joinLag = 200 * time.Millisecond
 )
 
 // feeder writes the input, in a goroutine of its own.
@@ -44,14 +48,25 @@ type feeder struct {
 	shell    child.Shell
 	close    func() // waits for the writes under way
 
+	turns  []int  // by lane: its records so far
+	order  []int  // the lanes that are left of this round
+	halves []half // of a join, that are due later
+
 	mu      sync.Mutex
 	mode    mode
+	bursts  int                // records that are to be written at once
 	cancel  context.CancelFunc // of the last command
-	failure error              // of the last command
+	failure error              // of the last write
+}
+
+// half is what the other inputs of a join get of a token.
+type half struct {
+	due   time.Time
+	write func()
 }
 
 func (r *trial) feed() (f *feeder, err error) {
-	f = &feeder{trial: r, cancel: func() {}}
+	f = &feeder{trial: r, cancel: func() {}, turns: make([]int, len(r.ledger.Lanes))}
 	if r.c.Write == "" {
 		options := append(r.admin.options, kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0), kgo.ProducerBatchCompression(kgo.NoCompression()))
 		if f.producer, err = kgo.NewClient(options...); err != nil {
@@ -78,6 +93,7 @@ func (r *trial) feed() (f *feeder, err error) {
 }
 
 func (f *feeder) flush() {
+	f.catchUp(time.Now().Add(joinLag))
 	ctx, cancel := context.WithTimeout(f.ctx, writeWithin)
 	defer cancel()
 	_ = f.producer.Flush(ctx) // each write records its own end
@@ -87,6 +103,25 @@ func (f *feeder) setMode(m mode) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.mode = m
+}
+
+// burst has a full backlog written at once, and returns the number of a token early in it.
+func (f *feeder) burst() (token int) {
+	window, _ := f.room(busy)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.producer == nil {
+		window = 0 // commands come one after the other
+	}
+	f.bursts = window
+	return f.ledger.Last() + 1 + window/4
+}
+
+func (f *feeder) takeBurst() (records int) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	records, f.bursts = f.bursts, 0
+	return records
 }
 
 func (f *feeder) state() (mode, error) {
@@ -103,14 +138,18 @@ func (f *feeder) interrupt() {
 }
 
 func (f *feeder) run(ctx context.Context) {
-	lane, last, pace := 0, time.Now(), steadyPace
+	last, pace := time.Now(), steadyPace
 	for ctxtime.Sleep(ctx, pace) == nil && f.ledger.Last() < maxTokens {
+		f.catchUp(time.Now())
+		for range f.takeBurst() {
+			f.write(ctx, f.nextLane(), false)
+		}
 		m, failure := f.state()
 		if m == probing {
 			f.probe(ctx)
 		} else if window, trickle := f.room(m); f.ledger.Backlog() < window || time.Since(last) > trickle {
-			f.write(ctx, lane, false)
-			lane, last = (lane+1)%len(f.ledger.Lanes), time.Now()
+			f.write(ctx, f.nextLane(), false)
+			last = time.Now()
 		}
 		switch pace = steadyPace; {
 		case failure != nil:
@@ -118,6 +157,23 @@ func (f *feeder) run(ctx context.Context) {
 		case m == busy:
 			pace = busyPace
 		}
+	}
+}
+
+// nextLane takes each once in a round. In a fixed order, an application's round robin would send
+// each input partition to one output partition, and none of its records could overtake another.
+func (f *feeder) nextLane() (lane int) {
+	if len(f.order) == 0 {
+		f.order = rand.Perm(len(f.ledger.Lanes))
+	}
+	lane, f.order = f.order[0], f.order[1:]
+	return lane
+}
+
+// catchUp writes the halves that are due by then.
+func (f *feeder) catchUp(by time.Time) {
+	for ; len(f.halves) > 0 && !f.halves[0].due.After(by); f.halves = f.halves[1:] {
+		f.halves[0].write()
 	}
 }
 
@@ -138,11 +194,12 @@ func (f *feeder) room(m mode) (window int, trickle time.Duration) {
 func (f *feeder) probe(ctx context.Context) {
 	behind, _ := f.ledger.Behind(0)
 	_, moved := f.ledger.Behind(maxTokens)
-	resumed := f.watch.Facts().Resumed
+	facts := f.watch.Facts()
 	for _, lane := range behind {
 		last := f.ledger.Newest(lane)
-		from, reads := resumed[last.At.TopicPartition]
-		skipped := reads && last.At.Offset >= 0 && from > last.At.Offset
+		from, resumed := facts.Resumed[last.At.TopicPartition]
+		skipped := resumed && last.At.Offset >= 0 && from > last.At.Offset
+		reads := resumed || facts.Sends(requestShareHeartbeat) && slices.Contains(facts.Reads, last.At.TopicPartition)
 		overdue := (reads || f.producer == nil) && time.Since(last.Began) > probeAgain && time.Since(moved) > probeAgain
 		if last.Number == 0 || skipped || overdue {
 			f.write(ctx, lane, true)
@@ -151,8 +208,15 @@ func (f *feeder) probe(ctx context.Context) {
 }
 
 func (f *feeder) write(ctx context.Context, lane int, probe bool) {
-	in := &history.AppInputOp{Token: f.ledger.Next(lane, probe), Probe: probe}
-	op, text := &history.Operation{Invoke: time.Now().UnixNano(), Outcome: history.OK, Tagged: history.Tag(in)}, f.app.Token(in.Token)
+	at, partitions, turn := f.ledger.Lanes[lane], f.c.Partitions, f.turns[lane]
+	if f.turns[lane]++; f.producer == nil {
+		partitions = 1
+	}
+	c := f.input.choose(at.Topic, int(at.Partition), partitions, turn, !probe)
+	invalid := f.input.samples[c.sample].invalid
+	in := &history.AppInputOp{Probe: probe || invalid && f.c.DeadLetters == "", Sample: c.sample, Invalid: invalid, Key: c.key}
+	in.Token, in.At.TopicPartition = f.ledger.Next(lane, c.sample, in.Probe), at
+	op, values := &history.Operation{Invoke: time.Now().UnixNano(), Outcome: history.OK, Tagged: history.Tag(in)}, f.tokens.Values(in.Token, c.key)
 	ended := func(offset int64, err error) {
 		if in.At.Offset = offset; err != nil {
 			op.Outcome, op.Error = history.Unknown, err.Error()
@@ -160,27 +224,79 @@ func (f *feeder) write(ctx context.Context, lane int, probe bool) {
 		} else {
 			f.ledger.Written(in.Token, offset)
 		}
+		f.mu.Lock()
+		f.failure = err
+		f.mu.Unlock()
 		f.record(op)
 	}
 	if f.producer == nil {
-		ended(0, f.handOver(ctx, text))
+		ended(0, f.handOver(ctx, turn, values))
 		return
 	}
-	in.At.TopicPartition = f.ledger.Lanes[lane]
-	record := &kgo.Record{Topic: in.At.Topic, Partition: in.At.Partition, Key: f.key.With(text), Value: f.value.With(text)}
-	f.producer.Produce(f.ctx, record, func(r *kgo.Record, err error) { ended(r.Offset, err) })
+	all := &joined{left: 1, ended: ended}
+	if f.c.Join && !invalid {
+		all.left = len(f.c.Inputs)
+		all.others = func(offsets []history.PartitionOffset) {
+			f.event(history.AppEventOp{Change: history.AppInputJoined, Token: in.Token, Offsets: offsets})
+		}
+		f.halves = append(f.halves, half{time.Now().Add(joinLag), func() {
+			for _, topic := range f.c.Inputs[1:] {
+				other := f.input.choose(topic, int(at.Partition), partitions, turn, false)
+				f.produce(history.TopicPartition{Topic: topic, Partition: at.Partition}, other.sample, values, all.other)
+			}
+		}})
+	}
+	f.produce(at, c.sample, values, all.first)
 }
 
-// handOver runs the command of --write. A token has only letters and digits, so it needs no quotes.
-func (f *feeder) handOver(ctx context.Context, text string) error {
+func (f *feeder) produce(to history.TopicPartition, sample int, v token.Values, ended func(*kgo.Record, error)) {
+	record := f.input.record(sample, v)
+	record.Topic, record.Partition = to.Topic, to.Partition
+	f.producer.Produce(f.ctx, record, ended)
+}
+
+// joined collects the writes of one token. It is owed only if all of them succeed. franz-go calls
+// back one at a time.
+type joined struct {
+	left    int
+	offset  int64
+	offsets []history.PartitionOffset
+	err     error
+
+	ended  func(offset int64, err error)
+	others func([]history.PartitionOffset)
+}
+
+func (j *joined) first(r *kgo.Record, err error) {
+	j.offset = r.Offset
+	j.done(err)
+}
+
+func (j *joined) other(r *kgo.Record, err error) {
+	j.offsets = append(j.offsets, history.PartitionOffset{TopicPartition: history.TopicPartition{Topic: r.Topic, Partition: r.Partition}, Offset: r.Offset})
+	j.done(err)
+}
+
+func (j *joined) done(err error) {
+	j.err = cmp.Or(j.err, err)
+	if j.left--; j.left > 0 {
+		return
+	}
+	if j.ended(j.offset, j.err); j.offsets != nil && j.err == nil {
+		j.others(j.offsets)
+	}
+}
+
+// handOver runs the command of --write, for each instance in turn. A token needs no quotes.
+func (f *feeder) handOver(ctx context.Context, turn int, v token.Values) error {
 	ctx, cancel := context.WithTimeout(ctx, writeWithin)
 	defer cancel()
 	f.mu.Lock()
 	f.cancel = cancel
 	f.mu.Unlock()
-	err := f.shell.Run(ctx, strings.ReplaceAll(f.fill(f.c.Write), token.Short, text), f.environment(), nil)
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.failure = err
-	return err
+	s := f.setting(&boot{instance: 1}) // while none runs, nothing listens on its port
+	if all := f.running(); len(all) > 0 {
+		s = f.setting(all[turn%len(all)])
+	}
+	return f.shell.Run(ctx, s.fill(string(token.Text(f.c.Write).With(v))), s.environment(), nil)
 }

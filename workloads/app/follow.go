@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"maps"
 	"slices"
@@ -18,6 +19,7 @@ import (
 	"soak/internal/ctxtime"
 	"soak/workloads/app/internal/child"
 	"soak/workloads/app/internal/ledger"
+	"soak/workloads/app/internal/token"
 )
 
 const (
@@ -35,7 +37,7 @@ type follower struct {
 	stopSink func()
 
 	shell  child.Shell
-	counts map[int]int // of the last read of the sink
+	counts map[int]token.Tally // of the last read of the sink
 
 	mu      sync.Mutex
 	failure error // of that read
@@ -103,9 +105,13 @@ func (f *follower) takeRecords() func(*kgo.Record) {
 		numbers := f.tokensOf(r)
 		sum := sha256.Sum256(slices.Concat(r.Key, r.Value))
 		at := history.PartitionOffset{TopicPartition: history.TopicPartition{Topic: r.Topic, Partition: r.Partition}, Offset: r.Offset}
+		var key uint32
+		if f.c.Ordered {
+			key = crc32.ChecksumIEEE(r.Key)
+		}
 		for _, n := range numbers {
 			if p := (place{n, r.Topic}); n <= f.ledger.Last() && len(earlier[p]) < maxCopies {
-				f.found(history.AppOutputOp{Token: n, At: at, Copies: 1, Same: slices.Contains(earlier[p], sum)})
+				f.found(history.AppOutputOp{Token: n, At: at, Copies: 1, Same: slices.Contains(earlier[p], sum), Key: key})
 				earlier[p] = append(earlier[p], sum)
 			}
 		}
@@ -125,8 +131,8 @@ func (r *trial) tokensOf(record *kgo.Record) []int {
 func (f *follower) readSink(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, max(readWithin, f.c.Patience))
 	defer cancel()
-	printed := make(chan map[int]int, 1)
-	err := f.shell.Run(ctx, f.fill(f.c.Read), f.environment(), func(r io.Reader) {
+	printed := make(chan map[int]token.Tally, 1)
+	err := f.shell.Run(ctx, f.setting(nil).fill(f.c.Read), f.setting(nil).environment(), func(r io.Reader) {
 		counts, _ := f.tokens.Count(r) // a pipe only ends
 		printed <- counts
 	})
@@ -141,10 +147,15 @@ func (f *follower) readSink(ctx context.Context) error {
 	}
 	counts, at := <-printed, history.PartitionOffset{TopicPartition: history.TopicPartition{Topic: history.AppSink}}
 	for n := range f.counts {
-		counts[n] += 0 // it may be gone
+		if _, stays := counts[n]; !stays {
+			counts[n] = token.Tally{}
+		}
 	}
 	for _, n := range slices.Sorted(maps.Keys(counts)) {
-		if change := counts[n] - f.counts[n]; change != 0 {
+		if change := counts[n].Copies - f.counts[n].Copies; change != 0 {
+			if f.c.Ordered {
+				at.Offset = int64(counts[n].Rank)
+			}
 			f.found(history.AppOutputOp{Token: n, At: at, Copies: change})
 		}
 	}
@@ -158,15 +169,16 @@ func (f *follower) lastFailure() error {
 	return f.failure
 }
 
-// checkInput records the missing tokens that the input no longer has. The cluster has lost these.
-func (r *trial) checkInput(missing []ledger.Token) error {
-	if len(missing) == 0 || len(r.c.Inputs) == 0 {
+// checkInput records what the cluster itself has done to these tokens: the missing ones that an
+// input no longer has, and the repeated ones that an input has twice.
+func (r *trial) checkInput(missing []ledger.Token, repeated []int) error {
+	if len(missing)+len(repeated) == 0 || len(r.c.Inputs) == 0 {
 		return nil
 	}
-	there := map[int]bool{}
+	copies := map[int]int{}
 	in, err := r.read(r.c.Inputs, func(record *kgo.Record) {
 		for _, n := range r.tokensOf(record) {
-			there[n] = true
+			copies[n]++
 		}
 	})
 	if err != nil {
@@ -176,9 +188,18 @@ func (r *trial) checkInput(missing []ledger.Token) error {
 	if in.close(); err != nil {
 		return err
 	}
+	written := 1
+	if r.c.Join {
+		written = len(r.c.Inputs)
+	}
 	for _, t := range missing {
-		if !there[t.Number] {
+		if copies[t.Number] == 0 || copies[t.Number] < written && !r.input.samples[t.Sample].invalid {
 			r.event(history.AppEventOp{Change: history.AppInputLost, Token: t.Number})
+		}
+	}
+	for _, n := range repeated {
+		if copies[n] > written {
+			r.event(history.AppEventOp{Change: history.AppInputRepeated, Token: n})
 		}
 	}
 	return nil
@@ -227,7 +248,7 @@ func (r *trial) read(topics []string, take func(*kgo.Record)) (*reader, error) {
 
 // toEnd waits for the high watermarks. An open transaction keeps the reader from them.
 func (in *reader) toEnd(ctx context.Context, a *admin) error {
-	return retry(ctx, fmt.Sprint("reading ", in.topics), func(ctx context.Context) error {
+	return a.retry(ctx, fmt.Sprint("reading ", in.topics), func(ctx context.Context) error {
 		ends, err := a.ListEndOffsets(ctx, in.topics...)
 		err = cmp.Or(err, ends.Error())
 		in.mu.Lock()

@@ -1,11 +1,10 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,6 +29,10 @@ type Env struct {
 	Intercept func(tap.Interceptor) // the clients' later connections; nil ends that
 	// KillNode returns when the node is dead. restart returns when it runs again, with the evidence.
 	KillNode func(node int32) (restart func() (history.Fault, error), err error)
+	// Proxy opens a link to a dependency on a port of loopback, 0 for any. wrap gets each of its
+	// connections to the target. FreePort finds a port for an instance to listen on.
+	Proxy    func(port int, target string, wrap func(tap.Socket) tap.Socket) (Link, error)
+	FreePort func() (int, error)
 
 	// These are called from any goroutine.
 	Record func(*history.Operation)
@@ -54,10 +57,14 @@ type trial struct {
 	log     *child.Log
 	feeder  *feeder
 	outputs *follower
+	links   []link
 
 	supervisor
+	calmed   bool          // the calm phase went well
 	interval time.Duration // between commits; 0: it makes none
 	decided  int           // the application has dealt with the tokens up to this one
+	waited   time.Duration // for those of them that are missing
+	late     bool          // it has delivered records long after it had passed them
 }
 
 // Run tests the application, and returns its description with what was learnt. A test that cannot
@@ -90,12 +97,17 @@ func (r *trial) run() (err error) {
 	if r.admin, err = newAdmin(r.env, own); err != nil {
 		return err
 	}
-	defer r.admin.client.Close()
+	defer r.admin.close()
+	defer r.unlink()
+	if err := r.link(); err != nil {
+		return err
+	}
 	ids, err := r.admin.prepare(r.ctx)
 	if err != nil {
 		return err
 	}
 	r.ledger = ledger.New(r.lanes(), r.app.Outputs)
+	r.ledger.DeadLetters = r.c.DeadLetters
 	r.watch = traffic.New(traffic.Config{Own: own, Tokens: r.tokens, Topics: ids, Record: r.record, Sent: r.ledger.Sent})
 	r.env.Intercept(r.watch.Intercept)
 	defer r.env.Intercept(nil)
@@ -107,13 +119,17 @@ func (r *trial) run() (err error) {
 		return err
 	}
 	defer r.feeder.close()
-	defer r.abandon()
+	defer func() { _ = r.abandon(r.running()) }() // --kill fails for an application that is gone
 	for _, phase := range []func() error{r.ready, r.calm, r.inject} {
 		if err = phase(); err != nil {
 			break
 		}
 	}
-	if _, orderly := errors.AsType[*gaveUp](err); err == nil || orderly {
+	_, orderly := errors.AsType[*gaveUp](err)
+	if err != nil && !orderly && r.calmed && r.ctx.Err() == nil && r.leftBehind() {
+		orderly = r.conclude() == nil // a failure of the harness must not hide these losses
+	}
+	if err == nil || orderly {
 		if ending := r.finish(); err == nil {
 			err = ending
 		}
@@ -123,7 +139,11 @@ func (r *trial) run() (err error) {
 }
 
 func (r *trial) lanes() (all []history.TopicPartition) {
-	for _, topic := range r.c.Inputs {
+	inputs := r.c.Inputs
+	if r.c.Join {
+		inputs = inputs[:1] // the others follow it
+	}
+	for _, topic := range inputs {
 		for p := range int32(r.c.Partitions) {
 			all = append(all, history.TopicPartition{Topic: topic, Partition: p})
 		}
@@ -146,13 +166,6 @@ func (r *trial) record(op *history.Operation) {
 func (r *trial) event(e history.AppEventOp) {
 	r.record(&history.Operation{Outcome: history.OK, Tagged: history.Tag(&e)})
 }
-
-// fill puts the brokers' addresses into a user's command. They need no quotes.
-func (r *trial) fill(command string) string {
-	return strings.ReplaceAll(command, "{bootstrap}", strings.Join(r.env.Brokers, ","))
-}
-
-func (r *trial) environment() []string { return []string{r.fill("SOAK_BOOTSTRAP={bootstrap}")} }
 
 const (
 	look = 20 * time.Millisecond
@@ -201,7 +214,7 @@ func (r *trial) flows(mark int, patience time.Duration) (flowing bool, err error
 
 // ready starts the application, and waits for a probe from every lane.
 func (r *trial) ready() error {
-	if err := r.start(); err != nil {
+	if err := r.startAll(); err != nil {
 		return err
 	}
 	const soon = 15 * time.Second
@@ -213,7 +226,10 @@ func (r *trial) ready() error {
 	if err == nil && !flowing {
 		return r.unready()
 	}
-	r.wasReady = flowing
+	if err == nil {
+		err = r.awaitInstances()
+	}
+	r.wasReady = err == nil
 	return err
 }
 
@@ -221,6 +237,7 @@ func (r *trial) ready() error {
 // the checker then still finds those that it drops later.
 const (
 	calmTokens, slowTokens, fewestTokens = 60, 20, 6
+	tokensOfSample                       = 2
 	slowCalm, longestCalm                = 8 * time.Second, 30 * time.Second
 
 	firstCommitWithin = 75 * time.Second // Kafka Connect commits once a minute
@@ -230,11 +247,15 @@ const (
 // calm learns the application's pace, and makes sure that it loses nothing without faults.
 func (r *trial) calm() error {
 	r.env.Say("the application is ready; a calm phase comes first")
+	for _, l := range r.links {
+		l.Learn()
+	}
 	r.feeder.setMode(steady)
 	began := time.Now()
 	if _, err := r.await(longestCalm+r.c.Patience, func() bool {
 		n, took := r.ledger.Pace().Out, time.Since(began)
-		return n >= calmTokens || n >= slowTokens && took > slowCalm || n >= fewestTokens && took > longestCalm
+		enough := n >= calmTokens || n >= slowTokens && took > slowCalm || n >= fewestTokens && took > longestCalm
+		return enough && r.ledger.Samples(tokensOfSample) == r.input.owedSamples(&r.c)
 	}); err != nil {
 		return err
 	}
@@ -254,8 +275,12 @@ func (r *trial) calm() error {
 	}
 	r.event(history.AppEventOp{Change: history.AppCalm, Token: mark})
 	if len(missing) > 0 {
-		return &gaveUp{fmt.Sprintf("records are missing without any fault, as %s", r.app.Token(missing[0].Number)), adviceFilter}
+		return &gaveUp{fmt.Sprintf("records are missing without any fault, as %s", r.app.Token(missing[0].Number)), r.adviceOn(missing[0])}
 	}
+	if err := cmp.Or(r.checkDeadLetters(mark), r.checkLinks()); err != nil {
+		return err
+	}
+	r.calmed = true
 	r.describe(r.ledger.Calibrate(mark))
 	return nil
 }
@@ -281,7 +306,7 @@ func (r *trial) otherCopies(mark int, complete bool) error {
 // starts at the end loses records in any crash. It also measures the time between commits.
 func (r *trial) firstCommits() error {
 	f := r.watch.Facts()
-	if len(f.Groups) == 0 && !f.Sends(history.RequestOffsetFetch) {
+	if len(f.Groups) == 0 && !f.Sends(history.RequestOffsetFetch) || f.Sends(requestShareHeartbeat) {
 		return nil
 	}
 	if f.Commits == 0 {
@@ -290,7 +315,7 @@ func (r *trial) firstCommits() error {
 	if _, err := r.await(max(firstCommitWithin, r.c.Patience), func() bool {
 		f = r.watch.Facts()
 		measured := f.Commits >= 2 || f.Commits == 1 && (f.CommitGap > longInterval || time.Since(f.LastCommit) > 2*longInterval)
-		return measured && (len(r.c.Inputs) == 0 || len(r.polledCommits(f.Groups)) == len(r.ledger.Lanes))
+		return measured && (len(r.c.Inputs) == 0 || len(r.polledCommits(f.Groups)) == len(r.c.Inputs)*r.c.Partitions)
 	}); err != nil {
 		return err
 	}
@@ -300,107 +325,15 @@ func (r *trial) firstCommits() error {
 	return nil
 }
 
-// polledCommits are the committed offsets of the input, for a loop. They may be a little old.
-func (r *trial) polledCommits(groups []string) []history.PartitionOffset {
-	return r.admin.polledCommits(r.ctx, groups, r.c.Inputs)
-}
-
-// passed reports whether the application has left a missing token behind. A commit alone does not
-// show that, as the record may be in work. Nor does a later output: a restart may bring it back.
-func (r *trial) passed(t ledger.Token, commits []history.PartitionOffset) bool {
-	return t.Overtaken && (t.At.Topic == "" || r.interval == 0 || covers(commits, t))
-}
-
-func covers(commits []history.PartitionOffset, t ledger.Token) bool {
-	return t.At.Offset >= 0 && slices.ContainsFunc(commits, func(c history.PartitionOffset) bool {
-		return c.TopicPartition == t.At.TopicPartition && c.Offset > t.At.Offset
-	})
-}
-
-// grace is how long a token that was left behind may still come: workers and retries change the
-// order.
-func (r *trial) grace() time.Duration {
-	return max(r.c.Patience/10, 3*time.Second, min(2*r.ledger.Pace().Latency, r.c.Patience))
-}
-
-// settle waits until each token up to mark is out, or has been left behind for a while. It returns
-// those that are missing. It gives up when nothing has changed for too long.
-func (r *trial) settle(mark int, committed bool) (missing []ledger.Token, settled bool, err error) {
-	type state struct{ missing, waiting int }
-	was, changed := state{}, time.Now()
-	_, err = r.await(longest*r.c.Patience+r.interval, func() bool {
-		if missing = r.ledger.Missing(0, mark); len(missing) == 0 {
-			settled = true
-			return true
-		}
-		now, commits := state{missing: len(missing)}, r.polledCommits(r.watch.Facts().Groups)
-		for _, t := range missing {
-			if !r.passed(t, commits) && (committed || !t.Overtaken) {
-				now.waiting++
-			}
-		}
-		if now != was {
-			was, changed = now, time.Now()
-		}
-		settled = now.waiting == 0 && time.Since(changed) > r.grace()
-		return settled || time.Since(changed) > r.c.Patience+r.interval
-	})
-	return missing, settled, err
-}
-
-// orRestart waits for something. If the application stalls, it gets one restart and another wait.
-func (r *trial) orRestart(when string, wait func() (bool, error)) error {
-	if came, err := wait(); came || err != nil {
-		return err
-	}
-	r.env.Say("the application has stalled %s: restarting it", when)
-	r.event(history.AppEventOp{Change: history.AppStalled, Boot: r.current.number, Detail: when})
-	if err := r.crash(nil, nil); err != nil {
-		return err
-	}
-	if came, err := wait(); err != nil {
-		return err
-	} else if came {
-		r.app.Warnings = append(r.app.Warnings, fmt.Sprintf("it stalled for %s %s, and went on only after a restart", r.c.Patience, when))
-		return nil
-	}
-	r.decide()
-	return r.stalled(when + ", and again after a restart")
-}
-
-// conclude waits until the application has dealt with all tokens so far.
-func (r *trial) conclude() error {
-	mark := r.ledger.Last()
-	return r.orRestart("before its last records", func() (bool, error) {
-		_, settled, err := r.settle(mark, true)
-		if settled {
-			r.decided = mark
-		}
-		return settled, err
-	})
-}
-
-// decide finds how far a stalled application has got. What waits behind that is not lost.
-func (r *trial) decide() {
-	commits := r.polledCommits(r.watch.Facts().Groups)
-	r.decided = r.ledger.Last()
-	for _, t := range r.ledger.Missing(0, r.decided) {
-		if !r.passed(t, commits) {
-			r.decided = t.Number - 1
-			return
-		}
-	}
-}
-
 // finish stops the application in order, so that it can flush, and reads its output to the end.
 func (r *trial) finish() error {
 	var stopping sync.WaitGroup
 	defer stopping.Wait()
 	stopping.Go(r.feeder.close)
-	if _, err := r.terminate(lastTerm); err != nil {
+	if _, err := r.terminate(r.running(), lastTerm); err != nil {
 		return err
 	}
-	if err := r.bury(); err != nil {
+	if err := r.abortOrphans(r.ctx); err != nil { // an open transaction would keep the reader from the end
 		return err
 	}
 	if err := r.outputs.finish(); err != nil {
@@ -409,12 +342,12 @@ func (r *trial) finish() error {
 	if r.decided == 0 {
 		return nil
 	}
-	if err := r.checkInput(r.ledger.Missing(0, r.decided)); err != nil {
+	if err := r.checkInput(r.ledger.Missing(0, r.decided), r.ledger.Repeated()); err != nil {
 		return err
 	}
 	commits, err := r.admin.commits(r.ctx, r.watch.Facts().Groups, r.c.Inputs)
 	if err == nil {
-		r.event(history.AppEventOp{Change: history.AppDone, Token: r.decided, Offsets: commits})
+		r.event(history.AppEventOp{Change: history.AppDone, Token: r.decided, Offsets: commits, Waited: r.waited})
 	}
 	return err
 }

@@ -3,12 +3,12 @@ package app
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
 
 	"soak/history"
 	"soak/internal/secret"
@@ -25,6 +25,7 @@ func (t *Test) findSecrets(arguments []string, tokens token.Prefix) *secret.Set 
 	others.Read, others.Write, others.Kill = "", "", "" // their flags mark them as shell commands
 	words := slices.Concat([]string{"--read", t.c.Read, "--write", t.c.Write, "--kill", t.c.Kill}, texts(reflect.ValueOf(others)), arguments)
 	public, _, _ := t.Cluster()
+	public = slices.AppendSeq(public, maps.Keys(t.c.Dependencies))
 	for _, f := range faults {
 		public = append(public, f.Name)
 	}
@@ -38,7 +39,7 @@ func (t *Test) findSecrets(arguments []string, tokens token.Prefix) *secret.Set 
 		}
 	}
 	return secret.Find(words, os.Environ()).Sparing(public, func(value string) bool {
-		return strings.Contains(value, token.Fixed) || tokens != "" && len(tokens.Find([]byte(value))) > 0
+		return token.Text(value).Has(token.Fixed, token.FixedUUID) || tokens != "" && len(tokens.Find([]byte(value))) > 0
 	})
 }
 

@@ -2,8 +2,11 @@ package app
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -13,8 +16,9 @@ import (
 )
 
 const (
-	maxExits      = 10 // by itself; then the test gives up
+	maxExits      = 10 // by itself, without any output in between; then the test gives up
 	maxEarlyExits = 2  // before it was ready
+	longestPause  = 2 * time.Second
 	closeWithin   = 10 * time.Second
 	killWithin    = 30 * time.Second // of the user's command
 	termWithin    = 15 * time.Second
@@ -24,20 +28,39 @@ const (
 
 // supervisor is the part of a trial that knows the application's processes.
 type supervisor struct {
-	current  *boot
-	alive    []*boot // two, while a zombie is about
-	manual   bool    // a fault looks after the processes
+	aliveMu sync.Mutex // the proxies and the feeder read alive
+	alive   []*boot    // in the order of their starts
+	boots   int        // so far
+
 	wasReady bool
+	cutOff   bool     // from a dependency
 	exits    []string // by itself: the status and the last line
-	evicted  int      // times that dead members were removed
-	firstIDs int      // transactional ids of the first boot
+	streak   exitStreak
+
+	burial
 }
 
-// boot is one start of the application.
+// boot is one start of one instance.
 type boot struct {
-	number  int
-	group   *child.Group
-	process *child.Process
+	number, instance, port int
+	group                  *child.Group
+	process                *child.Process
+	signalled              atomic.Bool // with SIGTERM
+}
+
+// exitStreak counts the exits since the last output. Exiting on an error is a correct way to handle
+// it, so only an application that gets nowhere is given up.
+type exitStreak struct{ exits, counted, progress int }
+
+// add returns the pause before the restart. An exit during an outage is expected.
+func (s *exitStreak) add(progress int, expected bool) (pause time.Duration, hopeless bool) {
+	if progress != s.progress {
+		*s = exitStreak{progress: progress}
+	}
+	if s.exits++; !expected {
+		s.counted++
+	}
+	return min(time.Duration(s.exits)*time.Second/4, longestPause), s.counted > maxExits
 }
 
 func closed(c <-chan struct{}) bool {
@@ -49,41 +72,94 @@ func closed(c <-chan struct{}) bool {
 	}
 }
 
-func (r *trial) start() error {
-	commits, err := r.admin.commits(r.ctx, r.watch.Facts().Groups, r.c.Inputs)
-	if err != nil {
-		return err
+func (r *trial) running() []*boot {
+	r.aliveMu.Lock()
+	defer r.aliveMu.Unlock()
+	return slices.Clone(r.alive)
+}
+
+// runs reports whether a connection of this boot can belong to a process that is alive.
+func (r *trial) runs(number int) bool {
+	all := r.running()
+	return len(all) > 0 && number >= all[0].number
+}
+
+// signal reaches all instances: a request does not say which of them has sent it.
+func (r *trial) signal(s syscall.Signal) {
+	for _, b := range r.running() {
+		b.group.Signal(s)
 	}
-	b := &boot{number: 1}
-	if r.current != nil {
-		b.number += r.current.number
+}
+
+func (r *trial) startAll() error {
+	for instance := range r.c.Instances {
+		if err := r.start(instance + 1); err != nil {
+			return err
+		}
 	}
-	if b.group, err = child.NewGroup(r.fill(r.c.Kill), r.environment()...); err != nil {
-		return err
-	}
-	var argv []string
-	for _, word := range r.c.Command {
-		argv = append(argv, r.fill(word))
-	}
-	r.watch.Boot(b.number)
-	r.log.Mark("start %d", b.number)
-	r.event(history.AppEventOp{Change: history.AppStarted, Boot: b.number, Offsets: commits})
-	if b.process, err = b.group.Start(argv, r.environment(), r.log.Follow); err != nil {
-		b.group.Close()
-		return r.cannotStart(err.Error(), "run the command by hand first")
-	}
-	r.current, r.alive = b, append(r.alive, b)
 	return nil
 }
 
-// supervise restarts an application that has exited, as production would. That is no violation.
+func (r *trial) start(instance int) error {
+	_, err := r.launch(instance, len(r.running()) == 0)
+	return err
+}
+
+// launch starts an instance. One that is alone takes every partition over.
+func (r *trial) launch(instance int, alone bool) (b *boot, err error) {
+	var commits []history.PartitionOffset
+	if err := r.unlessNodeDown(func(ctx context.Context) (err error) {
+		commits, err = r.admin.commits(ctx, r.watch.Facts().Groups, r.c.Inputs)
+		return err
+	}); err != nil {
+		return nil, err
+	}
+	b = &boot{number: r.boots + 1, instance: instance}
+	if r.env.FreePort != nil {
+		if b.port, err = r.env.FreePort(); err != nil {
+			return nil, err
+		}
+	}
+	own, its := r.setting(b), r.proxied(b)
+	if b.group, err = child.NewGroup(own.fill(r.c.Kill), own.environment()...); err != nil {
+		return nil, err
+	}
+	var argv []string
+	for _, word := range r.c.Command {
+		argv = append(argv, its.fill(word))
+	}
+	r.boots++
+	r.watch.Boot(b.number, alone)
+	r.log.Mark("start %d%s", b.number, r.which(b))
+	r.event(history.AppEventOp{Change: history.AppStarted, Boot: b.number, Offsets: commits})
+	if b.process, err = b.group.Start(argv, its.environment(), r.log.Follow); err != nil {
+		b.group.Close()
+		return nil, r.cannotStart(err.Error(), "run the command by hand first")
+	}
+	r.aliveMu.Lock()
+	defer r.aliveMu.Unlock()
+	r.alive = append(r.alive, b)
+	return b, nil
+}
+
+func (r *trial) which(b *boot) string {
+	if r.c.Instances == 1 {
+		return ""
+	}
+	return fmt.Sprintf(" (instance %d)", b.instance)
+}
+
+// supervise restarts an instance that has exited, as production would. That is no violation.
 func (r *trial) supervise() error {
-	b := r.current
-	if r.manual || !slices.Contains(r.alive, b) || !closed(b.process.Exited) {
+	r.tidy()
+	all := r.running()
+	i := slices.IndexFunc(all, func(b *boot) bool { return closed(b.process.Exited) })
+	if i < 0 {
 		return nil
 	}
+	b := all[i]
 	status := b.process.Status()
-	if _, err := r.end(history.AppExited, status); err != nil {
+	if _, err := r.end([]*boot{b}, history.AppExited, status); err != nil {
 		return err
 	}
 	r.until(time.Second, func() bool { return closed(b.process.Silent) })
@@ -92,17 +168,26 @@ func (r *trial) supervise() error {
 		exit += fmt.Sprintf(", after %.200q", last[0])
 	}
 	r.exits = append(r.exits, exit)
-	switch connected := len(r.watch.Facts().Requests) > 0; {
-	case !r.wasReady && (!connected || len(r.exits) > maxEarlyExits):
+	pause, hopeless := r.streak.add(r.ledger.Progress(), r.cutOff || r.nodeDown)
+	f := r.watch.Facts()
+	switch early := !r.wasReady && (len(f.Requests) == 0 || len(r.exits) > maxEarlyExits*r.c.Instances); {
+	case early && r.c.Instances > 1 && (len(f.Reads) == 0 || r.ledger.Progress() > 0):
+		return r.cannotStart(fmt.Sprintf("instance %d ended with %s", b.instance, status), "if instances need ports or folders of their own, use {port} and {instance}")
+	case early && len(f.Reads) > 0 && r.ledger.Progress() == 0:
+		return r.rejectsInput()
+	case early:
 		return r.cannotStart("it ended with "+status, "it must run until it is stopped, and stay in the foreground")
-	case len(r.exits) > maxExits:
-		return &gaveUp{fmt.Sprintf("the application exited %d times by itself; the last time with %s", len(r.exits), exit), adviceLog}
+	case hopeless:
+		return &gaveUp{fmt.Sprintf("the application exited %d times by itself without any output; the last time with %s", r.streak.exits, exit), adviceLog}
 	}
-	r.env.Say("the application ended by itself with %s: restarting it", status)
-	if err := ctxtime.Sleep(r.ctx, time.Duration(len(r.exits))*time.Second/4); err != nil {
+	r.env.Say("the application%s ended by itself with %s: restarting it", r.which(b), status)
+	if err := r.bury(); err != nil {
 		return err
 	}
-	return r.restart()
+	if err := ctxtime.Sleep(r.ctx, pause); err != nil {
+		return err
+	}
+	return r.start(b.instance)
 }
 
 // until is await without supervision.
@@ -115,19 +200,25 @@ func (r *trial) until(within time.Duration, is func() bool) bool {
 	return true
 }
 
-// end kills all that is left of the application, and returns how many connections that closed. Only
-// these confirm a kill: the process may have been a wrapper.
-func (r *trial) end(how history.AppChange, detail string) (connections int, err error) {
+// end kills all that is left of some boots, and returns how many connections that closed. Only
+// these confirm a kill: the process may have been a wrapper. While other instances run, nobody
+// knows whose a connection is, and the exit must do.
+func (r *trial) end(ended []*boot, how history.AppChange, detail string) (connections int, err error) {
 	connections, left := r.watch.Connections()
-	ended := r.alive
-	failure := r.abandon()
+	failure := r.abandon(ended)
 	for _, b := range ended {
-		r.log.Mark("%s: %s", how, detail)
+		r.log.Mark("%s%s: %s", how, r.which(b), detail)
 		r.event(history.AppEventOp{Change: how, Boot: b.number, Detail: detail})
 	}
-	gone := func() bool {
-		return left() == 0 && !slices.ContainsFunc(ended, func(b *boot) bool { return !closed(b.process.Exited) })
+	defer r.watch.Orphan()
+	exited := func() bool {
+		return !slices.ContainsFunc(ended, func(b *boot) bool { return !closed(b.process.Exited) })
 	}
+	if len(r.running()) > 0 {
+		r.until(closeWithin, exited)
+		return 0, ctxtime.Sleep(r.ctx, 10*look) // for the proxy to see its connections close
+	}
+	gone := func() bool { return left() == 0 && exited() }
 	if !r.until(time.Second, gone) {
 		r.feeder.interrupt() // the command of --write may be a producer, too
 	}
@@ -141,27 +232,28 @@ func (r *trial) end(how history.AppChange, detail string) (connections int, err 
 	return 0, &gaveUp{why, "if it runs in a container or as a daemon, end it by hand, and give --kill a command that kills it"}
 }
 
-// abandon kills the processes, even if the run is interrupted. The error is that of --kill, which
+// abandon kills some boots, even if the run is interrupted. The error is that of --kill, which
 // also fails for an application that is gone.
-func (r *trial) abandon() (err error) {
-	if len(r.alive) > 0 && r.c.Kill != "" {
-		ctx, cancel := context.WithTimeout(context.Background(), killWithin)
-		defer cancel()
-		var shell child.Shell
-		defer shell.Close()
-		err = shell.Run(ctx, r.fill(r.c.Kill), r.environment(), nil)
-	}
-	for _, b := range r.alive {
+func (r *trial) abandon(ended []*boot) (err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), killWithin)
+	defer cancel()
+	var shell child.Shell
+	defer shell.Close()
+	for _, b := range ended {
+		if s := r.setting(b); r.c.Kill != "" {
+			err = errors.Join(err, shell.Run(ctx, s.fill(r.c.Kill), s.environment(), nil))
+		}
 		b.group.Close()
 	}
-	r.alive = nil
+	r.aliveMu.Lock()
+	defer r.aliveMu.Unlock()
+	r.alive = slices.DeleteFunc(r.alive, func(b *boot) bool { return slices.Contains(ended, b) })
 	return err
 }
 
-// crash kills and restarts the application. dead is called in between. f may be nil, and so may
-// dead.
+// crash kills and restarts all instances. dead is called in between. f may be nil, and so may dead.
 func (r *trial) crash(f *attempt, dead func()) error {
-	connections, err := r.end(history.AppKilled, "SIGKILL")
+	connections, err := r.end(r.running(), history.AppKilled, "SIGKILL")
 	if err != nil {
 		return err
 	}
@@ -174,20 +266,31 @@ func (r *trial) crash(f *attempt, dead func()) error {
 	return r.restart()
 }
 
-// terminate sends SIGTERM, and kills what has not ended in time. It says how the application ended.
-func (r *trial) terminate(within time.Duration) (how string, err error) {
-	b := r.current
-	if !slices.Contains(r.alive, b) {
+// askToEnd sends SIGTERM, once: many programs take a second one for an order to quit at once.
+func (r *trial) askToEnd(all []*boot) {
+	for _, b := range all {
+		if !b.signalled.Swap(true) {
+			r.log.Mark("SIGTERM%s", r.which(b))
+			r.event(history.AppEventOp{Change: history.AppSignalled, Boot: b.number})
+			b.group.Signal(syscall.SIGTERM)
+			b.group.Signal(syscall.SIGCONT)
+		}
+	}
+}
+
+// terminate sends SIGTERM, and kills what has not ended in time. It says how the boots ended.
+func (r *trial) terminate(all []*boot, within time.Duration) (how string, err error) {
+	if len(all) == 0 {
 		return "", nil
 	}
-	r.log.Mark("SIGTERM")
-	b.group.Signal(syscall.SIGTERM)
-	b.group.Signal(syscall.SIGCONT)
+	r.askToEnd(all)
 	how = fmt.Sprintf("SIGKILL after %s", within)
-	if r.until(within, func() bool { return closed(b.process.Exited) && closed(b.process.Silent) }) {
-		how = b.process.Status()
+	if r.until(within, func() bool {
+		return !slices.ContainsFunc(all, func(b *boot) bool { return !closed(b.process.Exited) || !closed(b.process.Silent) })
+	}) {
+		how = all[0].process.Status()
 	}
-	_, err = r.end(history.AppTerminated, how)
+	_, err = r.end(all, history.AppTerminated, how)
 	return how, err
 }
 
@@ -195,24 +298,5 @@ func (r *trial) restart() error {
 	if err := r.bury(); err != nil {
 		return err
 	}
-	return r.start()
-}
-
-// bury does at once what timeouts would do: dead members leave their groups, and open transactions
-// are aborted.
-func (r *trial) bury() error {
-	f := r.watch.Facts()
-	if r.current.number == 1 {
-		r.firstIDs = len(f.TxnIDs)
-	}
-	if err := r.evict(); err != nil {
-		return err
-	}
-	return r.admin.fence(r.ctx, f.TxnIDs)
-}
-
-func (r *trial) evict() error {
-	members, err := r.admin.evict(r.ctx, r.watch.Facts().Groups)
-	r.evicted += min(members, 1)
-	return err
+	return r.startAll()
 }

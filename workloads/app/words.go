@@ -8,6 +8,7 @@ import (
 
 	"soak/history"
 	"soak/internal/hinted"
+	"soak/workloads/app/internal/ledger"
 )
 
 const (
@@ -30,9 +31,11 @@ func (r *trial) unready() error {
 	f := r.watch.Facts()
 	_, refused := r.feeder.state()
 	behind, _ := r.ledger.Behind(0)
-	reads := slices.ContainsFunc(r.ledger.Lanes, func(p history.TopicPartition) bool { _, is := f.Resumed[p]; return is })
+	reads := slices.ContainsFunc(r.ledger.Lanes, func(p history.TopicPartition) bool { return slices.Contains(f.Reads, p) })
 	elsewhere := slices.DeleteFunc(slices.Clone(f.Writes), func(topic string) bool { return slices.Contains(r.c.Outputs, topic) })
 	switch {
+	case refused != nil && r.ledger.Newest(0).Number == 0 && r.c.Write == "":
+		return &gaveUp{"the cluster refuses the input: " + refused.Error(), "give a smaller --sample, or raise the cluster's limit with --config"}
 	case refused != nil && r.ledger.Newest(0).Number == 0:
 		return r.cannotStart("--write fails: "+refused.Error(), "it must exit with 0 once the application has accepted the token")
 	case len(f.Requests) == 0:
@@ -42,6 +45,8 @@ func (r *trial) unready() error {
 		return e
 	case f.Sends("SASLHandshake"):
 		return r.cannotStart("it tries to log in, and the cluster has no SASL", "set security.protocol=PLAINTEXT for this test")
+	case reads && len(r.exits) > 0 && r.ledger.Progress() == 0:
+		return r.rejectsInput()
 	case len(r.c.Inputs) > 0 && !reads:
 		return &gaveUp{fmt.Sprintf("the application has connected, but does not read %s; it asked for %s", listed(r.c.Inputs), listed(f.Asked)),
 			"give --input the topic that it reads, or --patience more time; " + adviceLog}
@@ -55,8 +60,46 @@ func (r *trial) unready() error {
 	case len(f.Writes) > 0:
 		return &gaveUp{"the application sends tokens, but none is committed in " + listed(r.app.Outputs), "its writes may fail, or its transactions stay open; " + adviceLog}
 	}
-	return &gaveUp{"the application takes its input, but no token has reached " + listed(r.app.Outputs),
-		"give --sample a record that it accepts, with {token} in a field that it passes on; " + adviceLog}
+	advice := "give --sample a record that it accepts, with {token} or {uuid} in a field that it passes on, and --header the headers that it needs; "
+	if len(r.c.Inputs) > 1 && !r.c.Join {
+		advice = "if it joins its inputs, add --join; else " + advice
+	}
+	return &gaveUp{"the application takes its input, but no token has reached " + listed(r.app.Outputs), advice + adviceLog}
+}
+
+// rejectsInput is for an application that reads its input, and exits before anything comes out.
+func (r *trial) rejectsInput() error {
+	return &gaveUp{"the application reads its input, and ends with " + r.exits[len(r.exits)-1],
+		"give --sample a record that it accepts; {uuid} is a token in the form of a UUID, and --header adds headers; " + adviceLog}
+}
+
+// adviceOn is for a token that is missing without faults.
+func (r *trial) adviceOn(t ledger.Token) string {
+	switch s := r.input.samples[t.Sample]; {
+	case s.invalid:
+		return "the dead letter must have the token in its key, value or headers; if the application drops invalid records, leave out --dead-letters"
+	case s.file != "" && len(r.input.samples) > 1:
+		return fmt.Sprintf("that record came from %s; if the application refuses it, give it as --invalid", s.file)
+	}
+	return adviceFilter
+}
+
+// validDeadLetters lists the valid records that the application has given up.
+func (r *trial) validDeadLetters() []ledger.Token {
+	return slices.DeleteFunc(r.ledger.In(r.c.DeadLetters), func(t ledger.Token) bool { return r.input.samples[t.Sample].invalid })
+}
+
+// checkDeadLetters makes sure that the calm phase has taken both ways through the application.
+func (r *trial) checkDeadLetters(mark int) error {
+	valid := r.validDeadLetters()
+	switch {
+	case len(valid) > 0 && valid[0].Number <= mark:
+		return &gaveUp{fmt.Sprintf("without any fault, valid records went to %s, as %s", r.c.DeadLetters, r.app.Token(valid[0].Number)),
+			"give --sample a record that the application accepts, and --invalid one that it does not; " + adviceLog}
+	case r.c.DeadLetters != "" && len(r.c.Invalid) > 0 && len(r.ledger.In(r.c.DeadLetters)) == 0:
+		return &gaveUp{"no invalid record went to " + r.c.DeadLetters, "give --invalid a record that the application does not accept"}
+	}
+	return nil
 }
 
 // stalled is no loss: the records still wait in the input.
@@ -112,7 +155,6 @@ func (r *trial) describe(copies int) {
 	}
 	switch {
 	case len(f.Writes) == 0:
-		warn("Soak cannot hold the writes to a sink, so it can miss a commit that is only a moment too early")
 	case f.Plain:
 		show("no idempotence")
 	case f.Sends(history.RequestEndTxn):
@@ -120,10 +162,19 @@ func (r *trial) describe(copies int) {
 	default:
 		show("idempotence")
 	}
+	for _, l := range r.links {
+		shown, warning := l.words()
+		if show("%s", shown); warning != "" {
+			warn("%s", warning)
+		}
+	}
+	if r.c.Read != "" && len(r.links) == 0 {
+		warn("no fault is aimed at its writes to the sink, so most bugs there pass; if the sink is a server, name it with --dependency")
+	}
 	if slices.ContainsFunc(f.Acks, func(acks int16) bool { return acks != -1 }) {
 		warn("without acks=all, a leader that fails takes its last records with it; this test seldom meets that moment")
 	}
-	if slices.ContainsFunc(r.ledger.Lanes, func(p history.TopicPartition) bool { return f.Resumed[p] > 0 }) && r.current.number == 1 {
+	if slices.ContainsFunc(r.ledger.Lanes, func(p history.TopicPartition) bool { return f.Resumed[p] > 0 }) && r.boots == 1 {
 		warn("it starts at the end of a partition without a committed offset (auto.offset.reset=latest), so a crash before its first commit loses records")
 	}
 	if pace.Gap > 4*steadyPace && pace.Quick < pace.Out/2 {
@@ -141,15 +192,25 @@ func (r *trial) warn() {
 	if n := len(r.exits); n > 0 {
 		r.app.Warnings = append(r.app.Warnings, fmt.Sprintf("exits by itself: %d; the last with %s", n, r.exits[n-1]))
 	}
+	if valid := r.validDeadLetters(); len(valid) > 0 {
+		var names []string
+		for _, t := range valid {
+			names = append(names, r.app.Token(t.Number))
+		}
+		r.app.Warnings = append(r.app.Warnings, fmt.Sprintf("valid records went to %s: %s", r.c.DeadLetters, listed(names)))
+	}
+	if r.late {
+		r.app.Warnings = append(r.app.Warnings, "after a fault, some records came out long after later ones")
+	}
 	var waits []string
-	if r.evicted > 0 && r.current.number > 1 {
+	if r.evicted {
 		wait := "the group's session timeout"
 		if f.Session > 0 {
 			wait = round(f.Session) + " (session.timeout.ms)"
 		}
 		waits = append(waits, wait+" for the dead member, which Soak removed")
 	}
-	if len(f.TxnIDs) > r.firstIDs && r.firstIDs > 0 {
+	if r.aborted {
 		waits = append(waits, round(f.TxnTimeout)+" (transaction.timeout.ms) for the open transaction of its old transactional id, which Soak aborted")
 	}
 	if waits != nil {

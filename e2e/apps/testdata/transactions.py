@@ -27,7 +27,7 @@ while True:
         continue
     producer.begin_transaction()
     for order in orders:
-        producer.produce("invoices", order.value())
+        producer.produce("invoices", order.value(), order.key())
     if not outside:
         retry(producer.send_offsets_to_transaction, consumer.position(consumer.assignment()), consumer.consumer_group_metadata())
     retry(producer.commit_transaction)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -19,9 +20,11 @@ import (
 
 func appCommand(e *env) *cobra.Command {
 	f, config := &runFlags{}, &app.Config{}
+	var headers, dependencies []string
 	c := e.command("app [FLAGS] -- COMMAND...", "test whether your application loses or repeats records",
-		"Start a cluster and your application, aim faults at its writes and commits, and judge whether it loses or repeats records. It takes a minute or two.\n"+
-			"COMMAND is any program that stays in the foreground. It finds the brokers in SOAK_BOOTSTRAP, and in {bootstrap} among its arguments.",
+		"Start a cluster and your application, aim faults at its writes and commits, and judge whether it loses or repeats records. It takes two to four minutes.\n"+
+			"COMMAND is any program that stays in the foreground. It finds the brokers in SOAK_BOOTSTRAP, and in {bootstrap} among its arguments.\n"+
+			"In the same way, {NAME} or SOAK_DEPENDENCY_NAME is the address of a --dependency, {port} or SOAK_PORT a free port, and {instance} or SOAK_INSTANCE its number.",
 		0, -1, func(fs *pflag.FlagSet) (int, error) {
 			if fs.NArg() > 0 && fs.ArgsLenAtDash() != 0 {
 				return 0, usage(fmt.Sprintf("soak app does not take %q", fs.Arg(0)), "put the application's command last, behind --")
@@ -30,35 +33,51 @@ func appCommand(e *env) *cobra.Command {
 			if err := exclusive(fs, "json", "quiet"); err != nil {
 				return 0, err
 			}
+			var errHeaders, errDependencies error
+			config.Headers, errHeaders = byName("header", "type=order", headers)
+			config.Dependencies, errDependencies = byName("dependency", "db=localhost:5432", dependencies)
+			if err := cmp.Or(errHeaders, errDependencies); err != nil {
+				return 0, err
+			}
 			return e.app(f, *config)
 		})
 	c.Example = "examples:\n" +
 		"  soak app --input orders --output invoices -- python billing.py\n" +
 		"  soak app --input orders --sample order.json --read 'cat bills.csv' --expect exactly-once -- ./billing\n" +
+		"  soak app --input orders --dependency db=localhost:5432 --read 'psql -Atc \"table bills\"' -- ./billing --db '{db}'\n" +
 		"  soak app --output events --write './emit {token}' --profile kafka -- ./service\n\nfaults:\n"
 	var names []string
 	for _, x := range app.Faults() {
-		names, c.Example = append(names, x.Name), c.Example+fmt.Sprintf("  %-17s %s\n", x.Name, x.What)
+		names, c.Example = append(names, x.Name), c.Example+fmt.Sprintf("  %-24s %s\n", x.Name, x.What)
 	}
 	c.Example += "\n" + exitCodes
 	fs := c.Flags()
 	fs.StringSliceVar(&config.Inputs, "input", nil, "topics that the application reads")
-	fs.StringVar(&config.Sample, "sample", "", `file with the value of an input record, and {token} in it; in Avro or Protobuf, SOAKTOKEN0000000 (default: {"id":"{token}"})`)
-	fs.StringVar(&config.Key, "key", "", "key of each input record, which may have {token} too (default: none)")
+	fs.StringArrayVar(&config.Samples, "sample", nil, `file with the value of an input record, and {token} or {uuid} in it; several take turns, and TOPIC=FILE is for one input (default: {"id":"{token}"})`)
+	fs.StringArrayVar(&config.Invalid, "invalid", nil, "the same for a record that the application cannot process; every fifth record is one")
+	fs.StringVar(&config.Key, "key", "", "key of each input record, which may have {token} or {key} (default: none; with --keys, key-{key})")
+	fs.IntVar(&config.Keys, "keys", 0, "number of keys that repeat, each on one partition; {key} counts them")
+	fs.StringArrayVar(&headers, "header", nil, "header of each input record, which may have {token} too; may be repeated")
+	fs.BoolVar(&config.Join, "join", false, "write each token to every input, with the same key and partition")
 	fs.StringVar(&config.Write, "write", "", "instead of --input: shell command that hands {token} to the application; exit code 0 means that it was accepted")
 	fs.StringSliceVar(&config.Outputs, "output", nil, "topics that the application writes; soak reads them with read_committed")
 	fs.StringVar(&config.Read, "read", "", "shell command that prints all that the application has written to a file or a database")
+	fs.StringVar(&config.DeadLetters, "dead-letters", "", "topic for the records that the application gives up; invalid ones must reach it")
+	fs.BoolVar(&config.Ordered, "ordered", false, "judge whether the records of a key keep their order")
+	fs.StringArrayVar(&dependencies, "dependency", nil, "a database or another server, which the application reaches through Soak's proxy; NAME=PORT:HOST:PORT chooses the proxy's port; may be repeated")
+	fs.DurationVar(&config.Outage, "outage", 20*time.Second, "length of a dependency's outage, which should outlast the application's retries")
+	fs.IntVar(&config.Instances, "instances", 1, "copies of the application that run together")
 	fs.StringVar((*string)(&config.Expect), "expect", string(history.AtLeastOnce), "the application's promise: at-least-once, exactly-once or at-most-once")
 	choice(c, "expect", "promise", []string{string(history.AtLeastOnce), string(history.ExactlyOnce), string(history.AtMostOnce)})
 	fs.StringSliceVar(&config.Faults, "faults", nil, "inject only these faults (default: all that apply)")
 	choice(c, "faults", "fault", names)
 	fs.StringToStringVar(&config.Errors, "error", nil, "the error code that the fault named errors returns, such as Produce=NOT_LEADER_OR_FOLLOWER; may be repeated")
 	fs.StringVar(&config.Kill, "kill", "", "shell command that kills the application, if it is a container")
-	fs.DurationVar(&config.Patience, "patience", time.Minute, "timeout for the application's start, and for a pause in its output")
+	fs.DurationVar(&config.Patience, "patience", time.Minute, "timeout for the application's start, for a pause in its output, and for a late record")
 	fs.StringSliceVar(&config.Topics, "topic", nil, "other topics to create")
 	fs.IntVar(&config.Partitions, "partitions", 3, "partitions of each topic")
 	fs.IntVar(&config.Port, "port", 0, "client port of the first node; the other nodes get the following ports (default: any free ports)")
-	positive(fs, "patience", "partitions", "port")
+	positive(fs, "patience", "partitions", "port", "keys", "outage", "instances")
 	fs.StringVar(&f.driver, "driver", "", "where nodes run: process (child processes) or docker (containers) (default: process; with --profile, as in soak run)")
 	choice(c, "driver", "driver", []string{"docker", "process"})
 	fs.StringVar(&f.image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
@@ -71,6 +90,21 @@ func appCommand(e *env) *cobra.Command {
 	e.verboseFlag(c)
 	labelFlag(c, &f.label)
 	return c
+}
+
+// byName reads the values of a flag that is NAME=VALUE. A value may have commas.
+func byName(flag, example string, words []string) (map[string]string, error) {
+	values := map[string]string{}
+	for _, word := range words {
+		name, value, has := strings.Cut(word, "=")
+		if _, twice := values[name]; twice {
+			return nil, usage(fmt.Sprintf("--%s names %q twice", flag, name), "name it once")
+		} else if !has {
+			return nil, usage(fmt.Sprintf("--%s needs a name", flag), fmt.Sprintf("as in --%s %s", flag, example))
+		}
+		values[name] = value
+	}
+	return values, nil
 }
 
 func (e *env) app(f *runFlags, config app.Config) (int, error) {

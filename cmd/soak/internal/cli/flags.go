@@ -25,6 +25,7 @@ var valueWords = map[string]string{
 	"client-protocol": "RELEASE", "request": "TYPE", "client-id": "ID", "count": "N", "commands": "FILE", "prefix": "PREFIX", "topic-config": "KEY=VALUE",
 	"input": "TOPIC,...", "output": "TOPIC,...", "topic": "TOPIC,...", "sample": "FILE", "key": "TEXT", "read": "COMMAND", "write": "COMMAND", "kill": "COMMAND",
 	"expect": "PROMISE", "faults": "NAME,...", "error": "REQUEST=CODE",
+	"invalid": "FILE", "header": "NAME=VALUE", "dead-letters": "TOPIC", "dependency": "NAME=HOST:PORT",
 	"label": "TEXT", "baseline": "GATE|RUNS", "failed": "GATE", "failure": "NAME",
 	"on": "PLACE", "runner-image": "IMAGE", "pod-cpu": "CORES", "pod-memory": "SIZE", "namespace": "NAME", "context": "NAME",
 }

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"soak/history"
@@ -14,12 +16,25 @@ const appTakes = 2 * time.Minute
 // testsApp checks an entry with an application as its runs will. It starts nothing.
 func (g *gateTask) testsApp(entry *gate.Entry) error {
 	a := &entry.App
+	beside := func(word string) string {
+		if topic, file, has := strings.Cut(word, "="); has && slices.Contains(a.Inputs, topic) {
+			return topic + "=" + g.besideFile(file)
+		}
+		return g.besideFile(word)
+	}
 	if a.Sample != "" {
-		a.Sample = g.besideFile(a.Sample)
+		a.Sample = beside(a.Sample)
+	}
+	for _, files := range [][]string{a.Samples, a.Invalid} {
+		for i := range files {
+			files[i] = beside(files[i])
+		}
 	}
 	test, err := app.New(app.Config{
 		Command: a.Command, Expect: history.Promise(a.Expect), Inputs: a.Inputs, Sample: a.Sample, Key: a.Key, Write: a.Write, Outputs: a.Outputs, Read: a.Read,
 		Topics: a.Topics, Partitions: a.Partitions, Port: a.Port, Faults: a.Faults, Errors: a.Errors, Kill: a.Kill, Patience: a.Patience,
+		Samples: a.Samples, Invalid: a.Invalid, Headers: a.Headers, Keys: a.Keys, Join: a.Join, DeadLetters: a.DeadLetters, Ordered: a.Ordered,
+		Dependencies: a.Dependencies, Outage: a.Outage, Instances: a.Instances,
 	})
 	if err != nil {
 		return err

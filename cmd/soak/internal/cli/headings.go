@@ -44,9 +44,10 @@ var helpSections = map[string][]section{
 		under("requests and output", "client-protocol timeout json"),
 	},
 	"soak app": {
-		under("the application's input", "input sample key write"),
-		under("the application's output", "output read expect"),
-		under("faults", "faults error kill patience"),
+		under("the application's input", "input sample invalid key keys header join write"),
+		under("the application's output", "output read dead-letters expect ordered"),
+		under("how the application runs", "dependency instances kill patience"),
+		under("faults", "faults error outage"),
 		under("cluster", "topic partitions port profile release set config driver image"),
 		under("output", "out label json quiet verbose"),
 	},

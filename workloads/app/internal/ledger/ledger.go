@@ -2,7 +2,7 @@
 // it: how fast to write, when output flows again, when to stop. It gives no verdict: checkers read
 // the history.
 //
-//	n := l.Next(lane, false)
+//	n := l.Next(lane, sample, false)
 //	l.Written(n, offset)
 //	l.Out(n, "invoices", 1)
 //
@@ -26,6 +26,7 @@ const (
 
 type entry struct {
 	lane    int
+	sample  int
 	offset  int64 // -1 until it is known
 	began   time.Time
 	probe   bool
@@ -40,14 +41,17 @@ type normal struct{ least, most int }
 // Ledger is safe for concurrent use. Tokens are numbered from 1, in the order of each lane.
 type Ledger struct {
 	Lanes []history.TopicPartition
+	// DeadLetters is the output in which duplicates do not count, if any.
+	DeadLetters string
 
 	places []string
 
 	mu      sync.Mutex
 	entries []entry
-	newest  []int       // by lane: the highest token that is out
-	moved   []time.Time // by lane: when any copy came out
-	normal  []normal    // by output; nil until Calibrate
+	newest  []int            // by lane: the highest token that is out
+	moved   []time.Time      // by lane: when any copy came out
+	normal  map[int][]normal // by sample and output; nil until Calibrate
+	fresh   int              // tokens that are out
 	pace    Pace
 	first   time.Time // of any output
 	last    time.Time
@@ -68,10 +72,12 @@ func New(lanes []history.TopicPartition, outputs []string) *Ledger {
 }
 
 // Next numbers a token that is about to be written.
-func (l *Ledger) Next(lane int, probe bool) int {
+func (l *Ledger) Next(lane, sample int, probe bool) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.entries = append(l.entries, entry{lane: lane, offset: -1, began: time.Now(), probe: probe, copies: make([]int, len(l.places))})
+	l.entries = append(l.entries, entry{
+		lane: lane, sample: sample, offset: -1, began: time.Now(), probe: probe, copies: make([]int, len(l.places)),
+	})
 	return len(l.entries)
 }
 
@@ -108,10 +114,49 @@ func (l *Ledger) Out(n int, output string, copies int) bool {
 		now, fresh := time.Now(), slices.Max(e.copies) == 0
 		e.copies[slices.Index(l.places, output)] += copies
 		l.newest[e.lane], l.moved[e.lane] = max(l.newest[e.lane], n), now
-		if fresh && l.normal == nil {
+		if !fresh {
+			return
+		}
+		if l.fresh++; l.normal == nil {
 			l.measure(e, now)
 		}
 	})
+}
+
+// Progress grows whenever a token comes out for the first time.
+func (l *Ledger) Progress() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.fresh
+}
+
+// Samples counts those of which at least so many tokens are owed.
+func (l *Ledger) Samples(tokens int) (n int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	owed := map[int]int{}
+	for _, e := range l.entries {
+		if !e.owed() {
+			continue
+		}
+		if owed[e.sample]++; owed[e.sample] == tokens {
+			n++
+		}
+	}
+	return n
+}
+
+// In lists the owed tokens that an output has.
+func (l *Ledger) In(output string) (all []Token) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	place := slices.Index(l.places, output)
+	for i, e := range l.entries {
+		if place >= 0 && e.owed() && e.copies[place] > 0 {
+			all = append(all, l.token(i))
+		}
+	}
+	return all
 }
 
 func (l *Ledger) measure(e *entry, now time.Time) {
@@ -131,40 +176,57 @@ func (l *Ledger) measure(e *entry, now time.Time) {
 	l.last = now
 }
 
-// spread finds how many copies the tokens up to mark have, and counts them all. It needs mu.
-func (l *Ledger) spread(mark int) (by []normal, all int) {
-	by = make([]normal, len(l.places))
-	for i := range by {
-		var counts []int
-		for _, e := range l.entries[:mark] {
-			if e.owed() {
-				counts, all = append(counts, e.copies[i]), all+e.copies[i]
-			}
+// spread finds how many copies the tokens up to mark have, by sample, and counts them all. It needs
+// mu.
+func (l *Ledger) spread(mark int) (by map[int][]normal, all int) {
+	by = map[int][]normal{}
+	for _, e := range l.entries[:mark] {
+		if !e.owed() {
+			continue
 		}
-		if counts != nil {
-			by[i] = normal{slices.Min(counts), slices.Max(counts)}
+		for i, n := range e.copies {
+			if all += n; i == len(by[e.sample]) {
+				by[e.sample] = append(by[e.sample], normal{n, n})
+			}
+			was := &by[e.sample][i]
+			*was = normal{min(was.least, n), max(was.most, n)}
 		}
 	}
 	return by, all
 }
 
-// Even reports whether each output has all tokens up to mark equally often. It also counts the
-// copies, which shows whether more are coming.
+// Even reports whether each output has the tokens up to mark of each sample equally often, and
+// each but the dead letters has some. It also counts the copies, which shows whether more are
+// coming.
 func (l *Ledger) Even(mark int) (even bool, copies int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	by, copies := l.spread(mark)
-	return !slices.ContainsFunc(by, func(n normal) bool { return n.least == 0 || n.least != n.most }), copies
+	for i, place := range l.places {
+		reached := place == l.DeadLetters
+		for _, n := range by {
+			if n[i].least != n[i].most {
+				return false, copies
+			}
+			reached = reached || n[i].least > 0
+		}
+		if !reached {
+			return false, copies
+		}
+	}
+	return true, copies
 }
 
 // Calibrate ends the time without faults. The tokens up to mark show how many copies are normal. It
-// returns the most that each has in one output.
+// returns the most that each token of a sample has in one output.
 func (l *Ledger) Calibrate(mark int) (copies int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.normal, _ = l.spread(mark)
-	for _, n := range l.normal {
-		copies = max(copies, n.least)
+	for _, outputs := range l.normal {
+		for _, n := range outputs {
+			copies = max(copies, n.least)
+		}
 	}
 	return copies
 }
@@ -219,6 +281,7 @@ func (l *Ledger) Newest(lane int) Token {
 // Token is one that the ledger tells of.
 type Token struct {
 	Number    int
+	Sample    int
 	At        history.PartitionOffset // its Offset is -1 while it is being written
 	Began     time.Time
 	Sent      bool
@@ -228,7 +291,7 @@ type Token struct {
 func (l *Ledger) token(i int) Token {
 	e := &l.entries[i]
 	at := history.PartitionOffset{TopicPartition: l.Lanes[e.lane], Offset: e.offset}
-	return Token{Number: i + 1, At: at, Began: e.began, Sent: e.sent, Overtaken: l.newest[e.lane] > i+1}
+	return Token{Number: i + 1, Sample: e.sample, At: at, Began: e.began, Sent: e.sent, Overtaken: l.newest[e.lane] > i+1}
 }
 
 // Missing lists the owed tokens above from and up to mark that are not out, or only in part.
@@ -247,7 +310,7 @@ func (l *Ledger) Missing(from, mark int) (missing []Token) {
 // needs its normal copies. A duplicate in one does not make up for another.
 func (l *Ledger) lacks(e *entry) bool {
 	short := false
-	for i, n := range l.normal {
+	for i, n := range l.normal[e.sample] {
 		if n.least == 0 && e.copies[i] > 0 {
 			return false
 		}
@@ -256,14 +319,17 @@ func (l *Ledger) lacks(e *entry) bool {
 	return short || slices.Max(e.copies) == 0
 }
 
-// Repeated reports whether a token is out more often than is normal.
-func (l *Ledger) Repeated() bool {
+// Repeated lists the tokens that are out more often than is normal.
+func (l *Ledger) Repeated() (numbers []int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for i, n := range l.normal {
-		if slices.ContainsFunc(l.entries, func(e entry) bool { return e.copies[i] > max(1, n.most) }) {
-			return true
+	for number, e := range l.entries {
+		for i, n := range l.normal[e.sample] {
+			if e.copies[i] > max(1, n.most) && l.places[i] != l.DeadLetters {
+				numbers = append(numbers, number+1)
+				break
+			}
 		}
 	}
-	return false
+	return numbers
 }

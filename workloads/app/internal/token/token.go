@@ -2,7 +2,7 @@
 // and Protobuf store strings as they are, so neither needs a schema.
 //
 //	sample, err := token.ParseSample([]byte(`{"id":"{token}"}`))
-//	value := sample.With("soak1a2b3c000017")
+//	value := sample.With(token.Prefix("soak1a2b3c").Values(17, 0))
 //	numbers := token.Prefix("soak1a2b3c").Find(value) // [17]
 //
 // Package app calls it. It keeps no state.
@@ -10,23 +10,18 @@ package token
 
 import (
 	"bytes"
-	"encoding/json"
-	"errors"
+	"encoding/hex"
 	"fmt"
 	"io"
 	"strconv"
 	"strings"
-
-	"soak/internal/yamlfile"
 )
 
-// The placeholders. Fixed is as long as a token, so the lengths in a binary record stay right.
 const (
-	Short = "{token}"
-	Fixed = "SOAKTOKEN0000000"
+	digits = 6
+	// Widest is the length of a token's longest form.
+	Widest = len(FixedUUID)
 )
-
-const digits = 6
 
 // Prefix begins the tokens of one run. A sink may still hold those of earlier runs.
 type Prefix string
@@ -34,76 +29,96 @@ type Prefix string
 // PrefixOf takes it from a run's id, which is hexadecimal.
 func PrefixOf(run string) Prefix { return Prefix(fmt.Sprintf("soak%06.6s", run)) }
 
-// Find lists the numbers of the tokens in data, each as often as it is there. Case does not
-// matter: applications change it.
-func (p Prefix) Find(data []byte) (numbers []int) {
-	for width := len(p) + digits; ; data = data[1:] {
-		i := bytes.IndexAny(data, "sS")
-		if i < 0 || len(data)-i < width {
-			return numbers
+// UUID begins the same tokens in the form of a UUID, of version 4.
+func (p Prefix) UUID() string {
+	run := strings.TrimPrefix(string(p), "soak") + "000000"
+	return "50ac" + run[:4] + "-" + run[4:6] + "00-4000-8000-000000"
+}
+
+// form is one way to write a token: a head, and behind it the number.
+type form struct {
+	head   []byte
+	binary bool // as database drivers send a UUID: a byte has two digits
+}
+
+func (p Prefix) forms() []form {
+	plain := strings.ReplaceAll(p.UUID(), "-", "")
+	all := []form{{head: []byte(p)}, {head: []byte(p.UUID())}, {head: []byte(plain)}}
+	if head, err := hex.DecodeString(plain); err == nil {
+		all = append(all, form{head, true})
+	}
+	return all
+}
+
+// read returns the token that data begins with, and its length; 0 if there is none.
+func (f form) read(data []byte) (number, length int) {
+	if length = len(f.head) + digits; f.binary {
+		length -= digits / 2
+	}
+	if len(data) < length {
+		return 0, 0
+	}
+	var text string
+	switch head, tail := data[:len(f.head)], data[len(f.head):length]; {
+	case f.binary && bytes.Equal(head, f.head):
+		text = hex.EncodeToString(tail)
+	case !f.binary && bytes.EqualFold(head, f.head): // applications change the case
+		text = string(tail)
+	default:
+		return 0, 0
+	}
+	n, _ := strconv.ParseUint(text, 10, 31) // 0 if it is no number
+	return int(n), length
+}
+
+// scan shows each token to found, with the index behind it.
+func (p Prefix) scan(data []byte, found func(number, end int)) {
+	const firstBytes = "sS5P" // of the forms; P is 0x50
+	forms := p.forms()
+	for at := 0; ; at++ {
+		i := bytes.IndexAny(data[at:], firstBytes)
+		if i < 0 {
+			return
 		}
-		if data = data[i:]; !bytes.EqualFold(data[:len(p)], []byte(p)) {
-			continue
-		}
-		if n, err := strconv.ParseUint(string(data[len(p):width]), 10, 31); err == nil && n > 0 {
-			numbers = append(numbers, int(n))
+		at += i
+		for _, f := range forms {
+			if n, length := f.read(data[at:]); n > 0 {
+				found(n, at+length)
+			}
 		}
 	}
 }
 
+// Find lists the numbers of the tokens in data, each as often as it is there, in whatever form.
+func (p Prefix) Find(data []byte) (numbers []int) {
+	p.scan(data, func(n, _ int) { numbers = append(numbers, n) })
+	return numbers
+}
+
+// Tally is how often a stream has a token, and how many other tokens come before it.
+type Tally struct{ Copies, Rank int }
+
 // Count counts the tokens in a stream of any length, by their numbers.
-func (p Prefix) Count(r io.Reader) (map[int]int, error) {
-	counts, buf, kept := map[int]int{}, make([]byte, 64<<10), 0
+func (p Prefix) Count(r io.Reader) (map[int]Tally, error) {
+	counts, buf, kept := map[int]Tally{}, make([]byte, 64<<10), 0
 	for {
 		n, err := r.Read(buf[kept:])
 		data := buf[:kept+n]
-		for _, number := range p.Find(data) {
-			counts[number]++
-		}
-		// Too short for a token, so none is counted twice.
-		kept = copy(buf, data[max(0, len(data)-len(p)-digits+1):])
+		p.scan(data, func(number, end int) {
+			if end <= kept {
+				return // it was counted with the last piece
+			}
+			t, seen := counts[number]
+			if t.Copies++; !seen {
+				t.Rank = len(counts)
+			}
+			counts[number] = t
+		})
+		kept = copy(buf, data[max(0, len(data)-Widest+1):])
 		if err == io.EOF {
 			return counts, nil
 		} else if err != nil {
 			return nil, err
 		}
 	}
-}
-
-// Sample is a key or a value with placeholders. nil is a record's null.
-type Sample []byte
-
-// Errors of ParseSample.
-var (
-	ErrNoPlaceholder = errors.New("it has no placeholder for the token")
-	ErrBinary        = errors.New("it is binary, and a token is longer than " + Short)
-)
-
-// ParseSample takes a binary record as it is. Text becomes UTF-8, without the line end that editors
-// add.
-func ParseSample(src []byte) (Sample, error) {
-	if text, err := yamlfile.Decode(src); err == nil && isText(text) {
-		src = []byte(strings.ReplaceAll(strings.TrimRight(text, "\r\n"), Short, Fixed))
-	}
-	switch {
-	case bytes.Contains(src, []byte(Short)):
-		return nil, ErrBinary
-	case !bytes.Contains(src, []byte(Fixed)):
-		return nil, ErrNoPlaceholder
-	}
-	return src, nil
-}
-
-// isText is false for Protobuf, too, whose first field begins with the byte of a line feed.
-func isText(s string) bool {
-	control := strings.ContainsFunc(s, func(r rune) bool { return r < ' ' && !strings.ContainsRune("\t\r\n", r) })
-	return !control && (!strings.HasPrefix(s, "\n") || json.Valid([]byte(s)))
-}
-
-// With fills every placeholder.
-func (s Sample) With(token string) []byte {
-	if s == nil {
-		return nil
-	}
-	return bytes.ReplaceAll(s, []byte(Fixed), []byte(token))
 }

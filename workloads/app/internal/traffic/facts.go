@@ -11,14 +11,22 @@ import (
 
 // Facts are what the requests show of an application.
 type Facts struct {
-	Requests []history.Request // the types that it has sent
-	Learnt   time.Time         // when it sent the first of the newest type
-	Asked    []string          // topics whose metadata it wanted
-	Writes   []string          // topics to which it sent tokens
+	Requests []history.Request        // the types that it has sent
+	Learnt   time.Time                // when it sent the first of the newest type
+	Asked    []string                 // topics whose metadata it wanted
+	Reads    []history.TopicPartition // that any boot has fetched
+	Writes   []string                 // topics to which it sent tokens
 	Groups   []string
 	TxnIDs   []string
 
-	// Resumed has the first offsets that the newest boot has fetched.
+	Joins    int       // members that have completed their first join
+	Rejoined time.Time // when any member last took part in a rebalance
+	// Working is when it last fetched, wrote, or prepared for either.
+	Working time.Time
+	// TwoPhase is set once it has committed a transaction that an earlier boot left open.
+	TwoPhase bool
+
+	// Resumed has the first offsets that the newest boots have fetched.
 	Resumed map[history.TopicPartition]int64
 	Fetched time.Time // first
 	// Writer is the newest boot that has sent a token.
@@ -50,8 +58,10 @@ func add[T comparable](list *[]T, x T) {
 
 func millis(ms int32) time.Duration { return time.Duration(ms) * time.Millisecond }
 
+var work = []kmsg.Key{kmsg.InitProducerID, kmsg.OffsetFetch, kmsg.Fetch, kmsg.Produce}
+
 // learn needs w.mu.
-func (w *Watch) learn(r *Request) {
+func (w *Watch) learn(c *conn, r *Request) {
 	f := &w.facts
 	if !f.Sends(r.Request) {
 		f.Learnt = r.at
@@ -60,6 +70,11 @@ func (w *Watch) learn(r *Request) {
 	if r.group != "" {
 		add(&f.Groups, r.group)
 	}
+	if slices.Contains(work, r.key) {
+		f.Working = r.at
+	}
+	w.meetMember(c, r)
+	w.meetTxn(c, r)
 	switch body := r.body.(type) {
 	case *kmsg.MetadataRequest:
 		for _, t := range body.Topics {
@@ -75,7 +90,13 @@ func (w *Watch) learn(r *Request) {
 			f.TxnTimeout = max(f.TxnTimeout, millis(body.TransactionTimeoutMillis))
 		}
 	case *kmsg.FetchRequest:
-		w.fetches(r, body)
+		w.fetches(c, r, body)
+	case *kmsg.ShareFetchRequest:
+		for _, t := range body.Topics {
+			for _, p := range t.Partitions {
+				add(&f.Reads, history.TopicPartition{Topic: w.topic("", t.TopicID), Partition: p.Partition})
+			}
+		}
 	case *kmsg.ProduceRequest:
 		for _, b := range r.Batches {
 			add(&f.Writes, b.Topic)
@@ -84,25 +105,6 @@ func (w *Watch) learn(r *Request) {
 			if timeout := millis(body.TimeoutMillis); f.WriteTimeout == 0 || timeout < f.WriteTimeout {
 				f.WriteTimeout = timeout
 			}
-		}
-	}
-}
-
-// fetches records where a boot begins to read each partition.
-func (w *Watch) fetches(r *Request, body *kmsg.FetchRequest) {
-	f := &w.facts
-	if f.Fetched.IsZero() {
-		f.Fetched = r.at
-	}
-	for _, t := range body.Topics {
-		for _, p := range t.Partitions {
-			at := history.TopicPartition{Topic: w.topic(t.Topic, t.TopicID), Partition: p.Partition}
-			if _, known := f.Resumed[at]; known || r.Boot != w.boot {
-				continue
-			}
-			f.Resumed[at] = p.FetchOffset
-			event := &history.AppEventOp{Change: history.AppResumed, Boot: r.Boot, Offsets: []history.PartitionOffset{{TopicPartition: at, Offset: p.FetchOffset}}}
-			w.c.Record(&history.Operation{Invoke: r.at.UnixNano(), Outcome: history.OK, Tagged: history.Tag(event)})
 		}
 	}
 }

@@ -40,6 +40,7 @@ func (r *Request) recorded() bool { return len(r.Batches) > 0 || r.Advances || r
 var decoded = []kmsg.Key{
 	kmsg.Produce, kmsg.Fetch, kmsg.Metadata, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.JoinGroup, kmsg.Heartbeat,
 	kmsg.InitProducerID, kmsg.AddOffsetsToTxn, kmsg.EndTxn, kmsg.TxnOffsetCommit, kmsg.ConsumerGroupHeartbeat,
+	kmsg.SyncGroup, kmsg.StreamsGroupHeartbeat, kmsg.ShareGroupHeartbeat, kmsg.ShareFetch,
 }
 
 // decode leaves to the broker what it cannot read.
@@ -86,6 +87,10 @@ func (w *Watch) decode(raw *tap.Request) *Request {
 		r.group = b.Group
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		r.group = b.Group
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		r.group = b.Group
+	case *kmsg.ShareGroupHeartbeatRequest:
+		r.group = b.GroupID
 	}
 	return r
 }

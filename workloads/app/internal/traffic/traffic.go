@@ -37,11 +37,16 @@ type Watch struct {
 
 	mu       sync.Mutex
 	boot     int
+	first    int            // of the boots that run together
 	conns    map[*conn]bool // that are open
 	aim      *aim           // nil: none
 	facts    Facts
 	offsets  map[groupPartition]int64 // of the last commits that succeeded
 	recorded int
+
+	members map[string]*member // by id
+	readers map[history.TopicPartition]*reader
+	txns    map[string]*txn // by transactional id
 }
 
 type groupPartition struct {
@@ -54,14 +59,28 @@ const maxRecorded = 200_000
 
 // New returns a watch that has seen nothing.
 func New(c Config) *Watch {
-	return &Watch{c: c, conns: map[*conn]bool{}, offsets: map[groupPartition]int64{}, facts: Facts{Resumed: map[history.TopicPartition]int64{}}}
+	return &Watch{
+		c: c, conns: map[*conn]bool{}, offsets: map[groupPartition]int64{}, facts: Facts{Resumed: map[history.TopicPartition]int64{}},
+		members: map[string]*member{}, readers: map[history.TopicPartition]*reader{}, txns: map[string]*txn{},
+	}
 }
 
-// Boot says that later connections are those of this boot of the application.
-func (w *Watch) Boot(n int) {
+// Boot says that later connections count as those of this boot, although an instance that runs
+// beside it may open some. A boot that is alone takes every partition over.
+func (w *Watch) Boot(n int, alone bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.boot, w.facts.Resumed = n, map[history.TopicPartition]int64{}
+	if w.boot = n; alone {
+		w.first, w.facts.Resumed = n, map[history.TopicPartition]int64{}
+	}
+}
+
+// event needs w.mu.
+func (w *Watch) event(at time.Time, e history.AppEventOp) {
+	if w.recorded < maxRecorded {
+		w.recorded++
+		w.c.Record(&history.Operation{Invoke: at.UnixNano(), Outcome: history.OK, Tagged: history.Tag(&e)})
+	}
 }
 
 // Facts returns what has been seen so far.
@@ -173,7 +192,7 @@ func (c *conn) rule(raw *tap.Request) tap.Ruling {
 	if unanswered {
 		c.ends(r, r.Fate, history.Unknown)
 	}
-	if unanswered || !r.recorded() && r.Fault == 0 {
+	if unanswered || !r.recorded() && r.Fault == 0 && !r.assigns() {
 		return tap.Ruling{}
 	}
 	c.w.mu.Lock()
@@ -193,7 +212,7 @@ func (c *conn) meet(r *Request) (act Action, ended <-chan struct{}) {
 	r.Advances = slices.ContainsFunc(r.Offsets, func(o history.PartitionOffset) bool {
 		return o.Offset > w.offsets[groupPartition{r.group, o.TopicPartition}]
 	})
-	w.learn(r)
+	w.learn(c, r)
 	if w.aim == nil {
 		return act, nil
 	}
@@ -227,6 +246,9 @@ func (c *conn) answered(r *Request, rest []byte, act Action, ended <-chan struct
 		outcome = history.Unknown // some errors come after the append
 	}
 	c.w.mu.Lock()
+	if r.assigns() {
+		c.w.assigned(r, rest)
+	}
 	if slices.Contains(c.pending, r) {
 		if r.Code = code; act.DropResponse || act.HoldResponse {
 			r.Fate = history.FateAnswerDropped

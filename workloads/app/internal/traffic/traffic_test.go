@@ -36,7 +36,7 @@ func newSite() *site {
 		},
 		Sent: func(n int) { s.sent = append(s.sent, n) },
 	})
-	s.Boot(1)
+	s.Boot(1, true)
 	s.rule = s.Intercept("n1", s.gone)
 	return s
 }

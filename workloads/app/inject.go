@@ -1,0 +1,155 @@
+package app
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"soak/history"
+	"soak/workloads/app/internal/traffic"
+)
+
+// attempt is a fault under way. The proxy's goroutines add evidence, too.
+type attempt struct {
+	mu    sync.Mutex
+	fault history.Fault
+	// missed is set by a fault that did something, but not what it is for.
+	missed string
+	rare   bool // as in its turn, or since it has found nothing to hit
+}
+
+// saw adds evidence. The first confirms the fault.
+func (a *attempt) saw(count int, format string, args ...any) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	now := time.Now().UnixNano()
+	if a.fault.Effective == 0 {
+		a.fault.Effective = now
+	}
+	a.fault.Evidence = append(a.fault.Evidence, history.Evidence{Time: now, Phase: "during", What: fmt.Sprintf(format, args...), Count: int64(count)})
+}
+
+func (a *attempt) hit() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.fault.Proven()
+}
+
+// step is a turn in the plan. One that does not apply has Missed set from the start.
+type step struct {
+	history.AppFault
+	kind *kind
+	turn turn
+}
+
+// plan lists the faults that apply, those that were asked for, and those that the promise needs.
+func (r *trial) plan(f traffic.Facts) (all []step) {
+	for i := range faults {
+		k := &faults[i]
+		chosen := slices.Contains(r.c.Faults, k.Name)
+		if len(r.c.Faults) > 0 && !chosen {
+			continue
+		}
+		s := step{AppFault: history.AppFault{Name: k.Name, Missed: k.needs(r, f), Needed: k.miss == ""}, kind: k}
+		listed := chosen
+		switch k.Name {
+		case faultZombie: // fencing is what keeps exactly-once
+			s.Needed = chosen || r.c.Expect == history.ExactlyOnce && s.Missed == ""
+			listed = listed || isMember(f)
+		case faultDependencyKill: // a sink that keeps its own offsets offers no other moment to aim at
+			listed = listed || r.c.Read != "" && r.interval == 0 && len(f.Writes) == 0
+		}
+		if s.Missed != "" {
+			if listed {
+				all = append(all, s)
+			}
+			continue
+		}
+		needed := s.Needed
+		for _, s.turn = range k.turns(r, f) {
+			s.Target, s.Needed = s.turn.target, needed && !s.turn.rare
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// enough is the age of a test from which a broken promise ends it. Each fault costs a slow
+// application ten seconds or more, and its developer has something to fix.
+const enough = 45 * time.Second
+
+// inject brings the faults about, one after the other, and lets the output flow after each.
+func (r *trial) inject() (err error) {
+	ids, broken, exhausted := 0, false, (*kind)(nil)
+	for _, s := range r.plan(r.watch.Facts()) {
+		if s.turn.rare && s.kind == exhausted {
+			continue // a record without a sixth write has no seventh
+		}
+		if err == nil && !broken && s.Missed == "" && len(r.c.Faults) == 0 && time.Since(r.began) > enough && r.seemsBroken() {
+			err = r.conclude()
+			broken = err == nil && r.broken()
+		}
+		switch {
+		case s.Missed != "":
+		case err != nil:
+			s.Missed = "the test ended before"
+		case broken: // if the checkers do not agree, the run must not hold without these
+			s.Missed, s.Needed = "the promise was broken already", true
+		default:
+			ids++
+			s.ID = ids
+			if err = r.try(&s); s.Missed != "" && s.turn.rare {
+				exhausted = s.kind
+			}
+		}
+		r.app.Faults = append(r.app.Faults, s.AppFault)
+	}
+	if err != nil || broken {
+		return err
+	}
+	if r.late && r.c.Expect != history.AtLeastOnce { // a duplicate may be as late
+		r.env.Say("waiting %s for late duplicates (--patience)", round(r.c.Patience))
+		if err := r.pause(r.c.Patience); err != nil {
+			return err
+		}
+	}
+	return r.conclude()
+}
+
+// try carries out one fault, and records it. It notes in the step why it did not hit.
+func (r *trial) try(s *step) (err error) {
+	name, what := s.Name, s.kind.What
+	if s.Target != "" {
+		name += " (" + s.Target + ")"
+	}
+	r.env.Say("fault %d, %s: %s", s.ID, name, what)
+	r.log.Mark("fault %d, %s", s.ID, name)
+	a := &attempt{fault: history.Fault{ID: s.ID, Kind: s.Name, Target: s.Target, Trigger: "as: " + what, Asked: time.Now().UnixNano()}, rare: s.turn.rare}
+	err = s.turn.do(r, a)
+	r.feeder.setMode(steady)
+	a.mu.Lock()
+	f, missed := a.fault, a.missed
+	a.mu.Unlock()
+	if f.HealAsked == 0 {
+		f.HealAsked = time.Now().UnixNano()
+	}
+	if f.Healed = time.Now().UnixNano(); !f.Proven() {
+		missed = cmp.Or(missed, s.kind.miss, "no such request came")
+	}
+	if stop, is := errors.AsType[*gaveUp](err); is {
+		missed = stop.why
+	}
+	if f.Error = missed; missed != "" {
+		r.env.Say("fault %d, %s, did not hit: %s", s.ID, name, missed)
+	}
+	s.Missed, s.Needed = missed, s.Needed && !a.rare
+	if r.env.Fault(f); err != nil {
+		return err
+	}
+	return r.orRestart(fmt.Sprintf("after fault %d (%s)", s.ID, s.Name), func() (bool, error) {
+		return r.flows(r.ledger.Last(), r.c.Patience)
+	})
+}

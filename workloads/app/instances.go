@@ -1,0 +1,162 @@
+package app
+
+import (
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"soak/history"
+	"soak/workloads/app/internal/traffic"
+)
+
+// This file has the faults in which partitions change hands.
+
+const (
+	zombieLives = 3 * time.Second
+	// stableFor is how long a group must have been without a join to count as stable.
+	stableFor = time.Second
+	// aloneWithin bounds the wait for the other instances to take over.
+	aloneWithin = 15 * time.Second
+	// rejoins is how often a single instance is told to rejoin. Its buffer may be empty at one.
+	rejoins = 3
+)
+
+// complete reports whether all instances are in the group, if there is one.
+func (r *trial) complete() bool {
+	f := r.watch.Facts()
+	if r.c.Instances == 1 || !isMember(f) {
+		return true
+	}
+	connected := slices.DeleteFunc(r.watch.Members(), func(m traffic.Member) bool { return !m.Connected })
+	return len(connected) >= len(r.running()) && time.Since(f.Rejoined) > stableFor
+}
+
+func (r *trial) awaitInstances() error {
+	if came, err := r.await(r.c.Patience, r.complete); came || err != nil {
+		return err
+	}
+	return &gaveUp{fmt.Sprintf("the %d instances have not formed a stable group", r.c.Instances),
+		"if they need ports, folders or ids of their own, use {port} and {instance}; " + adviceLog}
+}
+
+func (r *trial) rebalance(a *attempt) error {
+	r.feeder.setMode(busy)
+	if r.c.Instances == 1 {
+		return r.rejoin(a)
+	}
+	for _, crashes := range []bool{false, true} {
+		if err := r.awaitInstances(); err != nil {
+			return err
+		}
+		if err := r.leaveAndJoin(a, r.running()[0], crashes); err != nil {
+			return err
+		}
+	}
+	return r.awaitInstances()
+}
+
+// leaveAndJoin has one instance leave and come back while the others work.
+func (r *trial) leaveAndJoin(a *attempt, b *boot, crashes bool) (err error) {
+	if crashes {
+		a.saw(1, "instance %d is killed while the others work", b.instance)
+		_, err = r.end([]*boot{b}, history.AppKilled, "SIGKILL")
+	} else {
+		a.saw(1, "instance %d gets SIGTERM while the others work", b.instance)
+		_, err = r.terminate([]*boot{b}, termWithin)
+	}
+	if err != nil {
+		return err
+	}
+	if err := r.bury(); err != nil {
+		return err
+	}
+	// Without a group nobody takes its partitions over, and a two-phase sink needs it back.
+	if _, err := r.await(aloneWithin, r.flowsBeyond(r.ledger.Last())); err != nil {
+		return err
+	}
+	a.saw(1, "instance %d joins again", b.instance)
+	return r.start(b.instance)
+}
+
+// rejoin responds to heartbeats as a coordinator does when another member comes and goes.
+func (r *trial) rejoin(a *attempt) error {
+	for range rejoins {
+		var told atomic.Int64
+		end := r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
+			if q.Request != history.RequestHeartbeat || !told.CompareAndSwap(0, time.Now().UnixNano()) {
+				return traffic.Action{}
+			}
+			return traffic.Action{Refuse: kerr.RebalanceInProgress.Code}
+		})
+		came, err := r.await(r.c.Patience, func() bool { return told.Load() != 0 && r.watch.Facts().Rejoined.UnixNano() > told.Load() })
+		if end(); !came {
+			return err
+		}
+		a.saw(1, "a Heartbeat gets REBALANCE_IN_PROGRESS, and the application joins its group again")
+		if _, err := r.await(aloneWithin, r.flowsBeyond(r.ledger.Last())); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// zombie lets members that have lost their partitions go on with the work in their hands.
+func (r *trial) zombie(a *attempt) error {
+	var frozen atomic.Int64 // the newest boot by then
+	produces := len(r.watch.Facts().Writes) > 0
+	freeze := func() {
+		old := r.running()
+		r.signal(syscall.SIGSTOP)
+		a.saw(1, "the application is frozen with SIGSTOP")
+		for _, b := range old {
+			r.event(history.AppEventOp{Change: history.AppFrozen, Boot: b.number})
+			frozen.Store(int64(b.number))
+		}
+	}
+	end := r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
+		if len(q.Batches) > 0 && !a.hit() && r.runs(q.Boot) {
+			freeze()
+		}
+		return traffic.Action{Hold: int64(q.Boot) <= frozen.Load() && lasting(q)}
+	})
+	defer end()
+	if !produces {
+		freeze()
+	}
+	if hit, err := r.awaitHit(a, r.requestWithin(), end); !hit {
+		return err
+	}
+	old, mark := r.running(), r.ledger.Last()
+	if err := r.evict(r.ctx, true); err != nil {
+		return err
+	}
+	second, err := r.launch(r.c.Instances+1, true)
+	if err != nil {
+		return err
+	}
+	// The old copy's open transaction may hide the output, so writes count as well.
+	works := func() bool {
+		behind, _ := r.ledger.Behind(mark)
+		return r.watch.Facts().Writer == second.number || len(behind) < len(r.ledger.Lanes) && !produces
+	}
+	switch r.until(r.c.Patience, func() bool { return works() || closed(second.process.Exited) }); {
+	case works():
+		r.until(time.Second, func() bool { return false }) // for its other partitions
+		a.saw(1, "a second copy has taken over, and the first goes on with SIGCONT")
+		for _, b := range old {
+			r.event(history.AppEventOp{Change: history.AppThawed, Boot: b.number})
+		}
+		end()
+		r.signal(syscall.SIGCONT)
+		r.until(zombieLives, func() bool { return false })
+	case closed(second.process.Exited):
+		a.missed = fmt.Sprintf("a second copy ended with %s; if it needs a port or a folder of its own, use {port} or {instance}", second.process.Status())
+	default:
+		a.missed = "no second copy took over"
+	}
+	return r.crash(a, end)
+}

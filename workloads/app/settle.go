@@ -1,0 +1,163 @@
+package app
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"soak/history"
+	"soak/workloads/app/internal/ledger"
+)
+
+// polledCommits are the committed offsets of the input, for a loop. They may be a little old.
+func (r *trial) polledCommits(groups []string) []history.PartitionOffset {
+	return r.admin.polledCommits(r.ctx, groups, r.c.Inputs)
+}
+
+// passed reports whether the application has left a missing token behind. A commit alone does not
+// show that, as the record may be in work. Nor does a later output: a restart may bring it back.
+func (r *trial) passed(t ledger.Token, commits []history.PartitionOffset) bool {
+	return t.Overtaken && (t.At.Topic == "" || r.interval == 0 || covers(commits, t))
+}
+
+func covers(commits []history.PartitionOffset, t ledger.Token) bool {
+	return t.At.Offset >= 0 && slices.ContainsFunc(commits, func(c history.PartitionOffset) bool {
+		return c.TopicPartition == t.At.TopicPartition && c.Offset > t.At.Offset
+	})
+}
+
+// grace is how long workers and batches may reorder records in the ordinary way.
+func (r *trial) grace() time.Duration {
+	return max(r.c.Patience/10, 3*time.Second, min(2*r.ledger.Pace().Latency, r.c.Patience))
+}
+
+// outlook is what a wait for missing tokens depends on.
+type outlook struct {
+	missing int
+	waiting int // those of them that the application has not passed
+	boots   int
+}
+
+// vigil decides when missing tokens are lost. Late is not lost: a relay, a lease or a retry may
+// deliver a record long after later ones. So only a whole patience without any change convicts.
+type vigil struct {
+	patience time.Duration
+	stall    time.Duration // without a change, while tokens wait
+
+	was     outlook
+	changed time.Time
+}
+
+// sees reports whether the application has dealt with all tokens.
+func (v *vigil) sees(now time.Time, o outlook) (settled bool) {
+	if o != v.was || v.changed.IsZero() {
+		v.was, v.changed = o, now
+	}
+	return o.missing == 0 || o.waiting == 0 && now.Sub(v.changed) > v.patience
+}
+
+func (v *vigil) stalled(now time.Time) bool { return now.Sub(v.changed) > v.stall }
+
+// settle waits until each token up to mark is out, or has been left behind for the whole patience.
+// It returns those that are missing. It gives up when nothing has changed for too long.
+func (r *trial) settle(mark int, committed bool) (missing []ledger.Token, settled bool, err error) {
+	v, said := vigil{patience: r.c.Patience, stall: r.c.Patience + r.interval}, false
+	if committed && r.c.Expect == history.AtMostOnce {
+		v.patience = r.grace() // nobody is accused of these
+	}
+	_, err = r.await(longest*r.c.Patience+r.interval, func() bool {
+		missing = r.ledger.Missing(0, mark)
+		o := outlook{missing: len(missing), boots: r.boots}
+		if len(missing) > 0 {
+			commits := r.polledCommits(r.watch.Facts().Groups)
+			for _, t := range missing {
+				if !r.passed(t, commits) && (committed || !t.Overtaken) {
+					o.waiting++
+				}
+			}
+		}
+		now := time.Now()
+		if o.missing < v.was.missing && v.was.waiting == 0 && now.Sub(v.changed) > r.grace() {
+			r.late = true
+		}
+		if settled = v.sees(now, o); !settled && !said && o.waiting == 0 && now.Sub(v.changed) > r.grace()/2 {
+			r.env.Say("records are missing (%d); waiting up to %s for late ones (--patience)", len(missing), round(v.patience))
+			said = true
+		}
+		return settled || v.stalled(now)
+	})
+	r.waited = v.patience
+	return missing, settled, err
+}
+
+// orRestart waits for something. If the application stalls, it gets one restart and another wait.
+func (r *trial) orRestart(when string, wait func() (bool, error)) error {
+	if came, err := wait(); came || err != nil {
+		return err
+	}
+	r.env.Say("the application has stalled %s: restarting it", when)
+	r.event(history.AppEventOp{Change: history.AppStalled, Boot: r.boots, Detail: when})
+	if err := r.crash(nil, nil); err != nil {
+		return err
+	}
+	if came, err := wait(); err != nil {
+		return err
+	} else if came {
+		r.app.Warnings = append(r.app.Warnings, fmt.Sprintf("it stalled for %s %s, and went on only after a restart", r.c.Patience, when))
+		return nil
+	}
+	r.decide()
+	return r.stalled(when + ", and again after a restart")
+}
+
+// conclude waits until the application has dealt with all tokens so far.
+func (r *trial) conclude() error {
+	mark := r.ledger.Last()
+	return r.orRestart("before its last records", func() (bool, error) {
+		_, settled, err := r.settle(mark, true)
+		if settled {
+			r.decided = mark
+		}
+		return settled, err
+	})
+}
+
+// decide finds how far a stalled application has got. What waits behind that is not lost.
+func (r *trial) decide() {
+	commits := r.polledCommits(r.watch.Facts().Groups)
+	r.decided, r.waited = r.ledger.Last(), r.c.Patience
+	for _, t := range r.ledger.Missing(0, r.decided) {
+		if !r.passed(t, commits) || time.Since(t.Began) < r.c.Patience {
+			r.decided = t.Number - 1
+			return
+		}
+	}
+}
+
+// leftBehind reports whether a token has been overtaken for longer than is ordinary.
+func (r *trial) leftBehind() bool {
+	grace := r.grace()
+	return r.c.Expect != history.AtMostOnce &&
+		slices.ContainsFunc(r.ledger.Missing(0, r.ledger.Last()), func(t ledger.Token) bool { return t.Overtaken && time.Since(t.Began) > grace })
+}
+
+func (r *trial) repeats() bool {
+	return r.c.Expect != history.AtLeastOnce && r.ledger.Repeated() != nil
+}
+
+// seemsBroken reports whether it is worth waiting for a verdict before the next fault. An application
+// that has been late once would cost that wait after each.
+func (r *trial) seemsBroken() bool { return r.leftBehind() && !r.late || r.repeats() }
+
+// broken judges only the tokens that conclude has waited for. The feeder has gone on meanwhile.
+func (r *trial) broken() bool {
+	return r.c.Expect != history.AtMostOnce && r.ledger.Missing(0, r.decided) != nil || r.repeats()
+}
+
+// flowsBeyond is true once a token above mark has come out of every lane.
+func (r *trial) flowsBeyond(mark int) func() bool {
+	return func() bool {
+		behind, _ := r.ledger.Behind(mark)
+		return len(behind) == 0
+	}
+}
