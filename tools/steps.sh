@@ -89,6 +89,7 @@ step_race() {
     tests . ./e2e -run ACleanRunHolds -race-binary
 }
 
+step_apps() { tests e2e/apps -parallel 4 -timeout 20m ./...; } # each fault of soak app; make apps has more
 step_browser() { tests e2e/browser ./...; }
 step_clients() { tests e2e/clients -timeout 20m ./...; }
 step_suites() { tests e2e/suites -timeout 20m ./...; }

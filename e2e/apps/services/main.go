@@ -85,7 +85,10 @@ func (s service) reader() *kafka.Reader {
 }
 
 func (s service) writer() *kafka.Writer {
-	return &kafka.Writer{Addr: kafka.TCP(s.brokers...), Topic: "invoices", RequiredAcks: kafka.RequireAll, BatchTimeout: time.Millisecond}
+	return &kafka.Writer{
+		Addr: kafka.TCP(s.brokers...), Topic: "invoices", RequiredAcks: kafka.RequireAll, BatchTimeout: time.Millisecond,
+		Balancer: &kafka.Hash{}, // without a key, round robin
+	}
 }
 
 // each calls handle with what read returns, until the context ends.

@@ -24,7 +24,7 @@ func (s service) workers(ctx context.Context) {
 		running.Go(func() {
 			for j := range jobs {
 				time.Sleep(rand.N(20 * time.Millisecond)) // stands for looking up the price
-				check(writer.WriteMessages(work, kafka.Message{Value: j.order.Value}))
+				check(writer.WriteMessages(work, kafka.Message{Key: j.order.Key, Value: j.order.Value}))
 				if close(j.done); !s.fixed {
 					check(reader.CommitMessages(work, j.order))
 				}
