@@ -109,7 +109,8 @@ func (p *AppInputOp) Describe(*Operation) (asked, answered string) {
 // AppOutputOp is a token that Soak found in the application's output.
 type AppOutputOp struct {
 	Token int `json:"token"`
-	// At has the Topic AppSink for a sink. If order is judged, Offset is the token's rank there.
+	// At has the Topic AppSink for a sink. If order is judged, Offset grows with each read, and
+	// with the token's rank in it.
 	At PartitionOffset `json:"at"`
 	// Copies is 1 for a record. Of a sink it is the change since the last read, and may be negative.
 	Copies int `json:"copies"`

@@ -18,8 +18,8 @@ var (
 	switches = []string{"join", "ordered"}
 )
 
-// replaceable are those that soak reproduce has too: they name commands and files.
-var replaceable = []string{"read", "write", "kill", "sample"}
+// replaceable are those that soak reproduce has too: they name commands, files and servers.
+var replaceable = []string{"read", "write", "kill", "sample", "invalid", "dependency"}
 
 // chooseApp takes an application's test from the run's command line.
 func (c *Case) chooseApp(ch Changes) error {
@@ -51,13 +51,15 @@ func (c *Case) chooseApp(ch Changes) error {
 				stored = topic + "=" + stored
 			}
 			value = stored
-		case slices.Contains(replaceable, name), name == "invalid", name == "dependency":
+		case slices.Contains(replaceable, name):
 			c.foreign = append(c.foreign, shell.Command("--"+name, value))
 		}
 		c.app = append(c.app, "--"+name+"="+value)
 	}
 	for _, name := range slices.Sorted(maps.Keys(ch.AppFlags)) {
-		c.app = append(c.app, "--"+name+"="+ch.AppFlags[name])
+		for _, value := range ch.AppFlags[name] {
+			c.app = append(c.app, "--"+name+"="+value)
+		}
 	}
 	command := ch.Command
 	if len(command) == 0 {

@@ -39,8 +39,8 @@ type Changes struct {
 	Set, To                                 map[string]string
 	Bugs                                    []string // nil: those of the run
 
-	Command  []string          // of an application
-	AppFlags map[string]string // of soak app, by their names
+	Command  []string            // of an application
+	AppFlags map[string][]string // of soak app, by their names
 }
 
 // Case is one failure of a stored run, and the server on which to look for it.

@@ -77,8 +77,8 @@ func appAdvice(a *history.App, r *checkers.Report) string {
 		return a.Advice
 	case slices.ContainsFunc(AllExcused(r), func(x Excused) bool { return x.Excuse == checkers.ExcuseFilter }):
 		return "if the application filters, give --sample a record that passes whatever its token is; else it drops records by itself"
-	case a.Dependencies == nil && slices.ContainsFunc(a.Faults, func(f history.AppFault) bool { return f.Needed && strings.HasPrefix(f.Name, "dependency-") }):
-		return "name the sink's server with --dependency; for a file, --faults sigkill,sigterm tests what can be tested"
+	case slices.ContainsFunc(a.Faults, func(f history.AppFault) bool { return f.Needed && f.ID == 0 && strings.HasPrefix(f.Name, "dependency-") }):
+		return "name the server that gets its writes with --dependency; for a file, --faults sigkill,sigterm tests what can be tested"
 	}
 	return "see " + history.AppLog + " in the run's folder; --faults chooses other faults"
 }

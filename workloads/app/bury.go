@@ -77,20 +77,25 @@ func (r *trial) evict(ctx context.Context, all bool) error {
 }
 
 // orphansDue reports whether the new start has had its chance to take the old transactions over.
-func (b *burial) orphansDue(now time.Time, f traffic.Facts) bool {
+// Beside other instances its work does not show, so it also gets the time of its first start.
+func (b *burial) orphansDue(now time.Time, f traffic.Facts, starting time.Duration) bool {
 	if b.buried.IsZero() || f.TwoPhase || !f.Working.After(b.buried) {
 		return false
 	}
 	if b.reclaims.IsZero() {
 		b.reclaims = now
 	}
-	return now.Sub(b.reclaims) > reclaimWithin
+	return now.Sub(b.reclaims) > starting+reclaimWithin
 }
 
 // tidy aborts the transactions that the new start has left open. They would block its output until
 // their timeout.
 func (r *trial) tidy() {
-	if r.nodeDown || !r.orphansDue(time.Now(), r.watch.Facts()) {
+	var starting time.Duration
+	if r.c.Instances > 1 {
+		starting = r.startup
+	}
+	if r.nodeDown || len(r.running()) < r.c.Instances || !r.orphansDue(time.Now(), r.watch.Facts(), starting) {
 		return
 	}
 	r.aborted = r.aborted || r.watch.Orphans() != nil

@@ -84,11 +84,11 @@ func (r *trial) crashAt(a *attempt, within time.Duration, deliver bool, is func(
 	return r.crash(a, end)
 }
 
-// awaitHit is for a fault that freezes the application. It ends the aim if nothing has come.
+// awaitHit ends the aim if nothing has come. A fault that has hit must be carried through.
 func (r *trial) awaitHit(a *attempt, within time.Duration, end func()) (bool, error) {
 	_, err := r.await(within, a.hit)
 	if !a.hit() {
-		end() // a hit in this instant has frozen it, so look again
+		end() // it may hit in this instant, so look again
 	}
 	return err == nil && a.hit(), err
 }

@@ -154,7 +154,7 @@ func TestANewStartMayReclaimItsTransactions(t *testing.T) {
 		{"a two-phase sink", 50, traffic.Facts{Working: at(50), TwoPhase: true}, false},
 		{"it has had its time", 50, traffic.Facts{Working: at(50)}, true},
 	} {
-		if got := b.orphansDue(at(c.now), c.f); got != c.want {
+		if got := b.orphansDue(at(c.now), c.f, 0); got != c.want {
 			t.Errorf("%s: %t", c.name, got)
 		}
 	}

@@ -210,27 +210,32 @@ func (r *trial) killAtWrite(a *attempt, l link, place int) error {
 
 // loseResponseTo leaves the application in doubt whether a write was done.
 func (r *trial) loseResponseTo(a *attempt, l link, place int) error {
-	var chosen atomic.Int64 // when; a write such as a goodbye gets no response
+	// A write such as a goodbye gets no response, so later ones are tried, too.
+	var last atomic.Pointer[time.Time]
 	end := l.Aim(a.fault.ID, func(w dependency.Write) dependency.Action {
-		if a.hit() || w.Place != place || time.Since(time.Unix(0, chosen.Load())) < time.Second {
+		if a.hit() || w.Place != place || last.Load() != nil && time.Since(*last.Load()) < time.Second {
 			return dependency.Action{}
 		}
-		chosen.Store(time.Now().UnixNano())
+		last.Store(new(time.Now()))
 		return dependency.Action{Dropped: func() {
 			a.saw(1, "%s is delivered, and the connection is reset instead of its response", r.nameWrite(l, w))
 		}}
 	})
 	defer end()
-	began := time.Now()
-	_, err := r.await(r.writeWithin(a), func() bool { return a.hit() || chosen.Load() != 0 && time.Since(began) > respondWithin })
-	hit := a.hit() && err == nil
-	if end(); !hit {
-		if chosen.Load() != 0 {
-			a.missed, a.rare = "that write gets no response", true
-		}
+	came, err := r.await(r.writeWithin(a), func() bool { return last.Load() != nil })
+	if came {
+		_, err = r.await(max(respondWithin, 2*r.ledger.Pace().Latency), a.hit)
+	}
+	if end(); err != nil {
 		return err
 	}
-	return r.recovers(a)
+	if a.hit() {
+		return r.recovers(a)
+	}
+	if came {
+		a.missed, a.rare = "that write gets no response", true
+	}
+	return nil
 }
 
 func eachOutage(r *trial, _ traffic.Facts) (all []turn) {
@@ -240,10 +245,22 @@ func eachOutage(r *trial, _ traffic.Facts) (all []turn) {
 	return all
 }
 
+// outage begins with a write, or an application that writes seldom might not notice it.
 func (r *trial) outage(a *attempt, l link) error {
+	end := l.Aim(a.fault.ID, func(w dependency.Write) dependency.Action {
+		if w.Place == 1 && !a.hit() {
+			a.saw(1, "%s fails, and %s refuses connections for %s", r.nameWrite(l, w), l.Name, round(r.c.Outage))
+		}
+		return dependency.Action{Hold: a.hit()}
+	})
+	defer end()
+	if hit, err := r.awaitHit(a, r.requestWithin(), end); !hit {
+		return err
+	}
 	l.proxy.Refuse()
 	reset := l.proxy.Reset()
-	a.saw(reset, "%s refuses connections for %s; open ones that are reset: %d", l.Name, round(r.c.Outage), reset)
+	end()
+	a.saw(reset, "open connections that are reset: %d", reset)
 	r.cutOff = true
 	err := r.pause(r.c.Outage)
 	r.cutOff = false

@@ -187,7 +187,9 @@ func (f *feeder) room(m mode) (window int, trickle time.Duration) {
 	if pace.Gap == 0 {
 		return window, firstTrickle
 	}
-	return window, max(fastTrickle, 3*pace.Gap)
+	// A slow start must not pile up more than a slow application can work off.
+	over := max(1, float64(f.ledger.Backlog())/float64(window))
+	return window, max(min(time.Duration(over*over*float64(fastTrickle)), firstTrickle), 3*pace.Gap)
 }
 
 // probe writes to each lane that has given nothing yet, if its last probe will not come.

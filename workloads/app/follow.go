@@ -28,6 +28,8 @@ const (
 	lastReads  = 3
 	// maxCopies bounds what is recorded of one token in one topic.
 	maxCopies = 100
+	// maxRank is above any token. Ranks compare only within one read, as a sink may be rewritten.
+	maxRank = 1_000_000
 )
 
 // follower reads the output: topics with one goroutine, and the sink with another.
@@ -38,6 +40,7 @@ type follower struct {
 
 	shell  child.Shell
 	counts map[int]token.Tally // of the last read of the sink
+	reads  int64
 
 	mu      sync.Mutex
 	failure error // of that read
@@ -154,12 +157,12 @@ func (f *follower) readSink(ctx context.Context) error {
 	for _, n := range slices.Sorted(maps.Keys(counts)) {
 		if change := counts[n].Copies - f.counts[n].Copies; change != 0 {
 			if f.c.Ordered {
-				at.Offset = int64(counts[n].Rank)
+				at.Offset = f.reads*maxRank + int64(counts[n].Rank)
 			}
 			f.found(history.AppOutputOp{Token: n, At: at, Copies: change})
 		}
 	}
-	f.counts = counts
+	f.counts, f.reads = counts, f.reads+1
 	return nil
 }
 

@@ -59,8 +59,10 @@ func (r *trial) plan(f traffic.Facts) (all []step) {
 		case faultZombie: // fencing is what keeps exactly-once
 			s.Needed = chosen || r.c.Expect == history.ExactlyOnce && s.Missed == ""
 			listed = listed || isMember(f)
-		case faultDependencyKill: // a sink that keeps its own offsets offers no other moment to aim at
-			listed = listed || r.c.Read != "" && r.interval == 0 && len(f.Writes) == 0
+		case faultDependencyKill:
+			// A sink that keeps its own offsets offers no other moment to aim at. One with idle
+			// proxies goes around them, as a client does that learns its servers from the first.
+			listed = listed || r.c.Read != "" && (r.interval == 0 && len(f.Writes) == 0 || len(r.links) > 0)
 		}
 		if s.Missed != "" {
 			if listed {
@@ -110,11 +112,13 @@ func (r *trial) inject() (err error) {
 	if err != nil || broken {
 		return err
 	}
-	if r.late && r.c.Expect != history.AtLeastOnce { // a duplicate may be as late
-		r.env.Say("waiting %s for late duplicates (--patience)", round(r.c.Patience))
-		if err := r.pause(r.c.Patience); err != nil {
-			return err
-		}
+	// An application that delivers late may repeat a record as late.
+	if err := r.conclude(); err != nil || !r.late || r.c.Expect == history.AtLeastOnce || r.broken() {
+		return err
+	}
+	r.env.Say("waiting %s for late duplicates (--patience)", round(r.c.Patience))
+	if err := r.pause(r.c.Patience); err != nil {
+		return err
 	}
 	return r.conclude()
 }

@@ -53,10 +53,7 @@ func (t *Test) readInput() error {
 		}
 		in.headers[name] = token.Text(value)
 	}
-	valid := c.Samples
-	if c.Sample != "" {
-		valid = slices.Concat([]string{c.Sample}, valid)
-	}
+	valid := slices.DeleteFunc(slices.Concat([]string{c.Sample}, c.Samples), func(file string) bool { return file == "" })
 	if n := len(valid) + len(c.Invalid); n > maxSamples {
 		return problem("give fewer", "%d samples: want at most %d", n, maxSamples)
 	}
@@ -72,6 +69,9 @@ func (t *Test) readInput() error {
 		}
 	}
 	for i, s := range in.samples {
+		if s.invalid && c.Join && s.topic != "" && s.topic != c.Inputs[0] {
+			return problem("name "+s.topic+" first in --input", "with --join, only the first input gets invalid records")
+		}
 		if !slices.ContainsFunc(c.Inputs, func(topic string) bool { return slices.Contains(in.of(topic, s.invalid), i) }) && s.file != "" {
 			return problem("leave it out", "no input takes %s, as each has a sample of its own", s.file)
 		}
@@ -88,7 +88,7 @@ func (t *Test) readKeys() error {
 	if c.Write != "" {
 		key, lanes = c.Write, 1
 	}
-	if in.keys = c.Keys; c.Ordered && c.Keys == 0 && (key == "" || strings.Contains(key, token.Key)) {
+	if in.keys = c.Keys; c.Keys == 0 && (c.Ordered && key == "" || strings.Contains(key, token.Key) && (c.Ordered || c.Write == "")) {
 		in.keys = 2 * lanes
 	}
 	switch {

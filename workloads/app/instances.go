@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/history"
+	"soak/workloads/app/internal/dependency"
 	"soak/workloads/app/internal/traffic"
 )
 
@@ -19,6 +20,10 @@ const (
 	zombieLives = 3 * time.Second
 	// stableFor is how long a group must have been without a join to count as stable.
 	stableFor = time.Second
+	// staysFor is how long an instance must live after its join.
+	staysFor = 2 * time.Second
+	// lockedFor is how long a second copy may wait for the locks of a frozen one in a database.
+	lockedFor = 8 * time.Second
 	// aloneWithin bounds the wait for the other instances to take over.
 	aloneWithin = 15 * time.Second
 	// rejoins is how often a single instance is told to rejoin. Its buffer may be empty at one.
@@ -52,7 +57,7 @@ func (r *trial) rebalance(a *attempt) error {
 		if err := r.awaitInstances(); err != nil {
 			return err
 		}
-		if err := r.leaveAndJoin(a, r.running()[0], crashes); err != nil {
+		if err := r.leaveAndJoin(a, r.running()[0], crashes); err != nil || a.missed != "" {
 			return err
 		}
 	}
@@ -78,8 +83,34 @@ func (r *trial) leaveAndJoin(a *attempt, b *boot, crashes bool) (err error) {
 	if _, err := r.await(aloneWithin, r.flowsBeyond(r.ledger.Last())); err != nil {
 		return err
 	}
-	a.saw(1, "instance %d joins again", b.instance)
-	return r.start(b.instance)
+	joins, exits := r.watch.Facts().Joins, len(r.exits)
+	if err := r.start(b.instance); err != nil {
+		return err
+	}
+	// One instance may have several members, so their number does not show that all instances run.
+	var since time.Time
+	tries := func() int { return len(r.exits) - exits }
+	was := 0
+	stays, err := r.await(r.c.Patience, func() bool {
+		f := r.watch.Facts()
+		if tries() != was {
+			was, joins, since = tries(), f.Joins, time.Time{}
+		}
+		switch {
+		case !since.IsZero():
+		case !isMember(f):
+			since = time.Now().Add(r.startup)
+		case f.Joins > joins:
+			since = time.Now()
+		}
+		return tries() > maxEarlyExits || !since.IsZero() && time.Since(since) > staysFor
+	})
+	if !stays || tries() > maxEarlyExits {
+		a.missed = fmt.Sprintf("instance %d did not run beside the others; if it needs a port or a folder of its own, use {port} or {instance}", b.instance)
+		return err
+	}
+	a.saw(1, "instance %d has joined again", b.instance)
+	return nil
 }
 
 // rejoin responds to heartbeats as a coordinator does when another member comes and goes.
@@ -123,14 +154,25 @@ func (r *trial) zombie(a *attempt) error {
 		}
 		return traffic.Action{Hold: int64(q.Boot) <= frozen.Load() && lasting(q)}
 	})
-	defer end()
-	if !produces {
+	switch links := r.busyLinks(); {
+	case produces:
+	case len(links) > 0: // the write arrives when the second copy has done that record
+		endKafka, endLink := end, links[0].Aim(a.fault.ID, func(w dependency.Write) dependency.Action {
+			if w.Place != 1 || a.hit() {
+				return dependency.Action{}
+			}
+			freeze()
+			return dependency.Action{Delay: longest * r.c.Patience}
+		})
+		end = func() { endKafka(); endLink() }
+	default:
 		freeze()
 	}
+	defer end()
 	if hit, err := r.awaitHit(a, r.requestWithin(), end); !hit {
 		return err
 	}
-	old, mark := r.running(), r.ledger.Last()
+	old, mark, joins := r.running(), r.ledger.Last(), r.watch.Facts().Joins
 	if err := r.evict(r.ctx, true); err != nil {
 		return err
 	}
@@ -140,8 +182,10 @@ func (r *trial) zombie(a *attempt) error {
 	}
 	// The old copy's open transaction may hide the output, so writes count as well.
 	works := func() bool {
+		f := r.watch.Facts()
 		behind, _ := r.ledger.Behind(mark)
-		return r.watch.Facts().Writer == second.number || len(behind) < len(r.ledger.Lanes) && !produces
+		locked := len(r.links) > 0 && f.Joins > joins && time.Since(f.Rejoined) > lockedFor
+		return f.Writer == second.number || len(behind) < len(r.ledger.Lanes) && !produces || locked
 	}
 	switch r.until(r.c.Patience, func() bool { return works() || closed(second.process.Exited) }); {
 	case works():

@@ -23,7 +23,7 @@ type setting struct {
 	several        bool // the user has asked for instances
 }
 
-// setting is that of a command of Soak's own, which reaches the dependencies directly. b may be nil.
+// setting is for --read, --write and --kill, which reach the dependencies directly. b may be nil.
 func (r *trial) setting(b *boot) setting {
 	s := setting{brokers: strings.Join(r.env.Brokers, ","), servers: r.servers, several: r.c.Instances > 1}
 	if b != nil {

@@ -64,6 +64,7 @@ type trial struct {
 	interval time.Duration // between commits; 0: it makes none
 	decided  int           // the application has dealt with the tokens up to this one
 	waited   time.Duration // for those of them that are missing
+	stuck    bool          // it has stalled for good
 	late     bool          // it has delivered records long after it had passed them
 }
 
@@ -126,8 +127,9 @@ func (r *trial) run() (err error) {
 		}
 	}
 	_, orderly := errors.AsType[*gaveUp](err)
-	if err != nil && !orderly && r.calmed && r.ctx.Err() == nil && r.leftBehind() {
-		orderly = r.conclude() == nil // a failure of the harness must not hide these losses
+	if err != nil && r.calmed && !r.stuck && r.ctx.Err() == nil && len(r.running()) > 0 && r.leftBehind() {
+		_ = r.conclude() // an early end must not hide these losses; the first reason stays
+		orderly = orderly || r.decided > 0
 	}
 	if err == nil || orderly {
 		if ending := r.finish(); err == nil {
@@ -207,13 +209,14 @@ func (r *trial) flows(mark int, patience time.Duration) (flowing bool, err error
 		if !r.wasReady && r.watch.Facts().Learnt.After(began) {
 			began = r.watch.Facts().Learnt // its start makes progress
 		}
-		return flowing || time.Since(began) > patience && time.Since(moved) > patience
+		return flowing || time.Since(began) > patience && time.Since(moved) > patience && time.Since(r.ledger.CatchingUp()) > patience
 	})
 	return flowing, err
 }
 
 // ready starts the application, and waits for a probe from every lane.
 func (r *trial) ready() error {
+	began := time.Now()
 	if err := r.startAll(); err != nil {
 		return err
 	}
@@ -226,7 +229,7 @@ func (r *trial) ready() error {
 	if err == nil && !flowing {
 		return r.unready()
 	}
-	if err == nil {
+	if r.startup = time.Since(began); err == nil {
 		err = r.awaitInstances()
 	}
 	r.wasReady = err == nil

@@ -84,7 +84,7 @@ func (r *trial) settle(mark int, committed bool) (missing []ledger.Token, settle
 			r.env.Say("records are missing (%d); waiting up to %s for late ones (--patience)", len(missing), round(v.patience))
 			said = true
 		}
-		return settled || v.stalled(now)
+		return settled || v.stalled(now) && now.Sub(r.ledger.CatchingUp()) > r.c.Patience
 	})
 	r.waited = v.patience
 	return missing, settled, err
@@ -125,7 +125,7 @@ func (r *trial) conclude() error {
 // decide finds how far a stalled application has got. What waits behind that is not lost.
 func (r *trial) decide() {
 	commits := r.polledCommits(r.watch.Facts().Groups)
-	r.decided, r.waited = r.ledger.Last(), r.c.Patience
+	r.decided, r.waited, r.stuck = r.ledger.Last(), r.c.Patience, true
 	for _, t := range r.ledger.Missing(0, r.decided) {
 		if !r.passed(t, commits) || time.Since(t.Began) < r.c.Patience {
 			r.decided = t.Number - 1
@@ -145,8 +145,8 @@ func (r *trial) repeats() bool {
 	return r.c.Expect != history.AtLeastOnce && r.ledger.Repeated() != nil
 }
 
-// seemsBroken reports whether it is worth waiting for a verdict before the next fault. An application
-// that has been late once would cost that wait after each.
+// seemsBroken reports whether it is worth waiting for a verdict before the next fault. An
+// application that has been late once would cost that wait after each.
 func (r *trial) seemsBroken() bool { return r.leftBehind() && !r.late || r.repeats() }
 
 // broken judges only the tokens that conclude has waited for. The feeder has gone on meanwhile.

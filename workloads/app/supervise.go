@@ -33,8 +33,9 @@ type supervisor struct {
 	boots   int        // so far
 
 	wasReady bool
-	cutOff   bool     // from a dependency
-	exits    []string // by itself: the status and the last line
+	startup  time.Duration // until the first output
+	cutOff   bool          // from a dependency
+	exits    []string      // by itself: the status and the last line
 	streak   exitStreak
 
 	burial
@@ -170,8 +171,8 @@ func (r *trial) supervise() error {
 	r.exits = append(r.exits, exit)
 	pause, hopeless := r.streak.add(r.ledger.Progress(), r.cutOff || r.nodeDown)
 	f := r.watch.Facts()
-	switch early := !r.wasReady && (len(f.Requests) == 0 || len(r.exits) > maxEarlyExits*r.c.Instances); {
-	case early && r.c.Instances > 1 && (len(f.Reads) == 0 || r.ledger.Progress() > 0):
+	switch early := !r.wasReady && (len(f.Requests) == 0 && r.c.Instances == 1 || len(r.exits) > maxEarlyExits*r.c.Instances); {
+	case early && slices.ContainsFunc(r.running(), func(o *boot) bool { return o.number <= r.c.Instances && !closed(o.process.Exited) }):
 		return r.cannotStart(fmt.Sprintf("instance %d ended with %s", b.instance, status), "if instances need ports or folders of their own, use {port} and {instance}")
 	case early && len(f.Reads) > 0 && r.ledger.Progress() == 0:
 		return r.rejectsInput()

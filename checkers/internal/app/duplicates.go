@@ -103,7 +103,7 @@ func (t *token) writes(topic string, until int64) (all []send) {
 // serversDoing returns grounds if the cluster has made the copy, and the application has not.
 func (s *story) serversDoing(t *token, topic string) judge.Grounds {
 	g := judge.Grounds{Excuse: judge.ExcuseServerRepeats, Place: topic}
-	if t.inputRepeated {
+	if t.inputRepeated && !slices.ContainsFunc(t.sends, func(x send) bool { return slices.Contains(s.app.Inputs, x.batch.Topic) }) {
 		g.Place, g.Why = t.At.Topic, "the cluster has stored it twice in the input"
 		return g
 	}

@@ -9,7 +9,7 @@ import (
 
 var (
 	commitAhead = cause{"it committed the offset before the record was in the output",
-		"commit an offset only after its record is processed: switch automatic commits off, and wait for each write to be acknowledged first"}
+		"commit an offset only after its record's write is acknowledged; if the client commits automatically, switch that off"}
 	startsAtEnd = cause{"it had no committed offset, and began behind the record",
 		"commit offsets, and set auto.offset.reset=earliest"}
 	skipsCommitted = cause{"it resumed beyond its committed offset",
@@ -44,6 +44,10 @@ var (
 		"use an outbox: store the message in the transaction that stores the row, and publish it from there"}
 	storedNotSent = cause{"it stored the record and committed the offset, but did not send the record again after a crash",
 		"delete or mark an outbox entry only once a broker has acknowledged it; without an outbox, wait for that before you commit"}
+	notSentAgain = cause{"it committed the offset before the record was in the output, and did not send it again after a crash",
+		"wait for the broker's acknowledgement before you commit; with an outbox, before you delete or mark the entry"}
+	commitsUnanswered = cause{"it committed the offset while its write of the record had no response",
+		"commit only once the write has succeeded, and do not go on after a timeout; if the client commits automatically, switch that off"}
 	storesOffsetFirst = cause{"it keeps its own offsets, and stored one before the record was in the output",
 		"store the offset in the transaction that writes the record"}
 	skipsInOutage = cause{"it skipped the record while a dependency was failing",
@@ -150,13 +154,18 @@ func (s *story) whyBeyond(d damage, topic string) cause {
 		return commitAhead
 	}
 	later, _ := s.finishedBefore(d.token, d.commit)
+	stored := s.lacksTopic(d.token) && slices.ContainsFunc(d.stores, func(x store) bool { return x.Outcome == history.OK && x.Complete < d.commit.Invoke })
 	switch {
 	case topic != "" && (topic == s.app.DeadLetters || len(d.outs) > 0 && d.outs[0].At.Topic != history.AppSink):
 		return unawaited(topic)
-	case s.lacksTopic(d.token) && slices.ContainsFunc(d.stores, func(x store) bool { return x.Outcome == history.OK && x.Complete < d.commit.Invoke }):
+	case stored && d.count(history.AppSink, nil) > 0:
 		return storedNotSent
 	case later != nil:
 		return commitPastUnfinished
+	case stored: // or only looked up
+		return notSentAgain
+	case len(d.stores) > 0 && d.stores[len(d.stores)-1].Fate == history.FateDropped && d.stores[len(d.stores)-1].Invoke < d.commit.Invoke:
+		return commitsUnanswered
 	}
 	return commitAhead
 }

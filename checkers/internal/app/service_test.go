@@ -65,7 +65,19 @@ func TestTheRemedyFitsTheEvidence(t *testing.T) {
 			s.crash(3, 3)
 			s.commit(4)
 		}},
-		{storedNotSent, false, "sends it to db", func(s *trial, n int) {
+		{commitsUnanswered, true, "the write is held", func(s *trial, n int) {
+			s.store(n, history.Failed, history.FateDropped)
+			s.commit(4)
+			s.crash(4, 4)
+		}},
+		{storedNotSent, false, "finds the record in the sink", func(s *trial, n int) {
+			s.store(n, history.OK, "")
+			s.add(&history.AppOutputOp{Token: n, At: history.PartitionOffset{TopicPartition: history.TopicPartition{Topic: history.AppSink}}, Copies: 1}, history.OK)
+			s.commit(4)
+			s.send(n, history.Failed, held)
+			s.crash(4, 4)
+		}},
+		{notSentAgain, false, "sends it to db", func(s *trial, n int) {
 			s.store(n, history.OK, "")
 			s.commit(4)
 			s.send(n, history.Failed, held)
@@ -187,6 +199,19 @@ func TestAServersDuplicatesAreNotTheApplications(t *testing.T) {
 			t.Errorf("%s: %s, %s", name, v.Outcome, v.Reason)
 		}
 	}
+}
+
+func TestAnApplicationThatRepeatsItsInputIsNotExcused(t *testing.T) {
+	s := newTrial(history.ExactlyOnce, 1)
+	s.fault("errors", func() {
+		n := s.write()
+		s.send(n, history.OK, func(r *history.AppRequestOp) { r.Batches[0].TopicPartition = orders })
+		s.out(n)
+		s.out(n)
+		s.event(history.AppEventOp{Change: history.AppInputRepeated, Token: n})
+	})
+	s.end()
+	judgetest.Wants(t, s.Verdict(NoDuplicates), judge.Violated, "1 record was repeated", judge.KindAppRepeated)
 }
 
 func TestDuplicatesInASink(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 )
 
 // appTakes is what a gate's time budget expects of an application's test.
-const appTakes = 2 * time.Minute
+const appTakes = 3 * time.Minute
 
 // testsApp checks an entry with an application as its runs will. It starts nothing.
 func (g *gateTask) testsApp(entry *gate.Entry) error {

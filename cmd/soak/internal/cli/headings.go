@@ -67,7 +67,7 @@ var helpSections = map[string][]section{
 	"soak reproduce": {
 		under("tries", "failure times jobs whole bisect yes"),
 		under("another server or build", "profile set config release image to driver bug"),
-		under("an application's paths and secrets", "read write kill sample"),
+		under("an application's paths and secrets", "read write kill sample invalid dependency"),
 		under("output", "out json quiet"),
 	},
 	"soak shrink": {

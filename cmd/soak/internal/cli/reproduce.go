@@ -38,10 +38,10 @@ func reproduceCommand(e *env) *cobra.Command {
 			if err := exclusive(fs, "json", "quiet"); err != nil {
 				return 0, err
 			}
-			f.Command, f.AppFlags = fs.Args()[1:], map[string]string{}
+			f.Command, f.AppFlags = fs.Args()[1:], map[string][]string{}
 			for _, name := range appsOwn {
 				if fs.Changed(name) {
-					f.AppFlags[name] = fs.Lookup(name).Value.String()
+					f.AppFlags[name] = fs.Lookup(name).Value.(pflag.SliceValue).GetSlice() // GetStringArray would read it as CSV
 				}
 			}
 			return e.reproduce(fs.Arg(0), f, o)
@@ -59,7 +59,7 @@ func reproduceCommand(e *env) *cobra.Command {
 	fs.BoolVar(&o.Whole, "whole", false, "repeat the whole schedule, even if it was shrunk or takes over ten minutes")
 	f.add(c)
 	for _, name := range appsOwn {
-		fs.String(name, "", "replace this flag of soak app")
+		fs.StringArray(name, nil, "replace this flag of soak app")
 	}
 	e.ofRuns(c)
 	e.jsonFlag(c, "print the result as one JSON object")
@@ -68,7 +68,7 @@ func reproduceCommand(e *env) *cobra.Command {
 }
 
 // appsOwn are the flags of soak app that may have paths or secrets.
-var appsOwn = []string{"read", "write", "kill", "sample"}
+var appsOwn = []string{"read", "write", "kill", "sample", "invalid", "dependency"}
 
 func (e *env) reproduce(ref string, f *caseFlags, o reproduce.Options) (int, error) {
 	// Bisecting takes every other error code for a bad commit.

@@ -24,6 +24,7 @@ type conn struct {
 	write   *pending // nil: the server has responded
 	tail    []byte   // of the write, as a token may be cut between two pieces
 	dropped func()   // of the Action that waits for a response
+	dropper *aim
 	broken  bool
 	closed  bool
 }
@@ -46,6 +47,7 @@ func (c *conn) Write(p []byte) (int, error) {
 	case act.Delay > 0:
 		select {
 		case <-time.After(act.Delay):
+		case <-ended:
 		case <-c.gone:
 		}
 	}
@@ -80,7 +82,7 @@ func (c *conn) meet(p []byte) (act Action, ended <-chan struct{}) {
 		c.write.Fault, c.write.Fate, c.broken = w.aim.fault, history.FateDropped, true
 		c.finish(history.Failed)
 	case act.Dropped != nil:
-		c.write.Fault, c.dropped = w.aim.fault, act.Dropped
+		c.write.Fault, c.dropped, c.dropper = w.aim.fault, act.Dropped, w.aim
 	}
 	return act, w.aim.ended
 }
@@ -113,6 +115,9 @@ func (c *conn) responded() (dropped func()) {
 	defer w.mu.Unlock()
 	if w.active = time.Now(); c.write == nil {
 		return nil
+	}
+	if c.dropper != w.aim { // its fault has ended
+		c.dropped = nil
 	}
 	if w.facts.Responses++; c.dropped != nil {
 		c.write.Fate, c.broken = history.FateAnswerDropped, true

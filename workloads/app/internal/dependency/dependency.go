@@ -54,7 +54,7 @@ type Write struct {
 type Action struct {
 	// Hold keeps it from the server. The connection is reset when the fault ends.
 	Hold bool
-	// Delay keeps it from the server for so long.
+	// Delay keeps it from the server for so long, or until the fault ends.
 	Delay time.Duration
 	// Dropped, if set, has the connection reset instead of the response, and is told of that.
 	Dropped func()

@@ -51,6 +51,7 @@ type Ledger struct {
 	newest  []int            // by lane: the highest token that is out
 	moved   []time.Time      // by lane: when any copy came out
 	normal  map[int][]normal // by sample and output; nil until Calibrate
+	behind  time.Time        // when a token last came out far later than without faults
 	fresh   int              // tokens that are out
 	pace    Pace
 	first   time.Time // of any output
@@ -114,6 +115,9 @@ func (l *Ledger) Out(n int, output string, copies int) bool {
 		now, fresh := time.Now(), slices.Max(e.copies) == 0
 		e.copies[slices.Index(l.places, output)] += copies
 		l.newest[e.lane], l.moved[e.lane] = max(l.newest[e.lane], n), now
+		if now.Sub(e.began) > max(quick, 2*l.pace.Latency) {
+			l.behind = now
+		}
 		if !fresh {
 			return
 		}
@@ -121,6 +125,14 @@ func (l *Ledger) Out(n int, output string, copies int) bool {
 			l.measure(e, now)
 		}
 	})
+}
+
+// CatchingUp is when the application last worked on a backlog. Some clients take one partition at a
+// time, so the others are not stuck meanwhile.
+func (l *Ledger) CatchingUp() time.Time {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.behind
 }
 
 // Progress grows whenever a token comes out for the first time.

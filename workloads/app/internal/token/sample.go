@@ -19,7 +19,7 @@ const (
 	Key    = "{key}"
 )
 
-// The placeholders of binary records. They are as long as a token, so a record's lengths stay right.
+// The placeholders of binary records. They are as long as a token, so lengths stay right.
 const (
 	Fixed     = "SOAKTOKEN0000000"
 	FixedUUID = "50ac0000-0000-4000-8000-000000000000"
