@@ -21,13 +21,14 @@ const (
 	Resetting                     // connections break
 	Losing                        // links lose some packets
 	Shaping                       // links are slow
-	Failing                       // disks refuse calls, and nodes must stop of that
+	Failing                       // disks refuse calls, and nodes must stop using them
 	Straining                     // disks are slow, or refuse what nodes can live without
 	Rotting                       // what is stored changes
 	Shifting                      // clocks are wrong
 	Crashing                      // clients die, not nodes
 	Intercepting                  // single requests of clients are late or lost; nodes are unharmed
 	Moving                        // replicas move between nodes, which are unharmed
+	Raising                       // the cluster switches to newer formats and protocols for good; nodes are unharmed
 )
 
 // Links are those that a fault of links disturbs, seen from its targets.

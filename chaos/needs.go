@@ -37,6 +37,9 @@ const (
 	ForeignTap   // requests of a user's clients pass a tap
 
 	LogFiles // it is known which files hold a node's records, so that they can be damaged
+
+	SecondLogDir  // a node has a log directory that it can live without
+	FeatureLevels // the server takes the admin requests that raise them
 )
 
 // Any reports whether the two sets have a need in common.
@@ -104,6 +107,12 @@ func (p Profile) Bears(can Capabilities) Capabilities {
 			can.Without(Isolation, alone)
 		}
 	}
+	if _, has := p.Extras[ExtraLogDir]; !has {
+		can.Without(SecondLogDir, "the nodes have no second log directory: a profile with extras: {log_dir: …} gives them one if the scenario has this fault")
+	}
+	if !p.MetadataLog {
+		can.Without(FeatureLevels, "only Apache Kafka with KRaft has feature levels")
+	}
 	if p.Next == nil {
 		can.Without(OtherRelease, "no other release of the server is named")
 	}
@@ -116,8 +125,13 @@ const NoMoves = "the reference broker cannot move replicas"
 // ReferenceLacks names the admin requests that a kind of fault needs and the reference broker does
 // not take, "" if there are none. Other servers are asked during the run: see ErrNotOffered.
 func ReferenceLacks(kind string) string {
-	if Needs(kind, ReplicaMoves) {
+	switch {
+	case Needs(kind, ReplicaMoves):
 		return NoMoves
+	case Needs(kind, SecondLogDir):
+		return "the reference broker has one log directory"
+	case Needs(kind, FeatureLevels):
+		return "the reference broker has no feature levels"
 	}
 	return ""
 }

@@ -79,6 +79,11 @@ type Profile struct {
 	Failover, InSync time.Duration
 	// Disk says what the data folder holds; nil: nothing is ever taken from it.
 	Disk *Disk
+	// Extras are what the nodes get only in runs that need it. A placed run's profile has only those
+	// that it uses.
+	Extras map[ExtraName]Extra
+	// Plugins are files of this machine that containers get beside the profile's Files.
+	Plugins []string
 	// Next is the same server in another release, for upgrades; nil if there is none. Containers
 	// run its Image.
 	Next *Profile

@@ -8,16 +8,17 @@ import (
 
 // Names of the kinds of fault.
 const (
-	Kill       = "kill"
-	Stop       = "stop"
-	RestartAll = "restart-all"
-	Rolling    = "rolling-restart"
-	CrashLoop  = "crash-loop"
-	Pause      = "pause"
-	SlowNode   = "slow-node"
-	Upgrade    = "upgrade"
-	Downgrade  = "downgrade"
-	Reassign   = "reassign"
+	Kill          = "kill"
+	Stop          = "stop"
+	RestartAll    = "restart-all"
+	Rolling       = "rolling-restart"
+	CrashLoop     = "crash-loop"
+	Pause         = "pause"
+	SlowNode      = "slow-node"
+	Upgrade       = "upgrade"
+	Downgrade     = "downgrade"
+	Reassign      = "reassign"
+	RaiseFeatures = "raise-features"
 
 	Partition  = "partition"
 	OneWay     = "partition-one-way"
@@ -30,15 +31,16 @@ const (
 	Bandwidth  = "bandwidth"
 	Loss       = "packet-loss"
 
-	PowerLoss  = "power-loss"
-	DiskLoss   = "disk-loss"
-	DiskCrash  = "disk-crash"
-	DiskFull   = "disk-full"
-	SlowDisk   = "slow-disk"
-	WriteError = "write-error"
-	SyncError  = "fsync-error"
-	ReadError  = "read-error"
-	BitRot     = "bit-rot"
+	PowerLoss     = "power-loss"
+	DiskLoss      = "disk-loss"
+	DiskCrash     = "disk-crash"
+	DiskFull      = "disk-full"
+	SlowDisk      = "slow-disk"
+	WriteError    = "write-error"
+	SyncError     = "fsync-error"
+	ReadError     = "read-error"
+	BitRot        = "bit-rot"
+	LogDirFailure = "log-dir-failure"
 
 	ClockJump   = "clock-jump"
 	ClockRate   = "clock-rate"
@@ -175,6 +177,10 @@ var kinds = completed([]Kind{
 		What:   "a profile's server moves replicas off the node and back, again and again (bytes_per_second: 1000)",
 		Why:    "replicas and leaders change under load: no record may be lost, and every move must complete",
 		Fields: []Field{{Name: "bytes_per_second", Optional: true}, {Name: "override", Optional: true}},
+	}, {
+		Name: RaiseFeatures, Title: "rise of feature levels", Class: Raising, Needs: OwnNodes | FeatureLevels, State: "features raised", Targets: OnlyAll,
+		What: "Kafka's metadata version and features are raised to the highest levels of its release (--finalize)",
+		Why:  "the last step of an upgrade: protocols and formats change under load, and nothing may be lost",
 	},
 
 	{
@@ -278,6 +284,10 @@ var kinds = completed([]Kind{
 		What:   "a stored bit flips (files: segment, raft, snapshot, node); the node must notice",
 		Why:    "a stored bit has flipped: it must notice before a client gets wrong data",
 		Fields: []Field{{Name: "files", Example: FilesSegment}},
+	}, {
+		Name: LogDirFailure, Title: "failed log directory", Class: Failing, Needs: KillSignal | OwnNodes | SecondLogDir, State: "log directory failed",
+		What: "one of two log directories of a profile's server fails; the node is killed and started with both again",
+		Why:  "it runs on without some replicas: others must lead them, and they must come back with the directory",
 	},
 
 	{

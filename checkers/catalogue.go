@@ -69,6 +69,7 @@ var shipped = []*judge.Entry{
 	app.NoDuplicates,
 	app.Order,
 	app.Coverage,
+	records.TieredLogs,
 }
 
 // catalogue is the table with the rules that Register has added.

@@ -125,7 +125,9 @@ func TestManualNamesTheFailures(t *testing.T) {
 			if !known {
 				t.Errorf("give the kind %s a row in internal/judge/defect/table.go", kind)
 			}
-			kinds[d.Name] = append(kinds[d.Name], kind)
+			if !slices.Contains(kinds[d.Name], kind) { // checkers may share one
+				kinds[d.Name] = append(kinds[d.Name], kind)
+			}
 		}
 	}
 	table := doctable.New("failure", "kinds of its root")

@@ -144,6 +144,16 @@ var mutations = map[string][]judgetest.Mutation{
 		Change: eachPayload(func(op *history.Operation, p *history.SequencedOp) { p.Offset = op.Complete })}},
 	"log-retention": {{Name: "retention deletes everything", Kind: judge.KindDeletedEarly,
 		Change: eachPayload(func(_ *history.Operation, p *history.LogRangeOp) { p.Start = p.High })}},
+	"tiered-logs": {
+		{Name: "the remote store has other records", Kind: KindReadChanged, Change: eachRemoteRead(func(r *history.TierReadOp) { r.Spans[0].Seq++ })},
+		{Name: "it lacks records", Kind: KindReadSkipped, Change: eachRemoteRead(func(r *history.TierReadOp) { r.Spans = r.Spans[1:] })},
+		{Name: "it has corrupt ones", Kind: KindReadCorrupt, Change: eachRemoteRead(func(r *history.TierReadOp) {
+			r.Bad = []history.BadRecord{{Offset: r.From, Why: "corrupt"}}
+		})},
+		{Name: "nothing leaves the disks", Kind: "", Change: eachRemoteRead(func(r *history.TierReadOp) { r.Local = 0 })},
+		{Name: "logs start where their local segments do", Kind: KindRetainedTooShort,
+			Change: eachPayload(func(_ *history.Operation, r *history.TierRangeOp) { r.Start = r.Local })},
+	},
 	"convergence": {{Name: "a node has lost the idle topics", Kind: judge.KindTopicMissing,
 		Change: eachPayload(func(_ *history.Operation, p *history.CensusOp) { p.Views[0].Partitions = nil })}},
 	AdminState: {
@@ -167,6 +177,14 @@ func isFinalRead(op *history.Operation) bool  { return op.Drain != nil && len(op
 func isAckedWrite(op *history.Operation) bool { return op.Produce != nil && op.Outcome == history.OK }
 func isFetch(op *history.Operation) bool      { return op.Consume != nil }
 func isRead(op *history.Operation) bool       { return op.Consume != nil && judge.GaveRecords(op) }
+
+func eachRemoteRead(change func(*history.TierReadOp)) func(*judgetest.Story) {
+	return eachPayload(func(_ *history.Operation, r *history.TierReadOp) {
+		if r.From < r.Local && len(r.Spans) > 0 {
+			change(r)
+		}
+	})
+}
 
 // eachOp changes all operations of a kind.
 func eachOp(is func(*history.Operation) bool, change func(*history.Operation)) func(*judgetest.Story) {

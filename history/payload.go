@@ -56,6 +56,8 @@ var payloads = kindsOf(
 	func() Payload { return new(AgedWriteOp) },
 	func() Payload { return new(LogRangeOp) },
 	func() Payload { return new(CensusOp) },
+	func() Payload { return new(TierRangeOp) },
+	func() Payload { return new(TierReadOp) },
 )
 
 // knownPayload is a line of the table.

@@ -142,6 +142,10 @@ type TopicInfo struct {
 	RetentionBytes  int64 `json:"retention_bytes,omitempty"` // the oldest of a partition's may go while as many bytes stay
 	SegmentBytes    int64 `json:"segment_bytes,omitempty"`
 
+	// Tiered topics move old segments to a remote store. Theirs roll after SegmentMillis; 0: unknown.
+	Tiered        bool  `json:"tiered,omitempty"`
+	SegmentMillis int64 `json:"segment_ms,omitempty"`
+
 	Idle int64 `json:"idle,omitempty"` // ns that each partition rests between writes; 0: it is written to all the time
 }
 

@@ -180,6 +180,8 @@ type TxnReadOp struct {
 	// With End: the last stable offset, up to which all was read, and the high watermark.
 	Stable int64 `json:"stable,omitempty"`
 	High   int64 `json:"high,omitempty"`
+	// Remote: the client went back to an offset that its leader had only in tiered storage.
+	Remote bool `json:"remote,omitempty"`
 }
 
 // PayloadKind implements Payload.
@@ -208,6 +210,9 @@ func (r *TxnReadOp) Describe(*Operation) (asked, answered string) {
 	asked = fmt.Sprintf("reads %s with read_committed", r.TopicPartition)
 	if r.Topic == "" {
 		asked = "reads with read_committed"
+	}
+	if r.Remote {
+		asked += ", from tiered storage"
 	}
 	if r.Final {
 		asked = "final read: " + asked

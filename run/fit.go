@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,6 +47,11 @@ func (r *Run) fit(ctx context.Context, brokers []connect.Broker, logf func(strin
 	p := r.o.Server
 	if r.o.Called == nil {
 		return nil
+	}
+	if v := r.version.Load(); v != nil {
+		if err := RefuseOlder(*p, *v, slices.Sorted(maps.Keys(p.Extras))...); err != nil {
+			return err
+		}
 	}
 	f := &fitting{server: *r.o.Called, client: p.Client}
 	offer := scenario.Offer{Server: &f.server, NoIdempotence: withoutIdempotence(*p)}

@@ -8,6 +8,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/reassign"
 	"soak/history"
+	"soak/run/internal/kafkaadmin"
 	"soak/workloads/connect"
 )
 
@@ -27,7 +28,8 @@ type administrator interface {
 // administrators are by kind of fault.
 func (r *Run) administrators(open func(...kgo.Opt) (*kgo.Client, error), brokers []connect.Broker) map[string]administrator {
 	return map[string]administrator{
-		chaos.Reassign: r.newMover(open, brokers),
+		chaos.Reassign:      r.newMover(open, brokers),
+		chaos.RaiseFeatures: kafkaadmin.NewRaiser(kafkaadmin.Brokers{Open: open, All: brokers}),
 	}
 }
 
@@ -47,6 +49,9 @@ func (c *watched) Inject(ctx context.Context, s chaos.Spec) ([]history.Evidence,
 	if a := c.admins[s.Kind]; a != nil {
 		return a.Inject(ctx, s)
 	}
+	if s.Kind == chaos.LogDirFailure {
+		return c.dirs.Inject(ctx, s)
+	}
 	return c.Cluster.Inject(ctx, s)
 }
 
@@ -57,6 +62,9 @@ func (c *watched) Probe(ctx context.Context, id int) ([]history.Evidence, error)
 			return a.Probe(id), nil
 		}
 	}
+	if c.dirs.Has(id) {
+		return c.dirs.Probe(ctx, id)
+	}
 	return c.Cluster.Probe(ctx, id)
 }
 
@@ -66,6 +74,9 @@ func (c *watched) Heal(ctx context.Context, id int) ([]history.Evidence, error) 
 		if a.Has(id) {
 			return a.Heal(ctx, id)
 		}
+	}
+	if c.dirs.Has(id) {
+		return c.dirs.Heal(ctx, id)
 	}
 	return c.Cluster.Heal(ctx, id)
 }

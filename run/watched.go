@@ -13,6 +13,7 @@ import (
 	"soak/chaos/kraft"
 	"soak/chaos/outside"
 	"soak/history"
+	"soak/run/internal/kafkaadmin"
 )
 
 // watched is a cluster whose nodes report nothing: what their answers tell of the record topics is told
@@ -25,6 +26,7 @@ type watched struct {
 
 	settings *settingsReader          // may be nil
 	admins   map[string]administrator // from the start on
+	dirs     *kafkaadmin.LogDirs      // the same
 	ends     *earlyEnds
 
 	mu    sync.Mutex // held by Start and Close: nothing is watched after the end
@@ -108,6 +110,7 @@ func (c *watched) Start(ctx context.Context) error {
 		return nil
 	}
 	c.admins = c.run.administrators(open, brokers)
+	c.dirs = &kafkaadmin.LogDirs{Brokers: kafkaadmin.Brokers{Open: open, All: brokers}, Driver: c.Cluster, Dir: c.run.o.Server.Extras[chaos.ExtraLogDir].Dir}
 	ctx, c.stop = context.WithCancel(context.Background())
 	if c.settings != nil {
 		c.polls.Go(func() { c.settings.followUpgrades(ctx, open, brokers) })

@@ -45,7 +45,8 @@ func TestEveryWorkloadFollowsTheRulesOrIsLeftOut(t *testing.T) {
 		if load == "" {
 			load = "produce: {}, " + k.Name + ": {}"
 		}
-		s, err := scenario.Parse("load.yaml", []byte("topics: [{name: orders}]\nworkloads: {"+load+"}"))
+		topic := "name: orders" + map[string]string{"tiered": `, configs: {remote.storage.enable: "true"}`}[k.Name]
+		s, err := scenario.Parse("load.yaml", []byte("topics: [{"+topic+"}]\nworkloads: {"+load+"}"))
 		if err != nil {
 			t.Fatal(err)
 		}

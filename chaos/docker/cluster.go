@@ -111,7 +111,7 @@ func New(cfg chaos.Config) (chaos.Cluster, error) {
 		return nil, err
 	}
 	c := &cluster{cfg: cfg, profile: cfg.Profile(), domain: domain}
-	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk})
+	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
 	if !owner.Alive(cfg.RunID) {
 		if c.lock, err = owner.Acquire(cfg.RunID); err != nil {
 			return nil, err

@@ -71,7 +71,7 @@ func (n *node) Lose(ctx context.Context, job nodedisk.Job) (loss nodedisk.Loss, 
 	}
 	n.starting.Lock()
 	defer n.starting.Unlock()
-	if _, up := n.running(); up {
+	if _, up := n.running(); up && job.Fail == "" {
 		return loss, errors.New("it runs again")
 	}
 	c := n.of

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"path/filepath"
 	"strconv"
 	"strings"
 
@@ -18,7 +19,7 @@ import (
 // This file puts a profile's server into a container.
 
 // filesFolder is where a container has the profile's files.
-const filesFolder = "/etc/soak"
+const filesFolder = chaos.FilesFolder
 
 // partPrepare labels the containers of what comes before a first start.
 const partPrepare = "prepare"
@@ -72,6 +73,9 @@ func (c *cluster) equip(ctx context.Context, n *node) error {
 			return &chaos.ProfileError{Err: err}
 		}
 		files = append(files, imageFile{name: filesFolder[1:] + "/" + name, content: []byte(content)})
+	}
+	for _, plugin := range profile.Plugins {
+		files = append(files, imageFile{name: filesFolder[1:] + "/" + filepath.Base(plugin), source: plugin})
 	}
 	packed, err := pack(files)
 	if err != nil {

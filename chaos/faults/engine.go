@@ -35,6 +35,8 @@ type Config struct {
 	Slow  bool   // they run another server than the reference broker: see chaos.Slower
 
 	Disk *chaos.Disk // of that server; may be nil
+	// LogDir is its second log directory, in the data folder; "": it has none.
+	LogDir string
 }
 
 // Engine carries out faults. It is safe for concurrent use.
@@ -157,6 +159,8 @@ func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
 	switch k := chaos.KindOf(s.Kind); {
 	case k.Needs.Any(chaos.DataFolder), k.Needs.Any(chaos.PowerSwitch) && e.c.Slow: // other servers have no shim
 		return e.newLosing(s, targets)
+	case k.Needs.Any(chaos.SecondLogDir):
+		return e.newFailingDir(s, targets)
 	case k.Class == chaos.Rotting:
 		return e.newRotting(s, targets)
 	case k.Shimmed:
@@ -185,8 +189,8 @@ func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
 const offer = chaos.KillSignal | chaos.StopSignal | chaos.Freezer | chaos.Isolation |
 	chaos.OwnNodes | chaos.RealNodes | chaos.CPUQuota | chaos.OtherRelease |
 	chaos.LinkCuts | chaos.LinkResets | chaos.LinkDelays | chaos.LinkRates | chaos.PacketDrops | chaos.PeerLinks |
-	chaos.FaultShim | chaos.DataFolder | chaos.PowerSwitch | chaos.LogFiles |
-	chaos.ReplicaMoves | chaos.Tap | chaos.ForeignTap
+	chaos.FaultShim | chaos.DataFolder | chaos.PowerSwitch | chaos.LogFiles | chaos.SecondLogDir |
+	chaos.ReplicaMoves | chaos.FeatureLevels | chaos.Tap | chaos.ForeignTap
 
 // Capabilities are those of a driver with all that the engine needs.
 func Capabilities() chaos.Capabilities { return chaos.Offering(offer) }

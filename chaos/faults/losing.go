@@ -16,8 +16,8 @@ import (
 // Stored is a node whose data folder the run has made itself. Only such a node ever loses data.
 type Stored interface {
 	Node
-	// Lose takes data from the node, which must be down and stays so meanwhile. The driver fills in
-	// where the job is done, and what it spares.
+	// Lose takes data from the node, which must be down and stays so meanwhile, unless the job only
+	// fails a folder. The driver fills in where the job is done, and what it spares.
 	Lose(ctx context.Context, job nodedisk.Job) (nodedisk.Loss, error)
 }
 

@@ -103,7 +103,7 @@ func New(cfg chaos.Config) (chaos.Cluster, error) {
 		links: map[pair]*proxy.Proxy{},
 	}
 	c.open, c.shut = context.WithCancel(context.Background())
-	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk})
+	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
 	if !owner.Alive(cfg.RunID) {
 		if c.lock, err = owner.Acquire(cfg.RunID); err != nil {
 			return nil, err

@@ -39,7 +39,7 @@ func (n *node) MayRefuse(may bool) { n.collector.MayRefuse(may) }
 func (n *node) Lose(_ context.Context, job nodedisk.Job) (nodedisk.Loss, error) {
 	n.life.Lock()
 	defer n.life.Unlock()
-	if _, up := n.running(); up {
+	if _, up := n.running(); up && job.Fail == "" {
 		return nodedisk.Loss{}, errors.New("it runs again")
 	}
 	kept := n.of.cfg.Spared(n.id, job.Erase)

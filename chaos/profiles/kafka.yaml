@@ -103,6 +103,7 @@ config:
     - offsets.topic.replication.factor
     - transaction.state.log.replication.factor
     - transaction.state.log.min.isr
+    - rlmm.config.remote.log.metadata.topic.replication.factor
     - share.coordinator.state.topic.replication.factor
     - share.coordinator.state.topic.min.isr
   # Kafka's own defaults, where the files above say otherwise.
@@ -152,7 +153,7 @@ config:
     - {why: memory, keys: [log.cleaner.dedupe.buffer.size, log.cleaner.threads]}   # the small buffer suffices for one thread
     - {why: versions, keys: [inter.broker.protocol.version, log.message.format.version]}
     - {why: ZooKeeper, keys: ["zookeeper.*"]}
-    - {why: tiered storage, keys: ["remote.log.*", "rsm.*", "rlmm.*", "log.local.*"]}
+    - {why: "your remote store, as the run has its own", keys: ["remote.log.storage.manager.*", "remote.log.metadata.manager.*", "rsm.*", "rlmm.*", "log.local.*"]}
     - {why: classes that Kafka does not bring, keys: ["*.class", "*.class.name", "*.reporters"], unless: "org.apache.kafka.*"}
     - {why: "plugins' settings", keys: ["confluent.*", "cruise.control.*", "client.quota.callback.*", "prometheus.*", "strimzi.*"]}
 observe: metadata-log
@@ -160,6 +161,32 @@ observe: metadata-log
 disk:
   logs: ["log/*/*.log"]
   votes: [log/meta.properties, log/bootstrap.checkpoint, log/__cluster_metadata-0]
+# What the nodes get only in runs that need it.
+extras:
+  tiered:
+    since: "3.9"
+    settings:
+      remote.log.storage.system.enable: "true"
+      # A plugin of Kafka's own tests, which keeps the segments in a folder. Soak fetches its jar.
+      remote.log.storage.manager.class.name: org.apache.kafka.server.log.remote.storage.LocalTieredStorage
+      rsm.config.dir: "{{.Shared}}"
+      remote.log.metadata.manager.listener.name: BROKER
+      rlmm.config.remote.log.metadata.topic.num.partitions: "1"
+      rlmm.config.remote.log.metadata.topic.replication.factor: "3"
+      remote.log.manager.task.interval.ms: "1000"
+      log.retention.check.interval.ms: "1000"
+      log.initial.task.delay.ms: "1000"
+  log_dir:
+    since: "3.7"
+    dir: log2
+    settings:
+      log.dirs: "{{.Data}}/log,{{.Data}}/log2"   # the first one has the metadata log
+      replica.high.watermark.checkpoint.interval.ms: "1000"   # this write meets the failure
+    logs: ["log2/*/*.log"]
+    votes: [log2/meta.properties, log2/bootstrap.checkpoint]
+  old_levels:
+    since: "4.0"
+    prepare: [--release-version, "3.9"]
 log:
   - {is: started, match: 'Kafka Server started'}
   - {is: version, match: 'Kafka version: (?P<version>\S+)'}

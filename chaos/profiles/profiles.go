@@ -209,6 +209,7 @@ func profileKeys(p *chaos.Profile) func(*yamlfile.Object) {
 		yamlfile.List(o, "hints", "hint", &p.Hints, hint)
 		o.Object("config", false, func(o *yamlfile.Object) { settings(o, &p.Settings) })
 		o.Object("disk", false, func(o *yamlfile.Object) { disk(o, p) })
+		o.Object("extras", false, func(o *yamlfile.Object) { extras(o, p) })
 		o.Text("client", &p.Client, "")
 		if p.Client != "" && kversion.FromString(p.Client) == nil {
 			o.Fail("client", "client: \"3.5\"", "client: %q is no release of Kafka", p.Client)

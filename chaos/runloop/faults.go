@@ -349,7 +349,7 @@ func (l *Loop) inject(st *step, nodes []int32) {
 	f := &st.fault
 	f.Nodes = slices.Clone(nodes)
 	f.Asked = l.now
-	f.OnRaftLeader = slices.Contains(nodes, l.view.leader) && !st.plan.OfRequests() && !moves(f.Kind)
+	f.OnRaftLeader = slices.Contains(nodes, l.view.leader) && !st.plan.OfRequests() && !chaos.Does(f.Kind, chaos.Moving, chaos.Raising)
 	switch role := st.target.Role; {
 	case role == scenario.TargetAll || role == scenario.TargetGroupCoordinator || role == scenario.TargetTransactionCoordinator:
 		f.Role = role

@@ -67,6 +67,21 @@ func (s *Scenario) avoid(t kafkabugs.Trigger, older bool) {
 		for i := range s.Faults {
 			s.Faults[i].Override = false
 		}
+	case kafkabugs.TieredSizes:
+		for i := range s.Topics {
+			if s.Topics[i].tiered() {
+				s.Topics[i].RetentionBytes = 0
+			}
+		}
+		if !s.HasRetention() {
+			s.RetentionCheck = 0
+		}
+	case kafkabugs.TieredTransactions: // their topics take the first one's configs
+		if s.Topics[0].tiered() {
+			*s = *s.WithoutWorkloads("transactions")
+		}
+	case kafkabugs.FailedDirectories:
+		s.dropFaults(func(f Fault) bool { return f.Kind == chaos.LogDirFailure })
 	case kafkabugs.KillsAtCreation:
 		s.dropFaults(func(f Fault) bool {
 			aimed := f.When == WhenTopicCreated || f.AimedAt() == history.CreatingReplicas

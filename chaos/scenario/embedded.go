@@ -23,7 +23,9 @@ var names = []string{
 }
 
 // foreign are those that are written for servers with a profile; the first is their default.
-var foreign = []string{"full", "takeover", "last-replica", "stale-replica", "upgrade", "recreated", "frozen-leader", "compressed", "lost-commits", "reassign", "overridden-moves", "full-index", "max-timestamp", "late-copies", "companions"}
+var foreign = []string{"full", "takeover", "last-replica", "stale-replica", "upgrade", "recreated", "frozen-leader", "compressed", "lost-commits", "reassign", "overridden-moves", "full-index", "max-timestamp", "late-copies", "companions",
+	"tiered", "tiered-aborts", "log-dirs",
+}
 
 // Names lists the embedded scenarios, the default first.
 func Names() []string { return append([]string(nil), names...) }

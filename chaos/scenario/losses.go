@@ -37,6 +37,12 @@ func (s *Scenario) dropUnnamedFiles() bool {
 // faults, as all faults of nodes.
 func (s *Scenario) refuseLosses() error {
 	kinds := s.FaultKinds()
+	if slices.Equal(kinds, []string{chaos.LogDirFailure}) || slices.Equal(kinds, []string{chaos.RaiseFeatures}) {
+		return &Error{
+			Msg:  fmt.Sprintf("the scenario %s exists for the fault %s, and Soak never does that to an attached cluster", s.Name, kinds[0]),
+			Hint: "have Soak start a cluster with your settings: --profile kafka --config FILE",
+		}
+	}
 	erases := func(kind string) bool { return chaos.Needs(kind, chaos.DataFolder) }
 	other := func(kind string) bool { return !chaos.Needs(kind, chaos.DataFolder|chaos.PowerSwitch) }
 	onlyLosses := slices.ContainsFunc(kinds, erases) && !slices.ContainsFunc(kinds, other)

@@ -94,10 +94,11 @@ func (m *Mix) fields(o *yamlfile.Object) {
 }
 
 // mixable reports whether a kind can be drawn: the user need not choose its clients, files,
-// clocks or releases.
+// clocks or releases, and it takes no extra of a profile.
 func mixable(kind string) bool {
 	k := chaos.KindOf(kind)
-	return k.Class != 0 && !k.ByHand && k.Release == chaos.SameRelease && !chaos.Does(kind, chaos.Crashing, chaos.Rotting, chaos.Shifting)
+	return k.Class != 0 && !k.ByHand && k.Release == chaos.SameRelease && !k.Needs.Any(chaos.SecondLogDir|chaos.FeatureLevels) &&
+		!chaos.Does(kind, chaos.Crashing, chaos.Rotting, chaos.Shifting)
 }
 
 func mixables() []string {

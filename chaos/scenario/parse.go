@@ -131,6 +131,9 @@ func (s *Scenario) checkLoad(o *yamlfile.Object) {
 	if len(s.Topics) == 0 || len(s.Topics) > maxTopics {
 		o.Fail("topics", "topics: [{name: orders, partitions: 6}]", "topics: want between 1 and %d record topics", maxTopics)
 	}
+	if s.ReadsTiers() && !s.Tiered() {
+		o.Fail("workloads", `give a topic configs: {remote.storage.enable: "true", segment.ms: "8000", local.retention.ms: "1000"}`, "workloads: tiered reads tiered topics, and no topic is one")
+	}
 	if s.RetentionCheck > 0 && !s.HasRetention() {
 		o.Fail("retention_check", "give a topic retention or retention_bytes, or leave it out", "retention_check: no topic has retention, so there is nothing to check")
 	}

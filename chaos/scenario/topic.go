@@ -124,12 +124,19 @@ func (t Topic) Configs() map[string]string {
 
 // Info is the topic as a run describes it, with a replica on each of the nodes.
 func (t Topic) Info(nodes []int32) history.TopicInfo {
-	return history.TopicInfo{Name: t.Name, Partitions: t.Partitions, Replicas: nodes, MinISR: int(t.MinInsyncReplicas),
+	info := history.TopicInfo{Name: t.Name, Partitions: t.Partitions, Replicas: nodes, MinISR: int(t.MinInsyncReplicas),
 		RetentionMillis: t.Retention.Milliseconds(), RetentionBytes: t.RetentionBytes, SegmentBytes: t.SegmentBytes, Idle: int64(t.Idle)}
+	if info.Tiered = t.tiered(); info.Tiered {
+		info.SegmentMillis, _ = strconv.ParseInt(t.More[segmentAge], 10, 64) // the server refuses what is no number
+	}
+	return info
 }
 
 func (t Topic) words() string {
 	text := fmt.Sprintf("topic %s: %d partitions, %d replicas, at least %d in sync", t.Name, t.Partitions, t.Replication, t.MinInsyncReplicas)
+	if t.tiered() {
+		text += "; old segments move to tiered storage"
+	}
 	if t.Idle > 0 {
 		text += fmt.Sprintf("; each partition is written to once in %s, by two producers at once", t.Idle)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/workloads/workload"
 )
 
 func upgrades(f Fault) bool { return chaos.KindOf(f.Kind).Release != chaos.SameRelease }
@@ -45,4 +46,46 @@ func (s *Scenario) OneByOne(back bool) *Scenario {
 		}
 	}
 	return c
+}
+
+// finalLoad is what changes its protocol with the features.
+const finalLoad = `transactions: {producers: 2, partitions: 3, writes: 2, pause: 200ms},
+  groups: {flavours: [cooperative], members: 2}`
+
+// Finalized is the scenario that raises the feature levels after its schedule, unless it does so
+// already. A node is killed before that, and one after it. At last all nodes must restart from what
+// they have stored.
+func (s *Scenario) Finalized() *Scenario {
+	if slices.Contains(s.FaultKinds(), chaos.RaiseFeatures) {
+		return s
+	}
+	c := s.withLoad(finalLoad)
+	at, coordinator := c.ScheduleLength(), TargetTransactionCoordinator
+	if !c.certain().uses(workload.Transactions) {
+		coordinator = TargetAny
+	}
+	for _, f := range []Fault{
+		{Kind: chaos.Kill, Target: TargetAny},
+		{Kind: chaos.RaiseFeatures, Target: TargetAll},
+		{Kind: chaos.Kill, Target: coordinator},
+		{Kind: chaos.RestartAll, Target: TargetAll},
+	} {
+		at += 2 * c.ElectionInterval
+		f.At = Fixed(at)
+		c.Faults = append(c.Faults, f)
+		c.Minimums.Faults++
+		at += c.Window(f, false)
+	}
+	if c.Duration > 0 {
+		c.Duration += at - s.ScheduleLength()
+	}
+	return c
+}
+
+// DowngradesRaised reports whether a node gets its first release back after the feature levels have
+// risen. No release starts on levels that it does not know.
+func (s *Scenario) DowngradesRaised() bool {
+	faults := s.byTime()
+	i := slices.IndexFunc(faults, func(f Fault) bool { return f.Kind == chaos.RaiseFeatures })
+	return i >= 0 && slices.ContainsFunc(faults[i:], func(f Fault) bool { return f.Kind == chaos.Downgrade })
 }

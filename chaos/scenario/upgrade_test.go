@@ -35,3 +35,24 @@ faults: [{kind: kill, target: n1, at: 1}, {kind: upgrade, at: 3}, {kind: upgrade
 		t.Errorf("its file reads as %s, error %v", told(again), err)
 	}
 }
+
+func TestFeatureLevelsRiseBetweenFaultsAfterTheUpgrade(t *testing.T) {
+	plain := builtIn(t, "upgrade").OneByOne(false)
+	s, err := Parse("again.yaml", plain.Finalized().Finalized().YAML())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var kinds []string
+	for _, f := range s.byTime() {
+		kinds = append(kinds, f.Kind)
+	}
+	if got := strings.Join(kinds, " "); got != "upgrade upgrade upgrade kill raise-features kill restart-all" || s.Minimums.Faults != plain.Minimums.Faults+4 {
+		t.Errorf("it has %s, and needs %d", got, s.Minimums.Faults)
+	}
+	if !s.Workloads.has("transactions") || !s.Workloads.has("groups") || plain.Workloads.has("groups") {
+		t.Errorf("its load is\n%s", s.YAML())
+	}
+	if s.DowngradesRaised() || !s.OneByOne(true).DowngradesRaised() {
+		t.Error("a downgrade after the rise goes unnoticed, or one is seen where none is")
+	}
+}

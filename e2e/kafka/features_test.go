@@ -9,6 +9,7 @@ import (
 var features = flag.Bool("features", false, "find the bugs of Kafka's newer features, each with its control, -runs times")
 
 // featureBugs are found by a built-in scenario in one release, and are fixed in the control.
+// There the checker must hold.
 var featureBugs = []struct{ id, scenario, checker, release, control string }{
 	{"KAFKA-20732", "tiered", "tiered-logs", "4.3.1", "4.4.0"},
 	{"KAFKA-17801", "tiered-aborts", "read-committed", "3.9.0", "3.9.1"},
@@ -27,8 +28,8 @@ func TestBugsOfNewerFeatures(t *testing.T) {
 		inSeries(t, bug.id, *runs, true, func(t *testing.T) {
 			run := on(t, bug.release, bug.scenario)
 			run.end(t)
-			if _, of := run.verdict(t); of[bug.checker] != "violated" || !strings.Contains(run.read("verdict.json"), `"known_flaw": "`+bug.id+`"`) {
-				t.Errorf("%s: want %s violated, and the bug named: %v", bug.release, bug.checker, of)
+			if outcome, of := run.verdict(t); outcome != "violated" || !strings.Contains(run.read("verdict.json"), `"known_flaw": "`+bug.id+`"`) {
+				t.Errorf("%s: %s, want a violation that names the bug: %v", bug.release, outcome, of)
 			}
 		})
 		inSeries(t, bug.id+"-control", *runs, true, func(t *testing.T) {

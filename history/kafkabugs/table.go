@@ -24,6 +24,10 @@ const (
 	NewLeaderBehind     Sign = "only another broker had shown a higher offset, and no record is lost"
 	BlankOnce           Sign = "the broker that acknowledged the commit gives no offset, once"
 	BriefCoordinator    Sign = "one wrong response, from a broker that has just led the group's log for under 5 s"
+
+	SizeCountedTwice     Sign = "a tiered log keeps less than its `retention.bytes` after a fault changed its leader"
+	AbortedFromTier      Sign = "an aborted record is first read from tiered storage"
+	DuplicateDirectories Sign = "`Error starting LogManager` after a log directory has failed"
 )
 
 // Trigger is what a run can leave out so that it does not provoke a bug. Its value is its words in
@@ -41,6 +45,9 @@ const (
 	OverriddenMoves        Trigger = "new targets for reassignments"
 	MaxTimestamp           Trigger = "look-ups of the maximum timestamp"
 	KillsAtCreation        Trigger = "kills aimed at new replicas"
+	TieredSizes            Trigger = "retention by size of tiered topics"
+	TieredTransactions     Trigger = "transactions on tiered topics"
+	FailedDirectories      Trigger = "failures of log directories"
 )
 
 // table is searched in its order, and the first bug with a violation's sign names it.
@@ -89,6 +96,11 @@ var table = []Bug{
 		Sign: MoveShrinksISR, Triggers: []Trigger{Moves},
 	},
 	{
+		ID: "KAFKA-16234", from: release{3, 7, 0}, fixed: release{3, 7, 1}, kraft: true, scenario: "log-dirs",
+		What: "a broker creates the replicas of a failed log directory in another one, and does not start once the directory is back",
+		Sign: DuplicateDirectories, Triggers: []Trigger{FailedDirectories},
+	},
+	{
 		ID: "KAFKA-16310", from: release{3, 0, 0}, fixed: release{3, 8, 0}, scenario: "max-timestamp",
 		What: "a look-up of the maximum timestamp gives a wrong offset or leader epoch",
 		Sign: MaxTimestampWrong, Triggers: []Trigger{MaxTimestamp},
@@ -99,9 +111,19 @@ var table = []Bug{
 		Sign: LogManagerFails, Triggers: []Trigger{KillsAtCreation},
 	},
 	{
+		ID: "KAFKA-17801", from: release{3, 9, 0}, fixed: release{3, 9, 1}, scenario: "tiered-aborts",
+		What: "a small fetch from tiered storage lacks aborted transactions in its list, so consumers get their records",
+		Sign: AbortedFromTier, Triggers: []Trigger{TieredTransactions},
+	},
+	{
 		ID: "KAFKA-20634", from: release{4, 0, 0}, fixed: release{4, 3, 1}, scenario: "lost-commits",
 		What: "a former coordinator acknowledges offset commits that are then lost",
 		Sign: DeposedAcknowledges,
+	},
+	{
+		ID: "KAFKA-20732", from: release{3, 9, 0}, fixed: release{4, 3, 2}, scenario: "tiered",
+		What: "a new leader counts the segments that are both local and remote twice, and retention deletes too much",
+		Sign: SizeCountedTwice, Triggers: []Trigger{TieredSizes},
 	},
 	{
 		ID: "KIP-966", scenario: "last-replica",

@@ -26,6 +26,9 @@ type Job struct {
 	// With Rot, the job only flips a bit. With Restore, it only flips that one back.
 	Rot     *Rot  `json:"rot,omitempty"`
 	Restore *Flip `json:"restore,omitempty"`
+	// With Fail, it only makes that folder unusable, also under a running node. Repair undoes that.
+	Fail   string `json:"fail,omitempty"`
+	Repair string `json:"repair,omitempty"`
 }
 
 // Loss is what a Job took.
@@ -44,6 +47,10 @@ func (j Job) Do() (loss Loss, err error) {
 		loss.Flipped, err = j.Rot.flip(j.Dir, j.Seed)
 	case j.Restore != nil:
 		loss.Restored, err = j.Restore.restore(j.Dir)
+	case j.Fail != "":
+		err = failFolder(j.Dir, j.Fail)
+	case j.Repair != "":
+		loss.Restored, err = repairFolder(j.Dir, j.Repair)
 	case j.Erase:
 		loss.Erased, err = Erase(j.Dir, j.Keep)
 	default:

@@ -195,7 +195,7 @@ func Whole(r *history.Run) bool {
 // without a value.
 var (
 	shaping = []string{"intervals", "duration", "election-interval", "session-timeout", "nodes", "image", "client", "client-protocol"}
-	plain   = []string{"fail-fast", "json", "quiet", "verbose", "metadata", "back", "majority", "keep-topic"}
+	plain   = []string{"fail-fast", "json", "quiet", "verbose", "metadata", "back", "finalize", "majority", "keep-topic"}
 )
 
 // askedFor takes scenario and shaping flags from a recorded command line: the scenario first, each flag
@@ -226,8 +226,8 @@ func askedFor(command []string) (words []string, known bool) {
 				value = args[i]
 			}
 		}
-		if name == "back" && value != "false" {
-			words = append(words, "--back")
+		if (name == "back" || name == "finalize") && value != "false" {
+			words = append(words, "--"+name)
 		}
 		if slices.Contains(shaping, name) {
 			words = append(words, "--"+name, value)

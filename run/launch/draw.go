@@ -32,10 +32,15 @@ func (s *Setup) draw(o *run.Options) {
 	}
 }
 
-// mayDraw reports whether a setting is a threshold of the profile that neither the user nor the
-// scenario has set, by itself or through a linked one.
+// mayDraw reports whether a setting is a threshold of the profile that neither the user, the
+// scenario nor an extra has set, by itself or through a linked one.
 func (s *Setup) mayDraw(key string) bool {
 	spec := s.server.Settings
+	for _, x := range s.server.Extras {
+		if _, set := x.Settings[key]; set {
+			return false
+		}
+	}
 	sets := func(own string) bool { return own == key || spec.Links(own, key) }
 	return spec.Draws(key) && !slices.ContainsFunc(slices.Collect(maps.Keys(s.Scenario.Settings)), sets) &&
 		(s.settings == nil || !s.settings.Replaces(key))

@@ -101,6 +101,8 @@ const matrix = `
 	fsync-error         y   y       y      shim shim  shim     -        -       -    -
 	read-error          y   y       y      shim shim  shim     -        -       -    -
 	bit-rot             y   y       y      logs y     y        -        -       -    -
+	log-dir-failure     -   dirs    dirs   two  y     y        -        -       -    -
+	raise-features      -   levels  levels kraft y    y        -        -       -    -
 	clock-jump          y   -       -      -    -     -        -        -       -    -
 	clock-rate          y   -       -      -    -     -        -        -       -    -
 	slow-node           y   y       y      y    y     y        -        -       -    -
@@ -112,12 +114,16 @@ const matrix = `
 	answer-delay        -   y       y      y    y     y        -        -       -    -`
 
 var refusals = map[string]string{
-	"to":    "no other release of the server is named",
-	"moves": "the reference broker cannot move replicas",
-	"proxy": "a proxy of TCP connections loses no bytes",
-	"logs":  "the profile does not name the server's logs (disk: logs)",
-	"disk":  "the profile has no section disk, which says what a node may lose",
-	"shim":  "only the reference broker has the fault shim that it takes",
+	"to":     "no other release of the server is named",
+	"moves":  "the reference broker cannot move replicas",
+	"proxy":  "a proxy of TCP connections loses no bytes",
+	"logs":   "the profile does not name the server's logs (disk: logs)",
+	"disk":   "the profile has no section disk, which says what a node may lose",
+	"dirs":   "the reference broker has one log directory",
+	"two":    "the nodes have no second log directory: a profile with extras: {log_dir: …} gives them one if the scenario has this fault",
+	"levels": "the reference broker has no feature levels",
+	"kraft":  "only Apache Kafka with KRaft has feature levels",
+	"shim":   "only the reference broker has the fault shim that it takes",
 }
 
 func TestWhichClusterHasWhichFault(t *testing.T) {

@@ -35,8 +35,11 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	if s.Driver != "process" {
 		can = p.Bears(Tried(ctx, s.Driver, s.Scenario.FaultKinds(), s.Logf))
 	}
+	if err := s.refuseLackingExtra(can); err != nil {
+		return err
+	}
 	called := s.describe(p)
-	s.server, s.called = &p, called
+	s.server, s.plain, s.called = &p, p, called
 	if s.Scenario, err = s.Scenario.Accompanied(called.Companions); err != nil {
 		return err
 	}
@@ -59,6 +62,9 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(called.To)) {
 		s.Notes = append(s.Notes, fmt.Sprintf("the upgrade is from %s to %s", s.upgradedFrom(p, name), called.To[name]))
+	}
+	if err := s.useExtras(ctx, &p); err != nil {
+		return err
 	}
 	lowerCopies(&p, s.Scenario.Nodes)
 	if err := s.tune(&p); err != nil {

@@ -31,6 +31,8 @@ type Request struct {
 	To      map[string]string // values that an upgrade changes
 	Program string            // the file of soak, for the profile black-box; "": the one in PATH
 	Back    bool              // the upgrade is undone
+	// Finalize raises the feature levels after the upgrade.
+	Finalize bool
 }
 
 // Source reads a scenario. Topics that do not say otherwise are made as the defaults say.
@@ -83,6 +85,10 @@ func (r Request) Check() error {
 		return problem("--set belongs to --profile", "name one: "+strings.Join(profiles.Names(), ", "))
 	case r.Config != "" && r.Profile == "":
 		return problem("--config FILE belongs to --profile: it holds your settings of that server", "soak run --profile kafka --config server.properties")
+	case r.Finalize && len(r.To) == 0:
+		return problem("--finalize belongs to --to", "soak run upgrade --release 3.9.2 --to 4.4.0 --finalize")
+	case r.Finalize && r.Back:
+		return problem("--finalize and --back exclude each other: the first release does not know the new feature levels", "leave out one of them")
 	case r.Image != "" && (r.Driver == "process" || r.Driver == "sim"):
 		return problem("--image is for containers, and --driver "+r.Driver+" starts none", "leave out --image, or use --driver docker")
 	case r.Image != "" && len(r.Bugs) > 0:

@@ -31,11 +31,9 @@ var occasions = []occasion{
 	{"no orderly shutdown", "rolling", []string{"controlled.shutdown.*"}, injecting(chaos.Stop, chaos.Rolling, chaos.Upgrade)},
 	{"no reassignment", "reassign", []string{"*.throttled.rate", "replication.quota.*"}, injecting(chaos.Reassign)},
 	{"no move between disks", "", []string{"*alter.log.dirs.*"}, never},
-	{"no failed log directory", "", []string{"log.dir.failure.*"}, never},
+	{"no failed log directory", "log-dirs", []string{"log.dir.failure.*"}, injecting(chaos.LogDirFailure)},
 	{"no consumer in a rack", "", []string{"replica.selector.*"}, never},
-	{"no tiered storage", "", []string{"remote.*", "log.remote.*"}, func(s *scenario.Scenario) bool {
-		return slices.ContainsFunc(s.Topics, func(t scenario.Topic) bool { return strings.EqualFold(t.More["remote.storage.enable"], "true") })
-	}},
+	{"no tiered storage", "", []string{"remote.*", "log.remote.*"}, (*scenario.Scenario).Tiered},
 	{"no login", "", []string{"connection.failed.authentication.*"}, never},
 	{"no reader of metrics", "", []string{"metric.*", "metrics.*", "kafka.metrics.*", "telemetry.*"}, never},
 	{"no client with a quota", "", []string{"quota.*", "controller.quota.*"}, never},

@@ -12,6 +12,7 @@ import (
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/kafkarelease"
 	"soak/results"
 	"soak/run"
 	"soak/workloads/app"
@@ -29,6 +30,7 @@ type Setup struct {
 	Logf   func(format string, args ...any)
 
 	server   *chaos.Profile  // nil: the reference broker
+	plain    chaos.Profile   // the same without extras and settings
 	called   *history.Server // the same in the run's description
 	settings *profiles.Laid  // nil: the user has none
 	app      *app.Test       // nil: the cluster is tested
@@ -38,6 +40,12 @@ type Setup struct {
 // run on this machine.
 func (s *Setup) Place(ctx context.Context) (err error) {
 	s.Scenario = s.Scenario.OneByOne(s.Back)
+	if s.Finalize {
+		s.Scenario = s.Scenario.Finalized()
+	}
+	if s.Scenario.DowngradesRaised() {
+		return problem("the scenario "+s.Scenario.Name+" downgrades nodes after it has raised the feature levels, and the first release does not know those", "leave out --back, or one of the faults")
+	}
 	if s.Profile != "" {
 		if err := s.useProfile(ctx); err != nil {
 			return err
@@ -46,6 +54,9 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 	}
 	if _, err := s.Scenario.Accompanied(nil); err != nil {
 		return err
+	}
+	if s.Scenario.ReadsTiers() {
+		return problem("the scenario "+s.Scenario.Name+" needs tiered storage, and the reference broker has none", "run it on Apache Kafka: --release "+kafkarelease.Example)
 	}
 	for _, b := range bugs.Catalogue {
 		if why := run.CannotShow(b, s.Scenario); why != "" && slices.Contains(s.Bugs, b.Name) {

@@ -22,6 +22,7 @@ import (
 	"soak/workloads/retention"
 	"soak/workloads/retries"
 	"soak/workloads/sticky"
+	"soak/workloads/tiered"
 	"soak/workloads/transactions"
 	"soak/workloads/workload"
 )
@@ -42,6 +43,7 @@ var kinds = []workload.Kind{
 	retries.Kind,
 	retention.Kind,
 	census.Kind,
+	tiered.Kind,
 }
 
 // Kinds lists all workloads.

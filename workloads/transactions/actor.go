@@ -72,6 +72,11 @@ func (a *actor) Run(ctx context.Context) error {
 			return err
 		}
 	}
+	if a.env.Topics[0].Tiered {
+		if err := a.startRereader(ctx); err != nil {
+			return err
+		}
+	}
 	work, stop := context.WithCancel(a.life)
 	defer stop()
 	var producers sync.WaitGroup

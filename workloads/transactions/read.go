@@ -28,7 +28,7 @@ func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) erro
 		for from := int64(0); from < end.Stable; {
 			err := retry(ctx, func(ctx context.Context) error {
 				invoke := a.env.Now()
-				records, next, err := a.fetch(ctx, client, end.TopicPartition, from)
+				records, next, err := a.fetch(ctx, client, end.TopicPartition, from, fetchBytes)
 				if err == nil {
 					read := script.ReadOf(end.TopicPartition, records)
 					read.Final, from = true, next
@@ -49,7 +49,7 @@ func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) erro
 }
 
 // fetch asks a partition's leader for committed records. Without an error, next is above from.
-func (a *actor) fetch(ctx context.Context, client *kgo.Client, p history.TopicPartition, from int64) (records []*kgo.Record, next int64, err error) {
+func (a *actor) fetch(ctx context.Context, client *kgo.Client, p history.TopicPartition, from int64, maxBytes int32) (records []*kgo.Record, next int64, err error) {
 	meta, err := a.admin.Metadata(ctx, p.Topic)
 	if err != nil {
 		return nil, 0, err
@@ -59,9 +59,9 @@ func (a *actor) fetch(ctx context.Context, client *kgo.Client, p history.TopicPa
 		return nil, 0, errors.New("it has no leader")
 	}
 	partition, topic, req := kmsg.NewFetchRequestTopicPartition(), kmsg.NewFetchRequestTopic(), kmsg.NewPtrFetchRequest()
-	partition.Partition, partition.FetchOffset, partition.PartitionMaxBytes, partition.CurrentLeaderEpoch = p.Partition, from, fetchBytes, detail.LeaderEpoch
+	partition.Partition, partition.FetchOffset, partition.PartitionMaxBytes, partition.CurrentLeaderEpoch = p.Partition, from, maxBytes, detail.LeaderEpoch
 	topic.Topic, topic.TopicID, topic.Partitions = p.Topic, meta.Topics[p.Topic].ID, append(topic.Partitions, partition)
-	req.IsolationLevel, req.MaxBytes, req.Topics = 1, fetchBytes, append(req.Topics, topic)
+	req.IsolationLevel, req.MaxBytes, req.Topics = 1, maxBytes, append(req.Topics, topic)
 	resp, err := req.RequestWith(ctx, client.Broker(int(detail.Leader)))
 	if err == nil {
 		err = kerr.ErrorForCode(resp.ErrorCode)

@@ -80,7 +80,7 @@ func (x *Transactions) read(op *history.Operation, r *history.TxnReadOp) {
 	x.finalRead = x.finalRead || r.Final
 	for i, s := range r.Spans {
 		cut := *op
-		cut.Tagged = history.Tag(&history.TxnReadOp{TopicPartition: r.TopicPartition, Final: r.Final, Spans: r.Spans[i : i+1]})
+		cut.Tagged = history.Tag(&history.TxnReadOp{TopicPartition: r.TopicPartition, Final: r.Final, Remote: r.Remote, Spans: r.Spans[i : i+1]})
 		x.open(s.Txn).Reads.add(&cut)
 	}
 	if r.Final && r.End && op.Outcome == history.OK {

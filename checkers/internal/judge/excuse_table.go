@@ -16,6 +16,7 @@ const (
 	ExcuseUnclean        Excuse = "unclean-elections"
 	ExcuseWeakAcks       Excuse = "weak-acks"
 	ExcuseRetention      Excuse = "retention"
+	ExcuseOverlap        Excuse = "overlapping-segments"
 	ExcuseClocks         Excuse = "changed-clocks"
 	ExcuseHistoryCut     Excuse = "history-cut"
 	ExcuseQuota          Excuse = "quota"
@@ -109,6 +110,11 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseRetention, Means: "retention was allowed to delete the records, or the first copy of a duplicate",
 			Place: "a partition", Until: "the last deletion",
 			Tolerated: kinds{"lost-prefix", KindReadGone, KindNotDelivered, KindDuplicate, KindSendOrder, KindKeyDuplicate}, Inconclusive: kinds{KindNotCopied},
+		},
+		{
+			Excuse: ExcuseOverlap, Means: "a tiered log lacks at most one segment of its `retention.bytes` for each new leader, whose first upload may repeat records",
+			Place: "a partition", Until: "those records are deleted",
+			Tolerated: kinds{KindRetainedTooShort},
 		},
 		{
 			Excuse: ExcuseUnsynced, Means: "with `flush: none`, the last in-sync replica lost what it had not synced",

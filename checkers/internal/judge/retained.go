@@ -109,9 +109,10 @@ type move struct {
 	at       int64 // by the clock of the node that reported it
 	end      int64 // end of the log at that time
 	told     *history.Event
-	read     *Piece         // set if only the final read shows the move
-	decided  *history.Event // the replica's own decision to delete, as leader
-	own      bool           // the move certainly comes from this decision
+	read     *Piece             // set if only the final read shows the move
+	seen     *history.Operation // set if a client asked the leader during the run
+	decided  *history.Event     // the replica's own decision to delete, as leader
+	own      bool               // the move certainly comes from this decision
 }
 
 // movesOf lists how the start of one replica's log moved, boot by boot.
@@ -288,7 +289,7 @@ func (c *partitionRetention) judge(moves []move) {
 		if by >= m.to {
 			continue
 		}
-		found := c.tooEarly(m, max(by, m.from))
+		found := c.tooEarly(m, max(by, m.from)).Plead(c.overlaps(m)...)
 		if !m.own && !c.trusted && len(gaps) > 0 && !c.topic.KeepsAll() {
 			// The event of the decision may be missing, and nobody knows by which clock it was made.
 			found = found.Plead(Grounds{ExcuseClocks, c.Partition.String(), Window{To: m.at},
@@ -397,7 +398,7 @@ func (c *partitionRetention) tooEarly(m move, from int64) Anomaly {
 	switch {
 	case t.KeepsAll():
 		v.Sentence += fmt.Sprintf(", though topic %s has no retention", c.topic.Name)
-	case m.decided == nil:
+	case m.decided == nil && m.seen == nil:
 		v.Sentence += fmt.Sprintf(", and no leader had been allowed to delete those from %d on by then", from)
 	case t.RetentionMillis > 0 && t.RetentionBytes > 0:
 		v.Sentence += fmt.Sprintf(", and those from %d on were neither older than %d ms nor behind %d bytes", from, t.RetentionMillis, t.RetentionBytes)
@@ -406,9 +407,12 @@ func (c *partitionRetention) tooEarly(m move, from int64) Anomaly {
 	default:
 		v.Sentence += fmt.Sprintf(", and those from %d on had to stay for the partition to keep %d bytes", from, t.RetentionBytes)
 	}
-	if m.told != nil {
+	switch {
+	case m.told != nil:
 		v.Evidence = append(v.Evidence, EventLine(m.told))
-	} else {
+	case m.seen != nil:
+		v.Operations, v.Evidence = append(v.Operations, m.seen.ID), append(v.Evidence, OperationLine(m.seen))
+	default:
 		op := m.read.Cited(func(d *history.DrainOp) { d.Stretches = nil })
 		v.Operations, v.Evidence = append(v.Operations, op.ID), append(v.Evidence, OperationLine(op))
 	}

@@ -39,6 +39,10 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.NewLeaderBehind:     exhibit.newLeaderBehind,
 	kafkabugs.BlankOnce:           func(x exhibit) bool { return x.wrongOnce() && x.Facts.Cause == nil && x.has(BlankAtCommitter) },
 	kafkabugs.BriefCoordinator:    exhibit.briefCoordinator,
+
+	kafkabugs.SizeCountedTwice:     exhibit.sizeCountedTwice,
+	kafkabugs.AbortedFromTier:      exhibit.abortedFromTier,
+	kafkabugs.DuplicateDirectories: exhibit.duplicateDirectories,
 }
 
 func (x exhibit) dottedTopicFails() bool {
@@ -138,6 +142,31 @@ func (x exhibit) logManagerFails() bool {
 
 func (x exhibit) renouncingFails() bool {
 	return x.is(KindFatal) && strings.Contains(x.Sentence, "exception while renouncing leadership")
+}
+
+func (x exhibit) duplicateDirectories() bool {
+	return strings.Contains(x.Sentence, "Error starting LogManager") && len(x.Nodes) == 1 &&
+		x.after(func(f *history.Fault) bool {
+			return f.Kind == chaos.LogDirFailure && slices.Contains(f.Nodes, x.Nodes[0])
+		})
+}
+
+// sizeCountedTwice also names the records that the final read misses for that.
+func (x exhibit) sizeCountedTwice() bool {
+	early := func(y exhibit) bool {
+		t := y.in.Topic(y.Facts.Topic)
+		return y.is(KindRetainedTooShort) && y.Facts.Subject() == x.Facts.Subject() && t != nil && t.Tiered && t.RetentionBytes > 0 && y.after(Deposes)
+	}
+	return early(x) || x.is("lost-prefix", "hole", KindReadChanged, KindReadGone) && x.Facts.Offsets != nil && x.beside(func(y exhibit) bool {
+		return early(y) && x.Facts.Offsets.Last <= y.Facts.Offsets.Last
+	})
+}
+
+func (x exhibit) abortedFromTier() bool {
+	return x.is(KindAbortedRead) && x.operation(func(op *history.Operation) bool {
+		r, is := op.Payload().(*history.TxnReadOp)
+		return is && r.Remote
+	})
 }
 
 func (x exhibit) deposedAcknowledges() bool {

@@ -124,6 +124,20 @@ var signCases = []struct {
 		v.Sentence = "Encountered fatal fault: exception while " + either(s, "renouncing", "claiming") + " leadership"
 		return v
 	}},
+	{"KAFKA-16234", "3.7.0", "3.7.1", func(s *signStory) judge.Violation {
+		s.fault(chaos.LogDirFailure).Nodes[0] = either[int32](s, 1, 2)
+		v := s.violation("fatal")
+		v.Sentence = "Encountered fatal fault: Error starting LogManager"
+		return v
+	}},
+	{"KAFKA-17801", "3.9.0", "3.9.1", func(s *signStory) judge.Violation {
+		return s.violation(judge.KindAbortedRead, s.does(&history.TxnReadOp{TopicPartition: signed, Remote: !s.near}))
+	}},
+	{"KAFKA-20732", "4.3.1", "4.4.0", func(s *signStory) judge.Violation {
+		s.fault(chaos.RestartAll)
+		s.Run.RecordTopics = []history.TopicInfo{{Name: signed.Topic, Partitions: 1, RetentionBytes: 1000, Tiered: !s.near}}
+		return s.violation(judge.KindRetainedTooShort)
+	}},
 	{"KAFKA-20634", "4.3.0", "4.3.1", func(s *signStory) judge.Violation {
 		f := s.fault(either(s, chaos.Partition, chaos.Kill))
 		v := s.violation(judge.KindOffsetLost, s.does(&history.OffsetCommitOp{Attempt: history.Attempt{Request: history.RequestOffsetCommit}}))

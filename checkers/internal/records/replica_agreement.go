@@ -175,6 +175,9 @@ func (c *replicaAgreement) Finish() judge.Verdict {
 		missing = append(c.Shortfalls(), c.never...)
 	}
 	holds := fmt.Sprintf("replicas hold the same bytes, %s compared", judge.Plural(c.compared, "record"))
+	if slices.ContainsFunc(c.Run.RecordTopics, func(t history.TopicInfo) bool { return t.Tiered }) {
+		holds += "; in tiered storage, all replicas share one copy"
+	}
 	v := c.Verdict(c.compared, "records compared between replicas", holds, missing)
 	switch {
 	case v.Outcome != judge.Holds:

@@ -45,6 +45,7 @@ type readCommitted struct {
 	lost    *lostLogs // nil until an exempt partition needs it
 	readers txnReaders
 	live    int64 // records
+	remote  int64 // records that were read again from tiered storage
 }
 
 func newReadCommitted(b judge.Base) judge.Checker {
@@ -60,7 +61,11 @@ func (c *readCommitted) Operation(op *history.Operation) {
 	}
 	c.badRecords(KindTxnReadCorrupt, op, r)
 	for _, s := range r.Spans {
-		c.live += int64(s.Count)
+		if r.Remote {
+			c.remote += int64(s.Count)
+		} else {
+			c.live += int64(s.Count)
+		}
 	}
 }
 
@@ -93,7 +98,14 @@ func (c *readCommitted) Finish() judge.Verdict {
 	if aborted == 0 {
 		missing = append(missing, "no transaction with an acknowledged write was aborted")
 	}
-	return c.verdict(checked, "records read", fmt.Sprintf("consumers got only committed records, and skipped none, among %s", judge.Plural(aborted, "aborted transaction")), missing)
+	holds := fmt.Sprintf("consumers got only committed records, and skipped none, among %s", judge.Plural(aborted, "aborted transaction"))
+	// The topics of transactions take the first record topic's configs.
+	if topics := c.Run.RecordTopics; len(topics) > 0 && topics[0].Tiered && c.Traits().OwnCluster {
+		if holds += fmt.Sprintf("; %s came from tiered storage", judge.Plural(c.remote, "record")); c.remote == 0 {
+			missing = append(missing, "no record of a transaction was read from tiered storage")
+		}
+	}
+	return c.verdict(checked, "records read", holds, missing)
 }
 
 // uncommitted reports whether the first read of a transaction came without or before its commit.

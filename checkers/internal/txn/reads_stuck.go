@@ -63,7 +63,7 @@ func (r *txnReaders) add(op *history.Operation) {
 			r.offers[o.TopicPartition] = append(kept[max(0, len(kept)+1-keptLooks):], offer{op.Complete, o.Stable})
 		}
 	case *history.TxnReadOp:
-		if !p.Final {
+		if !p.Final && !p.Remote { // a client that returns to old offsets has no position
 			r.read(op, p)
 		}
 	}

@@ -95,12 +95,18 @@ func (c *Client) Produce(node int32, to history.TopicPartition, batch []byte) (k
 const (
 	Latest   = -1
 	Earliest = -2
+	// EarliestLocal is the first offset of a tiered log on the leader's own disk.
+	EarliestLocal = -4
 )
 
 // ListOffset asks a node as the leader of a partition.
 func (c *Client) ListOffset(node int32, of history.TopicPartition, timestamp int64) (int64, error) {
 	req := kmsg.NewPtrListOffsetsRequest()
-	req.Version = c.Version(kmsg.ListOffsets, 1, 7)
+	if timestamp == EarliestLocal {
+		req.Version = c.Version(kmsg.ListOffsets, 8, 9)
+	} else {
+		req.Version = c.Version(kmsg.ListOffsets, 1, 7)
+	}
 	req.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: of.Topic, Partitions: []kmsg.ListOffsetsRequestTopicPartition{
 		{Partition: of.Partition, CurrentLeaderEpoch: -1, Timestamp: timestamp},
 	}}}

@@ -44,6 +44,7 @@ func (f *profileFlags) add(c *cobra.Command) {
 	fs.DurationVar(&f.Shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's, or 3s)")
 	toFlag(fs, &f.To, "with the scenario upgrade: the new release, as for soak run")
 	fs.BoolVar(&f.Back, "back", false, "with --to: downgrade to the first release afterwards")
+	fs.BoolVar(&f.Finalize, "finalize", false, finalizeHelp)
 	fs.VisitAll(func(flag *pflag.Flag) { f.names = append(f.names, flag.Name) })
 	c.Flags().AddFlagSet(fs)
 	positive(c.Flags(), "nodes", "duration", "session-timeout")

@@ -29,7 +29,7 @@ var helpSections = map[string][]section{
 		under("other", "selftest broker completion version help"),
 	},
 	"soak run": {
-		under("start Kafka, or another server", "profile release set config to back"),
+		under("start Kafka, or another server", "profile release set config to back finalize"),
 		under("start the reference broker (the default)", "bug election-interval"),
 		under("any cluster that soak starts", "driver image nodes session-timeout intervals seed repeat fail-fast"),
 		under("use a running cluster", "bootstrap command-config map like rate metadata keep-topic"),
@@ -54,7 +54,7 @@ var helpSections = map[string][]section{
 	"soak campaign": {
 		under("seeds", "seeds from time"),
 		under("in the simulator (the default)", "jobs bug"),
-		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back repeat"),
+		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back finalize repeat"),
 		under("in pods on Kubernetes", "on runner-image parallelism seeds-per-pod pod-cpu pod-memory context namespace dry-run"),
 		under("output", "out metrics-addr json quiet"),
 	},
@@ -100,8 +100,8 @@ var scenarioSections = []section{
 	under("general", "quick full takeover healthy mixed nightly"),
 	under("one kind of fault", "kill partition restart-all rolling disk last-replica stale-replica companions"),
 	under("groups and transactions", "groups transactions"),
-	under("Kafka operations", "upgrade reassign"),
-	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index max-timestamp late-copies"),
+	under("Kafka operations", "upgrade reassign tiered log-dirs"),
+	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index max-timestamp late-copies tiered-aborts"),
 }
 
 // item is a line of a list: a command, a flag or a scenario. written is its name as the list shows

@@ -45,6 +45,7 @@ type runFlags struct {
 	config   string            // the user's own settings of the server
 	to       map[string]string // the same for an upgrade
 	back     bool              // and it is undone
+	finalize bool              // or the feature levels rise
 	metrics  string            // where the Prometheus endpoint listens, "" for none
 	label    string
 	attach   attachFlags
@@ -108,8 +109,11 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	f.profileFlags(c)
 	toFlag(fs, &f.to, "with the scenario upgrade: the new release, as 4.4.0, home=DIR or image=IMAGE; takes any variable of --set, and may be repeated")
 	fs.BoolVar(&f.back, "back", false, "with --to: downgrade to the first release afterwards")
+	fs.BoolVar(&f.finalize, "finalize", false, finalizeHelp)
 	return c
 }
+
+const finalizeHelp = "with --to: afterwards raise the metadata version and the features, between further faults"
 
 // profileFlags say which server the nodes run.
 func (f *runFlags) profileFlags(c *cobra.Command) {
@@ -177,7 +181,7 @@ func (f *runFlags) request() launch.Request {
 	program, _ := os.Executable() // without it, soak is looked for in PATH
 	return launch.Request{
 		Shape: f.shape, Driver: f.driver, Image: f.image, Bugs: f.bugs,
-		Profile: f.profile, Release: f.release, Set: f.set, Config: f.config, To: f.to, Back: f.back, Program: program,
+		Profile: f.profile, Release: f.release, Set: f.set, Config: f.config, To: f.to, Back: f.back, Finalize: f.finalize, Program: program,
 	}
 }
 

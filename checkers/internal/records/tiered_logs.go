@@ -1,0 +1,152 @@
+package records
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"sort"
+
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// TieredLogs is a line of the table of checkers.
+var TieredLogs = &judge.Entry{
+	Info: judge.Info{
+		ID: "tiered-logs", Family: familyRecords,
+		Short: "tiered storage keeps its records",
+		What:  "readers that return to tiered storage get the acknowledged records, and no log starts later than its retention allows",
+	},
+	Needs: judge.OwnTopics(history.KindTierRange),
+	Kinds: judge.Kinds{
+		judge.KindRetainedTooShort: "at_fault partition offsets records",
+		judge.KindReadChanged:      "partition offsets records producer",
+		judge.KindReadSkipped:      "partition offsets",
+		KindReadCorrupt:            "partition",
+	},
+	New: func(b judge.Base) judge.Checker { return &tieredLogs{Base: b, logs: map[judge.Partition]*tieredLog{}} },
+}
+
+// tieredLogs compares reads with acknowledgements, not with the final log. That comes from the same
+// remote store, and retention may have shortened it.
+type tieredLogs struct {
+	judge.Base
+	logs map[judge.Partition]*tieredLog
+
+	looks, records   int64
+	remote, inFaults int64 // records that their leader had only in the remote store
+}
+
+type tieredLog struct {
+	start         int64
+	starts, reads []*history.Operation // of the starts, only those that rose
+}
+
+func (c *tieredLogs) log(of history.TopicPartition) *tieredLog {
+	p := judge.PartitionOf(of)
+	if c.logs[p] == nil {
+		c.logs[p] = new(tieredLog)
+	}
+	return c.logs[p]
+}
+
+// Operation implements Checker.
+func (c *tieredLogs) Operation(op *history.Operation) {
+	if op.Tagged == nil || op.Outcome != history.OK {
+		return
+	}
+	switch p := op.Payload().(type) {
+	case *history.TierRangeOp:
+		c.looks++
+		if l := c.log(p.TopicPartition); p.Start > l.start {
+			l.start, l.starts = p.Start, append(l.starts, op)
+		}
+	case *history.TierReadOp:
+		l := c.log(p.TopicPartition)
+		l.reads = append(l.reads, op)
+	}
+}
+
+// compare reports the first acknowledged record that a read should have, and has not.
+func (c *tieredLogs) compare(p judge.Partition, op *history.Operation) {
+	r := op.Payload().(*history.TierReadOp)
+	fetched := fmt.Sprintf("%s fetched %s from %s at offset %d", op.Client, p, judge.NodeName(op.Node), r.From)
+	if r.From < r.Local {
+		fetched += ", in tiered storage"
+	}
+	if len(r.Bad) > 0 {
+		c.Report(KindReadCorrupt, []int32{op.Node}, judge.About(p).By(op.Node),
+			fmt.Sprintf("%s, and got an invalid record at offset %d (%s)", fetched, r.Bad[0].Offset, r.Bad[0].Why), op)
+		return
+	}
+	inFault := slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool { return judge.Touches(f, op.Complete) })
+	for _, write := range c.Operations().Sends(p).In(judge.Offsets{From: r.From, To: r.To}) {
+		if !judge.HasOffsets(write) {
+			continue
+		}
+		for i, offset := range write.Produce.Offsets {
+			if offset < r.From || offset >= r.To {
+				continue
+			}
+			want := judge.RecordID{Sender: judge.ProducerOf(write.Produce), Seq: write.Produce.FirstSeq + uint64(i)}
+			got, has := recordAt(r.Spans, offset)
+			if has && got == want {
+				remote := int64(judge.Btoi(offset < r.Local))
+				c.records, c.remote, c.inFaults = c.records+1, c.remote+remote, c.inFaults+remote*int64(judge.Btoi(inFault))
+				continue
+			}
+			kind, what := judge.KindReadSkipped, "no record"
+			if has {
+				kind, what = judge.KindReadChanged, judge.RecordName(got.Sender, got.Seq)
+			}
+			sentence := fmt.Sprintf("%s, and got %s at offset %d, where %s was acknowledged", fetched, what, offset, judge.RecordName(want.Sender, want.Seq))
+			facts := judge.About(p).By(op.Node).Span(offset, 1).SentBy(want.Sender.Sequences(want.Seq, want.Seq))
+			v := judge.ShownBy(kind, []int32{op.Node}, facts, sentence, write, op)
+			c.Suspect(judge.Anomaly{Violation: v, Written: min(write.Invoke, op.Invoke)})
+			return
+		}
+	}
+}
+
+func recordAt(spans []history.Span, offset int64) (id judge.RecordID, has bool) {
+	i := sort.Search(len(spans), func(i int) bool { return spans[i].Offset+int64(spans[i].Count) > offset })
+	if i == len(spans) || spans[i].Offset > offset {
+		return id, false
+	}
+	s := spans[i]
+	return judge.RecordID{Sender: judge.Sender{ID: s.Producer, Incarnation: s.Incarnation}, Seq: s.Seq + uint64(offset-s.Offset)}, true
+}
+
+// Finish implements Checker.
+func (c *tieredLogs) Finish() judge.Verdict {
+	var starts int64
+	for _, p := range slices.SortedFunc(maps.Keys(c.logs), judge.Partition.Compare) {
+		if c.Topic(p.Topic) == nil { // a damaged file
+			continue
+		}
+		l := c.logs[p]
+		for _, op := range l.reads {
+			c.compare(p, op)
+		}
+		for _, a := range c.Retention.Watched(p, l.starts) {
+			c.Suspect(a)
+		}
+		starts += int64(len(l.starts))
+	}
+	c.Settle()
+	c.EarliestFirst()
+	var missing []string
+	if c.remote == 0 {
+		missing = append(missing, "no acknowledged record was read from tiered storage: segments must roll and leave the disks during the run (segment.ms, local.retention.ms)")
+	}
+	if c.looks == 0 {
+		missing = append(missing, "no leader has told where a tiered log starts")
+	}
+	holds := fmt.Sprintf("readers got %s from tiered storage as acknowledged, %d of them during faults; %s kept to the retention",
+		judge.Plural(c.remote, "record"), c.inFaults, judge.Plural(starts, "new log start"))
+	v := c.Verdict(c.records, "records read again", holds, missing)
+	if v.Outcome == judge.Inconclusive && c.remote == 0 && c.Traits().OtherClients { // a Go test ends when it likes
+		v.Outcome = judge.NotApplicable
+	}
+	return v
+}

@@ -1,0 +1,40 @@
+package checkers
+
+import (
+	"path/filepath"
+	"testing"
+
+	"soak/checkers/internal/judgetest"
+	"soak/history"
+)
+
+// The table of mutations tries read-committed on a history without tiered storage.
+func TestTransactionsAreJudgedInTieredStorage(t *testing.T) {
+	eachReread := func(change func(*history.TxnReadOp)) func(*judgetest.Story) {
+		return eachPayload(func(_ *history.Operation, r *history.TxnReadOp) {
+			if r.Remote {
+				change(r)
+			}
+		})
+	}
+	abortedIn := func(s *judgetest.Story) {
+		var aborted history.TxnID
+		eachPayload(func(_ *history.Operation, t *history.TransactionOp) {
+			if t.Result == history.TxnAborted {
+				aborted = t.Txn
+			}
+		})(s)
+		eachReread(func(r *history.TxnReadOp) { r.Spans[0].Txn = aborted })(s)
+	}
+	dir := filepath.Join(recordedDir, "tiered")
+	if v := verdictIn(reportOf(recorded(t, dir)), ReadCommitted); v.Outcome != Holds {
+		t.Fatalf("unchanged, it is %s: %s", v.Outcome, v.Reason)
+	}
+	missed := proveChecker(t, dir, ReadCommitted, []judgetest.Mutation{
+		{Name: "the remote store gives aborted records", Kind: KindAbortedRead, Change: abortedIn},
+		{Name: "it gives none", Kind: "", Change: eachReread(func(r *history.TxnReadOp) { r.Spans = nil })},
+	})
+	if missed != nil {
+		t.Errorf("mutations that were not noticed: %q", missed)
+	}
+}

@@ -1,0 +1,166 @@
+package launch
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/chaos"
+	"soak/chaos/profiles"
+	"soak/internal/hinted"
+	"soak/internal/kafkarelease"
+	"soak/run"
+)
+
+// This file gives the nodes the extras of their profile that a run needs.
+
+// tieredSwitch is the broker setting that enables tiered storage.
+const tieredSwitch = "remote.log.storage.system.enable"
+
+// leastTiered is the shortest run in which segments roll, leave the disks and are read again.
+const leastTiered = 40 * time.Second
+
+// tierLoading is how long a broker that has started may take to load the metadata of its remote
+// segments. A replica that has fallen behind the leader's disk cannot catch up before.
+const tierLoading = 10 * time.Second
+
+// useExtras comes after the scenario has lost the faults that the server cannot have.
+func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
+	var used []chaos.ExtraName
+	kinds := s.Scenario.FaultKinds()
+	if slices.Contains(kinds, chaos.LogDirFailure) {
+		used = append(used, chaos.ExtraLogDir)
+	}
+	if slices.Contains(kinds, chaos.RaiseFeatures) && !s.Scenario.Upgrades() {
+		used = append(used, chaos.ExtraOldLevels)
+	}
+	tiered, err := s.useTiers(ctx, p)
+	if err != nil {
+		return err
+	}
+	if tiered {
+		used = append(used, chaos.ExtraTiered)
+		if s.called.InSync > 0 {
+			s.called.InSync += int64(tierLoading)
+		}
+	}
+	profiles.UseExtras(p, used)
+	return run.RefuseOlder(*p, s.Release, used...)
+}
+
+// useTiers reports whether the nodes get a remote store, and adapts the scenario to it. If only the
+// user's settings ask for one and there is none, the run goes without and says so.
+func (s *Setup) useTiers(ctx context.Context, p *chaos.Profile) (bool, error) {
+	_, offered := p.Extras[chaos.ExtraTiered]
+	wanted := s.settings != nil && strings.EqualFold(s.settings.Written()[tieredSwitch], "true")
+	needed := s.Scenario.ReadsTiers() || offered && s.Scenario.Tiered() // else the profile's own settings may tier
+	if !needed && !(wanted && offered) {
+		return false, nil
+	}
+	switch err := s.addTierPlugin(ctx, p); {
+	case err == nil:
+	case needed || ctx.Err() != nil:
+		return false, err
+	default:
+		s.settings.Leave("tiered storage", tieredSwitch)
+		s.Notes = append(s.Notes, "tiered storage is left out: "+err.Error())
+		return false, nil
+	}
+	if !needed && s.Scenario.Workloads.Produce.Rate > 0 && s.Scenario.Expected() >= leastTiered {
+		if s.Scenario = s.Scenario.WithTieredTopics(); s.Scenario.Tiered() {
+			s.Notes = append(s.Notes, "record topics use tiered storage in a folder of the run, as "+s.Config+" enables it")
+		}
+	}
+	s.Scenario = s.Scenario.WithTieredReaders()
+	return true, nil
+}
+
+// Offers reports whether scenarios can use an extra on a release of the server. If the profile has
+// the extra and they cannot, it says why. It is for after Place, and may fetch a plugin.
+func (s *Setup) Offers(ctx context.Context, name chaos.ExtraName, version string) (has bool, why error) {
+	p := s.plain
+	if _, has := p.Extras[name]; !has {
+		return false, nil
+	}
+	if why = run.RefuseOlder(p, version, name); why == nil && name == chaos.ExtraTiered {
+		why = s.addTierPlugin(ctx, &p)
+	}
+	return why == nil, why
+}
+
+// addTierPlugin puts Kafka's local plugin on each release's class path, if the profile uses it.
+func (s *Setup) addTierPlugin(ctx context.Context, p *chaos.Profile) error {
+	x, offered := p.Extras[chaos.ExtraTiered]
+	if !offered {
+		return problem("the profile "+p.Name+" has no tiered storage", "Apache Kafka has it: --release "+kafkarelease.Example+"; another server's profile needs extras: {tiered: …}")
+	}
+	if p.Next != nil {
+		p.Next = new(*p.Next)
+		if err := s.addTierPluginTo(ctx, p.Next, x, p.Next.Image); err != nil {
+			return err
+		}
+	}
+	return s.addTierPluginTo(ctx, p, x, s.Image)
+}
+
+func (s *Setup) addTierPluginTo(ctx context.Context, p *chaos.Profile, x chaos.Extra, image string) error {
+	if !isKafka(*p) || !slices.Contains(slices.Collect(maps.Values(x.Settings)), kafkarelease.TierClass) {
+		return nil
+	}
+	version := s.releaseOf(*p, image)
+	if version == "" {
+		if _, own := s.Set[setClasspath]; own {
+			return nil
+		}
+		return problem("tiered storage needs the plugin of Kafka's release, and neither the image's tag nor the jars' names show a release",
+			"use --release; or add the test jar of kafka-storage with --set classpath=libs:JAR")
+	}
+	if err := run.RefuseOlder(*p, version, chaos.ExtraTiered); err != nil {
+		return err
+	}
+	jar, err := kafkarelease.FetchTierPlugin(ctx, version, s.Logf)
+	if err != nil {
+		return &hinted.Problem{Msg: "getting Kafka's plugin for tiered storage", Err: err, Hint: "it needs Maven and its repository once: " + kafkarelease.InstallMaven}
+	}
+	if s.Driver == "docker" {
+		p.Plugins, jar = []string{jar}, path.Join(chaos.FilesFolder, filepath.Base(jar))
+	}
+	p.Set = maps.Clone(p.Set)
+	p.Set[setClasspath] += ":" + jar
+	return nil
+}
+
+// releaseOf is the release of Kafka that the nodes will run; "" if only their start shows it.
+func (s *Setup) releaseOf(p chaos.Profile, image string) string {
+	if s.Driver == "docker" {
+		if tag := image[strings.LastIndex(image, ":")+1:]; kafkarelease.Check(tag) == nil {
+			return tag
+		}
+		return ""
+	}
+	dirs := strings.Split(p.Set[setClasspath], ":")
+	for i, dir := range dirs {
+		if dirs[i] = strings.TrimSuffix(dir, "/*"); !filepath.IsAbs(dir) {
+			dirs[i] = filepath.Join(p.Set[setHome], dirs[i])
+		}
+	}
+	return kafkarelease.VersionIn(dirs...)
+}
+
+// refuseLackingExtra refuses a scenario that exists for one fault of Kafka's, which the server
+// cannot have. Its load alone would hold.
+func (s *Setup) refuseLackingExtra(can chaos.Capabilities) error {
+	kinds := s.Scenario.FaultKinds()
+	for _, kind := range kinds {
+		essential := len(kinds) == 1 && chaos.Needs(kind, chaos.SecondLogDir|chaos.FeatureLevels) || s.Finalize && kind == chaos.RaiseFeatures
+		if essential && !can.Has(kind) {
+			return problem(fmt.Sprintf("the scenario %s needs the fault %s, and %s", s.Scenario.Name, kind, can[kind]), "Apache Kafka can have it: --release "+kafkarelease.Example)
+		}
+	}
+	return nil
+}
