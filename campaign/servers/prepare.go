@@ -129,6 +129,9 @@ func serverFlags(r launch.Request) []string {
 	if r.Back {
 		words = append(words, "--back")
 	}
+	if r.Finalize {
+		words = append(words, "--finalize")
+	}
 	if r.Release != "" { // it names the image too
 		words = append(words, "--release", r.Release)
 	} else if r.Image != "" {
@@ -194,6 +197,7 @@ func shapingFlags(s *launch.Setup) map[string]string {
 	add("set", len(called.Set) > 0, scenario.SettingWords(called.Set))
 	add("to", len(called.To) > 0, scenario.SettingWords(called.To))
 	add("back", s.Back, "true")
+	add("finalize", s.Finalize, "true")
 	add("client", s.Shape.Client != "", string(s.Shape.Client))
 	add("client-protocol", s.Shape.ClientProtocol != "", s.Shape.ClientProtocol)
 	add("nodes", s.Shape.Nodes > 0, fmt.Sprint(s.Shape.Nodes))

@@ -18,6 +18,7 @@ import (
 	"soak/campaign/child"
 	"soak/campaign/internal/journal"
 	"soak/campaign/internal/swarm"
+	"soak/chaos"
 	"soak/chaos/owner"
 	"soak/chaos/scenario"
 	"soak/checkers"
@@ -54,7 +55,7 @@ const surveySeed = 0
 // Survey implements runner.
 func (p *profileRuns) Survey() (none survey, err error) {
 	p.request.Say("starting the server once, to see what it offers")
-	_, s, err := p.place(p.ctx, swarm.Survey, silent)
+	setup, s, err := p.place(p.ctx, swarm.Survey, silent)
 	if err != nil {
 		return none, err
 	}
@@ -78,6 +79,17 @@ func (p *profileRuns) Survey() (none survey, err error) {
 		return none, err
 	}
 	found := survey{Release: run.Server.Version, Offers: swarm.OffersOf(run)}
+	offers := func(name chaos.ExtraName) bool {
+		has, why := setup.Offers(p.ctx, name, found.Release)
+		if why != nil {
+			p.request.Say("not drawn: %v", why)
+		}
+		return has
+	}
+	found.Offers.Tiered, found.Offers.LogDirs, found.Offers.OldLevels = offers(chaos.ExtraTiered), offers(chaos.ExtraLogDir), offers(chaos.ExtraOldLevels)
+	if p.stopped() {
+		return none, errStopped
+	}
 	if report.Outcome == checkers.Violated {
 		found.Violated = folder.Name()
 	}

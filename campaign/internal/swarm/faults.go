@@ -29,6 +29,8 @@ func roleOf(k chaos.Kind) role {
 	switch {
 	case k.Needs.Any(chaos.VirtualTime | chaos.FaultShim | chaos.OtherRelease | chaos.ForeignTap):
 		return undrawn // a campaign has one real server of one release, and only its own clients
+	case k.Needs.Any(chaos.SecondLogDir | chaos.FeatureLevels):
+		return undrawn // by role; they depend on the release: see extras.go
 	case k.Class == chaos.Rotting:
 		return undrawn // not every server promises to check its files
 	case k.Needs.Any(chaos.DataFolder | chaos.PowerSwitch):

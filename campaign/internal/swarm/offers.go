@@ -16,6 +16,11 @@ type Offers struct {
 	// Tearable transactions have only the older protocol, in which a late request tears one on a
 	// correct server too (KAFKA-17754).
 	Tearable bool `json:"tearable"`
+
+	// The extras of the profile that the release has.
+	Tiered    bool `json:"tiered,omitempty"`
+	LogDirs   bool `json:"log_dirs,omitempty"`
+	OldLevels bool `json:"old_levels,omitempty"`
 }
 
 func (o Offers) String() string {

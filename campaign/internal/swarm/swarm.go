@@ -52,7 +52,7 @@ func Draw(seed uint64, server Server) *scenario.Scenario {
 	d.cluster(d.stream("cluster"))
 	d.topics(d.stream("topics"))
 	d.load(d.stream("load"))
-	end := max(d.schedule(d.stream("faults")), leastRounds*server.Profile.Interval)
+	end := max(d.extras(d.stream("extras"), d.schedule(d.stream("faults"))), leastRounds*server.Profile.Interval)
 	d.s.Intervals = int((end + interval - 1) / interval)
 	d.s.Minimums.Intervals = d.s.Intervals
 	for _, f := range d.s.Faults {
