@@ -22,13 +22,12 @@ var aimed = []struct {
 }{
 	{"before-end,after-end,lost-response,lost-responses,errors,kill-coordinator,zombie", row{"transact", copies + once, golang("transact"), holds, ""}},
 	{"hold,hold-one,hold-topic,before-commit,slow-offsets,sigterm,kill-leader", row{"fan-out-fixed", fansOut, golang("fan-out", "fixed"), holds, ""}},
-	{"after-commit,sigkill,dependency-hold,dependency-kill,dependency-lost-response,dependency-outage",
+	{"after-commit,sigkill,dependency-hold,dependency-kill,dependency-delay,dependency-lost-response,dependency-outage",
 		row{"read-message-fixed", sink + once, withDatabase("bills", golang("read-message", "fixed")), holds, ""}},
 	{"rebalance", row{"health-port", twice, golang("health", "127.0.0.1:{port}"), holds, ""}},
 
 	{"ahead", row{"fan-out", fansOut, golang("fan-out"), lost, ""}},
-	// Without keys, all of an input partition's records could queue behind the held one.
-	{"hold-one", row{"workers", copies + " --key {token}", golang("workers"), lost, ""}},
+	{"hold-one", row{"workers", copies, golang("workers"), lost, ""}},
 	{"dependency-kill", row{"read-message", sink, withDatabase("bills", golang("read-message")), lost, ""}},
 }
 

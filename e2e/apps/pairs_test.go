@@ -46,16 +46,16 @@ var pairs = []row{
 	{"database-example", sink, withDatabase("bills", confluent(databaseExample+"faulty.py")), lost, "retry until the write succeeds"},
 	{"database-example-fixed", sink, withDatabase("bills", confluent(databaseExample+"fixed.py")), holds, ""},
 
-	// No fault was designed for these. Each program cites the report that it follows.
-	{"uncommitted", sink, withDatabase("bills", golang("uncommitted")), lost, ""},
+	// Each of these programs cites the report that it follows.
+	{"uncommitted", sink, withDatabase("bills", golang("uncommitted")), lost, "retry until the write succeeds"},
 	{"uncommitted-fixed", sink, withDatabase("bills", golang("uncommitted", "fixed")), holds, ""},
-	{"off-by-one", copies + once, confluent(py + "off_by_one.py"), repeated, ""},
+	{"off-by-one", copies + once, confluent(py + "off_by_one.py"), repeated, "plus one"},
 	{"off-by-one-fixed", copies + once, confluent(py+"off_by_one.py", "fixed"), holds, ""},
 	{"cursor", twice, withDatabase("", confluent(py+"cursor.py")), lost, ""},
 	{"cursor-fixed", twice, withDatabase("", confluent(py+"cursor.py", "fixed")), holds, ""},
-	{"retries", ordered, confluent(py + "retries.py"), reordered, ""},
+	{"retries", ordered, confluent(py + "retries.py"), reordered, "idempotent producer"},
 	{"retries-fixed", ordered, confluent(py+"retries.py", "fixed"), holds, ""},
-	{"unfenced", twice + once, spring("Unfenced"), repeated, ""},
+	{"unfenced", twice + once, spring("Unfenced"), repeated, "group metadata"},
 	{"unfenced-fixed", twice + once, spring("Unfenced", "fixed"), holds, ""},
 
 	// These are correct, but easy to accuse or hard to feed.

@@ -17,6 +17,8 @@ const (
 	// reclaimWithin is how long a new start has, once it works, to finish the transactions of the
 	// last. A two-phase sink, such as Flink's, commits them then.
 	reclaimWithin = 3 * time.Second
+	// joinWithin is above the usual heartbeat interval, in which living members learn of a join.
+	joinWithin = 4 * time.Second
 	// downWithin bounds a shortcut while a node is down, which may be the only coordinator.
 	downWithin = 8 * time.Second
 )
@@ -28,6 +30,8 @@ type burial struct {
 
 	buried   time.Time // the last time; zero: the orphans are dealt with
 	reclaims time.Time // when the application first worked after that
+
+	relieved time.Time // the last join that waited too long
 
 	evicted, aborted bool // ever
 }
@@ -88,14 +92,19 @@ func (b *burial) orphansDue(now time.Time, f traffic.Facts, starting time.Durati
 	return now.Sub(b.reclaims) > starting+reclaimWithin
 }
 
-// tidy aborts the transactions that the new start has left open. They would block its output until
-// their timeout.
+// tidy removes what would block the output until a timeout: the member that a client has abandoned
+// without an exit, and the transactions that a new start has left open.
 func (r *trial) tidy() {
+	f := r.watch.Facts()
+	if !f.Joining.IsZero() && f.Joining != r.relieved && time.Since(f.Joining) > joinWithin {
+		r.relieved = f.Joining
+		_ = r.unlessNodeDown(func(ctx context.Context) error { return r.evict(ctx, false) }) // or its session ends it
+	}
 	var starting time.Duration
 	if r.c.Instances > 1 {
 		starting = r.startup
 	}
-	if r.nodeDown || len(r.running()) < r.c.Instances || !r.orphansDue(time.Now(), r.watch.Facts(), starting) {
+	if r.nodeDown || len(r.running()) < r.c.Instances || !r.orphansDue(time.Now(), f, starting) {
 		return
 	}
 	r.aborted = r.aborted || r.watch.Orphans() != nil

@@ -168,7 +168,7 @@ func TestANarrowHoldTakesOneWrite(t *testing.T) {
 			held, _ := g.takes(h, []int{n + 1}, first)
 			got += map[bool]string{true: "H", false: "-"}[held]
 		}
-		if got != want || !g.has(ledger.Token{Number: 2}) || g.passed != h.one {
+		if got != want || !g.has(ledger.Token{Number: 2}) || g.passed.IsZero() == h.one {
 			t.Errorf("%+v: %s, want %s", h, got, want)
 		}
 	}

@@ -32,6 +32,10 @@ const (
 	maxDependencies = 8
 	dialWithin      = 3 * time.Second
 	rareWithin      = 3 * time.Second
+	// maxRare covers the end of a batch: its offsets, its commit, and the next begin. More than that
+	// are mostly the polls of some background job.
+	maxRare   = 3
+	writeLate = time.Second
 )
 
 // server is a dependency as the user has named it.
@@ -159,12 +163,17 @@ func (l link) words() (shown, warning string) {
 	return shown, warning
 }
 
+// eachDelay leaves out the rare writes, as each delay costs its time.
+func eachDelay(r *trial, f traffic.Facts) []turn {
+	return slices.DeleteFunc(eachWrite((*trial).delayWrite)(r, f), func(t turn) bool { return t.rare })
+}
+
 // eachWrite has a turn for each of a record's successive writes to each dependency.
 func eachWrite(do func(r *trial, a *attempt, l link, place int) error) turns {
 	return func(r *trial, _ traffic.Facts) (all []turn) {
 		for _, l := range r.busyLinks() {
 			usual, most := writesOf(l.Facts())
-			for place := 1; place <= most; place++ {
+			for place := 1; place <= min(most, usual+maxRare); place++ {
 				all = append(all, turn{
 					target: fmt.Sprintf("write %d to %s", place, l.Name), rare: place > usual,
 					do: func(r *trial, a *attempt) error { return do(r, a, l, place) },
@@ -206,6 +215,25 @@ func (r *trial) killAtWrite(a *attempt, l link, place int) error {
 		return err
 	}
 	return r.crash(a, end)
+}
+
+// delayWrite changes the order in which workers and instances commit their transactions.
+func (r *trial) delayWrite(a *attempt, l link, place int) error {
+	if _, err := r.await(aloneWithin, r.complete); err != nil {
+		return err
+	}
+	end := l.Aim(a.fault.ID, func(w dependency.Write) dependency.Action {
+		if a.hit() || w.Place != place {
+			return dependency.Action{}
+		}
+		a.saw(1, "%s is delayed by %s, while others pass", r.nameWrite(l, w), round(writeLate))
+		return dependency.Action{Delay: writeLate}
+	})
+	defer end()
+	if hit, err := r.awaitHit(a, r.writeWithin(a), end); !hit {
+		return err
+	}
+	return r.pause(writeLate)
 }
 
 // loseResponseTo leaves the application in doubt whether a write was done.

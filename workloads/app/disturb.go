@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -89,6 +90,38 @@ func (r *trial) refuse(a *attempt) error {
 		return len(first) == len(codes) && time.Since(last) > refusedFor
 	})
 	return err
+}
+
+func refusals(r *trial, f traffic.Facts) []turn {
+	all := []turn{{do: (*trial).refuse}}
+	if r.c.Ordered && r.refusals(f)[history.RequestProduce] != nil {
+		all = append(all, turn{target: "single writes", do: (*trial).refuseSingle})
+	}
+	return all
+}
+
+// refuseSingle has writes fail while the next ones succeed. If all fail, their retries keep their
+// order.
+func (r *trial) refuseSingle(a *attempt) error {
+	const (
+		times   = 5
+		queueUp = 300 * time.Millisecond
+	)
+	r.feeder.setMode(busy)
+	code, refused, last := r.refusals(r.watch.Facts())[history.RequestProduce], atomic.Int32{}, time.Time{}
+	defer r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
+		if len(q.Batches) == 0 || refused.Load() == times || time.Since(last) < 3*queueUp {
+			return traffic.Action{}
+		}
+		last = time.Now()
+		refused.Add(1)
+		a.saw(1, "a Produce request with %s gets %s, and the next ones pass", r.app.Token(q.Tokens()[0]), code.Message)
+		return traffic.Action{Refuse: code.Code, RefuseAfter: queueUp}
+	})()
+	if _, err := r.await(r.requestWithin(), func() bool { return refused.Load() == times }); err != nil {
+		return err
+	}
+	return r.pause(queueUp)
 }
 
 // behindGateway reports whether one address stands for all nodes, whose roles are hidden then.

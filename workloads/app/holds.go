@@ -17,6 +17,8 @@ const (
 	leastHold    = 6 * time.Second
 	longestHold  = 20 * time.Second // below the usual request timeouts
 	producerHold = 2 * time.Second
+	// narrowTries is how often one write is held if others pass: those may be of other partitions.
+	narrowTries = 3
 )
 
 // hold keeps writes back until the application commits beyond them, or has had its chance to. Then
@@ -59,7 +61,7 @@ type grip struct {
 	mu     sync.Mutex
 	tokens []int
 	began  time.Time
-	passed bool // another write has passed a narrow hold
+	passed time.Time // when another write last passed a narrow hold
 }
 
 // takes reports whether a write is held. A hold begins with one for which first is set.
@@ -72,11 +74,19 @@ func (g *grip) takes(h hold, tokens []int, first bool) (held, begins bool) {
 	case begins:
 		g.began = time.Now()
 	case h.one:
-		g.passed = g.passed || first
+		if first {
+			g.passed = time.Now()
+		}
 		return false, false
 	}
 	g.tokens = append(g.tokens, tokens...)
 	return true, begins
+}
+
+func (g *grip) holds() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return !g.began.IsZero()
 }
 
 func (g *grip) has(t ledger.Token) bool {
@@ -85,11 +95,15 @@ func (g *grip) has(t ledger.Token) bool {
 	return slices.Contains(g.tokens, t.Number)
 }
 
-// blocks reports whether one held write has stopped all others. The wider holds have tested that.
-func (g *grip) blocks(since time.Duration) bool {
+// blocks reports whether one held write has stopped all others, and whether any had passed it.
+// Those get the time for a commit. If none passed, the wider holds have tested that.
+func (g *grip) blocks(quiet, commit time.Duration) (blocks, passed bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return !g.passed && time.Since(g.began) > since
+	if g.passed.IsZero() {
+		return time.Since(g.began) > quiet, false
+	}
+	return time.Since(g.passed) > quiet+commit, true
 }
 
 // holdLength is how long the application gets to commit. If it commits seldom, holdLength waits
@@ -110,9 +124,22 @@ func (r *trial) holdLength() (time.Duration, error) {
 }
 
 func (h hold) do(r *trial, a *attempt) error {
+	for try := 1; ; try++ {
+		if again, err := h.once(r, a); !again || err != nil || try == narrowTries {
+			return err
+		}
+		r.feeder.setMode(steady)
+		if flowing, err := r.flows(r.ledger.Last(), r.c.Patience); !flowing {
+			return err
+		}
+	}
+}
+
+// once reports whether another try may show more.
+func (h hold) once(r *trial, a *attempt) (again bool, err error) {
 	length, err := r.holdLength()
 	if err != nil {
-		return err
+		return false, err
 	}
 	if h.one {
 		r.feeder.setMode(busy) // all workers need a record
@@ -126,7 +153,7 @@ func (h hold) do(r *trial, a *attempt) error {
 		if q.Request == history.RequestProduce && h.link == nil {
 			return traffic.Action{Hold: h.takesProduce(r, a, &g, q)}
 		}
-		if t, is := covered(q); is && a.hit() {
+		if t, is := covered(q); is && g.holds() {
 			return traffic.Action{Answered: func(ok bool) {
 				if ok && !ahead.Swap(true) {
 					a.saw(1, "an OffsetCommit covers %s, which is not written yet", r.app.Token(t.Number))
@@ -147,14 +174,19 @@ func (h hold) do(r *trial, a *attempt) error {
 		end = func() { endKafka(); endLink() }
 	}
 	defer end()
-	if hit, err := r.await(r.requestWithin(), a.hit); !hit {
-		return err
+	if hit, err := r.await(r.requestWithin(), g.holds); !hit {
+		return false, err
 	}
-	alone := max(time.Second, 2*r.ledger.Pace().Gap, r.ledger.Pace().Latency)
-	if _, err := r.await(length, func() bool { return ahead.Load() || h.one && g.blocks(alone) }); err != nil {
-		return err
+	quiet, passed := max(time.Second, 2*r.ledger.Pace().Gap, r.ledger.Pace().Latency), false
+	if _, err := r.await(length, func() (blocks bool) {
+		blocks, passed = g.blocks(quiet, r.interval)
+		return ahead.Load() || h.one && blocks
+	}); err != nil {
+		return false, err
 	}
-	return r.crash(a, end)
+	// If writes went on passing for the whole time, they were of all partitions.
+	stopped, _ := g.blocks(quiet, 0)
+	return passed && stopped && !ahead.Load(), r.crash(a, end)
 }
 
 func (h hold) takesProduce(r *trial, a *attempt, g *grip, q *traffic.Request) bool {

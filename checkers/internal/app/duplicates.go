@@ -35,6 +35,8 @@ var (
 		"write the records and their offsets in one transaction (sendOffsetsToTransaction), or expect at-least-once"}
 	offsetsOutside = cause{"its transaction committed the record but not the offset, so it processed the record again",
 		"send the offsets in the transaction (sendOffsetsToTransaction), and switch every other commit off"}
+	offByOne = cause{"its transaction committed the record's own offset, so it processed the record again",
+		"commit the offset of the next record: the last one that was processed, plus one"}
 	replaysToSink = cause{"it wrote the record to the sink, ended before it had committed the offset, and processed the record again", idempotentSink}
 	twoCopies     = cause{"two copies of it processed the record, one of them after it had lost the partition",
 		"send the offsets in a transaction, with the consumer's group metadata; for a sink, " + idempotentSink}
@@ -140,6 +142,8 @@ func (s *story) explainRepeat(t *token, out *output) damage {
 	case r == nil && len(t.stores) > 1 && out.At.Topic == history.AppSink && s.lostResponseOf(t) != nil:
 		d.cause, d.at = storesAgain, s.lostResponseOf(t).Effective
 	case r == nil:
+	case first.Operation != nil && first.batch.Transactional && s.committedWith(t, first) == t.At.Offset:
+		d.cause = offByOne
 	case r.overlaps:
 		d.cause = twoCopies
 	case r.ended == nil:
@@ -156,6 +160,22 @@ func (s *story) explainRepeat(t *token, out *output) damage {
 	}
 	d.fault = s.faultBefore(d.at)
 	return d
+}
+
+// committedWith is the offset of the token's partition in the transaction of a write; -1: none.
+func (s *story) committedWith(t *token, x send) int64 {
+	offset := int64(-1)
+	for _, c := range s.commits {
+		switch o, has := offsetOf(t, c.Offsets); {
+		case c.Request == history.RequestTxnOffsetCommit && has:
+			offset = o
+		case c.Request == history.RequestEndTxn && c.Invoke > x.Invoke:
+			return offset
+		case c.Request == history.RequestEndTxn:
+			offset = -1
+		}
+	}
+	return -1
 }
 
 // lostResponseOf finds a fault that reset a connection between two of a token's writes to a

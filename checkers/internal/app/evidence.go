@@ -119,6 +119,22 @@ func (s *story) rebalanceAround(t *token) *event {
 	return s.firstEvent(t.in.Invoke, cmp.Or(t.overtaken, judge.Never), func(e *event) bool { return e.Change == history.AppRejoined })
 }
 
+// delayed finds a fault that made a write late while the token was in work; nil if there is none.
+func (s *story) delayed(t *token) *history.Fault {
+	for _, f := range s.Faults() {
+		if f.Kind == "dependency-delay" && f.Proven() && slices.ContainsFunc(t.stores, func(x store) bool { return judge.Touches(f, x.Invoke) }) {
+			return f
+		}
+	}
+	return nil
+}
+
+// storedOnly reports whether a dependency has responded to all of a token's writes, and the token
+// was never sent to the topic that lacks it.
+func (s *story) storedOnly(t *token) bool {
+	return len(t.stores) > 0 && s.lacksTopic(t) && !slices.ContainsFunc(t.stores, func(x store) bool { return x.Outcome != history.OK || x.Fate != "" })
+}
+
 // failsDependency reports whether a fault has writes to a dependency fail, and kills nothing.
 func failsDependency(f *history.Fault) bool {
 	return f.Kind == "dependency-outage" || f.Kind == "dependency-lost-response"

@@ -48,6 +48,9 @@ var (
 		"wait for the broker's acknowledgement before you commit; with an outbox, before you delete or mark the entry"}
 	commitsUnanswered = cause{"it committed the offset while its write of the record had no response",
 		"commit only once the write has succeeded, and do not go on after a timeout; if the client commits automatically, switch that off"}
+	relaySkips = cause{"it stored the record later than others that it had begun after it, and never sent it on",
+		"have the outbox's relay delete or mark what it has sent; one that reads on from a position skips entries that commit late"}
+	neverSent         = cause{"it sent the record to a dependency, and never to the output", ""}
 	storesOffsetFirst = cause{"it keeps its own offsets, and stored one before the record was in the output",
 		"store the offset in the transaction that writes the record"}
 	skipsInOutage = cause{"it skipped the record while a dependency was failing",
@@ -96,12 +99,18 @@ func (s *story) explainLoss(t *token) damage {
 		d.cause = s.whyBeyond(d, "")
 	case t.At.Topic == "" && s.endedWith(t) != nil:
 		d.cause, d.at = answersEarly, s.endedWith(t).Invoke
+	case s.delayed(t) != nil:
+		if d.cause, d.at = skipsInOutage, s.delayed(t).Effective; s.storedOnly(t) {
+			d.cause = relaySkips
+		}
 	case s.troubled(t) != nil:
 		if d.cause, d.at = skipsInTrouble, s.troubled(t).Asked; failsDependency(s.troubled(t)) {
 			d.cause = skipsInOutage
 		}
 	case s.rebalanceAround(t) != nil:
-		d.cause, d.at = dropsInRebalance, s.rebalanceAround(t).Invoke
+		if d.cause, d.at = dropsInRebalance, s.rebalanceAround(t).Invoke; s.storedOnly(t) {
+			d.cause = neverSent
+		}
 	case len(restarts) == 0 && len(s.commits) == 0 && s.endedWith(t) != nil: // as in a share group
 		d.cause, d.at = neverAgain, s.endedWith(t).Invoke
 	default:
@@ -155,9 +164,11 @@ func (s *story) whyBeyond(d damage, topic string) cause {
 	}
 	later, _ := s.finishedBefore(d.token, d.commit)
 	stored := s.lacksTopic(d.token) && slices.ContainsFunc(d.stores, func(x store) bool { return x.Outcome == history.OK && x.Complete < d.commit.Invoke })
-	switch {
+	switch f := s.faultBefore(d.at); {
 	case topic != "" && (topic == s.app.DeadLetters || len(d.outs) > 0 && d.outs[0].At.Topic != history.AppSink):
 		return unawaited(topic)
+	case stored && len(d.sends) == 0 && f != nil && slices.Contains(s.app.Dependencies, f.Target):
+		return neverSent // writes to Kafka passed, so it is not that one was still queued
 	case stored && d.count(history.AppSink, nil) > 0:
 		return storedNotSent
 	case later != nil:

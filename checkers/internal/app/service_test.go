@@ -214,6 +214,37 @@ func TestAnApplicationThatRepeatsItsInputIsNotExcused(t *testing.T) {
 	judgetest.Wants(t, s.Verdict(NoDuplicates), judge.Violated, "1 record was repeated", judge.KindAppRepeated)
 }
 
+func TestATransactionsOwnOffsetTellsAnOffByOne(t *testing.T) {
+	for offset, want := range map[int64]cause{3: offByOne, 2: offsetsOutside} {
+		s := newTrial(history.ExactlyOnce, 1)
+		s.fault("after-end", func() {
+			n := s.write()
+			s.send(n, history.OK, func(r *history.AppRequestOp) { r.Batches[0].Transactional = true })
+			s.add(&history.AppRequestOp{Request: history.RequestTxnOffsetCommit, Offsets: at(offset)}, history.OK)
+			s.add(&history.AppRequestOp{Request: history.RequestEndTxn}, history.OK)
+			s.out(n)
+			s.crash(offset, offset)
+			s.send(n, history.OK, nil)
+			s.out(n)
+		})
+		s.end()
+		wantsCause(t, s.Verdict(NoDuplicates), want, "the record again")
+	}
+}
+
+func TestAnEntryThatARelayPassesOver(t *testing.T) {
+	for fault, want := range map[string]cause{"dependency-delay": relaySkips, "rebalance": neverSent} {
+		s := newTrial(history.AtLeastOnce, 1)
+		s.fault(fault, func() {
+			n := s.write()
+			s.event(history.AppEventOp{Change: history.AppRejoined})
+			s.store(n, history.OK, "")
+		})
+		s.end()
+		wantsCause(t, s.Verdict(NoLoss), want, "sends it to db")
+	}
+}
+
 func TestDuplicatesInASink(t *testing.T) {
 	for _, c := range []struct {
 		want    cause

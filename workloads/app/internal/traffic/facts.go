@@ -21,6 +21,7 @@ type Facts struct {
 
 	Joins    int       // members that have completed their first join
 	Rejoined time.Time // when any member last took part in a rebalance
+	Joining  time.Time // when a new member began to wait for its classic group; zero: none waits
 	// Working is when it last fetched, wrote, or prepared for either.
 	Working time.Time
 	// TwoPhase is set once it has committed a transaction that an earlier boot left open.

@@ -86,6 +86,11 @@ func (w *Watch) meetMember(c *conn, r *Request) {
 	if m != nil && r.Advances {
 		m.commit = r
 	}
+	if r.key == kmsg.SyncGroup {
+		w.facts.Joining = time.Time{}
+	} else if r.key == kmsg.JoinGroup && (m == nil || !m.joined) && w.facts.Joining.IsZero() {
+		w.facts.Joining = r.at
+	}
 	if s.ID == "" || s.Group == "" {
 		return
 	}

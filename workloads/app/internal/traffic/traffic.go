@@ -114,6 +114,8 @@ func (w *Watch) Connections() (open int, left func() int) {
 type Action struct {
 	Hold   bool  // until the fault ends. The request is dropped if its client leaves before.
 	Refuse int16 // respond with this error code
+	// RefuseAfter lets later requests queue up behind the one that is refused.
+	RefuseAfter time.Duration
 
 	DropResponse  bool
 	HoldResponse  bool          // until the fault ends
@@ -182,6 +184,7 @@ func (c *conn) rule(raw *tap.Request) tap.Ruling {
 	}
 	unanswered := r.Request == history.RequestProduce && r.Acks == 0
 	if act.Refuse != 0 {
+		c.wait(ended, time.After(act.RefuseAfter))
 		r.Code = act.Refuse
 		c.ends(r, history.FateRefused, history.Failed)
 		return tap.Ruling{Respond: r.refusal(act.Refuse), Drop: unanswered} // as a broker tells of an error with acks=0
