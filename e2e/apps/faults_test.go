@@ -48,7 +48,7 @@ func TestEachFault(t *testing.T) {
 	}
 }
 
-// missedFaults says of each fault of a run why it did not hit, "" if it did.
+// missedFaults says of each fault of a run why it did not hit, "" if it did at least once.
 func missedFaults(t *testing.T, folder string) map[string]string {
 	var run struct {
 		App struct {
@@ -64,7 +64,9 @@ func missedFaults(t *testing.T, folder string) map[string]string {
 	}
 	missed := map[string]string{}
 	for _, f := range run.App.Faults {
-		missed[f.Name] += f.Missed
+		if why, known := missed[f.Name]; !known || why != "" {
+			missed[f.Name] = f.Missed
+		}
 	}
 	return missed
 }

@@ -10,6 +10,12 @@ func streams(t *testing.T) []string {
 	return java(jars(t)+"/*", "testdata/Copy.java", t.TempDir())
 }
 
+func streamsGroup(t *testing.T) []string { return append(streams(t), "streams") }
+
+func share(args ...string) command {
+	return func(t *testing.T) []string { return append(java(jars(t)+"/*", "testdata/Share.java"), args...) }
+}
+
 func connect(t *testing.T) []string {
 	dir := t.TempDir()
 	return []string{"--read", "cat '" + dir + "/sink'", "--", "testdata/connect.sh", jars(t), dir}
@@ -17,8 +23,7 @@ func connect(t *testing.T) []string {
 
 func onKafka(c command) command {
 	return func(t *testing.T) []string {
-		home := prepare(t, "go", "run", "-C", "../kafka", "./jars", *kafka)
-		return append([]string{"--profile", "kafka", "--set", "home=" + home, "--set", "classpath=" + home}, c(t)...)
+		return append([]string{"--release", *kafka, "--driver", "process"}, c(t)...)
 	}
 }
 
@@ -53,6 +58,9 @@ var frameworks = []row{
 	{"offsets-outside", copies + once, confluent("testdata/transactions.py", "outside"), repeated + cause + "its transaction committed the record but not the offset", ""},
 	{"offsets-inside", copies + once, confluent("testdata/transactions.py"), holds, ""},
 	{"streams", copies + once, streams, holds, ""},
+	{"streams-group", copies + once + " --faults hold,errors,zombie", onKafka(streamsGroup), holds, ""},
+	{"share-group", copies + " --faults hold", onKafka(share()), lost, ""},
+	{"share-group-fixed", copies + " --faults hold,zombie", onKafka(share("fixed")), holds, ""},
 	{"service", "--output events", service(), lost + cause + "it accepted the record before", ""},
 	{"service-fixed", "--output events", service("flush"), holds, ""},
 	{"filter", copies, confluent("testdata/odd.py", "filter"), `(?m)^INCONCLUSIVE.*A filter looks like loss`, ""},

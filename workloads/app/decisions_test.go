@@ -3,7 +3,6 @@ package app
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"soak/history"
@@ -102,23 +101,17 @@ func TestOnlyTheWholePatienceConvicts(t *testing.T) {
 }
 
 // The feeder goes on while Soak waits, and batches without keys come out of order.
-func TestAFreshTokenThatIsOvertakenBreaksNothing(t *testing.T) {
+func TestOnlyTokensThatSoakHasWaitedForBreakThePromise(t *testing.T) {
 	r := idle(t, func(*Config) {})
-	synctest.Test(t, func(t *testing.T) {
-		r.ledger.Out(r.ledger.Next(0, 0, false), "invoices", 1)
-		r.decided = 1
-		r.ledger.Next(0, 0, false)
-		r.ledger.Out(r.ledger.Next(0, 0, false), "invoices", 1)
-		if r.seemsBroken() || r.broken() {
-			t.Error("the token is fresh")
-		}
-		if <-time.After(2 * r.grace()); !r.seemsBroken() || r.broken() {
-			t.Error("it is old, and nobody has waited for it")
-		}
-		if r.decided = 3; !r.broken() {
-			t.Error("Soak has waited for it")
-		}
-	})
+	r.ledger.Out(r.ledger.Next(0, 0, false), "invoices", 1)
+	r.ledger.Next(0, 0, false)
+	r.ledger.Out(r.ledger.Next(0, 0, false), "invoices", 1)
+	if r.decided = 1; r.leftBehind(1) || !r.leftBehind(3) || r.broken() {
+		t.Error("token 2 is a suspect, and no more")
+	}
+	if r.decided = 3; !r.broken() {
+		t.Error("Soak has waited for it")
+	}
 }
 
 func TestOnlyExitsThatLeadNowhereEndATest(t *testing.T) {

@@ -79,8 +79,8 @@ func (r *trial) plan(f traffic.Facts) (all []step) {
 	return all
 }
 
-// enough is the age of a test from which a broken promise ends it. Each fault costs a slow
-// application ten seconds or more, and its developer has something to fix.
+// enough is the age of a test from which duplicates end it. Each fault costs a slow application
+// ten seconds or more, and its developer has something to fix.
 const enough = 45 * time.Second
 
 // inject brings the faults about, one after the other, and lets the output flow after each.
@@ -90,9 +90,8 @@ func (r *trial) inject() (err error) {
 		if s.turn.rare && s.kind == exhausted {
 			continue // a record without a sixth write has no seventh
 		}
-		if err == nil && !broken && s.Missed == "" && len(r.c.Faults) == 0 && time.Since(r.began) > enough && r.seemsBroken() {
-			err = r.conclude()
-			broken = err == nil && r.broken()
+		if err == nil && !broken && s.Missed == "" && ids > 0 {
+			broken, err = r.brokenSoFar()
 		}
 		switch {
 		case s.Missed != "":
@@ -121,6 +120,19 @@ func (r *trial) inject() (err error) {
 		return err
 	}
 	return r.conclude()
+}
+
+// brokenSoFar settles a suspicion before the next fault. That might have the application read the
+// lost records again, and so hide their loss.
+func (r *trial) brokenSoFar() (bool, error) {
+	mark := r.ledger.Last()
+	// An application that has been late once would cost the whole wait after each fault.
+	complete, err := r.await(r.grace(), func() bool { return r.late || !r.leftBehind(mark) })
+	if err != nil || complete && (len(r.c.Faults) > 0 || time.Since(r.began) < enough || !r.repeats()) {
+		return false, err
+	}
+	err = r.conclude()
+	return err == nil && r.broken(), err
 }
 
 // try carries out one fault, and records it. It notes in the step why it did not hit.

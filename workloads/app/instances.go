@@ -128,7 +128,8 @@ func (r *trial) rejoin(a *attempt) error {
 			return err
 		}
 		a.saw(1, "a Heartbeat gets REBALANCE_IN_PROGRESS, and the application joins its group again")
-		if _, err := r.await(aloneWithin, r.flowsBeyond(r.ledger.Last())); err != nil {
+		progress := r.ledger.Progress()
+		if _, err := r.await(aloneWithin, func() bool { return r.ledger.Progress() > progress+len(r.ledger.Lanes) }); err != nil {
 			return err
 		}
 	}

@@ -127,7 +127,7 @@ func (r *trial) run() (err error) {
 		}
 	}
 	_, orderly := errors.AsType[*gaveUp](err)
-	if err != nil && r.calmed && !r.stuck && r.ctx.Err() == nil && len(r.running()) > 0 && r.leftBehind() {
+	if err != nil && r.calmed && !r.stuck && r.ctx.Err() == nil && len(r.running()) > 0 && r.leftBehind(r.ledger.Last()) {
 		_ = r.conclude() // an early end must not hide these losses; the first reason stays
 		orderly = orderly || r.decided > 0
 	}

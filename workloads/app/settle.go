@@ -134,20 +134,14 @@ func (r *trial) decide() {
 	}
 }
 
-// leftBehind reports whether a token has been overtaken for longer than is ordinary.
-func (r *trial) leftBehind() bool {
-	grace := r.grace()
-	return r.c.Expect != history.AtMostOnce &&
-		slices.ContainsFunc(r.ledger.Missing(0, r.ledger.Last()), func(t ledger.Token) bool { return t.Overtaken && time.Since(t.Began) > grace })
+// leftBehind reports whether an owed token up to mark is missing, and a later one is out.
+func (r *trial) leftBehind(mark int) bool {
+	return r.c.Expect != history.AtMostOnce && slices.ContainsFunc(r.ledger.Missing(0, mark), func(t ledger.Token) bool { return t.Overtaken })
 }
 
 func (r *trial) repeats() bool {
 	return r.c.Expect != history.AtLeastOnce && r.ledger.Repeated() != nil
 }
-
-// seemsBroken reports whether it is worth waiting for a verdict before the next fault. An
-// application that has been late once would cost that wait after each.
-func (r *trial) seemsBroken() bool { return r.leftBehind() && !r.late || r.repeats() }
 
 // broken judges only the tokens that conclude has waited for. The feeder has gone on meanwhile.
 func (r *trial) broken() bool {

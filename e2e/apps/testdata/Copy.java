@@ -14,6 +14,7 @@ public class Copy {
         p.put("application.id", "billing");
         p.put("processing.guarantee", "exactly_once_v2");
         p.put("state.dir", Files.createTempDirectory(java.nio.file.Path.of(args[0]), "state").toString());
+        p.put("group.protocol", args.length > 1 ? args[1] : "classic");
         StreamsBuilder b = new StreamsBuilder();
         b.stream("orders", Consumed.with(Serdes.String(), Serdes.String()))
             .mapValues(v -> v.toUpperCase())
