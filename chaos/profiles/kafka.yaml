@@ -153,7 +153,7 @@ config:
     - {why: memory, keys: [log.cleaner.dedupe.buffer.size, log.cleaner.threads]}   # the small buffer suffices for one thread
     - {why: versions, keys: [inter.broker.protocol.version, log.message.format.version]}
     - {why: ZooKeeper, keys: ["zookeeper.*"]}
-    - {why: "your remote store, as the run has its own", keys: ["remote.log.storage.manager.*", "remote.log.metadata.manager.*", "rsm.*", "rlmm.*", "log.local.*"]}
+    - {why: the remote store, keys: ["remote.log.storage.manager.*", "remote.log.metadata.manager.*", "rsm.*", "rlmm.*", "log.local.*"]}
     - {why: classes that Kafka does not bring, keys: ["*.class", "*.class.name", "*.reporters"], unless: "org.apache.kafka.*"}
     - {why: "plugins' settings", keys: ["confluent.*", "cruise.control.*", "client.quota.callback.*", "prometheus.*", "strimzi.*"]}
 observe: metadata-log
