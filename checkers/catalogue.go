@@ -16,6 +16,7 @@ import (
 	"soak/checkers/internal/records"
 	"soak/checkers/internal/resources"
 	"soak/checkers/internal/responses"
+	"soak/checkers/internal/shares"
 	"soak/checkers/internal/topics"
 	"soak/checkers/internal/txn"
 	"soak/history"
@@ -60,6 +61,10 @@ var shipped = []*judge.Entry{
 	records.ProducerState,
 	records.LogRetention,
 	topics.Convergence,
+	shares.Delivery,
+	shares.Acknowledgements,
+	shares.Locks,
+	shares.Isolation,
 	invariants.Replication,
 	invariants.RaftSafety,
 	invariants.CoordinatorState,

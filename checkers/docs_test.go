@@ -39,6 +39,10 @@ func TestManualSaysWhereEachCheckerApplies(t *testing.T) {
 		cells := []string{name, e.Short}
 		for i, runs := range targets {
 			cell := "no"
+			if e.Family == "shares" && !runs[0].Outside() { // the reference broker has no share groups
+				cells = append(cells, cell)
+				continue
+			}
 			if e.Needs.In(runs[0]) {
 				cell = "yes"
 			} else if e.ID == "tiered-logs" && i > 0 { // the reference broker refuses its workload

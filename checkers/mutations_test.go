@@ -31,6 +31,15 @@ var mutations = map[string][]judgetest.Mutation{
 	app.OrderID:     {{Name: "the output is in reverse order", Kind: judge.KindAppReordered, Change: reverseTheOutput}},
 	AppCoverage:     {{Name: "a fault does not hit", Kind: "", Change: missAFault}},
 	NoDuplicates:    {{Name: "records are stored again", Kind: KindDuplicate, Change: eachOp(isFinalRead, storeAgain)}},
+	"share-delivery": {
+		{Name: "an added partition's first records are skipped", Kind: judge.KindShareSkipped, Change: skipAddedPartition},
+		{Name: "released records do not come again", Kind: judge.KindShareDropped, Change: dropReleasedRecord},
+		{Name: "an offset has another record", Kind: judge.KindShareWrong, Change: shiftShareRecords},
+		{Name: "a partition delivers nothing", Kind: judge.KindShareStuck, Change: stopShares},
+	},
+	"share-acks":      {{Name: "accepted records come again", Kind: judge.KindShareReturned, Change: releaseMeansAccept}},
+	"share-locks":     {{Name: "locks are ignored", Kind: judge.KindLockBroken, Change: ignoreLocks}},
+	"share-isolation": {{Name: "an aborted record is delivered", Kind: judge.KindShareAborted, Change: deliverAborted}},
 	RecordOrder: {
 		{Name: "a late write gets the first offsets", Kind: "real-time-order|nonmonotonic-send", Change: oneOp(isAckedWrite, func(op *history.Operation) {
 			for i := range op.Produce.Offsets {

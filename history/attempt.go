@@ -152,6 +152,7 @@ type Coordinator string
 const (
 	GroupCoordinator       Coordinator = "group-coordinator"
 	TransactionCoordinator Coordinator = "transaction-coordinator"
+	ShareCoordinator       Coordinator = "share-coordinator" // of a share group's first partition
 )
 
 // Coordinated reports whether the operation proves that its Node was the coordinator of a group or
@@ -165,6 +166,8 @@ func (op *Operation) Coordinated() (role Coordinator, of string, ok bool) {
 		return GroupCoordinator, p.Group, true
 	case *TxnRequestOp:
 		return TransactionCoordinator, p.TransactionalID, p.Request == RequestEndTxn || p.Request == RequestInitProducerID
+	case *ShareStepOp:
+		return ShareCoordinator, p.Group, p.Step == ShareLocated
 	}
 	return "", "", false
 }

@@ -119,6 +119,7 @@ var plainTargets = map[string]string{
 	"raft-leader": "the raft leader", "follower": "a raft follower", "partition-leader": "the leader of a partition", "all": "all nodes", "any": "any node",
 	"event-node": "the node of the transition", "event-leader": "the leader of the transition's partition",
 	string(GroupCoordinator): "the group coordinator", string(TransactionCoordinator): "the transaction coordinator",
+	string(ShareCoordinator): "the share coordinator",
 }
 
 func (f *Fault) words(target string) string {

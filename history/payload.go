@@ -58,6 +58,10 @@ var payloads = kindsOf(
 	func() Payload { return new(CensusOp) },
 	func() Payload { return new(TierRangeOp) },
 	func() Payload { return new(TierReadOp) },
+	func() Payload { return new(ShareStepOp) },
+	func() Payload { return new(ShareWriteOp) },
+	func() Payload { return new(ShareFetchOp) },
+	func() Payload { return new(ShareAckOp) },
 )
 
 // knownPayload is a line of the table.

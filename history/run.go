@@ -219,6 +219,7 @@ type Minimums struct {
 	GroupFailovers int `json:"group_failovers,omitempty"` // times that a group got another coordinator
 	Aborts         int `json:"aborts,omitempty"`          // aborted transactions with an acknowledged write
 	TxnFailovers   int `json:"txn_failovers,omitempty"`   // times that a transactional id got another coordinator
+	ShareFailovers int `json:"share_failovers,omitempty"` // times that a share group got another share coordinator
 
 	SessionExpiries int `json:"session_expiries,omitempty"` // silent members that lost their partitions
 	TxnTimeouts     int `json:"txn_timeouts,omitempty"`     // abandoned transactions that timed out

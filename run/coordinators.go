@@ -37,12 +37,12 @@ func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers 
 	defer client.Close()
 	server := "the server of the profile " + r.o.Server.Name
 	await := func(optional bool, workloads ...workload.Configured) error {
-		probe := coordinator.Probe{Client: client, Survey: r.survey.Load(), Needs: coordinator.Needs(workloads), Prefix: attached.Prefix(r.Desc.ID)}
+		probe := coordinator.Probe{Client: client, Survey: r.survey.Load(), Needs: coordinator.Involved(workloads), Prefix: attached.Prefix(r.Desc.ID)}
 		if err := probe.Offered(ctx, server); err != nil {
 			return err
 		}
 		// A gate that never asked for transactions must not fail for their known flaw.
-		if optional && !r.o.Plan.AvoidKnownBugs {
+		if optional && !r.o.Plan.AvoidKnownBugs && slices.Contains(coordinator.Needs(workloads), workload.Transactions) {
 			if err := probe.Untearable(ctx, server); err != nil {
 				return err
 			}

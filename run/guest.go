@@ -109,8 +109,8 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 		plan.WithoutIdempotence()
 		notOffered = []string{history.Idempotence}
 	}
-	if m := &plan.Minimums; len(g.To.Brokers()) == 1 && m.GroupFailovers+m.TxnFailovers > 0 {
-		m.GroupFailovers, m.TxnFailovers = 0, 0
+	if m := &plan.Minimums; len(g.To.Brokers()) == 1 && m.GroupFailovers+m.TxnFailovers+m.ShareFailovers > 0 {
+		m.GroupFailovers, m.TxnFailovers, m.ShareFailovers = 0, 0, 0
 		notes = append(notes, "no coordinator has to fail over, as the cluster shows one broker")
 	}
 	load, produce := plan.Workloads, plan.Workloads.Produce

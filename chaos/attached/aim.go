@@ -20,7 +20,7 @@ func aimsOf(c Config) []aim {
 	if c.Plan != nil {
 		m = c.Plan.Minimums
 	}
-	wanted := map[history.Coordinator]int{history.GroupCoordinator: m.GroupFailovers, history.TransactionCoordinator: m.TxnFailovers}
+	wanted := map[history.Coordinator]int{history.GroupCoordinator: m.GroupFailovers, history.TransactionCoordinator: m.TxnFailovers, history.ShareCoordinator: m.ShareFailovers}
 	var out []aim
 	for _, role := range c.Workloads.Coordinators() {
 		out = append(out, aim{role, max(1, wanted[role])})

@@ -41,7 +41,7 @@ func PlanUses(ctx context.Context, to *connect.Cluster, run string, load scenari
 
 // PlanUses is the function of that name, with the rules' prefix.
 func (r Rules) PlanUses(ctx context.Context, to *connect.Cluster, run string, load scenario.Workloads, keep bool) (Uses, error) {
-	u := Uses{Names: workload.NamesOf(load.Active(), r.Names(run)), needs: coordinator.Needs(load.Active())}
+	u := Uses{Names: workload.NamesOf(load.Active(), r.Names(run)), needs: coordinator.Involved(load.Active())}
 	if len(u.needs) == 0 {
 		return u, nil
 	}

@@ -96,3 +96,40 @@ func dismissConsumers(ctx context.Context, client *kgo.Client, group string) {
 		_, _ = leave.RequestWith(ctx, client)
 	}
 }
+
+// shareSettings are those that the workload share gives its group. Kafka keeps them when the group
+// is deleted.
+var shareSettings = []string{"share.auto.offset.reset", "share.isolation.level"}
+
+// removeShareGroup tries once. The settings go first, as only their group leads to them.
+func removeShareGroup(ctx context.Context, client *kgo.Client, group string) error {
+	settings := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: group}
+	for _, name := range shareSettings {
+		settings.Configs = append(settings.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: name, Op: kmsg.IncrementalAlterConfigOpDelete})
+	}
+	req := kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{settings}}
+	resp, err := req.RequestWith(ctx, client)
+	if err == nil && len(resp.Resources) == 1 {
+		err = kerr.ErrorForCode(resp.Resources[0].ErrorCode)
+	}
+	if err != nil {
+		return fmt.Errorf("deleting the settings of the group %s: %w", group, err)
+	}
+	dismissSharers(ctx, client, group)
+	return removeGroup(ctx, client, group)
+}
+
+// dismissSharers has the members of a share group leave.
+func dismissSharers(ctx context.Context, client *kgo.Client, group string) {
+	describe := kmsg.NewPtrShareGroupDescribeRequest()
+	describe.GroupIDs = []string{group}
+	resp, err := describe.RequestWith(ctx, client)
+	if err != nil || len(resp.Groups) != 1 {
+		return
+	}
+	for _, m := range resp.Groups[0].Members {
+		leave := kmsg.NewPtrShareGroupHeartbeatRequest()
+		leave.GroupID, leave.MemberID, leave.MemberEpoch = group, m.MemberID, leaveForGood
+		_, _ = leave.RequestWith(ctx, client)
+	}
+}

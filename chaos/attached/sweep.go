@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -108,6 +109,9 @@ func (s sweep) abortOpen(ctx context.Context) error {
 func (s sweep) removeGroups(ctx context.Context) error {
 	all, unlisted := s.names.listGroups(ctx, s.client)
 	return errors.Join(unlisted, each(all[s.run], func(g kmsg.ListGroupsResponseGroup) error {
+		if strings.EqualFold(g.GroupType, "share") {
+			return removeShareGroup(ctx, s.client, g.Group)
+		}
 		return removeGroup(ctx, s.client, g.Group)
 	}))
 }

@@ -55,6 +55,17 @@ files:
     group.consumer.session.timeout.ms=3000
     group.consumer.min.heartbeat.interval.ms=500
     group.consumer.heartbeat.interval.ms=500
+    share.coordinator.state.topic.replication.factor=3
+    share.coordinator.state.topic.min.isr=2
+    share.coordinator.state.topic.num.partitions=1
+    share.coordinator.snapshot.update.records.per.snapshot=20
+    share.coordinator.state.topic.prune.interval.ms=5000
+    group.share.min.record.lock.duration.ms=1000
+    group.share.record.lock.duration.ms=4000
+    group.share.min.session.timeout.ms=1000
+    group.share.session.timeout.ms=6000
+    group.share.min.heartbeat.interval.ms=500
+    group.share.heartbeat.interval.ms=1000
     auto.create.topics.enable=false
     group.initial.rebalance.delay.ms=0
     log.cleaner.dedupe.buffer.size=2097152
@@ -111,6 +122,8 @@ config:
   # Kafka checks these against each other. Whoever sets one has Kafka's defaults for the others.
   linked:
     - ["group.consumer.*session.timeout.ms", "group.consumer.*heartbeat.interval.ms"]
+    - ["group.share.*session.timeout.ms", "group.share.*heartbeat.interval.ms"]
+    - ["group.share.*record.lock.duration.ms"]
   # What the seed draws if the scenario says draw: [thresholds]. "" leaves a setting alone. Each value
   # suits every release: segments must have 1 MiB from 4.0 on, so they roll by age.
   # Indexes keep their size: a full one breaks Kafka (the scenario full-index), and would hide all else.

@@ -351,7 +351,7 @@ func (l *Loop) inject(st *step, nodes []int32) {
 	f.Asked = l.now
 	f.OnRaftLeader = slices.Contains(nodes, l.view.leader) && !st.plan.OfRequests() && !chaos.Does(f.Kind, chaos.Moving, chaos.Raising)
 	switch role := st.target.Role; {
-	case role == scenario.TargetAll || role == scenario.TargetGroupCoordinator || role == scenario.TargetTransactionCoordinator:
+	case role == scenario.TargetAll || role == scenario.TargetGroupCoordinator || role == scenario.TargetTransactionCoordinator || role == scenario.TargetShareCoordinator:
 		f.Role = role
 	case len(nodes) > 0:
 		f.Role = l.view.roleOf(nodes[0])

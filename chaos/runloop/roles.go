@@ -30,7 +30,7 @@ func (v *view) choose(t scenario.Target, kind string, hit []int32, rand *gen.Ran
 		if v.leader != 0 || v.raftUnseen {
 			candidates = slices.DeleteFunc(v.leaders(), func(id int32) bool { return id == v.leader })
 		}
-	case scenario.TargetGroupCoordinator, scenario.TargetTransactionCoordinator:
+	case scenario.TargetGroupCoordinator, scenario.TargetTransactionCoordinator, scenario.TargetShareCoordinator:
 		if id, known := v.coordinators.Of(history.Coordinator(t.Role)); known {
 			candidates = []int32{id}
 		}

@@ -48,6 +48,9 @@ func (s *Scenario) followLoad() {
 	if !w.uses(workload.Transactions) {
 		m.Aborts, m.TxnFailovers, m.TxnTimeouts = 0, 0, 0
 	}
+	if !w.uses(workload.ShareGroups) {
+		m.ShareFailovers = 0
+	}
 }
 
 // KeepingDisks returns the scenario without the faults that erase a disk, for a cluster that has

@@ -82,7 +82,7 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 		c.followLoad()
 	}
 	// A failover has to wait for somebody to restart a broker, which no schedule foresees.
-	if m := c.Minimums; len(c.Faults) > 0 && !f.Breaks && m.GroupFailovers+m.TxnFailovers == 0 {
+	if m := c.Minimums; len(c.Faults) > 0 && !f.Breaks && m.GroupFailovers+m.TxnFailovers+m.ShareFailovers == 0 {
 		c.Duration = cmp.Or(c.Duration, c.requestsLength())
 	}
 	notes := []string{
@@ -199,7 +199,7 @@ func (s *Scenario) attachMinimums(own *Scenario) {
 		MetaOps:      atRate(m.MetaOps, was.Metadata.Rate, is.Metadata.Rate),
 		Faults:       min(m.Faults, len(s.Faults)), // the others that it counts are left out
 		Rebalances:   m.Rebalances, Aborts: m.Aborts, GroupFailovers: m.GroupFailovers, TxnFailovers: m.TxnFailovers,
-		SessionExpiries: m.SessionExpiries, TxnTimeouts: m.TxnTimeouts,
+		SessionExpiries: m.SessionExpiries, TxnTimeouts: m.TxnTimeouts, ShareFailovers: m.ShareFailovers,
 	}
 	if len(own.FaultKinds()) == 0 {
 		s.Minimums.Faults = m.Faults

@@ -20,7 +20,8 @@ type coordinator struct {
 var (
 	ofGroups       = coordinator{history.GroupCoordinator, workload.Groups, "groups", func(m *history.Minimums) *int { return &m.GroupFailovers }}
 	ofTransactions = coordinator{history.TransactionCoordinator, workload.Transactions, "transactions", func(m *history.Minimums) *int { return &m.TxnFailovers }}
-	coordinators   = []coordinator{ofGroups, ofTransactions}
+	ofShares       = coordinator{history.ShareCoordinator, workload.ShareGroups, "share", func(m *history.Minimums) *int { return &m.ShareFailovers }}
+	coordinators   = []coordinator{ofGroups, ofTransactions, ofShares}
 )
 
 // uses reports whether a workload needs the feature.

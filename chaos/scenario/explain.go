@@ -203,6 +203,7 @@ func (s *Scenario) minimumWords() []string {
 		{m.SessionExpiries, "members whose sessions expired"},
 		{m.Aborts, "aborted transactions"},
 		{m.TxnFailovers, "changes of a transaction coordinator"},
+		{m.ShareFailovers, "changes of a share coordinator"},
 		{m.TxnTimeouts, "abandoned transactions that timed out"},
 	} {
 		if x.n > 0 {

@@ -132,8 +132,8 @@ func (f *fitter) targets() {
 		m.LeaderFaults, m.LeaderChanges = 0, 0
 		f.lacks(lackRaftLeader, "faults on it hit any node")
 	}
-	if f.Server.Gateway && m.GroupFailovers+m.TxnFailovers > 0 {
-		m.GroupFailovers, m.TxnFailovers = 0, 0
+	if f.Server.Gateway && m.GroupFailovers+m.TxnFailovers+m.ShareFailovers > 0 {
+		m.GroupFailovers, m.TxnFailovers, m.ShareFailovers = 0, 0, 0
 		f.lacks(lackLeaders, "faults on leaders and coordinators hit any node")
 	}
 	for i := range f.Faults {
@@ -144,7 +144,7 @@ func (f *fitter) targets() {
 				x.Target = TargetAny
 				f.lacks(lackRaftLeader, "faults on it hit any node")
 			}
-		case TargetPartitionLeader, "leader", TargetGroupCoordinator, TargetTransactionCoordinator:
+		case TargetPartitionLeader, "leader", TargetGroupCoordinator, TargetTransactionCoordinator, TargetShareCoordinator:
 			if f.Server.Gateway {
 				x.Target = TargetAny
 				f.lacks(lackLeaders, "faults on leaders and coordinators hit any node")

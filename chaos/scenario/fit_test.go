@@ -51,6 +51,9 @@ func TestEveryScenarioFitsOrSaysWhy(t *testing.T) {
 func TestAServerThatOffersAllChangesNoScenario(t *testing.T) {
 	for _, name := range All() {
 		s := builtIn(t, name)
+		if s.Small() { // no server offers it a failover
+			continue
+		}
 		f, err := s.Fit(Offer{Server: &history.Server{MetadataLog: true}})
 		if err != nil || f.NotOffered != nil || f.Notes != nil || string(f.YAML()) != string(s.YAML()) {
 			t.Errorf("%s: %v, notes %q", name, err, f.Notes)

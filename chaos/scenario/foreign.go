@@ -32,7 +32,7 @@ func (f *Fault) foreignFields(o *yamlfile.Object) {
 // NamedCoordinator reads the target of a fault by hand that names a group or a transactional id:
 // "group-coordinator:billing", or "group-coordinator(billing)" as records spell it.
 func NamedCoordinator(target string) (role history.Coordinator, name string, ok bool) {
-	for _, c := range coordinators {
+	for _, c := range []coordinator{ofGroups, ofTransactions} { // a share group has one for each partition
 		if name, ok := strings.CutPrefix(target, string(c.role)+":"); ok {
 			return c.role, name, name != ""
 		}
@@ -55,6 +55,8 @@ func parseTargetByHand(text string) (Target, error) {
 		return Target{}, fmt.Errorf("target %q: name the group, as in %s:billing", text, role)
 	case TargetTransactionCoordinator:
 		return Target{}, fmt.Errorf("target %q: name the transactional id, as in %s:billing-1", text, role)
+	case TargetShareCoordinator:
+		return Target{}, fmt.Errorf("target %q: only a scenario with the workload share knows that node", text)
 	}
 	return ParseTarget(text)
 }

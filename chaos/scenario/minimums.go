@@ -68,6 +68,7 @@ func (s *Scenario) lowered(own *Scenario) string {
 		{"rebalances", was.Rebalances, is.Rebalances}, {"group_failovers", was.GroupFailovers, is.GroupFailovers},
 		{"aborts", was.Aborts, is.Aborts}, {"txn_failovers", was.TxnFailovers, is.TxnFailovers},
 		{"session_expiries", was.SessionExpiries, is.SessionExpiries}, {"txn_timeouts", was.TxnTimeouts, is.TxnTimeouts},
+		{"share_failovers", was.ShareFailovers, is.ShareFailovers},
 	} {
 		if m.is < m.was {
 			out = append(out, fmt.Sprintf("%s %d", m.name, m.is))

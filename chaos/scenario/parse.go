@@ -277,6 +277,8 @@ func (s *Scenario) targetProblem(t Target) string {
 		return ofGroups.unused(s.certain())
 	case TargetTransactionCoordinator:
 		return ofTransactions.unused(s.certain())
+	case TargetShareCoordinator:
+		return ofShares.unused(s.certain())
 	case targetClient:
 		return s.clientProblem(t.Client)
 	}
@@ -338,4 +340,5 @@ func (s *Scenario) minimums(o *yamlfile.Object) {
 	of(ofTransactions, "aborts", &m.Aborts)
 	of(ofTransactions, "txn_failovers", &m.TxnFailovers)
 	of(ofTransactions, "txn_timeouts", &m.TxnTimeouts)
+	of(ofShares, "share_failovers", &m.ShareFailovers)
 }

@@ -214,7 +214,7 @@ func (c *Scenario) scaleMix(own time.Duration) {
 // oneFailover is what a run with fewer faults still asks of each coordinator.
 func (c *Scenario) oneFailover() {
 	m := &c.Minimums
-	m.GroupFailovers, m.TxnFailovers = min(m.GroupFailovers, 1), min(m.TxnFailovers, 1)
+	m.GroupFailovers, m.TxnFailovers, m.ShareFailovers = min(m.GroupFailovers, 1), min(m.TxnFailovers, 1), min(m.ShareFailovers, 1)
 }
 
 // reachFaults leaves out what begins after the load.

@@ -24,7 +24,7 @@ func targetRoles(byHand bool) []string {
 	if byHand {
 		return roles
 	}
-	return append(slices.Clone(roles), TargetGroupCoordinator, TargetTransactionCoordinator)
+	return append(slices.Clone(roles), TargetGroupCoordinator, TargetTransactionCoordinator, TargetShareCoordinator)
 }
 
 // targetsHint lists the targets that a fault may have here.

@@ -95,7 +95,7 @@ func (f *fitter) withoutFailover() {
 		}
 	}
 	m := &f.Minimums
-	m.LeaderFaults, m.LeaderChanges, m.GroupFailovers, m.TxnFailovers = 0, 0, 0, 0
+	m.LeaderFaults, m.LeaderChanges, m.GroupFailovers, m.TxnFailovers, m.ShareFailovers = 0, 0, 0, 0, 0
 }
 
 // oneAtATime leaves out the faults that would begin while another has stopped the cluster. They

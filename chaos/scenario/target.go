@@ -20,6 +20,8 @@ const (
 	// The node that has most recently proven to have the role, by acknowledging a write of the load.
 	TargetGroupCoordinator       = string(history.GroupCoordinator)
 	TargetTransactionCoordinator = string(history.TransactionCoordinator)
+	// The node that a leader has most recently named, after it stored state of the share group.
+	TargetShareCoordinator = string(history.ShareCoordinator)
 )
 
 var roles = []string{TargetRaftLeader, TargetFollower, TargetPartitionLeader, TargetAll}
@@ -58,7 +60,7 @@ func plainTarget(text string) string {
 // "consume-1", "autocreate" or "clients".
 func ParseTarget(text string) (Target, error) {
 	switch text {
-	case TargetRaftLeader, TargetFollower, TargetPartitionLeader, TargetAll, TargetGroupCoordinator, TargetTransactionCoordinator, TargetEventNode, TargetEventLeader, TargetAny:
+	case TargetRaftLeader, TargetFollower, TargetPartitionLeader, TargetAll, TargetGroupCoordinator, TargetTransactionCoordinator, TargetShareCoordinator, TargetEventNode, TargetEventLeader, TargetAny:
 		return Target{Role: text}, nil
 	}
 	if name, is := namedCompanion(text); is {

@@ -13,6 +13,8 @@ var features = flag.Bool("features", false, "find the bugs of Kafka's newer feat
 var featureBugs = []struct{ id, scenario, checker, release, control string }{
 	{"KAFKA-20732", "tiered", "tiered-logs", "4.3.1", "4.4.0"},
 	{"KAFKA-17801", "tiered-aborts", "read-committed", "3.9.0", "3.9.1"},
+	{"KAFKA-20742", "share-added", "share-delivery", "4.3.1", "4.4.0"},
+	{"unstored-start", "share-idle", "share-delivery", "4.4.0", ""}, // no release has a fix
 	{"KAFKA-16234", "log-dirs", "no-crash", "3.7.0", "3.7.1"},
 }
 
@@ -32,6 +34,9 @@ func TestBugsOfNewerFeatures(t *testing.T) {
 				t.Errorf("%s: %s, want a violation that names the bug: %v", bug.release, outcome, of)
 			}
 		})
+		if bug.control == "" {
+			continue
+		}
 		inSeries(t, bug.id+"-control", *runs, true, func(t *testing.T) {
 			on(t, bug.control, bug.scenario).heldBy(t, bug.checker)
 		})

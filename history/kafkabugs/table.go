@@ -28,6 +28,9 @@ const (
 	SizeCountedTwice     Sign = "a tiered log keeps less than its `retention.bytes` after a fault changed its leader"
 	AbortedFromTier      Sign = "an aborted record is first read from tiered storage"
 	DuplicateDirectories Sign = "`Error starting LogManager` after a log directory has failed"
+
+	AddedSkipped    Sign = "a share group skips the first records of an added partition"
+	UnstoredSkipped Sign = "a share group under `latest` skips records before its first confirmed acknowledgement there"
 )
 
 // Trigger is what a run can leave out so that it does not provoke a bug. Its value is its words in
@@ -48,6 +51,9 @@ const (
 	TieredSizes            Trigger = "retention by size of tiered topics"
 	TieredTransactions     Trigger = "transactions on tiered topics"
 	FailedDirectories      Trigger = "failures of log directories"
+
+	AddedUnderLatest Trigger = "`latest` in share groups whose topic grows"
+	IdleUnderLatest  Trigger = "`latest` in share groups with idle partitions"
 )
 
 // table is searched in its order, and the first bug with a violation's sign names it.
@@ -126,6 +132,11 @@ var table = []Bug{
 		Sign: SizeCountedTwice, Triggers: []Trigger{TieredSizes},
 	},
 	{
+		ID: "KAFKA-20742", from: release{4, 2, 0}, fixed: release{4, 4, 0}, scenario: "share-added",
+		What: "a share group skips the first records of a partition that is added to its topic",
+		Sign: AddedSkipped, Triggers: []Trigger{AddedUnderLatest},
+	},
+	{
 		ID: "KIP-966", scenario: "last-replica",
 		What: "without eligible leader replicas, the last replica in sync leads again after a power loss",
 		Sign: LossyLeader,
@@ -148,6 +159,12 @@ var table = []Bug{
 		ID: "full-index", from: release{3, 9, 2}, scenario: "full-index",
 		What: "with a small segment.index.bytes, a follower that catches up overflows its time index, and stops replicating",
 		Sign: SmallIndexLeftOut,
+	},
+	{
+		// This is the oldest release in which it was seen.
+		ID: "unstored-start", from: release{4, 3, 1}, scenario: "share-idle",
+		What: "a share group under `latest` forgets where it began in an idle partition, and skips records",
+		Sign: UnstoredSkipped, Triggers: []Trigger{IdleUnderLatest},
 	},
 	{
 		ID:   "KIP-207",

@@ -14,7 +14,9 @@ import (
 	"soak/chaos/sim"
 	"soak/results"
 	"soak/run"
+	"soak/workloads/coordinator"
 	"soak/workloads/gen"
+	"soak/workloads/workload"
 )
 
 // engineTime is how long an engine that is asked for by name may take to answer.
@@ -75,6 +77,9 @@ func Runnable(ctx context.Context, driver string, plan *scenario.Scenario, say f
 		if why := chaos.ReferenceLacks(kind); why != "" {
 			return problem("the scenario has the fault "+kind+", and "+why, "run it on a server that can, as with --profile kafka")
 		}
+	}
+	if slices.Contains(coordinator.Needs(plan.Workloads.Active()), workload.ShareGroups) {
+		return problem("the reference broker has no share groups, which the scenario needs", coordinator.SharesHint)
 	}
 	if err := Carries(driver, plan); err != nil {
 		return err

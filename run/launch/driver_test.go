@@ -3,6 +3,7 @@ package launch
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -75,5 +76,23 @@ func TestTheSimulatorCarriesNoWorkloadOfRealClients(t *testing.T) {
 	}
 	if err := Carries("process", plan); err != nil {
 		t.Errorf("process: %v", err)
+	}
+}
+
+func TestTheReferenceBrokerHasNoShareGroups(t *testing.T) {
+	for optional, refused := range map[string]bool{"false": true, "true": false} {
+		plan, err := scenario.Parse("s.yaml", []byte("intervals: 9\ntopics: [{name: a}]\nworkloads: {produce: {}, share: {optional: "+optional+"}}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := &Setup{Scenario: plan}
+		s.Driver, s.Getenv = "process", func(string) string { return "" }
+		err = s.Place(t.Context())
+		if refused != (err != nil) || !strings.Contains(fmt.Sprint(err, s.Notes), "the reference broker has no share groups") {
+			t.Errorf("optional: %s gives %v, and the notes %q", optional, err, s.Notes)
+		}
+		if !refused && len(s.Scenario.Workloads.Active()) != 1 {
+			t.Error("the optional workload is still there")
+		}
 	}
 }

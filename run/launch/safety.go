@@ -23,7 +23,7 @@ type occasion struct {
 
 // occasions are tried in order. A setting without any acts on each record or each failover.
 var occasions = []occasion{
-	{"no share groups", "", []string{"group.share.*", "share.*"}, never},
+	{"no share groups", "", []string{"group.share.*", "share.*"}, needing(workload.ShareGroups)},
 	{"no streams groups", "", []string{"group.streams.*"}, never},
 	{"no consumer groups", "groups", []string{"group.*", "offsets.*", "offset.metadata.*"}, needing(workload.Groups)},
 	{"no transactions", "transactions", []string{"transaction.*", "transactional.*", "add.partitions.to.txn.*"}, needing(workload.Transactions)},

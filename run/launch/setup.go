@@ -17,6 +17,7 @@ import (
 	"soak/run"
 	"soak/workloads/app"
 	"soak/workloads/coordinator"
+	"soak/workloads/workload"
 )
 
 // Setup is a request whose files have been read. Place completes it.
@@ -64,6 +65,12 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 		}
 	}
 	s.leaveSettingsOut("the reference broker")
+	for _, c := range s.Scenario.Workloads.Optional() {
+		if slices.Contains(c.Requires(), workload.ShareGroups) {
+			s.Scenario = s.Scenario.WithoutWorkloads(c.Name)
+			s.Notes = append(s.Notes, fmt.Sprintf("the optional workload %s is left out: the reference broker has no share groups", c.Name))
+		}
+	}
 	for _, kind := range chaos.KindNames() {
 		mix := s.Scenario.Mix
 		if why := chaos.ReferenceLacks(kind); why != "" && mix.MovesBeside() && slices.Contains(mix.Kinds, kind) {

@@ -21,6 +21,7 @@ import (
 	"soak/workloads/recreate"
 	"soak/workloads/retention"
 	"soak/workloads/retries"
+	"soak/workloads/share"
 	"soak/workloads/sticky"
 	"soak/workloads/tiered"
 	"soak/workloads/transactions"
@@ -44,6 +45,7 @@ var kinds = []workload.Kind{
 	retention.Kind,
 	census.Kind,
 	tiered.Kind,
+	share.Kind,
 }
 
 // Kinds lists all workloads.

@@ -70,7 +70,10 @@ func (p Probe) await(ctx context.Context, need workload.Feature, within time.Dur
 
 // try has the coordinator answer one request.
 func (p Probe) try(ctx context.Context, need workload.Feature) error {
-	node, err := p.find(ctx, need)
+	if need == workload.ShareGroups {
+		return p.tryShares(ctx)
+	}
+	node, err := p.find(ctx, need, p.name())
 	if err != nil {
 		return err
 	}
@@ -90,9 +93,9 @@ func (p Probe) try(ctx context.Context, need workload.Feature) error {
 	return err
 }
 
-func (p Probe) find(ctx context.Context, need workload.Feature) (node int32, err error) {
+func (p Probe) find(ctx context.Context, need workload.Feature, key string) (node int32, err error) {
 	req := kmsg.NewPtrFindCoordinatorRequest()
-	req.CoordinatorType, req.CoordinatorKey, req.CoordinatorKeys = features[need].keyType, p.name(), []string{p.name()}
+	req.CoordinatorType, req.CoordinatorKey, req.CoordinatorKeys = features[need].keyType, key, []string{key}
 	answer, err := p.anyBroker(ctx, req)
 	if err != nil {
 		return 0, err

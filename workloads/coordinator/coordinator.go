@@ -40,6 +40,10 @@ var features = map[workload.Feature]feature{
 		requests: []kmsg.Key{kmsg.FindCoordinator, kmsg.InitProducerID, kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.TxnOffsetCommit, kmsg.EndTxn},
 		keyType:  1, topic: "__transaction_state", replicas: "transaction.state.log.replication.factor",
 	},
+	workload.ShareGroups: {
+		requests: []kmsg.Key{kmsg.ShareGroupHeartbeat, kmsg.ShareFetch, kmsg.ShareAcknowledge},
+		keyType:  2, topic: "__share_group_state", replicas: "share.coordinator.state.topic.replication.factor",
+	},
 }
 
 // Needs lists what workloads need of a server, each once.
@@ -47,6 +51,19 @@ func Needs(active []workload.Configured) []workload.Feature {
 	var needs []workload.Feature
 	for _, c := range active {
 		needs = append(needs, c.Requires()...)
+	}
+	slices.Sort(needs)
+	return slices.Compact(needs)
+}
+
+// Involved adds to Needs what a share group uses on the side: the group coordinator has its
+// members, and its writer may have transactions. No fault can be aimed at these.
+func Involved(active []workload.Configured) []workload.Feature {
+	needs := Needs(active)
+	if slices.Contains(needs, workload.ShareGroups) {
+		if needs = append(needs, workload.Groups); workload.NamesOf(active, "").TransactionalIDs != nil {
+			needs = append(needs, workload.Transactions)
+		}
 	}
 	slices.Sort(needs)
 	return slices.Compact(needs)
@@ -63,8 +80,12 @@ func Offered(server string, needs []workload.Feature, knows func(kmsg.Key) bool)
 	if lacks == nil {
 		return nil
 	}
+	hint := "run the scenario on a server that has them, as the reference broker and --profile kafka do; or choose another scenario"
+	if slices.Contains(lacks, string(workload.ShareGroups)) {
+		hint = SharesHint
+	}
 	return &Refusal{hinted.Problem{
 		Msg:  fmt.Sprintf("%s has no %s, which the scenario needs: it does not know %s", server, strings.Join(lacks, " and no "), strings.Join(slices.Compact(unknown), " or ")),
-		Hint: "run the scenario on a server that has them, as the reference broker and --profile kafka do; or choose another scenario",
+		Hint: hint,
 	}}
 }

@@ -24,6 +24,11 @@ func (p Probe) permissionsHint() string {
 // groups may stay. It changes nothing: a broker checks permissions first, even if it is not the
 // coordinator. Any other answer, or none, is left to Await.
 func (p Probe) Permitted(ctx context.Context, deleting bool) error {
+	if err := p.sharesOn(ctx, "the cluster"); err != nil {
+		return err
+	}
+	shares := slices.Contains(p.Needs, workload.ShareGroups)
+	describeGroup, alterGroup := p.groupSettings()
 	groups, transactions := slices.Contains(p.Needs, workload.Groups), slices.Contains(p.Needs, workload.Transactions)
 	remove := kmsg.NewPtrDeleteGroupsRequest()
 	remove.Groups = []string{p.name()}
@@ -31,6 +36,7 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 	end.TransactionalID = p.name()
 	settings := kmsg.NewPtrDescribeConfigsRequest()
 	settings.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: p.name()}}
+	grow := &kmsg.CreatePartitionsRequest{ValidateOnly: true, TimeoutMillis: 5000, Topics: []kmsg.CreatePartitionsRequestTopic{{Topic: p.name(), Count: 2}}}
 
 	var lacks []string
 	for _, try := range []struct {
@@ -41,7 +47,10 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 		{groups, "Read on groups", p.heartbeat()},
 		{groups && deleting, "Delete on groups", remove},
 		{transactions, "Write on transactional ids", olderEndTxn{end}},
-		{transactions, "DescribeConfigs on topics", settings}, // to make further topics like the first
+		{transactions || shares, "DescribeConfigs on topics", settings}, // to make further topics like the first
+		{shares, "DescribeConfigs on groups", describeGroup},
+		{shares, "AlterConfigs on groups", alterGroup},
+		{shares, "Alter on topics", grow},
 	} {
 		if !try.needed {
 			continue
@@ -68,6 +77,16 @@ func errorOf(resp kmsg.Response) error {
 	switch resp := resp.(type) {
 	case *kmsg.HeartbeatResponse:
 		code = resp.ErrorCode
+	case *kmsg.ShareGroupHeartbeatResponse:
+		code = resp.ErrorCode
+	case *kmsg.IncrementalAlterConfigsResponse:
+		for _, r := range resp.Resources {
+			code = r.ErrorCode
+		}
+	case *kmsg.CreatePartitionsResponse:
+		for _, t := range resp.Topics {
+			code = t.ErrorCode
+		}
 	case *kmsg.EndTxnResponse:
 		code = resp.ErrorCode
 	case *kmsg.InitProducerIDResponse:

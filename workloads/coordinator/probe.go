@@ -41,7 +41,10 @@ func (p Probe) Offered(ctx context.Context, server string) error {
 	if err != nil {
 		return err
 	}
-	return Offered(server, p.Needs, s.Knows)
+	if err := Offered(server, p.Needs, s.Knows); err != nil {
+		return err
+	}
+	return p.sharesOn(ctx, server)
 }
 
 // Tearable ends the refusal of Untearable.

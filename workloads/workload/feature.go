@@ -7,6 +7,7 @@ type Feature string
 const (
 	Groups       Feature = "consumer groups"
 	Transactions Feature = "transactions"
+	ShareGroups  Feature = "share groups"
 )
 
 // Requiring is implemented by Settings that need more of a server than topics and records.

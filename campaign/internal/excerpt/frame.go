@@ -84,6 +84,8 @@ func (s *Source) require(p *scenario.Scenario) {
 			p.Minimums.GroupFailovers = min(1, own.GroupFailovers)
 		case deposes && f.Target == scenario.TargetTransactionCoordinator:
 			p.Minimums.TxnFailovers = min(1, own.TxnFailovers)
+		case deposes && f.Target == scenario.TargetShareCoordinator:
+			p.Minimums.ShareFailovers = min(1, own.ShareFailovers)
 		}
 	}
 }

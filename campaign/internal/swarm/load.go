@@ -80,6 +80,9 @@ func (d *drawer) moreLoad(r dice) {
 	if d.Offers.Transactions {
 		load.Sketch.Offered = append(load.Sketch.Offered, workload.Transactions)
 	}
+	if d.Offers.Shares {
+		load.Sketch.Offered = append(load.Sketch.Offered, workload.ShareGroups)
+	}
 	extras := load.Extras(r.Rand)
 	coordinated, older := load.Coordinated(d.stream("coordinators").Rand)
 	for _, c := range slices.Concat(extras, coordinated, load.Others()) {
@@ -87,7 +90,8 @@ func (d *drawer) moreLoad(r dice) {
 		d.commits = d.commits || slices.Equal(c.Requires(), []workload.Feature{workload.Groups})
 	}
 	transacts := slices.Contains(d.s.Workloads.Coordinators(), history.TransactionCoordinator)
-	if transacts && older && !d.Offers.Tearable && d.s.ClientProtocol == "" {
+	shares := slices.Contains(d.s.Workloads.Coordinators(), history.ShareCoordinator) // the older protocol has none
+	if transacts && older && !shares && !d.Offers.Tearable && d.s.ClientProtocol == "" {
 		d.s.ClientProtocol = olderProtocol // most applications still speak it
 	}
 }

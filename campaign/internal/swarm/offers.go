@@ -16,6 +16,7 @@ type Offers struct {
 	// Tearable transactions have only the older protocol, in which a late request tears one on a
 	// correct server too (KAFKA-17754).
 	Tearable bool `json:"tearable"`
+	Shares   bool `json:"share_groups,omitempty"`
 
 	// The extras of the profile that the release has.
 	Tiered    bool `json:"tiered,omitempty"`
@@ -27,6 +28,9 @@ func (o Offers) String() string {
 	words := []string{"no consumer groups", "no transactions"}
 	if o.Groups {
 		words[0] = "consumer groups"
+	}
+	if o.Shares {
+		words[0] += ", share groups"
 	}
 	if o.Tearable {
 		words[1] = "transactions of the older protocol, so seeds that have them delay no request"
@@ -49,6 +53,7 @@ workloads:
   produce: {rate: 10, producers: 1, batch: 1}
   groups: {flavours: [eager], members: 2, change_every: 0s, optional: true}
   transactions: {producers: 1, partitions: 2, writes: 1, optional: true}
+  share: {members: 1, partitions: 1, optional: true}
 `
 
 // Survey is a scenario without faults whose run shows a server's Offers. It is too short for a
@@ -63,7 +68,7 @@ func Survey(d scenario.Defaults) (*scenario.Scenario, error) {
 
 // OffersOf reads the description of that run.
 func OffersOf(run *history.Run) Offers {
-	o := Offers{Groups: run.Records(history.KindAssignment)}
+	o := Offers{Groups: run.Records(history.KindAssignment), Shares: run.Records(history.KindShareStep)}
 	o.Tearable = slices.ContainsFunc(run.Notes, func(note string) bool { return strings.HasSuffix(note, coordinator.Tearable) })
 	o.Transactions = o.Tearable || run.Records(history.KindTransaction)
 	return o

@@ -166,11 +166,12 @@ func TestOffersAreReadFromTheSurvey(t *testing.T) {
 		t.Fatal(err)
 	}
 	tearable := []string{"the optional workload transactions is left out: the server " + coordinator.Tearable}
+	older := s.Workloads.Without("share")
 	for want, run := range map[Offers]*history.Run{
-		{Groups: true, Transactions: true}:                 {Payloads: s.Workloads.Payloads()},
-		{Groups: true, Transactions: true, Tearable: true}: {Payloads: s.Workloads.Without("transactions").Payloads(), Notes: tearable},
-		{Groups: true}:       {Payloads: s.Workloads.Without("transactions").Payloads()},
-		{Transactions: true}: {Payloads: s.Workloads.Without("groups").Payloads()},
+		{Groups: true, Transactions: true, Shares: true}:   {Payloads: s.Workloads.Payloads()},
+		{Groups: true, Transactions: true, Tearable: true}: {Payloads: older.Without("transactions").Payloads(), Notes: tearable},
+		{Groups: true}:       {Payloads: older.Without("transactions").Payloads()},
+		{Transactions: true}: {Payloads: older.Without("groups").Payloads()},
 	} {
 		if got := OffersOf(run); got != want {
 			t.Errorf("got %+v, want %+v", got, want)

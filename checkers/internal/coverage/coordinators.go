@@ -11,6 +11,7 @@ const (
 	RowGroupFailovers = "group failovers"
 	rowAborts         = "aborted transactions"
 	RowTxnFailovers   = "transaction failovers"
+	rowShareFailovers = "share coordinator failovers"
 	rowExpiries       = "expired sessions"
 	rowTimeouts       = "timed-out transactions"
 )
@@ -49,6 +50,7 @@ func (c *coordination) rows(run *history.Run) (out []judge.Measure) {
 	row(RowGroupFailovers, c.failovers.count[history.GroupCoordinator], m.GroupFailovers, history.KindOffsetCommit)
 	row(rowAborts, c.aborts, m.Aborts, history.KindTransaction)
 	row(RowTxnFailovers, c.failovers.count[history.TransactionCoordinator], m.TxnFailovers, history.KindTxnRequest)
+	row(rowShareFailovers, c.failovers.count[history.ShareCoordinator], m.ShareFailovers, history.KindShareStep)
 	// Many loads never let anything time out, so these two are shown only where they are needed.
 	if m.SessionExpiries > 0 {
 		out = append(out, judge.Measure{Name: rowExpiries, Seen: c.expiries.count, Needed: int64(m.SessionExpiries)})

@@ -26,6 +26,7 @@ type Kinds map[string]string
 const (
 	OffsetsLog      = "__consumer_offsets"
 	TransactionsLog = "__transaction_state"
+	SharesLog       = "__share_group_state"
 )
 
 // Base is what the entry's checker embeds in one run.

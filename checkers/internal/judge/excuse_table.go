@@ -33,6 +33,9 @@ const (
 	ExcuseLazyStart      Excuse = "unsaved-log-start"
 	ExcuseOneSegment     Excuse = "one-segment-searched"
 	ExcuseUnstableFetch  Excuse = "unstable-fetch"
+	ExcuseLostFetch      Excuse = "lost-fetch"
+	ExcuseOtherLeader    Excuse = "other-leader"
+	ExcuseLateAck        Excuse = "late-acknowledgement"
 	ExcuseClient         Excuse = "client-fault"
 	ExcuseRecordsLost    Excuse = "records-lost"
 	ExcuseUnrecorded     Excuse = "unrecorded-attempts"
@@ -86,7 +89,7 @@ func ExcuseTable() []excuseEntry {
 	destroyed := slices.Concat(rewound, keyedRewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck, KindLastCopyLost})
 	late := kinds{
 		KindFailoverLate, KindWriteLate, KindISRLate, KindAnswerLate, KindCoreNotServing, KindUnrecovered,
-		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindSlowInQuiet,
+		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindSlowInQuiet, KindShareStuck,
 	}
 	late = append(late, unsettled...)
 	idle := kinds{KindNeverLed, KindNeverFollowed}
@@ -102,7 +105,7 @@ func ExcuseTable() []excuseEntry {
 	}
 	miscopied := kinds{KindCopiedTwice, KindNotCopied, KindCopiedAhead}
 	// A log that loses records hides whether they were committed and delivered as they should be.
-	unseen := slices.Concat(miscopied, kinds{KindDeliveryOrder, KindTorn, KindCommitLost, KindCommittedGone, KindCommitSkipped, KindReaderStuck})
+	unseen := slices.Concat(miscopied, ofShares, kinds{KindDeliveryOrder, KindTorn, KindCommitLost, KindCommittedGone, KindCommitSkipped, KindReaderStuck})
 	refusals := kinds{KindGroundless, KindFatalError, KindEndless}
 	responses := slices.Concat(refusals, kinds{KindUnlisted, KindWrongResponse})
 	return []excuseEntry{
@@ -129,14 +132,14 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseCoordinatorLog, Means: "the same happened to a partition of a coordinator's log",
 			Place: "that log", Until: "those replicas are back",
-			find: (*Shared).findErasedCoordinator, Inconclusive: slices.Concat(ofGroups, ofTransactions, kinds{
+			find: (*Shared).findErasedCoordinator, Inconclusive: slices.Concat(ofGroups, ofTransactions, ofShares, kinds{
 				KindCoordinatorStale, KindKeyLost, KindKeyAborted, KindKeyHanging,
 			}),
 		},
 		{
 			Excuse: ExcuseUnclean, Means: "the run's contract allows unclean elections",
 			Place: "a partition", Until: "the run ends",
-			find: (*Shared).findUnclean, Tolerated: rewound, Inconclusive: kinds{KindDeliveryOrder},
+			find: (*Shared).findUnclean, Tolerated: rewound, Inconclusive: slices.Concat(kinds{KindDeliveryOrder}, ofShares),
 		},
 		{
 			Excuse: ExcuseWeakAcks, Means: "the run's contract has no `acks=all`",
@@ -153,7 +156,7 @@ func ExcuseTable() []excuseEntry {
 			Place: "the history", Until: "the run ends",
 			find: (*Shared).findHistoryCut, Inconclusive: kinds{
 				KindPhantom, KindTxnOffsetLost, KindTxnOffsetAborted, KindCommitSkipped, KindReaderStuck, KindTxnOverdue, KindCopiedAhead,
-				KindKeyPhantom, KindKeyLost, KindKeyAborted,
+				KindKeyPhantom, KindKeyLost, KindKeyAborted, KindShareSkipped, KindShareDropped, KindShareStuck, KindLockBroken,
 			},
 		},
 		{
@@ -225,6 +228,21 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseOneSegment, Means: "Kafka searches one segment for a timestamp, whose record may be removed or uncommitted",
 			Place: "a partition", Until: "the run ends",
 			Tolerated: kinds{KindTimeMissed},
+		},
+		{
+			Excuse: ExcuseLostFetch, Means: "so many share fetches got no response that they may have used up the record's attempts",
+			Place: "a partition", Until: "the group has passed the record",
+			Tolerated: kinds{KindShareSkipped, KindShareDropped},
+		},
+		{
+			Excuse: ExcuseOtherLeader, Means: "only a leader's memory has locks, and the leader changed; or a deposed leader handed out what its successor had finished",
+			Place: "a partition", Until: "the last such fetch",
+			Tolerated: kinds{KindLockBroken, KindShareReturned},
+		},
+		{
+			Excuse: ExcuseLateAck, Means: "the lock of the record's last attempt had expired. Kafka then confirms an acknowledgement without storing it",
+			Place: "a partition", Until: "the last such fetch",
+			Tolerated: kinds{KindShareReturned},
 		},
 		{
 			Excuse: ExcuseClient, Means: "no request of the members kept failing, and another group read the same partition",
@@ -324,13 +342,13 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseUnhealed, Means: "a fault was not healed, or something else that is named kept the cluster from recovering",
 			Place: "the cluster", Until: "the run ends",
-			Inconclusive: kinds{KindGroupStuck, KindUnrecovered},
+			Inconclusive: kinds{KindGroupStuck, KindUnrecovered, KindShareStuck},
 		},
 		{
 			Excuse: ExcuseLockout, Means: "brokers [refused new connections or logins](connecting.md#limits), or no token could be had",
 			Place: "Soak's clients", Until: "the last refusal",
 			find:         (*Shared).findLockout,
-			Inconclusive: slices.Concat(groupStalls, kinds{KindWriteLate, KindNoWrites, KindStandstill, KindSlowInQuiet, KindFailingInQuiet, KindReaderStuck}),
+			Inconclusive: slices.Concat(groupStalls, kinds{KindWriteLate, KindNoWrites, KindStandstill, KindSlowInQuiet, KindFailingInQuiet, KindReaderStuck, KindShareStuck}),
 		},
 		{
 			Excuse: ExcuseStall, Means: "the machine, its disk or a node without a fault [stalled](troubleshooting.md#the-machine-stalls)",

@@ -58,3 +58,21 @@ var producerRewound = kinds{KindRetryAppended, KindBatchDropped, KindSequenceIgn
 
 // unsettled is what these three checkers report if a cluster is too slow.
 var unsettled = kinds{KindRetryUnanswered, KindExpiredKept, KindTopicMissing, KindViewsDiffer, KindNotServed, KindReplicaMissing}
+
+// Kinds of violation of share-delivery.
+const (
+	KindShareSkipped = "share-skipped" // an acknowledged record was never delivered, although later ones were
+	KindShareDropped = "share-dropped" // a record was neither accepted nor rejected, had attempts left, and did not come again
+	KindShareWrong   = "share-wrong"   // an acquired offset has another record than was written there, or none that can be read
+	KindShareStuck   = "share-stuck"   // after the last fault, a partition delivered nothing for a minute
+)
+
+// Kinds of violation of the other checkers of share groups.
+const (
+	KindShareReturned = "share-returned" // a fetch that was sent after a confirmed accept or reject acquired the record
+	KindLockBroken    = "lock-broken"    // a member acquired a record that another one held
+	KindShareAborted  = "share-aborted"  // a member acquired a record of a transaction that was aborted, or still open
+)
+
+// ofShares may follow when a partition or a coordinator loses its log.
+var ofShares = kinds{KindShareSkipped, KindShareDropped, KindShareWrong, KindShareStuck, KindShareReturned, KindShareAborted}

@@ -97,6 +97,7 @@ const (
 	BehindOthersOnly                      // the node itself had shown no higher offset
 	WrongOnce                             // no later fetch got that offset of the group
 	BlankAtCommitter                      // the node that acknowledged the commit gave no offset
+	BeforeStoredStart                     // a share group under latest has acknowledged no lower offset of the partition
 )
 
 // observation is the place of an anomaly that has a circumstance.

@@ -45,7 +45,9 @@ func (s ISRAt) LedBy(node int32) bool { return s.Exists() && s.Leader == node }
 func (s ISRAt) Short() bool { return s.Exists() && (s.Leader < 0 || len(s.ISR) < len(s.Replicas)) }
 
 // IsCoordinatorLog reports whether a topic is the log of a coordinator.
-func IsCoordinatorLog(topic string) bool { return topic == OffsetsLog || topic == TransactionsLog }
+func IsCoordinatorLog(topic string) bool {
+	return topic == OffsetsLog || topic == TransactionsLog || topic == SharesLog
+}
 
 // IsRecord reports whether the run writes records to a partition.
 func (s *Shared) IsRecord(p Partition) bool {

@@ -43,6 +43,20 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.SizeCountedTwice:     exhibit.sizeCountedTwice,
 	kafkabugs.AbortedFromTier:      exhibit.abortedFromTier,
 	kafkabugs.DuplicateDirectories: exhibit.duplicateDirectories,
+
+	kafkabugs.AddedSkipped:    func(x exhibit) bool { return x.skipsFirst() && x.cites(history.ShareAdded) },
+	kafkabugs.UnstoredSkipped: func(x exhibit) bool { return x.skipsFirst() && !x.cites(history.ShareAdded) },
+}
+
+func (x exhibit) skipsFirst() bool {
+	return x.is(KindShareSkipped, KindShareDropped) && x.has(BeforeStoredStart)
+}
+
+func (x exhibit) cites(step history.ShareStep) bool {
+	return x.operation(func(op *history.Operation) bool {
+		p, is := op.Payload().(*history.ShareStepOp)
+		return is && p.Step == step
+	})
 }
 
 func (x exhibit) dottedTopicFails() bool {

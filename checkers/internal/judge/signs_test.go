@@ -144,6 +144,14 @@ var signCases = []struct {
 		v.Facts.Cause = &f.ID
 		return v
 	}},
+	{"KAFKA-20742", "4.3.1", "4.4.0", func(s *signStory) judge.Violation {
+		s.observed = either(s, []judge.Circumstance{judge.BeforeStoredStart}, nil)
+		return s.violation(judge.KindShareSkipped, s.does(&history.ShareStepOp{Step: history.ShareAdded}))
+	}},
+	{"unstored-start", "4.4.0", "4.0.0", func(s *signStory) judge.Violation {
+		s.observed = []judge.Circumstance{judge.BeforeStoredStart}
+		return s.violation(judge.KindShareSkipped, s.does(&history.ShareStepOp{Step: either(s, history.ShareIdle, history.ShareAdded)}))
+	}},
 	{"KIP-966", "3.9.2", "", func(s *signStory) judge.Violation {
 		s.observed = []judge.Circumstance{judge.LedAfterPowerLoss}
 		return s.violation(either(s, judge.KindReadChanged, judge.KindDuplicate))

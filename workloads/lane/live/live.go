@@ -63,7 +63,7 @@ func (a *actor) Run(ctx context.Context) error {
 	for _, l := range a.lanes {
 		a.running.Go(func() {
 			c := &client{actor: a, name: l.Client}
-			defer c.hangUp()
+			defer c.HangUp()
 			a.turn.Lock()
 			defer a.turn.Unlock()
 			l.Run(c)
@@ -123,14 +123,15 @@ func (c *client) ask(node int32, req kmsg.Request, wait time.Duration) (kmsg.Res
 	if err == nil {
 		return resp, nil
 	}
-	c.hangUp() // a broker reads no other request from the connection before it has answered this one
+	c.HangUp() // a broker reads no other request from the connection before it has answered this one
 	if !sent {
 		err = lane.Unsent(err)
 	}
 	return nil, err
 }
 
-func (c *client) hangUp() {
+// HangUp closes the lane's connections, as the end of a process does. Simulated lanes cannot.
+func (c *client) HangUp() {
 	if c.conns != nil {
 		c.conns.Close()
 		c.conns = nil

@@ -105,6 +105,11 @@ var table = []row{
 	{"member-not-fenced", "stale-commit-accepted unknown-member-accepted joined-without-generation", Protocol, groups, groups | offsets, Ignored},
 	{"", "two-owners delivery-order", Protocol, groups, groups | offsets, Ignored},
 
+	{"share-skipped", "share-skipped share-dropped", Loss, copies, none, Ignored},
+	{"", "share-wrong share-returned", WrongData, copies, none, Ignored},
+	{"", "share-aborted", WrongData, copies | transactions, none, Ignored},
+	{"", "lock-broken", Protocol, none, none, Ignored},
+
 	{"records-lost", "key-forked incarnation-lost incarnation-forked not-from-zero", WrongData, copies, copies | lookups, Ignored},
 	{"records-duplicated", "key-duplicate", WrongData, copies | producers, copies, Ignored},
 	{"", "key-lost", Loss, copies, copies | lookups, Ignored},
@@ -123,7 +128,7 @@ var table = []row{
 	{"replica-stays-out", "isr-late left-out replica-missing", Outage, outage, outage, Ignored},
 	{"reader-stuck", "reader-stuck fetch-stuck", Outage, outage, lookups | outage, Ignored},
 	{"group-stuck", "group-stuck group-refused partition-unassigned", Outage, outage, groups | outage, Ignored},
-	{"", "move-stuck", Outage, outage, none, Ignored},
+	{"", "move-stuck share-stuck", Outage, outage, none, Ignored},
 
 	{"", "fatal-error unlisted-error groundless-error wrong-response", Protocol, byRequest, outage, Each},
 	{"", "coordinator-stale topic-stale state-invented", Protocol, byRequest, none, First},

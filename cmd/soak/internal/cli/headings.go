@@ -99,9 +99,9 @@ var helpSections = map[string][]section{
 var scenarioSections = []section{
 	under("general", "quick full takeover healthy mixed nightly"),
 	under("one kind of fault", "kill partition restart-all rolling disk last-replica stale-replica companions"),
-	under("groups and transactions", "groups transactions"),
+	under("groups and transactions", "groups share-groups transactions"),
 	under("Kafka operations", "upgrade reassign tiered log-dirs"),
-	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index max-timestamp late-copies tiered-aborts"),
+	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index max-timestamp late-copies tiered-aborts share-added share-idle"),
 }
 
 // item is a line of a list: a command, a flag or a scenario. written is its name as the list shows
