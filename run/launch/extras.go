@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -26,8 +27,11 @@ const tieredSwitch = "remote.log.storage.system.enable"
 const leastTiered = 40 * time.Second
 
 // tierLoading is how long a broker that has started may take to load the metadata of its remote
-// segments. A replica that has fallen behind the leader's disk cannot catch up before.
+// segments. Before, it cannot serve them, nor catch up if it has fallen behind the leader's disk.
 const tierLoading = 10 * time.Second
+
+// usualRead is how long the final read may make no progress, unless the profile says so.
+const usualRead = 5 * time.Second
 
 // useExtras comes after the scenario has lost the faults that the server cannot have.
 func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
@@ -48,6 +52,7 @@ func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
 		if s.called.InSync > 0 {
 			s.called.InSync += int64(tierLoading)
 		}
+		p.ReadTimeout = cmp.Or(p.ReadTimeout, usualRead) + tierLoading
 	}
 	profiles.UseExtras(p, used)
 	return run.RefuseOlder(*p, s.Release, used...)
