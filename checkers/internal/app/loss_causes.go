@@ -99,6 +99,8 @@ func (s *story) explainLoss(t *token) damage {
 		d.cause = s.whyBeyond(d, "")
 	case t.At.Topic == "" && s.endedWith(t) != nil:
 		d.cause, d.at = answersEarly, s.endedWith(t).Invoke
+	case len(restarts) == 0 && len(s.commits) == 0 && s.endedWith(t) != nil: // as in a share group
+		d.cause, d.at = neverAgain, s.endedWith(t).Invoke
 	case s.delayed(t) != nil:
 		if d.cause, d.at = skipsInOutage, s.delayed(t).Effective; s.storedOnly(t) {
 			d.cause = relaySkips
@@ -111,8 +113,6 @@ func (s *story) explainLoss(t *token) damage {
 		if d.cause, d.at = dropsInRebalance, s.rebalanceAround(t).Invoke; s.storedOnly(t) {
 			d.cause = neverSent
 		}
-	case len(restarts) == 0 && len(s.commits) == 0 && s.endedWith(t) != nil: // as in a share group
-		d.cause, d.at = neverAgain, s.endedWith(t).Invoke
 	default:
 		d.cause, d.unexplained = skipsInCalm, true
 		return d

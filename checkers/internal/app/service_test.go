@@ -98,6 +98,10 @@ func TestTheRemedyFitsTheEvidence(t *testing.T) {
 			s.crash(-1, 4)
 			s.out(next)
 		}},
+		{neverAgain, false, "is killed", func(s *trial, n int) { // still queued behind a held write
+			s.send(n-1, history.Failed, func(r *history.AppRequestOp) { r.Fate, r.Fault = history.FateDropped, 1 })
+			s.event(history.AppEventOp{Change: history.AppKilled, Boot: 1})
+		}},
 		{neverAgain, false, "is killed", func(s *trial, n int) {
 			s.send(n, history.Failed, held)
 			s.event(history.AppEventOp{Change: history.AppKilled, Boot: 1})
