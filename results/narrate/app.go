@@ -77,7 +77,9 @@ func appAdvice(a *history.App, r *checkers.Report) string {
 		return a.Advice
 	case slices.ContainsFunc(AllExcused(r), func(x Excused) bool { return x.Excuse == checkers.ExcuseFilter }):
 		return "if the application filters, give --sample a record that passes whatever its token is; else it drops records by itself"
-	case slices.ContainsFunc(a.Faults, func(f history.AppFault) bool { return f.Needed && f.ID == 0 && strings.HasPrefix(f.Name, "dependency-") }):
+	case slices.ContainsFunc(a.Faults, func(f history.AppFault) bool {
+		return f.Needed && f.ID == 0 && strings.HasPrefix(f.Name, "dependency-")
+	}):
 		return "name the server that gets its writes with --dependency; for a file, --faults sigkill,sigterm tests what can be tested"
 	}
 	return "see " + history.AppLog + " in the run's folder; --faults chooses other faults"
