@@ -86,7 +86,8 @@ func TestWhatAForeignServerCannotHave(t *testing.T) {
 	can := mine().Capabilities()
 	for kind, why := range can {
 		k := chaos.KindOf(kind)
-		if lacks := k.Shimmed || kind == chaos.DiskLoss || kind == chaos.BitRot || k.Release != chaos.SameRelease; lacks != (why != "") {
+		undeclared := slices.Contains([]string{chaos.DiskLoss, chaos.BitRot, chaos.LogDirFailure, chaos.RaiseFeatures}, kind)
+		if lacks := k.Shimmed || undeclared || k.Release != chaos.SameRelease; lacks != (why != "") {
 			t.Errorf("%s: %q", kind, why)
 		}
 	}
