@@ -17,7 +17,6 @@ type Facts struct {
 	Reads    []history.TopicPartition // that any boot has fetched
 	Writes   []string                 // topics to which it sent tokens
 	Groups   []string
-	TxnIDs   []string
 
 	Joins    int       // members that have completed their first join
 	Rejoined time.Time // when any member last took part in a rebalance
@@ -87,7 +86,6 @@ func (w *Watch) learn(c *conn, r *Request) {
 		f.Session = max(f.Session, millis(body.SessionTimeoutMillis))
 	case *kmsg.InitProducerIDRequest:
 		if body.TransactionalID != nil {
-			add(&f.TxnIDs, *body.TransactionalID)
 			f.TxnTimeout = max(f.TxnTimeout, millis(body.TransactionTimeoutMillis))
 		}
 	case *kmsg.FetchRequest:
