@@ -2,6 +2,7 @@ package metrics_test
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -32,7 +33,7 @@ func scraped(t *testing.T, e endpoint, fill func()) string {
 }
 
 var (
-	described = regexp.MustCompile(`(?m)^# HELP (soak_\w+) (.*)\n# TYPE .*\n\w+(.*)`)
+	described = regexp.MustCompile(`(?m)^# HELP (soak_\w+) .+\n# TYPE .*\n\w+(.*)`)
 	label     = regexp.MustCompile(`(\w+)="`)
 )
 
@@ -55,17 +56,19 @@ func TestManualListsTheMetrics(t *testing.T) {
 	fresh := &metrics.Campaign{Profile: "kafka"}
 	text += scraped(t, fresh, func() { fresh.RealProgress(&servers.Tally{}) })
 
-	table, listed := doctable.New("metric", "labels", "meaning"), map[string]bool{}
+	var entries []string
 	for _, m := range described.FindAllStringSubmatch(text, -1) {
-		if listed[m[1]] {
-			continue
-		}
-		listed[m[1]] = true
 		var labels []string
-		for _, l := range label.FindAllStringSubmatch(m[3], -1) {
-			labels = append(labels, doctable.Code(l[1]))
+		for _, l := range label.FindAllStringSubmatch(m[2], -1) {
+			labels = append(labels, l[1])
 		}
-		table.Row(doctable.Code(m[1]), strings.Join(labels, ", "), m[2])
+		entry := m[1]
+		if labels != nil {
+			entry += "{" + strings.Join(labels, ",") + "}"
+		}
+		if !slices.Contains(entries, entry) {
+			entries = append(entries, entry)
+		}
 	}
-	doctable.Check(t, "docs/recipes.md", "metrics", table.String())
+	doctable.Check(t, "docs/recipes.md", "metrics", doctable.Code(entries...)+"\n")
 }
