@@ -69,14 +69,17 @@ func (l *Leftover) Remove(ctx context.Context, to *connect.Cluster) error {
 	})
 }
 
-// Leftovers lists the topics, groups and open transactions of runs in a cluster, and finds out
-// which runs are dead. It changes nothing, and takes a few seconds if there are topics of another
-// machine's run. With ErrUnlisted it still returns what it has found.
+// Leftovers is [Rules.Leftovers] without rules.
+//
+// Deprecated: use Rules{}.Leftovers.
 func Leftovers(ctx context.Context, to *connect.Cluster) ([]Leftover, error) {
 	return Rules{}.Leftovers(ctx, to)
 }
 
-// Leftovers is the function of that name, for runs with the rules' prefix.
+// Leftovers lists the topics, groups and open transactions of runs in a cluster, and finds out
+// which runs are dead. It changes nothing, and takes a few seconds if there are topics of another
+// machine's run. With ErrUnlisted it still returns what it has found.
+// It looks for runs with the rules' prefix.
 func (r Rules) Leftovers(ctx context.Context, to *connect.Cluster) ([]Leftover, error) {
 	names := r.naming()
 	client, err := to.Client()

@@ -43,14 +43,19 @@ func copied(name string) bool {
 }
 
 // Others begins the names of the topics that a run creates and deletes all the time, where it is asked to.
+//
+// Deprecated: use [Topic.Scratch], which knows the rules' prefix.
 func Others(run string) string { return Prefix(run) + scratch }
 
-// Plan says what the run's topic is made like: as the cluster's defaults have it, or with the replicas and settings of a topic that exists.
+// Plan is [Rules.Plan] without rules.
+//
+// Deprecated: use Rules{}.Plan.
 func Plan(ctx context.Context, to *connect.Cluster, run, like string) (Topic, error) {
 	return Rules{}.Plan(ctx, to, run, like)
 }
 
-// Plan is the function of that name. The rules count more than the topic that it is made like.
+// Plan says what the run's topic is made like: as the cluster's defaults have it, or with the
+// replicas and settings of a topic that exists. The rules count more than that topic.
 func (r Rules) Plan(ctx context.Context, to *connect.Cluster, run, like string) (Topic, error) {
 	t := Topic{
 		Name: r.Names(run) + records, Run: run, Replicas: -1, Configs: map[string]string{}, prefix: r.Prefix,

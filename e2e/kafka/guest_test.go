@@ -41,7 +41,7 @@ func guest(t *testing.T, opts ...kfake.Opt) (*kfake.Cluster, *attached.Cluster, 
 	if err != nil {
 		t.Fatal(err)
 	}
-	topic, err := attached.Plan(t.Context(), to, guestRun, "")
+	topic, err := attached.Rules{}.Plan(t.Context(), to, guestRun, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -177,7 +177,7 @@ func TestATopicThatIsMadeLikeAnother(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	topic, err := attached.Plan(t.Context(), to, guestRun, "payments")
+	topic, err := attached.Rules{}.Plan(t.Context(), to, guestRun, "payments")
 	if err != nil {
 		t.Fatal(err)
 	}

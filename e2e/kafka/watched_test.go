@@ -65,7 +65,7 @@ func TestTopicsAreWatchedWhileABrokerIsBroken(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	topic, err := attached.Plan(t.Context(), to, "0123456789abcdee", "")
+	topic, err := attached.Rules{}.Plan(t.Context(), to, "0123456789abcdee", "")
 	if err != nil {
 		t.Fatal(err)
 	}
