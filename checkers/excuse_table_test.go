@@ -50,39 +50,17 @@ func TestASlowMachineExcusesOnlyLateness(t *testing.T) {
 	}
 }
 
-// One table has a row for each excuse. The other has one for all kinds with the same rulings.
 func TestManualListsTheExcuses(t *testing.T) {
-	excuses := doctable.New("excuse", "evidence", "place", "ends when")
-	var kinds []string
+	table := doctable.New("excuse", "evidence", "place", "ends when", "effect")
 	for _, e := range judge.ExcuseTable() {
-		excuses.Row(doctable.Code(e.Excuse), e.Means, e.Place, e.Until)
-		kinds = slices.Concat(kinds, e.Tolerated, e.Inconclusive)
-	}
-	type row struct{ tolerated, inconclusive string }
-	var rows []row
-	kindsOf := map[row][]string{}
-	for i, kind := range kinds {
-		if slices.Contains(kinds[:i], kind) {
-			continue
+		effect := "either"
+		switch {
+		case len(e.Inconclusive) == 0:
+			effect = "tolerated"
+		case len(e.Tolerated) == 0:
+			effect = "INCONCLUSIVE"
 		}
-		var tolerated, inconclusive []Excuse
-		for _, e := range judge.ExcuseTable() {
-			if slices.Contains(e.Tolerated, kind) {
-				tolerated = append(tolerated, e.Excuse)
-			}
-			if slices.Contains(e.Inconclusive, kind) {
-				inconclusive = append(inconclusive, e.Excuse)
-			}
-		}
-		r := row{doctable.Code(tolerated...), doctable.Code(inconclusive...)}
-		if kindsOf[r] == nil {
-			rows = append(rows, r)
-		}
-		kindsOf[r] = append(kindsOf[r], kind)
+		table.Row(doctable.Code(e.Excuse), e.Means, e.Place, e.Until, effect)
 	}
-	rulings := doctable.New("kinds of anomaly", "tolerated with", "INCONCLUSIVE with")
-	for _, r := range rows {
-		rulings.Row(doctable.Code(kindsOf[r]...), r.tolerated, r.inconclusive)
-	}
-	doctable.Check(t, manualPage, "excuses", excuses.String()+"\n"+rulings.String())
+	doctable.Check(t, manualPage, "excuses", table.String())
 }

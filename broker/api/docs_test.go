@@ -2,7 +2,6 @@ package api
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -15,11 +14,10 @@ import (
 func TestManualListsTheRequests(t *testing.T) {
 	const page, block = "docs/broker.md", "requests"
 	notes := doctable.ReadNotes(t, page, block)
-	table := doctable.New("key", "request", "versions", "notes")
+	table := doctable.New("request", "versions", "notes")
 	for _, v := range Versions {
-		key := strconv.Itoa(int(v.Key))
 		name := strings.Replace(kmsg.NameForKey(v.Key), "ProducerID", "ProducerId", 1) // as Kafka writes it
-		table.Row(key, name, fmt.Sprintf("%d–%d", v.Min, v.Max), notes[key]["notes"])
+		table.Row(name, fmt.Sprintf("%d–%d", v.Min, v.Max), notes[name]["notes"])
 	}
 	doctable.Check(t, page, block, table.String())
 }

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -11,7 +10,6 @@ import (
 
 	"soak/internal/doctable"
 	"soak/internal/yamlfile"
-	"soak/workloads/gen"
 )
 
 const manualPage = "docs/scenarios.md"
@@ -26,19 +24,16 @@ func TestManualListsTheBuiltInScenarios(t *testing.T) {
 		return time
 	}
 	notes := doctable.ReadNotes(t, manualPage, "scenarios")
-	table := doctable.New("scenario", "time", "what happens", "kinds of fault", "faults to confirm")
+	table := doctable.New("scenario", "time", "what happens")
 	for _, name := range Names() {
-		s := builtIn(t, name)
-		table.Row(doctable.Code(name), measured(notes, name), s.Description, strconv.Itoa(len(s.FaultKinds())), strconv.Itoa(s.Minimums.Faults))
+		table.Row(doctable.Code(name), measured(notes, name), builtIn(t, name).Description)
 	}
 	doctable.Check(t, manualPage, "scenarios", table.String())
 
 	notes = doctable.ReadNotes(t, manualPage, "scenarios for profiles")
-	table = doctable.New("scenario", "time", "what happens", "faults", "nodes", "dedicated controllers", "see")
+	table = doctable.New("scenario", "time", "what happens", "see")
 	for _, name := range Foreign() {
-		s := builtIn(t, name).OneByOne(false)
-		table.Row(doctable.Code(name), measured(notes, name), s.Description, strconv.Itoa(len(s.Faults)),
-			strconv.Itoa(s.Nodes), strconv.Itoa(s.Controllers), notes[doctable.Code(name)]["see"])
+		table.Row(doctable.Code(name), measured(notes, name), builtIn(t, name).Description, notes[doctable.Code(name)]["see"])
 	}
 	doctable.Check(t, manualPage, "scenarios for profiles", table.String())
 }
@@ -77,17 +72,19 @@ func TestManualListsTheFields(t *testing.T) {
 // withoutTable are the objects that the manual describes in other ways.
 var withoutTable = []string{"sim", "left_out"}
 
+// withBounds are the objects whose bounds shape a scenario. The bounds of the others only catch
+// mistakes, and the error names them.
+var withBounds = []string{"scenario", "topics"}
+
 // derived replaces the defaults and bounds that follow from other fields, or that a later check
 // narrows.
 var derived = map[string]struct{ byDefault, bounds string }{
-	"scenario.name":                 {byDefault: "the file's name"},
-	"scenario.session_timeout":      {byDefault: "half the interval"},
-	"topics.replication":            {"`nodes`", "1 to `nodes`"},
-	"topics.min_insync_replicas":    {bounds: "1 to `replication`"},
-	"workloads.produce.value_bytes": {bounds: readable(fmt.Sprint(gen.HeaderSize)) + " to " + readable(fmt.Sprint(gen.MaxSent))},
-	"workloads.offsets.roaming":     {"a twelfth", "0 to `groups`"},
-	"sim.slow_node":                 {bounds: "0 to `nodes`"},
-	"minimums.intervals":            {byDefault: "the scenario's"},
+	"scenario.name":              {byDefault: "the file's name"},
+	"scenario.session_timeout":   {byDefault: "half the interval"},
+	"topics.replication":         {"`nodes`", "1 to `nodes`"},
+	"topics.min_insync_replicas": {bounds: "1 to `replication`"},
+	"workloads.offsets.roaming":  {byDefault: "a twelfth"},
+	"minimums.intervals":         {byDefault: "the scenario's"},
 }
 
 func TestManualListsTheSimSettings(t *testing.T) {
@@ -98,13 +95,20 @@ func TestManualListsTheSimSettings(t *testing.T) {
 func checkFieldTable(t *testing.T, page, path string, fields []yamlfile.Field) {
 	block := "fields of " + path
 	notes := doctable.ReadNotes(t, page, block)
-	table := doctable.New("field", "default", "bounds", "meaning")
+	columns := func(cells ...string) []string {
+		if slices.Contains(withBounds, path) {
+			return cells
+		}
+		return slices.Delete(cells, 2, 3)
+	}
+	table := doctable.New(columns("field", "default", "bounds", "meaning")...)
 	for _, f := range fields {
 		row, d := notes[doctable.Code(f.Name)], derived[path+"."+f.Name]
 		if row["meaning"] == "" {
 			t.Errorf("%s, %s: after make docs, write the meaning of %s into its row", page, block, f.Name)
 		}
-		table.Row(doctable.Code(f.Name), cmp.Or(d.byDefault, defaultOf(f, row["default"])), cmp.Or(d.bounds, boundsOf(f)), row["meaning"])
+		byDefault := cmp.Or(d.byDefault, defaultOf(f, row["default"]))
+		table.Row(columns(doctable.Code(f.Name), byDefault, cmp.Or(d.bounds, boundsOf(f)), row["meaning"])...)
 	}
 	doctable.Check(t, page, block, table.String())
 }

@@ -38,6 +38,9 @@ func TestManualListsTheReasons(t *testing.T) {
 	}
 	page := doctable.New("error", "requests", "reason")
 	for _, r := range table() {
+		if r.means == "not judged" {
+			continue
+		}
 		var errors, names []string
 		for _, e := range r.codes {
 			errors = append(errors, codeName(e.Code))
