@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"strings"
 	"testing"
 
 	"soak/internal/doctable"
@@ -34,7 +35,7 @@ func TestManualListsTheKindsOfFault(t *testing.T) {
 	for name, kinds := range families {
 		block := "faults of " + name
 		notes := doctable.ReadNotes(t, page, block)
-		table := doctable.New("kind", "required", "optional", "effect", "confirmed when")
+		table := doctable.New("kind", "fields", "effect", "confirmed when")
 		for _, k := range kinds {
 			var required, optional []string
 			for _, f := range k.Fields {
@@ -51,7 +52,11 @@ func TestManualListsTheKindsOfFault(t *testing.T) {
 			if row["effect"] == "" || row["confirmed when"] == "" {
 				t.Errorf("%s: after make docs, write the effect and the evidence of %s into its row", page, k.Name)
 			}
-			table.Row(doctable.Code(k.Name), doctable.Code(required...), doctable.Code(optional...), row["effect"], row["confirmed when"])
+			fields := doctable.Code(required...)
+			if optional != nil {
+				fields = strings.TrimSpace(fields + " [" + doctable.Code(optional...) + "]")
+			}
+			table.Row(doctable.Code(k.Name), fields, row["effect"], row["confirmed when"])
 		}
 		doctable.Check(t, page, block, table.String())
 	}

@@ -30,13 +30,13 @@ func TestManualSaysWhereEachCheckerApplies(t *testing.T) {
 		{{}, {}},
 	}
 	notes := doctable.ReadNotes(t, manualPage, "checkers")
-	table := doctable.New(append([]string{"checker", "guarantee"}, columns...)...)
+	table := doctable.New(append([]string{"checker"}, columns...)...)
 	for _, e := range inOrderOfSections(t) {
 		name := fmt.Sprintf("[`%s`](#%[1]s)", e.ID)
 		if e.Live {
 			name += " *live*"
 		}
-		cells := []string{name, e.Short}
+		cells := []string{name}
 		for i, runs := range targets {
 			cell := "no"
 			if e.Family == "shares" && !runs[0].Outside() { // the reference broker has no share groups

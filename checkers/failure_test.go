@@ -130,11 +130,11 @@ func TestManualNamesTheFailures(t *testing.T) {
 			}
 		}
 	}
-	table := doctable.New("failure", "kinds of its root")
+	var names []string
 	for _, name := range slices.Sorted(maps.Keys(kinds)) {
 		if !slices.Equal(kinds[name], []string{name}) {
-			table.Row(doctable.Code(name), doctable.Code(kinds[name]...))
+			names = append(names, name)
 		}
 	}
-	doctable.Check(t, manualPage, "failures", table.String())
+	doctable.Check(t, manualPage, "failures", doctable.Code(names...)+"\n")
 }

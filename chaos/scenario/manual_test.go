@@ -31,9 +31,9 @@ func TestManualListsTheBuiltInScenarios(t *testing.T) {
 	doctable.Check(t, manualPage, "scenarios", table.String())
 
 	notes = doctable.ReadNotes(t, manualPage, "scenarios for profiles")
-	table = doctable.New("scenario", "time", "what happens", "see")
+	table = doctable.New("scenario", "time", "see")
 	for _, name := range Foreign() {
-		table.Row(doctable.Code(name), measured(notes, name), builtIn(t, name).Description, notes[doctable.Code(name)]["see"])
+		table.Row(doctable.Code(name), measured(notes, name), notes[doctable.Code(name)]["see"])
 	}
 	doctable.Check(t, manualPage, "scenarios for profiles", table.String())
 }

@@ -68,14 +68,10 @@ func (b Bug) releases() string {
 
 func TestManualListsTheBugs(t *testing.T) {
 	const page = "docs/kafka-bugs.md"
-	bugs := doctable.New("bug", "what happens", "releases", "sign", "left out")
+	bugs := doctable.New("bug", "what happens", "releases", "sign")
 	runs, notes := doctable.New("bug", "scenario", "found in", "control"), doctable.ReadNotes(t, page, "reproductions")
 	for _, b := range table {
-		var triggers []string
-		for _, trigger := range b.Triggers {
-			triggers = append(triggers, string(trigger))
-		}
-		bugs.Row(b.ID, b.What, b.releases(), string(b.Sign), strings.Join(triggers, "; "))
+		bugs.Row(b.ID, b.What, b.releases(), string(b.Sign))
 		scenario := "none"
 		if b.scenario != "" {
 			scenario = doctable.Code(b.scenario)

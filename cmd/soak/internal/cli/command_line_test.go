@@ -2,31 +2,11 @@ package cli
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
-
-	"soak/internal/doctable"
 )
-
-// The table says what the help says. Its column "see" is written on the page.
-func TestManualListsTheCommands(t *testing.T) {
-	const page, block = "docs/command-line.md", "commands"
-	root := (&env{}).commands()
-	notes := doctable.ReadNotes(t, page, block)
-	table := doctable.New("command", "what it does", "see")
-	for _, s := range helpSections[root.CommandPath()] {
-		for _, c := range commandsOf(root, s.names) {
-			name := doctable.Code(strings.TrimPrefix(c.CommandPath(), "soak "))
-			table.Row(name, codeInHelp.ReplaceAllString(c.Short, "`$0`"), notes[name]["see"])
-		}
-	}
-	doctable.Check(t, page, block, table.String())
-}
-
-var codeInHelp = regexp.MustCompile(`((soak )?(run|broker) )?--[a-z][a-z-]*|-d\b`)
 
 // commandsOf gives the commands of these names. A group is replaced by the commands in it.
 func commandsOf(parent *cobra.Command, wanted []string) (list []*cobra.Command) {
