@@ -100,7 +100,7 @@ func startPostgres() (*postgres, error) {
 	}
 	stopPostgres = func() {
 		input.Close()
-		cmd.Wait()
+		_ = cmd.Wait() // the tests are over
 		os.RemoveAll(cmd.Dir)
 	}
 	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(250 * time.Millisecond) {

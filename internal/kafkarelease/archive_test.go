@@ -18,8 +18,8 @@ func tarOf(entries ...tar.Header) []byte {
 	var b bytes.Buffer
 	w := tar.NewWriter(&b)
 	for _, e := range entries {
-		w.WriteHeader(&e)
-		w.Write(make([]byte, e.Size))
+		_ = w.WriteHeader(&e)
+		_, _ = w.Write(make([]byte, e.Size))
 	}
 	w.Close()
 	return b.Bytes()
@@ -28,7 +28,7 @@ func tarOf(entries ...tar.Header) []byte {
 func zipped(plain []byte) []byte {
 	var b bytes.Buffer
 	w := gzip.NewWriter(&b)
-	w.Write(plain)
+	_, _ = w.Write(plain)
 	w.Close()
 	return b.Bytes()
 }

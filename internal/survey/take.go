@@ -99,7 +99,7 @@ func (s *Survey) askEachBroker(ctx context.Context, from Source) {
 			return nil
 		})
 	}
-	all.Wait()
+	_ = all.Wait() // the errors are in errs
 	for i, list := range lists {
 		s.failed(fmt.Sprintf("the settings of broker %d", s.Brokers[i].ID), errs[i])
 		s.Hidden = s.Hidden || errors.Is(errs[i], kerr.ClusterAuthorizationFailed)

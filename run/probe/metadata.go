@@ -166,7 +166,7 @@ func (p *prober) askForMissing() (missing map[int16]string, auto string) {
 		jobs = append(jobs, func() {
 			req := metadataOf(name)
 			req.AllowAutoTopicCreation = c == autoCreation
-			p.begin(c, version).metadata(req) // the later check meets the same failure
+			_, _ = p.begin(c, version).metadata(req) // the later check meets the same failure
 		})
 	}
 	best, _ := p.begin(check{}, anyVersion).choose(kmsg.Metadata)

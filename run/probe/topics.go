@@ -281,7 +281,7 @@ func (t *trial) delete(name string) error {
 
 func (p *prober) checkDeletingNothing() {
 	c := check{area: Delete, name: "a missing topic", key: kmsg.DeleteTopics, aside: true, kafka: "UNKNOWN_TOPIC_OR_PARTITION"}
-	p.attempt(c, anyVersion, func(t *trial) error {
+	_ = p.attempt(c, anyVersion, func(t *trial) error { // it records the result
 		return refusedWith(t.delete(p.missingTopic()), "it acknowledges the deletion", kerr.UnknownTopicOrPartition)
 	})
 }

@@ -28,7 +28,7 @@ func exchange(req kmsg.Request, response []byte) (sent, got []byte) {
 	w := &wire{responses: bytes.NewReader(response)}
 	c := &conn{Conn: w, table: Of([]int32{0, 1, 7001})}
 	for part := range slices.Chunk(framed(req), 3) {
-		c.Write(part)
+		_, _ = c.Write(part) // the caller checks what was sent
 	}
 	got, _ = io.ReadAll(c)
 	return w.sent.Bytes(), got

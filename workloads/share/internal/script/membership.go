@@ -43,7 +43,7 @@ func (c client) keepMembership(m *membership) {
 	var next int64
 	for ; c.going(); c.Sleep(poll) {
 		for ; len(m.left) > 0; m.left = m.left[1:] {
-			c.heartbeat(k, m.left[0], leaving)
+			c.leave(k, m.left[0])
 		}
 		if id := m.id; id != "" && (m.epoch == 0 || c.Now() >= next) {
 			resp, err := c.heartbeat(k, id, m.epoch)
@@ -57,7 +57,7 @@ func (c client) keepMembership(m *membership) {
 	}
 	for _, id := range append(m.left, m.id) {
 		if id != "" {
-			c.heartbeat(k, id, leaving)
+			c.leave(k, id)
 		}
 	}
 }
@@ -93,12 +93,15 @@ func (c client) heartbeat(k *varied.Coordinator, id string, epoch int32) (*kmsg.
 	return resp, err
 }
 
+// leave tries once. If that fails, the member's session expires.
+func (c client) leave(k *varied.Coordinator, id string) { _, _ = c.heartbeat(k, id, leaving) }
+
 // dismissDead spares the end of the run the wait for sessions, by default 45 s.
 func (c client) dismissDead() {
 	const recent = 3 // earlier ones have expired
 	k := &varied.Coordinator{Key: c.name}
 	for _, id := range c.dead[max(0, len(c.dead)-recent):] {
-		c.heartbeat(k, id, leaving)
+		c.leave(k, id)
 	}
 }
 
