@@ -5,11 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 release=${1:-2cf6c3bc} # 0.4.0
-git cat-file -e "$release^{commit}" 2>/dev/null || git fetch -q --unshallow || {
-  echo "error: the release $release is not in this clone" >&2
-  echo "hint: clone with the whole history" >&2
-  exit 2
-}
+tools/need-commit.sh "$release"
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

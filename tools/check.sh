@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The checks of CI: all, or those that are named. It installs nothing.
+# The checks of CI: all, or those that are named. It installs nothing outside this folder.
 # usage: tools/check.sh [STEP...]
 #
 # Named steps run one after the other. The whole check follows the plan below, which is made for two

@@ -53,9 +53,13 @@ race_packages() { go list ./... | grep -E "$concurrent"; }
 step_build() { compile ./... && CGO_ENABLED=0 thrifty go build -o "$work/" ./cmd/soak ./cmd/broker; }
 step_compile() { compile -race $(race_packages) ./cmd/soak && each_module compile ./...; }
 
+# gofmt and staticcheck check all files, golangci-lint the new lines.
 step_lint() {
+  local code=0
   ! gofmt -l . | grep . || { echo "error: not formatted; run gofmt -w ." >&2; return 1; }
-  thrifty go build -C tools -o "$work/" honnef.co/go/tools/cmd/staticcheck && each_module thrifty "$work/staticcheck" ./...
+  thrifty go build -C tools -o "$work/" honnef.co/go/tools/cmd/staticcheck && each_module thrifty "$work/staticcheck" ./... || code=1
+  tools/golangci-lint.sh version && each_module thrifty "$PWD/tools/golangci-lint.sh" run ./... || code=1
+  return "$code"
 }
 
 step_vet() {
