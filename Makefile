@@ -108,7 +108,11 @@ race: ## the race detector on the concurrent packages and on one real run
 check: ## all that CI runs (nearly an hour on two cores)
 	tools/check.sh
 
-lint: ## gofmt and staticcheck
+.PHONY: precheck
+precheck: ## before a pull request: format, vet, lint and test the changed packages; test docs, architecture and API list (a few minutes; BASE=origin/main)
+	tools/precheck.sh $(BASE)
+
+lint: ## gofmt and staticcheck on all files, golangci-lint on new lines
 	tools/check.sh $@
 
 vet: ## go vet, here and for linux/arm64 and darwin/arm64
