@@ -1,6 +1,7 @@
 package checkers
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 
@@ -18,15 +19,23 @@ var inMemoryUpTo int64 = smallFolder
 
 // storageFor says where the records of a folder wait; nil if in memory.
 func storageFor(dir string, limit int64) *index.Storage {
-	var size int64
-	for _, name := range []string{history.EventsFile, history.HistoryFile} {
-		info, err := os.Stat(filepath.Join(dir, name))
-		if err == nil {
-			size += info.Size()
-		}
-		if err != nil || size > limit { // the size of a compressed file says little
-			return &index.Storage{Dirs: []string{dir, os.TempDir()}}
-		}
+	// Compressed operations are packs, whose size says little.
+	if info, err := os.Stat(filepath.Join(dir, history.HistoryFile)); err == nil && eventsFit(dir, limit-info.Size()) {
+		return nil
 	}
-	return nil
+	return &index.Storage{Dirs: []string{dir, os.TempDir()}}
+}
+
+// eventsFit reports whether the events have at most so many bytes without compression.
+func eventsFit(dir string, room int64) bool {
+	if info, err := os.Stat(filepath.Join(dir, history.EventsFile)); err == nil {
+		return info.Size() <= room
+	}
+	_, err := history.ReadLines(dir, history.EventsFile, func(line []byte) error {
+		if room -= int64(len(line) + 1); room < 0 {
+			return errors.New("too many events")
+		}
+		return nil
+	})
+	return err == nil && room >= 0
 }

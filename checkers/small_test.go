@@ -29,3 +29,22 @@ func TestOnlyASmallPlainFolderIsJudgedInMemory(t *testing.T) {
 		}
 	}
 }
+
+func TestCompressedEventsCountWithTheirPlainSize(t *testing.T) {
+	dir := t.TempDir()
+	rec, err := history.NewLeanRecorder(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e := history.Event{Node: 1, Boot: 1, Seq: 1, Body: &history.Started{}}
+	for range 1000 {
+		rec.Event(e)
+	}
+	if err := rec.Close(); err != nil {
+		t.Fatal(err)
+	}
+	plain := int64(1000 * (len(history.AppendEvent(nil, &e)) + 1))
+	if storageFor(dir, plain) != nil || storageFor(dir, plain-1) == nil {
+		t.Errorf("the limit does not lie at the %d plain bytes", plain)
+	}
+}

@@ -315,7 +315,7 @@ var errPack = errors.New("its columns do not fit together")
 func unpack(line []byte, take func(*Operation) error) error {
 	k := newPacker()
 	k.reads = true
-	if err := unmarshal(line, &k.pack); err != nil {
+	if err := quickjson.Unmarshal(line, &k.pack); err != nil {
 		return fmt.Errorf("reading a pack of operations: %w", err)
 	}
 	for i, kind := range k.Kinds {

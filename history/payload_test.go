@@ -34,9 +34,9 @@ func TestPayloadsKeepTheirFieldsAndTheirPlace(t *testing.T) {
 	registerCommits(t)
 	sent := &Operation{ID: "p1", Outcome: OK, Produce: &ProduceOp{Topic: "t", Count: 1, Offsets: []int64{7}}}
 	want := []*Operation{sent, {ID: "c1", Outcome: OK, Tagged: Tag(&commitOp{AutoCreateOp{Topic: "t"}, 1 << 60})}, sent}
-	for _, packed := range []bool{false, true} {
+	for packed, f := range map[bool]form{false: plainForm, true: packedForm} {
 		dir := t.TempDir()
-		r, err := newRecorder(dir, packed)
+		r, err := newRecorder(dir, f)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -62,16 +62,6 @@ func quickOperation(line []byte) *Operation {
 	return op
 }
 
-// unmarshal is json.Unmarshal for a struct that is zero.
-func unmarshal[T any](line []byte, to *T) error {
-	v, r := reflect.ValueOf(to).Elem(), quickjson.NewReader(line)
-	if r.Object(quickjson.FieldsOf(v.Type()), v); r.Close() {
-		return nil
-	}
-	v.SetZero()
-	return json.Unmarshal(line, to)
-}
-
 // quickEvent reads an event as AppendEvent or AppendLogLine wrote it. The bool is false for other
 // lines.
 func quickEvent(line []byte) (e Event, ok bool) {

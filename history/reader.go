@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
+
+	"soak/history/internal/quickjson"
 )
 
 // maxLine bounds a line's length in bytes. The longest that Soak writes, a piece of the drain of one-byte
@@ -90,7 +92,7 @@ func (e *handlerError) Error() string { return e.err.Error() }
 
 func parse[T any](line []byte) (*T, error) {
 	v := new(T)
-	if err := unmarshal(line, v); err != nil {
+	if err := quickjson.Unmarshal(line, v); err != nil {
 		return nil, err
 	}
 	if c, ok := any(v).(interface{ check() error }); ok {

@@ -37,33 +37,57 @@ type Recorder struct {
 	traffic     atomic.Pointer[lines] // nil before its first line
 	trafficOnce sync.Once
 	dir         string
-	packed      bool
+	form        form
+}
+
+// form says which files are compressed.
+type form int
+
+const (
+	plainForm  form = iota // none
+	leanForm               // events and traffic, with little effort
+	packedForm             // all but the faults
+)
+
+// level is how hard a file is compressed; 0: not at all.
+func (f form) level(name string) zstd.EncoderLevel {
+	switch {
+	case f == packedForm && name != FaultsFile:
+		return zstd.SpeedBetterCompression
+	case f == leanForm && (name == EventsFile || name == TrafficFile):
+		return zstd.SpeedFastest
+	}
+	return 0
 }
 
 // NewRecorder creates the four files in dir, which it creates if need be. A file that is there already is
 // an error that wraps fs.ErrExist: a run is never written over.
-func NewRecorder(dir string) (*Recorder, error) { return newRecorder(dir, false) }
+func NewRecorder(dir string) (*Recorder, error) { return newRecorder(dir, plainForm) }
+
+// NewLeanRecorder is NewRecorder with compressed events and traffic (zstd). The folder's format
+// is the same.
+func NewLeanRecorder(dir string) (*Recorder, error) { return newRecorder(dir, leanForm) }
 
 // NewPackedRecorder is NewRecorder for long runs: all but the faults is compressed (zstd), and ordinary operations share lines. The folder is then of
 // FormatVersion, otherwise of PlainFormat.
-func NewPackedRecorder(dir string) (*Recorder, error) { return newRecorder(dir, true) }
+func NewPackedRecorder(dir string) (*Recorder, error) { return newRecorder(dir, packedForm) }
 
-func newRecorder(dir string, packed bool) (*Recorder, error) {
+func newRecorder(dir string, form form) (*Recorder, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, fmt.Errorf("creating the run folder: %w", err)
 	}
-	r := &Recorder{dir: dir, packed: packed}
+	r := &Recorder{dir: dir, form: form}
 	for _, f := range []struct {
 		name string
 		to   **lines
 	}{{EventsFile, &r.events}, {HistoryFile, &r.operations}, {FaultsFile, &r.faults}, {MetricsFile, &r.metrics}} {
-		l, err := newLines(filepath.Join(dir, f.name), packed && f.name != FaultsFile)
+		l, err := newLines(filepath.Join(dir, f.name), form.level(f.name))
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("creating the run's history: %w", err), r.Close())
 		}
 		*f.to = l
 	}
-	if packed {
+	if form == packedForm {
 		r.operations.pack = newPacker()
 	}
 	return r, nil
@@ -99,7 +123,7 @@ func (r *Recorder) Traffic(line []byte) {
 }
 
 func (r *Recorder) openTraffic() {
-	l, err := newLines(filepath.Join(r.dir, TrafficFile), r.packed)
+	l, err := newLines(filepath.Join(r.dir, TrafficFile), r.form.level(TrafficFile))
 	if err != nil {
 		l = &lines{err: &writeError{TrafficFile, err}, closed: true}
 	}
@@ -163,7 +187,8 @@ type lines struct {
 // window is how far back the compression looks for what it has seen. A second of a busy run is far smaller, and more costs memory for little.
 const window = 1 << 20
 
-func newLines(path string, compressed bool) (*lines, error) {
+func newLines(path string, level zstd.EncoderLevel) (*lines, error) {
+	compressed := level != 0
 	if compressed {
 		path += Compressed
 	}
@@ -176,7 +201,7 @@ func newLines(path string, compressed bool) (*lines, error) {
 		l.w = bufio.NewWriterSize(file, 256<<10)
 		return l, nil
 	}
-	l.zip, err = zstd.NewWriter(file, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(window), zstd.WithEncoderLevel(zstd.SpeedBetterCompression))
+	l.zip, err = zstd.NewWriter(file, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(window), zstd.WithEncoderLevel(level))
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
 	}

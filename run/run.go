@@ -131,6 +131,8 @@ func (r *Run) Create(parent string) (err error) {
 	open := history.NewRecorder
 	if r.Desc.Format == history.FormatVersion {
 		open = history.NewPackedRecorder
+	} else if r.o.Lean {
+		open = history.NewLeanRecorder
 	}
 	dir, err := filepath.Abs(r.Folder.Path())
 	if err == nil {

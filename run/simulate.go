@@ -24,7 +24,7 @@ func (r *Run) simulate(ctx context.Context, h Hooks) error {
 		return err
 	}
 	nodes := r.Desc.Nodes
-	if r.o.Packed {
+	if r.o.Packed || r.o.Lean && r.o.Server == nil {
 		nodes = 0 // simulated nodes say nothing but events
 	}
 	logs, err := newNodeLogs(r.Folder.Logs(), nodes)

@@ -7,7 +7,6 @@
 package traffic
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/history/internal/quickjson"
 )
 
 // Record is one line of history.TrafficFile. One of its fields is set.
@@ -218,7 +218,7 @@ type Clock struct {
 
 // Line is the record in JSON.
 func (r *Record) Line() []byte {
-	line, err := json.Marshal(r)
+	line, err := quickjson.Marshal(r)
 	if err != nil { // it has only fields that JSON can encode
 		panic(fmt.Sprintf("traffic: encoding a record: %v", err))
 	}
@@ -230,7 +230,7 @@ func (r *Record) Line() []byte {
 func Read(dir string, visit func(*Record)) (whole bool, err error) {
 	notes, err := history.ReadLines(dir, history.TrafficFile, func(line []byte) error {
 		r := new(Record)
-		if err := json.Unmarshal(line, r); err != nil {
+		if err := quickjson.Unmarshal(line, r); err != nil {
 			return err
 		}
 		if *r == (Record{}) {

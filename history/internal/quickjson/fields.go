@@ -47,6 +47,9 @@ type shape struct {
 	fields *Fields      // of a struct
 }
 
+// spelled is the kind of an integer that is written as a text of its own, such as a name.
+const spelled = reflect.UnsafePointer
+
 var learnt sync.Map // reflect.Type → *Fields
 
 // FieldsOf reads the tags of a struct type, once.
@@ -105,7 +108,7 @@ func fieldsOf(t reflect.Type, outer []reflect.Type) *Fields {
 func tagged(index int, tag string, s shape) field {
 	words := strings.Split(tag, ",")
 	has := func(option string) bool { return slices.Contains(words[1:], option) }
-	if has("string") && s.bits == 0 {
+	if has("string") && s.bits == 0 || s.kind == spelled && len(words) > 1 {
 		s = shape{}
 	}
 	return field{
@@ -115,6 +118,9 @@ func tagged(index int, tag string, s shape) field {
 }
 
 func shapeOf(t reflect.Type, outer []reflect.Type) shape {
+	if t.Kind() == reflect.Int16 && spells(t) {
+		return shape{kind: spelled}
+	}
 	if special(t) {
 		return shape{}
 	}
@@ -147,6 +153,13 @@ func special(t reflect.Type) bool {
 		reflect.TypeFor[encoding.TextMarshaler](), reflect.TypeFor[encoding.TextUnmarshaler](),
 		reflect.TypeFor[interface{ IsZero() bool }](),
 	}, reflect.PointerTo(t).Implements)
+}
+
+// spells reports whether encoding/json writes and reads a type as its text.
+func spells(t reflect.Type) bool {
+	p := reflect.PointerTo(t)
+	return t.Implements(reflect.TypeFor[encoding.TextMarshaler]()) && p.Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) &&
+		!p.Implements(reflect.TypeFor[json.Marshaler]()) && !p.Implements(reflect.TypeFor[json.Unmarshaler]())
 }
 
 // in finds the field in its struct.

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"math"
 	"reflect"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,6 +32,18 @@ type record struct {
 	Zero    Place     `json:"zero,omitzero"`
 	Never   Place     `json:"never,omitempty"`
 	Next    *Place    `json:"next,omitempty"`
+	Level   level     `json:"level"`
+}
+
+// level is written by its name.
+type level int16
+
+func (l level) MarshalText() ([]byte, error) { return []byte("L" + strconv.Itoa(int(l))), nil }
+
+func (l *level) UnmarshalText(text []byte) error {
+	n, err := strconv.ParseInt(strings.TrimPrefix(string(text), "L"), 10, 16)
+	*l = level(n)
+	return err
 }
 
 // measured has the shape that is only read, too.
@@ -79,7 +93,7 @@ func TestItWritesWhatEncodingJSONWrites(t *testing.T) {
 
 const ordinary = `{"record":{"first":-7,"topic":"a<b","number":32767,"hash":"18446744073709551615","small":4294967295,` +
 	`"done":true,"offsets":[0,1,2,3,4,5,6,-7,9223372036854775807],"groups":[[1,-2],[],null],"names":["x",""],` +
-	`"places":[{"topic":"t"},{}],"zero":{"number":1},"never":{},"next":{"topic":"n"}},"cores":1.5e-3}`
+	`"places":[{"topic":"t"},{}],"zero":{"number":1},"never":{},"next":{"topic":"n"},"level":"L3"},"cores":1.5e-3}`
 
 func TestALineWithOneChangeIsReadAlikeOrNotAtAll(t *testing.T) {
 	if !agrees[measured](t, []byte(ordinary)) {

@@ -2,6 +2,7 @@ package quickjson
 
 import (
 	"bytes"
+	"encoding"
 	"encoding/json"
 	"reflect"
 	"strconv"
@@ -35,6 +36,16 @@ func (r *Reader) Close() bool {
 	r.line = nil
 	readers.Put(r)
 	return whole
+}
+
+// Unmarshal is json.Unmarshal for a struct that is zero.
+func Unmarshal[T any](line []byte, to *T) error {
+	v, r := reflect.ValueOf(to).Elem(), NewReader(line)
+	if r.Object(FieldsOf(v.Type()), v); r.Close() {
+		return nil
+	}
+	v.SetZero()
+	return json.Unmarshal(line, to)
 }
 
 // Fail gives the line up.
@@ -120,6 +131,10 @@ func (r *Reader) value(s *shape, v reflect.Value) {
 		}
 	case reflect.Float64:
 		v.SetFloat(r.float())
+	case spelled:
+		if v.Addr().Interface().(encoding.TextUnmarshaler).UnmarshalText(r.Text()) != nil {
+			r.Fail()
+		}
 	case reflect.Struct:
 		r.Object(s.fields, v)
 	case reflect.Pointer:
@@ -236,7 +251,7 @@ func (r *Reader) guessLength(elem *shape) int {
 	rest, _, _ := bytes.Cut(r.line[r.at:], []byte{']'})
 	switch {
 	case elem.kind == reflect.Struct:
-		return min(most, bytes.Count(rest, []byte{'{'}))
+		return min(most, bytes.Count(rest, []byte("},{"))+1)
 	case elem.bits > 0:
 		return min(most, bytes.Count(rest, []byte{','})+1)
 	}

@@ -2,6 +2,7 @@ package quickjson
 
 import (
 	"bytes"
+	"encoding"
 	"encoding/json"
 	"reflect"
 	"strconv"
@@ -13,6 +14,16 @@ type Writer struct {
 	Data       []byte
 	EscapeHTML bool // as json.Marshal does
 	Failed     bool
+}
+
+// Marshal is json.Marshal for a struct.
+func Marshal[T any](from *T) ([]byte, error) {
+	const usual = 512
+	v, w := reflect.ValueOf(from).Elem(), Writer{Data: make([]byte, 0, usual), EscapeHTML: true}
+	if w.Object(FieldsOf(v.Type()), v); w.Failed {
+		return json.Marshal(from)
+	}
+	return w.Data, nil
 }
 
 // Literal appends text that is JSON already.
@@ -75,6 +86,10 @@ func (w *Writer) value(s *shape, v reflect.Value) {
 		w.Text(v.String())
 	case s.kind == reflect.Bool:
 		w.Data = strconv.AppendBool(w.Data, v.Bool())
+	case s.kind == spelled:
+		text, err := v.Interface().(encoding.TextMarshaler).MarshalText()
+		w.Failed = w.Failed || err != nil
+		w.Text(string(text))
 	case s.kind == reflect.Struct:
 		w.Object(s.fields, v)
 	case s.elem == nil:

@@ -43,6 +43,11 @@ func (t *task) packed() bool {
 	return t.flags.records == recordsPacked || t.flags.records == recordsAuto && t.expected() >= packedFrom
 }
 
+// lean reports whether that goes for the events and the traffic at least.
+func (t *task) lean() bool {
+	return t.flags.records == recordsAuto && t.driver == run.Simulated && t.expected() >= leanFrom
+}
+
 // expected is how long the run may take.
 func (t *task) expected() time.Duration {
 	if t.driver != attached.Driver {
@@ -65,7 +70,7 @@ func (t *task) once(nth int) (outcome, error) {
 	o := t.setup.Options(t.seed())
 	t.plan = o.Plan
 	notes := o.Notes
-	o.Command, o.Packed = t.args, t.packed()
+	o.Command, o.Packed, o.Lean = t.args, t.packed(), t.lean()
 	if t.flags.repeat > 1 {
 		o.Notes = append(o.Notes, fmt.Sprintf("run %d of %d of one command", nth, t.flags.repeat))
 	}
