@@ -155,6 +155,28 @@ func TestALossByTheLastReplicasPowerIsAViolationThatNamesItsCause(t *testing.T) 
 	}
 }
 
+// A slow controller may delete its log before Soak has read it. Without such a gap, the others
+// were in sync to the end, and it is another flaw that they are not eligible.
+func TestTheLastReplicaIsNamedIfItsTimeAloneWentUnseen(t *testing.T) {
+	for _, c := range []struct {
+		epoch    int32 // of the state without an ISR; the one before has 0
+		eligible []int32
+		named    bool
+	}{{6, []int32{2, 2}, true}, {6, []int32{2, 3}, false}, {1, []int32{2}, false}} {
+		v := losingTwo(&history.Server{MetadataLog: true}, func(s *judgetest.LedgerStory) {
+			enter := func(change history.PartitionChange) { s.Enter(1, 1, judgetest.Changes("change_isr", change), 1) }
+			enter(judgetest.Change(2, 1, 0, 2, 3))
+			empty := judgetest.Change(-1, 2, c.epoch)
+			empty.Eligible = c.eligible
+			s.Strikes(chaos.PowerLoss, []int32{2}, func() { enter(empty) }, func() { enter(judgetest.Change(2, 3, c.epoch+1, 2)) })
+		})
+		judgetest.Wants(t, v, judge.Violated, "acknowledged 2 records of orders-0", "lost-tail")
+		if flaw := v.Violations[0].Facts.KnownFlaw; (flaw == "KIP-966") != c.named {
+			t.Errorf("%+v: known flaw %q", c, flaw)
+		}
+	}
+}
+
 func TestAPowerLossIsNoCauseOfARecordThatWasReplacedBeforeIt(t *testing.T) {
 	for _, before := range []bool{true, false} {
 		s := judgetest.NewLedgerStory()

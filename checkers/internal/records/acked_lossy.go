@@ -28,7 +28,7 @@ func (a *audit) lossyLeader(op *history.Operation, offset int64) *history.Fault 
 		}
 		later := states[alone+1:]
 		led := slices.IndexFunc(later, func(st judge.ISRAt) bool { return st.Leader >= 0 })
-		if led >= 0 && later[led].Leader == states[alone].ISR[0] {
+		if led >= 0 && later[led].Leader == lastInSync(states[alone])[0] {
 			return f
 		}
 	}
@@ -45,7 +45,11 @@ func leftAlone(states []judge.ISRAt, f *history.Fault) int {
 	}
 	struck := func(id int32) bool { return slices.Contains(f.Nodes, id) }
 	for i := after - 1; i < len(states) && states[i].Time <= cmp.Or(f.Healed, judge.Never); i++ {
-		switch isr := states[i].ISR; {
+		isr := states[i].ISR
+		if i > 0 && states[i].Exists() && states[i-1].Exists() && states[i].PartitionEpoch > states[i-1].PartitionEpoch+1 {
+			isr = lastInSync(states[i]) // the state in which it was alone may have gone unseen
+		}
+		switch {
 		case !slices.ContainsFunc(isr, struck):
 			return -1
 		case len(isr) == 1:
@@ -75,4 +79,12 @@ func (a *audit) replacedAt(offset int64) int64 {
 		}
 	}
 	return at
+}
+
+// lastInSync is the ISR, or what an empty one has left behind.
+func lastInSync(st judge.ISRAt) []int32 {
+	if len(st.ISR) > 0 {
+		return st.ISR
+	}
+	return slices.Compact(slices.Clone(st.Eligible))
 }
