@@ -27,7 +27,8 @@ func TestLongAMissingFsyncIsFoundWithoutALossOfPower(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if a.Outcome != c.outcome || len(a.Failures) != len(c.bugs) || len(a.Failures) > 0 && a.Failures[0].Checker != "replication" {
+		roots, _ := Identify(a.Failures)
+		if a.Outcome != c.outcome || len(roots) != len(c.bugs) || len(roots) > 0 && roots[0].Checker != "replication" {
 			t.Errorf("%v: %s, want %s: %+v", c.bugs, a.Outcome, c.outcome, a.Failures)
 		}
 		for _, b := range c.bugs {

@@ -2,8 +2,8 @@ package history
 
 import "fmt"
 
-// StepSeen is one step of a simulated node, for explanations alone: no checker reads it, and only
-// a run that is stored has any.
+// StepSeen is one step of a simulated node. One that breaks no invariant is for explanations
+// alone, and only a run that is stored has such.
 type StepSeen struct {
 	Of   int32  `json:"of"`
 	Step string `json:"step"` // its sort: "marker", "truncation", "compaction", …
@@ -18,8 +18,9 @@ type StepSeen struct {
 
 	What string `json:"what"` // goes on from the node's name
 	// But is what speaks against the step, by the disks and the messages. It goes on from "though".
-	// It is a hint and no violation: a fault may have left the node no choice.
 	But string `json:"but,omitempty"`
+	// Breaks is the kind of violation that this is. Older runs lack it: their But is only a hint.
+	Breaks string `json:"breaks,omitempty"`
 }
 
 // Kind implements Body.

@@ -384,6 +384,7 @@ var Catalogue = []Entry{
 		Trigger:   "several batches in flight to one partition, of which one is refused or lost: because of a change of leader, too small an ISR or a broken connection",
 		Symptom:   "what was refused or lost can never be appended: sent again, it is out of order",
 		Checkers:  []string{"record-order"},
+		May:       []string{"replication"},
 	},
 	{
 		Bug: EOFBusyLoop, Name: "eof-busy-loop",
@@ -426,7 +427,7 @@ var Catalogue = []Entry{
 		Trigger:   "a consumer at the log's end while a transaction is open",
 		Symptom:   "it reads records before their commit, and those that are aborted later",
 		Checkers:  []string{"read-committed"},
-		May:       []string{"exactly-once", "txn-atomic"},
+		May:       []string{"exactly-once", "txn-atomic", "replication"},
 		Workload:  Transactions,
 	},
 	{
@@ -496,7 +497,7 @@ var Catalogue = []Entry{
 		Trigger:   "a member takes over a partition that has records waiting",
 		Symptom:   "the group never gets the first of them",
 		Checkers:  []string{"group-delivery"},
-		May:       []string{"committed-offsets"},
+		May:       []string{"committed-offsets", "coordinator-state"},
 		Workload:  Groups,
 	},
 	{
@@ -587,6 +588,7 @@ var Catalogue = []Entry{
 		Trigger:   "a node restarts and leads a partition, and then an answer to a producer is lost",
 		Symptom:   "a record is at two offsets",
 		Checkers:  []string{"no-duplicates"},
+		May:       []string{"replication"},
 		Scenario:  "kill",
 	},
 	{
@@ -740,7 +742,7 @@ var Catalogue = []Entry{
 		Trigger:   "a consumer at the log's end; harm needs a leader that is killed or cut off",
 		Symptom:   "consumers get records that vanish later",
 		Checkers:  []string{"responses"},
-		May:       []string{"phantom-read", "keyed-logs", "group-delivery", "recreated-topics"},
+		May:       []string{"phantom-read", "keyed-logs", "group-delivery", "recreated-topics", "replication"},
 	},
 	{
 		Bug: DeleteTopicsIgnored, Name: "delete-topics-ignored",
@@ -776,7 +778,7 @@ var Catalogue = []Entry{
 		Trigger:   "an idempotent producer's next batch, or its retry, comes while the disk writes the last one",
 		Symptom:   "a batch that is in order gets OUT_OF_ORDER_SEQUENCE_NUMBER, and a retry is appended again",
 		Checkers:  []string{"responses", "no-duplicates"},
-		May:       []string{"errors-quiet", "record-order", "keyed-logs"},
+		May:       []string{"errors-quiet", "record-order", "keyed-logs", "replication"},
 	},
 	{
 		Bug: PeerSendBlocks, Name: "peer-send-blocks",
@@ -794,7 +796,7 @@ var Catalogue = []Entry{
 		Trigger:   "a node is cut off, the others change a topic, and a client reads it there",
 		Symptom:   "a read misses a change that was acknowledged before",
 		Checkers:  []string{"linearizable-metadata"},
-		May:       []string{"admin-state", "recreated-topics"},
+		May:       []string{"admin-state", "recreated-topics", "raft-safety"},
 		Scenario:  "quick",
 		Hidden:    "Kafka describes topics from copies that lag, too; only the reference broker promises more",
 	},

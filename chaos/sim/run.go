@@ -44,7 +44,7 @@ type Options struct {
 	// part of the hash. It may be nil.
 	Traffic func(*traffic.Record)
 	// Steps adds the events history.StepSeen, which explain a violation. They change neither the
-	// hash nor the verdict.
+	// hash nor the verdict. A step that breaks an invariant is an event in any case.
 	Steps bool
 	// BlackBox hides all that only the reference broker or the simulator can tell. It may be nil.
 	BlackBox *BlackBox
@@ -138,9 +138,9 @@ func Run(o Options) (*Result, error) {
 			*s.link(int32(from), int32(to)) = link{from: int32(from), to: int32(to)}
 		}
 	}
-	seen := witness.New(o.Scenario.Nodes, o.Scenario.Flush != scenario.FlushNone, func(d history.Detail) { s.insight(d) })
+	seen := witness.New(o.Scenario.Nodes, o.Scenario.Flush != scenario.FlushNone, func() int64 { return s.now }, func(d history.Detail) { s.insight(d) })
 	if o.Steps {
-		seen.TellSteps(func() int64 { return s.now }, o.Scenario.SessionTimeout)
+		seen.TellSteps()
 	}
 	for id := 1; id < len(s.nodes); id++ {
 		s.nodes[id] = s.newNode(int32(id))

@@ -2,16 +2,16 @@ package sim_test
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
+	"soak/checkers"
 	"soak/history"
 )
 
-func TestStepsAreDoubtedOnlyWhereABugActs(t *testing.T) {
+func TestAssertionsFailOnlyWhereABugActs(t *testing.T) {
 	s, err := scenario.Parse("steps.yaml", []byte(`
 election_interval: 1s
 session_timeout: 500ms
@@ -21,38 +21,38 @@ topics: [{name: orders, partitions: 2}]
 workloads:
   produce: {rate: 20, producers: 2, idempotent: true}
   groups: {}
+  metadata: {rate: 50, clients: 3, names: 2}
 faults:
   - {kind: kill, target: raft-leader, at: 3, for: 2s}
 `))
 	if err != nil {
 		t.Fatal(err)
 	}
-	simulate := func(set bugs.Set, steps bool) (hash uint64, doubts []string) {
-		r, err := sim.Run(sim.Options{Scenario: s, Seed: 1, Bugs: set, Steps: steps, Observe: func(record any) {
-			if e, is := record.(*history.Event); is {
-				if step, is := e.Body.(*history.StepSeen); is && step.But != "" {
-					doubts = append(doubts, step.Words())
-				}
+	simulate := func(set bugs.Set, steps bool) (hash uint64, told int, found []checkers.Finding) {
+		r, report, _ := judgedWith(t, sim.Options{Scenario: s, Seed: 1, Bugs: set, Steps: steps, Observe: func(record any) {
+			if e, is := record.(*history.Event); is && e.Body.Kind() == "step_seen" {
+				told++
 			}
 		}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return r.Hash, doubts
+		return r.Hash, told, report.Findings()
 	}
-	plain, _ := simulate(0, false)
-	if hash, doubts := simulate(0, true); hash != plain || len(doubts) > 0 {
-		t.Errorf("the unmodified broker has the hash %x instead of %x, and the doubts %q", hash, plain, doubts)
+	plain, told, _ := simulate(0, false)
+	if told > 0 {
+		t.Errorf("the unmodified broker has %d steps that nobody asked for", told)
+	}
+	if hash, _, found := simulate(0, true); hash != plain || len(found) > 0 {
+		t.Errorf("with steps, the unmodified broker has the hash %x instead of %x, and the findings %v", hash, plain, found)
 	}
 	for bug, want := range map[bugs.Bug]string{
-		bugs.AcksBeforeReplication:      "though that is not replicated yet",
-		bugs.HWIsLeaderLEO:              "raises the high watermark",
-		bugs.AckBeforeFsync:             "safely on its disk",
-		bugs.NoProducerStateOnFollowers: "does not fit its log",
-		bugs.ResumeOffByOne:             "answers OffsetFetch",
+		bugs.AcksBeforeReplication: "replication/acked-early",
+		bugs.AckBeforeFsync:        "replication/acked-early",
+		bugs.FetchAboveHW:          "replication/read-beyond-limit",
+		bugs.ResumeOffByOne:        "coordinator-state/served-offset-wrong",
+		bugs.ReadWithoutBarrier:    "raft-safety/metadata-stale",
 	} {
-		if _, doubts := simulate(bugs.Set(0).With(bug), true); !slices.ContainsFunc(doubts, func(d string) bool { return strings.Contains(d, want) }) {
-			t.Errorf("%s: no doubt has %q: %q", bug.Name(), want, doubts[:min(len(doubts), 3)])
+		_, _, found := simulate(bugs.Set(0).With(bug), false)
+		if !slices.ContainsFunc(found, func(f checkers.Finding) bool { return f.Checker+"/"+f.Kind == want }) {
+			t.Errorf("%s: got %v, want %s", bug.Name(), found, want)
 		}
 	}
 }

@@ -34,6 +34,8 @@ var CoordinatorState = &judge.Entry{
 	Kinds: judge.Kinds{
 		kindLoadDiffers: "partition leader_epoch", kindGroupIllegal: "at_fault group", kindTxnIllegal: "at_fault partition leader_epoch",
 		kindTimerEarly: "at_fault partition", kindTimerMissed: "at_fault bound took", kindSharedID: "partition leader_epoch",
+		kindOffsetUnstable: "at_fault group partition", kindOffsetWrong: "at_fault group partition",
+		kindMarkerWrong: "at_fault partition offsets", kindMarkerMissing: "at_fault partition offsets",
 	},
 	New: func(b judge.Base) judge.Checker {
 		return &coordinators{Base: b, reigns: map[reignID]*reign{}, serving: map[judge.Boot][]*reign{}, owners: map[int64]*history.Event{}, told: reported[keyFinding]{}}
@@ -49,6 +51,7 @@ type coordinators struct {
 	owners  map[int64]*history.Event // the first of each producer id
 	told    reported[keyFinding]
 
+	asserted          objections
 	changes, compared int64
 }
 
@@ -135,6 +138,8 @@ func (c *coordinators) Event(e *history.Event) {
 		r := c.reign(e, &b.Journal)
 		c.txnState(r, e, b)
 		r.keep(e, b.Cause == history.CauseLoaded)
+	case *history.StepSeen:
+		c.asserted.step(&c.Base, e, b)
 	case *history.Work:
 		for _, r := range c.serving[bootOf(e)] {
 			c.overdue(r, e)

@@ -26,7 +26,10 @@ var RaftSafety = &judge.Entry{
 		What:  "a node votes once in a raft term, syncs a vote or an entry before it acknowledges it, and still has it after a restart",
 	},
 	Needs: judge.AuditEvents,
-	Kinds: judge.Kinds{kindVotedTwice: "at_fault term", kindAheadOfDisk: "at_fault term", kindRaftForgotten: "at_fault term", kindNoQuorum: "at_fault term"},
+	Kinds: judge.Kinds{
+		kindVotedTwice: "at_fault term", kindAheadOfDisk: "at_fault term", kindRaftForgotten: "at_fault term", kindNoQuorum: "at_fault term",
+		kindMetadataStale: "at_fault",
+	},
 	New: func(b judge.Base) judge.Checker {
 		return &raftSafety{Base: b, votes: map[ballot]*history.Event{}, told: reported[raftFinding]{}}
 	},
@@ -36,9 +39,10 @@ var RaftSafety = &judge.Entry{
 // leader a term by single-leader-proposing, and matching logs by metadata-agreement.
 type raftSafety struct {
 	judge.Base
-	votes   map[ballot]*history.Event
-	told    reported[raftFinding]
-	checked int64
+	votes    map[ballot]*history.Event
+	told     reported[raftFinding]
+	asserted objections
+	checked  int64
 }
 
 type ballot struct {
@@ -62,6 +66,8 @@ func (c *raftSafety) Event(e *history.Event) {
 	case *history.RaftSeen:
 		c.checked++
 		c.seen(e, b)
+	case *history.StepSeen:
+		c.asserted.step(&c.Base, e, b)
 	case *history.RoleChange:
 		if b.Role == history.RoleLeader && c.checked > 0 {
 			c.elected(e, b.Term)

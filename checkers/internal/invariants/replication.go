@@ -47,6 +47,9 @@ var Replication = &judge.Entry{
 		kindDroppedEarly:       "at_fault",
 		kindExpiredChosen:      "at_fault partition leader_epoch index",
 		kindFollowerStuck:      "partition leader_epoch",
+
+		kindAckedEarly: "at_fault partition offsets", kindOutOfSequence: "at_fault partition offsets", kindReadBeyondLimit: "at_fault partition",
+		kindLatestWrong: "at_fault partition", kindDeletionEarly: "at_fault partition offsets", kindCompactedEarly: "at_fault partition offsets",
 	},
 	New: func(b judge.Base) judge.Checker {
 		return &replication{
@@ -61,6 +64,7 @@ var Replication = &judge.Entry{
 type replication struct {
 	judge.Base
 	told      reported[finding]
+	asserted  objections
 	decisions map[judge.Replica]*history.Event // the last request to let it join, or its last truncation
 	leaving   map[judge.Replica]int32          // the leader that has last asked to remove it, until it joins
 	ignores   map[judge.Replica]ignoring
@@ -87,6 +91,8 @@ func (c *replication) Event(e *history.Event) {
 	case *history.ReplicaSeen:
 		c.checked++
 		c.believed(e, b)
+	case *history.StepSeen:
+		c.asserted.step(&c.Base, e, b)
 	case *history.FetchSeen:
 		c.checked++
 		c.ignored(e, b)

@@ -3,7 +3,6 @@ package witness
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"soak/broker/core"
 	"soak/broker/meta"
@@ -41,7 +40,7 @@ func (n *Node) reported(c *core.Node, view *history.Partition) {
 	logged := history.LogState{End: r.end}
 	believed.Epochs, logged.Epochs = r.compareEpochs(state)
 	// Compaction takes batches away that the node need not remember.
-	if policy, _ := t.Config("cleanup.policy"); !strings.Contains(policy, "compact") {
+	if !compacts(t) {
 		believed.Producers, logged.Producers = r.compareProducers(state)
 		believed.Aborted, logged.Aborted = r.compareAborted(state)
 	}
@@ -51,7 +50,6 @@ func (n *Node) reported(c *core.Node, view *history.Partition) {
 	}
 	differed := r.differs
 	r.looked, r.differs = r.end, !equal(&believed, &logged)
-	n.noteBelief(id, &believed, &logged, differed)
 	if r.differs && !differed || takesRole && r.end > 0 {
 		n.w.tell(&history.ReplicaSeen{
 			Of: n.id, TopicPartition: r.of.place(), Cause: view.Cause, LeaderEpoch: view.LeaderEpoch, HighWatermark: state.HighWatermark,

@@ -137,6 +137,23 @@ func (l *log) epochAt(offset int64) int32 {
 	return -1
 }
 
+// openAt is where a producer's open transaction begins, -1 if it has none.
+func (l *log) openAt(producer int64) int64 {
+	if p := l.byID[producer]; p != nil {
+		return p.openAt
+	}
+	return -1
+}
+
+// lastBatchAt is the offset at which the last of some batches begins, -1 if there is none.
+func lastBatchAt(data []byte) int64 {
+	offset := int64(-1)
+	for be := binary.BigEndian; len(data) >= headerSize; {
+		offset, data = int64(be.Uint64(data)), data[min(12+int(be.Uint32(data[8:])), len(data)):]
+	}
+	return offset
+}
+
 // holds reports whether the log has stored what a node called committed.
 func (l *log) holds(c history.Commitment) bool {
 	epoch := l.epochAt(c.End - 1)

@@ -44,6 +44,9 @@ type replica struct {
 	damage  string // as in history.Copy
 	looked  int64  // its end when it was last compared with the node's belief
 	differs bool   // and what came of that
+
+	// The highest that it has had in any boot: its log end, and a start that DeleteRecords asked for.
+	reached, trimmed int64
 }
 
 // write is a disk operation that moves the end of a log.
@@ -84,6 +87,14 @@ func (n *Node) replica(id meta.PartitionID) *replica {
 	return p.replicas[n.id]
 }
 
+// copyOn is nil if the node has none. A broken controller may name any node.
+func (p *partition) copyOn(node int32) *replica {
+	if node < 0 || int(node) >= len(p.replicas) {
+		return nil
+	}
+	return p.replicas[node]
+}
+
 func (p *partition) place() history.TopicPartition {
 	return history.TopicPartition{Topic: p.topic.name, Partition: p.id.Partition}
 }
@@ -103,7 +114,6 @@ func (p *partition) mustSync() bool {
 // committed takes a raft entry that no node had applied before. The state may hold later ones.
 func (w *Witness) committed(a *history.Apply, state *meta.State) {
 	w.applied = a.Index
-	w.noteEntry(a)
 	for i := range a.Changes {
 		ch := &a.Changes[i]
 		if ch.Gone {
@@ -124,7 +134,6 @@ func (w *Witness) committed(a *history.Apply, state *meta.State) {
 		isr, leader := p.isr, p.leader
 		p.leader, p.epoch, p.isr = now.Leader, now.LeaderEpoch, slices.Clone(now.ISR)
 		if joined := slices.IndexFunc(p.isr, func(id int32) bool { return !slices.Contains(isr, id) }); joined >= 0 {
-			w.noteJoined(p, p.isr[joined], leader, a)
 			p.look(p.isr[joined], "joined the ISR")
 		} else if p.leader != leader && p.leader != meta.NoLeader {
 			p.look(p.leader, "was elected")
@@ -133,11 +142,13 @@ func (w *Witness) committed(a *history.Apply, state *meta.State) {
 }
 
 // submitted takes a disk operation that a node asks for.
-func (n *Node) submitted(op *core.DiskOp) {
+func (n *Node) submitted(c *core.Node, op *core.DiskOp) {
 	switch op.Kind {
 	case core.OpLogAppend:
 		r := n.replica(op.Part)
+		n.appends(c, r, op.Data)
 		newEpoch := r.add(op.Data)
+		r.reached = max(r.reached, r.end)
 		n.writes = append(n.writes, write{id: op.ID, r: r, end: r.end})
 		if newEpoch && len(r.epochs) > 1 {
 			r.of.look(n.id, "appended the first batch of a leader epoch")
@@ -150,8 +161,13 @@ func (n *Node) submitted(op *core.DiskOp) {
 	case core.OpLogRestart:
 		r := n.replica(op.Part)
 		n.cut(r, 0)
-		r.end, r.stored = op.Offset, op.Offset
+		r.end, r.stored, r.reached = op.Offset, op.Offset, max(r.reached, op.Offset)
 		r.of.look(n.id, "gave up its log")
+	case core.OpLogTrim:
+		r := n.replica(op.Part)
+		r.trimmed = max(r.trimmed, op.Offset)
+	case core.OpLogClean:
+		n.cleans(op)
 	case core.OpLogRetain:
 		n.deleting = append(n.deleting, deletion{op.ID, op.Part})
 	case core.OpLogDelete:
@@ -164,6 +180,9 @@ func (n *Node) submitted(op *core.DiskOp) {
 func (n *Node) cut(r *replica, to int64) {
 	r.cut(to)
 	r.looked = 0
+	if n.pass.r == r {
+		n.pass = pass{}
+	}
 	for i := range n.writes {
 		if w := &n.writes[i]; w.r == r {
 			w.end = min(w.end, to)
@@ -186,7 +205,6 @@ func (n *Node) written(w write, d *core.DiskDone) {
 func (n *Node) serve(r *replica) {
 	r.serves = true
 	if p := r.of; r.damage != "" {
-		n.noteRegistered(r)
 		p.look(n.id, "registered")
 		if slices.Equal(p.isr, []int32{n.id}) {
 			p.committed, p.since, p.lacking = history.Commitment{}, p.epoch, 0

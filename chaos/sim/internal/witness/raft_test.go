@@ -15,7 +15,7 @@ func TestWhatAStartFindsIsSyncedWhenItEnds(t *testing.T) {
 	}
 	for ends, want := range map[bool]history.RaftState{false: {Term: 2, Last: 10}, true: {Term: 3, Last: 11}} {
 		var last *history.RaftSeen
-		n := New(1, true, func(d history.Detail) { last = d.(*history.RaftSeen) }).Node(1)
+		n := New(1, true, nil, func(d history.Detail) { last = d.(*history.RaftSeen) }).Node(1)
 		n.raftRecovered(boot(2, 10))
 		n.Up()
 		if n.raftRecovered(boot(3, 11)); ends {

@@ -12,16 +12,22 @@ import (
 // A response says that a log is committed if it acknowledges a write with acks=all, shows a high
 // watermark, or is a coordinator's success.
 
-// asked is a request whose success will say so, or an OffsetForLeaderEpoch.
+// asked is a client's request that has no response yet.
 type asked struct {
 	conn core.ConnID
 	corr int32
+	req  kmsg.Request
 
-	journal *partition // nil: it is a write of records
+	at      int64
+	index   uint64 // of the node's metadata
+	applied uint64 // the last raft entry that any node had applied
+
+	journal *partition // of the coordinator whose success will say that it is committed up to end
 	end     int64
 	epoch   int32
 
-	epochs []epochAsked
+	epochs  []epochAsked
+	offsets map[string][]core.HeldOffset // by group; for look-ups only
 }
 
 // Took takes an input, directly after the node has.
@@ -31,15 +37,17 @@ func (n *Node) Took(c *core.Node, in core.Input) {
 	case core.ConnClosed:
 		n.asked = slices.DeleteFunc(n.asked, func(a asked) bool { return a.conn == in.Conn })
 	case *core.ClientRequest:
-		if req, is := in.Req.(*kmsg.ProduceRequest); is && req.Acks == -1 {
-			n.asked = append(n.asked, asked{conn: in.Conn, corr: in.Corr})
+		a := asked{conn: in.Conn, corr: in.Corr, req: in.Req, at: n.w.now(), index: c.Metadata().Index, applied: n.w.applied}
+		if req, is := in.Req.(*kmsg.OffsetFetchRequest); is {
+			a.offsets = heldOffsets(c, req)
 		} else if req, is := in.Req.(*kmsg.OffsetForLeaderEpochRequest); is && req.Version > 0 { // v0 gives no epoch
-			n.asked = append(n.asked, asked{conn: in.Conn, corr: in.Corr, epochs: epochsAsked(c, req)})
+			a.epochs = epochsAsked(c, req)
 		} else if topic, key := coordinated(in.Req); topic != "" {
 			if id, end, epoch := c.JournalEnd(topic, key); end > 0 {
-				n.asked = append(n.asked, asked{conn: in.Conn, corr: in.Corr, journal: n.w.partition(id), end: end, epoch: epoch})
+				a.journal, a.end, a.epoch = n.w.partition(id), end, epoch
 			}
 		}
+		n.asked = append(n.asked, a)
 	}
 }
 
@@ -90,15 +98,21 @@ func succeeded(resp kmsg.Response) bool {
 func (n *Node) responded(c *core.Node, r *core.Response) {
 	if resp, is := r.Kmsg.(*kmsg.FetchResponse); is {
 		n.fetched(resp)
-		return
 	}
-	i := slices.IndexFunc(n.asked, func(a asked) bool { return a.conn == r.Conn && a.corr == r.Corr })
-	if i < 0 {
+	i := 0
+	for i < len(n.asked) && (n.asked[i].conn != r.Conn || n.asked[i].corr != r.Corr) {
+		i++
+	}
+	if i == len(n.asked) {
 		return
 	}
 	a := n.asked[i]
-	n.asked = slices.Delete(n.asked, i, i+1)
-	if resp, is := r.Kmsg.(*kmsg.ProduceResponse); is {
+	if n.asked = slices.Delete(n.asked, i, i+1); r.Kmsg == nil || r.Kmsg.Key() != a.req.Key() {
+		return
+	}
+	n.noteResponse(&a, r)
+	n.assertResponse(c, &a, r.Kmsg)
+	if resp, is := r.Kmsg.(*kmsg.ProduceResponse); is && a.req.(*kmsg.ProduceRequest).Acks == -1 {
 		n.produced(resp)
 	} else if resp, is := r.Kmsg.(*kmsg.OffsetForLeaderEpochResponse); is {
 		n.toldEpochEnds(c, a.epochs, resp)

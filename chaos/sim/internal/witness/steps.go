@@ -2,174 +2,82 @@ package witness
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	pb "go.etcd.io/raft/v3/raftpb"
 
 	"soak/broker/core"
 	"soak/broker/meta"
 	"soak/history"
-	"soak/internal/vfs"
 )
 
 // A violation shows long after the step that led to it. So the witness words the steps of which
-// nodes say nothing, as history.StepSeen. Where a step does not fit the disks and the messages, it
-// says what speaks against it. The methods called note… are the ways in. They do nothing unless
-// steps are told, and change nothing that the other events rest on.
+// nodes say nothing, as history.StepSeen. The methods called note… are the ways in. They do nothing
+// unless steps are told, and change nothing that the other events or the assertions rest on.
 
 // scribe is what the steps of all nodes share. Its maps are for look-ups only.
 type scribe struct {
-	now     func() int64
-	session int64 // the brokers' session timeout
-
-	told       map[subject]telling
-	doubts     map[string]int // by sort of step
-	controller int32
-
-	pictures     map[uint64]*picture // by raft index
-	latest       *picture
-	changes      map[string][]*change // by topic
-	transactions map[int64]*txnNotes  // by producer id
-	groups       map[string]*groupNotes
+	topics  map[meta.TopicID]*meta.Topic // their configs, and as many partitions as they have
+	groups  map[string]*groupNotes
+	markers map[markerCall]core.TxnCallHead
 }
 
 // TellSteps must be called before the first node starts.
-func (w *Witness) TellSteps(now func() int64, session time.Duration) {
-	w.scribe = &scribe{
-		now: now, session: int64(session), told: map[subject]telling{}, doubts: map[string]int{}, pictures: map[uint64]*picture{},
-		changes: map[string][]*change{}, transactions: map[int64]*txnNotes{}, groups: map[string]*groupNotes{},
-	}
-}
-
-// nodeNotes are about one boot of a node. Its maps are for look-ups only.
-type nodeNotes struct {
-	fs      *vfs.Sim
-	boot    uint64
-	turn    uint64
-	left    uint64 // the last boot in which it asked for a controlled shutdown
-	applied uint64
-
-	copies  []*copyNotes
-	byID    map[meta.PartitionID]*copyNotes
-	onDone  map[uint64]func(*core.DiskDone)
-	fetches map[uint64][]fetchPart // its last ones, by number
-	calls   []*call
-	markers map[uint64]*markerCall // by number
-	ending  []*txnNotes            // that it has prepared as their coordinator
-	peers   []peerNotes            // by node
-
-	restored string // the snapshot that it has taken over since its metadata last agreed
-	deviates bool
-	unled    map[meta.PartitionID]int // seconds in which it owed an election
-}
-
-func (n *Node) noteBoot(boot core.Boot, fs *vfs.Sim) {
-	if n.w.scribe == nil {
-		return
-	}
-	before := n.notes
-	n.notes = &nodeNotes{
-		fs: fs, byID: map[meta.PartitionID]*copyNotes{}, onDone: map[uint64]func(*core.DiskDone){}, fetches: map[uint64][]fetchPart{},
-		markers: map[uint64]*markerCall{}, peers: make([]peerNotes, len(n.w.nodes)),
-	}
-	if before != nil {
-		n.notes.left = before.left
-		n.recovered(boot, before)
-	}
+func (w *Witness) TellSteps() {
+	w.scribe = &scribe{topics: map[meta.TopicID]*meta.Topic{}, groups: map[string]*groupNotes{}, markers: map[markerCall]core.TxnCallHead{}}
 }
 
 func (n *Node) noteInput(c *core.Node, in core.Input) {
-	if n.notes == nil {
+	if n.w.scribe == nil {
 		return
 	}
 	switch in := in.(type) {
 	case *core.ClientRequest:
-		n.requested(c, in)
-	case core.ConnClosed:
-		n.hungUp(in.Conn)
+		if req, is := in.Req.(*kmsg.ProduceRequest); is {
+			n.retries(c, req)
+		}
 	case core.PeerInput:
-		n.heard(in.Msg)
-		if m := in.Msg; m.FetchResp != nil {
-			n.gotFetched(m.FetchResp.Num)
-		} else if m.TxnAnswer != nil {
+		if m := in.Msg; m.TxnAnswer != nil {
 			n.markerAnswered(m.From, m.TxnAnswer)
 		}
 	}
 }
 
-// noteViews takes what the node's writes of this turn must be read by.
-func (n *Node) noteViews(c *core.Node, out *core.Output) {
-	if n.notes == nil {
-		return
-	}
-	n.notes.turn++
-	for i := range out.Events {
-		n.notes.boot = out.Events[i].Boot
-		switch b := out.Events[i].Body.(type) {
-		case *history.Partition:
-			n.viewed(c, b)
-		case *history.TxnState:
-			n.txnStored(b)
-		}
-	}
-}
-
-// noteTurn takes the rest of a turn.
+// noteTurn takes a turn's events and messages.
 func (n *Node) noteTurn(c *core.Node, out *core.Output) {
-	if n.notes == nil {
+	if n.w.scribe == nil {
 		return
 	}
 	for i := range out.Events {
 		switch b := out.Events[i].Body.(type) {
-		case *history.RoleChange:
-			n.tookRole(b)
-		case *history.Snapshot:
-			if b.What != history.SnapshotTaken {
-				n.notes.restored = fmt.Sprintf("has %s a snapshot up to raft entry %d", b.What, b.Index)
-			}
-		case *history.ISRRequest:
-			n.askedISR(c, b)
-		case *history.ISRRefusal:
-			n.refusedISR(c, b)
 		case *history.GroupState:
 			n.groupStored(c, b)
 		case *history.CoordinatorChange:
 			n.coordinatorChanged(b)
-		case *history.Work: // once in each second for which the node has run
-			n.watchCopies(c)
-			n.watchTransactions(c)
-			n.watchCluster(c)
 		}
 	}
-	n.compareMetadata(c.Metadata())
 	for _, m := range out.Messages {
 		switch {
-		case m.Fetch != nil:
-			n.sentFetch(m)
 		case m.FetchResp != nil:
-			n.servedFetch(c, m)
+			n.servedFetch(m.To, m.FetchResp.Resp)
 		case m.TxnCall != nil && m.TxnCall.Kind == core.TxnMark:
-			n.sentMarker(m.TxnCall)
-		default:
-			n.sent(m)
+			n.w.scribe.markers[markerCall{n.id, m.TxnCall.Num}] = m.TxnCall.TxnCallHead
+		case m.Raft.GetType() == pb.MsgSnap:
+			n.step("snapshot", "sends n%d a snapshot of the metadata up to raft entry %d", m.To, m.Raft.GetSnapshot().GetMetadata().GetIndex()).tell()
 		}
-	}
-	for i := range out.Responses {
-		n.answered(c, &out.Responses[i])
 	}
 }
 
-func (n *Node) noteDone(done []core.DiskDone) {
-	if n.notes == nil {
+func (n *Node) noteResponse(a *asked, r *core.Response) {
+	if n.w.scribe == nil {
 		return
 	}
-	for i := range done {
-		if f := n.notes.onDone[done[i].ID]; f != nil {
-			if delete(n.notes.onDone, done[i].ID); done[i].Err == nil {
-				f(&done[i])
-			}
-		}
+	if resp, is := r.Kmsg.(*kmsg.DeleteRecordsResponse); is {
+		n.answeredDeletion(resp)
+	} else {
+		n.answeredAdmin(a, r)
 	}
 }
 
@@ -205,22 +113,16 @@ func (s *step) inGroup(name string) *step {
 
 // by names the transactional id of a producer, if it has one.
 func (s *step) by(producer int64) *step {
-	if t := s.w.scribe.transactions[producer]; t != nil {
+	if t := s.w.transactions[producer]; t != nil {
 		s.TransactionalID = t.state.ID
 	}
 	return s
 }
 
-// though tells the step with what speaks against it.
-func (s *step) though(format string, args ...any) {
-	s.But = fmt.Sprintf(format, args...)
+// though tells the step with what speaks against it: an assertion has failed.
+func (s *step) though(broken invariant, format string, args ...any) {
+	s.Breaks, s.But = string(broken), fmt.Sprintf(format, args...)
 	s.tell()
-}
-
-// subject is a step without its words and offsets.
-type subject struct {
-	history.StepSeen
-	doubted bool
 }
 
 type telling struct {
@@ -230,29 +132,27 @@ type telling struct {
 
 // A broken node may take the same wrong step all the time.
 const (
-	maxDoubts   = 300 // of one sort
-	doubtEvery  = int64(250 * time.Millisecond)
-	repeatEvery = int64(time.Second)
+	maxObjections = 300 // of one kind
+	objectEvery   = int64(250 * time.Millisecond)
+	repeatEvery   = int64(time.Second)
 )
 
 func (s *step) tell() {
-	sc, key := s.w.scribe, subject{s.StepSeen, s.But != ""}
-	key.What, key.But, key.First, key.Last = "", "", 0, 0
-	last, now := sc.told[key], sc.now()
-	if last.what == s.What && now-last.at < repeatEvery || key.doubted && (now > last.at && now-last.at < doubtEvery || sc.doubts[s.Step] >= maxDoubts) {
+	w, subject := s.w, s.StepSeen
+	subject.What, subject.But, subject.First, subject.Last = "", "", 0, 0
+	last, now := w.told[subject], w.now()
+	if last.what == s.What && now-last.at < repeatEvery || s.Breaks != "" && (now-last.at < objectEvery || w.objections[s.Breaks] >= maxObjections) {
 		return
 	}
-	if sc.told[key] = (telling{now, s.What}); key.doubted {
-		sc.doubts[s.Step]++
+	if w.told[subject] = (telling{now, s.What}); s.Breaks != "" {
+		w.objections[s.Breaks]++
 	}
-	s.w.tell(&s.StepSeen)
+	w.tell(&s.StepSeen)
 }
-
-func (n *Node) instant() int64 { return n.w.scribe.now() }
 
 // since is the time from an earlier instant to now.
 func (n *Node) since(at int64) time.Duration {
-	return time.Duration(n.instant() - at).Round(time.Millisecond)
+	return time.Duration(n.w.now() - at).Round(time.Millisecond)
 }
 
 func codeWords(code int16) string {
@@ -264,12 +164,4 @@ func codeWords(code int16) string {
 	default:
 		return e.Message
 	}
-}
-
-func nodeWords(ids []int32) string {
-	names := make([]string, len(ids))
-	for i, id := range ids {
-		names[i] = fmt.Sprintf("n%d", id)
-	}
-	return strings.Join(names, ", ")
 }

@@ -1,7 +1,6 @@
 package witness
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -21,7 +20,6 @@ type groupNotes struct {
 	by      int32
 	offsets []core.HeldOffset
 	origins map[history.TopicPartition]origin // of the committed offsets
-	heard   map[string]origin                 // the members' last signs of life
 }
 
 type origin struct {
@@ -32,20 +30,10 @@ type origin struct {
 func (s *scribe) group(name string) *groupNotes {
 	g := s.groups[name]
 	if g == nil {
-		g = &groupNotes{origins: map[history.TopicPartition]origin{}, heard: map[string]origin{}}
+		g = &groupNotes{origins: map[history.TopicPartition]origin{}}
 		s.groups[name] = g
 	}
 	return g
-}
-
-// pendingOf is a group of a coordinator's log that has pending offsets of a producer, or "".
-func (s *scribe) pendingOf(producer int64, log history.TopicPartition) string {
-	for _, name := range slices.Sorted(maps.Keys(s.groups)) {
-		if g := s.groups[name]; g.state != nil && g.state.TopicPartition == log && slices.ContainsFunc(g.offsets, func(o core.HeldOffset) bool { return o.Producer == producer }) {
-			return name
-		}
-	}
-	return ""
 }
 
 // offsetOf is the committed offset of a partition, or with a producer its pending one; -1: none.
@@ -63,35 +51,21 @@ func offsetWords(offset int64) string {
 	return fmt.Sprintf("offset %d", offset)
 }
 
-func (n *Node) askedOfGroup(c *core.Node, x *call) {
-	hears := func(group, member string) {
-		if g := n.w.scribe.groups[group]; g != nil && g.by == n.id && member != "" {
-			g.heard[member] = origin{"its " + kmsg.NameForKey(x.req.Key()), x.at}
+// heldOffsets are those of the groups that a request names, and that the node coordinates.
+func heldOffsets(c *core.Node, req *kmsg.OffsetFetchRequest) map[string][]core.HeldOffset {
+	all := map[string][]core.HeldOffset{}
+	for _, g := range append([]kmsg.OffsetFetchRequestGroup{{Group: req.Group}}, req.Groups...) {
+		if held, coordinates := c.HeldOffsets(g.Group); coordinates {
+			all[g.Group] = held
 		}
 	}
-	switch req := x.req.(type) {
-	case *kmsg.HeartbeatRequest:
-		hears(req.Group, req.MemberID)
-	case *kmsg.JoinGroupRequest:
-		hears(req.Group, req.MemberID)
-	case *kmsg.SyncGroupRequest:
-		hears(req.Group, req.MemberID)
-	case *kmsg.OffsetCommitRequest:
-		hears(req.Group, req.MemberID)
-	case *kmsg.OffsetFetchRequest:
-		x.offsets = map[string][]core.HeldOffset{}
-		for _, g := range append([]kmsg.OffsetFetchRequestGroup{{Group: req.Group}}, req.Groups...) {
-			if held, coordinates := c.HeldOffsets(g.Group); coordinates {
-				x.offsets[g.Group] = held
-			}
-		}
-	}
+	return all
 }
 
 // askedNow names the requests about a group that the node has taken in this instant.
 func (n *Node) askedNow(group string) string {
 	var names []string
-	for _, x := range n.notes.calls {
+	for _, x := range n.asked {
 		_, about := coordinated(x.req)
 		switch req := x.req.(type) {
 		case *kmsg.LeaveGroupRequest:
@@ -105,7 +79,7 @@ func (n *Node) askedNow(group string) string {
 				about = group
 			}
 		}
-		if about == group && x.at == n.instant() {
+		if about == group && x.at == n.w.now() {
 			names = append(names, kmsg.NameForKey(x.req.Key()))
 		}
 	}
@@ -124,10 +98,6 @@ func (n *Node) groupStored(c *core.Node, s *history.GroupState) {
 	}
 	g.state, g.by, g.offsets = s, n.id, now
 	if s.Loaded {
-		clear(g.heard)
-		for _, m := range s.Members {
-			g.heard[m.ID] = origin{"nothing since it loaded the group", n.instant()}
-		}
 		if was != nil {
 			n.loadedOffsets(c, g, was, by, before)
 		}
@@ -140,21 +110,10 @@ func (n *Node) groupStored(c *core.Node, s *history.GroupState) {
 	if asked := n.askedNow(s.Group); asked != "" {
 		on = "on " + asked
 	}
-	k := n.named(c, s.TopicPartition)
-	switch changes := groupChanges(was, s); {
-	case changes != "" && k != nil && k.wrote != n.notes.turn:
-		n.step("group", "changes group %s in memory, %s: %s", s.Group, on, changes).inGroup(s.Group).
-			though("it writes nothing to %s, so the next coordinator will load the group as it was before", s.TopicPartition)
-	case changes != "" && (s.Phase == was.Phase && len(s.Members) > 0 && s.Checksum == was.Checksum || s.Phase == history.PhaseDead):
+	if changes := groupChanges(was, s); changes != "" && (s.Phase == was.Phase && len(s.Members) > 0 && s.Checksum == was.Checksum || s.Phase == history.PhaseDead) {
 		n.step("group", "changes group %s %s: %s", s.Group, on, changes).inGroup(s.Group).tell()
 	}
 	n.changedOffsets(c, g, before, on)
-	for _, m := range s.Members {
-		if last, known := g.heard[m.ID]; known && m.Silent > m.Session+int64(1e8) {
-			n.step("session", "keeps member %s in group %s, and does not end its session", m.ID, s.Group).inGroup(s.Group).
-				though("the last that it has heard of it is %s, %s before", last.what, n.since(last.at))
-		}
-	}
 }
 
 // groupChanges words the difference of two states, "" if there is none.
@@ -200,7 +159,7 @@ func (n *Node) changedOffsets(c *core.Node, g *groupNotes, before []core.HeldOff
 	name := g.state.Group
 	for _, o := range g.offsets {
 		if o.Producer < 0 && o.Offset != offsetOf(before, o.TopicPartition, -1) {
-			g.origins[o.TopicPartition] = origin{on, n.instant()}
+			g.origins[o.TopicPartition] = origin{on, n.w.now()}
 		}
 	}
 	for _, o := range before {
@@ -210,34 +169,22 @@ func (n *Node) changedOffsets(c *core.Node, g *groupNotes, before []core.HeldOff
 		case o.Producer >= 0:
 			n.settledOffset(g, o, offsetOf(before, o.TopicPartition, -1), is)
 		default:
-			s := n.step("offset", "removes offset %d of group %s for %s, %s", o.Offset, name, o.TopicPartition, on).in(o.TopicPartition).inGroup(name)
-			if t := n.w.named[o.Topic]; n.askedNow(name) == "" && len(g.state.Members) > 0 && t != nil && !t.namesake {
-				s.But = fmt.Sprintf("nobody has asked for that, and the group is %s with %d members", g.state.Phase, len(g.state.Members))
-			}
-			s.tell()
+			n.step("offset", "removes offset %d of group %s for %s, %s", o.Offset, name, o.TopicPartition, on).in(o.TopicPartition).inGroup(name).tell()
 		}
 	}
 }
 
 // settledOffset takes the end of a transaction's pending offset.
 func (n *Node) settledOffset(g *groupNotes, o core.HeldOffset, was, is int64) {
-	t, name := n.w.scribe.transactions[o.Producer], g.state.Group
+	t, name := n.w.transactions[o.Producer], g.state.Group
 	if t == nil {
 		return
 	}
-	s := n.step("offset", "ends the pending offset %d of %s for %s: group %s had %s, and now has %s", o.Offset, t.state.ID, o.TopicPartition, name, offsetWords(was), offsetWords(is)).
-		in(o.TopicPartition).inGroup(name).by(o.Producer)
-	commit, decided := t.outcomes[t.state.Number]
-	switch counts := is == o.Offset; {
-	case was == o.Offset || !prepared(t.state.Phase) && t.state.Phase != history.PhaseOngoing:
-	case counts && !commit:
-		s.But = fmt.Sprintf("that transaction is %s, and not committed", t.state.Phase)
-	case !counts && commit && is < o.Offset:
-		s.But = "that transaction is committed"
-	case counts && decided:
-		g.origins[o.TopicPartition] = origin{"by the commit marker of " + t.state.ID, n.instant()}
+	n.step("offset", "ends the pending offset %d of %s for %s: group %s had %s, and now has %s", o.Offset, t.state.ID, o.TopicPartition, name, offsetWords(was), offsetWords(is)).
+		in(o.TopicPartition).inGroup(name).by(o.Producer).tell()
+	if is == o.Offset && was != is {
+		g.origins[o.TopicPartition] = origin{"by the marker of " + t.state.ID, n.w.now()}
 	}
-	s.tell()
 }
 
 // loadedOffsets compares a new coordinator's offsets with those of the last.
@@ -254,15 +201,8 @@ func (n *Node) loadedOffsets(c *core.Node, g *groupNotes, was *history.GroupStat
 		} else if known && had >= 0 {
 			since = fmt.Sprintf(", which it had set %s, %s before", from.what, n.since(from.at))
 		}
-		s := n.step("load", "loads %s as %s for group %s and %s, from a log that ends at %d", offsetWords(has), sort, name, o.TopicPartition, g.state.End).
-			in(o.TopicPartition).inGroup(name).by(o.Producer)
-		last := fmt.Sprintf("the last coordinator n%d had %s when its log ended at %d%s", by, offsetWords(had), was.End, since)
-		if k := n.named(c, was.TopicPartition); k != nil && was.End <= g.state.End && n.w.logOf(n.id, k.id).epochAt(was.End-1) == was.LeaderEpoch {
-			s.though("%s", last)
-		} else {
-			s.What += "; " + last
-			s.tell()
-		}
+		n.step("load", "loads %s as %s for group %s and %s, from a log that ends at %d; the last coordinator n%d had %s when its log ended at %d%s",
+			offsetWords(has), sort, name, o.TopicPartition, g.state.End, by, offsetWords(had), was.End, since).in(o.TopicPartition).inGroup(name).by(o.Producer).tell()
 	}
 }
 
@@ -271,37 +211,6 @@ func (n *Node) coordinatorChanged(change *history.CoordinatorChange) {
 	for _, name := range slices.Sorted(maps.Keys(n.w.scribe.groups)) {
 		if g := n.w.scribe.groups[name]; change.Loaded && g.state != nil && g.state.TopicPartition == change.TopicPartition && g.state.LeaderEpoch < change.LeaderEpoch {
 			delete(n.w.scribe.groups, name)
-		}
-	}
-}
-
-func (n *Node) answeredGroupOffsets(x *call, resp *kmsg.OffsetFetchResponse) {
-	req := x.req.(*kmsg.OffsetFetchRequest)
-	gives := func(group, topic string, partition int32, offset int64, code int16) {
-		held, known := x.offsets[group]
-		if code != 0 || !known {
-			return
-		}
-		p := history.TopicPartition{Topic: topic, Partition: partition}
-		answers := func() *step {
-			return n.step("offset fetch", "answers OffsetFetch v%d (require_stable: %t) of group %s with %s for %s", req.Version, req.RequireStable, group, offsetWords(offset), p).in(p).inGroup(group)
-		}
-		if i := slices.IndexFunc(held, func(o core.HeldOffset) bool { return o.TopicPartition == p && o.Producer >= 0 }); i >= 0 && req.RequireStable {
-			answers().by(held[i].Producer).though("a transaction of producer %d has offset %d pending there, for which UNSTABLE_OFFSET_COMMIT is due", held[i].Producer, held[i].Offset)
-		} else if has := offsetOf(held, p, -1); has != offset {
-			answers().though("it holds %s as committed", offsetWords(has))
-		}
-	}
-	for _, g := range resp.Groups {
-		for _, t := range g.Topics {
-			for _, p := range t.Partitions {
-				gives(g.Group, t.Topic, p.Partition, p.Offset, cmp.Or(g.ErrorCode, p.ErrorCode))
-			}
-		}
-	}
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			gives(req.Group, t.Topic, p.Partition, p.Offset, cmp.Or(resp.ErrorCode, p.ErrorCode))
 		}
 	}
 }

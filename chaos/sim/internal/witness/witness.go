@@ -4,8 +4,9 @@
 //
 // It reads batches and follows logs with code of its own, so that no defect of the broker can hide
 // in its evidence. It cannot record all facts, so it chooses the moments that tell most.
-// For a run that is stored it also writes the nodes' steps in words (steps.go).
-// It must not judge (checkers/internal/invariants does), and must not change what a node does.
+// What one step can break, it asserts itself (assertions.go). For a run that is stored it also
+// writes the nodes' other steps in words (steps.go).
+// It gives no verdict (checkers/internal/invariants does), and must not change what a node does.
 package witness
 
 import (
@@ -21,6 +22,7 @@ import (
 // Witness watches one simulation.
 type Witness struct {
 	tell   func(history.Detail)
+	now    func() int64
 	synced bool    // records must be synced before they count
 	nodes  []*Node // by id
 
@@ -28,12 +30,19 @@ type Witness struct {
 	named   map[string]*topic       // the latest of each name; for look-ups only
 	applied uint64                  // the highest raft index that any node has applied
 
+	transactions map[int64]*txnNotes          // by producer id; for look-ups only
+	told         map[history.StepSeen]telling // by a step without its words and offsets; the same
+	objections   map[string]int               // by invariant; the same
+
 	scribe *scribe // nil unless steps are told
 }
 
-// New takes the number of nodes, and whether their records must be synced.
-func New(nodes int, synced bool, tell func(history.Detail)) *Witness {
-	w := &Witness{tell: tell, synced: synced, nodes: make([]*Node, nodes+1), topics: map[meta.TopicID]*topic{}, named: map[string]*topic{}}
+// New takes the number of nodes, whether their records must be synced, and the true time.
+func New(nodes int, synced bool, now func() int64, tell func(history.Detail)) *Witness {
+	w := &Witness{
+		tell: tell, now: now, synced: synced, nodes: make([]*Node, nodes+1), topics: map[meta.TopicID]*topic{}, named: map[string]*topic{},
+		transactions: map[int64]*txnNotes{}, told: map[history.StepSeen]telling{}, objections: map[string]int{},
+	}
 	for id := 1; id <= nodes; id++ {
 		w.nodes[id] = &Node{w: w, id: int32(id), fetches: make([]fetch, nodes+1)}
 	}
@@ -56,14 +65,13 @@ type Node struct {
 	unsynced []string // segments that the present disk operations have written and not synced
 	asked    []asked
 	raft     raft
+	pass     pass
 
 	fs       *vfs.Sim
 	now      int64      // its clock in the present turn
 	deleting []deletion // under way
 	fetches  []fetch    // the latest to each node, by id
 	offered  []offer    // in the present turn
-
-	notes *nodeNotes // of this boot; nil unless steps are told
 }
 
 // Exposed notes a fault that may cost the node what it has not synced, or everything.
@@ -78,7 +86,7 @@ func (n *Node) Booted(boot core.Boot, fs *vfs.Sim) {
 	n.fs, n.writes, n.unsynced, n.asked, n.deleting, n.offered = fs, nil, nil, nil, nil, nil
 	clear(n.fetches)
 	n.raftRecovered(boot)
-	n.noteBoot(boot, fs)
+	n.pass = pass{}
 	for _, l := range boot.Logs {
 		n.replica(l.ID)
 	}
@@ -87,6 +95,7 @@ func (n *Node) Booted(boot core.Boot, fs *vfs.Sim) {
 		r.log, r.looked, r.serves = log{}, 0, false
 		if i := slices.IndexFunc(boot.Logs, func(l core.LogInfo) bool { return l.ID == r.of.id }); i >= 0 {
 			r.read(fs.Peek(logsDir+r.of.folder(), segmentSuffix), boot.Logs[i].Start)
+			r.reached, r.trimmed = max(r.reached, r.end), max(r.trimmed, boot.Logs[i].Floor)
 		}
 		if r.stored < had && (n.erased || !r.of.mustSync()) && n.exposed != "" {
 			r.damage = n.exposed
@@ -103,15 +112,19 @@ func (n *Node) Turned(c *core.Node, out *core.Output) {
 	for i := range out.Events {
 		if a, is := out.Events[i].Body.(*history.Apply); is && a.Index > n.w.applied {
 			n.w.committed(a, c.Metadata())
+			n.noteEntry(a, c.Metadata())
 		}
 	}
 	if out.Fatal != nil {
 		return
 	}
-	n.noteViews(c, out)
+	for i := range out.Events {
+		if s, is := out.Events[i].Body.(*history.TxnState); is {
+			n.txnStored(s)
+		}
+	}
 	for i := range out.Disk {
-		n.noteWrite(c, &out.Disk[i])
-		n.submitted(&out.Disk[i])
+		n.submitted(c, &out.Disk[i])
 	}
 	for i := range out.Events {
 		switch b := out.Events[i].Body.(type) {
@@ -132,10 +145,10 @@ func (n *Node) Turned(c *core.Node, out *core.Output) {
 			n.fetched(m.FetchResp.Resp)
 		}
 	}
+	n.noteTurn(c, out)
 	for i := range out.Responses {
 		n.responded(c, &out.Responses[i])
 	}
-	n.noteTurn(c, out)
 }
 
 // Where and under which names a node keeps its logs.
@@ -180,7 +193,6 @@ func (n *Node) Executed(ops []core.DiskOp) {
 
 // Completed takes their completions, before the node does.
 func (n *Node) Completed(done []core.DiskDone) {
-	n.noteDone(done)
 	for i := range done {
 		switch d := &done[i]; {
 		case len(n.writes) > 0 && n.writes[0].id == d.ID:
@@ -188,6 +200,8 @@ func (n *Node) Completed(done []core.DiskDone) {
 			n.writes = slices.Delete(n.writes, 0, 1)
 		case d.ID == n.raft.awaited && d.Err == nil:
 			n.raft.completed()
+		case d.ID == n.pass.op && d.Err == nil:
+			n.cleaned(d)
 		case len(n.deleting) > 0:
 			n.deleting = slices.DeleteFunc(n.deleting, func(x deletion) bool { return x.id == d.ID })
 		}
