@@ -58,7 +58,7 @@ func TestAllocationsOfASimulatedRunAndItsJudging(t *testing.T) {
 		if err := r.Do(t.Context(), Hooks{}); err != nil {
 			t.Fatal(err)
 		}
-	}).check(t, "the run", cost{10300, 1016})
+	}).check(t, "the run", cost{3300, 480})
 	costOf(func() {
 		judged, err := r.Judge()
 		if err != nil {
