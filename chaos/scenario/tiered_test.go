@@ -8,7 +8,7 @@ import (
 )
 
 func TestOnlyBusyTopicsThatKeepAllAreMadeTiered(t *testing.T) {
-	plain, err := Parse("x.yaml", []byte(`topics: [{name: a, configs: {segment.ms: "2000"}}, {name: b, idle: 5s}, {name: c, retention: 5s},
+	plain, err := Parse("x.yaml", []byte(`topics: [{name: a, configs: {segment.ms: "2000", segment.bytes: "4096"}}, {name: b, idle: 5s}, {name: c, retention: 5s},
   {name: d, configs: {cleanup.policy: compact}}, {name: e, configs: {remote.storage.enable: "false"}}]`))
 	if err != nil {
 		t.Fatal(err)
@@ -18,7 +18,7 @@ func TestOnlyBusyTopicsThatKeepAllAreMadeTiered(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, topic := range s.Topics {
-		if info := topic.Info(nil); info.Tiered != (topic.Name == "a") || info.Tiered && info.SegmentMillis != 2000 {
+		if info := topic.Info(nil); info.Tiered != (topic.Name == "a") || info.Tiered && (info.SegmentMillis != 2000 || info.SegmentBytes != 4096) {
 			t.Errorf("%+v", info)
 		}
 	}

@@ -128,6 +128,7 @@ func (t Topic) Info(nodes []int32) history.TopicInfo {
 		RetentionMillis: t.Retention.Milliseconds(), RetentionBytes: t.RetentionBytes, SegmentBytes: t.SegmentBytes, Idle: int64(t.Idle)}
 	if info.Tiered = t.tiered(); info.Tiered {
 		info.SegmentMillis, _ = strconv.ParseInt(t.More[segmentAge], 10, 64) // the server refuses what is no number
+		info.SegmentBytes, _ = strconv.ParseInt(t.Configs()["segment.bytes"], 10, 64)
 	}
 	return info
 }

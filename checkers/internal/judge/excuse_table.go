@@ -17,6 +17,7 @@ const (
 	ExcuseWeakAcks       Excuse = "weak-acks"
 	ExcuseRetention      Excuse = "retention"
 	ExcuseOverlap        Excuse = "overlapping-segments"
+	ExcuseSegmentSize    Excuse = "unknown-segments"
 	ExcuseClocks         Excuse = "changed-clocks"
 	ExcuseHistoryCut     Excuse = "history-cut"
 	ExcuseQuota          Excuse = "quota"
@@ -36,6 +37,7 @@ const (
 	ExcuseLostFetch      Excuse = "lost-fetch"
 	ExcuseOtherLeader    Excuse = "other-leader"
 	ExcuseLateAck        Excuse = "late-acknowledgement"
+	ExcuseUnknownLimit   Excuse = "unknown-attempts"
 	ExcuseClient         Excuse = "client-fault"
 	ExcuseRecordsLost    Excuse = "records-lost"
 	ExcuseUnrecorded     Excuse = "unrecorded-attempts"
@@ -118,6 +120,11 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseOverlap, Means: "a tiered log lacks at most one segment of its `retention.bytes` for each new leader, whose first upload may repeat records",
 			Place: "a partition", Until: "those records are deleted",
 			Tolerated: kinds{KindRetainedTooShort},
+		},
+		{
+			Excuse: ExcuseSegmentSize, Means: "the same, but the topic has neither `segment_bytes` nor `segment.ms`",
+			Place: "a partition", Until: "the same",
+			Inconclusive: kinds{KindRetainedTooShort},
 		},
 		{
 			Excuse: ExcuseUnsynced, Means: "with `flush: none`, the last in-sync replica lost what it had not synced",
@@ -243,6 +250,11 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseLateAck, Means: "the lock of the record's last attempt had expired. Kafka then confirms an acknowledgement without storing it",
 			Place: "a partition", Until: "the last such fetch",
 			Tolerated: kinds{KindShareReturned},
+		},
+		{
+			Excuse: ExcuseUnknownLimit, Means: "brokers hide the limit of attempts, which may be below 5",
+			Place: "a partition", Until: "the run ends",
+			Inconclusive: kinds{KindShareSkipped, KindShareDropped, KindShareReturned},
 		},
 		{
 			Excuse: ExcuseClient, Means: "no request of the members kept failing, and another group read the same partition",

@@ -82,7 +82,7 @@ func (all sends) endAtMost(at, high int64) int64 {
 // segment of records, and Kafka counts both copies.
 func (c *partitionRetention) overlaps(m move) []Grounds {
 	t := c.topic
-	if !t.Tiered || t.RetentionBytes == 0 || t.SegmentMillis == 0 {
+	if !t.Tiered || t.RetentionBytes == 0 {
 		return nil
 	}
 	floor := c.sizeFloor(m.end)
@@ -97,15 +97,30 @@ func (c *partitionRetention) overlaps(m move) []Grounds {
 			continue
 		}
 		if leader != NoPartitionLeader && kept[0].millis <= s.Time/1e6 && s.Time <= m.at {
-			changes, twice = changes+1, twice+lastSegment(kept, s.Time/1e6, t.SegmentMillis)
+			changes, twice = changes+1, twice+c.repeated(kept, s.Time/1e6)
 		}
 		leader = s.Leader
+	}
+	if changes > 0 && t.SegmentMillis == 0 && t.SegmentBytes == 0 {
+		return []Grounds{{ExcuseSegmentSize, c.Partition.String(), Window{To: m.at},
+			"a new leader may have uploaded a segment twice, and the topic has neither segment_bytes nor segment.ms"}}
 	}
 	if m.to > floor+twice {
 		return nil
 	}
 	return []Grounds{{ExcuseOverlap, c.Partition.String(), Window{To: m.at},
 		fmt.Sprintf("after %s, the remote store may have had %s twice", Plural(changes, "new leader"), Plural(twice, "record"))}}
+}
+
+// repeated bounds the records that a leader uploads again, if it takes over at a time in ms. A
+// segment rolls at the first of its limits. Bytes count as records of the size that sizeFloor takes.
+func (c *partitionRetention) repeated(kept []ackedAt, at int64) int64 {
+	t, size := c.topic, int64(c.Run.Contract.ValueBytes)+recordOverhead
+	bySize, byAge := (t.SegmentBytes+size-1)/size, lastSegment(kept, at, t.SegmentMillis)
+	if t.SegmentBytes > 0 && (t.SegmentMillis == 0 || bySize < byAge) {
+		return bySize
+	}
+	return byAge
 }
 
 // lastSegment counts the records of the last stretch of writes before a time. All are in ms.

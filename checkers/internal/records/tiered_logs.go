@@ -35,6 +35,7 @@ type tieredLogs struct {
 
 	looks, records   int64
 	remote, inFaults int64 // records that their leader had only in the remote store
+	lastRemote       int64 // when the last fetch was sent that got one
 }
 
 type tieredLog struct {
@@ -93,6 +94,7 @@ func (c *tieredLogs) compare(p judge.Partition, op *history.Operation) {
 			if has && got == want {
 				remote := int64(judge.Btoi(offset < r.Local))
 				c.records, c.remote, c.inFaults = c.records+1, c.remote+remote, c.inFaults+remote*int64(judge.Btoi(inFault))
+				c.lastRemote = max(c.lastRemote, op.Invoke*remote)
 				continue
 			}
 			kind, what := judge.KindReadSkipped, "no record"
@@ -142,6 +144,9 @@ func (c *tieredLogs) Finish() judge.Verdict {
 	if c.looks == 0 {
 		missing = append(missing, "no leader has told where a tiered log starts")
 	}
+	if missing == nil && !c.Traits().OtherClients {
+		missing = c.unwatched()
+	}
 	holds := fmt.Sprintf("readers got %s from tiered storage as acknowledged, %d of them during faults; %s kept to the retention",
 		judge.Plural(c.remote, "record"), c.inFaults, judge.Plural(starts, "new log start"))
 	v := c.Verdict(c.records, "records read again", holds, missing)
@@ -149,4 +154,40 @@ func (c *tieredLogs) Finish() judge.Verdict {
 		v.Outcome = judge.NotApplicable
 	}
 	return v
+}
+
+// unwatched names what the run has not shown. Tiered storage goes wrong when a new leader takes
+// over, so what came before the first such fault is not enough.
+func (c *tieredLogs) unwatched() (missing []string) {
+	var first *history.Fault
+	for _, f := range c.Faults() {
+		if f.Proven() && judge.Deposes(f) && (first == nil || f.Effective < first.Effective) {
+			first = f
+		}
+	}
+	if first != nil && c.lastRemote < first.Effective {
+		missing = append(missing, fmt.Sprintf("no acknowledged record was read from tiered storage since fault %d began: the load must go on for longer", first.ID))
+	}
+	for _, t := range c.Run.RecordTopics {
+		if !t.Tiered || t.KeepsAll() {
+			continue
+		}
+		switch risen, last := c.rises(t); {
+		case 2*risen < t.Partitions:
+			missing = append(missing, fmt.Sprintf("retention moved the log start in only %d of the %d partitions of %s: write more, or lower the retention", risen, t.Partitions, t.Name))
+		case first != nil && last < first.Effective:
+			missing = append(missing, fmt.Sprintf("retention moved no log start of %s since fault %d began: the load must go on for longer", t.Name, first.ID))
+		}
+	}
+	return missing
+}
+
+// rises counts a topic's partitions whose start was seen to rise, and says when that was last.
+func (c *tieredLogs) rises(t history.TopicInfo) (partitions int32, last int64) {
+	for p, l := range c.logs {
+		if p.Topic == t.Name && l.starts != nil {
+			partitions, last = partitions+1, max(last, l.starts[len(l.starts)-1].Complete)
+		}
+	}
+	return partitions, last
 }

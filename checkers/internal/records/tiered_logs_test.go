@@ -39,11 +39,29 @@ func seeStart(s *judgetest.Story, start int64) {
 
 func TestTieredLogsNeedProofOfARemoteRead(t *testing.T) {
 	s := tieredStory()
-	seeStart(s, 0)
+	seeStart(s, 10)
 	readTier(s, 90, 90)
 	judgetest.Wants(t, s.Verdict(TieredLogs), judge.Inconclusive, "no acknowledged record was read from tiered storage")
 	readTier(s, 88, 90)
 	judgetest.Wants(t, s.Verdict(TieredLogs), judge.Holds, "2 records from tiered storage")
+}
+
+func TestTieredLogsNeedRetentionAndReadsSinceTheFirstFault(t *testing.T) {
+	s := tieredStory()
+	readTier(s, 80, 90)
+	seeStart(s, 0)
+	judgetest.Wants(t, s.Verdict(TieredLogs), judge.Inconclusive, "in only 0 of the 1 partitions")
+	seeStart(s, 10)
+	judgetest.Wants(t, s.Verdict(TieredLogs), judge.Holds, "")
+	s.Run.RecordTopics[0].Partitions = 3
+	judgetest.Wants(t, s.Verdict(TieredLogs), judge.Inconclusive, "in only 1 of the 3 partitions")
+	s.Run.RecordTopics[0].Partitions = 2
+	s.Pause(2, s.Tick(), s.Tick())
+	judgetest.Wants(t, s.Verdict(TieredLogs), judge.Inconclusive, "from tiered storage since fault 1")
+	readTier(s, 80, 90)
+	judgetest.Wants(t, s.Verdict(TieredLogs), judge.Inconclusive, "no log start of orders since fault 1")
+	seeStart(s, 20)
+	judgetest.Wants(t, s.Verdict(TieredLogs), judge.Holds, "2 new log starts")
 }
 
 func TestTieredStorageGivesTheAcknowledgedRecords(t *testing.T) {
@@ -86,6 +104,21 @@ func TestAnEarlyDeletionShowsAlthoughLaterWritesHideIt(t *testing.T) {
 	newLeader := func(s *judgetest.Story) { s.ISR(s.Tick(), "orders", "change_isr", 2, 2, 3) }
 	judgetest.WantsExcused(t, verdict(60, newLeader), judge.Holds, "retained-too-short by overlapping-segments")
 	judgetest.Wants(t, verdict(61, newLeader), judge.Violated, "had to stay", judge.KindRetainedTooShort)
+
+	segments := func(millis, bytes int64) func(*judgetest.Story) {
+		return func(s *judgetest.Story) {
+			s.Run.RecordTopics[0].SegmentMillis, s.Run.RecordTopics[0].SegmentBytes = millis, bytes
+			newLeader(s)
+		}
+	}
+	for _, fiveRecords := range []func(*judgetest.Story){segments(600_000, 5000), segments(0, 5000)} {
+		judgetest.WantsExcused(t, verdict(55, fiveRecords), judge.Holds, "retained-too-short by overlapping-segments")
+		judgetest.Wants(t, verdict(56, fiveRecords), judge.Violated, "had to stay", judge.KindRetainedTooShort)
+	}
+	judgetest.Wants(t, verdict(61, segments(1000, 1<<20)), judge.Violated, "had to stay", judge.KindRetainedTooShort)
+	judgetest.WantsExcused(t, verdict(51, segments(0, 0)), judge.Inconclusive, "retained-too-short by unknown-segments")
+	unknownSegments := func(s *judgetest.Story) { s.Run.RecordTopics[0].SegmentMillis = 0 }
+	judgetest.Wants(t, verdict(51, unknownSegments), judge.Violated, "had to stay", judge.KindRetainedTooShort)
 
 	sameLeader := func(s *judgetest.Story) {
 		s.ISR(s.Tick(), "orders", "change_isr", judge.NoPartitionLeader, 1)
