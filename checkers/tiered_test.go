@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
 )
@@ -12,7 +13,7 @@ import (
 func TestTransactionsAreJudgedInTieredStorage(t *testing.T) {
 	eachReread := func(change func(*history.TxnReadOp)) func(*judgetest.Story) {
 		return eachPayload(func(_ *history.Operation, r *history.TxnReadOp) {
-			if r.Remote {
+			if r.Remote && r.Spans != nil {
 				change(r)
 			}
 		})
@@ -32,7 +33,10 @@ func TestTransactionsAreJudgedInTieredStorage(t *testing.T) {
 	}
 	missed := proveChecker(t, dir, ReadCommitted, []judgetest.Mutation{
 		{Name: "the remote store gives aborted records", Kind: KindAbortedRead, Change: abortedIn},
-		{Name: "it gives none", Kind: "", Change: eachReread(func(r *history.TxnReadOp) { r.Spans = nil })},
+		{Name: "it gives none", Kind: "", Change: eachReread(func(r *history.TxnReadOp) { r.Spans, r.From, r.To = nil, 0, 0 })},
+		{Name: "it lists committed transactions as aborted", Kind: judge.KindCommitSkipped, Change: eachReread(func(r *history.TxnReadOp) {
+			r.From, r.To, r.Spans = r.Spans[0].Offset, r.Spans[len(r.Spans)-1].Offset+1, r.Spans[1:]
+		})},
 	})
 	if missed != nil {
 		t.Errorf("mutations that were not noticed: %q", missed)

@@ -182,6 +182,9 @@ type TxnReadOp struct {
 	High   int64 `json:"high,omitempty"`
 	// Remote: the client went back to an offset that its leader had only in tiered storage.
 	Remote bool `json:"remote,omitempty"`
+	// With Remote: the offset that was fetched, and the next one to read. Older runs have neither.
+	From int64 `json:"from,omitempty"`
+	To   int64 `json:"to,omitempty"`
 }
 
 // PayloadKind implements Payload.
@@ -213,6 +216,9 @@ func (r *TxnReadOp) Describe(*Operation) (asked, answered string) {
 	}
 	if r.Remote {
 		asked += ", from tiered storage"
+	}
+	if r.To > 0 {
+		asked += fmt.Sprintf(", at offsets %d to %d", r.From, r.To-1)
 	}
 	if r.Final {
 		asked = "final read: " + asked

@@ -3,6 +3,7 @@ package transactions
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -72,10 +73,26 @@ func (a *actor) fetch(ctx context.Context, client *kgo.Client, p history.TopicPa
 	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
 		return nil, 0, errors.New("the answer lacks the partition")
 	}
+	answer := &resp.Topics[0].Partitions[0]
+	answer.AbortedTransactions = distinct(answer.AbortedTransactions)
 	options := kgo.ProcessFetchPartitionOpts{Offset: from, IsolationLevel: kgo.ReadCommitted(), Topic: p.Topic, Partition: p.Partition}
-	got, next := kgo.ProcessFetchPartition(options, &resp.Topics[0].Partitions[0], decompress.Franz{}, nil)
+	got, next := kgo.ProcessFetchPartition(options, answer, decompress.Franz{}, nil)
 	if got.Err == nil && next <= from {
 		got.Err = errors.New("the leader sends no records")
 	}
 	return got.Records, next, got.Err
+}
+
+type aborted = kmsg.FetchResponseTopicPartitionAbortedTransaction
+
+// distinct names each aborted transaction once. A broker may find one in both a remote and a local
+// segment. Java's consumer does not mind, but franz-go would drop the producer's next transaction.
+func distinct(list []aborted) []aborted {
+	seen := map[[2]int64]bool{}
+	return slices.DeleteFunc(list, func(a aborted) bool {
+		key := [2]int64{a.ProducerID, a.FirstOffset}
+		again := seen[key]
+		seen[key] = true
+		return again
+	})
 }

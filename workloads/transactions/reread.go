@@ -44,11 +44,11 @@ func (a *actor) reread(ctx context.Context, client *kgo.Client, p history.TopicP
 	if !known || local.Err != nil || local.Offset <= 0 {
 		return
 	}
-	invoke := a.env.Now()
-	records, _, err := a.fetch(ctx, client, p, int64(r.Intn(int(local.Offset))), gen.Pick[int32](r, 1, 1<<10, 4<<10, 4<<10, 16<<10))
-	if err == nil && len(records) > 0 {
+	invoke, from := a.env.Now(), int64(r.Intn(int(local.Offset)))
+	records, next, err := a.fetch(ctx, client, p, from, gen.Pick[int32](r, 1, 1<<10, 4<<10, 4<<10, 16<<10))
+	if err == nil { // even without records: committed ones may have been taken for aborted
 		read := script.ReadOf(p, records)
-		read.Remote = true
+		read.Remote, read.From, read.To = true, from, next
 		a.record(rereaderName, invoke, read)
 	}
 }

@@ -44,12 +44,13 @@ type readCommitted struct {
 	txnChecker
 	lost    *lostLogs // nil until an exempt partition needs it
 	readers txnReaders
+	rereads map[history.TopicPartition]rereads
 	live    int64 // records
 	remote  int64 // records that were read again from tiered storage
 }
 
 func newReadCommitted(b judge.Base) judge.Checker {
-	return &readCommitted{txnChecker: txnChecker{b}, readers: newTxnReaders()}
+	return &readCommitted{txnChecker: txnChecker{b}, readers: newTxnReaders(), rereads: map[history.TopicPartition]rereads{}}
 }
 
 // Operation implements Checker.
@@ -60,6 +61,9 @@ func (c *readCommitted) Operation(op *history.Operation) {
 		return
 	}
 	c.badRecords(KindTxnReadCorrupt, op, r)
+	if r.Remote {
+		c.noteReread(op, r)
+	}
 	for _, s := range r.Spans {
 		if r.Remote {
 			c.remote += int64(s.Count)
@@ -72,6 +76,7 @@ func (c *readCommitted) Operation(op *history.Operation) {
 // Finish implements Checker.
 func (c *readCommitted) Finish() judge.Verdict {
 	var checked, aborted int64
+	c.sortRereads()
 	for t := range transactionsOf(c.Shared) {
 		reads := slices.Concat(t.live, t.final)
 		for _, s := range reads {
@@ -88,6 +93,7 @@ func (c *readCommitted) Finish() judge.Verdict {
 		if t.op == nil || !c.uncommitted(t, first) {
 			c.gone(t)
 			c.skipped(t)
+			c.skippedRemotely(t)
 		}
 	}
 	c.stuckReaders()
