@@ -56,6 +56,15 @@ func dropReleasedRecord(s *judgetest.Story) {
 	}, 2)
 }
 
+func overcountReleasedRecord(s *judgetest.Story) {
+	dropReleasedRecord(s)
+	eachPayload(func(_ *history.Operation, f *history.ShareFetchOp) {
+		for i := range f.Acquired {
+			f.Acquired[i].Delivery += 4
+		}
+	})(s)
+}
+
 // stopShares has a partition deliver nothing, and the run wait for that as long as it would.
 func stopShares(s *judgetest.Story) {
 	forgetOffsets(s, func(p history.TopicPartition, _ int64) bool { return p.Partition == 0 }, 0)

@@ -34,6 +34,7 @@ var mutations = map[string][]judgetest.Mutation{
 	"share-delivery": {
 		{Name: "an added partition's first records are skipped", Kind: judge.KindShareSkipped, Change: skipAddedPartition},
 		{Name: "released records do not come again", Kind: judge.KindShareDropped, Change: dropReleasedRecord},
+		{Name: "their first delivery counts as the last", Kind: judge.KindShareDropped, Change: overcountReleasedRecord},
 		{Name: "an offset has another record", Kind: judge.KindShareWrong, Change: shiftShareRecords},
 		{Name: "a partition delivers nothing", Kind: judge.KindShareStuck, Change: stopShares},
 	},

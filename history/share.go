@@ -48,7 +48,7 @@ type ShareSetup struct {
 	Transactions bool `json:"transactions,omitempty"`
 	Grows        bool `json:"grows,omitempty"` // partitions are to be added
 	Idle         bool `json:"idle,omitempty"`  // partitions are to be polled while they are empty
-	Attempts     int  `json:"attempts"`        // the limit of deliveries, or the least that it can be
+	Attempts     int  `json:"attempts"`        // the limit of deliveries; 0: a broker has not shown it
 }
 
 // PayloadKind implements Payload.

@@ -40,7 +40,7 @@ func (c *acknowledgements) Finish() judge.Verdict {
 	c.Settle()
 	c.EarliestFirst()
 	holds := fmt.Sprintf("none of %s returned after it was accepted or rejected", judge.Plural(checked, "record"))
-	return c.Verdict(checked, "records", holds, unless(checked, "no accept or reject was confirmed"))
+	return c.verdict(checked, "records", holds, unless(checked, "no accept or reject was confirmed"))
 }
 
 func (a ack) finishes() bool { return a.verb != released && a.op.Outcome == history.OK }
@@ -58,8 +58,10 @@ func (c *acknowledgements) judge(p *partition, offset int64, of *course, d deliv
 		if d.op.Node != a.op.Node && d.LeaderEpoch < a.LeaderEpoch {
 			x = x.Plead(p.grounds(judge.ExcuseOtherLeader, a.op, d.op, fmt.Sprintf("n%d was deposed, and could store nothing", d.op.Node)))
 		}
-		if c.givenUp(of, a) {
+		if attempt := expired(of, a); attempt >= c.limit() {
 			x = x.Plead(p.grounds(judge.ExcuseLateAck, a.op, d.op, "the leader may have given the record up, and failed to store that"))
+		} else {
+			x = x.Plead(c.hiddenLimit(p, attempt)...)
 		}
 		found = &x
 	}
@@ -68,10 +70,13 @@ func (c *acknowledgements) judge(p *partition, offset int64, of *course, d deliv
 	}
 }
 
-// givenUp reports whether the lock of a record's last attempt may have ended before a node took an
-// acknowledgement.
-func (c *acknowledgements) givenUp(of *course, a ack) bool {
-	return slices.ContainsFunc(of.deliveries, func(d delivery) bool {
-		return d.op.Node == a.op.Node && int(d.Delivery) >= c.setup.Attempts && d.op.Invoke+int64(d.Lock) <= a.op.Complete
-	})
+// expired is a record's highest attempt whose lock may have ended before a node took an
+// acknowledgement, or 0.
+func expired(of *course, a ack) (attempt int) {
+	for _, d := range of.deliveries {
+		if d.op.Node == a.op.Node && d.op.Invoke+int64(d.Lock) <= a.op.Complete {
+			attempt = max(attempt, int(d.Delivery))
+		}
+	}
+	return attempt
 }

@@ -41,9 +41,10 @@ type deliveries struct {
 // owed is a record that the group has not finished.
 type owed struct {
 	write
-	offset int64
-	last   *history.Operation // that concerns it
-	seen   int                // the highest count of its deliveries
+	offset  int64
+	last    *history.Operation // that concerns it
+	seen    int                // the attempts that it can have had until its last delivery
+	counted int                // the broker's count of them
 }
 
 // Finish implements judge.Checker.
@@ -57,7 +58,9 @@ func (c *deliveries) Finish() judge.Verdict {
 		}
 	}
 	for _, p := range c.all() {
-		c.compare(p)
+		if c.compare(p); c.cut != nil { // what it waits for may have come later
+			continue
+		}
 		runs := judge.Runs(c.owed(p), func(first, next *owed, n int) bool {
 			return next.offset == first.offset+int64(n) && next.seen == first.seen && (first.seen == 0 || next.last == first.last)
 		})
@@ -65,6 +68,9 @@ func (c *deliveries) Finish() judge.Verdict {
 	}
 	c.Settle()
 	c.EarliestFirst()
+	if c.cut != nil {
+		return c.verdict(0, "records", "", nil)
+	}
 	if c.setup.Grows && c.ofAdded == 0 {
 		c.undecided = append(c.undecided, "no partition was added and written to")
 	}
@@ -72,7 +78,7 @@ func (c *deliveries) Finish() judge.Verdict {
 		c.undecided = append(c.undecided, "no empty partition was polled without a fault, and then written to")
 	}
 	holds := fmt.Sprintf("the share group got all of %s; %d used up their attempts", judge.Plural(c.checked, "record"), c.exhausted)
-	return c.Verdict(c.checked, "records", holds, append(c.undecided, unless(c.checked, "no record was due to the share group")...))
+	return c.verdict(c.checked, "records", holds, append(c.undecided, unless(c.checked, "no record was due to the share group")...))
 }
 
 // compare reports the first offset of each fetch that is not as it was written.
@@ -133,21 +139,22 @@ func (c *deliveries) owed(p *partition) (all []owed) {
 			c.ofAdded += int64(judge.Btoi(p.added != nil))
 			c.ofIdle += int64(judge.Btoi(polled))
 			r, of := owed{write: w, offset: offset, last: cmp.Or(c.txns[w.Txn], w.op)}, cmp.Or(p.offsets[offset], &course{})
-			for _, d := range of.deliveries {
-				r.seen, r.last = max(r.seen, int(d.Delivery), 1), d.op
+			if slices.ContainsFunc(of.acks, func(a ack) bool { return a.verb != released && a.op.Outcome != history.Failed }) {
+				continue
+			}
+			if r.counted, r.seen = c.attempts(p, w, of); r.seen >= c.limit() {
+				c.exhausted++
+				continue
+			}
+			if n := len(of.deliveries); n > 0 {
+				r.last = of.deliveries[n-1].op
 			}
 			for _, a := range of.acks {
 				if a.op.Complete > r.last.Complete {
 					r.last = a.op
 				}
 			}
-			switch {
-			case slices.ContainsFunc(of.acks, func(a ack) bool { return a.verb != released && a.op.Outcome != history.Failed }):
-			case r.seen >= c.setup.Attempts:
-				c.exhausted++
-			default:
-				all = append(all, r)
-			}
+			all = append(all, r)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b owed) int { return cmp.Compare(a.offset, b.offset) })
@@ -168,7 +175,7 @@ func (p *partition) pass(offset, after int64) *history.Operation {
 
 // unseen counts the fetches without a response that may have acquired a record, and says when the
 // last of their locks has ended. Once the group has passed the unlocked record, later ones cannot
-// have got it. Earlier ones may have waited at a node until its fault ended.
+// have got it.
 func (c *deliveries) unseen(p *partition, r owed) (count int, free int64) {
 	since := r.op.Invoke
 	if of := p.offsets[r.offset]; of != nil && len(of.deliveries) > 0 {
@@ -176,13 +183,7 @@ func (c *deliveries) unseen(p *partition, r owed) (count int, free int64) {
 	}
 	free = r.last.Complete + c.lock
 	for _, f := range p.lost {
-		served := f.op.Complete + int64(history.ShareGrace)
-		for _, fault := range c.Faults() {
-			if judge.Touches(fault, f.op.Invoke) || judge.Touches(fault, f.op.Complete) {
-				served = max(served, fault.Healed)
-			}
-		}
-		if served < since {
+		if c.servedBy(f) < since {
 			continue
 		}
 		if pass := p.pass(r.offset, free); pass == nil || f.op.Invoke <= pass.Complete {
@@ -207,9 +208,9 @@ func (c *deliveries) judge(p *partition, runs [][]owed) {
 			waiting = append(waiting, run...)
 			continue
 		}
-		a := c.missed(p, run, pass)
-		if r.seen+lost >= c.setup.Attempts {
-			a = a.Plead(p.grounds(judge.ExcuseLostFetch, r.op, pass, fmt.Sprintf("%d fetches got no response, and a record has %d attempts", lost, c.setup.Attempts)))
+		a := c.missed(p, run, pass).Plead(c.hiddenLimit(p, r.seen+lost)...)
+		if r.seen+lost >= c.limit() {
+			a = a.Plead(p.grounds(judge.ExcuseLostFetch, r.op, pass, fmt.Sprintf("%d fetches got no response, and a record has %d attempts", lost, c.limit())))
 		}
 		c.Suspect(a)
 	}
@@ -223,8 +224,11 @@ func (c *deliveries) missed(p *partition, run []owed, pass *history.Operation) j
 	what := fmt.Sprintf("%s of %s (%s)", judge.Plural(int64(len(run)), "acknowledged record"), p, offsetWords(r.offset, last))
 	a := c.anomaly(judge.KindShareSkipped, p, r.offset, last, "the share group never got "+what+", although it got later ones", p.added, p.idle, r.op, pass)
 	if r.seen > 0 {
-		sentence := fmt.Sprintf("the share group did not get %s again after attempt %d of %d, although no member accepted or rejected that", what, r.seen, c.setup.Attempts)
+		sentence := fmt.Sprintf("the share group did not get %s again after attempt %d of %d, although no member accepted or rejected that", what, r.seen, c.limit())
 		a = c.anomaly(judge.KindShareDropped, p, r.offset, last, sentence, p.added, r.op, r.last, pass)
+	}
+	if r.counted > r.seen {
+		a.Sentence += fmt.Sprintf("; the broker counted %d attempts, and no fetch accounts for the others", r.counted)
 	}
 	a.Count = int64(len(run))
 	if c.setup.Latest && !p.storedBelow(r.offset) {

@@ -48,7 +48,7 @@ func (c *isolation) Finish() judge.Verdict {
 	c.Settle()
 	c.EarliestFirst()
 	holds := fmt.Sprintf("the share group passed %s, and got none of them", judge.Plural(passed, "aborted record"))
-	return c.Verdict(passed, "aborted records", holds, unless(passed, "the share group came to no aborted record"))
+	return c.verdict(passed, "aborted records", holds, unless(passed, "the share group came to no aborted record"))
 }
 
 // judge reports the first such record of a fetch. Only what is acquired counts: a response has

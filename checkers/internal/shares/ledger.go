@@ -23,6 +23,13 @@ var needs = judge.RecordsOf(history.KindShareStep)
 
 const located = "at_fault partition offsets"
 
+// The ledger keeps all until the end. Past mostKept it takes no more, and no checker holds.
+const (
+	mostKept      = 256 << 20 // bytes
+	operationSize = 500
+	offsetSize    = 100 // each time that it is acquired or acknowledged
+)
+
 // ledger is the history of the group.
 type ledger struct {
 	last       *history.Operation // each checker offers each operation
@@ -32,6 +39,9 @@ type ledger struct {
 	partitions map[judge.Partition]*partition
 	txns       map[uint32]*history.Operation // their ends
 	served     map[int32]*history.Operation  // by session: its last request that found it alive
+
+	kept int                // bytes
+	cut  *history.Operation // the first that did not fit
 }
 
 // partition has its lists in the order of completion.
@@ -41,6 +51,7 @@ type partition struct {
 	writes      []write
 	fetches     []fetch // that acquired something
 	lost        []fetch // that may have
+	failed      []fetch // with an error of the partition, which may come after records were acquired
 	requests    []request
 	offsets     map[int64]*course
 }
@@ -88,11 +99,15 @@ func newChecker(b judge.Base) checker { return checker{b, judge.Own[ledger](b.Sh
 
 // Operation implements judge.Checker.
 func (c *checker) Operation(op *history.Operation) {
-	if op.Tagged == nil || op == c.last {
+	if op.Tagged == nil || op == c.last || c.cut != nil {
 		return
 	}
 	if c.last = op; c.partitions == nil {
 		c.partitions, c.txns, c.served = map[judge.Partition]*partition{}, map[uint32]*history.Operation{}, map[int32]*history.Operation{}
+	}
+	if c.kept += sizeOf(op.Payload()); c.kept > mostKept {
+		c.cut = op
+		return
 	}
 	switch p := op.Payload().(type) {
 	case *history.ShareStepOp:
@@ -108,6 +123,19 @@ func (c *checker) Operation(op *history.Operation) {
 		of.ack(ack{r, "rejected"}, p.Rejected)
 		of.ack(ack{r, released}, p.Released)
 	}
+}
+
+// sizeOf estimates the bytes that the ledger keeps of an operation.
+func sizeOf(p history.Payload) int {
+	switch p := p.(type) {
+	case *history.ShareStepOp, *history.ShareWriteOp:
+		return operationSize
+	case *history.ShareFetchOp:
+		return operationSize + offsetSize*len(p.Acquired)
+	case *history.ShareAckOp:
+		return operationSize + offsetSize*(len(p.Accepted)+len(p.Rejected)+len(p.Released))
+	}
+	return 0
 }
 
 func (l *ledger) step(op *history.Operation, p *history.ShareStepOp) {
@@ -147,6 +175,8 @@ func (p *partition) fetch(f fetch) {
 		p.lost = append(p.lost, f)
 	} else if len(f.Acquired) > 0 || f.Damage != "" {
 		p.fetches = append(p.fetches, f)
+	} else if f.op.Outcome == history.Failed && f.InSession {
+		p.failed = append(p.failed, f)
 	}
 	for _, a := range f.Acquired {
 		of := p.course(a.Offset)
@@ -201,6 +231,14 @@ func (c *checker) anomaly(kind string, p *partition, first, last int64, sentence
 
 func (p *partition) grounds(excuse judge.Excuse, from, to *history.Operation, why string) judge.Grounds {
 	return judge.Grounds{Excuse: excuse, Place: p.String(), Window: judge.Window{From: from.Invoke, To: to.Complete}, Why: why}
+}
+
+// verdict is not HOLDS if the ledger lacks the end of the history.
+func (c *checker) verdict(checked int64, what, holds string, missing []string) judge.Verdict {
+	if c.cut != nil {
+		missing = append(missing, fmt.Sprintf("the share group's history exceeds the budget of %d MiB at %s: shorten the run, or raise share.every", mostKept>>20, c.Clock(c.cut.Complete)))
+	}
+	return c.Verdict(checked, what, holds, missing)
 }
 
 // unstarted is the verdict on a group that never began.

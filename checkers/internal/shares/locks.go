@@ -28,6 +28,8 @@ const (
 	tick = int64(50 * time.Millisecond)
 	// noticed is how long clients may take to learn of a new leader epoch.
 	noticed = int64(5 * time.Second)
+	// underWay is above that, and above the time for which a member waits for a response.
+	underWay = int64(time.Minute)
 )
 
 // forgetting are the errors with which a leader drops what it knows of a group's partition.
@@ -60,7 +62,7 @@ func (c *locks) Finish() judge.Verdict {
 	c.Settle()
 	c.EarliestFirst()
 	holds := fmt.Sprintf("%s kept a record from another member who fetched meanwhile", judge.Plural(contested, "lock"))
-	return c.Verdict(contested, "locks", holds, unless(contested, "no member got records of a partition while another one held some"))
+	return c.verdict(contested, "locks", holds, unless(contested, "no member got records of a partition while another one held some"))
 }
 
 // holds reports whether a delivery's lock was surely valid until a fetch was over. The end of a
@@ -91,6 +93,9 @@ func (c *locks) contested(p *partition, of *course, d delivery) bool {
 // may have served the second one first.
 func (c *locks) judge(p *partition, offset int64, of *course, a, b delivery) {
 	if !c.holds(of, a, b.fetch) || b.op.Invoke <= a.op.Complete && !c.holds(of, b, a.fetch) {
+		return
+	}
+	if c.cut != nil && c.cut.Complete-b.op.Complete < underWay { // what excuses it may be missing
 		return
 	}
 	sentence := fmt.Sprintf("n%d gave offset %d of %s to member %d of the share group, while member %d had it locked for %s", b.op.Node, offset, p, b.Member, a.Member, a.Lock)

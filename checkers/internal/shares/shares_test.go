@@ -78,6 +78,14 @@ func (s *story) release(member int32, offsets ...int64) *history.Operation {
 	return s.does(&history.ShareAckOp{ShareRequest: s.request(member), Released: offsets})
 }
 
+// tries delivers offset 0 so often, and it is released each time.
+func (s *story) tries(n int16) {
+	for attempt := range n {
+		s.fetch(1, attempt+1, 0)
+		s.release(1, 0)
+	}
+}
+
 // consume writes a record that is delivered and accepted.
 func (s *story) consume() {
 	at := s.write(1).Offset
@@ -126,6 +134,9 @@ func TestDelivery(t *testing.T) {
 	latest := func(tell func(*story)) func(*story) {
 		return then(func(s *story) { s.setup.Latest = true; tell(s) })
 	}
+	hidden := func(attempts int16) func(*story) {
+		return then(func(s *story) { s.setup.Attempts = 0; s.write(1); s.tries(attempts) })
+	}
 	acceptance := func(o history.Outcome) func(*story) {
 		return then(func(s *story) { s.write(1); s.fetch(1, 1, 0); s.accept(1, 0).Outcome = o })
 	}
@@ -141,14 +152,22 @@ func TestDelivery(t *testing.T) {
 		{"a lock may still be held", func(s *story) { s.write(1); s.consume(); s.end(lock) }, judge.Inconclusive, "waited for 1 record", ""},
 		{"the run is cut short", func(s *story) { s.write(1); s.wait(time.Minute); s.consume() }, judge.Inconclusive, "waited for 1 record", ""},
 
-		{"released with attempts left", then(func(s *story) { s.write(1); s.fetch(1, 2, 0); s.release(1, 0) }), judge.Violated, "after attempt 2 of 3", dropped},
+		{"released with attempts left", then(func(s *story) { s.write(1); s.tries(2) }), judge.Violated, "after attempt 2 of 3", dropped},
 		{"never acknowledged", then(func(s *story) { s.write(1); s.fetch(1, 1, 0) }), judge.Violated, "after attempt 1 of 3", dropped},
-		{"attempts are used up", then(func(s *story) { s.write(1); s.fetch(1, 3, 0); s.release(1, 0) }), judge.Holds, "1 used up", ""},
+		{"attempts are used up", then(func(s *story) { s.write(1); s.tries(3) }), judge.Holds, "1 used up", ""},
+		{"the count is too high", then(func(s *story) { s.write(1); s.fetch(1, 3, 0) }), judge.Violated, "the broker counted 3 attempts", dropped},
+		{"lost fetches account for the count", then(func(s *story) { s.write(1); s.loseFetches(2); s.fetch(1, 3, 0) }), judge.Holds, "1 used up", ""},
+		{"one is too few for it", then(func(s *story) { s.write(1); s.loseFetches(1); s.wait(enough); s.fetch(1, 3, 0) }), judge.Violated, "after attempt 2 of 3", dropped},
+		{"older ones do not account for it", then(func(s *story) { s.loseFetches(2); s.wait(enough); s.write(1); s.fetch(1, 3, 0) }), judge.Violated, "after attempt 1 of 3", dropped},
+		{"a failed fetch accounts for it", then(func(s *story) { s.write(1); s.tries(1); s.fetch(1, 0).Outcome = history.Failed; s.fetch(1, 3, 0) }), judge.Holds, "1 used up", ""},
+		{"one attempt of an unknown limit", hidden(1), judge.Violated, "after attempt 1", dropped},
+		{"two of them", hidden(2), judge.Inconclusive, "limit is unknown", ""},
+		{"five of them", hidden(5), judge.Holds, "1 used up", ""},
 		{"an accept timed out", acceptance(history.Unknown), judge.Holds, "", ""},
 		{"an accept was refused", acceptance(history.Failed), judge.Violated, "", dropped},
 
 		{"lost fetches took all attempts", then(func(s *story) { s.write(1); s.loseFetches(3) }), judge.Holds, "(lost-fetch)", ""},
-		{"lost fetches took the last attempt", then(func(s *story) { s.write(1); s.fetch(1, 2, 0); s.loseFetches(1) }), judge.Holds, "(lost-fetch)", ""},
+		{"lost fetches took the last attempt", then(func(s *story) { s.write(1); s.tries(2); s.loseFetches(1) }), judge.Holds, "(lost-fetch)", ""},
 		{"too few were lost", then(func(s *story) { s.write(1); s.loseFetches(2) }), judge.Violated, "", skipped},
 		{"they were lost long before", then(func(s *story) { s.loseFetches(3); s.wait(enough); s.write(1) }), judge.Violated, "", skipped},
 		{"they were lost after the group had passed", then(func(s *story) { s.write(1); s.wait(enough); s.consume(); s.loseFetches(3) }), judge.Violated, "", skipped},
@@ -213,6 +232,7 @@ func TestAcknowledgements(t *testing.T) {
 		{"from the next leader", after(1, 0, again(2, 6)), judge.Violated, "", returned},
 		{"the last lock had expired", after(3, lock, again(2, 6)), judge.Holds, "(late-acknowledgement)", ""},
 		{"the last lock was valid", after(3, lock/2, again(2, 6)), judge.Violated, "", returned},
+		{"it may have been the last", func(s *story) { s.setup.Attempts = 0; after(2, lock, again(2, 6))(s) }, judge.Inconclusive, "limit is unknown", ""},
 		{"an earlier lock had expired", after(2, lock, again(2, 6)), judge.Violated, "", returned},
 	})
 }
@@ -293,4 +313,27 @@ func TestALostLogLeavesOnlyLocksToJudge(t *testing.T) {
 	s.fetch(2, 2, 0)
 	judgetest.Wants(t, s.Verdict(Acknowledgements), judge.Inconclusive, "unclean elections")
 	judgetest.Wants(t, s.Verdict(Locks), judge.Violated, "", judge.KindLockBroken)
+}
+
+func TestPastItsBudgetNoCheckerHolds(t *testing.T) {
+	within := func(operations int, e *judge.Entry) *judge.Entry {
+		small := *e
+		small.New = func(b judge.Base) judge.Checker {
+			judge.Own[ledger](b.Shared).kept = mostKept - operations*(operationSize+offsetSize)
+			return e.New(b)
+		}
+		return &small
+	}
+	s := newStory()
+	s.setup.Transactions = true
+	for range 5 {
+		s.consume()
+	}
+	s.end(time.Minute)
+	judgetest.Wants(t, s.Verdict(within(20, Delivery)), judge.Holds, "")
+	for _, e := range []*judge.Entry{Delivery, Acknowledgements, Locks, Isolation} {
+		judgetest.Wants(t, s.Verdict(within(6, e)), judge.Inconclusive, "exceeds the budget of 256 MiB")
+	}
+	fetched(s.Ops[2]).Acquired[0].Record = 7
+	judgetest.Wants(t, s.Verdict(within(6, Delivery)), judge.Violated, "another record", judge.KindShareWrong)
 }

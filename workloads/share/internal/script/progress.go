@@ -62,7 +62,7 @@ func (x *exchange) noteFetch(p *part, op *history.Operation, f *history.ShareFet
 		} else if p.open[r.Record] {
 			p.stirred = x.Now()
 		}
-		if int(r.Delivery) >= x.attempts {
+		if int(r.Delivery) >= cmp.Or(x.attempts(), usualAttempts) {
 			delete(p.open, r.Record)
 		}
 	}

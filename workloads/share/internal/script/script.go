@@ -67,11 +67,11 @@ type group struct {
 	parts   []*part
 	members []*membership
 
-	phase    phase
-	recess   bool          // all members stay away
-	attempts int           // the limit of deliveries
-	lock     time.Duration // the longest that a response has named
-	writers  int           // that have not returned
+	phase   phase
+	recess  bool          // all members stay away
+	limits  []int         // of deliveries, as the nodes show them; 0: hidden
+	lock    time.Duration // the longest that a response has named
+	writers int           // that have not returned
 
 	records, txns       uint32 // the last numbers that were given out
 	memberIDs, sessions int32

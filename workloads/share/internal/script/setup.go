@@ -21,8 +21,8 @@ import (
 const (
 	resetKey, isolationKey, readCommitted = "share.auto.offset.reset", "share.isolation.level", "read_committed"
 	limitKey                              = "share.delivery.count.limit"
-	// fewestAttempts is the lowest limit that Kafka allows.
-	fewestAttempts = 2
+	// usualAttempts is Kafka's default limit. The group waits for so many if it is unknown.
+	usualAttempts = 5
 )
 
 // setUp makes the topic and the group. The settings come after the first member: they outlast
@@ -45,11 +45,10 @@ func (c client) setUp() error {
 		}
 	}
 	c.Sleep(time.Second) // a broker shows a setting a moment before it applies it
-	c.attempts = max(c.attempts, fewestAttempts)
 	start := c.step(history.ShareStart, 0)
 	start.Setup = &history.ShareSetup{
 		Members: c.config.Members, Latest: c.config.Reset == Latest, Transactions: c.config.Transactions,
-		Grows: c.config.Added > 0, Idle: c.config.Idle, Attempts: c.attempts,
+		Grows: c.config.Added > 0, Idle: c.config.Idle, Attempts: c.attempts(),
 	}
 	c.Succeed(op, start)
 	return nil
@@ -128,13 +127,23 @@ func (c client) configured(node int32) error {
 	}
 	limit := settings.value(limitKey)
 	if limit == "" { // older releases have only the broker's setting
-		settings, _ = c.describe(node, kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(node)), "group."+limitKey)
+		settings, err = c.describe(node, kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(node)), "group."+limitKey)
+		if err != nil && !varied.Is(err, kerr.ClusterAuthorizationFailed, kerr.PolicyViolation) {
+			return err
+		}
 		limit = settings.value("group." + limitKey)
 	}
-	n, _ := strconv.Atoi(limit)
-	n = max(n, fewestAttempts)
-	c.attempts = min(cmp.Or(c.attempts, n), n)
+	n, _ := strconv.Atoi(limit) // without a number, it is unknown
+	c.limits = append(c.limits, max(n, 0))
 	return nil
+}
+
+// attempts is the lowest limit of deliveries, or 0 if a node hides its own.
+func (g *group) attempts() int {
+	if len(g.limits) == 0 {
+		return 0
+	}
+	return slices.Min(g.limits)
 }
 
 type described []kmsg.DescribeConfigsResponseResourceConfig
