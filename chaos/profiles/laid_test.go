@@ -131,6 +131,13 @@ func TestSettingsOfAKubernetesResource(t *testing.T) {
 	}
 }
 
+func TestStrimzisTieredStorageIsASetting(t *testing.T) {
+	l, err := lay(t, "kafka.yaml", strimzi+"    tieredStorage: {type: custom, remoteStorageManager: {className: our.Bucket}}\n")
+	if err != nil || l.Written()["remote.log.storage.system.enable"] != "true" || len(l.Taken) != 4 {
+		t.Errorf("%v, %v", l, err)
+	}
+}
+
 // Editors and Windows save files with marks, other line ends and in UTF-16.
 func TestSettingsAsPeopleSaveThem(t *testing.T) {
 	for name, text := range map[string]string{"server.properties": ours, "kafka.yaml": strimzi} {

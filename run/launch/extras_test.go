@@ -2,6 +2,7 @@ package launch
 
 import (
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -128,6 +129,26 @@ func TestSettingsThatEnableTieringGetTheRunsOwnStore(t *testing.T) {
 		}
 		if left := slices.Contains(s.called.NotTaken["tiered storage"], tieredSwitch) && given[tieredSwitch] == ""; left == tiered {
 			t.Errorf("%s: not taken: %v", release, s.called.NotTaken)
+		}
+	}
+}
+
+func TestAProfileWithoutTheExtraMustProveThatItTiers(t *testing.T) {
+	text, err := os.ReadFile("../../chaos/profiles/kafka.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	fakeReleases(t)
+	own := regexp.MustCompile(`(?m)^  tiered:\n(    .*\n)+`).ReplaceAll(text, nil)
+	if err := os.WriteFile("kafka.yaml", own, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, schedule := range []string{"", "server: kafka\nworkloads: {tiered: {}}"} {
+		s, err := placeOnProcesses(t, Request{Profile: "kafka.yaml", Set: map[string]string{"home": "own"}}, func(d scenario.Defaults) (*scenario.Scenario, error) {
+			return scenario.ParseBy("x.yaml", []byte("topics: [{name: a, configs: {remote.storage.enable: \"true\"}}]\n"+schedule), d)
+		})
+		if err != nil || !s.Scenario.ReadsTiers() || s.server.SharesFolder() {
+			t.Errorf("%q: no readers, or a store of the run; error %v", schedule, err)
 		}
 	}
 }

@@ -84,6 +84,6 @@ func (s *Setup) adaptLoad() {
 		s.Notes = append(s.Notes, "no node loses its disk, as the settings give some topics one replica")
 	}
 	if hasRules(s.server) {
-		s.called.Unexercised = unexercised(s.settings.Taken, s.Scenario)
+		s.called.Unexercised = s.unexercised()
 	}
 }

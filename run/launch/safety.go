@@ -10,6 +10,8 @@ import (
 	"soak/chaos/inspect"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/kafkarelease"
+	"soak/run"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"
 )
@@ -21,9 +23,15 @@ type occasion struct {
 	has             func(*scenario.Scenario) bool
 }
 
+// Not every release can run these.
+const (
+	sharesScenario = "share-groups"
+	tieredScenario = "tiered"
+)
+
 // occasions are tried in order. A setting without any acts on each record or each failover.
 var occasions = []occasion{
-	{"no share groups", "", []string{"group.share.*", "share.*"}, needing(workload.ShareGroups)},
+	{"no share groups", sharesScenario, []string{"group.share.*", "share.*"}, needing(workload.ShareGroups)},
 	{"no streams groups", "", []string{"group.streams.*"}, never},
 	{"no consumer groups", "groups", []string{"group.*", "offsets.*", "offset.metadata.*"}, needing(workload.Groups)},
 	{"no transactions", "transactions", []string{"transaction.*", "transactional.*", "add.partitions.to.txn.*"}, needing(workload.Transactions)},
@@ -33,7 +41,7 @@ var occasions = []occasion{
 	{"no move between disks", "", []string{"*alter.log.dirs.*"}, never},
 	{"no failed log directory", "log-dirs", []string{"log.dir.failure.*"}, injecting(chaos.LogDirFailure)},
 	{"no consumer in a rack", "", []string{"replica.selector.*"}, never},
-	{"no tiered storage", "", []string{"remote.*", "log.remote.*"}, (*scenario.Scenario).Tiered},
+	{"no tiered storage", tieredScenario, []string{"remote.*", "log.remote.*"}, (*scenario.Scenario).Tiered},
 	{"no login", "", []string{"connection.failed.authentication.*"}, never},
 	{"no reader of metrics", "", []string{"metric.*", "metrics.*", "kafka.metrics.*", "telemetry.*"}, never},
 	{"no client with a quota", "", []string{"quota.*", "controller.quota.*"}, never},
@@ -57,11 +65,11 @@ func injecting(kinds ...string) func(*scenario.Scenario) bool {
 	}
 }
 
-// unexercised lists the settings that can have no effect on a scenario.
-func unexercised(settings map[string]string, s *scenario.Scenario) (found []history.Unexercised) {
-	left := slices.Sorted(maps.Keys(settings))
+// unexercised lists the user's settings that can have no effect on the scenario.
+func (s *Setup) unexercised() (found []history.Unexercised) {
+	left := slices.Sorted(maps.Keys(s.settings.Taken))
 	for _, o := range occasions {
-		u := history.Unexercised{Lacks: o.lacks, Scenario: o.scenario}
+		u := history.Unexercised{Lacks: o.lacks}
 		left = slices.DeleteFunc(left, func(key string) bool {
 			matches := slices.ContainsFunc(o.keys, func(pattern string) bool { is, _ := path.Match(pattern, key); return is })
 			if matches {
@@ -69,11 +77,31 @@ func unexercised(settings map[string]string, s *scenario.Scenario) (found []hist
 			}
 			return matches
 		})
-		if len(u.Keys) > 0 && !o.has(s) {
+		if len(u.Keys) > 0 && !o.has(s.Scenario) {
+			if s.canRun(o.scenario) {
+				u.Scenario = o.scenario
+			}
 			found = append(found, u)
 		}
 	}
 	return found
+}
+
+// canRun reports whether a scenario of the occasions surely suits the release and the settings.
+func (s *Setup) canRun(name string) bool {
+	if name != sharesScenario && name != tieredScenario {
+		return true
+	}
+	version := s.releaseOf(s.plain, s.Image)
+	if version == "" || !isKafka(s.plain) {
+		return false
+	}
+	if name == sharesScenario {
+		return !kafkarelease.Before(version, 4, 2)
+	}
+	_, offered := s.plain.Extras[chaos.ExtraTiered]
+	off := strings.EqualFold(s.settings.Written()[tieredSwitch], "false")
+	return offered && !off && run.RefuseOlder(s.plain, version, chaos.ExtraTiered) == nil
 }
 
 // hasRules reports whether the rules of `soak inspect` fit a server's settings: they are Kafka's.
@@ -87,7 +115,7 @@ func (s *Setup) judgeSettings(p *chaos.Profile) {
 	}
 	l := s.settings
 	s.called.Unsafe = inspect.Deployment{Nodes: l.OfEachNode(), Brokers: l.Brokers, Controllers: l.Controllers, Ephemeral: l.Ephemeral}.Judge()
-	s.called.Unexercised = unexercised(s.settings.Taken, s.Scenario)
+	s.called.Unexercised = s.unexercised()
 }
 
 // fixedCoordinators are those that the user's file keeps from moving.

@@ -33,6 +33,28 @@ func TestWhatAFileOfSettingsCallsFor(t *testing.T) {
 	}
 }
 
+func TestSettingsCallOnlyForScenariosThatTheReleaseCanRun(t *testing.T) {
+	fakeReleases(t)
+	const settings = "min.insync.replicas=2\ndefault.replication.factor=3\ngroup.share.max.size=50\nremote.log.reader.threads=3\n"
+	for _, c := range []struct{ release, more, want string }{
+		{"4.4.0", "", "[share-groups tiered]"},
+		{"4.4.0", tieredSwitch + "=false", "[share-groups]"},
+		{"4.1.1", "", "[tiered]"},
+		{"3.8.1", "", "[]"},
+	} {
+		if err := os.WriteFile("own.properties", []byte(settings+c.more), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		s, err := placeOnProcesses(t, Request{Release: c.release, Config: "own.properties"}, Named("takeover"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if names, err := s.CalledFor(); err != nil || fmt.Sprint(names[1:]) != c.want {
+			t.Errorf("%+v: %v, %v", c, names, err)
+		}
+	}
+}
+
 func TestSettingsWithoutRulesAreNotCalledSafe(t *testing.T) {
 	s, err := placed(t, Request{Profile: "kafka"}, "{}", "min.insync.replicas=1")
 	if err != nil {

@@ -40,6 +40,9 @@ func (r Reader) resource(path string, found, topics, pools []yamlfile.Node) ([]N
 	}
 	hint := fmt.Sprintf("a resource of the kind %s has its settings at %s", r.Kind, r.At)
 	all, odd := found[0].At(r.At).Texts()
+	if found[0].Has("spec.kafka.tieredStorage") { // Strimzi then adds the setting itself
+		all["remote.log.storage.system.enable"] = "true"
+	}
 	switch {
 	case len(found) > 1:
 		return nil, problem(path, "leave one of them", "it holds %d resources of the kind %s: %s", len(found), r.Kind, strings.Join(names, ", "))
