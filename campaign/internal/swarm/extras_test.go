@@ -3,6 +3,7 @@ package swarm
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"soak/chaos"
 	"soak/chaos/scenario"
@@ -26,6 +27,12 @@ func TestExtrasAreDrawnOnlyWhereTheReleaseHasThem(t *testing.T) {
 		if s.Tiered() && s.ReadsTiers() {
 			seen["tiered"]++
 		}
+		if sized := s.Topics[len(s.Topics)-1]; sized.RetentionBytes > 0 {
+			seen["sized"]++
+			if length := time.Duration(s.Intervals) * interval; !sized.Info(nil).Tiered || !s.ReadsTiers() || length < steady+sizedWatched {
+				t.Fatalf("seed %d:\n%s", seed, s.YAML())
+			}
+		}
 		for i, f := range s.Faults {
 			if !extra(f) {
 				continue
@@ -34,6 +41,9 @@ func TestExtrasAreDrawnOnlyWhereTheReleaseHasThem(t *testing.T) {
 				t.Fatalf("seed %d: %s is not alone\n%s", seed, f.Kind, s.YAML())
 			}
 		}
+	}
+	if seen["sized"] < seen["tiered"]/10 || seen["sized"] > seen["tiered"]/2 {
+		t.Errorf("%d of %d tiered seeds have retention by size", seen["sized"], seen["tiered"])
 	}
 	for _, name := range []string{"tiered", chaos.LogDirFailure, chaos.RaiseFeatures} {
 		if seen[name] < seeds/20 || seen[name] > seeds/2 {
