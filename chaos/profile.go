@@ -99,6 +99,8 @@ type Profile struct {
 	SharedStorage *bool
 	// Exact: the server promises Kafka's error codes and fields, also where clients cope with others.
 	Exact bool
+	// SideBySide: two clusters share no port, file or store, so a campaign may run several at once.
+	SideBySide bool
 	// RequestTimeout is how long clients wait for a response, and ReadTimeout how long the final
 	// read may go without progress. 0: as for the reference broker.
 	RequestTimeout, ReadTimeout time.Duration

@@ -12,7 +12,7 @@ import (
 	"soak/results"
 )
 
-// runner makes the runs.
+// runner makes the runs. Calls of Run, for different seeds, may meet each other and the rest.
 type runner interface {
 	// Survey starts the server once, without faults.
 	Survey() (survey, error)
@@ -38,6 +38,8 @@ type job struct {
 	Within time.Duration
 	// Kept are the folders of the seed's runs that the journal has.
 	Kept []string
+	// Release is the one that earlier runs had; "": unknown.
+	Release string
 }
 
 // Options of a campaign.
@@ -46,6 +48,9 @@ type Options struct {
 	Seeds  uint64        // how many; 0: until Time is over
 	Time   time.Duration // for this call; 0: until all Seeds are done
 	Repeat int           // more runs of the first seed of each group
+	// Jobs is the number of runs at a time. 0: as many as the machine has room for, if the profile
+	// allows several.
+	Jobs int
 
 	Progress func(t *Tally, last *Result) // after each run; at first with what the journal held, and nil
 }
@@ -58,6 +63,8 @@ type schedule struct {
 	runner  runner
 	now     func() time.Time
 	stopped func() bool
+	room    *room // nil: Jobs decides
+	note    func(format string, args ...any)
 }
 
 // Ending is a campaign that has stopped.
@@ -73,16 +80,14 @@ const mostBroken = 2
 // runSeeds makes the runs that the journal lacks, and sums up all within the range of seeds.
 func runSeeds(o schedule) (*Ending, error) {
 	c := &running{schedule: o, Ending: Ending{Tally: newTally()}, began: o.now(), seed: o.From}
+	c.flights, c.landed, c.starved = map[uint64]*flight{}, make(chan *flight), map[uint64]int{}
 	j, err := openJournal(o.dir, o.header, c.resume())
 	if err != nil {
 		return nil, err
 	}
 	c.journal = j
 	o.Progress(c.Tally, nil)
-	for more := true; more && err == nil && !o.stopped(); {
-		more, err = c.step()
-	}
-	if errors.Is(err, errStopped) {
+	if err = c.runAll(); errors.Is(err, errStopped) {
 		err = nil
 	}
 	if err == nil && c.Unfit > 0 && c.AllRuns() == 0 {
@@ -104,6 +109,10 @@ type running struct {
 	survey   *survey // nil until there was one
 	estimate estimator
 	broken   int // runs in a row
+
+	flights map[uint64]*flight // by seed
+	landed  chan *flight
+	starved map[uint64]int // runs that did not count, by seed
 }
 
 func (c *running) inRange(seed uint64) bool {
@@ -158,13 +167,17 @@ func (c *running) next() (j job, found bool) {
 	for len(c.bySeed[c.seed]) > 0 {
 		c.seed++
 	}
-	return job{Seed: c.seed}, c.inRange(c.seed)
+	seed := c.seed
+	for len(c.bySeed[seed]) > 0 || c.flights[seed] != nil {
+		seed++
+	}
+	return job{Seed: seed}, c.inRange(seed)
 }
 
-// step makes the next run, or the survey that must come before it.
+// step begins the next run, or makes the survey that must come before it.
 func (c *running) step() (more bool, err error) {
 	j, found := c.next()
-	if !found {
+	if c.Unfit = 0; !found || c.alone(j) && len(c.flights) > 0 {
 		return false, nil
 	}
 	var offers swarm.Offers
@@ -175,7 +188,7 @@ func (c *running) step() (more bool, err error) {
 	if err != nil {
 		return false, fmt.Errorf("the scenario of seed %d: %w", j.Seed, err)
 	}
-	j.Scenario, j.Needs, j.Kept = plan, c.estimate.needs(expected), c.kept(j.Seed)
+	j.Scenario, j.Needs, j.Kept, j.Release = plan, c.estimate.needs(expected), c.kept(j.Seed), c.Release
 	needs, unsurveyed := j.Needs, c.survey == nil && c.header.Scenario == journal.Drawn
 	if unsurveyed {
 		needs += firstOverrun
@@ -195,29 +208,25 @@ func (c *running) step() (more bool, err error) {
 		}
 		return true, c.record(entry{Survey: &shown})
 	}
-	return true, c.run(j, expected)
+	c.launch(j, expected)
+	return true, nil
 }
 
-func (c *running) run(j job, expected time.Duration) error {
-	began := c.now()
-	r, err := c.runner.Run(j)
-	if err != nil {
-		return err
-	}
-	r.Expected, r.Took = expected, c.now().Sub(began)
+// count enters a run into the journal.
+func (c *running) count(r *Result) error {
 	if c.broken++; r.Outcome != Broken {
 		c.broken = 0
 	}
 	if c.broken >= mostBroken {
-		return fmt.Errorf("the harness failed in %d runs in a row; seed %d: %s", c.broken, j.Seed, r.Gap.What)
+		return fmt.Errorf("the harness failed in %d runs in a row; seed %d: %s", c.broken, r.Seed, r.Gap.What)
 	}
-	if !c.keeps(&r) {
+	if !c.keeps(r) {
 		r.Folder = ""
 	}
-	if err := c.record(entry{Result: &r}); err != nil {
+	if err := c.record(entry{Result: r}); err != nil {
 		return err
 	}
-	c.runner.Tidy(j.Seed, c.kept(j.Seed))
-	c.Progress(c.Tally, &r)
+	c.runner.Tidy(r.Seed, c.kept(r.Seed))
+	c.Progress(c.Tally, r)
 	return nil
 }

@@ -1,5 +1,5 @@
-// Package servers makes the runs of campaigns and selftests on real clusters, one after the other
-// and each in a child process. `soak campaign --profile` and `soak selftest --scenario` call it.
+// Package servers makes the runs of campaigns and selftests on real clusters, each in a child
+// process. `soak campaign --profile` and `soak selftest --scenario` call it.
 //
 // A campaign runs a range of seeds on a profile's server within a time budget. It repeats new
 // failures, and keeps a journal so that the same command goes on where it stopped.
@@ -9,5 +9,6 @@
 //	for _, g := range end.Groups { … }
 //
 // Files: prepare.go (Campaign), campaign.go (which run comes next), budget.go (how long it takes),
+// underway.go (several at once), room.go (how many the machine can take),
 // runs.go (one run and its folder), journal.go, result.go, tally.go, detection.go (Detect).
 package servers

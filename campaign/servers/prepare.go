@@ -6,7 +6,9 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
+	"sync"
 	"time"
 
 	"soak/campaign"
@@ -15,6 +17,8 @@ import (
 	"soak/campaign/internal/swarm"
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/internal/hinted"
+	"soak/internal/machine"
 	"soak/internal/version"
 	"soak/results/again"
 	"soak/run/launch"
@@ -90,15 +94,49 @@ func (c *Campaign) ScenarioName() string {
 // range of seeds. With an error it returns what was done until then, or nil if the journal could
 // not be opened.
 func (c *Campaign) Run(ctx context.Context, runs child.Runner, o Options) (*Ending, error) {
-	p := &profileRuns{Campaign: c, ctx: ctx, child: runs}
-	progress := o.Progress
+	room, err := c.room(o.Jobs)
+	if err != nil {
+		return nil, err
+	}
+	// The caller's functions need not be safe for several goroutines.
+	var mu sync.Mutex
+	inTurn := func(say func(string, ...any)) func(string, ...any) {
+		return func(format string, args ...any) {
+			mu.Lock()
+			defer mu.Unlock()
+			say(format, args...)
+		}
+	}
+	own, progress := *c, o.Progress
+	own.request.Say, own.request.Note = inTurn(c.request.Say), inTurn(c.request.Note)
 	o.Progress = func(t *Tally, last *Result) {
-		p.release = t.Release
+		mu.Lock()
+		defer mu.Unlock()
 		if progress != nil {
 			progress(t, last)
 		}
 	}
-	return runSeeds(schedule{Options: o, dir: runs.Out, header: c.header, runner: p, now: time.Now, stopped: p.stopped})
+	p := &profileRuns{Campaign: &own, ctx: ctx, child: runs}
+	return runSeeds(schedule{Options: o, dir: runs.Out, header: c.header, runner: p, now: time.Now, stopped: p.stopped, room: room, note: own.request.Note})
+}
+
+// room is nil if the machine's load does not decide how many runs there are at a time.
+func (c *Campaign) room(jobs int) (*room, error) {
+	// Only a profile's author knows of a port or a store that its text does not show.
+	const hint = "if two clusters share no port, file or store, add side_by_side: true to the profile"
+	switch p := c.server.Profile; {
+	case jobs > 1 && !p.SideBySide:
+		return nil, &hinted.Problem{Msg: fmt.Sprintf("--jobs %d: the profile %s allows one cluster at a time", jobs, p.Name), Hint: hint}
+	case jobs > 0:
+		return nil, nil
+	case !p.SideBySide:
+		c.request.Say("one run at a time; %s", hint)
+		return nil, nil
+	case c.request.Driver == "docker" && runtime.GOOS != "linux":
+		c.request.Say("one run at a time, because the load of Docker's virtual machine is unknown; --jobs gives more")
+		return nil, nil
+	}
+	return &room{read: machine.NewMeter().Read}, nil
 }
 
 // Reproduce is the command that repeats a group's first run, with the settings as its folder has

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"soak/campaign"
@@ -34,7 +35,7 @@ type profileRuns struct {
 	*Campaign
 	ctx     context.Context
 	child   child.Runner
-	release string // that earlier runs had; "": unknown
+	placing sync.Mutex // identify may fetch a release or an image
 }
 
 func (p *profileRuns) stopped() bool { return p.ctx.Err() != nil }
@@ -94,13 +95,14 @@ func (p *profileRuns) Survey() (none survey, err error) {
 		found.Violated = folder.Name()
 	}
 	p.request.Say("%s has %s", run.Server.Name(), found.Offers)
-	p.release = found.Release
 	return found, nil
 }
 
 // Run implements runner.
 func (p *profileRuns) Run(j job) (none Result, err error) {
+	p.placing.Lock()
 	now, err := p.identify(p.ctx)
+	p.placing.Unlock()
 	if p.stopped() {
 		return none, errStopped
 	}
@@ -109,7 +111,7 @@ func (p *profileRuns) Run(j job) (none Result, err error) {
 	}
 	if report, folder := p.uncounted(j); report != nil {
 		p.request.Say("seed %d was violated in a run that an interruption kept from the journal", j.Seed)
-		return p.result(report, folder)
+		return p.result(j, report, folder)
 	}
 	p.request.Say("%s", jobWords(j))
 	ctx, cancel := context.WithTimeout(p.ctx, cmp.Or(j.Within, math.MaxInt64))
@@ -118,7 +120,7 @@ func (p *profileRuns) Run(j job) (none Result, err error) {
 	// A server that does not start again makes its run late, so this is no rare way to end.
 	if report == nil {
 		if report, folder := p.uncounted(j); report != nil {
-			return p.result(report, folder)
+			return p.result(j, report, folder)
 		}
 	}
 	switch refused, _ := errors.AsType[*exitcode.Error](err); {
@@ -134,7 +136,7 @@ func (p *profileRuns) Run(j job) (none Result, err error) {
 		r.Folder = p.unjudged(j)
 		return r, nil
 	}
-	return p.result(report, folder)
+	return p.result(j, report, folder)
 }
 
 // jobWords say what a run is about to do.
@@ -194,7 +196,7 @@ func (p *profileRuns) judgeKilled(f *results.Folder) *checkers.Report {
 	return nil
 }
 
-func (p *profileRuns) result(report *checkers.Report, folder *results.Folder) (none Result, err error) {
+func (p *profileRuns) result(j job, report *checkers.Report, folder *results.Folder) (none Result, err error) {
 	run, err := folder.Run()
 	if err != nil {
 		return none, err
@@ -209,8 +211,8 @@ func (p *profileRuns) result(report *checkers.Report, folder *results.Folder) (n
 	r := judgedResult(run, report, faults)
 	r.Folder = folder.Name()
 	// A profile need not name its server's files, so the digest may have missed a new release.
-	if len(p.request.To) == 0 && r.Release != "" && p.release != "" && r.Release != p.release {
-		return none, journal.Refuse(p.child.Out, fmt.Sprintf("ran the release %s, and this is %s", p.release, r.Release))
+	if len(p.request.To) == 0 && r.Release != "" && j.Release != "" && r.Release != j.Release {
+		return none, journal.Refuse(p.child.Out, fmt.Sprintf("ran the release %s, and this is %s", j.Release, r.Release))
 	}
 	return r, nil
 }

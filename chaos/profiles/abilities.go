@@ -23,6 +23,7 @@ func abilities(o *yamlfile.Object, p *chaos.Profile) {
 		p.SharedStorage = &shared
 	}
 	o.Flag("exact", &p.Exact)
+	o.Flag("side_by_side", &p.SideBySide)
 	o.Object("timeouts", false, func(o *yamlfile.Object) {
 		o.Duration("request", &p.RequestTimeout, 0, time.Second, time.Minute)
 		o.Duration("read", &p.ReadTimeout, 0, time.Second, 10*time.Minute)

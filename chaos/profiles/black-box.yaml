@@ -26,3 +26,4 @@ times: {failover: 5s, in_sync: 5s, lag: 3s, retention: 5s}
 replication: 3
 idempotence: true
 exact: true
+side_by_side: true   # two clusters share no port, file or store

@@ -16,6 +16,7 @@ set:
 image_set: {home: /opt/kafka, java: java, classpath: "libs:/usr/share/java/kafka:/opt/bitnami/kafka/libs"}
 needs: ["{{index (paths .Set.home .Set.classpath) 0}}"]
 ports: {client: 9092, peer: 9093, controller: 9094}
+side_by_side: true   # two clusters share no port, file or store
 files:
   # From 3.9 on, the raft leader tells the others its address. Among processes that must be Soak's
   # proxy, or they get past a network partition. Older releases refuse to advertise a controller.

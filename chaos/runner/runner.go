@@ -11,6 +11,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/machine"
 	"soak/internal/usage"
 )
 
@@ -125,7 +126,7 @@ type shell struct {
 	faults  faults
 	win     window
 	actors  *actors
-	cpu     pressure
+	cpu     machine.Pressure
 	disk    *diskProbe // nil where the disk is not probed
 
 	work       context.Context // of what an early end cuts short: the start, injections, probes
@@ -162,8 +163,8 @@ func newShell(o Options) *shell {
 	// Times are Unix time at the run's start plus the monotonic time since: a clock that is set during the run moves nothing.
 	base := time.Now()
 	s := &shell{o: o, in: newInbox(), actors: newActors(), now: func() int64 { return base.UnixNano() + int64(time.Since(base)) }}
-	s.win.start, s.cpu.files = s.now(), pressureFiles
-	s.cpu.percent(0) // the first second needs a reading to be compared with
+	s.win.start = s.now()
+	s.cpu.Percent(0) // the first second needs a reading to be compared with
 	s.faults.byID = make(map[int]*activeFault)
 	return s
 }
@@ -432,7 +433,7 @@ func (s *shell) eachSecond() {
 func (s *shell) metric() {
 	now := s.now()
 	m := s.win.metric(now, s.stats.all(now, s.o.Run.Nodes))
-	m.CPUPressure = s.cpu.percent(time.Duration(m.Interval))
+	m.CPUPressure = s.cpu.Percent(time.Duration(m.Interval))
 	own := usage.Read()
 	m.Runner = &history.Usage{Memory: max(0, own.Memory), HeapLive: own.HeapLive, Goroutines: own.Goroutines, Descriptors: max(0, own.Descriptors)}
 	s.o.Recorder.Metric(m)

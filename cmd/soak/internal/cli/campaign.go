@@ -47,6 +47,9 @@ func campaignCommand(e *env) *cobra.Command {
 				return 0, err
 			}
 			if f.real.Profile != "" {
+				if !fs.Changed("jobs") {
+					f.Workers = 0
+				}
 				return e.profileCampaign(f, fs.Changed("out"))
 			}
 			f.Kinds = campaign.Kinds()
@@ -75,6 +78,7 @@ func campaignCommand(e *env) *cobra.Command {
 	fs.Uint64Var(&f.From, "from", 1, "the first seed")
 	fs.DurationVar(&f.Time, "time", 0, "stop after this long; with --profile, begin no run that would end later")
 	jobsFlag(fs, &f.Workers)
+	fs.Lookup("jobs").Usage += "; with --profile, of clusters, by default as many as the machine has room for"
 	positive(fs, "seeds", "time")
 	bugFlag(c, &f.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
 	fs.StringVar(&f.Dir, "out", filepath.Join(defaultOut, "campaign"), "folder of the campaign: its journal, and the runs that it keeps; with --profile, the default ends in -NAME")

@@ -24,7 +24,7 @@ type profileFlags struct {
 	names  []string // of all these flags
 }
 
-// defaultRealSeeds take about an hour on Kafka.
+// defaultRealSeeds take about an hour on Kafka, one at a time.
 const defaultRealSeeds = 20
 
 func (f *profileFlags) add(c *cobra.Command) {
@@ -64,8 +64,6 @@ func (f *profileFlags) check(fs *pflag.FlagSet, named string) error {
 		return nil
 	}
 	switch {
-	case fs.Changed("jobs"):
-		return usage("--jobs is for the simulator: real clusters on one machine would disturb each other", "on several machines, give each its own --from")
 	case f.repeat < 0:
 		return usage("--repeat: want 0 or more", "--repeat 0 repeats nothing")
 	case fs.Changed("config") && f.Config == "":
@@ -85,7 +83,7 @@ const longestDrawn = 30 * time.Minute
 
 // profileCampaign is `soak campaign --profile`.
 func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
-	e.stoppable("stopping: the current cluster is removed; the same command continues (a second signal stops at once)")
+	e.stoppable("stopping: the current clusters are removed; the same command continues (a second signal stops at once)")
 	c, err := servers.Prepare(e.stop.ctx, servers.Request{Request: f.real.Request, Scenario: f.named, Getenv: e.getenv, Say: e.say, Note: e.note})
 	if e.stop.asked() { // then err only says that questions were cut off
 		return e.stop.code(), nil
@@ -107,7 +105,7 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	defer within(e.getenv, judgingMemory)() // it judges runs that were killed
 	began := time.Now()
 	end, err := c.Run(e.stop.ctx, e.childRuns(e.out), servers.Options{
-		From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat,
+		From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Jobs: f.Workers,
 		Progress: func(t *servers.Tally, last *servers.Result) {
 			failed := t.Failed
 			e.stop.counting(func() int { return failed })

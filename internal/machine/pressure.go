@@ -1,4 +1,4 @@
-package runner
+package machine
 
 import (
 	"bytes"
@@ -14,15 +14,18 @@ import (
 // which Soak may run with a CPU quota.
 var pressureFiles = []string{"/proc/pressure/cpu", "/sys/fs/cgroup/cpu.pressure"}
 
-// pressure measures how short the machine is of processors. The runner's own ticker does not show
+// Pressure measures how short the machine is of processors. The runner's own ticker does not show
 // that: the scheduler prefers a thread that mostly sleeps, while busy nodes starve.
-type pressure struct {
-	files  []string
+type Pressure struct {
+	files  []string                 // nil: pressureFiles
 	waited map[string]time.Duration // by file, at the last call
 }
 
-// percent is the share of the time since the last call in which some task waited for a processor.
-func (p *pressure) percent(elapsed time.Duration) int {
+// Percent is the share of the time since the last call in which some task waited for a processor.
+func (p *Pressure) Percent(elapsed time.Duration) int {
+	if p.files == nil {
+		p.files = pressureFiles
+	}
 	before, most := p.waited, 0
 	p.waited = map[string]time.Duration{}
 	for _, file := range p.files {

@@ -1,4 +1,4 @@
-package runner
+package machine
 
 import (
 	"fmt"
@@ -10,7 +10,7 @@ import (
 
 func TestPressureIsTheWorseOfMachineAndContainer(t *testing.T) {
 	dir := t.TempDir()
-	p := pressure{files: []string{filepath.Join(dir, "machine"), filepath.Join(dir, "container"), filepath.Join(dir, "absent")}}
+	p := Pressure{files: []string{filepath.Join(dir, "machine"), filepath.Join(dir, "container"), filepath.Join(dir, "absent")}}
 	for _, step := range []struct {
 		totals [2]int
 		want   int
@@ -21,7 +21,7 @@ func TestPressureIsTheWorseOfMachineAndContainer(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if got := p.percent(2 * time.Second); got != step.want {
+		if got := p.Percent(2 * time.Second); got != step.want {
 			t.Errorf("%v: %d %%, want %d", step.totals, got, step.want)
 		}
 	}
