@@ -7,6 +7,8 @@
 //   - kafka: records, offset commits and transactions a second, against Apache Kafka. It needs
 //     Java 17 or newer and, the first time, Maven.
 //   - sim: simulated runs, campaigns and the simulator's benchmarks, against an older commit.
+//   - release: five figures against the last release, on its scenario files. It fails if a ratio is
+//     a fifth worse than the one in release.json.
 //   - detection: CPU time until a campaign finds each injected bug, against an older commit. It
 //     runs only if it is asked for.
 //
@@ -46,24 +48,27 @@ type options struct {
 	kafka  string
 	loads  []load
 	warmUp time.Duration
+
+	release releaseOptions
 }
 
 var parts = map[string]func(context.Context, options) error{
 	"clusters": clusters, "runner": runners, "kafka": againstKafka, "sim": simulators, "detection": detections,
+	"release": againstRelease,
 }
 
 func main() {
 	o := options{loads: loads}
-	chosen := flag.String("parts", "clusters,runner,kafka,sim", "what to measure, with commas")
+	chosen := flag.String("parts", "clusters,runner,kafka,sim,release", "what to measure, with commas")
 	drivers := flag.String("drivers", "process,docker", "drivers, with commas")
 	flag.StringVar(&o.soak, "soak", "bin/soak", "the soak binary (make build)")
-	flag.IntVar(&o.runs, "n", 3, "clusters, kafka, sim: measurements of each figure; the median counts. detection: searches for each bug")
+	flag.IntVar(&o.runs, "n", 3, "clusters, kafka, sim, release: measurements of each figure; the median counts. detection: searches for each bug")
 	flag.IntVar(&o.seconds, "seconds", 5, "clusters, kafka: length of one measurement")
 	flag.IntVar(&o.partitions, "partitions", 6, "clusters, kafka: of the topic that is produced to")
 	flag.StringVar(&o.baseline, "baseline", "acf2643", "runner, sim, detection: the commit or the binary to compare with")
 	flag.IntVar(&o.load, "load", 36, "runner: seconds of each run")
 	flag.IntVar(&o.batch, "batch", 5, "runner: records of one request")
-	flag.IntVar(&o.seeds, "seeds", 100, "sim, detection: of each campaign")
+	flag.IntVar(&o.seeds, "seeds", 100, "sim, detection, release: of each campaign")
 	flag.IntVar(&o.every, "every", 1, "detection: take only every Nth bug")
 	flag.StringVar(&o.kafka, "kafka", cluster.DefaultVersion, "kafka: its release; empty: the reference broker alone")
 	flag.DurationVar(&o.warmUp, "warm-up", time.Minute, "kafka: load before the first measurement")
@@ -71,6 +76,7 @@ func main() {
 		o.loads, err = pickLoads(list)
 		return err
 	})
+	o.release.addFlags()
 	flag.Parse()
 	o.drivers = strings.Split(*drivers, ",")
 	if err := run(strings.Split(*chosen, ","), o); err != nil {
@@ -82,7 +88,7 @@ func main() {
 func run(chosen []string, o options) error {
 	for _, name := range chosen {
 		if parts[name] == nil {
-			return fmt.Errorf("there is no part %q: want clusters, runner, kafka, sim or detection", name)
+			return fmt.Errorf("there is no part %q: want clusters, runner, kafka, sim, release or detection", name)
 		}
 	}
 	if o.runs < 1 || o.seconds < 1 || o.partitions < 1 {

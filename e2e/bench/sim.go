@@ -31,12 +31,8 @@ func simulators(ctx context.Context, o options) error {
 		return err
 	}
 	root = strings.TrimSpace(root)
-	text, err := output(exec.CommandContext(ctx, old, "scenarios", "quick"))
+	quick, err := scenarioOf(ctx, old, "quick", dir)
 	if err != nil {
-		return err
-	}
-	quick := filepath.Join(dir, "quick.yaml")
-	if err := os.WriteFile(quick, []byte(text), 0o600); err != nil {
 		return err
 	}
 	drawn, err := draws(ctx, old, dir)
@@ -60,6 +56,16 @@ func simulators(ctx context.Context, o options) error {
 	}
 	ours.table.printBeside(os.Stdout, theirs.table)
 	return errors.Join(errs...)
+}
+
+// scenarioOf writes a build's scenario of that name into dir.
+func scenarioOf(ctx context.Context, soak, name, dir string) (file string, err error) {
+	text, err := output(exec.CommandContext(ctx, soak, "scenarios", name))
+	if err != nil {
+		return "", err
+	}
+	file = filepath.Join(dir, name+".yaml")
+	return file, os.WriteFile(file, []byte(text), 0o600)
 }
 
 // draws writes the scenarios that a build's first seeds draw into dir, as they were executed. Later
@@ -105,7 +111,17 @@ func (s simulator) run(ctx context.Context, what, scenario string, seed int) err
 
 // campaigns measures a campaign of each scenario; "" has the seeds draw theirs.
 func (s simulator) campaigns(ctx context.Context, what string, scenarios []string, seeds int) error {
-	var sum took
+	sum, err := s.timedCampaigns(ctx, scenarios, seeds)
+	if err != nil {
+		return err
+	}
+	all := float64(seeds * len(scenarios))
+	s.table.add("soak campaign, "+what, all/sum.wall.Seconds(), "seeds/s", 1)
+	s.table.add("soak campaign, "+what+", by processor time", all/sum.processor.Seconds(), "seeds/s", 1)
+	return nil
+}
+
+func (s simulator) timedCampaigns(ctx context.Context, scenarios []string, seeds int) (sum took, err error) {
 	for _, scenario := range scenarios {
 		args := []string{"campaign", "--quiet", "--seeds", strconv.Itoa(seeds)}
 		if scenario != "" {
@@ -113,14 +129,11 @@ func (s simulator) campaigns(ctx context.Context, what string, scenarios []strin
 		}
 		t, err := s.timed(ctx, args...)
 		if err != nil {
-			return err
+			return sum, err
 		}
-		sum = took{sum.wall + t.wall, sum.processor + t.processor}
+		sum.wall, sum.processor = sum.wall+t.wall, sum.processor+t.processor
 	}
-	all := float64(seeds * len(scenarios))
-	s.table.add("soak campaign, "+what, all/sum.wall.Seconds(), "seeds/s", 1)
-	s.table.add("soak campaign, "+what+", by processor time", all/sum.processor.Seconds(), "seeds/s", 1)
-	return nil
+	return sum, nil
 }
 
 var hourLine = regexp.MustCompile(`(?m)^Benchmark(\w+).*\s([\d.]+) x-realtime`)
@@ -136,19 +149,33 @@ func (s simulator) hours(ctx context.Context) error {
 	return err
 }
 
-// took is the time of a command and its workers.
-type took struct{ wall, processor time.Duration }
+// took is the time of a command and its workers, and what it left.
+type took struct {
+	wall, processor time.Duration
+	bytes           int64  // of its results
+	said            string // its standard output
+}
 
 // timed runs soak with an empty folder for its results.
 func (s simulator) timed(ctx context.Context, args ...string) (took, error) {
 	out := filepath.Join(s.dir, "results")
 	defer os.RemoveAll(out)
 	cmd := exec.CommandContext(ctx, s.soak, append(args, "--out", out)...)
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it removes its nodes
+	cmd.WaitDelay = patience
 	began := time.Now()
-	if _, err := output(cmd); err != nil {
+	said, err := output(cmd)
+	if err != nil {
 		return took{}, err
 	}
-	return took{time.Since(began), cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()}, nil
+	t := took{wall: time.Since(began), processor: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), said: said}
+	err = filepath.Walk(out, func(_ string, info os.FileInfo, err error) error {
+		if err == nil && info.Mode().IsRegular() {
+			t.bytes += info.Size()
+		}
+		return err
+	})
+	return t, err
 }
 
 // output runs a command, and returns its standard output.
