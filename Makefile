@@ -25,7 +25,7 @@ image: build ## the runner's image for Kubernetes, without the network (IMAGE=so
 release: ## archives for linux and darwin, amd64 and arm64, in dist/
 	tools/release.sh
 
-test: ## go test ./..., with the skipped and the slowest tests
+test: ## go test ./... and the medium tests that it skips, with the skipped and the slowest tests
 	tools/check.sh $@
 
 browser: ## the tests of reports and gates' pages in chromium (a module of its own; SHOTS=DIR keeps pictures)

@@ -8,6 +8,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/internal/longtest"
 )
 
 // shrunkBy shrinks a plan with groups and transactions, which fails as long as a condition holds.
@@ -56,6 +57,7 @@ func (p planned) Do(j Job) (*Answer, error) {
 func has(s *scenario.Scenario, kind string) bool { return slices.Contains(s.FaultKinds(), kind) }
 
 func TestShrinkLeavesTheWorkloadThatMatters(t *testing.T) {
+	longtest.Medium(t)
 	got := shrunkBy(t, func(s *scenario.Scenario) bool { return has(s, chaos.AnswerDrop) && has(s, chaos.Kill) })
 	load := got.Workloads.Active()
 	if len(load) != 1 || !strings.HasPrefix(load[0].Settings.Explain(), "1 transactional producers, 1 partitions") || strings.Contains(load[0].Settings.Explain(), ";") ||

@@ -11,6 +11,7 @@ import (
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
 	"soak/checkers"
+	"soak/internal/longtest"
 )
 
 // A run tells of its bug: found, missed, lacking what the bug needs, or something else.
@@ -136,6 +137,7 @@ func TestTheMedianIsOfRunsThatFoundTheBug(t *testing.T) {
 
 // A run ends at the first violation that it was to show, and at no other.
 func TestARunEndsAtItsFirstFinding(t *testing.T) {
+	longtest.Medium(t)
 	j := Job{Seed: 1, Scenario: string(small(t).YAML()), Bugs: []string{"startup-gate-has-leader"}}
 	proposed := Class{checkers.SingleLeaderProposing, checkers.KindProposalByOther}
 	for _, c := range []struct {

@@ -12,6 +12,7 @@ import (
 	"soak/broker/bugs"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 var (
@@ -79,6 +80,7 @@ func (all identities) judge(t *testing.T) {
 
 // A gate that accepts the first of these bugs must not pass the others, though all lose records.
 func TestBugsThatLoseRecordsAreDifferentFailures(t *testing.T) {
+	longtest.Medium(t)
 	all, seen := identities{}, map[string]string{}
 	for _, bug := range []string{"isr-shrink-before-commit", "acks-before-replication", "ack-before-fsync"} {
 		all.simulated(t, bug, 2)

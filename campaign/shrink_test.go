@@ -8,6 +8,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/checkers"
+	"soak/internal/longtest"
 )
 
 // busy is a schedule of many faults, of which the pause of the raft leader is the one that matters.
@@ -121,6 +122,7 @@ faults:
 // A scenario with a retention_check and no topic with retention would be refused: what is left
 // after shrinking can be run.
 func TestShrinkLeavesNoRetentionCheckWithoutATopicForIt(t *testing.T) {
+	longtest.Medium(t)
 	o := shrinkOptions(t)
 	plan := *o.Plans[0]
 	plan.RetentionCheck = time.Second

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // flood is a sink that counts.
@@ -20,6 +21,7 @@ func (f *flood) Stats(history.NodeMetric) {}
 
 // A node that logs the same line for ever: the run folder gets the beginning and the end, and what a run records of it is counted.
 func TestALogWithoutEndIsCutAndCounted(t *testing.T) {
+	longtest.Medium(t)
 	const lines = 1_000_000
 	var kept bytes.Buffer
 	f := &flood{lines: map[string][]history.LogLine{}}

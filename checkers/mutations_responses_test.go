@@ -12,6 +12,7 @@ import (
 	"soak/checkers/internal/responses"
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/longtest"
 )
 
 var mutationsOfResponses = []judgetest.Mutation{
@@ -31,6 +32,7 @@ var mutationsOfResponses = []judgetest.Mutation{
 
 // Neither a user's settings nor the lack of a metadata log hides these mutations.
 func TestWrongResponsesAreFoundOnEachKindOfCluster(t *testing.T) {
+	longtest.Medium(t)
 	for name, as := range map[string]func(*judgetest.Story){"with settings": withHarmlessConfig, "attached": asAttached} {
 		t.Run(name, func(t *testing.T) {
 			original := recorded(t, filepath.Join(recordedDir, Responses))

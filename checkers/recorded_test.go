@@ -13,6 +13,7 @@ import (
 	"soak/checkers/internal/resources"
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/longtest"
 )
 
 var (
@@ -48,6 +49,7 @@ func recordedNames(t *testing.T) []string {
 // Each checker fails on a history of real Kafka that was changed for it, and holds on the unchanged
 // one. Or the table of checkers says why it never judges Kafka.
 func TestEveryCheckerCanFailOnKafka(t *testing.T) {
+	longtest.Medium(t)
 	names := recordedNames(t)
 	unchanged := map[string]*Report{}
 	for _, name := range names {
@@ -137,6 +139,7 @@ func proveResources(t *testing.T) {
 // A checker may report HOLDS on a history of real Kafka only if a mutation of that same history
 // makes it fail. testdata/kafka/README.md says how the histories are recorded.
 func TestWhatHoldsOnKafkaCanFail(t *testing.T) {
+	longtest.Medium(t)
 	if *freshHistory != "" {
 		if *storeAs == "" || slices.Contains(ofPlainRecords, *storeAs) { // others need not prove the older checkers
 			prove(t, *freshHistory)

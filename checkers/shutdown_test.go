@@ -11,10 +11,12 @@ import (
 	"soak/checkers/internal/judgetest"
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/longtest"
 )
 
 // Each sign is a violation just before the shutdown, and no evidence just after it has begun.
 func TestWhatTheShutdownCausesIsNoEvidence(t *testing.T) {
+	longtest.Medium(t)
 	observed := func(b history.Body) func(*judgetest.Story, int64) {
 		return func(s *judgetest.Story, at int64) { s.Events = append(s.Events, &history.Event{Time: at, Body: b}) }
 	}

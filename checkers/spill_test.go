@@ -16,6 +16,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // smallSpill uses its file after a few records, has small blocks, and compares a few offsets at a
@@ -113,6 +114,7 @@ func brokenRun(t *rapid.T) *judgetest.Story {
 // Records in a spill give the same verdict as records in memory, with the same violations and
 // evidence.
 func TestASpilledRunIsJudgedAsOneInMemory(t *testing.T) {
+	longtest.Medium(t)
 	dir := t.TempDir()
 	kinds := map[string]bool{}
 	rapid.Check(t, func(t *rapid.T) {

@@ -14,10 +14,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // Soak watches a cluster that it was not told more of than an address, while somebody else kills a node.
 func TestWatchingAClusterThatRuns(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	b := newByHand(t)
 	i := b.up("process")

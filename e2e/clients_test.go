@@ -15,6 +15,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/process"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // quiet takes what a cluster says of itself; these tests look at what clients see.
@@ -149,6 +150,7 @@ func TestRealClientsWork(t *testing.T) {
 
 // Admin requests as franz-go sends them, each in the newest version that both sides know.
 func TestAdminRequestsOfRealClients(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	_, addrs := cluster(t)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)

@@ -21,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/chaos/ports"
+	"soak/internal/longtest"
 )
 
 // byHand runs `soak cluster` commands with a state directory of their own. Its path is short: the owner's socket lies in it.
@@ -138,6 +139,7 @@ func (b *byHand) nothingOf(i handInfo, driver string) {
 
 // A cluster by hand is produced to, has its raft leader killed, shows it, heals, and leaves nothing when it is down.
 func TestAClusterByHandOnEachDriver(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
 		b := newByHand(t)
@@ -222,6 +224,7 @@ func TestAClusterByHandOnEachDriver(t *testing.T) {
 
 // An application that is set up for one address finds a cluster of one node there at each start, with the broker's flags that it wants.
 func TestAClusterOnANamedPortOnEachDriver(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
 		b := newByHand(t)
@@ -265,6 +268,7 @@ func unchosenPort(t *testing.T) string {
 
 // An owner that is killed takes its nodes with it, and soak clean removes the rest; until then nobody touches it.
 func TestAKilledOwnerLeavesNothingBehind(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	b := newByHand(t)
 	victim, other := b.up("process"), b.up("process")

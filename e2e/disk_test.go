@@ -82,6 +82,7 @@ func TestLongDisksBreakOnEachDriver(t *testing.T) {
 
 // The lease is held in the shim: a runner that is killed leaves no slow disk behind.
 func TestAKilledRunnerLeavesNoBrokenDiskOnEachDriver(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
 		env := append(os.Environ(), "XDG_STATE_HOME="+t.TempDir())

@@ -231,6 +231,7 @@ func TestACleanRunHoldsOnEachDriver(t *testing.T) {
 
 // The default run is on containers, so one such run is always made.
 func TestTheDefaultDriverHolds(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	needDocker(t)
 	cleanRunHolds(t, "docker")
@@ -250,6 +251,7 @@ func cleanRunHolds(t *testing.T, driver string) {
 }
 
 func TestTheStorysBugsAreFoundOnEachDriver(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	const spp, zpe = "single-leader-proposing", "zero-proposal-errors"
 	eachDriver(t, func(t *testing.T, driver string) {
@@ -358,6 +360,7 @@ func TestLongANodeThatIsBusyForNothingIsFoundOnEachDriver(t *testing.T) {
 
 // The run that passed three broken releases: 15 s against an interval of 12 s, and against 2 s.
 func TestFifteenSecondsProveNothing(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	for _, interval := range []string{"12s", "2s"} {
 		t.Run(interval, func(t *testing.T) {

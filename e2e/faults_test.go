@@ -237,6 +237,7 @@ func flushRules(t *testing.T) func(t *testing.T, id string) bool {
 // nothing is held, stopped or frozen any more. `make kills` times that fifty times, in each kind by
 // itself.
 func TestFaultsEndWithTheirRunnerOnEachDriver(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	const long = ", for: 60s, brief: true, overlap: true"
 	eachDriver(t, func(t *testing.T, driver string) {

@@ -13,9 +13,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/internal/foreign"
+	"soak/internal/longtest"
 )
 
 func TestNodesBehindAnAttachedGatewayAreBroken(t *testing.T) {
+	longtest.Medium(t)
 	if !*whole {
 		t.Skip("it takes a minute, and needs -whole")
 	}

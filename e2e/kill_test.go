@@ -13,11 +13,14 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"soak/internal/longtest"
 )
 
 // A runner that is killed in the middle of a fault leaves nothing behind that `soak clean` does not remove, and a
 // second run at the same time is not touched.
 func TestAKilledRunnerLeavesNothingBehindOnEachDriver(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	eachDriver(t, func(t *testing.T, driver string) {
 		// State of its own, so that only this test's runs are looked at.

@@ -10,10 +10,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"soak/internal/longtest"
 )
 
 // A run serves what it knows while it goes on, and no longer.
 func TestARunServesItsMetrics(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	cmd := exec.Command(binary, append([]string{"run", "healthy", "--driver", "process", "--metrics-addr", ":0", "--out", t.TempDir()}, small...)...)
 	stderr, err := cmd.StderrPipe()

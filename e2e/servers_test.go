@@ -134,6 +134,7 @@ faults: [{kind: kill, target: partition-leader, at: 3, for: 8s}]
 `
 
 func TestAWrongProfileIsAWrongUsage(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	for name, c := range map[string]struct{ old, new, want string }{
 		"a flag that the server rejects": {"--admin-listen", "--no-such-flag", "before it was up; its log ends: "},

@@ -8,11 +8,14 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"soak/internal/longtest"
 )
 
 // A signal ends a simulation in order, and nothing of it outlives the process that a person started,
 // however that ends.
 func TestASimulationEndsWithItsProcess(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	begin := func(t *testing.T) (*exec.Cmd, string) {
 		out := t.TempDir()
@@ -50,6 +53,7 @@ func TestASimulationEndsWithItsProcess(t *testing.T) {
 
 // What is printed is for the person who called the program, by the name that they called it by.
 func TestASimulationIsReproducedAsItWasCalled(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	cmd := exec.Command("./"+filepath.Base(binary), "run", "--driver", "sim", "--intervals", "1", "--seed", "1", "--out", t.TempDir())
 	cmd.Dir = filepath.Dir(binary)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/longtest"
 	"soak/soaktest"
 )
 
@@ -24,6 +25,7 @@ log: [{is: started, match: '"started"'}]
 `
 
 func TestGoTestsStartAProfile(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	profile := filepath.Join(t.TempDir(), "mine.yaml")
 	self, err := os.Executable()

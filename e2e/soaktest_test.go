@@ -110,6 +110,7 @@ func holds(t testing.TB, driver string) {
 
 // A bug is told in words, with the folder that proves it and the command that shows it again; so is a record that a client of the test's own was told is safe.
 func TestABrokenClusterFailsTheTest(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	w, mark := unlessStalled(t, "TestBroken", "VIOLATED  acked-records", func(t testing.TB) {
 		c := soaktest.Start(t, soaktest.Options{ElectionInterval: 500 * time.Millisecond, Bugs: []string{"elector-gate-has-leader"}, Seed: 7})
@@ -144,6 +145,7 @@ func TestABrokenClusterFailsTheTest(t *testing.T) {
 
 // A test that never asks still hears of what was violated; one that asks too early is told what is missing.
 func TestWhatIsNotAskedForIsToldAllTheSame(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	w := standin.New("TestForgetful")
 	dir := t.TempDir()

@@ -9,6 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
+
+	"soak/internal/longtest"
 )
 
 // bodies generates any value of each kind.
@@ -62,6 +64,7 @@ func body[T any, P interface {
 }
 
 func TestEventsRoundTrip(t *testing.T) {
+	longtest.Medium(t)
 	if len(bodies) != len(kinds) {
 		t.Fatalf("%d kinds are tested, %d are known", len(bodies), len(kinds))
 	}

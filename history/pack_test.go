@@ -14,6 +14,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
+
+	"soak/internal/longtest"
 )
 
 // ordinary draws operations as a long run has them, in any order, and a few peculiar ones.
@@ -66,6 +68,7 @@ func ordinary(t *rapid.T) []*Operation {
 }
 
 func TestPackedOperationsAreReadBackInTheirOrder(t *testing.T) {
+	longtest.Medium(t)
 	rapid.Check(t, func(t *rapid.T) {
 		want := ordinary(t)
 		flushed := rapid.IntRange(0, 60).Draw(t, "flushed")

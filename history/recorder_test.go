@@ -16,6 +16,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/klauspost/compress/zstd"
 	"pgregory.net/rapid"
+
+	"soak/internal/longtest"
 )
 
 // all is a folder's whole history in memory.
@@ -129,6 +131,7 @@ func TestRecorderKeepsTheFirstError(t *testing.T) {
 }
 
 func TestJSONRoundTrips(t *testing.T) {
+	longtest.Medium(t)
 	t.Run("operation", roundTrip[Operation])
 	t.Run("fault", roundTrip[Fault])
 	t.Run("metric", roundTrip[Metric])

@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"soak/internal/longtest"
 	"soak/internal/standin"
 	"soak/soaktest"
 )
@@ -23,6 +24,7 @@ func newClient(t *testing.T, c *soaktest.Cluster, id string) *kgo.Client {
 
 // Soak's load sends Produce all the time, and so does another client of the test.
 func TestAFaultOfRequestsHitsOnlyWhomItIsFor(t *testing.T) {
+	longtest.Medium(t)
 	w := standin.New("TestHit")
 	c := soaktest.Start(w, soaktest.Options{})
 	c.CreateTopic("orders", 1)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"soak/history"
+	"soak/internal/longtest"
 	"soak/internal/standin"
 	"soak/soaktest"
 )
@@ -19,6 +20,7 @@ workloads: {produce: {rate: 20}}
 var simulated = soaktest.Options{Driver: "sim", Seed: 1}
 
 func TestASeedRepeatsASimulatedRun(t *testing.T) {
+	longtest.Medium(t)
 	var hashes [2]uint64
 	for i := range hashes {
 		r := soaktest.Run(t, brief, simulated)
@@ -61,6 +63,7 @@ func TestAParallelTestCannotSimulate(t *testing.T) {
 }
 
 func TestNoSimulationRunsBesideACluster(t *testing.T) {
+	longtest.Medium(t)
 	soaktest.Start(t, soaktest.Options{Load: &soaktest.Load{}})
 	refused(t, "end the other cluster first", func(t testing.TB) { soaktest.Run(t, brief, simulated) })
 }

@@ -1,17 +1,27 @@
 package soaktest_test
 
 import (
+	"flag"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"soak/internal/longtest"
 	"soak/internal/standin"
 	"soak/run/control"
 	"soak/soaktest"
 )
 
-func TestMain(m *testing.M) { soaktest.Main(m) }
+// The examples and the recipe start clusters. Users read them, so they cannot call longtest.Medium.
+func TestMain(m *testing.M) {
+	soaktest.Node()
+	flag.Parse()
+	if skip := flag.Lookup("test.skip").Value; longtest.Plain() && skip.String() == "" {
+		_ = skip.Set("^Example|^TestACrashAfterTheCommit$") // it takes any string
+	}
+	soaktest.Main(m)
+}
 
 func TestRefusals(t *testing.T) {
 	for _, c := range []struct {
@@ -48,6 +58,7 @@ func TestRefusals(t *testing.T) {
 
 // `soak cluster status` and its like reach the cluster of a running test.
 func TestOthersReachTheCluster(t *testing.T) {
+	longtest.Medium(t)
 	w := standin.New("TestReached")
 	defer w.End()
 	c := soaktest.Start(w, soaktest.Options{Load: &soaktest.Load{}})

@@ -55,7 +55,7 @@ for module in $(cut -d ' ' -f 1 "$work/changed" | uniq); do
   check staticcheck "$module" "$work/staticcheck" $packages
   check golangci-lint "$module" "$root/tools/golangci-lint.sh" run $packages
   case $module in
-  .) check tests . go test -count=1 $(printf '%s\n' $packages ./docs ./internal/arch | sort -u) ;;
+  .) check tests . go test -count=1 -run . -skip '^TestLong[A-Z]' $(printf '%s\n' $packages ./docs ./internal/arch | sort -u) ;;
   ./e2e/*) echo "== the tests of $module are left out, as they need servers or a browser: see make help" ;;
   *) check tests "$module" go test -count=1 $packages ;;
   esac

@@ -69,7 +69,7 @@ step_vet() {
 }
 
 step_apidiff() { tests tools -timeout 60m ./... && thrifty tools/apidiff.sh; }
-step_test() { tests . -skip "$long" ./...; } # they would only fill the list of skips
+step_test() { tests . -run . -skip "$long" ./...; } # -run adds the medium tests: see internal/longtest
 step_simulations() { tests . -timeout 60m -run "$long" $(long_packages | grep -E "$simulating"); }
 
 # Clusters of the reference broker mostly wait, so three run at once. -p 1 leaves the machine to a
@@ -89,7 +89,7 @@ step_examples() {
 
 # The two skipped tests have one goroutine, and take over a minute with the detector.
 step_race() {
-  tests . -race -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb" $(race_packages) &&
+  tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb" $(race_packages) &&
     tests . ./e2e -run ACleanRunHolds -race-binary
 }
 

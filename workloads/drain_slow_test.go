@@ -7,11 +7,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // A server gives one record with each fetch, and takes its time. The generator must hear of the
 // progress long before it would give up.
 func TestASlowReadComesBackInPieces(t *testing.T) {
+	longtest.Medium(t)
 	b := newFakeBroker(t, func(r kmsg.Request) kmsg.Response {
 		time.Sleep(pieceTime / 4)
 		at := r.(*kmsg.FetchRequest).Topics[0].Partitions[0].FetchOffset

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/longtest"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
@@ -233,6 +234,7 @@ func TestAnIdempotentProduceEndsInTime(t *testing.T) {
 // TestANewProducerOutlastsAnAddressThatHangsUp: a proxy, or a node that is dying, accepts connections and ends them at the first request. That is no
 // reason to give up before the time is over.
 func TestANewProducerOutlastsAnAddressThatHangsUp(t *testing.T) {
+	longtest.Medium(t)
 	b, _ := newIdempotentLeader(t, always(0))
 	other := newFakeBroker(t, b.handle) // says that b leads
 	c := newClients(t, Config{Addrs: map[int32]string{1: b.addr(), 2: other.addr()}, RunHash: testRun, Timeout: 10 * time.Second})

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/longtest"
 	"soak/workloads/protocol"
 )
 
@@ -77,6 +78,7 @@ func TestAPipelinedProducerDoesNotWait(t *testing.T) {
 // A first batch that is out of order can never be appended. All operations under way end, and the
 // next id begins with sequence 0.
 func TestAPipelinedProducerGivesUpItsID(t *testing.T) {
+	longtest.Medium(t)
 	behind := make(chan struct{}, 100)
 	b := newSequencedLeader(t, func(h batchHead) int16 {
 		switch {

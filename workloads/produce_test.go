@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/longtest"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
@@ -183,6 +184,7 @@ func TestProduceDroppedWithTheRequestInHandIsUnknown(t *testing.T) {
 }
 
 func TestProduceSurelyNotSentFails(t *testing.T) {
+	longtest.Medium(t)
 	eachLibrary(t, func(t *testing.T, library history.Library) {
 		t.Run("no node can be reached", func(t *testing.T) {
 			c := newClients(t, Config{Library: library, Addrs: map[int32]string{1: closedPort(t)}})
@@ -342,6 +344,7 @@ func TestAutoCreateByWriterAsksTheNodeToCreate(t *testing.T) {
 }
 
 func TestAutoCreateByWriterAtADeadNodeFails(t *testing.T) {
+	longtest.Medium(t)
 	eachLibrary(t, func(t *testing.T, library history.Library) {
 		c := newClients(t, Config{Library: library, Addrs: map[int32]string{2: closedPort(t)}, Timeout: 2e9})
 		op := &history.Operation{ID: "a3", Node: 2, Create: &history.AutoCreateOp{Topic: "auto-3", How: gen.HowWriter}}

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // throttleWrites has every answer to a write ask for a wait that outlasts the test.
@@ -21,6 +22,7 @@ func (b *fakeBroker) throttleWrites() {
 }
 
 func TestAPlainProducerSendsNothingDuringAWait(t *testing.T) {
+	longtest.Medium(t)
 	eachLibrary(t, func(t *testing.T, library history.Library) {
 		b, l := newLeader(t, always(0))
 		b.throttleWrites()

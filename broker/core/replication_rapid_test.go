@@ -15,6 +15,7 @@ import (
 	"soak/broker/meta"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
+	"soak/internal/longtest"
 )
 
 // replicationWatch follows a cluster and checks what must hold at every moment.
@@ -159,6 +160,7 @@ func (w *replicationWatch) remembered(p int32, batches []testBatch) {
 // committed is missing on a member of the ISR, high watermarks never go back, replicas end up the same, and every record that was
 // acknowledged with acks=all is there at its offset; what an idempotent producer sends again is there once.
 func TestReplicationUnderFaults(t *testing.T) {
+	longtest.Medium(t)
 	acknowledged, cut, again := 0, 0, 0
 	reader := rand.Reader // raft's election jitter reads it: a schedule that fails must fail again
 	t.Cleanup(func() { rand.Reader = reader })

@@ -14,6 +14,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // files are brokers that are up as long as a file of theirs is there, and answer as long as it is
@@ -262,6 +263,7 @@ func TestABrokerThatCannotBeStarted(t *testing.T) {
 
 // Whoever cannot ask the broker runs its commands until they must have worked.
 func TestUndo(t *testing.T) {
+	longtest.Medium(t)
 	bubble(t, func(t *testing.T, dir files) {
 		b := dir.broker(1)
 		once := func(command string) string { // it fails for a broker that runs
@@ -306,6 +308,7 @@ func TestUndo(t *testing.T) {
 
 // A run may be killed while its command to pause a broker is on its way.
 func TestUndoOfAPauseThatComesLate(t *testing.T) {
+	longtest.Medium(t)
 	bubble(t, func(t *testing.T, dir files) {
 		b := dir.broker(1)
 		late := time.AfterFunc(3*time.Second, func() { _ = Run(context.Background(), b.Pause) })
@@ -321,6 +324,7 @@ func TestUndoOfAPauseThatComesLate(t *testing.T) {
 
 // docker unpause fails for a container that runs, which somebody may have resumed by hand.
 func TestUndoWhereTheBrokerAnswers(t *testing.T) {
+	longtest.Medium(t)
 	l, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -349,6 +353,7 @@ func TestUndoWhereTheBrokerAnswers(t *testing.T) {
 
 // Whoever gives up has not seen a broker's end, and must not say that it runs again.
 func TestUndoThatIsGivenUp(t *testing.T) {
+	longtest.Medium(t)
 	bubble(t, func(t *testing.T, dir files) {
 		ctx, cancel := context.WithTimeout(t.Context(), repeatEvery/2)
 		defer cancel()
@@ -360,6 +365,7 @@ func TestUndoThatIsGivenUp(t *testing.T) {
 
 // systemctl start works for a broker that then crashes.
 func TestUndoOfABrokerThatDoesNotComeUp(t *testing.T) {
+	longtest.Medium(t)
 	l, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

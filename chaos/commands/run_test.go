@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/internal/longtest"
 	"soak/internal/shell"
 )
 
@@ -48,6 +49,7 @@ func serve(socket string) {
 // The processes of a server in its own right: one that the start command leaves running, and one
 // that is the start command.
 func TestProcesses(t *testing.T) {
+	longtest.Medium(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

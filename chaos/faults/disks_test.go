@@ -15,6 +15,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/faultshim"
+	"soak/internal/longtest"
 	"soak/internal/vfs"
 )
 
@@ -148,6 +149,7 @@ func phases(evidence []history.Evidence) (ps []string) {
 }
 
 func TestEachKindHasEvidenceFromBeginningToEnd(t *testing.T) {
+	longtest.Medium(t)
 	for _, kind := range []string{chaos.DiskFull, chaos.WriteError, chaos.SyncError, chaos.ReadError, chaos.SlowDisk, chaos.PowerLoss} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
@@ -238,6 +240,7 @@ func TestASlowDiskOutlivesTheNode(t *testing.T) {
 
 // A broker that goes on after a failed sync is broken, whatever it says.
 func TestANodeThatGoesOnAfterAFailedSyncIsNamed(t *testing.T) {
+	longtest.Medium(t)
 	f, driver := diskFault(t, chaos.Spec{ID: 4, Kind: chaos.SyncError}, &diskNode{id: 1, stubborn: true})
 	evidence, err := f.Inject(t.Context())
 	if err != nil || !strings.Contains(evidence[len(evidence)-1].What, "of its calls refused") {

@@ -81,6 +81,7 @@ func (f *forwardTest) breaks(words string) {
 }
 
 func TestWhoseFaultABrokenForwardIs(t *testing.T) {
+	longtest.Medium(t)
 	const refused = "E1226 error forwarding port 9092 to pod 1: failed to connect to localhost:9092 inside namespace: connection refused\nerror: lost connection to pod\n"
 	for name, test := range map[string]struct {
 		between func(*forwardTest)

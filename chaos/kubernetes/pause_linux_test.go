@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/internal/longtest"
 )
 
 // sleeper is a broker whose pod is this machine.
@@ -41,6 +42,7 @@ func eventually(t *testing.T, what string, is func() bool) {
 }
 
 func TestAPauseEndsHoweverItsRunnerDoes(t *testing.T) {
+	longtest.Medium(t)
 	for name, end := range map[string]func(*pause){
 		"healed": func(p *pause) {
 			if _, err := p.heal(t.Context()); err != nil {
@@ -64,6 +66,7 @@ func TestAPauseEndsHoweverItsRunnerDoes(t *testing.T) {
 
 // A laptop that sleeps closes no connection.
 func TestAPauseEndsWhenItsRunnerIsSilent(t *testing.T) {
+	longtest.Medium(t)
 	b := sleeper(t)
 	stream, err := b.kubectl.Start(b.shell(true, holdPause, fmt.Sprint(b.process.pid), "2")...)
 	if err != nil {

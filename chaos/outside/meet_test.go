@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"soak/internal/longtest"
 	"soak/workloads/connect"
 )
 
@@ -58,6 +59,7 @@ func lister(t *testing.T, id int32, knows ...int32) connect.Broker {
 
 // Three nodes with wrong peers are three clusters, and each serves clients.
 func TestNodesThatNeverMet(t *testing.T) {
+	longtest.Medium(t)
 	open := func(more ...kgo.Opt) (*kgo.Client, error) {
 		return kgo.NewClient(append(more, kgo.MaxVersions(kversion.V0_9_0()))...) // whose clients do not ask for versions
 	}

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+
+	"soak/internal/longtest"
 )
 
 // kept is a writer that the test may look into.
@@ -25,6 +27,7 @@ func (k *kept) Write(p []byte) (int, error) {
 
 // A log whose space is given back is read to its last byte all the same, and its end can still be looked at.
 func TestALogThatIsSpentLosesNothing(t *testing.T) {
+	longtest.Medium(t)
 	path := filepath.Join(t.TempDir(), "n1.log")
 	var to kept
 	f := follow(path, &to, true)

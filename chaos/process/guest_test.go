@@ -208,6 +208,7 @@ func (f fixture) heard(t *testing.T, id int32, want ...string) {
 // All nodes reach a port at one address, and still each pair can be cut off, in one direction too. A node
 // always reaches itself.
 func TestLinksBetweenNodesThatTellEachOtherOneAddress(t *testing.T) {
+	longtest.Medium(t)
 	itself := []string{"2 at 0", "2 at 1", "2 at 2"} // n2 at its port for clients, and at its two others
 	withoutOne := append(slices.Clone(itself), "3 at 0", "3 at 2")
 	all := append(slices.Clone(withoutOne), "1 at 0", "1 at 1", "1 at 2")

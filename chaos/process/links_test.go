@@ -11,6 +11,7 @@ import (
 	"soak/chaos/process/proxy"
 	"soak/history"
 	"soak/internal/ctxtime"
+	"soak/internal/longtest"
 )
 
 // names are the links that evidence of a phase speaks of, sorted.
@@ -27,6 +28,7 @@ func names(evidence []history.Evidence, phase string) (links []string) {
 // Each kind disturbs the links that it should, says so, is seen while it lasts, is seen to be gone where somebody lets go of what it does,
 // and heals.
 func TestFaultsOfLinks(t *testing.T) {
+	longtest.Medium(t)
 	const n = time.Millisecond
 	for name, c := range map[string]struct {
 		spec  chaos.Spec

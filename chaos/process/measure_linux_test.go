@@ -7,9 +7,11 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 func TestEachBootOfAProfilesNodeIsMeasured(t *testing.T) {
+	longtest.Medium(t)
 	f := startGuests(t)
 	for boot := uint64(1); boot <= 2; boot++ {
 		measured := func() bool {

@@ -23,6 +23,7 @@ import (
 	"soak/chaos/process/proxy"
 	"soak/history"
 	"soak/internal/ctxtime"
+	"soak/internal/longtest"
 )
 
 // sink remembers what the driver says of its nodes.
@@ -265,6 +266,7 @@ func TestPause(t *testing.T) {
 
 // A slow node serves, also the evidence of other faults, and whichever process it has is slow.
 func TestSlowNode(t *testing.T) {
+	longtest.Medium(t)
 	f := start(t)
 	slow := chaos.Spec{ID: 1, Kind: chaos.SlowNode, Nodes: []int32{1}, Parameters: chaos.Parameters{Factor: 4}}
 	f.inject(t, slow)
@@ -290,6 +292,7 @@ func TestSlowNode(t *testing.T) {
 
 // A fault that somebody else has ended is not taken for one in effect.
 func TestAFaultThatEndedByItselfIsSeen(t *testing.T) {
+	longtest.Medium(t)
 	for name, c := range map[string]struct {
 		spec chaos.Spec
 		end  func(t *testing.T, f fixture)

@@ -10,6 +10,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/ctxtime"
+	"soak/internal/longtest"
 )
 
 func TestStopLetsTheNodeEndByItself(t *testing.T) {
@@ -32,6 +33,7 @@ func TestStopLetsTheNodeEndByItself(t *testing.T) {
 
 // A node that does not end on SIGTERM is no evidence of a stop, and comes back all the same.
 func TestANodeThatDoesNotStopIsKilledByTheHealing(t *testing.T) {
+	longtest.Medium(t)
 	f := start(t, "deaf")
 	ctx, cancel := contextOf(f, time.Second)
 	defer cancel()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/internal/longtest"
 )
 
 // awaitLogged waits until a node's log has a text.
@@ -26,6 +27,7 @@ func (f fixture) awaitLogged(t *testing.T, id int32, text string) {
 // n1 has one more connection to n2, to the port at which that listens. No fault of their links can
 // be confirmed then, although the links carry the nodes' bytes.
 func TestAFaultOfALinkThatIsBypassedIsNotConfirmed(t *testing.T) {
+	longtest.Medium(t)
 	f := buildGuests(t)
 	f.profile.Env["BOOK"] = t.TempDir()
 	if err := f.Start(f.ctx); err != nil {
@@ -45,6 +47,7 @@ func TestAFaultOfALinkThatIsBypassedIsNotConfirmed(t *testing.T) {
 
 // The nodes have greeted each other over their links, and say no more there.
 func TestTheDriversOwnBytesConfirmNoPartition(t *testing.T) {
+	longtest.Medium(t)
 	f := buildGuests(t)
 	f.profile.Env["ONCE"] = "1"
 	if err := f.Start(f.ctx); err != nil {

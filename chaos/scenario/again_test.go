@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"soak/internal/longtest"
 )
 
 // written is a scenario file with those lines beside what every one has.
@@ -23,6 +25,7 @@ func written(t *testing.T, file, lines string) *Scenario {
 // TestWhatIsRunCanBeReadAgain: whatever a file says and flags make of it, written as YAML it is the same scenario. The run folder
 // holds it in that form, to be run again.
 func TestWhatIsRunCanBeReadAgain(t *testing.T) {
+	longtest.Medium(t)
 	var plans []*Scenario
 	for _, name := range Names() {
 		s, err := Load(name)

@@ -8,12 +8,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"soak/chaos"
+	"soak/internal/longtest"
 	"soak/workloads/gen"
 )
 
 // TestAimsAreFaultsOfTheKindsAllowed: what is drawn can be written down, ends with the death of a leader, and in a thousand draws meets
 // every event that a fault can wait for in vain at a fixed time.
 func TestAimsAreFaultsOfTheKindsAllowed(t *testing.T) {
+	longtest.Medium(t)
 	kinds := []string{chaos.Kill, chaos.Pause, chaos.PowerLoss, chaos.Delay}
 	metadata := Metadata{Rate: 12, Clients: 6, Names: 4}
 	for _, c := range []struct {

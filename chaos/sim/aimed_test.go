@@ -11,6 +11,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/longtest"
 	"soak/workloads/gen"
 )
 
@@ -109,6 +110,7 @@ func TestATransitionThatDoesNotCome(t *testing.T) {
 
 // Each drawn group must provoke its transition, or a campaign would spend its time on set-ups.
 func TestDrawnGroupsMeetTheirTransitions(t *testing.T) {
+	longtest.Medium(t)
 	base, err := scenario.Parse("groups.yaml", []byte(`
 election_interval: 1s
 steady: 0

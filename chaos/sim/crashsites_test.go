@@ -7,9 +7,11 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 func TestCrashesMeetTheCallsThatChangeFiles(t *testing.T) {
+	longtest.Medium(t)
 	left := map[string]bool{"create of /data/raft/": true, "create of /data/logs/": true, "remove of /data/raft/": true, "rename of /data/raft/": true, "power lost": true, "killed": true}
 	site := regexp.MustCompile(`(killed|power lost) \d+ µs after the (\w+ of /data/\w+/)`)
 	for seed := uint64(1); len(left) > 0; seed++ {

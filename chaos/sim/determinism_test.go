@@ -4,6 +4,8 @@ import (
 	"runtime"
 	"testing"
 	"time"
+
+	"soak/internal/longtest"
 )
 
 // hashOf runs what a seed draws, on so many processors.
@@ -24,6 +26,7 @@ func hashOf(t *testing.T, seed uint64, processors int) uint64 {
 const determinismSeeds = 16
 
 func TestOneSeedIsOneRun(t *testing.T) {
+	longtest.Medium(t)
 	seen := map[uint64]uint64{}
 	for seed := range uint64(determinismSeeds) {
 		one, two := hashOf(t, seed, 1), hashOf(t, seed, 2)
@@ -39,6 +42,7 @@ func TestOneSeedIsOneRun(t *testing.T) {
 
 // TestPlantedNondeterminismIsCaught: if a run depends on the order of a map or on the machine's clock, the hashes differ.
 func TestPlantedNondeterminismIsCaught(t *testing.T) {
+	longtest.Medium(t)
 	for name, plant := range map[string]func(*sim){
 		"the order of a map": func(s *sim) {
 			order := map[int32]bool{}

@@ -132,6 +132,7 @@ func TestLongSwarmSeedsAreClean(t *testing.T) {
 // TestRetentionIsClean: if all topics have retention, records are deleted under randomly drawn
 // faults, and none too early.
 func TestRetentionIsClean(t *testing.T) {
+	longtest.Medium(t)
 	var moves, gone int64
 	for seed := range uint64(8) {
 		s := sim.Draw(seed, sim.SwarmOptions{Retain: true, Length: 30 * time.Second})

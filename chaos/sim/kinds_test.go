@@ -9,11 +9,13 @@ import (
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // TestEachKindBitesAndHeals: every kind of fault, alone, is confirmed and ends. It leaves a healthy
 // cluster that has broken no guarantee.
 func TestEachKindBitesAndHeals(t *testing.T) {
+	longtest.Medium(t)
 	// Each kind is injected as its example, unless another form shows more.
 	variants := map[string]string{
 		chaos.Reset: "target: all, every: 100ms", chaos.PowerLoss: "target: n1+n2", chaos.OneWay: "target: n2, way: out",

@@ -11,11 +11,13 @@ import (
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // TestRepeatsAreCountedAndTheVerdictIsTheSame: with a controller that elects a dead leader without end, nodes report a small part of it, and the checkers
 // find in that what they find in all of it.
 func TestRepeatsAreCountedAndTheVerdictIsTheSame(t *testing.T) {
+	longtest.Medium(t)
 	s, err := scenario.Parse("flood.yaml", []byte(`
 nodes: 3
 election_interval: 1s

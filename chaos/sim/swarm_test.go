@@ -10,12 +10,14 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/internal/longtest"
 	"soak/workloads/workload"
 )
 
 // TestDrawnScenariosAreScenarios: each drawn scenario is the same when it is written and read
 // again. They differ in everything that a seed draws, and at least half of them are busy.
 func TestDrawnScenariosAreScenarios(t *testing.T) {
+	longtest.Medium(t)
 	kinds, nodes, segments, intervals := map[string]int{}, map[int]int{}, map[int64]int{}, map[time.Duration]int{}
 	busy, quiet, wire, cores, idempotent, lives, retain := 0, 0, 0, 0, 0, 0, 0
 	const seeds = 300

@@ -10,9 +10,11 @@ import (
 	"testing"
 
 	"soak/chaos"
+	"soak/internal/longtest"
 )
 
 func TestABookIsReadByWhoeverHeals(t *testing.T) {
+	longtest.Medium(t)
 	dir := t.TempDir()
 	if _, err := Read(dir); !errors.Is(err, ErrNothing) {
 		t.Errorf("of a run that broke nothing: %v", err)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // soakIn runs soak in a folder and gives what it printed. A verdict is no error.
@@ -31,6 +32,7 @@ func soakIn(t *testing.T, dir string, args ...string) string {
 // The broker emits an event when an injected bug changes a decision. The explanation must find such
 // a node without these events.
 func TestExplainNamesTheFaultyNodeAndWhatItDid(t *testing.T) {
+	longtest.Medium(t)
 	scenario, err := filepath.Abs("testdata/explained.yaml")
 	if err != nil {
 		t.Fatal(err)

@@ -61,9 +61,18 @@ func scripts(t *testing.T, dir string) {
 			return nil
 		},
 		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"mkrun": mkrun, "scrape": scrape, "paste": paste, "engine": engine},
+		Condition:           condition,
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 	})
+}
+
+// condition knows [plain]. "[plain] skip" is a script's longtest.Medium.
+func condition(name string) (bool, error) {
+	if name != "plain" {
+		return false, fmt.Errorf("unknown condition %q", name)
+	}
+	return longtest.Plain(), nil
 }
 
 // scrape FILE PATTERN asks the endpoint that a command names in what it has said so far, until a line of the answer matches, and gives the answer as

@@ -71,7 +71,10 @@ func TestNewCommentsKeepTheStyle(t *testing.T) {
 		src, err := os.ReadFile(file)
 		lines := strings.Split(string(src), "\n")
 		for number, comment := range comments(src) {
-			if problem := styleProblem(lines[number-1], comment); problem != "" && !exempt[comment] {
+			if exempt[comment] {
+				continue
+			}
+			if problem := styleProblem(lines[number-1], comment); problem != "" {
 				t.Errorf("%s:%d: %s", file, number, problem)
 			}
 		}

@@ -1,5 +1,6 @@
-// Package longtest keeps slow tests out of a plain `go test ./...`, which has four minutes.
-// `make long` runs them, and so does CI. Only tests import it.
+// Package longtest keeps slow tests out of a plain `go test ./...`, which has two minutes.
+// `make test` adds the medium ones, `make long` runs the long ones, and CI runs all. Only tests
+// import it.
 //
 //	func TestLongEveryBugIsFound(t *testing.T) {
 //		longtest.Mark(t)
@@ -22,9 +23,23 @@ func Mark(t testing.TB) {
 	if !name.MatchString(t.Name()) {
 		t.Fatalf("the test's name must begin with %s and a capital, or CI would never run it", Prefix)
 	}
-	update := flag.Lookup("update")
-	updating := update != nil && update.Value.String() == "true"
-	if flag.Lookup("test.run").Value.String() == "" && !updating {
+	if Plain() {
 		t.Skip("it is for make long")
 	}
+}
+
+// Medium skips a test of a second or more in the same way. It keeps its name, so CI runs it beside
+// the quick tests of other packages, and under the race detector. Long tests get neither.
+func Medium(t testing.TB) {
+	t.Helper()
+	if Plain() {
+		t.Skip("it is for make test, or -run .")
+	}
+}
+
+// Plain reports whether go test has neither -run nor -update. The flags must have been parsed.
+func Plain() bool {
+	update := flag.Lookup("update")
+	updating := update != nil && update.Value.String() == "true"
+	return flag.Lookup("test.run").Value.String() == "" && !updating
 }

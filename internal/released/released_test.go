@@ -210,6 +210,7 @@ func knows(t *testing.T, failures []gate.Known, f *results.Folder, now time.Time
 // A stored simulation finds again what it found, and an executed schedule can be simulated. That of
 // 0.1.0 ran on a real cluster.
 func TestSchedulesRunAgain(t *testing.T) {
+	longtest.Medium(t)
 	for release, name := range map[string]string{first: "violated", third: "unfenced"} {
 		t.Run(filepath.Base(release), func(t *testing.T) { runsAgain(t, release, name) })
 	}
@@ -250,6 +251,7 @@ func TestLongTheSimulatorBehavesAsItDid(t *testing.T) {
 
 // A change of behaviour nearly always shows in a sample.
 func TestTheSimulatorBehavesAsItDidInASample(t *testing.T) {
+	longtest.Medium(t)
 	if *update {
 		t.Skip("only the long test renews the hashes")
 	}
@@ -330,6 +332,7 @@ type record struct {
 // A broker of today serves from the data directory of the release's: topics and their settings, from a raft snapshot, and every record, of
 // every codec.
 func TestANodesDataIsServed(t *testing.T) {
+	longtest.Medium(t)
 	for _, release := range []string{first, second, third} {
 		t.Run(filepath.Base(release), func(t *testing.T) { served(t, release) })
 	}

@@ -82,6 +82,7 @@ func TestABlackBoxTellsNoMoreThanAnyServer(t *testing.T) {
 }
 
 func TestTheScriptedWorkloadsFindBrokenBrokers(t *testing.T) {
+	longtest.Medium(t)
 	for bug, checker := range map[string]string{
 		"no-prod-state-on-followers": "producer-state", "pid-counter-volatile": "producer-state", "lost-wakeup": "producer-state",
 		"retention-by-first-record": "log-retention", "retention-ignores-policy": "log-retention",

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/foreign"
+	"soak/internal/longtest"
 )
 
 // fragile is a node that Metadata v9 crashes.
@@ -36,6 +37,7 @@ func (n *fragile) Restart(context.Context) ([]string, error) {
 }
 
 func TestTheRequestThatCrashesANodeIsBlamed(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	n := &fragile{t: t}
 	addrs, _ := n.Restart(t.Context())

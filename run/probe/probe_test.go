@@ -24,6 +24,7 @@ import (
 	"soak/chaos/ports"
 	"soak/internal/foreign"
 	"soak/internal/hinted"
+	"soak/internal/longtest"
 	"soak/workloads/connect"
 )
 
@@ -216,6 +217,7 @@ func fetchedPartitions(change func(version int16, p *kmsg.FetchResponseTopicPart
 // Each server has several flaws that do not hide each other. want has a part of each line that is
 // not "works", in the report's order; no other line may be wrong or untested.
 func TestFlawsAreNamed(t *testing.T) {
+	longtest.Medium(t)
 	var lagged atomic.Bool // one old high watermark is no flaw
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -413,6 +415,7 @@ func TestAnInterruptedProbeRemovesWhatItMade(t *testing.T) {
 }
 
 func TestWhatCannotBeRemovedIsNamed(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	c := start(t, 1, foreign.Without(kmsg.DeleteTopics, kmsg.DeleteGroups, kmsg.EndTxn))
 	c.Keep = true
@@ -432,6 +435,7 @@ func TestWhatCannotBeRemovedIsNamed(t *testing.T) {
 }
 
 func TestASilentServerIsWrongAndAnAbsentOneIsAnError(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0") // the kernel accepts, and nobody reads
 	if err != nil {

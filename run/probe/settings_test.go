@@ -13,6 +13,7 @@ import (
 
 	"soak/internal/foreign"
 	"soak/internal/hinted"
+	"soak/internal/longtest"
 )
 
 // showing has the brokers show these settings alone, each as NAME=VALUE.
@@ -129,6 +130,7 @@ var recordsOnly = foreign.Without(kmsg.FindCoordinator, kmsg.InitProducerID)
 
 // Each refusal that a setting explains has a twin that it does not.
 func TestOnlyWhatNoSettingExplainsIsWrong(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	type quirks = []foreign.Quirk
 	zstd := fetchedPartitions(func(version int16, p *kmsg.FetchResponseTopicPartition) {
@@ -236,6 +238,7 @@ func TestOnlyALeaseThatHasEndedExplainsAnExpiry(t *testing.T) {
 }
 
 func TestNothingIsCreatedThatWouldStay(t *testing.T) {
+	longtest.Medium(t)
 	t.Parallel()
 	for want, quirk := range map[string]foreign.Quirk{
 		"does not know DeleteTopics": foreign.Without(kmsg.DeleteTopics),

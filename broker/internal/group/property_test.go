@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/broker/internal/journal"
+	"soak/internal/longtest"
 )
 
 // storm sends random requests to one group, and judges the answers as clients could.
@@ -267,6 +268,7 @@ func runStorm(t *testing.T, seed uint64, seen map[string]int) []journal.Entry {
 }
 
 func TestRandomRequestsAndFailovers(t *testing.T) {
+	longtest.Medium(t)
 	seen := map[string]int{}
 	for seed := range uint64(60) {
 		runStorm(t, seed, seen)

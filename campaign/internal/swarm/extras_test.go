@@ -7,9 +7,11 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/internal/longtest"
 )
 
 func TestExtrasAreDrawnOnlyWhereTheReleaseHasThem(t *testing.T) {
+	longtest.Medium(t)
 	with, without, seen := kafka(t), kafka(t), map[string]int{}
 	with.Offers.Tiered, with.Offers.LogDirs, with.Offers.OldLevels = true, true, true
 	extra := func(f scenario.Fault) bool { return chaos.Needs(f.Kind, chaos.SecondLogDir|chaos.FeatureLevels) }

@@ -6,10 +6,12 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // A campaign hands a scenario to its run as a file, and the run writes what is left of it.
 func TestDrawnScenariosStayValidWithoutWhatProvokesKnownBugs(t *testing.T) {
+	longtest.Medium(t)
 	server := servers(t)["older"]
 	for seed := range uint64(60) {
 		drawn, err := scenario.Parse("drawn.yaml", Draw(seed, server).YAML())

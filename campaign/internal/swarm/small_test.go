@@ -7,9 +7,11 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 func TestSmallClustersGetScenariosThatTheyCanRun(t *testing.T) {
+	longtest.Medium(t)
 	for nodes := 1; nodes <= 2; nodes++ {
 		server := kafka(t)
 		server.Profile.Nodes, server.Profile.Disk.Synced = nodes, true

@@ -12,6 +12,7 @@ import (
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/longtest"
 	"soak/workloads/coordinator"
 )
 
@@ -39,6 +40,7 @@ func servers(t *testing.T) map[string]Server {
 }
 
 func TestEveryScenarioIsValidForItsServer(t *testing.T) {
+	longtest.Medium(t)
 	for name, server := range servers(t) {
 		can := chaos.Capabilities{}
 		for _, kind := range server.Kinds {
