@@ -28,7 +28,10 @@ func (s *shell) finish(interrupted bool) {
 		if err := bounded(healBudget, s.cluster.HealAll); err != nil {
 			errs = append(errs, fmt.Errorf("healing all faults at the end: %w", err))
 		}
-		began := time.Now()
+		began, closeBudget := time.Now(), closeBudget
+		if interrupted { // JVMs and their thousands of files may need the time that the others have left
+			closeBudget = max(closeBudget, interruptedClosed-began.Sub(s.interrupted))
+		}
 		// Actors need the cluster to clean up in it. When time is short, removing it comes first.
 		if !interrupted || s.o.Run.Attached != nil {
 			waitFor(&s.actors.open, closeBudget/4)
@@ -50,7 +53,7 @@ func (s *shell) finish(interrupted bool) {
 	}()
 
 	clusterGone, clientsGone := false, false
-	patience := time.NewTimer(healBudget + closeBudget + 2*overrun)
+	patience := time.NewTimer(healBudget + closeBudget + 2*overrun + startGrace)
 	defer patience.Stop()
 	for waiting := true; waiting && !(clusterGone && clientsGone); {
 		select {

@@ -96,6 +96,9 @@ const (
 	interruptedLoop  = 3 * time.Second
 	interruptedHeal  = 2 * time.Second
 	interruptedTotal = 7 * time.Second
+	// interruptedClosed is when the cluster should be closed, if the loop and the healing were quick.
+	// With its overrun, that leaves two seconds for judging.
+	interruptedClosed = interruptedTotal - 2*overrun
 )
 
 // Run carries out one run to its end: every fault healed, the cluster closed, the record flushed. The callbacks of o are called from one
@@ -142,6 +145,8 @@ type shell struct {
 	deadline   int64            // of an early end: when to stop waiting for the loop to finish
 	giveUp     <-chan time.Time // fires then
 	errs       []error
+
+	interrupted time.Time // when the loop was told of the end of ctx
 }
 
 // started is the answer to a cluster's start.
@@ -187,6 +192,9 @@ func (s *shell) run(ctx context.Context) error {
 
 	s.steer(ctx)
 	interrupted := ctx.Err() != nil
+	if interrupted && s.interrupted.IsZero() { // the loop had just finished
+		s.interrupted = time.Now()
+	}
 	s.cancelWork()
 	cancelOps()
 	s.actors.end()
@@ -228,7 +236,7 @@ func (s *shell) steer(ctx context.Context) {
 				s.endNow(reason, endGrace)
 			}
 		case <-done:
-			done = nil
+			done, s.interrupted = nil, time.Now()
 			s.endNow("interrupted", interruptedLoop)
 		case <-s.giveUp:
 			if ctx.Err() == nil {

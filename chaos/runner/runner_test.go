@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -366,6 +367,32 @@ func TestInterruptHealsClosesAndLeavesInSevenSeconds(t *testing.T) {
 			t.Errorf("faults %+v; want the one under way, saying that the run ended first", h.recorder.faults)
 		}
 	})
+}
+
+// Nodes take their time to end, and removing their files heeds no context.
+func TestAnInterruptedRunWaitsForANodeThatIsSlowToEnd(t *testing.T) {
+	for slow, want := range map[time.Duration]string{4 * time.Second: "", 5500 * time.Millisecond: "", 20 * time.Second: "closing the cluster: no answer"} {
+		synctest.Test(t, func(t *testing.T) {
+			var reason string
+			var gone atomic.Bool
+			h := newHarness(untilEnd(&reason))
+			h.cluster.close = func(context.Context) error {
+				time.Sleep(slow)
+				gone.Store(true)
+				return nil
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			defer cancel()
+			err := h.run(ctx)
+			if gone.Load() != (want == "") || (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+				t.Errorf("a node that takes %v: gone %t, error %v; want %q", slow, gone.Load(), err, want)
+			}
+			if d := h.took - 10*time.Second; d > interruptedTotal {
+				t.Errorf("with a node that takes %v, it took %v from the interrupt", slow, d)
+			}
+			time.Sleep(slow) // for a Close that was given up
+		})
+	}
 }
 
 func TestAnInterruptDuringStartCutsItShort(t *testing.T) {
