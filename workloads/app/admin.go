@@ -230,7 +230,7 @@ func (a *admin) fence(ctx context.Context, id string, wanted func(id string) boo
 			return nil
 		}
 		req := kmsg.NewPtrInitProducerIDRequest()
-		req.TransactionalID, req.TransactionTimeoutMillis = &id, int32(adminRound.Milliseconds())
+		req.TransactionalID, req.TransactionTimeoutMillis = &id, 1000 // no transaction follows
 		resp, err := req.RequestWith(ctx, a.client)
 		if err != nil {
 			return err

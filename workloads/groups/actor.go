@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"soak/workloads/groups/internal/script"
+	"soak/workloads/internal/session"
 	"soak/workloads/internal/wire"
 	"soak/workloads/workload"
 )
@@ -113,15 +114,15 @@ func (a *actor) plan(ctx context.Context) error {
 // sessionOfClassic is 0 if the classic groups are left out.
 func (a *actor) sessionOfClassic(ctx context.Context) (time.Duration, error) {
 	wanted := a.settings.Session
-	session, err := classicSession(ctx, a.admin, a.env.Prefix+trialGroup, wanted)
+	taken, err := session.Nearest(ctx, a.admin, a.env.Prefix+session.TrialGroup, wanted, script.LongestSession)
 	switch {
 	case err != nil:
-	case session == 0:
-		a.env.Note("the classic groups are left out: the cluster refuses every session of up to %s", script.LongestSession)
-	case session != wanted:
-		a.env.Note("members of classic groups have sessions of %s: the cluster refuses %s", session, wanted)
+	case taken == 0:
+		a.env.Note("the classic groups are left out: %s", session.AllRefused(script.LongestSession))
+	case taken != wanted:
+		a.env.Note("members of classic groups have sessions of %s: the cluster refuses %s", taken, wanted)
 	}
-	return session, err
+	return taken, err
 }
 
 // sessionOfKIP848 is 0 if the group is left out.
@@ -129,7 +130,7 @@ func (a *actor) sessionOfKIP848(ctx context.Context, group string) (time.Duratio
 	why := "the clients are limited to an older protocol"
 	if !limited(a.admin) {
 		var err error
-		if why, err = lacksKIP848(ctx, a.admin, a.env.Prefix+trialGroup); err != nil {
+		if why, err = lacksKIP848(ctx, a.admin, a.env.Prefix+session.TrialGroup); err != nil {
 			return 0, err
 		}
 	}
@@ -137,14 +138,14 @@ func (a *actor) sessionOfKIP848(ctx context.Context, group string) (time.Duratio
 		a.env.Note("the group %s is left out: %s", flavourKIP848, why)
 		return 0, nil
 	}
-	session, known := serverSession(ctx, a.admin, group)
+	length, known := serverSession(ctx, a.admin, group)
 	switch {
 	case !known:
-		a.env.Note("the session of the group %s could not be read, and is taken to be %s", flavourKIP848, session)
-	case session > script.LongestSession && a.settings.ChangeEvery > 0:
-		a.env.Note("members of the group %s neither crash nor stall: their session of %s is too long to wait for", flavourKIP848, session)
+		a.env.Note("the session of the group %s could not be read, and is taken to be %s", flavourKIP848, length)
+	case length > script.LongestSession && a.settings.ChangeEvery > 0:
+		a.env.Note("members of the group %s neither crash nor stall: their session of %s is too long to wait for", flavourKIP848, length)
 	}
-	return session, nil
+	return length, nil
 }
 
 // Close implements workload.Actor. Static and crashed members stay listed until their sessions end.

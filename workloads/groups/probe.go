@@ -10,63 +10,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"soak/workloads/groups/internal/script"
-	"soak/workloads/workload"
+	"soak/workloads/internal/session"
 )
 
 const (
-	// stranger is a member id that no group knows, so a request with it changes nothing.
-	stranger = "soak-probe"
-	// trialGroup is no group of the load. A server may keep something of a request that it refuses,
-	// such as its protocol, and would then refuse the real members.
-	trialGroup = "trial"
 	// usualSession is Kafka's default for KIP-848.
 	usualSession = 45 * time.Second
 	retryAfter   = 200 * time.Millisecond
 )
-
-// insist repeats a question until it returns an error code that a retry would not change.
-func insist(ctx context.Context, ask func(context.Context) (code int16, err error)) (int16, error) {
-	for {
-		code, err := ask(ctx)
-		if err == nil && !kerr.IsRetriable(kerr.ErrorForCode(code)) {
-			return code, nil
-		}
-		if !workload.Sleep(ctx, retryAfter) {
-			return 0, ctx.Err()
-		}
-	}
-}
-
-// classicSession returns the wanted session if the coordinator takes it. Otherwise it returns the
-// next longer one in whole seconds, else the next shorter one, else 0. It asks by JoinGroup,
-// because reading a broker's settings needs a further permission.
-func classicSession(ctx context.Context, client kmsg.Requestor, group string, wanted time.Duration) (time.Duration, error) {
-	sessions := []time.Duration{wanted}
-	for s := wanted.Truncate(time.Second) + time.Second; s <= script.LongestSession; s += time.Second {
-		sessions = append(sessions, s)
-	}
-	for s := (wanted - 1).Truncate(time.Second); s > 0; s -= time.Second {
-		sessions = append(sessions, s)
-	}
-	for _, session := range sessions {
-		code, err := insist(ctx, func(ctx context.Context) (int16, error) {
-			req := kmsg.NewPtrJoinGroupRequest()
-			req.Group, req.MemberID, req.ProtocolType = group, stranger, "consumer"
-			req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(session.Milliseconds()), int32(askWithin.Milliseconds())
-			req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: new(kmsg.ConsumerMemberMetadata).AppendTo(nil)}}
-			resp, err := req.RequestWith(ctx, client)
-			if err != nil {
-				return 0, err
-			}
-			return resp.ErrorCode, nil
-		})
-		if err != nil || code != kerr.InvalidSessionTimeout.Code {
-			return session, err
-		}
-	}
-	return 0, nil
-}
 
 // stableHeartbeat is the version of ConsumerGroupHeartbeat from which franz-go uses KIP-848.
 // Without it, the library silently makes a classic group.
@@ -85,7 +36,7 @@ func limited(client *kgo.Client) bool {
 // lacksKIP848 says why the server cannot have such a group, "" if it can.
 func lacksKIP848(ctx context.Context, client kmsg.Requestor, group string) (why string, err error) {
 	var version int16
-	_, err = insist(ctx, func(ctx context.Context) (int16, error) {
+	_, err = session.Insist(ctx, func(ctx context.Context) (int16, error) {
 		req := kmsg.NewPtrApiVersionsRequest()
 		req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1"
 		resp, err := req.RequestWith(ctx, client)
@@ -98,9 +49,9 @@ func lacksKIP848(ctx context.Context, client kmsg.Requestor, group string) (why 
 	if err != nil || version < stableHeartbeat {
 		return "the server lacks this protocol, which came with Kafka 4.0", err
 	}
-	code, err := insist(ctx, func(ctx context.Context) (int16, error) {
+	code, err := session.Insist(ctx, func(ctx context.Context) (int16, error) {
 		req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-		req.Group, req.MemberID, req.MemberEpoch = group, stranger, -1 // it leaves
+		req.Group, req.MemberID, req.MemberEpoch = group, session.Stranger, -1 // it leaves
 		resp, err := req.RequestWith(ctx, client)
 		if err != nil {
 			return 0, err
@@ -114,7 +65,7 @@ func lacksKIP848(ctx context.Context, client kmsg.Requestor, group string) (why 
 }
 
 // serverSession reads the session of a KIP-848 group. Without permission it is not known.
-func serverSession(ctx context.Context, client kmsg.Requestor, group string) (session time.Duration, known bool) {
+func serverSession(ctx context.Context, client kmsg.Requestor, group string) (_ time.Duration, known bool) {
 	const name = "consumer.session.timeout.ms"
 	req := kmsg.NewPtrDescribeConfigsRequest()
 	req.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: group, ConfigNames: []string{name}}}

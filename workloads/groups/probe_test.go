@@ -14,23 +14,13 @@ import (
 
 // server answers the questions of the probes.
 type server struct {
-	shortest, longest time.Duration // sessions of classic groups
-	loading           int           // so many joins come too early
-	heartbeat         int16         // its newest version
-	off               bool          // KIP-848 is switched off
-	session           *string       // of KIP-848; nil: no permission
+	heartbeat int16   // its newest version
+	off       bool    // KIP-848 is switched off
+	session   *string // of KIP-848; nil: no permission
 }
 
 func (s *server) Request(_ context.Context, req kmsg.Request) (kmsg.Response, error) {
-	switch req := req.(type) {
-	case *kmsg.JoinGroupRequest:
-		code := kerr.UnknownMemberID.Code
-		if s.loading--; s.loading >= 0 {
-			code = kerr.CoordinatorLoadInProgress.Code
-		} else if session := time.Duration(req.SessionTimeoutMillis) * time.Millisecond; session < s.shortest || session > s.longest {
-			code = kerr.InvalidSessionTimeout.Code
-		}
-		return &kmsg.JoinGroupResponse{ErrorCode: code}, nil
+	switch req.(type) {
 	case *kmsg.ApiVersionsRequest:
 		return &kmsg.ApiVersionsResponse{ApiKeys: []kmsg.ApiVersionsResponseApiKey{{ApiKey: int16(kmsg.ConsumerGroupHeartbeat), MaxVersion: s.heartbeat}}}, nil
 	case *kmsg.ConsumerGroupHeartbeatRequest:
@@ -41,23 +31,6 @@ func (s *server) Request(_ context.Context, req kmsg.Request) (kmsg.Response, er
 	}
 	config := kmsg.DescribeConfigsResponseResourceConfig{Name: "consumer.session.timeout.ms", Value: s.session}
 	return &kmsg.DescribeConfigsResponse{Resources: []kmsg.DescribeConfigsResponseResource{{Configs: []kmsg.DescribeConfigsResponseResourceConfig{config}}}}, nil
-}
-
-func TestClassicMembersTakeTheNearestSessionThatTheClusterAllows(t *testing.T) {
-	const s = time.Second
-	for _, c := range []struct {
-		server       server
-		wanted, want time.Duration
-	}{
-		{server{shortest: s, longest: time.Hour}, 2500 * time.Millisecond, 2500 * time.Millisecond},
-		{server{shortest: 6 * s, longest: time.Hour, loading: 1}, 3 * s, 6 * s},
-		{server{shortest: 6 * s, longest: 20 * s}, 30 * s, 20 * s},
-		{server{shortest: 2 * time.Minute, longest: time.Hour}, 3 * s, 0},
-	} {
-		if got, err := classicSession(t.Context(), &c.server, "g", c.wanted); got != c.want || err != nil {
-			t.Errorf("%+v: got %v, %v", c, got, err)
-		}
-	}
 }
 
 func TestKIP848NeedsServerAndClient(t *testing.T) {

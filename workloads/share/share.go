@@ -16,6 +16,7 @@ import (
 	"soak/history/kafkabugs"
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
+	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
 	"soak/workloads/lane/live"
 	"soak/workloads/share/internal/script"
@@ -107,7 +108,7 @@ func (s *settings) Demands() workload.Demands {
 	const ofOtherLanes = 8
 	d := workload.Demands{Connections: 3*s.Members + ofOtherLanes}
 	if s.Transactions {
-		d.TxnTimeout, d.Idempotent = script.TransactionTimeout, true
+		d.TxnTimeout, d.Idempotent = varied.ShortestTimeout, true
 	}
 	return d
 }

@@ -79,6 +79,9 @@ type Producer struct {
 	Coordinator
 	history.ProducerEpoch
 	Sent kmsg.Request // the last request
+
+	timeout time.Duration // that InitUpTo asks for; 0: it has not asked
+	noted   bool          // what the server makes of that
 }
 
 // NewProducer has no producer id yet.
@@ -123,6 +126,30 @@ func (p *Producer) Init(timeout time.Duration) error {
 		}
 		return Code(r.ErrorCode)
 	})
+}
+
+// ShortestTimeout is the least that InitUpTo asks for.
+const ShortestTimeout = time.Second
+
+// InitUpTo is Init for a producer that can do with a shorter timeout. It halves one that the server
+// refuses, and keeps that for later calls.
+func (p *Producer) InitUpTo(wanted time.Duration) error {
+	p.timeout = cmp.Or(p.timeout, wanted)
+	err := p.Init(p.timeout)
+	for Is(err, kerr.InvalidTransactionTimeout) && p.timeout > ShortestTimeout {
+		p.timeout = max(p.timeout/2, ShortestTimeout)
+		err = p.Init(p.timeout)
+	}
+	switch {
+	case p.noted:
+	case Is(err, kerr.InvalidTransactionTimeout):
+		p.noted = true
+		p.Note("the transactions of %s are not tested: the server refuses a timeout of %s (transaction.max.timeout.ms)", p.Name, p.timeout)
+	case err == nil && p.timeout < wanted:
+		p.noted = true
+		p.Note("the transactions of %s have a timeout of %s: the server refuses %s (transaction.max.timeout.ms)", p.Name, p.timeout, wanted)
+	}
+	return err
 }
 
 // Add adds partitions of a topic to the transaction, which begins with the first.

@@ -31,9 +31,9 @@ const (
 const (
 	yes, stable  = "yes", "Stable"
 	groupChanges = 60 // in the life of a group
-	// session outlasts the group, so only the client ends a membership.
-	session   = 25 * time.Minute
-	rebalance = 5 * time.Second
+	// longSession outlasts the group, so only the client ends a membership.
+	longSession = 25 * time.Minute
+	rebalance   = 5 * time.Second
 	// idle is long enough for a new coordinator to look for what nobody uses.
 	idle = 12 * time.Second
 )
@@ -262,7 +262,7 @@ func (g *group) oldest(withInstances int16) int16 {
 	return withInstances
 }
 
-func (g *group) joinRequest(subscription kmsg.ConsumerMemberMetadata, assignors ...string) *kmsg.JoinGroupRequest {
+func (g *group) joinRequest(session time.Duration, subscription kmsg.ConsumerMemberMetadata, assignors ...string) *kmsg.JoinGroupRequest {
 	req := kmsg.NewPtrJoinGroupRequest()
 	req.Version, req.Group, req.InstanceID, req.ProtocolType = g.Version(kmsg.JoinGroup, max(1, g.oldest(5)), 9), g.name, g.instance, "consumer"
 	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(session.Milliseconds()), int32(rebalance.Milliseconds())
@@ -284,13 +284,22 @@ func (g *group) sendJoin(req *kmsg.JoinGroupRequest) (*kmsg.JoinGroupResponse, e
 }
 
 // join joins, joins again, or has a static member restart. That one keeps its assignment.
+//
+// A shorter session will not do: its end would look like the loss of the member.
 func (g *group) join() {
-	req := g.joinRequest(kmsg.ConsumerMemberMetadata{Topics: []string{g.base}}, "range")
+	if *g.noMembers {
+		return
+	}
+	req := g.joinRequest(longSession, kmsg.ConsumerMemberMetadata{Topics: []string{g.base}}, "range")
 	if g.instance == nil || g.Rand.OneIn(2) {
 		req.MemberID = g.member
 	}
 	k := g.begin(g.Node, req)
 	resp, err := g.sendJoin(req)
+	if varied.Is(err, kerr.InvalidSessionTimeout) && !*g.noMembers {
+		*g.noMembers = true
+		g.Note("the workload admin does not test how members are described: the server refuses a session of %s (group.max.session.timeout.ms)", longSession)
+	}
 	sets, anew := facts{is(members, resp.MemberID)}, g.member == "" || resp.Generation != g.generation
 	if anew {
 		sets = append(sets, is(state, history.AdminAny), is(assignment, history.AdminAny))

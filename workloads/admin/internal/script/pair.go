@@ -3,6 +3,7 @@ package script
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -19,6 +20,13 @@ type subscriber struct {
 	subscription kmsg.ConsumerMemberMetadata
 	assignors    []string
 	synced       bool
+	sessions     []time.Duration // those that the server has not refused; it asks for the first
+}
+
+// usualSessions are tried in turn. The checker knows a subscriber's session, so any will do.
+var usualSessions = []time.Duration{
+	longSession, 5 * time.Minute, time.Minute, 45 * time.Second, 30 * time.Second, 20 * time.Second,
+	10 * time.Second, 6 * time.Second, 3 * time.Second, time.Second,
 }
 
 // subscribe is the lane of a member, which may be a static one.
@@ -30,11 +38,12 @@ func (c *client) subscribe(static bool) {
 	s := &subscriber{
 		group:        &group{client: c, Coordinator: varied.Coordinator{Key: c.name}},
 		subscription: kmsg.ConsumerMemberMetadata{Topics: []string{c.base}}, assignors: []string{"range"},
+		sessions: usualSessions,
 	}
 	if static {
 		s.instance = new(c.Name)
 	}
-	for s.Rest(s.every) {
+	for len(s.sessions) > 0 && s.Rest(s.every) {
 		switch {
 		case !s.Find(&s.Coordinator):
 		case !s.synced:
@@ -46,6 +55,9 @@ func (c *client) subscribe(static bool) {
 			resp, err := varied.Send[kmsg.HeartbeatResponse](s.Client, s.Node, s.heartbeatRequest(), s.Wait())
 			s.answered(cmp.Or(err, varied.Code(resp.ErrorCode)))
 		}
+	}
+	if len(s.sessions) == 0 {
+		c.Note("%s is left out: the server refuses all usual sessions (group.min.session.timeout.ms, group.max.session.timeout.ms)", c.Name)
 	}
 	if s.member != "" && s.Known { // or the other would wait for it
 		_, _ = s.Ask(s.Node, s.leaveRequest(), s.Hasty())
@@ -71,12 +83,15 @@ func (s *subscriber) answered(err error) {
 	if varied.Is(err, kerr.InconsistentGroupProtocol) { // Kafka loads only the chosen assignor
 		s.assignors = []string{"range", "roundrobin"}
 	}
+	if varied.Is(err, kerr.InvalidSessionTimeout) {
+		s.sessions = s.sessions[1:]
+	}
 	s.synced = s.failed(err, kerr.RebalanceInProgress) == nil
 }
 
 // enter joins and syncs. The leader assigns no partitions.
 func (s *subscriber) enter() error {
-	req := s.joinRequest(s.subscription, s.assignors...)
+	req := s.joinRequest(s.sessions[0], s.subscription, s.assignors...)
 	req.MemberID = s.member
 	joined, err := s.sendJoin(req)
 	if err != nil {

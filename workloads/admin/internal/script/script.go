@@ -46,6 +46,8 @@ type client struct {
 	*varied.Client
 	every time.Duration
 	base  string // a topic that never changes
+	// noMembers is shared by all lanes. It is set once the server has refused the long session.
+	noMembers *bool
 
 	object  history.AdminObject
 	name    string
@@ -57,9 +59,10 @@ type client struct {
 // Lanes are all clients.
 func Lanes(site lane.Site, config Config) (lanes []lane.Lane) {
 	team := &varied.Team{Site: site, Patience: config.Patience}
+	noMembers := new(bool)
 	add := func(job string, object history.AdminObject, run func(*client)) {
 		lanes = append(lanes, team.Lane("admin-"+job, func(v *varied.Client) {
-			run(&client{Client: v, every: config.Every, base: site.Prefix + "admin.base", object: object})
+			run(&client{Client: v, every: config.Every, base: site.Prefix + "admin.base", object: object, noMembers: noMembers})
 		}))
 	}
 	add("cluster", history.AdminCluster, (*client).watchCluster)

@@ -61,7 +61,9 @@ func (s *stubborn) Ask(_ int32, req kmsg.Request, _ time.Duration) (kmsg.Respons
 
 func recorded(object history.AdminObject, run func(*client)) []*history.Operation {
 	s, team := new(stubborn), &varied.Team{Site: lane.Site{Seed: 1, Nodes: []int32{1}, Foreign: true}}
-	team.Lane("admin", func(v *varied.Client) { run(&client{Client: v, every: 100 * time.Millisecond, object: object}) }).Run(s)
+	team.Lane("admin", func(v *varied.Client) {
+		run(&client{Client: v, every: 100 * time.Millisecond, object: object, noMembers: new(bool)})
+	}).Run(s)
 	return s.ops
 }
 

@@ -49,15 +49,17 @@ func (c *client) keepTransactions() {
 			if c.Find(&t.p.Coordinator) && t.look() {
 				going = going && n < idChanges && c.doubts == 0
 				t.ready = t.ready && going // the last change aborts what is open
-				t.change()
+				if err := t.change(); varied.Is(err, kerr.InvalidTransactionTimeout) {
+					c.Note("the workload admin has no transactions: the server refuses a timeout of %s (transaction.max.timeout.ms)", longTimeout)
+					return
+				}
 			}
 		}
 	}
 }
 
-func (t *transactional) change() {
+func (t *transactional) change() (err error) {
 	k := t.begin(t.p.Node, nil)
-	var err error
 	switch n := t.Rand.Intn(8); {
 	case !t.ready || n == 0:
 		limit := longTimeout - time.Duration(t.fresh()%1000)*time.Millisecond
@@ -77,6 +79,7 @@ func (t *transactional) change() {
 	}
 	k.req = t.p.Sent
 	t.ready = k.end(err, nil)
+	return err
 }
 
 // outcomeOf leaves out whether the markers are written, which no request decides.

@@ -203,7 +203,7 @@ func (c *client) writeTransactions() {
 		return
 	}
 	p := varied.NewProducer(c.Client, c.name)
-	fence := func() bool { return c.Find(&p.Coordinator) && p.Init(transactionTimeout) == nil }
+	fence := func() bool { return c.Find(&p.Coordinator) && p.InitUpTo(transactionTimeout) == nil }
 	for c.Rest(c.config.Every) {
 		if fence() {
 			for streams := c.streamsOf(p.ProducerEpoch); c.transact(p, streams) && c.Rest(c.config.Every); {

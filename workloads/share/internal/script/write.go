@@ -14,8 +14,8 @@ import (
 	"soak/workloads/protocol"
 )
 
-// TransactionTimeout is what the transactions ask for.
-const TransactionTimeout = 20 * time.Second
+// transactionTimeout is what the transactions ask for first.
+const transactionTimeout = 20 * time.Second
 
 // transactional is the attribute of a batch in a transaction.
 const transactional = 1 << 4
@@ -106,7 +106,7 @@ func (c client) writeTransactions() {
 		return
 	}
 	p := varied.NewProducer(c.Client, c.name)
-	fence := func() bool { return c.Find(&p.Coordinator) && p.Init(TransactionTimeout) == nil }
+	fence := func() bool { return c.Find(&p.Coordinator) && p.InitUpTo(transactionTimeout) == nil }
 	for c.Rest(c.config.Every) {
 		if fence() {
 			c.transact(p)
