@@ -47,7 +47,7 @@ func TestWatchingAClusterThatRuns(t *testing.T) {
 			}
 		}
 	}
-	read(600)
+	read(2000) // twice what a run needs to hold
 	b.soak("cluster", "fault", "kill", "n2")
 	read(600)
 	b.soak("cluster", "heal")

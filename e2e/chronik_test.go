@@ -95,7 +95,7 @@ election_interval: 1s
 intervals: 12
 steady: 2
 topics: [{name: orders, partitions: 3}]
-workloads: {produce: {rate: 200, producers: 2, batch: 5}, consume: {readers: 1}}
+workloads: {produce: {rate: 600, producers: 2, batch: 15}, consume: {readers: 1}}
 faults:
   - {kind: kill, target: raft-leader, at: 4, for: 3s}
 `), 0o600); err != nil {

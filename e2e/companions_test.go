@@ -83,7 +83,7 @@ session_timeout: 1s
 intervals: 20
 steady: 2
 topics: [{name: orders, partitions: 3}]
-workloads: {produce: {rate: 300, batch: 20}, consume: {readers: 1}}
+workloads: {produce: {rate: 900, batch: 60}, consume: {readers: 1}}
 faults:
   - {kind: pause, target: "companion:etcd", at: 2, for: 2s}
   - {kind: partition, target: "companion:etcd", at: 3, for: 2s}

@@ -99,7 +99,7 @@ election_interval: 1s
 intervals: 10
 steady: 1
 topics: [{name: orders, partitions: 5}]
-workloads: {produce: {rate: 300, idempotent: true}, metadata: {}, consume: {}}
+workloads: {produce: {rate: 600, batch: 10, idempotent: true}, metadata: {}, consume: {}}
 faults:
   - {kind: answer-drop, request: Produce, target: all, at: 2, for: 1s, brief: true}
   - {kind: kill, target: raft-leader, at: 4, for: 1s, brief: true}
@@ -129,7 +129,7 @@ session_timeout: 1s
 intervals: 10
 steady: 1
 topics: [{name: orders, partitions: 6}]
-workloads: {produce: {rate: 200}, consume: {}}
+workloads: {produce: {rate: 800, batch: 20}, consume: {}}
 faults: [{kind: kill, target: partition-leader, at: 3, for: 8s}]
 `
 

@@ -16,7 +16,7 @@ const clientPassword = `top secret "\`
 const requestFaults = `election_interval: 500ms
 session_timeout: 1s
 topics: [{name: orders, partitions: 2}]
-workloads: {produce: {rate: 200, idempotent: true}}
+workloads: {produce: {rate: 800, batch: 20, idempotent: true}}
 faults:
   - {kind: request-late, request: Produce, by: 100ms, every: 500ms, at: 3s}
   - {kind: request-drop, request: Produce, every: 500ms, at: 5s}

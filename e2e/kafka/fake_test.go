@@ -19,10 +19,10 @@ func TestAServerThatIsNotKafka(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	run := soakIn(t, t.TempDir(), "run", "--bootstrap", c.ListenAddrs()[0], "--records", "plain")
-	run.await(t, "history.jsonl", `"produce":`, 600)
-	c.ShufflePartitionLeaders()
+	run := soakIn(t, t.TempDir(), "run", "--bootstrap", c.ListenAddrs()[0], "--records", "plain", "--rate", "200")
 	run.await(t, "history.jsonl", `"produce":`, 1200)
+	c.ShufflePartitionLeaders()
+	run.await(t, "history.jsonl", `"produce":`, 2400)
 	run.await(t, "faults.jsonl", `"leaders-moved"`, 1)
 	if code := run.interrupt(t); code != 0 {
 		t.Errorf("exit code %d", code)
@@ -45,7 +45,7 @@ func TestAGateOnAClusterThatRuns(t *testing.T) {
 	for name, text := range map[string]string{
 		"nodes.yaml": "kill: echo killed >>killed\nstart: \"\"\n",
 		"wrong.yaml": fmt.Sprintf("scenarios:\n  - {bootstrap: %q, duration: 12s}\n  - {bootstrap: %[1]q, nodes: nodes.yaml, yes: other}\n", c.ListenAddrs()[0]),
-		"watch.yaml": fmt.Sprintf("scenarios: [{bootstrap: %q, duration: 20s, minimums: {acked_records: 1001}}]\n", c.ListenAddrs()[0]),
+		"watch.yaml": fmt.Sprintf("scenarios: [{bootstrap: %q, duration: 20s, rate: 200, minimums: {acked_records: 1001}}]\n", c.ListenAddrs()[0]),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
 			t.Fatal(err)

@@ -81,7 +81,7 @@ election_interval: 2s
 intervals: 15
 steady: 2
 topics: [{name: orders, partitions: 3}]
-workloads: {produce: {rate: 100, producers: 2, batch: 5}, consume: {readers: 1}, metadata: {rate: 5}}
+workloads: {produce: {rate: 400, producers: 2, batch: 20}, consume: {readers: 1}, metadata: {rate: 5}}
 faults:
   - {kind: kill, target: raft-leader, at: 3, for: 8s}
   - {kind: partition, target: raft-leader, at: 6}
@@ -134,7 +134,7 @@ election_interval: 2s
 intervals: 15
 steady: 2
 topics: [{name: orders, partitions: 3}]
-workloads: {produce: {rate: 100, producers: 2, batch: 5}, consume: {readers: 1}}
+workloads: {produce: {rate: 400, producers: 2, batch: 20}, consume: {readers: 1}}
 faults:
   - {kind: partition, target: "leader(orders-0)", at: 3, for: 8s}
   - {kind: stop, target: n2, at: 9, for: 4s}

@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// One broker of three may lose its disk or its power, and no record is lost with it.
+// One broker of three may lose its disk or its power, and no record is lost with it. Any outage
+// may stop both producers, so the six seconds before it have twice the records that a run needs.
 func TestKafkaSurvivesALostDiskAndAPowerLoss(t *testing.T) {
 	besideAnother(t)
 	run := onFreshNodes(t, `
@@ -17,7 +18,7 @@ election_interval: 2s
 intervals: 7
 steady: 2
 topics: [{name: orders, partitions: 3}]
-workloads: {produce: {rate: 100, producers: 2, batch: 5}, consume: {readers: 1}}
+workloads: {produce: {rate: 400, producers: 2, batch: 20}, consume: {readers: 1}}
 faults:
   - {kind: disk-loss, target: n2, at: 3, for: 1s, brief: true}
   - {kind: power-loss, target: n1, at: 5, for: 1s, brief: true}
@@ -50,7 +51,7 @@ election_interval: 2s
 intervals: 7
 steady: 2
 topics: [{name: orders, partitions: 3}]
-workloads: {produce: {rate: 100, producers: 2, batch: 5}, consume: {readers: 1}}
+workloads: {produce: {rate: 400, producers: 2, batch: 20}, consume: {readers: 1}}
 faults:
   - {kind: bit-rot, target: n2, files: segment, at: 5, for: 1s, brief: true}
 `)

@@ -61,8 +61,8 @@ func TestAUserWithTheLeastPermissions(t *testing.T) {
 	t.Run("a killed run is cleaned", func(t *testing.T) { killedRunIsCleaned(t, owner, groups, as("groups")) })
 
 	dir := t.TempDir()
-	run := soakIn(t, dir, "run", "--bootstrap", c.Addrs()[0], "--command-config", c.ClientConfig("soak", "SCRAM-SHA-512", "JKS"), "--metadata", "--records", "plain")
-	run.await(t, "history.jsonl", `"produce":`, 1000)
+	run := soakIn(t, dir, "run", "--bootstrap", c.Addrs()[0], "--command-config", c.ClientConfig("soak", "SCRAM-SHA-512", "JKS"), "--metadata", "--records", "plain", "--rate", "200")
+	run.await(t, "history.jsonl", `"produce":`, 2000)
 	if err := c.Restart(t.Context(), 2); err != nil {
 		t.Fatal(err)
 	}

@@ -118,6 +118,7 @@ func sharesAttached(t *testing.T) {
 		t.Fatal(err)
 	}
 	run.await(t, "faults.jsonl", `"broker-away"`, 1)
+	run.await(t, "history.jsonl", `"produce":`, 400) // of 5 records: twice what a run needs to hold
 	run.interrupt(t)
 	run.heldBy(t, "share-delivery", "share-acks", "share-locks", "share-isolation")
 	gone(prefix)

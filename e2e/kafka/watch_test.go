@@ -54,9 +54,9 @@ func TestARollingRestartHolds(t *testing.T) {
 	often(t, cluster.Options{Topics: []cluster.Topic{{Name: "orders", Partitions: 3}}}, func(t *testing.T, c *cluster.Cluster) {
 		fill(t, c, "orders")
 		before := topics(t, c)
-		run := soakIn(t, folder(t), "run", "--bootstrap", c.Addrs()[0], "--records", "plain")
+		run := soakIn(t, folder(t), "run", "--bootstrap", c.Addrs()[0], "--records", "plain", "--rate", "200")
 		run.await(t, "run.json", `"steady"`, 1)
-		run.await(t, "history.jsonl", `"produce":`, 300)
+		run.await(t, "history.jsonl", `"produce":`, 2000) // twice what a run needs to hold
 		for id := 1; id <= 3; id++ {
 			if err := c.Restart(t.Context(), id); err != nil {
 				t.Fatal(err)
