@@ -271,7 +271,8 @@ func (c *groupProgress) classify(g *groupCourse, p judge.Partition, s groupStall
 	}
 	a = judge.Anomaly{Violation: judge.Evidenced(v, by...), Written: s.From}
 	a.Time = lost.To
-	return a.Plead(pleas...).Plead(c.slowMachine(lost, excepted, bound)...).Plead(unrecorded(c.Shared, lost.To)...), true
+	a = a.Plead(pleas...).Plead(c.limited(g, lost, excepted, bound)...)
+	return a.Plead(c.slowMachine(lost, excepted, bound)...).Plead(unrecorded(c.Shared, lost.To)...), true
 }
 
 func (r *failureRun) words() string {

@@ -33,10 +33,11 @@ type groupCourse struct {
 	emptied   int64          // since when it has no member; 0: it has one
 
 	partitions map[judge.Partition]*partitionCourse
-	failures   requestRuns        // of its members
-	refusals   requestRuns        // those of them that the cluster caused
-	answered   *history.Operation // the latest fetch of offsets that succeeded
-	committed  int64              // when a member's commit was last acknowledged
+	failures   requestRuns                    // of its members
+	refusals   requestRuns                    // those of them that the cluster caused
+	limits     map[history.Request]*limitRuns // those that a setting may have caused
+	answered   *history.Operation             // the latest fetch of offsets that succeeded
+	committed  int64                          // when a member's commit was last acknowledged
 
 	first, second *history.Operation // the waits at the end
 	slow          bool               // at the end of the first, each partition that was behind still got new records
@@ -45,6 +46,7 @@ type groupCourse struct {
 type courseMember struct {
 	stalled    int64 // since when; 0: it is not
 	generation int32
+	admitted   bool // it has joined, and no limit has refused it since
 }
 
 // partitionCourse is a group's way through a partition.
@@ -70,7 +72,7 @@ func newGroupCourse(op *history.Operation, m *history.MemberOp) *groupCourse {
 	return &groupCourse{
 		name: m.Group, started: op, protocol: m.Protocol, pipeline: m.Pipeline, members: map[string]*courseMember{},
 		libraries: map[history.Library]bool{}, partitions: map[judge.Partition]*partitionCourse{},
-		failures: newRequestRuns(), refusals: newRequestRuns(),
+		failures: newRequestRuns(), refusals: newRequestRuns(), limits: map[history.Request]*limitRuns{},
 	}
 }
 

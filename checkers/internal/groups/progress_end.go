@@ -119,6 +119,7 @@ func (c *groupProgress) stuck(g *groupCourse) {
 	}) {
 		a = a.Plead(judge.Grounds{Excuse: judge.ExcuseUnhealed, Place: "the cluster", Window: wait, Why: "the cluster had not recovered from its faults"})
 	}
+	a = a.Plead(c.limited(g, wait, g.troubled, leastWait)...)
 	c.Suspect(a.Plead(c.slowMachine(wait, g.troubled, leastWait)...).Plead(unrecorded(c.Shared, wait.To)...))
 }
 

@@ -109,6 +109,7 @@ func (g *groupCourse) asked(op *history.Operation) {
 	if g.members[op.Client] == nil {
 		return
 	}
+	g.noteLimit(op, a)
 	if op.Library != "" && g.first == nil {
 		g.libraries[op.Library] = true
 	}

@@ -308,8 +308,8 @@ func ExcuseTable() []excuseEntry {
 		},
 		{
 			Excuse: ExcuseSetting, Means: "a [setting that can cause this error code](#settings-that-cause-errors) is set, or the settings are not known",
-			Place: "a node, or a partition", Until: "the last such response",
-			Tolerated: slices.Concat(refusals, kinds{KindValidRefused}),
+			Place: "a node, a partition or a group", Until: "the last such response",
+			Tolerated: slices.Concat(refusals, kinds{KindValidRefused}), Inconclusive: groupStalls,
 		},
 		{
 			Excuse: ExcuseUnseenState, Means: "the node need not have known better: its metadata may lag, or it may have been deposed",

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strconv"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 )
@@ -69,4 +71,12 @@ func (t *Traits) SettingBehind(code int16, accepted bool) (why string) {
 		}
 	}
 	return ""
+}
+
+// AllowsSession reports whether a broker has stated both bounds of classic sessions, and this one
+// is between them.
+func (t *Traits) AllowsSession(session time.Duration) bool {
+	least, err1 := strconv.ParseInt(t.reported["group.min.session.timeout.ms"], 10, 64)
+	most, err2 := strconv.ParseInt(t.reported["group.max.session.timeout.ms"], 10, 64)
+	return err1 == nil && err2 == nil && least <= session.Milliseconds() && session.Milliseconds() <= most
 }

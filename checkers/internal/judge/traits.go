@@ -31,6 +31,7 @@ type Traits struct {
 	Exact         bool                 // it is one of these, or promises Kafka's error codes and fields
 	KnownSettings bool                 // its settings are its defaults, but for those below
 	settings      [2]map[string]string // the user's and the scenario's
+	reported      map[string]string    // what a broker has said of these settings
 	cutsAllPorts  bool                 // no port is left for the nodes to reach each other in a network partition
 
 	// What the cluster may do.
@@ -153,7 +154,7 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 	t.startsTimed, t.DedicatedControllers, t.NamedLeaders = true, true, true
 	t.UncleanTopics, t.Settings, t.Unsafe, t.Unexercised = s.Unclean, s.Differences, s.Unsafe, s.Unexercised
 	t.settings, t.SharedStorage = [2]map[string]string{s.Settings, s.Tuned}, s.SharesStorage()
-	t.MayLag = s.InSync == 0
+	t.reported, t.MayLag = s.Effective, s.InSync == 0
 	t.MayResend = t.MayResend || s.MetadataLog || strings.EqualFold(s.Software, "Kafka")
 	if s.MetadataLog { // only Apache Kafka has one, and its behaviour is known
 		t.MetadataLog, t.MayErrInFaults, t.MayRefuseFollowerReads = true, false, false
