@@ -65,11 +65,6 @@ func (a *actor) Run(ctx context.Context) error {
 	if err := a.createTopics(ctx); err != nil || ctx.Err() != nil {
 		return err
 	}
-	if a.pipeline != nil {
-		if err := a.pipeline.choosePace(ctx); err != nil {
-			return err
-		}
-	}
 	a.stable.interval = a.abortInterval(ctx)
 	a.running.Go(a.watchStable)
 	for n := range a.Readers {

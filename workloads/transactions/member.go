@@ -38,7 +38,7 @@ func (m *member) runProcess(ctx context.Context) {
 	// A transaction that is open at the end gets a moment, and then the member may leave.
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(script.LeaveLimit, p.cancel) })()
 	moved := func(context.Context, *kgo.Client, map[string][]int32) { m.tenure.Add(1) }
-	pace := m.pipeline.pace
+	pace := m.pipeline.pace()
 	s, err := kgo.NewGroupTransactSession(append(options,
 		kgo.ConsumerGroup(m.pipeline.group), kgo.ConsumeTopics(m.pipeline.input.Name), kgo.ConsumeStartOffset(kgo.NewOffset().AtStart()),
 		kgo.Balancers(kgo.RangeBalancer()), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxWait(script.FetchWait),
@@ -66,7 +66,7 @@ func (m *member) runProcess(ctx context.Context) {
 }
 
 func (m *member) change(p *process, change history.MemberChange) {
-	op := &history.MemberOp{Group: m.pipeline.group, Change: change, Protocol: history.ProtocolEager, Session: int64(m.pipeline.pace.session), Pipeline: true}
+	op := &history.MemberOp{Group: m.pipeline.group, Change: change, Protocol: history.ProtocolEager, Session: int64(m.pipeline.pace().session), Pipeline: true}
 	if change == history.MemberStarted {
 		op.Topics = []string{m.pipeline.input.Name}
 	}
@@ -118,7 +118,7 @@ func (m *member) suffer(p *process) error {
 	}
 	m.change(p, history.MemberStalled)
 	thaw := p.line.Freeze()
-	workload.Sleep(m.load, m.pipeline.pace.outlasting(script.Stall))
+	workload.Sleep(m.load, m.pipeline.pace().outlasting(script.Stall))
 	thaw()
 	m.change(p, history.MemberResumed)
 	return nil

@@ -14,8 +14,8 @@ import (
 const (
 	// longestSession still ends within the two minutes that a run gives its workloads at the end.
 	longestSession = time.Minute
-	// trialWithin bounds the search for a session, as the first fault waits for it.
-	trialWithin = 15 * time.Second
+	// trialWithin bounds the search for a session, as the members wait for it.
+	trialWithin = 30 * time.Second
 )
 
 // pace is the times of the pipeline that depend on its members' session. With the script's session
@@ -37,15 +37,25 @@ func (p pace) troubleEvery() time.Duration {
 	return time.Duration(float64(script.TroubleEvery) * max(1, p.session.Seconds()/script.Session.Seconds()))
 }
 
-// choosePace has a client of its own, whose requests are no part of the history.
-func (p *pipeline) choosePace(ctx context.Context) error {
+// pace is the script's until the cluster has been asked.
+func (p *pipeline) pace() pace {
+	if chosen := p.chosen.Load(); chosen != nil {
+		return *chosen
+	}
+	return pace{script.Session}
+}
+
+// choosePace asks the cluster once, by a client whose requests are no part of the history.
+func (p *pipeline) choosePace(ctx context.Context) {
+	if p.chosen.Load() != nil {
+		return
+	}
 	client, err := p.env.NewClient(kgo.RequestTimeoutOverhead(requestTimeout))
 	if err != nil {
-		return err
+		return // the members get the same error
 	}
 	defer client.Close()
-	p.pace = paceOf(ctx, client, p.env.Prefix+session.TrialGroup, p.env.Note)
-	return nil
+	p.chosen.Store(new(paceOf(ctx, client, p.env.Prefix+session.TrialGroup, p.env.Note)))
 }
 
 // paceOf keeps the script's session if it finds none that the cluster takes. The members' refusals

@@ -3,6 +3,7 @@ package transactions
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"soak/history"
@@ -19,17 +20,14 @@ type pipeline struct {
 	group, output string
 	input         history.TopicInfo
 	members       []*identity
-	pace          pace
+	chosen        atomic.Pointer[pace]
 
 	stopMembers context.CancelFunc
 	working     sync.WaitGroup
 }
 
 func newPipeline(a *actor) *pipeline {
-	return &pipeline{
-		actor: a, group: a.env.Prefix + script.PipelineName, output: a.env.Prefix + script.OutputName, input: a.env.Topics[0],
-		pace: pace{script.Session}, stopMembers: func() {},
-	}
+	return &pipeline{actor: a, group: a.env.Prefix + script.PipelineName, output: a.env.Prefix + script.OutputName, input: a.env.Topics[0], stopMembers: func() {}}
 }
 
 // start runs the members, which crash and stall until load ends, and an observer of their offsets.
@@ -39,13 +37,16 @@ func (p *pipeline) start(load context.Context) {
 	}
 	var ctx context.Context
 	ctx, p.stopMembers = context.WithCancel(p.life)
-	for i, id := range p.members {
-		m := &member{identity: id, load: load}
-		if i > 0 || p.Pipeline == 1 { // of several, the first stays healthy
-			m.trouble = id.period(p.pace.troubleEvery())
+	p.working.Go(func() {
+		p.choosePace(ctx)
+		for i, id := range p.members {
+			m := &member{identity: id, load: load}
+			if i > 0 || p.Pipeline == 1 { // of several, the first stays healthy
+				m.trouble = id.period(p.pace().troubleEvery())
+			}
+			p.working.Go(func() { m.run(ctx) })
 		}
-		p.working.Go(func() { m.run(ctx) })
-	}
+	})
 	p.working.Go(func() {
 		p.observe(ctx, false, func(catchup.Offsets) bool { return false })
 	})
@@ -59,12 +60,12 @@ func (p *pipeline) stop() {
 
 // finish waits until all input is committed, with new members if the old ones do not get there.
 func (p *pipeline) finish(ctx context.Context) {
-	if !p.catchUp(ctx, p.pace.outlasting(script.CatchUpLimit), false) && ctx.Err() == nil {
+	if !p.catchUp(ctx, p.pace().outlasting(script.CatchUpLimit), false) && ctx.Err() == nil {
 		p.stop()
 		over, cancel := context.WithCancel(ctx)
 		cancel()
 		p.start(over)
-		p.catchUp(ctx, p.pace.outlasting(script.ReplacedLimit), true)
+		p.catchUp(ctx, p.pace().outlasting(script.ReplacedLimit), true)
 	}
 	p.stop()
 }
