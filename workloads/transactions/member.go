@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
@@ -23,6 +24,7 @@ type member struct {
 	trouble  script.Period   // crashes and stalls, in turn
 	troubles int
 	tenure   atomic.Int64
+	tooLarge bool // the brokers have refused the copies of a poll as one batch
 }
 
 func (m *member) run(ctx context.Context) {
@@ -38,6 +40,12 @@ func (m *member) runProcess(ctx context.Context) {
 	// A transaction that is open at the end gets a moment, and then the member may leave.
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(script.LeaveLimit, p.cancel) })()
 	moved := func(context.Context, *kgo.Client, map[string][]int32) { m.tenure.Add(1) }
+	if m.tooLarge {
+		// The run has checked that they take a producer's batch. franz-go also counts the four
+		// bytes before it.
+		const least = 512 // that franz-go takes
+		options = append(options, kgo.ProducerBatchMaxBytes(int32(max(least, workload.BatchBytes(m.Batch, m.ValueBytes)+4))))
+	}
 	pace := m.pipeline.pace()
 	s, err := kgo.NewGroupTransactSession(append(options,
 		kgo.ConsumerGroup(m.pipeline.group), kgo.ConsumeTopics(m.pipeline.input.Name), kgo.ConsumeStartOffset(kgo.NewOffset().AtStart()),
@@ -58,6 +66,7 @@ func (m *member) runProcess(ctx context.Context) {
 			err = m.transact(p, s, invoke, fetches)
 		}
 	}
+	m.tooLarge = m.tooLarge || errors.Is(err, kerr.MessageTooLarge)
 	if err == nil && p.client.LeaveGroupContext(p.ctx) == nil {
 		m.change(p, history.MemberLeft)
 	} else {
