@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
 	"soak/chaos/attached"
 	"soak/chaos/guard"
 	"soak/chaos/undo"
 	"soak/history"
+	"soak/internal/single"
 	"soak/run/platform"
 	"soak/workloads/connect"
 )
@@ -98,9 +98,7 @@ func newAsk(to *connect.Cluster) (*ask, error) {
 func (a *ask) answers(ctx context.Context, broker int32) error {
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
-	req := kmsg.NewPtrMetadataRequest()
-	req.Topics = []kmsg.MetadataRequestTopic{}
-	_, err := a.client.Broker(int(broker)).Request(ctx, req)
+	_, err := a.client.Broker(int(broker)).Request(ctx, single.Metadata())
 	if errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("no answer within %v", askWithin)
 	}

@@ -66,8 +66,8 @@ func (c *produceConn) request(frame []byte) {
 	if !ok || kmsg.Key(head.Key) != kmsg.Produce {
 		return
 	}
-	req := &kmsg.ProduceRequest{Version: head.Version}
-	if !tap.Decode(req, head.Rest) {
+	req, ok := tap.BodyOf(&head).(*kmsg.ProduceRequest)
+	if !ok {
 		return
 	}
 	batches := map[wirePartition]*history.ProduceWire{}

@@ -8,6 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
 )
 
 // listGroups returns the groups of runs that the user may see, by the run's id. After an error it
@@ -15,15 +17,11 @@ import (
 func (n naming) listGroups(ctx context.Context, client *kgo.Client) (found map[string][]kmsg.ListGroupsResponseGroup, failed error) {
 	found = map[string][]kmsg.ListGroupsResponseGroup{}
 	for _, shard := range client.RequestSharded(ctx, kmsg.NewPtrListGroupsRequest()) {
-		resp, _ := shard.Resp.(*kmsg.ListGroupsResponse)
-		if shard.Err == nil {
-			shard.Err = kerr.ErrorForCode(resp.ErrorCode)
-		}
-		if shard.Err != nil {
-			failed = fmt.Errorf("listing the groups: %w", shard.Err)
+		if err := single.Err(shard.Resp, shard.Err); err != nil {
+			failed = fmt.Errorf("listing the groups: %w", err)
 			continue
 		}
-		for _, g := range resp.Groups {
+		for _, g := range shard.Resp.(*kmsg.ListGroupsResponse).Groups {
 			if run := n.runOf(g.Group); run != "" {
 				found[run] = append(found[run], g)
 			}
@@ -37,8 +35,8 @@ func (n naming) listGroups(ctx context.Context, client *kgo.Client) (found map[s
 func removeGroup(ctx context.Context, client *kgo.Client, group string) error {
 	err := deleteGroup(ctx, client, group)
 	if errors.Is(err, kerr.NonEmptyGroup) {
-		dismissClassic(ctx, client, group)
-		dismissConsumers(ctx, client, group)
+		dismiss(ctx, client, group, &kmsg.DescribeGroupsRequest{Groups: []string{group}})
+		dismiss(ctx, client, group, &kmsg.ConsumerGroupDescribeRequest{Groups: []string{group}})
 		err = deleteGroup(ctx, client, group)
 	}
 	if err != nil {
@@ -48,53 +46,48 @@ func removeGroup(ctx context.Context, client *kgo.Client, group string) error {
 }
 
 func deleteGroup(ctx context.Context, client *kgo.Client, group string) error {
-	req := kmsg.NewPtrDeleteGroupsRequest()
-	req.Groups = []string{group}
-	resp, err := req.RequestWith(ctx, client)
-	if err != nil {
-		return err
-	}
-	for _, g := range resp.Groups {
-		if g.ErrorCode != kerr.GroupIDNotFound.Code {
-			err = kerr.ErrorForCode(g.ErrorCode)
-		}
+	err := single.Err(client.Request(ctx, &kmsg.DeleteGroupsRequest{Groups: []string{group}}))
+	if errors.Is(err, kerr.GroupIDNotFound) {
+		return nil
 	}
 	return err
-}
-
-// dismissClassic has the members of a classic group leave, static ones too. The next deletion shows
-// what came of it.
-func dismissClassic(ctx context.Context, client *kgo.Client, group string) {
-	describe := kmsg.NewPtrDescribeGroupsRequest()
-	describe.Groups = []string{group}
-	resp, err := describe.RequestWith(ctx, client)
-	if err != nil || len(resp.Groups) != 1 || len(resp.Groups[0].Members) == 0 {
-		return
-	}
-	leave := kmsg.NewPtrLeaveGroupRequest()
-	leave.Group = group
-	for _, m := range resp.Groups[0].Members {
-		leave.Members = append(leave.Members, kmsg.LeaveGroupRequestMember{MemberID: m.MemberID, InstanceID: m.InstanceID})
-	}
-	_, _ = leave.RequestWith(ctx, client)
 }
 
 // leaveForGood is the epoch by which a member of a KIP-848 group leaves, even a static one.
 const leaveForGood = -1
 
-// dismissConsumers does the same for a group of KIP-848.
-func dismissConsumers(ctx context.Context, client *kgo.Client, group string) {
-	describe := kmsg.NewPtrConsumerGroupDescribeRequest()
-	describe.Groups = []string{group}
-	resp, err := describe.RequestWith(ctx, client)
-	if err != nil || len(resp.Groups) != 1 {
-		return
+// dismiss has the members leave that a description of the group lists, static ones too. The next
+// deletion shows what came of it.
+func dismiss(ctx context.Context, client *kgo.Client, group string, describe kmsg.Request) {
+	if resp, err := client.Request(ctx, describe); err == nil {
+		for _, leave := range leaving(group, resp) {
+			_, _ = client.Request(ctx, leave)
+		}
 	}
-	for _, m := range resp.Groups[0].Members {
-		leave := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-		leave.Group, leave.MemberID, leave.InstanceID, leave.MemberEpoch = group, m.MemberID, m.InstanceID, leaveForGood
-		_, _ = leave.RequestWith(ctx, client)
+}
+
+// leaving are the requests by which the members of a classic, a KIP-848 or a share group leave.
+func leaving(group string, described kmsg.Response) (all []kmsg.Request) {
+	if d, is := described.(*kmsg.DescribeGroupsResponse); is && len(d.Groups) == 1 && len(d.Groups[0].Members) > 0 {
+		leave := &kmsg.LeaveGroupRequest{Group: group}
+		for _, m := range d.Groups[0].Members {
+			leave.Members = append(leave.Members, kmsg.LeaveGroupRequestMember{MemberID: m.MemberID, InstanceID: m.InstanceID})
+		}
+		all = append(all, leave)
 	}
+	if d, is := described.(*kmsg.ConsumerGroupDescribeResponse); is && len(d.Groups) == 1 {
+		for _, m := range d.Groups[0].Members {
+			leave := kmsg.NewPtrConsumerGroupHeartbeatRequest()
+			leave.Group, leave.MemberID, leave.InstanceID, leave.MemberEpoch = group, m.MemberID, m.InstanceID, leaveForGood
+			all = append(all, leave)
+		}
+	}
+	if d, is := described.(*kmsg.ShareGroupDescribeResponse); is && len(d.Groups) == 1 {
+		for _, m := range d.Groups[0].Members {
+			all = append(all, &kmsg.ShareGroupHeartbeatRequest{GroupID: group, MemberID: m.MemberID, MemberEpoch: leaveForGood})
+		}
+	}
+	return all
 }
 
 // shareSettings are those that the workload share gives its group. Kafka keeps them when the group
@@ -107,29 +100,10 @@ func removeShareGroup(ctx context.Context, client *kgo.Client, group string) err
 	for _, name := range shareSettings {
 		settings.Configs = append(settings.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: name, Op: kmsg.IncrementalAlterConfigOpDelete})
 	}
-	req := kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{settings}}
-	resp, err := req.RequestWith(ctx, client)
-	if err == nil && len(resp.Resources) == 1 {
-		err = kerr.ErrorForCode(resp.Resources[0].ErrorCode)
-	}
-	if err != nil {
+	req := &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{settings}}
+	if err := single.Err(client.Request(ctx, req)); err != nil {
 		return fmt.Errorf("deleting the settings of the group %s: %w", group, err)
 	}
-	dismissSharers(ctx, client, group)
+	dismiss(ctx, client, group, &kmsg.ShareGroupDescribeRequest{GroupIDs: []string{group}})
 	return removeGroup(ctx, client, group)
-}
-
-// dismissSharers has the members of a share group leave.
-func dismissSharers(ctx context.Context, client *kgo.Client, group string) {
-	describe := kmsg.NewPtrShareGroupDescribeRequest()
-	describe.GroupIDs = []string{group}
-	resp, err := describe.RequestWith(ctx, client)
-	if err != nil || len(resp.Groups) != 1 {
-		return
-	}
-	for _, m := range resp.Groups[0].Members {
-		leave := kmsg.NewPtrShareGroupHeartbeatRequest()
-		leave.GroupID, leave.MemberID, leave.MemberEpoch = group, m.MemberID, leaveForGood
-		_, _ = leave.RequestWith(ctx, client)
-	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/internal/admin"
+	"soak/internal/single"
 	"soak/workloads/connect"
 )
 
@@ -111,13 +112,7 @@ func minISRs(ctx context.Context, of asker, names []string) (least map[string]in
 	if len(names) == 0 {
 		return least, nil, nil
 	}
-	req := kmsg.NewPtrDescribeConfigsRequest()
-	for _, name := range names {
-		topic := kmsg.NewDescribeConfigsRequestResource()
-		topic.ResourceType, topic.ResourceName, topic.ConfigNames = kmsg.ConfigResourceTypeTopic, name, []string{minISR}
-		req.Resources = append(req.Resources, topic)
-	}
-	resp, err := of.Request(ctx, req)
+	resp, err := of.Request(ctx, single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{minISR}, names...))
 	if err != nil {
 		return least, nil, err
 	}
@@ -128,15 +123,7 @@ func minISRs(ctx context.Context, of asker, names []string) (least map[string]in
 			}
 			continue
 		}
-		least[topic.ResourceName] = 0
-		for _, c := range topic.Configs {
-			if c.Name != minISR || c.Value == nil {
-				continue
-			}
-			if n, err := strconv.Atoi(*c.Value); err == nil {
-				least[topic.ResourceName] = n
-			}
-		}
+		least[topic.ResourceName], _ = strconv.Atoi(single.Configs(topic.Configs).Value(minISR))
 	}
 	return least, unread, nil
 }

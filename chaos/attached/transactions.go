@@ -7,6 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
 )
 
 // ongoing is the state of a transaction that its producer has not ended.
@@ -19,15 +21,11 @@ func (n naming) listOpen(ctx context.Context, client *kgo.Client) (found map[str
 	req := kmsg.NewPtrListTransactionsRequest()
 	req.StateFilters = []string{ongoing, "PrepareCommit", "PrepareAbort", "PrepareEpochFence"}
 	for _, shard := range client.RequestSharded(ctx, req) {
-		resp, _ := shard.Resp.(*kmsg.ListTransactionsResponse)
-		if shard.Err == nil {
-			shard.Err = kerr.ErrorForCode(resp.ErrorCode)
-		}
-		if shard.Err != nil {
-			failed = fmt.Errorf("listing the transactions: %w", shard.Err)
+		if err := single.Err(shard.Resp, shard.Err); err != nil {
+			failed = fmt.Errorf("listing the transactions: %w", err)
 			continue
 		}
-		for _, t := range resp.TransactionStates {
+		for _, t := range shard.Resp.(*kmsg.ListTransactionsResponse).TransactionStates {
 			if run := n.runOf(t.TransactionalID); run != "" {
 				found[run] = append(found[run], t)
 			}

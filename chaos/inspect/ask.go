@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/internal/admin"
+	"soak/internal/single"
 )
 
 // The permissions that questions need, as kafka-acls names them.
@@ -126,9 +127,7 @@ func (l *looker) listReassignments(ctx context.Context) (*kmsg.ListPartitionReas
 func (l *looker) askDefaults(ctx context.Context) {
 	names := slices.Concat(safetySettings, limitSettings, []string{longestTxn, admin.AllowEveryone, roles})
 	l.eachBroker(kmsg.DescribeConfigs, func(broker int32) {
-		r := kmsg.NewDescribeConfigsRequestResource()
-		r.ResourceType, r.ResourceName, r.ConfigNames = kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(broker)), names
-		resources, err := l.settingsOf(ctx, broker, r)
+		resources, err := l.settingsOf(ctx, broker, single.DescribeConfigs(kmsg.ConfigResourceTypeBroker, names, strconv.Itoa(int(broker))))
 		if err == nil {
 			err = kerr.ErrorForCode(resources[0].ErrorCode)
 		}
@@ -150,16 +149,14 @@ func (l *looker) askDefaults(ctx context.Context) {
 }
 
 // settingsOf asks a broker for settings. There are as many answers as questions.
-func (l *looker) settingsOf(ctx context.Context, broker int32, of ...kmsg.DescribeConfigsRequestResource) ([]kmsg.DescribeConfigsResponseResource, error) {
-	req := kmsg.NewPtrDescribeConfigsRequest()
-	req.Resources = of
+func (l *looker) settingsOf(ctx context.Context, broker int32, req *kmsg.DescribeConfigsRequest) ([]kmsg.DescribeConfigsResponseResource, error) {
 	answer, err := l.ask(ctx, broker, req)
 	if err != nil {
 		return nil, err
 	}
 	resources := answer.(*kmsg.DescribeConfigsResponse).Resources
-	if len(resources) != len(of) {
-		return nil, fmt.Errorf("broker %d answers %d of %d questions about settings", broker, len(resources), len(of))
+	if len(resources) != len(req.Resources) {
+		return nil, fmt.Errorf("broker %d answers %d of %d questions about settings", broker, len(resources), len(req.Resources))
 	}
 	return resources, nil
 }
@@ -198,15 +195,12 @@ func (l *looker) askTopicSettings(ctx context.Context) {
 
 // askSettingsOf fills in the settings of some topics.
 func (l *looker) askSettingsOf(ctx context.Context, broker int32, some []topic) {
-	questions := make([]kmsg.DescribeConfigsRequestResource, len(some))
-	at := map[string]*topic{}
+	names, at := make([]string, len(some)), map[string]*topic{}
 	for i := range some {
-		r := kmsg.NewDescribeConfigsRequestResource()
-		r.ResourceType, r.ResourceName = kmsg.ConfigResourceTypeTopic, some[i].name
-		r.ConfigNames = []string{unclean, minISR, cleanup, throttledFrom, throttledTo}
-		questions[i], at[some[i].name] = r, &some[i]
+		names[i], at[some[i].name] = some[i].name, &some[i]
 	}
-	answers, err := l.settingsOf(ctx, broker, questions...)
+	keys := []string{unclean, minISR, cleanup, throttledFrom, throttledTo}
+	answers, err := l.settingsOf(ctx, broker, single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, keys, names...))
 	if err != nil {
 		l.gapOf(topicSettings, err, readTopics)
 		return

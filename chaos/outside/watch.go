@@ -13,6 +13,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/internal/sighting"
+	"soak/internal/single"
 	"soak/workloads/connect"
 )
 
@@ -66,14 +67,7 @@ func poll(ctx context.Context, open Open, b connect.Broker, topic string, seen *
 func ask(ctx context.Context, client *kgo.Client, topics ...string) (*kmsg.MetadataResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	req := kmsg.NewPtrMetadataRequest()
-	req.Topics = []kmsg.MetadataRequestTopic{} // nil would be all of them
-	for _, topic := range topics {
-		t := kmsg.NewMetadataRequestTopic()
-		t.Topic = kmsg.StringPtr(topic)
-		req.Topics = append(req.Topics, t)
-	}
-	return req.RequestWith(ctx, client.SeedBrokers()[0])
+	return single.Metadata(topics...).RequestWith(ctx, client.SeedBrokers()[0])
 }
 
 // why says in a few words why a broker does not answer, without our own port.

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
+	"soak/internal/single"
 	"soak/workloads/connect"
 )
 
@@ -99,9 +100,7 @@ func ask[R kmsg.Response](ctx context.Context, w *wire, req kmsg.Request, read f
 
 // offered fails if the server lacks the requests for moves.
 func (w *wire) offered(ctx context.Context) error {
-	req := kmsg.NewPtrApiVersionsRequest()
-	req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1"
-	return ask(ctx, w, req, func(resp *kmsg.ApiVersionsResponse) error {
+	return ask(ctx, w, single.APIVersions(0), func(resp *kmsg.ApiVersionsResponse) error {
 		if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
 			return err
 		}
@@ -155,21 +154,14 @@ func (w *wire) look(ctx context.Context) (*sight, error) {
 
 func (w *wire) minInSync(ctx context.Context, topics []string) (map[string]int, error) {
 	const name = "min.insync.replicas"
-	req := kmsg.NewPtrDescribeConfigsRequest()
-	for _, t := range topics {
-		req.Resources = append(req.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: t, ConfigNames: []string{name}})
-	}
+	req := single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{name}, topics...)
 	least := map[string]int{}
 	return least, ask(ctx, w, req, func(resp *kmsg.DescribeConfigsResponse) error {
 		for _, r := range resp.Resources {
 			if err := kerr.ErrorForCode(r.ErrorCode); err != nil {
 				return err
 			}
-			for _, c := range r.Configs {
-				if c.Name == name && c.Value != nil {
-					least[r.ResourceName], _ = strconv.Atoi(*c.Value) // servers without the setting have 0
-				}
-			}
+			least[r.ResourceName], _ = strconv.Atoi(single.Configs(r.Configs).Value(name)) // servers without the setting have 0
 		}
 		return nil
 	})

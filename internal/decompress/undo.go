@@ -10,10 +10,10 @@ import (
 
 // compressors are by the number of their codec. Each keeps its encoders.
 var compressors = map[int8]func() (kgo.Compressor, error){
-	1: compressor(kgo.GzipCompression()),
-	2: compressor(kgo.SnappyCompression()),
-	3: compressor(kgo.Lz4Compression()),
-	4: compressor(kgo.ZstdCompression()),
+	Gzip:   compressor(kgo.GzipCompression()),
+	Snappy: compressor(kgo.SnappyCompression()),
+	LZ4:    compressor(kgo.Lz4Compression()),
+	Zstd:   compressor(kgo.ZstdCompression()),
 }
 
 func compressor(codec kgo.CompressionCodec) func() (kgo.Compressor, error) {

@@ -106,14 +106,10 @@ func (c *watched) request(frame []byte) {
 	var req kmsg.Request
 	// A login is left alone: it has secrets, and may have frames without a header.
 	if key := kmsg.Key(head.Key); ok && key != kmsg.SASLHandshake && key != kmsg.SASLAuthenticate {
-		req = kmsg.RequestForKey(head.Key)
-	}
-	if ok = req != nil && head.Version >= 0 && head.Version <= req.MaxVersion(); ok {
-		req.SetVersion(head.Version)
-		ok = tap.Decode(req, head.Rest)
+		req = tap.BodyOf(&head)
 	}
 	c.watch.do(func(now int64) {
-		if ok && c.watch.log.conns[c.conn.id] != nil {
+		if req != nil && c.watch.log.conns[c.conn.id] != nil {
 			c.conn.Request(now, head.Correlation(), head.Client, req)
 		} else {
 			c.conn.opaque = true

@@ -1,11 +1,12 @@
 package foreign
 
 import (
-	"hash/crc32"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
 )
 
 // OnRequest changes the requests of one type.
@@ -108,7 +109,6 @@ func LayoutOf(key kmsg.Key, version, other int16) Quirk {
 
 // StoresRetries gives producer ids, and then ignores them: a retried batch is stored twice.
 var StoresRetries = OnRequest(func(req *kmsg.ProduceRequest) {
-	const checksumAt, afterChecksum = 17, 21
 	for _, t := range req.Topics {
 		for i, p := range t.Partitions {
 			var b kmsg.RecordBatch
@@ -116,9 +116,7 @@ var StoresRetries = OnRequest(func(req *kmsg.ProduceRequest) {
 				continue
 			}
 			b.ProducerID, b.ProducerEpoch, b.FirstSequence = -1, -1, -1
-			raw := b.AppendTo(nil)
-			be.PutUint32(raw[checksumAt:], crc32.Checksum(raw[afterChecksum:], crc32.MakeTable(crc32.Castagnoli)))
-			t.Partitions[i].Records = raw
+			t.Partitions[i].Records = single.Seal(b)
 		}
 	}
 })

@@ -12,7 +12,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
 )
 
 const (
@@ -57,9 +58,7 @@ func list(ctx context.Context, open Open, addr string) (Listing, error) {
 		return nil, err
 	}
 	defer client.Close()
-	req := kmsg.NewPtrMetadataRequest()
-	req.Topics = []kmsg.MetadataRequestTopic{} // nil would be all of them
-	resp, err := req.RequestWith(ctx, client.SeedBrokers()[0])
+	resp, err := single.Metadata().RequestWith(ctx, client.SeedBrokers()[0])
 	if err != nil {
 		return nil, err
 	}

@@ -10,8 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
 )
 
 // inherited are the settings of topics that change what a client sees, with the brokers' setting
@@ -54,23 +55,15 @@ var coarserTimes = []struct {
 }{{"log.retention.minutes", time.Minute}, {"log.retention.hours", time.Hour}}
 
 func askSettings(ctx context.Context, from Source, broker int32) (map[string]string, error) {
-	req := kmsg.NewPtrDescribeConfigsRequest()
-	req.Resources = []kmsg.DescribeConfigsRequestResource{{
-		ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(broker)), ConfigNames: ofBrokers,
-	}}
+	req := single.DescribeConfigs(kmsg.ConfigResourceTypeBroker, ofBrokers, strconv.Itoa(int(broker)))
 	resp, err := ask[*kmsg.DescribeConfigsResponse](ctx, from, broker, req)
-	if err != nil {
+	if err = single.Err(resp, err); err != nil {
 		return nil, err
 	}
 	values := map[string]string{}
-	for _, r := range resp.Resources {
-		if err := kerr.ErrorForCode(r.ErrorCode); err != nil {
-			return nil, err
-		}
-		for _, c := range r.Configs {
-			if c.Value != nil && slices.Contains(ofBrokers, c.Name) {
-				values[c.Name] = strings.TrimSpace(*c.Value)
-			}
+	for _, c := range single.ConfigsOf(resp) {
+		if c.Value != nil && slices.Contains(ofBrokers, c.Name) {
+			values[c.Name] = strings.TrimSpace(*c.Value)
 		}
 	}
 	for _, c := range coarserTimes {

@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
+
+	"soak/internal/single"
 )
 
 // atOnce is how many brokers are asked at a time.
@@ -55,19 +57,12 @@ func (s *Survey) failed(question string, err error) error {
 }
 
 func askBrokers(ctx context.Context, from Source) (*kmsg.MetadataResponse, error) {
-	req := kmsg.NewPtrMetadataRequest()
-	req.Topics = []kmsg.MetadataRequestTopic{} // none; nil would be all
-	return ask[*kmsg.MetadataResponse](ctx, from, AnyBroker, req)
+	return ask[*kmsg.MetadataResponse](ctx, from, AnyBroker, single.Metadata())
 }
 
 func askVersions(ctx context.Context, from Source, broker int32) (*kmsg.ApiVersionsResponse, error) {
-	req := kmsg.NewPtrApiVersionsRequest()
-	req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1" // Kafka refuses empty ones
-	resp, err := ask[*kmsg.ApiVersionsResponse](ctx, from, broker, req)
-	if err != nil {
-		return nil, err
-	}
-	return resp, kerr.ErrorForCode(resp.ErrorCode)
+	resp, err := ask[*kmsg.ApiVersionsResponse](ctx, from, broker, single.APIVersions(0))
+	return resp, single.Err(resp, err)
 }
 
 // requestsIn leaves out the requests without a version: some servers list those as -1 to -1.

@@ -44,6 +44,18 @@ func (s *Splitter) Split(b []byte, whole func(frame []byte)) {
 // Correlation is the id that the request's answer carries.
 func (r *Request) Correlation() int32 { return int32(r.correlation) }
 
+// BodyOf decodes a request. It is nil if its type or version is unknown, or its bytes do not fit.
+func BodyOf(r *Request) kmsg.Request {
+	req := kmsg.RequestForKey(r.Key)
+	if req == nil || r.Version < 0 || r.Version > req.MaxVersion() {
+		return nil
+	}
+	if req.SetVersion(r.Version); !Decode(req, r.Rest) {
+		return nil
+	}
+	return req
+}
+
 // ParseAnswer reads the head of a frame, which begins with its size.
 func ParseAnswer(frame []byte) (correlation int32, rest []byte, ok bool) {
 	if len(frame) < answerHead {
@@ -63,12 +75,19 @@ func Decode(m Message, rest []byte) bool {
 	if r, is := m.(kmsg.Response); is && bounded.Response(kmsg.Key(r.Key()), r.GetVersion(), rest) != nil {
 		return false
 	}
-	b := kbin.Reader{Src: rest}
+	whole := true
 	if m.IsFlexible() {
-		for n := b.Uvarint(); n > 0 && b.Ok(); n-- {
-			b.Uvarint()
-			b.Span(int(b.Uvarint()))
-		}
+		rest, whole = AfterTags(rest)
 	}
-	return b.Ok() && m.ReadFrom(b.Src) == nil
+	return whole && m.ReadFrom(rest) == nil
+}
+
+// AfterTags skips the tagged fields of a header.
+func AfterTags(tags []byte) (rest []byte, whole bool) {
+	b := kbin.Reader{Src: tags}
+	for n := b.Uvarint(); n > 0 && b.Ok(); n-- {
+		b.Uvarint()
+		b.Span(int(b.Uvarint()))
+	}
+	return b.Src, b.Ok()
 }

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/single"
 	"soak/internal/tap"
 )
 
@@ -34,14 +34,8 @@ func CreateTopic(ctx context.Context, bootstrap []string, name string, partition
 	defer cancel()
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: name, NumPartitions: int32(partitions), ReplicationFactor: int16(min(ownReplicas, len(bootstrap)))}}
-	resp, err := req.RequestWith(ctx, client)
-	if err != nil {
+	if err := single.Err(client.Request(ctx, req)); err != nil {
 		return err
-	}
-	for _, t := range resp.Topics {
-		if err := kerr.ErrorForCode(t.ErrorCode); err != nil {
-			return err
-		}
 	}
 	// The reference broker would move the leaders a little later, under the user's clients. If this
 	// fails, it still does, and the wait below covers that.
@@ -65,9 +59,7 @@ func CreateTopic(ctx context.Context, bootstrap []string, name string, partition
 
 // led says why a broker does not name the preferred leader of each partition, nil if it does.
 func led(ctx context.Context, b *kgo.Broker, topic string) error {
-	req := kmsg.NewPtrMetadataRequest()
-	req.Topics, req.AllowAutoTopicCreation = []kmsg.MetadataRequestTopic{{Topic: &topic}}, false
-	resp, err := req.RequestWith(ctx, b)
+	resp, err := single.Metadata(topic).RequestWith(ctx, b)
 	if err != nil {
 		return err
 	}

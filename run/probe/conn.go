@@ -15,6 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/bounded"
+	"soak/internal/single"
+	"soak/internal/tap"
 	"soak/workloads/connect"
 )
 
@@ -201,7 +203,7 @@ func decode(resp kmsg.Response, correlation int32, raw []byte) (kmsg.Response, e
 		}
 	} else if resp.IsFlexible() {
 		var whole bool
-		if body, whole = afterTags(body); !whole {
+		if body, whole = tap.AfterTags(body); !whole {
 			return nil, unreadable("the tagged fields of its header are cut off")
 		}
 	}
@@ -221,34 +223,12 @@ func decode(resp kmsg.Response, correlation int32, raw []byte) (kmsg.Response, e
 	return resp, nil
 }
 
-// afterTags skips tagged fields.
-func afterTags(b []byte) (rest []byte, whole bool) {
-	whole = true
-	next := func() uint64 {
-		v, n := binary.Uvarint(b)
-		if whole = whole && n > 0; !whole {
-			return 0
-		}
-		b = b[n:]
-		return v
-	}
-	for count := next(); whole && count > 0; count-- {
-		next() // the tag
-		size := next()
-		if size > uint64(len(b)) {
-			return nil, false
-		}
-		b = b[size:]
-	}
-	return b, whole
-}
-
 // login uses the versions that every server with SaslAuthenticate has. Its errors leave out the
 // server's message, which may repeat a secret.
 func (c *conn) login(ctx context.Context, addr string, l *connect.Login) error {
 	resp, _, err := c.exchange(ctx, &kmsg.SASLHandshakeRequest{Version: 1, Mechanism: l.Mechanism})
 	if err == nil {
-		err = refusal(firstCode(resp))
+		err = refusal(single.Code(resp))
 	}
 	if err != nil {
 		return err
@@ -258,7 +238,7 @@ func (c *conn) login(ctx context.Context, addr string, l *connect.Login) error {
 		if resp, _, err = c.exchange(ctx, &kmsg.SASLAuthenticateRequest{SASLAuthBytes: message}); err != nil {
 			return err
 		}
-		if err, message = refusal(firstCode(resp)), nil; err == nil && !done {
+		if err, message = refusal(single.Code(resp)), nil; err == nil && !done {
 			done, message, err = session.Challenge(resp.(*kmsg.SASLAuthenticateResponse).SASLAuthBytes)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/ctxtime"
+	"soak/internal/single"
 )
 
 // flight is a request that has got no response yet.
@@ -113,7 +114,7 @@ func (t *trial) responds(addr string) bool {
 	if i < 0 || !slices.Contains(t.flights.nodes.all(), addr) {
 		return true
 	}
-	ping := apiVersions()
+	ping := single.APIVersions(0)
 	ping.Version = answered[i].version
 	for range pingTries {
 		if _, _, err := t.conns.exchange(t.ctx, addr, ping); !found(err).closed && !found(err).unsent {

@@ -8,6 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/single"
 )
 
 // Kinds of coordinator, as FindCoordinator numbers them.
@@ -33,8 +36,7 @@ func (c coordinated) route(t *trial, again bool) (string, error) {
 	if c.kind == ofTransactions {
 		t.within[kmsg.FindCoordinator] = since(1) // version 0 knows only groups
 	}
-	req := kmsg.NewPtrFindCoordinatorRequest()
-	req.CoordinatorType, req.CoordinatorKey, req.CoordinatorKeys = c.kind, c.name, []string{c.name}
+	req := single.FindCoordinator(c.kind, c.name)
 	resp, err := ask[*kmsg.FindCoordinatorResponse](t, to(t.seed), req)
 	if has(err, kerr.CoordinatorNotAvailable) {
 		f := untested("%v; %s", err, cmp.Or(t.coordinatorsNeed(), "Kafka does that while it cannot create its internal topic, as with too few brokers"))
@@ -44,15 +46,13 @@ func (c coordinated) route(t *trial, again bool) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	node, addr := resp.NodeID, hostPort(resp.Host, resp.Port)
-	if req.Version >= firstWithKeys {
-		if len(resp.Coordinators) != 1 || resp.Coordinators[0].Key != c.name {
-			return "", wrong("the response is not about the key of the request")
-		}
-		node, addr = resp.Coordinators[0].NodeID, hostPort(resp.Coordinators[0].Host, resp.Coordinators[0].Port)
+	if req.Version >= firstWithKeys && (len(resp.Coordinators) != 1 || resp.Coordinators[0].Key != c.name) {
+		return "", wrong("the response is not about the key of the request")
 	}
+	found := single.Coordinator(resp)
+	addr = hostPort(found.Host, found.Port)
 	if !slices.ContainsFunc(t.brokerIDs(), func(id int32) bool { return t.address(id) == addr }) {
-		return "", wrong("it names broker %d at %s, an address that Metadata does not list", node, addr)
+		return "", wrong("it names broker %d at %s, an address that Metadata does not list", found.NodeID, addr)
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -229,10 +229,8 @@ func (t *trial) wantCommitted(m *member, want int64) error {
 
 // committedWith is wantCommitted, and also returns the commit's metadata.
 func (t *trial) committedWith(m *member, want int64) (string, error) {
-	group := kmsg.NewOffsetFetchRequestGroup()
-	group.Group, group.Topics = m.name, []kmsg.OffsetFetchRequestGroupTopic{{Topic: m.topic.name, TopicID: m.topic.id, Partitions: []int32{0}}}
-	req := kmsg.NewPtrOffsetFetchRequest()
-	req.Group, req.Topics, req.Groups = m.name, []kmsg.OffsetFetchRequestTopic{{Topic: m.topic.name, Partitions: []int32{0}}}, append(req.Groups, group)
+	req := single.OffsetFetch(m.name, false, history.TopicPartition{Topic: m.topic.name})
+	req.Groups[0].Topics[0].TopicID = m.topic.id
 	absent := []*kerr.Error{kerr.GroupIDNotFound}
 	if t.check.key == kmsg.OffsetFetch && t.version == 0 { // which says so for what ZooKeeper lacks
 		absent = append(absent, kerr.UnknownTopicOrPartition)

@@ -9,21 +9,14 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
 )
 
 // firstWithAutoFlag is the version of Metadata from which a client can forbid auto-creation.
 const firstWithAutoFlag = 4
 
 func hostPort(host string, port int32) string { return net.JoinHostPort(host, strconv.Itoa(int(port))) }
-
-func metadataOf(names ...string) *kmsg.MetadataRequest {
-	req := kmsg.NewPtrMetadataRequest()
-	req.Topics = []kmsg.MetadataRequestTopic{} // none; nil would be all
-	for _, name := range names {
-		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &name})
-	}
-	return req
-}
 
 // metadata always asks the same broker, so that what one response shows, the next shows too.
 func (t *trial) metadata(req *kmsg.MetadataRequest) (*kmsg.MetadataResponse, error) {
@@ -65,7 +58,7 @@ func (p *prober) address(broker int32) string {
 
 func toController(t *trial, again bool) (string, error) {
 	if again {
-		if _, err := t.metadata(metadataOf()); err != nil {
+		if _, err := t.metadata(single.Metadata()); err != nil {
 			return "", err
 		}
 	}
@@ -81,7 +74,7 @@ func (p *prober) checkBrokers() Ability {
 	c := check{area: Metadata, name: "the list of brokers", key: kmsg.Metadata, kafka: "each live broker, with its id and address"}
 	a := p.first(c, func(t *trial) error {
 		return t.poll(func() error {
-			_, err := t.metadata(metadataOf())
+			_, err := t.metadata(single.Metadata())
 			return err
 		})
 	})
@@ -101,11 +94,11 @@ func (p *prober) checkBrokers() Ability {
 // allNodesListed demands what the start of a run does: each node lists all. A node is known by its
 // port, as a host has many names, or else by its number.
 func (t *trial) allNodesListed() error {
-	if _, err := t.metadata(metadataOf()); err != nil {
+	if _, err := t.metadata(single.Metadata()); err != nil {
 		return err
 	}
 	for i, addr := range t.Bootstrap {
-		got, err := t.send(addr, metadataOf())
+		got, err := t.send(addr, single.Metadata())
 		if err != nil {
 			found(err).passing = found(err).unsent // it may not listen yet
 			return err
@@ -136,7 +129,7 @@ func topicIn(resp *kmsg.MetadataResponse, name string) *kmsg.MetadataResponseTop
 
 // lookUp describes a topic without creating it; nil if there is none.
 func (t *trial) lookUp(name string) (*kmsg.MetadataResponseTopic, error) {
-	req := metadataOf(name)
+	req := single.Metadata(name)
 	if v, _ := t.choose(kmsg.Metadata); t.listAll || v < firstWithAutoFlag {
 		req.Topics = nil
 	}
@@ -164,7 +157,7 @@ func (p *prober) askForMissing() (missing map[int16]string, auto string) {
 	var jobs []func()
 	poke := func(c check, version int16, name string) {
 		jobs = append(jobs, func() {
-			req := metadataOf(name)
+			req := single.Metadata(name)
 			req.AllowAutoTopicCreation = c == autoCreation
 			_, _ = p.begin(c, version).metadata(req) // the later check meets the same failure
 		})
@@ -194,7 +187,7 @@ func (p *prober) checkStillMissing(missing map[int16]string) {
 		jobs = append(jobs, func() {
 			p.attempt(c, v, func(t *trial) error {
 				return t.poll(func() error {
-					resp, err := t.metadata(metadataOf(name))
+					resp, err := t.metadata(single.Metadata(name))
 					if err != nil {
 						return err
 					}
@@ -238,7 +231,7 @@ func (p *prober) checkDescription(main *topic) {
 		kafka: "each partition once, with a leader that is a listed broker, a replica, and in sync"}
 	p.each(c, func(t *trial) error {
 		return t.poll(func() error {
-			resp, err := t.metadata(metadataOf(main.name))
+			resp, err := t.metadata(single.Metadata(main.name))
 			if err != nil {
 				return err
 			}

@@ -25,6 +25,8 @@ import (
 	"soak/internal/foreign"
 	"soak/internal/hinted"
 	"soak/internal/longtest"
+	"soak/internal/single"
+	"soak/internal/tap"
 	"soak/workloads/connect"
 )
 
@@ -88,7 +90,7 @@ func start(t *testing.T, nodes int, quirks ...foreign.Quirk) *cluster {
 	defer c.honest.Store(false)
 	admin := c.admin(t)
 	for until := time.Now().Add(patient); time.Now().Before(until); time.Sleep(20 * time.Millisecond) {
-		if resp, err := metadataOf().RequestWith(t.Context(), admin.client.SeedBrokers()[0]); err == nil && len(resp.Brokers) == nodes {
+		if resp, err := single.Metadata().RequestWith(t.Context(), admin.client.SeedBrokers()[0]); err == nil && len(resp.Brokers) == nodes {
 			return c
 		}
 	}
@@ -471,7 +473,7 @@ func TestATimeoutAccusesOnlyAServerThatIsOtherwiseQuick(t *testing.T) {
 			}}, p)
 			time.AfterFunc(9*time.Second, func() { p.saw(c.slowest) }) // another check's request
 			began := time.Now()
-			_, _, err := conns.exchange(t.Context(), "silent:1", apiVersions())
+			_, _, err := conns.exchange(t.Context(), "silent:1", single.APIVersions(0))
 			if f := found(err); f.outcome != c.want || f.unusable != (c.want == Wrong) || time.Since(began) != c.waits {
 				t.Errorf("with a step of %v: %+v after %v", c.slowest, f, time.Since(began))
 			}
@@ -535,7 +537,7 @@ func FuzzTagsOfAHeader(f *testing.F) {
 	f.Add([]byte{1, 0, 2, 7, 7, 9})
 	f.Add([]byte{0xff, 0xff, 0xff, 0xff, 0x0f})
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if rest, whole := afterTags(b); whole && len(rest) >= len(b) {
+		if rest, whole := tap.AfterTags(b); whole && len(rest) >= len(b) {
 			t.Errorf("%x is left of %x", rest, b)
 		}
 	})

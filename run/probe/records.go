@@ -14,7 +14,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
 	"soak/internal/decompress"
+	"soak/internal/single"
 )
 
 const (
@@ -63,34 +65,21 @@ func (w *write) end() int64 { return w.offset + perWrite }
 
 // Places in a record batch (KIP-98), and in a message of the formats before it.
 const (
-	afterLength      = 12
-	formatAt         = 16
-	batchChecksumAt  = 17
-	batchAfterCRC    = 21
-	messageAfterCRC  = 16
-	transactionalBit = 0x10
+	afterLength     = 12
+	formatAt        = 16
+	messageAfterCRC = 16
 )
 
 func (w *write) batch() []byte {
-	b := kmsg.RecordBatch{
-		PartitionLeaderEpoch: -1, Magic: 2, LastOffsetDelta: perWrite - 1, FirstTimestamp: w.millis, MaxTimestamp: w.millis,
-		ProducerID: w.by.id, ProducerEpoch: w.by.epoch, FirstSequence: w.by.sequence, NumRecords: perWrite,
-	}
-	if w.by.transactional != nil {
-		b.Attributes = transactionalBit
-	}
+	b := single.Batch{By: history.ProducerEpoch{ID: w.by.id, Epoch: w.by.epoch}, Sequence: w.by.sequence, Transactional: w.by.transactional != nil, Millis: w.millis}
 	for i := range perWrite {
-		r := kmsg.Record{OffsetDelta: int32(i), Key: []byte(w.value(i)), Value: []byte(w.value(i))} // a compacted topic needs keys
+		r := kmsg.Record{Key: []byte(w.value(i)), Value: []byte(w.value(i))} // a compacted topic needs keys
 		if w.keyless {
 			r.Key = nil
 		}
-		r.Length = int32(len(r.AppendTo(nil)) - 1) // the length 0 took one byte
-		b.Records = r.AppendTo(b.Records)
+		b.Records = append(b.Records, r)
 	}
-	b.Length = int32(len(b.AppendTo(nil)) - afterLength)
-	raw := b.AppendTo(nil)
-	binary.BigEndian.PutUint32(raw[batchChecksumAt:], crc32.Checksum(raw[batchAfterCRC:], crc32.MakeTable(crc32.Castagnoli)))
-	return raw
+	return b.Encode()
 }
 
 // messageSet is the write in format 0, which all versions before record batches take.
@@ -354,7 +343,7 @@ func (p *prober) checkWrites(l *log) {
 
 // produceUnanswered shows by a second request on the connection that the first got no response.
 func (t *trial) produceUnanswered(tp *topic) error {
-	req, next := t.produceRequest(tp, t.newWrite(anonymous), 0), apiVersions()
+	req, next := t.produceRequest(tp, t.newWrite(anonymous), 0), single.APIVersions(0)
 	var err, errNext error
 	req.Version, err = t.choose(kmsg.Produce)
 	next.Version, errNext = t.choose(kmsg.ApiVersions)

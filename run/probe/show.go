@@ -16,33 +16,6 @@ const (
 	shownBytes = 64
 )
 
-// firstCode is the first error code anywhere in a response; 0 if it has none. The probe asks for
-// one thing at a time, so it does not matter at which level a version keeps the code.
-func firstCode(resp kmsg.Response) int16 { return codeIn(reflect.ValueOf(resp).Elem()) }
-
-func codeIn(v reflect.Value) int16 {
-	var parts []reflect.Value
-	switch {
-	case v.Kind() == reflect.Struct:
-		if code := v.FieldByName("ErrorCode"); code.IsValid() && code.Int() != 0 {
-			return int16(code.Int())
-		}
-		for i := range v.NumField() {
-			parts = append(parts, v.Field(i))
-		}
-	case v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Struct:
-		for i := range v.Len() {
-			parts = append(parts, v.Index(i))
-		}
-	}
-	for _, part := range parts {
-		if code := codeIn(part); code != 0 {
-			return code
-		}
-	}
-	return 0
-}
-
 // showRequest shows only the fields that the request's version has.
 func showRequest(req kmsg.Request) string {
 	sent := kmsg.RequestForKey(req.Key())

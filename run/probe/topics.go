@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/ctxtime"
+	"soak/internal/single"
 	"soak/internal/survey"
 )
 
@@ -107,7 +108,7 @@ func (t *trial) newTopic() (*topic, error) { return t.newTopicWith(nil) }
 func (t *trial) newTopicWith(settings map[string]string) (*topic, error) {
 	name := t.newTopicName()
 	if t.autoOnly {
-		req := metadataOf(name)
+		req := single.Metadata(name)
 		req.AllowAutoTopicCreation = true
 		if _, err := t.metadata(req); err != nil {
 			return nil, err

@@ -6,6 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
 )
 
 // tested are the requests that the checks send.
@@ -17,12 +19,6 @@ var tested = []kmsg.Key{
 
 // firstWithFeatures is the version of ApiVersions from which it gives the finalized features.
 const firstWithFeatures = 3
-
-func apiVersions() *kmsg.ApiVersionsRequest {
-	req := kmsg.NewPtrApiVersionsRequest()
-	req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1" // Kafka refuses empty ones
-	return req
-}
 
 // servedIn leaves out the requests without a version: some servers list those as -1 to -1.
 func servedIn(resp *kmsg.ApiVersionsResponse) served {
@@ -41,7 +37,7 @@ func (p *prober) checkVersions() Ability {
 		kafka: "no error, and the versions of each request, the same in each version of ApiVersions"}
 	var first served
 	listed := func(t *trial) error {
-		resp, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), apiVersions())
+		resp, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), single.APIVersions(0))
 		if err != nil {
 			return err
 		}
@@ -84,7 +80,7 @@ func (p *prober) checkNewerVersions() {
 	c := check{area: Versions, name: "a client that is newer than the server", key: kmsg.ApiVersions,
 		kafka: "UNSUPPORTED_VERSION in the layout of version 0, so that the client asks again (KIP-511)"}
 	own := p.served[kmsg.ApiVersions].max
-	if known := apiVersions().MaxVersion(); own > known {
+	if known := single.APIVersions(0).MaxVersion(); own > known {
 		return // it has more than any request that Soak can write
 	}
 	last := p.newest(kmsg.ApiVersions)
@@ -96,7 +92,7 @@ func (p *prober) checkNewerVersions() {
 		jobs = append(jobs, func() {
 			p.attempt(c, v, func(t *trial) error {
 				// A proper response in the newer version serves the client too.
-				_, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), apiVersions())
+				_, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), single.APIVersions(0))
 				if ids := p.brokerIDs(); len(ids) > 0 && (err == nil || has(err, kerr.UnsupportedVersion)) {
 					_, err = ask[*kmsg.ApiVersionsResponse](t, to(p.address(ids[0])), p.apiVersionsFor(ids[0]))
 				}
@@ -115,7 +111,7 @@ func (p *prober) checkNewerVersions() {
 func (p *prober) apiVersionsFor(broker int32) *kmsg.ApiVersionsRequest {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	req := apiVersions()
+	req := single.APIVersions(0)
 	if p.clusterID != nil {
 		req.ClusterID, req.NodeID = p.clusterID, broker
 	}
@@ -127,7 +123,7 @@ func (p *prober) newestAPIVersions() int16 {
 	newest := int16(-1)
 	for _, r := range p.report.Results {
 		if r.Area == Versions && r.Outcome == Works {
-			newest = max(newest, min(slices.Max(r.Versions), apiVersions().MaxVersion()))
+			newest = max(newest, min(slices.Max(r.Versions), single.APIVersions(0).MaxVersion()))
 		}
 	}
 	return newest

@@ -15,6 +15,7 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
+	"soak/internal/single"
 	"soak/internal/tap"
 	"soak/workloads/app/internal/traffic"
 )
@@ -231,11 +232,7 @@ func (a *admin) fence(ctx context.Context, id string, wanted func(id string) boo
 		}
 		req := kmsg.NewPtrInitProducerIDRequest()
 		req.TransactionalID, req.TransactionTimeoutMillis = &id, 1000 // no transaction follows
-		resp, err := req.RequestWith(ctx, a.client)
-		if err != nil {
-			return err
-		}
-		return kerr.ErrorForCode(resp.ErrorCode)
+		return single.Err(a.client.Request(ctx, req))
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientprotocol"
+	"soak/internal/single"
 )
 
 // errTooNew is the cause of a Problem that older requests avoid.
@@ -24,9 +25,7 @@ func (s *security) tooNew(ctx context.Context, to endpoint) *Problem {
 	answers := func(release string) bool {
 		older := *s
 		older.protocolOf = release
-		req := kmsg.NewPtrMetadataRequest()
-		req.Topics = []kmsg.MetadataRequestTopic{}
-		_, err := older.ask(ctx, to, req)
+		_, err := older.ask(ctx, to, single.Metadata())
 		return err == nil
 	}
 	i := slices.IndexFunc(olderReleases, answers)

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/internal/clientprotocol"
+	"soak/internal/single"
 )
 
 // check refuses options that cannot work, before anything is dialled.
@@ -88,9 +89,7 @@ func (c *Cluster) askAny(ctx context.Context, brokers []endpoint) (*kmsg.Metadat
 	answers := make(chan answer, len(brokers))
 	for _, to := range brokers {
 		go func() {
-			req := kmsg.NewPtrMetadataRequest()
-			req.Topics = []kmsg.MetadataRequestTopic{} // none; nil would be all
-			meta, err := c.security.ask(ctx, to, req)
+			meta, err := c.security.ask(ctx, to, single.Metadata())
 			if err != nil {
 				err = c.explain(ctx, to, err)
 			}

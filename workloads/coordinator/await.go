@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/hinted"
+	"soak/internal/single"
 	"soak/internal/survey"
 	"soak/workloads/workload"
 )
@@ -87,24 +88,15 @@ func (p Probe) try(ctx context.Context, need workload.Feature) error {
 	if err != nil {
 		return err
 	}
-	if err = errorOf(resp); errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.GroupIDNotFound) {
+	if err = single.Err(resp, nil); errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.GroupIDNotFound) {
 		return nil
 	}
 	return err
 }
 
 func (p Probe) find(ctx context.Context, need workload.Feature, key string) (node int32, err error) {
-	req := kmsg.NewPtrFindCoordinatorRequest()
-	req.CoordinatorType, req.CoordinatorKey, req.CoordinatorKeys = features[need].keyType, key, []string{key}
-	answer, err := p.anyBroker(ctx, req)
-	if err != nil {
-		return 0, err
-	}
-	resp := answer.(*kmsg.FindCoordinatorResponse)
-	if len(resp.Coordinators) > 0 { // since version 4
-		return resp.Coordinators[0].NodeID, kerr.ErrorForCode(resp.Coordinators[0].ErrorCode)
-	}
-	return resp.NodeID, kerr.ErrorForCode(resp.ErrorCode)
+	resp, err := p.anyBroker(ctx, single.FindCoordinator(features[need].keyType, key))
+	return single.Coordinator(resp).NodeID, single.Err(resp, err)
 }
 
 // enoughBrokers spares the wait for a topic that Kafka cannot create: FindCoordinator never says

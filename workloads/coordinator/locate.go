@@ -9,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
 )
 
 // Key is a group, or a transactional id.
@@ -88,19 +90,12 @@ func vote(ctx context.Context, brokers []*kgo.Broker, key Key) (int32, error) {
 }
 
 func find(ctx context.Context, b *kgo.Broker, key Key) (int32, error) {
-	req := kmsg.NewPtrFindCoordinatorRequest()
-	req.CoordinatorKey, req.CoordinatorKeys = key.Name, []string{key.Name}
+	kind := single.OfGroup
 	if key.Transactional {
-		req.CoordinatorType = 1
+		kind = single.OfTransaction
 	}
-	resp, err := req.RequestWith(ctx, b)
-	switch {
-	case err != nil:
-		return 0, err
-	case len(resp.Coordinators) > 0:
-		return resp.Coordinators[0].NodeID, kerr.ErrorForCode(resp.Coordinators[0].ErrorCode)
-	}
-	return resp.NodeID, kerr.ErrorForCode(resp.ErrorCode)
+	resp, err := b.Request(ctx, single.FindCoordinator(kind, key.Name))
+	return single.Coordinator(resp).NodeID, single.Err(resp, err)
 }
 
 // Describe says in a few words what a coordinator has of a key, so that a mistyped name shows:

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientprotocol"
 	"soak/internal/hinted"
+	"soak/internal/single"
 	"soak/workloads/workload"
 )
 
@@ -34,8 +34,7 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 	remove.Groups = []string{p.name()}
 	end := kmsg.NewPtrEndTxnRequest()
 	end.TransactionalID = p.name()
-	settings := kmsg.NewPtrDescribeConfigsRequest()
-	settings.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: p.name()}}
+	settings := single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, p.name())
 	grow := &kmsg.CreatePartitionsRequest{ValidateOnly: true, TimeoutMillis: 5000, Topics: []kmsg.CreatePartitionsRequestTopic{{Topic: p.name(), Count: 2}}}
 
 	var lacks []string
@@ -55,7 +54,7 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 		if !try.needed {
 			continue
 		}
-		if resp, err := p.anyBroker(ctx, try.req); err == nil && denied(errorOf(resp)) {
+		if resp, err := p.anyBroker(ctx, try.req); err == nil && denied(single.Err(resp, nil)) {
 			lacks = append(lacks, try.permission)
 		}
 	}
@@ -70,35 +69,3 @@ type olderEndTxn struct{ *kmsg.EndTxnRequest }
 
 // MaxVersion is what franz-go asks for first.
 func (olderEndTxn) MaxVersion() int16 { return clientprotocol.OlderEndTxn }
-
-// errorOf is the error in the answer to a probe.
-func errorOf(resp kmsg.Response) error {
-	var code int16
-	switch resp := resp.(type) {
-	case *kmsg.HeartbeatResponse:
-		code = resp.ErrorCode
-	case *kmsg.ShareGroupHeartbeatResponse:
-		code = resp.ErrorCode
-	case *kmsg.IncrementalAlterConfigsResponse:
-		for _, r := range resp.Resources {
-			code = r.ErrorCode
-		}
-	case *kmsg.CreatePartitionsResponse:
-		for _, t := range resp.Topics {
-			code = t.ErrorCode
-		}
-	case *kmsg.EndTxnResponse:
-		code = resp.ErrorCode
-	case *kmsg.InitProducerIDResponse:
-		code = resp.ErrorCode
-	case *kmsg.DeleteGroupsResponse:
-		for _, g := range resp.Groups {
-			code = g.ErrorCode
-		}
-	case *kmsg.DescribeConfigsResponse:
-		for _, r := range resp.Resources {
-			code = r.ErrorCode
-		}
-	}
-	return kerr.ErrorForCode(code)
-}

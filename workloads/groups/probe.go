@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"soak/internal/single"
 	"soak/workloads/internal/session"
 )
 
@@ -37,9 +38,7 @@ func limited(client *kgo.Client) bool {
 func lacksKIP848(ctx context.Context, client kmsg.Requestor, group string) (why string, err error) {
 	var version int16
 	_, err = session.Insist(ctx, func(ctx context.Context) (int16, error) {
-		req := kmsg.NewPtrApiVersionsRequest()
-		req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1"
-		resp, err := req.RequestWith(ctx, client)
+		resp, err := single.APIVersions(0).RequestWith(ctx, client)
 		if err != nil {
 			return 0, err
 		}
@@ -67,21 +66,9 @@ func lacksKIP848(ctx context.Context, client kmsg.Requestor, group string) (why 
 // serverSession reads the session of a KIP-848 group. Without permission it is not known.
 func serverSession(ctx context.Context, client kmsg.Requestor, group string) (_ time.Duration, known bool) {
 	const name = "consumer.session.timeout.ms"
-	req := kmsg.NewPtrDescribeConfigsRequest()
-	req.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: group, ConfigNames: []string{name}}}
-	resp, err := req.RequestWith(ctx, client)
-	if err != nil {
-		return usualSession, false
-	}
-	for _, r := range resp.Resources {
-		for _, c := range r.Configs {
-			if c.Name != name || c.Value == nil {
-				continue
-			}
-			if ms, err := strconv.ParseInt(*c.Value, 10, 32); err == nil && ms >= 1000 {
-				return time.Duration(ms) * time.Millisecond, true
-			}
-		}
+	resp, err := client.Request(ctx, single.DescribeConfigs(kmsg.ConfigResourceTypeGroupConfig, []string{name}, group))
+	if ms, bad := strconv.ParseInt(single.ConfigsOf(resp).Value(name), 10, 32); err == nil && bad == nil && ms >= 1000 {
+		return time.Duration(ms) * time.Millisecond, true
 	}
 	return usualSession, false
 }

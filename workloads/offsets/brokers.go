@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/single"
 	"soak/workloads/workload"
 )
 
@@ -67,19 +67,10 @@ type finder struct{ brokers *brokers }
 func (f *finder) ask(ctx context.Context, group string, turn int) int32 {
 	ctx, cancel := context.WithTimeout(ctx, lookupTime)
 	defer cancel()
-	req := kmsg.NewPtrFindCoordinatorRequest()
-	req.CoordinatorKey, req.CoordinatorKeys = group, []string{group}
 	ids := f.brokers.ids
-	resp, err := req.RequestWith(ctx, f.brokers.node(ids[turn%len(ids)]))
-	if err != nil {
-		return nobody
+	resp, err := f.brokers.node(ids[turn%len(ids)]).Request(ctx, single.FindCoordinator(single.OfGroup, group))
+	if node := single.Coordinator(resp).NodeID; single.Err(resp, err) == nil && slices.Contains(ids, node) {
+		return node
 	}
-	code, node := resp.ErrorCode, resp.NodeID
-	if len(resp.Coordinators) > 0 { // from version 4
-		code, node = resp.Coordinators[0].ErrorCode, resp.Coordinators[0].NodeID
-	}
-	if code != 0 || !slices.Contains(ids, node) {
-		return nobody
-	}
-	return node
+	return nobody
 }

@@ -6,6 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
+	"soak/workloads/workload"
 )
 
 // byName is an OffsetCommit or OffsetFetch in a version that names topics. Later ones need ids.
@@ -40,42 +42,15 @@ func acknowledged(resp kmsg.Response) (some, all bool) {
 	return some, some && !refused
 }
 
-// stableFetch names each partition, so that the answer also lists those without an offset. It has
-// both forms: that of version 8, and the older one.
+// stableFetch names each partition, so that the answer also lists those without an offset.
 func stableFetch(group string, topic history.TopicInfo) kmsg.Request {
-	var partitions []int32
-	for p := range topic.Partitions {
-		partitions = append(partitions, p)
-	}
-	g := kmsg.NewOffsetFetchRequestGroup()
-	g.Group, g.Topics = group, []kmsg.OffsetFetchRequestGroupTopic{{Topic: topic.Name, Partitions: partitions}}
-	req := kmsg.NewPtrOffsetFetchRequest()
-	req.Group, req.Topics = group, []kmsg.OffsetFetchRequestTopic{{Topic: topic.Name, Partitions: partitions}}
-	req.Groups, req.RequireStable = []kmsg.OffsetFetchRequestGroup{g}, true
-	return byName{req}
+	return byName{single.OffsetFetch(group, true, workload.Partitions(topic)...)}
 }
 
 // fetched reports whether there is an answer to a fetch, without any error in it.
 func fetched(resp kmsg.Response) bool {
-	answer, answered := resp.(*kmsg.OffsetFetchResponse)
-	if !answered {
-		return false
-	}
-	ok := answer.ErrorCode == 0
-	for _, t := range answer.Topics {
-		for _, p := range t.Partitions {
-			ok = ok && p.ErrorCode == 0
-		}
-	}
-	for _, g := range answer.Groups {
-		ok = ok && g.ErrorCode == 0
-		for _, t := range g.Topics {
-			for _, p := range t.Partitions {
-				ok = ok && p.ErrorCode == 0
-			}
-		}
-	}
-	return ok
+	_, answered := resp.(*kmsg.OffsetFetchResponse)
+	return answered && single.Code(resp) == 0
 }
 
 // busyFetch asks for all offsets of a group many times over. Before version 8 it asks once. Its

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 )
 
 // CreateRequest asks for a topic that does not exist yet, which creates it.
@@ -35,12 +36,8 @@ func CreateAnswer(op *history.Operation, resp kmsg.Response) {
 func CreateByMetadataRequest(op *history.Operation) kmsg.Request { return createBy(op, 8) }
 
 func createBy(op *history.Operation, version int16) *kmsg.MetadataRequest {
-	req := kmsg.NewPtrMetadataRequest()
-	req.SetVersion(version)
-	req.AllowAutoTopicCreation = true
-	t := kmsg.NewMetadataRequestTopic()
-	t.Topic = new(op.Create.Topic)
-	req.Topics = append(req.Topics, t)
+	req := single.Metadata(op.Create.Topic)
+	req.Version, req.AllowAutoTopicCreation = version, true
 	return req
 }
 

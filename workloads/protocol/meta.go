@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 )
 
 // MetaRequest is a metadata operation as its one request; timeout is how long the client waits. The request carries the
@@ -106,13 +107,9 @@ func deleteTopic(op *history.Operation, timeout time.Duration) kmsg.Request {
 }
 
 func describeTopic(op *history.Operation) kmsg.Request {
-	req := kmsg.NewPtrMetadataRequest()
+	req := single.Metadata(op.Meta.Name)
 	req.SetVersion(12)
-	req.AllowAutoTopicCreation = false
 	tagged(&req.UnknownTags, op)
-	t := kmsg.NewMetadataRequestTopic()
-	t.Topic = new(op.Meta.Name)
-	req.Topics = append(req.Topics, t)
 	return req
 }
 
@@ -156,14 +153,9 @@ func writeConfig(op *history.Operation) kmsg.Request {
 }
 
 func readConfig(op *history.Operation) kmsg.Request {
-	req := kmsg.NewPtrDescribeConfigsRequest()
+	req := single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{op.Meta.Config}, op.Meta.Name)
 	req.SetVersion(4)
 	tagged(&req.UnknownTags, op)
-	r := kmsg.NewDescribeConfigsRequestResource()
-	r.ResourceType = kmsg.ConfigResourceTypeTopic
-	r.ResourceName = op.Meta.Name
-	r.ConfigNames = []string{op.Meta.Config}
-	req.Resources = append(req.Resources, r)
 	return req
 }
 

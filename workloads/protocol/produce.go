@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/workloads/gen"
 )
 
@@ -60,17 +61,8 @@ func produceRequest(ops []*history.Operation, v *Values, now int64, timeout time
 }
 
 func produceTo(topic string, partition int32, acks int16, timeout time.Duration, records []byte) *kmsg.ProduceRequest {
-	req := kmsg.NewPtrProduceRequest()
-	req.SetVersion(9)
-	req.Acks = acks
-	req.TimeoutMillis = requestMillis(timeout)
-	p := kmsg.NewProduceRequestTopicPartition()
-	p.Partition = partition
-	p.Records = records
-	t := kmsg.NewProduceRequestTopic()
-	t.Topic = topic
-	t.Partitions = []kmsg.ProduceRequestTopicPartition{p}
-	req.Topics = []kmsg.ProduceRequestTopic{t}
+	req := single.Produce(history.TopicPartition{Topic: topic, Partition: partition}, records)
+	req.Version, req.Acks, req.TimeoutMillis = 9, acks, requestMillis(timeout)
 	return req
 }
 

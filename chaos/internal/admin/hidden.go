@@ -3,10 +3,13 @@ package admin
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
 )
 
 // absentTopic must not begin with "soak": Soak's user usually has all rights on that prefix.
@@ -35,14 +38,6 @@ func Hidden(ctx context.Context, of kmsg.Requestor, topic string) (hidden bool, 
 	req, first := kmsg.NewPtrListOffsetsRequest(), kmsg.NewListOffsetsRequestTopicPartition()
 	first.Timestamp = latest
 	req.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: topic, Partitions: []kmsg.ListOffsetsRequestTopicPartition{first}}}
-	resp, err := req.RequestWith(ctx, of)
-	if err != nil {
-		return false, err
-	}
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			hidden = hidden || p.ErrorCode == kerr.TopicAuthorizationFailed.Code
-		}
-	}
-	return hidden, nil
+	resp, err := of.Request(ctx, req)
+	return err == nil && slices.Contains(single.Codes(resp), kerr.TopicAuthorizationFailed.Code), err
 }

@@ -11,8 +11,9 @@ import (
 	"errors"
 	"strconv"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
 )
 
 // Setting is what a broker says of a setting that it knows.
@@ -31,23 +32,17 @@ type Answer struct {
 
 // Ask returns the settings that a broker knows.
 func Ask(ctx context.Context, broker kmsg.Requestor, id int32) (map[string]Setting, error) {
-	req := kmsg.NewPtrDescribeConfigsRequest()
+	req := single.DescribeConfigs(kmsg.ConfigResourceTypeBroker, nil, strconv.Itoa(int(id)))
 	req.IncludeSynonyms = true
-	req.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(id))}}
-	resp, err := req.RequestWith(ctx, broker)
-	if err != nil {
+	resp, err := broker.Request(ctx, req)
+	if err = single.Err(resp, err); err != nil {
 		return nil, err
 	}
 	known := map[string]Setting{}
-	for _, resource := range resp.Resources {
-		if err := kerr.ErrorForCode(resource.ErrorCode); err != nil {
-			return nil, err
-		}
-		for _, c := range resource.Configs {
-			// Kafka also lists the unknown keys of its file. They have no type, and it hides their values.
-			if !c.IsSensitive || c.ConfigType == kmsg.ConfigTypePassword {
-				known[c.Name] = settingOf(c)
-			}
+	for _, c := range single.ConfigsOf(resp) {
+		// Kafka also lists the unknown keys of its file. They have no type, and it hides their values.
+		if !c.IsSensitive || c.ConfigType == kmsg.ConfigTypePassword {
+			known[c.Name] = settingOf(c)
 		}
 	}
 	if len(known) == 0 {

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/workloads/internal/attempt"
 	"soak/workloads/internal/catchup"
 	"soak/workloads/protocol"
@@ -21,10 +22,10 @@ type Key struct {
 }
 
 // Group is the key of a consumer group.
-func Group(name string) Key { return Key{0, name} }
+func Group(name string) Key { return Key{single.OfGroup, name} }
 
 // Transactional is the key of a transactional id.
-func Transactional(id string) Key { return Key{1, id} }
+func Transactional(id string) Key { return Key{single.OfTransaction, id} }
 
 // Err is the error of a code, nil for 0.
 func Err(code int16) error {
@@ -39,20 +40,16 @@ func (c *Client) coordinator(key Key) (int32, error) {
 	if node, known := c.coordinators[key]; known {
 		return node, nil
 	}
-	answer, err := c.ToAny(&kmsg.FindCoordinatorRequest{CoordinatorType: key.kind, CoordinatorKey: key.name, CoordinatorKeys: []string{key.name}})
+	answer, err := c.ToAny(single.FindCoordinator(key.kind, key.name))
 	if err != nil {
 		return 0, err
 	}
-	resp := answer.(*kmsg.FindCoordinatorResponse)
-	node, code := resp.NodeID, resp.ErrorCode
-	if len(resp.Coordinators) > 0 {
-		node, code = resp.Coordinators[0].NodeID, resp.Coordinators[0].ErrorCode
+	found := single.Coordinator(answer)
+	if found.ErrorCode != 0 || !slices.Contains(c.env.Nodes, found.NodeID) {
+		return 0, Err(cmp.Or(found.ErrorCode, kerr.CoordinatorNotAvailable.Code))
 	}
-	if code != 0 || !slices.Contains(c.env.Nodes, node) {
-		return 0, Err(cmp.Or(code, kerr.CoordinatorNotAvailable.Code))
-	}
-	c.coordinators[key] = node
-	return node, nil
+	c.coordinators[key] = found.NodeID
+	return found.NodeID, nil
 }
 
 // ForgetCoordinator makes the client look for the coordinator anew.
@@ -94,59 +91,9 @@ func Passing(code int16) bool {
 
 // Code is the first error code in a coordinator's answer, 0 if it has none.
 func Code(answer kmsg.Response) (code int16) {
-	switch resp := answer.(type) {
-	case *kmsg.JoinGroupResponse:
-		code = resp.ErrorCode
-	case *kmsg.SyncGroupResponse:
-		code = resp.ErrorCode
-	case *kmsg.HeartbeatResponse:
-		code = resp.ErrorCode
-	case *kmsg.LeaveGroupResponse:
-		code = resp.ErrorCode
-		for _, m := range resp.Members {
-			code = cmp.Or(code, m.ErrorCode)
-		}
-	case *kmsg.InitProducerIDResponse:
-		code = resp.ErrorCode
-	case *kmsg.AddOffsetsToTxnResponse:
-		code = resp.ErrorCode
-	case *kmsg.EndTxnResponse:
-		code = resp.ErrorCode
-	default:
-		code = partitionCode(answer)
-	}
-	return code
-}
-
-func partitionCode(answer kmsg.Response) (code int16) {
-	switch resp := answer.(type) {
-	case *kmsg.OffsetCommitResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				code = cmp.Or(code, p.ErrorCode)
-			}
-		}
-	case *kmsg.TxnOffsetCommitResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				code = cmp.Or(code, p.ErrorCode)
-			}
-		}
-	case *kmsg.AddPartitionsToTxnResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				if code == 0 || code == kerr.OperationNotAttempted.Code { // another partition has the reason
-					code = cmp.Or(p.ErrorCode, code)
-				}
-			}
-		}
-	case *kmsg.OffsetFetchResponse:
-		group := fetchedGroup(resp)
-		code = group.ErrorCode
-		for _, t := range group.Topics {
-			for _, p := range t.Partitions {
-				code = cmp.Or(code, p.ErrorCode)
-			}
+	for _, code = range single.Codes(answer) {
+		if code != kerr.OperationNotAttempted.Code { // else another partition has the reason
+			break
 		}
 	}
 	return code
@@ -162,21 +109,7 @@ func fetchedGroup(resp *kmsg.OffsetFetchResponse) kmsg.OffsetFetchResponseGroup 
 // Committed makes one attempt to fetch a group's stable offsets. It returns those that came
 // without an error, and whether that is all of them.
 func (c *Client) Committed(group string, partitions []history.TopicPartition) (got catchup.Offsets, whole bool) {
-	asked := kmsg.NewOffsetFetchRequestGroup()
-	asked.Group = group
-	req := &kmsg.OffsetFetchRequest{Group: group, RequireStable: true}
-	for _, p := range partitions {
-		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != p.Topic {
-			req.Topics = append(req.Topics, kmsg.OffsetFetchRequestTopic{Topic: p.Topic})
-		}
-		t := &req.Topics[len(req.Topics)-1]
-		t.Partitions = append(t.Partitions, p.Partition)
-	}
-	for _, t := range req.Topics {
-		asked.Topics = append(asked.Topics, kmsg.OffsetFetchRequestGroupTopic{Topic: t.Topic, Partitions: t.Partitions})
-	}
-	req.Groups = append(req.Groups, asked)
-	answer, err := c.ToCoordinator(Group(group), req, 0)
+	answer, err := c.ToCoordinator(Group(group), single.OffsetFetch(group, true, partitions...), 0)
 	if err != nil {
 		return nil, false
 	}

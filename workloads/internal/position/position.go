@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/workloads/internal/catchup"
 	"soak/workloads/workload"
 )
@@ -16,23 +17,13 @@ import (
 // Committed fetches a group's stable offsets. It returns those that came without an error, and
 // whether that is all of them.
 func Committed(ctx context.Context, client kmsg.Requestor, group string, topics ...history.TopicInfo) (got catchup.Offsets, whole bool) {
-	asked := kmsg.NewOffsetFetchRequestGroup()
-	asked.Group = group
-	for _, t := range topics {
-		topic := kmsg.OffsetFetchRequestGroupTopic{Topic: t.Name}
-		for n := range t.Partitions { // unnamed partitions without an offset would be left out
-			topic.Partitions = append(topic.Partitions, n)
-		}
-		asked.Topics = append(asked.Topics, topic)
-	}
-	req := kmsg.NewPtrOffsetFetchRequest()
-	req.Groups, req.RequireStable = []kmsg.OffsetFetchRequestGroup{asked}, true
-	resp, err := req.RequestWith(ctx, client)
+	partitions := workload.Partitions(topics...) // unnamed ones without an offset would be left out
+	resp, err := single.OffsetFetch(group, true, partitions...).RequestWith(ctx, client)
 	if err != nil || len(resp.Groups) != 1 || resp.Groups[0].ErrorCode != 0 {
 		return nil, false
 	}
 	got = catchup.Fetched(resp.Groups[0])
-	return got, len(got) == len(workload.Partitions(topics...))
+	return got, len(got) == len(partitions)
 }
 
 // Ends returns the high watermarks, nil if some partition does not tell its own.

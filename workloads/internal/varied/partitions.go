@@ -1,13 +1,12 @@
 package varied
 
 import (
-	"encoding/binary"
-	"hash/crc32"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -45,42 +44,20 @@ func (c *Client) Locate(l *Leader) bool {
 // Plain is the sequence of a producer that is not idempotent.
 var Plain = protocol.Sequence{Producer: -1, Epoch: -1, First: -1}
 
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
-
 // Batch encodes one record for each key, with the key as its value, too.
 func Batch(s protocol.Sequence, millis int64, keys ...string) []byte {
-	b := kmsg.RecordBatch{
-		PartitionLeaderEpoch: -1, Magic: 2, LastOffsetDelta: int32(len(keys) - 1), NumRecords: int32(len(keys)),
-		FirstTimestamp: millis, MaxTimestamp: millis, ProducerID: s.Producer, ProducerEpoch: s.Epoch, FirstSequence: s.First,
+	b := single.Batch{By: history.ProducerEpoch{ID: s.Producer, Epoch: s.Epoch}, Sequence: s.First, Millis: millis}
+	for _, key := range keys {
+		b.Records = append(b.Records, kmsg.Record{Key: []byte(key), Value: []byte(key)})
 	}
-	for i, key := range keys {
-		b.Records = AppendRecord(b.Records, kmsg.Record{OffsetDelta: int32(i), Key: []byte(key), Value: []byte(key)})
-	}
-	return Seal(b, 0)
-}
-
-// AppendRecord sets a record's length, and appends it.
-func AppendRecord(dst []byte, r kmsg.Record) []byte {
-	r.Length = int32(len(r.AppendTo(nil)) - 1) // the length 0 has taken one byte
-	return r.AppendTo(dst)
-}
-
-// Seal encodes a batch with its length and checksum. It adds damage to the checksum.
-func Seal(b kmsg.RecordBatch, damage uint32) []byte {
-	const headerBehindLength, crcAt, covered = 49, 17, 21
-	b.Length = int32(headerBehindLength + len(b.Records))
-	raw := b.AppendTo(nil)
-	binary.BigEndian.PutUint32(raw[crcAt:], crc32.Checksum(raw[covered:], castagnoli)+damage)
-	return raw
+	return b.Encode()
 }
 
 // Produce sends a batch once, with acks=all. The error says that there is no response for the
 // partition. The server's timeout is short enough for the client to see it pass.
 func (c *Client) Produce(node int32, to history.TopicPartition, batch []byte) (kmsg.ProduceResponseTopicPartition, error) {
-	req := &kmsg.ProduceRequest{
-		Version: c.Version(kmsg.Produce, 3, 11), Acks: -1, TimeoutMillis: protocol.TimeoutMillis(c.Patience),
-		Topics: []kmsg.ProduceRequestTopic{{Topic: to.Topic, Partitions: []kmsg.ProduceRequestTopicPartition{{Partition: to.Partition, Records: batch}}}},
-	}
+	req := single.Produce(to, batch)
+	req.Version, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), protocol.TimeoutMillis(c.Patience)
 	resp, err := Send[kmsg.ProduceResponse](c, node, req, c.Patience)
 	if err == nil && (len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1) {
 		err = protocol.ErrNotAnswered

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -57,7 +58,7 @@ func (c *Client) Find(k *Coordinator) bool {
 	}
 	req := kmsg.NewPtrFindCoordinatorRequest()
 	if k.Transactional {
-		req.CoordinatorType = 1
+		req.CoordinatorType = single.OfTransaction
 	}
 	req.Version = c.Version(kmsg.FindCoordinator, int16(req.CoordinatorType), 4)
 	req.CoordinatorKey, req.CoordinatorKeys = k.Key, []string{k.Key + ".other", k.Key}
@@ -158,15 +159,12 @@ func (p *Producer) Add(topic string, partitions []int32) error {
 		Version: p.Version(kmsg.AddPartitionsToTxn, 0, 3), TransactionalID: p.Key, ProducerID: p.ID, ProducerEpoch: p.Epoch,
 		Topics: []kmsg.AddPartitionsToTxnRequestTopic{{Topic: topic, Partitions: partitions}},
 	}
-	return p.insist(req, func(resp kmsg.Response) (err error) {
+	return p.insist(req, func(resp kmsg.Response) error {
 		topics := resp.(*kmsg.AddPartitionsToTxnResponse).Topics
 		if len(topics) != 1 || len(topics[0].Partitions) != len(partitions) {
 			return protocol.ErrNotAnswered
 		}
-		for _, a := range topics[0].Partitions {
-			err = cmp.Or(err, Code(a.ErrorCode))
-		}
-		return err
+		return Code(single.Code(resp))
 	})
 }
 

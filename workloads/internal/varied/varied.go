@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/single"
 	"soak/workloads/gen"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
@@ -54,13 +55,8 @@ func (t *Team) Lane(name string, run func(*Client)) lane.Lane {
 	}}
 }
 
-// APIVersions is a request that Kafka accepts in any version.
-func APIVersions(version int16) *kmsg.ApiVersionsRequest {
-	return &kmsg.ApiVersionsRequest{Version: version, ClientSoftwareName: "soak", ClientSoftwareVersion: "1"}
-}
-
 func (c *Client) learnVersions() bool {
-	resp, err := c.Ask(c.AnyNode(), APIVersions(3), c.Hasty())
+	resp, err := c.Ask(c.AnyNode(), single.APIVersions(3), c.Hasty())
 	if r, ok := resp.(*kmsg.ApiVersionsResponse); err == nil && ok && r.ErrorCode == 0 && c.served == nil {
 		c.served = map[int16]*span{}
 		for _, k := range r.ApiKeys {

@@ -19,9 +19,8 @@ func (l *Line) observe(r *tap.Request) func(tap.Answer) {
 	if !attempt.Observed(r.Key) {
 		return nil
 	}
-	req := kmsg.RequestForKey(r.Key)
-	req.SetVersion(r.Version)
-	if !tap.Decode(req, r.Rest) {
+	req := tap.BodyOf(r)
+	if req == nil {
 		return nil // no broker reads it either
 	}
 	addr, invoke := r.Addr, l.site.env.Now()

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/workloads/gen"
 	"soak/workloads/internal/attempt"
 	"soak/workloads/internal/varied"
@@ -188,9 +189,7 @@ func (g *group) commit(asMember bool) {
 	if err == nil && len(a.Partitions) != len(t.Partitions) {
 		err = protocol.ErrNotAnswered
 	}
-	for _, p := range a.Partitions {
-		err = cmp.Or(err, varied.Code(p.ErrorCode))
-	}
+	err = cmp.Or(err, varied.Code(single.Code(resp)))
 	g.committed = k.end(g.failed(err, refusals...), saw, refusals...) || g.committed
 	if asMember && varied.Is(err, kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.GroupIDNotFound, kerr.FencedInstanceID) {
 		g.member = "" // a coordinator that has lost the member must get a commit that it can take
@@ -361,10 +360,7 @@ func (g *group) leave() {
 	req := g.leaveRequest()
 	k := g.begin(g.Node, req)
 	resp, err := varied.Send[kmsg.LeaveGroupResponse](g.Client, g.Node, req, g.Wait())
-	err = cmp.Or(err, varied.Code(resp.ErrorCode))
-	for _, m := range resp.Members {
-		err = cmp.Or(err, varied.Code(m.ErrorCode))
-	}
+	err = cmp.Or(err, varied.Code(single.Code(resp)))
 	g.changedMembers(k, err, nil, is(exists, history.AdminAny), is(state, ""), is(members, ""), is(assignment, ""))
 	g.member, g.committed = "", false
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
@@ -319,11 +320,11 @@ func (t *topic) describe(node int32) (calls []*call) {
 }
 
 func (t *topic) describeConfigs(node int32) []*call {
-	r := kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: t.name}
+	req := single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, t.name)
 	if t.Rand.OneIn(2) {
-		r.ConfigNames = configs
+		req.Resources[0].ConfigNames = configs
 	}
-	req := &kmsg.DescribeConfigsRequest{Version: t.Version(kmsg.DescribeConfigs, 0, 4), Resources: []kmsg.DescribeConfigsRequestResource{r}}
+	req.Version = t.Version(kmsg.DescribeConfigs, 0, 4)
 	k := t.begin(node, req)
 	resp, err := varied.Send[kmsg.DescribeConfigsResponse](t.Client, node, req, t.Wait())
 	a, err := one(resp.Resources, err, func(a kmsg.DescribeConfigsResponseResource) int16 { return a.ErrorCode })

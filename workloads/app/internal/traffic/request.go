@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
@@ -49,17 +48,15 @@ func (w *Watch) decode(raw *tap.Request) *Request {
 	if r.Request = history.Request(r.key.Name()); !slices.Contains(decoded, r.key) {
 		return r
 	}
-	body := r.key.Request()
-	if body.SetVersion(raw.Version); raw.Version > body.MaxVersion() || body.ReadFrom(skipTags(raw.Rest, body.IsFlexible())) != nil {
+	if r.body = tap.BodyOf(raw); r.body == nil {
 		r.Request = "unreadable " + r.Request // so that no fault aims at it
 		return r
 	}
-	r.body = body
 	commit := func(topic string, id [16]byte, partition int32, offset int64) {
 		at := history.TopicPartition{Topic: w.topic(topic, id), Partition: partition}
 		r.Offsets = append(r.Offsets, history.PartitionOffset{TopicPartition: at, Offset: offset})
 	}
-	switch b := body.(type) {
+	switch b := r.body.(type) {
 	case *kmsg.ProduceRequest:
 		r.Acks = b.Acks
 		for _, t := range b.Topics {
@@ -102,19 +99,6 @@ func (w *Watch) topic(name string, id [16]byte) string {
 		}
 	}
 	return name
-}
-
-// skipTags passes the tagged fields of a header.
-func skipTags(rest []byte, flexible bool) []byte {
-	if !flexible {
-		return rest
-	}
-	b := kbin.Reader{Src: rest}
-	for n := b.Uvarint(); n > 0 && b.Ok(); n-- {
-		b.Uvarint()
-		b.Span(int(b.Uvarint()))
-	}
-	return b.Src
 }
 
 // The layout of a record batch.

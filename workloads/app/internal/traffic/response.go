@@ -1,12 +1,11 @@
 package traffic
 
 import (
-	"cmp"
-
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/internal/tap"
 )
 
@@ -16,33 +15,14 @@ var Refusable = []history.Request{
 	history.RequestAddOffsets, history.RequestTxnOffsetCommit, history.RequestEndTxn,
 }
 
-// codeOf returns the first error code of a response to the request.
+// codeOf returns the first error code of a response to a write, a commit or a transaction's end.
 func (r *Request) codeOf(rest []byte) (code int16) {
 	resp := r.body.ResponseKind()
 	if !tap.Decode(resp, rest) {
 		return kerr.UnknownServerError.Code
 	}
-	switch resp := resp.(type) {
-	case *kmsg.ProduceResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				code = cmp.Or(code, p.ErrorCode)
-			}
-		}
-	case *kmsg.OffsetCommitResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				code = cmp.Or(code, p.ErrorCode)
-			}
-		}
-	case *kmsg.TxnOffsetCommitResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				code = cmp.Or(code, p.ErrorCode)
-			}
-		}
-	case *kmsg.EndTxnResponse:
-		code = resp.ErrorCode
+	if r.key == kmsg.Produce || r.key == kmsg.OffsetCommit || r.key == kmsg.TxnOffsetCommit || r.key == kmsg.EndTxn {
+		code = single.Code(resp)
 	}
 	return code
 }

@@ -10,7 +10,7 @@ import (
 
 	"soak/history"
 	"soak/internal/decompress"
-	"soak/workloads/internal/varied"
+	"soak/internal/single"
 )
 
 // Why a batch must be refused.
@@ -23,12 +23,7 @@ const (
 // idHeader holds a record's batch and index, since a tombstone has no value that could.
 const idHeader = "id"
 
-var (
-	decompressor = decompress.Franz{}
-	// Older versions of Produce and Fetch know these codecs. The error is for unknown ones.
-	snappy, _ = kgo.DefaultCompressor(kgo.SnappyCompression())
-	gzip, _   = kgo.DefaultCompressor(kgo.GzipCompression())
-)
+var decompressor = decompress.Franz{}
 
 // keyOf is empty for the key 0. That is a key, as an empty value is no tombstone.
 func keyOf(key int32) []byte {
@@ -49,39 +44,32 @@ func valueOf(batch uint32, index int32) []byte {
 
 // encode gives the same bytes for each attempt of a batch.
 func encode(w *history.KeyedWriteOp) []byte {
-	b := kmsg.RecordBatch{
-		PartitionLeaderEpoch: -1, Magic: 2, LastOffsetDelta: int32(len(w.Records) - 1), NumRecords: int32(len(w.Records)),
-		FirstTimestamp: w.Records[0].Time, ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1,
+	b := single.Batch{
+		By: w.Producer, Sequence: w.Sequence, Transactional: w.Txn != 0, Millis: w.Records[0].Time,
+		Compress: compress, Damaged: w.Invalid == damaged,
 	}
-	if w.Producer.ID >= 0 {
-		b.ProducerID, b.ProducerEpoch, b.FirstSequence = w.Producer.ID, w.Producer.Epoch, w.Sequence
+	for i := range w.Records {
+		b.Records = append(b.Records, record(w, int32(i)))
 	}
-	for i, r := range w.Records {
-		b.MaxTimestamp = max(b.MaxTimestamp, r.Time)
-		b.Records = appendRecord(b.Records, w, int32(i))
+	switch { // older versions of Produce and Fetch know only these codecs
+	case w.Invalid == tooLarge:
+	case w.Batch%64 == 0: // it takes a hundred times as long
+		b.Codec = decompress.Gzip
+	case w.Batch%4 == 0:
+		b.Codec = decompress.Snappy
 	}
-	const transactional = 0x10
-	if w.Txn != 0 {
-		b.Attributes |= transactional
-	}
-	if w.Batch%4 == 0 && w.Invalid != tooLarge {
-		compressor := snappy
-		if w.Batch%64 == 0 { // it takes a hundred times as long
-			compressor = gzip
-		}
-		packed, codec := compressor.Compress(new(bytes.Buffer), b.Records)
-		b.Records, b.Attributes = packed, b.Attributes|int16(codec)
-	}
-	if w.Invalid == damaged {
-		return varied.Seal(b, 1)
-	}
-	return varied.Seal(b, 0)
+	return b.Encode()
 }
 
-func appendRecord(dst []byte, w *history.KeyedWriteOp, index int32) []byte {
+func compress(codec int8, records []byte) []byte {
+	packed, _ := decompress.Undo(codec, records) // the error is for unknown codecs
+	return packed
+}
+
+func record(w *history.KeyedWriteOp, index int32) kmsg.Record {
 	written := w.Records[index]
 	r := kmsg.Record{
-		TimestampDelta64: written.Time - w.Records[0].Time, OffsetDelta: index, Key: keyOf(written.Key),
+		TimestampDelta64: written.Time - w.Records[0].Time, Key: keyOf(written.Key),
 		Headers: []kmsg.Header{{Key: idHeader, Value: idOf(w.Batch, index)}},
 	}
 	if !written.Tombstone {
@@ -93,7 +81,7 @@ func appendRecord(dst []byte, w *history.KeyedWriteOp, index int32) []byte {
 	case last && w.Invalid == tooLarge:
 		r.Value = make([]byte, largestBatch)
 	}
-	return varied.AppendRecord(dst, r)
+	return r
 }
 
 // seen describes a record of a response.

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/workloads/lane"
 )
 
@@ -15,10 +16,10 @@ import (
 
 // offsets asks which incarnation's offset the coordinator has, and then commits this one's.
 func (k *keeper) offsets() {
-	find := kmsg.NewPtrFindCoordinatorRequest()
-	find.Version, find.CoordinatorKey = 3, k.name
+	find := single.FindCoordinator(single.OfGroup, k.name)
+	find.Version = 3
 	resp, err := k.Ask(k.anyNode(), find, k.wait)
-	found, _ := resp.(*kmsg.FindCoordinatorResponse)
+	found := single.Coordinator(resp)
 	if err != nil || found.ErrorCode != 0 || !slices.Contains(k.Nodes, found.NodeID) {
 		return
 	}
@@ -30,9 +31,8 @@ func (k *keeper) offsets() {
 }
 
 func (k *keeper) fetchOffset(node int32) {
-	req := kmsg.NewPtrOffsetFetchRequest()
-	req.Version, req.Group = 7, k.name
-	req.Topics = []kmsg.OffsetFetchRequestTopic{{Topic: k.name, Partitions: []int32{0}}}
+	req := single.OffsetFetch(k.name, false, history.TopicPartition{Topic: k.name})
+	req.Version = 7
 	op := lane.Begin(k, k.who, node)
 	resp, err := k.Ask(node, req, k.wait)
 	got, _ := resp.(*kmsg.OffsetFetchResponse)

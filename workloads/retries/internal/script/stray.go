@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/workloads/internal/varied"
 	"soak/workloads/protocol"
 )
@@ -20,10 +21,8 @@ func stray(c *varied.Client, about history.TopicPartition) {
 		req.Version, req.Topics[0].Partitions[0].PartitionMaxBytes = c.Version(kmsg.Fetch, 10, 12), 1024
 		_, _ = c.Ask(node, req, c.Hasty())
 	case 2:
-		req := &kmsg.OffsetFetchRequest{
-			Version: c.Version(kmsg.OffsetFetch, 2, 7), Group: about.Topic,
-			Topics: []kmsg.OffsetFetchRequestTopic{{Topic: about.Topic, Partitions: []int32{about.Partition}}},
-		}
+		req := single.OffsetFetch(about.Topic, false, about)
+		req.Version = c.Version(kmsg.OffsetFetch, 2, 7)
 		_, _ = c.Ask(node, req, c.Hasty())
 	default:
 		newID(c)

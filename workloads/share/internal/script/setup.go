@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
@@ -122,16 +123,16 @@ func (c client) configured(node int32) error {
 		return nil
 	case err != nil:
 		return err
-	case settings.value(resetKey) != string(c.config.Reset) || settings.value(isolationKey) != readCommitted:
+	case settings.Value(resetKey) != string(c.config.Reset) || settings.Value(isolationKey) != readCommitted:
 		return errors.New("it shows the old ones")
 	}
-	limit := settings.value(limitKey)
+	limit := settings.Value(limitKey)
 	if limit == "" { // older releases have only the broker's setting
 		settings, err = c.describe(node, kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(node)), "group."+limitKey)
 		if err != nil && !varied.Is(err, kerr.ClusterAuthorizationFailed, kerr.PolicyViolation) {
 			return err
 		}
-		limit = settings.value("group." + limitKey)
+		limit = settings.Value("group." + limitKey)
 	}
 	n, _ := strconv.Atoi(limit) // without a number, it is unknown
 	c.limits = append(c.limits, max(n, 0))
@@ -146,20 +147,9 @@ func (g *group) attempts() int {
 	return slices.Min(g.limits)
 }
 
-type described []kmsg.DescribeConfigsResponseResourceConfig
-
-func (d described) value(name string) string {
-	for _, s := range d {
-		if s.Name == name && s.Value != nil {
-			return *s.Value
-		}
-	}
-	return ""
-}
-
-func (c client) describe(node int32, kind kmsg.ConfigResourceType, name string, keys ...string) (described, error) {
-	req := &kmsg.DescribeConfigsRequest{Version: c.Version(kmsg.DescribeConfigs, 1, 4)}
-	req.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kind, ResourceName: name, ConfigNames: keys}}
+func (c client) describe(node int32, kind kmsg.ConfigResourceType, name string, keys ...string) (single.Configs, error) {
+	req := single.DescribeConfigs(kind, keys, name)
+	req.Version = c.Version(kmsg.DescribeConfigs, 1, 4)
 	resp, err := varied.Send[kmsg.DescribeConfigsResponse](c.Client, node, req, c.Hasty())
 	if len(resp.Resources) != 1 {
 		return nil, cmp.Or(err, protocol.ErrNotAnswered)

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
@@ -16,9 +17,6 @@ import (
 
 // transactionTimeout is what the transactions ask for first.
 const transactionTimeout = 20 * time.Second
-
-// transactional is the attribute of a batch in a transaction.
-const transactional = 1 << 4
 
 func (g *group) batch(p *part, records int) *history.ShareWriteOp {
 	w := &history.ShareWriteOp{TopicPartition: p.TopicPartition, First: g.records + 1, Count: int32(records), Offset: -1}
@@ -34,17 +32,11 @@ func (c client) draw() *history.ShareWriteOp {
 
 // encode gives each record its number as its value.
 func encode(w *history.ShareWriteOp, s protocol.Sequence, millis int64) []byte {
-	b := kmsg.RecordBatch{
-		PartitionLeaderEpoch: -1, Magic: 2, LastOffsetDelta: w.Count - 1, NumRecords: w.Count,
-		FirstTimestamp: millis, MaxTimestamp: millis, ProducerID: s.Producer, ProducerEpoch: s.Epoch, FirstSequence: s.First,
-	}
-	if w.Txn != 0 {
-		b.Attributes = transactional
-	}
+	b := single.Batch{By: history.ProducerEpoch{ID: s.Producer, Epoch: s.Epoch}, Sequence: s.First, Transactional: w.Txn != 0, Millis: millis}
 	for i := range uint32(w.Count) {
-		b.Records = varied.AppendRecord(b.Records, kmsg.Record{OffsetDelta: int32(i), Value: strconv.AppendUint(nil, uint64(w.First+i), 10)})
+		b.Records = append(b.Records, kmsg.Record{Value: strconv.AppendUint(nil, uint64(w.First+i), 10)})
 	}
-	return varied.Seal(b, 0)
+	return b.Encode()
 }
 
 // write sends a batch once, and reports whether it was acknowledged. The transactional id is nil
@@ -57,12 +49,8 @@ func (c client) write(w *history.ShareWriteOp, id *string, s protocol.Sequence) 
 	op, wait := lane.Begin(c, c.Name, p.leader), c.Wait()
 	op.Tagged = history.Tag(w)
 	defer lane.End(c, op)
-	req := &kmsg.ProduceRequest{
-		Version: c.Version(kmsg.Produce, 3, 11), TransactionID: id, Acks: -1, TimeoutMillis: c.ServerTimeout(wait),
-		Topics: []kmsg.ProduceRequestTopic{{Topic: c.name, Partitions: []kmsg.ProduceRequestTopicPartition{
-			{Partition: w.Partition, Records: encode(w, s, op.Invoke/1e6)},
-		}}},
-	}
+	req := single.Produce(w.TopicPartition, encode(w, s, op.Invoke/1e6))
+	req.Version, req.TransactionID, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), id, c.ServerTimeout(wait)
 	c.expect(w, !w.Probe) // a member may finish them before the response is here
 	switch resp, err := varied.Send[kmsg.ProduceResponse](c.Client, op.Node, req, wait); {
 	case err != nil:

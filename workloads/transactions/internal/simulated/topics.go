@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/single"
 	"soak/workloads/internal/actor"
 	"soak/workloads/protocol"
 	"soak/workloads/transactions/internal/script"
@@ -43,8 +44,8 @@ func (c *cast) createTopic(t, like history.TopicInfo, own map[string]*string) bo
 }
 
 // describe asks for settings until a node tells them.
-func (c *cast) describe(kind kmsg.ConfigResourceType, name string) []kmsg.DescribeConfigsResponseResourceConfig {
-	req := &kmsg.DescribeConfigsRequest{Resources: []kmsg.DescribeConfigsRequestResource{{ResourceType: kind, ResourceName: name}}}
+func (c *cast) describe(kind kmsg.ConfigResourceType, name string) single.Configs {
+	req := single.DescribeConfigs(kind, nil, name)
 	for try := 0; ; try++ {
 		if answer, err := c.admin.ToAny(req); err == nil {
 			if told := answer.(*kmsg.DescribeConfigsResponse).Resources; len(told) == 1 && told[0].ErrorCode == 0 {
@@ -57,10 +58,7 @@ func (c *cast) describe(kind kmsg.ConfigResourceType, name string) []kmsg.Descri
 
 // learnAbortInterval asks about one broker: simulated ones are all alike.
 func (c *cast) learnAbortInterval() {
-	for _, setting := range c.describe(kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(c.env.Nodes[0]))) {
-		if setting.Name == script.AbortIntervalKey && setting.Value != nil {
-			ms, _ := strconv.Atoi(*setting.Value) // 0: not known
-			c.stable.interval = time.Duration(ms) * time.Millisecond
-		}
-	}
+	settings := c.describe(kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(c.env.Nodes[0])))
+	ms, _ := strconv.Atoi(settings.Value(script.AbortIntervalKey)) // 0: not known
+	c.stable.interval = time.Duration(ms) * time.Millisecond
 }
