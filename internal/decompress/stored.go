@@ -1,6 +1,7 @@
 package decompress
 
 import (
+	"bytes"
 	"encoding/binary"
 	"hash/crc32"
 	"math"
@@ -54,4 +55,10 @@ func Stored(codec int8, plain []byte) (out []byte) {
 		return out
 	}
 	return plain
+}
+
+// IsStored reports whether Stored has made the data.
+func IsStored(codec int8, data []byte) bool {
+	plain, err := Records(codec, data)
+	return err == nil && len(data) > len(plain) && bytes.Equal(data, Stored(codec, plain))
 }

@@ -36,6 +36,7 @@ func drawSimulated(r *gen.Rand, _ workload.Sketch) workload.Settings {
 		Every: gen.Pick(r, 300*time.Millisecond, 500*time.Millisecond), Segment: gen.Pick(r, time.Second, 3*time.Second),
 		Tombstones: gen.Pick(r, 100*time.Millisecond, time.Second, 6*time.Second, kept), Lag: gen.Pick(r, 0, 0, 0, 5*time.Second),
 		Transactions: !r.OneIn(3), Patience: gen.Pick(r, 2*time.Second, 7*time.Second, 15*time.Second),
+		Portable: true,
 	}
 }
 
@@ -64,6 +65,7 @@ func (s *settings) Fields(o *workload.Fields) {
 	o.Duration("patience", &s.Patience, 7*time.Second, time.Second, 30*time.Second)
 	o.Flag("all_epochs", &s.AllEpochs)
 	o.Flag("no_max_timestamp", &s.NoMaxTimestamp)
+	o.Flag("portable", &s.Portable)
 }
 
 func parsePolicy(word string) (script.Policy, error) {
@@ -104,8 +106,12 @@ func (s *settings) Smaller() []workload.Settings {
 // Lanes implements lane.Scripted.
 func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
 
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }
+// Actor implements workload.Acting. Real servers get what real compressors make.
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
+	c := *s
+	c.Portable = false
+	return live.Actor(env, &c)
+}
 
 // Avoid implements workload.Avoiding.
 func (s *settings) Avoid(t kafkabugs.Trigger) workload.Settings {

@@ -75,8 +75,12 @@ func Thinned(b []byte, h, to Header, keep func(Record) bool) ([]byte, error) {
 			to.MaxTimestamp = max(to.MaxTimestamp, r.Time)
 		}
 	})
-	if codec := h.Compression(); err == nil && codec != 0 {
-		records, err = decompress.Undo(int8(codec), records)
+	switch codec := int8(h.Compression()); {
+	case err != nil || codec == 0:
+	case decompress.IsStored(codec, b[HeaderSize:]): // so no library has a part in a simulated run
+		records = decompress.Stored(codec, records)
+	default:
+		records, err = decompress.Undo(codec, records)
 	}
 	if err != nil {
 		return nil, err

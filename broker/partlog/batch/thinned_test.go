@@ -7,6 +7,7 @@ import (
 
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
+	"soak/internal/decompress"
 )
 
 func TestReadableLeavesOutWhatHoldsNothing(t *testing.T) {
@@ -32,6 +33,24 @@ func TestReadableLeavesOutWhatHoldsNothing(t *testing.T) {
 	}
 	if got, end := batch.Readable(slices.Concat(thinned, gap), 2); len(got) != 0 || !bytes.Equal(end, gap) {
 		t.Errorf("%d bytes are readable, and the last batch has %d", len(got), len(end))
+	}
+}
+
+func TestThinningKeepsABatchStoredOrCompressed(t *testing.T) {
+	first := func(r batch.Record) bool { return r.Offset == 0 }
+	plain := batchtest.Keyed(1, 0, "a=0", "b=1")
+	h, _ := batch.Parse(plain)
+	left, _ := batch.Thinned(plain, h, h, first)
+	stored := func(codec int8, records []byte) ([]byte, error) { return decompress.Stored(codec, records), nil }
+	for codec := decompress.Gzip; codec <= decompress.Zstd; codec++ {
+		for name, pack := range map[string]func(int8, []byte) ([]byte, error){"stored": stored, "compressed": decompress.Undo} {
+			h.Attributes = int16(codec)
+			records, _ := pack(codec, plain[batch.HeaderSize:])
+			want, _ := pack(codec, left[batch.HeaderSize:])
+			if got, err := batch.Thinned(batch.Assemble(h, records), h, h, first); err != nil || !bytes.Equal(got[batch.HeaderSize:], want) {
+				t.Errorf("codec %d, %s: %x, %v; want the records %x", codec, name, got, err, want)
+			}
+		}
 	}
 }
 

@@ -43,10 +43,13 @@ func valueOf(batch uint32, index int32) []byte {
 }
 
 // encode gives the same bytes for each attempt of a batch.
-func encode(w *history.KeyedWriteOp) []byte {
+func encode(w *history.KeyedWriteOp, portable bool) []byte {
 	b := single.Batch{
 		By: w.Producer, Sequence: w.Sequence, Transactional: w.Txn != 0, Millis: w.Records[0].Time,
 		Compress: compress, Damaged: w.Invalid == damaged,
+	}
+	if portable {
+		b.Compress = decompress.Stored
 	}
 	for i := range w.Records {
 		b.Records = append(b.Records, record(w, int32(i)))

@@ -38,6 +38,9 @@ type Config struct {
 
 	AllEpochs      bool // the final read asks where each leader epoch ends
 	NoMaxTimestamp bool // nobody looks it up
+	// Portable batches are made without a compression library. Their sizes decide what a small
+	// fetch gets, so runs that were stored without it keep their hashes only without it.
+	Portable bool
 }
 
 const (

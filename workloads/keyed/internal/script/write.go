@@ -55,7 +55,7 @@ func (c *client) produce(node int32, id *string, batches []*history.KeyedWriteOp
 	for _, b := range batches {
 		attempt, op := *b, lane.Begin(c, c.Name, node)
 		attempt.LeaderEpoch, op.Tagged = c.leaders[b.Partition].epoch, history.Tag(&attempt)
-		req.Topics[0].Partitions = append(req.Topics[0].Partitions, kmsg.ProduceRequestTopicPartition{Partition: b.Partition, Records: encode(b)})
+		req.Topics[0].Partitions = append(req.Topics[0].Partitions, kmsg.ProduceRequestTopicPartition{Partition: b.Partition, Records: encode(b, c.config.Portable)})
 		ops = append(ops, op)
 		defer lane.End(c, op)
 	}
