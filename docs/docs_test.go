@@ -1,4 +1,3 @@
-// Package docs holds the manual; its test keeps links, pictures and the README's table of pages in order.
 package docs
 
 import (

@@ -10,7 +10,7 @@ import (
 // layers are the top-level folders. Each imports only itself and those before it.
 var layers = []string{
 	"history", "internal", "workloads", "broker", "chaos", "checkers", "results", "run", "campaign",
-	"soaktest", "cmd", "e2e", "examples", "tools",
+	"soaktest", "docs", "cmd", "e2e", "examples", "tools",
 }
 
 // A limit narrows what a part may import of the project. A name that ends in /… stands for a

@@ -9,7 +9,6 @@ import (
 
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
-	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/version"
 	"soak/run/launch"
@@ -115,23 +114,6 @@ func (e *env) explainScenario(plan *scenario.Scenario) error {
 		rows = append(rows, []string{"  " + d, can})
 	}
 	return e.table(rows)
-}
-
-func checkersCommand(e *env) *cobra.Command {
-	const about = "List the checkers. Those marked live judge while the run goes on, and end it with --fail-fast."
-	c := e.command("checkers [FLAGS]", "list the checkers", about, 0, 0, func(*pflag.FlagSet) (int, error) {
-		var entries []entry
-		for _, c := range checkers.List() {
-			live := ""
-			if c.Live {
-				live = "live"
-			}
-			entries = append(entries, entry{map[string]any{"id": c.ID, "what": c.What, "live": c.Live}, []string{c.ID, live, c.What}})
-		}
-		return e.list(entries)
-	})
-	e.jsonFlag(c, "print one JSON object a line")
-	return c
 }
 
 func bugsCommand(e *env) *cobra.Command {
