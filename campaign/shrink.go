@@ -11,6 +11,7 @@ import (
 	"soak/campaign/internal/excerpt"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/results/words"
 )
 
 // ShrinkOptions say what to shrink. The first of the plans that fails with the class is shrunk. An
@@ -66,7 +67,7 @@ func Shrink(o ShrinkOptions) (*Shrunk, error) {
 			continue
 		}
 		s.from = len(p.Faults)
-		s.o.Say("seed %d fails with %s under %d faults; shrinking for at most %s", o.Seed, o.Class, s.from, o.Time)
+		s.o.Say("seed %d fails with %s under %s; shrinking for at most %s", o.Seed, o.Class, words.Plural(int64(s.from), "fault"), o.Time)
 		minimal, err := s.all()
 		if err != nil {
 			return nil, err
@@ -193,7 +194,7 @@ func (s *shrinker) all() (minimal bool, err error) {
 				}
 			}
 			if s.best != at {
-				s.o.Say("%s: %d faults, %s, %d nodes, %d runs so far", p.name, len(s.best.Faults), s.best.Duration, s.best.Nodes, s.tries)
+				s.o.Say("%s: %s, %s, %d nodes, %d runs so far", p.name, words.Plural(int64(len(s.best.Faults)), "fault"), s.best.Duration, s.best.Nodes, s.tries)
 			}
 		}
 		if s.best != before {

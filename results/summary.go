@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/manual"
 	"soak/internal/shell"
 	"soak/results/again"
 	"soak/results/internal/serverlog"
@@ -74,6 +75,7 @@ func summarise(run *history.Run, rep *checkers.Report, facts *report.Facts, logg
 		}
 		for _, m := range v.Measures {
 			if m.Needed != 0 {
+				m.Name = manual.Terms(n.Run, m.Name)
 				s.Coverage = append(s.Coverage, m)
 			}
 		}

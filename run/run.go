@@ -77,7 +77,7 @@ func New(o Options) (*Run, error) {
 	if o.Plan.Controllers > 0 && o.Server == nil {
 		o.Plan = o.Plan.WithFaults(o.Plan.Faults)
 		o.Plan.Controllers = 0
-		o.Notes = append(slices.Clone(o.Notes), "controllers is left out: each node of the reference broker is one")
+		o.Notes = append(slices.Clone(o.Notes), "the field controllers is ignored: each node of the reference broker is also a controller")
 	}
 	if err := o.Plan.Simulable(); err != nil && o.Driver == Simulated {
 		return nil, err

@@ -29,7 +29,7 @@ const (
 )
 
 // ErrUnavailable is wrapped by errors that say that no usable engine is there.
-var ErrUnavailable = errors.New("no usable Docker engine")
+var ErrUnavailable = errors.New("no usable Docker daemon")
 
 // engine is a connection to a Docker engine.
 type engine struct {
@@ -99,7 +99,7 @@ func connect(ctx context.Context) (*engine, error) {
 		var a answer
 		defer func() {
 			if r := recover(); r != nil { // testcontainers panics where the engine falls silent in the middle of the search
-				a.err = fmt.Errorf("looking for the engine: %v", r)
+				a.err = fmt.Errorf("looking for the daemon: %v", r)
 			}
 			done <- a
 		}()
@@ -135,7 +135,7 @@ func tooOld(ctx context.Context, address string) error {
 	if err != nil || p.APIVersion == "" || !versions.LessThan(p.APIVersion, client.MinAPIVersion) {
 		return nil
 	}
-	return fmt.Errorf("the engine at %s is too old: it has API %s, and %s (API %s) is the oldest that works", address, p.APIVersion, oldest, client.MinAPIVersion)
+	return fmt.Errorf("the daemon at %s is too old: it has API %s, and %s (API %s) is the oldest that works", address, p.APIVersion, oldest, client.MinAPIVersion)
 }
 
 func find(ctx context.Context, named host) (*engine, error) {
@@ -170,7 +170,7 @@ func find(ctx context.Context, named host) (*engine, error) {
 func local(host string) error {
 	u, err := url.Parse(host)
 	if err != nil {
-		return fmt.Errorf("reading the engine's address %q: %w", host, err)
+		return fmt.Errorf("reading the daemon's address %q: %w", host, err)
 	}
 	switch u.Scheme {
 	case "unix", "npipe", "fd":
@@ -180,7 +180,7 @@ func local(host string) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("the engine at %s is not on this machine: its published ports cannot be dialled on loopback (use --driver process, or point DOCKER_HOST at a local engine)", host)
+	return fmt.Errorf("the daemon at %s is not on this machine: its published ports cannot be dialled on loopback (use --driver process, or point DOCKER_HOST at a local daemon)", host)
 }
 
 // configure sets what testcontainers reads from the environment, once a process, before it first does. A setting of the
@@ -202,7 +202,7 @@ func bounded(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, callTime, errSilent)
 }
 
-var errSilent = fmt.Errorf("the Docker engine has not answered within %v", callTime)
+var errSilent = fmt.Errorf("the Docker daemon has not responded within %v", callTime)
 
 // explain puts what a call's context knows into its error: that the engine fell silent, or is gone.
 func explain(ctx context.Context, err error) error {
@@ -212,7 +212,7 @@ func explain(ctx context.Context, err error) error {
 	case errors.Is(context.Cause(ctx), errSilent):
 		return errSilent
 	case client.IsErrConnectionFailed(err), strings.Contains(err.Error(), "connection refused"):
-		return fmt.Errorf("the Docker engine is gone: %w", err)
+		return fmt.Errorf("the Docker daemon is gone: %w", err)
 	}
 	return err
 }

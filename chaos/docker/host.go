@@ -107,7 +107,7 @@ func accepts(ctx context.Context, address string) error {
 // silentHost says that an engine which somebody named does not answer. Another one is never taken in its place: faults
 // would happen where nobody expects them.
 func (h host) silentHost(err error) error {
-	return fmt.Errorf("the engine at %s, which %s names, does not answer: %w", h.address, h.from, err)
+	return fmt.Errorf("the daemon at %s, which %s names, does not respond: %w", h.address, h.from, err)
 }
 
 // tell passes a context's engine on to testcontainers, which reads DOCKER_HOST and no contexts.

@@ -46,7 +46,7 @@ func (s *Scenario) Explain() []string {
 	}
 	p("")
 	p("phases")
-	p("  start: until every node answers")
+	p("  start: until every node responds")
 	p("  steady: %d election intervals without faults", s.Steady)
 	out = append(out, s.faultWords()...)
 	if s.Liveness.On() {

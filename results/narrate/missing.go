@@ -6,6 +6,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/manual"
 )
 
 // Gap is something that a run lacks for a verdict.
@@ -81,7 +82,7 @@ func (n Narrator) Advice(r *checkers.Report) []string {
 			case n.awaitsRestart(m):
 				add("restart every broker, one after the other, while Soak watches: a coordinator must move")
 			case remedies[m.Name] != "":
-				add(remedies[m.Name])
+				add(manual.Terms(n.Run, remedies[m.Name]))
 			default:
 				add("run for longer (--duration)")
 			}

@@ -119,7 +119,7 @@ func request(op *history.Operation) string {
 	}
 	answer := "ok"
 	if op.Outcome != history.OK {
-		answer = "no answer"
+		answer = "no response"
 	}
 	if a.Code != 0 {
 		answer = op.Error
@@ -130,7 +130,7 @@ func request(op *history.Operation) string {
 	case history.FateDropped:
 		answer = "dropped"
 	case history.FateAnswerDropped:
-		answer += ", but the answer was dropped"
+		answer += ", but the response was dropped"
 	}
 	return text + ": " + answer
 }

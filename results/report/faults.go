@@ -8,6 +8,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/manual"
 	"soak/results/narrate"
 	"soak/results/words"
 )
@@ -43,9 +44,9 @@ func withoutPartitions(f *history.Fault) *history.Fault {
 // says adds the partitions that a node led when the fault hit it: those that the reader is told of.
 func (c *collected) says(f *history.Fault, about concern) string {
 	if about.without {
-		return words.Fault(withoutPartitions(f))
+		return manual.Terms(c.Run, words.Fault(withoutPartitions(f)))
 	}
-	words := words.Fault(f)
+	words := manual.Terms(c.Run, words.Fault(f))
 	if aim := f.AimWords(); aim != "" {
 		return words + ", " + aim
 	}

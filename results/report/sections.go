@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"soak/checkers"
+	"soak/internal/manual"
 	"soak/results/internal/histogram"
 	"soak/results/words"
 )
@@ -42,6 +43,7 @@ func (c *collected) measures(needed bool) []measured {
 	for _, v := range c.verdicts() {
 		for _, m := range v.Measures {
 			if (m.Needed != 0) == needed {
+				m.Name = manual.Terms(c.Run, m.Name)
 				out = append(out, measured{m, v.Checker})
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/manual"
 	"soak/results/internal/lineage"
 	"soak/results/narrate"
 	"soak/results/words"
@@ -305,6 +306,6 @@ func (s *story) faultSteps(f *history.Fault) []step {
 		f = withoutPartitions(f)
 	}
 	end := begin
-	end.at, end.Text = f.Healed, fmt.Sprintf("fault %d ends: %s", f.ID, words.Fault(f))
+	end.at, end.Text = f.Healed, fmt.Sprintf("fault %d ends: %s", f.ID, manual.Terms(s.c.Run, words.Fault(f)))
 	return []step{begin, end}
 }

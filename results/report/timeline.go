@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/manual"
 	"soak/results/words"
 )
 
@@ -264,7 +265,7 @@ func faultLabels(f *history.Fault) []string {
 
 // faultTitle is a fault with its evidence, in text.
 func (c *collected) faultTitle(f *history.Fault) string {
-	says, evidence := words.Fault(f), 1
+	says, evidence := manual.Terms(c.Run, words.Fault(f)), 1
 	if len(c.faults) <= 200 {
 		says, evidence = c.says(f, concern{}), 6
 	}
@@ -368,7 +369,7 @@ func (t *timeline) raft() {
 	if len(list) == 0 {
 		return
 	}
-	y := t.lane("raft leader", "the raft leader of each term", 16)
+	y := t.lane("raft leader", manual.Terms(t.c.Run, "the raft leader of each term"), 16)
 	for _, s := range t.thin(list) {
 		t.box(s, y, 16, "", s.texts)
 	}

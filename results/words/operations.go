@@ -22,7 +22,7 @@ func Operation(op *history.Operation) (asked, answered string) {
 	case history.Failed:
 		answered = "failed: " + cmp.Or(op.Error, "no reason given")
 	case history.Unknown:
-		answered = "outcome unknown: " + cmp.Or(op.Error, "no answer")
+		answered = "outcome unknown: " + cmp.Or(op.Error, "no response")
 	}
 	if wire := Wire(op); wire != "" {
 		answered += " (on the wire: " + wire + ")"

@@ -38,14 +38,14 @@ func ChooseDriver(ctx context.Context, asked, image string, getenv func(string) 
 	case asked == "docker" && err == nil:
 		return asked, "as asked", nil
 	case err == nil:
-		return "docker", "an engine answers", nil
+		return "docker", "a Docker daemon responds", nil
 	case asked == "docker":
-		return "", "", &results.Problem{Msg: "--driver docker", Err: err, Hint: "start the engine, or use --driver process, which needs none"}
+		return "", "", &results.Problem{Msg: "--driver docker", Err: err, Hint: "start the daemon, or use --driver process, which needs none"}
 	case image != "":
-		return "", "", &results.Problem{Msg: "--image needs a Docker engine", Err: err, Hint: "start the engine, or leave out --image"}
+		return "", "", &results.Problem{Msg: "--image needs a Docker daemon", Err: err, Hint: "start the daemon, or leave out --image"}
 	case ciSet(getenv):
 		// A build that lost its engine must not go on testing less than it did before.
-		return "", "", &results.Problem{Msg: "CI is set, so --driver auto needs a Docker engine", Err: err, Hint: "start the engine, or use --driver process"}
+		return "", "", &results.Problem{Msg: "CI is set, so --driver auto needs a Docker daemon", Err: err, Hint: "start the daemon, or use --driver process"}
 	}
 	return "process", err.Error(), nil
 }

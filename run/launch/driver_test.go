@@ -22,15 +22,15 @@ func TestChooseDriver(t *testing.T) {
 		driver, why        string
 		problem, hint      string
 	}{
-		{name: "auto with an engine", asked: "auto", driver: "docker", why: "an engine answers"},
+		{name: "auto with an engine", asked: "auto", driver: "docker", why: "a Docker daemon responds"},
 		{name: "auto without", asked: "auto", engine: gone, driver: "process", why: "the engine does not answer"},
-		{name: "auto with an engine in CI", asked: "auto", env: ci, driver: "docker", why: "an engine answers"},
+		{name: "auto with an engine in CI", asked: "auto", env: ci, driver: "docker", why: "a Docker daemon responds"},
 		{name: "auto without in CI", asked: "auto", env: ci, engine: gone, problem: "CI is set", hint: "--driver process"},
 		{name: "CI=false is no CI", asked: "auto", env: notCI, engine: gone, driver: "process", why: "does not answer"},
 		{name: "docker without", asked: "docker", engine: gone, problem: "does not answer", hint: "--driver process"},
 		{name: "docker", asked: "docker", driver: "docker", why: "as asked"},
 		{name: "process in CI", asked: "process", env: ci, engine: gone, driver: "process", why: "as asked"},
-		{name: "an image without an engine", asked: "auto", image: "x", engine: gone, problem: "--image needs", hint: "engine"},
+		{name: "an image without an engine", asked: "auto", image: "x", engine: gone, problem: "--image needs", hint: "daemon"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if c.env == nil {

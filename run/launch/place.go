@@ -93,7 +93,7 @@ func (s *Setup) placeImage(ctx context.Context, p chaos.Profile, image string, h
 	}
 	if missing == nil {
 		s.Image = image
-		s.Driver, s.Why = "docker", cmp.Or(s.Why, "the engine has "+image)
+		s.Driver, s.Why = "docker", cmp.Or(s.Why, "the daemon has "+image)
 		return profiles.ForImage(s.Profile, s.Set)
 	}
 	if s.Driver == "docker" {
@@ -147,5 +147,5 @@ func imageHint(missing error, image string) string {
 	case errors.Is(missing, docker.ErrNotThere):
 		return "docker pull " + image
 	}
-	return "start the Docker engine"
+	return "start the Docker daemon"
 }

@@ -65,14 +65,14 @@ func TestWhereTheNodesOfAProfileRun(t *testing.T) {
 		home          string // that the server is started from
 		problem, hint string
 	}{
-		"the image is there":         {want: "docker", why: "the engine has apache/kafka:4.3.1", home: "/opt/kafka"},
-		"only a setting":             {set: map[string]string{"heap": "1g"}, want: "docker", why: "the engine has", home: "/opt/kafka"},
+		"the image is there":         {want: "docker", why: "the daemon has apache/kafka:4.3.1", home: "/opt/kafka"},
+		"only a setting":             {set: map[string]string{"heap": "1g"}, want: "docker", why: "the daemon has", home: "/opt/kafka"},
 		"a release":                  {set: map[string]string{"home": home}, want: "process", why: "--set home", home: home},
 		"a release and an image":     {image: "apache/kafka:4.3.1", set: map[string]string{"home": "/srv"}, want: "docker", why: "as asked", home: "/srv"},
 		"processes":                  {driver: "process", set: map[string]string{"home": home}, want: "process", why: "as asked", home: home},
 		"processes without anything": {driver: "process", problem: "needs a value for home", hint: "--set home="},
 		"another image":              {image: "mine:1", problem: "does not have the image mine:1", hint: "docker pull mine:1"},
-		"containers, no engine":      {driver: "docker", engine: silent, problem: "does not answer", hint: "start the Docker engine"},
+		"containers, no engine":      {driver: "docker", engine: silent, problem: "does not answer", hint: "start the Docker daemon"},
 		"nothing is there":           {engine: docker.ErrNotThere, problem: "nothing to start the nodes from", hint: "docker pull apache/kafka:4.3.1; or --release 4.4.0 fetches Kafka; --set home="},
 		"an unknown setting":         {set: map[string]string{"hoem": home}, problem: "nothing to set", hint: "home"},
 	} {

@@ -112,7 +112,7 @@ func (s *Setup) chooseForRelease(ctx context.Context, p chaos.Profile, has image
 	}
 	switch lack := cmp.Or(lacksJava(p, s.Set), lacksMaven(versions)); {
 	case noImage == nil:
-		s.Driver, s.Why = "docker", "the engine has "+image
+		s.Driver, s.Why = "docker", "the daemon has "+image
 	case lack == nil:
 		s.Driver, s.Why = "process", noImage.Error()
 	case slices.ContainsFunc(versions, beforeImages):
@@ -120,7 +120,7 @@ func (s *Setup) chooseForRelease(ctx context.Context, p chaos.Profile, has image
 	case errors.Is(noImage, docker.ErrNotThere):
 		s.Driver, s.Why = "docker", image+"; "+lack.Error()
 	default:
-		return &hinted.Problem{Msg: "nothing to start Kafka " + s.Release + " with", Err: errors.Join(lack, noImage), Hint: hinted.Hint(lack) + "; or start the Docker engine"}
+		return &hinted.Problem{Msg: "nothing to start Kafka " + s.Release + " with", Err: errors.Join(lack, noImage), Hint: hinted.Hint(lack) + "; or start the Docker daemon"}
 	}
 	return nil
 }
@@ -155,7 +155,7 @@ func (s *Setup) pull(ctx context.Context, version string, has imageCheck) error 
 	case missing == nil:
 		return nil
 	case !errors.Is(missing, docker.ErrNotThere):
-		return &hinted.Problem{Msg: "no containers for Kafka " + version, Err: missing, Hint: "start the Docker engine; or use " + processes}
+		return &hinted.Problem{Msg: "no containers for Kafka " + version, Err: missing, Hint: "start the Docker daemon; or use " + processes}
 	case beforeImages(version):
 		return problem("Kafka "+version+" has no official image: they begin with 3.7.0", "use "+processes)
 	}

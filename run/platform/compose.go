@@ -39,12 +39,12 @@ func (c *compose) Discover(ctx context.Context) (err error) {
 	defer cancel()
 	c.project, err = docker.FindProject(ctx, c.name)
 	if errors.Is(err, docker.ErrNoProject) {
-		return problem(err.Error(), "docker ps shows what runs; the engine is the one that the docker command uses")
+		return problem(err.Error(), "docker ps shows what runs; the daemon is the one that the docker command uses")
 	}
 	if err != nil {
 		return &results.Problem{Msg: "looking for the containers of " + c.name, Err: err, Hint: "soak doctor shows what this machine can do; --nodes FILE breaks brokers on other machines"}
 	}
-	c.logf("engine: %s", c.project.Engine)
+	c.logf("Docker daemon: %s", c.project.Engine)
 	return nil
 }
 

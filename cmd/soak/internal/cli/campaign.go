@@ -124,8 +124,9 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 		if f.Seeds > 0 {
 			of = fmt.Sprintf(" of %d", f.Seeds)
 		}
-		e.say("%s  %d%s seeds, %.1f/s, %s simulated, %d faults, %d coverage holes, %s failed in %s",
-			took.Round(time.Second), t.Seeds, of, float64(done)/took.Seconds(), long(t.Virtual), t.Faults, len(t.Holes()), show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(t.Broken())), "group"))
+		e.say("%s  %d%s seeds, %.1f/s, %s simulated, %s, %s, %s failed in %s",
+			took.Round(time.Second), t.Seeds, of, float64(done)/took.Seconds(), long(t.Virtual), show.Plural(int64(t.Faults), "fault"), show.Plural(int64(len(t.Holes())), "coverage hole"),
+			show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(t.Broken())), "group"))
 	}
 	began := time.Now()
 	t, err := simulate()

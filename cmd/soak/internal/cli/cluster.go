@@ -222,10 +222,7 @@ func (e *env) printUp(f *upFlags, i control.Info) error {
 	if f.background {
 		end = program + " cluster down ends it"
 	}
-	answer := show.Plural(int64(i.Nodes), "node") + " answer"
-	if i.Nodes == 1 {
-		answer += "s"
-	}
+	ready := show.Plural(int64(i.Nodes), "node") + " ready"
 	return e.print("cluster    %s, %s\nbootstrap  %s\ntry        kcat -b %s -L\n           %s cluster fault kill raft-leader\n           %s cluster status\nfolder     %s\n%s\n",
-		i.ID, answer, list, list, program, program, i.Home, end)
+		i.ID, ready, list, list, program, program, i.Home, end)
 }

@@ -96,16 +96,20 @@ func (e *env) clusterStatus(fs *pflag.FlagSet) (int, error) {
 }
 
 func (e *env) printStatus(s control.Status) {
-	leader := "no raft leader is known"
+	role := "raft leader"
+	if s.Profile != "" {
+		role = "active controller"
+	}
+	leader := "no " + role + " is known"
 	if s.Leader != 0 {
-		leader = fmt.Sprintf("n%d leads raft (term %d)", s.Leader, s.Term)
+		leader = fmt.Sprintf("n%d is the %s (term %d)", s.Leader, role, s.Term)
 	}
 	e.print("cluster %s on %s, up for %s, %s\nbootstrap %s\n\n", s.ID, s.Driver, time.Since(s.Started).Round(time.Second), leader, strings.Join(s.Bootstrap, ","))
 	rows := [][]string{{"NODE", "ADDRESS", "STATE", "CLIENTS", "ROLE"}}
 	for _, n := range s.State {
-		answers, role := "no answer", n.Role
+		answers, role := "no response", n.Role
 		if n.Answers {
-			answers = "answered"
+			answers = "responds"
 		}
 		if n.State == "down" {
 			role = ""

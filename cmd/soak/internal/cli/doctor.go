@@ -58,8 +58,8 @@ func diagnose(ctx context.Context) []finding {
 	found = append(found, kafkaFindings(ctx)...)
 	found = append(found, engineFindings(ctx)...)
 	for _, k := range []struct{ option, module, what, use string }{
-		{"CONFIG_NF_TABLES", "nf_tables", "nftables", "network partitions of containers, where the engine uses this kernel"},
-		{"CONFIG_NETFILTER_NETLINK_QUEUE", "nfnetlink_queue", "packet queues", "slow links of containers, where the engine uses this kernel"},
+		{"CONFIG_NF_TABLES", "nf_tables", "nftables", "network partitions of containers, where the daemon uses this kernel"},
+		{"CONFIG_NETFILTER_NETLINK_QUEUE", "nfnetlink_queue", "packet queues", "slow links of containers, where the daemon uses this kernel"},
 	} {
 		found = append(found, finding{What: k.what, State: "info", Value: kernelOption(k.option, k.module) + "; for " + k.use})
 	}
@@ -123,7 +123,7 @@ func faultsCommand(e *env) *cobra.Command {
 			why, known := byDriver[d][kind]
 			switch {
 			case byDriver[d] == nil:
-				return "no engine here"
+				return "no daemon here"
 			case !known:
 				return "no"
 			case why != "":

@@ -22,9 +22,9 @@ func noImage(err error, named string) *exitcode.Error {
 		f.Hint = fmt.Sprintf("the release archive soak-%s-%s-%s.tar.gz holds %s: keep it beside soak; or run in the source tree with Go installed, or with --driver process",
 			version.Version, runtime.GOOS, runtime.GOARCH, docker.ShippedBroker(none.Arch))
 	case errors.Is(err, docker.ErrImage):
-		f.Hint = "soak doctor shows what the engine can do; --driver process needs no image"
+		f.Hint = "soak doctor shows what the daemon can do; --driver process needs no image"
 	case named != "" && errdefs.IsNotFound(err):
-		f.Hint = "--image must name one that the engine has; --driver process needs none"
+		f.Hint = "--image must name one that the daemon has; --driver process needs none"
 	default:
 		return nil
 	}

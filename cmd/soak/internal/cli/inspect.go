@@ -66,7 +66,7 @@ func (e *env) inspect(b *bootstrapFlags, moves string) (int, error) {
 	}
 	report, err := inspect.Look(ctx, cluster)
 	if err != nil {
-		return 0, exitcode.Wrap(exitUsage, "the cluster does not answer", err, "check that its brokers run, and that you may list topics")
+		return 0, exitcode.Wrap(exitUsage, "the cluster does not respond", err, "check that its brokers run, and that you may list topics")
 	}
 	if moves != "" {
 		if err := writeMoves(moves, report.Moves, say); err != nil {

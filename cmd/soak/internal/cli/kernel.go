@@ -14,7 +14,7 @@ import (
 // privileges: the module is loaded, or the kernel's build says so.
 func kernelOption(option, module string) string {
 	if runtime.GOOS != "linux" {
-		return "in the engine's virtual machine, not checked" // whose kernel containers run on
+		return "in the daemon's virtual machine, not checked" // whose kernel containers run on
 	}
 	if _, err := os.Stat("/sys/module/" + module); err == nil {
 		return "yes"

@@ -23,7 +23,7 @@ var attachedPhases = map[string]string{
 func attachedLine(s runloop.Status, m history.Metric, violations int) string {
 	parts := []string{cmp.Or(attachedPhases[s.Phase], s.Phase)}
 	if s.Phase == runloop.PhaseSteady || s.Phase == runloop.PhaseRecover {
-		state := "all brokers answer"
+		state := "all brokers respond"
 		if len(s.Active) > 0 {
 			var words []string
 			for i := range s.Active {

@@ -166,7 +166,7 @@ func (b *board) latency(n int) string {
 		return "latency  not measured in virtual time"
 	}
 	if m.LatencyMax == 0 {
-		return text + "  nothing was answered"
+		return text + "  no responses"
 	}
 	return text + fmt.Sprintf("  p50 %s, p99 %s, max %s", millis(m.LatencyP50), millis(m.LatencyP99), millis(m.LatencyMax))
 }
