@@ -125,6 +125,12 @@ config:
     - ["group.consumer.*session.timeout.ms", "group.consumer.*heartbeat.interval.ms"]
     - ["group.share.*session.timeout.ms", "group.share.*heartbeat.interval.ms"]
     - ["group.share.*record.lock.duration.ms"]
+    # These stand alone. They are listed because Kafka 3 lacks them, which is then no difference.
+    - [share.coordinator.state.topic.replication.factor]
+    - [share.coordinator.state.topic.min.isr]
+    - [share.coordinator.state.topic.num.partitions]
+    - [share.coordinator.state.topic.prune.interval.ms]
+    - [share.coordinator.snapshot.update.records.per.snapshot]
   # What the seed draws if the scenario says draw: [thresholds]. "" leaves a setting alone. Each value
   # suits every release: segments must have 1 MiB from 4.0 on, so they roll by age.
   # Indexes keep their size: a full one breaks Kafka (the scenario full-index), and would hide all else.

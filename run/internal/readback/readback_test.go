@@ -8,10 +8,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
+	"soak/chaos/profiles"
 	"soak/history"
 )
 
@@ -157,5 +159,19 @@ func TestLinkedKeysOfTheProfileMayBeUnknown(t *testing.T) {
 	e.Written = map[string]string{linked: "3000"}
 	if got := e.Compare(answers(t, e.Given, "3.3.1")); len(got) != 2 || got[1].Key != linked {
 		t.Errorf("of the user: %v", got)
+	}
+}
+
+func TestNoRunOnKafka3SaysThatTheProfilesNewerSettingsAreUnknown(t *testing.T) {
+	p, err := profiles.Read("kafka", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e := Expected{Names: p.Settings, KRaft: true, Given: profiles.Given(p, time.Second)}
+	maps.DeleteFunc(e.Given, func(key, _ string) bool {
+		return !strings.Contains(key, "share.") && !strings.HasPrefix(key, "group.consumer.")
+	})
+	if got := e.Compare(answers(t, e.Given, "3.3.1")); len(got) > 0 || len(e.Given) < 10 {
+		t.Errorf("of %d settings: %v", len(e.Given), got)
 	}
 }
