@@ -14,7 +14,9 @@ const (
 	fewestAttempts = 2
 )
 
-// limit is how many attempts surely let a broker give a record up.
+const limitSetting = "group.share.delivery.count.limit"
+
+// limit is how many attempts let a broker give a record up.
 func (c *checker) limit() int { return cmp.Or(c.setup.Attempts, usualAttempts) }
 
 // hiddenLimit finds grounds that so many attempts were all, although they are below limit.
@@ -22,7 +24,7 @@ func (c *checker) hiddenLimit(p *partition, attempts int) []judge.Grounds {
 	if c.setup.Attempts > 0 || attempts < fewestAttempts {
 		return nil
 	}
-	why := fmt.Sprintf("the brokers' group.share.delivery.count.limit is unknown, and may be below %d: allow DescribeConfigs on the cluster", usualAttempts)
+	why := fmt.Sprintf("the brokers' %s is unknown, and may be below %d: allow DescribeConfigs on the cluster", limitSetting, usualAttempts)
 	return []judge.Grounds{{Excuse: judge.ExcuseUnknownLimit, Place: p.String(), Why: why}}
 }
 

@@ -77,6 +77,10 @@ func (c *deliveries) Finish() judge.Verdict {
 	if c.setup.Idle && c.ofIdle == 0 {
 		c.undecided = append(c.undecided, "no empty partition was polled without a fault, and then written to")
 	}
+	if c.setup.Attempts == 0 && c.exhausted > 0 {
+		c.undecided = append(c.undecided, fmt.Sprintf("%s did not return after %d attempts or more, and the brokers' %s is unknown: allow DescribeConfigs on the cluster",
+			judge.Plural(c.exhausted, "record"), usualAttempts, limitSetting))
+	}
 	holds := fmt.Sprintf("the share group got all of %s; %d used up their attempts", judge.Plural(c.checked, "record"), c.exhausted)
 	return c.verdict(c.checked, "records", holds, append(c.undecided, unless(c.checked, "no record was due to the share group")...))
 }

@@ -162,7 +162,7 @@ func TestDelivery(t *testing.T) {
 		{"a failed fetch accounts for it", then(func(s *story) { s.write(1); s.tries(1); s.fetch(1, 0).Outcome = history.Failed; s.fetch(1, 3, 0) }), judge.Holds, "1 used up", ""},
 		{"one attempt of an unknown limit", hidden(1), judge.Violated, "after attempt 1", dropped},
 		{"two of them", hidden(2), judge.Inconclusive, "limit is unknown", ""},
-		{"five of them", hidden(5), judge.Holds, "1 used up", ""},
+		{"five of them", hidden(5), judge.Inconclusive, "limit is unknown", ""},
 		{"an accept timed out", acceptance(history.Unknown), judge.Holds, "", ""},
 		{"an accept was refused", acceptance(history.Failed), judge.Violated, "", dropped},
 

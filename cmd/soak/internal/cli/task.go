@@ -189,6 +189,9 @@ func (t *task) afterTrouble(f *results.Folder) string {
 	if t.driver == attached.Driver {
 		return t.target().CleanCommand() + " removes what is left in the cluster"
 	}
+	if t.driver == run.Simulated {
+		return "the nodes' events are in " + f.Path()
+	}
 	return "the nodes' logs are in " + f.Logs() + "; soak doctor shows what this machine can do"
 }
 

@@ -129,7 +129,7 @@ func (c client) configured(node int32) error {
 	limit := settings.Value(limitKey)
 	if limit == "" { // older releases have only the broker's setting
 		settings, err = c.describe(node, kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(node)), "group."+limitKey)
-		if err != nil && !varied.Is(err, kerr.ClusterAuthorizationFailed, kerr.PolicyViolation) {
+		if err != nil && !varied.Is(err, kerr.ClusterAuthorizationFailed, kerr.PolicyViolation, kerr.InvalidRequest) {
 			return err
 		}
 		limit = settings.Value("group." + limitKey)
