@@ -289,6 +289,10 @@ func (l *Loop) keepFor(st *step) {
 	}
 	since := l.faults.lastOver
 	for _, other := range l.faults.open() {
+		if other.state == healing && moves(other.plan.Kind) && !l.c.Simulated {
+			st.released = true // replicas may be on their way back to the node that it holds
+			return
+		}
 		since = max(since, other.fault.Effective, other.aim.came)
 		if other.state == injecting || other.state == healing {
 			since = l.now

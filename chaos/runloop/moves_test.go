@@ -75,3 +75,22 @@ func TestTheEndFollowsReplicasThatMoved(t *testing.T) {
 		}
 	}
 }
+
+// Replicas cannot return to a paused node, so each fault would wait for the other.
+func TestAKeptFaultEndsWhenMovedReplicasMustReturn(t *testing.T) {
+	f := newFake(t, short(t, `
+  - {kind: reassign, target: n1, at: 4s, for: 6s}
+  - {kind: pause, target: n3, at: 5s, for: 2s, until: leader_returned, brief: true, overlap: true}
+`), 1)
+	f.healErr = func(id int) error {
+		if id == 1 && f.hit[3] {
+			return errInjected
+		}
+		return nil
+	}
+	f.run(30 * time.Minute)
+	move, pause := byKind(t, f.faults, chaos.Reassign), byKind(t, f.faults, chaos.Pause)
+	if late := time.Duration(pause.HealAsked - move.HealAsked); move.Healed == 0 || late < 0 || late > time.Second {
+		t.Errorf("the pause ends %v after the move is to end: %+v", late, move)
+	}
+}
