@@ -24,7 +24,7 @@ type Options struct {
 	Command []string // that asked for the run
 	Notes   []string
 	Packed  bool // records are compressed, and logs leave out what these hold
-	Lean    bool // so it is for the events and traffic of a simulation; operations stay plain
+	Lean    bool // a simulation compresses only events and traffic, and omits logs that repeat them
 	Steered bool // a Session says what to break and when to end
 
 	// Server is what the nodes run, and how it is called in the run's description; nil: the

@@ -43,7 +43,7 @@ func (t *task) packed() bool {
 	return t.flags.records == recordsPacked || t.flags.records == recordsAuto && t.expected() >= packedFrom
 }
 
-// lean reports whether that goes for the events and the traffic at least.
+// lean reports whether a simulation is long enough to compress its events and traffic.
 func (t *task) lean() bool {
 	return t.flags.records == recordsAuto && t.driver == run.Simulated && t.expected() >= leanFrom
 }
