@@ -178,6 +178,10 @@ func readFile(dir, name string, line func([]byte) error, n *Notes) error {
 		return fmt.Errorf("reading the run's history: %w", err)
 	}
 	defer file.Close()
+	info, err := file.Stat()
+	if err != nil {
+		return fmt.Errorf("reading the run's history: %w", err)
+	}
 	var r io.Reader = file
 	if compressed {
 		z, err := zstd.NewReader(file, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(256<<20))
@@ -187,8 +191,8 @@ func readFile(dir, name string, line func([]byte) error, n *Notes) error {
 		defer z.Close()
 		r = z
 	}
-	cut, err := readLines(r, name, line)
-	if st, serr := file.Stat(); compressed && serr == nil && st.Size() == 0 {
+	cut, err := readLines(capped(r, name, info.Size()), name, line)
+	if compressed && info.Size() == 0 {
 		cut = true // not even the beginning of its form was written
 	}
 	if cut {

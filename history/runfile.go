@@ -65,7 +65,7 @@ func WriteFileAtomic(path string, data []byte) (err error) {
 // ReadRun reads run.json of dir. A missing file wraps fs.ErrNotExist, one that is no run's ErrNotARun, one of
 // a newer format ErrNewerFormat.
 func ReadRun(dir string) (*Run, error) {
-	data, err := os.ReadFile(filepath.Join(dir, RunFile))
+	data, err := readRunFile(filepath.Join(dir, RunFile))
 	if err != nil {
 		return nil, fmt.Errorf("reading the run's description: %w", err)
 	}
