@@ -82,18 +82,25 @@ func (e *env) importGate(name string, limit int64) (*gate.Stored, error) {
 	return gate.Import(e.out, &z.Reader, limit)
 }
 
-// importRun makes the run the latest, as the next command is about it.
+// importRun leaves latest where it is. The manifest may come with an error.
 func (e *env) importRun(name string, limit int64) (*results.Folder, *results.Manifest, error) {
 	file, err := openExport(name)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer file.Close()
-	f, m, err := results.Import(e.out, file, limit)
-	if err != nil {
-		return nil, m, err
+	return results.Import(e.out, file, limit)
+}
+
+// latestIfNewer moves latest to an imported run, unless a script may still mean its own run by that
+// word: it would compare an imported baseline with itself.
+func (e *env) latestIfNewer(f *results.Folder) error {
+	if latest, err := results.Open(e.out, results.Latest); err == nil && !f.Began().After(latest.Began()) {
+		e.say("latest stays at %s, because the imported run is not newer", latest.Path())
+		return nil
 	}
-	return f, m, f.MakeLatest()
+	e.say("latest is now the imported run")
+	return f.MakeLatest()
 }
 
 // newFile makes a file that a flag names. One that is there may be of use to somebody.
@@ -142,7 +149,7 @@ const importLimit = 32 << 30
 func importCommand(e *env) *cobra.Command {
 	limit := int64(0)
 	c := e.command("import FILE [FLAGS]", "unpack an exported run or gate",
-		"Unpack an exported run or gate into the folder of stored runs; a run becomes latest. Names, sizes and hashes are checked; a run that is there already is refused.\n"+
+		"Unpack an exported run or gate into the folder of stored runs; a run becomes latest if it is newer. Names, sizes and hashes are checked; a run that is there already is refused.\n"+
 			"FILE may be a zip file around a run's export, as GitHub hands it out.", 1, 1, func(fs *pflag.FlagSet) (int, error) {
 			if g, err := e.importGate(fs.Arg(0), limit); err == nil {
 				e.print("%s: %s\n", g.Dir, e.style().Text(describedGate(g)))
@@ -152,6 +159,9 @@ func importCommand(e *env) *cobra.Command {
 			}
 			f, m, err := e.importRun(fs.Arg(0), limit)
 			if err != nil {
+				return 0, err
+			}
+			if err := e.latestIfNewer(f); err != nil {
 				return 0, err
 			}
 			e.print("%s: %s\n", f.Path(), e.style().Text(described(m)))

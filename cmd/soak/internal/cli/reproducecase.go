@@ -94,6 +94,7 @@ func (e *env) openOrImport(ref string) (*results.Folder, error) {
 	f, m, err := e.importRun(ref, importLimit)
 	if err == nil {
 		e.say("imported as %s", f.Path())
+		err = f.MakeLatest()
 	} else if m != nil && m.Run != "" {
 		stored, _ := results.List(e.out) // the import's error stands
 		if i := slices.IndexFunc(stored, func(x results.Entry) bool { return x.Run == m.Run }); i >= 0 {
