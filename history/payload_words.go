@@ -110,7 +110,7 @@ func (m *MetaOp) Describe(*Operation) (asked, answered string) {
 		answered = fmt.Sprintf("%q", m.Value)
 	}
 	switch m.Code {
-	case 3:
+	case 3, 100:
 		answered = "there is no such topic"
 	case 36:
 		answered = "the topic exists already"

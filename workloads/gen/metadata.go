@@ -200,6 +200,7 @@ const (
 	codeNone          = 0
 	codeUnknownTopic  = 3
 	codeAlreadyExists = 36
+	codeUnknownID     = 100
 )
 
 func metadataName(client int) string { return fmt.Sprintf("%s-%d", MetadataClient, client+1) }
@@ -237,7 +238,7 @@ func (m *Metadata) Done(_ int64, op *history.Operation) {
 		return
 	}
 	switch code := op.Meta.Code; {
-	case code == codeUnknownTopic:
+	case code == codeUnknownTopic, code == codeUnknownID:
 		name.exists = false
 	case code == codeAlreadyExists:
 		name.exists = true

@@ -67,8 +67,12 @@ func MetaAnswer(op *history.Operation, resp kmsg.Response) {
 		return
 	}
 	outcome := AdminOutcome(m.Code)
-	if m.Kind == history.MetaDescribe || m.Kind == history.MetaRead {
+	switch {
+	case m.Kind == history.MetaDescribe || m.Kind == history.MetaRead:
 		outcome = ReadOutcome(m.Code)
+	case m.Kind == history.MetaDelete && m.Code == codeUnknownTopicID:
+		// Kafka looks the name up, and then deletes the id. Another deletion came in between.
+		outcome = history.OK
 	}
 	Settle(op, outcome, nil)
 	if outcome != history.OK {

@@ -34,6 +34,7 @@ const (
 	CodeFencedLeaderEpoch    int16 = 74
 	CodeUnknownLeaderEpoch   int16 = 75
 	CodeThrottlingQuotaAdmin int16 = 89
+	codeUnknownTopicID       int16 = 100
 )
 
 // ErrNotAnswered: an answer came and holds nothing about the topic, partition or resource that was asked about.

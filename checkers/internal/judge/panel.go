@@ -60,6 +60,7 @@ func (p *Panel) Event(e *history.Event) {
 // Operation shows every checker an operation. They may keep the pointer.
 func (p *Panel) Operation(op *history.Operation) {
 	p.fed++
+	op = withKnownOutcome(op)
 	p.in.Operation(op)
 	p.each(func(c Checker) { c.Operation(op) })
 }

@@ -62,7 +62,7 @@ func (m metaCall) words() string {
 
 // absent reports whether an answer says that the topic does not exist.
 func absent(m *history.MetaOp) bool {
-	return m.Code == codeUnknownTopic || m.Kind == history.MetaDescribe && !m.Exists
+	return m.Code == codeUnknownTopic || judge.IDIsGone(m) || m.Kind == history.MetaDescribe && !m.Exists
 }
 
 // explainable returns the operations that an order must explain. It leaves out failed ones, which
@@ -99,7 +99,7 @@ func tells(m *history.MetaOp) bool {
 	case history.MetaCreate:
 		return m.Code == codeNone || m.Code == codeAlreadyExists
 	case history.MetaDelete, history.MetaWrite, history.MetaDescribe, history.MetaRead:
-		return m.Code == codeNone || m.Code == codeUnknownTopic
+		return m.Code == codeNone || m.Code == codeUnknownTopic || judge.IDIsGone(m)
 	}
 	return false
 }
