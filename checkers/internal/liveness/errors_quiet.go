@@ -265,13 +265,17 @@ func (c *errorsQuiet) calmFor(kind string) (calm []judge.Window, cold judge.Wind
 func (c *errorsQuiet) Finish() judge.Verdict {
 	c.judgeDoubts()
 	var judged, worst int64
+	var kinds []judge.Measure // one with too few operations is missing
 	stalls := c.StallWindows()
 	for _, kind := range slices.Sorted(maps.Keys(c.of)) {
 		if all, failed := c.judgeShare(kind, stalls); all >= quietAttempts && kind != consumerFetches {
 			judged += all
 			worst = max(worst, failed*100/all)
+			kinds = append(kinds, judge.Measure{Name: "judged: " + kind, Seen: all})
 		}
 	}
-	return c.QuietVerdict(judged, fmt.Sprintf("of %s in fault-free time, at most %d %% of a kind failed", judge.Plural(judged, "operation"), worst),
+	v := c.QuietVerdict(judged, fmt.Sprintf("of %s in fault-free time, at most %d %% of a kind failed", judge.Plural(judged, "operation"), worst),
 		fmt.Sprintf("no kind of operation was seen %d times in fault-free time", quietAttempts))
+	v.Measures = append(v.Measures, kinds...)
+	return v
 }
