@@ -164,7 +164,7 @@ coverage: ## which statements of the broker 20 seeds of mixed and a campaign rea
 mutants: ## N random changes to conditions of the broker, and which of them a campaign of 200 seeds finds (half an hour; N=30, DRAW=1)
 	go run ./e2e/mutants -n $(or $(N),30) -draw $(or $(DRAW),1)
 
-bench: build ## whole clusters, the runner, Apache Kafka as a peer, the simulator, the ratios to the last release, then judging and the hot paths (PARTS=clusters,runner,kafka,sim,release picks; DRIVERS=process; FLAGS="-rows cpu,size", or -h)
+bench: build ## whole clusters, the runner, Apache Kafka as a peer, the simulator, the ratios to the last release, then judging and the hot paths (PARTS=clusters,runner,kafka,sim,release picks; DRIVERS=process; FLAGS="-rows cpu,seeds", or -h)
 	cd e2e/bench && go run . -soak $(abspath $(SOAK)) -drivers $(or $(DRIVERS),process$(comma)docker) $(if $(PARTS),-parts $(PARTS)) $(FLAGS)
 	$(if $(PARTS),,e2e/bench/judging.sh)
 	$(if $(PARTS),,go test -run '^$$' -bench . -benchmem ./...)

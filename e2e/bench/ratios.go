@@ -40,19 +40,18 @@ type ratio struct {
 
 var (
 	cpuRow   = ratio{"cpu", "soak run quick --driver sim: processor time", "s", false}
-	sizeRow  = ratio{"size", "soak run quick --driver sim: its folder", "MB", false}
 	seedsRow = ratio{"seeds", "soak campaign", "seeds/s", true}
 	realRow  = ratio{"real", "soak campaign --profile black-box", "judged runs/h", true}
 	testsRow = ratio{"tests", "go test -count=1 ./..., compiled already", "s", false}
 
-	ratios = []ratio{cpuRow, sizeRow, seedsRow, realRow, testsRow}
+	ratios = []ratio{cpuRow, seedsRow, realRow, testsRow}
 )
 
 func pickRatios(list string) (picked []ratio, err error) {
 	for name := range strings.SplitSeq(list, ",") {
 		at := slices.IndexFunc(ratios, func(r ratio) bool { return r.name == name })
 		if at < 0 {
-			return nil, fmt.Errorf("there is no row %q: want cpu, size, seeds, real or tests", name)
+			return nil, fmt.Errorf("there is no row %q: want cpu, seeds, real or tests", name)
 		}
 		picked = append(picked, ratios[at])
 	}

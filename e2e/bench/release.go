@@ -28,7 +28,7 @@ type releaseOptions struct {
 
 func (o *releaseOptions) addFlags() {
 	o.rows = ratios
-	flag.Func("rows", "release: some of cpu,size,seeds,real,tests (default all)", func(list string) (err error) {
+	flag.Func("rows", "release: some of cpu,seeds,real,tests (default all)", func(list string) (err error) {
 		o.rows, err = pickRatios(list)
 		return err
 	})
@@ -70,7 +70,7 @@ func againstRelease(ctx context.Context, o options) error {
 		wanted  bool
 		measure func(context.Context) error
 	}{
-		{o.release.wants(cpuRow, sizeRow), p.quick}, {o.release.wants(seedsRow), p.simulated},
+		{o.release.wants(cpuRow), p.quick}, {o.release.wants(seedsRow), p.simulated},
 		{o.release.wants(realRow), p.real}, {o.release.wants(testsRow), p.tests},
 	} {
 		if m.wanted && ctx.Err() == nil {
@@ -89,7 +89,7 @@ func newPair(ctx context.Context, o options, release, dir string) (*pair, error)
 	ours := simulator{soak: o.soak, source: strings.TrimSpace(root), dir: dir, table: &table{of: "this build"}}
 	theirs := simulator{soak: o.release.soak, source: o.release.source, dir: dir, table: &table{of: release}}
 	var steps []*exec.Cmd
-	builds := theirs.soak == "" && o.release.wants(cpuRow, sizeRow, seedsRow, realRow)
+	builds := theirs.soak == "" && o.release.wants(cpuRow, seedsRow, realRow)
 	if theirs.source == "" && (builds || o.release.wants(testsRow)) {
 		theirs.source = filepath.Join(dir, "src") // a clone, because some tests ask git
 		steps = append(steps, exec.CommandContext(ctx, "git", "clone", "--quiet", "--shared", "--no-checkout", ours.source, theirs.source),
@@ -120,7 +120,6 @@ func (p *pair) quick(ctx context.Context) error {
 			t, err := s.timed(ctx, "run", file, "--driver", "sim", "--seed", strconv.Itoa(seed))
 			if err == nil {
 				cpuRow.add(s.table, t.processor.Seconds())
-				sizeRow.add(s.table, float64(t.bytes)/1e6)
 			}
 			return err
 		})

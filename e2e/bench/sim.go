@@ -149,10 +149,9 @@ func (s simulator) hours(ctx context.Context) error {
 	return err
 }
 
-// took is the time of a command and its workers, and what it left.
+// took is the time of a command and its workers, and what it printed.
 type took struct {
 	wall, processor time.Duration
-	bytes           int64  // of its results
 	said            string // its standard output
 }
 
@@ -168,14 +167,7 @@ func (s simulator) timed(ctx context.Context, args ...string) (took, error) {
 	if err != nil {
 		return took{}, err
 	}
-	t := took{wall: time.Since(began), processor: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), said: said}
-	err = filepath.Walk(out, func(_ string, info os.FileInfo, err error) error {
-		if err == nil && info.Mode().IsRegular() {
-			t.bytes += info.Size()
-		}
-		return err
-	})
-	return t, err
+	return took{wall: time.Since(began), processor: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), said: said}, nil
 }
 
 // output runs a command, and returns its standard output.
