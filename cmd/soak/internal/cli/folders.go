@@ -2,12 +2,15 @@ package cli
 
 import (
 	"os"
+	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"soak/chaos/owner"
 	"soak/history"
 	"soak/results"
+	"soak/results/ledger"
 )
 
 // defaultOut is where run folders go.
@@ -24,8 +27,12 @@ func (e *env) ofRuns(c *cobra.Command) {
 	c.ValidArgsFunction = cobra.FixedCompletions([]string{results.Latest}, cobra.ShellCompDirectiveDefault)
 }
 
-// open finds the runs that these words name.
+// open finds the runs that these words name. As results/* also names the files of the history, it
+// passes over them, unless nothing else is named.
 func (e *env) open(refs []string) ([]*results.Folder, error) {
+	if runs := slices.DeleteFunc(slices.Clone(refs), ofHistory); len(runs) > 0 {
+		refs = runs
+	}
 	var folders []*results.Folder
 	for _, ref := range refs {
 		f, err := results.Open(e.out, ref)
@@ -35,6 +42,11 @@ func (e *env) open(refs []string) ([]*results.Folder, error) {
 		folders = append(folders, f)
 	}
 	return folders, nil
+}
+
+func ofHistory(path string) bool {
+	name := filepath.Base(path)
+	return (name == ledger.File || name == ledger.PageFile) && isFile(path)
 }
 
 // ended reads what a run is, and refuses one that goes on.
