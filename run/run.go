@@ -172,7 +172,10 @@ func (r *Run) Do(ctx context.Context, h Hooks) error {
 	default:
 		err = r.drive(ctx, h)
 	}
-	if err = errors.Join(err, r.rec.Close()); err != nil {
+	if err = errors.Join(err, r.rec.Close()); err == nil && r.o.BothForms {
+		err = compressCopies(r.Folder.Path(), history.EventsFile, history.TrafficFile)
+	}
+	if err != nil {
 		r.Desc.HarnessError, r.Desc.HistoryCut = OneLine(err), errors.Is(err, history.ErrHistoryCut)
 	}
 	if err := history.WriteRun(r.Folder.Path(), r.Desc); err != nil { // for the case that nobody comes to judge

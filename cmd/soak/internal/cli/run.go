@@ -98,8 +98,8 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	positive(fs, "intervals", "duration", "election-interval", "session-timeout", "repeat")
 	fs.StringVar(&f.image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
 	e.outFlag(c)
-	fs.StringVar(&f.records, "records", recordsAuto, "format of the recorded operations: plain (JSON lines), packed (compressed), auto (packed from 15 minutes on; a simulation compresses events and traffic from one minute on)")
-	choice(c, "records", "form of records", []string{recordsAuto, recordsPlain, recordsPacked})
+	fs.StringVar(&f.records, "records", recordsAuto, "format of the recorded operations: plain (JSON lines), packed (compressed), lean (a simulation without logs, its events compressed), auto (packed from 15 minutes on)")
+	choice(c, "records", "form of records", []string{recordsAuto, recordsPlain, recordsPacked, recordsLean})
 	metricsFlag(fs, &f.metrics, "run")
 	e.jsonFlag(c, "print one JSON object a line; the last one is the verdict")
 	e.quietFlag(c, "print the verdict only")
@@ -190,15 +190,16 @@ const (
 	recordsAuto   = "auto"
 	recordsPlain  = "plain"
 	recordsPacked = "packed"
+	recordsLean   = "lean"
 )
 
 // packedFrom is the expected length from which records are packed by themselves: about 100 MB of plain lines at the load of nightly. Shorter runs stay
 // such as every tool reads them.
 const packedFrom = 15 * time.Minute
 
-// leanFrom is the length from which a simulation compresses its events and traffic. It writes a
-// minute's 40 MB of them in a few seconds.
-const leanFrom = time.Minute
+// bothFormsFrom is the length from which scripts may expect a simulation's events and traffic in
+// either form: 0.4.0 wrote them plain, and 0.5.0 compressed.
+const bothFormsFrom = time.Minute
 
 // load reads a scenario, by name or file, and adapts it to what was asked for.
 func load(nameOrPath string, asked scenario.Flags) (*scenario.Scenario, error) {

@@ -43,9 +43,9 @@ func (t *task) packed() bool {
 	return t.flags.records == recordsPacked || t.flags.records == recordsAuto && t.expected() >= packedFrom
 }
 
-// lean reports whether a simulation is long enough to compress its events and traffic.
-func (t *task) lean() bool {
-	return t.flags.records == recordsAuto && t.driver == run.Simulated && t.expected() >= leanFrom
+// bothForms reports whether the run's events and traffic get compressed copies.
+func (t *task) bothForms() bool {
+	return t.flags.records == recordsAuto && t.driver == run.Simulated && t.expected() >= bothFormsFrom && !t.packed()
 }
 
 // expected is how long the run may take.
@@ -70,7 +70,7 @@ func (t *task) once(nth int) (outcome, error) {
 	o := t.setup.Options(t.seed())
 	t.plan = o.Plan
 	notes := o.Notes
-	o.Command, o.Packed, o.Lean = t.args, t.packed(), t.lean()
+	o.Command, o.Packed, o.Lean, o.BothForms = t.args, t.packed(), t.flags.records == recordsLean, t.bothForms()
 	if t.flags.repeat > 1 {
 		o.Notes = append(o.Notes, fmt.Sprintf("run %d of %d of one command", nth, t.flags.repeat))
 	}
@@ -112,6 +112,9 @@ func partitions(s *scenario.Scenario) int {
 // carry has a run carried out while a person watches, and judges it. A refused one leaves no folder.
 // A second signal calls hurry, which may be nil.
 func (t *task) carry(ctx context.Context, r *run.Run, h run.Hooks, hurry func()) (outcome, error) {
+	if t.flags.records == recordsLean && t.driver != run.Simulated {
+		return outcome{}, usage("--records lean is for simulated runs", "--records packed compresses any run")
+	}
 	if r.Desc.Label = t.flags.label; t.setup != nil {
 		r.Desc.Checksum = t.setup.Checksum(ctx) // now: the next build may come before the run ends
 	}
