@@ -47,7 +47,7 @@ func (r *Result) JSON(exit int) JSON {
 	out := JSON{
 		Type: "comparison", Sentence: r.Sentence(), Exit: exit, Threshold: r.Threshold, Outcome: map[Outcome]string{Fine: "fine", Inconclusive: "inconclusive", Worse: "worse"}[r.Outcome()],
 		Old: jsonSide{paths(r.Old), r.Verdicts.Old}, New: jsonSide{paths(r.New), r.Verdicts.New}, Differences: r.Differences,
-		Findings: r.Verdicts.Findings, Checkers: r.Verdicts.Checkers, Coverage: r.Verdicts.Coverage, Logs: r.Logs,
+		Findings: Signatures(reports(r.Old), reports(r.New)), Checkers: r.Verdicts.Checkers, Coverage: r.Verdicts.Coverage, Logs: r.Logs,
 	}
 	for i := range r.Rows {
 		row := &r.Rows[i]

@@ -36,6 +36,8 @@ type FindingChange struct {
 	Sentence string        `json:"sentence"`
 	// Graver says that an ongoing failure now loses or falsifies data, as it did not before.
 	Graver bool `json:"graver,omitempty"`
+	// Further marks a row of [Signatures] that is one more signature of a failure.
+	Further bool `json:"further,omitempty"`
 
 	harm [2]checkers.Harm // the worst of the old runs, and of the new ones
 	lost [2]int64

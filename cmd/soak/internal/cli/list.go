@@ -153,8 +153,8 @@ func flakeWords(s *results.Strip) string {
 	return words
 }
 
-// findingsOf compares a scenario's newest run with those before it.
-func findingsOf(s *results.Strip, before int) []compare.FindingChange {
+// sidesOf gives the verdicts of a scenario's newest run, and of those before it.
+func sidesOf(s *results.Strip, before int) (earlier, newest []*checkers.Report) {
 	report := func(entries []results.Entry) []*checkers.Report {
 		var out []*checkers.Report
 		for i := range entries {
@@ -163,7 +163,7 @@ func findingsOf(s *results.Strip, before int) []compare.FindingChange {
 		}
 		return out
 	}
-	return compare.Findings(report(s.Entries[1:min(len(s.Entries), 1+before)]), report(s.Entries[:1]))
+	return report(s.Entries[1:min(len(s.Entries), 1+before)]), report(s.Entries[:1])
 }
 
 func (e *env) findings(strips []results.Strip, before int) {
@@ -172,7 +172,7 @@ func (e *env) findings(strips []results.Strip, before int) {
 		s := &strips[i]
 		words := fmt.Sprintf("%s on %s%s: %s against %s before it", s.Scenario, s.Driver, ofServer(s.Server), s.Entries[0].ID, show.Plural(int64(min(before, len(s.Entries)-1)), "run"))
 		e.print("\n%s\n", st.Text(words))
-		changes := findingsOf(s, before)
+		changes := compare.Findings(sidesOf(s, before))
 		if len(changes) == 0 {
 			e.print("  no findings\n")
 		}
@@ -198,9 +198,9 @@ func (e *env) listJSON(f *listFlags, runs []results.Entry, strips []results.Stri
 			"low": rate.Low, "high": rate.High, "strip": s.Marks(stripWidth)}
 		if f.findings > 0 {
 			var found []map[string]any
-			for _, c := range findingsOf(s, f.findings) {
+			for _, c := range compare.Signatures(sidesOf(s, f.findings)) {
 				found = append(found, map[string]any{"failure": c.Failure, "checker": c.Signature.Checker, "kind": c.Signature.Kind, "place": c.Signature.Place, "status": c.Status,
-					"before": c.Old, "sentence": c.Sentence})
+					"before": c.Old, "sentence": c.Sentence, "further": c.Further})
 			}
 			line["newest"], line["findings"] = s.Entries[0].ID, found
 		}
