@@ -50,6 +50,11 @@ func (s Sighting) Signature() Signature {
 	return Signature{s.Checker, s.Kind, cmp.Or(s.Place, unplaced)}
 }
 
+// Harm of the violation itself, whatever follows from it.
+func (s Sighting) Harm() Harm {
+	return Harm(defectOf(partKey{s.Checker, s.Kind, s.Facts.Symptom}).Harm)
+}
+
 // Failure is a root violation with its consequences. Runs with the same defect have the same ID,
 // whatever faults they had.
 type Failure struct {

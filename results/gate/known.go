@@ -71,23 +71,30 @@ func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now tim
 		if whole != "" {
 			use.by = []string{whole}
 		}
+		var claims []claim
 		for _, v := range narrate.Broken(narrate.Only(rep, &f)) {
 			for i := range v.Violations {
-				s, by := checkers.Sighting{Checker: v.Checker, Violation: &v.Violations[i]}.Signature(), whole
-				if by == "" {
-					by = find(func(k *Known) bool { return k.Matches(s, now) })
+				c := claim{Sighting: checkers.Sighting{Checker: v.Checker, Violation: &v.Violations[i]}, by: whole}
+				if c.by == "" {
+					c.by = find(func(k *Known) bool { return k.Matches(c.Signature(), now) })
 				}
-				if before, seen := accepted[s]; !seen || before != "" {
-					accepted[s] = by
-				}
-				if all = all && by != ""; by != "" && !slices.Contains(use.by, by) {
-					use.by = append(use.by, by)
-				}
+				claims = append(claims, c)
+			}
+		}
+		if missing := p.acceptNewer(claims); missing != "" {
+			use.Refused = cmp.Or(use.Refused, "no entry accepts "+missing)
+		}
+		for _, c := range claims {
+			if before, seen := accepted[c.Signature()]; !seen || before != "" {
+				accepted[c.Signature()] = c.by
+			}
+			if all = all && c.by != ""; c.by != "" && !slices.Contains(use.by, c.by) {
+				use.by = append(use.by, c.by)
 			}
 		}
 		switch {
 		case !all || len(use.by) == 0:
-		case f.Unsure || whole == "" && slices.ContainsFunc(rep.Verdicts, func(v checkers.Verdict) bool { return v.Unkept() > 0 && slices.Contains(f.Checkers, v.Checker) }):
+		case f.Unsure || whole == "" && slices.ContainsFunc(rep.Verdicts, func(v checkers.Verdict) bool { return slices.Contains(f.Checkers, v.Checker) && hidesMore(&v, claims) }):
 			use.Refused = "there are more violations than the verdict stores, so they may not all be known failures"
 		default:
 			use.Known, use.Refused = use.by[0], ""
