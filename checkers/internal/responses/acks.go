@@ -49,6 +49,20 @@ func (c *checker) copiesDue(p judge.Partition, w judge.Window) (due int, among [
 	return due, among
 }
 
+// withoutTheKey are the releases whose profiles could not say shared_storage.
+var withoutTheKey = []string{"0.2.0", "0.3.0", "0.4.0"}
+
+// whyShared says why a write may be durable without other nodes; "" if it cannot be.
+func (c *checker) whyShared() string {
+	switch server := c.Run.Server; {
+	case c.traits.SharedStorage:
+		return "the nodes share their storage"
+	case server != nil && server.SharedStorage == nil && !c.traits.KnownServer && slices.Contains(withoutTheKey, c.Run.Version):
+		return "the nodes may share their storage, which no profile could say in soak " + c.Run.Version + "; a new run judges this"
+	}
+	return ""
+}
+
 func (c *checker) judgeAck(p judge.Partition, op *history.Operation, w judge.Window) {
 	due, among := c.copiesDue(p, w)
 	// Only a sticky client is sure which node has responded.
@@ -61,8 +75,9 @@ func (c *checker) judgeAck(p judge.Partition, op *history.Operation, w judge.Win
 		return
 	}
 	a := judge.Anomaly{Violation: judge.Violation{Kind: judge.KindUnreplicated}, During: w}
-	if c.traits.SharedStorage {
-		a = a.Plead(judge.Grounds{Excuse: judge.ExcuseSharedStorage, Place: p.String(), Window: w, Why: "the nodes share their storage"})
+	shared := c.whyShared()
+	if shared != "" {
+		a = a.Plead(judge.Grounds{Excuse: judge.ExcuseSharedStorage, Place: p.String(), Window: w, Why: shared})
 		if c.ExcusedAgain(a) {
 			return
 		}
@@ -72,7 +87,7 @@ func (c *checker) judgeAck(p judge.Partition, op *history.Operation, w judge.Win
 	left, f := judge.Except(among, away), c.Unreachable(away[0], from, w)
 	sentence := fmt.Sprintf("a write to %s with acks=all was acknowledged, although it needs %d replicas and cannot have reached %s: see fault %d, %s",
 		p, due, judge.NodeNames(away), f.ID, f.Plain())
-	if !c.traits.KnownServer && !c.traits.SharedStorage {
+	if !c.traits.KnownServer && shared == "" {
 		sentence += "; if the nodes share their storage, add shared_storage: true to the profile"
 	}
 	a.Violation = judge.ShownBy(a.Kind, left, judge.About(p).By(left...), sentence, op)

@@ -41,6 +41,7 @@ func TestALoneReplicaMustNotAcknowledge(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		change   func(story, *history.Operation)
+		kafka    bool
 		violated bool
 		excused  []string
 	}{
@@ -57,12 +58,20 @@ func TestALoneReplicaMustNotAcknowledge(t *testing.T) {
 		"it was sent before":      {change: func(s story, op *history.Operation) { op.Invoke = s.Faults[1].Asked }},
 		"acks=1":                  {change: func(_ story, op *history.Operation) { op.Produce.Acks = 1 }},
 		"one replica suffices":    {change: func(s story, _ *history.Operation) { s.Run.RecordTopics[0].MinISR = 1 }},
+		"its profile could not have the key": {
+			change: func(s story, _ *history.Operation) { s.Run.Version = "0.4.0" }, excused: []string{"unreplicated-ack by shared-storage"},
+		},
+		"its profile could have the key":     {change: func(s story, _ *history.Operation) { s.Run.Version = "0.5.0" }, violated: true},
+		"Kafka has never shared its storage": {kafka: true, change: func(s story, _ *history.Operation) { s.Run.Version = "0.4.0" }, violated: true},
 		"shared storage": {
 			change: func(s story, _ *history.Operation) { s.Run.Server.SharedStorage = new(true) }, excused: []string{"unreplicated-ack by shared-storage"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := blackBox()
+			if c.kafka {
+				s = onKafka()
+			}
 			s.fault(chaos.Kill, 2)
 			s.fault(chaos.Pause, 3)
 			op := s.Op(history.Operation{Node: 1, Produce: &history.ProduceOp{Topic: "orders", Count: 1, Acks: -1, Offsets: []int64{0}}})
