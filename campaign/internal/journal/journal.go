@@ -21,6 +21,7 @@ import (
 	"path/filepath"
 
 	"soak/chaos/scenario"
+	"soak/internal/runfiles"
 )
 
 // File is the name of the journal in a campaign's folder.
@@ -84,13 +85,18 @@ func Read[E any](dir string, h Header, each func(*E) error) error {
 
 // scan checks the header, passes each entry on, and returns the size of the complete lines.
 func scan[E any](f *os.File, h Header, each func(*E) error) (size int64, err error) {
-	r := bufio.NewReaderSize(f, 1<<16)
+	lines := bufio.NewScanner(f)
+	lines.Buffer(make([]byte, 1<<16), runfiles.MaxLine)
+	lines.Split(completeLines)
 	for n := 1; ; n++ {
-		line, err := r.ReadBytes('\n')
+		more := lines.Scan()
+		line, err := lines.Bytes(), lines.Err()
 		switch {
-		case errors.Is(err, io.EOF):
-			return size, nil
+		case errors.Is(err, bufio.ErrTooLong):
+			err = damaged(f.Name(), n, fmt.Errorf("the line is longer than %d MiB", runfiles.MaxLine>>20))
 		case err != nil:
+		case !more:
+			return size, nil
 		case n == 1:
 			err = admit(f.Name(), line, h)
 		default:
@@ -105,6 +111,14 @@ func scan[E any](f *os.File, h Header, each func(*E) error) (size int64, err err
 		}
 		size += int64(len(line))
 	}
+}
+
+// completeLines keeps each line's end, and leaves out a last line that has none.
+func completeLines(data []byte, _ bool) (advance int, line []byte, err error) {
+	if end := bytes.IndexByte(data, '\n') + 1; end > 0 {
+		return end, data[:end], nil
+	}
+	return 0, nil, nil
 }
 
 func admit(path string, firstLine []byte, h Header) error {

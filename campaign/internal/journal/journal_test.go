@@ -76,6 +76,15 @@ func TestAJournalCutAnywhereGoesOn(t *testing.T) {
 	}
 }
 
+func TestAnEndlessLineIsDamage(t *testing.T) {
+	dir := t.TempDir()
+	add(t, dir, simulated, 10)
+	if err := os.Truncate(filepath.Join(dir, File), 65<<20); err != nil {
+		t.Fatal(err)
+	}
+	wantRefused(t, dir, simulated, ":3: the line is longer than 64 MiB", "damaged")
+}
+
 func TestTheSimulatorAndAServerDoNotShareAJournal(t *testing.T) {
 	for want, h := range map[string][2]Header{"is one of the simulator": {simulated, onServer}, "ran the profile kafka": {onServer, simulated}} {
 		dir := t.TempDir()
