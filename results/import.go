@@ -12,11 +12,12 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
 
-	"soak/results/again"
+	"soak/internal/runfiles"
 )
 
 // importing is what a folder is called until all that it holds has been checked.
@@ -50,7 +51,7 @@ func Import(parent string, r io.Reader, limit int64) (*Folder, *Manifest, error)
 	if err != nil {
 		return nil, m, fmt.Errorf("making a folder for the run: %w", err)
 	}
-	f, err := unpack(t, m, dir, filepath.Join(parent, m.Folder))
+	f, err := unpack(t, m, dir, filepath.Join(parent, m.localFolder()))
 	if err != nil {
 		return nil, m, errors.Join(err, os.RemoveAll(dir))
 	}
@@ -100,8 +101,13 @@ func (m *Manifest) check(limit int64) error {
 			return damaged("it names the file %q, which is not within the run's folder", f.Name)
 		case seen[f.Name]:
 			return damaged("it names the file %q twice", f.Name)
+		case f.Name == runfiles.Mark:
+			return damaged("it names the file %q, which only an import makes", f.Name)
 		case f.Size < 0 || f.Size > limit-total:
 			return &Problem{Msg: fmt.Sprintf("the run is larger than %d bytes", limit), Hint: "--max-bytes allows more, if it comes from where you trust it to come from"}
+		}
+		if err := runfiles.Check(f.Name, f.Size); err != nil {
+			return damaged("%v", err)
 		}
 		seen[f.Name] = true
 		total += f.Size
@@ -112,6 +118,18 @@ func (m *Manifest) check(limit int64) error {
 // validFolder takes names such as Create gives, and people to folders that they keep.
 func validFolder(name string) bool {
 	return name != "" && len(name) <= 200 && name[0] != '.' && name != Latest && !unfit.MatchString(name)
+}
+
+// ownNames are those of what Soak itself puts beside the runs.
+var ownNames = regexp.MustCompile(`(?i)^(gates|campaign(-.*)?|runs\.jsonl|index\.html)$`)
+
+// localFolder is the run's name here. Under one of Soak's own names, the archive's files would
+// pass for the user's gates, and the user's later campaigns would count as imported.
+func (m *Manifest) localFolder() string {
+	if ownNames.MatchString(m.Folder) {
+		return "imported-" + m.Folder
+	}
+	return m.Folder
 }
 
 // refuseKnown refuses a run that is there already, by its id or by its folder's name.
@@ -125,7 +143,7 @@ func refuseKnown(parent string, m *Manifest) error {
 			return known(m, e.Folder.path)
 		}
 	}
-	if at := filepath.Join(parent, m.Folder); exists(at) {
+	if at := filepath.Join(parent, m.localFolder()); exists(at) {
 		return known(m, at)
 	}
 	return nil
@@ -139,13 +157,16 @@ func known(m *Manifest, at string) error {
 
 // unpack writes the files into dir, checks that they are the manifest's run, and names the folder.
 func unpack(t *tar.Reader, m *Manifest, dir, final string) (*Folder, error) {
+	if err := runfiles.MarkImported(dir); err != nil {
+		return nil, fmt.Errorf("unpacking: %w", err)
+	}
 	for _, item := range m.Files {
 		h, err := t.Next()
 		if err != nil {
 			return nil, damaged("%s is missing: %v", item.Name, err)
 		}
 		if h.Typeflag != tar.TypeReg || h.Name != path.Join(m.Folder, item.Name) || h.Size != item.Size {
-			return nil, damaged("where %s should be stands %q", item.Name, h.Name)
+			return nil, damaged("where %s should be stands %q, with %d bytes", item.Name, h.Name, h.Size)
 		}
 		if err := unpackOne(t, item, filepath.Join(dir, filepath.FromSlash(item.Name))); err != nil {
 			return nil, err
@@ -164,7 +185,7 @@ func unpack(t *tar.Reader, m *Manifest, dir, final string) (*Folder, error) {
 	if run.ID != m.Run {
 		return nil, damaged("it says that it holds the run %s, and holds %s", m.Run, run.ID)
 	}
-	if err := errors.Join(os.MkdirAll(f.Logs(), 0o755), os.MkdirAll(filepath.Join(dir, again.Imported), 0o755)); err != nil {
+	if err := os.MkdirAll(f.Logs(), 0o755); err != nil {
 		return nil, fmt.Errorf("unpacking: %w", err)
 	}
 	if err := os.Chmod(dir, 0o755); err != nil { // MkdirTemp makes it private

@@ -16,6 +16,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/runfiles"
 	"soak/internal/version"
 	"soak/results/internal/serverlog"
 	"soak/results/report"
@@ -87,7 +88,7 @@ type Checked struct {
 // verdict that is there; where none is (the runner was killed before it judged), it writes what
 // Judge writes.
 func Check(f *Folder) (*Checked, error) {
-	stored, err := os.ReadFile(filepath.Join(f.path, VerdictFile))
+	stored, err := runfiles.Read(filepath.Join(f.path, VerdictFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		j, err := Judge(f)
 		if j == nil {
@@ -96,7 +97,7 @@ func Check(f *Folder) (*Checked, error) {
 		return &Checked{Report: j.Report}, errors.Join(err, j.Beside)
 	}
 	if err != nil {
-		return nil, &Problem{Msg: "reading the stored verdict", Err: err}
+		return nil, &Problem{Msg: "reading the stored verdict", Err: err, Hint: "remove " + VerdictFile + ", and soak check writes it anew"}
 	}
 	run, err := f.Run()
 	if err != nil {
@@ -170,7 +171,7 @@ func (f *Folder) HasReport() bool {
 
 // Report reads the stored verdict.
 func (f *Folder) Report() (*checkers.Report, error) {
-	b, err := os.ReadFile(filepath.Join(f.path, VerdictFile))
+	b, err := runfiles.Read(filepath.Join(f.path, VerdictFile))
 	if err != nil {
 		return nil, fmt.Errorf("reading the stored verdict: %w", err)
 	}

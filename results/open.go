@@ -171,6 +171,9 @@ func entry(f *Folder) Entry {
 	rep, err := f.Report()
 	if err != nil {
 		e.Problem = "not judged"
+		if f.HasReport() {
+			e.Problem = "no usable " + VerdictFile
+		}
 		return e
 	}
 	e.Verdict = rep.Outcome.String()

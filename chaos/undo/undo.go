@@ -20,7 +20,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/guard"
 	"soak/chaos/owner"
-	"soak/internal/userfile"
+	"soak/internal/runfiles"
 )
 
 // File is the list's name in a run folder.
@@ -124,13 +124,10 @@ func (b *Book) write() error {
 // somebody else.
 var ErrNothing = errors.New("the run broke no cluster of somebody else")
 
-// maxFile is far above the commands for any cluster.
-const maxFile = 16 << 20
-
 // Read reads the list of a run folder.
 func Read(folder string) (*Book, error) {
 	b := &Book{file: filepath.Join(folder, File)}
-	text, err := userfile.ReadFile(b.file, maxFile)
+	text, err := runfiles.Read(b.file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, ErrNothing
 	}

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path"
 	"path/filepath"
 	"strings"
 
+	"soak/internal/runfiles"
 	"soak/results"
 )
 
@@ -57,13 +59,14 @@ func (s *Stored) exportRun(z *zip.Writer, folder string) error {
 }
 
 func zipFile(z *zip.Writer, name, from string) error {
-	data, err := os.ReadFile(from)
+	file, err := os.Open(from)
 	if err != nil {
 		return err
 	}
+	defer file.Close()
 	w, err := z.Create(name)
 	if err == nil {
-		_, err = w.Write(data)
+		_, err = io.Copy(w, file)
 	}
 	return err
 }
@@ -82,6 +85,9 @@ func Import(parent string, z *zip.Reader, limit int64) (*Stored, error) {
 	if _, err := os.Lstat(dir); err == nil || path.Base(own) == results.Latest {
 		return nil, &results.Problem{Msg: "the gate is there already: " + dir, Hint: "remove that one first, or import into another place with --out DIR"}
 	}
+	if err := checkMembers(z, own); err != nil {
+		return nil, err
+	}
 	for _, name := range runs {
 		if _, err := os.Stat(filepath.Join(parent, strings.TrimSuffix(name, runSuffix))); err == nil {
 			continue
@@ -96,10 +102,25 @@ func Import(parent string, z *zip.Reader, limit int64) (*Stored, error) {
 	return Open(parent, dir)
 }
 
+// checkMembers comes before anything is unpacked. Package zip fails on a member that is larger
+// than its header says.
+func checkMembers(z *zip.Reader, own string) error {
+	if strings.EqualFold(path.Base(own), runfiles.Mark) { // it would mark all of the user's gates
+		return &results.Problem{Msg: own + " is no name of a gate's folder", Hint: "get the file again from where it came from"}
+	}
+	for _, member := range z.File {
+		name := path.Clean(strings.ReplaceAll(member.Name, `\`, "/")) // as package zip reads it
+		if err := runfiles.Check(name, int64(min(member.UncompressedSize64, math.MaxInt64))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func importOwn(z *zip.Reader, own, dir string, limit int64) error {
 	files, err := fs.ReadDir(z, own)
 	if err == nil {
-		err = os.MkdirAll(dir, 0o755)
+		err = runfiles.MarkImported(dir) // its files may also make it a run's folder
 	}
 	for _, file := range files {
 		if err != nil || !file.Type().IsRegular() {

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"soak/internal/runfiles"
 	"soak/results"
 )
 
@@ -27,7 +28,10 @@ func Open(parent, ref string) (*Stored, error) {
 		ref = filepath.Dir(ref)
 	}
 	for _, dir := range []string{ref, filepath.Join(parent, ref)} {
-		text, err := os.ReadFile(filepath.Join(dir, ResultFile))
+		text, err := runfiles.Read(filepath.Join(dir, ResultFile))
+		if damage, is := errors.AsType[*results.Problem](err); is && ref != "" {
+			return nil, damage
+		}
 		if err != nil || ref == "" {
 			continue
 		}

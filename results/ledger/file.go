@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/runfiles"
 	"soak/internal/yamlfile"
 )
 
@@ -21,9 +22,6 @@ const (
 	File     = "runs.jsonl"
 	PageFile = "index.html"
 )
-
-// maxFile is room for some 400,000 runs.
-const maxFile = 256 << 20
 
 // file is runs.jsonl as it was read. Lines are only ever added, and a second line of a run counts
 // only if it brings the measures. So files of several machines can be joined with cat.
@@ -39,16 +37,10 @@ type file struct {
 func read(parent string) (*file, error) {
 	path := filepath.Join(parent, File)
 	f := &file{runs: map[string]*Run{}}
-	info, err := os.Stat(path)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	src, err := runfiles.Read(path)
+	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
-	case err != nil:
-		return nil, err
-	case !info.Mode().IsRegular() || info.Size() > maxFile:
-		return nil, fmt.Errorf("%s is no regular file of at most %d MiB", path, maxFile>>20)
 	}
-	src, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
