@@ -26,6 +26,9 @@ type bounds struct {
 // archiveBounds are several times the size of a release.
 var archiveBounds = bounds{bytes: 1 << 30, jars: 1000}
 
+// archivePrefix begins the name of a cache entry that came from an archive.
+const archivePrefix = "tgz-"
+
 // jarEntry matches the only entries that are unpacked. Just the file's name is taken from the
 // archive, so nothing can be written outside the folder.
 var jarEntry = regexp.MustCompile(`^(?:\./)?(?:\w[^/]*/)?libs/(\w[\w.+-]{0,200}\.jar)$`)
@@ -49,7 +52,7 @@ func Unpack(ctx context.Context, path string, logf func(string, ...any)) (home s
 	if err != nil {
 		return "", refused(err)
 	}
-	return cached(ctx, fmt.Sprintf("tgz-%x", sum.Sum(nil)[:16]), logf, func(draft string) error {
+	return cached(ctx, fmt.Sprintf("%s%x", archivePrefix, sum.Sum(nil)[:16]), logf, func(draft string) error {
 		logf("unpacking the jars of %s, once, into %s", path, filepath.Dir(draft))
 		err := unpackJars(ctx, io.NewSectionReader(file, 0, size), draft, archiveBounds)
 		if failed, is := errors.AsType[*fs.PathError](err); is && failed.Path != path {

@@ -30,15 +30,15 @@ func cacheProblem(err error) error {
 	return &hinted.Problem{Msg: "keeping Kafka's jars in the cache folder", Err: err, Hint: "set XDG_CACHE_HOME (on macOS, HOME) to a writable folder with free space"}
 }
 
-// cached returns the cache's folder of this name. If it has no jars, fill must put them into libs
-// below a draft folder. They enter the cache by a rename, so an entry is complete or missing.
+// cached returns the cache's folder of this name. Unless its jars are whole, fill must put them
+// into libs below a draft folder. They enter the cache by a rename, so none is half fetched.
 func cached(ctx context.Context, name string, logf func(string, ...any), fill func(draft string) error) (string, error) {
 	root, err := Cache()
 	if err != nil {
 		return "", err
 	}
 	home := filepath.Join(root, name)
-	if filled(home) {
+	if whole(home) {
 		return home, nil
 	}
 	held, err := lock(ctx, root, logf)
@@ -46,8 +46,11 @@ func cached(ctx context.Context, name string, logf func(string, ...any), fill fu
 		return "", err
 	}
 	defer held.Close()
-	if filled(home) { // by the lock's last holder
+	if whole(home) { // by the lock's last holder
 		return home, nil
+	}
+	if len(jarsOf(home)) > 0 {
+		logf("jars in %s are damaged or missing", home)
 	}
 	removeDrafts(root)
 	draft, err := os.MkdirTemp(root, draftPrefix)
@@ -58,7 +61,9 @@ func cached(ctx context.Context, name string, logf func(string, ...any), fill fu
 	if err := fill(draft); err != nil {
 		return "", err
 	}
-	// A cleaner of caches may have left the empty folders of an older entry.
+	if err := writeList(draft); err != nil {
+		return "", cacheProblem(err)
+	}
 	if err := errors.Join(os.Chmod(draft, 0o755), os.RemoveAll(home), os.Rename(draft, home)); err != nil {
 		return "", cacheProblem(err)
 	}

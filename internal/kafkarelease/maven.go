@@ -23,11 +23,12 @@ var serverPom []byte
 // Hints for a machine that lacks a program.
 const (
 	InstallMaven = "install Maven (Debian: apt-get install maven)"
-	InstallJava  = "install Java 17 or newer (Debian: apt-get install default-jre-headless)"
+	installJava  = "install Java 17 or newer (Debian: apt-get install default-jre-headless)"
 )
 
 const (
 	maven         = "mvn"
+	mavenLog      = "maven.log"
 	withoutMaven  = "download the release's .tgz, and give it as home=FILE"
 	progressEvery = 5 * time.Second
 )
@@ -64,23 +65,42 @@ func HasMaven() bool {
 	return err == nil
 }
 
-// Fetched lists the releases for which Fetch needs no Maven.
-func Fetched() (versions []string) {
+// TryJars refuses a release for which Fetch would need a Maven that is not there.
+func TryJars(version string) error {
+	root, _ := Cache() // without a cache there are no jars
+	home := filepath.Join(root, version+suffixOf(serverPom))
+	if HasMaven() || whole(home) {
+		return nil
+	}
+	msg := "child processes need Maven to fetch Kafka " + version + ", and mvn is not in PATH"
+	if len(jarsOf(home)) > 0 {
+		msg = "cached jars are damaged or missing, so " + msg
+	}
+	return &hinted.Problem{Msg: msg, Hint: InstallMaven}
+}
+
+// Fetched lists the releases for which Fetch needs no Maven, and those that it would fetch again.
+func Fetched() (versions, damaged []string) {
 	root, _ := Cache() // without a cache there are none
 	entries, _ := os.ReadDir(root)
 	for _, e := range entries {
-		if version, is := strings.CutSuffix(e.Name(), suffixOf(serverPom)); is && filled(filepath.Join(root, e.Name())) {
+		version, ofServer := strings.CutSuffix(e.Name(), suffixOf(serverPom))
+		switch {
+		case !ofServer:
+		case whole(filepath.Join(root, e.Name())):
 			versions = append(versions, version)
+		default:
+			damaged = append(damaged, version)
 		}
 	}
-	return versions
+	return versions, damaged
 }
 
 func copyJars(ctx context.Context, pom []byte, draft, version string, logf func(string, ...any)) error {
 	if err := os.WriteFile(filepath.Join(draft, "pom.xml"), pom, 0o644); err != nil {
 		return cacheProblem(err)
 	}
-	log, err := os.Create(filepath.Join(draft, "maven.log"))
+	log, err := os.Create(filepath.Join(draft, mavenLog))
 	if err != nil {
 		return cacheProblem(err)
 	}

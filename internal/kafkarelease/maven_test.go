@@ -60,8 +60,9 @@ func TestConcurrentFetchesRunMavenOnce(t *testing.T) {
 		})
 	}
 	all.Wait()
-	if lines, _ := os.ReadFile(calls); len(lines) != 1 || !slices.Equal(Fetched(), []string{"4.4.0"}) {
-		t.Errorf("%d calls fetched %v", len(lines), Fetched())
+	fetched, _ := Fetched()
+	if lines, _ := os.ReadFile(calls); len(lines) != 1 || !slices.Equal(fetched, []string{"4.4.0"}) {
+		t.Errorf("%d calls fetched %v", len(lines), fetched)
 	}
 	wantEntries(t, root, 1)
 }

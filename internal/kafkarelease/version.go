@@ -1,5 +1,6 @@
 // Package kafkarelease brings releases of Apache Kafka into the user's cache folder, with Maven or
-// from Apache's archive. Package launch calls it for --release and --set home. It starts no server.
+// from Apache's archive. Package launch calls it for --release and --set home. It also tries
+// whether Java and the cached jars work, for that package and for soak doctor. It starts no server.
 //
 //	home, err := kafkarelease.Fetch(ctx, "4.4.0", logf) // the jars are in home/libs
 package kafkarelease

@@ -37,12 +37,22 @@ func (r Request) Values(ctx context.Context, logf func(string, ...any)) (map[str
 	if err = cmp.Or(err, s.Check()); err != nil {
 		return nil, err
 	}
-	return s.withJars(ctx, p, s.Release, s.Set)
+	return s.findJars(ctx, p, s.Release, s.Set)
 }
 
-// withJars returns the user's values, with home as a folder that the profile can start. It fetches
+// withJars is findJars for nodes that will start, so Java must be able to run the release.
+func (s *Setup) withJars(ctx context.Context, p chaos.Profile, release string, given map[string]string) (map[string]string, error) {
+	if isKafka(p) && release != "" {
+		if err := tryJava(ctx, p, given, release); err != nil {
+			return nil, err
+		}
+	}
+	return s.findJars(ctx, p, release, given)
+}
+
+// findJars returns the user's values, with home as a folder that the profile can start. It fetches
 // the release if there is one, and unpacks an archive.
-func (s *Setup) withJars(ctx context.Context, p chaos.Profile, release string, given map[string]string) (set map[string]string, err error) {
+func (s *Setup) findJars(ctx context.Context, p chaos.Profile, release string, given map[string]string) (set map[string]string, err error) {
 	if !isKafka(p) {
 		return given, nil
 	}
@@ -50,9 +60,6 @@ func (s *Setup) withJars(ctx context.Context, p chaos.Profile, release string, g
 	maps.Copy(set, given)
 	switch home := set[setHome]; {
 	case release != "":
-		if err := lacksJava(p, set); err != nil {
-			return nil, err
-		}
 		set[setHome], err = kafkarelease.Fetch(ctx, release, s.Logf)
 	case isFile(home):
 		set[setHome], err = kafkarelease.Unpack(ctx, home, s.Logf)

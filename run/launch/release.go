@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os/exec"
 	"slices"
 	"strings"
 
 	"soak/chaos"
 	"soak/chaos/docker"
+	"soak/chaos/process"
 	"soak/chaos/profiles"
 	"soak/internal/hinted"
 	"soak/internal/kafkarelease"
@@ -83,20 +83,32 @@ func twoKafkas(a, b string) error {
 
 // placeRelease completes the choice of a driver for --release, and pulls the image if it is needed.
 func (s *Setup) placeRelease(ctx context.Context, p chaos.Profile, has imageCheck) error {
+	pull := func(version string) error { return s.pull(ctx, version, has) }
 	if s.Driver != "process" && s.Driver != "docker" {
-		if err := s.chooseForRelease(ctx, p, has); err != nil {
+		here := platform{has: has, pull: pull, processes: process.CapabilitiesOf(p)}
+		here.containers = func(kinds []string) chaos.Capabilities { return Tried(ctx, "docker", kinds, s.Logf) }
+		if err := s.chooseForRelease(ctx, p, here); err != nil {
 			return err
 		}
 	}
 	if s.Driver == "docker" {
-		return s.pull(ctx, s.Release, has)
+		return pull(s.Release)
 	}
 	return nil
 }
 
-// chooseForRelease prefers images that the engine has, then processes, and pulls last: the jars
-// are a fraction of an image.
-func (s *Setup) chooseForRelease(ctx context.Context, p chaos.Profile, has imageCheck) error {
+// platform is what this machine offers to a release, or a test's stand-in.
+type platform struct {
+	has        imageCheck
+	pull       func(version string) error
+	processes  chaos.Capabilities
+	containers func(kinds []string) chaos.Capabilities // it may start a container to find out
+}
+
+// chooseForRelease takes the driver that works, and that leaves out fewer of the scenario's faults.
+// Among equals it prefers images that the engine has, then processes, and pulls last: the jars are
+// a fraction of an image.
+func (s *Setup) chooseForRelease(ctx context.Context, p chaos.Profile, here platform) error {
 	for _, name := range slices.Sorted(maps.Keys(s.To)) {
 		if p.ImageSet[name] != "" {
 			s.Driver, s.Why = "process", "--to "+name+" is on this machine"
@@ -104,40 +116,74 @@ func (s *Setup) chooseForRelease(ctx context.Context, p chaos.Profile, has image
 		}
 	}
 	image, versions := kafkarelease.Image(s.Release), []string{s.Release}
-	noImage := has(ctx, image)
+	noImage := here.has(ctx, image)
 	if next, named := s.nextRelease(p); named {
 		if versions = append(versions, next); noImage == nil {
-			noImage = has(ctx, kafkarelease.Image(next))
+			noImage = here.has(ctx, kafkarelease.Image(next))
 		}
 	}
-	switch lack := cmp.Or(lacksJava(p, s.Set), lacksMaven(versions)); {
-	case noImage == nil:
+	bearable := p.Bears(docker.Capabilities())
+	kinds := slices.DeleteFunc(s.Scenario.FaultKinds(), func(kind string) bool { return !bearable.Has(kind) })
+	byProcesses := leftOut(kinds, here.processes)
+
+	if noImage == nil {
 		s.Driver, s.Why = "docker", "the daemon has "+image
+		byContainers := leftOut(kinds, here.containers(kinds))
+		if len(byContainers) > len(byProcesses) && s.tryProcesses(ctx, p, versions) == nil {
+			s.Driver, s.Why = "process", "containers would leave out "+strings.Join(byContainers, ", ")
+		}
+		return nil
+	}
+	tooOld := slices.ContainsFunc(versions, beforeImages)
+	canPull := errors.Is(noImage, docker.ErrNotThere) && !tooOld
+	switch lack := s.tryProcesses(ctx, p, versions); {
 	case lack == nil:
 		s.Driver, s.Why = "process", noImage.Error()
-	case slices.ContainsFunc(versions, beforeImages):
-		return lack
-	case errors.Is(noImage, docker.ErrNotThere):
+		if canPull && len(byProcesses) > 0 && len(leftOut(kinds, here.containers(kinds))) < len(byProcesses) {
+			s.preferContainers(here, versions, byProcesses)
+		}
+	case canPull:
 		s.Driver, s.Why = "docker", image+"; "+lack.Error()
+	case tooOld:
+		return lack
 	default:
 		return &hinted.Problem{Msg: "nothing to start Kafka " + s.Release + " with", Err: errors.Join(lack, noImage), Hint: hinted.Hint(lack) + "; or start the Docker daemon"}
 	}
-	return nil
+	return ctx.Err()
 }
 
-func lacksJava(p chaos.Profile, set map[string]string) error {
-	java := cmp.Or(set[setJava], p.Set[setJava])
-	if _, err := exec.LookPath(java); java != "" && err != nil {
-		return problem("child processes need Java, and the program "+java+" was not found", kafkarelease.InstallJava+", or name it with --set java=FILE")
+// preferContainers pulls the images. Without a registry, processes still test the other faults.
+func (s *Setup) preferContainers(here platform, versions, byProcesses []string) {
+	for _, version := range versions {
+		if err := here.pull(version); err != nil {
+			s.Why = err.Error()
+			return
+		}
+	}
+	s.Driver, s.Why = "docker", kafkarelease.Image(s.Release)+"; child processes would leave out "+strings.Join(byProcesses, ", ")
+}
+
+func leftOut(kinds []string, can chaos.Capabilities) []string {
+	return slices.DeleteFunc(slices.Clone(kinds), can.Has)
+}
+
+// tryProcesses says why child processes cannot run all these releases.
+func (s *Setup) tryProcesses(ctx context.Context, p chaos.Profile, versions []string) error {
+	for _, version := range versions {
+		if err := cmp.Or(tryJava(ctx, p, s.Set, version), kafkarelease.TryJars(version)); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-func lacksMaven(versions []string) error {
-	for _, version := range versions {
-		if !kafkarelease.HasMaven() && !slices.Contains(kafkarelease.Fetched(), version) {
-			return problem("child processes need Maven to fetch Kafka "+version+", and mvn is not in PATH", kafkarelease.InstallMaven)
-		}
+func tryJava(ctx context.Context, p chaos.Profile, set map[string]string, release string) error {
+	java := cmp.Or(set[setJava], p.Set[setJava])
+	if java == "" { // a copy of the profile names the program itself
+		return nil
+	}
+	if _, err := kafkarelease.TryJava(ctx, java, release); err != nil {
+		return cmp.Or(ctx.Err(), fmt.Errorf("child processes need Java, and %w", err))
 	}
 	return nil
 }

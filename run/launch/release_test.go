@@ -1,16 +1,22 @@
 package launch
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"soak/chaos"
 	"soak/chaos/docker"
 	"soak/chaos/profiles"
+	"soak/chaos/scenario"
+	"soak/internal/hinted"
 )
 
 // fakeKafka gives the test an empty cache, a Java and a Maven. Its working folder has a release,
@@ -22,7 +28,7 @@ func fakeKafka(t *testing.T) (dir string) {
 	t.Setenv("XDG_CACHE_HOME", "")
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
 	profile, _ := profiles.Source("kafka")
-	for name, text := range map[string]string{"java": "", "copy.yaml": profile, "mvn": "#!/bin/sh\nmkdir libs; touch libs/kafka_1.jar libs/kafka-clients-1.jar"} {
+	for name, text := range map[string]string{"java": "#!/bin/sh", "copy.yaml": profile, "mvn": "#!/bin/sh\nmkdir libs; touch libs/kafka_1.jar libs/kafka-clients-1.jar"} {
 		if err := os.WriteFile(name, []byte(text), 0o755); err != nil {
 			t.Fatal(err)
 		}
@@ -65,24 +71,87 @@ func TestARunRecordsReleasesAndNotTheCache(t *testing.T) {
 	}
 }
 
-func TestAnImageThatIsThereComesBeforeProcesses(t *testing.T) {
-	fakeKafka(t)
-	has := func(_ context.Context, image string) error {
-		if image != "apache/kafka:4.4.0" {
-			return docker.ErrNotThere
-		}
-		return nil
-	}
-	for r, want := range map[*Request]string{
-		{Release: "4.4.0"}: "docker",
-		{Release: "4.3.1"}: "process",
-		{Release: "4.4.0", To: map[string]string{"release": "4.3.1"}}: "process",
-		{Release: "4.4.0", To: map[string]string{"home": "own"}}:      "process",
+func TestTheDriverOfAReleaseIsOneThatWorks(t *testing.T) {
+	const (
+		java11 = `echo 'openjdk version "11.0.2"'`
+		broken = "echo no runtime; exit 1"
+	)
+	type values = map[string]string
+	all := docker.Capabilities()
+	uncut := docker.Capabilities().Without(chaos.Isolation|chaos.PeerLinks, "not here") // processes on macOS
+	for name, c := range map[string]struct {
+		release, scenario, java string
+		to                      values
+		processes, containers   chaos.Capabilities
+		noDaemon, offline       bool
+		want                    string // the driver, the pulls and the reason; or the hint
+	}{
+		"the image is there":      {release: "4.4.0", want: "docker []"},
+		"no image":                {release: "4.3.1", want: "process []"},
+		"one of two images":       {release: "4.4.0", to: values{"release": "4.3.1"}, want: "process []"},
+		"an upgrade to a folder":  {release: "4.4.0", to: values{"home": "own"}, want: "process []"},
+		"macOS":                   {release: "4.3.1", processes: uncut, want: "docker [4.3.1] apache/kafka:4.3.1; child processes would leave out partition"},
+		"macOS, an upgrade":       {release: "4.2.0", to: values{"release": "4.3.1"}, processes: uncut, want: "docker [4.2.0 4.3.1]"},
+		"macOS, no network fault": {release: "4.3.1", scenario: "rolling", processes: uncut, want: "process []"},
+		"macOS, offline":          {release: "4.3.1", processes: uncut, offline: true, want: "process [4.3.1] no registry"},
+		"macOS, no daemon":        {release: "4.3.1", processes: uncut, noDaemon: true, want: "process []"},
+		"macOS, before images":    {release: "3.6.2", processes: uncut, want: "process []"},
+		"neither can cut":         {release: "4.3.1", processes: uncut, containers: uncut, want: "process []"},
+		"no nftables":             {release: "4.4.0", containers: uncut, want: "process [] containers would leave out partition"},
+		"no nftables, no Java":    {release: "4.4.0", containers: uncut, java: broken, want: "docker []"},
+		"a broken Java":           {release: "4.3.1", java: broken, want: "docker [] apache/kafka:4.3.1; child processes need Java, and the program java does not work: no runtime"},
+		"a broken Java alone":     {release: "4.3.1", java: broken, noDaemon: true, want: "install Java 17"},
+		"Java 11 for Kafka 4":     {release: "4.3.1", java: java11, want: "docker []"},
+		"Java 11 for Kafka 3":     {release: "3.9.2", java: java11, want: "process []"},
+		"Java 11 for an upgrade":  {release: "3.9.2", to: values{"release": "4.3.1"}, java: java11, want: "docker []"},
 	} {
-		s := &Setup{Request: r.implied()}
-		p, _ := profiles.Read(s.Profile, nil)
-		if err := s.chooseForRelease(t.Context(), p, has); err != nil || s.Driver != want {
-			t.Errorf("%+v: %s, %v", r, s.Driver, err)
-		}
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			dir, _ := os.Getwd()
+			t.Setenv("PATH", dir)
+			if err := errors.Join(os.WriteFile("java", []byte("#!/bin/sh\n"+c.java), 0o755), os.WriteFile("mvn", nil, 0o755)); err != nil {
+				t.Fatal(err)
+			}
+			orAll := func(can chaos.Capabilities) chaos.Capabilities {
+				if can == nil {
+					return all
+				}
+				return can
+			}
+			var pulled []string
+			here := platform{
+				processes:  orAll(c.processes),
+				containers: func([]string) chaos.Capabilities { return orAll(c.containers) },
+				has: func(_ context.Context, image string) error {
+					if c.noDaemon {
+						return docker.ErrUnavailable
+					}
+					if image != "apache/kafka:4.4.0" {
+						return docker.ErrNotThere
+					}
+					return nil
+				},
+				pull: func(version string) error {
+					if pulled = append(pulled, version); c.offline {
+						return errors.New("no registry")
+					}
+					return nil
+				},
+			}
+			plan, err := scenario.Load(cmp.Or(c.scenario, "full"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			s := &Setup{Request: Request{Release: c.release, To: c.to}.implied(), Scenario: plan}
+			p, _ := profiles.Read(s.Profile, nil)
+			err = s.chooseForRelease(t.Context(), p, here)
+			got := fmt.Sprintf("%s %v %s", s.Driver, pulled, s.Why)
+			if err != nil {
+				got = hinted.Hint(err)
+			}
+			if !strings.HasPrefix(got, c.want) {
+				t.Errorf("%s; %v", got, err)
+			}
+		})
 	}
 }

@@ -3,46 +3,60 @@ package cli
 import (
 	"cmp"
 	"context"
-	"os/exec"
-	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 
+	"soak/chaos/process"
+	"soak/chaos/profiles"
+	"soak/internal/hinted"
 	"soak/internal/kafkarelease"
+	"soak/run"
 )
 
-// leastJava is what the brokers of Kafka 4 need.
-const leastJava = 17
-
-var javaVersion = regexp.MustCompile(`version "((\d+)[^"]*)"`)
-
-// kafkaFindings say whether --release can start Kafka as child processes.
+// kafkaFindings say whether --release can start Kafka as child processes. That flag chooses its
+// driver by the same checks.
 func kafkaFindings(ctx context.Context) []finding {
 	maven := finding{What: "maven", State: "ok", Value: "fetches Kafka's jars for --release"}
 	if !kafkarelease.HasMaven() {
 		maven.State, maven.Value, maven.Hint = "missing", "mvn is not in PATH; it "+maven.Value, kafkarelease.InstallMaven
 	}
-	releases := finding{What: "kafka releases", State: "info"}
-	if cache, err := kafkarelease.Cache(); err != nil {
-		releases.State = "missing"
-		_, releases.Value, releases.Hint = explain(err)
-	} else {
-		releases.Value = cmp.Or(strings.Join(kafkarelease.Fetched(), ", "), "none") + " in " + cache
-	}
-	return []finding{javaFinding(ctx), maven, releases}
+	return []finding{javaFinding(ctx), maven, releasesFinding(), kafkaFaultsFinding()}
 }
 
 func javaFinding(ctx context.Context) finding {
 	const use = "; it runs Kafka as child processes"
-	f := finding{What: "java", State: "missing", Value: "no working java is in PATH" + use, Hint: kafkarelease.InstallJava}
-	out, err := exec.CommandContext(ctx, "java", "-version").CombinedOutput()
-	version := javaVersion.FindStringSubmatch(string(out))
-	if err != nil || version == nil {
+	version, err := kafkarelease.TryJava(ctx, "java", kafkarelease.Example)
+	if err != nil {
+		return finding{What: "java", State: "missing", Value: err.Error() + use, Hint: hinted.Hint(err)}
+	}
+	return finding{What: "java", State: "ok", Value: cmp.Or(version, "unknown version") + use}
+}
+
+func releasesFinding() finding {
+	f := finding{What: "kafka releases", State: "info"}
+	cache, err := kafkarelease.Cache()
+	if err != nil {
+		f.State = "missing"
+		_, f.Value, f.Hint = explain(err)
 		return f
 	}
-	if major, _ := strconv.Atoi(version[2]); major < leastJava {
-		f.Value = version[1] + " is too old for Kafka 4"
+	whole, damaged := kafkarelease.Fetched()
+	f.Value = cmp.Or(strings.Join(whole, ", "), "none") + " in " + cache
+	if len(damaged) > 0 {
+		f.Hint = "jars of " + strings.Join(damaged, ", ") + " are damaged or missing; --release fetches them again"
+	}
+	return f
+}
+
+// kafkaFaultsFinding names the faults that Kafka can have in containers, but not as processes here.
+func kafkaFaultsFinding() finding {
+	f := finding{What: "kafka faults", State: "info"}
+	p, err := profiles.Read(kafkarelease.Profile, nil)
+	if err != nil {
+		f.State, f.Value = "missing", err.Error()
 		return f
 	}
-	return finding{What: f.What, State: "ok", Value: version[1] + use}
+	kinds := slices.DeleteFunc(p.Bears(run.Capabilities("docker")).Kinds(), process.CapabilitiesOf(p).Has)
+	f.Value = "only in containers: " + cmp.Or(strings.Join(kinds, ", "), "none")
+	return f
 }
