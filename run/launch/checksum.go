@@ -6,45 +6,94 @@ import (
 	"encoding/hex"
 	"io"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"soak/chaos"
 	"soak/chaos/docker"
+	"soak/internal/runspec"
 )
 
 // Checksum tells one build of the server from another: it is the id of the image, or the SHA-256 of
-// the program and of the files that it needs. The reference broker is a part of Soak's own program.
-// An upgrade has the checksum of its last release. It is "" if the files or the image are missing.
+// the programs and of the files that they need. The reference broker is a part of Soak's own
+// program. An upgrade has the checksum of its last release. It is "" if the files or the image are
+// missing.
 func (s *Setup) Checksum(ctx context.Context) string {
 	server, image := s.server, s.Image
 	for server != nil && server.Next != nil {
 		server, image = server.Next, server.Next.Image
 	}
+	build, _ := s.buildOf(ctx, server, image) // the run says what is missing
+	return build
+}
+
+// buildOf identifies one release by its content. server is nil for the reference broker.
+func (s *Setup) buildOf(ctx context.Context, server *chaos.Profile, image string) (string, error) {
 	switch {
 	case s.Driver == "docker" && image != "":
-		id, _ := docker.ImageID(ctx, image) // the run says what is missing
-		return strings.TrimPrefix(id, "sha256:")
+		id, err := docker.ImageID(ctx, image)
+		return strings.TrimPrefix(id, "sha256:"), err
 	case server == nil:
-		own, _ := os.Executable() // without it there is no file to read
-		return checksumOf([]string{own})
+		return runspec.OwnBuild(), nil
 	}
-	needs, _ := server.FillAll(server.Needs, chaos.NodeView{}) // the run says what is wrong
-	return checksumOf(slices.Compact(append(programOf(*server), needs...)))
+	needs, err := server.FillAll(server.Needs, chaos.NodeView{})
+	var paths []string
+	for _, path := range slices.Concat(programsOf(*server), needs) {
+		if !slices.Contains(paths, path) {
+			paths = append(paths, path)
+		}
+	}
+	return checksumOf(paths), err
+}
+
+// programsOf is the file that starts a node, and then the code that its command names: a script
+// behind its interpreter, a jar, or a program behind a wrapper. Other files may be logs, which
+// change.
+func programsOf(p chaos.Profile) (files []string) {
+	for i, template := range p.Command {
+		word, err := p.Fill(template, chaos.NodeView{})
+		if err != nil { // it needs a node, so it names no file of the build
+			continue
+		}
+		if i == 0 {
+			if program, err := exec.LookPath(word); err == nil {
+				files = append(files, program)
+			}
+			continue
+		}
+		for _, path := range strings.FieldsFunc(word, func(r rune) bool { return strings.ContainsRune(" \t\n\"':;=", r) }) {
+			if path != word && isCode(path) {
+				files = append(files, path)
+			}
+		}
+		if isCode(word) || i == 1 && isFile(word) {
+			files = append(files, word)
+		}
+	}
+	return files
+}
+
+var codeExtensions = []string{".jar", ".sh", ".py", ".js", ".mjs", ".ts", ".rb", ".pl", ".dll"}
+
+func isCode(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular() && (info.Mode()&0o111 != 0 || slices.Contains(codeExtensions, filepath.Ext(path)))
 }
 
 // checksumOf one file is what sha256sum prints.
 func checksumOf(paths []string) string {
 	sum, read := sha256.New(), false
-	eachFile(paths, func(path string, size int64) {
+	for _, path := range filesIn(paths) {
 		file, err := os.Open(path)
 		if err != nil {
-			return
+			continue
 		}
-		defer file.Close()
-		_, err = io.CopyN(sum, file, min(size, mostSummed))
+		_, err = io.Copy(sum, io.LimitReader(file, mostSummed))
 		read = read || err == nil
-	})
+		file.Close()
+	}
 	if !read {
 		return ""
 	}
@@ -53,3 +102,16 @@ func checksumOf(paths []string) string {
 
 // mostSummed keeps a file of data beside the program from delaying each run.
 const mostSummed = 1 << 30
+
+// filesIn goes one folder deep: jars lie side by side, and a server's own folder may hold data that
+// changes.
+func filesIn(paths []string) (files []string) {
+	for _, path := range paths {
+		files = append(files, path)
+		entries, _ := os.ReadDir(path) // a file has none
+		for _, e := range entries {
+			files = append(files, filepath.Join(path, e.Name()))
+		}
+	}
+	return slices.DeleteFunc(files, func(path string) bool { return !isFile(path) })
+}
