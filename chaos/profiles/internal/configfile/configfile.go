@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 
+	"soak/history"
 	"soak/internal/yamlfile"
 	"soak/workloads/connect/properties"
 )
@@ -181,6 +182,9 @@ const onePerLine = "write one on each line, as min.insync.replicas=2; or " + des
 // parse tells the forms apart by their content, as files are named in all ways.
 func (r Reader) parse(path string, raw []byte) ([]Node, error) {
 	text := decode(raw)
+	if ofRun(path) {
+		return parseProperties(path, raw, text)
+	}
 	switch ext := strings.ToLower(filepath.Ext(path)); {
 	case isDescribed(text):
 		return r.described(path, text)
@@ -195,6 +199,17 @@ func (r Reader) parse(path string, raw []byte) ([]Node, error) {
 		vars, err := parseEnv(path, text, r.Lookup)
 		return []Node{vars.node(path, "")}, err
 	}
+	return parseProperties(path, raw, text)
+}
+
+// ofRun reports whether a file is the copy that a run folder keeps. Soak wrote properties there.
+// The folder may be a stranger's, and the other forms can read this machine's files and variables.
+func ofRun(path string) bool {
+	_, err := os.Stat(filepath.Join(filepath.Dir(path), history.RunFile))
+	return err == nil && filepath.Base(path) == "server.properties"
+}
+
+func parseProperties(path string, raw []byte, text string) ([]Node, error) {
 	all, err := properties.Parse(raw)
 	if err != nil {
 		return nil, problem(path, "", "%v", err)
