@@ -13,10 +13,11 @@ type Header struct {
 	Commit   string   `json:"commit"`
 	Bugs     []string `json:"bugs,omitempty"`
 	Scenario string   `json:"scenario,omitempty"` // YAML that every seed runs; "": what it draws
+	Build    string   `json:"build,omitempty"`    // the checksum of the program that simulates
 }
 
 func (h Header) stored() journal.Header {
-	return journal.Header{Version: h.Version, Commit: h.Commit, Bugs: h.Bugs, Scenario: h.Scenario}
+	return journal.Header{Version: h.Version, Commit: h.Commit, Build: h.Build, Bugs: h.Bugs, Scenario: h.Scenario}
 }
 
 // Done reports which of o's seeds the journal in o.Dir holds. It locks and changes nothing.

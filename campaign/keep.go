@@ -11,6 +11,7 @@ import (
 	"soak/campaign/child"
 	"soak/chaos/scenario"
 	"soak/checkers"
+	"soak/internal/runspec"
 	"soak/results"
 	"soak/results/again"
 	"soak/run"
@@ -79,8 +80,8 @@ func seedFolder(ctx context.Context, o Options, seed uint64, runs child.Runner) 
 	if err := os.WriteFile(file, plan.YAML(), 0o644); err != nil {
 		return nil, fmt.Errorf("writing the scenario of seed %d: %w", seed, err)
 	}
-	_, folder, err := runs.Run(ctx, again.Run(nil, []string{file}, run.Simulated, seed, o.Bugs), child.Grace, io.Discard)
-	return folder, err
+	made := runs.Do(ctx, runspec.Spec{Scenario: file, Driver: run.Simulated, Seed: &seed, Bugs: o.Bugs}, plan.Expected(), io.Discard)
+	return made.Folder, made.Err
 }
 
 // findSeed looks for a complete run of the same seed, scenario and bugs; nil if there is none.

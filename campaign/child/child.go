@@ -1,11 +1,12 @@
-// Package child makes a run by `soak run` in a process of its own. What happens to the run does not
-// happen to the command that needs it, and the run removes its cluster even if that command is
-// killed. Campaigns, gates and selftests call Runner.Run; the command line has the child's end.
+// Package child is the one executor of runs. It makes each in a process of its own: what happens to
+// the run does not happen to the command that needs it, and the run removes its cluster even if
+// that command is killed. Campaigns, gates, selftests and reproductions choose runs, and call
+// Runner.Do. The command line has the child's end.
 //
 //	runs := child.Runner{Program: soak, Out: dir}
-//	verdict, folder, err := runs.Run(ctx, []string{"run", "quick"}, child.Grace, io.Discard)
+//	result := runs.Do(ctx, runspec.Spec{Scenario: "quick"}, 90*time.Second, io.Discard)
 //
-// Files: child.go (the parent's end), protocol.go (what the two tell each other).
+// Files: do.go (limits and endings), child.go (the process), protocol.go (what the two exchange).
 package child
 
 import (
@@ -40,7 +41,25 @@ type Runner struct {
 // Run makes a run by the words of its command line, and writes to progress what the run logs. When
 // ctx ends, the run gets this process's signal or SIGTERM, and is killed after grace. If the run
 // ends without a verdict, the error is an *exitcode.Error with the run's own code and hint.
+//
+// Soak itself calls Do.
 func (r Runner) Run(ctx context.Context, words []string, grace time.Duration, progress io.Writer) (verdict Verdict, folder *results.Folder, err error) {
+	out, err := r.start(ctx, words, nil, grace, progress)
+	if err != nil {
+		return Verdict{}, nil, err
+	}
+	folder, err = results.Open(r.Out, out.verdict.Folder)
+	return out.verdict, folder, err
+}
+
+// output is what a child has printed.
+type output struct {
+	id      string // of its run
+	verdict Verdict
+}
+
+// start runs the program to its end. The error is nil if it has printed a verdict.
+func (r Runner) start(ctx context.Context, words []string, input []byte, grace time.Duration, progress io.Writer) (output, error) {
 	var out, said bytes.Buffer
 	flagsEnd := len(words)
 	if i := slices.Index(words, "--"); i >= 0 { // an application's command follows
@@ -52,13 +71,17 @@ func (r Runner) Run(ctx context.Context, words []string, grace time.Duration, pr
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a terminal's signals reach this process alone
 	cmd.Cancel = func() error { return cmd.Process.Signal(r.signal()) }
 	cmd.WaitDelay = grace
-	if _, err = cmd.StdinPipe(); err == nil {
-		err = cmd.Run()
+	stdin, err := cmd.StdinPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err == nil {
+		_, _ = stdin.Write(input) // a child that is gone already says why
+		err = cmd.Wait()
 	}
 	verdict, failed := readOutput(out.String())
 	if verdict.Folder != "" && verdict.Report != nil {
-		folder, err = results.Open(r.Out, verdict.Folder)
-		return verdict, folder, err
+		return output{verdict: verdict}, nil
 	}
 	words = []string{"the run ended without a verdict"}
 	if err != nil {
@@ -67,7 +90,7 @@ func (r Runner) Run(ctx context.Context, words []string, grace time.Duration, pr
 	if reason := cmp.Or(failed.Message, lastLine(said.String())); reason != "" { // a crash gives no reason
 		words = append(words, reason)
 	}
-	return Verdict{}, nil, exitcode.Wrap(cmp.Or(failed.Exit, exitcode.Harness), strings.Join(words, ": "), nil, failed.Hint)
+	return output{id: startedAs(out.Bytes())}, exitcode.Wrap(cmp.Or(failed.Exit, exitcode.Harness), strings.Join(words, ": "), nil, failed.Hint)
 }
 
 func (r Runner) signal() syscall.Signal {

@@ -64,6 +64,7 @@ func splitSeeds(o campaign.Options, perPod uint64, parallelism int) (*seedRanges
 		perPod = min(usualPerPod, (o.Seeds-1)/uint64(parallelism)+1)
 	}
 	c := &seedRanges{o: o, spec: seedsSpec{o.From, o.Seeds, perPod, o.Time, o.Header}}
+	c.spec.Build = "" // pods have a program for their own platform, which the probe compares
 	if n := c.spec.units(); n > jobs.MostUnits {
 		return nil, jobs.Refuse(fmt.Sprintf("the seeds need %d pods, and a Job has %d at most", n, jobs.MostUnits), "raise --seeds-per-pod, or ask for fewer seeds")
 	}

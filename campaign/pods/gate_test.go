@@ -14,10 +14,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"soak/campaign/child"
 	"soak/campaign/internal/jobs"
 	"soak/campaign/internal/jobs/jobstest"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/runspec"
 	"soak/results"
 	"soak/results/gate"
 )
@@ -62,16 +64,19 @@ func gateInPods(t *testing.T, file, out string, c *jobstest.Cluster, play ...pod
 		defer signal()
 		getenv := func(name string) string { return map[string]string{"TMPDIR": dir}[name] + p.Getenv(name) }
 		p.Exit = jobs.Serve(ctx, getenv, &p.Log, build(), func(in *jobs.Pod) (jobs.Outcome, error) {
-			return doUnit(ctx, in, tools{run: func(words []string, _ io.Writer) (*results.Folder, error) {
-				runs = append(runs, strings.Join(words, " "))
-				if time.Sleep(time.Minute); this.signal {
+			return doUnit(ctx, in, tools{run: func(_ context.Context, s runspec.Spec, _ time.Duration, _ io.Writer) (made child.Result) {
+				runs = append(runs, strings.Join(s.Words(), " "))
+				switch time.Sleep(time.Minute); {
+				case this.signal:
 					signal()
-					return storedRun(t, this.outcome, "SIGTERM")
+					made.Folder, made.Err = storedRun(t, this.outcome, "SIGTERM")
+				case this.folder != "":
+					made.Folder, made.Err = results.Open("", this.folder)
+				default:
+					made.Folder, made.Err = storedRun(t, this.outcome, "")
 				}
-				if this.folder != "" {
-					return results.Open("", this.folder)
-				}
-				return storedRun(t, this.outcome, "")
+				made.Report = &checkers.Report{}
+				return made
 			}})
 		})
 		if p.Gone = this.gone; this.noArchive {

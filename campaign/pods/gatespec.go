@@ -11,10 +11,11 @@ import (
 	"slices"
 	"time"
 
+	"soak/campaign/child"
 	"soak/campaign/internal/jobs"
 	"soak/checkers"
+	"soak/internal/runspec"
 	"soak/results"
-	"soak/results/again"
 	"soak/results/gate"
 )
 
@@ -102,23 +103,16 @@ func doRun(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
 	if s.Budget > 0 && time.Since(p.Started)+r.Expected > s.Budget {
 		return jobs.Late, nil
 	}
-	file := "./" + filepath.Base(r.File)
-	if err := os.WriteFile(file, []byte(r.Scenario), 0o644); err != nil {
-		return "", err
-	}
 	// The simulator lets its heap grow to several times what it holds, unless it knows a limit.
 	if r.driver == simulated && p.Memory > 0 {
 		if err := os.Setenv("GOMEMLIMIT", fmt.Sprint(p.Memory/4*3)); err != nil {
 			return "", err
 		}
 	}
-	began := time.Now()
-	words := again.Run(nil, []string{file}, r.driver, r.seed, r.Bugs)
-	if s.Label != "" {
-		words = append(words, "--label="+s.Label)
-	}
-	folder, err := t.run(words, p)
-	rec, whole := r.record(folder, err, time.Since(began))
+	made := t.run(ctx, runspec.Spec{
+		Scenario: "./" + filepath.Base(r.File), YAML: r.Scenario, Driver: r.driver, Seed: &r.seed, Bugs: r.Bugs, Label: s.Label,
+	}, r.Expected, p)
+	rec, whole := r.record(made)
 	// A violation on real processes may not show again, so it stands even in a run that was cut off.
 	if ctx.Err() != nil && !whole && (!rec.Violated || r.driver == simulated) {
 		return jobs.Stopped, nil
@@ -143,15 +137,16 @@ func doRun(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
 		}
 	}
 	return outcome, p.SendFile(data, func(w io.Writer) error {
-		_, err := results.Export(folder, w)
+		_, err := results.Export(made.Folder, w)
 		return err
 	})
 }
 
 // record also reports whether the run came to its own end.
-func (r unitRun) record(folder *results.Folder, failed error, took time.Duration) (rec runRecord, whole bool) {
-	if failed != nil {
-		return runRecord{Took: took, Sentence: failed.Error()}, false
+func (r unitRun) record(made child.Result) (rec runRecord, whole bool) {
+	folder, took := made.Folder, made.Took
+	if made.Report == nil || folder == nil {
+		return runRecord{Took: took, Sentence: made.Err.Error()}, false
 	}
 	d := gate.Read(folder, r.seed, took)
 	if d.Report == nil {

@@ -14,8 +14,8 @@ import (
 	"soak/campaign/internal/jobs"
 	"soak/chaos/sim"
 	"soak/checkers"
+	"soak/internal/runspec"
 	"soak/internal/version"
-	"soak/results"
 )
 
 // The kinds of work.
@@ -30,10 +30,7 @@ const Command = jobs.Command
 
 // Serve does a pod's work, writes its results to log, and returns the pod's exit code.
 func Serve(ctx context.Context, getenv func(string) string, log io.Writer, pool func(workers int) *campaign.Pool, runs child.Runner) int {
-	t := tools{pool: pool, run: func(words []string, progress io.Writer) (*results.Folder, error) {
-		_, folder, err := runs.Run(ctx, words, child.Grace, progress)
-		return folder, err
-	}}
+	t := tools{pool: pool, run: runs.Do}
 	return jobs.Serve(ctx, getenv, log, build(), func(p *jobs.Pod) (jobs.Outcome, error) { return doUnit(ctx, p, t) })
 }
 
@@ -45,7 +42,7 @@ func Hand(word string, getenv func(string) string, out io.Writer) error {
 // tools make the runs of a pod.
 type tools struct {
 	pool func(workers int) *campaign.Pool
-	run  func(words []string, progress io.Writer) (*results.Folder, error)
+	run  func(context.Context, runspec.Spec, time.Duration, io.Writer) child.Result
 }
 
 // doUnit writes files into the working directory.

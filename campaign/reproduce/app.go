@@ -5,23 +5,25 @@ import (
 	"slices"
 	"strings"
 
+	"soak/history"
+	"soak/internal/runspec"
 	"soak/internal/secret"
 	"soak/internal/shell"
 	"soak/results/again"
 )
 
-// notOfApp are the flags of soak app that say which server to start, and what to print.
-var (
-	notOfApp     = []string{"profile", "set", "config", "release", "image", "driver", "seed", "out", "label"}
-	withoutValue = []string{"json", "quiet", "verbose"}
-	// switches are those of the test that need no value.
-	switches = []string{"join", "ordered"}
-)
-
-// replaceable are those that soak reproduce has too: they name commands, files and servers.
+// replaceable are the flags that soak reproduce has too: they name commands, files and servers.
 var replaceable = []string{"read", "write", "kill", "sample", "invalid", "dependency"}
 
-// chooseApp takes an application's test from the run's command line.
+// appOf is the test that a run has made of an application, if a command has asked for one.
+func appOf(r *history.Run) runspec.App {
+	if asked, known := runspec.Parse(r.Command); known && r.App != nil {
+		return asked.App
+	}
+	return runspec.App{}
+}
+
+// chooseApp lays the user's changes over the run's test of an application.
 func (c *Case) chooseApp(ch Changes) error {
 	if c.run.App == nil {
 		if len(ch.Command)+len(ch.AppFlags) > 0 {
@@ -29,66 +31,60 @@ func (c *Case) chooseApp(ch Changes) error {
 		}
 		return nil
 	}
-	end := slices.Index(c.run.Command, "--")
-	if end < 1 || !slices.Contains(c.run.Command[1:end], "app") {
+	test := appOf(c.run)
+	if !test.Given() {
 		return problem("run that test again", "a Go test made %s, and only the test knows how to start its application", c.folder.Path())
 	}
 	c.altered = true // no checksum covers an application
-	uses := map[string]int{}
-	for _, flag := range appFlags(c.run.Command[1:end]) {
-		name, value := flag[0], flag[1]
-		stored := c.file(again.FileOf(name, uses[name]))
-		uses[name]++
+	stored := runspec.Spec{App: test}.ByFlag()
+	if c.takeCopies(again.Sample, test.Samples) {
+		delete(stored, "sample")
+	}
+	if c.takeCopies("invalid", test.Invalid) {
+		delete(stored, "invalid")
+	}
+	c.spec.App = test
+	for _, name := range slices.Sorted(maps.Keys(stored)) {
+		value := stored[name]
 		switch _, given := ch.AppFlags[name]; {
 		case given:
-			continue
 		case strings.Contains(value, secret.Mask) && !slices.Contains(replaceable, name):
 			return problem("run soak app again, with the secret instead of "+secret.Mask, "the run had a secret in %s, and did not keep it", shell.Command("--"+name, value))
 		case strings.Contains(value, secret.Mask):
 			return problem("--"+name+" VALUE", "the run had a secret in --%s, and did not keep it: %s", name, shell.Command(value))
-		case (name == "sample" || name == "invalid") && exists(stored):
-			if topic, _, has := strings.Cut(value, "="); has && slices.Contains(c.run.App.Inputs, topic) {
-				stored = topic + "=" + stored
-			}
-			value = stored
 		case slices.Contains(replaceable, name):
 			c.foreign = append(c.foreign, shell.Command("--"+name, value))
 		}
-		c.app = append(c.app, "--"+name+"="+value)
 	}
-	for _, name := range slices.Sorted(maps.Keys(ch.AppFlags)) {
-		for _, value := range ch.AppFlags[name] {
-			c.app = append(c.app, "--"+name+"="+value)
+	for name, values := range ch.AppFlags {
+		if err := c.spec.Replace(name, values); err != nil {
+			return problem("soak help app shows the flags", "--%s: %v", name, err)
 		}
 	}
-	command := ch.Command
-	if len(command) == 0 {
-		if command = c.run.Command[end+1:]; strings.Contains(strings.Join(command, " "), secret.Mask) {
-			return problem("give it last, behind --", "the application's command had a secret, and the run did not keep it: %s", shell.Command(command...))
-		}
-		c.foreign = append(c.foreign, "application: "+shell.Command(command...))
+	switch {
+	case len(ch.Command) > 0:
+		c.spec.App.Command = ch.Command
+	case strings.Contains(strings.Join(test.Command, " "), secret.Mask):
+		return problem("give it last, behind --", "the application's command had a secret, and the run did not keep it: %s", shell.Command(test.Command...))
+	default:
+		c.foreign = append(c.foreign, "application: "+shell.Command(test.Command...))
 	}
-	c.app = slices.Concat(c.app, []string{"--"}, command)
 	return nil
 }
 
-// appFlags are names and values, in their order.
-func appFlags(words []string) (flags [][2]string) {
-	for i := 0; i < len(words); i++ {
-		long, is := strings.CutPrefix(words[i], "--")
-		name, value, inOne := strings.Cut(long, "=")
-		if !is || slices.Contains(withoutValue, name) {
+// takeCopies replaces the files of a flag by the run's copies, and reports whether it has them all.
+func (c *Case) takeCopies(flag string, files []string) (all bool) {
+	all = true
+	for use, value := range files {
+		stored := c.file(again.FileOf(flag, use))
+		if !exists(stored) {
+			all = false
 			continue
 		}
-		if !inOne && slices.Contains(switches, name) {
-			value = "true"
-		} else if !inOne && i+1 < len(words) {
-			i++
-			value = words[i]
+		if topic, _, has := strings.Cut(value, "="); has && slices.Contains(c.run.App.Inputs, topic) {
+			stored = topic + "=" + stored
 		}
-		if !slices.Contains(notOfApp, name) {
-			flags = append(flags, [2]string{name, value})
-		}
+		files[use] = stored
 	}
-	return flags
+	return all
 }

@@ -1,16 +1,18 @@
-// Package reproduce looks for a stored run's failure again: on this machine, in another build, or
-// with fewer faults. The commands reproduce and shrink call it. Each try is a `soak run` or a
-// `soak app` in a process of its own, with its folder inside the stored run's.
+// Package reproduce is the one place where a stored run becomes an action. It looks for the run's
+// failure again: on this machine, in another build, or with fewer faults. The commands reproduce,
+// shrink and replay call it. Each try has a process of its own, and a folder inside the stored
+// run's.
 //
 //	c, err := reproduce.Open(folder, failure, reproduce.Changes{Release: "4.3.1"})
 //	if c.Foreign() != nil { … ask, then c.Consent() }
 //	result, err := c.Reproduce(ctx, options)
 //
-// A run folder may come from anybody. Nothing that it names is started without consent.
+// A run folder may come from anybody. What it says becomes the fields of a runspec.Spec, and never
+// a command line. Without consent, nothing that it names is started, and no file outside it is
+// read.
 package reproduce
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -25,12 +27,12 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/hinted"
+	"soak/internal/runspec"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/results/again"
 	"soak/results/report"
 	"soak/run"
-	"soak/run/launch"
 )
 
 // Changes replace parts of the stored run. Errors call them by their flags.
@@ -54,36 +56,63 @@ type Case struct {
 	// roots are other identities that count as the failure: shrinking has found that they cause it.
 	roots []string
 
-	server   launch.Request
-	app      []string // flags and command of soak app
-	altered  bool     // something differs from the run that no checksum shows
-	settings string   // the digest of the user's, if they replace the run's
-	asStored bool     // no flag replaces anything
-	foreign  []string // what will be started because the folder says so
+	changes Changes
+	replay  bool // the schedule is repeated, and no failure is looked for
+
+	spec     runspec.Spec // of the tries, without their scenario and seed
+	altered  bool         // something differs from the run that no checksum shows
+	settings string       // the digest of the user's, if they replace the run's
+	build    string       // the digest of the server's files, with both releases of an upgrade
+	asStored bool         // no flag replaces anything
+	foreign  []string     // what will be started because the folder says so
+	unread   bool         // the profile lies outside the folder, so spec waits for consent
 }
 
 // Open reads what repeats a run. It starts nothing.
-func Open(folder *results.Folder, failure *checkers.Failure, changes Changes) (c *Case, err error) {
-	c = &Case{folder: folder, failure: failure, faults: report.ReadFaults(folder.Path())}
-	if c.run, err = folder.Run(); err != nil {
+func Open(folder *results.Folder, failure *checkers.Failure, changes Changes) (*Case, error) {
+	c, err := open(&Case{folder: folder, failure: failure, changes: changes})
+	if err != nil {
 		return nil, err
 	}
-	if c.report, err = folder.Report(); err != nil {
+	c.faults = report.ReadFaults(folder.Path())
+	c.report, err = folder.Report()
+	return c, err
+}
+
+func open(c *Case) (_ *Case, err error) {
+	if err := checkInside(c.folder.Path()); err != nil {
+		return nil, err
+	}
+	if c.run, err = c.folder.Run(); err != nil {
 		return nil, err
 	}
 	if c.run.Attached != nil {
 		hint := "watch the cluster again while you repeat what disturbed it"
-		if words := again.Words([]string{"soak"}, c.run, folder.Path(), false); words != nil {
+		if words := again.Words([]string{"soak"}, c.run, c.folder.Path(), false); words != nil {
 			hint = shell.Command(words...) + " repeats its faults"
 		}
-		return nil, problem(hint, "%s ran on an attached cluster, which Soak cannot start again", folder.Path())
+		return nil, problem(hint, "%s ran on an attached cluster, which Soak cannot start again", c.folder.Path())
 	}
-	c.asStored = changes.Profile+changes.Config+changes.Image+changes.Release+changes.Driver == "" &&
-		len(changes.Set)+len(changes.To)+len(changes.Command)+len(changes.AppFlags) == 0 && changes.Bugs == nil
-	if err := cmp.Or(c.chooseServer(changes), c.chooseApp(changes)); err != nil {
+	ch := c.changes
+	c.asStored = ch.Profile+ch.Config+ch.Image+ch.Release+ch.Driver == "" &&
+		len(ch.Set)+len(ch.To)+len(ch.Command)+len(ch.AppFlags) == 0 && ch.Bugs == nil
+	if err := c.describe(); err != nil {
 		return nil, err
 	}
 	return c, nil
+}
+
+// describe lays the user's changes over the run, and notes what of the result needs consent.
+func (c *Case) describe() error {
+	c.foreign = nil
+	if c.unread = c.hasOutsideProfile() && !c.trusted(); c.unread {
+		c.showAll()
+		return nil
+	}
+	if err := c.chooseServer(c.changes); err != nil || c.replay && c.run.Server == nil {
+		return err
+	}
+	return c.chooseApp(c.changes)
 }
 
 func problem(hint, format string, args ...any) error {
@@ -114,7 +143,7 @@ func contentOf(names string) string {
 }
 
 // exact reports whether a try is the stored run itself, as long as the broker is the same.
-func (c *Case) exact() bool { return c.run.Driver == run.Simulated && c.server.Driver == run.Simulated }
+func (c *Case) exact() bool { return c.run.Driver == run.Simulated && c.spec.Driver == run.Simulated }
 
 // planned is the scenario before its faults had nodes and times.
 func (c *Case) planned() (*scenario.Scenario, error) {

@@ -12,6 +12,7 @@ import (
 	"soak/campaign/internal/journal"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/runspec"
 	"soak/results/again"
 	"soak/results/narrate"
 	"soak/results/words"
@@ -41,10 +42,10 @@ type entry struct {
 
 // openCluster has a journal for each failure and build.
 func (c *Case) openCluster(ctx context.Context, checksum string, o Options) (d *cluster, err error) {
-	r := c.server
+	r := c.spec.Hidden()
 	r.Profile, r.Config = contentOf(r.Profile), contentOf(r.Config) // the run has several names, such as latest
 	d = &cluster{Case: c, ctx: ctx, o: o, began: time.Now()}
-	dir := c.file(again.Tries, "shrink-"+digest(append(flagsOf(r), checksum, c.failure.ID)...)[:8])
+	dir := c.file(again.Tries, "shrink-"+digest(append(r.Flags(), checksum, c.build, runspec.OwnBuild(), c.failure.ID)...)[:8])
 	d.journal, err = journal.Open(dir, journal.Header{}, func(e *entry) error { d.done = append(d.done, *e); return nil })
 	if len(d.done) > 0 {
 		o.Say("resuming after %s", words.Plural(int64(len(d.done)), "run"))

@@ -2,7 +2,6 @@ package reproduce
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,8 +9,8 @@ import (
 
 	"soak/chaos/owner"
 	"soak/history"
-	"soak/internal/secret"
-	"soak/internal/shell"
+	"soak/internal/runfiles"
+	"soak/internal/runspec"
 	"soak/results"
 	"soak/results/again"
 )
@@ -36,17 +35,18 @@ func remembered(key string) bool {
 	return err == nil && exists(filepath.Join(dir, consented, key))
 }
 
-// commandsOf digests all that says what a run starts.
+// commandsOf digests all of a folder that a Case turns into programs, images and their arguments.
+// A release is not among it, as it only chooses among Apache's own builds.
 func commandsOf(folder *results.Folder, r *history.Run) string {
 	parts := []string{r.Driver, imageOf(r)}
 	if s := r.Server; s != nil {
 		parts = append(parts, s.Profile, fmt.Sprintf("%q %q %q", s.Set, s.To, s.Relative))
 	}
-	if end := slices.Index(r.Command, "--"); r.App != nil && end > 0 {
-		parts = append(parts, fmt.Sprintf("%q %q", appFlags(r.Command[1:end]), r.Command[end:]))
+	if test := appOf(r); test.Given() {
+		parts = append(parts, fmt.Sprintf("%q", runspec.Spec{App: test}.Words()))
 	}
 	for _, name := range []string{again.Profile, again.Settings} {
-		text, _ := os.ReadFile(filepath.Join(folder.Path(), name)) // most runs have none
+		text, _ := runfiles.Read(filepath.Join(folder.Path(), name)) // most runs have none
 		parts = append(parts, string(text))
 	}
 	return digest(parts...)
@@ -55,24 +55,32 @@ func commandsOf(folder *results.Folder, r *history.Run) string {
 // MadeHere notes that this user has started a run's commands, so that they need no consent.
 func MadeHere(folder *results.Folder, r *history.Run) error { return remember(commandsOf(folder, r)) }
 
-// Own refuses an imported run whose commands this user has never started. It is for soak replay,
-// which must go on taking the user's older runs without a question.
-func Own(folder *results.Folder, r *history.Run) error {
-	hint := "soak reproduce takes --set, and asks; or read and run: " + shell.Command(again.Words([]string{"soak"}, r, folder.Path(), false)...)
-	switch {
-	case slices.Contains(slices.Collect(maps.Values(r.Server.Set)), secret.Mask):
-		return problem(hint, "%s had a secret among its variables, and did not keep it", folder.Path())
-	case exists(filepath.Join(folder.Path(), again.Imported)) && !remembered(commandsOf(folder, r)):
-		return problem(hint, "%s was imported, and would start somebody else's commands", folder.Path())
+// Own refuses a run whose commands this user has neither started nor agreed to.
+//
+// Deprecated: use Replay, whose Case shows the commands and takes consent.
+func Own(folder *results.Folder, _ *history.Run) error {
+	c, err := Replay(folder, Changes{})
+	if err != nil {
+		return err
 	}
-	return nil
+	return c.needConsent()
 }
 
-func (c *Case) madeHere() bool { return remembered(commandsOf(c.folder, c.run)) }
+// madeHere reports whether the user has chosen these commands, and the paths that they name.
+func (c *Case) madeHere() bool {
+	return remembered(commandsOf(c.folder, c.run)) || recordedInPlace(c.folder.Path(), c.run)
+}
+
+// trusted also holds if the user has read all of the run's commands, and has agreed.
+func (c *Case) trusted() bool { return c.madeHere() || remembered(c.wholeKey()) }
+
+// wholeKey stands for the whole run, and shownKey for what flags have left of its commands.
+func (c *Case) wholeKey() string { return digest("agreed", commandsOf(c.folder, c.run)) }
+func (c *Case) shownKey() string { return digest(slices.Concat(c.foreign, []string{c.run.Driver})...) }
 
 // Foreign are the lines that show somebody else's commands; nil if none needs consent.
 func (c *Case) Foreign() (lines []string) {
-	if c.madeHere() || remembered(digest(append(c.foreign, c.run.Driver)...)) {
+	if c.trusted() || !c.unread && remembered(c.shownKey()) {
 		return nil
 	}
 	for _, text := range c.foreign {
@@ -83,8 +91,22 @@ func (c *Case) Foreign() (lines []string) {
 
 // Consent allows those commands, from now on.
 func (c *Case) Consent() error {
-	if c.asStored {
-		return MadeHere(c.folder, c.run)
+	key := c.shownKey()
+	if c.asStored || c.unread {
+		key = c.wholeKey()
 	}
-	return remember(digest(append(c.foreign, c.run.Driver)...))
+	if err := remember(key); err != nil {
+		return err
+	}
+	if c.unread {
+		return c.describe()
+	}
+	return nil
+}
+
+func (c *Case) needConsent() error {
+	if c.Foreign() != nil {
+		return problem("add --yes", "nobody has agreed to the run's commands")
+	}
+	return nil
 }

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
+
+	"soak/internal/runfiles"
 )
 
 // ratesFile has a line for each series of tries on a build with the failure. It is exported with
@@ -37,7 +39,7 @@ type rate struct{ shown, runs int }
 
 // rateOf skips damaged lines. That only asks for more tries.
 func (c *Case) rateOf(scenario string) (sum rate, roots []string) {
-	text, _ := os.ReadFile(c.file(ratesFile))
+	text, _ := runfiles.Read(c.file(ratesFile))
 	var shrunk series
 	for line := range bytes.Lines(text) {
 		var s series

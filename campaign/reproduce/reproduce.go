@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"os"
 	"slices"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 
 	"soak/campaign/internal/excerpt"
 	"soak/chaos/scenario"
+	"soak/internal/runfiles"
 	"soak/results/words"
 )
 
@@ -61,10 +61,10 @@ const (
 
 // choose takes the shrunk scenario if there is one, and of a long run the time before its failure.
 func (c *Case) choose(o Options) (choice, error) {
-	if c.app != nil {
+	if c.spec.App.Given() {
 		return choice{nil, whole, "the application's test"}, nil
 	}
-	if text, err := os.ReadFile(c.shrunkFile()); err == nil && !o.Whole {
+	if text, err := runfiles.Read(c.shrunkFile()); err == nil && !o.Whole {
 		key := digest(string(text))
 		if known, _ := c.rateOf(key); known.shown > 0 {
 			p, err := scenario.Parse(c.shrunkFile(), text)
@@ -101,11 +101,14 @@ type search struct {
 // Reproduce tries until the failure is decided. When ctx ends, it returns what the tries so far
 // show.
 func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
+	if err := c.needConsent(); err != nil {
+		return nil, err
+	}
 	chosen, err := c.choose(o)
 	if err != nil {
 		return nil, err
 	}
-	checksum, err := c.prepare(ctx, chosen.plan, o)
+	checksum, err := c.prepare(ctx, chosen.plan, &o)
 	if err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package reproduce
 
 import (
 	"cmp"
-	"encoding/csv"
 	"maps"
 	"os"
 	"path/filepath"
@@ -15,16 +14,18 @@ import (
 	"soak/chaos/profiles"
 	"soak/history"
 	"soak/internal/kafkarelease"
+	"soak/internal/runfiles"
+	"soak/internal/runspec"
 	"soak/internal/secret"
+	"soak/internal/shell"
 	"soak/results/again"
 	"soak/run"
-	"soak/run/launch"
 )
 
 // chooseServer lays the user's changes over the run's server.
 func (c *Case) chooseServer(ch Changes) error {
-	r := &c.server
-	*r = launch.Request{
+	r := &c.spec
+	*r = runspec.Spec{
 		Profile: ch.Profile, Config: ch.Config, Image: ch.Image, Release: ch.Release, Driver: ch.Driver,
 		Set: map[string]string{}, To: map[string]string{}, Bugs: ch.Bugs,
 	}
@@ -43,6 +44,9 @@ func (c *Case) chooseServer(ch Changes) error {
 		if ch.Bugs == nil {
 			r.Bugs = c.run.Bugs
 		}
+		if c.replay { // the reference broker of this build
+			return nil
+		}
 		return c.inheritPlace("")
 	}
 	return nil
@@ -51,8 +55,8 @@ func (c *Case) chooseServer(ch Changes) error {
 // inheritPlace takes the run's driver and image. Without an image of its own, any driver will do
 // for containers.
 func (c *Case) inheritPlace(usual string) error {
-	r, image := &c.server, imageOf(c.run)
-	anywhere := r.Release != "" || r.Profile == "" && image == ""
+	r, image := &c.spec, imageOf(c.run)
+	anywhere := c.replay || r.Release != "" || r.Profile == "" && image == ""
 	if r.Driver != "" && (r.Driver == "docker") != (c.run.Driver == "docker") && !anywhere {
 		return problem("name the build too, by --release, --image or --set", "the run was on %s, and --driver %s would start another build", c.run.Driver, r.Driver)
 	}
@@ -68,20 +72,12 @@ func (c *Case) inheritPlace(usual string) error {
 
 // imageOf also knows older runs, which have it only in their command.
 func imageOf(r *history.Run) string {
-	for i, word := range r.Command {
-		if image, is := strings.CutPrefix(word, "--image="); is {
-			return cmp.Or(r.Image, image)
-		} else if word == "--image" && i+1 < len(r.Command) {
-			return cmp.Or(r.Image, r.Command[i+1])
-		} else if word == "--" {
-			break
-		}
-	}
-	return r.Image
+	asked, _ := runspec.Parse(r.Command) // a Go test's command names none
+	return cmp.Or(r.Image, asked.Image)
 }
 
 func (c *Case) inherit(was *history.Server, ch Changes) error {
-	r := &c.server
+	r := &c.spec
 	p, err := c.inheritProfile(was)
 	if err != nil {
 		return err
@@ -118,17 +114,47 @@ func (c *Case) inherit(was *history.Server, ch Changes) error {
 	return c.inheritSettings(was, p)
 }
 
-// inheritProfile prefers the run's copy of a file, which cannot have changed since.
+// hasOutsideProfile reports whether the tries need a file that the run only names.
+func (c *Case) hasOutsideProfile() bool {
+	was := c.run.Server
+	if was == nil || c.changes.Profile != "" || exists(c.file(again.Profile)) {
+		return false
+	}
+	_, builtIn := profiles.Source(was.Profile)
+	return !builtIn && isFile(was.Profile)
+}
+
+// showAll lists all that the run says of its commands: without the profile, any of it may count.
+func (c *Case) showAll() {
+	was := c.run.Server
+	stored := runspec.Spec{Profile: was.Profile, Image: imageOf(c.run), Set: was.Set, To: was.To, App: appOf(c.run)}
+	c.foreign = []string{"a profile on this machine: " + shell.Command(stored.Words()...)}
+	for _, path := range slices.Sorted(maps.Keys(was.Relative)) {
+		c.foreign = append(c.foreign, shell.Quote(was.Relative[path])+" for "+shell.Quote(path))
+	}
+	if text, err := runfiles.Read(c.file(again.Settings)); err == nil {
+		c.foreign = append(c.foreign, "settings:\n"+string(text))
+	}
+}
+
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}
+
+// inheritProfile prefers the run's copy of a file, which cannot have changed since. A replay of the
+// user's own run takes the user's file as it is now.
 func (c *Case) inheritProfile(was *history.Server) (chaos.Profile, error) {
-	r := &c.server
+	r := &c.spec
 	if _, builtIn := profiles.Source(was.Profile); builtIn || r.Profile != "" {
 		r.Profile = cmp.Or(r.Profile, was.Profile)
 		return profiles.Read(r.Profile, nil)
 	}
-	if r.Profile = c.file(again.Profile); !exists(r.Profile) {
+	ownFile := c.madeHere() && isFile(was.Profile)
+	if r.Profile = c.file(again.Profile); !exists(r.Profile) || c.replay && ownFile && !runfiles.Imported(c.folder.Path()) {
 		r.Profile = was.Profile
 	}
-	if info, err := os.Stat(r.Profile); err != nil || !info.Mode().IsRegular() {
+	if !isFile(r.Profile) {
 		return chaos.Profile{}, problem("--profile FILE", "the run does not hold its profile, and %s is not on this machine", was.Profile)
 	}
 	p, err := profiles.Read(r.Profile, nil)
@@ -147,8 +173,8 @@ func (c *Case) inheritProfile(was *history.Server) (chaos.Profile, error) {
 	if hidden == 0 {
 		return p, nil
 	}
-	if info, err := os.Stat(was.Profile); err == nil && info.Mode().IsRegular() {
-		if own, err := profiles.Read(was.Profile, nil); err == nil && secret.HideInYAML(own.Source) == p.Source && c.madeHere() {
+	if ownFile {
+		if own, err := profiles.Read(was.Profile, nil); err == nil && secret.HideInYAML(own.Source) == p.Source {
 			r.Profile = was.Profile
 			return own, nil
 		}
@@ -185,7 +211,7 @@ func (c *Case) inheritValues(flag string, values, stored map[string]string) erro
 
 // harmless values only choose among what Soak brings or fetches itself.
 func (c *Case) harmless(name, value string) bool {
-	if name == "bug" && c.server.Profile == profiles.BlackBox {
+	if name == "bug" && c.spec.Profile == profiles.BlackBox {
 		_, err := bugs.Parse(strings.Split(value, ","))
 		return err == nil || value == "none"
 	}
@@ -193,12 +219,12 @@ func (c *Case) harmless(name, value string) bool {
 }
 
 func (c *Case) inheritSettings(was *history.Server, p chaos.Profile) error {
-	r := &c.server
+	r := &c.spec
 	if r.Config != "" || was.Config == "" || p.Settings.File == "" {
 		return nil
 	}
 	r.Config, r.Shape.SessionTimeout = c.file(again.Settings), time.Duration(c.run.SessionTimeout)
-	text, err := os.ReadFile(r.Config)
+	text, err := runfiles.Read(r.Config)
 	if err != nil {
 		return problem("--config FILE", "the run had the settings of %s, and does not hold them", was.Config)
 	}
@@ -206,38 +232,4 @@ func (c *Case) inheritSettings(was *history.Server, p chaos.Profile) error {
 		c.foreign = append(c.foreign, "settings:\n"+string(text))
 	}
 	return nil
-}
-
-// flagsOf a request, each as one word, so that no value can pass for a flag.
-func flagsOf(r launch.Request) (words []string) {
-	add := func(flag, value string) {
-		if value != "" {
-			words = append(words, "--"+flag+"="+value)
-		}
-	}
-	add("driver", r.Driver)
-	add("profile", r.Profile)
-	add("release", r.Release)
-	add("image", r.Image)
-	add("config", r.Config)
-	for _, bug := range r.Bugs {
-		add("bug", bug)
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.Set)) {
-		add("set", pair(name, r.Set[name]))
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.To)) {
-		add("to", pair(name, r.To[name]))
-	}
-	return words
-}
-
-// pair is NAME=VALUE as such a flag reads it: as CSV, if there is a second equals sign.
-func pair(name, value string) string {
-	if !strings.Contains(value, "=") {
-		return name + "=" + value
-	}
-	var line strings.Builder
-	_ = csv.NewWriter(&line).WriteAll([][]string{{name + "=" + value}}) // a builder takes all
-	return strings.TrimSuffix(line.String(), "\n")
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -63,28 +62,28 @@ func TestFlagsReplaceWhatARunSays(t *testing.T) {
 
 		"a missing path": {run: kafka, want: "--release 4.3.0, or --set home=PATH"},
 		"another driver": {run: kafka, changes: Changes{Driver: "docker"}, want: "name the build too, by --release, --image or --set"},
-		"a release":      {run: kafka, changes: Changes{Release: "4.3.1"}, want: "--profile=kafka --release=4.3.1"},
-		"an image":       {run: kafka, changes: Changes{Image: "k:1"}, want: "--profile=kafka --image=k:1"},
-		"a home":         {run: on(history.Server{Profile: "kafka", Release: "4.3.0"}), changes: Changes{Set: set{"home": "."}}, want: "--profile=kafka --set=home=."},
-		"another java":   {run: on(history.Server{Profile: "kafka", Set: set{"java": "sh"}}), want: "--driver=process --profile=kafka --set=java=sh", asks: true},
-		"an older image": {run: history.Run{Driver: "docker", Command: []string{"soak", "run", "--image", "k:2"}}, want: "--image=k:2", asks: true},
-		"two in one":     {run: on(history.Server{Profile: "black-box", Set: set{"bug": "none,soak=sh"}}), want: `--driver=process --profile=black-box --set="bug=none,soak=sh"`, asks: true},
-		"this checkout":  {run: mine, profile: ownProfile, want: "--driver=process --profile=RUN/profile.yaml --set=binary=./broker", asks: true},
+		"a release":      {run: kafka, changes: Changes{Release: "4.3.1"}, want: "--profile kafka --release 4.3.1"},
+		"an image":       {run: kafka, changes: Changes{Image: "k:1"}, want: "--profile kafka --image k:1"},
+		"a home":         {run: on(history.Server{Profile: "kafka", Release: "4.3.0"}), changes: Changes{Set: set{"home": "."}}, want: "--profile kafka --set home=."},
+		"another java":   {run: on(history.Server{Profile: "kafka", Set: set{"java": "sh"}}), want: "--driver process --profile kafka --set java=sh", asks: true},
+		"an older image": {run: history.Run{Driver: "docker", Command: []string{"soak", "run", "--image", "k:2"}}, want: "--image k:2", asks: true},
+		"two in one":     {run: on(history.Server{Profile: "black-box", Set: set{"bug": "none,soak=sh"}}), want: `--driver process --profile black-box --set "bug=none,soak=sh"`, asks: true},
+		"this checkout":  {run: mine, profile: ownProfile, want: "--driver process --profile RUN/profile.yaml --set binary=./broker", asks: true},
 		"no profile":     {run: mine, want: "--profile FILE"},
 		"a secret":       {run: mine, profile: secret.HideInYAML(ownProfile), want: "--set token=VALUE, or --profile FILE"},
 		"a secret, given": {run: mine, profile: secret.HideInYAML(ownProfile), changes: Changes{Set: set{"token": "t"}},
-			want: "--driver=process --profile=RUN/profile.yaml --set=binary=./broker --set=token=t", asks: true},
+			want: "--driver process --profile RUN/profile.yaml --set binary=./broker --set token=t", asks: true},
 		"a secret in another flag": {run: history.Run{Driver: "process", App: &history.App{}, Command: strings.Fields("soak app --key pwd=*** -- ./app")},
 			want: "run soak app again, with the secret instead of ***"},
 		"an application's secret": {run: app, want: "give it last, behind --"},
-		"an application":          {run: app, changes: Changes{Command: []string{"./fixed"}}, want: "--driver=process --input=in --read=cat -- ./fixed", asks: true},
+		"an application":          {run: app, changes: Changes{Command: []string{"./fixed"}}, want: "--driver process --input in --read cat -- ./fixed", asks: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			folder := stored(t, x.run, x.profile)
 			c, err := Open(folder, nil, x.changes)
 			got, asks := hinted.Hint(err), false
 			if err == nil {
-				got, asks = strings.ReplaceAll(strings.Join(slices.Concat(flagsOf(c.server), c.app), " "), folder.Path(), "RUN"), c.Foreign() != nil
+				got, asks = strings.ReplaceAll(strings.Join(c.spec.Words()[1:], " "), folder.Path(), "RUN"), c.Foreign() != nil
 			}
 			if got != x.want || asks != x.asks {
 				t.Errorf("%s, asks: %v (%v); want %s", got, asks, err, x.want)
@@ -104,7 +103,7 @@ func TestConsentCoversOnlyTheCommandsThatItWasFor(t *testing.T) {
 		return c
 	}
 	c := open(true)
-	if _, err := c.prepare(t.Context(), nil, Options{}); err == nil {
+	if _, err := c.Reproduce(t.Context(), Options{}); err == nil {
 		t.Error("tries need no consent")
 	}
 	if err := MadeHere(folder, c.run); err != nil {

@@ -37,14 +37,17 @@ func (c *Case) shrunkFile() string {
 // Shrink looks for a short scenario with the same failure. When ctx or the budget ends, it writes
 // the best so far. The next call for the same build goes on from there.
 func (c *Case) Shrink(ctx context.Context, o Options) (*Shrunk, error) {
-	if c.app != nil {
+	if err := c.needConsent(); err != nil {
+		return nil, err
+	}
+	if c.spec.App.Given() {
 		return nil, problem("soak explain names the fault, and soak app --faults NAME injects only that", "an application's test has no schedule to shrink")
 	}
 	plan, err := c.schedule()
 	if err != nil {
 		return nil, err
 	}
-	checksum, err := c.prepare(ctx, plan, o)
+	checksum, err := c.prepare(ctx, plan, &o)
 	if err != nil {
 		return nil, err
 	}
@@ -82,15 +85,15 @@ func (c *Case) schedule() (*scenario.Scenario, error) {
 		return nil, err
 	}
 	for i := range p.Faults {
-		if c.server.Driver == run.Simulated { // which would not look at roles and situations
+		if c.spec.Driver == run.Simulated { // which would not look at roles and situations
 			p.Faults[i].Nodes = nil
 		}
 	}
-	if c.server.Profile == "" {
+	if c.spec.Profile == "" {
 		return p, nil
 	}
-	profile, err := profiles.Read(c.server.Profile, nil)
-	p.Server, p.OwnSettings = profile.Name, c.server.Config != ""
+	profile, err := profiles.Read(c.spec.Profile, nil)
+	p.Server, p.OwnSettings = profile.Name, c.spec.Config != ""
 	return p, err
 }
 

@@ -7,19 +7,22 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"soak/campaign/child"
+	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/exitcode"
+	"soak/internal/hinted"
+	"soak/internal/runspec"
 	"soak/internal/secret"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/results/again"
 	"soak/results/report"
+	"soak/run"
+	"soak/run/launch"
 )
 
 // Options say how tries are made.
@@ -67,19 +70,24 @@ func (t Try) String() string {
 }
 
 // prepare refuses at once what no try could start, fetches a release, and returns the build's
-// checksum.
-func (c *Case) prepare(ctx context.Context, p *scenario.Scenario, o Options) (checksum string, err error) {
-	if c.Foreign() != nil {
-		return "", problem("add --yes", "nobody has agreed to the run's commands")
-	}
+// checksum. It lowers o.Jobs to what the server allows.
+func (c *Case) prepare(ctx context.Context, p *scenario.Scenario, o *Options) (checksum string, err error) {
 	if err := os.MkdirAll(c.file(again.Tries), 0o755); err != nil {
 		return "", problem("copy the run to a folder that you can write to", "%v", err)
 	}
-	if c.app == nil {
-		r := c.server
-		if r.Program = o.Runner.Program; !p.Upgrades() {
-			r.To = nil
+	if c.spec.Profile != "" && c.spec.Driver != run.Simulated {
+		profile, err := profiles.Read(c.spec.Profile, nil)
+		if err != nil {
+			return "", err
 		}
+		if crowded := child.Admit(profile, o.Jobs); crowded != nil {
+			o.Jobs = 1
+			o.Say("one run at a time; %s", hinted.Hint(crowded))
+		}
+	}
+	if !c.spec.App.Given() {
+		r := launch.RequestOf(c.specOf(p, 0))
+		r.Program = o.Runner.Program
 		setup, err := r.Load(func(scenario.Defaults) (*scenario.Scenario, error) { return p, nil })
 		if err != nil {
 			return "", err
@@ -88,44 +96,55 @@ func (c *Case) prepare(ctx context.Context, p *scenario.Scenario, o Options) (ch
 		if err := setup.Place(ctx); err != nil {
 			return "", err
 		}
-		c.server.Driver, checksum = setup.Driver, setup.Checksum(ctx)
+		c.spec.Driver, checksum = setup.Driver, setup.Checksum(ctx)
+		if p.Upgrades() {
+			both, _ := setup.Digests(ctx) // the try says what is missing
+			c.build = both.Release
+		}
 	}
-	shown := c.server
-	shown.Set, shown.To = secret.HideValues(shown.Set), secret.HideValues(shown.To)
-	o.Say("looking for %s with %s", c.failure.ID, shell.Command(append(flagsOf(shown), secret.HideAll(c.app)...)...))
+	o.Say("looking for %s with %s", c.failure.ID, shell.Command(secret.HideAll(c.spec.Hidden().Words()[1:])...))
 	return checksum, nil
 }
 
+// specOf describes a try of a plan, or of the application if there is none.
+func (c *Case) specOf(p *scenario.Scenario, seed uint64) runspec.Spec {
+	s := c.spec
+	if p == nil {
+		s.Shape, s.To = runspec.Shape{}, nil
+		return s
+	}
+	s.Scenario, s.YAML, s.Seed = c.file(again.Tries, "try.yaml"), string(p.YAML()), &seed
+	if !p.Upgrades() {
+		s.To = nil
+	}
+	if root := c.failure.Root; root.Facts.Symptom == "" { // another symptom may be another failure
+		s.FailOn = root.Checker + "/" + root.Kind
+	}
+	return s
+}
+
 // try runs a plan, or the application. An error means that the next try would do no better.
-func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Options) (Try, error) {
-	words := slices.Concat([]string{"app"}, flagsOf(c.server), c.app)
-	if c.app == nil {
-		file, err := os.CreateTemp(c.file(again.Tries), "try-*.yaml")
-		if err != nil {
-			return Try{}, err
-		}
-		defer os.Remove(file.Name())
-		if _, err := file.Write(p.YAML()); errors.Join(err, file.Close()) != nil {
-			return Try{}, problem("free some space", "%s cannot be written", file.Name())
-		}
-		words = c.runWords(p, file.Name(), seed)
+func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Options) (t Try, err error) {
+	var expected time.Duration
+	if p != nil {
+		expected = p.Expected()
 	}
 	o.Runner.Out = c.file(again.Tries)
-	began := time.Now()
-	verdict, folder, err := o.Runner.Run(ctx, words, child.Grace, io.Discard)
-	t := Try{Outcome: Undecided, Seed: seed, Took: time.Since(began)}
-	switch ended, _ := errors.AsType[*exitcode.Error](err); {
+	made := o.Runner.Do(ctx, c.specOf(p, seed), expected, io.Discard)
+	t = Try{Outcome: Undecided, Seed: seed, Took: made.Took}
+	folder := made.Folder
+	switch {
 	case ctx.Err() != nil && folder != nil:
 		return t, errors.Join(ctx.Err(), results.Remove(folder))
 	case ctx.Err() != nil:
 		return t, ctx.Err()
-	case ended != nil && ended.Code == exitcode.Usage:
-		return t, err
-	case err != nil:
-		t.Why = err.Error()
+	case made.Ending == child.Refused:
+		return t, made.Err
+	case made.Ending == child.Lost:
+		t.Why = made.Err.Error()
 		return t, nil
 	}
-	now := judged{plan: p, report: verdict.Report, faults: report.ReadFaults(folder.Path())}
+	now := judged{plan: p, report: made.Report, faults: report.ReadFaults(folder.Path())}
 	if now.run, err = folder.Run(); err != nil {
 		return t, err
 	}
@@ -133,21 +152,6 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 	t.failover, t.deeper = now.reached(history.Failover), c.deeper(now)
 	t.Folder, t.lacks, t.judged = folder.Path(), c.lacks(now), now.report.HarnessError == "" || t.Outcome == Shown
 	return t, nil
-}
-
-func (c *Case) runWords(p *scenario.Scenario, file string, seed uint64) []string {
-	r := c.server
-	if !p.Upgrades() {
-		r.To = nil
-	}
-	words := append([]string{"run", file, fmt.Sprintf("--seed=%d", seed)}, flagsOf(r)...)
-	if session := r.Shape.SessionTimeout; session > 0 { // or that of the settings would count
-		words = append(words, "--session-timeout="+session.String())
-	}
-	if root := c.failure.Root; root.Facts.Symptom == "" { // another symptom may be another failure
-		words = append(words, "--fail-on="+root.Checker+"/"+root.Kind)
-	}
-	return words
 }
 
 // discard removes a try's folder, which has tens of megabytes.

@@ -213,6 +213,7 @@ func TestAJournalRefusesAnotherCampaign(t *testing.T) {
 	f.campaign(t, dir, 1, 0)
 	for want, change := range map[string]func(*journal.Header){
 		"soak 1":             func(h *journal.Header) { h.Commit = "other" },
+		"another build":      func(h *journal.Header) { h.Build = "other" },
 		"the profile kafka":  func(h *journal.Header) { h.Profile = "redpanda" },
 		"the driver process": func(h *journal.Header) { h.Driver = "docker" },
 		"another release":    func(h *journal.Header) { h.ReleaseSum = "other" },

@@ -3,7 +3,6 @@ package servers
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"sync/atomic"
 	"time"
@@ -11,9 +10,8 @@ import (
 	"soak/campaign"
 	"soak/campaign/child"
 	"soak/chaos/profiles"
-	"soak/internal/exitcode"
+	"soak/internal/runspec"
 	"soak/results"
-	"soak/results/again"
 )
 
 // Detection says how Detect makes its runs.
@@ -28,9 +26,7 @@ type Detection struct {
 // time disturb each other, so o.Width counts only for a black box, whose bounds are wider.
 func Detect(ctx context.Context, runs child.Runner, d Detection, o campaign.DetectionOptions) (*campaign.Detection, error) {
 	d.Note = orSilent(d.Note)
-	// A run bounds each of its phases. This is for one that hangs.
-	limit := 3*o.Scenario.Expected() + 5*time.Minute
-	o.Doer = &bugRuns{Detection: d, ctx: ctx, child: runs, limit: limit, blackBox: o.BlackBox}
+	o.Doer = &bugRuns{Detection: d, ctx: ctx, child: runs, expected: o.Scenario.Expected(), blackBox: o.BlackBox}
 	if !o.BlackBox || o.Width < 1 {
 		o.Width = 1
 	}
@@ -58,7 +54,7 @@ type bugRuns struct {
 	Detection
 	ctx      context.Context
 	child    child.Runner
-	limit    time.Duration // for one run
+	expected time.Duration // of one run
 	blackBox bool
 	mute     atomic.Int32 // runs without a verdict since the last one with one
 }
@@ -68,36 +64,28 @@ const mostMute = 2
 
 // Do does one run. An error says that it was cut short, or that runs do not work here.
 func (r *bugRuns) Do(j campaign.Job) (*campaign.Answer, error) {
-	words := again.Run(nil, []string{r.Scenario}, r.Driver, j.Seed, j.Bugs)
-	if len(j.Bugs) > 0 {
-		words = append(words, "--fail-fast")
-	}
+	s := runspec.Spec{Scenario: r.Scenario, Driver: r.Driver, Seed: &j.Seed, Bugs: j.Bugs, FailFast: len(j.Bugs) > 0}
 	if r.blackBox {
-		words = append(words, "--profile", profiles.BlackBox)
+		s.Profile = profiles.BlackBox
 	}
-	ctx, cancel := context.WithTimeout(r.ctx, r.limit)
-	defer cancel()
-	last, folder, err := r.child.Run(ctx, words, child.Grace, io.Discard)
-	switch {
-	case r.ctx.Err() != nil && last.Exit != exitcode.Violated:
+	made := r.child.Do(r.ctx, s, r.expected, io.Discard)
+	if made.Ending == child.Stopped {
 		return nil, errors.New("the run was interrupted")
-	case ctx.Err() != nil && last.Exit != exitcode.Violated:
-		err = fmt.Errorf("the run was ended after %s", r.limit)
 	}
-	if err != nil {
+	if made.Ending != child.Judged {
 		if r.mute.Add(1) >= mostMute {
-			return nil, err
+			return nil, made.Err
 		}
-		r.Note("%v", err)
-		failed := campaign.Failure{Class: campaign.Class{Checker: campaign.Harness, Kind: "no-verdict"}, Sentence: err.Error()}
-		return &campaign.Answer{Seed: j.Seed, Folder: last.Folder, Failures: []campaign.Failure{failed}}, nil
+		r.Note("%v", made.Err)
+		failed := campaign.Failure{Class: campaign.Class{Checker: campaign.Harness, Kind: "no-verdict"}, Sentence: made.Err.Error()}
+		return &campaign.Answer{Seed: j.Seed, Failures: []campaign.Failure{failed}}, nil
 	}
 	r.mute.Store(0)
-	run, err := folder.Run()
+	run, err := made.Folder.Run()
 	if err != nil {
 		return nil, err
 	}
-	a := campaign.Judged(run, last.Report)
-	a.Folder = last.Folder
+	a := campaign.Judged(run, made.Report)
+	a.Folder = made.Folder.Path()
 	return a, nil
 }

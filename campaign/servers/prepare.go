@@ -2,8 +2,6 @@ package servers
 
 import (
 	"context"
-	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -19,6 +17,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/internal/hinted"
 	"soak/internal/machine"
+	"soak/internal/runspec"
 	"soak/internal/version"
 	"soak/results/again"
 	"soak/run/launch"
@@ -122,15 +121,13 @@ func (c *Campaign) Run(ctx context.Context, runs child.Runner, o Options) (*Endi
 
 // room is nil if the machine's load does not decide how many runs there are at a time.
 func (c *Campaign) room(jobs int) (*room, error) {
-	// Only a profile's author knows of a port or a store that its text does not show.
-	const hint = "if two clusters share no port, file or store, add side_by_side: true to the profile"
-	switch p := c.server.Profile; {
-	case jobs > 1 && !p.SideBySide:
-		return nil, &hinted.Problem{Msg: fmt.Sprintf("--jobs %d: the profile %s allows one cluster at a time", jobs, p.Name), Hint: hint}
-	case jobs > 0:
+	switch crowded := child.Admit(c.server.Profile, max(jobs, 2)); {
+	case jobs > 1:
+		return nil, crowded
+	case jobs == 1:
 		return nil, nil
-	case !p.SideBySide:
-		c.request.Say("one run at a time; %s", hint)
+	case crowded != nil:
+		c.request.Say("one run at a time; %s", hinted.Hint(crowded))
 		return nil, nil
 	case c.request.Driver == "docker" && runtime.GOOS != "linux":
 		c.request.Say("one run at a time, because the load of Docker's virtual machine is unknown; --jobs gives more")
@@ -142,46 +139,21 @@ func (c *Campaign) room(jobs int) (*room, error) {
 // Reproduce is the command that repeats a group's first run, with the settings as its folder has
 // kept them. dir is the campaign's folder.
 func (c *Campaign) Reproduce(program []string, dir string, g *Group) []string {
-	r := c.request.Request
-	if r.Config != "" && g.Folder != "" {
-		r.Config = filepath.Join(dir, g.Folder, again.Settings)
+	s := c.spec(campaign.SeedFile(dir, g.Seed), g.Seed)
+	if s.Config != "" && g.Folder != "" {
+		s.Config = filepath.Join(dir, g.Folder, again.Settings)
 	}
-	return command(program, campaign.SeedFile(dir, g.Seed), g.Seed, r)
+	return slices.Concat(program, s.Hidden().Words())
 }
 
-func command(program []string, file string, seed uint64, r launch.Request) []string {
-	return append(again.Run(program, []string{file}, r.Driver, seed, nil), serverFlags(r)...)
-}
-
-// serverFlags are the flags of `soak run` that say what a scenario's file does not.
-func serverFlags(r launch.Request) []string {
-	words := []string{"--profile", r.Profile}
-	for _, values := range []struct {
-		flag string
-		of   map[string]string
-	}{{"--set", r.Set}, {"--to", r.To}} {
-		for _, name := range slices.Sorted(maps.Keys(values.of)) {
-			words = append(words, values.flag, name+"="+values.of[name])
-		}
+// spec describes the run of a scenario that the campaign has written to a file.
+func (c *Campaign) spec(file string, seed uint64) runspec.Spec {
+	s := c.request.Spec().Resolved(file)
+	s.Seed = &seed
+	if s.Release != "" { // it names the image too
+		s.Image = ""
 	}
-	if r.Back {
-		words = append(words, "--back")
-	}
-	if r.Finalize {
-		words = append(words, "--finalize")
-	}
-	if r.Release != "" { // it names the image too
-		words = append(words, "--release", r.Release)
-	} else if r.Image != "" {
-		words = append(words, "--image", r.Image)
-	}
-	if r.Config != "" {
-		words = append(words, "--config", r.Config)
-	}
-	if r.Shape.SessionTimeout > 0 { // or the session of --config would count more
-		words = append(words, "--session-timeout", r.Shape.SessionTimeout.String())
-	}
-	return words
+	return s
 }
 
 // place also returns the scenario as it was before it was adapted: each run adapts it again.
@@ -211,7 +183,7 @@ func (c *Campaign) identify(ctx context.Context) (h journal.Header, err error) {
 	sums, err := setup.Digests(ctx)
 	info := version.Get()
 	h = journal.Header{
-		Version: info.Version, Commit: info.Commit, Scenario: journal.Drawn, Profile: setup.Options(0).Server.Name, Driver: setup.Driver,
+		Version: info.Version, Commit: info.Commit, Build: runspec.OwnBuild(), Scenario: journal.Drawn, Profile: setup.Options(0).Server.Name, Driver: setup.Driver,
 		ProfileSum: sums.Profile, ReleaseSum: sums.Release, SettingsSum: sums.Settings, Flags: shapingFlags(setup),
 	}
 	if c.named != nil {
@@ -224,21 +196,9 @@ func (c *Campaign) identify(ctx context.Context) (h journal.Header, err error) {
 
 // shapingFlags are the flags that change what is run, and that no digest covers.
 func shapingFlags(s *launch.Setup) map[string]string {
-	flags := map[string]string{}
-	add := func(name string, given bool, value string) {
-		if given {
-			flags[name] = value
-		}
-	}
+	spec := s.Spec()
 	called := s.Options(0).Called // its paths are absolute
-	add("release", s.Release != "", s.Release)
-	add("set", len(called.Set) > 0, scenario.SettingWords(called.Set))
-	add("to", len(called.To) > 0, scenario.SettingWords(called.To))
-	add("back", s.Back, "true")
-	add("finalize", s.Finalize, "true")
-	add("client", s.Shape.Client != "", string(s.Shape.Client))
-	add("client-protocol", s.Shape.ClientProtocol != "", s.Shape.ClientProtocol)
-	add("nodes", s.Shape.Nodes > 0, fmt.Sprint(s.Shape.Nodes))
-	add("session-timeout", s.Shape.SessionTimeout > 0, s.Shape.SessionTimeout.String())
-	return flags
+	spec.Set, spec.To = called.Set, called.To
+	spec.Driver, spec.Profile, spec.Image, spec.Config, spec.Shape.Duration = "", "", "", "", 0
+	return spec.Hidden().ByFlag()
 }

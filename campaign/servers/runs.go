@@ -61,13 +61,14 @@ func (p *profileRuns) Survey() (none survey, err error) {
 		return none, err
 	}
 	file := filepath.Join(p.child.Out, "survey.yaml")
-	report, folder, err := p.runFile(p.ctx, file, surveySeed, s, s.Expected())
-	if err != nil && p.stopped() {
-		return none, errStopped
+	made := p.runFile(p.ctx, file, surveySeed, s, s.Expected())
+	if made.Folder == nil || made.Report == nil {
+		if p.stopped() {
+			return none, errStopped
+		}
+		return none, made.Err
 	}
-	if err != nil {
-		return none, err
-	}
+	report, folder := made.Report, made.Folder
 	run, err := folder.Run()
 	switch {
 	case p.stopped():
@@ -116,27 +117,26 @@ func (p *profileRuns) Run(j job) (none Result, err error) {
 	p.request.Say("%s", jobWords(j))
 	ctx, cancel := context.WithTimeout(p.ctx, cmp.Or(j.Within, math.MaxInt64))
 	defer cancel()
-	report, folder, err := p.runFile(ctx, p.seedFile(j.Seed), j.Seed, j.Scenario, j.Needs)
-	// A server that does not start again makes its run late, so this is no rare way to end.
-	if report == nil {
-		if report, folder := p.uncounted(j); report != nil {
-			return p.result(j, report, folder)
+	switch made := p.runFile(ctx, p.seedFile(j.Seed), j.Seed, j.Scenario, j.Needs); {
+	case made.Ending == child.Refused:
+		return none, made.Err
+	case made.Ending == child.Lost:
+		r := unjudgedResult(j.Seed, made.Err)
+		if made.Folder != nil { // only its logs can say why
+			r.Folder = made.Folder.Name()
 		}
-	}
-	switch refused, _ := errors.AsType[*exitcode.Error](err); {
-	case ctx.Err() != nil && (report == nil || report.Outcome == checkers.Inconclusive):
-		if !p.stopped() {
-			p.request.Note("the run of seed %d was interrupted, as --time is over; the same command makes it again", j.Seed)
-		}
-		return none, errStopped
-	case refused != nil && refused.Code == exitcode.Usage: // the next ones would fail in the same way
-		return none, err
-	case err != nil:
-		r := unjudgedResult(j.Seed, err)
-		r.Folder = p.unjudged(j)
 		return r, nil
+	case made.Folder != nil && made.Report != nil && (made.Ending == child.Judged || made.Report.Outcome != checkers.Inconclusive):
+		return p.result(j, made.Report, made.Folder)
 	}
-	return p.result(j, report, folder)
+	// A server that does not start again makes its run late, so this is no rare way to end.
+	if report, folder := p.uncounted(j); report != nil {
+		return p.result(j, report, folder)
+	}
+	if !p.stopped() {
+		p.request.Note("the run of seed %d was interrupted, as --time is over; the same command makes it again", j.Seed)
+	}
+	return none, errStopped
 }
 
 // jobWords say what a run is about to do.
@@ -155,17 +155,6 @@ func jobWords(j job) string {
 		load = append(load, w.Name)
 	}
 	return fmt.Sprintf("seed %d, %s: %s; %s; %s", j.Seed, about, nodes, strings.Join(load, ", "), cmp.Or(strings.Join(s.FaultKinds(), ", "), "no faults"))
-}
-
-// unjudged names the folder of a run that gave no verdict: only its logs can say why.
-func (p *profileRuns) unjudged(j job) (newest string) {
-	entries, _ := results.List(p.child.Out) // Tidy reports a folder that cannot be listed
-	for _, x := range entries {
-		if run, err := x.Folder.Run(); err == nil && child.MadeFrom(run, p.seedFile(j.Seed)) && !slices.Contains(j.Kept, x.Folder.Name()) {
-			newest = max(newest, x.Folder.Name())
-		}
-	}
-	return newest
 }
 
 // uncounted finds a violated run of a job's seed that the journal lacks. Another run may well hold.
@@ -218,22 +207,15 @@ func (p *profileRuns) result(j job, report *checkers.Report, folder *results.Fol
 }
 
 // runFile runs a scenario from a file of the campaign's folder.
-func (p *profileRuns) runFile(ctx context.Context, file string, seed uint64, s *scenario.Scenario, needs time.Duration) (*checkers.Report, *results.Folder, error) {
+func (p *profileRuns) runFile(ctx context.Context, file string, seed uint64, s *scenario.Scenario, needs time.Duration) child.Result {
 	text := fmt.Appendf(nil, "# Written by soak campaign, which removes it unless its run fails.\n%s", s.YAML())
 	if old, err := os.ReadFile(file); err == nil && (sameFile(file, p.request.Scenario) || len(old) > 0 && !bytes.Equal(old, text)) {
-		return nil, nil, exitcode.Wrap(exitcode.Usage, "the campaign would overwrite "+file, nil, "move that file, or choose another folder with --out DIR")
+		return child.Result{Ending: child.Refused, Err: exitcode.Wrap(exitcode.Usage, "the campaign would overwrite "+file, nil, "move that file, or choose another folder with --out DIR")}
 	}
 	if err := os.WriteFile(file, text, 0o644); err != nil {
-		return nil, nil, fmt.Errorf("writing the scenario of seed %d: %w", seed, err)
+		return child.Result{Ending: child.Lost, Err: fmt.Errorf("writing the scenario of seed %d: %w", seed, err)}
 	}
-	// A run bounds each of its phases. This is for one that hangs.
-	ctx, cancel := context.WithTimeout(ctx, 3*needs+10*time.Minute)
-	defer cancel()
-	last, folder, err := p.child.Run(ctx, command(nil, file, seed, p.request.Request), child.Grace, io.Discard)
-	if err != nil {
-		return nil, nil, err
-	}
-	return last.Report, folder, nil
+	return p.child.Do(ctx, p.spec(file, seed), needs, io.Discard)
 }
 
 func sameFile(a, b string) bool {

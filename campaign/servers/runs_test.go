@@ -34,7 +34,8 @@ func killedRun(t *testing.T, out string, seed uint64, crashed bool) string {
 func TestAViolationCountsAlthoughItsRunWasKilled(t *testing.T) {
 	out := t.TempDir()
 	p := &profileRuns{ctx: t.Context(), child: child.Runner{Out: out}}
-	crashed, quiet := killedRun(t, out, 1, true), killedRun(t, out, 2, false)
+	crashed := killedRun(t, out, 1, true)
+	killedRun(t, out, 2, false)
 
 	if _, folder := p.uncounted(job{Seed: 1}); folder == nil || folder.Name() != crashed {
 		t.Errorf("the run with a crash: got %v, want %s", folder, crashed)
@@ -44,8 +45,5 @@ func TestAViolationCountsAlthoughItsRunWasKilled(t *testing.T) {
 	}
 	if report, _ := p.uncounted(job{Seed: 2}); report != nil {
 		t.Errorf("the run without a crash was counted: %s", report.Sentence)
-	}
-	if got := p.unjudged(job{Seed: 2}); got != quiet {
-		t.Errorf("the folder to look into is %q, want %q", got, quiet)
 	}
 }

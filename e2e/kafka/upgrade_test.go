@@ -26,6 +26,25 @@ func TestAnUpgradeOfKafkaInContainersAndBack(t *testing.T) {
 	upgradedAndBack(t, folder(t), "3.9.2", "4.3.1", "--to "+to, "--image", imageOf(t, "3.9.2"), "--to", to)
 }
 
+// A gate file names both releases.
+func TestAGateHasAnUpgradeOfKafkaAndBack(t *testing.T) {
+	variantOf(t, "TestAnUpgradeOfKafkaInContainersAndBack")
+	besideAnother(t)
+	dir := folder(t)
+	const file = "drivers: [process]\nretry_inconclusive: 1\nscenarios: [{scenario: upgrade, release: 3.9.2, to: 4.4.0, back: true}]\n"
+	if err := os.WriteFile(filepath.Join(dir, "upgrade.yaml"), []byte(file), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	gate := soakIn(t, dir, "gate", "upgrade.yaml")
+	if code := gate.end(t); code != 0 || !strings.Contains(gate.out.String(), "upgrade of kafka 3.9.2 to 4.4.0 and back") {
+		t.Errorf("exit code %d", code)
+	}
+	log, err := os.ReadFile(filepath.Join(dir, "results", "latest", "logs", "n1.log"))
+	if err != nil || !strings.Contains(string(log), "Kafka version: 3.9.2") || !strings.Contains(string(log), "Kafka version: 4.4.0") {
+		t.Errorf("n1 did not start with both releases: %v", err)
+	}
+}
+
 // upgradedAndBack has the flags bring nodes from an old release to a new one and back. The command
 // that repeats the run must say so.
 func upgradedAndBack(t *testing.T, dir, old, latest, repeat string, flags ...string) {

@@ -172,6 +172,12 @@ func (o *Object) Names(known []string) []string {
 // Has reports whether the file has the field.
 func (o *Object) Has(name string) bool { return o.get(name) != nil }
 
+// Single reports whether the file has the field as one word, and not as a list or an object.
+func (o *Object) Single(name string) bool {
+	_, is := word(o.get(name))
+	return is
+}
+
 // get is the value of a field, nil if it is not there or empty: people comment out what stood
 // behind a name.
 func (o *Object) get(name string) ast.Node {

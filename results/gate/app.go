@@ -2,13 +2,12 @@ package gate
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
+	"soak/history"
+	"soak/internal/runspec"
 	"soak/internal/yamlfile"
 )
 
@@ -73,49 +72,20 @@ func (a *App) samples() []string {
 	return slices.Concat([]string{a.Sample}, a.Samples)
 }
 
-// Words are the flags of `soak app`, and behind them the command.
-func (a *App) Words() (words []string) {
-	add := func(flag, value string) {
-		if value != "" && value != "0" && value != "0s" {
-			words = append(words, "--"+flag+"="+value)
-		}
+func (a *App) spec() runspec.App {
+	return runspec.App{
+		Command: a.Command, Expect: history.Promise(a.Expect), Inputs: a.Inputs, Key: a.Key, Write: a.Write, Outputs: a.Outputs, Read: a.Read,
+		Topics: a.Topics, Partitions: a.Partitions, Port: a.Port, Faults: a.Faults, Errors: a.Errors, Kill: a.Kill, Patience: a.Patience,
+		Samples: a.samples(), Invalid: a.Invalid, Headers: a.Headers, Keys: a.Keys, Join: a.Join, DeadLetters: a.DeadLetters, Ordered: a.Ordered,
+		Dependencies: a.Dependencies, Outage: a.Outage, Instances: a.Instances,
 	}
-	for _, f := range [][2]string{
-		{"input", strings.Join(a.Inputs, ",")}, {"output", strings.Join(a.Outputs, ",")}, {"topic", strings.Join(a.Topics, ",")},
-		{"sample", a.Sample}, {"read", a.Read}, {"write", a.Write}, {"kill", a.Kill}, {"expect", a.Expect},
-		{"faults", strings.Join(a.Faults, ",")}, {"partitions", fmt.Sprint(a.Partitions)}, {"port", fmt.Sprint(a.Port)}, {"patience", a.Patience.String()},
-		{"dead-letters", a.DeadLetters}, {"keys", fmt.Sprint(a.Keys)}, {"instances", fmt.Sprint(a.Instances)}, {"outage", a.Outage.String()},
-	} {
-		add(f[0], f[1])
-	}
-	if a.Key != "" { // which may be 0
-		words = append(words, "--key="+a.Key)
-	}
-	for _, file := range a.Samples {
-		add("sample", file)
-	}
-	for _, file := range a.Invalid {
-		add("invalid", file)
-	}
-	pairs := func(flag string, values map[string]string) {
-		for _, name := range slices.Sorted(maps.Keys(values)) {
-			add(flag, name+"="+values[name])
-		}
-	}
-	pairs("error", a.Errors)
-	pairs("header", a.Headers)
-	pairs("dependency", a.Dependencies)
-	if a.Join {
-		words = append(words, "--join")
-	}
-	if a.Ordered {
-		words = append(words, "--ordered")
-	}
-	return slices.Concat(words, []string{"--"}, a.Command)
 }
 
+// Words are the flags of `soak app`, and behind them the command.
+func (a *App) Words() []string { return runspec.Spec{App: a.spec()}.Words()[1:] }
+
 // ofOwnLoad are the fields that say something of Soak's own clients and faults.
-var ofOwnLoad = []string{"bugs", "intervals", "duration", "minimums", "thresholds", "client", "client_protocol"}
+var ofOwnLoad = []string{"bugs", "intervals", "duration", "minimums", "thresholds", "client", "client_protocol", "to", "back", "finalize"}
 
 // tests makes an entry one for an application. The file's thresholds are for Soak's own load, and
 // its drivers may be the simulator's.

@@ -128,9 +128,9 @@ func TestClustersThatRunAlready(t *testing.T) {
 	for i, want := range []struct{ name, flags, seeds string }{
 		{"quick", "", "[7 8]"},
 		{"shop", "--attach shop --yes 5L6g3nShT-eMCtK--X86sw", "[7 8]"},
-		{"kafka-1:9092 by nodes.yaml", "--bootstrap kafka-1:9092 --nodes ops/nodes.yaml --yes 5L6g3nShT-eMCtK--X86sw --command-config tls.properties", "[3]"},
+		{"kafka-1:9092 by nodes.yaml", "--bootstrap kafka-1:9092 --commands ops/nodes.yaml --yes 5L6g3nShT-eMCtK--X86sw --command-config tls.properties", "[3]"},
 		{"kafka-1:9092,kafka-2:9092", "--bootstrap kafka-1:9092,kafka-2:9092", "[]"},
-		{"shop", "--attach shop --yes a --map 1=a:1,2=b:2 --like orders --unguarded quorum,topics --rate 50 --metadata --keep-topic --majority", "[7 8]"},
+		{"shop", "--attach shop --yes a --map 1=a:1 --map 2=b:2 --like orders --unguarded quorum,topics --rate 50 --metadata --keep-topic --majority", "[7 8]"},
 	} {
 		e := &p.Entries[i]
 		if flags := strings.Join(e.Running.Flags(), " "); e.Scenario != want.name || flags != want.flags || fmt.Sprint(e.Seeds) != want.seeds || len(e.Thresholds) != 1 {

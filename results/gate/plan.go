@@ -7,6 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/runspec"
 	"soak/results"
 	"soak/results/measure"
 )
@@ -55,6 +56,17 @@ type Entry struct {
 
 // Runs is how many repetitions the entry asks for, over its drivers.
 func (e *Entry) Runs() int { return e.Repetitions * len(e.Drivers) }
+
+// Spec describes the entry's runs on a driver, so far without a scenario and a seed.
+func (e *Entry) Spec(driver string) runspec.Spec {
+	s := e.Server.spec()
+	s.Bugs, s.App, s.Cluster = e.Bugs, e.App.spec(), e.Running.spec()
+	s.Shape = runspec.Shape{Intervals: e.Intervals, Duration: e.Duration, Client: e.Client, ClientProtocol: e.ClientProtocol}
+	if driver != attached {
+		s.Driver = driver
+	}
+	return s
+}
 
 // clientOn is the client that the file chose for the runs on a driver. The simulator has its own.
 func (e *Entry) clientOn(driver string) history.Library {

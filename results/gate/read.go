@@ -119,6 +119,7 @@ func (e *Entry) read(o *yamlfile.Object, common Entry) {
 	e.Line = o.Line("")
 	o.Text("scenario", &e.Scenario, "")
 	e.shared(o)
+	e.Server.readUpgrade(o)
 	yamlfile.Values(o, "bugs", &e.Bugs, func(name string) (string, error) { return name, nil })
 	yamlfile.Number(o, "intervals", &e.Intervals, 0, 1, maxIntervals)
 	length(o, "duration", &e.Duration)

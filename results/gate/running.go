@@ -2,15 +2,14 @@ package gate
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/runspec"
 	"soak/internal/yamlfile"
 	"soak/results/measure"
 )
@@ -68,41 +67,19 @@ func (r *Running) name() string {
 	return strings.Join(r.Bootstrap, ",")
 }
 
-// Flags are those of `soak run`.
-func (r *Running) Flags() []string {
-	var words []string
-	for _, f := range [][2]string{
-		{"--attach", r.Attach}, {"--bootstrap", strings.Join(r.Bootstrap, ",")}, {"--nodes", r.Nodes}, {"--yes", r.Yes},
-		{"--command-config", r.Config}, {"--map", strings.Join(r.Map, ",")}, {"--like", r.Like},
-		{"--unguarded", strings.Join(r.Unguarded, ",")}, {"--kubernetes", r.Kubernetes}, {"--context", r.Context}, {"--prefix", r.Prefix},
-	} {
-		if f[1] != "" {
-			words = append(words, f[:]...)
-		}
+func (r *Running) spec() runspec.Cluster {
+	split := func(list []string) []string { // as the flags do
+		return strings.FieldsFunc(strings.Join(list, ","), func(c rune) bool { return c == ',' })
 	}
-	if r.Rate != 0 {
-		words = append(words, "--rate", strconv.Itoa(r.Rate))
+	return runspec.Cluster{
+		Compose: r.Attach, Bootstrap: split(r.Bootstrap), NodesFile: r.Nodes, Consent: r.Yes, CommandConfig: r.Config, Map: r.Map, Like: r.Like,
+		Unguarded: split(r.Unguarded), Kubernetes: r.Kubernetes, KubeContext: r.Context, Prefix: r.Prefix, Rate: r.Rate,
+		TopicConfigs: r.TopicConfig, Partitions: r.Partitions, Replicas: r.Replicas, Metadata: r.Metadata, KeepTopic: r.KeepTopic, Majority: r.Majority,
 	}
-	for _, key := range slices.Sorted(maps.Keys(r.TopicConfig)) {
-		words = append(words, "--topic-config", key+"="+r.TopicConfig[key])
-	}
-	if r.Partitions != 0 {
-		words = append(words, "--partitions", fmt.Sprint(r.Partitions))
-	}
-	if r.Replicas != 0 {
-		words = append(words, "--replication-factor", fmt.Sprint(r.Replicas))
-	}
-	if r.Metadata {
-		words = append(words, "--metadata")
-	}
-	if r.KeepTopic {
-		words = append(words, "--keep-topic")
-	}
-	if r.Majority {
-		words = append(words, "--majority")
-	}
-	return words
 }
+
+// Flags are those of `soak run`.
+func (r *Running) Flags() []string { return runspec.Spec{Cluster: r.spec()}.Flags() }
 
 func (r *Running) read(o *yamlfile.Object) {
 	o.Text("attach", &r.Attach, "")
@@ -135,7 +112,7 @@ func (r *Running) read(o *yamlfile.Object) {
 }
 
 // ofOwnNodes are the fields that say something of nodes that soak starts.
-var ofOwnNodes = []string{"drivers", "profile", "release", "image", "set", "config", "bugs", "intervals"}
+var ofOwnNodes = []string{"drivers", "profile", "release", "image", "set", "config", "to", "back", "finalize", "bugs", "intervals"}
 
 // runs makes an entry one for an attached cluster. What the file says of soak's own nodes
 // is not for it. Only what a gate needs is checked here: run.Target says which options go together.

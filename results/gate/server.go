@@ -8,6 +8,7 @@ import (
 
 	"soak/internal/hinted"
 	"soak/internal/kafkarelease"
+	"soak/internal/runspec"
 	"soak/internal/yamlfile"
 )
 
@@ -19,6 +20,10 @@ type Server struct {
 	Image   string
 	Set     map[string]string
 	Config  string // the user's own settings of it
+
+	// Of an upgrade. Each entry has its own, as other scenarios refuse them.
+	To             map[string]string
+	Back, Finalize bool
 }
 
 func (s *Server) read(o *yamlfile.Object) {
@@ -30,6 +35,25 @@ func (s *Server) read(o *yamlfile.Object) {
 	o.Text("image", &s.Image, "")
 	o.Texts("set", &s.Set)
 	o.Text("config", &s.Config, "")
+}
+
+// readUpgrade takes `to: 4.4.0`, or variables as `set` has them.
+func (s *Server) readUpgrade(o *yamlfile.Object) {
+	if o.Single("to") {
+		var text string
+		o.Text("to", &text, "")
+		name, value, isPair := strings.Cut(runspec.ToPair(text), "=")
+		if s.To = map[string]string{name: value}; !isPair {
+			o.Fail("to", "to: "+kafkarelease.Example+", to: {home: DIR} or to: {image: IMAGE}", "to: %q is no release", text)
+		}
+	} else {
+		o.Texts("to", &s.To)
+	}
+	o.Flag("back", &s.Back)
+	o.Flag("finalize", &s.Finalize)
+	if s.Back && len(s.To) == 0 {
+		o.Fail("back", "name the release to come back from: to: "+kafkarelease.Example, "back belongs to the field to")
+	}
 }
 
 // or takes what s does not say from what holds for all. Another profile has nothing in common with it.
@@ -64,30 +88,32 @@ func (s *Server) or(common Server) {
 	s.Set = set
 }
 
-// Flags are those of `soak run`.
-func (s *Server) Flags() []string {
-	var words []string
-	add := func(flag, value string) {
-		if value != "" {
-			words = append(words, flag, value)
-		}
-	}
-	add("--profile", s.Profile)
-	add("--release", s.Release)
-	add("--image", s.Image)
-	for _, name := range slices.Sorted(maps.Keys(s.Set)) {
-		add("--set", name+"="+s.Set[name])
-	}
-	add("--config", s.Config)
-	return words
+func (s *Server) spec() runspec.Spec {
+	return runspec.Spec{Profile: s.Profile, Release: s.Release, Image: s.Image, Set: s.Set, Config: s.Config, To: s.To, Back: s.Back, Finalize: s.Finalize}
 }
 
-// Words tell it from other servers in the same gate.
+// Flags are those of `soak run`.
+func (s *Server) Flags() []string { return s.spec().Flags() }
+
+// Words tell it from other servers in the same gate. They have no secrets.
 func (s *Server) Words() string {
-	words := []string{s.Profile, s.Release, s.Image}
-	for _, name := range slices.Sorted(maps.Keys(s.Set)) {
-		words = append(words, name+"="+s.Set[name])
+	shown := s.spec().Hidden()
+	words := slices.Concat([]string{s.Profile, s.Release, s.Image}, pairs(shown.Set), []string{s.Config})
+	if len(s.To) > 0 {
+		words = append(words, "to", strings.TrimPrefix(strings.Join(pairs(shown.To), " "), "release="))
 	}
-	words = append(words, s.Config)
+	if s.Back {
+		words = append(words, "and back")
+	}
+	if s.Finalize {
+		words = append(words, "finalized")
+	}
 	return strings.Join(slices.DeleteFunc(words, func(w string) bool { return w == "" }), " ")
+}
+
+func pairs(values map[string]string) (words []string) {
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		words = append(words, name+"="+values[name])
+	}
+	return words
 }

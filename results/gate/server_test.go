@@ -5,6 +5,23 @@ import (
 	"testing"
 )
 
+func TestAnEntryTestsAnUpgrade(t *testing.T) {
+	for fields, want := range map[string][2]string{
+		"to: 4.4.0, finalize: true":              {"--to release=4.4.0 --finalize", "to 4.4.0 finalized"},
+		"to: {image: new}, back: true":           {"--to image=new --back", "to image=new and back"},
+		"to: {home: new, db_password: hunter2x}": {"--to db_password=hunter2x --to home=new", "to db_password=*** home=new"},
+	} {
+		p, err := Parse("g.yaml", []byte("drivers: [docker]\nscenarios: [{scenario: upgrade, release: 3.9.2, "+fields+"}]"), today)
+		if err != nil {
+			t.Fatal(err)
+		}
+		e := &p.Entries[0]
+		if got := strings.Join(e.Spec("docker").Flags(), " "); got != "--driver docker --profile kafka --release 3.9.2 "+want[0] || e.Server.Words() != "kafka 3.9.2 "+want[1] {
+			t.Errorf("%s: %s, called %s", fields, got, e.Server.Words())
+		}
+	}
+}
+
 func TestAnEntrysKafkaReplacesTheGates(t *testing.T) {
 	for _, c := range [][3]string{
 		{"", "release: 4.4.0", "--profile kafka --release 4.4.0"},

@@ -24,6 +24,7 @@ type Header struct {
 	Format  int      `json:"format"`  // set by New
 	Version string   `json:"version"` // of Soak
 	Commit  string   `json:"commit"`
+	Build   string   `json:"build,omitempty"` // the checksum of Soak's program
 	Bugs    []string `json:"bugs,omitempty"`
 	// Scenario is the YAML that every seed runs. Where each draws its own, it is "" in the
 	// simulator and Drawn on a real server.
@@ -70,6 +71,8 @@ func (h Header) Admit(dir string, now Header) error {
 		return Refuse(dir, "ran the profile "+h.Profile)
 	case h.Version != now.Version || h.Commit != now.Commit:
 		return Refuse(dir, h.otherBuild(now, "and this is"))
+	case h.Build != now.Build:
+		return Refuse(dir, rebuilt)
 	case h.Profile != now.Profile:
 		return Refuse(dir, "ran the profile "+h.Profile)
 	case h.Driver != now.Driver:
@@ -92,6 +95,8 @@ func (h Header) admitSimulated(path string, now Header) error {
 	switch {
 	case h.Version != now.Version || h.Commit != now.Commit:
 		return refuse(path, h.otherBuild(now, "this is")+": its seeds may be other runs now", "git checkout "+h.Commit+" and build to go on with it")
+	case h.Build != now.Build:
+		return refuse(path, rebuilt+": its seeds may be other runs now", "go on with that build")
 	case !slices.Equal(h.Bugs, now.Bugs):
 		had := fmt.Sprintf("had these injected bugs: %q, this one: %q", strings.Join(h.Bugs, ", "), strings.Join(now.Bugs, ", "))
 		return refuse(path, had, "give the same --bug flags")
@@ -100,6 +105,8 @@ func (h Header) admitSimulated(path string, now Header) error {
 	}
 	return nil
 }
+
+const rebuilt = "was run with another build of soak"
 
 func (h Header) otherBuild(now Header, but string) string {
 	return fmt.Sprintf("was run with soak %s (commit %s), %s %s (%s)", h.Version, h.Commit, but, now.Version, now.Commit)

@@ -4,22 +4,22 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/campaign/child"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
 	"soak/run"
 	"soak/workloads/app"
 )
 
-func appCommand(e *env) *cobra.Command {
-	f, config := &runFlags{}, &app.Config{}
+func appCommand(e *env) *cobra.Command { return new(runFlags).appCommand(e, e.app) }
+
+func (f *runFlags) appCommand(e *env, test func(*runFlags) (int, error)) *cobra.Command {
+	config := &f.App
 	var headers, dependencies []string
 	c := e.command("app [FLAGS] -- COMMAND...", "test whether your application loses or repeats records",
 		"Start a cluster and your application, aim faults at its writes and commits, and judge whether it loses or repeats records. It takes two to four minutes.\n"+
@@ -29,7 +29,8 @@ func appCommand(e *env) *cobra.Command {
 			if fs.NArg() > 0 && fs.ArgsLenAtDash() != 0 {
 				return 0, usage(fmt.Sprintf("soak app does not take %q", fs.Arg(0)), "put the application's command last, behind --")
 			}
-			config.Command, f.seedSet = fs.Args(), fs.Changed("seed")
+			config.Command = fs.Args()
+			f.takeSeed(fs)
 			if err := exclusive(fs, "json", "quiet"); err != nil {
 				return 0, err
 			}
@@ -39,7 +40,7 @@ func appCommand(e *env) *cobra.Command {
 			if err := cmp.Or(errHeaders, errDependencies); err != nil {
 				return 0, err
 			}
-			return e.app(f, *config)
+			return test(f)
 		})
 	c.Example = "examples:\n" +
 		"  soak app --input orders --output invoices -- python billing.py\n" +
@@ -78,9 +79,9 @@ func appCommand(e *env) *cobra.Command {
 	fs.IntVar(&config.Partitions, "partitions", 3, "partitions of each topic")
 	fs.IntVar(&config.Port, "port", 0, "client port of the first node; the other nodes get the following ports (default: any free ports)")
 	positive(fs, "patience", "partitions", "port", "keys", "outage", "instances")
-	fs.StringVar(&f.driver, "driver", "", "where nodes run: process (child processes) or docker (containers) (default: process; with --profile, as in soak run)")
+	fs.StringVar(&f.Driver, "driver", "", "where nodes run: process (child processes) or docker (containers) (default: process; with --profile, as in soak run)")
 	choice(c, "driver", "driver", []string{"docker", "process"})
-	fs.StringVar(&f.image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
+	fs.StringVar(&f.Image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
 	f.profileFlags(c)
 	fs.Uint64Var(&f.seed, "seed", 0, "") // gates give one to each run
 	fs.Lookup("seed").Hidden = true
@@ -88,7 +89,7 @@ func appCommand(e *env) *cobra.Command {
 	e.jsonFlag(c, "print one JSON object a line; the last one is the verdict")
 	e.quietFlag(c, "print the verdict only")
 	e.verboseFlag(c)
-	labelFlag(c, &f.label)
+	labelFlag(c, &f.Label)
 	return c
 }
 
@@ -107,8 +108,8 @@ func byName(flag, example string, words []string) (map[string]string, error) {
 	return values, nil
 }
 
-func (e *env) app(f *runFlags, config app.Config) (int, error) {
-	test, err := app.New(config)
+func (e *env) app(f *runFlags) (int, error) {
+	test, err := app.New(app.Config(f.App))
 	if err != nil {
 		return 0, err
 	}
@@ -116,9 +117,7 @@ func (e *env) app(f *runFlags, config app.Config) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if e.getenv(child.Env) != "" {
-		child.EndWithParent(os.Stdin)
-	}
+	e.endWithParent()
 	e.stoppable("")
 	setup.Getenv, setup.Logf = e.getenv, e.say
 	if err := setup.Place(e.stop.ctx); err != nil {
@@ -132,7 +131,7 @@ func (e *env) app(f *runFlags, config app.Config) (int, error) {
 		return 0, err
 	}
 	e.cleanBefore(e.stop.ctx, t.driver, e.say)
-	if err := portsFree(config.Port, o.Plan.Nodes); err != nil {
+	if err := portsFree(f.App.Port, o.Plan.Nodes); err != nil {
 		return 0, err
 	}
 	e.say("starting %s with %s, on %s", cmp.Or(setup.Profile, "the reference cluster"), show.Plural(int64(o.Plan.Nodes), "node"), t.driver)

@@ -2,11 +2,9 @@ package cli
 
 import (
 	"context"
-	"os"
 	"strings"
 	"time"
 
-	"soak/campaign/child"
 	"soak/chaos/attached"
 	"soak/chaos/runloop"
 	"soak/cmd/soak/internal/show"
@@ -21,9 +19,7 @@ const recordOverhead = 74
 // attach loads and watches a cluster that runs already, until Ctrl-C or --duration, and judges what its clients saw.
 // The first signal ends its load, the second its reading, the third the program.
 func (e *env) attach(f *runFlags) (int, error) {
-	if e.getenv(child.Env) != "" {
-		child.EndWithParent(os.Stdin)
-	}
+	e.endWithParent()
 	e.stoppable("stopping: nothing was written to the cluster")
 	t := &task{env: e, flags: f, driver: attached.Driver}
 	if err := e.serve(&t.metrics, f.metrics); err != nil {

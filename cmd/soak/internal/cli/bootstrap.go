@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"soak/internal/runspec"
 	"soak/run"
 	"soak/run/platform"
 	"soak/workloads/connect"
@@ -24,12 +25,7 @@ type bootstrapFlags struct {
 // it does with one on Kubernetes.
 func (b *bootstrapFlags) add(fs *pflag.FlagSet, what, inPods string) {
 	fs.StringSliceVar(&b.Bootstrap, "bootstrap", nil, what+" the Kafka cluster that runs at this address; one broker is enough; also --bootstrap-server (default: bootstrap.servers of --command-config)")
-	fs.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		if name == "bootstrap-server" || name == "bootstrap-servers" { // as in Kafka's own tools
-			name = "bootstrap"
-		}
-		return pflag.NormalizedName(name)
-	})
+	fs.SetNormalizeFunc(runspec.KafkaNames)
 	fs.StringVar(&b.CommandConfig, "command-config", "", "client settings for TLS and SASL, in the format of Kafka's own tools or of kcat")
 	fs.StringVar(&b.Kubernetes, "kubernetes", "", inPods+" the Kafka cluster in the pods of this StatefulSet or Strimzi cluster, as kubectl reaches it")
 	fs.StringVar(&b.KubeContext, "context", "", "with --kubernetes: the context of the kubeconfig (default: the current one)")

@@ -59,7 +59,7 @@ func TestFlagsForBreakingAClusterThatRuns(t *testing.T) {
 func TestCommandsIsNodesWithAFile(t *testing.T) {
 	for _, file := range []string{"ssh.yaml", "5"} {
 		f, err := runFlagsOf("--bootstrap a:1 --commands " + file)
-		if err != nil || f.attach.NodesFile != file || f.shape.Nodes != 0 || f.attach.Duration == 0 {
+		if err != nil || f.attach.NodesFile != file || f.Shape.Nodes != 0 || f.attach.Duration == 0 {
 			t.Errorf("--commands %s is read as %+v, %v", file, f, err)
 		}
 	}

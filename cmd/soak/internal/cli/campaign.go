@@ -18,6 +18,7 @@ import (
 	"soak/cmd/soak/internal/metrics"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/internal/runspec"
 	"soak/internal/shell"
 	"soak/internal/version"
 	"soak/results/again"
@@ -92,7 +93,7 @@ func campaignCommand(e *env) *cobra.Command {
 
 func (e *env) campaign(f *campaignFlags) (int, error) {
 	info := version.Get()
-	f.Version, f.Commit = info.Version, info.Commit
+	f.Version, f.Commit, f.Build = info.Version, info.Commit, runspec.OwnBuild()
 	if f.on.dryRun {
 		return exitHolds, e.dryCampaign(f)
 	}

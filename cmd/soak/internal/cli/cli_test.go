@@ -165,10 +165,10 @@ func TestRunFlags(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f.scenario != "story" || f.seed != 1<<64-1 || !f.seedSet || len(f.bugs) != 1 || !f.failFast || f.driver != "auto" || f.repeat != 1 {
+	if f.Scenario != "story" || f.seed != 1<<64-1 || f.Seed == nil || len(f.Bugs) != 1 || !f.FailFast || f.Driver != "auto" || f.repeat != 1 {
 		t.Errorf("read as %+v", f)
 	}
-	if f, err = runFlagsOf(""); err != nil || f.scenario != "quick" || f.seedSet {
+	if f, err = runFlagsOf(""); err != nil || f.Scenario != "quick" || f.Seed != nil {
 		t.Errorf("no arguments: %+v, %v, want the default scenario", f, err)
 	}
 }

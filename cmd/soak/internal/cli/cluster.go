@@ -59,18 +59,18 @@ func clusterUpCommand(e *env) *cobra.Command {
 		"  soak cluster up -d --profile kafka  Apache Kafka"
 	fs := c.Flags()
 	fs.BoolVarP(&f.background, "detach", "d", false, "run in the background, and return once the cluster responds")
-	fs.StringVar(&f.driver, "driver", "auto", "where nodes run: docker (containers), process (child processes), auto (docker if its daemon responds, else process)")
+	fs.StringVar(&f.Driver, "driver", "auto", "where nodes run: docker (containers), process (child processes), auto (docker if its daemon responds, else process)")
 	choice(c, "driver", "driver", append([]string{"auto"}, drivers...))
 	fs.IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 9")
 	fs.IntVar(&f.port, "port", 0, "client port of the first node; the other nodes get the following ports (default: any free ports)")
-	fs.DurationVar(&f.shape.ElectionInterval, "election-interval", 0, "time between the controller's checks of partition leaders (default 2s)")
-	fs.DurationVar(&f.shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default 1s)")
+	fs.DurationVar(&f.Shape.ElectionInterval, "election-interval", 0, "time between the controller's checks of partition leaders (default 2s)")
+	fs.DurationVar(&f.Shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default 1s)")
 	positive(fs, "election-interval", "session-timeout")
 	fs.StringVar(&f.flush, "flush", "sync", "when a record counts as written: sync (once it is on disk) or none (once the kernel has it)")
 	choice(c, "flush", "policy", []string{"sync", scenario.FlushNone})
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed (default: a new one, printed)")
-	bugFlag(c, &f.bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
-	fs.StringVar(&f.image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
+	bugFlag(c, &f.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
+	fs.StringVar(&f.Image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
 	f.profileFlags(c)
 	e.jsonFlag(c, "print one JSON object once the cluster responds")
 	e.quietFlag(c, "print the bootstrap list only")
@@ -81,18 +81,19 @@ func clusterUpCommand(e *env) *cobra.Command {
 
 // check refuses flags that do not go together.
 func (f *upFlags) check(fs *pflag.FlagSet) error {
-	f.seedSet, f.broker = fs.Changed("seed"), fs.Args()
+	f.takeSeed(fs)
+	f.broker = fs.Args()
 	if len(f.broker) > 0 && fs.ArgsLenAtDash() != 0 {
 		return usage(fmt.Sprintf("soak cluster up does not take %q", fs.Arg(0)), "soak help cluster up shows how it is called")
 	}
-	if f.driver == "sim" {
+	if f.Driver == "sim" {
 		return usage("--driver sim has no cluster for your clients: its own are simulated too", "use --driver process, which needs nothing")
 	}
-	f.profile = impliedProfile(f.profile, f.release)
-	if f.profile != "" && (len(f.broker) > 0 || fs.Changed("flush") || fs.Changed("election-interval")) {
+	f.Profile = impliedProfile(f.Profile, f.Release)
+	if f.Profile != "" && (len(f.broker) > 0 || fs.Changed("flush") || fs.Changed("election-interval")) {
 		return usage("--flush, --election-interval and flags after -- are for the reference broker", "give the profile's server its settings with --config FILE")
 	}
-	if f.profile != "" && f.nodes < 3 {
+	if f.Profile != "" && f.nodes < 3 {
 		return usage(fmt.Sprintf("--nodes %d: a profile's cluster has at least 3", f.nodes), "leave it out for 3")
 	}
 	if err := checkBrokerFlags(f.broker); err != nil {
@@ -148,17 +149,17 @@ func (e *env) raise(ctx context.Context, f *upFlags, shape *scenario.Scenario, i
 	st := show.StyleOf(e.stderr, e.getenv)
 	logf := func(format string, args ...any) { say(st.Text(fmt.Sprintf(format, args...))) }
 	seed := f.seed
-	if !f.seedSet {
+	if f.Seed == nil {
 		seed = newSeed()
 	}
 	o, setup, err := e.upOptions(ctx, f, shape, seed, logf)
 	if err != nil {
 		return nil, err
 	}
-	driver, what := o.Driver, cmp.Or(f.profile, "election interval "+shape.ElectionInterval.String())
+	driver, what := o.Driver, cmp.Or(f.Profile, "election interval "+shape.ElectionInterval.String())
 	logf("cluster %s on %s (%s), %s, %s, seed %d", id, driver, o.Why, show.Plural(int64(shape.Nodes), "node"), what, seed)
-	if len(f.bugs) > 0 {
-		logf("injected bugs: %s", strings.Join(f.bugs, ", "))
+	if len(f.Bugs) > 0 {
+		logf("injected bugs: %s", strings.Join(f.Bugs, ", "))
 	}
 	e.cleanBefore(ctx, driver, logf) // what is left of another cluster may have the ports
 	if err := portsFree(f.port, shape.Nodes); err != nil {
@@ -169,14 +170,14 @@ func (e *env) raise(ctx context.Context, f *upFlags, shape *scenario.Scenario, i
 		c.Untimed = true
 		c.InitialLeader = "balanced" // a leader that moves takes unreplicated records of acks=1 with it
 		c.Port, c.Flags = f.port, f.broker
-		c.DiskFaults = f.image == "" && f.profile == "" // somebody else's program may not have what they take
+		c.DiskFaults = f.Image == "" && f.Profile == "" // somebody else's program may not have what they take
 	}
 	r, err := run.New(o)
 	if err != nil {
 		return nil, err
 	}
-	h, err := control.Up(ctx, r, control.Info{ID: id, Driver: driver, Nodes: shape.Nodes, Bugs: f.bugs, Profile: f.profile}, logf)
-	if refused := noImage(err, f.image); refused != nil {
+	h, err := control.Up(ctx, r, control.Info{ID: id, Driver: driver, Nodes: shape.Nodes, Bugs: f.Bugs, Profile: f.Profile}, logf)
+	if refused := noImage(err, f.Image); refused != nil {
 		return nil, refused
 	}
 	if refused := setup.Refused(err); refused != nil {
@@ -191,10 +192,10 @@ func (e *env) raise(ctx context.Context, f *upFlags, shape *scenario.Scenario, i
 // upOptions says what the nodes run, and where.
 func (e *env) upOptions(ctx context.Context, f *upFlags, shape *scenario.Scenario, seed uint64, logf func(string, ...any)) (o run.Options, setup *launch.Setup, err error) {
 	plan := &scenario.Scenario{Name: "cluster", Nodes: shape.Nodes, ElectionInterval: shape.ElectionInterval, SessionTimeout: shape.SessionTimeout}
-	if f.profile == "" {
+	if f.Profile == "" {
 		plan.Flush = f.flush
-		o = run.Options{Plan: plan, Seed: seed, Bugs: f.bugs, Image: f.image}
-		o.Driver, o.Why, err = launch.ChooseDriver(ctx, f.driver, f.image, e.getenv, docker.Available)
+		o = run.Options{Plan: plan, Seed: seed, Bugs: f.Bugs, Image: f.Image}
+		o.Driver, o.Why, err = launch.ChooseDriver(ctx, f.Driver, f.Image, e.getenv, docker.Available)
 		return o, &launch.Setup{}, err
 	}
 	if setup, err = f.request().Load(func(scenario.Defaults) (*scenario.Scenario, error) { return plan, nil }); err != nil {

@@ -19,9 +19,9 @@ import (
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/hinted"
+	"soak/internal/runspec"
 	"soak/internal/shell"
 	"soak/internal/version"
-	"soak/results/again"
 	"soak/results/gate"
 	"soak/results/narrate"
 	"soak/run/launch"
@@ -136,16 +136,15 @@ func (g *gateTask) request(entry *gate.Entry) launch.Request {
 		}
 		s.Config = strings.Join(paths, ",")
 	}
-	for name, value := range s.Set {
-		beside := g.besideFile(value)
-		if info, err := os.Stat(beside); err == nil && (info.IsDir() || name == "home" || strings.ContainsRune(value, filepath.Separator)) {
-			s.Set[name] = beside // else it is a word, as 512m
+	for _, values := range []map[string]string{s.Set, s.To} {
+		for name, value := range values {
+			beside := g.besideFile(value)
+			if info, err := os.Stat(beside); err == nil && (info.IsDir() || name == "home" || strings.ContainsRune(value, filepath.Separator)) {
+				values[name] = beside // else it is a word, as 512m
+			}
 		}
 	}
-	return launch.Request{
-		Shape: scenario.Flags{Intervals: entry.Intervals, Duration: entry.Duration, Client: entry.Client, ClientProtocol: entry.ClientProtocol},
-		Bugs:  entry.Bugs, Profile: s.Profile, Release: s.Release, Image: s.Image, Set: s.Set, Config: s.Config,
-	}
+	return launch.RequestOf(entry.Spec(""))
 }
 
 // starts checks that the entry's cluster can be started on each of its drivers. It returns the
@@ -245,29 +244,25 @@ func (g *gateTask) run(spread gate.Spread) (int, error) {
 	return code, g.printResult(r)
 }
 
-// command is what makes a run, and how long it may take to end in order.
-func (g *gateTask) command(j gate.Job) ([]string, time.Duration) {
-	e := j.Entry
-	if e.App.Given() {
-		return slices.Concat([]string{"app", "--driver", j.Driver, "--seed", fmt.Sprint(j.Seed)}, e.Server.Flags(), e.App.Words()), child.Grace
+// spec describes the run of a job.
+func (g *gateTask) spec(j gate.Job) runspec.Spec {
+	s, running := j.Entry.Spec(j.Driver), &j.Entry.Running
+	if running.Given() {
+		s.Scenario = g.files[j.Entry]
+	} else {
+		s = s.Resolved(g.files[j.Entry])
 	}
-	if !e.Running.Given() {
-		return append(again.Run(nil, []string{g.files[e]}, j.Driver, j.Seed, e.Bugs), e.Server.Flags()...), child.Grace
+	if s.Label = g.plan.Label; !running.Given() || running.Breaks() {
+		s.Seed = &j.Seed
 	}
-	words := append([]string{"run"}, runningFlags(e)...)
-	if file := g.files[e]; file != "" {
-		words = slices.Insert(words, 1, file)
-	}
-	if e.Running.Breaks() {
-		words = append(words, "--seed", fmt.Sprint(j.Seed))
-	}
-	return words, restoredWithin
+	return s
 }
 
-// once makes a run as a person would, by the command for it.
+// once makes a run.
 func (g *gateTask) once(j gate.Job) gate.Done {
+	s := g.spec(j)
 	seed := fmt.Sprintf(", seed %d", j.Seed)
-	if j.Entry.Running.Given() && !j.Entry.Running.Breaks() {
+	if s.Seed == nil {
 		seed = "" // there is nothing to choose
 	}
 	g.say("%s%s%s", j.Words, attemptWords(j), seed)
@@ -275,20 +270,18 @@ func (g *gateTask) once(j gate.Job) gate.Done {
 	if g.quiet {
 		progress = io.Discard
 	}
-	words, within := g.command(j)
-	if g.plan.Label != "" {
-		words = slices.Insert(words, cmp.Or(max(0, slices.Index(words, "--")), len(words)), "--label="+g.plan.Label)
-	}
-	began := time.Now()
-	last, folder, err := g.childRuns(g.out).Run(g.stop.ctx, words, within, progress)
-	took := time.Since(began)
-	if err != nil {
-		return gate.Done{Seed: j.Seed, Took: took, Folder: last.Folder, Trouble: err.Error()}
+	made := g.childRuns(g.out).Do(g.stop.ctx, s, j.Entry.Expected, progress)
+	if made.Ending == child.Lost || made.Report == nil || made.Folder == nil {
+		done := gate.Done{Seed: j.Seed, Took: made.Took, Trouble: made.Err.Error()}
+		if made.Folder != nil {
+			done.Trouble += "; its folder is " + made.Folder.Path()
+		}
+		return done
 	}
 	if !g.quiet {
-		g.print("%s\n", g.style().Text(fmt.Sprintf("%s%s: %s", j.Words, seed, narrate.Headline(narrate.ByHarm(last.Report)))))
+		g.print("%s\n", g.style().Text(fmt.Sprintf("%s%s: %s", j.Words, seed, narrate.Headline(narrate.ByHarm(made.Report)))))
 	}
-	return gate.Read(folder, j.Seed, took)
+	return gate.Read(made.Folder, j.Seed, made.Took)
 }
 
 func attemptWords(j gate.Job) string {

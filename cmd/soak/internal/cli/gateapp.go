@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"soak/history"
 	"soak/results/gate"
 	"soak/workloads/app"
 )
@@ -30,12 +29,7 @@ func (g *gateTask) testsApp(entry *gate.Entry) error {
 			files[i] = beside(files[i])
 		}
 	}
-	test, err := app.New(app.Config{
-		Command: a.Command, Expect: history.Promise(a.Expect), Inputs: a.Inputs, Sample: a.Sample, Key: a.Key, Write: a.Write, Outputs: a.Outputs, Read: a.Read,
-		Topics: a.Topics, Partitions: a.Partitions, Port: a.Port, Faults: a.Faults, Errors: a.Errors, Kill: a.Kill, Patience: a.Patience,
-		Samples: a.Samples, Invalid: a.Invalid, Headers: a.Headers, Keys: a.Keys, Join: a.Join, DeadLetters: a.DeadLetters, Ordered: a.Ordered,
-		Dependencies: a.Dependencies, Outage: a.Outage, Instances: a.Instances,
-	})
+	test, err := app.New(app.Config(entry.Spec("").App))
 	if err != nil {
 		return err
 	}

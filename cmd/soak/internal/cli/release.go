@@ -2,11 +2,11 @@ package cli
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/spf13/pflag"
 
 	"soak/internal/kafkarelease"
+	"soak/internal/runspec"
 )
 
 // releaseFlag adds --release.
@@ -44,9 +44,4 @@ func toFlag(fs *pflag.FlagSet, to *map[string]string, help string) {
 // toValue reads 4.4.0 as release=4.4.0.
 type toValue struct{ pflag.Value }
 
-func (v toValue) Set(text string) error {
-	if strings.IndexAny(text, "0123456789") == 0 && !strings.Contains(text, "=") {
-		text = "release=" + text
-	}
-	return v.Value.Set(text)
-}
+func (v toValue) Set(text string) error { return v.Value.Set(runspec.ToPair(text)) }

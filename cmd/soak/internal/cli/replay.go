@@ -11,8 +11,10 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/reproduce"
+	"soak/internal/hinted"
+	"soak/internal/runspec"
 	"soak/internal/shell"
-	"soak/results/again"
+	"soak/results"
 	"soak/run"
 	"soak/run/launch"
 )
@@ -24,6 +26,7 @@ type replayFlags struct {
 	bugs   []string
 	trace  campaign.TraceOptions
 	node   int
+	yes    bool
 }
 
 func replayCommand(e *env) *cobra.Command {
@@ -56,6 +59,7 @@ func replayCommand(e *env) *cobra.Command {
 	choice(c, "driver", "driver", drivers)
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed (default: the recorded one, or 1)")
 	bugFlag(c, &f.bugs, "inject this bug (default: the recorded ones)")
+	fs.BoolVar(&f.yes, "yes", false, "with a real cluster: agree to start the commands of a run from elsewhere")
 	e.ofRuns(c)
 	e.quietFlag(c, "print no events")
 	return c
@@ -128,25 +132,32 @@ func (e *env) replay(f *replayFlags, s *source) (int, error) {
 
 // replayReal does the schedule again on a real cluster.
 func (e *env) replayReal(f *replayFlags, s *source) (int, error) {
-	file := s.name
+	spec := runspec.Spec{Scenario: s.name, Driver: f.driver, Bugs: s.Bugs}
 	if s.folder != nil {
-		if !s.folder.HasSchedule() {
-			return 0, usage(s.name+" has no executed schedule", "the run ended before it had one; run its scenario again")
-		}
-		file = s.folder.Schedule()
-	}
-	words := again.Run(e.args[:1], []string{file}, f.driver, s.Seed, s.Bugs)
-	if s.run != nil && s.run.Server != nil {
-		if err := reproduce.Own(s.folder, s.run); err != nil {
+		var err error
+		if spec, err = e.replayed(f, s.folder); err != nil {
 			return 0, err
 		}
-		r := *s.run
-		r.Driver, r.Seed, r.Bugs = f.driver, s.Seed, s.Bugs
-		words = again.Words(e.args[:1], &r, s.folder.Path(), false)
 	}
-	words = append(words, "--out", e.out)
-	if e.quiet {
-		words = append(words, "-q")
+	spec.Seed = &s.Seed
+	return e.runSpec(spec)
+}
+
+// replayed describes a stored run once more, and gets consent for its commands.
+func (e *env) replayed(f *replayFlags, folder *results.Folder) (none runspec.Spec, err error) {
+	if !folder.HasSchedule() {
+		return none, usage(folder.Path()+" has no executed schedule", "the run ended before it had one; run its scenario again")
 	}
-	return Main(words, e.stdout, e.stderr, e.getenv), nil
+	c, err := reproduce.Replay(folder, reproduce.Changes{Driver: f.driver, Bugs: f.bugs})
+	if err == nil {
+		e.stoppable("")
+		err = e.agreeToCommands(c, f.yes)
+	}
+	if hint := hinted.Hint(err); strings.HasPrefix(hint, "--") { // flags that replay lacks
+		return none, usage(err.Error(), "soak reproduce takes "+hint)
+	}
+	if err != nil {
+		return none, err
+	}
+	return c.Spec()
 }

@@ -80,7 +80,7 @@ func (e *env) reproduce(ref string, f *caseFlags, o reproduce.Options) (int, err
 		return e.stop.or(code), nil
 	}
 	e.stoppable("stopping: the run under way is ended (a second signal stops at once)")
-	folder, err := e.openOrImport(ref)
+	folder, err := e.openOrImport(ref, f)
 	if err != nil {
 		return failed(err, exitAbort)
 	}

@@ -3,7 +3,6 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -14,7 +13,7 @@ import (
 	"soak/campaign/reproduce"
 	"soak/chaos/profiles"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/secret"
+	"soak/internal/runspec"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/results/again"
@@ -26,6 +25,17 @@ type caseFlags struct {
 	reproduce.Changes
 	failure string
 	yes     bool
+
+	unpacked *results.Folder // the run, if it was named as an archive
+}
+
+// accept makes an archive's run the latest, as the next command is about it. A run that is refused
+// must not become that: a script's next step would judge it instead of its own.
+func (f *caseFlags) accept() error {
+	if f.unpacked == nil {
+		return nil
+	}
+	return f.unpacked.MakeLatest()
 }
 
 // serverChanges are the flags that ask for another server than the run's.
@@ -50,32 +60,16 @@ func (f *caseFlags) add(c *cobra.Command) {
 
 // words are the flags again, without secrets, for the next command.
 func (f *caseFlags) words() (words []string) {
-	add := func(flag, value string) {
-		if value != "" {
-			words = append(words, "--"+flag, value)
-		}
+	if f.failure != "" {
+		words = []string{"--failure", f.failure}
 	}
-	add("failure", f.failure)
-	add("profile", f.Profile)
-	add("config", f.Config)
-	add("image", f.Image)
-	add("release", f.Release)
-	add("driver", f.Driver)
-	for _, bug := range f.Bugs {
-		add("bug", bug)
-	}
-	for _, name := range slices.Sorted(maps.Keys(f.Set)) {
-		add("set", name+"="+secret.HideValues(f.Set)[name])
-	}
-	for _, name := range slices.Sorted(maps.Keys(f.To)) {
-		add("to", name+"="+secret.HideValues(f.To)[name])
-	}
-	return words
+	changed := runspec.Spec{Profile: f.Profile, Config: f.Config, Image: f.Image, Release: f.Release, Driver: f.Driver, Bugs: f.Bugs, Set: f.Set, To: f.To}
+	return append(words, changed.Hidden().Flags()...)
 }
 
 // openOrImport finds a run. It imports an archive, unless that has been done. Of a gate it takes
 // the worst run.
-func (e *env) openOrImport(ref string) (*results.Folder, error) {
+func (e *env) openOrImport(ref string, flags *caseFlags) (*results.Folder, error) {
 	if !isFile(ref) {
 		if g, err := gate.Open(e.out, ref); err == nil && g.Worst() != "" {
 			return g.Run(g.Worst())
@@ -89,19 +83,19 @@ func (e *env) openOrImport(ref string) (*results.Folder, error) {
 		if err != nil {
 			return nil, err
 		}
-		return e.openOrImport(g.Dir)
+		return e.openOrImport(g.Dir, flags)
 	}
 	f, m, err := e.importRun(ref, importLimit)
 	if err == nil {
 		e.say("imported as %s", f.Path())
-		err = f.MakeLatest()
 	} else if m != nil && m.Run != "" {
 		stored, _ := results.List(e.out) // the import's error stands
 		if i := slices.IndexFunc(stored, func(x results.Entry) bool { return x.Run == m.Run }); i >= 0 {
 			e.say("it is there already: %s", stored[i].Folder.Path())
-			return stored[i].Folder, stored[i].Folder.MakeLatest()
+			f, err = stored[i].Folder, nil
 		}
 	}
+	flags.unpacked = f
 	return f, err
 }
 
@@ -134,7 +128,10 @@ func (e *env) openCase(folder *results.Folder, f *caseFlags) (*reproduce.Case, e
 	if err != nil {
 		return nil, err
 	}
-	return c, e.agreeToCommands(c, f.yes)
+	if err := e.agreeToCommands(c, f.yes); err != nil {
+		return nil, err
+	}
+	return c, f.accept()
 }
 
 func (e *env) agreeToCommands(c *reproduce.Case, yes bool) error {

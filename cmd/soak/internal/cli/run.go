@@ -14,12 +14,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/broker/bugs"
-	"soak/campaign/child"
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/internal/runspec"
 	"soak/run/launch"
 )
 
@@ -28,27 +28,11 @@ var drivers = []string{"docker", "process", "sim"}
 
 // runFlags are what `soak run` was asked for.
 type runFlags struct {
-	scenario string // name or file
-	shape    scenario.Flags
-	driver   string
-	image    string
-	seed     uint64
-	seedSet  bool
-	bugs     []string
-	failFast bool
-	failOn   string // checker/kind: --fail-fast for that alone
-	repeat   int
-	records  string
-	profile  string
-	release  string            // of Kafka
-	set      map[string]string // names of the profile's own
-	config   string            // the user's own settings of the server
-	to       map[string]string // the same for an upgrade
-	back     bool              // and it is undone
-	finalize bool              // or the feature levels rise
-	metrics  string            // where the Prometheus endpoint listens, "" for none
-	label    string
-	attach   attachFlags
+	runspec.Spec        // without its Cluster: attach has that, as other commands share its flags
+	seed         uint64 // of --seed; Seed points here if that is given
+	repeat       int
+	metrics      string // where the Prometheus endpoint listens, "" for none
+	attach       attachFlags
 }
 
 func runCommand(e *env) *cobra.Command { return new(runFlags).command(e) }
@@ -79,37 +63,37 @@ func (f *runFlags) command(e *env) *cobra.Command {
 		"\n" + exitCodes
 	argument(c, scenario.All())
 	fs := c.Flags()
-	fs.StringVar(&f.driver, "driver", "auto", "where nodes run: docker (containers), process (child processes), sim (simulated, in virtual time), auto (docker if its daemon responds, else process)")
+	fs.StringVar(&f.Driver, "driver", "auto", "where nodes run: docker (containers), process (child processes), sim (simulated, in virtual time), auto (docker if its daemon responds, else process)")
 	choice(c, "driver", "driver", append([]string{"auto"}, drivers...))
-	fs.IntVar(&f.shape.Intervals, "intervals", 0, "end after this many election intervals (default: the scenario's)")
-	fs.DurationVar(&f.shape.Duration, "duration", 0, "end after this long, counted from the end of the start phase (default: the scenario's)")
-	fs.DurationVar(&f.shape.ElectionInterval, "election-interval", 0, "time between the controller's checks of partition leaders (default: the scenario's)")
-	fs.DurationVar(&f.shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's); when breaking a running cluster, give that cluster's value")
-	fs.Var(&nodesFlag{&f.shape.Nodes, &f.attach.NodesFile}, "nodes", "number of nodes, 3 to 9, or from 1 with a profile (default: the scenario's); a FILE is the same as --commands FILE")
-	fs.StringVar((*string)(&f.shape.Client), "client", "", "library of non-idempotent producers and auto-creating writers: kafka-go or franz-go; idempotent producers always use franz-go (default: the scenario's, else kafka-go)")
+	fs.IntVar(&f.Shape.Intervals, "intervals", 0, "end after this many election intervals (default: the scenario's)")
+	fs.DurationVar(&f.Shape.Duration, "duration", 0, "end after this long, counted from the end of the start phase (default: the scenario's)")
+	fs.DurationVar(&f.Shape.ElectionInterval, "election-interval", 0, "time between the controller's checks of partition leaders (default: the scenario's)")
+	fs.DurationVar(&f.Shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's); when breaking a running cluster, give that cluster's value")
+	fs.Var(&nodesFlag{&f.Shape.Nodes, &f.attach.NodesFile}, "nodes", "number of nodes, 3 to 9, or from 1 with a profile (default: the scenario's); a FILE is the same as --commands FILE")
+	fs.StringVar((*string)(&f.Shape.Client), "client", "", "library of non-idempotent producers and auto-creating writers: kafka-go or franz-go; idempotent producers always use franz-go (default: the scenario's, else kafka-go)")
 	choice(c, "client", "client", history.LibraryNames())
-	fs.StringVar(&f.shape.ClientProtocol, "client-protocol", "", "limit clients to the request versions of this Kafka release, such as 3.9 (default: the scenario's, else the newest)")
+	fs.StringVar(&f.Shape.ClientProtocol, "client-protocol", "", "limit clients to the request versions of this Kafka release, such as 3.9 (default: the scenario's, else the newest)")
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed; it also chooses the faults in a running cluster (default: a new one, printed)")
-	bugFlag(c, &f.bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
-	fs.BoolVar(&f.failFast, "fail-fast", false, "end at the first violation that a live checker finds (soak checkers); lost records are found only at the end")
-	fs.StringVar(&f.failOn, "fail-on", "", "") // soak reproduce gives it to each try
+	bugFlag(c, &f.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
+	fs.BoolVar(&f.FailFast, "fail-fast", false, "end at the first violation that a live checker finds (soak checkers); lost records are found only at the end")
+	fs.StringVar(&f.FailOn, "fail-on", "", "") // soak reproduce gives it to each try
 	fs.Lookup("fail-on").Hidden = true
 	fs.IntVar(&f.repeat, "repeat", 1, "number of runs, one after the other; with --fail-fast, until one is violated")
 	positive(fs, "intervals", "duration", "election-interval", "session-timeout", "repeat")
-	fs.StringVar(&f.image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
+	fs.StringVar(&f.Image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
 	e.outFlag(c)
-	fs.StringVar(&f.records, "records", recordsAuto, "format of the recorded operations: plain (JSON lines), packed (compressed), lean (a simulation without logs, its events compressed), auto (packed from 15 minutes on)")
+	fs.StringVar(&f.Records, "records", recordsAuto, "format of the recorded operations: plain (JSON lines), packed (compressed), lean (a simulation without logs, its events compressed), auto (packed from 15 minutes on)")
 	choice(c, "records", "form of records", []string{recordsAuto, recordsPlain, recordsPacked, recordsLean})
 	metricsFlag(fs, &f.metrics, "run")
 	e.jsonFlag(c, "print one JSON object a line; the last one is the verdict")
 	e.quietFlag(c, "print the verdict only")
 	e.verboseFlag(c)
-	labelFlag(c, &f.label)
+	labelFlag(c, &f.Label)
 	f.attach.add(fs)
 	f.profileFlags(c)
-	toFlag(fs, &f.to, "with the scenario upgrade: the new release, as 4.4.0, home=DIR or image=IMAGE; takes any variable of --set, and may be repeated")
-	fs.BoolVar(&f.back, "back", false, "with --to: downgrade to the first release afterwards")
-	fs.BoolVar(&f.finalize, "finalize", false, finalizeHelp)
+	toFlag(fs, &f.To, "with the scenario upgrade: the new release, as 4.4.0, home=DIR or image=IMAGE; takes any variable of --set, and may be repeated")
+	fs.BoolVar(&f.Back, "back", false, "with --to: downgrade to the first release afterwards")
+	fs.BoolVar(&f.Finalize, "finalize", false, finalizeHelp)
 	return c
 }
 
@@ -118,39 +102,45 @@ const finalizeHelp = "with --to: afterwards raise the metadata version and the f
 // profileFlags say which server the nodes run.
 func (f *runFlags) profileFlags(c *cobra.Command) {
 	fs := c.Flags()
-	fs.StringVar(&f.profile, "profile", "", "start this server instead of the reference broker: "+strings.Join(profiles.Names(), ", ")+", or a profile file. It runs in containers if Docker has its image, else as child processes")
+	fs.StringVar(&f.Profile, "profile", "", "start this server instead of the reference broker: "+strings.Join(profiles.Names(), ", ")+", or a profile file. It runs in containers if Docker has its image, else as child processes")
 	suggest(c, "profile", profiles.Names())
-	releaseFlag(fs, &f.release)
-	fs.StringToStringVar(&f.set, "set", nil, "with --profile: set a variable of the profile, such as home=/opt/kafka for a release of your own, unpacked or as .tgz; may be repeated")
-	fs.StringVar(&f.config, "config", "", "with --profile: your broker settings, as server.properties, KAFKA_* variables, a Compose file, the output of kafka-configs or Kubernetes resources; separate several files by commas")
+	releaseFlag(fs, &f.Release)
+	fs.StringToStringVar(&f.Set, "set", nil, "with --profile: set a variable of the profile, such as home=/opt/kafka for a release of your own, unpacked or as .tgz; may be repeated")
+	fs.StringVar(&f.Config, "config", "", "with --profile: your broker settings, as server.properties, KAFKA_* variables, a Compose file, the output of kafka-configs or Kubernetes resources; separate several files by commas")
 }
 
 // check refuses flags that do not go together.
 func (f *runFlags) check(fs *pflag.FlagSet) error {
-	f.seedSet = fs.Changed("seed")
-	f.scenario = scenario.Names()[0]
-	if f.profile = impliedProfile(f.profile, f.release); f.profile != "" {
-		f.scenario = defaultOfProfiles(f.shape)
+	f.takeSeed(fs)
+	f.Scenario = scenario.Names()[0]
+	if f.Profile = impliedProfile(f.Profile, f.Release); f.Profile != "" {
+		f.Scenario = defaultOfProfiles(scenario.Flags(f.Shape))
 	}
 	if fs.NArg() == 1 {
-		f.scenario = fs.Arg(0)
+		f.Scenario = fs.Arg(0)
 	}
-	if _, builtIn := scenario.Source(f.scenario); !builtIn && slices.Contains(profiles.Names(), f.scenario) && !isFile(f.scenario) {
-		return usage(f.scenario+" is a profile, not a scenario", "soak run --profile "+f.scenario)
+	if _, builtIn := scenario.Source(f.Scenario); !builtIn && slices.Contains(profiles.Names(), f.Scenario) && !isFile(f.Scenario) {
+		return usage(f.Scenario+" is a profile, not a scenario", "soak run --profile "+f.Scenario)
 	}
-	if hint := mistaken(f.scenario); hint != "" {
-		return usage(f.scenario+" is no scenario", hint)
+	if hint := mistaken(f.Scenario); hint != "" {
+		return usage(f.Scenario+" is no scenario", hint)
 	}
-	if fs.Changed("config") && f.config == "" {
+	if fs.Changed("config") && f.Config == "" {
 		return usage("--config names no file", "soak run --profile kafka --config server.properties")
 	}
-	if f.back && len(f.to) == 0 {
+	if f.Back && len(f.To) == 0 {
 		return usage("--back belongs to --to", "name the release to come back from: --to home=DIR")
 	}
-	if f.driver == "sim" && f.metrics != "" {
+	if f.Driver == "sim" && f.metrics != "" {
 		return usage("--metrics-addr is for real clusters: a simulated run is over in seconds", "leave it out; soak campaign has the flag too")
 	}
-	return cmp.Or(f.checkClient(), f.attach.check(fs, f.shape), f.request().Check(), exclusive(fs, "json", "quiet"))
+	return cmp.Or(f.checkClient(), f.attach.check(fs, scenario.Flags(f.Shape)), f.request().Check(), exclusive(fs, "json", "quiet"))
+}
+
+func (f *runFlags) takeSeed(fs *pflag.FlagSet) {
+	if fs.Changed("seed") {
+		f.Seed = &f.seed
+	}
 }
 
 // recordsAlone is the scenario for profiles that takes two minutes, and bears being shortened.
@@ -167,10 +157,10 @@ func defaultOfProfiles(asked scenario.Flags) string {
 
 // checkClient refuses a list of clients, and a client that the run would not use.
 func (f *runFlags) checkClient() error {
-	switch name := string(f.shape.Client); {
+	switch name := string(f.Shape.Client); {
 	case strings.Contains(name, ","):
 		return usage("--client takes one name", "make one run for each client")
-	case name != "" && f.driver == "sim":
+	case name != "" && f.Driver == "sim":
 		return usage("--client is for real clusters: the simulator has its own clients", "leave it out, or use --driver process")
 	}
 	return nil
@@ -178,11 +168,17 @@ func (f *runFlags) checkClient() error {
 
 // request is what the flags say of a cluster that Soak starts.
 func (f *runFlags) request() launch.Request {
-	program, _ := os.Executable() // without it, soak is looked for in PATH
-	return launch.Request{
-		Shape: f.shape, Driver: f.driver, Image: f.image, Bugs: f.bugs,
-		Profile: f.profile, Release: f.release, Set: f.set, Config: f.config, To: f.to, Back: f.back, Finalize: f.finalize, Program: program,
+	r := launch.RequestOf(f.Spec)
+	r.Program, _ = os.Executable() // without it, soak is looked for in PATH
+	return r
+}
+
+// source reads the scenario.
+func (f *runFlags) source(d scenario.Defaults) (*scenario.Scenario, error) {
+	if f.YAML != "" {
+		return scenario.ParseBy(f.Scenario, []byte(f.YAML), d)
 	}
+	return scenario.LoadBy(f.Scenario, d)
 }
 
 // Forms of a run's records.
@@ -214,13 +210,11 @@ func load(nameOrPath string, asked scenario.Flags) (*scenario.Scenario, error) {
 }
 
 func (e *env) run(f *runFlags) (int, error) {
-	setup, err := f.request().Load(launch.Named(f.scenario))
+	setup, err := f.request().Load(f.source)
 	if err != nil {
 		return 0, err
 	}
-	if e.getenv(child.Env) != "" {
-		child.EndWithParent(os.Stdin)
-	}
+	e.endWithParent()
 	e.stoppable("")
 	setup.Getenv, setup.Logf = e.getenv, e.say
 	if err := setup.Place(e.stop.ctx); err != nil {
@@ -284,7 +278,7 @@ func (t *task) repeat(once func(nth int) (outcome, error)) (int, error) {
 		done++
 		counts[o.verdict]++
 		code = stronger(code, o.exit)
-		if o.exit == exitInterrupt || o.exit == exitTerminate || t.flags.failFast && o.exit == exitViolated {
+		if o.exit == exitInterrupt || o.exit == exitTerminate || t.flags.FailFast && o.exit == exitViolated {
 			break
 		}
 	}

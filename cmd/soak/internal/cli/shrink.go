@@ -46,7 +46,7 @@ func shrinkCommand(e *env) *cobra.Command {
 			if filepath.Base(ref) == history.RunFile {
 				ref = filepath.Dir(ref)
 			}
-			folder, err := e.openOrImport(ref)
+			folder, err := e.openOrImport(ref, &f.caseFlags)
 			if err != nil {
 				return 0, err
 			}
@@ -137,6 +137,9 @@ func (e *env) shrinkSimulated(folder *results.Folder, f *shrinkFlags) error {
 	}
 	o := campaign.ShrinkOptions{Time: cmp.Or(f.time, time.Minute), Width: cmp.Or(f.jobs, runtime.NumCPU())}
 	if o.Class, err = classOf(s, f.class, f.failure); err != nil {
+		return err
+	}
+	if err := f.accept(); err != nil {
 		return err
 	}
 	o.Plans = []*scenario.Scenario{s.plan}

@@ -50,7 +50,9 @@ func newStopper(e *env) *stopper {
 
 // stoppable has signals end the command's work from now on. words answer the first.
 func (e *env) stoppable(words string) {
-	e.stop = newStopper(e)
+	if e.stop == nil {
+		e.stop = newStopper(e)
+	}
 	if words != "" {
 		e.stop.calm(words)
 	}

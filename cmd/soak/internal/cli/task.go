@@ -40,12 +40,12 @@ type task struct {
 
 // packed reports whether the run's records are compressed, and its logs without what these hold.
 func (t *task) packed() bool {
-	return t.flags.records == recordsPacked || t.flags.records == recordsAuto && t.expected() >= packedFrom
+	return t.flags.Records == recordsPacked || t.flags.Records == recordsAuto && t.expected() >= packedFrom
 }
 
 // bothForms reports whether the run's events and traffic get compressed copies.
 func (t *task) bothForms() bool {
-	return t.flags.records == recordsAuto && t.driver == run.Simulated && t.expected() >= bothFormsFrom && !t.packed()
+	return t.flags.Records == recordsAuto && t.driver == run.Simulated && t.expected() >= bothFormsFrom && !t.packed()
 }
 
 // expected is how long the run may take.
@@ -58,8 +58,8 @@ func (t *task) expected() time.Duration {
 
 // seed is the user's, or else a new one.
 func (t *task) seed() uint64 {
-	if t.flags.seedSet {
-		return t.flags.seed
+	if t.flags.Seed != nil {
+		return *t.flags.Seed
 	}
 	return newSeed()
 }
@@ -70,7 +70,7 @@ func (t *task) once(nth int) (outcome, error) {
 	o := t.setup.Options(t.seed())
 	t.plan = o.Plan
 	notes := o.Notes
-	o.Command, o.Packed, o.Lean, o.BothForms = t.args, t.packed(), t.flags.records == recordsLean, t.bothForms()
+	o.Command, o.Packed, o.Lean, o.BothForms = t.args, t.packed(), t.flags.Records == recordsLean, t.bothForms()
 	if t.flags.repeat > 1 {
 		o.Notes = append(o.Notes, fmt.Sprintf("run %d of %d of one command", nth, t.flags.repeat))
 	}
@@ -81,7 +81,7 @@ func (t *task) once(nth int) (outcome, error) {
 	if err != nil {
 		return outcome{}, usage(err.Error(), "change the scenario")
 	}
-	t.sayFolded(firstLine(t.plan, t.driver, o.Why, o.Seed, t.flags.bugs))
+	t.sayFolded(firstLine(t.plan, t.driver, o.Why, o.Seed, t.flags.Bugs))
 	for _, n := range notes {
 		t.note("%s", n)
 	}
@@ -112,10 +112,10 @@ func partitions(s *scenario.Scenario) int {
 // carry has a run carried out while a person watches, and judges it. A refused one leaves no folder.
 // A second signal calls hurry, which may be nil.
 func (t *task) carry(ctx context.Context, r *run.Run, h run.Hooks, hurry func()) (outcome, error) {
-	if t.flags.records == recordsLean && t.driver != run.Simulated {
+	if t.flags.Records == recordsLean && t.driver != run.Simulated {
 		return outcome{}, usage("--records lean is for simulated runs", "--records packed compresses any run")
 	}
-	if r.Desc.Label = t.flags.label; t.setup != nil {
+	if r.Desc.Label = t.flags.Label; t.setup != nil {
 		r.Desc.Checksum = t.setup.Checksum(ctx) // now: the next build may come before the run ends
 	}
 	if err := r.Create(t.out); err != nil {
@@ -204,9 +204,9 @@ func (t *task) watch(desc *history.Run, end func(reason string)) *watch.Watch {
 		Checkers: checkers.NewLive(desc), Stderr: t.stderr, Style: show.StyleOf(t.stderr, t.getenv), Quiet: t.quiet, End: end,
 		Virtual: t.driver == run.Simulated, Attached: desc.Attached != nil,
 	}
-	if t.flags.failFast {
-		c.Fatal = fatal(t.flags.bugs)
-	} else if class := t.flags.failOn; class != "" {
+	if t.flags.FailFast {
+		c.Fatal = fatal(t.flags.Bugs)
+	} else if class := t.flags.FailOn; class != "" {
 		c.Fatal = func(checker string, v checkers.Violation) bool { return checker+"/"+v.Kind == class }
 	}
 	if t.json {
