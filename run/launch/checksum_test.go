@@ -37,6 +37,7 @@ func TestABuildIsItsContent(t *testing.T) {
 		{chaos.Profile{Command: []string{"sh", "-cp", "a.jar:libs/core.jar"}}, "libs/core.jar", true},
 		{chaos.Profile{Command: []string{"sh"}, Next: &plain}, "server.bin", true},
 		{chaos.Profile{Command: []string{"sh", "start"}, Next: &plain}, "start", true},
+		{chaos.Profile{Command: []string{"sh"}, Companions: []chaos.Companion{{Profile: plain}}}, "server.bin", true},
 	} {
 		s := &Setup{Request: Request{Driver: "process", Profile: "kafka"}, server: &c.server}
 		with := func(text string) Digests {

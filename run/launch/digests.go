@@ -13,7 +13,7 @@ import (
 // Digests tell whether two setups test the same.
 type Digests struct {
 	Profile  string // its file
-	Release  string // the server's build, as Checksum has it; both builds of an upgrade
+	Release  string // the server's build, as Checksum has it; with those of an upgrade and of companions
 	Settings string // the user's, as the nodes get them
 }
 
@@ -38,6 +38,10 @@ func (s *Setup) Digests(ctx context.Context) (d Digests, err error) {
 		}
 		var build string
 		build, err = s.buildOf(ctx, p, image)
+		builds = append(builds, build)
+	}
+	for _, c := range s.server.Companions { // a proxy or a store may be what is tested
+		build, _ := s.buildOf(ctx, new(s.server.For(&c)), c.Image) // the run says what is missing
 		builds = append(builds, build)
 	}
 	d.Release = digest(fmt.Sprint(builds))
