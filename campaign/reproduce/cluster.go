@@ -45,7 +45,7 @@ func (c *Case) openCluster(ctx context.Context, checksum string, o Options) (d *
 	r := c.spec.Hidden()
 	r.Profile, r.Config = contentOf(r.Profile), contentOf(r.Config) // the run has several names, such as latest
 	d = &cluster{Case: c, ctx: ctx, o: o, began: time.Now()}
-	dir := c.file(again.Tries, "shrink-"+digest(append(r.Flags(), checksum, c.build, runspec.OwnBuild(), c.failure.ID)...)[:8])
+	dir := c.file(again.Tries, "shrink-"+digest(append(r.Flags(), c.spec.SecretsSum(), checksum, c.build, runspec.OwnBuild(), c.failure.ID)...)[:8])
 	d.journal, err = journal.Open(dir, journal.Header{}, func(e *entry) error { d.done = append(d.done, *e); return nil })
 	if len(d.done) > 0 {
 		o.Say("resuming after %s", words.Plural(int64(len(d.done)), "run"))

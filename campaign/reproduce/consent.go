@@ -10,7 +10,6 @@ import (
 	"soak/chaos/owner"
 	"soak/history"
 	"soak/internal/runfiles"
-	"soak/internal/runspec"
 	"soak/results"
 	"soak/results/again"
 )
@@ -36,20 +35,43 @@ func remembered(key string) bool {
 }
 
 // commandsOf digests all of a folder that a Case turns into programs, images and their arguments.
-// A release is not among it, as it only chooses among Apache's own builds.
+// A release is not among it, as it only chooses among Apache's own builds. Users' state directories
+// hold these digests, so their form must stay.
 func commandsOf(folder *results.Folder, r *history.Run) string {
 	parts := []string{r.Driver, imageOf(r)}
 	if s := r.Server; s != nil {
 		parts = append(parts, s.Profile, fmt.Sprintf("%q %q %q", s.Set, s.To, s.Relative))
 	}
-	if test := appOf(r); test.Given() {
-		parts = append(parts, fmt.Sprintf("%q", runspec.Spec{App: test}.Words()))
+	if end := slices.Index(r.Command, "--"); r.App != nil && end > 0 {
+		parts = append(parts, fmt.Sprintf("%q %q", appFlags(r.Command[1:end]), r.Command[end:]))
 	}
 	for _, name := range []string{again.Profile, again.Settings} {
 		text, _ := runfiles.Read(filepath.Join(folder.Path(), name)) // most runs have none
 		parts = append(parts, string(text))
 	}
 	return digest(parts...)
+}
+
+// appFlags are the names and values that describe an application's test, in their order.
+func appFlags(words []string) (flags [][2]string) {
+	notOfApp := []string{"profile", "set", "config", "release", "image", "driver", "seed", "out", "label"}
+	for i := 0; i < len(words); i++ {
+		long, is := strings.CutPrefix(words[i], "--")
+		name, value, inOne := strings.Cut(long, "=")
+		if !is || name == "json" || name == "quiet" || name == "verbose" {
+			continue
+		}
+		if !inOne && (name == "join" || name == "ordered") {
+			value = "true"
+		} else if !inOne && i+1 < len(words) {
+			i++
+			value = words[i]
+		}
+		if !slices.Contains(notOfApp, name) {
+			flags = append(flags, [2]string{name, value})
+		}
+	}
+	return flags
 }
 
 // MadeHere notes that this user has started a run's commands, so that they need no consent.
@@ -68,7 +90,7 @@ func Own(folder *results.Folder, _ *history.Run) error {
 
 // madeHere reports whether the user has chosen these commands, and the paths that they name.
 func (c *Case) madeHere() bool {
-	return remembered(commandsOf(c.folder, c.run)) || recordedInPlace(c.folder.Path(), c.run)
+	return remembered(commandsOf(c.folder, c.run)) || c.replay && recordedInPlace(c.folder.Path(), c.run)
 }
 
 // trusted also holds if the user has read all of the run's commands, and has agreed.

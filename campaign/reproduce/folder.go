@@ -31,11 +31,11 @@ func checkInside(dir string) error {
 	return err
 }
 
-// recordedInPlace recognises the user's own runs of releases that did not note them. The kernel's
-// times of change show that such a folder grew while its run went on. No archive can set those
-// times, and unpacking gives all files the same.
+// recordedInPlace recognises the user's own runs of releases that did not note them, which soak
+// replay must go on taking. The files are the user's, and the kernel's times of change show that
+// the folder grew while its run went on. No archive can set those times.
 func recordedInPlace(dir string, r *history.Run) bool {
-	notedNone := r.Version >= "0.1." && r.Version < "0.5." || r.Version == "0.5.0" && r.App != nil
+	notedNone := r.Version >= "0.1." && r.Version < "0.5."
 	if !notedNone || len(r.Phases) == 0 || runfiles.Imported(dir) {
 		return false
 	}
@@ -43,7 +43,7 @@ func recordedInPlace(dir string, r *history.Run) bool {
 	entries, _ := os.ReadDir(dir) // without them, nothing is shown
 	for _, e := range entries {
 		var stat unix.Stat_t
-		if unix.Lstat(filepath.Join(dir, e.Name()), &stat) == nil {
+		if unix.Lstat(filepath.Join(dir, e.Name()), &stat) == nil && int(stat.Uid) == os.Getuid() {
 			changes[e.Name()] = time.Unix(stat.Ctim.Unix())
 		}
 	}

@@ -90,3 +90,11 @@ func TestTriesOfAProfileThatMayShareAStoreComeOneAtATime(t *testing.T) {
 		}
 	}
 }
+
+func TestAReplayOnAnotherDriverKeepsTheRunsBuild(t *testing.T) {
+	home := t.TempDir()
+	folder := stored(t, history.Run{Driver: "process", Server: &history.Server{Profile: "kafka", Software: "Kafka", Set: map[string]string{"home": home}}}, "")
+	if c, err := Replay(folder, Changes{Driver: "docker"}); err != nil || c.spec.Set["home"] != home {
+		t.Errorf("%+v, %v", c, err)
+	}
+}

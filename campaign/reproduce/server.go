@@ -100,7 +100,7 @@ func (c *Case) inherit(was *history.Server, ch Changes) error {
 	set := maps.Clone(was.Set)
 	maps.DeleteFunc(set, func(name, _ string) bool {
 		_, known := p.Set[name]
-		located := p.ImageSet[name] != "" || name == "data"
+		located := !c.replay && (p.ImageSet[name] != "" || name == "data") // a replay names no other build
 		return !known || located && (moved || ch.Driver != "" && ch.Driver != c.run.Driver) || name == "bug" && ch.Bugs != nil
 	})
 	if err := c.inheritValues("--set", r.Set, set); err != nil {

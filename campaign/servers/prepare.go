@@ -181,10 +181,10 @@ func (c *Campaign) identify(ctx context.Context) (h journal.Header, err error) {
 		return h, err
 	}
 	sums, err := setup.Digests(ctx)
-	info := version.Get()
+	info, shape := version.Get(), shapeOf(setup)
 	h = journal.Header{
 		Version: info.Version, Commit: info.Commit, Build: runspec.OwnBuild(), Scenario: journal.Drawn, Profile: setup.Options(0).Server.Name, Driver: setup.Driver,
-		ProfileSum: sums.Profile, ReleaseSum: sums.Release, SettingsSum: sums.Settings, Flags: shapingFlags(setup),
+		ProfileSum: sums.Profile, ReleaseSum: sums.Release, SettingsSum: sums.Settings, Flags: shape.Hidden().ByFlag(), SecretsSum: shape.SecretsSum(),
 	}
 	if c.named != nil {
 		h.Scenario = string(loaded.YAML())
@@ -194,11 +194,11 @@ func (c *Campaign) identify(ctx context.Context) (h journal.Header, err error) {
 	return h, err
 }
 
-// shapingFlags are the flags that change what is run, and that no digest covers.
-func shapingFlags(s *launch.Setup) map[string]string {
+// shapeOf has the options that change what is run, and that no digest covers.
+func shapeOf(s *launch.Setup) runspec.Spec {
 	spec := s.Spec()
 	called := s.Options(0).Called // its paths are absolute
 	spec.Set, spec.To = called.Set, called.To
 	spec.Driver, spec.Profile, spec.Image, spec.Config, spec.Shape.Duration = "", "", "", "", 0
-	return spec.Hidden().ByFlag()
+	return spec
 }

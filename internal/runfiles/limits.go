@@ -32,7 +32,7 @@ var limits = []struct {
 	patterns []string
 	most     int64
 }{
-	{[]string{"spec.json", "undo.json", "undo.txt", "profile.yaml", "server.properties"}, other},
+	{[]string{"undo.json", "undo.txt", "profile.yaml", "server.properties"}, other},
 	{[]string{"sample", "sample-[0-9]*", "invalid", "invalid-[0-9]*"}, other},
 	{[]string{"run.json", "survey.json", "rates.jsonl"}, 64 * mib},
 	{[]string{"schedule.yaml", "scenario.yaml", "shrunk.yaml"}, 64 * mib},

@@ -26,7 +26,7 @@ func sparse(t *testing.T, name string, size int64) {
 }
 
 func TestOnlyRecordsAndLogsMayHaveAGibibyte(t *testing.T) {
-	for _, name := range []string{"run.json", "spec.json", "Verdict.JSON", "tries/a/verdict.json", "gate.json", "sample-2", "report.html", "faults.jsonl.zst"} {
+	for _, name := range []string{"run.json", "profile.yaml", "Verdict.JSON", "tries/a/verdict.json", "gate.json", "sample-2", "report.html", "faults.jsonl.zst"} {
 		if err := Check(name, 1<<30); hinted.Hint(err) == "" || !strings.Contains(err.Error(), name) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -38,14 +38,14 @@ func TestOnlyRecordsAndLogsMayHaveAGibibyte(t *testing.T) {
 
 func TestReadEndsAtTheLimit(t *testing.T) {
 	t.Chdir(t.TempDir())
-	sparse(t, "spec.json", 16*mib)
-	if data, err := Read("spec.json"); err != nil || len(data) != 16*mib {
+	sparse(t, "profile.yaml", 16*mib)
+	if data, err := Read("profile.yaml"); err != nil || len(data) != 16*mib {
 		t.Errorf("%d bytes, %v", len(data), err)
 	}
-	sparse(t, "spec.json", 16*mib+1)
+	sparse(t, "profile.yaml", 16*mib+1)
 	sparse(t, "unlisted", other+1)
 	must(t, syscall.Mkfifo("verdict.json", 0o644))
-	for name, want := range map[string]string{"spec.json": "at most 16 MiB", "unlisted": "at most 16 MiB", "verdict.json": "no regular file"} {
+	for name, want := range map[string]string{"profile.yaml": "at most 16 MiB", "unlisted": "at most 16 MiB", "verdict.json": "no regular file"} {
 		if _, err := Read(name); hinted.Hint(err) == "" || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", name, err)
 		}

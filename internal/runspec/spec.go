@@ -10,6 +10,11 @@
 package runspec
 
 import (
+	"crypto/pbkdf2"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"maps"
 	"time"
 
 	"soak/history"
@@ -134,4 +139,17 @@ func (s Spec) Resolved(file string) Spec {
 func (s Spec) Hidden() Spec {
 	s.Set, s.To = secret.HideValues(s.Set), secret.HideValues(s.To)
 	return s
+}
+
+// SecretsSum tells runs apart whose variables differ only where Hidden masks them: an address with
+// a password also names a host. It is slow to compute, so that no stored sum helps to guess a
+// password.
+func (s Spec) SecretsSum() string {
+	const iterations, bytes = 100_000, 6
+	hidden := s.Hidden()
+	if maps.Equal(s.Set, hidden.Set) && maps.Equal(s.To, hidden.To) {
+		return ""
+	}
+	sum, _ := pbkdf2.Key(sha256.New, fmt.Sprintf("%q %q", s.Set, s.To), []byte("soak "+OwnBuild()), iterations, bytes) // the sizes are valid
+	return hex.EncodeToString(sum)
 }

@@ -39,43 +39,52 @@ func (s *Setup) buildOf(ctx context.Context, server *chaos.Profile, image string
 		return runspec.OwnBuild(), nil
 	}
 	needs, err := server.FillAll(server.Needs, chaos.NodeView{})
-	var paths []string
-	for _, path := range slices.Concat(programsOf(*server), needs) {
-		if !slices.Contains(paths, path) {
-			paths = append(paths, path)
-		}
-	}
-	return checksumOf(paths), err
+	return checksumOf(slices.Concat(programsOf(*server), needs)), err
 }
 
 // programsOf is the file that starts a node, and then the code that its command names: a script
 // behind its interpreter, a jar, or a program behind a wrapper. Other files may be logs, which
 // change.
 func programsOf(p chaos.Profile) (files []string) {
+	wrapped := false
 	for i, template := range p.Command {
 		word, err := p.Fill(template, chaos.NodeView{})
-		if err != nil { // it needs a node, so it names no file of the build
-			continue
-		}
-		if i == 0 {
+		switch {
+		case err != nil: // it needs a node's values, but may name a program beside them
+			word = template
+		case i == 0:
 			if program, err := exec.LookPath(word); err == nil {
-				files = append(files, program)
+				files, wrapped = append(files, program), slices.Contains(wrappers, filepath.Base(program))
 			}
 			continue
-		}
-		for _, path := range strings.FieldsFunc(word, func(r rune) bool { return strings.ContainsRune(" \t\n\"':;=", r) }) {
-			if path != word && isCode(path) {
-				files = append(files, path)
-			}
-		}
-		if isCode(word) || i == 1 && isFile(word) {
+		case isCode(word) || i == 1 && isFile(word):
 			files = append(files, word)
+			continue
+		}
+		files = append(files, codeIn(word, wrapped)...)
+	}
+	return files
+}
+
+// codeIn finds the files in a shell command or a class path. A wrapper looks for programs in PATH.
+func codeIn(text string, wrapped bool) (files []string) {
+	for _, path := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \t\n\"':;=", r) }) {
+		if strings.HasSuffix(path, "/*") {
+			jars, _ := filepath.Glob(path + ".jar") // a bad pattern names none
+			files = append(files, jars...)
+		} else if isCode(path) {
+			files = append(files, path)
+		} else if program, err := exec.LookPath(path); wrapped && err == nil {
+			files = append(files, program)
 		}
 	}
 	return files
 }
 
-var codeExtensions = []string{".jar", ".sh", ".py", ".js", ".mjs", ".ts", ".rb", ".pl", ".dll"}
+var (
+	wrappers       = []string{"sh", "bash", "env", "nice", "nohup", "prlimit", "stdbuf", "taskset", "timeout", "tini"}
+	codeExtensions = []string{".jar", ".sh", ".py", ".js", ".mjs", ".ts", ".rb", ".pl", ".dll"}
+)
 
 func isCode(path string) bool {
 	info, err := os.Stat(path)
@@ -103,15 +112,20 @@ func checksumOf(paths []string) string {
 // mostSummed keeps a file of data beside the program from delaying each run.
 const mostSummed = 1 << 30
 
-// filesIn goes one folder deep: jars lie side by side, and a server's own folder may hold data that
-// changes.
+// filesIn names each file once, where it comes last. It goes one folder deep: jars lie side by
+// side, and a server's own folder may hold data that changes.
 func filesIn(paths []string) (files []string) {
-	for _, path := range paths {
-		files = append(files, path)
-		entries, _ := os.ReadDir(path) // a file has none
-		for _, e := range entries {
-			files = append(files, filepath.Join(path, e.Name()))
+	add := func(path string) {
+		if isFile(path) {
+			files = append(slices.DeleteFunc(files, func(earlier string) bool { return earlier == path }), path)
 		}
 	}
-	return slices.DeleteFunc(files, func(path string) bool { return !isFile(path) })
+	for _, path := range paths {
+		add(filepath.Clean(path))
+		entries, _ := os.ReadDir(path) // a file has none
+		for _, e := range entries {
+			add(filepath.Join(path, e.Name()))
+		}
+	}
+	return files
 }

@@ -10,6 +10,8 @@ import (
 
 func TestABuildIsItsContent(t *testing.T) {
 	t.Chdir(t.TempDir())
+	here, _ := os.Getwd() // without it, a case fails
+	t.Setenv("PATH", os.Getenv("PATH")+":"+here+"/tools")
 	write := func(name, text string) {
 		t.Helper()
 		mode := os.FileMode(0o644)
@@ -32,6 +34,8 @@ func TestABuildIsItsContent(t *testing.T) {
 		{plain, "server.bin", true},
 		{plain, "libs/core.jar", true},
 		{plain, "server.log", false},
+		{chaos.Profile{Command: []string{"sh", "-cp", "libs/*:patches/*"}}, "patches/fix.jar", true},
+		{chaos.Profile{Command: []string{"env", "X=1", "mine.bin"}}, "tools/mine.bin", true},
 		{chaos.Profile{Command: []string{"sh", "start"}}, "start", true},
 		{chaos.Profile{Command: []string{"sh", "-c", "exec ./server.bin --id {{.ID}}"}}, "server.bin", true},
 		{chaos.Profile{Command: []string{"sh", "-cp", "a.jar:libs/core.jar"}}, "libs/core.jar", true},

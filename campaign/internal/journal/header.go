@@ -38,6 +38,7 @@ type Header struct {
 	ProfileSum  string `json:"profile_sum,omitempty"`
 	ReleaseSum  string `json:"release_sum,omitempty"`
 	SettingsSum string `json:"settings_sum,omitempty"`
+	SecretsSum  string `json:"secrets_sum,omitempty"` // of the variables that Flags has only masked
 }
 
 // Drawn is Header.Scenario where each seed draws its own for a real server.
@@ -83,6 +84,8 @@ func (h Header) Admit(dir string, now Header) error {
 		return Refuse(dir, "had other settings (--config)")
 	case !maps.Equal(h.Flags, now.Flags):
 		return Refuse(dir, "had "+otherFlag(h.Flags, now.Flags))
+	case h.SecretsSum != now.SecretsSum:
+		return Refuse(dir, "had another value of a variable that holds a secret")
 	case h.ProfileSum != now.ProfileSum:
 		return Refuse(dir, "ran another version of the profile's file")
 	case h.Scenario != now.Scenario:
