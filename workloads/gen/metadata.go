@@ -21,6 +21,7 @@ type MetadataConfig struct {
 	Prefix  string  // of the names; "": one made from the seed
 	Brokers []int32 // ids, instead of 1..Nodes
 	Changes bool    // only create and delete topics: reads may lag. What is deleted is created again at once
+	Look    bool    // with Changes: first ask for a creation, whose refusal shows that the topic is still there
 }
 
 const (
@@ -104,12 +105,9 @@ func (m *Metadata) Next(now int64) (ops []*history.Operation, wake int64) {
 
 // pair is two operations on one name; one if only one client is idle, none if none is.
 func (m *Metadata) pair(now int64) []*history.Operation {
-	turns := 1 // that a name has one after the other
-	if m.c.Changes {
-		turns = 2
-	}
-	at, second := m.turn/turns, m.turn%turns == 1
-	m.turn = (m.turn + 1) % (len(m.names) * turns)
+	turns := m.turns()
+	at, creates := m.turn/len(turns), turns[m.turn%len(turns)]
+	m.turn = (m.turn + 1) % (len(m.names) * len(turns))
 	var ops []*history.Operation
 	for client := range m.clients {
 		if len(ops) == 2 {
@@ -119,9 +117,21 @@ func (m *Metadata) pair(now int64) []*history.Operation {
 			continue
 		}
 		m.retire(at)
-		ops = append(ops, m.one(now, client, at, m.choose(m.names[at].exists, second)))
+		ops = append(ops, m.one(now, client, at, m.choose(m.names[at].exists, creates)))
 	}
 	return ops
+}
+
+// turns are those that a name has one after the other. Each says whether it only creates the topic.
+func (m *Metadata) turns() []bool {
+	switch {
+	case !m.c.Changes:
+		return []bool{false}
+	case m.c.Look:
+		// A deletion cannot show that a topic was lost: "unknown topic" may be its own effect.
+		return []bool{true, false, true}
+	}
+	return []bool{false, true}
 }
 
 // retire replaces a name that has had enough.
@@ -167,7 +177,7 @@ var (
 	mixExists = []share{{history.MetaDescribe, 28}, {history.MetaWrite, 26}, {history.MetaRead, 26}, {history.MetaDelete, 12}, {history.MetaCreate, 8}}
 	mixAbsent = []share{{history.MetaCreate, 55}, {history.MetaDescribe, 20}, {history.MetaRead, 10}, {history.MetaWrite, 10}, {history.MetaDelete, 5}}
 
-	// With Changes, a name's first turn deletes it, at times in a race with its creation. The second
+	// With Changes, one turn of a name deletes it, at times in a race with its creation. The next
 	// always creates it: only a topic that stays shows whether its replicas get in sync.
 	changesFirst = []share{{history.MetaDelete, 80}, {history.MetaCreate, 20}}
 )
@@ -177,10 +187,10 @@ type share struct {
 	parts int
 }
 
-func (m *Metadata) choose(exists, second bool) string {
+func (m *Metadata) choose(exists, creates bool) string {
 	mix := mixAbsent
 	switch {
-	case second:
+	case creates:
 		return history.MetaCreate
 	case m.c.Changes:
 		mix = changesFirst

@@ -52,7 +52,7 @@ func Actor(env *workload.Env, script lane.Scripted) (workload.Actor, error) {
 	addrs, _ := env.Access()
 	a := &actor{env: env, asker: asker, written: make(chan struct{}), lanes: script.Lanes(lane.Site{
 		Seed: env.Seed, Prefix: env.Prefix, Nodes: slices.Sorted(maps.Keys(addrs)), Topics: env.Topics,
-		Values: asker.Values(), Foreign: env.LaggingReads,
+		Values: asker.Values(), Foreign: env.LaggingReads, Real: true,
 	})}
 	a.life, a.end = context.WithCancel(context.Background())
 	return a, nil

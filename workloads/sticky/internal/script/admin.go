@@ -61,11 +61,18 @@ func (a *admin) change(c lane.Client) bool {
 	m := history.MetaOp{Name: a.topic, Kind: history.MetaDelete}
 	switch {
 	case !a.exists:
-		m.Kind, m.Partitions, m.Replication = history.MetaCreate, 1, a.Replicas()
+		m = a.creation()
 	case a.readAt != 0, !a.Foreign && a.rand.Intn(4) > 0:
 		m.Kind, m.Config, m.Value = history.MetaWrite, configKey, strconv.Itoa(firstValue+a.ops)
 	}
-	outcome := a.ask(c, m)
+	outcome := history.OK
+	if m.Kind == history.MetaDelete && a.Foreign && a.Real {
+		// A deletion cannot show that the topic was lost: "unknown topic" may be its own effect.
+		outcome = a.ask(c, a.creation())
+	}
+	if outcome == history.OK {
+		outcome = a.ask(c, m)
+	}
 	answered := outcome == history.OK
 	if answered {
 		a.exists = m.Kind != history.MetaDelete
@@ -80,6 +87,10 @@ func (a *admin) change(c lane.Client) bool {
 		a.retired, a.topic = append(a.retired, retired{topic: a.topic}), ""
 	}
 	return answered
+}
+
+func (a *admin) creation() history.MetaOp {
+	return history.MetaOp{Name: a.topic, Kind: history.MetaCreate, Partitions: 1, Replication: a.Replicas()}
 }
 
 // confirm reads a change back. Where reads may lag it repeats the change, which must be refused.
