@@ -25,6 +25,7 @@ const (
 	ExcuseWarmUp         Excuse = "warm-up"
 	ExcuseDisturbed      Excuse = "disturbed-server"
 	ExcuseResent         Excuse = "resent-request"
+	ExcuseStaleLookup    Excuse = "stale-lookup"
 	ExcuseDeposedLeader  Excuse = "deposed-leader"
 	ExcuseNewProducer    Excuse = "unknown-producer"
 	ExcuseDeposed        Excuse = "deposed-coordinator"
@@ -167,7 +168,12 @@ func ExcuseTable() []excuseEntry {
 			},
 		},
 		{
-			Excuse: ExcuseResent, Means: "a Kafka broker may send a topic operation to the controller twice",
+			Excuse: ExcuseResent, Means: "a Kafka broker may send a topic operation to the controller twice, and the log or a disturbance suggests that it did",
+			Place: "a topic name", Until: "the last response",
+			Tolerated: kinds{KindNotLinearizable},
+		},
+		{
+			Excuse: ExcuseStaleLookup, Means: "around a fault or an election, a Kafka controller that is not active may tell a deletion that the topic is unknown",
 			Place: "a topic name", Until: "the last response",
 			Tolerated: kinds{KindNotLinearizable},
 		},

@@ -57,6 +57,7 @@ type linearizable struct {
 	steps    int
 	since    time.Time
 	failed   [][]metaCall // the operations of names with a violation, for the picture
+	evidence *forwarding  // made at the first need
 }
 
 // nameHistory is the operations on one name.
@@ -178,27 +179,17 @@ func (c *linearizable) name(name string, ops []metaCall) (why string) {
 	if open > maxOpen {
 		return fmt.Sprintf("%s has %d operations of unknown outcome, more than the %d that can be searched", name, open, maxOpen)
 	}
-	result := c.search(ops)
+	result, lenient := c.search(ops), ops
 	if result == porcupine.Illegal && resends(c.Run) {
-		if result = c.search(c.attempts(ops)); result == porcupine.Ok {
-			c.onlyIfResent(name, ops)
-		}
+		result, lenient = c.searchExcused(name, ops)
 	}
 	switch result {
 	case porcupine.Unknown:
 		return fmt.Sprintf("the search for an order of the %s on %s ran out of its budget", judge.Plural(int64(len(ops)), "operation"), name)
 	case porcupine.Illegal:
-		c.report(ops)
+		c.report(ops, lenient)
 	}
 	return ""
-}
-
-// attempts are the operations with all that the cluster may have made of them.
-func (c *linearizable) attempts(ops []metaCall) []metaCall {
-	if resends(c.Run) {
-		return withLostAttempts(ops)
-	}
-	return ops
 }
 
 // search runs porcupine on the operations of one name, within what is left of the budgets.
@@ -218,13 +209,13 @@ func (c *linearizable) search(ops []metaCall) porcupine.CheckResult {
 }
 
 // report finds the first answer that no order explains. It searches for the shortest beginning of
-// the history that has no order.
-func (c *linearizable) report(ops []metaCall) {
-	answers := answered(ops)
+// the history that has no order, even if it is read as leniently as the excuses allow.
+func (c *linearizable) report(ops, lenient []metaCall) {
+	answers := answered(lenient)
 	low, high := 0, len(answers)-1 // answers[high] is the first answer that makes an order impossible
 	for low < high {
 		middle := (low + high) / 2
-		if c.search(upTo(c.attempts(ops), answers[middle].ret)) == porcupine.Illegal {
+		if c.search(upTo(lenient, answers[middle].ret)) == porcupine.Illegal {
 			high = middle
 		} else {
 			low = middle + 1

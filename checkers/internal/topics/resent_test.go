@@ -1,6 +1,7 @@
 package topics
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,6 +36,7 @@ func TestKafkaMayExecuteATopicOperationTwice(t *testing.T) {
 			t.Errorf("%s, on the reference broker: %s", c.name, v.Outcome)
 		}
 		s, _ := judgetest.ForeignRun()
+		s.Run.Steered = true // Soak does not know all faults
 		for _, op := range c.ops {
 			s.Op(op)
 		}
@@ -42,6 +44,78 @@ func TestKafkaMayExecuteATopicOperationTwice(t *testing.T) {
 		if v.Outcome != c.want || c.want == judge.Holds && !strings.Contains(v.Reason, "excused: 1 × not-linearizable in t (resent-request)") {
 			t.Errorf("%s: %s: %s", c.name, v.Outcome, v.Reason)
 		}
+	}
+}
+
+// loggedChange is a creation or deletion of the topic t that Soak read from the metadata log.
+type loggedChange struct {
+	at    int64 // milliseconds
+	gone  bool
+	cause string
+}
+
+func TestSentTwiceNeedsEvidence(t *testing.T) {
+	type ops = []history.Operation
+	type log = []loggedChange
+	const resent, stale = "not-linearizable by resent-request", "not-linearizable by stale-lookup"
+	create, remove := judgetest.Create, judgetest.Remove
+	unknown := func(call, ret int64) history.Operation { return coded(remove(call, ret), codeUnknownTopic) }
+	unanswered := judgetest.With(remove(30, 40), history.Unknown)
+	var (
+		missed      = ops{create(10, 20, "a"), unknown(30, 40), create(50, 60, "b"), remove(70, 80)}
+		stillThere  = ops{create(10, 20, "a"), unknown(30, 40), remove(50, 60)}
+		lookedAt    = ops{create(10, 20, "a"), create(22, 24, "b"), remove(30, 40)}
+		deletedBoth = ops{create(10, 20, "a"), unanswered, create(50, 60, "b"), create(70, 80, "c")}
+		made        = loggedChange{at: 15}
+	)
+	gone := func(at int64) loggedChange { return loggedChange{at: at, gone: true} }
+	for _, c := range []struct {
+		name    string
+		ops     ops
+		log     log
+		fault   int64  // when a node is killed, in milliseconds; 0: never
+		excused string // "": violated
+	}{
+		{name: "a topic vanishes without a fault", ops: missed},
+		{name: "long before a fault", ops: missed, fault: 30_000},
+		{name: "in a fault", ops: missed, fault: 25, excused: resent},
+		{name: "in a fault, and the load looks first", ops: lookedAt, fault: 21},
+		{name: "the log has the deletion", ops: missed, log: log{made, gone(35), {at: 55}, gone(75)}, excused: resent},
+		{name: "it has one before the request", ops: missed, log: log{made, gone(25), {at: 55}, gone(75)}, fault: 21},
+		{name: "it has only that of a later request", ops: missed, log: log{made, {at: 55}, gone(75)}, fault: 25},
+		{name: "it lacks the first topic", ops: ops{create(10, 20, "a"), unknown(30, 40)}, log: log{gone(1), gone(90_000)}, fault: 25},
+		{name: "its reader skipped entries", ops: missed, log: log{made, {at: 55, cause: causeSnapshot}, gone(75)}, fault: 25, excused: resent},
+		{name: "a restarted controller has not loaded", ops: stillThere, log: log{made, gone(55)}, fault: 25, excused: stale},
+		{name: "the same without the log", ops: stillThere, fault: 25, excused: stale},
+		{name: "one deletion is stale, and the next is sent twice", fault: 25, excused: stale,
+			ops: ops{create(10, 20, "a"), unknown(30, 40), remove(42, 44), create(46, 48, "b"), unknown(50, 60), create(70, 80, "c")}},
+		{name: "the topic is lost after a stale deletion", fault: 25,
+			ops: ops{create(10, 20, "a"), unknown(30, 40), coded(create(50, 60, ""), codeAlreadyExists), set(62, 64, "1"), create(70, 80, "b")}},
+		{name: "no controller has restarted", ops: stillThere, log: log{made, gone(55)}},
+		{name: "an unanswered deletion takes effect twice", ops: deletedBoth, excused: resent},
+		{name: "the log has both", ops: deletedBoth, log: log{made, gone(35), {at: 55}, gone(65), {at: 75}}, excused: resent},
+		{name: "the log has one", ops: deletedBoth, log: log{made, gone(35), {at: 55}, {at: 75}}},
+		{name: "three topics are gone", ops: append(slices.Clone(deletedBoth), create(90, 100, "d"))},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s, _ := judgetest.ForeignRun()
+			for _, op := range c.ops {
+				s.Op(op)
+			}
+			for _, change := range c.log {
+				s.Now = (change.at - 1) * judgetest.Millisecond
+				s.Enter(0, 1, history.Apply{Key: "t", Cause: change.cause, Changes: []history.PartitionChange{{Topic: "t", Gone: change.gone}}}, 0)
+			}
+			if c.fault != 0 {
+				s.Now = c.fault * judgetest.Millisecond
+				s.Strikes("kill", []int32{1}, judgetest.Idly, judgetest.Idly)
+			}
+			if v := s.Verdict(LinearizableMetadata); c.excused == "" {
+				judgetest.WantsExcused(t, v, judge.Violated)
+			} else {
+				judgetest.WantsExcused(t, v, judge.Holds, c.excused)
+			}
+		})
 	}
 }
 

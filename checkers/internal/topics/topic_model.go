@@ -26,6 +26,10 @@ type metaCall struct {
 	call, ret int64 // Unix ns
 	open      bool  // the outcome is unknown: it takes effect at any time after its call, or never
 	lost      bool  // an open attempt that was over when the client got its answer (resent.go)
+
+	// pair is a bit that a lost attempt shares with its veto. The attempt is void if that comes first.
+	pair   uint64
+	vetoes bool
 }
 
 func (m metaCall) writes() bool {
@@ -110,6 +114,7 @@ type topicState struct {
 	exists  bool
 	id      string // "" if no answer has shown it yet
 	configs string // "key\x00value\x00…", ascending keys
+	halves  uint64 // the pairs of which one call has been placed
 }
 
 // topicModel is the sequential specification of one topic name. Porcupine keeps every state that it
@@ -206,7 +211,15 @@ func (m *topicModel) operations(ops []metaCall) []porcupine.Operation {
 }
 
 // step is the specification: whether the operation can take effect in this state with this answer, and the state after it.
-func (m *topicModel) step(s topicState, c metaCall) (bool, topicState) {
+func (m *topicModel) step(s topicState, c metaCall) (ok bool, next topicState) {
+	if ok, next = true, s; !c.vetoes && s.halves&c.pair == 0 {
+		ok, next = m.apply(s, c)
+	}
+	next.halves = s.halves ^ c.pair
+	return ok, next
+}
+
+func (m *topicModel) apply(s topicState, c metaCall) (bool, topicState) {
 	meta := c.op.Meta
 	if c.open {
 		return true, effect(s, meta)
