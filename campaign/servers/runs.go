@@ -25,6 +25,8 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/exitcode"
+	"soak/internal/hinted"
+	"soak/internal/runfiles"
 	"soak/results"
 	"soak/results/again"
 	"soak/results/words"
@@ -209,7 +211,9 @@ func (p *profileRuns) result(j job, report *checkers.Report, folder *results.Fol
 // runFile runs a scenario from a file of the campaign's folder.
 func (p *profileRuns) runFile(ctx context.Context, file string, seed uint64, s *scenario.Scenario, needs time.Duration) child.Result {
 	text := fmt.Appendf(nil, "# Written by soak campaign, which removes it unless its run fails.\n%s", s.YAML())
-	if old, err := os.ReadFile(file); err == nil && (sameFile(file, p.request.Scenario) || len(old) > 0 && !bytes.Equal(old, text)) {
+	old, err := runfiles.Read(file)
+	_, unreadable := errors.AsType[*hinted.Problem](err)
+	if unreadable || err == nil && (sameFile(file, p.request.Scenario) || len(old) > 0 && !bytes.Equal(old, text)) {
 		return child.Result{Ending: child.Refused, Err: exitcode.Wrap(exitcode.Usage, "the campaign would overwrite "+file, nil, "move that file, or choose another folder with --out DIR")}
 	}
 	if err := os.WriteFile(file, text, 0o644); err != nil {
