@@ -84,6 +84,15 @@ func (e *env) askConsent(missing *run.ConsentError) error {
 	return usage("nothing was broken", "type yes next time, or add --yes "+id)
 }
 
+// mayStart shows the commands of somebody else's run, and reports whether the user agrees to them.
+func (e *env) mayStart(lines []string, yes bool) bool {
+	fmt.Fprintln(e.stderr, "This run comes from elsewhere. It starts these commands, with your rights:")
+	for _, line := range lines {
+		fmt.Fprintln(e.stderr, "  | "+show.StyleOf(e.stderr, e.getenv).Text(line))
+	}
+	return yes || term.IsTerminal(int(os.Stdin.Fd())) && e.typesYes("Start them?")
+}
+
 // typesYes asks the person at the terminal.
 func (e *env) typesYes(question string) bool {
 	fmt.Fprint(e.stderr, question+" Type yes: ")

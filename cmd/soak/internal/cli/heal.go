@@ -2,14 +2,11 @@ package cli
 
 import (
 	"errors"
-	"fmt"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"golang.org/x/term"
 
 	"soak/chaos/undo"
 	"soak/cmd/soak/internal/show"
@@ -82,14 +79,8 @@ func (e *env) agreeToHeal(list undo.List, yes bool) error {
 			list.Brokers[i].Name = b.Container
 		}
 	}
-	fmt.Fprintln(e.stderr, "This run was imported. Healing it starts these commands, with your rights:")
-	style := show.StyleOf(e.stderr, e.getenv)
-	for _, command := range list.Commands() {
-		for line := range strings.SplitSeq(command, "\n") {
-			fmt.Fprintln(e.stderr, "  | "+style.Text(line))
-		}
-	}
-	if yes || term.IsTerminal(int(os.Stdin.Fd())) && e.typesYes("Start them?") {
+	lines := strings.Split(strings.Join(list.Commands(), "\n"), "\n") // a command may have several
+	if e.mayStart(lines, yes) {
 		return nil
 	}
 	return usage("nobody has agreed to the run's commands; nothing was started", "read them, and add --yes; soak list shows your own runs")

@@ -3,16 +3,13 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"soak/campaign/reproduce"
 	"soak/chaos/profiles"
-	"soak/cmd/soak/internal/show"
 	"soak/internal/runspec"
 	"soak/internal/shell"
 	"soak/results"
@@ -139,11 +136,7 @@ func (e *env) agreeToCommands(c *reproduce.Case, yes bool) error {
 	if lines == nil {
 		return nil
 	}
-	fmt.Fprintln(e.stderr, "This run comes from elsewhere. It starts these commands, with your rights:")
-	for _, line := range lines {
-		fmt.Fprintln(e.stderr, "  | "+show.StyleOf(e.stderr, e.getenv).Text(line))
-	}
-	if yes || term.IsTerminal(int(os.Stdin.Fd())) && e.typesYes("Start them?") {
+	if e.mayStart(lines, yes) {
 		return c.Consent()
 	}
 	return usage("nobody has agreed to the run's commands; nothing was started", "read them, and add --yes; or replace them by flags, such as --profile and --set")
