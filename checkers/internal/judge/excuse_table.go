@@ -92,7 +92,7 @@ func ExcuseTable() []excuseEntry {
 	destroyed := slices.Concat(rewound, keyedRewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck, KindLastCopyLost})
 	late := kinds{
 		KindFailoverLate, KindWriteLate, KindISRLate, KindAnswerLate, KindCoreNotServing, KindUnrecovered,
-		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindSlowInQuiet, KindShareStuck,
+		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindNoProgress, KindSlowInQuiet, KindShareStuck,
 	}
 	late = append(late, unsettled...)
 	idle := kinds{KindNeverLed, KindNeverFollowed}
@@ -190,17 +190,17 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseQuota, Means: "a broker asked the client to wait",
 			Place: "a partition, or a kind of operation", Until: "the wait ends",
-			Tolerated: kinds{KindWriteLate, KindNoWrites, KindStandstill, KindFailingInQuiet}, Inconclusive: kinds{KindReaderStuck},
+			Tolerated: kinds{KindWriteLate, KindNoWrites, KindStandstill, KindNoProgress, KindFailingInQuiet}, Inconclusive: kinds{KindReaderStuck},
 		},
 		{
-			Excuse: ExcuseLeaderMove, Means: "a former leader refused, at most 9 times",
+			Excuse: ExcuseLeaderMove, Means: "a former leader refused, at most 9 times without a minute's rest",
 			Place: "a kind of operation", Until: "the last refusal",
 			Tolerated: kinds{KindFailingInQuiet},
 		},
 		{
 			Excuse: ExcuseWarmUp, Means: "another server is cold, or clients give up what they sent before",
 			Place: "a kind of operation", Until: "10 s into the load, or those batches are given up",
-			Tolerated: kinds{KindFailingInQuiet},
+			Tolerated: kinds{KindFailingInQuiet, KindNoProgress},
 		},
 		{
 			Excuse: ExcuseDisturbed, Means: "a coordinator, or a server other than Kafka that Soak started, has no better error code during a fault",
@@ -303,9 +303,9 @@ func ExcuseTable() []excuseEntry {
 			Tolerated: kinds{KindTxnOverdue},
 		},
 		{
-			Excuse: ExcuseLittleCalm, Means: "a consumer, a group or an abandoned transaction waited long, but too little of that time in a row was free of faults",
+			Excuse: ExcuseLittleCalm, Means: "a client, a group or an abandoned transaction waited long, but too little of that time in a row was free of faults",
 			Place: "a partition, or a group", Until: "the wait ends",
-			Inconclusive: kinds{KindTxnOverdue, KindReaderStuck, KindGroupStuck},
+			Inconclusive: kinds{KindTxnOverdue, KindReaderStuck, KindGroupStuck, KindNoProgress},
 		},
 		{
 			Excuse: ExcuseAbortInterval, Means: "the brokers do not tell how often they look for timed-out transactions",
@@ -315,7 +315,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseSetting, Means: "a [setting that can cause this error code](#settings-that-cause-errors) is set, or the settings are not known",
 			Place: "a node, a partition or a group", Until: "the last such response",
-			Tolerated: slices.Concat(refusals, kinds{KindValidRefused}), Inconclusive: groupStalls,
+			Tolerated: slices.Concat(refusals, kinds{KindValidRefused}), Inconclusive: slices.Concat(groupStalls, kinds{KindNoProgress}),
 		},
 		{
 			Excuse: ExcuseUnseenState, Means: "the node need not have known better: its metadata may lag, or it may have been deposed",
@@ -335,7 +335,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseOtherClients, Means: "a Go test's own clients may have used the group",
 			Place: "a node", Until: "the last such response",
-			Tolerated: kinds{KindGroundless, KindFatalError},
+			Tolerated: kinds{KindGroundless, KindFatalError, KindNoProgress},
 		},
 		{
 			Excuse: ExcuseServersDiffer, Means: "the reference broker never gives this response, but Kafka or another server does, and clients cope. A profile with `exact` gets it only where Kafka does",
@@ -360,13 +360,13 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseUnhealed, Means: "a fault was not healed, or something else that is named kept the cluster from recovering",
 			Place: "the cluster", Until: "the run ends",
-			Inconclusive: kinds{KindGroupStuck, KindUnrecovered, KindShareStuck},
+			Inconclusive: kinds{KindGroupStuck, KindUnrecovered, KindShareStuck, KindNoProgress},
 		},
 		{
 			Excuse: ExcuseLockout, Means: "brokers [refused new connections or logins](connecting.md#limits), or no token could be had",
 			Place: "Soak's clients", Until: "the last refusal",
 			find:         (*Shared).findLockout,
-			Inconclusive: slices.Concat(groupStalls, kinds{KindWriteLate, KindNoWrites, KindStandstill, KindSlowInQuiet, KindFailingInQuiet, KindReaderStuck, KindShareStuck}),
+			Inconclusive: slices.Concat(groupStalls, kinds{KindWriteLate, KindNoWrites, KindStandstill, KindNoProgress, KindSlowInQuiet, KindFailingInQuiet, KindReaderStuck, KindShareStuck}),
 		},
 		{
 			Excuse: ExcuseStall, Means: "the machine, its disk or a node without a fault [stalled](troubleshooting.md#the-machine-stalls)",
@@ -381,9 +381,9 @@ func ExcuseTable() []excuseEntry {
 			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted}),
 		},
 		{
-			Excuse: ExcuseUnknownCause, Means: "a group stalled, and nothing shows whether the cluster or a client caused that",
-			Place: "a group", Until: "the group moves on",
-			Inconclusive: kinds{KindGroupStuck},
+			Excuse: ExcuseUnknownCause, Means: "a group stalled, and nothing shows whether the cluster or a client caused that. Or work waited on an attached cluster, or on a server that promises no times",
+			Place: "a group, a partition or a producer", Until: "it moves on",
+			Inconclusive: kinds{KindGroupStuck, KindNoProgress},
 		},
 	}
 }

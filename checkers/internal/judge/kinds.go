@@ -93,6 +93,9 @@ const (
 	// KindStandstill: a partition acknowledged no write for too long while nodes were down or cut
 	// off, and no fault began or ended.
 	KindStandstill = "standstill"
+	// KindNoProgress: without a fault, writes, reads, commits, a rebalance, transactions or topic
+	// changes waited too long.
+	KindNoProgress = "no-progress"
 )
 
 // Of latency-quiet.

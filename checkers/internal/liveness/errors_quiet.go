@@ -19,6 +19,8 @@ const (
 	quietAttempts = 100
 	// quietMoves is how many refusals by an old leader are excused: leaders move without faults too.
 	quietMoves = 9
+	// movesApart is the rest after which further refusals are those of another move (ns).
+	movesApart = 60 * judge.NanosOfSecond
 	// warmUp is how long a cluster that Soak did not start may take to get used to the load (ns). The first
 	// writes to Kafka take seconds, because Java has not compiled their way yet.
 	warmUp = 10 * judge.NanosOfSecond

@@ -29,10 +29,19 @@ func (s share) sum() (all, failed int64, first *history.Operation) {
 	return all, failed, first
 }
 
-func (s share) tooHigh() bool {
-	all, failed, _ := s.sum()
-	return all >= quietAttempts && failed*100 > all*quietErrors
+// worst is the whole run if too many failed in it, else such a part of it, else nil.
+func (s share) worst() share {
+	if all, failed, _ := s.sum(); all >= quietAttempts && failed*100 > all*quietErrors {
+		return s
+	}
+	counts := func(i int) (all, failed int64) { return s[i].all, s[i].failed }
+	if from, to, found := worstWindow(len(s), counts, quietErrors, quietAttempts); found {
+		return s[from:to]
+	}
+	return nil
 }
+
+func (s share) tooHigh() bool { return s.worst() != nil }
 
 // shareIn takes the seconds that lie in quiet time with all their failures. A producer that gives a
 // batch up gives up all behind it. Other servers are slow enough for a batch from outside calm time
@@ -57,7 +66,7 @@ type pardon func(*countedSecond) (judge.Grounds, bool)
 
 // pardons are tried in this order.
 func (c *errorsQuiet) pardons(kind string, cold judge.Window, stalls []judge.StallWindow) []pardon {
-	moves := int64(quietMoves)
+	var moves, lastMove int64
 	return []pardon{
 		func(s *countedSecond) (judge.Grounds, bool) {
 			n := s.throttled
@@ -77,6 +86,12 @@ func (c *errorsQuiet) pardons(kind string, cold judge.Window, stalls []judge.Sta
 			return judge.Grounds{}, false
 		},
 		func(s *countedSecond) (judge.Grounds, bool) {
+			if s.moved > 0 {
+				if lastMove == 0 || s.From-lastMove > movesApart {
+					moves = quietMoves
+				}
+				lastMove = s.From
+			}
 			n := min(s.moved, moves)
 			s.failed, moves = s.failed-n, moves-n
 			return judge.Grounds{Excuse: judge.ExcuseLeaderMove, Place: kind, Window: s.Window, Why: "a former leader refused them"}, n > 0
@@ -114,7 +129,7 @@ func (c *errorsQuiet) judgeShare(kind string, stalls []judge.StallWindow) (all, 
 	}
 	calm, cold := c.calmFor(kind)
 	s := shareIn(c.of[kind], quiet, calm)
-	found, raw := tooManyFailed(kind, s), s.tooHigh()
+	found, raw := c.tooManyFailed(kind, s), s.tooHigh()
 	var decisive []judge.Grounds // those without which the share is too high
 	for _, p := range c.pardons(kind, cold, stalls) {
 		before := s.tooHigh()
@@ -125,7 +140,8 @@ func (c *errorsQuiet) judgeShare(kind string, stalls []judge.StallWindow) (all, 
 	all, failed, _ = s.sum()
 	switch {
 	case s.tooHigh():
-		found = tooManyFailed(kind, s)
+		found = c.tooManyFailed(kind, s)
+		inPart := len(s.worst()) < len(s)
 		starved := s.apply(func(x *countedSecond) (g judge.Grounds, is bool) {
 			if x.failed > 0 {
 				if g, is = c.LockedOut(x.Window); !is {
@@ -139,6 +155,8 @@ func (c *errorsQuiet) judgeShare(kind string, stalls []judge.StallWindow) (all, 
 		})
 		if !s.tooHigh() {
 			found = found.Plead(starved...)
+		} else if inPart { // the worst part may have been a starved one
+			found = c.tooManyFailed(kind, s)
 		}
 		c.Suspect(found)
 	case raw && decisive != nil:
@@ -147,12 +165,16 @@ func (c *errorsQuiet) judgeShare(kind string, stalls []judge.StallWindow) (all, 
 	return all, failed
 }
 
-func tooManyFailed(kind string, s share) judge.Anomaly {
+func (c *errorsQuiet) tooManyFailed(kind string, whole share) judge.Anomaly {
+	s, when := whole.worst(), ""
 	all, failed, first := s.sum()
 	if first == nil {
 		return judge.Anomaly{}
 	}
-	sentence := fmt.Sprintf("%d of %d %s failed in fault-free time, more than %d %%; the first: %s",
-		failed, all, kind, quietErrors, cmp.Or(first.Error, string(first.Outcome)))
+	if len(s) < len(whole) {
+		when = fmt.Sprintf(" from %s to %s", c.Clock(s[0].From), c.Clock(s[len(s)-1].To))
+	}
+	sentence := fmt.Sprintf("%d of %d %s failed in fault-free time%s, more than %d %%; the first: %s",
+		failed, all, kind, when, quietErrors, cmp.Or(first.Error, string(first.Outcome)))
 	return judge.Anomaly{Violation: judge.ShownBy(judge.KindFailingInQuiet, nil, judge.Facts{}, sentence, first)}
 }

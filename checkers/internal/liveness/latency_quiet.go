@@ -3,6 +3,7 @@ package liveness
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -187,6 +188,43 @@ func (r *ranked) evidence(all timings, down int) {
 
 func byID(a, b timed) int { return cmp.Compare(a.op().ID, b.op().ID) }
 
+func (c *latencyQuiet) slowedBy(stalls []judge.StallWindow, x timed) (judge.Grounds, bool) {
+	w := judge.Window{From: x.invoke, To: x.complete}
+	if stall := judge.StallIn(stalls, w); stall != nil {
+		return c.StallGrounds(stall.Event), true
+	}
+	return c.StarvedBefore(w)
+}
+
+// judgeWindows judges the part of the run with the most slow operations that the machine does not
+// explain.
+func (c *latencyQuiet) judgeWindows(what string, all timings) {
+	type count struct{ all, slow int64 }
+	stalls, counts := c.StallWindows(), map[int64]count{}
+	all(func(x timed) {
+		n := counts[x.invoke/judge.NanosOfSecond]
+		if n.all++; x.took > int64(quietBound) {
+			_, explained := c.slowedBy(stalls, x)
+			n.slow += int64(judge.Btoi(!explained))
+		}
+		counts[x.invoke/judge.NanosOfSecond] = n
+	})
+	seconds := slices.Sorted(maps.Keys(counts))
+	from, to, found := worstWindow(len(seconds), func(i int) (all, slow int64) { return counts[seconds[i]].all, counts[seconds[i]].slow }, 1, quietSamples)
+	if !found {
+		return
+	}
+	begin, end := seconds[from]*judge.NanosOfSecond, (seconds[to-1]+1)*judge.NanosOfSecond
+	part := func(yield func(timed)) {
+		all(func(x timed) {
+			if begin <= x.invoke && x.invoke < end {
+				yield(x)
+			}
+		})
+	}
+	c.judge(fmt.Sprintf("%s from %s to %s", what, c.Clock(begin), c.Clock(end)), part, rank(c.Operations().Count(), part))
+}
+
 // judge compares the p99 of one kind with the bound. It pleads a stall or starvation if the p99 is
 // above the bound only because of operations in such a time.
 func (c *latencyQuiet) judge(what string, all timings, r ranked) {
@@ -194,18 +232,11 @@ func (c *latencyQuiet) judge(what string, all timings, r ranked) {
 		return
 	}
 	stalls := c.StallWindows()
-	slowedBy := func(x timed) (judge.Grounds, bool) {
-		w := judge.Window{From: x.invoke, To: x.complete}
-		if stall := judge.StallIn(stalls, w); stall != nil {
-			return c.StallGrounds(stall.Event), true
-		}
-		return c.StarvedBefore(w)
-	}
 	var pleas []judge.Grounds
 	var longest timed // the slowest operation in such a time; its cause is named
 	rest := rank(c.Operations().Count(), func(yield func(timed)) {
 		all(func(x timed) {
-			switch g, slowed := slowedBy(x); {
+			switch g, slowed := c.slowedBy(stalls, x); {
 			case !slowed:
 				yield(x)
 			case x.took <= int64(quietBound):
@@ -256,7 +287,10 @@ func (c *latencyQuiet) Finish() judge.Verdict {
 			continue
 		}
 		judged += int64(r.count)
-		c.judge(kind.what, all, r)
+		before := c.Totals.Violations
+		if c.judge(kind.what, all, r); c.Totals.Violations == before && r.slowest.took > int64(quietBound) {
+			c.judgeWindows(kind.what, all)
+		}
 		measures = append(measures, judge.Measure{Name: "p99 of " + kind.what, Seen: time.Duration(r.p99.took).Milliseconds(), Unit: "ms"},
 			judge.Measure{Name: "slowest of " + kind.what, Seen: time.Duration(r.slowest.took).Milliseconds(), Unit: "ms"})
 	}

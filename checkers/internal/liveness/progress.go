@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"soak/checkers/internal/judge"
@@ -23,22 +24,24 @@ const ProgressID = "progress"
 var Progress = &judge.Entry{
 	Info: judge.Info{
 		ID: ProgressID, Family: ProgressID,
-		Short: "a healthy majority accepts writes",
-		What:  "while a fault leaves a healthy majority, every partition keeps acknowledging writes",
+		Short: "work does not stand still",
+		What:  "no work waits too long without a fault, and writes go on while a fault leaves a healthy majority",
 	},
-	Needs: judge.OutageBounds,
 	Kinds: judge.Kinds{
 		judge.KindNoWrites:   "partition bound took cause",
 		judge.KindStandstill: "partition bound took",
+		judge.KindNoProgress: "bound took symptom",
 	},
 	New: newProgress,
 }
 
 // progress checks that the healthy side keeps working. While a fault takes a minority of the nodes
 // away, every record partition keeps acknowledging writes. recovery judges how soon another node
-// leads; progress judges whether it then serves, as long as the fault lasts.
+// leads; progress judges whether it then serves, as long as the fault lasts. Without a fault, all
+// kinds of work must go on (waits.go).
 type progress struct {
 	recovery // knows faults, stalls, writes and ISRs
+	work     *workload
 
 	slowest time.Duration
 	short   int64          // partitions in faults that were too short; those without attempts are counted in cut
@@ -47,10 +50,13 @@ type progress struct {
 }
 
 func newProgress(b judge.Base) judge.Checker {
-	c := &progress{recovery: *newRecovery(b)}
+	c := &progress{recovery: *newRecovery(b), work: newWorkload(b.Shared)}
 	c.leading = nil // progress does not need to know who led
 	return c
 }
+
+// Operation implements Checker.
+func (c *progress) Operation(op *history.Operation) { c.work.add(op) }
 
 // bound is the longest allowed time without a write: another leader is elected, a lagging replica
 // is removed from the ISR, and clients find the new leader.
@@ -172,7 +178,8 @@ func (c *progress) gap(f *history.Fault, p judge.Partition, g judge.Window, boun
 // Finish implements Checker.
 func (c *progress) Finish() judge.Verdict {
 	c.sortLives()
-	if c.MayTrustClocks() {
+	hasBounds := judge.OutageBounds.In(c.Run)
+	if hasBounds && c.MayTrustClocks() {
 		calm, all := c.lulls(true), c.lulls(false)
 		for p := range c.Partitions() {
 			c.load(p)
@@ -186,18 +193,42 @@ func (c *progress) Finish() judge.Verdict {
 			c.standstills(p, states, calm, all)
 		}
 	}
+	watched := c.judgeWaits()
+	var missing []string
+	if c.work.lost > 0 {
+		missing = []string{fmt.Sprintf("%d more waits were found than can be judged", c.work.lost)}
+	}
 	c.EarliestFirst()
-	v := c.Verdict(c.judged+c.calm, "partitions in lasting faults", fmt.Sprintf("writes went on in every partition while a majority was healthy, %s", judge.Plural(c.judged+c.calm, "time")), nil)
+	holds := cmp.Or(c.whyNoFault(), "writes went on in every partition while a majority was healthy, "+judge.Plural(c.judged+c.calm, "time"))
+	checked, what := c.judged+c.calm, "partitions in lasting faults"
+	if watched > 0 {
+		holds = fmt.Sprintf("no work waited too long without a fault; %s", strings.TrimPrefix(holds, notEnoughData))
+		checked, what = checked+watched, "partitions, groups and producers"
+	}
+	v := c.Verdict(checked, what, holds, missing)
 	switch {
 	case v.Outcome != judge.Holds:
-	case !c.MayTrustClocks():
-		v.Outcome, v.Reason = judge.NotApplicable, "a fault changed clocks: the nodes' times cannot be compared"
-	case c.judged+c.calm == 0 && c.cut > 0:
-		v.Outcome, v.Reason = judge.NotApplicable, "not enough data: in no partition did clients try to write early and often enough in a lasting fault, or writes were refused because too few replicas were in sync"
-	case c.judged+c.calm == 0:
-		v.Outcome, v.Reason = judge.NotApplicable, fmt.Sprintf("not enough data: no fault that leaves a healthy majority lasted for %s on its own", c.bound())
+	case !hasBounds:
+		return judge.Verdict{Checker: v.Checker, Outcome: judge.NotApplicable, Reason: judge.OutageBounds.Lack, Excused: v.Excused}
+	case checked == 0:
+		v.Outcome = judge.NotApplicable
 	}
 	v.Measures = append(v.Measures, judge.Measure{Name: "longest time without a write in a lasting fault", Seen: c.slowest.Milliseconds(), Unit: "ms"},
 		judge.Measure{Name: "partitions in faults too short to judge", Seen: c.short})
 	return v
+}
+
+const notEnoughData = "not enough data: "
+
+// whyNoFault says why no lasting fault was judged, "" if one was.
+func (c *progress) whyNoFault() string {
+	switch {
+	case !c.MayTrustClocks():
+		return "a fault changed clocks: the nodes' times cannot be compared"
+	case c.judged+c.calm > 0:
+		return ""
+	case c.cut > 0:
+		return notEnoughData + "in no partition did clients try to write early and often enough in a lasting fault, or writes were refused because too few replicas were in sync"
+	}
+	return notEnoughData + fmt.Sprintf("no fault that leaves a healthy majority lasted for %s on its own", c.bound())
 }

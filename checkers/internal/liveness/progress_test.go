@@ -59,9 +59,9 @@ func TestProgress(t *testing.T) {
 			s.Faults[0].Nodes = []int32{1, 2}
 		}, judge.NotApplicable, "not enough data", nil},
 		{"a short fault", func(s *judgetest.Story) {
-			s.Mute(10, 60, "i/o timeout")
+			s.Mute(10, 30, "i/o timeout")
 			s.Faults[0].HealAsked, s.Faults[0].Healed = s.Faults[0].Asked+10e9, s.Faults[0].Asked+11e9
-		}, judge.NotApplicable, "no fault that leaves a healthy majority lasted for 16s on its own", nil},
+		}, judge.Holds, "without a fault; no fault that leaves a healthy majority lasted for 16s on its own", nil},
 		{"another fault soon", func(s *judgetest.Story) {
 			s.Mute(10, 60, "i/o timeout")
 			at := s.Faults[0].Asked + 12e9
@@ -161,7 +161,7 @@ func TestStandstill(t *testing.T) {
 		{"no fault is active", func(s *judgetest.Story) {
 			mute(s)
 			s.Faults[0].HealAsked, s.Faults[0].Healed = s.Faults[0].Asked+1e9, s.Faults[0].Asked+2e9
-		}, judge.NotApplicable, "", nil},
+		}, judge.Violated, "orders-1: no write was acknowledged for 38.1s without a fault", []string{judge.KindNoProgress}},
 		{"a stall in its middle", func(s *judgetest.Story) {
 			never(s)
 			mute(s)

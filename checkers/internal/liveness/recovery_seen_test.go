@@ -55,7 +55,7 @@ func TestFailoverByWhatClientsSee(t *testing.T) {
 
 func TestNoFailoverIsJudgedWithoutABoundOrInAnOlderRun(t *testing.T) {
 	for _, server := range []*history.Server{{RequestTimeout: 3e9}, {Failover: 10e9}} {
-		if run := (&history.Run{Server: server}); Recovery.Needs.In(run) || Progress.Needs.In(run) {
+		if run := (&history.Run{Server: server}); Recovery.Needs.In(run) || judge.OutageBounds.In(run) {
 			t.Errorf("%+v is judged", server)
 		}
 	}

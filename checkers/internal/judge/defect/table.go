@@ -138,6 +138,7 @@ var table = []row{
 	{"replica-stays-out", "isr-late left-out replica-missing", Outage, outage, outage, Ignored},
 	{"reader-stuck", "reader-stuck fetch-stuck", Outage, outage, lookups | outage, Ignored},
 	{"group-stuck", "group-stuck group-refused partition-unassigned", Outage, outage, groups | outage, Ignored},
+	{"", "no-progress", Outage, outage, outage, Ignored},
 	{"", "move-stuck share-stuck", Outage, outage, none, Ignored},
 
 	{"", "fatal-error unlisted-error groundless-error wrong-response", Protocol, byRequest, outage, Each},
