@@ -13,17 +13,17 @@ import (
 type Facts struct {
 	Faults []history.Fault // in the order of their ids
 	Acked  int64           // records acknowledged
-	Outage Outage          // the longest, of those that a fault explains
+	Outage Outage          // the longest of the load
 	Notes  []string        // what of the records could not be read: a truncated last line, a file that is missing
 }
 
-// Outage is the longest time that one partition went without an acknowledged record while or after a
-// fault was active: what a client saw of a failover. The zero value says that there was none.
+// Outage is the longest time that one partition went without an acknowledged record during the
+// load. The zero value says that there was none.
 type Outage struct {
 	Length    time.Duration
 	Topic     string
 	Partition int32
-	Fault     int // id of the fault that was active, or the last before it
+	Fault     int // id of the fault that was active in it, 0 if none was
 }
 
 // Facts reads the folder's records.

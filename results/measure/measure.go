@@ -145,8 +145,9 @@ func (r *reading) produce(m *Measures) {
 	m.set(FailedRecords, float64(t.failed))
 	m.set(UnknownRecords, float64(t.unknown))
 	var longest int64
+	end := cmp.Or(r.run.Phase("drain").Start, r.lastOp) // a cut history says nothing of the time after it
 	for _, g := range r.outages {
-		longest = max(longest, g.most(r.to))
+		longest = max(longest, g.most(end))
 	}
 	m.set(LongestOutage, inSeconds(longest))
 }

@@ -58,6 +58,7 @@ type reading struct {
 	run      *history.Run
 	from, to int64 // the load; to is 0 until it is known
 	seen     int64 // the last instant of a record
+	lastOp   int64 // and of an operation
 
 	total   tally
 	per     map[int64]*tally // by the window's number
@@ -173,7 +174,7 @@ func (r *reading) operation(op *history.Operation) error {
 	if at == 0 {
 		at = op.Invoke
 	}
-	r.seen = max(r.seen, at)
+	r.seen, r.lastOp = max(r.seen, at), max(r.lastOp, at)
 	r.stats.Take(op)
 	txn, _ := op.Payload().(*history.TransactionOp)
 	if !r.inLoad(at) || op.Sticky() {

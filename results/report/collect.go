@@ -105,6 +105,7 @@ func begin(in Input) *collected {
 	slices.SortStableFunc(c.faults, func(a, b history.Fault) int { return cmp.Compare(a.ID, b.ID) })
 	c.windows = faultWindows(c.faults)
 	c.outages, c.reads = newOutages(c.faults), newOutages(c.faults)
+	c.outages.during(c.Run)
 	return c
 }
 
@@ -236,6 +237,7 @@ func (c *collected) operationLine(line []byte) error {
 // operation takes an operation by its head; whole reads all of it, for those few that need it.
 func (c *collected) operation(h opHead, whole func() (*history.Operation, error)) {
 	c.seenLast = max(c.seenLast, h.invoke, h.complete)
+	c.outages.lastSeen = max(c.outages.lastSeen, h.invoke, h.complete)
 	c.Writers.take(h)
 	done := string(h.outcome) == string(history.OK)
 	sticky := bytes.HasPrefix(h.id, []byte(history.StickyClient)) // its failures and delays are no outage
@@ -268,6 +270,7 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 		}
 	}
 	n := int64(h.count)
+	c.outages.sent = c.outages.sent || !sticky && c.outages.inLoad(cmp.Or(h.complete, h.invoke))
 	switch {
 	case sticky && done:
 		c.acked += n

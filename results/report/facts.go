@@ -11,9 +11,9 @@ type Facts struct {
 	Faults []history.Fault // in the order of their ids
 	Acked  int64           // records acknowledged
 
-	// Outage is the longest time that one partition went without an acknowledged record while or
-	// after a fault was active: what a client saw of a failover. Idle topics do not count. The zero
-	// value says that there was none to measure.
+	// Outage is the longest time that one partition went without an acknowledged record during the
+	// load, with or without a fault. Idle topics do not count. The zero value says that there was
+	// none to measure.
 	Outage Gap
 
 	// ReadOutage is the same for consumers of a cluster that Soak did not start: no record of a

@@ -38,6 +38,13 @@ type outages struct {
 	healed []history.Fault // those that were seen healed, by that time
 	of     map[string][]*track
 	late   int // acknowledgements that stood too far from their place
+
+	// The load, if writes are followed. Its start and its end bound a gap, as acknowledgements do.
+	// That is how package measure finds the longest outage, and both must agree.
+	from, to int64
+	lastSeen int64 // stands in for the end of a load that was cut short
+	sent     bool  // a write ended during the load
+	topics   []history.TopicInfo
 }
 
 func newOutages(faults []history.Fault) *outages {
@@ -55,6 +62,18 @@ func newOutages(faults []history.Fault) *outages {
 	return o
 }
 
+// during limits the gaps to a run's load, and to the topics that it writes to all the time.
+func (o *outages) during(run *history.Run) {
+	o.from, o.to, o.topics = run.Phase("steady").Start, run.Phase("drain").Start, run.RecordTopics
+	for _, t := range o.topics {
+		for id := int32(0); id < t.Partitions && t.Idle == 0; id++ {
+			o.track([]byte(t.Name), id)
+		}
+	}
+}
+
+func (o *outages) inLoad(at int64) bool { return at >= o.from && (o.to == 0 || at < o.to) }
+
 // maxTracked bounds the topics, and the partitions of each, that are followed.
 const maxTracked = 1 << 12
 
@@ -68,13 +87,16 @@ func (o *outages) track(topic []byte, id int32) *track {
 		o.of[string(topic)] = list
 	}
 	if list[id] == nil {
-		list[id] = &track{gaps: map[int]Gap{}, first: map[int]int64{}}
+		list[id] = &track{last: o.from, gaps: map[int]Gap{}, first: map[int]int64{}}
 	}
 	return list[id]
 }
 
 // acked takes a request that was acknowledged.
 func (o *outages) acked(topic []byte, id int32, invoke, complete int64) {
+	if len(o.topics) > 0 && o.of[string(topic)] == nil {
+		return
+	}
 	t := o.track(topic, id)
 	if t == nil {
 		return
@@ -83,6 +105,9 @@ func (o *outages) acked(topic []byte, id int32, invoke, complete int64) {
 	if i := sort.Search(len(o.healed), func(i int) bool { return o.healed[i].Healed > invoke }) - 1; i >= 0 {
 		f := o.healed[i].ID
 		t.first[f] = min(cmp.Or(t.first[f], complete), complete)
+	}
+	if !o.inLoad(complete) {
+		return
 	}
 	if t.queue = append(t.queue, complete); len(t.queue) == 2*inOrder {
 		o.take(t, inOrder)
@@ -143,6 +168,9 @@ func (o *outages) worst() map[int]Gap {
 	out := map[int]Gap{}
 	o.each(func(p partition, t *track) {
 		o.take(t, len(t.queue)) // what waits still
+		if o.sent && o.from != 0 {
+			o.next(t, max(t.last, cmp.Or(o.to, o.lastSeen)))
+		}
 		for f, g := range t.gaps {
 			if g.Length() > out[f].Length() {
 				out[f] = Gap{p.String(), g.From, g.To, f}
@@ -152,10 +180,10 @@ func (o *outages) worst() map[int]Gap {
 	return out
 }
 
-// longest is the longest gap of those that a fault explains.
+// longest is the longest gap of all, with or without a fault.
 func (o *outages) longest() Gap {
-	var out Gap
 	worst := o.worst()
+	out := worst[0]
 	for i := range o.faults {
 		if g := worst[o.faults[i].ID]; g.Length() > out.Length() {
 			out = g

@@ -7,8 +7,8 @@ import (
 	"soak/history"
 )
 
-// A gap counts only while or after a fault that was proven.
-func TestOutageNeedsAFault(t *testing.T) {
+// Every gap counts, but it belongs only to a fault that was proven and active in it.
+func TestOutageBelongsToAProvenFault(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		fault history.Fault
@@ -23,7 +23,10 @@ func TestOutageNeedsAFault(t *testing.T) {
 		for _, at := range []int64{20e9, 10e9, 30e9, 31e9} {
 			o.acked([]byte("orders"), 0, at, at)
 		}
-		if got := o.longest().Length(); got != int64(c.want) {
+		if got := o.longest().Length(); got != 10e9 {
+			t.Errorf("%s: the longest gap is %d ns", c.name, got)
+		}
+		if got := o.worst()[1].Length(); got != int64(c.want) {
 			t.Errorf("%s: %d ns, want %s", c.name, got, c.want)
 		}
 	}

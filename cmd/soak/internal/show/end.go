@@ -125,8 +125,12 @@ func runLines(s Style, e Ending) []string {
 	} else if e.Facts != nil {
 		lines = s.labelled("faults", faultCounts(e.Facts.Faults))
 		if o := e.Facts.Outage; o.Length() > 0 {
-			lines = append(lines, s.labelled("recovery", fmt.Sprintf("worst %.2f s without an acknowledged record: %s, fault %d",
-				time.Duration(o.Length()).Seconds(), o.Partition, o.Fault))...)
+			cause := "no fault"
+			if o.Fault != 0 {
+				cause = fmt.Sprintf("fault %d", o.Fault)
+			}
+			lines = append(lines, s.labelled("recovery", fmt.Sprintf("worst %.2f s without an acknowledged record: %s, %s",
+				time.Duration(o.Length()).Seconds(), o.Partition, cause))...)
 		}
 	}
 	if e.Facts != nil {
