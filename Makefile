@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build image jobs pods pod-coordinators release test browser kafka kubernetes variants known coordinators fresh broken attached apps clients suites pictures long simulations examples containers race check lint vet apidiff accept reference kills coverage mutants campaign kafka-campaign bench fuzz clean
+.PHONY: help build image jobs pods pod-coordinators release test browser kafka kubernetes variants known coordinators fresh broken attached apps clients suites pictures long simulations examples containers race check lint vet apidiff accept reference kills coverage mutants stalls campaign kafka-campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -168,6 +168,9 @@ coverage: ## which statements of the broker 20 seeds of mixed and a campaign rea
 
 mutants: ## N random changes to conditions of the broker, and which of them a campaign of 200 seeds finds (half an hour; N=30, DRAW=1)
 	go run ./e2e/mutants -n $(or $(N),30) -draw $(or $(DRAW),1)
+
+stalls: ## a broker that stands still for 25 s without a fault, in each of six kinds of work, must be found N times as a black box (10 minutes; N=3, JOBS=4, OUT=DIR)
+	go run ./e2e/stalls -n $(or $(N),3) -jobs $(or $(JOBS),4) -out $(or $(OUT),results/stalls)
 
 bench: build ## whole clusters, the runner, Apache Kafka as a peer, the simulator, the ratios to the last release, then judging and the hot paths (PARTS=clusters,runner,kafka,sim,release picks; DRIVERS=process; FLAGS="-rows cpu,seeds", or -h)
 	cd e2e/bench && go run . -soak $(abspath $(SOAK)) -drivers $(or $(DRIVERS),process$(comma)docker) $(if $(PARTS),-parts $(PARTS)) $(FLAGS)

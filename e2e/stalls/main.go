@@ -1,0 +1,216 @@
+// Command stalls shows that Soak finds a server which stands still far from any fault. It builds a
+// broker with testdata/stall.go laid over it, and runs that as a black box: once for each kind of
+// work, once unchanged, and once for eight simulated hours.
+//
+//	go run ./e2e/stalls -n 3
+//	go run ./e2e/stalls -driver sim -manner silent -node 2 -only writes,reads
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+)
+
+// The stall lasts from second 12 to second 37, which is after a cold start and before the fault.
+const (
+	shortRun = `
+election_interval: 1s
+session_timeout: 3s
+intervals: 48
+steady: 42
+topics: [{name: orders, partitions: 3}]
+faults: [{kind: pause, target: partition-leader, at: 42, until: failover}]
+workloads:
+  produce: {rate: 30, producers: 2, batch: 1, value_bytes: 64, idempotent: true}
+`
+	longRun = `
+election_interval: 1s
+session_timeout: 3s
+duration: 8h
+intervals: 0
+steady: 6
+topics: [{name: orders, partitions: 3}]
+faults: [{kind: pause, target: partition-leader, at: 8, until: failover}]
+workloads:
+  produce: {rate: 3, producers: 1, batch: 1, value_bytes: 64, idempotent: true}
+`
+	reads        = "  consume: {readers: 1}\n"
+	groups       = "  groups: {flavours: [eager], members: 2, change_every: 2s}\n"
+	transactions = "  transactions: {producers: 2, partitions: 3, pause: 200ms}\n"
+	topics       = "  metadata: {rate: 4, clients: 2, names: 4}\n"
+)
+
+// trial is a run, and the symptom that progress must report. Without one the run must hold.
+type trial struct {
+	name, work, symptom, scenario string
+	long                          bool
+}
+
+var trials = []trial{
+	{name: "night", work: "writes", symptom: "writes", scenario: longRun, long: true},
+	{name: "writes", work: "writes", symptom: "writes", scenario: shortRun},
+	{name: "reads", work: "reads", symptom: "reads", scenario: shortRun + reads},
+	{name: "commits", work: "commits", symptom: "commits", scenario: shortRun + groups},
+	{name: "rebalances", work: "rebalances", symptom: "rebalances", scenario: shortRun + groups},
+	{name: "transactions", work: "transactions", symptom: "transactions", scenario: shortRun + transactions},
+	{name: "topics", work: "topics", symptom: "topic changes", scenario: shortRun + topics},
+	{name: "control", work: "none", scenario: shortRun + reads + groups + transactions + topics},
+}
+
+type options struct {
+	n, jobs, node             int
+	driver, manner, only, out string
+}
+
+func main() {
+	var o options
+	flag.IntVar(&o.n, "n", 3, "runs of each stall")
+	flag.IntVar(&o.jobs, "jobs", 4, "runs at a time")
+	flag.IntVar(&o.node, "node", 0, "the only node that stalls; 0: all")
+	flag.StringVar(&o.driver, "driver", "process", "process or sim")
+	flag.StringVar(&o.manner, "manner", "refusing", "refusing, or silent")
+	flag.StringVar(&o.only, "only", "", "names of runs, with commas between them")
+	flag.StringVar(&o.out, "out", "results/stalls", "folder for the program and the runs")
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := measure(ctx, o)
+	stop()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "error:", err)
+		os.Exit(1)
+	}
+}
+
+func measure(ctx context.Context, o options) error {
+	chosen := slices.DeleteFunc(slices.Clone(trials), func(t trial) bool {
+		return o.only != "" && !slices.Contains(strings.Split(o.only, ","), t.name)
+	})
+	if o.n < 1 || o.jobs < 1 || len(chosen) == 0 || o.manner != "refusing" && o.manner != "silent" {
+		return errors.New("want -n and -jobs of 1 or more, the name of a run in -only, and -manner refusing or silent")
+	}
+	soak, err := build(ctx, o.out)
+	if err != nil {
+		return err
+	}
+	var (
+		running sync.WaitGroup
+		wrong   atomic.Int64
+	)
+	places := make(chan struct{}, o.jobs)
+	for seed := 1; seed <= o.n; seed++ {
+		for _, t := range chosen {
+			if t.long && seed > 1 {
+				continue
+			}
+			places <- struct{}{}
+			running.Go(func() {
+				defer func() { <-places }()
+				began, mark := time.Now(), "ok"
+				said, err := t.run(ctx, soak, seed, o)
+				if err != nil {
+					mark, said = "WRONG", err.Error()
+					wrong.Add(1)
+				}
+				fmt.Printf("%-5s %-12s seed %d %4.0f s  %s\n", mark, t.name, seed, time.Since(began).Seconds(), said)
+			})
+		}
+	}
+	if running.Wait(); wrong.Load() > 0 {
+		return fmt.Errorf("%d runs went wrong; their folders are in %s", wrong.Load(), o.out)
+	}
+	return nil
+}
+
+// build makes a soak whose broker can stall. The source tree stays as it is.
+func build(ctx context.Context, dir string) (soak string, err error) {
+	const file, call = "broker/core/conns.go", "\tn.dispatch(rq)\n"
+	source, err := os.ReadFile(file)
+	if err != nil {
+		return "", fmt.Errorf("%w; run this in the root of the repository", err)
+	}
+	if bytes.Count(source, []byte(call)) != 1 {
+		return "", fmt.Errorf("%s does not dispatch requests in one place any more", file)
+	}
+	source = bytes.Replace(source, []byte(call), []byte("\tif !n.stalls(rq) {\n\t"+call+"\t}\n"), 1)
+	changed, overlay := filepath.Join(dir, "conns.go.txt"), filepath.Join(dir, "overlay.json")
+	text, err := json.Marshal(map[string]map[string]string{"Replace": {file: changed, "broker/core/stall.go": "e2e/stalls/testdata/stall.go"}})
+	if err := errors.Join(err, os.MkdirAll(dir, 0o755), os.WriteFile(changed, source, 0o600), os.WriteFile(overlay, text, 0o600)); err != nil {
+		return "", err
+	}
+	if soak, err = filepath.Abs(filepath.Join(dir, "soak")); err != nil {
+		return "", err
+	}
+	if out, err := exec.CommandContext(ctx, "go", "build", "-overlay", overlay, "-o", soak, "./cmd/soak").CombinedOutput(); err != nil {
+		return "", fmt.Errorf("building the broker: %w: %s", err, bytes.TrimSpace(out))
+	}
+	return soak, nil
+}
+
+// verdict is what is read of verdict.json.
+type verdict struct {
+	Outcome, Sentence string
+	Verdicts          []struct {
+		Checker, Outcome, Reason string
+		Violations               []struct {
+			Sentence string
+			Facts    struct{ Symptom string }
+		}
+	}
+}
+
+// run returns what progress said, or an error if that is not what it must say.
+func (t trial) run(ctx context.Context, soak string, seed int, o options) (string, error) {
+	dir, err := os.MkdirTemp(o.out, t.name+"-")
+	if err != nil {
+		return "", err
+	}
+	scenario, driver, after := filepath.Join(dir, t.name+".yaml"), o.driver, "12s"
+	if t.long {
+		driver, after = "sim", "5h"
+	}
+	if err := os.WriteFile(scenario, []byte(t.scenario), 0o600); err != nil {
+		return "", err
+	}
+	cmd := exec.CommandContext(ctx, soak, "run", scenario, "--profile", "black-box", "--driver", driver, "--seed", fmt.Sprint(seed), "--out", dir)
+	cmd.Env = append(os.Environ(), fmt.Sprintf("SOAK_STALL=%s %s %d %s", t.work, o.manner, o.node, after))
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // so that it stops its nodes
+	out, ended := cmd.CombinedOutput()
+	var v verdict
+	text, err := os.ReadFile(filepath.Join(dir, "latest", "verdict.json"))
+	if err != nil || json.Unmarshal(text, &v) != nil {
+		return "", fmt.Errorf("no verdict (%v): %s", ended, bytes.TrimSpace(out))
+	}
+	return t.judge(v)
+}
+
+func (t trial) judge(v verdict) (string, error) {
+	for _, of := range v.Verdicts {
+		if of.Checker != "progress" {
+			continue
+		}
+		for _, found := range of.Violations {
+			if t.symptom != "" && found.Facts.Symptom == t.symptom {
+				return found.Sentence, nil
+			}
+		}
+		if t.symptom == "" && v.Outcome == "holds" && of.Outcome == "holds" {
+			return of.Reason, nil
+		}
+		return "", fmt.Errorf("progress is %s: %s; the run is %s: %s", of.Outcome, of.Reason, v.Outcome, v.Sentence)
+	}
+	return "", errors.New("the verdict lacks progress")
+}
