@@ -112,7 +112,9 @@ func (c Config) Collector(id int32) *Collector {
 	if of := c.Companion(id); of != nil {
 		return NewCollector(id, of.Log, nowhere{})
 	}
-	return NewCollector(id, c.Profile().Log, c.Sink)
+	ofNode := NewCollector(id, c.Profile().Log, c.Sink)
+	ofNode.limits = map[history.Limit]time.Time{}
+	return ofNode
 }
 
 // nowhere is the sink of companions.

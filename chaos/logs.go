@@ -52,6 +52,7 @@ type Collector struct {
 	rest    rest
 
 	transitions transitionLines
+	limits      map[history.Limit]time.Time // when each was last reported; nil: none is looked for
 
 	measured int     // measurements of the node's processor time
 	cores    float64 // the last of them
@@ -199,6 +200,7 @@ func (c *Collector) line(line []byte, cut, again bool) {
 	if !cut && c.stats(line) {
 		return
 	}
+	c.findLimit(line)
 	for _, p := range c.patterns {
 		// An event that says so counts as the proposal that it is, even where its line is damaged.
 		switch {
@@ -224,6 +226,7 @@ func (c *Collector) Begin() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.begun, c.early, c.leads = true, nil, false
+	clear(c.limits)
 }
 
 // inferred are the patterns that stand for an event.

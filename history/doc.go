@@ -51,8 +51,9 @@
 //	         alter_configs, elect_leaders, init_producer_id, auto_create_metadata
 //
 // A [LogLine] is a panic, fatal, data_race, cannot_propose, disk_fault (a fatal error that a fault
-// injected), tail (the log's end before an unexpected exit), [CutLog] or [EndlessLog]. In the
-// simulator, the signal of an [Exit] may be "power lost", and [Started] always has version 0.1.0.
+// injected), tail (the log's end before an unexpected exit), [CutLog], [EndlessLog] or a [Limit].
+// In the simulator, the signal of an [Exit] may be "power lost", and [Started] always has version
+// 0.1.0.
 //
 // The role of a [Fault] is raft-leader, partition-leader, follower, all, or a coordinator. Its
 // trigger is like "at 3.3 intervals", "when isr_shrunk", "liveness" or "by hand". Its error stays

@@ -73,6 +73,8 @@ type Run struct {
 	Obstacles []Obstacle `json:"obstacles,omitempty"`
 	// App is the application that the run tests; nil: it tests the cluster.
 	App *App `json:"app,omitempty"`
+	// Footprint is nil unless Soak started real nodes.
+	Footprint *Footprint `json:"footprint,omitempty"`
 }
 
 // Idempotence is how NotOffered names idempotent producers.
@@ -275,6 +277,8 @@ type NodeMetric struct {
 	Sockets       int64 `json:"sockets,omitempty"`
 	ClientSockets int64 `json:"client_sockets,omitempty"` // established connections at the client port
 	ClosedSockets int64 `json:"closed_sockets,omitempty"` // connections that have ended, and are still held
+	Mappings      int64 `json:"mappings,omitempty"`       // of memory
+	FileLimit     int64 `json:"file_limit,omitempty"`     // the most descriptors that it may have
 
 	Cores float64 `json:"cores,omitempty"` // processor time that it took in its last second, per second: 1 is one core
 

@@ -33,6 +33,7 @@ func Watch(ctx context.Context, pid, clientPort int, take func(history.NodeMetri
 		take(history.NodeMetric{
 			Up: true, Memory: h.Memory, Threads: h.Threads, Descriptors: h.Descriptors, Files: h.Files,
 			Sockets: h.Sockets, ClientSockets: h.ClientSockets, ClosedSockets: h.ClosedSockets,
+			Mappings: h.Mappings, FileLimit: h.FileLimit,
 		})
 		select {
 		case <-ctx.Done():

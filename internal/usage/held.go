@@ -5,6 +5,8 @@ type Held struct {
 	Memory      int64 // resident bytes
 	Threads     int64
 	Descriptors int64
+	Mappings    int64 // of memory
+	FileLimit   int64 // of the process with the most descriptors; 0: unknown
 
 	// Parts of Descriptors.
 	Files   int64 // open files that still have a name, each once

@@ -2,6 +2,7 @@ package usage
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -64,6 +65,7 @@ func Become(pid int) error {
 // tally is a measurement under way.
 type tally struct {
 	Held
+	most    int // descriptors of one process
 	files   map[string]bool
 	sockets map[string]string // not yet found in a table: a descriptor's path, by inode
 }
@@ -83,6 +85,12 @@ func (t *tally) add(pid int) error {
 	}
 	t.Memory += s["VmRSS"] << 10
 	t.Threads += s["Threads"]
+	maps, _ := os.ReadFile(procPath(pid, "maps")) // without them, the rest still counts
+	t.Mappings += int64(bytes.Count(maps, []byte("\n")))
+	if len(descriptors) >= t.most {
+		t.most = len(descriptors)
+		t.FileLimit, _ = FileLimits(pid)
+	}
 	for _, d := range descriptors {
 		target, err := os.Readlink(dir + d.Name())
 		if os.IsPermission(err) {

@@ -45,8 +45,9 @@ func TestSocketsAndFilesAreToldApart(t *testing.T) {
 	want := Held{
 		Memory: got.Memory, Threads: got.Threads, Descriptors: before.Descriptors + 7, Files: before.Files + 1,
 		Sockets: before.Sockets + 4, ClientSockets: 1, ClosedSockets: before.ClosedSockets + 2,
+		Mappings: got.Mappings, FileLimit: FileLimit(),
 	}
-	if got != want || got.Memory < 1<<20 || got.Threads < 2 {
+	if got != want || got.Memory < 1<<20 || got.Threads < 2 || got.Mappings < 3 || got.FileLimit == 0 {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

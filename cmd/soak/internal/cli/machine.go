@@ -3,17 +3,11 @@ package cli
 import (
 	"fmt"
 
-	"golang.org/x/sys/unix"
+	machine "soak/internal/usage"
 )
 
 // openFiles is the limit of open files of this process, which its nodes inherit; 0 if it cannot be known.
-func openFiles() uint64 {
-	var l unix.Rlimit
-	if unix.Getrlimit(unix.RLIMIT_NOFILE, &l) != nil {
-		return 0
-	}
-	return l.Cur
-}
+func openFiles() uint64 { return uint64(machine.FileLimit()) }
 
 // filesOfNode is what a node opens beside a file for each partition: connections, its own logs, and what grows in a run.
 const filesOfNode = 200
