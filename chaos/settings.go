@@ -30,6 +30,14 @@ type Settings struct {
 	ReplicaLag string
 	// Thresholds are the settings that a seed draws, if the scenario asks for it.
 	Thresholds []Choice
+	Holds      Holds
+}
+
+// Holds names the settings that decide how many files a node holds open.
+type Holds struct {
+	SegmentAge, SegmentSize string // at which a partition's segment ends, in ms and bytes
+	MetadataAge             string // the same for the metadata log, in ms
+	DeleteDelay             string // for which a deleted log stays open, in ms
 }
 
 // Draws reports whether a setting is among the thresholds.

@@ -6,7 +6,9 @@ import (
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/usage"
 	"soak/internal/version"
+	"soak/run/internal/footprint"
 )
 
 // Describe returns what is known of a run before it begins. A simulated run has no id of its own in
@@ -30,6 +32,12 @@ func Describe(o Options) *history.Run {
 	}
 	if o.Packed {
 		d.Format = history.FormatVersion
+	}
+	if o.Driver != Simulated {
+		d.Footprint = new(footprint.Of(s, o.Server))
+		if o.Driver == "process" && o.Server == nil { // it raises its limit as Soak does
+			d.Footprint.FileLimit = usage.FileLimit()
+		}
 	}
 	switch {
 	case o.Driver == Simulated:

@@ -66,6 +66,19 @@ func Engine(ctx context.Context) (Info, error) {
 	return Info{Version: e.version, API: e.api, Arch: e.arch, Host: e.DaemonHost()}, nil
 }
 
+// DataRoot is the folder that has the engine's volumes; "" if it does not say.
+func DataRoot(ctx context.Context) string {
+	ctx, cancel := context.WithTimeout(ctx, answerTime)
+	defer cancel()
+	e, err := connect(ctx)
+	if err != nil {
+		return ""
+	}
+	defer e.Close()
+	r, _ := e.Client.Info(ctx, client.InfoOptions{})
+	return r.Info.DockerRootDir
+}
+
 // patience is how long an engine may take to answer.
 func patience(ctx context.Context) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, answerTime)

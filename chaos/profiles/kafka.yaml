@@ -162,6 +162,11 @@ config:
     - {key: num.recovery.threads.per.data.dir, values: [1, 4, ""]}
     - {key: max.incremental.fetch.session.cache.slots, values: [0, 16, ""]}
     - {key: leader.imbalance.check.interval.seconds, values: [5, 20, ""]}
+  # These four hold files open. Soak scales their drawn values to the run's length and the machine.
+  segment_ms: log.roll.ms
+  segment_bytes: log.segment.bytes
+  metadata_segment_ms: metadata.log.segment.ms
+  delete_delay_ms: log.segment.delete.delay.ms
   # Settings that a run has of its own, or that make no sense on one machine. The first match counts.
   kept:
     - {why: addresses, keys: [listeners, "advertised.*", "listener.*", host.name, port, controller.listener.names, inter.broker.listener.name, control.plane.listener.name, early.start.listeners]}

@@ -29,6 +29,10 @@ func settings(o *yamlfile.Object, s *chaos.Settings) {
 		}
 	})
 	thresholds(o, s)
+	o.Text("segment_ms", &s.Holds.SegmentAge, "log.roll.ms")
+	o.Text("segment_bytes", &s.Holds.SegmentSize, "log.segment.bytes")
+	o.Text("metadata_segment_ms", &s.Holds.MetadataAge, "metadata.log.segment.ms")
+	o.Text("delete_delay_ms", &s.Holds.DeleteDelay, "log.segment.delete.delay.ms")
 	if s.File == "" {
 		o.Fail("file", "file: server.properties", "file is missing: which of the profile's files takes the settings?")
 	}

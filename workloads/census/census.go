@@ -42,6 +42,9 @@ func (*settings) Payloads() []history.PayloadUse {
 	return []history.PayloadUse{{Kind: history.KindCensus}}
 }
 
+// Demands implements workload.Demanding.
+func (s *settings) Demands() workload.Demands { return workload.Demands{Files: int(s.Partitions)} }
+
 // Smaller implements workload.Shrinking. The workload can only be left out.
 func (*settings) Smaller() []workload.Settings { return nil }
 

@@ -125,5 +125,8 @@ func (s *settings) Avoid(t kafkabugs.Trigger) workload.Settings {
 	return &c
 }
 
-// Demands implements workload.Demanding.
-func (*settings) Demands() workload.Demands { return workload.Demands{Idempotent: true} }
+// Demands implements workload.Demanding. A segment stays for about two minutes, until it is
+// compacted or deleted, and then closed.
+func (s *settings) Demands() workload.Demands {
+	return workload.Demands{Idempotent: true, Files: int(s.Partitions) * int(2*time.Minute/max(s.Segment, s.Every, time.Second))}
+}

@@ -77,6 +77,12 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site,
 // Actor implements workload.Acting.
 func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }
 
+// Demands implements workload.Demanding.
+func (s *settings) Demands() workload.Demands {
+	logs := s.Topics * int(s.Partitions)
+	return workload.Demands{Files: logs, Deletions: logs * int(time.Minute/max(s.Life, time.Second))}
+}
+
 // Avoid implements workload.Avoiding.
 func (s *settings) Avoid(t kafkabugs.Trigger) workload.Settings {
 	c := *s

@@ -106,7 +106,7 @@ func (s *settings) Names(prefix string) workload.Names {
 // for heartbeats and metadata.
 func (s *settings) Demands() workload.Demands {
 	const ofOtherLanes = 8
-	d := workload.Demands{Connections: 3*s.Members + ofOtherLanes}
+	d := workload.Demands{Connections: 3*s.Members + ofOtherLanes, Logs: int(s.Partitions)}
 	if s.Transactions {
 		d.TxnTimeout, d.Idempotent = varied.ShortestTimeout, true
 	}

@@ -9,6 +9,6 @@ func (s *settings) Demands() workload.Demands {
 	return workload.Demands{
 		Connections: admin + 3*s.Producers + 2*s.Readers + 5*s.Pipeline,
 		BatchBytes:  workload.BatchBytes(s.Batch, s.ValueBytes), GroupSize: s.Pipeline, TxnTimeout: s.Timeout,
-		CommitBytes: min(s.Pipeline, 1) * memberID, Idempotent: true,
+		CommitBytes: min(s.Pipeline, 1) * memberID, Idempotent: true, Logs: int(s.Partitions) * (1 + min(s.Pipeline, 1)),
 	}
 }

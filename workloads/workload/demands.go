@@ -15,6 +15,12 @@ type Demands struct {
 
 	CommitBytes int  // of the metadata of a committed offset
 	Idempotent  bool // brokers must remember its producers
+
+	// What its own topics cost a broker in open files.
+	Logs       int // partitions that it writes to throughout a run
+	Files      int // other partitions and segments, at any time
+	Deletions  int // partitions that it deletes in a minute
+	LeftBehind int // partitions that it abandons in an hour
 }
 
 // Demanding is implemented by Settings that a broker's limits can keep from working. A run compares
@@ -32,6 +38,8 @@ func DemandsOf(active []Configured) (all Demands) {
 				Connections: all.Connections + d.Connections, BatchBytes: max(all.BatchBytes, d.BatchBytes),
 				GroupSize: max(all.GroupSize, d.GroupSize), TxnTimeout: max(all.TxnTimeout, d.TxnTimeout),
 				CommitBytes: max(all.CommitBytes, d.CommitBytes), Idempotent: all.Idempotent || d.Idempotent,
+				Logs: all.Logs + d.Logs, Files: all.Files + d.Files, Deletions: all.Deletions + d.Deletions,
+				LeftBehind: all.LeftBehind + d.LeftBehind,
 			}
 		}
 	}
@@ -54,5 +62,11 @@ func (p *Produce) Demands() Demands {
 // Demands implements Demanding.
 func (c *Consume) Demands() Demands { return Demands{Connections: c.Readers} }
 
-// Demands implements Demanding.
-func (m *Metadata) Demands() Demands { return Demands{Connections: m.Clients} }
+// Demands implements Demanding. At most every fourth operation deletes a topic. A name is abandoned
+// after 200 operations, or after 5 without an outcome: in faults, about once a minute and client.
+func (m *Metadata) Demands() Demands {
+	return Demands{Connections: m.Clients, Files: m.Names, Deletions: 60 * m.Rate / 4, LeftBehind: 3600*m.Rate/200 + 60*m.Clients}
+}
+
+// Demands implements Demanding. It keeps its newest 200 topics.
+func (a *Autocreate) Demands() Demands { return Demands{Files: 200, Deletions: a.PerMinute} }

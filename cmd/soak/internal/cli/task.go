@@ -96,6 +96,9 @@ func (t *task) once(nth int) (outcome, error) {
 			t.note("%s", why)
 		}
 	}
+	for _, warning := range launch.Shortages(t.stop.ctx, o) {
+		t.note("%s", warning)
+	}
 	t.cleanBefore(t.stop.ctx, t.driver, t.say)
 	return t.carry(t.stop.ctx, r, run.Hooks{}, nil)
 }
