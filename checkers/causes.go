@@ -16,9 +16,22 @@ type Cause struct {
 	Remedy string `json:"remedy,omitempty"`
 }
 
+// AtLimit reports whether a limit of the machine has made the run inconclusive. Its Causes then
+// also explain an early end.
+func (r *Report) AtLimit() bool {
+	return len(r.Causes) > 0 && slices.ContainsFunc(r.Verdicts, func(v Verdict) bool {
+		return v.Checker == NoCrash && slices.ContainsFunc(v.Excused, func(x Excused) bool { return x.Excuse == judge.ExcuseLimit })
+	})
+}
+
 // nameCauses puts into the run's sentence what a longer run would not change.
 func (r *Report) nameCauses(s *judge.Shared) {
 	var named []history.ObstacleKind
+	if limit, found := s.DeadlyLimit(); found && r.Outcome == Inconclusive {
+		r.Causes = []Cause{{limit.Words, limit.Remedy}}
+		r.Sentence = limit.Words + "; " + r.Sentence
+		return // the clients' errors follow from it
+	}
 	for _, o := range s.Run.Obstacles {
 		if r.matters(o) && !(o.Kind == history.ObstacleLockout && slices.Contains(named, o.Kind)) {
 			r.Causes, named = append(r.Causes, Cause{o.What, o.Remedy}), append(named, o.Kind)

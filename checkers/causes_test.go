@@ -87,3 +87,18 @@ func TestFailedLookupsAreNamedOnlyIfTheyLast(t *testing.T) {
 		}
 	}
 }
+
+func TestALimitOfTheMachineLeadsTheVerdictOfARunThatItEnded(t *testing.T) {
+	s := judgetest.FullRun()
+	s.Run.Footprint, s.Run.Interrupted = &history.Footprint{}, "the crash of n2"
+	for _, body := range []history.Body{&history.LogLine{Of: 2, What: string(history.LimitFiles)}, &history.Exit{Of: 2, Code: 1}} {
+		s.Event(0, body).Time = s.Run.Phase("drain").Start
+	}
+	r, _, err := Judge(folder(t, s), &s.Run)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r.Outcome != Inconclusive || !r.AtLimit() || !strings.HasPrefix(r.Sentence, "n2 reached the machine's limit of open files") || !strings.Contains(r.Causes[0].Remedy, "ulimit -n") {
+		t.Errorf("%s: %s: %+v", r.Outcome, r.Sentence, r.Causes)
+	}
+}

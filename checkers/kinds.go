@@ -178,7 +178,7 @@ const (
 // Kinds of violation of no-crash.
 const (
 	KindExit     = judge.KindExit
-	KindPanic    = resources.KindPanic
+	KindPanic    = judge.KindPanic
 	KindFatal    = judge.KindFatal
 	KindDataRace = resources.KindDataRace
 )

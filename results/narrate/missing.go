@@ -52,6 +52,8 @@ var remedies = map[string]string{
 // own.
 func (n Narrator) Advice(r *checkers.Report) []string {
 	switch {
+	case r.AtLimit():
+		return []string{r.Causes[0].Remedy}
 	case n.Run.HarnessError != "":
 		return []string{"fix what made the harness fail (soak doctor checks this machine), and run again"}
 	case n.Run.Server != nil && len(n.Run.Phases) > 0 && n.Run.Phase("steady").Name == "":

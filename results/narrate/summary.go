@@ -155,7 +155,7 @@ const gapsShown = 3
 
 func (n Narrator) inconclusive(s *Summary, r *checkers.Report) {
 	var missing []string
-	if n.Run.HarnessError == "" && n.Run.Interrupted == "" {
+	if n.Run.HarnessError == "" && n.Run.Interrupted == "" || r.AtLimit() {
 		for _, c := range r.Causes {
 			missing = append(missing, c.What)
 		}

@@ -64,7 +64,7 @@ func TestNoCrash(t *testing.T) {
 		{"an exit", &history.Exit{Of: 2, Code: 1}, judge.Violated, "n2 exited unexpectedly with code 1", []string{judge.KindExit}},
 		{"a clean exit that nobody asked for", &history.Exit{Of: 2}, judge.Violated, "code 0", []string{judge.KindExit}},
 		{"a signal", &history.Exit{Of: 2, Code: -1, Signal: "killed"}, judge.Violated, `n2 was unexpectedly ended by the signal "killed"`, []string{judge.KindExit}},
-		{"a panic", &history.LogLine{Of: 1, What: "panic", Line: "panic: nil map"}, judge.Violated, "n1 panicked: panic: nil map", []string{resources.KindPanic}},
+		{"a panic", &history.LogLine{Of: 1, What: "panic", Line: "panic: nil map"}, judge.Violated, "n1 panicked: panic: nil map", []string{judge.KindPanic}},
 		{"a fatal error", &history.LogLine{Of: 1, What: "fatal", Line: "disk"}, judge.Violated, "n1 logged a fatal error", []string{judge.KindFatal}},
 		{"a race", &history.LogLine{Of: 1, What: "data_race", Line: "DATA RACE"}, judge.Violated, "n1 reported a data race", []string{resources.KindDataRace}},
 	} {

@@ -143,7 +143,7 @@ func (l *Base) Suspect(a Anomaly) {
 		a = a.Plead(g)
 	}
 	a.checker = l.entry
-	if !l.rulings.fed && slices.ContainsFunc(rowsByKind()[a.Kind], func(r excuseRow) bool { return r.excuse.find != nil }) {
+	if !l.rulings.fed && slices.ContainsFunc(rowsByKind()[a.Kind], l.mayBeFound) {
 		if len(l.rulings.waiting) == MaxWaiting {
 			l.rulings.dropped++
 			return
@@ -157,6 +157,12 @@ func (l *Base) Suspect(a Anomaly) {
 		return
 	}
 	l.excuse(&a, g, ruling)
+}
+
+// mayBeFound reports whether later records may give grounds for an excuse. Crashes must not wait
+// for a limit that no node has reported: --fail-fast ends a run at them.
+func (s *Shared) mayBeFound(r excuseRow) bool {
+	return r.excuse.find != nil && (r.excuse.Excuse != ExcuseLimit || len(s.limits.lines) > 0)
 }
 
 // ExcusedAgain counts an anomaly without a sentence, if it is excused as an earlier one was. The

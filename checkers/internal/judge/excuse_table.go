@@ -58,6 +58,7 @@ const (
 	ExcuseServersDiffer  Excuse = "servers-differ"
 	ExcuseSharedStorage  Excuse = "shared-storage"
 	ExcuseHarness        Excuse = "harness-failure"
+	ExcuseLimit          Excuse = "machine-limit"
 	ExcuseShutdown       Excuse = "shutdown"
 	ExcuseUnhealed       Excuse = "not-healed"
 	ExcuseLockout        Excuse = "lockout"
@@ -351,6 +352,15 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseHarness, Means: "Soak itself failed",
 			Place: "the run", Until: "the run ends",
 			find: (*Shared).findHarnessFailure, Inconclusive: slices.Concat(late, idle, kinds{KindFailingInQuiet}),
+		},
+		{
+			Excuse: ExcuseLimit, Means: "a node reached a [limit of the machine](troubleshooting.md#limits-of-the-machine), and was not seen to use more than the load explains",
+			Place: "that node's crash; else the cluster", Until: "a minute later. After a crash: the run ends",
+			find: (*Shared).findLimit,
+			Inconclusive: slices.Concat(late, idle, groupStalls, refusals, kinds{
+				KindExit, KindFatal, KindPanic, KindUnexpected, KindUnlisted, KindFailingInQuiet, KindNotPreferred,
+				KindIncarnationStuck, KindTxnOverdue, KindHanging, KindReaderStuck, KindKeyHanging, KindNeverCompacted,
+			}),
 		},
 		{
 			Excuse: ExcuseShutdown, Means: "the run was over, and Soak was closing its clients and stopping all nodes",

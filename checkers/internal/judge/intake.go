@@ -20,6 +20,8 @@ func NewIntake(run *history.Run, b *index.Builder) Intake {
 	s.Exempt = sync.OnceValue(s.unsynced)
 	s.Timeline = sync.OnceValue(s.newTimeline)
 	s.Retention = newRetained(s)
+	s.limits = limitRecords{ends: map[int32][]int64{}, samples: map[int32][]nodeSample{}}
+	s.Live = b.Live()
 	return Intake{s, b}
 }
 
@@ -27,6 +29,7 @@ func (in Intake) Fault(f *history.Fault) { in.Builder.Fault(f) }
 
 func (in Intake) Event(e *history.Event) {
 	in.Builder.Event(e)
+	in.Shared.limits.see(e)
 	if !in.Builder.Live() {
 		in.Shared.Retention.see(e)
 		in.Shared.seeForTimeline(e)
@@ -43,7 +46,12 @@ func (in Intake) Operation(op *history.Operation) {
 	}
 }
 
-func (in Intake) Metric(m *history.Metric) { in.Shared.notePressure(m) }
+func (in Intake) Metric(m *history.Metric) {
+	in.Shared.notePressure(m)
+	if in.Shared.Run.Footprint != nil && !in.Builder.Live() {
+		in.Shared.limits.measure(m)
+	}
+}
 
 // Incomplete is called if records may be missing.
 func (in Intake) Incomplete(n history.Notes) { in.Shared.notes = n }

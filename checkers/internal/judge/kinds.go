@@ -12,6 +12,7 @@ const (
 const (
 	KindExit  = "unasked-exit" // a node exited, and neither a fault nor the end of the run had asked for that
 	KindFatal = "fatal"        // a node's log contains a fatal error
+	KindPanic = "panic"        // a node's log contains a panic
 )
 
 // Of acked-records.

@@ -14,11 +14,13 @@ import (
 type Shared struct {
 	*index.Index
 	Run    *history.Run
+	Live   bool // the run goes on, and is judged again when it has ended
 	quotas quotas
 	errors errorCounts
 	notes  history.Notes
 
 	pressures  []pressure // ascending
+	limits     limitRecords
 	traffic    trafficSource
 	milestones []*history.Event // for the timeline
 

@@ -10,11 +10,8 @@ import (
 	"soak/history"
 )
 
-// Kinds of violation of no-crash.
-const (
-	KindPanic    = "panic"     // a node's log contains a panic
-	KindDataRace = "data-race" // a node's log contains a report of a data race
-)
+// KindDataRace is a kind of violation of no-crash.
+const KindDataRace = "data-race" // a node's log contains a report of a data race
 
 // NoCrashID is the id in verdicts.
 const NoCrashID = "no-crash"
@@ -29,7 +26,7 @@ var NoCrash = &judge.Entry{
 	Needs: judge.ProcessExits,
 	Kinds: judge.Kinds{
 		judge.KindExit:  "at_fault",
-		KindPanic:       "at_fault",
+		judge.KindPanic: "at_fault",
 		judge.KindFatal: "at_fault",
 		KindDataRace:    "at_fault",
 	},
@@ -38,9 +35,18 @@ var NoCrash = &judge.Entry{
 
 // noCrash judges what the runner saw of the nodes' processes: unexpected exits, and lines of their
 // logs.
-type noCrash struct{ judge.Base }
+type noCrash struct {
+	judge.Base
+	crashes []crash // that wait for the end of the history
+}
 
-func newNoCrash(b judge.Base) judge.Checker { return &noCrash{b} }
+type crash struct {
+	event          *history.Event
+	kind, sentence string
+	node           int32
+}
+
+func newNoCrash(b judge.Base) judge.Checker { return &noCrash{Base: b} }
 
 func (c *noCrash) Event(e *history.Event) {
 	switch b := e.Body.(type) {
@@ -55,7 +61,7 @@ func (c *noCrash) Event(e *history.Event) {
 	case *history.LogLine:
 		switch b.What {
 		case "panic":
-			c.crashed(e, KindPanic, b.Of, fmt.Sprintf("n%d panicked: %s", b.Of, b.Line))
+			c.crashed(e, judge.KindPanic, b.Of, fmt.Sprintf("n%d panicked: %s", b.Of, b.Line))
 		case "fatal":
 			c.crashed(e, judge.KindFatal, b.Of, fmt.Sprintf("n%d logged a fatal error: %s", b.Of, b.Line))
 		case "data_race":
@@ -65,15 +71,28 @@ func (c *noCrash) Event(e *history.Event) {
 }
 
 func (c *noCrash) crashed(e *history.Event, kind string, of int32, sentence string) {
+	// A real node may name a limit of the machine after its fatal error, and its use is known last.
+	if x := (crash{e, kind, sentence, of}); c.Run.Footprint != nil && !c.Live {
+		c.crashes = append(c.crashes, x)
+	} else {
+		c.report(x)
+	}
+}
+
+func (c *noCrash) report(x crash) {
 	before := c.Totals.Violations
-	facts := judge.Facts{}.By(of)
-	line, logged := e.Body.(*history.LogLine)
+	facts := judge.Facts{}.By(x.node)
+	line, logged := x.event.Body.(*history.LogLine)
 	if logged {
 		facts.Symptom = plainWords(line.Line)
 	}
-	c.Report(kind, []int32{of}, facts, sentence, e)
+	if limit, _ := c.LimitAt(x.node, x.event.Time); limit.Overuse {
+		c.Report(x.kind, []int32{x.node}, facts, limit.Words+"; then "+x.sentence, limit.Line, x.event)
+	} else {
+		c.Report(x.kind, []int32{x.node}, facts, x.sentence, x.event)
+	}
 	if logged && c.Totals.Violations > before { // or it was excused
-		c.Tally(kind, int64(line.Repeats))
+		c.Tally(x.kind, int64(line.Repeats))
 	}
 }
 
@@ -90,6 +109,11 @@ func plainWords(line string) string {
 }
 
 func (c *noCrash) Finish() judge.Verdict {
+	c.Settle()
+	for _, x := range c.crashes {
+		c.report(x)
+	}
+	c.crashes = nil
 	n := int64(c.Events().BootsSeen())
 	var missing []string
 	if n == 0 {

@@ -65,7 +65,7 @@ const asideLength = 120
 func verdictLines(s Style, n narrate.Narrator, r *checkers.Report, most int) []string {
 	head, gaps := narrate.Headline(r), narrate.Gaps(r)
 	var named []string
-	if r.Outcome == checkers.Inconclusive && len(r.Causes) > 0 && n.Run.HarnessError == "" && n.Run.Interrupted == "" {
+	if r.Outcome == checkers.Inconclusive && len(r.Causes) > 0 && (n.Run.HarnessError == "" && n.Run.Interrupted == "" || r.AtLimit()) {
 		var causes []string
 		for _, c := range r.Causes {
 			causes = append(causes, c.What)
