@@ -89,7 +89,7 @@ func TestFailedLookupsAreNamedOnlyIfTheyLast(t *testing.T) {
 }
 
 func TestALimitOfTheMachineLeadsTheVerdictOfARunThatItEnded(t *testing.T) {
-	s := judgetest.FullRun()
+	s := goodRun()
 	s.Run.Footprint, s.Run.Interrupted = &history.Footprint{}, "the crash of n2"
 	for _, body := range []history.Body{&history.LogLine{Of: 2, What: string(history.LimitFiles)}, &history.Exit{Of: 2, Code: 1}} {
 		s.Event(0, body).Time = s.Run.Phase("drain").Start

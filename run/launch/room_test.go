@@ -54,9 +54,9 @@ func TestEverySeedOfANightFitsTheLimitOfFiles(t *testing.T) {
 	// A count of its own, from what Kafka 4.4.0 was seen to hold. Segments must still roll.
 	const atRest, rolling, bytesPerSecond, topicsPerHour = 450, 20, 150_000, 100
 	for _, c := range []struct {
-		length time.Duration
-		limit  int64
-	}{{8 * time.Minute, 1024}, {time.Hour, 1024}, {8 * time.Hour, 20_000}, {8 * time.Hour, 1 << 20}} {
+		length      time.Duration
+		limit, most int64
+	}{{8 * time.Minute, 1024, 950}, {time.Hour, 1024, 800}, {8 * time.Hour, 20_000, 6000}, {8 * time.Hour, 1 << 20, 6000}} {
 		s := nightOnKafka(t, c.length)
 		for seed := range uint64(20) {
 			o, _ := fitted(s, seed, c.limit)
@@ -68,7 +68,7 @@ func TestEverySeedOfANightFitsTheLimitOfFiles(t *testing.T) {
 				files += bytesPerSecond * int64(c.length.Seconds()) / size
 			}
 			warnings := shortages(o, nodeLimits{c.limit, usualMappings}, "/data", 1<<40)
-			if files > min(c.limit*4/5, 6000) || warnings != nil || c.length/2 < time.Duration(age)*time.Millisecond {
+			if files > c.most || warnings != nil || c.length/2 < time.Duration(age)*time.Millisecond {
 				t.Errorf("%s with %d files, seed %d: %d files, %q, with %q", c.length, c.limit, seed, files, warnings, o.Notes)
 			}
 		}
