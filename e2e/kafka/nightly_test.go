@@ -24,6 +24,7 @@ import (
 var (
 	nights     = flag.String("nightly", "", "releases on which to run the scenario nightly, with spaces between them")
 	nightTime  = flag.Duration("night", 30*time.Minute, "length of each of these runs")
+	nightSeed  = flag.String("night-seed", "3", "seed of these runs")
 	bootsTime  = flag.Duration("boots", 3*time.Minute, "length of the run in which no node restarts")
 	clusters   = flag.Int("clusters", 2, "how many of these runs are made at once")
 	judgeAgain = flag.Bool("again", false, "start no cluster, and judge the runs in the folder of -keep")
@@ -168,7 +169,7 @@ func (r longRun) make(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	_ = os.Remove(filepath.Join(dir, "latest")) // a run that does not start must not pass by an earlier one
-	args := []string{"run", r.scenario, "--release", r.release, "--driver", "process", "--out", dir}
+	args := []string{"run", r.scenario, "--release", r.release, "--driver", "process", "--seed", *nightSeed, "--out", dir}
 	switch {
 	case r.scenario == "long-boots":
 		args[1] = filepath.Join(dir, "long-boots.yaml")
