@@ -53,7 +53,7 @@ func TestTheLoadLooksAtATopicBeforeItDeletesIt(t *testing.T) {
 		}
 		before, now = *ops[len(ops)-1].Meta, wake
 	}
-	if deletions == 0 {
-		t.Error("nothing was deleted")
+	if deletions < 140 { // four in five operations of these turns
+		t.Errorf("%d deletions in the time of 100 turns of a name", deletions)
 	}
 }

@@ -75,6 +75,9 @@ func NewMetadata(c MetadataConfig) (*Metadata, error) {
 		clients: make([]metaClient, c.Clients),
 		names:   make([]metaName, c.Names),
 	}
+	if c.Changes && c.Look { // looks come on top of the rate: scenarios count on the pace of changes
+		m.pace.period = max(1, m.pace.period*2/3)
+	}
 	for i := range m.names {
 		m.names[i] = m.newName()
 	}
