@@ -35,12 +35,24 @@ type Config struct {
 	Sink             Sink
 	Logf             func(format string, args ...any) // progress: "building the node image…"
 
+	// Hide replaces the secrets that the nodes were given, in what is kept or quoted of their logs.
+	// nil: they have none.
+	Hide func(text string) string
+
 	// Waits is told what the start waits for. It may be nil.
 	Waits *Waits
 
 	// Relay is put into each connection from a client to a node, on the node's side of their link.
 	// It gets the socket to the node, and returns the one to use instead. nil: none.
 	Relay func(node int32, to Socket) Socket
+}
+
+// Hidden is a part of a log without its secrets. Cut it afterwards: half a secret is not found.
+func (c Config) Hidden(log []byte) []byte {
+	if c.Hide == nil {
+		return log
+	}
+	return []byte(c.Hide(string(log)))
 }
 
 // Socket is what a proxy needs of a TCP connection.

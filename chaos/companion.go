@@ -110,10 +110,12 @@ func (c Config) Name(id int32) string {
 // Collector reads the log of a node or a companion.
 func (c Config) Collector(id int32) *Collector {
 	if of := c.Companion(id); of != nil {
-		return NewCollector(id, of.Log, nowhere{})
+		ofCompanion := NewCollector(id, of.Log, nowhere{})
+		ofCompanion.hidden = c.Hidden
+		return ofCompanion
 	}
 	ofNode := NewCollector(id, c.Profile().Log, c.Sink)
-	ofNode.limits = map[history.Limit]time.Time{}
+	ofNode.limits, ofNode.hidden = map[history.Limit]time.Time{}, c.Hidden
 	return ofNode
 }
 
@@ -240,11 +242,11 @@ func (c Config) Ended(exit history.Exit, status string, boots uint64, log []byte
 		c.Logf("%s ended unasked: %s", name, status)
 	}
 	if of != nil && !of.IsGateway() {
-		return fmt.Errorf("the companion %s ended unasked (%s); its log ends: %s", name, status, Tail(log))
+		return fmt.Errorf("the companion %s ended unasked (%s); its log ends: %s", name, status, Tail(c.Hidden(log)))
 	}
 	c.Sink.Event(history.Event{Time: time.Now().UnixNano(), Body: &exit})
 	if !exit.Asked {
-		c.Sink.Event(history.Event{Time: time.Now().UnixNano(), Body: &history.LogLine{Of: exit.Of, What: "tail", Line: Tail(log)}})
+		c.Sink.Event(history.Event{Time: time.Now().UnixNano(), Body: &history.LogLine{Of: exit.Of, What: "tail", Line: Tail(c.Hidden(log))}})
 	}
 	return nil
 }

@@ -31,6 +31,7 @@ type Collector struct {
 	node     int32
 	patterns []LogPattern
 	sink     Sink
+	hidden   func(line []byte) []byte // for what is kept or quoted; patterns see the line as it is
 
 	mayRefuse atomic.Bool
 
@@ -60,7 +61,7 @@ type Collector struct {
 
 // NewCollector reads the log of node, whose lines mean what the patterns say.
 func NewCollector(node int32, patterns []LogPattern, sink Sink) *Collector {
-	return &Collector{node: node, patterns: patterns, sink: sink, change: make(chan struct{}), alarms: map[string]*history.Repeats{}}
+	return &Collector{node: node, patterns: patterns, sink: sink, hidden: Config{}.Hidden, change: make(chan struct{}), alarms: map[string]*history.Repeats{}}
 }
 
 // KeepRest has each line written to w, with its end, that is not told as an event: what a log holds beside what a run records. Of a log that is too
@@ -291,7 +292,7 @@ func (c *Collector) tell(what string, line []byte) {
 		c.alarms[what] = r
 	}
 	if tell, left := r.Keep(true, alarmsTold); tell {
-		c.sink.Event(history.Event{Time: time.Now().UnixNano(), Body: &history.LogLine{Of: c.node, What: what, Line: Quote(line), Repeats: left}})
+		c.sink.Event(history.Event{Time: time.Now().UnixNano(), Body: &history.LogLine{Of: c.node, What: what, Line: Quote(c.hidden(line)), Repeats: left}})
 	}
 }
 
@@ -306,7 +307,7 @@ func (c *Collector) keepText(line []byte) {
 	if before <= endlessText && c.text > endlessText {
 		c.tell(history.EndlessLog, line)
 	}
-	if c.rest.add(line) {
+	if c.rest.w != nil && c.rest.add(c.hidden(line)) {
 		c.tell(history.CutLog, line)
 	}
 }

@@ -28,6 +28,8 @@ type Profile struct {
 	Env     map[string]string
 	Set     map[string]string // names of the profile's own that a user can give values
 	Needs   []string          // files and folders without which it does not start
+	// Resolved is what references such as ${env:NAME} in the user's settings stand for.
+	Resolved map[string]string
 	// Lifeline is a flag of the program: the node ends when the pipe with the number that follows
 	// is closed.
 	Lifeline string

@@ -103,10 +103,14 @@ func freePort() (int, error) {
 // recorder takes what the runner records. An application's workload numbers and records all faults
 // itself, as most are its own.
 func (r *Run) recorder() runner.Recorder {
-	if r.o.App != nil {
-		return withoutFaults{r.rec}
+	var rec runner.Recorder = r.rec
+	if !r.secrets.Empty() {
+		rec = withoutSecrets{rec, r.secrets}
 	}
-	return r.rec
+	if r.o.App != nil {
+		return withoutFaults{rec}
+	}
+	return rec
 }
 
 type withoutFaults struct{ runner.Recorder }

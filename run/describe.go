@@ -6,6 +6,7 @@ import (
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/secret"
 	"soak/internal/usage"
 	"soak/internal/version"
 	"soak/run/internal/footprint"
@@ -13,7 +14,9 @@ import (
 
 // Describe returns what is known of a run before it begins. A simulated run has no id of its own in
 // its records: one seed is one run, down to their bytes.
-func Describe(o Options) *history.Run {
+func Describe(o Options) *history.Run { return describe(o, o.secrets()) }
+
+func describe(o Options, secrets *secret.Set) *history.Run {
 	s, v := o.Plan, version.Get()
 	d := &history.Run{
 		Format: history.PlainFormat, Version: v.Version, Commit: v.Commit, Command: o.Command, Machine: Machine(), Notes: o.Notes,
@@ -28,7 +31,7 @@ func Describe(o Options) *history.Run {
 	if o.Called != nil { // one description serves several runs, and each finds the version
 		called := *o.Called
 		d.Server = &called
-		makePortable(d)
+		makePortable(d, secrets)
 	}
 	if o.Packed {
 		d.Format = history.FormatVersion

@@ -21,7 +21,7 @@ func (r *Run) storeInputs() error {
 		files[again.Scenario] = r.loadFrom.YAML()
 	}
 	if p := r.o.Server; p != nil && p.Source != "" {
-		files[again.Profile] = []byte(secret.HideInYAML(p.Source))
+		files[again.Profile] = []byte(r.secrets.HideInYAML(p.Source))
 	}
 	if a := r.o.App; a != nil {
 		valid, invalid := a.Samples()
@@ -52,13 +52,13 @@ func (r *Run) storeSchedule(executed *scenario.Scenario) error {
 
 // makePortable hides the secrets among a profile's variables, and notes which paths belong to the
 // working folder.
-func makePortable(d *history.Run) {
+func makePortable(d *history.Run, secrets *secret.Set) {
 	s := d.Server
 	s.Set, s.To, s.Relative, d.Command = maps.Clone(s.Set), maps.Clone(s.To), nil, slices.Clone(d.Command)
 	here, _ := os.Getwd() // without it, no path is below it
 	for _, values := range []map[string]string{s.Set, s.To} {
 		for name, value := range values {
-			if secret.Is(name, value) {
+			if secret.Is(name, value) || secrets.HideRare(value) != value {
 				values[name] = secret.Mask
 				for i, word := range d.Command {
 					d.Command[i] = strings.ReplaceAll(word, name+"="+value, name+"="+secret.Mask)
@@ -71,4 +71,17 @@ func makePortable(d *history.Run) {
 			}
 		}
 	}
+	for i, word := range d.Command { // what a flag has in quotes, or a later one has replaced
+		if i > 0 && strings.Contains(word, "=") && setsVariable(word, d.Command[i-1]) {
+			d.Command[i] = secrets.HideRare(word)
+			if !strings.Contains(word, secret.Mask) {
+				d.Command[i] = secret.HideAll(d.Command[i : i+1])[0]
+			}
+		}
+	}
+}
+
+func setsVariable(word, before string) bool {
+	flag, _, _ := strings.Cut(word, "=")
+	return flag == "--set" || flag == "--to" || before == "--set" || before == "--to"
 }

@@ -34,7 +34,7 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 		RunID: d.ID, Nodes: p.Nodes, Controllers: p.Controllers, Dir: r.dir(), Work: Work(d.ID), Image: r.o.Image,
 		ElectionInterval: p.ElectionInterval, SessionTimeout: p.SessionTimeout, Flush: p.Flush, RetentionCheck: p.RetentionCheck,
 		Bugs: r.o.Bugs, Seed: d.Seed, ShortLogs: r.o.Packed, DiskFaults: r.o.Steered || len(DiskKinds(p)) > 0, Logf: h.Logf,
-		Server: r.o.Server, Thresholds: p.Thresholds, Waits: &r.waits,
+		Server: r.o.Server, Thresholds: p.Thresholds, Waits: &r.waits, Hide: hiding(r.secrets),
 	}
 	if r.o.Configure != nil {
 		r.o.Configure(&cfg)
@@ -135,7 +135,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 	r.logf = h.Logf
 	r.traffic = exchange.NewWatch(r.recordTraffic)
 	defer r.traffic.Close()
-	settings := newSettingsReader(r.o, h.Logf)
+	settings := newSettingsReader(r.o, r.secrets, h.Logf)
 	if of.loop == nil {
 		if err := r.newLoop(); err != nil { // whose time begins now
 			return err

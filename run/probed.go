@@ -15,6 +15,7 @@ import (
 	"soak/chaos/attached"
 	"soak/chaos/owner"
 	"soak/history"
+	"soak/internal/secret"
 	"soak/results"
 	"soak/run/probe"
 )
@@ -32,10 +33,11 @@ func Probe(ctx context.Context, o Options, dir string, s probe.Server) (report *
 		return nil, &NoOwnerError{err}
 	}
 	defer func() { err = errors.Join(err, lock.Release()) }()
+	secrets := o.secrets()
 	nodes := &probedNodes{driver: o.Driver, config: chaos.Config{
 		RunID: id, Nodes: o.Plan.Nodes, Dir: dir, Work: Work(id), Image: o.Image, Server: o.Server, Seed: o.Seed,
 		ElectionInterval: o.Plan.ElectionInterval, SessionTimeout: o.Plan.SessionTimeout, InitialLeader: "balanced",
-		Untimed: true, Logf: Hooks{Logf: s.Logf}.withDefaults().Logf,
+		Untimed: true, Hide: hiding(secrets), Logf: Hooks{Logf: s.Logf}.withDefaults().Logf,
 	}}
 	defer func() { err = errors.Join(err, nodes.close(ctx)) }()
 	if s.Bootstrap, err = nodes.start(ctx); err != nil {
@@ -46,7 +48,11 @@ func Probe(ctx context.Context, o Options, dir string, s probe.Server) (report *
 	if p := o.Server; p != nil {
 		s.Stated = probe.Stated{Client: p.Client, Replication: p.Replication, NoIdempotence: withoutIdempotence(*p), RequestTimeout: p.RequestTimeout}
 	}
-	return probe.Full(ctx, s)
+	report, err = probe.Full(ctx, s)
+	if !secrets.Empty() {
+		report = secret.Hidden(secrets, report)
+	}
+	return report, secret.Error(err, secrets.HideKnown)
 }
 
 // probedNodes implements probe.Nodes.

@@ -11,6 +11,7 @@ import (
 	"soak/chaos/outside"
 	"soak/chaos/profiles"
 	"soak/history"
+	"soak/internal/secret"
 	"soak/run/internal/readback"
 	"soak/workloads/connect"
 )
@@ -26,6 +27,7 @@ const (
 type settingsReader struct {
 	expected readback.Expected
 	known    history.SettingDifferences // before the start
+	secrets  *secret.Set
 	logf     func(string, ...any)
 	boots    chan int32 // nodes that have started
 
@@ -36,7 +38,7 @@ type settingsReader struct {
 }
 
 // newSettingsReader returns nil for a run that has nothing to read back.
-func newSettingsReader(o Options, logf func(string, ...any)) *settingsReader {
+func newSettingsReader(o Options, secrets *secret.Set, logf func(string, ...any)) *settingsReader {
 	if o.Server == nil || o.Called == nil || o.Server.Settings.File == "" {
 		return nil
 	}
@@ -49,7 +51,7 @@ func newSettingsReader(o Options, logf func(string, ...any)) *settingsReader {
 		e.Topics = append(e.Topics, readback.Topic{Name: t.Name, Replication: int(t.Replication), Configs: t.Configs()})
 	}
 	return &settingsReader{
-		expected: e, known: o.Called.Differences, logf: logf,
+		expected: e, known: o.Called.Differences, secrets: secrets, logf: logf,
 		boots: make(chan int32, o.Plan.Nodes+o.Plan.Controllers), releases: map[int32]string{},
 	}
 }
@@ -116,6 +118,11 @@ func (s *settingsReader) ask(ctx context.Context, open outside.Open, b connect.B
 		cancel()
 		if a.Err == nil {
 			break
+		}
+	}
+	for key, setting := range a.Settings { // a broker shows all that it does not know to be a password
+		if s.secrets.HideRare(setting.Value) != setting.Value {
+			a.Settings[key] = readback.Setting{Hidden: true}
 		}
 	}
 	s.mu.Lock()

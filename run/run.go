@@ -21,6 +21,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/exchange"
+	"soak/internal/secret"
 	"soak/internal/survey"
 	"soak/results"
 )
@@ -36,6 +37,8 @@ type Run struct {
 	parts parts
 	tap   tapped // of a cluster that the run starts
 	rec   *history.Recorder
+
+	secrets *secret.Set // of the nodes
 
 	traffic *exchange.Watch // while a real cluster runs
 
@@ -82,7 +85,8 @@ func New(o Options) (*Run, error) {
 	if err := o.Plan.Simulable(); err != nil && o.Driver == Simulated {
 		return nil, err
 	}
-	r := &Run{Desc: Describe(o), o: o, tap: o.tap()}
+	secrets := o.secrets()
+	r := &Run{Desc: describe(o, secrets), o: o, secrets: secrets, tap: o.tap()}
 	r.identify()
 	if o.App != nil {
 		o.App.Describe(r.Desc)
@@ -161,7 +165,7 @@ func (r *Run) Release() error { return r.lock.Release() }
 func (r *Run) Do(ctx context.Context, h Hooks) error {
 	h = h.withDefaults()
 	if r.home != "" {
-		return r.drive(ctx, h)
+		return secret.Error(r.drive(ctx, h), r.secrets.HideKnown)
 	}
 	var err error
 	switch {
@@ -172,7 +176,7 @@ func (r *Run) Do(ctx context.Context, h Hooks) error {
 	default:
 		err = r.drive(ctx, h)
 	}
-	if err = errors.Join(err, r.rec.Close()); err == nil && r.o.BothForms {
+	if err = errors.Join(secret.Error(err, r.secrets.HideKnown), r.rec.Close()); err == nil && r.o.BothForms {
 		err = compressCopies(r.Folder.Path(), history.EventsFile, history.TrafficFile)
 	}
 	if err != nil {

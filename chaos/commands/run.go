@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"strings"
 	"syscall"
+
+	"soak/internal/secret"
 )
 
 // Run runs a command by sh -c. If ctx ends first, it ends all processes of the command. An error
@@ -57,7 +59,7 @@ func begin(text string) (*process, error) {
 	}
 	go func() {
 		err := p.cmd.Wait()
-		p.said = tail(output)
+		p.said = tail(output, secret.Find([]string{"-c", text}, os.Environ()))
 		_ = output.Close()
 		if err != nil {
 			p.err = fmt.Errorf("%w%s", err, p.said)
@@ -67,18 +69,23 @@ func begin(text string) (*process, error) {
 	return p, nil
 }
 
-// shown is how much of a command's output an error has.
-const shown = 400
+// An error shows the end of a command's output. More is searched for secrets, as the cut may go
+// through one.
+const (
+	shown    = 400
+	searched = 8 << 10
+)
 
 // tail is the end of a command's output, in one line after a colon.
-func tail(output *os.File) string {
+func tail(output *os.File, secrets *secret.Set) string {
 	info, err := output.Stat() // of no file, this is an error
 	if err != nil {
 		return ""
 	}
-	text := make([]byte, min(info.Size(), shown))
+	text := make([]byte, min(info.Size(), searched))
 	n, _ := output.ReadAt(text, info.Size()-int64(len(text)))
-	words := strings.Join(strings.Fields(strings.ToValidUTF8(string(text[:n]), "")), " ")
+	end := secrets.Excerpt(string(text[:n]), max(0, n-shown), n)
+	words := strings.Join(strings.Fields(strings.ToValidUTF8(end, "")), " ")
 	if words == "" {
 		return ""
 	}

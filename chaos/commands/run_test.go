@@ -150,3 +150,11 @@ func TestErrorsOfCommands(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestAFailedCommandIsQuotedWithoutItsSecrets(t *testing.T) {
+	t.Setenv("SSH_PASSWORD", "hunter22")
+	err := Run(t.Context(), `TOKEN=hunter33; echo "refused $SSH_PASSWORD and $TOKEN"; exit 1`)
+	if err == nil || !strings.HasSuffix(err.Error(), ": refused *** and ***") {
+		t.Error(err)
+	}
+}

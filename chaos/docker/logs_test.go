@@ -219,7 +219,7 @@ func (s *exits) Event(e history.Event) {
 }
 
 // An upgraded node has its log in several containers, which are read in their order: to its
-// follower and at the end.
+// follower and at the end. Neither keeps a secret.
 func TestALogGoesOnInTheNextContainer(t *testing.T) {
 	begin := time.Date(2026, 11, 1, 0, 0, 0, 0, time.UTC)
 	api := answering(t, func(w http.ResponseWriter, r *http.Request) {
@@ -230,7 +230,7 @@ func TestALogGoesOnInTheNextContainer(t *testing.T) {
 		}
 	})
 	c := laidOut(1)
-	c.engine = api
+	c.engine, c.cfg.Hide = api, strings.NewReplacer("new", "***").Replace
 	heard := &told{}
 	n := &node{
 		id: 1, log: filepath.Join(t.TempDir(), "n1.log"), collector: chaos.NewCollector(1, chaos.Config{}.Profile().Log, heard), wake: make(chan struct{}, 1),
@@ -248,10 +248,14 @@ func TestALogGoesOnInTheNextContainer(t *testing.T) {
 	}
 	end()
 	<-done
+	const want = "panic: old\npanic: ***\npanic: back\n"
+	if kept, err := os.ReadFile(n.log); err != nil || string(kept) != want {
+		t.Errorf("the follower kept %q, %v", kept, err)
+	}
 	if err := c.wholeLog(t.Context(), n); err != nil {
 		t.Fatal(err)
 	}
-	if kept, err := os.ReadFile(n.log); err != nil || string(kept) != "panic: old\npanic: new\npanic: back\n" {
+	if kept, err := os.ReadFile(n.log); err != nil || string(kept) != want {
 		t.Errorf("kept %q, %v", kept, err)
 	}
 	if len(heard.of) != 3 {

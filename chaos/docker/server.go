@@ -166,7 +166,7 @@ func (c *cluster) runOnce(ctx context.Context, n *node, words []string, files []
 	}
 	if code != 0 {
 		tail, err := c.tail(ctx, made.ID)
-		return errors.Join(fmt.Errorf("%w %d; %w", errExit, code, c.profile.LastWords(tail)), err)
+		return errors.Join(fmt.Errorf("%w %d; %w", errExit, code, c.profile.LastWords(c.cfg.Hidden(tail))), err)
 	}
 	return nil
 }

@@ -36,7 +36,8 @@ func (c *cluster) command(n *node, log *os.File) (*exec.Cmd, error) {
 			wait.End()
 		}
 		if err != nil {
-			return nil, fmt.Errorf("preparing it with %s: %w; %w", first.Args, err, c.profile.LastWords(tailOf(n.log, 0)))
+			words := c.cfg.Hidden(fmt.Append(nil, first.Args))
+			return nil, fmt.Errorf("preparing it with %s: %w; %w", words, err, c.profile.LastWords(c.cfg.Hidden(tailOf(n.log, 0))))
 		}
 	}
 	n.prepared = true

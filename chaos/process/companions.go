@@ -61,7 +61,7 @@ func (c *cluster) setUp(ctx context.Context, n *node) error {
 			return &chaos.ProfileError{Err: err}
 		}
 		if err := cmd.Wait(); err != nil {
-			return fmt.Errorf("%w: %s", err, chaos.Tail(tailOf(path, 0)))
+			return fmt.Errorf("%w: %s", err, chaos.Tail(c.cfg.Hidden(tailOf(path, 0))))
 		}
 		return nil
 	})

@@ -17,15 +17,16 @@ const pollEvery = 10 * time.Millisecond
 type follower struct {
 	stop  chan struct{}
 	done  chan struct{}
-	spend bool  // what has been read may be given back to the file system
-	spent int64 // up to where it has been
-	err   error // valid when done is closed
+	wake  chan struct{} // is received from between two reads
+	spend bool          // what has been read may be given back to the file system
+	spent int64         // up to where it has been
+	err   error         // valid when done is closed
 }
 
 // follow starts following the file at path, which may not exist yet. With spend the disk space of what has been read is given back while the file
 // grows on: offsets stay, and there is no moment at which what a node writes could be lost, as there is in copying and truncating.
 func follow(path string, to io.Writer, spend bool) *follower {
-	f := &follower{stop: make(chan struct{}), done: make(chan struct{}), spend: spend}
+	f := &follower{stop: make(chan struct{}), done: make(chan struct{}), wake: make(chan struct{}), spend: spend}
 	go func() {
 		defer close(f.done)
 		f.err = f.run(path, to)
@@ -38,6 +39,16 @@ func (f *follower) finish() error {
 	close(f.stop)
 	<-f.done
 	return f.err
+}
+
+// catchUp returns when what is in the file now has been read.
+func (f *follower) catchUp() {
+	for range 2 { // a whole read lies between the two
+		select {
+		case f.wake <- struct{}{}:
+		case <-f.done:
+		}
+	}
 }
 
 func (f *follower) run(path string, to io.Writer) error {
@@ -68,6 +79,7 @@ func (f *follower) run(path string, to io.Writer) error {
 		select {
 		case <-f.stop:
 			last = true
+		case <-f.wake:
 		case <-time.After(pollEvery):
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"os/exec"
@@ -38,7 +39,7 @@ type node struct {
 	doors     map[string]*door // by port: where other nodes reach one that tells them all the same; nil for the reference broker
 	collector *chaos.Collector
 	follower  *follower
-	rest      *os.File // of short logs: what is kept in the run folder
+	rest      io.WriteCloser // the log in the run folder, if the node writes another file
 
 	life     sync.Mutex            // held while starting; guards the ports too
 	ports    map[string]ports.Port // by their names in the profile; set under mu, too
@@ -145,10 +146,10 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 		case errors.Is(cause, errEnded) && p.Expected() && p.Killed():
 			return fmt.Errorf("starting %s: %w", n.name(), faults.ErrEndedByFault)
 		case !errors.Is(cause, errEnded):
-			return fmt.Errorf("starting %s: %w; %w", n.name(), err, n.profile().LastWords(tail))
+			return fmt.Errorf("starting %s: %w; %w", n.name(), err, n.profile().LastWords(c.cfg.Hidden(tail)))
 		}
 		if ran || !portTaken(tail) || try == portTries || c.profile.Silent && n.doors == nil { // whose ports the others know
-			return &chaos.ProfileError{Err: fmt.Errorf("starting %s: it ended (%s) before it was up; %w", n.name(), p.Status(), n.profile().LastWords(tail))}
+			return &chaos.ProfileError{Err: fmt.Errorf("starting %s: it ended (%s) before it was up; %w", n.name(), p.Status(), n.profile().LastWords(c.cfg.Hidden(tail)))}
 		}
 		if err := c.movePorts(n); err != nil {
 			return fmt.Errorf("starting %s: %w", n.name(), err)
@@ -300,6 +301,9 @@ func (c *cluster) await(n *node, p *process) {
 	p.code, p.signal = exitOf(p.cmd.ProcessState)
 	if err := c.record.DropProcess(p.ident); err != nil {
 		c.logf("%v", err)
+	}
+	if c.cfg.Hide != nil {
+		n.follower.catchUp() // whoever hears of the end may read the log in the run folder
 	}
 	tail := tailOf(n.log, p.from)
 	p.byFault = p.code == 1 && c.stoppedByFault(n.log, p.from) || n.collector.Refused(p.code, tail)

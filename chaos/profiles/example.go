@@ -26,6 +26,7 @@ type Node struct {
 
 // Example checks a profile, and fills its templates for a cluster of child processes. It starts
 // nothing. A value that must be set, and is not, shows as <NAME>, and is listed in unset.
+// Secrets are masked.
 func Example(name string, set map[string]string, nodes int) (list []Node, unset []string, err error) {
 	p, err := Read(name, set)
 	if err != nil {
@@ -46,6 +47,10 @@ func Example(name string, set map[string]string, nodes int) (list []Node, unset 
 	}
 	list, failed := fillAll(p, min(nodes, cmp.Or(p.Nodes, nodes)))
 	if len(failed) == 0 {
+		secrets := Secrets(&p, nil)
+		for i := range list {
+			list[i].hide(secrets)
+		}
 		return list, unset, nil
 	}
 	wrong := failed[0].explain(name, sourceOf(name), p)

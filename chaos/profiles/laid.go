@@ -1,6 +1,7 @@
 package profiles
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -12,6 +13,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/profiles/internal/configfile"
 	"soak/history"
+	"soak/internal/secret"
 	"soak/internal/yamlfile"
 	"soak/workloads/connect/properties"
 )
@@ -37,6 +39,7 @@ type Laid struct {
 	spec      chaos.Settings
 	providers map[string]string // who resolves references, without their own settings: these may be secret
 	values    map[string]string // of all that the nodes get, with what references stand for
+	resolved  map[string]string // what each of those references stands for
 }
 
 // Left are settings that are not taken, for one reason.
@@ -45,12 +48,8 @@ type Left struct {
 	Keys []string
 }
 
-// secret finds the names of settings whose values nobody may see, and secretValue values that hold
-// some. A fresh cluster on one machine has no use for them.
-var (
-	secret      = regexp.MustCompile(`(?i)passw|passphrase|secret|jaas|credential|(private|api|access|master)[._-]?key|auth[._-]?token|keystore|truststore|license|user[._-]info|(^|[._-])(token|key|pass|pwd|auth)$`)
-	secretValue = regexp.MustCompile(`(?i)passw(or)?d\W*=|://[^/\s]*:[^/\s]*@`)
-)
+// references finds what properties.Resolve may replace.
+var references = regexp.MustCompile(`\$\{[^}]*\}`)
 
 const (
 	kafkaHeartbeat      = "broker.heartbeat.interval.ms"
@@ -94,7 +93,7 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 			l.leave(why, key)
 			continue
 		}
-		if slices.ContainsFunc(nodes, func(n configfile.Node) bool { return slices.ContainsFunc(n.From[key], secret.MatchString) }) {
+		if slices.ContainsFunc(nodes, func(n configfile.Node) bool { return slices.ContainsFunc(n.From[key], secret.Concerns) }) {
 			l.leave("secrets", key)
 			continue
 		}
@@ -120,7 +119,8 @@ func (l *Laid) refuses(key, value string) string {
 			return k.Why
 		}
 	}
-	if secret.MatchString(key) || secretValue.MatchString(value) {
+	// A fresh cluster on one machine has no use for them, and must not log in anywhere.
+	if secret.Concerns(key) || secret.LogsIn(value) || secret.Is(key, references.ReplaceAllLiteralString(value, "${}")) {
 		return "secrets"
 	}
 	return ""
@@ -141,21 +141,29 @@ func (l *Laid) leave(why, key string) {
 // resolve puts in what references stand for. Those of settings that are not taken may point at
 // what this machine does not have.
 func (l *Laid) resolve(all map[string]string, lookup func(string) (string, bool)) error {
-	l.values = maps.Clone(l.Taken)
-	for key, value := range all {
-		if strings.HasPrefix(key, "config.providers") {
-			l.values[key] = value
+	l.resolved = map[string]string{}
+	for _, text := range l.Taken {
+		for _, reference := range references.FindAllString(text, -1) {
+			l.resolved[reference] = reference
 		}
 	}
-	if err := properties.Resolve(l.values, lookup); err != nil {
-		return &yamlfile.Error{File: l.File, Msg: err.Error()}
+	l.values = maps.Clone(l.Taken)
+	for _, values := range []map[string]string{l.values, l.resolved} {
+		for key, value := range all {
+			if strings.HasPrefix(key, "config.providers") {
+				values[key] = value
+			}
+		}
+		if err := properties.Resolve(values, lookup); err != nil {
+			return &yamlfile.Error{File: l.File, Msg: err.Error()}
+		}
+		maps.DeleteFunc(values, func(key, _ string) bool { return strings.HasPrefix(key, "config.providers") })
 	}
-	maps.DeleteFunc(l.values, func(key, _ string) bool { return strings.HasPrefix(key, "config.providers") })
 	maps.Copy(l.values, l.Unsaid)
 	for _, key := range append(slices.Clone(l.spec.Copies), l.spec.MinISR, l.spec.Replication, l.spec.Session) {
 		if text, said := l.values[key]; said {
 			if n, err := strconv.ParseInt(text, 10, 32); err != nil || n < 1 {
-				return &yamlfile.Error{File: l.File, Msg: fmt.Sprintf("%s: %q is not a whole number from 1 on", key, text)}
+				return &yamlfile.Error{File: l.File, Msg: fmt.Sprintf("%s: %q is not a whole number from 1 on", key, cmp.Or(l.Taken[key], text))}
 			}
 		}
 	}
@@ -191,6 +199,7 @@ func (l *Laid) On(p *chaos.Profile, nodes int) error {
 	l.scale(nodes)
 	values := maps.Clone(l.values)
 	delete(values, l.spec.Session) // the profile has it from the run
+	p.Resolved = l.resolved
 	return overlay(p, values)
 }
 

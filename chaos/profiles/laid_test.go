@@ -1,6 +1,7 @@
 package profiles
 
 import (
+	"cmp"
 	"encoding/binary"
 	"maps"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"unicode/utf16"
 
 	"soak/chaos"
+	"soak/internal/secret"
 	"soak/workloads/connect/properties"
 )
 
@@ -199,5 +201,30 @@ num.io.threads=${vars:THREADS}
 	again, err := lay(t, "server.properties", text)
 	if err != nil || again.values["num.io.threads"] != "16" {
 		t.Errorf("laid again, it is %v, %v", again, err)
+	}
+}
+
+// A reference holds no secret, whatever its path is called. The nodes get what it stands for.
+func TestAReferenceToASecretIsTakenAndKnown(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "secrets")
+	if err := cmp.Or(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, "db"), []byte("swordfish\n"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	l, err := lay(t, "server.properties", "store.login=me:${directory:"+dir+":db}\nstore.dsn=me:hunter22@tcp(db)/x\nstore.keystore.path=/etc/k\n")
+	p := kafkaProfile(t)
+	if err != nil || l.On(&p, 3) != nil || !maps.Equal(l.Written(), map[string]string{"store.login": "me:swordfish"}) {
+		t.Fatalf("%v, %v", l, err)
+	}
+	if got := Secrets(&p, nil).HideKnown("refused swordfish\n"); got != "refused ***\n" {
+		t.Errorf("%q", got)
+	}
+}
+
+func TestNoBuiltInProfileHasASecret(t *testing.T) {
+	for _, name := range Names() {
+		text, _ := Source(name)
+		if p, err := Read(name, nil); err != nil || !Secrets(&p, nil).Empty() || secret.HideInYAML(text) != text {
+			t.Errorf("%s: something is taken for a secret (%v)", name, err)
+		}
 	}
 }

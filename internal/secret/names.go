@@ -5,15 +5,23 @@ import (
 	"strings"
 )
 
+// stems are in the names of secrets, wherever they stand.
+const stems = `passw|pass[_.-]?phrase|secret|credential|` +
+	`(api|access|private|master|licen[sc]e|account|signing|encryption|keystore)[_.-]?key`
+
 var (
-	secretWord = regexp.MustCompile(`(?i)passw|passphrase|secret|credential|token$|[_.-]token[_.-]|authorization$|user[_.]info$|rediscli_auth|` +
-		`(api|access|private|master|licen[sc]e|account|signing|encryption)[_.-]?key|(^|[_.-]|db|pg|sql|user|admin|root|ssh|store|key)(pass|pwd|pw)$`)
+	secretWord = regexp.MustCompile(`(?i)` + stems + `|token$|(^|[_.-])token[_.-]|authorization$|user[_.-]info$|rediscli_auth|` +
+		`(^|[_.-]|db|pg|sql|user|admin|root|ssh|store|key)(pass|pwd|pw)$`)
+	// loginWord also matches the settings that go with a secret, such as the place of a key store.
+	loginWord = regexp.MustCompile(`(?i)` + stems + `|jaas|(key|trust)store|license|auth[_.-]?token|user[_.-]info|(^|[_.-])(key|auth)$`)
+	// about ends the name of a setting that only says how a secret is used.
+	about = regexp.MustCompile(`(?i)[_.-](ms|secs?|seconds|ttl|timeout|enabled?|file|path|dir|type|class|source|provider)$`)
 	// besideSecret matches switches, and names that say where a secret is or what became of it.
 	besideSecret = regexp.MustCompile(`(?i)^-*(no|ask|use|skip|with|prompt)[_-]|token[_.-]?(endpoint|ur[li])|` +
 		`(name|topic|stdin|env|location|length|count|policy|encryption|exception|error|file|path)$`)
 
 	// noValue matches switches, addresses, files, columns, templates and the placeholders of soak app.
-	noValue = regexp.MustCompile(`^(?i:|true|false|none|null|nil|yes|no|\*+|\[hidden\]?|` + Placeholder + `)$|` +
+	noValue = regexp.MustCompile(`^(?i:|true|false|none|null|nil|yes|no|\*+|\[hidden\]?|<\w+>|` + Placeholder + `)$|` +
 		`^[\w./~-]+\.(json|pem|key|p12|jks|ya?ml|properties|txt)$|^/run/secrets/|^(\w*\.)?token$|` +
 		`^(localhost|[\w-]+(\.[\w-]+)+):\d{2,5}$|^\{[a-z][\w.:-]*\}$|^\{\{|\{(token|uuid)\}`)
 	reference = regexp.MustCompile("^(?:\\$\\{(?:env:)?(\\w*)|\\$([A-Za-z_]\\w*)|\\$\\(|\\$\\d$|`)")
@@ -22,6 +30,9 @@ var (
 func namesSecret(name string) bool {
 	return secretWord.MatchString(name) && !about.MatchString(name) && !besideSecret.MatchString(name)
 }
+
+// Concerns reports whether a name is a secret's, or belongs to one as password.file does.
+func Concerns(name string) bool { return namesSecret(name) || loginWord.MatchString(name) }
 
 // everyday reports whether a secret's name is also a word of ordinary sentences.
 func everyday(name string) bool {

@@ -74,11 +74,5 @@ func (s *Set) hideField(text string) string {
 	if strings.ContainsFunc(text, func(r rune) bool { return r > 'z' || !inName(byte(r)) }) {
 		return s.Hide(text)
 	}
-	var found []span
-	for _, k := range s.values {
-		if k.anywhere {
-			found = append(found, k.in(text)...)
-		}
-	}
-	return masked(text, found, 0, len(text))
+	return s.HideRare(text)
 }

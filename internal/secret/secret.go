@@ -1,5 +1,6 @@
 // Package secret finds passwords by their names and places, so that run folders can be shared. A
-// Set remembers those of a command, and then also finds them where they stand alone.
+// Set remembers those of a command, and then also finds them where they stand alone. It is the only
+// detector, and a heuristic: no other package lists names or forms of secrets.
 //
 //	s := secret.Find(os.Args, os.Environ())
 //	fmt.Println(s.Hide(line))
@@ -32,6 +33,14 @@ type span struct {
 
 // masked is text[from:to] with one Mask for each stretch of secrets.
 func masked(text string, spans []span, from, to int) string {
+	return replacedIn(text, spans, from, to, Mask)
+}
+
+func replaced(text string, spans []span, mask string) string {
+	return replacedIn(text, spans, 0, len(text), mask)
+}
+
+func replacedIn(text string, spans []span, from, to int, mask string) string {
 	if len(spans) == 0 {
 		return text[from:to]
 	}
@@ -42,7 +51,7 @@ func masked(text string, spans []span, from, to int) string {
 			continue
 		}
 		if s.from > from || out.Len() == 0 {
-			out.WriteString(text[from:max(from, s.from)] + Mask)
+			out.WriteString(text[from:max(from, s.from)] + mask)
 		}
 		from = min(s.to, to)
 	}

@@ -40,3 +40,50 @@ func TestAFileKeepsItsFormWithoutItsSecrets(t *testing.T) {
 		}
 	}
 }
+
+func TestEachUseAgreesOnWhatASecretIs(t *testing.T) {
+	for _, c := range []string{
+		"password=«hunter22»", "account_key=«hunter22»", "TOKEN_VALUE=«hunter22»", "ssl.keystore.key=«hunter22»", "basic.auth.user.info=«hunter22»",
+		"dsn=app:«hunter22»@tcp(db:3306)/x", "store=AccountName=a;AccountKey=«hunter22»", "headers=Authorization: Bearer «hunter22»",
+		"headers=Authorization: Token «hunter22»", `login=PlainLoginModule required user_a="«hunter22»";`,
+
+		"max_tokens=100000", "secret_name=billing", "password.file=/etc/store", "token.ttl.ms=86400000", "use_password=true", "password=",
+		"voters=1@localhost:9093,2@localhost:9094", "image=apache/kafka:4.4.0@sha256:12ab", "url=http://secrets:8200/v1", "heap=512m", "partition.key=customer",
+	} {
+		name, value, _ := strings.Cut(given(c), "=")
+		want := strings.Contains(c, "«")
+		for use, got := range map[string]bool{
+			"a variable": Is(name, value),
+			"a field":    Field(name, value) != given(c),
+			"a profile":  strings.Contains(HideInYAML("env: {"+name+": '"+value+"'}"), Placeholder),
+			"a word":     !Find([]string{"--set", given(c)}, nil).Empty(),
+			"a file":     !Find(nil, nil, map[string]string{"a.conf": "a=b\n" + given(c) + "\n"}).Empty(),
+		} {
+			if got != want {
+				t.Errorf("%s, as %s: secret is %t", c, use, got)
+			}
+		}
+	}
+}
+
+func TestAWeakPasswordChangesNothingThatAProgramReads(t *testing.T) {
+	s := Find(nil, []string{"A_PASSWORD=1", "B_PASSWORD=true", "C_PASSWORD=kafka", "D_PASSWORD=123456", "E_PASSWORD=refused", "F_PASSWORD=hunter22"})
+	c := `{"level":1,"ok":true,"logger":"kafka","offset":123456,"token":7,"msg":"«123456» and «hunter22» were «refused»"}`
+	if want, _ := wanted(c); s.HideKnown(given(c)) != want {
+		t.Errorf("got  %s\nwant %s", s.HideKnown(given(c)), want)
+	}
+	if got := s.HideRare("1 kafka 123456: connection refused for hunter22"); got != "1 kafka 123456: connection refused for ***" {
+		t.Error(got)
+	}
+}
+
+func TestTheFilesOfAServerHoldSecrets(t *testing.T) {
+	s := Find([]string{"--set", "password=hunter1,home=/opt"}, nil, map[string]string{
+		"/etc/secrets/a.conf": "region=eu-west-1\npassword = hunter2\n",
+		"/etc/admin.password": "hunter3\n",
+		"/etc/k.pem":          "-----BEGIN PRIVATE KEY-----\nMIIEvQIBADANBgkqhkiG9w0B\n-----END PRIVATE KEY-----\n",
+	})
+	if got := s.HideKnown("eu-west-1 hunter1 hunter2 hunter3 MIIEvQIBADANBgkqhkiG9w0B"); got != "eu-west-1 *** *** *** ***" {
+		t.Error(got)
+	}
+}

@@ -1,6 +1,7 @@
 package secret
 
 import (
+	"encoding/json"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -19,8 +20,9 @@ type Set struct {
 
 var assigned = regexp.MustCompile(`(?:\b(?:read|for) +(?:-r +)?(\w+)|(\w+)=)`)
 
-// Find collects the secrets in the words of a command, and in variables of the form NAME=VALUE.
-func Find(words, environment []string) *Set {
+// Find collects the secrets in the words of a command, in variables of the form NAME=VALUE, and in
+// the texts of files by their paths.
+func Find(words, environment []string, files ...map[string]string) *Set {
 	s := &Set{finder: finder{variables: map[string]string{}, isToken: func(string) bool { return false }}}
 	for _, m := range assigned.FindAllStringSubmatch(strings.Join(words, " "), -1) {
 		s.finder.variables[m[1]+m[2]] = ""
@@ -39,10 +41,29 @@ func Find(words, environment []string) *Set {
 		}
 		found = append(found, f.inValue(value)...)
 	}
+	for _, texts := range files {
+		for path, text := range texts {
+			found = append(found, f.inFile(filepath.Base(path), text)...)
+		}
+	}
 	for _, x := range found {
 		s.add(x.value, x.user)
 	}
 	return s
+}
+
+// inFile finds values, and not their places.
+func (f finder) inFile(name, text string) (found []span) {
+	if namesSecret(name) {
+		found = f.at(text, 0, len(text), "")
+	}
+	for _, key := range privateKey.FindAllString(text, -1) {
+		found = append(found, span{value: key})
+	}
+	for line := range strings.Lines(text) {
+		found = append(found, f.inValue(strings.TrimSpace(line))...)
+	}
+	return found
 }
 
 func isFile(path string) bool {
@@ -55,12 +76,16 @@ func isFile(path string) bool {
 
 // add remembers a secret, and what a program may make of it.
 func (s *Set) add(value, user string) {
-	forms := []string{value, strings.TrimSpace(value)}
+	value = strings.TrimSpace(value) // or its mask would take the end of a line
+	forms := []string{value}
 	if plain, err := url.PathUnescape(value); err == nil {
 		forms = append(forms, plain)
 	}
 	if plain, err := strconv.Unquote(`"` + value + `"`); err == nil {
 		forms = append(forms, plain)
+	}
+	if next := nextSetting.FindStringIndex(value); next != nil { // as in --set password=…,home=…
+		forms = append(forms, value[:next[0]])
 	}
 	if password, is := decodedLogin(value); is {
 		forms = append(forms, password)
@@ -103,10 +128,43 @@ func (s *Set) Sparing(names []string, isToken func(value string) bool) *Set {
 }
 
 func (s *Set) byValue(text string) (found []span) {
+	if s.Empty() {
+		return nil
+	}
 	for _, k := range s.values {
 		found = append(found, k.in(text)...)
 	}
 	return found
+}
+
+// rare finds the values that no word, number or name would hold by chance.
+func (s *Set) rare(text string) (found []span) {
+	if s.Empty() {
+		return nil
+	}
+	for _, k := range s.values {
+		if k.anywhere {
+			found = append(found, k.in(text)...)
+		}
+	}
+	return found
+}
+
+// Empty reports whether no value is known.
+func (s *Set) Empty() bool { return s == nil || len(s.values) == 0 }
+
+// HideRare is for a text that a program reads. It replaces only the rare ones among the known
+// values, so a weak password cannot change the text's meaning.
+func (s *Set) HideRare(text string) string { return replaced(text, s.rare(text), Mask) }
+
+// HideKnown replaces the known values, and nothing that only looks like a secret. A line of JSON
+// keeps its numbers, as it would be no JSON with a mask for one.
+func (s *Set) HideKnown(text string) string {
+	found := slices.DeleteFunc(s.byValue(text), func(x span) bool {
+		isNumber := strings.Trim(text[x.from:x.to], "0123456789") == "" && strings.HasPrefix(text, "{")
+		return isNumber && json.Valid([]byte(text)) && !json.Valid([]byte(replaced(text, []span{x}, Mask)))
+	})
+	return replaced(text, found, Mask)
 }
 
 // Hide replaces the known secrets, and what looks like another one.

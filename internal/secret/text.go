@@ -18,6 +18,7 @@ var places = []struct {
 	{"@", regexp.MustCompile(`(?:^|[\s="'(\[])([\w.-]+):([^\s"'/\\][^\s"']*)@(?:tcp\d?\(|unix\(|/|\{\w+\}|[\w.-]+:\d{2,5}\b)`)},
 	{"oracle:", regexp.MustCompile(`oracle:\w+:(\w+)/([^\s@]+)@`)},
 	{"bearer ", regexp.MustCompile(`(?i)\bBearer +()([^\s"'\\,;\]]+)`)},
+	{"loginmodule", regexp.MustCompile(`\buser_([\w.-]+)=\\*"([^"\\]+)`)},
 	{"mysql", regexp.MustCompile(`\bmysql\w* (?:[^|;&]* )?-p()([^\s"']+)`)},
 	{"curl ", regexp.MustCompile(`\bcurl (?:[^|;&]* )?(?:-u|--user) ["']?([^\s:"']*):([^\s"']+)`)},
 }
@@ -38,8 +39,8 @@ var (
 	nextOption  = regexp.MustCompile(`^--|^-\w$`)
 )
 
-// inText finds the secrets of a text whose syntax is unknown, such as a line of a log.
-func (f finder) inText(text string) (found []span) {
+// inPlaces finds the passwords that stand without a name.
+func (f finder) inPlaces(text string) (found []span) {
 	lower := strings.ToLower(text)
 	for _, p := range places {
 		if !strings.Contains(lower, p.hint) {
@@ -58,6 +59,12 @@ func (f finder) inText(text string) (found []span) {
 			}
 		}
 	}
+	return found
+}
+
+// inText finds the secrets of a text whose syntax is unknown, such as a line of a log.
+func (f finder) inText(text string) []span {
+	found := f.inPlaces(text)
 	for from, to := 0, 0; from < len(text); from = to + 1 {
 		for to = from; to < len(text) && inName(text[to]); {
 			to++

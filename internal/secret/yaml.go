@@ -1,7 +1,6 @@
 package secret
 
 import (
-	"maps"
 	"regexp"
 	"strings"
 )
@@ -10,15 +9,12 @@ import (
 const Placeholder = "SOAK-HID-THIS-SECRET"
 
 const (
-	name = `[\w.-]*(?:passw|passphrase|secret|credential|token(?:\b|_)|(?:api|access|private|master|licen[sc]e)[_.-]?key|(?:\b|_)(?:pass|pwd)\b)[\w.-]*`
+	name = `[\w.-]+`
 	// value is quoted, or ends where a list, a mapping or a quoted command would go on.
-	value = `(\\"[^"\n]*\\"|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|[^\s"',\]}]+)`
+	value = `(\\"[^"\n]*\\"|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|(?:` + schemes + ` +)?[^\s"',\]}]+)`
 )
 
 var (
-	named = regexp.MustCompile(`(?i)^` + name + `$`)
-	// about ends the name of a setting that only says how a secret is used.
-	about    = regexp.MustCompile(`(?i)[_.-](ms|secs?|seconds|ttl|timeout|enabled?|file|path|dir|type|class|source|provider)$`)
 	noSecret = regexp.MustCompile(`(?i)^(|true|false|none|yes|no|[|>][+-]?|(--|\{|\[|\(\?|\$\{).*|[^&;]*\{\{.*)$`)
 
 	// Each has the groups: what comes before the value, the name in that, and the value.
@@ -27,46 +23,54 @@ var (
 		regexp.MustCompile(`(?im)^([ \t]*(` + name + `)(?::[ \t]+|[ \t]*=[ \t]*))([^\s"'#](?:[^\s,}]|,\S| +[^\s#])*)`),
 		regexp.MustCompile(`(?i)((` + name + `)["']?[ \t]*[=:][ \t]*)` + value),
 		regexp.MustCompile(`(?i)((--` + name + `)["']?(?:,\s*|\s+- +| +))` + value),
-		regexp.MustCompile(`((Authorization)\W+(?:Bearer|Basic) +)([^\s"']+)`),
-		regexp.MustCompile(`(()://[^/:@\s]*:)([^@\s]+)@`),
 	}
 	privateKey = regexp.MustCompile(`(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----`)
 	blockHead  = regexp.MustCompile(`^( *)["']?([\w.-]+)["']?: +[|>][+-]?\s*$`)
 )
-
-// Is reports whether a setting is a secret, or holds one.
-func Is(key, text string) bool {
-	return isName(key) && !noSecret.MatchString(text) || HideInYAML(text) != text
-}
-
-// HideValues returns a copy with Mask for each secret.
-func HideValues(values map[string]string) map[string]string {
-	values = maps.Clone(values)
-	for key, text := range values {
-		if Is(key, text) {
-			values[key] = Mask
-		}
-	}
-	return values
-}
-
-func isName(key string) bool { return named.MatchString(key) && !about.MatchString(key) }
 
 // HideInYAML replaces the secrets of a file, and of the files and commands that it holds. Templates
 // and references stay.
 func HideInYAML(text string) string {
 	text = hideBlocks(privateKey.ReplaceAllString(text, Placeholder))
 	for _, a := range assignments {
-		text = a.ReplaceAllStringFunc(text, func(match string) string {
-			m := a.FindStringSubmatch(match)
-			bare := strings.Trim(m[3], `\"'`)
-			if about.MatchString(m[2]) || noSecret.MatchString(bare) || strings.HasPrefix(bare, Placeholder) {
-				return match
-			}
-			return m[1] + strings.Replace(match[len(m[1]):], bare, Placeholder, 1)
-		})
+		text = replaced(text, assignedIn(text, a), Placeholder)
 	}
-	return text
+	var found []span
+	for _, s := range (finder{}).inPlaces(text) {
+		if s.value = withoutClosing(s.value); !noSecret.MatchString(s.value) && !strings.HasPrefix(s.value, Placeholder) {
+			found = append(found, span{from: s.from, to: s.from + len(s.value)})
+		}
+	}
+	return replaced(text, found, Placeholder)
+}
+
+// HideInYAML also replaces the rare ones among the known values.
+func (s *Set) HideInYAML(text string) string {
+	text = HideInYAML(text)
+	return replaced(text, s.rare(text), Placeholder)
+}
+
+// assignedIn finds the values that one form of assignment gives to the names of secrets.
+func assignedIn(text string, assignment *regexp.Regexp) (found []span) {
+	for at := 0; ; {
+		m := assignment.FindStringSubmatchIndex(text[at:])
+		if m == nil {
+			return found
+		}
+		name, quoted := text[at+m[4]:at+m[5]], text[at+m[6]:at+m[7]]
+		if !namesSecret(name) || strings.HasSuffix(text[:at+m[4]], "://") { // that is a host with its port
+			at += m[5] // its value may hold another assignment
+			continue
+		}
+		bare := strings.Trim(quoted, `\"'`)
+		from := at + m[6] + strings.Index(quoted, bare)
+		to := from + len(bare)
+		from += len(scheme.FindString(bare))
+		if !noSecret.MatchString(text[from:to]) && !strings.HasPrefix(text[from:to], Placeholder) {
+			found = append(found, span{from: from, to: to})
+		}
+		at += m[1]
+	}
 }
 
 // hideBlocks replaces the block scalars whose keys name a secret.
@@ -79,7 +83,7 @@ func hideBlocks(text string) string {
 		}
 		out.WriteString(line)
 		deeper = ""
-		if m := blockHead.FindStringSubmatch(line); m != nil && isName(m[2]) {
+		if m := blockHead.FindStringSubmatch(line); m != nil && namesSecret(m[2]) {
 			deeper = m[1] + " "
 			out.WriteString(deeper + " " + Placeholder + "\n")
 		}

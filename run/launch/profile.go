@@ -15,6 +15,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/kafkarelease"
+	"soak/internal/secret"
 	"soak/results"
 	"soak/run"
 	"soak/workloads"
@@ -61,7 +62,12 @@ func (s *Setup) useProfile(ctx context.Context) error {
 		s.Notes = append(s.Notes, "outages are measured, and not judged: the profile has no times: {failover: …}")
 	}
 	for _, name := range slices.Sorted(maps.Keys(called.To)) {
-		s.Notes = append(s.Notes, fmt.Sprintf("the upgrade is from %s to %s", s.upgradedFrom(p, name), called.To[name]))
+		from, to := s.upgradedFrom(p, name), called.To[name]
+		note := fmt.Sprintf("the upgrade is from %s to %s", from, to)
+		if secret.Is(name, to) || profiles.Secrets(&p, nil).HideRare(note) != note {
+			note = "the upgrade changes the secret " + name
+		}
+		s.Notes = append(s.Notes, note)
 	}
 	if err := s.useExtras(ctx, &p); err != nil {
 		return err

@@ -109,16 +109,5 @@ func (t *Test) hideError(err error) error {
 	if refused, is := errors.AsType[*StartError](err); is { // callers print its fields
 		*refused = secret.Hidden(secrets, *refused)
 	}
-	if text := secrets.Hide(err.Error()); text != err.Error() {
-		return &hiddenError{text, err}
-	}
-	return err
+	return secret.Error(err, secrets.Hide)
 }
-
-type hiddenError struct {
-	text  string
-	cause error
-}
-
-func (e *hiddenError) Error() string { return e.text }
-func (e *hiddenError) Unwrap() error { return e.cause }

@@ -23,10 +23,12 @@ func harness(msg string, err error, hint string) error {
 // fail prints the error and its hint, and gives the exit code.
 func (e *env) fail(err error) int {
 	code, msg, hint := explain(err)
-	if len(e.words) > 0 && e.words[0] == "app" { // an error may quote any of its arguments
-		secrets := secret.Find(e.words, nil)
-		msg, hint = secrets.Hide(msg), secrets.Hide(hint)
+	secrets := secret.Find(e.words, nil) // an error may quote any argument
+	hide := secrets.HideKnown
+	if len(e.words) > 0 && e.words[0] == "app" { // and here what the application has said
+		hide = secrets.Hide
 	}
+	msg, hint = hide(msg), hide(hint)
 	st := show.StyleOf(e.stderr, e.getenv)
 	msg = show.Cut(msg, 1000)
 	fmt.Fprintf(e.stderr, "error: %s\n", st.Text(msg))

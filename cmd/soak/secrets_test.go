@@ -1,0 +1,268 @@
+package main
+
+import (
+	"bytes"
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/klauspost/compress/zstd"
+
+	"soak/internal/longtest"
+)
+
+// secretForms are settings with a secret, by their names. It stands at %s.
+var secretForms = map[string]string{
+	"db_password":       "%s",
+	"api_token":         "%s",
+	"account_key":       "%s",
+	"pwd":               "%s",
+	"dsn":               "app:%s@tcp(db.invalid:3306)/meta",
+	"url":               "postgres://app:%s@db.invalid/meta",
+	"jdbc":              "jdbc:mysql://db.invalid/meta?user=app&password=%s&ssl=true",
+	"connection_string": "AccountName=a;AccountKey=%s",
+	"headers":           "Authorization: Bearer %s",
+	"options":           "-Xmx1g -Ddb.password=%s",
+	"document":          `{"user":"app","client_secret":"%s"}`,
+	"module":            `PlainLoginModule required user_app="%s";`,
+}
+
+var madeUpSecret = regexp.MustCompile(`Dummy\w*`)
+
+// formsFor gives each form a secret that names the way in.
+func formsFor(way, prefix string) map[string]string {
+	forms := map[string]string{}
+	for i, name := range slices.Sorted(maps.Keys(secretForms)) {
+		forms[prefix+name] = fmt.Sprintf(secretForms[name], fmt.Sprintf("Dummy%s%dx", way, i))
+	}
+	return forms
+}
+
+// leakyServer logs all that it was given, and each secret alone. The test reads the file "given".
+const leakyServer = `given=$(env; cat "$1"/*; echo "$2")
+echo "$given" >> "$GIVEN"
+echo "$given" | grep Dummy
+echo "$given" | grep -o 'Dummy[A-Za-z0-9]*' | sed 's/^/WARN the store refused /'
+test -z "$BROKEN" || exit 1
+shift 2
+exec soak broker "$@"
+`
+
+// leakyProfile takes each warning for a fatal error, so that verdicts quote the log.
+const leakyProfile = `name: leaky
+set: %s
+env: %s
+files: {server.properties: "", own.conf: %s}
+config: {file: server.properties}
+command: [sh, %s, "{{.Files}}", "{{.Set}}", --id, "{{.ID}}", --data, "{{.Data}}", --admin-listen, "",
+  --listen, "{{.Listen.client}}", --advertise, "{{.Clients}}", --peer-listen, "{{.Listen.peer}}",
+  --peers, "{{range $i, $n := .Nodes}}{{if $i}},{{end}}{{$n.ID}}={{$n.Peer.peer}}{{end}}",
+  --election-interval, 500ms, --session-timeout, "{{.Session}}"]
+log: [{is: started, match: '"started"'}, {is: fatal, match: 'store refused'}]
+`
+
+// leakTest gives every form to a server in every way. Soak works in out, and reads from in.
+type leakTest struct {
+	*testing.T
+	in, out string
+	env     []string
+	set     []string // flags
+	server  []string // all flags
+}
+
+func asJSON(v any) string {
+	var text bytes.Buffer
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(v) // strings cannot fail
+	return strings.TrimSpace(text.String())
+}
+
+func asLines(values map[string]string, line func(name, value string) string) (text string) {
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		text += line(name, values[name]) + "\n"
+	}
+	return text
+}
+
+func newLeakTest(t *testing.T) *leakTest {
+	l := &leakTest{T: t, in: t.TempDir(), out: t.TempDir()}
+	l.env = append(os.Environ(), "XDG_STATE_HOME="+l.out, "GIVEN="+l.path("given"))
+	for name, value := range formsFor("Inherited", "inherited_") {
+		l.env = append(l.env, strings.ToUpper(name)+"="+value)
+	}
+	variables := formsFor("Default", "default_")
+	for name, value := range formsFor("Set", "") {
+		variables[name] = "none"
+		var pair strings.Builder
+		if pair.WriteString(name + "=" + value); strings.Contains(value, "=") {
+			pair.Reset()
+			_ = csv.NewWriter(&pair).WriteAll([][]string{{name + "=" + value}}) // a builder takes all
+		}
+		l.set = append(l.set, "--set", strings.TrimSpace(pair.String()))
+	}
+	property := func(name, value string) string { return name + "=" + value }
+	settings := "store.region=eu-west-1\n" + asLines(formsFor("Config", "store."), property)
+	for i, name := range slices.Sorted(maps.Keys(secretForms)) {
+		settings += fmt.Sprintf("store.login%d=${file:%s:%s}\n", i, l.path("vault"), name)
+	}
+	settings += "store.login=${env:LOGIN_PASSWORD}\n"
+	l.env = append(l.env, "LOGIN_PASSWORD=DummyVariable0x")
+	profile, config := l.path("leaky.yaml"), l.path("server.properties")+","+l.path("kafka.env")+","+l.path("compose.yaml")
+	for name, text := range map[string]string{
+		"server.sh":         leakyServer,
+		"vault":             asLines(formsFor("Reference", ""), property),
+		"server.properties": settings,
+		"kafka.env": asLines(formsFor("EnvFile", "KAFKA_A_"), func(name, value string) string {
+			return strings.ToUpper(name) + "='" + value + "'"
+		}),
+		"compose.yaml": "services:\n  kafka:\n    image: apache/kafka\n    environment:\n" + asLines(formsFor("Compose", "KAFKA_B_"), func(name, value string) string {
+			return "      " + strings.ToUpper(name) + ": " + asJSON(value)
+		}),
+		"leaky.yaml": fmt.Sprintf(leakyProfile, asJSON(variables), asJSON(formsFor("Env", "env_")),
+			asJSON(asLines(formsFor("File", "file."), property)), asJSON(l.path("server.sh"))),
+		"short.yaml": "election_interval: 200ms\nsession_timeout: 2s\nduration: 1s\nintervals: 0\ntopics: [{name: orders}]\nworkloads: {produce: {rate: 50}}\n",
+		"gate.yaml": asJSON(map[string]any{
+			"drivers": []string{"process"}, "profile": profile, "config": config, "set": formsFor("Set", ""), "scenarios": []string{l.path("short.yaml")},
+		}),
+	} {
+		if err := os.WriteFile(l.path(name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	l.server = append([]string{"--profile", profile, "--driver", "process", "--config", config}, l.set...)
+	return l
+}
+
+func (l *leakTest) path(name string) string { return filepath.Join(l.in, name) }
+
+func (l *leakTest) refuseSecrets(where string, text []byte) {
+	l.Helper()
+	if at := madeUpSecret.FindIndex(text); at != nil {
+		l.Errorf("%s has a secret: %q", where, text[max(0, at[0]-80):min(len(text), at[1]+20)])
+	}
+}
+
+// soak runs a command that must print what matches want, and leave no secret anywhere.
+func (l *leakTest) soak(want, words string, more ...string) {
+	l.Helper()
+	cmd := exec.Command("soak", append(strings.Fields(words), more...)...)
+	cmd.Dir, cmd.Env = l.out, l.env
+	printed, err := cmd.CombinedOutput()
+	if !regexp.MustCompile(want).Match(printed) {
+		l.Errorf("soak %s: %v; nothing matches %s in:\n%s", words, err, want, printed)
+	}
+	l.refuseSecrets("the output of soak "+words, printed)
+	err = filepath.WalkDir(l.out, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.Type().IsRegular() {
+			return err
+		}
+		text, err := unpacked(path)
+		l.refuseSecrets(path, append([]byte(path), text...))
+		return err
+	})
+	if err != nil {
+		l.Error(err)
+	}
+}
+
+func unpacked(path string) ([]byte, error) {
+	data, err := os.ReadFile(path)
+	if err != nil || !strings.HasSuffix(path, ".zst") {
+		return data, err
+	}
+	reader, err := zstd.NewReader(bytes.NewReader(data))
+	if err != nil {
+		return nil, err
+	}
+	defer reader.Close()
+	return io.ReadAll(reader)
+}
+
+// wantIn checks a file below out, or an absolute path.
+func (l *leakTest) wantIn(path string, parts ...string) {
+	l.Helper()
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(l.out, path)
+	}
+	text, err := os.ReadFile(path)
+	for _, part := range parts {
+		if !bytes.Contains(text, []byte(part)) {
+			l.Errorf("%s lacks %s (%v)", path, part, err)
+		}
+	}
+}
+
+// wantGiven checks that the nodes got the real values. Secrets in --config itself are not taken.
+func (l *leakTest) wantGiven() {
+	l.Helper()
+	for _, way := range []string{"Set", "Default", "Env", "File", "Reference", "Inherited"} {
+		l.wantIn(l.path("given"), slices.Collect(maps.Values(formsFor(way, "")))...)
+	}
+	l.wantIn(l.path("given"), "store.login=DummyVariable0x", "store.region=eu-west-1")
+}
+
+func TestNoSecretIsPrintedBeforeANodeRuns(t *testing.T) {
+	l := newLeakTest(t)
+	l.soak(`env_db_password='\*\*\*'`, "profiles", append(l.set, l.path("leaky.yaml"))...)
+	l.soak(`"env_url":"postgres://app:\*\*\*@db.invalid/meta"`, "profiles --json", append(l.set, l.path("leaky.yaml"))...)
+	l.soak(`does not take "db_password=\*\*\*"`, "run quick db_password=DummyWord0x")
+	l.soak(`nothing to set`, "run --profile black-box --driver sim", l.set...)
+}
+
+func TestLongNoSecretIsStoredOrPrinted(t *testing.T) {
+	longtest.Mark(t)
+	const refused = `WARN the store refused \*\*\*`
+	for name, use := range map[string]func(*leakTest){
+		"run": func(l *leakTest) {
+			l.soak(refused, "run --json", append(l.server, l.path("short.yaml"))...)
+			l.wantIn("results/latest/logs/n1.log", "WARN the store refused ***\n", "=app:***@tcp(db.invalid:3306)/meta\n")
+			l.wantIn("results/latest/run.json", `"store.region": "eu-west-1"`, "${env:LOGIN_PASSWORD}")
+			l.soak(refused, "explain latest --markdown")
+			l.soak("run.tar.zst", "export latest --to run.tar.zst")
+			l.soak("is valid", "profiles results/latest/profile.yaml")
+			l.soak(`hint: --set \w+=VALUE`, "reproduce latest")
+			l.soak("(?m)^REPRODUCED", "reproduce latest --times 1", l.set...)
+		},
+		"packed": func(l *leakTest) {
+			l.soak(refused, "run -v --records packed", append(l.server, l.path("short.yaml"))...)
+			l.wantIn("results/latest/logs/n1.log", "WARN the store refused ***\n")
+		},
+		"start": func(l *leakTest) {
+			l.env = append(l.env, "BROKEN=1")
+			l.soak(refused, "run", append(l.server, l.path("short.yaml"))...)
+			l.soak(refused, "probe --logs probed", l.server...)
+			l.wantIn("probed/logs/n1.log", "WARN the store refused ***\n")
+			l.soak(refused, "app --input in --output out", append(l.server, "--", "true")...)
+		},
+		"cluster": func(l *leakTest) {
+			defer l.soak("", "cluster down")
+			l.soak("1 node ready", "cluster up -d --nodes 1", l.server...)
+			l.soak("n1", "cluster status")
+		},
+		"gate": func(l *leakTest) {
+			l.soak("FAILED +violated 1", "gate", l.path("gate.yaml"))
+			l.soak("gate.tar.zst", "export gates/latest --to gate.tar.zst")
+		},
+		"campaign": func(l *leakTest) {
+			l.soak("1 violated", "campaign --seeds 1 --repeat 0", append(l.server, l.path("short.yaml"))...)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLeakTest(t)
+			use(l)
+			l.wantGiven()
+		})
+	}
+}
