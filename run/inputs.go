@@ -21,7 +21,7 @@ func (r *Run) storeInputs() error {
 		files[again.Scenario] = r.loadFrom.YAML()
 	}
 	if p := r.o.Server; p != nil && p.Source != "" {
-		files[again.Profile] = []byte(r.secrets.HideInYAML(p.Source))
+		files[again.Profile] = []byte(secret.HideInYAML(p.Source))
 	}
 	if a := r.o.App; a != nil {
 		valid, invalid := a.Samples()

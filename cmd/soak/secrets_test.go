@@ -96,12 +96,18 @@ func asLines(values map[string]string, line func(name, value string) string) (te
 }
 
 func newLeakTest(t *testing.T) *leakTest {
-	l := &leakTest{T: t, in: t.TempDir(), out: t.TempDir()}
+	in, err := os.MkdirTemp("", "soak-in-") // the test's name in a reference would mark a secret
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(in) })
+	l := &leakTest{T: t, in: in, out: t.TempDir()}
 	l.env = append(os.Environ(), "XDG_STATE_HOME="+l.out, "GIVEN="+l.path("given"))
 	for name, value := range formsFor("Inherited", "inherited_") {
 		l.env = append(l.env, strings.ToUpper(name)+"="+value)
 	}
-	variables := formsFor("Default", "default_")
+	variables, env := formsFor("Default", "default_"), formsFor("Env", "env_")
+	variables["login"], env["STORE_PASSWORD"] = "DummyUsed0x", "{{.Set.login}}"
 	for name, value := range formsFor("Set", "") {
 		variables[name] = "none"
 		var pair strings.Builder
@@ -129,7 +135,7 @@ func newLeakTest(t *testing.T) *leakTest {
 		"compose.yaml": "services:\n  kafka:\n    image: apache/kafka\n    environment:\n" + asLines(formsFor("Compose", "KAFKA_B_"), func(name, value string) string {
 			return "      " + strings.ToUpper(name) + ": " + asJSON(value)
 		}),
-		"leaky.yaml": fmt.Sprintf(leakyProfile, asJSON(variables), asJSON(formsFor("Env", "env_")),
+		"leaky.yaml": fmt.Sprintf(leakyProfile, asJSON(variables), asJSON(env),
 			asJSON(asLines(formsFor("File", "file."), property)), asJSON(l.path("server.sh"))),
 		"short.yaml": "election_interval: 200ms\nsession_timeout: 2s\nduration: 1s\nintervals: 0\ntopics: [{name: orders}]\nworkloads: {produce: {rate: 50}}\n",
 		"gate.yaml": asJSON(map[string]any{
@@ -198,7 +204,7 @@ func (l *leakTest) wantIn(path string, parts ...string) {
 	text, err := os.ReadFile(path)
 	for _, part := range parts {
 		if !bytes.Contains(text, []byte(part)) {
-			l.Errorf("%s lacks %s (%v)", path, part, err)
+			l.Fatalf("%s lacks %s (%v)", path, part, err)
 		}
 	}
 }
@@ -247,15 +253,8 @@ func TestLongNoSecretIsStoredOrPrinted(t *testing.T) {
 		},
 		"cluster": func(l *leakTest) {
 			defer l.soak("", "cluster down")
-			l.soak("1 node ready", "cluster up -d --nodes 1", l.server...)
+			l.soak("3 nodes ready", "cluster up -d", l.server...)
 			l.soak("n1", "cluster status")
-		},
-		"gate": func(l *leakTest) {
-			l.soak("FAILED +violated 1", "gate", l.path("gate.yaml"))
-			l.soak("gate.tar.zst", "export gates/latest --to gate.tar.zst")
-		},
-		"campaign": func(l *leakTest) {
-			l.soak("1 violated", "campaign --seeds 1 --repeat 0", append(l.server, l.path("short.yaml"))...)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -24,16 +24,30 @@ var (
 		regexp.MustCompile(`(?i)((` + name + `)["']?[ \t]*[=:][ \t]*)` + value),
 		regexp.MustCompile(`(?i)((--` + name + `)["']?(?:,\s*|\s+- +| +))` + value),
 	}
-	privateKey = regexp.MustCompile(`(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----`)
-	blockHead  = regexp.MustCompile(`^( *)["']?([\w.-]+)["']?: +[|>][+-]?\s*$`)
+	privateKey  = regexp.MustCompile(`(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----`)
+	variableUse = regexp.MustCompile(`\{\{ *\$?\.Set\.(\w+) *\}\}`)
+	blockHead   = regexp.MustCompile(`^( *)["']?([\w.-]+)["']?: +[|>][+-]?\s*$`)
 )
 
 // HideInYAML replaces the secrets of a file, and of the files and commands that it holds. Templates
-// and references stay.
+// and references stay. A variable of a profile is a secret too if a template uses it as one.
 func HideInYAML(text string) string {
+	// Each use gets a value, which is gone afterwards if it stood in the place of a secret.
+	left := hideInYAML(variableUse.ReplaceAllString(text, "used0${1}0"), namesSecret)
+	uses := map[string]int{}
+	for _, m := range variableUse.FindAllStringSubmatch(text, -1) {
+		uses[m[1]]++
+	}
+	for name := range uses {
+		uses[name] -= strings.Count(left, "used0"+name+"0")
+	}
+	return hideInYAML(text, func(name string) bool { return uses[name] > 0 || namesSecret(name) })
+}
+
+func hideInYAML(text string, isName func(string) bool) string {
 	text = hideBlocks(privateKey.ReplaceAllString(text, Placeholder))
 	for _, a := range assignments {
-		text = replaced(text, assignedIn(text, a), Placeholder)
+		text = replaced(text, assignedIn(text, a, isName), Placeholder)
 	}
 	var found []span
 	for _, s := range (finder{}).inPlaces(text) {
@@ -44,21 +58,15 @@ func HideInYAML(text string) string {
 	return replaced(text, found, Placeholder)
 }
 
-// HideInYAML also replaces the rare ones among the known values.
-func (s *Set) HideInYAML(text string) string {
-	text = HideInYAML(text)
-	return replaced(text, s.rare(text), Placeholder)
-}
-
 // assignedIn finds the values that one form of assignment gives to the names of secrets.
-func assignedIn(text string, assignment *regexp.Regexp) (found []span) {
+func assignedIn(text string, assignment *regexp.Regexp, isName func(string) bool) (found []span) {
 	for at := 0; ; {
 		m := assignment.FindStringSubmatchIndex(text[at:])
 		if m == nil {
 			return found
 		}
 		name, quoted := text[at+m[4]:at+m[5]], text[at+m[6]:at+m[7]]
-		if !namesSecret(name) || strings.HasSuffix(text[:at+m[4]], "://") { // that is a host with its port
+		if !isName(name) || strings.HasSuffix(text[:at+m[4]], "://") { // that is a host with its port
 			at += m[5] // its value may hold another assignment
 			continue
 		}
