@@ -1,6 +1,7 @@
 package main
 
 import (
+	"archive/zip"
 	"bytes"
 	"encoding/csv"
 	"encoding/json"
@@ -129,6 +130,8 @@ func newLeakTest(t *testing.T) *leakTest {
 		"server.sh":         leakyServer,
 		"vault":             asLines(formsFor("Reference", ""), property),
 		"server.properties": settings,
+		"client.properties": asLines(formsFor("Client", "store."), property),
+		"login.properties":  "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.username=app\nsasl.password=DummyLogin0x\n",
 		"kafka.env": asLines(formsFor("EnvFile", "KAFKA_A_"), func(name, value string) string {
 			return strings.ToUpper(name) + "='" + value + "'"
 		}),
@@ -160,7 +163,7 @@ func (l *leakTest) refuseSecrets(where string, text []byte) {
 }
 
 // soak runs a command that must print what matches want, and leave no secret anywhere.
-func (l *leakTest) soak(want, words string, more ...string) {
+func (l *leakTest) soak(want, words string, more ...string) string {
 	l.Helper()
 	cmd := exec.Command("soak", append(strings.Fields(words), more...)...)
 	cmd.Dir, cmd.Env = l.out, l.env
@@ -180,10 +183,14 @@ func (l *leakTest) soak(want, words string, more ...string) {
 	if err != nil {
 		l.Error(err)
 	}
+	return string(printed)
 }
 
 func unpacked(path string) ([]byte, error) {
 	data, err := os.ReadFile(path)
+	if err == nil && strings.HasSuffix(path, ".zip") {
+		return unzipped(data)
+	}
 	if err != nil || !strings.HasSuffix(path, ".zst") {
 		return data, err
 	}
@@ -193,6 +200,23 @@ func unpacked(path string) ([]byte, error) {
 	}
 	defer reader.Close()
 	return io.ReadAll(reader)
+}
+
+func unzipped(data []byte) (all []byte, err error) {
+	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+	if err != nil {
+		return nil, err
+	}
+	for _, member := range archive.File {
+		if member.Mode().IsRegular() {
+			text, err := fs.ReadFile(archive, member.Name)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, text...)
+		}
+	}
+	return all, nil
 }
 
 // wantIn checks a file below out, or an absolute path.
@@ -218,12 +242,13 @@ func (l *leakTest) wantGiven() {
 	l.wantIn(l.path("given"), "store.login=DummyVariable0x", "store.region=eu-west-1")
 }
 
-func TestNoSecretIsPrintedBeforeANodeRuns(t *testing.T) {
+func TestCommandsWithoutNodesShowNoSecret(t *testing.T) {
 	l := newLeakTest(t)
 	l.soak(`env_db_password='\*\*\*'`, "profiles", append(l.set, l.path("leaky.yaml"))...)
 	l.soak(`"env_url":"postgres://app:\*\*\*@db.invalid/meta"`, "profiles --json", append(l.set, l.path("leaky.yaml"))...)
 	l.soak(`does not take "db_password=\*\*\*"`, "run quick db_password=DummyWord0x")
 	l.soak(`nothing to set`, "run --profile black-box --driver sim", l.set...)
+	l.soak("folder: ", "run --profile black-box --driver sim --set soak=app:DummySim0x@tcp(db)/x", l.path("short.yaml"))
 }
 
 func TestLongNoSecretIsStoredOrPrinted(t *testing.T) {
@@ -253,8 +278,18 @@ func TestLongNoSecretIsStoredOrPrinted(t *testing.T) {
 		},
 		"cluster": func(l *leakTest) {
 			defer l.soak("", "cluster down")
-			l.soak("3 nodes ready", "cluster up -d", l.server...)
+			up := l.soak("3 nodes ready", "cluster up -d", l.server...)
+			address := regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(up)
 			l.soak("n1", "cluster status")
+			l.soak("folder: ", "run --duration 1s --bootstrap "+address, "--command-config", l.path("client.properties"))
+			l.soak("error: the cluster cannot be reached", "run --bootstrap "+address, "--command-config", l.path("login.properties"))
+		},
+		"gate": func(l *leakTest) {
+			l.soak("FAILED +violated 1", "gate", l.path("gate.yaml"))
+			l.soak("gate.zip", "export gates/latest --to gate.zip")
+		},
+		"campaign": func(l *leakTest) {
+			l.soak("1 violated", "campaign --seeds 1 --repeat 0", append(l.server, l.path("short.yaml"))...)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

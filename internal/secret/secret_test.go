@@ -29,6 +29,7 @@ func TestAFileKeepsItsFormWithoutItsSecrets(t *testing.T) {
 		{`env: {U: "db?password=hunter2&app=n{{.ID}}", H: "Authorization: Bearer abc", pass: p}`, `env: {U: "db?password=X&app=n{{.ID}}", H: "Authorization: Bearer X", pass: X}`},
 		{`{num_tokens: 16, ACCEPT_LICENSE: "yes", credentials_source: file, match: 'token=(?P<term>\d+)'}`, ""},
 		{`set: {password: ""}`, ""},
+		{`db: "{\"user\":\"me\",\"password\":\"hunter2\"}"`, `db: "{\"user\":\"me\",\"password\":\"X\"}"`},
 		{`{set: {a: hunter2, b: me}, env: {DSN: "{{.Set.b}}:{{.Set.a}}@tcp(db)/x"}}`, `{set: {a: X, b: me}, env: {DSN: "{{.Set.b}}:{{.Set.a}}@tcp(db)/x"}}`},
 		{`keys: ["password.*", "delegation.token.*", connections.max.reauth.ms]`, ""},
 	} {

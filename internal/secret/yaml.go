@@ -21,7 +21,7 @@ var (
 	assignments = []*regexp.Regexp{
 		regexp.MustCompile(`(?i)([?&](` + name + `)=)([^\s"'&,\]}]+)`),
 		regexp.MustCompile(`(?im)^([ \t]*(` + name + `)(?::[ \t]+|[ \t]*=[ \t]*))([^\s"'#](?:[^\s,}]|,\S| +[^\s#])*)`),
-		regexp.MustCompile(`(?i)((` + name + `)["']?[ \t]*[=:][ \t]*)` + value),
+		regexp.MustCompile(`(?i)((` + name + `)(?:\\?["'])?[ \t]*[=:][ \t]*)` + value),
 		regexp.MustCompile(`(?i)((--` + name + `)["']?(?:,\s*|\s+- +| +))` + value),
 	}
 	privateKey  = regexp.MustCompile(`(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----`)
