@@ -2,6 +2,7 @@ package chaos
 
 import (
 	"bytes"
+	"slices"
 	"time"
 
 	"soak/history"
@@ -40,7 +41,8 @@ func (c *Collector) findLimit(line []byte) {
 		}
 		if now := time.Now(); now.Sub(c.limits[e.limit]) >= limitEvery && !injected.Match(line) {
 			c.limits[e.limit] = now
-			c.tell(string(e.limit), line[max(0, at+len(e.text)-maxQuote):])
+			before := c.hidden(line[:at]) // the cut may go through a secret
+			c.tell(string(e.limit), slices.Concat(before[max(0, len(before)+len(e.text)-maxQuote):], line[at:]))
 		}
 		return
 	}
