@@ -21,7 +21,7 @@ func (o Options) secrets() *secret.Set {
 	for _, t := range o.Plan.Topics {
 		topics = append(topics, t.Name)
 	}
-	return profiles.Secrets(o.Server, inherited).Sparing(topics, nil)
+	return secret.Find(profiles.Inputs(o.Server, inherited)).Sparing(topics, nil)
 }
 
 // hiding is for chaos.Config.Hide.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/internal/secret"
 	"soak/internal/userfile"
 	"soak/internal/yamlfile"
 )
@@ -47,7 +48,7 @@ func Example(name string, set map[string]string, nodes int) (list []Node, unset 
 	}
 	list, failed := fillAll(p, min(nodes, cmp.Or(p.Nodes, nodes)))
 	if len(failed) == 0 {
-		secrets := Secrets(&p, nil)
+		secrets := secret.Find(Inputs(&p, nil))
 		for i := range list {
 			list[i].hide(secrets)
 		}

@@ -215,7 +215,7 @@ func TestAReferenceToASecretIsTakenAndKnown(t *testing.T) {
 	if err != nil || l.On(&p, 3) != nil || !maps.Equal(l.Written(), map[string]string{"store.login": "me:swordfish"}) {
 		t.Fatalf("%v, %v", l, err)
 	}
-	if got := Secrets(&p, nil).HideKnown("refused swordfish\n"); got != "refused ***\n" {
+	if got := secret.Find(Inputs(&p, nil)).HideKnown("refused swordfish\n"); got != "refused ***\n" {
 		t.Errorf("%q", got)
 	}
 }
@@ -223,7 +223,7 @@ func TestAReferenceToASecretIsTakenAndKnown(t *testing.T) {
 func TestNoBuiltInProfileHasASecret(t *testing.T) {
 	for _, name := range Names() {
 		text, _ := Source(name)
-		if p, err := Read(name, nil); err != nil || !Secrets(&p, nil).Empty() || secret.HideInYAML(text) != text {
+		if p, err := Read(name, nil); err != nil || !secret.Find(Inputs(&p, nil)).Empty() || secret.HideInYAML(text) != text {
 			t.Errorf("%s: something is taken for a secret (%v)", name, err)
 		}
 	}

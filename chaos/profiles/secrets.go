@@ -8,12 +8,11 @@ import (
 	"soak/internal/secret"
 )
 
-// Secrets collects those that the nodes of a profile are given: in variables, commands, files, the
-// user's settings, and the environment that they inherit.
-func Secrets(p *chaos.Profile, inherited []string) *secret.Set {
-	var words []string
-	var files []map[string]string
-	variables := slices.Clone(inherited)
+// Inputs are all that the nodes of a profile are given, and so where their secrets are: commands,
+// variables as NAME=VALUE, and files. Variables begin with the inherited ones, and include what the
+// references in the user's settings stand for.
+func Inputs(p *chaos.Profile, inherited []string) (words, variables []string, files map[string]string) {
+	variables, files = slices.Clone(inherited), map[string]string{}
 	for ; p != nil; p = p.Next {
 		variables = appendPairs(variables, p.Set)
 		for reference, value := range p.Resolved {
@@ -26,10 +25,13 @@ func Secrets(p *chaos.Profile, inherited []string) *secret.Set {
 		nodes, _ := fillAll(*p, 1) // the driver says what is wrong with a template
 		for _, n := range nodes {
 			words = slices.Concat(words, n.Command, slices.Concat(n.Prepare...), slices.Concat(n.Setup...))
-			variables, files = appendPairs(variables, n.Env), append(files, n.Files)
+			variables = appendPairs(variables, n.Env)
+			for path, text := range n.Files {
+				files[path] += text + "\n" // an upgrade has the same paths
+			}
 		}
 	}
-	return secret.Find(words, variables, files...)
+	return words, variables, files
 }
 
 func appendPairs(pairs []string, values map[string]string) []string {

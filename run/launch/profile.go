@@ -64,7 +64,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(called.To)) {
 		from, to := s.upgradedFrom(p, name), called.To[name]
 		note := fmt.Sprintf("the upgrade is from %s to %s", from, to)
-		if secret.Is(name, to) || profiles.Secrets(&p, nil).HideRare(note) != note {
+		if secret.Is(name, to) || secret.Find(profiles.Inputs(&p, nil)).HideRare(note) != note {
 			note = "the upgrade changes the secret " + name
 		}
 		s.Notes = append(s.Notes, note)
