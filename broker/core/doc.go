@@ -24,9 +24,9 @@
 // Files: core.go (Node, Step, Ready), raft.go (the glue to RawNode and its storage window),
 // propose.go, repeats.go (what goes unreported), snapshot.go, controller.go and answers.go
 // (requests that only the controller may carry out), forward.go, elector.go, sessions.go,
-// startup.go, reads.go (ReadIndex), conns.go (answers in order), replica.go, replicalog.go,
-// leader.go, follower.go, isr.go, cache.go (replication), idempotence.go, compaction.go,
-// dispatch.go, and one file a Kafka request.
+// startup.go, lostlogs.go, reads.go (ReadIndex), conns.go (answers in order), replica.go,
+// replicalog.go, leader.go, follower.go, isr.go, cache.go (replication), idempotence.go,
+// compaction.go, dispatch.go, and one file a Kafka request.
 //
 // Groups and transactions: coordinators.go (who coordinates what), shard.go and
 // journal.go (a coordinator on its log), txncalls.go, txnwrites.go and stable.go (transactions in a
@@ -47,8 +47,9 @@
 //   - The first live replica leads a new partition. Scenarios let the controller lead first, so
 //     that there is a leader to move. Three checks without changes bring the preferred leaders
 //     back.
-//   - The last member of an ISR is never removed. A broker never leads in a leader epoch from an
-//     earlier boot. A planned change of leader holds writes for 0.5 s at most.
+//   - The last member of an ISR is replaced only if it has lost its logs, and other replicas are
+//     eligible (meta.State.Handovers). A broker never leads in a leader epoch from an earlier boot.
+//     A planned change of leader holds writes for 0.5 s at most.
 //   - Raft ticks every 100 ms, sends a heartbeat each tick, and holds an election after 10 to 20.
 //
 // Records:

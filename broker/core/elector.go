@@ -14,14 +14,15 @@ type elector struct {
 	timer *timer
 	// under marks the partitions whose SetPartitionLeader of this term is under way. A time-out does not clear it; applying it or
 	// losing the leadership does.
-	under    map[PartitionID]bool
-	shrink   map[PartitionID]bool  // the same for the controller's ISR changes
-	checked  uint64                // term in which the first check after the own-term entry was considered
-	quiet    int                   // interval checks in a row that found nothing to do
-	moves    []*leaderMove         // planned changes of leader, in the order in which they began
-	lastMove uint64                // number of the last, in this boot
-	stuck    map[PartitionID]int32 // partition epochs in which a planned change was called off: the next is made at once
-	acted    bool                  // something was proposed since the last interval check
+	under     map[PartitionID]bool
+	shrink    map[PartitionID]bool  // the same for the controller's ISR changes
+	checked   uint64                // term in which the first check after the own-term entry was considered
+	quiet     int                   // interval checks in a row that found nothing to do
+	moves     []*leaderMove         // planned changes of leader, in the order in which they began
+	lastMove  uint64                // number of the last, in this boot
+	stuck     map[PartitionID]int32 // partition epochs in which a planned change was called off: the next is made at once
+	replacing int                   // handovers to eligible replicas that are under way; elections wait for them
+	acted     bool                  // something was proposed since the last interval check
 }
 
 // rebalanceAfter is the number of quiet interval checks after which leaderships go back to the preferred replicas.
@@ -207,7 +208,7 @@ func ignored(proposalResult) {}
 // is under way, none is begun: this one is lost.
 func (n *Node) setLeader(at meta.Place, leader int32, isr []int32, info ctlInfo, done func(proposalResult)) {
 	id, p := at.ID(), at.Topic.Partitions[at.Partition]
-	if n.elector.under[id] {
+	if n.elector.under[id] || n.elector.replacing > 0 {
 		done(proposalResult{lost: true})
 		return
 	}

@@ -17,6 +17,7 @@ import (
 type proposal struct {
 	attempt uint64
 	term    uint64
+	change  meta.Change
 	done    func(proposalResult)
 }
 
@@ -69,7 +70,7 @@ func (n *Node) propose(info ctlInfo, change meta.Change, done func(proposalResul
 		done(proposalResult{lost: true})
 		return
 	}
-	n.proposals = append(n.proposals, &proposal{attempt: cmd.Attempt, term: st.GetTerm(), done: done})
+	n.proposals = append(n.proposals, &proposal{attempt: cmd.Attempt, term: st.GetTerm(), change: change, done: done})
 }
 
 // proposalApplied completes this node's own proposal.

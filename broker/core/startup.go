@@ -23,6 +23,7 @@ type startup struct {
 	registering bool
 	registered  bool
 	unclean     uint64 // as in Boot
+	noLogs      bool   // the disk held no partition's log
 	initialised bool   // the creation of the internal topic is under way or done
 }
 
@@ -31,6 +32,7 @@ const registerRetry = 500 * time.Millisecond
 
 func (n *Node) initStartup(boot Boot) {
 	n.startup.first, n.startup.unclean = boot.First, boot.Unclean
+	n.startup.noLogs = len(boot.Logs) == 0
 	if len(n.cfg.Peers) == 1 {
 		n.startupHeard() // nobody else's heartbeat will come
 	}
@@ -99,6 +101,9 @@ func (n *Node) register() {
 	if n.startup.unclean > 0 {
 		// KIP-966: what is registered with an earlier epoch than this may have lost records.
 		req.PreviousBrokerEpoch = int64(n.startup.unclean + 1)
+		if n.startup.noLogs {
+			req.IncarnationID[noLogsByte] = 1
+		}
 	}
 	host, port, _ := splitHostPort(n.cfg.Advertise) // Complete has refused what it cannot split
 	l := kmsg.NewBrokerRegistrationRequestListener()
@@ -125,6 +130,10 @@ func (c *ctlCall) register(req *kmsg.BrokerRegistrationRequest) {
 	}
 	if req.PreviousBrokerEpoch > 0 {
 		change.Unclean = uint64(req.PreviousBrokerEpoch) - 1
+	}
+	if req.IncarnationID[noLogsByte] == 1 && !c.n.replaceLastMember(change) {
+		c.refused = true
+		return
 	}
 	c.propose(change, &resp.ErrorCode, func(res meta.Result) {
 		if res.Refused != "" {

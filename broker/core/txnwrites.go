@@ -112,14 +112,17 @@ func writeRefused(code, retry int16, knowsAbortable bool) int16 {
 
 // writeMarker ends a transaction in a partition, and answers when that is replicated.
 func (n *Node) writeMarker(part PartitionID, p txn.Producer, m batch.Marker, done func(code int16)) {
+	r := n.repl.parts.get(part)
 	replicated := func(ok bool) {
-		if ok {
+		// A restarted leader with too few replicas in sync takes its whole log for committed. If
+		// only it had the marker, the transaction would hang after the loss of its disk.
+		if ok && (!r.underMinISR() || r.hw > r.found) {
 			done(errNone)
 		} else {
 			done(errRequestTimedOut)
 		}
 	}
-	switch r := n.repl.parts.get(part); {
+	switch {
 	case r == nil || r.role != replicaLeader || r.held != nil || r.producers == nil:
 		done(errNotLeader)
 	case r.topic.Name != GroupsTopic:

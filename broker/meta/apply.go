@@ -62,7 +62,7 @@ func (c *Register) apply(s *State, r *Result) {
 	}
 	b := c.Broker
 	newBoot := old != nil && old.Boot != b.Boot
-	unclean := newBoot && old.Boot <= c.Unclean
+	unclean := c.unclean(old)
 	if old != nil {
 		*old = b
 	} else {
@@ -76,7 +76,7 @@ func (c *Register) apply(s *State, r *Result) {
 		if unclean && slices.Contains(p.Replicas, b.ID) {
 			// The new epoch also voids what is under way: a change of the ISR that was made for the
 			// boot that is over may hold this broker.
-			p.leaveISR(b.ID)
+			at.Topic.distrust(at.Partition, b.ID)
 			p.PartitionEpoch++
 			r.Touched = append(r.Touched, at)
 		}
@@ -101,12 +101,9 @@ func (c *Register) apply(s *State, r *Result) {
 	}
 }
 
-// leaveISR takes a broker out of the ISR unless it is the last member: that one is never removed, whatever it has lost.
-func (p *Partition) leaveISR(id int32) {
-	if len(p.ISR) > 1 {
-		// Not in place: events and commands hold the list as it was.
-		p.ISR = slices.DeleteFunc(slices.Clone(p.ISR), func(x int32) bool { return x == id })
-	}
+// unclean reports whether the broker may have lost records since it was registered as old.
+func (c *Register) unclean(old *Broker) bool {
+	return old != nil && old.Boot < c.Broker.Boot && old.Boot <= c.Unclean
 }
 
 func (c *CreateTopic) apply(s *State, r *Result) {
@@ -194,6 +191,9 @@ func (c *AlterConfigs) apply(s *State, r *Result) {
 			t.Configs = slices.Insert(t.Configs, i, kv)
 		}
 	}
+	for i, p := range t.Partitions {
+		t.setISR(int32(i), p.ISR) // with a lower min.insync.replicas, it may take writes again
+	}
 }
 
 func (c *SetLeader) apply(s *State, r *Result) {
@@ -211,7 +211,8 @@ func (c *SetLeader) apply(s *State, r *Result) {
 		r.Refused = InvalidCommand
 		return
 	}
-	p.Leader, p.ISR = c.Leader, c.ISR
+	p.Leader = c.Leader
+	s.byID[c.Topic].setISR(c.Partition, c.ISR)
 	p.LeaderEpoch++
 	p.PartitionEpoch++
 	r.Touched = append(r.Touched, Place{s.byID[c.Topic], c.Partition})
@@ -233,7 +234,7 @@ func (c *ChangeISR) apply(s *State, r *Result) {
 		r.Refused = InvalidCommand
 		return
 	}
-	p.ISR = c.ISR
+	s.byID[c.Topic].setISR(c.Partition, c.ISR)
 	p.PartitionEpoch++
 	r.Touched = append(r.Touched, Place{s.byID[c.Topic], c.Partition})
 }

@@ -18,6 +18,8 @@ var ErrDecode = errors.New("metadata command cannot be decoded")
 type codec struct {
 	buf     []byte // what is written, or left to read
 	reading bool
+	marks   bool // eligible replicas are marked, as in a snapshot
+	marked  bool // such a mark was written
 	err     error
 }
 

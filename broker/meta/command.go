@@ -100,7 +100,7 @@ type At struct {
 type SetLeader struct {
 	At
 	Leader int32
-	ISR    []int32 // ascending; always holds Leader; unchanged where Leader is NoLeader
+	ISR    []int32 // ascending; always holds Leader; without one, only Handovers change it
 }
 
 // ChangeISR changes a partition's ISR under its leader.

@@ -64,7 +64,7 @@ func (s *State) FieldHashes() FieldHashes {
 	}
 }
 
-// encode writes the whole state in its canonical order: what is hashed, and what a snapshot holds.
+// encode writes the whole state in its canonical order: what is hashed.
 func (s *State) encode() []byte {
 	w := codec{buf: make([]byte, 0, 4096)}
 	s.code(&w)
@@ -88,5 +88,10 @@ func (t *Topic) code(c *codec) {
 }
 
 func (p *Partition) code(c *codec) {
-	c.fields(&p.Replicas, &p.ISR, &p.Leader, &p.LeaderEpoch, &p.PartitionEpoch)
+	if c.marks {
+		p.codeMarked(c)
+	} else {
+		c.fields(&p.Replicas)
+	}
+	c.fields(&p.ISR, &p.Leader, &p.LeaderEpoch, &p.PartitionEpoch)
 }

@@ -13,6 +13,10 @@ import (
 // little-endian. Equal states have equal snapshots, byte for byte.
 const snapshotVersion = 1
 
+// markedVersion is that of a snapshot which also marks eligible replicas. Releases that know only
+// snapshotVersion would misread it. All other snapshots stay readable for them.
+const markedVersion = 2
+
 // MaxSnapshot bounds a snapshot, in bytes: it travels in one message between brokers (see wire.MaxPeerFrame), with room left for the
 // message around it. It holds about a million partitions.
 const MaxSnapshot = 24 << 20
@@ -24,7 +28,12 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // Snapshot encodes the whole state.
 func (s *State) Snapshot() []byte {
-	b := append([]byte{snapshotVersion}, s.encode()...)
+	w := codec{buf: append(make([]byte, 0, 4096), snapshotVersion), marks: true}
+	s.code(&w)
+	b := w.buf
+	if w.marked {
+		b[0] = markedVersion
+	}
 	return binary.LittleEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 }
 
@@ -37,14 +46,14 @@ func Restore(b []byte) (*State, error) {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrSnapshot, len(b), MaxSnapshot)
 	case len(b) < 1+crc32.Size:
 		return nil, fmt.Errorf("%w: it ends early", ErrSnapshot)
-	case b[0] != snapshotVersion:
-		return nil, fmt.Errorf("%w: encoding version %d, this version reads %d", ErrSnapshot, b[0], snapshotVersion)
+	case b[0] != snapshotVersion && b[0] != markedVersion:
+		return nil, fmt.Errorf("%w: encoding version %d, this version reads up to %d", ErrSnapshot, b[0], markedVersion)
 	}
 	covered := b[:len(b)-crc32.Size]
 	if got, want := crc32.Checksum(covered, castagnoli), binary.LittleEndian.Uint32(b[len(covered):]); got != want {
 		return nil, fmt.Errorf("%w: CRC computed %08x, stored %08x", ErrSnapshot, got, want)
 	}
-	s, r := NewState(), codec{buf: covered[1:], reading: true}
+	s, r := NewState(), codec{buf: covered[1:], reading: true, marks: true}
 	s.code(&r)
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrSnapshot, err)
@@ -52,7 +61,7 @@ func Restore(b []byte) (*State, error) {
 	if why := s.index(); why != "" {
 		return nil, fmt.Errorf("%w: %s", ErrSnapshot, why)
 	}
-	if !bytes.Equal(s.encode(), covered[1:]) {
+	if !bytes.Equal(s.Snapshot(), b) {
 		return nil, fmt.Errorf("%w: its encoding is not the canonical one", ErrSnapshot)
 	}
 	return s, nil

@@ -70,6 +70,7 @@ type Config struct{ Key, Value string }
 type Partition struct {
 	Replicas       []int32 // in order of preference: Replicas[0] is the preferred leader
 	ISR            []int32 // in-sync replicas, ascending, never empty
+	Eligible       []int32 // outside of the ISR with all acknowledged records, in the order of Replicas
 	Leader         int32   // NoLeader if none
 	LeaderEpoch    int32   // rises with every change of leader, also to none
 	PartitionEpoch int32   // rises with every change; commands are compare-and-set on it

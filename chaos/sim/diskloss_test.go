@@ -17,6 +17,7 @@ func TestANodeWithAnEmptyDiskCopiesItsLogsBeforeItLeads(t *testing.T) {
 		exempt       bool
 	}{
 		{"the others die soon after", "{kind: disk-loss, target: n1, at: 4s, for: 10ms" + brief + ", {kind: kill, target: n2+n3, at: 4100ms, for: 2s" + brief, false},
+		{"the others restart meanwhile", "{kind: kill, target: n2+n3, at: 2s, for: 2s" + brief + ", {kind: disk-loss, target: n1, at: 3s, for: 6s" + brief, false},
 		{"two disks at once", "{kind: disk-loss, target: n1+n2, at: 4s, for: 10ms" + brief, false},
 		{"one disk after the other", "{kind: disk-loss, target: n1, at: 3s, for: 10ms" + brief + ", {kind: disk-loss, target: n2, at: 5s, for: 10ms" + brief +
 			", {kind: disk-loss, target: n3, at: 7s, for: 10ms" + brief, false},

@@ -25,6 +25,9 @@ func (c *epochMonotonic) members(p judge.Partition, old judge.Change, known bool
 	if !known || a.Cause == "" || a.Cause == "alter_partition" || c.mayElectAny(p.Topic) || next.PartitionEpoch != old.PartitionEpoch+1 {
 		return
 	}
+	if c.Traits().NodeEvents && a.Cause == "lost_logs" && judge.ReplacesLastMember(old.PartitionChange, next.PartitionChange) {
+		return // acked-records and replication judge whether the new members had the records
+	}
 	if added := judge.Except(next.ISR, old.ISR); len(added) > 0 && !slices.Contains(added, next.Leader) {
 		c.once(kindISRUnasked, a.Index, added, changeFacts(next),
 			fmt.Sprintf("entry %d (%s) added %s to the ISR of %s, and its leader had not asked for that", a.Index, a.Command, judge.NodeNames(added), p), old.By, next.By)

@@ -28,8 +28,12 @@ type partition struct {
 	replicas      []*replica // by node
 
 	committed history.Commitment
-	// since is the leader epoch in which the last member of the ISR came back with less. What
-	// earlier leaders committed is gone.
+	// replicated is the last commitment that was made while the ISR was not short: below
+	// min.insync.replicas. A restarted leader also shows consumers what only it has.
+	replicated history.Commitment
+	short      bool
+	// since is the leader epoch in which the last member of the ISR came back with less, or was
+	// replaced by replicas with less. What earlier leaders committed may be gone.
 	since   int32
 	lacking uint64 // members of the ISR that lacked it at the last event, a bit each
 	changes int    // of that
@@ -133,6 +137,10 @@ func (w *Witness) committed(a *history.Apply, state *meta.State) {
 		}
 		isr, leader := p.isr, p.leader
 		p.leader, p.epoch, p.isr = now.Leader, now.LeaderEpoch, slices.Clone(now.ISR)
+		p.short = len(p.isr) < t.MinISR(ch.Partition)
+		if len(isr) == 1 && ch.Leader == meta.NoLeader && !slices.Contains(ch.ISR, isr[0]) && p.committed != p.replicated {
+			p.committed, p.since = p.replicated, p.epoch // eligible replicas replace the last member
+		}
 		if joined := slices.IndexFunc(p.isr, func(id int32) bool { return !slices.Contains(isr, id) }); joined >= 0 {
 			p.look(p.isr[joined], "joined the ISR")
 		} else if p.leader != leader && p.leader != meta.NoLeader {
@@ -207,7 +215,7 @@ func (n *Node) serve(r *replica) {
 	if p := r.of; r.damage != "" {
 		p.look(n.id, "registered")
 		if slices.Equal(p.isr, []int32{n.id}) {
-			p.committed, p.since, p.lacking = history.Commitment{}, p.epoch, 0
+			p.committed, p.replicated, p.since, p.lacking = history.Commitment{}, history.Commitment{}, p.epoch, 0
 		}
 		r.damage = ""
 	}
@@ -228,6 +236,9 @@ func (p *partition) commit(c history.Commitment) {
 	}
 	if c.End > p.committed.End {
 		p.committed, p.lacking = c, lacking
+		if !p.short {
+			p.replicated = c
+		}
 	}
 }
 
