@@ -17,13 +17,19 @@ import (
 // blackBox simulates a run on that profile, and shows each record to observe.
 func blackBox(t *testing.T, source Source, observe func(any), bugs ...string) (*run.Run, *checkers.Report) {
 	t.Helper()
+	return simulateAndJudge(t, Request{Profile: profiles.BlackBox, Bugs: bugs}, source, observe)
+}
+
+func simulateAndJudge(t *testing.T, request Request, source Source, observe func(any)) (*run.Run, *checkers.Report) {
+	t.Helper()
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	setup, err := Request{Profile: profiles.BlackBox, Driver: run.Simulated, Bugs: bugs}.Load(source)
+	request.Driver = run.Simulated
+	setup, err := request.Load(source)
 	must(err)
 	must(setup.Place(t.Context()))
 	r, err := run.New(setup.Options(1))

@@ -11,9 +11,9 @@ import (
 	"soak/history"
 )
 
-// A lost disk excuses nothing while another replica is in sync, or is eligible to lead. Only a
-// partition whose every such copy was destroyed is exempt, and only for the records sent until its
-// node was back.
+// A lost disk excuses nothing while another replica is in sync, or is eligible to lead
+// (eligible.go). Only a partition whose every such copy was destroyed is exempt, and only for the
+// records sent until its node was back.
 
 // Erases reports whether a fault has taken records from its nodes, synced or not. Apache Kafka
 // truncates a log at a flipped bit. The reference broker refuses to start instead, unless the bit
@@ -35,11 +35,15 @@ func (s *Shared) erased() map[Partition]Exemption {
 	switch t := s.Traits(); {
 	case len(e.faults) == 0:
 	case t.NodeEvents:
+		e.byLoneLeaders(s)
 		e.byRegistrations(s)
 	case t.MetadataLog:
-		e.byStates(s)
+		e.byStates(s, s.Timeline().logged)
 	default:
 		e.byReplicas(s)
+		if s.Timeline().Source == Polled && !t.SharedStorage && !t.OneAddress {
+			e.byStates(s, s.Timeline().states)
+		}
 	}
 	return e.exempt
 }
@@ -51,6 +55,9 @@ type erasures struct {
 
 func (e *erasures) excuse(p Partition, f *history.Fault, until int64) {
 	x := e.exempt[p]
+	if x.AckedStay {
+		x.Why, x.AckedStay = "", false
+	}
 	x.Why = cmp.Or(x.Why, fmt.Sprintf("no other replica of %s was in sync at fault %d, %s", p, f.ID, f.Plain()))
 	x.From, x.Until, x.Erased = min(cmp.Or(x.From, Never), f.Asked), max(x.Until, until), true
 	e.exempt[p] = x
@@ -68,7 +75,13 @@ func (e *erasures) byRegistrations(s *Shared) {
 			continue
 		}
 		for _, p := range s.Timeline().aloneInSync(r.node, r.index-1) {
-			e.excuse(p, e.faults[i], s.backAt(p, r, e.faults))
+			states := s.Timeline().Log(p)
+			if after := slices.IndexFunc(states, func(st ISRAt) bool { return st.Index >= r.index }); after >= 0 {
+				states = states[:after]
+			}
+			if !s.spared(p, states, r.at) {
+				e.excuse(p, e.faults[i], s.backAt(p, r, e.faults))
+			}
 		}
 	}
 }
@@ -82,10 +95,11 @@ func registeredBy(a *history.Apply) (id int32, is bool) {
 	return id, err == nil
 }
 
-// byStates looks for a committed state in which only nodes were left that had lost their disks and
+// byStates looks for a state in which only nodes were left that had lost their disks and
 // were not back yet.
-func (e *erasures) byStates(s *Shared) {
-	ended := func(p Partition, st ISRAt, until int64) {
+func (e *erasures) byStates(s *Shared, of map[Partition][]ISRAt) {
+	ended := func(p Partition, states []ISRAt, until int64) {
+		st := states[len(states)-1]
 		var last *history.Fault
 		for _, id := range slices.Concat(st.ISR, st.Eligible) {
 			i := slices.IndexFunc(e.faults, func(f *history.Fault) bool {
@@ -100,24 +114,24 @@ func (e *erasures) byStates(s *Shared) {
 				last = f
 			}
 		}
-		if last != nil {
+		if last != nil && !s.spared(p, states, min(until, cmp.Or(last.Healed, Never))) {
 			e.excuse(p, last, cmp.Or(last.Healed, math.MaxInt64))
 		}
 	}
-	for p, states := range s.Timeline().Logs() {
+	for p, states := range of {
 		for i, st := range states {
 			until := int64(Never)
 			if i+1 < len(states) {
 				until = states[i+1].Time
 			}
 			if !st.Gone {
-				ended(p, st, until)
+				ended(p, states[:i+1], until)
 			}
 		}
 	}
 }
 
-// byReplicas is for servers whose ISRs are not known for sure: one fault must hit every replica.
+// byReplicas is for servers whose ISRs are not known for sure: one fault has hit every replica.
 func (e *erasures) byReplicas(s *Shared) {
 	for p := range s.Partitions() {
 		replicas := s.Drains().Replicas(p)

@@ -27,6 +27,8 @@ type Exemption struct {
 	From   int64 // the first fault that may have cost records
 	Until  int64 // records that are sent later are guaranteed again
 	Erased bool  // by the loss of a disk, whatever was synced (erased.go)
+	// AckedStay: the acknowledged records of a record partition are still guaranteed (eligible.go).
+	AckedStay bool
 }
 
 // unsynced lists the exempt partitions. A registration counts only if the fault struck the node
@@ -53,7 +55,8 @@ func (s *Shared) unsynced() map[Partition]Exemption {
 		}
 		for _, p := range s.Timeline().aloneInSync(r.node, r.index) {
 			x := out[p]
-			if x.Why == "" {
+			if x.Why == "" || x.AckedStay {
+				x.Erased, x.AckedStay = false, false
 				x.Why = fmt.Sprintf("%s was the last in-sync replica of %s when it came back after fault %d, %s", NodeName(r.node), p, losses[i].ID, losses[i].Plain())
 			}
 			x.From, x.Until = min(cmp.Or(x.From, Never), losses[i].Asked), max(x.Until, s.backAt(p, r, losses))
@@ -107,6 +110,9 @@ func (s *Shared) findExempt(a *Anomaly, erased bool) (Grounds, bool) {
 	}
 	for _, p := range among {
 		x := s.Exempt()[p]
+		if x.AckedStay && strings.HasPrefix(a.Kind, "lost-") {
+			continue
+		}
 		if x.Why != "" && p.Topic == a.Facts.Topic && x.Erased == erased && a.Written <= x.Until && !a.overBefore(x.From) {
 			return Grounds{Place: p.String(), Window: Window{To: x.Until}, Why: s.Unclaimed([]Partition{p})}, true
 		}
@@ -136,6 +142,9 @@ func (s *Shared) Unclaimed(among []Partition) string {
 		text = fmt.Sprintf("%s and %d more", strings.Join(names[:MaxListed], ", "), len(names)-MaxListed)
 	}
 	first, because := exempt[parts[0]], "they were not synced"
+	if first.AckedStay {
+		return fmt.Sprintf("unreplicated changes of %s are exempt, because their only copy was destroyed: %s", text, first.Why)
+	}
 	if first.Erased {
 		because = "every copy in sync was destroyed"
 	}

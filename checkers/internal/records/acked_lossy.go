@@ -10,16 +10,16 @@ import (
 	"soak/history"
 )
 
-// lossyLeader finds the power loss that struck the partition's last replica in sync after a record
-// was acknowledged and before it was known to be gone, if that replica was then the first to lead.
-// It is nil for the reference broker, whose own events explain a loss.
+// lossyLeader finds the loss of power or of a disk that struck the partition's last replica in sync
+// after a record was acknowledged and before it was known to be gone, if that replica was then the
+// first to lead. It is nil for the reference broker, whose own events explain a loss.
 func (a *audit) lossyLeader(op *history.Operation, offset int64) *history.Fault {
 	if !a.checker.Traits().MetadataLog {
 		return nil
 	}
 	states, gone := a.checker.Timeline().Log(a.partition), a.replacedAt(offset)
 	for _, f := range a.checker.Faults() {
-		if f.Kind != chaos.PowerLoss || !f.Proven() || f.Effective < op.Complete || f.Asked > gone {
+		if f.Kind != chaos.PowerLoss && !a.checker.Erases(f) || !f.Proven() || f.Effective < op.Complete || f.Asked > gone {
 			continue
 		}
 		alone := leftAlone(states, f)
@@ -66,7 +66,11 @@ func (a *audit) blameLossyLeader(v *judge.Violation, op *history.Operation, offs
 	if f := a.lossyLeader(op, offset); f != nil {
 		v.Facts.Cause = new(f.ID)
 		a.checker.Observe(judge.LedAfterPowerLoss, *v)
-		v.Sentence += fmt.Sprintf(". The last replica in sync lost its power (fault %d, %s), and led again without what it had not synced", f.ID, f.Plain())
+		lost, without := "its power", "what it had not synced"
+		if f.Kind != chaos.PowerLoss {
+			lost, without = "stored records", "them"
+		}
+		v.Sentence += fmt.Sprintf(". The last replica in sync lost %s (fault %d, %s), and led again without %s", lost, f.ID, f.Plain(), without)
 	}
 }
 

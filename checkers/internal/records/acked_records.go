@@ -121,7 +121,8 @@ func (c *ackedRecords) promised() bool {
 
 // claimed reports whether the records of an operation are guaranteed to stay.
 func (c *ackedRecords) claimed(p judge.Partition, op *history.Operation) bool {
-	return c.promised() && (c.Exempt()[p].Why == "" || op.Invoke > c.Exempt()[p].Until)
+	x := c.Exempt()[p]
+	return c.promised() && (x.Why == "" || x.AckedStay || op.Invoke > x.Until)
 }
 
 func (c *ackedRecords) Finish() judge.Verdict {
@@ -146,7 +147,7 @@ func (c *ackedRecords) Finish() judge.Verdict {
 	c.inOrder()
 	c.spare = nil
 	c.audited.Store(true)
-	return c.judge(c.Unclaimed(parts))
+	return c.judge(c.Unclaimed(slices.DeleteFunc(parts, func(p judge.Partition) bool { return c.Exempt()[p].AckedStay })))
 }
 
 // inOrder sorts violations by time, so that a cause stands before its consequences. At the same
@@ -159,9 +160,9 @@ func (c *ackedRecords) inOrder() {
 
 // unclaimedRecords counts the acknowledged records that are not guaranteed to stay.
 func (c *ackedRecords) unclaimedRecords() (count int64) {
-	for p := range c.Exempt() {
+	for p, x := range c.Exempt() {
 		for _, op := range c.Operations().Sends(p).All() {
-			if op.Outcome == history.OK && op.Invoke <= c.Exempt()[p].Until {
+			if op.Outcome == history.OK && op.Invoke <= x.Until && !x.AckedStay {
 				count += int64(op.Produce.Count)
 			}
 		}

@@ -1,0 +1,119 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// A replica that leaves an ISR which then has fewer than min.insync.replicas members still has every
+// acknowledged record, because no more are acknowledged (KIP-966). Soak derives these eligible
+// replicas from the ISRs. It does not ask the server, which may be wrong to forget them.
+
+// spared reports whether a replica outside of the ISR of the last of some states still had all
+// acknowledged records at an instant. The members of that ISR have lost them.
+func (s *Shared) spared(p Partition, states []ISRAt, at int64) bool {
+	topic, last := s.Topic(p.Topic), states[len(states)-1]
+	if topic == nil {
+		return false // its min.insync.replicas is not known
+	}
+	least := min(cmp.Or(topic.MinISR, s.Run.Contract.MinISR), len(last.Replicas))
+	var holders, isr []int32
+	joined := map[int32]int64{} // when each had last caught up
+	for _, st := range states {
+		if st.Gone || len(st.ISR) >= least {
+			holders = nil
+		}
+		for _, id := range Except(st.ISR, isr) {
+			if st.Leader >= 0 {
+				joined[id] = st.Time
+			}
+		}
+		isr, holders = st.ISR, append(Except(holders, st.ISR), st.ISR...)
+	}
+	whole, lost := 0, 0
+	for _, id := range holders {
+		switch {
+		case slices.Contains(isr, id) || s.damaged(id, Window{joined[id], at}):
+			lost++
+		case slices.Contains(last.Replicas, id):
+			whole++
+		}
+	}
+	if s.Timeline().Source == Polled {
+		return lost < least // polls may miss a state, but that many replicas had each record
+	}
+	return whole > 0
+}
+
+// damaged reports whether a node cannot vouch for the records that it had at the start of a time.
+func (s *Shared) damaged(node int32, w Window) bool {
+	if !s.MayTrustClocks() {
+		w = Window{To: Never}
+	}
+	var restarts []int64
+	for _, r := range s.Timeline().registrations {
+		if r.node == node && r.before != 0 {
+			restarts = append(restarts, r.at)
+		}
+	}
+	// The reference broker with flush: none distrusts a replica that was not shut down cleanly.
+	if s.Traits().NodeEvents && s.Run.Contract.Flush == "none" && slices.ContainsFunc(restarts, func(at int64) bool { return w.From < at && at <= w.To }) {
+		return true
+	}
+	return slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool {
+		loses := s.Erases(f) || s.Run.Contract.Flush == "none" && chaos.KindOf(f.Kind).LosesUnsynced
+		back := cmp.Or(f.HealAsked, Never)
+		if i := slices.IndexFunc(restarts, func(at int64) bool { return at >= back }); i >= 0 {
+			back = restarts[i] // until then, what its earlier boot had reported can get it into an ISR
+		}
+		return loses && slices.Contains(f.Nodes, node) && f.Asked <= w.To && w.From <= back
+	})
+}
+
+// ReplacesLastMember reports whether a change is the reference broker's way to put eligible
+// replicas in the place of a last member that has lost its logs.
+func ReplacesLastMember(old, next *history.PartitionChange) bool {
+	return len(old.ISR) == 1 && next.Leader == NoPartitionLeader && len(next.ISR) > 0 && !slices.Contains(next.ISR, old.ISR[0])
+}
+
+// byLoneLeaders covers what a last member had served alone, before eligible replicas replaced it.
+// It may have deleted records. After a restart, it also serves its whole log, as the reference
+// broker does not store its high watermark. Neither excuses the loss of an acknowledged record.
+func (e *erasures) byLoneLeaders(s *Shared) {
+	for p, states := range s.Timeline().Logs() {
+		for i, st := range states {
+			if i == 0 || !ReplacesLastMember(states[i-1].PartitionChange, st.PartitionChange) {
+				continue
+			}
+			last := states[i-1].ISR[0]
+			for _, f := range slices.Backward(e.faults) {
+				if slices.Contains(f.Nodes, last) && f.Asked <= st.at && s.servedMore(last, p, st) {
+					why := fmt.Sprintf("%s had led %s alone before fault %d, %s", NodeName(last), p, f.ID, f.Plain())
+					e.exempt[p] = Exemption{Why: why, From: min(cmp.Or(e.exempt[p].From, Never), f.Asked), Until: st.at, Erased: true, AckedStay: true}
+					break
+				}
+			}
+		}
+	}
+}
+
+// servedMore reports whether a node had shown more of a partition than the next leader had, after
+// the state that replaced it. Only retention moves the start of a record partition, and that may go
+// back with any new leader.
+func (s *Shared) servedMore(node int32, p Partition, replaced ISRAt) bool {
+	next := View{Time: Never}
+	for _, n := range s.Timeline().nodes() {
+		i := slices.IndexFunc(n.views[p], func(v View) bool { return v.Leads && v.Epoch > replaced.LeaderEpoch })
+		if i >= 0 && n.views[p][i].Time < next.Time {
+			next = n.views[p][i]
+		}
+	}
+	story := s.Timeline().nodes()[node]
+	return next.Leads && story != nil && slices.ContainsFunc(story.views[p], func(v View) bool {
+		return v.Epoch < replaced.LeaderEpoch && (v.High > next.End || v.Start > next.Start && !s.IsRecord(p))
+	})
+}

@@ -1,0 +1,100 @@
+package judge_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"soak/chaos"
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
+	"soak/checkers/internal/records"
+	"soak/history"
+)
+
+func TestALostDiskExcusesNothingThatAnEligibleReplicaHad(t *testing.T) {
+	type step = func(*judgetest.LedgerStory)
+	isr := func(members ...int32) step {
+		return func(s *judgetest.LedgerStory) {
+			if s.Run.Server == nil || s.Run.Server.MetadataLog {
+				s.InSync(members[0], members)
+				return
+			}
+			s.Event(0, &history.PartitionSeen{Topic: "orders", Leader: members[0], ISR: members, Replicas: []int32{1, 2, 3}})
+		}
+	}
+	hit := func(kind string, node int32) step {
+		return func(s *judgetest.LedgerStory) {
+			s.Registers(node)
+			s.Strikes(kind, []int32{node}, judgetest.Idly, func() { s.Registers(node) })
+		}
+	}
+	lost := func(node int32) step { return hit(chaos.DiskLoss, node) }
+	aloneSuffices := func(s *judgetest.LedgerStory) { s.Run.RecordTopics[0].MinISR = 1 }
+	for _, c := range []struct {
+		name    string
+		steps   []step
+		excused bool
+	}{
+		{"both left at once", []step{isr(1)}, false},
+		{"both were killed", []step{hit(chaos.Kill, 2), hit(chaos.Kill, 3), isr(1)}, false},
+		{"one left after the other", []step{isr(1, 2), isr(1)}, false},
+		{"the one that left first lost its disk", []step{isr(1, 2), isr(1), lost(3)}, false},
+		{"the other had copied its logs again", []step{lost(2), isr(1, 3), isr(1, 2, 3), isr(1, 2), isr(1)}, false},
+		{"the one that left last lost its disk", []step{isr(1, 2), isr(1), lost(2)}, true},
+		{"it left because of that", []step{isr(1, 2), lost(2), isr(1)}, true},
+		{"one replica could acknowledge", []step{aloneSuffices, isr(1)}, true},
+	} {
+		for name, server := range map[string]*history.Server{"audit events": nil, "Kafka": {MetadataLog: true}, "polls": {}} {
+			t.Run(c.name+"/"+name, func(t *testing.T) {
+				v := losingTwo(server, func(s *judgetest.LedgerStory) {
+					s.Run.Contract.MinISR = 2
+					for _, do := range slices.Concat([]step{isr(1, 2, 3)}, c.steps, []step{lost(1), isr(1)}) {
+						do(s)
+					}
+				})
+				if c.excused {
+					judgetest.Wants(t, v, judge.Inconclusive, "records of orders-0 are exempt")
+					return
+				}
+				judgetest.Wants(t, v, judge.Violated, "acknowledged 2 records of orders-0", "lost-tail")
+				x := v.Violations[0]
+				if named := x.Facts.KnownFlaw == "KIP-966" && strings.Contains(x.Sentence, "lost stored records"); named != (name == "Kafka") {
+					t.Errorf("known flaw %q: %s", x.Facts.KnownFlaw, x.Sentence)
+				}
+			})
+		}
+	}
+}
+
+func TestALoneLeaderExcusesOnlyWhatItServedUnacknowledged(t *testing.T) {
+	for _, c := range []struct {
+		name, kind string
+		high       int64 // that the lone leader showed; its successor has 6 records
+		want       judge.Outcome
+	}{
+		{"a record that was only read", judge.KindReadGone, 8, judge.Holds},
+		{"it served no more than the others had", judge.KindReadGone, 6, judge.Violated},
+		{"an acknowledged record", "lost-tail", 8, judge.Violated},
+	} {
+		s := judgetest.NewLedgerStory()
+		s.Run.Contract.MinISR = 2
+		s.Created()
+		sent := s.Tick()
+		leads := func(node int32, end int64) {
+			epoch := int32(s.Index)
+			s.InSync(node, []int32{node})
+			s.Event(node, &history.Partition{Topic: "orders", Role: judge.PartitionRoleLeader, LeaderEpoch: epoch, HighWatermark: end, LogEnd: end})
+		}
+		leads(1, c.high)
+		s.Strikes(chaos.DiskLoss, []int32{1}, judgetest.Idly, func() { s.InSync(-1, []int32{2, 3}); s.Registers(1) })
+		leads(2, 6)
+		of := judgetest.Alone(&s.Run)
+		judgetest.Feed(records.AckedRecords.Make(of), s.Story)
+		for written, want := range map[int64]judge.Outcome{sent: c.want, s.Tick(): judge.Violated} {
+			if got := ruled(of, records.AckedRecords, judge.Anomaly{Violation: judge.Violation{Kind: c.kind}, Written: written}); got.Outcome != want {
+				t.Errorf("%s: %s, want %s", c.name, got.Outcome, want)
+			}
+		}
+	}
+}
