@@ -138,11 +138,12 @@ var table = []Bug{
 	},
 	{
 		ID: "KIP-966", scenario: "last-replica",
-		What: "without eligible leader replicas, the last replica in sync leads again after a power loss",
+		What: "without eligible leader replicas, the last replica in sync leads again after a power loss. A lost disk counts as one",
 		Sign: LossyLeader,
-		words: "a flaw of Kafka's replication (KIP-966): the last replica in sync lost its power and led again, " +
+		words: "a flaw of Kafka's replication (KIP-966): the last replica in sync lost its power or its disk and led again, " +
 			"so the others cut their logs to its shorter one. Protection needs eligible leader replicas (eligible.leader.replicas.version=1, " +
-			"on Kafka 4.0 or newer) with min.insync.replicas of 2 or more, or log.flush.interval.messages=1",
+			"on Kafka 4.0 or newer) with min.insync.replicas of 2 or more, and another replica that was not killed. " +
+			"Against a power loss, log.flush.interval.messages=1 helps too",
 	},
 	{
 		ID: "late-copy", from: release{3, 6, 0}, scenario: "late-copies --client-protocol 3.9",
