@@ -67,6 +67,27 @@ func TestALostDiskExcusesNothingThatAnEligibleReplicaHad(t *testing.T) {
 	}
 }
 
+func TestWithoutISRsAsManyDisksAsAcknowledgeMustBeLostWhileTheOthersAreAway(t *testing.T) {
+	for _, c := range []struct {
+		minISR       int
+		erased, away []int32
+		want         judge.Outcome
+	}{
+		{2, []int32{1, 2}, []int32{3}, judge.Inconclusive},
+		{1, []int32{1}, []int32{2, 3}, judge.Inconclusive},
+		{2, []int32{1}, []int32{2, 3}, judge.Violated},
+		{1, []int32{1}, []int32{2}, judge.Violated},
+	} {
+		v := losingTwo(&history.Server{}, func(s *judgetest.LedgerStory) {
+			s.Run.Contract.MinISR = c.minISR
+			s.Strikes(chaos.Kill, c.away, func() { s.Strikes(chaos.DiskLoss, c.erased, judgetest.Idly, judgetest.Idly) }, judgetest.Idly)
+		})
+		if v.Outcome != c.want {
+			t.Errorf("%+v: %s: %s", c, v.Outcome, v.Reason)
+		}
+	}
+}
+
 func TestALoneLeaderExcusesOnlyWhatItServedUnacknowledged(t *testing.T) {
 	for _, c := range []struct {
 		name, kind string

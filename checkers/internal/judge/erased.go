@@ -131,16 +131,29 @@ func (e *erasures) byStates(s *Shared, of map[Partition][]ISRAt) {
 	}
 }
 
-// byReplicas is for servers whose ISRs are not known for sure: one fault has hit every replica.
+// byReplicas is for servers whose ISRs are not known for sure. An acknowledged record is on at least
+// min.insync.replicas replicas. So many must lose their disks together, while the others are away
+// and may have left the ISR unseen.
 func (e *erasures) byReplicas(s *Shared) {
 	for p := range s.Partitions() {
 		replicas := s.Drains().Replicas(p)
+		least := len(replicas)
+		if t := s.Topic(p.Topic); t != nil && !s.Traits().SharedStorage {
+			least = min(least, cmp.Or(t.MinISR, s.Run.Contract.MinISR, least))
+		}
 		for _, f := range e.faults {
-			spared := len(replicas) == 0
+			erased, away := 0, 0
 			for _, r := range replicas {
-				spared = spared || !slices.Contains(f.Nodes, r.Node)
+				hits := func(g *history.Fault) bool {
+					return g.Proven() && slices.Contains(g.Nodes, r.Node) && Overlapping(g, Window{f.Asked, cmp.Or(f.HealAsked, Never)})
+				}
+				if slices.ContainsFunc(e.faults, hits) {
+					erased++
+				} else if slices.ContainsFunc(s.Faults(), func(g *history.Fault) bool { return hits(g) && chaos.KindOf(g.Kind).Away() }) {
+					away++
+				}
 			}
-			if !spared {
+			if erased >= max(least, 1) && erased+away == len(replicas) {
 				e.excuse(p, f, cmp.Or(f.Healed, math.MaxInt64))
 			}
 		}
