@@ -134,6 +134,13 @@ func (v *outsideView) request(c clientConn, req *core.ClientRequest) {
 	v.conns[c.id].Request(v.s.now, req.Corr, "", req.Req)
 }
 
+// lost takes a request or a response that never arrives.
+func (v *outsideView) lost(conn core.ConnID, correlation int32) {
+	if v != nil && v.conns[simclient.Conn(conn)] != nil {
+		v.conns[simclient.Conn(conn)].Lost(correlation)
+	}
+}
+
 // response takes what reaches the clients' side, and reports whether it was for a poll.
 func (v *outsideView) response(a *arrival) (polled bool) {
 	if v == nil {

@@ -71,6 +71,7 @@ func (s *sim) clientSends(o *simclient.Out) {
 	req := &core.ClientRequest{Conn: core.ConnID(o.Conn), Corr: o.Corr, Req: o.Req, Op: o.Op}
 	if s.taken(l) {
 		s.outside.request(s.conns[i], req)
+		s.outside.lost(req.Conn, req.Corr)
 		return // the client's own time-out ends it
 	}
 	if s.mix.Wire {
@@ -105,6 +106,7 @@ func (s *sim) answer(n *node, r *core.Response) {
 	}
 	l := s.link(n.id, 0)
 	if s.taken(l) {
+		s.outside.lost(r.Conn, r.Corr)
 		return
 	}
 	l.passed++

@@ -134,6 +134,9 @@ func (n *node) down() {
 // receive puts an input before the node. Whatever waits is worked on in one turn, time first.
 func (n *node) receive(in core.Input) {
 	if n.core == nil {
+		if req, is := in.(*core.ClientRequest); is {
+			n.s.outside.lost(req.Conn, req.Corr)
+		}
 		return
 	}
 	n.inbox = append(n.inbox, in)

@@ -13,6 +13,7 @@ type call struct {
 	traffic.Exchange
 	log         *Log
 	correlation int32
+	lost        bool // see Conn.Lost
 	parts       []part
 	next        int // the part that is likely to be answered next
 

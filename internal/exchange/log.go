@@ -123,6 +123,14 @@ func (c *Conn) find(correlation int32) int {
 // Awaits reports whether a request waits for its response.
 func (c *Conn) Awaits(correlation int32) bool { return c.find(correlation) >= 0 }
 
+// Lost notes that the simulator has dropped a request or its response, and lets the connection
+// live. Later responses do not overtake it.
+func (c *Conn) Lost(correlation int32) {
+	if i := c.find(correlation); i >= 0 {
+		c.pending[i].lost = true
+	}
+}
+
 // Response takes a response, or nil if it could not be decoded. The caller may change it
 // afterwards.
 func (c *Conn) Response(now int64, correlation int32, resp kmsg.Response) {
@@ -134,8 +142,8 @@ func (c *Conn) Response(now int64, correlation int32, resp kmsg.Response) {
 	k := c.pending[i]
 	c.pending = slices.Delete(c.pending, i, i+1)
 	k.Ended = now
-	if i > 0 {
-		k.differs(traffic.Unasked, nil, "came before that to an earlier %s on the same connection", c.pending[0].Request)
+	if due := slices.IndexFunc(c.pending[:i], func(k *call) bool { return !k.lost }); due >= 0 {
+		k.differs(traffic.Unasked, nil, "came before that to an earlier %s on the same connection", c.pending[due].Request)
 	} else {
 		k.Waited, c.turn = now-max(k.Sent, c.turn), now
 	}

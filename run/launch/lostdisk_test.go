@@ -86,3 +86,9 @@ faults:
   - {kind: disk-loss, target: n1, at: 12, for: 14s, overlap: true}
 `, false)
 }
+
+// The simulator drops a request that reaches a node while it starts, and the connection lives on.
+func TestARequestThatTheSimulatorDropsIsNotOvertaken(t *testing.T) {
+	text, _ := outage(32)
+	judgedAlike(t, text, false)
+}
