@@ -33,7 +33,7 @@ type partition struct {
 	replicated history.Commitment
 	short      bool
 	// since is the leader epoch in which the last member of the ISR came back with less, or was
-	// replaced by replicas with less. What earlier leaders committed may be gone.
+	// replaced by eligible replicas. What earlier leaders committed may be gone.
 	since   int32
 	lacking uint64 // members of the ISR that lacked it at the last event, a bit each
 	changes int    // of that
@@ -138,7 +138,7 @@ func (w *Witness) committed(a *history.Apply, state *meta.State) {
 		isr, leader := p.isr, p.leader
 		p.leader, p.epoch, p.isr = now.Leader, now.LeaderEpoch, slices.Clone(now.ISR)
 		p.short = len(p.isr) < t.MinISR(ch.Partition)
-		if len(isr) == 1 && ch.Leader == meta.NoLeader && !slices.Contains(ch.ISR, isr[0]) && p.committed != p.replicated {
+		if len(isr) == 1 && ch.Leader == meta.NoLeader && !slices.Contains(ch.ISR, isr[0]) {
 			p.committed, p.since = p.replicated, p.epoch // eligible replicas replace the last member
 		}
 		if joined := slices.IndexFunc(p.isr, func(id int32) bool { return !slices.Contains(isr, id) }); joined >= 0 {
