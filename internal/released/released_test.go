@@ -37,6 +37,7 @@ const (
 	second = "testdata/0.2.0" // acf2643
 	third  = "testdata/0.3.0" // de97e712
 	fourth = "testdata/0.4.0" // 2cf6c3bc
+	fifth  = "testdata/0.5.0" // 31c87e2d
 )
 
 // stored is a run as the release left it.
@@ -83,6 +84,7 @@ var runs = []stored{
 	{release: fourth, scenario: "small-companions", name: "companions", driver: "process", format: 1, outcome: checkers.Holds, events: 434, operations: 130, faults: 2, metrics: 29, traffic: 87},
 	{release: fourth, scenario: "app", name: "app", driver: "process", format: 3, outcome: checkers.Violated, events: 345, operations: 1015, faults: 1, metrics: 24, traffic: 20, findings: []string{
 		"app-no-loss/record-lost"}},
+	{release: fifth, scenario: "minute", name: "compressed", driver: "sim", format: 1, outcome: checkers.Holds, events: 562, operations: 1057, faults: 1, traffic: 485},
 }
 
 func open(t *testing.T, release, name string) *results.Folder {
