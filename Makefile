@@ -130,6 +130,10 @@ api: ## write internal/arch/api.txt anew: the exported names, so that each addit
 apidiff: ## no exported name of the last release is gone or changed
 	tools/check.sh $@
 
+.PHONY: promise
+promise: ## the scripts of all releases work with today's program (needs the git history)
+	tools/check.sh $@
+
 accept: ## the acceptance runs: the clean broker, and five bugs with either client, N times on both drivers (10 minutes for each N; N=10)
 	go test -v -timeout 0 -parallel 1 -count $(or $(N),10) -run 'ACleanRunHolds|TheStorysBugsAreFound|EitherClientFinds' ./e2e -whole -drivers $(or $(DRIVERS),process$(comma)docker)
 

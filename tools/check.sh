@@ -15,7 +15,7 @@ plan() {
   lane idle "${background[@]}" &
   local filler=$!
   # Each of these fills both cores: two at once would only take twice as long each.
-  lane normal test long containers examples apps race kafka clients kubernetes suites browser
+  lane normal test promise long containers examples apps race kafka clients kubernetes suites browser
   lane normal "${background[@]}" # those that have not begun yet
   wait "$filler"
 }

@@ -93,6 +93,12 @@ step_race() {
     tests . ./e2e -run ACleanRunHolds -race-binary
 }
 
+# The releases' scripts come from git. Their gates have time budgets, so this step has deadlines.
+step_promise() {
+  tools/need-commit.sh 54da534 && CGO_ENABLED=0 go build -o "$work/promise/" ./cmd/soak &&
+    tests . -timeout 20m ./e2e/promise -run ScriptsOfTheReleases -soak "$work/promise/soak"
+}
+
 step_apps() { tests e2e/apps -parallel 4 -timeout 20m ./...; } # each fault of soak app; make apps has more
 step_browser() { tests e2e/browser ./...; }
 step_clients() { tests e2e/clients -timeout 20m ./...; }

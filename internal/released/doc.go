@@ -34,9 +34,18 @@
 //	scenarios/       those of the runs, and hashes.txt
 //	gate.yaml        a gate with a known failure, that profile and an application
 //
+// testdata/0.5.0 has:
+//
+//	runs/*.tar.zst   compressed (sim) has only compressed events and traffic, and no logs
+//	gate.yaml        a gate over small.yaml with known failures; gate.zip is its export
+//	runs.jsonl       the history of these two runs
+//	survey.json      of the profile black-box
+//	campaign/        the journal of a simulated campaign; servers/ has one of that profile
+//
 // A stored run keeps its outcomes and findings, except for those in corrected_test.go.
 //
-// tools/apidiff.sh holds the exported names to those of the last release.
+// tools/apidiff.sh holds the exported names to those of the last release, and e2e/promise runs the
+// scripts of all releases.
 //
 // A hash changes when the broker, the load, a fault or the simulator behaves differently.
 // `go test ./internal/released -run Long -update` renews the hashes. The commit that does so says
