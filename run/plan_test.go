@@ -108,7 +108,7 @@ func TestAScenarioGivesTheLoadAndIsKeptToReproduceIt(t *testing.T) {
 		t.Errorf("%+v for %s, notes %q", load, length, plan.Notes)
 	}
 	words := again.Words([]string{"soak"}, r.Desc, r.Folder.Path(), false)
-	if kept, err := scenario.Load(words[5]); err != nil || !bytes.Equal(kept.YAML(), s.YAML()) {
+	if kept, err := scenario.Load(words[2]); err != nil || !bytes.Equal(kept.YAML(), s.YAML()) {
 		t.Errorf("%q: %v", words, err)
 	}
 }

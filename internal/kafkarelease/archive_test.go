@@ -44,7 +44,7 @@ func TestOnlyJarsAreUnpacked(t *testing.T) {
 		home, err := Unpack(t.Context(), path, t.Logf)
 		must(t, err)
 		wantEntries(t, root, i+1) // the same name with new content
-		wantEntries(t, home, 2) // libs, and the list of its jars
+		wantEntries(t, home, 2)   // libs, and the list of its jars
 		wantEntries(t, filepath.Join(home, Libs), 2)
 		_, err = Unpack(t.Context(), path, t.Errorf) // has nothing to do or say
 		must(t, err)

@@ -34,6 +34,7 @@ type Purpose int
 const (
 	ForBounds       Purpose = iota // the checker's own bound allows for the recovery
 	ForClients                     // quiet time: operations succeed, and are fast
+	ForWork                        // the same, but an ISR that shrinks by itself may be the stall
 	ForReaders                     // a consumer gets the records that its leader offers
 	ForCoordinators                // a coordinator ends the transactions that have timed out
 	ForResponses                   // no fault explains an error
@@ -59,6 +60,7 @@ func (s *Shared) Calm(p Purpose) Calm {
 	c := [...]Calm{
 		ForBounds:  {},
 		ForClients: {After: t.Bounds.quiet, requests: all, shortISRs: true, noise: true},
+		ForWork:    {After: t.Bounds.quiet, requests: all, noise: true},
 		// A consumer may still wait for a fetch that it sent before.
 		ForReaders:      {After: 3 * time.Second, requests: []history.Request{history.RequestFetch}, stalls: true, noise: true},
 		ForCoordinators: {After: CoordinatorRecovery, shortISRs: true, stalls: true},

@@ -9,9 +9,9 @@ import (
 	"soak/history"
 )
 
-// A replica that leaves an ISR which then has fewer than min.insync.replicas members still has every
-// acknowledged record, because no more are acknowledged (KIP-966). Soak derives these eligible
-// replicas from the ISRs. It does not ask the server, which may be wrong to forget them.
+// A replica that leaves an ISR which then has fewer than min.insync.replicas members still has
+// every acknowledged record, because no more are acknowledged (KIP-966). Soak derives these
+// eligible replicas from the ISRs. It does not ask the server, which may be wrong to forget them.
 
 // spared reports whether a replica outside of the ISR of the last of some states still had all
 // acknowledged records at an instant. The members of that ISR have lost them.

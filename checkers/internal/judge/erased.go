@@ -131,9 +131,9 @@ func (e *erasures) byStates(s *Shared, of map[Partition][]ISRAt) {
 	}
 }
 
-// byReplicas is for servers whose ISRs are not known for sure. An acknowledged record is on at least
-// min.insync.replicas replicas. So many must lose their disks together, while the others are away
-// and may have left the ISR unseen.
+// byReplicas is for servers whose ISRs are not known for sure. An acknowledged record is on at
+// least min.insync.replicas replicas. So many must lose their disks together, while the others are
+// away and may have left the ISR unseen.
 func (e *erasures) byReplicas(s *Shared) {
 	for p := range s.Partitions() {
 		replicas := s.Drains().Replicas(p)

@@ -393,7 +393,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseUnknownCause, Means: "a group stalled, and nothing shows whether the cluster or a client caused that. Or work waited on an attached cluster, or on a server that promises no times",
 			Place: "a group, a partition or a producer", Until: "it moves on",
-			Inconclusive: kinds{KindGroupStuck, KindNoProgress},
+			Inconclusive: kinds{KindGroupStuck, KindNoProgress, KindFailingInQuiet},
 		},
 	}
 }

@@ -27,14 +27,15 @@ func OfMetadataWorkload(op *history.Operation) bool {
 	return op.Meta != nil && (op.Meta.Owner == "metadata" || op.Meta.Owner == "")
 }
 
-// IDIsGone reports whether a deletion got UNKNOWN_TOPIC_ID, which means "no such topic". Kafka looks
-// the name up and then deletes the id, and another deletion may come in between.
+// IDIsGone reports whether a deletion got UNKNOWN_TOPIC_ID, which means "no such topic". Kafka
+// looks the name up and then deletes the id, and another deletion may come in between.
 func IDIsGone(m *history.MetaOp) bool {
 	const unknownTopicID = 100
 	return m.Kind == history.MetaDelete && m.Code == unknownTopicID
 }
 
-// withKnownOutcome corrects such a deletion in histories up to 0.5.0, which call its outcome unknown.
+// withKnownOutcome corrects such a deletion in histories up to 0.5.0, which call its outcome
+// unknown.
 func withKnownOutcome(op *history.Operation) *history.Operation {
 	if op.Meta == nil || op.Outcome != history.Unknown || !IDIsGone(op.Meta) {
 		return op

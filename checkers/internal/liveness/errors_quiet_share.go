@@ -41,6 +41,8 @@ func (s share) worst() share {
 	return nil
 }
 
+func (s share) span() judge.Window { return s[0].Span(s[len(s)-1].Window) }
+
 func (s share) tooHigh() bool { return s.worst() != nil }
 
 // shareIn takes the seconds that lie in quiet time with all their failures. A producer that gives a
@@ -157,6 +159,9 @@ func (c *errorsQuiet) judgeShare(kind string, stalls []judge.StallWindow) (all, 
 			found = found.Plead(starved...)
 		} else if inPart { // the worst part may have been a starved one
 			found = c.tooManyFailed(kind, s)
+		}
+		if t := c.Traits(); inPart && s.tooHigh() && !t.OwnCluster && !t.OtherClients {
+			found = found.Plead(judge.Grounds{Excuse: judge.ExcuseUnknownCause, Place: kind, Window: s.worst().span(), Why: unseenCause})
 		}
 		c.Suspect(found)
 	case raw && decisive != nil:

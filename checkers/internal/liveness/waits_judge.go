@@ -3,6 +3,7 @@ package liveness
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -25,13 +26,13 @@ func (c *progress) waitBound() time.Duration {
 
 // faultFree is the time in which nothing that Soak did or saw keeps a kind of work waiting.
 func (c *progress) faultFree(of *work, aftermath []judge.Window) []judge.Window {
-	return c.Calm(judge.ForClients).Sending(of.requests...).Besides(aftermath...).Until(c.LoadEnd())
+	return c.Calm(judge.ForWork).Sending(of.requests...).Besides(aftermath...).Until(c.LoadEnd())
 }
 
 // aftermath are the disturbances that other checkers judge: an ISR that a fault left short, and a
 // node that ended by itself. From a fault of clocks on, no time can be trusted.
 func (c *progress) aftermath() (out []judge.Window) {
-	quiet := c.Quiet()
+	quiet := c.Calm(judge.ForWork).Until(c.LoadEnd())
 	isQuiet := func(at int64) bool { return judge.Inside(quiet, judge.Window{From: at, To: at}) }
 	for p, states := range c.Timeline().Logs() {
 		if c.work.partitions[p] == nil && !judge.IsCoordinatorLog(p.Topic) {
@@ -101,12 +102,27 @@ func (c *progress) anomalies(w wait, free []judge.Window) (found []judge.Anomaly
 			found = append(found, c.anomaly(w, lost, bound))
 		}
 	}
+	if found == nil && judge.LengthOf(parts) <= int64(bound) {
+		parts = c.hiddenByFaults(w, parts, bound)
+	}
 	if found == nil && judge.LengthOf(parts) > int64(bound) {
 		a := c.anomaly(w, parts, bound)
 		why := "faults came between, and each may have made the clients begin anew"
 		found = append(found, a.Plead(judge.Grounds{Excuse: judge.ExcuseLittleCalm, Place: w.lane.place, Window: w.Window, Why: why}))
 	}
 	return found
+}
+
+// hiddenByFaults is the time that a wait took outside the faults themselves, if half its bound was
+// over in fault-free time. So the margin behind a short fault does not hide a stall that had begun
+// before. Rebalances may take that long by themselves.
+func (c *progress) hiddenByFaults(w wait, faultFree []judge.Window, bound time.Duration) []judge.Window {
+	if w.least > 0 || judge.LengthOf(faultFree) <= int64(bound/2) {
+		return nil
+	}
+	outside := c.Calm(judge.ForBounds).Sending(w.lane.work.requests...).Until(c.LoadEnd())
+	all := []judge.Window{{From: faultFree[0].From, To: min(w.To, c.LoadEnd())}}
+	return judge.Without(all, judge.Without(all, outside))
 }
 
 // lostIn is the time that a wait took of a fault-free time. Only tries that began there count: a
@@ -179,8 +195,17 @@ func (c *progress) ownTimes(w wait, lost []judge.Window, bound time.Duration) []
 	if quota == workTransactions { // their own waits are not recorded
 		quota = workWrites
 	}
-	if keepsBound(c.work.throttled[quota]...) {
-		return grounds(judge.ExcuseQuota, "a quota held the clients back")
+	var elsewhere []judge.Window
+	for _, node := range slices.Sorted(maps.Keys(c.work.throttled[quota])) {
+		times := c.work.throttled[quota][node]
+		if ofOneNode := w.lane.work == workWrites || w.lane.work == workReads; ofOneNode && !slices.Contains(w.nodes, node) {
+			elsewhere = append(elsewhere, times...)
+		} else if keepsBound(times...) {
+			return grounds(judge.ExcuseQuota, "a quota held the clients back")
+		}
+	}
+	if keepsBound(elsewhere...) {
+		return grounds(judge.ExcuseUnknownCause, "another node's quota may have held the clients back")
 	}
 	if start := c.Run.Phase("steady").Start; c.Traits().MayWarmUp && keepsBound(judge.Window{From: start, To: start + warmUp}) {
 		return grounds(judge.ExcuseWarmUp, "the server was cold")
@@ -199,6 +224,8 @@ func (c *progress) ownTimes(w wait, lost []judge.Window, bound time.Duration) []
 	return nil
 }
 
+const unseenCause = "Soak saw no disturbance, but cannot know what others did to this cluster"
+
 // unknowns are the causes of a wait that Soak cannot rule out.
 func (c *progress) unknowns(w wait, span judge.Window) (pleas []judge.Grounds) {
 	t := c.Traits()
@@ -206,10 +233,10 @@ func (c *progress) unknowns(w wait, span judge.Window) (pleas []judge.Grounds) {
 		pleas = append(pleas, judge.Grounds{Excuse: e, Place: w.lane.place, Window: span, Why: why})
 	}
 	switch {
-	case t.OtherClients && w.lane.work.ofGroup:
+	case t.OtherClients && w.least > 0: // only a rebalance waits for them
 		plead(judge.ExcuseOtherClients, "other clients may have held the group up")
 	case !t.OtherClients && !t.OwnCluster:
-		plead(judge.ExcuseUnknownCause, "Soak saw no disturbance, but cannot know what others did to this cluster")
+		plead(judge.ExcuseUnknownCause, unseenCause)
 	case !judge.OutageBounds.In(c.Run):
 		plead(judge.ExcuseUnknownCause, "how fast this cluster must be is not known")
 	}

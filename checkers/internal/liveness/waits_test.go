@@ -136,6 +136,15 @@ func TestWhatExcusesAWait(t *testing.T) {
 		{"a fault", commits, pause(29, 40), judge.Holds, ""},
 		{"a fault that was over", commits, pause(20, 30), judge.Violated, ""},
 		{"a fault in the middle", during("commits", 20, 55, 0), pause(32, 34), judge.Inconclusive, judge.ExcuseLittleCalm},
+		{"a short one, whose margin covers the rest", commits, pause(40, 47), judge.Inconclusive, judge.ExcuseLittleCalm},
+		{"one that explains most", commits, pause(40, 53), judge.Holds, ""},
+		{"another node's quota", writes, func(s *busy) {
+			for second := 30.0; second < 55; second++ {
+				s.Op(history.Operation{Node: 1, Invoke: s.at(second), Complete: s.at(second + 1), Throttle: 1e9, Produce: &history.ProduceOp{Topic: "orders", Partition: 1, Producer: 2, Acks: -1}})
+			}
+			s.Run.RecordTopics[0].Partitions = 2
+			s.member(0, history.MemberStarted, 0) // sorts them
+		}, judge.Inconclusive, judge.ExcuseUnknownCause},
 		{"a fault of other requests", writes, func(s *busy) { s.Intercept(history.RequestEndTxn, 30, 55) }, judge.Violated, ""},
 		{"a request that hangs since a fault", commits, func(s *busy) {
 			pause(10, 20)(s)
@@ -158,7 +167,8 @@ func TestWhatExcusesAWait(t *testing.T) {
 		{"an attached cluster", writes, attached, judge.Inconclusive, judge.ExcuseUnknownCause},
 		{"and a disturbance", writes, func(s *busy) { attached(s); pause(29, 50)(s) }, judge.NotApplicable, ""},
 		{"a profile without times", writes, func(s *busy) { s.Run.Server.Failover = 0 }, judge.Inconclusive, judge.ExcuseUnknownCause},
-		{"a test's own members", commits, func(s *busy) { s.Run.Steered = true }, judge.Holds, judge.ExcuseOtherClients},
+		{"a test's own members", during("rebalances", 30, 55, 27), func(s *busy) { s.Run.Steered = true }, judge.Holds, judge.ExcuseOtherClients},
+		{"they keep no commit waiting", commits, func(s *busy) { s.Run.Steered = true }, judge.Violated, ""},
 		{"a test's own writes", writes, func(s *busy) { s.Run.Steered = true }, judge.Violated, ""},
 		{"a coordinator that settings may forbid", during("commits", 0, 80, 15), nothing, judge.Inconclusive, judge.ExcuseSetting},
 		{"one that has worked", during("commits", 30, 55, 15), nothing, judge.Violated, ""},
@@ -176,6 +186,25 @@ func TestWhatExcusesAWait(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnUnseenOutageOfAnAttachedClusterAccusesNobody(t *testing.T) {
+	s := newBusy(900, during("writes", 400, 425, 7))
+	judgetest.Wants(t, s.Verdict(ErrorsQuiet), judge.Violated, "from ", judge.KindFailingInQuiet)
+	s.Run.Server, s.Run.Attached = nil, &history.Attached{}
+	if v := s.Verdict(ErrorsQuiet); v.Outcome != judge.Inconclusive {
+		t.Errorf("%s: %s", v.Outcome, v.Reason)
+	}
+}
+
+func TestAStallDoesNotExcuseItselfByShrinkingAnISR(t *testing.T) {
+	s := newBusy(80, during("writes", 30, 55, 19))
+	s.Run.Server.MetadataLog = true
+	for i, isr := range [][]int32{{1, 2, 3}, {2}, {1, 2, 3}} {
+		change := history.PartitionChange{Topic: "orders", Leader: 2, Replicas: []int32{1, 2, 3}, ISR: isr, PartitionEpoch: int32(i)}
+		s.Event(1, &history.Apply{Index: uint64(i + 1), Outcome: history.Applied, Changes: []history.PartitionChange{change}}).Time = s.at([]float64{0, 35, 55}[i])
+	}
+	judgetest.Wants(t, s.Verdict(Progress), judge.Violated, "orders-0: no write was acknowledged", judge.KindNoProgress)
 }
 
 // Others succeed meanwhile, so only a narrow lane shows these.

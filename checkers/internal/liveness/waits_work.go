@@ -57,16 +57,16 @@ type workload struct {
 	producers  map[uint32]*lane
 	others     map[laneKey]*lane
 
-	sessions  map[string]time.Duration // the longest of each group's members
-	resumed   map[string]int64         // when the workload last let a stalled member go on
-	throttled map[*work][]judge.Window
+	sessions  map[string]time.Duration           // the longest of each group's members
+	resumed   map[string]int64                   // when the workload last let a stalled member go on
+	throttled map[*work]map[int32][]judge.Window // by node
 }
 
 func newWorkload(s *judge.Shared) *workload {
 	return &workload{
 		waits: waits{Shared: s}, hasReaders: s.Run.Readers > 0 || s.Traits().AlwaysRead,
 		partitions: map[judge.Partition]*partitionLanes{}, producers: map[uint32]*lane{}, others: map[laneKey]*lane{},
-		sessions: map[string]time.Duration{}, resumed: map[string]int64{}, throttled: map[*work][]judge.Window{},
+		sessions: map[string]time.Duration{}, resumed: map[string]int64{}, throttled: map[*work]map[int32][]judge.Window{workWrites: {}, workReads: {}, workTopics: {}},
 	}
 }
 
@@ -133,12 +133,12 @@ func (l *workload) throttle(of *work, op *history.Operation) {
 	if of != workWrites {
 		w.To += judge.NanosOfSecond
 	}
-	all := l.throttled[of]
+	all := l.throttled[of][op.Node]
 	if n := len(all); n > 0 && w.From <= all[n-1].To && all[n-1].From <= w.To {
 		all[n-1] = all[n-1].Span(w)
 		return
 	}
-	l.throttled[of] = append(all, w)
+	l.throttled[of][op.Node] = append(all, w)
 }
 
 func (l *workload) write(op *history.Operation, during judge.Window) {

@@ -95,9 +95,9 @@ func (e *nameEvidence) withSecondEffect(c metaCall) []metaCall {
 	return []metaCall{c, unansweredTwin(c)}
 }
 
-// withoutStaleLookup drops a deletion that got "unknown topic" around a disturbance. Kafka looks the
-// name up without checking that the controller is active, or has loaded its log. The deletion then
-// changes nothing, so the next creation still shows whether the topic was lost.
+// withoutStaleLookup drops a deletion that got "unknown topic" around a disturbance. Kafka looks
+// the name up without checking that the controller is active, or has loaded its log. The deletion
+// then changes nothing, so the next creation still shows whether the topic was lost.
 func (e *nameEvidence) withoutStaleLookup(c metaCall) []metaCall {
 	m, during := c.op.Meta, judge.Window{From: c.call, To: c.ret}
 	switch {
