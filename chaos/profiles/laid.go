@@ -21,7 +21,7 @@ import (
 // Laid are the settings of a user's file that a run takes, and what becomes of the others.
 type Laid struct {
 	File  string            // as the user named it
-	Taken map[string]string // as they are written: references such as ${env:X} stay
+	Taken map[string]string // as they are written: references such as ${env:X} stay; secrets are hidden
 	Left  []Left
 	// Unsaid are the server's own defaults that hold because the file says nothing.
 	Unsaid map[string]string
@@ -39,7 +39,7 @@ type Laid struct {
 	spec      chaos.Settings
 	providers map[string]string // who resolves references, without their own settings: these may be secret
 	values    map[string]string // of all that the nodes get, with what references stand for
-	resolved  map[string]string // what each of those references stands for
+	resolved  map[string]string // what each of those references and hidden secrets stands for
 }
 
 // Left are settings that are not taken, for one reason.
@@ -93,9 +93,12 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 			l.leave(why, key)
 			continue
 		}
-		if slices.ContainsFunc(nodes, func(n configfile.Node) bool { return slices.ContainsFunc(n.From[key], secret.Concerns) }) {
+		if filledBy(nodes, key, func(variable string) bool { return secret.LogsIn(variable, "") }) {
 			l.leave("secrets", key)
 			continue
+		}
+		if strings.Contains(all[key], secret.Placeholder) {
+			return nil, &yamlfile.Error{File: path, Msg: key + " had a secret, which a run does not keep", Hint: "--config FILE, with your own file"}
 		}
 		l.Taken[key] = all[key]
 	}
@@ -109,7 +112,43 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 	if l.spec.Session == kafkaSession && all[kafkaSession] == "" && l.Taken[kafkaHeartbeat] != "" {
 		l.Unsaid[kafkaSession] = kafkaDefaultSession
 	}
-	return l, l.resolve(all, lookup)
+	if err := l.resolve(all, lookup); err != nil {
+		return l, err
+	}
+	l.hideSecrets()
+	return l, nil
+}
+
+// filledBy reports whether a variable with such a name was put into a setting's value.
+func filledBy(nodes []configfile.Node, key string, is func(variable string) bool) bool {
+	return slices.ContainsFunc(nodes, func(n configfile.Node) bool { return slices.ContainsFunc(n.From[key], is) })
+}
+
+// hideSecrets masks the secrets that only their form gives away. The nodes still get these
+// settings, as a server may need its store's address to start.
+func (l *Laid) hideSecrets() {
+	for key, text := range l.Taken {
+		hidden := l.hidden(key, text)
+		if hidden == secret.Placeholder {
+			l.resolved["secret:"+key] = l.values[key] // a name that marks all of it
+		} else if hidden != text {
+			l.resolved[key] = l.values[key]
+		}
+		l.Taken[key] = hidden
+	}
+}
+
+// hidden is a setting's value as it may be stored.
+func (l *Laid) hidden(key, text string) string {
+	byVariable := filledBy(l.nodes, key, secret.Concerns)
+	if !byVariable && !secret.Is(key, references.ReplaceAllLiteralString(text, "${}")) {
+		return text
+	}
+	masked := strings.TrimPrefix(secret.Field(key, text), key+"=")
+	if byVariable || masked == text {
+		return secret.Placeholder
+	}
+	return strings.ReplaceAll(masked, secret.Mask, secret.Placeholder)
 }
 
 // refuses says why a setting is not taken, "" if it is.
@@ -120,7 +159,7 @@ func (l *Laid) refuses(key, value string) string {
 		}
 	}
 	// A fresh cluster on one machine has no use for them, and must not log in anywhere.
-	if secret.Concerns(key) || secret.LogsIn(value) || secret.Is(key, references.ReplaceAllLiteralString(value, "${}")) {
+	if secret.LogsIn(key, value) {
 		return "secrets"
 	}
 	return ""

@@ -212,8 +212,11 @@ func TestAReferenceToASecretIsTakenAndKnown(t *testing.T) {
 	}
 	l, err := lay(t, "server.properties", "store.login=me:${directory:"+dir+":db}\nstore.dsn=me:hunter22@tcp(db)/x\nstore.keystore.path=/etc/k\n")
 	p := kafkaProfile(t)
-	if err != nil || l.On(&p, 3) != nil || !maps.Equal(l.Written(), map[string]string{"store.login": "me:swordfish"}) {
+	if err != nil || l.On(&p, 3) != nil || !maps.Equal(l.Written(), map[string]string{"store.login": "me:swordfish", "store.dsn": "me:hunter22@tcp(db)/x"}) {
 		t.Fatalf("%v, %v", l, err)
+	}
+	if _, err := lay(t, "server.properties", string(l.Text())); err == nil || strings.Contains(string(l.Text()), "hunter22") {
+		t.Errorf("the stored copy must lack the secret, and must not run without it: %s", l.Text())
 	}
 	if got := secret.Find(Inputs(&p, nil)).HideKnown("refused swordfish\n"); got != "refused ***\n" {
 		t.Errorf("%q", got)

@@ -39,7 +39,7 @@ func (l *Laid) merge(nodes []configfile.Node) (map[string]string, error) {
 			}
 		}
 		if l.disputed(key, from, nodes) {
-			l.differ(history.SettingDifference{Kind: history.SettingDisputed, Key: key, Tested: l.valueOn(key, from), Detail: from.Name})
+			l.differ(history.SettingDifference{Kind: history.SettingDisputed, Key: key, Tested: l.hidden(key, l.valueOn(key, from)), Detail: from.Name})
 		}
 	}
 	return all, nil

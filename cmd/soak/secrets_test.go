@@ -233,13 +233,13 @@ func (l *leakTest) wantIn(path string, parts ...string) {
 	}
 }
 
-// wantGiven checks that the nodes got the real values. Secrets in --config itself are not taken.
+// wantGiven checks that the nodes got the real values. Logins in --config itself are not taken.
 func (l *leakTest) wantGiven() {
 	l.Helper()
 	for _, way := range []string{"Set", "Default", "Env", "File", "Reference", "Inherited"} {
 		l.wantIn(l.path("given"), slices.Collect(maps.Values(formsFor(way, "")))...)
 	}
-	l.wantIn(l.path("given"), "store.login=DummyVariable0x", "store.region=eu-west-1")
+	l.wantIn(l.path("given"), "store.login=DummyVariable0x", "store.region=eu-west-1", "store.dsn="+formsFor("Config", "")["dsn"])
 }
 
 func TestCommandsWithoutNodesShowNoSecret(t *testing.T) {
@@ -263,7 +263,8 @@ func TestLongNoSecretIsStoredOrPrinted(t *testing.T) {
 			l.soak("run.tar.zst", "export latest --to run.tar.zst")
 			l.soak("is valid", "profiles results/latest/profile.yaml")
 			l.soak(`hint: --set \w+=VALUE`, "reproduce latest")
-			l.soak("(?m)^REPRODUCED", "reproduce latest --times 1", l.set...)
+			l.soak(`hint: --config FILE`, "reproduce latest", l.set...)
+			l.soak("(?m)^REPRODUCED", "reproduce latest --times 1", append(l.set, "--config", l.server[slices.Index(l.server, "--config")+1])...)
 		},
 		"packed": func(l *leakTest) {
 			l.soak(refused, "run -v --records packed", append(l.server, l.path("short.yaml"))...)

@@ -13,7 +13,9 @@ var (
 	secretWord = regexp.MustCompile(`(?i)` + stems + `|token$|(^|[_.-])token[_.-]|authorization$|user[_.-]info$|rediscli_auth|` +
 		`(^|[_.-]|db|pg|sql|user|admin|root|ssh|store|key)(pass|pwd|pw)$`)
 	// loginWord also matches the settings that go with a secret, such as the place of a key store.
-	loginWord = regexp.MustCompile(`(?i)` + stems + `|jaas|(key|trust)store|license|auth[_.-]?token|user[_.-]info|(^|[_.-])(key|auth)$`)
+	// --config leaves such settings out, so a wider pattern would take settings from users' servers.
+	loginWord = regexp.MustCompile(`(?i)passw|passphrase|secret|jaas|credential|(private|api|access|master)[._-]?key|auth[._-]?token|` +
+		`keystore|truststore|license|user[._-]info|(^|[._-])(token|key|pass|pwd|auth)$`)
 	// about ends the name of a setting that only says how a secret is used.
 	about = regexp.MustCompile(`(?i)[_.-](ms|secs?|seconds|ttl|timeout|enabled?|file|path|dir|type|class|source|provider)$`)
 	// besideSecret matches switches, and names that say where a secret is or what became of it.

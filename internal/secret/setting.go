@@ -22,8 +22,11 @@ func isWhole(key, text string) bool {
 
 var loginValue = regexp.MustCompile(`(?i)passw(or)?d\W*=|://[^/\s]*:[^/\s]*@`)
 
-// LogsIn reports whether a value has a place for a password, even if a reference stands there.
-func LogsIn(value string) bool { return loginValue.MatchString(value) }
+// LogsIn reports whether a setting belongs to a login: by its name, or by a place for a password in
+// its value, even if a reference stands there.
+func LogsIn(name, value string) bool {
+	return loginWord.MatchString(name) || loginValue.MatchString(value)
+}
 
 // HideValues returns a copy with Mask for each secret.
 func HideValues(values map[string]string) map[string]string {
