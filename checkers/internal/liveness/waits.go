@@ -45,7 +45,7 @@ type wait struct {
 	count       int64
 	nodes       []int32
 	first, last *history.Operation
-	refusal     *history.Operation // the last with an error code; an order to rejoin says the least
+	refusal     *history.Operation // the last of the most telling failures
 	least       time.Duration      // what the clients' own settings may make it last
 }
 
@@ -73,7 +73,7 @@ func (ws *waits) try(l *lane, op *history.Operation, during judge.Window) {
 		w.Window, w.lane, w.after, w.first = during, l, l.served, op
 	}
 	w.Window, w.last, w.count = w.Span(during), op, w.count+1
-	if code := codeOf(op); code != 0 && (w.refusal == nil || !slices.Contains(rejoinCodes, code)) {
+	if op.Error != "" && (w.refusal == nil || telling(op) >= telling(w.refusal)) {
 		w.refusal = op
 	}
 	if !slices.Contains(w.nodes, op.Node) {
@@ -87,6 +87,18 @@ func (ws *waits) try(l *lane, op *history.Operation, during judge.Window) {
 	} else {
 		w.tries = slices.Insert(w.tries, i, during)
 	}
+}
+
+// telling ranks a failure: an error code says more than a missing answer. An order to rejoin says
+// the least, as every rebalance has some.
+func telling(op *history.Operation) int {
+	switch code := codeOf(op); {
+	case slices.Contains(rejoinCodes, code):
+		return 0
+	case code == 0:
+		return 1
+	}
+	return 2
 }
 
 // endIfGivenUp ends a wait in which clients had stopped trying before an instant.

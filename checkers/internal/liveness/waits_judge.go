@@ -171,13 +171,11 @@ func (w *wait) answers(nodes []int32) string {
 	if w.lane.work == workReads {
 		return fmt.Sprintf("%s had committed records, and no fetch returned them", where)
 	}
-	got := "the last succeeded only then"
-	if failed := cmp.Or(w.refusal, w.last); failed.Error != "" {
-		got = "clients got " + failed.Error
-	} else if w.first.Error != "" {
-		got = "clients got " + w.first.Error
+	asked := judge.Plural(w.count, "request") + " to " + where
+	if w.refusal == nil {
+		return asked + " took that long"
 	}
-	return fmt.Sprintf("%s to %s waited or failed: %s", judge.Plural(w.count, "request"), where, got)
+	return asked + " waited or failed: " + w.refusal.Error
 }
 
 // ownTimes are the grounds that excuse only the time which they took. They add up, and the last
