@@ -49,7 +49,7 @@ var lateRules = map[string][]lateRule{
 		{checker: "errors-quiet", from: "100 creations in fault-free time", measure: "judged: topic operations (create)"},
 		{checker: "errors-quiet", from: "100 deletions in fault-free time", measure: "judged: topic operations (delete)"},
 		{checker: "errors-quiet", from: "100 transactions in fault-free time", measure: "judged: transactions"},
-		{checker: "progress", from: "a fault that outlasts its bound"},
+		{checker: "progress", from: "a fault that outlasts its bound", says: "while a majority was healthy"},
 		{checker: "recovery", from: "a recovery that no fault cuts short"},
 		{checker: "replica-agreement", from: "2,048 records in a partition", measure: "pairs of replicas compared"},
 		{checker: "phantom-read", from: "10 s in which records wait"},

@@ -76,15 +76,20 @@ func (c *progress) judgeWaits() (watched int64) {
 			watched++
 		}
 	}
-	var violated []judge.Window
+	var violated, excused []judge.Window
 	for _, w := range c.work.all() {
 		overlaps := func(x judge.Window) bool { return x.Within(w.Window).Length() > 0 }
 		if w.lane.narrow && slices.ContainsFunc(violated, overlaps) {
 			continue
 		}
 		for _, a := range c.anomalies(w, free[w.lane.work]) {
-			if c.Unexcused(a) {
+			switch {
+			case c.Unexcused(a):
 				violated = append(violated, w.Window)
+			case w.lane.narrow && slices.ContainsFunc(excused, overlaps):
+				continue
+			default:
+				excused = append(excused, w.Window)
 			}
 			c.Suspect(a)
 		}
