@@ -52,7 +52,7 @@ type Options struct {
 	Status func(runloop.Status)
 	// Stop is asked between events whether to end at once; nil: never.
 	Stop func() string
-	// Limit bounds virtual time; 0: an hour.
+	// Limit bounds virtual time; 0: an hour more than the scenario's duration.
 	Limit time.Duration
 }
 
@@ -115,7 +115,7 @@ type sim struct {
 func Run(o Options) (*Result, error) {
 	m := o.Scenario.Machine()
 	if o.Limit == 0 {
-		o.Limit = time.Hour
+		o.Limit = o.Scenario.Duration + time.Hour
 	}
 	config := runloop.Config{Scenario: o.Scenario, Seed: o.Seed, RunHash: o.RunHash, Start: Epoch, Exact: o.Exact, Simulated: true}
 	if o.BlackBox != nil {
