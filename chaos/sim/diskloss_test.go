@@ -6,6 +6,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/checkers"
+	"soak/internal/longtest"
 )
 
 // The broker once took a missing directory of logs for empty logs. A node that was back before its
@@ -37,5 +38,34 @@ func TestANodeWithAnEmptyDiskCopiesItsLogsBeforeItLeads(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// Five nodes keep their quorum while n1 leads alone. After its restart it serves what only it has.
+// It once confirmed markers too, and their transactions hung when the others took over.
+func TestTheLostDiskOfARestartedLoneLeaderTakesNothingAcknowledged(t *testing.T) {
+	longtest.Medium(t)
+	s, err := scenario.Parse("lone.yaml", []byte(`
+nodes: 5
+election_interval: 1s
+session_timeout: 1s
+duration: 22s
+steady: 0
+topics: [{name: orders, partitions: 5, replication: 3}]
+workloads: {produce: {rate: 60, batch: 2, idempotent: true}, consume: {}, keyed: {}, transactions: {}, groups: {}}
+faults:
+ - {kind: kill, target: n2+n3, at: 4s, for: 10s, brief: true, overlap: true}
+ - {kind: kill, target: n1, at: 7s, for: 100ms, brief: true, overlap: true}
+ - {kind: disk-loss, target: n1, at: 12s, for: 1s, brief: true, overlap: true}
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, report, _ := judged(t, s, 2)
+	clean(t, s, 2, r, report)
+	for _, v := range report.Verdicts {
+		if v.Checker == checkers.AckedRecords && (v.Outcome != checkers.Holds || strings.Contains(v.Reason, "exempt")) {
+			t.Errorf("%s: %s", v.Outcome, v.Reason)
+		}
 	}
 }
