@@ -213,9 +213,11 @@ func (c *progress) ownTimes(w wait, lost []judge.Window, bound time.Duration) []
 	if start := c.Run.Phase("steady").Start; c.Traits().MayWarmUp && keepsBound(judge.Window{From: start, To: start + warmUp}) {
 		return grounds(judge.ExcuseWarmUp, "the server was cold")
 	}
-	for _, stall := range c.StallWindows() {
-		if keepsBound(stall.Window) {
-			return []judge.Grounds{c.StallGrounds(stall.Event)}
+	for _, stall := range c.Stalls() {
+		g := c.StallGrounds(stall)
+		backlog := min(g.Length(), judge.NanosOfSecond) // what piled up meanwhile is worked off
+		if g.Within(span).Length() > 0 && c.Stalled(g.From, g.To) != nil && keepsBound(judge.Window{From: g.From, To: g.To + backlog}) {
+			return []judge.Grounds{g}
 		}
 	}
 	if g, locked := c.LockedOut(span); locked && keepsBound(g.Window) {

@@ -129,6 +129,11 @@ func TestWhatExcusesAWait(t *testing.T) {
 	}{
 		{"a long stall of the machine", writes, machine(12), judge.Inconclusive, judge.ExcuseStall},
 		{"a short one", writes, machine(2), judge.Violated, ""},
+		{"many very short ones", writes, func(s *busy) {
+			for second := 31.0; second < 55; second += 2 {
+				s.Event(0, &history.Stall{Nanos: 2e8}).Time = s.at(second)
+			}
+		}, judge.Violated, ""},
 		{"a quota", writes, quota(45), judge.Holds, judge.ExcuseQuota},
 		{"a short one", writes, quota(35), judge.Violated, ""},
 		{"a cold start", during("writes", 0, 22, 7), nothing, judge.Holds, judge.ExcuseWarmUp},
