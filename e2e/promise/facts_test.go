@@ -78,7 +78,8 @@ func (s facts) addJSON(source string, text []byte) {
 
 func (s facts) addObject(source string, text []byte) {
 	var object map[string]any
-	if json.Unmarshal(text, &object) != nil {
+	// Whether a run says that it is waiting depends on the machine's speed.
+	if json.Unmarshal(text, &object) != nil || object["type"] == "waiting" {
 		return
 	}
 	for _, field := range []string{"type", "event"} {
