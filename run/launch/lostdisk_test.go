@@ -12,8 +12,8 @@ import (
 	"soak/workloads/gen"
 )
 
-// outage draws faults of all nodes that overlap with the loss of n1's disk. With a second lost disk
-// or a min.insync.replicas of 1, even a correct server may lose records.
+// outage draws faults of all nodes that overlap with the loss of n1's disk. With a second lost
+// disk, a min.insync.replicas of 1, or a kill without flushes, a correct server may lose records.
 func outage(seed uint64) (text string, mayLose bool) {
 	r := gen.NewRand(seed)
 	minISR, kinds := gen.Pick(r, 2, 2, 2, 2, 1), []string{"kill", "kill", "kill", "stop", "pause", "partition"}
@@ -34,7 +34,11 @@ faults:
 	add(gen.Pick(r, kinds...), "n3", r.Between(2000, 7000), back+r.Intn(300))
 	add(second, "n2", r.Between(7000, 8000), back+r.Intn(300))
 	add("disk-loss", "n1", 8000, r.Between(9000, 19000))
-	return text, minISR == 1 || second == "disk-loss"
+	unsynced := seed%3 == 1
+	if unsynced {
+		text += "flush: none\n"
+	}
+	return text, minISR == 1 || second == "disk-loss" || unsynced && strings.Contains(text, "kill")
 }
 
 // judgedAlike checks that audit events excuse no loss which the black box calls a violation. The

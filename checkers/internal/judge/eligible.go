@@ -13,14 +13,31 @@ import (
 // every acknowledged record, because no more are acknowledged (KIP-966). Soak derives these
 // eligible replicas from the ISRs. It does not ask the server, which may be wrong to forget them.
 
+// seeCreation notes the min.insync.replicas of the keyed and the recreated topics. Their workloads
+// always ask for 2, unless there is only one replica.
+func (s *Shared) seeCreation(op *history.Operation) {
+	if op.Tagged == nil {
+		return
+	}
+	switch created := op.Tagged.Payload.(type) {
+	case *history.KeyedTopicOp:
+		s.ownMinISR[created.Topic] = 2
+	case *history.IncarnationOp:
+		s.ownMinISR[created.Topic] = 2
+	}
+}
+
 // spared reports whether a replica outside of the ISR of the last of some states still had all
 // acknowledged records at an instant. The members of that ISR have lost them.
 func (s *Shared) spared(p Partition, states []ISRAt, at int64) bool {
-	topic, last := s.Topic(p.Topic), states[len(states)-1]
-	if topic == nil {
-		return false // its min.insync.replicas is not known
+	least, known := s.ownMinISR[p.Topic]
+	if topic := s.Topic(p.Topic); topic != nil {
+		least = cmp.Or(topic.MinISR, s.Run.Contract.MinISR)
+	} else if !known {
+		return false
 	}
-	least := min(cmp.Or(topic.MinISR, s.Run.Contract.MinISR), len(last.Replicas))
+	last := states[len(states)-1]
+	least = min(least, len(last.Replicas))
 	var holders, isr []int32
 	joined := map[int32]int64{} // when each had last caught up
 	for _, st := range states {
@@ -56,16 +73,17 @@ func (s *Shared) damaged(node int32, w Window) bool {
 	}
 	var restarts []int64
 	for _, r := range s.Timeline().registrations {
-		if r.node == node && r.before != 0 {
-			restarts = append(restarts, r.at)
+		if r.node != node || r.before == 0 {
+			continue
+		}
+		restarts = append(restarts, r.at)
+		// The reference broker with flush: none distrusts a replica that was not shut down cleanly.
+		if s.Traits().NodeEvents && s.Run.Contract.Flush == "none" && w.From < r.at && r.at <= w.To && s.endedUncleanly(r) {
+			return true
 		}
 	}
-	// The reference broker with flush: none distrusts a replica that was not shut down cleanly.
-	if s.Traits().NodeEvents && s.Run.Contract.Flush == "none" && slices.ContainsFunc(restarts, func(at int64) bool { return w.From < at && at <= w.To }) {
-		return true
-	}
 	return slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool {
-		loses := s.Erases(f) || s.Run.Contract.Flush == "none" && chaos.KindOf(f.Kind).LosesUnsynced
+		loses := s.Erases(f) || s.Run.Contract.Flush == "none" && chaos.KindOf(f.Kind).LosesUnsynced || s.costsTrust(f)
 		back := cmp.Or(f.HealAsked, Never)
 		if i := slices.IndexFunc(restarts, func(at int64) bool { return at >= back }); i >= 0 {
 			back = restarts[i] // until then, what its earlier boot had reported can get it into an ISR
@@ -73,6 +91,41 @@ func (s *Shared) damaged(node int32, w Window) bool {
 		return loses && slices.Contains(f.Nodes, node) && f.Asked <= w.To && w.From <= back
 	})
 }
+
+// endedUncleanly reports whether a node may have ended without closing its logs since it had last
+// registered. One that is stopped while it starts or is paused cannot close them either.
+func (s *Shared) endedUncleanly(r registration) bool {
+	exits := 0
+	for _, e := range s.Timeline().lives {
+		exit, is := e.Body.(*history.Exit)
+		if !is || exit.Of != r.node || e.Time < r.before-s.Timeline().Slack || e.Time > r.at {
+			continue
+		}
+		paused := slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool {
+			return chaos.KindOf(f.Kind).Class == chaos.Freezing && slices.Contains(f.Nodes, r.node) && Overlapping(f, Window{e.Time, e.Time})
+		})
+		if exits++; exits > 1 || exit.Code != 0 || paused {
+			return true
+		}
+	}
+	return !s.MayTrustClocks()
+}
+
+// costsTrust is the same for a black box, which shows no registrations: a fault has killed nodes
+// that cannot know afterwards whether they have all that they had not synced.
+func (s *Shared) costsTrust(f *history.Fault) bool {
+	kind := chaos.KindOf(f.Kind)
+	return s.Run.Contract.Flush == "none" && !s.Traits().KnownServer && f.Proven() && kind.Class == chaos.Ending && !kind.Asked
+}
+
+// ofUnacknowledged may follow if only records and deletions are lost that a lone leader had served
+// and nobody had acknowledged, and if their offsets are used again.
+var ofUnacknowledged = slices.Concat(ofShares, kinds{
+	KindReadGone, KindReadChanged, KindReadSkipped, KindDeliveryWrong, KindDeliveryOrder, KindReplicasDiffer,
+	KindHighBack, KindStartBack, KindLeaderShort, KindIncarnationForked, KindGroundless, KindFatalError, KindWrongResponse,
+	KindKeyForked, KindKeyRevived, KindKeyDuplicate, KindKeyAborted, KindDeletedBack, KindOffsetWrong, KindTimeMissed, KindProducerForgotten,
+	KindCommittedGone, KindCommitSkipped, KindReaderStuck, KindCopiedTwice, KindNotCopied, KindCopiedAhead,
+})
 
 // ReplacesLastMember reports whether a change is the reference broker's way to put eligible
 // replicas in the place of a last member that has lost its logs.

@@ -136,28 +136,65 @@ func (e *erasures) byStates(s *Shared, of map[Partition][]ISRAt) {
 // away and may have left the ISR unseen.
 func (e *erasures) byReplicas(s *Shared) {
 	for p := range s.Partitions() {
-		replicas := s.Drains().Replicas(p)
+		var replicas []int32
+		for _, r := range s.Drains().Replicas(p) {
+			replicas = append(replicas, r.Node)
+		}
 		least := len(replicas)
 		if t := s.Topic(p.Topic); t != nil && !s.Traits().SharedStorage {
 			least = min(least, cmp.Or(t.MinISR, s.Run.Contract.MinISR, least))
 		}
 		for _, f := range e.faults {
-			erased, away := 0, 0
-			for _, r := range replicas {
-				hits := func(g *history.Fault) bool {
-					return g.Proven() && slices.Contains(g.Nodes, r.Node) && Overlapping(g, Window{f.Asked, cmp.Or(f.HealAsked, Never)})
-				}
-				if slices.ContainsFunc(e.faults, hits) {
-					erased++
-				} else if slices.ContainsFunc(s.Faults(), func(g *history.Fault) bool { return hits(g) && chaos.KindOf(g.Kind).Away() }) {
-					away++
-				}
-			}
-			if erased >= max(least, 1) && erased+away == len(replicas) {
+			if e.leftNoCopy(s, f, replicas, max(least, 1)) && !s.tookOver(p, f) {
 				e.excuse(p, f, cmp.Or(f.Healed, math.MaxInt64))
 			}
 		}
 	}
+}
+
+// leftNoCopy reports whether all replicas lost their disks during a fault, or enough of them while
+// all others were away at once, before one of these had to take over.
+func (e *erasures) leftNoCopy(s *Shared, f *history.Fault, replicas []int32, least int) bool {
+	hit := func(w Window, by func(*history.Fault) bool) (n int) {
+		for _, id := range replicas {
+			n += Btoi(slices.ContainsFunc(s.Faults(), func(g *history.Fault) bool {
+				return g.Proven() && slices.Contains(g.Nodes, id) && Overlapping(g, w) && by(g)
+			}))
+		}
+		return n
+	}
+	away := func(g *history.Fault) bool { return s.Erases(g) || chaos.KindOf(g.Kind).Away() }
+	lost := func(g *history.Fault) bool { return s.Erases(g) || s.costsTrust(g) }
+	during := Window{f.Asked, cmp.Or(f.HealAsked, Never)}
+	if hit(during, s.Erases) >= max(len(replicas), least) {
+		return true
+	}
+	latest := min(during.To, f.Effective+int64(s.Traits().Bounds.Failover))
+	return slices.ContainsFunc(s.Faults(), func(g *history.Fault) bool {
+		at := max(g.Asked, f.Asked)
+		now := Window{at, at}
+		return at <= latest && hit(now, away) == len(replicas) && hit(now, s.Erases) > 0 && hit(now, lost) >= least
+	})
+}
+
+// tookOver reports whether polls show an undamaged leader after a loss, which stayed in the ISR
+// until the fault was healed.
+func (s *Shared) tookOver(p Partition, f *history.Fault) bool {
+	w := Window{f.Asked, cmp.Or(f.Healed, Never)}
+	if s.Timeline().SourceOf(p) != Polled {
+		return false
+	}
+	var stayed []int32
+	for _, st := range s.Timeline().states[p] {
+		if st.Time <= f.Effective || st.Time > w.To {
+			continue
+		}
+		if st.Time < cmp.Or(f.HealAsked, Never) && !s.damaged(st.Leader, w) {
+			stayed = append(stayed, st.Leader)
+		}
+		stayed = slices.DeleteFunc(stayed, func(id int32) bool { return !slices.Contains(st.ISR, id) })
+	}
+	return len(stayed) > 0
 }
 
 // findErasedCoordinator covers an anomaly that may follow from the loss of a coordinator's whole

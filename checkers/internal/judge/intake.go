@@ -17,6 +17,7 @@ type Intake struct {
 // NewIntake makes what the checkers of a run share, on the index that a builder fills.
 func NewIntake(run *history.Run, b *index.Builder) Intake {
 	s := &Shared{Index: b.Index(), Run: run, OffsetsAtOnce: AuditStretch, FetchesAtOnce: FetchesAtATime, own: map[any]any{}, errors: errorCounts{}}
+	s.ownMinISR = map[string]int{}
 	s.Exempt = sync.OnceValue(s.unsynced)
 	s.Timeline = sync.OnceValue(s.newTimeline)
 	s.Retention = newRetained(s)
@@ -40,6 +41,7 @@ func (in Intake) Operation(op *history.Operation) {
 	in.Builder.Operation(op)
 	if !in.Builder.Live() {
 		in.Shared.quotas.add(op)
+		in.Shared.seeCreation(op)
 		if mayRefuseLoad(in.Shared.Run) {
 			in.Shared.errors.add(op)
 		}

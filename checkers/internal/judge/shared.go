@@ -23,6 +23,7 @@ type Shared struct {
 	limits     limitRecords
 	traffic    trafficSource
 	milestones []*history.Event // for the timeline
+	ownMinISR  map[string]int   // of the topics that workloads have created
 
 	// How much of a spilled partition is compared at a time. Tests lower them.
 	OffsetsAtOnce int64

@@ -110,7 +110,7 @@ func (s *Shared) findExempt(a *Anomaly, erased bool) (Grounds, bool) {
 	}
 	for _, p := range among {
 		x := s.Exempt()[p]
-		if x.AckedStay && strings.HasPrefix(a.Kind, "lost-") {
+		if x.AckedStay && !slices.Contains(ofUnacknowledged, a.Kind) {
 			continue
 		}
 		if x.Why != "" && p.Topic == a.Facts.Topic && x.Erased == erased && a.Written <= x.Until && !a.overBefore(x.From) {

@@ -404,3 +404,27 @@ func TestHarmlessDifferencesHideNoLoss(t *testing.T) {
 	s.read(3)
 	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "lacks the record of key 1", judge.KindKeyLost)
 }
+
+func TestALoneLeaderMayTakeAwayOnlyARecordThatWasNotAcknowledged(t *testing.T) {
+	for _, acked := range []bool{true, false} {
+		s := newStory()
+		enter := func(leader, epoch, member int32, end int64) {
+			s.Enter(1, 1, judgetest.Changes("change_isr", history.PartitionChange{Topic: "keyed", Leader: leader, LeaderEpoch: epoch, ISR: []int32{member}}), 1, 2, 3)
+			if leader > 0 {
+				s.Event(leader, &history.Partition{Topic: "keyed", Role: judge.PartitionRoleLeader, LeaderEpoch: epoch, HighWatermark: end, LogEnd: end})
+			}
+		}
+		if w := s.write(5); !acked {
+			w.Offset, s.Ops[len(s.Ops)-1].Outcome = -1, history.Unknown
+		}
+		enter(1, 1, 1, 5)
+		s.read(2, 3, 4)
+		s.Strikes(chaos.DiskLoss, []int32{1}, judgetest.Idly, func() { enter(-1, 2, 2, 0); s.Registers(1) })
+		enter(2, 3, 2, 4)
+		s.read(2, 3)
+		v := s.Verdict(KeyedLogs)
+		if (v.Outcome == judge.Violated) != acked || !acked && len(v.Excused) == 0 {
+			t.Errorf("acknowledged: %v; %s: %s", acked, v.Outcome, v.Reason)
+		}
+	}
+}

@@ -123,7 +123,15 @@ func (l *log) lost(e *entry, op *history.Operation, verb string) {
 	} else if l.mayLack(e, moment{at: op.Complete + int64(l.c.topic.Lag) + 1}) || e.Tombstone {
 		why = "before the topic's configs allow that"
 	}
-	l.accuse(judge.KindKeyLost, e.offset, fmt.Sprintf("%s %s, %s", verb, e, why), e.batch.op, e.witness, op)
+	a := l.anomaly(judge.KindKeyLost, e.offset, fmt.Sprintf("%s %s, %s", verb, e, why), e.batch.op, e.witness, op)
+	if e.batch.ack == nil || e.offset != e.batch.ack.Tagged.Payload.(*history.KeyedWriteOp).Offset+int64(e.index) {
+		onlyRead := a // a lone leader may have served it from its own log
+		onlyRead.Kind = judge.KindReadGone
+		if g, found := l.c.FindErased(&onlyRead); found {
+			a = a.Plead(l.grounds(judge.ExcuseDiskLoss, a, g.Why))
+		}
+	}
+	l.report(a)
 }
 
 // judgeStart finds records below a log's start that nobody has asked to delete.

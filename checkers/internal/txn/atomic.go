@@ -186,7 +186,9 @@ func (c *txnAtomic) lacking(t *txn) (short []shortWrite) {
 
 // guaranteed leaves out the writes that went to a log which was lost.
 func (c *txnAtomic) guaranteed(t *txn, short []shortWrite) []shortWrite {
-	return slices.DeleteFunc(slices.Clone(short), func(w shortWrite) bool { return lostLog(c.Shared, w.TopicPartition, t.op.Invoke) != nil })
+	return slices.DeleteFunc(slices.Clone(short), func(w shortWrite) bool {
+		return lostLog(c.Shared, judge.KindCommitLost, w.TopicPartition, t.op.Invoke) != nil
+	})
 }
 
 // complete judges a transaction whose commit was requested.

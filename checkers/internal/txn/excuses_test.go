@@ -109,3 +109,25 @@ func TestATimeOutThatNeverComesDoesNotHold(t *testing.T) {
 		txnOpen("it outlasts Kafka's default", "T1.3 was abandoned and never timed out", amidFaults(40, 0, 0, false)),
 	)
 }
+
+func TestALoneLeaderCoversNoCommittedTransaction(t *testing.T) {
+	handedOver := func(shown ...int) func(*txnStory) {
+		return func(s *txnStory) {
+			x := s.begin().write(0, 1).commit()
+			enter := func(leader, epoch, member int32, end int64) {
+				s.Enter(1, 1, judgetest.Changes("change_isr", history.PartitionChange{Topic: "out", Leader: leader, LeaderEpoch: epoch, ISR: []int32{member}}), 1, 2, 3)
+				if leader > 0 {
+					s.Event(leader, &history.Partition{Topic: "out", Role: judge.PartitionRoleLeader, LeaderEpoch: epoch, HighWatermark: end, LogEnd: end})
+				}
+			}
+			enter(3, 1, 3, 8)
+			s.Strikes(chaos.DiskLoss, []int32{3}, judgetest.Idly, func() { enter(-1, 2, 2, 0); s.Registers(3) })
+			enter(2, 3, 2, 0)
+			x.show(shown...)
+		}
+	}
+	judgeTxnCases(t, TxnAtomicID,
+		txnBroken("torn", judge.KindTorn, "out-0", handedOver(1)),
+		txnBroken("lost", judge.KindCommitLost, "out-0", handedOver()),
+	)
+}

@@ -194,7 +194,7 @@ func (c *txnHanging) hangs(b *blockage, faults []judge.Window) bool {
 // coordinator had the time to end it.
 func (c *txnHanging) overdue(b *blockage, disturbed []judge.Window, ended bool) bool {
 	open := judge.Window{From: b.written.To, To: b.last.Invoke}
-	if lostLog(c.Shared, b.TopicPartition, open.From) != nil {
+	if lostLog(c.Shared, judge.KindReadChanged, b.TopicPartition, open.From) != nil {
 		open.From = b.first.Complete // the offset may have been given anew since it first appeared
 	}
 	if c.timeout == 0 || open.To-open.From <= int64(c.bound()) {

@@ -196,7 +196,7 @@ func (c *exactlyOnce) logsAtFault(m *miscopy) (pleas []judge.Grounds) {
 			pleas = append(pleas, judge.Grounds{Excuse: judge.ExcuseRetention, Place: m.in.String(), Why: fmt.Sprintf("retention may have deleted records of %s before the pipeline read them", m.in)})
 		}
 	}
-	return append(pleas, lostLog(c.Shared, history.TopicPartition{Topic: c.output, Partition: m.in.Partition}, max(beforeAll, m.coveredAt))...)
+	return append(pleas, lostLog(c.Shared, judge.KindCommitLost, history.TopicPartition{Topic: c.output, Partition: m.in.Partition}, max(beforeAll, m.coveredAt))...)
 }
 
 // trace finds the transactions that copied the first record of each, or committed past it.

@@ -185,7 +185,7 @@ func (c *readCommitted) findLostLogs() *lostLogs {
 
 // passedBeforeLoss finds grounds that a consumer was beyond an offset before that was given anew.
 func (c *readCommitted) passedBeforeLoss(in history.TopicPartition, client string, offset int64) []judge.Grounds {
-	loss := lostLog(c.Shared, in, beforeAll)
+	loss := lostLog(c.Shared, judge.KindCommitSkipped, in, beforeAll)
 	if loss == nil {
 		return nil
 	}

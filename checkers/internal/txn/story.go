@@ -102,8 +102,9 @@ func (c *txnChecker) cite(a judge.Anomaly, ops []*history.Operation) {
 }
 
 // lostLog finds grounds that a partition may have lost the records that were sent at some time.
-func lostLog(s *judge.Shared, in history.TopicPartition, written int64) []judge.Grounds {
-	a := &judge.Anomaly{Violation: judge.Violation{Facts: aboutPartition(in)}, Written: written}
+// The kind tells whether these were acknowledged, or only read.
+func lostLog(s *judge.Shared, kind string, in history.TopicPartition, written int64) []judge.Grounds {
+	a := &judge.Anomaly{Violation: judge.Violation{Kind: kind, Facts: aboutPartition(in)}, Written: written}
 	g, found := s.FindUnsynced(a)
 	if g.Excuse = judge.ExcuseUnsynced; !found {
 		g, found = s.FindErased(a)
