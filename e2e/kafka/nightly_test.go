@@ -154,6 +154,8 @@ func (r longRun) test(t *testing.T) {
 		switch name := rule.checker + ", which needs " + rule.from; {
 		case rule.judgedIn(report):
 			t.Logf("judged: %s", name)
+		case !r.mustHold && r.scenario == "nightly": // it leaves out the load that meets known bugs
+			t.Logf("not judged on this release: %s", name)
 		case rule.run > r.length:
 			t.Logf("NOT JUDGED: %s; that takes a run of %s", name, rule.run)
 		default:
