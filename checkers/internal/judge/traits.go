@@ -48,6 +48,7 @@ type Traits struct {
 	MayLimitReplicas       bool // keep one copy of each partition
 	MayRefuseFollowerReads bool
 	SharedStorage          bool     // a record is durable without other nodes
+	MayShareStorage        bool     // its release of Soak had no key to say so
 	MayLag                 bool     // keep a healthy replica out of the ISR for any time
 	DedicatedControllers   bool     // nodes with ids above the brokers' are controllers
 	EveryNodeVotes         bool     // the nodes alone are the controllers' quorum
@@ -106,6 +107,8 @@ func TraitsOf(run *history.Run) Traits {
 		t.ofProfile(run.Server, session)
 	}
 	t.OtherClients, t.OwnCluster, t.KnownServer = run.Steered, !run.Steered && run.Attached == nil, t.NodeEvents || t.MetadataLog
+	withoutTheKey := slices.Contains([]string{"0.2.0", "0.3.0", "0.4.0"}, run.Version)
+	t.MayShareStorage = withoutTheKey && run.Server != nil && run.Server.SharedStorage == nil && !t.KnownServer
 	t.KnownSettings, t.Exact = t.KnownServer && t.OwnCluster, t.KnownServer || run.Server != nil && run.Server.Exact
 	// The proxies of processes take a node for a client if it uses another's client port.
 	t.cutsAllPorts = run.Attached == nil && (t.KnownServer || run.Driver != "process")

@@ -49,15 +49,12 @@ func (c *checker) copiesDue(p judge.Partition, w judge.Window) (due int, among [
 	return due, among
 }
 
-// withoutTheKey are the releases whose profiles could not say shared_storage.
-var withoutTheKey = []string{"0.2.0", "0.3.0", "0.4.0"}
-
 // whyShared says why a write may be durable without other nodes; "" if it cannot be.
 func (c *checker) whyShared() string {
-	switch server := c.Run.Server; {
+	switch {
 	case c.traits.SharedStorage:
 		return "the nodes share their storage"
-	case server != nil && server.SharedStorage == nil && !c.traits.KnownServer && slices.Contains(withoutTheKey, c.Run.Version):
+	case c.traits.MayShareStorage:
 		return "the nodes may share their storage, which no profile could say in soak " + c.Run.Version + "; a new run judges this"
 	}
 	return ""
