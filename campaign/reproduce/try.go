@@ -117,6 +117,9 @@ func (c *Case) specOf(p *scenario.Scenario, seed uint64) runspec.Spec {
 	if !p.Upgrades() {
 		s.To = nil
 	}
+	if s.Driver == run.Simulated && p.Expected() >= time.Minute { // most tries are removed again
+		s.Records = "lean"
+	}
 	if root := c.failure.Root; root.Facts.Symptom == "" { // another symptom may be another failure
 		s.FailOn = root.Checker + "/" + root.Kind
 	}
