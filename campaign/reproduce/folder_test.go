@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/secret"
 	"soak/results/again"
 )
 
@@ -96,5 +97,13 @@ func TestAReplayOnAnotherDriverKeepsTheRunsBuild(t *testing.T) {
 	folder := stored(t, history.Run{Driver: "process", Server: &history.Server{Profile: "kafka", Software: "Kafka", Set: map[string]string{"home": home}}}, "")
 	if c, err := Replay(folder, Changes{Driver: "docker"}); err != nil || c.spec.Set["home"] != home {
 		t.Errorf("%+v, %v", c, err)
+	}
+}
+
+func TestACopyThatAnEarlierReleaseMaskedIsTheUsersProfile(t *testing.T) {
+	const file = "env: {DB_PASSWORD: x1y2z3, ACCOUNT_KEY: abc123}\n"
+	copied := strings.Replace(file, "x1y2z3", secret.Placeholder, 1)
+	if !isCopyOf(copied, file) || isCopyOf(copied, file+"prepare: [[touch, x]]\n") {
+		t.Error("only the secrets may differ")
 	}
 }

@@ -174,12 +174,18 @@ func (c *Case) inheritProfile(was *history.Server) (chaos.Profile, error) {
 		return p, nil
 	}
 	if ownFile {
-		if own, err := profiles.Read(was.Profile, nil); err == nil && secret.HideInYAML(own.Source) == p.Source {
+		if own, err := profiles.Read(was.Profile, nil); err == nil && isCopyOf(p.Source, own.Source) {
 			r.Profile = was.Profile
 			return own, nil
 		}
 	}
 	return p, problem(hint, "the profile %s has secrets, which a run does not keep", was.Profile)
+}
+
+// isCopyOf reports whether a stored profile is a file's text without its secrets. An earlier
+// release may have masked fewer of them.
+func isCopyOf(stored, text string) bool {
+	return secret.HideInYAML(stored) == secret.HideInYAML(text)
 }
 
 // inheritValues adds the run's values to those of a flag. A path below the run's working folder is

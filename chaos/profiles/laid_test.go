@@ -231,3 +231,14 @@ func TestNoBuiltInProfileHasASecret(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSecretsOfAllNodesAreKnownAndNoPathIsOne(t *testing.T) {
+	home := t.TempDir()
+	p := kafkaProfile(t)
+	p.Command = []string{"sh", "-c", "exec srv --credentials $HOME/creds {{if ne .ID 1}}--join-token=Zx81kq77a{{end}}"}
+	p.Files = map[string]string{"a.conf": "db.password=Yw72jp66b\nseed={{(index .Nodes 4).ID}}\n"}
+	got := secret.Find(Inputs(&p, []string{"HOME=" + home})).HideKnown("Zx81kq77a Yw72jp66b " + home)
+	if want := "*** *** " + home; got != want || secret.Is("jaas_file", "/etc/kafka/server.jaas") {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

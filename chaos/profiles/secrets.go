@@ -22,7 +22,11 @@ func Inputs(p *chaos.Profile, inherited []string) (words, variables []string, fi
 			}
 			variables = append(variables, name+"="+value)
 		}
-		nodes, _ := fillAll(*p, 1) // the driver says what is wrong with a template
+		const some = 3 // the first node's texts may lack what the others need to join it
+		nodes, failed := fillAll(*p, some)
+		for _, f := range failed { // it may only need more nodes
+			files["unfilled"] += f.text + "\n"
+		}
 		for _, n := range nodes {
 			words = slices.Concat(words, n.Command, slices.Concat(n.Prepare...), slices.Concat(n.Setup...))
 			variables = appendPairs(variables, n.Env)

@@ -77,6 +77,9 @@ func isFile(path string) bool {
 // add remembers a secret, and what a program may make of it.
 func (s *Set) add(value, user string) {
 	value = strings.TrimSpace(value) // or its mask would take the end of a line
+	if isFile(value) { // it says where a secret is, and a run must keep its paths
+		return
+	}
 	forms := []string{value}
 	if plain, err := url.PathUnescape(value); err == nil {
 		forms = append(forms, plain)

@@ -14,7 +14,8 @@ func Is(key, text string) bool {
 // isWhole reports whether a setting's name says that all of its value is secret. A login module
 // chooses the names of its options, so any of them may be a password.
 func isWhole(key, text string) bool {
-	if !namesSecret(key) && !strings.Contains(strings.ToLower(key), "jaas") {
+	ofModule := strings.Contains(strings.ToLower(key), "jaas") && !about.MatchString(key) && !isFile(text)
+	if !namesSecret(key) && !ofModule {
 		return false
 	}
 	return !noSecret.MatchString(text) || finder{}.isSecret(text)
