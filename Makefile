@@ -65,9 +65,9 @@ drawn: ## the probe and all workloads on Apache Kafka with drawn settings, witho
 	  -brokers $(or $(BROKERS),1) -load $(or $(TIME),10s) -soak '$(abspath $(PROGRAM))' -keep $(abspath $(or $(OUT),results/drawn))
 
 .PHONY: nightly
-nightly: ## the scenario nightly on Apache Kafka, and the runs that reach the other rules with a least count or time (TIME and 6 minutes; TIME=30m, VERSIONS="4.4.0 3.9.2", BOOTS=3m, SEED=3, JOBS=2, PROGRAM=a built soak, OUT=DIR; AGAIN=1 only judges OUT)
+nightly: ## the scenario nightly on Apache Kafka, and the runs that reach the other rules with a least count or time (65 minutes; TIME=30m, VERSIONS="4.4.0 3.9.2", BOOTS=35m, SEED=3, JOBS=2, PROGRAM=a built soak, OUT=DIR; AGAIN=1 only judges OUT)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TestNightly . -nightly '$(or $(VERSIONS),4.4.0 3.9.2)' -night $(or $(TIME),30m) \
-	  -night-seed $(or $(SEED),3) -boots $(or $(BOOTS),3m) -clusters $(or $(JOBS),2) $(if $(AGAIN),-again) -soak '$(abspath $(PROGRAM))' -keep $(abspath $(or $(OUT),results/nightly))
+	  -night-seed $(or $(SEED),3) -boots $(or $(BOOTS),35m) -clusters $(or $(JOBS),2) $(if $(AGAIN),-again) -soak '$(abspath $(PROGRAM))' -keep $(abspath $(or $(OUT),results/nightly))
 
 fresh: ## the default run on Apache Kafka, N times each: processes, containers, unsafe settings and their controls with three sessions (35 minutes for each N; N=3, VERSION=3.9.2, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TheDefaultRun . -fresh -runs $(or $(N),3) -kafka $(or $(VERSION),4.4.0) -keep $(abspath $(or $(OUT),results/fresh))

@@ -25,7 +25,7 @@ var (
 	nights     = flag.String("nightly", "", "releases on which to run the scenario nightly, with spaces between them")
 	nightTime  = flag.Duration("night", 30*time.Minute, "length of each of these runs")
 	nightSeed  = flag.String("night-seed", "3", "seed of these runs")
-	bootsTime  = flag.Duration("boots", 3*time.Minute, "length of the run in which no node restarts")
+	bootsTime  = flag.Duration("boots", 35*time.Minute, "length of the run in which no node restarts")
 	clusters   = flag.Int("clusters", 2, "how many of these runs are made at once")
 	judgeAgain = flag.Bool("again", false, "start no cluster, and judge the runs in the folder of -keep")
 )
