@@ -9,7 +9,9 @@ type correction struct {
 
 // corrections are the only differences that a stored verdict may have from today's. One that no
 // longer shows fails the test, too.
-var corrections = []correction{}
+var corrections = []correction{
+	{"compressed", []string{"progress: was NOT JUDGED, is HOLDS"}, "progress also judges the time without faults; the run's outcome stays"},
+}
 
 func corrected(run string) (changes []string) {
 	for _, c := range corrections {
