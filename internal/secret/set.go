@@ -77,7 +77,7 @@ func isFile(path string) bool {
 // add remembers a secret, and what a program may make of it.
 func (s *Set) add(value, user string) {
 	value = strings.TrimSpace(value) // or its mask would take the end of a line
-	if isFile(value) { // it says where a secret is, and a run must keep its paths
+	if isFile(value) {               // it says where a secret is, and a run must keep its paths
 		return
 	}
 	forms := []string{value}
