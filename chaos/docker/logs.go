@@ -44,7 +44,7 @@ func (c *cluster) follow(n *node) {
 		last, err = c.readLog(c.ended, logs[at], last, last, true, func(line []byte, again bool) {
 			n.collector.Line(line, again)
 			if file != nil && !again && !c.cfg.ShortLogs {
-				file.Write(append(c.cfg.Hidden(line), '\n')) // a full disk shows at Close, which writes it all
+				_, _ = file.Write(append(c.cfg.Hidden(line), '\n')) // a full disk shows at Close, which writes it all
 			}
 		})
 		if err == nil && at+1 < len(logs) { // its last life had ended before
@@ -163,7 +163,7 @@ func (c *cluster) wholeLog(ctx context.Context, n *node) error {
 	defer cancel()
 	err = c.readLogs(call, n, time.Time{}, func(line []byte, again bool) {
 		n.collector.Line(line, again)
-		w.Write(c.cfg.Hidden(line))
+		_, _ = w.Write(c.cfg.Hidden(line)) // Flush reports the error
 		w.WriteByte('\n')
 	})
 	if err = errors.Join(err, w.Flush(), file.Close()); err != nil {
