@@ -5,7 +5,7 @@ comma := ,
 # Of the Docker engine, which on macOS runs Linux in a virtual machine. Without one: this machine's.
 ENGINE_ARCH = $(or $(shell docker version --format '{{.Server.Arch}}' 2>/dev/null),$(shell go env GOARCH))
 
-.PHONY: help build image jobs pods pod-coordinators release test browser kafka kubernetes variants known coordinators fresh broken attached apps clients suites pictures long simulations examples containers race check lint vet apidiff accept reference kills coverage mutants stalls campaign kafka-campaign bench fuzz clean
+.PHONY: help build image jobs pods pod-coordinators release test browser kafka kubernetes variants known coordinators fresh broken attached apps clients suites pictures long simulations examples containers race check lint vet apidiff accept reference kills coverage mutants stalls leaks nights crash-points kafka-crash-points campaign kafka-campaign bench fuzz clean
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -49,7 +49,7 @@ jobs: ## campaigns and gates in pods against one machine, with lost pods, and wh
 variants: ## the tests with Apache Kafka that repeat, in another setting, what one of CI shows
 	cd e2e/kafka && go test -count=1 -v -timeout 1h -p 1 -parallel 1 -run 'UpgradeOfKafkaAndBack|AFreshClusterLoses|AGoTestStartsKafka|OutlivesItsBrokers|ATeamWithOAuth|Obstacle' ./... -variants
 
-known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control; and a cluster with ZooKeeper (20 minutes)
+known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control; and a cluster with ZooKeeper (40 minutes)
 	cd e2e/kafka && go test -count=1 -v -timeout 1h -run 'FixedBugs|NamedBugs|TheLastReplicaLoses|AStaleReplica|AFlippedBit|ControllerFreezes|ZooKeeper' . -known
 
 coordinators: ## groups and transactions on Apache Kafka 4.4.0 and 3.9, and their four bugs with controls, N times, two clusters at once (an hour; N=5, OUT=DIR)
@@ -170,11 +170,23 @@ kafka-campaign: build ## a campaign on a release of Apache Kafka (TIME=1h, VERSI
 coverage: ## which statements of the broker 20 seeds of mixed and a campaign reach (10 minutes; SEEDS=1000, COMMIT=an older one, OUT=DIR)
 	tools/coverage.sh $(or $(OUT),results/coverage) $(or $(SEEDS),1000) $(COMMIT)
 
-mutants: ## N random changes to conditions of the broker, and which of them a campaign of 200 seeds finds (half an hour; N=30, DRAW=1)
-	go run ./e2e/mutants -n $(or $(N),30) -draw $(or $(DRAW),1)
+mutants: ## N random changes to the broker, and which of them the default run finds as a black box (half an hour; N=150, DRAW=the commit, FLAGS=-h)
+	go run ./e2e/mutants -n $(or $(N),150) -draw "$(DRAW)" $(FLAGS)
 
 stalls: ## a broker that stands still for 25 s without a fault, in each of six kinds of work, must be found N times as a black box (10 minutes; N=3, JOBS=4, OUT=DIR)
 	go run ./e2e/stalls -n $(or $(N),3) -jobs $(or $(JOBS),4) -out $(or $(OUT),results/stalls)
+
+leaks: ## the default run must find a black-box broker that keeps sockets, memory, files or threads, and pass an unchanged one (8 minutes; N=1, JOBS=2, OUT=DIR)
+	go run ./e2e/stalls -leaks -n $(or $(N),1) -jobs $(or $(JOBS),2) -out $(or $(OUT),results/leaks)
+
+crash-points: ## sweeps must find a black-box broker that acknowledges a failed write and one that renames before it syncs, and pass an unchanged one (30 minutes; ONLY=write,rename, JOBS=2, OUT=DIR)
+	go run ./e2e/stalls -disks -only "$(ONLY)" -jobs $(or $(JOBS),2) -out $(or $(OUT),results/crash-points)
+
+kafka-crash-points: build ## sweep the crash points of Apache Kafka (45 minutes for the kills; VERSION=4.4.0, FAULTS=disk-crash, OUT=DIR, FLAGS="--time 1h")
+	$(SOAK) campaign --release $(or $(VERSION),4.4.0) --driver process --crash-points --crash-faults $(or $(FAULTS),disk-crash) --out $(or $(OUT),results/crash-points-$(or $(VERSION),4.4.0)) $(FLAGS)
+
+nights: ## runs in rounds must find losses, leaks and dropped old records, survive SIGKILL, and hold at level cost on Kafka and in containers (5 hours; ONLY=loss,kill,memory,file,young,level,old,containers,kafka, OUT=DIR)
+	go run ./e2e/stalls -nights -only "$(ONLY)" -out $(or $(OUT),results/nights)
 
 bench: build ## whole clusters, the runner, Apache Kafka as a peer, the simulator, the ratios to the last release, then judging and the hot paths (PARTS=clusters,runner,kafka,sim,release picks; DRIVERS=process; FLAGS="-rows cpu,seeds", or -h)
 	cd e2e/bench && go run . -soak $(abspath $(SOAK)) -drivers $(or $(DRIVERS),process$(comma)docker) $(if $(PARTS),-parts $(PARTS)) $(FLAGS)

@@ -66,8 +66,8 @@ func TestFranzGoWritesALargeRequest(t *testing.T) {
 		})
 	}
 	all.Wait()
-	if requests.bytes < 9<<20 {
-		t.Errorf("the largest request had %d bytes: that tests nothing", requests.bytes)
+	if requests.size() < 9<<20 {
+		t.Errorf("the largest request had %d bytes: that tests nothing", requests.size())
 	}
 	for read := 0; read < partitions && !t.Failed(); {
 		f := client.PollFetches(ctx)
@@ -84,10 +84,21 @@ func TestFranzGoWritesALargeRequest(t *testing.T) {
 }
 
 // largest notes the size of the largest request that a client writes.
-type largest struct{ bytes int }
+type largest struct {
+	mu    sync.Mutex
+	bytes int
+}
 
 func (l *largest) OnBrokerWrite(_ kgo.BrokerMetadata, _ int16, n int, _, _ time.Duration, _ error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	l.bytes = max(l.bytes, n)
+}
+
+func (l *largest) size() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.bytes
 }
 
 // produceOf is a Produce request of about n bytes.

@@ -106,6 +106,10 @@ func (j Job) Plan() (*scenario.Scenario, error) {
 			return nil, err
 		}
 	}
+	s, _, err := s.WithoutSearch("among simulated seeds")
+	if err != nil {
+		return nil, err
+	}
 	resolved, err := s.Resolve(scenario.Flags{})
 	if err != nil {
 		return nil, err
@@ -328,11 +332,11 @@ func (a *Answer) take(r *checkers.Report, began int64) {
 	}
 }
 
-// add keeps a violation, if it is the earliest of its class. Responses and crashes count for each
-// symptom, as each may be another failure.
+// add keeps a violation, if it is the earliest of its class. Responses, crashes and findings count
+// for each symptom, as each may be another failure.
 func (a *Answer) add(checker string, v *checkers.Violation, began int64) {
 	c := Class{checker, v.Kind}
-	each := checker == checkers.Responses || checker == checkers.NoCrash
+	each := checker == checkers.Responses || checker == checkers.NoCrash || checker == checkers.Sequences
 	known := slices.IndexFunc(a.Failures, func(f Failure) bool { return f.Class == c && (!each || f.Symptom == v.Facts.Symptom) })
 	if known >= 0 && (v.Time == 0 || a.Failures[known].At != 0 && a.Failures[known].At <= max(1, v.Time-began)) {
 		return

@@ -31,6 +31,8 @@ type Config struct {
 	Seed             uint64
 	ShortLogs        bool // the logs in the run folder leave out what the Sink was told as events: for long runs, which record it compressed
 	DiskFaults       bool // nodes are started so that disk faults can be brought about (see DiskKind); without, they have nothing of it
+	WatchCalls       bool // a profile's nodes are started with a watch of all calls on their files, which slows their writes
+	ClockFaults      bool // a profile's nodes are started so that their clocks can be stepped, which slows them
 	Untimed          bool // nobody judges by the nodes' times, so clocks may move
 	Sink             Sink
 	Logf             func(format string, args ...any) // progress: "building the node image…"
@@ -38,6 +40,10 @@ type Config struct {
 	// Hide replaces the secrets that the nodes were given, in what is kept or quoted of their logs.
 	// nil: they have none.
 	Hide func(text string) string
+
+	// Collecting is shown the collector of each node and companion, before its log is read. It may
+	// be nil.
+	Collecting func(name string, c *Collector)
 
 	// Waits is told what the start waits for. It may be nil.
 	Waits *Waits

@@ -109,13 +109,21 @@ func (c Config) Name(id int32) string {
 
 // Collector reads the log of a node or a companion.
 func (c Config) Collector(id int32) *Collector {
+	collector := c.newCollector(id)
+	if c.Collecting != nil {
+		c.Collecting(c.Name(id), collector)
+	}
+	return collector
+}
+
+func (c Config) newCollector(id int32) *Collector {
 	if of := c.Companion(id); of != nil {
 		ofCompanion := NewCollector(id, of.Log, nowhere{})
 		ofCompanion.hidden = c.Hidden
 		return ofCompanion
 	}
 	ofNode := NewCollector(id, c.Profile().Log, c.Sink)
-	ofNode.limits, ofNode.hidden = map[history.Limit]time.Time{}, c.Hidden
+	ofNode.limits, ofNode.hidden, ofNode.watched = map[history.Limit]time.Time{}, c.Hidden, c.watches()
 	return ofNode
 }
 
@@ -235,6 +243,10 @@ func (c Config) Ended(exit history.Exit, status string, boots uint64, log []byte
 		return nil
 	case c.Server != nil && c.Server.Silent && boots == 0 && !exit.Asked:
 		return nil // it has never been up, which is no crash: the start fails, and says why
+	case of == nil && !exit.Asked && c.watches() && interrupted([]byte(Tail(log))):
+		exit.Asked = true
+		c.Sink.Event(history.Event{Time: time.Now().UnixNano(), Body: &exit})
+		return fmt.Errorf("%s ended of an interrupted call (%s), which Soak's watch of its disk may have caused; its log ends: %s", name, status, Tail(c.Hidden(log)))
 	case of.IsGateway():
 		exit.Of = history.GatewayNode
 	}

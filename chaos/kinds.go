@@ -128,7 +128,7 @@ type Kind struct {
 func completed(table []Kind) []Kind {
 	for i := range table {
 		k := &table[i]
-		k.Shimmed = k.Needs.Any(FaultShim | PowerSwitch)
+		k.Shimmed = k.Needs.Any(FaultShim | PowerSwitch | DiskCalls)
 		k.Simulated = k.Needs.Any(VirtualTime)
 		k.ByHand = k.Needs.Any(ForeignTap)
 	}
@@ -206,6 +206,11 @@ func (k Kind) Lone() bool {
 		return true
 	}
 	return false
+}
+
+// Restarts reports whether the targets of a fault of this kind may have to be started again.
+func (k Kind) Restarts() bool {
+	return k.Class == Ending || k.Class == Cycling || k.Class == Failing || k.Class == Rotting
 }
 
 // Away reports whether a fault of this kind separates its targets from everybody else, and does nothing

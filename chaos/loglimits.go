@@ -39,7 +39,8 @@ func (c *Collector) findLimit(line []byte) {
 		if at < 0 {
 			continue
 		}
-		if now := time.Now(); now.Sub(c.limits[e.limit]) >= limitEvery && !injected.Match(line) {
+		madeUp := injected.Match(line) || e.limit == history.LimitDisk && c.watched && c.mayRefuse.Load()
+		if now := time.Now(); now.Sub(c.limits[e.limit]) >= limitEvery && !madeUp {
 			c.limits[e.limit] = now
 			before := c.hidden(line[:at]) // the cut may go through a secret
 			c.tell(string(e.limit), slices.Concat(before[max(0, len(before)+len(e.text)-maxQuote):], line[at:]))

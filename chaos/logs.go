@@ -34,6 +34,7 @@ type Collector struct {
 	hidden   func(line []byte) []byte // for what is kept or quoted; patterns see the line as it is
 
 	mayRefuse atomic.Bool
+	watched   bool // its calls pass a watch
 
 	mu      sync.Mutex
 	partial []byte
@@ -51,6 +52,8 @@ type Collector struct {
 	alarms  map[string]*history.Repeats // by what a history.LogLine says
 	text    int64                       // bytes of lines that were not told as events
 	rest    rest
+	heap    loggedHeap
+	rotated bool
 
 	transitions transitionLines
 	limits      map[history.Limit]time.Time // when each was last reported; nil: none is looked for
@@ -70,7 +73,19 @@ func NewCollector(node int32, patterns []LogPattern, sink Sink) *Collector {
 func (c *Collector) KeepRest(w io.Writer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.rest.to(w)
+	if !c.rotated {
+		c.rest.to(w)
+	}
+}
+
+// Rotate ends the log that is kept, and begins a new one in w with all limits afresh. It may be
+// called at any time. From then on, KeepRest does nothing.
+func (c *Collector) Rotate(w io.Writer) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.rest.to(nil)
+	c.rest, c.text, c.rotated = rest{w: w}, 0, true
+	clear(c.alarms)
 }
 
 // Write takes the next bytes of the log.
@@ -208,13 +223,15 @@ func (c *Collector) line(line []byte, cut, again bool) {
 		case p.Is == rejected || !p.matches(line) || err != nil && p.Is == cannotPropose:
 		case p.Is == logVersion:
 			c.version = Quote(group(p.Match, "version", line))
+		case p.Is == logHeap:
+			c.heap = loggedHeap{bytes: heapSize(p.group("size", line)), repeats: heapRepeats}
 		case p.namesTransition():
 			if e, ok := c.transitions.take(time.Now(), c.node, p, line); ok {
 				c.sink.Event(e)
 			}
 		case slices.Contains(inferred, p.Is):
 			c.infer(p, line)
-		case p.Is == "fatal" && c.mayRefuse.Load():
+		case p.Is == "fatal" && (c.mayRefuse.Load() || c.watched && interrupted(line)):
 			c.tell(diskFault, line)
 		default:
 			c.tell(p.Is, line)
@@ -228,6 +245,7 @@ func (c *Collector) Begin() {
 	defer c.mu.Unlock()
 	c.begun, c.early, c.leads = true, nil, false
 	clear(c.limits)
+	c.heap = loggedHeap{}
 }
 
 // inferred are the patterns that stand for an event.

@@ -16,7 +16,7 @@ func family(k Kind) string {
 		return "operations"
 	case k.Links != 0:
 		return "network"
-	case k.Needs.Any(FaultShim|PowerSwitch|DataFolder) || k.Class == Rotting || k.Name == DiskCrash:
+	case k.Needs.Any(FaultShim|DiskCalls|CrashPoints|PowerSwitch|DataFolder) || k.Class == Rotting:
 		return "disks"
 	case k.Class == Shifting || k.Class == Crashing:
 		return "clocks and clients"

@@ -40,6 +40,11 @@ const (
 
 	SecondLogDir  // a node has a log directory that it can live without
 	FeatureLevels // the server takes the admin requests that raise them
+
+	DiskCalls   // a node's calls on its files can fail or wait: by its fault shim, or by a watch
+	CrashPoints // a node can be killed at one of those calls
+
+	WallClock // a node's wall clock can be stepped, apart from the machine's
 )
 
 // Any reports whether the two sets have a need in common.
@@ -94,9 +99,14 @@ func (p Profile) Bears(can Capabilities) Capabilities {
 	}
 	if p.Silent {
 		can.Without(FaultShim, "only the reference broker has the fault shim that it takes")
+	} else {
+		can.Without(CrashPoints, noCrashPoints)
 	}
 	if p.Silent && !p.losesTails() {
 		can.Without(PowerSwitch|LogFiles, "the profile does not name the server's logs (disk: logs)")
+	}
+	if !p.Silent {
+		can.Without(WallClock, noClock)
 	}
 	if p.Gateway() != nil {
 		can.Without(ReplicaMoves, "the gateway hides the replicas")
@@ -119,19 +129,27 @@ func (p Profile) Bears(can Capabilities) Capabilities {
 	return can
 }
 
+const noCrashPoints = "the reference broker can be killed at a call only in the simulator, or as the profile black-box"
+
 // NoMoves says why the reference broker has no faults of the class Moving.
 const NoMoves = "the reference broker cannot move replicas"
 
-// ReferenceLacks names the admin requests that a kind of fault needs and the reference broker does
-// not take, "" if there are none. Other servers are asked during the run: see ErrNotOffered.
+const noClock = "the reference broker's clock can be stepped only in the simulator"
+
+// ReferenceLacks names what a kind of fault needs and the reference broker lacks as a real program,
+// "" if there is nothing. Other servers are asked during the run: see ErrNotOffered.
 func ReferenceLacks(kind string) string {
 	switch {
 	case Needs(kind, ReplicaMoves):
 		return NoMoves
+	case Needs(kind, CrashPoints):
+		return noCrashPoints
 	case Needs(kind, SecondLogDir):
 		return "the reference broker has one log directory"
 	case Needs(kind, FeatureLevels):
 		return "the reference broker has no feature levels"
+	case Needs(kind, WallClock):
+		return noClock
 	}
 	return ""
 }

@@ -79,6 +79,9 @@ type Profile struct {
 	// Failover is how long it may take until another node leads what a dead one led, InSync how long
 	// until a replica has caught up. 0: that is not known, so it is measured and not judged.
 	Failover, InSync time.Duration
+	// BadDisk is how long a node that runs on with a slow or failing disk may keep leading without
+	// acknowledging. 0: for any time, which is then only reported.
+	BadDisk time.Duration
 	// Disk says what the data folder holds; nil: nothing is ever taken from it.
 	Disk *Disk
 	// Extras are what the nodes get only in runs that need it. A placed run's profile has only those
@@ -96,6 +99,9 @@ type Profile struct {
 	// be idempotent. With 0 and nil, a run asks the server.
 	Replication int
 	Idempotence *bool
+	// Groups and Transactions are promised if true, and left out unasked if false. With nil, a run
+	// asks the server.
+	Groups, Transactions *bool
 	// SharedStorage says whether a node can make a record durable without the others. With nil, it
 	// can if it has a companion or the shared folder.
 	SharedStorage *bool
@@ -103,9 +109,13 @@ type Profile struct {
 	Exact bool
 	// SideBySide: two clusters share no port, file or store, so a campaign may run several at once.
 	SideBySide bool
+	// InMemory: the server forgets all when it ends, so the search does not restart it.
+	InMemory bool
 	// RequestTimeout is how long clients wait for a response, and ReadTimeout how long the final
 	// read may go without progress. 0: as for the reference broker.
 	RequestTimeout, ReadTimeout time.Duration
+	// MemoryGrowthMiB is how much a node may grow by in the workload rounds. 0: it promises nothing.
+	MemoryGrowthMiB int64
 	// Older is what holds only for older releases of the server.
 	Older Older
 
@@ -176,6 +186,7 @@ func (p Profile) Logged() []string {
 const (
 	logStarted    = "started"        // the node serves
 	logVersion    = "version"        // the server's, in the group "version"
+	logHeap       = "heap"           // in use after a full garbage collection, in the group "size"
 	logLeads      = "leader"         // it leads raft, in the term of the group "term"
 	logResigned   = "resigned"       // it leads raft no more, in the term of the group "term" if there is one
 	logChecks     = "check"          // it checks the leader of a partition: groups "topic" and "partition"

@@ -82,6 +82,8 @@ type Parameters struct {
 
 	Override bool // of a reassign: some moves are overridden while they are under way
 
+	Point Point // of a fault of a profile's disk
+
 	Request history.Request // the type that a fault of requests hits
 
 	// Foreign faults of requests are asked for by hand. They hit the user's clients and spare Soak's.
@@ -248,33 +250,38 @@ var kinds = completed([]Kind{
 
 	{
 		Name: PowerLoss, Class: Ending, Needs: KillSignal | PowerSwitch, State: "power lost", LosesUnsynced: true, HarderOnAll: true, Turn: 9,
-		What: "power failure: data that was not synced is lost; the nodes are started again",
-		Why:  "data that was not synced is lost: what was acknowledged must survive",
+		What:   "power failure: data that was not synced is lost; the nodes are started again",
+		Why:    "data that was not synced is lost: what was acknowledged must survive",
+		Fields: optional("files", "call", "file", "nth", "side", "during"),
 	}, {
 		Name: DiskLoss, Class: Ending, Needs: KillSignal | DataFolder, State: "disk lost",
 		What: "SIGKILL; the node is started again with an empty disk, but for what it needs as a raft voter",
 		Why:  "its records are gone: it must not lead before it has copied them again",
 	}, {
-		Name: DiskCrash, Class: Ending, Needs: KillSignal | VirtualTime, State: "killed while writing", HarderOnAll: true, Turn: 10, Low: called, High: calledAtMost,
-		What: "SIGKILL in the middle of a disk operation",
-		Why:  "it dies in the middle of a write: the torn end of the log must be found and truncated",
+		Name: DiskCrash, Class: Ending, Needs: KillSignal | CrashPoints, State: "killed while writing", HarderOnAll: true, Turn: 10, Low: called, High: calledAtMost,
+		What:   "SIGKILL in the middle of a disk operation; on a profile, at a call (call: rename, file: *.tmp, side: before)",
+		Why:    "it dies in the middle of a write: the torn end of the log must be found and truncated",
+		Fields: optional("call", "file", "nth", "side", "during"),
 	}, {
-		Name: DiskFull, Class: Failing, Needs: FaultShim, State: "disk full", Turn: 11, Low: called, High: calledAtMost,
-		What: "nothing more can be written; the node must stop",
-		Why:  "nothing more can be written: it must stop, and acknowledge nothing",
+		Name: DiskFull, Class: Failing, Needs: DiskCalls, State: "disk full", Turn: 11, Low: called, High: calledAtMost,
+		What:   "nothing more can be written; the node must stop",
+		Why:    "nothing more can be written: it must stop, and acknowledge nothing",
+		Fields: optional("call", "file", "nth", "during"),
 	}, {
-		Name: SlowDisk, Class: Straining, Needs: FaultShim, State: "slow disk", Turn: 12, Low: noticed, High: noticedAtMost,
+		Name: SlowDisk, Class: Straining, Needs: DiskCalls, State: "slow disk", Turn: 12, Low: noticed, High: noticedAtMost,
 		What:   "the disk is slow (factor: 20)",
 		Why:    "it is slow, not dead: the others must wait for it or drop it from the ISR",
-		Fields: factor(),
+		Fields: append(factor(), optional("call", "file")...),
 	}, {
-		Name: WriteError, Class: Failing, Needs: FaultShim, State: "write error", Turn: 13, Low: called, High: calledAtMost,
-		What: "writes fail; the node must stop",
-		Why:  "a write failed: it must stop",
+		Name: WriteError, Class: Failing, Needs: DiskCalls, State: "write error", Turn: 13, Low: called, High: calledAtMost,
+		What:   "writes fail; the node must stop",
+		Why:    "a write failed: it must stop",
+		Fields: optional("call", "file", "nth", "during"),
 	}, {
-		Name: SyncError, Class: Failing, Needs: FaultShim, State: "fsync error", LosesUnsynced: true, Turn: 14, Low: called, High: calledAtMost,
-		What: "syncs fail; the node must stop",
-		Why:  "it cannot tell what is durable: it must stop",
+		Name: SyncError, Class: Failing, Needs: DiskCalls, State: "fsync error", LosesUnsynced: true, Turn: 14, Low: called, High: calledAtMost,
+		What:   "syncs fail; the node must stop",
+		Why:    "it cannot tell what is durable: it must stop",
+		Fields: optional("file", "nth", "during"),
 	}, {
 		Name: ReadError, Class: Straining, Needs: FaultShim, State: "read error", Turn: 15, Low: noticed, High: noticedAtMost,
 		What: "reads fail",
@@ -291,10 +298,13 @@ var kinds = completed([]Kind{
 	},
 
 	{
-		Name: ClockJump, Class: Shifting, Needs: VirtualTime, State: "clock jumped", Turn: 17,
-		What:   "the node's clock jumps (by: -2s)",
-		Why:    "no guarantee may depend on the clock",
-		Fields: []Field{{Name: "by", Example: "-2s", Low: 100 * time.Millisecond, High: 4 * time.Second, Signs: []int{1, 1, -1}}},
+		Name: ClockJump, Class: Shifting, Needs: WallClock, State: "clock jumped", Turn: 17,
+		What: "the node's clock jumps (by: -2s), or back and forth (every: 1s)",
+		Why:  "no guarantee may depend on the clock",
+		Fields: []Field{
+			{Name: "by", Example: "-2s", Low: 100 * time.Millisecond, High: 4 * time.Second, Signs: []int{1, 1, -1}},
+			{Name: "every", Optional: true},
+		},
 		Problem: func(p Parameters) (field, why, hint string) {
 			if p.By == 0 {
 				return "by", "by: the clock would stay where it is", "by: 2s, or -500ms"

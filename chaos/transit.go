@@ -10,7 +10,7 @@ var ErrMissed = errors.New("its target had ended")
 // Nothing but the node's end would outlast the shutdown.
 func StrikesStopping(kind string) bool {
 	k := KindOf(kind)
-	return k.Class == Ending && !k.Asked && k.Targets != OnlyAll && !k.Simulated
+	return k.Class == Ending && !k.Asked && k.Targets != OnlyAll && !k.Needs.Any(VirtualTime|CrashPoints)
 }
 
 // StrikesStarting reports whether an aimed fault of this kind can strike a node that is starting.

@@ -16,6 +16,7 @@ import (
 	"soak/checkers/internal/records"
 	"soak/checkers/internal/resources"
 	"soak/checkers/internal/responses"
+	"soak/checkers/internal/sequences"
 	"soak/checkers/internal/shares"
 	"soak/checkers/internal/topics"
 	"soak/checkers/internal/txn"
@@ -73,8 +74,12 @@ var shipped = []*judge.Entry{
 	app.NoLoss,
 	app.NoDuplicates,
 	app.Order,
+	app.Counts,
+	app.Progress,
 	app.Coverage,
 	records.TieredLogs,
+	sequences.Sequences,
+	records.OldData,
 }
 
 // catalogue is the table with the rules that Register has added.

@@ -47,6 +47,8 @@ func TestManualSaysWhereEachCheckerApplies(t *testing.T) {
 				cell = "yes"
 			} else if e.ID == "tiered-logs" && i > 0 { // the reference broker refuses its workload
 				cell = "no"
+			} else if e.Needs == judge.OfSearch && runs[0].Attached == nil {
+				cell = "with `search`"
 			} else if e.Needs.In(runs[1]) || e.Needs.Records != nil && (runs[1].Attached == nil || e.Needs.Attached != nil) {
 				if cell = notes[name][columns[i]]; !strings.HasPrefix(cell, "with ") {
 					t.Errorf("%s: after make docs, complete \"with\" in the row of %s, column %s", manualPage, e.ID, columns[i])

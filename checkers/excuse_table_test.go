@@ -18,6 +18,9 @@ func TestEachExcuseHasAPlaceAnEndAndKnownKinds(t *testing.T) {
 		if seen[e.Excuse] || e.Means == "" || e.Place == "" || e.Until == "" || len(all) == 0 {
 			t.Errorf("%s is there twice, or lacks its meaning, place, end or kinds", e.Excuse)
 		}
+		if len(e.Tolerated) > 0 && e.Refuted == "" {
+			t.Errorf("%s lets a run hold, and does not say what refutes it", e.Excuse)
+		}
 		seen[e.Excuse] = true
 		for i, kind := range all {
 			if !slices.Contains(known, kind) || slices.Contains(all[:i], kind) {
@@ -51,7 +54,7 @@ func TestASlowMachineExcusesOnlyLateness(t *testing.T) {
 }
 
 func TestManualListsTheExcuses(t *testing.T) {
-	table := doctable.New("excuse", "evidence", "place", "ends when", "effect")
+	table := doctable.New("excuse", "evidence", "place", "ends when", "effect", "a violation if")
 	for _, e := range judge.ExcuseTable() {
 		effect := "either"
 		switch {
@@ -60,7 +63,7 @@ func TestManualListsTheExcuses(t *testing.T) {
 		case len(e.Tolerated) == 0:
 			effect = "INCONCLUSIVE"
 		}
-		table.Row(doctable.Code(e.Excuse), e.Means, e.Place, e.Until, effect)
+		table.Row(doctable.Code(e.Excuse), e.Means, e.Place, e.Until, effect, e.Refuted)
 	}
 	doctable.Check(t, manualPage, "excuses", table.String())
 }

@@ -89,6 +89,7 @@ type part struct {
 	count, lost int64
 	records     int64 // beyond the first of each violation
 	unsure      bool
+	rounds      []int // of a night, in which it showed
 }
 
 func (p *part) began() int64 { return cmp.Or(p.first.Time, math.MaxInt64) }
@@ -116,6 +117,9 @@ func (r *Report) parts() (all []*part) {
 			}
 			p := all[from+at]
 			p.records += max(0, x.Facts.Records-1)
+			if x.Facts.Round > 0 {
+				p.rounds = append(p.rounds, x.Facts.Round)
+			}
 			if p.count, kept[x.Kind] = p.count+1, kept[x.Kind]+1; x.Time != 0 && x.Time < p.began() {
 				p.first = x
 			}
@@ -159,7 +163,9 @@ func addUnkept(v *Verdict, parts []*part, kept map[string]int64) (more []*part) 
 			p = newPart(partKey{checker: v.Checker, kind: kind}, &Violation{Kind: kind, Sentence: sentence})
 			more = append(more, p)
 		}
-		p.count, p.unsure = p.count+n, p.Symptoms == defect.Each
+		// A night keeps each symptom that its rounds have kept.
+		allSymptoms := p.rounds != nil && v.Totals.Violations <= judge.MaxViolations
+		p.count, p.unsure = p.count+n, p.Symptoms == defect.Each && !allSymptoms
 	}
 	return more
 }
@@ -196,8 +202,12 @@ func (p *part) same(q *part) bool {
 const lateCause = int64(30 * time.Second)
 
 // follows asks for the order in time only of outages and crashes, which show when they happen.
-// Wrong data is often seen much later than its effects, or has the time of its write.
+// Wrong data is often seen much later than its effects, or has the time of its write. In a night, a
+// cause must be in each round of its effect.
 func (p *part) follows(q *part) bool {
+	if slices.ContainsFunc(p.rounds, func(n int) bool { return !slices.Contains(q.rounds, n) }) {
+		return false
+	}
 	timed := (p.Harm == defect.Outage || p.Harm == defect.Crash) && q.first.Time != 0
 	return q.Causes(p.Defect) && (!timed || q.began()-lateCause <= p.began())
 }

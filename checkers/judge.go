@@ -6,17 +6,22 @@ import (
 	"soak/checkers/internal/index"
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/night"
 )
 
 // Judge reads the run folder dir and feeds every checker of this version. The same folder gives the
 // same report, byte for byte. An error means that the folder cannot be read (a *history.DamageError
 // names the line). A checker that crashes or runs out of its budget is Inconclusive in the report,
-// and does not affect the others.
+// and does not affect the others. A night in rounds is judged by its journal.
 //
 // Records may wait in a temporary file, which is created in the run folder, or in the system's
 // temporary folder if the run folder is read-only. The file has no name, and disappears with this
 // call or with the process.
 func Judge(dir string, run *history.Run) (*Report, Pictures, error) {
+	if night.In(dir) {
+		r, err := judgeNight(dir, run)
+		return r, nil, err
+	}
 	return judgeOn(dir, judge.NewIntake(run, index.NewBuilder(run, storageFor(dir, inMemoryUpTo))))
 }
 

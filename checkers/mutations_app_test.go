@@ -1,8 +1,12 @@
 package checkers
 
 import (
+	"path/filepath"
 	"slices"
+	"testing"
+	"time"
 
+	"soak/checkers/internal/app"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
 )
@@ -38,6 +42,48 @@ func reverseTheOutput(s *judgetest.Story) {
 	for _, op := range s.Ops {
 		if out, is := op.Payload().(*history.AppOutputOp); is {
 			out.At.Offset = 1<<20 - out.At.Offset
+		}
+	}
+}
+
+func hangAtTheEnd(s *judgetest.Story) {
+	op := *lastOwed(s)
+	op.Tagged = history.Tag(&history.AppEventOp{Change: history.AppHung, Waited: time.Minute})
+	s.Ops = append(s.Ops, &op)
+}
+
+// proveCounts counts the recorded output by its keys, as an application would have.
+func proveCounts(t *testing.T) {
+	for off, want := range map[int]Outcome{0: Holds, -1: Violated, 1: Violated} {
+		s := recorded(t, filepath.Join(recordedDir, "app"))
+		s.Run.App.Count = "count"
+		keys, out := map[int]int{}, map[int]int{}
+		for _, op := range s.Ops {
+			switch p := op.Payload().(type) {
+			case *history.AppInputOp:
+				keys[p.Token] = p.Key
+			case *history.AppOutputOp:
+				out[p.Token] += p.Copies
+			}
+		}
+		for _, op := range slices.Clone(s.Ops) {
+			e, is := op.Payload().(*history.AppEventOp)
+			if !is || e.Change != history.AppCalm && e.Change != history.AppDone {
+				continue
+			}
+			counts := make([]int, 6)
+			for token := 1; token <= e.Token; token++ {
+				counts[keys[token]-1] += out[token]
+			}
+			if e.Change == history.AppDone {
+				counts[0] += off
+			}
+			audit := *op
+			audit.Tagged = history.Tag(&history.AppEventOp{Change: history.AppCounted, Token: e.Token, Counts: counts})
+			s.Ops = append(s.Ops, &audit)
+		}
+		if v := verdictIn(reportOf(s), app.CountsID); v.Outcome != want {
+			t.Errorf("with a count that is off by %d, it is %s: %s", off, v.Outcome, v.Reason)
 		}
 	}
 }

@@ -29,6 +29,7 @@ var mutations = map[string][]judgetest.Mutation{
 	AppNoLoss:       {{Name: "a record does not come out", Kind: KindAppLost, Change: loseAnOutput}},
 	AppNoDuplicates: {{Name: "a record comes out twice", Kind: KindAppRepeated, Change: repeatAnOutput}},
 	app.OrderID:     {{Name: "the output is in reverse order", Kind: judge.KindAppReordered, Change: reverseTheOutput}},
+	app.ProgressID:  {{Name: "the application hangs", Kind: judge.KindAppHung, Change: hangAtTheEnd}},
 	AppCoverage:     {{Name: "a fault does not hit", Kind: "", Change: missAFault}},
 	NoDuplicates:    {{Name: "records are stored again", Kind: KindDuplicate, Change: eachOp(isFinalRead, storeAgain)}},
 	"share-delivery": {

@@ -25,7 +25,7 @@ var (
 // four producers, two consumers that fetch each partition five times a second, the states of three
 // replicas of each partition once a second, a short outage every ten minutes, and the final read of
 // all replicas.
-func night(tb testing.TB, dir string, run *history.Run) {
+func benchNight(tb testing.TB, dir string, run *history.Run) {
 	tb.Helper()
 	const size, batchesInAPiece = 5, 200
 	r, err := history.NewPackedRecorder(dir)
@@ -160,7 +160,7 @@ func BenchmarkNight(b *testing.B) {
 	if stored, err := history.ReadRun(dir); err == nil {
 		run = stored
 	} else {
-		night(b, filepath.Clean(dir), run)
+		benchNight(b, filepath.Clean(dir), run)
 	}
 	for b.Loop() {
 		debug.FreeOSMemory()

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"soak/checkers/internal/app"
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/checkers/internal/resources"
@@ -74,6 +75,18 @@ func TestEveryCheckerCanFailOnKafka(t *testing.T) {
 				proveResources(t)
 				return
 			}
+			if e.ID == Sequences {
+				proveSequences(t, filepath.Join(recordedDir, "profile"))
+				return
+			}
+			if e.ID == app.CountsID {
+				proveCounts(t)
+				return
+			}
+			if e.ID == "old-data" {
+				proveOldData(t, filepath.Join(recordedDir, "profile"))
+				return
+			}
 			i := slices.IndexFunc(names, func(name string) bool { return verdictIn(unchanged[name], e.ID).Outcome == Holds })
 			if i < 0 {
 				t.Fatal("it holds on no recorded history; testdata/kafka/README.md says how to record one")
@@ -96,6 +109,34 @@ func neverOnKafka(e *judge.Evidence) (why string, never bool) {
 		return "", false
 	}
 	return e.Lack, e.Profile == nil && e.Attached == nil || e == judge.LeaderChecks || e == judge.RefusedProposals
+}
+
+// proveSequences adds a search to a run, since the checker reads nothing else.
+func proveSequences(t *testing.T, dir string) {
+	for harm, want := range map[string]Outcome{"harmless": Holds, "wrong-value": Violated} {
+		s := recorded(t, dir)
+		s.Run.Search = &history.Search{
+			End: 1, Tallies: []history.SearchTally{{Request: "Fetch", Sent: 100, Compared: 100}},
+			Findings: []history.SearchFinding{{Harm: harm, Signature: "Fetch.Offset", Sentence: "Fetch has another offset"}},
+		}
+		if v := verdictIn(reportOf(s), Sequences); v.Outcome != want {
+			t.Errorf("with a finding that is %s, it is %s: %s", harm, v.Outcome, v.Reason)
+		}
+	}
+}
+
+// proveOldData adds a look at old records to a run, since the checker reads nothing else.
+func proveOldData(t *testing.T, dir string) {
+	for read, want := range map[int32]Outcome{5: Holds, 4: Violated} {
+		s := recorded(t, dir)
+		s.Run.Payloads = append(s.Run.Payloads, history.PayloadUse{Kind: history.KindOldData})
+		look := &history.OldDataOp{Part: history.OldRecords, Topic: "old", Acked: []history.Span{{Count: 5}}, Read: []history.Span{{Count: read}}}
+		end := s.Run.Phase("drain").End
+		s.Ops = append(s.Ops, &history.Operation{ID: "old", Node: 1, Invoke: end, Complete: end, Outcome: history.OK, Tagged: history.Tag(look)})
+		if v := verdictIn(reportOf(s), "old-data"); v.Outcome != want {
+			t.Errorf("with %d of 5 records, it is %s: %s", read, v.Outcome, v.Reason)
+		}
+	}
 }
 
 // proveResources repeats the recorded faults and measurements, because a leak shows only after many

@@ -26,10 +26,16 @@ type Report struct {
 	// LeftOut is "" if the run had all faults of its scenario. Else it says what the run had:
 	// "only 2 of the scenario's 10 faults".
 	LeftOut string `json:"left_out,omitempty"`
+	// Rounds is "" unless the run is a night in rounds: "42 of 48 rounds hold". SlowHarm then says
+	// what was compared from round to round, and what could not be.
+	Rounds   string `json:"rounds,omitempty"`
+	SlowHarm string `json:"slow_harm,omitempty"`
 	// NotOffered is what the scenario asks for and the server lacks. The run went without it.
 	NotOffered []string `json:"not_offered,omitempty"`
 	// Avoided is what the run left out because it provokes known bugs, with their ids.
 	Avoided []string `json:"avoided,omitempty"`
+	// NeverSent names in a few words what the server advertises, and neither load nor search has sent.
+	NeverSent string `json:"never_sent,omitempty"`
 
 	// Throttled says in a few words that a quota made the load lighter; "" if none did.
 	Throttled string `json:"throttled,omitempty"`
@@ -67,6 +73,7 @@ func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report
 	if run.App != nil && r.Outcome == Holds {
 		r.Sentence = appSentence(run.App, r.Verdicts)
 	}
+	r.nameSearch(run)
 	r.Unsafe, r.Unexercised = s.Traits().Unsafe, s.Traits().Unexercised
 	r.nameCauses(s)
 	r.nameLeftOut(run, s.Faults())

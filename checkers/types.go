@@ -30,6 +30,7 @@ const (
 //	Missing               what an inconclusive checker lacks, if that is more than one thing
 //	Measures              what it has counted
 //	Situations, Lacks     of coverage: how situations came about, and why a bug could not show
+//	Requests              of responses: what came of each type and version of request
 //
 // Its method Unkept counts the violations beyond those that are kept.
 type Verdict = judge.Verdict
@@ -60,6 +61,7 @@ type Violation = judge.Violation
 //	Retried, Takeover, Truncation    how records were lost
 //	Symptom                          what tells defects of one kind apart: "Produce INVALID_RECORD"
 //	Transaction, Request, KnownFlaw  which transaction broke, and why
+//	Round                            in which round of a night
 //
 // The methods By, At, Span, SentBy, InEpoch, Missed and Overdue each return a copy with more facts.
 type Facts = judge.Facts

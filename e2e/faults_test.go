@@ -70,7 +70,7 @@ func TestLongEveryKindOnEachDriver(t *testing.T) {
 		chaos.Loss:      {"target: raft-leader, ppm: 100000, clients: true"},
 		chaos.SlowNode:  {"target: raft-leader, factor: 10"},
 	}
-	const elsewhere = chaos.FaultShim | chaos.PowerSwitch | chaos.DataFolder | chaos.LogFiles | chaos.Tap | chaos.ForeignTap
+	const elsewhere = chaos.FaultShim | chaos.DiskCalls | chaos.PowerSwitch | chaos.DataFolder | chaos.LogFiles | chaos.Tap | chaos.ForeignTap
 	eachDriver(t, func(t *testing.T, driver string) {
 		var all []string
 		can := chaos.Config{}.Profile().Bears(soakrun.Capabilities(driver))

@@ -33,6 +33,9 @@ type App struct {
 	Instances    int      `json:"instances,omitempty"`    // 0: one
 	Ordered      bool     `json:"ordered,omitempty"`      // it promises order by key
 	Chosen       bool     `json:"chosen,omitempty"`       // the user has named the faults
+	// Count names the output's field that counts each key's records. With it, no token is followed:
+	// a record is output once its key's count has reached it.
+	Count string `json:"count,omitempty"`
 
 	// The rest is known when the run has ended.
 	Faults   []AppFault `json:"faults,omitempty"`   // all that were planned, in order
@@ -146,7 +149,7 @@ type AppRequestOp struct {
 	Fate    Fate    `json:"fate,omitempty"`
 	Code    int16   `json:"code,omitempty"` // the first error code of the response
 
-	Batches []AppBatch        `json:"batches,omitempty"` // of a Produce: those with tokens
+	Batches []AppBatch        `json:"batches,omitempty"` // of a Produce: those with tokens or counts
 	Acks    int16             `json:"acks,omitempty"`
 	Offsets []PartitionOffset `json:"offsets,omitempty"` // of a commit
 	Abort   bool              `json:"abort,omitempty"`   // of an EndTxn
@@ -228,6 +231,9 @@ const (
 	AppFrozen     AppChange = "frozen"
 	AppThawed     AppChange = "thawed"
 	AppStalled    AppChange = "stalled"
+	// AppHung says that the partitions in Offsets gave no output for Waited, from the operation's
+	// Invoke on, and that a restart then cured that. Detail has the last lines of the log.
+	AppHung AppChange = "hung"
 )
 
 // How far the test has got.
@@ -243,6 +249,12 @@ const (
 	AppInputRepeated AppChange = "input-repeated"
 	// AppInputJoined says that Token is in further inputs too, at Offsets.
 	AppInputJoined AppChange = "input-joined"
+	// AppParked says that Token is in the topic Detail, which got none without faults, and which the
+	// application does not read: a dead letter in a topic that the user has not named.
+	AppParked AppChange = "parked"
+	// AppCounted has the last Counts, once the application has dealt with the tokens up to Token and
+	// no later one is written. Counts that were too low were awaited for Waited.
+	AppCounted AppChange = "counted"
 	// AppCommitsAborted says that the application tried to commit a transaction of Producer, which
 	// Soak had aborted. Detail is the transactional id.
 	AppCommitsAborted AppChange = "commits-aborted"
@@ -260,6 +272,7 @@ type AppEventOp struct {
 	Committed []PartitionOffset `json:"committed,omitempty"`
 	Waited    time.Duration     `json:"waited,omitempty"`
 	Producer  int64             `json:"producer,omitempty"`
+	Counts    []int             `json:"counts,omitempty"` // of the keys 1, 2, …
 }
 
 // PayloadKind implements Payload.

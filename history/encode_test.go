@@ -54,6 +54,9 @@ var bodies = map[string]*rapid.Generator[Body]{
 	"epoch_end_seen": body[EpochEndSeen](),
 	"fetch_seen":     body[FetchSeen](),
 	"step_seen":      body[StepSeen](),
+
+	"disk_fault_seen": body[DiskFaultSeen](),
+	"disk_call_seen":  body[DiskCallSeen](),
 }
 
 func body[T any, P interface {

@@ -31,6 +31,9 @@ type Fault struct {
 	// ClientID is the only client whose requests it hits, if a user named one.
 	ClientID string `json:"client_id,omitempty"`
 
+	// Point is the call that a fault of a disk is aimed at: "before rename of log/*/x.tmp".
+	Point string `json:"point,omitempty"`
+
 	// After is the transition that began an aimed fault, and Until the one that it lasted for.
 	After *Aim `json:"after,omitempty"`
 	Until *Aim `json:"until,omitempty"`
@@ -145,6 +148,9 @@ func (f *Fault) words(target string) string {
 		words += fmt.Sprintf(" of %s to %s", f.Request, who)
 	case who != "":
 		words += " of " + who
+	}
+	if f.Point != "" {
+		words += " " + f.Point
 	}
 	if f.Clients {
 		words += ", clients too"

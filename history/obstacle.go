@@ -11,6 +11,7 @@ const (
 	ObstacleOneReplica       ObstacleKind = "one-replica"             // no partition can fail over
 	ObstacleGroupCoordinator ObstacleKind = "group-coordinator"       // it cannot move
 	ObstacleTxnCoordinator   ObstacleKind = "transaction-coordinator" // it cannot move
+	ObstacleFeature          ObstacleKind = "failing-feature"         // the server advertises it, and it did not work before the load
 )
 
 // Obstacle is a fact about the cluster, or the way to it, that kept a run from testing something.
@@ -24,4 +25,6 @@ type Obstacle struct {
 }
 
 // Decisive reports whether a run with the obstacle cannot hold.
-func (o Obstacle) Decisive() bool { return o.Kind == ObstacleLockout || o.Kind == ObstacleBrokerAway }
+func (o Obstacle) Decisive() bool {
+	return o.Kind == ObstacleLockout || o.Kind == ObstacleBrokerAway || o.Kind == ObstacleFeature
+}

@@ -62,6 +62,8 @@ var payloads = kindsOf(
 	func() Payload { return new(ShareWriteOp) },
 	func() Payload { return new(ShareFetchOp) },
 	func() Payload { return new(ShareAckOp) },
+	func() Payload { return new(RoundOp) },
+	func() Payload { return new(OldDataOp) },
 )
 
 // knownPayload is a line of the table.

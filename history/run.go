@@ -75,6 +75,8 @@ type Run struct {
 	App *App `json:"app,omitempty"`
 	// Footprint is nil unless Soak started real nodes.
 	Footprint *Footprint `json:"footprint,omitempty"`
+	// Search is nil unless the run was to have one.
+	Search *Search `json:"search,omitempty"`
 }
 
 // Idempotence is how NotOffered names idempotent producers.
@@ -279,6 +281,13 @@ type NodeMetric struct {
 	ClosedSockets int64 `json:"closed_sockets,omitempty"` // connections that have ended, and are still held
 	Mappings      int64 `json:"mappings,omitempty"`       // of memory
 	FileLimit     int64 `json:"file_limit,omitempty"`     // the most descriptors that it may have
+
+	// These are of a profile's nodes. Stored counts the folders and files in the data directory,
+	// without files whose names begin with a digit, as those of segments do. StoredBytes is the space
+	// that all of them take. HeapLogged is what the log has just said of the heap after a collection.
+	Stored      int64 `json:"stored,omitempty"`
+	StoredBytes int64 `json:"stored_bytes,omitempty"`
+	HeapLogged  int64 `json:"heap_logged,omitempty"`
 
 	Cores float64 `json:"cores,omitempty"` // processor time that it took in its last second, per second: 1 is one core
 

@@ -56,6 +56,9 @@ type Server struct {
 	// replica that is back has caught up. 0: it promises nothing.
 	Failover int64 `json:"failover,omitempty"`
 	InSync   int64 `json:"in_sync,omitempty"`
+	// BadDisk is how soon another node leads what one with a slow or failing disk led, in ns. 0: it
+	// promises nothing.
+	BadDisk int64 `json:"bad_disk,omitempty"`
 	// ReplicaLag is how long a follower may lag before it leaves the ISR, in ns. 0: unknown.
 	ReplicaLag int64 `json:"replica_lag,omitempty"`
 	// Retention is how soon it deletes an expired segment, in ns. 0: it promises nothing.
@@ -74,6 +77,9 @@ type Server struct {
 	SharedStorage *bool `json:"shared_storage,omitempty"`
 	// Exact: it promises Kafka's error codes and fields, also where clients cope with others.
 	Exact bool `json:"exact,omitempty"`
+	// MemoryGrowth is how many bytes a node may grow by in the workload rounds. 0: it promises
+	// nothing.
+	MemoryGrowth int64 `json:"memory_growth,omitempty"`
 }
 
 // GatewayNode is the only broker that clients see behind a gateway, whatever id it gives itself.

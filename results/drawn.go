@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io/fs"
 
+	"soak/internal/night"
+	"soak/results/internal/overview"
 	"soak/results/report"
 )
 
@@ -41,7 +43,10 @@ func (f *Folder) draw(in report.Input) (err error) {
 		}
 	}()
 	pen := f.pen
-	if pen == nil {
+	switch {
+	case night.In(f.path):
+		pen = func(in report.Input) ([]byte, error) { return overview.Night(in.Dir, in.Run, in.Report) }
+	case pen == nil:
 		pen = report.Draw
 	}
 	page, err := pen(in)

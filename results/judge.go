@@ -16,6 +16,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/night"
 	"soak/internal/runfiles"
 	"soak/internal/version"
 	"soak/results/internal/serverlog"
@@ -89,7 +90,7 @@ type Checked struct {
 // Judge writes.
 func Check(f *Folder) (*Checked, error) {
 	stored, err := runfiles.Read(filepath.Join(f.path, VerdictFile))
-	if errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) || f.verdictLags() {
 		j, err := Judge(f)
 		if j == nil {
 			return nil, err
@@ -118,6 +119,18 @@ func Check(f *Folder) (*Checked, error) {
 	c.Changes = changes(&was, rep)
 	c.Same = len(c.Changes) == 0
 	return c, nil
+}
+
+// verdictLags reports whether a night was killed between a round's entry and the verdict on it.
+func (f *Folder) verdictLags() bool {
+	j, err := night.Read(f.path)
+	if err != nil {
+		return false
+	}
+	stored, err := f.Report()
+	return err == nil && slices.ContainsFunc(stored.Verdicts, func(v checkers.Verdict) bool {
+		return v.Checker == checkers.Coverage && v.Checked == int64(len(j.Done)-1)
+	})
 }
 
 // changes compares two verdicts on one run: outcomes, of the run and of the checkers that both

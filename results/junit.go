@@ -146,6 +146,9 @@ func Span(run *history.Run) (start, end int64) {
 		}
 		end = max(end, p.Start, p.End)
 	}
+	if run.Search != nil && run.SimHash == 0 { // a simulation's phases are in virtual time
+		end = max(end, run.Search.End)
+	}
 	return start, end
 }
 

@@ -62,5 +62,5 @@ func (r *Run) load(planned scenario.Workloads) scenario.Workloads {
 			planned = planned.Without(c.Name)
 		}
 	}
-	return planned
+	return withoutDisclaimed(planned, r.o.Server)
 }

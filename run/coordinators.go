@@ -24,7 +24,8 @@ const coordinatorWithin = time.Minute
 
 // awaitCoordinators refuses a profile's server without the features that the workloads need. Kafka
 // creates its internal topics meanwhile, so that no fault meets their creation. An optional
-// workload is left out instead.
+// workload is left out if the server says that it lacks a feature. If the feature fails instead,
+// the workload runs, so that the checkers get their evidence, and the run cannot hold.
 func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers []connect.Broker) error {
 	load := r.load(r.o.Plan.Workloads)
 	if len(coordinator.Needs(load.Active())) == 0 {
@@ -35,33 +36,29 @@ func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers 
 		return fmt.Errorf("making a client to find the coordinators: %w", err)
 	}
 	defer client.Close()
-	server := "the server of the profile " + r.o.Server.Name
-	await := func(optional bool, workloads ...workload.Configured) error {
-		probe := coordinator.Probe{Client: client, Survey: r.survey.Load(), Needs: coordinator.Involved(workloads), Prefix: attached.Prefix(r.Desc.ID)}
-		if err := probe.Offered(ctx, server); err != nil {
-			return err
-		}
-		// A gate that never asked for transactions must not fail for their known flaw.
-		if optional && !r.o.Plan.AvoidKnownBugs && slices.Contains(coordinator.Needs(workloads), workload.Transactions) {
-			if err := probe.Untearable(ctx, server); err != nil {
-				return err
-			}
-		}
-		defer r.waits.Begin("the coordinators to work").End()
-		return probe.Await(ctx, coordinatorWithin)
+	defer r.waits.Begin("the coordinators to work").End()
+	t := &featureTrial{
+		configured: r.o.Laid != nil,
+		profile:    r.o.Server, avoids: r.o.Plan.AvoidKnownBugs, used: map[workload.Feature]error{},
+		probe: coordinator.Probe{Client: client, Survey: r.survey.Load(), Prefix: attached.Prefix(r.Desc.ID)},
 	}
-	if err := await(false, load.Required().Active()...); err != nil {
+	if err := t.admit(ctx, false, load.Required().Active()...); err != nil {
 		return err
 	}
 	lacks := map[string]string{}
-	for _, c := range load.Optional() {
-		err := await(true, c)
+	// Those with groups come first, as a transaction is started with the offsets of one.
+	lacksGroups := func(c workload.Configured) bool { return !slices.Contains(c.Requires(), workload.Groups) }
+	withGroups := slices.DeleteFunc(load.Optional(), lacksGroups)
+	others := slices.DeleteFunc(load.Optional(), func(c workload.Configured) bool { return !lacksGroups(c) })
+	for _, c := range slices.Concat(withGroups, others) {
+		err := t.admit(ctx, true, c)
 		if refusal, is := errors.AsType[*coordinator.Refusal](err); is {
 			lacks[c.Name] = refusal.Msg
 		} else if err != nil {
 			return err
 		}
 	}
+	r.failing.Store(&t.failing)
 	r.lacks.Store(&lacks)
 	if fitted := r.fitted.Load(); fitted != nil && fitted.Adapt {
 		f := *fitted
@@ -78,11 +75,17 @@ func (r *Run) skips(name string) bool {
 }
 
 // describeSkipped takes such workloads out of the run's description, so that no checker asks for
-// their records.
+// their records. It also adds the features that have failed.
 func (r *Run) describeSkipped() {
 	lacks := r.lacks.Load()
 	if lacks == nil {
 		return
+	}
+	for _, o := range *r.failing.Load() {
+		if !slices.Contains(r.Desc.Obstacles, o) {
+			r.Desc.Obstacles = append(r.Desc.Obstacles, o)
+			r.logf("%s", o.What)
+		}
 	}
 	load := r.load(r.o.Plan.Workloads)
 	for _, name := range slices.Sorted(maps.Keys(*lacks)) {

@@ -122,6 +122,10 @@ func (f *fakeKafka) answer(req kmsg.Request) kmsg.Response {
 		resp.ErrorCode = code
 	case *kmsg.HeartbeatResponse:
 		resp.ErrorCode = cmp.Or(code, kerr.UnknownMemberID.Code)
+	case *kmsg.JoinGroupResponse:
+		resp.ErrorCode = code
+	case *kmsg.AddOffsetsToTxnResponse:
+		resp.ErrorCode = code
 	case *kmsg.DeleteGroupsResponse:
 		resp.Groups = []kmsg.DeleteGroupsResponseGroup{{ErrorCode: code}}
 	case *kmsg.InitProducerIDResponse:

@@ -56,7 +56,7 @@ func (r *Run) fit(ctx context.Context, brokers []connect.Broker, logf func(strin
 	f := &fitting{server: *r.o.Called, client: p.Client}
 	offer := scenario.Offer{Server: &f.server, NoIdempotence: withoutIdempotence(*p)}
 	notes := r.layout().describe(&f.server, p)
-	report, err := r.ask(ctx, brokers)
+	report, err := r.askOnce(ctx, brokers)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}

@@ -23,9 +23,12 @@ func (r *Run) storeInputs() error {
 	if p := r.o.Server; p != nil && p.Source != "" {
 		files[again.Profile] = []byte(secret.HideInYAML(p.Source))
 	}
+	if s := r.o.Second; s != nil && s.Server.Source != "" {
+		files[again.Against] = []byte(secret.HideInYAML(s.Server.Source))
+	}
 	if a := r.o.App; a != nil {
 		valid, invalid := a.Samples()
-		for flag, contents := range map[string][][]byte{again.Sample: valid, "invalid": invalid} {
+		for flag, contents := range map[string][][]byte{again.Sample: valid, "invalid": invalid, "preload": a.Preloads()} {
 			for use, content := range contents {
 				files[again.FileOf(flag, use)] = content
 			}

@@ -7,11 +7,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/twmb/franz-go/pkg/kgo"
-
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/clientprotocol"
 	"soak/internal/roster"
 	"soak/internal/tap"
 	"soak/run/internal/renumber"
@@ -59,32 +56,7 @@ func (l layout) describe(s *history.Server, p *chaos.Profile) (notes []string) {
 	return notes
 }
 
-// direct is a cluster whose nodes can be reached past a gateway.
-type direct interface{ NodeAddrs(id int32) []string }
-
-// nodesOf is nil if only the gateway can be reached.
-func (r *Run) nodesOf(c chaos.Cluster) (nodes []roster.Node) {
-	for id := int32(1); int(id) <= r.o.Plan.Nodes; id++ {
-		if d, is := c.(direct); is {
-			nodes = append(nodes, roster.Node{Number: id, Addrs: d.NodeAddrs(id)})
-		} else if r.o.Server.Gateway() == nil {
-			nodes = append(nodes, roster.Node{Number: id, Addrs: []string{c.Addr(id)}})
-		}
-	}
-	return nodes
-}
-
-// asking begins with a release whose requests nearly every server knows: some hang up on newer
-// ones. Others can read only older ones, or only their newest.
-func (r *Run) asking() roster.Ask {
-	var clients []roster.Open
-	for _, release := range []string{"2.4", "1.0", ""} {
-		clients = append(clients, func(more ...kgo.Opt) (*kgo.Client, error) {
-			return kgo.NewClient(append(append(more, kgo.ClientID("soak"), tap.FranzDialer(nil)), clientprotocol.Options(r.serverLimit(), release)...)...)
-		})
-	}
-	return roster.Asking(clients...)
-}
+func (r *Run) asking() roster.Ask { return roster.AskingUpTo(r.serverLimit()) }
 
 // meet waits until the nodes of a profile's server are one cluster, and learns its layout. A
 // gateway may hide both.
@@ -110,13 +82,14 @@ func (r *Run) findLayout(ctx context.Context, c chaos.Cluster) (l layout, err er
 		}
 		return listed, err
 	}
-	nodes, gateway := r.nodesOf(c), r.o.Server.Gateway() != nil
+	gateway := r.o.Server.Gateway() != nil
+	nodes := roster.NodesOf(c, r.o.Plan.Nodes, gateway)
 	switch {
 	case !gateway:
 	case !roster.Shows(ctx, ask, c.Addr(1), nodes):
 		return l, nil
 	case nodes == nil:
-		return l, errors.New("the gateway shows each broker at a port of its own, and its container publishes one: use --driver process")
+		return l, roster.ErrOnePort
 	case r.o.App != nil:
 		return l, errors.New("the gateway shows each broker at a port of its own, where Soak cannot see the application's requests: leave it out")
 	}

@@ -46,6 +46,7 @@ func (r *Run) newMover(open func(...kgo.Opt) (*kgo.Client, error), brokers []con
 
 // Inject implements chaos.Cluster.
 func (c *watched) Inject(ctx context.Context, s chaos.Spec) ([]history.Evidence, error) {
+	c.repairs.Injecting(s)
 	if a := c.admins[s.Kind]; a != nil {
 		return a.Inject(ctx, s)
 	}
@@ -78,5 +79,9 @@ func (c *watched) Heal(ctx context.Context, id int) ([]history.Evidence, error) 
 	if c.dirs.Has(id) {
 		return c.dirs.Heal(ctx, id)
 	}
-	return c.Cluster.Heal(ctx, id)
+	evidence, err := c.Cluster.Heal(ctx, id)
+	if err == nil {
+		c.repairs.Healed(id)
+	}
+	return evidence, err
 }

@@ -38,6 +38,11 @@ type Options struct {
 
 	Obstacles []history.Obstacle // that are known before the run
 
+	// Second is the server that the plan's search is against; nil: the embedded reference broker.
+	Second *Options
+	// FailFast ends the search at its first violation, and leaves it out if the load has shown one.
+	FailFast bool
+
 	// App is the application that a steered run tests; nil: it tests the cluster.
 	App *app.Test
 
@@ -45,11 +50,13 @@ type Options struct {
 	ID string
 	// Configure changes what the cluster is started with.
 	Configure func(*chaos.Config)
+
+	round *round // nil: the run is no round of a night
 }
 
 // Hooks connect a run with whoever watches or steers it. All may be nil.
 type Hooks struct {
-	Observe func(record any)     // each record, as it is written
+	Observe func(record any)     // each record, as it is written; also each *history.SearchFinding
 	Status  func(runloop.Status) // about four times a second
 	Logf    func(format string, args ...any)
 	Started func(addrs []string) // the nodes' addresses for clients, once they are up
@@ -101,6 +108,10 @@ func (r *Run) cannot(kind string) string {
 		return "it does not know this fault"
 	case r.o.Server == nil && chaos.ReferenceLacks(kind) != "":
 		return chaos.ReferenceLacks(kind)
+	case why == "" && r.o.Server != nil && chaos.Needs(kind, chaos.DiskCalls|chaos.CrashPoints) && !r.o.Plan.WatchesCalls():
+		return "a profile's nodes get a watch of their disk only if their scenario has such a fault"
+	case why == "" && chaos.Needs(kind, chaos.WallClock) && !r.stepsClocks():
+		return "nodes get libfaketime only if their scenario has this fault"
 	case why == "" && r.home != "" && r.o.Image != "" && r.o.Server == nil && chaos.KindOf(kind).Shimmed:
 		return "the nodes were started with --image, and may lack what disk faults need"
 	}

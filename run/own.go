@@ -27,18 +27,25 @@ type dialer interface {
 	DialContext(ctx context.Context, network, addr string) (net.Conn, error)
 }
 
-// own is a cluster of the reference broker, with the clients of its scenario.
-func (r *Run) own(h Hooks, settings *settingsReader) parts {
+// config is what the run's cluster is started with.
+func (r *Run) config(logf func(format string, args ...any)) chaos.Config {
 	p, d := r.o.Plan, r.Desc
 	cfg := chaos.Config{
 		RunID: d.ID, Nodes: p.Nodes, Controllers: p.Controllers, Dir: r.dir(), Work: Work(d.ID), Image: r.o.Image,
 		ElectionInterval: p.ElectionInterval, SessionTimeout: p.SessionTimeout, Flush: p.Flush, RetentionCheck: p.RetentionCheck,
-		Bugs: r.o.Bugs, Seed: d.Seed, ShortLogs: r.o.Packed, DiskFaults: r.o.Steered || len(DiskKinds(p)) > 0, Logf: h.Logf,
-		Server: r.o.Server, Thresholds: p.Thresholds, Waits: &r.waits, Hide: hiding(r.secrets),
+		Bugs: r.o.Bugs, Seed: d.Seed, ShortLogs: r.o.Packed, DiskFaults: r.o.Steered || len(DiskKinds(p)) > 0, Logf: logf,
+		ClockFaults: r.stepsClocks(), Server: r.o.Server, Thresholds: p.Thresholds, Waits: &r.waits, Hide: hiding(r.secrets),
 	}
+	cfg.WatchCalls = r.o.Server != nil && p.WatchesCalls()
 	if r.o.Configure != nil {
 		r.o.Configure(&cfg)
 	}
+	return cfg
+}
+
+// own is a cluster of the reference broker, with the clients of its scenario.
+func (r *Run) own(h Hooks, settings *settingsReader) parts {
+	p, d, cfg := r.o.Plan, r.Desc, r.config(h.Logf)
 	tap, ids := r.tap, d.NodeIDs()
 	if r.o.Steered {
 		cfg.Relay = tap.faults.Relay
@@ -52,11 +59,11 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 			if r.o.Server != nil {
 				cfg.Sink = ends.watch(versions{sink, r, settings})
 			}
-			c, err := NewCluster(r.o.Driver, cfg)
+			c, driver, err := r.newCluster(cfg)
 			if err != nil {
 				return nil, err
 			}
-			if d, ok := c.(dialer); ok {
+			if d, ok := driver.(dialer); ok {
 				access.Dial = d.DialContext
 			}
 			if r.o.Server != nil {
@@ -74,11 +81,16 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 			h.Started(list)
 			access.Dial = r.layout().dial(access.Dial)
 			produce := p.Workloads.Produce
-			return workloads.New(workloads.Config{
+			clients := workloads.Config{
 				Addrs: of, Gateway: r.behindGateway(), Timeout: r.requestTimeout(),
 				Seed: d.Seed, RunHash: d.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: r.o.Server != nil,
-				Options: clientprotocol.Options(r.serverLimit(), p.ClientProtocol), Library: r.library(), Access: tap.access(r.watch(access, of)),
-			})
+				Options: clientprotocol.Options(r.serverLimit(), p.ClientProtocol), Library: r.library(), Access: access,
+			}
+			if r.o.round != nil {
+				r.o.round.clients.Store(new(clients))
+			}
+			clients.Access = tap.access(r.watch(access, of))
+			return workloads.New(clients)
 		},
 	}
 }
@@ -118,6 +130,9 @@ func DiskKinds(s *scenario.Scenario) []string {
 	return slices.DeleteFunc(s.FaultKinds(), func(kind string) bool { return !chaos.KindOf(kind).Shimmed })
 }
 
+// stepsClocks reports whether the nodes must be started so that their clocks can be stepped.
+func (r *Run) stepsClocks() bool { return slices.Contains(r.o.Plan.FaultKinds(), chaos.ClockJump) }
+
 func (r *Run) dir() string {
 	if r.home != "" {
 		return r.home
@@ -145,6 +160,9 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 	if r.home != "" {
 		return r.tend(ctx, h, of)
 	}
+	if r.o.round != nil {
+		r.o.round.stopped = ctx
+	}
 	dir := r.dir()
 	err := runner.Run(ctx, runner.Options{
 		Loop: of.loop, NewCluster: of.cluster, Workloads: of.load, Skips: r.skips, Fit: r.load,
@@ -155,6 +173,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 		Recorder: r.recorder(), Run: r.Desc, Dir: dir, Inputs: h.Inputs, End: h.End, Observe: h.Observe, Status: h.Status,
 		Save: func() {
 			r.describeSkipped()
+			r.noteRecovery()
 			if v := r.version.Load(); v != nil && r.Desc.Server != nil {
 				r.Desc.Server.Version = *v
 			}
@@ -181,6 +200,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 		return err // a signal is how such a run ends in order
 	}
 	r.Desc.Interrupted = cmp.Or(h.Signal(), r.Desc.Interrupted)
+	r.describeRound()
 	r.Desc.Unrecovered = unrecovered(r.loop.Unrecovered(), r.o.Plan, r.o.Driver)
 	return errors.Join(err, r.storeSchedule(r.loop.Executed()))
 }

@@ -54,6 +54,8 @@ type Run struct {
 	loadFrom *scenario.Scenario // that the user gave an attached run; nil: none
 
 	lacks atomic.Pointer[map[string]string] // why a profile's server cannot have optional workloads, by their names
+	// failing are the features that it advertises, and that do not work. It is set before lacks.
+	failing atomic.Pointer[[]history.Obstacle]
 
 	waits  chaos.Waits             // of the start
 	met    atomic.Pointer[layout]  // of a profile's server, once its nodes have met
@@ -80,7 +82,12 @@ func New(o Options) (*Run, error) {
 	if o.Plan.Controllers > 0 && o.Server == nil {
 		o.Plan = o.Plan.WithFaults(o.Plan.Faults)
 		o.Plan.Controllers = 0
-		o.Notes = append(slices.Clone(o.Notes), "the field controllers is ignored: each node of the reference broker is also a controller")
+		if !o.Plan.OnlySearches() {
+			o.Notes = append(slices.Clone(o.Notes), "the field controllers is ignored: each node of the reference broker is also a controller")
+		}
+	}
+	if err := o.planSearch(); err != nil {
+		return nil, err
 	}
 	if err := o.Plan.Simulable(); err != nil && o.Driver == Simulated {
 		return nil, err
@@ -91,13 +98,16 @@ func New(o Options) (*Run, error) {
 	if o.App != nil {
 		o.App.Describe(r.Desc)
 	}
+	if r.Desc.Search = o.describeSearch(); r.Desc.OnlySearches() {
+		return r, nil
+	}
 	return r, r.newLoop()
 }
 
 func (r *Run) newLoop() (err error) {
 	c := runloop.Config{
 		Scenario: r.o.Plan, Seed: r.o.Seed, RunHash: r.Desc.RunHash, Start: time.Now().UnixNano(), Steered: r.o.Steered, Endless: r.home != "", Outside: r.o.Server != nil,
-		Server: r.Desc.Server, PacketFilters: r.o.Driver == "docker",
+		Server: r.Desc.Server, PacketFilters: r.o.Driver == "docker", Spared: r.o.round.spared(),
 	}
 	if r.o.Server != nil {
 		c.Startup = &runloop.Startup{WaitsFor: r.waits.String, Fitted: r.describeFitted}
@@ -160,15 +170,20 @@ func (e *NoOwnerError) Unwrap() error { return e.Err }
 // Release says that nothing of the run is left but its folder.
 func (r *Run) Release() error { return r.lock.Release() }
 
-// Do runs the cluster and its load to their end, and records both. When ctx ends, the run does so
-// within seconds. An error is the harness's; it is also in the run's description.
+// Do runs the cluster, its load and its search to their end, and records them. When ctx ends,
+// the run does so within seconds. An error is the harness's; it is also in the run's description.
 func (r *Run) Do(ctx context.Context, h Hooks) error {
 	h = h.withDefaults()
 	if r.home != "" {
 		return secret.Error(r.drive(ctx, h), r.secrets.HideKnown)
 	}
+	status := &searchStatus{report: h.Status, follows: r.Desc.Search != nil}
+	if h.Status = status.ofLoad; status.follows && r.o.Driver != Simulated {
+		status.after = r.o.Plan.Search.Expected()
+	}
 	var err error
 	switch {
+	case r.Desc.OnlySearches():
 	case r.o.Driver == Simulated:
 		err = r.simulate(ctx, h)
 	case r.o.App != nil:
@@ -178,6 +193,9 @@ func (r *Run) Do(ctx context.Context, h Hooks) error {
 	}
 	if err = errors.Join(secret.Error(err, r.secrets.HideKnown), r.rec.Close()); err == nil && r.o.BothForms {
 		err = compressCopies(r.Folder.Path(), history.EventsFile, history.TrafficFile)
+	}
+	if r.Desc.Search != nil {
+		err = errors.Join(err, r.search(ctx, h, status, err))
 	}
 	if err != nil {
 		r.Desc.HarnessError, r.Desc.HistoryCut = OneLine(err), errors.Is(err, history.ErrHistoryCut)

@@ -13,6 +13,7 @@ import (
 	"soak/chaos/kraft"
 	"soak/chaos/outside"
 	"soak/history"
+	"soak/internal/nodeclock"
 	"soak/run/internal/kafkaadmin"
 )
 
@@ -27,6 +28,7 @@ type watched struct {
 	settings *settingsReader          // may be nil
 	admins   map[string]administrator // from the start on
 	dirs     *kafkaadmin.LogDirs      // the same
+	repairs  kafkaadmin.Repairs
 	ends     *earlyEnds
 
 	mu    sync.Mutex // held by Start and Close: nothing is watched after the end
@@ -111,14 +113,17 @@ func (c *watched) Start(ctx context.Context) error {
 	}
 	c.admins = c.run.administrators(open, brokers)
 	c.dirs = &kafkaadmin.LogDirs{Brokers: kafkaadmin.Brokers{Open: open, All: brokers}, Driver: c.Cluster, Dir: c.run.o.Server.Extras[chaos.ExtraLogDir].Dir}
+	c.repairs.Brokers = c.dirs.Brokers
 	ctx, c.stop = context.WithCancel(context.Background())
 	if c.settings != nil {
 		c.polls.Go(func() { c.settings.followUpgrades(ctx, open, brokers) })
 	}
 	if controllers := c.controllers(); len(controllers) > 0 {
-		c.polls.Go(func() {
-			kraft.Follow(ctx, kraft.Config{Controllers: controllers, Logf: c.logf, Committed: func(a *history.Apply) {
-				c.sink.Event(history.Event{Time: time.Now().UnixNano(), Body: a})
+		c.followLog(ctx, func(ctx context.Context, sink chaos.Sink, logf func(string, ...any)) {
+			kraft.Follow(ctx, kraft.Config{Controllers: controllers, Logf: logf, Committed: func(a *history.Apply) {
+				if !nodeclock.IsTopic(a.Key) {
+					sink.Event(history.Event{Time: time.Now().UnixNano(), Body: a})
+				}
 			}})
 		})
 		return nil
@@ -153,6 +158,7 @@ func (c *watched) Close(ctx context.Context) error {
 	c.over = true
 	if c.stop != nil {
 		c.stop()
+		c.repairs.Close()
 		for _, a := range c.admins {
 			a.Close()
 		}

@@ -12,7 +12,7 @@ simulating='^soak/(campaign|(checkers|chaos/sim|internal/released)(/.*)?)$'
 
 # The packages for the race detector. Most are named without their parents, so that they can move.
 concurrent='^soak/(broker|broker/disk|chaos|history)$|/(attached|commands|docker|faults|faultshim|guard|inspect|kraft'
-concurrent+='|exchange|kafkarelease|kubectl|kubernetes|metrics|outside|process|requests|roster|run|runner|servers|tap|undo|watch|workloads)(/|$)'
+concurrent+='|exchange|kafkarelease|kubectl|kubernetes|lent|metrics|olddata|outside|process|requests|roster|run|runner|searched|servers|tap|undo|watch|workloads)(/|$)'
 
 # tests MODULE ARGS...: go test, with what failed or was skipped at the end. -count=1, because many
 # tests build soak in a subprocess, of which Go's cache knows nothing. Vet is a step of its own.
@@ -87,9 +87,10 @@ step_examples() {
   return "$code"
 }
 
-# The two skipped tests have one goroutine, and take over a minute with the detector.
+# The skipped tests have one goroutine, and take over a minute with the detector.
 step_race() {
-  tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb" $(race_packages) &&
+  local searches='EachFalseField|TheUnchangedBrokerHasNo|DefectsAreFoundShrunk|AFindingDoesNotHide'
+  tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches" $(race_packages) &&
     tests . ./e2e -run ACleanRunHolds -race-binary
 }
 

@@ -249,8 +249,12 @@ func (n *Node) onValidateTopics(rq *request, req *kmsg.CreateTopicsRequest) {
 		resp := answerAll(req, code).(*kmsg.CreateTopicsResponse)
 		if code == errNone {
 			for i, t := range n.parseNewTopics(req, resp) {
-				if resp.Topics[i].ErrorCode == errNone && n.state.Topic(t.name) != nil {
-					resp.Topics[i].ErrorCode = errTopicExists
+				switch a := &resp.Topics[i]; {
+				case a.ErrorCode != errNone:
+				case n.state.Topic(t.name) != nil:
+					a.ErrorCode = errTopicExists
+				default:
+					a.NumPartitions, a.ReplicationFactor, a.Configs = t.partitions, int16(t.replication), createdConfigs(t.configs)
 				}
 			}
 		}

@@ -21,6 +21,8 @@ func Unfit(j gate.Job) string {
 		return "its cluster is reached from here"
 	case j.Entry.App.Given():
 		return "the image does not have its application"
+	case j.Entry.Round > 0:
+		return "a pod makes no run in rounds"
 	case j.Driver == "docker":
 		return "a pod has no Docker engine"
 	case len(j.Entry.Server.Flags()) > 0:

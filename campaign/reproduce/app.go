@@ -13,7 +13,7 @@ import (
 )
 
 // replaceable are the flags that soak reproduce has too: they name commands, files and servers.
-var replaceable = []string{"read", "write", "kill", "sample", "invalid", "dependency"}
+var replaceable = []string{"read", "write", "kill", "sample", "invalid", "dependency", "preload", "break", "heal"}
 
 // appOf is the test that a run has made of an application, if a command has asked for one.
 func appOf(r *history.Run) runspec.App {
@@ -42,6 +42,9 @@ func (c *Case) chooseApp(ch Changes) error {
 	}
 	if c.takeCopies("invalid", test.Invalid) {
 		delete(stored, "invalid")
+	}
+	if c.takeCopies("preload", test.Preload) {
+		delete(stored, "preload")
 	}
 	c.spec.App = test
 	for _, name := range slices.Sorted(maps.Keys(stored)) {
@@ -81,7 +84,7 @@ func (c *Case) takeCopies(flag string, files []string) (all bool) {
 			all = false
 			continue
 		}
-		if topic, _, has := strings.Cut(value, "="); has && slices.Contains(c.run.App.Inputs, topic) {
+		if topic, _, has := strings.Cut(value, "="); has && (flag == "preload" || slices.Contains(c.run.App.Inputs, topic)) {
 			stored = topic + "=" + stored
 		}
 		files[use] = stored

@@ -27,6 +27,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/hinted"
+	"soak/internal/night"
 	"soak/internal/runspec"
 	"soak/internal/shell"
 	"soak/results"
@@ -56,6 +57,7 @@ type Case struct {
 	// roots are other identities that count as the failure: shrinking has found that they cause it.
 	roots []string
 
+	night   *night.Plan // nil unless each try repeats a whole night
 	changes Changes
 	replay  bool // the schedule is repeated, and no failure is looked for
 
@@ -63,6 +65,7 @@ type Case struct {
 	altered  bool         // something differs from the run that no checksum shows
 	settings string       // the digest of the user's, if they replace the run's
 	build    string       // the digest of the server's files, with both releases of an upgrade
+	against  string       // the second server, if the failure is a finding of the search
 	asStored bool         // no flag replaces anything
 	foreign  []string     // what will be started because the folder says so
 	unread   bool         // the profile lies outside the folder, so spec waits for consent
@@ -112,6 +115,9 @@ func (c *Case) describe() error {
 	if err := c.chooseServer(c.changes); err != nil || c.replay && c.run.Server == nil {
 		return err
 	}
+	if err := c.chooseSecond(); err != nil {
+		return err
+	}
 	return c.chooseApp(c.changes)
 }
 
@@ -146,11 +152,14 @@ func contentOf(names string) string {
 func (c *Case) exact() bool { return c.run.Driver == run.Simulated && c.spec.Driver == run.Simulated }
 
 // planned is the scenario before its faults had nodes and times.
-func (c *Case) planned() (*scenario.Scenario, error) {
+func (c *Case) planned() (*scenario.Scenario, error) { return c.fixed(c.stored()) }
+
+// stored is the scenario as the run has it.
+func (c *Case) stored() (*scenario.Scenario, error) {
 	if c.run.ScenarioYAML == "" {
 		return nil, problem("run it again with this version", "%s does not hold its scenario", c.folder.Path())
 	}
-	return c.fixed(scenario.Parse(c.file(history.RunFile)+" (scenario_yaml)", []byte(c.run.ScenarioYAML)))
+	return scenario.Parse(c.file(history.RunFile)+" (scenario_yaml)", []byte(c.run.ScenarioYAML))
 }
 
 // executed is the schedule as it happened. A fault that an early end of the run cut short gets the
@@ -180,12 +189,13 @@ func (c *Case) executed() (*scenario.Scenario, error) {
 }
 
 // fixed keeps a plan from avoiding the known bugs of another release: the failure may be one of
-// them.
+// them. It leaves out the search.
 func (c *Case) fixed(p *scenario.Scenario, err error) (*scenario.Scenario, error) {
-	if err == nil {
-		p.AvoidKnownBugs = false
+	if err != nil {
+		return nil, err
 	}
-	return p, err
+	p.AvoidKnownBugs = false
+	return p, withoutSearch(p)
 }
 
 // excerpts gets the root, then the violations of its kind, then all others of the failure.

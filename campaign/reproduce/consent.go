@@ -49,6 +49,9 @@ func commandsOf(folder *results.Folder, r *history.Run) string {
 		text, _ := runfiles.Read(filepath.Join(folder.Path(), name)) // most runs have none
 		parts = append(parts, string(text))
 	}
+	if text, err := runfiles.Read(filepath.Join(folder.Path(), again.Against)); err == nil {
+		parts = append(parts, string(text))
+	}
 	return digest(parts...)
 }
 

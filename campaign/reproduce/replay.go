@@ -1,6 +1,7 @@
 package reproduce
 
 import (
+	"soak/chaos/scenario"
 	"soak/internal/runspec"
 	"soak/results"
 	"soak/results/again"
@@ -20,5 +21,24 @@ func (c *Case) Spec() (runspec.Spec, error) {
 	if c.run.Server != nil && !again.Whole(c.run) {
 		s.YAML = c.run.ScenarioYAML
 	}
-	return s, c.needConsent()
+	if err := c.needConsent(); err != nil {
+		return s, err
+	}
+	return s, leaveSearchOut(&s)
+}
+
+// leaveSearchOut also keeps a schedule from naming a second server that nobody has agreed to.
+func leaveSearchOut(s *runspec.Spec) error {
+	p, err := scenario.Load(s.Scenario)
+	if s.YAML != "" {
+		p, err = scenario.Parse(s.Scenario, []byte(s.YAML))
+	}
+	if err != nil || !p.Search.On() {
+		return nil // the run says what is wrong with a scenario
+	}
+	if err := withoutSearch(p); err != nil {
+		return err
+	}
+	s.YAML = string(p.YAML())
+	return nil
 }

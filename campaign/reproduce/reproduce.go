@@ -11,6 +11,7 @@ import (
 
 	"soak/campaign/internal/excerpt"
 	"soak/chaos/scenario"
+	"soak/internal/night"
 	"soak/internal/runfiles"
 	"soak/results/words"
 )
@@ -64,6 +65,12 @@ func (c *Case) choose(o Options) (choice, error) {
 	if c.spec.App.Given() {
 		return choice{nil, whole, "the application's test"}, nil
 	}
+	if night.In(c.folder.Path()) {
+		return c.chooseNight()
+	}
+	if f := c.finding(); f != nil {
+		return c.chooseSteps(f, o)
+	}
 	if text, err := runfiles.Read(c.shrunkFile()); err == nil && !o.Whole {
 		key := digest(string(text))
 		if known, _ := c.rateOf(key); known.shown > 0 {
@@ -80,10 +87,19 @@ func (c *Case) choose(o Options) (choice, error) {
 	if err == nil && !o.Whole && excerpt.Length(p) > longRun {
 		return choice{c.excerpts(p).Before(windowLength), window, "the last minutes before the failure"}, nil
 	}
+	if c.isRound() && !o.Whole { // like a window, it proves nothing until it has shown the failure
+		return choice{p, window, "the round alone"}, err
+	}
 	return choice{p, whole, "the run's schedule"}, err
 }
 
 func size(p *scenario.Scenario) string {
+	if n := len(p.Search.Steps); n > 0 {
+		return words.Plural(int64(n), "step")
+	}
+	if p.OnlySearches() {
+		return p.Search.Words()
+	}
 	return fmt.Sprintf("%s and %d s", words.Plural(int64(len(p.Faults)), "fault"), excerpt.Length(p).Round(time.Second)/time.Second)
 }
 
@@ -118,7 +134,13 @@ func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
 	if o.Times == 0 {
 		s.wanted = s.known.tries()
 	}
-	if chosen.plan != nil {
+	if o.Times == 0 && s.key == steps && s.known.runs == 0 {
+		s.wanted = triesOfSteps
+	}
+	if o.Times == 0 && c.night != nil {
+		s.wanted = 1
+	}
+	if chosen.plan != nil && c.night == nil {
 		s.Scenario += ", " + size(chosen.plan)
 	}
 	o.Say("%s; up to %s", s.Scenario, words.Plural(int64(s.wanted), "run"))
@@ -227,6 +249,8 @@ func (s *search) proof(clean int) string {
 	percent := func(chance float64) int { return int(math.Ceil(100 * chance)) }
 	runs := words.Plural(int64(clean), "clean run")
 	switch {
+	case s.key == steps && !s.sameBuild:
+		return "that these steps no longer show it. Other steps may: search again, or use --whole"
 	case s.exact && s.known.shown == 0:
 		return "that the violation is gone from " + words.Plural(int64(clean), "seed") + ". A changed broker has other timings, so a rare race needs more: use --times, or soak campaign"
 	case s.sameBuild:

@@ -135,6 +135,9 @@ func (c *Case) showAll() {
 	if text, err := runfiles.Read(c.file(again.Settings)); err == nil {
 		c.foreign = append(c.foreign, "settings:\n"+string(text))
 	}
+	if text, err := runfiles.Read(c.file(again.Against)); err == nil {
+		c.foreign = append(c.foreign, "profile of the second server:\n"+string(text))
+	}
 }
 
 func isFile(path string) bool {

@@ -15,6 +15,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/exitcode"
+	"soak/internal/night"
 	"soak/results/words"
 	"soak/run"
 )
@@ -39,6 +40,12 @@ func (c *Case) shrunkFile() string {
 func (c *Case) Shrink(ctx context.Context, o Options) (*Shrunk, error) {
 	if err := c.needConsent(); err != nil {
 		return nil, err
+	}
+	if night.In(c.folder.Path()) {
+		return nil, problem("soak reproduce repeats the night", "no single round shows this failure, so there is no schedule to shrink")
+	}
+	if f := c.finding(); f != nil {
+		return c.shrunkBySearch(f)
 	}
 	if c.spec.App.Given() {
 		return nil, problem("soak explain names the fault, and soak app --faults NAME injects only that", "an application's test has no schedule to shrink")

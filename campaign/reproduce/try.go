@@ -123,6 +123,9 @@ func (c *Case) specOf(p *scenario.Scenario, seed uint64) runspec.Spec {
 	if root := c.failure.Root; root.Facts.Symptom == "" { // another symptom may be another failure
 		s.FailOn = root.Checker + "/" + root.Kind
 	}
+	if c.night != nil {
+		return c.asNight(s)
+	}
 	return s
 }
 
@@ -131,6 +134,9 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 	var expected time.Duration
 	if p != nil {
 		expected = p.Expected()
+	}
+	if c.night != nil {
+		expected = c.nightLength()
 	}
 	o.Runner.Out = c.file(again.Tries)
 	made := o.Runner.Do(ctx, c.specOf(p, seed), expected, io.Discard)

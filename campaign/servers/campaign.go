@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"time"
 
 	"soak/campaign/internal/journal"
@@ -32,6 +33,7 @@ type job struct {
 	Seed     uint64
 	Repeat   int // 0 for a seed's first run
 	Scenario *scenario.Scenario
+	Trials   []trial       // of a sweep
 	Needs    time.Duration // an estimate
 	// Within is when the run is to be interrupted, because it would overrun the campaign's time by
 	// half of Needs. 0: there is no such time.
@@ -65,6 +67,10 @@ type schedule struct {
 	stopped func() bool
 	room    *room // nil: Jobs decides
 	note    func(format string, args ...any)
+
+	// Of a sweep, whose seeds only number its runs.
+	sweep  *sweep
+	trying func([]trial) (*scenario.Scenario, time.Duration)
 }
 
 // Ending is a campaign that has stopped.
@@ -89,6 +95,12 @@ func runSeeds(o schedule) (*Ending, error) {
 	o.Progress(c.Tally, nil)
 	if err = c.runAll(); errors.Is(err, errStopped) {
 		err = nil
+	}
+	if err == nil && c.Swept != nil && c.Swept.Points == 0 {
+		err = &results.Problem{
+			Msg:  fmt.Sprintf("no point to try: the server made %d sorts of call on its data folder, and none fits", len(c.sweep.parts)),
+			Hint: "the line survey of " + filepath.Join(o.dir, journal.File) + " lists them; change --crash-files or --crash-faults, or the profile's data folder",
+		}
 	}
 	if err == nil && c.Unfit > 0 && c.AllRuns() == 0 {
 		err = &results.Problem{
@@ -147,6 +159,18 @@ func (c *running) take(e entry) {
 			c.add(r)
 		}
 	}
+	if c.sweep == nil {
+		return
+	}
+	switch {
+	case e.Survey != nil:
+		c.sweep.learn(e.Survey.Calls)
+	case e.Batch != nil:
+		c.sweep.begin(e.Batch)
+	case e.Result != nil:
+		c.sweep.count(e.Result)
+	}
+	c.Swept = c.sweep.summary()
 }
 
 func (c *running) record(e entry) error {
@@ -159,6 +183,10 @@ func (c *running) record(e entry) error {
 
 // next chooses a run. Repeats come first: a finding without its frequency is hard to act on.
 func (c *running) next() (j job, found bool) {
+	if c.sweep != nil {
+		b := c.sweep.next(func(seed uint64) bool { return c.flights[seed] != nil })
+		return job{Seed: b.Seed, Trials: b.Trials}, c.survey == nil || len(b.Trials) > 0
+	}
 	for _, g := range c.Groups {
 		if g.Runs <= c.Repeat {
 			return job{Seed: g.Seed, Repeat: g.Runs}, true
@@ -180,16 +208,12 @@ func (c *running) step() (more bool, err error) {
 	if c.Unfit = 0; !found || c.alone(j) && len(c.flights) > 0 {
 		return false, nil
 	}
-	var offers swarm.Offers
-	if c.survey != nil {
-		offers = c.survey.Offers
-	}
-	plan, expected, err := c.runner.Plan(j.Seed, offers)
+	plan, expected, err := c.plan(j)
 	if err != nil {
 		return false, fmt.Errorf("the scenario of seed %d: %w", j.Seed, err)
 	}
 	j.Scenario, j.Needs, j.Kept, j.Release = plan, c.estimate.needs(expected), c.kept(j.Seed), c.Release
-	needs, unsurveyed := j.Needs, c.survey == nil && c.header.Scenario == journal.Drawn
+	needs, unsurveyed := j.Needs, c.survey == nil && (c.header.Scenario == journal.Drawn || c.sweep != nil)
 	if unsurveyed {
 		needs += firstOverrun
 	}
@@ -206,10 +230,29 @@ func (c *running) step() (more bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		return true, c.record(entry{Survey: &shown})
+		if err = c.record(entry{Survey: &shown}); err == nil && c.sweep != nil {
+			c.Progress(c.Tally, nil)
+		}
+		return true, err
+	case c.sweep != nil && c.sweep.open[j.Seed] == nil:
+		if err := c.record(entry{Batch: &batch{j.Seed, j.Trials}}); err != nil {
+			return false, err
+		}
 	}
 	c.launch(j, expected)
 	return true, nil
+}
+
+func (c *running) plan(j job) (*scenario.Scenario, time.Duration, error) {
+	if c.sweep != nil {
+		plan, expected := c.trying(j.Trials)
+		return plan, expected, nil
+	}
+	var offers swarm.Offers
+	if c.survey != nil {
+		offers = c.survey.Offers
+	}
+	return c.runner.Plan(j.Seed, offers)
 }
 
 // count enters a run into the journal.

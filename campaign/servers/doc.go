@@ -8,7 +8,11 @@
 //	end, err := c.Run(ctx, runs, servers.Options{Time: time.Hour, …})
 //	for _, g := range end.Groups { … }
 //
-// Files: prepare.go (Campaign), campaign.go (which run comes next), budget.go (how long it takes),
+// With Request.CrashPoints it is a sweep: one run shows the server's calls on its files, and each
+// seed tries faults at some of them.
+//
+// Files: sweep.go (which points come next), sweepplan.go (their scenarios),
+// prepare.go (Campaign), campaign.go (which run comes next), budget.go (how long it takes),
 // underway.go (several at once), room.go (how many the machine can take),
 // runs.go (one run and its folder), journal.go, result.go, tally.go, detection.go (Detect).
 package servers

@@ -6,12 +6,14 @@ import (
 
 	"soak/campaign/internal/journal"
 	"soak/campaign/internal/swarm"
+	"soak/history"
 	"soak/internal/hinted"
 )
 
 // entry is a line after the header. It has one of its fields.
 type entry struct {
 	Survey *survey `json:"survey,omitempty"`
+	Batch  *batch  `json:"batch,omitempty"`
 	Result *Result `json:"run,omitempty"`
 }
 
@@ -19,6 +21,8 @@ type entry struct {
 type survey struct {
 	Release string       `json:"release,omitempty"`
 	Offers  swarm.Offers `json:"offers"`
+	// Calls are those on its files, if the campaign is a sweep.
+	Calls []history.DiskCallSeen `json:"calls,omitempty"`
 	// Violated is the run's folder, if even this start without faults broke a guarantee.
 	Violated string `json:"violated,omitempty"`
 }

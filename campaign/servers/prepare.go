@@ -20,6 +20,7 @@ import (
 	"soak/internal/runspec"
 	"soak/internal/version"
 	"soak/results/again"
+	"soak/run"
 	"soak/run/launch"
 )
 
@@ -27,6 +28,8 @@ import (
 type Request struct {
 	launch.Request
 	Scenario string // its name or file; "": each seed draws its own
+	// CrashPoints makes the campaign a sweep, under the load of Scenario if that is named.
+	CrashPoints *CrashPoints
 
 	// Each of these may be nil.
 	Getenv func(string) string
@@ -53,7 +56,10 @@ func Prepare(ctx context.Context, r Request) (*Campaign, error) {
 	}
 	c := &Campaign{request: r, source: launch.Named(r.Scenario)}
 	first := c.source
-	if r.Scenario == "" {
+	if r.CrashPoints != nil {
+		c.source = sweptSource(r.Scenario)
+		first = c.source
+	} else if r.Scenario == "" {
 		c.source, c.server.Asked, c.request.Shape.Duration = swarm.Survey, r.Shape, 0
 		first = func(d scenario.Defaults) (*scenario.Scenario, error) {
 			c.server.Defaults = d
@@ -67,15 +73,45 @@ func Prepare(ctx context.Context, r Request) (*Campaign, error) {
 	c.request.Profile, c.request.Driver, c.request.Image = setup.Profile, setup.Driver, setup.Image
 	o := setup.Options(0)
 	c.server.Profile, c.server.Kinds = *o.Server, setup.Scenario.FaultKinds()
+	if setup.Driver == run.Simulated { // there, no bound of time is judged in a run with a clock fault
+		c.server.Kinds = slices.DeleteFunc(c.server.Kinds, func(kind string) bool {
+			return chaos.Does(kind, chaos.Shifting) || chaos.Needs(kind, chaos.CrashPoints) // nor are calls watched
+		})
+	}
 	c.server.Asked.SessionTimeout, c.server.ReplicaLag = loaded.SessionTimeout, time.Duration(o.Called.ReplicaLag)
-	if r.Scenario != "" {
-		c.named, c.expected = loaded, o.Plan.Expected()
+	if r.Scenario != "" || r.CrashPoints != nil {
+		c.named, c.expected = loaded, o.Plan.ExpectedInAll()
+	}
+	if r.CrashPoints != nil {
+		if err := c.fitSweep(); err != nil {
+			return nil, err
+		}
 	}
 	r.Say("campaign of the profile %s on %s (%s)", o.Server.Name, setup.Driver, setup.Why)
 	if c.header, err = c.identify(ctx); err != nil {
 		return nil, err
 	}
 	return c, nil
+}
+
+// fitSweep keeps the kinds of fault that the server can have here.
+func (c *Campaign) fitSweep() error {
+	if !slices.Contains(c.server.Kinds, chaos.DiskCrash) {
+		return &hinted.Problem{Msg: "--crash-points: the server's calls on its files cannot be watched here", Hint: "that needs Linux 5.8 and extended attributes; --driver docker has both"}
+	}
+	asked := *c.request.CrashPoints
+	if asked.Kinds == nil {
+		asked.Kinds = SweptKinds()
+	}
+	asked.Kinds = slices.DeleteFunc(slices.Clone(asked.Kinds), func(kind string) bool {
+		lacks := !slices.Contains(c.server.Kinds, kind)
+		if lacks {
+			c.request.Note("left out, as the profile's section disk does not allow it: %s", kind)
+		}
+		return lacks
+	})
+	c.request.CrashPoints = &asked
+	return nil
 }
 
 // Profile is that of the server.
@@ -116,7 +152,11 @@ func (c *Campaign) Run(ctx context.Context, runs child.Runner, o Options) (*Endi
 		}
 	}
 	p := &profileRuns{Campaign: &own, ctx: ctx, child: runs}
-	return runSeeds(schedule{Options: o, dir: runs.Out, header: c.header, runner: p, now: time.Now, stopped: p.stopped, room: room, note: own.request.Note})
+	s := schedule{Options: o, dir: runs.Out, header: c.header, runner: p, now: time.Now, stopped: p.stopped, room: room, note: own.request.Note}
+	if asked := c.request.CrashPoints; asked != nil {
+		s.sweep, s.trying, s.From, s.Seeds = newSweep(*asked), c.trying, 1, 0
+	}
+	return runSeeds(s)
 }
 
 // room is nil if the machine's load does not decide how many runs there are at a time.

@@ -33,12 +33,14 @@ type Result struct {
 	Folder   string             `json:"folder,omitempty"`   // its name; "": it was not kept
 	Expected time.Duration      `json:"expected"`           // by the scenario alone
 	Took     time.Duration      `json:"took"`
+	Aimed    []Aimed            `json:"aimed,omitempty"`
 	campaign.Caveats
 }
 
 // judgedResult is the result of a run that has a report.
 func judgedResult(run *history.Run, report *checkers.Report, faults []history.Fault) Result {
 	r := Result{Seed: run.Seed, Outcome: Held, Faults: map[string]int{}, Caveats: campaign.Judged(run, report).Caveats}
+	r.Aimed = aimedFaults(run, faults)
 	if run.Server != nil {
 		r.Release = run.Server.Version
 	}

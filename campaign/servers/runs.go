@@ -57,13 +57,19 @@ const surveySeed = 0
 
 // Survey implements runner.
 func (p *profileRuns) Survey() (none survey, err error) {
-	p.request.Say("starting the server once, to see what it offers")
 	setup, s, err := p.place(p.ctx, swarm.Survey, silent)
 	if err != nil {
 		return none, err
 	}
+	sweeps, needs := p.request.CrashPoints != nil, s.Expected()
+	if sweeps {
+		s, needs = p.learning()
+		p.request.Say("watching the server's calls on its files, about %s", needs.Round(time.Second))
+	} else {
+		p.request.Say("starting the server once, to see what it offers")
+	}
 	file := filepath.Join(p.child.Out, "survey.yaml")
-	made := p.runFile(p.ctx, file, surveySeed, s, s.Expected())
+	made := p.runFile(p.ctx, file, surveySeed, s, needs)
 	if made.Folder == nil || made.Report == nil {
 		if p.stopped() {
 			return none, errStopped
@@ -78,11 +84,21 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	case err == nil && !again.Whole(run):
 		return none, exitcode.Wrap(exitcode.Harness, "starting the server", errors.New(cmp.Or(report.HarnessError, report.Sentence)), "the nodes' logs are in "+folder.Logs())
 	}
+	var calls []history.DiskCallSeen
+	if err == nil && sweeps {
+		calls, err = callsIn(folder)
+	}
 	p.remove(file, nil)
 	if err != nil {
 		return none, err
 	}
-	found := survey{Release: run.Server.Version, Offers: swarm.OffersOf(run)}
+	found := survey{Release: run.Server.Version, Offers: swarm.OffersOf(run), Calls: calls}
+	if report.Outcome == checkers.Violated {
+		found.Violated = folder.Name()
+	}
+	if sweeps {
+		return found, nil
+	}
 	offers := func(name chaos.ExtraName) bool {
 		has, why := setup.Offers(p.ctx, name, found.Release)
 		if why != nil {
@@ -94,11 +110,21 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	if p.stopped() {
 		return none, errStopped
 	}
-	if report.Outcome == checkers.Violated {
-		found.Violated = folder.Name()
-	}
 	p.request.Say("%s has %s", run.Server.Name(), found.Offers)
 	return found, nil
+}
+
+// callsIn lists the calls that any node of a run has made.
+func callsIn(folder *results.Folder) (calls []history.DiskCallSeen, err error) {
+	_, err = history.ReadFolder(folder.Path(), history.Handler{Event: func(e *history.Event) error {
+		if seen, is := e.Body.(*history.DiskCallSeen); is {
+			if c := (history.DiskCallSeen{Call: seen.Call, File: seen.File, During: seen.During}); !slices.Contains(calls, c) {
+				calls = append(calls, c)
+			}
+		}
+		return nil
+	}})
+	return calls, err
 }
 
 // Run implements runner.
@@ -146,6 +172,12 @@ func jobWords(j job) string {
 	about := "about " + j.Needs.Round(time.Second).String()
 	if j.Repeat > 0 {
 		return fmt.Sprintf("seed %d again, %s", j.Seed, about)
+	}
+	switch n := len(j.Trials); {
+	case n == 1:
+		return fmt.Sprintf("seed %d, %s: %s", j.Seed, about, j.Trials[0].words())
+	case n > 1:
+		return fmt.Sprintf("seed %d, %s: %d points, from %s on", j.Seed, about, n, j.Trials[0].words())
 	}
 	s := j.Scenario
 	nodes := words.Plural(int64(s.Nodes), "node")

@@ -43,6 +43,8 @@ type Tally struct {
 
 	ViolatedSurvey string // the folder of the first start, if that broke a guarantee without faults
 
+	Swept *Swept // nil unless the campaign is a sweep that knows its points
+
 	bySeed map[uint64][]*Result
 }
 

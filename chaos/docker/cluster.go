@@ -342,6 +342,9 @@ func (c *cluster) makeNodes(ctx context.Context) error {
 			of: c, id: id, companion: c.cfg.Companion(id), port: p, log: filepath.Join(c.cfg.Dir, "logs", c.cfg.Name(id)+".log"),
 			collector: c.cfg.Collector(id), wake: make(chan struct{}, 1),
 		})
+		if n := c.node(id); c.cfg.WatchCalls && n.companion == nil {
+			n.watch = faults.NewWatch(id, c.profile.Disk, c.Observe)
+		}
 	}
 	for _, n := range c.nodes { // first, as each container is told the addresses of all
 		if err := n.openFront(); err != nil {
@@ -376,6 +379,9 @@ func (c *cluster) Close(ctx context.Context) error {
 func (c *cluster) close(ctx context.Context) error {
 	var errs []error
 	c.Abandon()
+	for _, n := range c.nodes {
+		n.watch.Detach()
+	}
 	if c.engine != nil {
 		errs = append(errs, c.checkClock(ctx, clockTime), c.stopAll(ctx, c.servers()), c.stopAll(ctx, c.companions())) // nodes may need these to end
 		c.end()                                                                                                        // followers and waiters

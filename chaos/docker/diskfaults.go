@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 
 	"github.com/moby/moby/client"
 
@@ -21,11 +22,16 @@ const nodeProgram = nodeprogram.Path
 
 // Dial reaches the admin port by a relay inside of the container: the port is on its loopback address alone.
 func (l *life) Dial(ctx context.Context) (net.Conn, error) {
+	return l.relay(ctx, []string{nodeProgram}, l.of.of.profile.Ports[chaos.PortAdmin])
+}
+
+// relay runs Soak's program in the container, to reach a port there.
+func (l *life) relay(ctx context.Context, program []string, port int) (net.Conn, error) {
 	if now, up := l.of.running(); !up || now != l {
 		return nil, fmt.Errorf("that life of n%d is over", l.of.id)
 	}
 	made, err := l.of.of.engine.ExecCreate(ctx, l.of.container().ID, client.ExecCreateOptions{
-		Cmd: append([]string{nodeProgram}, relay.Args(l.of.of.profile.Ports[chaos.PortAdmin])...), AttachStdin: true, AttachStdout: true, AttachStderr: true,
+		Cmd: slices.Concat(program, relay.Args(port)), AttachStdin: true, AttachStdout: true, AttachStderr: true,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("making a relay into n%d: %w", l.of.id, explain(ctx, err))

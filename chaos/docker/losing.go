@@ -6,12 +6,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
 	"soak/chaos"
+	"soak/chaos/faults"
+	"soak/internal/ctxtime"
 	"soak/internal/nodedisk"
 )
 
@@ -27,9 +30,9 @@ type watchProgram struct {
 	start  []string // the words that run it
 }
 
-// findWatch gets the program ready, if nodes are to lose power.
+// findWatch gets the program ready, if the nodes' faults need it.
 func (c *cluster) findWatch(ctx context.Context) error {
-	if !c.cfg.WatchesSyncs() {
+	if !c.cfg.WatchesSyncs() && !c.cfg.WatchCalls {
 		return nil
 	}
 	p, err := findProgram(ctx, c.engine.arch, func(string, ...any) {}) // its image has logged that
@@ -47,7 +50,37 @@ func (c *cluster) watched(server []string) []string {
 	if c.watch == nil {
 		return server
 	}
-	return append(append([]string(nil), c.watch.start...), nodedisk.WatchArgs(c.profile.Data, server)...)
+	if c.cfg.WatchCalls {
+		return slices.Concat(c.watch.start, nodedisk.ObeyArgs(c.profile.Data, server))
+	}
+	return slices.Concat(c.watch.start, nodedisk.WatchArgs(c.profile.Data, server))
+}
+
+// Watch is for the faults that are aimed at the node's calls.
+func (n *node) Watch() *faults.Watch { return n.watch }
+
+// attachWatch gives the orders to the watch of a new life, which waits for them. They pass a relay,
+// which ends with this process.
+func (c *cluster) attachWatch(ctx context.Context, n *node, l *life) error {
+	if n.watch == nil {
+		return nil
+	}
+	n.watch.Begin(l)
+	ctx, cancel := bounded(ctx)
+	defer cancel()
+	for {
+		conn, err := l.relay(ctx, c.watch.start, nodedisk.OrderPort)
+		if err == nil {
+			err = n.watch.Attach(ctx, conn)
+		}
+		// Without a watch the server runs all the same, and a fault says why it cannot be had.
+		if now, up := n.running(); err == nil || errors.Is(err, nodedisk.ErrNoWatch) || !up || now != l {
+			return nil
+		}
+		if ctxtime.Sleep(ctx, lookEvery) != nil { // it may not listen yet
+			return fmt.Errorf("reaching the watch of its disk: %w", err)
+		}
+	}
 }
 
 // copyWatch puts the program into a new container.

@@ -32,7 +32,7 @@ func (c *cluster) measure(n *node, l *life) {
 	case <-time.After(spareAfter): // a node in a crash loop gets no meter
 	}
 	err = c.runMeter(ctx, n, func(m history.NodeMetric) {
-		m.Node, m.Boot = n.id, boot
+		m.Node, m.Boot, m.HeapLogged = n.id, boot, n.collector.Heap()
 		c.cfg.Sink.Stats(m)
 	})
 	c.unmeasured.Explain(ctx, err, c.cfg.Logf)
@@ -49,6 +49,7 @@ func (c *cluster) runMeter(ctx context.Context, n *node, take func(history.NodeM
 	made, err := c.engine.ContainerCreate(call, client.ContainerCreateOptions{
 		Config: &container.Config{
 			Image: c.sidecar, Cmd: meter.Args(c.profile.Ports[chaos.PortClient]), Labels: labels, User: "0:0",
+			Env:       []string{meter.DataVariable + "=" + c.dataOf(n)},
 			OpenStdin: true, StdinOnce: true, AttachStdin: true, AttachStdout: true, AttachStderr: true,
 		},
 		HostConfig: &container.HostConfig{

@@ -40,9 +40,12 @@ type node struct {
 	companion  *chaos.Companion // nil for a node of the server
 	log        string
 	collector  *chaos.Collector
+	watch      *faults.Watch // nil unless all its calls are watched
 	wake       chan struct{} // tells the follower that the container has been started
 	background sync.WaitGroup
 	newest     time.Time // of the lines that the follower has taken; set when it ends, for those who have waited for background
+
+	stepped steppedClock
 
 	periods atomic.Uint64 // in which the kernel had enforced a processor quota on it, at the last look
 
@@ -142,6 +145,9 @@ func (c *cluster) create(ctx context.Context, n *node) error {
 	if err != nil {
 		return &chaos.ProfileError{Err: err}
 	}
+	if err := c.preloadClock(ctx, n, env); err != nil {
+		return err
+	}
 	before := n.container()
 	n.prepared = before != nil
 	release := n.Release()
@@ -197,7 +203,7 @@ func (c *cluster) create(ctx context.Context, n *node) error {
 		return err
 	}
 	n.made = release
-	return nil
+	return c.copyClock(ctx, n)
 }
 
 // published are the node's ports that can be reached from this machine.
@@ -362,7 +368,7 @@ func (c *cluster) startContainer(ctx context.Context, n *node) (*life, error) {
 	if c.profile.Silent && n.companion == nil {
 		n.background.Go(func() { c.measure(n, l) })
 	}
-	return l, nil
+	return l, c.attachWatch(ctx, n, l)
 }
 
 // await waits for the container's end and says so. Where the engine does not answer it asks again.

@@ -87,7 +87,7 @@ func TestWhatAForeignServerCannotHave(t *testing.T) {
 	for kind, why := range can {
 		k := chaos.KindOf(kind)
 		undeclared := slices.Contains([]string{chaos.DiskLoss, chaos.BitRot, chaos.LogDirFailure, chaos.RaiseFeatures}, kind)
-		if lacks := k.Shimmed || undeclared || k.Release != chaos.SameRelease; lacks != (why != "") {
+		if lacks := k.Needs.Any(chaos.FaultShim|chaos.PowerSwitch) || undeclared || k.Release != chaos.SameRelease; lacks != (why != "") {
 			t.Errorf("%s: %q", kind, why)
 		}
 	}

@@ -157,6 +157,8 @@ func (e *Engine) companion(s chaos.Spec) ([]Node, error) {
 // effect is what a kind of fault does. A kind that differs from its class comes before the classes.
 func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
 	switch k := chaos.KindOf(s.Kind); {
+	case e.c.Slow && k.Needs.Any(chaos.DiskCalls|chaos.CrashPoints), s.Point != chaos.Point{}:
+		return e.newCalling(s, targets)
 	case k.Needs.Any(chaos.DataFolder), k.Needs.Any(chaos.PowerSwitch) && e.c.Slow: // other servers have no shim
 		return e.newLosing(s, targets)
 	case k.Needs.Any(chaos.SecondLogDir):
@@ -178,6 +180,8 @@ func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
 		return newFreezing(targets)
 	case k.Class == chaos.Slowing:
 		return newSlowing(s, targets)
+	case k.Class == chaos.Shifting:
+		return newStepping(s, targets)
 	case k.Links != 0:
 		return e.c.Links(s, targets)
 	}
@@ -187,9 +191,9 @@ func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
 // offer is what a real cluster has that Soak has started. Package run adds the taps and the admin
 // requests to each. A driver, a machine or a server may lack some of it.
 const offer = chaos.KillSignal | chaos.StopSignal | chaos.Freezer | chaos.Isolation |
-	chaos.OwnNodes | chaos.RealNodes | chaos.CPUQuota | chaos.OtherRelease |
+	chaos.OwnNodes | chaos.RealNodes | chaos.CPUQuota | chaos.OtherRelease | chaos.WallClock |
 	chaos.LinkCuts | chaos.LinkResets | chaos.LinkDelays | chaos.LinkRates | chaos.PacketDrops | chaos.PeerLinks |
-	chaos.FaultShim | chaos.DataFolder | chaos.PowerSwitch | chaos.LogFiles | chaos.SecondLogDir |
+	chaos.FaultShim | chaos.DiskCalls | chaos.CrashPoints | chaos.DataFolder | chaos.PowerSwitch | chaos.LogFiles | chaos.SecondLogDir |
 	chaos.ReplicaMoves | chaos.FeatureLevels | chaos.Tap | chaos.ForeignTap
 
 // Capabilities are those of a driver with all that the engine needs.

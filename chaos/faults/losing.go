@@ -24,6 +24,7 @@ type Stored interface {
 // losing kills nodes and takes their disks, or what they had not synced. Healing starts them.
 type losing struct {
 	ending
+	spec   chaos.Spec
 	seed   uint64
 	synced bool // the server promises that, so it may have nothing to lose
 }
@@ -57,7 +58,7 @@ func (e *Engine) newLosing(s chaos.Spec, targets []Node) (Effect, error) {
 		}
 	}
 	hits, err := hits(targets)
-	return &losing{ending{kind: s.Kind, hits: hits, observe: e.c.Observe, taken: &e.taken}, e.c.Seed + uint64(s.ID)<<8, e.c.Disk != nil && e.c.Disk.Synced}, err
+	return &losing{ending{kind: s.Kind, hits: hits, observe: e.c.Observe, taken: &e.taken}, s, e.c.Seed + uint64(s.ID)<<8, e.c.Disk != nil && e.c.Disk.Synced}, err
 }
 
 func (f *losing) Inject(ctx context.Context) ([]history.Evidence, error) {
@@ -66,7 +67,7 @@ func (f *losing) Inject(ctx context.Context) ([]history.Evidence, error) {
 		return evidence, err
 	}
 	lost, err := Each(f.hits, func(h hit) ([]history.Evidence, error) {
-		job := nodedisk.Job{Erase: f.kind == chaos.DiskLoss, Seed: f.seed + uint64(h.ID())}
+		job := lossOf(f.spec, f.seed+uint64(h.ID()))
 		loss, err := h.Node.(Stored).Lose(ctx, job)
 		switch {
 		case err != nil:
@@ -79,6 +80,10 @@ func (f *losing) Inject(ctx context.Context) ([]history.Evidence, error) {
 		return tailsTaken(h.ID(), loss.Tails)
 	})
 	return append(evidence, lost...), err
+}
+
+func lossOf(s chaos.Spec, seed uint64) nodedisk.Job {
+	return nodedisk.Job{Erase: s.Kind == chaos.DiskLoss, EveryFile: s.Files == "", Seed: seed}
 }
 
 func erased(id int32, gone nodedisk.Erased) ([]history.Evidence, error) {

@@ -38,6 +38,7 @@ type cluster struct {
 	executable  string
 	environment []string
 	work        string // absolute
+	clocks      string // the folder with the offsets of the nodes' clocks; "": they have none
 
 	starter    starter
 	ownerRead  *os.File // nodes inherit it; the runner keeps the other end open
@@ -126,8 +127,10 @@ func CapabilitiesOf(p chaos.Profile) chaos.Capabilities {
 		return can
 	}
 	can.Without(chaos.Isolation|chaos.PeerLinks, callersHidden())
-	if can.Has(chaos.PowerLoss) && watchable() != nil {
-		can.Without(chaos.PowerSwitch, "what the nodes sync cannot be seen: "+watchable().Error())
+	can.Without(chaos.WallClock, clocksFixed(p))
+	if err := watchable(); err != nil {
+		can.Without(chaos.PowerSwitch, "what the nodes sync cannot be seen: "+err.Error())
+		can.Without(chaos.DiskCalls|chaos.CrashPoints, "the nodes' calls on their files cannot be seen: "+err.Error())
 	}
 	return can
 }
@@ -231,7 +234,10 @@ func (c *cluster) prepare() (err error) {
 	if err := c.makeShared(); err != nil {
 		return err
 	}
-	if err := c.watchSyncs(); err != nil {
+	if err := c.makeClocks(); err != nil {
+		return err
+	}
+	if err := c.watchDisks(); err != nil {
 		return err
 	}
 	return c.openLinks()
@@ -305,6 +311,7 @@ func (c *cluster) close(ctx context.Context) error {
 	c.Abandon()
 	for _, n := range c.nodes {
 		n.Limit(ctx, 0) // it has no error here
+		n.watch.Detach()
 	}
 	// Nodes may need their companions to end in order.
 	errs := []error{errors.Join(c.endAll(ctx, c.servers()), c.endAll(ctx, c.companions()))}
@@ -327,6 +334,9 @@ func (c *cluster) close(ctx context.Context) error {
 		errs = append(errs, n.client.Close())
 		n.life.Lock() // a start that was under way may still be giving it other ports
 		n.releasePorts()
+		if n.starter != nil {
+			n.starter.stop()
+		}
 		n.life.Unlock()
 	}
 	for _, p := range c.entries {

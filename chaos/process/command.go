@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"soak/chaos"
+	"soak/internal/nodedisk"
 )
 
 // command makes what starts a node: its files, what has to run before the first start, and the process
@@ -40,11 +41,17 @@ func (c *cluster) command(n *node, log *os.File) (*exec.Cmd, error) {
 			return nil, fmt.Errorf("preparing it with %s: %w; %w", words, err, c.profile.LastWords(c.cfg.Hidden(tailOf(n.log, 0))))
 		}
 	}
+	if !n.prepared && n.starter != nil { // no fault is aimed at what has prepared it
+		if err := nodedisk.MarkAllSynced(n.data); err != nil {
+			return nil, err
+		}
+	}
 	n.prepared = true
 	cmd, err := c.run(context.Background(), profile, profile.Command, view, log)
 	if err == nil {
 		c.listClasses(n, cmd)
 		c.shareClasses(n, cmd)
+		err = c.preloadClock(n, cmd)
 	}
 	if err == nil && profile.Lifeline != "" {
 		cmd.Args = append(cmd.Args, profile.Lifeline, strconv.Itoa(lifelineFD))

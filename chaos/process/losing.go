@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
+	"os/exec"
 	"slices"
 	"sync"
 
+	"soak/chaos/faults"
 	"soak/internal/nodedisk"
 )
 
@@ -16,21 +19,49 @@ const filesFolder = "files"
 // watchable is tried once: it takes a thread and a sync.
 var watchable = sync.OnceValue(nodedisk.Watchable)
 
-// watchSyncs has the syncs of all nodes seen from their first start on, if they are to lose power.
-func (c *cluster) watchSyncs() (err error) {
-	if !c.cfg.WatchesSyncs() || watchable() != nil { // then Capabilities refuses the fault
+// watchDisks has the calls of each node seen from its first start on, if its faults need that. A
+// thread can have one watch, so each node gets a starter of its own.
+func (c *cluster) watchDisks() error {
+	if !c.cfg.WatchesSyncs() && !c.cfg.WatchCalls || watchable() != nil { // then Capabilities refuses the faults
 		return nil
 	}
-	var dirs []string
 	for _, n := range c.servers() {
-		dirs = append(dirs, n.data)
-	}
-	c.starter.do(func() { err = nodedisk.Watch(dirs...) })
-	if err != nil {
-		return fmt.Errorf("watching what the nodes sync: %w", err)
+		if err := n.watchDisk(); err != nil {
+			return fmt.Errorf("watching the disk of %s: %w", n.name(), err)
+		}
 	}
 	return nil
 }
+
+func (n *node) watchDisk() (err error) {
+	c := n.of
+	n.starter = newStarter()
+	if !c.cfg.WatchCalls {
+		n.starter.do(func() { err = nodedisk.Watch(n.data) })
+		return err
+	}
+	var orders *nodedisk.Orders
+	if n.starter.do(func() { orders, err = nodedisk.WatchCalls(n.data) }); err != nil {
+		return err
+	}
+	near, far := net.Pipe()
+	go orders.Obey(far)
+	n.watch = faults.NewWatch(n.id, c.profile.Disk, c.Observe)
+	return n.watch.Attach(c.open, near)
+}
+
+// start starts a process of the node, under its watch if it has one.
+func (n *node) start(cmd *exec.Cmd) (err error) {
+	on := n.starter
+	if on == nil {
+		on = n.of.starter
+	}
+	on.do(func() { err = cmd.Start() })
+	return err
+}
+
+// Watch is for the faults that are aimed at the node's calls.
+func (n *node) Watch() *faults.Watch { return n.watch }
 
 // MayRefuse is for faults that start the node on damaged data.
 func (n *node) MayRefuse(may bool) { n.collector.MayRefuse(may) }

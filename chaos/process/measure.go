@@ -14,8 +14,8 @@ func (c *cluster) measure(n *node, p *process, clientPort int) {
 	if err != nil {
 		return
 	}
-	err = meter.Watch(ctx, p.ident.PID, clientPort, func(m history.NodeMetric) {
-		m.Node, m.Boot = n.id, boot
+	err = meter.Watch(ctx, p.ident.PID, clientPort, n.data, func(m history.NodeMetric) {
+		m.Node, m.Boot, m.HeapLogged = n.id, boot, n.collector.Heap()
 		c.cfg.Sink.Stats(m)
 	})
 	c.unmeasured.Explain(ctx, err, c.logf)

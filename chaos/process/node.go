@@ -21,6 +21,7 @@ import (
 	"soak/chaos/ports"
 	"soak/chaos/process/proxy"
 	"soak/history"
+	"soak/internal/nodeclock"
 )
 
 // portTries is how often a node's ports are chosen anew when somebody else has taken one between choosing and listening.
@@ -38,6 +39,8 @@ type node struct {
 	client    *proxy.Proxy     // clients → node
 	doors     map[string]*door // by port: where other nodes reach one that tells them all the same; nil for the reference broker
 	collector *chaos.Collector
+	starter   starter       // whose thread has the watch of its disk; nil: it has none
+	watch     *faults.Watch // nil unless all its calls are watched
 	follower  *follower
 	rest      io.WriteCloser // the log in the run folder, if the node writes another file
 
@@ -268,8 +271,8 @@ func (c *cluster) spawn(n *node) (*process, error) {
 		return nil, fmt.Errorf("starting %s: the cluster is closing", n.name())
 	}
 	n.collector.Begin()
-	c.starter.do(func() { err = cmd.Start() })
-	if err != nil {
+	n.watch.Begin(p)
+	if err = n.start(cmd); err != nil {
 		return nil, &chaos.ProfileError{Err: fmt.Errorf("starting %s: %w", n.name(), err)}
 	}
 	// It cannot be gone from the table of processes before it has been waited for.
@@ -298,6 +301,9 @@ func (c *cluster) spawn(n *node) (*process, error) {
 func (c *cluster) await(n *node, p *process) {
 	p.cmd.Wait() // what it says is in ProcessState
 	n.refuse(p)
+	if c.clocks != "" {
+		nodeclock.CleanAfter(p.ident.PID)
+	}
 	p.code, p.signal = exitOf(p.cmd.ProcessState)
 	if err := c.record.DropProcess(p.ident); err != nil {
 		c.logf("%v", err)

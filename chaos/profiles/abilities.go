@@ -14,21 +14,26 @@ func abilities(o *yamlfile.Object, p *chaos.Profile) {
 	const mostNodes = 9
 	yamlfile.Number(o, "nodes", &p.Nodes, 0, 1, mostNodes)
 	yamlfile.Number(o, "replication", &p.Replication, 0, 1, mostNodes)
-	var idempotence bool
-	if o.Flag("idempotence", &idempotence); o.Has("idempotence") {
-		p.Idempotence = &idempotence
-	}
-	var shared bool
-	if o.Flag("shared_storage", &shared); o.Has("shared_storage") {
-		p.SharedStorage = &shared
-	}
+	p.Idempotence, p.Groups, p.Transactions = stated(o, "idempotence"), stated(o, "groups"), stated(o, "transactions")
+	p.SharedStorage = stated(o, "shared_storage")
 	o.Flag("exact", &p.Exact)
 	o.Flag("side_by_side", &p.SideBySide)
+	o.Flag("in_memory", &p.InMemory)
+	yamlfile.Number(o, "memory_growth_mib", &p.MemoryGrowthMiB, 0, 1, 1<<20)
 	o.Object("timeouts", false, func(o *yamlfile.Object) {
 		o.Duration("request", &p.RequestTimeout, 0, time.Second, time.Minute)
 		o.Duration("read", &p.ReadTimeout, 0, time.Second, 10*time.Minute)
 		o.Duration("start", &p.StartWithin, 0, time.Second, 4*time.Minute)
 	})
+}
+
+// stated reads a flag, and returns nil if the profile lacks it.
+func stated(o *yamlfile.Object, key string) *bool {
+	var is bool
+	if o.Flag(key, &is); !o.Has(key) {
+		return nil
+	}
+	return &is
 }
 
 var version = regexp.MustCompile(`^\d+(\.\d+)*$`)

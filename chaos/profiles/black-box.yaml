@@ -23,7 +23,10 @@ disk:
   votes: [node.json, raft]
   synced: true
 times: {failover: 5s, in_sync: 5s, lag: 3s, retention: 5s}
+memory_growth_mib: 64
 replication: 3
 idempotence: true
+groups: true
+transactions: true
 exact: true
 side_by_side: true   # two clusters share no port, file or store

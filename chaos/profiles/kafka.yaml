@@ -16,6 +16,8 @@ set:
 image_set: {home: /opt/kafka, java: java, classpath: "libs:/usr/share/java/kafka:/opt/bitnami/kafka/libs"}
 needs: ["{{index (paths .Set.home .Set.classpath) 0}}"]
 ports: {client: 9092, peer: 9093, controller: 9094}
+groups: true
+transactions: true
 side_by_side: true   # two clusters share no port, file or store
 files:
   # From 3.9 on, the raft leader tells the others its address. Among processes that must be Soak's
@@ -91,6 +93,7 @@ command:
   - "-Xmx{{.Set.heap}}"
   - -XX:+UseSerialGC
   - -XX:TieredStopAtLevel=1
+  - -verbose:gc
   - "-Dlog4j2.configurationFile={{.Files}}/log4j2.properties"
   - "-Dlog4j.configuration=file:{{.Files}}/log4j.properties"
   - -cp
@@ -220,6 +223,8 @@ log:
   - {is: leader, match: 'Becoming the active controller at epoch (?P<term>\d+)'}
   - {is: resigned, match: 'Renouncing the leadership'}
   - {is: fatal, match: 'Encountered fatal fault:|Exiting Kafka due to fatal exception|Shutdown broker because all log dirs|java\.lang\.OutOfMemoryError'}
+  # Only full collections count. After the others, the heap still has old garbage.
+  - {is: heap, match: '(Pause Full|Full GC) .*->(?P<size>\d+[KMG])\('}
   # Transitions that faults are aimed at. Leaders, ISRs and topics are read from the metadata log.
   - {is: recovering, match: 'Loading logs from log dirs'}
   - {is: registered, match: 'Successfully registered broker'}

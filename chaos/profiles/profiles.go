@@ -219,6 +219,7 @@ func profileKeys(p *chaos.Profile) func(*yamlfile.Object) {
 			o.Duration("interval", &p.Interval, 0, 0, time.Hour)
 			o.Duration("failover", &p.Failover, 0, 0, time.Hour)
 			o.Duration("in_sync", &p.InSync, 0, 0, time.Hour)
+			o.Duration("bad_disk", &p.BadDisk, 0, 0, time.Hour)
 			o.Duration("lag", &p.Lag, 0, 0, time.Hour)
 			o.Duration("retention", &p.Retention, 0, 0, time.Hour)
 		})
@@ -273,7 +274,7 @@ func pattern(o *yamlfile.Object, l *chaos.LogPattern) {
 		}
 		return r
 	}
-	meanings := []string{"started", "version", "leader", "resigned", "check", "refused", "rejected", "fatal"}
+	meanings := []string{"started", "version", "leader", "resigned", "check", "refused", "rejected", "fatal", "heap"}
 	for _, t := range history.LoggedTransitions() {
 		meanings = append(meanings, string(t))
 	}
@@ -281,6 +282,9 @@ func pattern(o *yamlfile.Object, l *chaos.LogPattern) {
 	if l.Match, l.Except = compile("match"), compile("except"); l.Match == nil {
 		o.Fail("match", "match: 'Server started'", "match is missing")
 		l.Match = regexp.MustCompile("$^")
+	}
+	if l.Is == "heap" && l.Match.SubexpIndex("size") < 0 {
+		o.Fail("match", `match: 'heap after collection: (?P<size>\d+M)'`, "match: the pattern of heap has no group size")
 	}
 	if l.Is == "refused" {
 		l.Is = "cannot_propose"

@@ -8,6 +8,8 @@ set: {binary: "", memory: 1G}
 image_set: {binary: /opt/redpanda/bin/redpanda}
 needs: ["{{.Set.binary}}"]
 ports: {client: 9092, peer: 33145, admin: 9644}
+groups: true
+transactions: true
 files:
   redpanda.yaml: |
     redpanda:

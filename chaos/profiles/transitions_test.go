@@ -52,3 +52,28 @@ func TestKafkasLinesNameTransitions(t *testing.T) {
 		}
 	}
 }
+
+// The lines are from Java 17 and Java 8.
+func TestKafkasHeapIsReadAfterFullCollections(t *testing.T) {
+	home := t.TempDir()
+	if err := os.Mkdir(filepath.Join(home, "libs"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	p, err := Load("kafka", map[string]string{"home": home, "java": os.Args[0]})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line, want := range map[string]int64{
+		"[1.522s][info][gc] GC(0) Pause Full (System.gc()) 38M->22M(365M) 77.546ms":            22 << 20,
+		"[9.100s][info][gc] GC(7) Pause Young (Allocation Failure) 138M->61M(365M) 7.5ms":      0,
+		"[Full GC (Metadata GC Threshold)  61234K->9876K(373312K), 0.0312 secs]":               9876 << 10,
+		"[GC (Allocation Failure)  103040K->12345K(373312K), 0.0101 secs]":                     0,
+		"[1.522s][info][gc] GC(0) Pause Full (System.gc()) 38M->99999999999999999999M(1M) 7ms": 0,
+	} {
+		c := chaos.NewCollector(1, p.Log, new(heard))
+		c.Line([]byte(line), false)
+		if got := []int64{c.Heap(), c.Heap(), c.Heap(), c.Heap()}; !slices.Equal(got, []int64{want, want, want, 0}) {
+			t.Errorf("%s: %v, want %d three times", line, got, want)
+		}
+	}
+}

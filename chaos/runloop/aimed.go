@@ -130,6 +130,10 @@ func (l *Loop) miss(st *step, why string) {
 		return
 	}
 	st.state, st.aim.missed = over, true
+	if st.aim.at == "" && st.fault.Request == "" {
+		l.run.Note("the optional fault %d was left out: %s", st.fault.ID, why)
+		return
+	}
 	if st.aim.at == "" {
 		l.run.Note("the optional fault %d met no %s, and was left out", st.fault.ID, st.fault.Request)
 		return

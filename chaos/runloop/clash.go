@@ -13,5 +13,5 @@ func (l *Loop) clash(a, b string) bool {
 }
 
 func removesFilter(restart, filter string) bool {
-	return chaos.Does(restart, chaos.Ending, chaos.Cycling, chaos.Failing, chaos.Rotting) && chaos.Does(filter, chaos.Resetting, chaos.Losing)
+	return chaos.KindOf(restart).Restarts() && chaos.Does(filter, chaos.Resetting, chaos.Losing)
 }

@@ -89,7 +89,7 @@ func (l *Loop) planFaults() error {
 		}
 		l.faults.catching = l.faults.catching || f.When == scenario.WhenCatchingUp
 		l.faults.steps = append(l.faults.steps, step{plan: f, target: t, fault: history.Fault{
-			ID: i + 1, Kind: f.Kind, Target: f.Target, Clients: f.Clients, Request: f.Request, Trigger: trigger(f),
+			ID: i + 1, Kind: f.Kind, Target: f.Target, Clients: f.Clients, Request: f.Request, Point: f.Point.Words(), Trigger: trigger(f),
 		}})
 	}
 	return nil
@@ -342,7 +342,12 @@ func (l *Loop) advanceCompanion(st *step, limit int64) {
 	}
 }
 
-func (l *Loop) inject(st *step, nodes []int32) {
+func (l *Loop) inject(st *step, wanted []int32) {
+	nodes := l.aroundSpared(st, wanted)
+	if len(nodes) == 0 && len(wanted) > 0 {
+		l.miss(st, "never injected: only the spared node was free")
+		return
+	}
 	st.state = injecting
 	st.deadline = l.now + l.within(answerLimit)
 	l.run.WakeAt(st.deadline)
@@ -465,9 +470,9 @@ func (l *Loop) faultInjected(in FaultInjected) {
 	st.fault.Evidence = append(st.fault.Evidence, in.Evidence...)
 	proven := slices.ContainsFunc(in.Evidence, func(e history.Evidence) bool { return e.Phase == "during" })
 	switch {
-	case errors.Is(in.Err, chaos.ErrNotOffered):
+	case errors.Is(in.Err, chaos.ErrNotOffered) && !st.plan.Optional:
 		l.leaveOut(st, in.Err)
-	case errors.Is(in.Err, chaos.ErrMissed):
+	case errors.Is(in.Err, chaos.ErrMissed), errors.Is(in.Err, chaos.ErrNotOffered):
 		l.cameTooLate(st, in.Err)
 	case in.Err != nil:
 		loop.AddError(&st.fault, in.Err.Error())

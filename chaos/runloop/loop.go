@@ -31,6 +31,9 @@ type Config struct {
 	// PacketFilters says that a node's restart removes the faults of its links, as in containers.
 	PacketFilters bool
 
+	// Spared is a node that no fault restarts; 0: none.
+	Spared int32
+
 	// Steered leaves the faults to the caller: the scenario has no schedule, Break injects, Mend
 	// heals, and the faults phase lasts until Conclude.
 	Steered bool

@@ -28,6 +28,14 @@ type Status struct {
 	Nodes                     []NodeStatus
 	Ends                      map[int]int64 // by fault: when the time is over of one that has such a time, Unix ns
 	Looks                     map[int]Look  // by fault: the last one at each that is in effect; the shell's
+	Search                    *Searching    // nil unless the search is under way, which package run reports
+}
+
+// Searching is how far a run's search has come.
+type Searching struct {
+	Sequences, Requests int
+	Harmful, Harmless   int    // findings
+	Doing               string // such as "restarting the nodes"; "": sending sequences
 }
 
 // NodeStatus is how a node stands, as events say.

@@ -27,9 +27,21 @@ func (s *Scenario) WithoutWorkloads(names ...string) *Scenario {
 	for _, name := range names {
 		c.Workloads = c.Workloads.Without(name)
 	}
+	if s.certain().uses(workload.Groups) && !c.certain().uses(workload.Groups) {
+		c.doWithout(workload.Groups)
+	}
 	c.followLoad()
 	c.LeftOut.Faults += len(s.Faults) - len(c.Faults)
 	return c
+}
+
+// doWithout has workloads leave out the parts that need a feature.
+func (s *Scenario) doWithout(f workload.Feature) {
+	for _, c := range s.Workloads.Active() {
+		if settings, adapts := c.Settings.(workload.Adapting); adapts {
+			s.Workloads = s.Workloads.With(c.Name, settings.Lacking(f))
+		}
+	}
 }
 
 func (s *Scenario) followLoad() {
@@ -58,6 +70,9 @@ func (s *Scenario) followLoad() {
 func (s *Scenario) KeepingDisks() *Scenario {
 	c := s.clone()
 	c.dropFaults(func(f Fault) bool { return f.Kind == chaos.DiskLoss })
+	if c.Mix.Kinds = slices.DeleteFunc(c.Mix.Kinds, func(kind string) bool { return kind == chaos.DiskLoss }); len(c.Mix.Kinds) == 0 {
+		c.Mix = Mix{}
+	}
 	c.LeftOut.Faults += len(s.Faults) - len(c.Faults)
 	return c
 }

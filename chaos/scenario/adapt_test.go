@@ -19,11 +19,14 @@ func TestFullAdaptsToAServerThatOffersLittle(t *testing.T) {
 	for _, c := range s.Workloads.Active() {
 		names = append(names, c.Name)
 	}
-	if got := strings.Join(names, " "); got != "produce consume retention census" {
+	if got := strings.Join(names, " "); got != "produce consume retention census rounds" {
 		t.Errorf("the workloads are %s", got)
 	}
 	if slices.Contains(s.FaultKinds(), chaos.DiskLoss) || s.Minimums.Faults != len(s.Faults) || s.LeftOut.Faults+len(s.Faults) != len(builtIn(t, "full").Faults) {
 		t.Errorf("the faults do not fit:\n%s", s.YAML())
+	}
+	if want := "without: [topic, producer, group]"; !strings.Contains(string(s.YAML()), want) {
+		t.Errorf("the rounds lack %q:\n%s", want, s.YAML())
 	}
 	// The parser refuses each fault and minimum whose workload is missing.
 	if _, err := Parse("schedule.yaml", s.YAML()); err != nil {

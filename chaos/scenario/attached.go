@@ -62,7 +62,10 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 	if _, err := s.Accompanied(nil); err != nil {
 		return nil, nil, err
 	}
-	c := s.clone()
+	c, _, err := s.clone().WithoutSearch("on an attached cluster")
+	if err != nil {
+		return nil, nil, err
+	}
 	c.Faults, c.Mix, c.Liveness, c.Situations, c.Sim = nil, Mix{}, Liveness{}, nil, Sim{}
 	c.Settings, c.Draw, c.Thresholds, c.ProfileThresholds = nil, Draw{}, chaos.Thresholds{}, nil
 	c.Client, c.Duration = cmp.Or(f.Client, s.Client), cmp.Or(f.Duration, s.Duration)
@@ -238,6 +241,7 @@ func (s *Scenario) notAttached() []string {
 		{s.breaksNodes(), faults},
 		{len(s.Situations) > 0, "situations"},
 		{s.Liveness.On(), "liveness"},
+		{s.Search.On(), "search"},
 		{s.Workloads.Autocreate.PerMinute > 0, "the workload autocreate"},
 		{s.Sim != Sim{}, "sim"},
 		{s.Thresholds != chaos.Thresholds{} || len(s.ProfileThresholds) > 0, "thresholds"},

@@ -16,7 +16,7 @@ import (
 // has left out for which bugs. It changes only a scenario with AvoidKnownBugs. Faults of a mix must
 // have been drawn. older says that the server has only the older transaction protocol.
 func (s *Scenario) Avoid(server *history.Server, older bool) (_ *Scenario, avoided []string) {
-	if !s.AvoidKnownBugs {
+	if !s.AvoidKnownBugs || s.OnlySearches() {
 		return s, nil
 	}
 	var triggers []kafkabugs.Trigger
@@ -80,11 +80,17 @@ func (s *Scenario) avoid(t kafkabugs.Trigger, older bool) {
 		if s.Topics[0].tiered() {
 			*s = *s.WithoutWorkloads("transactions")
 		}
+	case kafkabugs.LongSteps:
+		for i := range s.Faults {
+			if f := &s.Faults[i]; f.Kind == chaos.ClockJump && s.mayHitController(*f) {
+				f.By = min(max(f.By, -harmlessStep), harmlessStep)
+			}
+		}
 	case kafkabugs.FailedDirectories:
 		s.dropFaults(func(f Fault) bool { return f.Kind == chaos.LogDirFailure })
 	case kafkabugs.KillsAtCreation:
 		s.dropFaults(func(f Fault) bool {
-			aimed := f.When == WhenTopicCreated || f.AimedAt() == history.CreatingReplicas
+			aimed := f.When == WhenTopicCreated || f.AimedAt() == history.CreatingReplicas || f.Kind == chaos.DiskCrash
 			return aimed && chaos.Does(f.Kind, chaos.Ending, chaos.Cycling)
 		})
 	}
@@ -103,6 +109,7 @@ func (s *Scenario) avoidDelays() {
 		instead = chaos.Partition
 	}
 	s.replaceFaults(instead, Fault.HoldsRequests)
+	s.dropFaults(func(f Fault) bool { return chaos.Does(f.Kind, chaos.Straining) }) // a slow disk holds them back, too
 	for i := range s.Faults {
 		s.Faults[i].Clients = false
 	}

@@ -40,6 +40,9 @@ func (s *Scenario) Explain() []string {
 		p("  leaders check retention every %s", cmp.Or(s.RetentionCheck, brokersRetentionCheck))
 	}
 	p("")
+	if s.OnlySearches() {
+		return slices.Concat(out, []string{"no load, and no faults"}, s.searchWords(), []string{"", fmt.Sprint("takes about ", s.Expected())})
+	}
 	p("load")
 	for _, l := range s.loadWords() {
 		p("  %s", l)
@@ -54,6 +57,7 @@ func (s *Scenario) Explain() []string {
 	}
 	p("  heal, recover: all faults are healed, and the cluster must be healthy again")
 	p("  drain: every replica of the record topics is read to its end")
+	out = append(out, s.searchWords()...)
 	p("")
 	p("the run must cover, or it ends inconclusive")
 	for _, m := range s.minimumWords() {
@@ -61,6 +65,9 @@ func (s *Scenario) Explain() []string {
 	}
 	p("")
 	p("takes about %s, from the cluster's start to the end of the drain; judging comes on top", s.Expected().Round(time.Second))
+	if s.Search.On() {
+		p("the search takes about %s more", s.Search.Expected())
+	}
 	return out
 }
 

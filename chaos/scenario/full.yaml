@@ -1,7 +1,7 @@
 # The default for servers with a profile (--profile): every workload that the server can run, and one
 # fault of each sort. The load is light, as most bugs need a certain request, not many requests.
 name: full
-description: all that the server offers, while nodes are paused, cut off and killed, and lose responses, a disk and power
+description: all that the server offers, while nodes are paused, cut off and killed, and lose responses, a disk and power; then a short search
 nodes: 3
 controllers: 1
 election_interval: 2s
@@ -25,6 +25,8 @@ workloads:
   retries: {every: 800ms}
   retention: {every: 1500ms}
   census: {partitions: 64}
+  rounds: {}   # they end before the first fault, and the first boots last long enough to show what stays
+search: {for: 1m, sequences: 300}   # afterwards, on fresh nodes
 faults:
   - {kind: pause, target: n1, at: 12, until: long_outage}
   # Clients still reach it, so for a while groups have two coordinators, and partitions two leaders.
@@ -32,7 +34,7 @@ faults:
   - {kind: answer-drop, request: EndTxn, every: 2s, at: 29, for: 5s, brief: true}
   - {kind: answer-drop, request: Produce, every: 2s, at: 29, for: 4s, brief: true, overlap: true}
   - {kind: disk-loss, target: n3, at: 32, for: 5s}
-  - {kind: power-loss, target: all, at: 37, for: 1s, brief: true}   # only for a server that promises to sync
+  - {kind: power-loss, target: all, files: segment, at: 37, for: 1s, brief: true}   # only for a server that promises to sync
   # n1 goes on alone if min.insync.replicas lets it. It dies, too, and the others come back first.
   - {kind: kill, target: n2+n3, at: 42, until: last_replica_down}
   - {kind: kill, target: n1, at: 42, when: last_replica, until: stale_replica_first, overlap: true}

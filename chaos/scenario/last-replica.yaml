@@ -16,6 +16,6 @@ workloads:
 faults:
   # The others are paused, not killed: they keep all their records, and the server can know that.
   - {kind: pause, target: n2+n3, at: 11, until: lossy_replica_first}
-  - {kind: power-loss, target: n1, at: 11, when: last_replica, for: 5s, overlap: true}
+  - {kind: power-loss, target: n1, files: segment, at: 11, when: last_replica, for: 5s, overlap: true}
 situations: [last_replica, last_replica_down, lossy_replica_first]
 minimums: {faults: 2, acked_records: 1000}

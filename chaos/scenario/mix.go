@@ -39,6 +39,9 @@ type Mix struct {
 	// sets it.
 	Moves bool
 
+	// Watched says that faults of disks wait for a call of a profile's server. Outside sets it.
+	Watched bool
+
 	// LeakRounds is how many network faults follow the periods, with no restart between them.
 	LeakRounds int
 }
@@ -94,11 +97,11 @@ func (m *Mix) fields(o *yamlfile.Object) {
 }
 
 // mixable reports whether a kind can be drawn: the user need not choose its clients, files,
-// clocks or releases, and it takes no extra of a profile.
+// rates of clocks or releases, and it takes no extra of a profile.
 func mixable(kind string) bool {
 	k := chaos.KindOf(kind)
 	return k.Class != 0 && !k.ByHand && k.Release == chaos.SameRelease && !k.Needs.Any(chaos.SecondLogDir|chaos.FeatureLevels) &&
-		!chaos.Does(kind, chaos.Crashing, chaos.Rotting, chaos.Shifting)
+		!chaos.Does(kind, chaos.Crashing, chaos.Rotting) && kind != chaos.ClockRate
 }
 
 func mixables() []string {
@@ -306,6 +309,15 @@ func (d *mixer) aim(f *Fault, leader bool) {
 	case k.Class == chaos.Cutting && k.TakesClients():
 		f.Clients = d.Intn(3) == 0
 	}
+	if f.Kind == chaos.ClockJump {
+		if f.DrawStep(d.Rand); d.Intn(2) == 0 { // so that it meets every coordinator
+			f.Target = TargetAll
+		}
+		f.Optional = f.Optional || len(d.m.Kinds) > 1 // only the run shows whether the server ignores it
+		return
+	}
+	// A profile's server need not make the call in time.
+	f.Optional = f.Optional || d.m.Watched && f.waitsForCall()
 	for _, field := range chaos.KindOf(f.Kind).Fields {
 		switch field.Name {
 		case "request":

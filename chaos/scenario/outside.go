@@ -64,7 +64,7 @@ func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenari
 	if len(c.Mix.Kinds) == 0 {
 		c.Mix = Mix{}
 	} else {
-		c.Mix.Moves = c.Mix.MovesBeside()
+		c.Mix.Moves, c.Mix.Watched = c.Mix.MovesBeside(), can.Has(chaos.DiskFull)
 		c.Mix.Period = Fixed(max(c.Mix.Period.In(c.ElectionInterval), outsidePeriod))
 		c.Mix.Lasting, c.Mix.Aimed = outsideLasting, 0 // the moments that are aimed at need a node's events
 		c.Mix.LeakRounds = 0                           // too short for a server that keeps idle connections for minutes
@@ -94,6 +94,8 @@ func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenari
 func (s *Scenario) Lengthen(least time.Duration) bool {
 	intervals := int((least + s.ElectionInterval - 1) / s.ElectionInterval)
 	switch {
+	case s.OnlySearches():
+		return false
 	case s.Duration > 0 && s.Duration < least:
 		s.Duration = least
 	case s.Duration == 0 && s.Intervals < intervals:

@@ -37,6 +37,7 @@ func (f *Fault) parameters(o *yamlfile.Object) {
 	o.Whole = false
 	yamlfile.Number(o, "bytes_per_second", &f.BytesPerSecond, 0, 1000, 1<<40)
 	o.Flag("override", &f.Override)
+	f.pointFields(o)
 }
 
 // checkParameters refuses a fault that lacks what its kind needs, or has what belongs to another.
@@ -51,6 +52,7 @@ func (f *Fault) checkParameters(o *yamlfile.Object) {
 			o.Fail("kind", "as in "+name+": "+k.Fields[i].Example, "%s needs %s", f.Kind, name)
 		}
 	}
+	f.checkPoint(o)
 	if k.Problem != nil {
 		if field, why, hint := k.Problem(f.Parameters); why != "" {
 			o.Fail(field, hint, "%s", why)

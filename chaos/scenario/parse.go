@@ -71,9 +71,12 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	o.Text("client_protocol", &s.ClientProtocol, "")
 	o.Word("flush", &s.Flush, flushSync, FlushNone)
 	o.Duration("retention_check", &s.RetentionCheck, 0, minRetentionCheck, maxInterval)
-	yamlfile.Number(o, "intervals", &s.Intervals, fullSchedule, 0, maxIntervals)
-	o.Duration("duration", &s.Duration, 0, 0, maxDuration)
-	yamlfile.Number(o, "steady", &s.Steady, 3, 0, maxIntervals)
+	loaded := o.Reading() || !s.OnlySearches() // else the file gets no fields of a load
+	if loaded {
+		yamlfile.Number(o, "intervals", &s.Intervals, fullSchedule, 0, maxIntervals)
+		o.Duration("duration", &s.Duration, 0, 0, maxDuration)
+		yamlfile.Number(o, "steady", &s.Steady, 3, 0, maxIntervals)
+	}
 	if o.Reading() {
 		s.settle(o)
 	}
@@ -84,7 +87,10 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	yamlfile.List(o, "topics", "topic", &s.Topics, func(o *yamlfile.Object, t *Topic) { s.topic(o, t, d) })
 	o.Object("workloads", s.Workloads != Workloads{}, s.Workloads.fields)
 	o.Object("sim", s.Sim != Sim{}, func(o *yamlfile.Object) { s.Sim.fields(o, s.Nodes) })
-	if o.Reading() {
+	o.Object("search", s.Search.On(), s.Search.fields)
+	if o.Reading() && s.OnlySearches() {
+		s.checkOnlySearch(o)
+	} else if o.Reading() {
 		s.checkLoad(o)
 	}
 	yamlfile.List(o, "faults", "fault", &s.Faults, func(o *yamlfile.Object, f *Fault) { s.fault(o, f, false) })
@@ -98,7 +104,7 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 		}
 	}
 	s.situations(o)
-	o.Object("minimums", true, s.minimums)
+	o.Object("minimums", loaded, s.minimums)
 	o.Object("left_out", s.LeftOut.any(), s.LeftOut.fields)
 }
 

@@ -27,6 +27,9 @@ func (s *Scenario) Simulable() error {
 			Hint: "use --profile kafka, or leave the fault out",
 		}
 	}
+	if err := s.refusePoints(); err != nil {
+		return err
+	}
 	if _, err := s.Accompanied(nil); err != nil {
 		return err
 	}

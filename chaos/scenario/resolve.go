@@ -53,6 +53,9 @@ func (s *Scenario) Resolve(f Flags) (*Scenario, error) {
 	if err := c.shape(f); err != nil {
 		return nil, err
 	}
+	if c.OnlySearches() {
+		return c.resolveSearch(f)
+	}
 	if f.Intervals == 0 && f.Duration == 0 && f.ElectionInterval == 0 {
 		return c, nil
 	}

@@ -39,6 +39,7 @@ type Scenario struct {
 	Mix              Mix      // faults that the seed draws; see Drawn
 	Liveness         Liveness // after the faults
 	Minimums         history.Minimums
+	Search           Search // after the load; without Topics, instead of it
 
 	// Client is the library of plain producers and auto-creating writers; "": kafka-go. The simulator
 	// has its own clients and ignores it.
@@ -173,9 +174,13 @@ func (s *Scenario) FaultKinds() []string {
 	return slices.Compact(kinds)
 }
 
-// Expected estimates the whole run from start to the end of the drain, without judging.
+// Expected estimates the whole run from start to the end of the drain, without judging. It
+// leaves out a search that follows: see ExpectedInAll.
 func (s *Scenario) Expected() time.Duration {
 	const start, recoverAndDrain = 4 * time.Second, 6 * time.Second
+	if s.OnlySearches() {
+		return s.Search.Expected()
+	}
 	if s.Duration > 0 {
 		return start + s.Duration + recoverAndDrain
 	}
@@ -195,6 +200,7 @@ func (s *Scenario) clone() *Scenario {
 	c.Topics = slices.Clone(s.Topics)
 	c.Liveness.Core = slices.Clone(s.Liveness.Core)
 	c.Faults = slices.Clone(s.Faults)
+	c.Search.Steps = slices.Clone(s.Search.Steps)
 	c.Situations = slices.Clone(s.Situations)
 	c.LeftOut.Kinds = slices.Clone(s.LeftOut.Kinds)
 	c.Mix.Kinds, c.Mix.Only = slices.Clone(s.Mix.Kinds), slices.Clone(s.Mix.Only)

@@ -9,6 +9,12 @@ import (
 
 // settings leaves out what the server's settings forbid. It would be accused of obeying them.
 func (f *fitter) settings() {
+	if f.NoDeletion {
+		f.doWithout(workload.TopicDeletion)
+	}
+	if f.NoIdempotence {
+		f.doWithout(workload.Idempotence)
+	}
 	for _, c := range f.Workloads.Active() {
 		switch {
 		case f.NoCompaction && c.Name == "keyed":

@@ -136,8 +136,8 @@ func (f *Fault) checkAim(o *yamlfile.Object, byHand bool) {
 		o.Fail("target", hint, "target: %s needs a transition", f.Target)
 	case f.After != (Delay{}) && !aimed:
 		o.Fail("after", hint, "after needs a transition")
-	case f.Optional && !aimed && !f.OfRequests():
-		o.Fail("optional", hint, "optional is for a fault that waits for a transition or a request")
+	case f.Optional && !aimed && !f.waitsForCall() && !f.OfRequests() && f.Kind != chaos.ClockJump:
+		o.Fail("optional", hint, "optional is for a fault that waits for a transition, a request or a call")
 	case f.Waited > 0 && !aimed:
 		o.Fail("waited", hint, "waited is for a fault that waits for a transition")
 	case d.Provoked && !f.Overlap:

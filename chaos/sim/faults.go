@@ -33,9 +33,9 @@ type fault struct {
 
 // offer is what a simulated cluster has.
 const offer = chaos.KillSignal | chaos.StopSignal | chaos.Freezer | chaos.Isolation |
-	chaos.OwnNodes | chaos.VirtualTime | chaos.CPUQuota |
+	chaos.OwnNodes | chaos.VirtualTime | chaos.CPUQuota | chaos.WallClock |
 	chaos.LinkCuts | chaos.LinkResets | chaos.LinkDelays | chaos.PacketDrops | chaos.PeerLinks |
-	chaos.FaultShim | chaos.DataFolder | chaos.PowerSwitch | chaos.LogFiles | chaos.Tap
+	chaos.FaultShim | chaos.DiskCalls | chaos.CrashPoints | chaos.DataFolder | chaos.PowerSwitch | chaos.LogFiles | chaos.Tap
 
 // Capabilities says which kinds of fault the simulator can inject.
 func Capabilities() chaos.Capabilities { return chaos.Offering(offer) }
@@ -213,6 +213,24 @@ func (s *sim) changeClocks(f *fault) {
 		f.struck = append(f.struck, n)
 		n.wakeUp()
 	}
+	s.alternateClocks(f, -f.spec.By)
+}
+
+// alternateClocks has clocks jump back and forth, if the fault asks for that.
+func (s *sim) alternateClocks(f *fault, by time.Duration) {
+	if f.spec.Every == 0 {
+		return
+	}
+	s.at(s.now+int64(f.spec.Every), func() {
+		if f.healed {
+			return
+		}
+		for _, n := range f.struck {
+			n.clock.jump(s.now, int64(by))
+			n.wakeUp()
+		}
+		s.alternateClocks(f, -by)
+	})
 }
 
 // restoreClocks has the clocks run at their own rates again. One that has jumped stays where it is.

@@ -104,6 +104,7 @@ var later = map[string]fold{
 	"Library":  optionalText,
 	"Request":  optionalText,
 	"ClientID": optionalText,
+	"Point":    optionalText,
 	"Markers": func(h *hasher, at unsafe.Pointer) {
 		for _, offset := range *(*[]int64)(at) {
 			h.text("marker")

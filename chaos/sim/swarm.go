@@ -405,7 +405,9 @@ func (d *draw) parameter(f *scenario.Fault, p chaos.Field) {
 	case "way":
 		f.Way = pick(d, chaos.WayIn, chaos.WayOut)
 	case "every":
-		f.Every = d.scaled(p.Low, p.High)
+		if p.High > 0 { // else the seeds do without it
+			f.Every = d.scaled(p.Low, p.High)
+		}
 	case "by":
 		f.By = time.Duration(sign) * d.scaled(p.Low, p.High)
 	case "jitter":
@@ -422,6 +424,9 @@ func (d *draw) parameter(f *scenario.Fault, p chaos.Field) {
 		}
 		f.Factor = d.factor(usual, most)
 	case "files":
+		if p.Optional { // a simulated power loss takes from all files
+			break
+		}
 		f.Files = pick(d, chaos.FilesSegment, chaos.FilesRaft, chaos.FilesNode)
 		if f.Files == chaos.FilesRaft && d.s.Sim.SnapshotEntries > 0 && f.At.Fixed/time.Millisecond%2 == 0 {
 			f.Files = chaos.FilesSnapshot

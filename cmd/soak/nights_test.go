@@ -152,7 +152,7 @@ func TestLongTheNightlyWorkflowCarriesItsHistory(t *testing.T) {
 	if err := yaml.Unmarshal([]byte(readFile(t, "../../docs/recipes/nightly.yml")), &workflow); err != nil {
 		t.Fatal(err)
 	}
-	shorter := strings.NewReplacer("--profile ./soak.yaml --driver process --duration 1h", "--profile black-box --driver sim --duration 30s")
+	shorter := strings.NewReplacer("--profile ./soak.yaml --driver process --duration 1h --round 10m", "--profile black-box --driver sim --duration 30s")
 	cache, dir := "", ""
 	for _, commit := range []string{"1111111111111111", "2222222222222222"} {
 		dir = t.TempDir()

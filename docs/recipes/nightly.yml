@@ -40,7 +40,7 @@ jobs:
         # exec: a cancelled job sends its signals to this process alone, and Soak has seven seconds to heal and judge.
         run: |
           rm -f results/latest run.tar.zst # on a runner that keeps its folder, they could be yesterday's
-          exec soak run nightly --profile ./soak.yaml --driver process --duration 1h --label "${GITHUB_SHA:0:12}" -q
+          exec soak run nightly --profile ./soak.yaml --driver process --duration 1h --round 10m --label "${GITHUB_SHA:0:12}" -q
       - name: Show the verdict and the failures
         if: always()
         run: |

@@ -56,6 +56,8 @@ const (
 	lost      = `(?ms)^VIOLATED  app-no-loss`
 	repeated  = `(?ms)^VIOLATED  app-no-duplicates`
 	reordered = `(?ms)^VIOLATED  app-order`
+	hung      = `(?ms)^VIOLATED  app-progress`
+	miscounts = `(?ms)^VIOLATED  app-counts`
 	cause     = `.*^cause +`
 )
 
@@ -112,7 +114,7 @@ func TestApplications(t *testing.T) {
 		t.Skip("this is make apps")
 	}
 	for n := range *runs {
-		for _, r := range slices.Concat(pairs, frameworks) {
+		for _, r := range slices.Concat(pairs, frameworks, lasting) {
 			t.Run(fmt.Sprint(r.name, "/", n+1), func(t *testing.T) {
 				t.Parallel()
 				r.run(t)

@@ -21,9 +21,10 @@ var aimed = []struct {
 	row
 }{
 	{"before-end,after-end,lost-response,lost-responses,errors,kill-coordinator,zombie", row{"transact", copies + once, golang("transact"), holds, ""}},
-	{"hold,hold-one,hold-topic,before-commit,slow-offsets,sigterm,kill-leader", row{"fan-out-fixed", fansOut, golang("fan-out", "fixed"), holds, ""}},
+	{"hold,hold-one,hold-topic,before-commit,reject,slow-offsets,sigterm,kill-leader", row{"fan-out-fixed", fansOut, golang("fan-out", "fixed"), holds, ""}},
 	{"after-commit,sigkill,dependency-hold,dependency-kill,dependency-delay,dependency-lost-response,dependency-outage",
 		row{"read-message-fixed", sink + once, withDatabase("bills", golang("read-message", "fixed")), holds, ""}},
+	{"dependency-errors,dependency-start", row{"charge-fixed", sink + once + " --outage 2s", withPayments(golang("charge", "fixed")), holds, ""}},
 	{"rebalance", row{"health-port", twice, golang("health", "127.0.0.1:{port}"), holds, ""}},
 
 	{"ahead", row{"fan-out", fansOut, golang("fan-out"), lost, ""}},

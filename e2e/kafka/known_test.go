@@ -50,6 +50,8 @@ func TestNamedBugsOfKafka(t *testing.T) {
 	for _, bug := range []struct{ id, scenario, checker, release, control string }{
 		{"KAFKA-16310", "max-timestamp", "keyed-logs", "3.7.2", "3.9.2"},
 		{"late-copy", "late-copies", "responses", "3.9.2", "4.4.0"},
+		{"KAFKA-19888", "clocks", "errors-quiet", "4.1.1", ""},
+		{"clock-stall", "clock-stall", "progress", "4.4.0", ""},
 	} {
 		t.Run(bug.id, func(t *testing.T) {
 			run := onRelease(t, bug.release, bug.scenario)
@@ -57,8 +59,22 @@ func TestNamedBugsOfKafka(t *testing.T) {
 			if _, of := run.verdict(t); of[bug.checker] != "violated" || !strings.Contains(run.read("verdict.json"), `"known_flaw": "`+bug.id+`"`) {
 				t.Errorf("%s: want %s violated, and the bug named: %v", bug.release, bug.checker, of)
 			}
-			onRelease(t, bug.control, bug.scenario).heldBy(t, bug.checker)
+			if bug.control != "" {
+				onRelease(t, bug.control, bug.scenario).heldBy(t, bug.checker)
+			}
 		})
+	}
+}
+
+// This control need not hold, because a long step may meet the bug clock-stall.
+func TestNamedBugsOfClocksAreFixed(t *testing.T) {
+	if !*known {
+		t.Skip("it is for -known")
+	}
+	run := onRelease(t, "4.1.2", "clocks")
+	run.end(t)
+	if !strings.Contains(run.read("faults.jsonl"), "its clock jumped") || strings.Contains(run.read("verdict.json"), `"unexpected-error"`) {
+		t.Error("want confirmed steps of clocks, and no unexpected error")
 	}
 }
 
@@ -118,4 +134,20 @@ func controller(t *testing.T, c *cluster.Cluster) int32 {
 		t.Fatal(err)
 	}
 	return resp.Topics[0].Partitions[0].LeaderID
+}
+
+// The search gets no hint at these bugs.
+func TestNamedBugsOfKafkaAreFoundBySearch(t *testing.T) {
+	if !*known {
+		t.Skip("it is for -known")
+	}
+	for _, bug := range []struct{ id, release string }{{"KAFKA-14337", "3.3.1"}, {"KAFKA-16310", "3.7.2"}, {"revived-configs", "4.4.0"}} {
+		t.Run(bug.id, func(t *testing.T) {
+			run := onRelease(t, bug.release, "search", "--duration", "2m", "--seed", "1")
+			run.end(t)
+			if _, of := run.verdict(t); of["sequences"] != "violated" || !strings.Contains(run.read("verdict.json"), `"known_flaw": "`+bug.id+`"`) {
+				t.Errorf("%s: want sequences violated, and the bug named: %v", bug.release, of)
+			}
+		})
+	}
 }

@@ -1,54 +1,68 @@
-// Command mutants measures how many unknown bugs a campaign finds. It makes small random changes
-// to conditions in the broker's replication, recovery and coordinators, one at a time, and runs a
-// campaign on each. It prints one JSON object for each change. Whether a change that was not found
-// can break a guarantee is for the reader to decide: many cannot.
+// Command mutants measures how many unknown bugs the default run finds. It draws small changes from
+// the functions of broker/, and judges each by one simulated default run, as a black box. It prints
+// a JSON line for each, and then a summary. Found means VIOLATED without a crash.
 //
-//	go run ./e2e/mutants -n 30 -draw 1
-//	go run ./e2e/mutants -only 3fa94c01 -seeds 2000
+//	go run ./e2e/mutants -out new.jsonl
+//	go run ./e2e/mutants -from new.jsonl -commit 0265eb2e -seeds 0  # the same, by an older Soak
+//	go run ./e2e/mutants -from new.jsonl -outcome found -n 10 -process
+//
+// One build has all the mutants of a series. A run of the unchanged broker tells in which runs a
+// mutant would change anything, and only those are made. Add a mutant to studied.txt once you have
+// looked why it was missed.
+//
+// A missed mutant is visible to clients if a far longer search finds any difference, even a
+// harmless one. It is also visible if it changes the responses in a seed of a campaign, and a
+// checker fails there. So it is if two seeds get an error that the original never gives, or get
+// another response at the same instant.
+//
+// This cannot decide that a mutant is invisible. It misses what neither source reaches, what only
+// changes timing, and what the search takes for lawful. So found ÷ visible is an upper bound. It
+// can also take a lawful choice, or a false audit event, for visible: shown_by names the evidence.
+// The broker's shell, and most of broker/wire, run only with -process. No mutant changes a table
+// or a constant's declaration.
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
+	"hash/crc32"
+	"io"
 	"os"
 	"os/signal"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 	"syscall"
+
+	"golang.org/x/sync/errgroup"
 )
 
-// subjects are the files of replication, recovery and the coordinators, by folder.
-var subjects = map[string]string{
-	"broker/core": "elector follower idempotence isr leader move replica replicalog sessions shutdown snapshot startup " +
-		"journal replicated shard stable txnwrites",
-	"broker/meta":              "apply",
-	"broker/partlog":           "recover",
-	"broker/partlog/batch":     "epochs",
-	"broker/partlog/producers": "producers transactions",
-	"broker/raftlog":           "recover",
-	"broker/internal/group":    "coordinator entries join members offsets rebalance transactions",
-	"broker/internal/txn":      "coordinator end enlist init transaction",
-}
-
 type options struct {
-	n, jobs     int
-	draw, seeds uint64
-	only        string
+	n, jobs, sequences                     int
+	seeds, unchanged                       uint64
+	draw, only, commit, from, outcome, out string
+	process                                bool
 }
 
 func main() {
 	var o options
-	flag.IntVar(&o.n, "n", 30, "changes to try")
-	flag.Uint64Var(&o.draw, "draw", 1, "chooses the changes")
-	flag.Uint64Var(&o.seeds, "seeds", 200, "of each campaign")
-	flag.StringVar(&o.only, "only", "", "ids of changes, with commas between them, instead of a draw")
-	flag.IntVar(&o.jobs, "jobs", runtime.NumCPU(), "campaigns at a time")
+	flag.IntVar(&o.n, "n", 150, "mutants to draw")
+	flag.StringVar(&o.draw, "draw", "", "text that chooses the mutants and seeds (default: the hash of HEAD, or the draw of -out or -from)")
+	flag.StringVar(&o.only, "only", "", "ids of mutants, with commas between them, or the word studied, instead of a draw")
+	flag.StringVar(&o.from, "from", "", "draw from the results in this `file`; what is visible there is visible here")
+	flag.StringVar(&o.outcome, "outcome", "", "with -from: only mutants with this outcome, such as found or not-simulated")
+	flag.StringVar(&o.commit, "commit", "", "take Soak and its broker from this commit, instead of the working tree")
+	flag.StringVar(&o.out, "out", "", "also append the results to this `file`, and skip the mutants that it has")
+	flag.BoolVar(&o.process, "process", false, "run on processes, which takes minutes for each")
+	flag.Uint64Var(&o.unchanged, "unchanged", 4, "unchanged brokers, each with a seed; the mutants share these seeds")
+	flag.IntVar(&o.sequences, "sequences", 600, "of the search that decides visibility")
+	flag.Uint64Var(&o.seeds, "seeds", 60, "of the campaign that decides visibility")
+	flag.IntVar(&o.jobs, "jobs", runtime.NumCPU(), "mutants at a time")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := measure(ctx, o)
@@ -59,78 +73,116 @@ func main() {
 	}
 }
 
-func choose(o options) ([]mutant, error) {
-	var all []mutant
-	for folder, names := range subjects {
-		for name := range strings.FieldsSeq(names) {
-			file := filepath.Join(folder, name+".go")
-			source, err := os.ReadFile(file)
-			if err != nil {
-				return nil, fmt.Errorf("%w; run this in the root of the repository", err)
-			}
-			some, err := mutantsOf(file, source)
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, some...)
-		}
+func measure(ctx context.Context, o options) (err error) {
+	if o.n < 1 || o.jobs < 1 || o.unchanged < 1 && !o.process {
+		return errors.New("-n, -jobs and -unchanged must be 1 or more")
 	}
-	shuffle(all, o.draw)
-	if o.only == "" {
-		return all[:min(o.n, len(all))], nil
+	if o.outcome != "" && o.from == "" {
+		return errors.New("-outcome needs -from")
 	}
-	var named []mutant
-	for id := range strings.SplitSeq(o.only, ",") {
-		i := slices.IndexFunc(all, func(m mutant) bool { return m.id() == id })
-		if i < 0 {
-			return nil, fmt.Errorf("no change has the id %q; its condition may have been edited", id)
-		}
-		named = append(named, all[i])
+	s := &series{options: o}
+	if s.dir, err = os.MkdirTemp("", "soak-mutants-"); err != nil {
+		return err
 	}
-	return named, nil
+	defer os.RemoveAll(s.dir)
+	out, err := os.OpenFile(cmp.Or(o.out, os.DevNull), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644)
+	if err != nil {
+		return err
+	}
+	defer out.Close()
+	done, err := s.resume(ctx, out)
+	if err != nil {
+		return err
+	}
+	chosen, err := s.prepare(ctx)
+	if err != nil {
+		return err
+	}
+	falseAlarms, err := s.control(ctx)
+	if err != nil {
+		return err
+	}
+	if err := s.judgeAll(ctx, chosen, done, io.MultiWriter(os.Stdout, out)); err != nil {
+		return err
+	}
+	summarize(os.Stderr, chosen, done)
+	fmt.Fprintf(os.Stderr, "%-24s %4d of %d\n", "false alarms", falseAlarms, o.unchanged)
+	return nil
 }
 
-func measure(ctx context.Context, o options) error {
-	if o.n < 1 || o.jobs < 1 || o.seeds < 1 {
-		return errors.New("-n, -jobs and -seeds must be 1 or more")
-	}
-	chosen, err := choose(o)
+// resume reads the results that exist, and settles what the series is.
+func (s *series) resume(ctx context.Context, out io.Reader) (done map[string]result, err error) {
+	from, err := os.Open(cmp.Or(s.from, os.DevNull))
 	if err != nil {
-		return err
+		return nil, err
 	}
-	seeds, err := reach(ctx, chosen, o)
+	defer from.Close()
+	if s.earlier, err = readResults(from); err != nil {
+		return nil, fmt.Errorf("%s: %w", s.from, err)
+	}
+	if done, err = readResults(out); err != nil {
+		return nil, fmt.Errorf("%s: %w", s.out, err)
+	}
+	hash, err := output(ctx, "git", "rev-parse", "--verify", cmp.Or(s.commit, "HEAD")+"^{commit}")
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var (
-		mu      sync.Mutex
-		found   int
-		errs    []error
-		running sync.WaitGroup
-	)
-	out, places := json.NewEncoder(os.Stdout), make(chan struct{}, o.jobs)
-	out.SetEscapeHTML(false)
-	for i, m := range chosen {
-		places <- struct{}{}
-		running.Go(func() {
-			defer func() { <-places }()
-			r, err := try(ctx, m, seeds[i])
+	s.label = label{Draw: cmp.Or(s.draw, labelOf(done).Draw, labelOf(s.earlier).Draw), Commit: hash, Process: s.process}
+	if s.label.Draw == "" {
+		if s.label.Draw, err = output(ctx, "git", "rev-parse", "HEAD"); err != nil {
+			return nil, err
+		}
+	}
+	if len(done) > 0 && labelOf(done) != s.label {
+		return nil, fmt.Errorf("%s has the series %+v, not %+v; give its flags, or another file", s.out, labelOf(done), s.label)
+	}
+	s.draw, s.seed = s.label.Draw, 1+uint64(crc32.ChecksumIEEE([]byte(s.label.Draw)))
+	return done, nil
+}
+
+// prepare draws the mutants, and builds them.
+func (s *series) prepare(ctx context.Context) ([]mutant, error) {
+	root := "."
+	if s.commit != "" {
+		root = filepath.Join(s.dir, "source")
+		if _, err := output(ctx, "sh", "-c", `mkdir "$1" && git archive "$0" | tar -x -C "$1"`, s.label.Commit, root); err != nil {
+			return nil, err
+		}
+	}
+	t, err := load(ctx, root)
+	if err != nil {
+		return nil, err
+	}
+	if !t.searches {
+		s.sequences = 0
+	}
+	chosen, err := choose(t.mutants, s.options, s.earlier)
+	if err != nil || len(chosen) == 0 {
+		return nil, cmp.Or(err, errors.New("no mutant fits these flags"))
+	}
+	fmt.Fprintf(os.Stderr, "building %d of %d mutants: %+v\n", len(chosen), len(t.mutants), s.label)
+	s.soak, err = t.build(ctx, s.dir, chosen)
+	return chosen, err
+}
+
+func (s *series) judgeAll(ctx context.Context, chosen []mutant, done map[string]result, out io.Writer) error {
+	g, ctx := errgroup.WithContext(ctx)
+	g.SetLimit(s.jobs)
+	s.original = sync.OnceValues(func() (original, error) { return s.watchOriginal(ctx) })
+	lines := json.NewEncoder(out)
+	lines.SetEscapeHTML(false)
+	var mu sync.Mutex
+	for _, m := range slices.DeleteFunc(slices.Clone(chosen), func(m mutant) bool { return done[m.ID].ID != "" }) {
+		g.Go(func() error {
+			r, err := s.judge(ctx, m)
+			if err != nil {
+				return err
+			}
 			mu.Lock()
 			defer mu.Unlock()
-			if err == nil {
-				err = out.Encode(r)
-			}
-			if err != nil {
-				errs = append(errs, fmt.Errorf("%s:%d: %w", m.File, m.Line, err))
-			} else if r.Seed != 0 {
-				found++
-			}
+			done[m.ID] = r
+			return lines.Encode(r)
 		})
 	}
-	running.Wait()
-	if ctx.Err() != nil {
-		return ctx.Err()
-	}
-	fmt.Fprintf(os.Stderr, "campaigns of %d seeds found %d of %d changes\n", o.seeds, found, len(chosen)-len(errs))
-	return errors.Join(errs...)
+	return g.Wait()
 }

@@ -1,9 +1,14 @@
 // Command stalls shows that Soak finds a server which stands still far from any fault. It builds a
 // broker with testdata/stall.go laid over it, and runs that as a black box: once for each kind of
-// work, once unchanged, and once for eight simulated hours.
+// work, once unchanged, and once for eight simulated hours. With -leaks it runs the default
+// scenario on brokers that have the defects of testdata/leak. With -disks it sweeps the crash
+// points of brokers that have those of testdata/careless, and of an unchanged one. With -nights it
+// makes the long checks of runs in rounds.
 //
 //	go run ./e2e/stalls -n 3
 //	go run ./e2e/stalls -driver sim -manner silent -node 2 -only writes,reads
+//	go run ./e2e/stalls -leaks -n 1 -jobs 1 -only socket
+//	go run ./e2e/stalls -nights -only loss,kill
 package main
 
 import (
@@ -17,6 +22,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -58,6 +64,26 @@ workloads:
 type trial struct {
 	name, work, symptom, scenario string
 	long                          bool
+
+	// A trial of leaks has no scenario of its own. Violations of resources must match each pattern.
+	leaks    string
+	patterns []string
+}
+
+const (
+	keptSockets = `more sockets of ended connections .* connections that close cleanly`
+	keptMemory  = `grew from .* during \d+ connections`
+	keptFiles   = `more descriptors .* topics that are created, written and deleted`
+	keptThreads = `more threads .* connections that close while a fetch waits`
+)
+
+var leakTrials = []trial{
+	{name: "socket", leaks: "socket", patterns: []string{keptSockets}},
+	{name: "memory", leaks: "memory", patterns: []string{keptMemory}},
+	{name: "file", leaks: "file", patterns: []string{keptFiles}},
+	{name: "thread", leaks: "thread", patterns: []string{keptThreads}},
+	{name: "all", leaks: "socket memory file thread", patterns: []string{keptSockets, keptMemory, keptFiles, keptThreads}},
+	{name: "control", leaks: "none"},
 }
 
 var trials = []trial{
@@ -74,6 +100,7 @@ var trials = []trial{
 type options struct {
 	n, jobs, node             int
 	driver, manner, only, out string
+	leaks, disks, nights      bool
 }
 
 func main() {
@@ -85,6 +112,9 @@ func main() {
 	flag.StringVar(&o.manner, "manner", "refusing", "refusing, or silent")
 	flag.StringVar(&o.only, "only", "", "names of runs, with commas between them")
 	flag.StringVar(&o.out, "out", "results/stalls", "folder for the program and the runs")
+	flag.BoolVar(&o.leaks, "leaks", false, "try leaks instead of stalls")
+	flag.BoolVar(&o.disks, "disks", false, "sweep crash points instead")
+	flag.BoolVar(&o.nights, "nights", false, "try runs in rounds instead")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := measure(ctx, o)
@@ -96,7 +126,17 @@ func main() {
 }
 
 func measure(ctx context.Context, o options) error {
-	chosen := slices.DeleteFunc(slices.Clone(trials), func(t trial) bool {
+	if o.disks {
+		return sweepAll(ctx, o)
+	}
+	if o.nights {
+		return measureNights(ctx, o)
+	}
+	all := trials
+	if o.leaks {
+		all = leakTrials
+	}
+	chosen := slices.DeleteFunc(slices.Clone(all), func(t trial) bool {
 		return o.only != "" && !slices.Contains(strings.Split(o.only, ","), t.name)
 	})
 	if o.n < 1 || o.jobs < 1 || len(chosen) == 0 || o.manner != "refusing" && o.manner != "silent" {
@@ -135,31 +175,6 @@ func measure(ctx context.Context, o options) error {
 	return nil
 }
 
-// build makes a soak whose broker can stall. The source tree stays as it is.
-func build(ctx context.Context, dir string) (soak string, err error) {
-	const file, call = "broker/core/conns.go", "\tn.dispatch(rq)\n"
-	source, err := os.ReadFile(file)
-	if err != nil {
-		return "", fmt.Errorf("%w; run this in the root of the repository", err)
-	}
-	if bytes.Count(source, []byte(call)) != 1 {
-		return "", fmt.Errorf("%s does not dispatch requests in one place any more", file)
-	}
-	source = bytes.Replace(source, []byte(call), []byte("\tif !n.stalls(rq) {\n\t"+call+"\t}\n"), 1)
-	changed, overlay := filepath.Join(dir, "conns.go.txt"), filepath.Join(dir, "overlay.json")
-	text, err := json.Marshal(map[string]map[string]string{"Replace": {file: changed, "broker/core/stall.go": "e2e/stalls/testdata/stall.go"}})
-	if err := errors.Join(err, os.MkdirAll(dir, 0o755), os.WriteFile(changed, source, 0o600), os.WriteFile(overlay, text, 0o600)); err != nil {
-		return "", err
-	}
-	if soak, err = filepath.Abs(filepath.Join(dir, "soak")); err != nil {
-		return "", err
-	}
-	if out, err := exec.CommandContext(ctx, "go", "build", "-overlay", overlay, "-o", soak, "./cmd/soak").CombinedOutput(); err != nil {
-		return "", fmt.Errorf("building the broker: %w: %s", err, bytes.TrimSpace(out))
-	}
-	return soak, nil
-}
-
 // verdict is what is read of verdict.json.
 type verdict struct {
 	Outcome, Sentence string
@@ -172,7 +187,7 @@ type verdict struct {
 	}
 }
 
-// run returns what progress said, or an error if that is not what it must say.
+// run returns what the checker said, or an error if that is not what it must say.
 func (t trial) run(ctx context.Context, soak string, seed int, o options) (string, error) {
 	dir, err := os.MkdirTemp(o.out, t.name+"-")
 	if err != nil {
@@ -182,11 +197,14 @@ func (t trial) run(ctx context.Context, soak string, seed int, o options) (strin
 	if t.long {
 		driver, after = "sim", "5h"
 	}
-	if err := os.WriteFile(scenario, []byte(t.scenario), 0o600); err != nil {
+	defect := fmt.Sprintf("SOAK_STALL=%s %s %d %s", t.work, o.manner, o.node, after)
+	if t.leaks != "" {
+		scenario, defect = "full", "SOAK_LEAK="+t.leaks
+	} else if err := os.WriteFile(scenario, []byte(t.scenario), 0o600); err != nil {
 		return "", err
 	}
 	cmd := exec.CommandContext(ctx, soak, "run", scenario, "--profile", "black-box", "--driver", driver, "--seed", fmt.Sprint(seed), "--out", dir)
-	cmd.Env = append(os.Environ(), fmt.Sprintf("SOAK_STALL=%s %s %d %s", t.work, o.manner, o.node, after))
+	cmd.Env = append(os.Environ(), defect)
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // so that it stops its nodes
 	out, ended := cmd.CombinedOutput()
 	var v verdict
@@ -194,7 +212,30 @@ func (t trial) run(ctx context.Context, soak string, seed int, o options) (strin
 	if err != nil || json.Unmarshal(text, &v) != nil {
 		return "", fmt.Errorf("no verdict (%v): %s", ended, bytes.TrimSpace(out))
 	}
+	if t.leaks != "" {
+		return t.judgeLeaks(v)
+	}
 	return t.judge(v)
+}
+
+func (t trial) judgeLeaks(v verdict) (string, error) {
+	for _, of := range v.Verdicts {
+		if of.Checker != "resources" {
+			continue
+		}
+		var sentences []string
+		for _, found := range of.Violations {
+			sentences = append(sentences, found.Sentence)
+		}
+		missed := func(pattern string) bool {
+			return !slices.ContainsFunc(sentences, regexp.MustCompile(pattern).MatchString)
+		}
+		if slices.ContainsFunc(t.patterns, missed) || t.patterns == nil && (v.Outcome != "holds" || of.Outcome != "holds") {
+			return "", fmt.Errorf("resources is %s: %s; the run is %s: %s", of.Outcome, of.Reason, v.Outcome, v.Sentence)
+		}
+		return of.Reason, nil
+	}
+	return "", errors.New("the verdict lacks resources")
 }
 
 func (t trial) judge(v verdict) (string, error) {

@@ -25,9 +25,14 @@ const (
 	BlankOnce           Sign = "the broker that acknowledged the commit gives no offset, once"
 	BriefCoordinator    Sign = "one wrong response, from a broker that has just led the group's log for under 5 s"
 
+	ConfigsRevived Sign = "the search finds other configs after a deletion, a creation and a restart"
+
 	SizeCountedTwice     Sign = "a tiered log keeps less than its `retention.bytes` after a fault changed its leader"
 	AbortedFromTier      Sign = "an aborted record is first read from tiered storage"
 	DuplicateDirectories Sign = "`Error starting LogManager` after a log directory has failed"
+
+	StepFailsCoordinator Sign = "UNKNOWN_SERVER_ERROR from a group coordinator, at a `clock-jump`"
+	StepStallsTopics     Sign = "topics do not change after a long `clock-jump`"
 
 	AddedSkipped    Sign = "a share group skips the first records of an added partition"
 	UnstoredSkipped Sign = "a share group under `latest` skips records before its first confirmed acknowledgement there"
@@ -51,6 +56,10 @@ const (
 	TieredSizes            Trigger = "retention by size of tiered topics"
 	TieredTransactions     Trigger = "transactions on tiered topics"
 	FailedDirectories      Trigger = "failures of log directories"
+
+	LongSteps Trigger = "steps of clocks by more than 2 s"
+
+	RecreationAtRestart Trigger = "topics that are created again, in the search's sequences with restarts"
 
 	AddedUnderLatest Trigger = "`latest` in share groups whose topic grows"
 	IdleUnderLatest  Trigger = "`latest` in share groups with idle partitions"
@@ -122,6 +131,11 @@ var table = []Bug{
 		Sign: AbortedFromTier, Triggers: []Trigger{TieredTransactions},
 	},
 	{
+		ID: "KAFKA-19888", from: release{4, 1, 0}, fixed: release{4, 1, 2}, scenario: "clocks",
+		What: "a group coordinator fails requests when its clock steps back",
+		Sign: StepFailsCoordinator,
+	},
+	{
 		ID: "KAFKA-20634", from: release{4, 0, 0}, fixed: release{4, 3, 1}, scenario: "lost-commits",
 		What: "a former coordinator acknowledges offset commits that are then lost",
 		Sign: DeposedAcknowledges,
@@ -166,6 +180,19 @@ var table = []Bug{
 		ID: "unstored-start", from: release{4, 3, 1}, scenario: "share-idle",
 		What: "a share group under `latest` forgets where it began in an idle partition, and skips records",
 		Sign: UnstoredSkipped, Triggers: []Trigger{IdleUnderLatest},
+	},
+	{
+		// ConfigurationsDelta forgets a deleted topic's configs only if an earlier image had them.
+		ID: "revived-configs", from: release{3, 7, 0}, kraft: true, scenario: "search",
+		What: "after a broker's restart, a topic has the configs of a deleted topic with its name",
+		Sign: ConfigsRevived, Triggers: []Trigger{RecreationAtRestart},
+	},
+	{
+		// BatchAccumulator sets the end of its linger by the wall clock. Older releases are presumed
+		// to have it, so that their campaigns avoid it too.
+		ID: "clock-stall", kraft: true, scenario: "clock-stall",
+		What: "the active controller stands still for as long as its clock was set back",
+		Sign: StepStallsTopics, Triggers: []Trigger{LongSteps},
 	},
 	{
 		ID:   "KIP-207",

@@ -22,6 +22,7 @@ type Record struct {
 	Exchange *Exchange `json:"exchange,omitempty"`
 	Tally    *Tally    `json:"tally,omitempty"`
 	Clock    *Clock    `json:"clock,omitempty"`
+	Count    *Count    `json:"count,omitempty"`
 }
 
 // Request is a type of request by its key in the protocol. In JSON it has its name.
@@ -205,6 +206,17 @@ type Tally struct {
 	Unanswered int64 `json:"unanswered,omitempty"` // after a short wait
 	// Throttled counts all responses that asked their client to wait.
 	Throttled int64 `json:"throttled,omitempty"`
+}
+
+// Count says what came of the requests of one type and version. As a record, it has those since
+// the last such record that have no Exchange.
+type Count struct {
+	Request    Request `json:"request"`
+	Version    int16   `json:"version"`
+	Sent       int64   `json:"sent"` // the sum of the next three
+	Succeeded  int64   `json:"succeeded,omitempty"`
+	Refused    int64   `json:"refused,omitempty"`
+	Unanswered int64   `json:"unanswered,omitempty"`
 }
 
 // Clock says how far a simulated node's clock is ahead from now on, to a millisecond.

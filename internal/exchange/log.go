@@ -42,6 +42,7 @@ type Log struct {
 	tallied   int64
 	seen      map[repeat]bool
 	seenSince int64
+	counts    counts
 }
 
 // New makes a log that keeps one plain write and one plain fetch of each partition in every
@@ -77,6 +78,7 @@ func (l *Log) Close(now int64) {
 		l.conns[id].End(now, traffic.Broken)
 	}
 	l.count(now)
+	l.counts.flush(now, l.record)
 }
 
 func (l *Log) count(now int64) {
@@ -84,7 +86,9 @@ func (l *Log) count(now int64) {
 		t.Time, l.tally = now, traffic.Tally{}
 		l.record(&traffic.Record{Tally: &t})
 	}
-	l.tallied = now
+	if l.tallied = now; now-l.counts.flushed >= countEvery {
+		l.counts.flush(now, l.record)
+	}
 }
 
 // Request takes a request. The caller may change it afterwards.
@@ -242,15 +246,24 @@ func (l *Log) finish(k *call) {
 		}
 		keep, k.Items = true, append(k.Items, k.item(p))
 	}
+	n := l.counts.of(&k.Exchange)
+	if k.Ending != "" && k.Waited > 0 && !n.worked { // it may be the evidence that this version never works
+		keep = l.isNew(k.Ended, repeat{request: k.Request, node: k.Node, detail: int64(k.Version)}) || keep
+	}
 	switch {
 	case keep:
 		l.record(&traffic.Record{Exchange: new(k.Exchange)})
+		n.worked = n.worked || plain && k.Ending == ""
 	case !plain:
 		l.tally.Repeated++
+		n.countRepeat(k)
 	case k.Ending != "":
 		l.tally.Unanswered++
+		n.Unanswered++
 	default:
 		l.tally.Matched++
+		n.Succeeded++
+		n.worked = true
 	}
 	if k.Ended-l.tallied >= tallyEvery {
 		l.count(k.Ended)

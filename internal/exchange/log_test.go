@@ -22,11 +22,14 @@ type bench struct {
 	now       int64
 	exchanges []*traffic.Exchange
 	tally     traffic.Tally
+	counted   []traffic.Count
 }
 
 func (b *bench) take(r *traffic.Record) {
 	if r.Exchange != nil {
 		b.exchanges = append(b.exchanges, r.Exchange)
+	} else if r.Count != nil {
+		b.counted = append(b.counted, *r.Count)
 	} else {
 		b.tally.Matched, b.tally.Repeated = b.tally.Matched+r.Tally.Matched, b.tally.Repeated+r.Tally.Repeated
 	}
@@ -321,5 +324,32 @@ func TestAGroupThatIsAskedForTwiceComesTwice(t *testing.T) {
 		if got := x != nil && len(x.Mismatches) > 0; got != wrong {
 			t.Errorf("asked for %d times: %+v", asked, x)
 		}
+	}
+}
+
+func TestRequestsThatAreNotKeptAreCountedByVersion(t *testing.T) {
+	b := newBench()
+	keptUnanswered := func() bool {
+		before, conn := len(b.exchanges), b.Open(2)
+		conn.Request(b.now, 1, "", &kmsg.ApiVersionsRequest{Version: 3})
+		b.now += repeatTime
+		conn.End(b.now, traffic.Broken)
+		return len(b.exchanges) > before
+	}
+	if !keptUnanswered() {
+		t.Error("a request without a response is not kept, although its version has never worked")
+	}
+	b.ask(&kmsg.ApiVersionsRequest{Version: 3}, &kmsg.ApiVersionsResponse{})
+	if keptUnanswered() {
+		t.Error("it is still kept after a success")
+	}
+	for range 3 {
+		b.ask(&kmsg.ApiVersionsRequest{Version: 2}, &kmsg.ApiVersionsResponse{ErrorCode: 35})
+	}
+	b.Close(b.now)
+	request := traffic.Request(kmsg.ApiVersions)
+	want := []traffic.Count{{Request: request, Version: 2, Sent: 2, Refused: 2}, {Request: request, Version: 3, Sent: 2, Succeeded: 1, Unanswered: 1}}
+	if !slices.Equal(b.counted, want) {
+		t.Errorf("counted %+v", b.counted)
 	}
 }

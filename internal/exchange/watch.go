@@ -179,3 +179,6 @@ func (c *watched) Close() error {
 	})
 	return c.Conn.Close()
 }
+
+// NetConn is for tap.Resetting.
+func (c *watched) NetConn() net.Conn { return c.Conn }

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"os"
 	"strconv"
 	"time"
 
@@ -21,19 +22,30 @@ const Command = "meter"
 // every is how often the runner records what nodes use.
 const every = time.Second
 
-// Watch measures a process until ctx ends or a measurement fails. The measurements name no node.
-func Watch(ctx context.Context, pid, clientPort int, take func(history.NodeMetric)) error {
+// walkEvery spaces the walks of the data directory, which take a system call for each file.
+const walkEvery = 5
+
+// DataVariable gives Main the data directory, as process 1 sees it.
+const DataVariable = "SOAK_METER_DATA"
+
+// Watch measures a process and its data directory, which may be "", until ctx ends or a measurement
+// fails. The measurements name no node.
+func Watch(ctx context.Context, pid, clientPort int, data string, take func(history.NodeMetric)) error {
 	tick := time.NewTicker(every)
 	defer tick.Stop()
-	for {
+	var entries, bytes int64
+	for i := 0; ; i++ {
 		h, err := usage.Of(pid, clientPort)
 		if err != nil {
 			return err
 		}
+		if data != "" && i%walkEvery == 0 {
+			entries, bytes = stored(data)
+		}
 		take(history.NodeMetric{
 			Up: true, Memory: h.Memory, Threads: h.Threads, Descriptors: h.Descriptors, Files: h.Files,
 			Sockets: h.Sockets, ClientSockets: h.ClientSockets, ClosedSockets: h.ClosedSockets,
-			Mappings: h.Mappings, FileLimit: h.FileLimit,
+			Mappings: h.Mappings, FileLimit: h.FileLimit, Stored: entries, StoredBytes: bytes,
 		})
 		select {
 		case <-ctx.Done():
@@ -63,9 +75,12 @@ func Main(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		io.Copy(io.Discard, stdin) // ends with the runner's connection
 		stop()
 	}()
-	lines := json.NewEncoder(stdout)
+	lines, data := json.NewEncoder(stdout), os.Getenv(DataVariable)
+	if data != "" {
+		data = "/proc/1/root/" + data
+	}
 	if err = usage.Become(1); err == nil {
-		err = Watch(ctx, 1, int(port), func(m history.NodeMetric) {
+		err = Watch(ctx, 1, int(port), data, func(m history.NodeMetric) {
 			if lines.Encode(m) != nil {
 				stop()
 			}

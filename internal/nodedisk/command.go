@@ -5,11 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"os/exec"
 	"os/signal"
 	"runtime"
+	"strconv"
 	"syscall"
+	"time"
 )
 
 // Command is the name by which cmd/soak and cmd/broker call Main.
@@ -23,6 +26,8 @@ type Job struct {
 	Erase bool     `json:"erase"`
 	Logs  []string `json:"logs"`
 	Seed  uint64   `json:"seed"`
+	// EveryFile has all files lose their tails, and not only the newest of each log.
+	EveryFile bool `json:"every_file,omitempty"`
 	// With Rot, the job only flips a bit. With Restore, it only flips that one back.
 	Rot     *Rot  `json:"rot,omitempty"`
 	Restore *Flip `json:"restore,omitempty"`
@@ -53,6 +58,8 @@ func (j Job) Do() (loss Loss, err error) {
 		loss.Restored, err = repairFolder(j.Dir, j.Repair)
 	case j.Erase:
 		loss.Erased, err = Erase(j.Dir, j.Keep)
+	case j.EveryFile:
+		loss.Tails, err = CutAll(j.Dir, j.Keep, j.Seed)
 	default:
 		loss.Tails, err = CutTails(j.Dir, j.Logs, j.Keep, j.Seed)
 	}
@@ -70,16 +77,28 @@ func WatchArgs(dir string, server []string) []string {
 	return append([]string{Command, "watch", dir}, server...)
 }
 
-// Main runs what Args or WatchArgs ask for, and returns the exit code.
+// ObeyArgs is the command line that runs a server under WatchCalls. It takes orders at OrderPort,
+// and starts the server once it has the first, which may be for that start.
+func ObeyArgs(dir string, server []string) []string {
+	return append([]string{Command, "obey", dir}, server...)
+}
+
+// OrderPort is on a container's own loopback address, above the ports that Linux hands out.
+const OrderPort = 64646
+
+// firstOrdersWithin is how long a server's start waits for orders.
+const firstOrdersWithin = time.Minute
+
+// Main runs what Args, WatchArgs or ObeyArgs ask for, and returns the exit code.
 func Main(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	var job Job
 	var err error
 	code := 0
 	switch {
-	case len(args) > 2 && args[0] == "watch":
+	case len(args) > 2 && (args[0] == "watch" || args[0] == "obey"):
 		server := exec.Command(args[2], args[3:]...)
 		server.Stdin, server.Stdout, server.Stderr = stdin, stdout, stderr
-		code, err = runWatched(args[1], server)
+		code, err = runWatched(args[1], server, args[0] == "obey")
 	case len(args) == 2 && args[0] == "take" && json.Unmarshal([]byte(args[1]), &job) == nil:
 		var loss Loss
 		if loss, err = job.Do(); err == nil {
@@ -98,9 +117,14 @@ func Main(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 
 // runWatched stands in for a server as the first process of its container: it passes SIGTERM on,
 // and ends with the server's exit code.
-func runWatched(dir string, server *exec.Cmd) (code int, err error) {
+func runWatched(dir string, server *exec.Cmd, obeys bool) (code int, err error) {
 	runtime.LockOSThread()
-	_ = Watch(dir) // the server runs all the same; CutTails refuses with the reason
+	// After an error the server runs all the same; CutTails and the orders refuse with the reason.
+	if orders, _ := watchContainer(dir, obeys); obeys {
+		if err := awaitOrders(orders); err != nil {
+			return 0, err
+		}
+	}
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM, os.Interrupt)
 	if err := server.Start(); err != nil {
@@ -118,6 +142,28 @@ func runWatched(dir string, server *exec.Cmd) (code int, err error) {
 		return 128 + int(status.Signal()), nil // as engines report it
 	}
 	return server.ProcessState.ExitCode(), nil
+}
+
+// awaitOrders obeys one connection after the other.
+func awaitOrders(orders *Orders) error {
+	port, err := net.Listen("tcp4", net.JoinHostPort("127.0.0.1", strconv.Itoa(OrderPort)))
+	if err != nil {
+		return fmt.Errorf("listening for disk faults: %w", err)
+	}
+	go func() {
+		for {
+			conn, err := port.Accept()
+			if err != nil {
+				return
+			}
+			orders.Obey(conn)
+		}
+	}()
+	select {
+	case <-orders.given:
+	case <-time.After(firstOrdersWithin):
+	}
+	return nil
 }
 
 // Watchable says why Watch fails in the folder for temporary files, nil if it works.

@@ -70,12 +70,13 @@ type notification struct {
 type response struct {
 	id    uint64
 	_     int64
-	_     int32
+	errno int32 // negative
 	flags uint32
 }
 
-// filter has the kernel report the calls, and every call of another architecture. It refuses none.
-func filter() []unix.SockFilter {
+// filter has the kernel report the calls, the changes, and every call of another architecture. It
+// refuses none.
+func filter(changes []change) []unix.SockFilter {
 	const number, arch, arguments = 0, 4, 16 // offsets in struct seccomp_data
 	load := func(offset uint32) unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
@@ -86,24 +87,50 @@ func filter() []unix.SockFilter {
 	report := unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_USER_NOTIF}
 	pass := unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW}
 	program := []unix.SockFilter{load(arch), jump(unix.BPF_JEQ, ownArch(), 1, 0), report, load(number)}
-	for _, c := range calls() {
-		then := []unix.SockFilter{report}
-		if c.flags != 0 {
-			then = []unix.SockFilter{load(arguments + 8*c.argument), jump(unix.BPF_JSET, c.flags, 0, 1), report, pass}
+	on := func(number uint32, then ...unix.SockFilter) {
+		program = append(append(program, jump(unix.BPF_JEQ, number, 0, uint8(len(then)))), then...)
+	}
+	ifSet := func(argument, flags uint32) []unix.SockFilter {
+		return []unix.SockFilter{load(arguments + 8*argument), jump(unix.BPF_JSET, flags, 0, 1), report, pass}
+	}
+	for _, c := range changes {
+		switch {
+		case c.number == unix.SYS_WRITE:
+			// Standard streams are no data. Eight bytes wake an event loop: also that of Go's runtime,
+			// on the filtered thread, which the watch could not answer while the runtime waits for it.
+			on(c.number, load(arguments), jump(unix.BPF_JGT, 2, 0, 3), load(arguments+8*2), jump(unix.BPF_JEQ, 8, 1, 0), report, pass)
+		case c.call == Create && c.flags != none:
+			on(c.number, ifSet(uint32(c.flags-1), unix.O_CREAT|unix.O_TRUNC|unix.O_DSYNC)...)
+		default:
+			on(c.number, report)
 		}
-		program = append(append(program, jump(unix.BPF_JEQ, c.number, 0, uint8(len(then)))), then...)
+	}
+	for _, c := range calls() {
+		if c.flags != 0 {
+			on(c.number, ifSet(c.argument, c.flags)...)
+		} else {
+			on(c.number, report)
+		}
 	}
 	return append(program, pass)
 }
 
 // install puts the filter on the calling thread, for good, and returns where its reports come.
-func install() (listener int, err error) {
+func install(changes []change) (listener int, err error) {
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil { // else it takes root
 		return 0, fmt.Errorf("prctl: %w", err)
 	}
-	program := filter()
-	fd, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_NEW_LISTENER,
-		uintptr(unsafe.Pointer(&unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]})))
+	program := filter(changes)
+	set := func(flags uintptr) (fd uintptr, errno unix.Errno) {
+		fd, _, errno = unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_NEW_LISTENER|flags,
+			uintptr(unsafe.Pointer(&unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]})))
+		return fd, errno
+	}
+	// With this flag of Linux 5.19, no signal interrupts a call that the watch has received.
+	fd, errno := set(unix.SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV)
+	if errno == unix.EINVAL {
+		fd, errno = set(0)
+	}
 	if errno != 0 {
 		return 0, fmt.Errorf("the kernel refuses a seccomp listener: %w", errno)
 	}

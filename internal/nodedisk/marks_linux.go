@@ -53,8 +53,8 @@ func writtenLength(f *os.File, size int64) (end int64) {
 	return size
 }
 
-// markAllSynced does so for what was written to a folder while nobody watched.
-func markAllSynced(dir string) error {
+// MarkAllSynced does so for what was written to a folder while nobody watched.
+func MarkAllSynced(dir string) error {
 	return filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() {
 			return err

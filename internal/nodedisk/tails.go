@@ -2,6 +2,7 @@ package nodedisk
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -12,9 +13,9 @@ import (
 	"strings"
 )
 
-// Tail is what a log has lost at its end.
+// Tail is what a file has lost at its end.
 type Tail struct {
-	Log      string `json:"log"` // the name of its folder: "orders-0"
+	Log      string `json:"log"` // the name of its folder: "orders-0"; of CutAll, with the file's name
 	Taken    int64  `json:"taken"`
 	Unsynced int64  `json:"unsynced"`
 }
@@ -22,7 +23,25 @@ type Tail struct {
 // CutTails does to the logs in a watched folder what a power loss may do. A log is a folder with
 // files that match one of the patterns, and only its last file by name is cut. The seed takes half
 // to all of that file's unsynced bytes. Logs at or below a path to keep are left alone.
-func CutTails(dir string, patterns, keep []string, seed uint64) (tails []Tail, err error) {
+func CutTails(dir string, patterns, keep []string, seed uint64) ([]Tail, error) {
+	return cut(dir, seed, false, func(fsys fs.FS) ([]string, error) { return newestFiles(fsys, patterns, keep) })
+}
+
+// CutAll does so to every file that is not at or below a path to keep. One in three keeps its
+// length and has zeros instead, as on file systems that write a length before the data.
+func CutAll(dir string, keep []string, seed uint64) ([]Tail, error) {
+	return cut(dir, seed, true, func(fsys fs.FS) (files []string, err error) {
+		err = fs.WalkDir(fsys, ".", func(name string, d fs.DirEntry, err error) error {
+			if err == nil && d.Type().IsRegular() && !kept(name, keep) {
+				files = append(files, name)
+			}
+			return err
+		})
+		return files, err
+	})
+}
+
+func cut(dir string, seed uint64, everyFile bool, choose func(fs.FS) ([]string, error)) (tails []Tail, err error) {
 	if err := watched(dir); err != nil {
 		return nil, fmt.Errorf("it is not known what the server has synced: %w", err)
 	}
@@ -31,14 +50,17 @@ func CutTails(dir string, patterns, keep []string, seed uint64) (tails []Tail, e
 		return nil, err
 	}
 	defer root.Close()
-	files, err := newestFiles(root.FS(), patterns, keep)
+	files, err := choose(root.FS())
 	if err != nil {
 		return nil, err
 	}
 	random := rand.New(rand.NewPCG(seed, 0))
 	for _, name := range files {
-		tail, err := cutTail(root, name, random)
-		if err != nil {
+		tail, err := cutTail(root, name, random, everyFile && random.IntN(3) == 0)
+		if everyFile {
+			tail.Log = path.Join(tail.Log, path.Base(name))
+		}
+		if err != nil && (!everyFile || !errors.Is(err, fs.ErrPermission)) { // one that is read-only stays
 			return tails, fmt.Errorf("cutting %q: %w", name, err)
 		}
 		if tail.Taken > 0 {
@@ -67,8 +89,7 @@ func matchingFiles(fsys fs.FS, patterns, keep []string) (files []string, err err
 			return nil, fmt.Errorf("pattern %q: %w", pattern, err)
 		}
 		for _, name := range names {
-			kept := slices.ContainsFunc(keep, func(k string) bool { return strings.HasPrefix(name+"/", k+"/") })
-			if info, err := fs.Lstat(fsys, name); !kept && err == nil && info.Mode().IsRegular() {
+			if info, err := fs.Lstat(fsys, name); !kept(name, keep) && err == nil && info.Mode().IsRegular() {
 				files = append(files, name)
 			}
 		}
@@ -76,7 +97,11 @@ func matchingFiles(fsys fs.FS, patterns, keep []string) (files []string, err err
 	return files, nil
 }
 
-func cutTail(root *os.Root, name string, random *rand.Rand) (Tail, error) {
+func kept(name string, keep []string) bool {
+	return slices.ContainsFunc(keep, func(k string) bool { return strings.HasPrefix(name+"/", k+"/") })
+}
+
+func cutTail(root *os.Root, name string, random *rand.Rand, zeroed bool) (Tail, error) {
 	tail := Tail{Log: path.Base(path.Dir(name))}
 	f, err := root.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {
@@ -92,8 +117,8 @@ func cutTail(root *os.Root, name string, random *rand.Rand) (Tail, error) {
 		return tail, err
 	}
 	end := writtenLength(f, info.Size())
-	preallocated := end < info.Size()
-	if preallocated {
+	keepsSize := zeroed || end < info.Size() // or it is preallocated
+	if keepsSize {
 		end, err = beforeZeros(f, synced, end)
 	}
 	if err != nil || synced >= end {
@@ -107,7 +132,7 @@ func cutTail(root *os.Root, name string, random *rand.Rand) (Tail, error) {
 	if err := f.Truncate(left); err != nil {
 		return tail, err
 	}
-	if preallocated { // it keeps its size, and has zeros for what was lost
+	if keepsSize { // it has zeros for what was lost
 		if err := f.Truncate(info.Size()); err != nil {
 			return tail, err
 		}

@@ -15,48 +15,74 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Watch notes what is synced in the folders by the calling thread, and by all processes that it
-// starts from now on. What the folders hold already counts as synced. The caller must have locked
+// Watch notes what is synced in a folder by the calling thread, and by all processes that it
+// starts from now on. What the folder holds already counts as synced. The caller must have locked
 // its thread and never unlock it. The watch ends when that thread and those processes have ended.
-func Watch(dirs ...string) error {
-	w := &watcher{calls: calls()}
-	for _, dir := range dirs {
-		real, err := filepath.EvalSymlinks(dir) // as /proc names it
-		if err != nil {
-			return err
-		}
-		w.dirs = append(w.dirs, real)
+func Watch(dir string) error { return (&watcher{}).start(dir) }
+
+// WatchCalls is Watch for all calls that change the folder, and takes orders for them. Each write
+// of the server then takes some 35 µs longer, also one to a socket. After an error, the Orders
+// answer with that.
+func WatchCalls(dir string) (*Orders, error) { return (&watcher{}).startForOrders(dir) }
+
+// watchContainer is Watch or WatchCalls for a container's first process. A kill ends that before
+// the server. So the server inherits the listener, or its last calls would fail with ENOSYS.
+func watchContainer(dir string, allCalls bool) (*Orders, error) {
+	w := &watcher{inherited: true}
+	if allCalls {
+		return w.startForOrders(dir)
 	}
-	err := w.start()
+	return nil, w.start(dir)
+}
+
+func (w *watcher) startForOrders(dir string) (*Orders, error) {
+	w.changes, w.orders = changes(), newOrders()
+	err := w.start(dir)
 	if err != nil {
-		w.missed(err)
+		w.orders.broken = err.Error()
 	}
-	return err
+	return w.orders, err
 }
 
 type watcher struct {
-	dirs     []string
-	calls    []call
-	listener int
+	dir       string
+	calls     []call
+	listener  int
+	inherited bool // the listener, by the processes that are started
+
+	changes []change // nil: only syncs are watched
+	orders  *Orders  // the same
 }
 
-func (w *watcher) start() (err error) {
-	for _, dir := range w.dirs {
-		if err := errors.Join(markWatched(dir, allSeen), markAllSynced(dir)); err != nil {
-			return err
-		}
+func (w *watcher) start(dir string) (err error) {
+	if w.dir, err = filepath.EvalSymlinks(dir); err != nil { // as /proc names it
+		return err
 	}
-	if w.listener, err = install(); err != nil {
+	defer func() {
+		if err != nil {
+			w.missed(err)
+		}
+	}()
+	if err := errors.Join(markWatched(w.dir, allSeen), MarkAllSynced(w.dir)); err != nil {
+		return err
+	}
+	w.calls = calls()
+	if w.listener, err = install(w.changes); err != nil {
 		return err
 	}
 	go w.serve()
+	if w.inherited {
+		if _, err := unix.FcntlInt(uintptr(w.listener), unix.F_SETFD, 0); err != nil {
+			return fmt.Errorf("fcntl: %w", err)
+		}
+	}
 	return w.try()
 }
 
 // try syncs a file, which the watch must see. Without a fitting /proc it would see nothing, and
 // every byte would count as unsynced.
 func (w *watcher) try() error {
-	f, err := os.CreateTemp(w.dirs[0], ".soak-sync-")
+	f, err := os.CreateTemp(w.dir, ".soak-sync-")
 	if err != nil {
 		return err
 	}
@@ -74,11 +100,9 @@ func (w *watcher) try() error {
 	return nil
 }
 
-// missed notes that a sync may have gone unseen. Then nothing is taken from any of the folders.
+// missed notes that a sync may have gone unseen. Then nothing is taken from the folder.
 func (w *watcher) missed(why error) {
-	for _, dir := range w.dirs {
-		_ = markWatched(dir, why.Error()) // a folder without the mark is refused as well
-	}
+	_ = markWatched(w.dir, why.Error()) // a folder without the mark is refused as well
 }
 
 // serve notes each call before it lets it go on. So a sync counts from its beginning, even if the
@@ -97,18 +121,33 @@ func (w *watcher) serve() {
 		}
 		var n notification
 		err := ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_RECV, &n)
-		if released := w.holdOn(&n); err == nil && released != nil {
-			held.Go(func() {
-				<-released
-				_ = w.pass(&n) // the loop meets any error of the listener, too
-			})
-		} else if err == nil {
-			err = w.pass(&n)
+		if err == nil {
+			if later := w.hold(&n); later != nil {
+				held.Go(later)
+			} else {
+				err = w.pass(&n)
+			}
 		}
 		if err != nil && !errors.Is(err, unix.ENOENT) { // ENOENT: a signal has ended the call
 			w.missed(fmt.Errorf("the watch of syncs has ended: %w", err))
 			return
 		}
+	}
+}
+
+// hold returns what answers a call that must wait, nil if it need not. Errors of the listener are
+// left to the loop, which meets them too.
+func (w *watcher) hold(n *notification) (answer func()) {
+	if answer := w.obey(n); answer != nil {
+		return answer
+	}
+	released := w.holdOn(n)
+	if released == nil {
+		return nil
+	}
+	return func() {
+		<-released
+		_ = w.pass(n)
 	}
 }
 
@@ -135,8 +174,11 @@ func (w *watcher) holdOn(n *notification) (released <-chan struct{}) {
 
 func (w *watcher) note(n *notification) error {
 	i := slices.IndexFunc(w.calls, func(c call) bool { return c.number == n.number })
-	if i < 0 || n.arch != ownArch() {
+	if n.arch != ownArch() {
 		return errors.New("the server is a program of another architecture")
+	}
+	if i < 0 || w.calls[i].flags != 0 && uint32(n.arguments[w.calls[i].argument])&w.calls[i].flags == 0 {
+		return nil // it is reported as a change
 	}
 	switch c := w.calls[i]; c.effect {
 	case ofDescriptor:
@@ -148,9 +190,7 @@ func (w *watcher) note(n *notification) error {
 	}
 }
 
-func (w *watcher) inside(path string) bool {
-	return slices.ContainsFunc(w.dirs, func(dir string) bool { return strings.HasPrefix(path, dir+"/") })
-}
+func (w *watcher) inside(path string) bool { return strings.HasPrefix(path, w.dir+"/") }
 
 func (w *watcher) noteDescriptor(thread uint32, fd int32) error {
 	link := fmt.Sprintf("/proc/%d/fd/%d", thread, fd)

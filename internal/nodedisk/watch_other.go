@@ -10,7 +10,19 @@ import (
 var errNoWatch = errors.New("seeing a server's syncs needs Linux on amd64 or arm64; --driver docker has that")
 
 // Watch fails on this system.
-func Watch(...string) error { return errNoWatch }
+func Watch(string) error { return errNoWatch }
+
+// WatchCalls fails on this system.
+func WatchCalls(string) (*Orders, error) {
+	o := newOrders()
+	o.broken = errNoWatch.Error()
+	return o, errNoWatch
+}
+
+func watchContainer(dir string, _ bool) (*Orders, error) { return WatchCalls(dir) }
+
+// MarkAllSynced fails on this system.
+func MarkAllSynced(string) error { return errNoWatch }
 
 func watched(string) error                 { return errNoWatch }
 func markSynced(string) error              { return errNoWatch }

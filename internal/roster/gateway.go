@@ -2,6 +2,7 @@ package roster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net"
@@ -15,6 +16,9 @@ import (
 
 // showsWithin is how long a gateway may list one broker because the others have not joined yet.
 const showsWithin = 5 * time.Second
+
+// ErrOnePort is for a gateway that Shows the brokers while NodesOf is nil.
+var ErrOnePort = errors.New("the gateway shows each broker at a port of its own, and its container publishes one: use --driver process")
 
 // Several reports whether the brokers have more than one address.
 func (l Listing) Several() bool { return len(slices.Compact(slices.Sorted(maps.Values(l)))) > 1 }

@@ -22,6 +22,21 @@ type Node struct {
 	Addrs  []string // that it may advertise; it is asked at the first
 }
 
+// direct is a cluster whose nodes can be reached past a gateway.
+type direct interface{ NodeAddrs(id int32) []string }
+
+// NodesOf lists the first nodes of a driver's cluster. It is nil if only a gateway can be reached.
+func NodesOf(c interface{ Addr(node int32) string }, count int, gateway bool) (nodes []Node) {
+	for id := int32(1); int(id) <= count; id++ {
+		if d, is := c.(direct); is {
+			nodes = append(nodes, Node{Number: id, Addrs: d.NodeAddrs(id)})
+		} else if !gateway {
+			nodes = append(nodes, Node{Number: id, Addrs: []string{c.Addr(id)}})
+		}
+	}
+	return nodes
+}
+
 // at goes by the port: all nodes are on this machine, which has several names.
 func (n Node) at(addr string) bool {
 	_, port, _ := net.SplitHostPort(addr)

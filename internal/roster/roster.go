@@ -1,5 +1,5 @@
 // Package roster finds out which broker each node of a started cluster is, and where a gateway
-// shows it. Packages run and chaos/outside call it. It sends only Metadata requests.
+// shows it. Runs, the search and chaos/outside call it. It sends only Metadata requests.
 //
 //	ids, err := roster.Meet(ctx, roster.Asking(open), nodes, roster.MeetTime)
 package roster
@@ -13,7 +13,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"soak/internal/clientprotocol"
 	"soak/internal/single"
+	"soak/internal/tap"
 )
 
 const (
@@ -48,6 +50,19 @@ func Asking(clients ...Open) Ask {
 		}
 		return nil, first
 	}
+}
+
+// AskingUpTo begins with a release whose requests nearly every server knows: some hang up on newer
+// ones. Others can read only older ones, or only their newest. limit is the newest release whose
+// requests the server can answer; "": any.
+func AskingUpTo(limit string) Ask {
+	var clients []Open
+	for _, release := range []string{"2.4", "1.0", ""} {
+		clients = append(clients, func(more ...kgo.Opt) (*kgo.Client, error) {
+			return kgo.NewClient(append(append(more, kgo.ClientID("soak"), tap.FranzDialer(nil)), clientprotocol.Options(limit, release)...)...)
+		})
+	}
+	return Asking(clients...)
 }
 
 func list(ctx context.Context, open Open, addr string) (Listing, error) {

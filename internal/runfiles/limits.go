@@ -32,13 +32,13 @@ var limits = []struct {
 	patterns []string
 	most     int64
 }{
-	{[]string{"undo.json", "undo.txt", "profile.yaml", "server.properties"}, other},
+	{[]string{"undo.json", "undo.txt", "profile.yaml", "against.yaml", "server.properties"}, other},
 	{[]string{"sample", "sample-[0-9]*", "invalid", "invalid-[0-9]*"}, other},
 	{[]string{"run.json", "survey.json", "rates.jsonl"}, 64 * mib},
 	{[]string{"schedule.yaml", "scenario.yaml", "shrunk.yaml"}, 64 * mib},
 	// A verdict has up to 1,000 violations of each checker, with their evidence. runs.jsonl has
 	// room for some 400,000 runs.
-	{[]string{"verdict.json", "gate.json", "runs.jsonl"}, 256 * mib},
+	{[]string{"verdict.json", "gate.json", "runs.jsonl", "rounds.jsonl"}, 256 * mib},
 	{[]string{"faults.jsonl", "faults.jsonl.zst"}, 512 * mib},
 	{[]string{"*.html", "*.svg", "*.png", "junit.xml", "summary.md"}, 512 * mib},
 }

@@ -43,6 +43,8 @@ type Spec struct {
 
 	App App // that is tested instead of the cluster
 
+	Round time.Duration `flag:"round"` // 0: the run is judged once
+
 	FailFast bool   `flag:"fail-fast"`
 	FailOn   string `flag:"fail-on"`
 	Records  string `flag:"records"`
@@ -123,6 +125,14 @@ type App struct {
 	Errors   map[string]string `flag:"error,csv"`
 	Kill     string            `flag:"kill"`
 	Patience time.Duration     `flag:"patience"`
+
+	Count         string            `flag:"count"`
+	Preload       []string          `flag:"preload"`
+	TimeScale     int               `flag:"time-scale"`
+	Break         map[string]string `flag:"break"`
+	Heal          map[string]string `flag:"heal"`
+	ErrorFor      time.Duration     `flag:"error-for"`
+	LivenessProbe bool              `flag:"liveness-probe"`
 }
 
 // Given reports whether there is such an application.

@@ -20,13 +20,14 @@ type Batch struct {
 	Codec    int8 // 0: Compress is not called
 	Compress func(codec int8, records []byte) []byte
 	Damaged  bool // its checksum is wrong
+	Control  bool // it has the bit of a marker
 }
 
 // The layout of a batch (KIP-98), in bytes from its start, and an attribute.
 const (
 	afterLength, checksumAt, afterChecksum, recordsAt = 12, 17, 21, 61
 
-	transactionalBit = 0x10
+	transactionalBit, controlBit = 0x10, 0x20
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -42,6 +43,9 @@ func (b Batch) Encode() []byte {
 	}
 	if b.Transactional {
 		out.Attributes |= transactionalBit
+	}
+	if b.Control {
+		out.Attributes |= controlBit
 	}
 	var one []byte
 	for i, r := range b.Records {

@@ -80,6 +80,9 @@ func (c *conn) Close() error {
 	return nil
 }
 
+// NetConn is for Resetting.
+func (c *conn) NetConn() net.Conn { return c.broker }
+
 // LocalAddr implements net.Conn.
 func (c *conn) LocalAddr() net.Addr { return c.broker.LocalAddr() }
 

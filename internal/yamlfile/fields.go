@@ -53,6 +53,24 @@ func Values[T any](o *Object, name string, list *[]T, parse func(string) (T, err
 	o.put(name, "["+strings.Join(words, ", ")+"]")
 }
 
+// Lines is a field of an inner object that is a list of any texts. Each gets its own line.
+func (o *Object) Lines(name string, list *[]string) {
+	if o.Reading() || len(*list) == 0 {
+		Values(o, name, list, func(text string) (string, error) { return text, nil })
+		return
+	}
+	o.declare(name)
+	var b strings.Builder
+	for _, text := range *list {
+		if strings.Contains(text, `"`) && strconv.CanBackquote(text) { // easier to read than escapes
+			b.WriteString("\n    - '" + strings.ReplaceAll(text, "'", "''") + "'")
+		} else {
+			b.WriteString("\n    - " + strconv.Quote(text))
+		}
+	}
+	o.put(name, b.String())
+}
+
 // word is the text of a node that is a single value.
 func word(n ast.Node) (text string, ok bool) {
 	switch v := n.(type) {

@@ -25,6 +25,10 @@ const Settings = "server.properties"
 // Profile is the file of a run folder that holds the user's own profile, without its secrets.
 const Profile = "profile.yaml"
 
+// Against is the file of a run folder that holds the profile of the search's second server, without
+// its secrets.
+const Against = "against.yaml"
+
 // Sample is the file of a run folder that holds the value of an application's input records.
 const Sample = "sample"
 
@@ -100,11 +104,14 @@ func attached(s runspec.Spec, r *history.Run, folder string) runspec.Spec {
 func started(asked runspec.Spec, known bool, r *history.Run, folder string) (s runspec.Spec, ok bool) {
 	s = runspec.Spec{Driver: r.Driver, Seed: &r.Seed, Bugs: r.Bugs, Image: asked.Image}
 	switch schedule := within(folder, Schedule); {
+	case schedule != "" && r.OnlySearches():
+		s.Scenario, s.Image = schedule, r.Image
 	// The executed schedule of a simulated run is another scenario, and so another run.
 	case schedule != "" && r.Driver != "sim" && (Whole(r) || !known):
 		s.Scenario = schedule
 	case known:
 		s.Scenario, s.Shape, s.Back, s.Finalize = cmp.Or(asked.Scenario, r.Scenario), asked.Shape, asked.Back, asked.Finalize
+		s.Round = asked.Round
 	case len(r.Command) > 0 || r.Scenario == "":
 		return s, false // a program made the run, and no file holds its scenario
 	default:

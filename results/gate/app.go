@@ -29,6 +29,13 @@ type App struct {
 	Keys, Instances       int
 	Join, Ordered         bool
 	Outage                time.Duration
+
+	Count         string
+	Preload       []string
+	TimeScale     int
+	Break, Heal   map[string]string
+	ErrorFor      time.Duration
+	LivenessProbe bool
 }
 
 // Given reports whether there is such an application.
@@ -63,6 +70,13 @@ func (a *App) read(o *yamlfile.Object) {
 	yamlfile.Number(o, "partitions", &a.Partitions, 0, 1, math.MaxInt)
 	yamlfile.Number(o, "port", &a.Port, 0, 1, math.MaxUint16)
 	length(o, "patience", &a.Patience)
+	o.Text("count", &a.Count, "")
+	yamlfile.Values(o, "preload", &a.Preload, text)
+	yamlfile.Number(o, "time_scale", &a.TimeScale, 0, 1, math.MaxInt)
+	o.Texts("break", &a.Break)
+	o.Texts("heal", &a.Heal)
+	length(o, "error_for", &a.ErrorFor)
+	o.Flag("liveness_probe", &a.LivenessProbe)
 }
 
 func (a *App) samples() []string {
@@ -78,6 +92,7 @@ func (a *App) spec() runspec.App {
 		Topics: a.Topics, Partitions: a.Partitions, Port: a.Port, Faults: a.Faults, Errors: a.Errors, Kill: a.Kill, Patience: a.Patience,
 		Samples: a.samples(), Invalid: a.Invalid, Headers: a.Headers, Keys: a.Keys, Join: a.Join, DeadLetters: a.DeadLetters, Ordered: a.Ordered,
 		Dependencies: a.Dependencies, Outage: a.Outage, Instances: a.Instances,
+		Count: a.Count, Preload: a.Preload, TimeScale: a.TimeScale, Break: a.Break, Heal: a.Heal, ErrorFor: a.ErrorFor, LivenessProbe: a.LivenessProbe,
 	}
 }
 
@@ -85,7 +100,7 @@ func (a *App) spec() runspec.App {
 func (a *App) Words() []string { return runspec.Spec{App: a.spec()}.Words()[1:] }
 
 // ofOwnLoad are the fields that say something of Soak's own clients and faults.
-var ofOwnLoad = []string{"bugs", "intervals", "duration", "minimums", "thresholds", "client", "client_protocol", "to", "back", "finalize"}
+var ofOwnLoad = []string{"bugs", "intervals", "duration", "round", "minimums", "thresholds", "client", "client_protocol", "to", "back", "finalize"}
 
 // tests makes an entry one for an application. The file's thresholds are for Soak's own load, and
 // its drivers may be the simulator's.

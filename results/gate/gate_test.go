@@ -145,6 +145,8 @@ func TestClustersThatRunAlready(t *testing.T) {
 		{"a profile", "{attach: shop", "{profile: kafka, attach: shop", "profile is for clusters that soak starts"},
 		{"a bug", "{attach: shop", "{bugs: [x], attach: shop", "bugs is for clusters that soak starts"},
 		{"intervals", "{attach: shop", "{intervals: 9, attach: shop", "intervals is for clusters that soak starts"},
+		{"rounds", "{attach: shop", "{round: 1m, attach: shop", "round is for clusters that soak starts"},
+		{"minimums of rounds", "- quick", "- {scenario: nightly, round: 1m, minimums: {faults: 1}}", "each round is drawn anew"},
 		{"nobody agreed", "yes: 5L6g3nShT-eMCtK--X86sw, minimums", "minimums", "yes is missing"},
 		{"no end", ", duration: 10m", "", "duration is missing"},
 		{"seeds of nothing", "duration: 10m", "duration: 10m, seeds: [1]", "seeds choose faults"},

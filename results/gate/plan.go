@@ -43,6 +43,7 @@ type Entry struct {
 	Client      history.Library // "": the scenario's
 	Intervals   int
 	Duration    time.Duration
+	Round       time.Duration    // 0: a run is judged once
 	Minimums    history.Minimums // that each run must have seen, where they are above the scenario's own
 	Thresholds  []Threshold      // the file's, and the entry's own
 
@@ -62,7 +63,7 @@ func (e *Entry) Spec(driver string) runspec.Spec {
 	s := e.Server.spec()
 	s.Bugs, s.App, s.Cluster = e.Bugs, e.App.spec(), e.Running.spec()
 	s.Shape = runspec.Shape{Intervals: e.Intervals, Duration: e.Duration, Client: e.Client, ClientProtocol: e.ClientProtocol}
-	if driver != attached {
+	if s.Round = e.Round; driver != attached {
 		s.Driver = driver
 	}
 	return s

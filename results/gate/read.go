@@ -123,6 +123,7 @@ func (e *Entry) read(o *yamlfile.Object, common Entry) {
 	yamlfile.Values(o, "bugs", &e.Bugs, func(name string) (string, error) { return name, nil })
 	yamlfile.Number(o, "intervals", &e.Intervals, 0, 1, maxIntervals)
 	length(o, "duration", &e.Duration)
+	length(o, "round", &e.Round)
 	o.Object("minimums", false, func(o *yamlfile.Object) { minimums(o, &e.Minimums) })
 	e.Running.read(o)
 	o.Object("app", false, e.App.read)
@@ -160,6 +161,8 @@ func (e *Entry) check(o *yamlfile.Object) {
 		o.Fail("", "drivers: [process]; known: "+strings.Join(drivers, ", "), "no driver is named, neither here nor for all")
 	case len(e.Seeds) > 0 && len(e.Seeds) != e.Repetitions:
 		o.Fail("", "give one seed a repetition, or leave one of the two out", "%d seeds for %d repetitions", len(e.Seeds), e.Repetitions)
+	case e.Round > 0 && o.Has("minimums"):
+		o.Fail("minimums", `thresholds: {acked_records: ">100000"}`, "minimums: each round is drawn anew, and has its own")
 	}
 	if e.outside() {
 		e.countable(o)

@@ -69,10 +69,23 @@ func (p *Plan) mayNot(r *Result, e *Entry, o Options) string {
 	if sig := o.Stopped(); sig != "" {
 		return "the gate was ended by " + sig
 	}
-	if used := o.Now().Sub(r.Started); p.Budget > 0 && used+e.Expected > p.Budget {
+	if used := o.Now().Sub(r.Started) - r.afterLoads(); p.Budget > 0 && used+e.Expected > p.Budget {
 		return fmt.Sprintf("the time budget of %s does not suffice: %s are used, and this run takes about %s", p.Budget, used.Round(time.Second), e.Expected.Round(time.Second))
 	}
 	return ""
+}
+
+// afterLoads is the time of the searches that have followed a load. A budget leaves it out, so one
+// that was written for a scenario without its search still does.
+func (r *Result) afterLoads() (all time.Duration) {
+	for _, rep := range r.Repetitions {
+		for _, a := range rep.Attempts {
+			if a.run != nil && a.run.Search != nil && !a.run.Search.Alone && a.run.Search.End > 0 {
+				all += time.Duration(a.run.Search.End - a.run.Search.Start)
+			}
+		}
+	}
+	return all
 }
 
 func (p *Plan) save(r *Result, o Options) error {

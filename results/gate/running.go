@@ -112,7 +112,7 @@ func (r *Running) read(o *yamlfile.Object) {
 }
 
 // ofOwnNodes are the fields that say something of nodes that soak starts.
-var ofOwnNodes = []string{"drivers", "profile", "release", "image", "set", "config", "to", "back", "finalize", "bugs", "intervals"}
+var ofOwnNodes = []string{"drivers", "profile", "release", "image", "set", "config", "to", "back", "finalize", "bugs", "intervals", "round"}
 
 // runs makes an entry one for an attached cluster. What the file says of soak's own nodes
 // is not for it. Only what a gate needs is checked here: run.Target says which options go together.

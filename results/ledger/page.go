@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"soak/results"
+	"soak/results/internal/overview"
 	"soak/results/words"
 )
 
@@ -23,6 +24,7 @@ var pageTemplate = template.Must(template.New("history").Funcs(template.FuncMap{
 	"join":   func(list []string) string { return strings.Join(list, ", ") },
 	"title":  (*Run).title,
 	"cut":    words.Cut,
+	"style":  overview.Style,
 }).Parse(pageText))
 
 // Bounds of the page. soak list has all.

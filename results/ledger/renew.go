@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/night"
 	"soak/results"
 )
 
@@ -128,7 +129,8 @@ func (b *Book) collect(f *file, folders []*results.Folder, o Options) (fresh []R
 			continue
 		}
 		run, err := folder.Run()
-		if err == nil && o.UnderWay != nil && !folder.HasReport() && o.UnderWay(run.ID) {
+		provisional := !folder.HasReport() || night.In(folder.Path()) // a night has a verdict after each round
+		if err == nil && o.UnderWay != nil && provisional && o.UnderWay(run.ID) {
 			continue
 		}
 		if err != nil {

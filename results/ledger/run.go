@@ -10,6 +10,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/night"
 	"soak/results"
 	"soak/results/compare"
 	"soak/results/measure"
@@ -34,6 +35,7 @@ type Run struct {
 	Verdict  string          `json:"verdict"` // as compare.OutcomeOf names it
 	Seconds  int64           `json:"seconds"`
 	Partial  bool            `json:"partial,omitempty"` // it had only some of its scenario's faults
+	Round    int64           `json:"round,omitempty"`   // seconds of each round, if it was a night in rounds
 	// Held are the checkers that hold, with spaces between them. Only they show a failure absent.
 	Held     string     `json:"held,omitempty"`
 	Failures []Sighting `json:"failures,omitempty"`
@@ -88,6 +90,9 @@ func runOf(f *results.Folder, run *history.Run, rep *checkers.Report) Run {
 		held = append(held, v.Checker)
 	}
 	r.Held, r.Partial = strings.Join(held, " "), rep.LeftOut != ""
+	if j, err := night.Read(f.Path()); err == nil { // else it is no night, or measure says what is wrong
+		r.Round, r.Seconds = int64(j.Length.Seconds()), int64(j.Took().Seconds())
+	}
 	for _, x := range rep.Failures() {
 		r.Failures = append(r.Failures, Sighting{x.ID, x.Root.Checker, x.Harm, x.Lost, x.Violations, words.Shorten(narrate.Deed(x.Worst.Violation), sentenceLength)})
 	}
@@ -123,7 +128,9 @@ func (r *Run) subject() string {
 }
 
 // series is the same for the runs whose rates and measures can be compared.
-func (r *Run) series() string { return r.subject() + "\x00" + r.Scenario + "\x00" + r.Driver }
+func (r *Run) series() string {
+	return fmt.Sprint(r.subject(), "\x00", r.Scenario, "\x00", r.Driver, "\x00", r.Round)
+}
 
 // Subject names the server for people.
 func (r *Run) Subject() string {
@@ -149,5 +156,5 @@ func (r *Run) clears(checker string, failed *Run) bool {
 	held := func(checker string) bool { return strings.Contains(" "+r.Held+" ", " "+checker+" ") }
 	complete := r.Verdict == "holds" || r.Verdict == "violated" && (held(checkers.Coverage) || held(checkers.AppCoverage))
 	// An hour of an eight-hour scenario is as good as another hour, and a minute is not.
-	return complete && held(checker) && (!r.Partial || 5*r.Seconds >= 4*failed.Seconds)
+	return complete && held(checker) && (!r.Partial && r.Round == 0 || 5*r.Seconds >= 4*failed.Seconds)
 }

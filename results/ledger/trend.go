@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"soak/results/measure"
 )
@@ -67,6 +68,9 @@ func (b *Book) Series() []Series {
 // Name is the scenario with its driver and server.
 func (s Series) Name() string {
 	r := s.Runs[0]
+	if r.Round > 0 {
+		return fmt.Sprintf("%s in rounds of %s on %s, %s", r.Scenario, time.Duration(r.Round)*time.Second, r.Driver, r.Subject())
+	}
 	return fmt.Sprintf("%s on %s, %s", r.Scenario, r.Driver, r.Subject())
 }
 

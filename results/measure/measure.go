@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/night"
 )
 
 // Value is one measure of one run.
@@ -30,6 +31,9 @@ type Measures struct {
 // Of reads a run folder. rep is its verdict, nil if there is none. A record that is damaged is an
 // error; a folder whose files are missing or cut has measures that are not known, and says why.
 func Of(dir string, run *history.Run, rep *checkers.Report) (*Measures, error) {
+	if night.In(dir) {
+		return ofNight(dir)
+	}
 	r := newReading(run)
 	notes, err := history.ReadFolder(dir, history.Handler{Fault: r.fault, Operation: r.operation, Metric: r.metric})
 	if err != nil {

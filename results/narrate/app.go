@@ -80,7 +80,7 @@ func appAdvice(a *history.App, r *checkers.Report) string {
 	case slices.ContainsFunc(a.Faults, func(f history.AppFault) bool {
 		return f.Needed && f.ID == 0 && strings.HasPrefix(f.Name, "dependency-")
 	}):
-		return "name the server that gets its writes with --dependency; for a file, --faults sigkill,sigterm tests what can be tested"
+		return "name the server that gets its writes with --dependency, and have the application use only the proxy's address"
 	}
 	return "see " + history.AppLog + " in the run's folder; --faults chooses other faults"
 }

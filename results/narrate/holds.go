@@ -34,16 +34,14 @@ func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
 	s.add(Main, "records", records(r))
 	s.add(Main, "metadata", metadata(r))
 	s.add(Main, "coordinators", coordinators(r))
+	s.add(Main, "search", n.searchInShort())
 	if outage > 0 {
 		s.add(Main, "recovery", "longest write outage "+words.Length(int64(outage)))
 	}
+	n.addChanges(s)
 	s.add(Caveat, "excused", excuses(r))
-	var differences []string
-	for _, v := range r.Verdicts {
-		differences = append(differences, v.Differences...)
-	}
-	s.add(Caveat, "unlike Kafka", strings.Join(differences, "; "))
-	s.add(Caveat, "left out", join("; ", prefixed("not offered: ", r.NotOffered), prefixed("known bugs: ", r.Avoided)))
+	s.add(Caveat, "unlike Kafka", differences(r))
+	s.add(Caveat, "left out", leftOut(r))
 	s.add(Caveat, "settings", n.untestedSettings(r))
 	if a := n.Run.Attached; a != nil {
 		s.add(Caveat, "cluster", prefixed("not as before: ", a.Differs))
@@ -53,6 +51,7 @@ func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
 		untested = Caveat
 	}
 	s.add(untested, "not tested", strings.Join(n.untested(r), ", "))
+	s.add(Main, "never sent", r.NeverSent)
 	if len(r.Notes) > 0 && n.Run.SimHash == 0 { // a simulation always notes its hash
 		s.add(Detail, "note", r.Notes[0])
 	}
@@ -99,6 +98,18 @@ func excusedLosses(r *checkers.Report) (records int64) {
 		}
 	}
 	return records
+}
+
+func differences(r *checkers.Report) string {
+	var all []string
+	for _, v := range r.Verdicts {
+		all = append(all, v.Differences...)
+	}
+	return strings.Join(all, "; ")
+}
+
+func leftOut(r *checkers.Report) string {
+	return join("; ", prefixed("not offered: ", r.NotOffered), prefixed("known bugs: ", r.Avoided))
 }
 
 func records(r *checkers.Report) string {

@@ -46,6 +46,7 @@ func Gaps(r *checkers.Report) []Gap {
 var remedies = map[string]string{
 	"raft leader changes":        "try another seed, or longer faults on the raft leader",
 	"replicas read to their end": "read the logs of the nodes whose replicas were not read",
+	"responses compared":         "search for longer; the report shows what the server refused",
 }
 
 // Advice says what to do about an inconclusive run. Missing situations and settings bring their
@@ -56,7 +57,7 @@ func (n Narrator) Advice(r *checkers.Report) []string {
 		return []string{r.Causes[0].Remedy}
 	case n.Run.HarnessError != "":
 		return []string{"fix what made the harness fail (soak doctor checks this machine), and run again"}
-	case n.Run.Server != nil && len(n.Run.Phases) > 0 && n.Run.Phase("steady").Name == "":
+	case n.Run.Server != nil && len(n.Run.Phases) > 0 && !n.Run.OnlySearches() && n.Run.Phase("steady").Name == "":
 		return []string{"the cluster never became ready: read the notes and the nodes' logs; soak probe tries the server in ten seconds"}
 	case n.Run.Interrupted != "":
 		return []string{"run again, to the end"}

@@ -17,6 +17,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/night"
 	"soak/results/words"
 )
 
@@ -33,6 +34,9 @@ type Line struct{ Label, Text string }
 func (n Narrator) Account(v *checkers.Violation) []Line {
 	if v.Facts.App != nil {
 		return n.appAccount(v)
+	}
+	if f := v.Facts.Sequence; f != nil {
+		return append([]Line{{"first", f.Sentence}}, n.Sequence(f)...)
 	}
 	lines := []Line{{"first", Deed(v)}, {"then", n.Sequel(v)}}
 	label := "requests"
@@ -101,6 +105,15 @@ func (n Narrator) Sequel(v *checkers.Violation) string {
 
 // When gives a violation's time, its nodes, and the faults around it other than its cause.
 func (n Narrator) When(v *checkers.Violation) string {
+	if v.Facts.Sequence != nil {
+		return "in the search, on fresh nodes"
+	}
+	if v.Facts.Round > 0 { // the night has neither its clock nor its faults
+		return fmt.Sprintf("in round %d", v.Facts.Round)
+	}
+	if v.Place == night.Place {
+		return ""
+	}
 	when, where := n.clock(v.Time), ""
 	if when != "" {
 		when += " after the start"

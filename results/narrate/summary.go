@@ -39,10 +39,14 @@ const (
 func (n Narrator) Summary(r *checkers.Report, outage time.Duration) Summary {
 	r = ByHarm(r)
 	s := Summary{Outcome: r.Outcome}
-	switch r.Outcome {
-	case checkers.Holds:
+	switch {
+	case r.Rounds != "":
+		n.night(&s, r)
+	case n.Run.OnlySearches():
+		n.searchedOnly(&s, r)
+	case r.Outcome == checkers.Holds:
 		n.holds(&s, r, outage)
-	case checkers.Violated:
+	case r.Outcome == checkers.Violated:
 		n.violated(&s, r)
 	default:
 		n.inconclusive(&s, r)
@@ -114,6 +118,10 @@ func (n Narrator) violated(s *Summary, r *checkers.Report) {
 
 // tell adds a failure's worst violation, and its root if that is another one.
 func (n Narrator) tell(s *Summary, f checkers.Failure) {
+	if finding := f.Worst.Facts.Sequence; finding != nil {
+		n.tellFinding(s, *finding)
+		return
+	}
 	weight := Main
 	for _, l := range n.Account(f.Worst.Violation) {
 		switch l.Label {
@@ -181,6 +189,9 @@ func (n Narrator) inconclusive(s *Summary, r *checkers.Report) {
 
 // tested names the server, and what was done to it.
 func (n Narrator) tested(r *checkers.Report) string {
+	if n.Run.OnlySearches() {
+		return n.searchedWhat()
+	}
 	var proven int64
 	for i := range n.Faults {
 		if n.Faults[i].Proven() {

@@ -73,6 +73,9 @@ func Total(v *checkers.Verdict) string {
 	if len(v.Violations) == 0 || v.Violations[0].Facts.App != nil {
 		return v.Reason
 	}
+	if v.Checker == checkers.Sequences {
+		return words.Plural(Count(v), "finding") + " of the search"
+	}
 	if lost := Lost(v); lost != "" {
 		return lost
 	}

@@ -13,6 +13,9 @@ import (
 // guarantees draws a lane for each guarantee that was broken: which one, on which nodes, and when.
 func (t *timeline) guarantees() {
 	for _, v := range t.c.broken() {
+		if v.Checker == checkers.Sequences { // the search comes after this time
+			continue
+		}
 		if !t.Drawn["mark"] {
 			t.title("broken guarantees")
 			t.Drawn["mark"] = true

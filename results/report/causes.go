@@ -44,7 +44,9 @@ func (c *collected) causes() []*cause {
 	for _, v := range c.verdicts() {
 		var list []*checkers.Violation
 		for i := range v.Violations {
-			list = append(list, &v.Violations[i])
+			if x := &v.Violations[i]; x.Facts.Sequence == nil { // the search has its own section
+				list = append(list, x)
+			}
 		}
 		slices.SortStableFunc(list, narrate.ByTime)
 		for _, x := range list {

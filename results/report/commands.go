@@ -20,11 +20,13 @@ func (c *collected) Commands() []command {
 	if failure := again.Reproduce([]string{"soak"}, c.Run, c.Dir, violated); failure[1] == "reproduce" {
 		out = append(out, command{shell.Command(failure...), "looks for the same failure again, in this build or another"})
 	}
-	if violated && c.Dir != "" && c.Run.Attached == nil && c.Run.App == nil {
+	if violated && c.Dir != "" && c.Run.Attached == nil && c.Run.App == nil && !c.Run.OnlySearches() {
 		out = append(out, command{"soak shrink " + shell.Quote(c.Dir), "finds the fewest faults that still cause the violation"})
 	}
 	what := "repeats the run with the same faults; the timing varies"
 	switch {
+	case c.Run.OnlySearches():
+		what = "repeats the search"
 	case c.replays():
 		what = "repeats the run exactly; add --trace all to see each event"
 	case c.Run.Driver == "sim":

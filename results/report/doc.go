@@ -40,6 +40,7 @@
 //	steps.go     the one list of a story's steps; lineage.go adds how it came about
 //	sequence.go  that list on the page; explain.go gives it to the terminal and to Markdown
 //	knowledge.go what a node knew when it gave an answer that cannot be true
+//	search.go    the findings of the search; requests.go has what was sent; search.html shows both
 //	words.go     events and operations in words; faults.go and verdict.go say more
 //	svg.go       drawings; timeline.go, charts.go and the others draw with it
 //	page.go      the page; page.html, page.css and page.js are its parts

@@ -47,6 +47,9 @@ func Explain(in Input) *Explanation {
 	if in.Run != nil && in.Run.App != nil {
 		return explainApp(in)
 	}
+	if x := explainFinding(in); x != nil {
+		return x
+	}
 	if c := begin(in); len(c.broken()) == 0 {
 		return &Explanation{Faults: c.faults, Notes: c.Notes}
 	}

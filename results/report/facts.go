@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"soak/history"
+	"soak/internal/night"
 )
 
 // Facts are what a folder's records say of the run beside the verdict, for those who print it.
@@ -30,6 +31,9 @@ type Facts struct {
 
 // ReadFacts reads the folder's records. With an error it gives the facts up to there.
 func ReadFacts(dir string, run *history.Run) (*Facts, error) {
+	if night.In(dir) { // its records are in the rounds' folders
+		return &Facts{}, nil
+	}
 	c := begin(Input{Dir: dir, Run: run})
 	c.onlyFacts = true
 	c.span()

@@ -21,6 +21,9 @@ import (
 //go:embed page.html
 var pageSource string
 
+//go:embed search.html
+var searchSource string
+
 //go:embed page.css
 var pageStyle string
 
@@ -40,7 +43,7 @@ var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 	"script":  func() template.JS { return template.JS(pageScript) },
 	"style":   func() template.CSS { return template.CSS(pageStyle) },
 	"version": func() string { return version.Get().Version },
-}).Parse(pageSource))
+}).Parse(pageSource + strings.TrimSpace(searchSource)))
 
 func digest(s string) string {
 	sum := sha256.Sum256([]byte(s))

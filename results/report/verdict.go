@@ -35,6 +35,9 @@ func (c *collected) Sentence() string {
 		}
 		return "The cluster broke a guarantee: " + sentence + "."
 	case checkers.Holds:
+		if c.Run.OnlySearches() {
+			return "The search found no violation: " + c.Report.Sentence + "."
+		}
 		return c.holdsSentence() + c.leftOut()
 	}
 	var missing []string

@@ -103,7 +103,13 @@ func TestTheScriptedWorkloadsFindBrokenBrokers(t *testing.T) {
 // These bugs need the faults of the default run.
 func TestLongTheDefaultRunFindsBugsFromOutside(t *testing.T) {
 	longtest.Mark(t)
-	full := Named(scenario.Foreign()[0])
+	full := func(d scenario.Defaults) (*scenario.Scenario, error) { // the search would add nothing but time
+		s, err := scenario.LoadBy(scenario.Foreign()[0], d)
+		if err == nil {
+			s.Search = scenario.Search{}
+		}
+		return s, err
+	}
 	if _, report := blackBox(t, full, nil); report.Outcome != checkers.Holds {
 		t.Errorf("the unmodified broker: %s (%s)", report.Outcome, violated(report))
 	}

@@ -74,7 +74,7 @@ const tryTime = time.Minute
 // try tells, it is tried.
 func Runnable(ctx context.Context, driver string, plan *scenario.Scenario, say func(string, ...any)) error {
 	for _, kind := range plan.FaultKinds() {
-		if why := chaos.ReferenceLacks(kind); why != "" {
+		if why := chaos.ReferenceLacks(kind); why != "" && !chaos.Needs(kind, chaos.WallClock) && (driver != run.Simulated || !sim.Capabilities().Has(kind)) {
 			return problem("the scenario has the fault "+kind+", and "+why, "run it on a server that can, as with --profile kafka")
 		}
 	}
@@ -84,7 +84,11 @@ func Runnable(ctx context.Context, driver string, plan *scenario.Scenario, say f
 	if err := Carries(driver, plan); err != nil {
 		return err
 	}
-	return capable(driver, Tried(ctx, driver, plan.FaultKinds(), say), plan.FaultKinds())
+	can := Tried(ctx, driver, plan.FaultKinds(), say)
+	if driver != run.Simulated {
+		can.Without(chaos.WallClock, chaos.ReferenceLacks(chaos.ClockJump))
+	}
+	return capable(driver, can, plan.FaultKinds())
 }
 
 // Carries refuses a driver that cannot run the scenario, as far as that is known without trying.

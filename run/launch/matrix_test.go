@@ -94,16 +94,16 @@ const matrix = `
 	packet-loss         y   proxy   y      y    y     y        -        -       -    -
 	power-loss          y   y       y      logs y     y        -        -       -    -
 	disk-loss           y   y       y      disk y     y        -        -       -    -
-	disk-crash          y   -       -      -    -     -        -        -       -    -
-	disk-full           y   y       y      shim shim  shim     -        -       -    -
-	slow-disk           y   y       y      shim shim  shim     -        -       -    -
-	write-error         y   y       y      shim shim  shim     -        -       -    -
-	fsync-error         y   y       y      shim shim  shim     -        -       -    -
+	disk-crash          y   points  points y    y     y        -        -       -    -
+	disk-full           y   y       y      y    y     y        -        -       -    -
+	slow-disk           y   y       y      y    y     y        -        -       -    -
+	write-error         y   y       y      y    y     y        -        -       -    -
+	fsync-error         y   y       y      y    y     y        -        -       -    -
 	read-error          y   y       y      shim shim  shim     -        -       -    -
 	bit-rot             y   y       y      logs y     y        -        -       -    -
 	log-dir-failure     -   dirs    dirs   two  y     y        -        -       -    -
 	raise-features      -   levels  levels kraft y    y        -        -       -    -
-	clock-jump          y   -       -      -    -     -        -        -       -    -
+	clock-jump          y   clock   clock  y    y     y        -        -       -    -
 	clock-rate          y   -       -      -    -     -        -        -       -    -
 	slow-node           y   y       y      y    y     y        -        -       -    -
 	client-crash        y   -       -      -    -     -        -        -       -    -
@@ -120,9 +120,11 @@ var refusals = map[string]string{
 	"logs":   "the profile does not name the server's logs (disk: logs)",
 	"disk":   "the profile has no section disk, which says what a node may lose",
 	"dirs":   "the reference broker has one log directory",
+	"clock":  "the reference broker's clock can be stepped only in the simulator",
 	"two":    "the nodes have no second log directory: a profile with extras: {log_dir: …} gives them one if the scenario has this fault",
 	"levels": "the reference broker has no feature levels",
 	"kraft":  "only Apache Kafka with KRaft has feature levels",
+	"points": "the reference broker can be killed at a call only in the simulator, or as the profile black-box",
 	"shim":   "only the reference broker has the fault shim that it takes",
 }
 

@@ -36,6 +36,13 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	if s.Driver != "process" {
 		can = p.Bears(Tried(ctx, s.Driver, s.Scenario.FaultKinds(), s.Logf))
 	}
+	if s.Driver == run.Simulated {
+		can.Without(chaos.DiskCalls, "a simulated black box has no watch of its calls")
+	}
+	stepsClocks := slices.Contains(s.Scenario.FaultKinds(), chaos.ClockJump)
+	if s.Driver == "docker" && stepsClocks {
+		can.Without(chaos.WallClock, docker.ClocksFixed(ctx, s.Image))
+	}
 	if err := s.refuseLackingExtra(can); err != nil {
 		return err
 	}
@@ -46,6 +53,9 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	}
 	had := len(s.Scenario.Faults)
 	s.Scenario, s.Notes = s.Scenario.ForProfile(p, can)
+	if why := can[chaos.ClockJump]; stepsClocks && why != "" {
+		s.Notes = append(s.Notes, "clocks cannot be stepped: "+why)
+	}
 	if err := s.refuseUnfit(p, called, had); err != nil {
 		return err
 	}
@@ -58,7 +68,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 		s.Scenario.Controllers = 0 // each would be one more broker, which holds replicas that nobody reads
 	}
 	s.Notes = append(s.Notes, run.Lengthen(s.Scenario, p.Interval)...)
-	if p.Failover == 0 && !p.MetadataLog {
+	if p.Failover == 0 && !p.MetadataLog && !s.Scenario.OnlySearches() {
 		s.Notes = append(s.Notes, "outages are measured, and not judged: the profile has no times: {failover: …}")
 	}
 	for _, name := range slices.Sorted(maps.Keys(called.To)) {
@@ -123,7 +133,7 @@ func (s *Setup) refuseUnfit(p chaos.Profile, called *history.Server, faults int)
 func (s *Setup) describe(p chaos.Profile) *history.Server {
 	called := &history.Server{
 		Profile: s.Profile, Release: s.Release, Set: map[string]string{}, Logged: p.Logged(), Levels: p.Levels, Software: p.Software, MetadataLog: p.MetadataLog, Failover: int64(p.Failover), InSync: int64(p.InSync),
-		Retention: int64(p.Retention), Exact: p.Exact,
+		Retention: int64(p.Retention), BadDisk: int64(p.BadDisk), Exact: p.Exact, MemoryGrowth: p.MemoryGrowthMiB << 20,
 	}
 	called.RequestTimeout, called.Replicas = int64(cmp.Or(p.RequestTimeout, workloads.DefaultTimeout)), p.Replication
 	for _, c := range p.Companions {

@@ -35,6 +35,7 @@ type Setup struct {
 	called   *history.Server // the same in the run's description
 	settings *profiles.Laid  // nil: the user has none
 	app      *app.Test       // nil: the cluster is tested
+	second   *Setup          // that the search compares with; nil: the embedded reference broker
 }
 
 // Place chooses the driver, adapts the scenario to it and to the server, and refuses what cannot
@@ -46,6 +47,9 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 	}
 	if s.Scenario.DowngradesRaised() {
 		return problem("the scenario "+s.Scenario.Name+" downgrades nodes after it has raised the feature levels, and the first release does not know those", "leave out --back, or one of the faults")
+	}
+	if err := s.placeSecond(ctx); err != nil {
+		return err
 	}
 	if s.Profile != "" {
 		if err := s.useProfile(ctx); err != nil {
@@ -60,7 +64,7 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 		return problem("the scenario "+s.Scenario.Name+" needs tiered storage, and the reference broker has none", "run it on Apache Kafka: --release "+kafkarelease.Example)
 	}
 	for _, b := range bugs.Catalogue {
-		if why := run.CannotShow(b, s.Scenario); why != "" && slices.Contains(s.Bugs, b.Name) {
+		if why := run.CannotShow(b, s.Scenario); why != "" && slices.Contains(s.Bugs, b.Name) && !s.Scenario.Search.On() {
 			s.Notes = append(s.Notes, fmt.Sprintf("this scenario cannot show the injected bug %s: %s", b.Name, why))
 		}
 	}
@@ -92,6 +96,9 @@ func (s *Setup) Options(seed uint64) run.Options {
 		Server: s.server, Called: s.called, Notes: slices.Clone(s.Notes), Obstacles: s.fixedCoordinators(),
 	}
 	s.draw(&o)
+	if s.second != nil {
+		o.Second = new(s.second.Options(seed))
+	}
 	if s.app != nil {
 		s.forApp(&o)
 	}

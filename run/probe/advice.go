@@ -21,6 +21,8 @@ type Stated struct {
 	Replication    int
 	NoIdempotence  bool
 	RequestTimeout time.Duration
+	// These are set if there is a profile, and it lacks the key.
+	GroupsOpen, TransactionsOpen bool
 }
 
 // advise finds the lines of a profile with which runs fit the server.
@@ -43,6 +45,19 @@ func (p *prober) advise() {
 	if o := a.Idempotence.Outcome; (o == NotOffered || o == Wrong) && !p.Stated.NoIdempotence {
 		suggest("it gives no producer id, so a retried write may be stored twice", "idempotence: false")
 	}
+	feature := func(key string, open bool, ability Ability) {
+		switch {
+		case !open:
+		case ability.Outcome == Works, ability.Outcome == Differs:
+			suggest("a build that stops offering them then fails", "%s: true", key)
+		case ability.Outcome == NotOffered:
+			suggest("it does not offer them", "%s: false", key)
+		case ability.Outcome == Wrong:
+			suggest("they fail, so no run that uses them holds", "%s: false", key)
+		}
+	}
+	feature("groups", p.Stated.GroupsOpen, a.Groups)
+	feature("transactions", p.Stated.TransactionsOpen, a.Transactions)
 	// The quickest write says most: a cold server is slow only at its first ones.
 	if waits := cmp.Or(p.Stated.RequestTimeout, runTimeout); len(p.writes) > 0 && slices.Min(p.writes) > waits/3 && waits < time.Minute {
 		least := slices.Min(p.writes)

@@ -2,26 +2,19 @@ package probe
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
-	"io"
 	"net"
 	"os"
-	"sort"
 	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/bounded"
 	"soak/internal/single"
-	"soak/internal/tap"
+	"soak/run/internal/rawconn"
 	"soak/workloads/connect"
 )
-
-// maxResponse is the default limit of Kafka's clients.
-const maxResponse = 100 << 20
 
 var formatter = kmsg.NewRequestFormatter(kmsg.FormatterClientID("soak"))
 
@@ -137,24 +130,20 @@ func (c *conn) exchange(ctx context.Context, req kmsg.Request) (kmsg.Response, [
 	if err := c.write(req); err != nil {
 		return nil, nil, err
 	}
-	raw, err := c.read()
-	if err != nil {
-		return nil, raw, err
+	raw, err := new(rawconn.Frames).Next(c)
+	resp := req.ResponseKind()
+	if err == nil {
+		err = rawconn.DecodeWithin(ctx, resp, c.correlation, raw)
 	}
-	// kmsg counts through as many tagged fields as garbage announces, which can take a minute.
-	var resp kmsg.Response
-	done, correlation, empty := make(chan error, 1), c.correlation, req.ResponseKind()
-	go func() {
-		var err error
-		resp, err = decode(empty, correlation, raw)
-		done <- err
-	}()
-	select {
-	case err := <-done:
-		return resp, raw, err
-	case <-ctx.Done():
-		return nil, raw, ended(ctx.Err())
+	switch {
+	case err == nil:
+		return resp, raw, nil
+	case errors.As(err, new(rawconn.UnreadableError)):
+		return nil, raw, unreadable("%v", err)
+	case bounded.IsLimit(err):
+		return nil, raw, untested("its response was not read: %v", err)
 	}
+	return nil, raw, ended(err)
 }
 
 func (c *conn) write(req kmsg.Request) error {
@@ -165,62 +154,11 @@ func (c *conn) write(req kmsg.Request) error {
 	return nil
 }
 
-func (c *conn) read() ([]byte, error) {
-	var head [4]byte
-	if _, err := io.ReadFull(c, head[:]); err != nil {
-		return nil, ended(err)
-	}
-	size := int64(binary.BigEndian.Uint32(head[:]))
-	if size > maxResponse {
-		return head[:], unreadable("it announces %d bytes", size)
-	}
-	raw, err := io.ReadAll(io.LimitReader(c, size)) // takes memory only for what arrives
-	if int64(len(raw)) < size {
-		return raw, ended(err)
-	}
-	return raw, nil
-}
-
 func ended(err error) error {
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return &finding{outcome: Wrong, why: "the connection timed out", silent: true}
 	}
 	return &finding{outcome: Wrong, why: "it closes the connection", closed: true, unusable: true}
-}
-
-// decode reads a response strictly: bytes that are left over show a layout of another version.
-func decode(resp kmsg.Response, correlation int32, raw []byte) (kmsg.Response, error) {
-	if len(raw) < 4 {
-		return nil, unreadable("it has no header")
-	}
-	if int32(binary.BigEndian.Uint32(raw)) != correlation {
-		return nil, unreadable("its correlation id is not that of the request")
-	}
-	body := raw[4:]
-	if kmsg.Key(resp.Key()) == kmsg.ApiVersions { // its header never has tags (KIP-511)
-		if len(body) >= 2 && int16(binary.BigEndian.Uint16(body)) == kerr.UnsupportedVersion.Code {
-			resp.SetVersion(0)
-		}
-	} else if resp.IsFlexible() {
-		var whole bool
-		if body, whole = tap.AfterTags(body); !whole {
-			return nil, unreadable("the tagged fields of its header are cut off")
-		}
-	}
-	if err := bounded.FranzGo.Response(kmsg.Key(resp.Key()), resp.GetVersion(), raw[4:]); bounded.IsLimit(err) {
-		return nil, &finding{outcome: NotTested, why: "its response was not read: " + err.Error()}
-	} else if err != nil || resp.ReadFrom(body) != nil {
-		return nil, unreadable("its bytes do not fit the fields of this version")
-	}
-	fits := func(n int) bool {
-		shorter := kmsg.ResponseForKey(resp.Key())
-		shorter.SetVersion(resp.GetVersion())
-		return shorter.ReadFrom(body[:n]) == nil
-	}
-	if len(body) > 0 && fits(len(body)-1) {
-		return nil, unreadable("%d bytes follow the last field of this version", len(body)-sort.Search(len(body), fits))
-	}
-	return resp, nil
 }
 
 // login uses the versions that every server with SaslAuthenticate has. Its errors leave out the

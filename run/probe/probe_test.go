@@ -542,3 +542,17 @@ func FuzzTagsOfAHeader(f *testing.F) {
 		}
 	})
 }
+
+func TestGroupsAndTransactionsAreSuggestedAsTheyAre(t *testing.T) {
+	for stated, want := range map[Stated][]string{
+		{}:                 nil,
+		{GroupsOpen: true}: {"groups: true"},
+		{GroupsOpen: true, TransactionsOpen: true}: {"groups: true", "transactions: false"},
+	} {
+		found := Abilities{Groups: Ability{Outcome: Works}, Transactions: Ability{Outcome: NotOffered}}
+		p := &prober{Server: Server{Stated: stated}, report: Report{Abilities: found}, limit: func(int16) (int16, bool) { return 0, false }}
+		if p.advise(); !slices.Equal(profile(&p.report), want) {
+			t.Errorf("with %+v: %q", stated, p.report.Profile)
+		}
+	}
+}

@@ -79,6 +79,18 @@ func (s *settings) Smaller() []workload.Settings {
 	return workload.Changed(s, func(s *settings) { s.Groups, s.QuietGroups = false, false }, func(s *settings) { s.Transactions = false })
 }
 
+// Without implements coordinator.Sparing.
+func (s *settings) Without(f workload.Feature) workload.Settings {
+	c := *s
+	switch f {
+	case workload.Groups:
+		c.Groups, c.QuietGroups = false, false
+	case workload.Transactions:
+		c.Transactions = false
+	}
+	return &c
+}
+
 // Lanes implements lane.Scripted.
 func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
 

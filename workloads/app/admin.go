@@ -3,6 +3,7 @@ package app
 import (
 	"cmp"
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
@@ -100,6 +101,22 @@ func (a *admin) prepare(ctx context.Context) (map[[16]byte]string, error) {
 		}
 		return err
 	})
+}
+
+// topicName resolves the id by which the traffic names a topic that was created during the test.
+// A name stays as it is.
+func (a *admin) topicName(ctx context.Context, nameOrID string) string {
+	name := nameOrID
+	_ = a.retry(ctx, "listing the topics", func(ctx context.Context) error { // else its records count as missing
+		m, err := a.Metadata(ctx)
+		for _, t := range m.Topics {
+			if hex.EncodeToString(t.ID[:]) == nameOrID {
+				name = t.Topic
+			}
+		}
+		return err
+	})
+	return name
 }
 
 // commits returns the committed offsets of some topics. Of several groups, the lowest counts.

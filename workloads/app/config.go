@@ -59,6 +59,17 @@ type Config struct {
 	Errors   map[string]string // what the fault errors responds, as {"Produce": "NOT_ENOUGH_REPLICAS"}
 	Kill     string            // kills it, where SIGKILL of its process group does not
 	Patience time.Duration     // for its start, and for new output; 0: a minute
+
+	// Count is the output's field that counts the records of each key, as "stats.orders", or "." for
+	// a plain number. Counts are then judged instead of tokens.
+	Count     string
+	Preload   []string // TOPIC=FILE: records that are written before the start, a line each
+	TimeScale int      // how many times faster than the clock the time in samples runs; 0: 1
+	// Break has shell commands that make dependencies respond with errors, and Heal undoes that.
+	Break         map[string]string
+	Heal          map[string]string
+	ErrorFor      time.Duration // the length of the fault errors; 0: 2 s
+	LivenessProbe bool          // it may hang until it is restarted
 }
 
 const (
@@ -66,17 +77,20 @@ const (
 	maxPartitions     = 12 // each must be seen to flow after each fault
 	maxTopics         = 16
 	maxInstances      = 8
+	maxTimeScale      = 1_000_000
+	defaultErrorFor   = 2 * time.Second
 	// defaultOutage outlasts five attempts whose pauses double from a second.
 	defaultOutage = 20 * time.Second
 )
 
 // Test is a Config that has been checked.
 type Test struct {
-	c       Config
-	input   input
-	servers []server
-	errors  map[history.Request]*kerr.Error
-	secrets *secret.Set // known from Describe on
+	c        Config
+	input    input
+	preloads []preload
+	servers  []server
+	errors   map[history.Request]*kerr.Error
+	secrets  *secret.Set // known from Describe on
 }
 
 func problem(hint, format string, args ...any) error {
@@ -90,8 +104,11 @@ func New(c Config) (*Test, error) {
 	if c.DeadLetters != "" && !slices.Contains(c.Outputs, c.DeadLetters) {
 		c.Outputs = append(slices.Clip(c.Outputs), c.DeadLetters)
 	}
+	c.TimeScale, c.ErrorFor = cmp.Or(c.TimeScale, 1), cmp.Or(c.ErrorFor, defaultErrorFor)
 	t := &Test{c: c}
-	for _, check := range []func() error{c.checkEnds, c.checkTopics, c.checkFaults, t.readErrors, t.readInput, t.readServers, c.checkCommand} {
+	for _, check := range []func() error{
+		c.checkEnds, c.checkCount, t.readPreloads, t.c.checkTopics, c.checkFaults, t.readErrors, t.readInput, t.readServers, c.checkBreaks, c.checkCommand,
+	} {
 		if err := check(); err != nil {
 			return nil, t.hideError(err)
 		}
@@ -117,6 +134,10 @@ func (c *Config) checkEnds() error {
 		return problem("leave it out for 1m", "--patience %s: want 1s to 1h", c.Patience)
 	case c.Outage < time.Second || c.Outage > time.Hour:
 		return problem("leave it out for 20s", "--outage %s: want 1s to 1h", c.Outage)
+	case c.ErrorFor < time.Second || c.ErrorFor > time.Hour:
+		return problem("leave it out for 2s", "--error-for %s: want 1s to 1h", c.ErrorFor)
+	case c.TimeScale < 1 || c.TimeScale > maxTimeScale:
+		return problem("with 60, a minute passes in a second", "--time-scale %d: want 1 to %d", c.TimeScale, maxTimeScale)
 	case c.Instances < 1 || c.Instances > maxInstances:
 		return problem("two are enough for most bugs", "--instances %d: want 1 to %d", c.Instances, maxInstances)
 	}
@@ -213,7 +234,7 @@ func (t *Test) Describe(run *history.Run) {
 	a := &history.App{
 		Promise: t.c.Expect, Inputs: t.c.Inputs, Outputs: slices.Clone(t.c.Outputs),
 		TokenPrefix: string(token.PrefixOf(run.ID)), DeadLetters: t.c.DeadLetters, Ordered: t.c.Ordered, Chosen: len(t.c.Faults) > 0,
-		Dependencies: slices.Sorted(maps.Keys(t.c.Dependencies)),
+		Dependencies: slices.Sorted(maps.Keys(t.c.Dependencies)), Count: t.c.Count,
 	}
 	if t.input.onlyUUIDs {
 		a.UUIDPrefix = token.PrefixOf(run.ID).UUID()

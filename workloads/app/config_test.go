@@ -58,6 +58,15 @@ func TestBadConfigurationsAreRefused(t *testing.T) {
 		{"no placeholder", func(c *Config) { c.Invalid, c.DeadLetters = []string{file(t, "junk")}, "orders-dlq" }},
 		{"placeholders filled", func(c *Config) { c.Sample = file(t, strings.Repeat("{token}", 74_000)) }},
 		{"no input takes", func(c *Config) { c.Samples = []string{"orders=" + file(t, "{token}"), file(t, "{token}")} }},
+		{"needs both", func(c *Config) { depends("db", "localhost:5432")(c); c.Break = map[string]string{"db": "true"} }},
+		{"no dependency", func(c *Config) { c.Heal = map[string]string{"db": "true"} }},
+		{"needs a topic", func(c *Config) { c.Preload = []string{"rates.txt"} }},
+		{"follows the records", func(c *Config) { c.Preload = []string{"orders=" + file(t, "1")} }},
+		{"has no record", func(c *Config) { c.Preload = []string{"rates=" + file(t, "\n")} }},
+		{"no name for a topic", func(c *Config) { c.Preload = []string{"a b=" + file(t, "1")} }},
+		{"needs one output", func(c *Config) { c.Count, c.Read = "n", "cat counts" }},
+		{"keys that repeat", func(c *Config) { c.Count, c.Key = "n", "{token}" }},
+		{"--time-scale", func(c *Config) { c.TimeScale = -1 }},
 		{"no retriable", func(c *Config) { c.Errors = map[string]string{"Produce": "RECORD_LIST_TOO_LARGE"} }},
 	} {
 		config := copier()

@@ -130,6 +130,33 @@ func (r *trial) afterCommit(a *attempt) error {
 	return r.crashAt(a, r.requestWithin(), true, advancingCommit)
 }
 
+// blindKills has many turns for a sink that keeps its offsets itself, and whose writes no proxy
+// sees. Together they take about blindFor.
+func blindKills(r *trial, f traffic.Facts) []turn {
+	const (
+		fewest, most = 5, 20
+		blindFor     = time.Minute
+	)
+	all := []turn{{do: (*trial).sigkill}}
+	if r.interval > 0 || len(f.Writes) > 0 || len(r.busyLinks()) > 0 {
+		return all
+	}
+	for range min(max(int(blindFor/(r.startup+2*time.Second)), fewest), most) - 1 {
+		all = append(all, turn{do: (*trial).killInBurst})
+	}
+	return all
+}
+
+// killInBurst waits until the application has the records of a burst in hand. A fast sink is idle
+// at most other moments.
+func (r *trial) killInBurst(a *attempt) error {
+	middle := r.feeder.burst()
+	if _, err := r.await(time.Second, func() bool { return r.watch.HasFetched(r.ledger.Token(middle).At) }); err != nil {
+		return err
+	}
+	return r.crash(a, nil)
+}
+
 // sigkill also reaches a sink that keeps its offsets itself.
 func (r *trial) sigkill(a *attempt) error {
 	r.feeder.setMode(busy)
@@ -147,7 +174,10 @@ func (r *trial) slowOffsets(a *attempt) error {
 	defer func() { end() }()
 	if err := r.crash(nil, func() {
 		end = r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
-			if q.Request == history.RequestFetch {
+			if !q.OfInput {
+				return traffic.Action{}
+			}
+			if q.Request == history.RequestFetch && !first.IsZero() {
 				fetches.Store(true)
 			}
 			// The window ends, or a client that asks again would wait for ever.
@@ -163,7 +193,8 @@ func (r *trial) slowOffsets(a *attempt) error {
 	}); err != nil {
 		return err
 	}
-	_, err := r.await(r.c.Patience, fetches.Load)
+	flows := r.flowsBeyond(r.ledger.Last())
+	_, err := r.await(r.c.Patience, func() bool { return fetches.Load() || flows() })
 	return err
 }
 
@@ -204,6 +235,7 @@ func (r *trial) sigterm(a *attempt) error {
 	}()
 	progress := r.ledger.Progress()
 	blind := len(r.watch.Facts().Writes) == 0 && !slices.ContainsFunc(r.links, func(l link) bool { return l.Facts().Tokens })
+	blind = blind || r.counts != nil
 	r.until(min(r.requestWithin(), burstWithin), func() bool { return due.Load() || blind && r.ledger.Progress() > progress })
 	signal()
 	how, err := r.terminate(r.running(), termWithin)

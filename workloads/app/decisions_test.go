@@ -26,6 +26,7 @@ func sends(writes []string, requests ...history.Request) traffic.Facts {
 // In a plan, ! marks a fault that HOLDS needs, and ? one that cannot be tried.
 func TestThePlanHasTheFaultsThatThePromiseNeeds(t *testing.T) {
 	member := sends([]string{"invoices"}, history.RequestJoinGroup, history.RequestOffsetCommit)
+	acked := traffic.Facts{Writes: []string{"changelog", "invoices"}, Acks: []int16{-1}}
 	sink := func(c *Config) { c.Outputs, c.Read = nil, "cat bills" }
 	for name, c := range map[string]struct {
 		change     func(*Config)
@@ -40,7 +41,8 @@ func TestThePlanHasTheFaultsThatThePromiseNeeds(t *testing.T) {
 		"a streams group":      {func(*Config) {}, sends(nil, requestStreamsHeartbeat), "zombie", "rebalance!"},
 		"instances":            {func(c *Config) { c.Instances = 2 }, sends(nil, requestStreamsHeartbeat), "rebalance!", ""},
 		"a sink that commits":  {sink, sends(nil, history.RequestOffsetCommit), "after-commit!", "dependency-kill!?"},
-		"a sink's own offsets": {sink, sends(nil), "sigkill! dependency-kill!?", ""},
+		"a sink's own offsets": {sink, sends(nil), "sigkill!", "dependency-kill!?"},
+		"writes that fail":     {func(*Config) {}, acked, "reject(invoices)!", "reject(changelog)!"},
 	} {
 		r, planned := idle(t, c.change), " "
 		if c.facts.Sends(history.RequestOffsetCommit) {

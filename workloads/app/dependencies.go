@@ -148,7 +148,7 @@ func (l link) words() (shown, warning string) {
 	f := l.Facts()
 	usual, _ := writesOf(f)
 	if usual == 0 {
-		return "no writes to " + l.Name, fmt.Sprintf("it sends nothing to %s for its records, so no fault is aimed there", l.Name)
+		return "no writes to " + l.Name, fmt.Sprintf("it sends nothing to %s for its records, so that fails only at a start", l.Name)
 	}
 	shown = fmt.Sprintf("writes to %s for a record: %d", l.Name, usual)
 	const blind = "Soak cannot tell which record a write belongs to, and counts writes from a pause. Holds, kills and lost responses may miss a step"
@@ -302,7 +302,8 @@ func (r *trial) outage(a *attempt, l link) error {
 // it uses them.
 func (r *trial) recovers(a *attempt) error {
 	a.mu.Lock()
-	a.fault.HealAsked = time.Now().UnixNano()
+	a.ended = time.Now()
+	a.fault.HealAsked = a.ended.UnixNano()
 	a.mu.Unlock()
 	_, err := r.await(r.c.Patience/2, r.flowsBeyond(r.ledger.Last()))
 	return err

@@ -20,7 +20,6 @@ import (
 
 const (
 	responsesLost = 4 * time.Second
-	refusedFor    = 2 * time.Second
 	// failoverWithin is how long a node stays down if the output does not flow without it.
 	failoverWithin = 20 * time.Second
 )
@@ -73,21 +72,26 @@ func (r *trial) refuse(a *attempt) error {
 		mu.Lock()
 		defer mu.Unlock()
 		code := codes[q.Request]
+		if q.Request == history.RequestOffsetCommit && !q.OfInput {
+			return traffic.Action{} // another client would use the time up
+		}
 		if code != nil && first[q.Request].IsZero() {
 			last = time.Now()
 			first[q.Request] = last
 			a.saw(1, "%s gets %s", q.Request, code.Message)
 		}
-		if code == nil || time.Since(first[q.Request]) > refusedFor {
+		if code == nil || time.Since(first[q.Request]) > r.c.ErrorFor {
 			return traffic.Action{}
 		}
 		return traffic.Action{Refuse: code.Code}
 	})
 	defer end()
-	_, err := r.await(r.requestWithin()+time.Duration(len(codes))*refusedFor, func() bool {
+	r.cutOff = true
+	defer func() { r.cutOff = false }()
+	_, err := r.await(r.requestWithin()+time.Duration(len(codes))*r.c.ErrorFor, func() bool {
 		mu.Lock()
 		defer mu.Unlock()
-		return len(first) == len(codes) && time.Since(last) > refusedFor
+		return len(first) == len(codes) && time.Since(last) > r.c.ErrorFor
 	})
 	return err
 }
@@ -128,7 +132,7 @@ func (r *trial) refuseSingle(a *attempt) error {
 func (r *trial) behindGateway() bool { return len(r.env.Brokers) == 1 }
 
 func (r *trial) killCoordinator(a *attempt) error {
-	group := r.watch.Facts().Groups[0]
+	group := r.watch.Facts().MainGroup()
 	node, err := r.admin.coordinator(r.ctx, group)
 	if err != nil {
 		return err
@@ -144,7 +148,7 @@ func (r *trial) killLeader(a *attempt) error {
 	facts := r.watch.Facts()
 	spared := int32(-1)
 	if len(facts.Groups) > 0 {
-		spared, _ = r.admin.coordinator(r.ctx, facts.Groups[0]) // then any node will do
+		spared, _ = r.admin.coordinator(r.ctx, facts.MainGroup()) // then any node will do
 	}
 	node, target := int32(-1), ""
 	if err := r.admin.retry(r.ctx, "finding a leader", func(ctx context.Context) error {

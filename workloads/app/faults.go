@@ -34,6 +34,7 @@ type turns func(*trial, traffic.Facts) []turn
 type turn struct {
 	target string // tells it from the others
 	rare   bool   // what it aims at may not come again
+	lack   string // why it cannot be tried; "": it can
 	do     func(*trial, *attempt) error
 }
 
@@ -47,6 +48,7 @@ type need func(*trial, traffic.Facts) string
 const (
 	faultErrors         = "errors"
 	faultAhead          = "ahead"
+	faultBeforeCommit   = "before-commit"
 	faultZombie         = "zombie"
 	faultDependencyKill = "dependency-kill"
 )
@@ -65,16 +67,19 @@ var faults = []kind{
 	{Fault{faultDependencyKill, "SIGKILL at each successive write of one record to a dependency"}, depends, "", eachWrite((*trial).killAtWrite)},
 	{Fault{"dependency-delay", "each successive write of one record is a second late, while others pass"}, depends, "", eachDelay},
 	{Fault{"dependency-outage", "a dependency resets and refuses the application's connections, for the time of --outage"}, depends, "", eachOutage},
+	{Fault{"dependency-errors", "a dependency responds with 503, or is broken by --break, for the time of --outage"}, depends, "", eachFailure},
+	{Fault{"dependency-start", "SIGKILL, and a start at which a dependency resets connections and then responds with errors"}, hasDependency, "", eachStart},
 	{Fault{"dependency-lost-response", "the response to each successive write of one record is dropped"}, getsResponses, "", eachWrite((*trial).loseResponseTo)},
-	{Fault{"before-commit", "SIGKILL at an OffsetCommit, which is dropped"}, commits, "", once((*trial).beforeCommit)},
+	{Fault{"reject", "one write to each output gets an error that clients do not retry, for up to --outage"}, getsWritten, "", rejectEach},
+	{Fault{faultBeforeCommit, "SIGKILL at an OffsetCommit, which is dropped"}, commits, "", once((*trial).beforeCommit)},
 	{Fault{"before-end", "SIGKILL at an EndTxn, which is dropped"}, transacts, "", once((*trial).beforeEnd)},
 	{Fault{"after-end", "SIGKILL at an EndTxn, which is delivered"}, transacts, "", once((*trial).afterEnd)},
 	{Fault{faultAhead, "SIGKILL at an OffsetCommit that covers a record which was not sent on yet"}, copies, "no commit was ahead of the output", once((*trial).ahead)},
 	{Fault{"after-commit", "SIGKILL at a delivered OffsetCommit, while a backlog keeps a sink busy"}, sinks, "", once((*trial).afterCommit)},
-	{Fault{"sigkill", "SIGKILL at any moment, while a backlog keeps a sink busy"}, hasSink, "", once((*trial).sigkill)},
+	{Fault{"sigkill", "SIGKILL at any moment, while a backlog keeps a sink busy; many times if no kill can be aimed"}, hasSink, "", blindKills},
 	{Fault{"lost-response", "the response to one Produce request is dropped"}, acknowledged, "", once((*trial).loseResponse)},
 	{Fault{"lost-responses", "all responses to Produce requests are dropped for 4 s"}, acknowledged, "", once((*trial).loseResponses)},
-	{Fault{faultErrors, "writes and commits get retriable error codes for 2 s; with --ordered, also single writes"}, refusable, "", refusals},
+	{Fault{faultErrors, "writes and commits get retriable errors for --error-for; with --ordered, also single writes"}, refusable, "", refusals},
 	{Fault{"slow-offsets", "SIGKILL, and at the restart the responses to OffsetFetch come 3 s late"}, resumes, "", once((*trial).slowOffsets)},
 	{Fault{"rebalance", "instances leave and join under load; a single one is told to rejoin its group"}, rebalances, "", once((*trial).rebalance)},
 	{Fault{"sigterm", "SIGTERM in the middle of a batch, as in a deployment"}, nothing, "", once((*trial).sigterm)},
@@ -104,11 +109,14 @@ func writesAnywhere(r *trial, f traffic.Facts) string {
 	return unless(writes(r, f) == "" || depends(r, f) == "", "it writes neither to Kafka nor to a --dependency")
 }
 
-func depends(r *trial, _ traffic.Facts) string {
-	if len(r.links) == 0 {
-		return "it has no --dependency"
-	}
-	return unless(len(r.busyLinks()) > 0, "it sends nothing to a dependency for its records")
+func getsWritten(r *trial, f traffic.Facts) string { return cmp.Or(writes(r, f), acknowledged(r, f)) }
+
+func hasDependency(r *trial, _ traffic.Facts) string {
+	return unless(len(r.links) > 0, "it has no --dependency")
+}
+
+func depends(r *trial, f traffic.Facts) string {
+	return cmp.Or(hasDependency(r, f), unless(len(r.busyLinks()) > 0, "it sends nothing to a dependency for its records"))
 }
 
 func getsResponses(r *trial, f traffic.Facts) string {

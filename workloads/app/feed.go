@@ -23,7 +23,8 @@ type mode int
 const (
 	probing mode = iota // until the application is ready
 	steady
-	busy // keeps a record in work at every moment
+	busy   // keeps a record in work at every moment
+	paused // only bursts are written
 )
 
 const (
@@ -31,6 +32,8 @@ const (
 	busyPace   = 10 * time.Millisecond
 	// maxWindow bounds the backlog. At a fixed rate, a slow handler would never catch up.
 	maxWindow = 40
+	// openWindows is the further backlog of each lane, if records wait there for later ones.
+	openWindows = 4
 	// A full backlog still gets a trickle, as all of it may be lost.
 	fastTrickle, firstTrickle = 250 * time.Millisecond, 4 * time.Second
 	// probeAgain is for a probe that a filter has dropped.
@@ -51,6 +54,7 @@ type feeder struct {
 	turns  []int  // by lane: its records so far
 	order  []int  // the lanes that are left of this round
 	halves []half // of a join, that are due later
+	batching
 
 	mu      sync.Mutex
 	mode    mode
@@ -67,6 +71,7 @@ type half struct {
 
 func (r *trial) feed() (f *feeder, err error) {
 	f = &feeder{trial: r, cancel: func() {}, turns: make([]int, len(r.ledger.Lanes))}
+	f.windows.Store(slices.ContainsFunc(r.input.samples, func(s sample) bool { return s.value.HasTime() }))
 	if r.c.Write == "" {
 		options := append(r.admin.options, kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0), kgo.ProducerBatchCompression(kgo.NoCompression()))
 		if f.producer, err = kgo.NewClient(options...); err != nil {
@@ -108,13 +113,18 @@ func (f *feeder) setMode(m mode) {
 // burst has a full backlog written at once, and returns the number of a token early in it.
 func (f *feeder) burst() (token int) {
 	window, _ := f.room(busy)
-	f.mu.Lock()
-	defer f.mu.Unlock()
 	if f.producer == nil {
 		window = 0 // commands come one after the other
 	}
-	f.bursts = window
-	return f.ledger.Last() + 1 + window/4
+	return f.add(window) + 1 + window/4
+}
+
+// add has so many records written at once, behind the token that it returns.
+func (f *feeder) add(records int) (last int) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.bursts = records
+	return f.ledger.Last()
 }
 
 func (f *feeder) takeBurst() (records int) {
@@ -144,12 +154,24 @@ func (f *feeder) run(ctx context.Context) {
 		for range f.takeBurst() {
 			f.write(ctx, f.nextLane(), false)
 		}
+		f.learnBatch()
 		m, failure := f.state()
-		if m == probing {
+		switch window, trickle := f.room(m); {
+		case m == paused:
+		case m == probing:
 			f.probe(ctx)
-		} else if window, trickle := f.room(m); f.ledger.Backlog() < window || time.Since(last) > trickle {
-			f.write(ctx, f.nextLane(), false)
-			last = time.Now()
+			f.raise(ctx)
+		case f.batch.Load() > 0:
+			f.fillBatches(ctx, pace, f.ledger.Backlog() < window)
+		default:
+			due := f.ledger.Backlog() < window || time.Since(last) > trickle
+			if f.prompts.sees(time.Now(), f.ledger.Progress(), due) {
+				f.windows.Store(true)
+			}
+			if due {
+				f.write(ctx, f.nextLane(), false)
+				last = time.Now()
+			}
 		}
 		switch pace = steadyPace; {
 		case failure != nil:
@@ -183,6 +205,10 @@ func (f *feeder) room(m mode) (window int, trickle time.Duration) {
 	window = max(len(f.ledger.Lanes), defaultPartitions) + min(pace.Quick, maxWindow)
 	if m == busy && pace.Quick >= maxWindow {
 		window *= 3
+	}
+	window += 2 * int(f.batch.Load())
+	if f.windows.Load() {
+		window, pace.Gap = window+openWindows*len(f.ledger.Lanes), 1 // its pace is Soak's own
 	}
 	if pace.Gap == 0 {
 		return window, firstTrickle
@@ -218,11 +244,17 @@ func (f *feeder) write(ctx context.Context, lane int, probe bool) {
 	invalid := f.input.samples[c.sample].invalid
 	in := &history.AppInputOp{Probe: probe || invalid && f.c.DeadLetters == "", Sample: c.sample, Invalid: invalid, Key: c.key}
 	in.Token, in.At.TopicPartition = f.ledger.Next(lane, c.sample, in.Probe), at
-	op, values := &history.Operation{Invoke: time.Now().UnixNano(), Outcome: history.OK, Tagged: history.Tag(in)}, f.tokens.Values(in.Token, c.key)
+	op, values := &history.Operation{Invoke: time.Now().UnixNano(), Outcome: history.OK, Tagged: history.Tag(in)}, f.tokens.Values(in.Token, c.key).At(f.now())
+	if f.counts != nil {
+		f.counts.add(c.key, in.Token)
+	}
 	ended := func(offset int64, err error) {
 		if in.At.Offset = offset; err != nil {
 			op.Outcome, op.Error = history.Unknown, err.Error()
 			f.ledger.Refused(in.Token)
+			if f.counts != nil {
+				f.counts.doubt(in.Token)
+			}
 		} else {
 			f.ledger.Written(in.Token, offset)
 		}
@@ -249,6 +281,12 @@ func (f *feeder) write(ctx context.Context, lane int, probe bool) {
 		}})
 	}
 	f.produce(at, c.sample, values, all.first)
+}
+
+// now is the time in the records.
+func (r *trial) now() time.Time {
+	passed := time.Since(r.began).Milliseconds()
+	return time.UnixMilli(r.began.UnixMilli() + passed*int64(r.c.TimeScale))
 }
 
 func (f *feeder) produce(to history.TopicPartition, sample int, v token.Values, ended func(*kgo.Record, error)) {

@@ -39,7 +39,7 @@ type follower struct {
 	stopSink func()
 
 	shell  child.Shell
-	counts map[int]token.Tally // of the last read of the sink
+	copies map[int]token.Tally // of the last read of the sink
 	reads  int64
 
 	mu      sync.Mutex
@@ -104,6 +104,9 @@ func (f *follower) takeRecords() func(*kgo.Record) {
 		topic string
 	}
 	earlier := map[place][][sha256.Size]byte{}
+	if f.counts != nil {
+		return f.takeCount
+	}
 	return func(r *kgo.Record) {
 		numbers := f.tokensOf(r)
 		sum := sha256.Sum256(slices.Concat(r.Key, r.Value))
@@ -134,8 +137,12 @@ func (r *trial) tokensOf(record *kgo.Record) []int {
 func (f *follower) readSink(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, max(readWithin, f.c.Patience))
 	defer cancel()
-	printed := make(chan map[int]token.Tally, 1)
+	printed, rows := make(chan map[int]token.Tally, 1), make(chan map[int]int, 1)
 	err := f.shell.Run(ctx, f.setting(nil).fill(f.c.Read), f.setting(nil).environment(), func(r io.Reader) {
+		if f.counts != nil {
+			rows <- f.counts.inSink(r)
+			return
+		}
 		counts, _ := f.tokens.Count(r) // a pipe only ends
 		printed <- counts
 	})
@@ -148,21 +155,25 @@ func (f *follower) readSink(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if f.counts != nil {
+		f.takeRows(<-rows)
+		return nil
+	}
 	counts, at := <-printed, history.PartitionOffset{TopicPartition: history.TopicPartition{Topic: history.AppSink}}
-	for n := range f.counts {
+	for n := range f.copies {
 		if _, stays := counts[n]; !stays {
 			counts[n] = token.Tally{}
 		}
 	}
 	for _, n := range slices.Sorted(maps.Keys(counts)) {
-		if change := counts[n].Copies - f.counts[n].Copies; change != 0 {
+		if change := counts[n].Copies - f.copies[n].Copies; change != 0 {
 			if f.c.Ordered {
 				at.Offset = f.reads*maxRank + int64(counts[n].Rank)
 			}
 			f.found(history.AppOutputOp{Token: n, At: at, Copies: change})
 		}
 	}
-	f.counts, f.reads = counts, f.reads+1
+	f.copies, f.reads = counts, f.reads+1
 	return nil
 }
 
@@ -175,7 +186,7 @@ func (f *follower) lastFailure() error {
 // checkInput records what the cluster itself has done to these tokens: the missing ones that an
 // input no longer has, and the repeated ones that an input has twice.
 func (r *trial) checkInput(missing []ledger.Token, repeated []int) error {
-	if len(missing)+len(repeated) == 0 || len(r.c.Inputs) == 0 {
+	if len(missing)+len(repeated) == 0 || len(r.c.Inputs) == 0 || !r.input.hasTokens() {
 		return nil
 	}
 	copies := map[int]int{}

@@ -125,7 +125,7 @@ func (r *trial) holdLength() (time.Duration, error) {
 
 func (h hold) do(r *trial, a *attempt) error {
 	for try := 1; ; try++ {
-		if again, err := h.once(r, a); !again || err != nil || try == narrowTries {
+		if again, err := h.once(r, a); !again || err != nil || try == narrowTries || r.counts != nil {
 			return err
 		}
 		r.feeder.setMode(steady)
@@ -190,20 +190,22 @@ func (h hold) once(r *trial, a *attempt) (again bool, err error) {
 }
 
 func (h hold) takesProduce(r *trial, a *attempt, g *grip, q *traffic.Request) bool {
-	var tokens []int
-	for _, b := range q.Batches {
-		if h.topic == "" || b.Topic == h.topic {
-			tokens = append(tokens, b.Tokens...)
-		}
-	}
-	if h.topic != "" && tokens == nil {
+	tokens, writes := q.TokensFor(h.topic)
+	if h.topic != "" && !writes {
 		return false
 	}
-	held, begins := g.takes(h, tokens, tokens != nil)
+	held, begins := g.takes(h, tokens, writes)
 	if begins {
-		a.saw(1, "a Produce request with %s is held, %s", r.app.Token(tokens[0]), h.others())
+		a.saw(1, "%s is held, %s", r.nameProduce(tokens), h.others())
 	}
 	return held
+}
+
+func (r *trial) nameProduce(tokens []int) string {
+	if len(tokens) == 0 {
+		return "a Produce request with counts"
+	}
+	return "a Produce request with " + r.app.Token(tokens[0])
 }
 
 func (h hold) others() string {

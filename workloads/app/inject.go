@@ -19,6 +19,8 @@ type attempt struct {
 	// missed is set by a fault that did something, but not what it is for.
 	missed string
 	rare   bool // as in its turn, or since it has found nothing to hit
+	// ended is set by a fault that has waited for the output itself, to when that wait began.
+	ended time.Time
 }
 
 // saw adds evidence. The first confirms the fault.
@@ -60,9 +62,9 @@ func (r *trial) plan(f traffic.Facts) (all []step) {
 			s.Needed = chosen || r.c.Expect == history.ExactlyOnce && s.Missed == ""
 			listed = listed || isMember(f)
 		case faultDependencyKill:
-			// A sink that keeps its own offsets offers no other moment to aim at. One with idle
-			// proxies goes around them, as a client does that learns its servers from the first.
-			listed = listed || r.c.Read != "" && (r.interval == 0 && len(f.Writes) == 0 || len(r.links) > 0)
+			// A sink with idle proxies may go around them, as a client does that learns its servers
+			// from the first. An idle HTTP server is rather a registry, whose responses are cached.
+			listed = listed || r.c.Read != "" && slices.ContainsFunc(r.links, func(l link) bool { return !l.Facts().HTTP })
 		}
 		if s.Missed != "" {
 			if listed {
@@ -72,9 +74,14 @@ func (r *trial) plan(f traffic.Facts) (all []step) {
 		}
 		needed := s.Needed
 		for _, s.turn = range k.turns(r, f) {
-			s.Target, s.Needed = s.turn.target, needed && !s.turn.rare
+			s.Target, s.Missed = s.turn.target, s.turn.lack
+			s.Needed = needed && !s.turn.rare && (s.Missed == "" || chosen)
 			all = append(all, s)
 		}
+	}
+	// A store that caches writes only before a commit, so a kill there is the one to repeat counts.
+	if i := slices.IndexFunc(all, func(s step) bool { return s.Name == faultBeforeCommit }); i > 0 && r.c.Count != "" {
+		all = slices.Concat(all[i:i+1], all[:i], all[i+1:])
 	}
 	return all
 }
@@ -108,7 +115,7 @@ func (r *trial) inject() (err error) {
 		}
 		r.app.Faults = append(r.app.Faults, s.AppFault)
 	}
-	if err != nil || broken {
+	if err != nil || broken || r.counts != nil {
 		return err
 	}
 	// An application that delivers late may repeat a record as late.
@@ -125,6 +132,12 @@ func (r *trial) inject() (err error) {
 // brokenSoFar settles a suspicion before the next fault. That might have the application read the
 // lost records again, and so hide their loss.
 func (r *trial) brokenSoFar() (bool, error) {
+	if r.counts != nil {
+		return r.broken(), nil // each fault has ended with an audit
+	}
+	if r.hung {
+		return true, r.conclude()
+	}
 	mark := r.ledger.Last()
 	// An application that has been late once would cost the whole wait after each fault.
 	complete, err := r.await(r.grace(), func() bool { return r.late || !r.leftBehind(mark) })
@@ -144,6 +157,7 @@ func (r *trial) try(s *step) (err error) {
 	r.env.Say("fault %d, %s: %s", s.ID, name, what)
 	r.log.Mark("fault %d, %s", s.ID, name)
 	a := &attempt{fault: history.Fault{ID: s.ID, Kind: s.Name, Target: s.Target, Trigger: "as: " + what, Asked: time.Now().UnixNano()}, rare: s.turn.rare}
+	r.feeder.setMode(steady)
 	err = s.turn.do(r, a)
 	r.feeder.setMode(steady)
 	a.mu.Lock()
@@ -165,7 +179,10 @@ func (r *trial) try(s *step) (err error) {
 	if r.env.Fault(f); err != nil {
 		return err
 	}
-	return r.orRestart(fmt.Sprintf("after fault %d (%s)", s.ID, s.Name), func() (bool, error) {
-		return r.flows(r.ledger.Last(), r.c.Patience)
+	return r.orRestart(fmt.Sprintf("after fault %d (%s)", s.ID, s.Name), cmp.Or(a.ended, time.Now()), func(since time.Time) (bool, error) {
+		if r.counts != nil {
+			return r.audit()
+		}
+		return r.flowsSince(since, r.ledger.Last(), r.c.Patience)
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -31,6 +32,7 @@ type input struct {
 	headers   map[string]token.Sample
 	keys      int
 	onlyUUIDs bool
+	largest   int // bytes of a record
 }
 
 type sample struct {
@@ -76,7 +78,7 @@ func (t *Test) readInput() error {
 			return problem("leave it out", "no input takes %s, as each has a sample of its own", s.file)
 		}
 	}
-	in.onlyUUIDs = !slices.ContainsFunc(in.samples, func(s sample) bool {
+	in.onlyUUIDs = c.Count == "" && !slices.ContainsFunc(in.samples, func(s sample) bool {
 		return !s.invalid && slices.ContainsFunc(in.parts(s), func(p token.Sample) bool { return p.Has(token.Short, token.Fixed) })
 	})
 	return nil
@@ -88,7 +90,7 @@ func (t *Test) readKeys() error {
 	if c.Write != "" {
 		key, lanes = c.Write, 1
 	}
-	if in.keys = c.Keys; c.Keys == 0 && (c.Ordered && key == "" || strings.Contains(key, token.Key) && (c.Ordered || c.Write == "")) {
+	if in.keys = c.Keys; c.Keys == 0 && ((c.Ordered || c.Count != "") && key == "" || strings.Contains(key, token.Key) && (c.Ordered || c.Write == "")) {
 		in.keys = 2 * lanes
 	}
 	switch {
@@ -104,6 +106,8 @@ func (t *Test) readKeys() error {
 		return problem("each partition needs a key", "--keys %d: want %d to %d", c.Keys, lanes, maxKeys)
 	case in.keys > 0 && !text.Has(token.Key):
 		return problem("as in --key 'customer-{key}'", "--keys needs {key} in --key or --write")
+	case c.Count != "" && (in.keys == 0 || text.Has(token.Number) || text.HasTime()):
+		return problem("as in --key 'customer-{key}'", "--count needs keys that repeat, and differ only in {key}")
 	case c.Write != "":
 	case (in.keys > 0 || c.Ordered) && text.HasToken():
 		return problem("as in --key 'customer-{key}'", "a --key with a token never repeats, so it excludes --keys and --ordered")
@@ -138,9 +142,10 @@ const hintToken = "write {token} or {uuid} into a field that reaches the output;
 func (t *Test) checkRecord(s sample, name string) error {
 	parts, size := t.input.parts(s), 0
 	for _, p := range parts {
-		size += len(p.With(token.PrefixOf("").Values(maxTokens, t.input.keys)))
+		size += len(p.With(token.PrefixOf("").Values(maxTokens, t.input.keys).At(time.Now())))
 	}
-	switch owed := !s.invalid || t.c.DeadLetters != ""; {
+	t.input.largest = max(t.input.largest, size)
+	switch owed := t.c.Count == "" && (!s.invalid || t.c.DeadLetters != ""); {
 	case owed && !slices.ContainsFunc(parts, token.Sample.HasToken):
 		return problem(hintToken, "%s: it has no placeholder for the token", name)
 	case size > maxSample:
@@ -185,6 +190,13 @@ func (t *Test) Samples() (valid, invalid [][]byte) {
 
 func (in *input) parts(s sample) []token.Sample {
 	return append(slices.Collect(maps.Values(in.headers)), in.key, s.value)
+}
+
+// hasTokens is false only if counts are followed, which need none.
+func (in *input) hasTokens() bool {
+	return !slices.ContainsFunc(in.samples, func(s sample) bool {
+		return !s.invalid && !slices.ContainsFunc(in.parts(s), token.Sample.HasToken)
+	})
 }
 
 // of lists the samples of a topic, by their indexes.

@@ -36,7 +36,7 @@ func (r *trial) complete() bool {
 	if r.c.Instances == 1 || !isMember(f) {
 		return true
 	}
-	connected := slices.DeleteFunc(r.watch.Members(), func(m traffic.Member) bool { return !m.Connected })
+	connected := slices.DeleteFunc(r.watch.Members(), func(m traffic.Member) bool { return !m.Connected || !f.Consumes(m.Group) })
 	return len(connected) >= len(r.running()) && time.Since(f.Rejoined) > stableFor
 }
 
@@ -118,7 +118,7 @@ func (r *trial) rejoin(a *attempt) error {
 	for range rejoins {
 		var told atomic.Int64
 		end := r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
-			if q.Request != history.RequestHeartbeat || !told.CompareAndSwap(0, time.Now().UnixNano()) {
+			if q.Request != history.RequestHeartbeat || !q.OfInput || !told.CompareAndSwap(0, time.Now().UnixNano()) {
 				return traffic.Action{}
 			}
 			return traffic.Action{Refuse: kerr.RebalanceInProgress.Code}

@@ -58,6 +58,8 @@ type trial struct {
 	feeder  *feeder
 	outputs *follower
 	links   []link
+	counts  *counts // nil: tokens are followed
+	parking parking
 
 	supervisor
 	calmed   bool          // the calm phase went well
@@ -66,6 +68,7 @@ type trial struct {
 	waited   time.Duration // for those of them that are missing
 	stuck    bool          // it has stalled for good
 	late     bool          // it has delivered records long after it had passed them
+	hung     bool          // it has needed a restart, and was not allowed to
 }
 
 // Run tests the application, and returns its description with what was learnt. A test that cannot
@@ -109,7 +112,16 @@ func (r *trial) run() (err error) {
 	}
 	r.ledger = ledger.New(r.lanes(), r.app.Outputs)
 	r.ledger.DeadLetters = r.c.DeadLetters
-	r.watch = traffic.New(traffic.Config{Own: own, Tokens: r.tokens, Topics: ids, Record: r.record, Sent: r.ledger.Sent})
+	watching := traffic.Config{Own: own, Tokens: r.tokens, Topics: ids, Inputs: r.c.Inputs, Record: r.record, Sent: r.ledger.Sent}
+	watching.Valid = func(n int) bool { return !r.input.samples[r.ledger.Token(n).Sample].invalid }
+	if r.c.Count != "" {
+		r.counts, watching.Counts = r.newCounts(), r.c.Outputs
+	}
+	r.watch = traffic.New(watching)
+	if err := r.preload(); err != nil {
+		return err
+	}
+	defer r.parking.close()
 	r.env.Intercept(r.watch.Intercept)
 	defer r.env.Intercept(nil)
 	if r.outputs, err = r.follow(); err != nil {
@@ -202,7 +214,11 @@ func (r *trial) pause(d time.Duration) error {
 // flows waits until a token above mark has come out of every lane. It gives up when those that are
 // behind have not moved for so long.
 func (r *trial) flows(mark int, patience time.Duration) (flowing bool, err error) {
-	began := time.Now()
+	return r.flowsSince(time.Now(), mark, patience)
+}
+
+// flowsSince is flows for a wait that has begun earlier.
+func (r *trial) flowsSince(began time.Time, mark int, patience time.Duration) (flowing bool, err error) {
 	_, err = r.await(longest*patience, func() bool {
 		behind, moved := r.ledger.Behind(mark)
 		flowing = len(behind) == 0
@@ -253,6 +269,9 @@ func (r *trial) calm() error {
 	for _, l := range r.links {
 		l.Learn()
 	}
+	if r.counts != nil {
+		r.counts.forgetSkipped(r.ledger, r.watch.Facts().Resumed)
+	}
 	r.feeder.setMode(steady)
 	began := time.Now()
 	if _, err := r.await(longestCalm+r.c.Patience, func() bool {
@@ -266,6 +285,9 @@ func (r *trial) calm() error {
 		return err
 	}
 	mark := r.ledger.Last()
+	if err := r.calmCounts(); err != nil {
+		return err
+	}
 	missing, settled, err := r.settle(mark, false)
 	if err != nil {
 		return err
@@ -283,7 +305,7 @@ func (r *trial) calm() error {
 	if err := cmp.Or(r.checkDeadLetters(mark), r.checkLinks()); err != nil {
 		return err
 	}
-	r.calmed = true
+	r.calmed, r.parking.known = true, r.watch.Facts().Carries
 	r.describe(r.ledger.Calibrate(mark))
 	return nil
 }
@@ -328,6 +350,17 @@ func (r *trial) firstCommits() error {
 	return nil
 }
 
+// suspects are the tokens that may be missing, and those that may be repeated.
+func (r *trial) suspects() (missing []ledger.Token, repeated []int) {
+	if r.counts == nil {
+		return r.ledger.Missing(0, r.decided), r.ledger.Repeated()
+	}
+	for n := 1; r.counts.wrong && n <= r.decided; n++ { // a count does not say which
+		missing, repeated = append(missing, r.ledger.Token(n)), append(repeated, n)
+	}
+	return missing, repeated
+}
+
 // finish stops the application in order, so that it can flush, and reads its output to the end.
 func (r *trial) finish() error {
 	var stopping sync.WaitGroup
@@ -345,7 +378,7 @@ func (r *trial) finish() error {
 	if r.decided == 0 {
 		return nil
 	}
-	if err := r.checkInput(r.ledger.Missing(0, r.decided), r.ledger.Repeated()); err != nil {
+	if err := r.checkInput(r.suspects()); err != nil {
 		return err
 	}
 	commits, err := r.admin.commits(r.ctx, r.watch.Facts().Groups, r.c.Inputs)

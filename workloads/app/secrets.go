@@ -23,7 +23,11 @@ import (
 func (t *Test) findSecrets(arguments []string, tokens token.Prefix) *secret.Set {
 	others := t.c
 	others.Read, others.Write, others.Kill = "", "", "" // their flags mark them as shell commands
+	others.Break, others.Heal = nil, nil
 	words := slices.Concat([]string{"--read", t.c.Read, "--write", t.c.Write, "--kill", t.c.Kill}, texts(reflect.ValueOf(others)), arguments)
+	for _, command := range slices.Concat(slices.Sorted(maps.Values(t.c.Break)), slices.Sorted(maps.Values(t.c.Heal))) {
+		words = append([]string{"--read", command}, words...)
+	}
 	public, _, _ := t.Cluster()
 	public = slices.AppendSeq(public, maps.Keys(t.c.Dependencies))
 	for _, f := range faults {

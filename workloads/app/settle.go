@@ -1,7 +1,6 @@
 package app
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -90,30 +89,10 @@ func (r *trial) settle(mark int, committed bool) (missing []ledger.Token, settle
 	return missing, settled, err
 }
 
-// orRestart waits for something. If the application stalls, it gets one restart and another wait.
-func (r *trial) orRestart(when string, wait func() (bool, error)) error {
-	if came, err := wait(); came || err != nil {
-		return err
-	}
-	r.env.Say("the application has stalled %s: restarting it", when)
-	r.event(history.AppEventOp{Change: history.AppStalled, Boot: r.boots, Detail: when})
-	if err := r.crash(nil, nil); err != nil {
-		return err
-	}
-	if came, err := wait(); err != nil {
-		return err
-	} else if came {
-		r.app.Warnings = append(r.app.Warnings, fmt.Sprintf("it stalled for %s %s, and went on only after a restart", r.c.Patience, when))
-		return nil
-	}
-	r.decide()
-	return r.stalled(when + ", and again after a restart")
-}
-
 // conclude waits until the application has dealt with all tokens so far.
 func (r *trial) conclude() error {
 	mark := r.ledger.Last()
-	return r.orRestart("before its last records", func() (bool, error) {
+	return r.orRestart("before its last records", time.Now(), func(time.Time) (bool, error) {
 		_, settled, err := r.settle(mark, true)
 		if settled {
 			r.decided = mark
@@ -136,7 +115,7 @@ func (r *trial) decide() {
 
 // leftBehind reports whether an owed token up to mark is missing, and a later one is out.
 func (r *trial) leftBehind(mark int) bool {
-	return r.c.Expect != history.AtMostOnce && slices.ContainsFunc(r.ledger.Missing(0, mark), func(t ledger.Token) bool { return t.Overtaken })
+	return r.counts == nil && r.c.Expect != history.AtMostOnce && slices.ContainsFunc(r.ledger.Missing(0, mark), func(t ledger.Token) bool { return t.Overtaken })
 }
 
 func (r *trial) repeats() bool {
@@ -145,7 +124,10 @@ func (r *trial) repeats() bool {
 
 // broken judges only the tokens that conclude has waited for. The feeder has gone on meanwhile.
 func (r *trial) broken() bool {
-	return r.c.Expect != history.AtMostOnce && r.ledger.Missing(0, r.decided) != nil || r.repeats()
+	if r.counts != nil {
+		return r.hung || r.counts.wrong
+	}
+	return r.hung || r.c.Expect != history.AtMostOnce && r.ledger.Missing(0, r.decided) != nil || r.repeats()
 }
 
 // flowsBeyond is true once a token above mark has come out of every lane.

@@ -31,10 +31,13 @@ type supervisor struct {
 	aliveMu sync.Mutex // the proxies and the feeder read alive
 	alive   []*boot    // in the order of their starts
 	boots   int        // so far
+	started time.Time  // the last of them
+	// startedAfter is the ledger's progress at that time.
+	startedAfter int
 
 	wasReady bool
 	startup  time.Duration // until the first output
-	cutOff   bool          // from a dependency
+	cutOff   bool          // from a dependency, or from its output: exits are expected
 	exits    []string      // by itself: the status and the last line
 	streak   exitStreak
 
@@ -129,7 +132,7 @@ func (r *trial) launch(instance int, alone bool) (b *boot, err error) {
 	for _, word := range r.c.Command {
 		argv = append(argv, its.fill(word))
 	}
-	r.boots++
+	r.boots, r.started, r.startedAfter = b.number, time.Now(), r.ledger.Progress()
 	r.watch.Boot(b.number, alone)
 	r.log.Mark("start %d%s", b.number, r.which(b))
 	r.event(history.AppEventOp{Change: history.AppStarted, Boot: b.number, Offsets: commits})
@@ -153,6 +156,9 @@ func (r *trial) which(b *boot) string {
 // supervise restarts an instance that has exited, as production would. That is no violation.
 func (r *trial) supervise() error {
 	r.tidy()
+	if err := r.followParking(); err != nil {
+		return err
+	}
 	all := r.running()
 	i := slices.IndexFunc(all, func(b *boot) bool { return closed(b.process.Exited) })
 	if i < 0 {
@@ -190,6 +196,16 @@ func (r *trial) supervise() error {
 	}
 	return r.start(b.instance)
 }
+
+// awaitExit is await that also ends when the application has exited, which is a correct way to
+// handle an error.
+func (r *trial) awaitExit(within time.Duration, or func() bool) error {
+	exits := len(r.exits)
+	_, err := r.await(within, func() bool { return len(r.exits) > exits || or() })
+	return err
+}
+
+func never() bool { return false }
 
 // until is await without supervision.
 func (r *trial) until(within time.Duration, is func() bool) bool {

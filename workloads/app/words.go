@@ -57,10 +57,14 @@ func (r *trial) unready() error {
 	case len(elsewhere) > 0 && len(elsewhere) == len(f.Writes):
 		return &gaveUp{fmt.Sprintf("the application writes the tokens to %s, and none has reached %s", listed(elsewhere), listed(r.app.Outputs)),
 			"give --output the topic that it writes"}
-	case len(f.Writes) > 0:
+	case len(f.Writes) > 0 && r.counts == nil:
 		return &gaveUp{"the application sends tokens, but none is committed in " + listed(r.app.Outputs), "its writes may fail, or its transactions stay open; " + adviceLog}
 	}
 	advice := "give --sample a record that it accepts, with {token} or {uuid} in a field that it passes on, and --header the headers that it needs; "
+	if r.counts != nil {
+		return &gaveUp{fmt.Sprintf("the application takes its input, but no count has reached %s", listed(r.app.Outputs)), adviceCount}
+	}
+	advice += "if it waits for a later time in the records, use {now.ms} or {now.iso} there, and --time-scale; if it only counts, give --count; "
 	if len(r.c.Inputs) > 1 && !r.c.Join {
 		advice = "if it joins its inputs, add --join; else " + advice
 	}
@@ -150,6 +154,9 @@ func (r *trial) describe(copies int) {
 	if r.interval == 0 && len(r.c.Inputs) > 0 && len(f.Groups) > 0 {
 		warn("it made no commit while Soak waited, so no fault was aimed at commits; if it commits seldom, give --patience more time")
 	}
+	if batch := r.feeder.batch.Load(); batch > 0 {
+		show("output only after about %d records", batch)
+	}
 	for _, acks := range f.Acks {
 		show("acks=%s", strings.Replace(fmt.Sprint(acks), "-1", "all", 1))
 	}
@@ -168,7 +175,7 @@ func (r *trial) describe(copies int) {
 			warn("%s", warning)
 		}
 	}
-	if r.c.Read != "" && len(r.links) == 0 {
+	if r.c.Read != "" && len(r.busyLinks()) == 0 {
 		warn("no fault is aimed at its writes to the sink, so most bugs there pass; if the sink is a server, name it with --dependency")
 	}
 	if slices.ContainsFunc(f.Acks, func(acks int16) bool { return acks != -1 }) {

@@ -21,6 +21,7 @@ import (
 	"soak/workloads/recreate"
 	"soak/workloads/retention"
 	"soak/workloads/retries"
+	"soak/workloads/rounds"
 	"soak/workloads/share"
 	"soak/workloads/sticky"
 	"soak/workloads/tiered"
@@ -46,6 +47,7 @@ var kinds = []workload.Kind{
 	census.Kind,
 	tiered.Kind,
 	share.Kind,
+	rounds.Kind,
 }
 
 // Kinds lists all workloads.

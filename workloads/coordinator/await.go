@@ -21,13 +21,21 @@ const retryAfter = 200 * time.Millisecond
 // topics, and keeps one transactional id until it expires. If a coordinator cannot work, or does
 // not within the time, the error is a *Refusal.
 func (p Probe) Await(ctx context.Context, within time.Duration) error {
-	for _, need := range p.Needs { // all of them, before a topic is created for one
-		if err := p.enoughBrokers(ctx, need); err != nil {
-			return err
-		}
+	if err := p.Fits(ctx); err != nil { // for all of them, before a topic is created for one
+		return err
 	}
 	for _, need := range p.Needs {
 		if err := p.await(ctx, need, within); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Fits returns a *Refusal if the cluster has too few brokers for the topic of a coordinator.
+func (p Probe) Fits(ctx context.Context) error {
+	for _, need := range p.Needs {
+		if err := p.enoughBrokers(ctx, need); err != nil {
 			return err
 		}
 	}
@@ -45,12 +53,9 @@ func (p Probe) await(ctx context.Context, need workload.Feature, within time.Dur
 		case err == nil:
 			return nil
 		case denied(err):
-			return &Refusal{hinted.Problem{Msg: fmt.Sprintf("the user may not use %s: %s", need, refused.Message), Hint: p.permissionsHint()}}
-		case answered && !refused.Retriable && refused != kerr.ConcurrentTransactions && refused != kerr.UnknownServerError:
-			return &Refusal{hinted.Problem{
-				Msg:  fmt.Sprintf("the server refuses %s, which the scenario needs: %s", need, refused.Message),
-				Hint: "switch them on in the brokers' settings, or choose another scenario",
-			}}
+			return p.forbidden(need, refused)
+		case answered && !mayPass(refused):
+			return switchedOff(need, refused)
 		case answered || last == nil: // an answer says more than the end of the wait
 			last = err
 		}
@@ -62,11 +67,28 @@ func (p Probe) await(ctx context.Context, need workload.Feature, within time.Dur
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	f := features[need]
+	return &Refusal{hinted.Problem{Msg: fmt.Sprintf("the server has no working coordinator of %s after %v: %v", need, within, last), Hint: coordinatorHint(need)}}
+}
+
+// mayPass reports whether a coordinator that is still starting may give the error.
+func mayPass(code *kerr.Error) bool {
+	return code.Retriable || code == kerr.ConcurrentTransactions || code == kerr.UnknownServerError
+}
+
+func (p Probe) forbidden(need workload.Feature, code *kerr.Error) error {
+	return &Refusal{hinted.Problem{Msg: fmt.Sprintf("the user may not use %s: %s", need, code.Message), Hint: p.permissionsHint()}}
+}
+
+func switchedOff(need workload.Feature, code *kerr.Error) error {
 	return &Refusal{hinted.Problem{
-		Msg:  fmt.Sprintf("the server has no working coordinator of %s after %v: %v", need, within, last),
-		Hint: fmt.Sprintf("check that %s are switched on, that %s is at most the number of brokers, and that %s takes writes", need, f.replicas, f.topic),
+		Msg:  fmt.Sprintf("the server refuses %s, which the scenario needs: %s", need, code.Message),
+		Hint: "switch them on in the brokers' settings, or choose another scenario",
 	}}
+}
+
+func coordinatorHint(need workload.Feature) string {
+	f := features[need]
+	return fmt.Sprintf("check that %s are switched on, that %s is at most the number of brokers, and that %s takes writes", need, f.replicas, f.topic)
 }
 
 // try has the coordinator answer one request.
@@ -88,7 +110,7 @@ func (p Probe) try(ctx context.Context, need workload.Feature) error {
 	if err != nil {
 		return err
 	}
-	if err = single.Err(resp, nil); errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.GroupIDNotFound) {
+	if err = single.Err(resp, nil); errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.GroupIDNotFound) || errors.Is(err, kerr.IllegalGeneration) {
 		return nil
 	}
 	return err

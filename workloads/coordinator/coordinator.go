@@ -5,6 +5,7 @@
 //	err := coordinator.Offered("the cluster", needs, knows)  // sends nothing
 //	err = probe.Permitted(ctx)                               // changes nothing
 //	err = probe.Await(ctx, time.Minute)                      // Kafka creates its internal topics
+//	err = probe.Use(ctx, need, true, time.Minute)            // instead of that: it joins a group
 //
 // It must not judge: a server that it refuses has no verdict.
 package coordinator
@@ -22,6 +23,12 @@ import (
 
 // Refusal says why a run cannot begin on a server. The user can change that.
 type Refusal struct{ hinted.Problem }
+
+// Sparing settings use groups or transactions without requiring them.
+type Sparing interface {
+	// Without returns settings that leave the feature alone.
+	Without(workload.Feature) workload.Settings
+}
 
 // feature is how Kafka provides a workload.Feature.
 type feature struct {

@@ -103,6 +103,13 @@ func (s *settings) Smaller() []workload.Settings {
 	return workload.Changed(s, func(s *settings) { s.Transactions = false }, func(s *settings) { s.Partitions = 1 })
 }
 
+// Without implements coordinator.Sparing.
+func (s *settings) Without(f workload.Feature) workload.Settings {
+	c := *s
+	c.Transactions = c.Transactions && f != workload.Transactions
+	return &c
+}
+
 // Lanes implements lane.Scripted.
 func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
 

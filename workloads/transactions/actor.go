@@ -62,8 +62,8 @@ func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
 
 // Run implements workload.Actor. Readers and pipeline go on until Finish.
 func (a *actor) Run(ctx context.Context) error {
-	if err := a.createTopics(ctx); err != nil || ctx.Err() != nil {
-		return err
+	if !a.createTopics(ctx) {
+		return nil
 	}
 	a.stable.interval = a.abortInterval(ctx)
 	a.running.Go(a.watchStable)
@@ -100,6 +100,11 @@ func (a *actor) Started() <-chan struct{} { return a.started }
 // Finish implements workload.Actor. What it cannot do in time is missing from the history, and
 // makes the run inconclusive.
 func (a *actor) Finish(ctx context.Context) error {
+	select {
+	case <-a.started:
+	default: // its topics may not be there
+		return nil
+	}
 	if a.pipeline != nil {
 		a.pipeline.finish(ctx)
 	}

@@ -15,20 +15,19 @@ import (
 	"soak/workloads/workload"
 )
 
-const (
-	// createLimit is how long the cluster may refuse to create the topics.
-	createLimit = time.Minute
-	// createTry is for two requests, a login before each, and a controller that is busy creating
-	// the coordinators' topics.
-	createTry = 15 * time.Second
-)
+// createTry is for two requests, a login before each, and a controller that is busy creating the
+// coordinators' topics.
+const createTry = 15 * time.Second
 
-// createTopics gives the workload's topics the replicas and settings of the first record topic.
-func (a *actor) createTopics(load context.Context) error {
-	ctx, cancel := context.WithTimeout(load, createLimit)
-	defer cancel()
+// ledLimit is how long the new topics are waited for. Then transactions begin all the same.
+const ledLimit = time.Minute
+
+// createTopics gives the workload's topics the replicas and settings of the first record topic. It
+// tries until the load is over, and reports whether it has succeeded: a slow controller is no
+// failure of the harness.
+func (a *actor) createTopics(load context.Context) bool {
 	for _, t := range a.topics {
-		err := retryWithin(ctx, createTry, func(ctx context.Context) error {
+		err := retryWithin(load, createTry, func(ctx context.Context) error {
 			settings, err := a.recordSettings(ctx)
 			if err == nil {
 				err = a.createTopic(ctx, t, settings)
@@ -38,14 +37,17 @@ func (a *actor) createTopics(load context.Context) error {
 			}
 			return err
 		})
-		if err != nil && load.Err() == nil {
-			return fmt.Errorf("creating the topic %s: %w", t.Name, err)
+		if err != nil {
+			a.env.Note("the workload transactions did not begin: the topic %s could not be created: %v", t.Name, err)
+			return false
 		}
 	}
+	ctx, cancel := context.WithTimeout(load, ledLimit)
+	defer cancel()
 	// Kafka 3.6 fails a transaction that writes to a partition while its leader is creating it.
 	for len(a.lookAtStable(ctx)) < len(workload.Partitions(a.topics...)) && workload.Sleep(ctx, script.RetryPause) {
 	}
-	return nil
+	return load.Err() == nil
 }
 
 func (a *actor) createTopic(ctx context.Context, t history.TopicInfo, settings map[string]*string) error {

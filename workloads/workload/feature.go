@@ -22,3 +22,15 @@ func (c Configured) Requires() []Feature {
 	}
 	return nil
 }
+
+// Features that a workload may do without.
+const (
+	Idempotence   Feature = "idempotent producers"
+	TopicDeletion Feature = "deletion of topics"
+)
+
+// Adapting is implemented by Settings of which only a part needs a feature.
+type Adapting interface {
+	// Lacking returns the settings without that part.
+	Lacking(Feature) Settings
+}

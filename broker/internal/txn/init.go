@@ -41,6 +41,8 @@ func (c *Coordinator) init(id string, timeoutMillis int32, was Producer, spare i
 		c.answer(errFenced, fail)
 	case t.State.prepared():
 		c.park(t, func() { again(spare) }, fail)
+	case named && was == t.Previous && t.Producer.Epoch <= lastEpoch && t.State != ongoing && t.Timeout != timeoutMillis:
+		c.handOver(t, t.Producer, was, timeoutMillis, done)
 	case named && was == t.Previous && t.Producer.Epoch <= lastEpoch:
 		c.give(t.Producer, done)
 	case t.State == ongoing && !named && c.host.Injected(bugs.SuccessorSharesEpoch):

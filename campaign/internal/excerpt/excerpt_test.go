@@ -23,6 +23,9 @@ func sourceOf(t *testing.T, name string, share float64) *Source {
 
 func TestEveryExcerptIsAScenario(t *testing.T) {
 	for _, name := range scenario.All() {
+		if name == "search" { // it has no load to cut
+			continue
+		}
 		for _, share := range []float64{0.001, 0.6} {
 			s := sourceOf(t, name, share)
 			for _, p := range append(s.Guesses(), s.Before(3*time.Minute)) {

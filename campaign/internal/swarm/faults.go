@@ -19,10 +19,12 @@ const (
 	takesAway
 	hitsNodes
 	hitsLinks
+	hitsDisks
 	// A server that does not sync what it acknowledges survives a loss only by its other replicas.
 	losesData
 	hitsRequests
 	movesReplicas
+	stepsClocks
 )
 
 func roleOf(k chaos.Kind) role {
@@ -33,10 +35,14 @@ func roleOf(k chaos.Kind) role {
 		return undrawn // by role; they depend on the release: see extras.go
 	case k.Class == chaos.Rotting:
 		return undrawn // not every server promises to check its files
+	case k.Needs.Any(chaos.DiskCalls | chaos.CrashPoints):
+		return hitsDisks
 	case k.Needs.Any(chaos.DataFolder | chaos.PowerSwitch):
 		return losesData
 	case k.Needs.Any(chaos.Tap):
 		return hitsRequests
+	case k.Class == chaos.Shifting:
+		return stepsClocks
 	case k.Class == chaos.Moving:
 		return movesReplicas
 	case k.Away() && k.Targets != chaos.OnlyAll:
@@ -67,7 +73,7 @@ var (
 )
 
 func allKinds() []string {
-	return slices.Concat(awayKinds, otherKinds, lossKinds, requestKinds, playing(movesReplicas))
+	return slices.Concat(awayKinds, otherKinds, lossKinds, requestKinds, playing(hitsDisks, movesReplicas, stepsClocks))
 }
 
 // Times of a server that is not made for tests.

@@ -25,7 +25,7 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 	if aimed := d.aimed(d.stream("aims"), kinds); !r.one(3) {
 		own = append(own[1:], aimed, aimed, aimed, aimed)
 	}
-	at, limit := steady, steady+cmp.Or(d.Asked.Duration, defaultLength)
+	at, limit := steady, steady+max(0, cmp.Or(d.Asked.Duration, defaultLength)-d.reserved)
 	end = limit
 	if len(kinds) == 0 {
 		return end

@@ -52,7 +52,18 @@ func Draw(seed uint64, server Server) *scenario.Scenario {
 	d.cluster(d.stream("cluster"))
 	d.topics(d.stream("topics"))
 	d.load(d.stream("load"))
-	end := max(d.extras(d.stream("extras"), d.schedule(d.stream("faults"))), leastRounds*server.Profile.Interval)
+	steps := d.steps(d.stream("clocks"))
+	disk, diskTime := d.diskFault(d.stream("disks"), len(steps) > 0)
+	d.reserved = time.Duration(len(steps))*stepTime + diskTime
+	end := d.schedule(d.stream("faults"))
+	if end+d.reserved > steady+max(d.Asked.Duration, defaultLength)+stepTime { // one long episode has taken their time
+		steps, diskTime = nil, 0
+	}
+	end = d.extras(d.stream("extras"), end)
+	if diskTime > 0 {
+		end += d.insert(disk, d.stream("place of the disk's fault").Intn(100), end, diskTime)
+	}
+	end = max(d.insertSteps(d.stream("places of steps"), steps, end), leastRounds*server.Profile.Interval)
 	d.s.Intervals = int((end + interval - 1) / interval)
 	d.s.Minimums.Intervals = d.s.Intervals
 	for _, f := range d.s.Faults {
@@ -79,6 +90,8 @@ type drawer struct {
 	seed    uint64
 	commits bool // the load commits offsets outside of transactions
 	s       *scenario.Scenario
+
+	reserved time.Duration // of the time for faults, for those that are inserted later
 }
 
 // dice is a stream of random choices.

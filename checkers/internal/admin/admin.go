@@ -42,9 +42,6 @@ var AdminState = &judge.Entry{
 // atOnce is the longest time in which no node loses a role and gets it back.
 const atOnce = int64(time.Second)
 
-// catchUp is how long another server's node may lag, if nothing disturbs it.
-const catchUp = int64(20 * time.Second)
-
 // adminState relies on the order of the history: an object has one request at a time.
 type adminState struct {
 	judge.Base
@@ -52,16 +49,10 @@ type adminState struct {
 	facts, changes int64
 	final          bool // a topic was described after the cluster had recovered
 	overdue        []overdue
+	newestTopic    *object
 
 	// Of committed offsets, so far.
 	keepsMetadata, keepsEpochs, lackedEpoch bool
-}
-
-// overdue is a stale description that has had its time. It waits until all faults are known: one
-// in the topic's life may have had an old request executed again.
-type overdue struct {
-	judge.Anomaly
-	life judge.Window
 }
 
 type name struct {
@@ -117,7 +108,9 @@ func (c *adminState) Operation(op *history.Operation) {
 	o := c.objects[key]
 	if o == nil {
 		o = &object{name: key, born: op.Invoke, properties: map[string]*register{}}
-		c.objects[key] = o
+		if c.objects[key] = o; p.Object == history.AdminTopic {
+			c.newestTopic = o
+		}
 	}
 	c.final = c.final || p.Final && p.Object == history.AdminTopic
 	for _, f := range p.Saw {
@@ -200,14 +193,16 @@ func (c *adminState) see(o *object, op *history.Operation, p *history.AdminOp, f
 	justChanged := same && op.Complete-o.changed.Complete < atOnce
 	switch {
 	case kind == kindInvented:
-	case foreign && o.object == history.AdminTopic && !p.Final:
+	case foreign && o.object == history.AdminTopic && !(p.Final && o == c.newestTopic):
 		r.lagging = !strings.HasPrefix(f.Property, history.AdminLeader) // that is described only once
-		if r.lagging && op.Invoke-o.last >= catchUp {
-			c.overdue = append(c.overdue, overdue{a, judge.Window{From: o.born, To: op.Complete}})
+		if r.lagging && c.topicOverdue(a, o, r, op) {
 			return
 		}
 		a = lags(a)
 	case foreign && o.object == history.AdminGroup && !justChanged:
+		if c.groupOverdue(a, r, op) {
+			return
+		}
 		a = lags(a)
 	case foreign && o.object == history.AdminGroup && r.unsaved && r.by != o.changed:
 		a = a.Plead(grounds(judge.ExcuseRemovalLost, a, "another coordinator may have taken over before the removal was replicated"))
@@ -266,20 +261,6 @@ func (c *adminState) Finish() judge.Verdict {
 		v.Reason += "; not judged: topics after the cluster had recovered"
 	}
 	return v
-}
-
-func (c *adminState) judgeOverdue() {
-	if len(c.overdue) == 0 {
-		return
-	}
-	quiet := c.Quiet()
-	for _, o := range c.overdue {
-		if slices.ContainsFunc(quiet, func(w judge.Window) bool { return w.From <= o.life.From && o.life.To <= w.To }) {
-			c.Suspect(o.Anomaly)
-		} else {
-			c.Suspect(lags(o.Anomaly))
-		}
-	}
 }
 
 // topics counts them, and those that were last seen to lag.

@@ -97,11 +97,11 @@ func TestAnEpochIsGivenOnce(t *testing.T) {
 	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "a second time", judge.KindCoordinatorStale)
 }
 
-func TestKafkaMustCatchUpUnlessATopicHasMetAFault(t *testing.T) {
+func TestKafkaMustCatchUpUnlessAChangeHasMetAFault(t *testing.T) {
 	s := newStory(history.AdminTopic, true)
 	s.Run.Phases = []history.Phase{{Name: "steady", Start: 1}, {Name: "drain", Start: 100 * catchUp}}
-	s.sets(1, "p", "a")
-	fault := &history.Fault{ID: 1, Kind: chaos.Kill, Nodes: []int32{1}, Asked: s.Tick(), Healed: s.Tick()}
+	change := s.sets(1, "p", "a")
+	fault := &history.Fault{ID: 1, Kind: chaos.Kill, Nodes: []int32{1}, Asked: change.Invoke, Healed: s.Tick()}
 	s.Now += catchUp
 	s.sees(2, "")
 	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows p = none", judge.KindTopicStale)

@@ -61,8 +61,11 @@ func (c *coverage) Finish() judge.Verdict {
 	switch {
 	case c.app.Chosen:
 		holds += ", and only those of --faults were tried"
-	case slices.Contains(c.app.Outputs, history.AppSink) && c.app.Dependencies == nil:
+	case slices.Contains(c.app.Outputs, history.AppSink) && (c.app.Dependencies == nil || hits["dependency-kill"] == nil):
 		holds += ", but none was aimed at its writes to the sink"
+		if kills := len(hits["sigkill"]); kills > 1 {
+			holds += fmt.Sprintf(": %d kills came blindly, under a backlog", kills)
+		}
 	}
 	v := c.Verdict(int64(len(c.app.Faults)), "faults", holds, missing)
 	v.Situations = hit

@@ -74,13 +74,13 @@ func were(n int64) string {
 }
 
 // violation tells a group by its first record.
-func (s *story) violation(kind, harm string, group []damage, steps []judge.AppStep) judge.Violation {
+func (s *story) violation(kind, harm string, group []damage, steps steps) judge.Violation {
 	d, n := group[0], int64(len(group))
 	var facts judge.Facts
 	if d.At.Topic != "" {
 		facts = judge.About(judge.Partition{Topic: d.At.Topic, Number: d.At.Partition}).At(d.At.Offset, d.At.Offset)
 	}
-	slices.SortStableFunc(steps, func(a, b judge.AppStep) int { return cmp.Compare(a.Time, b.Time) })
+	steps.sort()
 	facts.Records, facts.App = n, &judge.AppFacts{Token: s.app.Token(d.Token), Steps: steps, Reason: d.reason, Remedy: d.remedy}
 	sentence := fmt.Sprintf("%s %s, beginning with %s", were(n), harm, s.name(d.token))
 	if n == 1 {

@@ -48,7 +48,9 @@ var (
 )
 
 func (c *noDuplicates) Finish() judge.Verdict {
-	c.settle()
+	if c.settle(); c.app.Count != "" {
+		return c.countsInstead("duplicates")
+	}
 	repeated := c.repetitions()
 	if c.app.Promise == history.AtLeastOnce {
 		return c.allowed(repeated, "repeated")
@@ -69,7 +71,7 @@ func (c *noDuplicates) Finish() judge.Verdict {
 // repetitions has an entry for each copy too many that has stayed. Only the calm phase shows how
 // many are too many. Dead letters may repeat.
 func (s *story) repetitions() (all []damage) {
-	if s.calm == nil {
+	if s.calm == nil || s.app.Count != "" {
 		return nil
 	}
 	for _, t := range s.ordered {

@@ -18,6 +18,11 @@ func (s *story) hadBacklog(t *token, r *restart) bool {
 	return next != nil && next.in.Complete < r.resumed.Invoke-lookUp
 }
 
+// hasStore reports whether the application has a place for offsets of its own.
+func (s *story) hasStore() bool {
+	return len(s.app.Dependencies) > 0 || slices.Contains(s.app.Outputs, history.AppSink)
+}
+
 // beside is the token at another offset of the same partition; nil if there is none.
 func (s *story) beside(t *token, offset int64) *token {
 	return s.placed[history.PartitionOffset{TopicPartition: t.At.TopicPartition, Offset: offset}]
@@ -137,7 +142,46 @@ func (s *story) storedOnly(t *token) bool {
 
 // failsDependency reports whether a fault has writes to a dependency fail, and kills nothing.
 func failsDependency(f *history.Fault) bool {
-	return f.Kind == "dependency-outage" || f.Kind == "dependency-lost-response"
+	return slices.Contains([]string{"dependency-outage", "dependency-lost-response", faultResponses, faultStart}, f.Kind)
+}
+
+// The faults whose errors have causes of their own.
+const (
+	faultReject    = "reject"
+	faultResponses = "dependency-errors"
+	faultStart     = "dependency-start"
+)
+
+// unhandled finds the error that a token met last, if that was one which no client retries, and
+// the application passed the token by before any other fault began.
+func (s *story) unhandled(t *token, sends []send) (*history.Fault, cause) {
+	if len(sends) > 0 {
+		last := sends[len(sends)-1]
+		if f := s.faultBefore(last.Invoke); f != nil && f.Kind == faultReject && last.Fate == history.FateRefused && !last.batch.Transactional {
+			return f, ignoresRejection
+		}
+		return nil, cause{}
+	}
+	if t.overtaken == 0 {
+		return nil, cause{}
+	}
+	f := s.faultBefore(t.overtaken)
+	switch {
+	case f == nil || t.in.Invoke > f.Healed:
+	case f.Kind == faultResponses:
+		return f, ignoresResponse
+	case f.Kind == faultStart && s.readIn(t, f):
+		return f, skipsAtStart
+	}
+	return nil, cause{}
+}
+
+// readIn reports whether the start of a fault was given the token. If it began behind it, the kill
+// has lost it.
+func (s *story) readIn(t *token, f *history.Fault) bool {
+	restarts := s.restarts(t)
+	i := slices.IndexFunc(restarts, func(r restart) bool { return r.resumed.Invoke > f.Asked })
+	return i < 0 || restarts[i].from <= t.At.Offset
 }
 
 // slack is how long before a fault a record may have been overtaken, and still be in work.

@@ -27,7 +27,9 @@ var NoLoss = &judge.Entry{
 type noLoss struct{ story }
 
 func (c *noLoss) Finish() judge.Verdict {
-	c.settle()
+	if c.settle(); c.app.Count != "" {
+		return c.countsInstead("the loss")
+	}
 	lost := c.losses()
 	if c.app.Promise == history.AtMostOnce {
 		return c.allowed(lost, "lost")
@@ -49,6 +51,9 @@ func (c *noLoss) Finish() judge.Verdict {
 		case lacking > 0:
 			holds += fmt.Sprintf("; %s gets only some of them (%d), so one that it lacks is not counted", place, len(has))
 		}
+	}
+	if parked := slices.DeleteFunc(slices.Clone(owed), func(t *token) bool { return t.parked == "" || !c.missing(t) }); len(parked) > 0 {
+		holds += fmt.Sprintf(", but for %d in %s, which Soak takes for dead letters", len(parked), parked[0].parked)
 	}
 	v := c.verdict(owed, convicted, "lost", holds, missing)
 	if v.Outcome == judge.Violated {
@@ -92,7 +97,7 @@ func (s *story) lackedInCalm(place string) (lacking, late int) {
 // losses are the missing tokens that the application has dealt with. Later ones may still wait.
 func (s *story) losses() (all []damage) {
 	for _, t := range s.owedUpTo(s.done) {
-		if s.missing(t) {
+		if s.missing(t) && t.parked == "" && s.app.Count == "" {
 			all = append(all, s.explainLoss(s.skippedHalf(t)))
 		}
 	}
@@ -120,13 +125,17 @@ func (s *story) plead(lost []damage) {
 		case d.inputLost:
 			d.plea = judge.Grounds{Excuse: judge.ExcuseInputLost, Place: d.At.Topic, Why: "the cluster has lost it from the input"}
 		case aborted != nil:
-			d.plea = judge.Grounds{Excuse: judge.ExcuseSoakAborted, Place: "the transactional id " + aborted.Detail,
-				Why: "Soak aborted its transaction after a kill, and the application then tried to commit it"}
+			d.plea = abortedGrounds(aborted)
 		case len(unexplained) > 0 && !intended && !clustered[d.token]:
 			d.plea = judge.Grounds{Excuse: judge.ExcuseFilter, Place: "the application",
 				Why: fmt.Sprintf("no fault explains why %s is missing, so the application may filter", s.name(unexplained[0].token))}
 		}
 	}
+}
+
+func abortedGrounds(e *event) judge.Grounds {
+	return judge.Grounds{Excuse: judge.ExcuseSoakAborted, Place: "the transactional id " + e.Detail,
+		Why: "Soak aborted its transaction after a kill, and the application then tried to commit it"}
 }
 
 // noChance reports whether the losses of one fault lie too close together for a filter that has

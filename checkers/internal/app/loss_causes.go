@@ -55,6 +55,12 @@ var (
 		"store the offset in the transaction that writes the record"}
 	skipsInOutage = cause{"it skipped the record while a dependency was failing",
 		"retry until the write succeeds, or exit without committing; look for an error handler that gives up, as Spring Kafka's default one does"}
+	ignoresRejection = cause{"a write failed for good, and it went on without the record",
+		"check the result of each write, as a flush also returns after a failure; on an error, retry, write a dead letter, or exit without committing"}
+	ignoresResponse = cause{"a dependency responded with an error, and it went on without the record",
+		"check the status of each response; on an error, retry until the write succeeds, write a dead letter, or exit without committing"}
+	skipsAtStart = cause{"it skipped the record after a start at which a dependency was failing",
+		"tell a failing dependency from a malformed record: skip only the latter, and else retry or exit without committing"}
 	neverAgain = cause{"it ended before the record was in the output, and was not given it again", ""}
 )
 
@@ -82,7 +88,10 @@ func (s *story) explainLoss(t *token) damage {
 		return r.from <= t.At.Offset && r.resumed.Invoke > sends[len(sends)-1].Invoke
 	})
 	committedInHand := unsent && d.commit != nil && s.inHandAt(t, d.commit.Invoke)
+	met, ignored := s.unhandled(t, sends)
 	switch {
+	case met != nil && len(t.outs) == 0, met != nil && ignored == ignoresRejection:
+		d.cause, d.at, d.restart = ignored, met.Effective, nil
 	case gone >= 0:
 		d.cause, d.at, d.restart = removedFromSink, t.outs[gone].Complete, nil
 	case skipped != nil:
@@ -153,7 +162,7 @@ func (s *story) explainSent(d *damage, last send) {
 func (s *story) whyBeyond(d damage, topic string) cause {
 	r := d.restart
 	switch {
-	case r.committed < 0 && len(s.commits) == 0 && len(s.app.Dependencies) > 0 && s.hadBacklog(d.token, r):
+	case r.committed < 0 && len(s.commits) == 0 && s.hasStore() && s.hadBacklog(d.token, r):
 		return storesOffsetFirst
 	case r.committed < 0:
 		return startsAtEnd

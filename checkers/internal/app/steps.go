@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -103,12 +104,8 @@ func (s *story) commonSteps(d damage, sends []send) (all steps) {
 			all.add(x.Invoke, "the application sends it to %s; %s", x.Dependency, fateOfStore(x))
 		}
 	}
-	if f := d.fault; f != nil {
-		what := f.Plain()
-		if len(f.Nodes) == 0 && len(f.Evidence) > 0 {
-			what = f.Kind + ": " + f.Evidence[0].What
-		}
-		all.add(f.Effective, "fault %d, %s", f.ID, what)
+	if d.fault != nil {
+		all.fault(d.fault)
 	}
 	if r := d.restart; r != nil {
 		who := "the application"
@@ -125,6 +122,18 @@ func (s *story) commonSteps(d damage, sends []send) (all steps) {
 		all.add(r.resumed.Invoke, "%s resumes %s at offset %d; %s", who, d.At.TopicPartition, r.from, committed)
 	}
 	return all
+}
+
+func (s steps) sort() {
+	slices.SortStableFunc(s, func(a, b judge.AppStep) int { return cmp.Compare(a.Time, b.Time) })
+}
+
+func (s *steps) fault(f *history.Fault) {
+	what := f.Plain()
+	if len(f.Nodes) == 0 && len(f.Evidence) > 0 {
+		what = f.Kind + ": " + f.Evidence[0].What
+	}
+	s.add(f.Effective, "fault %d, %s", f.ID, what)
 }
 
 func (s *steps) ended(e *event, several bool) {
@@ -154,6 +163,8 @@ func fateOfStore(x store) string {
 	switch {
 	case x.Fate == history.FateDropped:
 		return "the write is held, and never arrives"
+	case x.Fate == history.FateRefused:
+		return "the response is 503 Service Unavailable"
 	case x.Fate == history.FateAnswerDropped:
 		return "the write arrives, but its response is lost"
 	case x.Outcome != history.OK:

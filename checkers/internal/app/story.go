@@ -18,6 +18,7 @@ type story struct {
 	commits []request    // and ends of transactions
 	failing map[int]bool // faults that made requests fail
 	events  []*event     // of its processes and groups, in the order of time
+	audits  []*event     // of its counts
 	calm    *event
 	done    *event
 
@@ -40,6 +41,7 @@ type token struct {
 	before *token                    // in its partition; nil for the first
 	// What the cluster has done to it in the input.
 	inputLost, inputRepeated bool
+	parked                   string // the topic that has it as a dead letter, and is no output
 	// overtaken is when a later token of its partition first left the application; 0: never.
 	overtaken int64
 }
@@ -147,6 +149,10 @@ func (s *story) event(e *event) {
 		s.token(e.Token).inputLost = true
 	case history.AppInputRepeated:
 		s.token(e.Token).inputRepeated = true
+	case history.AppParked:
+		s.token(e.Token).parked = e.Detail
+	case history.AppCounted:
+		s.audits = append(s.audits, e)
 	case history.AppInputJoined:
 		s.token(e.Token).halves = e.Offsets
 	}

@@ -203,8 +203,8 @@ func (c *singleLeader) apply(e *history.Event, a *history.Apply) {
 	for _, done := range c.elections.boundary(a, by, c.Events().Complete(life)) {
 		c.commits[done] = nil
 	}
-	if a.Command == "" || a.Command == "empty" {
-		return // raft's own entry at the beginning of a term
+	if a.Command == "" || a.Command == "empty" || a.Command == history.CarriedOver {
+		return // raft's own entry at the beginning of a term, or Soak's at that of a round
 	}
 	key := keyOf(a)
 	entry, known := c.commits[key]

@@ -120,8 +120,15 @@ func (c *attachedCoverage) minimums() []judge.Measure {
 	return rows
 }
 
+// missedItsCall reports whether an optional fault of a profile's disk has met no call. It is
+// recorded all the same, as it may have restarted its node.
+func (c *attachedCoverage) missedItsCall(f *history.Fault) bool {
+	waits := f.Point != "" || chaos.Needs(f.Kind, chaos.DiskCalls|chaos.CrashPoints)
+	return waits && !f.Proven() && c.Run.Schedule != nil && slices.Contains(c.Run.Schedule.Optional, f.ID)
+}
+
 func (c *attachedCoverage) failedFaults() []string {
 	// Those that somebody else caused are proven by their being seen.
-	missing := unproven(slices.DeleteFunc(slices.Clone(c.Faults()), func(f *history.Fault) bool { return f.Observed || spared(f) }))
+	missing := unproven(slices.DeleteFunc(slices.Clone(c.Faults()), func(f *history.Fault) bool { return f.Observed || spared(f) || c.missedItsCall(f) }))
 	return append(missing, unhealed(c.Faults())...)
 }

@@ -1,6 +1,7 @@
 package coverage
 
 import (
+	"strings"
 	"testing"
 
 	"soak/chaos"
@@ -51,6 +52,22 @@ func TestLateRequestsMustReachABroker(t *testing.T) {
 		}}
 		if missing := unproven([]*history.Fault{f}); len(missing) != want {
 			t.Errorf("%d answered: %q", answered, missing)
+		}
+	}
+}
+
+func TestOnlyAnOptionalFaultMayMissItsCall(t *testing.T) {
+	for _, c := range []struct {
+		kind     string
+		optional []int
+		missing  int
+	}{{chaos.DiskCrash, []int{1}, 0}, {chaos.DiskCrash, []int{2}, 1}, {chaos.Kill, []int{1}, 1}} {
+		s := judgetest.AttachedRun()
+		s.Run.Schedule = &history.Schedule{Faults: 2, Optional: c.optional}
+		s.Faults = []*history.Fault{{ID: 1, Kind: c.kind, Nodes: []int32{1}, Asked: 1, Error: "no evidence"}}
+		v := judgetest.Feed(newAttachedCoverage(Coverage.Base(judgetest.Alone(&s.Run))), s)
+		if strings.Count(v.Reason, "was not confirmed") != c.missing {
+			t.Errorf("%+v: %s", c, v.Reason)
 		}
 	}
 }

@@ -11,6 +11,9 @@ const (
 	KindAppLost      = "record-lost"      // a record is missing in the application's output
 	KindAppRepeated  = "record-repeated"  // a record is in the application's output too often
 	KindAppReordered = "record-reordered" // a record is in the application's output behind a later one of its key
+	KindAppHung      = "app-hung"         // the application gave no output until it was restarted
+	KindAppCountLow  = "count-low"        // a key's last count is below the number of its records
+	KindAppCountHigh = "count-high"       // a key's last count is above the number of its records
 )
 
 // AppFacts lead an application's developer from a violation to its fix. They are those of its first

@@ -43,6 +43,7 @@ const (
 	ForGrowth                      // memory and files have settled
 	ForLeaks                       // connections have been made again
 	ForProcessors                  // the load alone gives nodes work
+	ForRequests                    // a request that ever works does so now and then
 )
 
 // Calm is the table of margins.
@@ -71,6 +72,8 @@ func (s *Shared) Calm(p Purpose) Calm {
 		// A measurement is up to a second old, and one of a processor covers another second.
 		ForLeaks:      {After: 1500 * time.Millisecond, requests: all},
 		ForProcessors: {After: 2 * time.Second, requests: all},
+		// The margin is short, because the default run has little other time.
+		ForRequests: {After: 3 * time.Second, requests: all, warmUp: true, stalls: true, stalled: 3 * time.Second, noise: true},
 	}[p]
 	c.s = s
 	return c

@@ -83,7 +83,7 @@ func (s *Shared) damaged(node int32, w Window) bool {
 		}
 	}
 	return slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool {
-		loses := s.Erases(f) || s.Run.Contract.Flush == "none" && chaos.KindOf(f.Kind).LosesUnsynced || s.costsTrust(f)
+		loses := s.Erases(f) || s.Run.Contract.Flush == "none" && s.LosesUnsynced(f) || s.costsTrust(f)
 		back := cmp.Or(f.HealAsked, Never)
 		if i := slices.IndexFunc(restarts, func(at int64) bool { return at >= back }); i >= 0 {
 			back = restarts[i] // until then, what its earlier boot had reported can get it into an ISR

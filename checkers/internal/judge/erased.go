@@ -135,14 +135,24 @@ func (e *erasures) byStates(s *Shared, of map[Partition][]ISRAt) {
 // least min.insync.replicas replicas. So many must lose their disks together, while the others are
 // away and may have left the ISR unseen.
 func (e *erasures) byReplicas(s *Shared) {
-	for p := range s.Partitions() {
+	all := slices.AppendSeq([]Partition{{Topic: OffsetsLog}, {Topic: TransactionsLog}}, s.Partitions())
+	for _, p := range s.Transactions().Written() {
+		all = append(all, PartitionOf(p))
+	}
+	for _, p := range all {
 		var replicas []int32
 		for _, r := range s.Drains().Replicas(p) {
 			replicas = append(replicas, r.Node)
 		}
+		minISR := s.Run.Contract.MinISR
+		if t := s.Topic(p.Topic); t != nil {
+			minISR = cmp.Or(t.MinISR, minISR)
+		} else if replicas == nil { // nobody has read them, so any node may have one
+			replicas = s.Run.NodeIDs()
+		}
 		least := len(replicas)
-		if t := s.Topic(p.Topic); t != nil && !s.Traits().SharedStorage {
-			least = min(least, cmp.Or(t.MinISR, s.Run.Contract.MinISR, least))
+		if !s.Traits().SharedStorage {
+			least = min(least, cmp.Or(minISR, least))
 		}
 		for _, f := range e.faults {
 			if e.leftNoCopy(s, f, replicas, max(least, 1)) && !s.tookOver(p, f) {

@@ -97,6 +97,23 @@ func TestOnlyTheLossOfACoordinatorsWholeLogWithdrawsItsViolations(t *testing.T) 
 	}
 }
 
+func TestWithUnknownISRsTransactionsAndCoordinatorsLoseWhatRecordTopicsDo(t *testing.T) {
+	for lost, want := range map[int]bool{3: true, 2: false} {
+		s := judgetest.NewStory()
+		s.Run.Server, s.Run.Nodes = &history.Server{}, 3
+		out := history.TopicPartition{Topic: "out"}
+		s.Op(history.Operation{Tagged: history.Tag(&history.TransactionOp{Txn: history.TxnID{Producer: 1}, Writes: []history.TxnWrite{{TopicPartition: out}}})})
+		s.Strikes(chaos.DiskLoss, []int32{1, 2, 3}[:lost], judgetest.Idly, judgetest.Idly)
+		of := judgetest.Alone(&s.Run)
+		judgetest.Feed(records.AckedRecords.Make(of), s)
+		for _, topic := range []string{out.Topic, judge.OffsetsLog, judge.TransactionsLog} {
+			if x := of.Exempt()[judge.Partition{Topic: topic}]; x.Erased != want {
+				t.Errorf("%s after the loss of %d disks: %+v", topic, lost, x)
+			}
+		}
+	}
+}
+
 func TestALostDiskWithdrawsNoEarlierViolation(t *testing.T) {
 	s := judgetest.NewStory()
 	s.Enter(1, 1, judgetest.Changes("change_isr", history.PartitionChange{Topic: "__consumer_offsets", Leader: 2, ISR: []int32{2}}), 1)

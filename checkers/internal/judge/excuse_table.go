@@ -19,8 +19,10 @@ const (
 	ExcuseOverlap        Excuse = "overlapping-segments"
 	ExcuseSegmentSize    Excuse = "unknown-segments"
 	ExcuseClocks         Excuse = "changed-clocks"
+	ExcuseStep           Excuse = "clock-step"
 	ExcuseHistoryCut     Excuse = "history-cut"
 	ExcuseQuota          Excuse = "quota"
+	ExcuseBadDisk        Excuse = "bad-disk"
 	ExcuseLeaderMove     Excuse = "leader-move"
 	ExcuseWarmUp         Excuse = "warm-up"
 	ExcuseDisturbed      Excuse = "disturbed-server"
@@ -73,6 +75,9 @@ type kinds []string
 type excuseEntry struct {
 	Excuse
 	Means, Place, Until string // for the manual: its evidence, where it applies, and when it ends
+	// Refuted says what makes the nearest anomaly a violation. An excuse that tolerates must have
+	// it, as it would otherwise cover a defect for ever.
+	Refuted string
 	// find looks for grounds that cover an anomaly. If it is nil, only a checker can plead them.
 	find func(*Shared, *Anomaly) (Grounds, bool)
 
@@ -116,11 +121,13 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseRetention, Means: "retention was allowed to delete the records, or the first copy of a duplicate",
 			Place: "a partition", Until: "the last deletion",
+			Refuted:   "the record was too young, and the log too small",
 			Tolerated: kinds{"lost-prefix", KindReadGone, KindNotDelivered, KindDuplicate, KindSendOrder, KindKeyDuplicate}, Inconclusive: kinds{KindNotCopied},
 		},
 		{
 			Excuse: ExcuseOverlap, Means: "a tiered log lacks at most one segment of its `retention.bytes` for each new leader, whose first upload may repeat records",
 			Place: "a partition", Until: "those records are deleted",
+			Refuted:   "more is missing",
 			Tolerated: kinds{KindRetainedTooShort},
 		},
 		{
@@ -131,12 +138,14 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseUnsynced, Means: "with `flush: none`, the last in-sync replica lost what it had not synced",
 			Place: "a partition", Until: "that replica is back",
-			find: (*Shared).FindUnsynced, Tolerated: destroyed, Inconclusive: unseen,
+			Refuted: "the record was sent later, or another replica was in sync",
+			find:    (*Shared).FindUnsynced, Tolerated: destroyed, Inconclusive: unseen,
 		},
 		{
 			Excuse: ExcuseDiskLoss, Means: "every replica that was in sync or eligible to lead lost its disk, or may have truncated its log at a flipped bit",
 			Place: "a partition", Until: "those replicas are back",
-			find: (*Shared).FindErased, Tolerated: destroyed, Inconclusive: unseen,
+			Refuted: "the record was sent later, or one such replica was spared",
+			find:    (*Shared).FindErased, Tolerated: destroyed, Inconclusive: unseen,
 		},
 		{
 			Excuse: ExcuseCoordinatorLog, Means: "the same happened to a partition of a coordinator's log",
@@ -148,17 +157,26 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseUnclean, Means: "the run's contract allows unclean elections",
 			Place: "a partition", Until: "the run ends",
-			find: (*Shared).findUnclean, Tolerated: rewound, Inconclusive: slices.Concat(kinds{KindDeliveryOrder}, ofShares),
+			Refuted: "no lost record explains it",
+			find:    (*Shared).findUnclean, Tolerated: rewound, Inconclusive: slices.Concat(kinds{KindDeliveryOrder}, ofShares),
 		},
 		{
 			Excuse: ExcuseWeakAcks, Means: "the run's contract has no `acks=all`",
 			Place: "a partition", Until: "the run ends",
-			find: (*Shared).findWeakAcks, Tolerated: lost, Inconclusive: kinds{KindDeliveryOrder},
+			Refuted: "it is anything but a loss",
+			find:    (*Shared).findWeakAcks, Tolerated: lost, Inconclusive: kinds{KindDeliveryOrder},
 		},
 		{
 			Excuse: ExcuseClocks, Means: "a fault changed clocks, and the leader's decision to delete is among missing events",
 			Place: "a partition", Until: "the deletion",
 			Inconclusive: kinds{KindRetainedTooShort},
+		},
+		{
+			Excuse: ExcuseStep, Means: "a record, lock or session expired early or late by no more than a `clock-jump`",
+			Place: "a partition, or a group", Until: "the healing; after a forward step, that much later",
+			Refuted: "the step is too small",
+			find:    (*Shared).findStep, Tolerated: kinds{KindRetainedTooShort, KindLockBroken, KindExpiredKept},
+			Inconclusive: kinds{KindGroupStuck, KindShareStuck, KindKeyHanging},
 		},
 		{
 			Excuse: ExcuseHistoryCut, Means: "operations are missing at the end of the history",
@@ -171,46 +189,61 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseResent, Means: "a Kafka broker may send a topic operation to the controller twice, and the log or a disturbance suggests that it did",
 			Place: "a topic name", Until: "the last response",
+			Refuted:   "a second execution explains no order either",
 			Tolerated: kinds{KindNotLinearizable},
 		},
 		{
 			Excuse: ExcuseStaleLookup, Means: "around a fault or an election, a Kafka controller that is not active may tell a deletion that the topic is unknown",
 			Place: "a topic name", Until: "the last response",
+			Refuted:   "no fault or election was near",
 			Tolerated: kinds{KindNotLinearizable},
 		},
 		{
 			Excuse: ExcuseDeposedLeader, Means: "another node had acknowledged the producer's last batch, and this one did not acknowledge the next",
 			Place: "that node", Until: "its response",
+			Refuted:   "the same node acknowledges the next batch",
 			Tolerated: kinds{KindSequenceRefused},
 		},
 		{
 			Excuse: ExcuseNewProducer, Means: "other servers accept any first sequence from a producer that they do not know",
 			Place: "a partition", Until: "the producer's first batch",
+			Refuted:   "the gap follows a stored batch",
 			Tolerated: kinds{KindSequenceGap},
 		},
 		{
 			Excuse: ExcuseQuota, Means: "a broker asked the client to wait",
 			Place: "a partition, or a kind of operation", Until: "the wait ends",
+			Refuted:   "the bound is missed without those waits",
 			Tolerated: kinds{KindWriteLate, KindNoWrites, KindStandstill, KindNoProgress, KindFailingInQuiet}, Inconclusive: kinds{KindReaderStuck},
+		},
+		{
+			Excuse: ExcuseBadDisk, Means: "the leader ran on with a slow or failing disk",
+			Place: "a partition", Until: "it exits, or another node leads",
+			Refuted:   "the profile has `times.bad_disk`",
+			Tolerated: kinds{KindNoWrites},
 		},
 		{
 			Excuse: ExcuseLeaderMove, Means: "a former leader refused, at most 9 times without a minute's rest",
 			Place: "a kind of operation", Until: "the last refusal",
+			Refuted:   "the refusals go on",
 			Tolerated: kinds{KindFailingInQuiet},
 		},
 		{
 			Excuse: ExcuseWarmUp, Means: "another server is cold, or clients give up what they sent before",
 			Place: "a kind of operation", Until: "10 s into the load, or those batches are given up",
+			Refuted:   "the failures go on",
 			Tolerated: kinds{KindFailingInQuiet, KindNoProgress},
 		},
 		{
 			Excuse: ExcuseDisturbed, Means: "a coordinator, or a server other than Kafka that Soak started, has no better error code during a fault",
 			Place: "a node", Until: "quiet time begins",
+			Refuted:   "it comes in quiet time",
 			Tolerated: kinds{KindUnexpected},
 		},
 		{
 			Excuse: ExcuseDeposed, Means: "a coordinator was replaced in the same boot, and may not know",
 			Place: "that node", Until: "a minute after its fault, or 30 s after a handover. For `admin-state`: it acknowledges a change",
+			Refuted:   "the node is stale after that, or after a restart",
 			Tolerated: slices.Concat(staleOffsets, kinds{KindCoordinatorStale}),
 		},
 		{
@@ -221,41 +254,49 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseUnstableFetch, Means: "a fetch of offsets did not ask for `require_stable`",
 			Place: "a group", Until: "a minute after the latest commit and fault",
+			Refuted:   "a later fetch is stale",
 			Tolerated: staleOffsets,
 		},
 		{
 			Excuse: ExcuseLaggingRead, Means: "another server describes topics and groups from copies that lag",
 			Place: "a topic, or a group", Until: "20 s after the load; for a group, its coordinator acknowledges a change",
+			Refuted:   "it lasts for 20 s of quiet time (a group: a minute), or the response shows a later change",
 			Tolerated: kinds{KindTopicStale, KindCoordinatorStale},
 		},
 		{
 			Excuse: ExcuseRemovalLost, Means: "Kafka 3 acknowledges that a member, an offset or a group is gone before that is replicated",
 			Place: "a group", Until: "the same coordinator acknowledges another change",
+			Refuted:   "it comes back after that",
 			Tolerated: kinds{KindCoordinatorStale},
 		},
 		{
 			Excuse: ExcuseLazyStart, Means: "Kafka saves a log's start once a minute, and a replica had a fault during or after DeleteRecords",
 			Place: "that replica", Until: "the run ends",
+			Refuted:   "no node had a fault within 2 minutes of the deletion",
 			Tolerated: kinds{KindDeletedBack},
 		},
 		{
 			Excuse: ExcuseOneSegment, Means: "Kafka searches one segment for a timestamp, whose record may be removed or uncommitted",
 			Place: "a partition", Until: "the run ends",
+			Refuted:   "no record was deleted or compacted, and the timestamp is a plain one",
 			Tolerated: kinds{KindTimeMissed},
 		},
 		{
 			Excuse: ExcuseLostFetch, Means: "so many share fetches got no response that they may have used up the record's attempts",
 			Place: "a partition", Until: "the group has passed the record",
+			Refuted:   "an attempt was left",
 			Tolerated: kinds{KindShareSkipped, KindShareDropped},
 		},
 		{
 			Excuse: ExcuseOtherLeader, Means: "only a leader's memory has locks, and the leader changed; or a deposed leader handed out what its successor had finished",
 			Place: "a partition", Until: "the last such fetch",
+			Refuted:   "one leader did both",
 			Tolerated: kinds{KindLockBroken, KindShareReturned},
 		},
 		{
 			Excuse: ExcuseLateAck, Means: "the lock of the record's last attempt had expired. Kafka then confirms an acknowledgement without storing it",
 			Place: "a partition", Until: "the last such fetch",
+			Refuted:   "the lock was still held",
 			Tolerated: kinds{KindShareReturned},
 		},
 		{
@@ -266,6 +307,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseClient, Means: "no request of the members kept failing, and another group read the same partition",
 			Place: "those members", Until: "the group moves on",
+			Refuted:   "a request keeps failing, or no group reads on",
 			Tolerated: kinds{KindGroupStuck},
 		},
 		{
@@ -281,7 +323,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseInputLost, Means: "the cluster lost records of a pipeline's or an application's input",
 			Place: "that partition", Until: "the run ends",
-			Inconclusive: slices.Concat(miscopied, kinds{KindAppLost}),
+			Inconclusive: slices.Concat(miscopied, kinds{KindAppLost, KindAppCountLow}),
 		},
 		{
 			Excuse: ExcuseFilter, Means: "an application never sent the record on, and skipped some record while no fault was near",
@@ -291,16 +333,17 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseSoakAborted, Means: "an application tried to commit a transaction that Soak had aborted after a kill",
 			Place: "that transaction", Until: "the run ends",
-			Inconclusive: kinds{KindAppLost},
+			Inconclusive: kinds{KindAppLost, KindAppCountLow},
 		},
 		{
 			Excuse: ExcuseServerRepeats, Means: "the cluster stored an application's input, or a retry of its idempotent producer, twice",
 			Place: "that record", Until: "the run ends",
-			Inconclusive: kinds{KindAppRepeated},
+			Inconclusive: kinds{KindAppRepeated, KindAppCountHigh},
 		},
 		{
 			Excuse: ExcuseFaultTime, Means: "the bound is kept without faults of nodes, short ISRs and stalls, and 10 s after each",
 			Place: "a partition", Until: "the last stable offset moves",
+			Refuted:   "fault-free time exceeds the bound",
 			Tolerated: kinds{KindTxnOverdue},
 		},
 		{
@@ -311,60 +354,69 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseAbortInterval, Means: "the brokers do not tell how often they look for timed-out transactions",
 			Place: "a partition", Until: "the last stable offset moves",
+			Refuted:   "it is open at the end; on a fresh cluster, also 2 fault-free minutes after its timeout",
 			Tolerated: kinds{KindTxnOverdue},
 		},
 		{
 			Excuse: ExcuseSetting, Means: "a [setting that can cause this error code](#settings-that-cause-errors) is set, or the settings are not known",
 			Place: "a node, a partition or a group", Until: "the last such response",
+			Refuted:   "the known settings rule it out. Unless the code says \"forbidden\": the request never works",
 			Tolerated: slices.Concat(refusals, kinds{KindValidRefused}), Inconclusive: slices.Concat(groupStalls, kinds{KindNoProgress}),
 		},
 		{
 			Excuse: ExcuseUnseenState, Means: "the node need not have known better: its metadata may lag, or it may have been deposed",
 			Place: "a node", Until: "the last such response",
+			Refuted:   "the node keeps responding like that for 25 s without a fault, or for the failover bound if longer",
 			Tolerated: slices.Concat(refusals, kinds{KindWrongResponse}),
 		},
 		{
 			Excuse: ExcuseUnsteady, Means: "a start, a fault, a stall or a change of leader was near, and can cause this response",
 			Place: "a node", Until: "the last such response",
+			Refuted:   "it comes in steady time, or the request never works",
 			Tolerated: responses,
 		},
 		{
 			Excuse: ExcuseChangedTopic, Means: "the topic may have been deleted, altered or compacted",
 			Place: "a node", Until: "the last such response",
+			Refuted:   "the request never works; UNKNOWN_SERVER_ERROR also 25 s after the last other change",
 			Tolerated: slices.Concat(refusals, kinds{KindWrongResponse}),
 		},
 		{
 			Excuse: ExcuseOtherClients, Means: "a Go test's own clients may have used the group",
 			Place: "a node", Until: "the last such response",
+			Refuted:   "the run has no such clients",
 			Tolerated: kinds{KindGroundless, KindFatalError, KindNoProgress},
 		},
 		{
 			Excuse: ExcuseServersDiffer, Means: "the reference broker never gives this response, but Kafka or another server does, and clients cope. A profile with `exact` gets it only where Kafka does",
 			Place: "a node, or a partition", Until: "the last such response",
+			Refuted:   "the request never works, or the profile has `exact`",
 			Tolerated: slices.Concat(responses, kinds{KindValidRefused, KindOffsetWrong, KindTwoOwners}),
 		},
 		{
 			Excuse: ExcuseSharedStorage, Means: "the profile has [shared storage](profiles.md#shared-storage-and-gateways)",
 			Place: "a partition", Until: "the last such write",
+			Refuted:   "the record is lost",
 			Tolerated: kinds{KindUnreplicated},
 		},
 		{
 			Excuse: ExcuseHarness, Means: "Soak itself failed",
 			Place: "the run", Until: "the run ends",
-			find: (*Shared).findHarnessFailure, Inconclusive: slices.Concat(late, idle, kinds{KindFailingInQuiet}),
+			find: (*Shared).findHarnessFailure, Inconclusive: slices.Concat(late, idle, kinds{KindFailingInQuiet, KindNeverWorks}),
 		},
 		{
 			Excuse: ExcuseLimit, Means: "a node reached a [limit of the machine](troubleshooting.md#limits-of-the-machine), and was not seen to use more than the load explains",
 			Place: "that node's crash; else the cluster", Until: "a minute later. After a crash: the run ends",
 			find: (*Shared).findLimit,
 			Inconclusive: slices.Concat(late, idle, groupStalls, refusals, kinds{
-				KindExit, KindFatal, KindPanic, KindUnexpected, KindUnlisted, KindFailingInQuiet, KindNotPreferred,
+				KindExit, KindFatal, KindPanic, KindUnexpected, KindUnlisted, KindNeverWorks, KindFailingInQuiet, KindNotPreferred,
 				KindIncarnationStuck, KindTxnOverdue, KindHanging, KindReaderStuck, KindKeyHanging, KindNeverCompacted,
 			}),
 		},
 		{
 			Excuse: ExcuseShutdown, Means: "the run was over, and Soak was closing its clients and stopping all nodes",
 			Place: "the cluster", Until: "the run ends",
+			Refuted:   "it came earlier",
 			Tolerated: kinds{KindExit, KindFatal, KindUnexpected},
 		},
 		{
@@ -376,19 +428,20 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseLockout, Means: "brokers [refused new connections or logins](connecting.md#limits), or no token could be had",
 			Place: "Soak's clients", Until: "the last refusal",
 			find:         (*Shared).findLockout,
-			Inconclusive: slices.Concat(groupStalls, kinds{KindWriteLate, KindNoWrites, KindStandstill, KindNoProgress, KindSlowInQuiet, KindFailingInQuiet, KindReaderStuck, KindShareStuck}),
+			Inconclusive: slices.Concat(groupStalls, kinds{KindWriteLate, KindNoWrites, KindStandstill, KindNoProgress, KindSlowInQuiet, KindFailingInQuiet, KindReaderStuck, KindShareStuck, KindNeverWorks}),
 		},
 		{
 			Excuse: ExcuseStall, Means: "the machine, its disk or a node without a fault [stalled](troubleshooting.md#the-machine-stalls)",
 			Place: "the machine, or that node", Until: "the stall ends",
-			find: (*Shared).findStall, Tolerated: kinds{KindFailingInQuiet},
-			Inconclusive: slices.Concat(late, groupStalls, kinds{KindNotPreferred, KindIncarnationStuck, KindKeyHanging, KindNeverCompacted}),
+			Refuted: "the failures go on without a stall",
+			find:    (*Shared).findStall, Tolerated: kinds{KindFailingInQuiet},
+			Inconclusive: slices.Concat(late, groupStalls, kinds{KindNotPreferred, KindIncarnationStuck, KindKeyHanging, KindNeverCompacted, KindAppHung}),
 		},
 		{
 			Excuse: ExcuseStarvation, Means: "the mean CPU pressure was 80 % or more while the time was lost",
 			Place: "the machine", Until: "the pressure falls",
 			find:         (*Shared).findStarvation,
-			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted}),
+			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted, KindAppHung}),
 		},
 		{
 			Excuse: ExcuseUnknownCause, Means: "a group stalled, and nothing shows whether the cluster or a client caused that. Or work waited on an attached cluster, or on a server that promises no times",

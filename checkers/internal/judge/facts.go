@@ -57,8 +57,14 @@ type Facts struct {
 	// Gateway says that the node 0 of this violation's run is a gateway.
 	Gateway bool `json:"gateway,omitempty"`
 
+	// Round is the round of a night in which it happened. Ids of faults and operations are those of
+	// that round's folder.
+	Round int `json:"round,omitempty"`
+
 	// App is set if a user's application broke its promise.
 	App *AppFacts `json:"app,omitempty"`
+	// Sequence is set if the run's search found the violation.
+	Sequence *history.SearchFinding `json:"sequence,omitempty"`
 }
 
 // Range is the offsets from First to Last, both included.

@@ -88,7 +88,7 @@ const (
 
 // Of progress.
 const (
-	// KindNoWrites: during one kill, pause, network partition or reassignment, a partition
+	// KindNoWrites: during one kill, pause, network partition, bad disk or reassignment, a partition
 	// acknowledged no write for too long.
 	KindNoWrites = "no-writes"
 	// KindStandstill: a partition acknowledged no write for too long while nodes were down or cut
@@ -195,6 +195,7 @@ const KindLastCopyLost = "last-copy-lost"
 const (
 	KindUnlisted      = "unlisted-error"   // the table of reasons lacks the error code for that request and version
 	KindEndless       = "endless-error"    // a transient error lasted without a fault: for 15 s, or for 3 s in a simulation without noise
+	KindNeverWorks    = "never-works"      // a type or version of request never succeeded, and kept failing without a fault
 	KindUnreplicated  = "unreplicated-ack" // a write with `acks=all` was acknowledged while confirmed faults kept it from `min.insync.replicas` nodes
 	KindGroundless    = "groundless-error" // the history rules out the reason for an error
 	KindFatalError    = "fatal-error"      // the history rules out the reason for an error, and no retry gets a client past that error

@@ -3,6 +3,7 @@ package judge
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"sync"
 
 	"soak/history"
@@ -18,7 +19,7 @@ func (s *Shared) NameKnown(verdicts []Verdict) {
 	for _, verdict := range verdicts {
 		for i := range verdict.Violations {
 			x := exhibit{run, &verdict.Violations[i]}
-			if k := slices.IndexFunc(bugs, func(b kafkabugs.Bug) bool { return signs[b.Sign](x) }); k >= 0 {
+			if k := slices.IndexFunc(bugs, func(b kafkabugs.Bug) bool { return x.shows(b.Sign) }); k >= 0 {
 				x.Facts.KnownFlaw = bugs[k].ID
 			}
 		}
@@ -37,6 +38,19 @@ type inquest struct {
 type exhibit struct {
 	in *inquest
 	*Violation
+}
+
+// shows looks for a sign in a finding's own steps, or else in the load's records.
+func (x exhibit) shows(sign kafkabugs.Sign) bool {
+	if x.Facts.Sequence == nil {
+		return signs[sign](x)
+	}
+	texts, has := searchSigns[sign]
+	if !has || !strings.HasPrefix(x.Facts.Sequence.Signature, texts[0]) {
+		return false
+	}
+	steps := strings.Join(x.Facts.Sequence.Steps, "\n")
+	return !slices.ContainsFunc(texts[1:], func(text string) bool { return !strings.Contains(steps, text) })
 }
 
 func (x exhibit) is(kinds ...string) bool { return slices.Contains(kinds, x.Kind) }

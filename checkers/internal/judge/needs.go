@@ -29,7 +29,10 @@ func OwnTopics(kinds ...history.PayloadKind) *Evidence {
 
 // RecordedIn reports whether a run has the workloads.
 func (e *Evidence) RecordedIn(run *history.Run) bool {
-	if run.App != nil && e != OfApp {
+	if e == OfSearch {
+		return run.Search != nil
+	}
+	if run.App != nil && e != OfApp || run.OnlySearches() {
 		return false
 	}
 	return e == nil || !slices.ContainsFunc(e.Records, func(k history.PayloadKind) bool { return !run.Records(k) })

@@ -10,8 +10,11 @@ import (
 const WholeRun = "the whole run"
 
 // place says where in a run a violation happened: the kind of the last fault that was active, or
-// else the phase.
+// else the phase. For a finding of the search it is the signature, which names the response.
 func place(v *Violation, run *history.Run, faults []*history.Fault) string {
+	if f := v.Facts.Sequence; f != nil {
+		return f.Signature
+	}
 	kind, began := "", int64(0)
 	for _, f := range faults {
 		if slices.Contains(v.Faults, f.ID) && f.Asked > began {

@@ -20,9 +20,9 @@ func (s *Shared) LoadEnd() int64 {
 	return cmp.Or(s.Run.Phase("drain").Start, min(s.stopped(), s.LastEvent()))
 }
 
-// MayTrustClocks reports whether times of different nodes can be compared: no fault changed their
-// clocks.
-func (s *Shared) MayTrustClocks() bool { return trustedClocks(s.Faults()) }
+// MayTrustClocks reports whether the times of events can be compared: they are Soak's own, or no
+// fault changed the nodes' clocks. For the times that a server acts on, see Stepped.
+func (s *Shared) MayTrustClocks() bool { return trustedClocks(s.Faults()) || s.Traits().SoaksTimes }
 
 // Quiet is the time under load without faults. It leaves out the time after each fault until the
 // ISRs must be full, and the liveness phase. A noisy machine is never quiet.

@@ -289,7 +289,7 @@ func (c *partitionRetention) judge(moves []move) {
 		if by >= m.to {
 			continue
 		}
-		found := c.tooEarly(m, max(by, m.from)).Plead(c.overlaps(m)...)
+		found := c.tooEarly(m, max(by, m.from)).Plead(c.overlaps(m)...).Plead(c.stepped(m)...)
 		if !m.own && !c.trusted && len(gaps) > 0 && !c.topic.KeepsAll() {
 			// The event of the decision may be missing, and nobody knows by which clock it was made.
 			found = found.Plead(Grounds{ExcuseClocks, c.Partition.String(), Window{To: m.at},

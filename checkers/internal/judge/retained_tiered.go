@@ -21,7 +21,7 @@ func (c *retained) Watched(p Partition, ranges []*history.Operation) (early []An
 		r := op.Payload().(*history.TierRangeOp)
 		m := move{Replica: Replica{Partition: p, Node: op.Node}, from: start, to: r.Start, at: op.Complete, end: sent.endAtMost(op.Complete, r.High), seen: op}
 		if by := j.allowedTo(m, basis{at: m.at, end: m.end, slack: clocksAgree}); by < m.to {
-			early = append(early, j.tooEarly(m, max(by, m.from)).Plead(j.overlaps(m)...))
+			early = append(early, j.tooEarly(m, max(by, m.from)).Plead(j.overlaps(m)...).Plead(j.stepped(m)...))
 		}
 		start = r.Start
 	}

@@ -40,12 +40,42 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.BlankOnce:           func(x exhibit) bool { return x.wrongOnce() && x.Facts.Cause == nil && x.has(BlankAtCommitter) },
 	kafkabugs.BriefCoordinator:    exhibit.briefCoordinator,
 
+	kafkabugs.ConfigsRevived: func(exhibit) bool { return false }, // only the search shows it
+
 	kafkabugs.SizeCountedTwice:     exhibit.sizeCountedTwice,
 	kafkabugs.AbortedFromTier:      exhibit.abortedFromTier,
 	kafkabugs.DuplicateDirectories: exhibit.duplicateDirectories,
 
+	kafkabugs.StepFailsCoordinator: exhibit.stepFailsCoordinator,
+	kafkabugs.StepStallsTopics:     exhibit.stepStallsTopics,
+
 	kafkabugs.AddedSkipped:    func(x exhibit) bool { return x.skipsFirst() && x.cites(history.ShareAdded) },
 	kafkabugs.UnstoredSkipped: func(x exhibit) bool { return x.skipsFirst() && !x.cites(history.ShareAdded) },
+}
+
+// searchSigns have the beginning of a finding's signature, and then texts of its steps.
+var searchSigns = map[kafkabugs.Sign][]string{
+	kafkabugs.DottedTopicFails:  {"CreateTopics:UNKNOWN_SERVER_ERROR", "DeleteTopics ", "$a"},
+	kafkabugs.MaxTimestampWrong: {"ListOffsets.Offset", "Timestamp: -3"},
+	kafkabugs.ConfigsRevived:    {"DescribeConfigs.Value", "DeleteTopics ", "CreateTopics "},
+}
+
+func (x exhibit) stepFailsCoordinator() bool {
+	ofGroups := []kmsg.Key{kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.TxnOffsetCommit, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.ConsumerGroupHeartbeat}
+	if x.in.LargestStep(Window{x.Time - briefly, x.Time}).By == 0 {
+		return false
+	}
+	return x.is(KindUnexpected) && x.operation(func(op *history.Operation) bool {
+		return op.Attempt() != nil && slices.ContainsFunc(ofGroups, func(key kmsg.Key) bool { return key.Name() == string(op.Attempt().Request) })
+	}) || x.item(func(e *traffic.Exchange, it traffic.Item) bool {
+		return e.Is(ofGroups...) && (it.Code == kerr.UnknownServerError.Code || e.Code == kerr.UnknownServerError.Code)
+	})
+}
+
+// stepStallsTopics needs a step that is at least as long as the bound.
+func (x exhibit) stepStallsTopics() bool {
+	step := x.in.LargestStep(Window{x.Time - int64(x.Facts.Bound), x.Time})
+	return x.is(KindNoProgress) && x.Facts.Symptom == "topic changes" && step.By.Abs() >= x.Facts.Bound
 }
 
 func (x exhibit) skipsFirst() bool {

@@ -62,6 +62,12 @@ func (s *signStory) refusesCopy(epoch int16) {
 	s.responds("", kmsg.Produce, traffic.Item{Code: kerr.InvalidTxnState.Code, Batch: traffic.Batch{Producer: history.ProducerEpoch{Epoch: epoch}, Sequence: 1}})
 }
 
+func (s *signStory) searches(signature string, steps ...string) judge.Violation {
+	v := s.violation("wrong-value")
+	v.Facts.Sequence = &history.SearchFinding{Signature: signature, Steps: steps}
+	return v
+}
+
 // finding is a checker that has found one violation.
 type finding struct {
 	judge.Base
@@ -81,6 +87,15 @@ var signCases = []struct {
 		return s.violation(judge.KindUnexpected, s.Op(history.Operation{
 			Outcome: history.Unknown, Error: kerr.UnknownServerError.Error(), Meta: &history.MetaOp{Kind: history.MetaCreate, Name: "a.b"},
 		}))
+	}},
+	{"KAFKA-14337", "3.3.1", "3.3.2", func(s *signStory) judge.Violation {
+		return s.searches("CreateTopics:UNKNOWN_SERVER_ERROR-for-NONE", either(s, "DeleteTopics v5 {TopicNames: [$a.b]}", "CreateTopics v5 {Topics: [{Topic: $a.b}]}"))
+	}},
+	{"KAFKA-16310", "3.7.2", "3.8.0", func(s *signStory) judge.Violation {
+		return s.searches("ListOffsets.Offset", either(s, "Timestamp: -3", "Timestamp: -1"))
+	}},
+	{"revived-configs", "4.4.0", "3.6.2", func(s *signStory) judge.Violation {
+		return s.searches("DescribeConfigs.Value", "CreateTopics v7 {}", either(s, "DeleteTopics v6 {}", "restart all nodes"))
 	}},
 	{"KAFKA-14392", "3.3.1", "3.3.2", func(s *signStory) judge.Violation {
 		s.fault(chaos.Pause).OnRaftLeader = !s.near
@@ -172,6 +187,16 @@ var signCases = []struct {
 	{"full-index", "4.3.1", "3.7.1", func(s *signStory) judge.Violation {
 		s.Run.Server.Settings = map[string]string{"log.index.size.max.bytes": either(s, "1024", "10485760")}
 		return s.violation(judge.KindLeftOut)
+	}},
+	{"KAFKA-19888", "4.1.1", "4.1.2", func(s *signStory) judge.Violation {
+		s.fault(either(s, chaos.ClockJump, chaos.Pause)).Evidence = []history.Evidence{{Phase: "before", Count: -judgetest.Second}}
+		return s.violation(judge.KindUnexpected, s.does(&history.OffsetCommitOp{Attempt: history.Attempt{Request: history.RequestOffsetCommit}}))
+	}},
+	{"clock-stall", "4.4.0", "", func(s *signStory) judge.Violation {
+		s.fault(chaos.ClockJump).Evidence = []history.Evidence{{Phase: "before", Count: either[int64](s, -60, -5) * judgetest.Second}}
+		v := s.violation(judge.KindNoProgress)
+		v.Facts.Symptom, v.Facts.Bound = "topic changes", 20e9
+		return v
 	}},
 	{"KIP-207", "4.4.0", "", func(s *signStory) judge.Violation {
 		s.changes("a.b", history.PartitionChange{Leader: 1})

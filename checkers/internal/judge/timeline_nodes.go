@@ -203,7 +203,7 @@ func (t *Timeline) Down(nodes ...int32) (out []Window) {
 // Drift bounds by how much the nodes' clocks can have measured a time wrongly.
 func (t *Timeline) Drift(w Window) int64 {
 	if !t.traits.VirtualTime {
-		return NanosOfSecond/10 + w.Length()/20
+		return NanosOfSecond/10 + w.Length()/20 + int64(t.s.LargestStep(w).By.Abs())
 	}
 	var low, high int64
 	for _, all := range t.clocks {

@@ -21,6 +21,7 @@ type Traits struct {
 	AlwaysRead   bool // consumers ran, even if the run does not state their number
 	KnownNeeds   bool // what a node needs for its peers, its partitions and its records is known
 	VirtualTime  bool // no scheduler delays anything
+	SoaksTimes   bool // events have the time at which Soak saw them, whatever the nodes' clocks say
 	SmallQueue   bool // the scenario lets few bytes wait for a node's disk
 	startsTimed  bool // Soak started the servers, so a slow start shows a busy machine
 
@@ -66,6 +67,10 @@ type Traits struct {
 	Unexercised     []history.Unexercised
 
 	Bounds bounds
+	// MemoryGrowth is how many bytes a node may grow by in the workload rounds. 0: any number.
+	MemoryGrowth int64
+	// BoundsResident says that this bounds a profile's resident size, as it logs no heap.
+	BoundsResident bool
 }
 
 // bounds are the longest allowed times.
@@ -78,6 +83,7 @@ type bounds struct {
 	quiet    time.Duration // from the end of a fault to quiet time
 	Lag      time.Duration // for which a follower that kept its session may hold up writes
 	Expiry   time.Duration // until an expired segment is deleted; 0: unknown
+	BadDisk  time.Duration // for which a leader with a bad disk may acknowledge nothing; 0: any time
 	CatchUp  time.Duration // that the profile gives a replica which is back
 	Client   time.Duration // what clients may lose beside ClientSlack, as their timeouts are longer
 }
@@ -96,9 +102,13 @@ func TraitsOf(run *history.Run) Traits {
 		t.MayReadPastMarks, t.MayFetchNothing, t.MaySaveStartLate, t.MaySearchOneSegment = true, true, true, true
 		t.MayCompactLate, t.MayRefuseBatches, t.MayLimitReplicas = true, true, true
 	}
+	if t.KnownNeeds {
+		t.MemoryGrowth = 64 << 20 // as in the profile black-box
+	}
 	t.OneAddress = run.Server != nil && run.Server.Gateway || slices.Contains(run.NotOffered, situation.GatewayView)
 	t.NodesBehindGateway = t.OneAddress && run.Server != nil
 	t.VirtualTime = run.Driver == "sim" && !run.Outside() // a black box is judged like a real server
+	t.SoaksTimes = run.Driver != "sim" && run.Server != nil
 	session := time.Duration(run.SessionTimeout)
 	if run.Attached != nil {
 		t.ofAttached(run.Attached, session)
@@ -157,7 +167,8 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 	t.startsTimed, t.DedicatedControllers, t.NamedLeaders = true, true, true
 	t.UncleanTopics, t.Settings, t.Unsafe, t.Unexercised = s.Unclean, s.Differences, s.Unsafe, s.Unexercised
 	t.settings, t.SharedStorage = [2]map[string]string{s.Settings, s.Tuned}, s.SharesStorage()
-	t.reported, t.MayLag = s.Effective, s.InSync == 0
+	t.reported, t.MayLag, t.MemoryGrowth = s.Effective, s.InSync == 0, s.MemoryGrowth
+	t.BoundsResident = s.MemoryGrowth > 0 && !slices.Contains(s.Logged, "heap")
 	t.MayResend = t.MayResend || s.MetadataLog || strings.EqualFold(s.Software, "Kafka")
 	if s.MetadataLog { // only Apache Kafka has one, and its behaviour is known
 		t.MetadataLog, t.MayErrInFaults, t.MayRefuseFollowerReads = true, false, false
@@ -170,6 +181,7 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 		Register: session,
 		Lag:      time.Duration(s.ReplicaLag) * 3 / 2, // Kafka checks twice in each lag time
 		Expiry:   time.Duration(s.Retention),
+		BadDisk:  time.Duration(s.BadDisk),
 		CatchUp:  time.Duration(s.InSync),
 		Client:   time.Duration(s.Slowness()),
 	}

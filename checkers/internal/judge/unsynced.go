@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos"
 	"soak/history"
 )
 
@@ -38,7 +37,7 @@ func (s *Shared) unsynced() map[Partition]Exemption {
 	out := s.erased()
 	var losses []*history.Fault // faults that may have cost a node its unsynced records
 	for _, f := range s.Faults() {
-		if s.Run.Contract.Flush == "none" && f.Asked != 0 && chaos.KindOf(f.Kind).LosesUnsynced {
+		if s.Run.Contract.Flush == "none" && f.Asked != 0 && s.LosesUnsynced(f) {
 			losses = append(losses, f)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/history/traffic"
 )
 
 // Outcome of a checker, and of a whole run.
@@ -93,6 +94,8 @@ type Verdict struct {
 	Situations []string  `json:"situations,omitempty"`
 	Measures   []Measure `json:"measures,omitempty"`
 	Lacks      []string  `json:"lacks,omitempty"` // of coverage: why an injected bug could not show, in a few words
+	// Requests, of responses, count what the load has sent, in the order of keys and versions.
+	Requests []traffic.Count `json:"requests,omitempty"`
 }
 
 // Checker judges one property. The feeding methods are called from one goroutine. Records of one

@@ -247,6 +247,16 @@ func TestOnlyKafkaMayForgetADeletionAndOnlyInAFault(t *testing.T) {
 	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "all below 2 was deleted", judge.KindDeletedBack)
 }
 
+func TestKafkaMustNotForgetADeletionThatItHadTimeToSave(t *testing.T) {
+	s := newStory()
+	s.onKafka()
+	s.lookUp(history.LookupDelete, 2, 2)
+	s.Now += 180 * judge.NanosOfSecond
+	s.Faults = []*history.Fault{{ID: 1, Kind: chaos.Kill, Nodes: []int32{1}, Asked: s.Tick(), Healed: s.Tick()}}
+	s.lookUp(history.LookupEarliest, 0, 0)
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "all below 2 was deleted", judge.KindDeletedBack)
+}
+
 func TestKafkaMayMissATimestampOnlyWhereRecordsAreRemoved(t *testing.T) {
 	s := newStory()
 	s.onKafka()

@@ -235,7 +235,8 @@ const skew = 500 * time.Millisecond
 
 // over reports whether a time may have passed since an instant. No fault moves a clock by an hour.
 func (l *log) over(d time.Duration, since, now int64) bool {
-	return now-since >= int64(d-skew) || !l.c.clocks && d < time.Hour
+	step := l.c.LargestStep(judge.Window{From: since, To: now})
+	return now-since >= int64(d-skew-step.By.Abs()) || !l.c.clocks && d < time.Hour
 }
 
 // moment is when a response was given, and how the log was read.

@@ -154,10 +154,24 @@ func (l *log) judgeNotBelowStart(op *history.Operation, epoch int32, final bool,
 		return
 	}
 	a := l.anomaly(judge.KindDeletedBack, floor.value, fmt.Sprintf("has offset %d, though all below %d was deleted", first, floor.value), floor.op, op)
-	if f := l.struck(op.Node, judge.Window{From: floor.op.Invoke, To: op.Complete}); f != nil && l.c.traits.MaySaveStartLate {
+	if f := l.struck(op.Node, judge.Window{From: floor.op.Invoke, To: op.Complete}); f != nil && l.c.traits.MaySaveStartLate && l.mayBeUnsaved(first, op) {
 		a = a.Plead(l.grounds(judge.ExcuseLazyStart, a, fmt.Sprintf("it may have lost or missed the deletion by fault %d, %s", f.ID, f.Plain())))
 	}
 	l.report(a)
+}
+
+// mayBeUnsaved reports whether any node had a fault before it must have saved the deletion of an
+// offset. Kafka saves once a minute, and a replica may copy a log from one that has forgotten.
+func (l *log) mayBeUnsaved(offset int64, op *history.Operation) bool {
+	const saving = int64(2 * time.Minute)
+	deleted := op.Complete
+	for _, s := range l.start {
+		if i := slices.IndexFunc(s.rising, func(m mark) bool { return m.value > offset }); i >= 0 {
+			deleted = min(deleted, s.rising[i].at)
+		}
+	}
+	unsaved := judge.Window{From: deleted - saving, To: min(deleted+saving, op.Complete)} // its request may have waited
+	return slices.ContainsFunc(l.c.Faults(), func(f *history.Fault) bool { return judge.Overlapping(f, unsaved) && judge.Deposes(f) })
 }
 
 // struck is a fault that may have ended a node or cut it off within a time, nil if there is none.

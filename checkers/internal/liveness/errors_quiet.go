@@ -92,10 +92,28 @@ func newErrorsQuiet(b judge.Base) judge.Checker {
 
 // attempt names the class in which an operation's failure counts, "" if in none.
 func attempt(op *history.Operation) string {
-	if p := op.Payload(); p != nil {
+	switch p := op.Payload().(type) {
+	case nil:
+		return ""
+	case *history.AdminOp:
+		return adminClass(op, p)
+	default:
 		return p.Class(op)
 	}
-	return ""
+}
+
+// adminChanges begins the classes of administrators. Like consumerFetches they can violate, and do
+// not count as judged: of their failures, only the prompt refusals of changes count.
+const adminChanges = "changes of an administrator's "
+
+// adminClass leaves out descriptions, whose failures are not recorded, and timeouts, as these
+// clients are hasty on purpose. A change that is meant to be refused is not recorded either.
+func adminClass(op *history.Operation, p *history.AdminOp) string {
+	const prompt = judge.NanosOfSecond * 9 / 10
+	if len(p.Sets) == 0 || op.Outcome != history.OK && op.Complete-op.Invoke >= prompt && !unexpected(op.Error) {
+		return ""
+	}
+	return adminChanges + string(p.Object)
 }
 
 // class is attempt, which words the class of a producer's writes only once.
@@ -155,7 +173,7 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 	case strings.HasPrefix(op.Error, "NOT_LEADER"):
 		s.moved++
 	case !unexpected(op.Error), whole:
-	case !c.Traits().MayErrInFaults:
+	case !c.Traits().MayErrInFaults && !strings.HasPrefix(kind, adminChanges): // a coordinator may, in a fault
 		c.unexpected(op)
 	default:
 		c.doubt(op, kind)
@@ -235,7 +253,7 @@ func (c *errorsQuiet) judgeDoubts() {
 		return cmp.Or(cmp.Compare(a.second, b.second), cmp.Compare(a.kind, b.kind))
 	}) {
 		if _, known := calm[key.kind]; !known {
-			calm[key.kind], _ = c.calmFor(key.kind)
+			calm[key.kind], _ = c.calmWithin(c.Calm(judge.ForClients).Ignoring(c.IsStep), key.kind) // no step explains one
 		}
 		d := c.doubtful[key]
 		found, w := judge.Anomaly{Violation: c.unexpectedError(d.op), Count: d.count}, judge.Window{From: d.op.Invoke, To: d.op.Complete}
@@ -252,10 +270,14 @@ func (c *errorsQuiet) judgeDoubts() {
 
 // calmFor is the quiet time of a kind of operation, without stalls and the server's warm-up.
 func (c *errorsQuiet) calmFor(kind string) (calm []judge.Window, cold judge.Window) {
+	return c.calmWithin(c.Calm(judge.ForClients), kind)
+}
+
+func (c *errorsQuiet) calmWithin(quiet judge.Calm, kind string) (calm []judge.Window, cold judge.Window) {
 	if kind == "" { // a cold server is slow, but meets no unexpected error
-		return judge.Without(c.Quiet(), c.StallTimes()), cold
+		return judge.Without(quiet.Until(c.LoadEnd()), c.StallTimes()), cold
 	}
-	calm = judge.Without(c.QuietFor(c.sends[kind]...), c.StallTimes())
+	calm = judge.Without(quiet.Sending(c.sends[kind]...).Until(c.LoadEnd()), c.StallTimes())
 	if len(calm) == 0 || !c.Traits().MayWarmUp {
 		return calm, cold
 	}
@@ -270,7 +292,7 @@ func (c *errorsQuiet) Finish() judge.Verdict {
 	var kinds []judge.Measure // one with too few operations is missing
 	stalls := c.StallWindows()
 	for _, kind := range slices.Sorted(maps.Keys(c.of)) {
-		if all, failed := c.judgeShare(kind, stalls); all >= quietAttempts && kind != consumerFetches {
+		if all, failed := c.judgeShare(kind, stalls); all >= quietAttempts && kind != consumerFetches && !strings.HasPrefix(kind, adminChanges) {
 			judged += all
 			worst = max(worst, failed*100/all)
 			kinds = append(kinds, judge.Measure{Name: "judged: " + kind, Seen: all})

@@ -95,3 +95,31 @@ func TestErrorsQuiet(t *testing.T) {
 		})
 	}
 }
+
+func TestErrorsQuietSeesAdministrators(t *testing.T) {
+	for _, c := range []struct {
+		every int
+		err   string
+		took  time.Duration
+		kind  string // "": it is no violation
+	}{
+		{10, "NOT_CONTROLLER (41)", 0, judge.KindFailingInQuiet},
+		{10, "REQUEST_TIMED_OUT (7)", time.Second, ""},
+		{150, "UNKNOWN_SERVER_ERROR (-1)", 0, judge.KindUnexpected},
+	} {
+		s := judgetest.NewStory()
+		s.Run.Phases = []history.Phase{{Name: "steady", Start: 1}, {Name: "drain", Start: int64(time.Hour)}}
+		for i := 1; i <= 200; i++ {
+			s.Now += int64(time.Second)
+			change := &history.AdminOp{Request: "AlterConfigs", Object: history.AdminTopic, Sets: []history.AdminFact{{Property: "p"}}}
+			if op := s.Op(history.Operation{Node: 1, Tagged: history.Tag(change)}); i%c.every == 0 {
+				op.Outcome, op.Error, op.Complete = history.Unknown, c.err, op.Complete+int64(c.took)
+			}
+		}
+		if v := s.Verdict(ErrorsQuiet); c.kind != "" {
+			judgetest.Wants(t, v, judge.Violated, "changes of an administrator's topic", c.kind)
+		} else {
+			judgetest.Wants(t, v, judge.NotApplicable, "not enough data")
+		}
+	}
+}

@@ -179,14 +179,20 @@ func (c *progress) gap(f *history.Fault, p judge.Partition, g judge.Window, boun
 func (c *progress) Finish() judge.Verdict {
 	c.sortLives()
 	hasBounds := judge.OutageBounds.In(c.Run)
-	if hasBounds && c.MayTrustClocks() {
-		calm, all := c.lulls(true), c.lulls(false)
+	if (hasBounds || slices.ContainsFunc(c.Faults(), c.HampersDisk)) && c.MayTrustClocks() {
+		var calm, all []lull
+		if hasBounds {
+			calm, all = c.lulls(true), c.lulls(false)
+		}
 		for p := range c.Partitions() {
 			c.load(p)
 			states := c.Timeline().Log(p)
 			c.told = c.told[:0]
 			for _, f := range c.Faults() {
-				if f.Proven() && (c.leavesMajority(f) || judge.MovesReplicas(f) && c.settled(f)) {
+				switch {
+				case c.HampersDisk(f):
+					c.underBadDisk(f, p, states)
+				case hasBounds && f.Proven() && (c.leavesMajority(f) || judge.MovesReplicas(f) && c.settled(f)):
 					c.judge(f, p, states)
 				}
 			}

@@ -403,12 +403,14 @@ func (c *recovery) Finish() judge.Verdict {
 			healed++
 		}
 	}
+	repairs := c.repairs()
 	if c.MayTrustClocks() {
 		idle := c.neverLed()
 		var slow []slowWrite
 		for p := range c.Partitions() {
 			c.load(p)
 			states := c.Timeline().Log(p)
+			c.noteLeaders(repairs)
 			slow = append(slow, c.slowWrites(p, states)...)
 			for _, f := range c.WriteFaults() {
 				if !f.Proven() || c.explained(f, idle[p]) {
@@ -459,6 +461,9 @@ func (c *recovery) Finish() judge.Verdict {
 		v.Measures = append(v.Measures, judge.Measure{Name: "slowest failover", Seen: c.slowFailover.Milliseconds(), Unit: "ms"})
 	} else if v.Outcome == judge.Holds {
 		v.Reason += "; no failover was judged"
+	}
+	if v.Outcome == judge.Holds {
+		v.Reason += c.unjudged(repairs)
 	}
 	if c.slowAnswer > 0 {
 		v.Measures = append(v.Measures, judge.Measure{Name: "slowest answer after the ISR shrank", Seen: c.slowAnswer.Milliseconds(), Unit: "ms"})

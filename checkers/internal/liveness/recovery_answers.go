@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/chaos"
 	"soak/checkers/internal/judge"
 	"soak/history"
 )
@@ -78,6 +79,11 @@ func (c *recovery) freed(w *slowWrite, states []judge.ISRAt) (at int64, by *judg
 func (c *recovery) answerDue(w *slowWrite) (from int64, bound time.Duration) {
 	const lookBack, times, slack = 5 * time.Second, 4, 100 * time.Millisecond
 	loose, active := c.Traits().Bounds.Answer, c.activeIn(judge.Window{From: w.sent, To: w.freed})
+	// While a peer is silent, a broker of Kafka can apply the metadata log seconds late.
+	silent := func(f *history.Fault) bool { return chaos.Does(f.Kind, chaos.Freezing, chaos.Cutting) }
+	if c.Traits().MetadataLog && slices.ContainsFunc(active, silent) {
+		loose = max(loose, c.Traits().Bounds.Failover)
+	}
 	if !c.Traits().VirtualTime || len(active) == 0 {
 		return w.freed, loose
 	}
@@ -129,7 +135,7 @@ func (c *recovery) lateAnswers(all []slowWrite) {
 		}
 		from, bound := turnOf(w, all), w.bound
 		if from > w.freed { // the bound is not made for the other partition
-			bound = c.Traits().Bounds.Answer
+			bound = max(bound, c.Traits().Bounds.Answer)
 		}
 		if from == judge.Never {
 			continue

@@ -106,3 +106,28 @@ func TestInVirtualTimeAnAnswerIsDueAsFastAsBeforeTheFault(t *testing.T) {
 		})
 	}
 }
+
+func TestKafkaMayAnswerLaterWhileAPeerIsSilent(t *testing.T) {
+	for name, c := range map[string]struct {
+		fault string
+		ended float64
+		late  bool
+	}{
+		"a pause":                {"pause", 3.3, false},
+		"a kill":                 {"kill", 3.3, true},
+		"longer than a failover": {"pause", 3.9, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := judgetest.OutageStory(c.fault)
+			s.Run.Server, s.Run.SessionTimeout = &history.Server{MetadataLog: true, Failover: 3 * judgetest.Second / 2, InSync: 20 * judgetest.Second}, judgetest.Second
+			s.Faults[0].Nodes = []int32{3}
+			s.Commits(1, judgetest.Change(1, 0, 1, 1, 2))
+			s.Waits(0, 0.1, c.ended)
+			s.Ends(5)
+			v := s.Verdict(Recovery)
+			if late := slices.ContainsFunc(v.Violations, func(x judge.Violation) bool { return x.Kind == judge.KindAnswerLate }); late != c.late {
+				t.Errorf("%v: %s", v.Outcome, v.Reason)
+			}
+		})
+	}
+}

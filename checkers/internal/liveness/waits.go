@@ -146,7 +146,7 @@ func (ws *waits) end(l *lane) {
 // hundreds of such waits in each lane.
 func (ws *waits) withinFault(w judge.Window) bool {
 	return slices.ContainsFunc(ws.Faults(), func(f *history.Fault) bool {
-		return f.Asked != 0 && f.Request == "" && w.Length()-w.Within(judge.Window{From: f.Asked, To: f.Healed}).Length() <= shortWait
+		return f.Asked != 0 && f.Request == "" && w.Length()-w.Within(judge.Window{From: f.Asked, To: f.Healed}).Length() <= shortWait && !ws.IsStep(f)
 	})
 }
 

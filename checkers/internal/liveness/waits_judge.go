@@ -26,13 +26,25 @@ func (c *progress) waitBound() time.Duration {
 
 // faultFree is the time in which nothing that Soak did or saw keeps a kind of work waiting.
 func (c *progress) faultFree(of *work, aftermath []judge.Window) []judge.Window {
-	return c.Calm(judge.ForWork).Sending(of.requests...).Besides(aftermath...).Until(c.LoadEnd())
+	calm := c.Calm(judge.ForWork).Sending(of.requests...).Besides(aftermath...)
+	if of == workWrites || of == workTopics { // the others may wait for a session or a transaction to expire
+		return calm.Ignoring(c.hindersNoWrite).Until(c.LoadEnd())
+	}
+	return calm.Besides(c.StepsFelt()...).Until(c.LoadEnd())
+}
+
+// hindersNoWrite reports whether a fault is a step of a clock that costs one failover at most,
+// which the bound allows for. Kafka measures its brokers' sessions by the monotonic clock.
+func (c *progress) hindersNoWrite(f *history.Fault) bool {
+	return slices.ContainsFunc(c.Steps(), func(s judge.Step) bool {
+		return s.Fault == f && (c.Traits().KnownServer || !s.Repeated || s.By.Abs() < time.Duration(c.Run.SessionTimeout)/2)
+	})
 }
 
 // aftermath are the disturbances that other checkers judge: an ISR that a fault left short, and a
-// node that ended by itself. From a fault of clocks on, no time can be trusted.
+// node that ended by itself. From a simulated fault of clocks on, no time can be trusted.
 func (c *progress) aftermath() (out []judge.Window) {
-	quiet := c.Calm(judge.ForWork).Until(c.LoadEnd())
+	quiet := c.Calm(judge.ForWork).Ignoring(c.hindersNoWrite).Until(c.LoadEnd())
 	isQuiet := func(at int64) bool { return judge.Inside(quiet, judge.Window{From: at, To: at}) }
 	for p, states := range c.Timeline().Logs() {
 		if c.work.partitions[p] == nil && !judge.IsCoordinatorLog(p.Topic) {
@@ -56,7 +68,7 @@ func (c *progress) aftermath() (out []judge.Window) {
 		}
 	}
 	for _, f := range c.Faults() {
-		if strings.HasPrefix(f.Kind, "clock") && f.Asked != 0 {
+		if strings.HasPrefix(f.Kind, "clock") && f.Asked != 0 && !c.MayTrustClocks() {
 			out = append(out, judge.Window{From: f.Asked})
 		}
 	}
@@ -161,6 +173,10 @@ func (c *progress) anomaly(w wait, lost []judge.Window, bound time.Duration) jud
 	facts.Symptom, facts.Unfinished = w.lane.work.name, !w.ended
 	sentence := fmt.Sprintf("%s: %s for %s without a fault, above %s, from %s to %s; %s", w.lane.place, w.lane.work.lack,
 		time.Duration(took).Round(time.Millisecond), bound, c.Clock(span.From), c.Clock(span.To), w.answers(nodes))
+	if step := c.LargestStep(span); step.By != 0 {
+		sentence = strings.Replace(sentence, "without a fault", fmt.Sprintf("with no fault but a step of a clock by %s", step.By), 1)
+		facts.Cause = new(step.Fault.ID)
+	}
 	v := judge.Evidenced(judge.Violation{Kind: judge.KindNoProgress, Nodes: nodes, Facts: facts, Sentence: sentence},
 		slices.Compact([]*history.Operation{w.first, cmp.Or(w.refusal, w.first), w.last})...)
 	v.Time = span.From + int64(bound)

@@ -10,9 +10,11 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/night"
 )
 
-// KindLeak: faults left sockets, descriptors, threads or other resources behind in a node.
+// KindLeak: faults or ordinary events left sockets, descriptors, threads or other resources behind
+// in a node.
 const KindLeak = "leak"
 
 const (
@@ -31,8 +33,13 @@ type heldCount struct {
 	name  string
 	but   string // what it leaves out, in words
 	value func(*history.NodeMetric) (n int64, told bool)
+	gauge night.Gauge // its name in a night's journal; "": a night does not follow it
 	// pool is the lowest rise in a boot that counts: a healthy node takes less on first need.
 	pool int64
+	// perWork is the lowest rise that rounds are blamed for. A cold node fills its pools meanwhile.
+	perWork int64
+	// wider is set if it includes the count before it in the table.
+	wider bool
 	// linger is how long a healthy node may keep one that it does not need any more.
 	linger time.Duration
 	// seen is how many measurements must show a step, if the count is noisy.
@@ -75,11 +82,11 @@ func heldCountsOf(t judge.Traits, nodes int) []heldCount {
 		// The reference broker connects to each peer at its start, and closes at once. Writes and
 		// fetches wait where the leaders are. Go keeps every thread that it once needed.
 		return []heldCount{
-			{name: "sockets", but: butClients, value: otherSockets},
-			{name: "descriptors", but: butFiles, value: strayDescriptors},
-			{name: "goroutines", but: butClients, value: otherGoroutines, seen: 8},
+			{name: "sockets", but: butClients, value: otherSockets, gauge: night.Sockets},
+			{name: "descriptors", but: butFiles, value: strayDescriptors, gauge: night.Descriptors},
+			{name: "goroutines", but: butClients, value: otherGoroutines, gauge: night.Goroutines, seen: 8},
 			{name: "waiting metadata requests", value: waitingForMetadata, linger: 3 * time.Second},
-			{name: "waiting requests", value: waitingRequests, pool: 50, seen: 8},
+			{name: "waiting requests", value: waitingRequests, pool: 50, perWork: 50, seen: 8},
 		}
 	}
 	// Kafka opens up to four connections to a peer when it first needs them, and accepts as many.
@@ -87,10 +94,10 @@ func heldCountsOf(t judge.Traits, nodes int) []heldCount {
 	// connection whose end got lost, and drops an idle thread, after ten minutes at most.
 	peers := int64(max(nodes-1, 2))
 	return []heldCount{
-		{name: "sockets of ended connections", value: closedSockets, pool: 2 * peers, linger: 35 * time.Second},
-		{name: "sockets", but: butClients, value: otherSockets, pool: 8 * peers, linger: 11 * time.Minute},
-		{name: "descriptors", but: butFiles, value: strayDescriptors, pool: 16 * peers, linger: 2 * time.Minute},
-		{name: "threads", value: threads, pool: 16 * peers, linger: 11 * time.Minute},
+		{name: "sockets of ended connections", value: closedSockets, gauge: night.Closed, pool: 2 * peers, linger: 35 * time.Second},
+		{name: "sockets", but: butClients, value: otherSockets, gauge: night.Sockets, pool: 8 * peers, perWork: 20 * peers, wider: true, linger: 11 * time.Minute},
+		{name: "descriptors", but: butFiles, value: strayDescriptors, gauge: night.Descriptors, pool: 16 * peers, perWork: 8 * peers, linger: 2 * time.Minute},
+		{name: "threads", value: threads, gauge: night.Threads, pool: 16 * peers, perWork: 16 * peers, linger: 11 * time.Minute},
 	}
 }
 

@@ -146,6 +146,7 @@ type resources struct {
 	steps    map[int32][]step
 
 	processor processor
+	series    []*series
 
 	judged    int64
 	lives     int64            // boots with enough data to judge
@@ -375,13 +376,14 @@ func (c *resources) Finish() judge.Verdict {
 		c.Violate(x.violation(c.Clock))
 	}
 	leaks := c.judgeLeaks()
-	c.judged += busy.judged() + int64(len(leaks.names))
+	rounds := c.judgeRounds(boots)
+	c.judged += busy.judged() + int64(len(leaks.names)+len(rounds.sorts))
 	var missing []string
 	night, why := c.runnerGrows()
 	if why != "" && c.Traits().KnownNeeds {
 		missing = append(missing, why)
 	}
-	v := c.Verdict(c.judged, "series of measurements", c.held(busy, leaks), missing)
+	v := c.Verdict(c.judged, "series of measurements", c.held(busy, leaks, rounds), missing)
 	switch {
 	case v.Outcome == judge.Violated:
 	case len(boots) == 0:
@@ -390,7 +392,7 @@ func (c *resources) Finish() judge.Verdict {
 		v.Outcome, v.Reason = judge.NotApplicable, "not enough data: no boot saw enough faults to show a leak; memory, descriptors, sockets and threads were measured"
 	case c.judged == 0:
 		v.Outcome, v.Reason = judge.NotApplicable, fmt.Sprintf("not enough data: no boot had %s of time without faults, its first minute left out", driftSpan)
-	case c.lives == 0 && leaks.names == nil && v.Outcome == judge.Holds:
+	case c.lives == 0 && leaks.names == nil && rounds.sorts == nil && v.Outcome == judge.Holds:
 		v.Outcome = judge.NotApplicable
 	}
 	v.Measures = append(v.Measures, judge.Measure{Name: "boots with enough data", Seen: c.lives}, judge.Measure{Name: "boots", Seen: int64(len(boots))})
@@ -410,15 +412,18 @@ func (c *resources) Finish() judge.Verdict {
 }
 
 // held says what was judged and held.
-func (c *resources) held(busy *busyNodes, leaks comparison) string {
-	if leaks.names == nil {
-		return c.bounded(busy)
+func (c *resources) held(busy *busyNodes, leaks comparison, rounds work) string {
+	var parts []string
+	if leaks.names != nil {
+		parts = append(parts, "faults left no "+strings.Join(leaks.names, ", no ")+" behind")
 	}
-	gaveBack := "faults left no " + strings.Join(leaks.names, ", no ") + " behind"
-	if c.lives == 0 && busy.judged() == 0 {
-		return gaveBack
+	if rounds.sorts != nil {
+		parts = append(parts, rounds.held())
 	}
-	return gaveBack + "; " + c.bounded(busy)
+	if parts == nil || c.lives > 0 || busy.judged() > 0 {
+		parts = append(parts, c.bounded(busy))
+	}
+	return strings.Join(parts, "; ")
 }
 
 // bounded says what the trends and the processor time showed.

@@ -18,6 +18,10 @@ const (
 	second      = int64(time.Second)
 )
 
+// longestLag is how long a node without a fault may take to apply a change. Kafka promises no such
+// time, and a slow disk holds it up.
+const longestLag = 25 * second
+
 type state = judge.ISRAt
 
 // evidence is set between the two walks.
@@ -32,8 +36,11 @@ type evidence struct {
 	faultsMissing bool
 
 	faultless, stable, unmoved []judge.Window
-	unharmed                   []judge.Window // stable, but for faults of the links to clients
-	stalls                     []judge.StallWindow
+	// unbroken is unmoved, but steps of clocks do not count.
+	unbroken    []judge.Window
+	unharmed    []judge.Window // stable, but for faults of the links to clients
+	undisturbed []judge.Window // faultless, with a short margin
+	stalls      []judge.StallWindow
 }
 
 func (c *checker) weighEvidence(whole bool) {
@@ -49,8 +56,10 @@ func (c *checker) weighEvidence(whole bool) {
 		return
 	}
 	c.faultless = c.Calm(judge.ForResponses).Until(judge.Never)
+	c.undisturbed = c.undisturbedTimes()
 	if t.Source != judge.Unseen && !c.traits.OtherClients {
 		c.stable, c.unmoved = c.Calm(judge.ForMetadata).Until(judge.Never), c.Calm(judge.ForRoles).Until(judge.Never)
+		c.unbroken = c.Calm(judge.ForRoles).Ignoring(c.IsStep).Until(judge.Never)
 		c.unharmed = c.Calm(judge.ForMetadata).Ignoring(ofClientLinks).Until(judge.Never)
 	}
 }
@@ -86,9 +95,7 @@ func (c *checker) believed(node int32, p judge.Partition, w judge.Window) (state
 	if states = c.Applied(node, p, w); states != nil {
 		return states, true
 	}
-	// Kafka promises no time in which a broker applies a change, and a slow disk holds that up.
-	const applying = 25 * second
-	old := len(c.Committed(p, judge.Window{From: w.From - applying, To: w.To})) == 1
+	old := len(c.Committed(p, judge.Window{From: w.From - longestLag, To: w.To})) == 1
 	return c.Committed(p, w), !c.traits.NodeEvents && old && c.steady(w)
 }
 
@@ -167,6 +174,12 @@ func (q *inquiry) sameNode(node int32, at int64) bool {
 	return node >= 0 && node == q.x.Node && (!q.traits.OneAddress || judge.Inside(q.faultless, q.since(at)))
 }
 
+// destroys reports whether a fault may have cost a node records that it had shown.
+func (c *checker) destroys(f *history.Fault) bool {
+	return f.Kind == chaos.DiskLoss || c.Erases(f) || c.LosesUnsynced(f) || len(c.traits.UncleanTopics) > 0 && judge.Deposes(f) ||
+		!c.logged && judge.MovesReplicas(f)
+}
+
 // knows reports whether the node that was asked must have known what another response had shown of
 // a partition. A deposed leader need not. direct says that the node itself has the partition.
 func (q *inquiry) knows(p judge.Partition, node int32, at int64, direct bool) bool {
@@ -176,14 +189,10 @@ func (q *inquiry) knows(p judge.Partition, node int32, at int64, direct bool) bo
 		now, sure := q.believed(q.x.Node, p, q.during())
 		return sure && newest.Exists() && !slices.ContainsFunc(now, func(s state) bool { return !s.Exists() || s.LeaderEpoch < newest.LeaderEpoch })
 	}
-	destroys := func(f *history.Fault) bool {
-		return f.Kind == chaos.DiskLoss || q.Erases(f) || chaos.KindOf(f.Kind).LosesUnsynced || len(q.traits.UncleanTopics) > 0 && judge.Deposes(f) ||
-			!q.logged && judge.MovesReplicas(f)
-	}
 	// A replica that a reassignment takes away and gives back begins empty.
 	moved := func(s state) bool { return s.Exists() && !slices.Contains(s.Replicas, q.x.Node) }
 	switch {
-	case q.struck(q.since(at), destroys):
+	case q.struck(q.since(at), q.destroys):
 		return false
 	case !direct:
 		return q.steady(q.since(at))

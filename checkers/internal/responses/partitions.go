@@ -227,6 +227,8 @@ func (q *inquiry) wrongBatch() finding {
 	switch {
 	case large && b.Bytes >= smallestLimit, u != nil && u.keyed && b.Producer.ID < 0: // keyed-logs knows which are invalid
 		return found
+	case q.code == kerr.InvalidTimestamp.Code && q.LargestStep(q.during()).By.Abs() >= time.Hour-time.Minute: // Kafka 4 takes an hour
+		return found
 	case q.x.Version < 3:
 		return untold
 	}

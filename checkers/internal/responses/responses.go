@@ -36,13 +36,14 @@ var Responses = &judge.Entry{
 	},
 	Kinds: judge.Kinds{
 		judge.KindUnreplicated: "partition", judge.KindUnlisted: "", judge.KindEndless: "", KindNoResponse: "",
-		judge.KindGroundless: "", judge.KindFatalError: "", judge.KindWrongResponse: "",
+		judge.KindGroundless: "", judge.KindFatalError: "", judge.KindWrongResponse: "", judge.KindNeverWorks: "",
 	},
 	New: func(b judge.Base) judge.Checker {
 		return &checker{
 			Base: b, groups: map[string]*group{}, ids: map[string]*transactional{},
 			topics: map[string]*topicUse{}, streaks: map[streakKey]streak{}, untold: map[string]int64{},
 			holders: map[role][]*holder{}, epochs: map[judge.Partition]int32{}, fromZero: map[judge.Partition]int64{}, accepted: map[streakKey]bool{},
+			sent: map[versionKey]*sent{}, lags: map[lagKey]judge.Window{},
 		}
 	},
 }
@@ -63,7 +64,11 @@ type checker struct {
 	ids      map[string]*transactional
 	topics   map[string]*topicUse
 	streaks  map[streakKey]streak
+	lags     map[lagKey]judge.Window
 	tally    traffic.Tally
+	sent     map[versionKey]*sent
+	// uncounted is how many requests have neither an exchange nor a count, as in older runs.
+	uncounted int64
 
 	matched, explained int64
 	untold             map[string]int64 // what was excused or not judged, by request and code
@@ -87,6 +92,10 @@ func (c *checker) Finish() judge.Verdict {
 			c.tally.Repeated += r.Tally.Repeated
 			c.tally.Throttled += r.Tally.Throttled
 			c.unanswered += r.Tally.Unanswered
+			c.uncounted += r.Tally.Matched + r.Tally.Repeated + r.Tally.Unanswered
+		case r.Count != nil:
+			c.addCount(*r.Count)
+			c.uncounted -= r.Count.Sent
 		case r.Exchange != nil:
 			exchanges++
 			c.lastEnded = max(c.lastEnded, r.Exchange.Ended)
@@ -116,6 +125,7 @@ func (c *checker) Finish() judge.Verdict {
 const manyUntold = 20
 
 func (c *checker) verdict() judge.Verdict {
+	caveat, missing := c.judgeNeverWorking()
 	c.EarliestFirst()
 	var untold int64
 	for _, n := range c.untold {
@@ -129,11 +139,11 @@ func (c *checker) verdict() judge.Verdict {
 	if c.unanswered > 0 {
 		holds += fmt.Sprintf("; %s got no response", judge.Plural(c.unanswered, "request"))
 	}
-	var missing []string
 	if c.blindFrom != judge.Never {
 		missing = []string{"the run or its record broke off, so the last responses cannot be judged"}
 	}
-	v := c.Verdict(matched+c.explained, "responses", holds, missing)
+	v := c.Verdict(matched+c.explained, "responses", holds+caveat, missing)
+	v.Requests = c.counts()
 	most := slices.SortedFunc(maps.Keys(c.untold), func(a, b string) int { return cmp.Or(cmp.Compare(c.untold[b], c.untold[a]), cmp.Compare(a, b)) })
 	switch judged := c.explained - c.negotiations; {
 	case v.Outcome != judge.Holds:
@@ -161,7 +171,8 @@ type inquiry struct {
 	it   *traffic.Item
 	code int16
 
-	accused bool // of anything in this exchange, be it excused later
+	failure failure // the gravest, if nothing of the request has succeeded
+	accused bool    // of anything in this exchange, be it excused later
 }
 
 var wholeResponse = &traffic.Item{Partition: -1}
@@ -184,6 +195,7 @@ func (q *inquiry) node() string {
 
 func (c *checker) judge(x *traffic.Exchange) {
 	q := &inquiry{checker: c, x: x, it: wholeResponse}
+	defer q.count()
 	q.judgeWait()
 	q.judgeMismatches()
 	if x.Ending != "" {
@@ -201,7 +213,7 @@ func (c *checker) judge(x *traffic.Exchange) {
 			q.judgeError(it, it.Code)
 		case x.Code == 0:
 			q.it, q.code = it, 0
-			q.judgeSuccess(q.servedRightly())
+			q.judgeSuccess(q.unlessLasting(q.servedRightly()))
 		}
 	}
 	if q.it, q.code = wholeResponse, 0; x.OK() {
@@ -230,7 +242,8 @@ func (q *inquiry) judgeSuccess(f finding) {
 
 func (q *inquiry) judgeError(it *traffic.Item, code int16) {
 	q.it, q.code = it, code
-	f := q.reasonOf()
+	f := q.unlessLasting(q.reasonOf())
+	q.failure = max(q.failure, q.failureBy(f))
 	switch f.ruling {
 	case hasReason:
 		q.explained++

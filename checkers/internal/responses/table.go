@@ -226,9 +226,9 @@ func (q *inquiry) noteAccepted() {
 
 func (q *inquiry) exception() finding {
 	// In Kafka, a request may meet the deletion or the compaction of its topic.
-	untouched := q.it.Topic == "" || q.plain(q.it.Topic)
+	untouched := q.it.Topic == "" || !q.beingChanged(q.it.Topic)
 	f := lacks("no request of Soak's can cause that").given(q.traits.NodeEvents || untouched, changedTopic)
-	return q.unlessDisturbed(f, q.healthy(q.during()))
+	return q.unlessDisturbed(f, judge.Inside(q.unbroken, q.during()) && !q.starved(q.during()))
 }
 
 func (q *inquiry) negotiating() finding {

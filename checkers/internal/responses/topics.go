@@ -1,6 +1,9 @@
 package responses
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/checkers/internal/judge"
@@ -12,10 +15,11 @@ import (
 
 // topicUse describes a topic that a workload has created, changed or written to.
 type topicUse struct {
-	changed   int64 // from then on it may be deleted, or have other configs
-	trimmed   bool  // records may have been deleted
-	keyed     bool  // it may be compacted, and gets invalid batches on purpose
-	creations int   // requests to create it
+	changed   int64          // from then on it may be deleted, or have other configs
+	changes   []judge.Window // the requests that may have done so, in the order of their ends
+	trimmed   bool           // records may have been deleted
+	keyed     bool           // it may be compacted, and gets invalid batches on purpose
+	creations int            // requests to create it
 }
 
 func (c *checker) useOf(topic string) *topicUse {
@@ -49,7 +53,9 @@ func (c *checker) collectOfTopics(x *traffic.Exchange) {
 			c.useOf(it.Topic).trimmed = true
 		case x.Is(kmsg.AlterConfigs, kmsg.IncrementalAlterConfigs, kmsg.DeleteTopics):
 			u := c.useOf(it.Topic)
-			u.changed = min(u.changed, x.Sent)
+			if u.changed = min(u.changed, x.Sent); !refusedForGood(x, it) {
+				u.changes = append(u.changes, judge.Window{From: x.Sent, To: x.Ended})
+			}
 		case it.LogStart > 0, x.Is(kmsg.ListOffsets) && it.Asked == earliest && it.Got > 0:
 			c.useOf(it.Topic).trimmed = true
 		case x.Is(kmsg.Produce, kmsg.Fetch) && x.Ending == "" && x.Code == 0 && it.Code == 0:
@@ -58,6 +64,24 @@ func (c *checker) collectOfTopics(x *traffic.Exchange) {
 			}
 		}
 	}
+}
+
+// refusedForGood reports whether a change got an error that says neither "later" nor "perhaps".
+func refusedForGood(x *traffic.Exchange, it *traffic.Item) bool {
+	code := cmp.Or(x.Code, it.Code)
+	return x.Ending == "" && code != 0 && fatal(code)
+}
+
+// beingChanged reports whether the request may have met the deletion, the compaction or a change of
+// its topic. A change is over once a lagging node must have it, and no request meets itself.
+func (q *inquiry) beingChanged(topic string) bool {
+	u := q.topics[topic]
+	if u == nil || u.keyed || q.recreated(topic) || q.traits.OtherClients || q.Deleted(topic) && u.changed == judge.Never {
+		return true
+	}
+	return slices.ContainsFunc(u.changes, func(w judge.Window) bool {
+		return w != q.during() && w.From <= q.x.Ended && q.x.Sent <= w.To+longestLag
+	})
 }
 
 // asCreated reports whether a topic is one of Soak's, and had been neither deleted nor altered.

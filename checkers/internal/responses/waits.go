@@ -3,6 +3,7 @@ package responses
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -203,6 +204,10 @@ func (q *inquiry) streakKey(it *traffic.Item) streakKey {
 }
 
 func (q *inquiry) endStreak() {
+	if len(q.lags) > 0 && q.x.Is(ofCoordinators...) { // their successes may have no items
+		of := q.streakKey(wholeResponse)
+		maps.DeleteFunc(q.lags, func(key lagKey, _ judge.Window) bool { return key.streakKey == of })
+	}
 	if len(q.streaks) == 0 {
 		return
 	}

@@ -103,6 +103,9 @@ func (c *locks) judge(p *partition, offset int64, of *course, a, b delivery) {
 	if why := p.otherLeader(a, b); why != "" {
 		x = x.Plead(p.grounds(judge.ExcuseOtherLeader, a.op, b.op, why))
 	}
+	if step := c.LargestStep(judge.Window{From: a.op.Invoke, To: b.op.Complete}); step.By != 0 && b.op.Complete+int64(step.By.Abs()) >= a.op.Invoke+int64(a.Lock)-tick {
+		x = x.Plead(step.Grounds(p.String()))
+	}
 	c.Suspect(x)
 }
 

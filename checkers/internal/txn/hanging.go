@@ -132,7 +132,7 @@ func (c *txnHanging) Finish() judge.Verdict {
 	// Faults of single requests keep no coordinator from its work.
 	ofRequests := func(f *history.Fault) bool { return chaos.Does(f.Kind, chaos.Intercepting) }
 	faults := c.Calm(judge.ForBounds).Ignoring(ofRequests).Disturbances()
-	disturbed := c.Calm(judge.ForCoordinators).Ignoring(ofRequests).Disturbances()
+	disturbed := c.Calm(judge.ForCoordinators).Ignoring(ofRequests).Besides(c.StepsFelt()...).Disturbances()
 	for _, x := range c.abandoned.All {
 		if c.abort == 0 && c.outlived(x, disturbed) {
 			missing = append(missing, fmt.Sprintf("%s was abandoned and never timed out, and the brokers do not tell how soon it must", x.ID))
@@ -208,10 +208,16 @@ func (c *txnHanging) overdue(b *blockage, disturbed []judge.Window, ended bool) 
 	return f.pleas == nil
 }
 
+// longestAbortInterval is presumed of a server that Soak has started, and that does not tell its
+// own. It is twelve times Kafka's default.
+const longestAbortInterval = int64(2 * time.Minute)
+
 // lackOfTime finds grounds that the coordinator may not have had the time to end a blockage.
 func (c *txnHanging) lackOfTime(b *blockage, open judge.Window, disturbed []judge.Window) []judge.Grounds {
 	g := judge.Grounds{Place: b.TopicPartition.String(), Window: open}
 	switch {
+	case c.abort == 0 && c.Traits().OwnCluster && workTime(open, disturbed, txnRecovery) > c.timeout+longestAbortInterval:
+		return nil
 	case c.abort == 0:
 		g.Excuse, g.Why = judge.ExcuseAbortInterval, "the brokers do not tell how often they look for timed-out transactions"
 	case workTime(open, disturbed, txnRecovery) > c.timeout+c.abort:

@@ -379,6 +379,7 @@ func TestTxnHanging(t *testing.T) {
 		txnHolds("its offset was given anew", refilled(3)),
 		txnBroken("it is late at that offset", judge.KindTxnOverdue, "", refilled(24)),
 		txnHolds("the interval is not known", blocked(60, 0, calm)),
+		txnBroken("no interval is that long", judge.KindTxnOverdue, "", blocked(150, 0, calm)),
 		txnHolds("a node is down meanwhile", blocked(50, time.Second, under(chaos.Kill))),
 		txnBroken("it outlasts the node's return", judge.KindTxnOverdue, "", blocked(54, time.Second, under(chaos.Kill))),
 		txnBroken("faults of requests are no excuse", judge.KindTxnOverdue, "", blocked(24, time.Second, under(chaos.RequestDrop))),

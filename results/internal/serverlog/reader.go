@@ -15,6 +15,9 @@ const (
 	maxName      = 120 // of a class or a frame
 )
 
+// collection is a line of a JVM's -verbose:gc. It may come at any time, and belongs to no entry.
+var collection = regexp.MustCompile(`^\[([\d.,]+s\]\[info *\]\[gc|(Full )?GC )`)
+
 // entry is an error or a warning, with the lines that follow it.
 type entry struct {
 	Kind    // without its pattern
@@ -48,7 +51,7 @@ func (r *reader) line(line []byte) {
 		r.open = &entry{Kind: Kind{Level: level}, at: r.last, message: string(Plain(text)), lines: []string{printable(line, exampleWidth)}}
 	case level == harmless || timed:
 		r.flush()
-	case r.open != nil:
+	case r.open != nil && !collection.Match(line):
 		r.open.follow(line)
 	}
 }

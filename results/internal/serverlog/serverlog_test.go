@@ -128,7 +128,7 @@ func TestTheFirstLineOfAllNodesIsTheExample(t *testing.T) {
 	z, _ := zstd.NewWriter(nil)
 	l := Read(folder(t, map[string]string{
 		"n1.log":                      "[2026-03-14 15:09:30,000] WARN late 1\n",
-		"n4.log" + history.Compressed: string(z.EncodeAll([]byte("[2026-03-14 07:09:20,000] WARN late 4\n"), nil)), // in another zone
+		"n4.log" + history.Compressed: string(z.EncodeAll([]byte("[2026-03-14 07:09:20,000] WARN late 4\n[1.5s][info][gc] GC(3) Pause Young\n"), nil)), // in another zone
 	}), aRun())
 	want := &Log{Files: 2, Groups: []Group{{
 		Kind: Kind{Level: Warning, Pattern: "late *"}, Count: 2, Nodes: []int32{1, 4},

@@ -150,3 +150,6 @@ func (t *translation) frame(frame, rest []byte, m message, translate func(messag
 	binary.BigEndian.PutUint32(out, uint32(len(out)-sizeBytes))
 	return out
 }
+
+// NetConn is for tap.Resetting.
+func (c *conn) NetConn() net.Conn { return c.Conn }

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/tap"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 	"soak/workloads/workload"
@@ -92,8 +93,9 @@ func (a *actor) Close(context.Context) error {
 // client implements lane.Client.
 type client struct {
 	*actor
-	name  string
-	conns *kgo.Client // nil: none are open
+	name   string
+	conns  *kgo.Client // nil: none are open
+	resets bool        // they end with a reset
 }
 
 // block lets the other lanes run meanwhile, and unwinds this one if the run is over.
@@ -113,7 +115,12 @@ func (c *client) Ask(node int32, req kmsg.Request, wait time.Duration) (resp kms
 
 func (c *client) ask(node int32, req kmsg.Request, wait time.Duration) (kmsg.Response, error) {
 	if c.conns == nil {
-		conns, err := c.asker.NewClient(kgo.ClientID("soak-"+c.name), kgo.RequestTimeoutOverhead(longestWait))
+		options := []kgo.Opt{kgo.ClientID("soak-" + c.name), kgo.RequestTimeoutOverhead(longestWait)}
+		if c.resets {
+			_, access := c.env.Access()
+			options = append(options, tap.FranzDialer(tap.Resetting(access.Dial)))
+		}
+		conns, err := c.asker.NewClient(options...)
 		if err != nil {
 			return nil, lane.Unsent(err)
 		}
@@ -136,6 +143,12 @@ func (c *client) HangUp() {
 		c.conns.Close()
 		c.conns = nil
 	}
+}
+
+// EndByReset hangs up, and says whether the lane's next connections end with a reset.
+func (c *client) EndByReset(resets bool) {
+	c.HangUp()
+	c.resets = resets
 }
 
 func (c *client) Sleep(d time.Duration) { c.block(func() { workload.Sleep(c.life, d) }) }

@@ -68,6 +68,7 @@ var table = []row{
 	{"deleted-early", "retained-too-short", Loss, retention, retention | data, Ignored},
 
 	{"records-lost", "lost-prefix lost-middle lost-tail lost-overwritten lost-truncated", Loss, loss, replication | retention | data, Ignored},
+	{"", "old-records-lost", Loss, loss, retention, Ignored},
 	{"records-lost", "inconsistent-offset hole", WrongData, loss, replication | retention | data, Ignored},
 	{"records-lost", "leader-below-high high-watermark-back", Protocol, replication, replication | retention | data, Ignored},
 	{"replicas-differ", "replicas-differ logs-mismatch", WrongData, replication, data | crash, Ignored},
@@ -87,7 +88,7 @@ var table = []row{
 	{"producer-forgotten", "fatal-error:Produce-UNKNOWN_PRODUCER_ID", Protocol, producers, producers | transactions | copies | lookups, Ignored},
 	{"sequence-ignored", "sequence-ignored sequence-gap", WrongData, producers, producers, Ignored},
 	{"reads-changed", "read-then-changed read-then-gone delivery-wrong", WrongData, reads, reads | copies | lookups | transactions | groups, Ignored},
-	{"records-duplicated", "duplicate retry-appended", WrongData, producers, producers | copies, Ignored},
+	{"records-duplicated", "duplicate retry-appended old-record-duplicated", WrongData, producers, producers | copies, Ignored},
 	{"responses-disordered", "answers-disordered", Protocol, producers, producers, Ignored},
 	{"records-disordered", "nonmonotonic-send real-time-order disordered-in-batch", WrongData, producers, producers, Ignored},
 	{"", "batch-dropped", Loss, producers, producers, Ignored},
@@ -99,7 +100,7 @@ var table = []row{
 	{"transaction-hangs", "marker-missing", Outage, transactions, none, Ignored},
 	{"", "unstable-offset-served", Protocol, offsets, offsets | groups | transactions, Ignored},
 	{"offset-not-committed", "offset-not-committed", WrongData, offsets, offsets | groups | transactions, Ignored},
-	{"offsets-lost", "offset-commit-lost offset-went-back", Loss, offsets, offsets | groups | transactions, Ignored},
+	{"offsets-lost", "offset-commit-lost offset-went-back old-offset-lost", Loss, offsets, offsets | groups | transactions, Ignored},
 	{"offset-not-committed", "served-offset-wrong", Protocol, offsets, offsets | groups | transactions, Ignored},
 	{"transaction-broken", "torn-transaction commit-lost", Loss, transactions, transactions | lookups, Ignored},
 	{"transaction-broken", "aborted-visible txn-duplicate", WrongData, transactions, transactions | lookups, Ignored},
@@ -139,18 +140,23 @@ var table = []row{
 	{"reader-stuck", "reader-stuck fetch-stuck", Outage, outage, lookups | outage, Ignored},
 	{"group-stuck", "group-stuck group-refused partition-unassigned", Outage, outage, groups | outage, Ignored},
 	{"", "no-progress", Outage, outage, outage, Ignored},
-	{"", "move-stuck share-stuck", Outage, outage, none, Ignored},
+	{"", "move-stuck share-stuck app-hung", Outage, outage, none, Ignored},
 
 	{"", "fatal-error unlisted-error groundless-error wrong-response", Protocol, byRequest, outage, Each},
 	{"wrong-response:Fetch", "read-beyond-limit", Protocol, lookups, none, Ignored},
 	{"", "coordinator-stale topic-stale state-invented", Protocol, byRequest, none, First},
 	{"fatal-error:UNKNOWN_SERVER_ERROR", "unexpected-error", Protocol, producers | topics, outage, Ignored},
 	{"", "valid-refused", Protocol, producers | topics, outage, Ignored},
-	{"", "no-response", Outage, outage, outage, Each},
+	{"", "no-response never-works", Outage, outage, outage, Each},
 	{"", "elected-too-often retry-storm spinning failing-in-quiet slow-in-quiet", Outage, outage, outage, Ignored},
 	{"retention-stopped", "retention-stopped expired-kept", Outage, none, none, Ignored},
 	{"", "not-preferred placement never-compacted fetch-not-held fetch-not-woken amplified busy growth leak", Outage, none, none, Ignored},
 
+	// The search has nodes of its own, so its findings neither cause nor follow from others.
+	{"", "crash", Crash, none, none, Each},
+	{"", "forgotten", WrongData, none, none, Each},
+	{"", "unguarded wrong-value unanswered refused wrong-error", Protocol, none, none, Each},
+
 	{"", "record-lost", Loss, none, none, Ignored},
-	{"", "record-repeated record-reordered", WrongData, none, none, Ignored},
+	{"", "record-repeated record-reordered count-low count-high", WrongData, none, none, Ignored},
 }

@@ -20,7 +20,7 @@ func appCommand(e *env) *cobra.Command { return new(runFlags).appCommand(e, e.ap
 
 func (f *runFlags) appCommand(e *env, test func(*runFlags) (int, error)) *cobra.Command {
 	config := &f.App
-	var headers, dependencies []string
+	var headers, dependencies, breaks, heals []string
 	c := e.command("app [FLAGS] -- COMMAND...", "test whether your application loses or repeats records",
 		"Start a cluster and your application, aim faults at its writes and commits, and judge whether it loses or repeats records. It takes two to four minutes.\n"+
 			"COMMAND is any program that stays in the foreground. It finds the brokers in SOAK_BOOTSTRAP, and in {bootstrap} among its arguments.\n"+
@@ -34,10 +34,12 @@ func (f *runFlags) appCommand(e *env, test func(*runFlags) (int, error)) *cobra.
 			if err := exclusive(fs, "json", "quiet"); err != nil {
 				return 0, err
 			}
-			var errHeaders, errDependencies error
+			var errHeaders, errDependencies, errBreak, errHeal error
 			config.Headers, errHeaders = byName("header", "type=order", headers)
 			config.Dependencies, errDependencies = byName("dependency", "db=localhost:5432", dependencies)
-			if err := cmp.Or(errHeaders, errDependencies); err != nil {
+			config.Break, errBreak = byName("break", "db=./read-only.sh", breaks)
+			config.Heal, errHeal = byName("heal", "db=./writable.sh", heals)
+			if err := cmp.Or(errHeaders, errDependencies, errBreak, errHeal); err != nil {
 				return 0, err
 			}
 			return test(f)
@@ -61,24 +63,32 @@ func (f *runFlags) appCommand(e *env, test func(*runFlags) (int, error)) *cobra.
 	fs.StringArrayVar(&headers, "header", nil, "header of each input record, which may have {token} too; may be repeated")
 	fs.BoolVar(&config.Join, "join", false, "write each token to every input, with the same key and partition")
 	fs.StringVar(&config.Write, "write", "", "instead of --input: shell command that hands {token} to the application; exit code 0 means that it was accepted")
+	fs.StringArrayVar(&config.Preload, "preload", nil, "records that another topic has before the start: a line each, with a tab behind its key, if any; may be repeated")
+	fs.IntVar(&config.TimeScale, "time-scale", 1, "how many times faster than the clock {now.ms}, {now.s} and {now.iso} run in the input")
 	fs.StringSliceVar(&config.Outputs, "output", nil, "topics that the application writes; soak reads them with read_committed")
 	fs.StringVar(&config.Read, "read", "", "shell command that prints all that the application has written to a file or a database")
 	fs.StringVar(&config.DeadLetters, "dead-letters", "", "topic for the records that the application gives up; invalid ones must reach it")
 	fs.BoolVar(&config.Ordered, "ordered", false, "judge whether the records of a key keep their order")
+	fs.StringVar(&config.Count, "count", "", "judge counts instead of tokens: the output's JSON field that counts the records of each key, or . for a plain number")
+	fs.Lookup("count").Annotations = map[string][]string{valueWord: {"FIELD"}}
 	fs.StringArrayVar(&dependencies, "dependency", nil, "a database or another server, which the application reaches through Soak's proxy; NAME=PORT:HOST:PORT chooses the proxy's port; may be repeated")
-	fs.DurationVar(&config.Outage, "outage", 20*time.Second, "length of a dependency's outage, which should outlast the application's retries")
+	fs.DurationVar(&config.Outage, "outage", 20*time.Second, "length of a dependency's outage and of rejected writes, which should outlast the application's retries")
+	fs.StringArrayVar(&breaks, "break", nil, "shell command that makes a dependency respond with errors; plain HTTP needs none; may be repeated")
+	fs.StringArrayVar(&heals, "heal", nil, "shell command that undoes --break")
 	fs.IntVar(&config.Instances, "instances", 1, "copies of the application that run together")
 	fs.StringVar((*string)(&config.Expect), "expect", string(history.AtLeastOnce), "the application's promise: at-least-once, exactly-once or at-most-once")
 	choice(c, "expect", "promise", []string{string(history.AtLeastOnce), string(history.ExactlyOnce), string(history.AtMostOnce)})
 	fs.StringSliceVar(&config.Faults, "faults", nil, "inject only these faults (default: all that apply)")
 	choice(c, "faults", "fault", names)
 	fs.StringToStringVar(&config.Errors, "error", nil, "the error code that the fault named errors returns, such as Produce=NOT_LEADER_OR_FOLLOWER; may be repeated")
+	fs.DurationVar(&config.ErrorFor, "error-for", 2*time.Second, "length of the fault named errors; make it outlast the client's delivery timeout to see what the application does then")
+	fs.BoolVar(&config.LivenessProbe, "liveness-probe", false, "allow an application that hangs until it is restarted, as its liveness probe would restart it")
 	fs.StringVar(&config.Kill, "kill", "", "shell command that kills the application, if it is a container")
 	fs.DurationVar(&config.Patience, "patience", time.Minute, "timeout for the application's start, for a pause in its output, and for a late record")
 	fs.StringSliceVar(&config.Topics, "topic", nil, "other topics to create")
 	fs.IntVar(&config.Partitions, "partitions", 3, "partitions of each topic")
 	fs.IntVar(&config.Port, "port", 0, "client port of the first node; the other nodes get the following ports (default: any free ports)")
-	positive(fs, "patience", "partitions", "port", "keys", "outage", "instances")
+	positive(fs, "patience", "partitions", "port", "keys", "outage", "instances", "time-scale", "error-for")
 	fs.StringVar(&f.Driver, "driver", "", "where nodes run: process (child processes) or docker (containers) (default: process; with --profile, as in soak run)")
 	choice(c, "driver", "driver", []string{"docker", "process"})
 	fs.StringVar(&f.Image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")

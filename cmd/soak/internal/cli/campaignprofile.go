@@ -21,6 +21,7 @@ import (
 type profileFlags struct {
 	launch.Request
 	repeat int
+	sweep  sweepFlags
 	names  []string // of all these flags
 }
 
@@ -45,6 +46,7 @@ func (f *profileFlags) add(c *cobra.Command) {
 	toFlag(fs, &f.To, "with the scenario upgrade: the new release, as for soak run")
 	fs.BoolVar(&f.Back, "back", false, "with --to: downgrade to the first release afterwards")
 	fs.BoolVar(&f.Finalize, "finalize", false, finalizeHelp)
+	f.sweep.add(fs)
 	fs.VisitAll(func(flag *pflag.Flag) { f.names = append(f.names, flag.Name) })
 	c.Flags().AddFlagSet(fs)
 	positive(c.Flags(), "nodes", "duration", "session-timeout")
@@ -62,6 +64,9 @@ func (f *profileFlags) check(fs *pflag.FlagSet, named string) error {
 			}
 		}
 		return nil
+	}
+	if err := f.sweep.check(fs, f.Driver); err != nil {
+		return err
 	}
 	switch {
 	case f.repeat < 0:
@@ -84,7 +89,7 @@ const longestDrawn = 30 * time.Minute
 // profileCampaign is `soak campaign --profile`.
 func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	e.stoppable("stopping: the current clusters are removed; the same command continues (a second signal stops at once)")
-	c, err := servers.Prepare(e.stop.ctx, servers.Request{Request: f.real.Request, Scenario: f.named, Getenv: e.getenv, Say: e.say, Note: e.note})
+	c, err := servers.Prepare(e.stop.ctx, servers.Request{Request: f.real.Request, Scenario: f.named, CrashPoints: f.real.sweep.asked(), Getenv: e.getenv, Say: e.say, Note: e.note})
 	if e.stop.asked() { // then err only says that questions were cut off
 		return e.stop.code(), nil
 	}
@@ -93,8 +98,11 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	}
 	if e.out = f.Dir; !ownFolder {
 		e.out += "-" + filepath.Base(c.Profile().Name)
+		if f.real.sweep.on {
+			e.out += "-crash-points"
+		}
 	}
-	if f.Seeds == 0 && f.Time == 0 {
+	if f.Seeds == 0 && f.Time == 0 && !f.real.sweep.on {
 		f.Seeds = defaultRealSeeds
 	}
 	told := &metrics.Campaign{Profile: c.Profile().Name, Scenario: c.ScenarioName(), From: f.From, Wanted: f.Seeds, Version: version.Get().Version}
@@ -132,7 +140,7 @@ func campaignExit(t *servers.Tally) int {
 		return exitViolated
 	case t.Runs[servers.Broken] > 0:
 		return exitHarness
-	case !t.Judged():
+	case !t.Judged(), t.Swept != nil && (t.Swept.Hit == 0 || len(t.Swept.Unjudged) > 0):
 		return exitInconclusive
 	}
 	return exitHolds

@@ -19,6 +19,9 @@ func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uin
 		if t.Seeds > 0 {
 			e.say("note: going on after %s", count(t.Seeds, "seed"))
 		}
+		if t.Swept != nil {
+			e.say("%s", sweptWords(t.Swept))
+		}
 		return
 	}
 	why := last.Gap.What
@@ -32,6 +35,9 @@ func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uin
 	seeds := count(t.Seeds, "seed")
 	if wanted > 0 {
 		seeds = fmt.Sprintf("%d of %d seeds", t.Seeds, wanted)
+	}
+	if t.Swept != nil {
+		seeds = sweptWords(t.Swept)
 	}
 	e.say("%s  seed %d: %s%s; %s, %s",
 		took.Round(time.Second), last.Seed, last.Outcome, why, seeds, findings(t.AllFaults(), t.Failed, len(t.Groups)))
@@ -57,7 +63,7 @@ func (s profileSummary) head() string {
 		return "VIOLATED"
 	case code != exitHolds:
 		return "INCONCLUSIVE"
-	case s.early:
+	case s.early, s.Swept != nil && s.Swept.Left > 0:
 		return "ENDED EARLY, holds so far"
 	}
 	return "HOLDS"
@@ -78,18 +84,29 @@ func (s profileSummary) print() {
 	}
 	e.printLine("%s  %s on %s: %s; %s in %s, %s", s.head(), count(s.Seeds, "seed"), s.server(), s.Outcomes(),
 		count(s.AllRuns(), "run"), long(s.Took), findings(s.AllFaults(), s.Failed, len(s.Groups)))
+	if s.Swept != nil {
+		e.printLine("crash points: %s", sweptWords(s.Swept))
+	}
 	if s.AllRuns() > 0 {
 		e.printLine("runs: %s", byChecker(s.outcomes()))
 	}
 	e.campaignExcuses(s.Outcomes())
 	if s.ViolatedSurvey != "" {
-		e.printLine("the first start, without faults, was violated: %s", shell.Command(append(e.program(), "explain", s.folder(s.ViolatedSurvey))...))
+		run := "the first start, without faults,"
+		if s.Swept != nil {
+			run = "the run that showed the calls"
+		}
+		e.printLine("%s was violated: %s", run, shell.Command(append(e.program(), "explain", s.folder(s.ViolatedSurvey))...))
 	}
 	if len(s.Faults) > 0 {
 		e.printLine("confirmed faults: %s", byChecker(s.Faults))
 	}
 	if s.Unfit > 0 {
 		e.printLine("the next run needs about %s, more than was left of --time; the same command continues", s.Unfit.Round(time.Second))
+	}
+	if s.Swept != nil {
+		s.printUntested()
+		defer s.printFailedPoints()
 	}
 	if len(s.Reasons) > 0 {
 		e.print("\nruns without a verdict\n")
@@ -158,6 +175,7 @@ type profileCampaignJSON struct {
 
 	Outcomes       campaign.Outcomes `json:"outcomes"`                  // of the seeds
 	ViolatedSurvey string            `json:"violated_survey,omitempty"` // its folder
+	CrashPoints    *sweptJSON        `json:"crash_points,omitempty"`
 }
 
 type reasonJSON struct {
@@ -189,7 +207,7 @@ func (s profileSummary) object() profileCampaignJSON {
 	o := profileCampaignJSON{
 		Type: "campaign", Server: s.server(), Seeds: s.Seeds, Failed: s.Failed, Runs: s.outcomes(), RunSeconds: s.Took.Seconds(), TookSeconds: s.took.Seconds(),
 		Faults: s.AllFaults(), FaultsByKind: s.Faults, Inconclusive: map[string]int{}, Reasons: []reasonJSON{}, Failures: []groupJSON{},
-		Outcomes: s.Outcomes(), ViolatedSurvey: s.folder(s.ViolatedSurvey),
+		Outcomes: s.Outcomes(), ViolatedSurvey: s.folder(s.ViolatedSurvey), CrashPoints: s.sweptObject(),
 	}
 	for _, r := range s.Reasons {
 		o.Inconclusive[r.Checker] += r.Runs

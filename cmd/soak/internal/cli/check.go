@@ -146,7 +146,11 @@ func (e *env) ending(f *results.Folder, run *history.Run, j *results.Judged, cod
 	again := again.Reproduce(e.program(), run, f.Path(), r.Outcome == checkers.Violated)
 	explain := append(e.program(), "explain", f.Path())
 	end := show.Ending{Run: run, Report: r, Facts: facts, Folder: f.Path(), Reproduce: again, Explain: explain}
-	if verbose {
+	if run.OnlySearches() {
+		for _, line := range show.Findings(st, run, verbose) {
+			e.print("%s\n", line)
+		}
+	} else if verbose {
 		e.wrote(show.End(e.stdout, st, end))
 		return
 	}

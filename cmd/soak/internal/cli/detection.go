@@ -86,7 +86,7 @@ func (e *env) detectForReal(f *selftestFlags, o campaign.DetectionOptions) (*cam
 		return nil, err
 	}
 	e.stop.calm("stopping: the current run is healed and judged (a second signal stops at once)")
-	runs, each := o.Seeds*(len(o.Bugs)+1), show.Seconds(o.Scenario.Expected().Round(time.Second))
+	runs, each := o.Seeds*(len(o.Bugs)+1), show.Seconds(o.Scenario.ExpectedInAll().Round(time.Second))
 	switch {
 	case o.BlackBox && o.Simulated:
 		e.say("%d simulated runs of the black-box broker, %d at a time", runs, o.Width)

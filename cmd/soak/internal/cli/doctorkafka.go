@@ -10,6 +10,7 @@ import (
 	"soak/chaos/profiles"
 	"soak/internal/hinted"
 	"soak/internal/kafkarelease"
+	"soak/internal/nodeclock"
 	"soak/run"
 )
 
@@ -20,7 +21,7 @@ func kafkaFindings(ctx context.Context) []finding {
 	if !kafkarelease.HasMaven() {
 		maven.State, maven.Value, maven.Hint = "missing", "mvn is not in PATH; it "+maven.Value, kafkarelease.InstallMaven
 	}
-	return []finding{javaFinding(ctx), maven, releasesFinding(), kafkaFaultsFinding()}
+	return []finding{javaFinding(ctx), maven, releasesFinding(), clockFinding(), kafkaFaultsFinding()}
 }
 
 func javaFinding(ctx context.Context) finding {
@@ -30,6 +31,15 @@ func javaFinding(ctx context.Context) finding {
 		return finding{What: "java", State: "missing", Value: err.Error() + use, Hint: hinted.Hint(err)}
 	}
 	return finding{What: "java", State: "ok", Value: cmp.Or(version, "unknown version") + use}
+}
+
+func clockFinding() finding {
+	const use = "; it steps the clocks of child processes (clock-jump)"
+	library, err := nodeclock.Find()
+	if err != nil {
+		return finding{What: nodeclock.Package, State: "missing", Value: err.Error() + use, Hint: "on Debian or Ubuntu: apt install " + nodeclock.Package + "; containers need it in their image"}
+	}
+	return finding{What: nodeclock.Package, State: "ok", Value: library + use}
 }
 
 func releasesFinding() finding {

@@ -89,6 +89,9 @@ func (e *env) explainRun(f *results.Folder, failure string) error {
 	if err != nil {
 		return err
 	}
+	if r.Rounds != "" {
+		return e.explainNight(f, run, r, failure)
+	}
 	r, others, err := oneFailure(run, r, failure)
 	if err != nil {
 		return err
@@ -129,6 +132,9 @@ func (e *env) bugReport(f *results.Folder, which string) error {
 	}
 	if failure == nil {
 		return nothingToReport(f.Path())
+	}
+	if round, id := roundWith(f, r, failure); round != nil {
+		return e.bugReport(round, id)
 	}
 	var load []narrate.Line
 	// A scenario may have workloads of the user's own program. The report then goes without them.

@@ -26,9 +26,13 @@ var valueWords = map[string]string{
 	"input": "TOPIC,...", "output": "TOPIC,...", "topic": "TOPIC,...", "sample": "FILE", "key": "TEXT", "read": "COMMAND", "write": "COMMAND", "kill": "COMMAND",
 	"expect": "PROMISE", "faults": "NAME,...", "error": "REQUEST=CODE",
 	"invalid": "FILE", "header": "NAME=VALUE", "dead-letters": "TOPIC", "dependency": "NAME=HOST:PORT",
-	"label": "TEXT", "baseline": "GATE|RUNS", "failed": "GATE", "failure": "NAME",
+	"preload": "TOPIC=FILE", "break": "NAME=COMMAND", "heal": "NAME=COMMAND",
+	"label": "TEXT", "baseline": "GATE|RUNS", "failed": "GATE", "failure": "NAME", "against": "VERSION|PROFILE",
 	"on": "PLACE", "runner-image": "IMAGE", "pod-cpu": "CORES", "pod-memory": "SIZE", "namespace": "NAME", "context": "NAME",
 }
+
+// valueWord is the annotation of a flag whose value is not that of its namesakes in valueWords.
+const valueWord = "value"
 
 // flagItems gives an item for each flag: how it is written, and what it does.
 func flagItems(fs *pflag.FlagSet) []item {
@@ -47,6 +51,8 @@ func flagItems(fs *pflag.FlagSet) []item {
 			name += " NAME=VALUE"
 		case f.Value.Type() == numberOrFile:
 			name += " " + numberOrFile
+		case f.Annotations[valueWord] != nil:
+			name += " " + f.Annotations[valueWord][0]
 		case known:
 			name += " " + word
 		case f.Value.Type() == "duration":

@@ -158,15 +158,31 @@ func (g *gateTask) starts(entry *gate.Entry) (s *scenario.Scenario, err error) {
 		}
 		s, setup.Getenv, setup.Logf = setup.Scenario, g.getenv, g.say
 		s.Minimums = gate.Raise(s.Minimums, entry.Minimums)
+		if entry.Round > 0 {
+			night, err := setup.PlaceRounds(g.stop.ctx, entry.Round, builtIn(entry))
+			if err != nil {
+				return nil, err
+			}
+			entry.Expected = max(entry.Expected, time.Duration(night.Rounds)*night.From.ExpectedInAll())
+			continue
+		}
 		if err := setup.Place(g.stop.ctx); err != nil {
 			return nil, err
 		}
 		entry.Expected = max(entry.Expected, s.Expected(), setup.Scenario.Expected())
+		if !s.Adapt { // budgets that were written for full without its short search must still do
+			entry.Expected = max(entry.Expected, setup.Scenario.ExpectedInAll())
+		}
 	}
 	if slices.Equal(entry.Drivers, []string{"sim"}) {
 		entry.Expected /= simulatedFaster
 	}
 	return s, nil
+}
+
+func builtIn(entry *gate.Entry) bool {
+	_, known := scenario.Source(entry.Scenario)
+	return known
 }
 
 // besideFile finds a scenario's file as the gate file's author wrote it: from where the gate file is.
@@ -247,9 +263,12 @@ func (g *gateTask) run(spread gate.Spread) (int, error) {
 // spec describes the run of a job.
 func (g *gateTask) spec(j gate.Job) runspec.Spec {
 	s, running := j.Entry.Spec(j.Driver), &j.Entry.Running
-	if running.Given() {
+	switch {
+	case running.Given():
 		s.Scenario = g.files[j.Entry]
-	} else {
+	case j.Entry.Round > 0 && builtIn(j.Entry): // its rounds are drawn from more than its text says
+		s.Scenario = j.Entry.Scenario
+	default:
 		s = s.Resolved(g.files[j.Entry])
 	}
 	if s.Label = g.plan.Label; !running.Given() || running.Breaks() {

@@ -29,6 +29,11 @@ func (g *gateTask) testsApp(entry *gate.Entry) error {
 			files[i] = beside(files[i])
 		}
 	}
+	for i, word := range a.Preload {
+		if topic, file, has := strings.Cut(word, "="); has {
+			a.Preload[i] = topic + "=" + g.besideFile(file)
+		}
+	}
 	test, err := app.New(app.Config(entry.Spec("").App))
 	if err != nil {
 		return err

@@ -31,7 +31,7 @@ var helpSections = map[string][]section{
 	"soak run": {
 		under("start Kafka, or another server", "profile release set config to back finalize"),
 		under("start the reference broker (the default)", "bug election-interval"),
-		under("any cluster that soak starts", "driver image nodes session-timeout intervals seed repeat fail-fast"),
+		under("any cluster that soak starts", "driver image nodes session-timeout intervals seed round repeat fail-fast"),
 		under("use a running cluster", "bootstrap command-config map like rate metadata keep-topic"),
 		under("fit a running cluster's rules for topics", "prefix topic-config partitions replication-factor"),
 		under("break a running cluster", "attach kubernetes context commands yes majority unguarded"),
@@ -41,20 +41,21 @@ var helpSections = map[string][]section{
 	"soak probe": {
 		under("start a server", "profile release set config driver image nodes logs"),
 		under("use a running server", "bootstrap command-config map kubernetes context prefix keep-topic"),
+		under("search for unknown bugs", "search against seed fail-fast out label quiet verbose"),
 		under("requests and output", "client-protocol timeout json"),
 	},
 	"soak app": {
-		under("the application's input", "input sample invalid key keys header join write"),
-		under("the application's output", "output read dead-letters expect ordered"),
-		under("how the application runs", "dependency instances kill patience"),
-		under("faults", "faults error outage"),
+		under("the application's input", "input sample invalid key keys header join write preload time-scale"),
+		under("the application's output", "output read dead-letters expect ordered count"),
+		under("how the application runs", "dependency instances kill patience liveness-probe"),
+		under("faults", "faults error error-for outage break heal"),
 		under("cluster", "topic partitions port profile release set config driver image"),
 		under("output", "out label json quiet verbose"),
 	},
 	"soak campaign": {
 		under("seeds", "seeds from time"),
 		under("in the simulator (the default)", "jobs bug"),
-		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back finalize repeat"),
+		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back finalize repeat crash-points crash-files crash-faults"),
 		under("in pods on Kubernetes", "on runner-image parallelism seeds-per-pod pod-cpu pod-memory context namespace dry-run"),
 		under("output", "out metrics-addr json quiet"),
 	},
@@ -67,7 +68,7 @@ var helpSections = map[string][]section{
 	"soak reproduce": {
 		under("tries", "failure times jobs whole bisect yes"),
 		under("another server or build", "profile set config release image to driver bug"),
-		under("an application's paths and secrets", "read write kill sample invalid dependency"),
+		under("an application's paths and secrets", "read write kill sample invalid dependency preload break heal"),
 		under("output", "out json quiet"),
 	},
 	"soak shrink": {
@@ -97,11 +98,11 @@ var helpSections = map[string][]section{
 
 // scenarioSections sorts the built-in scenarios.
 var scenarioSections = []section{
-	under("general", "quick full takeover healthy mixed nightly"),
+	under("general", "quick full search takeover healthy mixed nightly"),
 	under("one kind of fault", "kill partition restart-all rolling disk last-replica stale-replica companions"),
 	under("groups and transactions", "groups share-groups transactions"),
-	under("Kafka operations", "upgrade reassign tiered log-dirs"),
-	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index max-timestamp late-copies tiered-aborts share-added share-idle"),
+	under("Kafka operations", "upgrade reassign tiered log-dirs clocks"),
+	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index max-timestamp late-copies tiered-aborts share-added share-idle clock-stall"),
 }
 
 // item is a line of a list: a command, a flag or a scenario. written is its name as the list shows

@@ -32,6 +32,7 @@ type probeFlags struct {
 	logs    string
 	timeout time.Duration
 	release string
+	search  searchFlags
 }
 
 // probeStarts are the flags that say something of nodes that the probe starts.
@@ -42,24 +43,29 @@ func probeCommand(e *env) *cobra.Command {
 	c := e.command("probe [FLAGS]", "find out in seconds which requests a server supports, and which responses are wrong",
 		"Send each version of the common requests to a server, and compare the responses with those of Apache Kafka.\n"+
 			"No fault is injected. The probe creates topics and groups that begin with soak-, and removes them.\n"+
-			"Exit codes: 0 nothing is wrong, 1 something is, 2 wrong usage or no server, 3 not all could be tested or removed.", 0, 0, func(fs *pflag.FlagSet) (int, error) {
+			"Exit codes: 0 nothing is wrong, 1 something is, 2 wrong usage or no server, 3 not all could be tested or removed.\n"+
+			"With --search it looks for unknown bugs instead, in a run with a folder and a verdict (docs/search.md).", 0, 0, func(fs *pflag.FlagSet) (int, error) {
 			if err := f.check(fs); err != nil {
 				return 0, err
+			}
+			if fs.Changed("search") {
+				return e.probeSearch(f, fs)
 			}
 			return e.probe(f)
 		})
 	c.Example = "examples:\n" +
-		"  soak probe --profile ./mine.yaml       start your server, and probe it\n" +
-		"  soak probe --bootstrap localhost:9092  probe a running server\n" +
-		"  soak probe                             probe the reference broker"
+		"  soak probe --profile ./mine.yaml               start your server, and probe it\n" +
+		"  soak probe --profile ./mine.yaml --search 10m  search it for unknown bugs\n" +
+		"  soak probe --bootstrap localhost:9092          probe a running server\n" +
+		"  soak probe                                     probe the reference broker"
 	fs := c.Flags()
 	fs.StringVar(&f.start.Profile, "profile", "", "the server to start: a name that soak profiles lists, or a file (default: the reference broker)")
 	suggest(c, "profile", profiles.Names())
 	releaseFlag(fs, &f.start.Release)
 	fs.StringToStringVar(&f.start.Set, "set", nil, "with --profile: set a variable of the profile; may be repeated")
 	fs.StringVar(&f.start.Config, "config", "", "with --profile: your broker settings, as for soak run")
-	fs.StringVar(&f.start.Driver, "driver", "auto", "where nodes run: docker, process, or auto (docker for a profile whose image it has, else process)")
-	choice(c, "driver", "driver", []string{"auto", "docker", "process"})
+	fs.StringVar(&f.start.Driver, "driver", "auto", "where nodes run: docker, process, or auto (docker for a profile whose image it has, else process); with --search also sim")
+	choice(c, "driver", "driver", append([]string{"auto"}, drivers...))
 	fs.StringVar(&f.start.Image, "image", "", "container image of the nodes (default: the profile's)")
 	fs.IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 9")
 	fs.StringVar(&f.logs, "logs", "", "keep the nodes' logs in this folder, under logs/")
@@ -69,7 +75,8 @@ func probeCommand(e *env) *cobra.Command {
 	protocolFlag(fs, &f.release)
 	fs.DurationVar(&f.timeout, "timeout", probe.DefaultTimeout, "timeout for a response, and for retries after a retriable error")
 	positive(fs, "timeout")
-	e.jsonFlag(c, "print one JSON object, with a request and its response for each result")
+	f.search.add(e, c)
+	e.jsonFlag(c, "print one JSON object, with a request and its response for each result; with --search, lines as soak run does")
 	return c
 }
 
@@ -86,7 +93,7 @@ func checkProtocol(release string) error {
 }
 
 func (f *probeFlags) check(fs *pflag.FlagSet) error {
-	if err := cmp.Or(checkProtocol(f.release), f.to.check(fs)); err != nil {
+	if err := cmp.Or(f.checkSearch(fs), checkProtocol(f.release), f.to.check(fs)); err != nil {
 		return err
 	}
 	for _, name := range probeStarts {
@@ -173,12 +180,17 @@ func garbles(err error) bool {
 // probeShape has Kafka's own session, so that a busy machine does not take a node out.
 const probeShape = "name: probe\nelection_interval: 18s\nsession_timeout: 9s\ntopics: [{name: unused}]\n"
 
-func (e *env) probeStarted(f *probeFlags, s probe.Server) (*probe.Report, error) {
+// request is what the flags say of the nodes.
+func (f *probeFlags) request() launch.Request {
 	f.start.Profile = impliedProfile(f.start.Profile, f.start.Release)
 	if f.start.Profile == "" && f.start.Image == "" && f.start.Driver == "auto" {
 		f.start.Driver = "process" // no fault needs a container
 	}
-	setup, err := f.start.Load(func(d scenario.Defaults) (*scenario.Scenario, error) {
+	return f.start
+}
+
+func (e *env) probeStarted(f *probeFlags, s probe.Server) (*probe.Report, error) {
+	setup, err := f.request().Load(func(d scenario.Defaults) (*scenario.Scenario, error) {
 		return scenario.ParseBy("probe", []byte(probeShape), d)
 	})
 	if err != nil {

@@ -38,6 +38,12 @@ func replayCommand(e *env) *cobra.Command {
 			if err != nil {
 				return 0, err
 			}
+			if s.run != nil && s.run.OnlySearches() || s.plan != nil && s.plan.OnlySearches() {
+				return 0, usage(s.name+" only searches, and has no schedule to replay", "soak reproduce RUN sends a finding's steps again; soak run FILE sends those of a file")
+			}
+			if s.run != nil && s.run.Search != nil || s.plan != nil && s.plan.Search.On() {
+				e.note("a replay leaves out the search; soak reproduce sends a finding's steps again")
+			}
 			if fs.Changed("seed") {
 				s.Seed, s.Hash = f.seed, 0
 			}

@@ -56,7 +56,7 @@ func reproduceCommand(e *env) *cobra.Command {
 	fs.IntVar(&o.Jobs, "jobs", 1, "number of runs at a time")
 	positive(fs, "times", "jobs")
 	fs.BoolVar(&o.First, "bisect", false, "for git bisect run: exit with 125 if this build cannot be judged, and with 128 if none could")
-	fs.BoolVar(&o.Whole, "whole", false, "repeat the whole schedule, even if it was shrunk or takes over ten minutes")
+	fs.BoolVar(&o.Whole, "whole", false, "repeat the whole schedule, even if it was shrunk or takes over ten minutes; of a night, all its rounds")
 	f.add(c)
 	for _, name := range appsOwn {
 		fs.StringArray(name, nil, "replace this flag of soak app")
@@ -68,7 +68,7 @@ func reproduceCommand(e *env) *cobra.Command {
 }
 
 // appsOwn are the flags of soak app that may have paths or secrets.
-var appsOwn = []string{"read", "write", "kill", "sample", "invalid", "dependency"}
+var appsOwn = []string{"read", "write", "kill", "sample", "invalid", "dependency", "preload", "break", "heal"}
 
 func (e *env) reproduce(ref string, f *caseFlags, o reproduce.Options) (int, error) {
 	// Bisecting takes every other error code for a bad commit.
@@ -84,6 +84,7 @@ func (e *env) reproduce(ref string, f *caseFlags, o reproduce.Options) (int, err
 	if err != nil {
 		return failed(err, exitAbort)
 	}
+	f.wholeNight = o.Whole
 	c, err := e.openCase(folder, f)
 	if err != nil {
 		return failed(err, exitAbort)

@@ -23,6 +23,8 @@ type caseFlags struct {
 	failure string
 	yes     bool
 
+	wholeNight bool // of a night, and not only the round with the failure
+
 	unpacked *results.Folder // the run, if it was named as an archive
 }
 
@@ -120,6 +122,11 @@ func (e *env) openCase(folder *results.Folder, f *caseFlags) (*reproduce.Case, e
 	f.Bugs = slices.DeleteFunc(f.Bugs, func(name string) bool { return name == "none" })
 	if err := checkBugs(f.Bugs); err != nil {
 		return nil, err
+	}
+	if !f.wholeNight {
+		if folder, failure, err = reproduce.Round(folder, failure); err != nil {
+			return nil, err
+		}
 	}
 	c, err := reproduce.Open(folder, failure, f.Changes)
 	if err != nil {

@@ -67,6 +67,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	choice(c, "driver", "driver", append([]string{"auto"}, drivers...))
 	fs.IntVar(&f.Shape.Intervals, "intervals", 0, "end after this many election intervals (default: the scenario's)")
 	fs.DurationVar(&f.Shape.Duration, "duration", 0, "end after this long, counted from the end of the start phase (default: the scenario's)")
+	fs.DurationVar(&f.Round, "round", 0, "judge the run in rounds of this length, each drawn anew, on one living cluster")
 	fs.DurationVar(&f.Shape.ElectionInterval, "election-interval", 0, "time between the controller's checks of partition leaders (default: the scenario's)")
 	fs.DurationVar(&f.Shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's); when breaking a running cluster, give that cluster's value")
 	fs.Var(&nodesFlag{&f.Shape.Nodes, &f.attach.NodesFile}, "nodes", "number of nodes, 3 to 9, or from 1 with a profile (default: the scenario's); a FILE is the same as --commands FILE")
@@ -75,11 +76,11 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	fs.StringVar(&f.Shape.ClientProtocol, "client-protocol", "", "limit clients to the request versions of this Kafka release, such as 3.9 (default: the scenario's, else the newest)")
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed; it also chooses the faults in a running cluster (default: a new one, printed)")
 	bugFlag(c, &f.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
-	fs.BoolVar(&f.FailFast, "fail-fast", false, "end at the first violation that a live checker finds (soak checkers); lost records are found only at the end")
+	fs.BoolVar(&f.FailFast, "fail-fast", false, "end at the first violation that a live checker finds (soak checkers); lost records are found only at the end of the run or round")
 	fs.StringVar(&f.FailOn, "fail-on", "", "") // soak reproduce gives it to each try
 	fs.Lookup("fail-on").Hidden = true
 	fs.IntVar(&f.repeat, "repeat", 1, "number of runs, one after the other; with --fail-fast, until one is violated")
-	positive(fs, "intervals", "duration", "election-interval", "session-timeout", "repeat")
+	positive(fs, "intervals", "duration", "round", "election-interval", "session-timeout", "repeat")
 	fs.StringVar(&f.Image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
 	e.outFlag(c)
 	fs.StringVar(&f.Records, "records", recordsAuto, "format of the recorded operations: plain (JSON lines), packed (compressed), lean (a simulation without logs, its events compressed), auto (packed from 15 minutes on)")
@@ -116,6 +117,9 @@ func (f *runFlags) check(fs *pflag.FlagSet) error {
 	if f.Profile = impliedProfile(f.Profile, f.Release); f.Profile != "" {
 		f.Scenario = defaultOfProfiles(scenario.Flags(f.Shape))
 	}
+	if f.Round > 0 {
+		f.Scenario = inRounds
+	}
 	if fs.NArg() == 1 {
 		f.Scenario = fs.Arg(0)
 	}
@@ -127,6 +131,9 @@ func (f *runFlags) check(fs *pflag.FlagSet) error {
 	}
 	if fs.Changed("config") && f.Config == "" {
 		return usage("--config names no file", "soak run --profile kafka --config server.properties")
+	}
+	if f.Round > 0 && f.attach.Given() {
+		return usage("--round is for clusters that soak starts", "--repeat makes several runs on a running cluster")
 	}
 	if f.Back && len(f.To) == 0 {
 		return usage("--back belongs to --to", "name the release to come back from: --to home=DIR")
@@ -142,6 +149,9 @@ func (f *runFlags) takeSeed(fs *pflag.FlagSet) {
 		f.Seed = &f.seed
 	}
 }
+
+// inRounds is the scenario that --round implies.
+const inRounds = "nightly"
 
 // recordsAlone is the scenario for profiles that takes two minutes, and bears being shortened.
 const recordsAlone = "takeover"
@@ -215,9 +225,14 @@ func (e *env) run(f *runFlags) (int, error) {
 		return 0, err
 	}
 	e.endWithParent()
-	e.stoppable("")
+	if setup.Scenario.OnlySearches() {
+		e.stoppable("stopping: removing the nodes, then judging what was found (a second signal stops at once)")
+	} else {
+		e.stoppable("")
+	}
 	setup.Getenv, setup.Logf = e.getenv, e.say
-	if err := setup.Place(e.stop.ctx); err != nil {
+	rounds, err := f.place(e, setup)
+	if err != nil {
 		return 0, err
 	}
 	t := &task{env: e, flags: f, setup: setup, driver: setup.Driver}
@@ -225,10 +240,14 @@ func (e *env) run(f *runFlags) (int, error) {
 		return 0, err
 	}
 	defer t.metrics.Close()
-	if f.repeat > 1 {
-		return t.repeat(t.once)
+	once := t.once
+	if f.Round > 0 {
+		once = func(int) (outcome, error) { return t.night(rounds) }
 	}
-	o, err := t.once(1)
+	if f.repeat > 1 {
+		return t.repeat(once)
+	}
+	o, err := once(1)
 	return o.exit, err
 }
 
@@ -298,9 +317,12 @@ func (t *task) repeat(once func(nth int) (outcome, error)) (int, error) {
 
 // firstLine names the run: scenario, driver and why, seed, and how long it will take.
 func firstLine(plan *scenario.Scenario, driver, why string, seed uint64, injected []string) string {
-	s := fmt.Sprintf("%s on %s (%s), seed %d, about %s", plan.Name, driver, why, seed, show.Seconds(plan.Expected().Round(time.Second)))
-	if driver == "sim" {
+	s := fmt.Sprintf("%s on %s (%s), seed %d, about %s", plan.Name, driver, why, seed, show.Seconds(announced(plan, driver).Round(time.Second)))
+	if driver == "sim" && !plan.OnlySearches() {
 		s += " of virtual time"
+		if plan.Search.On() {
+			s += ", then a search"
+		}
 	}
 	if plan.ClientProtocol != "" {
 		s += ", " + limitedClients(plan.ClientProtocol)
@@ -309,6 +331,14 @@ func firstLine(plan *scenario.Scenario, driver, why string, seed uint64, injecte
 		s += ", injected bugs: " + strings.Join(injected, ", ")
 	}
 	return s
+}
+
+// announced is how long a run takes. A simulation's virtual time leaves out its search.
+func announced(plan *scenario.Scenario, driver string) time.Duration {
+	if driver == "sim" {
+		return plan.Expected()
+	}
+	return plan.ExpectedInAll()
 }
 
 func limitedClients(release string) string {

@@ -16,6 +16,7 @@ import (
 	"soak/campaign"
 	"soak/campaign/reproduce"
 	"soak/chaos/scenario"
+	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
 	"soak/internal/exitcode"
@@ -70,7 +71,7 @@ func (e *env) shrink(folder *results.Folder, f *shrinkFlags, elsewhere bool) (in
 		return 0, err
 	}
 	e.stoppable("stopping with the smallest schedule so far (a second signal stops at once)")
-	if !elsewhere && !r.Outside() && r.App == nil && (r.Image == "" || f.Driver == run.Simulated) {
+	if !elsewhere && !foundBySearch(folder, f) && !r.Outside() && r.App == nil && (r.Image == "" || f.Driver == run.Simulated) {
 		err := e.shrinkSimulated(folder, f)
 		if !errors.Is(err, campaign.ErrDoesNotFail) || r.Driver == run.Simulated || f.Driver != "" || f.class != "" {
 			return exitHolds, err
@@ -101,6 +102,16 @@ func (e *env) shrink(folder *results.Folder, f *shrinkFlags, elsewhere bool) (in
 	return e.stop.or(exitHolds), e.print("reproduce: %s\n", shell.Command(append(words, f.words()...)...))
 }
 
+// foundBySearch reports whether the failure to shrink is a finding, which no simulated load shows.
+func foundBySearch(folder *results.Folder, f *shrinkFlags) bool {
+	report, err := folder.Report()
+	if err != nil || f.class != "" {
+		return false
+	}
+	failure, _ := chooseFailure(report, f.failure) // shrinking says what is wrong with the flag
+	return failure != nil && failure.Root.Checker == checkers.Sequences
+}
+
 // classOf is the class of violation to keep: what was asked for, or the first of the verdict.
 func classOf(s *source, asked, failure string) (campaign.Class, error) {
 	rep, err := s.folder.Report()
@@ -117,7 +128,7 @@ func classOf(s *source, asked, failure string) (campaign.Class, error) {
 	var there []string
 	for _, f := range campaign.Judged(s.run, rep).Failures {
 		switch {
-		case f.Checker == campaign.Harness: // no simulation has that
+		case f.Checker == campaign.Harness, f.Checker == checkers.Sequences: // no simulation has that
 		case asked == "" || asked == f.Class.String():
 			return f.Class, nil
 		default:

@@ -35,7 +35,8 @@ type task struct {
 	plan   *scenario.Scenario // the setup's, with its mix drawn from the run's seed
 	driver string
 
-	metrics metrics.Server
+	metrics       metrics.Server
+	nightViolated bool // in an earlier round
 }
 
 // packed reports whether the run's records are compressed, and its logs without what these hold.
@@ -45,7 +46,7 @@ func (t *task) packed() bool {
 
 // bothForms reports whether the run's events and traffic get compressed copies.
 func (t *task) bothForms() bool {
-	return t.flags.Records == recordsAuto && t.driver == run.Simulated && t.expected() >= bothFormsFrom && !t.packed()
+	return t.flags.Records == recordsAuto && t.driver == run.Simulated && !t.plan.OnlySearches() && t.expected() >= bothFormsFrom && !t.packed()
 }
 
 // expected is how long the run may take.
@@ -70,6 +71,7 @@ func (t *task) once(nth int) (outcome, error) {
 	o := t.setup.Options(t.seed())
 	t.plan = o.Plan
 	notes := o.Notes
+	o.FailFast = t.flags.FailFast
 	o.Command, o.Packed, o.Lean, o.BothForms = t.args, t.packed(), t.flags.Records == recordsLean, t.bothForms()
 	if t.flags.repeat > 1 {
 		o.Notes = append(o.Notes, fmt.Sprintf("run %d of %d of one command", nth, t.flags.repeat))
@@ -82,15 +84,24 @@ func (t *task) once(nth int) (outcome, error) {
 		return outcome{}, usage(err.Error(), "change the scenario")
 	}
 	t.sayFolded(firstLine(t.plan, t.driver, o.Why, o.Seed, t.flags.Bugs))
+	if err := t.ready(o, notes); err != nil {
+		return outcome{}, err
+	}
+	return t.carry(t.stop.ctx, r, run.Hooks{}, nil)
+}
+
+// ready warns of what may spoil a run, and removes what earlier ones have left.
+func (t *task) ready(o run.Options, notes []string) error {
 	for _, n := range notes {
 		t.note("%s", n)
 	}
-	if some, least := t.plan.ExpectedIntervals(), t.plan.Minimums.Intervals; some < least && !t.quiet {
+	t.suggestRounds()
+	if some, least := t.plan.ExpectedIntervals(), t.plan.Minimums.Intervals; some < least && !t.quiet && !t.plan.OnlySearches() {
 		t.note("this run has time for some %d election intervals, and needs %d: it is likely to end inconclusive", some, least)
 	}
 	if t.driver == "process" {
 		if err := checkFiles(partitions(t.plan), openFiles()); err != nil {
-			return outcome{}, err
+			return err
 		}
 		if why := inMemory(os.TempDir(), t.plan.Expected()); why != "" && !t.quiet {
 			t.note("%s", why)
@@ -100,7 +111,7 @@ func (t *task) once(nth int) (outcome, error) {
 		t.note("%s", warning)
 	}
 	t.cleanBefore(t.stop.ctx, t.driver, t.say)
-	return t.carry(t.stop.ctx, r, run.Hooks{}, nil)
+	return nil
 }
 
 // partitions is how many a node may hold: every node has a replica of most.
@@ -115,19 +126,42 @@ func partitions(s *scenario.Scenario) int {
 // carry has a run carried out while a person watches, and judges it. A refused one leaves no folder.
 // A second signal calls hurry, which may be nil.
 func (t *task) carry(ctx context.Context, r *run.Run, h run.Hooks, hurry func()) (outcome, error) {
-	if t.flags.Records == recordsLean && t.driver != run.Simulated {
-		return outcome{}, usage("--records lean is for simulated runs", "--records packed compresses any run")
+	if err := t.checkRecords(); err != nil {
+		return outcome{}, err
 	}
 	if r.Desc.Label = t.flags.Label; t.setup != nil {
 		r.Desc.Checksum = t.setup.Checksum(ctx) // now: the next build may come before the run ends
 	}
 	if err := r.Create(t.out); err != nil {
-		if none := (*run.NoOwnerError)(nil); errors.As(err, &none) {
-			err = harness("starting the run", err, "the state directory must be writable: $XDG_STATE_HOME/soak, or ~/.local/state/soak")
-		}
-		return outcome{}, err
+		return outcome{}, notCreated(err)
 	}
 	defer r.Release()
+	if err := t.perform(ctx, r, h, hurry); err != nil {
+		if refused := t.refused(err); refused != nil && !r.Began() {
+			return outcome{}, errors.Join(refused, r.Folder.Discard())
+		}
+		t.fail(harness("the run did not go as planned", err, t.afterTrouble(r.Folder)))
+	}
+	return t.judge(r)
+}
+
+func (t *task) checkRecords() error {
+	if t.flags.Records == recordsLean && t.driver != run.Simulated {
+		return usage("--records lean is for simulated runs", "--records packed compresses any run")
+	}
+	return nil
+}
+
+// notCreated adds a hint to the error of a run's Create.
+func notCreated(err error) error {
+	if none := (*run.NoOwnerError)(nil); errors.As(err, &none) {
+		return harness("starting the run", err, "the state directory must be writable: $XDG_STATE_HOME/soak, or ~/.local/state/soak")
+	}
+	return err
+}
+
+// perform does a run that has its folder.
+func (t *task) perform(ctx context.Context, r *run.Run, h run.Hooks, hurry func()) error {
 	_ = reproduce.MadeHere(r.Folder, r.Desc) // otherwise soak reproduce asks
 	end := make(chan string, 1)              // asked for once
 	w := t.watch(r.Desc, func(reason string) { end <- reason })
@@ -138,7 +172,9 @@ func (t *task) carry(ctx context.Context, r *run.Run, h run.Hooks, hurry func())
 			hurry()
 		})
 	}
-	t.stop.counting(w.Found)
+	if !t.nightViolated {
+		t.stop.counting(w.Found)
+	}
 	t.metrics.Begin(r.Desc, w.Found)
 	h.Observe = func(record any) { w.Observe(record); t.metrics.Observe(record) }
 	h.Status = func(s runloop.Status) { w.Status(s); t.metrics.Status(s) }
@@ -149,13 +185,7 @@ func (t *task) carry(ctx context.Context, r *run.Run, h run.Hooks, hurry func())
 	err := t.sparingly(func() error { return r.Do(ctx, h) })
 	t.stop.hurrying(nil) // from now on a second signal ends the judging
 	w.Close()
-	if err != nil {
-		if refused := t.refused(err); refused != nil && !r.Began() {
-			return outcome{}, errors.Join(refused, r.Folder.Discard())
-		}
-		t.fail(harness("the run did not go as planned", err, t.afterTrouble(r.Folder)))
-	}
-	return t.judge(r)
+	return err
 }
 
 // sparingly does a run with the garbage collection and the processors that suit its driver.
@@ -214,13 +244,15 @@ func (t *task) watch(desc *history.Run, end func(reason string)) *watch.Watch {
 	}
 	if t.json {
 		c.JSON = watch.NewJSON(t.stdout)
+	}
+	if t.json && t.flags.Round == 0 { // a night has one such line
 		start := map[string]any{"type": "start", "id": desc.ID, "driver": desc.Driver}
 		if c.Attached {
 			start["brokers"], start["software"] = desc.Attached.Brokers, desc.Attached.Software
 		} else {
 			start["scenario"], start["why"], start["seed"], start["bugs"] = desc.Scenario, desc.DriverWhy, desc.Seed, desc.Bugs
 			start["seed_text"] = seedText(desc.Seed)
-			start["expected_seconds"] = t.plan.Expected().Seconds()
+			start["expected_seconds"] = announced(t.plan, t.driver).Seconds()
 		}
 		_ = c.JSON.Write(start) // a reader that has gone is told of at the verdict
 	}
@@ -245,7 +277,7 @@ func (t *task) judge(r *run.Run) (outcome, error) {
 	if j.Beside != nil {
 		t.note("%v", j.Beside)
 	}
-	if len(r.Desc.Bugs) > 0 && j.Report.Outcome == checkers.Holds {
+	if len(r.Desc.Bugs) > 0 && j.Report.Outcome == checkers.Holds && !r.Desc.OnlySearches() {
 		t.note("the injected bug was reached, but no checker found it in this run: try another seed or more faults (soak selftest shows runs that find it)")
 	}
 	t.ending(r.Folder, r.Desc, j, code)

@@ -27,6 +27,10 @@ func BugReport(run *history.Run, r *checkers.Report, f *checkers.Failure, x *rep
 		b.run.Server = new(*run.Server)
 		b.run.Server.Profile = filepath.Base(run.Server.Profile)
 	}
+	if finding := f.Worst.Facts.Sequence; finding != nil {
+		b.finding(f, finding)
+		return b.String()
+	}
 	b.heading(1, narrate.Headline(r))
 	b.paragraph("Found by Soak, which puts load on a Kafka-protocol cluster, injects faults, and checks what the clients saw. " +
 		"n1 is node 1, and times count from the start of the run.")
@@ -65,6 +69,30 @@ type bugReport struct {
 }
 
 func item(label, text string) narrate.Line { return narrate.Line{Label: label, Text: text} }
+
+// finding is the whole report of a failure that the search has found.
+func (b *bugReport) finding(failure *checkers.Failure, f *history.SearchFinding) {
+	b.heading(1, words.Shorten(f.Sentence, asideLength))
+	b.paragraph("Found by Soak, which sends generated requests to a Kafka-protocol cluster, and compares the responses with a second server's.")
+	b.versions()
+	b.settings()
+	b.heading(2, "Steps to reproduce")
+	b.code(f.Steps...)
+	b.paragraph("The reporter packs the run, and anybody repeats these steps from that file:")
+	b.code(shell.Command("soak", "export", fmt.Sprintf("%.8s", b.run.ID), "--to", "run.tar.zst"), shell.Command("soak", "reproduce", "run.tar.zst", "--failure", failure.ID))
+	if f.Wanted != "" {
+		b.heading(2, "Expected result")
+		if s := b.run.Search; s != nil {
+			b.list(item("second server", filepath.Base(s.Against)))
+		}
+		b.code(f.Wanted)
+	}
+	b.heading(2, "Actual result")
+	b.list(item(f.Harm, f.Sentence))
+	if f.Got != "" {
+		b.code(f.Got)
+	}
+}
 
 func (b *bugReport) versions() {
 	run, m := b.run, b.run.Machine

@@ -37,6 +37,13 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 		log = s.hanging("  ", "The run's logs have nothing about it.")
 	}
 	f := failures[0]
+	if f.Worst.Facts.Sequence != nil && run.Search != nil {
+		lines := append(s.hanging(s.outcome(r.Outcome), narrate.Headline(worst)), s.labelled("failure", f.ID)...)
+		for _, l := range x.Observed { // whole, unlike in a summary
+			lines = append(lines, s.labelled(l.Label, l.Text)...)
+		}
+		return slices.Concat(lines, s.labelled("compared to", run.Search.Against), s.labelled("note:", r.Notes...))
+	}
 	return slices.Concat(s.hanging(s.outcome(r.Outcome), narrate.Headline(worst)), // whichever violation is told
 		s.labelled("failure", f.ID+": "+narrate.Damage(f.Lost, f.Violations)), s.account(x.Observed), s.account(x.Expected),
 		besideLines(s, run, r, math.MaxInt), earlyEndLines(s, run), excusedLines(s, r), s.labelled("note:", r.Notes...),

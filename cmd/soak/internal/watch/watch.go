@@ -79,8 +79,8 @@ func New(c Config) *Watch {
 	return &Watch{c: c, board: b, told: make([]int, len(c.Checkers)), kinds: make(map[kind]int), active: make(map[int]bool), proven: make(map[int]bool), disturbed: make(map[int]string)}
 }
 
-// Observe takes a record as the runner wrote it: *history.Event, *history.Operation, *history.Fault
-// or *history.Metric.
+// Observe takes a record as the runner wrote it: *history.Event, *history.Operation,
+// *history.Fault, *history.Metric or *history.SearchFinding.
 func (w *Watch) Observe(record any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -106,6 +106,8 @@ func (w *Watch) Observe(record any) {
 			}
 		}
 		w.board.metric(*r)
+	case *history.SearchFinding:
+		w.tellFinding(r)
 	}
 }
 
@@ -113,7 +115,7 @@ func (w *Watch) Observe(record any) {
 func (w *Watch) Status(s runloop.Status) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if last := w.status; w.c.Virtual && s.Since > last.Since {
+	if last := w.status; w.c.Virtual && s.Since > last.Since && s.Search == nil {
 		w.board.metric(history.Metric{Time: s.Now, Interval: int64(s.Since - last.Since), Acked: s.Acked - last.Acked, Failed: s.Failed - last.Failed, Unknown: s.Unknown - last.Unknown})
 	}
 	w.status = s
@@ -265,7 +267,7 @@ func (w *Watch) redraw() {
 	columns, rows := show.Size(w.c.Stderr)
 	w.wipe()
 	w.columns = columns
-	if !w.c.Attached && w.status.Waiting == "" && columns >= boardColumns && rows >= boardRows {
+	if !w.c.Attached && w.status.Search == nil && w.status.Waiting == "" && columns >= boardColumns && rows >= boardRows {
 		w.drawn = w.board.draw(w.status, w.c.Style, columns, w.elapsed())
 	} else {
 		w.drawn = []string{w.c.Style.Text(show.Cut(w.clock()+"  "+w.line(), columns-1))}
@@ -283,6 +285,10 @@ func (w *Watch) progressJSON(now time.Time) {
 	}
 	s := w.status
 	w.lastRow, w.noLead = now, s.RaftLeader == 0
+	if s.Search != nil {
+		w.searchJSON(s)
+		return
+	}
 	m := w.board.last()
 	if what := cmp.Or(s.Waiting, s.Overdue); what != "" {
 		w.json("waiting", map[string]any{"for": what})
@@ -303,6 +309,9 @@ func (w *Watch) line() string {
 // StatusLine says how a run stands: phase, intervals counted of asked, who leads, which fault is
 // active, throughput and errors of the last second, time left.
 func StatusLine(s runloop.Status, m history.Metric, violations int) string {
+	if s.Search != nil {
+		return searchLine(s)
+	}
 	if s.Waiting != "" { // nobody knows how long that takes
 		return s.Phase + "  waiting for " + s.Waiting
 	}

@@ -53,7 +53,8 @@ type client struct {
 	name    string
 	objects int // so far
 	doubts  int
-	values  int // that fresh has given
+	values  int  // that fresh has given
+	changed bool // any object, so far
 }
 
 // Lanes are all clients.
@@ -62,7 +63,10 @@ func Lanes(site lane.Site, config Config) (lanes []lane.Lane) {
 	noMembers := new(bool)
 	add := func(job string, object history.AdminObject, run func(*client)) {
 		lanes = append(lanes, team.Lane("admin-"+job, func(v *varied.Client) {
-			run(&client{Client: v, every: config.Every, base: site.Prefix + "admin.base", object: object, noMembers: noMembers})
+			c := &client{Client: v, every: config.Every, base: site.Prefix + "admin.base", object: object, noMembers: noMembers}
+			if run(c); c.Foreign && c.objects > 0 && !c.changed {
+				c.Note("the workload admin has not tested changes of a %s: none was acknowledged", object)
+			}
 		}))
 	}
 	add("cluster", history.AdminCluster, (*client).watchCluster)
@@ -148,6 +152,7 @@ func (k *call) settle(err error, saw facts, refusals ...*kerr.Error) bool {
 // is one that the end of the run cuts off: nothing is seen after it.
 func (k *call) end(err error, saw facts, refusals ...*kerr.Error) bool {
 	ok := k.settle(err, saw, refusals...)
+	k.c.changed = k.c.changed || ok && k.Sets != nil
 	if k.op.Outcome == history.Unknown && k.Sets != nil {
 		k.c.doubts++
 	}

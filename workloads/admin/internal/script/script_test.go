@@ -1,7 +1,9 @@
 package script
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -17,8 +19,13 @@ import (
 // topics have one partition.
 type stubborn struct {
 	lane.Client
-	now int64
-	ops []*history.Operation
+	now   int64
+	ops   []*history.Operation
+	notes []string
+}
+
+func (s *stubborn) Note(format string, args ...any) {
+	s.notes = append(s.notes, fmt.Sprintf(format, args...))
 }
 
 func (s *stubborn) Now() int64                   { return s.now }
@@ -97,4 +104,29 @@ func TestATopicThatLagsGetsItsTimeBeforeItIsDeleted(t *testing.T) {
 		}
 	}
 	t.Error("no topic was deleted")
+}
+
+func TestATopicThatStaysBehindIsDescribedAgainAtTheEnd(t *testing.T) {
+	final := map[string]bool{}
+	for _, op := range recorded(history.AdminTopic, (*client).keepTopics) {
+		if p := op.Payload().(*history.AdminOp); p.Final {
+			final[p.Name] = true
+		}
+	}
+	if !final["admin.to1"] || !final["admin.to2"] || final["admin.to3"] {
+		t.Errorf("described at the end: %v", final)
+	}
+}
+
+// The server describes no group, so the client never gets to a change.
+func TestAScriptThatChangesNothingSaysSo(t *testing.T) {
+	s := new(stubborn)
+	for _, l := range Lanes(lane.Site{Seed: 1, Nodes: []int32{1}, Foreign: true}, Config{Every: time.Second, Groups: true}) {
+		if l.Client == "admin-groups" {
+			l.Run(s)
+		}
+	}
+	if len(s.notes) != 1 || !strings.Contains(s.notes[0], "has not tested changes of a group") {
+		t.Errorf("notes: %q", s.notes)
+	}
 }

@@ -33,6 +33,8 @@ const (
 	firstValue     = 3_600_000
 	topicChanges   = 24 // in the life of a topic
 	mostPartitions = 4
+	// mostKept bounds the topics that stay to the end, as a node did not show their last change.
+	mostKept = 2
 	// catchUp is how long a node may lag, after the load or without a fault.
 	catchUp = 20 * time.Second
 )
@@ -46,6 +48,7 @@ type topic struct {
 
 func (c *client) keepTopics() {
 	pause := c.Stretch(c.every)
+	var last []*topic // to be described after the load
 	for c.Rest(pause) {
 		c.next()
 		t := &topic{client: c, expected: map[string]string{}}
@@ -57,16 +60,22 @@ func (c *client) keepTopics() {
 			t.change()
 			t.look(c.AnyNode())
 		}
-		if exists && c.Foreign && !c.LoadOver() {
-			t.lookPatiently(c.AnyNode())
-		}
-		if c.LoadOver() {
-			t.lookFinally()
-			return
+		behind := exists && c.Foreign && !c.LoadOver() && t.lookPatiently(c.AnyNode())
+		if c.LoadOver() || behind && c.doubts == 0 && len(last) < mostKept {
+			own := *c // with the topic's name and doubts
+			t.client, last = &own, append(last, t)
+			if c.LoadOver() {
+				break
+			}
+			continue
 		}
 		for tries := 0; !t.delete() && tries < mostDoubts && c.Rest(pause); tries++ {
 		}
 		t.lookPatiently(c.AnyNode())
+	}
+	begin := c.Now()
+	for _, t := range last {
+		t.lookFinally(begin)
 	}
 }
 
@@ -368,16 +377,18 @@ func (t *topic) await(node int32, since int64, rest func() bool) []*call {
 	}
 }
 
-// lookPatiently tells a change that was dropped from one that a node has not learned of yet.
-func (t *topic) lookPatiently(node int32) {
-	for _, k := range t.await(node, t.Now(), func() bool { return t.Rest(time.Second) }) {
+// lookPatiently tells a change that was dropped from one that a node has not learned of yet. It
+// reports whether the node still lacks one.
+func (t *topic) lookPatiently(node int32) bool {
+	calls := t.await(node, t.Now(), func() bool { return t.Rest(time.Second) })
+	for _, k := range calls {
 		t.Record(k.op)
 	}
+	return slices.ContainsFunc(calls, t.behind)
 }
 
 // lookFinally asks each node, until it has caught up or has had its time.
-func (t *topic) lookFinally() {
-	begin := t.Now()
+func (t *topic) lookFinally(begin int64) {
 	for _, node := range t.Nodes {
 		for _, k := range t.await(node, begin, func() bool { t.Sleep(time.Second); return true }) {
 			k.Final = t.doubts == 0

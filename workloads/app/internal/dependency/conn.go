@@ -3,7 +3,9 @@ package dependency
 import (
 	"bytes"
 	"net"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"soak/history"
@@ -14,12 +16,19 @@ import (
 // tlsHandshake begins a ClientHello. PostgreSQL and MySQL send it after an exchange in the clear.
 var tlsHandshake = []byte{0x16, 0x03}
 
+var requestLine = regexp.MustCompile(`^[A-Z]{3,7} (/|http://)\S* HTTP/1\.[01]\r\n`)
+
+// unavailable ends its connection, so the rest of the request need not be parsed.
+const unavailable = "HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/json\r\nContent-Length: 50\r\nConnection: close\r\n\r\n" +
+	`{"error_code":503,"message":"Service Unavailable"}`
+
 // conn is a proxy's connection to the server. An error of Read or Write has the proxy reset both
 // sides. Its watch's mu guards it.
 type conn struct {
 	tap.Socket
-	w    *Watch
-	gone chan struct{} // closed by Close
+	w          *Watch
+	gone       chan struct{} // closed by Close
+	turnedAway bool          // from the start
 
 	write   *pending // nil: the server has responded
 	tail    []byte   // of the write, as a token may be cut between two pieces
@@ -27,6 +36,8 @@ type conn struct {
 	dropper *aim
 	broken  bool
 	closed  bool
+	// instead is the response that Soak gives for the server; nil: none. The connection ends with it.
+	instead *strings.Reader
 }
 
 // pending is a write without a response so far.
@@ -38,6 +49,8 @@ type pending struct {
 // Write implements net.Conn.
 func (c *conn) Write(p []byte) (int, error) {
 	switch act, ended := c.meet(p); {
+	case act.Unavailable:
+		return len(p), c.Socket.SetReadDeadline(time.Unix(1, 0)) // wakes Read
 	case act.Hold:
 		select {
 		case <-ended:
@@ -65,19 +78,28 @@ func (c *conn) meet(p []byte) (act Action, ended <-chan struct{}) {
 		return Action{Hold: true}, over
 	}
 	tokens := c.newTokens(p)
+	if c.instead != nil { // the rest of the request
+		c.write.Tokens = append(c.write.Tokens, tokens...)
+		return Action{Unavailable: true}, nil
+	}
 	// A client need not wait for a response before it sends the next record.
 	begins := c.write == nil || len(tokens) > 0 && len(c.write.Tokens) > 0
 	if begins {
 		c.finish(history.Unknown)
 		c.write = &pending{history.AppWriteOp{Dependency: w.Name}, time.Now()}
 		w.facts.TLS = w.facts.TLS || bytes.HasPrefix(p, tlsHandshake)
+		if requestLine.Match(p) {
+			w.facts.HTTP, w.facts.StillHTTP = true, true
+		}
 	}
 	c.write.Tokens = append(c.write.Tokens, tokens...)
 	w.count(begins, tokens)
 	if w.active = time.Now(); w.aim == nil || !begins && len(tokens) == 0 {
 		return act, nil
 	}
-	switch act = w.aim.at(Write{Tokens: tokens, Place: w.place, Of: w.of}); {
+	switch act = w.aim.at(Write{Tokens: tokens, Place: w.place, Of: w.of, HTTP: begins && requestLine.Match(p)}); {
+	case act.Unavailable:
+		c.write.Fault, c.write.Fate, c.instead = w.aim.fault, history.FateRefused, strings.NewReader(unavailable)
 	case act.Hold:
 		c.write.Fault, c.write.Fate, c.broken = w.aim.fault, history.FateDropped, true
 		c.finish(history.Failed)
@@ -97,7 +119,13 @@ func (c *conn) newTokens(p []byte) []int {
 
 // Read implements net.Conn.
 func (c *conn) Read(p []byte) (int, error) {
+	if c.turnedAway {
+		return 0, net.ErrClosed
+	}
 	n, err := c.Socket.Read(p)
+	if instead := c.ownResponse(); instead != nil {
+		return instead.Read(p)
+	}
 	if n == 0 {
 		return 0, err
 	}
@@ -108,12 +136,18 @@ func (c *conn) Read(p []byte) (int, error) {
 	return n, err
 }
 
+func (c *conn) ownResponse() *strings.Reader {
+	c.w.mu.Lock()
+	defer c.w.mu.Unlock()
+	return c.instead
+}
+
 // responded ends the write under way.
 func (c *conn) responded() (dropped func()) {
 	w := c.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.active = time.Now(); c.write == nil {
+	if w.active = time.Now(); c.write == nil || c.instead != nil {
 		return nil
 	}
 	if c.dropper != w.aim { // its fault has ended
@@ -144,6 +178,9 @@ func (c *conn) finish(outcome history.Outcome) {
 	x := c.write
 	if c.write = nil; x == nil || len(x.Tokens) == 0 || c.w.recorded == maxRecorded {
 		return
+	}
+	if x.Fate == history.FateRefused {
+		outcome = history.Failed
 	}
 	c.w.recorded++
 	c.w.record(&history.Operation{Invoke: x.began.UnixNano(), Outcome: outcome, Tagged: history.Tag(&x.AppWriteOp)})

@@ -1,12 +1,12 @@
 // Package dependency follows an application's connections to a database or another server, and
-// lets a fault aim at single writes. It knows no protocol: a write is what the application sends
-// until the server responds.
+// lets a fault aim at single writes. A write is what the application sends until the server
+// responds. Of protocols it knows only how a request of HTTP/1 begins.
 //
 //	w := dependency.New("db", tokens, record)
 //	proxy.Wrap(w.Wrap)
 //	w.Aim(fault, func(x dependency.Write) dependency.Action { … })
 //
-// Package app calls it. It sends nothing of its own, and judges nothing.
+// Package app calls it. It sends nothing to a server, and judges nothing.
 package dependency
 
 import (
@@ -33,6 +33,8 @@ type Facts struct {
 	Connections int  // ever
 	Tokens      bool // some write had one
 	TLS         bool
+	HTTP        bool // some write was a plain request of HTTP/1
+	StillHTTP   bool // also since Learn; an upgraded connection has only its first
 
 	// Since Learn:
 	Responses int
@@ -47,7 +49,8 @@ type Write struct {
 	// Place is 1 for a write with a token that is new here, and counts the writes from there on.
 	// Where no token shows, it counts from a pause.
 	Place int
-	Of    int // that token; 0: none shows
+	Of    int  // that token; 0: none shows
+	HTTP  bool // it begins a request of HTTP/1
 }
 
 // Action is what a fault does to a write. The zero value leaves it alone.
@@ -58,6 +61,8 @@ type Action struct {
 	Delay time.Duration
 	// Dropped, if set, has the connection reset instead of the response, and is told of that.
 	Dropped func()
+	// Unavailable keeps a request of HTTP/1 from the server, and responds with 503.
+	Unavailable bool
 }
 
 // Watch follows all connections to one dependency. It is safe for concurrent use.
@@ -69,7 +74,8 @@ type Watch struct {
 
 	mu       sync.Mutex
 	facts    Facts
-	aim      *aim // nil: none
+	aim      *aim   // nil: none
+	turnAway func() // is told of each new connection, which is reset; nil: they pass
 	seen     map[int]bool
 	place    int
 	of       int
@@ -99,7 +105,7 @@ func (w *Watch) Facts() Facts {
 func (w *Watch) Learn() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.facts.Responses, w.facts.Reached = 0, [MaxPlace + 1]int{}
+	w.facts.Responses, w.facts.Reached, w.facts.StillHTTP = 0, [MaxPlace + 1]int{}, false
 }
 
 // Aim shows each write to at, one at a time, until end is called. at must not call the watch. It
@@ -118,12 +124,29 @@ func (w *Watch) Aim(fault int, at func(Write) Action) (end func()) {
 	})
 }
 
+// TurnAway has new connections reset until end is called. Unlike a closed port, that shows whether
+// the application tries: tried is told, and must not call the watch.
+func (w *Watch) TurnAway(tried func()) (end func()) {
+	set := func(to func()) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.turnAway = to
+	}
+	set(tried)
+	return func() { set(nil) }
+}
+
 // Wrap takes a proxy's connection to the server, and returns the one to use instead.
 func (w *Watch) Wrap(server tap.Socket) tap.Socket {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.facts.Connections++
-	return &conn{Socket: server, w: w, gone: make(chan struct{})}
+	c := &conn{Socket: server, w: w, gone: make(chan struct{})}
+	if w.turnAway != nil {
+		w.turnAway()
+		c.broken, c.turnedAway = true, true
+	}
+	return c
 }
 
 // count gives a piece of a write its place. It needs mu.

@@ -31,6 +31,7 @@ type entry struct {
 	began   time.Time
 	probe   bool
 	refused bool  // its write failed
+	parked  bool  // it is a dead letter in a topic that is no output
 	sent    bool  // a Produce request with it has reached a broker
 	copies  []int // by output
 }
@@ -105,6 +106,13 @@ func (l *Ledger) Written(n int, offset int64) { l.change(n, func(e *entry) { e.o
 
 // Refused notes a write that did not. Its token is not owed.
 func (l *Ledger) Refused(n int) { l.change(n, func(e *entry) { e.refused = true }) }
+
+// Park notes a dead letter outside the outputs, and reports whether that is news. Its token is no
+// longer owed.
+func (l *Ledger) Park(n int) (news bool) {
+	l.change(n, func(e *entry) { news, e.parked = !e.parked, true })
+	return news
+}
 
 // Sent notes that the application has sent a token on to a broker.
 func (l *Ledger) Sent(n int) { l.change(n, func(e *entry) { e.sent = true }) }
@@ -250,7 +258,7 @@ func (l *Ledger) Pace() Pace {
 	return l.pace
 }
 
-func (e *entry) owed() bool { return !e.probe && !e.refused }
+func (e *entry) owed() bool { return !e.probe && !e.refused && !e.parked }
 
 // Backlog counts the tokens that the application has not reached. Lost ones are not among them.
 func (l *Ledger) Backlog() (n int) {
@@ -298,6 +306,12 @@ type Token struct {
 	Began     time.Time
 	Sent      bool
 	Overtaken bool // a later token of its lane is out
+}
+
+// Token returns the one with this number; the zero value if there is none.
+func (l *Ledger) Token(n int) (t Token) {
+	l.change(n, func(*entry) { t = l.token(n - 1) })
+	return t
 }
 
 func (l *Ledger) token(i int) Token {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"soak/internal/yamlfile"
 )
@@ -17,6 +18,10 @@ const (
 	UUID   = "{uuid}"
 	Number = "{number}"
 	Key    = "{key}"
+
+	nowMillis  = "{now.ms}"
+	nowSeconds = "{now.s}"
+	nowText    = "{now.iso}"
 )
 
 // The placeholders of binary records. They are as long as a token, so lengths stay right.
@@ -29,10 +34,19 @@ const (
 type Values struct {
 	prefix      Prefix
 	number, key int
+	now         time.Time
 }
 
 // Values returns those of a token. With the key 0, {key} is no placeholder.
-func (p Prefix) Values(number, key int) Values { return Values{p, number, key} }
+func (p Prefix) Values(number, key int) Values {
+	return Values{prefix: p, number: number, key: key}
+}
+
+// At adds the record's time.
+func (v Values) At(now time.Time) Values {
+	v.now = now
+	return v
+}
 
 // Sample is a key, a value, a header or a command with placeholders. The zero value is null.
 type Sample struct {
@@ -67,6 +81,9 @@ func isText(s string) bool {
 	return !control && (!strings.HasPrefix(s, "\n") || json.Valid([]byte(s)))
 }
 
+// Binary reports whether it is no text.
+func (s Sample) Binary() bool { return s.binary }
+
 // Has reports whether it has one of these placeholders.
 func (s Sample) Has(placeholders ...string) bool {
 	for _, p := range placeholders {
@@ -80,6 +97,9 @@ func (s Sample) Has(placeholders ...string) bool {
 // HasToken reports whether it carries the token, in either form.
 func (s Sample) HasToken() bool { return s.Has(Short, UUID, Fixed, FixedUUID) }
 
+// HasTime reports whether it carries the time, in any form.
+func (s Sample) HasTime() bool { return s.Has(nowMillis, nowSeconds, nowText) }
+
 // With fills every placeholder. It leaves a shell's ${number} alone.
 func (s Sample) With(v Values) []byte {
 	if s.data == nil {
@@ -89,6 +109,8 @@ func (s Sample) With(v Values) []byte {
 	pairs := []string{Fixed, word, FixedUUID, uuid}
 	if !s.binary {
 		pairs = append(pairs, Short, word, "$"+UUID, "$"+UUID, UUID, uuid, "$"+Number, "$"+Number, Number, strconv.Itoa(v.number))
+		pairs = append(pairs, nowMillis, strconv.FormatInt(v.now.UnixMilli(), 10), nowSeconds, strconv.FormatInt(v.now.Unix(), 10),
+			nowText, v.now.UTC().Format("2006-01-02T15:04:05.000Z"))
 	}
 	if !s.binary && v.key > 0 {
 		pairs = append(pairs, "$"+Key, "$"+Key, Key, strconv.Itoa(v.key))

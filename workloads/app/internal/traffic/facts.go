@@ -11,12 +11,16 @@ import (
 
 // Facts are what the requests show of an application.
 type Facts struct {
-	Requests []history.Request        // the types that it has sent
+	Requests []history.Request        // the types that it has sent; of a consumer's, those about the input
 	Learnt   time.Time                // when it sent the first of the newest type
 	Asked    []string                 // topics whose metadata it wanted
 	Reads    []history.TopicPartition // that any boot has fetched
 	Writes   []string                 // topics to which it sent tokens
 	Groups   []string
+	// Consumers are those of the groups that read the input.
+	Consumers []string
+	// Carries are those of Writes that got the token of a valid record.
+	Carries []string
 
 	Joins    int       // members that have completed their first join
 	Rejoined time.Time // when any member last took part in a rebalance
@@ -28,7 +32,7 @@ type Facts struct {
 
 	// Resumed has the first offsets that the newest boots have fetched.
 	Resumed map[history.TopicPartition]int64
-	Fetched time.Time // first
+	Fetched time.Time // the input, for the first time
 	// Writer is the newest boot that has sent a token.
 	Writer int
 
@@ -60,13 +64,16 @@ func millis(ms int32) time.Duration { return time.Duration(ms) * time.Millisecon
 
 var work = []kmsg.Key{kmsg.InitProducerID, kmsg.OffsetFetch, kmsg.Fetch, kmsg.Produce}
 
+// ofConsumers are the requests at which faults aim only if they are about the input.
+var ofConsumers = []kmsg.Key{kmsg.JoinGroup, kmsg.OffsetFetch, kmsg.OffsetCommit}
+
 // learn needs w.mu.
 func (w *Watch) learn(c *conn, r *Request) {
 	f := &w.facts
-	if !f.Sends(r.Request) {
+	if !f.Sends(r.Request) && (r.OfInput || !slices.Contains(ofConsumers, r.key)) {
 		f.Learnt = r.at
+		add(&f.Requests, r.Request)
 	}
-	add(&f.Requests, r.Request)
 	if r.group != "" {
 		add(&f.Groups, r.group)
 	}
@@ -99,12 +106,24 @@ func (w *Watch) learn(c *conn, r *Request) {
 	case *kmsg.ProduceRequest:
 		for _, b := range r.Batches {
 			add(&f.Writes, b.Topic)
+			if w.c.Valid == nil || slices.ContainsFunc(b.Tokens, w.c.Valid) {
+				add(&f.Carries, b.Topic)
+			}
 			add(&f.Acks, r.Acks)
 			f.Plain, f.Writer = f.Plain || b.Producer < 0, max(f.Writer, r.Boot)
 			if timeout := millis(body.TimeoutMillis); f.WriteTimeout == 0 || timeout < f.WriteTimeout {
 				f.WriteTimeout = timeout
 			}
 		}
+	}
+}
+
+// ExpectCommits has the wait for the first commit count from now: so far there was none to make.
+func (w *Watch) ExpectCommits() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.facts.Commits == 0 {
+		w.facts.LastCommit = time.Now()
 	}
 }
 

@@ -17,12 +17,20 @@ type reader struct {
 	committed []history.PartitionOffset
 }
 
-// readerOf is nil for a partition beyond the bound. It needs w.mu, as all in this file.
+// readerOf is nil for a partition beyond the bound. It needs w.mu, as do assigned and fetches.
 func (w *Watch) readerOf(p history.TopicPartition) *reader {
 	if w.readers[p] == nil && len(w.readers) < maxNames {
 		w.readers[p] = &reader{}
 	}
 	return w.readers[p]
+}
+
+// HasFetched reports whether the application has asked for the records behind this one.
+func (w *Watch) HasFetched(at history.PartitionOffset) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	x := w.readers[at.TopicPartition]
+	return x != nil && at.Offset >= 0 && x.offset > at.Offset
 }
 
 func (r *Request) assigns() bool { return r.key == kmsg.OffsetFetch && r.body != nil }
@@ -58,7 +66,7 @@ func (w *Watch) assigned(r *Request, rest []byte) {
 // fetches records where each partition is resumed: after a start, and after a rebalance.
 func (w *Watch) fetches(c *conn, r *Request, body *kmsg.FetchRequest) {
 	f := &w.facts
-	if f.Fetched.IsZero() {
+	if f.Fetched.IsZero() && r.OfInput {
 		f.Fetched = r.at
 	}
 	for _, t := range body.Topics {

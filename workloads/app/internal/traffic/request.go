@@ -16,8 +16,10 @@ import (
 // Request is one of the application's. Of a type that is not decoded, it has only the name.
 type Request struct {
 	history.AppRequestOp
-	// Advances is set if a commit moves an offset forward.
+	// Advances is set if a commit moves an offset of the input forward.
 	Advances bool
+	// OfInput is set if the consumer of the input has sent it, as far as the request shows.
+	OfInput bool
 
 	at    time.Time
 	key   kmsg.Key
@@ -26,11 +28,20 @@ type Request struct {
 }
 
 // Tokens lists those of a Produce request.
-func (r *Request) Tokens() (all []int) {
-	for _, b := range r.Batches {
-		all = append(all, b.Tokens...)
-	}
+func (r *Request) Tokens() []int {
+	all, _ := r.TokensFor("")
 	return all
+}
+
+// TokensFor lists those for one topic, or with "" for any. It also reports whether there is such a
+// batch, as one of counts may have no token.
+func (r *Request) TokensFor(topic string) (all []int, writes bool) {
+	for _, b := range r.Batches {
+		if topic == "" || b.Topic == topic {
+			all, writes = append(all, b.Tokens...), true
+		}
+	}
+	return all, writes
 }
 
 // recorded is false for requests that tell nothing about a token.
@@ -82,6 +93,8 @@ func (w *Watch) decode(raw *tap.Request) *Request {
 		r.Abort = !b.Commit
 	case *kmsg.JoinGroupRequest:
 		r.group = b.Group
+	case *kmsg.HeartbeatRequest:
+		r.group = b.Group
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		r.group = b.Group
 	case *kmsg.StreamsGroupHeartbeatRequest:
@@ -108,7 +121,7 @@ const (
 	transactional = 0x10
 )
 
-// batches lists those with tokens. What is no batch of version 2 is searched as it is.
+// batches lists those with tokens or counts. What is no batch of version 2 is searched as it is.
 func (w *Watch) batches(to history.TopicPartition, data []byte) (all []history.AppBatch) {
 	for len(data) > lengthEnds {
 		size := min(int64(len(data)), lengthEnds+int64(binary.BigEndian.Uint32(data[lengthEnds-4:])))
@@ -120,7 +133,8 @@ func (w *Watch) batches(to history.TopicPartition, data []byte) (all []history.A
 				records, _ = decompress.Records(codec, b.Records) // the broker refuses it, too
 			}
 		}
-		if out.Tokens = slices.Compact(slices.Sorted(slices.Values(w.c.Tokens.Find(records)))); len(out.Tokens) > 0 {
+		out.Tokens = slices.Compact(slices.Sorted(slices.Values(w.c.Tokens.Find(records))))
+		if len(out.Tokens) > 0 || slices.Contains(w.c.Counts, to.Topic) {
 			all = append(all, out)
 		}
 		data = data[size:]

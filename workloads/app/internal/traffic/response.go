@@ -27,9 +27,9 @@ func (r *Request) codeOf(rest []byte) (code int16) {
 	return code
 }
 
-// refusal is a response with this code for every partition, from behind the correlation id.
-func (r *Request) refusal(code int16) []byte {
-	resp := r.body.ResponseKind()
+// refusal is a response with the action's code for every partition, from behind the correlation id.
+func (w *Watch) refusal(r *Request, act Action) []byte {
+	resp, code := r.body.ResponseKind(), act.Refuse
 	switch resp := resp.(type) {
 	case *kmsg.ProduceResponse:
 		for _, t := range r.body.(*kmsg.ProduceRequest).Topics {
@@ -37,6 +37,9 @@ func (r *Request) refusal(code int16) []byte {
 			for _, p := range t.Partitions {
 				x := kmsg.NewProduceResponseTopicPartition()
 				x.Partition, x.ErrorCode, x.BaseOffset = p.Partition, code, -1
+				if act.RefuseOnly != "" && w.topic(t.Topic, t.TopicID) != act.RefuseOnly {
+					x.ErrorCode = kerr.NotEnoughReplicas.Code
+				}
 				topic.Partitions = append(topic.Partitions, x)
 			}
 			resp.Topics = append(resp.Topics, topic)

@@ -27,8 +27,13 @@ type Config struct {
 	Own    string // the client id of the workload's own clients, which pass unseen
 	Tokens token.Prefix
 	Topics map[[16]byte]string // names by id
+	// Inputs tell the application's consumer from its other clients. Without any, all are alike.
+	Inputs []string
+	// Counts are topics whose batches matter although they have no token.
+	Counts []string
 	Record func(*history.Operation)
-	Sent   func(token int) // is told before a broker gets it
+	Sent   func(token int)      // is told before a broker gets it
+	Valid  func(token int) bool // nil: all records are
 }
 
 // Watch follows all connections. It is safe for concurrent use.
@@ -114,6 +119,8 @@ func (w *Watch) Connections() (open int, left func() int) {
 type Action struct {
 	Hold   bool  // until the fault ends. The request is dropped if its client leaves before.
 	Refuse int16 // respond with this error code
+	// RefuseOnly limits the code to one topic of a Produce request. The others are told to retry.
+	RefuseOnly string
 	// RefuseAfter lets later requests queue up behind the one that is refused.
 	RefuseAfter time.Duration
 
@@ -187,7 +194,7 @@ func (c *conn) rule(raw *tap.Request) tap.Ruling {
 		c.wait(ended, time.After(act.RefuseAfter))
 		r.Code = act.Refuse
 		c.ends(r, history.FateRefused, history.Failed)
-		return tap.Ruling{Respond: r.refusal(act.Refuse), Drop: unanswered} // as a broker tells of an error with acks=0
+		return tap.Ruling{Respond: c.w.refusal(r, act), Drop: unanswered} // as a broker tells of an error with acks=0
 	}
 	for _, n := range r.Tokens() {
 		c.w.c.Sent(n)
@@ -213,8 +220,9 @@ func (c *conn) meet(r *Request) (act Action, ended <-chan struct{}) {
 	defer w.mu.Unlock()
 	r.Boot, c.works = c.boot, c.works || r.key != kmsg.Metadata && r.key != kmsg.ApiVersions
 	r.Advances = slices.ContainsFunc(r.Offsets, func(o history.PartitionOffset) bool {
-		return o.Offset > w.offsets[groupPartition{r.group, o.TopicPartition}]
+		return w.isInput(o.Topic) && o.Offset > w.offsets[groupPartition{r.group, o.TopicPartition}]
 	})
+	w.meetConsumer(r)
 	w.learn(c, r)
 	if w.aim == nil {
 		return act, nil

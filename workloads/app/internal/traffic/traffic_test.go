@@ -64,12 +64,22 @@ func produce(version int16) *kmsg.ProduceRequest {
 func TestAWriteIsRecordedWithItsTokensAndTheBrokersCode(t *testing.T) {
 	for _, version := range []int16{3, 9, 13} {
 		s, request := newSite(), raw(produce(version))
-		s.rule(request).Answered(s.decode(request).refusal(kerr.NotLeaderForPartition.Code))
+		s.rule(request).Answered(s.refusal(s.decode(request), Action{Refuse: kerr.NotLeaderForPartition.Code}))
 		op := <-s.ops
 		got := op.Payload().(*history.AppRequestOp)
 		if len(got.Batches) != 1 || got.Batches[0].String() != "invoices-2" || !slices.Equal(got.Batches[0].Tokens, []int{3, 4}) ||
 			got.Code != kerr.NotLeaderForPartition.Code || op.Outcome != history.Unknown || !slices.Equal(s.sent, []int{3, 4}) {
 			t.Errorf("version %d: %s %+v; sent %v", version, op.Outcome, got, s.sent)
+		}
+	}
+}
+
+func TestARejectionTellsOtherTopicsToRetry(t *testing.T) {
+	for topic, want := range map[string]*kerr.Error{"invoices": kerr.InvalidRecord, "audit": kerr.NotEnoughReplicas} {
+		s := newSite()
+		r := s.decode(raw(produce(13)))
+		if got := r.codeOf(s.refusal(r, Action{Refuse: kerr.InvalidRecord.Code, RefuseOnly: topic})); got != want.Code {
+			t.Errorf("if %s is rejected, invoices gets %d", topic, got)
 		}
 	}
 }
@@ -93,7 +103,7 @@ func TestOnlyACommitThatMovesCounts(t *testing.T) {
 			{Topic: "orders", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset}}},
 		}})
 		if answered := s.rule(request).Answered; answered != nil {
-			answered(s.decode(request).refusal(0))
+			answered(s.refusal(s.decode(request), Action{}))
 		}
 	}
 	if f := s.Facts(); f.Commits != 2 || len(s.ops) != 2 || !slices.Equal(f.Groups, []string{"billing"}) {

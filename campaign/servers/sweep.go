@@ -1,0 +1,264 @@
+package servers
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"soak/campaign"
+	"soak/chaos"
+	"soak/history"
+	"soak/internal/nodedisk"
+)
+
+// CrashPoints asks for a sweep: faults at each call that the server makes on each class of files.
+type CrashPoints struct {
+	Files string   // a pattern that limits the classes; "": all
+	Kinds []string // some of SweptKinds; nil: all
+}
+
+// trial is a kind of fault at a point.
+type trial struct {
+	Kind string `json:"kind"`
+	chaos.Point
+}
+
+func (t trial) words() string { return t.Kind + " " + t.Point.Words() }
+
+// anytime is the trial in whichever part of a boot.
+func (t trial) anytime() trial {
+	t.During = ""
+	return t
+}
+
+// batch is the trials of one run. The journal has it before the run begins, so that an interrupted
+// run is made again as it was.
+type batch struct {
+	Seed   uint64  `json:"seed"`
+	Trials []trial `json:"trials"`
+}
+
+// Aimed is what came of a fault that was aimed at a call.
+type Aimed struct {
+	Fault  int   `json:"fault"`
+	Asked  int64 `json:"asked"` // ns from the beginning of the run
+	Hit    bool  `json:"hit,omitempty"`
+	Missed bool  `json:"missed,omitempty"` // the call did not come
+}
+
+func aimedFaults(run *history.Run, faults []history.Fault) (aimed []Aimed) {
+	for _, f := range faults {
+		if f.Point != "" && f.Asked != 0 && len(run.Phases) > 0 {
+			missed := !f.Proven() && strings.Contains(f.Error, "no evidence: ")
+			aimed = append(aimed, Aimed{Fault: f.ID, Asked: f.Asked - run.Phases[0].Start, Hit: f.Proven(), Missed: missed})
+		}
+	}
+	return aimed
+}
+
+const (
+	// mostTrials share a run, as a cluster's start and end take as long as several of them.
+	mostTrials = 18
+	// mostTries bounds the runs of a trial that gave no answer.
+	mostTries = 2
+)
+
+// progress is how far a trial is.
+type progress struct {
+	hit     bool
+	outcome Outcome // Held or Violated, once that is known
+	tries   int     // without an answer
+	misses  int     // of a call that another trial has hit
+	company int     // it shares a run with fewer than so many; 0: see mostTrials
+}
+
+// sweep decides which trials come next. All that it knows follows from the journal.
+type sweep struct {
+	CrashPoints
+	trials []trial                     // that are asked for, without During
+	parts  map[nodedisk.Point][]string // of a boot, in which a call may still be met
+	met    map[nodedisk.Point]string   // the part in which a trial has hit a call
+	of     map[trial]*progress
+	open   map[uint64][]trial // by seed: runs without a result
+	last   uint64             // seed
+	failed []FailedPoint
+}
+
+func newSweep(asked CrashPoints) *sweep {
+	return &sweep{
+		CrashPoints: asked, parts: map[nodedisk.Point][]string{}, met: map[nodedisk.Point]string{},
+		of: map[trial]*progress{}, open: map[uint64][]trial{},
+	}
+}
+
+func (t trial) call() nodedisk.Point {
+	return nodedisk.Point{Call: nodedisk.Call(t.Call), File: t.File}
+}
+
+// learn makes the trials. A call is tried in one part of a boot, if possible at work.
+func (s *sweep) learn(seen []history.DiskCallSeen) {
+	for _, during := range []string{"", chaos.DuringShutdown, chaos.DuringRecovery, chaos.DuringStart} {
+		for _, c := range seen {
+			p := nodedisk.Point{Call: nodedisk.Call(c.Call), File: c.File}
+			if c.During == during && !slices.Contains(s.parts[p], during) {
+				s.parts[p] = append(s.parts[p], during)
+			}
+		}
+	}
+	calls := slices.SortedFunc(maps.Keys(s.parts), func(a, b nodedisk.Point) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Call, b.Call))
+	})
+	for _, sort := range []trial{
+		{chaos.DiskCrash, chaos.Point{Side: chaos.SideBefore}}, {chaos.DiskCrash, chaos.Point{Side: chaos.SideAfter}},
+		{chaos.WriteError, chaos.Point{Nth: 1}}, {chaos.SyncError, chaos.Point{Nth: 1}}, {chaos.PowerLoss, chaos.Point{Side: chaos.SideAfter}},
+	} {
+		for _, c := range calls {
+			t := sort
+			if t.Call, t.File = string(c.Call), c.File; c.Call == nodedisk.Write {
+				t.Nth = 0 // a single write may be to a file that nobody reads again
+			}
+			if s.worthTrying(t) && slices.Contains(s.Kinds, t.Kind) && (s.Files == c.File || nodedisk.Matches(s.Files, c.File)) {
+				s.trials = append(s.trials, t)
+			}
+		}
+	}
+}
+
+// worthTrying leaves out most kills at a sync, which leave the same files as a kill after the call
+// before it. A file that is never seen to be written, as a mapped one, has no such call.
+func (s *sweep) worthTrying(t trial) bool {
+	if t.call().Call != nodedisk.Sync {
+		return t.Kind != chaos.SyncError
+	}
+	if t.Kind != chaos.DiskCrash {
+		return t.Kind != chaos.WriteError
+	}
+	has := func(call nodedisk.Call) bool { return s.parts[nodedisk.Point{Call: call, File: t.File}] != nil }
+	return t.Side == chaos.SideBefore && (has(nodedisk.Create) || has(nodedisk.Truncate)) && !has(nodedisk.Write)
+}
+
+func (s *sweep) progress(t trial) *progress {
+	if s.of[t.anytime()] == nil {
+		s.of[t.anytime()] = &progress{}
+	}
+	return s.of[t.anytime()]
+}
+
+func (s *sweep) done(t trial) bool {
+	p := s.progress(t)
+	return p.outcome != "" || p.tries >= mostTries || p.misses >= mostTries || len(s.parts[t.call()]) == 0
+}
+
+// next chooses a run, of no trials if none is left. Trials that a violation has cast doubt on come
+// first.
+func (s *sweep) next(underWay func(seed uint64) bool) batch {
+	taken := map[trial]bool{}
+	for _, seed := range slices.Sorted(maps.Keys(s.open)) {
+		if !underWay(seed) {
+			return batch{seed, s.open[seed]}
+		}
+		for _, t := range s.open[seed] {
+			taken[t.anytime()] = true
+		}
+	}
+	room := func(t trial) int { return cmp.Or(s.progress(t).company, mostTrials) }
+	left := slices.DeleteFunc(slices.Clone(s.trials), func(t trial) bool { return taken[t] || s.done(t) })
+	slices.SortStableFunc(left, func(a, b trial) int { return room(a) - room(b) })
+	if len(left) > 0 {
+		left = left[:min(len(left), room(left[0]))]
+	}
+	for i := range left {
+		left[i].During = s.parts[left[i].call()][0]
+	}
+	return batch{s.last + 1, left}
+}
+
+func (s *sweep) begin(b *batch) { s.open[b.Seed], s.last = b.Trials, max(s.last, b.Seed) }
+
+// count takes a run's result. After a violation, the last trial before it gets a run of its own,
+// and the others runs of half the size: only a trial that fails alone is named.
+func (s *sweep) count(r *Result) {
+	trials := s.open[r.Seed]
+	delete(s.open, r.Seed)
+	suspect := r.suspect()
+	for i, t := range trials {
+		var came Aimed
+		if at := slices.IndexFunc(r.Aimed, func(a Aimed) bool { return a.Fault == i+1 }); at >= 0 {
+			came = r.Aimed[at]
+		}
+		p := s.progress(t)
+		if came.Hit {
+			p.hit, s.met[t.call()] = true, t.During
+		}
+		metIn, met := s.met[t.call()]
+		switch {
+		case came.Hit && r.Outcome == Held:
+			p.outcome = Held
+		case came.Hit && r.Outcome == Violated && len(trials) == 1:
+			p.outcome = Violated
+			roots, _ := campaign.Identify(r.Failures)
+			for _, root := range roots {
+				s.failed = append(s.failed, FailedPoint{t.words(), Group{Failure: root, Seed: r.Seed, Folder: r.Folder}})
+			}
+		case came.Hit && r.Outcome == Violated && came.Fault == suspect:
+			p.company = 1
+		case came.Hit && r.Outcome == Violated:
+			p.company = (len(trials) + 1) / 2
+		case r.Outcome == Violated && suspect != 0: // the run may have been cut short
+		case came.Missed && r.Outcome != Violated && met && metIn == t.During: // the call is only rare
+			p.misses++
+		case came.Missed && r.Outcome != Violated:
+			s.parts[t.call()] = slices.DeleteFunc(s.parts[t.call()], func(during string) bool { return during == t.During })
+		default:
+			p.tries++
+		}
+	}
+}
+
+// suspect is the id of the last fault that hit its call before the first violation, or else of the
+// first that hit; 0 if none did.
+func (r *Result) suspect() (fault int) {
+	for _, a := range r.Aimed {
+		if a.Hit && (fault == 0 || len(r.Failures) == 0 || r.Failures[0].At == 0 || a.Asked <= r.Failures[0].At) {
+			fault = a.Fault
+		}
+	}
+	return fault
+}
+
+// Swept sums up a sweep. Each fault at a call on a class of files is one point.
+type Swept struct {
+	Points   int           `json:"points"`
+	Hit      int           `json:"hit"`
+	Left     int           `json:"left"`     // still to be run
+	Missed   []string      `json:"missed"`   // their calls did not come again
+	Unjudged []string      `json:"unjudged"` // their runs had no verdict
+	Failed   []FailedPoint `json:"-"`
+}
+
+// FailedPoint is a point whose fault alone has brought a failure about.
+type FailedPoint struct {
+	Point string // "disk-crash before rename of log/<topic>-<n>/partition.metadata"
+	Group
+}
+
+func (s *sweep) summary() *Swept {
+	sum := &Swept{Points: len(s.trials), Failed: s.failed, Missed: []string{}, Unjudged: []string{}}
+	for _, t := range s.trials {
+		p := s.progress(t)
+		if p.hit {
+			sum.Hit++
+		}
+		switch {
+		case !s.done(t):
+			sum.Left++
+		case p.outcome != "":
+		case p.hit || p.tries >= mostTries:
+			sum.Unjudged = append(sum.Unjudged, t.words())
+		default:
+			sum.Missed = append(sum.Missed, t.words())
+		}
+	}
+	return sum
+}

@@ -1,0 +1,123 @@
+package servers
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"soak/chaos"
+	"soak/chaos/scenario"
+	"soak/history"
+	"soak/internal/nodedisk"
+)
+
+// sweptServer makes eight renames while it serves. It makes an unlink in a start, although it was
+// also seen while it served, and a write never again.
+type sweptServer struct {
+	*fake
+	breaks string // the words of the trial that it fails after, a little later
+	tried  []string
+}
+
+func (s *sweptServer) Survey() (survey, error) {
+	s.surveys++
+	calls := []history.DiskCallSeen{{Call: "unlink", File: "clean", During: chaos.DuringStart}, {Call: "unlink", File: "clean"}, {Call: "write", File: "once"}}
+	for i := range 8 {
+		calls = append(calls, history.DiskCallSeen{Call: "rename", File: fmt.Sprintf("log/%d.tmp", i)})
+	}
+	return survey{Calls: calls}, nil
+}
+
+func (s *sweptServer) Run(j job) (Result, error) {
+	r, err := s.fake.Run(j)
+	if err != nil {
+		return r, err
+	}
+	for i, t := range j.Trials {
+		hit := t.Call == "rename" || t.During == chaos.DuringStart
+		r.Aimed = append(r.Aimed, Aimed{Fault: i + 1, Asked: int64(10 * (i + 1)), Hit: hit, Missed: !hit})
+		if s.tried = append(s.tried, t.words()); t.words() == s.breaks {
+			r.Outcome, r.Failures = Violated, violated("no-crash").Failures
+			r.Failures[0].At = int64(10*(i+1) + 15) // so the next trial is suspected
+		}
+	}
+	return r, nil
+}
+
+func (s *sweptServer) sweep(t *testing.T, dir string, asked CrashPoints) (*Swept, error) {
+	t.Helper()
+	o := s.options(dir)
+	o.runner, o.sweep = s, newSweep(asked)
+	o.trying = func([]trial) (*scenario.Scenario, time.Duration) { return &scenario.Scenario{}, time.Minute }
+	end, err := runSeeds(o)
+	return end.Swept, err
+}
+
+func TestASweepNamesOnlyThePointThatFailsAlone(t *testing.T) {
+	s := &sweptServer{fake: newFake(nil), breaks: "disk-crash before rename of log/3.tmp"}
+	sum, err := s.sweep(t, t.TempDir(), CrashPoints{Kinds: []string{chaos.DiskCrash}})
+	if err != nil || sum.Points != 20 || sum.Hit != 18 || sum.Left != 0 || len(sum.Unjudged) != 0 {
+		t.Fatalf("%+v, %v", sum, err)
+	}
+	if len(sum.Failed) != 1 || sum.Failed[0].Point != s.breaks || sum.Failed[0].Folder == "" {
+		t.Errorf("failed: %+v", sum.Failed)
+	}
+	if want := []string{"disk-crash before write of once", "disk-crash after write of once"}; !slices.Equal(sum.Missed, want) {
+		t.Errorf("missed %q, want %q", sum.Missed, want)
+	}
+}
+
+func TestASweepGoesOnWhereItStopped(t *testing.T) {
+	s, dir, all := &sweptServer{fake: newFake(nil)}, t.TempDir(), CrashPoints{Files: "*.tmp", Kinds: SweptKinds()}
+	s.stopAt = 2
+	if sum, err := s.sweep(t, dir, all); err != nil || sum.Hit != mostTrials || sum.Left != 32-mostTrials {
+		t.Fatalf("%+v, %v", sum, err)
+	}
+	sum, err := s.sweep(t, dir, all)
+	if s.want(t, 1, 2, 2); err != nil || sum.Hit != 32 || len(s.tried) != 32 || s.surveys != 1 {
+		t.Errorf("%+v, %v, after %d trials and %d surveys", sum, err, len(s.tried), s.surveys)
+	}
+	if _, err := s.sweep(t, dir, CrashPoints{Files: "*.none", Kinds: SweptKinds()}); err == nil || !strings.Contains(err.Error(), "no point to try") {
+		t.Errorf("a pattern that fits no file: %v", err)
+	}
+}
+
+func TestAPointWithoutAVerdictIsNotTakenToHold(t *testing.T) {
+	s := &sweptServer{fake: newFake(map[uint64][]Result{1: {inconclusive("a stall")}, 2: {inconclusive("a stall")}})}
+	sum, err := s.sweep(t, t.TempDir(), CrashPoints{Files: "1.tmp", Kinds: []string{chaos.PowerLoss}})
+	if s.want(t, 1, 2); err != nil || sum.Hit != 1 || len(sum.Unjudged) != 1 {
+		t.Errorf("%+v, %v", sum, err)
+	}
+}
+
+// Runs get their scenario as a file, and a failure's schedule must repeat its point.
+func TestEveryTrialSurvivesItsFile(t *testing.T) {
+	load, err := sweptSource("")(scenario.Defaults{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := newSweep(CrashPoints{Kinds: SweptKinds()})
+	var calls []history.DiskCallSeen
+	for _, call := range nodedisk.Calls() {
+		calls = append(calls, history.DiskCallSeen{Call: string(call), File: "log/<topic>-<n>.<id>-delete/<n>.log", During: chaos.DuringRecovery})
+	}
+	s.learn(calls)
+	for i := range s.trials {
+		s.trials[i].During = chaos.DuringRecovery
+	}
+	plan, _ := (&Campaign{named: load}).trying(s.trials)
+	read, err := scenario.Parse("seed-1.yaml", plan.YAML())
+	if err != nil || len(read.Faults) != 4*len(calls)+1 { // without two kills at the sync, and with three stops
+		t.Fatalf("%v\n%s", err, plan.YAML())
+	}
+	for i, f := range read.Faults {
+		if f.Point != plan.Faults[i].Point {
+			t.Errorf("%+v has become %+v", plan.Faults[i].Point, f.Point)
+		}
+	}
+	if read.ForReference() == nil || read.Simulable() == nil {
+		t.Error("a cluster without a watch would take the scenario, and ignore its points")
+	}
+}

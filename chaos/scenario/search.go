@@ -1,0 +1,141 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/internal/yamlfile"
+)
+
+// Search asks for generated sequences of requests, on fresh nodes after the load. The first of its
+// limits ends it.
+type Search struct {
+	For       time.Duration // 0: no limit
+	Sequences int           // 0: no limit
+	Against   string        // a release of Kafka or a profile; "": the reference broker
+	Steps     []string      // one sequence, instead of generated ones
+}
+
+const (
+	minSearch, usualSearch = time.Second, time.Minute
+	maxSequences           = 100_000_000
+	// searchAround is the time to start and end the nodes. sequenceLasts is a guess.
+	searchAround, sequenceLasts = 10 * time.Second, 200 * time.Millisecond
+)
+
+// On reports whether there is a search.
+func (x Search) On() bool { return x.For > 0 || x.Sequences > 0 || len(x.Steps) > 0 }
+
+// Expected estimates the search on real nodes. Shrinking its findings comes on top.
+func (x Search) Expected() time.Duration {
+	if !x.On() {
+		return 0
+	}
+	return searchAround + cmp.Or(x.For, time.Duration(x.Sequences)*sequenceLasts)
+}
+
+// Words are as in "generated sequences for 45s, at most 300".
+func (x Search) Words() string {
+	switch {
+	case len(x.Steps) > 0:
+		return "one given sequence"
+	case x.For == 0:
+		return fmt.Sprint(x.Sequences, " generated sequences")
+	case x.Sequences == 0:
+		return fmt.Sprint("generated sequences for ", x.For)
+	}
+	return fmt.Sprintf("generated sequences for %s, at most %d", x.For, x.Sequences)
+}
+
+func (x *Search) fields(o *yamlfile.Object) {
+	o.Duration("for", &x.For, 0, minSearch, maxDuration)
+	yamlfile.Number(o, "sequences", &x.Sequences, 0, 1, maxSequences)
+	o.Text("against", &x.Against, "")
+	o.Lines("steps", &x.Steps)
+	switch {
+	case !o.Reading():
+	case o.Has("steps") && len(x.Steps) == 0:
+		o.Fail("steps", "leave it out for generated sequences", "steps: the list is empty")
+	case o.Has("steps") && (o.Has("for") || o.Has("sequences")):
+		o.Fail("steps", "leave out for and sequences", "steps: one given sequence has no limits")
+	case !x.On():
+		x.For = usualSearch
+	}
+}
+
+// ofLoad are the fields that mean nothing without topics.
+var ofLoad = []string{"intervals", "duration", "steady", "retention_check", "workloads", "faults", "mix", "liveness", "situations", "minimums"}
+
+// OnlySearches reports whether the scenario has a search, and neither load nor faults.
+func (s *Scenario) OnlySearches() bool { return s.Search.On() && len(s.Topics) == 0 }
+
+func (s *Scenario) checkOnlySearch(o *yamlfile.Object) {
+	if i := slices.IndexFunc(ofLoad, o.Has); i >= 0 {
+		o.Fail(ofLoad[i], "add topics: [{name: orders, partitions: 6}], or leave it out", "%s: a scenario without topics only searches", ofLoad[i])
+	}
+}
+
+// resolveSearch applies the flags of time to a scenario that only searches.
+func (s *Scenario) resolveSearch(f Flags) (*Scenario, error) {
+	switch {
+	case f.Intervals > 0:
+		return nil, &Error{Msg: "--intervals: the scenario " + s.Name + " only searches, and counts none", Hint: "--duration 10m"}
+	case f.Duration == 0:
+	case len(s.Search.Steps) > 0:
+		return nil, &Error{Msg: "--duration: the scenario " + s.Name + " only sends its steps", Hint: "leave it out"}
+	case f.Duration < minSearch:
+		return nil, &Error{Msg: fmt.Sprintf("a search of %s is too short", f.Duration), Hint: fmt.Sprint("give it ", minSearch, " or more")}
+	default:
+		s.Search.For, s.Search.Sequences = f.Duration, 0
+	}
+	return s, nil
+}
+
+// ExpectedInAll is Expected with the search that follows the load.
+func (s *Scenario) ExpectedInAll() time.Duration {
+	if s.OnlySearches() {
+		return s.Expected()
+	}
+	return s.Expected() + s.Search.Expected()
+}
+
+// WithoutSearch is for runs that cannot have one. The note is "" if the scenario has none, or
+// adapts. It returns an *Error if nothing else is left.
+func (s *Scenario) WithoutSearch(where string) (_ *Scenario, note string, err error) {
+	if !s.Search.On() {
+		return s, "", nil
+	}
+	if s.OnlySearches() {
+		return nil, "", &Error{Msg: "the scenario " + s.Name + " only searches, and there is no search " + where, Hint: "soak probe --search 10m starts nodes, and searches"}
+	}
+	c := s.clone()
+	if c.Search = (Search{}); !s.Adapt {
+		note = "the scenario's search is left out " + where
+	}
+	return c, note, nil
+}
+
+// OnlySteps is a scenario that sends one sequence to the same cluster, and does nothing else.
+func (s *Scenario) OnlySteps(name string, steps []string) *Scenario {
+	return &Scenario{
+		Name: name, Server: s.Server, OwnSettings: s.OwnSettings, Nodes: s.Nodes, Controllers: s.Controllers,
+		ElectionInterval: s.ElectionInterval, SessionTimeout: s.SessionTimeout, Flush: s.Flush,
+		Settings: s.Settings, Thresholds: s.Thresholds, ProfileThresholds: s.ProfileThresholds,
+		Search: Search{Against: s.Search.Against, Steps: slices.Clone(steps)},
+	}
+}
+
+func (s *Scenario) searchWords() []string {
+	if !s.Search.On() {
+		return nil
+	}
+	against := cmp.Or(s.Search.Against, "the reference broker")
+	lines := []string{fmt.Sprintf("  search: %s, on fresh nodes, compared with %s", s.Search.Words(), against)}
+	for _, step := range s.Search.Steps {
+		lines = append(lines, "    "+strings.TrimSpace(step))
+	}
+	return lines
+}

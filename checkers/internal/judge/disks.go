@@ -1,0 +1,32 @@
+package judge
+
+import (
+	"slices"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// While its disk refuses calls, a profile's node may exit, give up the directory, refuse writes, or
+// refuse to start. While its disk is slow, it may lag and leave ISRs. It must not acknowledge what
+// it failed to store, hold up partitions that it does not lead, or stay broken after the healing.
+//
+// The driver tells a lawful exit from a crash (chaos.Collector.MayRefuse), so no-crash accuses any
+// other node, and this one before its first refused call.
+
+// HampersDisk reports whether a fault has refused or delayed the calls of a profile's real node.
+func (s *Shared) HampersDisk(f *history.Fault) bool {
+	return slices.Contains([]string{chaos.DiskFull, chaos.WriteError, chaos.SyncError, chaos.SlowDisk}, f.Kind) && f.Proven() && s.Traits().SoaksTimes
+}
+
+// DamagesFiles reports whether a fault may have left files of a profile's real node half made.
+func (s *Shared) DamagesFiles(f *history.Fault) bool {
+	interrupts := f.Kind == chaos.DiskCrash || f.Kind == chaos.PowerLoss && f.Point != ""
+	return interrupts && f.Proven() && s.Traits().SoaksTimes || s.HampersDisk(f) && f.Kind != chaos.SlowDisk
+}
+
+// LosesUnsynced reports whether a fault may have cost its nodes what they had not synced. A watch
+// that refuses a sync takes nothing away, so it excuses no lost record.
+func (s *Shared) LosesUnsynced(f *history.Fault) bool {
+	return chaos.KindOf(f.Kind).LosesUnsynced && (f.Kind != chaos.SyncError || !s.Traits().SoaksTimes)
+}

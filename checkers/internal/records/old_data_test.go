@@ -1,0 +1,53 @@
+package records
+
+import (
+	"testing"
+
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
+	"soak/history"
+)
+
+func TestOldDataMustStay(t *testing.T) {
+	type looks struct {
+		records, offset *history.OldDataOp
+		member          *history.Operation
+	}
+	for name, c := range map[string]struct {
+		change       func(looks)
+		reason, kind string
+	}{
+		"the oldest are gone": {func(l looks) { l.records.Read = []history.Span{{Offset: 4, Seq: 4, Count: 11}} }, "4 records of old-0 from offset 0", kindOldRecordsLost},
+		"others have their offsets": {func(l looks) {
+			l.records.Read = []history.Span{{Count: 5}, {Offset: 5, Seq: 10, Count: 5}}
+		}, "5 records of old-0 from offset 5", kindOldRecordsLost},
+		"a retry was appended": {func(l looks) {
+			l.records.Read = append(l.records.Read, history.Span{Offset: 15, Seq: 10, Count: 5})
+		}, "record 10 twice", kindOldDuplicate},
+		"the offset has expired":    {func(l looks) { l.offset.Fetched = -1 }, "the offset -1", kindOldOffsetLost},
+		"nobody has committed that": {func(l looks) { l.offset.Fetched = 11 }, "the offset 11", kindOldOffsetLost},
+		"the member is stuck":       {func(l looks) { l.member.Outcome, l.member.Error = history.Failed, "no records" }, "old member", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := judgetest.NewStory()
+			judgetest.Wants(t, s.Verdict(OldData), judge.Inconclusive, "no old record was read")
+			look := func(o *history.OldDataOp) *history.Operation {
+				o.Topic, o.Since = "old", s.Now
+				return s.Op(history.Operation{Node: 1, Tagged: history.Tag(o)})
+			}
+			l := looks{
+				records: &history.OldDataOp{Part: history.OldRecords, Idempotent: true, Acked: []history.Span{{Count: 10}}, Read: []history.Span{{Count: 15}}},
+				offset:  &history.OldDataOp{Part: history.OldOffset, Committed: 5, Tried: 10, Fetched: 10},
+				member:  look(&history.OldDataOp{Part: history.OldMember}),
+			}
+			look(l.records)
+			look(l.offset)
+			judgetest.Wants(t, s.Verdict(OldData), judge.Holds, "intact in 3 looks")
+			if c.change(l); c.kind == "" {
+				judgetest.Wants(t, s.Verdict(OldData), judge.Inconclusive, c.reason)
+				return
+			}
+			judgetest.Wants(t, s.Verdict(OldData), judge.Violated, c.reason, c.kind)
+		})
+	}
+}

@@ -1,0 +1,113 @@
+// Package sequences judges what a run's search has found. The search itself sends the requests,
+// compares the responses and ranks the differences. Package checkers lists the checker.
+package sequences
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"soak/checkers/internal/judge"
+	"soak/history"
+)
+
+// ID of the checker.
+const ID = "sequences"
+
+// MeasureCompared counts the responses that were compared.
+const MeasureCompared = "responses compared"
+
+// leastCompared is what a few sequences give. With fewer, the server has refused to be searched.
+const leastCompared = 100
+
+// The kinds are the harms of the search's findings.
+const (
+	kindCrash      = "crash"       // a node ends
+	kindForgotten  = "forgotten"   // the server's own responses differ before and after a restart
+	kindUnguarded  = "unguarded"   // the server accepts what it must refuse
+	kindWrongValue = "wrong-value" // a field of a successful response is wrong
+	kindUnanswered = "unanswered"  // a request gets no response, a closed connection, or unreadable bytes
+	kindRefused    = "refused"     // the server refuses a valid request
+	kindWrongError = "wrong-error" // an error code makes clients do the wrong thing
+)
+
+const facts = "symptom sequence"
+
+// Sequences is a line of the table of checkers.
+var Sequences = &judge.Entry{
+	Info: judge.Info{
+		ID: ID, Family: ID,
+		Short: "responses are those of a second server",
+		What:  "generated sequences of requests get the responses that a second server gives, except for harmless differences",
+	},
+	Needs: judge.OfSearch,
+	Kinds: judge.Kinds{
+		kindCrash: facts, kindForgotten: facts, kindUnguarded: facts, kindWrongValue: facts,
+		kindUnanswered: facts, kindRefused: facts, kindWrongError: facts,
+	},
+	New: func(b judge.Base) judge.Checker { return &sequences{b} },
+}
+
+type sequences struct{ judge.Base }
+
+func (c *sequences) Finish() judge.Verdict {
+	s := c.Run.Search
+	var missing []string
+	for i := range s.Findings {
+		switch f := &s.Findings[i]; {
+		case f.Violates():
+			c.Violate(judge.Violation{Kind: f.Harm, Sentence: f.Sentence, Facts: judge.Facts{Symptom: f.Signature, Sequence: f}})
+		case f.Starved && !f.Harmless() && !f.Change:
+			missing = append(missing, "the machine lacked processors, which may explain this: "+f.Sentence)
+		}
+	}
+	compared := judge.Measure{Name: MeasureCompared, Needed: leastCompared}
+	for _, t := range s.Tallies {
+		compared.Seen += int64(t.Compared)
+	}
+	if s.Given {
+		compared.Needed = 1
+	}
+	v := c.Verdict(compared.Seen, "responses", holds(s), slices.Concat(gaps(s, compared), missing))
+	if v.Outcome != judge.Violated { // a search may end at its first finding
+		v.Measures = append(v.Measures, compared)
+	}
+	return v
+}
+
+// gaps say why a search without a violation proves nothing.
+func gaps(s *history.Search, compared judge.Measure) []string {
+	switch {
+	case s.Cut != "":
+		return []string{s.Cut}
+	case s.End == 0:
+		return []string{"the search did not come to its end, because its runner ended"}
+	case compared.Seen < compared.Needed:
+		return []string{fmt.Sprintf("the search compared only %d of %d responses", compared.Seen, compared.Needed)}
+	case s.Open > 0:
+		return []string{fmt.Sprintf("the search left %s undecided", judge.Plural(int64(s.Open), "sequence"))}
+	}
+	return nil
+}
+
+func holds(s *history.Search) string {
+	var harmless, changes int64
+	for i := range s.Findings {
+		if f := &s.Findings[i]; f.Harmless() {
+			harmless++
+		} else if f.Change {
+			changes++
+		}
+	}
+	parts := []string{fmt.Sprintf("%s with %s, compared with %s", judge.Plural(int64(s.Sequences), "sequence"), judge.Plural(int64(s.Requests), "request"), s.Against)}
+	switch {
+	case changes > 0 && s.Lenient == history.AnotherBuild:
+		parts = append(parts, judge.Plural(changes, "change"))
+	case changes > 0:
+		parts = append(parts, judge.Plural(changes, "difference")+" that the settings may explain")
+	}
+	if harmless > 0 {
+		parts = append(parts, judge.Plural(harmless, "harmless difference"))
+	}
+	return strings.Join(parts, "; ")
+}

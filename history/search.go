@@ -1,0 +1,83 @@
+package history
+
+// Search is what came of a run's search: generated sequences of requests, which went to fresh nodes
+// and to a second server.
+type Search struct {
+	// Alone says that the run had no load and no faults.
+	Alone bool `json:"alone,omitempty"`
+	// Given says that the scenario gave the steps, so nothing was generated.
+	Given bool `json:"given,omitempty"`
+	// Against names the second server: "the reference broker", "Kafka 4.4.0".
+	Against string `json:"against"`
+	// Lenient says why the second server is no standard; "" if it is one. Only crashes and what a
+	// restart changes are violations then.
+	Lenient Leniency `json:"lenient,omitempty"`
+
+	// Start and End are Unix ns on the runner's clock. End is 0 if the runner ended before.
+	Start int64 `json:"start,omitempty"`
+	End   int64 `json:"end,omitempty"`
+	// Cut says why the search did not begin, or did not come to its end.
+	Cut string `json:"cut,omitempty"`
+
+	Sequences  int `json:"sequences"`
+	Requests   int `json:"requests"`
+	Restarts   int `json:"restarts,omitempty"`
+	Unrepeated int `json:"unrepeated,omitempty"` // differences that did not come again on fresh objects
+	Open       int `json:"open,omitempty"`       // sequences that were left undecided
+	Unkept     int `json:"unkept,omitempty"`     // findings beyond those that are kept
+
+	Findings []SearchFinding `json:"findings,omitempty"` // the worst first
+	Tallies  []SearchTally   `json:"tallies,omitempty"`
+}
+
+// Leniency is a reason why a difference from the second server need not be a defect.
+type Leniency string
+
+// The reasons.
+const (
+	AnotherBuild  Leniency = "another-build"  // the second server is the user's, too
+	OtherSettings Leniency = "other-settings" // it lacks the user's settings
+)
+
+// SearchFinding is a difference that has repeated on fresh objects.
+type SearchFinding struct {
+	Harm      string  `json:"harm"` // a kind of the checker sequences, or "harmless"
+	Request   string  `json:"request,omitempty"`
+	Field     string  `json:"field,omitempty"`
+	Versions  []int16 `json:"versions,omitempty"`
+	Signature string  `json:"signature"` // the same with any seed
+	Sentence  string  `json:"sentence"`
+	Why       string  `json:"why,omitempty"` // it is harmless
+	Seen      int     `json:"seen"`          // in how many sequences
+
+	// Starved says that it depends on a wait, and that the machine lacked processors.
+	Starved bool `json:"starved,omitempty"`
+	// Change says that it is only listed: see Search.Lenient.
+	Change bool `json:"change,omitempty"`
+
+	Steps  []string `json:"steps,omitempty"`
+	Got    string   `json:"got,omitempty"`    // the response to the last step
+	Wanted string   `json:"wanted,omitempty"` // that of the second server
+	File   string   `json:"file,omitempty"`   // of the run's folder: a scenario with these steps
+}
+
+// Harmless reports whether clients cope with the difference.
+func (f *SearchFinding) Harmless() bool { return f.Harm == "harmless" }
+
+// Violates reports whether the finding fails its run.
+func (f *SearchFinding) Violates() bool { return !f.Harmless() && !f.Change && !f.Starved }
+
+// SearchTally counts the search's requests of one kind and version that the server advertises.
+type SearchTally struct {
+	Request    string `json:"request"`
+	Version    int16  `json:"version"`
+	Sent       int    `json:"sent,omitempty"`
+	Succeeded  int    `json:"succeeded,omitempty"`
+	Refused    int    `json:"refused,omitempty"`
+	Unanswered int    `json:"unanswered,omitempty"`
+	Compared   int    `json:"compared,omitempty"` // responses that were judged
+	Why        string `json:"why,omitempty"`      // it is never sent, if there is a standing reason
+}
+
+// OnlySearches reports whether the run had a search, and neither load nor faults.
+func (r *Run) OnlySearches() bool { return r.Search != nil && r.Search.Alone }

@@ -1,0 +1,142 @@
+package narrate
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"soak/checkers"
+	"soak/history"
+	"soak/results/words"
+)
+
+// Sequence tells a finding's requests, and both responses to the last one.
+func (n Narrator) Sequence(f *history.SearchFinding) (lines []Line) {
+	label := "requests"
+	for _, step := range f.Steps {
+		lines, label = append(lines, Line{label, step}), ""
+	}
+	wanted := "expected"
+	if f.Change {
+		wanted = "the other"
+	}
+	lines = append(lines, Line{"response", f.Got}, Line{wanted, f.Wanted})
+	return slices.DeleteFunc(lines, func(l Line) bool { return l.Text == "" })
+}
+
+// tellFinding has room only for the request whose response differs.
+func (n Narrator) tellFinding(s *Summary, f history.SearchFinding) {
+	s.add(Main, "first", f.Sentence)
+	if count := len(f.Steps); count > 1 {
+		f.Steps = []string{fmt.Sprintf("%d steps, the last: %s", count, f.Steps[count-1])}
+	}
+	for _, l := range n.Sequence(&f) {
+		s.add(Main, l.Label, l.Text)
+	}
+}
+
+// FindingLabel says in a word or two what a finding counts as.
+func (n Narrator) FindingLabel(f *history.SearchFinding) string {
+	switch {
+	case f.Change && n.Run.Search.Lenient == history.AnotherBuild:
+		return "change"
+	case f.Change:
+		return "difference"
+	case f.Starved && !f.Harmless():
+		return "unsure"
+	}
+	return f.Harm
+}
+
+// countFindings counts those of the run's search that are such.
+func (n Narrator) countFindings(such func(*history.SearchFinding) bool) (count int64) {
+	for i := range n.Run.Search.Findings {
+		if such(&n.Run.Search.Findings[i]) {
+			count++
+		}
+	}
+	return count
+}
+
+// searchedWhat names the server of a run that only searches, and what it got.
+func (n Narrator) searchedWhat() string {
+	s := n.Run.Search
+	text := fmt.Sprintf("%s: %s with %s", Subject(n.Run), words.Plural(int64(s.Sequences), "sequence"), words.Plural(int64(s.Requests), "request"))
+	if s.Restarts > 0 {
+		text += " and " + words.Plural(int64(s.Restarts), "restart")
+	}
+	text += ", compared with " + s.Against
+	if len(n.Run.Bugs) > 0 {
+		text += "; injected: " + strings.Join(n.Run.Bugs, ", ")
+	}
+	return text
+}
+
+// searchInShort is one row for the search of a run with a load; "" if it had none.
+func (n Narrator) searchInShort() string {
+	if n.Run.Search == nil {
+		return ""
+	}
+	return join(", ", words.Plural(int64(n.Run.Search.Sequences), "sequence"), n.harmless())
+}
+
+func (n Narrator) harmless() string {
+	if count := n.countFindings((*history.SearchFinding).Harmless); count > 0 {
+		return words.Plural(count, "harmless difference")
+	}
+	return ""
+}
+
+// addChanges names the findings that would be violations against another second server.
+func (n Narrator) addChanges(s *Summary) {
+	if n.Run.Search == nil {
+		return
+	}
+	switch count := n.countFindings(func(f *history.SearchFinding) bool { return f.Change }); {
+	case count == 0:
+	case n.Run.Search.Lenient == history.AnotherBuild:
+		s.add(Caveat, "changed", fmt.Sprintf("%s from %s, in the report", words.Plural(count, "change"), n.Run.Search.Against))
+	default:
+		s.add(Caveat, "differs", fmt.Sprintf("%s from %s that the settings may explain, in the report", words.Plural(count, "difference"), n.Run.Search.Against))
+	}
+}
+
+// searchedOnly sums up a run that had neither load nor faults.
+func (n Narrator) searchedOnly(s *Summary, r *checkers.Report) {
+	switch r.Outcome {
+	case checkers.Holds:
+		s.Headline = n.searchedWhat()
+	case checkers.Violated:
+		s.Headline = n.harms()
+		if failures := r.Failures(); len(failures) > 0 {
+			s.add(Main, "worst", failures[0].Worst.Sentence)
+		}
+		s.add(Main, "tested", n.searchedWhat())
+		s.add(Caveat, "but", n.Run.Search.Cut)
+	default:
+		n.inconclusive(s, r)
+	}
+	n.addChanges(s)
+	if text := n.harmless(); text != "" {
+		s.add(Main, "harmless", text+", in the report")
+	}
+	if r.Outcome == checkers.Holds {
+		s.add(Limit, "never sent", r.NeverSent)
+	}
+	if len(r.Notes) > 0 {
+		s.add(Detail, "note", r.Notes[len(r.Notes)-1]) // the search's come last
+	}
+}
+
+// harms is as in "3 findings: 1 crash, 2 wrong-value".
+func (n Narrator) harms() string {
+	var harms, parts []string
+	for _, f := range n.Run.Search.Findings {
+		if f.Violates() && !slices.Contains(harms, f.Harm) {
+			harms = append(harms, f.Harm)
+			count := n.countFindings(func(o *history.SearchFinding) bool { return o.Violates() && o.Harm == f.Harm })
+			parts = append(parts, words.Count(count)+" "+f.Harm)
+		}
+	}
+	return words.Plural(n.countFindings((*history.SearchFinding).Violates), "finding") + ": " + strings.Join(parts, ", ")
+}

@@ -1,0 +1,79 @@
+package kafkaadmin
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos"
+	"soak/internal/ctxtime"
+	"soak/internal/single"
+)
+
+const (
+	electEvery  = time.Second
+	electWithin = time.Minute // a node that is not in sync by then is recovery's business
+)
+
+// Repairs has a node lead again after a fault has damaged its files. Some damage shows only in a
+// leader, and Kafka moves leaders back only every five minutes. It is safe for concurrent use.
+type Repairs struct {
+	Brokers Brokers
+
+	mu      sync.Mutex
+	damaged map[int]int32 // a node of each fault that is not healed
+	stop    context.CancelFunc
+}
+
+// Injecting ends the elections, which would take a leader from under the next fault.
+func (r *Repairs) Injecting(s chaos.Spec) {
+	r.Close()
+	refuses := chaos.Does(s.Kind, chaos.Failing) && s.Kind != chaos.LogDirFailure
+	if len(s.Nodes) == 0 || !refuses && s.Kind != chaos.DiskCrash && s.Point.Words() == "" {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.damaged == nil {
+		r.damaged = map[int]int32{}
+	}
+	r.damaged[s.ID] = s.Nodes[0]
+}
+
+// Healed asks for the preferred leaders until all of them lead. It does not wait for that, because
+// the bounds of the recovery count from the healing. recovery names a node that never led.
+func (r *Repairs) Healed(id int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	node, damaged := r.damaged[id]
+	if !damaged {
+		return
+	}
+	delete(r.damaged, id)
+	if r.stop != nil {
+		r.stop()
+	}
+	ctx, stop := context.WithTimeout(context.Background(), electWithin)
+	r.stop = stop
+	go func() {
+		defer stop()
+		for ctxtime.Sleep(ctx, electEvery) == nil {
+			// Without topics it is for all partitions, and the response has those that needed it.
+			resp, err := ask[*kmsg.ElectLeadersResponse](ctx, r.Brokers, node, kmsg.NewPtrElectLeadersRequest())
+			if single.Err(resp, err) == nil {
+				return
+			}
+		}
+	}()
+}
+
+// Close ends the elections.
+func (r *Repairs) Close() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.stop != nil {
+		r.stop()
+	}
+}

@@ -1,0 +1,224 @@
+package search
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+)
+
+// outcome is how a request ended.
+type outcome struct {
+	view object
+	lost word // why there is no view
+}
+
+// The ways in which a response is lost.
+const (
+	silent     word = "no response"
+	closed     word = "a closed connection"
+	unreadable word = "bytes that do not fit the version"
+)
+
+// absent is the value of an item that only the other view has.
+const absent word = "missing"
+
+// difference is one place in which the server's view is not that of the second server.
+type difference struct {
+	step      *step
+	world     *world // of the server under test
+	traits    *traits
+	path      []string // the fields that lead to it; none if a response is lost
+	keys      []string // the items on that way
+	got, want any
+	response  object // of the server under test
+	gotItem   object // that has the field
+	wantItem  object
+
+	amidDeletions bool // the search has just deleted a topic, of any sequence
+
+	harm  Harm
+	why   string // of a harmless one
+	parts bool   // the two servers are in different states from here on
+}
+
+// field is the name of the field itself. The way to it varies with the version.
+func (d *difference) field() string {
+	if len(d.path) == 0 {
+		return ""
+	}
+	return d.path[len(d.path)-1]
+}
+
+func (d *difference) codes() (got, want code, ok bool) {
+	got, ok = d.got.(code)
+	want, _ = d.want.(code)
+	return got, want, ok
+}
+
+// key is the name of the item in the list with this name on the way to the difference.
+func (d *difference) key(lists ...string) string {
+	for i, name := range d.path {
+		if slices.Contains(lists, name) && i < len(d.keys) {
+			return strings.Trim(d.keys[i], `$"`)
+		}
+	}
+	return ""
+}
+
+// place is the partition on the way to the difference, if there is one.
+func (d *difference) place() place {
+	n, err := strconv.ParseInt(d.key("Partitions"), 10, 32)
+	if err != nil {
+		return place{}
+	}
+	return place{d.key("Topics"), int32(n)}
+}
+
+// signature is the same wherever one defect shows in one kind of request.
+func (d *difference) signature() string {
+	text := d.step.kind.name()
+	switch got, want, isCode := d.codes(); {
+	case len(d.path) == 0:
+		text += ":" + strings.ReplaceAll(show(d.got), " ", "-")
+	case isCode:
+		text += fmt.Sprintf(":%s-for-%s", got, want)
+	case d.got == absent:
+		text += "." + d.field() + ":missing"
+	case d.want == absent:
+		text += "." + d.field() + ":extra"
+	default:
+		text += "." + d.field()
+	}
+	return text
+}
+
+// comparison collects the differences of two views.
+type comparison struct {
+	step  *step
+	of    *play // on the server under test
+	got   object
+	found []*difference
+}
+
+// compare returns the differences that are worth a report, each with its harm.
+func compare(s *step, p *play, got, want outcome) []*difference {
+	c := &comparison{step: s, of: p, got: got.view}
+	switch {
+	case got.lost != "" && want.lost == "":
+		c.add(&difference{got: got.lost, want: want.view.refusal(), wantItem: want.view})
+	case got.lost == "" && want.lost == "":
+		c.objects(got.view, want.view, nil, nil)
+	}
+	return c.found
+}
+
+func (c *comparison) add(d *difference) {
+	d.step, d.response, d.world, d.traits = c.step, c.got, c.of.world, &c.of.stage.traits
+	d.amidDeletions = c.of.stage.deletedWithin(3*time.Second + c.of.waited)
+	d.path, d.keys = slices.Clone(d.path), slices.Clone(d.keys)
+	if judge(d) {
+		c.found = append(c.found, d)
+	}
+}
+
+// objects compares the fields that both versions have. Most of a refused item mean nothing.
+func (c *comparison) objects(got, want object, path, keys []string) {
+	differ := func(name string, a, b any) {
+		c.add(&difference{path: append(path, name), keys: keys, got: a, want: b, gotItem: got, wantItem: want})
+	}
+	gotCode, _ := got.get("ErrorCode").(code)
+	wantCode, _ := want.get("ErrorCode").(code)
+	if gotCode != 0 || wantCode != 0 {
+		// A server may refuse the whole, or each part.
+		if a, b := got.refusal(), want.refusal(); a != b {
+			differ("ErrorCode", a, b)
+			return
+		}
+		want = slices.DeleteFunc(slices.Clone(want), func(f *field) bool { return !comesWith(f.name, wantCode) })
+	}
+	for _, w := range want {
+		g := got.find(w.name)
+		if g == nil {
+			continue
+		}
+		gotInner, isObject := g.value.(object)
+		wantInner, bothObjects := w.value.(object)
+		switch wantItems, isList := w.value.(list); {
+		case isList && w.name == "Records":
+			until := min(got.get("Until").(int64), want.get("Until").(int64))
+			c.lists(before(g.value.(list), until), before(wantItems, until), append(path, w.name), keys)
+		case isList:
+			c.lists(g.value.(list), wantItems, append(path, w.name), keys)
+		case isObject && bothObjects:
+			c.objects(gotInner, wantInner, append(path, w.name), append(keys, ""))
+		case isObject || bothObjects:
+			differ(w.name, word(show(g.value)), word(show(w.value)))
+		case g.value != w.value:
+			differ(w.name, g.value, w.value)
+		}
+	}
+}
+
+// comesWith is true for the fields that clients read together with an error.
+func comesWith(name string, c code) bool {
+	return name == "MemberID" && c == code(kerr.MemberIDRequired.Code) || name == "CurrentLeader" && c == code(kerr.NotLeaderForPartition.Code)
+}
+
+func before(records list, offset int64) list {
+	return slices.DeleteFunc(slices.Clone(records), func(r any) bool { return r.(object).get("Offset").(int64) >= offset })
+}
+
+func (c *comparison) lists(got, want list, path, keys []string) {
+	gotKeys := make([]string, len(got))
+	for i, item := range got {
+		gotKeys[i] = keyOf(item)
+	}
+	const taken = "\x00"
+	for _, item := range want {
+		key := keyOf(item)
+		i := slices.Index(gotKeys, key)
+		if i < 0 {
+			c.add(&difference{path: path, keys: append(keys, key), got: absent, want: word(key), wantItem: item.(object)})
+			continue
+		}
+		gotKeys[i] = taken
+		c.objects(got[i].(object), item.(object), path, append(keys, key))
+	}
+	for i, key := range gotKeys {
+		if key != taken {
+			c.add(&difference{path: path, keys: append(keys, key), got: word(key), want: absent, gotItem: got[i].(object)})
+		}
+	}
+}
+
+// judge gives a difference its harm. It is false for one that is not worth a report.
+func judge(d *difference) bool {
+	got, want, isCode := d.codes()
+	oneRefuses := isCode && (got == 0) != (want == 0)
+	lost := len(d.path) == 0
+	for i := range lawful {
+		if r := &lawful[i]; r.covers(d) {
+			d.harm, d.why = Harmless, r.why
+			d.parts = r.effect == parting || d.step.changes() && (oneRefuses || lost || d.step.repeatsItem())
+			return r.effect != unjudged || d.parts
+		}
+	}
+	d.parts = d.step.changes() && (isCode || lost)
+	switch {
+	case lost:
+		d.harm = Unanswered
+	case !isCode:
+		d.harm = WrongValue
+	case want == 0:
+		d.harm = Refused
+	case got == 0:
+		d.harm = Unguarded
+	default:
+		d.harm = WrongError
+	}
+	return true
+}

@@ -1,0 +1,48 @@
+package search
+
+import (
+	"context"
+	"testing"
+
+	"soak/workloads/gen"
+)
+
+// Bench plays single sequences, without the search around them.
+type Bench struct{ s *searcher }
+
+func NewBench(t *testing.T, o Options) Bench {
+	s := newSearcher(o)
+	if err := s.meet(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return Bench{s}
+}
+
+// Draw returns a new sequence, and a function that plays it on the server under test. That gives
+// the harm of each difference, by its signature.
+func (b Bench) Draw(ctx context.Context, seed uint64, outage bool) (steps []string, replay func() map[string]Harm, err error) {
+	var plot []disruption
+	if outage {
+		plot = []disruption{killOne, startOne}
+	}
+	second := b.s.drawnPlay(gen.NewRand(seed).Uint64(), plot, false)
+	err = b.s.second.perform(ctx, []*play{second}, func(string) {})
+	return second.steps.lines(), func() map[string]Harm {
+		harms := map[string]Harm{}
+		p := b.s.newPlay(b.s.server, second.steps, searching)
+		p.expected = second.results
+		if err := b.s.server.perform(ctx, []*play{p}, func(string) {}); err != nil {
+			harms[err.Error()] = Unanswered
+		}
+		for _, seen := range p.found {
+			harms[seen.signature()] = seen.harm
+		}
+		return harms
+	}, err
+}
+
+// Reprint reads steps, and writes them again.
+func Reprint(lines []string) ([]string, error) {
+	q, err := parseSequence(lines)
+	return q.lines(), err
+}

@@ -1,0 +1,201 @@
+package search_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/run/internal/search"
+)
+
+// Steps that the cases share.
+const (
+	create     = `CreateTopics v7 {Topics: [{Topic: $c, NumPartitions: 2, ReplicationFactor: 3}]}`
+	write      = `Produce v9 {Topics: [{Topic: $c, Partitions: [{Partition: 0, Records: {Records: [{Time: $time+20}, {Time: $time}]}}]}]}`
+	trim       = `DeleteRecords v2 {Topics: [{Topic: $c, Partitions: [{Partition: 0, Offset: 1}]}]}`
+	read       = `Fetch v12 {Topics: [{Topic: $c, Partitions: [{Partition: 0, FetchOffset: $start}]}]}`
+	maximum    = `ListOffsets v8 {Topics: [{Topic: $c, Partitions: [{Partition: 0, Timestamp: -3}]}]}`
+	byTime     = `ListOffsets v8 {Topics: [{Topic: $c, Partitions: [{Partition: 0, Timestamp: $time}]}]}`
+	join       = `JoinGroup v3 as m1 {Group: $g1, ProtocolType: "connect", Protocols: [{Name: "range"}]}`
+	leave      = `LeaveGroup v2 {Group: $g1, MemberID: $member(m1)}`
+	describe   = `DescribeGroups v5 {Groups: [$g1]}`
+	commit     = `OffsetCommit v8 {Group: $g1, Topics: [{Topic: $c, Partitions: [{Partition: 0, Offset: 1}]}]}`
+	getID      = `InitProducerID v4 as p1 {}`
+	begin      = `InitProducerID v4 as p3 {TransactionalID: $t1}`
+	briefBegin = `InitProducerID v4 as p3 {TransactionalID: $t1, TransactionTimeoutMillis: 6000}`
+	resume     = `InitProducerID v4 as p3 {TransactionalID: $t1, ProducerID: $producer(p3), ProducerEpoch: $producerEpoch(p3)}`
+	inspect    = `DescribeTransactions v0 {TransactionalIDs: [$t1]}`
+	abort      = `EndTxn v5 as p3 {TransactionalID: $t1, ProducerID: $producer(p3), ProducerEpoch: $producerEpoch(p3)}`
+	grow       = `CreatePartitions v3 {Topics: [{Topic: $c, Count: 2}]}`
+	producers  = `DescribeProducers v0 {Topics: [{Topic: $c, Partitions: [0]}]}`
+	oldAbort   = `EndTxn v3 as p3 {TransactionalID: $t1, ProducerID: $producer(p3), ProducerEpoch: $producerEpoch(p3)}`
+	enlist     = `AddPartitionsToTxn v3 as p3 {TransactionalID: $t1, ProducerID: $producer(p3), ProducerEpoch: $producerEpoch(p3), Topics: [{Topic: $c, Partitions: [0]}]}`
+	forget     = `OffsetDelete v0 {Group: $g1, Topics: [{Topic: $c, Partitions: [{Partition: 0}]}]}`
+	epochEnd   = `OffsetForLeaderEpoch v4 {Topics: [{Topic: $c, Partitions: [{Partition: 0, LeaderEpoch: $epoch}]}]}`
+	elect      = `ElectLeaders v2 {Topics: [{Topic: $c, Partitions: [0]}]}`
+	killAll    = `kill all nodes, and start them`
+	killOne    = `kill the last broker`
+	restarted  = `restart all nodes`
+)
+
+func writeAs(producer, sequence, more string) string {
+	id := ""
+	if more != "" {
+		id = "TransactionID: $t1, "
+	}
+	return `Produce v12 as ` + producer + ` {` + id + `Topics: [{Topic: $c, Partitions: [{Partition: 0, Records: {ProducerID: $producer(` + producer +
+		`), ProducerEpoch: $producerEpoch(` + producer + `), Sequence: ` + sequence + `, ` + more + `Records: [{Time: $time}]}}]}]}`
+}
+
+func commitAs(topic string) string {
+	return `TxnOffsetCommit v5 as p3 {TransactionalID: $t1, Group: $g1, ProducerID: $producer(p3), ProducerEpoch: $producerEpoch(p3), ` +
+		`Topics: [{Topic: ` + topic + `, Partitions: [{Partition: 0, Offset: 1}]}]}`
+}
+
+var transact = writeAs("p3", "$sequence(p3)", "Transactional: true, ")
+
+// instead swaps an error code wherever a request's response has it.
+func instead(key kmsg.Key, from, to *kerr.Error) defect {
+	return field(key, "ErrorCode", func(n int64) int64 {
+		if n == int64(from.Code) {
+			return int64(to.Code)
+		}
+		return n
+	})
+}
+
+var success = &kerr.Error{}
+
+func storesTwice(c *tampered, _ kmsg.Request, resp kmsg.Response) error {
+	if r, is := resp.(*kmsg.ProduceResponse); is {
+		if c.notes[r.Topics[0].Topic] {
+			r.Topics[0].Partitions[0].BaseOffset++
+		}
+		c.notes[r.Topics[0].Topic] = true
+	}
+	return nil
+}
+
+var resumeAgain = strings.Replace(resume, "$producerEpoch", "$oldEpoch", 1)
+
+func oldWrite(sequence string) string {
+	return strings.Replace(writeAs("p3", sequence, "Transactional: true, "), "v12", "v9", 1)
+}
+
+func fencesRetries(c *tampered, req kmsg.Request, resp kmsg.Response) error {
+	r, is := req.(*kmsg.InitProducerIDRequest)
+	if is && r.ProducerID >= 0 && c.notes[*r.TransactionalID] {
+		resp.(*kmsg.InitProducerIDResponse).ErrorCode = kerr.ProducerFenced.Code
+	} else if is && r.ProducerID >= 0 {
+		c.notes[*r.TransactionalID] = true
+	}
+	return nil
+}
+
+func resumingIsFenced(_ *tampered, req kmsg.Request, resp kmsg.Response) error {
+	if r, is := req.(*kmsg.InitProducerIDRequest); is && r.ProducerID >= 0 {
+		resp.(*kmsg.InitProducerIDResponse).ErrorCode = kerr.ProducerFenced.Code
+	}
+	return nil
+}
+
+func plus(n int64) func(int64) int64   { return func(was int64) int64 { return was + n } }
+func always(n int64) func(int64) int64 { return func(int64) int64 { return n } }
+
+// Each excuse is tried with the difference that it is for, and with the nearest real violation.
+func TestEachExcuseHasAnEnd(t *testing.T) {
+	dead := on(func(r *kmsg.DescribeGroupsResponse) { r.Groups[0].State = "Dead" })
+	empty := on(func(r *kmsg.DescribeTransactionsResponse) { r.TransactionStates[0].State = "Empty" })
+	noProducers := on(func(r *kmsg.DescribeProducersResponse) { r.Topics[0].Partitions[0].ActiveProducers = nil })
+	noRecords := on(func(r *kmsg.FetchResponse) {
+		if p := &r.Topics[0].Partitions[0]; p.Partition == 0 {
+			p.RecordBatches = nil
+		}
+	})
+	for _, c := range []struct {
+		name           string
+		defect         defect
+		lawful, broken []string
+		other          defect // of the violation; nil: the same
+	}{
+		{"offsets of markers", field(kmsg.Fetch, "HighWatermark", plus(1)), of(create, begin, transact, abort, read), of(create, write, read), nil},
+		{"but no fewer", field(kmsg.Fetch, "HighWatermark", plus(1)), of(create, begin, transact, abort, read), of(create, begin, transact, abort, read),
+			field(kmsg.Fetch, "HighWatermark", plus(-1))},
+		{"nor a retry that is stored twice", field(kmsg.Produce, "BaseOffset", plus(1)), of(create, begin, transact),
+			of(create, begin, transact, writeAs("p3", "$sequence(p3)-1", "Transactional: true, ")), storesTwice},
+		{"a deleted maximum", field(kmsg.ListOffsets, "Offset", always(0)), of(create, write, trim, maximum), of(create, write, trim, byTime), nil},
+		{"a time in another segment", field(kmsg.ListOffsets, "Offset", always(-1)),
+			of(`CreateTopics v7 {Topics: [{Topic: $c, NumPartitions: 1, ReplicationFactor: 3, Configs: [{Name: "segment.ms", Value: "1"}]}]}`, write, trim, byTime),
+			of(create, write, trim, byTime), nil},
+		{"a start that goes back", field(kmsg.Fetch, "LogStartOffset", always(0)), of(create, write, trim, killAll, read), of(create, write, trim, restarted, read), nil},
+		{"a bare group", dead, of(join, leave, describe), of(create, commit, describe), nil},
+		{"no open transaction", empty, of(create, begin, transact, resume, inspect), of(create, begin, transact, abort, inspect), nil},
+		{"an unknown producer", instead(kmsg.Produce, kerr.UnknownProducerID, success), of(create, getID, writeAs("p1", "5", "")),
+			of(create, getID, writeAs("p1", "0", ""), writeAs("p1", "5", "")), instead(kmsg.Produce, kerr.OutOfOrderSequenceNumber, success)},
+		{"another partition first", noRecords,
+			of(create, write, strings.Replace(write, "Partition: 0", "Partition: 1", 1), `Fetch v12 {Topics: [{Topic: $c, Partitions: [{Partition: 0, FetchOffset: 0}, {Partition: 1, FetchOffset: 0}]}]}`), of(create, write, read), nil},
+		{"lax input", instead(kmsg.CreateTopics, kerr.InvalidConfig, success),
+			of(`CreateTopics v4 {Topics: [{Topic: $c, NumPartitions: 1, ReplicationFactor: 3, Configs: [{Name: "x", Value: "y"}]}]}`), of(create, create),
+			instead(kmsg.CreateTopics, kerr.TopicAlreadyExists, success)},
+		{"a config that it lacks", instead(kmsg.CreateTopics, success, kerr.InvalidConfig),
+			of(`CreateTopics v4 {Topics: [{Topic: $c, NumPartitions: 1, ReplicationFactor: 3, Configs: [{Name: "cleanup.policy", Value: "compact"}]}]}`),
+			of(`CreateTopics v4 {Topics: [{Topic: $c, NumPartitions: 1, ReplicationFactor: 3, Configs: [{Name: "retention.ms", Value: "-1"}]}]}`), nil},
+		{"lower limits", instead(kmsg.OffsetCommit, success, kerr.OffsetMetadataTooLarge),
+			of(create, `OffsetCommit v8 {Group: $g1, Topics: [{Topic: $c, Partitions: [{Partition: 0, Metadata: $text(4096)}]}]}`), of(create, commit), nil},
+		{"a policy", instead(kmsg.DeleteRecords, success, kerr.PolicyViolation), of(create, write, trim), of(create, write, trim),
+			instead(kmsg.DeleteRecords, success, kerr.UnknownServerError)},
+		{"a broker is down", instead(kmsg.Produce, success, kerr.NotEnoughReplicas), of(create, killOne, write), of(create, write), nil},
+		{"errors alike", instead(kmsg.Heartbeat, kerr.UnknownMemberID, kerr.IllegalGeneration), of(join, leave, heartbeat), of(join, leave, heartbeat),
+			instead(kmsg.Heartbeat, kerr.UnknownMemberID, kerr.RebalanceInProgress)},
+		{"but none is like a failure", instead(kmsg.CreatePartitions, kerr.InvalidPartitions, kerr.InvalidRequest), of(create, grow), of(create, grow),
+			instead(kmsg.CreatePartitions, kerr.InvalidPartitions, kerr.UnknownServerError)},
+		{"and tools look up no leaders", instead(kmsg.Produce, kerr.UnknownTopicOrPartition, kerr.NotLeaderForPartition), of(write), of(grow),
+			instead(kmsg.CreatePartitions, kerr.UnknownTopicOrPartition, kerr.NotLeaderForPartition)},
+		{"a refused commit", empty, of(create, begin, commitAs("$none"), inspect), of(create, begin, commitAs("$c"), inspect), nil},
+		{"a producer after its time-out", instead(kmsg.InitProducerID, kerr.ProducerFenced, success), of(create, briefBegin, transact, outwait, resume),
+			of(create, briefBegin, transact, outwait, strings.Replace(begin, "p3", "p4", 1), resume), nil},
+		{"or fenced then", resumingIsFenced, of(create, briefBegin, transact, outwait, resume), of(create, briefBegin, transact, abort, outwait, resume), nil},
+		{"a producer without records", noProducers, of(create, getID, writeAs("p1", "0", ""), trim, restarted, producers),
+			of(create, write, getID, writeAs("p1", "0", ""), trim, restarted, producers), nil},
+		{"an abort of nothing", instead(kmsg.EndTxn, kerr.InvalidTxnState, success), of(begin, oldAbort),
+			of(create, begin, enlist, strings.Replace(oldAbort, "{", "{Commit: true, ", 1), oldAbort), nil},
+		{"no offset to delete", instead(kmsg.OffsetDelete, kerr.UnknownTopicOrPartition, success), of(create, commit, strings.Replace(forget, "0}", "9}", 1)),
+			of(create, forget), instead(kmsg.OffsetDelete, kerr.GroupIDNotFound, kerr.NotCoordinator)},
+		{"no start", field(kmsg.Produce, "LogStartOffset", always(-1)), of(create, write), of(create, write), field(kmsg.Produce, "LogStartOffset", plus(1))},
+		{"the end of no epoch", field(kmsg.OffsetForLeaderEpoch, "EndOffset", always(0)), of(create, write, strings.Replace(epochEnd, "$epoch", "-1", 1)),
+			of(create, write, epochEnd), nil},
+		{"but not without a restart", noProducers, of(create, getID, writeAs("p1", "0", ""), trim, killAll, producers),
+			of(create, getID, writeAs("p1", "0", ""), killAll, trim, producers), nil},
+		{"a retry of resuming", fencesRetries, of(begin, resume, restarted, resumeAgain), of(begin, resume, resumeAgain), nil},
+		{"a zombie's sequence", instead(kmsg.Produce, kerr.OutOfOrderSequenceNumber, kerr.InvalidProducerEpoch), of(create, begin, enlist, oldWrite("0"),
+			strings.Replace(oldAbort, "{", "{Commit: true, ", 1), begin, strings.Replace(oldWrite("5"), "$producerEpoch", "$oldEpoch", 1)),
+			of(create, begin, enlist, oldWrite("0"), oldWrite("5")), nil},
+		{"closing instead", losing(kmsg.DeleteRecords, search.ErrClosed), of(create, trim), of(create, write, trim), nil},
+		{"elections", instead(kmsg.ElectLeaders, kerr.ElectionNotNeeded, success), of(create, restarted, elect, elect), of(create, elect), nil},
+		{"no epochs", field(kmsg.ListOffsets, "LeaderEpoch", always(-1)), of(create, write, byTime), of(create, write, byTime),
+			field(kmsg.ListOffsets, "LeaderEpoch", plus(1))},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			o := options(t, c.defect)
+			o.Steps = c.lawful
+			if found := harmful(run(t, o)); len(found) > 0 {
+				t.Errorf("it accuses a lawful server: %+v", found)
+			}
+			if c.other != nil {
+				c.defect = c.other
+			}
+			o = options(t, c.defect)
+			o.Steps = c.broken
+			if r := run(t, o); !slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return f.Harm != search.Harmless }) {
+				t.Errorf("it excuses the violation: %+v", r.Findings)
+			}
+		})
+	}
+}
+
+const heartbeat = `Heartbeat v4 {Group: $g1, Generation: $generation(m1), MemberID: $member(m1)}`
+
+func of(steps ...string) []string { return steps }

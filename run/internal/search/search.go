@@ -1,0 +1,115 @@
+// Package search looks for bugs that nobody has described. It generates sequences of requests from
+// kmsg's schemas, sends each to two servers, and compares the responses. Package run calls it.
+//
+//	o := search.Options{Server: mine, Second: reference, Replicas: 3, For: time.Minute}
+//	report, err := search.Run(ctx, o)
+//
+// # The way of a sequence
+//
+//  1. The second server plays first. The generator draws each step from what a client would know
+//     by then (world): a move chooses objects, and roles fill the fields of the version (layout).
+//     Reads follow each change.
+//  2. A step has symbols instead of ids, epochs and offsets, so it plays on any server. A response
+//     becomes a view, in which such values are replaced by what they mean.
+//  3. The server under test plays the same steps. It repeats a read until the views agree, or until
+//     a lag must have ended. After a restart, it is also compared with itself.
+//  4. The table lawful says which differences harm nobody. Any other is repeated on fresh objects,
+//     shrunk, and confirmed twice with patience (inquire.go).
+//
+// It must not predict a response: the second server is its only model.
+package search
+
+import (
+	"errors"
+	"time"
+)
+
+// ErrUnsearchable is for a server that does not say what it offers, or where its brokers are.
+var ErrUnsearchable = errors.New("it cannot be searched")
+
+// Options say what to search, and for how long.
+type Options struct {
+	Server Cluster // under test
+	Second Cluster // what it is compared with; it has as many brokers
+
+	Replicas int  // that each topic gets
+	Restarts bool // the server keeps its data when it is stopped or killed, so these are steps
+	// Outages also makes it a step that one broker is down. It is the last of Server.Brokers and of
+	// Second.Brokers, and both must serve without it.
+	Outages bool
+	// Releases of Kafka limit the versions that are sent to their own. "" among them is no limit.
+	Releases []string
+	// Avoid leaves out what triggers these known bugs of Kafka, such as "KAFKA-16310".
+	Avoid []string
+	// Without are features that the server is known to lack: "idempotence", "groups", "transactions".
+	Without []string
+
+	Seed      uint64
+	For       time.Duration // after this time no sequence begins; 0: no limit
+	Sequences int           // at most; 0: no limit
+	Shrink    time.Duration // for repeating and shrinking findings after that; 0: a minute
+	FailFast  bool          // end at the first harmful finding, and do not shrink it
+	// Steps replaces the search by this one sequence, as in Finding.Steps.
+	Steps []string
+
+	Progress func(Progress) // about once a second; may be nil
+	Found    func(Finding)  // for each finding, once it is shrunk; may be nil
+}
+
+// Progress says how far a search has come.
+type Progress struct {
+	Sequences, Requests int
+	Harmful, Harmless   int    // findings
+	Doing               string // such as "restarting the nodes"; "": sending sequences
+}
+
+// Harm says what a difference does to clients.
+type Harm string
+
+// The harms, from the worst.
+const (
+	Crash      Harm = "crash"       // a node ends
+	Forgotten  Harm = "forgotten"   // the server's own responses differ before and after a restart
+	Unanswered Harm = "unanswered"  // no response, a closed connection, or unreadable bytes
+	Refused    Harm = "refused"     // it refuses a valid request
+	Unguarded  Harm = "unguarded"   // it accepts what it must refuse
+	WrongValue Harm = "wrong-value" // a field of a successful response is wrong
+	WrongError Harm = "wrong-error" // its error code makes clients do the wrong thing
+	Harmless   Harm = "harmless"    // no violation
+)
+
+// Finding is a difference that has repeated on fresh objects.
+type Finding struct {
+	Harm     Harm
+	Request  string  // kmsg's name of the request whose response differs; "" for some crashes
+	Field    string  // as "Topics.Partitions.Offset"; "" if there was no response
+	Versions []int16 // of the request, in which it was seen
+	// Signature is the same for the same difference, with any seed. It has no spaces.
+	Signature string
+	Sentence  string // one line for people
+	Why       string // the reason why a Harmless one is so
+	Seen      int    // in how many sequences
+	Starved   bool   // it depends on a wait, and the machine lacked processors when it was repeated
+
+	Steps       []string // the shrunk sequence, a line for each step
+	Got, Wanted string   // the last step's responses: of the server, and of the second one
+}
+
+// Tally counts the requests of one kind and version that the server advertises.
+type Tally struct {
+	Request                              string
+	Version                              int16
+	Sent, Succeeded, Refused, Unanswered int
+	Compared                             int    // responses that were judged
+	Why                                  string // it is never sent, if there is a standing reason
+}
+
+// Report is the result of a search.
+type Report struct {
+	Sequences, Requests, Restarts int
+	Unrepeated                    int       // differences that did not come again on fresh objects
+	Open                          int       // differences or given steps that were left undecided
+	Findings                      []Finding // the worst first
+	Tallies                       []Tally
+	Notes                         []string
+}

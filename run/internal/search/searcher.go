@@ -1,0 +1,381 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/workloads/gen"
+)
+
+// The paces. A difference is first seen in haste, and then confirmed with patience.
+var (
+	searching  = pace{response: 12 * time.Second, lag: 3 * time.Second}
+	shrinking  = pace{response: 3 * time.Second, lag: time.Second, pause: 100 * time.Millisecond}
+	confirming = pace{response: 20 * time.Second, lag: 10 * time.Second, pause: 300 * time.Millisecond}
+)
+
+// ofSecond is the pace of a play that has no expectation to wait for. It pauses instead.
+func (at pace) ofSecond(c Cluster) pace {
+	if at.pause = max(at.pause, 200*time.Millisecond); c.Virtual() {
+		at = pace{response: 20 * time.Second, lag: 10 * time.Second, pause: 30 * time.Millisecond}
+	}
+	return at
+}
+
+type searcher struct {
+	Options
+	server, second *stage
+	offer          offer
+	tried          experience
+	seeds          *gen.Rand
+	began          time.Time
+	numbers        int // of plays
+
+	known    map[string]bool // as in play
+	findings map[string]*Finding
+	covered  map[string]*Finding // by the signature of each difference that it names
+	harmless map[string]*Finding
+	fickle   map[string]int // differences that did not repeat
+	report   Report
+
+	mu     sync.Mutex // guards status and tried.drawn
+	status Progress
+}
+
+func newSearcher(o Options) *searcher {
+	s := &searcher{
+		Options: o, server: newStage(o.Server, o), second: newStage(o.Second, o), seeds: gen.NewRand(o.Seed), began: time.Now(),
+		tried: experience{map[string]int{}, map[string]int{}, map[string]int{}},
+		known: map[string]bool{}, findings: map[string]*Finding{}, covered: map[string]*Finding{}, harmless: map[string]*Finding{}, fickle: map[string]int{},
+	}
+	s.numbers = s.seeds.Intn(500_000) // other names have other coordinators
+	s.offer = offer{&s.server.traits, &s.second.traits, len(o.Server.Brokers()), o.Replicas, o.Without, o.Avoid}
+	return s
+}
+
+// Run searches. With an error it still returns what it has found.
+func Run(ctx context.Context, o Options) (*Report, error) {
+	s := newSearcher(o)
+	stop := s.reportProgress()
+	err := s.run(ctx)
+	stop()
+	s.server.hangUp()
+	s.second.hangUp()
+	return s.finish(), err
+}
+
+func (s *searcher) meet(ctx context.Context) error {
+	if err := s.second.meet(ctx); err != nil {
+		return fmt.Errorf("the second server: %w: %w", ErrUnsearchable, err)
+	}
+	if err := s.server.meet(ctx); err != nil {
+		return fmt.Errorf("%w: %w", ErrUnsearchable, err)
+	}
+	return nil
+}
+
+func (s *searcher) run(ctx context.Context) error {
+	err := s.meet(ctx)
+	if crash := s.Server.Crashed(); crash != nil {
+		s.recordCrash(crash, nil)
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if s.Steps != nil {
+		return s.replay(ctx)
+	}
+	if !s.offer.has(kmsg.CreateTopics) {
+		s.report.Notes = append(s.report.Notes, "the server does not offer CreateTopics, so sequences have no topics")
+	}
+	plots := s.plots()
+	var disrupted, last time.Duration
+	for batch := 0; !s.over() && ctx.Err() == nil; batch++ {
+		// Restarts get half of a real server's time at most, and each third batch in virtual time.
+		var plot []disruption
+		due, timed := batch%3 == 1, batch%3 == 0
+		if !s.Server.Virtual() {
+			spent := time.Since(s.began)
+			due = batch%2 == 1 && 2*disrupted < spent && (s.For == 0 || spent+last/2 < s.For)
+			timed = timed && (batch == 0 || s.For == 0 || spent+last+2*brief < s.For)
+		}
+		if due && len(plots) > 0 {
+			plot, plots = plots[0], append(plots[1:], plots[0])
+		}
+		began := time.Now()
+		if err := s.batch(ctx, plot, timed); err != nil {
+			return err
+		}
+		if plot != nil {
+			last = time.Since(began)
+			disrupted += last
+		}
+	}
+	return ctx.Err()
+}
+
+func (s *searcher) plots() (plots [][]disruption) {
+	if s.Restarts {
+		plots = [][]disruption{{killAll}, {restartAll}}
+	}
+	if s.Restarts && s.Outages {
+		plots = [][]disruption{{killAll}, {killOne, startOne}, {restartAll}, {stopOne, startOne}}
+	}
+	return plots
+}
+
+func (s *searcher) over() bool {
+	return s.For > 0 && time.Since(s.began) >= s.For || s.Sequences > 0 && s.report.Sequences >= s.Sequences ||
+		s.FailFast && len(s.findings) > 0 || len(s.findings) >= mostFindings
+}
+
+// mostFindings ends the search of a server whose author has enough to do.
+const mostFindings = 100
+
+// batch draws sequences on the second server, and plays them on the server under test. If it is
+// timed, half of them let a timer run out. They begin first, so the others use their wait.
+func (s *searcher) batch(ctx context.Context, plot []disruption, timed bool) error {
+	// All wait for the slowest, so later batches are larger. The first shows what is badly broken.
+	size := 6 * atOnce
+	if s.Server.Virtual() {
+		size = 5
+	} else if s.report.Sequences == 0 {
+		size = 2 * atOnce
+	} else if plot != nil && s.For > 0 { // it cannot be cut short, so it must fit into the time that is left
+		spent := time.Since(s.began)
+		fit := int((s.For - spent) * time.Duration(s.report.Sequences) / spent)
+		size = min(size, max(fit/2, 2*atOnce))
+	}
+	if s.Sequences > 0 {
+		size = min(size, s.Sequences-s.report.Sequences)
+	}
+	var drawn []*play
+	for i := range size {
+		p := s.drawnPlay(s.seeds.Uint64(), plot, timed && 2*i < size)
+		if s.For > 0 && s.report.Sequences > 0 {
+			p.notAfter = s.began.Add(s.For)
+		}
+		drawn = append(drawn, p)
+	}
+	plays, err := s.play(ctx, drawn, searching, s.known)
+	for _, p := range plays {
+		if len(p.results) > 0 || s.For == 0 {
+			s.report.Sequences++
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return s.examine(ctx, plays)
+}
+
+// drawnPlay is a play on the second server that draws its steps as it goes.
+func (s *searcher) drawnPlay(seed uint64, plot []disruption, timed bool) *play {
+	p, g := s.newPlay(s.second, nil, searching), newGenerator(&s.offer, &s.tried, seed, plot)
+	if g.world = p.world; timed {
+		g.mortals()
+	}
+	p.more = func() *step {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return g.next()
+	}
+	return p
+}
+
+func (s *searcher) replay(ctx context.Context) error {
+	steps, err := parseSequence(s.Steps)
+	if err != nil {
+		return err
+	}
+	down := false
+	for i, next := range steps {
+		if !next.stopsOrStarts() {
+			continue
+		}
+		d := next.disruption
+		if !s.Restarts || down != (d == startOne) || d != killAll && d != restartAll && !s.Outages {
+			return fmt.Errorf("step %d: these nodes cannot %s here", i+1, d)
+		}
+		down = d == stopOne || d == killOne
+	}
+	plays, err := s.play(ctx, []*play{s.newPlay(s.second, steps, confirming)}, confirming, nil)
+	s.report.Sequences++
+	if err != nil {
+		return err
+	}
+	p := plays[0]
+	harmful := slices.ContainsFunc(p.found, func(f sighting) bool { return f.harm != Harmless })
+	if done := len(steps[:len(p.results)].sent(p.results)); done < len(steps) && !harmful && s.Server.Crashed() == nil {
+		s.report.Open++
+		s.note(fmt.Sprintf("the servers could be compared for only %d of the %d steps", done, len(steps)))
+	}
+	return s.examine(ctx, plays)
+}
+
+func (s *searcher) newPlay(on *stage, steps sequence, at pace) *play {
+	if s.numbers++; on == s.second {
+		at = at.ofSecond(on.cluster)
+	}
+	return on.newPlay(s.numbers, steps, at)
+}
+
+// play has the second server play sequences of one plot, and then the server under test.
+func (s *searcher) play(ctx context.Context, seconds []*play, at pace, known map[string]bool) (plays []*play, err error) {
+	if err := s.second.perform(ctx, seconds, func(string) {}); err != nil {
+		return nil, fmt.Errorf("on the second server: %w", err)
+	}
+	if crash := s.Second.Crashed(); crash != nil {
+		s.note(fmt.Sprintf("the second server crashed: %.300s", crash))
+	}
+	for _, second := range seconds {
+		p := s.newPlay(s.server, second.steps, at)
+		p.expected, p.known = append([]result{}, second.results...), known
+		p.sought, p.notAfter = second.sought, second.notAfter
+		plays = append(plays, p)
+	}
+	return plays, s.server.perform(ctx, plays, s.doing)
+}
+
+func (s *searcher) note(text string) {
+	const most = 10
+	if len(s.report.Notes) < most && !slices.Contains(s.report.Notes, text) {
+		s.report.Notes = append(s.report.Notes, text)
+	}
+}
+
+// examine counts what the plays have seen, and looks into what is new.
+func (s *searcher) examine(ctx context.Context, plays []*play) error {
+	// A difference that does not repeat gets fewer tries, but never none: a defect may look like it.
+	const mostTries, retryEvery = 3, 8
+	suspects := map[string]*inquiry{}
+	for _, p := range plays {
+		s.gainExperience(p)
+		counted, suspected := map[string]bool{}, map[*step]bool{}
+		for _, seen := range p.found {
+			signature := seen.signature()
+			first := !counted[signature]
+			counted[signature] = true
+			switch {
+			case seen.harm == Harmless:
+				if s.harmless[signature] == nil {
+					s.harmless[signature] = describe(seen, sequence{seen.step})
+				}
+				s.harmless[signature].count(seen.step.version, first)
+			case s.covered[signature] != nil:
+				s.covered[signature].count(seen.step.version, first && s.covered[signature].Signature == signature)
+			case s.fickle[signature] >= mostTries && s.fickle[signature]%retryEvery != 0:
+				s.fickle[signature]++
+			case !suspected[seen.step]: // the others of that response go with it
+				suspects[signature], suspected[seen.step] = suspects[signature].with(seen, first), true
+			}
+		}
+	}
+	if crash := s.Server.Crashed(); crash != nil { // what the others saw may be its consequence
+		return s.lookIntoCrash(ctx, crash, plays)
+	}
+	err := s.inquire(ctx, slices.SortedFunc(maps.Values(suspects), func(a, b *inquiry) int {
+		return cmp.Or(byHarm(a.best.harm, b.best.harm), cmp.Compare(a.signature, b.signature))
+	}))
+	s.doing("")
+	return err
+}
+
+func (s *searcher) gainExperience(p *play) {
+	costly := map[*step]bool{}
+	for _, seen := range p.found {
+		costly[seen.step] = costly[seen.step] || seen.parts || seen.harm == Unanswered
+	}
+	for _, played := range p.steps[:len(p.results)] {
+		for _, tag := range played.tags {
+			if s.tried.played[tag]++; costly[played] {
+				s.tried.ended[tag]++
+			}
+		}
+	}
+}
+
+func (s *searcher) record(f *Finding) {
+	s.findings[f.Signature] = f
+	if s.Found != nil {
+		s.Found(*f)
+	}
+}
+
+func (s *searcher) doing(what string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.status = Progress{Sequences: s.report.Sequences, Harmful: len(s.findings), Harmless: len(s.repeatedHarmless()), Doing: what}
+}
+
+// reportProgress does so until the function that it returns is called.
+func (s *searcher) reportProgress() (stop func()) {
+	if s.Progress == nil {
+		return func() {}
+	}
+	var running sync.WaitGroup
+	done, ticks := make(chan struct{}), time.NewTicker(time.Second)
+	running.Go(func() {
+		for {
+			select {
+			case <-done:
+				return
+			case <-ticks.C:
+				s.mu.Lock()
+				now := s.status
+				s.mu.Unlock()
+				now.Requests = s.server.requests()
+				s.Progress(now)
+			}
+		}
+	})
+	return func() {
+		ticks.Stop()
+		close(done)
+		running.Wait()
+	}
+}
+
+// repeatedHarmless leaves out those that only one sequence has shown: they may be chance.
+func (s *searcher) repeatedHarmless() (all []Finding) {
+	for _, f := range s.harmless {
+		if f.Seen > 1 || s.Steps != nil {
+			all = append(all, *f)
+		}
+	}
+	return all
+}
+
+func (s *searcher) finish() *Report {
+	r := &s.report
+	r.Requests, r.Restarts, r.Tallies = s.server.requests(), s.server.restarts, s.server.tallied(&s.second.traits)
+	r.Findings = s.repeatedHarmless()
+	for i := range r.Findings {
+		r.Findings[i].Signature += ":harmless"
+	}
+	for _, f := range s.findings {
+		r.Findings = append(r.Findings, *f)
+	}
+	slices.SortFunc(r.Findings, func(a, b Finding) int {
+		return cmp.Or(byHarm(a.Harm, b.Harm), cmp.Compare(b.Seen, a.Seen), cmp.Compare(a.Signature, b.Signature))
+	})
+	for _, signature := range slices.Sorted(maps.Keys(s.fickle)) {
+		if n := s.fickle[signature]; s.covered[signature] == nil {
+			if r.Unrepeated += n; n > 2 {
+				s.note(fmt.Sprintf("%s came %d times, and never again when its sequence was repeated", signature, n))
+			}
+		}
+	}
+	if len(s.findings) >= mostFindings {
+		s.note(fmt.Sprintf("the search ended at %d findings", len(s.findings)))
+	}
+	return r
+}

@@ -1,0 +1,208 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
+)
+
+// flight is a request that is on its way.
+type flight struct {
+	step    *step
+	part    part
+	request kmsg.Request
+	conn    Conn // nil: it could not be sent
+	sent    time.Time
+}
+
+// retries returns a function that is true at once, and then after growing pauses, for so long.
+func (p *play) retries(patience time.Duration) func(context.Context) bool {
+	c, pause := p.stage.cluster, time.Duration(0)
+	end := c.Now().Add(patience)
+	return func(ctx context.Context) bool {
+		if pause > 0 {
+			if !c.Now().Before(end) || c.Crashed() != nil {
+				return false
+			}
+			c.Sleep(ctx, pause)
+		}
+		pause = min(2*pause+5*time.Millisecond, 500*time.Millisecond)
+		return ctx.Err() == nil
+	}
+}
+
+// request makes a step's request in the version nearest to its own that the server has.
+func (p *play) request(ctx context.Context, s *step, fields object) (kmsg.Request, error) {
+	version, offered := p.stage.traits.nearest(s.kind, s.version)
+	if !offered || version != s.version && p.expected != nil {
+		return nil, errVoid
+	}
+	void := false
+	fields.walk(func(f *field) {
+		if name, is := f.value.(symbol); is && f.name == "Topic" {
+			p.locate(ctx, name.name)
+			creates := s.is(kmsg.Metadata) && (version < metadataWithoutCreation || p.stage.traits.alwaysCreates)
+			void = void || creates && !p.world.topic(name.name).exists
+		} else if is && name.name == "id" {
+			p.locate(ctx, name.of)
+		}
+	})
+	if void || s.elsewhere && len(p.world.up()) < 2 {
+		return nil, errVoid
+	}
+	return build(s.kind, version, fields, p.world)
+}
+
+// launch sends a part. It is false if a symbol has lost its value.
+func (p *play) launch(ctx context.Context, s *step, to part) (*flight, bool) {
+	req, err := p.request(ctx, s, to.fields)
+	if err != nil {
+		return nil, false
+	}
+	p.world.sending(s, req)
+	f := &flight{step: s, part: to, request: req, sent: p.stage.cluster.Now()}
+	f.conn = p.stage.send(ctx, to.broker, req)
+	return f, true
+}
+
+// land waits for a flight's response. A flight that stays silent can be landed again.
+func (p *play) land(ctx context.Context, f *flight, patience time.Duration) outcome {
+	if f.conn == nil {
+		return outcome{lost: closed}
+	}
+	if produce, is := f.request.(*kmsg.ProduceRequest); is && produce.Acks == 0 {
+		p.kept = append(p.kept, f.conn) // the server may close it, instead of an error
+		return outcome{view: object{}}
+	}
+	resp, err := f.conn.Await(ctx, patience)
+	switch {
+	case errors.Is(err, ErrWaiting):
+		return outcome{lost: silent}
+	case errors.Is(err, ErrUnreadable):
+		f.conn.Close()
+		return outcome{lost: unreadable}
+	case err != nil:
+		p.closings++
+		f.conn.Close()
+		return outcome{lost: closed}
+	}
+	p.stage.release(f.part.broker, f.conn)
+	if f.step.changes() {
+		p.world.changing = append(p.world.changing, [2]int64{f.sent.UnixMilli(), p.stage.cluster.Now().UnixMilli()})
+	}
+	p.world.learn(f.step, f.request, resp)
+	v := viewer{world: p.world, traits: &p.stage.traits, step: f.step, request: f.request}
+	return outcome{view: v.view(resp)}
+}
+
+// exchange sends a step to the brokers in charge, and joins their responses. With a wait above 0,
+// it returns the flight of a request that has no response after that time.
+func (p *play) exchange(ctx context.Context, s *step, want *result, wait time.Duration) (out outcome, held *flight) {
+	patience := p.pace.response
+	if s.repeatsItem() || s.namesNothing() { // its silence is no violation, so it is not worth a long wait
+		patience = p.pace.lag
+	}
+	again := p.retries(patience)
+	again(ctx)
+	for parts := p.split(ctx, s, s.fields); len(parts) > 0; parts = parts[1:] {
+		f, ok := p.launch(ctx, s, parts[0])
+		if !ok {
+			return outcome{lost: closed}, nil
+		}
+		got := p.land(ctx, f, cmp.Or(wait, patience))
+		if got.lost == silent && wait > 0 && len(parts) == 1 {
+			return got, f
+		}
+		if got.lost == silent {
+			f.conn.Close()
+		}
+		p.stage.count(s, got)
+		switch {
+		case p.notReady(f, got, want) && again(ctx):
+			p.world.forgetRoutes()
+			p.stage.forgetController(got)
+			parts = slices.Insert(parts, 1, p.retry(ctx, s, parts[0])...)
+		case got.lost != "":
+			return got, nil
+		default:
+			out.view = merge(out.view, got.view)
+		}
+	}
+	return out, nil
+}
+
+func (p *play) retry(ctx context.Context, s *step, failed part) []part {
+	if s.kind.route == toAll {
+		return []part{failed}
+	}
+	return p.split(ctx, s, failed.fields)
+}
+
+// notReady is true if a request has had no effect for a reason that will pass.
+func (p *play) notReady(f *flight, got outcome, want *result) bool {
+	if f.conn == nil {
+		return true
+	}
+	if got.view.refusal() == 0 && f.step.changes() {
+		return false
+	}
+	return slices.ContainsFunc(got.view.codes(), func(c code) bool {
+		if want == nil || want.alone {
+			return passing.has(c) && !f.step.elsewhere
+		}
+		alike := func(wanted code) bool { return reaction(wanted) == reaction(c) }
+		waits := passing.has(c) || lagging.has(c) && f.step.changes() // a read is repeated as a whole
+		return waits && !p.known[f.step.kind.name()+":"+c.String()] && !slices.ContainsFunc(want.view.codes(), alike)
+	})
+}
+
+// cleanUp removes what costs a server something, or counts against its limits.
+func (p *play) cleanUp(ctx context.Context) {
+	for _, f := range p.held {
+		f.conn.Close()
+	}
+	for _, c := range p.kept {
+		c.Close()
+	}
+	w, st := p.world, p.stage
+	if st.cluster.Virtual() || st.cluster.Crashed() != nil { // it is renewed instead
+		return
+	}
+	const brief = 2 * time.Second // nothing depends on it
+	for _, by := range w.producers {
+		if broker, known := w.coordinators[by.transactional]; known && by.open {
+			abort := kmsg.NewPtrInitProducerIDRequest()
+			abort.TransactionalID, abort.TransactionTimeoutMillis = new(w.fullName(by.transactional)), 1000
+			st.ask(ctx, broker, abort, brief)
+		}
+	}
+	for _, m := range w.members {
+		if broker, known := w.coordinators[m.group]; known && m.phase != outside {
+			leave := &kmsg.LeaveGroupRequest{Group: w.fullName(m.group), MemberID: m.id, Members: []kmsg.LeaveGroupRequestMember{{MemberID: m.id}}}
+			st.ask(ctx, broker, leave, brief)
+		}
+	}
+	for name := range w.groups {
+		if broker, known := w.coordinators[name]; known {
+			st.ask(ctx, broker, &kmsg.DeleteGroupsRequest{Groups: []string{w.fullName(name)}}, brief)
+		}
+	}
+	deletion := &kmsg.DeleteTopicsRequest{TimeoutMillis: int32(brief.Milliseconds())}
+	for name, t := range w.topics {
+		if t.exists {
+			deletion.TopicNames = append(deletion.TopicNames, w.fullName(name))
+			deletion.Topics = append(deletion.Topics, kmsg.DeleteTopicsRequestTopic{Topic: new(w.fullName(name))})
+		}
+	}
+	if len(deletion.Topics) > 0 {
+		if resp := st.ask(ctx, st.controller(ctx, w.up()), deletion, brief); resp == nil || single.Code(resp) != 0 {
+			st.littered.Add(int64(len(deletion.Topics)))
+		}
+	}
+}

@@ -1,0 +1,346 @@
+package search
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
+)
+
+// stage is a cluster on which sequences are played. Several play at once, each on its own
+// objects, so that they share the cost of a restart.
+type stage struct {
+	cluster    Cluster
+	replicas   int
+	without    []string // as in Options
+	releases   []string // the same
+	advertised map[kmsg.Key][2]int16
+	traits     traits
+
+	plays     int          // since the nodes were new
+	littered  atomic.Int64 // topics that could not be deleted
+	restarts  int
+	restarted bool // since the nodes were new
+	unwell    bool // it did not recover from a disruption
+
+	mu      sync.Mutex
+	idle    map[int32][]Conn
+	leading int32 // the controller
+	led     bool
+	deleted time.Time // when a topic last was
+	tallies map[tallyKey]*Tally
+}
+
+type tallyKey struct {
+	key     kmsg.Key
+	version int16
+}
+
+func newStage(c Cluster, o Options) *stage {
+	return &stage{cluster: c, replicas: o.Replicas, without: o.Without, releases: o.Releases, idle: map[int32][]Conn{}, tallies: map[tallyKey]*Tally{}}
+}
+
+// send returns nil if the request could not be written.
+func (st *stage) send(ctx context.Context, broker int32, req kmsg.Request) (conn Conn) {
+	st.mu.Lock()
+	if req.Key() == int16(kmsg.DeleteTopics) {
+		st.deleted = st.cluster.Now()
+	}
+	if idle := st.idle[broker]; len(idle) > 0 {
+		conn, st.idle[broker] = idle[len(idle)-1], idle[:len(idle)-1]
+	}
+	st.mu.Unlock()
+	if conn == nil {
+		var err error
+		if conn, err = st.cluster.Dial(ctx, broker); err != nil {
+			return nil
+		}
+	}
+	if conn.Send(req) != nil {
+		conn.Close()
+		return nil
+	}
+	return conn
+}
+
+func (st *stage) deletedWithin(d time.Duration) bool {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	return st.cluster.Now().Sub(st.deleted) < d
+}
+
+func (st *stage) release(broker int32, conn Conn) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	st.idle[broker] = append(st.idle[broker], conn)
+}
+
+func (st *stage) hangUp() {
+	for _, broker := range st.cluster.Brokers() {
+		for _, conn := range st.idle[broker] {
+			conn.Close()
+		}
+	}
+	clear(st.idle)
+	st.led = false
+}
+
+// ask sends a request of the search's own, in the newest version. It returns nil for no response.
+func (st *stage) ask(ctx context.Context, broker int32, req kmsg.Request, patience time.Duration) kmsg.Response {
+	if k := kindOf(kmsg.Key(req.Key())); k.key != kmsg.ApiVersions {
+		version, offered := st.traits.nearest(k, req.MaxVersion())
+		if !offered {
+			return nil
+		}
+		req.SetVersion(version)
+	}
+	conn := st.send(ctx, broker, req)
+	if conn == nil {
+		return nil
+	}
+	resp, err := conn.Await(ctx, patience)
+	if err != nil {
+		conn.Close()
+		return nil
+	}
+	st.release(broker, conn)
+	return resp
+}
+
+// controller is the broker that Metadata names, as older servers serve changes of topics only
+// there.
+func (st *stage) controller(ctx context.Context, up []int32) int32 {
+	st.mu.Lock()
+	broker, known := st.leading, st.led
+	st.mu.Unlock()
+	if known {
+		return broker
+	}
+	resp, _ := st.ask(ctx, up[0], single.Metadata(), searching.response).(*kmsg.MetadataResponse)
+	if resp == nil || !slices.Contains(up, resp.ControllerID) {
+		return up[0]
+	}
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	st.leading, st.led = resp.ControllerID, true
+	return resp.ControllerID
+}
+
+func (st *stage) forgetController(after outcome) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	st.led = st.led && after.view.refusal() != code(kerr.NotController.Code)
+}
+
+func (st *stage) tally(s *step) *Tally {
+	key := tallyKey{s.kind.key, s.version}
+	if st.tallies[key] == nil {
+		st.tallies[key] = new(Tally)
+	}
+	return st.tallies[key]
+}
+
+func (st *stage) count(s *step, got outcome) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	t := st.tally(s)
+	t.Sent++
+	switch {
+	case got.lost != "":
+		t.Unanswered++
+	case got.view.refusal() != 0:
+		t.Refused++
+	default:
+		t.Succeeded++
+	}
+}
+
+func (st *stage) compared(s *step, withSecond bool) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	if withSecond {
+		st.tally(s).Compared++
+	}
+}
+
+func (st *stage) requests() (n int) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	for _, t := range st.tallies {
+		n += t.Sent
+	}
+	return n
+}
+
+// newPlay gives a sequence objects that no other has had.
+func (st *stage) newPlay(number int, steps sequence, at pace) *play {
+	w := newWorld(fmt.Sprintf("soak-%06d-", number), st.cluster.Now(), st.cluster.Brokers())
+	return &play{stage: st, world: w, pace: at, steps: steps, held: map[int]*flight{}, aside: func(wait func()) { wait() }}
+}
+
+// perform plays sequences of one plot to their ends.
+func (st *stage) perform(ctx context.Context, plays []*play, doing func(string)) error {
+	if st.cluster.Virtual() && len(plays) > 1 { // a restart is cheap there, and one play's waits would age the others
+		for _, p := range plays {
+			if err := st.perform(ctx, []*play{p}, func(string) {}); err != nil || st.cluster.Crashed() != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	if err := st.freshen(ctx, len(plays)); err != nil {
+		return err
+	}
+	for _, p := range plays {
+		p.world.base = st.cluster.Now().Add(-recordAge).UnixMilli()
+	}
+	down := false
+	for {
+		next := make([]disruption, len(plays))
+		st.each(plays, func(i int, p *play) {
+			if !p.ended {
+				if next[i] = p.advance(ctx); next[i] == "" {
+					p.cleanUp(ctx)
+				}
+			}
+		})
+		d := slices.Max(next)
+		st.noticeCrash(ctx, plays)
+		if ctx.Err() != nil || st.cluster.Crashed() != nil || d == "" && !down {
+			return ctx.Err()
+		}
+		if d == "" {
+			d = startOne
+		}
+		doing(string(d))
+		if err := st.disrupt(ctx, d); err != nil && st.cluster.Crashed() == nil {
+			return fmt.Errorf("%s: %w", d, err)
+		}
+		doing("")
+		down = d == stopOne || d == killOne
+		for _, p := range plays {
+			if !p.ended {
+				p.disrupted(d)
+			}
+		}
+	}
+}
+
+// noticeCrash marks the plays that a crash has cut off. The end of a process is seen a moment after
+// that of its connections, so it asks each broker first.
+func (st *stage) noticeCrash(ctx context.Context, plays []*play) {
+	const patience, pause = 5 * time.Second, 100 * time.Millisecond
+	c := st.cluster
+	if slices.ContainsFunc(plays, func(p *play) bool { return p.closings > 0 }) {
+		gone := func(broker int32) bool { return st.ask(ctx, broker, single.APIVersions(0), patience) == nil }
+		for end := c.Now().Add(patience); c.Crashed() == nil && c.Now().Before(end) && slices.ContainsFunc(plays[0].world.up(), gone); {
+			c.Sleep(ctx, pause)
+		}
+	}
+	for _, p := range plays {
+		p.cut = p.cut || (!p.ended || p.closings > 0) && c.Crashed() != nil
+	}
+}
+
+func (st *stage) each(plays []*play, do func(int, *play)) {
+	if len(plays) == 1 {
+		do(0, plays[0])
+		return
+	}
+	var running sync.WaitGroup
+	places := make(chan struct{}, atOnce)
+	for i, p := range plays {
+		p.aside = func(wait func()) {
+			<-places
+			wait()
+			places <- struct{}{}
+		}
+		places <- struct{}{}
+		running.Go(func() {
+			defer func() { <-places }()
+			do(i, p)
+		})
+	}
+	running.Wait()
+}
+
+// atOnce is how many sequences play at one time. More would only wait for a small machine.
+const atOnce = 16
+
+// freshen replaces nodes that have crashed, or that hold so much that they are slow or at a limit.
+func (st *stage) freshen(ctx context.Context, coming int) error {
+	const mostVirtual, mostReal, mostLitter = 4, 3000, 300
+	worn := st.plays >= mostReal || st.littered.Load() >= mostLitter
+	if st.cluster.Virtual() { // new nodes cost nothing there, so no sequence inherits a restart
+		worn = st.plays >= mostVirtual || st.restarted
+	}
+	if worn || st.unwell || st.cluster.Crashed() != nil {
+		st.hangUp()
+		if err := st.cluster.Renew(ctx); err != nil {
+			return fmt.Errorf("starting new nodes: %w", err)
+		}
+		st.plays, st.unwell, st.restarted = 0, false, false
+		st.littered.Store(0)
+		if err := st.greet(ctx); err != nil {
+			return err
+		}
+	}
+	st.plays += coming
+	return nil
+}
+
+func (st *stage) disrupt(ctx context.Context, d disruption) error {
+	c, up := st.cluster, st.cluster.Brokers()
+	st.hangUp()
+	var err error
+	switch d {
+	case restartAll, killAll:
+		err = c.Stop(ctx, d == killAll)
+	case stopOne, killOne:
+		err = c.Stop(ctx, d == killOne, up[len(up)-1])
+		up = up[:len(up)-1]
+	}
+	if err == nil && len(up) == len(c.Brokers()) {
+		st.restarts, st.restarted = st.restarts+1, true
+		err = c.Start(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	// If it does not recover, the next steps say what is wrong. It may go on listing a broker.
+	const patience, unlisting, pause = 90 * time.Second, 15 * time.Second, 250 * time.Millisecond
+	for began := c.Now(); ctx.Err() == nil && c.Crashed() == nil; c.Sleep(ctx, pause) {
+		waited := c.Now().Sub(began)
+		if st.unwell = waited > patience; st.unwell || st.serves(ctx, up, waited < unlisting) {
+			break
+		}
+	}
+	c.Sleep(ctx, 2*time.Second) // a new leader learns its high watermark from its followers
+	return nil
+}
+
+// serves is true if each broker says that each partition has a leader, and its replicas in sync.
+func (st *stage) serves(ctx context.Context, up []int32, onlyThose bool) bool {
+	for _, broker := range up {
+		resp, _ := st.ask(ctx, broker, kmsg.NewPtrMetadataRequest(), time.Second).(*kmsg.MetadataResponse)
+		if resp == nil || len(resp.Brokers) < len(up) || onlyThose && len(resp.Brokers) > len(up) || single.Code(resp) != 0 {
+			return false
+		}
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				behind := func(id int32) bool { return slices.Contains(up, id) != slices.Contains(p.ISR, id) }
+				if !slices.Contains(up, p.Leader) || slices.ContainsFunc(p.Replicas, behind) {
+					return false
+				}
+			}
+		}
+	}
+	return true
+}

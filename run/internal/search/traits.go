@@ -1,0 +1,198 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientprotocol"
+	"soak/internal/single"
+)
+
+// traits are what a server has of its own. The search asks for them once, and then holds the
+// server to them.
+type traits struct {
+	versions      map[kmsg.Key][2]int16
+	newestProduce int16 // whatever may be sent
+	newProtocol   bool  // of transactions
+	alwaysCreates bool  // Metadata creates a missing topic, whatever the request says
+	addresses     map[int32]address
+	clusterID     string
+	sweep         time.Duration     // how often it looks for transactions that have timed out
+	defaults      map[string]string // of topics' configs
+}
+
+type address struct {
+	host string
+	port int32
+}
+
+// nearest is the version that stands in for one that the server lacks. Only an older one can:
+// it has the same meaning, with fewer fields.
+func (t *traits) nearest(k *kind, version int16) (int16, bool) {
+	offered, has := t.versions[k.key]
+	version = min(version, offered[1])
+	return version, has && version >= offered[0] && unsent(k.key, version) == ""
+}
+
+// meeting is how long a new cluster may take for its first responses.
+const meeting = 30 * time.Second
+
+// until asks until the response has no error. It returns the last one, which may be nil.
+func (st *stage) until(ctx context.Context, req kmsg.Request) (resp kmsg.Response) {
+	c := st.cluster
+	for end := c.Now().Add(meeting); ctx.Err() == nil && c.Crashed() == nil; c.Sleep(ctx, 100*time.Millisecond) {
+		broker := c.Brokers()[0]
+		if kindOf(kmsg.Key(req.Key())).route == toController {
+			broker, st.led = st.controller(ctx, c.Brokers()), false
+		}
+		_, offered := st.traits.versions[kmsg.Key(req.Key())]
+		resp = st.ask(ctx, broker, req, searching.response)
+		if resp != nil && !passing.has(code(single.Code(resp))) && !lagging.has(code(single.Code(resp))) {
+			return resp
+		}
+		if c.Now().After(end) || !offered && st.traits.versions != nil {
+			break
+		}
+	}
+	return resp
+}
+
+// meet learns a server's traits.
+func (st *stage) meet(ctx context.Context) error {
+	const withFeatures = 3
+	offer, _ := st.ask(ctx, st.cluster.Brokers()[0], single.APIVersions(withFeatures), searching.response).(*kmsg.ApiVersionsResponse)
+	if offer == nil || offer.ErrorCode != 0 {
+		offer, _ = st.until(ctx, single.APIVersions(0)).(*kmsg.ApiVersionsResponse)
+	}
+	if offer == nil || offer.ErrorCode != 0 {
+		return errors.Join(errors.New("it does not say which requests it offers"), st.cluster.Crashed())
+	}
+	st.traits.versions, st.advertised = map[kmsg.Key][2]int16{}, map[kmsg.Key][2]int16{}
+	for _, k := range offer.ApiKeys {
+		st.advertised[kmsg.Key(k.ApiKey)] = [2]int16{k.MinVersion, k.MaxVersion}
+		if newest := st.newest(k); newest >= k.MinVersion {
+			st.traits.versions[kmsg.Key(k.ApiKey)] = [2]int16{k.MinVersion, newest}
+		}
+	}
+	st.traits.newestProduce = st.advertised[kmsg.Produce][1]
+	st.traits.newProtocol = clientprotocol.CurrentFinalized(offer) && st.traits.versions[kmsg.EndTxn][1] >= newProtocol[kmsg.EndTxn]
+	if err := st.greet(ctx); err != nil {
+		return err
+	}
+	st.learnDefaults(ctx)
+	st.learnSweep(ctx)
+	return nil
+}
+
+// newest is the newest version that may be sent; -1 if none may.
+func (st *stage) newest(k kmsg.ApiVersionsResponseApiKey) int16 {
+	newest := k.MaxVersion
+	for _, release := range st.releases {
+		if limit, has := clientprotocol.Newest(release)(k.ApiKey); has {
+			newest = min(newest, limit)
+		} else if release != "" {
+			return -1
+		}
+	}
+	return newest
+}
+
+// greet learns the addresses of new nodes, and has them make their coordinators.
+func (st *stage) greet(ctx context.Context) error {
+	cluster, _ := st.until(ctx, single.Metadata()).(*kmsg.MetadataResponse)
+	if cluster == nil {
+		return errors.Join(errors.New("it does not respond to Metadata"), ctx.Err(), st.cluster.Crashed())
+	}
+	st.traits.clusterID, st.traits.addresses = text(cluster.ClusterID), map[int32]address{}
+	for _, b := range cluster.Brokers {
+		st.traits.addresses[b.NodeID] = address{b.Host, b.Port}
+	}
+	for sort, needs := range []feature{single.OfGroup: groups, single.OfTransaction: transactions} {
+		if !slices.Contains(st.without, string(needs)) {
+			st.until(ctx, single.FindCoordinator(int8(sort), "soak-first"))
+		}
+	}
+	return nil
+}
+
+func (st *stage) learnDefaults(ctx context.Context) {
+	const first, missing = "soak-first", "soak-missing"
+	st.until(ctx, &kmsg.CreateTopicsRequest{
+		TimeoutMillis: int32(meeting.Milliseconds()),
+		Topics:        []kmsg.CreateTopicsRequestTopic{{Topic: first, NumPartitions: 1, ReplicationFactor: int16(st.replicas)}},
+	})
+	st.traits.defaults = map[string]string{}
+	for _, c := range single.ConfigsOf(st.until(ctx, single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, first))) {
+		st.traits.defaults[c.Name] = text(c.Value)
+	}
+	resp, _ := st.ask(ctx, st.cluster.Brokers()[0], single.Metadata(missing), searching.response).(*kmsg.MetadataResponse)
+	st.traits.alwaysCreates = resp != nil && len(resp.Topics) == 1 && !lagging.has(code(resp.Topics[0].ErrorCode))
+}
+
+func (st *stage) learnSweep(ctx context.Context) {
+	const name, longest = "transaction.abort.timed.out.transaction.cleanup.interval.ms", 5 * time.Minute
+	broker := st.cluster.Brokers()[0]
+	st.traits.sweep = usualSweep
+	req := single.DescribeConfigs(kmsg.ConfigResourceTypeBroker, []string{name}, fmt.Sprint(broker))
+	for _, c := range single.ConfigsOf(st.ask(ctx, broker, req, searching.lag)) {
+		if millis, err := strconv.ParseInt(text(c.Value), 10, 32); c.Name == name && err == nil {
+			st.traits.sweep = min(max(usualSweep, time.Duration(millis)*time.Millisecond), longest)
+		}
+	}
+}
+
+type setting struct{ name, value string }
+
+// pinned are the configs that each topic must set, as a server's defaults would change or delete
+// its records.
+func (t *traits) pinned() (configs []setting) {
+	below := func(least int64) func(string) bool {
+		return func(value string) bool {
+			n, err := strconv.ParseInt(value, 10, 64)
+			return err == nil && n >= 0 && n < least
+		}
+	}
+	for _, c := range []struct {
+		name, plain string
+		unfit       func(string) bool // nil: any other value
+	}{
+		{"cleanup.policy", "delete", nil}, {"compression.type", "producer", nil}, {"message.timestamp.type", "CreateTime", nil},
+		{"retention.ms", "-1", below(time.Hour.Milliseconds())}, {"retention.bytes", "-1", below(1 << 24)},
+	} {
+		if value, has := t.defaults[c.name]; has && value != c.plain && (c.unfit == nil || c.unfit(value)) {
+			configs = append(configs, setting{c.name, c.plain})
+		}
+	}
+	return configs
+}
+
+// tallied lists each version that the server advertises.
+func (st *stage) tallied(second *traits) (all []Tally) {
+	for key := range kmsg.Key(1000) {
+		offered, has := st.advertised[key]
+		for v := max(offered[0], 0); has && v <= min(offered[1], 99); v++ {
+			t := *st.tally(&step{kind: &kind{key: key}, version: v})
+			t.Request, t.Version, t.Why = key.Name(), v, unsent(key, v)
+			if key.Request() == nil {
+				t.Request = fmt.Sprint("key ", int16(key))
+			}
+			if k := kindOf(key); t.Why == "" && t.Sent == 0 {
+				if allowed, is := st.traits.versions[key]; !is || v > allowed[1] {
+					t.Why = "clients are limited to an older release"
+				} else if _, shared := second.nearest(k, v); !shared && k.changes {
+					t.Why = "the second server lacks it"
+				} else if slices.Contains(st.without, string(k.needs)) {
+					t.Why = "the server has no " + string(k.needs)
+				}
+			}
+			all = append(all, t)
+		}
+	}
+	return all
+}

@@ -1,0 +1,63 @@
+package launch
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+	"unicode"
+
+	"soak/chaos/profiles"
+	"soak/chaos/scenario"
+	"soak/internal/hinted"
+	"soak/internal/kafkarelease"
+	"soak/results"
+	"soak/run"
+)
+
+// placeSecond places the server that the scenario's search compares with. It comes before the first
+// server is placed, so that it gets the driver and the scenario as they were asked for.
+func (s *Setup) placeSecond(ctx context.Context) error {
+	against := s.Scenario.Search.Against
+	if against == "" {
+		return nil
+	}
+	if s.Driver == run.Simulated {
+		return problem("the search against "+against+" needs real nodes", "leave out --driver sim")
+	}
+	r := Request{Driver: s.Driver, Program: s.Program, Profile: against}
+	if unicode.IsDigit(rune(against[0])) && !isFile(against) {
+		r.Profile, r.Release = "", against
+	}
+	r.Shape.Nodes, r.Shape.SessionTimeout = s.Scenario.Nodes, s.Scenario.SessionTimeout
+	if s.sharesSettings(r.implied().Profile) {
+		r.Config = s.Config
+	}
+	plan := s.Scenario.OnlySteps(s.Scenario.Name, nil)
+	plan.Server, plan.OwnSettings, plan.Search = "", false, scenario.Search{For: time.Second}
+	second, err := r.Load(func(scenario.Defaults) (*scenario.Scenario, error) { return plan, nil })
+	if err == nil {
+		second.Getenv, second.Logf = s.Getenv, s.Logf
+		err = second.Place(ctx)
+	}
+	if err != nil {
+		hint := cmp.Or(hinted.Hint(err), "name a release of Kafka, such as "+kafkarelease.Example+", or a profile")
+		return &results.Problem{Msg: fmt.Sprintf("the second server, %s, cannot be used", against), Err: err, Hint: hint}
+	}
+	if own, err := profiles.Read(s.Profile, s.Set); s.Profile != "" && err == nil && !own.SideBySide && !second.server.SideBySide {
+		return problem(fmt.Sprintf("the search starts both servers at once, and the profiles %s and %s allow one cluster at a time", s.Profile, against),
+			"if the two share no port, file or store, add side_by_side: true to one of the profiles")
+	}
+	s.second = second
+	return nil
+}
+
+// sharesSettings reports whether the user's settings also suit another profile's server.
+func (s *Setup) sharesSettings(other string) bool {
+	if s.Config == "" {
+		return false
+	}
+	own, ownErr := profiles.Read(s.Profile, s.Set)
+	p, err := profiles.Read(other, nil) // Place reports both errors
+	return ownErr == nil && err == nil && p.Settings.File != "" && p.Software == own.Software
+}

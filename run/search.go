@@ -1,0 +1,247 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"soak/chaos/runloop"
+	"soak/chaos/scenario"
+	"soak/checkers"
+	"soak/history"
+	"soak/history/kafkabugs"
+	"soak/internal/secret"
+	"soak/results/again"
+	"soak/run/internal/search"
+)
+
+// runSearch is replaced by tests.
+var runSearch = search.Run
+
+const phaseSearch = "search"
+
+// planSearch takes the search out of a run that cannot have one, and refuses one that cannot work.
+func (o *Options) planSearch() error {
+	if o.Steered || o.App != nil {
+		plan, note, err := o.Plan.WithoutSearch("on a cluster that your own clients use")
+		if err != nil {
+			return err
+		}
+		if o.Plan = plan; note != "" {
+			o.Notes = append(slices.Clone(o.Notes), note)
+		}
+	}
+	x := o.Plan.Search
+	if x.Against != "" && o.Second == nil {
+		return &scenario.Error{Msg: "search: against: " + x.Against + ", and the run has no second server", Hint: "package launch makes Options with one"}
+	}
+	if len(x.Steps) == 0 {
+		return nil
+	}
+	if err := search.CheckSteps(x.Steps); err != nil {
+		return &scenario.Error{Msg: "search: steps: " + err.Error(), Hint: "copy the steps from a finding's file in its run's folder"}
+	}
+	return nil
+}
+
+// describeSearch is what is known before the search begins; nil if the run has none.
+func (o Options) describeSearch() *history.Search {
+	if !o.Plan.Search.On() {
+		return nil
+	}
+	s := &history.Search{Alone: o.Plan.OnlySearches(), Given: len(o.Plan.Search.Steps) > 0, Against: "the reference broker"}
+	second := o.Second
+	if second != nil {
+		s.Against = second.Server.Name
+		if release := second.Called.Release; release != "" {
+			s.Against = second.Called.Software + " " + release
+		}
+	}
+	switch {
+	case second != nil && second.Server.Source != "":
+		s.Against, s.Lenient = second.Called.Profile, history.AnotherBuild
+	case o.Laid != nil && (second == nil || second.Laid == nil), o.Server != nil && len(o.Plan.Settings) > 0 && second == nil:
+		s.Lenient = history.OtherSettings
+	}
+	return s
+}
+
+// searchStatus puts the search into the statuses of a run.
+type searchStatus struct {
+	report  func(runloop.Status)
+	follows bool          // a search follows the load
+	after   time.Duration // how long that takes
+	last    runloop.Status
+}
+
+func (s *searchStatus) ofLoad(now runloop.Status) {
+	if s.follows && now.Phase == runloop.PhaseDone { // the run is not done yet
+		now.Phase = s.last.Phase
+	}
+	if s.last = now; now.Left > 0 {
+		now.Left += s.after
+	}
+	s.report(now)
+}
+
+// ofSearch keeps the load's counters, which must never go back.
+func (s *searchStatus) ofSearch(p search.Progress, since, left time.Duration) {
+	now := s.last
+	now.Phase, now.Since, now.Left, now.Waiting, now.Overdue = phaseSearch, now.Since+since, max(0, left), "", ""
+	now.Search = &runloop.Searching{Sequences: p.Sequences, Requests: p.Requests, Harmful: p.Harmful, Harmless: p.Harmless, Doing: p.Doing}
+	s.report(now)
+}
+
+// whyNoSearch says what the load has left that makes a search pointless; "" if nothing.
+func (r *Run) whyNoSearch(ctx context.Context, loadErr error) string {
+	switch {
+	case loadErr != nil:
+		return "the harness failed"
+	case r.Desc.OnlySearches():
+		return ""
+	case ctx.Err() != nil || r.Desc.Interrupted != "" || !again.Whole(r.Desc):
+		return "the load did not come to its end"
+	case !r.o.FailFast:
+		return ""
+	}
+	report, _, err := checkers.Judge(r.Folder.Path(), r.Desc) // an error comes again with the verdict
+	if err == nil && report.Outcome == checkers.Violated {
+		return "the load has shown a violation"
+	}
+	return ""
+}
+
+// search starts fresh nodes, searches, and records what comes of it. The load's records are closed.
+func (r *Run) search(ctx context.Context, h Hooks, status *searchStatus, loadErr error) error {
+	d := r.Desc.Search
+	if why := r.whyNoSearch(ctx, loadErr); why != "" {
+		d.Cut = "there was no search, because " + why
+		return nil
+	}
+	began := time.Now()
+	if d.Start = began.UnixNano(); d.Alone {
+		r.Desc.Phases = []history.Phase{{Name: phaseSearch, Start: d.Start}}
+		if err := r.storeSchedule(r.o.Plan.WithFaults(nil)); err != nil {
+			return err
+		}
+	}
+	if err := history.WriteRun(r.Folder.Path(), r.Desc); err != nil { // the load can be judged if this process is killed
+		return err
+	}
+	ctx, stop := untilEnded(ctx, h.End)
+	defer stop()
+	o := r.searchOptions()
+	var searching time.Time // since the nodes are up
+	o.Progress = func(p search.Progress) {
+		left := o.For
+		if !searching.IsZero() {
+			left -= time.Since(searching)
+		}
+		status.ofSearch(p, time.Since(began), left)
+	}
+	o.Found = func(f search.Finding) {
+		found := r.keepFinding(f)
+		h.Observe(&found)
+		if err := history.WriteRun(r.Folder.Path(), r.Desc); err != nil { // a killed search keeps its findings
+			h.Logf("%v", err)
+		}
+	}
+	o.Progress(search.Progress{Doing: "starting the nodes"})
+	remove, err := r.startServers(ctx, &o, h.Logf)
+	if err == nil {
+		r.began.Store(true)
+		searching = time.Now()
+		var report *search.Report
+		report, err = runSearch(ctx, o)
+		err = errors.Join(err, r.keepSearch(report))
+	}
+	if ctx.Err() != nil {
+		why := cmp.Or(h.Signal(), context.Cause(ctx).Error())
+		if d.Cut, err = "the search was ended early: "+why, nil; d.Alone {
+			r.Desc.Interrupted = why
+		}
+	} else if err != nil {
+		err = secret.Error(fmt.Errorf("the search failed: %w", err), r.hideKnown)
+		if d.Cut = OneLine(err); !d.Alone && errors.Is(err, search.ErrUnsearchable) { // the load has been judged
+			err = nil
+		}
+	}
+	err = errors.Join(err, remove())
+	if d.End = time.Now().UnixNano(); d.Alone {
+		r.Desc.Phases[0].End = d.End
+	}
+	return err
+}
+
+// untilEnded is a context that also ends with a reason from Hooks.End.
+func untilEnded(ctx context.Context, end <-chan string) (context.Context, func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	go func() {
+		select {
+		case why := <-end:
+			cancel(errors.New(why))
+		case <-ctx.Done():
+		}
+	}()
+	return ctx, func() { cancel(nil) }
+}
+
+// searchOptions lack the clusters, what follows from them, and the callbacks.
+func (r *Run) searchOptions() search.Options {
+	plan, d := r.o.Plan, r.Desc
+	o := search.Options{
+		Seed: d.Seed, For: plan.Search.For, Sequences: plan.Search.Sequences, Steps: plan.Search.Steps,
+		Replicas: min(plan.Nodes, 3), Restarts: true,
+		// A mere change must not end the search, which would then hold.
+		FailFast: r.o.FailFast && d.Search.Lenient == "",
+	}
+	if r.o.Driver == Simulated && o.Sequences > 0 { // so that a seed is one run on any machine
+		o.For = 0
+	}
+	if d.Server != nil { // the load's probe may have found fewer than the profile says
+		o.Replicas = min(o.Replicas, cmp.Or(d.Server.Replicas, o.Replicas))
+	}
+	o.Outages, o.Releases = o.Replicas >= 3, []string{plan.ClientProtocol}
+	if !d.Search.Alone { // a profile keeps the default run from versions that its server has wrong
+		o.Releases = append(o.Releases, r.serverLimit())
+	}
+	for _, feature := range []string{history.Idempotence, "groups", "transactions"} {
+		if slices.Contains(d.NotOffered, feature) || r.o.profileLacks(feature) {
+			o.Without = append(o.Without, feature)
+		}
+	}
+	return o
+}
+
+// profileLacks reports whether the profile of either server says that it lacks a feature.
+func (o Options) profileLacks(feature string) bool {
+	if o.Second != nil && o.Second.profileLacks(feature) {
+		return true
+	}
+	if o.Server == nil {
+		return false
+	}
+	stated := map[string]*bool{history.Idempotence: o.Server.Idempotence, "groups": o.Server.Groups, "transactions": o.Server.Transactions}[feature]
+	return stated != nil && !*stated
+}
+
+// avoided are the known bugs that the search must not provoke. A second server's would be taken for
+// defects of the first.
+func (r *Run) avoided(second *history.Server) (ids []string) {
+	var known []kafkabugs.Bug
+	if r.o.Plan.AvoidKnownBugs {
+		known = kafkabugs.Of(r.Desc.Server)
+	}
+	if second != nil && r.Desc.Search.Lenient != history.AnotherBuild {
+		known = append(known, kafkabugs.Of(second)...)
+	}
+	for _, b := range known {
+		if !slices.Contains(ids, b.ID) {
+			ids = append(ids, b.ID)
+		}
+	}
+	return ids
+}

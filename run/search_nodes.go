@@ -1,0 +1,125 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"time"
+
+	"soak/broker/bugs"
+	"soak/chaos"
+	"soak/history"
+	"soak/run/internal/search"
+	"soak/run/internal/searched"
+)
+
+// searchedNodes are the real nodes of one server of a search.
+type searchedNodes struct {
+	*searched.Real
+	remove  func() error
+	version atomic.Pointer[string] // as their logs say
+}
+
+// versionSink takes note of the version that nodes report.
+type versionSink struct {
+	chaos.Sink
+	version *atomic.Pointer[string]
+}
+
+func (s versionSink) Event(e history.Event) {
+	if b, is := e.Body.(*history.Started); is && b.Version != "" {
+		s.version.Store(&b.Version)
+	}
+	s.Sink.Event(e)
+}
+
+// startNodes puts their logs into a folder within the run's logs, or with "" into those.
+func (r *Run) startNodes(ctx context.Context, o Options, logs string, logf func(string, ...any)) (*searchedNodes, error) {
+	n, dir := &searchedNodes{}, filepath.Join(r.dir(), logs)
+	newCluster := func(cfg chaos.Config) (chaos.Cluster, error) {
+		cfg.Sink = versionSink{cfg.Sink, &n.version}
+		return o.newCluster(cfg)
+	}
+	// Drivers write to a folder that is called logs, so it gets its name afterwards.
+	moveLogs := func() error {
+		if _, err := os.Stat(filepath.Join(dir, "logs")); logs == "" || errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		return errors.Join(os.MkdirAll(r.Folder.Logs(), 0o755), os.Rename(filepath.Join(dir, "logs"), filepath.Join(r.Folder.Logs(), logs)), os.Remove(dir))
+	}
+	nodes, remove, err := startSearched(ctx, o, newCluster, dir, logf)
+	if err != nil {
+		return nil, errors.Join(err, moveLogs())
+	}
+	n.Real, n.remove = nodes, func() error { return errors.Join(remove(), moveLogs()) }
+	return n, nil
+}
+
+// describe adds the version to a server whose nodes have not told it before.
+func (n *searchedNodes) describe(s *history.Server) {
+	if v := n.version.Load(); v != nil && s != nil && s.Version == "" {
+		s.Version = *v
+	}
+}
+
+// limit keeps the search to what these nodes can do.
+func (n *searchedNodes) limit(o *search.Options) {
+	o.Replicas, o.Restarts, o.Outages = min(o.Replicas, n.Replicas()), o.Restarts && n.Restarts(), o.Outages && n.Outages()
+}
+
+// startServers gives the options their two clusters. remove is for after an error, too.
+func (r *Run) startServers(ctx context.Context, o *search.Options, logf func(string, ...any)) (remove func() error, err error) {
+	var started []*searchedNodes
+	remove = func() (err error) {
+		for _, n := range started {
+			err = errors.Join(err, n.remove())
+		}
+		return err
+	}
+	shape := searched.Shape{Brokers: r.o.Plan.Nodes, Seed: r.o.Seed, Exact: r.o.Driver == Simulated}
+	if r.o.Driver == Simulated {
+		tested := shape
+		if tested.Bugs, err = bugs.Parse(r.o.injected()); err != nil {
+			return remove, err
+		}
+		tested.UnderTest = true
+		if o.Server, err = searched.Embedded(tested); err != nil {
+			return remove, err
+		}
+	} else {
+		logs := phaseSearch
+		if r.Desc.OnlySearches() {
+			logs = ""
+		}
+		nodes, err := r.startNodes(ctx, r.o, logs, logf)
+		if err != nil {
+			return remove, fmt.Errorf("starting its nodes: %w", err)
+		}
+		started, o.Server = append(started, nodes), nodes
+		nodes.describe(r.Desc.Server)
+		nodes.limit(o)
+		shape.Brokers, shape.Now = len(nodes.Brokers()), time.Now()
+	}
+	if r.o.Second == nil {
+		o.Avoid = r.avoided(nil)
+		o.Second, err = searched.Embedded(shape)
+		return remove, err
+	}
+	nodes, err := r.startNodes(ctx, *r.o.Second, "second", logf)
+	if err != nil {
+		return remove, fmt.Errorf("starting the nodes of %s: %w", r.Desc.Search.Against, err)
+	}
+	started, o.Second = append(started, nodes), nodes
+	if have := len(nodes.Brokers()); have != shape.Brokers {
+		return remove, fmt.Errorf("%s shows %d brokers to clients, and the server under test %d", r.Desc.Search.Against, have, shape.Brokers)
+	}
+	second := *r.o.Second.Called
+	nodes.describe(&second)
+	nodes.limit(o)
+	o.Avoid = r.avoided(&second)
+	return remove, nil
+}
