@@ -107,6 +107,8 @@ type Profile struct {
 	SharedStorage *bool
 	// Exact: the server promises Kafka's error codes and fields, also where clients cope with others.
 	Exact bool
+	// PromptCompaction: the server compacts a closed segment within seconds.
+	PromptCompaction bool
 	// SideBySide: two clusters share no port, file or store, so a campaign may run several at once.
 	SideBySide bool
 	// InMemory: the server forgets all when it ends, so the search does not restart it.

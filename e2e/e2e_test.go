@@ -331,6 +331,7 @@ func (r result) writtenBy(t *testing.T, client string) {
 }
 
 // busyScenario pauses a leader for longer than producers wait. They close their connections, which is what eof-busy-loop takes.
+// It also takes a request that is unanswered then, so there are many producers.
 const busyScenario = `
 name: busy
 nodes: 3
@@ -340,7 +341,7 @@ intervals: 22
 steady: 5
 topics: [{name: orders, partitions: 6}]
 workloads:
-  produce: {rate: 200}
+  produce: {rate: 200, producers: 12}
 faults:
   - {kind: pause, target: partition-leader, at: 5, for: 4 intervals}
 `

@@ -18,8 +18,9 @@ const (
 type KeyedTopicOp struct {
 	Topic      string        `json:"topic"`
 	Compact    bool          `json:"compact,omitempty"`
-	Tombstones time.Duration `json:"tombstones"`    // delete.retention.ms
-	Lag        time.Duration `json:"lag,omitempty"` // min.compaction.lag.ms
+	Tombstones time.Duration `json:"tombstones"`       // delete.retention.ms
+	Lag        time.Duration `json:"lag,omitempty"`    // min.compaction.lag.ms
+	Prompt     bool          `json:"prompt,omitempty"` // the server promises to compact within seconds
 }
 
 // PayloadKind implements Payload.

@@ -34,6 +34,7 @@ type OldDataOp struct {
 	Acked      []Span `json:"acked,omitempty"`
 	Read       []Span `json:"read,omitempty"`
 	Idempotent bool   `json:"idempotent,omitempty"`
+	Gone       bool   `json:"gone,omitempty"` // the cluster keeps saying that it has no such topic
 
 	// Committed is the last acknowledged commit, and Tried the last that was sent.
 	Committed int64 `json:"committed,omitempty"`

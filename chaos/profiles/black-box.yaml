@@ -29,4 +29,5 @@ idempotence: true
 groups: true
 transactions: true
 exact: true
+prompt_compaction: true
 side_by_side: true   # two clusters share no port, file or store

@@ -243,8 +243,9 @@ func (s *Scenario) drawnAsRound(seed uint64) *Scenario {
 			f.Target = TargetPartitionLeader
 		}
 	}
-	// Only its start shows whether a server can move replicas.
-	certain := drawn.WithFaults(slices.DeleteFunc(slices.Clone(drawn.Faults), func(f Fault) bool { return moves(f.Kind) })).certainFaults()
+	// Only the run shows whether a server can move replicas, and whether it follows a step of its clock.
+	unsure := func(f Fault) bool { return moves(f.Kind) || f.Kind == chaos.ClockJump }
+	certain := drawn.WithFaults(slices.DeleteFunc(slices.Clone(drawn.Faults), unsure)).certainFaults()
 	drawn.Minimums = history.Minimums{
 		Intervals: drawn.Intervals, Faults: max(1, certain), AckedRecords: load.Produce.Rate * int(roundSteady/time.Second) / 2,
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/workloads/workload"
 )
 
 // leastSegment is the smallest segment that Kafka takes, from 4.0 on.
@@ -43,6 +44,11 @@ func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenari
 	for i := range c.Topics {
 		if t := &c.Topics[i]; t.SegmentBytes > 0 {
 			t.SegmentBytes = max(t.SegmentBytes, leastSegment)
+		}
+	}
+	for _, w := range c.Workloads.Active() {
+		if settings, compacts := w.Settings.(workload.Compacting); compacts && p.PromptCompaction {
+			c.Workloads = c.Workloads.With(w.Name, settings.ExpectCompaction())
 		}
 	}
 	var left []string

@@ -21,6 +21,7 @@ const (
 	RefusedAfterCopy    Sign = "OUT_OF_ORDER_SEQUENCE_NUMBER from the broker that refused the copy, in the same epoch"
 	AddedAndRemoved     Sign = "the replica is listed as being added and as being removed"
 	SmallIndexLeftOut   Sign = "a replica stays out of sync, and indexes have at most 64 KiB"
+	TrimmedLeftOut      Sign = "a former leader stays out of sync in the topic whose first batch `census` has deleted in part"
 	NewLeaderBehind     Sign = "only another broker had shown a higher offset, and no record is lost"
 	BlankOnce           Sign = "the broker that acknowledged the commit gives no offset, once"
 	BriefCoordinator    Sign = "one wrong response, from a broker that has just led the group's log for under 5 s"
@@ -200,6 +201,13 @@ var table = []Bug{
 		Sign: NewLeaderBehind,
 		words: "like a rare race in Kafka's ListOffsets (KIP-207): a new leader whose high watermark catches up " +
 			"during the request responds with the old one. The race itself loses no record, and no setting prevents it",
+	},
+	{
+		// The new leader's epoch seems to begin at the log's start. This is the oldest release in which
+		// it was seen.
+		ID: "split-batch", from: release{3, 9, 2},
+		What: "after DeleteRecords inside a new leader's first batch, the former leader truncates inside its own, and stops replicating",
+		Sign: TrimmedLeftOut,
 	},
 	{
 		ID: "unloaded-group", fixed: release{4, 0, 0},

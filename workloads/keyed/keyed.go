@@ -64,6 +64,7 @@ func (s *settings) Fields(o *workload.Fields) {
 	o.Flag("transactions", &s.Transactions)
 	o.Duration("patience", &s.Patience, 7*time.Second, time.Second, 30*time.Second)
 	o.Flag("all_epochs", &s.AllEpochs)
+	o.Flag("prompt_compaction", &s.PromptCompaction)
 	o.Flag("no_max_timestamp", &s.NoMaxTimestamp)
 	o.Flag("portable", &s.Portable)
 }
@@ -129,6 +130,13 @@ func (s *settings) Avoid(t kafkabugs.Trigger) workload.Settings {
 	case kafkabugs.LateWrites, kafkabugs.CompressedTransactions:
 		c.Transactions = false
 	}
+	return &c
+}
+
+// ExpectCompaction implements workload.Compacting.
+func (s *settings) ExpectCompaction() workload.Settings {
+	c := *s
+	c.PromptCompaction = true
 	return &c
 }
 

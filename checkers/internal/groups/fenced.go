@@ -47,10 +47,13 @@ type membersFenced struct {
 	synced  map[string][]*history.Operation // by group: the first SyncGroup of each generation
 	waiting []*history.Operation            // commits, until all earlier answers are recorded
 	stale   int64
+
+	stored withOffsets
+	joins  map[string][]*history.Operation // by group, while it may begin anew: each member's first
 }
 
 func newMembersFenced(b judge.Base) judge.Checker {
-	return &membersFenced{Base: b, synced: map[string][]*history.Operation{}}
+	return &membersFenced{Base: b, synced: map[string][]*history.Operation{}, stored: withOffsets{}, joins: map[string][]*history.Operation{}}
 }
 
 func (c *membersFenced) Operation(op *history.Operation) {
@@ -60,10 +63,11 @@ func (c *membersFenced) Operation(op *history.Operation) {
 		}
 		return
 	}
+	c.stored.note(op)
 	switch p := op.Payload().(type) {
 	case *history.GroupRequestOp:
-		if p.Request == history.RequestJoinGroup && op.Outcome == history.OK && p.Generation < 0 {
-			c.joinedNone(op, p)
+		if p.Request == history.RequestJoinGroup && op.Outcome == history.OK {
+			c.joined(op, p)
 		}
 	case *history.AssignmentOp:
 		if p.Request == history.RequestSyncGroup && op.Outcome == history.OK {
@@ -75,6 +79,44 @@ func (c *membersFenced) Operation(op *history.Operation) {
 			c.judge(op.Complete - recordedWithin)
 		}
 	}
+}
+
+func (c *membersFenced) joined(op *history.Operation, p *history.GroupRequestOp) {
+	if p.Generation < 0 {
+		c.joinedNone(op, p)
+	} else if _, has := c.stored[p.Group]; !has && c.firstJoin(p.Membership) == nil {
+		c.joins[p.Group] = append(c.joins[p.Group], op)
+	}
+}
+
+// firstJoin is nil if the member has joined only a group that had offsets.
+func (c *membersFenced) firstJoin(m history.Membership) *history.Operation {
+	for _, op := range c.joins[m.Group] {
+		if op.Payload().(*history.GroupRequestOp).Member == m.Member {
+			return op
+		}
+	}
+	return nil
+}
+
+// beganAnew reports whether a member may be of a new group, and the sync of the former one.
+func (c *membersFenced) beganAnew(m history.Membership, sync *history.Operation) bool {
+	join := c.firstJoin(m)
+	return join != nil && join.Payload().(*history.GroupRequestOp).Generation <= m.Generation && c.stored.mayBeNew(c.Traits(), m.Group, sync, join)
+}
+
+// fencing returns the sync of a newer generation that came before a commit, or nil. It prefers one
+// that is surely of the member's own group.
+func (c *membersFenced) fencing(m history.Membership, sent int64) (sync *history.Operation) {
+	for _, s := range c.synced[m.Group] {
+		if s.Complete >= sent || syncedGeneration(s) <= m.Generation {
+			continue
+		}
+		if sync = s; !c.beganAnew(m, s) {
+			break
+		}
+	}
+	return sync
 }
 
 func (c *membersFenced) joinedNone(op *history.Operation, p *history.GroupRequestOp) {
@@ -94,7 +136,7 @@ func syncedGeneration(op *history.Operation) int32 {
 func (c *membersFenced) sync(op *history.Operation, p *history.AssignmentOp) {
 	all := c.synced[p.Group]
 	if slices.ContainsFunc(all, func(s *history.Operation) bool {
-		return syncedGeneration(s) >= p.Generation && s.Complete <= op.Complete
+		return syncedGeneration(s) >= p.Generation && s.Complete <= op.Complete && !c.beganAnew(p.Membership, s)
 	}) {
 		return
 	}
@@ -109,16 +151,13 @@ func (c *membersFenced) judge(before int64) {
 	for ; len(c.waiting) > 0 && c.waiting[0].Complete < before; c.waiting = c.waiting[1:] {
 		op := c.waiting[0]
 		p := op.Payload().(*history.OffsetCommitOp)
-		sent := max(op.Invoke, p.Delivered)
-		newer := slices.IndexFunc(c.synced[p.Group], func(s *history.Operation) bool {
-			return s.Complete < sent && syncedGeneration(s) > p.Generation
-		})
-		if newer < 0 {
+		newer := c.fencing(p.Membership, max(op.Invoke, p.Delivered))
+		if newer == nil {
 			continue
 		}
 		if taken := slices.IndexFunc(p.Offsets, offsetOK); taken >= 0 {
 			c.stale++
-			c.accepted(c.synced[p.Group][newer], op, p.Offsets[taken])
+			c.accepted(newer, op, p.Offsets[taken])
 		} else if op.Outcome == history.Failed && p.Code != 0 { // any other never met the rule
 			c.stale++
 		}
@@ -126,17 +165,22 @@ func (c *membersFenced) judge(before int64) {
 }
 
 func (c *membersFenced) accepted(sync, op *history.Operation, o history.GroupOffset) {
-	if c.Counted(judge.KindStaleCommit) {
+	p, at := op.Payload().(*history.OffsetCommitOp), judge.PartitionOf(o.TopicPartition)
+	anew := c.beganAnew(p.Membership, sync)
+	if !anew && c.Counted(judge.KindStaleCommit) {
 		return
 	}
-	p, at := op.Payload().(*history.OffsetCommitOp), judge.PartitionOf(o.TopicPartition)
 	v := judge.Violation{
 		Kind: judge.KindStaleCommit, Nodes: judge.KnownNodes(op, sync), Facts: judge.AboutGroup(p.Group, at).By(judge.KnownNodes(op)...).At(o.Offset, o.Offset),
 		Sentence: fmt.Sprintf("%s accepted %s of %s from %s in generation %d of group %s, sent at %s, although generation %d had been synced at %s",
 			judge.CoordinatorName(op.Node), p.Request, o.PartitionOffset, memberName(op), p.Generation, p.Group,
 			c.Clock(max(op.Invoke, p.Delivered)), syncedGeneration(sync), c.Clock(sync.Complete)),
 	}
-	c.Suspect(judge.Anomaly{Violation: judge.Evidenced(v, sync, onlyPartition(op, at)), Written: sync.Invoke})
+	anomaly := judge.Anomaly{Violation: judge.Evidenced(v, sync, onlyPartition(op, at)), Written: sync.Invoke}
+	if anew {
+		anomaly = pleadNewGroup(anomaly, sync, op)
+	}
+	c.Suspect(anomaly)
 }
 
 func (c *membersFenced) Finish() judge.Verdict {

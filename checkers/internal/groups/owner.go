@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"slices"
-	"time"
 
 	"soak/checkers/internal/judge"
 	"soak/history"
@@ -35,7 +33,7 @@ var OneOwner = &judge.Entry{
 type oneOwner struct {
 	judge.Base
 	groups     map[string]map[int32]*groupGeneration
-	stored     map[string]bool // groups that have had a committed offset
+	stored     withOffsets
 	rebalances judge.Rebalances
 	checked    int64
 	contested  bool // some generation had two members
@@ -60,11 +58,11 @@ func identityOf(m history.Membership) memberIdentity {
 }
 
 func newOneOwner(b judge.Base) judge.Checker {
-	return &oneOwner{Base: b, stored: map[string]bool{}, groups: map[string]map[int32]*groupGeneration{}}
+	return &oneOwner{Base: b, stored: withOffsets{}, groups: map[string]map[int32]*groupGeneration{}}
 }
 
 func (c *oneOwner) Operation(op *history.Operation) {
-	c.noteOffsets(op)
+	c.stored.note(op)
 	a, ok := op.Payload().(*history.AssignmentOp)
 	if !ok || op.Outcome != history.OK {
 		return
@@ -78,7 +76,7 @@ func (c *oneOwner) Operation(op *history.Operation) {
 		case first == nil:
 			g.owners[p] = op
 		case identityOf(first.Payload().(*history.AssignmentOp).Membership) != who && !g.violated:
-			anew := c.mayBeNew(a.Group, first, op)
+			anew := c.stored.mayBeNew(c.Traits(), a.Group, first, op)
 			if c.twoOwners(first, op, p, anew); anew {
 				delete(c.groups, a.Group)
 				g = c.generation(a, op.Complete)
@@ -90,26 +88,6 @@ func (c *oneOwner) Operation(op *history.Operation) {
 			g.violated = true
 		}
 	}
-}
-
-func (c *oneOwner) noteOffsets(op *history.Operation) {
-	if !slices.ContainsFunc(offsetsOf(op), func(o history.GroupOffset) bool { return offsetOK(o) && o.Offset >= 0 }) {
-		return
-	}
-	switch p := op.Payload().(type) {
-	case *history.OffsetFetchOp:
-		c.stored[p.Group] = true
-	case *history.OffsetCommitOp: // a transaction may still abort
-		c.stored[p.Group] = c.stored[p.Group] || p.Request != history.RequestTxnOffsetCommit
-	}
-}
-
-// mayBeNew reports whether a group may have begun anew between two assignments. Kafka's periodic
-// cleanup removes a group without members and offsets, and its generations then start again.
-func (c *oneOwner) mayBeNew(group string, first, second *history.Operation) bool {
-	const shortestSession = int64(time.Second)
-	t := c.Traits()
-	return (t.MetadataLog || !t.Exact) && !c.stored[group] && second.Invoke-first.Complete >= shortestSession
 }
 
 // generation finds that of an assignment. A new one ends those that have long been superseded.
@@ -150,11 +128,7 @@ func (c *oneOwner) twoOwners(first, second *history.Operation, p history.TopicPa
 		judge.CoordinatorName(second.Node), memberName(second), cmp.Or(b.Instance, b.Member), note)
 	anomaly := judge.Anomaly{Violation: judge.Evidenced(v, first, second), Written: first.Invoke}
 	if anew {
-		anomaly.During = judge.Window{From: first.Invoke, To: second.Complete}
-		anomaly = anomaly.Plead(judge.Grounds{
-			Excuse: judge.ExcuseServersDiffer, Place: judge.CoordinatorName(second.Node), Window: anomaly.During,
-			Why: "the group had no offset yet, so it may have been removed while it was empty",
-		})
+		anomaly = pleadNewGroup(anomaly, first, second)
 	}
 	c.Suspect(anomaly)
 }

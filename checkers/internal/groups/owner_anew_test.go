@@ -29,3 +29,32 @@ func TestOnlyAGroupWithoutOffsetsMayBeginAnew(t *testing.T) {
 		t.Error("two owners are missed")
 	}
 }
+
+func TestOnlyAMemberOfANewGroupMayCommitInALowerGeneration(t *testing.T) {
+	joins := func(s groupStory, at float64, member string, generation int32) {
+		s.record(at, member, 1, history.OK, &history.GroupRequestOp{
+			Attempt: history.Attempt{Request: history.RequestJoinGroup}, Membership: history.Membership{Group: "g", Member: member, Generation: generation},
+		})
+		s.assigns(at+0.1, history.RequestSyncGroup, member, generation, 0)
+	}
+	for name, c := range map[string]struct {
+		before   func(groupStory) // b has got generation 2 at 5 s, and a commits in generation 1 at 30 s
+		violated bool
+	}{
+		"a has joined a new group":     {func(s groupStory) { joins(s, 20, "a", 1) }, false},
+		"a is of the former group":     {func(s groupStory) { joins(s, 1, "a", 1) }, true},
+		"the former group had offsets": {func(s groupStory) { s.commits(6, 1, 5, history.OK); joins(s, 20, "a", 1) }, true},
+		"the new group has gone on":    {func(s groupStory) { joins(s, 20, "a", 1); joins(s, 25, "c", 2) }, true},
+		"the server is exact":          {func(s groupStory) { s.Run.Server = &history.Server{Exact: true}; joins(s, 20, "a", 1) }, true},
+	} {
+		s := newGroupStory()
+		s.Run.Server = &history.Server{MetadataLog: true}
+		joins(s, 5, "b", 2)
+		c.before(s)
+		commit := commitIn(s.commits(30, 1, 10, history.OK))
+		commit.Member, commit.Generation = "a", 1
+		if v := s.judgedBy(MembersFenced.Make); (v.Outcome == judge.Violated) != c.violated {
+			t.Errorf("%s: it is %s: %s", name, v.Outcome, v.Reason)
+		}
+	}
+}

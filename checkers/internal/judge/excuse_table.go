@@ -391,7 +391,7 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseServersDiffer, Means: "the reference broker never gives this response, but Kafka or another server does, and clients cope. A profile with `exact` gets it only where Kafka does",
 			Place: "a node, or a partition", Until: "the last such response",
 			Refuted:   "the request never works, or the profile has `exact`",
-			Tolerated: slices.Concat(responses, kinds{KindValidRefused, KindOffsetWrong, KindTwoOwners}),
+			Tolerated: slices.Concat(responses, kinds{KindValidRefused, KindOffsetWrong, KindTwoOwners, KindStaleCommit}),
 		},
 		{
 			Excuse: ExcuseSharedStorage, Means: "the profile has [shared storage](profiles.md#shared-storage-and-gateways)",

@@ -9,7 +9,7 @@ const (
 	KindKeyPhantom        = "key-phantom"        // the log has a batch that nobody sent
 	KindKeyAborted        = "key-aborted-read"   // a read_committed fetch got past a transaction that had not committed
 	KindKeyHanging        = "key-hanging"        // the last stable offset stays before a transaction that has ended
-	KindNeverCompacted    = "never-compacted"    // replaced records are never removed (reference broker only)
+	KindNeverCompacted    = "never-compacted"    // replaced records are never removed (reference broker, or with `prompt_compaction`)
 	KindDeletedBack       = "deleted-came-back"  // a log starts below the offset of an acknowledged DeleteRecords
 	KindOffsetWrong       = "offset-wrong"       // ListOffsets or OffsetForLeaderEpoch contradicts the log
 	KindTimeMissed        = "timestamp-missed"   // a search by timestamp finds nothing, although the log has such a record

@@ -36,6 +36,7 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.RefusedAfterCopy:    exhibit.refusedAfterCopy,
 	kafkabugs.AddedAndRemoved:     exhibit.addedAndRemoved,
 	kafkabugs.SmallIndexLeftOut:   func(x exhibit) bool { return x.is(KindLeftOut, KindISRLate) && smallIndex(x.in.Run) },
+	kafkabugs.TrimmedLeftOut:      exhibit.trimmedLeftOut,
 	kafkabugs.NewLeaderBehind:     exhibit.newLeaderBehind,
 	kafkabugs.BlankOnce:           func(x exhibit) bool { return x.wrongOnce() && x.Facts.Cause == nil && x.has(BlankAtCommitter) },
 	kafkabugs.BriefCoordinator:    exhibit.briefCoordinator,
@@ -298,6 +299,16 @@ func smallIndex(run *history.Run) bool {
 		size, err := strconv.Atoi(m[1])
 		return err == nil && size <= 64<<10
 	})
+}
+
+// trimmedTopic is the one in which the workload census deletes a part of each first batch.
+var trimmedTopic = regexp.MustCompile(`census\.\d+a$`)
+
+func (x exhibit) trimmedLeftOut() bool {
+	if !x.is(KindLeftOut) || !trimmedTopic.MatchString(x.Facts.Topic) || x.Facts.Partition == nil || len(x.Nodes) != 1 {
+		return false
+	}
+	return slices.ContainsFunc(x.terms(x.Facts.Topic, *x.Facts.Partition, x.Nodes[0]), func(w Window) bool { return w.To <= x.Time })
 }
 
 // briefly is how long a new leader may take to catch up, or to load its groups.

@@ -203,6 +203,13 @@ var signCases = []struct {
 		s.Now += either(s, 0, 10*judgetest.Second)
 		return s.responds(judge.KindWrongResponse, kmsg.ListOffsets, traffic.Item{Asked: -1, Got: 3, Known: traffic.Known{Node: 2, Offset: 4}})
 	}},
+	{"split-batch", "3.9.2", "", func(s *signStory) judge.Violation {
+		s.changes("census.1a", history.PartitionChange{Leader: either[int32](s, 1, 3)})
+		s.changes("census.1a", history.PartitionChange{Leader: 2})
+		v := s.violation(judge.KindLeftOut)
+		v.Facts.Topic = "census.1a"
+		return v
+	}},
 	{"half-loaded-group", "3.9.2", "4.0.0", func(s *signStory) judge.Violation {
 		s.changes(judge.OffsetsLog, history.PartitionChange{Leader: 1})
 		s.Now += either(s, 0, 10*judgetest.Second)

@@ -438,3 +438,18 @@ func TestALoneLeaderMayTakeAwayOnlyARecordThatWasNotAcknowledged(t *testing.T) {
 		}
 	}
 }
+
+func TestAnotherServerMustCompactSoonOnlyIfItPromisesTo(t *testing.T) {
+	for _, promised := range []bool{false, true} {
+		s := newStory()
+		s.Run.Server, s.topic.Prompt = &history.Server{}, promised
+		for pass := range 2 {
+			s.Now += int64(time.Minute)
+			r := s.read(0, 1, 2, 3)
+			r.Replica, r.Pass = true, pass+1
+		}
+		if v := s.Verdict(KeyedLogs); (v.Outcome == judge.Violated) != promised {
+			t.Errorf("promised: %v; the verdict is %s: %s", promised, v.Outcome, v.Reason)
+		}
+	}
+}

@@ -254,10 +254,10 @@ func (l *log) judgeRevived(before, pass []read) {
 	}
 }
 
-// judgeCompacted is for the reference broker, which compacts within seconds.
+// judgeCompacted is for servers that compact within seconds: the reference broker, and those that promise it.
 func (l *log) judgeCompacted(first *history.Operation, pass []read) {
 	waited := pass[0].op.Invoke - first.Invoke
-	if l.c.traits.MayCompactLate || !l.c.clocks || !l.c.topic.Compact || waited < int64(finalBound) {
+	if l.c.traits.MayCompactLate && !l.c.topic.Prompt || !l.c.clocks || !l.c.topic.Compact || waited < int64(finalBound) {
 		return
 	}
 	earlier := map[int32]sighting{}

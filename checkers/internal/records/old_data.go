@@ -12,6 +12,7 @@ import (
 
 const (
 	kindOldRecordsLost = "old-records-lost"      // a replica in sync lacks records of an earlier round
+	kindOldTopicLost   = "old-topic-lost"        // the cluster no longer knows the old topic
 	kindOldDuplicate   = "old-record-duplicated" // it has a record of the old idempotent producer twice
 	kindOldOffsetLost  = "old-offset-lost"       // the old group has an offset that it did not commit last
 )
@@ -24,7 +25,7 @@ var OldData = &judge.Entry{
 		What:  "records and offsets of earlier rounds are still there, and a producer and a group member as old as the night still work",
 	},
 	Needs: judge.OwnTopics(history.KindOldData),
-	Kinds: judge.Kinds{kindOldRecordsLost: "at_fault partition", kindOldDuplicate: "at_fault partition", kindOldOffsetLost: "partition"},
+	Kinds: judge.Kinds{kindOldRecordsLost: "at_fault partition", kindOldDuplicate: "at_fault partition", kindOldOffsetLost: "partition", kindOldTopicLost: "partition"},
 	New:   func(b judge.Base) judge.Checker { return &oldData{Base: b} },
 }
 
@@ -66,6 +67,10 @@ func (c *oldData) Operation(op *history.Operation) {
 }
 
 func (c *oldData) records(op *history.Operation, o *history.OldDataOp, p judge.Partition) {
+	if o.Gone {
+		c.Report(kindOldTopicLost, nil, judge.About(p), fmt.Sprintf("the topic %s, which nobody has deleted, is gone after %s", o.Topic, c.age), op)
+		return
+	}
 	nodes, facts := []int32{op.Node}, judge.About(p).By(op.Node)
 	if count, first := o.Missing(); count > 0 {
 		sentence := fmt.Sprintf("n%d lacks %s of %s from offset %d on, which were acknowledged up to %s ago", op.Node, judge.Plural(count, "record"), p, first, c.age)

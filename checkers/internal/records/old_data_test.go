@@ -24,6 +24,7 @@ func TestOldDataMustStay(t *testing.T) {
 		"a retry was appended": {func(l looks) {
 			l.records.Read = append(l.records.Read, history.Span{Offset: 15, Seq: 10, Count: 5})
 		}, "record 10 twice", kindOldDuplicate},
+		"the topic is gone":         {func(l looks) { l.records.Read, l.records.Gone = nil, true }, "nobody has deleted", kindOldTopicLost},
 		"the offset has expired":    {func(l looks) { l.offset.Fetched = -1 }, "the offset -1", kindOldOffsetLost},
 		"nobody has committed that": {func(l looks) { l.offset.Fetched = 11 }, "the offset 11", kindOldOffsetLost},
 		"the member is stuck":       {func(l looks) { l.member.Outcome, l.member.Error = history.Failed, "no records" }, "old member", ""},

@@ -3,6 +3,7 @@ package resources
 import (
 	"cmp"
 	"fmt"
+	"math/bits"
 	"slices"
 	"strings"
 	"time"
@@ -170,13 +171,32 @@ func machineSlowed(of []reading) bool {
 		medianOf(late, night.Sync) >= 2*medianOf(early, night.Sync)+int64(time.Millisecond)
 }
 
+// ends are the lengths at which a series is judged, the longest first. A leak may stop at a limit,
+// and must stay found, so earlier ends count too. A long series has 16 ends for each doubling of its
+// length, which bounds the cost; its true end counts once no round can follow. A timed gauge has
+// only its true end, as later rounds may show that the machine was the cause.
+func (h *slowHarm) ends(length int, final bool) (all []int) {
+	if h.timed {
+		return []int{length}
+	}
+	for end := length; end >= leastLevels; end-- {
+		step := 1 << max(0, bits.Len(uint(end))-5)
+		if end%step == 0 || end == length && final {
+			all = append(all, end)
+		}
+	}
+	return all
+}
+
 // find returns the readings that show harm, if any do. Harm may begin late, so it also tries the
 // last half of a series, the last quarter, and so on.
 func (h *slowHarm) find(j *night.Journal) (found []reading, judged bool) {
 	for _, series := range h.readings(j.Done) {
-		for ; h.warm(series) != nil; series = series[len(series)/2:] {
-			if judged = true; h.harmed(h.warm(series), j.Length) {
-				return h.warm(series), true
+		for _, end := range h.ends(len(series), len(j.Done) >= j.Rounds) {
+			for part := series[:end]; h.warm(part) != nil; part = part[len(part)/2:] {
+				if judged = true; h.harmed(h.warm(part), j.Length) {
+					return h.warm(part), true
+				}
 			}
 		}
 	}

@@ -134,3 +134,13 @@ func TestTopicsThatWereNotDeletedAreNoLeak(t *testing.T) {
 		t.Errorf("%v; %s", found, said)
 	}
 }
+
+func TestSlowHarmThatWasFoundStaysFound(t *testing.T) {
+	// The descriptors rise until they reach the machine's limit.
+	whole := nightOf(1, 120, time.Minute, night.Descriptors, func(m moment) float64 { return 50 * math.Min(m.round, 20) })
+	for done := 12; done <= len(whole.Done); done++ {
+		if found, said := OfNight(onKafka, &night.Journal{Plan: whole.Plan, Done: whole.Done[:done]}); len(found) != 1 {
+			t.Fatalf("after %d rounds: %v; %s", done, found, said)
+		}
+	}
+}

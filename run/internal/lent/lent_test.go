@@ -133,3 +133,20 @@ func TestRunsShareTheNodesAndHaveTheirOwnLogsAndFaults(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// lastEvent is a sink that keeps only that.
+type lastEvent struct {
+	heard
+	event history.Event
+}
+
+func (l *lastEvent) Event(e history.Event) { l.event = e }
+
+func TestAnEventNamesAFaultByItsIDInTheRun(t *testing.T) {
+	r, sink := newRelay(), &lastEvent{}
+	r.attach(sink)
+	r.Event(history.Event{Body: &history.DiskFaultSeen{Fault: 2*idsOfRun + 7}})
+	if seen, is := sink.event.Body.(*history.DiskFaultSeen); !is || seen.Fault != 7 {
+		t.Errorf("the run has got %+v, and wants the fault 7", sink.event.Body)
+	}
+}

@@ -64,6 +64,11 @@ func (r *relay) Stats(m history.NodeMetric) {
 func (r *relay) Event(e history.Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if seen, is := e.Body.(*history.DiskFaultSeen); is {
+		own := *seen
+		own.Fault %= idsOfRun
+		e.Body = &own
+	}
 	b := r.remember(e)
 	switch {
 	case r.sink == nil:

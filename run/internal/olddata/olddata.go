@@ -121,6 +121,9 @@ func (k *Keeper) Look(ctx context.Context, like Like, record func(*history.Opera
 			l.note(began, 0, &history.OldDataOp{Part: history.OldRecords}, fmt.Errorf("creating it: %w", err))
 			return
 		}
+	} else if began := time.Now(); l.gone(ctx) {
+		l.note(began, 0, &history.OldDataOp{Part: history.OldRecords, Gone: true}, nil)
+		return
 	}
 	var all sync.WaitGroup
 	for p := range int32(partitions) {
@@ -170,6 +173,18 @@ func persist(ctx context.Context, try func() error) error {
 			return err
 		}
 	}
+}
+
+// gone reports whether the cluster keeps saying that it has no such topic. No answer is not that.
+func (l look) gone(ctx context.Context) (gone bool) {
+	err := persist(ctx, func() error {
+		topics, err := l.admin.ListTopics(ctx, name)
+		if gone = err == nil && errors.Is(topics[name].Err, kerr.UnknownTopicOrPartition); gone {
+			return errDoubt
+		}
+		return err
+	})
+	return gone && err == nil
 }
 
 // begin creates the topic, and has the member join.

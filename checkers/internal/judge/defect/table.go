@@ -68,7 +68,7 @@ var table = []row{
 	{"deleted-early", "retained-too-short", Loss, retention, retention | data, Ignored},
 
 	{"records-lost", "lost-prefix lost-middle lost-tail lost-overwritten lost-truncated", Loss, loss, replication | retention | data, Ignored},
-	{"", "old-records-lost", Loss, loss, retention, Ignored},
+	{"", "old-records-lost old-topic-lost", Loss, loss, retention, Ignored},
 	{"records-lost", "inconsistent-offset hole", WrongData, loss, replication | retention | data, Ignored},
 	{"records-lost", "leader-below-high high-watermark-back", Protocol, replication, replication | retention | data, Ignored},
 	{"replicas-differ", "replicas-differ logs-mismatch", WrongData, replication, data | crash, Ignored},

@@ -266,8 +266,9 @@ func (c *client) readFinally(p *part) {
 }
 
 // readReplica goes on while compaction is overdue. Other servers may refuse to serve followers, and
-// may compact whenever they like.
+// may compact whenever they like, unless they promise more.
 func (c *client) readReplica(p *part, node int32, end int64) {
+	mayBeLate := c.Foreign && !c.config.PromptCompaction
 	pass, old, tries := 1, (c.Now()-int64(overdue))/1e6, 0
 	c.retry(func() bool {
 		ops := c.scan(p, node, fetch{replica: true}, end, pass)
@@ -275,7 +276,7 @@ func (c *client) readReplica(p *part, node int32, end int64) {
 			return c.Foreign && tries >= 12
 		}
 		pass++
-		return c.config.Policy == Delete || pass > 2 && (c.Foreign || !repeatsKey(ops, old))
+		return c.config.Policy == Delete || pass > 2 && (mayBeLate || !repeatsKey(ops, old))
 	})
 }
 

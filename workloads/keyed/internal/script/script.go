@@ -38,6 +38,8 @@ type Config struct {
 
 	AllEpochs      bool // the final read asks where each leader epoch ends
 	NoMaxTimestamp bool // nobody looks it up
+	// PromptCompaction holds another server to the reference broker's time for compaction.
+	PromptCompaction bool
 	// Portable batches are made without a compression library. Their sizes decide what a small
 	// fetch gets, so runs that were stored without it keep their hashes only without it.
 	Portable bool
@@ -126,7 +128,9 @@ func (c *client) keep() {
 	if !c.Ensure(c.name, c.config.Partitions, c.configs()...) {
 		return
 	}
-	c.Succeed(op, &history.KeyedTopicOp{Topic: c.name, Compact: c.config.Policy != Delete, Tombstones: c.config.Tombstones, Lag: c.config.Lag})
+	c.Succeed(op, &history.KeyedTopicOp{
+		Topic: c.name, Compact: c.config.Policy != Delete, Tombstones: c.config.Tombstones, Lag: c.config.Lag, Prompt: c.config.PromptCompaction,
+	})
 	for c.ready = true; c.Rest(c.config.Every / 2); {
 		c.probe()
 	}
