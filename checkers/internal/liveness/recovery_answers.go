@@ -15,6 +15,11 @@ import (
 // have kept it from some.
 const commitReach = 250 * time.Millisecond
 
+// deletionHoldsUp is how long a deleted topic can keep a broker of Kafka from applying the metadata
+// log. It waits for a write of its group coordinator and then of its share coordinator, and each
+// takes 5 s to fail while a replica in sync is away.
+const deletionHoldsUp = 10 * time.Second
+
 // slowWrite is a write of a plain producer that waited at a node.
 type slowWrite struct {
 	judge.Partition
@@ -84,11 +89,14 @@ func (c *recovery) answerDue(w *slowWrite) (from int64, bound time.Duration) {
 	if c.Traits().MetadataLog && slices.ContainsFunc(active, silent) {
 		loose = max(loose, c.Traits().Bounds.Failover)
 	}
+	if c.Traits().MetadataLog && len(active) > 0 {
+		loose += deletionHoldsUp * time.Duration(c.deletionsIn(judge.Window{From: firstAsked(active), To: w.freed}))
+	}
 	if !c.Traits().VirtualTime || len(active) == 0 {
 		return w.freed, loose
 	}
 	var usual time.Duration
-	began := slices.MinFunc(active, func(a, b *history.Fault) int { return cmp.Compare(a.Asked, b.Asked) }).Asked
+	began := firstAsked(active)
 	for _, x := range c.from(began - int64(lookBack)) {
 		if x.invoke >= began {
 			break
@@ -107,6 +115,28 @@ func (c *recovery) answerDue(w *slowWrite) (from int64, bound time.Duration) {
 		return w.freed, loose
 	}
 	return max(w.freed, reports[i].time), tight
+}
+
+func firstAsked(faults []*history.Fault) int64 {
+	return slices.MinFunc(faults, func(a, b *history.Fault) int { return cmp.Compare(a.Asked, b.Asked) }).Asked
+}
+
+// deletionsIn counts the topics that were deleted in a window.
+func (c *recovery) deletionsIn(w judge.Window) int {
+	if c.deletions == nil {
+		c.deletions = []int64{}
+		for p, states := range c.Timeline().Logs() {
+			for _, s := range states {
+				if s.Gone && p.Number == 0 {
+					c.deletions = append(c.deletions, s.Time)
+				}
+			}
+		}
+		slices.Sort(c.deletions)
+	}
+	first, _ := slices.BinarySearch(c.deletions, w.From)
+	end, _ := slices.BinarySearch(c.deletions, w.To+1)
+	return max(0, end-first)
 }
 
 // activeIn are the faults that can hinder writes in a window.

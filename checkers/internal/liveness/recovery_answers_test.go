@@ -131,3 +131,35 @@ func TestKafkaMayAnswerLaterWhileAPeerIsSilent(t *testing.T) {
 		})
 	}
 }
+
+func TestADeletionHoldsKafkaUpWhileAPeerIsDown(t *testing.T) {
+	for name, c := range map[string]struct {
+		deleted, ended float64
+		late           bool
+	}{
+		"before the ISR shrank": {0.5, 3.3, false},
+		"after it":              {1.5, 3.3, true},
+		"for too long":          {0.5, 13.3, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := judgetest.OutageStory("kill")
+			s.Run.Server, s.Run.SessionTimeout = &history.Server{MetadataLog: true, Failover: 3 * judgetest.Second / 2, InSync: 20 * judgetest.Second}, judgetest.Second
+			kill := s.Faults[0]
+			kill.Nodes, kill.HealAsked, kill.Healed = []int32{3}, kill.Asked+14*judgetest.Second, kill.Asked+14*judgetest.Second
+			deletes := func() { s.Commits(c.deleted, history.PartitionChange{Topic: "other", Gone: true}) }
+			if c.deleted < 1 {
+				deletes()
+			}
+			s.Commits(1, judgetest.Change(1, 0, 1, 1, 2))
+			if c.deleted > 1 {
+				deletes()
+			}
+			s.Waits(0, 0.1, c.ended)
+			s.Ends(15)
+			v := s.Verdict(Recovery)
+			if late := slices.ContainsFunc(v.Violations, func(x judge.Violation) bool { return x.Kind == judge.KindAnswerLate }); late != c.late {
+				t.Errorf("%v: %s", v.Outcome, v.Reason)
+			}
+		})
+	}
+}
