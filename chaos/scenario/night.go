@@ -243,7 +243,7 @@ func (s *Scenario) drawnAsRound(seed uint64) *Scenario {
 			f.Target = TargetPartitionLeader
 		}
 	}
-	// Only the run shows whether a server can move replicas, and whether it follows a step of its clock.
+	// Only the run shows whether a server can move replicas, or follows a step of its clock.
 	unsure := func(f Fault) bool { return moves(f.Kind) || f.Kind == chaos.ClockJump }
 	certain := drawn.WithFaults(slices.DeleteFunc(slices.Clone(drawn.Faults), unsure)).certainFaults()
 	drawn.Minimums = history.Minimums{

@@ -254,7 +254,7 @@ func (l *log) judgeRevived(before, pass []read) {
 	}
 }
 
-// judgeCompacted is for servers that compact within seconds: the reference broker, and those that promise it.
+// judgeCompacted is for the reference broker, and for servers that promise to compact as soon.
 func (l *log) judgeCompacted(first *history.Operation, pass []read) {
 	waited := pass[0].op.Invoke - first.Invoke
 	if l.c.traits.MayCompactLate && !l.c.topic.Prompt || !l.c.clocks || !l.c.topic.Compact || waited < int64(finalBound) {

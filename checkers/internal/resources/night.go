@@ -172,9 +172,9 @@ func machineSlowed(of []reading) bool {
 }
 
 // ends are the lengths at which a series is judged, the longest first. A leak may stop at a limit,
-// and must stay found, so earlier ends count too. A long series has 16 ends for each doubling of its
-// length, which bounds the cost; its true end counts once no round can follow. A timed gauge has
-// only its true end, as later rounds may show that the machine was the cause.
+// and must stay found, so earlier ends count too. A long series has 16 ends for each doubling of
+// its length, which bounds the cost; its true end counts once no round can follow. A timed gauge
+// has only its true end, as later rounds may show that the machine was the cause.
 func (h *slowHarm) ends(length int, final bool) (all []int) {
 	if h.timed {
 		return []int{length}
