@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +15,9 @@ import (
 func TestLongAProfilesCallsAreHit(t *testing.T) {
 	longtest.Mark(t)
 	if err := nodedisk.Watchable(); err != nil {
+		if os.Getenv("CI") == "true" {
+			t.Fatal(err)
+		}
 		t.Skip(err)
 	}
 	t.Parallel()

@@ -13,6 +13,9 @@ import (
 func TestAProgramFollowsItsOffset(t *testing.T) {
 	library, err := Find()
 	if err != nil {
+		if os.Getenv("CI") == "true" {
+			t.Fatal(err)
+		}
 		t.Skip(err)
 	}
 	file := filepath.Join(t.TempDir(), "clock")

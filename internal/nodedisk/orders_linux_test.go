@@ -29,6 +29,9 @@ type server struct {
 func newServer(t *testing.T) *server {
 	t.Helper()
 	if err := Watchable(); err != nil {
+		if os.Getenv("CI") == "true" {
+			t.Fatal(err)
+		}
 		t.Skip(err)
 	}
 	s := &server{dir: t.TempDir(), work: make(chan func())}

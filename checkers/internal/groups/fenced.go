@@ -48,12 +48,14 @@ type membersFenced struct {
 	waiting []*history.Operation            // commits, until all earlier answers are recorded
 	stale   int64
 
-	stored withOffsets
-	joins  map[string][]*history.Operation // by group, while it may begin anew: each member's first
+	stored     withOffsets
+	firstJoins map[groupMember]*history.Operation // only while the group may begin anew
 }
 
+type groupMember struct{ group, member string }
+
 func newMembersFenced(b judge.Base) judge.Checker {
-	return &membersFenced{Base: b, synced: map[string][]*history.Operation{}, stored: withOffsets{}, joins: map[string][]*history.Operation{}}
+	return &membersFenced{Base: b, synced: map[string][]*history.Operation{}, stored: withOffsets{}, firstJoins: map[groupMember]*history.Operation{}}
 }
 
 func (c *membersFenced) Operation(op *history.Operation) {
@@ -84,24 +86,17 @@ func (c *membersFenced) Operation(op *history.Operation) {
 func (c *membersFenced) joined(op *history.Operation, p *history.GroupRequestOp) {
 	if p.Generation < 0 {
 		c.joinedNone(op, p)
-	} else if _, has := c.stored[p.Group]; !has && c.firstJoin(p.Membership) == nil {
-		c.joins[p.Group] = append(c.joins[p.Group], op)
+		return
 	}
-}
-
-// firstJoin is nil if the member has joined only a group that had offsets.
-func (c *membersFenced) firstJoin(m history.Membership) *history.Operation {
-	for _, op := range c.joins[m.Group] {
-		if op.Payload().(*history.GroupRequestOp).Member == m.Member {
-			return op
-		}
+	who := groupMember{p.Group, p.Member}
+	if _, hasOffsets := c.stored[p.Group]; !hasOffsets && c.firstJoins[who] == nil {
+		c.firstJoins[who] = op
 	}
-	return nil
 }
 
 // beganAnew reports whether a member may be of a new group, and the sync of the former one.
 func (c *membersFenced) beganAnew(m history.Membership, sync *history.Operation) bool {
-	join := c.firstJoin(m)
+	join := c.firstJoins[groupMember{m.Group, m.Member}]
 	return join != nil && join.Payload().(*history.GroupRequestOp).Generation <= m.Generation && c.stored.mayBeNew(c.Traits(), m.Group, sync, join)
 }
 

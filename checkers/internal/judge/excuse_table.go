@@ -23,6 +23,7 @@ const (
 	ExcuseHistoryCut     Excuse = "history-cut"
 	ExcuseQuota          Excuse = "quota"
 	ExcuseBadDisk        Excuse = "bad-disk"
+	ExcuseDeletion       Excuse = "topic-deletion"
 	ExcuseLeaderMove     Excuse = "leader-move"
 	ExcuseWarmUp         Excuse = "warm-up"
 	ExcuseDisturbed      Excuse = "disturbed-server"
@@ -221,6 +222,12 @@ func ExcuseTable() []excuseEntry {
 			Place: "a partition", Until: "it exits, or another node leads",
 			Refuted:   "the profile has `times.bad_disk`",
 			Tolerated: kinds{KindNoWrites},
+		},
+		{
+			Excuse: ExcuseDeletion, Means: "while a replica is away, each deleted topic can keep a Kafka broker from applying metadata for 10 s",
+			Place: "that node", Until: "its response",
+			Refuted:   "no topic was deleted during the fault, or the response is later still",
+			Tolerated: kinds{KindAnswerLate},
 		},
 		{
 			Excuse: ExcuseLeaderMove, Means: "a former leader refused, at most 9 times without a minute's rest",

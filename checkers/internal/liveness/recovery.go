@@ -75,8 +75,6 @@ type recovery struct {
 	judged, cut, failovers      int64
 	slowFailover, slowW, slowIS time.Duration
 	slowAnswer                  time.Duration
-
-	deletions []int64 // when topics were deleted, sorted; nil until it is needed
 }
 
 // leading is the report of a replica that it leads.

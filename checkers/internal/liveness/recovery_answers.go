@@ -89,14 +89,11 @@ func (c *recovery) answerDue(w *slowWrite) (from int64, bound time.Duration) {
 	if c.Traits().MetadataLog && slices.ContainsFunc(active, silent) {
 		loose = max(loose, c.Traits().Bounds.Failover)
 	}
-	if c.Traits().MetadataLog && len(active) > 0 {
-		loose += deletionHoldsUp * time.Duration(c.deletionsIn(judge.Window{From: firstAsked(active), To: w.freed}))
-	}
 	if !c.Traits().VirtualTime || len(active) == 0 {
 		return w.freed, loose
 	}
 	var usual time.Duration
-	began := firstAsked(active)
+	began := slices.MinFunc(active, func(a, b *history.Fault) int { return cmp.Compare(a.Asked, b.Asked) }).Asked
 	for _, x := range c.from(began - int64(lookBack)) {
 		if x.invoke >= began {
 			break
@@ -117,26 +114,26 @@ func (c *recovery) answerDue(w *slowWrite) (from int64, bound time.Duration) {
 	return max(w.freed, reports[i].time), tight
 }
 
-func firstAsked(faults []*history.Fault) int64 {
-	return slices.MinFunc(faults, func(a, b *history.Fault) int { return cmp.Compare(a.Asked, b.Asked) }).Asked
-}
-
-// deletionsIn counts the topics that were deleted in a window.
-func (c *recovery) deletionsIn(w judge.Window) int {
-	if c.deletions == nil {
-		c.deletions = []int64{}
-		for p, states := range c.Timeline().Logs() {
-			for _, s := range states {
-				if s.Gone && p.Number == 0 {
-					c.deletions = append(c.deletions, s.Time)
-				}
+// heldUpByDeletions has grounds if topics that were deleted during a fault explain a late answer.
+func (c *recovery) heldUpByDeletions(w *slowWrite, cause *history.Fault, over time.Duration) []judge.Grounds {
+	if !c.Traits().MetadataLog {
+		return nil
+	}
+	var deleted int64
+	for p, states := range c.Timeline().Logs() {
+		for _, s := range states {
+			if s.Gone && p.Number == 0 && cause.Asked <= s.Time && s.Time <= w.freed {
+				deleted++
 			}
 		}
-		slices.Sort(c.deletions)
 	}
-	first, _ := slices.BinarySearch(c.deletions, w.From)
-	end, _ := slices.BinarySearch(c.deletions, w.To+1)
-	return max(0, end-first)
+	if over > time.Duration(deleted)*deletionHoldsUp {
+		return nil
+	}
+	return []judge.Grounds{{
+		Excuse: judge.ExcuseDeletion, Place: fmt.Sprint("n", w.node), Window: judge.Window{From: w.freed, To: w.complete},
+		Why: fmt.Sprintf("it had to clean up after %s while a replica was away", judge.Plural(deleted, "deleted topic")),
+	}}
 }
 
 // activeIn are the faults that can hinder writes in a window.
@@ -176,11 +173,12 @@ func (c *recovery) lateAnswers(all []slowWrite) {
 		case took <= bound:
 			c.slowAnswer = max(c.slowAnswer, took)
 		case !told[report{w.Partition, w.by.Index}]:
-			told[report{w.Partition, w.by.Index}] = true
+			pleas := c.heldUpByDeletions(w, cause, took-bound)
+			told[report{w.Partition, w.by.Index}] = pleas == nil // an excused write hides no later one
 			facts := lateAfter(cause, w.Partition, bound, from, w.complete).By(w.node)
 			facts.Unfinished = !w.answered
 			c.late(judge.KindAnswerLate, from, facts, []int32{w.node}, c.stillWaiting(w, took, bound),
-				[]string{w.line, judge.EventLine(c.Entries().First(w.by.Index))})
+				[]string{w.line, judge.EventLine(c.Entries().First(w.by.Index))}, pleas...)
 		}
 	}
 }

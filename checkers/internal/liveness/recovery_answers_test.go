@@ -160,6 +160,9 @@ func TestADeletionHoldsKafkaUpWhileAPeerIsDown(t *testing.T) {
 			if late := slices.ContainsFunc(v.Violations, func(x judge.Violation) bool { return x.Kind == judge.KindAnswerLate }); late != c.late {
 				t.Errorf("%v: %s", v.Outcome, v.Reason)
 			}
+			if said := slices.ContainsFunc(v.Excused, func(x judge.Excused) bool { return x.Excuse == judge.ExcuseDeletion }); said == c.late {
+				t.Errorf("excused: %v", v.Excused)
+			}
 		})
 	}
 }
