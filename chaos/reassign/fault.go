@@ -120,7 +120,7 @@ func (f *fault) round(ctx context.Context) error {
 	var elect []partition
 	for _, c := range f.courses {
 		at, known := s.partitions[c.partition]
-		if !known { // this broker is behind, or the user has deleted the topic
+		if !known { // it is in doubt, this broker is behind, or the user has deleted the topic
 			continue
 		}
 		step := c.next(time.Now(), at)

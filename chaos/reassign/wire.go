@@ -29,6 +29,8 @@ type wire struct {
 
 	mu      sync.Mutex // for askEach
 	clients map[int32]*kgo.Client
+
+	overdue []*pendingMoves
 }
 
 func (w *wire) close() {
@@ -36,6 +38,10 @@ func (w *wire) close() {
 		client.Close()
 	}
 	clear(w.clients)
+	for _, p := range w.overdue {
+		p.client.Close()
+	}
+	w.overdue = nil
 }
 
 // client has one connection, to a broker.
@@ -49,7 +55,8 @@ func (w *wire) client(id int32) (*kgo.Client, error) {
 	case w.clients[id] != nil:
 		return w.clients[id], nil
 	}
-	client, err := w.c.Open(kgo.SeedBrokers(w.c.Brokers[i].Address), kgo.ClientID("soak-reassign"), kgo.DisableClientMetrics(), kgo.RequestRetries(0))
+	client, err := w.c.Open(kgo.SeedBrokers(w.c.Brokers[i].Address), kgo.ClientID("soak-reassign"), kgo.DisableClientMetrics(), kgo.RequestRetries(0),
+		kgo.RequestTimeoutOverhead(overdueTime))
 	if err == nil {
 		w.clients[id] = client
 	}
@@ -86,8 +93,11 @@ func askEach[R kmsg.Response](ctx context.Context, w *wire, brokers []int32, req
 
 // ask sends a request to the present broker, and has read look for an error in the answer.
 func ask[R kmsg.Response](ctx context.Context, w *wire, req kmsg.Request, read func(R) error) error {
-	id := w.c.Brokers[w.at].ID
-	resp, err := w.askBroker(ctx, id, req)
+	id, send := w.c.Brokers[w.at].ID, w.askBroker
+	if kmsg.Key(req.Key()) == kmsg.AlterPartitionAssignments {
+		send = w.askForMoves
+	}
+	resp, err := send(ctx, id, req)
 	if err == nil {
 		err = read(resp.(R))
 	}
@@ -118,9 +128,9 @@ func (w *wire) offered(ctx context.Context) error {
 }
 
 // look asks for the moves first. Only the controller lists them, so the broker that answers is in
-// touch with it, and its metadata is recent.
+// touch with it, and its metadata is recent. It leaves out the partitions of overdue requests.
 func (w *wire) look(ctx context.Context) (*sight, error) {
-	s := &sight{partitions: map[partition]placement{}}
+	s, inDoubt := &sight{partitions: map[partition]placement{}}, w.inDoubt()
 	list := kmsg.NewPtrListPartitionReassignmentsRequest()
 	list.TimeoutMillis = int32(askTime.Milliseconds())
 	err := ask(ctx, w, list, func(resp *kmsg.ListPartitionReassignmentsResponse) error {
@@ -147,6 +157,9 @@ func (w *wire) look(ctx context.Context) (*sight, error) {
 					s.partitions[partition{*t.Topic, p.Partition}] = placement{replicas: p.Replicas}
 				}
 			}
+		}
+		for _, p := range inDoubt {
+			delete(s.partitions, p)
 		}
 		return nil
 	})
