@@ -1,12 +1,12 @@
 # The default for servers with a profile (--profile): every workload that the server can run, and one
 # fault of each sort. The load is light, as most bugs need a certain request, not many requests.
 name: full
-description: all that the server offers, while nodes are paused, cut off and killed, and lose responses, a disk and power; then a short search
+description: all that the server offers, while nodes are paused, cut off, slowed and killed, and lose responses, a disk and power; then a short search
 nodes: 3
 controllers: 1
 election_interval: 2s
 session_timeout: 3s
-intervals: 72   # the calm at the end shows what no restart has resumed
+intervals: 78   # the calm at the end shows what no restart has resumed
 steady: 12   # errors-quiet leaves out the first 10 s, and then needs 100 writes of each producer
 adapt: true
 avoid_known_bugs: true
@@ -33,10 +33,14 @@ faults:
   - {kind: partition, target: group-coordinator, at: 24, for: 9s}
   - {kind: answer-drop, request: EndTxn, every: 2s, at: 29, for: 5s, brief: true}
   - {kind: answer-drop, request: Produce, every: 2s, at: 29, for: 4s, brief: true, overlap: true}
-  - {kind: disk-loss, target: n3, at: 32, for: 5s}
-  - {kind: power-loss, target: all, files: segment, at: 37, for: 1s, brief: true}   # only for a server that promises to sync
+  # n3 lives, but lags, so the leaders must keep it out of their ISRs. Then n2 is back before
+  # anybody has missed it, and n3 is the next in line for its partitions.
+  - {kind: link-delay, target: n3, by: 2s, at: 32, for: 10s, brief: true}
+  - {kind: kill, target: n2, at: 36, for: 500ms, brief: true, overlap: true}
+  - {kind: disk-loss, target: n3, at: 38, for: 5s}
+  - {kind: power-loss, target: all, files: segment, at: 43, for: 1s, brief: true}   # only for a server that promises to sync
   # n1 goes on alone if min.insync.replicas lets it. It dies, too, and the others come back first.
-  - {kind: kill, target: n2+n3, at: 42, until: last_replica_down}
-  - {kind: kill, target: n1, at: 42, when: last_replica, until: stale_replica_first, overlap: true}
+  - {kind: kill, target: n2+n3, at: 48, until: last_replica_down}
+  - {kind: kill, target: n1, at: 48, when: last_replica, until: stale_replica_first, overlap: true}
 situations: [failover, long_outage, last_replica, last_replica_down, stale_replica_first]
-minimums: {faults: 8, acked_records: 1500, rebalances: 5, group_failovers: 1, aborts: 5, txn_failovers: 1}
+minimums: {faults: 10, acked_records: 1500, rebalances: 5, group_failovers: 1, aborts: 5, txn_failovers: 1}

@@ -13,7 +13,8 @@
 // A missed mutant is visible to clients if a far longer search finds any difference, even a
 // harmless one. It is also visible if it changes the responses in a seed of a campaign, and a
 // checker fails there. So it is if two seeds get an error that the original never gives, or get
-// another response at the same instant.
+// another response at the same instant. It counts as harmless if no checker fails in those seeds,
+// and the search finds only differences that its table calls lawful. No run may fail for those.
 //
 // This cannot decide that a mutant is invisible. It misses what neither source reaches, what only
 // changes timing, and what the search takes for lawful. So found ÷ visible is an upper bound. It

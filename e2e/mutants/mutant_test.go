@@ -182,3 +182,20 @@ func TestAnotherScheduleIsNoSign(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAMutantWithoutAHarmfulFindingIsHarmless(t *testing.T) {
+	const lawful, known = "Metadata:OfflineReplicas:harmless", "Fetch:Records"
+	for _, c := range []struct {
+		findings []string
+		want     outcome
+	}{
+		{[]string{known}, noEffect},
+		{[]string{known, lawful}, harmless},
+		{[]string{"Produce:BaseOffset", lawful}, missed},
+	} {
+		r := result{Outcome: noEffect}
+		if r.takeSearch(trial{outcome: held, findings: c.findings}, []string{known}); r.Outcome != c.want {
+			t.Errorf("with %q it is %s, want %s", c.findings, r.Outcome, c.want)
+		}
+	}
+}

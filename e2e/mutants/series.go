@@ -103,6 +103,8 @@ func (s *series) judge(ctx context.Context, m mutant) (r result, err error) {
 		r.Seed, r.FoundBy = t.seed, t.by
 	case earlier == found || earlier == missed:
 		r.Outcome, r.ShownBy = missed, s.from
+	case earlier == harmless:
+		r.Outcome, r.ShownBy = harmless, s.from
 	case !s.process:
 		if r.Outcome = unreached; reached || earlier == noEffect {
 			r.Outcome = noEffect
@@ -131,7 +133,7 @@ func summarize(out io.Writer, chosen []mutant, done map[string]result) {
 		count[done[m.ID].Outcome]++
 	}
 	fmt.Fprintf(out, "%-24s %4d\n", "drawn", len(chosen))
-	for _, o := range []outcome{found, missed, noEffect, unreached, held, inconclusive, crash, hang, notSimulated} {
+	for _, o := range []outcome{found, missed, harmless, noEffect, unreached, held, inconclusive, crash, hang, notSimulated} {
 		if count[o] > 0 || o != held {
 			fmt.Fprintf(out, "%-24s %4d\n", o, count[o])
 		}
@@ -141,5 +143,6 @@ func summarize(out io.Writer, chosen []mutant, done map[string]result) {
 		fmt.Fprintf(out, "%-24s %4d of %d: %.0f %% (95 %% interval: %.0f to %.0f %%)\n", name, count[found], of, 100*r.Share, 100*r.Low, 100*r.High)
 	}
 	share("found ÷ drawn", len(chosen))
-	share("found ÷ visible", count[found]+count[missed])
+	share("found ÷ visible", count[found]+count[missed]+count[harmless])
+	share("found ÷ harmful", count[found]+count[missed])
 }

@@ -22,6 +22,7 @@ type outcome string
 const (
 	found        outcome = "found"
 	missed       outcome = "visible-but-missed"
+	harmless     outcome = "visible-but-harmless" // the table of lawful differences covers all that shows
 	noEffect     outcome = "undecided-reached"
 	unreached    outcome = "undecided-never-reached"
 	held         outcome = "holds" // on processes, where visibility is not searched

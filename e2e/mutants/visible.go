@@ -117,13 +117,13 @@ func (s *series) decide(ctx context.Context, r *result) error {
 		r.CPU += t.cpu.Seconds()
 		differs, sign := compare(s.responses(watch, t.seed), s.responses(r.ID, t.seed), o.codes, r.Operator)
 		os.Remove(s.responsesFile(r.ID, t.seed))
-		if signs[sign]++; sign != "" && signs[sign] == 2 {
-			r.Outcome, r.ShownBy = missed, fmt.Sprintf("seed %d: %s", t.seed, sign)
-			return nil
-		}
 		if differs && t.outcome != held {
 			r.Outcome, r.ShownBy = missed, fmt.Sprintf("seed %d: %s", t.seed, cmp.Or(t.by, string(t.outcome)))
 			return nil
+		}
+		if signs[sign]++; sign != "" && signs[sign] == 2 {
+			r.Outcome, r.ShownBy = missed, fmt.Sprintf("seed %d: %s", t.seed, sign)
+			break // the search tells whether that response is lawful
 		}
 	}
 	if !o.search.changes[r.ID] {
@@ -131,12 +131,22 @@ func (s *series) decide(ctx context.Context, r *result) error {
 	}
 	t, err := s.search(ctx, r.ID, patience(o.search), o.search.outcome == held)
 	r.CPU += t.cpu.Seconds()
-	if i := slices.IndexFunc(t.findings, func(f string) bool { return !slices.Contains(o.search.findings, f) }); i >= 0 {
-		r.Outcome, r.ShownBy = missed, "search: "+t.findings[i]
-	} else if t.outcome == crash || t.outcome == hang {
-		r.Outcome, r.ShownBy = missed, fmt.Sprint("search: ", t.outcome, " ", t.by)
-	}
+	r.takeSearch(t, o.search.findings)
 	return err
+}
+
+// takeSearch takes the evidence of the long search. Its findings come in the order of their harm.
+func (r *result) takeSearch(t trial, ofOriginal []string) {
+	fresh := slices.DeleteFunc(slices.Clone(t.findings), func(f string) bool { return slices.Contains(ofOriginal, f) })
+	switch {
+	case t.outcome == crash || t.outcome == hang:
+		r.Outcome, r.ShownBy = missed, fmt.Sprint("search: ", t.outcome, " ", t.by)
+	case len(fresh) == 0:
+	case strings.HasSuffix(fresh[0], ":harmless"):
+		r.Outcome, r.ShownBy = harmless, "search: "+fresh[0]
+	default:
+		r.Outcome, r.ShownBy = missed, "search: "+fresh[0]
+	}
 }
 
 // compare takes the responses of one seed without and with a mutant. Another schedule alone gives
