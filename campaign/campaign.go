@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/chaos/scenario"
+	"soak/internal/shard"
 )
 
 // Options of a campaign.
@@ -15,6 +16,7 @@ type Options struct {
 	Seeds uint64        // how many; 0: until Time is over
 	Time  time.Duration // 0: until all Seeds are done
 	Dir   string        // of the journal
+	Shard shard.Part    // of the seeds
 	Header
 	Kinds    []string // of faults that can come, for the coverage
 	Workers  int      // jobs at a time
@@ -36,13 +38,21 @@ func Run(o Options) (*Tally, error) {
 		return nil, err
 	}
 	c := &running{o: o, began: began, seed: o.From, merger: m, resumed: uint64(m.tally.Seeds)}
-	err = inParallel(o.Workers, c.next)
-	return m.tally, errors.Join(err, m.Close())
+	if err := o.writeManifest(false); err != nil {
+		return nil, errors.Join(err, m.Close())
+	}
+	if err = errors.Join(inParallel(o.Workers, c.next), m.Close()); err == nil && !closed(o.Stop) {
+		err = o.writeManifest(true)
+	}
+	return m.tally, err
 }
 
 func (o *Options) inRange(seed uint64) bool {
 	return seed >= o.From && (o.Seeds == 0 || seed-o.From < o.Seeds)
 }
+
+// nextOwn is the first seed from this one on that the shard takes.
+func (o *Options) nextOwn(seed uint64) uint64 { return o.From + o.Shard.Next(seed-o.From) }
 
 // running is a campaign under way.
 type running struct {
@@ -60,8 +70,8 @@ type running struct {
 func (c *running) next() func() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for c.merger.Has(c.seed) && c.o.inRange(c.seed) {
-		c.seed++
+	for c.seed = c.o.nextOwn(c.seed); c.merger.Has(c.seed) && c.o.inRange(c.seed); {
+		c.seed = c.o.nextOwn(c.seed + 1)
 	}
 	seed := c.seed
 	if closed(c.o.Stop) || c.o.Time > 0 && c.o.Now().Sub(c.began) >= c.o.Time || !c.o.inRange(seed) {

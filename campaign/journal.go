@@ -23,7 +23,7 @@ func (h Header) stored() journal.Header {
 // Done reports which of o's seeds the journal in o.Dir holds. It locks and changes nothing.
 func Done(o Options) (has func(seed uint64) bool, err error) {
 	done := &doneSet{above: map[uint64]bool{}, next: o.From}
-	return done.has, journal.Read(o.Dir, o.Header.stored(), func(a *Answer) error {
+	return done.has, journal.Read(o.Dir, o.stored(), func(a *Answer) error {
 		if o.inRange(a.Seed) {
 			done.add(a.Seed)
 		}
@@ -40,7 +40,11 @@ type Journal struct {
 // each. An incomplete last line is removed: its seed is run again. A *scenario.Error says that the
 // journal is damaged, is another campaign's, or is open already.
 func OpenJournal(dir string, h Header, each func(*Answer)) (*Journal, error) {
-	file, err := journal.Open(dir, h.stored(), func(a *Answer) error {
+	return openJournal(dir, h.stored(), each)
+}
+
+func openJournal(dir string, h journal.Header, each func(*Answer)) (*Journal, error) {
+	file, err := journal.Open(dir, h, func(a *Answer) error {
 		each(a)
 		return nil
 	})

@@ -15,7 +15,7 @@ type Merger struct {
 func Merge(o Options) (*Merger, error) {
 	m := &Merger{o: o, tally: NewTally(o.Kinds), done: &doneSet{above: map[uint64]bool{}, next: o.From}, failed: map[uint64]bool{}, open: map[uint64]*Shortfall{}}
 	var err error
-	m.journal, err = OpenJournal(o.Dir, o.Header, func(a *Answer) {
+	m.journal, err = openJournal(o.Dir, o.stored(), func(a *Answer) {
 		if m.news(a) {
 			m.count(a)
 		}

@@ -10,6 +10,7 @@ import (
 	"soak/campaign/internal/journal"
 	"soak/campaign/internal/swarm"
 	"soak/chaos/scenario"
+	"soak/internal/shard"
 	"soak/results"
 )
 
@@ -52,7 +53,8 @@ type Options struct {
 	Repeat int           // more runs of the first seed of each group
 	// Jobs is the number of runs at a time. 0: as many as the machine has room for, if the profile
 	// allows several.
-	Jobs int
+	Jobs  int
+	Shard shard.Part // of the seeds, or of a sweep's points
 
 	Progress func(t *Tally, last *Result) // after each run; at first with what the journal held, and nil
 }
@@ -67,6 +69,8 @@ type schedule struct {
 	stopped func() bool
 	room    *room // nil: Jobs decides
 	note    func(format string, args ...any)
+	// manifest notes whether a shard has finished. It may be nil.
+	manifest func(finished bool) error
 
 	// Of a sweep, whose seeds only number its runs.
 	sweep  *sweep
@@ -87,16 +91,21 @@ const mostBroken = 2
 func runSeeds(o schedule) (*Ending, error) {
 	c := &running{schedule: o, Ending: Ending{Tally: newTally()}, began: o.now(), seed: o.From}
 	c.flights, c.landed, c.starved = map[uint64]*flight{}, make(chan *flight), map[uint64]int{}
-	j, err := openJournal(o.dir, o.header, c.resume())
+	header := o.header
+	header.Shard = o.Shard.String()
+	j, err := openJournal(o.dir, header, c.resume())
 	if err != nil {
 		return nil, err
+	}
+	if err := o.noteFinished(false); err != nil {
+		return nil, errors.Join(err, j.Close())
 	}
 	c.journal = j
 	o.Progress(c.Tally, nil)
 	if err = c.runAll(); errors.Is(err, errStopped) {
 		err = nil
 	}
-	if err == nil && c.Swept != nil && c.Swept.Points == 0 {
+	if err == nil && c.Swept != nil && c.Swept.Points+len(c.sweep.others) == 0 {
 		err = &results.Problem{
 			Msg:  fmt.Sprintf("no point to try: the server made %d sorts of call on its data folder, and none fits", len(c.sweep.parts)),
 			Hint: "the line survey of " + filepath.Join(o.dir, journal.File) + " lists them; change --crash-files or --crash-faults, or the profile's data folder",
@@ -108,7 +117,17 @@ func runSeeds(o schedule) (*Ending, error) {
 			Hint: "give more time, or shorter runs with --duration",
 		}
 	}
-	return &c.Ending, errors.Join(err, j.Close())
+	if err = errors.Join(err, j.Close()); err == nil && !o.stopped() {
+		err = o.noteFinished(true)
+	}
+	return &c.Ending, err
+}
+
+func (o *schedule) noteFinished(finished bool) error {
+	if o.manifest == nil {
+		return nil
+	}
+	return o.manifest(finished)
 }
 
 // running is a campaign under way.
@@ -162,14 +181,7 @@ func (c *running) take(e entry) {
 	if c.sweep == nil {
 		return
 	}
-	switch {
-	case e.Survey != nil:
-		c.sweep.learn(e.Survey.Calls)
-	case e.Batch != nil:
-		c.sweep.begin(e.Batch)
-	case e.Result != nil:
-		c.sweep.count(e.Result)
-	}
+	c.sweep.take(e)
 	c.Swept = c.sweep.summary()
 }
 
@@ -192,12 +204,13 @@ func (c *running) next() (j job, found bool) {
 			return job{Seed: g.Seed, Repeat: g.Runs}, true
 		}
 	}
-	for len(c.bySeed[c.seed]) > 0 {
-		c.seed++
+	nextOwn := func(seed uint64) uint64 { return c.From + c.Shard.Next(seed-c.From) }
+	for c.seed = nextOwn(c.seed); len(c.bySeed[c.seed]) > 0; {
+		c.seed = nextOwn(c.seed + 1)
 	}
 	seed := c.seed
 	for len(c.bySeed[seed]) > 0 || c.flights[seed] != nil {
-		seed++
+		seed = nextOwn(seed + 1)
 	}
 	return job{Seed: seed}, c.inRange(seed)
 }

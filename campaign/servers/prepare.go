@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"path/filepath"
@@ -39,10 +40,11 @@ type Request struct {
 
 // Campaign is a checked Request.
 type Campaign struct {
-	request Request // with the chosen driver and image
-	source  launch.Source
-	header  journal.Header
-	server  swarm.Server
+	request  Request // with the chosen driver and image
+	source   launch.Source
+	header   journal.Header
+	portable runspec.Spec // the header's flags, without this machine's paths
+	server   swarm.Server
 
 	named    *scenario.Scenario // nil: each seed draws its own for server
 	expected time.Duration      // of named, on this server
@@ -91,6 +93,7 @@ func Prepare(ctx context.Context, r Request) (*Campaign, error) {
 	if c.header, err = c.identify(ctx); err != nil {
 		return nil, err
 	}
+	c.portable = shapeOf(setup).Portable()
 	return c, nil
 }
 
@@ -116,6 +119,9 @@ func (c *Campaign) fitSweep() error {
 
 // Profile is that of the server.
 func (c *Campaign) Profile() chaos.Profile { return c.server.Profile }
+
+// Software names the server for people.
+func (c *Campaign) Software() string { return cmp.Or(c.server.Profile.Software, c.server.Profile.Name) }
 
 // ScenarioName is "" where each seed draws its own.
 func (c *Campaign) ScenarioName() string {
@@ -154,8 +160,9 @@ func (c *Campaign) Run(ctx context.Context, runs child.Runner, o Options) (*Endi
 	p := &profileRuns{Campaign: &own, ctx: ctx, child: runs}
 	s := schedule{Options: o, dir: runs.Out, header: c.header, runner: p, now: time.Now, stopped: p.stopped, room: room, note: own.request.Note}
 	if asked := c.request.CrashPoints; asked != nil {
-		s.sweep, s.trying, s.From, s.Seeds = newSweep(*asked), c.trying, 1, 0
+		s.sweep, s.trying, s.From, s.Seeds = newSweep(*asked, o.Shard), c.trying, 1, 0
 	}
+	s.manifest = c.manifestWriter(&s)
 	return runSeeds(s)
 }
 

@@ -2,6 +2,8 @@ package servers
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
 	"maps"
 	"slices"
 	"strings"
@@ -10,6 +12,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/nodedisk"
+	"soak/internal/shard"
 )
 
 // CrashPoints asks for a sweep: faults at each call that the server makes on each class of files.
@@ -25,6 +28,12 @@ type trial struct {
 }
 
 func (t trial) words() string { return t.Kind + " " + t.Point.Words() }
+
+// position places the trial among shards. They may have seen different calls, so it goes by name.
+func (t trial) position() uint64 {
+	sum := sha256.Sum256([]byte(t.anytime().words()))
+	return binary.BigEndian.Uint64(sum[:])
+}
 
 // anytime is the trial in whichever part of a boot.
 func (t trial) anytime() trial {
@@ -76,7 +85,9 @@ type progress struct {
 // sweep decides which trials come next. All that it knows follows from the journal.
 type sweep struct {
 	CrashPoints
+	part   shard.Part
 	trials []trial                     // that are asked for, without During
+	others []trial                     // that belong to other shards
 	parts  map[nodedisk.Point][]string // of a boot, in which a call may still be met
 	met    map[nodedisk.Point]string   // the part in which a trial has hit a call
 	of     map[trial]*progress
@@ -85,15 +96,27 @@ type sweep struct {
 	failed []FailedPoint
 }
 
-func newSweep(asked CrashPoints) *sweep {
+func newSweep(asked CrashPoints, part shard.Part) *sweep {
 	return &sweep{
-		CrashPoints: asked, parts: map[nodedisk.Point][]string{}, met: map[nodedisk.Point]string{},
+		CrashPoints: asked, part: part, parts: map[nodedisk.Point][]string{}, met: map[nodedisk.Point]string{},
 		of: map[trial]*progress{}, open: map[uint64][]trial{},
 	}
 }
 
 func (t trial) call() nodedisk.Point {
 	return nodedisk.Point{Call: nodedisk.Call(t.Call), File: t.File}
+}
+
+// take counts an entry of the journal in.
+func (s *sweep) take(e entry) {
+	switch {
+	case e.Survey != nil:
+		s.learn(e.Survey.Calls)
+	case e.Batch != nil:
+		s.begin(e.Batch)
+	case e.Result != nil:
+		s.count(e.Result)
+	}
 }
 
 // learn makes the trials. A call is tried in one part of a boot, if possible at work.
@@ -118,8 +141,13 @@ func (s *sweep) learn(seen []history.DiskCallSeen) {
 			if t.Call, t.File = string(c.Call), c.File; c.Call == nodedisk.Write {
 				t.Nth = 0 // a single write may be to a file that nobody reads again
 			}
-			if s.worthTrying(t) && slices.Contains(s.Kinds, t.Kind) && (s.Files == c.File || nodedisk.Matches(s.Files, c.File)) {
+			asked := slices.Contains(s.Kinds, t.Kind) && (s.Files == c.File || nodedisk.Matches(s.Files, c.File))
+			switch {
+			case !asked || !s.worthTrying(t):
+			case s.part.Takes(t.position()):
 				s.trials = append(s.trials, t)
+			default:
+				s.others = append(s.others, t)
 			}
 		}
 	}
@@ -171,7 +199,7 @@ func (s *sweep) next(underWay func(seed uint64) bool) batch {
 	for i := range left {
 		left[i].During = s.parts[left[i].call()][0]
 	}
-	return batch{s.last + 1, left}
+	return batch{s.part.Next(s.last) + 1, left} // no two shards use one seed
 }
 
 func (s *sweep) begin(b *batch) { s.open[b.Seed], s.last = b.Trials, max(s.last, b.Seed) }
@@ -243,22 +271,57 @@ type FailedPoint struct {
 	Group
 }
 
+// trialStage is how far a trial has got. A later one says more.
+type trialStage int
+
+const (
+	stillToRun trialStage = iota
+	missed
+	unjudged
+	judged
+)
+
+// standing is a trial in a summary.
+type standing struct {
+	stage trialStage
+	hit   bool
+}
+
+func (s *sweep) standing(t trial) standing {
+	switch p := s.progress(t); {
+	case !s.done(t):
+		return standing{stillToRun, p.hit}
+	case p.outcome != "":
+		return standing{judged, p.hit}
+	case p.hit || p.tries >= mostTries:
+		return standing{unjudged, p.hit}
+	}
+	return standing{stage: missed}
+}
+
+func newSwept() *Swept { return &Swept{Missed: []string{}, Unjudged: []string{}} }
+
+func (sum *Swept) add(t trial, is standing) {
+	sum.Points++
+	if is.hit {
+		sum.Hit++
+	}
+	switch is.stage {
+	case stillToRun:
+		sum.Left++
+	case unjudged:
+		sum.Unjudged = append(sum.Unjudged, t.words())
+	case missed:
+		sum.Missed = append(sum.Missed, t.words())
+	case judged:
+	}
+}
+
 func (s *sweep) summary() *Swept {
-	sum := &Swept{Points: len(s.trials), Failed: s.failed, Missed: []string{}, Unjudged: []string{}}
+	sum := newSwept()
+	sum.Failed = s.failed
 	for _, t := range s.trials {
-		p := s.progress(t)
-		if p.hit {
-			sum.Hit++
-		}
-		switch {
-		case !s.done(t):
-			sum.Left++
-		case p.outcome != "":
-		case p.hit || p.tries >= mostTries:
-			sum.Unjudged = append(sum.Unjudged, t.words())
-		default:
-			sum.Missed = append(sum.Missed, t.words())
-		}
+		sum.add(t, s.standing(t))
 	}
 	return sum
 }

@@ -11,6 +11,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/nodedisk"
+	"soak/internal/shard"
 )
 
 // sweptServer makes eight renames while it serves. It makes an unlink in a start, although it was
@@ -49,7 +50,7 @@ func (s *sweptServer) Run(j job) (Result, error) {
 func (s *sweptServer) sweep(t *testing.T, dir string, asked CrashPoints) (*Swept, error) {
 	t.Helper()
 	o := s.options(dir)
-	o.runner, o.sweep = s, newSweep(asked)
+	o.runner, o.sweep = s, newSweep(asked, o.Shard)
 	o.trying = func([]trial) (*scenario.Scenario, time.Duration) { return &scenario.Scenario{}, time.Minute }
 	end, err := runSeeds(o)
 	return end.Swept, err
@@ -98,7 +99,7 @@ func TestEveryTrialSurvivesItsFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := newSweep(CrashPoints{Kinds: SweptKinds()})
+	s := newSweep(CrashPoints{Kinds: SweptKinds()}, shard.Part{})
 	var calls []history.DiskCallSeen
 	for _, call := range nodedisk.Calls() {
 		calls = append(calls, history.DiskCallSeen{Call: string(call), File: "log/<topic>-<n>.<id>-delete/<n>.log", During: chaos.DuringRecovery})

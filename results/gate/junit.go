@@ -24,6 +24,12 @@ func (r *Result) JUnit() ([]byte, error) {
 			suites = append(suites, s)
 		}
 	}
+	if r.Missing != "" {
+		s := results.Suite{Name: "shards", Time: "0.000", Cases: []results.Case{{Name: "all shards", Class: "soak.merge",
+			Failure: &results.CaseProblem{Type: Inconclusive, Message: r.Missing}}}}
+		s.Count()
+		suites = append(suites, s)
+	}
 	if len(r.Comparisons) > 0 {
 		suites = append(suites, r.baselineSuite())
 	}

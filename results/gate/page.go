@@ -54,11 +54,11 @@ func (r *Result) Page(dir string, exists func(string) bool) (out []byte, err err
 		}
 	}()
 	var lines []line
-	measured := false
+	measured, labelOf := false, r.Labels()
 	for _, x := range r.rows() {
 		l := line{row: x, Class: class(x.Outcome)}
 		if !x.again {
-			l.Label = r.Label(x.Repetition)
+			l.Label = labelOf(x.Repetition)
 		}
 		if x.Attempt != nil {
 			l.Folder, l.Report = links(dir, x.Attempt.Folder, exists)

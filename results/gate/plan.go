@@ -8,6 +8,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/runspec"
+	"soak/internal/shard"
 	"soak/results"
 	"soak/results/measure"
 )
@@ -26,7 +27,8 @@ type Plan struct {
 	Warnings []string  // about what in the file can have no effect
 
 	budgetLine int    // in the file
-	part       string // what OnlyFailed has left
+	part       string // what OnlyFailed or Shard has left
+	shard      shard.Part
 }
 
 // Entry is one scenario, on each of its drivers, as often as it is asked for; or a cluster that
@@ -51,6 +53,9 @@ type Entry struct {
 
 	Expected time.Duration // of one run; the caller fills it in
 	Line     int           // in the file
+	// Tests has digests of its scenario and server, by their names in a message. The caller fills
+	// it in for a shard.
+	Tests map[string]string
 
 	position int // among the file's entries, from 1
 }
@@ -178,11 +183,15 @@ func (p *Plan) CheckBudget() error {
 	}
 	var total time.Duration
 	var parts []string
+	runs := map[*Entry]int{}
+	for _, j := range p.Jobs() {
+		runs[j.Entry]++
+	}
 	for i := range p.Entries {
 		e := &p.Entries[i]
-		of := time.Duration(e.Runs()) * e.Expected
+		of := time.Duration(runs[e]) * e.Expected
 		total += of
-		parts = append(parts, fmt.Sprintf("%s %d × %s = %s", e.Scenario, e.Runs(), e.Expected, of))
+		parts = append(parts, fmt.Sprintf("%s %d × %s = %s", e.Scenario, runs[e], e.Expected, of))
 	}
 	if total <= p.Budget {
 		return nil

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/shard"
 	"soak/results/measure"
 	"soak/results/narrate"
 	"soak/results/words"
@@ -55,6 +57,9 @@ type Result struct {
 	Part        string       `json:"part,omitempty"`  // says that only some repetitions were asked for
 	Baseline    string       `json:"baseline,omitempty"`
 	Comparisons []Comparison `json:"comparisons,omitempty"` // with the baseline
+	Missing     string       `json:"missing,omitempty"`     // the shards that a merged gate lacks
+
+	manifest shard.Manifest // of a shard
 }
 
 // KnownUse is a known failure and how many runs showed it.
@@ -343,22 +348,26 @@ func exitOf(outcome string) int {
 }
 
 // Label is what a repetition's scenario was over all its repetitions: "flaky: violated 1 of 3". It changes nothing.
-func (r *Result) Label(of *Repetition) string {
-	violated, all := 0, 0
+func (r *Result) Label(of *Repetition) string { return r.Labels()(of) }
+
+// Labels is Label for many repetitions: it counts once.
+func (r *Result) Labels() func(*Repetition) string {
+	type alike struct{ name, driver, bugs string }
+	sort := func(x *Repetition) alike { return alike{x.Name(), x.Driver, strings.Join(x.Bugs, ",")} }
+	violated, all := map[alike]int{}, map[alike]int{}
 	for i := range r.Repetitions {
 		x := &r.Repetitions[i]
-		if x.Name() != of.Name() || x.Driver != of.Driver || !slices.Equal(x.Bugs, of.Bugs) {
-			continue
-		}
-		all++
+		all[sort(x)]++
 		if x.Outcome == Violated {
-			violated++
+			violated[sort(x)]++
 		}
 	}
-	if violated == 0 || violated == all {
+	return func(of *Repetition) string {
+		if s := sort(of); violated[s] > 0 && violated[s] < all[s] {
+			return fmt.Sprintf("flaky: violated %d of %d", violated[s], all[s])
+		}
 		return ""
 	}
-	return fmt.Sprintf("flaky: violated %d of %d", violated, all)
 }
 
 // Count is how many repetitions came to an outcome.
@@ -378,6 +387,9 @@ var outcomes = []string{Violated, Crossed, Harness, Inconclusive, NoData, NotRun
 // sum gives the gate its exit code and its sentence.
 func (r *Result) sum() {
 	r.Exit = exitHolds
+	if r.Missing != "" {
+		r.Exit = exitInconclusive
+	}
 	rank := []int{exitHolds, exitInconclusive, exitHarness, exitViolated}
 	for _, o := range outcomes {
 		if code := exitOf(o); r.Count(o) > 0 && slices.Index(rank, code) > slices.Index(rank, r.Exit) {
@@ -390,6 +402,9 @@ func (r *Result) sum() {
 		}
 	}
 	r.Outcome = map[int]string{exitHolds: "passed", exitViolated: "failed", exitHarness: "harness-failed", exitInconclusive: "inconclusive"}[r.Exit]
+	if r.Exit == exitHolds && !r.manifest.Part.Whole() {
+		r.Outcome = outcomeOfShard
+	}
 	r.Sentence = r.counts()
 	if unsafe := r.unsafeSettings(); unsafe != nil {
 		for _, f := range r.Failures() {
@@ -414,9 +429,11 @@ func (r *Result) counts() string {
 			parts = append(parts, fmt.Sprintf("%s %d of %d", o, n, len(r.Repetitions)))
 		}
 	}
-	text := strings.Join(parts, ", ")
-	if r.Part != "" {
-		text += "; " + r.Part
+	text := cmp.Or(strings.Join(parts, ", "), "no runs")
+	for _, caveat := range []string{r.Missing, r.Part} {
+		if caveat != "" {
+			text += "; " + caveat
+		}
 	}
 	if accepted := r.accepted(); accepted != "" {
 		text += "; accepted: " + accepted

@@ -28,15 +28,20 @@ type Returned struct {
 }
 
 // Jobs are the first attempts at all repetitions, in the order of the file, and without seeds.
+// A shard has only its own.
 func (p *Plan) Jobs() []Job {
 	var jobs []Job
+	var position uint64
 	for i := range p.Entries {
 		e := &p.Entries[i]
 		for _, driver := range e.Drivers {
 			for n := range e.Repetitions {
-				j := Job{Entry: e, Driver: driver, Number: n + 1, Attempt: 1}
-				j.Words = new(j.repetition()).Words()
-				jobs = append(jobs, j)
+				if p.shard.Takes(position) {
+					j := Job{Entry: e, Driver: driver, Number: n + 1, Attempt: 1}
+					j.Words = new(j.repetition()).Words()
+					jobs = append(jobs, j)
+				}
+				position++
 			}
 		}
 	}
@@ -81,6 +86,7 @@ func (p *Plan) CheckSpreadBudget(s Spread) error {
 // together, then the second ones. An error is of s.Do or of Save.
 func (p *Plan) RunSpread(o Options, s Spread) (*Result, error) {
 	r := &Result{Format: Format, Name: p.Name, File: p.File, Started: s.Started.UTC(), Version: o.Version, Build: p.Label, Part: p.part}
+	r.manifest = p.manifest(o.Version)
 	for _, k := range p.Known {
 		r.Known = append(r.Known, KnownUse{Known: k})
 	}
@@ -121,6 +127,7 @@ func (p *Plan) RunSpread(o Options, s Spread) (*Result, error) {
 	if r.Interrupted = o.Stopped(); p.Baseline != nil && r.Interrupted == "" {
 		r.compareWith(p.Baseline)
 	}
+	r.manifest.Finished = r.Interrupted == ""
 	return r, p.save(r, o)
 }
 

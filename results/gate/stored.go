@@ -90,6 +90,9 @@ func (p *Plan) OnlyFailed(earlier *Stored, newSeed func() uint64) error {
 	if p.Baseline == nil && slices.ContainsFunc(earlier.Comparisons, func(c Comparison) bool { return c.Outcome != Holds }) {
 		return &results.Problem{Msg: earlier.Dir + " did not pass against its baseline, so a repetition needs one too", Hint: "add --baseline " + earlier.Baseline}
 	}
+	if earlier.Missing != "" {
+		return &results.Problem{Msg: earlier.Dir + " is not the whole gate: " + earlier.Missing, Hint: "run those shards, and merge again"}
+	}
 	var left []Entry
 	jobs, repeated := p.Jobs(), 0
 	for i := range earlier.Repetitions {

@@ -53,7 +53,7 @@ func (r *Result) Summary() []byte {
 }
 
 func (r *Result) table(b *bytes.Buffer, limit int) {
-	left := 0
+	left, labelOf := 0, r.Labels()
 	for _, x := range r.rows() {
 		if b.Len() > limit {
 			if !x.again {
@@ -65,7 +65,7 @@ func (r *Result) table(b *bytes.Buffer, limit int) {
 		if len(x.Bugs) > 0 {
 			name += ", injected bug " + strings.Join(x.Bugs, ", ")
 		}
-		if label := r.Label(x.Repetition); label != "" && !x.again {
+		if label := labelOf(x.Repetition); label != "" && !x.again {
 			outcome += " (" + label + ")"
 		}
 		if x.Attempt != nil {

@@ -29,6 +29,7 @@ type Header struct {
 	// Scenario is the YAML that every seed runs. Where each draws its own, it is "" in the
 	// simulator and Drawn on a real server.
 	Scenario string `json:"scenario,omitempty"`
+	Shard    string `json:"shard,omitempty"` // as "2/8"
 
 	// The rest is empty for the simulator.
 	Profile string            `json:"profile,omitempty"`
@@ -64,6 +65,8 @@ func readHeader(path string, line []byte) (h Header, err error) {
 // dir, which has the header h.
 func (h Header) Admit(dir string, now Header) error {
 	switch {
+	case h.Shard != now.Shard:
+		return Refuse(dir, "had "+otherFlag(map[string]string{"shard": h.Shard}, map[string]string{"shard": now.Shard}))
 	case h.simulated() && now.simulated():
 		return h.admitSimulated(filepath.Join(dir, File), now)
 	case h.simulated():

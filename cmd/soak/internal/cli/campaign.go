@@ -2,9 +2,9 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -35,7 +35,10 @@ type campaignFlags struct {
 	real    profileFlags
 	on      onFlags
 	missing pods.Missing // of the work of pods
+	lacking string       // of merged shards
 }
+
+const defaultCampaignOut = defaultOut + "/campaign"
 
 func campaignCommand(e *env) *cobra.Command {
 	f := &campaignFlags{}
@@ -44,9 +47,11 @@ func campaignCommand(e *env) *cobra.Command {
 			"With --profile, each seed is a run on a fresh cluster of that server, and a new failure is repeated.\n"+
 			"Without a scenario, each seed makes a random one. After Ctrl-C the same command continues where it stopped.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
 			f.named, f.real.Bugs, e.quiet = fs.Arg(0), f.Bugs, e.quiet || e.json
-			if err := f.real.check(fs, f.named); err != nil {
+			part, err := shardOf(fs, &f.on)
+			if err := cmp.Or(err, f.real.check(fs, f.named)); err != nil {
 				return 0, err
 			}
+			f.Shard = part
 			if f.real.Profile != "" {
 				if !fs.Changed("jobs") {
 					f.Workers = 0
@@ -55,7 +60,6 @@ func campaignCommand(e *env) *cobra.Command {
 			}
 			f.Kinds = campaign.Kinds()
 			if fs.NArg() == 1 {
-				var err error
 				if f.plan, err = load(f.named, scenario.Flags{}); err != nil {
 					return 0, err
 				}
@@ -85,11 +89,12 @@ func campaignCommand(e *env) *cobra.Command {
 	fs.Uint64Var(&f.Seeds, "seeds", 0, "number of seeds (default 1000; with --profile, 20; with --time, as many as there is time for)")
 	fs.Uint64Var(&f.From, "from", 1, "the first seed")
 	fs.DurationVar(&f.Time, "time", 0, "stop after this long; with --profile, begin no run that would end later")
+	shardFlag(fs, "seed or crash point")
 	jobsFlag(fs, &f.Workers)
 	fs.Lookup("jobs").Usage += "; with --profile, of clusters, by default as many as the machine has room for"
 	positive(fs, "seeds", "time")
 	bugFlag(c, &f.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
-	fs.StringVar(&f.Dir, "out", filepath.Join(defaultOut, "campaign"), "folder of the campaign: its journal, and the runs that it keeps; with --profile, the default ends in -NAME")
+	fs.StringVar(&f.Dir, "out", defaultCampaignOut, "folder of the campaign: its journal, and the runs that it keeps; with --profile, the default ends in -NAME")
 	metricsFlag(fs, &f.metrics, "campaign")
 	e.jsonFlag(c, "print one JSON object at the end")
 	e.quietFlag(c, "print no progress")
@@ -110,7 +115,7 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 		simulate, stopping = func() (*campaign.Tally, error) { return e.campaignInPods(f) }, "stopping: what the pods have done is collected"
 	}
 	e.stoppable(stopping + "; the same command continues (a second signal stops at once)")
-	told := &metrics.Campaign{Bugs: strings.Join(f.Bugs, ","), From: f.From, Wanted: f.Seeds, Version: info.Version, Memory: pool.Memory}
+	told := &metrics.Campaign{Bugs: strings.Join(f.Bugs, ","), From: f.From, Wanted: f.Shard.Count(f.Seeds), Version: info.Version, Memory: pool.Memory}
 	if f.plan != nil {
 		told.Scenario = f.plan.Name
 	}
@@ -130,7 +135,7 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 		}
 		of := ""
 		if f.Seeds > 0 {
-			of = fmt.Sprintf(" of %d", f.Seeds)
+			of = fmt.Sprintf(" of %d", f.Shard.Count(f.Seeds))
 		}
 		e.say("%s  %d%s seeds, %.1f/s, %s simulated, %s, %s, %s failed in %s",
 			took.Round(time.Second), t.Seeds, of, float64(done)/took.Seconds(), long(t.Virtual), show.Plural(int64(t.Faults), "fault"), show.Plural(int64(len(t.Holes())), "coverage hole"),
@@ -149,20 +154,30 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 	if err = errors.Join(err, pool.Close()); err != nil {
 		err = harness("the campaign stopped early", err, resumeHint(f.Dir, err))
 	}
-	kept := campaign.Keep(e.stop.ctx, f.Options, t, e.childRuns(f.Dir))
+	code := e.concludeCampaign(e.stop.ctx, f, t, took)
+	if err != nil {
+		code = stronger(code, e.fail(err))
+	}
+	return code, nil
+}
+
+// concludeCampaign gives the failures their run folders until ctx ends, prints the summary, and
+// returns the exit code.
+func (e *env) concludeCampaign(ctx context.Context, f *campaignFlags, t *campaign.Tally, took time.Duration) int {
+	kept := campaign.Keep(ctx, f.Options, t, e.childRuns(f.Dir))
 	e.campaignEnd(f, t, kept, took, e.stop.asked())
 	code := exitHolds
 	switch {
 	case t.Failed > 0 || slices.ContainsFunc(kept, func(k campaign.Kept) bool { return k.Differs != "" }):
 		code = exitViolated
-	case t.Unjudged() || f.missing.Seeds > 0:
+	case f.inconclusive(t):
 		code = exitInconclusive
 	}
-	code = e.stop.or(code)
-	if err != nil {
-		code = stronger(code, e.fail(err))
-	}
-	return code, nil
+	return e.stop.or(shardExit(f.Shard, code))
+}
+
+func (f *campaignFlags) inconclusive(t *campaign.Tally) bool {
+	return t.Unjudged() || f.missing.Seeds > 0 || f.lacking != ""
 }
 
 // progressEvery is how often a line of progress is printed.
@@ -194,22 +209,25 @@ func long(d time.Duration) string {
 // campaignEnd prints what came of it.
 func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []campaign.Kept, took time.Duration, early bool) {
 	if e.json {
-		e.campaignJSON(t, kept, took, f.missing)
+		e.campaignJSON(f, t, kept, took)
 		return
 	}
 	head := "HOLDS"
 	switch {
 	case t.Failed > 0:
 		head = "VIOLATED"
-	case t.Unjudged() || f.missing.Seeds > 0:
+	case f.inconclusive(t):
 		head = "INCONCLUSIVE"
 	case early:
 		head = "ENDED EARLY, holds so far"
+	case !f.Shard.Whole():
+		head = shardHead
 	case t.Outcomes().Holds == 0: // the exit code is 0 all the same
 		head = "NO VIOLATION"
 	}
 	e.printLine("%s  %s: %s; %s simulated in %s, %s, %s simulated twice",
 		head, show.Plural(int64(t.Seeds), "seed"), t.Outcomes(), long(t.Virtual), took.Round(time.Second), findings(t.Faults, t.Failed, len(kept)), thousands(t.Rechecked))
+	e.printShard(f.Shard, f.lacking)
 	e.campaignReasons(t.Shortfalls())
 	e.campaignExcuses(t.Outcomes())
 	if s := t.Snapshots; len(s) > 0 {
@@ -331,7 +349,7 @@ func hyphenated(head []string) [][]string {
 	return [][]string{upper, lower}
 }
 
-func (e *env) campaignJSON(t *campaign.Tally, kept []campaign.Kept, took time.Duration, missing pods.Missing) {
+func (e *env) campaignJSON(f *campaignFlags, t *campaign.Tally, kept []campaign.Kept, took time.Duration) {
 	failures := []map[string]any{}
 	for _, k := range kept {
 		failures = append(failures, map[string]any{"failure": k.Identity, "checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "sequel": k.Sequel, "seed": k.Seed, "seed_text": seedText(k.Seed), "count": k.Count,
@@ -343,8 +361,14 @@ func (e *env) campaignJSON(t *campaign.Tally, kept []campaign.Kept, took time.Du
 	}
 	object := map[string]any{"type": "campaign", "seeds": t.Seeds, "failed": t.Failed, "outcomes": t.Outcomes(), "reasons": reasons, "simulated_seconds": t.Virtual.Seconds(),
 		"took_seconds": took.Seconds(), "faults": t.Faults, "met": t.Met, "holes": t.Holes(), "snapshots": t.Snapshots, "inconclusive": t.Inconclusive, "failures": failures}
-	if missing.Seeds > 0 {
-		object["missing"], object["missing_why"] = missing.Seeds, missing.Why
+	if f.missing.Seeds > 0 {
+		object["missing"], object["missing_why"] = f.missing.Seeds, f.missing.Why
+	}
+	if f.lacking != "" {
+		object["missing_why"] = f.lacking
+	}
+	if !f.Shard.Whole() {
+		object["shard"] = f.Shard.String()
 	}
 	e.printJSON(object)
 }

@@ -105,7 +105,7 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	if f.Seeds == 0 && f.Time == 0 && !f.real.sweep.on {
 		f.Seeds = defaultRealSeeds
 	}
-	told := &metrics.Campaign{Profile: c.Profile().Name, Scenario: c.ScenarioName(), From: f.From, Wanted: f.Seeds, Version: version.Get().Version}
+	told := &metrics.Campaign{Profile: c.Profile().Name, Scenario: c.ScenarioName(), From: f.From, Wanted: f.Shard.Count(f.Seeds), Version: version.Get().Version}
 	if err := e.serve(told, f.metrics); err != nil {
 		return 0, err
 	}
@@ -113,19 +113,22 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	defer within(e.getenv, judgingMemory)() // it judges runs that were killed
 	began := time.Now()
 	end, err := c.Run(e.stop.ctx, e.childRuns(e.out), servers.Options{
-		From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Jobs: f.Workers,
+		From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Jobs: f.Workers, Shard: f.Shard,
 		Progress: func(t *servers.Tally, last *servers.Result) {
 			failed := t.Failed
 			e.stop.counting(func() int { return failed })
 			told.RealProgress(t)
-			e.profileProgress(t, last, f.Seeds, time.Since(began))
+			e.profileProgress(t, last, f.Shard.Count(f.Seeds), time.Since(began))
 		},
 	})
 	if end == nil || err != nil && end.AllRuns() == 0 {
 		return 0, err
 	}
-	code := e.stop.or(campaignExit(end.Tally))
-	summary := profileSummary{env: e, campaign: c, Ending: end, took: time.Since(began), early: e.stop.asked() || err != nil}
+	summary := profileSummary{
+		env: e, Ending: end, software: c.Software(), shard: f.Shard, took: time.Since(began), early: e.stop.asked() || err != nil,
+		again: func(g *servers.Group) []string { return c.Reproduce(e.program(), e.out, g) },
+	}
+	code := e.stop.or(shardExit(f.Shard, summary.exit()))
 	summary.print()
 	if err != nil {
 		failed, _, _ := explain(err)
@@ -134,13 +137,13 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	return code, nil
 }
 
-func campaignExit(t *servers.Tally) int {
-	switch {
+func (s profileSummary) exit() int {
+	switch t := s.Tally; {
 	case t.Failed > 0 || t.ViolatedSurvey != "":
 		return exitViolated
 	case t.Runs[servers.Broken] > 0:
 		return exitHarness
-	case !t.Judged(), t.Swept != nil && (t.Swept.Hit == 0 || len(t.Swept.Unjudged) > 0):
+	case !t.Judged(), s.lacking != "", t.Swept != nil && (t.Swept.Hit == 0 || len(t.Swept.Unjudged) > 0):
 		return exitInconclusive
 	}
 	return exitHolds

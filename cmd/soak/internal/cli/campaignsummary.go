@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"soak/campaign"
 	"soak/campaign/servers"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/shard"
 	"soak/internal/shell"
 )
 
@@ -47,24 +47,28 @@ func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uin
 type profileSummary struct {
 	*servers.Ending
 	env      *env
-	campaign *servers.Campaign
+	software string
+	again    func(*servers.Group) []string // the command for a failure that no folder has
+	shard    shard.Part
+	lacking  string        // of merged shards
 	took     time.Duration // this call
 	early    bool
 }
 
 func (s profileSummary) server() string {
-	p := s.campaign.Profile()
-	return strings.TrimSpace(cmp.Or(p.Software, p.Name) + " " + s.Release)
+	return strings.TrimSpace(s.software + " " + s.Release)
 }
 
 func (s profileSummary) head() string {
-	switch code := campaignExit(s.Tally); {
+	switch code := s.exit(); {
 	case code == exitViolated:
 		return "VIOLATED"
 	case code != exitHolds:
 		return "INCONCLUSIVE"
 	case s.early, s.Swept != nil && s.Swept.Left > 0:
 		return "ENDED EARLY, holds so far"
+	case !s.shard.Whole():
+		return shardHead
 	}
 	return "HOLDS"
 }
@@ -84,6 +88,7 @@ func (s profileSummary) print() {
 	}
 	e.printLine("%s  %s on %s: %s; %s in %s, %s", s.head(), count(s.Seeds, "seed"), s.server(), s.Outcomes(),
 		count(s.AllRuns(), "run"), long(s.Took), findings(s.AllFaults(), s.Failed, len(s.Groups)))
+	e.printShard(s.shard, s.lacking)
 	if s.Swept != nil {
 		e.printLine("crash points: %s", sweptWords(s.Swept))
 	}
@@ -176,6 +181,8 @@ type profileCampaignJSON struct {
 	Outcomes       campaign.Outcomes `json:"outcomes"`                  // of the seeds
 	ViolatedSurvey string            `json:"violated_survey,omitempty"` // its folder
 	CrashPoints    *sweptJSON        `json:"crash_points,omitempty"`
+	Shard          string            `json:"shard,omitempty"`
+	MissingWhy     string            `json:"missing_why,omitempty"` // of merged shards
 }
 
 type reasonJSON struct {
@@ -208,6 +215,7 @@ func (s profileSummary) object() profileCampaignJSON {
 		Type: "campaign", Server: s.server(), Seeds: s.Seeds, Failed: s.Failed, Runs: s.outcomes(), RunSeconds: s.Took.Seconds(), TookSeconds: s.took.Seconds(),
 		Faults: s.AllFaults(), FaultsByKind: s.Faults, Inconclusive: map[string]int{}, Reasons: []reasonJSON{}, Failures: []groupJSON{},
 		Outcomes: s.Outcomes(), ViolatedSurvey: s.folder(s.ViolatedSurvey), CrashPoints: s.sweptObject(),
+		Shard: s.shard.String(), MissingWhy: s.lacking,
 	}
 	for _, r := range s.Reasons {
 		o.Inconclusive[r.Checker] += r.Runs
@@ -228,5 +236,5 @@ func (s profileSummary) reproducing(g *servers.Group) string {
 	if line := s.env.reproducing(filepath.Join(s.env.out, g.Folder), g.Class); line != "" {
 		return line
 	}
-	return shell.Command(s.campaign.Reproduce(s.env.program(), s.env.out, g)...)
+	return shell.Command(s.again(g)...)
 }

@@ -20,6 +20,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/internal/hinted"
 	"soak/internal/runspec"
+	"soak/internal/shard"
 	"soak/internal/shell"
 	"soak/internal/version"
 	"soak/results/gate"
@@ -37,6 +38,7 @@ type gateTask struct {
 	plan  *gate.Plan
 	dir   string                 // the gate's own folder
 	files map[*gate.Entry]string // the scenarios in it
+	shard shard.Part
 }
 
 func gateCommand(e *env) *cobra.Command {
@@ -46,7 +48,8 @@ func gateCommand(e *env) *cobra.Command {
 			"4 the harness failed. Runs go into DIR; gate.json, index.html, junit.xml and summary.md into DIR/gates/TIME-NAME, and DIR/gates/latest points there.\n"+
 			"With --config instead of a file, a built-in gate decides whether your broker settings are safe.",
 		0, 1, func(fs *pflag.FlagSet) (int, error) {
-			if err := exclusive(fs, "json", "quiet"); err != nil {
+			part, err := shardOf(fs, on)
+			if err := cmp.Or(err, exclusive(fs, "json", "quiet")); err != nil {
 				return 0, err
 			}
 			e.quiet = e.quiet || e.json
@@ -58,13 +61,16 @@ func gateCommand(e *env) *cobra.Command {
 			if err == nil {
 				err = earlier.apply(e, plan)
 			}
+			if err == nil && !part.Whole() {
+				err = plan.Shard(part)
+			}
 			if err != nil {
 				return 0, err
 			}
 			for _, warning := range plan.Warnings {
 				e.note("%s", warning)
 			}
-			g := &gateTask{env: e, plan: plan, files: map[*gate.Entry]string{}}
+			g := &gateTask{env: e, plan: plan, files: map[*gate.Entry]string{}, shard: part}
 			scenarios, err := g.prepare()
 			if g.stop.asked() { // then err only says that questions were cut off
 				return g.stop.code(), nil
@@ -90,6 +96,7 @@ func gateCommand(e *env) *cobra.Command {
 	e.outFlag(c)
 	e.jsonFlag(c, "print one JSON object with the result")
 	e.quietFlag(c, "print the result only")
+	shardFlag(c.Flags(), "run")
 	earlier.add(c)
 	builtIn.add(c)
 	on.add(c, 2, false)
@@ -164,9 +171,15 @@ func (g *gateTask) starts(entry *gate.Entry) (s *scenario.Scenario, err error) {
 				return nil, err
 			}
 			entry.Expected = max(entry.Expected, time.Duration(night.Rounds)*night.From.ExpectedInAll())
+			if err := g.identify(entry, s, setup); err != nil {
+				return nil, err
+			}
 			continue
 		}
 		if err := setup.Place(g.stop.ctx); err != nil {
+			return nil, err
+		}
+		if err := g.identify(entry, s, setup); err != nil {
 			return nil, err
 		}
 		entry.Expected = max(entry.Expected, s.Expected(), setup.Scenario.Expected())
@@ -178,6 +191,26 @@ func (g *gateTask) starts(entry *gate.Entry) (s *scenario.Scenario, err error) {
 		entry.Expected /= simulatedFaster
 	}
 	return s, nil
+}
+
+// identify notes what a shard's entry tests on one of its drivers, so that the merge can refuse
+// shards that have tested different things.
+func (g *gateTask) identify(entry *gate.Entry, s *scenario.Scenario, placed *launch.Setup) (err error) {
+	if g.shard.Whole() {
+		return nil
+	}
+	var sums launch.Digests
+	if placed.Profile == "" {
+		sums.Release = placed.Checksum(g.stop.ctx)
+	} else if sums, err = placed.Digests(g.stop.ctx); err != nil {
+		return err
+	}
+	const build = "the server's build"
+	entry.Tests = map[string]string{
+		"the scenario": shard.Sum(s.YAML()), "the profile": sums.Profile, "the settings": sums.Settings,
+		build: entry.Tests[build] + sums.Release,
+	}
+	return nil
 }
 
 func builtIn(entry *gate.Entry) bool {
@@ -239,11 +272,16 @@ func (g *gateTask) run(spread gate.Spread) (int, error) {
 		Do: g.once, Seed: newSeed, Now: time.Now, Stopped: g.stop.reason, Version: version.Get().Version,
 		Save: func(r *gate.Result) (err error) { beside, err = gate.Write(g.dir, r); return err },
 	}, spread)
+	return g.end(r, beside, err)
+}
+
+// end tells what came of the gate. beside and err are the troubles of writing it down.
+func (g *gateTask) end(r *gate.Result, beside, err error) (int, error) {
 	if beside != nil {
 		g.note("%v", beside)
 	}
 	g.renewHistory(afterGate)
-	code := g.stop.or(r.Exit)
+	code := g.stop.or(shardExit(g.shard, r.Exit))
 	hint := "free some space; the runs' own folders have their verdicts"
 	if pods.Refused(err) {
 		if code != exitViolated {
@@ -316,10 +354,11 @@ func (g *gateTask) printResult(r *gate.Result) error {
 		return g.printText("%s  %s", strings.ToUpper(r.Outcome), show.Cut(r.Sentence, 400))
 	}
 	rows := [][]string{{"SCENARIO", "DRIVER", "REPETITION", "OUTCOME", "WHY"}}
+	labelOf := r.Labels()
 	for i := range r.Repetitions {
 		rep := &r.Repetitions[i]
 		outcome := rep.OutcomeWord()
-		if label := r.Label(rep); label != "" {
+		if label := labelOf(rep); label != "" {
 			outcome += " (" + label + ")"
 		}
 		if n := len(rep.Attempts); n > 1 {
@@ -352,7 +391,7 @@ func (g *gateTask) printResult(r *gate.Result) error {
 	if worst := r.Worst(); worst != "" && r.Exit != exitHolds {
 		command("explain:", "explain", worst)
 	}
-	if r.Exit != exitHolds && isFile(g.plan.File) {
+	if r.Exit != exitHolds && r.Missing == "" && isFile(g.plan.File) {
 		words := []string{"gate", g.plan.File, "--failed", g.dir}
 		if b := g.plan.Baseline; b != nil {
 			words = append(words, "--baseline", b.Name, "--threshold", fmt.Sprint(b.Threshold))

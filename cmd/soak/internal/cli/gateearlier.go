@@ -8,37 +8,55 @@ import (
 	"soak/results/gate"
 )
 
-// earlierGate are the flags that tie a gate to other builds and to earlier gates.
-type earlierGate struct{ label, baseline, threshold, failed string }
+// baselineFlags compare a gate's measures with earlier runs.
+type baselineFlags struct{ baseline, threshold string }
 
-func (f *earlierGate) add(c *cobra.Command) {
+func (f *baselineFlags) add(c *cobra.Command) {
 	fs := c.Flags()
 	fs.StringVar(&f.baseline, "baseline", "", "also fail if a measure is worse than in this gate, or in these runs; as soak compare decides it")
 	fs.StringVar(&f.threshold, "threshold", "10%", "with --baseline: by how much a measure may get worse")
-	fs.StringVar(&f.failed, "failed", "", "repeat only what did not pass in this gate, such as gates/latest, with the same seeds")
+}
+
+// load is nil without a baseline.
+func (f *baselineFlags) load(e *env) (*gate.Baseline, error) {
+	limit, err := share(f.threshold)
+	if err != nil {
+		return nil, usage("--threshold "+f.threshold+": "+err.Error(), "write it as 10% or 0.1")
+	}
+	if f.baseline == "" {
+		return nil, nil
+	}
+	sets, isGate, err := loadSets(e.out, f.baseline)
+	if err != nil {
+		return nil, err
+	}
+	if !isGate {
+		sets = gate.Sets(sets[0].Runs)
+	}
+	name := f.baseline
+	if g, err := gate.Open(e.out, name); err == nil {
+		name = g.Dir // gates/latest will soon be another
+	}
+	return &gate.Baseline{Name: name, Sets: sets, Threshold: limit}, nil
+}
+
+// earlierGate are the flags that tie a gate to other builds and to earlier gates.
+type earlierGate struct {
+	baselineFlags
+	label, failed string
+}
+
+func (f *earlierGate) add(c *cobra.Command) {
+	f.baselineFlags.add(c)
+	c.Flags().StringVar(&f.failed, "failed", "", "repeat only what did not pass in this gate, such as gates/latest, with the same seeds")
 	labelFlag(c, &f.label)
 }
 
 // apply reads the earlier gates before gates/latest moves on.
-func (f *earlierGate) apply(e *env, plan *gate.Plan) error {
+func (f *earlierGate) apply(e *env, plan *gate.Plan) (err error) {
 	plan.Label = f.label
-	limit, err := share(f.threshold)
-	if err != nil {
-		return usage("--threshold "+f.threshold+": "+err.Error(), "write it as 10% or 0.1")
-	}
-	if f.baseline != "" {
-		sets, isGate, err := loadSets(e.out, f.baseline)
-		if err != nil {
-			return err
-		}
-		if !isGate {
-			sets = gate.Sets(sets[0].Runs)
-		}
-		name := f.baseline
-		if g, err := gate.Open(e.out, name); err == nil {
-			name = g.Dir // gates/latest will soon be another
-		}
-		plan.Baseline = &gate.Baseline{Name: name, Sets: sets, Threshold: limit}
+	if plan.Baseline, err = f.load(e); err != nil {
+		return err
 	}
 	if f.failed == "" {
 		return nil

@@ -21,7 +21,7 @@ func under(heading, names string) section { return section{heading, strings.Fiel
 // helpSections sorts the commands or flags of the long help texts, by the command's path.
 var helpSections = map[string][]section{
 	"soak": {
-		under("test", "run app inspect probe cluster campaign gate"),
+		under("test", "run app inspect probe cluster campaign gate merge"),
 		under("investigate a run", "explain report reproduce shrink replay compare check"),
 		under("stored runs", "list export import prune"),
 		under("recover", "heal clean doctor"),
@@ -53,13 +53,14 @@ var helpSections = map[string][]section{
 		under("output", "out label json quiet verbose"),
 	},
 	"soak campaign": {
-		under("seeds", "seeds from time"),
+		under("seeds", "seeds from time shard"),
 		under("in the simulator (the default)", "jobs bug"),
 		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back finalize repeat crash-points crash-files crash-faults"),
 		under("in pods on Kubernetes", "on runner-image parallelism seeds-per-pod pod-cpu pod-memory context namespace dry-run"),
 		under("output", "out metrics-addr json quiet"),
 	},
 	"soak gate": {
+		under("on several machines", "shard"),
 		under("build on an earlier gate", "baseline threshold failed"),
 		under("test your broker settings, without a gate file", "config profile release set image"),
 		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory context namespace dry-run"),

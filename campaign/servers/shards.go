@@ -1,0 +1,252 @@
+package servers
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+
+	"soak/campaign/internal/journal"
+	"soak/internal/hinted"
+	"soak/internal/shard"
+)
+
+// shardDetails are those of the manifest of a campaign on a profile.
+type shardDetails struct {
+	Header      journal.Header `json:"header"` // of the whole
+	Software    string         `json:"software"`
+	From        uint64         `json:"from,string"`
+	Seeds       uint64         `json:"seeds,string"`
+	CrashPoints *CrashPoints   `json:"crash_points,omitempty"`
+}
+
+// manifestWriter gives what notes whether the shard has finished.
+func (c *Campaign) manifestWriter(s *schedule) func(finished bool) error {
+	h, asked := c.header, c.request.CrashPoints
+	plan := map[string]string{
+		"the build of soak":         h.Version + " " + h.Build,
+		"the profile":               h.Profile + " " + h.ProfileSum,
+		"the driver":                h.Driver,
+		"the build of the server":   h.ReleaseSum,
+		"the settings (--config)":   h.SettingsSum,
+		"the scenario":              shard.Sum(h.Scenario),
+		"the flags that shape runs": shard.Sum(c.portable.Hidden().ByFlag(), c.portable.SecretsSum(), h.Flags["duration"], asked),
+		"--from or --seeds":         fmt.Sprint(s.From, s.Seeds),
+	}
+	details := shardDetails{h, c.Software(), s.From, s.Seeds, asked}
+	return func(finished bool) error {
+		return shard.Manifest{Kind: shard.Real, Part: s.Shard, Plan: plan, Finished: finished}.Write(s.dir, details)
+	}
+}
+
+// Merged is the shards of a campaign together.
+type Merged struct {
+	*Tally
+	Software string
+	Seeds    uint64 // that were asked for; 0: as many as there was time for
+}
+
+// MergeShards joins the shards of a campaign on a profile in dir, with the runs that they kept.
+func MergeShards(set *shard.Set, dir string) (*Merged, error) {
+	m := &merging{dir: dir}
+	if err := set.Shards[0].ReadDetails(&m.shardDetails); err != nil {
+		return nil, err
+	}
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, &hinted.Problem{Msg: "making the merged folder", Err: err, Hint: "choose another with --out DIR"}
+	}
+	for _, s := range set.Shards {
+		if err := m.take(s); err != nil {
+			return nil, err
+		}
+	}
+	m.order()
+	return &Merged{m.tally(), m.Software, m.Seeds}, m.store()
+}
+
+// merging collects what the shards' journals hold.
+type merging struct {
+	shardDetails
+	dir      string
+	survey   *survey
+	surveyor shard.Stored // that made it
+	runs     []entry      // each has a result, and in a sweep its batch
+	sweeps   []*sweep
+}
+
+func (m *merging) take(s shard.Stored) error {
+	var own shardDetails // its header has the paths of its machine
+	if err := s.ReadDetails(&own); err != nil {
+		return err
+	}
+	own.Header.Shard = s.Part.String()
+	var entries []entry
+	if err := journal.Read(s.Dir, own.Header, func(e *entry) error {
+		entries = append(entries, *e)
+		return nil
+	}); err != nil {
+		return err
+	}
+	batches := map[uint64]*batch{}
+	for _, e := range entries {
+		var err error
+		switch {
+		case e.Survey != nil:
+			err = m.takeSurvey(s, *e.Survey)
+		case e.Batch != nil:
+			batches[e.Batch.Seed] = e.Batch
+		case e.Result != nil:
+			m.runs = append(m.runs, entry{Batch: batches[e.Result.Seed], Result: e.Result})
+			err = m.bring(s, e.Result.Folder)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if m.CrashPoints != nil {
+		m.sweeps = append(m.sweeps, replayedSweep(*m.CrashPoints, s.Part, entries))
+	}
+	return nil
+}
+
+func (m *merging) bring(s shard.Stored, folder string) (err error) {
+	if folder != "" {
+		_, err = shard.Bring(s.Dir, folder, m.dir)
+	}
+	return err
+}
+
+// takeSurvey keeps the calls that any shard has seen. Some are rare.
+func (m *merging) takeSurvey(s shard.Stored, found survey) error {
+	if m.survey == nil {
+		m.survey, m.surveyor = &survey{Release: found.Release, Offers: found.Offers}, s
+	}
+	if found.Release != m.survey.Release || found.Offers != m.survey.Offers {
+		return shard.Differ(m.surveyor, s, "the release of the server, or in what it offers")
+	}
+	m.survey.Violated = cmp.Or(m.survey.Violated, found.Violated)
+	for _, call := range found.Calls {
+		if !slices.Contains(m.survey.Calls, call) {
+			m.survey.Calls = append(m.survey.Calls, call)
+		}
+	}
+	return m.bring(s, found.Violated)
+}
+
+func replayedSweep(asked CrashPoints, part shard.Part, entries []entry) *sweep {
+	s := newSweep(asked, part)
+	for i, e := range entries {
+		madeAgain := func(later entry) bool { return later.Result != nil && later.Result.Seed == e.Result.Seed }
+		if e.Result == nil || e.Result.Outcome != Broken || !slices.ContainsFunc(entries[i+1:], madeAgain) {
+			s.take(e)
+		}
+	}
+	return s
+}
+
+// key is the same for two copies of a run.
+func (r *Result) key() string {
+	text, _ := json.Marshal(r) // it was read from JSON
+	return string(text)
+}
+
+// order sorts the runs by seed, and counts each once. A failure of the harness no longer counts if
+// its seed has had another run.
+func (m *merging) order() {
+	seen, repaired := map[string]bool{}, map[uint64]bool{}
+	for _, e := range m.runs {
+		repaired[e.Result.Seed] = repaired[e.Result.Seed] || e.Result.Outcome != Broken
+	}
+	m.runs = slices.DeleteFunc(m.runs, func(e entry) bool {
+		key := e.Result.key()
+		again := seen[key]
+		seen[key] = true
+		return again || e.Result.Outcome == Broken && repaired[e.Result.Seed]
+	})
+	slices.SortStableFunc(m.runs, func(a, b entry) int { return cmp.Compare(a.Result.Seed, b.Result.Seed) })
+}
+
+func (m *merging) tally() *Tally {
+	t := newTally()
+	if m.survey != nil {
+		t.Release, t.ViolatedSurvey = m.survey.Release, m.survey.Violated
+	}
+	for _, e := range m.runs {
+		if r := e.Result; r.Seed >= m.From && (m.Seeds == 0 || r.Seed-m.From < m.Seeds) {
+			t.add(r)
+		}
+		if e.Result.judged() {
+			t.Release = cmp.Or(t.Release, e.Result.Release)
+		}
+	}
+	if m.CrashPoints != nil {
+		t.Swept = sweptTogether(m.sweeps)
+	}
+	return t
+}
+
+// store adds to the merged folder's journal what it lacks.
+func (m *merging) store() error {
+	has, surveyed := map[string]bool{}, false
+	j, err := openJournal(m.dir, m.Header, func(e entry) {
+		if surveyed = surveyed || e.Survey != nil; e.Result != nil {
+			has[e.Result.key()] = true
+		}
+	})
+	if err != nil {
+		return err
+	}
+	var lines []entry
+	if m.survey != nil && !surveyed {
+		lines = append(lines, entry{Survey: m.survey})
+	}
+	for _, e := range m.runs {
+		if has[e.Result.key()] {
+			continue
+		}
+		if e.Batch != nil {
+			lines = append(lines, entry{Batch: e.Batch})
+		}
+		lines = append(lines, entry{Result: e.Result})
+	}
+	for i := 0; i < len(lines) && err == nil; i++ {
+		err = j.Add(&lines[i])
+	}
+	return errors.Join(err, j.Close())
+}
+
+// sweptTogether has the points that any shard has seen, each as far as its own shard has got.
+func sweptTogether(sweeps []*sweep) *Swept {
+	sum, best, surveyed := newSwept(), map[trial]standing{}, map[int]bool{}
+	for _, s := range sweeps {
+		surveyed[s.part.Number] = surveyed[s.part.Number] || len(s.parts) > 0
+		for _, t := range s.trials {
+			if now := s.standing(t); now.stage >= best[t].stage {
+				best[t] = standing{now.stage, now.hit || best[t].hit}
+			}
+		}
+		for _, p := range s.failed {
+			if !slices.ContainsFunc(sum.Failed, func(q FailedPoint) bool { return p.Point == q.Point && p.Identity == q.Identity }) {
+				sum.Failed = append(sum.Failed, p)
+			}
+		}
+	}
+	for _, s := range sweeps {
+		for _, t := range s.others {
+			if _, owned := best[t]; owned {
+				continue
+			}
+			best[t] = standing{stage: stillToRun}
+			if owner := int(t.position()%uint64(s.part.Of)) + 1; surveyed[owner] { // it has not seen the call
+				best[t] = standing{stage: missed}
+			}
+		}
+	}
+	for _, t := range slices.SortedFunc(maps.Keys(best), func(a, b trial) int { return cmp.Compare(a.words(), b.words()) }) {
+		sum.add(t, best[t])
+	}
+	return sum
+}

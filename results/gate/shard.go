@@ -1,0 +1,90 @@
+package gate
+
+import (
+	"fmt"
+
+	"soak/checkers"
+	"soak/internal/runspec"
+	"soak/internal/shard"
+	"soak/results"
+)
+
+// outcomeOfShard stands for "passed" in a shard, which alone is no passed gate.
+const outcomeOfShard = "nothing-found"
+
+// Shard leaves of the plan each nth repetition. Retries stay with their repetition.
+func (p *Plan) Shard(part shard.Part) error {
+	for i := range p.Entries {
+		if e := &p.Entries[i]; e.Running.Given() {
+			return &results.Problem{
+				Msg:  fmt.Sprintf("%s:%d: --shard cannot split a gate with an attached cluster: two shards would break it together", p.File, e.Line),
+				Hint: "give that entry a gate of its own",
+			}
+		}
+	}
+	p.shard, p.part = part, part.Words()+"; soak merge gives the gate's verdict"
+	return nil
+}
+
+// manifest is the zero value for a whole gate.
+func (p *Plan) manifest(version string) shard.Manifest {
+	if p.shard.Whole() {
+		return shard.Manifest{}
+	}
+	plan := map[string]string{"the build of soak": version + " " + runspec.OwnBuild(), "the label": p.Label}
+	asked := []any{p.Name, p.Budget, p.Retry, p.Known}
+	for i := range p.Entries {
+		e := &p.Entries[i]
+		var thresholds []string
+		for _, t := range e.Thresholds {
+			thresholds = append(thresholds, t.Words())
+		}
+		asked = append(asked, e.Scenario, e.Drivers, e.Repetitions, e.Seeds, e.Minimums, thresholds, e.Spec("").Portable().Hidden())
+		for what, sum := range e.Tests {
+			plan[fmt.Sprintf("%s of entry %d", what, i+1)] = sum
+		}
+	}
+	plan["the gate file"] = shard.Sum(asked...)
+	return shard.Manifest{Kind: shard.Gate, Part: p.shard, Plan: plan}
+}
+
+// judgement is what gate.json lacks of an attempt, and the merged pages need.
+type judgement struct {
+	Unsure     []string   `json:"unsure,omitempty"`
+	Short      string     `json:"short,omitempty"`
+	AcceptedBy [][]string `json:"accepted_by,omitempty"` // for each of its failures
+}
+
+// judgements are the details of a shard's manifest, by run.
+func (r *Result) judgements() map[string]judgement {
+	all := map[string]judgement{}
+	for _, x := range r.rows() {
+		a := x.Attempt
+		if a == nil || len(a.Failures) == 0 && a.short == "" {
+			continue
+		}
+		j := judgement{Unsure: a.unsure, Short: a.short}
+		for _, f := range a.Failures {
+			j.AcceptedBy = append(j.AcceptedBy, f.by)
+		}
+		all[a.Run] = j
+	}
+	return all
+}
+
+// restore gives a stored attempt what assess had given it.
+func (a *Attempt) restore(folder *results.Folder, j judgement) (err error) {
+	a.Folder, a.unsure, a.short = folder.Path(), j.Unsure, j.Short
+	for i := range min(len(a.Failures), len(j.AcceptedBy)) {
+		a.Failures[i].by = j.AcceptedBy[i]
+	}
+	var report *checkers.Report
+	if a.run, err = folder.Run(); err == nil {
+		report, err = folder.Report()
+	}
+	if a.Outcome == Harness && err != nil { // as when it was assessed
+		return nil
+	}
+	a.report = report
+	return err
+}
