@@ -30,6 +30,7 @@ func (p placement) moving() bool { return len(p.adding)+len(p.removing) > 0 }
 type sight struct {
 	alive      []int32 // brokers that the controller has not fenced
 	partitions map[partition]placement
+	inDoubt    []partition // an overdue request may still move them; partitions lacks them
 }
 
 // lacks reports whether one of the brokers is away.

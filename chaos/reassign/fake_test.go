@@ -69,7 +69,7 @@ func (f *fake) look(context.Context) (*sight, error) {
 			f.partitions[p] = placement{replicas: without(at.replicas, at.removing)}
 		}
 	}
-	return &sight{slices.Clone(f.alive), maps.Clone(f.partitions)}, nil
+	return &sight{alive: slices.Clone(f.alive), partitions: maps.Clone(f.partitions)}, nil
 }
 
 func (f *fake) alter(_ context.Context, goals map[partition][]int32) (accepted []partition, _ error) {

@@ -53,14 +53,16 @@ type homeward struct {
 	sent, cancelled map[partition]bool
 }
 
-// round asks for what brings the partitions home, and reports whether more is to come. Nothing
-// waits for a broker that is away: another fault may keep it so for long.
+// round asks for what brings the partitions home, and reports whether more is to come. No move
+// waits for a broker that is away: another fault may keep it so for long. Only a partition in doubt
+// does, as it cannot be sent anywhere before that broker has responded.
 func (h homeward) round(ctx context.Context, s *sight) (busy bool, err error) {
 	goals := map[partition][]int32{}
 	for _, c := range h.courses {
 		at, known := s.partitions[c.partition]
 		switch {
 		case !known:
+			busy = busy || slices.Contains(s.inDoubt, c.partition)
 		case !at.moving():
 			// Once even if it seems to be at home: the broker may not know of the last move yet.
 			if !h.sent[c.partition] || !slices.Equal(at.replicas, c.home) {
@@ -91,8 +93,8 @@ func (f *fault) finish(ctx context.Context, s *sight) history.Evidence {
 	var left []string
 	for _, c := range f.courses {
 		switch at, known := s.partitions[c.partition]; {
-		case !known:
-		case !at.moving() && slices.Equal(at.replicas, c.home):
+		case !known && !slices.Contains(s.inDoubt, c.partition):
+		case known && !at.moving() && slices.Equal(at.replicas, c.home):
 			home = append(home, c.partition)
 		default:
 			left = append(left, c.partition.String())

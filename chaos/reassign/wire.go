@@ -130,7 +130,7 @@ func (w *wire) offered(ctx context.Context) error {
 // look asks for the moves first. Only the controller lists them, so the broker that answers is in
 // touch with it, and its metadata is recent. It leaves out the partitions of overdue requests.
 func (w *wire) look(ctx context.Context) (*sight, error) {
-	s, inDoubt := &sight{partitions: map[partition]placement{}}, w.inDoubt()
+	s := &sight{partitions: map[partition]placement{}, inDoubt: w.inDoubt()}
 	list := kmsg.NewPtrListPartitionReassignmentsRequest()
 	list.TimeoutMillis = int32(askTime.Milliseconds())
 	err := ask(ctx, w, list, func(resp *kmsg.ListPartitionReassignmentsResponse) error {
@@ -158,7 +158,7 @@ func (w *wire) look(ctx context.Context) (*sight, error) {
 				}
 			}
 		}
-		for _, p := range inDoubt {
+		for _, p := range s.inDoubt {
 			delete(s.partitions, p)
 		}
 		return nil
