@@ -28,9 +28,10 @@ func (o *Options) writeManifest(finished bool) error {
 		"the build of soak": o.Version + " " + o.Build,
 		"the injected bugs": fmt.Sprint(o.Bugs),
 		"the scenario":      shard.Sum(o.Scenario),
-		"--from or --seeds": fmt.Sprint(o.From, o.Seeds),
+		shard.Extent:        shard.ExtentOf(o.From, o.Seeds, o.Time),
 	}
-	return shard.Manifest{Kind: shard.Simulated, Part: o.Shard, Plan: plan, Finished: finished}.Write(o.Dir, shardDetails{o.Header, o.From, o.Seeds})
+	m := shard.Manifest{Kind: shard.Simulated, Part: o.Shard, Plan: plan, Finished: finished, Journal: JournalFile}
+	return m.Write(o.Dir, shardDetails{o.Header, o.From, o.Seeds})
 }
 
 // MergeShards joins the shards of a simulated campaign in dir, where the whole campaign's command

@@ -24,6 +24,7 @@ const (
 	SettingsDynamicOnly SettingKind = "dynamic_only" // the file lacks the brokers' static settings
 	SettingUnset        SettingKind = "unset"        // the value of Key is not in the files; Detail says why
 	SettingsUnread      SettingKind = "unread"       // a broker did not report its settings; Detail is the error
+	SettingsLeftOut     SettingKind = "left_out"     // the run lacked a part of the user's cluster; Key names it, as "encryption"
 )
 
 // SettingDifference is one way in which the tested cluster differs from the user's settings.
@@ -82,6 +83,8 @@ func (d SettingDifference) frame() settingFrame {
 		return settingFrame{before: "not tested, as the value is unknown here: "}
 	case SettingsDynamicOnly:
 		return settingFrame{before: "the file lists only dynamic settings; add --all to kafka-configs to test the static ones too"}
+	case SettingsLeftOut:
+		return settingFrame{before: "not tested, as the run's cluster lacks it: "}
 	case SettingsUnread:
 		return settingFrame{"the brokers' settings could not be read back (", "); see the nodes' logs, and run again"}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"maps"
 	"os"
 	"slices"
@@ -26,6 +25,10 @@ type shardDetails struct {
 // manifestWriter gives what notes whether the shard has finished.
 func (c *Campaign) manifestWriter(s *schedule) func(finished bool) error {
 	h, asked := c.header, c.request.CrashPoints
+	limit := s.Time
+	if asked != nil { // a sweep ends with its last point
+		limit = 0
+	}
 	plan := map[string]string{
 		"the build of soak":         h.Version + " " + h.Build,
 		"the profile":               h.Profile + " " + h.ProfileSum,
@@ -34,11 +37,11 @@ func (c *Campaign) manifestWriter(s *schedule) func(finished bool) error {
 		"the settings (--config)":   h.SettingsSum,
 		"the scenario":              shard.Sum(h.Scenario),
 		"the flags that shape runs": shard.Sum(c.portable.Hidden().ByFlag(), c.portable.SecretsSum(), h.Flags["duration"], asked),
-		"--from or --seeds":         fmt.Sprint(s.From, s.Seeds),
+		shard.Extent:                shard.ExtentOf(s.From, s.Seeds, limit),
 	}
 	details := shardDetails{h, c.Software(), s.From, s.Seeds, asked}
 	return func(finished bool) error {
-		return shard.Manifest{Kind: shard.Real, Part: s.Shard, Plan: plan, Finished: finished}.Write(s.dir, details)
+		return shard.Manifest{Kind: shard.Real, Part: s.Shard, Plan: plan, Finished: finished, Journal: journal.File}.Write(s.dir, details)
 	}
 }
 
@@ -199,23 +202,20 @@ func (m *merging) store() error {
 	if err != nil {
 		return err
 	}
-	var lines []entry
+	var lines []*entry
 	if m.survey != nil && !surveyed {
-		lines = append(lines, entry{Survey: m.survey})
+		lines = append(lines, &entry{Survey: m.survey})
 	}
 	for _, e := range m.runs {
 		if has[e.Result.key()] {
 			continue
 		}
 		if e.Batch != nil {
-			lines = append(lines, entry{Batch: e.Batch})
+			lines = append(lines, &entry{Batch: e.Batch})
 		}
-		lines = append(lines, entry{Result: e.Result})
+		lines = append(lines, &entry{Result: e.Result})
 	}
-	for i := 0; i < len(lines) && err == nil; i++ {
-		err = j.Add(&lines[i])
-	}
-	return errors.Join(err, j.Close())
+	return errors.Join(j.Add(lines...), j.Close())
 }
 
 // sweptTogether has the points that any shard has seen, each as far as its own shard has got.

@@ -78,6 +78,7 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 	l.countNodes()
 	for _, n := range nodes {
 		l.noteLeftOut(n)
+		l.noteUntested(n)
 		if err := l.readDifferences(n); err != nil {
 			return nil, err
 		}

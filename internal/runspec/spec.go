@@ -15,7 +15,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"maps"
-	"os"
 	"time"
 
 	"soak/history"
@@ -149,22 +148,6 @@ func (s Spec) Resolved(file string) Spec {
 // Hidden is the run as it may be printed or stored: without the secrets among its variables.
 func (s Spec) Hidden() Spec {
 	s.Set, s.To = secret.HideValues(s.Set), secret.HideValues(s.To)
-	return s
-}
-
-// Portable is the run without where this machine keeps its files. It only serves to tell whether
-// two machines were asked the same: digests must stand in for the files' contents.
-func (s Spec) Portable() Spec {
-	bare := func(variables map[string]string) map[string]string {
-		variables = maps.Clone(variables)
-		for name, value := range variables {
-			if _, err := os.Stat(value); err == nil {
-				variables[name] = "a path"
-			}
-		}
-		return variables
-	}
-	s.Set, s.To, s.Profile, s.Config = bare(s.Set), bare(s.To), "", ""
 	return s
 }
 

@@ -5,7 +5,9 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
+	"time"
 
 	"soak/history"
 	"soak/internal/hinted"
@@ -36,6 +38,10 @@ type Manifest struct {
 	// in". No value depends on where a machine keeps its files.
 	Plan     map[string]string `json:"plan"`
 	Finished bool              `json:"finished"` // it has ended by itself
+	// Journal names the file beside it that has a campaign's results. Write sets its size: a journal
+	// that was cut in transit still reads well, and may lack a violation.
+	Journal      string `json:"journal,omitempty"`
+	JournalBytes int64  `json:"journal_bytes,omitempty"`
 	// Details are what else the merge of this kind needs.
 	Details json.RawMessage `json:"details,omitempty"`
 }
@@ -51,12 +57,24 @@ func Sum(values ...any) string {
 	return hex.EncodeToString(sum[:bytes])
 }
 
+// Extent is the key of Manifest.Plan for how much a campaign was asked to do.
+const Extent = "--from, --seeds or --time"
+
+// ExtentOf is its value. The time counts only if nothing else ends the campaign: a shard that it
+// has cut short lacks seeds, and can be continued.
+func ExtentOf(from, seeds uint64, limit time.Duration) string {
+	if seeds > 0 {
+		return fmt.Sprintf("%d seeds from %d", seeds, from)
+	}
+	return fmt.Sprintf("%s from %d", limit, from)
+}
+
 // Write stores the manifest with its details in a folder. The whole has none.
 func (m Manifest) Write(dir string, details any) (err error) {
 	if m.Part.Whole() {
 		return nil
 	}
-	m.Format = format
+	m.Format, m.JournalBytes = format, m.journalSize(dir)
 	var text []byte
 	if m.Details, err = json.Marshal(details); err == nil {
 		text, err = json.MarshalIndent(m, "", "  ")
@@ -68,6 +86,15 @@ func (m Manifest) Write(dir string, details any) (err error) {
 		return fmt.Errorf("writing %s: %w", filepath.Join(dir, File), err)
 	}
 	return nil
+}
+
+// journalSize is 0 without the file.
+func (m Manifest) journalSize(dir string) int64 {
+	info, err := os.Stat(filepath.Join(dir, filepath.Base(m.Journal)))
+	if err != nil || !info.Mode().IsRegular() {
+		return 0
+	}
+	return info.Size()
 }
 
 func read(dir string) (m Manifest, err error) {
@@ -85,6 +112,7 @@ func read(dir string) (m Manifest, err error) {
 	if err == nil && m.Kind != Gate && m.Kind != Simulated && m.Kind != Real {
 		err = fmt.Errorf("%q is no kind of shard", m.Kind)
 	}
+	m.Finished = m.Finished && m.journalSize(dir) >= m.JournalBytes
 	return m, Damaged(path, err)
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"soak/checkers"
+	"soak/results/measure"
 	"soak/results/narrate"
 	"soak/results/words"
 )
@@ -130,6 +131,8 @@ type Failure struct {
 	Runs      int
 	Folder    string // of the worst run
 	Scenarios []string
+
+	acked int64 // records of the worst run; 0: unknown
 }
 
 // Failures lists those of all attempts: first what fails the gate, and the most harmful of that. A
@@ -147,7 +150,7 @@ func (r *Result) Failures() []Failure {
 			}
 			o := &out[i]
 			if o.Runs++; o.Runs == 1 || cmp.Or(cmp.Compare(f.Losses, o.Losses), cmp.Compare(f.Harm, o.Harm)) > 0 {
-				o.FailureUse, o.Folder = f, x.Attempt.Folder
+				o.FailureUse, o.Folder, o.acked = f, x.Attempt.Folder, int64(x.Attempt.Measures[measure.AckedRecords])
 			}
 			if !slices.Contains(o.Scenarios, x.Scenario) {
 				o.Scenarios = append(o.Scenarios, x.Scenario)
@@ -174,26 +177,79 @@ func (r *Result) accepted() string {
 // acceptedDays is how long a printed entry lasts.
 const acceptedDays = 30
 
-// Entries are the lines of a gate file that would accept what has failed the gate; "" if nothing
-// has. Losses vary from run to run, so max_lost is a round number well above the worst.
+// lossLimit leaves room for chance, as losses vary from run to run. It stays below the loss of
+// everything, unless that is what happened.
+func (f *Failure) lossLimit() int64 {
+	if f.Lost > 0 && f.acked > 0 {
+		return max(f.Losses, min(2*f.Losses, f.acked-1))
+	}
+	return 2 * f.Losses
+}
+
+// yamlWord quotes what YAML or a page could take for more than a word.
+func yamlWord(text string) string {
+	if strings.Trim(text, "abcdefghijklmnopqrstuvwxyz-") != "" {
+		return strings.ReplaceAll(strconv.Quote(text), "<", `\x3c`)
+	}
+	return text
+}
+
+// Entries are the lines of a gate file that would accept what has failed the gate, and no more; ""
+// if nothing has.
 func (r *Result) Entries() string {
-	text := ""
+	text, expires := "", r.Started.AddDate(0, 0, acceptedDays).Format(time.DateOnly)
 	for _, f := range r.Failures() {
 		if f.Known != "" {
 			continue
 		}
-		limit := min(f.Losses, 1)
-		for limit < 10*f.Losses {
-			limit *= 10
+		for _, scenario := range f.Scenarios {
+			text += fmt.Sprintf("  - {failure: %s, max_lost: %d, owner: YOU, expires: %s, scenario: %s}\n", yamlWord(f.ID), f.lossLimit(), expires, yamlWord(scenario))
 		}
-		id := f.ID
-		if strings.Trim(id, "abcdefghijklmnopqrstuvwxyz-") != "" {
-			id = strconv.Quote(id)
-		}
-		text += fmt.Sprintf("  - {failure: %s, max_lost: %d, owner: YOU, expires: %s}\n", id, limit, r.Started.AddDate(0, 0, acceptedDays).Format(time.DateOnly))
 	}
 	if text == "" {
 		return ""
 	}
 	return "known_failures:\n" + text
+}
+
+// Sighting says whether the gate has met a known failure. Only runs that were judged in full can
+// suggest that it is fixed.
+func (r *Result) Sighting(k KnownUse) string {
+	if k.Runs > 0 {
+		return "seen in " + words.Plural(int64(k.Runs), "run")
+	}
+	var runs, unjudged int64
+	for _, x := range r.rows() {
+		if x.again || k.Scenario != "" && k.Scenario != x.Scenario {
+			continue
+		}
+		if x.Attempt != nil && x.Attempt.shows(&k.Known) {
+			return "seen, but not accepted"
+		}
+		if runs++; x.Attempt == nil || !judgedInFull(x.Attempt.report) {
+			unjudged++
+		}
+	}
+	switch {
+	case runs == 0:
+		return "not tested"
+	case unjudged > 0:
+		return fmt.Sprintf("not seen, but %d of %s could not be judged in full", unjudged, words.Plural(runs, "run"))
+	case r.Part != "" || r.Missing != "":
+		return "not seen in this part of the gate"
+	}
+	return "not seen: it may be fixed"
+}
+
+// shows is true for an attempt with the failure, even if that has exceeded the entry's limits.
+func (a *Attempt) shows(k *Known) bool {
+	return slices.ContainsFunc(a.Failures, func(f FailureUse) bool { return f.ID == k.Failure }) ||
+		slices.ContainsFunc(a.Findings, func(f FindingUse) bool {
+			return f.Signature == k.Signature() || strings.HasPrefix(f.Signature, k.Signature()+" @ ")
+		})
+}
+
+func judgedInFull(r *checkers.Report) bool {
+	return r != nil && r.HarnessError == "" &&
+		!slices.ContainsFunc(r.Verdicts, func(v checkers.Verdict) bool { return v.Outcome == checkers.Inconclusive })
 }

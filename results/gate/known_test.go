@@ -36,7 +36,7 @@ func gateOf(t *testing.T, known string, reports ...*checkers.Report) *Result {
 
 func TestOneEntryAcceptsOneFailure(t *testing.T) {
 	entries := gateOf(t, "", losing(6, "kill"), losing(56, "pause")).Entries()
-	if strings.Count(entries, "\n") != 2 || !strings.Contains(entries, "{failure: records-lost, max_lost: 1000,") {
+	if strings.Count(entries, "\n") != 3 || !strings.Contains(entries, "{failure: records-lost, max_lost: 112,") || !strings.Contains(entries, "scenario: kill}") {
 		t.Fatalf("the gate prints\n%s", entries)
 	}
 	crash := checkers.Verdict{Checker: checkers.NoCrash, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: checkers.KindPanic}}}
@@ -47,10 +47,10 @@ func TestOneEntryAcceptsOneFailure(t *testing.T) {
 		says   string
 	}{
 		{entries, losing(80, "bridge"), 0, "accepted: records-lost in 2 runs (at worst 80 records lost, 2 violations; harm: loss)"},
-		{entries, losing(1001, "kill"), 1, "1,001 records lost, 2 violations; max_lost is 1000"},
+		{entries, losing(113, "kill"), 1, "113 records lost, 2 violations; max_lost is 112"},
 		{entries, losing(1, "kill", crash), 1, "kill on sim, repetition 1 of 1: panic: 1 violation"},
-		{strings.Replace(entries, "max_lost: 1000", "scenario: kill", 1), losing(1, "kill"), 1, "partition on sim, repetition 1 of 1: records-lost: 1 record lost, 2 violations; it is accepted only in kill"},
-		{strings.Replace(entries, "max_lost: 1000", "max_violations: 1", 1), losing(1, "kill"), 1, "max_violations is 1"},
+		{strings.Replace(entries, "scenario: partition", "scenario: kill", 1), losing(1, "kill"), 1, "partition on sim, repetition 1 of 1: records-lost: 1 record lost, 2 violations; it is accepted only in kill"},
+		{strings.ReplaceAll(entries, "max_lost: 112", "max_violations: 1"), losing(1, "kill"), 1, "max_violations is 1"},
 		{"known_failures: [{signature: acked-records/lost-tail, owner: a, expires: 2030-01-01}]", losing(1, "kill"), 1, "violated 2 of 2"},
 		{"known_failures: [{signature: acked-records/lost-tail, owner: a, expires: 2030-01-01}, {signature: record-order/real-time-order @ kill, owner: a, expires: 2030-01-01}]",
 			losing(80, "kill"), 0, "80 records lost"},
@@ -95,8 +95,8 @@ func TestMaxLostLimitsEveryLoss(t *testing.T) {
 		return &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{{Checker: "app-no-loss", Outcome: checkers.Violated, Violations: []checkers.Violation{v}}}}
 	}
 	entries := gateOf(t, "", app(1)).Entries()
-	if few, many := gateOf(t, entries, app(3)), gateOf(t, entries, app(50_000)); few.Exit != 0 || many.Exit != 1 {
-		t.Errorf("with\n%s3 records give %s, and 50,000 give %s", entries, few.Outcome, many.Outcome)
+	if few, many := gateOf(t, entries, app(2)), gateOf(t, entries, app(50_000)); few.Exit != 0 || many.Exit != 1 {
+		t.Errorf("with\n%s2 records give %s, and 50,000 give %s", entries, few.Outcome, many.Outcome)
 	}
 }
 
@@ -114,5 +114,29 @@ func TestARegressionIsNotRepeatedWithoutItsBaseline(t *testing.T) {
 	earlier.Comparisons = []Comparison{{Outcome: Regression, Repetitions: []int{0}}}
 	if err := new(Plan).OnlyFailed(earlier, nil); err == nil || !strings.Contains(err.Error(), "baseline") {
 		t.Error(err)
+	}
+}
+
+func TestASuggestedEntryDoesNotAcceptTheLossOfEverything(t *testing.T) {
+	for _, c := range []struct{ lost, acked, limit int64 }{{100, 27_505, 200}, {14_800, 27_505, 27_504}, {50, 50, 50}, {50, 0, 100}} {
+		f := Failure{FailureUse: FailureUse{Lost: c.lost, Losses: c.lost}, acked: c.acked}
+		if got := f.lossLimit(); got != c.limit {
+			t.Errorf("%d of %d records lost give max_lost: %d, want %d", c.lost, c.acked, got, c.limit)
+		}
+	}
+}
+
+func TestAnUnjudgedFailureDoesNotReadAsFixed(t *testing.T) {
+	const known = "known_failures: [{failure: records-lost, max_lost: 5, owner: a, expires: 2030-01-01}]"
+	unread := &checkers.Report{Outcome: checkers.Inconclusive, Verdicts: []checkers.Verdict{{Checker: checkers.AckedRecords, Outcome: checkers.Inconclusive}}}
+	for want, report := range map[string]*checkers.Report{
+		"not seen: it may be fixed":                             {Outcome: checkers.Holds},
+		"not seen, but 2 of 2 runs could not be judged in full": unread,
+		"seen, but not accepted":                                losing(6, "kill"),
+		"seen in 2 runs":                                        losing(5, "kill"),
+	} {
+		if r := gateOf(t, known, report); r.Sighting(r.Known[0]) != want {
+			t.Errorf("got %q, want %q", r.Sighting(r.Known[0]), want)
+		}
 	}
 }

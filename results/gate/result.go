@@ -159,6 +159,7 @@ type Attempt struct {
 	Measures   map[string]float64 `json:"measures,omitempty"` // those that are known
 	LeftOut    string             `json:"left_out,omitempty"` // as in its verdict
 	Excused    []checkers.Excuse  `json:"excused,omitempty"`  // those that its verdict has used
+	Untested   []string           `json:"untested,omitempty"` // parts of the user's cluster that the run lacked
 
 	run    *history.Run
 	report *checkers.Report
@@ -199,7 +200,7 @@ type Done struct {
 func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 	a := Attempt{Folder: d.Folder, Seed: d.Seed, Seconds: d.Took.Seconds(), run: d.Run, report: d.Report}
 	if d.Run != nil {
-		a.Run = d.Run.ID
+		a.Run, a.Untested = d.Run.ID, untestedParts(d.Run)
 	}
 	if d.Report == nil {
 		a.Outcome, a.Why = Harness, d.Trouble
@@ -434,6 +435,9 @@ func (r *Result) counts() string {
 		if caveat != "" {
 			text += "; " + caveat
 		}
+	}
+	if untested := r.untestedParts(); untested != nil {
+		text += "; tested without your " + strings.Join(untested, ", ")
 	}
 	if accepted := r.accepted(); accepted != "" {
 		text += "; accepted: " + accepted

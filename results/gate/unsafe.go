@@ -53,3 +53,26 @@ func (r *Result) unsafeSettings() (all []string) {
 	}
 	return all
 }
+
+func untestedParts(run *history.Run) (all []string) {
+	if run.Server == nil {
+		return nil
+	}
+	for _, d := range run.Server.Differences {
+		if d.Kind == history.SettingsLeftOut {
+			all = append(all, d.Key)
+		}
+	}
+	return all
+}
+
+// untestedParts lists each part of the user's cluster once that any run has lacked.
+func (r *Result) untestedParts() (all []string) {
+	for _, x := range r.rows() {
+		if x.Attempt != nil {
+			all = append(all, x.Attempt.Untested...)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}

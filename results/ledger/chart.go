@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -36,6 +37,16 @@ type mark struct {
 	Change
 }
 
+// chartTitles are those of the followed measures. A chart's values have their units.
+var chartTitles = map[string]string{
+	measure.AckedPerSecond: "Records acknowledged per second",
+	measure.LatencyP50:     "Write latency, median",
+	measure.LatencyP99:     "Write latency, 99th percentile",
+	measure.ErrorShare:     "Writes that failed or are in doubt",
+	measure.LongestOutage:  "Longest outage of writes",
+	measure.NodeMemoryMax:  "Most memory of a node",
+}
+
 // mostDots is how many runs a chart shows one by one.
 const mostDots = 60
 
@@ -51,7 +62,7 @@ func chartOf(name string, runs []*Run, changes []Change) (c chart, ok bool) {
 	round := func(v float64) float64 { return math.Round(v*10) / 10 }
 	x := func(i int) float64 { return round(plotLeft + (plotRight-plotLeft)*float64(i)/float64(len(runs)-1)) }
 	y := func(v float64) float64 { return round(plotBottom - (plotBottom-plotTop)*min(max(v/top, 0), 1.1)) }
-	c = chart{Name: name, What: d.What, Top: d.Unit.Format(top), From: runs[0].Day(), To: runs[len(runs)-1].Day()}
+	c = chart{Name: cmp.Or(chartTitles[name], name), What: name + ": " + d.What, Top: d.Unit.Format(top), From: runs[0].Day(), To: runs[len(runs)-1].Day()}
 	var line strings.Builder
 	for i, r := range runs {
 		v, known := r.Measures[name]

@@ -142,6 +142,9 @@ func (s *Setup) CalledFor() ([]string, error) {
 	if s.settings == nil || !hasRules(s.server) {
 		return nil, problem("soak has no rules for the settings of the profile "+s.Profile+", only for Kafka's", "soak run tests them in one scenario, and a gate file in several")
 	}
+	if !s.settings.HasBroker() {
+		return nil, problem(s.Config+" has only the settings of controllers", "give the brokers' file too: --config BROKER --config CONTROLLER")
+	}
 	names := []string{s.Scenario.Name}
 	add := func(name string) {
 		if name != "" && !slices.Contains(names, name) {

@@ -10,6 +10,7 @@ import (
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/kafkarelease"
 )
 
 // readSettings reads the user's settings of the server, and returns how they have topics made.
@@ -92,6 +93,9 @@ func (s *Setup) lay(p *chaos.Profile) error {
 	if s.settings == nil {
 		return nil
 	}
+	if err := s.refuseUpgradeWithZooKeeper(p); err != nil {
+		return err
+	}
 	s.judgeSettings(p)
 	if err := s.fitLoad(); err != nil {
 		return err
@@ -120,6 +124,19 @@ func (s *Setup) lay(p *chaos.Profile) error {
 	s.called.Differences, s.called.NotTaken = s.settings.Differences, map[string][]string{}
 	for _, left := range s.settings.Left {
 		s.called.NotTaken[left.Why] = left.Keys
+	}
+	return nil
+}
+
+// refuseUpgradeWithZooKeeper refuses an upgrade that the user's cluster cannot make. The run's own
+// nodes have KRaft, so it would hold.
+func (s *Setup) refuseUpgradeWithZooKeeper(p *chaos.Profile) error {
+	if p.Next == nil || !isKafka(*p) || !s.settings.ZooKeeperMode() {
+		return nil
+	}
+	if to := s.releaseOf(*p.Next, p.Next.Image); to != "" && !kafkarelease.Before(to, 4, 0) {
+		return problem(fmt.Sprintf("%s is for ZooKeeper mode, and Kafka %s does not start with it", s.Config, to),
+			"migrate to KRaft first, on Kafka 3.9; then test the upgrade with the new files")
 	}
 	return nil
 }

@@ -118,3 +118,47 @@ func TestSettingsThatNoFileTakesAreNoted(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUpgradeFromZooKeeperModeToKafka4IsRefused(t *testing.T) {
+	home := func(version string) string {
+		dir := t.TempDir()
+		if err := os.Mkdir(filepath.Join(dir, "libs"), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, "libs", "kafka-clients-"+version+".jar"), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return dir
+	}
+	for _, c := range []struct {
+		to, config string
+		refused    bool
+	}{
+		{"4.4.0", "zookeeper.connect=zk:2181", true},
+		{"3.9.2", "zookeeper.connect=zk:2181", false},
+		{"4.4.0", "process.roles=broker,controller", false},
+	} {
+		r := Request{Profile: "kafka", Driver: "process", Config: filepath.Join(t.TempDir(), "server.properties")}
+		r.Set, r.To = map[string]string{"home": home("3.9.1")}, map[string]string{"home": home(c.to)}
+		if err := os.WriteFile(r.Config, []byte(c.config), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		s, err := r.Load(Named("upgrade"))
+		if err == nil {
+			err = s.Place(t.Context())
+		}
+		if (err != nil) != c.refused || c.refused && !strings.Contains(err.Error(), "is for ZooKeeper mode") {
+			t.Errorf("to %s with %s: %v", c.to, c.config, err)
+		}
+	}
+}
+
+func TestTheSettingsOfControllersAloneCallForNoGate(t *testing.T) {
+	s, err := placed(t, Request{Profile: "kafka"}, "{}", "process.roles=controller\nmin.insync.replicas=2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if names, err := s.CalledFor(); err == nil || !strings.Contains(err.Error(), "only the settings of controllers") {
+		t.Errorf("they call for %q: %v", names, err)
+	}
+}

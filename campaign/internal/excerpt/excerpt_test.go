@@ -47,7 +47,7 @@ func TestTheSeventhHourIsRepeatedInMinutes(t *testing.T) {
 }
 
 func TestAFaultDoesNotWaitForOneThatIsGone(t *testing.T) {
-	s := sourceOf(t, "full", 0.6)
+	s := sourceOf(t, "full", 0.65)
 	both := s.Guesses()[0]
 	if len(both.Faults) != 2 || !s.Names("transactions") || s.Names("groups") {
 		t.Fatalf("%v:\n%s", s.named, both.YAML())

@@ -140,15 +140,19 @@ func damaged(path string, line int, cause error) error {
 	}
 }
 
-// Add writes an entry. After an error nothing more may be added; what was added before is complete.
-func (j *Journal[E]) Add(e *E) error {
+// Add writes entries, with one sync at most. After an error nothing more may be added; what was
+// added before is complete.
+func (j *Journal[E]) Add(entries ...*E) error {
 	var lines bytes.Buffer
 	enc := json.NewEncoder(&lines)
 	var err error
 	if j.header != nil {
 		err, j.header = enc.Encode(j.header), nil
 	}
-	if err = errors.Join(err, enc.Encode(e)); err == nil {
+	for _, e := range entries {
+		err = errors.Join(err, enc.Encode(e))
+	}
+	if err == nil {
 		_, err = j.w.Write(lines.Bytes())
 	}
 	if err != nil {

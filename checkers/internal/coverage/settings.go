@@ -67,6 +67,8 @@ func caveat(d history.SettingDifference) string {
 		return d.Key + " was not given"
 	case history.SettingsDynamicOnly:
 		return "the static settings were not given"
+	case history.SettingsLeftOut:
+		return "without your " + d.Key
 	case history.SettingsUnread:
 		return "the settings were not read back"
 	}

@@ -44,7 +44,18 @@ type Node struct {
 	Pools []Pool
 	// Secrets are those of Kubernetes that may hold more settings. They are never read.
 	Secrets []string
+	// Parts are those for which an operator adds settings of its own.
+	Parts []string
 }
+
+// Parts of a cluster, as a verdict names them.
+const (
+	Encryption = "encryption"
+	Logins     = "logins"
+	Authorizer = "authorizer"
+	Racks      = "racks"
+	ZooKeeper  = "ZooKeeper mode"
+)
 
 // Pool is a number of like machines.
 type Pool struct {

@@ -54,7 +54,24 @@ func (r Reader) resource(path string, found, topics, pools []yamlfile.Node) ([]N
 	case len(all) == 0:
 		return nil, problem(path, hint, "%s has no settings at %s", names[0], r.At)
 	}
-	return []Node{{Name: names[0], Settings: all, Topics: withOwnSafety(topics), Pools: strimziPools(found[0], pools)}}, nil
+	return []Node{{Name: names[0], Settings: all, Topics: withOwnSafety(topics), Pools: strimziPools(found[0], pools), Parts: strimziParts(found[0])}}, nil
+}
+
+// strimziParts always has encryption and logins: Strimzi's nodes use mutual TLS among themselves.
+func strimziParts(cluster yamlfile.Node) (parts []string) {
+	if strings.Contains(cluster.At("apiVersion").Text(), "strimzi.io") {
+		parts = []string{Encryption, Logins}
+	}
+	if cluster.Has("spec.kafka.authorization") {
+		parts = append(parts, Authorizer)
+	}
+	if cluster.Has("spec.kafka.rack") {
+		parts = append(parts, Racks)
+	}
+	if cluster.Has("spec.zookeeper") && cluster.At("metadata.annotations").Fields()["strimzi.io/kraft"].Text() != "enabled" {
+		parts = append(parts, ZooKeeper)
+	}
+	return parts
 }
 
 // strimziPools reads the node pools of a cluster. Without any, its own resource has the brokers.

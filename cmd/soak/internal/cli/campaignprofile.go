@@ -36,7 +36,7 @@ func (f *profileFlags) add(c *cobra.Command) {
 	fs.IntVar(&f.repeat, "repeat", 2, "extra runs of a seed with a new failure, to see how often it fails")
 	fs.StringToStringVar(&f.Set, "set", nil, "set a variable of the profile, such as home=/opt/kafka; may be repeated")
 	fs.StringVar(&f.Image, "image", "", "container image of the nodes (default: the profile's)")
-	fs.StringVar(&f.Config, "config", "", "your broker settings, as for soak run; seeds randomise only the other settings")
+	configFlag(fs, &f.Config, "your broker settings, as for soak run; seeds randomise only the other settings")
 	fs.StringVar(&f.Driver, "driver", "auto", "where nodes run: docker, process, or auto (docker if it has the image)")
 	fs.StringVar((*string)(&f.Shape.Client), "client", "", "library of non-idempotent producers: kafka-go or franz-go (default: the scenario's, or random)")
 	fs.StringVar(&f.Shape.ClientProtocol, "client-protocol", "", "limit clients to the request versions of this Kafka release, such as 3.9")

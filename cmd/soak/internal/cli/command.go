@@ -105,7 +105,7 @@ func (e *env) helpText(c *cobra.Command) string {
 		}
 	}
 	page(c.Long)
-	fmt.Fprintf(&b, "\nusage: %s\n", strings.TrimSuffix(c.CommandPath(), c.Name())+c.Use)
+	fmt.Fprintf(&b, "\nusage: %s\n", usageLine(c))
 	if items := helpItems(c); len(items) > 0 {
 		lines := listUnder(show.Style{ASCII: true, Columns: columns}, sectionsOf(c, items), items)
 		fmt.Fprintf(&b, "\n%s\n", strings.Join(lines, "\n"))
@@ -129,4 +129,10 @@ func helpItems(c *cobra.Command) []item {
 	return items
 }
 
-func (e *env) help(c *cobra.Command, _ []string) { e.print("%s", e.helpText(c)) }
+func (e *env) help(c *cobra.Command, _ []string) {
+	if slices.Contains(e.args, "-h") && !slices.Contains(e.args, "--help") {
+		e.print("%s", shortHelp(c))
+		return
+	}
+	e.print("%s", e.helpText(c))
+}

@@ -27,7 +27,7 @@ var valueWords = map[string]string{
 	"expect": "PROMISE", "faults": "NAME,...", "error": "REQUEST=CODE",
 	"invalid": "FILE", "header": "NAME=VALUE", "dead-letters": "TOPIC", "dependency": "NAME=HOST:PORT",
 	"preload": "TOPIC=FILE", "break": "NAME=COMMAND", "heal": "NAME=COMMAND",
-	"label": "TEXT", "baseline": "GATE|RUNS", "failed": "GATE", "failure": "NAME", "against": "VERSION|PROFILE",
+	"shard": "I/N", "label": "TEXT", "baseline": "GATE|RUNS", "failed": "GATE", "failure": "NAME", "against": "VERSION|PROFILE",
 	"on": "PLACE", "runner-image": "IMAGE", "pod-cpu": "CORES", "pod-memory": "SIZE", "namespace": "NAME", "context": "NAME",
 }
 

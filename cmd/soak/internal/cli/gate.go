@@ -372,11 +372,7 @@ func (g *gateTask) printResult(r *gate.Result) error {
 	}
 	g.table(rows)
 	for _, k := range r.Known {
-		seen := "not seen: it may be fixed"
-		if k.Runs > 0 {
-			seen = "seen in " + show.Plural(int64(k.Runs), "run")
-		}
-		g.printText("%s; %s", k.Words(), seen)
+		g.printText("%s; %s", k.Words(), r.Sighting(k))
 	}
 	for line := range strings.Lines(r.Entries()) {
 		if !strings.HasPrefix(line, " ") {

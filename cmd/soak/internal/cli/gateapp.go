@@ -49,6 +49,9 @@ func (g *gateTask) testsApp(entry *gate.Entry) error {
 		if err := setup.Place(g.stop.ctx); err != nil {
 			return err
 		}
+		if err := g.identify(entry, setup.Scenario, setup); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -22,7 +22,7 @@ type settingsGate struct{ launch.Request }
 
 func (s *settingsGate) add(c *cobra.Command) {
 	fs := c.Flags()
-	fs.StringVar(&s.Config, "config", "", "test whether these broker settings are safe; soak chooses the scenarios")
+	configFlag(fs, &s.Config, "test whether these broker settings are safe; soak chooses the scenarios")
 	fs.StringVar(&s.Profile, "profile", "", "with --config: the server to start (default: kafka)")
 	suggest(c, "profile", profiles.Names())
 	releaseFlag(fs, &s.Release)

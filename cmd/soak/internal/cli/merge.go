@@ -55,7 +55,7 @@ func mergeCommand(e *env) *cobra.Command {
 	c.Example = "examples:\n" +
 		"  soak gate release.yaml --shard 2/8 --out part-2  on each of eight machines\n" +
 		"  soak merge part-* --out results                  on one, with all eight folders"
-	c.Flags().StringVar(&e.out, "out", defaultOut, "folder for the merged result and its runs; for a campaign, the default is "+defaultCampaignOut)
+	c.Flags().StringVar(&e.out, "out", defaultOut, "folder for the merged result and its runs; without this flag, a campaign goes into its subfolder campaign")
 	baseline.add(c)
 	e.jsonFlag(c, "print one JSON object, as the whole gate or campaign would")
 	e.quietFlag(c, "print the result only")

@@ -63,7 +63,7 @@ func probeCommand(e *env) *cobra.Command {
 	suggest(c, "profile", profiles.Names())
 	releaseFlag(fs, &f.start.Release)
 	fs.StringToStringVar(&f.start.Set, "set", nil, "with --profile: set a variable of the profile; may be repeated")
-	fs.StringVar(&f.start.Config, "config", "", "with --profile: your broker settings, as for soak run")
+	configFlag(fs, &f.start.Config, "with --profile: your broker settings, as for soak run")
 	fs.StringVar(&f.start.Driver, "driver", "auto", "where nodes run: docker, process, or auto (docker for a profile whose image it has, else process); with --search also sim")
 	choice(c, "driver", "driver", append([]string{"auto"}, drivers...))
 	fs.StringVar(&f.start.Image, "image", "", "container image of the nodes (default: the profile's)")

@@ -46,7 +46,7 @@ func (f *caseFlags) add(c *cobra.Command) {
 	fs.StringVar(&f.Profile, "profile", "", "start this profile (default: the run's own copy)")
 	suggest(c, "profile", profiles.Names())
 	fs.StringToStringVar(&f.Set, "set", nil, "replace a variable of the profile, such as a path or a secret; may be repeated")
-	fs.StringVar(&f.Config, "config", "", "replace the run's broker settings")
+	configFlag(fs, &f.Config, "replace the run's broker settings")
 	fs.StringVar(&f.Image, "image", "", "start this container image")
 	releaseFlag(fs, &f.Release)
 	toFlag(fs, &f.To, "replace the new release of an upgrade, as a VERSION, home=DIR or image=IMAGE")

@@ -48,6 +48,9 @@ func (f *runFlags) command(e *env) *cobra.Command {
 			if f.attach.Given() {
 				return e.attach(f)
 			}
+			if fs.NArg() == 0 && f.Scenario == recordsAlone {
+				e.note("so short a run takes the scenario %s, without groups, transactions or a search; name %s to have those", recordsAlone, scenario.Foreign()[0])
+			}
 			return e.run(f)
 		})
 	c.Example = "examples:\n" +
@@ -107,7 +110,7 @@ func (f *runFlags) profileFlags(c *cobra.Command) {
 	suggest(c, "profile", profiles.Names())
 	releaseFlag(fs, &f.Release)
 	fs.StringToStringVar(&f.Set, "set", nil, "with --profile: set a variable of the profile, such as home=/opt/kafka for a release of your own, unpacked or as .tgz; may be repeated")
-	fs.StringVar(&f.Config, "config", "", "with --profile: your broker settings, as server.properties, KAFKA_* variables, a Compose file, the output of kafka-configs or Kubernetes resources; separate several files by commas")
+	configFlag(fs, &f.Config, "with --profile: your broker settings, as server.properties, KAFKA_* variables, a Compose file, the output of kafka-configs or Kubernetes resources; separate several files by commas")
 }
 
 // check refuses flags that do not go together.

@@ -8,7 +8,7 @@ import (
 )
 
 func shardFlag(fs *pflag.FlagSet, what string) {
-	fs.String("shard", "", "make only each Nth "+what+", from the Ith on: `I/N`, such as 2/8; soak merge joins the shards")
+	fs.String("shard", "", "make only each Nth "+what+", from the Ith on, as in 2/8; soak merge joins the shards")
 }
 
 // shardOf reads --shard, and refuses the flags that do not go with it.

@@ -1,0 +1,63 @@
+package profiles
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"soak/chaos/profiles/internal/configfile"
+	"soak/history"
+)
+
+const (
+	kafkaZooKeeper = "zookeeper.connect"
+	kafkaRoles     = "process.roles"
+)
+
+// parts are what a cluster has if its files have such a setting. Addresses, ids and folders are no
+// parts: a run has its own, and tests the same with them.
+var parts = []struct {
+	name string
+	keys []string // patterns
+}{
+	{configfile.Encryption, []string{"ssl.*", "listener.name.*.ssl.*"}},
+	{configfile.Logins, []string{"sasl.*", "listener.name.*.sasl.*"}},
+	{configfile.Authorizer, []string{"authorizer.class.name"}},
+	{configfile.Racks, []string{"broker.rack"}},
+	{"plugins", []string{"*.class", "*.policy.class.name", "*.reporters"}},
+}
+
+// noteUntested records the parts of the user's cluster that a run goes without. A verdict that did
+// not name them would pass for one about that cluster.
+func (l *Laid) noteUntested(n configfile.Node) {
+	names := slices.Clone(n.Parts)
+	for _, part := range parts {
+		for key, value := range n.Settings {
+			matches := func(pattern string) bool { is, _ := path.Match(pattern, key); return is } // the patterns are well-formed
+			if strings.TrimSpace(value) != "" && slices.ContainsFunc(part.keys, matches) && l.refuses(key, value) != "" {
+				names = append(names, part.name)
+				break
+			}
+		}
+	}
+	if l.inZooKeeperMode(n) {
+		names = append(names, configfile.ZooKeeper)
+	}
+	for _, name := range names {
+		l.differ(history.SettingDifference{Kind: history.SettingsLeftOut, Key: name})
+	}
+}
+
+// inZooKeeperMode is false for a controller that is migrating a cluster, and for a profile that
+// takes the setting.
+func (l *Laid) inZooKeeperMode(n configfile.Node) bool {
+	_, named := n.Settings[kafkaZooKeeper]
+	named = named || slices.Contains(n.Parts, configfile.ZooKeeper)
+	return named && n.Settings[kafkaRoles] == "" && l.refuses(kafkaZooKeeper, "") != ""
+}
+
+// ZooKeeperMode reports whether a broker of the user's runs with ZooKeeper, while the run's do not.
+func (l *Laid) ZooKeeperMode() bool { return slices.ContainsFunc(l.nodes, l.inZooKeeperMode) }
+
+// HasBroker is false for the files of dedicated controllers alone.
+func (l *Laid) HasBroker() bool { return slices.ContainsFunc(l.nodes, configfile.Node.Broker) }

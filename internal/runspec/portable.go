@@ -1,0 +1,56 @@
+package runspec
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"io"
+	"maps"
+	"os"
+	"strings"
+)
+
+// Portable is the run without where this machine keeps its files. It only serves to tell whether
+// two machines were asked the same. The caller adds digests of the profile, settings and server.
+func (s Spec) Portable() Spec {
+	s.Set, s.To, s.Profile, s.Config = withoutPaths(s.Set), withoutPaths(s.To), "", ""
+	s.App.Samples, s.App.Invalid, s.App.Preload = byContent(s.App.Samples), byContent(s.App.Invalid), byContent(s.App.Preload)
+	return s
+}
+
+func withoutPaths(variables map[string]string) map[string]string {
+	variables = maps.Clone(variables)
+	for name, value := range variables {
+		if _, err := os.Stat(value); err == nil {
+			variables[name] = "a path"
+		}
+	}
+	return variables
+}
+
+// byContent takes words of the form FILE or TOPIC=FILE.
+func byContent(words []string) (sums []string) {
+	for _, word := range words {
+		topic, file, _ := strings.Cut(word, "=")
+		if sum, read := contentSum(word); read {
+			word = sum
+		} else if sum, read := contentSum(file); read {
+			word = topic + "=" + sum
+		}
+		sums = append(sums, word)
+	}
+	return sums
+}
+
+func contentSum(path string) (_ string, read bool) {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return "", false
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return "", false
+	}
+	defer file.Close()
+	sum := sha256.New()
+	_, err = io.Copy(sum, file)
+	return hex.EncodeToString(sum.Sum(nil)), err == nil
+}
