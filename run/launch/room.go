@@ -6,8 +6,11 @@ import (
 	"maps"
 	"math"
 	"os"
+	"slices"
+	"strconv"
 	"time"
 
+	"soak/chaos"
 	"soak/chaos/docker"
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
@@ -63,6 +66,22 @@ func (s *Setup) fitThresholds(o *run.Options, l nodeLimits) {
 	maps.DeleteFunc(changed, func(key, value string) bool { return drawn[key] == value })
 	if len(changed) > 0 {
 		o.Notes = append(o.Notes, "scaled to the run's length and the machine's limits: "+scenario.SettingWords(changed))
+	}
+}
+
+// fitFetches leaves out the drawn sizes of Kafka's replica fetches with which a move would copy a
+// partition for more than a minute. In a night, such moves would never end.
+func (s *Setup) fitFetches(o *run.Options) {
+	const fetchesOfAMinute = 600
+	if !slices.Contains(o.Plan.FaultKinds(), chaos.Reassign) {
+		return
+	}
+	partition := footprint.Of(o.Plan, s.server).Bytes / int64(max(1, o.Plan.Partitions()))
+	for _, key := range []string{"replica.fetch.max.bytes", "replica.fetch.response.max.bytes"} {
+		size, err := strconv.ParseInt(o.Plan.ProfileThresholds[key], 10, 32)
+		if err == nil && s.Scenario.ProfileThresholds[key] == "" && size*fetchesOfAMinute < partition {
+			delete(o.Plan.ProfileThresholds, key)
+		}
 	}
 }
 

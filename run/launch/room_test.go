@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"soak/chaos"
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/run"
@@ -107,5 +108,20 @@ func TestARunIsDescribedWithItsScaledSettings(t *testing.T) {
 	o := nightOnKafka(t, 8*time.Hour).Options(1)
 	if f := run.Describe(o).Footprint; f == nil || f.Segments < 500 || f.Segments > filesOfLongRun {
 		t.Errorf("the footprint is %+v, with %q", f, o.Notes)
+	}
+}
+
+func TestOnlyAShortRunMovesReplicasInSmallFetches(t *testing.T) {
+	for length, want := range map[time.Duration]bool{5 * time.Minute: true, time.Hour: false} {
+		s, small := nightOnKafka(t, length), false
+		s.Scenario.Faults = []scenario.Fault{{Kind: chaos.Reassign, Target: "n1"}}
+		for seed := range uint64(20) {
+			o, _ := fitted(s, seed, 20_000)
+			s.fitFetches(&o)
+			small = small || o.Plan.ProfileThresholds["replica.fetch.max.bytes"] == "8192"
+		}
+		if small != want {
+			t.Errorf("in %s, some seed has small fetches: %v", length, small)
+		}
 	}
 }

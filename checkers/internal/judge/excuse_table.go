@@ -225,9 +225,9 @@ func ExcuseTable() []excuseEntry {
 		},
 		{
 			Excuse: ExcuseDeletion, Means: "while a replica is away, each deleted topic can keep a Kafka broker from applying metadata for 10 s",
-			Place: "that node", Until: "its response",
-			Refuted:   "no topic was deleted during the fault, or the response is later still",
-			Tolerated: kinds{KindAnswerLate},
+			Place: "that node", Until: "it has cleaned up",
+			Refuted:   "no topic was deleted during the fault, or it is later still. ISRs may be late only if one replica of `__consumer_offsets` was left in sync",
+			Tolerated: kinds{KindAnswerLate, KindISRLate, KindLeftOut, KindWriteLate},
 		},
 		{
 			Excuse: ExcuseLeaderMove, Means: "a former leader refused, at most 9 times without a minute's rest",

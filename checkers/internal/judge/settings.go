@@ -1,8 +1,11 @@
 package judge
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"time"
@@ -79,4 +82,17 @@ func (t *Traits) AllowsSession(session time.Duration) bool {
 	least, err1 := strconv.ParseInt(t.reported["group.min.session.timeout.ms"], 10, 64)
 	most, err2 := strconv.ParseInt(t.reported["group.max.session.timeout.ms"], 10, 64)
 	return err1 == nil && err2 == nil && least <= session.Milliseconds() && session.Milliseconds() <= most
+}
+
+var replicaFetchSize = regexp.MustCompile(`replica\.fetch\.(?:response\.)?max\.bytes"?: *"?(\d+)`)
+
+// ReplicaFetchBytes is the most that a follower gets of a partition in one fetch, by the settings
+// of the user, the scenario or the seed. It is 0 if they name no limit.
+func (s *Shared) ReplicaFetchBytes() (least int64) {
+	for _, m := range replicaFetchSize.FindAllStringSubmatch(fmt.Sprint(s.Run.ScenarioYAML, s.Traits().settings), -1) {
+		if size, err := strconv.ParseInt(m[1], 10, 32); err == nil && size > 0 {
+			least = min(size, cmp.Or(least, size))
+		}
+	}
+	return least
 }

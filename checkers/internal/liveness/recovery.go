@@ -71,6 +71,7 @@ type recovery struct {
 	named map[judge.Partition][]*history.Event // what brokers answered of each (recovery_seen.go)
 
 	stuckAtEnd bool // a reassignment was overdue, and never completed (recovery_moves.go)
+	growth     growth
 
 	judged, cut, failovers      int64
 	slowFailover, slowW, slowIS time.Duration
@@ -142,6 +143,7 @@ func (c *recovery) load(p judge.Partition) {
 		if op.Produce.Sent != 0 && op.Produce.Acks == judge.AllReplicas {
 			c.slow = append(c.slow, i)
 		}
+		c.growth.add(op)
 		if op.Sticky() { // it does not look for the leader, so its attempts prove nothing
 			continue
 		}
@@ -188,6 +190,9 @@ func theFault(f *history.Fault) string { return fmt.Sprintf("fault %d (%s)", f.I
 
 // late reports a missed bound.
 func (c *recovery) late(kind string, from int64, facts judge.Facts, nodes []int32, sentence string, evidence []string, pleas ...judge.Grounds) {
+	if kind == judge.KindISRLate || kind == judge.KindLeftOut || kind == judge.KindWriteLate {
+		pleas = slices.Concat(pleas, c.behindOnDeletions(from, facts))
+	}
 	due := from + int64(facts.Bound)
 	v := judge.Violation{Kind: kind, Time: due, Nodes: nodes, Facts: facts, Sentence: sentence, Evidence: evidence}
 	c.Suspect(judge.Anomaly{Violation: v, During: judge.Window{From: from, To: due}}.Plead(pleas...))

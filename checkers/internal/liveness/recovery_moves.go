@@ -16,8 +16,12 @@ const (
 	KindMoveBelowMinISR = judge.KindMoveBelowMinISR
 )
 
-// copyRate is how many bytes a second a new replica copies at least. Others copy beside it.
-const copyRate = 2 << 20
+// A new replica copies at least so many bytes a second, unless small fetches keep it from that.
+// Others copy beside it. Kafka was seen to make 15 fetches a second on two busy cores.
+const (
+	copyRate         = 2 << 20
+	fetchesPerSecond = 10
+)
 
 // withoutMoves are the faults that can keep a leader from being elected, or from serving.
 func withoutMoves(faults []*history.Fault) []*history.Fault {
@@ -66,20 +70,52 @@ func (c *recovery) reassignments() {
 	}
 }
 
-// moveBound is how long a move may take in a healthy cluster. It includes the time in which Soak
-// finds a broker that lifts the throttle.
-func (c *recovery) moveBound() time.Duration {
+// growth counts the acknowledged records by second. An early move has less to copy than a late one.
+type growth struct{ bySecond map[int64]int64 }
+
+func (g *growth) add(op *history.Operation) {
+	if op.Outcome != history.OK {
+		return
+	}
+	if g.bySecond == nil {
+		g.bySecond = map[int64]int64{}
+	}
+	g.bySecond[op.Complete/judge.NanosOfSecond] += int64(op.Produce.Count)
+}
+
+// shareAt is the share of all records that was written by a time.
+func (g *growth) shareAt(at int64) float64 {
+	var before, all int64
+	for second, records := range g.bySecond {
+		if all += records; second <= at/judge.NanosOfSecond {
+			before += records
+		}
+	}
+	if all == 0 {
+		return 1
+	}
+	return float64(before) / float64(all)
+}
+
+// moveBound is how long a move may take in a healthy cluster, by what the load has written until
+// its end. It includes the time in which Soak finds a broker that lifts the throttle.
+func (c *recovery) moveBound(until int64) time.Duration {
 	var partitions int64
 	for _, t := range c.Run.RecordTopics {
 		partitions += int64(t.Partitions)
 	}
 	bytes := c.Operations().Records(history.OK) * int64(c.Run.Contract.ValueBytes) / max(1, partitions)
-	return c.ISRBound() + judge.ClientSlack + time.Duration(bytes/copyRate)*time.Second
+	bytes = int64(float64(bytes) * c.growth.shareAt(until))
+	rate := min(copyRate, cmp.Or(c.ReplicaFetchBytes()*fetchesPerSecond, copyRate))
+	return c.ISRBound() + judge.ClientSlack + time.Duration(bytes/rate)*time.Second
 }
 
 // completes judges a move that was under way until a time, and reports whether it took too long.
 func (c *recovery) completes(p judge.Partition, m reassignment, until int64) (late bool) {
-	bound := c.moveBound()
+	if until-m.since <= int64(c.ISRBound()) { // as nearly all are
+		return false
+	}
+	bound := c.moveBound(until)
 	if until-m.since <= int64(bound) {
 		return false
 	}

@@ -197,3 +197,28 @@ func TestRecordsOnANewReplica(t *testing.T) {
 		}
 	}
 }
+
+// The load writes 4 MiB at once. A move from 5 s on is free of its throttle from 10 s on.
+func TestSmallFetchesGiveAMoveTheTimeThatItsBytesTake(t *testing.T) {
+	for _, c := range []struct {
+		settings      string
+		written, ends int64
+		stuck         bool
+	}{
+		{"", 2, 45, true},
+		{`profile_thresholds: {replica.fetch.max.bytes: "16384"}`, 2, 45, false},
+		{`profile_thresholds: {replica.fetch.max.bytes: "16384"}`, 50, 45, true},
+		{`profile_thresholds: {replica.fetch.max.bytes: "16384"}`, 2, 58, true},
+		{`profile_thresholds: {replica.fetch.max.bytes: "1048576"}`, 2, 45, true},
+	} {
+		s, at := movingRun()
+		s.Run.ScenarioYAML, s.Run.Contract.ValueBytes = c.settings, 4<<20
+		s.Op(history.Operation{Invoke: at(c.written), Complete: at(c.written) + 1, Outcome: history.OK, Produce: &history.ProduceOp{Topic: "orders", Count: 1}})
+		s.Reassign(at(4), at(10), at(c.ends))
+		s.Place(at(c.ends), moved)
+		v := s.Verdict(Recovery)
+		if stuck := slices.ContainsFunc(v.Violations, func(x judge.Violation) bool { return x.Kind == judge.KindMoveStuck }); stuck != c.stuck {
+			t.Errorf("with %q, until %d s: %s, %s", c.settings, c.ends, v.Outcome, v.Reason)
+		}
+	}
+}
