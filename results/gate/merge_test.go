@@ -70,3 +70,25 @@ func TestARepeatedShardFillsAGapAndErasesNoViolation(t *testing.T) {
 		}
 	}
 }
+
+func BenchmarkMerge(b *testing.B) {
+	for _, shards := range []int{100, 1000} {
+		dir := b.TempDir()
+		storeShards(b, dir, shards, func(int) checkers.Outcome { return checkers.Holds })
+		b.Run(fmt.Sprint(shards), func(b *testing.B) {
+			for b.Loop() {
+				set, err := shard.Find([]string{dir})
+				if err != nil {
+					b.Fatal(err)
+				}
+				merged, err := Merge(set, b.TempDir(), nil)
+				if err == nil {
+					_, err = Write(merged.Dir, merged.Result)
+				}
+				if err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
+}
