@@ -101,6 +101,10 @@ func (l *Loop) awaitEnd(st *step) {
 	st.deadline = max(st.deadline, l.now+int64(l.s.ElectionInterval))
 }
 
+// clientsSettle is how long clients take to find their leaders after nodes have restarted. Once a
+// majority is away, the last replica may no longer tell them that it leads.
+const clientsSettle = 4 * time.Second
+
 // rest is the time without faults that a fault needs before it.
 func (l *Loop) rest(st *step) time.Duration {
 	least := l.s.ElectionInterval / 2
@@ -109,6 +113,9 @@ func (l *Loop) rest(st *step) time.Duration {
 	}
 	if d, _ := situation.Of(st.plan.Until); d.Timed {
 		return max(least, l.situations.Bounds.Rest)
+	}
+	if st.plan.Until == history.LastReplicaDown {
+		return max(least, clientsSettle)
 	}
 	return least
 }

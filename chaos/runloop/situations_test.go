@@ -70,3 +70,11 @@ func TestTheDurationEndsAFaultThatWaits(t *testing.T) {
 		t.Errorf("%+v", others)
 	}
 }
+
+// Clients that are still looking for their leaders would never write to the last replica.
+func TestTheOtherReplicasLeaveOnlyWhenClientsHaveSettled(t *testing.T) {
+	f := lastReplica(t, 3*time.Second)
+	if rest := f.loop.rest(f.loop.step(1)); rest < 3*time.Second {
+		t.Errorf("the fault needs only %s without faults before it", rest)
+	}
+}

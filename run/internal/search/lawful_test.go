@@ -160,6 +160,8 @@ func TestEachExcuseHasAnEnd(t *testing.T) {
 		{"or fenced then", resumingIsFenced, of(create, briefBegin, transact, outwait, resume), of(create, briefBegin, transact, abort, outwait, resume), nil},
 		{"a producer without records", noProducers, of(create, getID, writeAs("p1", "0", ""), trim, restarted, producers),
 			of(create, write, getID, writeAs("p1", "0", ""), trim, restarted, producers), nil},
+		{"or an earlier id of one", noProducers, of(create, getID, writeAs("p1", "0", ""), trim, getID, writeAs("p1", "0", ""), restarted, producers),
+			of(create, write, getID, writeAs("p1", "0", ""), trim, getID, writeAs("p1", "0", ""), restarted, producers), nil},
 		{"an abort of nothing", instead(kmsg.EndTxn, kerr.InvalidTxnState, success), of(begin, oldAbort),
 			of(create, begin, enlist, strings.Replace(oldAbort, "{", "{Commit: true, ", 1), oldAbort), nil},
 		{"no offset to delete", instead(kmsg.OffsetDelete, kerr.UnknownTopicOrPartition, success), of(create, commit, strings.Replace(forget, "0}", "9}", 1)),

@@ -283,6 +283,9 @@ func (w *world) learnProducers(p *producer, request kmsg.Request, response kmsg.
 }
 
 func (w *world) grant(p *producer, id int64, epoch int16) {
+	if p.started && p.id != id {
+		w.retire(p)
+	}
 	if !p.started || p.id != id {
 		p.oldEpochs, p.batches = nil, map[place][]int32{}
 	} else if p.epoch != epoch {
@@ -360,4 +363,18 @@ func (p *partition) noteWrite(by *producer, end int64) {
 		p.written = map[*producer]int64{}
 	}
 	p.written[by] = max(p.written[by], end)
+}
+
+// retire leaves what a producer has written to its old id. Partitions keep each id's state apart,
+// and may forget the old one while they have records of the new one.
+func (w *world) retire(p *producer) {
+	old := &producer{started: true}
+	for _, t := range w.topics {
+		for _, at := range t.partitions {
+			if end, wrote := at.written[p]; wrote {
+				at.written[old] = end
+				delete(at.written, p)
+			}
+		}
+	}
 }
