@@ -51,9 +51,6 @@ func (o *Options) inRange(seed uint64) bool {
 	return seed >= o.From && (o.Seeds == 0 || seed-o.From < o.Seeds)
 }
 
-// nextOwn is the first seed from this one on that the shard takes.
-func (o *Options) nextOwn(seed uint64) uint64 { return o.From + o.Shard.Next(seed-o.From) }
-
 // running is a campaign under way.
 type running struct {
 	o       Options
@@ -70,8 +67,8 @@ type running struct {
 func (c *running) next() func() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for c.seed = c.o.nextOwn(c.seed); c.merger.Has(c.seed) && c.o.inRange(c.seed); {
-		c.seed = c.o.nextOwn(c.seed + 1)
+	for c.seed = c.o.Shard.NextSeed(c.o.From, c.seed); c.merger.Has(c.seed) && c.o.inRange(c.seed); {
+		c.seed = c.o.Shard.NextSeed(c.o.From, c.seed+1)
 	}
 	seed := c.seed
 	if closed(c.o.Stop) || c.o.Time > 0 && c.o.Now().Sub(c.began) >= c.o.Time || !c.o.inRange(seed) {

@@ -204,13 +204,12 @@ func (c *running) next() (j job, found bool) {
 			return job{Seed: g.Seed, Repeat: g.Runs}, true
 		}
 	}
-	nextOwn := func(seed uint64) uint64 { return c.From + c.Shard.Next(seed-c.From) }
-	for c.seed = nextOwn(c.seed); len(c.bySeed[c.seed]) > 0; {
-		c.seed = nextOwn(c.seed + 1)
+	for c.seed = c.Shard.NextSeed(c.From, c.seed); len(c.bySeed[c.seed]) > 0; {
+		c.seed = c.Shard.NextSeed(c.From, c.seed+1)
 	}
 	seed := c.seed
 	for len(c.bySeed[seed]) > 0 || c.flights[seed] != nil {
-		seed = nextOwn(seed + 1)
+		seed = c.Shard.NextSeed(c.From, seed+1)
 	}
 	return job{Seed: seed}, c.inRange(seed)
 }

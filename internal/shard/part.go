@@ -63,6 +63,9 @@ func (p Part) Next(position uint64) uint64 {
 	return position + (uint64(p.Number-1)+of-position%of)%of
 }
 
+// NextSeed is Next for the seeds of a campaign that begins with first.
+func (p Part) NextSeed(first, seed uint64) uint64 { return first + p.Next(seed-first) }
+
 // Count is how many of so many jobs the part takes.
 func (p Part) Count(jobs uint64) uint64 {
 	if p.Whole() {

@@ -21,7 +21,9 @@ func storeShards(t testing.TB, dir string, shards int, outcome func(number int) 
 			t.Fatal(err)
 		}
 		r, err := p.Run(Options{
-			Do:   func(j Job) Done { return Done{Seed: j.Seed, Report: &checkers.Report{Outcome: outcome(number), Sentence: "as planned"}} },
+			Do: func(j Job) Done {
+				return Done{Seed: j.Seed, Report: &checkers.Report{Outcome: outcome(number), Sentence: "as planned"}}
+			},
 			Seed: func() uint64 { return 1 }, Now: func() time.Time { return today }, Stopped: func() string { return "" }, Save: func(*Result) error { return nil },
 		})
 		if err == nil {

@@ -77,12 +77,12 @@ func Write(dir string, r *Result) (beside, err error) {
 	}
 	put := func(name string, data []byte, err error) { errs = append(errs, write(name, data, err)) }
 	data, err := json.MarshalIndent(r, "", "  ")
-	unfinished := r.manifest
+	unfinished, judgements := r.manifest, r.judgements()
 	unfinished.Finished = false // until gate.json has the last run
-	errs = append(errs, unfinished.Write(dir, r.judgements()))
+	errs = append(errs, unfinished.Write(dir, judgements))
 	put(ResultFile, append(data, '\n'), err)
 	if r.manifest.Finished && errors.Join(errs...) == nil {
-		errs = append(errs, r.manifest.Write(dir, r.judgements()))
+		errs = append(errs, r.manifest.Write(dir, judgements))
 	}
 	data, err = r.JUnit()
 	put(results.JUnitFile, data, err)

@@ -139,11 +139,14 @@ func (c *recovery) load(p judge.Partition) {
 	c.sent = c.Operations().Sends(p)
 	c.writes = slices.Grow(c.writes[:0], c.sent.Len())
 	c.waits, c.slow, c.acks = nil, nil, c.acks[:0]
+	moves := c.Traits().MetadataLog // no other server's are judged
 	for i, op := range c.sent.All() {
 		if op.Produce.Sent != 0 && op.Produce.Acks == judge.AllReplicas {
 			c.slow = append(c.slow, i)
 		}
-		c.growth.add(op)
+		if moves {
+			c.growth.add(op)
+		}
 		if op.Sticky() { // it does not look for the leader, so its attempts prove nothing
 			continue
 		}

@@ -119,14 +119,7 @@ func (c *recovery) heldUpByDeletions(w *slowWrite, cause *history.Fault, over ti
 	if !c.Traits().MetadataLog {
 		return nil
 	}
-	var deleted int64
-	for p, states := range c.Timeline().Logs() {
-		for _, s := range states {
-			if s.Gone && p.Number == 0 && cause.Asked <= s.Time && s.Time <= w.freed {
-				deleted++
-			}
-		}
-	}
+	deleted := int64(len(c.deletionsBetween(cause.Asked, w.freed)))
 	if over > time.Duration(deleted)*deletionHoldsUp {
 		return nil
 	}

@@ -21,15 +21,7 @@ func (c *recovery) behindOnDeletions(from int64, facts judge.Facts) []judge.Grou
 	if !c.Traits().MetadataLog || facts.Took <= facts.Bound {
 		return nil
 	}
-	var deletions []int64
-	for p, states := range c.Timeline().Logs() {
-		for _, s := range states {
-			if s.Gone && p.Number == 0 && s.Time <= from {
-				deletions = append(deletions, s.Time)
-			}
-		}
-	}
-	slices.Sort(deletions)
+	deletions := c.deletionsBetween(0, from)
 	for number := range c.Timeline().PartitionCount(judge.OffsetsLog) {
 		var node int32
 		var busyUntil int64
@@ -46,4 +38,17 @@ func (c *recovery) behindOnDeletions(from int64, facts judge.Facts) []judge.Grou
 		}
 	}
 	return nil
+}
+
+// deletionsBetween lists when topics were deleted, in order. Both ends count.
+func (c *recovery) deletionsBetween(from, to int64) (times []int64) {
+	for p, states := range c.Timeline().Logs() {
+		for _, s := range states {
+			if s.Gone && p.Number == 0 && from <= s.Time && s.Time <= to {
+				times = append(times, s.Time)
+			}
+		}
+	}
+	slices.Sort(times)
+	return times
 }
