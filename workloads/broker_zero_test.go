@@ -24,6 +24,7 @@ func TestAnUnknownLeaderIsNotRecordedAsBrokerZero(t *testing.T) {
 			if c.Do(t.Context(), op); op.Outcome != history.OK || op.Node != want {
 				t.Errorf("broker %d, write %d: %s (%s) at node %d, want %d", id, i, op.Outcome, op.Error, op.Node, want)
 			}
+			awaitKnownLeader(t, c, op.Produce)
 		}
 	}
 }

@@ -46,6 +46,21 @@ func idempotentOp(id string, producer, incarnation uint32, partition int32, firs
 	return op
 }
 
+// awaitKnownLeader waits until a producer's client tells a partition's leader. franz-go sends the
+// first records before it publishes the metadata that it has just loaded.
+func awaitKnownLeader(t *testing.T, c *Clients, q *history.ProduceOp) {
+	t.Helper()
+	client, err := c.producers.client(producerKey{q.Producer, q.Incarnation})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for deadline := time.Now().Add(time.Minute); knownLeader(client, q) == unknownLeader; time.Sleep(time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatal("the client never learned the leader")
+		}
+	}
+}
+
 // batchHead is what of a batch's header tells who sent it, and how.
 type batchHead struct {
 	producer int64
@@ -96,6 +111,7 @@ func TestAnIdempotentProducerSendsAgainWithItsSequence(t *testing.T) {
 				if i > 0 && op.Node != 1 { // before the first, the client knew no leader
 					t.Errorf("%s was answered by node %d, want 1", op.ID, op.Node)
 				}
+				awaitKnownLeader(t, c, op.Produce)
 			}
 			if !slices.Equal(retried, []string{"p1"}) {
 				t.Errorf("%v are recorded as retried, want p1", retried)

@@ -1,11 +1,13 @@
 package servers
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,12 +20,14 @@ import (
 // filed gives each run a folder with a name of its own, as a real one has.
 type filed struct {
 	runner
-	dir string
+	dir     string
+	stopped *atomic.Bool
 }
 
 func (f filed) Run(j job) (Result, error) {
 	r, err := f.runner.Run(j)
 	if err != nil {
+		f.stopped.Store(errors.Is(err, errStopped))
 		return r, err
 	}
 	folder, err := os.MkdirTemp(f.dir, "run-")
@@ -38,8 +42,9 @@ func (f filed) Run(j job) (Result, error) {
 func runShard(t *testing.T, f *fake, server runner, number int, asked *CrashPoints) (dir string, _ *Tally) {
 	t.Helper()
 	s := f.options(t.TempDir())
-	s.runner, s.Seeds, s.Repeat = filed{server, s.dir}, 7, 1
-	s.stopped = func() bool { return f.stopAt > 0 && len(f.ran) >= f.stopAt }
+	s.Seeds, s.Repeat = 7, 1
+	var stopped atomic.Bool // the campaign asks while a run is under way
+	s.runner, s.stopped = filed{server, s.dir, &stopped}, stopped.Load
 	s.header.Flags["set"] = "home=" + s.dir
 	if number > 0 {
 		s.Shard = shard.Part{Number: number, Of: 3}
