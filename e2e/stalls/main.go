@@ -65,9 +65,11 @@ type trial struct {
 	name, work, symptom, scenario string
 	long                          bool
 
-	// A trial of leaks has no scenario of its own. Violations of resources must match each pattern.
+	// Violations of resources must match each pattern.
 	leaks    string
 	patterns []string
+	// fileLimit is that of a broker which leaks until it dies. The verdict must name it.
+	fileLimit int
 }
 
 const (
@@ -83,6 +85,7 @@ var leakTrials = []trial{
 	{name: "file", leaks: "file", patterns: []string{keptFiles}},
 	{name: "thread", leaks: "thread", patterns: []string{keptThreads}},
 	{name: "all", leaks: "socket memory file thread", patterns: []string{keptSockets, keptMemory, keptFiles, keptThreads}},
+	{name: "fatal", leaks: "fatal", scenario: shortRun + topics, fileLimit: 1024},
 	{name: "control", leaks: "none"},
 }
 
@@ -199,11 +202,18 @@ func (t trial) run(ctx context.Context, soak string, seed int, o options) (strin
 	}
 	defect := fmt.Sprintf("SOAK_STALL=%s %s %d %s", t.work, o.manner, o.node, after)
 	if t.leaks != "" {
-		scenario, defect = "full", "SOAK_LEAK="+t.leaks
+		defect = "SOAK_LEAK=" + t.leaks
+	}
+	if t.scenario == "" {
+		scenario = "full"
 	} else if err := os.WriteFile(scenario, []byte(t.scenario), 0o600); err != nil {
 		return "", err
 	}
-	cmd := exec.CommandContext(ctx, soak, "run", scenario, "--profile", "black-box", "--driver", driver, "--seed", fmt.Sprint(seed), "--out", dir)
+	words := []string{soak, "run", scenario, "--profile", "black-box", "--driver", driver, "--seed", fmt.Sprint(seed), "--out", dir}
+	if t.fileLimit > 0 {
+		words = append([]string{"sh", "-c", `ulimit -n "$0" && exec "$@"`, fmt.Sprint(t.fileLimit)}, words...)
+	}
+	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
 	cmd.Env = append(os.Environ(), defect)
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // so that it stops its nodes
 	out, ended := cmd.CombinedOutput()
@@ -212,10 +222,20 @@ func (t trial) run(ctx context.Context, soak string, seed int, o options) (strin
 	if err != nil || json.Unmarshal(text, &v) != nil {
 		return "", fmt.Errorf("no verdict (%v): %s", ended, bytes.TrimSpace(out))
 	}
-	if t.leaks != "" {
+	switch {
+	case t.fileLimit > 0:
+		return t.judgeDeath(v)
+	case t.leaks != "":
 		return t.judgeLeaks(v)
 	}
 	return t.judge(v)
+}
+
+func (t trial) judgeDeath(v verdict) (string, error) {
+	if limit := fmt.Sprintf("limit of open files (%d)", t.fileLimit); v.Outcome != "violated" || !strings.Contains(v.Sentence, limit) {
+		return "", fmt.Errorf("the run is %s: %s", v.Outcome, v.Sentence)
+	}
+	return v.Sentence, nil
 }
 
 func (t trial) judgeLeaks(v verdict) (string, error) {

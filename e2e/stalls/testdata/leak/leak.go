@@ -30,10 +30,25 @@ func Accepted(c net.Conn) net.Conn {
 	if strings.Contains(defects, "memory") {
 		keep(bytes.Repeat([]byte{1}, 512<<10))
 	}
+	if strings.Contains(defects, "fatal") {
+		exhausting.Do(func() { go exhaust() })
+	}
 	if strings.Contains(defects, "socket") {
 		return &socket{Conn: c}
 	}
 	return c
+}
+
+var exhausting sync.Once
+
+// exhaust keeps 50 files a second, until long after the process has reached its limit.
+func exhaust() {
+	for range 10_000 {
+		time.Sleep(20 * time.Millisecond)
+		if f, err := os.Open(os.DevNull); err == nil {
+			keep(f)
+		}
+	}
 }
 
 type socket struct {
