@@ -188,7 +188,7 @@ kafka-crash-points: build ## sweep the crash points of Apache Kafka (45 minutes 
 nights: ## runs in rounds must find losses, leaks and dropped old records, survive SIGKILL, and hold at level cost on Kafka and in containers (5 hours; ONLY=loss,kill,memory,file,young,level,old,containers,kafka, OUT=DIR)
 	go run ./e2e/stalls -nights -only "$(ONLY)" -out $(or $(OUT),results/nights)
 
-bench: build ## whole clusters, the runner, Apache Kafka as a peer, the simulator, the ratios to the last release, then judging and the hot paths (PARTS=clusters,runner,kafka,sim,release picks; DRIVERS=process; FLAGS="-rows cpu,seeds", or -h)
+bench: build ## whole clusters, the runner, Apache Kafka as a peer, the simulator, the ratios to the last release, then judging and the hot paths (PARTS=clusters,runner,own,kafka,sim,release picks; DRIVERS=process; FLAGS="-rows cpu,seeds", or -h)
 	cd e2e/bench && go run . -soak $(abspath $(SOAK)) -drivers $(or $(DRIVERS),process$(comma)docker) $(if $(PARTS),-parts $(PARTS)) $(FLAGS)
 	$(if $(PARTS),,e2e/bench/judging.sh)
 	$(if $(PARTS),,go test -run '^$$' -bench . -benchmem ./...)

@@ -6,6 +6,7 @@
 //   - runner: processor time and memory of `soak run` under load, against an older commit.
 //   - kafka: records, offset commits and transactions a second, against Apache Kafka. It needs
 //     Java 17 or newer and, the first time, Maven.
+//   - own: processor time of Soak's own process in a default run, against the release 31c87e2d.
 //   - sim: simulated runs, campaigns and the simulator's benchmarks, against an older commit.
 //   - release: five figures against the last release, on its scenario files. It fails if a ratio is
 //     a fifth worse than the one in release.json.
@@ -54,15 +55,15 @@ type options struct {
 
 var parts = map[string]func(context.Context, options) error{
 	"clusters": clusters, "runner": runners, "kafka": againstKafka, "sim": simulators, "detection": detections,
-	"release": againstRelease,
+	"release": againstRelease, "own": ownCost,
 }
 
 func main() {
 	o := options{loads: loads}
-	chosen := flag.String("parts", "clusters,runner,kafka,sim,release", "what to measure, with commas")
+	chosen := flag.String("parts", "clusters,runner,own,kafka,sim,release", "what to measure, with commas")
 	drivers := flag.String("drivers", "process,docker", "drivers, with commas")
 	flag.StringVar(&o.soak, "soak", "bin/soak", "the soak binary (make build)")
-	flag.IntVar(&o.runs, "n", 3, "clusters, kafka, sim, release: measurements of each figure; the median counts. detection: searches for each bug")
+	flag.IntVar(&o.runs, "n", 3, "clusters, own, kafka, sim, release: measurements of each figure; the median counts. detection: searches for each bug")
 	flag.IntVar(&o.seconds, "seconds", 5, "clusters, kafka: length of one measurement")
 	flag.IntVar(&o.partitions, "partitions", 6, "clusters, kafka: of the topic that is produced to")
 	flag.StringVar(&o.baseline, "baseline", "acf2643", "runner, sim, detection: the commit or the binary to compare with")
@@ -88,7 +89,7 @@ func main() {
 func run(chosen []string, o options) error {
 	for _, name := range chosen {
 		if parts[name] == nil {
-			return fmt.Errorf("there is no part %q: want clusters, runner, kafka, sim, release or detection", name)
+			return fmt.Errorf("there is no part %q: want clusters, runner, own, kafka, sim, release or detection", name)
 		}
 	}
 	if o.runs < 1 || o.seconds < 1 || o.partitions < 1 {

@@ -22,6 +22,10 @@ const Command = "meter"
 // every is how often the runner records what nodes use.
 const every = time.Second
 
+// together is how long one node's measurement waits for those of the others. All begin with the
+// clock's second.
+const together = 20 * time.Millisecond
+
 // walkEvery spaces the walks of the data directory, which take a system call for each file.
 const walkEvery = 5
 
@@ -31,11 +35,9 @@ const DataVariable = "SOAK_METER_DATA"
 // Watch measures a process and its data directory, which may be "", until ctx ends or a measurement
 // fails. The measurements name no node.
 func Watch(ctx context.Context, pid, clientPort int, data string, take func(history.NodeMetric)) error {
-	tick := time.NewTicker(every)
-	defer tick.Stop()
 	var entries, bytes int64
 	for i := 0; ; i++ {
-		h, err := usage.Of(pid, clientPort)
+		h, err := usage.OfMany(pid, clientPort, together)
 		if err != nil {
 			return err
 		}
@@ -50,7 +52,7 @@ func Watch(ctx context.Context, pid, clientPort int, data string, take func(hist
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-time.After(time.Until(time.Now().Truncate(every).Add(every))):
 		}
 	}
 }

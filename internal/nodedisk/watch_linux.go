@@ -108,17 +108,12 @@ func (w *watcher) missed(why error) {
 // serve notes each call before it lets it go on. So a sync counts from its beginning, even if the
 // server is killed during it.
 func (w *watcher) serve() {
-	defer unix.Close(w.listener) // from then on the calls fail, and none waits for ever
+	_ = unix.SetNonblock(w.listener, true) // else the wait takes a thread
+	listener := os.NewFile(uintptr(w.listener), "seccomp listener")
+	defer listener.Close() // from then on the calls fail, and none waits for ever
 	var held sync.WaitGroup
 	defer held.Wait()
-	for {
-		ready := []unix.PollFd{{Fd: int32(w.listener), Events: unix.POLLIN}}
-		if _, err := unix.Poll(ready, -1); errors.Is(err, unix.EINTR) {
-			continue
-		}
-		if ready[0].Revents&unix.POLLIN == 0 {
-			return // nobody has the filter any more
-		}
+	for w.awaitCall(listener) {
 		var n notification
 		err := ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_RECV, &n)
 		if err == nil {
@@ -133,6 +128,25 @@ func (w *watcher) serve() {
 			return
 		}
 	}
+}
+
+// awaitCall reports false once nobody has the filter. It waits in Go's poller, as a thread that
+// blocks thousands of times a second keeps the runtime's monitor busy.
+func (w *watcher) awaitCall(listener *os.File) bool {
+	ready := []unix.PollFd{{Fd: int32(w.listener), Events: unix.POLLIN}}
+	poll := func(milliseconds int) (known bool) {
+		for { // a signal gives EINTR, or POLLERR while the kernel waits for the filter's lock
+			ready[0].Revents = 0
+			if _, err := unix.Poll(ready, milliseconds); !errors.Is(err, unix.EINTR) && ready[0].Revents != unix.POLLERR {
+				return ready[0].Revents != 0
+			}
+		}
+	}
+	raw, err := listener.SyscallConn()
+	if err != nil || raw.Read(func(uintptr) bool { return poll(0) }) != nil {
+		poll(-1)
+	}
+	return ready[0].Revents&unix.POLLIN != 0
 }
 
 // hold returns what answers a call that must wait, nil if it need not. Errors of the listener are

@@ -9,14 +9,20 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
+	"time"
 )
 
 // maxFamily bounds the processes that are added up. A server has one, or a script and its child.
 const maxFamily = 16
 
 // Of measures a process of the same user from /proc. Clients connect to its clientPort.
-func Of(pid, clientPort int) (Held, error) {
+func Of(pid, clientPort int) (Held, error) { return OfMany(pid, clientPort, 0) }
+
+// OfMany is Of for processes that are measured at the same moment. Each waits so long for the
+// others, and then they share one reading of the kernel's tables.
+func OfMany(pid, clientPort int, wait time.Duration) (Held, error) {
 	t := tally{files: map[string]bool{}, sockets: map[string]string{}}
 	if err := t.add(pid); err != nil {
 		return Held{}, err
@@ -27,21 +33,18 @@ func Of(pid, clientPort int) (Held, error) {
 			family = append(family, children(family[i])...)
 		}
 	}
-	for _, table := range []string{"tcp", "tcp6"} {
-		if f, err := os.Open(procPath(pid, "net/"+table)); err == nil { // IPv6 may be switched off
-			t.connections(f, clientPort)
-			f.Close()
-		}
+	listed, tables := time.Now(), t.tables()
+	time.Sleep(wait)
+	for _, table := range tables {
+		t.connections(bytes.NewReader(socketTable(pid, table, listed)), clientPort)
 	}
-	// The tables leave out a connection that was reset, or that both sides have ended. Its protocol
-	// is TCP, TCPv6 or MPTCP.
+	// The tables leave out a connection that was reset, or that both sides have ended.
 	for inode, descriptor := range t.sockets {
-		var protocol [16]byte
-		n, err := syscall.Getxattr(descriptor, "system.sockprotoname", protocol[:])
+		protocol := protocolOf(descriptor)
 		if target, _ := os.Readlink(descriptor); target != "socket:["+inode+"]" { // closed meanwhile
 			t.Sockets--
 			t.Descriptors--
-		} else if err == nil && strings.Contains(string(protocol[:n]), "TCP") {
+		} else if strings.Contains(protocol, "TCP") {
 			t.ClosedSockets++
 		}
 	}
@@ -144,8 +147,63 @@ const (
 	tcpListening   = "0A"
 )
 
-// connections looks the sockets up in a table like /proc/net/tcp. It stops once all are found,
-// because the kernel walks the sockets of the whole machine to write it.
+// protocolOf is TCP, TCPv6, MPTCP or another name; "" if it is unknown.
+func protocolOf(descriptor string) string {
+	var name [16]byte
+	n, err := syscall.Getxattr(descriptor, "system.sockprotoname", name[:])
+	if err != nil {
+		return ""
+	}
+	return strings.TrimRight(string(name[:n]), "\x00")
+}
+
+// tables are those that may have one of the sockets.
+func (t *tally) tables() (names []string) {
+	var v4, v6 bool
+	for _, descriptor := range t.sockets {
+		protocol := protocolOf(descriptor)
+		either := protocol == "" || strings.HasPrefix(protocol, "MPTCP")
+		v4, v6 = v4 || either || protocol == "TCP", v6 || either || protocol == "TCPv6"
+	}
+	if v4 {
+		names = append(names, "tcp")
+	}
+	if v6 {
+		names = append(names, "tcp6")
+	}
+	return names
+}
+
+// readings are the last ones of the tables. The kernel walks the sockets of the whole machine for
+// each, which takes some ten milliseconds.
+var readings = struct {
+	sync.Mutex
+	last map[string]reading
+}{last: map[string]reading{}}
+
+type reading struct {
+	network string // its namespace
+	began   time.Time
+	text    []byte
+}
+
+// socketTable is a table of a process's network that was read after some time. An older one would
+// lack new sockets, which would then count as closed.
+func socketTable(pid int, name string, after time.Time) []byte {
+	network, err := os.Readlink(procPath(pid, "ns/net"))
+	readings.Lock()
+	defer readings.Unlock()
+	if r := readings.last[name]; err == nil && r.network == network && r.began.After(after) {
+		return r.text
+	}
+	r := reading{network: network, began: time.Now()}
+	if r.text, err = os.ReadFile(procPath(pid, "net/"+name)); err == nil { // IPv6 may be switched off
+		readings.last[name] = r
+	}
+	return r.text
+}
+
+// connections looks the sockets up in a table like /proc/net/tcp.
 func (t *tally) connections(table io.Reader, clientPort int) {
 	const local, state, inode = 1, 3, 9 // columns
 	port := fmt.Sprintf(":%04X", clientPort)

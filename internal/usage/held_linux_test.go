@@ -1,6 +1,8 @@
 package usage
 
 import (
+	"bytes"
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -8,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 )
 
 func must[T any](v T, err error) T {
@@ -81,4 +84,18 @@ func FuzzConnections(f *testing.F) {
 			t.Errorf("one socket counts %d times", n)
 		}
 	})
+}
+
+func TestATableIsSharedOnlyIfItIsNewerThanTheSockets(t *testing.T) {
+	before := time.Now()
+	old := socketTable(os.Getpid(), "tcp", before)
+	l := must(net.Listen("tcp4", "127.0.0.1:0"))
+	defer l.Close()
+	listening := fmt.Appendf(nil, "0100007F:%04X 00000000:0000 0A", l.Addr().(*net.TCPAddr).Port)
+	if !bytes.Equal(socketTable(os.Getpid(), "tcp", before), old) {
+		t.Error("the table was read again")
+	}
+	if !bytes.Contains(socketTable(os.Getpid(), "tcp", time.Now()), listening) {
+		t.Error("the table lacks a socket that is older than the question")
+	}
 }

@@ -2,10 +2,16 @@
 
 package usage
 
-import "errors"
+import (
+	"errors"
+	"time"
+)
 
 // Of needs Linux's /proc.
 func Of(pid, clientPort int) (Held, error) { return Held{}, errors.ErrUnsupported }
+
+// OfMany needs Linux's /proc.
+func OfMany(int, int, time.Duration) (Held, error) { return Held{}, errors.ErrUnsupported }
 
 // Become needs Linux's /proc.
 func Become(pid int) error { return errors.ErrUnsupported }
