@@ -52,12 +52,17 @@ type Missing struct {
 	Why   string // of the first
 }
 
+var (
+	errNoSeeds  = jobs.Refuse("--time needs --seeds here: a Job has a fixed number of pods", "give more seeds than there is time for")
+	errLastSeed = jobs.Refuse("--from and --seeds go beyond the last seed", "begin at a lower seed")
+)
+
 func splitSeeds(o campaign.Options, perPod uint64, parallelism int) (*seedRanges, error) {
 	switch {
 	case o.Seeds == 0:
-		return nil, jobs.Refuse("--time needs --seeds here: a Job has a fixed number of pods", "give more seeds than there is time for")
+		return nil, errNoSeeds
 	case o.Seeds-1 > math.MaxUint64-o.From:
-		return nil, jobs.Refuse("--from and --seeds go beyond the last seed", "begin at a lower seed")
+		return nil, errLastSeed
 	case perPod > mostPerPod:
 		return nil, jobs.Refuse(fmt.Sprintf("--seeds-per-pod %d: the results of %d at most fit a pod's log", perPod, mostPerPod), "leave it out for the default")
 	case perPod == 0:

@@ -8,5 +8,7 @@
 //	session.Close()
 //
 // Files: pods.go (Campaign, Gate), session.go (reaching the cluster), campaign.go and gate.go
-// (their units of work), gatespec.go (a gate in a pod), pod.go (Serve).
+// (their units of work), gatespec.go (a gate in a pod), gatecheck.go (its images), server.go (what
+// a pod needs to start a real server), servercampaign.go (campaigns on one), folders.go (runs on
+// their way back), pod.go (Serve).
 package pods

@@ -14,7 +14,7 @@ import (
 	"soak/results/gate"
 )
 
-// Unfit says why a pod cannot make a run of a gate, "" if it can.
+// Unfit says why a pod of the runner's image cannot make a run of a gate, "" if it can.
 func Unfit(j gate.Job) string {
 	switch {
 	case j.Entry.Running.Given():
@@ -31,12 +31,28 @@ func Unfit(j gate.Job) string {
 	return ""
 }
 
-func fits(j gate.Job) bool { return Unfit(j) == "" }
+func (g *gateRuns) fits(j gate.Job) bool {
+	entry := g.entries[j.Entry]
+	if g.spec.Entries[entry].Server != nil {
+		return j.Driver != "docker" && g.refused[entry] == nil
+	}
+	return Unfit(j) == ""
+}
+
+// host is that of a unit's entry.
+func (g *gateRuns) host(unit int) jobs.Host {
+	entry := unit - g.spec.Checks
+	if !g.isCheck(unit) {
+		entry = g.spec.run(unit, 0).entry
+	}
+	return g.hosts[g.spec.Entries[entry].Image]
+}
 
 // Scenario is an entry's scenario as the gate's folder has it.
 type Scenario struct {
-	File string
-	YAML []byte
+	File   string
+	YAML   []byte
+	Server *Server // of an entry with a profile that pods run; else nil
 }
 
 // gateRuns are the units of a gate. It collects their run folders.
@@ -51,14 +67,25 @@ type gateRuns struct {
 	salt    uint64
 	records map[int][]runRecord // by unit: of each of its pods
 	ended   func(job int, r gate.Returned) error
+
+	entries   map[*gate.Entry]int
+	hosts     map[string]jobs.Host // by image
+	checksums map[int]string       // by entry: of the server that its check has seen
+	refused   map[int]error        // by entry
 }
 
 func splitGate(plan *gate.Plan, scenarios []Scenario, out string) (*gateRuns, error) {
 	g := &gateRuns{plan: plan, all: plan.Jobs(), spec: gateSpec{Name: plan.Name, Label: plan.Label, Budget: plan.Budget}, out: out, records: map[int][]runRecord{}}
+	g.entries, g.hosts, g.checksums, g.refused = map[*gate.Entry]int{}, map[string]jobs.Host{}, map[int]string{}, map[int]error{}
 	for i := range plan.Entries {
 		e := &plan.Entries[i]
 		spec := entrySpec{Drivers: e.Drivers, Repetitions: e.Repetitions}
-		if slices.ContainsFunc(e.Drivers, func(d string) bool { return fits(gate.Job{Entry: e, Driver: d}) }) {
+		if s := scenarios[i].Server; s != nil {
+			spec.Server, spec.Image, g.spec.Checks = &s.spec, s.host.Image, len(g.all)*(plan.Retry+1)
+			g.hosts[spec.Image] = g.hosts[spec.Image].With(s.host)
+		}
+		g.entries[e] = i
+		if spec.Server != nil || slices.ContainsFunc(e.Drivers, func(d string) bool { return Unfit(gate.Job{Entry: e, Driver: d}) == "" }) {
 			spec.File, spec.Scenario, spec.Seeds, spec.Bugs, spec.Expected = scenarios[i].File, string(scenarios[i].YAML), e.Seeds, e.Bugs, e.Expected
 			for _, t := range e.Thresholds {
 				spec.Limits = append(spec.Limits, limit{t.Measure.Name, t.Op, t.Limit})
@@ -67,10 +94,10 @@ func splitGate(plan *gate.Plan, scenarios []Scenario, out string) (*gateRuns, er
 		g.spec.Entries = append(g.spec.Entries, spec)
 	}
 	if len(g.units()) == 0 {
-		return nil, jobs.Refuse(fmt.Sprintf("no run of %s can be made in a pod: %s: %s", plan.File, g.all[0].Words, Unfit(g.all[0])), "pods run the reference broker, on the drivers sim and process")
+		return nil, jobs.Refuse(fmt.Sprintf("no run of %s can be made in a pod: %s: %s", plan.File, g.all[0].Words, Unfit(g.all[0])), "pods run the reference broker, a release or an image, on the drivers sim and process")
 	}
 	spec, err := json.Marshal(g.spec)
-	g.work = jobs.Work{Kind: gateKind, Build: build(), Spec: spec, Files: true, About: fmt.Sprintf("soak gate %.100q: one run a pod", plan.Name)}
+	g.work = jobs.Work{Kind: gateKind, Build: build(), Spec: spec, Files: true, Host: g.host, About: fmt.Sprintf("soak gate %.100q: one run a pod", plan.Name)}
 	return g, err
 }
 
@@ -78,7 +105,7 @@ func splitGate(plan *gate.Plan, scenarios []Scenario, out string) (*gateRuns, er
 func (g *gateRuns) units() []int {
 	var units []int
 	for i, j := range g.all {
-		if fits(j) {
+		if g.fits(j) {
 			units = append(units, i)
 		}
 	}
@@ -87,7 +114,7 @@ func (g *gateRuns) units() []int {
 
 func (g *gateRuns) spread(ctx context.Context, s *jobs.Session, width int) gate.Spread {
 	return gate.Spread{
-		Takes: fits, Width: width, Started: s.Started,
+		Takes: g.fits, Width: width, Started: s.Started,
 		Do: func(attempt int, due []int, ended func(int, gate.Returned) error) error {
 			g.salt, g.ended = s.Salt, ended
 			units := make([]int, len(due))
@@ -129,13 +156,8 @@ func (g *gateRuns) folder(rec runRecord) *results.Folder {
 func (g *gateRuns) complete(rec runRecord) bool { return rec.Folder == "" || g.folder(rec) != nil }
 
 // weight orders the records of one unit's pods. What one has found, no other can take back.
-func (g *gateRuns) weight(rec runRecord) (w int) {
-	for _, counts := range []bool{rec.Violated, rec.Crossed, rec.Starved, g.complete(rec), rec.Folder != ""} {
-		if w *= 2; counts {
-			w++
-		}
-	}
-	return w
+func (g *gateRuns) weight(rec runRecord) int {
+	return weigh(rec.Violated, rec.Crossed, rec.Starved, g.complete(rec), rec.Folder != "")
 }
 
 // best is the record that speaks for a unit.
@@ -155,17 +177,9 @@ func (g *gateRuns) WantsFile(unit int, data json.RawMessage) bool {
 	return !g.complete(rec) && g.folder(best) == nil
 }
 
-// mostRun is far above what a night's run writes.
-const mostRun = 32 << 30
-
 // TakeFile implements jobs.Collector.
 func (g *gateRuns) TakeFile(_ int, _ json.RawMessage, export io.Reader) error {
-	f, _, err := results.Import(g.out, export, mostRun)
-	if err != nil {
-		return err
-	}
-	_, _ = f.Draw() // for commands with this machine's paths; else the pod's page stays
-	return f.MakeLatest()
+	return importRun(g.out, export)
 }
 
 // Has implements jobs.Collector.
@@ -181,13 +195,20 @@ func (g *gateRuns) Found(unit int) bool {
 }
 
 // Repeatable implements jobs.Collector.
-func (g *gateRuns) Repeatable(unit int) bool { return g.spec.run(unit, g.salt).driver == simulated }
+func (g *gateRuns) Repeatable(unit int) bool {
+	return g.isCheck(unit) || g.spec.run(unit, g.salt).driver == simulated
+}
+
+func (g *gateRuns) isCheck(unit int) bool { return g.spec.Checks > 0 && unit >= g.spec.Checks }
 
 // Ended implements jobs.Collector.
 func (g *gateRuns) Ended(unit int, end jobs.End) error {
-	run := g.spec.run(unit, g.salt)
 	rec, _ := g.best(unit)
-	delete(g.records, unit)
+	if delete(g.records, unit); g.isCheck(unit) {
+		g.checked(unit-g.spec.Checks, rec, end)
+		return nil
+	}
+	run := g.spec.run(unit, g.salt)
 	back := gate.Returned{Done: gate.Done{Seed: run.seed, Took: rec.Took}}
 	switch folder := g.folder(rec); {
 	case folder == nil && rec.Violated:
@@ -202,6 +223,8 @@ func (g *gateRuns) Ended(unit int, end jobs.End) error {
 		back.NotRun = true
 	case folder == nil:
 		back.Trouble = rec.Sentence
+	case rec.Checksum != g.checksums[run.entry] && !rec.Violated:
+		back.Lost = "no result: its pod had another build of the server; the image's tag may have moved"
 	default:
 		back.Done = gate.Read(folder, run.seed, rec.Took)
 	}

@@ -54,7 +54,7 @@ func gateInPods(t *testing.T, file, out string, c *jobstest.Cluster, play ...pod
 	if err != nil {
 		t.Fatal(err)
 	}
-	g, err := splitGate(plan, slices.Repeat([]Scenario{{"s.yaml", []byte("name: s")}}, len(plan.Entries)), out)
+	g, err := splitGate(plan, slices.Repeat([]Scenario{{File: "s.yaml", YAML: []byte("name: s")}}, len(plan.Entries)), out)
 	if err != nil {
 		t.Fatal(err)
 	}

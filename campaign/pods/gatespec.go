@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -15,7 +14,6 @@ import (
 	"soak/campaign/internal/jobs"
 	"soak/checkers"
 	"soak/internal/runspec"
-	"soak/results"
 	"soak/results/gate"
 )
 
@@ -26,6 +24,8 @@ type gateSpec struct {
 	Label   string `json:",omitempty"`
 	Budget  time.Duration
 	Entries []entrySpec
+	// Checks is the first unit that makes no run. Unit Checks+n checks the server of entry n.
+	Checks int `json:",omitempty"`
 }
 
 type entrySpec struct {
@@ -36,6 +36,8 @@ type entrySpec struct {
 	Bugs           []string
 	Expected       time.Duration
 	Limits         []limit
+	Server         *serverSpec `json:",omitempty"` // nil: the reference broker
+	Image          string      `json:",omitempty"` // of the server
 }
 
 // limit is a threshold. A pod must know that it crossed one, so that its run is never repeated.
@@ -49,6 +51,7 @@ type unitRun struct {
 	*entrySpec
 	driver            string
 	seed              uint64
+	entry             int
 	position, attempt int
 }
 
@@ -66,7 +69,7 @@ func (s *gateSpec) run(unit int, salt uint64) unitRun {
 	r := unitRun{position: unit % all, attempt: unit/all + 1}
 	n := r.position
 	for i := range s.Entries {
-		r.entrySpec = &s.Entries[i]
+		r.entry, r.entrySpec = i, &s.Entries[i]
 		if n < len(r.Drivers)*r.Repetitions {
 			break
 		}
@@ -87,6 +90,9 @@ type runRecord struct {
 	Sentence          string // of the verdict, or why there is none
 	Violated, Crossed bool
 	Starved           bool // of memory: its verdict is neither believed nor replaced
+
+	Checksum string `json:",omitempty"` // of a profile's server
+	Hint     string `json:",omitempty"` // of a check that has failed
 }
 
 func (r runRecord) found() bool { return r.Violated || r.Crossed || r.Starved }
@@ -99,6 +105,9 @@ func doRun(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
 	if err := json.Unmarshal(p.Spec, &s); err != nil {
 		return "", err
 	}
+	if s.Checks > 0 && p.Unit >= s.Checks {
+		return doCheck(ctx, p, t, &s.Entries[p.Unit-s.Checks])
+	}
 	r := s.run(p.Unit, p.Salt)
 	if s.Budget > 0 && time.Since(p.Started)+r.Expected > s.Budget {
 		return jobs.Late, nil
@@ -109,10 +118,14 @@ func doRun(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
 			return "", err
 		}
 	}
-	made := t.run(ctx, runspec.Spec{
-		Scenario: "./" + filepath.Base(r.File), YAML: r.Scenario, Driver: r.driver, Seed: &r.seed, Bugs: r.Bugs, Label: s.Label,
-	}, r.Expected, p)
+	run, checksum, err := r.place(ctx, p, t)
+	made := child.Result{Err: err}
+	if err == nil {
+		run.Driver, run.Seed, run.Label = r.driver, &r.seed, s.Label
+		made = t.run(ctx, run, r.Expected, p)
+	}
 	rec, whole := r.record(made)
+	rec.Checksum = checksum
 	// A violation on real processes may not show again, so it stands even in a run that was cut off.
 	if ctx.Err() != nil && !whole && (!rec.Violated || r.driver == simulated) {
 		return jobs.Stopped, nil
@@ -120,26 +133,26 @@ func doRun(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
 	if p.Starved() {
 		rec = runRecord{Took: rec.Took, Sentence: jobs.OutOfMemory, Starved: true}
 	}
-	outcome := jobs.Clean
-	if rec.found() {
-		outcome = jobs.Found
-	}
 	fmt.Fprintln(p, rec.Sentence)
-	data, err := json.Marshal(rec)
-	switch {
-	case err != nil:
-		return outcome, err
-	case rec.Folder == "":
-		return outcome, p.Send(data)
-	case outcome == jobs.Found: // packing the folder takes time, in which the pod may be killed
-		if err := p.Send(data); err != nil {
-			return outcome, err
-		}
+	if rec.Folder == "" {
+		made.Folder = nil
 	}
-	return outcome, p.SendFile(data, func(w io.Writer) error {
-		_, err := results.Export(made.Folder, w)
-		return err
-	})
+	return report(p, rec, rec.found(), made.Folder)
+}
+
+// place describes the entry's runs in this pod, and identifies its server if it has a profile.
+func (e *entrySpec) place(ctx context.Context, p *jobs.Pod, t tools) (run runspec.Spec, checksum string, err error) {
+	file := "./" + filepath.Base(e.File)
+	if e.Server == nil {
+		return runspec.Spec{Scenario: file, YAML: e.Scenario, Bugs: e.Bugs}, "", nil
+	}
+	if run, err = e.Server.unpack(p); err != nil {
+		return run, "", err
+	}
+	run = run.Resolved(file)
+	run.YAML = e.Scenario
+	checksum, err = t.checksum(ctx, run)
+	return run, checksum, err
 }
 
 // record also reports whether the run came to its own end.

@@ -12,6 +12,7 @@ import (
 	"soak/campaign"
 	"soak/campaign/child"
 	"soak/campaign/internal/jobs"
+	"soak/campaign/servers"
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/internal/runspec"
@@ -22,6 +23,7 @@ import (
 const (
 	campaignKind = "campaign"
 	gateKind     = "gate"
+	serversKind  = "servers"
 )
 
 // Command is the hidden command of soak that pods run. Without an argument it calls Serve, and with
@@ -30,11 +32,13 @@ const Command = jobs.Command
 
 // Serve does a pod's work, writes its results to log, and returns the pod's exit code.
 func Serve(ctx context.Context, getenv func(string) string, log io.Writer, pool func(workers int) *campaign.Pool, runs child.Runner) int {
-	t := tools{pool: pool, run: runs.Do}
+	t := tools{pool: pool, run: runs.Do, out: runs.Out, checksum: checksumOf}
+	t.make = func(ctx context.Context, p *jobs.Pod, s *serversSpec) *servers.Made { return makeTask(ctx, p, s, runs) }
 	return jobs.Serve(ctx, getenv, log, build(), func(p *jobs.Pod) (jobs.Outcome, error) { return doUnit(ctx, p, t) })
 }
 
-// Hand answers kubectl exec, by which a session fetches a run that is too large for a pod's log.
+// Hand answers kubectl exec, by which a session fetches a run that is too large for a pod's log. It
+// also copies Soak into a pod of a server's image.
 func Hand(word string, getenv func(string) string, out io.Writer) error {
 	return jobs.Hand(word, getenv, out)
 }
@@ -43,6 +47,10 @@ func Hand(word string, getenv func(string) string, out io.Writer) error {
 type tools struct {
 	pool func(workers int) *campaign.Pool
 	run  func(context.Context, runspec.Spec, time.Duration, io.Writer) child.Result
+	out  string // where the runs' folders go
+	// make returns nil if a signal or the time has ended the run.
+	make     func(context.Context, *jobs.Pod, *serversSpec) *servers.Made
+	checksum func(context.Context, runspec.Spec) (string, error)
 }
 
 // doUnit writes files into the working directory.
@@ -52,6 +60,8 @@ func doUnit(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
 		return doSeeds(ctx, p, t)
 	case gateKind:
 		return doRun(ctx, p, t)
+	case serversKind:
+		return doServerRun(ctx, p, t)
 	}
 	return "", fmt.Errorf("unknown kind of work %q", p.Kind)
 }

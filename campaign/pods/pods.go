@@ -53,14 +53,19 @@ func NewGate(plan *gate.Plan, scenarios []Scenario, out string, on Options) (*Ga
 	if err != nil {
 		return nil, err
 	}
-	if err := plan.CheckSpreadBudget(gate.Spread{Takes: fits, Width: on.Parallelism}); err != nil {
+	if err := plan.CheckSpreadBudget(gate.Spread{Takes: runs.fits, Width: on.Parallelism}); err != nil {
 		return nil, err
 	}
 	return &Gate{on, runs}, nil
 }
 
-// Manifest is the JSON of the Job for the first attempts. It needs no cluster.
-func (g *Gate) Manifest() ([]byte, error) { return g.on.manifest(g.runs.work, g.runs.units()) }
+// Manifest is the JSON of the Jobs for the checks and the first attempts. It needs no cluster.
+func (g *Gate) Manifest() ([]byte, error) {
+	return g.on.manifest(g.runs.work, append(g.runs.units(), g.runs.checkUnits()...))
+}
+
+// Takes reports whether a pod makes a run.
+func (g *Gate) Takes(j gate.Job) bool { return g.runs.fits(j) }
 
 // Open reaches the cluster, and changes nothing there.
 func (g *Gate) Open(ctx context.Context) (*Session, error) { return g.on.open(ctx, g.runs.work) }

@@ -15,6 +15,12 @@ type Options struct {
 	Image              string // of this version of soak
 	Parallelism        int    // pods at a time
 	CPU, Memory        string // of each pod, as Kubernetes writes them
+	PullSecrets        []string
+
+	// Of pods that run a profile's server.
+	DefaultCPU, DefaultMemory bool     // the user has not chosen these, so they fit the cluster
+	Secrets                   []string // whose keys become variables
+	User                      int64    // 0: the cluster chooses
 
 	Note     func(format string, args ...any) // for what a person should know; may be nil
 	Progress func(Status)                     // called after each look at a Job; may be nil
@@ -31,7 +37,12 @@ func (o Options) jobs() jobs.Options {
 	if o.Note == nil {
 		o.Note = func(string, ...any) {}
 	}
-	return jobs.Options{Image: o.Image, Parallelism: o.Parallelism, CPU: o.CPU, Memory: o.Memory, Note: o.Note}
+	options := jobs.Options{
+		Image: o.Image, Parallelism: o.Parallelism, CPU: o.CPU, Memory: o.Memory, Note: o.Note,
+		PullSecrets: o.PullSecrets, Secrets: o.Secrets, User: o.User,
+	}
+	options.Defaults.CPU, options.Defaults.Memory = o.DefaultCPU, o.DefaultMemory
+	return options
 }
 
 // WithMemory is o with so many GiB for each core of a pod, unless it names its memory.

@@ -57,10 +57,10 @@ func (c *Case) chooseServer(ch Changes) error {
 func (c *Case) inheritPlace(usual string) error {
 	r, image := &c.spec, imageOf(c.run)
 	anywhere := c.replay || r.Release != "" || r.Profile == "" && image == ""
-	if r.Driver != "" && (r.Driver == "docker") != (c.run.Driver == "docker") && !anywhere {
-		return problem("name the build too, by --release, --image or --set", "the run was on %s, and --driver %s would start another build", c.run.Driver, r.Driver)
+	if r.Driver != "" && (r.Driver == "docker") != (c.driver() == "docker") && !anywhere {
+		return problem("name the build too, by --release, --image or --set", "the run was on %s, and --driver %s would start another build", c.driver(), r.Driver)
 	}
-	if c.run.Driver != "docker" {
+	if c.driver() != "docker" {
 		r.Driver = cmp.Or(r.Driver, c.run.Driver)
 	} else if (r.Driver == "" || r.Driver == "docker") && r.Release == "" && image != "" {
 		if r.Image = image; image != usual {
@@ -68,6 +68,14 @@ func (c *Case) inheritPlace(usual string) error {
 		}
 	}
 	return nil
+}
+
+// driver is the one that starts the run's build of the server on this machine.
+func (c *Case) driver() string {
+	if again.InPod(c.run) {
+		return "docker"
+	}
+	return c.run.Driver
 }
 
 // imageOf also knows older runs, which have it only in their command.
@@ -85,7 +93,7 @@ func (c *Case) inherit(was *history.Server, ch Changes) error {
 	// A flag that says where the server is makes all that the run said about that void.
 	moved := ch.Release != "" || ch.Image != "" || p.Software != cmp.Or(was.Software, p.Software)
 	for name, value := range ch.Set {
-		moved = moved || ch.Driver != "" && exists(value) || p.ImageSet[name] != "" && (p.Set[name] == "" || c.run.Driver == "docker" && exists(value))
+		moved = moved || ch.Driver != "" && exists(value) || p.ImageSet[name] != "" && (p.Set[name] == "" || c.driver() == "docker" && exists(value))
 		c.altered = c.altered || !exists(value) && value != was.Set[name] && was.Set[name] != secret.Mask
 	}
 	if !moved {
@@ -101,7 +109,7 @@ func (c *Case) inherit(was *history.Server, ch Changes) error {
 	maps.DeleteFunc(set, func(name, _ string) bool {
 		_, known := p.Set[name]
 		located := !c.replay && (p.ImageSet[name] != "" || name == "data") // a replay names no other build
-		return !known || located && (moved || ch.Driver != "" && ch.Driver != c.run.Driver) || name == "bug" && ch.Bugs != nil
+		return !known || located && (moved || ch.Driver != "" && ch.Driver != c.driver()) || name == "bug" && ch.Bugs != nil
 	})
 	if err := c.inheritValues("--set", r.Set, set); err != nil {
 		return err
@@ -204,7 +212,7 @@ func (c *Case) inheritValues(flag string, values, stored map[string]string) erro
 			return problem(flag+" "+name+"=VALUE", "the run had a secret as %s, and did not keep it", name)
 		case here != "" && exists(here):
 			value = here
-		case filepath.IsAbs(value) && c.run.Driver != "docker" && !exists(strings.Split(value, ":")[0]):
+		case filepath.IsAbs(value) && c.driver() != "docker" && !exists(strings.Split(value, ":")[0]):
 			hint := flag + " " + name + "=PATH"
 			if version := c.run.Server.Version; c.run.Server.Software == "Kafka" && kafkarelease.Check(version) == nil {
 				hint = "--release " + version + ", or " + hint

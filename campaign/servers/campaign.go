@@ -82,6 +82,9 @@ type Ending struct {
 	*Tally
 	// Unfit is the estimate for the next run, if the time that was left did not suffice for it.
 	Unfit time.Duration
+	// Missing are the seeds whose results have not come from other machines.
+	Missing    int
+	MissingWhy string // of the first
 }
 
 // mostBroken is in how many runs in a row the harness may fail. Then the cause is not the seed.
@@ -105,11 +108,8 @@ func runSeeds(o schedule) (*Ending, error) {
 	if err = c.runAll(); errors.Is(err, errStopped) {
 		err = nil
 	}
-	if err == nil && c.Swept != nil && c.Swept.Points+len(c.sweep.others) == 0 {
-		err = &results.Problem{
-			Msg:  fmt.Sprintf("no point to try: the server made %d sorts of call on its data folder, and none fits", len(c.sweep.parts)),
-			Hint: "the line survey of " + filepath.Join(o.dir, journal.File) + " lists them; change --crash-files or --crash-faults, or the profile's data folder",
-		}
+	if err == nil {
+		err = c.refuseEmptySweep()
 	}
 	if err == nil && c.Unfit > 0 && c.AllRuns() == 0 {
 		err = &results.Problem{
@@ -121,6 +121,16 @@ func runSeeds(o schedule) (*Ending, error) {
 		err = o.noteFinished(true)
 	}
 	return &c.Ending, err
+}
+
+func (c *running) refuseEmptySweep() error {
+	if c.Swept == nil || c.Swept.Points+len(c.sweep.others) > 0 {
+		return nil
+	}
+	return &results.Problem{
+		Msg:  fmt.Sprintf("no point to try: the server made %d sorts of call on its data folder, and none fits", len(c.sweep.parts)),
+		Hint: "the line survey of " + filepath.Join(c.dir, journal.File) + " lists them; change --crash-files or --crash-faults, or the profile's data folder",
+	}
 }
 
 func (o *schedule) noteFinished(finished bool) error {

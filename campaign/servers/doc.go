@@ -14,5 +14,6 @@
 // Files: sweep.go (which points come next), sweepplan.go (their scenarios),
 // prepare.go (Campaign), campaign.go (which run comes next), budget.go (how long it takes),
 // underway.go (several at once), room.go (how many the machine can take),
-// runs.go (one run and its folder), journal.go, result.go, tally.go, detection.go (Detect).
+// runs.go (one run and its folder), remote.go (runs on other machines), shards.go (MergeShards),
+// journal.go, result.go, tally.go, detection.go (Detect).
 package servers

@@ -1,4 +1,4 @@
-# The least Role for soak campaign and soak gate with --on kubernetes (docs/campaigns.md).
+# The least Role for soak campaign and soak gate with --on kubernetes (docs/pods.md).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: soak-jobs}
@@ -7,4 +7,4 @@ rules:
   - {apiGroups: [""], resources: [pods], verbs: [get, list]}
   - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - {apiGroups: [""], resources: [events], verbs: [list]}       # why no pod is created
-  - {apiGroups: [""], resources: [pods/exec], verbs: [create]}  # only gates: large run folders
+  - {apiGroups: [""], resources: [pods/exec], verbs: [create]}  # large run folders

@@ -51,7 +51,7 @@ func (m *Meter) Read() (Load, error) {
 	}
 	elapsed := max(now.Sub(m.last), 1)
 	l := Load{Cores: cores, Busy: float64(used-m.used) / float64(elapsed), Pressure: m.pressure.Percent(elapsed), Free: free}
-	l.Guessed = len(m.pressure.waited) == 0
+	l.Guessed = m.pressure.guessed
 	m.last, m.used = now, used
 	return l, nil
 }

@@ -3,54 +3,78 @@ package machine
 import (
 	"bytes"
 	"os"
+	"path/filepath"
 	"runtime"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/shirou/gopsutil/v4/load"
 )
 
-// pressureFiles are Linux's pressure stall information: of the machine, and of the container in
-// which Soak may run with a CPU quota.
-var pressureFiles = []string{"/proc/pressure/cpu", "/sys/fs/cgroup/cpu.pressure"}
+// OwnContainer is a variable. If it is set, all nodes run in Soak's own container, as in a pod.
+const OwnContainer = "SOAK_OWN_CONTAINER"
+
+const throttling = "cpu.stat"
+
+// pressureFiles say how long tasks have waited: on the machine, and in the container in which Soak
+// may run with a CPU quota. Where the kernel keeps no pressure, it still tells of throttling.
+func pressureFiles(machine string, group cgroup, own bool) []string {
+	container := filepath.Join(string(group), "cpu.pressure")
+	if _, known := readWaited(container); known && own { // or busy neighbours could excuse a slow server
+		return []string{container}
+	}
+	return []string{machine, container, filepath.Join(string(group), throttling), filepath.Join(string(group), "cpu", throttling)}
+}
 
 // Pressure measures how short the machine is of processors. The runner's own ticker does not show
 // that: the scheduler prefers a thread that mostly sleeps, while busy nodes starve.
 type Pressure struct {
-	files  []string                 // nil: pressureFiles
-	waited map[string]time.Duration // by file, at the last call
+	files   []string                 // nil: those of pressureFiles
+	waited  map[string]time.Duration // by file, at the last call
+	guessed bool                     // the kernel reports none
 }
 
 // Percent is the share of the time since the last call in which some task waited for a processor.
 func (p *Pressure) Percent(elapsed time.Duration) int {
 	if p.files == nil {
-		p.files = pressureFiles
+		p.files = pressureFiles("/proc/pressure/cpu", "/sys/fs/cgroup", os.Getenv(OwnContainer) != "")
 	}
 	before, most := p.waited, 0
-	p.waited = map[string]time.Duration{}
+	p.waited, p.guessed = map[string]time.Duration{}, true
 	for _, file := range p.files {
 		total, ok := readWaited(file)
 		if !ok {
 			continue
 		}
-		p.waited[file] = total
+		p.waited[file], p.guessed = total, p.guessed && filepath.Base(file) == throttling
 		if last, known := before[file]; known && elapsed > 0 {
 			most = max(most, int(100*(total-last)/elapsed))
 		}
 	}
-	if len(p.waited) == 0 {
+	if p.guessed {
 		if avg, err := load.Avg(); err == nil {
-			return waitingShare(avg.Load1, runtime.NumCPU())
+			most = max(most, waitingShare(avg.Load1, runtime.NumCPU()))
 		}
 	}
 	return min(most, 100)
 }
 
-// readWaited reads the total of the first line: "some avg10=0.00 … total=MICROSECONDS".
+// readWaited reads the total of the first line: "some avg10=0.00 … total=MICROSECONDS". Of a
+// cpu.stat it reads the time of throttling, if the container has a quota.
 func readWaited(file string) (time.Duration, bool) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return 0, false
+	}
+	if filepath.Base(file) == throttling {
+		words := strings.Fields(string(text))
+		periods, _ := named(words, "nr_periods")
+		if micros, known := named(words, "throttled_usec"); known {
+			return time.Duration(micros) * time.Microsecond, periods > 0
+		}
+		nanos, known := named(words, "throttled_time")
+		return time.Duration(nanos), known && periods > 0
 	}
 	line, _, _ := bytes.Cut(text, []byte("\n"))
 	_, total, _ := bytes.Cut(line, []byte("total="))

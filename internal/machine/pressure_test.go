@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -23,6 +24,38 @@ func TestPressureIsTheWorseOfMachineAndContainer(t *testing.T) {
 		}
 		if got := p.Percent(2 * time.Second); got != step.want {
 			t.Errorf("%v: %d %%, want %d", step.totals, got, step.want)
+		}
+	}
+}
+
+func TestPressureInAPod(t *testing.T) {
+	const psi, stat = "some avg10=1.00 total=%d\n", "nr_periods 9\nnr_throttled 5\nthrottled_time %d000\n"
+	for name, tc := range map[string]struct {
+		file, text            string
+		own                   bool
+		machine, inside, want int
+	}{
+		"busy neighbours excuse nothing":     {"cpu.pressure", psi, true, 900_000, 100_000, 10},
+		"nodes outside wait with them":       {"cpu.pressure", psi, false, 900_000, 100_000, 90},
+		"cgroup v2 is throttled":             {"cpu.stat", "nr_periods 9\nthrottled_usec %d\n", true, 100_000, 850_000, 85},
+		"cgroup v1 is throttled":             {"cpu/cpu.stat", stat, true, 100_000, 850_000, 85},
+		"cgroup v1 knows only the machine's": {"cpu/cpu.stat", stat, true, 900_000, 0, 90},
+	} {
+		dir := t.TempDir()
+		put := func(file, text string, waited int) {
+			path := filepath.Join(dir, file)
+			if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, fmt.Appendf(nil, text, waited), 0o600)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		put("machine", psi, 0)
+		put(tc.file, tc.text, 0)
+		p := Pressure{files: pressureFiles(filepath.Join(dir, "machine"), cgroup(dir), tc.own)}
+		p.Percent(0)
+		put("machine", psi, tc.machine)
+		put(tc.file, tc.text, tc.inside)
+		if got := p.Percent(time.Second); got != tc.want {
+			t.Errorf("%s: %d %%, want %d", name, got, tc.want)
 		}
 	}
 }

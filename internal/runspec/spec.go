@@ -41,6 +41,8 @@ type Spec struct {
 	Finalize bool              `flag:"finalize"`
 	Config   string            `flag:"config"`
 
+	Within Within
+
 	App App // that is tested instead of the cluster
 
 	Round time.Duration `flag:"round"` // 0: the run is judged once
@@ -52,6 +54,16 @@ type Spec struct {
 
 	// Build is the checksum of the Soak that chose the run. Another one refuses it. "": any may.
 	Build string
+}
+
+// Within describes a run inside its server's image, as a pod makes it. The nodes are processes.
+type Within struct {
+	Image   string   // "": the run is made elsewhere
+	Secrets []string // the variables of Set whose values come from a Secret
+
+	// What the user's files of settings show. The pod has only the settings that a run takes.
+	Unsafe   []history.UnsafeSetting
+	NotTaken map[string][]string // keys, by the reason
 }
 
 // Shape changes a scenario. It converts to scenario.Flags.
@@ -148,6 +160,9 @@ func (s Spec) Resolved(file string) Spec {
 // Hidden is the run as it may be printed or stored: without the secrets among its variables.
 func (s Spec) Hidden() Spec {
 	s.Set, s.To = secret.HideValues(s.Set), secret.HideValues(s.To)
+	for _, name := range s.Within.Secrets {
+		s.Set[name] = secret.Mask
+	}
 	return s
 }
 

@@ -120,11 +120,20 @@ func started(asked runspec.Spec, known bool, r *history.Run, folder string) (s r
 	if server := r.Server; server != nil {
 		s.Profile, s.Release, s.Set, s.To, s.Config = server.Profile, server.Release, server.Set, server.To, server.Config
 	}
+	if InPod(r) {
+		if s.Driver, s.Image = "", r.Image; s.Release != "" {
+			s.Image = ""
+		}
+	}
 	if s.Config != "" {
 		s.Config = cmp.Or(within(folder, Settings), s.Config)
 	}
 	return s, true
 }
+
+// InPod reports whether a run's nodes were processes inside their server's image. Another machine
+// starts containers of that image.
+func InPod(r *history.Run) bool { return r.Driver == "process" && r.Server != nil && r.Image != "" }
 
 // within is the path of a run's file, "" if the run has none.
 func within(folder, name string) string {

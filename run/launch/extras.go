@@ -120,10 +120,12 @@ func (s *Setup) addTierPluginTo(ctx context.Context, p *chaos.Profile, x chaos.E
 		return nil
 	}
 	version := s.releaseOf(*p, image)
-	if version == "" {
-		if _, own := s.Set[setClasspath]; own {
-			return nil
-		}
+	switch _, own := s.Set[setClasspath]; {
+	case own && (version == "" || s.Within.Image != ""):
+		return nil
+	case s.Within.Image != "":
+		return problem("a pod cannot fetch the plugin of tiered storage", "put the test jar of kafka-storage into the image, and name it with --set classpath=libs:JAR")
+	case version == "":
 		return problem("tiered storage needs the plugin of Kafka's release, and neither the image's tag nor the jars' names show a release",
 			"use --release; or add the test jar of kafka-storage with --set classpath=libs:JAR")
 	}
@@ -144,7 +146,8 @@ func (s *Setup) addTierPluginTo(ctx context.Context, p *chaos.Profile, x chaos.E
 
 // releaseOf is the release of Kafka that the nodes will run; "" if only their start shows it.
 func (s *Setup) releaseOf(p chaos.Profile, image string) string {
-	if s.Driver == "docker" {
+	if s.Driver == "docker" || s.remote {
+		image = cmp.Or(s.Within.Image, image)
 		if tag := image[strings.LastIndex(image, ":")+1:]; kafkarelease.Check(tag) == nil {
 			return tag
 		}

@@ -22,6 +22,9 @@ import (
 // image, a driver, or a value that names something on this machine. Else it is containers if the
 // engine has the image, and processes if this machine has what the server needs.
 func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, image string) error) (chaos.Profile, error) {
+	if s.Within.Image != "" {
+		return s.placeWithin()
+	}
 	if s.Profile == profiles.BlackBox && s.Driver != "docker" && s.Image == "" {
 		return s.placeBlackBox()
 	}

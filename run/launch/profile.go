@@ -203,6 +203,8 @@ func (s *Setup) upgrade(ctx context.Context, p *chaos.Profile, has func(ctx cont
 			return &results.Problem{Msg: "no image to upgrade to", Err: err, Hint: imageHint(err, image)}
 		}
 		delete(set, toImage)
+	} else if s.Within.Image != "" {
+		return problem("a pod has the image of one release, and an upgrade needs two", "run upgrades on this machine")
 	} else {
 		plain, err := profiles.Read(s.Profile, set) // p has the values of the first release
 		if err == nil {

@@ -14,6 +14,7 @@ import (
 
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
+	"soak/internal/runspec"
 	"soak/results"
 )
 
@@ -33,6 +34,8 @@ type Request struct {
 	Back    bool              // the upgrade is undone
 	// Finalize raises the feature levels after the upgrade.
 	Finalize bool
+
+	Within runspec.Within
 }
 
 // Source reads a scenario. Topics that do not say otherwise are made as the defaults say.

@@ -101,6 +101,9 @@ func (s *Setup) canRun(name string) bool {
 	}
 	_, offered := s.plain.Extras[chaos.ExtraTiered]
 	off := strings.EqualFold(s.settings.Written()[tieredSwitch], "false")
+	if _, own := s.Set[setClasspath]; s.Within.Image != "" && !own { // a pod cannot fetch the plugin
+		return false
+	}
 	return offered && !off && run.RefuseOlder(s.plain, version, chaos.ExtraTiered) == nil
 }
 
@@ -115,6 +118,9 @@ func (s *Setup) judgeSettings(p *chaos.Profile) {
 	}
 	l := s.settings
 	s.called.Unsafe = inspect.Deployment{Nodes: l.OfEachNode(), Brokers: l.Brokers, Controllers: l.Controllers, Ephemeral: l.Ephemeral}.Judge()
+	if s.Within.Image != "" && !s.remote {
+		s.called.Unsafe = s.Within.Unsafe
+	}
 	s.called.Unexercised = s.unexercised()
 }
 

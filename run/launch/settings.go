@@ -25,6 +25,7 @@ func (s *Setup) readSettings() (none scenario.Defaults, err error) {
 	if s.settings, err = profiles.Lay(p, s.Config, os.LookupEnv); err != nil {
 		return none, err
 	}
+	s.recallSettings()
 	return scenario.Defaults{MinISR: s.settings.MinISR(), Replication: s.settings.Replication()}, nil
 }
 

@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,6 +36,7 @@ type Setup struct {
 	called   *history.Server // the same in the run's description
 	settings *profiles.Laid  // nil: the user has none
 	app      *app.Test       // nil: the cluster is tested
+	remote   bool            // a pod will make the run, and the server's files are not here
 	second   *Setup          // that the search compares with; nil: the embedded reference broker
 }
 
@@ -92,7 +94,7 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 // Options describe one run of a placed setup.
 func (s *Setup) Options(seed uint64) run.Options {
 	o := run.Options{
-		Seed: seed, Driver: s.Driver, Why: s.Why, Bugs: s.Bugs, Image: s.Image,
+		Seed: seed, Driver: s.Driver, Why: s.Why, Bugs: s.Bugs, Image: cmp.Or(s.Image, s.Within.Image),
 		Server: s.server, Called: s.called, Notes: slices.Clone(s.Notes), Obstacles: s.fixedCoordinators(),
 	}
 	s.draw(&o)

@@ -13,7 +13,8 @@
 // Kubernetes never retries that index, and the Job's status remembers it. If such a result is lost,
 // the unit is repeated only if it must come out the same. Otherwise it is missing.
 //
-// Files: manifest.go (the Job), session.go (Jobs of one work), watch.go (one Job), read.go (logs
-// and files of its pods), objects.go (what Kubernetes says), frame.go (lines of a log), pod.go
-// (Serve), memory.go (a pod's lack of it), build.go (which image fits).
+// Files: manifest.go (the Job), host.go (pods of a server's image), session.go (Jobs of one work),
+// watch.go (one Job), read.go (logs and files of its pods), objects.go (what Kubernetes says),
+// frame.go (lines of a log), pod.go (Serve), memory.go (a pod's lack of it), build.go (which image
+// fits).
 package jobs

@@ -48,6 +48,7 @@ type order struct {
 	Build   Build           `json:"build"`
 	Kind    string          `json:"kind"`
 	Spec    json.RawMessage `json:"spec"`
+	Given   json.RawMessage `json:"given,omitempty"`
 	Units   string          `json:"units"`
 	Workers int             `json:"workers"`
 	Origin
@@ -100,14 +101,30 @@ type podSpec struct {
 	NodeSelector  map[string]string `json:"nodeSelector"`
 	Containers    []container       `json:"containers"`
 	Volumes       []volume          `json:"volumes"`
+
+	InitContainers  []container `json:"initContainers,omitempty"`
+	PullSecrets     []reference `json:"imagePullSecrets,omitempty"`
+	Grace           int         `json:"terminationGracePeriodSeconds,omitempty"`
+	SharedProcesses bool        `json:"shareProcessNamespace,omitempty"`
+}
+
+type reference struct {
+	Name string `json:"name"`
+}
+
+type secretSource struct {
+	Prefix string    `json:"prefix"`
+	Secret reference `json:"secretRef"`
 }
 
 type container struct {
-	Name       string     `json:"name"`
-	Image      string     `json:"image"`
-	Command    []string   `json:"command"`
-	WorkingDir string     `json:"workingDir"`
-	Env        []variable `json:"env"`
+	Name       string         `json:"name"`
+	Image      string         `json:"image"`
+	Command    []string       `json:"command"`
+	WorkingDir string         `json:"workingDir"`
+	Env        []variable     `json:"env,omitempty"`
+	EnvFrom    []secretSource `json:"envFrom,omitempty"`
+	Message    string         `json:"terminationMessagePolicy,omitempty"`
 	Resources  struct {
 		Requests resources `json:"requests"`
 		Limits   resources `json:"limits"`
@@ -119,12 +136,14 @@ type container struct {
 type resources struct {
 	CPU    string `json:"cpu,omitempty"`
 	Memory string `json:"memory"`
+	Disk   string `json:"ephemeral-storage,omitempty"`
 }
 
 type security struct {
-	NonRoot      bool `json:"runAsNonRoot"`
-	Escalation   bool `json:"allowPrivilegeEscalation"`
-	ReadOnlyRoot bool `json:"readOnlyRootFilesystem"`
+	NonRoot      bool  `json:"runAsNonRoot"`
+	User         int64 `json:"runAsUser,omitempty"`
+	Escalation   bool  `json:"allowPrivilegeEscalation"`
+	ReadOnlyRoot bool  `json:"readOnlyRootFilesystem"`
 	Capabilities struct {
 		Drop []string `json:"drop"`
 	} `json:"capabilities"`
@@ -166,12 +185,16 @@ func failureRules() []failureRule {
 	}
 }
 
-// manifest is the JSON of a Job for these units, which ascend.
+// manifest is the JSON of a Job for these units, which ascend and have one host.
 func (s *Session) manifest(name string, units []int) ([]byte, error) {
 	if len(units) > MostUnits {
 		return nil, Refuse(fmt.Sprintf("the work needs %d pods, and a Job has %d at most", len(units), MostUnits), "ask for less at a time")
 	}
-	text, err := json.Marshal(order{s.work.Build, s.work.Kind, s.work.Spec, formatNumbers(units), s.options.workers(), s.Origin})
+	host, sized := s.work.host(units[0]), s.options
+	if host.Image != "" {
+		sized.CPU = host.size(s.options).CPU
+	}
+	text, err := json.Marshal(order{s.work.Build, s.work.Kind, s.work.Spec, s.Given, formatNumbers(units), sized.workers(), s.Origin})
 	if err != nil {
 		return nil, err
 	}
@@ -190,6 +213,13 @@ func (s *Session) manifest(name string, units []int) ([]byte, error) {
 	m.Spec.Template.Spec = podSpec{
 		RestartPolicy: "Never", NodeSelector: map[string]string{"kubernetes.io/os": "linux"},
 		Containers: []container{s.options.container(packed)}, Volumes: []volume{{Name: "scratch"}},
+	}
+	pod := &m.Spec.Template.Spec
+	for _, name := range s.options.PullSecrets {
+		pod.PullSecrets = append(pod.PullSecrets, reference{name})
+	}
+	if host.Image != "" {
+		host.move(pod, s.options)
 	}
 	return json.Marshal(m)
 }
@@ -215,7 +245,7 @@ func (o Options) container(order string) container {
 		Env:      []variable{{"HOME", scratch, nil}, {"TMPDIR", scratch, nil}, {memoryVariable, "", &limit}, {orderVariable, order, nil}},
 		Security: security{NonRoot: true, ReadOnlyRoot: true}, Mounts: []mount{{"scratch", scratch}},
 	}
-	c.Resources.Requests, c.Resources.Limits = resources{o.CPU, o.Memory}, resources{Memory: o.Memory}
+	c.Resources.Requests, c.Resources.Limits = resources{CPU: o.CPU, Memory: o.Memory}, resources{Memory: o.Memory}
 	c.Security.Capabilities.Drop, c.Security.Seccomp.Type = []string{"ALL"}, "RuntimeDefault"
 	return c
 }

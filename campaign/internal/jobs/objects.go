@@ -44,9 +44,9 @@ type job struct {
 type pod struct {
 	Metadata kubectl.Meta
 	Status   struct {
-		Phase, Message    string
-		Conditions        []condition
-		ContainerStatuses []containerStatus
+		Phase, Message                           string
+		Conditions                               []condition
+		ContainerStatuses, InitContainerStatuses []containerStatus
 	}
 }
 
@@ -62,14 +62,28 @@ type state struct {
 	ExitCode        int
 }
 
-// state is that of Soak's container. An admission hook may have added others.
+// state is that of Soak's container, or of the one that keeps it from starting. An admission hook
+// may have added others.
 func (p *pod) state() states {
+	if s, stuck := p.installation(); stuck {
+		return s
+	}
 	for _, c := range p.Status.ContainerStatuses {
 		if c.Name == containerName {
 			return c.State
 		}
 	}
 	return states{}
+}
+
+// installation is the state of the container that copies Soak into a host's pod.
+func (p *pod) installation() (s states, stuck bool) {
+	for _, c := range p.Status.InitContainerStatuses {
+		if c.Name == installWord {
+			return c.State, c.State.Waiting != nil || c.State.Terminated != nil && c.State.Terminated.ExitCode != 0
+		}
+	}
+	return s, false
 }
 
 // outliving names a container that still runs after Soak's has ended, "" if there is none.
@@ -120,7 +134,9 @@ func (p *pod) taken() bool {
 // neverSoak reports whether the pod ended as one does whose image has no soak, or an old one.
 func (p *pod) neverSoak() bool {
 	const failed, usage, cannotExecute, notFound, notStarted, wrongPlatform = 1, 2, 126, 127, 128, 255
-	return slices.Contains([]int{failed, usage, cannotExecute, notFound, notStarted, wrongPlatform}, p.exit()) &&
+	_, notInstalled := p.installation()
+	refused := notInstalled && p.exit() == exitBroken // an old one does not know the word
+	return (refused || slices.Contains([]int{failed, usage, cannotExecute, notFound, notStarted, wrongPlatform}, p.exit())) &&
 		p.state().Terminated.Reason != "Unknown" // its node was restarted
 }
 

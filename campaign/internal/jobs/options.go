@@ -2,11 +2,14 @@ package jobs
 
 import (
 	"fmt"
+	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"soak/internal/hinted"
+	"soak/internal/kubectl"
 )
 
 // Options say how the pods are made.
@@ -14,6 +17,12 @@ type Options struct {
 	Image       string
 	Parallelism int
 	CPU, Memory string // of each pod, as Kubernetes writes them
+	PullSecrets []string
+
+	// Of the pods of a Host.
+	Defaults struct{ CPU, Memory bool } // the user has not chosen these, so the Host does
+	Secrets  []string
+	User     int64 // 0: the cluster chooses
 
 	Note     func(format string, args ...any) // for what a person should know
 	Progress func(Status)                     // called after each look at a Job
@@ -53,9 +62,19 @@ func (o Options) Check() error {
 		return Refuse(fmt.Sprintf("--pod-cpu: %q is no number of cores", o.CPU), "write it as in 2 or 500m")
 	case !memorySize.MatchString(o.Memory):
 		return Refuse(fmt.Sprintf("--pod-memory: %q is no size of memory", o.Memory), "write it as in 512Mi or 2Gi")
+	case o.User < 0 || o.User > math.MaxInt32:
+		return Refuse(fmt.Sprintf("--pod-user: %d is no id of a user", o.User), "leave it out for the default")
+	}
+	for _, name := range slices.Concat(o.Secrets, o.PullSecrets) {
+		if !kubectl.IsName(name) {
+			return Refuse("--pod-secret and --pull-secret take the name of a Secret, and not its value", "kubectl get secrets lists them")
+		}
 	}
 	return nil
 }
+
+// IsImage reports whether Kubernetes would take a text for the name of an image.
+func IsImage(name string) bool { return imageName.MatchString(name) }
 
 // cores is 0 for what is no amount of CPU.
 func (o Options) cores() float64 {

@@ -67,6 +67,9 @@ const (
 // holdFor is how long a pod waits for its file to be fetched: a laptop's night.
 const holdFor = 16 * time.Hour
 
+// lastHold is how long a pod that must end still waits with a finding.
+const lastHold = 20 * time.Second
+
 // Files in the pod's temporary folder.
 const (
 	heldFile     = "soak-held"
@@ -77,6 +80,7 @@ const (
 type Pod struct {
 	Kind    string
 	Spec    json.RawMessage // as Work has it
+	Given   json.RawMessage // as the Session had it; nil in a Job that somebody else has created
 	Unit    int
 	Workers int   // how many cores it was given
 	Memory  int64 // its limit, in bytes; 0: unknown
@@ -107,9 +111,15 @@ func Serve(ctx context.Context, getenv func(string) string, log io.Writer, own B
 		_ = p.send(endFrame, ending{Error: err.Error()}) // the exit code says it too
 		return exitRefused
 	}
-	p.Kind, p.Spec, p.Unit, p.Workers, p.Origin = o.Kind, o.Spec, unit, o.Workers, o.Origin
+	p.Kind, p.Spec, p.Given, p.Unit, p.Workers, p.Origin = o.Kind, o.Spec, o.Given, unit, o.Workers, o.Origin
 	outcome, err := do(p)
-	if !p.awaitRelease(ctx) && outcome != Found {
+	released := p.awaitRelease(ctx)
+	if !released && outcome == Found { // no other pod may repeat it
+		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastHold)
+		p.awaitRelease(last)
+		cancel()
+	}
+	if !released && outcome != Found {
 		outcome = Stopped
 	}
 	end := ending{Outcome: outcome}
@@ -243,9 +253,11 @@ const (
 	releaseWord = "release"
 )
 
-// Hand writes the pod's file to out, or lets the pod end.
+// Hand writes the pod's file to out, lets the pod end, or installs Soak in it.
 func Hand(word string, getenv func(string) string, out io.Writer) error {
 	switch word {
+	case installWord:
+		return install()
 	case releaseWord:
 		return os.WriteFile(filepath.Join(tempDir(getenv), releasedFile), nil, 0o600)
 	case sendWord:

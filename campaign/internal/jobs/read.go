@@ -147,7 +147,7 @@ func (w *watch) greet(hello []byte) error {
 	if image.Commit != w.work.Build.Commit {
 		w.noteOnce("commit", "this program is of commit %s and the image of %s; they have the same version, and agree on a simulated run", w.work.Build.Commit, image.Commit)
 	}
-	w.greeted = true
+	w.greeted[w.host] = true
 	return nil
 }
 
@@ -210,7 +210,7 @@ func (w *watch) noSoak(why string) error {
 func (w *watch) fetch(ctx context.Context, p *pod, r *reading, mu *sync.Mutex) error {
 	unit, rec := w.units[p.index()], r.held
 	in := func(word string) []string {
-		return []string{"exec", p.Metadata.Name, "--container=" + containerName, "--", "soak", Command, word}
+		return []string{"exec", p.Metadata.Name, "--container=" + containerName, "--", w.host.program(), Command, word}
 	}
 	mu.Lock()
 	wanted := w.c.WantsFile(unit, rec.Data)

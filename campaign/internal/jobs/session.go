@@ -38,6 +38,8 @@ type Work struct {
 	Spec  json.RawMessage
 	Files bool          // pods send files
 	Time  time.Duration // from the first Job's start until the rest is given up; 0: no end
+
+	Host func(unit int) Host // may be nil
 }
 
 // Origin is drawn once for a work. A command that picks up its Jobs has the same.
@@ -91,16 +93,19 @@ func (w Work) Permissions() kubectl.Permissions {
 // Session is the Jobs of one work.
 type Session struct {
 	Origin
+	// Given goes to the pods of the Jobs that are created from now on. It is what earlier units of the
+	// work have found out.
+	Given json.RawMessage
 
 	work      Work
 	options   Options
 	namespace string
 	id        string
 	cluster   Cluster
-	jobs      []job // in the order of their creation
-	created   int   // the highest number in a Job's name
-	greeted   bool  // a pod has shown that the image is right
-	keep      bool  // the Jobs stay for another command
+	jobs      []job         // in the order of their creation
+	created   int           // the highest number in a Job's name
+	greeted   map[Host]bool // a pod has shown that the images are right
+	keep      bool          // the Jobs stay for another command
 	noted     map[string]bool
 }
 
@@ -111,13 +116,24 @@ func New(w Work, o Options, namespace string) *Session {
 	rand.Read(salt[:]) // never fails, as crypto/rand documents
 	return &Session{
 		Origin: Origin{Started: time.Now().UTC(), Salt: binary.LittleEndian.Uint64(salt[:])},
-		work:   w, options: o, namespace: namespace, id: fmt.Sprintf("%x", sum[:6]), noted: map[string]bool{},
+		work:   w, options: o, namespace: namespace, id: fmt.Sprintf("%x", sum[:6]), noted: map[string]bool{}, greeted: map[Host]bool{},
 	}
 }
 
-// Manifest is the JSON of the Job that would do these units.
+// Manifest is the JSON of the Job that would do these units, or of a list with one for each host.
 func (s *Session) Manifest(units []int) ([]byte, error) {
-	return s.manifest(s.name(s.created+1), units)
+	var all []json.RawMessage
+	for i, group := range s.work.byHost(units) {
+		text, err := s.manifest(s.name(s.created+1+i), group)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, text)
+	}
+	if len(all) == 1 {
+		return all[0], nil
+	}
+	return json.Marshal(map[string]any{"apiVersion": "v1", "kind": "List", "items": all})
 }
 
 func (s *Session) name(number int) string {
@@ -136,7 +152,7 @@ func (s *Session) Open(ctx context.Context, c Cluster) error {
 	s.cluster = c
 	lacking, err := c.Missing(ctx, s.work.Permissions())
 	if len(lacking) > 0 {
-		return Refuse(fmt.Sprintf("in the namespace %s you may not: %s", s.namespace, lacking), "docs/campaigns.md links to the least Role")
+		return Refuse(fmt.Sprintf("in the namespace %s you may not: %s", s.namespace, lacking), "docs/pods.md links to the least Role")
 	}
 	var found kubectl.List[job]
 	if err == nil {
@@ -170,13 +186,22 @@ func (s *Session) adopt(j job) error {
 	return nil
 }
 
-// mostRounds bounds the Jobs that one call of Do creates: the first, and those for lost results.
+// mostRounds bounds the Jobs that one call of Do creates for a host: the first, and those for lost results.
 const mostRounds = 3
 
 // Do has these units done, and calls c.Ended for each unless it returns an error. When ctx ends,
-// it reads what the pods have so far.
+// it reads what the pods have so far. One host's units are done after the other's.
 func (s *Session) Do(ctx context.Context, units []int, c Collector) error {
-	r := &round{Session: s, c: c, pending: map[int]bool{}, doubts: map[int]string{}}
+	for _, group := range s.work.byHost(units) {
+		if err := s.doOnHost(ctx, group, c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Session) doOnHost(ctx context.Context, units []int, c Collector) error {
+	r := &round{Session: s, host: s.work.host(units[0]), c: c, pending: map[int]bool{}, doubts: map[int]string{}}
 	for _, unit := range units {
 		r.pending[unit] = true
 	}
@@ -195,9 +220,10 @@ func (s *Session) Do(ctx context.Context, units []int, c Collector) error {
 	return r.giveUp(err)
 }
 
-// round is one call of Do.
+// round is one host's part of a call of Do.
 type round struct {
 	*Session
+	host    Host
 	c       Collector
 	pending map[int]bool   // units that have not ended
 	doubts  map[int]string // of those: why one may have found something

@@ -151,7 +151,7 @@ func (w *watch) take(ctx context.Context, v view, all bool) error {
 		return err
 	}
 	// One bad node must not condemn an image that works on the others.
-	if w.foreign != "" && !w.greeted && len(v.completed) == 0 && !slices.ContainsFunc(v.pods, func(p pod) bool { return p.running() }) {
+	if w.foreign != "" && !w.greeted[w.host] && len(v.completed) == 0 && !slices.ContainsFunc(v.pods, func(p pod) bool { return p.running() }) {
 		return w.noSoak(w.foreign)
 	}
 	unread := map[int]bool{}
@@ -237,11 +237,11 @@ func (w *watch) mind(ctx context.Context, v view, before int) error {
 	if status.Running > 0 || len(w.open) < before {
 		w.alive, w.why = time.Now(), ""
 	}
-	if blocked == nil || w.greeted || status.Running > 0 {
+	if blocked == nil || w.greeted[w.host] || status.Running > 0 {
 		w.blocked = time.Time{}
 	} else if w.blocked = cmp.Or(w.blocked, time.Now()); blocked.hopeless() || time.Since(w.blocked) >= pullFor {
 		why, _ := blocked.obstacle()
-		return Refuse(why, "the cluster must be able to pull "+w.options.Image+", and the image must name a user by a number other than 0")
+		return Refuse(why, w.host.pullHint(w.options))
 	}
 	if status.Waiting == 0 && w.why == "" && time.Since(w.alive) >= silentFor {
 		if w.why = w.refusedPods(ctx); w.why != "" {

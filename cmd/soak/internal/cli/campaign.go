@@ -48,7 +48,7 @@ func campaignCommand(e *env) *cobra.Command {
 			"Without a scenario, each seed makes a random one. After Ctrl-C the same command continues where it stopped.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
 			f.named, f.real.Bugs, e.quiet = fs.Arg(0), f.Bugs, e.quiet || e.json
 			part, err := shardOf(fs, &f.on)
-			if err := cmp.Or(err, f.real.check(fs, f.named)); err != nil {
+			if err := cmp.Or(err, f.real.check(fs, f.named, f.on.pods())); err != nil {
 				return 0, err
 			}
 			f.Shard = part

@@ -1,8 +1,12 @@
 package cli
 
 import (
+	"slices"
+
 	"soak/campaign"
 	"soak/campaign/pods"
+	"soak/campaign/servers"
+	"soak/internal/secret"
 )
 
 // dryCampaign is `soak campaign --on kubernetes --dry-run`.
@@ -30,4 +34,37 @@ func (e *env) campaignInPods(f *campaignFlags) (t *campaign.Tally, err error) {
 		return nil, err
 	}
 	return t, err
+}
+
+// dryServerCampaign is dryCampaign with --profile.
+func (e *env) dryServerCampaign(r servers.Request, o servers.Options, on *onFlags) error {
+	work, err := pods.NewServerCampaign(e.stop.ctx, r, o, e.podOptions(on))
+	if err != nil {
+		return err
+	}
+	return e.printManifest(work.Manifest())
+}
+
+// serverCampaignInPods is campaignHere on Kubernetes.
+func (e *env) serverCampaignInPods(r servers.Request, o servers.Options, on *onFlags) (*realCampaign, error) {
+	work, err := pods.NewServerCampaign(e.stop.ctx, r, o, e.podOptions(on))
+	if err != nil {
+		return nil, err
+	}
+	run := func(progress func(*servers.Tally, *servers.Result)) (*servers.Ending, error) {
+		session, err := e.openJobs(work.Open)
+		if err != nil {
+			return nil, err
+		}
+		defer e.closeJobs(session)
+		return work.Run(e.stop.ctx, session, e.out, progress)
+	}
+	again := func(g *servers.Group) []string {
+		words := slices.Concat(e.program(), secret.HideAll(e.words), []string{"--out", "DIR"})
+		if r.CrashPoints == nil {
+			words = append(words, "--from", seedText(g.Seed), "--seeds", "1")
+		}
+		return words
+	}
+	return &realCampaign{profile: work.Profile, software: work.Software, scenario: r.Scenario, run: run, again: again}, nil
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"time"
@@ -56,7 +57,7 @@ func (f *profileFlags) add(c *cobra.Command) {
 }
 
 // check refuses flags that do not go together. named is the scenario, if there is one.
-func (f *profileFlags) check(fs *pflag.FlagSet, named string) error {
+func (f *profileFlags) check(fs *pflag.FlagSet, named string, pods bool) error {
 	if f.Profile = impliedProfile(f.Profile, f.Release); f.Profile == "" {
 		for _, name := range f.names {
 			if fs.Changed(name) && (name != "driver" || f.Driver != "sim") {
@@ -80,16 +81,55 @@ func (f *profileFlags) check(fs *pflag.FlagSet, named string) error {
 	case named == "" && f.Shape.Duration > longestDrawn:
 		return usage("--duration: a seed draws faults for "+longestDrawn.String()+" at most", "--time says how long the whole campaign may take")
 	}
+	if pods { // there, an image goes with processes
+		return nil
+	}
 	return f.Check()
 }
 
 // longestDrawn keeps --duration from being taken for --time.
 const longestDrawn = 30 * time.Minute
 
+// realCampaign is a campaign on a profile that has been checked, for this machine or for pods.
+type realCampaign struct {
+	profile, software, scenario string
+	run                         func(progress func(*servers.Tally, *servers.Result)) (*servers.Ending, error)
+	again                       func(*servers.Group) []string
+}
+
+func (e *env) campaignHere(r servers.Request, o servers.Options) (*realCampaign, error) {
+	c, err := servers.Prepare(e.stop.ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	return &realCampaign{
+		profile: c.Profile().Name, software: c.Software(), scenario: c.ScenarioName(),
+		run: func(progress func(*servers.Tally, *servers.Result)) (*servers.Ending, error) {
+			o.Progress = progress
+			return c.Run(e.stop.ctx, e.childRuns(e.out), o)
+		},
+		again: func(g *servers.Group) []string { return c.Reproduce(e.program(), e.out, g) },
+	}, nil
+}
+
 // profileCampaign is `soak campaign --profile`.
 func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	e.stoppable("stopping: the current clusters are removed; the same command continues (a second signal stops at once)")
-	c, err := servers.Prepare(e.stop.ctx, servers.Request{Request: f.real.Request, Scenario: f.named, CrashPoints: f.real.sweep.asked(), Getenv: e.getenv, Say: e.say, Note: e.note})
+	if f.Seeds == 0 && f.Time == 0 && !f.real.sweep.on {
+		f.Seeds = defaultRealSeeds
+	}
+	r := servers.Request{Request: f.real.Request, Scenario: f.named, CrashPoints: f.real.sweep.asked(), Getenv: e.getenv, Say: e.say, Note: e.note}
+	o := servers.Options{From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Jobs: f.Workers, Shard: f.Shard}
+	var c *realCampaign
+	var err error
+	switch {
+	case f.on.dryRun:
+		return exitHolds, e.dryServerCampaign(r, o, &f.on)
+	case f.on.pods():
+		c, err = e.serverCampaignInPods(r, o, &f.on)
+	default:
+		c, err = e.campaignHere(r, o)
+	}
 	if e.stop.asked() { // then err only says that questions were cut off
 		return e.stop.code(), nil
 	}
@@ -97,36 +137,35 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 		return 0, err
 	}
 	if e.out = f.Dir; !ownFolder {
-		e.out += "-" + filepath.Base(c.Profile().Name)
+		e.out += "-" + filepath.Base(c.profile)
 		if f.real.sweep.on {
 			e.out += "-crash-points"
 		}
 	}
-	if f.Seeds == 0 && f.Time == 0 && !f.real.sweep.on {
-		f.Seeds = defaultRealSeeds
-	}
-	told := &metrics.Campaign{Profile: c.Profile().Name, Scenario: c.ScenarioName(), From: f.From, Wanted: f.Shard.Count(f.Seeds), Version: version.Get().Version}
+	told := &metrics.Campaign{Profile: c.profile, Scenario: c.scenario, From: f.From, Wanted: f.Shard.Count(f.Seeds), Version: version.Get().Version}
 	if err := e.serve(told, f.metrics); err != nil {
 		return 0, err
 	}
 	defer told.Close()
 	defer within(e.getenv, judgingMemory)() // it judges runs that were killed
 	began := time.Now()
-	end, err := c.Run(e.stop.ctx, e.childRuns(e.out), servers.Options{
-		From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Jobs: f.Workers, Shard: f.Shard,
-		Progress: func(t *servers.Tally, last *servers.Result) {
-			failed := t.Failed
-			e.stop.counting(func() int { return failed })
-			told.RealProgress(t)
-			e.profileProgress(t, last, f.Shard.Count(f.Seeds), time.Since(began))
-		},
+	end, err := c.run(func(t *servers.Tally, last *servers.Result) {
+		failed := t.Failed
+		e.stop.counting(func() int { return failed })
+		told.RealProgress(t)
+		e.profileProgress(t, last, f.Shard.Count(f.Seeds), time.Since(began))
 	})
+	if end == nil && e.stop.asked() {
+		return e.stop.code(), nil
+	}
 	if end == nil || err != nil && end.AllRuns() == 0 {
 		return 0, err
 	}
 	summary := profileSummary{
-		env: e, Ending: end, software: c.Software(), shard: f.Shard, took: time.Since(began), early: e.stop.asked() || err != nil,
-		again: func(g *servers.Group) []string { return c.Reproduce(e.program(), e.out, g) },
+		env: e, Ending: end, software: c.software, shard: f.Shard, took: time.Since(began), early: e.stop.asked() || err != nil, again: c.again,
+	}
+	if end.Missing > 0 {
+		summary.lacking = fmt.Sprintf("no result for %s; the first is %s; the same command continues", count(end.Missing, "seed"), end.MissingWhy)
 	}
 	code := e.stop.or(shardExit(f.Shard, summary.exit()))
 	summary.print()

@@ -159,7 +159,17 @@ func (s profileSummary) printGroup(g *servers.Group) {
 	}
 	e.printLine("  seed %d %s: %s", g.Seed, often, g.Signature())
 	e.failureWords(g.Failure)
-	e.print("  explain: %s\n", shell.Command(append(e.program(), "explain", s.folder(g.Folder))...))
+	s.printCommands(g)
+}
+
+// printCommands says what to do with a group's first run.
+func (s profileSummary) printCommands(g *servers.Group) {
+	e := s.env
+	if g.Folder == "" {
+		e.print("  the run's folder was lost with its pod\n")
+	} else {
+		e.print("  explain: %s\n", shell.Command(append(e.program(), "explain", s.folder(g.Folder))...))
+	}
 	e.print("  reproduce: %s\n", s.reproducing(g))
 }
 
@@ -233,7 +243,7 @@ func (s profileSummary) object() profileCampaignJSON {
 
 // reproducing repeats a group's seed if no folder has its failure.
 func (s profileSummary) reproducing(g *servers.Group) string {
-	if line := s.env.reproducing(filepath.Join(s.env.out, g.Folder), g.Class); line != "" {
+	if line := s.env.reproducing(filepath.Join(s.env.out, g.Folder), g.Class); line != "" && g.Folder != "" {
 		return line
 	}
 	return shell.Command(s.again(g)...)

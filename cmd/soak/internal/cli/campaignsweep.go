@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign/servers"
-	"soak/internal/shell"
 )
 
 // sweepFlags ask for a sweep of crash points.
@@ -90,8 +89,7 @@ func (s profileSummary) printFailedPoints() {
 		e.print("\n")
 		e.printLine("%s, alone: %s", p.Point, p.Identity)
 		e.failureWords(p.Failure)
-		e.print("  explain: %s\n", shell.Command(append(e.program(), "explain", s.folder(p.Folder))...))
-		e.print("  reproduce: %s\n", s.reproducing(&p.Group))
+		s.printCommands(&p.Group)
 	}
 }
 

@@ -39,6 +39,10 @@ type gateTask struct {
 	dir   string                 // the gate's own folder
 	files map[*gate.Entry]string // the scenarios in it
 	shard shard.Part
+
+	on      *onFlags                     // nil for a merged gate
+	servers map[*gate.Entry]*pods.Server // that pods run
+	here    map[*gate.Entry]error        // why pods cannot run an entry's server
 }
 
 func gateCommand(e *env) *cobra.Command {
@@ -54,7 +58,7 @@ func gateCommand(e *env) *cobra.Command {
 			}
 			e.quiet = e.quiet || e.json
 			e.stoppable("stopping: the current run is healed and judged, then the gate (a second signal stops at once)")
-			plan, err := builtIn.load(e, fs)
+			plan, err := builtIn.load(e, fs, on)
 			if e.stop.asked() {
 				return e.stop.code(), nil
 			}
@@ -70,7 +74,8 @@ func gateCommand(e *env) *cobra.Command {
 			for _, warning := range plan.Warnings {
 				e.note("%s", warning)
 			}
-			g := &gateTask{env: e, plan: plan, files: map[*gate.Entry]string{}, shard: part}
+			g := &gateTask{env: e, plan: plan, files: map[*gate.Entry]string{}, shard: part, on: on}
+			g.servers, g.here = map[*gate.Entry]*pods.Server{}, map[*gate.Entry]error{}
 			scenarios, err := g.prepare()
 			if g.stop.asked() { // then err only says that questions were cut off
 				return g.stop.code(), nil
@@ -79,7 +84,7 @@ func gateCommand(e *env) *cobra.Command {
 				return 0, err
 			}
 			if on.pods() {
-				return g.inPods(on, scenarios)
+				return g.inPods(scenarios)
 			}
 			if err := plan.CheckBudget(); err != nil {
 				return 0, err
@@ -158,10 +163,17 @@ func (g *gateTask) request(entry *gate.Entry) launch.Request {
 // scenario as it is before a driver adapts it.
 func (g *gateTask) starts(entry *gate.Entry) (s *scenario.Scenario, err error) {
 	request := g.request(entry)
+	source := launch.Named(g.besideFile(entry.Scenario))
 	for _, request.Driver = range entry.Drivers {
-		setup, err := request.Load(launch.Named(g.besideFile(entry.Scenario)))
+		if packed := g.pack(entry, request, source); packed != nil {
+			s = packed.Loaded
+			s.Minimums = gate.Raise(s.Minimums, entry.Minimums)
+			entry.Expected = max(entry.Expected, packed.Setup.Scenario.ExpectedInAll())
+			continue
+		}
+		setup, err := request.Load(source)
 		if err = cmp.Or(err, checkBugs(entry.Bugs)); err != nil {
-			return nil, err
+			return nil, g.neither(entry, err)
 		}
 		s, setup.Getenv, setup.Logf = setup.Scenario, g.getenv, g.say
 		s.Minimums = gate.Raise(s.Minimums, entry.Minimums)
@@ -177,7 +189,7 @@ func (g *gateTask) starts(entry *gate.Entry) (s *scenario.Scenario, err error) {
 			continue
 		}
 		if err := setup.Place(g.stop.ctx); err != nil {
-			return nil, err
+			return nil, g.neither(entry, err)
 		}
 		if err := g.identify(entry, s, setup); err != nil {
 			return nil, err

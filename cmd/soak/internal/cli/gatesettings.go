@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/campaign/pods"
 	"soak/chaos/profiles"
 	"soak/results/gate"
 	"soak/results/measure"
@@ -32,7 +33,7 @@ func (s *settingsGate) add(c *cobra.Command) {
 }
 
 // load reads the gate file, or makes the built-in gate.
-func (s *settingsGate) load(e *env, fs *pflag.FlagSet) (*gate.Plan, error) {
+func (s *settingsGate) load(e *env, fs *pflag.FlagSet, on *onFlags) (*gate.Plan, error) {
 	builtIn := fs.Changed("config") || fs.Changed("profile") || fs.Changed("release") || fs.Changed("set") || fs.Changed("image")
 	switch {
 	case fs.NArg() == 1 && builtIn:
@@ -48,12 +49,8 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet) (*gate.Plan, error) {
 		}
 	}
 	s.Profile = cmp.Or(s.Profile, "kafka")
-	setup, err := s.Load(launch.Named(recordsAlone)) // the settings call for the rest
+	setup, err := s.place(e, on)
 	if err != nil {
-		return nil, err
-	}
-	setup.Getenv, setup.Logf = e.getenv, e.say
-	if err := setup.Place(e.stop.ctx); err != nil {
 		return nil, err
 	}
 	scenarios, err := setup.CalledFor()
@@ -74,4 +71,25 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet) (*gate.Plan, error) {
 		Scenarios  []string          `json:"scenarios"`
 	}{[]string{setup.Driver}, s.Profile, s.Release, s.Image, s.Set, s.Config, 1, map[string]string{measure.UnsafeSettings: "<1"}, scenarios})
 	return gate.Parse("settings", text, time.Now())
+}
+
+// place sets up the first scenario. The settings call for the rest.
+func (s *settingsGate) place(e *env, on *onFlags) (*launch.Setup, error) {
+	source := launch.Named(recordsAlone)
+	if on.pods() {
+		packed, err := pods.Pack(e.stop.ctx, s.Request, source, e.podOptions(on), e.say)
+		if err != nil {
+			return nil, err
+		}
+		if s.Release == "" { // an entry without one would be for this machine
+			s.Image = packed.Setup.Within.Image
+		}
+		return packed.Setup, nil
+	}
+	setup, err := s.Load(source)
+	if err != nil {
+		return nil, err
+	}
+	setup.Getenv, setup.Logf = e.getenv, e.say
+	return setup, setup.Place(e.stop.ctx)
 }

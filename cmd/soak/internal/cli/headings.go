@@ -56,14 +56,14 @@ var helpSections = map[string][]section{
 		under("seeds", "seeds from time shard"),
 		under("in the simulator (the default)", "jobs bug"),
 		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back finalize repeat crash-points crash-files crash-faults"),
-		under("in pods on Kubernetes", "on runner-image parallelism seeds-per-pod pod-cpu pod-memory context namespace dry-run"),
+		under("in pods on Kubernetes", "on runner-image parallelism seeds-per-pod pod-cpu pod-memory pod-user pod-secret pull-secret context namespace dry-run"),
 		under("output", "out metrics-addr json quiet"),
 	},
 	"soak gate": {
 		under("on several machines", "shard"),
 		under("build on an earlier gate", "baseline threshold failed"),
 		under("test your broker settings, without a gate file", "config profile release set image"),
-		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory context namespace dry-run"),
+		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory pod-user pod-secret pull-secret context namespace dry-run"),
 		under("output", "out label json quiet"),
 	},
 	"soak reproduce": {

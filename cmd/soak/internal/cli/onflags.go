@@ -20,6 +20,9 @@ const (
 	onKubernetes = "kubernetes"
 )
 
+// nonRoot is the user of the runner's image.
+const nonRoot = 65532
+
 // onFlags are the flags that have a campaign or a gate done in pods.
 type onFlags struct {
 	pods.Options
@@ -38,17 +41,21 @@ func (f *onFlags) add(c *cobra.Command, gib int, seeds bool) {
 	fs.StringVar(&f.Image, "runner-image", "", "container image for the pods; it must hold this version of soak")
 	fs.IntVar(&f.Parallelism, "parallelism", 10, "number of pods that run at the same time")
 	if seeds {
-		fs.Uint64Var(&f.perPod, "seeds-per-pod", 0, "seeds per pod (default: 500, or fewer to use all pods)")
+		fs.Uint64Var(&f.perPod, "seeds-per-pod", 0, "simulated seeds per pod (default: 500, or fewer to use all pods)")
 		positive(fs, "seeds-per-pod")
 	}
-	fs.StringVar(&f.CPU, "pod-cpu", "1", "cores that a pod requests")
-	fs.StringVar(&f.Memory, "pod-memory", "", fmt.Sprintf("memory of a pod (default: %dGi a core)", gib))
+	fs.StringVar(&f.CPU, "pod-cpu", "1", "cores that a pod requests; 2 by default for a profile's server")
+	fs.StringVar(&f.Memory, "pod-memory", "", fmt.Sprintf("memory of a pod (default: %dGi a core; for a profile's server, 1Gi a node and 1Gi more)", gib))
+	fs.Int64Var(&f.User, "pod-user", nonRoot, "user id that runs a profile's server; 0 lets the cluster choose, as OpenShift needs")
+	fs.StringArrayVar(&f.Secrets, "pod-secret", nil, "a Secret whose keys become variables of the profile, or of the environment; may be repeated")
+	fs.StringArrayVar(&f.PullSecrets, "pull-secret", nil, "a Secret for pulling the images; may be repeated")
 	fs.StringVar(&f.Context, "context", "", "context of the kubeconfig (default: the current one)")
 	fs.StringVar(&f.Namespace, "namespace", "", "namespace of the Job (default: the context's)")
 	fs.BoolVar(&f.dryRun, "dry-run", false, "print the Job's manifest, and create nothing")
 	fs.VisitAll(func(flag *pflag.Flag) { f.names = append(f.names, flag.Name) })
 	c.Flags().AddFlagSet(fs)
 	c.PreRunE = func(*cobra.Command, []string) error {
+		f.DefaultCPU, f.DefaultMemory = !c.Flags().Changed("pod-cpu"), f.Memory == ""
 		f.Options = f.WithMemory(gib)
 		return f.check(c.Flags())
 	}
@@ -71,10 +78,8 @@ func (f *onFlags) check(fs *pflag.FlagSet) error {
 	switch {
 	case fs.Changed("jobs"):
 		return usage("--jobs is for this machine", "a pod has one worker for each core of --pod-cpu")
-	case fs.Changed("profile"):
-		return usage("--on kubernetes is for simulated campaigns: the image does not have the profile's server", "leave out one of --on and --profile")
-	case fs.Changed("release"):
-		return usage("--on kubernetes is for simulated campaigns: the image does not have Kafka", "leave out one of --on and --release")
+	case fs.Changed("seeds-per-pod") && (fs.Changed("profile") || fs.Changed("release")):
+		return usage("--seeds-per-pod is for simulated campaigns", "leave it out: each run on a real server has its own pod")
 	}
 	return f.Check()
 }

@@ -10,9 +10,15 @@ import (
 func TestWorkInPodsIsRefusedOrPrintedWithoutACluster(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv("PATH", "")
+	const mine = "name: mine\nimage: mine:1\ncommand: [server]\nlog: [{is: started, match: ready}]\n"
 	for name, text := range map[string]string{
-		"five.yaml":  "drivers: [process]\ntime_budget: 3m\nrepetitions: 5\nscenarios: [quick]",
-		"named.yaml": "name: \"$(HOME)\\nkind: Pod\"\ndrivers: [sim]\nscenarios: [quick]",
+		"five.yaml":         "drivers: [process]\ntime_budget: 3m\nrepetitions: 5\nscenarios: [quick]",
+		"mixed.yaml":        "drivers: [process]\nscenarios: [quick, {scenario: takeover, profile: kafka, image: 'ours:1'}]",
+		"local.yaml":        "drivers: [process]\nscenarios: [quick, {scenario: takeover, profile: mine.yaml, set: {token: a}}]",
+		"mine.yaml":         mine + "set: {token: ''}",
+		"leaky.yaml":        mine + "env: {PASSWORD: hunter22}",
+		"unsafe.properties": "min.insync.replicas=1\nunclean.leader.election.enable=true\n",
+		"named.yaml":        "name: \"$(HOME)\\nkind: Pod\"\ndrivers: [sim]\nscenarios: [quick]",
 	} {
 		if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
@@ -32,7 +38,23 @@ func TestWorkInPodsIsRefusedOrPrintedWithoutACluster(t *testing.T) {
 		{"campaign --pod-cpu NaN" + on, exitUsage, "no number of cores"},
 		{"campaign --namespace -A" + on, exitUsage, "no name of a namespace"},
 		{"campaign --jobs 2" + on, exitUsage, "--jobs is for this machine"},
-		{"campaign --profile kafka" + on, exitUsage, "for simulated campaigns"},
+		{"campaign --profile kafka --seeds-per-pod 2" + on, exitUsage, "for simulated campaigns"},
+		{"campaign --profile kafka --set home=." + on, exitUsage, "--set home names something on this machine"},
+		{"campaign --profile black-box --image soak:1 --bug lost-wakeup" + on, exitUsage, "--bug and --image exclude each other"},
+		{"campaign --release 4.4.0 --driver sim" + on, exitUsage, "cannot be simulated"},
+		{"campaign --release 3.5.0" + on, exitUsage, "Apache has no image"},
+		{"campaign --release 4.4.0 --driver docker" + on, exitUsage, "a pod has no Docker engine"},
+		{"campaign upgrade --release 4.3.1 --to 4.4.0" + on, exitUsage, "an upgrade needs two"},
+		{"campaign --profile mine.yaml --set token=hunter22" + on, exitUsage, "--set token is a secret"},
+		{"campaign --profile mine.yaml --pod-secret token=hunter22" + on, exitUsage, "the name of a Secret, and not its value"},
+		{"campaign --profile mine.yaml --pod-secret ours --dry-run --json" + on, exitHolds, `"secretRef":{"name":"ours"}`},
+		{"campaign --profile leaky.yaml" + on, exitUsage, "the profile holds a secret"},
+		{"campaign --release 4.4.0 --dry-run" + on, exitHolds, "image: apache/kafka:4.4.0"},
+		{"campaign --release 4.4.0 --dry-run --json" + on, exitHolds, `"requests":{"cpu":"2","memory":"6Gi","ephemeral-storage":"2Gi"}`},
+		{"campaign --release 4.4.0 --crash-points --dry-run --json" + on, exitHolds, `"completions":1,`},
+		{"gate --config unsafe.properties --dry-run" + on, exitHolds, "image: apache/kafka:4.3.1"},
+		{"gate mixed.yaml --dry-run" + on, exitHolds, "kind: List"},
+		{"gate local.yaml --dry-run" + on, exitHolds, "runs on this machine, after the pods: it names neither a release nor an image"},
 		{"campaign --time 1h" + on, exitUsage, "--time needs --seeds"},
 		{"campaign --seeds-per-pod 2001" + on, exitUsage, "fit a pod's log"},
 		{"campaign --seeds 100001 --seeds-per-pod 1" + on, exitUsage, "need 100001 pods"},

@@ -140,6 +140,7 @@ func TestARequestLosesNothingInASpec(t *testing.T) {
 	var s runspec.Spec
 	fillAll(reflect.ValueOf(&s).Elem())
 	fillAll(reflect.ValueOf(&s.Shape).Elem())
+	s.Within.Image = "mine:1"
 	request := launch.RequestOf(s)
 	for field, value := range reflect.ValueOf(request).Fields() {
 		if value.IsZero() && field.Name != "Program" { // each process knows its own

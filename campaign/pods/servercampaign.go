@@ -1,0 +1,284 @@
+package pods
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"time"
+
+	"soak/campaign/child"
+	"soak/campaign/internal/jobs"
+	"soak/campaign/internal/swarm"
+	"soak/campaign/servers"
+	"soak/chaos/scenario"
+	"soak/results"
+	"soak/run/launch"
+)
+
+// serversSpec is a campaign on a real server as its pods get it. Unit 0 is the survey, and each
+// other is one run.
+type serversSpec struct {
+	Server      serverSpec
+	Scenario    string
+	CrashPoints *servers.CrashPoints
+	From, Seeds uint64 // a sweep numbers its runs within them
+	Time, Needs time.Duration
+}
+
+func (s *serversSpec) unit(t servers.Task) int {
+	if t.Survey {
+		return 0
+	}
+	return 1 + t.Repeat*int(s.Seeds) + int(t.Seed-s.From)
+}
+
+func (s *serversSpec) task(unit int) servers.Task {
+	if unit == 0 {
+		return servers.Task{Survey: true}
+	}
+	return servers.Task{Seed: s.From + uint64(unit-1)%s.Seeds, Repeat: (unit - 1) / int(s.Seeds)}
+}
+
+// overrun is when a run is interrupted, counted from the campaign's start. A server that does not
+// come back makes its run late, so that run must still be judged.
+func (s *serversSpec) overrun() time.Duration { return s.Time + s.Needs/2 }
+
+// ServerCampaign is a campaign in which each pod runs a cluster of a real server.
+type ServerCampaign struct {
+	Software string // the server, for people
+	Profile  string // its name
+
+	on   Options
+	o    servers.Options
+	spec serversSpec
+	work jobs.Work
+
+	dir     string
+	records map[int][]madeRecord // by unit: of each of its pods
+	back    func(servers.Task, servers.Returned) error
+}
+
+const (
+	mostRepeats = 1000 // with them, the number of each unit fits a Job's annotation
+	drawnNodes  = 5    // four brokers and a controller
+	drawnFor    = 3 * time.Minute
+	// lastWords is how long a pod whose run was interrupted may take to judge it and hand it over.
+	lastWords = 2 * time.Minute
+)
+
+// NewServerCampaign checks all that can be checked without a cluster.
+func NewServerCampaign(ctx context.Context, r servers.Request, o servers.Options, on Options) (*ServerCampaign, error) {
+	if r.CrashPoints != nil {
+		o.From, o.Seeds = 1, jobs.MostUnits
+	} else if err := checkSeeds(o); err != nil {
+		return nil, err
+	}
+	source, planned := launch.Named(r.Scenario), r.Request
+	if r.Scenario == "" {
+		source, planned.Shape.Duration = swarm.Probe, 0
+	}
+	packed, err := Pack(ctx, planned, source, on, r.Say)
+	if err != nil {
+		return nil, err
+	}
+	host, profile := packed.host, packed.Setup.Options(0).Server
+	c := &ServerCampaign{Software: cmp.Or(profile.Software, profile.Name), Profile: profile.Name, on: on, o: o, records: map[int][]madeRecord{}}
+	c.spec = serversSpec{Server: packed.spec, Scenario: r.Scenario, CrashPoints: r.CrashPoints, From: o.From, Seeds: o.Seeds, Time: o.Time}
+	c.spec.Server.Run.Shape.Duration = r.Shape.Duration
+	if _, builtIn := scenario.Source(r.Scenario); r.Scenario == "" {
+		host.Nodes, host.Length = max(drawnNodes, r.Shape.Nodes+1), drawnFor+r.Shape.Duration
+	} else if !builtIn {
+		c.spec.Scenario, c.spec.Server.Files[scenarioFile] = scenarioFile, string(packed.Loaded.YAML())
+	}
+	c.spec.Needs = host.Length
+	spec, err := json.Marshal(struct {
+		serversSpec
+		Image string // it tells the Jobs of two servers apart
+	}{c.spec, host.Image})
+	c.work = jobs.Work{
+		Kind: serversKind, Build: build(), Spec: spec, Files: true, Host: func(int) jobs.Host { return host },
+		About: fmt.Sprintf("soak campaign on %s: one cluster a pod", host.Image),
+	}
+	if o.Time > 0 {
+		c.work.Time = c.spec.overrun() + lastWords
+	}
+	return c, err
+}
+
+func checkSeeds(o servers.Options) error {
+	switch {
+	case o.Seeds == 0:
+		return errNoSeeds
+	case o.Seeds-1 > math.MaxUint64-o.From:
+		return errLastSeed
+	case o.Seeds >= jobs.MostUnits:
+		return jobs.Refuse(fmt.Sprintf("each seed needs a pod, and a Job has %d at most, with that of the survey", jobs.MostUnits), "ask for fewer seeds")
+	case o.Repeat > mostRepeats:
+		return jobs.Refuse(fmt.Sprintf("--repeat %d: want %d at most", o.Repeat, mostRepeats), "leave it out for the default")
+	}
+	return nil
+}
+
+// Manifest is the JSON of a Job for the survey and all seeds. A sweep knows its runs only after the
+// survey. It needs no cluster.
+func (c *ServerCampaign) Manifest() ([]byte, error) {
+	units := []int{0}
+	for c.spec.CrashPoints == nil && len(units) <= int(c.spec.Seeds) {
+		units = append(units, len(units))
+	}
+	return c.on.manifest(c.work, units)
+}
+
+// Open reaches the cluster, and changes nothing there.
+func (c *ServerCampaign) Open(ctx context.Context) (*Session, error) { return c.on.open(ctx, c.work) }
+
+// Run has the runs made that the journal in dir lacks, and sums all of them up.
+func (c *ServerCampaign) Run(ctx context.Context, s *Session, dir string, progress func(*servers.Tally, *servers.Result)) (*servers.Ending, error) {
+	c.dir, c.o.Progress = dir, progress
+	return servers.RunRemote(dir, c.spec.CrashPoints, c.o, func(tasks []servers.Task, given json.RawMessage, back func(servers.Task, servers.Returned) error) error {
+		units := make([]int, len(tasks))
+		for i, t := range tasks {
+			units[i] = c.spec.unit(t)
+		}
+		s.jobs.Given, c.back = given, back
+		return s.jobs.Do(ctx, units, serverRuns{c})
+	})
+}
+
+// madeRecord is what a pod says of its run. If that names a folder, its export goes with it.
+type madeRecord struct {
+	servers.Made
+	Starved bool // of memory: its verdict is not believed
+}
+
+// serverRuns is the campaign as a jobs.Collector.
+type serverRuns struct{ *ServerCampaign }
+
+// Take implements jobs.Collector.
+func (c serverRuns) Take(unit int, data json.RawMessage) error {
+	var rec madeRecord
+	if err := json.Unmarshal(data, &rec); err != nil {
+		return fmt.Errorf("reading a pod's result: %w", err)
+	}
+	if !slices.ContainsFunc(c.records[unit], func(r madeRecord) bool { return reflect.DeepEqual(r, rec) }) {
+		c.records[unit] = append(c.records[unit], rec)
+	}
+	return nil
+}
+
+// complete reports whether a record's folder is here, perhaps from an earlier command.
+func (c serverRuns) complete(rec madeRecord) bool {
+	if rec.Folder == "" {
+		return true
+	}
+	info, err := os.Stat(filepath.Join(c.dir, rec.Folder))
+	return rec.Folder == filepath.Base(rec.Folder) && filepath.IsLocal(rec.Folder) && err == nil && info.IsDir()
+}
+
+// best is the record that speaks for a unit. What one pod has found, no other can take back.
+func (c serverRuns) best(unit int) (rec madeRecord, came bool) {
+	if len(c.records[unit]) == 0 {
+		return rec, false
+	}
+	weight := func(r madeRecord) int { return weigh(r.Violated(), r.Starved, c.complete(r)) }
+	return slices.MaxFunc(c.records[unit], func(a, b madeRecord) int { return cmp.Compare(weight(a), weight(b)) }), true
+}
+
+// WantsFile implements jobs.Collector.
+func (c serverRuns) WantsFile(_ int, data json.RawMessage) bool {
+	var rec madeRecord
+	_ = json.Unmarshal(data, &rec) // Take has read it
+	return !c.complete(rec)
+}
+
+// TakeFile implements jobs.Collector.
+func (c serverRuns) TakeFile(_ int, _ json.RawMessage, export io.Reader) error {
+	return importRun(c.dir, export)
+}
+
+// Has implements jobs.Collector.
+func (c serverRuns) Has(unit int) bool {
+	rec, came := c.best(unit)
+	return came && c.complete(rec)
+}
+
+// Found implements jobs.Collector.
+func (c serverRuns) Found(unit int) bool {
+	rec, _ := c.best(unit)
+	return rec.Violated() || rec.Starved
+}
+
+// Repeatable implements jobs.Collector.
+func (c serverRuns) Repeatable(int) bool { return false }
+
+// Ended implements jobs.Collector.
+func (c serverRuns) Ended(unit int, end jobs.End) error {
+	rec, came := c.best(unit)
+	delete(c.records, unit)
+	back := servers.Returned{Missing: end.Missing}
+	if !c.complete(rec) {
+		rec.Folder = ""
+	}
+	switch {
+	case rec.Starved:
+		back.Missing = "no result from its pod: " + jobs.OutOfMemory
+	case rec.Violated() || came && end == (jobs.End{}):
+		back = servers.Returned{Made: &rec.Made}
+	}
+	return c.back(c.spec.task(unit), back)
+}
+
+// doServerRun is a pod's part of a campaign on a real server.
+func doServerRun(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
+	var s serversSpec
+	if err := json.Unmarshal(p.Spec, &s); err != nil {
+		return "", err
+	}
+	if s.Time > 0 && p.Unit > 0 && time.Since(p.Started)+s.Needs > s.Time {
+		return jobs.Late, nil
+	}
+	made := t.make(ctx, p, &s)
+	switch {
+	case ctx.Err() != nil && (made == nil || !made.Violated()):
+		return jobs.Stopped, nil
+	case made == nil:
+		return jobs.Late, nil
+	}
+	rec := madeRecord{Made: *made}
+	if p.Starved() {
+		rec = madeRecord{Starved: true}
+	}
+	var folder *results.Folder
+	if rec.Folder != "" {
+		var err error
+		if folder, err = results.Open(t.out, filepath.Join(t.out, rec.Folder)); err != nil {
+			rec.Folder = ""
+		}
+	}
+	return report(p, rec, rec.Violated() || rec.Starved, folder)
+}
+
+// makeTask is tools.make.
+func makeTask(ctx context.Context, p *jobs.Pod, s *serversSpec, runs child.Runner) *servers.Made {
+	say := func(format string, args ...any) { fmt.Fprintf(p, format+"\n", args...) }
+	run, err := s.Server.unpack(p)
+	if err != nil {
+		return &servers.Made{Trouble: servers.TroubleOf(err)}
+	}
+	c, err := servers.Prepare(ctx, servers.Request{Request: launch.RequestOf(run), Scenario: s.Scenario, CrashPoints: s.CrashPoints, Say: say, Note: say})
+	if err != nil {
+		return &servers.Made{Trouble: servers.TroubleOf(err)}
+	}
+	var within time.Duration
+	if s.Time > 0 {
+		within = max(time.Until(p.Started.Add(s.overrun())), 1)
+	}
+	return c.Make(ctx, runs, s.task(p.Unit), p.Given, within)
+}

@@ -1,0 +1,59 @@
+package launch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"soak/chaos"
+	"soak/chaos/profiles"
+	"soak/internal/hinted"
+	"soak/internal/yamlfile"
+)
+
+// This file places runs inside their server's image.
+
+// PlaceRemote is Place for a run that a pod will make, so the server's files need not be here. It
+// completes Within, and returns the user's settings as a file for the pod: nil if there are none.
+func (s *Setup) PlaceRemote(ctx context.Context) (settings []byte, err error) {
+	if s.remote = true; s.settings == nil {
+		return nil, s.Place(ctx)
+	}
+	settings = s.settings.Text() // before Place scales them: each pod does that for its own nodes
+	s.Within.NotTaken = map[string][]string{}
+	for _, left := range s.settings.Left {
+		s.Within.NotTaken[left.Why] = slices.Clone(left.Keys)
+	}
+	if err := s.Place(ctx); err != nil {
+		return nil, err
+	}
+	s.Within.Unsafe = s.called.Unsafe
+	return settings, nil
+}
+
+// recallSettings adds what PlaceRemote has seen in the user's own files.
+func (s *Setup) recallSettings() {
+	w, l := s.Within, s.settings
+	for _, why := range slices.Sorted(maps.Keys(w.NotTaken)) {
+		l.Left = append(l.Left, profiles.Left{Why: why, Keys: w.NotTaken[why]})
+	}
+}
+
+// placeWithin reads the profile for processes, with the values that hold in an image.
+func (s *Setup) placeWithin() (chaos.Profile, error) {
+	s.Driver, s.Why = "process", "in a pod of "+s.Within.Image
+	p, err := profiles.ForImage(s.Profile, s.Set)
+	if err != nil || s.remote {
+		return p, err
+	}
+	set := map[string]string{}
+	maps.Copy(set, p.ImageSet)
+	maps.Copy(set, s.Set)
+	p, err = profiles.Load(s.Profile, set)
+	if refusal, is := errors.AsType[*yamlfile.Error](err); is {
+		return p, &hinted.Problem{Msg: fmt.Sprintf("in the image %s, %s", s.Within.Image, refusal.Msg), Hint: refusal.Hint}
+	}
+	return p, err
+}
