@@ -65,8 +65,8 @@ func (m *Made) Violated() bool {
 	return e.Result != nil && e.Result.Outcome == Violated || e.Survey != nil && e.Survey.Violated != ""
 }
 
-// Make does a task, with the brief of its wave. The run is interrupted after the time within, unless
-// that is 0. Make returns nil if that or ctx has ended it before anything was violated.
+// Make does a task, with the brief of its wave. The run is interrupted after the time within,
+// unless that is 0. Make returns nil if that or ctx has ended it before anything was violated.
 func (c *Campaign) Make(ctx context.Context, runs child.Runner, t Task, given json.RawMessage, within time.Duration) *Made {
 	m := &Made{Header: c.header}
 	var err error

@@ -138,12 +138,12 @@ func TestJobsOfAServerThatAreShortOfMemoryAccuseNobody(t *testing.T) {
 func TestJobsOfAServerThatAreThrottledAccuseNobody(t *testing.T) {
 	seriesUser(t)
 	u := lightUser(t)
-	u.ns.Apply("{apiVersion: v1, kind: LimitRange, metadata: {name: cpu}, spec: {limits: [{type: Container, default: {cpu: 60m}}]}}")
+	u.ns.Apply("apiVersion: v1\nkind: LimitRange\nmetadata: {name: cpu}\nspec: {limits: [{type: Container, default: {cpu: 60m}}]}")
 	r := u.lightCampaign("--seeds", "3")
 	if code := r.wait(); code != 0 && code != 3 {
 		t.Errorf("the exit code is %d", code)
 	}
-	t.Log(r.output())
+	t.Log(r.output()) // it says how many seeds were judged
 	u.leftNothing()
 }
 

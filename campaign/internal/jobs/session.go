@@ -186,7 +186,8 @@ func (s *Session) adopt(j job) error {
 	return nil
 }
 
-// mostRounds bounds the Jobs that one call of Do creates for a host: the first, and those for lost results.
+// mostRounds bounds the Jobs that one call of Do creates for a host: the first, and those for lost
+// results.
 const mostRounds = 3
 
 // Do has these units done, and calls c.Ended for each unless it returns an error. When ctx ends,
