@@ -19,6 +19,8 @@ const (
 	watchedMark = "user.soak.watched" // of a data folder: allSeen, or why syncs may have been missed
 
 	allSeen = "all"
+
+	writable = 0o200 // by its owner
 )
 
 // markSynced notes that all which a file holds now is synced.
@@ -32,7 +34,27 @@ func markSynced(path string) error {
 		length = writtenLength(f, length)
 		f.Close()
 	}
-	return os.NewSyscallError("setxattr", unix.Setxattr(path, syncedMark, strconv.AppendInt(nil, length, 10), 0))
+	mark := func() error {
+		return os.NewSyscallError("setxattr", unix.Setxattr(path, syncedMark, strconv.AppendInt(nil, length, 10), 0))
+	}
+	// Only root can mark a read-only file, and Kafka's snapshots are such.
+	if err = mark(); errors.Is(err, unix.EACCES) && info.Mode()&writable == 0 {
+		return markReadOnly(path, info.Mode(), mark)
+	}
+	return err
+}
+
+// markReadOnly changes the mode through a descriptor, as the server may rename the file meanwhile.
+func markReadOnly(path string, mode fs.FileMode, mark func() error) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if err := f.Chmod(mode | writable); err != nil {
+		return err
+	}
+	return errors.Join(mark(), f.Chmod(mode))
 }
 
 // writtenLength is a file's size without a hole at its end, as preallocation leaves one. It is

@@ -162,3 +162,27 @@ func TestNothingIsTakenFromAServerThatSyncsInAWayThatIsNotFollowed(t *testing.T)
 		t.Errorf("%v, %v", tails, err)
 	}
 }
+
+func TestAReadOnlyFileIsMarkedWithoutRoot(t *testing.T) {
+	if err := Watchable(); err != nil {
+		t.Skip(err)
+	}
+	path := filepath.Join(t.TempDir(), "snapshot")
+	must(t, os.WriteFile(path, []byte("abc"), 0o400))
+	done := make(chan error)
+	go func() {
+		runtime.LockOSThread() // the thread ends with the goroutine
+		var none [2]unix.CapUserData
+		err := unix.Capset(&unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}, &none[0])
+		done <- errors.Join(err, markSynced(path))
+	}()
+	must(t, <-done)
+	f, err := os.Open(path)
+	must(t, err)
+	defer f.Close()
+	info, err := f.Stat()
+	must(t, err)
+	if length, err := syncedLength(f); length != 3 || err != nil || info.Mode() != 0o400 {
+		t.Errorf("%d bytes are synced, and the mode is %v: %v", length, info.Mode(), err)
+	}
+}
