@@ -32,6 +32,9 @@ func (r *Report) nameCauses(s *judge.Shared) {
 		r.Sentence = limit.Words + "; " + r.Sentence
 		return // the clients' errors follow from it
 	}
+	if limit, found := s.SurvivedOveruse(); found && r.Outcome == Violated {
+		r.Causes = []Cause{{limit.Words, "look for a leak in the server"}}
+	}
 	for _, o := range s.Run.Obstacles {
 		if r.matters(o) && !(o.Kind == history.ObstacleLockout && slices.Contains(named, o.Kind)) {
 			r.Causes, named = append(r.Causes, Cause{o.What, o.Remedy}), append(named, o.Kind)

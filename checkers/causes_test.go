@@ -102,3 +102,21 @@ func TestALimitOfTheMachineLeadsTheVerdictOfARunThatItEnded(t *testing.T) {
 		t.Errorf("%s: %s: %+v", r.Outcome, r.Sentence, r.Causes)
 	}
 }
+
+func TestAViolatedRunNamesALimitThatANodeHasOverusedAndSurvived(t *testing.T) {
+	for limit, want := range map[int64]bool{1024: true, 50: false} {
+		s := goodRun()
+		s.Run.Footprint = &history.Footprint{Files: 100, FileLimit: limit}
+		at := s.Run.Phase("drain").Start
+		idle := history.Metric{Time: at, Nodes: []history.NodeMetric{{Node: 2, Up: true, Descriptors: 20}}}
+		s.Event(0, &history.LogLine{Of: 2, What: string(history.LimitFiles)}).Time = at
+		s.Event(0, &history.Exit{Of: 3, Code: 1}).Time = at
+		r, _, err := Judge(folder(t, s, idle), &s.Run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.Outcome != Violated || strings.Contains(r.Sentence, "n2 reached the machine's limit of open files") != want {
+			t.Errorf("with a limit of %d: %s: %s", limit, r.Outcome, r.Sentence)
+		}
+	}
+}

@@ -20,7 +20,7 @@ import (
 )
 
 // folder writes a story as a run folder.
-func folder(t *testing.T, s *judgetest.Story) string {
+func folder(t *testing.T, s *judgetest.Story, metrics ...history.Metric) string {
 	t.Helper()
 	dir := t.TempDir()
 	r, err := history.NewRecorder(dir)
@@ -35,6 +35,9 @@ func folder(t *testing.T, s *judgetest.Story) string {
 	}
 	for _, f := range s.Faults {
 		r.Fault(*f)
+	}
+	for _, m := range metrics {
+		r.Metric(m)
 	}
 	if err := r.Close(); err != nil {
 		t.Fatal(err)

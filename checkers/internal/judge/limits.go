@@ -145,6 +145,14 @@ func (s *Shared) DeadlyLimit() (LimitReached, bool) {
 	return s.reached(s.limits.lines[i]), true
 }
 
+// SurvivedOveruse is the first limit that a node has overused and outlived. No crash names it.
+func (s *Shared) SurvivedOveruse() (LimitReached, bool) {
+	if i := slices.IndexFunc(s.limits.lines, func(line *history.Event) bool { return !s.limits.deadly(line) && s.reached(line).Overuse }); i >= 0 {
+		return s.reached(s.limits.lines[i]), true
+	}
+	return LimitReached{}, false
+}
+
 func (r *limitRecords) deadly(line *history.Event) bool {
 	w := nearLimit(line)
 	return slices.ContainsFunc(r.ends[line.Body.(*history.LogLine).Of], func(at int64) bool { return w.From <= at && at <= w.To })

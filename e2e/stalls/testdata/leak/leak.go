@@ -3,6 +3,7 @@ package leak
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -41,13 +42,16 @@ func Accepted(c net.Conn) net.Conn {
 
 var exhausting sync.Once
 
-// exhaust keeps 50 files a second, until long after the process has reached its limit.
+// exhaust keeps 50 files a second, and ends the process when it can open no more.
 func exhaust() {
 	for range 10_000 {
 		time.Sleep(20 * time.Millisecond)
-		if f, err := os.Open(os.DevNull); err == nil {
-			keep(f)
+		f, err := os.Open(os.DevNull)
+		if err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
 		}
+		keep(f)
 	}
 }
 
