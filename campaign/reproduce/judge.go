@@ -33,13 +33,21 @@ func (c *Case) judge(t judged) (Outcome, string) {
 		}
 		others = append(others, f.ID)
 	}
-	if others != nil {
+	if slices.ContainsFunc(others, c.isNew) {
 		return Other, strings.Join(others, ", ")
 	}
-	if why := cmp.Or(t.report.HarnessError, c.uncovered(t), c.unjudged(t), c.unstruck(t), c.unloaded(t)); why != "" {
+	switch why := cmp.Or(t.report.HarnessError, c.uncovered(t), c.unjudged(t), c.unstruck(t), c.unloaded(t)); {
+	case why != "" && others != nil:
+		return Other, strings.Join(others, ", ")
+	case why != "":
 		return Undecided, why
 	}
-	return Clean, ""
+	return Clean, strings.Join(others, ", ")
+}
+
+// isNew reports whether the stored run lacked a failure. Those that it had hid nothing.
+func (c *Case) isNew(id string) bool {
+	return !slices.ContainsFunc(c.report.Failures(), func(f checkers.Failure) bool { return f.ID == id })
 }
 
 // deeper is a failure of a try that would have the stored run's root among its consequences; nil if
@@ -52,8 +60,7 @@ func (c *Case) deeper(t judged) *checkers.Failure {
 		both = *t.report
 	}
 	for _, f := range both.Failures() {
-		known := slices.ContainsFunc(c.report.Failures(), func(o checkers.Failure) bool { return o.ID == f.ID })
-		if !known && f.Has(root.Checker, root.Violation) {
+		if c.isNew(f.ID) && f.Has(root.Checker, root.Violation) {
 			return &f
 		}
 	}
@@ -90,8 +97,12 @@ func (c *Case) uncovered(t judged) string {
 		return ""
 	}
 	now, then := verdictOf(t.report, checkers.Coverage), verdictOf(c.report, checkers.Coverage)
-	if t.run.App != nil || !again.Whole(t.run) || now.Outcome == checkers.Holds {
-		return t.report.Sentence
+	whole := t.run.App == nil && again.Whole(t.run)
+	if whole && now.Outcome == checkers.Holds && t.report.Outcome == checkers.Violated { // by another failure
+		return ""
+	}
+	if !whole || now.Outcome == checkers.Holds {
+		return cmp.Or(t.report.Sentence, "the run ended early")
 	}
 	missing := slices.Clone(now.Missing)
 	if missing == nil {

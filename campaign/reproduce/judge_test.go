@@ -55,6 +55,34 @@ func TestOnlyATryThatCouldHaveFailedIsClean(t *testing.T) {
 	}
 }
 
+func TestOneOfTwoBugsCanBeFixed(t *testing.T) {
+	crash := checkers.Verdict{Checker: checkers.NoCrash, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: "panic"}}}
+	both := lossReport()
+	both.Verdicts = append(both.Verdicts, crash)
+	kill := []history.Fault{{ID: 1, Kind: "kill", Effective: 1}}
+	for name, x := range map[string]struct {
+		stored  *checkers.Report
+		records checkers.Outcome
+		ended   int64
+		want    Outcome
+	}{
+		"the other failure was there": {both, checkers.Holds, 1, Clean},
+		"it is new":                   {lossReport(), checkers.Holds, 1, Other},
+		"it keeps records unread":     {both, checkers.Inconclusive, 1, Other},
+		"it ends the run":             {both, checkers.Holds, 0, Other},
+	} {
+		c := &Case{run: &history.Run{}, report: x.stored, failure: &lossReport().Failures()[0], faults: kill}
+		verdicts := []checkers.Verdict{{Checker: "acked-records", Outcome: x.records}, {Checker: checkers.Coverage, Outcome: checkers.Holds}, crash}
+		got, why := c.judge(judged{
+			plan: &scenario.Scenario{Faults: []scenario.Fault{{Kind: "kill"}}}, faults: kill, run: &history.Run{Phases: []history.Phase{{Name: "drain", End: x.ended}}},
+			report: &checkers.Report{Outcome: checkers.Violated, Verdicts: verdicts},
+		})
+		if got != x.want {
+			t.Errorf("%s: %s (%s), want %s", name, got, why, x.want)
+		}
+	}
+}
+
 // The manual has this table.
 func TestTheRateSetsTheTries(t *testing.T) {
 	for r, want := range map[rate]int{{5, 5}: 2, {4, 5}: 3, {2, 5}: 9, {1, 5}: 20, {0, 5}: 20, {}: 5} {

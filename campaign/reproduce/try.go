@@ -66,6 +66,9 @@ type Try struct {
 
 func (t Try) String() string {
 	words := map[Outcome]string{Shown: "the same failure", Clean: "no failure", Other: "another failure: " + t.Why, Undecided: "no verdict: " + t.Why}
+	if t.Outcome == Clean && t.Why != "" {
+		words[Clean] = "only what the run had besides: " + t.Why
+	}
 	return fmt.Sprintf("%s (%s)", words[t.Outcome], t.Took.Round(time.Second))
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/checkers"
+	"soak/history"
 	"soak/results/words"
 )
 
@@ -141,12 +142,23 @@ func (n Narrator) tell(s *Summary, f checkers.Failure) {
 	}
 }
 
+// losesRecords is false for a setting that only stops clients, that is for Kafka's own topics, or
+// that is not in force in a run.
+func losesRecords(u history.UnsafeSetting) bool {
+	if u.Kind == "one-replica" { // a run's topics have one replica only if the file says so
+		return !u.Default && strings.HasPrefix(u.Setting, "default.replication.factor=")
+	}
+	return !slices.Contains([]string{"min-isr-topics", "none-to-spare", "two-replicas", "few-controllers", "few-brokers", "ephemeral-storage"}, u.Kind)
+}
+
 // riskySettings are those by which the cluster may lose acknowledged records.
 func (n Narrator) riskySettings(r *checkers.Report) string {
 	const unclean = "unclean.leader.election.enable"
 	var all []string
 	for _, u := range r.Unsafe {
-		all = append(all, u.Brief())
+		if losesRecords(u) {
+			all = append(all, u.Brief())
+		}
 	}
 	named := slices.ContainsFunc(all, func(text string) bool { return strings.Contains(text, unclean) })
 	if server := n.Run.Server; server != nil && len(server.Unclean) > 0 && !named {

@@ -24,6 +24,9 @@ type audit struct {
 	conflicts []conflict
 	strangers []unexpectedRecord
 	judged    map[int64]bool // offsets with a record that was reported as unexpected, on any replica
+
+	spans   []ackSpan // by offset; nil until a loss needs them
+	longest int64     // of them
 }
 
 // conflict is one offset with two different records.

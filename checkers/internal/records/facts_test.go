@@ -1,6 +1,7 @@
 package records
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -48,6 +49,23 @@ func TestALossNamesTheKillThatFollowedItsAcknowledgement(t *testing.T) {
 	check("without events")
 	s.Faults, want.Cause = s.Faults[:2], nil
 	check("without a later fault")
+}
+
+func TestALossDoesNotBlameAFaultThatTheRecordsSurvived(t *testing.T) {
+	s := losing(1)
+	drain := s.Ops[1]
+	s.Faults = []*history.Fault{
+		{ID: 1, Kind: chaos.Pause, Nodes: []int32{1}, Asked: s.Tick(), HealAsked: s.Tick()},
+		{ID: 2, Kind: chaos.PowerLoss, Nodes: []int32{1, 2}, Asked: s.Tick(), HealAsked: s.Tick()},
+	}
+	again := s.Op(history.Operation{Node: 1, Produce: &history.ProduceOp{Topic: "orders", Producer: 2, Incarnation: 1, Count: 1, Acks: -1, Offsets: []int64{0}}})
+	s.Faults = append(s.Faults, &history.Fault{ID: 3, Kind: chaos.Kill, Nodes: []int32{1}, Asked: s.Tick(), HealAsked: s.Tick()})
+	drain.Invoke, drain.Complete = s.Tick(), s.Tick()
+	violations := s.Verdict(AckedRecords).Violations
+	i := slices.IndexFunc(violations, func(v judge.Violation) bool { return v.Facts.Records == 2 })
+	if i < 0 || !cmp.Equal(violations[i].Facts.Cause, new(2)) {
+		t.Errorf("the offset was used again by %s: %+v", again.ID, violations)
+	}
 }
 
 func TestANewLeaderThatReusesOffsetsIsNotAtFault(t *testing.T) {
