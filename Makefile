@@ -43,7 +43,7 @@ pods: ## break Kafka on a real Kubernetes N times with each kind of fault; then 
 pod-coordinators: ## groups and transactions, once each, on Kafka in pods that are broken (TIME=3m for each; needs the same)
 	cd e2e/kubernetes && go test -count=1 -v -timeout 0 -run TestGroupsAndTransactions . -coordinators -duration $(or $(TIME),3m)
 
-jobs: ## campaigns and gates in pods against one machine, with lost pods, and what a pod costs (SEEDS=300, PODS=30; needs the same)
+jobs: ## campaigns and gates in pods against one machine, with lost pods, real servers and Kafka, and what a pod costs (SEEDS=300, PODS=30; needs the same)
 	cd e2e/kubernetes && go test -count=1 -v -timeout 0 -run TestJobs . -jobs -seeds $(or $(SEEDS),300) -pods $(or $(PODS),30)
 
 variants: ## the tests with Apache Kafka that repeat, in another setting, what one of CI shows
@@ -136,6 +136,13 @@ promise: ## the scripts of all releases work with today's program (needs the git
 
 accept: ## the acceptance runs: the clean broker, and five bugs with either client, N times on both drivers (10 minutes for each N; N=10)
 	go test -v -timeout 0 -parallel 1 -count $(or $(N),10) -run 'ACleanRunHolds|TheStorysBugsAreFound|EitherClientFinds' ./e2e -whole -drivers $(or $(DRIVERS),process$(comma)docker)
+
+.PHONY: companions test-cluster
+companions: ## companions and gateways in full length, on both drivers
+	go test -v -timeout 1h -count=1 -run 'Companions|Gateway' ./e2e -whole -drivers $(or $(DRIVERS),process$(comma)docker)
+
+test-cluster: ## the tests' own Kubernetes and its fixtures (needs what make kubernetes needs)
+	cd e2e/kubernetes && go test -count=1 -v -timeout 1h -run 'PodsHaveWhat|AUserHasItsRole|AKilledProgram|FixturesAre' . -self
 
 reference: build ## groups and transactions on the reference broker in containers, N times each (4 minutes for each N; N=5, OUT=DIR)
 	for i in $$(seq $(or $(N),5)); do for scenario in groups transactions; do \

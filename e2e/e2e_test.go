@@ -25,7 +25,7 @@ import (
 // binary is the soak executable under test, static so that it serves in containers too.
 var binary string
 
-// whole is what `make accept` sets.
+// whole is what `make accept` and `make companions` set.
 var whole = flag.Bool("whole", false, "make the runs of the clean broker, of the story's bugs and of companions in full length")
 
 var race = flag.Bool("race-binary", false, "build soak with the race detector; such a binary does not run in containers")

@@ -19,7 +19,7 @@ import (
 func TestNodesBehindAnAttachedGatewayAreBroken(t *testing.T) {
 	longtest.Medium(t)
 	if !*whole {
-		t.Skip("it takes a minute, and needs -whole")
+		t.Skip("make companions runs it")
 	}
 	b := newByHand(t)
 	nodes := b.up("process").Bootstrap
