@@ -31,7 +31,7 @@ func describe(o Options, secrets *secret.Set) *history.Run {
 	if o.Called != nil { // one description serves several runs, and each finds the version
 		called := *o.Called
 		d.Server = &called
-		makePortable(d, secrets)
+		makePortable(d, secrets, o.SecretVariables)
 	}
 	if o.Packed {
 		d.Format = history.FormatVersion

@@ -55,13 +55,13 @@ func (r *Run) storeSchedule(executed *scenario.Scenario) error {
 
 // makePortable hides the secrets among a profile's variables, and notes which paths belong to the
 // working folder.
-func makePortable(d *history.Run, secrets *secret.Set) {
+func makePortable(d *history.Run, secrets *secret.Set, named []string) {
 	s := d.Server
 	s.Set, s.To, s.Relative, d.Command = maps.Clone(s.Set), maps.Clone(s.To), nil, slices.Clone(d.Command)
 	here, _ := os.Getwd() // without it, no path is below it
 	for _, values := range []map[string]string{s.Set, s.To} {
 		for name, value := range values {
-			if secret.Is(name, value) || secrets.HideRare(value) != value {
+			if slices.Contains(named, name) || secret.Is(name, value) || secrets.HideRare(value) != value {
 				values[name] = secret.Mask
 				for i, word := range d.Command {
 					d.Command[i] = strings.ReplaceAll(word, name+"="+value, name+"="+secret.Mask)

@@ -20,9 +20,9 @@ func TestARunKeepsItsProfileWithoutSecrets(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	called := &history.Server{Set: map[string]string{"binary": filepath.Join(here, "bin/broker"), "token": "hunter2"}}
+	called := &history.Server{Set: map[string]string{"binary": filepath.Join(here, "bin/broker"), "token": "hunter2", "site": "hunter2"}}
 	r, err := New(Options{
-		Plan: plan, Driver: "process", Command: []string{"soak", "run", "--set", "token=hunter2"},
+		Plan: plan, Driver: "process", Command: []string{"soak", "run", "--set", "token=hunter2", "--set", "site=hunter2"}, SecretVariables: []string{"site"},
 		Server: &chaos.Profile{Name: "mine", Source: "name: mine\nenv: {S3_SECRET: hunter2}\n"}, Called: called,
 	})
 	if err == nil {

@@ -35,6 +35,8 @@ type Options struct {
 	Server *chaos.Profile
 	Called *history.Server
 	Laid   []byte // the settings of the user's file that the nodes have, without secrets; nil: none
+	// SecretVariables are those of the profile that are secret whatever their names and values.
+	SecretVariables []string
 
 	Obstacles []history.Obstacle // that are known before the run
 

@@ -36,6 +36,9 @@ type Runner struct {
 	Out     string // the folder for the run folders
 	// Signal returns the signal that this process got, or 0. It may be nil.
 	Signal func() syscall.Signal
+	// Transient says that Out ends with this process, as in a pod. No later command can judge an
+	// interrupted run then, so Do takes the time.
+	Transient bool
 }
 
 // Run makes a run by the words of its command line, and writes to progress what the run logs. When

@@ -65,7 +65,7 @@ func (r Runner) Do(ctx context.Context, s runspec.Spec, expected time.Duration, 
 		result.Report = out.verdict.Report
 		result.Folder, result.Err = results.Open(r.Out, out.verdict.Folder)
 	} else if out.id != "" {
-		result.salvage(ctx, r.Out, out.id)
+		result.salvage(r.Out, out.id, r.Transient || ctx.Err() == nil)
 	}
 	failure, _ := errors.AsType[*exitcode.Error](err)
 	switch judged := result.Report != nil && result.Folder != nil; {
@@ -89,7 +89,7 @@ func hangsAfter(s runspec.Spec, expected time.Duration) time.Duration {
 
 // salvage finds the folder of a run that gave no verdict. What it had recorded may be a violation,
 // and another run may well hold. It is not judged while a person waits for the end.
-func (r *Result) salvage(ctx context.Context, out, id string) {
+func (r *Result) salvage(out, id string, mayJudge bool) {
 	const inName = 8 // a folder's name has so many digits of the id
 	folder, err := results.Open(out, id[:min(len(id), inName)])
 	if err != nil {
@@ -97,7 +97,7 @@ func (r *Result) salvage(ctx context.Context, out, id string) {
 	}
 	r.Folder = folder
 	report, _ := folder.Report() // it has none, unless it was killed while it printed
-	if report == nil && ctx.Err() == nil {
+	if report == nil && mayJudge {
 		if judged, _ := results.Judge(folder); judged != nil { // otherwise the run stays lost
 			report = judged.Report
 		}

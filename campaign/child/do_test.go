@@ -55,6 +55,26 @@ func TestAKilledRunIsJudgedOnlyIfItHasAViolation(t *testing.T) {
 	}
 }
 
+// stopOnWrite ends a context once the child has logged something.
+type stopOnWrite context.CancelFunc
+
+func (stop stopOnWrite) Write(p []byte) (int, error) {
+	stop()
+	return len(p), nil
+}
+
+func TestAnEvictedPodJudgesItsInterruptedRun(t *testing.T) {
+	for transient, want := range map[bool]Ending{true: Judged, false: Stopped} {
+		r := scripted(t, `echo '{"type":"start","id":"'$RUN'"}'; echo running >&2; exec sleep 60`)
+		r.Transient = transient
+		t.Setenv("RUN", unjudged(t, r.Out, true))
+		ctx, stop := context.WithCancel(t.Context())
+		if got := r.Do(ctx, runspec.Spec{}, 0, stopOnWrite(stop)); got.Ending != want {
+			t.Errorf("in a pod: %v; got %+v", transient, got)
+		}
+	}
+}
+
 func TestEndingsWithoutAVerdict(t *testing.T) {
 	stopped, stop := context.WithCancel(t.Context())
 	stop()

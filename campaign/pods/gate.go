@@ -39,6 +39,9 @@ func (g *gateRuns) fits(j gate.Job) bool {
 	return Unfit(j) == ""
 }
 
+// image is that of a job's pod; "" is the runner's. One image's pods run after another's.
+func (g *gateRuns) image(j gate.Job) string { return g.spec.Entries[g.entries[j.Entry]].Image }
+
 // host is that of a unit's entry.
 func (g *gateRuns) host(unit int) jobs.Host {
 	entry := unit - g.spec.Checks
@@ -114,7 +117,7 @@ func (g *gateRuns) units() []int {
 
 func (g *gateRuns) spread(ctx context.Context, s *jobs.Session, width int) gate.Spread {
 	return gate.Spread{
-		Takes: g.fits, Width: width, Started: s.Started,
+		Takes: g.fits, Turn: g.image, Width: width, Started: s.Started,
 		Do: func(attempt int, due []int, ended func(int, gate.Returned) error) error {
 			g.salt, g.ended = s.Salt, ended
 			units := make([]int, len(due))

@@ -38,13 +38,15 @@ func (g *gateRuns) check(ctx context.Context, s *jobs.Session) (map[int]error, e
 	}
 	for _, image := range slices.Sorted(maps.Keys(byImage)) {
 		err := s.Do(ctx, byImage[image], g)
-		if err != nil && !Refused(err) {
+		if err == nil {
+			continue
+		}
+		if !Refused(err) {
 			return nil, err
 		}
+		s.Withdraw(ctx, byImage[image])
 		for _, unit := range byImage[image] {
-			if err != nil {
-				g.refused[unit-g.spec.Checks] = err
-			}
+			g.refused[unit-g.spec.Checks] = err
 		}
 	}
 	return g.refused, nil

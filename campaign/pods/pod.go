@@ -32,6 +32,7 @@ const Command = jobs.Command
 
 // Serve does a pod's work, writes its results to log, and returns the pod's exit code.
 func Serve(ctx context.Context, getenv func(string) string, log io.Writer, pool func(workers int) *campaign.Pool, runs child.Runner) int {
+	runs.Transient = true
 	t := tools{pool: pool, run: runs.Do, out: runs.Out, checksum: checksumOf}
 	t.make = func(ctx context.Context, p *jobs.Pod, s *serversSpec) *servers.Made { return makeTask(ctx, p, s, runs) }
 	return jobs.Serve(ctx, getenv, log, build(), func(p *jobs.Pod) (jobs.Outcome, error) { return doUnit(ctx, p, t) })

@@ -53,7 +53,7 @@ func NewGate(plan *gate.Plan, scenarios []Scenario, out string, on Options) (*Ga
 	if err != nil {
 		return nil, err
 	}
-	if err := plan.CheckSpreadBudget(gate.Spread{Takes: runs.fits, Width: on.Parallelism}); err != nil {
+	if err := plan.CheckSpreadBudget(gate.Spread{Takes: runs.fits, Turn: runs.image, Width: on.Parallelism}); err != nil {
 		return nil, err
 	}
 	return &Gate{on, runs}, nil

@@ -76,7 +76,7 @@ func Pack(ctx context.Context, r launch.Request, source launch.Source, on Option
 	}
 	plan := setup.Scenario
 	s.host = jobs.Host{Image: cmp.Or(image, on.Image), Nodes: plan.Nodes + plan.Controllers, Length: plan.ExpectedInAll()}
-	return packed, s.refuseSecrets(string(packed.Loaded.YAML()))
+	return packed, s.refuseSecrets(setup.Options(0).Server, string(packed.Loaded.YAML()))
 }
 
 // Packed is a request that pods can run.
@@ -132,12 +132,12 @@ func withStandIns(set map[string]string, p chaos.Profile, on Options) map[string
 }
 
 // refuseSecrets keeps them out of the Job, which all users of a namespace can read.
-func (s *Server) refuseSecrets(plan string) error {
+func (s *Server) refuseSecrets(p *chaos.Profile, plan string) error {
 	const hint = "put the value into a Secret, under the name of a variable, and name that Secret with --pod-secret"
 	run := s.spec.Run
-	hidden := run.Hidden().Set
+	hidden, used := run.Hidden().Set, secret.Find(profiles.Inputs(p, nil))
 	for _, name := range slices.Sorted(maps.Keys(run.Set)) {
-		if hidden[name] != run.Set[name] {
+		if value := run.Set[name]; hidden[name] != value || used.HideKnown(value) != value {
 			return jobs.Refuse("--set "+name+" is a secret, and a Job's text is open to read", hint)
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"soak/campaign/internal/jobs"
 	"soak/campaign/internal/jobs/jobstest"
 	"soak/campaign/servers"
+	"soak/chaos/profiles"
 	"soak/checkers"
 	"soak/internal/machine"
 	"soak/internal/runspec"
@@ -38,7 +39,7 @@ func serve(ctx context.Context, t *testing.T, p *jobstest.Pod, with tools) {
 }
 
 // seedPlay is what happens in a pod of a campaign on a server. The zero value holds.
-type seedPlay struct{ violated, signal, gone, noArchive, otherBuild, trouble bool }
+type seedPlay struct{ violated, signal, gone, noArchive, otherBuild, trouble, ownSurvey bool }
 
 func (play seedPlay) made(t *testing.T, task servers.Task, out string) *servers.Made {
 	t.Helper()
@@ -48,6 +49,10 @@ func (play seedPlay) made(t *testing.T, task servers.Task, out string) *servers.
 	case play.trouble:
 		m.Trouble = &servers.Trouble{Code: 2, Msg: "no jars"}
 	case task.Survey:
+	case play.ownSurvey:
+		if err := json.Unmarshal([]byte(`{"survey": {"violated": "its-folder"}}`), &m.Entry); err != nil {
+			t.Fatal(err)
+		}
 	case play.violated:
 		folder, err := storedRun(t, checkers.Violated, "")
 		if err == nil {
@@ -138,6 +143,16 @@ func TestWhatBecomesOfASeedOnAServer(t *testing.T) {
 	}
 }
 
+func TestAViolationInASeedsOwnSurveyStands(t *testing.T) {
+	build()
+	synctest.Test(t, func(t *testing.T) {
+		end, _, err := serverCampaign(t, t.TempDir(), map[uint64]seedPlay{2: {ownSurvey: true}})
+		if err != nil || end.ViolatedSurvey != "its-folder" || end.Missing != 1 {
+			t.Errorf("%+v: %v", end, err)
+		}
+	})
+}
+
 func TestTheSurveyEndsACampaignThatCannotGoOn(t *testing.T) {
 	build()
 	synctest.Test(t, func(t *testing.T) {
@@ -161,27 +176,48 @@ func keepVariables(t *testing.T, more ...string) {
 	}
 }
 
+func gateOfTwoReleases(t *testing.T) (*gate.Plan, *gateRuns) {
+	t.Helper()
+	const file = "drivers: [process]\nscenarios: [{scenario: quick, release: 4.4.0, repetitions: 2}, {scenario: quick, release: 3.9.2}]"
+	plan, err := gate.Parse("g.yaml", []byte(file), time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var scenarios []Scenario
+	for _, e := range plan.Entries {
+		packed, err := Pack(t.Context(), launch.RequestOf(e.Spec("process")), launch.Named("takeover"), threePods, quiet)
+		if err != nil {
+			t.Fatal(err)
+		}
+		scenarios = append(scenarios, Scenario{"s.yaml", packed.Loaded.YAML(), packed.Server})
+	}
+	g, err := splitGate(plan, scenarios, t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return plan, g
+}
+
+func TestACheckThatCannotStartFreesItsQuota(t *testing.T) {
+	build()
+	synctest.Test(t, func(t *testing.T) {
+		_, g := gateOfTwoReleases(t)
+		cluster := &jobstest.Cluster{Start: func(p *jobstest.Pod) { p.Waiting = "ImagePullBackOff" }}
+		if refused, err := g.check(t.Context(), open(t, g.work, cluster)); err != nil || len(refused) != 2 || len(cluster.Jobs) > 0 {
+			t.Errorf("refused: %v; %d Jobs are left; %v", refused, len(cluster.Jobs), err)
+		}
+	})
+}
+
 func TestAGateChecksEachImageFirst(t *testing.T) {
 	build()
 	t.Chdir(t.TempDir())
 	keepVariables(t)
 	synctest.Test(t, func(t *testing.T) {
-		const file = "drivers: [process]\nscenarios: [{scenario: quick, release: 4.4.0, repetitions: 2}, {scenario: quick, release: 3.9.2}]"
-		plan, err := gate.Parse("g.yaml", []byte(file), time.Now())
-		if err != nil {
-			t.Fatal(err)
-		}
-		var scenarios []Scenario
-		for _, e := range plan.Entries {
-			packed, err := Pack(t.Context(), launch.RequestOf(e.Spec("process")), launch.Named("takeover"), threePods, quiet)
-			if err != nil {
-				t.Fatal(err)
-			}
-			scenarios = append(scenarios, Scenario{"s.yaml", packed.Loaded.YAML(), packed.Server})
-		}
-		g, err := splitGate(plan, scenarios, t.TempDir())
-		if err != nil {
-			t.Fatal(err)
+		plan, g := gateOfTwoReleases(t)
+		plan.Entries[0].Expected, plan.Entries[1].Expected = time.Minute, time.Minute
+		if got := plan.Expected(g.spread(t.Context(), &jobs.Session{}, 3)); got != 2*time.Minute {
+			t.Errorf("two images, one after the other, take %s", got)
 		}
 		looks := 0
 		with := tools{
@@ -242,5 +278,39 @@ func TestAPodGetsTheSettingsButNoSecret(t *testing.T) {
 	}
 	if run.Set["heap"] != "1g" || os.Getenv("REGION") != "north" || os.Getenv("JAVA_TOOL_OPTIONS") != "-XX:ActiveProcessorCount=3" {
 		t.Errorf("the pod has %v, REGION=%s and %s", run.Set, os.Getenv("REGION"), os.Getenv("JAVA_TOOL_OPTIONS"))
+	}
+}
+
+func TestAVariableThatServesAsAPasswordStaysOutOfTheJob(t *testing.T) {
+	text, err := os.ReadFile("../../chaos/profiles/" + profiles.BlackBox + ".yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for variable, refused := range map[string]bool{"PASSWORD": true, "REGION": false} {
+		mine := strings.Replace(string(text), "\nset:\n", "\nenv: {"+variable+": '{{.Set.admin}}'}\nset:\n  admin: ''\n", 1)
+		r := launch.Request{Profile: filepath.Join(t.TempDir(), "mine.yaml"), Image: "mine:1", Set: map[string]string{"admin": "correcthorse"}}
+		if err := os.WriteFile(r.Profile, []byte(mine), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		_, err := Pack(t.Context(), r, launch.Named("takeover"), threePods, quiet)
+		if (err != nil) != refused || refused && !strings.Contains(err.Error(), "--set admin is a secret") {
+			t.Errorf("as %s: %v", variable, err)
+		}
+	}
+}
+
+func TestJobsWithOtherSecretsAreOtherJobs(t *testing.T) {
+	name := func(secret string) string {
+		on := threePods
+		on.Secrets = []string{secret}
+		var job struct{ Metadata struct{ Name string } }
+		text, err := on.manifest(jobs.Work{Kind: gateKind, Spec: []byte("{}")}, []int{0})
+		if err != nil || json.Unmarshal(text, &job) != nil {
+			t.Fatalf("%v: %s", err, text)
+		}
+		return job.Metadata.Name
+	}
+	if first := name("a"); first != name("a") || first == name("b") {
+		t.Errorf("the Job %s does not go by its Secret", first)
 	}
 }

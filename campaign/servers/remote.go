@@ -100,7 +100,8 @@ func (p *profileRuns) make(t Task, given json.RawMessage, within time.Duration) 
 			return none, err
 		}
 	}
-	if t.Survey {
+	// A Job that the user has applied has no brief, so each of its pods makes a survey of its own.
+	if t.Survey || b.Survey != nil && b.Survey.Violated != "" {
 		return entry{Survey: b.Survey}, nil
 	}
 	known, j := cmp.Or(b.Survey, &survey{}), job{Seed: t.Seed, Repeat: t.Repeat, Trials: b.Trials[t.Seed], Within: within}
@@ -251,6 +252,13 @@ func (w *waves) land(t Task, back Returned) error {
 		w.cut = w.cut || why == ""
 	case back.Trouble != nil:
 		why = back.Trouble.Msg
+	case back.Entry.Survey != nil && back.Violated():
+		why = "its machine's survey of the server was violated"
+		if w.ViolatedSurvey == "" {
+			if err := w.record(back.Entry); err != nil {
+				return err
+			}
+		}
 	case back.Entry.Result == nil || back.Entry.Result.Seed != t.Seed:
 		why = "its machine answered for another run"
 	case w.header.Admit(w.dir, back.Header) != nil && !back.Violated():

@@ -234,7 +234,9 @@ func (p *profileRuns) result(j job, report *checkers.Report, folder *results.Fol
 	r := judgedResult(run, report, faults)
 	r.Folder = folder.Name()
 	// A profile need not name its server's files, so the digest may have missed a new release.
-	if len(p.request.To) == 0 && r.Release != "" && j.Release != "" && r.Release != j.Release {
+	another := len(p.request.To) == 0 && r.Release != "" && j.Release != "" && r.Release != j.Release
+	wouldVanish := p.child.Transient && r.Outcome == Violated
+	if another && !wouldVanish {
 		return none, journal.Refuse(p.child.Out, fmt.Sprintf("ran the release %s, and this is %s", j.Release, r.Release))
 	}
 	return r, nil

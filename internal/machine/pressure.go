@@ -21,10 +21,13 @@ const throttling = "cpu.stat"
 // may run with a CPU quota. Where the kernel keeps no pressure, it still tells of throttling.
 func pressureFiles(machine string, group cgroup, own bool) []string {
 	container := filepath.Join(string(group), "cpu.pressure")
-	if _, known := readWaited(container); known && own { // or busy neighbours could excuse a slow server
+	switch _, known := readWaited(container); {
+	case known && own: // or busy neighbours could excuse a slow server
 		return []string{container}
+	case known:
+		return []string{machine, container}
 	}
-	return []string{machine, container, filepath.Join(string(group), throttling), filepath.Join(string(group), "cpu", throttling)}
+	return []string{machine, filepath.Join(string(group), throttling), filepath.Join(string(group), "cpu", throttling)}
 }
 
 // Pressure measures how short the machine is of processors. The runner's own ticker does not show
@@ -70,11 +73,14 @@ func readWaited(file string) (time.Duration, bool) {
 	if filepath.Base(file) == throttling {
 		words := strings.Fields(string(text))
 		periods, _ := named(words, "nr_periods")
-		if micros, known := named(words, "throttled_usec"); known {
-			return time.Duration(micros) * time.Microsecond, periods > 0
-		}
 		nanos, known := named(words, "throttled_time")
-		return time.Duration(nanos), known && periods > 0
+		if micros, has := named(words, "throttled_usec"); has {
+			nanos, known = 1000*micros, true
+		}
+		// Linux adds up the time of all processors, but a period throttles at most for its length.
+		const usualPeriod = 100 * time.Millisecond
+		throttled, _ := named(words, "nr_throttled")
+		return min(time.Duration(nanos), time.Duration(throttled)*usualPeriod), known && periods > 0
 	}
 	line, _, _ := bytes.Cut(text, []byte("\n"))
 	_, total, _ := bytes.Cut(line, []byte("total="))

@@ -74,7 +74,7 @@ func TestARepeatedShardFillsAGapAndErasesNoViolation(t *testing.T) {
 }
 
 func BenchmarkMerge(b *testing.B) {
-	for _, shards := range []int{100, 1000} {
+	for _, shards := range []int{1000, 10_000} {
 		dir := b.TempDir()
 		storeShards(b, dir, shards, func(int) checkers.Outcome { return checkers.Holds })
 		b.Run(fmt.Sprint(shards), func(b *testing.B) {

@@ -14,6 +14,8 @@ type Spread struct {
 	Takes   func(Job) bool // the others are made on this machine, afterwards
 	Width   int            // runs at a time
 	Started time.Time      // of the gate, which an earlier command may have begun
+	// Turn tells jobs apart that are not made at the same time. It may be nil.
+	Turn func(Job) string
 	// Do makes one attempt at each of these jobs, and calls ended once for each. It begins no run that
 	// does not fit the time budget.
 	Do func(attempt int, jobs []int, ended func(job int, r Returned) error) error
@@ -58,15 +60,24 @@ func (j Job) repetition() Repetition {
 
 // Expected is how long the runs take, without retries.
 func (p *Plan) Expected(s Spread) time.Duration {
-	var here, there, longest time.Duration
+	var total time.Duration
+	sum, longest := map[string]time.Duration{}, map[string]time.Duration{}
 	for _, j := range p.Jobs() {
-		if s.takes(j) {
-			there, longest = there+j.Entry.Expected, max(longest, j.Entry.Expected)
-		} else {
-			here += j.Entry.Expected
+		if !s.takes(j) {
+			total += j.Entry.Expected
+			continue
 		}
+		turn := ""
+		if s.Turn != nil {
+			turn = s.Turn(j)
+		}
+		sum[turn] += j.Entry.Expected
+		longest[turn] = max(longest[turn], j.Entry.Expected)
 	}
-	return here + max(longest, there/time.Duration(max(1, s.Width)))
+	for turn := range sum {
+		total += max(longest[turn], sum[turn]/time.Duration(max(1, s.Width)))
+	}
+	return total
 }
 
 func (s Spread) takes(j Job) bool { return s.Takes != nil && s.Takes(j) }

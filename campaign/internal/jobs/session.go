@@ -30,7 +30,7 @@ type Cluster interface {
 	Line(args ...string) string
 }
 
-// Work is what the pods do. Equal work with the same image has the same Jobs.
+// Work is what the pods do. Equal work with the same image and Secrets has the same Jobs.
 type Work struct {
 	Kind  string // one word: it is part of the Jobs' names
 	About string // for people
@@ -111,7 +111,7 @@ type Session struct {
 
 // New prepares a session, and contacts nothing. namespace may be "" for Manifest.
 func New(w Work, o Options, namespace string) *Session {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q", w.Kind, w.Build, o.Image, w.Spec))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q %q", w.Kind, w.Build, o.Image, o.Secrets, w.Spec))
 	var salt [8]byte
 	rand.Read(salt[:]) // never fails, as crypto/rand documents
 	return &Session{
@@ -345,6 +345,19 @@ func (s *Session) noteOnce(key, format string, args ...any) {
 		s.noted[key] = true
 		s.options.Note(format, args...)
 	}
+}
+
+// Withdraw removes the Jobs that do only these units. A pod that cannot start still counts against
+// the namespace's quota.
+func (s *Session) Withdraw(ctx context.Context, units []int) {
+	s.jobs = slices.DeleteFunc(s.jobs, func(j job) bool {
+		its, _ := parseNumbers(j.Metadata.Annotations[unitsAnnotation]) // adopt has read them
+		if slices.ContainsFunc(its, func(unit int) bool { return !slices.Contains(units, unit) }) {
+			return false
+		}
+		_, err := s.cluster.Run(ctx, nil, "delete", "job", j.Metadata.Name, "--wait=false")
+		return err == nil // else Close tries again
+	})
 }
 
 // Keep has Close leave the Jobs for another command.

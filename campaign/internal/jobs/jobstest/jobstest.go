@@ -214,7 +214,7 @@ func (c *Cluster) Run(ctx context.Context, stdin io.Reader, args ...string) (_ [
 	case "get":
 		answer, err = c.get(args[1], args[2])
 	case "delete":
-		c.Jobs = slices.DeleteFunc(c.Jobs, func(j *Job) bool { return j.selected(args[2]) })
+		c.Jobs = slices.DeleteFunc(c.Jobs, func(j *Job) bool { return j.selected(args[2]) || j.manifest.Metadata.Name == args[2] })
 	case "logs":
 		return c.pods[args[1]].Log.Bytes(), nil
 	case "exec":

@@ -168,7 +168,7 @@ func (g *gateTask) starts(entry *gate.Entry) (s *scenario.Scenario, err error) {
 		if packed := g.pack(entry, request, source); packed != nil {
 			s = packed.Loaded
 			s.Minimums = gate.Raise(s.Minimums, entry.Minimums)
-			entry.Expected = max(entry.Expected, packed.Setup.Scenario.ExpectedInAll())
+			entry.Expected = max(entry.Expected, budgeted(s, packed.Setup.Scenario))
 			continue
 		}
 		setup, err := request.Load(source)
@@ -194,15 +194,20 @@ func (g *gateTask) starts(entry *gate.Entry) (s *scenario.Scenario, err error) {
 		if err := g.identify(entry, s, setup); err != nil {
 			return nil, err
 		}
-		entry.Expected = max(entry.Expected, s.Expected(), setup.Scenario.Expected())
-		if !s.Adapt { // budgets that were written for full without its short search must still do
-			entry.Expected = max(entry.Expected, setup.Scenario.ExpectedInAll())
-		}
+		entry.Expected = max(entry.Expected, budgeted(s, setup.Scenario))
 	}
 	if slices.Equal(entry.Drivers, []string{"sim"}) {
 		entry.Expected /= simulatedFaster
 	}
 	return s, nil
+}
+
+// budgeted is how much of a gate's budget a scenario needs.
+func budgeted(loaded, placed *scenario.Scenario) time.Duration {
+	if loaded.Adapt { // budgets that were written for full without its short search must still do
+		return max(loaded.Expected(), placed.Expected())
+	}
+	return max(loaded.Expected(), placed.ExpectedInAll())
 }
 
 // identify notes what a shard's entry tests on one of its drivers, so that the merge can refuse
