@@ -24,11 +24,12 @@ type Bug struct {
 	Sign     Sign
 	Triggers []Trigger // none: any failover may provoke it
 
-	from, fixed release // zero: all earlier releases have it, or all later ones
-	kraft       bool    // clusters with ZooKeeper do not have it
-	protocol    bool    // it is a flaw of the protocol, so every correct server has it
-	scenario    string  // the arguments of soak run that provoke it
-	words       string  // replace those of Explain
+	from, fixed release   // zero: all earlier releases have it, or all later ones
+	spared      []patches // between those two, on branches that got the fix earlier or the cause later
+	kraft       bool      // clusters with ZooKeeper do not have it
+	protocol    bool      // it is a flaw of the protocol, so every correct server has it
+	scenario    string    // the arguments of soak run that provoke it
+	words       string    // replace those of Explain
 }
 
 // Of lists the bugs that a profile's server surely has. After an upgrade, both releases must have
@@ -47,11 +48,26 @@ func (b Bug) in(s *history.Server) bool {
 	}
 	for version := range strings.SplitSeq(s.Version, " to ") {
 		r, known := parseRelease(version)
-		if !known || r.before(b.from) || b.fixed != (release{}) && !r.before(b.fixed) {
+		if !known || !b.affects(r) {
 			return false
 		}
 	}
 	return true
+}
+
+// patches are releases of one branch, from first on; before is not among them.
+type patches struct{ first, before release }
+
+// since are a release and the rest of its branch.
+func since(first release) patches { return patches{first, release{first[0], first[1] + 1, 0}} }
+
+func (b Bug) affects(r release) bool {
+	for _, p := range b.spared {
+		if !r.before(p.first) && r.before(p.before) {
+			return false
+		}
+	}
+	return !r.before(b.from) && (b.fixed == release{} || r.before(b.fixed))
 }
 
 // Explain completes "This is …" for a bug's id. An id that the table lacks stands for itself.

@@ -2,6 +2,7 @@ package kafkabugs
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -24,6 +25,13 @@ func TestOnlyItsReleasesHaveABug(t *testing.T) {
 		{"KAFKA-16310", kraft("3.10.0"), false},
 		{"KAFKA-16310", kraft("3.6.2 to 3.7.2"), true},
 		{"KAFKA-16310", kraft("3.7.2 to 3.8.0"), false},
+		{"KAFKA-20634", kraft("4.1.2"), true},
+		{"KAFKA-20634", kraft("4.1.3"), false},
+		{"KAFKA-20634", kraft("4.2.0"), true},
+		{"full-index", kraft("3.9.1"), true},
+		{"full-index", kraft("4.0.0"), false},
+		{"full-index", kraft("4.0.1"), true},
+		{"unstored-start", kraft("4.2.0"), true},
 		{"KAFKA-14884", kraft(""), false},
 		{"late-copy", kraft("7.5.0-ccs"), false},
 		{"KIP-207", kraft(""), true},
@@ -59,6 +67,13 @@ func (b Bug) releases() string {
 	}
 	if b.fixed != (release{}) {
 		parts = append(parts, "before "+b.fixed.String())
+	}
+	for _, p := range b.spared {
+		if p == since(p.first) {
+			parts = append(parts, fmt.Sprintf("on %d.%d before %s", p.first[0], p.first[1], p.first))
+		} else {
+			parts = append(parts, fmt.Sprintf("on %d.%d from %s", p.first[0], p.first[1], p.before))
+		}
 	}
 	if b.kraft {
 		parts = append(parts, "with KRaft")

@@ -138,8 +138,9 @@ var table = []Bug{
 	},
 	{
 		ID: "KAFKA-20634", from: release{4, 0, 0}, fixed: release{4, 3, 1}, scenario: "lost-commits",
-		What: "a former coordinator acknowledges offset commits that are then lost",
-		Sign: DeposedAcknowledges,
+		spared: []patches{since(release{4, 0, 3}), since(release{4, 1, 3}), since(release{4, 2, 2})},
+		What:   "a former coordinator acknowledges offset commits that are then lost",
+		Sign:   DeposedAcknowledges,
 	},
 	{
 		ID: "KAFKA-20732", from: release{3, 9, 0}, fixed: release{4, 3, 2}, scenario: "tiered",
@@ -171,14 +172,15 @@ var table = []Bug{
 		Sign: AddedAndRemoved, Triggers: []Trigger{OverriddenMoves},
 	},
 	{
-		// It came with the fix of KAFKA-806. This is the oldest release in which it was seen.
-		ID: "full-index", from: release{3, 9, 2}, scenario: "full-index",
-		What: "with a small segment.index.bytes, a follower that catches up overflows its time index, and stops replicating",
-		Sign: SmallIndexLeftOut,
+		// It came with the fix of KAFKA-806, which reached the branch 4.0 late.
+		ID: "full-index", from: release{3, 9, 1}, scenario: "full-index",
+		spared: []patches{{release{4, 0, 0}, release{4, 0, 1}}},
+		What:   "with a small segment.index.bytes, a follower that catches up overflows its time index, and stops replicating",
+		Sign:   SmallIndexLeftOut,
 	},
 	{
-		// This is the oldest release in which it was seen.
-		ID: "unstored-start", from: release{4, 3, 1}, scenario: "share-idle",
+		// It was seen from 4.3.1 on. SharePartition.maybeInitialize is the same in 4.2.0.
+		ID: "unstored-start", from: release{4, 2, 0}, scenario: "share-idle",
 		What: "a share group under `latest` forgets where it began in an idle partition, and skips records",
 		Sign: UnstoredSkipped, Triggers: []Trigger{IdleUnderLatest},
 	},
