@@ -124,7 +124,7 @@ vet: ## go vet, here and for linux/arm64 and darwin/arm64
 	tools/check.sh $@
 
 .PHONY: api
-api: ## write internal/arch/api.txt anew: the exported names, so that each addition shows in review
+api: ## write internal/arch/api.txt anew: the exported names, so that each addition shows in review (WHY=the reason for those that are not meant for users)
 	go test ./internal/arch -run TheListOfExportedNames -update
 
 apidiff: ## no exported name of the last release is gone or changed

@@ -2,7 +2,9 @@ package arch
 
 import (
 	"flag"
+	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,19 +22,71 @@ func TestTheListOfExportedNamesIsCurrent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if *update {
-		if err := os.WriteFile("api.txt", []byte(apiHead+strings.Join(names, "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
 	text, err := os.ReadFile("api.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	listed := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' })
-	listed = slices.DeleteFunc(listed, func(line string) bool { return strings.HasPrefix(line, "#") })
-	if changes := differences(listed, names); changes != "" {
+	reasons := listedNames(string(text))
+	if *update {
+		renewed, err := renewList(reasons, names, os.Getenv("WHY"))
+		if err == nil {
+			err = os.WriteFile("api.txt", []byte(renewed), 0o644)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	if changes := differences(slices.Sorted(maps.Keys(reasons)), names); changes != "" {
 		t.Errorf("internal/arch/api.txt is stale. Unexport what no other package needs, then run `make api`:\n%s", changes)
+	}
+}
+
+const beforeReason = " # "
+
+// usersPackages may grow without a reason.
+var usersPackages = []string{"soaktest", "run", "history", "checkers"}
+
+// listedNames has the recorded reason of each name, which may be "".
+func listedNames(text string) map[string]string {
+	reasons := map[string]string{}
+	for line := range strings.Lines(text) {
+		name, why, _ := strings.Cut(strings.TrimSpace(line), beforeReason)
+		if name != "" && !strings.HasPrefix(name, "#") {
+			reasons[name] = why
+		}
+	}
+	return reasons
+}
+
+// renewList keeps the old reasons, and records why for each new name that is not meant for users.
+func renewList(reasons map[string]string, names []string, why string) (string, error) {
+	var lines, unexplained []string
+	for _, name := range names {
+		reason, listed := reasons[name]
+		if !listed {
+			reason, listed = reasons[strings.TrimSuffix(name, ", deprecated")]
+		}
+		if pkg, _, _ := strings.Cut(name, "."); !listed && !slices.Contains(usersPackages, pkg) {
+			reason, unexplained = why, append(unexplained, name)
+		}
+		lines = append(lines, strings.TrimSuffix(name+beforeReason+reason, beforeReason))
+	}
+	if why == "" && len(unexplained) > 0 {
+		return "", fmt.Errorf("move these under internal/, or give a reason with make api WHY='…':\n%s", strings.Join(unexplained, "\n"))
+	}
+	return apiHead + strings.Join(lines, "\n") + "\n", nil
+}
+
+func TestANewNameNeedsAReasonUnlessItIsForUsers(t *testing.T) {
+	old := listedNames("chaos.Old func # drivers share it\r\n")
+	names := []string{"chaos.Old func, deprecated", "run.New func", "run/launch.New func"}
+	if _, err := renewList(old, names, ""); err == nil || !strings.HasSuffix(err.Error(), ":\nrun/launch.New func") {
+		t.Errorf("without a reason: %v", err)
+	}
+	want := apiHead + "chaos.Old func, deprecated # drivers share it\nrun.New func\nrun/launch.New func # pods call it\n"
+	if got, err := renewList(old, names, "pods call it"); err != nil || got != want {
+		t.Errorf("%v:\n%s", err, got)
 	}
 }
 
