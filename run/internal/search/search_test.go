@@ -83,6 +83,16 @@ func crashesInOneVersion(c *tampered, req kmsg.Request, _ kmsg.Response) error {
 	return nil
 }
 
+// failingFrom advertises more versions of a request than it serves.
+func failingFrom(key kmsg.Key, version int16) defect {
+	return func(_ *tampered, req kmsg.Request, _ kmsg.Response) error {
+		if req.Key() == int16(key) && req.GetVersion() >= version {
+			return search.ErrClosed
+		}
+		return nil
+	}
+}
+
 var defects = []struct {
 	name      string
 	defect    defect
@@ -92,6 +102,8 @@ var defects = []struct {
 }{
 	{"never responds", losing(kmsg.DescribeGroups, search.ErrWaiting), "DescribeGroups:no-response", search.Unanswered, 1},
 	{"closes the connection", losing(kmsg.AddOffsetsToTxn, search.ErrClosed), "AddOffsetsToTxn:a-closed-connection", search.Unanswered, 2},
+	{"lacks its newest Metadata", failingFrom(kmsg.Metadata, 11), "Metadata:a-closed-connection", search.Unanswered, 2},
+	{"lacks its newest FindCoordinator", failingFrom(kmsg.FindCoordinator, 3), "FindCoordinator:a-closed-connection", search.Unanswered, 1},
 	{"always times out", on(func(r *kmsg.DeleteTopicsResponse) {
 		for i := range r.Topics {
 			r.Topics[i].ErrorCode = kerr.RequestTimedOut.Code

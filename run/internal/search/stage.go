@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -23,6 +24,7 @@ type stage struct {
 	releases   []string // the same
 	advertised map[kmsg.Key][2]int16
 	traits     traits
+	fallbacks  map[kmsg.Key]int16 // versions for look-ups whose newest one does not work
 
 	plays     int          // since the nodes were new
 	littered  atomic.Int64 // topics that could not be deleted
@@ -44,7 +46,10 @@ type tallyKey struct {
 }
 
 func newStage(c Cluster, o Options) *stage {
-	return &stage{cluster: c, replicas: o.Replicas, without: o.Without, releases: o.Releases, idle: map[int32][]Conn{}, tallies: map[tallyKey]*Tally{}}
+	return &stage{
+		cluster: c, replicas: o.Replicas, without: o.Without, releases: o.Releases,
+		fallbacks: map[kmsg.Key]int16{}, idle: map[int32][]Conn{}, tallies: map[tallyKey]*Tally{},
+	}
 }
 
 // send returns nil if the request could not be written.
@@ -92,10 +97,11 @@ func (st *stage) hangUp() {
 	st.led = false
 }
 
-// ask sends a request of the search's own, in the newest version. It returns nil for no response.
+// ask sends a request of the search's own, in the newest version that works. It returns nil for no
+// response.
 func (st *stage) ask(ctx context.Context, broker int32, req kmsg.Request, patience time.Duration) kmsg.Response {
 	if k := kindOf(kmsg.Key(req.Key())); k.key != kmsg.ApiVersions {
-		version, offered := st.traits.nearest(k, req.MaxVersion())
+		version, offered := st.traits.nearest(k, cmp.Or(st.fallbacks[k.key], req.MaxVersion()))
 		if !offered {
 			return nil
 		}

@@ -103,9 +103,27 @@ func (st *stage) newest(k kmsg.ApiVersionsResponseApiKey) int16 {
 	return newest
 }
 
+// firstLookUp is until for a request by which the search finds its brokers. If the newest version
+// gets no response, an older one takes its place. Sequences still send the newest, and report it.
+func (st *stage) firstLookUp(ctx context.Context, req kmsg.Request) kmsg.Response {
+	const oldest = 1 // before it, Metadata names no controller, and only groups have coordinators
+	if resp := st.until(ctx, req); resp != nil {
+		return resp
+	}
+	key := kmsg.Key(req.Key())
+	for v := req.GetVersion() - 1; v >= oldest && ctx.Err() == nil; v-- {
+		st.fallbacks[key] = v
+		if st.ask(ctx, st.cluster.Brokers()[0], req, searching.lag) != nil {
+			return st.until(ctx, req)
+		}
+	}
+	delete(st.fallbacks, key)
+	return nil
+}
+
 // greet learns the addresses of new nodes, and has them make their coordinators.
 func (st *stage) greet(ctx context.Context) error {
-	cluster, _ := st.until(ctx, single.Metadata()).(*kmsg.MetadataResponse)
+	cluster, _ := st.firstLookUp(ctx, single.Metadata()).(*kmsg.MetadataResponse)
 	if cluster == nil {
 		return errors.Join(errors.New("it does not respond to Metadata"), ctx.Err(), st.cluster.Crashed())
 	}
@@ -115,7 +133,7 @@ func (st *stage) greet(ctx context.Context) error {
 	}
 	for sort, needs := range []feature{single.OfGroup: groups, single.OfTransaction: transactions} {
 		if !slices.Contains(st.without, string(needs)) {
-			st.until(ctx, single.FindCoordinator(int8(sort), "soak-first"))
+			st.firstLookUp(ctx, single.FindCoordinator(int8(sort), "soak-first"))
 		}
 	}
 	return nil
