@@ -173,9 +173,19 @@ func Watchable() error {
 		return err
 	}
 	defer os.RemoveAll(dir)
+	return watchBriefly(dir)
+}
+
+// watchBriefly watches from a thread that then ends, and the watch with it.
+func watchBriefly(dir string) error {
 	tried := make(chan error)
 	go func() {
-		runtime.LockOSThread() // the thread ends with the goroutine, and the watch with it
+		runtime.LockOSThread()
+		if onMainThread() { // Go never ends that one. While it is locked, the next try gets another.
+			defer runtime.UnlockOSThread()
+			tried <- watchBriefly(dir)
+			return
+		}
 		tried <- Watch(dir)
 	}()
 	return <-tried

@@ -44,6 +44,8 @@ func (w *watcher) startForOrders(dir string) (*Orders, error) {
 	return w.orders, err
 }
 
+func onMainThread() bool { return unix.Gettid() == os.Getpid() }
+
 type watcher struct {
 	dir       string
 	calls     []call

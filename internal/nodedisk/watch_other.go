@@ -29,3 +29,5 @@ func markSynced(string) error              { return errNoWatch }
 func syncedLength(*os.File) (int64, error) { return 0, errNoWatch }
 
 func writtenLength(_ *os.File, size int64) int64 { return size }
+
+func onMainThread() bool { return false }
