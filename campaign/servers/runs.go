@@ -78,7 +78,9 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	}
 	report, folder := made.Report, made.Folder
 	run, err := folder.Run()
+	wouldVanish := p.child.Transient && report.Outcome == checkers.Violated
 	switch {
+	case p.stopped() && wouldVanish: // the next pod's survey might hold
 	case p.stopped():
 		err = errStopped
 	case err == nil && !again.Whole(run):
@@ -107,7 +109,7 @@ func (p *profileRuns) Survey() (none survey, err error) {
 		return has
 	}
 	found.Offers.Tiered, found.Offers.LogDirs, found.Offers.OldLevels = offers(chaos.ExtraTiered), offers(chaos.ExtraLogDir), offers(chaos.ExtraOldLevels)
-	if p.stopped() {
+	if p.stopped() && !wouldVanish {
 		return none, errStopped
 	}
 	p.request.Say("%s has %s", run.Server.Name(), found.Offers)

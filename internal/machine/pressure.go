@@ -33,9 +33,9 @@ func pressureFiles(machine string, group cgroup, own bool) []string {
 // Pressure measures how short the machine is of processors. The runner's own ticker does not show
 // that: the scheduler prefers a thread that mostly sleeps, while busy nodes starve.
 type Pressure struct {
-	files   []string                 // nil: those of pressureFiles
-	waited  map[string]time.Duration // by file, at the last call
-	guessed bool                     // the kernel reports none
+	files   []string           // nil: those of pressureFiles
+	waited  map[string]waiting // by file, at the last call
+	guessed bool               // the kernel reports none
 }
 
 // Percent is the share of the time since the last call in which some task waited for a processor.
@@ -44,7 +44,7 @@ func (p *Pressure) Percent(elapsed time.Duration) int {
 		p.files = pressureFiles("/proc/pressure/cpu", "/sys/fs/cgroup", os.Getenv(OwnContainer) != "")
 	}
 	before, most := p.waited, 0
-	p.waited, p.guessed = map[string]time.Duration{}, true
+	p.waited, p.guessed = map[string]waiting{}, true
 	for _, file := range p.files {
 		total, ok := readWaited(file)
 		if !ok {
@@ -52,7 +52,7 @@ func (p *Pressure) Percent(elapsed time.Duration) int {
 		}
 		p.waited[file], p.guessed = total, p.guessed && filepath.Base(file) == throttling
 		if last, known := before[file]; known && elapsed > 0 {
-			most = max(most, int(100*(total-last)/elapsed))
+			most = max(most, int(100*min(total.sum-last.sum, total.most-last.most)/elapsed))
 		}
 	}
 	if p.guessed {
@@ -63,12 +63,16 @@ func (p *Pressure) Percent(elapsed time.Duration) int {
 	return min(most, 100)
 }
 
+// waiting is how long tasks have waited so far. Linux sums throttling over all processors, but it
+// lasts at most as long as the periods that had any.
+type waiting struct{ sum, most time.Duration }
+
 // readWaited reads the total of the first line: "some avg10=0.00 … total=MICROSECONDS". Of a
 // cpu.stat it reads the time of throttling, if the container has a quota.
-func readWaited(file string) (time.Duration, bool) {
+func readWaited(file string) (waiting, bool) {
 	text, err := os.ReadFile(file)
 	if err != nil {
-		return 0, false
+		return waiting{}, false
 	}
 	if filepath.Base(file) == throttling {
 		words := strings.Fields(string(text))
@@ -77,15 +81,15 @@ func readWaited(file string) (time.Duration, bool) {
 		if micros, has := named(words, "throttled_usec"); has {
 			nanos, known = 1000*micros, true
 		}
-		// Linux adds up the time of all processors, but a period throttles at most for its length.
 		const usualPeriod = 100 * time.Millisecond
 		throttled, _ := named(words, "nr_throttled")
-		return min(time.Duration(nanos), time.Duration(throttled)*usualPeriod), known && periods > 0
+		return waiting{time.Duration(nanos), time.Duration(throttled) * usualPeriod}, known && periods > 0
 	}
 	line, _, _ := bytes.Cut(text, []byte("\n"))
 	_, total, _ := bytes.Cut(line, []byte("total="))
 	micros, err := strconv.ParseInt(string(total), 10, 64)
-	return time.Duration(micros) * time.Microsecond, err == nil
+	waited := time.Duration(micros) * time.Microsecond
+	return waiting{waited, waited}, err == nil
 }
 
 // waitingShare estimates the pressure where the kernel reports none. With a load of twice the

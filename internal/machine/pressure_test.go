@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
 	"time"
 )
@@ -29,7 +30,7 @@ func TestPressureIsTheWorseOfMachineAndContainer(t *testing.T) {
 }
 
 func TestPressureInAPod(t *testing.T) {
-	const psi, stat = "some avg10=1.00 total=%d\n", "nr_periods 9\nnr_throttled 9\nthrottled_time %d000\n"
+	const psi, stat = "some avg10=1.00 total=%d\n", "nr_periods 200\nnr_throttled 109\nthrottled_time %d000\n"
 	for name, tc := range map[string]struct {
 		file, text            string
 		own                   bool
@@ -37,8 +38,8 @@ func TestPressureInAPod(t *testing.T) {
 	}{
 		"busy neighbours excuse nothing":     {"cpu.pressure", psi, true, 900_000, 100_000, 10},
 		"nodes outside wait with them":       {"cpu.pressure", psi, false, 900_000, 100_000, 90},
-		"cgroup v2 is throttled":             {"cpu.stat", "nr_periods 9\nnr_throttled 9\nthrottled_usec %d\n", true, 100_000, 850_000, 85},
-		"many processors count once":         {"cpu.stat", "nr_periods 9\nnr_throttled 2\nthrottled_usec %d\n", true, 100_000, 850_000, 20},
+		"cgroup v2 is throttled":             {"cpu.stat", "nr_periods 200\nnr_throttled 109\nthrottled_usec %d\n", true, 100_000, 850_000, 85},
+		"many processors count once":         {"cpu.stat", "nr_periods 200\nnr_throttled 102\nthrottled_usec %d\n", true, 100_000, 850_000, 20},
 		"cgroup v1 is throttled":             {"cpu/cpu.stat", stat, true, 100_000, 850_000, 85},
 		"cgroup v1 knows only the machine's": {"cpu/cpu.stat", stat, true, 900_000, 0, 90},
 	} {
@@ -50,7 +51,7 @@ func TestPressureInAPod(t *testing.T) {
 			}
 		}
 		put("machine", psi, 0)
-		put(tc.file, tc.text, 0)
+		put(tc.file, regexp.MustCompile(`nr_throttled \d+`).ReplaceAllString(tc.text, "nr_throttled 100"), 0)
 		p := Pressure{files: pressureFiles(filepath.Join(dir, "machine"), cgroup(dir), tc.own)}
 		p.Percent(0)
 		put("machine", psi, tc.machine)

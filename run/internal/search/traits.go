@@ -111,13 +111,14 @@ func (st *stage) firstLookUp(ctx context.Context, req kmsg.Request) kmsg.Respons
 		return resp
 	}
 	key := kmsg.Key(req.Key())
+	earlier := st.fallbacks[key] // it may serve groups, though none serves transactions
 	for v := req.GetVersion() - 1; v >= oldest && ctx.Err() == nil; v-- {
 		st.fallbacks[key] = v
 		if st.ask(ctx, st.cluster.Brokers()[0], req, searching.lag) != nil {
 			return st.until(ctx, req)
 		}
 	}
-	delete(st.fallbacks, key)
+	st.fallbacks[key] = earlier
 	return nil
 }
 
