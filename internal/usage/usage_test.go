@@ -14,6 +14,7 @@ func TestWhatIsHeldIsSeen(t *testing.T) {
 	runtime.GC()
 	before := Read()
 	kept = make([]byte, 32<<20)
+	defer func() { kept = nil }()
 	runtime.GC()
 	f, err := os.Open(os.DevNull)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -294,12 +295,26 @@ func TestPodsOptOutOfMeshesAndAContainerThatOutlivesThemIsNamed(t *testing.T) {
 	})
 }
 
+// lockedLog orders a pod's last lines after its release. That comes through a file, which the race
+// detector cannot see.
+type lockedLog struct {
+	mu *sync.Mutex
+	to io.Writer
+}
+
+func (l lockedLog) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.to.Write(p)
+}
+
 func TestFilesComeThroughTheLogOrWaitInThePod(t *testing.T) {
 	for _, size := range []int{mostInLog, mostInLog + 1} {
 		dir, file := t.TempDir(), noise(size)
 		synctest.Test(t, func(t *testing.T) {
 			var getenv func(string) string
 			var log *bytes.Buffer
+			var mu sync.Mutex
 			sent, exit := 0, make(chan int, 1)
 			c := &jobstest.Cluster{Start: func(p *jobstest.Pod) {
 				if p.Index == 0 {
@@ -308,7 +323,7 @@ func TestFilesComeThroughTheLogOrWaitInThePod(t *testing.T) {
 				}
 				log, getenv = &p.Log, func(name string) string { return map[string]string{"TMPDIR": dir}[name] + p.Getenv(name) }
 				go func() {
-					exit <- Serve(t.Context(), getenv, &p.Log, ours, func(in *Pod) (Outcome, error) {
+					exit <- Serve(t.Context(), getenv, lockedLog{&mu, &p.Log}, ours, func(in *Pod) (Outcome, error) {
 						return Found, in.SendFile(json.RawMessage(`"found"`), func(w io.Writer) error { _, err := w.Write(file); return err })
 					})
 				}()
@@ -318,7 +333,9 @@ func TestFilesComeThroughTheLogOrWaitInThePod(t *testing.T) {
 				}
 			}, Exec: func(p *jobstest.Pod, word string, out io.Writer) error {
 				if word == releaseWord {
+					mu.Lock()
 					err := Hand(word, getenv, out)
+					mu.Unlock()
 					p.Exit, p.Running = <-exit, false
 					return err
 				}
