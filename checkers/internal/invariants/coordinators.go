@@ -50,6 +50,7 @@ type coordinators struct {
 	loads   []*reign                 // that wait for the events of their predecessors
 	owners  map[int64]*history.Event // the first of each producer id
 	told    reported[keyFinding]
+	later   bool // this is a night's round, and others came before
 
 	asserted          objections
 	changes, compared int64
@@ -106,6 +107,10 @@ func (c *coordinators) reign(e *history.Event, j *history.Journal) *reign {
 	return r
 }
 
+// inherited reports whether a coordinator began in an earlier round of a night. It may then have
+// keys of which this run knows nothing.
+func (c *coordinators) inherited(r *reign) bool { return c.later && r.load == nil }
+
 func (c *coordinators) report(r *reign, kind, key string, facts judge.Facts, sentence string, by ...*history.Event) {
 	if !c.Events().Complete(r.boot) || !c.told.first(keyFinding{kind, key, r.reignID}) {
 		return
@@ -122,6 +127,8 @@ func (c *coordinators) report(r *reign, kind, key string, facts judge.Facts, sen
 
 func (c *coordinators) Event(e *history.Event) {
 	switch b := e.Body.(type) {
+	case *history.Apply:
+		c.later = c.later || b.Command == history.CarriedOver
 	case *history.CoordinatorChange:
 		c.changed(c.reign(e, &b.Journal), e, b)
 	case *history.GroupChange:
@@ -195,6 +202,9 @@ func (c *coordinators) compareLoad(r *reign) {
 	slices.Sort(keys)
 	for _, key := range slices.Compact(keys) {
 		was, is := written[key], r.loaded[key]
+		if was == nil && c.inherited(writer) {
+			continue
+		}
 		had, has := c.summary(was), c.summary(is)
 		i := 0
 		for i < min(len(had), len(has))-1 && had[i] == has[i] {

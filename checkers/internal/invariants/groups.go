@@ -42,9 +42,15 @@ func (r *reign) group(id string) *group {
 	return r.groups[id]
 }
 
+// unknown reports whether a group may be in any state, which an earlier round has left.
+func (c *coordinators) unknown(r *reign, id string) bool {
+	return c.inherited(r) && r.now[id] == nil && r.group(id).entered == nil
+}
+
 func (c *coordinators) groupChange(r *reign, e *history.Event, b *history.GroupChange) {
 	g := r.group(b.Group)
-	if adds, legal := groupSteps[[2]history.CoordinatedPhase{g.phase, b.To}]; !legal || b.Generation != g.generation+adds {
+	adds, legal := groupSteps[[2]history.CoordinatedPhase{g.phase, b.To}]
+	if (!legal || b.Generation != g.generation+adds) && !c.unknown(r, b.Group) {
 		c.report(r, kindGroupIllegal, b.Group, judge.Facts{}, fmt.Sprintf("the coordinator n%d moved group %s from %s in generation %d to %s in generation %d",
 			e.Node, b.Group, g.phase, g.generation, b.To, b.Generation), g.entered, e)
 	}
@@ -69,7 +75,8 @@ func (c *coordinators) removal(r *reign, e *history.Event, b *history.MemberRemo
 	switch {
 	case b.Cause == history.CauseSessionTimeout:
 		had, bound, what = b.Member.Silent, b.Member.Session, "of silence; its session timeout"
-	case b.Cause == history.CauseRebalanceTimeout && g.entered != nil, b.Cause == history.CauseSyncTimeout && g.phase == history.PhaseCompleting:
+	case g.entered == nil:
+	case b.Cause == history.CauseRebalanceTimeout, b.Cause == history.CauseSyncTimeout && g.phase == history.PhaseCompleting:
 		had, bound, what = e.Time-g.entered.Time, b.Member.Rebalance, "in "+string(g.phase)+"; its rebalance timeout"
 	}
 	if had < bound {
@@ -80,6 +87,9 @@ func (c *coordinators) removal(r *reign, e *history.Event, b *history.MemberRemo
 
 func (c *coordinators) groupState(r *reign, e *history.Event, b *history.GroupState) {
 	g := r.group(b.Group)
+	if c.unknown(r, b.Group) {
+		g.phase, g.generation = b.Phase, b.Generation
+	}
 	if b.Loaded {
 		g.phase, g.generation, g.entered = b.Phase, b.Generation, e
 		var timeout int64

@@ -229,3 +229,44 @@ func TestCoordinatorState(t *testing.T) {
 		{"another id has its producer id", kindSharedID, ends(1, func(x *history.TxnState) { x.ID = "u" })},
 	})
 }
+
+// A night's round begins while n1 coordinates the group "old", of which it has said nothing yet.
+func TestCoordinatorsOfAnEarlierRound(t *testing.T) {
+	later := func(tell func(*judgetest.Story)) func(*judgetest.Story) {
+		return func(s *judgetest.Story) {
+			s.Event(1, &history.Apply{Index: 9, Command: history.CarriedOver})
+			tell(s)
+		}
+	}
+	old := history.GroupState{Journal: journal(judge.OffsetsLog, 0, 1), Group: "old", Phase: history.PhaseEmpty, Generation: 4}
+	loadsOld := func(s *judgetest.Story) {
+		g := old
+		g.Journal, g.Loaded = journal(judge.OffsetsLog, 1, 3), true
+		s.Event(2, &g)
+		loads(3, func(*history.GroupState) {})(s)
+	}
+	moves := func(s *judgetest.Story, to history.CoordinatedPhase, generation int32) {
+		s.Event(1, &history.GroupChange{Journal: old.Journal, Group: "old", To: to, Generation: generation})
+	}
+	try(t, CoordinatorState, []example{
+		{"it is loaded", "", later(loadsOld)},
+		{"there was no earlier round", kindLoadDiffers, loadsOld},
+		{"n1 has loaded its log in this round", kindLoadDiffers, later(func(s *judgetest.Story) {
+			s.Event(1, &history.CoordinatorChange{Journal: old.Journal, Loaded: true, LastEpoch: -1})
+			loadsOld(s)
+		})},
+		{"a newer group is loaded wrongly", kindLoadDiffers, later(loads(3, func(g *history.GroupState) { g.Generation++ }))},
+		{"it rebalances", "", later(func(s *judgetest.Story) {
+			moves(s, history.PhasePreparing, 4)
+			moves(s, history.PhaseCompleting, 5)
+		})},
+		{"it is reported, and rebalances", "", later(func(s *judgetest.Story) {
+			s.Event(1, &old)
+			moves(s, history.PhasePreparing, 4)
+		})},
+		{"it is reported, and its generation goes back", kindGroupIllegal, later(func(s *judgetest.Story) {
+			s.Event(1, &old)
+			moves(s, history.PhasePreparing, 3)
+		})},
+	})
+}
