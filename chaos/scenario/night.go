@@ -48,7 +48,7 @@ func (s *Scenario) InRounds(length time.Duration, asked Flags) (_ *Scenario, rou
 }
 
 // WithAllWorkloads adds what the scenario full has, and every other workload of the catalogue that
-// works with its defaults. The load of records and topics stays the scenario's own.
+// works with its defaults. The rate of records stays the scenario's own.
 func (s *Scenario) WithAllWorkloads() (*Scenario, error) {
 	full, err := Load(foreign[0])
 	if err != nil {
@@ -57,6 +57,7 @@ func (s *Scenario) WithAllWorkloads() (*Scenario, error) {
 	c := s.clone()
 	c.Controllers, c.Adapt, c.AvoidKnownBugs = full.Controllers, full.Adapt, full.AvoidKnownBugs
 	c.Search = Search{For: min(full.Search.For, s.load()/4), Sequences: full.Search.Sequences}
+	c.makeRoom(full.Workloads)
 	for _, k := range catalogue.Kinds() {
 		settings, inFull := full.Workloads.settings(k)
 		if hasField(k) {
@@ -73,6 +74,21 @@ func (s *Scenario) WithAllWorkloads() (*Scenario, error) {
 	}
 	c.Workloads = c.Workloads.allOptional()
 	return c, nil
+}
+
+// makeRoom lightens the basic load, or all workloads together would starve Kafka on two cores. Each
+// write wakes every follower and consumer, so the records travel in fewer and larger batches.
+func (s *Scenario) makeRoom(full Workloads) {
+	const (
+		fewestWrites  = 12   // a second
+		writesOfRound = 3000 // errors-quiet needs 100 of each producer, and faults fill most of a round
+		largestBatch  = 50
+	)
+	w := &s.Workloads
+	writes := max(fewestWrites, writesOfRound/int(s.load()/time.Second))
+	w.Produce.Batch = max(w.Produce.Batch, min(largestBatch, w.Produce.Rate/writes))
+	w.Metadata.Rate = min(w.Metadata.Rate, full.Metadata.Rate)
+	w.Consume.Readers = min(w.Consume.Readers, full.Consume.Readers)
 }
 
 // hasField reports whether a workload is one of the basic load, which every round has.

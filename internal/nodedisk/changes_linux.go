@@ -129,8 +129,8 @@ func isEmpty(dir string) bool {
 }
 
 func (w *watcher) mappingCall(n *notification) (c fileCall, changes bool) {
-	maps, _ := os.ReadFile(fmt.Sprintf("/proc/%d/maps", n.thread)) // a thread that is gone has none
-	for _, path := range mappedFiles(string(maps), n.arguments[0], n.arguments[0]+n.arguments[1]) {
+	paths, _ := mappedAt(n.thread, n.arguments[0], n.arguments[1]) // a thread that is gone has none
+	for _, path := range paths {
 		if file := w.relative(path); file != "" {
 			return fileCall{Point: Point{Sync, file}, thread: n.thread, grows: func() bool { return false }}, true
 		}

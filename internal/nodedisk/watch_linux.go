@@ -220,15 +220,28 @@ func (w *watcher) noteDescriptor(thread uint32, fd int32) error {
 	return err
 }
 
+// mappedAt are the named files in a range of a thread's memory. Mostly that is one whole mapping,
+// which has a link. Listing all mappings of a JVM takes milliseconds.
+func mappedAt(thread uint32, address, length uint64) ([]string, error) {
+	page := uint64(os.Getpagesize())
+	end := (address + length + page - 1) / page * page
+	path, err := os.Readlink(fmt.Sprintf("/proc/%d/map_files/%x-%x", thread, address, end))
+	if err == nil && !strings.HasSuffix(path, " (deleted)") {
+		return []string{path}, nil
+	}
+	maps, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", thread))
+	return mappedFiles(string(maps), address, address+length), err
+}
+
 // noteMapping counts mapped files as synced in whole. It finds them by name, so it looks again if
 // one has just been renamed.
 func (w *watcher) noteMapping(thread uint32, address, length uint64) (err error) {
 	for range 3 {
-		var maps []byte
-		if maps, err = os.ReadFile(fmt.Sprintf("/proc/%d/maps", thread)); err != nil {
+		var paths []string
+		if paths, err = mappedAt(thread, address, length); err != nil {
 			return err
 		}
-		for _, path := range mappedFiles(string(maps), address, address+length) {
+		for _, path := range paths {
 			if w.inside(path) {
 				err = errors.Join(err, markSynced(path))
 			}

@@ -1,15 +1,12 @@
 package usage
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"fmt"
-	"io"
 	"os"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 )
@@ -36,7 +33,7 @@ func OfMany(pid, clientPort int, wait time.Duration) (Held, error) {
 	listed, tables := time.Now(), t.tables()
 	time.Sleep(wait)
 	for _, table := range tables {
-		t.connections(bytes.NewReader(socketTable(pid, table, listed)), clientPort)
+		t.connections(socketTable(pid, table, listed), clientPort)
 	}
 	// The tables leave out a connection that was reset, or that both sides have ended.
 	for inode, descriptor := range t.sockets {
@@ -139,14 +136,6 @@ func children(pid int) (pids []int) {
 	return pids
 }
 
-// States in the kernel's tables of TCP sockets.
-const (
-	tcpEstablished = "01"
-	tcpConnecting  = "02"
-	tcpAccepting   = "03"
-	tcpListening   = "0A"
-)
-
 // protocolOf is TCP, TCPv6, MPTCP or another name; "" if it is unknown.
 func protocolOf(descriptor string) string {
 	var name [16]byte
@@ -174,49 +163,17 @@ func (t *tally) tables() (names []string) {
 	return names
 }
 
-// readings are the last ones of the tables. The kernel walks the sockets of the whole machine for
-// each, which takes some ten milliseconds.
-var readings = struct {
-	sync.Mutex
-	last map[string]reading
-}{last: map[string]reading{}}
-
-type reading struct {
-	network string // its namespace
-	began   time.Time
-	text    []byte
-}
-
-// socketTable is a table of a process's network that was read after some time. An older one would
-// lack new sockets, which would then count as closed.
-func socketTable(pid int, name string, after time.Time) []byte {
-	network, err := os.Readlink(procPath(pid, "ns/net"))
-	readings.Lock()
-	defer readings.Unlock()
-	if r := readings.last[name]; err == nil && r.network == network && r.began.After(after) {
-		return r.text
-	}
-	r := reading{network: network, began: time.Now()}
-	if r.text, err = os.ReadFile(procPath(pid, "net/"+name)); err == nil { // IPv6 may be switched off
-		readings.last[name] = r
-	}
-	return r.text
-}
-
-// connections looks the sockets up in a table like /proc/net/tcp.
-func (t *tally) connections(table io.Reader, clientPort int) {
-	const local, state, inode = 1, 3, 9 // columns
-	port := fmt.Sprintf(":%04X", clientPort)
-	for lines := bufio.NewScanner(table); len(t.sockets) > 0 && lines.Scan(); {
-		f := strings.Fields(lines.Text())
-		if len(f) <= inode || t.sockets[f[inode]] == "" {
+// connections looks the sockets up in a table.
+func (t *tally) connections(table []tcpSocket, clientPort int) {
+	for _, s := range table {
+		if t.sockets[s.inode] == "" {
 			continue
 		}
-		delete(t.sockets, f[inode])
-		switch f[state] {
+		delete(t.sockets, s.inode)
+		switch s.state {
 		case tcpListening, tcpConnecting, tcpAccepting:
 		case tcpEstablished:
-			if strings.HasSuffix(f[local], port) {
+			if int(s.port) == clientPort {
 				t.ClientSockets++
 			}
 		default:

@@ -1,14 +1,12 @@
 package usage
 
 import (
-	"bytes"
-	"fmt"
 	"io"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
+	"slices"
 	"testing"
 	"time"
 )
@@ -79,7 +77,7 @@ func FuzzConnections(f *testing.F) {
 	f.Add("0: 0100007F:2384 0100007F:9C40 01 00000000:00000000 00:00000000 00000000 0 0 77 1\n")
 	f.Fuzz(func(t *testing.T, table string) {
 		c := tally{sockets: map[string]string{"77": "fd/3"}}
-		c.connections(strings.NewReader(table+"\n"+table), 9092)
+		c.connections(parseSockets(table+"\n"+table), 9092)
 		if n := c.ClientSockets + c.ClosedSockets + int64(len(c.sockets)); n > 1 {
 			t.Errorf("one socket counts %d times", n)
 		}
@@ -91,11 +89,11 @@ func TestATableIsSharedOnlyIfItIsNewerThanTheSockets(t *testing.T) {
 	old := socketTable(os.Getpid(), "tcp", before)
 	l := must(net.Listen("tcp4", "127.0.0.1:0"))
 	defer l.Close()
-	listening := fmt.Appendf(nil, "0100007F:%04X 00000000:0000 0A", l.Addr().(*net.TCPAddr).Port)
-	if !bytes.Equal(socketTable(os.Getpid(), "tcp", before), old) {
+	listening := func(s tcpSocket) bool { return s.state == tcpListening && int(s.port) == l.Addr().(*net.TCPAddr).Port }
+	if !slices.Equal(socketTable(os.Getpid(), "tcp", before), old) {
 		t.Error("the table was read again")
 	}
-	if !bytes.Contains(socketTable(os.Getpid(), "tcp", time.Now()), listening) {
+	if !slices.ContainsFunc(socketTable(os.Getpid(), "tcp", time.Now()), listening) {
 		t.Error("the table lacks a socket that is older than the question")
 	}
 }
