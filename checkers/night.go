@@ -210,7 +210,7 @@ func (s *nightSum) coverage(run *history.Run, j *night.Journal, rounds string) V
 	}}
 	open := func(r night.Round) bool { return r.Outcome != night.Holds && r.Outcome != night.Violated }
 	// Only the last round may restart the old node, so no other can stand in for its look at old data.
-	unverified := done > 0 && slices.Contains(j.Done[done-1].Open, records.OldData.ID)
+	unverified := done > 0 && open(j.Done[done-1]) && !slices.Contains(j.Done[done-1].Held, records.OldData.ID)
 	switch {
 	case done < j.Rounds || run.HarnessError != "" || run.Interrupted != "":
 	case judged < needed:

@@ -90,3 +90,15 @@ func exitsUnderLoad(s *judgetest.Story) {
 		}
 	}
 }
+
+func TestACrashAtTheOldDataIsNoShutdown(t *testing.T) {
+	for by, violated := range map[int64]bool{-1: true, 1: false} {
+		s := judgetest.CalmRun()
+		s.Run.Phases = append(s.Run.Phases, history.Phase{Name: "drain", Start: s.Now, End: s.Now + 1})
+		s.Run.LookedUntil = s.Now + 5*judgetest.Second
+		s.Events = append(s.Events, &history.Event{Time: s.Run.LookedUntil + by, Body: &history.Exit{Of: 2, Code: 1}})
+		if v := verdictIn(reportOf(s), NoCrash); (v.Outcome == Violated) != violated {
+			t.Errorf("an exit %+d ns from the end of the look is %s: %s", by, v.Outcome, v.Reason)
+		}
+	}
+}

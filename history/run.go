@@ -67,6 +67,10 @@ type Run struct {
 	ClientProtocol string `json:"client_protocol,omitempty"`
 	// Steered: a Go test chose the faults, and its own clients may have used the cluster.
 	Steered bool `json:"steered,omitempty"`
+	// Round is its number within a night, from 1. It has looked at the old data until LookedUntil,
+	// after its last phase. Both are 0 otherwise.
+	Round       int   `json:"round,omitempty"`
+	LookedUntil int64 `json:"looked_until,omitempty"`
 	// Schedule is nil if the scenario has no faults, and in runs of versions before 0.4.0.
 	Schedule *Schedule `json:"schedule,omitempty"`
 	// Obstacles kept the run from testing something.

@@ -34,7 +34,9 @@ func addRound(t *testing.T, f *Folder, n int, letter rune) {
 	}
 	switch letter {
 	case '?':
-		r.Outcome, r.Why, r.Held, r.Open = night.Inconclusive, "it starved", nil, r.Held
+		r.Outcome, r.Why, r.Held, r.Open = night.Inconclusive, "it starved", []string{"old-data"}, r.Held
+	case 'u':
+		r.Outcome, r.Why = night.Inconclusive, "it has not recovered, so nothing old was read"
 	case 'o':
 		r.Outcome, r.Why, r.Open = night.Inconclusive, "the old topic has no leader", []string{"old-data"}
 	case '!':
@@ -86,6 +88,7 @@ func TestANightPassesOnlyIfItIsWholeAndJudged(t *testing.T) {
 		{12, "?!" + ten, 3, "nine in ten must be judged"},
 		{11, ten + "!", 3, "the night's end is not judged"},
 		{11, ten + "o", 3, "the night's end is not judged"},
+		{11, ten + "u", 3, "the night's end is not judged"},
 		{22, ten + ten + "??", 3, "the night's end is not judged"},
 		{9, "LhhL", 1, "records-lost in rounds 1, 4: 14 records lost, 4 violations; 2 of 9 rounds hold, 2 violated, 5 not run"},
 	} {

@@ -54,7 +54,7 @@ type Night struct {
 
 	number       int  // of the last round that was drawn
 	failedStarts int  // in a row
-	unswept      bool // the last sweep has failed
+	unswept      bool // topics of earlier rounds are left
 	warned       bool
 	kept         keptRounds
 }
@@ -117,7 +117,10 @@ func (n *Night) Over() string {
 func (n *Night) Next(ctx context.Context) (*Run, error) {
 	if n.old != nil {
 		err := n.old.Sweep(ctx)
-		if n.unswept = err != nil; n.unswept && ctx.Err() == nil && !n.warned {
+		if n.unswept = err != nil; !n.unswept { // a few groups more leave the rounds comparable
+			err = n.old.SweepGroups(ctx)
+		}
+		if err != nil && ctx.Err() == nil && !n.warned {
 			n.warned = true
 			n.logf("note: %s; the nodes' disks may fill", n.whole.hideKnown(OneLine(err)))
 		}
@@ -131,7 +134,7 @@ func (n *Night) Next(ctx context.Context) (*Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.Desc.Label, r.Desc.Checksum = n.Desc.Label, n.Desc.Checksum
+	r.Desc.Label, r.Desc.Checksum, r.Desc.Round = n.Desc.Label, n.Desc.Checksum, n.number
 	return r, nil
 }
 

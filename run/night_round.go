@@ -1,9 +1,11 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
 	"sync/atomic"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -28,6 +30,7 @@ type round struct {
 	clients atomic.Pointer[workloads.Config] // without the round's taps
 	like    atomic.Pointer[olddata.Like]     // nil unless the cluster has recovered, and was read
 	looked  atomic.Bool                      // at the old data
+	ending  atomic.Int64                     // when the nodes were told to stop; 0 if they live on
 }
 
 // spared is for the run loop. The last round may restart every node.
@@ -108,6 +111,7 @@ func (r *Run) endRound(ctx context.Context) (last bool) {
 	}
 	if last = round.last || round.stopped.Err() != nil; last {
 		round.night.closeOld(ctx)
+		round.ending.Store(time.Now().UnixNano())
 	}
 	return last
 }
@@ -137,5 +141,6 @@ func (r *Run) keepOld() (err error) {
 func (r *Run) describeRound() {
 	if r.o.round != nil && r.o.round.looked.Load() {
 		r.Desc.Payloads = append(r.Desc.Payloads, history.PayloadUse{Kind: history.KindOldData, Minimum: 1})
+		r.Desc.LookedUntil = cmp.Or(r.o.round.ending.Load(), time.Now().UnixNano())
 	}
 }

@@ -114,6 +114,8 @@ func started(asked runspec.Spec, known bool, r *history.Run, folder string) (s r
 		s.Round = asked.Round
 	case len(r.Command) > 0 || r.Scenario == "":
 		return s, false // a program made the run, and no file holds its scenario
+	case r.Round > 0:
+		return s, false // its name is that of no scenario
 	default:
 		s.Scenario = r.Scenario
 	}

@@ -50,6 +50,7 @@ func TestWords(t *testing.T) {
 		{name: "by a program", command: "other.test -test.v", schedule: true, want: "run SCHEDULE" + tail},
 		{name: "by a program, elsewhere", command: "other.test -test.v", schedule: true, elsewhere: true, want: ""},
 		{name: "by who knows what", want: "run quick" + tail},
+		{name: "a round, elsewhere", schedule: true, elsewhere: true, change: func(r *history.Run) { r.Round = 2 }, want: ""},
 		{name: "simulated", command: "soak run", schedule: true, change: func(r *history.Run) { r.Driver, r.SimHash = "sim", 5 }, want: "replay FOLDER"},
 		{name: "simulated, ended early", command: "soak run --nodes 5", schedule: true, change: func(r *history.Run) { r.Driver, r.SimHash, r.Phases = "sim", 5, early },
 			want: "run quick --nodes 5 --driver sim --seed 9 --bug forward-hides-error"},

@@ -139,7 +139,7 @@ type excusedSum struct {
 
 // Suspect reports an anomaly.
 func (l *Base) Suspect(a Anomaly) {
-	if g, is := l.inShutdown(a.Time); is {
+	if g, is := l.inShutdown(&a); is {
 		a = a.Plead(g)
 	}
 	a.checker = l.entry

@@ -96,7 +96,7 @@ func ExcuseTable() []excuseEntry {
 		KindHighBack, KindStartBack, KindLeaderShort, KindIncarnationLost, KindIncarnationForked,
 		KindGroundless, KindFatalError, KindWrongResponse,
 	})
-	destroyed := slices.Concat(rewound, keyedRewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck, KindLastCopyLost})
+	destroyed := slices.Concat(rewound, keyedRewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck, KindLastCopyLost, KindOldRecordsLost})
 	late := kinds{
 		KindFailoverLate, KindWriteLate, KindISRLate, KindAnswerLate, KindCoreNotServing, KindUnrecovered,
 		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindNoProgress, KindSlowInQuiet, KindShareStuck,
@@ -152,7 +152,7 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseCoordinatorLog, Means: "the same happened to a partition of a coordinator's log",
 			Place: "that log", Until: "those replicas are back",
 			find: (*Shared).findErasedCoordinator, Inconclusive: slices.Concat(ofGroups, ofTransactions, ofShares, kinds{
-				KindCoordinatorStale, KindKeyLost, KindKeyAborted, KindKeyHanging,
+				KindCoordinatorStale, KindKeyLost, KindKeyAborted, KindKeyHanging, KindOldOffsetLost,
 			}),
 		},
 		{

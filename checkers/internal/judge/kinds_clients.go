@@ -1,5 +1,11 @@
 package judge
 
+// Kinds of violation of old-data that the table of excuses names.
+const (
+	KindOldRecordsLost = "old-records-lost" // a replica in sync lacks records of an earlier round
+	KindOldOffsetLost  = "old-offset-lost"  // the old group has an offset that it did not commit last
+)
+
 // Kinds of violation of keyed-logs that the table of excuses names.
 const (
 	KindKeyLost           = "key-lost"           // a record is gone without a replacement or deletion, or before delete.retention.ms or min.compaction.lag.ms allow

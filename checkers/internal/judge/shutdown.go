@@ -48,9 +48,12 @@ func (s *Shared) stopped() int64 {
 
 // inShutdown has grounds for what happened after the shutdown began. It needs no record, so a
 // live checker's anomaly does not wait for the end of the history.
-func (s *Shared) inShutdown(at int64) (Grounds, bool) {
+func (s *Shared) inShutdown(a *Anomaly) (Grounds, bool) {
 	from := s.shutdown()
-	return Grounds{Excuse: ExcuseShutdown, Place: "the cluster", Window: Window{From: from}, Why: "Soak was closing its clients and stopping the nodes"}, at > from
+	if a.Kind == KindExit || a.Kind == KindFatal { // a round's nodes outlive its clients
+		from = max(from, s.Run.LookedUntil)
+	}
+	return Grounds{Excuse: ExcuseShutdown, Place: "the cluster", Window: Window{From: from}, Why: "Soak was closing its clients and stopping the nodes"}, a.Time > from
 }
 
 // upTo shows the traffic as if all connections had broken at an instant. A request that was open

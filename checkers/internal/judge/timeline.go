@@ -49,6 +49,7 @@ type Timeline struct {
 	sizes         map[string]int32      // the most partitions that each topic had
 	deleted       map[string]bool
 	registrations []registration
+	carried       bool     // this is a night's later round, so all nodes have registered before
 	changes       []Window // around changes of leaders and ISRs, and while an ISR was short
 
 	nodes   func() map[int32]*nodeStory
@@ -124,6 +125,12 @@ func (t *Timeline) readEntries() (whole bool) {
 		whole = whole && a.Repeats == 0
 		at := t.s.Entries().Time(a.Index)
 		t.LastEntry = max(t.LastEntry, cmp.Or(corrected[a.Index], at))
+		if a.Command == history.CarriedOver {
+			t.carried = true
+			for id := range int32(t.s.Run.Nodes) {
+				registered[id+1] = at
+			}
+		}
 		if id, is := registeredBy(a); is {
 			t.registrations, registered[id] = append(t.registrations, registration{id, a.Index, at, registered[id], t.LastEntry}), at
 		}
@@ -235,7 +242,7 @@ func (t *Timeline) LastSeen(p Partition, at int64) ISRAt {
 
 // LedByNewcomer reports whether a partition had a leader during a time that had never registered.
 func (t *Timeline) LedByNewcomer(p Partition, w Window) bool {
-	return len(t.registrations) > 0 && slices.ContainsFunc(t.Committed(p, w), func(s ISRAt) bool {
+	return !t.carried && len(t.registrations) > 0 && slices.ContainsFunc(t.Committed(p, w), func(s ISRAt) bool {
 		return s.Exists() && s.Leader > 0 && !slices.ContainsFunc(t.registrations, func(r registration) bool { return r.node == s.Leader && r.joined < w.From-t.Slack })
 	})
 }

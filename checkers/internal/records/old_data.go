@@ -11,10 +11,8 @@ import (
 )
 
 const (
-	kindOldRecordsLost = "old-records-lost"      // a replica in sync lacks records of an earlier round
-	kindOldTopicLost   = "old-topic-lost"        // the cluster no longer knows the old topic
-	kindOldDuplicate   = "old-record-duplicated" // it has a record of the old idempotent producer twice
-	kindOldOffsetLost  = "old-offset-lost"       // the old group has an offset that it did not commit last
+	kindOldTopicLost = "old-topic-lost"        // the cluster no longer knows the old topic
+	kindOldDuplicate = "old-record-duplicated" // it has a record of the old idempotent producer twice
 )
 
 // OldData is a line of the table of checkers.
@@ -25,12 +23,12 @@ var OldData = &judge.Entry{
 		What:  "records and offsets of earlier rounds are still there, and a producer and a group member as old as the night still work",
 	},
 	Needs: judge.OwnTopics(history.KindOldData),
-	Kinds: judge.Kinds{kindOldRecordsLost: "at_fault partition", kindOldDuplicate: "at_fault partition", kindOldOffsetLost: "partition", kindOldTopicLost: "partition"},
+	Logs:  []string{judge.OffsetsLog},
+	Kinds: judge.Kinds{judge.KindOldRecordsLost: "at_fault partition", kindOldDuplicate: "at_fault partition", judge.KindOldOffsetLost: "partition", kindOldTopicLost: "partition"},
 	New:   func(b judge.Base) judge.Checker { return &oldData{Base: b} },
 }
 
-// oldData needs no excuses: a round looks only at a cluster that has recovered, and draws no fault
-// that may lose what all replicas have had for a round.
+// oldData judges a cluster that has recovered. Only the loss of a last copy excuses anything.
 type oldData struct {
 	judge.Base
 	looks, reads int64
@@ -61,7 +59,7 @@ func (c *oldData) Operation(op *history.Operation) {
 	case history.OldOffset:
 		if !o.OffsetKept() {
 			sentence := fmt.Sprintf("the group that has lasted for %s has the offset %d in %s, and it had committed %d", c.age, o.Fetched, p, o.Committed)
-			c.Report(kindOldOffsetLost, nil, judge.About(p), sentence, op)
+			c.Suspect(judge.Anomaly{Violation: judge.ShownBy(judge.KindOldOffsetLost, nil, judge.About(p), sentence, op), Written: o.Since})
 		}
 	}
 }
@@ -74,7 +72,7 @@ func (c *oldData) records(op *history.Operation, o *history.OldDataOp, p judge.P
 	nodes, facts := []int32{op.Node}, judge.About(p).By(op.Node)
 	if count, first := o.Missing(); count > 0 {
 		sentence := fmt.Sprintf("n%d lacks %s of %s from offset %d on, which were acknowledged up to %s ago", op.Node, judge.Plural(count, "record"), p, first, c.age)
-		c.Report(kindOldRecordsLost, nodes, facts, sentence, op)
+		c.Suspect(judge.Anomaly{Violation: judge.ShownBy(judge.KindOldRecordsLost, nodes, facts, sentence, op), Written: o.Since})
 	}
 	bySequence := slices.SortedFunc(slices.Values(o.Read), func(a, b history.Span) int { return cmp.Compare(a.Seq, b.Seq) })
 	for i := 1; i < len(bySequence) && o.Idempotent; i++ {

@@ -150,3 +150,12 @@ func TestAnEventNamesAFaultByItsIDInTheRun(t *testing.T) {
 		t.Errorf("the run has got %+v, and wants the fault 7", sink.event.Body)
 	}
 }
+
+func TestAViewEndsWithItsTopic(t *testing.T) {
+	r, next := newRelay(), &heard{}
+	for i, b := range []history.Body{entry(1, "t", 1), &history.Partition{Topic: "t"}, entry(2, "t", -1), entry(3, "t", 2)} {
+		r.Event(history.Event{Node: 1, Boot: 1, Seq: uint64(i + 1), Body: b})
+	}
+	r.attach(next)
+	next.wants(t, "n1 1/1 apply 3 carried_over t:n2")
+}

@@ -114,6 +114,8 @@ func (r *relay) remember(e history.Event) *boot {
 		b.started = body
 	case *history.RoleChange:
 		b.role = body
+	case *history.Apply:
+		b.forgetDeleted(body)
 	case *history.Session:
 		b.sessions[body.Broker] = body
 	case *history.Bug:
@@ -122,6 +124,15 @@ func (r *relay) remember(e history.Event) *boot {
 		b.replicas[history.TopicPartition{Topic: body.Topic, Partition: body.Partition}] = body
 	}
 	return b
+}
+
+// forgetDeleted keeps a view from passing for one of a later topic with the same name.
+func (b *boot) forgetDeleted(a *history.Apply) {
+	for _, c := range a.Changes {
+		if c.Gone && a.Outcome == history.Applied {
+			delete(b.replicas, history.TopicPartition{Topic: c.Topic, Partition: c.Partition})
+		}
+	}
 }
 
 func (r *relay) apply(node int32, a *history.Apply) {

@@ -273,6 +273,7 @@ func extend(spans []history.Span, s history.Span) []history.Span {
 func (l look) readAll(ctx context.Context, p int32, acked []history.Span) {
 	began := time.Now()
 	var reads map[int32]*history.OldDataOp
+	var ofLeader *history.OldDataOp
 	err := persist(ctx, func() (doubt error) {
 		leader, followers, err := l.inSync(ctx, p)
 		if err != nil {
@@ -291,6 +292,7 @@ func (l look) readAll(ctx context.Context, p int32, acked []history.Span) {
 		if err != nil { // the leader's
 			return err
 		}
+		ofLeader = reads[leader]
 		return doubt
 	})
 	if err != nil {
@@ -299,6 +301,9 @@ func (l look) readAll(ctx context.Context, p int32, acked []history.Span) {
 	}
 	for _, node := range slices.Sorted(maps.Keys(reads)) {
 		l.note(began, node, reads[node], nil)
+	}
+	if missesSome(ofLeader) { // only this round knows its faults, so only it can judge the loss
+		l.logs[p].acked = slices.Clone(ofLeader.Read)
 	}
 }
 
@@ -358,7 +363,9 @@ func (l look) fetchOffset(ctx context.Context, p int32) {
 		}
 		return found.Err
 	})
-	l.note(began, 0, o, err)
+	if l.note(began, 0, o, err); err == nil && !o.OffsetKept() {
+		log.committed = 0 // as for lost records
+	}
 }
 
 // commit waits until the member has the newest record. The offset of partition 0 is committed only

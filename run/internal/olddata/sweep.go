@@ -23,8 +23,7 @@ func ofRounds(names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return !ofRound.MatchString(name) })
 }
 
-// Sweep deletes the topics and groups of all rounds so far. A group that still has a member stays
-// until the next time.
+// Sweep deletes the topics of all rounds so far.
 func (k *Keeper) Sweep(ctx context.Context) error {
 	if k.c.NoDeletion {
 		return errors.New("the server deletes no topics")
@@ -47,9 +46,16 @@ func (k *Keeper) Sweep(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("deleting the topics of earlier rounds: %w", err)
 	}
+	return nil
+}
+
+// SweepGroups deletes their groups. One that still has a member stays until the next time.
+func (k *Keeper) SweepGroups(ctx context.Context) error {
 	if k.member == nil {
 		return nil
 	}
+	ctx, cancel := context.WithTimeout(ctx, sweepLimit)
+	defer cancel()
 	groups, err := k.admin.ListGroups(ctx)
 	if left := ofRounds(groups.Groups()); err == nil && len(left) > 0 {
 		_, err = k.admin.DeleteGroups(ctx, left...)
