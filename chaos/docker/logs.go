@@ -102,12 +102,29 @@ func (c *cluster) readLog(ctx context.Context, id string, since, taken time.Time
 	if !since.IsZero() {
 		o.Since = since.Format(time.RFC3339Nano)
 	}
+	// To find a time, the engine decodes the log from its start. After hours that takes minutes.
+	if end := o; c.cfg.ShortLogs && !since.IsZero() {
+		end.Tail = recentLines
+		if newest, err := c.readPart(ctx, id, end, since, taken, take); !errors.Is(err, errTooRecent) {
+			return newest, err
+		}
+	}
+	return c.readPart(ctx, id, o, since, taken, take)
+}
+
+// recentLines are more than a node logs between its start and the return of its follower.
+const recentLines = "5000"
+
+var errTooRecent = errors.New("the end of the log does not reach back to the last line taken")
+
+// readPart is one request of readLog. It returns errTooRecent before it has given any line.
+func (c *cluster) readPart(ctx context.Context, id string, o client.ContainerLogsOptions, since, taken time.Time, take func([]byte, bool)) (time.Time, error) {
 	r, err := c.engine.ContainerLogs(ctx, id, o)
 	if err != nil {
 		return since, explain(ctx, err)
 	}
 	defer r.Close()
-	newest := since
+	newest, joined := since, o.Tail == ""
 	f := frames{bufio.NewReaderSize(r, 64<<10)}
 	var lines logLines
 	var buf []byte
@@ -115,7 +132,7 @@ func (c *cluster) readLog(ctx context.Context, id string, since, taken time.Time
 		stream, content, err := f.next(buf)
 		if err != nil {
 			for _, line := range lines.rest() { // cut by a kill
-				take(line, !follow) // a follower has come to the same end
+				take(line, !o.Follow) // a follower has come to the same end
 			}
 			if errors.Is(err, io.EOF) {
 				err = nil
@@ -128,6 +145,9 @@ func (c *cluster) readLog(ctx context.Context, id string, since, taken time.Time
 			return newest, err
 		}
 		if whole {
+			if joined = joined || !at.After(since); !joined {
+				return since, errTooRecent
+			}
 			take(line, !at.After(taken))
 			if at.After(newest) {
 				newest = at
