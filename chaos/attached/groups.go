@@ -92,7 +92,7 @@ func leaving(group string, described kmsg.Response) (all []kmsg.Request) {
 
 // shareSettings are those that the workload share gives its group. Kafka keeps them when the group
 // is deleted.
-var shareSettings = []string{"share.auto.offset.reset", "share.isolation.level"}
+var shareSettings = []string{"share.auto.offset.reset", "share.isolation.level", "consumer.session.timeout.ms"}
 
 // removeShareGroup tries once. The settings go first, as only their group leads to them.
 func removeShareGroup(ctx context.Context, client *kgo.Client, group string) error {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -45,7 +44,7 @@ func (c client) setUp() error {
 			return err
 		}
 	}
-	c.Sleep(time.Second) // a broker shows a setting a moment before it applies it
+	c.awaitApplied()
 	start := c.step(history.ShareStart, 0)
 	start.Setup = &history.ShareSetup{
 		Members: c.config.Members, Latest: c.config.Reset == Latest, Transactions: c.config.Transactions,
@@ -102,11 +101,12 @@ func (c client) createTopic() error {
 }
 
 func (c client) configure() error {
+	return c.alter([]kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: resetKey, Value: new(string(c.config.Reset))}, {Name: isolationKey, Value: new(readCommitted)}})
+}
+
+func (c client) alter(settings []kmsg.IncrementalAlterConfigsRequestResourceConfig) error {
 	req := &kmsg.IncrementalAlterConfigsRequest{Version: c.Version(kmsg.IncrementalAlterConfigs, 0, 1)}
-	req.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{
-		ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: c.name,
-		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: resetKey, Value: new(string(c.config.Reset))}, {Name: isolationKey, Value: new(readCommitted)}},
-	}}
+	req.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: c.name, Configs: settings}}
 	resp, err := varied.Send[kmsg.IncrementalAlterConfigsResponse](c.Client, c.AnyNode(), req, patience)
 	if len(resp.Resources) != 1 {
 		return cmp.Or(err, protocol.ErrNotAnswered)
