@@ -22,7 +22,9 @@ func shaped(args ...string) command { return confluent(py+"shapes.py", args...) 
 var lasting = []row{
 	{"flush-only", copies, meets("flush_only"), lost + ".*reject: .*" + cause + "a write failed for good", "check the result of each write"},
 	{"flush-only-fixed", copies, meets("flush_only", "fixed"), holds + `(?s).*values and state`, ""},
-	{"parks", copies + " --topic parked", meets("parks"), holds + `(?s).*in\s+parked`, ""},
+	{"parks", copies + " --topic parked", meets("parks"), holds, ""},
+	// A kill before its next commit would bring the parked order into the output after all.
+	{"parks-for-good", copies + " --topic parked --faults reject", meets("parks"), holds + `(?s).*in\s+parked`, ""},
 	{"thread-dies", copies, meets("thread_dies"), hung + ".*, errors: .*KafkaException", "exit when a thread"},
 	{"thread-dies-fixed", copies, meets("thread_dies", "fixed"), holds, ""},
 	{"thread-dies-probed", copies + " --liveness-probe --faults errors", meets("thread_dies"), holds + `(?s).*only after a restart`, ""},
@@ -41,6 +43,14 @@ var lasting = []row{
 	{"window-of-an-hour", timed + " --time-scale 1800", shaped("window", "3600000"), holds, ""},
 	{"sqlite", sink + once, withSQLite(shaped("own_offsets")), holds + `(?s).*kills\s+came\s+blindly`, ""},
 	{"sqlite-apart", sink + once, withSQLite(shaped("own_offsets", "apart")), lost, ""},
+
+	{"last-only", copies, meets("last_only"), lost + ".*reject: ", "check the result of each write"},
+	{"last-only-fixed", copies, meets("last_only", "fixed"), holds, ""},
+	{"two-steps", copies + " --topic enriched", meets("two_steps"), lost + ".*reject: ", ""},
+	{"two-steps-fixed", copies + " --topic enriched", meets("two_steps", "fixed"), holds, ""},
+	{"second-call", sink, withPayments(meets("http_status", "looks-up")), lost + ".*dependency-errors: ", "check the status"},
+	{"second-call-fixed", sink, withPayments(meets("http_status", "looks-up", "fixed")), holds, ""},
+	{"asks-first", sink + once, withSQLite(shaped("own_offsets", "asks-first")), holds, ""},
 }
 
 func streamsCount(guarantee string) command {

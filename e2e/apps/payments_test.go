@@ -37,6 +37,7 @@ func withPayments(c command) command {
 			defer mu.Unlock()
 			w.Write(charges)
 		})
+		mux.HandleFunc("GET /customers/", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) })
 		server := httptest.NewServer(mux)
 		t.Cleanup(server.Close)
 		flags := []string{"--dependency", "payments=" + server.Listener.Addr().String(), "--read", "curl -fsS --noproxy '*' http://{payments}/charges"}

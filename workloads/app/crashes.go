@@ -195,6 +195,7 @@ func (r *trial) slowOffsets(a *attempt) error {
 	}
 	flows := r.flowsBeyond(r.ledger.Last())
 	_, err := r.await(r.c.Patience, func() bool { return fetches.Load() || flows() })
+	a.rare = r.interval == 0 && !a.hit() // it has its own offsets, and asks only while it has none
 	return err
 }
 

@@ -39,25 +39,41 @@ func (r *trial) canFail(l link) bool { return r.c.Break[l.Name] != "" || l.Facts
 func eachFailure(r *trial, _ traffic.Facts) (all []turn) {
 	for _, l := range r.busyLinks() {
 		all = append(all, turn{
-			target: l.Name,
-			lack:   unless(r.c.Break[l.Name] != "" || l.Facts().StillHTTP, "error responses of "+l.Name+" are not judged: it has no plain HTTP/1, and no --break"),
-			do: func(r *trial, a *attempt) error {
-				if err := r.respondWithErrors(a, l, r.requestWithin(), r.c.Outage, func() {}); err != nil || !a.hit() {
-					return err
-				}
-				return r.recovers(a)
-			},
+			target: l.Name, do: failing(l, ""),
+			lack: unless(r.c.Break[l.Name] != "" || l.Facts().StillHTTP, "error responses of "+l.Name+" are not judged: it has no plain HTTP/1, and no --break"),
 		})
+		// While all requests fail, a record gets no further than its first.
+		if routes := l.Routes(); len(routes) > 1 {
+			for i, route := range routes {
+				all = append(all, turn{target: fmt.Sprintf("request %d to %s, a %s", i+1, l.Name, route.Method()), do: failing(l, route)})
+			}
+		}
 	}
 	return all
 }
 
+func failing(l link, only dependency.Route) func(*trial, *attempt) error {
+	return func(r *trial, a *attempt) error {
+		length := r.c.Outage
+		if only != "" { // the longest retries are tested already
+			length /= 4
+		}
+		if err := r.respondWithErrors(a, l, only, r.requestWithin(), length, func() {}); err != nil || !a.hit() {
+			return err
+		}
+		return r.recovers(a)
+	}
+}
+
 // respondWithErrors lasts for a time from the application's first write, or until it exits. It
-// calls begun once no write can succeed.
-func (r *trial) respondWithErrors(a *attempt, l link, within, length time.Duration, begun func()) (err error) {
+// calls begun once no write can succeed. If only is given, other requests pass.
+func (r *trial) respondWithErrors(a *attempt, l link, only dependency.Route, within, length time.Duration, begun func()) (err error) {
 	r.cutOff = true
 	defer func() { r.cutOff = false }()
 	broken, how := r.c.Break[l.Name] != "", "gets 503 Service Unavailable, and so do all later ones"
+	if only != "" {
+		broken, how = false, how+" of its kind"
+	}
 	if broken {
 		how = "comes while --break has broken it"
 		defer func() { err = errors.Join(r.command("--heal", r.c.Heal[l.Name]), err) }()
@@ -67,6 +83,9 @@ func (r *trial) respondWithErrors(a *attempt, l link, within, length time.Durati
 	}
 	var met atomic.Bool
 	defer l.Aim(a.fault.ID, func(w dependency.Write) dependency.Action {
+		if only != "" && w.Route != only {
+			return dependency.Action{}
+		}
 		if (broken || w.HTTP) && !met.Swap(true) {
 			a.saw(1, "a request to %s %s", l.Name, how)
 		}
@@ -142,7 +161,7 @@ func (r *trial) startWithout(a *attempt, l link, cached bool) error {
 	}
 	if r.canFail(l) {
 		// A connection that passed in between would fill the cache.
-		if err := r.respondWithErrors(a, l, r.startup+responses, responses, end); err != nil {
+		if err := r.respondWithErrors(a, l, "", r.startup+responses, responses, end); err != nil {
 			return err
 		}
 	}

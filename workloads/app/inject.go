@@ -79,11 +79,27 @@ func (r *trial) plan(f traffic.Facts) (all []step) {
 			all = append(all, s)
 		}
 	}
-	// A store that caches writes only before a commit, so a kill there is the one to repeat counts.
-	if i := slices.IndexFunc(all, func(s step) bool { return s.Name == faultBeforeCommit }); i > 0 && r.c.Count != "" {
-		all = slices.Concat(all[i:i+1], all[:i], all[i+1:])
+	switch {
+	case r.c.Count == "":
+		return all
+	case r.c.Expect == history.ExactlyOnce:
+		// A store that caches writes only before a commit, so a kill there is the one to repeat counts.
+		return withFirst(all, faultBeforeCommit)
 	}
-	return all
+	// Each kill leaves a lawful surplus, which would hide what is dropped at an error.
+	return withFirst(all, "dependency-outage", "dependency-errors", "reject")
+}
+
+func withFirst(all []step, names ...string) []step {
+	var first, rest []step
+	for _, s := range all {
+		if slices.Contains(names, s.Name) {
+			first = append(first, s)
+		} else {
+			rest = append(rest, s)
+		}
+	}
+	return append(first, rest...)
 }
 
 // enough is the age of a test from which duplicates end it. Each fault costs a slow application

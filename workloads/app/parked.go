@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
+	"soak/workloads/app/internal/traffic"
 )
 
 // parking follows the topics that get valid records only in trouble. An application that keeps a
@@ -27,8 +28,7 @@ func (r *trial) followParking() error {
 	f := r.watch.Facts()
 	for _, topic := range f.Carries[len(r.parking.known):] {
 		topic = r.admin.topicName(r.ctx, topic) // some requests have only its id
-		reads := slices.ContainsFunc(f.Reads, func(p history.TopicPartition) bool { return r.admin.topicName(r.ctx, p.Topic) == topic })
-		if reads && !deadLetters.MatchString(topic) || slices.Contains(r.c.Outputs, topic) || len(r.parking.readers) == maxTopics {
+		if r.readsItself(f, topic) && !deadLetters.MatchString(topic) || slices.Contains(r.c.Outputs, topic) || len(r.parking.readers) == maxTopics {
 			continue
 		}
 		in, err := r.read([]string{topic}, r.park)
@@ -39,6 +39,10 @@ func (r *trial) followParking() error {
 	}
 	r.parking.known = f.Carries
 	return nil
+}
+
+func (r *trial) readsItself(f traffic.Facts, topic string) bool {
+	return slices.ContainsFunc(f.Reads, func(p history.TopicPartition) bool { return r.admin.topicName(r.ctx, p.Topic) == topic })
 }
 
 func (r *trial) park(record *kgo.Record) {

@@ -17,15 +17,23 @@ var rejection = kerr.InvalidRecord
 // givesUpWithin is how long an application that has gone on may take to send a record again.
 const givesUpWithin = 3 * time.Second
 
-// rejectEach takes the outputs in turn: an application may check its writes to only some. One
-// without an output in Kafka still writes to a topic in between.
+// rejectEach takes the outputs in turn, and then the topics in between: an application may check
+// its writes to only some.
 func rejectEach(r *trial, f traffic.Facts) (all []turn) {
 	topics := slices.DeleteFunc(slices.Clone(f.Writes), func(topic string) bool { return !slices.Contains(r.c.Outputs, topic) })
 	if len(topics) == 0 {
 		topics = f.Writes[:1]
 	}
+	add := func(topic string, rare bool) {
+		all = append(all, turn{target: topic, rare: rare, do: func(r *trial, a *attempt) error { return r.reject(a, topic) }})
+	}
 	for _, topic := range slices.Sorted(slices.Values(topics)) {
-		all = append(all, turn{target: topic, do: func(r *trial, a *attempt) error { return r.reject(a, topic) }})
+		add(topic, false)
+	}
+	for _, topic := range f.Carries {
+		if !slices.Contains(topics, topic) && r.readsItself(f, r.admin.topicName(r.ctx, topic)) {
+			add(topic, true) // it may be one for retries
+		}
 	}
 	return all
 }
@@ -67,9 +75,14 @@ func (x *rejected) abandoned() (tokens []int, is bool) {
 func (r *trial) reject(a *attempt, topic string) error {
 	// If later records passed, even an application that exits at once would lose its order.
 	x := rejected{all: r.c.Ordered || r.counts != nil}
+	from := 0
+	if !x.all { // a fast application has batches only in a burst
+		from = r.feeder.burst()
+	}
 	end := r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
 		tokens, writes := q.TokensFor(topic)
-		if !writes || q.Acks == 0 {
+		early := len(tokens) > 0 && slices.Max(tokens) < from && !a.hit()
+		if !writes || q.Acks == 0 || early {
 			return traffic.Action{}
 		}
 		taken, first := x.takes(tokens)

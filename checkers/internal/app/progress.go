@@ -28,7 +28,7 @@ var Progress = &judge.Entry{
 type progress struct{ story }
 
 var hangs = cause{"its process lived on without working, so nothing in production would restart it",
-	"exit when a thread, a task or the consumer ends with an error, or start that again. " +
+	"exit when a thread, a task or the consumer ends with an error, or start that again (in Kafka Streams, with REPLACE_THREAD). " +
 		"If a liveness probe restarts it, give --liveness-probe; if it only pauses for long, raise --patience"}
 
 func (c *progress) Finish() judge.Verdict {

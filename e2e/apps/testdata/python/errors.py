@@ -28,6 +28,31 @@ def flush_only(consumer):
         consumer.store_offsets(order)
 
 
+def last_only(consumer):
+    """Unless fixed, it checks only the last write of each batch."""
+    producer = new_producer()
+    while True:
+        batch = [order for order in consumer.consume(100, 0.01) if not order.error()]
+        for order in batch:
+            producer.produce("invoices", order.value(), on_delivery=delivered if fixed or order is batch[-1] else None)
+            producer.flush()
+        for order in batch:
+            consumer.store_offsets(order)
+
+
+def two_steps(consumer):
+    """Orders pass through the topic enriched. Unless fixed, it checks only its writes to the output."""
+    producer = new_producer()
+    consumer.subscribe(["orders", "enriched"])
+    for order in records(consumer):
+        if order.topic() == "enriched":
+            write(producer, order.value())
+        else:
+            producer.produce("enriched", order.value(), on_delivery=delivered if fixed else None)
+            producer.flush()
+        consumer.store_offsets(order)
+
+
 def parks(consumer):
     """Correct: it keeps an order whose invoice is rejected in a topic that is no output."""
     producer = new_producer()
@@ -83,6 +108,8 @@ def http_status(consumer):
             return False
 
     for order in records(consumer):
+        if "looks-up" in sys.argv:  # it exits if that fails
+            http.open(f"{sys.argv[-1]}/customers/{order.offset()}", timeout=5).close()
         while not post(order):
             time.sleep(0.5)
         consumer.store_offsets(order)

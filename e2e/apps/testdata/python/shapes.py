@@ -4,7 +4,7 @@ import sqlite3
 import sys
 
 from common import delivered, die, new_consumer, new_producer, records
-from confluent_kafka import OFFSET_BEGINNING, KafkaError, TopicPartition
+from confluent_kafka import OFFSET_STORED, OFFSET_BEGINNING, KafkaError, TopicPartition
 
 
 def partitions(consumer, topic):
@@ -68,7 +68,8 @@ def own_offsets():
     db.execute("create table if not exists bills (id, part, at)")
     consumer = new_consumer({"enable.auto.commit": False})
     highest = dict(db.execute("select part, max(at) from bills group by part"))
-    consumer.assign([TopicPartition("orders", p, highest.get(p, -1) + 1) for p in partitions(consumer, "orders")])
+    first = OFFSET_STORED if "asks-first" in sys.argv else 0
+    consumer.assign([TopicPartition("orders", p, highest[p] + 1 if p in highest else first) for p in partitions(consumer, "orders")])
     for order in records(consumer):
         if "apart" in sys.argv:
             db.execute("insert into bills values (null, ?, ?)", [order.partition(), order.offset()])

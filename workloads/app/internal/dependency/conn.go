@@ -84,12 +84,14 @@ func (c *conn) meet(p []byte) (act Action, ended <-chan struct{}) {
 	}
 	// A client need not wait for a response before it sends the next record.
 	begins := c.write == nil || len(tokens) > 0 && len(c.write.Tokens) > 0
+	var route Route
 	if begins {
 		c.finish(history.Unknown)
 		c.write = &pending{history.AppWriteOp{Dependency: w.Name}, time.Now()}
 		w.facts.TLS = w.facts.TLS || bytes.HasPrefix(p, tlsHandshake)
 		if requestLine.Match(p) {
 			w.facts.HTTP, w.facts.StillHTTP = true, true
+			route = w.noteRoute(p)
 		}
 	}
 	c.write.Tokens = append(c.write.Tokens, tokens...)
@@ -97,7 +99,7 @@ func (c *conn) meet(p []byte) (act Action, ended <-chan struct{}) {
 	if w.active = time.Now(); w.aim == nil || !begins && len(tokens) == 0 {
 		return act, nil
 	}
-	switch act = w.aim.at(Write{Tokens: tokens, Place: w.place, Of: w.of, HTTP: begins && requestLine.Match(p)}); {
+	switch act = w.aim.at(Write{Tokens: tokens, Place: w.place, Of: w.of, HTTP: route != "", Route: route}); {
 	case act.Unavailable:
 		c.write.Fault, c.write.Fate, c.instead = w.aim.fault, history.FateRefused, strings.NewReader(unavailable)
 	case act.Hold:

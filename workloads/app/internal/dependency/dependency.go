@@ -49,8 +49,9 @@ type Write struct {
 	// Place is 1 for a write with a token that is new here, and counts the writes from there on.
 	// Where no token shows, it counts from a pause.
 	Place int
-	Of    int  // that token; 0: none shows
-	HTTP  bool // it begins a request of HTTP/1
+	Of    int   // that token; 0: none shows
+	HTTP  bool  // it begins a request of HTTP/1
+	Route Route // of that request
 }
 
 // Action is what a fault does to a write. The zero value leaves it alone.
@@ -77,6 +78,7 @@ type Watch struct {
 	aim      *aim   // nil: none
 	turnAway func() // is told of each new connection, which is reset; nil: they pass
 	seen     map[int]bool
+	routes   map[Route]int // requests since Learn
 	place    int
 	of       int
 	active   time.Time // when bytes last passed
@@ -91,7 +93,7 @@ type aim struct {
 
 // New returns a watch that has seen nothing.
 func New(name string, tokens token.Prefix, record func(*history.Operation)) *Watch {
-	return &Watch{Name: name, tokens: tokens, record: record, seen: map[int]bool{}}
+	return &Watch{Name: name, tokens: tokens, record: record, seen: map[int]bool{}, routes: map[Route]int{}}
 }
 
 // Facts returns what has been seen so far.
@@ -106,6 +108,7 @@ func (w *Watch) Learn() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.facts.Responses, w.facts.Reached, w.facts.StillHTTP = 0, [MaxPlace + 1]int{}, false
+	clear(w.routes)
 }
 
 // Aim shows each write to at, one at a time, until end is called. at must not call the watch. It
