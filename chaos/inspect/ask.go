@@ -125,7 +125,7 @@ func (l *looker) listReassignments(ctx context.Context) (*kmsg.ListPartitionReas
 
 // askDefaults learns the settings of each broker.
 func (l *looker) askDefaults(ctx context.Context) {
-	names := slices.Concat(safetySettings, limitSettings, []string{longestTxn, admin.AllowEveryone, roles})
+	names := slices.Concat(safetySettings, limitSettings, []string{longestTxn, admin.AllowEveryone, roles, cleaner})
 	l.eachBroker(kmsg.DescribeConfigs, func(broker int32) {
 		resources, err := l.settingsOf(ctx, broker, single.DescribeConfigs(kmsg.ConfigResourceTypeBroker, names, strconv.Itoa(int(broker))))
 		if err == nil {

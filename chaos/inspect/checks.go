@@ -63,7 +63,10 @@ func checks() []check {
 		{"offsets-deleted", Loss, offsetsDeleted},
 		{"new-topics", Loss, newTopics},
 		{"brokers-differ", Loss, brokersDiffer},
+		{"temporary-folder", Loss, temporaryFolder},
+		{"old-features", Loss, oldFeatures},
 
+		{"certificate-ends", Stop, certificateEnds},
 		{"none-to-spare", Stop, noneToSpare},
 		{"two-replicas", Stop, twoReplicas},
 		{"rack-stops", Stop, rackStops},
@@ -72,6 +75,7 @@ func checks() []check {
 		{"few-brokers", Stop, fewBrokers},
 		{"few-controllers", Stop, fewControllers},
 		{"disk-full", Stop, diskFull},
+		{"cleaner-off", Stop, cleanerOff},
 		{"throttled", Stop, throttled},
 	}
 }

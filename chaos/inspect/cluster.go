@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"cmp"
+	"crypto/x509"
 	"maps"
 	"slices"
 	"strconv"
@@ -25,6 +26,9 @@ type cluster struct {
 	headless bool           // the brokers reach no controller
 	moving   map[place]move // partitions under reassignment; nil: not readable
 	hanging  opened
+
+	certificates map[int32]*x509.Certificate // the first to expire in each broker's chain, or nil
+	unused       []safetyFeature             // supported, and not finalized
 
 	controller settings                   // of the active controller, if it is no broker; nil: unknown
 	placed     map[int32]map[place]string // the disks of some replicas, by broker

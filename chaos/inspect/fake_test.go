@@ -31,6 +31,7 @@ type fake struct {
 	open     map[kmsg.Key]bool        // requests that they do not answer
 	newest   int16                    // version of all requests; 0: the newest
 	txns     []*fakeTxn
+	features kmsg.ApiVersionsResponse
 
 	observers   []int32 // of the controllers' quorum
 	observerAge int64   // of their last fetch, in ms
@@ -123,6 +124,8 @@ func (f *fake) ask(_ context.Context, broker int32, req kmsg.Request) (kmsg.Resp
 		return resp, nil
 	}
 	switch req := req.(type) {
+	case *kmsg.ApiVersionsRequest:
+		return &f.features, nil
 	case *kmsg.MetadataRequest:
 		return f.metadata(req, code), nil
 	case *kmsg.DescribeQuorumRequest:

@@ -10,8 +10,16 @@ import (
 	"soak/history"
 )
 
-// kafkaDefaults are those of the settings that decide how topics are replicated.
-var kafkaDefaults = settings{unclean: "false", minISR: "1", newReplicas: "1", offsetCopies: "3", transCopies: "3", transMinISR: "2"}
+// kafkaDefaults are those of the settings that are judged in a file.
+var kafkaDefaults = settings{unclean: "false", minISR: "1", newReplicas: "1", offsetCopies: "3", transCopies: "3", transMinISR: "2", cleaner: "true"}
+
+func withDefaults(file map[string]string) settings {
+	values := settings{}
+	for name, value := range kafkaDefaults {
+		values[name] = strings.ToLower(cmp.Or(file[name], value))
+	}
+	return values
+}
 
 // yourTopic stands for the topics that have no settings of their own.
 const yourTopic = "yours"
@@ -32,6 +40,7 @@ var harms = []struct {
 	{"none-to-spare two-replicas", offsetsTopic, minISR, "stops offset commits whenever a broker is away", "keep it below " + offsetCopies, "groups"},
 	{"none-to-spare two-replicas", transTopic, transMinISR, "stops transactions whenever a broker is away", "keep it below " + transCopies, "transactions"},
 	{"few-controllers", "", voters, "stops all elections when one fails", "run three controllers", ""},
+	{"cleaner-off", "", cleaner, "lets committed offsets and other compacted topics fill the disk", "remove it", ""},
 }
 
 const voters = "controller.quorum.voters"
@@ -39,10 +48,7 @@ const voters = "controller.quorum.voters"
 // JudgeFile applies the checks to a healthy cluster of Apache Kafka with these settings, whose
 // topics have none of their own. controllers is how many vote; 0 if that is unknown.
 func JudgeFile(file map[string]string, controllers int) (found []history.UnsafeSetting) {
-	values := settings{}
-	for name, value := range kafkaDefaults {
-		values[name] = strings.ToLower(cmp.Or(file[name], value))
-	}
+	values := withDefaults(file)
 	findings := clusterWith(values, controllers).judge()
 	for _, h := range harms {
 		i := slices.IndexFunc(findings, func(f Finding) bool {
@@ -67,9 +73,13 @@ type Deployment struct {
 	Nodes                []map[string]string // the settings of each
 	Brokers, Controllers int                 // 0: unknown
 	Ephemeral            []string            // the nodes whose data ends with their pods
+
+	Folders                      []string // for data, as KEY=FOLDER, unless they are on a volume
+	BrokerRacks, ControllerRacks []string // of each such node; nil: unknown
 }
 
-// Judge applies [JudgeFile] to each node, and adds what follows from their number and storage.
+// Judge applies [JudgeFile] to each node, and adds what follows from their number, racks and
+// storage.
 func (d Deployment) Judge() (found []history.UnsafeSetting) {
 	add := func(u history.UnsafeSetting) {
 		if !slices.ContainsFunc(found, func(old history.UnsafeSetting) bool { return old.Setting == u.Setting && old.Harm == u.Harm }) {
@@ -82,8 +92,11 @@ func (d Deployment) Judge() (found []history.UnsafeSetting) {
 			Harm: "loses a node's data with its pod", Fix: "use persistent volumes",
 		})
 	}
+	for _, u := range d.judgeFolders() {
+		add(u)
+	}
 	for _, file := range d.Nodes {
-		for _, u := range JudgeFile(file, d.Controllers) {
+		for _, u := range slices.Concat(JudgeFile(file, d.Controllers), d.judgeRacks(file)) {
 			add(u)
 		}
 		for _, s := range replicaCounts {
@@ -114,7 +127,7 @@ func clusterWith(values settings, controllers int) *cluster {
 		name, copies string
 		own          settings
 	}{
-		{offsetsTopic, offsetCopies, nil},
+		{offsetsTopic, offsetCopies, settings{cleanup: "compact"}},
 		{transTopic, transCopies, settings{minISR: values[transMinISR], unclean: "false"}},
 		{yourTopic, newReplicas, nil},
 	} {

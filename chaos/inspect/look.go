@@ -3,6 +3,7 @@ package inspect
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"slices"
@@ -41,11 +42,13 @@ func Look(ctx context.Context, cluster *connect.Cluster) (*Report, error) {
 		*client = c
 	}
 	l := &looker{asker: k}
+	l.c.certificates = map[int32]*x509.Certificate{}
 	for _, b := range cluster.Brokers() {
 		if err := cluster.Unreached()[b.ID]; err != nil {
 			l.c.silent = append(l.c.silent, silent{b.ID, err})
 			continue
 		}
+		l.c.certificates[b.ID] = cluster.FirstToExpire(b)
 		l.c.brokers = append(l.c.brokers, Broker{ID: b.ID, Address: b.Advertised, Rack: b.Rack, Release: cluster.Release(b.ID)})
 	}
 	r, err := l.look(ctx)
@@ -94,7 +97,7 @@ func (l *looker) look(ctx context.Context) (*Report, error) {
 		return nil, err
 	}
 	var asked sync.WaitGroup
-	for _, part := range []func(context.Context){l.askHidden, l.askQuorum, l.askMoving, l.askDefaults, l.askTopicSettings, l.askDisks} {
+	for _, part := range []func(context.Context){l.askHidden, l.askQuorum, l.askMoving, l.askDefaults, l.askTopicSettings, l.askDisks, l.askFeatures} {
 		asked.Go(func() { part(ctx) })
 	}
 	asked.Wait()

@@ -3,6 +3,7 @@ package inspect
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // These checks are about what is broken at this moment.
@@ -75,6 +76,9 @@ func noAnswer(c *cluster) *Finding {
 	}
 	for _, s := range c.silent {
 		f.Details, f.Brokers = append(f.Details, fmt.Sprintf("broker %d: %v", s.id, s.err)), append(f.Brokers, s.id)
+	}
+	if !slices.ContainsFunc(c.silent, func(s silent) bool { return !strings.Contains(fmt.Sprint(s.err), "the broker's certificate") }) {
+		f.Fix = "It runs. Give it a certificate that is valid, and that clients trust."
 	}
 	f.Partitions, _ = c.partitionsWhere(func(_ *topic, p *partition) bool { return slices.Contains(f.Brokers, p.leader) })
 	if led := len(f.Partitions); led > 0 {

@@ -94,11 +94,12 @@ func (r *Report) Unseen() []Gap {
 // SpareControllers is how many KRaft controllers can go away before elections stop.
 func (r *Report) SpareControllers() int { return (len(r.Voters)-1)/2 - len(r.late) }
 
-// Risks are the titles of the findings by which acknowledged records can be lost.
+// Risks are the titles of the findings by which acknowledged records can be lost. A verdict gives
+// them as reasons for a loss, so a folder is left out that is only suspect by its name.
 func (r *Report) Risks() []string {
 	var risks []string
 	for _, f := range r.Findings {
-		if f.Effect == Loss {
+		if f.Effect == Loss && f.Kind != "temporary-folder" {
 			risks = append(risks, f.Title)
 		}
 	}

@@ -56,6 +56,9 @@ func (l *Laid) Unshown() (all []string) {
 	if slices.ContainsFunc(l.nodes, func(n configfile.Node) bool { return n.Pools == nil || slices.ContainsFunc(n.Pools, unknown) }) {
 		all = append(all, "whether disks persist")
 	}
+	if l.hidesRacks() {
+		all = append(all, "the rack of each node")
+	}
 	return all
 }
 

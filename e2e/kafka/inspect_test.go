@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -49,11 +50,14 @@ func TestInspectedClusterIsSoundAfterTheFixes(t *testing.T) {
 			}
 		}
 	}
-	// The brokers have this machine's disk. If it is nearly full, that must be the one finding left.
+	// The brokers have this machine's temporary folder and its disk. Only findings about those stay.
 	var left []finding
 	wantCode, verdict := 0, "\nnothing to fix\n"
+	if regexp.MustCompile(`^(/var|/private)?/tmp/|^/dev/shm/`).MatchString(os.TempDir() + "/") {
+		left, wantCode, verdict = []finding{{Kind: "temporary-folder"}}, 1, "\n1 thing to fix: 1 can lose acknowledged records\n"
+	}
 	if nearlyFull(t) {
-		left, wantCode, verdict = []finding{{Kind: "disk-full"}}, 1, "\n1 thing to fix: 1 can stop writes\n"
+		left, wantCode, verdict = append(left, finding{Kind: "disk-full"}), 1, " 1 can stop writes\n"
 	}
 	fixed := func() bool {
 		return code == wantCode && slices.EqualFunc(found, left, func(a, b finding) bool { return a.Kind == b.Kind })

@@ -148,7 +148,10 @@ func losesRecords(u history.UnsafeSetting) bool {
 	if u.Kind == "one-replica" { // a run's topics have one replica only if the file says so
 		return !u.Default && strings.HasPrefix(u.Setting, "default.replication.factor=")
 	}
-	return !slices.Contains([]string{"min-isr-topics", "none-to-spare", "two-replicas", "few-controllers", "few-brokers", "ephemeral-storage"}, u.Kind)
+	return !slices.Contains([]string{
+		"min-isr-topics", "none-to-spare", "two-replicas", "few-controllers", "few-brokers", "ephemeral-storage",
+		"temporary-folder", "cleaner-off", "rack-stops", "rack-quorum",
+	}, u.Kind)
 }
 
 // riskySettings are those by which the cluster may lose acknowledged records.

@@ -117,7 +117,9 @@ func (s *Setup) judgeSettings(p *chaos.Profile) {
 		return
 	}
 	l := s.settings
-	s.called.Unsafe = inspect.Deployment{Nodes: l.OfEachNode(), Brokers: l.Brokers, Controllers: l.Controllers, Ephemeral: l.Ephemeral}.Judge()
+	d := inspect.Deployment{Nodes: l.OfEachNode(), Brokers: l.Brokers, Controllers: l.Controllers, Ephemeral: l.Ephemeral, Folders: l.Folders()}
+	d.BrokerRacks, d.ControllerRacks = l.Racks()
+	s.called.Unsafe = d.Judge()
 	if s.Within.Image != "" && !s.remote {
 		s.called.Unsafe = s.Within.Unsafe
 	}
@@ -161,6 +163,10 @@ func (s *Setup) CalledFor() ([]string, error) {
 		if u.Kind != "one-replica" || !u.Default { // else the run's topics have a replica on every broker
 			add(u.Scenario)
 		}
+	}
+	if version := s.releaseOf(s.plain, s.Image); version != "" && isKafka(s.plain) && kafkarelease.Before(version, 4, 1) {
+		s.Logf("settings: Kafka %s has no eligible leader replicas by default, so last-replica tests a power loss", version)
+		add("last-replica")
 	}
 	for _, u := range s.called.Unexercised {
 		if add(u.Scenario); u.Scenario == "" {

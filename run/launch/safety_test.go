@@ -40,7 +40,7 @@ func TestSettingsCallOnlyForScenariosThatTheReleaseCanRun(t *testing.T) {
 		{"4.4.0", "", "[share-groups tiered]"},
 		{"4.4.0", tieredSwitch + "=false", "[share-groups]"},
 		{"4.1.1", "", "[tiered]"},
-		{"3.8.1", "", "[]"},
+		{"3.8.1", "", "[last-replica]"},
 	} {
 		if err := os.WriteFile("own.properties", []byte(settings+c.more), 0o600); err != nil {
 			t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"strings"
+	"sync"
 
 	"soak/internal/userfile"
 	"soak/workloads/connect/stores"
@@ -19,6 +20,7 @@ type encryption struct {
 	checkName bool           // whether a broker's certificate must be for the name that was dialled
 	min, max  uint16         // TLS versions; 0 = Go's choice
 	own       func() *tls.Certificate
+	expiring  sync.Map // by the address that was dialled: the *x509.Certificate that ends first
 }
 
 func newEncryption(p map[string]string) (*encryption, error) {
@@ -111,14 +113,14 @@ func (e *encryption) setVersions(protocols string) error {
 }
 
 // wrap encrypts a connection to a broker. The first name is the one that proxies in front of it are told.
-func (e *encryption) wrap(ctx context.Context, nc net.Conn, names []string) (net.Conn, error) {
+func (e *encryption) wrap(ctx context.Context, nc net.Conn, to endpoint) (net.Conn, error) {
 	c := tls.Client(nc, &tls.Config{
-		ServerName: names[0],
+		ServerName: to.names[0],
 		MinVersion: e.min,
 		MaxVersion: e.max,
 		// verify does the same checks, but for two that Java's clients do in another way.
 		InsecureSkipVerify: true,
-		VerifyConnection:   func(state tls.ConnectionState) error { return e.verify(state.PeerCertificates, names) },
+		VerifyConnection:   func(state tls.ConnectionState) error { return e.verify(state.PeerCertificates, to) },
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 			if own := e.own(); own != nil {
 				return own, nil
@@ -131,19 +133,21 @@ func (e *encryption) wrap(ctx context.Context, nc net.Conn, names []string) (net
 
 // verify checks who signed a broker's certificate, and whose it is. As in Java, the second can be switched
 // off, and a certificate without alternative names is for its common name.
-func (e *encryption) verify(chain []*x509.Certificate, names []string) error {
+func (e *encryption) verify(chain []*x509.Certificate, to endpoint) error {
 	cert := chain[0]
 	between := x509.NewCertPool()
 	for _, c := range chain[1:] {
 		between.AddCert(c)
 	}
-	if _, err := cert.Verify(x509.VerifyOptions{Roots: e.trusted, Intermediates: between}); err != nil {
+	chains, err := cert.Verify(x509.VerifyOptions{Roots: e.trusted, Intermediates: between})
+	if err != nil {
 		return e.distrust(cert, err)
 	}
+	e.expiring.Store(to.addr, firstToExpire(chains))
 	if !e.checkName {
 		return nil
 	}
-	for _, name := range names {
+	for _, name := range to.names {
 		named := *cert
 		if len(cert.DNSNames) == 0 && net.ParseIP(name) == nil {
 			named.DNSNames = []string{cert.Subject.CommonName}
@@ -152,5 +156,5 @@ func (e *encryption) verify(chain []*x509.Certificate, names []string) error {
 			return nil
 		}
 	}
-	return wrongName(cert, names)
+	return wrongName(cert, to.names)
 }

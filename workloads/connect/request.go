@@ -61,7 +61,7 @@ func (s *security) dial(ctx context.Context, to endpoint) (net.Conn, error) {
 	if err != nil || s.encrypt == nil {
 		return nc, err
 	}
-	encrypted, err := s.encrypt.wrap(ctx, nc, to.names)
+	encrypted, err := s.encrypt.wrap(ctx, nc, to)
 	if err != nil {
 		nc.Close()
 		return nil, fmt.Errorf("TLS handshake: %w", err)

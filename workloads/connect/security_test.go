@@ -193,3 +193,20 @@ func TestWrongSecurityIsExplained(t *testing.T) {
 		})
 	}
 }
+
+func TestACAMayExpireBeforeItsBroker(t *testing.T) {
+	ca, fake := newAuthority(t, "test CA"), newFakeCluster(t, 1)
+	for life, want := range map[time.Duration]string{time.Minute: "broker", 48 * time.Hour: "test CA"} {
+		own := ca.issue(&x509.Certificate{
+			Subject: pkix.Name{CommonName: "broker"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(life),
+		})
+		fake.brokers[1].set(func(b *fakeBroker) { b.encrypt = &tls.Config{Certificates: []tls.Certificate{own}} })
+		c, err := Open(t.Context(), Options{Bootstrap: []string{fake.brokers[1].addr()}, Config: config(t, "security.protocol=SSL", "ssl.truststore.location="+ca.file)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if first := c.FirstToExpire(c.Brokers()[0]); first == nil || nameOf(first) != want {
+			t.Errorf("the certificate of %s is not the first to expire", want)
+		}
+	}
+}

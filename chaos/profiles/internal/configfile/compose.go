@@ -124,6 +124,9 @@ func (c compose) service(name string) (Node, bool, error) {
 	if key := safetySettingIn(override.ReplaceAllString(command, "")); key != "" {
 		return n, false, problem(c.path, "move it to environment; or "+describeHint, "the command of the service %s sets %s in a way that cannot be read", name, key)
 	}
+	for _, mount := range d.mounts {
+		n.volumes = append(n.volumes, targetOf(mount))
+	}
 	if n.Settings[roles] != "" { // only a quorum shows whether other hosts have more nodes
 		n.Pools = n.pool(interpolate(cmp.Or(d.replicas, "1"), c.lookup).text, 0)
 	}
@@ -135,10 +138,7 @@ func (c compose) service(name string) (Node, bool, error) {
 func mountsSettings(mounts []string, command string) bool {
 	started := startsWith.FindStringSubmatch(command)
 	return slices.ContainsFunc(mounts, func(mount string) bool {
-		target := mount
-		if i := strings.LastIndex(mount, ":/"); i >= 0 { // SOURCE:TARGET:MODE
-			target, _, _ = strings.Cut(mount[i+1:], ":")
-		}
+		target := targetOf(mount)
 		return mountedSettings.MatchString(mount) || started != nil && strings.HasPrefix(started[1]+"/", strings.TrimSuffix(target, "/")+"/")
 	})
 }

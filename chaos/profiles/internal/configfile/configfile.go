@@ -46,6 +46,8 @@ type Node struct {
 	Secrets []string
 	// Parts are those for which an operator adds settings of its own.
 	Parts []string
+
+	volumes []string // where its container has lasting ones
 }
 
 // Parts of a cluster, as a verdict names them.

@@ -78,7 +78,7 @@ func (p pod) nodes(container yamlfile.Node) (nodes []Node, err error) {
 	if err := cmp.Or(unread, p.checkScripts(command, files), p.checkMounts(container, names)); err != nil {
 		return nil, err
 	}
-	own.Secrets = append(secrets, p.secretVolumes()...)
+	own.Secrets, own.volumes = append(secrets, p.secretVolumes()...), p.lastingMounts(container)
 	for _, name := range names {
 		n, err := p.withFile(own, name, files[name])
 		if err != nil {
@@ -96,7 +96,7 @@ func (p pod) nodes(container yamlfile.Node) (nodes []Node, err error) {
 		}
 	}
 	if len(nodes) == 1 {
-		nodes[0].Pools = nodes[0].pool(cmp.Or(p.owner.At("spec.replicas").Text(), "1"), p.storage())
+		nodes[0].Pools = nodes[0].pool(cmp.Or(p.owner.At("spec.replicas").Text(), "1"), p.storage(nodes[0]))
 	}
 	return nodes, nil
 }
@@ -226,18 +226,38 @@ func (p pod) withFile(n Node, name, text string) (Node, error) {
 	return n, nil
 }
 
-// storage is ephemeral if no volume outlives the pod.
-func (p pod) storage() Storage {
-	lasts := func(volume yamlfile.Node) bool {
-		for kind := range volume.Fields() {
-			if !slices.Contains([]string{"name", "emptyDir", "ephemeral", "configMap", "secret", "projected", "downwardAPI"}, kind) {
-				return true
-			}
-		}
-		return false
-	}
-	if p.owner.At("spec.volumeClaimTemplates").Items() != nil || slices.ContainsFunc(p.spec.At("volumes").Items(), lasts) {
+// storage is ephemeral if no volume outlives the pod, or if the node's data is on none that does.
+func (p pod) storage(n Node) Storage {
+	has := p.owner.At("spec.volumeClaimTemplates").Items() != nil || slices.ContainsFunc(p.spec.At("volumes").Items(), lasts)
+	if has && n.Unmounted() == nil {
 		return Persistent
 	}
 	return Ephemeral
+}
+
+// lasts reports whether a volume outlives its pod.
+func lasts(volume yamlfile.Node) bool {
+	for kind := range volume.Fields() {
+		if !slices.Contains([]string{"name", "emptyDir", "ephemeral", "configMap", "secret", "projected", "downwardAPI"}, kind) {
+			return true
+		}
+	}
+	return false
+}
+
+// lastingMounts are the folders of a container that outlive its pod.
+func (p pod) lastingMounts(container yamlfile.Node) (targets []string) {
+	lasting := map[string]bool{}
+	for _, volume := range p.spec.At("volumes").Items() {
+		lasting[volume.At("name").Text()] = lasts(volume)
+	}
+	for _, claim := range p.owner.At("spec.volumeClaimTemplates").Items() {
+		lasting[resourceName(claim)] = true
+	}
+	for _, mount := range container.At("volumeMounts").Items() {
+		if lasting[mount.At("name").Text()] {
+			targets = append(targets, mount.At("mountPath").Text())
+		}
+	}
+	return targets
 }
