@@ -145,6 +145,9 @@ func (n *Night) Finish(r *Run, failed error) (*results.Judged, error) {
 	if n.failedStarts++; r != nil && r.Folder != nil {
 		entry = night.RoundOf(r.Folder.Path(), n.number, n.Spared())
 		entry.Measures, entry.Unswept = measuresOf(r), n.unswept
+		if n.old != nil && r.o.round.looked.Load() && entry.Outcome != night.Unjudged {
+			n.old.Judged()
+		}
 		if r.Desc.Phase("steady").Name != "" {
 			n.failedStarts = 0
 		}

@@ -95,11 +95,11 @@ func (r *Report) Unseen() []Gap {
 func (r *Report) SpareControllers() int { return (len(r.Voters)-1)/2 - len(r.late) }
 
 // Risks are the titles of the findings by which acknowledged records can be lost. A verdict gives
-// them as reasons for a loss, so a folder is left out that is only suspect by its name.
+// them as reasons for a loss, so it leaves out folders and feature levels, which seldom are.
 func (r *Report) Risks() []string {
 	var risks []string
 	for _, f := range r.Findings {
-		if f.Effect == Loss && f.Kind != "temporary-folder" {
+		if f.Effect == Loss && f.Kind != "temporary-folder" && f.Kind != "old-features" {
 			risks = append(risks, f.Title)
 		}
 	}

@@ -23,7 +23,7 @@ func safeBut(t *testing.T, lines ...string) string {
 func TestObstaclesInAFileOfSettingsFailNoGate(t *testing.T) {
 	variantOf(t, "TestSettingsThatLoseAcknowledgedRecords")
 	dir := folder(t)
-	release(t, dir, "kafka", *version)
+	release(t, dir, "kafka", cluster.DefaultVersion)
 	gate := soakIn(t, dir, "gate", "--set", "home=kafka", "--config", safeBut(t, "delete.topic.enable=false", "max.connections.per.ip=10"))
 	if code := gate.end(t); code != 0 || !strings.Contains(gate.out.String(), "PASSED") {
 		t.Errorf("exit code %d", code)

@@ -130,7 +130,7 @@ func sharesAttached(t *testing.T) {
 		t.Fatal(err)
 	}
 	dead.end(t)
-	if n := groupSettings(t, owner, prefix+"shares"); n != 2 {
+	if n := groupSettings(t, owner, prefix+"shares"); n != 3 {
 		t.Errorf("the killed run's group has %d settings", n)
 	}
 	if clean := soakIn(t, dead.dir, append([]string{"clean"}, as("shares")...)...); clean.end(t) != 0 || !strings.Contains(clean.out.String(), "removed group "+prefix) {

@@ -45,7 +45,7 @@ func eachFailure(r *trial, _ traffic.Facts) (all []turn) {
 		// While all requests fail, a record gets no further than its first.
 		if routes := l.Routes(); len(routes) > 1 {
 			for i, route := range routes {
-				all = append(all, turn{target: fmt.Sprintf("request %d to %s, a %s", i+1, l.Name, route.Method()), do: failing(l, route)})
+				all = append(all, turn{target: fmt.Sprintf("%s to %s, kind %d of %d", route.Method(), l.Name, i+1, len(routes)), do: failing(l, route)})
 			}
 		}
 	}
@@ -54,11 +54,7 @@ func eachFailure(r *trial, _ traffic.Facts) (all []turn) {
 
 func failing(l link, only dependency.Route) func(*trial, *attempt) error {
 	return func(r *trial, a *attempt) error {
-		length := r.c.Outage
-		if only != "" { // the longest retries are tested already
-			length /= 4
-		}
-		if err := r.respondWithErrors(a, l, only, r.requestWithin(), length, func() {}); err != nil || !a.hit() {
+		if err := r.respondWithErrors(a, l, only, r.requestWithin(), r.c.Outage, func() {}); err != nil || !a.hit() {
 			return err
 		}
 		return r.recovers(a)

@@ -25,7 +25,10 @@ func rejectEach(r *trial, f traffic.Facts) (all []turn) {
 		topics = f.Writes[:1]
 	}
 	add := func(topic string, rare bool) {
-		all = append(all, turn{target: topic, rare: rare, do: func(r *trial, a *attempt) error { return r.reject(a, topic) }})
+		all = append(all, turn{target: topic, do: func(r *trial, a *attempt) error {
+			a.rare = rare // not the turn: a miss says nothing about the next topic
+			return r.reject(a, topic)
+		}})
 	}
 	for _, topic := range slices.Sorted(slices.Values(topics)) {
 		add(topic, false)

@@ -68,6 +68,24 @@ type partition struct {
 	acked            []history.Span
 	received         atomic.Int64 // by the member: the offset behind the newest record
 	committed, tried int64
+
+	// Of the last look:
+	left       *history.OldDataOp // what the leader had; nil unless it had lost records
+	offsetLost bool
+}
+
+// Judged has later looks go on from what the last one has found. Only the round of a loss knows
+// the faults that may excuse it. Without a verdict of that round, the next finds the loss again.
+func (k *Keeper) Judged() {
+	for p := range k.logs {
+		log := &k.logs[p]
+		if log.left != nil {
+			log.acked = slices.Clone(log.left.Read)
+		}
+		if log.offsetLost {
+			log.committed = 0
+		}
+	}
 }
 
 // New connects to nothing yet.
@@ -115,6 +133,9 @@ func (k *Keeper) Look(ctx context.Context, like Like, record func(*history.Opera
 	ctx, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
 	l := look{k, like, record}
+	for p := range k.logs {
+		k.logs[p].left, k.logs[p].offsetLost = nil, false
+	}
 	if k.since == 0 {
 		began := time.Now()
 		if err := l.begin(ctx); err != nil {
@@ -302,8 +323,8 @@ func (l look) readAll(ctx context.Context, p int32, acked []history.Span) {
 	for _, node := range slices.Sorted(maps.Keys(reads)) {
 		l.note(began, node, reads[node], nil)
 	}
-	if missesSome(ofLeader) { // only this round knows its faults, so only it can judge the loss
-		l.logs[p].acked = slices.Clone(ofLeader.Read)
+	if missesSome(ofLeader) {
+		l.logs[p].left = ofLeader
 	}
 }
 
@@ -363,9 +384,8 @@ func (l look) fetchOffset(ctx context.Context, p int32) {
 		}
 		return found.Err
 	})
-	if l.note(began, 0, o, err); err == nil && !o.OffsetKept() {
-		log.committed = 0 // as for lost records
-	}
+	l.note(began, 0, o, err)
+	log.offsetLost = err == nil && !o.OffsetKept()
 }
 
 // commit waits until the member has the newest record. The offset of partition 0 is committed only

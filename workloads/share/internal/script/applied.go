@@ -13,6 +13,8 @@ import (
 const (
 	// markKey has no effect on a share group.
 	markKey = "consumer.session.timeout.ms"
+	// markTries give a server that refuses the key two seconds, which is mostly enough.
+	markTries = 10
 	// markWithin bounds the wait for a server that does not say where a setting comes from.
 	markWithin = 30 * time.Second
 )
@@ -21,11 +23,10 @@ const (
 // metadata first, and applies its settings after its new partitions, which may take many seconds.
 // A node that shows a later change has finished that batch.
 func (c client) awaitApplied() {
-	settings, _ := c.describe(c.AnyNode(), kmsg.ConfigResourceTypeGroupConfig, c.name) // then it has no value
-	mark := kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: markKey, Value: new(settings.Value(markKey))}
-	if *mark.Value == "" || c.alter([]kmsg.IncrementalAlterConfigsRequestResourceConfig{mark}) != nil {
-		c.Sleep(time.Second) // mostly that is enough
-		return
+	for try := 1; !c.mark(); try++ {
+		if !c.Rest(poll) || try == markTries {
+			return
+		}
 	}
 	waiting := slices.Clone(c.Nodes)
 	for range markWithin / poll {
@@ -33,6 +34,13 @@ func (c client) awaitApplied() {
 			return
 		}
 	}
+}
+
+// mark gives the group a value that it has anyway, and reports whether that has worked.
+func (c client) mark() bool {
+	settings, _ := c.describe(c.AnyNode(), kmsg.ConfigResourceTypeGroupConfig, c.name) // then it has no value
+	value := settings.Value(markKey)
+	return value != "" && c.alter([]kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: markKey, Value: &value}}) == nil
 }
 
 // showsMark is also true of a node that is down, as for configured.
