@@ -78,6 +78,7 @@ func (c *order) Finish() judge.Verdict {
 		}
 	}
 	slices.Reverse(reordered)
+	preferConcurrency(reordered)
 	reordered = c.accuse(judge.KindAppReordered, "overtaken", reordered, func(d damage) steps { return c.orderSteps(d, passer[d.token]) })
 	missing := c.unfinished()
 	switch {
@@ -92,6 +93,21 @@ func (c *order) Finish() judge.Verdict {
 		v.Reason = fmt.Sprintf("order by key is broken: %s overtaken, of %d", were(records(reordered)), len(compared))
 	}
 	return v
+}
+
+// preferConcurrency corrects the remedies if most records were sent out of order. A verdict shows
+// only the first, and safer retries would not help such an application.
+func preferConcurrency(all []damage) {
+	concurrent := 0
+	for _, d := range all {
+		concurrent += judge.Btoi(d.cause == sendsConcurrently)
+	}
+	if 2*concurrent <= len(all) {
+		return
+	}
+	for i := range all {
+		all[i].remedy = sendsConcurrently.remedy
+	}
 }
 
 // firstCopies has one for each output but the dead letters.
