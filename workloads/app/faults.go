@@ -70,7 +70,7 @@ var faults = []kind{
 	{Fault{"dependency-errors", "a dependency responds with 503, or is broken by --break, for the time of --outage"}, depends, "", eachFailure},
 	{Fault{"dependency-start", "SIGKILL, and a start at which a dependency resets connections and then responds with errors"}, hasDependency, "", eachStart},
 	{Fault{"dependency-lost-response", "the response to each successive write of one record is dropped"}, getsResponses, "", eachWrite((*trial).loseResponseTo)},
-	{Fault{"reject", "one write to each output or topic in between gets an error that clients do not retry, for up to --outage"}, getsWritten, "", rejectEach},
+	{Fault{"reject", "one write to each topic gets an error that clients do not retry, for up to --outage"}, getsWritten, "", rejectEach},
 	{Fault{faultBeforeCommit, "SIGKILL at an OffsetCommit, which is dropped"}, commits, "", once((*trial).beforeCommit)},
 	{Fault{"before-end", "SIGKILL at an EndTxn, which is dropped"}, transacts, "", once((*trial).beforeEnd)},
 	{Fault{"after-end", "SIGKILL at an EndTxn, which is delivered"}, transacts, "", once((*trial).afterEnd)},
