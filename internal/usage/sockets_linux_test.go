@@ -31,7 +31,7 @@ func TestTheKernelListsWhatProcShows(t *testing.T) {
 	for range 5 {
 		more, err := askSockets("tcp")
 		if err != nil {
-			t.Skip(err)
+			t.Fatal(err)
 		}
 		text, err := os.ReadFile("/proc/net/tcp")
 		if err != nil {
