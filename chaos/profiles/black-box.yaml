@@ -11,7 +11,7 @@ command: ["{{.Set.soak}}", broker, --black-box, --id, "{{.ID}}", --data, "{{.Dat
   --listen, "{{.Listen.client}}", --advertise, "{{.Clients}}", --peer-listen, "{{.Listen.peer}}",
   --peers, "{{range $i, $n := .Nodes}}{{if $i}},{{end}}{{$n.ID}}={{$n.Peer.peer}}{{end}}",
   --session-timeout, "{{.Session}}", --election-interval=500ms, --retention-check=500ms, --snapshot-entries=100,
-  '--bug={{if ne .Set.bug "none"}}{{.Set.bug}}{{end}}']
+  --raft-segment-bytes=4096, --cache-bytes=4096, '--bug={{if ne .Set.bug "none"}}{{.Set.bug}}{{end}}']
 log:
   - {is: started, match: 'started version'}
   - {is: leader, match: 'raft role is leader in term (?P<term>\d+)'}

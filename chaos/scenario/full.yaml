@@ -6,7 +6,7 @@ nodes: 3
 controllers: 1
 election_interval: 2s
 session_timeout: 3s
-intervals: 78   # the calm at the end shows what no restart has resumed
+intervals: 82   # the calm at the end shows what no restart has resumed
 steady: 12   # errors-quiet leaves out the first 10 s, and then needs 100 writes of each producer
 adapt: true
 avoid_known_bugs: true
@@ -38,10 +38,14 @@ faults:
   - {kind: link-delay, target: n3, by: 2s, at: 32, for: 10s, brief: true}
   - {kind: kill, target: n2, at: 36, for: 500ms, brief: true, overlap: true}
   - {kind: disk-loss, target: n3, at: 38, for: 5s}
-  - {kind: power-loss, target: all, files: segment, at: 43, for: 1s, brief: true}   # only for a server that promises to sync
-  - {kind: kill, target: controller, at: 44, for: 500ms, brief: true}   # only Kafka has a dedicated one
+  - {kind: power-loss, target: all, files: segment, at: 42, for: 1s, brief: true}   # only for a server that promises to sync
+  - {kind: kill, target: controller, at: 43, for: 500ms, brief: true}   # only Kafka has a dedicated one
+  # A leader dies ahead of its followers. It returns with records to drop, and catches up slowly.
+  - {kind: link-delay, target: n2, by: 300ms, at: 44, for: 9s, brief: true}
+  - {kind: kill, target: n2, at: 44.5, for: 5s, overlap: true}
+  - {kind: power-loss, target: all, files: segment, at: 49, for: 500ms, brief: true}
   # n1 goes on alone if min.insync.replicas lets it. It dies, too, and the others come back first.
-  - {kind: kill, target: n2+n3, at: 48, until: last_replica_down}
-  - {kind: kill, target: n1, at: 48, when: last_replica, until: stale_replica_first, overlap: true}
+  - {kind: kill, target: n2+n3, at: 52, until: last_replica_down}
+  - {kind: kill, target: n1, at: 52, when: last_replica, until: stale_replica_first, overlap: true}
 situations: [failover, long_outage, last_replica, last_replica_down, stale_replica_first]
-minimums: {faults: 11, acked_records: 1500, rebalances: 5, group_failovers: 1, aborts: 5, txn_failovers: 1}
+minimums: {faults: 14, acked_records: 1500, rebalances: 5, group_failovers: 1, aborts: 5, txn_failovers: 1}

@@ -62,8 +62,11 @@ func (s *sim) lookFromOutside() {
 // asInProfile sets what the command of the profile black-box sets.
 func asInProfile(c *core.Config) {
 	c.ElectionInterval, c.RetentionCheck, c.SnapshotEntries = 500*time.Millisecond, 500*time.Millisecond, 100
-	c.InitialLeader = core.InitialLeaderBalanced
+	c.InitialLeader, c.CacheBytes = core.InitialLeaderBalanced, bytesInProfile
 }
+
+// bytesInProfile is that command's size of a replica's cache, and of a segment of the raft log.
+const bytesInProfile = 4096
 
 // log passes an audit event through its line of text.
 func (v *outsideView) log(e *history.Event) {

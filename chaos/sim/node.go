@@ -70,10 +70,14 @@ func (n *node) start() error {
 	begin := s.now
 	n.fs.Begin(begin)
 	sc := s.o.Scenario
-	dir, boot, number, err := disk.Open(n.fs, "/data", disk.Options{
+	options := disk.Options{
 		Node: n.id, SegmentBytes: cmp.Or(sc.Thresholds.SegmentBytes, s.mix.SegmentBytes), RaftSegmentBytes: sc.Thresholds.RaftSegmentBytes,
 		Unsynced: sc.Flush == scenario.FlushNone, Bugs: s.o.Bugs,
-	})
+	}
+	if s.outside != nil {
+		options.RaftSegmentBytes = bytesInProfile
+	}
+	dir, boot, number, err := disk.Open(n.fs, "/data", options)
 	ready := n.fs.End()
 	s.noteDisk(n)
 	if err != nil {

@@ -82,7 +82,7 @@ func (s *series) control(ctx context.Context) (falseAlarms int, err error) {
 // judge gives a mutant its one default run.
 func (s *series) judge(ctx context.Context, m mutant) (r result, err error) {
 	r = result{mutant: m, Outcome: notSimulated, label: s.label}
-	t, reached := trial{outcome: held}, false
+	t, reached, lists := trial{outcome: held}, false, false
 	switch {
 	case s.process:
 		t, err = s.run(ctx, m.ID, s.seed, time.Hour)
@@ -95,6 +95,7 @@ func (s *series) judge(ctx context.Context, m mutant) (r result, err error) {
 		}
 		if control.changes[m.ID] { // or else its run is the control's
 			t, err = s.run(ctx, m.ID, control.seed, patience(control))
+			lists = len(t.findingsBeyond(s.usualFindings())) > 0
 		}
 	}
 	r.Outcome, r.CPU = t.outcome, t.cpu.Seconds()
@@ -103,7 +104,7 @@ func (s *series) judge(ctx context.Context, m mutant) (r result, err error) {
 		r.Seed, r.FoundBy = t.seed, t.by
 	case earlier == found || earlier == missed:
 		r.Outcome, r.ShownBy = missed, s.from
-	case earlier == harmless:
+	case earlier == harmless || earlier == listed:
 		r.Outcome, r.ShownBy = harmless, s.from
 	case !s.process:
 		if r.Outcome = unreached; reached || earlier == noEffect {
@@ -111,7 +112,18 @@ func (s *series) judge(ctx context.Context, m mutant) (r result, err error) {
 		}
 		err = s.decide(ctx, &r)
 	}
+	if r.Outcome == harmless && lists {
+		r.Outcome = listed
+	}
 	return r, err
+}
+
+// usualFindings are the differences that two unchanged brokers have by chance.
+func (s *series) usualFindings() (all []string) {
+	for _, t := range s.controls {
+		all = append(all, t.findings...)
+	}
+	return all
 }
 
 // readResults reads the lines of a series, by id.
@@ -133,7 +145,7 @@ func summarize(out io.Writer, chosen []mutant, done map[string]result) {
 		count[done[m.ID].Outcome]++
 	}
 	fmt.Fprintf(out, "%-24s %4d\n", "drawn", len(chosen))
-	for _, o := range []outcome{found, missed, harmless, noEffect, unreached, held, inconclusive, crash, hang, notSimulated} {
+	for _, o := range []outcome{found, missed, listed, harmless, noEffect, unreached, held, inconclusive, crash, hang, notSimulated} {
 		if count[o] > 0 || o != held {
 			fmt.Fprintf(out, "%-24s %4d\n", o, count[o])
 		}
@@ -143,6 +155,6 @@ func summarize(out io.Writer, chosen []mutant, done map[string]result) {
 		fmt.Fprintf(out, "%-24s %4d of %d: %.0f %% (95 %% interval: %.0f to %.0f %%)\n", name, count[found], of, 100*r.Share, 100*r.Low, 100*r.High)
 	}
 	share("found ÷ drawn", len(chosen))
-	share("found ÷ visible", count[found]+count[missed]+count[harmless])
+	share("found ÷ visible", count[found]+count[missed]+count[listed]+count[harmless])
 	share("found ÷ harmful", count[found]+count[missed])
 }

@@ -23,6 +23,7 @@ const (
 	found        outcome = "found"
 	missed       outcome = "visible-but-missed"
 	harmless     outcome = "visible-but-harmless" // the table of lawful differences covers all that shows
+	listed       outcome = "listed-as-harmless"   // the same, and the default run has reported it
 	noEffect     outcome = "undecided-reached"
 	unreached    outcome = "undecided-never-reached"
 	held         outcome = "holds" // on processes, where visibility is not searched

@@ -135,9 +135,13 @@ func (s *series) decide(ctx context.Context, r *result) error {
 	return err
 }
 
+func (t trial) findingsBeyond(known []string) []string {
+	return slices.DeleteFunc(slices.Clone(t.findings), func(f string) bool { return slices.Contains(known, f) })
+}
+
 // takeSearch takes the evidence of the long search. Its findings come in the order of their harm.
 func (r *result) takeSearch(t trial, ofOriginal []string) {
-	fresh := slices.DeleteFunc(slices.Clone(t.findings), func(f string) bool { return slices.Contains(ofOriginal, f) })
+	fresh := t.findingsBeyond(ofOriginal)
 	switch {
 	case t.outcome == crash || t.outcome == hang:
 		r.Outcome, r.ShownBy = missed, fmt.Sprint("search: ", t.outcome, " ", t.by)

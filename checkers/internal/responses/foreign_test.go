@@ -171,3 +171,19 @@ func TestADisturbedCoordinatorMayCallAStateInvalid(t *testing.T) {
 	judgetest.Wants(t, refused(false, false), judge.Violated, "INVALID_TXN_STATE", judge.KindFatalError)
 	judgetest.Wants(t, refused(true, true), judge.Violated, "INVALID_TXN_STATE", judge.KindFatalError)
 }
+
+func TestAFaultExcusesNothingThatABrokerKnowsByItself(t *testing.T) {
+	s := onKafka()
+	s.fault(chaos.Kill, 2)
+	s.asks(kmsg.Metadata, kerr.NotController, traffic.Exchange{}, traffic.Item{Topic: "orders", Partition: -1})
+	judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "")
+	s.asks(kmsg.Metadata, kerr.NotLeaderForPartition, traffic.Exchange{}, orders)
+	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "never gives", judge.KindUnlisted)
+
+	for _, what := range []string{"a leader outside the ISR", "an ISR that is no subset of its replicas"} {
+		s = onKafka()
+		s.fault(chaos.Kill, 2)
+		s.asks(kmsg.Metadata, nil, traffic.Exchange{Mismatches: []traffic.Mismatch{{Kind: traffic.WrongFields, Topic: "orders", What: what}}})
+		judgetest.Wants(t, s.Verdict(Responses), judge.Violated, what, judge.KindWrongResponse)
+	}
+}

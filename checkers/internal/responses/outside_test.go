@@ -202,3 +202,29 @@ func TestOnlyAnExactServerMustAwaitATimeout(t *testing.T) {
 	s.Run.Server.Exact = true
 	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "of its timeout of 3000 ms", judge.KindGroundless)
 }
+
+func TestAWriteTimesOutWhileOtherNodesAreDown(t *testing.T) {
+	for name, c := range map[string]struct {
+		kind            string
+		node            int32
+		seconds         int64
+		exact, violated bool
+	}{
+		"it never does":       {chaos.Kill, 2, 15, true, true},
+		"it is a little late": {chaos.Kill, 2, 12, true, false},
+		"its node is paused":  {chaos.Pause, 1, 15, true, false},
+		"its node is killed":  {chaos.Kill, 1, 15, true, false},
+		"it is not exact":     {chaos.Kill, 2, 15, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, x := blackBox(), write
+			s.Run.Server.Exact, x.Waited, x.Ending = c.exact, c.seconds*second, traffic.Abandoned
+			s.fault(c.kind, c.node)
+			if s.asks(kmsg.Produce, nil, x, orders); c.violated {
+				judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "had to answer after 3s", KindNoResponse)
+			} else {
+				judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "")
+			}
+		})
+	}
+}

@@ -199,7 +199,13 @@ func (q *inquiry) reasonOf() finding {
 		f = lacks("clients know that only from version %d on", r.from)
 	}
 	f.kind = judge.KindUnlisted
-	return q.unlessDisturbed(f.given(q.traits.Exact || fatal(q.code) && q.code != kerr.UnsupportedVersion.Code, serversDiffer), q.calm(q.during()))
+	return q.unlessDisturbed(f.given(q.traits.Exact || fatal(q.code) && q.code != kerr.UnsupportedVersion.Code, serversDiffer), q.calm(q.during()) || q.readsOwnState())
+}
+
+// readsOwnState is true for an item about which an exact broker asks no other node.
+func (q *inquiry) readsOwnState() bool {
+	reads := q.x.Is(kmsg.Metadata, kmsg.Fetch, kmsg.ListOffsets, kmsg.OffsetForLeaderEpoch)
+	return reads && q.it.Partition >= 0 && q.traits.Exact && q.traits.OwnCluster && !q.traits.OneAddress
 }
 
 // unlessSetting pleads a setting that can cause the code.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -63,7 +64,7 @@ func (q *inquiry) judgeWait() {
 	}
 	var f finding
 	switch {
-	case q.blind() || q.tally.Throttled > 0 || !listed(x.Request) || !q.atWork(x.Node, w):
+	case q.blind() || q.tally.Throttled > 0 || !listed(x.Request) || !q.atWork(x.Node, w) && !q.timesOutAlone(w):
 	case !q.traits.OwnCluster && !q.traits.VirtualTime: // the network between may have lost the connection
 	case waited > q.lastTimer()+slack:
 		f = lacks("it had to answer after %v", rounded(q.lastTimer()))
@@ -78,6 +79,18 @@ func (q *inquiry) judgeWait() {
 		return
 	}
 	q.accuse(KindNoResponse, f, fmt.Sprintf("%s left %s without a response for %v, although %s", q.node(), q.request(), rounded(x.Waited), f.why))
+}
+
+// timesOutAlone is true for a write whose time-out needs no other node, in a time in which faults
+// have only ended others. That is when writes wait. Servers that are not exact may ignore time-outs.
+func (q *inquiry) timesOutAlone(w judge.Window) bool {
+	mayHinder := func(f *history.Fault) bool {
+		ofOthers := len(f.Nodes) > 0 && !slices.Contains(f.Nodes, q.x.Node)
+		return judge.Overlapping(f, w) && (!ofOthers || f.Kind != chaos.Kill)
+	}
+	plain := q.x.Is(kmsg.Produce) && q.x.TransactionalID == "" && q.x.Node > 0
+	return plain && q.traits.Exact && !q.traits.OneAddress && len(q.Run.Noise) == 0 &&
+		!q.struck(w, mayHinder) && !q.starved(w) && judge.StallIn(q.stalls, w) == nil
 }
 
 // nothingToAwait is for requests that wait only for the high watermark of their node's own logs.
@@ -174,7 +187,9 @@ func (q *inquiry) binding(m traffic.Mismatch) finding {
 		starting := q.x.Is(kmsg.Metadata) && m.Kind == traffic.WrongFields && (q.x.Sent < cmp.Or(q.Run.Phase("steady").Start, judge.Never) ||
 			q.LedByNewcomer(judge.Partition{Topic: m.Topic, Number: m.Partition}, q.during()))
 		// Kafka takes the partitions from one image of its metadata, and the brokers from the next.
-		torn := q.x.Is(kmsg.Metadata) && !t.NodeEvents && !q.steady(q.during())
+		// That cannot set a partition against its own ISR.
+		ofISR := strings.Contains(m.What, "outside the ISR") || strings.Contains(m.What, "an ISR that")
+		torn := q.x.Is(kmsg.Metadata) && !t.NodeEvents && !q.steady(q.during()) && !ofISR
 		return f.given(t.Exact || vital, serversDiffer).given(!starting && !torn, unsteadyCluster)
 	case traffic.Withheld:
 		return f.given(!t.MayFetchNothing, serversDiffer).given(q.plain(m.Topic), changedTopic)

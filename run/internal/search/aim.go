@@ -3,6 +3,7 @@ package search
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -145,30 +146,40 @@ func (a *aim) makeOdd() {
 	if a.step.fields.get("Acks") == 0 { // there is no response that could refuse it
 		return
 	}
-	sites := slices.DeleteFunc(*a.sites, func(s site) bool { return len(s.values) == 0 })
+	type choice struct {
+		name  string
+		field *field // nil: the wrong broker
+		value any
+	}
+	var choices []choice
 	route := a.step.kind.route
-	if (route == toLeader || route == toGroup || route == toTransaction) && a.brokers > 1 && a.rand.OneIn(len(sites)+2) {
-		a.step.elsewhere = a.replicas == a.brokers && a.fixed["MaxWaitMillis"] == nil
-		a.tag("elsewhere")
-		return
+	if (route == toLeader || route == toGroup || route == toTransaction) && a.brokers > 1 && a.replicas == a.brokers &&
+		a.frail != oneReplica && a.fixed["MaxWaitMillis"] == nil {
+		choices = append(choices, choice{name: "elsewhere"})
 	}
-	if len(sites) == 0 {
-		return
-	}
-	// Of a few, it takes the one that the search has tried least: there are some hundreds.
-	const candidates = 4
-	var best site
-	var bestValue any
-	var bestTag string
-	for range candidates {
-		s := oneOf(a.rand, sites...)
-		i := a.rand.Intn(len(s.values))
-		if tag := fmt.Sprintf("%s odd %d", s.field.name, i); bestTag == "" || a.drawn(tag) < a.drawn(bestTag) {
-			best, bestValue, bestTag = s, s.values[i], tag
+	for _, s := range *a.sites {
+		for i, value := range s.values {
+			choices = append(choices, choice{s.field.name + " odd " + strconv.Itoa(i), s.field, value})
 		}
 	}
-	best.field.value = bestValue
-	a.tag(bestTag)
+	if len(choices) == 0 {
+		return
+	}
+	// Of a few, it takes the one that the search has tried least in this version.
+	const candidates = 6
+	version := fmt.Sprintf("v%d ", a.step.version)
+	best := oneOf(a.rand, choices...)
+	for range candidates - 1 {
+		if c := oneOf(a.rand, choices...); a.drawn(version+c.name) < a.drawn(version+best.name) {
+			best = c
+		}
+	}
+	if a.step.elsewhere = best.field == nil; best.field != nil {
+		best.field.value = best.value
+	}
+	a.tag(best.name)
+	a.tag(version + best.name)
+	a.step.oddity = a.step.tags[len(a.step.tags)-1]
 }
 
 // pruned leaves out the fields that keep their defaults, and widens the roles' numbers.

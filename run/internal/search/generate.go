@@ -41,6 +41,12 @@ type experience struct {
 	ended  map[string]int // those that ended their sequence, or cost a wait
 }
 
+func (e *experience) note(s *step) {
+	for _, tag := range s.tags {
+		e.drawn[tag]++
+	}
+}
+
 // fruitless is true for a choice after which a sequence mostly ends. So one defect, or one lawful
 // difference, does not hide all that lies behind it.
 func (e *experience) fruitless(tag string) bool {
@@ -56,6 +62,7 @@ type generator struct {
 
 	weights  map[area]int
 	topics   []string
+	frail    frailty
 	newTxns  bool     // its transactions use the protocol of KIP-890
 	compacts bool     // its topics may be compacted; else their segments may roll
 	protocol string   // of its groups
@@ -64,7 +71,8 @@ type generator struct {
 	mortal   []string // members and producers whose time-outs are brief
 	grace    int      // changes from the start of a brief timer to the wait; 0: no wait is to come
 
-	changes int // until the next act
+	latest  outcome // of the step before
+	changes int     // until the next act
 	plot    []disruption
 	queue   []func() *step // reads that follow a change; each is drawn when its turn comes
 	last    map[string]string
@@ -83,7 +91,7 @@ func newGenerator(o *offer, tried *experience, seed uint64, plot []disruption) *
 	for range r.Between(1, 2) {
 		g.weights[oneOf(r, ofTopics, ofConfigs, ofRecords, ofRecords, ofProducers, ofMembers, ofMembers, ofOffsets, ofTransactions, ofTransactions, ofTransactions)] = 10
 	}
-	g.topics = oneOf(r, []string{"c"}, []string{"a.b"}, []string{"a.b", "c"}, []string{"a_b", "c"}, []string{"c", "d"}, []string{"a.b", "c", "d"})
+	g.topics = oneOf(r, []string{"c"}, []string{"a.b"}, []string{"a.b", "c"}, []string{"a_b", "c"}, []string{"c", "AZaz09"}, []string{"a.b", "c", "d"})
 	if slices.Contains(o.avoid, "KAFKA-14337") {
 		g.topics = []string{"c", "d"}
 	}
@@ -91,6 +99,7 @@ func newGenerator(o *offer, tried *experience, seed uint64, plot []disruption) *
 	g.compacts, g.static, g.protocol = r.OneIn(2), r.OneIn(3), oneOf(r, "consumer", "consumer", "connect")
 	g.static = g.static && slices.Contains(o.versions(kindOf(kmsg.JoinGroup)), joinOfStaticMembers)
 	g.changes = r.Between(15, 45)
+	g.chooseFrailty()
 	return g
 }
 
@@ -149,7 +158,7 @@ func (g *generator) move(from []move, mayBeOdd bool) {
 	found := 0
 	for try := 0; try < tries && found < candidates; try++ {
 		m, a, ok := g.pick(from)
-		if !ok || g.dropsPendingOffsets(m.key) || a.passesInvited(m.key) {
+		if !ok || g.dropsPendingOffsets(m.key) || g.placesItself(m.key) || a.passesInvited(m.key) {
 			continue
 		}
 		s := g.draw(m.key, a, mayBeOdd && !a.flawed && g.rand.OneIn(5))
@@ -167,12 +176,9 @@ func (g *generator) move(from []move, mayBeOdd bool) {
 	if best == nil {
 		return
 	}
-	for _, tag := range best.tags {
-		g.tried.drawn[tag]++
-	}
+	g.tried.note(best)
 	g.last[bestAim.subject()] = best.tags[len(best.tags)-2]
-	g.queue = append(g.queue, func() *step { return best })
-	g.queue = append(g.queue, g.readsAfter(best, bestAim)...)
+	g.queue = append(g.queue, func() *step { return best }, g.followUp(best, bestAim, nil))
 }
 
 // dropsPendingOffsets is true for a deletion that may take the offsets of an open transaction, in a
@@ -196,7 +202,9 @@ func (g *generator) wear(s *step) int {
 	const enough = 3 // beyond this the weights decide
 	least := enough
 	for _, tag := range s.tags {
-		least = min(least, g.tried.drawn[tag])
+		if tag != s.oddity { // those are many, and variants see to them
+			least = min(least, g.tried.drawn[tag])
+		}
 	}
 	return least
 }

@@ -116,11 +116,12 @@ func unsent(key kmsg.Key, version int16) string {
 
 // Versions from which a request has a property.
 const (
-	metadataWithoutCreation = 4  // older ones may create the topics that they ask for
-	metadataByID            = 12 // 10 and 11 have the field, and Kafka refuses it
-	produceWithZstd         = 7
-	fetchOfBatches          = 4
-	joinOfStaticMembers     = 5
+	metadataWithoutCreation    = 4  // older ones may create the topics that they ask for
+	metadataByID               = 12 // 10 and 11 have the field, and Kafka refuses it
+	produceWithZstd            = 7
+	fetchOfBatches             = 4
+	apiVersionsWithAllFeatures = 4 // older ones leave out a feature whose lowest level is 0
+	joinOfStaticMembers        = 5
 )
 
 // newProtocol are the first versions of the transaction protocol of KIP-890.

@@ -69,7 +69,7 @@ var lawful = []rule{
 
 	// Fields that only inform.
 	{fields: of("ThrottleMillis"), why: "a quota may ask clients to wait"},
-	{fields: of("ClientHost", "ClientID", "ConfigType", "ReadOnly", "IsSensitive", "LastTimestamp", "IsInternal", "OfflineReplicas", "CoordinatorEpoch", "UnknownStateFilters"),
+	{fields: of("ClientHost", "ClientID", "ConfigType", "ReadOnly", "IsSensitive", "LastTimestamp", "IsInternal", "OfflineReplicas", "CoordinatorEpoch", "UnknownStateFilters", unsupportedField),
 		why: "only tools show it"},
 	{fields: of("Value"), when: setsDefault, effect: unjudged, why: "the topic sets what is the default anyway; the source is judged"},
 	{requests: in(kmsg.CreateTopics), fields: of("Configs"), when: func(d *difference) bool { return d.got == absent }, why: "a server need not return a new topic's configs"},
@@ -115,10 +115,10 @@ var lawful = []rule{
 
 	// Errors.
 	{got: forbidden, why: "the server lacks the feature, or its settings forbid it"},
-	{want: forbidden, why: "the second server lacks the feature, or its settings forbid it"},
+	{want: forbidden, when: tellsNoLie, why: "the second server lacks the feature, or its settings forbid it"},
 	{requests: in(kmsg.CreateTopics), got: codeSet{none}, when: asks("NumPartitions", -2), why: "it takes any negative count for its default"},
 	{got: codeSet{kerr.MemberIDRequired, kerr.TopicAlreadyExists}, want: limits, effect: parting, why: "it checks its input later, or less strictly"},
-	{got: codeSet{none}, want: limits, why: "it checks its input less strictly, or has other limits"},
+	{got: codeSet{none}, want: limits, when: promisesNoCopies, why: "it checks its input less strictly, or has other limits"},
 	{got: codeSet{kerr.InvalidConfig, kerr.InvalidRequest, kerr.InvalidReplicaAssignment}, want: codeSet{none}, when: asksOptional,
 		why: "it lacks this config, or places replicas itself"},
 	{got: codeSet{kerr.InvalidSessionTimeout, kerr.InvalidTransactionTimeout, kerr.OffsetMetadataTooLarge, kerr.MessageTooLarge}, want: codeSet{none}, when: asksMuch,

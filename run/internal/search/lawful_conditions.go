@@ -42,7 +42,7 @@ func othersFirst(d *difference) (progress bool) {
 }
 
 // asksOptional is false if a request names only plain values of configs that any server must take
-// once it lists them.
+// once it lists them. Nor may a server call a valid assignment invalid if it takes others.
 func asksOptional(d *difference) bool {
 	basic := []any{"retention.ms", "retention.bytes", "max.message.bytes"}
 	unusual := func(name any) bool {
@@ -50,7 +50,28 @@ func asksOptional(d *difference) bool {
 		return !listed || !slices.Contains(basic, name)
 	}
 	extreme := func(value any) bool { return value == nil || value == fmt.Sprint(math.MaxInt64) }
-	return d.step.has("Name", unusual) || d.step.has("Value", extreme) || names("ReplicaAssignment")(d) || names("Assignment")(d)
+	assigns := names("ReplicaAssignment")(d) || names("Assignment")(d)
+	if d.got == code(kerr.InvalidReplicaAssignment.Code) {
+		return assigns && !d.traits.takesAssignments
+	}
+	return d.step.has("Name", unusual) || d.step.has("Value", extreme) || assigns
+}
+
+// tellsNoLie is false for a server that fails, or denies a topic that it has, where the second one
+// names a policy.
+func tellsNoLie(d *difference) bool {
+	got, _, _ := d.codes()
+	return !d.world.exists(d.place()) || got != code(kerr.UnknownServerError.Code) && !missingTopic.has(got) && !waited.has(got)
+}
+
+// promisesNoCopies is false if a server that places replicas accepts some that it cannot have: its
+// user would count on them. A server with shared storage may ignore any number.
+func promisesNoCopies(d *difference) bool {
+	impossible := func(value any) bool {
+		replicas, _ := value.(list)
+		return len(replicas) > 1 && replicas[0] == replicas[1] || slices.Contains(replicas, any(int64(noBroker)))
+	}
+	return !d.traits.takesAssignments || !asks("ReplicationFactor", len(d.world.brokers)+1)(d) && !d.step.has("Replicas", impossible)
 }
 
 // asksMuch is true for a timeout other than the given one, and for a long text.

@@ -96,6 +96,18 @@ func (w *world) learnTopics(request kmsg.Request, response kmsg.Response) {
 		}
 	case *kmsg.ElectLeadersRequest:
 		w.forgetRoutes()
+		w.learnElections(req, response.(*kmsg.ElectLeadersResponse))
+	}
+}
+
+func (w *world) learnElections(req *kmsg.ElectLeadersRequest, resp *kmsg.ElectLeadersResponse) {
+	const preferred = 0
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			if req.ElectionType == preferred && resp.ErrorCode == 0 && (p.ErrorCode == 0 || p.ErrorCode == kerr.ElectionNotNeeded.Code) {
+				w.partition(place{w.short(t.Topic), p.Partition}).elected = true
+			}
+		}
 	}
 }
 

@@ -118,7 +118,7 @@ func (v *viewer) ofConfig(name string, value any, at scope) any {
 
 func (v *viewer) broker(name string, id int32, at scope) any {
 	w := v.world
-	i := slices.Index(w.brokers, id)
+	i, p := slices.Index(w.brokers, id), w.partition(at.place)
 	switch {
 	case i < 0:
 		return int64(id)
@@ -126,10 +126,12 @@ func (v *viewer) broker(name string, id int32, at scope) any {
 		return symbol{name: "broker", of: fmt.Sprint(i + 1)}
 	case !w.isUp(id):
 		return word("the broker that is down")
-	case name == "LeaderID" && v.step.kind.route == toLeader && id != w.partition(at.place).leader:
+	case name == "LeaderID" && v.step.kind.route == toLeader && id != p.leader:
 		return word("not the leader")
 	case at.item.FieldByName("Replicas").IsValid() && !slices.Contains(at.item.FieldByName("Replicas").Interface().([]int32), id):
 		return word("no replica")
+	case name == "Leader" && p.elected && len(p.replicas) > 0 && id != p.replicas[0]:
+		return word("not the elected replica")
 	}
 	return word("a broker")
 }

@@ -48,6 +48,7 @@ var moves = slices.Concat(settling, []move{
 	{"delete", kmsg.DeleteTopics, ofTopics, 2, (*aim).somePlaces, nil},
 	{"grow", kmsg.CreatePartitions, ofTopics, 1, (*aim).somePlaces, nil},
 	{"elect", kmsg.ElectLeaders, ofTopics, 1, (*aim).somePlaces, nil},
+	{"elect anew", kmsg.ElectLeaders, ofTopics, 8, func(a *aim) bool { return a.world.disrupted && a.somePlaces() }, nil},
 	{"describe", kmsg.Metadata, ofTopics, 2, (*aim).anyTopics, nil},
 	{"describe partitions", kmsg.DescribeTopicPartitions, ofTopics, 1, (*aim).somePlaces, nil},
 	{"set configs", kmsg.AlterConfigs, ofConfigs, 1, (*aim).somePlaces, nil},

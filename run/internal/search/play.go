@@ -105,6 +105,7 @@ func (p *play) disrupted(d disruption) {
 	p.world.disrupted, p.world.down = true, d == stopOne || d == killOne
 	p.world.killed = p.world.killed || d == killAll || d == killOne
 	p.world.forgetRoutes()
+	p.world.forgetElections()
 	p.world.forgetOlderBatches()
 	p.world.forgetProducers()
 	if p.before = nil; d == restartAll || d == killAll {

@@ -107,7 +107,8 @@ func someLookUp(a *aim) any {
 var recordRoles = map[string]role{
 	"Records": {usual: someBatch, odd: oddBatches},
 	"Acks": {usual: func(a *aim) any {
-		if a.producer != "" || !a.rand.OneIn(4) {
+		// Below min.insync.replicas, only Kafka 4 hides a write with other acks from consumers.
+		if a.producer != "" || a.frail == allInSync || !a.rand.OneIn(4) {
 			return skip{}
 		}
 		acks := a.rand.Intn(2)

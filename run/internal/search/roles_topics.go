@@ -46,7 +46,7 @@ func someConfigs(a aim, counts ...int) []aim {
 		}
 	}
 	if !a.step.is(kmsg.IncrementalAlterConfigs) {
-		for _, c := range a.server.pinned() {
+		for _, c := range a.pinned() {
 			names = append(names, c.name)
 		}
 	}
@@ -54,11 +54,11 @@ func someConfigs(a aim, counts ...int) []aim {
 }
 
 func (a *aim) isPinned(name string) bool {
-	return slices.ContainsFunc(a.server.pinned(), func(c setting) bool { return c.name == name })
+	return slices.ContainsFunc(a.pinned(), func(c setting) bool { return c.name == name })
 }
 
 func configValue(a *aim) any {
-	for _, c := range a.server.pinned() {
+	for _, c := range a.pinned() {
 		if c.name == a.item {
 			return c.value
 		}
@@ -89,7 +89,7 @@ func changedConfigs(a aim) []aim {
 func newTopics(a aim) []aim {
 	items := byTopic(a)
 	for i := range items {
-		if a.rand.OneIn(5) && !a.world.down {
+		if a.rand.OneIn(5) && !a.world.down || a.frail == oneReplica {
 			a.tag("assigned")
 			items[i].fixed = map[string]any{"NumPartitions": -1, "ReplicationFactor": -1}
 		}
@@ -116,6 +116,9 @@ func grownTopics(a aim) []aim {
 }
 
 func someReplicas(a *aim) any {
+	if a.frail == oneReplica {
+		return list{symbol{name: "broker", of: fmt.Sprint(oneOf(a.rand, 1, a.brokers, a.brokers))}}
+	}
 	replicas := list{}
 	for _, i := range a.rand.Perm(a.brokers)[:a.replicas] {
 		replicas = append(replicas, symbol{name: "broker", of: fmt.Sprint(i + 1)})
@@ -123,9 +126,13 @@ func someReplicas(a *aim) any {
 	return replicas
 }
 
+// noBroker is an id that no cluster has.
+const noBroker = 4242
+
 func oddReplicas(a *aim) []any {
 	first := symbol{name: "broker", of: "1"}
-	return []any{list{}, list{first, first}, list{4242}}
+	others := someReplicas(a).(list)[1:] // so that the number of replicas is right
+	return []any{list{}, list{first, first}, append(list{noBroker}, others...)}
 }
 
 // byNameOrID names a topic in one of the two ways.
@@ -202,7 +209,7 @@ var topicRoles = map[string]role{
 		},
 	},
 	"Assignment": {each: func(a aim) []aim {
-		if a.item == "" || a.world.down {
+		if a.item == "" && a.frail != oneReplica || a.world.down {
 			return nil
 		}
 		a.tag("assigned")

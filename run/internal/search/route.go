@@ -105,7 +105,7 @@ func (p *play) leader(ctx context.Context, at place) int32 {
 func (p *play) locate(ctx context.Context, name string) {
 	w, t := p.world, p.world.topic(name)
 	located := func() bool {
-		return !slices.ContainsFunc(t.partitions, func(p *partition) bool { return !p.located })
+		return !slices.ContainsFunc(t.partitions, func(p *partition) bool { return !p.located && !w.offline(p) })
 	}
 	for again := p.retries(p.pace.lag); !located() && again(ctx); {
 		resp, _ := p.stage.ask(ctx, w.up()[p.turn()], single.Metadata(w.fullName(name)), p.pace.response).(*kmsg.MetadataResponse)

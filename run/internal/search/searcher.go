@@ -180,12 +180,15 @@ func (s *searcher) batch(ctx context.Context, plot []disruption, timed bool) err
 // drawnPlay is a play on the second server that draws its steps as it goes.
 func (s *searcher) drawnPlay(seed uint64, plot []disruption, timed bool) *play {
 	p, g := s.newPlay(s.second, nil, searching), newGenerator(&s.offer, &s.tried, seed, plot)
-	if g.world = p.world; timed {
+	if g.world = p.world; timed && g.frail == sturdy {
 		g.mortals()
 	}
 	p.more = func() *step {
 		s.mu.Lock()
 		defer s.mu.Unlock()
+		if n := len(p.results); n > 0 {
+			g.latest = p.results[n-1].outcome
+		}
 		return g.next()
 	}
 	return p

@@ -154,7 +154,7 @@ func (p *play) notReady(f *flight, got outcome, want *result) bool {
 	}
 	return slices.ContainsFunc(got.view.codes(), func(c code) bool {
 		if want == nil || want.alone {
-			return passing.has(c) && !f.step.elsewhere
+			return passing.has(c) && !f.step.elsewhere && !p.world.lastsTheOutage(c)
 		}
 		alike := func(wanted code) bool { return reaction(wanted) == reaction(c) }
 		waits := passing.has(c) || lagging.has(c) && f.step.changes() // a read is repeated as a whole

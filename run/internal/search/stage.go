@@ -332,17 +332,24 @@ func (st *stage) disrupt(ctx context.Context, d disruption) error {
 	return nil
 }
 
-// serves is true if each broker says that each partition has a leader, and its replicas in sync.
+// serves is true if each broker says that each partition has a leader, and its replicas in sync. It
+// passes over a partition whose only replica is down.
 func (st *stage) serves(ctx context.Context, up []int32, onlyThose bool) bool {
 	for _, broker := range up {
 		resp, _ := st.ask(ctx, broker, kmsg.NewPtrMetadataRequest(), time.Second).(*kmsg.MetadataResponse)
-		if resp == nil || len(resp.Brokers) < len(up) || onlyThose && len(resp.Brokers) > len(up) || single.Code(resp) != 0 {
+		if resp == nil || len(resp.Brokers) < len(up) || onlyThose && len(resp.Brokers) > len(up) || resp.ErrorCode != 0 {
 			return false
 		}
 		for _, t := range resp.Topics {
+			if t.ErrorCode != 0 {
+				return false
+			}
 			for _, p := range t.Partitions {
 				behind := func(id int32) bool { return slices.Contains(up, id) != slices.Contains(p.ISR, id) }
-				if !slices.Contains(up, p.Leader) || slices.ContainsFunc(p.Replicas, behind) {
+				if len(p.Replicas) == 1 && !slices.Contains(up, p.Replicas[0]) {
+					continue
+				}
+				if p.ErrorCode != 0 || !slices.Contains(up, p.Leader) || slices.ContainsFunc(p.Replicas, behind) {
 					return false
 				}
 			}

@@ -39,7 +39,8 @@ type step struct {
 	elsewhere bool   // it goes to a broker that is not in charge
 	fields    object
 
-	tags []string // what the generator chose for it
+	tags   []string // what the generator chose for it
+	oddity string   // the tag of its odd value in its version; "" if it has none
 }
 
 type sequence []*step

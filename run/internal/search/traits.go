@@ -17,14 +17,15 @@ import (
 // traits are what a server has of its own. The search asks for them once, and then holds the
 // server to them.
 type traits struct {
-	versions      map[kmsg.Key][2]int16
-	newestProduce int16 // whatever may be sent
-	newProtocol   bool  // of transactions
-	alwaysCreates bool  // Metadata creates a missing topic, whatever the request says
-	addresses     map[int32]address
-	clusterID     string
-	sweep         time.Duration     // how often it looks for transactions that have timed out
-	defaults      map[string]string // of topics' configs
+	versions         map[kmsg.Key][2]int16
+	newestProduce    int16 // whatever may be sent
+	newProtocol      bool  // of transactions
+	alwaysCreates    bool  // Metadata creates a missing topic, whatever the request says
+	takesAssignments bool  // it replicates, and puts replicas where CreateTopics says
+	addresses        map[int32]address
+	clusterID        string
+	sweep            time.Duration     // how often it looks for transactions that have timed out
+	defaults         map[string]string // of topics' configs
 }
 
 type address struct {
@@ -86,6 +87,7 @@ func (st *stage) meet(ctx context.Context) error {
 		return err
 	}
 	st.learnDefaults(ctx)
+	st.learnPlacement(ctx)
 	st.learnSweep(ctx)
 	return nil
 }
@@ -152,6 +154,29 @@ func (st *stage) learnDefaults(ctx context.Context) {
 	}
 	resp, _ := st.ask(ctx, st.cluster.Brokers()[0], single.Metadata(missing), searching.response).(*kmsg.MetadataResponse)
 	st.traits.alwaysCreates = resp != nil && len(resp.Topics) == 1 && !lagging.has(code(resp.Topics[0].ErrorCode))
+}
+
+// learnPlacement asks for replicas in descending order, and for a single one. No server would choose
+// both by itself.
+func (st *stage) learnPlacement(ctx context.Context) {
+	several := slices.Clone(st.cluster.Brokers()[:st.replicas])
+	slices.Reverse(several)
+	st.traits.takesAssignments = len(several) > 1 && st.places(ctx, "soak-several", several) && st.places(ctx, "soak-single", several[1:2])
+}
+
+func (st *stage) places(ctx context.Context, topic string, replicas []int32) bool {
+	created := st.until(ctx, &kmsg.CreateTopicsRequest{
+		TimeoutMillis: int32(meeting.Milliseconds()),
+		Topics: []kmsg.CreateTopicsRequestTopic{{
+			Topic: topic, NumPartitions: -1, ReplicationFactor: -1,
+			ReplicaAssignment: []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: replicas}},
+		}},
+	})
+	if created == nil || single.Code(created) != 0 {
+		return false
+	}
+	resp, _ := st.until(ctx, single.Metadata(topic)).(*kmsg.MetadataResponse)
+	return resp != nil && len(resp.Topics) == 1 && len(resp.Topics[0].Partitions) == 1 && slices.Equal(resp.Topics[0].Partitions[0].Replicas, replicas)
 }
 
 func (st *stage) learnSweep(ctx context.Context) {

@@ -3,6 +3,7 @@ package search
 import (
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -33,7 +34,26 @@ type scope struct {
 func (v *viewer) view(resp kmsg.Response) object {
 	at := scope{group: v.step.fields.name("Group"), producer: -1}
 	out, _ := v.object(reflect.ValueOf(resp).Elem(), layoutOf(resp), at)
+	if offer, is := resp.(*kmsg.ApiVersionsResponse); is && offer.Version >= apiVersionsWithAllFeatures {
+		out = append(out, &field{unsupportedField, unsupportedLevels(offer)})
+	}
 	return out
+}
+
+const unsupportedField = "FinalizedButUnsupported"
+
+// unsupportedLevels names the features of which a broker contradicts itself.
+func unsupportedLevels(offer *kmsg.ApiVersionsResponse) word {
+	var names []string
+	for _, f := range offer.FinalizedFeatures {
+		supports := func(s kmsg.ApiVersionsResponseSupportedFeature) bool {
+			return s.Name == f.Name && s.MinVersion <= f.MaxVersionLevel && f.MaxVersionLevel <= s.MaxVersion
+		}
+		if f.MinVersionLevel > f.MaxVersionLevel || !slices.ContainsFunc(offer.SupportedFeatures, supports) {
+			names = append(names, strconv.Quote(f.Name))
+		}
+	}
+	return word("[" + strings.Join(names, ", ") + "]")
 }
 
 // object is false for an item about another play's objects.

@@ -52,6 +52,7 @@ type topic struct {
 
 type partition struct {
 	located       bool
+	elected       bool // the server has said that its first replica leads
 	described     bool // its epoch is known
 	leader, epoch int32
 	replicas      []int32
@@ -167,6 +168,15 @@ func (w *world) forgetRoutes() {
 	for _, t := range w.topics {
 		for _, p := range t.partitions {
 			p.located = false
+		}
+	}
+}
+
+// forgetElections is for a disruption, after which any replica may lead.
+func (w *world) forgetElections() {
+	for _, t := range w.topics {
+		for _, p := range t.partitions {
+			p.elected = false
 		}
 	}
 }

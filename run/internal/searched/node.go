@@ -95,7 +95,7 @@ func (n *node) end() {
 func (n *node) start() error {
 	v := n.of
 	n.fs.Crash(v.now) // frees the last boot's lock
-	dir, boot, number, err := disk.Open(n.fs, "/data", disk.Options{Node: n.id, Members: v.Brokers(), Bugs: v.shape.Bugs})
+	dir, boot, number, err := disk.Open(n.fs, "/data", disk.Options{Node: n.id, Members: v.Brokers(), Bugs: v.shape.Bugs, RaftSegmentBytes: 4096})
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func (n *node) start() error {
 		ID: n.id, Peers: v.Brokers(), Seed: v.random.Uint64(), Boot: number, Bugs: v.shape.Bugs, Spares: &v.spares,
 		Advertise: fmt.Sprintf("127.0.0.1:%d", 9091+n.id), Version: version.Version,
 		AutoCreate: true, InitialLeader: core.InitialLeaderBalanced,
-		ElectionInterval: 500 * time.Millisecond, RetentionCheck: 500 * time.Millisecond, SnapshotEntries: 100,
+		ElectionInterval: 500 * time.Millisecond, RetentionCheck: 500 * time.Millisecond, SnapshotEntries: 100, CacheBytes: 4096,
 	}, boot, v.now)
 	return err
 }

@@ -79,6 +79,7 @@ type writer struct {
 	led      *led
 	producer uint32
 	next     map[history.TopicPartition]uint64 // sequence
+	failed   bool                              // its last write
 }
 
 func (w *writer) run(c lane.Client) {
@@ -95,7 +96,17 @@ func (w *writer) write(c lane.Client, to history.TopicPartition) {
 	}
 	w.next[to]++
 	defer lane.End(c, op)
-	if resp := w.send(c, op, protocol.ProduceRequest(op, &w.Values, op.Invoke, w.limit())); resp != nil {
+	if resp := w.send(c, op, protocol.ProduceRequest(op, &w.Values, op.Invoke, w.timeout())); resp != nil {
 		protocol.ProduceAnswer(op, resp)
 	}
+	w.failed = op.Outcome != history.OK
+}
+
+// timeout is for the node. On another server, the first write that a fault holds up has a short
+// one: only a far longer wait shows from outside that a time-out never comes.
+func (w *writer) timeout() time.Duration {
+	if w.Foreign && !w.failed {
+		return w.Stretch(shortWait)
+	}
+	return w.limit()
 }
