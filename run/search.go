@@ -203,6 +203,7 @@ func (r *Run) searchOptions() search.Options {
 	}
 	if d.Server != nil { // the load's probe may have found fewer than the profile says
 		o.Replicas = min(o.Replicas, cmp.Or(d.Server.Replicas, o.Replicas))
+		o.SharedStorage = d.Server.SharesStorage()
 	}
 	o.Outages, o.Releases = o.Replicas >= 3, []string{plan.ClientProtocol}
 	if !d.Search.Alone { // a profile keeps the default run from versions that its server has wrong

@@ -46,3 +46,11 @@ func TestOnlyAServerThatSyncsLosesAllItsPower(t *testing.T) {
 		}
 	}
 }
+
+func TestAKillWaitsForAHealthyClusterIfItsDelayIsLeftOut(t *testing.T) {
+	s, _ := builtIn(t, "full").ForProfile(chaos.Profile{}, chaos.Capabilities{chaos.Kill: ""})
+	kills := slices.DeleteFunc(s.Faults, func(f Fault) bool { return f.Target != "n2" })
+	if len(kills) != 2 || kills[0].Overlap || kills[1].Overlap {
+		t.Errorf("the kills of n2 are %+v", kills)
+	}
+}

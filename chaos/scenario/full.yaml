@@ -26,7 +26,7 @@ workloads:
   retention: {every: 1500ms}
   census: {partitions: 64}
   rounds: {}   # they end before the first fault, and the first boots last long enough to show what stays
-search: {for: 1m, sequences: 300}   # afterwards, on fresh nodes
+search: {for: 55s, sequences: 300}   # afterwards, on fresh nodes
 faults:
   - {kind: pause, target: n1, at: 12, until: long_outage}
   # Clients still reach it, so for a while groups have two coordinators, and partitions two leaders.

@@ -62,6 +62,11 @@ func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenari
 		}
 		return true
 	}
+	for i := 1; c.Adapt && i < len(c.Faults); i++ { // what was to overlap a missing fault must not overlap an earlier one
+		if before := c.Faults[i-1]; cannot(before.Kind) && c.Faults[i].When == "" {
+			c.Faults[i].Overlap = c.Faults[i].Overlap && before.Overlap
+		}
+	}
 	c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool { return cannot(f.Kind) })
 	c.Mix.Kinds = slices.DeleteFunc(slices.Clone(c.Mix.Kinds), cannot)
 	if c.dropUnnamedFiles() {

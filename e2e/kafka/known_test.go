@@ -52,6 +52,7 @@ func TestNamedBugsOfKafka(t *testing.T) {
 		{"late-copy", "late-copies", "responses", "3.9.2", "4.4.0"},
 		{"KAFKA-19888", "clocks", "errors-quiet", "4.1.1", ""},
 		{"clock-stall", "clock-stall", "progress", "4.4.0", ""},
+		{"zombie-commit", "zombie-commit", "sequences", "3.9.2", "4.4.0"},
 		{"half-rolled", "half-rolled", "no-crash", "4.4.0", ""},
 	} {
 		t.Run(bug.id, func(t *testing.T) {

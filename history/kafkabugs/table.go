@@ -29,6 +29,7 @@ const (
 	BriefCoordinator    Sign = "one wrong response, from a broker that has just led the group's log for under 5 s"
 
 	ConfigsRevived Sign = "the search finds other configs after a deletion, a creation and a restart"
+	OffsetsDropped Sign = "the search finds a wrong OffsetFetch after two TxnOffsetCommits in different epochs"
 
 	SizeCountedTwice     Sign = "a tiered log keeps less than its `retention.bytes` after a fault changed its leader"
 	AbortedFromTier      Sign = "an aborted record is first read from tiered storage"
@@ -69,6 +70,7 @@ const (
 	LongSteps Trigger = "steps of clocks by more than 2 s"
 
 	RecreationAtRestart Trigger = "topics that are created again, in the search's sequences with restarts"
+	FencedCommits       Trigger = "offset commits of fenced producers, in the search's sequences"
 
 	AddedUnderLatest Trigger = "`latest` in share groups whose topic grows"
 	IdleUnderLatest  Trigger = "`latest` in share groups with idle partitions"
@@ -214,6 +216,12 @@ var table = []Bug{
 		ID: "revived-configs", from: release{3, 7, 0}, kraft: true, scenario: "search",
 		What: "after a broker's restart, a topic has the configs of a deleted topic with its name",
 		Sign: ConfigsRevived, Triggers: []Trigger{RecreationAtRestart},
+	},
+	{
+		// GroupMetadata.failPendingTxnOffsetCommit goes by the producer id, which both epochs share.
+		ID: "zombie-commit", fixed: release{4, 0, 0}, scenario: "zombie-commit",
+		What: "a fenced producer's refused TxnOffsetCommit drops the offset that its successor's transaction then commits",
+		Sign: OffsetsDropped, Triggers: []Trigger{FencedCommits},
 	},
 	{
 		// BatchAccumulator sets the end of its linger by the wall clock. Older releases are presumed

@@ -50,6 +50,9 @@ func (x exhibit) shows(sign kafkabugs.Sign) bool {
 		return false
 	}
 	steps := strings.Join(x.Facts.Sequence.Steps, "\n")
+	if sign == kafkabugs.OffsetsDropped && !commitsInTwoEpochs(steps) {
+		return false
+	}
 	return !slices.ContainsFunc(texts[1:], func(text string) bool { return !strings.Contains(steps, text) })
 }
 

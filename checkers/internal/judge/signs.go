@@ -44,6 +44,7 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.BriefCoordinator:    exhibit.briefCoordinator,
 
 	kafkabugs.ConfigsRevived: func(exhibit) bool { return false }, // only the search shows it
+	kafkabugs.OffsetsDropped: func(exhibit) bool { return false }, // the same
 
 	kafkabugs.SizeCountedTwice:     exhibit.sizeCountedTwice,
 	kafkabugs.AbortedFromTier:      exhibit.abortedFromTier,
@@ -67,6 +68,22 @@ var searchSigns = map[kafkabugs.Sign][]string{
 	kafkabugs.DottedTopicFails:  {"CreateTopics:UNKNOWN_SERVER_ERROR", "DeleteTopics ", "$a"},
 	kafkabugs.MaxTimestampWrong: {"ListOffsets.Offset", "Timestamp: -3"},
 	kafkabugs.ConfigsRevived:    {"DescribeConfigs.Value", "DeleteTopics ", "CreateTopics "},
+	kafkabugs.OffsetsDropped:    {"OffsetFetch"},
+}
+
+var epochOfCommit = regexp.MustCompile(`(?m)^TxnOffsetCommit .*TransactionalID: ([^,}]+).* ProducerEpoch: ([^,}]+)`)
+
+// commitsInTwoEpochs is true if steps commit offsets in two epochs of one transactional id.
+func commitsInTwoEpochs(steps string) bool {
+	epochs := map[string]string{}
+	for _, commit := range epochOfCommit.FindAllStringSubmatch(steps, -1) {
+		id, epoch := commit[1], commit[2]
+		if earlier, has := epochs[id]; has && earlier != epoch {
+			return true
+		}
+		epochs[id] = epoch
+	}
+	return false
 }
 
 func (x exhibit) stepFailsCoordinator() bool {

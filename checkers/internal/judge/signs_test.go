@@ -97,6 +97,10 @@ var signCases = []struct {
 	{"revived-configs", "4.4.0", "3.6.2", func(s *signStory) judge.Violation {
 		return s.searches("DescribeConfigs.Value", "CreateTopics v7 {}", either(s, "DeleteTopics v6 {}", "restart all nodes"))
 	}},
+	{"zombie-commit", "3.9.2", "4.0.0", func(s *signStory) judge.Violation {
+		const commit = "TxnOffsetCommit v3 as p3 {TransactionalID: $t1, ProducerEpoch: "
+		return s.searches("OffsetFetch.Offset", commit+"$producerEpoch(p3)}", commit+either(s, "$oldEpoch(p3)}", "$producerEpoch(p3)}"))
+	}},
 	{"KAFKA-14392", "3.3.1", "3.3.2", func(s *signStory) judge.Violation {
 		s.fault(chaos.Pause).OnRaftLeader = !s.near
 		return s.violation(judge.KindNoWrites)

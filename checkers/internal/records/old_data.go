@@ -12,7 +12,7 @@ import (
 
 const (
 	kindOldTopicLost = "old-topic-lost"        // the cluster no longer knows the old topic
-	kindOldDuplicate = "old-record-duplicated" // it has a record of the old idempotent producer twice
+	kindOldDuplicate = "old-record-duplicated" // the old topic has a record of its idempotent producer twice
 )
 
 // OldData is a line of the table of checkers.

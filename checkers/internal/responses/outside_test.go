@@ -228,3 +228,16 @@ func TestAWriteTimesOutWhileOtherNodesAreDown(t *testing.T) {
 		})
 	}
 }
+
+func TestANodeThatHasNotServedSinceItsStartMayKeepAWriteWaiting(t *testing.T) {
+	s, x := blackBox(), write
+	s.Run.Server.Exact, x.Waited, x.Ending = true, 15*second, traffic.Abandoned
+	s.fault(chaos.Kill, 2)
+	s.fault(chaos.Kill, 1)
+	s.Faults[1].HealAsked, s.Faults[1].Healed = s.Tick(), s.Tick()
+	s.asks(kmsg.Produce, nil, x, orders)
+	judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "")
+	s.asks(kmsg.Produce, nil, write, orders)
+	s.asks(kmsg.Produce, nil, x, orders)
+	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "had to answer", KindNoResponse)
+}

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/checkers/internal/judge"
 	"soak/history"
@@ -43,7 +44,8 @@ var Responses = &judge.Entry{
 			Base: b, groups: map[string]*group{}, ids: map[string]*transactional{},
 			topics: map[string]*topicUse{}, streaks: map[streakKey]streak{}, untold: map[string]int64{},
 			holders: map[role][]*holder{}, epochs: map[judge.Partition]int32{}, fromZero: map[judge.Partition]int64{}, accepted: map[streakKey]bool{},
-			sent: map[versionKey]*sent{}, lags: map[lagKey]judge.Window{},
+			lastAcknowledged: map[int32]int64{},
+			sent:             map[versionKey]*sent{}, lags: map[lagKey]judge.Window{},
 		}
 	},
 }
@@ -60,13 +62,15 @@ type checker struct {
 	holders  map[role][]*holder
 	epochs   map[judge.Partition]int32 // the highest leader epoch that was served
 	accepted map[streakKey]bool        // by any node, so far
-	groups   map[string]*group
-	ids      map[string]*transactional
-	topics   map[string]*topicUse
-	streaks  map[streakKey]streak
-	lags     map[lagKey]judge.Window
-	tally    traffic.Tally
-	sent     map[versionKey]*sent
+
+	lastAcknowledged map[int32]int64 // when each node last acknowledged a write
+	groups           map[string]*group
+	ids              map[string]*transactional
+	topics           map[string]*topicUse
+	streaks          map[streakKey]streak
+	lags             map[lagKey]judge.Window
+	tally            traffic.Tally
+	sent             map[versionKey]*sent
 	// uncounted is how many requests have neither an exchange nor a count, as in older runs.
 	uncounted int64
 
@@ -225,6 +229,9 @@ func (c *checker) judge(x *traffic.Exchange) {
 		}
 		q.endStreak()
 		q.noteAccepted()
+		if x.Is(kmsg.Produce) && x.Acks == -1 {
+			c.lastAcknowledged[x.Node] = x.Ended
+		}
 	}
 	c.eachHolder(x, func(h *holder) { h.served = max(h.served, x.Sent) })
 	q.learnOfMember()

@@ -84,6 +84,12 @@ func (q *inquiry) judgeWait() {
 // timesOutAlone is true for a write whose time-out needs no other node, in a time in which faults
 // have only ended others. That is when writes wait. Servers that are not exact may ignore time-outs.
 func (q *inquiry) timesOutAlone(w judge.Window) bool {
+	// A node that starts may take connections long before it serves. So it must have served since.
+	served, has := q.lastAcknowledged[q.x.Node]
+	if !has || served > w.From+second {
+		return false
+	}
+	w.From = min(w.From, served)
 	mayHinder := func(f *history.Fault) bool {
 		ofOthers := len(f.Nodes) > 0 && !slices.Contains(f.Nodes, q.x.Node)
 		return judge.Overlapping(f, w) && (!ofOthers || f.Kind != chaos.Kill)

@@ -2,6 +2,7 @@ package search
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 
@@ -165,13 +166,12 @@ func (a *aim) makeOdd() {
 	if len(choices) == 0 {
 		return
 	}
-	// Of a few, it takes the one that the search has tried least in this version.
-	const candidates = 6
+	// It takes one that the search has tried least in this version.
 	version := fmt.Sprintf("v%d ", a.step.version)
-	best := oneOf(a.rand, choices...)
-	for range candidates - 1 {
-		if c := oneOf(a.rand, choices...); a.drawn(version+c.name) < a.drawn(version+best.name) {
-			best = c
+	best, least := choices[0], math.MaxInt
+	for _, i := range a.rand.Perm(len(choices)) {
+		if n := a.drawn(version + choices[i].name); n < least && !a.tried.fruitless(a.step.kind.name()+" "+choices[i].name) {
+			best, least = choices[i], n
 		}
 	}
 	if a.step.elsewhere = best.field == nil; best.field != nil {

@@ -198,7 +198,7 @@ func (c *comparison) lists(got, want list, path, keys []string) {
 // judge gives a difference its harm. It is false for one that is not worth a report.
 func judge(d *difference) bool {
 	got, want, isCode := d.codes()
-	oneRefuses := isCode && (got == 0) != (want == 0)
+	oneRefuses := isCode && inEffect.has(got) != inEffect.has(want)
 	lost := len(d.path) == 0
 	for i := range lawful {
 		if r := &lawful[i]; r.covers(d) {

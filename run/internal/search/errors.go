@@ -28,6 +28,9 @@ var lagging = codeSet{
 	kerr.FencedLeaderEpoch, kerr.UnknownLeaderEpoch,
 }
 
+// inEffect are the codes that promise what a change has asked for.
+var inEffect = codeSet{none, kerr.ElectionNotNeeded}
+
 var missingTopic = codeSet{kerr.UnknownTopicOrPartition, kerr.UnknownTopicID, kerr.InconsistentTopicID}
 
 // forbidden are the errors by which a server says that it lacks a feature, or that its settings

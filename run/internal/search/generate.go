@@ -190,6 +190,14 @@ func (g *generator) dropsPendingOffsets(key kmsg.Key) bool {
 	return g.disrupts && deletes && slices.ContainsFunc(transactingNames, pending)
 }
 
+// commitsAsZombie is true for the trigger of Kafka's bug zombie-commit, if that is to be avoided.
+func (g *generator) commitsAsZombie(s *step) bool {
+	if !s.is(kmsg.TxnOffsetCommit) || !slices.Contains(g.avoid, "zombie-commit") {
+		return false
+	}
+	return g.world.fenced(s.actor) || s.fields.name("ProducerEpoch") == "oldEpoch"
+}
+
 // passesInvited is true for a member that would join a bare group before one that has got its id.
 // Kafka 3 would wait for that one, unless a deleted topic has made it drop the group meanwhile.
 func (a *aim) passesInvited(key kmsg.Key) bool {
@@ -258,7 +266,7 @@ func (g *generator) draw(key kmsg.Key, a aim, odd bool) *step {
 		a.makeOdd()
 	}
 	s.fields = pruned(s.fields).(object)
-	if slices.ContainsFunc(s.tags, g.tried.fruitless) && !g.rand.OneIn(50) {
+	if g.commitsAsZombie(s) || slices.ContainsFunc(s.tags, g.tried.fruitless) && !g.rand.OneIn(50) {
 		return nil
 	}
 	return s

@@ -135,6 +135,7 @@ var lawful = []rule{
 	{requests: in(kmsg.Produce, kmsg.TxnOffsetCommit), got: codeSet{none}, want: unverified, when: mayNotVerify,
 		why: "servers before KIP-890 accept writes outside a transaction, and Kafka one to a topic that was made anew within it"},
 	{requests: in(kmsg.Produce), when: twoFlaws, why: "the batch has a flaw of its own and one of its producer, and either may be named"},
+	{requests: in(kmsg.Produce), got: ofBatches, want: codeSet{kerr.NotEnoughReplicas}, when: mayBeFlawed, why: "a server may look at the batch before the ISR"},
 	{when: missingAndMore, why: "a coordinator may name a missing partition, or another flaw of the request"},
 	{requests: in(kmsg.InitProducerID), got: codeSet{kerr.ProducerFenced, kerr.InvalidProducerEpoch}, when: resumesOpen,
 		why: "Kafka 3 fences a producer that asks for its next epoch within a transaction"},
@@ -155,6 +156,10 @@ var lawful = []rule{
 }
 
 var badNames = codeSet{kerr.InvalidTopicException, kerr.UnknownTopicOrPartition}
+
+var ofBatches = codeSet{
+	kerr.CorruptMessage, kerr.MessageTooLarge, kerr.InvalidRecord, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID, kerr.InvalidProducerEpoch,
+}
 
 var outsideTransaction = codeSet{kerr.InvalidTxnState, kerr.TransactionAbortable}
 

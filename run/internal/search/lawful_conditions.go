@@ -225,6 +225,12 @@ func twoFlaws(d *difference) bool {
 	return ofRecords.has(want) && ofProducers.has(got) && names("Sequence")(d) && (asksMuch(d) || d.step.hasKeyless())
 }
 
+// mayBeFlawed is false for a batch that any topic takes from any producer.
+func mayBeFlawed(d *difference) bool {
+	outOfTurn := d.step.has("Sequence", func(v any) bool { return v != symbol{name: "sequence", of: d.step.actor} })
+	return names("Damaged")(d) || names("Control")(d) || asksMuch(d) || d.step.hasKeyless() || outOfTurn || namesOldEpoch(d)
+}
+
 func missingAndMore(d *difference) bool {
 	got, want, _ := d.codes()
 	coordinated := d.step.kind.route == toGroup || d.step.kind.route == toTransaction

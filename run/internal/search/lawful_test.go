@@ -1,6 +1,7 @@
 package search_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -37,6 +38,9 @@ const (
 	forget     = `OffsetDelete v0 {Group: $g1, Topics: [{Topic: $c, Partitions: [{Partition: 0}]}]}`
 	epochEnd   = `OffsetForLeaderEpoch v4 {Topics: [{Topic: $c, Partitions: [{Partition: 0, LeaderEpoch: $epoch}]}]}`
 	elect      = `ElectLeaders v2 {Topics: [{Topic: $c, Partitions: [0]}]}`
+	compacted  = `CreateTopics v7 {Topics: [{Topic: $c, NumPartitions: 1, ReplicationFactor: 3, Configs: [{Name: "cleanup.policy", Value: "compact"}]}]}`
+	trimAll    = `DeleteRecords v2 {Topics: [{Topic: $c, Partitions: [{Partition: 0, Offset: -1}]}]}`
+	metadata   = `Metadata v12 {Topics: [{Topic: $c}]}`
 	killAll    = `kill all nodes, and start them`
 	killOne    = `kill the last broker`
 	restarted  = `restart all nodes`
@@ -50,6 +54,18 @@ func writeAs(producer, sequence, more string) string {
 	return `Produce v12 as ` + producer + ` {` + id + `Topics: [{Topic: $c, Partitions: [{Partition: 0, Records: {ProducerID: $producer(` + producer +
 		`), ProducerEpoch: $producerEpoch(` + producer + `), Sequence: ` + sequence + `, ` + more + `Records: [{Time: $time}]}}]}]}`
 }
+
+func growOn(replicas string) string {
+	return `CreatePartitions v3 {Topics: [{Topic: $c, Count: 3, Assignment: [{Replicas: [` + replicas + `]}]}]}`
+}
+
+var secondLeads = on(func(r *kmsg.MetadataResponse) {
+	for _, t := range r.Topics {
+		for i, p := range t.Partitions {
+			t.Partitions[i].Leader = p.Replicas[min(1, len(p.Replicas)-1)]
+		}
+	}
+})
 
 func commitAs(topic string) string {
 	return `TxnOffsetCommit v5 as p3 {TransactionalID: $t1, Group: $g1, ProducerID: $producer(p3), ProducerEpoch: $producerEpoch(p3), ` +
@@ -149,6 +165,21 @@ func TestEachExcuseHasAnEnd(t *testing.T) {
 			of(create, `OffsetCommit v8 {Group: $g1, Topics: [{Topic: $c, Partitions: [{Partition: 0, Metadata: $text(4096)}]}]}`), of(create, commit), nil},
 		{"a policy", instead(kmsg.DeleteRecords, success, kerr.PolicyViolation), of(create, write, trim), of(create, write, trim),
 			instead(kmsg.DeleteRecords, success, kerr.UnknownServerError)},
+		{"no such policy", instead(kmsg.DeleteRecords, kerr.PolicyViolation, success), of(compacted, trimAll), of(compacted, trimAll),
+			instead(kmsg.DeleteRecords, kerr.PolicyViolation, kerr.UnknownTopicOrPartition)},
+		{"but not too many replicas", instead(kmsg.CreateTopics, kerr.InvalidReplicationFactor, success),
+			of(strings.Replace(create, "Factor: 3", "Factor: 0", 1)), of(strings.Replace(create, "Factor: 3", "Factor: 4", 1)), nil},
+		{"nor one on no broker", instead(kmsg.CreatePartitions, kerr.InvalidReplicaAssignment, success),
+			of(create, growOn("$broker(1)")), of(create, growOn("4242, $broker(1), $broker(2)")), nil},
+		{"no assignments", instead(kmsg.CreatePartitions, success, kerr.InvalidRequest), of(create, growOn("1, 2, 3")), of(create, growOn("1, 2, 3")),
+			instead(kmsg.CreatePartitions, success, kerr.InvalidReplicaAssignment)},
+		{"any leader until an election", secondLeads, of(create, metadata), of(create, elect, metadata), nil},
+		{"and after a restart", secondLeads, of(create, elect, restarted, metadata), of(create, restarted, elect, metadata),
+			func(c *tampered, req kmsg.Request, resp kmsg.Response) error {
+				return errors.Join(secondLeads(c, req, resp), instead(kmsg.ElectLeaders, kerr.ElectionNotNeeded, success)(c, req, resp))
+			}},
+		{"the batch before the ISR", instead(kmsg.Produce, kerr.NotEnoughReplicas, kerr.InvalidRecord), of(strict, killOne, write),
+			of(strict, killOne, strings.ReplaceAll(write, "{Time", `{Key: "k", Time`)), nil},
 		{"a broker is down", instead(kmsg.Produce, success, kerr.NotEnoughReplicas), of(create, killOne, write), of(create, write), nil},
 		{"errors alike", instead(kmsg.Heartbeat, kerr.UnknownMemberID, kerr.IllegalGeneration), of(join, leave, heartbeat), of(join, leave, heartbeat),
 			instead(kmsg.Heartbeat, kerr.UnknownMemberID, kerr.RebalanceInProgress)},

@@ -104,7 +104,7 @@ func (w *world) learnElections(req *kmsg.ElectLeadersRequest, resp *kmsg.ElectLe
 	const preferred = 0
 	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
-			if req.ElectionType == preferred && resp.ErrorCode == 0 && (p.ErrorCode == 0 || p.ErrorCode == kerr.ElectionNotNeeded.Code) {
+			if req.ElectionType == preferred && resp.ErrorCode == 0 && inEffect.has(code(p.ErrorCode)) {
 				w.partition(place{w.short(t.Topic), p.Partition}).elected = true
 			}
 		}

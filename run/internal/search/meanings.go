@@ -118,7 +118,7 @@ func (v *viewer) ofConfig(name string, value any, at scope) any {
 
 func (v *viewer) broker(name string, id int32, at scope) any {
 	w := v.world
-	i, p := slices.Index(w.brokers, id), w.partition(at.place)
+	i, p, replicas := slices.Index(w.brokers, id), w.partition(at.place), at.item.FieldByName("Replicas")
 	switch {
 	case i < 0:
 		return int64(id)
@@ -128,9 +128,9 @@ func (v *viewer) broker(name string, id int32, at scope) any {
 		return word("the broker that is down")
 	case name == "LeaderID" && v.step.kind.route == toLeader && id != p.leader:
 		return word("not the leader")
-	case at.item.FieldByName("Replicas").IsValid() && !slices.Contains(at.item.FieldByName("Replicas").Interface().([]int32), id):
+	case replicas.IsValid() && !slices.Contains(replicas.Interface().([]int32), id):
 		return word("no replica")
-	case name == "Leader" && p.elected && len(p.replicas) > 0 && id != p.replicas[0]:
+	case replicas.IsValid() && p.elected && replicas.Index(0).Int() != int64(id):
 		return word("not the elected replica")
 	}
 	return word("a broker")

@@ -51,6 +51,7 @@ var moves = slices.Concat(settling, []move{
 	{"elect anew", kmsg.ElectLeaders, ofTopics, 8, func(a *aim) bool { return a.world.disrupted && a.somePlaces() }, nil},
 	{"describe", kmsg.Metadata, ofTopics, 2, (*aim).anyTopics, nil},
 	{"describe partitions", kmsg.DescribeTopicPartitions, ofTopics, 1, (*aim).somePlaces, nil},
+	{"describe cluster", kmsg.DescribeCluster, ofTopics, 1, func(a *aim) bool { return a.rand.OneIn(4) && a.anyTopics() }, nil},
 	{"set configs", kmsg.AlterConfigs, ofConfigs, 1, (*aim).somePlaces, nil},
 	{"change configs", kmsg.IncrementalAlterConfigs, ofConfigs, 2, (*aim).somePlaces, nil},
 	{"describe configs", kmsg.DescribeConfigs, ofConfigs, 1, (*aim).somePlaces, nil},
@@ -162,7 +163,7 @@ func (g *generator) mayCreate(name string) bool {
 }
 
 func (a *aim) waitingFetch() bool {
-	if !a.somePlaces() {
+	if !a.somePlaces() || a.frail != sturdy && a.world.down { // no write could end the wait
 		return false
 	}
 	a.places, a.oldest = a.places[:1], fetchOfBatches

@@ -1,11 +1,14 @@
 package search
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/single"
 )
 
 // Most topics serve as ever while the last broker is down. Those of a frail sequence cannot, and
@@ -22,10 +25,14 @@ const (
 
 const minISR = "min.insync.replicas"
 
-// chooseFrailty spares a server that may replicate by other rules.
-func (g *generator) chooseFrailty() {
+// bearsFrailty is false for a server that may replicate by other rules.
+func (o *offer) bearsFrailty() bool {
 	likeKafka := func(t *traits) bool { return t.takesAssignments && t.defaults[minISR] != "" }
-	if !slices.Contains(g.plot, startOne) || !likeKafka(g.server) || !likeKafka(g.second) || g.replicas != g.brokers {
+	return likeKafka(o.server) && likeKafka(o.second) && o.replicas == o.brokers
+}
+
+func (g *generator) chooseFrailty() {
+	if !slices.Contains(g.plot, startOne) || !g.bearsFrailty() {
 		return
 	}
 	if g.frail = oneOf(g.rand, sturdy, sturdy, sturdy, oneReplica, allInSync); g.frail != sturdy {
@@ -68,3 +75,30 @@ func (w *world) lastsTheOutage(c code) bool {
 }
 
 var leaderless = codeSet{kerr.NotLeaderForPartition, kerr.LeaderNotAvailable, kerr.ReplicaNotAvailable}
+
+// learnPlacement asks for replicas in descending order, and for a single one. No server would
+// choose both by itself. One that breaks down at this gets new nodes, and a sequence will show why.
+func (st *stage) learnPlacement(ctx context.Context) error {
+	if _, creates := st.traits.versions[kmsg.CreateTopics]; !creates || st.replicas < 2 || st.sharesStorage || st.cluster.Crashed() != nil {
+		return nil
+	}
+	several := slices.Clone(st.cluster.Brokers()[:st.replicas])
+	slices.Reverse(several)
+	st.traits.takesAssignments = st.places(ctx, "soak-several", several) && st.places(ctx, "soak-single", several[1:2])
+	return st.freshen(ctx, 0)
+}
+
+func (st *stage) places(ctx context.Context, topic string, replicas []int32) bool {
+	created := st.ask(ctx, st.controller(ctx, st.cluster.Brokers()), &kmsg.CreateTopicsRequest{
+		TimeoutMillis: int32(meeting.Milliseconds()),
+		Topics: []kmsg.CreateTopicsRequestTopic{{
+			Topic: topic, NumPartitions: -1, ReplicationFactor: -1,
+			ReplicaAssignment: []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: replicas}},
+		}},
+	}, meeting)
+	if st.unwell = created == nil; st.unwell || single.Code(created) != 0 {
+		return false
+	}
+	resp, _ := st.until(ctx, single.Metadata(topic)).(*kmsg.MetadataResponse)
+	return resp != nil && len(resp.Topics) == 1 && len(resp.Topics[0].Partitions) == 1 && slices.Equal(resp.Topics[0].Partitions[0].Replicas, replicas)
+}

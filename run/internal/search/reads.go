@@ -25,6 +25,9 @@ func (g *generator) readsAfter(s *step, a aim) (reads []read) {
 	}
 	// An odd value may name other objects than the aim does.
 	var topics []string
+	for _, item := range byTopic(a) {
+		topics = append(topics, item.at.topic)
+	}
 	s.fields.walk(func(f *field) {
 		for _, name := range slices.Concat(g.topics, []string{"longest"}) {
 			if mentions(f.value, name) && !slices.Contains(topics, name) {

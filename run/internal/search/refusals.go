@@ -36,9 +36,12 @@ func (g *generator) followUp(s *step, a aim, sent []string) read {
 // variant has another odd value than the step, or seeks the step's refusal in another version. It
 // is nil if the search has tried enough of those. sent are the tags of the variants so far.
 func (g *generator) variant(s *step, a aim, sent []string) (_ *step, tag string) {
-	const tries = 4
+	const tries = 8
 	refusal := g.latest.view.refusal()
 	if len(sent) == mostVariants || s.oddity == "" && refusal == 0 || !g.leftAsItWas(s, refusal) {
+		return nil, ""
+	}
+	if s.changes() && len(sent) == 0 && g.rand.OneIn(5) { // a variant may overwrite what a refused step has done
 		return nil, ""
 	}
 	for range tries {

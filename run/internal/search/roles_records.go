@@ -107,7 +107,7 @@ func someLookUp(a *aim) any {
 var recordRoles = map[string]role{
 	"Records": {usual: someBatch, odd: oddBatches},
 	"Acks": {usual: func(a *aim) any {
-		// Below min.insync.replicas, only Kafka 4 hides a write with other acks from consumers.
+		// Below min.insync.replicas, only some servers hide a write with other acks from consumers.
 		if a.producer != "" || a.frail == allInSync || !a.rand.OneIn(4) {
 			return skip{}
 		}

@@ -37,6 +37,8 @@ type Options struct {
 	// Outages also makes it a step that one broker is down. It is the last of Server.Brokers and of
 	// Second.Brokers, and both must serve without it.
 	Outages bool
+	// SharedStorage: any broker may serve any partition, whatever its replicas are.
+	SharedStorage bool
 	// Releases of Kafka limit the versions that are sent to their own. "" among them is no limit.
 	Releases []string
 	// Avoid leaves out what triggers these known bugs of Kafka, such as "KAFKA-16310".

@@ -96,6 +96,9 @@ func (s *searcher) run(ctx context.Context) error {
 	if !s.offer.has(kmsg.CreateTopics) {
 		s.report.Notes = append(s.report.Notes, "the server does not offer CreateTopics, so sequences have no topics")
 	}
+	if s.Restarts && s.Outages && !s.offer.bearsFrailty() {
+		s.note("no partition loses its last replica: that needs three brokers, replica assignments and min.insync.replicas")
+	}
 	plots := s.plots()
 	var disrupted, last time.Duration
 	for batch := 0; !s.over() && ctx.Err() == nil; batch++ {
@@ -104,7 +107,7 @@ func (s *searcher) run(ctx context.Context) error {
 		due, timed := batch%3 == 1, batch%3 == 0
 		if !s.Server.Virtual() {
 			spent := time.Since(s.began)
-			due = batch%2 == 1 && 2*disrupted < spent && (s.For == 0 || spent+last/2 < s.For)
+			due = batch%2 == 1 && 2*disrupted < spent && (s.For == 0 || spent+last < s.For)
 			timed = timed && (batch == 0 || s.For == 0 || spent+last+2*brief < s.For)
 		}
 		if due && len(plots) > 0 {
@@ -128,6 +131,9 @@ func (s *searcher) plots() (plots [][]disruption) {
 	}
 	if s.Restarts && s.Outages {
 		plots = [][]disruption{{killAll}, {killOne, startOne}, {restartAll}, {stopOne, startOne}}
+		if s.For > 0 && s.For <= time.Minute { // there is time for only one
+			plots[0] = []disruption{killOne, startOne, killAll}
+		}
 	}
 	return plots
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/single"
@@ -155,6 +156,9 @@ func (p *play) notReady(f *flight, got outcome, want *result) bool {
 	return slices.ContainsFunc(got.view.codes(), func(c code) bool {
 		if want == nil || want.alone {
 			return passing.has(c) && !f.step.elsewhere && !p.world.lastsTheOutage(c)
+		}
+		if c == code(kerr.NotEnoughReplicas.Code) && p.world.down && want.view.refusal() != 0 { // it has two reasons
+			return false
 		}
 		alike := func(wanted code) bool { return reaction(wanted) == reaction(c) }
 		waits := passing.has(c) || lagging.has(c) && f.step.changes() // a read is repeated as a whole

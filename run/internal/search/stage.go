@@ -18,13 +18,14 @@ import (
 // stage is a cluster on which sequences are played. Several play at once, each on its own
 // objects, so that they share the cost of a restart.
 type stage struct {
-	cluster    Cluster
-	replicas   int
-	without    []string // as in Options
-	releases   []string // the same
-	advertised map[kmsg.Key][2]int16
-	traits     traits
-	fallbacks  map[kmsg.Key]int16 // versions for look-ups whose newest one does not work
+	cluster       Cluster
+	replicas      int
+	sharesStorage bool
+	without       []string // as in Options
+	releases      []string // the same
+	advertised    map[kmsg.Key][2]int16
+	traits        traits
+	fallbacks     map[kmsg.Key]int16 // versions for look-ups whose newest one does not work
 
 	plays     int          // since the nodes were new
 	littered  atomic.Int64 // topics that could not be deleted
@@ -47,7 +48,7 @@ type tallyKey struct {
 
 func newStage(c Cluster, o Options) *stage {
 	return &stage{
-		cluster: c, replicas: o.Replicas, without: o.Without, releases: o.Releases,
+		cluster: c, replicas: o.Replicas, sharesStorage: o.SharedStorage, without: o.Without, releases: o.Releases,
 		fallbacks: map[kmsg.Key]int16{}, idle: map[int32][]Conn{}, tallies: map[tallyKey]*Tally{},
 	}
 }
@@ -310,6 +311,9 @@ func (st *stage) disrupt(ctx context.Context, d disruption) error {
 	case restartAll, killAll:
 		err = c.Stop(ctx, d == killAll)
 	case stopOne, killOne:
+		// Followers learn the high watermark with their next fetch. Below min.insync.replicas, a new
+		// leader would keep the one that it has.
+		c.Sleep(ctx, time.Second)
 		err = c.Stop(ctx, d == killOne, up[len(up)-1])
 		up = up[:len(up)-1]
 	}

@@ -87,9 +87,8 @@ func (st *stage) meet(ctx context.Context) error {
 		return err
 	}
 	st.learnDefaults(ctx)
-	st.learnPlacement(ctx)
 	st.learnSweep(ctx)
-	return nil
+	return st.learnPlacement(ctx)
 }
 
 // newest is the newest version that may be sent; -1 if none may.
@@ -154,29 +153,6 @@ func (st *stage) learnDefaults(ctx context.Context) {
 	}
 	resp, _ := st.ask(ctx, st.cluster.Brokers()[0], single.Metadata(missing), searching.response).(*kmsg.MetadataResponse)
 	st.traits.alwaysCreates = resp != nil && len(resp.Topics) == 1 && !lagging.has(code(resp.Topics[0].ErrorCode))
-}
-
-// learnPlacement asks for replicas in descending order, and for a single one. No server would choose
-// both by itself.
-func (st *stage) learnPlacement(ctx context.Context) {
-	several := slices.Clone(st.cluster.Brokers()[:st.replicas])
-	slices.Reverse(several)
-	st.traits.takesAssignments = len(several) > 1 && st.places(ctx, "soak-several", several) && st.places(ctx, "soak-single", several[1:2])
-}
-
-func (st *stage) places(ctx context.Context, topic string, replicas []int32) bool {
-	created := st.until(ctx, &kmsg.CreateTopicsRequest{
-		TimeoutMillis: int32(meeting.Milliseconds()),
-		Topics: []kmsg.CreateTopicsRequestTopic{{
-			Topic: topic, NumPartitions: -1, ReplicationFactor: -1,
-			ReplicaAssignment: []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: replicas}},
-		}},
-	})
-	if created == nil || single.Code(created) != 0 {
-		return false
-	}
-	resp, _ := st.until(ctx, single.Metadata(topic)).(*kmsg.MetadataResponse)
-	return resp != nil && len(resp.Topics) == 1 && len(resp.Topics[0].Partitions) == 1 && slices.Equal(resp.Topics[0].Partitions[0].Replicas, replicas)
 }
 
 func (st *stage) learnSweep(ctx context.Context) {
