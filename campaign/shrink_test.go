@@ -53,6 +53,7 @@ func shrinkOptions(t *testing.T) ShrinkOptions {
 }
 
 func TestShrinkLeavesTheFaultThatMatters(t *testing.T) {
+	longtest.Medium(t)
 	got, err := Shrink(shrinkOptions(t))
 	if err != nil {
 		t.Fatal(err)

@@ -10,10 +10,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"soak/internal/longtest"
 )
 
 // Whoever has only a release archive must be able to follow a hint or a link of the README.
 func TestArchivesHoldThePagesThatAreCited(t *testing.T) {
+	longtest.Medium(t)
 	held := archivedFiles(t)
 	cited := citedPages(t)
 	if len(cited) < 5 {

@@ -89,7 +89,7 @@ step_examples() {
 
 # The skipped tests have one goroutine, and take over a minute with the detector.
 step_race() {
-  local searches='EachFalseField|TheUnchangedBrokerHasNo|DefectsAreFoundShrunk|AFindingDoesNotHide'
+  local searches='EachFalseField|TheUnchangedBrokerHasNo|DefectsAreFoundShrunk|AFindingDoesNotHide|ASliceMeets'
   tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches" $(race_packages) &&
     tests . ./e2e -run ACleanRunHolds -race-binary
 }

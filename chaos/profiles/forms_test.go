@@ -15,6 +15,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"soak/chaos"
+	"soak/internal/longtest"
 	"soak/internal/yamlfile"
 )
 
@@ -44,6 +45,7 @@ func outcomeOf(t *testing.T, files string) string {
 }
 
 func TestFormsOfSettings(t *testing.T) {
+	longtest.Medium(t)
 	archive, err := txtar.ParseFile("testdata/forms.txtar")
 	if err != nil {
 		t.Fatal(err)

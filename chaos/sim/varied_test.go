@@ -13,6 +13,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // variedClients has each node killed in turn, so every leader and coordinator changes.
@@ -95,6 +96,7 @@ func TestEveryServedRequestIsSentAndJudged(t *testing.T) {
 }
 
 func TestTheVariedClientsFindTheirBugs(t *testing.T) {
+	longtest.Medium(t)
 	for _, c := range []struct {
 		bug                      bugs.Bug
 		workloads, checker, kind string

@@ -14,6 +14,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // long is a run of hours to be written: a fault every 20 s, leaders that follow, a check every 12 s.
@@ -156,6 +157,7 @@ func (l long) write(tb testing.TB, dir string) (*history.Run, *checkers.Report) 
 
 // Eight hours with 1,440 faults, 12 partitions whose leaders follow them, and hundreds of violations of many kinds fit into 2 MB, and the page says what it merged.
 func TestEightHoursFitOnAPage(t *testing.T) {
+	longtest.Medium(t)
 	dir := t.TempDir()
 	run, rep := long{hours: 8, perSecond: 1, batch: 5}.write(t, dir)
 	page := draw(t, Input{Dir: dir, Run: run, Report: rep})

@@ -12,6 +12,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
+	"soak/internal/longtest"
 	"soak/run"
 )
 
@@ -52,6 +53,7 @@ func fitted(s *Setup, seed uint64, files int64) (o run.Options, drawn map[string
 }
 
 func TestEverySeedOfANightFitsTheLimitOfFiles(t *testing.T) {
+	longtest.Medium(t)
 	// A count of its own, from what Kafka 4.4.0 was seen to hold. Segments must still roll.
 	const atRest, rolling, bytesPerSecond, topicsPerHour = 450, 20, 150_000, 100
 	for _, c := range []struct {

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/internal/decompress"
+	"soak/internal/longtest"
 )
 
 // codecs are those that a batch may be compressed with (KIP-110 brought the last).
@@ -80,6 +81,7 @@ func TestCompressedBatchesAreReadAtOnce(t *testing.T) {
 
 // A broker may hand out a batch of a few kilobytes that has gigabytes of records: it is damaged, and not what the runner ends by.
 func TestADecompressionBombIsDamage(t *testing.T) {
+	longtest.Medium(t)
 	for codec, c := range codecs {
 		compressor, err := kgo.DefaultCompressor(c.make())
 		if err != nil {

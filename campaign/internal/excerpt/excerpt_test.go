@@ -23,7 +23,7 @@ func sourceOf(t *testing.T, name string, share float64) *Source {
 
 func TestEveryExcerptIsAScenario(t *testing.T) {
 	for _, name := range scenario.All() {
-		if name == "search" { // it has no load to cut
+		if p, err := scenario.Load(name); err == nil && p.OnlySearches() { // it has no load to cut
 			continue
 		}
 		for _, share := range []float64{0.001, 0.6} {

@@ -13,6 +13,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
+	"soak/internal/longtest"
 )
 
 // Each history is judged in one piece, and with a search after every operation.
@@ -407,6 +408,7 @@ func linearizableAsAWhole(s groupStory) bool {
 // Searching in pieces never accuses a history that has an order. It finds every one without an
 // order, if commits can be told apart.
 func TestTheRegisterAgreesWithASearchOfTheWholeHistory(t *testing.T) {
+	longtest.Medium(t)
 	seen := map[judge.Outcome]int{}
 	for seed := range uint64(600) {
 		r := rand.New(rand.NewPCG(seed, 27))

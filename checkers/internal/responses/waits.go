@@ -82,7 +82,7 @@ func (q *inquiry) judgeWait() {
 }
 
 // timesOutAlone is true for a write whose time-out needs no other node, in a time in which faults
-// have only ended others. That is when writes wait. Servers that are not exact may ignore time-outs.
+// have only ended others. That is when writes wait. Only an exact server must obey time-outs.
 func (q *inquiry) timesOutAlone(w judge.Window) bool {
 	// A node that starts may take connections long before it serves. So it must have served since.
 	served, has := q.lastAcknowledged[q.x.Node]

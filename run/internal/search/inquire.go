@@ -98,7 +98,7 @@ func (p *play) shows(q *inquiry) *sighting {
 		return nil
 	}
 	for i, seen := range p.found {
-		if q.first.difference != nil && seen.harm == q.first.harm && seen.signature() == q.signature {
+		if q.first.difference != nil && (seen.harm == q.first.harm || seen.harm == Forgotten) && seen.signature() == q.signature {
 			return &p.found[i]
 		}
 	}
@@ -166,6 +166,9 @@ func (s *searcher) repeat(ctx context.Context, open []*inquiry) (repeated []*inq
 			}
 			needless := func(i int) bool { return !steps[i].changes() && steps[i] != q.first.step }
 			changes := steps.without(needless)
+			if around := steps.aroundRestart(q.first.step); around != nil && q.first.harm != Forgotten {
+				trials = append(trials, &trial{of: q, steps: around})
+			}
 			trials = append(trials, &trial{of: q, steps: s.essence(ctx, q, changes)}, &trial{of: q, steps: changes}, &trial{of: q, steps: steps})
 		}
 		if err := s.try(ctx, trials, repeating, time.Time{}); err != nil {
@@ -173,6 +176,9 @@ func (s *searcher) repeat(ctx context.Context, open []*inquiry) (repeated []*inq
 		}
 		for _, t := range trials {
 			if t.shown != nil && slices.Contains(open, t.of) {
+				if t.shown.harm != t.of.first.harm {
+					t.of.first = *t.shown
+				}
 				t.of.best, repeated = *t.shown, append(repeated, t.of)
 				open = slices.DeleteFunc(slices.Clone(open), func(q *inquiry) bool { return q == t.of })
 			}
@@ -182,6 +188,16 @@ func (s *searcher) repeat(ctx context.Context, open []*inquiry) (repeated []*inq
 		s.fickle[q.signature]++
 	}
 	return repeated, nil
+}
+
+// aroundRestart has a read just before and just after the restart of all nodes, which shows whether
+// the server contradicts itself. It is nil without such a read or restart.
+func (q sequence) aroundRestart(read *step) sequence {
+	i := slices.IndexFunc(q, func(s *step) bool { return s.disruption == killAll || s.disruption == restartAll })
+	if i < 0 || read.changes() || read.mayWait() {
+		return nil
+	}
+	return slices.Concat(q[:i], sequence{read, q[i], read})
 }
 
 // essence keeps only the steps that the second server needs for its response. Most differences

@@ -204,10 +204,11 @@ func merge(a, b object) object {
 			}
 		case list:
 			items := slices.Clone(a.list(f.name))
+			open := slices.Clone(items) // a topic that is named twice stays two items
 			for _, item := range value {
-				i := slices.IndexFunc(items, func(old any) bool { return keyOf(old) == keyOf(item) })
+				i := slices.IndexFunc(open, func(old any) bool { return old != nil && keyOf(old) == keyOf(item) })
 				if i >= 0 && f.name == "Topics" {
-					items[i] = merge(items[i].(object), item.(object))
+					items[i], open[i] = merge(items[i].(object), item.(object)), nil
 				} else {
 					items = append(items, item)
 				}

@@ -5,9 +5,12 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"soak/internal/longtest"
 )
 
 func TestWorkInPodsIsRefusedOrPrintedWithoutACluster(t *testing.T) {
+	longtest.Medium(t)
 	t.Chdir(t.TempDir())
 	t.Setenv("PATH", "")
 	const mine = "name: mine\nimage: mine:1\ncommand: [server]\nlog: [{is: started, match: ready}]\n"
