@@ -14,11 +14,12 @@ import (
 
 // load is one kind of work for a cluster. All producers are idempotent and wait for acks=all.
 type load struct {
-	key        string // for -loads
-	name, unit string
-	clients    int
-	options    func(name string) []kgo.Opt // beside those of producer; name is the client's own
-	work       func(c *kgo.Client, on target, name string) work
+	key         string // for -loads
+	name, unit  string
+	clients     int
+	ownSegments bool                        // its topic has the server's default size of segments
+	options     func(name string) []kgo.Opt // beside those of producer; name is the client's own
+	work        func(c *kgo.Client, on target, name string) work
 }
 
 // target is the topic that a load works on.
@@ -39,6 +40,7 @@ const (
 
 var loads = []load{
 	{key: "produce", name: "produce at full speed", unit: "record", clients: 1, work: produceFlatOut},
+	{key: "defaults", name: "produce at full speed, default segments", unit: "record", clients: 1, ownSegments: true, work: produceFlatOut},
 	{key: "steady", name: fmt.Sprintf("produce %d records a second", steadyRate), unit: "record", clients: 1, work: produceSteadily},
 	{key: "commits", name: fmt.Sprintf("offset commits of %d groups", concurrent), unit: "commit", clients: concurrent, work: commitOffsets},
 	{

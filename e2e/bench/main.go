@@ -73,7 +73,7 @@ func main() {
 	flag.IntVar(&o.every, "every", 1, "detection: take only every Nth bug")
 	flag.StringVar(&o.kafka, "kafka", cluster.DefaultVersion, "kafka: its release; empty: the reference broker alone")
 	flag.DurationVar(&o.warmUp, "warm-up", time.Minute, "kafka: load before the first measurement")
-	flag.Func("loads", "kafka: some of produce,steady,commits,transactions (default all)", func(list string) (err error) {
+	flag.Func("loads", "kafka: some of produce,defaults,steady,commits,transactions (default all)", func(list string) (err error) {
 		o.loads, err = pickLoads(list)
 		return err
 	})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"syscall"
@@ -81,7 +82,11 @@ func (s *subject) once(ctx context.Context, l load, lasts time.Duration) (r resu
 	s.topics++
 	on := target{addrs: s.Addrs(), topic: fmt.Sprint(topic, s.topics), partitions: int32(s.partitions)}
 	admin := kadm.NewClient(c)
-	if _, err := admin.CreateTopic(ctx, on.partitions, nodes, topicConfig, on.topic); err != nil {
+	config := maps.Clone(topicConfig)
+	if l.ownSegments {
+		delete(config, "segment.bytes")
+	}
+	if _, err := admin.CreateTopic(ctx, on.partitions, nodes, config, on.topic); err != nil {
 		return r, fmt.Errorf("creating a topic: %w", err)
 	}
 	sleep(ctx, settleTime)
