@@ -165,7 +165,8 @@ func (c *comparison) objects(got, want object, path, keys []string) {
 
 // comesWith is true for the fields that clients read together with an error.
 func comesWith(name string, c code) bool {
-	return name == "MemberID" && c == code(kerr.MemberIDRequired.Code) || name == "CurrentLeader" && c == code(kerr.NotLeaderForPartition.Code)
+	return name == "ThrottleMillis" ||
+		name == "MemberID" && c == code(kerr.MemberIDRequired.Code) || name == "CurrentLeader" && c == code(kerr.NotLeaderForPartition.Code)
 }
 
 func before(records list, offset int64) list {

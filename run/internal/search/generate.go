@@ -60,16 +60,17 @@ type generator struct {
 	world *world
 	tried *experience
 
-	weights  map[area]int
-	topics   []string
-	frail    frailty
-	newTxns  bool     // its transactions use the protocol of KIP-890
-	compacts bool     // its topics may be compacted; else their segments may roll
-	protocol string   // of its groups
-	disrupts bool     // it has a plot
-	static   bool     // two of its members share an instance id
-	mortal   []string // members and producers whose time-outs are brief
-	grace    int      // changes from the start of a brief timer to the wait; 0: no wait is to come
+	weights   map[area]int
+	topics    []string
+	frail     frailty
+	newTxns   bool     // its transactions use the protocol of KIP-890
+	compacts  bool     // its topics may be compacted; else their segments may roll
+	protocol  string   // of its groups
+	disrupts  bool     // it has a plot
+	static    bool     // two of its members share an instance id
+	lateJoins bool     // a member that has got its id lets others go first
+	mortal    []string // members and producers whose time-outs are brief
+	grace     int      // changes from the start of a brief timer to the wait; 0: no wait is to come
 
 	latest  outcome // of the step before
 	changes int     // until the next act
@@ -99,6 +100,7 @@ func newGenerator(o *offer, tried *experience, seed uint64, plot []disruption) *
 	g.compacts, g.static, g.protocol = r.OneIn(2), r.OneIn(3), oneOf(r, "consumer", "consumer", "connect")
 	g.static = g.static && slices.Contains(o.versions(kindOf(kmsg.JoinGroup)), joinOfStaticMembers)
 	g.changes = r.Between(15, 45)
+	g.lateJoins = g.weights[ofMembers] == 10 && r.OneIn(3)
 	g.chooseFrailty()
 	return g
 }

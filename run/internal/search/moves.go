@@ -68,6 +68,7 @@ var moves = slices.Concat(settling, []move{
 	{"describe producers", kmsg.DescribeProducers, ofProducers, 1, (*aim).somePlaces, nil},
 
 	{"join", kmsg.JoinGroup, ofMembers, 4, func(a *aim) bool { return a.memberIn(outside, joined, assigned) }, nil},
+	{"join meanwhile", kmsg.JoinGroup, ofMembers, 0, (*aim).bystander, (*generator).awaitsDawdler},
 	{"join briefly", kmsg.JoinGroup, ofMembers, 0, (*aim).mortalMember, (*generator).lacksMortal},
 	{"sync", kmsg.SyncGroup, ofMembers, 1, func(a *aim) bool { return a.memberIn(joined, assigned) }, nil},
 	{"heartbeat", kmsg.Heartbeat, ofMembers, 3, (*aim).formerMember, nil},
@@ -96,9 +97,14 @@ var moves = slices.Concat(settling, []move{
 
 // settling are the moves that bring a rebalance to its end.
 var settling = []move{
-	{"join with id", kmsg.JoinGroup, ofMembers, 0, func(a *aim) bool { return a.memberIn(invited) }, anyMember(isInvited)},
+	{"join with id", kmsg.JoinGroup, ofMembers, 0, func(a *aim) bool { return a.memberIn(invited) && !a.dawdles() }, anyMember(isInvited)},
 	{"join again", kmsg.JoinGroup, ofMembers, 0, func(a *aim) bool { return a.memberThat(mustRejoin) }, anyMember(mustRejoin)},
 	{"sync first", kmsg.SyncGroup, ofMembers, 0, func(a *aim) bool { return a.memberThat(mustSync) }, anyMember(mustSync)},
+}
+
+// dawdles keeps a member that has got its id from joining, so that a rebalance must wait for it.
+func (a *aim) dawdles() bool {
+	return a.lateJoins && a.changes > 0 && !a.world.bare(a.group) && !a.rand.OneIn(30)
 }
 
 func isInvited(_ *world, m *member) bool { return m.phase == invited }
@@ -220,6 +226,17 @@ func (a *aim) leavingMember() bool {
 	return a.formerMember() && !slices.ContainsFunc(memberNames, func(name string) bool { return a.world.member(name).phase == syncing })
 }
 
+func (g *generator) awaitsDawdler() bool { return g.lateJoins && anyMember(isInvited)(g) }
+
+// bystander leads the group of an invited member, so its JoinGroup begins a rebalance.
+func (a *aim) bystander() bool {
+	if !a.memberIn(invited) {
+		return false
+	}
+	group := a.group
+	return a.memberThat(func(_ *world, m *member) bool { return m.group == group && m.leads && m.phase == assigned })
+}
+
 // hesitantMember has got an id, and leaves instead of joining. It spares a group that is not about
 // to rebalance, as Kafka 4 would then begin to, and Kafka 3 would not.
 func (a *aim) hesitantMember() bool {
@@ -228,6 +245,9 @@ func (a *aim) hesitantMember() bool {
 
 func (a *aim) anyProducer(names []string) bool {
 	a.producer = oneOf(a.rand, names...)
+	if a.grace > 0 && slices.Contains(a.mortal, "p3") && slices.Contains(names, "p3") { // another would fence it before its time-out
+		a.producer = "p3"
+	}
 	return true
 }
 

@@ -14,9 +14,9 @@ import (
 
 const (
 	mostVariants = 8
-	// novel is how often a pair is tried first. A harmless difference is reported from its second
-	// sequence on.
-	novel = 3
+	// novel is how often a pair is tried first. Another reason may refuse it at times, and a harmless
+	// difference is reported only from its second sequence on.
+	novel = 5
 )
 
 // followUp comes after a step. It gives a variant of that step, or else queues the reads.
