@@ -34,7 +34,7 @@ var ErrorsQuiet = &judge.Entry{
 	Info: judge.Info{
 		ID: ErrorsQuietID, Family: ErrorsQuietID,
 		Short: "operations fail only for a reason",
-		What:  "without faults, operations succeed, and no server ever reports an unexpected error",
+		What:  "no server reports an unexpected error, and operations in fault-free time succeed",
 	},
 	Kinds: judge.Kinds{
 		judge.KindFailingInQuiet: "",
