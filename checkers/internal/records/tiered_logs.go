@@ -15,7 +15,7 @@ var TieredLogs = &judge.Entry{
 	Info: judge.Info{
 		ID: "tiered-logs", Family: familyRecords,
 		Short: "tiered storage keeps its records",
-		What:  "readers that return to tiered storage get the acknowledged records, and no log starts later than its retention allows",
+		What:  "reads from tiered storage return the acknowledged records, and no record is deleted before its retention allows",
 	},
 	Needs: judge.OwnTopics(history.KindTierRange),
 	Kinds: judge.Kinds{
