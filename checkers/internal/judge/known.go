@@ -45,15 +45,8 @@ func (x exhibit) shows(sign kafkabugs.Sign) bool {
 	if x.Facts.Sequence == nil {
 		return signs[sign](x)
 	}
-	texts, has := searchSigns[sign]
-	if !has || !strings.HasPrefix(x.Facts.Sequence.Signature, texts[0]) {
-		return false
-	}
-	steps := strings.Join(x.Facts.Sequence.Steps, "\n")
-	if sign == kafkabugs.OffsetsDropped && !commitsInTwoEpochs(steps) {
-		return false
-	}
-	return !slices.ContainsFunc(texts[1:], func(text string) bool { return !strings.Contains(steps, text) })
+	s, has := searchSigns[sign]
+	return has && strings.HasPrefix(x.Facts.Sequence.Signature, s.signature) && s.steps(strings.Join(x.Facts.Sequence.Steps, "\n"))
 }
 
 func (x exhibit) is(kinds ...string) bool { return slices.Contains(kinds, x.Kind) }

@@ -63,12 +63,21 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.UnstoredSkipped: func(x exhibit) bool { return x.skipsFirst() && !x.cites(history.ShareAdded) },
 }
 
-// searchSigns have the beginning of a finding's signature, and then texts of its steps.
-var searchSigns = map[kafkabugs.Sign][]string{
-	kafkabugs.DottedTopicFails:  {"CreateTopics:UNKNOWN_SERVER_ERROR", "DeleteTopics ", "$a"},
-	kafkabugs.MaxTimestampWrong: {"ListOffsets.Offset", "Timestamp: -3"},
-	kafkabugs.ConfigsRevived:    {"DescribeConfigs.Value", "DeleteTopics ", "CreateTopics "},
-	kafkabugs.OffsetsDropped:    {"OffsetFetch"},
+// searchSigns have the beginning of a finding's signature, and a condition for its steps.
+var searchSigns = map[kafkabugs.Sign]struct {
+	signature string
+	steps     func(string) bool
+}{
+	kafkabugs.DottedTopicFails:  {"CreateTopics:UNKNOWN_SERVER_ERROR", containingAll("DeleteTopics ", "$a")},
+	kafkabugs.MaxTimestampWrong: {"ListOffsets.Offset", containingAll("Timestamp: -3")},
+	kafkabugs.ConfigsRevived:    {"DescribeConfigs.Value", containingAll("DeleteTopics ", "CreateTopics ")},
+	kafkabugs.OffsetsDropped:    {"OffsetFetch", commitsInTwoEpochs},
+}
+
+func containingAll(texts ...string) func(string) bool {
+	return func(steps string) bool {
+		return !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(steps, text) })
+	}
 }
 
 var epochOfCommit = regexp.MustCompile(`(?m)^TxnOffsetCommit .*TransactionalID: ([^,}]+).* ProducerEpoch: ([^,}]+)`)

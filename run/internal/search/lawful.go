@@ -115,10 +115,10 @@ var lawful = []rule{
 
 	// Errors.
 	{got: forbidden, why: "the server lacks the feature, or its settings forbid it"},
-	{want: forbidden, when: tellsNoLie, why: "the second server lacks the feature, or its settings forbid it"},
+	{want: forbidden, when: servesTopic, why: "the second server lacks the feature, or its settings forbid it"},
 	{requests: in(kmsg.CreateTopics), got: codeSet{none}, when: asks("NumPartitions", -2), why: "it takes any negative count for its default"},
 	{got: codeSet{kerr.MemberIDRequired, kerr.TopicAlreadyExists}, want: limits, effect: parting, why: "it checks its input later, or less strictly"},
-	{got: codeSet{none}, want: limits, when: promisesNoCopies, why: "it checks its input less strictly, or has other limits"},
+	{got: codeSet{none}, want: limits, when: possibleReplicas, why: "it checks its input less strictly, or has other limits"},
 	{got: codeSet{kerr.InvalidConfig, kerr.InvalidRequest, kerr.InvalidReplicaAssignment}, want: codeSet{none}, when: asksOptional,
 		why: "it lacks this config, or places replicas itself"},
 	{got: codeSet{kerr.InvalidSessionTimeout, kerr.InvalidTransactionTimeout, kerr.OffsetMetadataTooLarge, kerr.MessageTooLarge}, want: codeSet{none}, when: asksMuch,

@@ -57,16 +57,16 @@ func asksOptional(d *difference) bool {
 	return d.step.has("Name", unusual) || d.step.has("Value", extreme) || assigns
 }
 
-// tellsNoLie is false for a server that fails, or denies a topic that it has, where the second one
+// servesTopic is false for a server that fails, or denies a topic that it has, where the second one
 // names a policy.
-func tellsNoLie(d *difference) bool {
+func servesTopic(d *difference) bool {
 	got, _, _ := d.codes()
 	return !d.world.exists(d.place()) || got != code(kerr.UnknownServerError.Code) && !missingTopic.has(got) && !waited.has(got)
 }
 
-// promisesNoCopies is false if a server that places replicas accepts some that it cannot have: its
+// possibleReplicas is false if a server that places replicas accepts some that it cannot have: its
 // user would count on them. A server with shared storage may ignore any number.
-func promisesNoCopies(d *difference) bool {
+func possibleReplicas(d *difference) bool {
 	impossible := func(value any) bool {
 		replicas, _ := value.(list)
 		return len(replicas) > 1 && replicas[0] == replicas[1] || slices.Contains(replicas, any(int64(noBroker)))

@@ -84,11 +84,11 @@ func (st *stage) learnPlacement(ctx context.Context) error {
 	}
 	several := slices.Clone(st.cluster.Brokers()[:st.replicas])
 	slices.Reverse(several)
-	st.traits.takesAssignments = st.places(ctx, "soak-several", several) && st.places(ctx, "soak-single", several[1:2])
+	st.traits.takesAssignments = st.obeysAssignment(ctx, "soak-several", several) && st.obeysAssignment(ctx, "soak-single", several[1:2])
 	return st.freshen(ctx, 0)
 }
 
-func (st *stage) places(ctx context.Context, topic string, replicas []int32) bool {
+func (st *stage) obeysAssignment(ctx context.Context, topic string, replicas []int32) bool {
 	created := st.ask(ctx, st.controller(ctx, st.cluster.Brokers()), &kmsg.CreateTopicsRequest{
 		TimeoutMillis: int32(meeting.Milliseconds()),
 		Topics: []kmsg.CreateTopicsRequestTopic{{

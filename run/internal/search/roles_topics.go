@@ -15,7 +15,7 @@ var configValues = map[string][]any{
 	"max.message.bytes":     {"2000", "200000"},
 	"retention.ms":          {"-1", "86400001", "9223372036854775807"},
 	"retention.bytes":       {"-1", "1000000000"},
-	"min.insync.replicas":   {"1"},
+	minISR:                  {"1"},
 	"segment.bytes":         {"1048576"},
 	"index.interval.bytes":  {"0", "100"},
 	"delete.retention.ms":   {"86400001"},
@@ -32,7 +32,7 @@ func isKnownConfig(name string) bool {
 
 // someConfigs never has both compaction and short segments, as only closed segments are compacted.
 func someConfigs(a aim, counts ...int) []aim {
-	pool := []string{"max.message.bytes", "max.message.bytes", "retention.ms", "retention.bytes", "min.insync.replicas", "segment.bytes",
+	pool := []string{"max.message.bytes", "max.message.bytes", "retention.ms", "retention.bytes", minISR, "segment.bytes",
 		"index.interval.bytes", "delete.retention.ms", "min.compaction.lag.ms", "segment.ms", "segment.ms", "segment.ms"}
 	var names []string
 	for range oneOf(a.rand, counts...) {
