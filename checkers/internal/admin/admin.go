@@ -27,7 +27,7 @@ var AdminState = &judge.Entry{
 	Info: judge.Info{
 		ID: AdminStateID, Family: AdminStateID,
 		Short: "descriptions show the last change",
-		What:  "topics, groups and transactional ids are described as the last acknowledged change left them",
+		What:  "responses that describe a topic, group or transactional id show the result of the last acknowledged change",
 	},
 	Needs: &judge.Evidence{
 		Lack:    "nothing is administered on a cluster that Soak did not start",

@@ -16,7 +16,7 @@ var NoDuplicates = &judge.Entry{
 	Info: judge.Info{
 		ID: NoDuplicatesID, Family: NoDuplicatesID,
 		Short: "the application repeats no record",
-		What:  "no record is in the application's output more often than without faults",
+		What:  "faults cause no additional copies of a record in the application's output",
 	},
 	Needs: judge.OfApp,
 	Kinds: judge.Kinds{judge.KindAppRepeated: "records app"},

@@ -17,7 +17,7 @@ var Order = &judge.Entry{
 	Info: judge.Info{
 		ID: OrderID, Family: OrderID,
 		Short: "the application keeps the order by key",
-		What:  "the first copies of a key's records are in the output in the order of the input",
+		What:  "records with the same key have the same order in the output as in the input, ignoring duplicates",
 	},
 	Needs: judge.OfApp,
 	Kinds: judge.Kinds{judge.KindAppReordered: "records app"},

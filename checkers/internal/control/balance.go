@@ -37,7 +37,7 @@ var Balance = &judge.Entry{
 	Info: judge.Info{
 		ID: BalanceID, Family: BalanceID,
 		Short: "leaders are balanced and rarely move",
-		What:  "in quiet time every partition is led by its preferred replica, and leaders move only for a reason",
+		What:  "in fault-free time, every partition is led by its preferred replica; leaders change no more often than faults and other disturbances explain",
 	},
 	Needs: judge.LeaderPolicy,
 	Kinds: judge.Kinds{

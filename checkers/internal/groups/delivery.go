@@ -24,7 +24,7 @@ var GroupDelivery = &judge.Entry{
 	Info: judge.Info{
 		ID: GroupDeliveryID, Family: GroupDeliveryID,
 		Short: "every record reaches each group",
-		What:  "a group gets every acknowledged record below its final committed offset, in order within one assignment",
+		What:  "a group gets every acknowledged record below its final committed offset; while a member owns a partition, the records arrive in order",
 	},
 	Needs: judge.RecordsOf(history.KindDelivery),
 	Kinds: judge.Kinds{

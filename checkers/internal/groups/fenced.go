@@ -27,7 +27,7 @@ var MembersFenced = &judge.Entry{
 	Info: judge.Info{
 		ID: MembersFencedID, Family: MembersFencedID,
 		Short: "commits of old generations are refused",
-		What:  "a classic group refuses a commit that is sent with an old generation after a newer one was synced",
+		What:  "after a SyncGroup request has succeeded in a classic group, the coordinator refuses offset commits from older generations",
 	},
 	Needs: judge.RecordsOf(history.KindAssignment),
 	Kinds: judge.Kinds{

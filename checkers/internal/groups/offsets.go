@@ -19,7 +19,7 @@ var CommittedOffsets = &judge.Entry{
 	Info: judge.Info{
 		ID: CommittedOffsetsID, Family: CommittedOffsetsID,
 		Short: "no acknowledged commit is lost",
-		What:  "a group's committed offset is that of its latest commit, and never one that was refused or aborted",
+		What:  "a group's committed offset comes from its latest commit, and never from a refused or aborted commit",
 	},
 	Needs: judge.RecordsOf(history.KindOffsetCommit),
 	Kinds: judge.Kinds{

@@ -28,7 +28,7 @@ var CoordinatorState = &judge.Entry{
 	Info: judge.Info{
 		ID: CoordinatorStateID, Family: CoordinatorStateID,
 		Short: "coordinators keep to their state machines",
-		What:  "groups and transactions make only legal transitions, time out neither early nor never, and are loaded as they were written",
+		What:  "groups and transactions make only valid state changes, their timeouts expire on time, and a new coordinator loads the state that its predecessor wrote",
 	},
 	Needs: judge.AuditEvents,
 	Kinds: judge.Kinds{

@@ -23,7 +23,7 @@ var RaftSafety = &judge.Entry{
 	Info: judge.Info{
 		ID: RaftSafetyID, Family: RaftSafetyID,
 		Short: "raft keeps its votes and its entries",
-		What:  "a node votes once in a raft term, syncs a vote or an entry before it acknowledges it, and still has it after a restart",
+		What:  "a node votes at most once per raft term, syncs votes and log entries to disk before acknowledging them, and keeps them across restarts",
 	},
 	Needs: judge.AuditEvents,
 	Kinds: judge.Kinds{

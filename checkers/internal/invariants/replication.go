@@ -32,7 +32,7 @@ var Replication = &judge.Entry{
 	Info: judge.Info{
 		ID: ReplicationID, Family: "records",
 		Short: "the ISR always holds what is committed",
-		What:  "at every moment each member of the ISR has stored all that is committed, logs match, and a node's state of a replica follows from its log",
+		What:  "every ISR member always has all committed records, the replicas' logs match, and each replica's in-memory state agrees with its log",
 	},
 	Needs: judge.AuditEvents,
 	Kinds: judge.Kinds{

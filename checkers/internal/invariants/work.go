@@ -26,7 +26,7 @@ var BoundedWork = &judge.Entry{
 	Info: judge.Info{
 		ID: BoundedWorkID, Family: BoundedWorkID,
 		Short: "a node's work is bounded by its input",
-		What:  "a node's steps, messages, disk operations and retries are bounded by its input, also during faults, and it responds to every request in the end",
+		What:  "even during faults, a node eventually responds to every request, and has no more wake-ups, messages, disk operations or retries than its load explains",
 	},
 	Needs: judge.AuditEvents,
 	Kinds: judge.Kinds{

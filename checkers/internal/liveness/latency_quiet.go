@@ -33,7 +33,7 @@ var LatencyQuiet = &judge.Entry{
 	Info: judge.Info{
 		ID: LatencyQuietID, Family: LatencyQuietID,
 		Short: "writes are fast while no fault is active",
-		What:  "without faults, the p99 of writes and of reads stays within a bound",
+		What:  "without faults, the p99 latency of writes and of reads stays within a limit",
 	},
 	Needs: judge.LatencyBound,
 	Kinds: judge.Kinds{

@@ -25,7 +25,7 @@ var Progress = &judge.Entry{
 	Info: judge.Info{
 		ID: ProgressID, Family: ProgressID,
 		Short: "work does not stand still",
-		What:  "no work waits too long without a fault, and writes go on while a fault leaves a healthy majority",
+		What:  "without a fault, no client waits too long; during a fault, writes continue if a majority of the nodes is healthy",
 	},
 	Kinds: judge.Kinds{
 		judge.KindNoWrites:   "partition bound took cause",

@@ -25,7 +25,7 @@ var Recovery = &judge.Entry{
 	Info: judge.Info{
 		ID: RecoveryID, Family: RecoveryID,
 		Short: "the cluster recovers in time",
-		What:  "leaders, writes and full ISRs are back within their bounds after each fault",
+		What:  "after each fault, every partition has a leader, accepts writes and has a full ISR again, within time limits",
 	},
 	Needs: judge.RecoveryBounds,
 	Kinds: judge.Kinds{

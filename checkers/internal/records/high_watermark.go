@@ -25,7 +25,7 @@ var HighWatermark = &judge.Entry{
 	Info: judge.Info{
 		ID: HighWatermarkID, Family: familyRecords,
 		Short: "the high watermark never goes back",
-		What:  "no replica's high watermark goes back within one boot, and every later leader has all records below it",
+		What:  "a replica's high watermark never decreases while its node runs, and every later leader has all records below that high watermark",
 	},
 	Kinds: judge.Kinds{
 		judge.KindHighBack:    "at_fault partition leader_epoch offsets",

@@ -15,7 +15,7 @@ var LogRetention = &judge.Entry{
 	Info: judge.Info{
 		ID: "log-retention", Family: "log-retention",
 		Short: "retention deletes only what has expired",
-		What:  "retention deletes expired records, and none that is young, uncommitted, or in a topic that is only compacted",
+		What:  "retention deletes expired records, but never unexpired records, records above the high watermark, or records of a topic with cleanup.policy=compact",
 	},
 	Needs: judge.OwnTopics(history.KindLogRange),
 	Kinds: judge.Kinds{kindStartBeyondHigh: "at_fault partition", judge.KindDeletedEarly: "at_fault partition", judge.KindExpiredKept: "at_fault partition bound"},

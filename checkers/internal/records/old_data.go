@@ -20,7 +20,7 @@ var OldData = &judge.Entry{
 	Info: judge.Info{
 		ID: "old-data", Family: "old-data",
 		Short: "what is old stays intact",
-		What:  "records and offsets of earlier rounds are still there, and a producer and a group member as old as the night still work",
+		What:  "the cluster keeps the records and committed offsets of a night's earlier rounds, and a long-lived producer and group member still work",
 	},
 	Needs: judge.OwnTopics(history.KindOldData),
 	Logs:  []string{judge.OffsetsLog},

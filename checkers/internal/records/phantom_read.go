@@ -17,7 +17,7 @@ var PhantomRead = &judge.Entry{
 	Info: judge.Info{
 		ID: PhantomReadID, Family: familyRecords,
 		Short: "records that were read do not vanish",
-		What:  "consumers get the records of the final log, at the same offsets, with none skipped or corrupt",
+		What:  "consumers get the same records, at the same offsets, as the log has at the end of the run; no record is skipped or corrupt",
 	},
 	Kinds: judge.Kinds{
 		judge.KindReadSkipped: "partition offsets",

@@ -19,7 +19,7 @@ var ProducerState = &judge.Entry{
 	Info: judge.Info{
 		ID: "producer-state", Family: "producer-state",
 		Short: "leaders know each producer's sequence",
-		What:  "every leader takes an idempotent producer's next batch once, and no batch out of order or of an old epoch",
+		What:  "a leader appends an idempotent producer's next batch exactly once, and refuses batches that are out of sequence or have an old producer epoch",
 	},
 	Needs: judge.OwnTopics(history.KindSequenced),
 	Kinds: judge.Kinds{

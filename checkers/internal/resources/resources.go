@@ -119,7 +119,7 @@ var Resources = &judge.Entry{
 	Info: judge.Info{
 		ID: ResourcesID, Family: ResourcesID,
 		Short: "the nodes' use of resources is bounded",
-		What:  "no node uses more and more memory, goroutines, descriptors or disk, forgets waiting requests, or is busy for nothing",
+		What:  "no node leaks memory, goroutines, file descriptors, disk space or pending requests, or uses much more CPU time than its load explains",
 	},
 	Needs: judge.NodeMetrics,
 	Kinds: judge.Kinds{

@@ -33,7 +33,7 @@ var Responses = &judge.Entry{
 	Info: judge.Info{
 		ID: ID, Family: ID,
 		Short: "every response has a reason",
-		What:  "every error has a reason in the history, and every success matches its request",
+		What:  "the run's events explain every error response, and every successful response matches its request",
 	},
 	Kinds: judge.Kinds{
 		judge.KindUnreplicated: "partition", judge.KindUnlisted: "", judge.KindEndless: "", KindNoResponse: "",

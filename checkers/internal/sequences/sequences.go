@@ -38,7 +38,7 @@ var Sequences = &judge.Entry{
 	Info: judge.Info{
 		ID: ID, Family: ID,
 		Short: "responses are those of a second server",
-		What:  "generated sequences of requests get the responses that a second server gives, except for harmless differences",
+		What:  "the tested server and a second server give the same responses to generated sequences of requests, except for harmless differences",
 	},
 	Needs: judge.OfSearch,
 	Kinds: judge.Kinds{

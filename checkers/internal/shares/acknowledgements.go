@@ -13,7 +13,7 @@ var Acknowledgements = &judge.Entry{
 	Info: judge.Info{
 		ID: "share-acks", Family: family,
 		Short: "finished records do not return",
-		What:  "no record returns to a share group after a confirmed accept or reject",
+		What:  "a record is not delivered to a share group again after the broker has confirmed that the record was accepted or rejected",
 	},
 	Needs: needs,
 	Kinds: judge.Kinds{judge.KindShareReturned: located},

@@ -16,7 +16,7 @@ var Delivery = &judge.Entry{
 	Info: judge.Info{
 		ID: "share-delivery", Family: family,
 		Short: "a share group gets every record",
-		What:  "a share group gets every acknowledged record, again and again until a member accepts or rejects it, or its attempts are used up",
+		What:  "every acknowledged record is delivered to a share group until a member accepts or rejects the record, or the delivery count limit is reached",
 	},
 	Needs: needs,
 	Kinds: judge.Kinds{

@@ -14,7 +14,7 @@ var Convergence = &judge.Entry{
 	Info: judge.Info{
 		ID: "convergence", Family: "convergence",
 		Short: "idle topics end healthy on all nodes",
-		What:  "after the load, all nodes describe idle topics alike, and each partition has a serving leader and a full ISR",
+		What:  "after the load, all nodes return the same metadata for idle topics, and each partition has a working leader and a full ISR",
 	},
 	Needs: judge.OwnTopics(history.KindCensus),
 	Kinds: judge.Kinds{

@@ -27,7 +27,7 @@ var RecreatedTopics = &judge.Entry{
 	Info: judge.Info{
 		ID: RecreatedTopicsID, Family: RecreatedTopicsID,
 		Short: "a recreated topic starts afresh",
-		What:  "a topic that is created again begins empty at offset 0, takes writes on all its replicas, and keeps them until it is deleted",
+		What:  "a recreated topic starts empty at offset 0, stores new records on all its replicas, and keeps these records until the topic is deleted",
 	},
 	Needs: judge.Incarnations,
 	Kinds: judge.Kinds{

@@ -25,7 +25,7 @@ var TxnAtomic = &judge.Entry{
 	Info: judge.Info{
 		ID: TxnAtomicID, Family: familyTransactions,
 		Short: "transactions are all or nothing",
-		What:  "a committed transaction has all its records and offsets, once, an aborted one has none, and any other has all or none",
+		What:  "a transaction's records and offsets become visible together or not at all: exactly once after a commit, and never after an abort",
 	},
 	Needs: judge.RecordsOf(history.KindTransaction),
 	Kinds: judge.Kinds{

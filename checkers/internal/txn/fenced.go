@@ -24,7 +24,7 @@ var ProducersFenced = &judge.Entry{
 	Info: judge.Info{
 		ID: ProducersFencedID, Family: ProducersFencedID,
 		Short: "a replaced producer cannot commit",
-		What:  "a producer cannot commit once its successor has started, and a producer's epochs never fall within a partition",
+		What:  "a producer cannot commit after a newer producer has initialised the same transactional id, and a producer's epoch never decreases in a partition's log",
 	},
 	Needs: judge.RecordsOf(history.KindTxnRequest),
 	Kinds: judge.Kinds{

@@ -23,7 +23,7 @@ var ReadCommitted = &judge.Entry{
 	Info: judge.Info{
 		ID: ReadCommittedID, Family: familyTransactions,
 		Short: "consumers read only committed records",
-		What:  "a read_committed consumer gets every committed record, and none that was aborted or whose commit was not yet requested",
+		What:  "a read_committed consumer gets every committed record, no aborted record, and no record before the producer has requested the commit",
 	},
 	Needs: judge.RecordsOf(history.KindTxnRead),
 	Kinds: judge.Kinds{
