@@ -24,6 +24,7 @@ workloads:
   admin: {groups: true, quiet_groups: true, transactions: true}
   retries: {every: 800ms}
   retention: {every: 1500ms}
+  inflight: {groups: true, transactions: true}
   census: {partitions: 64}
   rounds: {}   # they end before the first fault, and the first boots last long enough to show what stays
 search: {for: 55s, sequences: 300}   # afterwards, on fresh nodes

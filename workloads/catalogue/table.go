@@ -15,6 +15,7 @@ import (
 	"soak/workloads/census"
 	"soak/workloads/groups"
 	"soak/workloads/internal/actor"
+	"soak/workloads/inflight"
 	"soak/workloads/keyed"
 	"soak/workloads/lane"
 	"soak/workloads/offsets"
@@ -50,6 +51,7 @@ var kinds = []workload.Kind{
 	share.Kind,
 	rounds.Kind,
 	operator.Kind,
+	inflight.Kind,
 }
 
 // Kinds lists all workloads.

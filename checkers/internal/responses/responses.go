@@ -44,8 +44,8 @@ var Responses = &judge.Entry{
 			Base: b, groups: map[string]*group{}, ids: map[string]*transactional{},
 			topics: map[string]*topicUse{}, streaks: map[streakKey]streak{}, untold: map[string]int64{},
 			holders: map[role][]*holder{}, epochs: map[judge.Partition]int32{}, fromZero: map[judge.Partition]int64{}, accepted: map[streakKey]bool{},
-			lastAcknowledged: map[int32]int64{},
-			sent:             map[versionKey]*sent{}, lags: map[lagKey]judge.Window{},
+			lastAcknowledged: map[int32]int64{}, served: map[outlet][]judge.Window{},
+			sent: map[versionKey]*sent{}, lags: map[lagKey]judge.Window{},
 		}
 	},
 }
@@ -64,6 +64,7 @@ type checker struct {
 	accepted map[streakKey]bool        // by any node, so far
 
 	lastAcknowledged map[int32]int64 // when each node last acknowledged a write
+	served           map[outlet][]judge.Window
 	groups           map[string]*group
 	ids              map[string]*transactional
 	topics           map[string]*topicUse
@@ -229,6 +230,7 @@ func (c *checker) judge(x *traffic.Exchange) {
 		}
 		q.endStreak()
 		q.noteAccepted()
+		q.noteServed()
 		if x.Is(kmsg.Produce) && x.Acks == -1 {
 			c.lastAcknowledged[x.Node] = x.Ended
 		}

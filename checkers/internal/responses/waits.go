@@ -64,8 +64,10 @@ func (q *inquiry) judgeWait() {
 	}
 	var f finding
 	switch {
-	case q.blind() || q.tally.Throttled > 0 || !listed(x.Request) || !q.atWork(x.Node, w) && !q.timesOutAlone(w):
+	case q.blind() || q.tally.Throttled > 0 || !listed(x.Request):
 	case !q.traits.OwnCluster && !q.traits.VirtualTime: // the network between may have lost the connection
+	case !q.atWork(x.Node, w) && !q.timesOutAlone(w):
+		f = q.overtaken(w, slack)
 	case waited > q.lastTimer()+slack:
 		f = lacks("it had to answer after %v", rounded(q.lastTimer()))
 	case !q.traits.VirtualTime:

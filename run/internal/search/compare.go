@@ -125,7 +125,7 @@ func (c *comparison) add(d *difference) {
 	}
 }
 
-// objects compares the fields that both versions have. Most of a refused item mean nothing.
+// objects compares the fields that both versions have.
 func (c *comparison) objects(got, want object, path, keys []string) {
 	differ := func(name string, a, b any) {
 		c.add(&difference{path: append(path, name), keys: keys, got: a, want: b, gotItem: got, wantItem: want})
@@ -138,7 +138,11 @@ func (c *comparison) objects(got, want object, path, keys []string) {
 			differ("ErrorCode", a, b)
 			return
 		}
-		want = slices.DeleteFunc(slices.Clone(want), func(f *field) bool { return !comesWith(f.name, wantCode) })
+		// Lists, texts and flags of a refused item have no agreed value. Numbers are mostly -1.
+		want = slices.DeleteFunc(slices.Clone(want), func(f *field) bool {
+			_, isNumber := f.value.(int64)
+			return !comesWith(f.name, wantCode) && (!isNumber || gotCode != wantCode)
+		})
 	}
 	for _, w := range want {
 		g := got.find(w.name)
@@ -165,8 +169,15 @@ func (c *comparison) objects(got, want object, path, keys []string) {
 
 // comesWith is true for the fields that clients read together with an error.
 func comesWith(name string, c code) bool {
-	return name == "ThrottleMillis" ||
-		name == "MemberID" && c == code(kerr.MemberIDRequired.Code) || name == "CurrentLeader" && c == code(kerr.NotLeaderForPartition.Code)
+	switch name {
+	case "MemberID":
+		return c == code(kerr.MemberIDRequired.Code)
+	case "CurrentLeader":
+		return c == code(kerr.NotLeaderForPartition.Code)
+	case "LogStartOffset": // tells a producer whether its earlier records were deleted
+		return c == code(kerr.UnknownProducerID.Code)
+	}
+	return name == "ThrottleMillis"
 }
 
 func before(records list, offset int64) list {

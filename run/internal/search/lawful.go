@@ -68,6 +68,7 @@ var lawful = []rule{
 	{fields: of("Timestamp", "LastTimestamp"), when: nearInTime, effect: unjudged, why: "a marker is written some time after its request"},
 
 	// Fields that only inform.
+	{when: besideError, why: "clients do not read it together with this error"},
 	{fields: of("ThrottleMillis"), why: "a quota may ask clients to wait"},
 	{fields: of("ClientHost", "ClientID", "ConfigType", "ReadOnly", "IsSensitive", "LastTimestamp", "IsInternal", "OfflineReplicas", "CoordinatorEpoch", "UnknownStateFilters", unsupportedField),
 		why: "only tools show it"},
@@ -79,8 +80,9 @@ var lawful = []rule{
 	{fields: of("ProtocolType"), when: withoutMembers, effect: unjudged, why: "it has a meaning only in a group with members"},
 	{when: nearInTime, why: "the server's clock may be a little off"},
 	{fields: of("TopicID", "LeaderEpoch"), when: leftOut, why: "clients do without it"},
-	{requests: in(kmsg.Produce), fields: of("LogStartOffset"), when: leftOut, why: "a producer needs it only with an error"},
+	{requests: in(kmsg.Produce), fields: of("LogStartOffset"), when: leftOutOfSuccess, why: "a producer needs it only with an error"},
 	{requests: in(kmsg.OffsetForLeaderEpoch), fields: of("LeaderEpoch", "EndOffset"), when: asksNoEpoch, why: "no client asks for the end of no epoch"},
+	{requests: in(kmsg.Produce, kmsg.Fetch), fields: of("Brokers"), when: hintsWithoutAddress, why: "a client can look up the address of the leader that an error points to"},
 	{requests: in(kmsg.Produce, kmsg.Fetch), fields: of("Brokers"), effect: unjudged, why: "it names the leaders that it points to; their addresses are judged"},
 	{requests: in(kmsg.Produce, kmsg.Fetch), fields: of("LeaderID", "LeaderEpoch"), when: noHint, why: "an error need not point to the leader"},
 	{fields: of("Brokers"), when: whileDown, why: "a server may list a broker that is down"},

@@ -99,6 +99,19 @@ var nearInTime = either(aboutNow, duringChange)
 
 func leftOut(d *difference) bool { return d.got == nil || d.got == int64(-1) }
 
+func leftOutOfSuccess(d *difference) bool { return leftOut(d) && d.gotItem.refusal() == 0 }
+
+func besideError(d *difference) bool {
+	c, _ := d.gotItem.get("ErrorCode").(code)
+	_, isNumber := d.want.(int64)
+	return c != 0 && isNumber && !comesWith(d.field(), c)
+}
+
+func hintsWithoutAddress(d *difference) (hints bool) {
+	d.response.walk(func(f *field) { hints = hints || f.name == "LeaderID" && f.value != int64(-1) })
+	return hints && len(d.response.list("Brokers")) == 0
+}
+
 func noHint(d *difference) bool {
 	return within("CurrentLeader")(d) && (d.got == int64(-1) || d.want == int64(-1))
 }

@@ -200,6 +200,8 @@ func TestEachExcuseHasAnEnd(t *testing.T) {
 		{"no offset to delete", instead(kmsg.OffsetDelete, kerr.UnknownTopicOrPartition, success), of(create, commit, strings.Replace(forget, "0}", "9}", 1)),
 			of(create, forget), instead(kmsg.OffsetDelete, kerr.GroupIDNotFound, kerr.NotCoordinator)},
 		{"no start", field(kmsg.Produce, "LogStartOffset", always(-1)), of(create, write), of(create, write), field(kmsg.Produce, "LogStartOffset", plus(1))},
+		{"a start beside an error", field(kmsg.Produce, "LogStartOffset", always(-1)), of(create, getID, writeAs("p1", "0", ""), writeAs("p1", "5", "")),
+			of(create, getID, writeAs("p1", "5", "")), nil},
 		{"the end of no epoch", field(kmsg.OffsetForLeaderEpoch, "EndOffset", always(0)), of(create, write, strings.Replace(epochEnd, "$epoch", "-1", 1)),
 			of(create, write, epochEnd), nil},
 		{"but not without a restart", noProducers, of(create, getID, writeAs("p1", "0", ""), trim, killAll, producers),

@@ -1,0 +1,59 @@
+// Package inflight is the workload that has rare requests waiting at each node whenever a fault
+// begins or ends. Servers seldom run the code that fails such a request, and may forget it there.
+// The checker responses judges the traffic. Only package catalogue imports it.
+package inflight
+
+import (
+	"fmt"
+	"time"
+
+	"soak/workloads/inflight/internal/script"
+	"soak/workloads/lane"
+	"soak/workloads/lane/live"
+	"soak/workloads/workload"
+)
+
+// Kind is the workload's entry in the catalogue.
+var Kind = workload.Kind{Name: "inflight", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
+
+// settings are the entry inflight of a scenario's workloads.
+type settings script.Config
+
+// Fields implements workload.Settings.
+func (s *settings) Fields(o *workload.Fields) {
+	o.Duration("every", &s.Every, 2*time.Second, 100*time.Millisecond, time.Minute)
+	o.Flag("groups", &s.Groups)
+	o.Flag("transactions", &s.Transactions)
+}
+
+// On implements workload.Settings.
+func (*settings) On() bool { return true }
+
+// Explain implements workload.Settings.
+func (s *settings) Explain() string {
+	return fmt.Sprintf("patient clients send administrative requests to each node, every %s", s.Every)
+}
+
+// Demands implements workload.Demanding.
+func (*settings) Demands() workload.Demands {
+	return workload.Demands{Connections: script.Connections, Files: script.Partitions}
+}
+
+// Smaller implements workload.Shrinking.
+func (s *settings) Smaller() []workload.Settings {
+	return workload.Changed(s, func(s *settings) { s.Groups = false }, func(s *settings) { s.Transactions = false })
+}
+
+// Without implements coordinator.Sparing.
+func (s *settings) Without(f workload.Feature) workload.Settings {
+	c := *s
+	c.Groups = c.Groups && f != workload.Groups
+	c.Transactions = c.Transactions && f != workload.Transactions
+	return &c
+}
+
+// Lanes implements lane.Scripted.
+func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
+
+// Actor implements workload.Acting.
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

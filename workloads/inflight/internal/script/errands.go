@@ -1,0 +1,179 @@
+package script
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/single"
+	"soak/workloads/gen"
+	"soak/workloads/internal/varied"
+	"soak/workloads/lane"
+)
+
+// errand is a type of request that may wait for other nodes. The other workloads keep writes,
+// fetches, rebalances and transactions in flight.
+type errand struct {
+	key kmsg.Key
+	// prepare returns a request that gives the client's node real work; nil if there is none now.
+	prepare func(*client) kmsg.Request
+}
+
+var (
+	ofTopics = [...]errand{
+		{kmsg.DescribeConfigs, (*client).describeConfigs}, {kmsg.IncrementalAlterConfigs, (*client).alterConfigs},
+		{kmsg.DeleteRecords, (*client).deleteRecords},
+	}
+	ofGroups = [...]errand{
+		{kmsg.OffsetCommit, (*client).commit}, {kmsg.OffsetFetch, (*client).fetchOffset},
+		{kmsg.OffsetDelete, (*client).deleteOffset}, {kmsg.DeleteGroups, (*client).deleteGroup},
+	}
+	ofTransactions = [...]errand{{kmsg.InitProducerID, (*client).initProducer}}
+)
+
+func errandsOf(config Config) []errand {
+	all := ofTopics[:]
+	if config.Groups {
+		all = slices.Concat(all, ofGroups[:])
+	}
+	if config.Transactions {
+		all = slices.Concat(all, ofTransactions[:])
+	}
+	return all
+}
+
+const configKey = "retention.ms"
+
+func (c *client) describeConfigs() kmsg.Request {
+	req := single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{configKey}, c.name)
+	req.Version = c.Version(kmsg.DescribeConfigs, 0, 4)
+	return req
+}
+
+func (c *client) alterConfigs() kmsg.Request {
+	const day = int(24 * time.Hour / time.Millisecond)
+	return &kmsg.IncrementalAlterConfigsRequest{
+		Version: c.Version(kmsg.IncrementalAlterConfigs, 0, 1),
+		Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
+			ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: c.name,
+			Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: configKey, Value: new(strconv.Itoa(day + c.Rand.Intn(day)))}},
+		}},
+	}
+}
+
+// deleteRecords deletes all before a new record. The short time-out ends within a fault, and the
+// long one after it.
+func (c *client) deleteRecords() kmsg.Request {
+	at, leads := c.ledPartition()
+	if !leads {
+		return nil
+	}
+	written, err := c.Produce(c.node, at, varied.Batch(varied.Plain, c.Now()/1e6, "key"))
+	if err != nil || written.ErrorCode != 0 {
+		return nil
+	}
+	return &kmsg.DeleteRecordsRequest{
+		Version: c.Version(kmsg.DeleteRecords, 0, 2), TimeoutMillis: gen.Pick[int32](c.Rand, 3000, 15000),
+		Topics: []kmsg.DeleteRecordsRequestTopic{{
+			Topic: c.name, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: at.Partition, Offset: written.BaseOffset}},
+		}},
+	}
+}
+
+func (c *client) ledPartition() (_ history.TopicPartition, leads bool) {
+	for _, t := range lane.Describe(c, c.node, c.Hasty(), c.name) {
+		for _, p := range t.Partitions {
+			if p.Leader == c.node {
+				return history.TopicPartition{Topic: c.name, Partition: p.Partition}, true
+			}
+		}
+	}
+	return history.TopicPartition{}, false
+}
+
+// coordinated returns a name of the client's own that its node says it coordinates, or "".
+func (c *client) coordinated(sort int8) string {
+	const names, tries = 8, 3
+	for range tries {
+		name := fmt.Sprintf("%s%s.%d", c.Prefix, c.Name, c.turn)
+		req := single.FindCoordinator(sort, name)
+		req.Version = c.Version(kmsg.FindCoordinator, int16(sort), 4)
+		resp, err := c.Ask(c.node, req, c.Hasty())
+		if single.Err(resp, err) != nil {
+			return ""
+		}
+		if single.Coordinator(resp).NodeID == c.node {
+			return name
+		}
+		c.turn = (c.turn + 1) % names
+	}
+	return ""
+}
+
+func (c *client) commitTo(group string) kmsg.Request {
+	req, p := kmsg.NewPtrOffsetCommitRequest(), kmsg.NewOffsetCommitRequestTopicPartition()
+	req.Version, req.Group = c.Version(kmsg.OffsetCommit, 2, 8), group
+	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: c.name, Partitions: []kmsg.OffsetCommitRequestTopicPartition{p}}}
+	return req
+}
+
+func (c *client) commit() kmsg.Request {
+	group := c.coordinated(single.OfGroup)
+	if group == "" {
+		return nil
+	}
+	return c.commitTo(group)
+}
+
+// groupWithOffset returns a group of the client's node that has an offset for partition 0, or "".
+func (c *client) groupWithOffset() string {
+	group := c.coordinated(single.OfGroup)
+	if group == "" || !c.succeeds(c.commitTo(group)) {
+		return ""
+	}
+	return group
+}
+
+func (c *client) fetchOffset() kmsg.Request {
+	group := c.coordinated(single.OfGroup)
+	if group == "" {
+		return nil
+	}
+	req := single.OffsetFetch(group, false, history.TopicPartition{Topic: c.name})
+	req.Version = c.Version(kmsg.OffsetFetch, 1, 8)
+	return req
+}
+
+func (c *client) deleteOffset() kmsg.Request {
+	group := c.groupWithOffset()
+	if group == "" {
+		return nil
+	}
+	return &kmsg.OffsetDeleteRequest{
+		Version: c.Version(kmsg.OffsetDelete, 0, 0), Group: group,
+		Topics: []kmsg.OffsetDeleteRequestTopic{{Topic: c.name, Partitions: []kmsg.OffsetDeleteRequestTopicPartition{{}}}},
+	}
+}
+
+func (c *client) deleteGroup() kmsg.Request {
+	group := c.groupWithOffset()
+	if group == "" {
+		return nil
+	}
+	return &kmsg.DeleteGroupsRequest{Version: c.Version(kmsg.DeleteGroups, 0, 2), Groups: []string{group}}
+}
+
+func (c *client) initProducer() kmsg.Request {
+	id := c.coordinated(single.OfTransaction)
+	if id == "" {
+		return nil
+	}
+	req := kmsg.NewPtrInitProducerIDRequest()
+	req.Version, req.TransactionalID = c.Version(kmsg.InitProducerID, 0, 4), &id
+	req.TransactionTimeoutMillis = int32(varied.ShortestTimeout.Milliseconds())
+	return req
+}
