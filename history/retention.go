@@ -30,6 +30,7 @@ const (
 	AgingExpired   Aging = "expired"   // it is older than retention.ms, as are all in its partition
 	AgingYoung     Aging = "young"     // it is younger, and follows expired records
 	AgingCompacted Aging = "compacted" // it is older, but has a key of its own in a topic that is only compacted
+	AgingSurplus   Aging = "surplus"   // it has a segment of its own, which exceeds retention.bytes once another follows
 )
 
 // PayloadKind implements Payload.

@@ -19,12 +19,14 @@ var Kind = workload.Kind{Name: "retention", New: func() workload.Settings { retu
 
 // settings are the entry retention of a scenario's workloads.
 type settings struct {
-	Every time.Duration // between the writes to one partition
+	Every  time.Duration // between the writes to one partition
+	BySize bool
 }
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
 	o.Duration("every", &s.Every, time.Second, 10*time.Millisecond, time.Minute)
+	o.Flag("by_size", &s.BySize)
 }
 
 // On implements workload.Settings.
@@ -44,7 +46,7 @@ func (*settings) Payloads() []history.PayloadUse {
 func (*settings) Smaller() []workload.Settings { return nil }
 
 // Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every) }
+func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every, s.BySize) }
 
 // Actor implements workload.Acting.
 func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

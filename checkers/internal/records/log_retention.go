@@ -88,10 +88,20 @@ func (c *logRetention) see(op *history.Operation, r *history.LogRangeOp) {
 	switch {
 	case l.stall != nil && l.stall.first.Node == op.Node:
 		l.stall.last = op
-	case len(l.writes) > 0 && aged(l.writes[0]).Fate == history.AgingExpired:
+	case c.oldestIsDue(l):
 		l.stall = &standingStart{at, l.writes[0], op, op}
 		c.stalls = append(c.stalls, l.stall)
 	}
+}
+
+// oldestIsDue reports whether retention must delete a log's oldest record. A limit of size takes
+// only closed segments, and only an exact server must close one after segment.ms.
+func (c *logRetention) oldestIsDue(l *agedLog) bool {
+	if len(l.writes) == 0 {
+		return false
+	}
+	fate := aged(l.writes[0]).Fate
+	return fate == history.AgingExpired || fate == history.AgingSurplus && len(l.writes) > 2 && c.Traits().Exact
 }
 
 // mustStay says why retention may not have deleted a record by a time; "" if it may.
@@ -118,7 +128,8 @@ func (c *logRetention) judgeStalls(bound time.Duration) {
 	for _, s := range c.stalls {
 		for _, w := range quiet {
 			if w = w.Within(judge.Window{From: s.first.Complete, To: s.last.Invoke}); w.Length() > int64(bound) {
-				did := fmt.Sprintf("kept the expired record at offset %d for %s without a fault; the bound is %s", aged(s.write).Offset, time.Duration(w.Length()).Round(time.Millisecond), bound)
+				did := fmt.Sprintf("kept the %s record at offset %d for %s without a fault; the bound is %s",
+					aged(s.write).Fate, aged(s.write).Offset, time.Duration(w.Length()).Round(time.Millisecond), bound)
 				a := retentionAnomaly(judge.KindExpiredKept, s.at, did, s.write, s.first, s.last)
 				a.During, a.Facts = w, a.Facts.Overdue(bound, w.Length())
 				c.Suspect(a)

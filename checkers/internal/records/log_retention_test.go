@@ -1,6 +1,7 @@
 package records
 
 import (
+	"slices"
 	"testing"
 
 	"soak/checkers/internal/judge"
@@ -39,4 +40,21 @@ func TestRetentionKeepsItsProfilesTime(t *testing.T) {
 	judgetest.Wants(t, s.Verdict(LogRetention), judge.Violated, "the bound is 19s", judge.KindExpiredKept)
 	s.Ops[2].Node = 2 // a new leader has its own time
 	judgetest.Wants(t, s.Verdict(LogRetention), judge.Holds, "")
+}
+
+func TestAnExactServerKeepsItsLimitOfSize(t *testing.T) {
+	withLaterWrites := func(n int64, exact bool) judge.Verdict {
+		s := agedStory(history.AgingSurplus, 1, 2+n)
+		s.Run.Server.Retention, s.Run.Server.Exact = 19*judgetest.Second, exact
+		for i := range n {
+			later, write := *s.Ops[0], *aged(s.Ops[0])
+			write.Offset += n - i
+			later.Tagged = history.Tag(&write)
+			s.Ops = slices.Insert(s.Ops, 1, &later)
+		}
+		return s.Verdict(LogRetention)
+	}
+	judgetest.Wants(t, withLaterWrites(2, true), judge.Violated, "kept the surplus record at offset 1", judge.KindExpiredKept)
+	judgetest.Wants(t, withLaterWrites(0, true), judge.Holds, "")
+	judgetest.Wants(t, withLaterWrites(2, false), judge.Holds, "")
 }

@@ -241,3 +241,31 @@ func TestANodeThatHasNotServedSinceItsStartMayKeepAWriteWaiting(t *testing.T) {
 	s.asks(kmsg.Produce, nil, x, orders)
 	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "had to answer", KindNoResponse)
 }
+
+func TestNoFaultExplainsTheCodeOfAnotherRole(t *testing.T) {
+	inTransaction := write
+	inTransaction.TransactionalID = "t"
+	for name, c := range map[string]struct {
+		key             kmsg.Key
+		code            *kerr.Error
+		x               traffic.Exchange
+		exact, violated bool
+	}{
+		"a leader is no coordinator":      {kmsg.DeleteRecords, kerr.NotCoordinator, write, true, true},
+		"a coordinator is no leader":      {kmsg.Heartbeat, kerr.NotLeaderForPartition, fromM, true, true},
+		"a request has become invalid":    {kmsg.EndTxn, kerr.InvalidRequest, producer, true, true},
+		"a leader has asked another node": {kmsg.Produce, kerr.NotCoordinator, inTransaction, true, false},
+		"the server is not exact":         {kmsg.DeleteRecords, kerr.NotCoordinator, write, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := blackBox()
+			s.Run.Server.Exact = c.exact
+			s.fault(chaos.Partition, 1)
+			if s.asks(c.key, c.code, c.x); c.violated {
+				judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "Kafka never gives that", judge.KindUnlisted)
+			} else if v := s.Verdict(Responses); v.Outcome != judge.Holds {
+				t.Errorf("%s: %s", v.Outcome, v.Reason)
+			}
+		})
+	}
+}

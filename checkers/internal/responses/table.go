@@ -199,7 +199,25 @@ func (q *inquiry) reasonOf() finding {
 		f = lacks("clients know that only from version %d on", r.from)
 	}
 	f.kind = judge.KindUnlisted
-	return q.unlessDisturbed(f.given(q.traits.Exact || fatal(q.code) && q.code != kerr.UnsupportedVersion.Code, serversDiffer), q.calm(q.during()) || q.readsOwnState())
+	f = f.given(q.traits.Exact || fatal(q.code) && q.code != kerr.UnsupportedVersion.Code, serversDiffer)
+	return q.unlessDisturbed(f, q.calm(q.during()) || q.readsOwnState() || q.misdirects())
+}
+
+// misdirects is true for a code that no fault explains on an exact server. It is about a role that
+// the request does not need, or calls the request invalid. Clients give up at such a code.
+func (q *inquiry) misdirects() bool {
+	if !q.traits.Exact || q.traits.OneAddress {
+		return false
+	}
+	switch x := q.x; q.code {
+	case kerr.NotCoordinator.Code, kerr.CoordinatorNotAvailable.Code, kerr.CoordinatorLoadInProgress.Code:
+		return x.TransactionalID == "" && !x.Is(kmsg.FindCoordinator)
+	case kerr.NotLeaderForPartition.Code, kerr.UnknownTopicOrPartition.Code:
+		return x.Is(ofCoordinators...) || x.Is(ofController...)
+	case kerr.InvalidRequest.Code: // InitProducerId may pass on the controller's
+		return !x.Is(kmsg.InitProducerID) && q.Run.App == nil
+	}
+	return false
 }
 
 // readsOwnState is true for an item about which an exact broker asks no other node.

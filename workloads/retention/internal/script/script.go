@@ -33,13 +33,17 @@ type topic struct {
 
 // Lanes are a writer and a watcher for each partition. A write that waits for a
 // follower must not keep the watcher from seeing what retention does meanwhile.
-func Lanes(site lane.Site, every time.Duration) (lanes []lane.Lane) {
+func Lanes(site lane.Site, every time.Duration, bySize bool) (lanes []lane.Lane) {
 	team := &varied.Team{Site: site, Patience: patience}
-	for _, t := range []*topic{
+	topics := []*topic{
 		{fate: history.AgingExpired, policy: "delete", partitions: int32(len(site.Nodes))},
 		{fate: history.AgingYoung, policy: "delete", partitions: 1},
 		{fate: history.AgingCompacted, policy: "compact", partitions: 1},
-	} {
+	}
+	if bySize {
+		topics = append(topics, &topic{fate: history.AgingSurplus, policy: "delete", partitions: 1})
+	}
+	for _, t := range topics {
 		t.name = site.Prefix + "retention." + string(t.fate)
 		for _, leader := range varied.Leaders(t.name, t.partitions) {
 			name := fmt.Sprintf("retention-%s-%d", t.fate, leader.Partition)
@@ -51,10 +55,21 @@ func Lanes(site lane.Site, every time.Duration) (lanes []lane.Lane) {
 	return lanes
 }
 
+func (t *topic) configs() []string {
+	configs := []string{"cleanup.policy", t.policy, "retention.ms", fmt.Sprint(retention.Milliseconds())}
+	if t.fate == history.AgingSurplus {
+		return append(configs, "retention.bytes", "1", "segment.ms", "1")
+	}
+	return append(configs, "retention.bytes", "-1")
+}
+
 func (t *topic) write(c *varied.Client, to varied.Leader, every time.Duration) {
 	if to.Partition == 0 {
-		configs := append(c.Safe(), "cleanup.policy", t.policy, "retention.ms", fmt.Sprint(retention.Milliseconds()), "retention.bytes", "-1")
-		t.ready = c.Ensure(t.name, t.partitions, configs...)
+		t.ready = c.Ensure(t.name, t.partitions, append(c.Safe(), t.configs()...)...)
+	}
+	firstAge := expiredAge
+	if t.fate == history.AgingSurplus {
+		firstAge = 0
 	}
 	for key := 0; c.Rest(every); key++ {
 		if !t.ready || !c.Locate(&to) {
@@ -65,7 +80,7 @@ func (t *topic) write(c *varied.Client, to varied.Leader, every time.Duration) {
 			a, err := c.Produce(to.Node, to.TopicPartition, varied.Batch(varied.Plain, (c.Now()-int64(age))/1e6, strconv.Itoa(key)))
 			return a, cmp.Or(err, varied.Code(a.ErrorCode))
 		}
-		a, err := send(expiredAge)
+		a, err := send(firstAge)
 		if err == nil && t.fate == history.AgingYoung {
 			a, err = send(0)
 		}
