@@ -25,7 +25,7 @@ var RecordOrder = &judge.Entry{
 	Info: judge.Info{
 		ID: RecordOrderID, Family: familyRecords,
 		Short: "records and responses keep their order",
-		What:  "the log has acknowledged records in the order in which they were sent, and responses arrive in the order of their requests",
+		What:  "acknowledged records appear in the log in the order in which they were sent, and responses arrive in the order of their requests",
 	},
 	Kinds: judge.Kinds{
 		judge.KindSendOrder:   "partition offsets records producer",
