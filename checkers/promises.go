@@ -40,6 +40,7 @@ var promises = map[string]string{
 	judge.KindKeyLost:           "a record stays until it is replaced or deleted",
 	judge.KindKeyHanging:        "no transaction hangs",
 	judge.KindNeverCompacted:    "compaction removes replaced records",
+	judge.KindExpiredKept:       "retention deletes records in time",
 	judge.KindDeletedBack:       "deleted records stay deleted",
 	judge.KindOffsetWrong:       "look-ups of offsets agree with the log",
 	judge.KindTimeMissed:        "look-ups of offsets agree with the log",

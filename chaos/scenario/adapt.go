@@ -27,8 +27,10 @@ func (s *Scenario) WithoutWorkloads(names ...string) *Scenario {
 	for _, name := range names {
 		c.Workloads = c.Workloads.Without(name)
 	}
-	if s.certain().uses(workload.Groups) && !c.certain().uses(workload.Groups) {
-		c.doWithout(workload.Groups)
+	for _, f := range []workload.Feature{workload.Groups, workload.Transactions} {
+		if s.certain().uses(f) && !c.certain().uses(f) {
+			c.doWithout(f)
+		}
 	}
 	c.followLoad()
 	c.LeftOut.Faults += len(s.Faults) - len(c.Faults)

@@ -52,6 +52,9 @@ func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenari
 			c.Workloads = c.Workloads.With(w.Name, settings.ExpectCompaction())
 		}
 	}
+	if !p.Exact || p.Retention == 0 {
+		c.doWithout(workload.SizeRetention)
+	}
 	var left []string
 	cannot := func(kind string) bool {
 		if can.Has(kind) && c.hasRoomFor(kind) {

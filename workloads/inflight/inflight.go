@@ -48,9 +48,12 @@ func (s *settings) Smaller() []workload.Settings {
 func (s *settings) Without(f workload.Feature) workload.Settings {
 	c := *s
 	c.Groups = c.Groups && f != workload.Groups
-	c.Transactions = c.Transactions && f != workload.Transactions
+	c.Transactions = c.Transactions && f != workload.Transactions && f != workload.Idempotence
 	return &c
 }
+
+// Lacking implements workload.Adapting.
+func (s *settings) Lacking(f workload.Feature) workload.Settings { return s.Without(f) }
 
 // Lanes implements lane.Scripted.
 func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }

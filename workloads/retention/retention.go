@@ -45,6 +45,11 @@ func (*settings) Payloads() []history.PayloadUse {
 // Smaller implements workload.Shrinking. The workload can only be left out.
 func (*settings) Smaller() []workload.Settings { return nil }
 
+// Lacking implements workload.Adapting.
+func (s *settings) Lacking(f workload.Feature) workload.Settings {
+	return &settings{Every: s.Every, BySize: s.BySize && f != workload.SizeRetention}
+}
+
 // Lanes implements lane.Scripted.
 func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every, s.BySize) }
 

@@ -27,6 +27,8 @@ func (c Configured) Requires() []Feature {
 const (
 	Idempotence   Feature = "idempotent producers"
 	TopicDeletion Feature = "deletion of topics"
+	// SizeRetention is the promise to close a segment after segment.ms, and to delete it in time.
+	SizeRetention Feature = "timely retention by size"
 )
 
 // Adapting is implemented by Settings of which only a part needs a feature.

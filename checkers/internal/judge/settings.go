@@ -76,6 +76,11 @@ func (t *Traits) SettingBehind(code int16, accepted bool) (why string) {
 	return ""
 }
 
+// Sets reports whether the user or the scenario has given a setting.
+func (t *Traits) Sets(name string) bool {
+	return t.settings[0][name] != "" || t.settings[1][name] != ""
+}
+
 // AllowsSession reports whether a broker has stated both bounds of classic sessions, and this one
 // is between them.
 func (t *Traits) AllowsSession(session time.Duration) bool {

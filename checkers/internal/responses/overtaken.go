@@ -47,6 +47,9 @@ func (q *inquiry) overtaken(wait judge.Window, slack int64) finding {
 	if !q.traits.Exact || q.traits.VirtualTime || q.traits.OneAddress || q.x.Node < 0 || len(q.Run.Noise) > 0 || !mayBeOvertaken(q.x) {
 		return untold
 	}
+	if q.x.Is(ofGroups...) && q.traits.Sets("offsets.commit.timeout.ms") {
+		return untold
+	}
 	served := q.served[outlet{q.x.Node, q.x.Request}]
 	i := slices.IndexFunc(served, func(w judge.Window) bool { return w.From >= wait.From+second })
 	if i < 0 {

@@ -27,6 +27,13 @@ func TestARequestThatWasOvertakenMustGetItsResponse(t *testing.T) {
 		"the other one was earlier":   {func(_ story, x exchanges) { x.later.Sent = x.waiting.Sent }, false},
 		"it has only just served":     {func(_ story, x exchanges) { x.later.Ended = x.waiting.Ended - 9*second }, false},
 		"its time-out has not passed": {func(_ story, x exchanges) { x.waiting.Timeout = 30_000 }, false},
+		"commits may take longer": {func(s story, x exchanges) {
+			x.later.Request, x.waiting.Request = traffic.Request(kmsg.OffsetCommit), traffic.Request(kmsg.OffsetCommit)
+			s.Run.Server.Settings = map[string]string{"offsets.commit.timeout.ms": "60000"}
+		}, false},
+		"commits take the usual time": {func(_ story, x exchanges) {
+			x.later.Request, x.waiting.Request = traffic.Request(kmsg.OffsetCommit), traffic.Request(kmsg.OffsetCommit)
+		}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := blackBox()

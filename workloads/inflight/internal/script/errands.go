@@ -15,8 +15,8 @@ import (
 	"soak/workloads/lane"
 )
 
-// errand is a type of request that may wait for other nodes. The other workloads keep writes,
-// fetches, rebalances and transactions in flight.
+// errand is a type of request that may wait for other nodes. The other workloads keep fetches,
+// rebalances and transactions in flight.
 type errand struct {
 	key kmsg.Key
 	// prepare returns a request that gives the client's node real work; nil if there is none now.
@@ -26,7 +26,7 @@ type errand struct {
 var (
 	ofTopics = [...]errand{
 		{kmsg.DescribeConfigs, (*client).describeConfigs}, {kmsg.IncrementalAlterConfigs, (*client).alterConfigs},
-		{kmsg.DeleteRecords, (*client).deleteRecords},
+		{kmsg.Produce, (*client).produce}, {kmsg.DeleteRecords, (*client).deleteRecords},
 	}
 	ofGroups = [...]errand{
 		{kmsg.OffsetCommit, (*client).commit}, {kmsg.OffsetFetch, (*client).fetchOffset},
@@ -65,6 +65,17 @@ func (c *client) alterConfigs() kmsg.Request {
 	}
 }
 
+// produce has a time-out that ends within any fault.
+func (c *client) produce() kmsg.Request {
+	at, leads := c.ledPartition()
+	if !leads {
+		return nil
+	}
+	req := single.Produce(at, varied.Batch(varied.Plain, c.Now()/1e6, "key"))
+	req.Version, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), 2000
+	return req
+}
+
 // deleteRecords deletes all before a new record. The short time-out ends within a fault, and the
 // long one after it.
 func (c *client) deleteRecords() kmsg.Request {
@@ -73,7 +84,7 @@ func (c *client) deleteRecords() kmsg.Request {
 		return nil
 	}
 	written, err := c.Produce(c.node, at, varied.Batch(varied.Plain, c.Now()/1e6, "key"))
-	if err != nil || written.ErrorCode != 0 {
+	if err != nil || written.ErrorCode != 0 || written.BaseOffset <= 0 {
 		return nil
 	}
 	return &kmsg.DeleteRecordsRequest{
@@ -168,6 +179,9 @@ func (c *client) deleteGroup() kmsg.Request {
 }
 
 func (c *client) initProducer() kmsg.Request {
+	if !c.Transacts() {
+		return nil
+	}
 	id := c.coordinated(single.OfTransaction)
 	if id == "" {
 		return nil

@@ -108,7 +108,7 @@ func (c *client) insist(w *watch, req kmsg.Request) {
 func (c *client) overtake(watches []*watch) {
 	for c.Rest(c.every / 2) {
 		for _, w := range watches {
-			if w.sent == 0 || c.Now()-w.sent < int64(overdue) {
+			if w.sent == 0 || c.Now()-w.sent < int64(overdue) || c.LoadOver() {
 				continue
 			}
 			if req := w.prepare(c); req != nil {
