@@ -41,20 +41,28 @@ func othersFirst(d *difference) (progress bool) {
 	return progress
 }
 
-// asksOptional is false if a request names only plain values of configs that any server must take
-// once it lists them. Nor may a server call a valid assignment invalid if it takes others.
+// asksOptional is false if a request names only configs that the server must take. Nor may a server
+// call a valid assignment invalid if it takes others.
 func asksOptional(d *difference) bool {
-	basic := []any{"retention.ms", "retention.bytes", "max.message.bytes"}
-	unusual := func(name any) bool {
-		_, listed := d.traits.defaults[fmt.Sprint(name)]
-		return !listed || !slices.Contains(basic, name)
+	optional := func(configs any) bool {
+		items, _ := configs.(list)
+		return slices.ContainsFunc(items, func(item any) bool { config, _ := item.(object); return !d.traits.mustTake(config) })
 	}
-	extreme := func(value any) bool { return value == nil || value == fmt.Sprint(math.MaxInt64) }
 	assigns := names("ReplicaAssignment")(d) || names("Assignment")(d)
 	if d.got == code(kerr.InvalidReplicaAssignment.Code) {
 		return assigns && !d.traits.takesAssignments
 	}
-	return d.step.has("Name", unusual) || d.step.has("Value", extreme) || assigns
+	return d.step.has("Configs", optional) || assigns
+}
+
+// mustTake is true for a plain value of a basic config that the server lists. It is also true for
+// the server's own default of any config that it calls writable.
+func (t *traits) mustTake(config object) bool {
+	name, value := fmt.Sprint(config.get("Name")), config.get("Value")
+	usual, listed := t.defaults[name]
+	extreme := value == nil && config.find("Value") != nil || value == fmt.Sprint(math.MaxInt64)
+	basic := slices.Contains([]string{"retention.ms", "retention.bytes", "max.message.bytes"}, name)
+	return listed && (basic && !extreme || value == usual && !slices.Contains(t.readOnly, name))
 }
 
 // servesTopic is false for a server that fails, or denies a topic that it has, where the second one

@@ -161,6 +161,8 @@ func TestEachExcuseHasAnEnd(t *testing.T) {
 		{"a config that it lacks", instead(kmsg.CreateTopics, success, kerr.InvalidConfig),
 			of(`CreateTopics v4 {Topics: [{Topic: $c, NumPartitions: 1, ReplicationFactor: 3, Configs: [{Name: "cleanup.policy", Value: "compact"}]}]}`),
 			of(`CreateTopics v4 {Topics: [{Topic: $c, NumPartitions: 1, ReplicationFactor: 3, Configs: [{Name: "retention.ms", Value: "-1"}]}]}`), nil},
+		{"but not its own default", instead(kmsg.CreateTopics, success, kerr.InvalidConfig), of(compacted),
+			of(strings.Replace(compacted, `"compact"`, `"delete"`, 1)), nil},
 		{"lower limits", instead(kmsg.OffsetCommit, success, kerr.OffsetMetadataTooLarge),
 			of(create, `OffsetCommit v8 {Group: $g1, Topics: [{Topic: $c, Partitions: [{Partition: 0, Metadata: $text(4096)}]}]}`), of(create, commit), nil},
 		{"a policy", instead(kmsg.DeleteRecords, success, kerr.PolicyViolation), of(create, write, trim), of(create, write, trim),

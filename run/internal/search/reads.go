@@ -153,6 +153,10 @@ func (g *generator) readAll() []read {
 	}
 	names = slices.Compact(names)
 	reads := slices.Concat(g.readTopics(g.topics, kmsg.Metadata), g.readTopics(names, kmsg.DescribeConfigs)[:min(len(names), 1)], g.readRecords(live))
+	if len(live) > 0 { // a limit inside a batch, which after a restart meets a cold cache
+		limited := map[string]any{"FetchOffset": named("start"), "PartitionMaxBytes": g.rand.Between(130, 400), "LastFetchedEpoch": skip{}}
+		reads = append(reads, g.reading(kmsg.Fetch, aim{places: live, fixed: limited, oldest: fetchOfBatches}))
+	}
 	for _, name := range slices.Compact(slices.Clone(groupNames)) {
 		if _, used := g.world.coordinators[name]; used {
 			reads = append(reads, g.readGroup(name, true)...)

@@ -20,6 +20,12 @@ var configValues = map[string][]any{
 	"index.interval.bytes":  {"0", "100"},
 	"delete.retention.ms":   {"86400001"},
 	"min.compaction.lag.ms": {"86400001"},
+
+	// Kafka's defaults, which tools write out when they copy a topic.
+	"min.cleanable.dirty.ratio":      {"0.5"},
+	"segment.index.bytes":            {"10485760"},
+	"segment.jitter.ms":              {"0"},
+	"unclean.leader.election.enable": {"false"},
 }
 
 // brokerConfigs are those that a sequence reads of a broker.
@@ -33,7 +39,8 @@ func isKnownConfig(name string) bool {
 // someConfigs never has both compaction and short segments, as only closed segments are compacted.
 func someConfigs(a aim, counts ...int) []aim {
 	pool := []string{"max.message.bytes", "max.message.bytes", "retention.ms", "retention.bytes", minISR, "segment.bytes",
-		"index.interval.bytes", "delete.retention.ms", "min.compaction.lag.ms", "segment.ms", "segment.ms", "segment.ms"}
+		"index.interval.bytes", "delete.retention.ms", "min.compaction.lag.ms", "segment.ms", "segment.ms", "segment.ms",
+		"min.cleanable.dirty.ratio", "segment.index.bytes", "segment.jitter.ms", "unclean.leader.election.enable"}
 	var names []string
 	for range oneOf(a.rand, counts...) {
 		name := oneOf(a.rand, pool...)
@@ -67,6 +74,15 @@ func configValue(a *aim) any {
 		return "compact"
 	}
 	return oneOf(a.rand, configValues[a.item]...)
+}
+
+// oddConfigValues has null only where it has one meaning. In other requests Kafka refuses it,
+// while the reference broker keeps taking it for the default, as its releases do.
+func oddConfigValues(a *aim) []any {
+	if a.step.is(kmsg.IncrementalAlterConfigs) {
+		return []any{"nonsense", "-2", nil}
+	}
+	return []any{"nonsense", "-2"}
 }
 
 // changedConfigs gives each config its operation.
@@ -230,5 +246,5 @@ var topicRoles = map[string]role{
 	"AlterConfigs.Configs":            {each: func(a aim) []aim { return someConfigs(a, 0, 1, 1, 2) }},
 	"IncrementalAlterConfigs.Configs": {each: changedConfigs},
 	"Name":                            {usual: func(a *aim) any { return a.item }, odd: odd("no.such.config")},
-	"Value":                           {usual: configValue, odd: odd("nonsense", "-2", nil)},
+	"Value":                           {usual: configValue, odd: oddConfigValues},
 }

@@ -26,6 +26,7 @@ type traits struct {
 	clusterID        string
 	sweep            time.Duration     // how often it looks for transactions that have timed out
 	defaults         map[string]string // of topics' configs
+	readOnly         []string          // of those
 }
 
 type address struct {
@@ -150,6 +151,9 @@ func (st *stage) learnDefaults(ctx context.Context) {
 	st.traits.defaults = map[string]string{}
 	for _, c := range single.ConfigsOf(st.until(ctx, single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, first))) {
 		st.traits.defaults[c.Name] = text(c.Value)
+		if c.ReadOnly {
+			st.traits.readOnly = append(st.traits.readOnly, c.Name)
+		}
 	}
 	resp, _ := st.ask(ctx, st.cluster.Brokers()[0], single.Metadata(missing), searching.response).(*kmsg.MetadataResponse)
 	st.traits.alwaysCreates = resp != nil && len(resp.Topics) == 1 && !lagging.has(code(resp.Topics[0].ErrorCode))
