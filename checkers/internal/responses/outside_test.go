@@ -253,6 +253,7 @@ func TestNoFaultExplainsTheCodeOfAnotherRole(t *testing.T) {
 	}{
 		"a leader is no coordinator":      {kmsg.DeleteRecords, kerr.NotCoordinator, write, true, true},
 		"a coordinator is no leader":      {kmsg.Heartbeat, kerr.NotLeaderForPartition, fromM, true, true},
+		"a producer needs no controller":  {kmsg.InitProducerID, kerr.NotController, write, true, true},
 		"a request has become invalid":    {kmsg.EndTxn, kerr.InvalidRequest, producer, true, true},
 		"a leader has asked another node": {kmsg.Produce, kerr.NotCoordinator, inTransaction, true, false},
 		"the server is not exact":         {kmsg.DeleteRecords, kerr.NotCoordinator, write, false, false},

@@ -214,6 +214,8 @@ func (q *inquiry) misdirects() bool {
 		return x.TransactionalID == "" && !x.Is(kmsg.FindCoordinator)
 	case kerr.NotLeaderForPartition.Code, kerr.UnknownTopicOrPartition.Code:
 		return x.Is(ofCoordinators...) || x.Is(ofController...)
+	case kerr.NotController.Code:
+		return true
 	case kerr.InvalidRequest.Code: // InitProducerId may pass on the controller's
 		return !x.Is(kmsg.InitProducerID) && q.Run.App == nil
 	}
