@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // outcome is how a request ended.
@@ -184,14 +185,23 @@ func before(records list, offset int64) list {
 	return slices.DeleteFunc(slices.Clone(records), func(r any) bool { return r.(object).get("Offset").(int64) >= offset })
 }
 
+// keyOf gives a deletion by id the same key whether it succeeds, and so makes the id an old one, or
+// is refused.
+func (c *comparison) keyOf(item any) string {
+	if c.step.is(kmsg.DeleteTopics) {
+		return strings.Replace(keyOf(item), "$oldId(", "$id(", 1)
+	}
+	return keyOf(item)
+}
+
 func (c *comparison) lists(got, want list, path, keys []string) {
 	gotKeys := make([]string, len(got))
 	for i, item := range got {
-		gotKeys[i] = keyOf(item)
+		gotKeys[i] = c.keyOf(item)
 	}
 	const taken = "\x00"
 	for _, item := range want {
-		key := keyOf(item)
+		key := c.keyOf(item)
 		i := slices.Index(gotKeys, key)
 		if i < 0 {
 			c.add(&difference{path: path, keys: append(keys, key), got: absent, want: word(key), wantItem: item.(object)})

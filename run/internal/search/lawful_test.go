@@ -40,6 +40,7 @@ const (
 	elect      = `ElectLeaders v2 {Topics: [{Topic: $c, Partitions: [0]}]}`
 	compacted  = `CreateTopics v7 {Topics: [{Topic: $c, NumPartitions: 1, ReplicationFactor: 3, Configs: [{Name: "cleanup.policy", Value: "compact"}]}]}`
 	trimAll    = `DeleteRecords v2 {Topics: [{Topic: $c, Partitions: [{Partition: 0, Offset: -1}]}]}`
+	deleteByID = `DeleteTopics v6 {Topics: [{TopicID: $id(c)}]}`
 	metadata   = `Metadata v12 {Topics: [{Topic: $c}]}`
 	killAll    = `kill all nodes, and start them`
 	killOne    = `kill the last broker`
@@ -167,6 +168,8 @@ func TestEachExcuseHasAnEnd(t *testing.T) {
 			of(create, `OffsetCommit v8 {Group: $g1, Topics: [{Topic: $c, Partitions: [{Partition: 0, Metadata: $text(4096)}]}]}`), of(create, commit), nil},
 		{"a policy", instead(kmsg.DeleteRecords, success, kerr.PolicyViolation), of(create, write, trim), of(create, write, trim),
 			instead(kmsg.DeleteRecords, success, kerr.UnknownServerError)},
+		{"no deletion by id", instead(kmsg.DeleteTopics, success, kerr.TopicDeletionDisabled), of(create, deleteByID), of(create, deleteByID),
+			instead(kmsg.DeleteTopics, success, kerr.UnknownTopicID)},
 		{"no such policy", instead(kmsg.DeleteRecords, kerr.PolicyViolation, success), of(compacted, trimAll), of(compacted, trimAll),
 			instead(kmsg.DeleteRecords, kerr.PolicyViolation, kerr.UnknownTopicOrPartition)},
 		{"but not too many replicas", instead(kmsg.CreateTopics, kerr.InvalidReplicationFactor, success),
