@@ -29,7 +29,7 @@ var Coverage = &judge.Entry{
 	Info: judge.Info{
 		ID: CoverageID, Family: CoverageID,
 		Short: "the run covers enough",
-		What:  "the run was long enough, and had enough faults and load, to support a verdict",
+		What:  "a run must be long enough, and have enough faults and load, to support a verdict",
 	},
 	New: coverageChecker,
 }
