@@ -19,7 +19,7 @@ var ExactlyOnce = &judge.Entry{
 	Info: judge.Info{
 		ID: ExactlyOnceID, Family: familyTransactions,
 		Short: "a pipeline copies each record once",
-		What:  "a pipeline's committed output contains exactly one copy of each input record below the group's committed offset, and no copy of later records",
+		What:  "a consume-transform-produce pipeline commits exactly one copy of each input record below its group's committed offset, and no copy of later records",
 	},
 	Needs: judge.RecordsOf(history.KindTransaction, history.KindGroupEnd),
 	Kinds: judge.Kinds{
