@@ -31,7 +31,7 @@ var SingleLeaderProposing = &judge.Entry{
 	Info: judge.Info{
 		ID: SingleLeaderProposingID, Family: familyLeadership, Live: true,
 		Short: "only the raft leader checks and proposes",
-		What:  "in each raft term, only the raft leader checks partition leaders and proposes metadata changes, and each election of a partition leader is committed once",
+		What:  "only the raft leader looks for failed partition leaders and proposes metadata changes; no election is committed twice",
 	},
 	Needs: judge.LeaderChecks,
 	Kinds: judge.Kinds{

@@ -26,7 +26,7 @@ var BoundedWork = &judge.Entry{
 	Info: judge.Info{
 		ID: BoundedWorkID, Family: BoundedWorkID,
 		Short: "a node's work is bounded by its input",
-		What:  "even during faults, a node eventually responds to every request, and its timer events, messages, disk operations and retries stay within limits for its load",
+		What:  "even during faults, a node eventually responds to every request, and does no excessive work, such as busy loops or retry storms",
 	},
 	Needs: judge.AuditEvents,
 	Kinds: judge.Kinds{

@@ -20,7 +20,7 @@ var OldData = &judge.Entry{
 	Info: judge.Info{
 		ID: "old-data", Family: "old-data",
 		Short: "what is old stays intact",
-		What:  "the cluster keeps the records and committed offsets of a night's earlier rounds, and a long-lived producer and group member still work",
+		What:  "during a long run, old records and committed offsets survive, and long-lived clients keep working",
 	},
 	Needs: judge.OwnTopics(history.KindOldData),
 	Logs:  []string{judge.OffsetsLog},

@@ -33,7 +33,7 @@ var Responses = &judge.Entry{
 	Info: judge.Info{
 		ID: ID, Family: ID,
 		Short: "every response has a reason",
-		What:  "the run's events explain every error response, and every successful response matches its request",
+		What:  "a broker returns an error only for a valid reason, and every successful response matches its request",
 	},
 	Kinds: judge.Kinds{
 		judge.KindUnreplicated: "partition", judge.KindUnlisted: "", judge.KindEndless: "", KindNoResponse: "",

@@ -30,7 +30,7 @@ var TxnHanging = &judge.Entry{
 	Info: judge.Info{
 		ID: TxnHangingID, Family: TxnHangingID,
 		Short: "no transaction hangs",
-		What:  "the last stable offset passes every record soon after its transaction has ended or timed out",
+		What:  "soon after a transaction ends or times out, the last stable offset moves past the transaction's records",
 	},
 	Needs: judge.RecordsOf(history.KindStableOffsets),
 	Kinds: judge.Kinds{
