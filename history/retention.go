@@ -28,7 +28,7 @@ type Aging string
 // The fates of records.
 const (
 	AgingExpired   Aging = "expired"   // it is older than retention.ms, as are all in its partition
-	AgingYoung     Aging = "young"     // it is younger, and follows expired records
+	AgingYoung     Aging = "young"     // it is younger, and follows expired records or lies in a closed segment
 	AgingCompacted Aging = "compacted" // it is older, but has a key of its own in a topic that is only compacted
 	AgingSurplus   Aging = "surplus"   // it has a segment of its own, which exceeds retention.bytes once another follows
 )

@@ -23,7 +23,7 @@ workloads:
   keyed: {partitions: 3, every: 600ms, transactions: true, all_epochs: true}
   admin: {groups: true, quiet_groups: true, transactions: true}
   retries: {every: 800ms}
-  retention: {every: 1500ms, by_size: true}
+  retention: {every: 1500ms, by_size: true, closed_segments: true}
   inflight: {groups: true, transactions: true}
   census: {partitions: 64}
   rounds: {}   # they end before the first fault, and the first boots last long enough to show what stays

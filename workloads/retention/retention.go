@@ -18,15 +18,13 @@ import (
 var Kind = workload.Kind{Name: "retention", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
 
 // settings are the entry retention of a scenario's workloads.
-type settings struct {
-	Every  time.Duration // between the writes to one partition
-	BySize bool
-}
+type settings script.Config
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
 	o.Duration("every", &s.Every, time.Second, 10*time.Millisecond, time.Minute)
 	o.Flag("by_size", &s.BySize)
+	o.Flag("closed_segments", &s.ClosedSegments)
 }
 
 // On implements workload.Settings.
@@ -47,11 +45,13 @@ func (*settings) Smaller() []workload.Settings { return nil }
 
 // Lacking implements workload.Adapting.
 func (s *settings) Lacking(f workload.Feature) workload.Settings {
-	return &settings{Every: s.Every, BySize: s.BySize && f != workload.SizeRetention}
+	c := *s
+	c.BySize = c.BySize && f != workload.SizeRetention
+	return &c
 }
 
 // Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every, s.BySize) }
+func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
 
 // Actor implements workload.Acting.
 func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

@@ -21,8 +21,8 @@ func Is(err error, codes ...*kerr.Error) bool {
 	return ok && slices.ContainsFunc(codes, func(k *kerr.Error) bool { return k.Code == e.Code })
 }
 
-// Ensure creates a topic unless it exists. It tries until the load is over, and reports whether it
-// has succeeded. Configs are names and values in turn.
+// Ensure creates a topic unless it exists. It tries until the load is over or a config is refused,
+// and reports whether it has succeeded. Configs are names and values in turn.
 func (c *Client) Ensure(name string, partitions int32, configs ...string) bool {
 	t := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: partitions, ReplicationFactor: c.Replicas()}
 	for pair := range slices.Chunk(configs, 2) {
@@ -36,7 +36,7 @@ func (c *Client) Ensure(name string, partitions int32, configs ...string) bool {
 				return true
 			}
 		}
-		if !c.Rest(haste / 4) {
+		if Is(err, kerr.InvalidConfig) || !c.Rest(haste/4) {
 			c.Note("%s is left out: the topic %s could not be created: %v", c.Name, name, cmp.Or(err, protocol.ErrNotAnswered))
 			return false
 		}

@@ -22,45 +22,61 @@ const (
 	patience   = 4 * time.Second
 )
 
+// Config is the workload's settings.
+type Config struct {
+	Every          time.Duration // between the writes to one partition
+	BySize         bool
+	ClosedSegments bool
+}
+
 // topic has one sort of records.
 type topic struct {
 	name       string
 	fate       history.Aging
 	policy     string
 	partitions int32
+	bytes      string // retention.bytes; "": no limit
+	segment    string // segment.ms; with it, the topic gets only young records
+	writes     int    // at most, as each keeps a file open; 0: any number
 	ready      bool
 }
 
 // Lanes are a writer and a watcher for each partition. A write that waits for a
 // follower must not keep the watcher from seeing what retention does meanwhile.
-func Lanes(site lane.Site, every time.Duration, bySize bool) (lanes []lane.Lane) {
+func Lanes(site lane.Site, config Config) (lanes []lane.Lane) {
 	team := &varied.Team{Site: site, Patience: patience}
 	topics := []*topic{
 		{fate: history.AgingExpired, policy: "delete", partitions: int32(len(site.Nodes))},
 		{fate: history.AgingYoung, policy: "delete", partitions: 1},
 		{fate: history.AgingCompacted, policy: "compact", partitions: 1},
 	}
-	if bySize {
-		topics = append(topics, &topic{fate: history.AgingSurplus, policy: "delete", partitions: 1})
+	if config.BySize {
+		topics = append(topics, &topic{fate: history.AgingSurplus, policy: "delete", partitions: 1, bytes: "1", segment: "1"})
+	}
+	if config.ClosedSegments { // retention looks only at those, so only there can it take too much
+		topics = append(topics,
+			&topic{name: "unlimited", fate: history.AgingYoung, policy: "delete", partitions: 1, segment: "1000", writes: 6},
+			&topic{name: "roomy", fate: history.AgingYoung, policy: "delete", partitions: 1, segment: "1000", writes: 6, bytes: "10000000000"})
 	}
 	for _, t := range topics {
-		t.name = site.Prefix + "retention." + string(t.fate)
+		sort := cmp.Or(t.name, string(t.fate))
+		t.name = site.Prefix + "retention." + sort
 		for _, leader := range varied.Leaders(t.name, t.partitions) {
-			name := fmt.Sprintf("retention-%s-%d", t.fate, leader.Partition)
+			name := fmt.Sprintf("retention-%s-%d", sort, leader.Partition)
 			lanes = append(lanes,
-				team.Lane(name, func(c *varied.Client) { t.write(c, *leader, every) }),
-				team.Lane(name+"-watcher", func(c *varied.Client) { t.watch(c, *leader, every) }))
+				team.Lane(name, func(c *varied.Client) { t.write(c, *leader, config.Every) }),
+				team.Lane(name+"-watcher", func(c *varied.Client) { t.watch(c, *leader, config.Every) }))
 		}
 	}
 	return lanes
 }
 
 func (t *topic) configs() []string {
-	configs := []string{"cleanup.policy", t.policy, "retention.ms", fmt.Sprint(retention.Milliseconds())}
-	if t.fate == history.AgingSurplus {
-		return append(configs, "retention.bytes", "1", "segment.ms", "1")
+	configs := []string{"cleanup.policy", t.policy, "retention.ms", fmt.Sprint(retention.Milliseconds()), "retention.bytes", cmp.Or(t.bytes, "-1")}
+	if t.segment != "" {
+		configs = append(configs, "segment.ms", t.segment)
 	}
-	return append(configs, "retention.bytes", "-1")
+	return configs
 }
 
 func (t *topic) write(c *varied.Client, to varied.Leader, every time.Duration) {
@@ -68,10 +84,10 @@ func (t *topic) write(c *varied.Client, to varied.Leader, every time.Duration) {
 		t.ready = c.Ensure(t.name, t.partitions, append(c.Safe(), t.configs()...)...)
 	}
 	firstAge := expiredAge
-	if t.fate == history.AgingSurplus {
+	if t.segment != "" {
 		firstAge = 0
 	}
-	for key := 0; c.Rest(every); key++ {
+	for key, written := 0, 0; (t.writes == 0 || written < t.writes) && c.Rest(every); key++ {
 		if !t.ready || !c.Locate(&to) {
 			continue
 		}
@@ -81,7 +97,7 @@ func (t *topic) write(c *varied.Client, to varied.Leader, every time.Duration) {
 			return a, cmp.Or(err, varied.Code(a.ErrorCode))
 		}
 		a, err := send(firstAge)
-		if err == nil && t.fate == history.AgingYoung {
+		if err == nil && t.fate == history.AgingYoung && firstAge > 0 {
 			a, err = send(0)
 		}
 		switch to.Known = err == nil; {
@@ -89,6 +105,7 @@ func (t *topic) write(c *varied.Client, to varied.Leader, every time.Duration) {
 			c.Note("%s is left out: the server takes no old timestamps", c.Name)
 			return
 		case err == nil:
+			written++
 			c.Succeed(op, &history.AgedWriteOp{TopicPartition: to.TopicPartition, Offset: a.BaseOffset, Fate: t.fate})
 		}
 	}
