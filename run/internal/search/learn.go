@@ -151,7 +151,7 @@ func (m *member) rename(id string) {
 		m.oldIDs = append(m.oldIDs, m.id)
 	}
 	if m.id != id {
-		m.id, m.generation = id, 0
+		m.id, m.generation, m.fromZero = id, 0, false
 	}
 	m.awaitsID = false
 }

@@ -39,7 +39,7 @@ func (v *viewer) ofNumber(name string, n int64, at scope) any {
 		}
 		return v.leaderEpoch(n, at)
 	case "Generation":
-		return v.generation(int32(n))
+		return v.generation(int32(n), at)
 	case "ProducerID":
 		return v.producerID(n)
 	case "ProducerEpoch":
@@ -221,11 +221,13 @@ func (v *viewer) leaderEpoch(epoch int64, at scope) any {
 	return named("epoch").add(epoch - int64(p.epoch))
 }
 
-func (v *viewer) generation(n int32) any {
+func (v *viewer) generation(n int32, at scope) any {
 	m := v.world.member(v.step.actor)
 	switch before := m.generation; {
-	case n <= 0:
+	case n < 0 || n == 0 && at.item.FieldByName("ErrorCode").Int() != 0:
 		return int64(n)
+	case n == 0 && before == 0 && !m.fromZero:
+		m.fromZero = true
 	case n == before:
 		return word("the same")
 	case n < before:

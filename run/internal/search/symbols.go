@@ -51,6 +51,9 @@ var functions = map[string]function{
 	"oldMember":  {"", func(w *world, s symbol, _ place) (any, bool) { return last(w.member(s.of).oldIDs) }},
 	"generation": {int64(0), func(w *world, s symbol, _ place) (any, bool) {
 		generation := int64(w.member(s.of).generation)
+		if w.member(s.of).fromZero {
+			return generation, generation+s.plus >= 0
+		}
 		return generation, generation > 0 && generation+s.plus > 0
 	}},
 	"producer": {int64(0), func(w *world, s symbol, _ place) (any, bool) { return w.producer(s.of).id, w.producer(s.of).started }},

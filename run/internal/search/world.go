@@ -86,6 +86,7 @@ type member struct {
 	instance   string
 	protocol   string // that the group has chosen
 	generation int32
+	fromZero   bool // its first generation was 0, where Kafka begins with 1
 	phase      phase
 	before     phase // its last JoinGroup
 	leads      bool
