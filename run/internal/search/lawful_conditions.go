@@ -121,7 +121,7 @@ func hintsWithoutAddress(d *difference) (hints bool) {
 }
 
 func noHint(d *difference) bool {
-	return within("CurrentLeader")(d) && (d.got == int64(-1) || d.want == int64(-1))
+	return within("CurrentLeader")(d) && (d.got == int64(-1) || d.want == int64(-1) || d.gotItem.get("LeaderID") == int64(-1))
 }
 
 func aboutMarker(d *difference) bool {

@@ -47,6 +47,11 @@ const (
 	restarted  = `restart all nodes`
 )
 
+const (
+	onLastBroker = `CreateTopics v7 {Topics: [{Topic: $c, NumPartitions: -1, ReplicationFactor: -1, ReplicaAssignment: [{Partition: 0, Replicas: [$broker(3)]}]}]}`
+	hintedRead   = `Fetch v16 {Topics: [{Topic: $c, Partitions: [{Partition: 0, FetchOffset: 0}]}]}`
+)
+
 func writeAs(producer, sequence, more string) string {
 	id := ""
 	if more != "" {
@@ -169,6 +174,8 @@ func TestEachExcuseHasAnEnd(t *testing.T) {
 		{"no protocol type", instead(kmsg.JoinGroup, kerr.InconsistentGroupProtocol, success), of(strings.Replace(join, "connect", "", 1)),
 			of(join, strings.NewReplacer("connect", "other", "m1", "m2").Replace(join)), nil},
 		{"the epoch of no offset", field(kmsg.ListOffsets, "LeaderEpoch", always(7)), of(create, byTime), of(create, write, byTime), nil},
+		{"the epoch of no leader", field(kmsg.Fetch, "LeaderEpoch", plus(7)), of(onLastBroker, killOne, hintedRead),
+			of(create, strings.Replace(hintedRead, " {", " elsewhere {", 1)), nil},
 		{"lower limits", instead(kmsg.OffsetCommit, success, kerr.OffsetMetadataTooLarge),
 			of(create, `OffsetCommit v8 {Group: $g1, Topics: [{Topic: $c, Partitions: [{Partition: 0, Metadata: $text(4096)}]}]}`), of(create, commit), nil},
 		{"a policy", instead(kmsg.DeleteRecords, success, kerr.PolicyViolation), of(create, write, trim), of(create, write, trim),

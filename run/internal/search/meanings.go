@@ -213,6 +213,8 @@ func (v *viewer) leaderEpoch(epoch int64, at scope) any {
 		return epoch
 	case describes && !v.isCurrent(at):
 		return named("epoch")
+	case v.step.is(kmsg.DescribeTopicPartitions) && (epoch >= int64(p.epoch) || !p.described):
+		return named("epoch") // not noted: the second server may lack the request, and would know less
 	case describes && (epoch >= int64(p.epoch) || !p.described):
 		v.world.describeEpoch(p, int32(epoch))
 	case !describes && v.world.disrupted && epoch <= int64(p.epoch):
