@@ -49,7 +49,7 @@ var AckedRecords = &judge.Entry{
 	Info: judge.Info{
 		ID: AckedRecordsID, Family: familyRecords,
 		Short: "no acknowledged record is lost or changed",
-		What:  "every acknowledged record is read back unchanged at its offset, and every record in the log comes from a write that succeeded or has an unknown outcome",
+		What:  "every acknowledged record is read back unchanged at its offset, and every stored record comes from a write that succeeded or has an unknown outcome",
 	},
 	Kinds: judge.Kinds{
 		kindLostPrefix:             "partition offsets records producer",
