@@ -32,6 +32,7 @@ type Config struct {
 // topic has one sort of records.
 type topic struct {
 	name       string
+	label      string // ends its name; "": its fate does
 	fate       history.Aging
 	policy     string
 	partitions int32
@@ -55,14 +56,14 @@ func Lanes(site lane.Site, config Config) (lanes []lane.Lane) {
 	}
 	if config.ClosedSegments { // retention looks only at those, so only there can it take too much
 		topics = append(topics,
-			&topic{name: "unlimited", fate: history.AgingYoung, policy: "delete", partitions: 1, segment: "1000", writes: 6},
-			&topic{name: "roomy", fate: history.AgingYoung, policy: "delete", partitions: 1, segment: "1000", writes: 6, bytes: "10000000000"})
+			&topic{label: "unlimited", fate: history.AgingYoung, policy: "delete", partitions: 1, segment: "1000", writes: 6},
+			&topic{label: "roomy", fate: history.AgingYoung, policy: "delete", partitions: 1, segment: "1000", writes: 6, bytes: "10000000000"})
 	}
 	for _, t := range topics {
-		sort := cmp.Or(t.name, string(t.fate))
-		t.name = site.Prefix + "retention." + sort
+		label := cmp.Or(t.label, string(t.fate))
+		t.name = site.Prefix + "retention." + label
 		for _, leader := range varied.Leaders(t.name, t.partitions) {
-			name := fmt.Sprintf("retention-%s-%d", sort, leader.Partition)
+			name := fmt.Sprintf("retention-%s-%d", label, leader.Partition)
 			lanes = append(lanes,
 				team.Lane(name, func(c *varied.Client) { t.write(c, *leader, config.Every) }),
 				team.Lane(name+"-watcher", func(c *varied.Client) { t.watch(c, *leader, config.Every) }))
