@@ -147,6 +147,7 @@ func (s *spill) close() {
 type interner struct {
 	number map[string]int64
 	list   []string
+	recent [256]int64 // by a cheap hash; few names make up nearly all look-ups
 }
 
 func (x *interner) of(s string) int64 {
@@ -156,11 +157,16 @@ func (x *interner) of(s string) int64 {
 	if s == "" { // the most frequent one
 		return 0
 	}
+	recent := &x.recent[byte(len(s))*37+s[0]*11+s[len(s)/2]*5+s[max(0, len(s)-2)]*16+s[len(s)-1]]
+	if x.list[*recent] == s {
+		return *recent
+	}
 	n, known := x.number[s]
 	if !known {
 		n = int64(len(x.list))
 		x.number[s] = n
 		x.list = append(x.list, s)
 	}
+	*recent = n
 	return n
 }
