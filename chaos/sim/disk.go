@@ -101,7 +101,7 @@ func (s *sim) disk(n *node) vfs.Drive {
 		switch op {
 		case vfs.OpSync, vfs.OpSyncDir:
 			h := mix(s.seed, saltDisk, uint64(n.id), uint64(s.now/noiseStep))
-			return spread(h, s.mix.SyncMin, s.mix.SyncMax) * n.slowDisk, nil
+			return spread(h, s.mix.SyncMin, s.mix.SyncMax)*n.slowDisk + max(0, n.syncsHangUntil-n.fs.End()), nil
 		case vfs.OpWrite:
 			return 4_000 + int64(bytes)*int64(s.mix.WritePerKiB)/1024, nil
 		case vfs.OpRead:

@@ -50,7 +50,7 @@ func (s *sim) effectOf(k chaos.Kind) (e effect, known bool) {
 	case chaos.Stop:
 		return s.keepDown(s.stopAll), true
 	case chaos.PowerLoss:
-		return s.keepDown(s.losePower), true
+		return s.keepDown(s.losePowerMidWrite), true
 	case chaos.DiskLoss:
 		return s.keepDown(s.loseDisks), true
 	case chaos.DiskCrash:

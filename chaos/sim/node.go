@@ -55,6 +55,8 @@ type node struct {
 	witness  *witness.Node
 	onTurn   func(took int64)
 	traffic  nodeTraffic
+
+	syncsHangUntil int64
 }
 
 // alive reports whether there is a process: it runs, or is starting.

@@ -104,9 +104,19 @@ func (n *node) start() error {
 		ID: n.id, Peers: v.Brokers(), Seed: v.random.Uint64(), Boot: number, Bugs: v.shape.Bugs, Spares: &v.spares,
 		Advertise: fmt.Sprintf("127.0.0.1:%d", 9091+n.id), Version: version.Version,
 		AutoCreate: true, InitialLeader: core.InitialLeaderBalanced,
-		ElectionInterval: 500 * time.Millisecond, RetentionCheck: 500 * time.Millisecond, SnapshotEntries: 100, CacheBytes: 4096,
+		ElectionInterval: 500 * time.Millisecond, RetentionCheck: 500 * time.Millisecond, SnapshotEntries: n.snapshotEntries(), CacheBytes: 4096,
 	}, boot, v.now)
 	return err
+}
+
+// snapshotEntries is lower than in the profile for two tested nodes in three. Real nodes serve many
+// sequences at once, so snapshots fall inside each. Here a sequence is alone, and would meet none.
+func (n *node) snapshotEntries() int64 {
+	const inProfile = 100
+	if !n.of.shape.UnderTest {
+		return inProfile
+	}
+	return []int64{inProfile, 4, 11}[n.id%3]
 }
 
 // receive has something arrive after the node's latency.

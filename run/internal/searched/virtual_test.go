@@ -104,3 +104,15 @@ func BenchmarkVirtual(b *testing.B) {
 		run("renew", func(v *Virtual, _ search.Conn) { must(b, v.Renew(b.Context())) })
 	}
 }
+
+func TestTestedNodesTakeSnapshotsWithinOneSequence(t *testing.T) {
+	v := embedded(t, Shape{Brokers: 3, UnderTest: true})
+	for i := range 8 {
+		create(t, v, fmt.Sprint("t", i))
+	}
+	for _, n := range v.nodes {
+		if has, want := len(n.fs.Peek("/data/raft", ".snap")) > 0, n.id != 3; has != want {
+			t.Errorf("n%d has a snapshot: %v, want %v", n.id, has, want)
+		}
+	}
+}

@@ -1,0 +1,25 @@
+package sim
+
+import "time"
+
+// lastWrites is how long syncs hang before the power fails, as on the real nodes of a profile. A
+// server that syncs each write at once would otherwise almost never be met in the middle of one.
+const lastWrites = 300 * time.Millisecond
+
+// losePowerMidWrite lets a black box's syncs hang first. A fault without files strikes at once, as
+// stored runs have such faults and must replay bit for bit. So does one that is aimed at a moment.
+func (s *sim) losePowerMidWrite(f *fault) {
+	if s.outside == nil || f.spec.Files == "" || f.spec.Aimed {
+		s.losePower(f)
+		return
+	}
+	cut := s.now + int64(lastWrites)
+	for _, n := range s.targets(f) {
+		n.syncsHangUntil = cut
+	}
+	s.at(cut, func() {
+		if !f.healed {
+			s.losePower(f)
+		}
+	})
+}
