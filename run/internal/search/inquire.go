@@ -255,10 +255,11 @@ func (s *searcher) shrink(ctx context.Context, open []*inquiry) error {
 	return nil
 }
 
+const starvedPressure = 80 // percent, as in the checkers
+
 // confirm records the differences that come twice more, with patience. The second server plays
 // anew each time, so what varies there is no finding. It returns the other inquiries.
 func (s *searcher) confirm(ctx context.Context, open []*inquiry) (failed []*inquiry, err error) {
-	const starvedPressure = 80 // percent, as in the checkers
 	var trials []*trial
 	for _, q := range open {
 		s.doing(fmt.Sprintf("confirming %s", open[0].signature))

@@ -84,3 +84,24 @@ func TestAFinalizedFeatureMustBeSupported(t *testing.T) {
 		}
 	}
 }
+
+func TestAFirstRequestMustNotBeForgottenOnEachNewCluster(t *testing.T) {
+	for clusters, want := range map[int][]string{2: nil, 3: {"FindCoordinator:first-unanswered"}} {
+		o := options(t, func(c *tampered, req kmsg.Request, _ kmsg.Response) error {
+			cluster := fmt.Sprint(c.renewals)
+			if req.Key() != int16(kmsg.FindCoordinator) || c.notes[cluster] || c.renewals >= clusters {
+				return nil
+			}
+			c.notes[cluster] = true
+			return search.ErrWaiting
+		})
+		o.Sequences = 1
+		var got []string
+		for _, f := range harmful(run(t, o)) {
+			got = append(got, f.Signature)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("forgotten on %d clusters: found %q, want %q", clusters, got, want)
+		}
+	}
+}

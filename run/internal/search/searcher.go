@@ -83,6 +83,9 @@ func (s *searcher) meet(ctx context.Context) error {
 
 func (s *searcher) run(ctx context.Context) error {
 	err := s.meet(ctx)
+	if err == nil && s.Steps == nil {
+		err = s.lookIntoColdStart(ctx)
+	}
 	if crash := s.Server.Crashed(); crash != nil {
 		s.recordCrash(crash, nil)
 		return nil

@@ -27,6 +27,9 @@ type stage struct {
 	traits        traits
 	fallbacks     map[kmsg.Key]int16 // versions for look-ups whose newest one does not work
 
+	firstPatience time.Duration // for a response while the search meets new nodes
+	ignored       kmsg.Request  // the first that got none then, although its retry did
+
 	plays     int          // since the nodes were new
 	littered  atomic.Int64 // topics that could not be deleted
 	restarts  int
@@ -50,6 +53,7 @@ func newStage(c Cluster, o Options) *stage {
 	return &stage{
 		cluster: c, replicas: o.Replicas, sharesStorage: o.SharedStorage, without: o.Without, releases: o.Releases,
 		fallbacks: map[kmsg.Key]int16{}, idle: map[int32][]Conn{}, tallies: map[tallyKey]*Tally{},
+		firstPatience: searching.response,
 	}
 }
 

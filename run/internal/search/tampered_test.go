@@ -23,6 +23,7 @@ type tampered struct {
 	defect    defect
 	crash     error
 	restarted bool
+	renewals  int
 	notes     map[string]bool // for the defect
 }
 
@@ -53,6 +54,7 @@ func (c *tampered) Start(ctx context.Context) error {
 
 func (c *tampered) Renew(ctx context.Context) error {
 	c.crash, c.restarted = nil, false
+	c.renewals++
 	return c.Cluster.Renew(ctx)
 }
 

@@ -54,7 +54,7 @@ func (st *stage) until(ctx context.Context, req kmsg.Request) (resp kmsg.Respons
 			broker, st.led = st.controller(ctx, c.Brokers()), false
 		}
 		_, offered := st.traits.versions[kmsg.Key(req.Key())]
-		resp = st.ask(ctx, broker, req, searching.response)
+		resp = st.askFirst(ctx, broker, req)
 		if resp != nil && !passing.has(code(single.Code(resp))) && !lagging.has(code(single.Code(resp))) {
 			return resp
 		}
