@@ -15,6 +15,7 @@
 // checker fails there. So it is if two seeds get an error that the original never gives, or get
 // another response at the same instant. It counts as harmless if no checker fails in those seeds,
 // and the search finds only differences that its table calls lawful. No run may fail for those.
+// A mutant that only breaks rules about a node's inner state is undecided, and is counted apart.
 //
 // This cannot decide that a mutant is invisible. It misses what neither source reaches, what only
 // changes timing, and what the search takes for lawful. So found ÷ visible is an upper bound. It

@@ -199,3 +199,12 @@ func TestOnlyAMutantWithoutAHarmfulFindingIsHarmless(t *testing.T) {
 		}
 	}
 }
+
+func TestAnInternalFailureHidesNoneThatClientsSee(t *testing.T) {
+	spins, forgets := failure{"bounded-work", "spinning"}, failure{"bounded-work", "request-forgotten"}
+	for want, failures := range map[outcome][]failure{held: nil, auditOnly: {spins}, found: {spins, forgets, spins}} {
+		if got, _ := outcomeOf(failures); got != want {
+			t.Errorf("%v gives %s, want %s", failures, got, want)
+		}
+	}
+}

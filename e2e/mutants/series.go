@@ -106,6 +106,8 @@ func (s *series) judge(ctx context.Context, m mutant) (r result, err error) {
 		r.Outcome, r.ShownBy = missed, s.from
 	case earlier == harmless || earlier == listed:
 		r.Outcome, r.ShownBy = harmless, s.from
+	case earlier == auditOnly:
+		r.Outcome, r.ShownBy = auditOnly, s.from
 	case !s.process:
 		if r.Outcome = unreached; reached || earlier == noEffect {
 			r.Outcome = noEffect
@@ -145,7 +147,7 @@ func summarize(out io.Writer, chosen []mutant, done map[string]result) {
 		count[done[m.ID].Outcome]++
 	}
 	fmt.Fprintf(out, "%-24s %4d\n", "drawn", len(chosen))
-	for _, o := range []outcome{found, missed, listed, harmless, noEffect, unreached, held, inconclusive, crash, hang, notSimulated} {
+	for _, o := range []outcome{found, missed, listed, harmless, auditOnly, noEffect, unreached, held, inconclusive, crash, hang, notSimulated} {
 		if count[o] > 0 || o != held {
 			fmt.Fprintf(out, "%-24s %4d\n", o, count[o])
 		}
@@ -155,6 +157,7 @@ func summarize(out io.Writer, chosen []mutant, done map[string]result) {
 		fmt.Fprintf(out, "%-24s %4d of %d: %.0f %% (95 %% interval: %.0f to %.0f %%)\n", name, count[found], of, 100*r.Share, 100*r.Low, 100*r.High)
 	}
 	share("found ÷ drawn", len(chosen))
+	share("found ÷ any evidence", count[found]+count[missed]+count[listed]+count[harmless]+count[auditOnly])
 	share("found ÷ visible", count[found]+count[missed]+count[listed]+count[harmless])
 	share("found ÷ harmful", count[found]+count[missed])
 }

@@ -24,6 +24,7 @@ const (
 	missed       outcome = "visible-but-missed"
 	harmless     outcome = "visible-but-harmless" // the table of lawful differences covers all that shows
 	listed       outcome = "listed-as-harmless"   // the same, and the default run has reported it
+	auditOnly    outcome = "undecided-audit-only" // it breaks an internal rule, and no response has shown that
 	noEffect     outcome = "undecided-reached"
 	unreached    outcome = "undecided-never-reached"
 	held         outcome = "holds" // on processes, where visibility is not searched

@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// mostSeeds is how many of the campaign's seeds one mutant gets, among those that it changes.
+// mostSeeds is how many of the campaign's seeds one mutant gets, among those that it changes. One
+// that breaks an internal rule gets them all, as its harm may reach clients in a later seed.
 const mostSeeds = 8
 
 // original is what the unchanged broker does in the runs that decide visibility.
@@ -47,16 +48,33 @@ func (s *series) responses(id string, seed uint64) [][]string {
 func (s *series) simulate(ctx context.Context, id string, seed uint64, limit time.Duration) (trial, error) {
 	t, stdout, err := s.start(ctx, id, limit, fmt.Sprintf(`{"seed":%d}`, seed), s.responsesFile(id, seed), "sim-worker")
 	var answer struct {
-		Failures []struct{ Checker, Kind string }
+		Failures []failure
 		Error    string
 	}
 	if t.seed = seed; json.Unmarshal(stdout, &answer) == nil && answer.Error == "" {
-		t.outcome, t.by = held, ""
-		if len(answer.Failures) > 0 {
-			t.outcome, t.by = found, answer.Failures[0].Checker+"/"+answer.Failures[0].Kind
-		}
+		t.outcome, t.by = outcomeOf(answer.Failures)
 	}
 	return t, err
+}
+
+type failure struct{ Checker, Kind string }
+
+// internal is true for a broken rule about a node's inner state or its traffic with other nodes.
+// That alone says nothing about responses. Rules that clients could check, too, are not listed.
+func (f failure) internal() bool {
+	checkers := []string{"replication", "raft-safety", "metadata-agreement", "claims"}
+	kinds := []string{"amplified", "retry-storm", "spinning", "load-differs", "illegal-group-change", "illegal-txn-change"}
+	return slices.Contains(checkers, f.Checker) || slices.Contains(kinds, f.Kind)
+}
+
+func outcomeOf(failures []failure) (o outcome, by string) {
+	o = held
+	for _, f := range failures {
+		if o, by = auditOnly, f.Checker+"/"+f.Kind; !f.internal() {
+			return found, by
+		}
+	}
+	return o, by
 }
 
 // watchOriginal makes each of those runs once, to learn in which a mutant would change anything.
@@ -109,7 +127,10 @@ func (s *series) decide(ctx context.Context, r *result) error {
 	}
 	r.Changes = len(seeds)
 	signs := map[string]int{}
-	for _, was := range seeds[:min(len(seeds), mostSeeds)] {
+	for i, was := range seeds {
+		if i >= mostSeeds && r.Outcome != auditOnly {
+			break
+		}
 		t, err := s.simulate(ctx, r.ID, was.seed, patience(was))
 		if err != nil {
 			return err
@@ -117,7 +138,9 @@ func (s *series) decide(ctx context.Context, r *result) error {
 		r.CPU += t.cpu.Seconds()
 		differs, sign := compare(s.responses(watch, t.seed), s.responses(r.ID, t.seed), o.codes, r.Operator)
 		os.Remove(s.responsesFile(r.ID, t.seed))
-		if differs && t.outcome != held {
+		if differs && t.outcome == auditOnly {
+			r.Outcome, r.ShownBy = auditOnly, fmt.Sprintf("seed %d: %s", t.seed, t.by)
+		} else if differs && t.outcome != held {
 			r.Outcome, r.ShownBy = missed, fmt.Sprintf("seed %d: %s", t.seed, cmp.Or(t.by, string(t.outcome)))
 			return nil
 		}
