@@ -136,7 +136,7 @@ func (f *runFlags) check(fs *pflag.FlagSet) error {
 		return usage("--config names no file", "soak run --profile kafka --config server.properties")
 	}
 	if f.Round > 0 && f.attach.Given() {
-		return usage("--round is for clusters that soak starts", "--repeat makes several runs on a running cluster")
+		return usage("--round is for clusters that soak starts", "--duration sets the length of a run on a running cluster")
 	}
 	if f.Back && len(f.To) == 0 {
 		return usage("--back belongs to --to", "name the release to come back from: --to home=DIR")
