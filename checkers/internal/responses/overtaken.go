@@ -25,13 +25,16 @@ func mayBeOvertaken(x *traffic.Exchange) bool {
 	if x.Is(kmsg.InitProducerID) {
 		return int64(x.Timeout)*millisecond <= replicationWait
 	}
-	return !x.Is(ofProducers...) && !x.Is(kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Fetch, kmsg.Metadata, kmsg.FindCoordinator)
+	if x.Is(kmsg.JoinGroup) { // a later request of a known member may take its place
+		return x.Member == "" && x.Instance == ""
+	}
+	return !x.Is(ofProducers...) && !x.Is(kmsg.SyncGroup, kmsg.Fetch, kmsg.Metadata, kmsg.FindCoordinator)
 }
 
 // noteServed keeps one success a second, for longer than any client waits.
 func (q *inquiry) noteServed() {
 	const kept = 120
-	if !mayBeOvertaken(q.x) {
+	if !mayBeOvertaken(q.x) && !q.x.Is(kmsg.JoinGroup) {
 		return
 	}
 	at := outlet{q.x.Node, q.x.Request}

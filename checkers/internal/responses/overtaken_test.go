@@ -13,6 +13,13 @@ import (
 
 func TestARequestThatWasOvertakenMustGetItsResponse(t *testing.T) {
 	type exchanges struct{ later, waiting *traffic.Exchange }
+	joins := func(member string, rebalanceMillis int32) func(story, exchanges) {
+		return func(_ story, x exchanges) {
+			x.later.Request, x.waiting.Request = traffic.Request(kmsg.JoinGroup), traffic.Request(kmsg.JoinGroup)
+			x.later.Group, x.later.Member = "other", "m"
+			x.waiting.Group, x.waiting.Member, x.waiting.Timeout = "g", member, rebalanceMillis
+		}
+	}
 	for name, c := range map[string]struct {
 		change   func(story, exchanges)
 		violated bool
@@ -27,6 +34,9 @@ func TestARequestThatWasOvertakenMustGetItsResponse(t *testing.T) {
 		"the other one was earlier":   {func(_ story, x exchanges) { x.later.Sent = x.waiting.Sent }, false},
 		"it has only just served":     {func(_ story, x exchanges) { x.later.Ended = x.waiting.Ended - 9*second }, false},
 		"its time-out has not passed": {func(_ story, x exchanges) { x.waiting.Timeout = 30_000 }, false},
+		"a new member joins":          {joins("", 6000), true},
+		"its rebalance may go on":     {joins("", 30_000), false},
+		"a known member joins":        {joins("m", 6000), false},
 		"commits may take longer": {func(s story, x exchanges) {
 			x.later.Request, x.waiting.Request = traffic.Request(kmsg.OffsetCommit), traffic.Request(kmsg.OffsetCommit)
 			s.Run.Server.Settings = map[string]string{"offsets.commit.timeout.ms": "60000"}

@@ -15,8 +15,8 @@ import (
 	"soak/workloads/lane"
 )
 
-// errand is a type of request that may wait for other nodes. The other workloads keep fetches,
-// rebalances and transactions in flight.
+// errand is a type of request that may wait for other nodes. The other workloads keep fetches
+// and transactions in flight.
 type errand struct {
 	key kmsg.Key
 	// prepare returns a request that gives the client's node real work; nil if there is none now.
@@ -31,6 +31,7 @@ var (
 	ofGroups = [...]errand{
 		{kmsg.OffsetCommit, (*client).commit}, {kmsg.OffsetFetch, (*client).fetchOffset},
 		{kmsg.OffsetDelete, (*client).deleteOffset}, {kmsg.DeleteGroups, (*client).deleteGroup},
+		{kmsg.JoinGroup, (*client).join},
 	}
 	ofTransactions = [...]errand{{kmsg.InitProducerID, (*client).initProducer}}
 )
@@ -106,9 +107,12 @@ func (c *client) ledPartition() (_ history.TopicPartition, leads bool) {
 	return history.TopicPartition{}, false
 }
 
+// names is how many groups or transactional ids one client has.
+const names = 8
+
 // coordinated returns a name of the client's own that its node says it coordinates, or "".
 func (c *client) coordinated(sort int8) string {
-	const names, tries = 8, 3
+	const tries = 3
 	for range tries {
 		name := fmt.Sprintf("%s%s.%d", c.Prefix, c.Name, c.turn)
 		req := single.FindCoordinator(sort, name)
@@ -176,6 +180,21 @@ func (c *client) deleteGroup() kmsg.Request {
 		return nil
 	}
 	return &kmsg.DeleteGroupsRequest{Version: c.Version(kmsg.DeleteGroups, 0, 2), Groups: []string{group}}
+}
+
+// join waits for a member that never joins again. It takes turns among its groups, so that it also
+// meets those which its node coordinates only until another node is back.
+func (c *client) join() kmsg.Request {
+	const lastWithoutInvitation = 3
+	c.turn = (c.turn + 1) % names
+	req := kmsg.NewPtrJoinGroupRequest()
+	req.Version, req.Group = c.Version(kmsg.JoinGroup, 1, lastWithoutInvitation), c.coordinated(single.OfGroup)
+	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis, req.ProtocolType = 10_000, 6000, "consumer"
+	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: new(kmsg.ConsumerMemberMetadata).AppendTo(nil)}}
+	if req.Group == "" || single.Err(c.Ask(c.node, new(*req), patience)) != nil {
+		return nil
+	}
+	return req
 }
 
 func (c *client) initProducer() kmsg.Request {

@@ -68,7 +68,9 @@ func Lanes(site lane.Site, config Config) []lane.Lane {
 		var watches []*watch
 		for _, e := range errandsOf(config) {
 			w := &watch{errand: e}
-			watches = append(watches, w)
+			if e.key != kmsg.JoinGroup { // it would hold the overtaker up, and other groups join often
+				watches = append(watches, w)
+			}
 			add(e.key.Name(), func(c *client) { c.repeat(w) })
 		}
 		add("overtaker", func(c *client) { c.overtake(watches) })
