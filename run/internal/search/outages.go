@@ -32,7 +32,7 @@ func (o *offer) bearsFrailty() bool {
 }
 
 func (g *generator) chooseFrailty() {
-	if !slices.Contains(g.plot, startOne) || !g.bearsFrailty() {
+	if !slices.Contains(g.plot, killOne) && !slices.Contains(g.plot, stopOne) || !g.bearsFrailty() {
 		return
 	}
 	if g.frail = oneOf(g.rand, sturdy, sturdy, sturdy, oneReplica, allInSync); g.frail != sturdy {

@@ -102,13 +102,14 @@ func (p *play) advance(ctx context.Context) disruption {
 // disrupted goes past a disruption.
 func (p *play) disrupted(d disruption) {
 	p.results = append(p.results, result{void: true})
+	wasDown := p.world.down
 	p.world.disrupted, p.world.down = true, d == stopOne || d == killOne
 	p.world.killed = p.world.killed || d == killAll || d == killOne
 	p.world.forgetRoutes()
 	p.world.forgetElections()
 	p.world.forgetOlderBatches()
 	p.world.forgetProducers()
-	if p.before = nil; d == restartAll || d == killAll {
+	if p.before = nil; !wasDown && (d == restartAll || d == killAll) {
 		p.before = p.seen
 	}
 	p.seen = nil

@@ -105,3 +105,21 @@ func TestAFirstRequestMustNotBeForgottenOnEachNewCluster(t *testing.T) {
 		}
 	}
 }
+
+func TestARestartDuringAnOutageBringsTheLastBrokerBack(t *testing.T) {
+	o := options(t, nil)
+	o.Steps = of(lone, write, killOne, read, killAll, read)
+	if r := run(t, o); len(r.Findings) > 0 || r.Open > 0 {
+		t.Errorf("the unchanged broker: %+v %q", r.Findings, r.Notes)
+	}
+	steps := o.Steps
+	o = options(t, func(c *tampered, req kmsg.Request, resp kmsg.Response) error {
+		if !c.restarted {
+			return nil
+		}
+		return instead(kmsg.Fetch, success, kerr.NotLeaderForPartition)(c, req, resp)
+	})
+	if o.Steps = steps; len(harmful(run(t, o))) != 1 {
+		t.Error("a partition that stays offline is not found")
+	}
+}

@@ -189,7 +189,7 @@ func TestStepsThatCannotBePlayedProveNothing(t *testing.T) {
 	if r := run(t, o); r.Open != 1 {
 		t.Errorf("a heartbeat of nobody left %d open", r.Open)
 	}
-	for _, steps := range [][]string{{"start the last broker"}, {killOne, killOne}, {killOne, killAll}} {
+	for _, steps := range [][]string{{"start the last broker"}, {killOne, killOne}, {killOne, restarted}} {
 		o := options(t, nil)
 		o.Steps = steps
 		if _, err := search.Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), "cannot") {

@@ -133,7 +133,7 @@ func (s *searcher) plots() (plots [][]disruption) {
 		plots = [][]disruption{{killAll}, {restartAll}}
 	}
 	if s.Restarts && s.Outages {
-		plots = [][]disruption{{killAll}, {killOne, startOne}, {restartAll}, {stopOne, startOne}}
+		plots = [][]disruption{{killAll}, {killOne, startOne}, {restartAll}, {stopOne, startOne}, {killOne, killAll}}
 		if s.For > 0 && s.For <= time.Minute { // there is time for only one
 			plots[0] = []disruption{killOne, startOne, killAll}
 		}
@@ -214,7 +214,7 @@ func (s *searcher) replay(ctx context.Context) error {
 			continue
 		}
 		d := next.disruption
-		if !s.Restarts || down != (d == startOne) || d != killAll && d != restartAll && !s.Outages {
+		if !s.Restarts || d != killAll && down != (d == startOne) || d != killAll && d != restartAll && !s.Outages {
 			return fmt.Errorf("step %d: these nodes cannot %s here", i+1, d)
 		}
 		down = d == stopOne || d == killOne
