@@ -60,10 +60,13 @@ func (s *series) simulate(ctx context.Context, id string, seed uint64, limit tim
 type failure struct{ Checker, Kind string }
 
 // internal is true for a broken rule about a node's inner state or its traffic with other nodes.
-// That alone says nothing about responses. Rules that clients could check, too, are not listed.
+// That alone says nothing about responses. Rules that name a response are not listed.
 func (f failure) internal() bool {
-	checkers := []string{"replication", "raft-safety", "metadata-agreement", "claims"}
-	kinds := []string{"amplified", "retry-storm", "spinning", "load-differs", "illegal-group-change", "illegal-txn-change"}
+	checkers := []string{"raft-safety", "metadata-agreement"}
+	kinds := []string{
+		"amplified", "retry-storm", "spinning", "load-differs", "illegal-group-change", "illegal-txn-change",
+		"epoch-cache-wrong", "log-end-wrong", "producer-state-wrong", "isr-joined-early", "follower-stuck",
+	}
 	return slices.Contains(checkers, f.Checker) || slices.Contains(kinds, f.Kind)
 }
 
