@@ -51,7 +51,10 @@ type window [256 + wordBytes]byte
 // masks keep the lowest bytes of a word, by their count.
 var masks = [16]uint64{0, 1<<8 - 1, 1<<16 - 1, 1<<24 - 1, 1<<32 - 1, 1<<40 - 1, 1<<48 - 1, 1<<56 - 1, 1<<64 - 1}
 
-// decode returns the count of the group's numbers, and its size in bytes.
+// decode returns the count of the group's numbers, and its size in bytes. Inlined, its loop would
+// run out of registers.
+//
+//go:noinline
 func (w *window) decode(into *[groupSize]int64) (count, size int) {
 	head, at := binary.LittleEndian.Uint64(w[:]), uint8(wordBytes)
 	count = int(head & 15)
