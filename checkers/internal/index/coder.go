@@ -32,7 +32,7 @@ type coder struct {
 	delivery  history.DeliveryOp
 }
 
-// number codes a number. Small ones take little room, whatever their sign.
+// number codes a number. Small ones take one byte, whatever their sign.
 func number[N ~int | ~int16 | ~int32 | ~int64 | ~uint32 | ~uint64](c *coder, v *N) {
 	if c.reads {
 		*v = N(c.next())
