@@ -106,7 +106,7 @@ func (s *series) judge(ctx context.Context, m mutant) (r result, err error) {
 		r.Outcome, r.ShownBy = missed, s.from
 	case earlier == harmless || earlier == listed:
 		r.Outcome, r.ShownBy = harmless, s.from
-	case earlier == auditOnly:
+	case earlier == auditOnly && s.seeds == 0:
 		r.Outcome, r.ShownBy = auditOnly, s.from
 	case !s.process:
 		if r.Outcome = unreached; reached || earlier == noEffect {
