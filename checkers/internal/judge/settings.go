@@ -81,6 +81,16 @@ func (t *Traits) Sets(name string) bool {
 	return t.settings[0][name] != "" || t.settings[1][name] != ""
 }
 
+// JoinDelay is how long the user's settings hold the first member of a group; 0 if they are silent.
+func (t *Traits) JoinDelay() (longest time.Duration) {
+	for _, settings := range t.settings {
+		if millis, err := strconv.ParseInt(settings["group.initial.rebalance.delay.ms"], 10, 32); err == nil {
+			longest = max(longest, time.Duration(millis)*time.Millisecond)
+		}
+	}
+	return longest
+}
+
 // AllowsSession reports whether a broker has stated both bounds of classic sessions, and this one
 // is between them.
 func (t *Traits) AllowsSession(session time.Duration) bool {

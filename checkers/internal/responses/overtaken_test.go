@@ -20,6 +20,12 @@ func TestARequestThatWasOvertakenMustGetItsResponse(t *testing.T) {
 			x.waiting.Group, x.waiting.Member, x.waiting.Timeout = "g", member, rebalanceMillis
 		}
 	}
+	delayed := func(millis string) func(story, exchanges) {
+		return func(s story, x exchanges) {
+			joins("", 6000)(s, x)
+			s.Run.Server.Settings = map[string]string{"group.initial.rebalance.delay.ms": millis}
+		}
+	}
 	for name, c := range map[string]struct {
 		change   func(story, exchanges)
 		violated bool
@@ -37,6 +43,8 @@ func TestARequestThatWasOvertakenMustGetItsResponse(t *testing.T) {
 		"a new member joins":          {joins("", 6000), true},
 		"its rebalance may go on":     {joins("", 30_000), false},
 		"a known member joins":        {joins("m", 6000), false},
+		"first joins wait long":       {delayed("30000"), false},
+		"first joins wait briefly":    {delayed("3000"), true},
 		"commits may take longer": {func(s story, x exchanges) {
 			x.later.Request, x.waiting.Request = traffic.Request(kmsg.OffsetCommit), traffic.Request(kmsg.OffsetCommit)
 			s.Run.Server.Settings = map[string]string{"offsets.commit.timeout.ms": "60000"}

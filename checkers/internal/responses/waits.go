@@ -27,7 +27,7 @@ func (q *inquiry) ownWait() int64 {
 	case x.Is(kmsg.Fetch):
 		return int64(x.Timeout) * millisecond
 	case x.Is(kmsg.JoinGroup, kmsg.SyncGroup):
-		return int64(q.groupOf(x.Group).longestRebalance) * millisecond
+		return max(int64(q.groupOf(x.Group).longestRebalance)*millisecond, int64(q.traits.JoinDelay()))
 	}
 	return 0
 }

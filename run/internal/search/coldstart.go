@@ -46,7 +46,7 @@ func (s *searcher) lookIntoColdStart(ctx context.Context) error {
 	}
 	s.record(&Finding{
 		Harm: Unanswered, Request: name, Versions: []int16{req.GetVersion()}, Signature: signature, Seen: 1,
-		Sentence: fmt.Sprintf("the first %s to new nodes gets no response within %v, and its retry gets one at once", name, meeting),
+		Sentence: fmt.Sprintf("the first %s to new nodes gets no response within %v, and its retry gets one", name, meeting),
 		Got:      string(silent), Wanted: "a response",
 		Starved: !st.cluster.Virtual() && pressure.Percent(time.Since(began)) >= starvedPressure,
 	})
@@ -60,7 +60,7 @@ func (st *stage) askFirst(ctx context.Context, broker int32, req kmsg.Request) k
 	if resp != nil || st.cluster.Now().Sub(began) < st.firstPatience {
 		return resp
 	}
-	if resp = st.ask(ctx, broker, req, time.Second); resp != nil && st.ignored == nil {
+	if resp = st.ask(ctx, broker, req, searching.lag); resp != nil && st.ignored == nil {
 		st.ignored = req
 	}
 	return resp

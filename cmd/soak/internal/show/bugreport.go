@@ -77,8 +77,12 @@ func (b *bugReport) finding(failure *checkers.Failure, f *history.SearchFinding)
 	b.versions()
 	b.settings()
 	b.heading(2, "Steps to reproduce")
-	b.code(f.Steps...)
-	b.paragraph("The reporter packs the run, and anybody repeats these steps from that file:")
+	repeated := "the search"
+	if len(f.Steps) > 0 {
+		b.code(f.Steps...)
+		repeated = "these steps"
+	}
+	b.paragraph("The reporter packs the run, and anybody repeats " + repeated + " from that file:")
 	b.code(shell.Command("soak", "export", fmt.Sprintf("%.8s", b.run.ID), "--to", "run.tar.zst"), shell.Command("soak", "reproduce", "run.tar.zst", "--failure", failure.ID))
 	if f.Wanted != "" {
 		b.heading(2, "Expected result")

@@ -86,7 +86,7 @@ func (c *client) repeat(w *watch) {
 		if req != nil {
 			c.insist(w, req)
 		}
-		if c.ready {
+		if c.ready && !c.LoadOver() {
 			req = w.prepare(c)
 		}
 	}
