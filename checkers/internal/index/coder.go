@@ -110,6 +110,10 @@ func elements[T any](c *coder, all *[]T, code func(*T)) {
 // id codes the ID of an operation. Nearly all are a common beginning and a number.
 func (c *coder) id(id *string) {
 	const none = -1
+	if c.reads && !c.ids && c.numbers[c.at+1] != none {
+		c.at += 2
+		return
+	}
 	var prefix string
 	var n int64
 	if !c.reads {
@@ -148,7 +152,7 @@ func (c *coder) spans(end int64, all *[]history.Span) {
 func (p Partition) sentOrRead(c *coder, op *history.Operation) *history.Operation {
 	if c.reads {
 		op = &c.operation
-		*op = history.Operation{}
+		op.ID, op.Produce, op.Consume = "", nil, nil // head sets the rest
 	}
 	sent := op.Produce != nil
 	c.flag(&sent)
@@ -173,21 +177,28 @@ func (p Partition) sentOrRead(c *coder, op *history.Operation) *history.Operatio
 func (c *coder) head(op *history.Operation) {
 	c.id(&op.ID)
 	name(c, &op.Client)
-	name(c, &op.Outcome)
-	c.text(&op.Error)
 	name(c, &op.Library)
-	number(c, &op.Throttle)
 	number(c, &op.Node)
 	c.after(c.time, &op.Invoke)
 	c.time = op.Invoke
 	c.after(op.Invoke, &op.Complete)
+	if c.unusual(op.Outcome != history.OK || op.Error != "" || op.Throttle != 0) {
+		name(c, &op.Outcome)
+		c.text(&op.Error)
+		number(c, &op.Throttle)
+	} else if c.reads {
+		op.Outcome, op.Error, op.Throttle = history.OK, "", 0
+	}
+}
+
+// unusual codes whether fields follow that few records need. A reader ignores the argument.
+func (c *coder) unusual(is bool) bool {
+	c.flag(&is)
+	return is
 }
 
 func (c *coder) sent(p *history.ProduceOp) {
 	c.flag(&p.Idempotent)
-	c.flag(&p.Disordered)
-	c.flag(&p.Retried)
-	number(c, &p.Sent)
 	number(c, &p.Producer)
 	number(c, &p.Incarnation)
 	number(c, &p.FirstSeq)
@@ -195,8 +206,13 @@ func (c *coder) sent(p *history.ProduceOp) {
 	number(c, &p.Acks)
 	number(c, &p.Acked)
 	c.offsets(p.Acked, &p.Offsets)
-	wired := p.Wire != nil
-	if c.flag(&wired); !wired {
+	if !c.unusual(p.Disordered || p.Retried || p.Sent != 0 || p.Wire != nil) {
+		return
+	}
+	c.flag(&p.Disordered)
+	c.flag(&p.Retried)
+	number(c, &p.Sent)
+	if !c.unusual(p.Wire != nil) {
 		return
 	}
 	if c.reads {
@@ -234,10 +250,12 @@ func (c *coder) read(f *history.ConsumeOp) {
 	number(c, &f.From)
 	c.after(f.From, &f.To)
 	c.after(f.To, &f.High)
-	number(c, &f.Repeats)
-	c.flag(&f.StaleEpoch)
 	c.spans(f.From, &f.Spans)
-	c.badRecords(&f.Bad)
+	if c.unusual(f.Repeats != 0 || f.StaleEpoch || len(f.Bad) > 0) {
+		number(c, &f.Repeats)
+		c.flag(&f.StaleEpoch)
+		c.badRecords(&f.Bad)
+	}
 }
 
 func (c *coder) badRecords(all *[]history.BadRecord) {

@@ -19,7 +19,9 @@ func readerOf(w *coder) *coder {
 }
 
 func TestEveryFieldSurvivesTheCoder(t *testing.T) {
-	for _, op := range []*history.Operation{{Produce: &history.ProduceOp{}}, {Consume: &history.ConsumeOp{}}} {
+	for _, op := range []*history.Operation{
+		{Produce: &history.ProduceOp{}}, {Consume: &history.ConsumeOp{}}, {Outcome: history.OK, Produce: &history.ProduceOp{}},
+	} {
 		eachfield.Vary(op, func(path string) {
 			var p Partition
 			if op.Produce != nil {
@@ -53,4 +55,24 @@ func TestEveryFieldOfATransactionSurvivesTheCoder(t *testing.T) {
 	eachfield.Vary(request, survives(request))
 	eachfield.Vary(commit, survives(commit))
 	eachfield.Vary(&read.Spans[0], survives(read))
+}
+
+func TestAnOperationInheritsNothingFromTheOneBefore(t *testing.T) {
+	ops := []*history.Operation{
+		{ID: "a", Outcome: history.Failed, Error: "no", Throttle: 1, Consume: &history.ConsumeOp{Repeats: 2}},
+		{Outcome: history.OK, Produce: &history.ProduceOp{Retried: true}},
+		{Outcome: history.OK, Produce: &history.ProduceOp{}},
+		{Outcome: history.OK, Consume: &history.ConsumeOp{}},
+	}
+	var p Partition
+	w := &coder{names: &interner{}}
+	for _, op := range ops {
+		p.sentOrRead(w, op)
+	}
+	r := readerOf(w)
+	for i, op := range ops {
+		if diff := cmp.Diff(op, p.sentOrRead(r, nil)); diff != "" {
+			t.Errorf("operation %d:\n%s", i, diff)
+		}
+	}
 }

@@ -45,36 +45,38 @@ type skip struct {
 	since int64 // when the consumer first asked for them
 }
 
-// skipsOf finds the skips in the fetches of one partition.
-func skipsOf(t *judge.OperationLog) []skip {
-	var out []skip
-	refused := map[string]skip{} // by consumer: a refusal may move it to an alleged log start
-	for i, op := range t.All() {
-		f := op.Consume
-		next, since := f.From, op.Invoke
-		if at, was := refused[op.Client]; was {
-			next, since = min(next, at.From), at.since
-		}
-		if op.Outcome != history.OK {
-			refused[op.Client] = skip{Offsets: judge.Offsets{From: next}, since: since}
-			continue
-		}
-		delete(refused, op.Client)
-		if len(f.Bad) > 0 {
-			continue // reported as corrupt
-		}
-		pass := func(to int64) {
-			if to = min(to, f.To); next < to {
-				out = append(out, skip{judge.Offsets{From: next, To: to}, i, since})
-			}
-		}
-		for _, s := range f.Spans {
-			pass(s.Offset)
-			next = s.Offset + int64(s.Count)
-		}
-		pass(f.To)
+// trail follows the consumers of one partition through their fetches.
+type trail struct {
+	skips     []skip
+	refused   map[string]skip // by consumer: a refusal may move it to an alleged log start
+	positions map[string]judge.Position
+}
+
+func (t *trail) follow(i int, op *history.Operation) {
+	t.move(op)
+	f := op.Consume
+	next, since := f.From, op.Invoke
+	if at, was := t.refused[op.Client]; was {
+		next, since = min(next, at.From), at.since
 	}
-	return out
+	if op.Outcome != history.OK {
+		t.refused[op.Client] = skip{Offsets: judge.Offsets{From: next}, since: since}
+		return
+	}
+	delete(t.refused, op.Client)
+	if len(f.Bad) > 0 {
+		return // reported as corrupt
+	}
+	pass := func(to int64) {
+		if to = min(to, f.To); next < to {
+			t.skips = append(t.skips, skip{judge.Offsets{From: next, To: to}, i, since})
+		}
+	}
+	for _, s := range f.Spans {
+		pass(s.Offset)
+		next = s.Offset + int64(s.Count)
+	}
+	pass(f.To)
 }
 
 // skipped reports skips over records of the final log. Other offsets may be empty by design:
@@ -85,7 +87,7 @@ func (c *phantomRead) skipped(p judge.Partition) {
 		deleted = max(deleted, c.Retention.Gone(r))
 	}
 	t := c.Operations().Fetches(p)
-	for skips := range slices.Chunk(skipsOf(t), judge.FetchesAtATime) {
+	for skips := range slices.Chunk(c.trail.skips, judge.FetchesAtATime) {
 		around := judge.NoOffsets
 		for _, s := range skips {
 			around.Cover(s.From, s.To)

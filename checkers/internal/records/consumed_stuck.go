@@ -18,18 +18,19 @@ const (
 	nothingAfter = 2 // if no consumer read anything
 )
 
+func (t *trail) move(op *history.Operation) {
+	at := t.positions[op.Client]
+	if judge.GaveRecords(op) {
+		at = judge.Position{Next: op.Consume.To, Moved: op.Complete}
+	}
+	at.Lane, at.Refusal = judge.Lane{Client: op.Client, Node: op.Node}, cmp.Or(op.Error, at.Refusal)
+	t.positions[op.Client] = at
+}
+
 // positions are those of a partition's consumers at the end. Fetches without an answer leave no
 // record, so a partition without any has one nameless consumer that never moved.
 func (c *phantomRead) positions(p judge.Partition) []judge.Position {
-	of := map[string]judge.Position{}
-	for _, op := range c.Operations().Fetches(p).All() {
-		at := of[op.Client]
-		if judge.GaveRecords(op) {
-			at = judge.Position{Next: op.Consume.To, Moved: op.Complete}
-		}
-		at.Lane, at.Refusal = judge.Lane{Client: op.Client, Node: op.Node}, cmp.Or(op.Error, at.Refusal)
-		of[op.Client] = at
-	}
+	of := c.ends[p]
 	if len(of) == 0 {
 		return []judge.Position{{}}
 	}

@@ -38,6 +38,8 @@ type phantomRead struct {
 	throttled map[judge.Lane]judge.Waits
 	times     judge.SendTimes // of the partition that is judged
 	deleted   judge.Deletions // the same
+	trail     trail           // the same
+	ends      map[judge.Partition]map[string]judge.Position
 
 	records, unknown, retired int64
 }
@@ -185,6 +187,7 @@ func (c *phantomRead) partition(p judge.Partition) {
 }
 
 func (c *phantomRead) fetch(t *judge.OperationLog, i int, op *history.Operation, logs *replicaLogs) {
+	c.trail.follow(i, op)
 	if judge.GaveRecords(op) {
 		for _, s := range op.Consume.Spans {
 			c.audit(t, i, op, s, logs)
@@ -196,7 +199,10 @@ func (c *phantomRead) Finish() judge.Verdict {
 	parts := c.Operations().Fetched()
 	c.Retention.Judge()
 	unclaimed := c.Unclaimed(parts)
+	c.ends = map[judge.Partition]map[string]judge.Position{}
 	for _, p := range parts {
+		c.ends[p] = map[string]judge.Position{}
+		c.trail = trail{refused: map[string]skip{}, positions: c.ends[p]}
 		c.times, c.deleted = judge.SendTimes{Sent: c.Operations().Sends(p)}, judge.Deletions{}
 		c.partition(p)
 		c.ReportDeleted(c.deleted, judge.KindReadGone, p, "consumed record")

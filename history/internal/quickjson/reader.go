@@ -105,6 +105,12 @@ func (r *Reader) Fields(fields *Fields, v reflect.Value) {
 		}
 		switch {
 		case !r.Has(key):
+		case f.bits > 0 && !f.quoted && f.inner == nil: // most fields, so it spares them two calls
+			if x := v.Field(f.index); f.kind == reflect.Int64 {
+				x.SetInt(r.Int(f.bits))
+			} else {
+				x.SetUint(r.Uint(f.bits))
+			}
 		case f.quoted:
 			r.expect('"')
 			r.value(&f.shape, f.in(v))
@@ -228,11 +234,7 @@ func (r *Reader) list(elem *shape, v reflect.Value) {
 	}
 	room := r.guessLength(elem)
 	if room > 8 && v.Type() == reflect.TypeFor[[]int64]() { // the columns of packs
-		all := append(make([]int64, 0, room), r.Int(64))
-		for r.has(',') {
-			all = append(all, r.Int(64))
-		}
-		v.Set(reflect.ValueOf(all))
+		v.Set(reflect.ValueOf(r.column(room)))
 	} else {
 		v.Grow(room)
 		for n := 0; n == 0 || r.has(','); n++ {
@@ -256,4 +258,18 @@ func (r *Reader) guessLength(elem *shape) int {
 		return min(most, bytes.Count(rest, []byte{','})+1)
 	}
 	return 1
+}
+
+// column reads a list of numbers. Most have one digit.
+func (r *Reader) column(room int) []int64 {
+	all := make([]int64, 0, room)
+	for more := true; more; more = r.has(',') {
+		rest := r.line[r.at:]
+		for ; len(rest) > 1 && rest[1] == ',' && rest[0]-'0' <= 9; rest = rest[2:] {
+			all = append(all, int64(rest[0]-'0'))
+		}
+		r.at = len(r.line) - len(rest)
+		all = append(all, r.Int(64))
+	}
+	return all
 }
