@@ -23,7 +23,7 @@ var Claims = &judge.Entry{
 	Info: judge.Info{
 		ID: ClaimsID, Family: ClaimsID,
 		Short: "nodes report only what was committed",
-		What:  "every change that nodes report or confirm to clients is in the committed raft log",
+		What:  "every metadata change that a node logs, or acknowledges to a client, is in the committed raft log",
 	},
 	Needs: judge.AuditEvents,
 	Kinds: judge.Kinds{
