@@ -1,7 +1,7 @@
 package sim
 
 import (
-	"strings"
+	"fmt"
 	"testing"
 
 	"soak/chaos/scenario"
@@ -9,13 +9,21 @@ import (
 )
 
 func TestABlackBoxLosesPowerInTheMiddleOfAWrite(t *testing.T) {
+	if hanging, sudden := unsynced(t, "files: segment,"), unsynced(t, ""); hanging <= sudden {
+		t.Errorf("%d pieces are unsynced after syncs hung, and %d at any instant", hanging, sudden)
+	}
+}
+
+// unsynced counts the pieces that a power loss with these fields could take.
+func unsynced(t *testing.T, fields string) (pieces int) {
+	t.Helper()
 	s, err := scenario.Parse("s.yaml", []byte(`
 name: torn
 election_interval: 1s
 intervals: 10
 topics: [{name: orders, partitions: 6}]
 workloads: {produce: {rate: 64, batch: 1}}
-faults: [{kind: power-loss, target: all, files: segment, at: 4, for: 1s, brief: true}]
+faults: [{kind: power-loss, target: all, `+fields+` at: 4370ms, for: 1s, brief: true}]
 `))
 	if err != nil {
 		t.Fatal(err)
@@ -23,17 +31,19 @@ faults: [{kind: power-loss, target: all, files: segment, at: 4, for: 1s, brief: 
 	if s, err = s.Resolve(scenario.Flags{}); err != nil {
 		t.Fatal(err)
 	}
-	midWrite := map[string]bool{}
 	_, err = Run(Options{Scenario: s, Seed: 1, BlackBox: &BlackBox{Server: &history.Server{}}, Observe: func(record any) {
 		if f, is := record.(*history.Fault); is {
+			pieces = 0
 			for _, e := range f.Evidence {
-				if node, rest, is := strings.Cut(e.What, ": lost power"); is && !strings.Contains(rest, "of 0 pieces") {
-					midWrite[node] = true
+				var node, lost, open int
+				if _, err := fmt.Sscanf(e.What, "n%d: lost power, and %d of %d", &node, &lost, &open); err == nil {
+					pieces += open
 				}
 			}
 		}
 	}})
-	if err != nil || len(midWrite) != 3 {
-		t.Errorf("nodes with unsynced data: %v, want all three (%v)", midWrite, err)
+	if err != nil {
+		t.Fatal(err)
 	}
+	return pieces
 }

@@ -445,7 +445,7 @@ func ExcuseTable() []excuseEntry {
 			Inconclusive: slices.Concat(late, groupStalls, kinds{KindNotPreferred, KindIncarnationStuck, KindKeyHanging, KindNeverCompacted, KindAppHung}),
 		},
 		{
-			Excuse: ExcuseStarvation, Means: "the mean CPU pressure was 80 % or more while the time was lost",
+			Excuse: ExcuseStarvation, Means: "the mean CPU pressure was 80 % or more while the time was lost, or while the last healthy replica left the ISR",
 			Place: "the machine", Until: "the pressure falls",
 			find:         (*Shared).findStarvation,
 			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted, KindAppHung}),

@@ -27,7 +27,7 @@ func (c *progress) underBadDisk(f *history.Fault, p judge.Partition, states []ju
 		led := c.ledByFaulty(f, p, states, silence)
 		c.hungLeader(f, p, judge.Window{From: silence.From, To: led}, owed)
 		if rest := (judge.Window{From: led, To: silence.To}); owed && rest.Length() > int64(bound) {
-			c.gap(f, p, rest, bound)
+			c.gap(f, p, rest, bound, states)
 		}
 	}
 	if owed && w.Length() >= int64(bound) {

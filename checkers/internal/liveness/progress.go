@@ -107,7 +107,7 @@ func (c *progress) judge(f *history.Fault, p judge.Partition, states []judge.ISR
 		switch took := silence.To - silence.From; {
 		case took <= int64(bound):
 			c.slowest = max(c.slowest, time.Duration(took))
-		case c.gap(f, p, silence, bound):
+		case c.gap(f, p, silence, bound, states):
 			c.judged++
 			return
 		default:
@@ -156,7 +156,7 @@ func (c *progress) silences(w judge.Window) []judge.Window {
 
 // gap reports a time without a write and returns true, if clients tried to write early enough. From
 // the first refusal on, too few replicas were in sync, which excuses the rest.
-func (c *progress) gap(f *history.Fault, p judge.Partition, g judge.Window, bound time.Duration) bool {
+func (c *progress) gap(f *history.Fault, p judge.Partition, g judge.Window, bound time.Duration, states []judge.ISRAt) bool {
 	limit := g.From + int64(bound) - int64(progressSlack)
 	ops := c.from(g.From)
 	if i := slices.IndexFunc(ops, func(op write) bool { return op.refused }); i >= 0 {
@@ -172,9 +172,29 @@ func (c *progress) gap(f *history.Fault, p judge.Partition, g judge.Window, boun
 	took := time.Duration(g.To - g.From).Round(time.Millisecond)
 	facts := lateAfter(f, p, bound, g.From, g.To)
 	facts.Unfinished = !c.ackedAt(g.To)
+	pleas := slices.Concat(throttled, c.starvedOut(f, states, g.From+int64(bound)))
 	c.late(judge.KindNoWrites, g.From, facts, f.Nodes,
-		fmt.Sprintf("%s: no write was acknowledged for %s, above %s, while %s left a majority healthy", p, took, bound, theFault(f)), []string{c.line(ops[0])}, throttled...)
+		fmt.Sprintf("%s: no write was acknowledged for %s, above %s, while %s left a majority healthy", p, took, bound, theFault(f)), []string{c.line(ops[0])}, pleas...)
 	return throttled == nil
+}
+
+// starvedOut pleads for a partition whose healthy replicas all left the ISR while the machine was
+// starved. None of them may lead until the fault ends, however idle the machine is by then.
+func (c *progress) starvedOut(f *history.Fault, states []judge.ISRAt, due int64) []judge.Grounds {
+	var since int64
+	for _, s := range states {
+		switch {
+		case s.Time > due:
+		case len(judge.Except(s.ISR, f.Nodes)) > 0:
+			since = 0
+		case since == 0:
+			since = s.Time
+		}
+	}
+	if g, starved := c.StarvedBefore(judge.Window{From: since, To: since}); since != 0 && starved {
+		return []judge.Grounds{g}
+	}
+	return nil
 }
 
 // Finish implements Checker.

@@ -232,3 +232,24 @@ func TestProgressOfAClusterThatRanAlready(t *testing.T) {
 		})
 	}
 }
+
+func TestStarvationOutlastsItselfOnlyIfItLeftNobodyToLead(t *testing.T) {
+	for name, c := range map[string]struct {
+		isr      []int32
+		pressure int
+		want     judge.Outcome
+	}{
+		"only the dead node is left": {[]int32{1}, 99, judge.Inconclusive},
+		"another could lead":         {[]int32{1, 2}, 99, judge.Violated},
+		"the machine was idle":       {[]int32{1}, 10, judge.Violated},
+	} {
+		s := judgetest.LastingFault()
+		s.Mute(10, 60, "i/o timeout")
+		at := s.Faults[0].Asked + 1e9
+		shrunk := history.PartitionChange{Topic: "orders", Partition: 1, Leader: 1, ISR: c.isr, Replicas: []int32{1, 2, 3}}
+		s.Event(2, &history.Apply{Index: 9, Outcome: history.Applied, Changes: []history.PartitionChange{shrunk}}).Time = at
+		if v := judgetest.Feed(Progress.Make(judgetest.Pressed(&s.Run, at-6e9, at+1e9, c.pressure)), s); v.Outcome != c.want {
+			t.Errorf("%s: %s, %s", name, v.Outcome, v.Reason)
+		}
+	}
+}

@@ -111,7 +111,9 @@ func leavingMembers(a aim) []aim {
 	other.member, other.fixed = oneOf(a.rand, memberNames...), nil
 	m := a.world.member(other.member)
 	same := other.member == a.member || a.isStatic() && other.isStatic()
-	if !same && m.group == a.group && m.generation > 0 && a.rand.OneIn(2) {
+	// The first leave may complete a rebalance. Kafka 3 then responds to a waiting JoinGroup before
+	// it removes the second member, and other servers afterwards.
+	if !same && m.group == a.group && m.generation > 0 && a.rand.OneIn(2) && m.phase != joining {
 		a.tag("two")
 		return []aim{a, other}
 	}
