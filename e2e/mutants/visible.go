@@ -129,9 +129,9 @@ func (s *series) decide(ctx context.Context, r *result) error {
 		}
 	}
 	r.Changes = len(seeds)
-	signs, broken := map[string]int{}, false // broken: an internal rule is
+	signs, failsAudit := map[string]int{}, false
 	for i, was := range seeds {
-		if i >= mostSeeds && !broken {
+		if i >= mostSeeds && !failsAudit {
 			break
 		}
 		t, err := s.simulate(ctx, r.ID, was.seed, patience(was))
@@ -142,7 +142,7 @@ func (s *series) decide(ctx context.Context, r *result) error {
 		differs, sign := compare(s.responses(watch, t.seed), s.responses(r.ID, t.seed), o.codes, r.Operator)
 		os.Remove(s.responsesFile(r.ID, t.seed))
 		if differs && t.outcome == auditOnly {
-			r.Outcome, r.ShownBy, broken = auditOnly, fmt.Sprintf("seed %d: %s", t.seed, t.by), true
+			r.Outcome, r.ShownBy, failsAudit = auditOnly, fmt.Sprintf("seed %d: %s", t.seed, t.by), true
 		} else if differs && t.outcome != held {
 			r.Outcome, r.ShownBy = missed, fmt.Sprintf("seed %d: %s", t.seed, cmp.Or(t.by, string(t.outcome)))
 			return nil
@@ -157,7 +157,7 @@ func (s *series) decide(ctx context.Context, r *result) error {
 	}
 	t, err := s.search(ctx, r.ID, patience(o.search), o.search.outcome == held)
 	r.CPU += t.cpu.Seconds()
-	if r.takeSearch(t, o.search.findings); broken && r.Outcome == harmless {
+	if r.takeSearch(t, o.search.findings); failsAudit && r.Outcome == harmless {
 		r.Outcome = missed // clients see it, and it is not harmless
 	}
 	return err

@@ -111,7 +111,7 @@ func elements[T any](c *coder, all *[]T, code func(*T)) {
 func (c *coder) id(id *string) {
 	const none = -1
 	if c.reads && !c.ids && c.numbers[c.at+1] != none {
-		c.at += 2
+		c.at += 2 // past its prefix and number, as most readers need no ID
 		return
 	}
 	var prefix string
@@ -128,7 +128,7 @@ func (c *coder) id(id *string) {
 	case !c.reads:
 	case n == none:
 		*id = prefix
-	case c.ids:
+	default:
 		*id = prefix + strconv.FormatInt(n, 10)
 	}
 }

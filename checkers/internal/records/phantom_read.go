@@ -36,10 +36,10 @@ type phantomRead struct {
 	judge.Base
 	given     map[judge.Partition]bool // partitions that consumers read records of
 	throttled map[judge.Lane]judge.Waits
-	times     judge.SendTimes // of the partition that is judged
-	deleted   judge.Deletions // the same
-	trail     trail           // the same
-	ends      map[judge.Partition]map[string]judge.Position
+	times     judge.SendTimes                               // of the partition that is judged
+	deleted   judge.Deletions                               // the same
+	trail     trail                                         // the same
+	ends      map[judge.Partition]map[string]judge.Position // by consumer
 
 	records, unknown, retired int64
 }

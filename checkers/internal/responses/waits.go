@@ -26,7 +26,9 @@ func (q *inquiry) ownWait() int64 {
 	switch x := q.x; {
 	case x.Is(kmsg.Fetch):
 		return int64(x.Timeout) * millisecond
-	case x.Is(kmsg.JoinGroup, kmsg.SyncGroup):
+	case x.Is(kmsg.SyncGroup):
+		return int64(q.groupOf(x.Group).longestRebalance) * millisecond
+	case x.Is(kmsg.JoinGroup):
 		return max(int64(q.groupOf(x.Group).longestRebalance)*millisecond, int64(q.traits.JoinDelay()))
 	}
 	return 0

@@ -3,11 +3,8 @@ package search
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"soak/internal/machine"
 )
 
 // Servers make much on first use, such as their coordinators' topics, and may forget the request
@@ -27,9 +24,7 @@ func (s *searcher) lookIntoColdStart(ctx context.Context) error {
 	defer s.doing("")
 	st.firstPatience = meeting
 	defer func() { st.firstPatience = searching.response }()
-	var pressure machine.Pressure
-	began := time.Now()
-	pressure.Percent(0)
+	wasStarved := s.watchPressure()
 	for range 2 {
 		st.hangUp()
 		st.ignored = nil
@@ -48,7 +43,7 @@ func (s *searcher) lookIntoColdStart(ctx context.Context) error {
 		Harm: Unanswered, Request: name, Versions: []int16{req.GetVersion()}, Signature: signature, Seen: 1,
 		Sentence: fmt.Sprintf("the first %s to new nodes gets no response within %v, and its retry gets one", name, meeting),
 		Got:      string(silent), Wanted: "a response",
-		Starved: !st.cluster.Virtual() && pressure.Percent(time.Since(began)) >= starvedPressure,
+		Starved: wasStarved(),
 	})
 	return nil
 }

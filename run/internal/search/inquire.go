@@ -255,7 +255,14 @@ func (s *searcher) shrink(ctx context.Context, open []*inquiry) error {
 	return nil
 }
 
-const starvedPressure = 80 // percent, as in the checkers
+// watchPressure returns a function that reports whether real nodes have lacked CPU since this call.
+func (s *searcher) watchPressure() (wasStarved func() bool) {
+	const starvedPressure = 80 // percent, as in the checkers
+	var pressure machine.Pressure
+	began := time.Now()
+	pressure.Percent(0)
+	return func() bool { return !s.Server.Virtual() && pressure.Percent(time.Since(began)) >= starvedPressure }
+}
 
 // confirm records the differences that come twice more, with patience. The second server plays
 // anew each time, so what varies there is no finding. It returns the other inquiries.
@@ -265,14 +272,12 @@ func (s *searcher) confirm(ctx context.Context, open []*inquiry) (failed []*inqu
 		s.doing(fmt.Sprintf("confirming %s", open[0].signature))
 		trials = append(trials, &trial{of: q, steps: q.best.steps}, &trial{of: q, steps: q.best.steps})
 	}
-	var pressure machine.Pressure
-	began := time.Now()
-	pressure.Percent(0)
+	wasStarved := s.watchPressure()
 	if err := s.try(ctx, trials, confirming, time.Time{}); err != nil {
 		s.report.Open += len(open)
 		return nil, err
 	}
-	starved := !s.Server.Virtual() && pressure.Percent(time.Since(began)) >= starvedPressure
+	starved := wasStarved()
 	for i, q := range open {
 		a, b := trials[2*i].shown, trials[2*i+1].shown
 		if a == nil || b == nil || show(a.difference.want) != show(b.difference.want) {
