@@ -80,6 +80,19 @@ type Field struct {
 
 // Kind is a kind of fault. The table of all kinds (Kinds) is the only place that says what is special
 // about one, apart from how a driver brings it about.
+//
+// To add a kind, give its name a constant in table.go. Append a copy of the entry for Pause to the
+// table there, without its Turn. Then set:
+//
+//   - Class, which tells the run loop and the checkers what the fault does to its targets.
+//   - Needs, which decides where the fault can run (see Need). If it signals, pauses or isolates
+//     nodes, add OwnNodes to keep it off attached clusters. RealNodes keeps it out of the
+//     simulator, and VirtualTime keeps it off real clusters.
+//   - Fields, the parameters that a scenario can give it. Choose them from scenario/parameters.go,
+//     and give each an Example for the tests. The driver gets their values in a Spec.
+//
+// To include the finished fault in simulated campaigns, give it the next free Turn, in a separate
+// commit. Every seed then draws different faults, so renew the examples and tests that name a seed.
 type Kind struct {
 	Name string
 	// What is done, in a few words, and Why: what the cluster must cope with then.

@@ -3,6 +3,10 @@ package chaos
 // Need is a set of things that a fault takes from a cluster. A kind states its needs in the table
 // (Kind.Needs). A kind of cluster states what it offers (Offering), and why it lacks something in
 // one place or with one server (Capabilities.Without). No other code lists what can run where.
+//
+// A new need gets a constant below. Add it to the constant offer of the clusters that support it:
+// in faults/engine.go for real ones, and in sim/faults.go for simulated ones. If some servers lack
+// it, say so in Profile.Bears, or in ReferenceLacks for the reference broker.
 type Need uint32
 
 // Needs, which add up.

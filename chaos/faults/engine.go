@@ -14,6 +14,25 @@ import (
 
 // Effect is what a fault does to the cluster. Release, Heal and Abandon may come while another method is
 // under way, and undo what it has done so far.
+//
+// Where the code of a new fault goes depends on what it hits:
+//
+//   - Nodes or disks: implement Effect in a new file, modelled on freezing.go. Select it in a case
+//     at the top of Engine.effect.
+//   - Network links: no code is needed if the Class, Links and Targets of its chaos.Kind describe
+//     it. Otherwise extend both drivers: the proxies in chaos/process/links.go (linkFault.Inject),
+//     and the sidecar in chaos/docker/partition.go.
+//   - The admin API: implement the interface administrator of run/moves.go, as chaos/reassign does.
+//     Register it in Run.administrators.
+//   - Requests: name what happens to them with a Fate in history/attempt.go, and set that in the
+//     chaos.Kind. Carry it out in internal/tap/link.go. Add its wording for reports to
+//     chaos/requests/words.go and results/narrate/requests.go.
+//
+// Every fault must give evidence for the phases "before", "during" and "after". It must heal even
+// if the runner gets SIGKILL; a pause uses Life.Guard for that.
+//
+// Test on a fake cluster (newFake) that Probe returns chaos.ErrLapsed once something else has
+// removed the effect.
 type Effect interface {
 	// Inject brings it about, and returns once it was seen.
 	Inject(ctx context.Context) ([]history.Evidence, error)

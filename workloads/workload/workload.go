@@ -22,6 +22,24 @@ import (
 )
 
 // Kind is a workload's entry in the catalogue.
+//
+// These steps are optional. Workloads to copy from are in parentheses.
+//
+//   - To join campaigns, set DrawSimulated with its OneIn, and DrawReal (sticky).
+//   - To show an injected bug, set DrawSimulated (recreate).
+//   - To let soak shrink reduce the load, implement Shrinking (sticky).
+//   - To use groups or transactions, which a server may lack, implement Requiring (offsets).
+//   - To use another optional part of the protocol, also add a Feature (share). List its requests
+//     in the map features of workloads/coordinator. Give it a field in swarm.Offers, which tells
+//     campaigns what the server supports.
+//   - To prepare something before the first fault, implement Starting (share).
+//   - To run on attached clusters, set Attached (transactions). Begin the workload's own topics,
+//     groups and ids with Env.Prefix. So that they get removed, implement Naming and set Topics.
+//   - To test a client library, write an Actor instead of lanes, and connect it through a wire.Line
+//     (offsets, groups). Then set Simulated only if the settings also have a Simulate method.
+//
+// Two packages help with the client: workloads/internal/varied finds leaders and coordinators, and
+// internal/single builds batches and common requests.
 type Kind struct {
 	Name string          // below workloads: in a scenario
 	New  func() Settings // empty ones, for a scenario to fill
