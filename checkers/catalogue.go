@@ -81,6 +81,7 @@ var shipped = []*judge.Entry{
 	sequences.Sequences,
 	records.OldData,
 	admin.Operations,
+	records.InSync,
 }
 
 // catalogue is the table with the rules that Register has added.

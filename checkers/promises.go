@@ -51,6 +51,10 @@ var promises = map[string]string{
 	"fetch-not-held":            "a fetch waits until there are records",
 	"fetch-not-woken":           "a fetch waits only until there are records",
 
+	judge.KindCommittedCut: "no replica truncates committed records",
+	judge.KindLeftEarly:    "only a replica that lags or is silent is dropped",
+	judge.KindLeaderless:   "a partition with a healthy replica gets a leader",
+
 	"logs-mismatch":         "the replicas' logs match",
 	"epoch-cache-wrong":     "a replica's leader epochs follow from its log",
 	"producer-state-wrong":  "a replica's producer state follows from its log",

@@ -56,6 +56,7 @@ var payloads = kindsOf(
 	func() Payload { return new(AgedWriteOp) },
 	func() Payload { return new(LogRangeOp) },
 	func() Payload { return new(CensusOp) },
+	func() Payload { return new(ReplicasOp) },
 	func() Payload { return new(TierRangeOp) },
 	func() Payload { return new(TierReadOp) },
 	func() Payload { return new(ShareStepOp) },

@@ -25,6 +25,7 @@ workloads:
   retries: {every: 800ms}
   retention: {every: 1500ms, by_size: true, closed_segments: true}
   inflight: {groups: true, transactions: true}
+  replicas: {}
   census: {partitions: 64}
   rounds: {}   # they end before the first fault, and the first boots last long enough to show what stays
 search: {for: 55s, sequences: 300}   # afterwards, on fresh nodes
@@ -38,7 +39,8 @@ faults:
   # anybody has missed it, and n3 is the next in line for its partitions.
   - {kind: link-delay, target: n3, by: 2s, at: 32, for: 10s, brief: true}
   - {kind: kill, target: n2, at: 36, for: 500ms, brief: true, overlap: true}
-  - {kind: disk-loss, target: n3, at: 38, for: 5s}
+  - {kind: disk-loss, target: n3, at: 38, for: 500ms, brief: true}   # it is back empty within its session
+  - {kind: partition, target: raft-leader, at: 39.5, for: 3s, brief: true}   # its pending changes are overwritten
   - {kind: power-loss, target: all, files: segment, at: 42, for: 1s, brief: true}   # only for a server that promises to sync
   - {kind: kill, target: controller, at: 43, for: 500ms, brief: true}   # only Kafka has a dedicated one
   # A leader dies ahead of its followers. It returns with records to drop, and catches up slowly.
@@ -49,4 +51,4 @@ faults:
   - {kind: kill, target: n2+n3, at: 52, until: last_replica_down}
   - {kind: kill, target: n1, at: 52, when: last_replica, until: stale_replica_first, overlap: true}
 situations: [failover, long_outage, last_replica, last_replica_down, stale_replica_first]
-minimums: {faults: 14, acked_records: 1500, rebalances: 5, group_failovers: 1, aborts: 5, txn_failovers: 1}
+minimums: {faults: 15, acked_records: 1500, rebalances: 5, group_failovers: 1, aborts: 5, txn_failovers: 1}

@@ -21,6 +21,7 @@ import (
 	"soak/workloads/offsets"
 	"soak/workloads/operator"
 	"soak/workloads/recreate"
+	"soak/workloads/replicas"
 	"soak/workloads/retention"
 	"soak/workloads/retries"
 	"soak/workloads/rounds"
@@ -52,6 +53,7 @@ var kinds = []workload.Kind{
 	rounds.Kind,
 	operator.Kind,
 	inflight.Kind,
+	replicas.Kind,
 }
 
 // Kinds lists all workloads.

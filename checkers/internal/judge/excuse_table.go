@@ -94,12 +94,13 @@ func ExcuseTable() []excuseEntry {
 	rewound := slices.Concat(lost, reordered, producerRewound, kinds{
 		KindReplicasDiffer, KindReadGone, KindReadChanged, KindReadSkipped, KindDeliveryWrong,
 		KindHighBack, KindStartBack, KindLeaderShort, KindIncarnationLost, KindIncarnationForked,
-		KindGroundless, KindFatalError, KindWrongResponse,
+		KindGroundless, KindFatalError, KindWrongResponse, KindMemberBehind, KindCommittedCut,
 	})
 	destroyed := slices.Concat(rewound, keyedRewound, kinds{KindDuplicate, KindRetainedTooShort, KindIncarnationStuck, KindLastCopyLost, KindOldRecordsLost})
 	late := kinds{
 		KindFailoverLate, KindWriteLate, KindISRLate, KindAnswerLate, KindCoreNotServing, KindUnrecovered,
 		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindNoProgress, KindSlowInQuiet, KindShareStuck, KindChangeMissing,
+		KindLeftEarly, KindLeaderless,
 	}
 	late = append(late, unsettled...)
 	idle := kinds{KindNeverLed, KindNeverFollowed}
@@ -374,7 +375,7 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseUnseenState, Means: "the node need not have known better: its metadata may lag, or it may have been deposed",
 			Place: "a node", Until: "the last such response",
 			Refuted:   "the node keeps responding like that for 25 s without a fault, or for the failover bound if longer",
-			Tolerated: slices.Concat(refusals, kinds{KindWrongResponse}),
+			Tolerated: slices.Concat(refusals, kinds{KindWrongResponse, KindMemberBehind}),
 		},
 		{
 			Excuse: ExcuseUnsteady, Means: "a start, a fault, a stall or a change of leader was near, and can cause this response",
@@ -398,7 +399,7 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseServersDiffer, Means: "the reference broker never gives this response, but Kafka or another server does, and clients cope. A profile with `exact` gets it only where Kafka does",
 			Place: "a node, or a partition", Until: "the last such response",
 			Refuted:   "the request never works, or the profile has `exact`",
-			Tolerated: slices.Concat(responses, kinds{KindValidRefused, KindOffsetWrong, KindTwoOwners, KindStaleCommit}),
+			Tolerated: slices.Concat(responses, kinds{KindValidRefused, KindOffsetWrong, KindTwoOwners, KindStaleCommit, KindMemberBehind, KindCommittedCut, KindLeftEarly}),
 		},
 		{
 			Excuse: ExcuseSharedStorage, Means: "the profile has shared storage (docs/profiles.md#shared-storage-and-gateways)",

@@ -59,6 +59,14 @@ const (
 	KindReplicaMissing = "replica-missing" // a replica is not back in the ISR
 )
 
+// Kinds of violation of in-sync.
+const (
+	KindMemberBehind = "member-behind"       // a replica is in the ISR, but its log ends below the leader's high watermark
+	KindCommittedCut = "committed-truncated" // a replica truncated committed records, although no fault had touched its disk
+	KindLeftEarly    = "left-isr-early"      // a replica left the ISR long before a timeout, or three times in a minute without a fault
+	KindLeaderless   = "leaderless"          // a partition stayed without a leader, although its only replica was healthy again
+)
+
 // producerRewound follows in producer-state and log-retention when a partition loses records.
 var producerRewound = kinds{KindRetryAppended, KindBatchDropped, KindSequenceIgnored, KindSequenceRefused, KindDeletedEarly}
 

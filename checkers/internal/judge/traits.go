@@ -191,6 +191,10 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 	}
 }
 
+// KafkasISR reports whether the ISR has Kafka's meaning. A server that commits by a majority has no
+// time for which a follower may hold up writes.
+func (t Traits) KafkasISR() bool { return t.KnownServer || t.Exact && t.Bounds.Lag > 0 }
+
 // SituationBounds are the bounds by which the run loop brought situations about.
 func SituationBounds(run *history.Run) situation.Bounds {
 	return situation.BoundsOf(time.Duration(run.SessionTimeout), time.Duration(run.ElectionInterval), run.Server)

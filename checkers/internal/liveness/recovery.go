@@ -380,6 +380,9 @@ func (c *recovery) fullISR(f *history.Fault, p judge.Partition, states []judge.I
 	if until <= f.Healed {
 		return
 	}
+	if states[0].Index == 0 {
+		bound += askedWithin
+	}
 	limit := f.Healed + int64(bound)
 	var at *judge.ISRAt // the state at the end of the fault
 	full := int64(-1)
@@ -410,7 +413,7 @@ func (c *recovery) fullISR(f *history.Fault, p judge.Partition, states []judge.I
 	default:
 		c.judged++
 		c.late(judge.KindISRLate, f.Healed, lateAfter(f, p, bound, f.Healed, full), nil,
-			fmt.Sprintf("%s: the ISR was not full within %s after the end of %s", p, bound, theFault(f)), []string{judge.EventLine(c.Entries().First(at.Index))})
+			fmt.Sprintf("%s: the ISR was not full within %s after the end of %s", p, bound, theFault(f)), []string{judge.EventLine(c.shownIn(p, at))})
 	}
 }
 
@@ -427,7 +430,7 @@ func (c *recovery) Finish() judge.Verdict {
 		var slow []slowWrite
 		for p := range c.Partitions() {
 			c.load(p)
-			states := c.Timeline().Log(p)
+			states, isrs := c.Timeline().Log(p), c.boundISRs(p)
 			c.noteLeaders(repairs)
 			slow = append(slow, c.slowWrites(p, states)...)
 			for _, f := range c.WriteFaults() {
@@ -444,8 +447,8 @@ func (c *recovery) Finish() judge.Verdict {
 				}
 				if f.Healed != 0 {
 					c.firstWrite(f, p)
-					if len(states) > 0 && f.Request == "" {
-						c.fullISR(f, p, states)
+					if len(isrs) > 0 && f.Request == "" {
+						c.fullISR(f, p, isrs)
 					}
 				}
 			}

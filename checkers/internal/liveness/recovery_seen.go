@@ -8,9 +8,10 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/retrace"
 )
 
-// This file judges the failover of a server without a metadata log. Its evidence is what clients
+// This file judges the recovery of a server without a metadata log. Its evidence is what clients
 // see: the leaders in Metadata responses, and acknowledgements.
 
 // askedWithin is how late a new leader may be seen. Each broker is asked four times a second.
@@ -102,4 +103,27 @@ func (c *recovery) servedAgain(f *history.Fault, later []*history.Event) (at int
 		}
 	}
 	return at, tried
+}
+
+// boundISRs are the states by which a replica's return is timed. Polled ones count only if the
+// profile promises a time.
+func (c *recovery) boundISRs(p judge.Partition) []judge.ISRAt {
+	t, timeline := c.Traits(), c.Timeline()
+	if len(timeline.Log(p)) > 0 || timeline.SourceOf(p) != judge.Polled || !t.ClientsOnly || t.MayLag || t.SharedStorage {
+		return timeline.Log(p)
+	}
+	var polled []judge.ISRAt
+	for _, e := range c.named[p] {
+		polled = append(polled, retrace.Polled(e.Body.(*history.PartitionSeen), e.Time))
+	}
+	return polled
+}
+
+// shownIn is the entry or the poll that has a state.
+func (c *recovery) shownIn(p judge.Partition, s *judge.ISRAt) *history.Event {
+	if s.Index != 0 {
+		return c.Entries().First(s.Index)
+	}
+	poll, _ := c.namedAt(p, s.Time)
+	return poll
 }
