@@ -172,6 +172,11 @@ var mutations = map[string][]judgetest.Mutation{
 	},
 	"convergence": {{Name: "a node has lost the idle topics", Kind: judge.KindTopicMissing,
 		Change: eachPayload(func(_ *history.Operation, p *history.CensusOp) { p.Views[0].Partitions = nil })}},
+	"in-sync": {{Name: "followers lag behind the high watermark", Kind: judge.KindMemberBehind, Change: eachPayload(func(_ *history.Operation, p *history.ReplicasOp) {
+		for i := range p.Ends {
+			p.Ends[i].End /= 2
+		}
+	})}},
 	AdminState: {
 		{Name: "groups forget everything", Kind: judge.KindCoordinatorStale, Change: eachPayload(func(_ *history.Operation, p *history.AdminOp) {
 			for i := range p.Saw {

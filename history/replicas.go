@@ -5,6 +5,9 @@ import "fmt"
 // KindReplicas is the kind of operation of the workload replicas.
 const KindReplicas PayloadKind = "replicas"
 
+// SingleReplicaTopic ends the name of that workload's topic. It never holds a record.
+const SingleReplicaTopic = "replicas.single"
+
 // ReplicasOp is what one node says about its own replicas. It has either Ends, or the other fields.
 type ReplicasOp struct {
 	Ends []LogEnd       `json:"ends,omitempty"`

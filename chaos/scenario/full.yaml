@@ -20,7 +20,8 @@ workloads:
   transactions: {producers: 3, partitions: 3, pause: 200ms, timeout: 5s, fence_every: 12s, abandon_every: 40s, abandon_first: 1s, pipeline: 1, optional: true}
   recreate: {topics: 1, life: 4s}
   sticky: {every: 1s}
-  keyed: {partitions: 3, every: 600ms, transactions: true, all_epochs: true}
+  # Tombstones outlast each outage, and then expire within the run.
+  keyed: {partitions: 3, every: 600ms, lag: 4s, tombstones: 100s, transactions: true, all_epochs: true}
   admin: {groups: true, quiet_groups: true, transactions: true}
   retries: {every: 800ms}
   retention: {every: 1500ms, by_size: true, closed_segments: true}
@@ -39,8 +40,8 @@ faults:
   # anybody has missed it, and n3 is the next in line for its partitions.
   - {kind: link-delay, target: n3, by: 2s, at: 32, for: 10s, brief: true}
   - {kind: kill, target: n2, at: 36, for: 500ms, brief: true, overlap: true}
-  - {kind: disk-loss, target: n3, at: 38, for: 500ms, brief: true}   # it is back empty within its session
-  - {kind: partition, target: raft-leader, at: 39.5, for: 3s, brief: true}   # its pending changes are overwritten
+  - {kind: partition, target: raft-leader, at: 38, for: 3s, brief: true}   # its pending changes are overwritten
+  - {kind: disk-loss, target: n3, at: 40, for: 500ms, brief: true}   # it may be back before it is missed
   - {kind: power-loss, target: all, files: segment, at: 42, for: 1s, brief: true}   # only for a server that promises to sync
   - {kind: kill, target: controller, at: 43, for: 500ms, brief: true}   # only Kafka has a dedicated one
   # A leader dies ahead of its followers. It returns with records to drop, and catches up slowly.

@@ -399,7 +399,7 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseServersDiffer, Means: "the reference broker never gives this response, but Kafka or another server does, and clients cope. A profile with `exact` gets it only where Kafka does",
 			Place: "a node, or a partition", Until: "the last such response",
 			Refuted:   "the request never works, or the profile has `exact`",
-			Tolerated: slices.Concat(responses, kinds{KindValidRefused, KindOffsetWrong, KindTwoOwners, KindStaleCommit, KindMemberBehind, KindCommittedCut, KindLeftEarly}),
+			Tolerated: slices.Concat(responses, kinds{KindValidRefused, KindOffsetWrong, KindTwoOwners, KindStaleCommit, KindMemberBehind, KindCommittedCut, KindLeftEarly, KindLeaderless}),
 		},
 		{
 			Excuse: ExcuseSharedStorage, Means: "the profile has shared storage (docs/profiles.md#shared-storage-and-gateways)",

@@ -149,7 +149,7 @@ func (x exhibit) dottedTopicFails() bool {
 func silences(f *history.Fault) bool { return chaos.Does(f.Kind, chaos.Freezing, chaos.Cutting) }
 
 func (x exhibit) waitsForController() bool {
-	return x.is(KindNoWrites, KindStandstill, KindFailoverLate, KindLeftOut) &&
+	return x.is(KindNoWrites, KindStandstill, KindFailoverLate, KindLeftOut, KindLeaderless) &&
 		x.after(func(f *history.Fault) bool { return f.OnRaftLeader && silences(f) && Touches(f, x.Time) })
 }
 

@@ -46,6 +46,7 @@ type Traits struct {
 	MaySearchOneSegment    bool // miss a timestamp whose record is removed or uncommitted
 	MayCompactLate         bool // leave a log uncompacted for a whole run
 	MayRefuseBatches       bool // call a batch invalid for its size, its timestamp or its ended transaction
+	MayBufferRecords       bool // lose its own copy of a record when its process ends
 	MayLimitReplicas       bool // keep one copy of each partition
 	MayRefuseFollowerReads bool
 	SharedStorage          bool     // a record is durable without other nodes
@@ -168,6 +169,7 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 	t.UncleanTopics, t.Settings, t.Unsafe, t.Unexercised = s.Unclean, s.Differences, s.Unsafe, s.Unexercised
 	t.settings, t.SharedStorage = [2]map[string]string{s.Settings, s.Tuned}, s.SharesStorage()
 	t.reported, t.MayLag, t.MemoryGrowth = s.Effective, s.InSync == 0, s.MemoryGrowth
+	t.MayBufferRecords = !s.MetadataLog && !s.Synced
 	t.BoundsResident = s.MemoryGrowth > 0 && !slices.Contains(s.Logged, "heap")
 	t.MayResend = t.MayResend || s.MetadataLog || strings.EqualFold(s.Software, "Kafka")
 	if s.MetadataLog { // only Apache Kafka has one, and its behaviour is known

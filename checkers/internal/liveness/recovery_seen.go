@@ -106,10 +106,11 @@ func (c *recovery) servedAgain(f *history.Fault, later []*history.Event) (at int
 }
 
 // boundISRs are the states by which a replica's return is timed. Polled ones count only if the
-// profile promises a time.
+// profile promises a time. Kafka needs its metadata log, which shows when deletions hold it up.
 func (c *recovery) boundISRs(p judge.Partition) []judge.ISRAt {
 	t, timeline := c.Traits(), c.Timeline()
-	if len(timeline.Log(p)) > 0 || timeline.SourceOf(p) != judge.Polled || !t.ClientsOnly || t.MayLag || t.SharedStorage {
+	promised := t.ClientsOnly && !t.MayLag && !t.MayResend && !t.SharedStorage && !t.OneCopy
+	if len(timeline.Log(p)) > 0 || timeline.SourceOf(p) != judge.Polled || !promised {
 		return timeline.Log(p)
 	}
 	var polled []judge.ISRAt

@@ -60,3 +60,21 @@ func TestNoFailoverIsJudgedWithoutABoundOrInAnOlderRun(t *testing.T) {
 		}
 	}
 }
+
+// n1 is back at second 51. The profile allows 3 s, and a poll may be 1 s late.
+func TestAReplicasReturnIsTimedByWhatClientsSee(t *testing.T) {
+	verdict := func(inSync, fullAt int64) judge.Verdict {
+		s := judgetest.LastingFault()
+		s.Events, s.Run.Server = nil, &history.Server{Failover: 3e9, InSync: inSync, RequestTimeout: 3e9}
+		names := func(second int64, isr ...int32) {
+			s.Event(0, &history.PartitionSeen{Topic: "orders", Leader: 2, ISR: isr, Replicas: []int32{1, 2, 3}}).Time = s.Run.Phases[0].Start + second*1e9
+		}
+		names(1, 1, 2, 3)
+		names(12, 2, 3)
+		names(fullAt, 1, 2, 3)
+		return s.Verdict(Recovery)
+	}
+	judgetest.Wants(t, verdict(3e9, 55), judge.Holds, "")
+	judgetest.Wants(t, verdict(3e9, 56), judge.Violated, "the ISR was not full within 4s", judge.KindISRLate)
+	judgetest.Wants(t, verdict(0, 56), judge.Holds, "")
+}

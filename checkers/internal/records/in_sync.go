@@ -121,11 +121,12 @@ func (c *inSync) judgeCut(x cut) {
 	c.byKafkasRules(judge.Anomaly{Violation: judge.ShownBy(judge.KindCommittedCut, []int32{x.node}, facts, sentence, x.before, x.after), During: w, Written: x.had.at})
 }
 
-// damages are the faults that may have taken records from a node's disk during a time.
+// damages are the faults that may have taken records from a node during a time.
 func (c *inSync) damages(node int32, w judge.Window) (found []*history.Fault) {
 	for _, f := range c.ClusterFaults() {
-		ofDisk := c.Erases(f) || c.LosesUnsynced(f) || c.DamagesFiles(f) || chaos.Does(f.Kind, chaos.Failing, chaos.Rotting, chaos.Straining)
-		if judge.Overlapping(f, w) && (judge.MovesReplicas(f) || ofDisk && slices.Contains(f.Nodes, node)) {
+		ofDisk := c.Erases(f) || c.LosesUnsynced(f) || c.DamagesFiles(f) || chaos.Does(f.Kind, chaos.Failing, chaos.Rotting)
+		ofMemory := c.Traits().MayBufferRecords && chaos.Does(f.Kind, chaos.Ending, chaos.Cycling)
+		if judge.Overlapping(f, w) && (judge.MovesReplicas(f) || (ofDisk || ofMemory) && slices.Contains(f.Nodes, node)) {
 			found = append(found, f)
 		}
 	}
@@ -165,37 +166,49 @@ func (c *inSync) judgeDrops() {
 			continue
 		}
 		sentence := fmt.Sprintf("%s left the ISR of %s ", judge.NodeName(d.node), d.partition)
-		if faults := c.disturbances(w); len(faults) > 0 {
-			f := faults[0]
+		faults := c.disturbances(w)
+		if i := slices.IndexFunc(faults, d.comesBetween); i >= 0 {
+			f := faults[i]
 			sentence += fmt.Sprintf("only %s after fault %d (%s) began, long before any timeout", time.Duration(w.To-f.Asked).Round(time.Millisecond), f.ID, f.Plain())
 		} else {
 			recent := append(slices.DeleteFunc(occasions[d.copyOf], func(at int64) bool { return at < w.From-within }), w.From)
 			if occasions[d.copyOf] = recent; len(recent) < often {
 				continue
 			}
-			sentence += fmt.Sprintf("%d times within a minute, although no fault was in effect", len(recent))
+			sentence += fmt.Sprintf("%d times within a minute, although no fault explains that", len(recent))
 		}
 		w.From -= max(session, lag)
 		c.byKafkasRules(judge.Anomaly{Violation: judge.ShownBy(judge.KindLeftEarly, []int32{d.node}, judge.About(d.partition), sentence, d.before, d.after), During: w})
 	}
 }
 
+// comesBetween is true for a fault of the replica or of its leader, unless it hits only clients.
+func (d drop) comesBetween(f *history.Fault) bool {
+	return chaos.KindOf(f.Kind).Links != chaos.ToClients && (slices.Contains(f.Nodes, d.node) || slices.Contains(f.Nodes, d.after.Node))
+}
+
 // judgeUnled allows for one more failover, as other nodes may be away meanwhile.
 func (c *inSync) judgeUnled(u *unled) {
 	bound := c.ISRBound() + c.Traits().Bounds.Failover
 	// A server may wait for its operator before it serves a log that it knows to be incomplete.
-	damaged := len(c.damages(u.node, judge.Window{To: u.first.Complete})) > 0
+	damaged := len(slices.DeleteFunc(c.damages(u.node, judge.Window{To: u.first.Complete}), judge.MovesReplicas)) > 0
 	if damaged || c.Traits().MayLag || len(c.Run.Noise) > 0 || u.last.Invoke-u.first.Complete <= int64(bound) {
 		return
 	}
 	elsewhere := func(f *history.Fault) bool {
 		return chaos.KindOf(f.Kind).Away() && len(f.Nodes) > 0 && c.Run.Spares(f.Nodes) && !slices.Contains(f.Nodes, u.node) && c.alone(f)
 	}
-	for _, w := range c.Calm(judge.ForBounds).Ignoring(elsewhere).Until(u.last.Invoke) {
+	end := u.last.Invoke
+	for _, s := range c.Timeline().Log(u.partition) { // the node may be late to learn of its election
+		if s.At > u.first.Invoke-viewLag && s.LedBy(u.node) {
+			end = min(end, s.At)
+		}
+	}
+	for _, w := range c.Calm(judge.ForBounds).Ignoring(elsewhere).Until(end) {
 		if w.From = max(w.From, u.first.Complete); w.To-w.From > int64(bound) {
 			sentence := fmt.Sprintf("%s had no leader for %s, although its only replica %s was healthy", u.partition, time.Duration(w.Length()).Round(time.Second), judge.NodeName(u.node))
 			facts := judge.About(u.partition).Overdue(bound, w.Length())
-			c.Suspect(judge.Anomaly{Violation: judge.ShownBy(judge.KindLeaderless, []int32{u.node}, facts, sentence, u.first, u.last), During: w})
+			c.byKafkasRules(judge.Anomaly{Violation: judge.ShownBy(judge.KindLeaderless, []int32{u.node}, facts, sentence, u.first, u.last), During: w})
 			return
 		}
 	}

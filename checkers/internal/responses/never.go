@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/checkers/internal/judge"
+	"soak/history"
 	"soak/history/traffic"
 )
 
@@ -196,8 +197,10 @@ func succeeded(x *traffic.Exchange) bool {
 // cluster without a leader or a coordinator for good.
 func (c *checker) undisturbedTimes() []judge.Window {
 	end := c.LoadEnd()
-	for _, x := range c.Exempt() {
-		end = min(end, x.From)
+	for p, x := range c.Exempt() {
+		if !strings.HasSuffix(p.Topic, history.SingleReplicaTopic) { // no request needs it
+			end = min(end, x.From)
+		}
 	}
 	return c.Calm(judge.ForRequests).Until(end)
 }

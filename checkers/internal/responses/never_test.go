@@ -141,3 +141,17 @@ func TestAChangeExcusesNeitherItselfNorWhatComesMuchLater(t *testing.T) {
 	s.asks(kmsg.Produce, kerr.UnknownServerError, write, orders)
 	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "UNKNOWN_SERVER_ERROR", judge.KindFatalError)
 }
+
+func TestTheLossOfAnUnusedLogExcusesNoRequest(t *testing.T) {
+	for topic, violated := range map[string]bool{"run-" + history.SingleReplicaTopic: true, "own": false} {
+		s := onKafka()
+		s.Run.Phases = append(s.Run.Phases, history.Phase{Name: "drain", Start: 1000 * second})
+		s.ISR(s.Tick(), topic, "create_topic", 3, 3)
+		s.Strikes(chaos.DiskLoss, []int32{3}, judgetest.Idly, judgetest.Idly)
+		s.wait(60)
+		s.repeats(failuresOfType, kmsg.DescribeProducers, nil, hangUp, ownOne)
+		if v := s.Verdict(Responses); (v.Outcome == judge.Violated) != violated {
+			t.Errorf("after the loss of %s: %s", topic, v.Reason)
+		}
+	}
+}

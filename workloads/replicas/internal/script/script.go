@@ -48,7 +48,7 @@ func Lanes(site lane.Site, every time.Duration) []lane.Lane {
 		topics = append(topics, t.Name)
 	}
 	lanes := []lane.Lane{team.Lane("replicas", func(c *varied.Client) {
-		if name := site.Prefix + "replicas.single"; createSingle(c, name) {
+		if name := site.Prefix + history.SingleReplicaTopic; createSingle(c, name) {
 			topics = append(topics, name)
 		}
 	})}
