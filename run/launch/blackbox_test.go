@@ -110,8 +110,19 @@ func TestLongTheDefaultRunFindsBugsFromOutside(t *testing.T) {
 		}
 		return s, err
 	}
-	if _, report := blackBox(t, full, nil); report.Outcome != checkers.Holds {
-		t.Errorf("the unmodified broker: %s (%s)", report.Outcome, violated(report))
+	_, clean := blackBox(t, full, nil)
+	if clean.Outcome != checkers.Holds {
+		t.Errorf("the unmodified broker: %s (%s)", clean.Outcome, violated(clean))
+	}
+	// The run would also hold if the workload replicas recorded nothing.
+	var logEnds int64
+	for _, v := range clean.Verdicts {
+		if v.Checker == "in-sync" && v.Outcome == checkers.Holds {
+			logEnds = v.Checked
+		}
+	}
+	if logEnds < 1000 {
+		t.Errorf("in-sync has judged only %d log ends of followers", logEnds)
 	}
 	for _, bug := range []string{"commit-acked-unreplicated", "assignment-not-stored", "retention-not-resumed", "end-keeps-epoch"} {
 		if _, report := blackBox(t, full, nil, bug); report.Outcome != checkers.Violated {

@@ -70,7 +70,7 @@ func (c *inSync) Finish() judge.Verdict {
 	return v
 }
 
-// byKafkasRules reports what a server may do that commits by a majority, for example.
+// byKafkasRules reports an anomaly, and excuses a server whose ISR may have another meaning.
 func (c *inSync) byKafkasRules(a judge.Anomaly) {
 	if !c.Traits().KafkasISR() {
 		a = a.Plead(judge.Grounds{Excuse: judge.ExcuseServersDiffer, Place: a.Facts.Subject(), Window: a.During, Why: "the profile lacks exact or times.lag"})
@@ -140,8 +140,9 @@ func (c *inSync) timeouts() (session, lag int64) {
 
 // disturbances are the faults that may have started a timeout which ends during a time.
 func (c *inSync) disturbances(w judge.Window) []*history.Fault {
+	const untilShown = 2 * judge.NanosOfSecond // the smaller ISR must be committed first
 	session, lag := c.timeouts()
-	w.From -= max(session, lag) + newcomer
+	w.From -= max(session, lag) + untilShown
 	return slices.DeleteFunc(slices.Clone(c.ClusterFaults()), func(f *history.Fault) bool { return !judge.Overlapping(f, w) })
 }
 
