@@ -31,6 +31,9 @@ type ChangeOp struct {
 	Due     bool `json:"due,omitempty"`
 	// Retires says that nodes which start from now on distrust the first certificate authority.
 	Retires bool `json:"retires,omitempty"`
+	// CutShort says that the end of the load has ended the tries. The clients learn of that end a
+	// moment late, so the change may have begun after it.
+	CutShort bool `json:"cut_short,omitempty"`
 }
 
 // PayloadKind implements Payload.

@@ -38,6 +38,7 @@ type actor struct {
 	admin   *kadm.Client
 	started chan struct{}
 	ready   bool
+	ending  bool // Finish has begun
 
 	watchers []*watcher
 	acls     acls
@@ -139,6 +140,7 @@ func (a *actor) Finish(ctx context.Context) error {
 	if !a.ready {
 		return nil
 	}
+	a.ending = true
 	a.settle(ctx) // before a later change can restore what a restart has lost
 	last, cancel := context.WithTimeout(ctx, finishWithin)
 	defer cancel()
@@ -212,6 +214,7 @@ func (a *actor) change(ctx context.Context, c history.ChangeOp, try func(context
 	op := &history.Operation{Client: clientID, Invoke: a.env.Now(), Outcome: history.OK}
 	doubt, err := insist(ctx, try)
 	c.Refused, c.Due = refused(err), c.Due || a.allowed[c.What]
+	c.CutShort = err != nil && !c.Refused && !a.ending
 	a.closed[c.What], a.allowed[c.What] = doubt || err != nil, err == nil
 	for _, s := range c.Sets {
 		if a.wanted[s.Of] = s.Value; err != nil {

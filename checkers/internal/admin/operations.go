@@ -101,7 +101,7 @@ func (c *operations) judgeChanges() (acknowledged, unseen int64) {
 			acknowledged++
 		case p.Refused && p.Due:
 			c.Report(judge.KindChangeRefused, nil, judge.Facts{Symptom: p.What}, fmt.Sprintf("the cluster now refuses to %s: %s", p.What, op.Error), op)
-		case p.Refused, op.Invoke > c.LoadEnd(): // the end of the load cuts one short
+		case p.Refused, op.Invoke > c.LoadEnd() && !p.CutShort:
 			c.missing = append(c.missing, fmt.Sprintf("the operator could not %s: %s", p.What, op.Error))
 		}
 	}

@@ -52,6 +52,13 @@ func TestAChangeReachesEachBrokerAndAltersNothingElse(t *testing.T) {
 			op.Outcome, op.Error, c.Refused, c.Due = history.Failed, "INVALID_CONFIG", true, due
 		}
 	}
+	afterTheLoad := func(cutShort bool) func(operated) {
+		return func(s operated) {
+			shown(s)
+			op, c := s.change(101, "allowed")
+			op.Outcome, op.Error, c.CutShort = history.Unknown, "context canceled", cutShort
+		}
+	}
 	for name, c := range map[string]struct {
 		story   func(operated)
 		outcome judge.Outcome
@@ -84,6 +91,8 @@ func TestAChangeReachesEachBrokerAndAltersNothingElse(t *testing.T) {
 		"only its source does":           {func(s operated) { shown(s); s.look(30, "buffer", "1") }, judge.Holds, "1 change", nil},
 		"by an upgrade":                  {func(s operated) { shown(s); s.upgrade(); s.look(30, "buffer", "2"+history.DefaultMark, "threads", "") }, judge.Holds, "dropped threads", nil},
 		"an upgrade resets a setting":    {func(s operated) { shown(s); s.upgrade(); s.look(30, "threads", "4"+history.DefaultMark) }, judge.Violated, "instead of 8", []string{judge.KindStateAltered}},
+		"the load's last change is cut":  {afterTheLoad(true), judge.Holds, "1 change", nil},
+		"a final change is unanswered":   {afterTheLoad(false), judge.Inconclusive, "could not change", nil},
 		"what was allowed is refused":    {refusal(true), judge.Violated, "now refuses", []string{judge.KindChangeRefused}},
 		"what was never allowed is, too": {refusal(false), judge.Inconclusive, "could not change", nil},
 	} {
