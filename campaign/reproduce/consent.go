@@ -10,6 +10,7 @@ import (
 	"soak/chaos/owner"
 	"soak/history"
 	"soak/internal/runfiles"
+	"soak/internal/runspec"
 	"soak/results"
 	"soak/results/again"
 )
@@ -43,7 +44,7 @@ func commandsOf(folder *results.Folder, r *history.Run) string {
 		parts = append(parts, s.Profile, fmt.Sprintf("%q %q %q", s.Set, s.To, s.Relative))
 	}
 	if end := slices.Index(r.Command, "--"); r.App != nil && end > 0 {
-		parts = append(parts, fmt.Sprintf("%q %q", appFlags(r.Command[1:end]), r.Command[end:]))
+		parts = append(parts, fmt.Sprintf("%q %q", appFlags(r.Command), r.Command[end:]))
 	}
 	for _, name := range []string{again.Profile, again.Settings} {
 		text, _ := runfiles.Read(filepath.Join(folder.Path(), name)) // most runs have none
@@ -56,25 +57,10 @@ func commandsOf(folder *results.Folder, r *history.Run) string {
 }
 
 // appFlags are the names and values that describe an application's test, in their order.
-func appFlags(words []string) (flags [][2]string) {
-	notOfApp := []string{"profile", "set", "config", "release", "image", "driver", "seed", "out", "label"}
-	for i := 0; i < len(words); i++ {
-		long, is := strings.CutPrefix(words[i], "--")
-		name, value, inOne := strings.Cut(long, "=")
-		if !is || name == "json" || name == "quiet" || name == "verbose" {
-			continue
-		}
-		if !inOne && (name == "join" || name == "ordered") {
-			value = "true"
-		} else if !inOne && i+1 < len(words) {
-			i++
-			value = words[i]
-		}
-		if !slices.Contains(notOfApp, name) {
-			flags = append(flags, [2]string{name, value})
-		}
-	}
-	return flags
+// They come from the parser that starts the application, so none can hide from the digest.
+func appFlags(command []string) [][2]string {
+	notOfApp := []string{"profile", "set", "config", "release", "image", "driver", "seed", "out", "label", "json", "quiet", "verbose"}
+	return slices.DeleteFunc(runspec.FlagsOf(command), func(flag [2]string) bool { return slices.Contains(notOfApp, flag[0]) })
 }
 
 // MadeHere notes that this user has started a run's commands, so that they need no consent.

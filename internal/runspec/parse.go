@@ -16,7 +16,15 @@ import (
 // Parse reads the command that a run has recorded, with its program. The command may be anybody's:
 // a word becomes the value of a field, or nothing. ok is false unless it is a `soak run` or a
 // `soak app` that some release would have taken.
-func Parse(command []string) (s Spec, ok bool) {
+func Parse(command []string) (s Spec, ok bool) { return parse(command, func(_, _ string) {}) }
+
+// FlagsOf lists the names and values of a command's flags as Parse reads them, in their order.
+func FlagsOf(command []string) (flags [][2]string) {
+	parse(command, func(name, value string) { flags = append(flags, [2]string{name, value}) })
+	return flags
+}
+
+func parse(command []string, visit func(name, value string)) (s Spec, ok bool) {
 	at := slices.IndexFunc(command, func(word string) bool { return word == "run" || word == "app" })
 	if at < 1 || at > 1 && !strings.HasPrefix(command[1], "-") || strings.HasPrefix(command[1], "-test.") {
 		return Spec{}, false
@@ -39,7 +47,11 @@ func Parse(command []string) (s Spec, ok bool) {
 		}
 	}
 	ignoreOutput(fs)
-	if fs.Parse(slices.Concat(command[1:at], command[at+1:])) != nil {
+	err := fs.ParseAll(slices.Concat(command[1:at], command[at+1:]), func(f *pflag.Flag, value string) error {
+		visit(f.Name, value)
+		return fs.Set(f.Name, value)
+	})
+	if err != nil {
 		return Spec{}, false
 	}
 	switch {
