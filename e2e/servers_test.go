@@ -179,3 +179,40 @@ func TestLongAPowerLossMeetsAServerThatSyncs(t *testing.T) {
 		r.fail(t, "no log was torn")
 	}
 }
+
+// In each case the load does without something. That is fine only if the server does not advertise
+// it, or its profile says so.
+func TestLongWhatIsBrokenIsNotTakenForMissing(t *testing.T) {
+	longtest.Mark(t)
+	t.Parallel()
+	const load = `
+nodes: 1
+election_interval: 500ms
+intervals: 10
+steady: 1
+topics: [{name: orders, partitions: 1}]
+workloads: {produce: {rate: 600, batch: 10, idempotent: true}}
+faults: [{kind: kill, target: n1, at: 3, for: 500ms, brief: true}]
+`
+	const searches, adapts = "search: {sequences: 8}\n", "adapt: true\n"
+	for name, c := range map[string]struct {
+		quirks, scenario, profile string
+		exit                      int
+		says                      string
+	}{
+		"missing":            {"no-idempotence,old-api-versions", searches + adapts, "", 0, "not offered"},
+		"a broken request":   {"no-producer-id", searches, "", 1, "InitProducerID"},
+		"without the search": {"no-producer-id", adapts, "", 3, "InitProducerId is advertised"},
+		"a broken version":   {"old-list-offsets", searches, "", 1, "ListOffsets v"},
+		"both are stated":    {"no-producer-id,old-list-offsets", searches + adapts, "idempotence: false\nclient: '2.7'\n", 0, "not offered"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			profile := strings.Replace(quirkyProfile, "quirks: none", "quirks: '"+c.quirks+"'", 1) + c.profile
+			r := runOn(t, load+c.scenario, profile, "--seed", "1", "--fail-fast")
+			if r.exit != c.exit || !strings.Contains(tail(r.stdout, 1), c.says) || c.exit == 1 && r.outcomeOf("sequences") != "violated" {
+				r.fail(t, "the verdict is wrong, or lacks "+c.says)
+			}
+		})
+	}
+}

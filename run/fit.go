@@ -29,6 +29,9 @@ type fitting struct {
 	client string // the newest release whose requests clients send; "": any
 
 	avoided []string // for known bugs
+	// brokenIdempotence says how an advertised InitProducerId has failed. The load does without it,
+	// so that the rest is tested. The search still sends it.
+	brokenIdempotence *history.Obstacle
 }
 
 // leastRounds is how often a run must see what the server does from time to time.
@@ -142,6 +145,12 @@ func (f *fitting) learn(offer *scenario.Offer, report *probe.Report, p chaos.Pro
 			return broken("idempotence: true", "the server does not offer it: "+a.Idempotence.Why)
 		}
 		offer.NoIdempotence = true
+		if o == probe.Wrong && !withoutIdempotence(p) {
+			f.brokenIdempotence = &history.Obstacle{
+				Kind: history.ObstacleFeature, What: "InitProducerId is advertised, and does not work: " + a.Idempotence.Why,
+				Remedy: "soak probe shows the request; idempotence: false in the profile leaves it out",
+			}
+		}
 	}
 	offer.NoDeletion = lacks(kmsg.DeleteTopics)
 	f.client = cmp.Or(p.Client, a.Client)
@@ -165,6 +174,9 @@ func (r *Run) describeFitted() *scenario.Scenario {
 	d.Payloads, d.Schedule, d.Duration = s.Workloads.Payloads(), s.Schedule(), int64(s.Duration)
 	d.Notes, d.NotOffered = slices.Concat(d.Notes, f.Notes), slices.Concat(d.NotOffered, f.NotOffered)
 	d.Avoided = f.avoided
+	if f.Adapt && f.brokenIdempotence != nil { // such a scenario is to test all that is advertised
+		d.Obstacles = append(slices.Clone(d.Obstacles), *f.brokenIdempotence)
+	}
 	return s
 }
 

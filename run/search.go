@@ -206,15 +206,25 @@ func (r *Run) searchOptions() search.Options {
 		o.SharedStorage = d.Server.SharesStorage()
 	}
 	o.Outages, o.Releases = o.Replicas >= 3, []string{plan.ClientProtocol}
-	if !d.Search.Alone { // a profile keeps the default run from versions that its server has wrong
-		o.Releases = append(o.Releases, r.serverLimit())
+	// Only the profile can spare a server the versions that it has wrong. The limit that the load has
+	// found for itself would hide them.
+	if !d.Search.Alone && r.o.Server != nil {
+		o.Releases = append(o.Releases, r.o.Server.Client)
 	}
 	for _, feature := range []string{history.Idempotence, "groups", "transactions"} {
-		if slices.Contains(d.NotOffered, feature) || r.o.profileLacks(feature) {
+		if r.serverLacks(feature) || r.o.profileLacks(feature) {
 			o.Without = append(o.Without, feature)
 		}
 	}
 	return o
+}
+
+// serverLacks reports whether the load has found a feature missing. A broken one is not.
+func (r *Run) serverLacks(feature string) bool {
+	if f := r.fitted.Load(); f != nil && f.brokenIdempotence != nil && feature == history.Idempotence {
+		return false
+	}
+	return slices.Contains(r.Desc.NotOffered, feature)
 }
 
 // profileLacks reports whether the profile of either server says that it lacks a feature.
