@@ -54,3 +54,12 @@ func TestAKillWaitsForAHealthyClusterIfItsDelayIsLeftOut(t *testing.T) {
 		t.Errorf("the kills of n2 are %+v", kills)
 	}
 }
+
+func TestAMomentThatIsNotAwaitedIsNamed(t *testing.T) {
+	s := builtIn(t, "quick")
+	s.Faults[0].When = WhenLeaderCheck
+	outside, notes := s.ForProfile(chaos.Profile{}, chaos.Offering(^chaos.Need(0)))
+	if outside.Faults[0].When != "" || len(notes) == 0 || !strings.Contains(notes[0], "do not wait for leader_check") {
+		t.Errorf("the fault waits for %q, and the notes are %q", outside.Faults[0].When, notes)
+	}
+}

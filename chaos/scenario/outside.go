@@ -84,13 +84,8 @@ func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenari
 		c.Mix.Lasting, c.Mix.Aimed = outsideLasting, 0 // the moments that are aimed at need a node's events
 		c.Mix.LeakRounds = 0                           // too short for a server that keeps idle connections for minutes
 	}
-	for i := range c.Faults {
-		if f := &c.Faults[i]; f.When != WhenISRShrunk && f.When != WhenLeaderChanged && f.Awaited() == "" && f.AimedAt() == "" {
-			f.When = ""
-		}
-	}
+	notes := c.dropUnseenMoments()
 	c.noteLeftOut(s)
-	var notes []string
 	if left != nil {
 		notes = append(notes, fmt.Sprintf("left out, as this server and driver cannot have them: %s", strings.Join(left, ", ")))
 	}
@@ -103,6 +98,22 @@ func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenari
 		notes = append(notes, note)
 	}
 	return c, notes
+}
+
+// dropUnseenMoments lets the faults that wait for an audit event come at their time, and says so.
+func (s *Scenario) dropUnseenMoments() (notes []string) {
+	for i := range s.Faults {
+		f := &s.Faults[i]
+		if f.When == "" || f.When == WhenISRShrunk || f.When == WhenLeaderChanged || f.Awaited() != "" || f.AimedAt() != "" {
+			continue
+		}
+		note := fmt.Sprintf("faults do not wait for %s on this server: see \"Aimed faults\" in docs/faults.md", f.When)
+		if !slices.Contains(notes, note) {
+			notes = append(notes, note)
+		}
+		f.When = ""
+	}
+	return notes
 }
 
 // Lengthen has the load last so long at least, and reports whether it did not already.
