@@ -47,7 +47,7 @@ jobs: ## campaigns and gates in pods against one machine, with lost pods, real s
 	cd e2e/kubernetes && go test -count=1 -v -timeout 0 -run TestJobs . -jobs -seeds $(or $(SEEDS),300) -pods $(or $(PODS),30)
 
 variants: ## the tests with Apache Kafka that repeat, in another setting, what one of CI shows
-	cd e2e/kafka && go test -count=1 -v -timeout 1h -p 1 -parallel 1 -run 'UpgradeOfKafkaAndBack|AFreshClusterLoses|AGoTestStartsKafka|OutlivesItsBrokers|ATeamWithOAuth|Obstacle|BrokersByCommands|OfOtherVendors' ./... -variants
+	cd e2e/kafka && go test -count=1 -v -timeout 2h -p 1 -parallel 1 -run 'RollingRestartHolds|KafkaLoses|ClusterOfKafkaInContainers|NothingDisturbed|ACLsAllow|UpgradeOfKafkaAndBack|AFreshClusterLoses|AGoTestStartsKafka|OutlivesItsBrokers|ATeamWithOAuth|Obstacle|BrokersByCommands|OfOtherVendors' ./... -variants
 
 known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control; and a cluster with ZooKeeper (40 minutes)
 	cd e2e/kafka && go test -count=1 -v -timeout 1h -run 'FixedBugs|NamedBugs|TheLastReplicaLoses|AStaleReplica|AFlippedBit|ControllerFreezes|ZooKeeper' . -known
@@ -80,7 +80,7 @@ broken: ## break a running Apache Kafka N times by containers and by commands, a
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run SoakBreaks . -variants -kills kill,pause,partition -runs $(or $(N),10) -kafka $(or $(VERSION),4.4.0) -keep $(abspath $(or $(OUT),results/broken))
 
 attached: ## watch a real Apache Kafka: N rolling restarts must hold, N losses of records be found (about an hour; N=10, VERSION=3.9.2, OUT=DIR)
-	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run 'RollingRestart|KafkaLoses' . -runs $(or $(N),10) -kafka $(or $(VERSION),4.4.0) -keep $(abspath $(or $(OUT),results/attached))
+	cd e2e/kafka && go test -count=1 -v -timeout 0 -parallel 2 -run 'RollingRestartHolds|KafkaLoses' . -variants -runs $(or $(N),10) -kafka $(or $(VERSION),4.4.0) -keep $(abspath $(or $(OUT),results/attached))
 
 apps: ## soak app on faulty services and their correct twins, and on FastStream, Kafka Streams, Connect and others, N times each (over an hour for each N; N=1, JOBS=3, ROWS=a regexp, OUT=DIR; needs PostgreSQL, Python with venv, Node.js, a JDK and Maven)
 	cd e2e/apps && go test -count=1 -v -timeout 0 -parallel $(or $(JOBS),3) -run 'TestApplications/$(ROWS)' . -runs $(or $(N),1) -keep $(abspath $(or $(OUT),results/apps))
@@ -124,7 +124,11 @@ precheck: ## before a pull request: format, vet, lint and test the changed packa
 lint: ## gofmt and staticcheck on all files, golangci-lint on new lines
 	tools/check.sh $@
 
-vet: ## go vet, here and for linux/arm64 and darwin/arm64
+vet: ## go vet
+	tools/check.sh $@
+
+.PHONY: platforms
+platforms: ## go vet for linux/arm64 and darwin/arm64
 	tools/check.sh $@
 
 .PHONY: api

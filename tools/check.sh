@@ -20,7 +20,7 @@ plan() {
   wait "$filler"
 }
 
-minutes=75 # then every step is ended, and fails
+minutes=80 # then every step is ended, and fails
 
 work=$(mktemp -d)
 export CHECK_WORK=$work
@@ -108,7 +108,7 @@ if [ $# -gt 0 ]; then
 else
   plan
   for name in $steps; do
-    [ "$name" = build ] || grep -q "^$name " "$work/table" ||
+    [ "$name" = build ] || [ "$name" = platforms ] || grep -q "^$name " "$work/table" ||
       printf '%-12s %-8s %6s %6s  %s\n' "$name" - - - "FAILED: it did not run" >>"$work/table"
   done
 fi

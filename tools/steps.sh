@@ -8,7 +8,7 @@ work=${CHECK_WORK:-}
 long='^TestLong[A-Z]' # see internal/longtest
 
 # The packages whose long tests only compute. Those of all others may start clusters.
-simulating='^soak/(campaign|(checkers|chaos/sim|internal/released)(/.*)?)$'
+simulating='^soak/(campaign|run/launch|(checkers|chaos/sim|internal/released)(/.*)?)$'
 
 # The packages for the race detector. Most are named without their parents, so that they can move.
 concurrent='^soak/(broker|broker/disk|chaos|history)$|/(attached|commands|docker|faults|faultshim|guard|inspect|kraft'
@@ -62,9 +62,12 @@ step_lint() {
   return "$code"
 }
 
-step_vet() {
+step_vet() { each_module thrifty go vet ./...; }
+
+# The weekly workflow runs this step.
+step_platforms() {
   local vet=("$work/vet" -scannererr=false -sqlrowserr=false ./...) # these two are newer than go vet
-  each_module thrifty go vet ./... && thrifty go build -C tools -o "$work/" ./vet &&
+  thrifty go build -C tools -o "$work/" ./vet &&
     GOOS=linux GOARCH=arm64 "${vet[@]}" && GOOS=darwin GOARCH=arm64 "${vet[@]}"
 }
 
@@ -90,7 +93,8 @@ step_examples() {
 # The skipped tests have one goroutine, and take over a minute with the detector.
 step_race() {
   local searches='EachFalseField|TheUnchangedBrokerHasNo|DefectsAreFoundShrunk|AFindingDoesNotHide|ASliceMeets'
-  tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches" $(race_packages) &&
+  # By default, each of the many test programs sleeps for a second when it exits.
+  GORACE=atexit_sleep_ms=0 tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches" $(race_packages) &&
     tests . ./e2e -run ACleanRunHolds -race-binary
 }
 

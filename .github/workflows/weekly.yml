@@ -18,6 +18,7 @@ jobs:
       matrix:
         suite:
           - accept N=1
+          - platforms
           - companions
           - identities
           - causes

@@ -87,10 +87,10 @@ func duringARollingRestart(t *testing.T, scenario string) {
 
 // Each bug is found by the checker that is about it, and its control holds by the same.
 func TestBugsOfGroupsAndTransactions(t *testing.T) {
-	if !*series { // a series has runs that must be alone
-		t.Parallel()
+	if !*series {
+		t.Skip("it is for make coordinators")
 	}
-	for i, bug := range []struct {
+	for _, bug := range []struct {
 		name, version, command, checker, says string
 		control                               string // a release; "": that of the row before
 		alone                                 bool   // a race of two threads, which hardly shows beside another cluster
@@ -101,9 +101,6 @@ func TestBugsOfGroupsAndTransactions(t *testing.T) {
 		{"KAFKA-14884", "3.5.2", "late-writes", "txn-hanging", "", "3.6.1", false},
 		{"KAFKA-15653", "3.6.0", "compressed", "errors-quiet", "UNKNOWN_SERVER_ERROR", "3.6.1", true},
 	} {
-		if i > 0 && !*series {
-			break
-		}
 		command := strings.Fields(bug.command)
 		inSeries(t, bug.name, *runs, bug.alone, func(t *testing.T) {
 			run := onRelease(t, bug.version, command...)
@@ -114,7 +111,7 @@ func TestBugsOfGroupsAndTransactions(t *testing.T) {
 				t.Errorf("want %s violated, with the words %q: %v", bug.checker, bug.says, of)
 			}
 		})
-		if *series && bug.control != "" {
+		if bug.control != "" {
 			inSeries(t, bug.name+"-control", 1, bug.alone, func(t *testing.T) { onRelease(t, bug.control, command[0]).heldBy(t, bug.checker) })
 		}
 	}

@@ -126,6 +126,7 @@ func needDocker(t *testing.T) {
 
 // Containers have a network of their own, in which nodes can be cut off from each other.
 func TestAFreshClusterOfKafkaInContainers(t *testing.T) {
+	variantOf(t, "TestAFreshClusterOfKafka and TestAnUpgradeOfKafkaInContainersAndBack")
 	besideAnother(t)
 	run := fresh(t, folder(t), `
 name: fresh

@@ -60,7 +60,7 @@ func TestObstacleOfAConnectionLimit(t *testing.T) {
 }
 
 func TestObstacleOfAFailedDisk(t *testing.T) {
-	variantOf(t, "TestARollingRestartHolds")
+	variantOf(t, "TestAUserWithTheLeastPermissions")
 	disks := t.TempDir()
 	good, bad := filepath.Join(disks, "good"), filepath.Join(disks, "bad")
 	c := start(t, cluster.Options{Version: *version, NodeConfig: map[int]map[string]string{3: {"log.dirs": good + "," + bad}}})

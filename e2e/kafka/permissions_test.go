@@ -70,6 +70,10 @@ func TestAUserWithTheLeastPermissions(t *testing.T) {
 	if code := run.interrupt(t); code != 0 {
 		t.Errorf("exit code %d", code)
 	}
+	run.heldBy(t, "acked-records")
+	if !strings.Contains(run.out.String(), "0 lost, 0 twice, 0 out of order") {
+		t.Error("the end does not say that nothing was lost")
+	}
 	prefix := groups.prefix(t)
 	if code := groups.interrupt(t); code != 0 || !strings.Contains(groups.err.String(), prefix+"kip-848") {
 		t.Errorf("with groups and transactions: exit code %d", code)

@@ -50,6 +50,7 @@ func fill(t *testing.T, c *cluster.Cluster, topic string) {
 
 // The owner restarts the brokers one after the other while soak watches, and ends the run with Ctrl-C.
 func TestARollingRestartHolds(t *testing.T) {
+	variantOf(t, "TestAUserWithTheLeastPermissions")
 	besideAnother(t)
 	often(t, cluster.Options{Topics: []cluster.Topic{{Name: "orders", Partitions: 3}}}, func(t *testing.T, c *cluster.Cluster) {
 		fill(t, c, "orders")
@@ -86,6 +87,7 @@ func TestARollingRestartHolds(t *testing.T) {
 // Two of three replicas die, the last one acknowledges alone, and then the others come back without it. This loses
 // records where the cluster allows unclean elections and a minimum of one replica in sync.
 func TestAcknowledgedRecordsThatKafkaLoses(t *testing.T) {
+	variantOf(t, "TestSettingsThatLoseAcknowledgedRecords and TestFalsifiedAnswersDoNotHold")
 	besideAnother(t)
 	unclean := map[string]string{"unclean.leader.election.enable": "true", "min.insync.replicas": "1"}
 	often(t, cluster.Options{Controllers: 1, Config: unclean}, func(t *testing.T, c *cluster.Cluster) {
@@ -117,6 +119,7 @@ func TestAcknowledgedRecordsThatKafkaLoses(t *testing.T) {
 }
 
 func TestNothingDisturbedIsInconclusive(t *testing.T) {
+	variantOf(t, "TestCleaningUpAfterAKilledRun")
 	besideAnother(t)
 	c := start(t, cluster.Options{Brokers: 1})
 	run := soakIn(t, t.TempDir(), "run", "--bootstrap", c.Addrs()[0], "--duration", "12s")

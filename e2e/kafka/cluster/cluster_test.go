@@ -89,7 +89,7 @@ func read(t *testing.T, client *kgo.Client, want int) map[string]int {
 // A killed broker comes back with the same address and data, and what was written meanwhile is there as well.
 func TestAClusterOutlivesItsBrokers(t *testing.T) {
 	if !*variants {
-		t.Skip("make variants runs it; it repeats TestARollingRestartHolds and TestAcknowledgedRecordsThatKafkaLoses")
+		t.Skip("make variants runs it; it repeats TestAUserWithTheLeastPermissions")
 	}
 	t.Parallel()
 	for name, options := range map[string]cluster.Options{
@@ -134,6 +134,9 @@ func outlive(t *testing.T, c *cluster.Cluster) {
 }
 
 func TestUsersMayDoWhatACLsAllow(t *testing.T) {
+	if !*variants {
+		t.Skip("make variants runs it; it repeats TestAUserWithTheLeastPermissions")
+	}
 	t.Parallel()
 	c := start(t, cluster.Options{
 		Topics: []cluster.Topic{{Name: "orders"}},
