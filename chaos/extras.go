@@ -14,7 +14,7 @@ const (
 type Extra struct {
 	Since    string            // the server's first release that has it, as "3.9"; "": any
 	Settings map[string]string // for Settings.File; the values are templates
-	Prepare  []string          // more words for the last command of Profile.Prepare
+	Prepare  []string          // more arguments for the last command of Profile.Prepare
 	// Dir is the second log directory, in the data folder. Disk is what that adds to Profile.Disk.
 	Dir  string
 	Disk Disk

@@ -115,7 +115,7 @@ type Profile struct {
 	PromptCompaction bool
 	// SideBySide: two clusters share no port, file or store, so a campaign may run several at once.
 	SideBySide bool
-	// InMemory: the server forgets all when it ends, so the search does not restart it.
+	// InMemory: the server loses all data when it exits, so the search does not restart it.
 	InMemory bool
 	// RequestTimeout is how long clients wait for a response, and ReadTimeout how long the final
 	// read may go without progress. 0: as for the reference broker.

@@ -150,7 +150,7 @@ var kinds = completed([]Kind{
 		Why:  "it shuts down in order: it must hand over its partitions, and nothing may be lost",
 	}, {
 		Name: RestartAll, Class: Ending, Needs: KillSignal | OwnNodes, State: "restarting", Targets: OnlyAll, Turn: 2,
-		What: "SIGKILL of all nodes at once; all are started again",
+		What: "SIGKILL of all brokers at once; all are started again",
 		Why:  "no node is left: only what the disks hold comes back",
 	}, {
 		Name: Rolling, Class: Cycling, Needs: StopSignal | OwnNodes, State: "restarting", Targets: UsuallyAll, Turn: 22,

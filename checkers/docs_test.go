@@ -44,7 +44,8 @@ func TestManualSaysWhereEachCheckerApplies(t *testing.T) {
 				cells = append(cells, cell)
 				continue
 			}
-			if e.Needs.In(runs[0]) {
+			unbounded := e.ID == "progress" && runs[0].Outside() // it runs, but has no time limit to hold by
+			if e.Needs.In(runs[0]) && !unbounded {
 				cell = "yes"
 			} else if (e.ID == "tiered-logs" || e.ID == "operations") && i > 0 { // the reference broker refuses its workload
 				cell = "no"

@@ -15,7 +15,7 @@ const (
 	MaxTimestampWrong   Sign = "the offset or epoch in the response is not that of the timestamp's record"
 	LogManagerFails     Sign = "`Error starting LogManager` after a kill"
 	RenouncingFails     Sign = "the fatal fault `exception while renouncing leadership`"
-	LateEndTxn          Sign = "an earlier transaction's EndTxn arrived during the broken one"
+	LateEndTxn          Sign = "an earlier transaction's EndTxn arrived during the affected transaction"
 	DeposedAcknowledges Sign = "the coordinator of the lost commit was frozen or cut off"
 	LossyLeader         Sign = "the records were lost in that power loss"
 	RefusedAfterCopy    Sign = "OUT_OF_ORDER_SEQUENCE_NUMBER from the broker that refused the copy, in the same epoch"
@@ -24,7 +24,7 @@ const (
 	FailsAfterPowerLoss Sign = "`Error starting LogManager` in the first start after a power loss"
 	AbortFenced         Sign = "PRODUCER_FENCED for an abort, in an epoch in which no request has succeeded"
 	TrimmedLeftOut      Sign = "a former leader stays out of sync in the topic whose first batch `census` has deleted in part"
-	NewLeaderBehind     Sign = "only another broker had shown a higher offset, and no record is lost"
+	NewLeaderBehind     Sign = "the earlier, higher offset came from another broker, and no record is lost"
 	BlankOnce           Sign = "the broker that acknowledged the commit gives no offset, once"
 	BriefCoordinator    Sign = "one wrong response, from a broker that has just led the group's log for under 5 s"
 
@@ -138,7 +138,7 @@ var table = []Bug{
 	},
 	{
 		ID: "KAFKA-17801", from: release{3, 9, 0}, fixed: release{3, 9, 1}, scenario: "tiered-aborts",
-		What: "a small fetch from tiered storage lacks aborted transactions in its list, so consumers get their records",
+		What: "a small fetch from tiered storage does not list all aborted transactions, so consumers get their records",
 		Sign: AbortedFromTier, Triggers: []Trigger{TieredTransactions},
 	},
 	{
@@ -181,7 +181,7 @@ var table = []Bug{
 	},
 	{
 		ID: "KIP-966", scenario: "last-replica",
-		What: "without eligible leader replicas, the last replica in sync leads again after a power loss. A lost disk counts as one",
+		What: "without eligible leader replicas, the last replica in sync leads again after a power loss. The same happens after a disk loss",
 		Sign: LossyLeader,
 		words: "a flaw of Kafka's replication (KIP-966): the last replica in sync lost its power or its disk and led again, " +
 			"so the others cut their logs to its shorter one. Protection needs eligible leader replicas (eligible.leader.replicas.version=1, " +
@@ -241,7 +241,7 @@ var table = []Bug{
 		// The new leader's epoch seems to begin at the log's start. This is the oldest release in which
 		// it was seen.
 		ID: "split-batch", from: release{3, 9, 2},
-		What: "after DeleteRecords inside a new leader's first batch, the former leader truncates inside its own, and stops replicating",
+		What: "after DeleteRecords inside a new leader's first batch, the former leader truncates its log inside a batch, and stops replicating",
 		Sign: TrimmedLeftOut,
 	},
 	{

@@ -95,7 +95,7 @@ const (
 var catalogue = []Definition{
 	{AckedPerSecond, RecordsPerSec, Higher, "records acknowledged during the load, per second of it", window},
 	{AckedRecords, Count, Neither, "records acknowledged during the load", ""},
-	{ErrorShare, Share, Lower, "records sent during the load that failed or whose outcome is unknown, of all that were sent", window},
+	{ErrorShare, Share, Lower, "share of the load's records that failed or have an unknown outcome", window},
 	{FailedRecords, Count, Neither, "records sent during the load that surely were not appended", ""},
 	{UnknownRecords, Count, Neither, "records sent during the load whose outcome is unknown", ""},
 	{LatencyP50, Seconds, Lower, "median time from handing a produce request to the client to its acknowledgement", window},
@@ -108,10 +108,10 @@ var catalogue = []Definition{
 	{FaultLatencyP99, Seconds, Lower, "the same, 99th percentile", window},
 	{FaultLatencyMax, Seconds, Lower, "the same, the slowest", window},
 	{LongestOutage, Seconds, Lower, "longest time in the load that one record partition went without an acknowledgement, without idle topics", ""},
-	{RecoveryMedian, Seconds, Lower, "from a fault's seen end until every record partition had acknowledged a write: the median fault", fault},
+	{RecoveryMedian, Seconds, Lower, "median time from a fault's end until every record partition acknowledges a write", fault},
 	{RecoveryMax, Seconds, Lower, "the same, the slowest fault", ""},
 	{MetadataPerSecond, OpsPerSec, Higher, "metadata operations completed during the load, per second of it", window},
-	{MetadataErrors, Share, Lower, "metadata operations of the load that failed or whose outcome is unknown, of all of them", window},
+	{MetadataErrors, Share, Lower, "share of the load's metadata operations that failed or have an unknown outcome", window},
 	{LongestStall, Seconds, Lower, "longest time in which a partition had acknowledged records waiting for a group, and none was delivered", ""},
 	{ProcessedTwice, Count, Lower, "times that a group processed a record again, of all groups together", ""},
 	{Rebalances, Count, Lower, "rebalances of all groups, after their first assignment", ""},
@@ -120,7 +120,7 @@ var catalogue = []Definition{
 	{LeaderChanges, Count, Neither, "changes of the raft leader, as coverage counts them", ""},
 	{Intervals, Count, Neither, "election intervals that counted, as coverage counts them", ""},
 	{Faults, Count, Neither, "faults with evidence, as coverage counts them", ""},
-	{UnsafeSettings, Count, Lower, "what the rules of soak inspect find in the file of --config", ""},
+	{UnsafeSettings, Count, Lower, "unsafe settings in the --config file, by the rules of soak inspect", ""},
 	{NodeMemoryMax, Bytes, Lower, "most resident memory of a node", window},
 	{NodeHeapMax, Bytes, Lower, "most memory of a node that its last garbage collection had found in use", window},
 	{NodeGoroutines, Count, Lower, "most goroutines of a node", window},
@@ -133,8 +133,8 @@ var catalogue = []Definition{
 	{RunnerHeapMax, Bytes, Lower, "most memory of the runner that its last garbage collection had found in use", window},
 	{RunnerGoroutines, Count, Lower, "most goroutines of the runner", window},
 	{RunnerDescriptors, Count, Lower, "most open file descriptors of the runner", window},
-	{StallMax, Seconds, Neither, "longest time that the runner was not scheduled: what the machine did to the run", window},
-	{DiskSyncMax, Seconds, Neither, "longest small write with fsync of the runner, beside all nodes: what the machine's disk did to the run", window},
+	{StallMax, Seconds, Neither, "longest time that Soak's own process got no CPU", window},
+	{DiskSyncMax, Seconds, Neither, "slowest of Soak's own test writes with fsync", window},
 }
 
 const (

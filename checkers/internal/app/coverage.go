@@ -17,7 +17,7 @@ var Coverage = &judge.Entry{
 	Info: judge.Info{
 		ID: CoverageID, Family: CoverageID,
 		Short: "the faults hit the application",
-		What:  "the application must work before the first fault and catch up after the last, and the required faults must take effect",
+		What:  "the application must work before the first fault and catch up after the last, and enough faults must take effect",
 	},
 	Needs: judge.OfApp,
 	New:   func(b judge.Base) judge.Checker { return &coverage{newStory(b)} },

@@ -10,7 +10,7 @@ var OfApp = &Evidence{Profile: everyRun, Records: []history.PayloadKind{history.
 const (
 	KindAppLost      = "record-lost"      // a record is missing in the application's output
 	KindAppRepeated  = "record-repeated"  // a record is in the application's output too often
-	KindAppReordered = "record-reordered" // a record is in the application's output behind a later one of its key
+	KindAppReordered = "record-reordered" // the application's output has two records of one key in the wrong order
 	KindAppHung      = "app-hung"         // the application gave no output until it was restarted
 	KindAppCountLow  = "count-low"        // a key's last count is below the number of its records
 	KindAppCountHigh = "count-high"       // a key's last count is above the number of its records

@@ -197,7 +197,7 @@ const (
 	KindEndless       = "endless-error"    // a transient error lasted without a fault: for 15 s, or for 3 s in a simulation without noise
 	KindNeverWorks    = "never-works"      // a type or version of request never succeeded, and kept failing without a fault
 	KindUnreplicated  = "unreplicated-ack" // a write with `acks=all` was acknowledged while confirmed faults kept it from `min.insync.replicas` nodes
-	KindGroundless    = "groundless-error" // the history rules out the reason for an error
-	KindFatalError    = "fatal-error"      // the history rules out the reason for an error, and no retry gets a client past that error
+	KindGroundless    = "groundless-error" // nothing in the run explains an error
+	KindFatalError    = "fatal-error"      // nothing in the run explains an error, and retrying cannot fix it
 	KindWrongResponse = "wrong-response"   // a response does not match its request, contradicts itself, is out of date, or came from a node that was not the leader
 )

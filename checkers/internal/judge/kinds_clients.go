@@ -93,8 +93,8 @@ var ofShares = kinds{KindShareSkipped, KindShareDropped, KindShareWrong, KindSha
 
 // Kinds of violation of operations that known bugs and excuses name.
 const (
-	KindStateAltered  = "state-altered"  // something has a value that nobody gave it
+	KindStateAltered  = "state-altered"  // a setting, ACL or certificate has a value that nobody set
 	KindChangeUndone  = "change-undone"  // a broker has gone back on a change
 	KindChangeMissing = "change-missing" // a healthy broker lacks an acknowledged change
-	KindChangeRefused = "change-refused" // the cluster calls a change invalid that it had allowed
+	KindChangeRefused = "change-refused" // the cluster refuses a kind of change that it accepted before
 )

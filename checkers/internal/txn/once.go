@@ -19,7 +19,7 @@ var ExactlyOnce = &judge.Entry{
 	Info: judge.Info{
 		ID: ExactlyOnceID, Family: familyTransactions,
 		Short: "a pipeline copies each record once",
-		What:  "a consume-transform-produce pipeline commits exactly one copy of each input record below its group's committed offset, and no copy of later records",
+		What:  "a consume-transform-produce pipeline's output has each input record once if the record's offset is committed, and otherwise not at all",
 	},
 	Needs: judge.RecordsOf(history.KindTransaction, history.KindGroupEnd),
 	Kinds: judge.Kinds{
