@@ -110,6 +110,7 @@ func (n Narrator) searchedOnly(s *Summary, r *checkers.Report) {
 		s.Headline = n.harms()
 		if failures := r.Failures(); len(failures) > 0 {
 			s.add(Main, "worst", failures[0].Worst.Sentence)
+			s.add(Main, "known", Known(failures[0].Worst.Violation))
 		}
 		s.add(Main, "tested", n.searchedWhat())
 		s.add(Caveat, "but", n.Run.Search.Cut)
