@@ -36,7 +36,7 @@ func (s *Setup) buildOf(ctx context.Context, server *chaos.Profile, image string
 		id, err := docker.ImageID(ctx, image)
 		return strings.TrimPrefix(id, "sha256:"), err
 	case server == nil:
-		return runspec.OwnBuild(), nil
+		return runspec.OwnChecksum(), nil
 	}
 	needs, err := server.FillAll(server.Needs, chaos.NodeView{})
 	return checksumOf(slices.Concat(programsOf(*server), needs)), err
