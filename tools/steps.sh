@@ -90,11 +90,12 @@ step_examples() {
   return "$code"
 }
 
-# The skipped tests have one goroutine, and take over a minute with the detector.
+# The skipped tests have one goroutine, and are slow with the detector.
 step_race() {
   local searches='EachFalseField|TheUnchangedBrokerHasNo|DefectsAreFoundShrunk|AFindingDoesNotHide|ASliceMeets'
+  local simulated='TheScriptedWorkloadsFind|NoLossOfTheBlackBox'
   # By default, each of the many test programs sleeps for a second when it exits.
-  GORACE=atexit_sleep_ms=0 tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches" $(race_packages) &&
+  GORACE=atexit_sleep_ms=0 tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches|$simulated" $(race_packages) &&
     tests . ./e2e -run ACleanRunHolds -race-binary
 }
 
