@@ -15,7 +15,7 @@ const (
 	MaxTimestampWrong   Sign = "the offset or epoch in the response is not that of the timestamp's record"
 	LogManagerFails     Sign = "`Error starting LogManager` after a kill"
 	RenouncingFails     Sign = "the fatal fault `exception while renouncing leadership`"
-	LateEndTxn          Sign = "an earlier transaction's EndTxn arrived during the affected transaction"
+	LateEndTxn          Sign = "an earlier transaction's EndTxn arrived during the broken one"
 	DeposedAcknowledges Sign = "the coordinator of the lost commit was frozen or cut off"
 	LossyLeader         Sign = "the records were lost in that power loss"
 	RefusedAfterCopy    Sign = "OUT_OF_ORDER_SEQUENCE_NUMBER from the broker that refused the copy, in the same epoch"
@@ -24,7 +24,7 @@ const (
 	FailsAfterPowerLoss Sign = "`Error starting LogManager` in the first start after a power loss"
 	AbortFenced         Sign = "PRODUCER_FENCED for an abort, in an epoch in which no request has succeeded"
 	TrimmedLeftOut      Sign = "a former leader stays out of sync in the topic whose first batch `census` has deleted in part"
-	NewLeaderBehind     Sign = "the earlier, higher offset came from another broker, and no record is lost"
+	NewLeaderBehind     Sign = "only another broker had shown a higher offset, and no record is lost"
 	BlankOnce           Sign = "the broker that acknowledged the commit gives no offset, once"
 	BriefCoordinator    Sign = "one wrong response, from a broker that has just led the group's log for under 5 s"
 
