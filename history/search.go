@@ -50,6 +50,12 @@ type SearchFinding struct {
 	Why       string  `json:"why,omitempty"` // it is harmless
 	Seen      int     `json:"seen"`          // in how many sequences
 
+	// Impact is the harm to clients: "data", "crash", "hang", "failure", "unknown" or "none". It is ""
+	// in older runs.
+	Impact string `json:"impact,omitempty"`
+	// Consequence says what a client does: "a Java consumer skips to the end of the partition".
+	Consequence string `json:"consequence,omitempty"`
+
 	// Starved says that it depends on a wait, and that the machine lacked processors.
 	Starved bool `json:"starved,omitempty"`
 	// Change says that it is only listed: see Search.Lenient.
