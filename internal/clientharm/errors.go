@@ -1,36 +1,181 @@
 package clientharm
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+var (
+	alike   = Consequence{None, "clients get as far as with Kafka's response"}
+	notSent = Consequence{None, "no client sends such a request"}
+)
+
+// actedOn are the errors of Admin calls that applications commonly catch.
+var actedOn = codes{
+	kerr.TopicAlreadyExists, kerr.UnknownTopicOrPartition, kerr.GroupIDNotFound, kerr.NonEmptyGroup,
+	kerr.TransactionalIDNotFound, kerr.ElectionNotNeeded,
+}
+
 // OfError is the consequence of the code got, where Kafka gives want. 0 stands for success.
+// The caller has seen that got stays when the request is repeated.
 func OfError(request kmsg.Key, got, want int16) Consequence {
-	return unknown
+	switch {
+	case got == want:
+		return alike
+	case handlers[request] == nil:
+		return ofUnlisted(request)
+	case unprovoked(request, want):
+		return notSent
+	case got == 0:
+		return ofAccepted(request, want)
+	case request == kmsg.Produce && want == kerr.CorruptMessage.Code && got != kerr.DuplicateSequenceNumber.Code:
+		return Consequence{None, "no client sends a damaged batch, and this one is refused"}
+	case got == kerr.DuplicateSequenceNumber.Code && request == kmsg.Produce && want != 0:
+		return Consequence{Data, "a Java producer's send succeeds for a batch that Kafka refuses"}
+	}
+	return firstHarm(request, want, func(h handler) Consequence { return h.compare(got, want) })
 }
 
 // OfClosedConnection is the consequence of a closed connection, where Kafka gives the code want.
 func OfClosedConnection(request kmsg.Key, want int16) Consequence {
-	return unknown
+	if unprovoked(request, want) {
+		return notSent
+	}
+	return firstHarm(request, want, func(h handler) Consequence {
+		got, wanted := cmp.Or(h.disconnected, looksUp), h.reactionTo(want)
+		switch {
+		case got == wanted || got.replaces(wanted):
+			return alike
+		case want == 0:
+			return Consequence{Hang, h.name + " " + h.stalls}
+		}
+		return Consequence{Hang, fmt.Sprintf("%s %s, and never learns of %s", h.name, h.stalls, CodeName(want))}
+	})
 }
 
 // OfSilence is the consequence of a request that gets no response.
 func OfSilence(request kmsg.Key) Consequence {
-	return unknown
+	return firstHarm(request, 0, func(h handler) Consequence {
+		return Consequence{Hang, h.name + " waits for the response until its timeout"}
+	})
 }
 
-// OfUnreadable is the consequence of a response whose bytes do not fit its version.
+// OfUnreadable is the consequence of a response whose bytes do not fit its version. It is not for
+// extra bytes at the end, which clients ignore.
 func OfUnreadable(request kmsg.Key) Consequence {
-	return unknown
+	// NetworkClient.parseResponse throws.
+	return firstHarm(request, 0, func(h handler) Consequence {
+		return Consequence{Failure, h.name + " cannot parse the response, and does not succeed"}
+	})
 }
 
 // Recovers reports whether every client gets over one such error, unseen by its application.
 func Recovers(request kmsg.Key, code int16) bool {
-	return kerr.TypedErrorForCode(code).Retriable
+	return OfOneError(request, code).Harm == None
 }
 
-// Sent reports whether a supported client sends this version to a server whose newest is newest.
-func Sent(request kmsg.Key, version, newest int16) bool {
-	return true
+// OfOneError is the consequence of an error that does not come again, in place of a success.
+func OfOneError(request kmsg.Key, code int16) Consequence {
+	return firstHarm(request, 0, func(h handler) Consequence {
+		// Where producers or consumers send the request, an Admin call is the rare case.
+		rare := h.admin && !handlers[request][0].admin
+		r := h.reactionTo(code)
+		disrupts := r.visible() || r == resetsOffset || r == losesPartitions
+		if rare || !disrupts {
+			return alike
+		}
+		return h.compare(code, 0)
+	})
+}
+
+// firstHarm is the consequence for the first client that is harmed, of those that can get want.
+func firstHarm(request kmsg.Key, want int16, of func(handler) Consequence) Consequence {
+	if handlers[request] == nil {
+		return ofUnlisted(request)
+	}
+	for _, h := range handlers[request] {
+		c := of(h)
+		if c.Harm != None && !h.never.has(want) {
+			return c
+		}
+	}
+	return alike
+}
+
+// compare derives the consequence for one client from its reactions to the two codes.
+func (h handler) compare(gotCode, wantCode int16) Consequence {
+	got, want := h.reactionTo(gotCode), h.reactionTo(wantCode)
+	harm, effect := Failure, h.does(got, gotCode)
+	switch {
+	case h.admin && got == fails && want == fails:
+		bothMissing := missing.has(gotCode) && missing.has(wantCode)
+		caught := actedOn.has(gotCode) || actedOn.has(wantCode)
+		if bothMissing || !caught {
+			return alike
+		}
+	case got == want:
+		return alike
+	case got == takesMemberID && want == goesOn:
+		return unknown // harmless only if the request had no member id
+	case got.replaces(want):
+		return alike
+	case got == resetsOffset:
+		harm, effect = Data, "resets its position, by default to the end of the partition"
+	case got.visible():
+		if got < want {
+			return alike
+		}
+	case want == reports:
+		return alike // the client tries again either way
+	case got == goesOn || got == downgrades:
+		// The call ends, but with another result.
+	case got == losesPartitions || got == rejoins && want != goesOn:
+		// The consumer goes on, but at the cost of a rebalance.
+	default:
+		harm, effect = Hang, h.stalls
+	}
+	if wantCode == 0 {
+		return Consequence{harm, h.name + " " + effect}
+	}
+	return Consequence{harm, fmt.Sprintf("%s %s, where with Kafka it %s", h.name, effect, h.does(want, wantCode))}
+}
+
+// unprovoked reports whether Kafka gives the code only to requests that clients refuse to send.
+func unprovoked(request kmsg.Key, code int16) bool {
+	switch code {
+	case kerr.InvalidRequiredAcks.Code:
+		return true
+	case kerr.InvalidRequest.Code, kerr.InvalidGroupID.Code:
+		// Admin passes its arguments on unchecked.
+		return handlers[request] != nil && !handlers[request][0].admin
+	case kerr.UnsupportedVersion.Code:
+		// Clients learn the versions first. Only these requests try one out.
+		return !slices.Contains(requests{kmsg.ApiVersions, kmsg.ConsumerGroupDescribe, kmsg.ConsumerGroupHeartbeat}, request)
+	}
+	return false
+}
+
+func onlyBetweenNodes(request kmsg.Key) bool { return slices.Contains(betweenNodes, request) }
+
+func ofUnlisted(request kmsg.Key) Consequence {
+	if onlyBetweenNodes(request) {
+		return notSent
+	}
+	return unknown
+}
+
+// CodeName is Kafka's present name of a code.
+func CodeName(code int16) string {
+	e := kerr.TypedErrorForCode(code)
+	switch {
+	case e == nil || e.Code != code:
+		return fmt.Sprintf("error %d", code)
+	case e == kerr.NotLeaderForPartition:
+		return "NOT_LEADER_OR_FOLLOWER"
+	}
+	return e.Message
 }

@@ -1,0 +1,29 @@
+package clientharm
+
+import "github.com/twmb/franz-go/pkg/kmsg"
+
+// oldestSent is the lower of the newest versions of Java 2.1 and librdkafka 1.8.2, the oldest
+// clients that Kafka 4 supports (KIP-896). It is 0 for the other requests.
+var oldestSent = map[kmsg.Key]int16{
+	kmsg.Produce: 7, kmsg.Fetch: 10, kmsg.ListOffsets: 2, kmsg.Metadata: 4, kmsg.OffsetForLeaderEpoch: 2,
+	kmsg.OffsetCommit: 6, kmsg.OffsetFetch: 5, kmsg.FindCoordinator: 2,
+	kmsg.JoinGroup: 3, kmsg.SyncGroup: 2, kmsg.Heartbeat: 2, kmsg.LeaveGroup: 1, kmsg.DeleteGroups: 1,
+	kmsg.InitProducerID: 1, kmsg.EndTxn: 1, kmsg.TxnOffsetCommit: 2,
+	kmsg.CreateTopics: 3, kmsg.DeleteTopics: 1, kmsg.DeleteRecords: 1, kmsg.DescribeConfigs: 1, kmsg.DescribeLogDirs: 1,
+	kmsg.DescribeACLs: 1, kmsg.CreateACLs: 1, kmsg.DeleteACLs: 1,
+}
+
+// addPartitionsOfBrokers is the first version of AddPartitionsToTxn that only brokers send.
+const addPartitionsOfBrokers = 4
+
+// Sent reports whether a supported client sends this version to a server whose newest is newest.
+// A client sends the newest version that both sides have.
+func Sent(request kmsg.Key, version, newest int16) bool {
+	switch {
+	case onlyBetweenNodes(request):
+		return false
+	case request == kmsg.AddPartitionsToTxn && version >= addPartitionsOfBrokers:
+		return false
+	}
+	return version >= min(oldestSent[request], newest)
+}
