@@ -78,6 +78,16 @@ func Recovers(request kmsg.Key, code int16) bool {
 	return OfOneError(request, code).Harm == None
 }
 
+// Transient reports whether a code, to whatever request, means "try again". It names kinds of
+// violation, which gate files store, so it must not change with what clients do.
+func Transient(code int16) bool {
+	switch code {
+	case kerr.RebalanceInProgress.Code, kerr.MemberIDRequired.Code, kerr.BrokerNotAvailable.Code, kerr.ShareSessionLimitReached.Code:
+		return true
+	}
+	return retriableInJava(code)
+}
+
 // OfOneError is the consequence of an error that does not come again, in place of a success.
 func OfOneError(request kmsg.Key, code int16) Consequence {
 	return firstHarm(request, 0, func(h handler) Consequence {

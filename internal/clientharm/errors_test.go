@@ -8,6 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+const highestCode = 135
+
 var success = &kerr.Error{Message: "success"}
 
 func expectConsequence(t *testing.T, about string, got Consequence, harm Harm, words string) {
@@ -110,6 +112,17 @@ func TestRecovers(t *testing.T) {
 	}
 }
 
+// Released versions named a violation fatal-error or groundless-error by this rule.
+func TestTransientKeepsTheReleasedNames(t *testing.T) {
+	again := codes{kerr.RebalanceInProgress, kerr.MemberIDRequired, kerr.ConcurrentTransactions}
+	for code := int16(1); code <= highestCode; code++ {
+		want := kerr.TypedErrorForCode(code).Retriable || again.has(code)
+		if Transient(code) != want {
+			t.Errorf("%s: want %v", CodeName(code), want)
+		}
+	}
+}
+
 func TestSent(t *testing.T) {
 	for _, c := range []struct {
 		request         kmsg.Key
@@ -147,7 +160,6 @@ func TestEachCodeHasOneReaction(t *testing.T) {
 }
 
 func TestEverySentenceIsWhole(t *testing.T) {
-	const highestCode = 135
 	for request := range handlers {
 		for want := int16(-1); want <= highestCode; want++ {
 			for got := int16(-1); got <= highestCode; got++ {

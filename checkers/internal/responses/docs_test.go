@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history/traffic"
+	"soak/internal/clientharm"
 	"soak/internal/doctable"
 	"soak/internal/manual"
 )
@@ -20,7 +21,7 @@ func TestManualExplainsEachErrorCode(t *testing.T) {
 		for _, e := range r.codes {
 			if !seen[e] {
 				seen[e] = true
-				all = append(all, manual.ErrorCode{ID: codeName(e.Code), Reasons: reasonsFor(e), Settings: settingsFor(e)})
+				all = append(all, manual.ErrorCode{ID: clientharm.CodeName(e.Code), Reasons: reasonsFor(e), Settings: settingsFor(e)})
 			}
 		}
 	}

@@ -17,6 +17,8 @@ type finding struct {
 	about  *judge.Partition
 	// written is when the records were sent whose loss would explain it, 0 if none would.
 	written int64
+	// consequence says what an unlisted code does to a client, "" if nothing.
+	consequence string
 }
 
 type ruling int
@@ -88,6 +90,8 @@ var (
 	changedTopic    = doubt{judge.ExcuseChangedTopic, "the topic may have been deleted, altered or compacted"}
 	otherClients    = doubt{judge.ExcuseOtherClients, "the test's own clients may have used the group"}
 	serversDiffer   = doubt{judge.ExcuseServersDiffer, "servers differ in that"}
+	clientsRecover  = doubt{judge.ExcuseServersDiffer, "clients get over that error"}
+	lacksFeature    = doubt{judge.ExcuseServersDiffer, "the server says that it lacks the feature"}
 	brokenOff       = doubt{judge.ExcuseUnrecorded, "the run or its record broke off, so its cause may be missing"}
 )
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"soak/checkers/internal/judge"
+	"soak/internal/clientharm"
 )
 
 // A node may not have known better for a while. But a lag ends, and so does the reign of a deposed
@@ -18,7 +19,9 @@ type lagKey struct {
 // unlessLasting withdraws the plea of a finding that has repeated itself, without a fault and
 // without another response between, for longer than a node may lag.
 func (q *inquiry) unlessLasting(f finding) finding {
-	doubtful := f.ruling == doubted && f.doubt == unseenState
+	// Clients get over such a code by trying again, which helps only if the code goes away.
+	mustPass := f.doubt == clientsRecover && !clientharm.Transient(q.code)
+	doubtful := f.ruling == doubted && (f.doubt == unseenState || mustPass)
 	if !doubtful && len(q.lags) == 0 {
 		return f
 	}

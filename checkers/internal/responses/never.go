@@ -13,6 +13,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/clientharm"
 )
 
 // Whatever is advertised must work. Each failure alone may have a reason or an excuse, so this
@@ -296,7 +297,7 @@ func (c *checker) accuseNever(name string, s *sent, least int64) bool {
 		for _, it := range x.Items {
 			code = cmp.Or(code, it.Code)
 		}
-		got = "got " + codeName(code)
+		got = "got " + clientharm.CodeName(code)
 	} else if x.Ending != traffic.Abandoned && x.Waited < hasty {
 		got = "ended its connection"
 	}

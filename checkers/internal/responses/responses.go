@@ -12,12 +12,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/checkers/internal/judge"
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/clientharm"
 )
 
 // ID is the id in verdicts.
@@ -258,14 +258,21 @@ func (q *inquiry) judgeError(it *traffic.Item, code int16) {
 		q.explained++
 	case cannotTell, doubted:
 		q.untoldErrors++
-		q.untold[fmt.Sprintf("%s to %s", codeName(code), q.x.Request)]++
+		q.untold[fmt.Sprintf("%s to %s", clientharm.CodeName(code), q.x.Request)]++
 	}
 	if f.suspect() {
 		kind := judge.KindGroundless
-		if fatal(code) {
+		if !clientharm.Transient(code) {
 			kind = judge.KindFatalError
 		}
-		q.accuse(cmp.Or(f.kind, kind), f, fmt.Sprintf("%s answered %s with %s, although %s", q.node(), q.request(), codeName(code), f.why))
+		sentence := fmt.Sprintf("%s answered %s with %s, although %s", q.node(), q.request(), clientharm.CodeName(code), f.why)
+		if f.consequence != "" {
+			sentence += "; " + f.consequence
+		}
+		q.accuse(cmp.Or(f.kind, kind), f, sentence)
+	}
+	if f.doubt == clientsRecover {
+		q.Differ(fmt.Sprintf("%s gets %s", q.x.Request, clientharm.CodeName(code)))
 	}
 }
 
@@ -297,7 +304,7 @@ func (q *inquiry) accuse(kind string, f finding, sentence string) {
 	}
 	facts.Group, facts.Symptom, facts.Due = q.x.Group, q.x.Request.String(), f.due
 	if q.code != 0 {
-		facts.Symptom += " " + codeName(q.code)
+		facts.Symptom += " " + clientharm.CodeName(q.code)
 	}
 	var nodes []int32
 	if q.x.Node >= 0 {
@@ -317,27 +324,6 @@ func (q *inquiry) accuse(kind string, f finding, sentence string) {
 		a.Evidence = []string{string((&traffic.Record{Exchange: &shown}).Line())}
 		q.Suspect(a)
 	}
-}
-
-// codeName is Kafka's present name of a code.
-func codeName(code int16) string {
-	e := kerr.TypedErrorForCode(code)
-	switch {
-	case e == nil || e.Code != code:
-		return fmt.Sprintf("error %d", code)
-	case e == kerr.NotLeaderForPartition:
-		return "NOT_LEADER_OR_FOLLOWER"
-	}
-	return e.Message
-}
-
-// fatal reports whether a client passes an error on to its application, or must begin anew.
-func fatal(code int16) bool {
-	again := []*kerr.Error{
-		kerr.RebalanceInProgress, kerr.MemberIDRequired, kerr.ConcurrentTransactions, kerr.FencedLeaderEpoch, kerr.ElectionNotNeeded,
-	}
-	e := kerr.TypedErrorForCode(code)
-	return !e.Retriable && !slices.Contains(again, e)
 }
 
 // collect is the first walk.

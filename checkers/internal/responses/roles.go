@@ -11,6 +11,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/clientharm"
 )
 
 // What successes show of leaders and coordinators. That needs no event and no metadata, so it works
@@ -176,9 +177,9 @@ func (q *inquiry) due() string {
 	case other < 0 || q.x.Node < 0 || other == q.x.Node || q.struck(q.during(), concerned):
 		return ""
 	case r.log != "":
-		return codeName(kerr.NotCoordinator.Code)
+		return clientharm.CodeName(kerr.NotCoordinator.Code)
 	case q.asCreated(r.name):
-		return codeName(kerr.NotLeaderForPartition.Code)
+		return clientharm.CodeName(kerr.NotLeaderForPartition.Code)
 	}
 	return ""
 }

@@ -8,8 +8,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/chaos"
 	"soak/checkers/internal/judge"
+	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/clientharm"
 )
 
 // The table follows Kafka's source: the classes of its responses, KafkaApis, ReplicaManager, both
@@ -199,8 +202,33 @@ func (q *inquiry) reasonOf() finding {
 		f = lacks("clients know that only from version %d on", r.from)
 	}
 	f.kind = judge.KindUnlisted
-	f = f.given(q.traits.Exact || fatal(q.code) && q.code != kerr.UnsupportedVersion.Code, serversDiffer)
-	return q.unlessDisturbed(f, q.calm(q.during()) || q.readsOwnState() || q.misdirects())
+	undisturbed := q.calm(q.during()) || q.readsOwnState() || q.misdirects() || q.blamesIntactData()
+	return q.unlessDisturbed(q.unlessHarmless(f), undisturbed)
+}
+
+// unlessHarmless words what an unlisted code does to clients, and pleads for it if that is nothing.
+func (q *inquiry) unlessHarmless(f finding) finding {
+	c := clientharm.OfOneError(kmsg.Key(q.x.Request), q.code)
+	if c.Harm == clientharm.None {
+		return f.given(q.traits.Exact, clientsRecover)
+	}
+	f.consequence = c.Sentence
+	if q.code == kerr.UnsupportedVersion.Code {
+		return f.given(q.traits.Exact || q.accepted[q.askedOf(q.it)], lacksFeature)
+	}
+	return f
+}
+
+// blamesIntactData is true for CORRUPT_MESSAGE if no fault has touched a disk. Neither a start nor
+// a slow or missing node damages data.
+func (q *inquiry) blamesIntactData() bool {
+	if q.code != kerr.CorruptMessage.Code || !q.traits.OwnCluster {
+		return false
+	}
+	ofDisk := func(f *history.Fault) bool {
+		return q.destroys(f) || chaos.Does(f.Kind, chaos.Failing, chaos.Straining, chaos.Rotting)
+	}
+	return !q.struck(q.since(0), ofDisk)
 }
 
 // misdirects is true for a code that no fault explains on an exact server. It is about a role that

@@ -9,6 +9,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/clientharm"
 )
 
 // What the requests of all workloads show of their topics.
@@ -69,7 +70,7 @@ func (c *checker) collectOfTopics(x *traffic.Exchange) {
 // refusedForGood reports whether a change got an error that says neither "later" nor "perhaps".
 func refusedForGood(x *traffic.Exchange, it *traffic.Item) bool {
 	code := cmp.Or(x.Code, it.Code)
-	return x.Ending == "" && code != 0 && fatal(code)
+	return x.Ending == "" && code != 0 && !clientharm.Transient(code)
 }
 
 // beingChanged reports whether the request may have met the deletion, the compaction or a change of
