@@ -9,7 +9,7 @@ import (
 
 type requests []kmsg.Key
 
-// acceptance is what follows if a server accepts a request that Kafka refuses with one of the codes.
+// acceptance is what follows if a server accepts what Kafka refuses with one of the codes.
 type acceptance struct {
 	requests requests // none stands for all
 	refusals codes
@@ -84,6 +84,8 @@ func ofAccepted(request kmsg.Key, want int16) Consequence {
 	switch r := h.reactionTo(want); {
 	case r == retries || r == looksUp || r == goesOn:
 		return Consequence{None, "with Kafka, clients would only try again"}
+	case h.never.has(want):
+		return notSent
 	case h.admin:
 		return Consequence{Failure, h.name + " succeeds, where with Kafka it " + h.does(r, want)}
 	}

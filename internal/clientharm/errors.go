@@ -48,7 +48,7 @@ func OfClosedConnection(request kmsg.Key, want int16) Consequence {
 	return firstHarm(request, want, func(h handler) Consequence {
 		got, wanted := cmp.Or(h.disconnected, looksUp), h.reactionTo(want)
 		switch {
-		case got == wanted || got.replaces(wanted):
+		case got == wanted || got.replaces(wanted) || wanted == reports:
 			return alike
 		case want == 0:
 			return Consequence{Hang, h.name + " " + h.stalls}
@@ -88,7 +88,7 @@ func Transient(code int16) bool {
 	return retriableInJava(code)
 }
 
-// OfOneError is the consequence of an error that does not come again, in place of a success.
+// OfOneError is the consequence of an error that does not come again, instead of a success.
 func OfOneError(request kmsg.Key, code int16) Consequence {
 	return firstHarm(request, 0, func(h handler) Consequence {
 		// Where producers or consumers send the request, an Admin call is the rare case.
@@ -100,6 +100,14 @@ func OfOneError(request kmsg.Key, code int16) Consequence {
 		}
 		return h.compare(code, 0)
 	})
+}
+
+// OfOneTopLevelError is OfOneError for the code of a whole response, and not of one of its items.
+func OfOneTopLevelError(request kmsg.Key, code int16) Consequence {
+	if request == kmsg.Fetch {
+		return alike // FetchSessionHandler.handleResponse drops the response, and fetches again
+	}
+	return OfOneError(request, code)
 }
 
 // firstHarm is the consequence for the first client that is harmed, of those that can get want.

@@ -66,6 +66,9 @@ func TestOneCodeForAnother(t *testing.T) {
 		{kmsg.CreateTopics, kerr.InvalidRequest, kerr.TopicAlreadyExists, Failure, "fails with INVALID_REQUEST"},
 		{kmsg.CreateTopics, kerr.InvalidRequest, kerr.InvalidPartitions, None, ""},
 		{kmsg.DeleteRecords, kerr.UnknownTopicOrPartition, kerr.OffsetOutOfRange, Hang, "deleteRecords retries until its timeout"},
+		{kmsg.DescribeProducers, success, kerr.UnknownTopicOrPartition, None, "no client sends"},
+		{kmsg.Metadata, kerr.ReplicaNotAvailable, success, None, ""},
+		{kmsg.Metadata, kerr.UnknownTopicOrPartition, kerr.InvalidTopicException, Hang, "send waits until its timeout"},
 		{kmsg.Vote, kerr.InvalidRequest, success, None, "no client sends"},
 		{kmsg.ShareFetch, kerr.InvalidRequest, success, Unknown, "unknown"},
 	} {
@@ -85,6 +88,7 @@ func TestClosedConnection(t *testing.T) {
 		{kmsg.EndTxn, kerr.ProducerFenced, Hang, "never learns of PRODUCER_FENCED"},
 		{kmsg.Metadata, success, Hang, "until its timeout"},
 		{kmsg.Fetch, kerr.NotLeaderForPartition, None, ""},
+		{kmsg.ListOffsets, kerr.UnknownTopicOrPartition, None, ""},
 		{kmsg.SyncGroup, kerr.RebalanceInProgress, None, ""},
 		{kmsg.Produce, kerr.InvalidRequiredAcks, None, "no client sends"},
 	} {
@@ -103,6 +107,7 @@ func TestRecovers(t *testing.T) {
 		{kmsg.OffsetCommit, kerr.RequestTimedOut, true},
 		{kmsg.EndTxn, kerr.RequestTimedOut, false}, // only Java retries it
 		{kmsg.Fetch, kerr.OffsetOutOfRange, false},
+		{kmsg.Metadata, kerr.InvalidPartitions, false},
 		{kmsg.LeaveGroup, kerr.UnknownServerError, true},
 		{kmsg.CreateTopics, kerr.NotController, true},
 	} {

@@ -30,6 +30,7 @@ var (
 	rebalancing = codes{kerr.RebalanceInProgress}
 	fenced      = codes{kerr.ProducerFenced, kerr.InvalidProducerEpoch}
 	missing     = codes{kerr.UnknownTopicOrPartition, kerr.UnknownTopicID}
+	ofFollowers = codes{kerr.ReplicaNotAvailable} // in Metadata, the partition still has its leader
 	notLeader   = codes{
 		kerr.NotLeaderForPartition, kerr.ReplicaNotAvailable, kerr.KafkaStorageError, kerr.FencedLeaderEpoch, kerr.OffsetNotAvailable,
 	}
@@ -96,10 +97,14 @@ var handlers = map[kmsg.Key][]handler{
 	},
 	kmsg.Metadata: {
 		// Metadata.handleMetadataResponse; KafkaProducer.waitOnMetadata
-		{call: timedCall("a Java producer's partitionsFor"), otherwise: looksUp, on: on{
-			fails: {kerr.InvalidTopicException, kerr.TopicAuthorizationFailed},
+		{call: call{name: javaSend.name, fails: "fails", stalls: "waits until its timeout"}, otherwise: looksUp, on: on{
+			goesOn: ofFollowers, fails: {kerr.InvalidTopicException, kerr.TopicAuthorizationFailed},
 		}, never: codes{kerr.UnknownTopicID}},
-		admin("describeTopics", nil),
+		admin("describeTopics", on{goesOn: ofFollowers}),
+		// rd_kafka_propagate_consumer_topic_errors passes on a topic's code, but not a partition's.
+		{call: rdPoll, otherwise: reports, on: on{
+			goesOn: ofFollowers, looksUp: {kerr.LeaderNotAvailable, kerr.NotLeaderForPartition, kerr.ListenerNotFound, kerr.KafkaStorageError},
+		}},
 	},
 	kmsg.ApiVersions: {
 		// NetworkClient.handleApiVersionsResponse; rd_kafka_broker_handle_ApiVersion
@@ -107,10 +112,9 @@ var handlers = map[kmsg.Key][]handler{
 	},
 
 	kmsg.FindCoordinator: {
-		// AbstractCoordinator.ensureCoordinatorReady
+		// AbstractCoordinator.ensureCoordinatorReady. rd_kafka_cgrp_handle_FindCoordinator always
+		// tries again.
 		{call: javaPoll, retriable: looksUp, otherwise: fails},
-		// rd_kafka_cgrp_handle_FindCoordinator
-		{call: rdPoll, otherwise: reports, on: on{looksUp: slices.Concat(rdRefresh, rdRetry)}},
 	},
 	kmsg.JoinGroup: {
 		// AbstractCoordinator.JoinGroupResponseHandler
@@ -160,8 +164,8 @@ var handlers = map[kmsg.Key][]handler{
 		// ConsumerCoordinator.OffsetFetchResponseHandler. It retries the group's retriable codes, and
 		// of a partition's only UNSTABLE_OFFSET_COMMIT.
 		{call: javaCommitted, retriable: retries, otherwise: fails, on: on{looksUp: moved, fails: missing}},
-		// rd_kafka_handle_OffsetFetch
-		{call: rdPoll, otherwise: reports, on: on{looksUp: rdRefresh, retries: append(codes{kerr.UnstableOffsetCommit}, rdRetry...)}},
+		// rd_kafka_handle_OffsetFetch reports even NOT_COORDINATOR.
+		{call: rdPoll, otherwise: reports, on: on{retries: append(codes{kerr.UnstableOffsetCommit}, rdRetry...)}},
 	},
 
 	// Java's are the handlers in TransactionManager, and librdkafka's are in rdkafka_txnmgr.c.
@@ -199,8 +203,8 @@ var handlers = map[kmsg.Key][]handler{
 
 	// Each has a handler in admin/internals, or a Call in KafkaAdminClient. librdkafka's admin calls
 	// pass nearly every code on, so two codes differ for them only where they do for Java.
-	kmsg.DeleteRecords:                {admin("deleteRecords", on{looksUp: invalidMetadata, retries: otherRetriable})},
-	kmsg.DescribeProducers:            {admin("describeProducers", on{looksUp: {kerr.NotLeaderForPartition}})},
+	kmsg.DeleteRecords:                {adminAtLeader("deleteRecords", on{looksUp: invalidMetadata, retries: otherRetriable})},
+	kmsg.DescribeProducers:            {adminAtLeader("describeProducers", on{looksUp: {kerr.NotLeaderForPartition}})},
 	kmsg.CreateTopics:                 {admin("createTopics", throttledAtController)},
 	kmsg.DeleteTopics:                 {admin("deleteTopics", throttledAtController)},
 	kmsg.CreatePartitions:             {admin("createPartitions", throttledAtController)},
@@ -239,6 +243,13 @@ var (
 func admin(method string, reactions on) handler {
 	h := handler{call: timedCall("Java's Admin." + method), on: reactions, otherwise: fails}
 	h.admin = true
+	return h
+}
+
+// adminAtLeader first finds the partition in Metadata, so it asks no leader about a missing one.
+func adminAtLeader(method string, reactions on) handler {
+	h := admin(method, reactions)
+	h.never = missing
 	return h
 }
 

@@ -27,7 +27,7 @@ func TestAnUnlistedCodeIsJudgedByWhatClientsDo(t *testing.T) {
 		difference := c.request.Name() + " gets " + c.code.Message
 		t.Run(difference, func(t *testing.T) {
 			s := blackBox()
-			s.asks(c.request, c.code, write)
+			s.asks(c.request, c.code, write, orders)
 			if c.harm != "" {
 				judgetest.Wants(t, s.Verdict(Responses), judge.Violated, c.harm, judge.KindUnlisted)
 				return
@@ -37,6 +37,12 @@ func TestAnUnlistedCodeIsJudgedByWhatClientsDo(t *testing.T) {
 			judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "Kafka never gives that", judge.KindUnlisted)
 		})
 	}
+}
+
+func TestConsumersFetchAgainAfterAnErrorOfTheWholeResponse(t *testing.T) {
+	s := blackBox()
+	s.asks(kmsg.Fetch, kerr.LeaderNotAvailable, write)
+	judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "Fetch gets LEADER_NOT_AVAILABLE")
 }
 
 func TestOnlyADiskFaultExplainsACorruptCommit(t *testing.T) {

@@ -209,6 +209,9 @@ func (q *inquiry) reasonOf() finding {
 // unlessHarmless words what an unlisted code does to clients, and pleads for it if that is nothing.
 func (q *inquiry) unlessHarmless(f finding) finding {
 	c := clientharm.OfOneError(kmsg.Key(q.x.Request), q.code)
+	if q.x.Code == q.code {
+		c = clientharm.OfOneTopLevelError(kmsg.Key(q.x.Request), q.code)
+	}
 	if c.Harm == clientharm.None {
 		return f.given(q.traits.Exact, clientsRecover)
 	}
