@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/consent"
 	"soak/internal/secret"
 	"soak/results/again"
 )
@@ -42,6 +43,7 @@ func (r *Run) storeInputs() error {
 			return err
 		}
 	}
+	_ = consent.Remember(consent.RunKey(r.Folder.Path(), r.Desc)) // otherwise a repetition asks
 	return nil
 }
 

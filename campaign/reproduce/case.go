@@ -4,7 +4,7 @@
 // run's.
 //
 //	c, err := reproduce.Open(folder, failure, reproduce.Changes{Release: "4.3.1"})
-//	if c.Foreign() != nil { … ask, then c.Consent() }
+//	err = c.Ask(ctx)
 //	result, err := c.Reproduce(ctx, options)
 //
 // A run folder may come from anybody. What it says becomes the fields of a runspec.Spec, and never

@@ -20,6 +20,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"soak/internal/statedir"
 )
 
 // ErrHeld is wrapped by Acquire when another owner holds the id.
@@ -142,16 +144,7 @@ func Leftovers() ([]string, error) {
 }
 
 // StateDir is the user's state directory of Soak. It need not exist.
-func StateDir() (string, error) {
-	if d := os.Getenv("XDG_STATE_HOME"); filepath.IsAbs(d) {
-		return filepath.Join(d, "soak"), nil
-	}
-	home, err := os.UserHomeDir()
-	if err != nil {
-		return "", fmt.Errorf("finding the state directory: %w", err)
-	}
-	return filepath.Join(home, ".local", "state", "soak"), nil
-}
+func StateDir() (string, error) { return statedir.Path() }
 
 // Domain names the state directory: a random word made at its first use. Things on an engine that several users or
 // machines share carry it, because a lock that is held in another state directory cannot be seen from here: what

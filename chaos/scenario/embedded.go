@@ -89,5 +89,9 @@ func LoadBy(nameOrPath string, d Defaults) (*Scenario, error) {
 	if err != nil {
 		return nil, &Error{Msg: fmt.Sprintf("reading the scenario: %v", err), Hint: "give the path of a YAML file that can be read"}
 	}
-	return parse(nameOrPath, src, d)
+	s, err := parse(nameOrPath, src, d)
+	if err == nil && s.Search.Against != "" {
+		s.Search.NamedIn = nameOrPath
+	}
+	return s, err
 }

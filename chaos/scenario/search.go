@@ -17,6 +17,9 @@ type Search struct {
 	Sequences int           // 0: no limit
 	Against   string        // a release of Kafka or a profile; "": the reference broker
 	Steps     []string      // one sequence, instead of generated ones
+
+	// NamedIn is the scenario's file, if that names a second server. It is no field of the file.
+	NamedIn string
 }
 
 const (

@@ -20,6 +20,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/guard"
 	"soak/chaos/owner"
+	"soak/internal/consent"
 	"soak/internal/runfiles"
 )
 
@@ -63,6 +64,9 @@ type Book struct {
 func Open(folder string, l List) (*Book, error) {
 	l.Broken = []int32{}
 	b := &Book{file: filepath.Join(folder, File), list: l}
+	if err := consent.Remember(l.consentKey()); err != nil {
+		return nil, err
+	}
 	return b, b.write()
 }
 
@@ -176,9 +180,16 @@ func (l List) late() time.Duration {
 	return endingWithin + max(0, time.Until(l.Stopping.Add(max(stoppingWithin, l.Grace))))
 }
 
-// Heal has the brokers run again that are broken, and says which.
+// Heal has the brokers run again that are broken, and says which. A list that no run of this user
+// has written needs consent.
 func (b *Book) Heal(ctx context.Context) ([]int32, error) {
 	l := b.List()
+	if len(l.Broken) == 0 && !consent.Known(l.consentKey()) {
+		return nil, nil // not even the list's Docker daemon is contacted
+	}
+	if err := b.Ask(ctx); err != nil {
+		return nil, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, l.late()+healWithin)
 	defer cancel()
 	var heals []func() error
@@ -226,6 +237,9 @@ func healAtLast(folder string) error {
 		}
 		note := ""
 		if err == nil {
+			if err := b.Ask(context.Background()); err != nil { // no later try would get consent
+				return err
+			}
 			note = "\nby hand:\n" + strings.Join(b.List().Commands(), "\n") + "\n"
 			_, err = b.Heal(context.Background())
 		}

@@ -50,6 +50,9 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 	if s.Scenario.DowngradesRaised() {
 		return problem("the scenario "+s.Scenario.Name+" downgrades nodes after it has raised the feature levels, and the first release does not know those", "leave out --back, or one of the faults")
 	}
+	if err := s.allowProfiles(ctx); err != nil {
+		return err
+	}
 	if err := s.placeSecond(ctx); err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"soak/chaos/attached"
 	"soak/chaos/commands"
 	"soak/chaos/undo"
+	"soak/internal/consent"
 	"soak/workloads/connect"
 )
 
@@ -33,7 +34,10 @@ func (c *byCommands) String() string { return "commands of " + filepath.Base(c.p
 
 func (c *byCommands) Close() {}
 
-func (c *byCommands) Discover(context.Context) (err error) {
+func (c *byCommands) Discover(ctx context.Context) (err error) {
+	if err := consent.ForFile(ctx, "file", c.path); err != nil {
+		return err
+	}
 	if c.dir, err = os.Getwd(); err != nil {
 		return fmt.Errorf("finding the folder in which the commands run: %w", err)
 	}

@@ -78,6 +78,9 @@ func open(ctx context.Context, o Options) (*Cluster, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
+	if err := allowTokenCommand(ctx, o.Config); err != nil {
+		return nil, err
+	}
 	s, err := readSecurity(o.Config)
 	if err != nil {
 		return nil, err

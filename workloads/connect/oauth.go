@@ -2,6 +2,7 @@ package connect
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
 	"fmt"
 	"maps"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"soak/internal/consent"
 	"soak/workloads/connect/internal/token"
 )
 
@@ -159,4 +161,18 @@ func (o oauthSettings) extensions() (map[string]string, error) {
 		}
 	}
 	return all, nil
+}
+
+// allowTokenCommand requires consent if a file among results has a command that fetches tokens.
+// Only the command is shown, as the file may hold passwords.
+func allowTokenCommand(ctx context.Context, path string) error {
+	if path == "" || !consent.AmongResults(path) {
+		return nil
+	}
+	settings, err := readSettings(path)
+	command := settings[tokenCommand]
+	if err != nil || command == "" {
+		return err
+	}
+	return consent.Require(ctx, consent.Request{Source: "the file " + path, Lines: []string{command}, Key: consent.Key(tokenCommand, command)})
 }

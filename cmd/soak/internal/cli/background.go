@@ -15,6 +15,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/watch"
+	"soak/internal/consent"
 	"soak/internal/exitcode"
 	"soak/results"
 	"soak/run/control"
@@ -37,6 +38,10 @@ const maxTold = 1 << 20
 
 // upInBackground starts an owner in a session of its own, so that it outlives this program and its terminal, and waits until the cluster is up.
 func (e *env) upInBackground(f *upFlags, stop *stopper) (code int, err error) {
+	// The owner would refuse such a profile, and has no terminal at which to show it.
+	if err := consent.ForFile(stop.ctx, "profile", f.Profile); err != nil {
+		return 0, err
+	}
 	id := results.NewID()
 	home, err := control.Home(id)
 	if err != nil {

@@ -51,6 +51,7 @@ type env struct {
 	stop   *stopper // nil for a command that a signal simply ends
 	output          // as the command's flags ask for it
 	out    string   // folder that holds the run folders
+	yes    bool     // --yes agrees to the commands of somebody else's files
 	exit   int      // of the command, where it gives no error
 	broken error    // the first error of writing to stdout
 }

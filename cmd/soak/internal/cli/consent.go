@@ -12,6 +12,7 @@ import (
 
 	"soak/chaos/attached"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/consent"
 	"soak/run"
 )
 
@@ -84,13 +85,14 @@ func (e *env) askConsent(missing *run.ConsentError) error {
 	return usage("nothing was broken", "type yes next time, or add --yes "+id)
 }
 
-// mayStart shows the commands of somebody else's run, and reports whether the user agrees to them.
-func (e *env) mayStart(lines []string, yes bool) bool {
-	fmt.Fprintln(e.stderr, "This run comes from elsewhere. It starts these commands, with your rights:")
-	for _, line := range lines {
-		fmt.Fprintln(e.stderr, "  | "+show.StyleOf(e.stderr, e.getenv).Text(line))
+// mayStart is the consent.Asker of all commands.
+func (e *env) mayStart(r consent.Request) bool {
+	style := show.StyleOf(e.stderr, e.getenv)
+	fmt.Fprintln(e.stderr, style.Text("Soak is about to start commands with your rights, and "+r.Source+" may come from somebody else:"))
+	for _, line := range r.Lines {
+		fmt.Fprintln(e.stderr, "  | "+style.Text(line))
 	}
-	return yes || term.IsTerminal(int(os.Stdin.Fd())) && e.typesYes("Start them?")
+	return e.yes || term.IsTerminal(int(os.Stdin.Fd())) && e.typesYes("Start them?")
 }
 
 // typesYes asks the person at the terminal.

@@ -12,6 +12,7 @@ import (
 
 	"soak/campaign/pods"
 	"soak/chaos/profiles"
+	"soak/internal/consent"
 	"soak/results/gate"
 	"soak/results/measure"
 	"soak/run/launch"
@@ -39,6 +40,9 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet, on *onFlags) (*gate.Plan,
 	case fs.NArg() == 1 && builtIn:
 		return nil, usage("--config, --release, --profile, --set and --image are for the built-in gate, and a gate file is given", "write them into the file, or leave the file out")
 	case fs.NArg() == 1:
+		if err := consent.ForFile(e.stop.ctx, "gate file", fs.Arg(0)); err != nil {
+			return nil, err
+		}
 		return gate.Load(fs.Arg(0), time.Now())
 	case s.Config == "":
 		return nil, usage("soak gate needs a gate file, or your settings", "soak gate release.yaml; or soak gate --config server.properties")

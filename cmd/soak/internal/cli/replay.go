@@ -26,7 +26,6 @@ type replayFlags struct {
 	bugs   []string
 	trace  campaign.TraceOptions
 	node   int
-	yes    bool
 }
 
 func replayCommand(e *env) *cobra.Command {
@@ -65,7 +64,7 @@ func replayCommand(e *env) *cobra.Command {
 	choice(c, "driver", "driver", drivers)
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed (default: the recorded one, or 1)")
 	bugFlag(c, &f.bugs, "inject this bug (default: the recorded ones)")
-	fs.BoolVar(&f.yes, "yes", false, "with a real cluster: agree to start the commands of a run from elsewhere")
+	fs.BoolVar(&e.yes, "yes", false, "with a real cluster: agree to start the commands of a run from elsewhere")
 	e.ofRuns(c)
 	e.quietFlag(c, "print no events")
 	return c
@@ -157,7 +156,7 @@ func (e *env) replayed(f *replayFlags, folder *results.Folder) (none runspec.Spe
 	c, err := reproduce.Replay(folder, reproduce.Changes{Driver: f.driver, Bugs: f.bugs})
 	if err == nil {
 		e.stoppable("")
-		err = e.agreeToCommands(c, f.yes)
+		err = c.Ask(e.stop.ctx)
 	}
 	if hint := hinted.Hint(err); strings.HasPrefix(hint, "--") { // flags that replay lacks
 		return none, usage(err.Error(), "soak reproduce takes "+hint)

@@ -132,19 +132,9 @@ func (e *env) openCase(folder *results.Folder, f *caseFlags) (*reproduce.Case, e
 	if err != nil {
 		return nil, err
 	}
-	if err := e.agreeToCommands(c, f.yes); err != nil {
+	e.yes = f.yes
+	if err := c.Ask(e.stop.ctx); err != nil {
 		return nil, err
 	}
 	return c, f.accept()
-}
-
-func (e *env) agreeToCommands(c *reproduce.Case, yes bool) error {
-	lines := c.Foreign()
-	if lines == nil {
-		return nil
-	}
-	if e.mayStart(lines, yes) {
-		return c.Consent()
-	}
-	return usage("nobody has agreed to the run's commands; nothing was started", "read them, and add --yes; or replace them by flags, such as --profile and --set")
 }

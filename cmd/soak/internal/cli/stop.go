@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"soak/internal/consent"
 )
 
 // stopWithin is what a signal leaves time for: the runner heals and collects within seven seconds of its context's end, then
@@ -40,7 +42,7 @@ func (s signalled) Error() string { return unix.SignalName(syscall.Signal(s)) }
 func newStopper(e *env) *stopper {
 	s := &stopper{sigs: make(chan os.Signal, 2), words: "stopping: healing faults, then judging the run (a second signal stops at once)", wait: stopWithin,
 		left: "stopped at once; soak clean removes what is left"}
-	s.ctx, s.cancel = context.WithCancelCause(context.Background())
+	s.ctx, s.cancel = context.WithCancelCause(consent.WithAsker(context.Background(), e.mayStart))
 	signal.Notify(s.sigs, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP) // a terminal that is closed sends SIGHUP
 
 	signal.Ignore(syscall.SIGPIPE) // a reader that has gone must not end a run that has a cluster to take down

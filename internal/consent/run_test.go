@@ -1,4 +1,4 @@
-package reproduce
+package consent
 
 import (
 	"fmt"
