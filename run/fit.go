@@ -111,7 +111,7 @@ func (r *Run) ask(ctx context.Context, brokers []connect.Broker) (*probe.Report,
 	wait := r.waits.Begin("a short probe of what the server offers")
 	defer wait.End()
 	s := probe.Server{
-		Bootstrap: addresses(brokers), TopicSettings: r.topicSettings(),
+		Bootstrap: addresses(brokers), Access: connect.Access{Dial: r.fenced(nil)}, TopicSettings: r.topicSettings(),
 		Prefix: attached.Prefix(r.Desc.ID), Replicas: r.wantedReplicas(), Timeout: max(probe.DefaultTimeout, r.requestTimeout()),
 		Logf: func(format string, args ...any) { wait.Failed(fmt.Errorf(format, args...)) },
 	}

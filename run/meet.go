@@ -56,7 +56,24 @@ func (l layout) describe(s *history.Server, p *chaos.Profile) (notes []string) {
 	return notes
 }
 
-func (r *Run) asking() roster.Ask { return roster.AskingUpTo(r.serverLimit()) }
+// fenced keeps a dialer to the addresses of the cluster that the run has started. Every client of
+// such a cluster dials through it. A nil dial is plain TCP.
+func (r *Run) fenced(dial tap.Dial) tap.Dial {
+	if f := r.fence.Load(); f != nil {
+		return f.Dial(dial)
+	}
+	return dial
+}
+
+// foreignAddress is the refusal with which a fence has ended ctx, or nil.
+func foreignAddress(ctx context.Context) error {
+	if refusal, is := errors.AsType[*roster.ForeignAddressError](context.Cause(ctx)); is {
+		return refusal
+	}
+	return nil
+}
+
+func (r *Run) asking() roster.Ask { return roster.AskingUpTo(r.serverLimit(), r.fenced(nil)) }
 
 // meet waits until the nodes of a profile's server are one cluster, and learns its layout. A
 // gateway may hide both.
@@ -69,7 +86,7 @@ func (r *Run) meet(ctx context.Context, c chaos.Cluster) error {
 		return &chaos.ProfileError{Err: err}
 	}
 	r.met.Store(&l)
-	return nil
+	return r.fence.Load().Verify(ctx)
 }
 
 func (r *Run) findLayout(ctx context.Context, c chaos.Cluster) (l layout, err error) {

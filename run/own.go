@@ -17,6 +17,7 @@ import (
 	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/internal/exchange"
+	"soak/internal/roster"
 	"soak/internal/tap"
 	"soak/workloads"
 	"soak/workloads/connect"
@@ -45,13 +46,13 @@ func (r *Run) config(logf func(format string, args ...any)) chaos.Config {
 }
 
 // own is a cluster of the reference broker, with the clients of its scenario.
-func (r *Run) own(h Hooks, settings *settingsReader) parts {
+func (r *Run) own(h Hooks, settings *settingsReader, refused func(error)) parts {
 	p, d, cfg := r.o.Plan, r.Desc, r.config(h.Logf)
+	access := connect.Access{Dial: tap.OrPlain(nil)}
 	tap, ids := r.tap, d.NodeIDs()
 	if r.o.Steered {
 		cfg.Relay = tap.faults.Relay
 	}
-	var access connect.Access
 	return parts{
 		loop: r.loop, load: p.Workloads,
 		cluster: func(sink chaos.Sink) (chaos.Cluster, error) {
@@ -64,6 +65,7 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 			if err != nil {
 				return nil, err
 			}
+			r.fence.Store(&roster.Fence{Cluster: driver, Nodes: p.Nodes, Gateway: cfg.Gateway() != 0, Limit: r.serverLimit(), Refused: refused})
 			if d, ok := driver.(dialer); ok {
 				access.Dial = d.DialContext
 			}
@@ -80,7 +82,8 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 				list = append(list, of[n])
 			}
 			h.Started(list)
-			access.Dial = r.layout().dial(access.Dial)
+			access.Dial = r.layout().dial(r.fenced(access.Dial))
+			access.Untapped = r.fenced(nil)
 			produce := p.Workloads.Produce
 			clients := workloads.Config{
 				Addrs: of, Gateway: r.behindGateway(), Timeout: r.requestTimeout(),
@@ -98,7 +101,7 @@ func (r *Run) own(h Hooks, settings *settingsReader) parts {
 
 // options keep clients to the requests that the server can answer, and to its layout.
 func (r *Run) options() []kgo.Opt {
-	return append(clientprotocol.Options(r.serverLimit()), tap.FranzDialer(r.layout().dial(nil)))
+	return append(clientprotocol.Options(r.serverLimit()), tap.FranzDialer(r.layout().dial(r.fenced(nil))))
 }
 
 // serverLimit is the newest release whose requests the server can answer; "": any.
@@ -154,7 +157,10 @@ func (r *Run) dir() string {
 }
 
 // drive has the runner carry the run out on a real cluster.
-func (r *Run) drive(ctx context.Context, h Hooks) error {
+func (r *Run) drive(ctx context.Context, h Hooks) (err error) {
+	ctx, refused := context.WithCancelCause(ctx)
+	defer refused(nil)
+	defer func() { err = cmp.Or(foreignAddress(ctx), err) }() // any other error follows from it
 	of := r.parts
 	r.logf = h.Logf
 	r.traffic = exchange.NewWatch(r.recordTraffic)
@@ -164,7 +170,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 		if err := r.newLoop(); err != nil { // whose time begins now
 			return err
 		}
-		of = r.own(h, settings)
+		of = r.own(h, settings, refused)
 	}
 	if r.home != "" {
 		return r.tend(ctx, h, of)
@@ -173,7 +179,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) error {
 		r.o.round.stopped = ctx
 	}
 	dir := r.dir()
-	err := runner.Run(ctx, runner.Options{
+	err = runner.Run(ctx, runner.Options{
 		Loop: of.loop, NewCluster: of.cluster, Workloads: of.load, Skips: r.skips, Fit: r.load, Security: r.o.security(),
 		NewClients: func(addr func(int32) string) (runner.Clients, error) {
 			r.began.Store(true)

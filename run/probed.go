@@ -17,7 +17,7 @@ import (
 
 // Probe starts the nodes of a run without load, faults or a run folder, probes them in full, and
 // removes them. Their logs go to dir/logs. Of s, it fills in what says where the nodes are. The
-// report is nil if they did not start.
+// report is nil if they did not start, or advertise an address that is not theirs.
 func Probe(ctx context.Context, o Options, dir string, s probe.Server) (report *probe.Report, err error) {
 	id := results.NewID()
 	lock, err := owner.Acquire(id)
@@ -26,18 +26,23 @@ func Probe(ctx context.Context, o Options, dir string, s probe.Server) (report *
 	}
 	defer func() { err = errors.Join(err, lock.Release()) }()
 	secrets := o.secrets()
-	nodes := &searched.Nodes{New: o.newCluster, Config: o.unloaded(id, dir, s.Logf)}
+	ctx, refused := context.WithCancelCause(ctx)
+	defer refused(nil)
+	nodes := &searched.Nodes{New: o.newCluster, Config: o.unloaded(id, dir, s.Logf), Refused: refused}
 	defer func() { err = errors.Join(err, nodes.Close(ctx)) }()
 	if s.Bootstrap, err = nodes.Start(ctx); err != nil {
 		return nil, err
 	}
-	s.Nodes = nodes
+	s.Nodes, s.Access.Dial = nodes, nodes.Dial
 	s.Brokers, s.Prefix, s.Disposable = len(s.Bootstrap), attached.Prefix(id), true
 	if p := o.Server; p != nil {
 		s.Stated = probe.Stated{Client: p.Client, Replication: p.Replication, NoIdempotence: withoutIdempotence(*p), RequestTimeout: p.RequestTimeout}
 		s.Stated.GroupsOpen, s.Stated.TransactionsOpen = p.Groups == nil, p.Transactions == nil
 	}
 	report, err = probe.Full(ctx, s)
+	if refusal := foreignAddress(ctx); refusal != nil {
+		return nil, secret.Error(refusal, secrets.HideKnown)
+	}
 	if !secrets.Empty() {
 		report = secret.Hidden(secrets, report)
 	}

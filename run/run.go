@@ -21,6 +21,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/exchange"
+	"soak/internal/roster"
 	"soak/internal/secret"
 	"soak/internal/survey"
 	"soak/results"
@@ -57,9 +58,10 @@ type Run struct {
 	// failing are the features that it advertises, and that do not work. It is set before lacks.
 	failing atomic.Pointer[[]history.Obstacle]
 
-	waits  chaos.Waits             // of the start
-	met    atomic.Pointer[layout]  // of a profile's server, once its nodes have met
-	fitted atomic.Pointer[fitting] // to a profile's server, once it has started
+	waits  chaos.Waits                  // of the start
+	fence  atomic.Pointer[roster.Fence] // of a cluster that the run has started
+	met    atomic.Pointer[layout]       // of a profile's server, once its nodes have met
+	fitted atomic.Pointer[fitting]      // to a profile's server, once it has started
 
 	version    atomic.Pointer[string] // of a server with a profile, as its log says
 	releasesMu sync.Mutex

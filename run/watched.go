@@ -125,7 +125,7 @@ func (c *watched) Start(ctx context.Context) error {
 			dial = shape.DialController
 		}
 		c.followLog(ctx, func(ctx context.Context, sink chaos.Sink, logf func(string, ...any)) {
-			kraft.Follow(ctx, kraft.Config{Controllers: controllers, Dial: dial, Logf: logf, Committed: func(a *history.Apply) {
+			kraft.Follow(ctx, kraft.Config{Controllers: controllers, Dial: c.run.fenced(dial), Logf: logf, Committed: func(a *history.Apply) {
 				if !nodeclock.IsTopic(a.Key) {
 					sink.Event(history.Event{Time: time.Now().UnixNano(), Body: a})
 				}

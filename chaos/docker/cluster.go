@@ -138,6 +138,15 @@ func (c *cluster) Addr(id int32) string {
 	return ""
 }
 
+// OwnAddrs are the published ports, and the addresses for clients inside the network.
+func (c *cluster) OwnAddrs() (addrs []string) {
+	for _, n := range c.nodes {
+		inside := netip.AddrPortFrom(c.address(n.id), uint16(c.profile.Ports[chaos.PortClient]))
+		addrs = append(addrs, n.clients(), n.port.Addr(), c.ControllerAddr(n.id), inside.String())
+	}
+	return addrs
+}
+
 // ControllerAddr implements chaos.Controlled.
 func (c *cluster) ControllerAddr(id int32) string {
 	if n := c.node(id); n != nil && n.observed.Number != 0 {

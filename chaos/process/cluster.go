@@ -52,6 +52,8 @@ type cluster struct {
 	links   map[pair]*proxy.Proxy
 	callers callers
 
+	ownListeners sync.Map // by port: a heldSocket; the kernel's tables are slow to read
+
 	unmeasured chaos.Unmeasured
 	trouble    sync.Mutex
 	troubles   []error // companions that ended, for Close to say

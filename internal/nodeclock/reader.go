@@ -13,7 +13,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/history"
+	"soak/internal/roster"
 	"soak/internal/single"
+	"soak/internal/tap"
 )
 
 const topicPrefix = "__soak_clock_n"
@@ -39,7 +41,8 @@ type Reader struct {
 // NewReader does not connect yet.
 func NewReader(node int32, addr string) (*Reader, error) {
 	// Servers of every age take these versions, and they name topics without ids.
-	client, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.ClientID("soak"), kgo.MaxVersions(kversion.V2_4_0()), kgo.RequestRetries(0), kgo.DisableClientMetrics())
+	client, err := kgo.NewClient(kgo.SeedBrokers(addr), tap.FranzDialer(roster.Only(addr)),
+		kgo.ClientID("soak"), kgo.MaxVersions(kversion.V2_4_0()), kgo.RequestRetries(0), kgo.DisableClientMetrics())
 	return &Reader{client: client, node: node}, err
 }
 

@@ -1,5 +1,6 @@
 // Package roster finds out which broker each node of a started cluster is, and where a gateway
 // shows it. Runs, the search and chaos/outside call it. It sends only Metadata requests.
+// Its Fence keeps clients to the addresses of that cluster.
 //
 //	ids, err := roster.Meet(ctx, roster.Asking(open), nodes, roster.MeetTime)
 package roster
@@ -55,11 +56,11 @@ func Asking(clients ...Open) Ask {
 // AskingUpTo begins with a release whose requests nearly every server knows: some hang up on newer
 // ones. Others can read only older ones, or only their newest. limit is the newest release whose
 // requests the server can answer; "": any.
-func AskingUpTo(limit string) Ask {
+func AskingUpTo(limit string, dial tap.Dial) Ask {
 	var clients []Open
 	for _, release := range []string{"2.4", "1.0", ""} {
 		clients = append(clients, func(more ...kgo.Opt) (*kgo.Client, error) {
-			return kgo.NewClient(append(append(more, kgo.ClientID("soak"), tap.FranzDialer(nil)), clientprotocol.Options(limit, release)...)...)
+			return kgo.NewClient(append(append(more, kgo.ClientID("soak"), tap.FranzDialer(dial)), clientprotocol.Options(limit, release)...)...)
 		})
 	}
 	return Asking(clients...)

@@ -15,6 +15,7 @@ import (
 
 	"soak/chaos/runloop"
 	"soak/history"
+	"soak/internal/roster"
 	"soak/internal/tap"
 	"soak/run"
 )
@@ -53,7 +54,7 @@ func Serve(i Info, c Cluster) (*Server, error) {
 	i.PID, i.Started, i.Bootstrap = os.Getpid(), time.Now(), c.Addrs()
 	s := &Server{info: i, cluster: c, down: make(chan struct{}), ended: make(chan struct{})}
 	var err error
-	if s.client, err = kgo.NewClient(kgo.SeedBrokers(i.Bootstrap...), tap.FranzDialer((&net.Dialer{Timeout: askTime}).DialContext), kgo.RequestRetries(0),
+	if s.client, err = kgo.NewClient(kgo.SeedBrokers(i.Bootstrap...), tap.FranzDialer(roster.Only(i.Bootstrap...)), kgo.RequestRetries(0),
 		kgo.RequestTimeoutOverhead(askTime), kgo.ClientID("soak-cluster")); err != nil {
 		return nil, fmt.Errorf("making a client: %w", err)
 	}

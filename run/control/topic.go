@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/roster"
 	"soak/internal/single"
 	"soak/internal/tap"
 )
@@ -25,7 +27,7 @@ func CreateTopic(ctx context.Context, bootstrap []string, name string, partition
 	if partitions < 1 || partitions > 256 {
 		return fmt.Errorf("%d partitions: want 1 to 256", partitions)
 	}
-	client, err := kgo.NewClient(tap.FranzDialer(nil), kgo.SeedBrokers(bootstrap...), kgo.ClientID("soak-cluster"), kgo.DisableClientMetrics())
+	client, err := kgo.NewClient(tap.FranzDialer(roster.Only(bootstrap...)), kgo.SeedBrokers(bootstrap...), kgo.ClientID("soak-cluster"), kgo.DisableClientMetrics())
 	if err != nil {
 		return err
 	}
@@ -34,7 +36,7 @@ func CreateTopic(ctx context.Context, bootstrap []string, name string, partition
 	defer cancel()
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: name, NumPartitions: int32(partitions), ReplicationFactor: int16(min(ownReplicas, len(bootstrap)))}}
-	if err := single.Err(client.Request(ctx, req)); err != nil {
+	if err := toController(ctx, client, req); err != nil {
 		return err
 	}
 	// The reference broker would move the leaders a little later, under the user's clients. If this
@@ -44,7 +46,7 @@ func CreateTopic(ctx context.Context, bootstrap []string, name string, partition
 	for p := range int32(partitions) {
 		elect.Topics[0].Partitions = append(elect.Topics[0].Partitions, p)
 	}
-	_, _ = elect.RequestWith(ctx, client)
+	_ = toController(ctx, client, elect)
 	for _, b := range client.SeedBrokers() {
 		for err := led(ctx, b, name); err != nil; err = led(ctx, b, name) {
 			select {
@@ -55,6 +57,23 @@ func CreateTopic(ctx context.Context, bootstrap []string, name string, partition
 		}
 	}
 	return nil
+}
+
+// toController sends a request to the controller. If that advertises another address than Soak's
+// own for it, each node is tried instead: only the cluster's owner can tell whose address that is.
+func toController(ctx context.Context, client *kgo.Client, req kmsg.Request) error {
+	err := single.Err(client.Request(ctx, req))
+	if !errors.Is(err, roster.ErrOtherAddress) {
+		return err
+	}
+	for _, node := range client.SeedBrokers() {
+		resp, unsent := node.Request(ctx, req)
+		err = single.Err(resp, unsent)
+		if unsent == nil && !errors.Is(err, kerr.NotController) {
+			break
+		}
+	}
+	return err
 }
 
 // led says why a broker does not name the preferred leader of each partition, nil if it does.

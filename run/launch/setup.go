@@ -14,6 +14,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/kafkarelease"
+	"soak/internal/roster"
 	"soak/results"
 	"soak/run"
 	"soak/workloads/app"
@@ -121,6 +122,13 @@ func (s *Setup) Options(seed uint64) run.Options {
 // Refused adds advice to the error of a server that did not start for a reason that the user can
 // change. It is nil for any other error.
 func (s *Setup) Refused(err error) error {
+	if foreign, is := errors.AsType[*roster.ForeignAddressError](err); is {
+		hint := foreign.Hint
+		if s.Profile != "" && s.second == nil {
+			hint += "; soak profiles " + s.Profile + " shows how the nodes are started"
+		}
+		return problem(run.OneLine(err), hint)
+	}
 	if refused, is := errors.AsType[*chaos.SettingsError](err); is {
 		hint := "the profile's files, or the values of --set, must fit this release"
 		if s.Config != "" {

@@ -17,6 +17,9 @@ type Access struct {
 	// and completes the TLS handshake.
 	Dial  func(ctx context.Context, network, addr string) (net.Conn, error)
 	Login *Login // nil: no SASL
+	// Untapped is Dial without faults of requests, and without a record of the traffic. It is set only
+	// for clusters that Soak starts.
+	Untapped tap.Dial
 }
 
 // Login is a SASL mechanism. The credentials are inside Begin, so printing it shows no secret.

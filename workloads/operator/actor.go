@@ -15,6 +15,7 @@ import (
 
 	"soak/history"
 	"soak/internal/tap"
+	"soak/workloads/connect"
 	"soak/workloads/gen"
 	"soak/workloads/workload"
 )
@@ -33,6 +34,7 @@ type actor struct {
 	settings
 	env     *workload.Env
 	addrs   map[int32]string
+	access  connect.Access
 	topic   string // also the name of its group and of its transaction
 	client  *kgo.Client
 	admin   *kadm.Client
@@ -57,7 +59,7 @@ func (s *settings) Actor(env *workload.Env) (_ workload.Actor, err error) {
 		settings: *s, env: env, topic: env.Prefix + "operator", started: make(chan struct{}), acls: newACLs(env),
 		wanted: states{}, allowed: map[string]bool{}, closed: map[string]bool{}, flipped: map[string]bool{}, authority: map[int32]int{},
 	}
-	a.addrs, _ = env.Access()
+	a.addrs, a.access = env.Access()
 	for _, node := range append(slices.Sorted(maps.Keys(a.addrs)), leaders) {
 		a.watchers = append(a.watchers, &watcher{actor: a, node: node})
 	}
@@ -68,7 +70,7 @@ func (s *settings) Actor(env *workload.Env) (_ workload.Actor, err error) {
 
 func (a *actor) open(more ...kgo.Opt) (*kgo.Client, error) {
 	return kgo.NewClient(append([]kgo.Opt{
-		kgo.SeedBrokers(slices.Collect(maps.Values(a.addrs))...), kgo.ClientID(clientID), tap.FranzDialer(nil), kgo.DisableClientMetrics(),
+		kgo.SeedBrokers(slices.Collect(maps.Values(a.addrs))...), kgo.ClientID(clientID), tap.FranzDialer(a.access.Untapped), kgo.DisableClientMetrics(),
 		kgo.MetadataMinAge(retryPause), kgo.RecordPartitioner(kgo.ManualPartitioner()),
 	}, more...)...)
 }

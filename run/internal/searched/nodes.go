@@ -5,14 +5,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/roster"
 )
 
 // closeWithin is how long nodes have to end. Their data is of no use, so they may be killed.
@@ -24,9 +27,11 @@ type NewCluster func(chaos.Config) (chaos.Cluster, error)
 // Nodes are processes or containers without load or a run folder, of which only a crash is noticed.
 // They implement probe.Nodes. Close removes them, also after Start has failed.
 type Nodes struct {
-	New    NewCluster
-	Config chaos.Config // its Sink is replaced
+	New     NewCluster
+	Config  chaos.Config // its Sink is replaced
+	Refused func(error)  // as in roster.Fence
 
+	fence    atomic.Pointer[roster.Fence]
 	cluster  chaos.Cluster // nil: none is to be removed
 	running  context.Context
 	restarts int
@@ -44,10 +49,16 @@ func (n *Nodes) Start(ctx context.Context) (addrs []string, err error) {
 	if err := c.Start(ctx); err != nil {
 		return nil, err
 	}
+	n.fence.Store(&roster.Fence{Cluster: c, Nodes: n.Config.Nodes, Gateway: n.Config.Gateway() != 0, Limit: n.Config.Profile().Client, Refused: n.Refused})
 	for node := range int32(n.Config.Nodes) {
 		addrs = append(addrs, c.Addr(node+1))
 	}
 	return slices.Compact(addrs), nil // a gateway has one address for all
+}
+
+// Dial connects a client to the present nodes, and to nothing else.
+func (n *Nodes) Dial(ctx context.Context, network, addr string) (net.Conn, error) {
+	return n.fence.Load().Dial(nil)(ctx, network, addr)
 }
 
 // Close removes the nodes, even if ctx has ended.

@@ -89,9 +89,12 @@ func (r *Real) untilCrash(ctx context.Context) (context.Context, context.CancelF
 func (r *Real) meet(ctx context.Context) error {
 	ctx, cancel := r.untilCrash(ctx)
 	defer cancel()
-	l := &layout{brokers: map[int32]broker{}, dial: tap.OrPlain(nil), running: r.nodes.running, can: r.nodes.cluster.Capabilities()}
+	l := &layout{brokers: map[int32]broker{}, dial: r.nodes.Dial, running: r.nodes.running, can: r.nodes.cluster.Capabilities()}
 	if err := l.find(ctx, r.nodes.cluster, r.nodes.Config); err != nil {
 		return cmp.Or(context.Cause(l.running), err)
+	}
+	if err := r.nodes.fence.Load().Verify(ctx); err != nil {
+		return err
 	}
 	r.down = map[int32]int{}
 	r.shown.Store(l)
@@ -99,7 +102,7 @@ func (r *Real) meet(ctx context.Context) error {
 }
 
 func (l *layout) find(ctx context.Context, c chaos.Cluster, cfg chaos.Config) error {
-	ask, gateway := roster.AskingUpTo(cfg.Profile().Client), cfg.Gateway() != 0
+	ask, gateway := roster.AskingUpTo(cfg.Profile().Client, l.dial), cfg.Gateway() != 0
 	nodes := roster.NodesOf(c, cfg.Nodes, gateway)
 	if gateway && !roster.Shows(ctx, ask, c.Addr(1), nodes) {
 		listed, err := ask(ctx, c.Addr(1))
@@ -122,7 +125,7 @@ func (l *layout) find(ctx context.Context, c chaos.Cluster, cfg chaos.Config) er
 		if err != nil {
 			return err
 		}
-		addr, l.dial = func(node int32) string { return ports.Addrs[node-1] }, ports.Dial(nil)
+		addr, l.dial = func(node int32) string { return ports.Addrs[node-1] }, ports.Dial(l.dial)
 	}
 	for i, n := range nodes {
 		if _, err := ask(ctx, addr(n.Number)); err != nil { // Meet passes over a silent node

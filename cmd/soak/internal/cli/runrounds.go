@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"soak/campaign/child"
-	"soak/campaign/reproduce"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
@@ -60,13 +59,17 @@ func (t *task) night(rounds scenario.Night) (outcome, error) {
 	if err := n.Create(t.out, t.say); err != nil {
 		return outcome{}, notCreated(err)
 	}
-	_ = reproduce.MadeHere(n.Folder, n.Desc) // otherwise soak reproduce asks
 	cut, code := "", exitHolds
 	t.nightViolated = false
 	for number := 1; cut == "" && n.Over() == ""; number++ {
 		r, j, err := t.round(n)
 		if refused := t.refused(err); refused != nil && number == 1 && (r == nil || !r.Began()) {
 			return outcome{}, errors.Join(refused, n.Discard(ctx))
+		}
+		if isForeignAddress(err) {
+			_, finishErr := n.Finish(r, err)
+			_, closeErr := n.Close(ctx, "a node advertises an address that is not the run's")
+			return outcome{}, errors.Join(t.refused(err), finishErr, closeErr)
 		}
 		t.announceRound(number, rounds.Rounds, r, j, err)
 		soFar, err := n.Finish(r, err)

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"soak/campaign/child"
-	"soak/campaign/reproduce"
 	"soak/chaos/attached"
 	"soak/chaos/docker"
 	"soak/chaos/runloop"
@@ -22,6 +21,7 @@ import (
 	"soak/history"
 	"soak/internal/exitcode"
 	"soak/internal/hinted"
+	"soak/internal/roster"
 	"soak/results"
 	"soak/run"
 	"soak/run/launch"
@@ -140,6 +140,9 @@ func (t *task) carry(ctx context.Context, r *run.Run, h run.Hooks, hurry func())
 		if refused := t.refused(err); refused != nil && !r.Began() {
 			return outcome{}, errors.Join(refused, r.Folder.Discard())
 		}
+		if isForeignAddress(err) { // the clients were kept from a node, so a verdict would mislead
+			return outcome{}, t.refused(err)
+		}
 		t.fail(harness("the run did not go as planned", err, t.afterTrouble(r.Folder)))
 	}
 	return t.judge(r)
@@ -162,8 +165,7 @@ func notCreated(err error) error {
 
 // perform does a run that has its folder.
 func (t *task) perform(ctx context.Context, r *run.Run, h run.Hooks, hurry func()) error {
-	_ = reproduce.MadeHere(r.Folder, r.Desc) // otherwise soak reproduce asks
-	end := make(chan string, 1)              // asked for once
+	end := make(chan string, 1) // asked for once
 	w := t.watch(r.Desc, func(reason string) { end <- reason })
 	h.End = end
 	if hurry != nil {
@@ -218,6 +220,11 @@ func (t *task) refused(err error) error {
 		return f
 	}
 	return setup.Refused(err)
+}
+
+func isForeignAddress(err error) bool {
+	_, is := errors.AsType[*roster.ForeignAddressError](err)
+	return is
 }
 
 // afterTrouble says what to do when a run did not go as planned.

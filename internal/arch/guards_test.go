@@ -1,0 +1,124 @@
+package arch
+
+import (
+	"go/ast"
+	"go/types"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// callers maps each package of the product to the qualified names that it uses, such as
+// "exec.Command". A call whose only argument is nil is also listed whole: "tap.OrPlain(nil)".
+func callers(t *testing.T) map[string][]string {
+	files, err := libraryFiles(os.DirFS("../.."))
+	if err != nil {
+		t.Fatal(err)
+	}
+	uses := map[string][]string{}
+	for _, f := range files {
+		if layerOf(f.folder) > layerOf("cmd") {
+			continue
+		}
+		ast.Inspect(f.File, func(n ast.Node) bool {
+			switch n := n.(type) {
+			case *ast.SelectorExpr:
+				uses[f.folder] = append(uses[f.folder], types.ExprString(n))
+			case *ast.CallExpr:
+				if len(n.Args) == 1 && types.ExprString(n.Args[0]) == "nil" {
+					uses[f.folder] = append(uses[f.folder], types.ExprString(n))
+				}
+			}
+			return true
+		})
+	}
+	return uses
+}
+
+// checkUsers fails unless exactly the listed packages use any of the names.
+func checkUsers(t *testing.T, uses map[string][]string, names []string, listed map[string]string, advice string) {
+	t.Helper()
+	for _, pkg := range slices.Sorted(maps.Keys(uses)) {
+		i := slices.IndexFunc(names, func(name string) bool { return slices.Contains(uses[pkg], name) })
+		switch _, isListed := listed[pkg]; {
+		case i >= 0 && !isListed:
+			t.Errorf("%s uses %s: %s, and then list the package in this test", pkg, names[i], advice)
+		case i < 0 && isListed:
+			t.Errorf("%s no longer uses any of %v: remove it from this test", pkg, names)
+		}
+	}
+}
+
+// A value that begins with "asked by" names the package that gets consent for the commands.
+func TestCommandsFromFilesNeedConsent(t *testing.T) {
+	uses := callers(t)
+	starters := map[string]string{
+		"chaos/process":                    "asked by run/launch",
+		"chaos/docker":                     "asked by run/launch",
+		"chaos/commands":                   "asked by run/platform chaos/undo",
+		"workloads/app/internal/child":     "asked by cmd/soak/internal/cli campaign/reproduce",
+		"workloads/connect/internal/token": "asked by workloads/connect",
+		"internal/kubectl":                 "asked by chaos/undo",
+		"internal/nodedisk":                "the command of a node that is being started",
+		"campaign/child":                   "soak itself",
+		"campaign":                         "soak itself",
+		"chaos/guard":                      "soak itself",
+		"cmd/soak/internal/cli":            "soak itself",
+		"chaos/process/internal/classdata": "the java of a node that is being started",
+		"internal/kafkarelease":            "java and Maven",
+		"internal/nodeprogram":             "go, and the loader",
+	}
+	checkUsers(t, uses, []string{"exec.Command", "exec.CommandContext", "exec.Cmd", "os.StartProcess", "syscall.Exec", "unix.Exec", "testcontainers.GenericContainer", "testcontainers.Run"},
+		starters, "if a file can choose that program, call package consent where the file is read")
+	for _, why := range starters {
+		askers, asks := strings.CutPrefix(why, "asked by ")
+		for _, pkg := range strings.Fields(askers) {
+			if asks && !slices.Contains(uses[pkg], "consent.Require") && !slices.Contains(uses[pkg], "consent.ForFile") {
+				t.Errorf("%s no longer asks for consent", pkg)
+			}
+		}
+	}
+	checkUsers(t, uses, []string{"profiles.Load", "profiles.ForImage", "profiles.ForUpgrade", "commands.Read", "gate.Load"}, map[string]string{
+		"run/launch":            "profiles, in Setup.Place",
+		"run/platform":          "the file of --nodes",
+		"cmd/soak/internal/cli": "gate files",
+	}, "call consent.ForFile before that file's commands can start")
+}
+
+func TestClientsOfAStartedClusterPassItsFence(t *testing.T) {
+	uses := callers(t)
+	const advice = "take the dialer from the run, so that it passes roster.Fence"
+	checkUsers(t, uses, []string{"net.Dial", "net.DialTCP", "net.DialTimeout", "net.Dialer", "tls.Dial", "tap.FranzDialer(nil)", "tap.OrPlain(nil)"}, map[string]string{
+		"internal/roster":               "the fence itself",
+		"internal/tap":                  "a default, which a run replaces",
+		"workloads":                     "a default, which a run replaces",
+		"run/probe":                     "a default, which a run replaces",
+		"workloads/app":                 "a default, which a run replaces; the user's dependencies",
+		"run":                           "below the fence",
+		"chaos/process":                 "below the fence; addresses that Soak chose",
+		"chaos/process/proxy":           "addresses that Soak chose",
+		"chaos/docker":                  "addresses that Soak chose",
+		"chaos/docker/hop":              "addresses that Soak chose",
+		"chaos/docker/relay":            "addresses that Soak chose",
+		"chaos/docker/sidecar":          "addresses that Soak chose",
+		"chaos/ping":                    "addresses that Soak chose",
+		"chaos/ports":                   "addresses that Soak chose",
+		"chaos/profiles/internal/shape": "addresses that Soak chose",
+		"run/control":                   "the owner's Unix socket",
+		"workloads/connect":             "attached clusters",
+		"chaos/commands":                "attached clusters",
+		"chaos/kubernetes":              "attached clusters",
+		"broker":                        "a server",
+		"internal/foreign":              "a server",
+	}, advice)
+	for pkg, names := range uses {
+		hasDialer := slices.Contains(names, "tap.FranzDialer") || slices.Contains(names, "kgo.Dialer")
+		// decompress never connects, and transactions takes all options from its line.
+		exempt := pkg == "internal/decompress" || pkg == "workloads/transactions"
+		if slices.Contains(names, "kgo.NewClient") && !hasDialer && !exempt {
+			t.Errorf("%s makes a client without a dialer: %s", pkg, advice)
+		}
+	}
+}
