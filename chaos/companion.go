@@ -243,7 +243,7 @@ func (c Config) Ended(exit history.Exit, status string, boots uint64, log []byte
 		return nil
 	case c.Server != nil && c.Server.Silent && boots == 0 && !exit.Asked:
 		return nil // it has never been up, which is no crash: the start fails, and says why
-	case of == nil && !exit.Asked && c.watches() && interrupted([]byte(Tail(log))):
+	case of == nil && !exit.Asked && c.watches() && interrupted(log[max(0, len(log)-maxQuote):]):
 		exit.Asked = true
 		c.Sink.Event(history.Event{Time: time.Now().UnixNano(), Body: &exit})
 		return fmt.Errorf("%s ended of an interrupted call (%s), which Soak's watch of its disk may have caused; its log ends: %s", name, status, Tail(c.Hidden(log)))

@@ -19,9 +19,6 @@ const (
 	// maxLine bounds what is kept of a line. The longest event is an applied command that changes every partition of a
 	// cluster, far below this; longer lines are cut, and a cut event counts as damaged.
 	maxLine = 1 << 20
-
-	// maxQuote is how much of a line a history.LogLine quotes.
-	maxQuote = 500
 )
 
 // Collector reads one node's log, as bytes of it come in, and tells a Sink what matters in it: audit events, each once
@@ -54,6 +51,9 @@ type Collector struct {
 	rest    rest
 	heap    loggedHeap
 	rotated bool
+
+	began    time.Time // its process
+	lastLine []byte    // of that process, if it is no event
 
 	objection   objection
 	transitions transitionLines
@@ -249,6 +249,7 @@ func (c *Collector) Begin() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.begun, c.early, c.leads = true, nil, false
+	c.began, c.lastLine = time.Now(), nil
 	clear(c.limits)
 	c.heap = loggedHeap{}
 }
@@ -325,6 +326,7 @@ const endlessText = 4 << 30
 
 // keepText takes a line that is no event.
 func (c *Collector) keepText(line []byte) {
+	c.lastLine = append(c.lastLine[:0], line...)
 	before := c.text
 	c.text += int64(len(line)) + 1
 	if before <= endlessText && c.text > endlessText {
@@ -404,15 +406,4 @@ func (p Profile) StoppedByFault(log []byte) bool {
 		}
 	}
 	return false
-}
-
-// Quote is a line as a history.LogLine carries it: valid UTF-8 of at most 500 bytes, its beginning.
-func Quote(line []byte) string {
-	return string(bytes.ToValidUTF8(line[:min(len(line), maxQuote)], nil))
-}
-
-// Tail is the end of a log in the same form, of one or more lines: what a node said last before an exit that nobody asked for.
-func Tail(log []byte) string {
-	log = bytes.TrimRight(log, "\n")
-	return string(bytes.ToValidUTF8(log[max(0, len(log)-maxQuote):], nil))
 }

@@ -66,7 +66,18 @@ func (c Config) AwaitStart(ctx context.Context, id int32, log *Collector, above 
 	if p.Silent {
 		defer c.Waits.Begin("%s to log a line that matches %s", c.Name(id), p.started()).End()
 	}
-	return p.WaitStarted(ctx, log, above, answers)
+	err := p.WaitStarted(ctx, log, above, answers)
+	if err == nil || above == 0 || of != nil {
+		return err
+	}
+	// A node that answers clients has started, although the profile's pattern has missed that.
+	_, ofProfile := errors.AsType[*ProfileError](err)
+	since, lastLine := log.starting()
+	if ofProfile || errors.Is(err, context.Canceled) || since < cmp.Or(p.StartWithin, restartWithin) {
+		return err
+	}
+	hang := fmt.Sprintf("after %v; its log ends: %s", since.Round(time.Second), cmp.Or(lastLine, "(no line)"))
+	return &RestartError{Err: fmt.Errorf("%w, %s", err, hang), Node: id, Hang: hang}
 }
 
 // WaitStarted waits for a node's first boot after the number above. A silent server tells of it by a

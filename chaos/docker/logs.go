@@ -197,9 +197,25 @@ func (c *cluster) wholeLog(ctx context.Context, n *node) error {
 
 // tail gives the end of a container's log.
 func (c *cluster) tail(ctx context.Context, id string) ([]byte, error) {
+	return c.lastLines(ctx, id, "50")
+}
+
+// crashLog reads further back than tail if that ends in a stack trace, which may be very long.
+func (c *cluster) crashLog(ctx context.Context, n *node, tail []byte) []byte {
+	if !bytes.Contains(tail, []byte("\n\t")) {
+		return tail
+	}
+	log, err := c.lastLines(ctx, n.container().ID, "100000")
+	if err != nil {
+		return tail
+	}
+	return log
+}
+
+func (c *cluster) lastLines(ctx context.Context, id, count string) ([]byte, error) {
 	call, cancel := bounded(ctx)
 	defer cancel()
-	r, err := c.engine.ContainerLogs(call, id, client.ContainerLogsOptions{ShowStdout: true, ShowStderr: true, Tail: "50"})
+	r, err := c.engine.ContainerLogs(call, id, client.ContainerLogsOptions{ShowStdout: true, ShowStderr: true, Tail: count})
 	if err != nil {
 		return nil, fmt.Errorf("reading the end of its log: %w", explain(call, err))
 	}

@@ -77,6 +77,7 @@ type life struct {
 	code    int
 	signal  string
 	byFault bool // it stopped of a disk error that a fault made up
+	crashed bool // the run was told that it ended by itself
 
 	orphaned bool // the engine was away while it ended; await's
 }
@@ -288,19 +289,26 @@ func (c *cluster) awaitBoot(ctx context.Context, n *node, l *life) error {
 	if err == nil {
 		return nil
 	}
+	crashed := false
 	select {
 	case <-l.ended:
 		if l.Expected() && l.Killed() {
 			return fmt.Errorf("starting %s: %w", n.name(), faults.ErrEndedByFault)
 		}
 		err = &chaos.ProfileError{Err: fmt.Errorf("it ended (%s) before it was up", l.Status())}
+		crashed = l.crashed && l.boot > 0
 	default:
 	}
 	if ctx.Err() != nil {
 		return fmt.Errorf("starting %s: %w", n.name(), err)
 	}
 	tail, tailErr := c.tail(ctx, n.container().ID)
-	return errors.Join(fmt.Errorf("starting %s: %w; %w", n.name(), err, n.collector.LastWords(c.profile, c.cfg.Hidden(tail))), tailErr)
+	lastWords := n.collector.LastWords(c.profile, c.cfg.Hidden(c.crashLog(ctx, n, tail)))
+	err = fmt.Errorf("starting %s: %w", n.name(), chaos.WithLastWords(err, lastWords))
+	if crashed {
+		return &chaos.RestartError{Err: err, Node: n.id}
+	}
+	return errors.Join(err, tailErr)
 }
 
 // portTaken reports whether the engine refused to start because of the host port.
@@ -428,9 +436,15 @@ func (c *cluster) gone(n *node, l *life, code int) {
 	asked := l.byFault || c.endedByEngine(n, l) || l.asked.Load() && (l.signal == "killed" || l.signal == "terminated" || l.InOrder())
 	// Flags that it does not know are the harness's fault: awaitBoot says so, and it is no crash.
 	usage := !asked && l.signal == "" && l.code == c.profile.Misused && n.collector.Boot() == l.boot && !bytes.Contains(tail, []byte("\ngoroutine "))
-	if !usage {
+	missing := !asked && n.collector.Boot() == l.boot && chaos.NoProgram(l.code)
+	if !usage && !missing {
 		exit := history.Exit{Of: n.id, Code: l.code, Signal: l.signal, Asked: asked || n.companion != nil && l.asked.Load()}
-		if err := c.cfg.Ended(exit, l.Status(), n.collector.Boot(), tail); err != nil {
+		if !exit.Asked {
+			tail = c.crashLog(c.ended, n, tail)
+		}
+		err := c.cfg.Ended(exit, l.Status(), n.collector.Boot(), tail)
+		l.crashed = err == nil && !exit.Asked
+		if err != nil {
 			c.trouble.Lock()
 			c.troubles = append(c.troubles, err)
 			c.trouble.Unlock()

@@ -139,7 +139,12 @@ func appendTo(path string) (*os.File, error) {
 }
 
 // tailOf reads the end of a file from offset from on, at most 4 KiB; nothing if it cannot be read.
-func tailOf(path string, from int64) []byte {
+func tailOf(path string, from int64) []byte { return endOf(path, from, 4<<10) }
+
+// crashLogOf reads enough of a log's end to get past a dump of thousands of goroutines.
+func crashLogOf(path string, from int64) []byte { return endOf(path, from, 16<<20) }
+
+func endOf(path string, from, most int64) []byte {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil
@@ -149,7 +154,7 @@ func tailOf(path string, from int64) []byte {
 	if err != nil {
 		return nil
 	}
-	from = max(from, size-4<<10)
+	from = max(from, size-most)
 	b := make([]byte, max(0, size-from))
 	n, _ := f.ReadAt(b, from)
 	return b[:n]

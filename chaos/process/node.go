@@ -71,6 +71,7 @@ type process struct {
 	code    int
 	signal  string
 	byFault bool // it stopped of a disk error that a fault made up
+	crashed bool // the run was told that it ended by itself
 
 	gone bool // it accepts no connections any more; guarded by the node's mu
 }
@@ -149,15 +150,23 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 		case errors.Is(cause, errEnded) && p.Expected() && p.Killed():
 			return fmt.Errorf("starting %s: %w", n.name(), faults.ErrEndedByFault)
 		case !errors.Is(cause, errEnded):
-			return fmt.Errorf("starting %s: %w; %w", n.name(), err, n.collector.LastWords(n.profile(), c.cfg.Hidden(tail)))
+			return fmt.Errorf("starting %s: %w", n.name(), chaos.WithLastWords(err, n.lastWords(p)))
 		}
 		if ran || !portTaken(tail) || try == portTries || c.profile.Silent && n.doors == nil { // whose ports the others know
-			return &chaos.ProfileError{Err: fmt.Errorf("starting %s: it ended (%s) before it was up; %w", n.name(), p.Status(), n.collector.LastWords(n.profile(), c.cfg.Hidden(tail)))}
+			err = fmt.Errorf("starting %s: it ended (%s) before it was up; %w", n.name(), p.Status(), n.lastWords(p))
+			if p.crashed && p.boot > 0 {
+				err = &chaos.RestartError{Err: err, Node: n.id}
+			}
+			return &chaos.ProfileError{Err: err}
 		}
 		if err := c.movePorts(n); err != nil {
 			return fmt.Errorf("starting %s: %w", n.name(), err)
 		}
 	}
+}
+
+func (n *node) lastWords(p *process) error {
+	return n.collector.LastWords(n.profile(), n.of.cfg.Hidden(crashLogOf(n.log, p.from)))
 }
 
 var errEnded = errors.New("the process ended")
@@ -315,11 +324,18 @@ func (c *cluster) await(n *node, p *process) {
 	p.byFault = p.code == 1 && c.stoppedByFault(n.log, p.from) || n.collector.Refused(p.code, tail)
 	// Asked for is what a signal or an orderly end brought about, or a disk that a fault broke: a panic that came first is still a panic.
 	asked := p.byFault || p.asked.Load() && (p.signal == "killed" || p.signal == "terminated" || p.InOrder())
-	// A port that was taken, or flags that it does not know, are the harness's fault: launch says so, and it is no crash.
-	harness := !asked && n.collector.Boot() == p.boot && (portTaken(tail) || p.signal == "" && p.code == c.profile.Misused && !panicked(tail))
+	// A taken port, a missing program or unknown flags are the harness's fault: launch says so, and
+	// it is no crash.
+	misused := p.signal == "" && p.code == c.profile.Misused && !panicked(tail)
+	harness := !asked && n.collector.Boot() == p.boot && (portTaken(tail) || chaos.NoProgram(p.code) || misused)
 	if !harness {
 		exit := history.Exit{Of: n.id, Code: p.code, Signal: p.signal, Asked: asked || n.companion != nil && p.asked.Load()}
-		if err := c.cfg.Ended(exit, p.Status(), n.boots(p), tail); err != nil {
+		if !exit.Asked {
+			tail = crashLogOf(n.log, p.from)
+		}
+		err := c.cfg.Ended(exit, p.Status(), n.boots(p), tail)
+		p.crashed = err == nil && !exit.Asked
+		if err != nil {
 			c.trouble.Lock()
 			c.troubles = append(c.troubles, err)
 			c.trouble.Unlock()

@@ -471,6 +471,30 @@ func TestWhatIsLeftBehindIsAnError(t *testing.T) {
 	})
 }
 
+func TestANodeThatDoesNotStartAgainIsNoErrorOfTheHarness(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var loop *script
+		loop = newScript(func(_ int64, in runloop.Input) {
+			if _, ok := in.(runloop.ClusterStarted); ok {
+				loop.do(runloop.Finished{})
+			}
+		})
+		h := newHarness(loop)
+		h.cluster.healAll = func(context.Context) error {
+			return errors.Join(
+				&chaos.RestartError{Err: errors.New("n1 has ended"), Node: 1},
+				&chaos.RestartError{Err: errors.New("n2 hangs"), Node: 2, Hang: "loading"})
+		}
+		if err := h.run(t.Context()); err != nil {
+			t.Error(err)
+		}
+		want := history.LogLine{Of: 2, What: "no_start", Line: "loading"}
+		if !slices.ContainsFunc(h.recorder.events, func(e history.Event) bool { l, is := e.Body.(*history.LogLine); return is && *l == want }) {
+			t.Errorf("no event says that n2 hangs: %v", h.recorder.events)
+		}
+	})
+}
+
 func TestProbesThatFailAreNoted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var loop *script

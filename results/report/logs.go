@@ -61,6 +61,7 @@ func (c *collected) readLogs() {
 	}
 	for _, s := range c.stories {
 		s.logEvents()
+		s.logCrashes()
 		all := len(s.Log.Lines)
 		s.Log.Lines = s.closest(s.Log.Lines, maxLogLines)
 		s.Log.Left += int64(all - len(s.Log.Lines))
@@ -76,6 +77,23 @@ func (s *story) logEvents() {
 		if e.Node != 0 && s.logs(e.Time) {
 			level, text := history.Message(e.Body)
 			s.Log.Lines = append(s.Log.Lines, logLine{At: e.Time, Node: e.Node, Text: fmt.Sprint(level, " ", text), event: e.Body.Kind()})
+		}
+	}
+}
+
+// logCrashes adds what the runner has quoted of a crash. Such lines mostly have no time of their own.
+func (s *story) logCrashes() {
+	for _, e := range s.events {
+		quoted, is := e.Body.(*history.LogLine)
+		if !is || !slices.Contains([]string{"tail", "panic", "fatal", "data_race", "no_start"}, quoted.What) {
+			continue
+		}
+		for text := range strings.Lines(quoted.Line) {
+			text = strings.TrimSpace(text)
+			shown := slices.ContainsFunc(s.Log.Lines, func(l logLine) bool { return l.Node == quoted.Of && strings.HasSuffix(text, l.Text) })
+			if text != "" && !shown {
+				s.Log.Lines = append(s.Log.Lines, logLine{At: e.Time, Node: quoted.Of, Text: text, Bad: true, rank: -1})
+			}
 		}
 	}
 }

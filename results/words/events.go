@@ -55,7 +55,13 @@ func Event(e *history.Event) string {
 	case *history.Exit:
 		return fmt.Sprintf("n%d exits: %s", b.Of, Exit(b))
 	case *history.LogLine:
-		return fmt.Sprintf("log of n%d, %s: %s", b.Of, b.What, Cut(b.Line, 200))
+		switch b.What {
+		case "tail":
+			return fmt.Sprintf("the log of n%d ends: %s", b.Of, strings.ReplaceAll(b.Line, "\n", " | "))
+		case "no_start":
+			return fmt.Sprintf("n%d has not started again %s", b.Of, b.Line)
+		}
+		return fmt.Sprintf("log of n%d, %s: %s", b.Of, b.What, b.Line)
 	case *history.Stall:
 		if b.What == history.StallDisk {
 			who = "the machine's disk"

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"soak/checkers/internal/judge"
@@ -29,6 +30,8 @@ var NoCrash = &judge.Entry{
 		judge.KindPanic: "at_fault",
 		judge.KindFatal: "at_fault",
 		KindDataRace:    "at_fault",
+
+		judge.KindUnrecovered: "bound took",
 	},
 	New: newNoCrash,
 }
@@ -37,7 +40,8 @@ var NoCrash = &judge.Entry{
 // logs.
 type noCrash struct {
 	judge.Base
-	crashes []crash // that wait for the end of the history
+	crashes []crash          // that wait for the end of the history
+	tails   []*history.Event // the ends of the logs of nodes that have exited
 }
 
 type crash struct {
@@ -66,8 +70,22 @@ func (c *noCrash) Event(e *history.Event) {
 			c.crashed(e, judge.KindFatal, b.Of, fmt.Sprintf("n%d logged a fatal error: %s", b.Of, b.Line))
 		case "data_race":
 			c.crashed(e, KindDataRace, b.Of, fmt.Sprintf("n%d reported a data race: %s", b.Of, b.Line))
+		case "tail":
+			c.tails = append(c.tails, e)
+		case "no_start":
+			c.notStarted(e, b)
 		}
 	}
+}
+
+// notStarted reports a node that hangs in its restart. The runner's line begins with "after 2m5s;".
+func (c *noCrash) notStarted(e *history.Event, line *history.LogLine) {
+	after, _, _ := strings.Cut(strings.TrimPrefix(line.Line, "after "), ";")
+	waited, _ := time.ParseDuration(after) // without it, the violation only lacks its length
+	facts := judge.Facts{}.By(line.Of).Overdue(waited, int64(waited)+1)
+	sentence := fmt.Sprintf("n%d has not started again %s", line.Of, line.Line)
+	v := judge.ShownBy(judge.KindUnrecovered, []int32{line.Of}, facts, sentence, e)
+	c.Suspect(judge.Anomaly{Violation: v, During: judge.Window{From: e.Time - int64(waited), To: e.Time}})
 }
 
 func (c *noCrash) crashed(e *history.Event, kind string, of int32, sentence string) {
@@ -114,6 +132,10 @@ func (c *noCrash) Finish() judge.Verdict {
 		c.report(x)
 	}
 	c.crashes = nil
+	c.Settle()
+	for i := range c.Found {
+		addReason(&c.Found[i], c.tails)
+	}
 	n := int64(c.Events().BootsSeen())
 	var missing []string
 	if n == 0 {

@@ -133,3 +133,25 @@ func TestDuringARunACrashWaitsOnlyForALimit(t *testing.T) {
 		}
 	}
 }
+
+func TestACrashHasTheReasonOfItsLog(t *testing.T) {
+	exit := &history.Exit{Of: 2, Code: 2}
+	logged := func(what, line string) history.Body { return &history.LogLine{Of: 2, What: what, Line: line} }
+	for want, events := range map[string][]history.Body{
+		"n2 exited unexpectedly with code 2; it logged: Error: torn index": {exit, logged("tail", "loading\nError: torn index\nbye")},
+		"n2 exited unexpectedly with code 2; its log ends: bye":            {exit, logged("tail", "loading\nbye")},
+		"n2 exited unexpectedly with code 2":                               {exit, &history.LogLine{Of: 1, What: "tail", Line: "of another node"}},
+		"n2 panicked: panic: nil map, in main.f (f.go:1)":                  {logged("panic", "panic: nil map"), exit, logged("tail", "panic: nil map, in main.f (f.go:1)")},
+		"n2 has not started again after 2m0s; its log ends: loading":       {logged("no_start", "after 2m0s; its log ends: loading")},
+	} {
+		s := judgetest.NewStory()
+		s.Event(2, &history.Started{})
+		for _, e := range events {
+			s.Event(0, e)
+		}
+		v := judgetest.Feed(NoCrash.Make(judgetest.Alone(&s.Run)), s)
+		if v.Outcome != judge.Violated || v.Violations[0].Sentence != want {
+			t.Errorf("got %s: %s, want %s", v.Outcome, v.Reason, want)
+		}
+	}
+}

@@ -1,14 +1,12 @@
 package searched
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"net"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -40,7 +38,7 @@ type Nodes struct {
 // Start returns the addresses for clients once the nodes run. They need not serve yet.
 func (n *Nodes) Start(ctx context.Context) (addrs []string, err error) {
 	running, end := context.WithCancelCause(context.Background())
-	n.running, n.Config.Sink = running, firstEnd{end, n.Config}
+	n.running, n.Config.Sink = running, firstEnd{end}
 	c, err := n.New(n.Config)
 	if err != nil {
 		return nil, err
@@ -102,33 +100,12 @@ func (n *Nodes) replace(ctx context.Context, why string) ([]string, error) {
 }
 
 // firstEnd is the sink of nodes that nobody judges by their events. It waits for one to end.
-type firstEnd struct {
-	end    context.CancelCauseFunc
-	config chaos.Config
-}
+type firstEnd struct{ end context.CancelCauseFunc }
 
 func (s firstEnd) Event(e history.Event) {
 	if l, is := e.Body.(*history.LogLine); is && l.What == "tail" {
-		s.end(fmt.Errorf("the log of n%d ends: %s%s", l.Of, s.panicOf(l.Of), l.Line))
+		s.end(fmt.Errorf("the log of n%d ends: %s", l.Of, l.Line))
 	}
 }
 
 func (firstEnd) Stats(history.NodeMetric) {}
-
-// panicLine is how programs in Go, Rust and Java begin a stack trace.
-var panicLine = regexp.MustCompile(`^(panic: |fatal error: |thread .* panicked at|Exception in thread)`)
-
-// panicOf is the line that a long stack trace pushes out of the log's end; "" if there is none.
-func (s firstEnd) panicOf(node int32) (line string) {
-	f, err := os.Open(filepath.Join(s.config.Dir, "logs", fmt.Sprintf("n%d.log", node)))
-	if err != nil {
-		return ""
-	}
-	defer f.Close()
-	for lines := bufio.NewScanner(f); lines.Scan(); {
-		if panicLine.Match(lines.Bytes()) {
-			line = fmt.Sprintf("%.300s … ", s.config.Hidden(lines.Bytes()))
-		}
-	}
-	return line
-}
