@@ -137,6 +137,12 @@ func (k *knowledge) Lines() []string {
 	var out []string
 	say := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
 	in := k.answered()
+	if k.c.Run.Outside() && k.role == nil { // such a server may have no raft at all
+		if state := shutOff[k.c.stateAt(k.node, k.at())]; state != "" {
+			say("At that time %s was %s.", k.Who(), state)
+		}
+		return out
+	}
 	if in < 0 {
 		say("The run has no audit events of %s, so what it knew is not recorded.", k.Who())
 		return out

@@ -188,7 +188,7 @@ func (c *adminState) see(o *object, op *history.Operation, p *history.AdminOp, f
 		kind = judge.KindTopicStale
 	}
 	want := history.AdminFact{Property: f.Property, Value: r.value}
-	a := o.anomaly(kind, r, op, fmt.Sprintf("shows %s in its response to %s, but %s", f, p.Request, want))
+	a := o.anomaly(kind, r, op, fmt.Sprintf("shows %s in its response to %s, but should show %s", factWords(f), p.Request, factWords(want)))
 	foreign, same := !c.Traits().NodeEvents, o.changed != nil && o.changed.Node == op.Node
 	justChanged := same && op.Complete-o.changed.Complete < atOnce
 	switch {

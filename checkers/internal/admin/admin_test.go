@@ -60,7 +60,7 @@ func TestKafkaMayLagUntilTheEnd(t *testing.T) {
 	judgetest.WantsExcused(t, s.Verdict(AdminState), judge.Holds, "topic-stale by lagging-read")
 	judgetest.Wants(t, s.Verdict(AdminState), judge.Holds, "not judged: topics after")
 	last.Final = true
-	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows p = none", judge.KindTopicStale)
+	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows no p", judge.KindTopicStale)
 }
 
 func TestACoordinatorThatTakesAChangeWasNotDeposed(t *testing.T) {
@@ -104,7 +104,7 @@ func TestKafkaMustCatchUpUnlessAChangeHasMetAFault(t *testing.T) {
 	fault := &history.Fault{ID: 1, Kind: chaos.Kill, Nodes: []int32{1}, Asked: change.Invoke, Healed: s.Tick()}
 	s.Now += catchUp
 	s.sees(2, "")
-	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows p = none", judge.KindTopicStale)
+	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows no p", judge.KindTopicStale)
 	s.Faults = []*history.Fault{fault}
 	judgetest.Wants(t, s.Verdict(AdminState), judge.NotApplicable, "1 topic never showed the last change")
 	other := s.sees(2, "")
@@ -122,7 +122,7 @@ func TestAGroupHasAMemberOnlyIfOneMayHaveJoined(t *testing.T) {
 		if s.sees(1, "").Saw[0].Not = true; doubt {
 			judgetest.Wants(t, s.Verdict(AdminState), judge.Holds, "all descriptions agreed")
 		} else {
-			judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows p ≠ none", judge.KindCoordinatorStale)
+			judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows a value for p", judge.KindCoordinatorStale)
 		}
 	}
 }

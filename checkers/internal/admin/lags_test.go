@@ -33,7 +33,7 @@ func TestAChangeThatAFailoverHasLostIsNoLag(t *testing.T) {
 		wantsLag(t, s)
 		s.Now += lag
 		s.sees(2, "")
-		judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows p = none", map[bool]string{true: judge.KindTopicStale, false: judge.KindCoordinatorStale}[object == history.AdminTopic])
+		judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows no p", map[bool]string{true: judge.KindTopicStale, false: judge.KindCoordinatorStale}[object == history.AdminTopic])
 	}
 }
 
@@ -52,7 +52,7 @@ func TestANodeThatShowsALaterChangeDoesNotLag(t *testing.T) {
 		s.sets(2, "other", "b")
 		p := s.sees(2, "")
 		if p.Saw = append(p.Saw, history.AdminFact{Property: "other", Value: c.other}); c.violated {
-			judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows p = none", judge.KindTopicStale)
+			judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows no p", judge.KindTopicStale)
 		} else {
 			wantsLag(t, s)
 		}
@@ -65,5 +65,5 @@ func TestATopicThatWasKeptMustCatchUpAtTheEnd(t *testing.T) {
 	last := s.sees(2, "")
 	wantsLag(t, s)
 	last.Final = true
-	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows p = none", judge.KindTopicStale)
+	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "shows no p", judge.KindTopicStale)
 }

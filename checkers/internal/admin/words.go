@@ -1,0 +1,30 @@
+package admin
+
+import (
+	"strings"
+
+	"soak/history"
+)
+
+// factWords is a fact as it follows "shows": "that it exists", "no members", "state = Stable".
+func factWords(f history.AdminFact) string {
+	absent := f.Value == ""
+	isSetting := strings.Contains(f.Property, ".")
+	switch {
+	case f.Property == "exists" && absent == f.Not:
+		return "that it exists"
+	case f.Property == "exists":
+		return "that it does not exist"
+	case f.Not && absent, !f.Not && f.Value == history.AdminAny:
+		return "a value for " + f.Property
+	case f.Not:
+		return f.Property + " other than " + f.Value
+	case isSetting && absent:
+		return "the default of " + f.Property
+	case isSetting && f.Value == "missing":
+		return "no entry for " + f.Property
+	case absent:
+		return "no " + f.Property
+	}
+	return f.String()
+}
