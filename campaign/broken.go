@@ -24,6 +24,30 @@ func (t *Tally) Broken() []*Broken {
 // Identify groups what one run has found as checkers.Report.Failures does. It gives the root of
 // each failure with its Identity, and the other checkers that found a part of it.
 func Identify(found []Failure) (roots []Failure, also [][]string) {
+	byPosition := map[uint][]Failure{}
+	for _, f := range found {
+		at := uint(f.Position - 1) // those without one come last
+		byPosition[at] = append(byPosition[at], f)
+	}
+	for _, at := range slices.Sorted(maps.Keys(byPosition)) {
+		ownRoots, ownAlso := identifyByKind(byPosition[at])
+		roots, also = append(roots, ownRoots...), append(also, ownAlso...)
+	}
+	return roots, also
+}
+
+// number notes how the report has grouped the failures. A campaign keeps too little of a violation
+// to do that again.
+func (a *Answer) number(r *checkers.Report) {
+	all := r.Failures()
+	for i := range a.Failures {
+		kept := &a.Failures[i]
+		v := checkers.Violation{Kind: kept.Kind, Facts: checkers.Facts{Symptom: kept.Symptom}}
+		kept.Position = 1 + slices.IndexFunc(all, func(f checkers.Failure) bool { return f.Has(kept.Checker, &v) })
+	}
+}
+
+func identifyByKind(found []Failure) (roots []Failure, also [][]string) {
 	var r checkers.Report
 	for _, f := range found { // a verdict for each, so that the root can be found again
 		v := checkers.Violation{Kind: f.Kind, Time: f.At, Facts: checkers.Facts{Symptom: f.Symptom}}

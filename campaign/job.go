@@ -51,6 +51,8 @@ type Failure struct {
 	At       int64  `json:"at,omitempty"`     // ns from the beginning of the run, 0 if it has no instant
 
 	Symptom string `json:"symptom,omitempty"` // as in checkers.Facts
+	// Position is that of its checkers.Failure in the run's report, from 1; 0 if there was none.
+	Position int `json:"position,omitempty"`
 	// Identity is that of the checkers.Failure which it belongs to. Only Identify sets it.
 	Identity string `json:"-"`
 }
@@ -276,6 +278,7 @@ func (a *Answer) takeFound(judge *checkers.Feeder) {
 // report has. And the hash is not that of the whole run, which the campaign keeps.
 func (a *Answer) ofCampaign(r *checkers.Report) {
 	a.Hash = 0
+	a.number(r)
 	for _, v := range r.Verdicts {
 		for _, x := range v.Violations {
 			if f := a.of(Class{v.Checker, x.Kind}); f != nil && f.Place == "" {
@@ -330,6 +333,7 @@ func (a *Answer) take(r *checkers.Report, began int64) {
 			a.add(v.Checker, &v.Violations[k], began)
 		}
 	}
+	a.number(r)
 }
 
 // add keeps a violation, if it is the earliest of its class. Responses, crashes and findings count

@@ -69,8 +69,13 @@ type Failure struct {
 	// Unsure says that it has violations which the verdict did not keep, and which may have other
 	// symptoms.
 	Unsure bool
+	// Broad is all violations whose kinds could belong together, whatever their objects and times.
+	// It is nil if that is this failure. Earlier releases reported it, so files may have its ID.
+	Broad *Failure
 
 	parts []partKey
+	rank  rank
+	depth int // of its root
 }
 
 // Has reports whether a violation of the report belongs to the failure.
@@ -86,6 +91,7 @@ type part struct {
 	defect.Defect
 	id          string
 	first       *Violation
+	kept        []*Violation
 	count, lost int64
 	records     int64 // beyond the first of each violation
 	unsure      bool
@@ -116,6 +122,7 @@ func (r *Report) parts() (all []*part) {
 				at, all = len(all)-from, append(all, newPart(key, x))
 			}
 			p := all[from+at]
+			p.kept = append(p.kept, x)
 			p.records += max(0, x.Facts.Records-1)
 			if x.Facts.Round > 0 {
 				p.rounds = append(p.rounds, x.Facts.Round)
@@ -170,28 +177,47 @@ func addUnkept(v *Verdict, parts []*part, kept map[string]int64) (more []*part) 
 	return more
 }
 
-// Failures groups the violations, the most harmful failure first. A violation belongs to the first
-// failure that can have caused it. Any other is a root.
+// Failures groups the violations, the most harmful failure first: lost or wrong data, crashes,
+// hangs, failing requests. A violation belongs to the first failure that can have caused it, and
+// that has the same partition, group, producer or node. Any other is a root.
 func (r *Report) Failures() []Failure {
 	parts := r.parts()
 	slices.SortStableFunc(parts, func(a, b *part) int { return cmp.Or(cmp.Compare(a.Depth, b.Depth), cmp.Compare(a.began(), b.began())) })
-	var groups [][]*part // the root first
+	var out []Failure
+	for _, joined := range group(parts, func(p *part, causes []*part) bool { return slices.ContainsFunc(causes, p.follows) }) {
+		broad := r.failureOf(slices.Clone(joined))
+		groups := r.split(joined)
+		for _, g := range groups {
+			f := r.failureOf(g)
+			if len(groups) > 1 || f.ID != broad.ID {
+				f.Broad = &broad
+			}
+			out = append(out, f)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b Failure) int {
+		return cmp.Or(cmp.Compare(r.findingNumber(&a), r.findingNumber(&b)), cmp.Compare(a.depth, b.depth))
+	})
+	if !r.onlySearches() {
+		slices.SortStableFunc(out, func(a, b Failure) int { return cmp.Or(cmp.Compare(b.rank, a.rank), cmp.Compare(b.Lost, a.Lost)) })
+	}
+	return out
+}
+
+// group gives each part to the group that has its name, or else to the first that explains it.
+// A group begins with its root.
+func group(parts []*part, explained func(p *part, causes []*part) bool) (groups [][]*part) {
 	for _, p := range parts {
 		at := slices.IndexFunc(groups, func(g []*part) bool { return slices.ContainsFunc(g, p.same) })
 		if at < 0 {
-			at = slices.IndexFunc(groups, func(g []*part) bool { return slices.ContainsFunc(g, p.follows) })
+			at = slices.IndexFunc(groups, func(g []*part) bool { return explained(p, g) })
 		}
 		if at < 0 {
 			at, groups = len(groups), append(groups, nil)
 		}
 		groups[at] = append(groups[at], p)
 	}
-	var out []Failure
-	for _, g := range groups {
-		out = append(out, r.failureOf(g))
-	}
-	slices.SortStableFunc(out, func(a, b Failure) int { return cmp.Or(cmp.Compare(b.Harm, a.Harm), cmp.Compare(b.Lost, a.Lost)) })
-	return out
+	return groups
 }
 
 func (p *part) same(q *part) bool {
@@ -214,7 +240,7 @@ func (p *part) follows(q *part) bool {
 
 func (r *Report) failureOf(parts []*part) Failure {
 	root := parts[0]
-	f := Failure{ID: root.id, Root: Sighting{root.checker, root.first}}
+	f := Failure{ID: root.id, Root: Sighting{root.checker, root.first}, depth: root.Depth}
 	order := func(p *part) int {
 		return slices.IndexFunc(r.Verdicts, func(v Verdict) bool { return v.Checker == p.checker })
 	}
@@ -230,6 +256,7 @@ func (r *Report) failureOf(parts []*part) Failure {
 		if f.Losses += p.lost; p.Harm == defect.Loss && !strings.HasPrefix(p.kind, "lost-") {
 			f.Losses += p.count + p.records
 		}
+		f.rank = max(f.rank, p.rank())
 		if !slices.Contains(f.Checkers, p.checker) {
 			f.Checkers = append(f.Checkers, p.checker)
 		}
@@ -239,6 +266,7 @@ func (r *Report) failureOf(parts []*part) Failure {
 
 // FailureNames are the identities that failures of the shipped checkers can have, without symptoms.
 func FailureNames() (names []string) {
+	names = []string{offsetGivenTwice}
 	for _, e := range shipped {
 		for kind := range e.Kinds {
 			names = append(names, defectOf(partKey{checker: e.ID, kind: kind}).Name)

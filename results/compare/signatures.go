@@ -16,7 +16,7 @@ func Signatures(earlier, later []*checkers.Report) []FindingChange {
 		if rep == nil {
 			continue
 		}
-		for _, f := range rep.Failures() {
+		for _, f := range broadFailures(rep) {
 			whole := failures[slices.IndexFunc(failures, func(c FindingChange) bool { return c.Failure == f.ID })]
 			for _, x := range narrate.Findings(narrate.Only(rep, &f)) {
 				if x.Signature == whole.Signature {

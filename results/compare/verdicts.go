@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -132,7 +133,7 @@ func Findings(earlier, later []*checkers.Report) []FindingChange {
 			if rep == nil {
 				continue
 			}
-			for _, f := range rep.Failures() {
+			for _, f := range broadFailures(rep) {
 				i := slices.IndexFunc(out, func(c FindingChange) bool { return c.Failure == f.ID })
 				if i < 0 {
 					i, out = len(out), append(out, FindingChange{Signature: f.Root.Signature(), Failure: f.ID, Sentence: narrate.Deed(f.Worst.Violation)})
@@ -167,6 +168,18 @@ func Findings(earlier, later []*checkers.Report) []FindingChange {
 	rank := []FindingStatus{New, Ongoing, Unclear, Resolved}
 	slices.SortStableFunc(out, func(a, b FindingChange) int { return slices.Index(rank, a.Status) - slices.Index(rank, b.Status) })
 	return out
+}
+
+// broadFailures are a report's failures before they are split by object. What splits off varies
+// with the seed, and would pass for a regression.
+func broadFailures(rep *checkers.Report) (all []checkers.Failure) {
+	for _, f := range rep.Failures() {
+		broad := cmp.Or(f.Broad, &f)
+		if !slices.ContainsFunc(all, func(o checkers.Failure) bool { return o.ID == broad.ID }) {
+			all = append(all, *broad)
+		}
+	}
+	return all
 }
 
 // holding counts the runs in which a checker holds. Where it is violated for another reason, that

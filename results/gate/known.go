@@ -55,50 +55,22 @@ func (k *Known) beyond(scenario string, f *checkers.Failure) string {
 func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now time.Time) {
 	accepted := map[checkers.Signature]string{} // "" once a violation of it is not
 	for _, f := range rep.Failures() {
-		use := FailureUse{ID: f.ID, Harm: f.Harm, Lost: f.Lost, Losses: f.Losses, Violations: f.Violations, Sentence: narrate.Deed(f.Worst.Violation)}
-		find := func(names func(*Known) bool) string {
-			for i := range p.Known {
-				if k := &p.Known[i]; names(k) {
-					why := k.beyond(scenario, &f)
-					if why == "" {
-						return k.Words()
-					}
-					use.Refused = cmp.Or(use.Refused, why)
-				}
-			}
-			return ""
-		}
-		whole, all := find(func(k *Known) bool { return k.Failure == f.ID && now.Before(k.Until) }), true
-		if whole != "" {
-			use.by = []string{whole}
-		}
-		var claims []claim
-		for _, v := range narrate.Broken(narrate.Only(rep, &f)) {
-			for i := range v.Violations {
-				c := claim{Sighting: checkers.Sighting{Checker: v.Checker, Violation: &v.Violations[i]}, by: whole}
-				if c.by == "" {
-					c.by = find(func(k *Known) bool { return k.Matches(c.Signature(), now) })
-				}
-				claims = append(claims, c)
+		use, claims := p.claim(&f, scenario, rep, now)
+		if use.Known == "" && f.Broad != nil { // the gate file may be older than the split
+			broad, broadClaims := p.claim(f.Broad, scenario, rep, now)
+			if broad.Known != "" {
+				use.Known, use.Refused, use.by = broad.Known, "", broad.by
+				claims = slices.DeleteFunc(broadClaims, func(c claim) bool { return !f.Has(c.Checker, c.Violation) })
+			} else {
+				use.Refused = cmp.Or(use.Refused, broad.Refused)
 			}
 		}
-		if missing := p.acceptNewer(claims); missing != "" {
-			use.Refused = cmp.Or(use.Refused, "no entry accepts "+missing)
-		}
+		all := true
 		for _, c := range claims {
 			if before, seen := accepted[c.Signature()]; !seen || before != "" {
 				accepted[c.Signature()] = c.by
 			}
-			if all = all && c.by != ""; c.by != "" && !slices.Contains(use.by, c.by) {
-				use.by = append(use.by, c.by)
-			}
-		}
-		switch {
-		case !all || len(use.by) == 0:
-		case f.Unsure || whole == "" && slices.ContainsFunc(rep.Verdicts, func(v checkers.Verdict) bool { return slices.Contains(f.Checkers, v.Checker) && hidesMore(&v, claims) }):
-			use.Refused = "there are more violations than the verdict stores, so they may not all be known failures"
-		default:
-			use.Known, use.Refused = use.by[0], ""
+			all = all && c.by != ""
 		}
 		a.Failures = append(a.Failures, use)
 		if use.Known == "" && all {
@@ -108,6 +80,52 @@ func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now tim
 	for _, f := range narrate.Findings(rep) {
 		a.Findings = append(a.Findings, FindingUse{Signature: f.Signature.String(), Checker: f.Checker, Count: f.Count, Sentence: f.Sentence, Known: accepted[f.Signature]})
 	}
+}
+
+// claim finds the entries that accept a failure, and each of its violations.
+func (p *Plan) claim(f *checkers.Failure, scenario string, rep *checkers.Report, now time.Time) (use FailureUse, claims []claim) {
+	use = FailureUse{ID: f.ID, Harm: f.Harm, Lost: f.Lost, Losses: f.Losses, Violations: f.Violations, Sentence: narrate.Deed(f.Worst.Violation)}
+	find := func(names func(*Known) bool) string {
+		for i := range p.Known {
+			if k := &p.Known[i]; names(k) {
+				why := k.beyond(scenario, f)
+				if why == "" {
+					return k.Words()
+				}
+				use.Refused = cmp.Or(use.Refused, why)
+			}
+		}
+		return ""
+	}
+	whole, all := find(func(k *Known) bool { return k.Failure == f.ID && now.Before(k.Until) }), true
+	if whole != "" {
+		use.by = []string{whole}
+	}
+	for _, v := range narrate.Broken(narrate.Only(rep, f)) {
+		for i := range v.Violations {
+			c := claim{Sighting: checkers.Sighting{Checker: v.Checker, Violation: &v.Violations[i]}, by: whole}
+			if c.by == "" {
+				c.by = find(func(k *Known) bool { return k.Matches(c.Signature(), now) })
+			}
+			claims = append(claims, c)
+		}
+	}
+	if missing := p.acceptNewer(claims); missing != "" {
+		use.Refused = cmp.Or(use.Refused, "no entry accepts "+missing)
+	}
+	for _, c := range claims {
+		if all = all && c.by != ""; c.by != "" && !slices.Contains(use.by, c.by) {
+			use.by = append(use.by, c.by)
+		}
+	}
+	switch {
+	case !all || len(use.by) == 0:
+	case f.Unsure || whole == "" && slices.ContainsFunc(rep.Verdicts, func(v checkers.Verdict) bool { return slices.Contains(f.Checkers, v.Checker) && hidesMore(&v, claims) }):
+		use.Refused = "there are more violations than the verdict stores, so they may not all be known failures"
+	default:
+		use.Known, use.Refused = use.by[0], ""
+	}
+	return use, claims
 }
 
 // countKnown counts the runs in which each entry has accepted something.

@@ -140,3 +140,20 @@ func TestAnUnjudgedFailureDoesNotReadAsFixed(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEntryAcceptsWhatSplitsOffFromItsFailure(t *testing.T) {
+	split := losing(6, "kill")
+	split.Verdicts[0].Violations[0].Facts.Topic, split.Verdicts[1].Violations[0].Facts.Topic = "orders", "payments"
+	if n := len(split.Failures()); n != 2 {
+		t.Fatalf("%d failures", n)
+	}
+	for entry, exit := range map[string]int{
+		"failure: records-lost, max_lost: 6":       0,
+		"failure: records-lost, max_violations: 1": 1, // the limit is for both together
+		"failure: records-disordered":              1,
+	} {
+		if r := gateOf(t, "known_failures: [{"+entry+", owner: a, expires: 2030-01-01}]", split); r.Exit != exit {
+			t.Errorf("%s: exit %d: %s", entry, r.Exit, r.Sentence)
+		}
+	}
+}

@@ -150,7 +150,9 @@ func follow(id string, runs []*Run) Failure {
 		f.Status = Gone
 		return f // later runs say nothing about its rate
 	case f.Status == Open && f.First == runs[len(runs)-1]:
-		f.Status = New
+		if first == 0 || !runs[first-1].mayHide(runs[first].sighting(id)) {
+			f.Status = New
+		}
 	}
 	f.Of += f.Clean
 	return f

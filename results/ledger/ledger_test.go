@@ -280,3 +280,14 @@ func BenchmarkRenew(b *testing.B) {
 		})
 	}
 }
+
+func TestWhatSplitsOffFromAStoredFailureIsNotNew(t *testing.T) {
+	for held, want := range map[string]Status{"coverage": Open, "coverage record-order": New} {
+		b := nights("VV")
+		b.Runs[0].Held = held
+		b.Runs[1].Failures = append(b.Runs[1].Failures, Sighting{ID: "records-disordered", Checker: checkers.RecordOrder, Broad: "records-lost"})
+		if f := b.Failures()[1]; f.ID != "records-disordered" || f.Status != want {
+			t.Errorf("after a run in which %s held, %s is %s", held, f.ID, f.Status)
+		}
+	}
+}

@@ -65,6 +65,8 @@ type Sighting struct {
 	Lost       int64         `json:"lost,omitempty"`
 	Violations int64         `json:"violations"`
 	Sentence   string        `json:"sentence"`
+	// Broad is the failure that other runs may have counted it to.
+	Broad string `json:"broad,omitempty"`
 }
 
 // sentenceLength keeps the file small.
@@ -94,7 +96,12 @@ func runOf(f *results.Folder, run *history.Run, rep *checkers.Report) Run {
 		r.Round, r.Seconds = int64(j.Length.Seconds()), int64(j.Took().Seconds())
 	}
 	for _, x := range rep.Failures() {
-		r.Failures = append(r.Failures, Sighting{x.ID, x.Root.Checker, x.Harm, x.Lost, x.Violations, words.Shorten(narrate.Deed(x.Worst.Violation), sentenceLength)})
+		s := Sighting{ID: x.ID, Checker: x.Root.Checker, Harm: x.Harm, Lost: x.Lost, Violations: x.Violations}
+		s.Sentence = words.Shorten(narrate.Deed(x.Worst.Violation), sentenceLength)
+		if x.Broad != nil && x.Broad.ID != x.ID {
+			s.Broad = x.Broad.ID
+		}
+		r.Failures = append(r.Failures, s)
 	}
 	if run.Interrupted != "" || run.HarnessError != "" { // a part of a run would bend the curves
 		r.Measures = map[string]float64{}
@@ -149,6 +156,11 @@ func (r *Run) sighting(id string) *Sighting {
 		return &r.Failures[i]
 	}
 	return nil
+}
+
+// mayHide reports whether the run may have counted a failure to a broader one.
+func (r *Run) mayHide(s *Sighting) bool {
+	return s.Broad != "" && r.sighting(s.Broad) != nil && !slices.Contains(strings.Fields(r.Held), s.Checker)
 }
 
 // clears reports whether the run could have shown what this checker found in another, and did not.

@@ -3,7 +3,9 @@ package narrate
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
 	"soak/checkers"
 	"soak/results/words"
@@ -44,6 +46,56 @@ func Only(r *checkers.Report, f *checkers.Failure) *checkers.Report {
 		only.Verdicts = append(only.Verdicts, v)
 	}
 	return ByHarm(&only)
+}
+
+// Sentence says what is worst about a failure, and what that does to a client if the search knows.
+func Sentence(f *checkers.Failure) string {
+	if finding := f.Worst.Facts.Sequence; finding != nil {
+		return join("; ", finding.Sentence, finding.Consequence)
+	}
+	return Deed(f.Worst.Violation)
+}
+
+// runPrefix begins the names of a run's topics and groups.
+var runPrefix = regexp.MustCompile(`\bsoak-[0-9a-f]{16}-`)
+
+// briefSentence is for a list, where the prefix would take a third of a line.
+func briefSentence(f *checkers.Failure) string { return runPrefix.ReplaceAllString(Sentence(f), "") }
+
+// failuresShown bounds the failures of a summary.
+const failuresShown = 5
+
+func failureLabel(index int) string { return fmt.Sprint("failure ", index+1) }
+
+// addOthers gives each failure after the first a row, and counts those that have no room. Wrong data
+// of many kinds must not hide a crash, so the first crash takes the last row if it has none.
+func (s *Summary) addOthers(failures []checkers.Failure, name func(*checkers.Failure) string) {
+	crash := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.Harm == checkers.HarmCrash })
+	for i := 1; i < min(len(failures), failuresShown); i++ {
+		at := i
+		if i == failuresShown-1 {
+			at = max(i, crash)
+		}
+		f := &failures[at]
+		text := briefSentence(f)
+		if f.Worst.Facts.Sequence == nil { // the name of a finding only repeats its sentence
+			text = shortName(name(f)) + ": " + text
+		}
+		s.Rows = append(s.Rows, Row{Line{failureLabel(at), text}, Caveat})
+	}
+	if more := len(failures) - failuresShown; more > 0 {
+		s.add(Caveat, "", fmt.Sprintf("and %s more; soak explain lists them", words.Count(int64(more))))
+	}
+}
+
+// shortName leaves out the words of a crash, which the sentence has too.
+func shortName(name string) string {
+	for _, crash := range []string{"panic", "fatal"} {
+		if id, rounds, _ := strings.Cut(name, " "); strings.HasPrefix(id, crash+":") {
+			return join(" ", crash, rounds)
+		}
+	}
+	return name
 }
 
 // Damage is a failure's total: "580 records lost, 323 violations".

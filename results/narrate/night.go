@@ -41,21 +41,16 @@ func inRounds(numbers []int) string {
 }
 
 // night sums up a run in rounds.
-func (n Narrator) night(s *Summary, r *checkers.Report) {
+func (n Narrator) night(s *Summary, r *checkers.Report, failures []checkers.Failure) {
 	s.Headline = r.Rounds
-	failures, coverage := r.Failures(), verdictOf(r, checkers.Coverage)
-	for i, f := range failures[:min(len(failures), failuresShown)] {
-		text := fmt.Sprintf("%s %s: %s", f.ID, inRounds(Rounds(r, &f)), Damage(f.Lost, f.Violations))
-		if i > 0 {
-			s.add(Caveat, "also", text)
-			continue
-		}
-		s.Headline = text + "; " + r.Rounds
-		s.add(Main, "first", Deed(f.Worst.Violation))
+	coverage := verdictOf(r, checkers.Coverage)
+	name := func(f *checkers.Failure) string { return f.ID + " " + inRounds(Rounds(r, f)) }
+	if len(failures) > 0 {
+		first := &failures[0]
+		s.Headline = fmt.Sprintf("%s: %s; %s", name(first), Damage(first.Lost, first.Violations), r.Rounds)
+		s.add(Main, "first", Sentence(first))
 	}
-	if more := len(failures) - failuresShown; more > 0 {
-		s.add(Caveat, "also", words.Plural(int64(more), "other failure"))
-	}
+	s.addOthers(failures, name)
 	if r.Outcome == checkers.Inconclusive {
 		s.Headline = coverage.Reason
 	}

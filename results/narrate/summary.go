@@ -38,17 +38,18 @@ const (
 
 // Summary sums a run up. outage is the longest time without an acknowledged write, 0 if unknown.
 func (n Narrator) Summary(r *checkers.Report, outage time.Duration) Summary {
+	failures := r.Failures() // as --failure counts them
 	r = ByHarm(r)
 	s := Summary{Outcome: r.Outcome}
 	switch {
 	case r.Rounds != "":
-		n.night(&s, r)
+		n.night(&s, r, failures)
 	case n.Run.OnlySearches():
 		n.searchedOnly(&s, r)
 	case r.Outcome == checkers.Holds:
 		n.holds(&s, r, outage)
 	case r.Outcome == checkers.Violated:
-		n.violated(&s, r)
+		n.violated(&s, r, failures)
 	default:
 		n.inconclusive(&s, r)
 	}
@@ -87,34 +88,34 @@ func (s Summary) Text() string {
 	return text
 }
 
-// failuresShown bounds the failures of a summary.
-const failuresShown = 4
-
-func (n Narrator) violated(s *Summary, r *checkers.Report) {
+func (n Narrator) violated(s *Summary, r *checkers.Report, failures []checkers.Failure) {
 	s.Headline = Headline(r)
-	failures := r.Failures()
-	if len(failures) > 0 && failures[0].Harm == checkers.HarmLoss {
-		s.add(Caveat, "setting", n.riskySettings(r))
-	}
-	for i, f := range failures[:min(len(failures), failuresShown)] {
-		text := f.ID + ": " + Damage(f.Lost, f.Violations)
-		if i > 0 {
-			s.add(Caveat, "also", text)
-			continue
+	if len(failures) > 0 {
+		first := failures[0]
+		if first.Harm == checkers.HarmLoss {
+			s.add(Caveat, "setting", n.riskySettings(r))
 		}
-		if len(f.Checkers) > 1 {
-			text += " of " + words.Plural(int64(len(f.Checkers)), "checker")
+		text := first.ID + ": " + Damage(first.Lost, first.Violations)
+		if len(first.Checkers) > 1 {
+			text += " of " + words.Plural(int64(len(first.Checkers)), "checker")
 		}
-		s.add(Main, "failure", text)
-		n.tell(s, f)
+		if len(failures) == 1 {
+			s.add(Main, "failure", text)
+			n.tell(s, first)
+		} else {
+			s.add(Limit, failureLabel(0), text)
+			n.tellBriefly(s, first)
+		}
 	}
-	if more := len(failures) - failuresShown; more > 0 {
-		s.add(Caveat, "also", words.Plural(int64(more), "other failure"))
-	}
+	s.addOthers(failures, func(f *checkers.Failure) string { return f.ID })
 	for _, c := range r.Causes {
 		s.add(Main, "what to do", c.Remedy)
 	}
-	s.add(Main, "tested", n.tested(r))
+	if len(failures) < failuresShown {
+		s.add(Main, "tested", n.tested(r))
+	} else { // their sentences need the room
+		s.add(Detail, "tested", n.tested(r))
+	}
 }
 
 // tell adds a failure's worst violation, and its root if that is another one.
@@ -139,6 +140,18 @@ func (n Narrator) tell(s *Summary, f checkers.Failure) {
 	}
 	if f.Root != f.Worst {
 		s.add(Main, "root", f.Root.Checker+": "+Deed(f.Root.Violation))
+	}
+}
+
+// tellBriefly is tell where other failures need room: only the first sentence always stays.
+func (n Narrator) tellBriefly(s *Summary, f checkers.Failure) {
+	from := len(s.Rows)
+	n.tell(s, f)
+	for i := from; i < len(s.Rows); i++ {
+		s.Rows[i].Weight = Detail
+	}
+	if from < len(s.Rows) {
+		s.Rows[from] = Row{Line{s.Rows[from].Label, briefSentence(&f)}, Caveat}
 	}
 }
 

@@ -14,7 +14,7 @@ const near = int64(10e9)
 
 // cause is violations that belong together, by time and partition. One is told, the others counted.
 type cause struct {
-	failure  int   // its position among the run's failures
+	failure  *checkers.Failure
 	from, to int64 // of those that have a time before the final read
 	keys     map[string]bool
 	list     []finding
@@ -50,7 +50,10 @@ func (c *collected) causes() []*cause {
 		}
 		slices.SortStableFunc(list, narrate.ByTime)
 		for _, x := range list {
-			failure := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.Has(v.Checker, x) })
+			var failure *checkers.Failure
+			if at := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.Has(v.Checker, x) }); at >= 0 {
+				failure = &failures[at]
+			}
 			key, late := violationKey(x), x.Time == 0 || x.Time >= drain
 			i := slices.IndexFunc(out, func(k *cause) bool {
 				return k.failure == failure && (late && k.keys[key] || !late && k.from != 0 && x.Time >= k.from-near && x.Time <= k.to+near)

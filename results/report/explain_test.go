@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"soak/checkers"
 	"soak/history"
 )
 
@@ -46,5 +47,35 @@ func TestAJSONLogLineKeepsItsFields(t *testing.T) {
 	const want = "INFO hw_advanced event=own to=9007199254740993 isr=[1,2] token=***"
 	if got, _ := readLogLine([]byte(line), 1, 1); got.Text != want {
 		t.Errorf("got %q, want %q", got.Text, want)
+	}
+}
+
+func TestTheExplanationQuotesTheLogOfACrash(t *testing.T) {
+	in := lose(t)
+	const reason = "panic: torn index, in main.load (main.go:7)"
+	at := in.Report.Verdicts[0].Violations[0].Time
+	tail := history.AppendEvent(nil, &history.Event{Time: at, Boot: 1, Seq: 999, Body: &history.LogLine{Of: 1, What: "tail", Line: reason}})
+	exit := checkers.Violation{Kind: checkers.KindExit, Time: at, Nodes: []int32{1}, Evidence: []string{string(tail)}}
+	in.Report.Verdicts = []checkers.Verdict{{Checker: checkers.NoCrash, Outcome: checkers.Violated, Violations: []checkers.Violation{exit}}}
+	if log := fmt.Sprint(Explain(in).Log); !strings.Contains(log, reason) {
+		t.Errorf("the log is %s", log)
+	}
+}
+
+func TestAViolationOfAnotherFailureIsNoEvidence(t *testing.T) {
+	in := lose(t)
+	other := checkers.Violation{Kind: "wrong-response", Sentence: "no producer is listed", Time: 1, Facts: checkers.Facts{Topic: "other", Symptom: "DescribeProducers"}}
+	in.Report.Verdicts = append(in.Report.Verdicts, checkers.Verdict{Checker: checkers.Responses, Outcome: checkers.Violated, Violations: []checkers.Violation{other}})
+	if steps := fmt.Sprint(Explain(in).Steps); strings.Contains(steps, other.Sentence) {
+		t.Errorf("the steps are %s", steps)
+	}
+}
+
+func TestAServerWithoutRaftEventsIsNotAskedForItsRaftLeader(t *testing.T) {
+	k := knowledge{c: &collected{}, node: 1, answer: &history.Operation{Meta: &history.MetaOp{}}, boots: []*knownBoot{{}}}
+	k.c.Run = &history.Run{Server: &history.Server{}}
+	k.c.states = collect(lose(t)).states
+	if lines := fmt.Sprint(k.Lines()); strings.Contains(lines, "raft") {
+		t.Error(lines)
 	}
 }

@@ -120,12 +120,22 @@ func placeOf(e *history.Event) int32 {
 }
 
 // forerunners are what other checkers found no later in the same partition, group or transaction:
-// the first of each. The run's very first violation is always one: all others may follow from it.
+// the first of each. The failure's very first violation is always one: all others may follow from it.
+// Violations of other failures are none.
 func (s *story) forerunners() []finding {
 	var out []finding
 	var first *finding
 	for _, v := range s.c.broken() {
-		earliest := finding{v.Checker, narrate.Earliest(v)}
+		var own []*checkers.Violation
+		for i := range v.Violations {
+			if x := &v.Violations[i]; s.cause.failure == nil || s.cause.failure.Has(v.Checker, x) {
+				own = append(own, x)
+			}
+		}
+		if len(own) == 0 {
+			continue
+		}
+		earliest := finding{v.Checker, slices.MinFunc(own, narrate.ByTime)}
 		if first == nil || narrate.ByTime(earliest.V, first.V) < 0 {
 			first = &earliest
 		}
@@ -133,8 +143,7 @@ func (s *story) forerunners() []finding {
 			continue
 		}
 		var related *checkers.Violation
-		for i := range v.Violations[:min(len(v.Violations), forerunTried)] {
-			x := &v.Violations[i]
+		for _, x := range own[:min(len(own), forerunTried)] {
 			if x.Time != 0 && narrate.ByTime(x, cmp.Or(related, s.V)) <= 0 && s.lineage.Shares(s.c.lineageOf(x)) {
 				related = x
 			}

@@ -69,6 +69,10 @@ type Facts struct {
 	Sequence *history.SearchFinding `json:"sequence,omitempty"`
 }
 
+// GivenTwice is the symptom of different records that were acknowledged at one offset, if no fault
+// or change of leader has removed the first.
+const GivenTwice = "given twice"
+
 // Range is the offsets from First to Last, both included.
 type Range struct {
 	First int64 `json:"first"`

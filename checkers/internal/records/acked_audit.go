@@ -316,11 +316,21 @@ func (a *audit) reportConflicts() {
 		if older, _ := first.inOrder(); older.from.acknowledged() && !a.wasRead(older) {
 			a.blameLossyLeader(&v, older.from.op(), first.offset)
 		}
+		if first.first.from.acknowledged() && first.second.from.acknowledged() && !explainsLoss(v.Facts) {
+			v.Facts.Symptom = judge.GivenTwice
+			v.Sentence = fmt.Sprintf("different records were acknowledged at the same offset of %s: %s", a.partition, v.Sentence)
+		}
 		for _, s := range []source{first.first.from, first.second.from} {
 			cite(&v, s, first.offset)
 		}
 		a.checker.Violate(v)
 	}
+}
+
+// explainsLoss reports whether the facts name a fault or a change of the log that removed a record.
+func explainsLoss(f judge.Facts) bool {
+	blamed := f.Cause != nil || len(f.PossibleCauses) > 0
+	return blamed || f.Takeover != nil || f.Truncation != nil
 }
 
 // cite adds a source to a violation's evidence. Of the final read it shows only the records next to

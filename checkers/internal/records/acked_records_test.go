@@ -102,7 +102,8 @@ func TestAckedRecordsRefuses(t *testing.T) {
 		{"two acknowledgements of one offset", func(s *judgetest.LedgerStory) {
 			s.Send(3, 1).Produce.Offsets[0] = 0
 			s.Ops[0].Node, s.Ops[2].Node = 2, 3
-		}, "n2 acknowledged a record at offset 0 of orders-0 at 1.002 s (Unix time) (producer 1.1 sequence 0). Then n3 acknowledged another record there at 1.006 s (Unix time) (producer 3.1 sequence 0). " +
+		}, "different records were acknowledged at the same offset of orders-0: " +
+			"n2 acknowledged a record at offset 0 of orders-0 at 1.002 s (Unix time) (producer 1.1 sequence 0). Then n3 acknowledged another record there at 1.006 s (Unix time) (producer 3.1 sequence 0). " +
 			"One offset has one record: one of the two acknowledgements is broken", []string{KindInconsistent}},
 		{"nobody sent it", func(s *judgetest.LedgerStory) {
 			s.Store(judgetest.Record{Producer: 8, Seq: 3})

@@ -42,6 +42,30 @@ const (
 // Causes reports whether the other defect may follow from this one.
 func (d Defect) Causes(other Defect) bool { return d.causes&other.area != 0 && d.Depth <= other.Depth }
 
+// OfCluster reports whether the defect is in the metadata, which all nodes and partitions share.
+func (d Defect) OfCluster() bool { return d.area == consensus }
+
+// OfNode reports whether the defect is in how a broker follows the metadata, for any partition.
+func (d Defect) OfNode() bool { return d.area == roles }
+
+// SeenAtOnce reports whether its violations have the time at which a client met them. Others may
+// have the time of a write that was destroyed much later.
+func (d Defect) SeenAtOnce() bool { return d.Harm <= Crash || d.Harm == Loss && d.area&reads != 0 }
+
+// Hangs reports whether something never ends, and is not just slow or wasteful.
+func (d Defect) Hangs() bool { return d.Harm == Outage && d.Depth < byKind[firstSlow].Depth }
+
+// BreaksInvariant reports whether a server's state is wrong, and not just one response.
+func (d Defect) BreaksInvariant() bool {
+	return d.Harm == Protocol && d.Depth < byKind[firstFailingRequest].Depth
+}
+
+// Kinds at which a section of the table begins.
+const (
+	firstFailingRequest = "fatal-error"
+	firstSlow           = "elected-too-often"
+)
+
 // Unknown is a defect that causes nothing, and follows from nothing.
 func Unknown(name string) Defect { return Defect{Name: name, Harm: Protocol, Depth: math.MaxInt} }
 

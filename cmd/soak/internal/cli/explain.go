@@ -92,6 +92,7 @@ func (e *env) explainRun(f *results.Folder, failure string) error {
 	if r.Rounds != "" {
 		return e.explainNight(f, run, r, failure)
 	}
+	all := r.Failures()
 	r, others, err := oneFailure(run, r, failure)
 	if err != nil {
 		return err
@@ -102,7 +103,8 @@ func (e *env) explainRun(f *results.Folder, failure string) error {
 	}
 	for _, o := range others {
 		command := shell.Command(append(e.program(), "explain", f.Path(), "--failure", o.ID)...)
-		lines = append(lines, e.style().Text("  "+narrate.Damage(o.Lost, o.Violations)+": "+command))
+		number := 1 + slices.IndexFunc(all, func(f checkers.Failure) bool { return f.ID == o.ID })
+		lines = append(lines, show.OtherFailure(e.style(), number, &o, command)...)
 	}
 	return e.print("%s\n", strings.Join(lines, "\n"))
 }

@@ -20,6 +20,10 @@ func chooseFailure(r *checkers.Report, which string) (*checkers.Failure, error) 
 	for _, f := range all {
 		ids = append(ids, f.ID)
 	}
+	formerly := slices.IndexFunc(all, func(f checkers.Failure) bool { return f.Broad != nil && f.Broad.ID == which })
+	if formerly >= 0 && !slices.Contains(ids, which) {
+		return &all[formerly], nil
+	}
 	i, err := failureIndex("run", ids, cmp.Or(which, "1"))
 	if err != nil {
 		return nil, err

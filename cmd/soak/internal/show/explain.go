@@ -34,11 +34,11 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 	if run.Attached != nil {
 		log = s.hanging("  ", "Soak has no logs of an attached cluster.")
 	} else if len(log) == 0 {
-		log = s.hanging("  ", "The run's logs have nothing about it.")
+		log = s.hanging("  ", "Soak found no line about it. The whole logs are in the run's folder, under logs.")
 	}
 	f := failures[0]
 	if f.Worst.Facts.Sequence != nil && run.Search != nil {
-		lines := append(s.hanging(s.outcome(r.Outcome), narrate.Headline(worst)), s.labelled("failure", f.ID)...)
+		lines := append(s.hanging(s.outcome(r.Outcome), findingHeadline(run.Search, worst)), s.labelled("failure", f.ID)...)
 		for _, l := range x.Observed { // whole, unlike in a summary
 			lines = append(lines, s.labelled(l.Label, l.Text)...)
 		}
@@ -50,6 +50,26 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 		section(s, "What Soak infers", s.account(x.Inferred)),
 		section(s, stepsTitle(x.Steps), momentLines(s, x.Steps)),
 		section(s, "What the nodes logged", log))
+}
+
+// findingHeadline counts all findings, although the report may be cut down to one.
+func findingHeadline(search *history.Search, r *checkers.Report) string {
+	var count int64
+	for i := range search.Findings {
+		if search.Findings[i].Violates() {
+			count++
+		}
+	}
+	if count < 2 {
+		return narrate.Headline(r)
+	}
+	return fmt.Sprintf("%s: one of %s of the search", checkers.Sequences, words.Plural(count, "finding"))
+}
+
+// OtherFailure is an entry of the list at the end of an explanation.
+func OtherFailure(s Style, number int, f *checkers.Failure, command string) []string {
+	lines := s.hanging(fmt.Sprintf("%3d  ", number), words.Shorten(narrate.Sentence(f), sentenceLength))
+	return append(lines, s.Text("     "+narrate.Damage(f.Lost, f.Violations)+": "+command))
 }
 
 func stepsTitle(steps []report.Moment) string {

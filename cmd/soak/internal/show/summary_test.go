@@ -9,6 +9,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/history"
 	"soak/results/narrate"
+	"soak/results/report"
 )
 
 func summaryOf(run *history.Run, r *checkers.Report) []string {
@@ -67,7 +68,36 @@ func TestViolatedBeginsWithTheWorstAndFitsTwentyRows(t *testing.T) {
 	run.HarnessError = long
 	lines := summaryOf(run, r)
 	if lines[0] != "VIOLATED  acked-records: 6,375 acknowledged records of 1 partition were lost" || !strings.HasPrefix(lines[1], "setting      min.insync") ||
-		!strings.Contains(strings.Join(lines, "\n"), "2 other failures") || screenRows(lines) > 20 {
+		!strings.Contains(strings.Join(lines, "\n"), "and 1 more") || screenRows(lines) > 20 {
 		t.Errorf("%d rows:\n%s", screenRows(lines), strings.Join(lines, "\n"))
+	}
+}
+
+func TestTheFirstScreenNamesFiveFailuresAndAlwaysACrash(t *testing.T) {
+	r := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{
+		{Checker: checkers.NoCrash, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: checkers.KindExit, Sentence: "n1 exited"}}},
+		{Checker: checkers.Sequences, Outcome: checkers.Violated},
+	}}
+	run := exampleRun()
+	run.Search = &history.Search{}
+	for _, name := range strings.Fields("a b c d e f") {
+		f := history.SearchFinding{Harm: "wrong-value", Signature: name, Sentence: name + " is wrong", Impact: "data", Consequence: "a consumer skips"}
+		run.Search.Findings = append(run.Search.Findings, f)
+		r.Verdicts[1].Violations = append(r.Verdicts[1].Violations, checkers.Violation{Kind: f.Harm, Facts: checkers.Facts{Symptom: name, Sequence: &f}})
+	}
+	const want = `failure 1    wrong-value:a: 1 violation
+first        a is wrong; a consumer skips
+failure 2    b is wrong; a consumer skips
+failure 3    c is wrong; a consumer skips
+failure 4    d is wrong; a consumer skips
+failure 7    unasked-exit: n1 exited
+             and 2 more; soak explain lists them
+`
+	if got := strings.Join(summaryOf(run, r), "\n"); !strings.Contains(got, want) {
+		t.Errorf("got\n%s", got)
+	}
+	one := narrate.Only(r, &r.Failures()[1])
+	if got := show.Explanation(show.Style{}, run, one, &report.Explanation{})[0]; got != "VIOLATED  sequences: one of 6 findings of the search" {
+		t.Errorf("the explanation begins with %q", got)
 	}
 }

@@ -1,0 +1,203 @@
+package checkers
+
+import (
+	"slices"
+	"strings"
+
+	"soak/checkers/internal/invariants"
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judge/defect"
+)
+
+// The table of defects says which kinds of violation can cause which. A server with many defects
+// has unrelated violations of such kinds. This file tells them apart by their objects and times.
+
+// offsetGivenTwice names different records that were acknowledged at one offset, although no fault
+// had destroyed the first. It is among the worst harms, so it is always a failure of its own.
+const offsetGivenTwice = "offset-given-twice"
+
+func (p *part) givesOffsetTwice() bool {
+	return p.kind == judge.KindInconsistent && p.symptom == judge.GivenTwice
+}
+
+// split divides the parts that the table has joined.
+func (r *Report) split(parts []*part) [][]*part {
+	var twice, rest []*part
+	for _, p := range parts {
+		if p.givesOffsetTwice() {
+			renamed := *p
+			renamed.id = offsetGivenTwice
+			twice = append(twice, &renamed)
+		} else {
+			rest = append(rest, p)
+		}
+	}
+	hadFaults := r.hadFaults()
+	groups := group(rest, func(p *part, causes []*part) bool {
+		causes = slices.DeleteFunc(slices.Clone(causes), func(q *part) bool { return !p.follows(q) || hadFaults && p.precedes(q) })
+		return len(causes) > 0 && p.sharesObjects(causes)
+	})
+	if twice != nil {
+		groups = append(groups, twice)
+	}
+	return groups
+}
+
+func (r *Report) hadFaults() bool {
+	countsFaults := func(m Measure) bool { return (m.Name == "faults" || m.Name == RowDisturbances) && m.Seen > 0 }
+	return slices.ContainsFunc(r.Verdicts, func(v Verdict) bool { return slices.ContainsFunc(v.Measures, countsFaults) })
+}
+
+// precedes reports whether p was seen before the first fault, and nothing shows that the cause
+// was there by then.
+func (p *part) precedes(cause *part) bool {
+	if !p.SeenAtOnce() || p.first.Place != "steady" {
+		return false
+	}
+	if cause.Harm == defect.Loss { // it has the time of the write, and not of the loss
+		return true
+	}
+	// The final read may find what has been there all along.
+	return !slices.Contains([]string{"start", "steady", "drain", judge.WholeRun}, cause.first.Place)
+}
+
+// sharesObjects reports whether each violation of the part has an object in common with a cause.
+func (p *part) sharesObjects(causes []*part) bool {
+	var reaches []reach
+	for _, q := range causes {
+		reaches = append(reaches, reachOf(q))
+	}
+	for _, v := range p.kept {
+		objects := objectsOf(v)
+		if !slices.ContainsFunc(reaches, func(r reach) bool { return r.includes(p, v, objects) }) {
+			return false
+		}
+	}
+	return true
+}
+
+// object is something that violations can have in common.
+type object struct {
+	kind objectKind
+	name string
+}
+
+type objectKind int
+
+const (
+	aPartition objectKind = iota
+	aTopic
+	aGroup
+	aProducerID
+	aTransactionalID
+	aTransaction
+)
+
+// objectsOf a violation are those of its facts, and the producers in its evidence.
+func objectsOf(v *Violation) (objects []object) {
+	f := &v.Facts
+	if f.Partition != nil {
+		objects = append(objects, object{aPartition, f.Subject()})
+	} else if f.Topic != "" {
+		objects = append(objects, object{aTopic, f.Topic})
+	}
+	if f.Group != "" {
+		objects = append(objects, object{aGroup, f.Group})
+	}
+	if f.Transaction != nil {
+		objects = append(objects, object{aTransaction, f.Transaction.String()})
+	}
+	for _, line := range v.Evidence {
+		if id := jsonValue(line, `"transactional_id":"`); id != "" {
+			objects = append(objects, object{aTransactionalID, id})
+		}
+		for _, key := range []string{`"producer":{"id":`, `"producer_id":`} {
+			if id := jsonValue(line, key); id != "" && id != "-1" {
+				objects = append(objects, object{aProducerID, id})
+			}
+		}
+	}
+	return objects
+}
+
+// jsonValue is the first plain value behind a key. Evidence has records of many types, and decoding
+// thousands of them would slow every report down.
+func jsonValue(line, key string) string {
+	_, rest, _ := strings.Cut(line, key)
+	return rest[:max(0, strings.IndexAny(rest, `",}`))]
+}
+
+// reach is what the violations of a cause have touched.
+type reach struct {
+	cause   *part
+	objects map[object]bool
+	topics  map[string]bool // of its partitions
+	// nodes are those of the violations without an object. anyNode: one has no node either.
+	nodes   []int32
+	anyNode bool
+}
+
+func reachOf(cause *part) reach {
+	r := reach{cause: cause, objects: map[object]bool{}, topics: map[string]bool{}, anyNode: len(cause.kept) == 0}
+	for _, v := range cause.kept {
+		objects := objectsOf(v)
+		for _, o := range objects {
+			r.objects[o] = true
+		}
+		if topic := v.Facts.Topic; topic != "" {
+			r.topics[topic] = true
+			if cause.count > int64(len(cause.kept)) { // those that were not kept may be in any partition
+				r.objects[object{aTopic, topic}] = true
+			}
+		}
+		if objects == nil {
+			r.nodes, r.anyNode = append(r.nodes, v.Nodes...), r.anyNode || len(v.Nodes) == 0
+		}
+	}
+	return r
+}
+
+func (r reach) includes(effect *part, v *Violation, objects []object) bool {
+	if r.cause.OfCluster() || r.cause.checker == invariants.CoordinatorStateID { // they act on every partition
+		return true
+	}
+	if r.cause.OfNode() && r.cause.sharesNode(v) {
+		return true
+	}
+	if objects == nil {
+		return effect.Harm == defect.Outage || r.cause.sharesNode(v)
+	}
+	for _, o := range objects {
+		if r.objects[o] || r.holds(o, v.Facts.Topic) {
+			return true
+		}
+	}
+	// A cause without an object is a defect of its whole node. But one wrong response is not.
+	if r.cause.checker == Responses || !r.anyNode && r.nodes == nil {
+		return false
+	}
+	return effect.Harm == defect.Outage || r.cause.sharesNode(v)
+}
+
+// holds reports whether the cause has hit what contains an object, or a part of it.
+func (r reach) holds(o object, topic string) bool {
+	switch o.kind {
+	case aPartition:
+		return r.objects[object{aTopic, topic}]
+	case aTopic:
+		return r.topics[topic]
+	case aGroup:
+		return r.topics[judge.OffsetsLog]
+	case aProducerID:
+		return false
+	case aTransactionalID, aTransaction:
+	}
+	return r.topics[judge.TransactionsLog]
+}
+
+// sharesNode is also true if the nodes of either side are unknown.
+func (p *part) sharesNode(v *Violation) bool {
+	return len(v.Nodes) == 0 || len(p.kept) == 0 || slices.ContainsFunc(p.kept, func(own *Violation) bool {
+		return len(own.Nodes) == 0 || slices.ContainsFunc(own.Nodes, func(n int32) bool { return slices.Contains(v.Nodes, n) })
+	})
+}
