@@ -31,7 +31,7 @@ func WithLastWords(err, lastWords error) error {
 	return fmt.Errorf("%w; %w", err, lastWords)
 }
 
-// NoProgram reports whether an exit code is that of a shell or wrapper which could not run the server.
+// NoProgram reports whether an exit code is that of a shell which could not run the server.
 func NoProgram(code int) bool { return code == 126 || code == 127 }
 
 // FailedRestarts takes joined errors apart. It returns nil unless each of them is a *RestartError.

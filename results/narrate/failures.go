@@ -67,8 +67,8 @@ const failuresShown = 5
 
 func failureLabel(index int) string { return fmt.Sprint("failure ", index+1) }
 
-// addOthers gives each failure after the first a row, and counts those that have no room. Wrong data
-// of many kinds must not hide a crash, so the first crash takes the last row if it has none.
+// addOthers gives each failure after the first a row, and counts those that have no room. Wrong
+// data of many kinds must not hide a crash, so the first crash takes the last row if it has none.
 func (s *Summary) addOthers(failures []checkers.Failure, name func(*checkers.Failure) string) {
 	crash := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.Harm == checkers.HarmCrash })
 	for i := 1; i < min(len(failures), failuresShown); i++ {

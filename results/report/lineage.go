@@ -120,8 +120,8 @@ func placeOf(e *history.Event) int32 {
 }
 
 // forerunners are what other checkers found no later in the same partition, group or transaction:
-// the first of each. The failure's very first violation is always one: all others may follow from it.
-// Violations of other failures are none.
+// the first of each. The failure's very first violation is always one: all others may follow from
+// it. Violations of other failures are none.
 func (s *story) forerunners() []finding {
 	var out []finding
 	var first *finding

@@ -81,7 +81,7 @@ func (s *story) logEvents() {
 	}
 }
 
-// logCrashes adds what the runner has quoted of a crash. Such lines mostly have no time of their own.
+// logCrashes adds what the runner has quoted of a crash. Such lines mostly have no time.
 func (s *story) logCrashes() {
 	for _, e := range s.events {
 		quoted, is := e.Body.(*history.LogLine)
