@@ -145,6 +145,8 @@ type KeyedSeen struct {
 	KeyedRecord
 	LeaderEpoch int32  `json:"leader_epoch"`  // of its batch
 	Bad         string `json:"bad,omitempty"` // the part that no writer can have made
+	// Detail has that part's value and the written one. It is "" in older runs.
+	Detail string `json:"detail,omitempty"`
 }
 
 // PayloadKind implements Payload.

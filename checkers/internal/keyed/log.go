@@ -148,7 +148,11 @@ func (l *log) take(r read, s history.KeyedSeen) {
 	b := l.batches[s.Batch]
 	switch {
 	case s.Bad != "":
-		l.accuse(kindCorrupt, s.Offset, fmt.Sprintf("gives a record at offset %d with a %s that nobody wrote", s.Offset, s.Bad), r.op)
+		text := fmt.Sprintf("gives a record at offset %d whose %s nobody wrote", s.Offset, s.Bad)
+		if s.Detail != "" {
+			text += ": " + s.Detail
+		}
+		l.accuse(kindCorrupt, s.Offset, text, r.op)
 	case b == nil || !b.taken:
 		l.accuse(judge.KindKeyPhantom, s.Offset, fmt.Sprintf("has batch %d at offset %d, which was not sent there, or was refused", s.Batch, s.Offset), r.op)
 	case s.Index < 0 || int(s.Index) >= len(b.Records) || b.Records[s.Index] != s.KeyedRecord:

@@ -3,6 +3,7 @@ package script
 import (
 	"bytes"
 	"encoding/binary"
+	"fmt"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -92,7 +93,7 @@ func seen(r *kgo.Record) history.KeyedSeen {
 	s := history.KeyedSeen{Offset: r.Offset, LeaderEpoch: r.LeaderEpoch}
 	s.Tombstone, s.Time = r.Value == nil, r.Timestamp.UnixMilli()
 	if len(r.Headers) != 1 || r.Headers[0].Key != idHeader || len(r.Headers[0].Value) != 8 {
-		s.Bad = "headers"
+		s.Bad, s.Detail = "headers", fmt.Sprintf("it has %.40q, and each record was written with one header %q of 8 bytes", r.Headers[:min(len(r.Headers), 3)], idHeader)
 		return s
 	}
 	id := r.Headers[0].Value
@@ -100,9 +101,9 @@ func seen(r *kgo.Record) history.KeyedSeen {
 	key, _ := strconv.ParseInt(string(r.Key), 10, 32) // 0 if it is no number
 	switch s.Key = int32(key); {
 	case r.Key == nil || !bytes.Equal(r.Key, keyOf(s.Key)):
-		s.Bad = "key"
+		s.Bad, s.Detail = "key", fmt.Sprintf("it has %.40q, and each key was written as a number", r.Key)
 	case !s.Tombstone && !bytes.Equal(r.Value, valueOf(s.Batch, s.Index)):
-		s.Bad = "value"
+		s.Bad, s.Detail = "value", fmt.Sprintf("it has %.40q instead of %.40q", r.Value, valueOf(s.Batch, s.Index))
 	}
 	return s
 }
